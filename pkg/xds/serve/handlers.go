@@ -7,11 +7,7 @@ import (
 	"net/http"
 	"path"
 
-	clusterservice "github.com/envoyproxy/go-control-plane/envoy/service/cluster/v3"
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
-	endpointservice "github.com/envoyproxy/go-control-plane/envoy/service/endpoint/v3"
-	listenerservice "github.com/envoyproxy/go-control-plane/envoy/service/listener/v3"
-	routeservice "github.com/envoyproxy/go-control-plane/envoy/service/route/v3"
 	"github.com/envoyproxy/go-control-plane/pkg/cache/types"
 	"github.com/envoyproxy/go-control-plane/pkg/server/delta/v3"
 	"github.com/envoyproxy/go-control-plane/pkg/server/rest/v3"
@@ -29,95 +25,57 @@ type handlers struct {
 	rest  rest.Server
 }
 
-func (h *handlers) register(s *grpc.Server) {
-	discoveryv3.RegisterAggregatedDiscoveryServiceServer(s, aggregated{h: h})
-	clusterservice.RegisterClusterDiscoveryServiceServer(s, clusters{h: h})
-	endpointservice.RegisterEndpointDiscoveryServiceServer(s, endpoints{h: h})
-	listenerservice.RegisterListenerDiscoveryServiceServer(s, listeners{h: h})
-	routeservice.RegisterRouteDiscoveryServiceServer(s, routes{h: h})
+// services are the discovery services that are served, with the names of their methods. All have the same messages, so
+// one table does what five generated packages would, whose descriptors every start of edsctl would have to register.
+var services = [...]struct {
+	name               string
+	typeURL            string // empty: each request tells
+	sotw, delta, unary string // no unary: it is not served
+}{
+	{"envoy.service.discovery.v3.AggregatedDiscoveryService", "", "StreamAggregatedResources", "DeltaAggregatedResources", ""},
+	{"envoy.service.cluster.v3.ClusterDiscoveryService", clusterURL, "StreamClusters", "DeltaClusters", "FetchClusters"},
+	{"envoy.service.endpoint.v3.EndpointDiscoveryService", assignmentURL, "StreamEndpoints", "DeltaEndpoints", "FetchEndpoints"},
+	{"envoy.service.listener.v3.ListenerDiscoveryService", listenerURL, "StreamListeners", "DeltaListeners", ""},
+	{"envoy.service.route.v3.RouteDiscoveryService", routeURL, "StreamRoutes", "DeltaRoutes", ""},
 }
 
-// fetch answers a unary call. That nothing changed is an error there, as with go-control-plane.
-func (h *handlers) fetch(ctx context.Context, req *discoveryv3.DiscoveryRequest, url string) (*discoveryv3.DiscoveryResponse, error) {
-	req.TypeUrl = url
-	resp, err := h.rest.Fetch(ctx, req)
-	if err != nil {
-		return nil, status.Error(codes.Unknown, err.Error())
+type (
+	sotwStream  = grpc.GenericServerStream[discoveryv3.DiscoveryRequest, discoveryv3.DiscoveryResponse]
+	deltaStream = grpc.GenericServerStream[discoveryv3.DeltaDiscoveryRequest, discoveryv3.DeltaDiscoveryResponse]
+)
+
+func (h *handlers) register(server *grpc.Server) {
+	for _, s := range services {
+		desc := &grpc.ServiceDesc{ServiceName: s.name, Streams: []grpc.StreamDesc{
+			{StreamName: s.sotw, ServerStreams: true, ClientStreams: true, Handler: func(_ any, stream grpc.ServerStream) error {
+				return h.sotw.StreamHandler(&sotwStream{ServerStream: stream}, s.typeURL)
+			}},
+			{StreamName: s.delta, ServerStreams: true, ClientStreams: true, Handler: func(_ any, stream grpc.ServerStream) error {
+				return h.delta.DeltaStreamHandler(&deltaStream{ServerStream: stream}, s.typeURL)
+			}},
+		}}
+		if s.unary != "" {
+			desc.Methods = []grpc.MethodDesc{{MethodName: s.unary, Handler: h.fetch(s.typeURL)}}
+		}
+		server.RegisterService(desc, nil)
 	}
-	return resp, nil
 }
 
-type aggregated struct {
-	discoveryv3.UnimplementedAggregatedDiscoveryServiceServer
-	h *handlers
-}
-
-func (a aggregated) StreamAggregatedResources(s discoveryv3.AggregatedDiscoveryService_StreamAggregatedResourcesServer) error {
-	return a.h.sotw.StreamHandler(s, "")
-}
-
-func (a aggregated) DeltaAggregatedResources(s discoveryv3.AggregatedDiscoveryService_DeltaAggregatedResourcesServer) error {
-	return a.h.delta.DeltaStreamHandler(s, "")
-}
-
-type clusters struct {
-	clusterservice.UnimplementedClusterDiscoveryServiceServer
-	h *handlers
-}
-
-func (c clusters) StreamClusters(s clusterservice.ClusterDiscoveryService_StreamClustersServer) error {
-	return c.h.sotw.StreamHandler(s, clusterURL)
-}
-
-func (c clusters) DeltaClusters(s clusterservice.ClusterDiscoveryService_DeltaClustersServer) error {
-	return c.h.delta.DeltaStreamHandler(s, clusterURL)
-}
-
-func (c clusters) FetchClusters(ctx context.Context, req *discoveryv3.DiscoveryRequest) (*discoveryv3.DiscoveryResponse, error) {
-	return c.h.fetch(ctx, req, clusterURL)
-}
-
-type endpoints struct {
-	endpointservice.UnimplementedEndpointDiscoveryServiceServer
-	h *handlers
-}
-
-func (e endpoints) StreamEndpoints(s endpointservice.EndpointDiscoveryService_StreamEndpointsServer) error {
-	return e.h.sotw.StreamHandler(s, assignmentURL)
-}
-
-func (e endpoints) DeltaEndpoints(s endpointservice.EndpointDiscoveryService_DeltaEndpointsServer) error {
-	return e.h.delta.DeltaStreamHandler(s, assignmentURL)
-}
-
-func (e endpoints) FetchEndpoints(ctx context.Context, req *discoveryv3.DiscoveryRequest) (*discoveryv3.DiscoveryResponse, error) {
-	return e.h.fetch(ctx, req, assignmentURL)
-}
-
-type listeners struct {
-	listenerservice.UnimplementedListenerDiscoveryServiceServer
-	h *handlers
-}
-
-func (l listeners) StreamListeners(s listenerservice.ListenerDiscoveryService_StreamListenersServer) error {
-	return l.h.sotw.StreamHandler(s, listenerURL)
-}
-
-func (l listeners) DeltaListeners(s listenerservice.ListenerDiscoveryService_DeltaListenersServer) error {
-	return l.h.delta.DeltaStreamHandler(s, listenerURL)
-}
-
-type routes struct {
-	routeservice.UnimplementedRouteDiscoveryServiceServer
-	h *handlers
-}
-
-func (r routes) StreamRoutes(s routeservice.RouteDiscoveryService_StreamRoutesServer) error {
-	return r.h.sotw.StreamHandler(s, routeURL)
-}
-
-func (r routes) DeltaRoutes(s routeservice.RouteDiscoveryService_DeltaRoutesServer) error {
-	return r.h.delta.DeltaStreamHandler(s, routeURL)
+// fetch answers unary calls, of a server without interceptors. That nothing changed is an error there, as with
+// go-control-plane.
+func (h *handlers) fetch(typeURL string) grpc.MethodHandler {
+	return func(_ any, ctx context.Context, decode func(any) error, _ grpc.UnaryServerInterceptor) (any, error) {
+		req := &discoveryv3.DiscoveryRequest{}
+		if err := decode(req); err != nil {
+			return nil, err
+		}
+		req.TypeUrl = typeURL
+		resp, err := h.rest.Fetch(ctx, req)
+		if err != nil {
+			return nil, status.Error(codes.Unknown, err.Error())
+		}
+		return resp, nil
+	}
 }
 
 // maxBody bounds the body of a poll: an Envoy's has some 77 kB.
