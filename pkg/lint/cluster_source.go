@@ -29,8 +29,9 @@ func (b *build) bySource() {
 		if source.Path == "" { // path_config_source has a constraint for it
 			b.envoy(stageSource, "cluster-constraint", at.Field("path"), "the path of the EDS file is empty", "paths must refer to an existing path in the system: '' does not exist")
 		}
+		b.fileSource(&corev3.PathConfigSource{Path: source.Path}, at)
 	case *corev3.ConfigSource_PathConfigSource:
-		// Whether the file is there is known on Envoy's host only (eds-path-not-found).
+		b.fileSource(source.PathConfigSource, at.Field("path_config_source"))
 	case *corev3.ConfigSource_ApiConfigSource:
 		b.apiSource(source.ApiConfigSource, at.Field("api_config_source"))
 	case *corev3.ConfigSource_Ads:
@@ -40,6 +41,22 @@ func (b *build) bySource() {
 			b.envoy(stageSource, "eds-cluster-without-config", at, "an EDS cluster needs an eds_config that says where its assignment comes from",
 				"Missing config source specifier in envoy::config::core::v3::ConfigSource")
 		}
+	}
+}
+
+// fileSource checks how changes of an EDS file are noticed (filesystem_subscription_impl.cc): unless it is told otherwise,
+// Envoy watches the directory in the path. Whether the file is there is known on its host only (eds-path-not-found).
+func (b *build) fileSource(s *corev3.PathConfigSource, at diag.Path) {
+	const rule = "cluster-constraint"
+	watched, polled := s.GetWatchedDirectory() != nil, s.GetPollInterval() != nil
+	switch path := s.GetPath(); {
+	case watched && polled:
+		b.envoy(stageSource, rule, at.Field("poll_interval"), "an EDS file has either a poll_interval or a watched_directory",
+			"PathConfigSource poll_interval and watched_directory cannot both be set")
+	case !watched && !polled && path != "" && !strings.Contains(path, "/"):
+		message := fmt.Sprintf("path %q has no directory that Envoy could watch", path)
+		b.envoy(stageSource, rule, at.Field("path"), message, "invalid file path "+path)
+		b.problem(rule, at.Field("path"), message).Hint = fmt.Sprintf("write `./%s`", path)
 	}
 }
 

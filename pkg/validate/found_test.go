@@ -71,6 +71,21 @@ func TestFound(t *testing.T) {
 			kind: diag.Rejected, rule: "maglev-table-size-not-prime", message: "The table size of maglev must be prime number",
 		},
 		{
+			name: "an EDS file without a directory", file: "bootstrap.yaml", text: fromFile("path_config_source: {path: eds.yaml}"),
+			kind: diag.Rejected, rule: "cluster-constraint", message: "invalid file path eds.yaml",
+		},
+		{
+			name: "the same in the deprecated field, by CDS", file: "cds.yaml", text: "{name: v, type: EDS, eds_cluster_config: {eds_config: {path: eds.yaml}}}",
+			kind: diag.Rejected, rule: "cluster-constraint", message: "Error adding/updating cluster(s) v: invalid file path eds.yaml",
+		},
+		{name: "an EDS file in the working directory", file: "bootstrap.yaml", text: fromFile("path_config_source: {path: ./eds.yaml}"), kind: diag.Accept},
+		{name: "a watched directory", file: "bootstrap.yaml", text: fromFile("path_config_source: {path: eds.yaml, watched_directory: {path: .}}"), kind: diag.Accept},
+		{name: "a polled file", file: "bootstrap.yaml", text: fromFile("path_config_source: {path: eds.yaml, poll_interval: 1s}"), kind: diag.Accept},
+		{
+			name: "both watched and polled", file: "bootstrap.yaml", text: fromFile("path_config_source: {path: eds.yaml, watched_directory: {path: .}, poll_interval: 1s}"),
+			kind: diag.Rejected, rule: "cluster-constraint", message: "PathConfigSource poll_interval and watched_directory cannot both be set",
+		},
+		{
 			name: "a NUL in a quoted string", file: "bootstrap.yaml",
 			text: "node: {id: \"a\x00\", cluster: b} # " + strings.Repeat("text ", 50) + "\n" + found("alt_stat_name: a"), kind: diag.Accept,
 		},
@@ -101,6 +116,11 @@ func TestFound(t *testing.T) {
 			}
 		})
 	}
+}
+
+// fromFile is a bootstrap with an EDS cluster that has a source.
+func fromFile(source string) string {
+	return "node: {id: a, cluster: b}\nstatic_resources: {clusters: [{name: v, type: EDS, eds_cluster_config: {eds_config: {" + source + "}}}]}\n"
 }
 
 // found is a bootstrap with a cluster that has a field more.

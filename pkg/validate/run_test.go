@@ -128,8 +128,8 @@ func TestShared(t *testing.T) {
 	const text = `
 static_resources:
   clusters:
-  - {name: a, connect_timeout: 1s, type: EDS, eds_cluster_config: {eds_config: {path_config_source: {path: nope.yaml}}}}
-  - {name: b, connect_timeout: 1s, type: EDS, eds_cluster_config: {eds_config: {path_config_source: {path: nope.yaml}}}}
+  - {name: a, connect_timeout: 1s, type: EDS, eds_cluster_config: {eds_config: {path_config_source: {path: ./nope.yaml}}}}
+  - {name: b, connect_timeout: 1s, type: EDS, eds_cluster_config: {eds_config: {path_config_source: {path: ./nope.yaml}}}}
 `
 	count := map[string]int{}
 	report := judgeText(t, text, validate.Options{})

@@ -210,7 +210,7 @@ func (in *vectorCase) around(e *vectorEntry, o *vectorObservation) string {
 		return ""
 	}
 	if strings.HasPrefix(o.Cluster, "EDS") && (e.Bootstrap != nil || o.LocalCluster) {
-		text := "name: c\ntype: EDS\nconnect_timeout: 1s\neds_cluster_config: {eds_config: {path_config_source: {path: x}}}\n"
+		text := "name: c\ntype: EDS\nconnect_timeout: 1s\neds_cluster_config: {eds_config: {path_config_source: {path: ./x}}}\n"
 		if o.LocalCluster {
 			e = &vectorEntry{Bootstrap: map[string]any{"cluster_manager": map[string]any{"local_cluster_name": "c"}}}
 		}

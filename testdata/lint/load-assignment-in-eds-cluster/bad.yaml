@@ -6,7 +6,7 @@ static_resources:
     connect_timeout: 1s
     eds_cluster_config:
       eds_config:
-        path_config_source: {path: eds.yaml}
+        path_config_source: {path: ./eds.yaml}
     load_assignment:
       cluster_name: backend
       endpoints:
