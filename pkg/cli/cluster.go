@@ -6,6 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/validate"
 )
 
 // loadClusters reads the clusters of --cluster FILE: a Cluster, a CDS response or a bootstrap. The resources hold the
@@ -34,10 +35,10 @@ func (v *validation) loadClusters(ctx context.Context, name string) error {
 }
 
 // surround gives resources the cluster of --cluster that asks for them, and what is around that cluster. A file with a
-// single cluster is meant for all of them.
+// single cluster is meant for all of them that have none of their own.
 func (v *validation) surround(resources []*eds.Resource, p *profile) {
 	for _, r := range resources {
-		around := v.clusterFor(r.Name)
+		around := v.clusterFor(r)
 		if around == nil {
 			continue
 		}
@@ -55,14 +56,31 @@ func putInto(r, around *eds.Resource, p *profile) {
 	}
 }
 
-func (v *validation) clusterFor(name string) *eds.Resource {
+func (v *validation) clusterFor(res *eds.Resource) *eds.Resource {
 	for _, r := range v.clusters {
-		if r.Name == name {
+		if r.Name == res.Name {
 			return r
 		}
 	}
-	if len(v.clusters) == 1 {
+	if len(v.clusters) == 1 && res.Cluster == nil {
 		return v.clusters[0]
 	}
 	return nil
+}
+
+// clusterFileNames are the files that --cluster stands for.
+func (v *validation) clusterFileNames() (names []string) {
+	for _, f := range v.clusterFiles {
+		names = append(names, f.Name)
+	}
+	return names
+}
+
+// noteUnmatched tells of the assignments that no cluster of --cluster asks for: mostly a name is misspelt.
+func (v *validation) noteUnmatched(resources []validate.Resource) {
+	for i := range resources {
+		if r := &resources[i]; len(v.clusters) > 0 && r.Cluster == nil && !r.Absent {
+			fmt.Fprintf(v.env.Stderr, "edsctl: --cluster: no cluster in %s asks for %q: it is judged without one\n", v.options.clusterFile, r.Name)
+		}
+	}
 }

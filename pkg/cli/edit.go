@@ -292,7 +292,7 @@ func openEdited(cmd *cobra.Command, env *Env, in inputOptions, p *profile, name 
 }
 
 func (v *validation) open(ctx context.Context, file *input.File) (*edited, error) {
-	p, err := v.options.profile.with(v.project.For(file.Name), v.options.flags, v.flagRules)
+	p, err := v.profileOf(file.Name)
 	if err != nil {
 		return nil, err
 	}

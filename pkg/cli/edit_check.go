@@ -3,7 +3,6 @@ package cli
 import (
 	"fmt"
 	"io"
-	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -11,22 +10,10 @@ import (
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
-// judgeLoaded validates a file that was read.
-func (t *edited) judgeLoaded(f *eds.File) validate.Report {
-	t.v.surround(f.Resources, &t.p)
-	judging := t.v.judging(&t.p, 0)
-	report := validate.Run(f.Resources, judging)
-	report.Suppress(t.name, slices.Concat(f.Docs, f.Embedded), judging)
-	for _, followed := range f.FollowedDocs {
-		report.Suppress(followed.Name, followed.Docs, judging)
-	}
-	return report
-}
-
 // accept refuses a result that does not validate; with allowInvalid, one that is worse than the file was before. The
 // warnings of a result that is accepted are shown, if the file did not have them before.
 func (t *edited) accept(after *eds.File, data []byte, allowInvalid bool) error {
-	report := t.judgeLoaded(after)
+	report := t.v.report(after, &t.p, 0)
 	bad := errorsOf(&report, t.p.clients())
 	if len(bad) > 0 && allowInvalid {
 		bad = more(bad, errorsOf(t.before(), t.p.clients()))
@@ -45,7 +32,7 @@ func (t *edited) accept(after *eds.File, data []byte, allowInvalid bool) error {
 // before is the report on the file as it was.
 func (t *edited) before() *validate.Report {
 	if t.report == nil {
-		report := t.judgeLoaded(t.load(t.data))
+		report := t.v.report(t.load(t.data), &t.p, 0)
 		t.report = &report
 	}
 	return t.report

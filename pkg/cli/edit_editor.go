@@ -65,7 +65,7 @@ func (t *edited) editLoop(ctx context.Context, env *Env, o *editOptions, copyPat
 			return true, nil
 		}
 		text = saved
-		report := t.judgeLoaded(t.load(text))
+		report := t.v.report(t.load(text), &t.p, 0)
 		if remarks = t.remarks(&report, text, o.allowInvalid); remarks != "" {
 			continue
 		}

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"syscall"
 
 	"github.com/spf13/cobra"
 
@@ -114,31 +115,58 @@ func (o *inputOptions) followed(bootstrap, name string) (string, []byte, error) 
 	var err error
 	for _, candidate := range o.places(bootstrap, name) {
 		var data []byte
-		if data, err = o.readLimited(candidate); err == nil || !errors.Is(err, fs.ErrNotExist) {
+		if data, err = o.readLimited(candidate); !errors.Is(err, fs.ErrNotExist) {
 			return candidate, data, err
 		}
+	}
+	if place, ok := o.mapped(name); ok {
+		name = place
 	}
 	return name, nil, err
 }
 
-func (o *inputOptions) places(bootstrap, name string) []string {
+// mapped is where a --path-map leads for a path.
+func (o *inputOptions) mapped(name string) (string, bool) {
 	clean := path.Clean(filepath.ToSlash(name))
 	for _, m := range o.pathMap {
 		if rest, ok := strings.CutPrefix(clean, m.from); ok && (rest == "" || m.from == "/" || strings.HasPrefix(rest, "/")) {
-			return []string{path.Join(m.to, rest)}
+			return path.Join(m.to, rest), true
 		}
 	}
+	return "", false
+}
+
+// places are where an EDS file is looked for. Beside the bootstrap the longest end of the path wins: /etc/a/eds.yaml is
+// a/eds.yaml rather than eds.yaml.
+func (o *inputOptions) places(bootstrap, name string) []string {
+	if place, ok := o.mapped(name); ok {
+		return []string{place}
+	}
+	clean := path.Clean(filepath.ToSlash(name))
 	places := []string{clean}
-	if !strings.HasPrefix(bootstrap, "<") {
-		dir := path.Dir(bootstrap)
-		places = append(places, path.Join(dir, clean), path.Join(dir, path.Base(clean)))
+	if strings.HasPrefix(bootstrap, "<") {
+		return places
+	}
+	for end, more := strings.TrimPrefix(clean, "/"), true; more; _, end, more = strings.Cut(end, "/") {
+		places = append(places, path.Join(path.Dir(bootstrap), end))
 	}
 	return places
+}
+
+// absolute is the one spelling of a path by which two are compared.
+func absolute(name string) string {
+	if abs, err := filepath.Abs(name); err == nil {
+		return abs
+	}
+	return name
 }
 
 // readLimited reads a regular file up to the limit.
 func (o *inputOptions) readLimited(name string) ([]byte, error) {
 	info, err := os.Stat(name)
+	if errors.Is(err, syscall.ENOTDIR) { // a file has the name of a directory of the path
+		err = fs.ErrNotExist
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -3,6 +3,9 @@ package cli
 import (
 	"errors"
 	"fmt"
+	"path"
+	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -79,11 +82,37 @@ func fillFlag(f *pflag.Flag, env *Env, project, user *config.File) error {
 			if file.origin == fromProject && namesFile(f.Name, setting.Values) {
 				return usageError(fmt.Errorf("%s: a project's file cannot say which files are written: use the command line", setting.Where))
 			}
+			if file.origin == fromProject {
+				setting.Values = besideProject(f.Name, setting)
+			}
 			setOrigin(f, file.origin)
 			return setFlag(f, setting.Where, setting.Values)
 		}
 	}
 	return nil
+}
+
+// besideProject are the values of a setting with its paths made to lead from the working directory, which may be any folder
+// below the project's file.
+func besideProject(flag string, setting config.Setting) []string {
+	resolve := func(name string) string {
+		if name == "" || name == "-" || filepath.IsAbs(name) {
+			return name
+		}
+		return path.Join(setting.Dir, name)
+	}
+	values := slices.Clone(setting.Values)
+	for i, value := range values {
+		switch flag {
+		case "cluster", "local-cluster", "hash-keys":
+			values[i] = resolve(value)
+		case "path-map":
+			if from, to, ok := strings.Cut(value, "="); ok {
+				values[i] = from + "=" + resolve(to)
+			}
+		}
+	}
+	return values
 }
 
 // namesFile tells whether values of --output say where to write: in a file that came with somebody's repository, they

@@ -65,7 +65,7 @@ func loadSimulated(cmd *cobra.Command, env *Env, o *simulateOptions, args []stri
 		out = append(out, found...)
 		for _, name := range names {
 			if name != file.Name {
-				followed[name] = true
+				followed[absolute(name)] = true
 			}
 		}
 	}
@@ -73,12 +73,14 @@ func loadSimulated(cmd *cobra.Command, env *Env, o *simulateOptions, args []stri
 		return nil, err
 	}
 	// A file that a bootstrap names was read with it, and with its cluster.
-	out = slices.DeleteFunc(out, func(r simulated) bool { return followed[r.File] && r.Bootstrap == nil })
+	out = slices.DeleteFunc(out, func(r simulated) bool {
+		return len(followed) > 0 && !r.Followed && (r.Cluster == nil || r.Cluster.FromFlag) && followed[absolute(r.File)]
+	})
 	return named(cmd, out, o.name, args)
 }
 
 func (v *validation) loadSimulated(ctx context.Context, file *input.File) (found []simulated, followed []string, err error) {
-	p, err := v.options.profile.with(v.project.For(file.Name), v.options.flags, v.flagRules)
+	p, err := v.profileOf(file.Name)
 	if err != nil {
 		return nil, nil, err
 	}

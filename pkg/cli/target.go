@@ -66,7 +66,7 @@ func (l *targetList) Append(s string) error {
 		if other.file == last.file && last.file == "" {
 			return fmt.Errorf("goes to standard output, as %q does: give one of them a file, FORMAT=FILE", other.format)
 		}
-		if other.file == last.file {
+		if absolute(other.file) == absolute(last.file) {
 			return fmt.Errorf("goes to the same file as %q", other.format)
 		}
 	}
@@ -157,11 +157,14 @@ func writeFile(t target, pending *[]*author.Pending, write func(io.Writer, strin
 	return write(f, t.format, o)
 }
 
-// simulatedFiles are the files of what is simulated.
+// simulatedFiles are the files of what is simulated, and of its clusters.
 func simulatedFiles(all []simulated) []string {
-	files := make([]string, len(all))
+	var files []string
 	for i := range all {
-		files[i] = all[i].File
+		files = append(files, all[i].File)
+		if c := all[i].Cluster; c != nil {
+			files = append(files, c.File)
+		}
 	}
 	return files
 }

@@ -111,31 +111,21 @@ func runValidate(cmd *cobra.Command, env *Env, o *validateOptions, args []string
 	case result.Files == 0 && result.Skipped == 0 && inputErr != nil:
 		return inputErr
 	}
-	if err := overInput(o.outputs, append(filesOf(result), args...)); err != nil {
+	if err := overInput(o.outputs, slices.Concat(result.Read, run.clusterFileNames(), args)); err != nil {
 		return err
 	}
+	run.noteUnmatched(result.Resources)
 	targets, none := o.outputs, foundNone(result)
 	if inputErr != nil || none != nil { // a report that lacks a file, or is about nothing, must not look whole later
 		targets = slices.DeleteFunc(slices.Clone(targets), func(t target) bool { return t.file != "" })
 	}
 	err = writeTargets(ctx, env, targets, result.Write, func(t target) render.Options {
-		return render.Options{Color: t.file == "" && useColor(cmd, env, env.Stdout), Version: env.Version.Number}
+		return render.Options{Color: t.file == "" && useColor(cmd, env, env.Stdout), Version: env.Version.Number, FailOn: o.failOn}
 	})
 	if err != nil {
 		return errors.Join(inputErr, err)
 	}
 	return errors.Join(inputErr, none, failOn(result, o.failOn))
-}
-
-// filesOf are the files of the resources.
-func filesOf(v *render.Validation) []string {
-	var files []string
-	for i := range v.Resources {
-		if name := v.Resources[i].File; len(files) == 0 || files[len(files)-1] != name {
-			files = append(files, name)
-		}
-	}
-	return files
 }
 
 // foundNone is the error of a run that found no assignment: it must not look like success. Findings that say why there

@@ -84,7 +84,7 @@ func inParallel(ctx context.Context, n int, f func(int)) {
 // judge reads and judges one of n files.
 func (v *validation) judge(ctx context.Context, file *input.File, n int) judgedFile {
 	out := judgedFile{file: file}
-	p, err := v.options.profile.with(v.project.For(file.Name), v.options.flags, v.flagRules)
+	p, err := v.profileOf(file.Name)
 	if err != nil {
 		out.err = err
 		return out
@@ -101,17 +101,11 @@ func (v *validation) judge(ctx context.Context, file *input.File, n int) judgedF
 	}
 	loaded := v.loaders.of(&p).Load(file.Name, data, file.Named)
 	out.skipped, out.followed = loaded.Skipped, loaded.Followed
-	v.surround(loaded.Resources, &p)
 	workers := 0
 	if n > 1 {
 		workers = 1 // the files are the unit of work
 	}
-	judging := v.judging(&p, workers)
-	out.report = validate.Run(loaded.Resources, judging)
-	out.report.Suppress(file.Name, slices.Concat(loaded.Docs, loaded.Embedded), judging)
-	for _, f := range loaded.FollowedDocs {
-		out.report.Suppress(f.Name, f.Docs, judging)
-	}
+	out.report = v.report(loaded, &p, workers)
 	if wantsLines(v.options.outputs) {
 		out.lines = lineIndex{}
 		out.lines.collect(file.Name, data, out.report.Findings)
@@ -122,6 +116,32 @@ func (v *validation) judge(ctx context.Context, file *input.File, n int) judgedF
 	return out
 }
 
+// profileOf is the profile of the run with the project's overrides for a file.
+func (v *validation) profileOf(name string) (profile, error) {
+	return v.options.profile.with(v.project.For(name), v.options.flags, v.flagRules)
+}
+
+// report judges a file that was read with a profile. The EDS files that it names reach the same client, so they share its
+// flags; levels of rules and ignore comments are their own.
+func (v *validation) report(f *eds.File, p *profile, workers int) validate.Report {
+	v.surround(f.Resources, p)
+	judging := v.judging(p, workers)
+	judging.FileLevels = map[string]map[string]diag.Severity{}
+	var followed []eds.FollowedFile // each once, though several clusters name it
+	for _, file := range f.FollowedDocs {
+		if _, seen := judging.FileLevels[file.Name]; !seen {
+			own, _ := v.profileOf(file.Name) // newValidation has tried all overrides
+			judging.FileLevels[file.Name], followed = own.rules, append(followed, file)
+		}
+	}
+	report := validate.Run(f.Resources, judging)
+	report.Suppress(f.Name, slices.Concat(f.Docs, f.Embedded), judging)
+	for _, file := range followed {
+		report.Suppress(file.Name, file.Docs, judging)
+	}
+	return report
+}
+
 func (v *validation) judging(p *profile, workers int) validate.Options {
 	return validate.Options{
 		Clients: p.clients(), Source: eds.Source(p.source), Origin: eds.Origin(p.origin), EnvoyVersion: p.minorVersion(),
@@ -129,16 +149,23 @@ func (v *validation) judging(p *profile, workers int) validate.Options {
 	}
 }
 
-// join puts the reports of files together. A file that a bootstrap names is judged with it, not once more alone.
+// join puts the reports of files together. A file that a bootstrap names is judged with it, not once more alone;
+// what several bootstraps find alike in it is said once.
 func (v *validation) join(judged []judgedFile) *render.Validation {
 	out := &render.Validation{Clients: v.options.profile.clients()}
 	followed := map[string]bool{}
 	for i := range judged {
 		for _, name := range judged[i].followed {
-			followed[name] = true
+			followed[absolute(name)] = true
 		}
 	}
-	lines := lineIndex{}
+	type alike struct {
+		fingerprint, message string
+		span                 diag.Span
+		severity             diag.Severity
+		clients              [len(diag.Clients)]diag.Outcome
+	}
+	said, lines := map[alike]bool{}, lineIndex{}
 	for i := range judged {
 		j := &judged[i]
 		switch {
@@ -149,16 +176,24 @@ func (v *validation) join(judged []judgedFile) *render.Validation {
 			continue
 		}
 		out.Files++
-		if followed[j.file.Name] && !slices.Contains(j.followed, j.file.Name) {
+		out.Read = append(append(out.Read, j.file.Name), j.followed...)
+		if len(followed) > 0 && len(j.followed) == 0 && followed[absolute(j.file.Name)] {
 			continue
 		}
-		for k := range j.report.Findings {
-			if f := &j.report.Findings[k]; f.ResourceIndex >= 0 {
+		for _, f := range j.report.Findings {
+			if f.File != j.file.Name {
+				k := alike{f.Fingerprint, f.Message, f.Span, f.Severity, f.Clients}
+				if said[k] {
+					continue
+				}
+				said[k] = true
+			}
+			if f.ResourceIndex >= 0 {
 				f.ResourceIndex += len(out.Resources)
 			}
+			out.Findings = append(out.Findings, f)
 		}
 		out.Resources = append(out.Resources, j.report.Resources...)
-		out.Findings = append(out.Findings, j.report.Findings...)
 		out.Ignored += j.report.Ignored
 		maps.Copy(lines, j.lines)
 	}

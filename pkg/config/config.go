@@ -39,6 +39,7 @@ type Override struct {
 type Setting struct {
 	Values []string // one, or the items of a repeatable flag
 	Where  string   // "file:line:column: name", for messages
+	Dir    string   // of the file as it was named, with slashes: what paths among the values are relative to
 }
 
 // Flag returns the setting for a flag.
@@ -101,7 +102,7 @@ func (f *File) match(globs []string, name string) bool {
 			if !strings.Contains(glob, "/") {
 				subject = path.Base(sub)
 			}
-			if doublestar.MatchUnvalidated(strings.TrimSuffix(glob, "/"), subject) {
+			if doublestar.MatchUnvalidated(strings.Trim(glob, "/"), subject) {
 				return true
 			}
 		}

@@ -41,7 +41,7 @@ overrides:
 		t.Errorf("exclude (-want +got):\n%s", diff)
 	}
 	output, ok := file.Flag("output")
-	if diff := cmp.Diff(Setting{Values: []string{"text", "json"}, Where: "c.yaml:9:5: output"}, output); diff != "" || !ok {
+	if diff := cmp.Diff(Setting{Values: []string{"text", "json"}, Where: "c.yaml:9:5: output", Dir: "."}, output); diff != "" || !ok {
 		t.Errorf("flag (-want +got):\n%s", diff)
 	}
 	if _, ok := file.Flag("fail-on"); ok {
@@ -49,7 +49,7 @@ overrides:
 	}
 	want := []Override{{
 		Paths: []string{"staging/"}, Rules: map[string]diag.Severity{"port-zero": diag.Error},
-		Flags: map[string]Setting{"client": {Values: []string{"all"}, Where: "c.yaml:14:21: client"}},
+		Flags: map[string]Setting{"client": {Values: []string{"all"}, Where: "c.yaml:14:21: client", Dir: "."}},
 	}}
 	if diff := cmp.Diff(want, file.All()); diff != "" {
 		t.Errorf("overrides (-want +got):\n%s", diff)

@@ -3,6 +3,7 @@ package config
 import (
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -170,7 +171,7 @@ func (p *parser) flags(n document.Node, known []string) map[string]Setting {
 			p.fail(key, "flag %q cannot be set here: %s", name, flagAdvice(name, known))
 			return
 		}
-		setting := Setting{Where: fmt.Sprintf("%s:%v: %s", p.name, value.Span().Start, name)}
+		setting := Setting{Where: fmt.Sprintf("%s:%v: %s", p.name, value.Span().Start, name), Dir: filepath.ToSlash(filepath.Dir(p.name))}
 		nodes := []document.Node{value}
 		if value.Target().Kind() == document.Sequence {
 			nodes = p.items(value)

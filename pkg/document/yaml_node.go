@@ -5,6 +5,7 @@ func (p *yamlParser) node() (uint32, bool) {
 	if p.depth++; p.depth >= maxYAMLDepth {
 		if !p.failed() {
 			p.setError(p.scan.mark(), "bad file", "nesting-too-deep")
+			p.err.Message = "lists and mappings are nested too deeply"
 		}
 		return 0, false
 	}

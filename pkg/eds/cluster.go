@@ -2,7 +2,9 @@ package eds
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
+	"io/fs"
 	"slices"
 	"strings"
 
@@ -67,12 +69,13 @@ func (r *reader) clusterAlone(c *Cluster, p placement) {
 	res.Problems = append(res.Problems, p.problems...)
 	res.Unreadable = c.Unreadable || hasHard(p.problems) || hasHard(r.around)
 	if path, at := edsPath(c.Message); path != "" && r.opts.ReadFile != nil {
-		if r.follow(path, c, p) {
+		why := r.follow(path, c, p)
+		if why == "" {
 			return
 		}
 		problem := diag.Problem{
 			Rule: "eds-path-not-found", Path: append(diag.Path{{Name: "cluster"}}, at...),
-			Message: fmt.Sprintf("the EDS file %q was not found: neither as written nor beside the bootstrap", path),
+			Message: fmt.Sprintf("the EDS file %q %s", path, why),
 			Hint:    "if Envoy sees it elsewhere, say where with --path-map FROM=TO",
 		}
 		problem.Span = c.span(at)
@@ -105,11 +108,18 @@ func edsPath(c *clusterv3.Cluster) (string, diag.Path) {
 	return "", nil
 }
 
-// follow reads the EDS file of a cluster; its resources get the cluster and the bootstrap as their context.
-func (r *reader) follow(path string, c *Cluster, p placement) bool {
+// follow reads the EDS file of a cluster; its resources get the cluster and the bootstrap as their context. It
+// says why there are none, if so.
+func (r *reader) follow(path string, c *Cluster, p placement) (why string) {
 	name, src, err := r.opts.ReadFile(r.name, path)
-	if err != nil {
-		return false
+	switch {
+	case err == nil:
+	case !errors.Is(err, fs.ErrNotExist):
+		return "cannot be read: " + err.Error()
+	case name != path:
+		return fmt.Sprintf("was not found at %q, where --path-map leads", name)
+	default:
+		return "was not found: neither as written nor beside the bootstrap"
 	}
 	r.file.Followed = append(r.file.Followed, name)
 	opts := r.opts
@@ -127,7 +137,10 @@ func (r *reader) follow(path string, c *Cluster, p placement) bool {
 		r.add(res)
 	}
 	r.file.FollowedDocs = append(r.file.FollowedDocs, FollowedFile{Name: name, Source: src, Docs: sub.file.Docs})
-	return len(sub.file.Resources) > 0
+	if len(sub.file.Resources) == 0 {
+		return "holds no ClusterLoadAssignment"
+	}
+	return ""
 }
 
 // followed gives a resource of an EDS file the cluster that names the file, and the bootstrap.
@@ -226,7 +239,7 @@ func (r *reader) noCluster(b *Bootstrap, lost bool) {
 	if len(b.Clusters) > 0 {
 		return
 	}
-	if r.opts.Shape == ShapeBootstrap || (r.named || lost) && slices.ContainsFunc(r.around, refusesBootstrap) {
+	if r.opts.Shape == ShapeBootstrap || (r.named || lost) && slices.ContainsFunc(r.around, refusesBootstrap) || lost && hasRule(r.around, "duplicate-key") {
 		res := r.newResource(ShapeBootstrap)
 		res.Absent, res.Bootstrap, res.Unreadable = true, b, hasHard(r.around)
 		r.add(res)

@@ -2,7 +2,6 @@ package eds
 
 import (
 	"bytes"
-	"fmt"
 	"regexp"
 	"strings"
 	"sync"
@@ -135,60 +134,6 @@ func isBinary(head []byte) bool {
 	return bad > 0 && bad*200 > size
 }
 
-var templateMarks = []struct {
-	re     func() *regexp.Regexp
-	engine string
-}{
-	{pattern(`\{%-?\s*\w`), "Jinja"},
-	{pattern(`\{\{[-#/^>]?\s*(\.|\$|range|if|with|end|include|template|define|toYaml|tpl|printf|index)`), "Go or Helm"},
-	{pattern(`\{\{[{&#/^>!]?-?\s*["\w.$]`), "Mustache or Jinja"},
-	{pattern(`<%[=-]?\s`), "ERB"},
-	{pattern(`\$\{[\w.:?-]+[^}\n]*\}`), "shell or Terraform"},
-}
-
-// template looks for the first mark of a template that is not yet rendered, outside comments.
-func (r *reader) template() (p diag.Problem, start, end int, ok bool) {
-	if !bytes.Contains(r.src, []byte("{{")) && !bytes.Contains(r.src, []byte("{%")) && !bytes.Contains(r.src, []byte("${")) && !bytes.Contains(r.src, []byte("<%")) {
-		return diag.Problem{}, 0, 0, false
-	}
-	engine := ""
-	start = -1
-	for _, t := range templateMarks {
-		for _, m := range t.re().FindAllIndex(r.src, -1) {
-			length := closingMark(r.src[m[0]:])
-			if length == 0 || inComment(r.src, m[0]) {
-				continue
-			}
-			if start < 0 || m[0] < start {
-				start, end, engine = m[0], m[0]+length, t.engine
-			}
-			break
-		}
-	}
-	if start < 0 {
-		return diag.Problem{}, 0, 0, false
-	}
-	return diag.Problem{
-		Rule:    "template-unrendered",
-		Span:    r.spanOf(start, end),
-		Message: fmt.Sprintf("the file is a template (%s) that has not been rendered: %s", engine, r.src[start:end]),
-		Hint:    "render it first and validate the result",
-	}, start, end, true
-}
-
-// closingMark is the length of the template expression at the beginning of text, 0 when it does not end in its line.
-func closingMark(text []byte) int {
-	line, _, _ := bytes.Cut(text, []byte("\n"))
-	for open, end := range map[string]string{"{{": "}}", "{%": "%}", "${": "}", "<%": "%>"} {
-		if bytes.HasPrefix(line, []byte(open)) {
-			if i := bytes.Index(line, []byte(end)); i >= 0 {
-				return i + len(end)
-			}
-		}
-	}
-	return 0
-}
-
 // spanOf is where a range of the reader's text stands in the file.
 func (r *reader) spanOf(start, end int) diag.Span {
 	if r.host.IsValid() {
@@ -205,10 +150,4 @@ func spanOf(src []byte, start, end int) diag.Span {
 		return diag.Position{Line: line, Column: 1 + utf8.RuneCount(before[bytes.LastIndexByte(before, '\n')+1:])}
 	}
 	return diag.Span{Start: at(start), End: at(end)}
-}
-
-// inComment tells whether an offset is behind a # that begins a comment in its line.
-func inComment(src []byte, at int) bool {
-	line := src[bytes.LastIndexByte(src[:at], '\n')+1 : at]
-	return bytes.HasPrefix(bytes.TrimLeft(line, " \t"), []byte("#")) || bytes.Contains(line, []byte(" #"))
 }

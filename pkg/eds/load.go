@@ -36,6 +36,7 @@ type Options struct {
 	EnvoyVersion int        // minor version, default 40
 	Limits       document.Limits
 	// ReadFile reads an EDS file that a bootstrap names and returns the name to show for it; nil: none is followed.
+	// With fs.ErrNotExist the name is the path, unless that was mapped to another place.
 	ReadFile func(bootstrap, path string) (name string, src []byte, err error)
 }
 
@@ -257,7 +258,7 @@ func (r *reader) syntax(err error, format Format) {
 	if !errors.As(err, &se) {
 		se = &document.SyntaxError{Message: err.Error()}
 	}
-	if t, _, _, ok := r.template(); ok {
+	if t, _, _, ok := r.template(); ok && r.brokenByTemplate(se.Span.Start.Line) {
 		t.Envoy = diag.Override{Stage: "00b-syntax", Message: r.syntaxText(se, format)}
 		r.broken(t)
 		return

@@ -138,6 +138,20 @@ func nearlyBootstrap(n document.Node) bool {
 	return false
 }
 
+// nearlyResponse tells whether a document is a response whose resources are misspelt.
+func nearlyResponse(n document.Node) bool {
+	if !isMapping(n) {
+		return false
+	}
+	for k := n.Target().First(); k.IsValid(); k = k.Next().Next() {
+		if text, _ := keyText(k); isSequence(k.Next()) && hasKnownType(k.Next().Target().First()) {
+			_, near := diag.Nearest(text, []string{"resources"})
+			return near
+		}
+	}
+	return false
+}
+
 // letters are those of a key, in lower case.
 func letters(key string) string {
 	return strings.Map(func(c rune) rune {

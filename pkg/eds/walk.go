@@ -13,10 +13,16 @@ const maxEmbedding = 3
 // documents reads the documents of a text. broken: it goes on with something that is none.
 func (r *reader) documents(docs []*document.Document, broken bool) (first Shape) {
 	r.file.Docs = append(r.file.Docs, docs...)
-	if len(docs) == 0 || !docs[0].Root.IsValid() || isScalarRoot(docs[0].Root) {
-		r.noMapping(docs)
-	}
 	first = r.firstShape(docs, broken)
+	own := first // of the first document
+	if len(docs) == 0 || !docs[0].Root.IsValid() || isScalarRoot(docs[0].Root) {
+		if first == noShape {
+			first = r.laterShape(docs)
+		}
+		if r.named && r.depth == 0 || first != own { // it is meant as an Envoy file
+			r.noMapping(docs)
+		}
+	}
 	for i, doc := range docs {
 		if !doc.Root.IsValid() {
 			continue
@@ -24,7 +30,7 @@ func (r *reader) documents(docs []*document.Document, broken bool) (first Shape)
 		before := len(r.file.Resources)
 		outer := r.around
 		if i == 0 {
-			r.document(doc, first)
+			r.document(doc, own)
 		} else if r.document(doc, r.shapeOf(doc)); first.readByEnvoy() && doc.Format == document.YAML {
 			r.laterDocument(doc, before)
 		}
@@ -45,13 +51,21 @@ func (r *reader) firstShape(docs []*document.Document, broken bool) Shape {
 	if first != noShape || docs[0].Format != document.YAML || !isMapping(root) {
 		return first
 	}
-	for _, doc := range docs[1:] {
-		if shape := r.shapeOf(doc); doc.Root.IsValid() && shape.readByEnvoy() {
-			return shape
-		}
+	if shape := r.laterShape(docs); shape != noShape {
+		return shape
 	}
 	if broken && (r.rootMessage() == bootstrapMessage || onlyKeys(root, BootstrapFields()...)) {
 		return ShapeBootstrap
+	}
+	return noShape
+}
+
+// laterShape is the first shape that Envoy reads among the YAML documents after the first.
+func (r *reader) laterShape(docs []*document.Document) Shape {
+	for i, doc := range docs {
+		if shape := r.shapeOf(doc); i > 0 && doc.Format == document.YAML && doc.Root.IsValid() && shape.readByEnvoy() {
+			return shape
+		}
 	}
 	return noShape
 }
@@ -109,12 +123,9 @@ func (r *reader) tail(p diag.Problem) {
 
 func isScalarRoot(n document.Node) bool { return n.Target().Kind() == document.Scalar }
 
-// noMapping reports a file that is empty or a bare scalar, if it is meant as an Envoy file.
+// noMapping reports a file that is empty or a bare scalar.
 func (r *reader) noMapping(docs []*document.Document) {
 	isJSON := len(docs) > 0 && docs[0].Format == document.JSON || r.suffix != "" && envoyParser(r.suffix) == JSON
-	if !r.named || r.depth > 0 {
-		return
-	}
 	p := diag.Problem{Rule: "yaml-document", Message: "the document is no mapping"}
 	if len(docs) == 0 || !docs[0].Root.IsValid() || look(docs[0].Root).kind == jsonNull {
 		p.Message = "the document is empty"
@@ -141,7 +152,10 @@ func (r *reader) noMapping(docs []*document.Document) {
 func (r *reader) shapeOf(doc *document.Document) Shape {
 	shape := r.opts.Shape
 	if shape == "" || r.depth > 0 {
-		shape = recognise(doc.Root)
+		shape = r.rootShape(doc.Root)
+	}
+	if shape == noShape && nearlyResponse(doc.Root) {
+		return ShapeResponse
 	}
 	if shape == noShape && r.opts.Source == FromFile && r.named && r.depth == 0 && !r.isMarked() {
 		return ShapeResponse // said to be an EDS file
@@ -187,7 +201,7 @@ func (r *reader) shape(n document.Node, shape Shape) {
 		r.configDump(n)
 	case ShapeList:
 		for _, item := range items(n) {
-			if s := recognise(item); s != noShape && s != ShapeEmbedded {
+			if s := r.rootShape(item); s != noShape && s != ShapeEmbedded {
 				r.shape(item, s)
 			} else {
 				r.search(item, 1)
@@ -211,24 +225,26 @@ func (r *reader) add(res *Resource) { r.file.Resources = append(r.file.Resources
 
 // search looks for assignments anywhere in a tree of another kind: a Kubernetes object, a dump of a control plane.
 func (r *reader) search(n document.Node, depth int) {
-	if depth > 64 {
+	if depth > 64 || isFragment(n) {
 		return
 	}
 	n = n.Target()
 	switch n.Kind() {
 	case document.Mapping:
-		if s := recognise(n); depth > 0 && s != noShape && s != ShapeEmbedded {
+		if s := evidentShape(n); depth > 0 && s != noShape && s != ShapeEmbedded {
 			r.shape(n, s)
 			return
 		}
+		var texts []embeddedText
 		for k := n.First(); k.IsValid(); k = k.Next().Next() {
 			key, _ := keyText(k)
-			if v := k.Next().Target(); v.Kind() == document.Scalar {
-				r.embedded(key, v)
-			} else {
+			if v := k.Next().Target(); v.Kind() != document.Scalar {
 				r.search(v, depth+1)
+			} else if found := r.embedded(key, v); len(found) > 0 {
+				texts = append(texts, embeddedText{key, found})
 			}
 		}
+		r.followSiblings(texts)
 	case document.Sequence:
 		for c := n.First(); c.IsValid(); c = c.Next() {
 			if v := c.Target(); v.Kind() == document.Scalar {
@@ -288,85 +304,4 @@ func (s *scanner) walk(n document.Node, depth int) {
 			s.d.checkTypeURL(url, at)
 		}
 	}
-}
-
-// markTemplate adds the finding about a template to the resources in whose text one of its marks stands.
-func (r *reader) markTemplate(docs []*document.Document) {
-	if r.depth > 0 || len(r.file.Resources) == 0 {
-		return
-	}
-	t, start, end, ok := r.template()
-	if !ok || !inOneValue(docs, start, end) {
-		return
-	}
-	for _, res := range r.file.Resources {
-		if hasRule(res.Problems, "template-unrendered") {
-			return
-		}
-	}
-	for _, res := range r.file.Resources {
-		hard := firstHard(res)
-		if hard == nil && !within(res.Node, start) && (res.Cluster == nil || !within(res.Cluster.Node, start)) {
-			continue
-		}
-		p := t
-		if hard != nil {
-			p.Envoy = diag.Override{Stage: hard.Envoy.Stage, Message: hard.Envoy.Message}
-		} else {
-			none := diag.Warn
-			p.Envoy = diag.Override{Effect: &none, Stage: "-"}
-		}
-		res.Problems = append([]diag.Problem{p}, res.Problems...)
-	}
-}
-
-// inOneValue tells whether the text of a template is no accident of quotes and brackets that stand side by side: it is
-// inside one scalar, or in what yaml-cpp takes for a mapping in a mapping.
-func inOneValue(docs []*document.Document, start, end int) bool {
-	for _, d := range docs {
-		if from, to := d.Offsets(); from <= start && start < to {
-			n := d.NodeAt(start)
-			_, stop := n.Offsets()
-			return n.Kind() != document.Scalar || end <= stop
-		}
-	}
-	return true
-}
-
-func hasRule(ps []diag.Problem, rule string) bool {
-	for _, p := range ps {
-		if p.Rule == rule {
-			return true
-		}
-	}
-	return false
-}
-
-// firstHard is the first problem for which Envoy cannot read the text.
-func firstHard(res *Resource) *diag.Problem {
-	if !res.Unreadable {
-		return nil
-	}
-	lists := [][]diag.Problem{res.Around, res.Problems}
-	if res.Cluster != nil {
-		lists = append(lists, res.Cluster.Problems)
-	}
-	for _, ps := range lists {
-		for i, p := range ps {
-			switch p.Rule {
-			case "value-type", "yaml-scalar-type", "yaml-document", "syntax", "oneof-set-twice", "any-type-missing", "any-type-unknown":
-				return &ps[i]
-			}
-		}
-	}
-	return nil
-}
-
-// within tells whether an offset is inside a node.
-func within(n document.Node, offset int) bool {
-	if !n.IsValid() {
-		return false
-	}
-	start, end := n.Offsets()
-	return start <= offset && offset < end
 }

@@ -15,6 +15,7 @@ import (
 type Validation struct {
 	validate.Report
 	Files   int           // that were read
+	Read    []string      // their names, and those of the EDS files that they name
 	Skipped int           // files of directories that hold no assignment
 	Clients []diag.Client // whose verdicts count
 	// Line returns the text of a line of a file, without its end; false when it is not known. It may be nil.
@@ -35,6 +36,7 @@ type Options struct {
 	// Terminal: the output is a terminal, which shows bars and charts.
 	Terminal bool
 	Version  string // of edsctl, for formats that name the tool
+	FailOn   string // the value of --fail-on, for formats that tell failures
 }
 
 type validationFormat struct {

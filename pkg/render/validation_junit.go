@@ -41,9 +41,13 @@ type junitFailure struct {
 	Text    string `xml:",chardata"`
 }
 
-// validationJUnit writes a test suite a file and a test case an assignment. Errors are its failures; weaker findings
-// stand in its output.
-func validationJUnit(w io.Writer, v *Validation, _ Options) error {
+// validationJUnit writes a test suite a file and a test case an assignment. Errors, and what else fails the run, are its
+// failures; weaker findings stand in its output.
+func validationJUnit(w io.Writer, v *Validation, o Options) error {
+	failing := diag.Error
+	if least, err := diag.ParseSeverity(o.FailOn); err == nil {
+		failing = least
+	}
 	doc := junitSuites{Name: "edsctl validate"}
 	at := map[string]int{} // suite of a file
 	suite := func(file string) *junitSuite {
@@ -73,12 +77,12 @@ func validationJUnit(w io.Writer, v *Validation, _ Options) error {
 		r := &v.Resources[i]
 		name := r.Name
 		if name == "" {
-			name = "(no assignment)"
+			name = "(" + label(r) + ")"
 		}
-		suite(r.File).add(junitCase{Name: name, ClassName: r.File, File: r.File, Line: r.Start.Line}, byResource[i])
+		suite(r.File).add(junitCase{Name: name, ClassName: r.File, File: r.File, Line: r.Start.Line}, byResource[i], failing)
 	}
 	for _, file := range files {
-		suite(file).add(junitCase{Name: "(file)", ClassName: file, File: file}, ofFile[file])
+		suite(file).add(junitCase{Name: "(file)", ClassName: file, File: file}, ofFile[file], failing)
 	}
 	for i := range doc.Suites {
 		doc.Tests += doc.Suites[i].Tests
@@ -87,10 +91,10 @@ func validationJUnit(w io.Writer, v *Validation, _ Options) error {
 	return writeXML(w, doc)
 }
 
-func (s *junitSuite) add(c junitCase, findings []*diag.Finding) {
+func (s *junitSuite) add(c junitCase, findings []*diag.Finding, failing diag.Severity) {
 	var rest []string
 	for _, f := range findings {
-		if f.Severity == diag.Error {
+		if f.Severity >= failing {
 			c.Failures = append(c.Failures, junitFailure{
 				Message: xmlText(f.Message), Type: f.Rule,
 				Text: xmlText(place(f.File, f.Span.Start) + "\n" + details(f)),

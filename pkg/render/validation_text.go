@@ -126,8 +126,11 @@ func (t *textWriter) verdictText(client diag.Client, v diag.Verdict) string {
 
 // label names a resource in text.
 func label(r *validate.Resource) string {
-	if r.Name == "" {
+	switch {
+	case r.Name == "" && r.Absent:
 		return "no assignment"
+	case r.Name == "":
+		return "assignment without a name"
 	}
 	return "assignment " + strconv.Quote(shortened(r.Name, maxName))
 }
@@ -142,7 +145,11 @@ func (t *textWriter) summary() {
 		}
 		t.printf(", ")
 	}
-	t.printf("%s", plural(v.countResources(), "assignment"))
+	assignments := v.countResources()
+	t.printf("%s", plural(assignments, "assignment"))
+	if others := len(v.Resources) - assignments; others > 0 && assignments > 0 { // clusters and files, which have verdicts too
+		t.printf(" (and %d judged without one)", others)
+	}
 	for _, client := range v.Clients {
 		t.printf("; %s: %s", client, t.tally(client))
 	}

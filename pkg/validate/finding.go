@@ -16,7 +16,8 @@ func finding(c *lint.Context, r *ruled, o Options, grpcApplies bool, finder *eds
 	if !grpcApplies && (!r.rule.Departs || r.grpcAlone()) && envoy == diag.None && grpc != diag.None {
 		return found{}, false
 	}
-	severity, set := o.RuleLevels[r.Rule]
+	file := fileOf(c, r.Path)
+	severity, set := o.level(file, r.Rule)
 	if !set {
 		severity = severityOf(c, r, o.Clients)
 	}
@@ -24,10 +25,9 @@ func finding(c *lint.Context, r *ruled, o Options, grpcApplies bool, finder *eds
 		return found{}, false
 	}
 	f := diag.Finding{
-		Rule: r.Rule, Severity: severity, Span: r.Span, Resource: c.Resource.Name,
+		Rule: r.Rule, Severity: severity, File: file, Span: r.Span, Resource: c.Resource.Name,
 		Path: r.Path, Message: r.Message, Hint: r.Hint, Clients: r.outcomes,
 	}
-	f.File = fileOf(c, f.Path)
 	if !f.Span.IsKnown() && f.Path != nil {
 		f.Span = finder.Span(f.Path)
 	}
@@ -67,7 +67,7 @@ func severityFor(c *lint.Context, r *ruled, client diag.Client) diag.Severity {
 	advice := !slices.ContainsFunc(r.outcomes[:], func(o diag.Outcome) bool { return o.Effect != diag.None })
 	silenced := advice && r.rule.Effects[diag.Envoy].Strongest() != diag.None && c.UnknownFields == "ignore"
 	switch {
-	case effect >= diag.Reject:
+	case effect >= diag.Reject, r.unreadable(c):
 		return diag.Error
 	case r.rule.Departs && !silenced && (client == diag.Envoy && !r.grpcAlone() || advice):
 		return r.rule.Severity
@@ -75,6 +75,13 @@ func severityFor(c *lint.Context, r *ruled, client diag.Client) diag.Severity {
 		return diag.Warning
 	}
 	return diag.Info
+}
+
+// unreadable tells whether a problem is why the text cannot be read (envoy-eds-rules.md 0.5: stage 04 or before). gRPC has
+// no verdict then, which must not pass for a good one.
+func (r *ruled) unreadable(c *lint.Context) bool {
+	envoy := r.outcomes[diag.Envoy]
+	return c.Resource.Unreadable && envoy.Effect >= diag.Reject && envoy.Stage < "05"
 }
 
 // grpcAlone tells whether a problem of a rule that holds for both clients is one for gRPC alone this time.

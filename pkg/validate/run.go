@@ -28,6 +28,19 @@ type Options struct {
 	Getenv        func(string) string      // gRPC's environment variables; nil: none is set
 	Cluster       *eds.Cluster             // stands for the cluster around every resource (--cluster)
 	Workers       int                      // resources judged at a time; 0: as many as there are processors
+
+	// FileLevels take the place of RuleLevels for the findings in some files, by their names.
+	FileLevels map[string]map[string]diag.Severity
+}
+
+// level is the severity that was set for a rule in a file.
+func (o *Options) level(file, rule string) (severity diag.Severity, set bool) {
+	levels, ok := o.FileLevels[file]
+	if !ok {
+		levels = o.RuleLevels
+	}
+	severity, set = levels[rule]
+	return severity, set
 }
 
 // Run judges resources. The order of the report does not depend on the number of workers.
@@ -92,21 +105,30 @@ func once(all []found) []diag.Finding {
 	return findings
 }
 
-// templates leaves of a file that is a template the one finding that says so: the others only follow from it.
+// templates leaves of a file that is a template the one finding that says so: the others only follow from it. Where that
+// finding is no error, the errors of resources in which no placeholder is at fault stay: rendering will not mend them, and
+// the run must not pass.
 func templates(all []diag.Finding) []diag.Finding {
 	const rule = "template-unrendered"
 	first := map[string]int{}
 	for i, f := range all {
-		if _, seen := first[f.File]; f.Rule == rule && !seen {
+		if at, seen := first[f.File]; f.Rule == rule && (!seen || f.Severity > all[at].Severity) {
 			first[f.File] = i
 		}
 	}
 	if len(first) == 0 {
 		return all
 	}
+	atFault := map[int]bool{} // by resource
+	for _, f := range all {
+		if f.Severity == diag.Error && eds.HasPlaceholder(f.Message) {
+			atFault[f.ResourceIndex] = true
+		}
+	}
 	var out []diag.Finding
 	for i, f := range all {
-		if at, isTemplate := first[f.File]; !isTemplate || at == i {
+		at, isTemplate := first[f.File]
+		if !isTemplate || at == i || all[at].Severity < diag.Error && f.Severity == diag.Error && !atFault[f.ResourceIndex] {
 			out = append(out, f)
 		}
 	}

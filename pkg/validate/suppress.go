@@ -79,10 +79,10 @@ func (r *Report) Suppress(file string, docs []*document.Document, o Options) {
 // finding is what is said about an id that takes nothing out. A rule that is off cannot be found, so nothing is said.
 func (ig *ignore) finding(file string, o Options) (diag.Finding, bool) {
 	severity := lint.Lookup(unusedIgnore).Severity
-	if level, ok := o.RuleLevels[unusedIgnore]; ok {
+	if level, ok := o.level(file, unusedIgnore); ok {
 		severity = level
 	}
-	off, isSet := o.RuleLevels[ig.rule]
+	off, isSet := o.level(file, ig.rule)
 	if !ig.unused || severity == diag.Off || isSet && off == diag.Off {
 		return diag.Finding{}, false
 	}

@@ -1,0 +1,85 @@
+package eds
+
+import (
+	"slices"
+	"strings"
+
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
+
+	"github.com/edsctl/edsctl/pkg/document"
+)
+
+// evidentShape is the shape of a node of which nobody said that it is Envoy's: a file in a directory, a part of another
+// document. One key is not enough there: Helm has `resources`, Cassandra and Envoy's own gRPC services `cluster_name`, an
+// Ansible play `name` and `hosts`.
+func evidentShape(n document.Node) Shape {
+	shape := recognise(n)
+	evident := true
+	switch {
+	case hasKnownType(n):
+	case shape == ShapeResponse:
+		evident = has(n, "type_url", "nonce") || has(n, "version_info") && has(n, "resources") ||
+			slices.ContainsFunc(items(child(n, "resources")), evidentResource)
+	case shape == ShapeResource:
+		evident = evidentResource(child(n, "resource"))
+	case shape == ShapeAssignment:
+		evident = evidentAssignment(n)
+	case shape == ShapeCluster:
+		evident = evidentCluster(n)
+	}
+	if !evident {
+		return noShape
+	}
+	return shape
+}
+
+// rootShape is the shape of a whole document, or of an item of a document that is a list. What the user names is taken
+// for Envoy's, however little of it is right; so is an assignment that is only its name, and an empty response.
+func (r *reader) rootShape(n document.Node) Shape {
+	resources := child(n, "resources")
+	isEmpty := isMapping(n) && (onlyKeys(n, "cluster_name") || onlyKeys(n, "resources") && isSequence(resources) && !resources.Target().First().IsValid())
+	if isEmpty || r.named && r.depth == 0 {
+		return recognise(n)
+	}
+	return evidentShape(n)
+}
+
+// hasKnownType tells whether a message says by its @type which shape it is.
+func hasKnownType(n document.Node) bool {
+	url, _, ok := typeURL(n)
+	return ok && recogniseURL(url) != noShape
+}
+
+func evidentResource(n document.Node) bool {
+	return has(n, "@type", "type_url", "cluster_name") || isMapping(n) && evidentShape(n) != noShape
+}
+
+// evidentAssignment looks for localities under any key, so that a misspelt `endpoints` is still reported.
+func evidentAssignment(n document.Node) bool {
+	if has(n, "lb_endpoints", "named_endpoints") || has(n, "cluster_name") && (has(n, "endpoints") || isMapping(child(n, "policy"))) {
+		return true
+	}
+	isPart := func(part document.Node) bool {
+		return has(part, "lb_endpoints", "locality", "load_balancing_weight", "leds_cluster_locality_config",
+			"drop_overloads", "overprovisioning_factor", "endpoint_stale_after", "weighted_priority_health", "disable_overprovisioning")
+	}
+	for k := n.Target().First(); k.IsValid(); k = k.Next().Next() {
+		if slices.ContainsFunc(items(k.Next()), isPart) {
+			return true
+		}
+	}
+	return false
+}
+
+func evidentCluster(n document.Node) bool {
+	_, hasType := clusterv3.Cluster_DiscoveryType_value[strings.ToUpper(textOf(n, "type"))]
+	return hasType || has(n, "load_assignment", "lb_policy", "eds_cluster_config", "dns_lookup_family") ||
+		has(child(n, "cluster_type"), "name", "typed_config") || has(child(n, "load_balancing_policy"), "policies") ||
+		slices.ContainsFunc(items(child(n, "hosts")), func(host document.Node) bool { return has(host, "socket_address", "pipe") })
+}
+
+// isFragment tells whether a mapping is a patch of Istio's EnvoyFilter that is merged into a cluster which is not at hand:
+// what its value lacks, such as a name and a type, says nothing of the result.
+func isFragment(n document.Node) bool {
+	return textOf(n, "operation") == "MERGE" && has(n, "value") && !has(child(n, "value"), "name")
+}
