@@ -90,7 +90,7 @@ func run(ctx context.Context, o options) (missed int, err error) {
 			fmt.Fprintf(w, "%s\t-\t-\t-\t%.1f\tskipped: no Envoy\n", r.name, r.bar)
 			continue
 		}
-		a, b, err := compare(ctx, r.runs, r.edsctl, r.baseline)
+		a, b, err := compare(ctx, o.runs, r.edsctl, r.baseline)
 		if err != nil {
 			return 0, errors.Join(err, w.Flush())
 		}
@@ -100,6 +100,7 @@ func run(ctx context.Context, o options) (missed int, err error) {
 		}
 	}
 	for _, measure := range []func() (int, error){
+		func() (int, error) { return startUp(ctx, w, o, programs) },
 		func() (int, error) { return library(w, o, in) },
 		func() (int, error) { return live(ctx, w, o, programs) },
 	} {
@@ -117,7 +118,6 @@ type row struct {
 	name             string
 	edsctl, baseline command
 	bar, memoryBar   float64 // the largest ratios that pass; no memoryBar: memory is not looked at
-	runs             int
 }
 
 func rows(o options, p programs, in inputs) []row {
@@ -127,12 +127,11 @@ func rows(o options, p programs, in inputs) []row {
 	}
 	validate := func(path string) command { return command{p.edsctl, "validate", "--color", "never", path} }
 	return []row{
-		{"100,000 endpoints in YAML, against yaml/v4's Node", validate(in.yaml), command{p.baseline, "yaml", in.yaml}, 1.5, 1.6, o.runs},
-		{"100,000 endpoints in JSON, against protojson", validate(in.json), command{p.baseline, "json", in.json}, 1.3, 0, o.runs},
-		{"100,000 endpoints in a bootstrap, against envoy --mode validate", validate(in.bootstrap), envoy, 0.5, 0, o.runs},
-		{"10,000 files of 1 to 4 KB, against reading and parsing them", validate(in.files), command{p.baseline, "files", in.files}, 1.6, 0, o.runs},
-		{"edit of one endpoint in 100,000, against parsing the file twice", command{p.edsctl, "edit", in.edited, "scale-weights", "address=10.0.200.7", "2"}, command{p.baseline, "yaml-twice", in.yaml}, 1.3, 0, o.runs},
-		{"start-up, against linking endpoint/v3, grpc and cobra", command{p.edsctl, "version"}, command{p.startup}, 1.6, 0, 10 * o.runs},
+		{"100,000 endpoints in YAML, against yaml/v4's Node", validate(in.yaml), command{p.baseline, "yaml", in.yaml}, 1.5, 1.6},
+		{"100,000 endpoints in JSON, against protojson", validate(in.json), command{p.baseline, "json", in.json}, 1.3, 0},
+		{"100,000 endpoints in a bootstrap, against envoy --mode validate", validate(in.bootstrap), envoy, 0.5, 0},
+		{"10,000 files of 1 to 4 KB, against reading and parsing them", validate(in.files), command{p.baseline, "files", in.files}, 1.6, 0},
+		{"edit of one endpoint in 100,000, against parsing the file twice", command{p.edsctl, "edit", in.edited, "scale-weights", "address=10.0.200.7", "2"}, command{p.baseline, "yaml-twice", in.yaml}, 1.3, 0},
 	}
 }
 
@@ -157,11 +156,15 @@ func inputsIn(ctx context.Context, generate, dir string) (inputs, error) {
 	if _, err := (command{generate, dir}).run(ctx); err != nil {
 		return in, err
 	}
-	data, err := os.ReadFile(in.yaml)
+	return in, copyFile(in.edited, in.yaml, 0o600)
+}
+
+func copyFile(to, from string, mode os.FileMode) error {
+	data, err := os.ReadFile(from)
 	if err != nil {
-		return in, err
+		return err
 	}
-	return in, os.WriteFile(in.edited, data, 0o600)
+	return os.WriteFile(to, data, mode)
 }
 
 // programs are the paths of what is run.
