@@ -90,10 +90,7 @@ func (f *Fixed) candidates(want func(p diag.Problem) bool) []candidate {
 	}
 	seen := map[AppliedFix]bool{}
 	clusters := map[*eds.Cluster]bool{}
-	for _, res := range f.File.Resources {
-		if res.Followed {
-			continue
-		}
+	for _, res := range f.File.Own() {
 		fx := newFixer(f.File, res)
 		problems, own := res.Problems, len(res.Problems)
 		if c := res.Cluster; c != nil && !c.FromFlag && !clusters[c] {
@@ -167,7 +164,7 @@ func problemCounts(f *eds.File) map[string]int {
 		}
 	}
 	clusters := map[*eds.Cluster]bool{}
-	for _, r := range f.Resources {
+	for _, r := range f.Own() {
 		count(r.Problems)
 		count(r.Around)
 		if r.Cluster != nil && !clusters[r.Cluster] {

@@ -114,7 +114,7 @@ func (f formatter) pass(data []byte, file *eds.File, load Load, which []int) ([]
 // problemRules lists the rules of what the decoder found in a file, sorted.
 func problemRules(f *eds.File) []string {
 	var out []string
-	for _, r := range f.Resources {
+	for _, r := range f.Own() {
 		for _, p := range r.Problems {
 			out = append(out, p.Rule)
 		}

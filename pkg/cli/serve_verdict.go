@@ -37,7 +37,7 @@ func (s *serveSource) lacking(r *eds.Resource) lack {
 	if r.Followed {
 		// The bootstrap around it has a verdict of its own, which says nothing of the file.
 		alone := *r
-		alone.Cluster, alone.Bootstrap = nil, nil
+		alone.Cluster, alone.Bootstrap, alone.NamedBy = nil, nil, nil
 		file, why := s.verdict(&alone)
 		return lack{file, why, name}
 	}

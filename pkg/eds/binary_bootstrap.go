@@ -40,9 +40,7 @@ func (r *reader) damagedBootstrap(before int) {
 		r.add(res)
 	}
 	for _, res := range r.file.Resources[before:] {
-		if !res.Followed {
-			res.Around = append(res.Around[:len(res.Around):len(res.Around)], p)
-		}
+		res.Around = append(res.Around[:len(res.Around):len(res.Around)], p)
 	}
 }
 

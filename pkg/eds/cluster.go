@@ -2,9 +2,7 @@ package eds
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
-	"io/fs"
 	"slices"
 	"strings"
 
@@ -16,8 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/document"
 )
 
-// cluster reads a Cluster and the assignment in it, or the EDS file that it names. A cluster without either still
-// makes an entry, so that it is judged.
+// cluster reads a Cluster and the assignment in it. A cluster without one still makes an entry, so that it is judged.
 func (r *reader) cluster(n document.Node, p placement) {
 	c, inner := r.decodeCluster(n, p)
 	r.clusterResources(c, inner, p)
@@ -59,7 +56,7 @@ func (r *reader) clusterResources(c *Cluster, inner []document.Node, p placement
 	r.clusterAlone(c, p)
 }
 
-// clusterAlone adds the resources of a cluster without a load_assignment: those of its EDS file, or an entry for itself.
+// clusterAlone adds the entry of a cluster without a load_assignment.
 func (r *reader) clusterAlone(c *Cluster, p placement) {
 	res := r.newResource(p.shape)
 	res.Absent = true
@@ -68,19 +65,6 @@ func (r *reader) clusterAlone(c *Cluster, p placement) {
 	res.Response, res.Cluster, res.Bootstrap = p.response, c, p.bootstrap
 	res.Problems = append(res.Problems, p.problems...)
 	res.Unreadable = c.Unreadable || hasHard(p.problems) || hasHard(r.around)
-	if path, at := edsPath(c.Message); path != "" && r.opts.ReadFile != nil {
-		why := r.follow(path, c, p)
-		if why == "" {
-			return
-		}
-		problem := diag.Problem{
-			Rule: "eds-path-not-found", Path: append(diag.Path{{Name: "cluster"}}, at...),
-			Message: fmt.Sprintf("the EDS file %q %s", path, why),
-			Hint:    "if Envoy sees it elsewhere, say where with --path-map FROM=TO",
-		}
-		problem.Span = c.span(at)
-		res.Problems = append(res.Problems, problem)
-	}
 	r.add(res)
 }
 
@@ -90,67 +74,6 @@ func edsName(c *clusterv3.Cluster) string {
 		return name
 	}
 	return c.GetName()
-}
-
-// edsPath is the file of a cluster's EDS source and where it is written.
-func edsPath(c *clusterv3.Cluster) (string, diag.Path) {
-	if c.GetType() != clusterv3.Cluster_EDS {
-		return "", nil
-	}
-	base := diag.Path{}.Field("eds_cluster_config.eds_config")
-	source := c.GetEdsClusterConfig().GetEdsConfig()
-	switch s := source.GetConfigSourceSpecifier().(type) {
-	case *corev3.ConfigSource_PathConfigSource:
-		return s.PathConfigSource.GetPath(), base.Field("path_config_source.path")
-	case *corev3.ConfigSource_Path: //nolint:staticcheck // deprecated, and in use
-		return s.Path, base.Field("path")
-	}
-	return "", nil
-}
-
-// follow reads the EDS file of a cluster; its resources get the cluster and the bootstrap as their context. It
-// says why there are none, if so.
-func (r *reader) follow(path string, c *Cluster, p placement) (why string) {
-	name, src, err := r.opts.ReadFile(r.name, path)
-	switch {
-	case err == nil:
-	case !errors.Is(err, fs.ErrNotExist):
-		return "cannot be read: " + err.Error()
-	case name != path:
-		return fmt.Sprintf("was not found at %q, where --path-map leads", name)
-	default:
-		return "was not found: neither as written nor beside the bootstrap"
-	}
-	r.file.Followed = append(r.file.Followed, name)
-	opts := r.opts
-	opts.Shape, opts.Format, opts.ReadFile = ShapeResponse, AutoFormat, nil
-	if opts.Source == FromBootstrap || opts.Source == FromCDS {
-		opts.Source = ""
-	}
-	sub := &reader{Loader: NewLoader(opts), file: &File{Name: name}, name: name, src: src, suffix: suffixOf(path), named: true}
-	sub.read()
-	for _, res := range sub.file.Resources {
-		r.followed(res, c, p)
-		if res.Alternative != nil {
-			r.followed(res.Alternative, c, p)
-		}
-		r.add(res)
-	}
-	r.file.FollowedDocs = append(r.file.FollowedDocs, FollowedFile{Name: name, Source: src, Docs: sub.file.Docs})
-	if len(sub.file.Resources) == 0 {
-		return "holds no ClusterLoadAssignment"
-	}
-	return ""
-}
-
-// followed gives a resource of an EDS file the cluster that names the file, and the bootstrap.
-func (r *reader) followed(res *Resource, c *Cluster, p placement) {
-	res.Cluster, res.Bootstrap = c, p.bootstrap
-	res.Around = append(res.Around[:len(res.Around):len(res.Around)], r.around...)
-	if r.opts.Origin == "" {
-		res.Origin = r.origin(p.shape)
-	}
-	res.Followed = true
 }
 
 // bootstrap reads the static clusters of a bootstrap with what edsctl models around them.

@@ -1,7 +1,6 @@
 package eds
 
 import (
-	"path"
 	"slices"
 	"strings"
 
@@ -45,42 +44,7 @@ func (r *reader) embedded(key string, n document.Node) []*Resource {
 		r.add(res)
 	}
 	r.file.Embedded = append(append(r.file.Embedded, inner.file.Docs...), inner.file.Embedded...)
-	r.file.Followed = append(r.file.Followed, inner.file.Followed...)
-	r.file.FollowedDocs = append(r.file.FollowedDocs, inner.file.FollowedDocs...)
 	return inner.file.Resources
-}
-
-// embeddedText is what the text under one key holds.
-type embeddedText struct {
-	key       string
-	resources []*Resource
-}
-
-// followSiblings gives a cluster whose EDS file was not found the response under the key of that name: the keys of a
-// ConfigMap are files in one directory. The response's entries take the place of the cluster's own.
-func (r *reader) followSiblings(texts []embeddedText) {
-	for _, text := range texts {
-		for _, entry := range text.resources {
-			if len(entry.Problems) != 1 || !hasRule(entry.Problems, "eds-path-not-found") {
-				continue
-			}
-			name, _ := edsPath(entry.Cluster.Message)
-			i := slices.IndexFunc(texts, func(t embeddedText) bool {
-				return t.key == path.Base(name) && t.resources[0].Shape == ShapeResponse && t.resources[0].Cluster == nil
-			})
-			if i < 0 {
-				continue
-			}
-			for _, res := range texts[i].resources {
-				res.Cluster, res.Bootstrap, res.Origin = entry.Cluster, entry.Bootstrap, entry.Origin
-				res.Around = slices.Concat(res.Around, entry.Around)
-				if res.Bootstrap != nil && !res.Absent {
-					res.Bootstrap.Assignments[res.Cluster.Message.GetName()] = res
-				}
-			}
-			r.file.Resources = slices.DeleteFunc(r.file.Resources, func(res *Resource) bool { return res == entry })
-		}
-	}
 }
 
 var (

@@ -62,9 +62,7 @@ func (r *reader) extension(content Format) {
 	}
 	p.Message = strings.Replace(p.Message, `the extension ""`, "no extension", 1)
 	for _, res := range r.file.Resources {
-		if !res.Followed {
-			res.Around = append(res.Around[:len(res.Around):len(res.Around)], p)
-		}
+		res.Around = append(res.Around[:len(res.Around):len(res.Around)], p)
 	}
 }
 

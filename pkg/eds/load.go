@@ -89,6 +89,9 @@ type FollowedFile struct {
 func (l *Loader) Load(name string, src []byte, named bool) *File {
 	in := &reader{Loader: l, file: &File{Name: name}, name: name, src: src, suffix: suffixOf(name), named: named}
 	in.read()
+	if l.opts.ReadFile != nil {
+		in.followFiles()
+	}
 	f := in.file
 	if len(f.Resources) > 0 {
 		return f

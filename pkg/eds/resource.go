@@ -103,6 +103,8 @@ type Resource struct {
 	Alternative *Resource
 	// Followed: it came from the EDS file that a bootstrap names.
 	Followed bool
+	// NamedBy is the entry of the cluster whose EDS file it stands in, with the problems of that cluster's own file; else nil.
+	NamedBy *Resource
 	// Embedded: it stands as text inside another document, such as a ConfigMap.
 	Embedded bool
 	// Suffix is the extension of the file as Envoy sees it (".yaml"; "" for none), for messages about the file itself.

@@ -1,6 +1,7 @@
 package lint
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -53,8 +54,8 @@ func (b *build) isDuplicate() bool {
 
 // isDuplicateInCDS tells whether an earlier cluster of the CDS response has the same name.
 func (b *build) isDuplicateInCDS() bool {
-	res := b.c.Resource
-	if b.c.Bootstrap != nil || b.c.Cluster == nil || b.c.Cluster.FromFlag || res.Response == nil || res.Followed || res.Shape != eds.ShapeCDS {
+	res := cmp.Or(b.c.Resource.NamedBy, b.c.Resource)
+	if b.c.Bootstrap != nil || b.c.Cluster == nil || b.c.Cluster.FromFlag || res.Response == nil || res.Shape != eds.ShapeCDS {
 		return false
 	}
 	copies, first, _ := res.Response.Uses()

@@ -10,16 +10,20 @@ import (
 
 // rule gives each problem its rule and its outcomes. A problem without any effect on a client is left out, unless its
 // rule is an advice.
-func rule(c *lint.Context, problems []produced) []ruled {
+func rule(problems []produced) []ruled {
 	if len(problems) == 0 {
 		return nil
 	}
 	var facts [len(diag.Clients)]*lint.Facts
-	for _, client := range diag.Clients {
-		facts[client] = c.Facts(client)
-	}
+	var c *lint.Context // of the facts
 	all := make([]ruled, 0, len(problems))
 	for _, p := range problems {
+		if p.in != c {
+			c = p.in
+			for _, client := range diag.Clients {
+				facts[client] = c.Facts(client)
+			}
+		}
 		r := ruled{produced: p, rule: lint.Lookup(p.Rule)}
 		if r.rule == nil {
 			panic("rule " + p.Rule + " is not in the registry") // a producer's mistake, found by its own tests

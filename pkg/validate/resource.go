@@ -20,6 +20,7 @@ type ruled struct {
 type produced struct {
 	diag.Problem
 	around bool
+	in     *lint.Context // what it is judged in: the context of the resource, or of its cluster
 }
 
 // found is a finding; shared ones are the same for several resources and are reported once.
@@ -31,7 +32,7 @@ type found struct {
 // judge judges one resource: its findings and the verdict of each client. ResourceIndex is left for the caller.
 func judge(r *eds.Resource, o Options) (Resource, []found) {
 	c := newContext(r, o)
-	all := rule(c, produce(c))
+	all := rule(produce(c))
 	judged := Resource{
 		File: r.File, Name: r.Name, Absent: r.Absent, APIVersion: r.APIVersion, Source: c.Source, Cluster: describe(c.Cluster),
 		Verdicts: [len(diag.Clients)]diag.Verdict{diag.Envoy: verdict(c, diag.Envoy, all), diag.GRPC: grpcVerdict(c, all)},
@@ -41,7 +42,7 @@ func judge(r *eds.Resource, o Options) (Resource, []found) {
 	findings := make([]found, 0, len(all))
 	finder := eds.NewFinder(r)
 	for i := range all {
-		if f, ok := finding(c, &all[i], o, grpcApplies, finder); ok {
+		if f, ok := finding(all[i].in, &all[i], o, grpcApplies, finder); ok {
 			findings = append(findings, f)
 		}
 	}
@@ -117,26 +118,46 @@ func newContext(r *eds.Resource, o Options) *lint.Context {
 	return c
 }
 
+// clusterContext is that in which Envoy reads the cluster of an assignment that comes by EDS: an unknown field that is a
+// warning in the EDS file keeps it from starting when it stands in the bootstrap.
+func clusterContext(c *lint.Context) *lint.Context {
+	entry := c.Resource.NamedBy
+	if entry == nil && (c.Bootstrap == nil || c.InLoadAssignment()) {
+		return c
+	}
+	outer := *c
+	outer.Resource, outer.Source = cmp.Or(entry, c.Resource), eds.FromBootstrap
+	if c.Origin == eds.OriginCDS {
+		outer.Source = eds.FromCDS
+	}
+	return &outer
+}
+
 // produce collects what decoder, constraints and checks find, in this order; within each in the order of the clients.
 func produce(c *lint.Context) []produced {
 	var all []produced
-	add := func(around bool, problems []diag.Problem) {
+	add := func(in *lint.Context, around bool, problems []diag.Problem) {
 		for _, p := range problems {
-			all = append(all, produced{p, around})
+			all = append(all, produced{p, around, in})
 		}
 	}
-	add(true, c.Resource.Around)
-	add(false, c.Resource.Problems)
+	outer := clusterContext(c)
+	if entry := c.Resource.NamedBy; entry != nil {
+		add(outer, true, entry.Around)
+		add(outer, true, entry.Problems)
+	}
+	add(c, true, c.Resource.Around)
+	add(c, false, c.Resource.Problems)
 	if c.Cluster != nil {
 		for _, p := range c.Cluster.Problems {
 			p.Path = diag.Path{}.Field("cluster").Join(p.Path)
-			all = append(all, produced{p, false})
+			all = append(all, produced{p, false, outer})
 		}
 	}
 	lost := unreadable(c, all)
 	report := func(p diag.Problem) {
 		if !follows(p.Path, lost) {
-			all = append(all, produced{Problem: p})
+			all = append(all, produced{Problem: p, in: c})
 		}
 	}
 	lint.Constraints(c, report)

@@ -58,6 +58,9 @@ func grpcVerdict(c *lint.Context, all []ruled) diag.Verdict {
 
 // appliesToGRPC tells whether gRPC ever gets the resource: not of a bootstrap, nor of text that Envoy cannot read.
 func appliesToGRPC(c *lint.Context) bool {
+	if entry := c.Resource.NamedBy; entry != nil && entry.Unreadable {
+		return false
+	}
 	return c.Source != eds.FromBootstrap && !c.Resource.Unreadable && (!c.InLoadAssignment() || c.Cluster == nil || !c.Cluster.Unreadable)
 }
 
@@ -90,10 +93,10 @@ func (a order) perLocality() bool {
 
 func orderOf(c *lint.Context, client diag.Client, r *ruled) order {
 	o := order{phase: 1, stage: r.outcomes[client].Stage}
-	if !c.InLoadAssignment() && aboutCluster(r, o.stage) {
+	if r.in != c || !c.InLoadAssignment() && aboutCluster(r, o.stage) {
 		o.phase = 0 // without its cluster nobody asks for the assignment
 	}
-	if n := c.Resource.Node; strings.HasPrefix(o.stage, "00") && n.IsValid() && n.Document().Format == document.JSON {
+	if n := r.in.Resource.Node; strings.HasPrefix(o.stage, "00") && n.IsValid() && n.Document().Format == document.JSON {
 		o.at = r.Span.Start
 	}
 	if !o.perLocality() {
