@@ -143,7 +143,7 @@ func (c *testCase) writeEDS(dir string, in *input) error {
 	if err := os.WriteFile(filepath.Join(dir, name), []byte(c.payload), 0o600); err != nil {
 		return err
 	}
-	cluster := edsCluster(clusterName, c.around, tree{"path_config_source": tree{"path": name}})
+	cluster := edsCluster(clusterName, c.around, tree{"path_config_source": tree{"path": "./" + name}})
 	b := tree{"node": tree{"id": "n", "cluster": "n"}, "static_resources": tree{"clusters": []any{cluster}}}
 	if in.bootstrap != nil {
 		in.bootstrap(b)
