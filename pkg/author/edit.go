@@ -184,7 +184,7 @@ func compare(before, after *eds.File, want map[int]*endpointv3.ClusterLoadAssign
 		if expected == nil {
 			expected = r.Assignment
 		}
-		if !sameAssignment(expected, after.Resources[i].Assignment) {
+		if !r.Followed && !sameAssignment(expected, after.Resources[i].Assignment) { // else another file, or a key read once more
 			return errNotExact
 		}
 	}

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -22,8 +23,8 @@ func (v *validation) loadClusters(ctx context.Context, name string) error {
 			return fmt.Errorf("--cluster: %s: %w", file.Name, err)
 		}
 		v.clusterFiles = append(v.clusterFiles, eds.FollowedFile{Name: file.Name, Source: data})
-		for _, r := range v.loaders.of(&profile{envoyVersion: v.options.envoyVersion}).Load(file.Name, data, true).Resources {
-			if r.Cluster != nil {
+		for _, r := range v.loaders.of(&profile{envoyVersion: v.options.envoyVersion}).Load(file.Name, data, true).Own() {
+			if r.Cluster != nil && r.NamedBy == nil && !r.Superseded {
 				v.clusters = append(v.clusters, r)
 			}
 		}
@@ -51,14 +52,17 @@ func putInto(r, around *eds.Resource, p *profile) {
 	cluster := *around.Cluster
 	cluster.FromFlag = true
 	r.Cluster, r.Bootstrap, r.Dumped = &cluster, around.Bootstrap, around.Dumped
-	if cluster.Message.GetLoadAssignment() != nil && p.source == "" {
+	if around.Shape == eds.ShapeCDS && p.origin == "" {
+		r.Origin = eds.OriginCDS
+	}
+	if cluster.Message.GetLoadAssignment() != nil && eds.ClusterType(cluster.Message) != eds.TypeEDS && p.source == "" {
 		r.Source = eds.FromCDS // it is judged in the place of the cluster's own
 	}
 }
 
 func (v *validation) clusterFor(res *eds.Resource) *eds.Resource {
 	for _, r := range v.clusters {
-		if r.Name == res.Name {
+		if r.Name == cmp.Or(res.NamedBy, res).Name {
 			return r
 		}
 	}

@@ -74,7 +74,7 @@ func (r *serveRound) take(loaded *eds.File) {
 	held := r.source.heldBy(file)
 	offered := map[string]bool{}
 	label, whole := "", true // label: where the first part without a name is told; whole: there was nothing that could not be read
-	for _, res := range loaded.Resources {
+	for _, res := range loaded.Used() {
 		name := res.Assignment.GetClusterName()
 		a := serve.Assignment{Message: res.Assignment}
 		if res.Cluster != nil && res.Cluster.Message != nil {

@@ -92,7 +92,7 @@ func (v *validation) loadSimulated(ctx context.Context, file *input.File) (found
 	v.surround(loaded.Resources, &p)
 	var errs []error
 	unreadable := false
-	for _, r := range loaded.Resources {
+	for _, r := range loaded.Used() {
 		if r.Absent && (r.Unreadable || !simulate.WithoutEndpoints(r)) {
 			errs = append(errs, absentError(r))
 			unreadable = unreadable || r.Unreadable
@@ -161,7 +161,7 @@ func loadFile(ctx context.Context, env *Env, o *simulateOptions, name string) ([
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", file.Name, err)
 		}
-		for _, r := range newLoaders(o.inputOptions).of(&o.profile).Load(file.Name, data, true).Resources {
+		for _, r := range newLoaders(o.inputOptions).of(&o.profile).Load(file.Name, data, true).Used() {
 			if r.Absent {
 				return nil, absentError(r)
 			}

@@ -8,43 +8,50 @@ import (
 )
 
 // embedded reads a text that stands as a string in another document: a file in a ConfigMap, an argument of a container.
-// The key is the name of the file if it has an extension; else nobody knows how Envoy gets the text. It returns the
-// resources that it has added.
-func (r *reader) embedded(key string, n document.Node) []*Resource {
+// The key is the name of the file if it has an extension; else nobody knows how Envoy gets the text.
+func (r *reader) embedded(folder document.Node, key string, n document.Node) {
 	if r.depth >= maxEmbedding || n.Style() == document.Plain {
-		return nil
+		return
 	}
 	text := n.Text()
 	if !hasEnvoyMark([]byte(text)) || !strings.Contains(text, "\n") && !isConfigLine(text) {
-		return nil
+		return
 	}
-	inner := &reader{
-		Loader: r.Loader, file: &File{}, name: r.name, src: []byte(text), suffix: suffixOf(key), named: true,
-		around: r.around, depth: r.depth + 1, host: n,
-	}
-	format := document.YAML
-	if detectFormat(inner.src, inner.suffix) == JSON {
-		format = document.JSON
-	}
-	docs, err := n.Embedded(format, r.opts.Limits)
-	if err != nil && len(docs) == 0 {
-		if !inner.meantAsConfig() {
-			return nil
-		}
-		inner.syntax(err, Format(format.String()))
-	}
-	inner.documents(docs, err != nil)
-	if inner.suffix != "" {
-		inner.extension(Format(format.String()))
-	}
+	inner := r.inside(key, n)
+	inner.readEmbedded()
 	for _, res := range inner.file.Resources {
-		if r.depth == 0 {
-			res.Embedded = true
+		if !res.Embedded {
+			res.Embedded, res.host, res.folder = true, n, folder
 		}
 		r.add(res)
 	}
 	r.file.Embedded = append(append(r.file.Embedded, inner.file.Docs...), inner.file.Embedded...)
-	return inner.file.Resources
+}
+
+// inside is a reader of the text under a key.
+func (r *reader) inside(key string, n document.Node) *reader {
+	return &reader{
+		Loader: r.Loader, file: &File{}, name: r.name, src: []byte(n.Text()), suffix: suffixOf(key), named: true,
+		around: r.around, depth: r.depth + 1, host: n,
+	}
+}
+
+func (r *reader) readEmbedded() {
+	format := document.YAML
+	if detectFormat(r.src, r.suffix) == JSON {
+		format = document.JSON
+	}
+	docs, err := r.host.Embedded(format, r.opts.Limits)
+	if err != nil && len(docs) == 0 {
+		if r.meantAsConfig() {
+			r.syntax(err, Format(format.String()))
+		}
+		return
+	}
+	r.documents(docs, err != nil)
+	if r.suffix != "" {
+		r.extension(Format(format.String()))
+	}
 }
 
 var (

@@ -56,26 +56,33 @@ func evidentResource(n document.Node) bool {
 
 // evidentAssignment looks for localities under any key, so that a misspelt `endpoints` is still reported.
 func evidentAssignment(n document.Node) bool {
-	if has(n, "lb_endpoints", "named_endpoints") || has(n, "cluster_name") && (has(n, "endpoints") || isMapping(child(n, "policy"))) {
+	if has(n, "lb_endpoints", "named_endpoints") || has(n, "cluster_name") && (has(n, "endpoints") || isSequence(child(n, "endpoint")) || isMapping(child(n, "policy"))) {
 		return true
 	}
 	isPart := func(part document.Node) bool {
 		return has(part, "lb_endpoints", "locality", "load_balancing_weight", "leds_cluster_locality_config",
 			"drop_overloads", "overprovisioning_factor", "endpoint_stale_after", "weighted_priority_health", "disable_overprovisioning")
 	}
+	return anyValue(n, isPart)
+}
+
+// anyValue tells whether a value of a mapping, or an item of one, is of a kind.
+func anyValue(n document.Node, is func(document.Node) bool) bool {
 	for k := n.Target().First(); k.IsValid(); k = k.Next().Next() {
-		if slices.ContainsFunc(items(k.Next()), isPart) {
+		if slices.ContainsFunc(items(k.Next()), is) {
 			return true
 		}
 	}
 	return false
 }
 
+// evidentCluster looks for an assignment under any key, likewise.
 func evidentCluster(n document.Node) bool {
 	_, hasType := clusterv3.Cluster_DiscoveryType_value[strings.ToUpper(textOf(n, "type"))]
 	return hasType || has(n, "load_assignment", "lb_policy", "eds_cluster_config", "dns_lookup_family") ||
 		has(child(n, "cluster_type"), "name", "typed_config") || has(child(n, "load_balancing_policy"), "policies") ||
-		slices.ContainsFunc(items(child(n, "hosts")), func(host document.Node) bool { return has(host, "socket_address", "pipe") })
+		slices.ContainsFunc(items(child(n, "hosts")), func(host document.Node) bool { return has(host, "socket_address", "pipe", "url") }) ||
+		anyValue(n, func(v document.Node) bool { return isMapping(v) && evidentAssignment(v) })
 }
 
 // isFragment tells whether a mapping is a patch of Istio's EnvoyFilter that is merged into a cluster which is not at hand:

@@ -11,12 +11,13 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/document"
 )
 
-// edsPath is the file that the entry of an EDS cluster waits for, and where in the cluster it is written; empty for any
-// other resource.
+// edsPath is the EDS file of the resource's cluster, and where in the cluster it is written; empty when it has none. A dump
+// has what Envoy made of the file.
 func (r *Resource) edsPath() (string, diag.Path) {
-	if !r.Absent || r.NamedBy != nil || r.Cluster == nil || r.Cluster.Message.GetType() != clusterv3.Cluster_EDS {
+	if r.Shape == ShapeConfigDump || r.Cluster == nil || r.Cluster.Message.GetType() != clusterv3.Cluster_EDS {
 		return "", nil
 	}
 	base := diag.Path{}.Field("eds_cluster_config.eds_config")
@@ -43,34 +44,56 @@ func (r *Resource) adopt(res *Resource) {
 // followFiles puts the resources of EDS files in the place of the clusters that name them. It comes last, when the entries
 // of these have all that is wrong with their own file.
 func (r *reader) followFiles() {
+	f := follower{reader: r, keys: map[document.Node]bool{}}
 	entries := r.file.Resources
 	r.file.Resources = make([]*Resource, 0, len(entries))
 	for _, entry := range entries {
-		name, at := entry.edsPath()
-		if name == "" {
-			r.add(entry)
-			continue
-		}
-		found, err := r.follow(name)
-		if err != nil {
-			entry.Problems = append(entry.Problems, diag.Problem{
-				Rule: "eds-path-not-found", Path: diag.Path{}.Field("cluster").Join(at), Span: entry.Cluster.span(at),
-				Message: fmt.Sprintf("the EDS file %q %v", name, err),
-				Hint:    "if Envoy sees it elsewhere, say where with --path-map FROM=TO",
-			})
-			r.add(entry)
-		}
-		for _, res := range found {
-			res.Followed = true
-			entry.adopt(res)
-			r.add(res)
-		}
+		f.follow(entry)
+	}
+	if len(f.keys) > 0 { // they are not judged once more alone
+		r.file.Resources = slices.DeleteFunc(r.file.Resources, func(res *Resource) bool { return f.keys[res.host] })
 	}
 }
 
-// follow reads an EDS file. The error is the end of a sentence about the file: why there are no resources.
-func (r *reader) follow(written string) ([]*Resource, error) {
-	name, src, err := r.opts.ReadFile(r.name, written)
+type follower struct {
+	*reader
+	keys map[document.Node]bool // the embedded texts that were read as EDS files
+}
+
+// follow adds what an entry stands for.
+func (f *follower) follow(entry *Resource) {
+	name, at := entry.edsPath()
+	if name == "" {
+		f.add(entry)
+		return
+	}
+	found, err := f.edsFile(entry, name)
+	if err == nil && len(found) == 0 {
+		err = errors.New("holds no ClusterLoadAssignment")
+	}
+	switch {
+	case err != nil:
+		entry.Problems = append(entry.Problems, diag.Problem{
+			Rule: "eds-path-not-found", Path: diag.Path{}.Field("cluster").Join(at), Span: entry.Cluster.span(at),
+			Message: fmt.Sprintf("the EDS file %q %v", name, err),
+			Hint:    "if Envoy sees it elsewhere, say where with --path-map FROM=TO",
+		})
+		f.add(entry)
+	case !entry.Absent: // Envoy checks a load_assignment that it does not use, so that stays with its own problems
+		entry.Superseded = true
+		f.add(entry)
+		entry = new(*entry)
+		entry.Absent, entry.Superseded, entry.Name, entry.Problems = true, false, edsName(entry.Cluster.Message), nil
+	}
+	for _, res := range found {
+		entry.adopt(res)
+		f.add(res)
+	}
+}
+
+// edsFile reads the file that an entry names. The error is the end of a sentence about that file.
+func (f *follower) edsFile(entry *Resource, written string) ([]*Resource, error) {
+	name, src, err := f.opts.ReadFile(f.name, written)
 	switch {
 	case err == nil:
 	case !errors.Is(err, fs.ErrNotExist):
@@ -78,50 +101,42 @@ func (r *reader) follow(written string) ([]*Resource, error) {
 	case name != written:
 		return nil, fmt.Errorf("was not found at %q, where --path-map leads", name)
 	default:
-		return nil, errors.New("was not found: neither as written nor beside the bootstrap")
+		return f.sibling(entry, path.Base(written))
 	}
-	opts := r.opts
-	opts.Shape, opts.Format = ShapeResponse, AutoFormat
-	if opts.Source == FromBootstrap || opts.Source == FromCDS {
-		opts.Source = ""
-	}
-	sub := &reader{Loader: NewLoader(opts), file: &File{Name: name}, name: name, src: src, suffix: suffixOf(written), named: true}
+	sub := &reader{Loader: f.edsLoader(), file: &File{Name: name}, name: name, src: src, suffix: suffixOf(written), named: true, isEDSFile: true}
 	sub.read()
-	r.file.Followed = append(r.file.Followed, name)
-	r.file.FollowedDocs = append(r.file.FollowedDocs, FollowedFile{Name: name, Source: src, Docs: sub.file.Docs})
-	if len(sub.file.Resources) == 0 {
-		return nil, errors.New("holds no ClusterLoadAssignment")
+	f.file.Followed = append(f.file.Followed, name)
+	f.file.FollowedDocs = append(f.file.FollowedDocs, FollowedFile{Name: name, Source: src, Docs: sub.file.Docs})
+	for _, res := range sub.file.Resources {
+		res.Followed = true
 	}
 	return sub.file.Resources, nil
 }
 
-// embeddedText is what the text under one key holds: at least one resource.
-type embeddedText struct {
-	key       string
-	resources []*Resource
+// sibling reads the text under another key beside that of an entry: the keys of a ConfigMap are files in one directory.
+func (f *follower) sibling(entry *Resource, key string) ([]*Resource, error) {
+	n := child(entry.folder, key).Target()
+	if !n.IsValid() || n.Kind() != document.Scalar || envoyParser(suffixOf(key)) == TextProto {
+		return nil, errors.New("was not found: neither as written nor beside the bootstrap")
+	}
+	sub := f.inside(key, n)
+	sub.Loader, sub.isEDSFile = f.edsLoader(), true
+	sub.readEmbedded()
+	for _, res := range sub.file.Resources {
+		res.Embedded, res.Followed = true, f.keys[n] // the first reading is the file's own, which can be edited
+	}
+	f.keys[n] = true
+	return sub.file.Resources, nil
 }
 
-// followSiblings gives a cluster the response under the key that has the name of its EDS file: the keys of a ConfigMap are
-// files in one directory.
-func (r *reader) followSiblings(texts []embeddedText) {
-	for _, text := range texts {
-		for _, entry := range text.resources {
-			name, _ := entry.edsPath()
-			if name == "" {
-				continue
-			}
-			i := slices.IndexFunc(texts, func(t embeddedText) bool {
-				return t.key == path.Base(name) && t.resources[0].Shape == ShapeResponse && t.resources[0].Cluster == nil
-			})
-			if i < 0 {
-				continue
-			}
-			for _, res := range texts[i].resources {
-				entry.adopt(res)
-			}
-			r.file.Resources = slices.DeleteFunc(r.file.Resources, func(res *Resource) bool { return res == entry })
-		}
+// edsLoader reads EDS files, whatever the user said of the file that names them.
+func (l *Loader) edsLoader() *Loader {
+	opts := l.opts
+	opts.Shape, opts.Format = ShapeResponse, AutoFormat
+	if opts.Source == FromBootstrap || opts.Source == FromCDS {
+		opts.Source = ""
 	}
+	return NewLoader(opts)
 }
 
 // Own are the resources that stand in the file's own text, with the entries of the clusters whose EDS files were found.
@@ -138,4 +153,9 @@ func (f *File) Own() []*Resource {
 		}
 	}
 	return own
+}
+
+// Used are the resources without those that are superseded.
+func (f *File) Used() []*Resource {
+	return slices.DeleteFunc(slices.Clone(f.Resources), func(res *Resource) bool { return res.Superseded })
 }

@@ -131,6 +131,7 @@ type reader struct {
 	text   *textNode      // the root of text protobuf
 
 	textResources []*textNode // what its resources are
+	isEDSFile     bool        // a cluster names the text as its EDS file
 }
 
 // envoyMarks are words by which a text that cannot be parsed is recognised as meant for Envoy.

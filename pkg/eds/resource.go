@@ -105,8 +105,12 @@ type Resource struct {
 	Followed bool
 	// NamedBy is the entry of the cluster whose EDS file it stands in, with the problems of that cluster's own file; else nil.
 	NamedBy *Resource
+	// Superseded: it is the load_assignment of an EDS cluster whose EDS file is at hand, and gets no traffic.
+	Superseded bool
 	// Embedded: it stands as text inside another document, such as a ConfigMap.
 	Embedded bool
+	// host is the string that is its text then, and folder the mapping or list around that.
+	host, folder document.Node
 	// Suffix is the extension of the file as Envoy sees it (".yaml"; "" for none), for messages about the file itself.
 	Suffix string
 	// Node is the assignment in its document; invalid for binary and text proto.

@@ -19,7 +19,7 @@ func (r *reader) documents(docs []*document.Document, broken bool) (first Shape)
 		if first == noShape {
 			first = r.laterShape(docs)
 		}
-		if r.named && r.depth == 0 || first != own { // it is meant as an Envoy file
+		if r.isEDSFile || r.named && r.depth == 0 || first != own { // it is meant as an Envoy file
 			r.noMapping(docs)
 		}
 	}
@@ -150,6 +150,9 @@ func (r *reader) noMapping(docs []*document.Document) {
 
 // shapeOf is the shape of a document, as given or by its keys.
 func (r *reader) shapeOf(doc *document.Document) Shape {
+	if r.isEDSFile {
+		return ShapeResponse
+	}
 	shape := r.opts.Shape
 	if shape == "" || r.depth > 0 {
 		shape = r.rootShape(doc.Root)
@@ -235,20 +238,18 @@ func (r *reader) search(n document.Node, depth int) {
 			r.shape(n, s)
 			return
 		}
-		var texts []embeddedText
 		for k := n.First(); k.IsValid(); k = k.Next().Next() {
 			key, _ := keyText(k)
-			if v := k.Next().Target(); v.Kind() != document.Scalar {
+			if v := k.Next().Target(); v.Kind() == document.Scalar {
+				r.embedded(n, key, v)
+			} else {
 				r.search(v, depth+1)
-			} else if found := r.embedded(key, v); len(found) > 0 {
-				texts = append(texts, embeddedText{key, found})
 			}
 		}
-		r.followSiblings(texts)
 	case document.Sequence:
 		for c := n.First(); c.IsValid(); c = c.Next() {
 			if v := c.Target(); v.Kind() == document.Scalar {
-				r.embedded("", v)
+				r.embedded(n, "", v)
 			} else {
 				r.search(v, depth+1)
 			}

@@ -115,19 +115,14 @@ func (f *finder) glob(ctx context.Context, pattern string) error {
 	if !doublestar.ValidatePattern(pattern) {
 		return errors.New("no such file, and not a valid glob")
 	}
-	options := []doublestar.GlobOption{doublestar.WithNoHidden()}
-	recursive := strings.Contains(pattern, "**")
-	if recursive { // as in a shell: two links that loop would make 2^40 paths
-		options = append(options, doublestar.WithNoFollow())
-	}
-	matches, err := doublestar.FilepathGlob(pattern, options...)
+	matches, err := matching(ctx, pattern)
 	if err != nil {
 		return err
 	}
 	if len(matches) == 0 {
 		return errors.New("no file matches")
 	}
-	slices.Sort(matches)
+	recursive := strings.Contains(pattern, "**")
 	for _, match := range matches {
 		match = clean(match)
 		info, err := os.Stat(match)

@@ -53,7 +53,7 @@ func (b *build) fileSource(s *corev3.PathConfigSource, at diag.Path) {
 	case watched && polled:
 		b.envoy(stageSource, rule, at.Field("poll_interval"), "an EDS file has either a poll_interval or a watched_directory",
 			"PathConfigSource poll_interval and watched_directory cannot both be set")
-	case !watched && !polled && path != "" && !strings.Contains(path, "/"):
+	case !watched && !polled && path != "" && !strings.Contains(path, "/") && !eds.HasPlaceholder(path):
 		message := fmt.Sprintf("path %q has no directory that Envoy could watch", path)
 		b.envoy(stageSource, rule, at.Field("path"), message, "invalid file path "+path)
 		b.problem(rule, at.Field("path"), message).Hint = fmt.Sprintf("write `./%s`", path)

@@ -32,7 +32,7 @@ func finding(c *lint.Context, r *ruled, o Options, grpcApplies bool, finder *eds
 		f.Span = finder.Span(f.Path)
 	}
 	f.Fingerprint = fingerprint(&f)
-	return found{f, r.around || aboutSurroundings(f.Path)}, true
+	return found{f, r.around || c.Resource.NamedBy != nil || aboutSurroundings(f.Path)}, true
 }
 
 // fileOf is the file that a path of a resource leads to: that of the cluster or the bootstrap, where it starts there.

@@ -94,7 +94,7 @@ func newContext(r *eds.Resource, o Options) *lint.Context {
 		EnvoyVersion: o.EnvoyVersion, ExpectName: o.ExpectName, UnknownFields: o.UnknownFields, Getenv: o.Getenv,
 	}
 	c.SourceGiven = r.SourceGiven
-	if o.Source != "" {
+	if o.Source != "" && (r.NamedBy == nil || o.Source != eds.FromBootstrap && o.Source != eds.FromCDS) { // an EDS file is no load_assignment
 		c.Source, c.SourceGiven = o.Source, true
 	}
 	if c.Source == "" {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/lint"
 )
 
 // NewestEnvoy is the newest minor version of Envoy whose behaviour is known.
@@ -81,17 +82,18 @@ func each(n, workers int, f func(int)) {
 	wg.Wait()
 }
 
-// once leaves out what several resources say about the text, the bootstrap or the cluster that they share.
+// once leaves out what several resources say about the text, the bootstrap, the cluster or the EDS file that they share.
 func once(all []found) []diag.Finding {
 	type key struct {
 		rule, file, path, message string
 		span                      diag.Span
+		severity                  diag.Severity
 	}
 	seen := map[key]bool{}
 	findings := make([]diag.Finding, 0, len(all))
 	for _, f := range all {
 		if f.shared {
-			k := key{f.Rule, f.File, f.Path.String(), f.Message, f.Span}
+			k := key{f.Rule, f.File, f.Path.String(), f.Message, f.Span, f.Severity}
 			if !f.Span.IsKnown() && len(f.Path) > 0 && f.Path[0].Name == "cluster" {
 				k.message += "\x00" + f.Resource // without positions, clusters are told apart by name
 			}
@@ -106,8 +108,7 @@ func once(all []found) []diag.Finding {
 }
 
 // templates leaves of a file that is a template the one finding that says so: the others only follow from it. Where that
-// finding is no error, the errors of resources in which no placeholder is at fault stay: rendering will not mend them, and
-// the run must not pass.
+// finding is no error, the errors that rendering will not mend stay, so that the run does not pass.
 func templates(all []diag.Finding) []diag.Finding {
 	const rule = "template-unrendered"
 	first := map[string]int{}
@@ -125,10 +126,16 @@ func templates(all []diag.Finding) []diag.Finding {
 			atFault[f.ResourceIndex] = true
 		}
 	}
+	// The reader and the constraints look at one value; a check may rest on another one, which is a placeholder.
+	ownCause := func(f *diag.Finding) bool {
+		r := lint.Lookup(f.Rule)
+		return r.Producer != lint.ByCheck || r.Needs != "bootstrap" && !atFault[f.ResourceIndex]
+	}
 	var out []diag.Finding
 	for i, f := range all {
 		at, isTemplate := first[f.File]
-		if !isTemplate || at == i || all[at].Severity < diag.Error && f.Severity == diag.Error && !atFault[f.ResourceIndex] {
+		stays := !isTemplate || all[at].Severity < diag.Error && f.Severity == diag.Error && ownCause(&f)
+		if isTemplate && at == i || stays && !eds.HasPlaceholder(f.Message) { // also in an EDS file that the template names
 			out = append(out, f)
 		}
 	}
