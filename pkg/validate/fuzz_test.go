@@ -2,6 +2,8 @@ package validate_test
 
 import (
 	"bytes"
+	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"testing"
@@ -28,11 +30,21 @@ func FuzzValidate(f *testing.F) {
 		f.Add(data, uint8(i), uint8(i/3))
 	}
 	f.Add([]byte(textBootstrap), uint8(3), uint8(0))
+	f.Add([]byte(fromFile("path: /self.yaml")), uint8(0), uint8(0))
+	response := `resources: [{"@type": ` + eds.AssignmentURL(eds.V3) + ", cluster_name: v}]"
+	f.Add(fmt.Appendf(nil, "data:\n  envoy.yaml: %q\n  eds.yaml: %q\n", fromFile("path: ./eds.yaml"), response), uint8(0), uint8(0))
 	names := []string{"a.yaml", "a.json", "a.pb", "a.pb_text", "a.conf", "a"}
 	sources := []eds.Source{"", eds.FromBootstrap, eds.FromCDS, eds.FromFile, eds.FromSotW, eds.FromDelta, eds.FromREST}
 	f.Fuzz(func(t *testing.T, data []byte, name, source uint8) {
 		file := names[int(name)%len(names)]
-		loaded := eds.NewLoader(eds.Options{}).Load(file, data, true)
+		// Every EDS file with an absolute path has the same bytes; the others are keys of a ConfigMap, or missing.
+		loading := eds.Options{ReadFile: func(_, path string) (string, []byte, error) {
+			if path[0] != '/' {
+				return path, nil, fs.ErrNotExist
+			}
+			return path, data, nil
+		}}
+		loaded := eds.NewLoader(loading).Load(file, data, true)
 		o := validate.Options{Source: sources[int(source)%len(sources)], Workers: 1}
 		report := validate.Run(loaded.Resources, o)
 		lines := bytes.Count(data, []byte("\n")) + bytes.Count(data, []byte("\r")) + 2
@@ -51,7 +63,7 @@ func FuzzValidate(f *testing.F) {
 			}
 		}
 		o.Workers = 4
-		again := validate.Run(eds.NewLoader(eds.Options{}).Load(file, data, true).Resources, o)
+		again := validate.Run(eds.NewLoader(loading).Load(file, data, true).Resources, o)
 		if diff := cmp.Diff(report.Findings, again.Findings); diff != "" {
 			t.Errorf("the report changes with the number of workers (-1 +4):\n%s", diff)
 		}
