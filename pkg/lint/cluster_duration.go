@@ -15,7 +15,7 @@ const durationWords = "a duration must not be negative, and at most 9223372035s"
 func clusterDurations(c *Context, report func(diag.Problem)) {
 	say := func(at diag.Path, d *durationpb.Duration) {
 		if reason := DurationError(d); reason != "" {
-			report(diag.Problem{Rule: "duration-invalid", Path: at, Envoy: EnvoySays(reason), Message: durationWords})
+			report(diag.Problem{Rule: "duration-invalid", Path: at, Envoy: diag.Override{Message: reason, Stage: durationStage(c, at)}, Message: durationWords})
 		}
 	}
 	for i, group := range c.Resource.Assignment.GetEndpoints() {
@@ -26,6 +26,19 @@ func clusterDurations(c *Context, report func(diag.Problem)) {
 	if c.Cluster != nil && c.Cluster.Message != nil {
 		durations(withoutAssignment(c.Cluster.Message), diag.Path{}.Field("cluster"), say)
 	}
+}
+
+// durationStage places a duration beside endpoint_stale_after, whose stage is 06-duration: Envoy goes through the fields as
+// they are declared.
+func durationStage(c *Context, at diag.Path) string {
+	if at[0].Name != "cluster" {
+		return "06-b-localities"
+	}
+	fields := c.Cluster.Message.ProtoReflect().Descriptor().Fields()
+	if fields.ByTextName(at[1].Name).Index() < fields.ByName("load_assignment").Index() {
+		return "06-a-cluster"
+	}
+	return "06-duration"
 }
 
 // durations calls f for every duration in m, in the order of the fields.

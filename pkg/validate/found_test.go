@@ -86,6 +86,21 @@ func TestFound(t *testing.T) {
 			kind: diag.Rejected, rule: "cluster-constraint", message: "PathConfigSource poll_interval and watched_directory cannot both be set",
 		},
 		{
+			name: "a second bad duration, declared before the assignment", file: "bootstrap.yaml",
+			text: "static_resources: {clusters: [{name: v, load_assignment: {cluster_name: v, policy: {endpoint_stale_after: -1s}}, connect_timeout: 9223372036s}]}",
+			kind: diag.Rejected, rule: "duration-invalid", message: "Invalid duration: Duration out-of-range",
+		},
+		{
+			name: "a second bad duration, declared behind the assignment", file: "bootstrap.yaml",
+			text: "static_resources: {clusters: [{name: v, load_assignment: {cluster_name: v, policy: {endpoint_stale_after: -1s}}, dns_refresh_rate: 9223372036s}]}",
+			kind: diag.Rejected, rule: "stale-after-not-positive", message: "Invalid duration: Expected positive",
+		},
+		{
+			name: "a second bad duration, declared before the policy", file: "bootstrap.yaml",
+			text: "static_resources: {clusters: [{name: v, load_assignment: {cluster_name: v, policy: {endpoint_stale_after: -1s}, endpoints: [{leds_cluster_locality_config: {leds_config: {ads: {}, initial_fetch_timeout: 9223372036s}}}]}}]}",
+			kind: diag.Rejected, rule: "duration-invalid", message: "Invalid duration: Duration out-of-range",
+		},
+		{
 			name: "a NUL in a quoted string", file: "bootstrap.yaml",
 			text: "node: {id: \"a\x00\", cluster: b} # " + strings.Repeat("text ", 50) + "\n" + found("alt_stat_name: a"), kind: diag.Accept,
 		},
