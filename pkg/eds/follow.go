@@ -57,7 +57,8 @@ func (r *reader) followFiles() {
 
 type follower struct {
 	*reader
-	keys map[document.Node]bool // the embedded texts that were read as EDS files
+	keys  map[document.Node]bool // the embedded texts that were read as EDS files
+	ofEDS *Loader                // one for all of them, since a loader learns its schema; nil until the first
 }
 
 // follow adds what an entry stands for.
@@ -130,13 +131,17 @@ func (f *follower) sibling(entry *Resource, key string) ([]*Resource, error) {
 }
 
 // edsLoader reads EDS files, whatever the user said of the file that names them.
-func (l *Loader) edsLoader() *Loader {
-	opts := l.opts
+func (f *follower) edsLoader() *Loader {
+	if f.ofEDS != nil {
+		return f.ofEDS
+	}
+	opts := f.opts
 	opts.Shape, opts.Format = ShapeResponse, AutoFormat
-	if opts.Source == FromBootstrap || opts.Source == FromCDS {
+	if opts.Source.InLoadAssignment() {
 		opts.Source = ""
 	}
-	return NewLoader(opts)
+	f.ofEDS = NewLoader(opts)
+	return f.ofEDS
 }
 
 // Own are the resources that stand in the file's own text, with the entries of the clusters whose EDS files were found.

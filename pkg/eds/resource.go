@@ -34,6 +34,9 @@ const (
 	FromREST      Source = "rest"
 )
 
+// InLoadAssignment tells whether an assignment of this source is the load_assignment of a cluster, not an EDS resource.
+func (s Source) InLoadAssignment() bool { return s == FromBootstrap || s == FromCDS }
+
 // Origin is where the EDS cluster is defined: OriginBootstrap or OriginCDS (product.md, --cluster-origin).
 type Origin string
 

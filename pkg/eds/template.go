@@ -20,17 +20,16 @@ var templateMarks = []struct {
 	{pattern(`\$\{[\w.:?-]+[^}\n]*\}`), "shell or Terraform"},
 }
 
-// template looks for the first mark of a template that is not yet rendered, outside comments.
-func (r *reader) template() (p diag.Problem, start, end int, ok bool) {
-	if !bytes.Contains(r.src, []byte("{{")) && !bytes.Contains(r.src, []byte("{%")) && !bytes.Contains(r.src, []byte("${")) && !bytes.Contains(r.src, []byte("<%")) {
-		return diag.Problem{}, 0, 0, false
+// firstMark looks for the first mark of a template that is not yet rendered, outside comments; start is -1 without one.
+func firstMark(src []byte) (start, end int, engine string) {
+	if !bytes.Contains(src, []byte("{{")) && !bytes.Contains(src, []byte("{%")) && !bytes.Contains(src, []byte("${")) && !bytes.Contains(src, []byte("<%")) {
+		return -1, 0, ""
 	}
-	engine := ""
 	start = -1
 	for _, t := range templateMarks {
-		for _, m := range t.re().FindAllIndex(r.src, -1) {
-			length := closingMark(r.src[m[0]:])
-			if length == 0 || inComment(r.src, m[0]) {
+		for _, m := range t.re().FindAllIndex(src, -1) {
+			length := closingMark(src[m[0]:])
+			if length == 0 || inComment(src, m[0]) {
 				continue
 			}
 			if start < 0 || m[0] < start {
@@ -39,6 +38,12 @@ func (r *reader) template() (p diag.Problem, start, end int, ok bool) {
 			break
 		}
 	}
+	return start, end, engine
+}
+
+// template is the problem of the first mark in the text, and where that stands.
+func (r *reader) template() (p diag.Problem, start, end int, ok bool) {
+	start, end, engine := firstMark(r.src)
 	if start < 0 {
 		return diag.Problem{}, 0, 0, false
 	}
@@ -52,8 +57,8 @@ func (r *reader) template() (p diag.Problem, start, end int, ok bool) {
 
 // HasPlaceholder tells whether a text has the mark of a template in it.
 func HasPlaceholder(text string) bool {
-	_, _, _, ok := (&reader{src: []byte(text)}).template()
-	return ok
+	start, _, _ := firstMark([]byte(text))
+	return start >= 0
 }
 
 // brokenByTemplate tells whether marks of a template can be why the text has a syntax error in a line of the file. Those in

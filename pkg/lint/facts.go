@@ -23,7 +23,7 @@ const (
 // STATIC one where the source says that the assignment is a load_assignment (0.6).
 func (c *Context) ClusterType() string {
 	if c.Cluster == nil || c.Cluster.Message == nil {
-		if c.Source == eds.FromBootstrap || c.Source == eds.FromCDS {
+		if c.Source.InLoadAssignment() {
 			return TypeStatic
 		}
 		return TypeEDS
@@ -61,7 +61,7 @@ func (c *Context) EDSName() string {
 
 // InLoadAssignment tells whether the assignment is the load_assignment of a cluster, not an EDS resource.
 func (c *Context) InLoadAssignment() bool {
-	return c.Source == eds.FromBootstrap || c.Source == eds.FromCDS
+	return c.Source.InLoadAssignment()
 }
 
 // EndpointsUsed tells whether Envoy makes hosts of the assignment: not of the load_assignment of an EDS, aggregate,

@@ -11,7 +11,8 @@ import (
 )
 
 // finding makes of a ruled problem what is reported; false when it is not.
-func finding(c *lint.Context, r *ruled, o Options, grpcApplies bool, finder *eds.Finder) (found, bool) {
+func finding(r *ruled, o Options, grpcApplies bool, finder *eds.Finder) (found, bool) {
+	c := r.in
 	envoy, grpc := r.outcomes[diag.Envoy].Effect, r.outcomes[diag.GRPC].Effect
 	if !grpcApplies && (!r.rule.Departs || r.grpcAlone()) && envoy == diag.None && grpc != diag.None {
 		return found{}, false
@@ -19,7 +20,7 @@ func finding(c *lint.Context, r *ruled, o Options, grpcApplies bool, finder *eds
 	file := fileOf(c, r.Path)
 	severity, set := o.level(file, r.Rule)
 	if !set {
-		severity = severityOf(c, r, o.Clients)
+		severity = severityOf(r, o.Clients)
 	}
 	if severity == diag.Off {
 		return found{}, false
@@ -49,25 +50,25 @@ func fileOf(c *lint.Context, p diag.Path) string {
 }
 
 // severityOf is the severity for the selected clients: the strongest of those that each of them gives.
-func severityOf(c *lint.Context, r *ruled, clients []diag.Client) diag.Severity {
+func severityOf(r *ruled, clients []diag.Client) diag.Severity {
 	if len(clients) == 0 {
 		clients = diag.Clients[:diag.Envoy+1]
 	}
 	severity := diag.Info
 	for _, client := range clients {
-		severity = max(severity, severityFor(c, r, client))
+		severity = max(severity, severityFor(r, client))
 	}
 	return severity
 }
 
 // severityFor follows from the effect, unless the rule departs: then the registry's severity holds for Envoy, and for
 // any client where the rule is an advice, without effect on either.
-func severityFor(c *lint.Context, r *ruled, client diag.Client) diag.Severity {
+func severityFor(r *ruled, client diag.Client) diag.Severity {
 	effect := r.outcomes[client].Effect
 	advice := !slices.ContainsFunc(r.outcomes[:], func(o diag.Outcome) bool { return o.Effect != diag.None })
-	silenced := advice && r.rule.Effects[diag.Envoy].Strongest() != diag.None && c.UnknownFields == "ignore"
+	silenced := advice && r.rule.Effects[diag.Envoy].Strongest() != diag.None && r.in.UnknownFields == "ignore"
 	switch {
-	case effect >= diag.Reject, r.unreadable(c):
+	case effect >= diag.Reject, r.unreadable():
 		return diag.Error
 	case r.rule.Departs && !silenced && (client == diag.Envoy && !r.grpcAlone() || advice):
 		return r.rule.Severity
@@ -79,9 +80,9 @@ func severityFor(c *lint.Context, r *ruled, client diag.Client) diag.Severity {
 
 // unreadable tells whether a problem is why the text cannot be read (envoy-eds-rules.md 0.5: stage 04 or before). gRPC has
 // no verdict then, which must not pass for a good one.
-func (r *ruled) unreadable(c *lint.Context) bool {
+func (r *ruled) unreadable() bool {
 	envoy := r.outcomes[diag.Envoy]
-	return c.Resource.Unreadable && envoy.Effect >= diag.Reject && envoy.Stage < "05"
+	return r.in.Resource.Unreadable && envoy.Effect >= diag.Reject && envoy.Stage < "05"
 }
 
 // grpcAlone tells whether a problem of a rule that holds for both clients is one for gRPC alone this time.

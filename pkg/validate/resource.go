@@ -42,7 +42,7 @@ func judge(r *eds.Resource, o Options) (Resource, []found) {
 	findings := make([]found, 0, len(all))
 	finder := eds.NewFinder(r)
 	for i := range all {
-		if f, ok := finding(all[i].in, &all[i], o, grpcApplies, finder); ok {
+		if f, ok := finding(&all[i], o, grpcApplies, finder); ok {
 			findings = append(findings, f)
 		}
 	}
@@ -94,7 +94,7 @@ func newContext(r *eds.Resource, o Options) *lint.Context {
 		EnvoyVersion: o.EnvoyVersion, ExpectName: o.ExpectName, UnknownFields: o.UnknownFields, Getenv: o.Getenv,
 	}
 	c.SourceGiven = r.SourceGiven
-	if o.Source != "" && (r.NamedBy == nil || o.Source != eds.FromBootstrap && o.Source != eds.FromCDS) { // an EDS file is no load_assignment
+	if o.Source != "" && (r.NamedBy == nil || !o.Source.InLoadAssignment()) { // an EDS file is no load_assignment
 		c.Source, c.SourceGiven = o.Source, true
 	}
 	if c.Source == "" {
