@@ -4,6 +4,10 @@ import endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/
 
 // Result is the expected traffic of one assignment under one client, in the JSON shape of the simulate command. All
 // shares are fractions of all requests that reach the cluster: dropped, unavailable and the endpoints' shares add up to 1.
+//
+// The result of a route or an aggregate cluster spans several clusters. Clusters lists them, and each priority, endpoint
+// and drop names its own. Shares are then fractions of the requests to the route or aggregate, and LocalReply and
+// Untraced are part of the sum.
 type Result struct {
 	Name    string   `json:"name"`
 	File    string   `json:"file"`
@@ -24,6 +28,13 @@ type Result struct {
 	Drops       []Drop  `json:"drops"`
 	Unavailable float64 `json:"unavailable"`
 	Panic       bool    `json:"panic"` // every priority is in panic
+
+	Route    *Route         `json:"route,omitempty"`
+	Clusters []ClusterShare `json:"clusters,omitempty"`
+	// LocalReply is the share that the proxy answers itself with a redirect or a direct response.
+	LocalReply float64 `json:"local_reply,omitempty"`
+	// Untraced is the share that cannot be followed to an endpoint with the given input. Notes says why.
+	Untraced float64 `json:"untraced,omitempty"`
 
 	ZoneAware ZoneAware `json:"zone_aware"`
 	Subset    *Subset   `json:"subset"`
@@ -57,8 +68,42 @@ type Cluster struct {
 	Type string `json:"type"` // EDS, STATIC, ..., or the name of a cluster_type
 }
 
+// Route describes how requests get from a listener to their clusters.
+type Route struct {
+	Request     string `json:"request,omitempty"` // "GET example.com/"; empty when no particular request was followed
+	Listener    string `json:"listener,omitempty"`
+	RouteConfig string `json:"route_config,omitempty"`
+	VirtualHost string `json:"virtual_host,omitempty"`
+	// Matches are the routes that take the requests. There is more than one only with runtime_fraction.
+	Matches []RouteMatch `json:"matches"`
+}
+
+// RouteMatch is one route of a virtual host, or a TCP proxy.
+type RouteMatch struct {
+	Name   string  `json:"name"`   // the route's name, or its position: "routes[2]"
+	Match  string  `json:"match"`  // "prefix /api"
+	Action string  `json:"action"` // "cluster web", "redirect"
+	Share  float64 `json:"share"`
+}
+
+// ClusterShare is one cluster behind a route or an aggregate cluster. Each name appears once in a result, and an
+// aggregate cluster is represented by its members.
+type ClusterShare struct {
+	Name      string `json:"name"`
+	Aggregate string `json:"aggregate,omitempty"` // the aggregate cluster through which it is reached
+	Policy    string `json:"policy,omitempty"`
+	// Share is everything that is sent to the cluster, including Dropped, Unavailable and Untraced.
+	Share       float64 `json:"share"`
+	Dropped     float64 `json:"dropped"`
+	Unavailable float64 `json:"unavailable"`
+	Untraced    float64 `json:"untraced,omitempty"`
+	Rate        float64 `json:"rate,omitempty"`
+	Why         string  `json:"why"`
+}
+
 // Drop is one category of drop_overloads. Configured is its own fraction, Share what it takes of all requests.
 type Drop struct {
+	Cluster    string  `json:"cluster,omitempty"` // set if the result has Clusters
 	Category   string  `json:"category"`
 	Configured float64 `json:"configured"`
 	Share      float64 `json:"share"`
@@ -87,6 +132,7 @@ type Percents struct {
 
 // Priority is one level.
 type Priority struct {
+	Cluster      string     `json:"cluster,omitempty"` // set if the result has Clusters
 	Priority     uint32     `json:"priority"`
 	Availability *Percents  `json:"availability"` // null for gRPC, which has none
 	Load         Percents   `json:"load"`
@@ -135,6 +181,7 @@ type Locality struct {
 
 // Endpoint is one endpoint; every endpoint of the assignment is listed, in document order.
 type Endpoint struct {
+	Cluster  string     `json:"cluster,omitempty"` // set if the result has Clusters
 	Address  string     `json:"address"`
 	Hostname string     `json:"hostname,omitempty"`
 	Path     string     `json:"path"`
@@ -183,6 +230,7 @@ type Run struct {
 
 // Key is where the requests with one hash key go. Address is empty when no endpoint takes them.
 type Key struct {
+	Cluster string `json:"cluster,omitempty"` // set if the result has Clusters
 	Key     string `json:"key"`
 	Hash    uint64 `json:"hash,string"`
 	Address string `json:"address"`

@@ -55,7 +55,8 @@ func (a *Assertion) String() string { return a.text }
 // fieldNames are the fields of a result.
 func fieldNames() []string {
 	return []string{"name", "file", "line", "client", "cluster", "api_version", "policy", "verdict", "message", "method", "notes",
-		"dropped", "drops", "unavailable", "panic", "zone_aware", "subset", "priorities", "endpoints", "keys", "rps", "sample", "steps"}
+		"dropped", "drops", "unavailable", "panic", "zone_aware", "subset", "priorities", "endpoints", "keys", "rps", "sample", "steps",
+		"route", "clusters", "local_reply", "untraced"}
 }
 
 // Outcome is what an assertion came to.
