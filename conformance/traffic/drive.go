@@ -23,6 +23,23 @@ type outcome struct {
 	wrong    []string // keys that went elsewhere, with both endpoints
 }
 
+// runClusters drives batch after batch. Each has its own Envoy, because node, local cluster and runtime belong to the process.
+func runClusters(ctx context.Context, o options) ([]outcome, error) {
+	var all []outcome
+	for _, b := range batches(o, o.port) {
+		if b.keep(o.only); len(b.scenarios) == 0 {
+			continue
+		}
+		b.minor = o.minor
+		outcomes, err := b.drive(ctx, o)
+		if err != nil {
+			return all, err
+		}
+		all = append(all, outcomes...)
+	}
+	return all, nil
+}
+
 // drive runs a batch through one Envoy.
 func (b *batch) drive(ctx context.Context, o options) ([]outcome, error) {
 	dir, err := filepath.Abs(filepath.Join(o.dir, b.name))
@@ -93,6 +110,11 @@ func (b *batch) start(ctx context.Context, binary, dir string) (address string, 
 	if err != nil {
 		return "", nil, err
 	}
+	return startEnvoy(ctx, binary, dir, bootstrap)
+}
+
+// startEnvoy writes a bootstrap to dir/envoy.json, runs Envoy with it and returns the address of its first listener.
+func startEnvoy(ctx context.Context, binary, dir string, bootstrap tree) (address string, stop func() (log string), err error) {
 	config, adminFile := filepath.Join(dir, "envoy.json"), filepath.Join(dir, "admin")
 	if err := writeJSON(config, bootstrap); err != nil {
 		return "", nil, err

@@ -10,7 +10,7 @@ func batches(o options, port int) []*batch {
 	all := written(port)
 	rng := rand.New(rand.NewPCG(o.seed, 0))
 	const size = 25
-	left, hashes := o.scenarios, o.hashes
+	left, hashes := o.size, o.hashes
 	for n := 0; left > 0 || hashes > 0; n++ {
 		g := &generator{rng: rng, port: port}
 		b := &batch{name: fmt.Sprint("random-", n), port: port}

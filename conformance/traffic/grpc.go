@@ -54,10 +54,10 @@ func runGRPC(ctx context.Context, o options) (outcomes []outcome, err error) {
 	}
 	defer control.server.Stop()
 	g := &generator{rng: rand.New(rand.NewPCG(o.seed, 1)), port: backend.Addr().(*net.TCPAddr).Port}
-	for i := range o.grpc + o.grpc/5 {
+	for i := range o.size + o.size/5 {
 		s := g.grpcScenario("grpc-"+strconv.Itoa(i), refused)
-		if i >= o.grpc {
-			s = g.grpcHashScenario("grpc-hash-"+strconv.Itoa(i-o.grpc), refused)
+		if i >= o.size {
+			s = g.grpcHashScenario("grpc-hash-"+strconv.Itoa(i-o.size), refused)
 		}
 		if !strings.Contains(s.name, o.only) {
 			continue
