@@ -1,0 +1,49 @@
+package hoststatus
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"sync"
+
+	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+)
+
+// tableStart matches the header of istioctl's table, or a row whose header was removed by grep.
+var tableStart = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^(ENDPOINT\s+STATUS\s+OUTLIER CHECK\s+CLUSTER|\S+:\S+\s+[A-Z]+\s+(OK|FAILED)\s+\S+)$`)
+})
+
+// parseTable reads the table printed by "istioctl proxy-config endpoints".
+func parseTable(src []byte) (*Report, error) {
+	b := newBuilder()
+	b.report.HealthOnly = true
+	if err := b.read(src, b.tableRow); err != nil {
+		return nil, err
+	}
+	return b.report, nil
+}
+
+func (b *builder) tableRow(line string) error {
+	cells := strings.Fields(line)
+	if cells[0] == "ENDPOINT" {
+		return nil
+	}
+	if len(cells) < 4 {
+		return fmt.Errorf("expected 4 columns (ENDPOINT, STATUS, OUTLIER CHECK, CLUSTER), found %d", len(cells))
+	}
+	status, ok := corev3.HealthStatus_value[cells[1]]
+	if !ok {
+		return fmt.Errorf("unknown health status %q", cells[1])
+	}
+	if cells[2] != "OK" && cells[2] != "FAILED" {
+		return fmt.Errorf("invalid outlier check %q: expected OK or FAILED", cells[2])
+	}
+	host, err := b.addHost(strings.Join(cells[3:], " "), cells[0])
+	if err != nil {
+		return err
+	}
+	host.HealthStatus = &adminv3.HostHealthStatus{EdsHealthStatus: corev3.HealthStatus(status), FailedOutlierCheck: cells[2] == "FAILED"}
+	return nil
+}
