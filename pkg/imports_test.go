@@ -36,6 +36,10 @@ var directions = []direction{
 	{"pkg/diff", []string{"pkg/diag", "pkg/eds", "pkg/selector", "pkg/simulate"}, "a difference is one of resources and their shares, not of findings"},
 	{"pkg/document", []string{"pkg/diag"}, "a tree knows nothing of the API"},
 	{"pkg/eds", []string{"pkg/api/...", "pkg/diag", "pkg/document"}, "resources are read without judging them"},
+	{"pkg/edscheck", []string{"pkg/diag", "pkg/eds", "pkg/internal/deployment", "pkg/simulate", "pkg/validate"}, "the library takes messages, not files"},
+	{"pkg/internal/hint", nil, "any package may import it"},
+	{"pkg/internal/parallel", nil, "any package may import it"},
+	{"pkg/internal/workspace", []string{"pkg/diag", "pkg/document", "pkg/eds", "pkg/edscheck", "pkg/input", "pkg/internal/deployment", "pkg/simulate", "pkg/validate"}, "a use case returns data; cli and render present it"},
 	{"pkg/input", nil, "finding bytes needs no idea of what is in them"},
 	{"pkg/lb", nil, "mechanisms know neither protos nor clients"},
 	{"pkg/lb/envoy", []string{"pkg/lb"}, "a client's algorithms work on plain structs"},
@@ -49,6 +53,9 @@ var directions = []direction{
 	{"pkg/xds", []string{"pkg/api/...", "pkg/diag", "pkg/eds"}, "the wire client is told what to refuse"},
 	{"pkg/xds/serve", []string{"pkg/api/...", "pkg/diag", "pkg/eds", "pkg/xds"}, "the server is told what not to push"},
 }
+
+// utilities may be imported by every package.
+var utilities = []string{"pkg/internal/hint", "pkg/internal/parallel"}
 
 // bans says where a package from elsewhere may be imported.
 var bans = []struct {
@@ -113,7 +120,7 @@ func TestImports(t *testing.T) {
 		}
 		for _, imported := range p.Imports {
 			if own, ok := strings.CutPrefix(imported, module); ok {
-				if !matchesAny(directions[row].may, own) {
+				if !matchesAny(directions[row].may, own) && !matchesAny(utilities, own) {
 					t.Errorf("%s imports %s: %s", pkg, own, directions[row].why)
 				}
 				continue

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/workspace"
 	"github.com/edsctl/edsctl/pkg/lint"
 )
 
@@ -54,19 +55,17 @@ func newCompletionCmd(env *Env) *cobra.Command {
 // read and is silent about the rest.
 func completeNames(env *Env) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
-		files, _ := input.Find(cmd.Context(), args, input.Options{Stdin: env.Stdin})
-		p := new(profile)
-		loader := newLoaders(inputOptions{maxBytes: input.DefaultMaxBytes}).of(p)
+		ws, err := workspace.Open(cmd.Context(), workspace.Config{Input: input.Options{Stdin: env.Stdin}})
+		if err != nil {
+			return nil, cobra.ShellCompDirectiveError
+		}
+		files, _ := ws.Find(cmd.Context(), args)
 		seen := map[string]bool{}
 		for _, file := range files {
 			if file.Name == input.Stdin {
 				continue // it would wait for the user
 			}
-			data, err := file.Read(cmd.Context())
-			if err != nil {
-				continue
-			}
-			for _, r := range loader.Load(file.Name, data, file.Named).Resources {
+			for _, r := range ws.Read(cmd.Context(), file).Resources {
 				if strings.HasPrefix(r.Name, prefix) {
 					seen[r.Name] = true
 				}

@@ -13,12 +13,12 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/hint"
+	"github.com/edsctl/edsctl/pkg/internal/workspace"
 )
 
 type convertOptions struct {
-	inputOptions
-	profile
+	sourceOptions
 	writeOptions
 	drop  bool
 	split string
@@ -122,25 +122,24 @@ func runConvert(cmd *cobra.Command, env *Env, o *convertOptions, args []string) 
 
 // readConversion reads the files of the arguments.
 func readConversion(ctx context.Context, env *Env, o *convertOptions, args []string) ([]author.ConversionInput, error) {
-	files, err := input.Find(ctx, args, input.Options{Stdin: env.Stdin, Include: o.include, MaxBytes: o.maxBytes})
+	ws, err := workspace.Open(ctx, o.flagConfig(env))
 	if err != nil {
 		return nil, err
 	}
-	loader := newLoaders(o.inputOptions).of(&o.profile)
+	files, err := ws.Find(ctx, args)
+	if err != nil {
+		return nil, err
+	}
 	var in []author.ConversionInput
 	var errs []error
 	for _, file := range files {
-		data, err := file.Read(ctx)
-		if err != nil {
-			errs = append(errs, fmt.Errorf("%s: %w", file.Name, err))
-			continue
-		}
-		loaded := loader.Load(file.Name, data, file.Named)
-		if loaded.Skipped {
+		loaded := ws.Read(ctx, file)
+		errs = append(errs, loaded.Err)
+		if loaded.Err != nil || loaded.Skipped {
 			continue
 		}
 		loaded.Resources = withoutFollowed(loaded.Resources)
-		in = append(in, author.ConversionInput{File: loaded, Data: data})
+		in = append(in, author.ConversionInput{File: loaded.File, Data: loaded.Data})
 	}
 	if err := errors.Join(errs...); err != nil {
 		return nil, err
@@ -172,19 +171,19 @@ func (o *convertOptions) conversionError(err error) error {
 	toShape := "say what to write with --to-shape, such as --to-shape list for the assignments alone"
 	switch {
 	case errors.As(err, &shape) && shape.Shape == "":
-		return usageError(withHint(fmt.Errorf("convert: %w", err), toShape))
+		return usageError(hint.With(fmt.Errorf("convert: %w", err), toShape))
 	case errors.As(err, &shape):
-		return &codeError{exitFindings, withHint(fmt.Errorf("convert: %w", err), toShape)}
+		return &codeError{exitFindings, hint.With(fmt.Errorf("convert: %w", err), toShape)}
 	case errors.As(err, &several):
-		return &codeError{exitFindings, withHint(fmt.Errorf("convert: %w", err), "write a response (--to-shape response), or one file each (--split DIR)")}
+		return &codeError{exitFindings, hint.With(fmt.Errorf("convert: %w", err), "write a response (--to-shape response), or one file each (--split DIR)")}
 	case errors.As(err, &target):
 		return &codeError{exitFindings, fmt.Errorf("convert: %w", err)}
 	case errors.As(err, &none) && none.Format == eds.Binary && o.inputShape == "":
-		return withHint(fmt.Errorf("convert: %w", err), shapeHint)
+		return hint.With(fmt.Errorf("convert: %w", err), shapeHint)
 	case errors.As(err, &none):
 		return fmt.Errorf("convert: %w", err)
 	case errors.Is(err, author.ErrVersions):
-		return usageError(withHint(fmt.Errorf("convert: %w", err), "say which to write with --to-api-version"))
+		return usageError(hint.With(fmt.Errorf("convert: %w", err), "say which to write with --to-api-version"))
 	}
 	return err
 }

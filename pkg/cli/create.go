@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/hint"
 )
 
 type createOptions struct {
@@ -97,7 +98,7 @@ func (o *createOptions) checkSources(flags *pflag.FlagSet) error {
 		return err
 	}
 	if len(o.endpoints)+len(o.tables)+len(o.slices)+len(o.drops) == 0 && !dns && !flags.Changed("overprovisioning-factor") {
-		return withHint(usagef("create: nothing to make an assignment of"), "say where the endpoints are: --endpoint, --csv, --endpoint-slice, --dns or --srv")
+		return hint.With(usagef("create: nothing to make an assignment of"), "say where the endpoints are: --endpoint, --csv, --endpoint-slice, --dns or --srv")
 	}
 	return nil
 }
@@ -117,7 +118,7 @@ func runCreate(cmd *cobra.Command, env *Env, o *createOptions, args []string) er
 		return err
 	}
 	if c.Name == "" {
-		return usageError(withHint(errors.New("create: no name given"), "usage: "+cmd.UseLine()))
+		return usageError(hint.With(errors.New("create: no name given"), "usage: "+cmd.UseLine()))
 	}
 	if err := author.CheckText(c.Name); err != nil {
 		return usageError(fmt.Errorf("create: name %w", err))
@@ -175,7 +176,7 @@ func (o *createOptions) gatherSlices(cmd *cobra.Command, env *Env, c *author.Cre
 	}
 	found, err := author.ReadSlices(texts, o.slice)
 	if err != nil {
-		return withHint(err, sliceHint(err)...)
+		return hint.With(err, sliceHint(err)...)
 	}
 	for _, note := range found.Notes {
 		fmt.Fprintf(env.Stderr, "note: %s\n", note)

@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
@@ -56,7 +57,7 @@ func (o *createOptions) check(env *Env, made proto.Message) error {
 		}
 	}
 	if failed && !o.allowInvalid {
-		return &codeError{exitFindings, withHint(fmt.Errorf("create: nothing is written: the result does not validate"), "--allow-invalid writes it all the same")}
+		return &codeError{exitFindings, hint.With(fmt.Errorf("create: nothing is written: the result does not validate"), "--allow-invalid writes it all the same")}
 	}
 	return nil
 }

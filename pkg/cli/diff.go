@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/workspace"
 	"github.com/edsctl/edsctl/pkg/lint"
 	"github.com/edsctl/edsctl/pkg/render"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -22,13 +23,11 @@ import (
 )
 
 type diffOptions struct {
-	inputOptions
-	profile
+	sourceOptions
 	xdsFlags
-	clusterFile string
-	name        string
-	timeout     time.Duration
-	outputs     []target
+	name    string
+	timeout time.Duration
+	outputs []target
 }
 
 func newDiffCmd(env *Env) *cobra.Command {
@@ -75,7 +74,7 @@ file, "-", a recording of fetch or watch, a management server (xds://HOST:PORT/N
 }
 
 func runDiff(cmd *cobra.Command, env *Env, o *diffOptions, args []string) error {
-	var sides [2][]simulated
+	var sides [2][]workspace.Assignment
 	var errs [2]error
 	var err error
 	var wg sync.WaitGroup
@@ -94,7 +93,7 @@ func runDiff(cmd *cobra.Command, env *Env, o *diffOptions, args []string) error 
 		return err
 	}
 	out := &render.Diff{Old: args[0], New: args[1]}
-	known := map[*eds.Resource]*simulated{}
+	known := map[*eds.Resource]*workspace.Assignment{}
 	var resources [2][]*eds.Resource
 	for i := range sides {
 		for j := range sides[i] {
@@ -123,7 +122,7 @@ func runDiff(cmd *cobra.Command, env *Env, o *diffOptions, args []string) error 
 }
 
 // asked keeps those of the other side's assignments that a live side is asked for by name, if there are any.
-func asked(side string, other []simulated) []simulated {
+func asked(side string, other []workspace.Assignment) []workspace.Assignment {
 	rest, live := strings.CutPrefix(side, schemeXDS)
 	if !live {
 		rest, live = strings.CutPrefix(side, schemeAdmin)
@@ -132,9 +131,9 @@ func asked(side string, other []simulated) []simulated {
 	if !live || len(names) == 0 {
 		return other
 	}
-	var out []simulated
+	var out []workspace.Assignment
 	for _, r := range other {
-		if slices.ContainsFunc(names, r.called) {
+		if slices.ContainsFunc(names, r.HasName) {
 			out = append(out, r)
 		}
 	}
@@ -145,7 +144,7 @@ func asked(side string, other []simulated) []simulated {
 }
 
 // named keeps the assignments that --name asks for. One side may lack them: that is a difference.
-func (o *diffOptions) named(cmd *cobra.Command, sides [2][]simulated, args []string) ([2][]simulated, error) {
+func (o *diffOptions) named(cmd *cobra.Command, sides [2][]workspace.Assignment, args []string) ([2][]workspace.Assignment, error) {
 	if o.name == "" {
 		return sides, nil
 	}
@@ -153,16 +152,16 @@ func (o *diffOptions) named(cmd *cobra.Command, sides [2][]simulated, args []str
 		return sides, err
 	}
 	for i := range sides {
-		sides[i] = slices.DeleteFunc(sides[i], func(r simulated) bool { return !r.called(o.name) })
+		sides[i] = slices.DeleteFunc(sides[i], func(r workspace.Assignment) bool { return !r.HasName(o.name) })
 	}
 	return sides, nil
 }
 
 // diffPair compares two versions of one assignment and simulates both for each client.
-func diffPair(env *Env, o *diffOptions, pair diff.Pair, known map[*eds.Resource]*simulated) (render.DiffAssignment, error) {
-	lendCluster(pair, &o.profile)
+func diffPair(env *Env, o *diffOptions, pair diff.Pair, known map[*eds.Resource]*workspace.Assignment) (render.DiffAssignment, error) {
+	lendCluster(pair, o.resolve(env.clientGetenv()))
 	a := render.DiffAssignment{Result: diff.Compare(pair)}
-	before, after := known[pair.Old].judged(env), known[pair.New].judged(env)
+	before, after := known[pair.Old].SimulationOptions(nil), known[pair.New].SimulationOptions(nil)
 	if slices.Contains(o.profile.clients(), diag.Envoy) {
 		if err := a.Surroundings(pair, after); err != nil {
 			return a, fmt.Errorf("%s: %w", a.Name, err)
@@ -202,35 +201,22 @@ func storesDrops(pair diff.Pair, after *simulate.Options) bool {
 
 // lendCluster gives a side without a cluster that of the other side: a bootstrap compared with an EDS file, or a running
 // Envoy with a management server. Both are balanced alike then, and only the change moves traffic.
-func lendCluster(pair diff.Pair, p *profile) {
+func lendCluster(pair diff.Pair, p workspace.Profile) {
 	switch {
 	case pair.Old == nil || pair.New == nil:
 	case pair.Old.Cluster == nil && pair.New.Cluster != nil:
-		putInto(pair.Old, pair.New, p)
+		workspace.AttachCluster(pair.Old, pair.New, p)
 	case pair.New.Cluster == nil && pair.Old.Cluster != nil:
-		putInto(pair.New, pair.Old, p)
-	}
-}
-
-// judged are the options to simulate a side; nil for a side that does not exist.
-func (r *simulated) judged(env *Env) *simulate.Options {
-	if r == nil {
-		return nil
-	}
-	return &simulate.Options{
-		Getenv: env.clientGetenv(), EnvoyVersion: r.profile.minorVersion(),
-		Check: func(judged *eds.Resource) [len(diag.Clients)]diag.Verdict {
-			return verdictsOf(judged, r.Source, r.judging)
-		},
+		workspace.AttachCluster(pair.New, pair.Old, p)
 	}
 }
 
 // updateFindings are what the rules about updates report, with the severities that the profile gives them.
-func updateFindings(pair diff.Pair, known map[*eds.Resource]*simulated) []render.DiffFinding {
+func updateFindings(pair diff.Pair, known map[*eds.Resource]*workspace.Assignment) []render.DiffFinding {
 	var out []render.DiffFinding
 	for _, p := range lint.UpdateProblems(lintContext(known[pair.Old]), lintContext(known[pair.New])) {
 		severity := lint.Lookup(p.Rule).Severity
-		if level, ok := known[pair.New].judging.RuleLevels[p.Rule]; ok {
+		if level, ok := known[pair.New].Validation.RuleLevels[p.Rule]; ok {
 			severity = level
 		}
 		if severity != diag.Off {
@@ -240,4 +226,6 @@ func updateFindings(pair diff.Pair, known map[*eds.Resource]*simulated) []render
 	return out
 }
 
-func lintContext(r *simulated) *lint.Context { return validate.Context(r.Resource, r.judging) }
+func lintContext(r *workspace.Assignment) *lint.Context {
+	return validate.Context(r.Resource, r.Validation)
+}

@@ -11,6 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/hint"
+	"github.com/edsctl/edsctl/pkg/internal/workspace"
 	"github.com/edsctl/edsctl/pkg/render"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -23,7 +25,7 @@ const (
 
 // loadSide reads one side of a diff: a file, a directory, standard input, a recording, a management server
 // (xds://HOST:PORT/NAME) or the admin interface of an Envoy (admin://HOST:PORT/NAME).
-func loadSide(cmd *cobra.Command, env *Env, o *diffOptions, arg string) ([]simulated, error) {
+func loadSide(cmd *cobra.Command, env *Env, o *diffOptions, arg string) ([]workspace.Assignment, error) {
 	var live []*eds.Resource
 	var err error
 	switch {
@@ -34,17 +36,12 @@ func loadSide(cmd *cobra.Command, env *Env, o *diffOptions, arg string) ([]simul
 	case isRecording(arg):
 		live, err = fromRecording(arg)
 	default:
-		return loadSimulated(cmd, env, o.asSimulate(), []string{arg})
+		return o.loadAssignments(cmd, env, "", []string{arg})
 	}
 	if err != nil {
 		return nil, err
 	}
 	return surroundLive(cmd, env, o, live, arg)
-}
-
-// asSimulate are the options with which simulate would read the same files, with all names.
-func (o *diffOptions) asSimulate() *simulateOptions {
-	return &simulateOptions{inputOptions: o.inputOptions, profile: o.profile, clusterFile: o.clusterFile}
 }
 
 // splitSide cuts HOST:PORT/NAME[,NAME]; without a name all are wanted.
@@ -95,7 +92,7 @@ func (o *diffOptions) fromServer(cmd *cobra.Command, env *Env, side string) ([]*
 // noAnswer is the error for names of a side that a server says nothing of. The side is as the user gave it.
 func (o *diffOptions) noAnswer(side string, names []string) error {
 	err := fmt.Errorf("%s%s: no answer for %s within %s", schemeXDS, render.OneLine(side), quotedNames(names), o.timeout)
-	return errUnanswered(withHint(err, "'edsctl fetch' with the same flags explains why"))
+	return errUnanswered(hint.With(err, "'edsctl fetch' with the same flags explains why"))
 }
 
 // fromAdmin reads what a running Envoy has applied.
@@ -168,19 +165,16 @@ func fromRecording(file string) ([]*eds.Resource, error) {
 }
 
 // surroundLive gives live assignments what files get: the cluster of --cluster, a name for the side, and the profile.
-func surroundLive(cmd *cobra.Command, env *Env, o *diffOptions, live []*eds.Resource, arg string) ([]simulated, error) {
+func surroundLive(cmd *cobra.Command, env *Env, o *diffOptions, live []*eds.Resource, arg string) ([]workspace.Assignment, error) {
 	if len(live) == 0 {
 		return nil, fmt.Errorf("%s: there is no assignment", render.OneLine(arg))
 	}
-	v, err := newValidation(cmd.Context(), env, o.asSimulate().validation(cmd))
+	ws, err := o.openWorkspace(cmd, env)
 	if err != nil {
 		return nil, err
 	}
-	v.surround(live, &o.profile)
-	var out []simulated
 	for _, r := range live {
 		r.File = arg
-		out = append(out, simulated{r, o.profile, v.judging(&o.profile, 1)})
 	}
-	return out, nil
+	return ws.Adopt(live), nil
 }

@@ -14,13 +14,14 @@ import (
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/hint"
+	"github.com/edsctl/edsctl/pkg/internal/workspace"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
 type editOptions struct {
-	inputOptions
-	profile
+	sourceOptions
 	name         string
 	all          bool
 	locality     bool
@@ -88,7 +89,7 @@ func checkEditArgs(_ *cobra.Command, args []string) error {
 		}
 		names = append(names, v.name)
 	}
-	return withHint(fmt.Errorf("unknown verb %q: must be one of %s", args[1], strings.Join(names, ", ")), didYouMean(args[1], names, "")...)
+	return hint.With(fmt.Errorf("unknown verb %q: must be one of %s", args[1], strings.Join(names, ", ")), didYouMean(args[1], names, "")...)
 }
 
 // checkEditFlags refuses flags that a verb, or an edit without one, does not look at.
@@ -129,7 +130,7 @@ func runEdit(cmd *cobra.Command, env *Env, o *editOptions, args []string) error 
 	if err := checkEditFlags(cmd.Flags(), args[1:]); err != nil {
 		return err
 	}
-	t, err := openEdited(cmd, env, o.inputOptions, &o.profile, args[0])
+	t, err := openEdited(cmd, env, &o.sourceOptions, args[0])
 	if err != nil {
 		return err
 	}
@@ -206,7 +207,7 @@ func (o *editOptions) pick(t *edited) (func(*eds.Resource) bool, error) {
 		switch {
 		case r.Absent:
 			if first == nil {
-				first = absentError(r)
+				first = workspace.AbsentError(r)
 			}
 			continue
 		case r.Followed:
@@ -225,7 +226,7 @@ func (o *editOptions) pick(t *edited) (func(*eds.Resource) bool, error) {
 	case len(chosen) == 0:
 		return nil, noSuchName(o.name, names)
 	case len(chosen) > 1 && o.name == "" && !o.all:
-		return nil, withHint(usagef("%s holds %s: say which with --name, or --all", t.name, counted(len(names), "assignment")), "they are "+someNames(names))
+		return nil, hint.With(usagef("%s holds %s: say which with --name, or --all", t.name, counted(len(names), "assignment")), "they are "+someNames(names))
 	}
 	// A later pass has resources of its own: they are told apart by their names, in the same order.
 	picked := map[string]bool{}
@@ -258,52 +259,48 @@ func noSuchName(name string, names []string) error {
 	if hints == nil {
 		hints = []string{"there is " + someNames(names)}
 	}
-	return withHint(fmt.Errorf("--name: no assignment is called %q", name), hints...)
+	return hint.With(fmt.Errorf("--name: no assignment is called %q", name), hints...)
 }
 
 // edited is a file that is being edited.
 type edited struct {
-	env    *Env
-	v      *validation
-	p      profile
-	file   *input.File
-	name   string
-	data   []byte
-	loaded *eds.File
-	load   author.Load
-	report *validate.Report // on the file as it was, once it was asked for
+	env        *Env
+	ws         *workspace.Workspace
+	validation validate.Options
+	file       *input.File
+	name       string
+	data       []byte
+	loaded     *eds.File
+	load       author.Load
+	report     *validate.Report // on the file as it was, once it was asked for
 }
 
 // openEdited reads a file that is to be edited.
-func openEdited(cmd *cobra.Command, env *Env, in inputOptions, p *profile, name string) (*edited, error) {
+func openEdited(cmd *cobra.Command, env *Env, o *sourceOptions, name string) (*edited, error) {
 	ctx := cmd.Context()
-	v, err := newValidation(ctx, env, &validateOptions{inputOptions: in, profile: *p, flags: cmd.Flags()})
+	ws, err := o.openWorkspace(cmd, env)
 	if err != nil {
 		return nil, err
 	}
-	files, err := input.Find(ctx, []string{name}, input.Options{Stdin: env.Stdin, MaxBytes: in.maxBytes})
+	files, err := ws.FindAll(ctx, name)
 	if err != nil {
 		return nil, err
 	}
 	if len(files) != 1 || !files[0].Named {
 		return nil, usagef("%s: give one file", name)
 	}
-	return v.open(ctx, files[0])
+	return readEdited(ctx, env, ws, files[0])
 }
 
-func (v *validation) open(ctx context.Context, file *input.File) (*edited, error) {
-	p, err := v.profileOf(file.Name)
-	if err != nil {
-		return nil, err
+func readEdited(ctx context.Context, env *Env, ws *workspace.Workspace, file *input.File) (*edited, error) {
+	f := ws.Read(ctx, file)
+	if f.Err != nil {
+		return nil, f.Err
 	}
-	t := &edited{env: v.env, v: v, p: p, file: file, name: file.Name}
-	if t.data, err = file.Read(ctx); err != nil {
-		return nil, fmt.Errorf("%s: %w", file.Name, err)
-	}
-	loader := v.loaders.of(&p)
-	t.load = func(data []byte) *eds.File { return loader.Load(file.Name, data, file.Named) }
-	t.loaded = t.load(t.data)
-	return t, nil
+	return &edited{
+		env: env, ws: ws, validation: f.Profile.Validation, file: file, name: file.Name, data: f.Data, loaded: f.File,
+		load: func(data []byte) *eds.File { return ws.Parse(file.Name, data, file.Named).File },
+	}, nil
 }
 
 func (t *edited) isStdin() bool { return t.name == input.Stdin }

@@ -6,6 +6,8 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/hint"
+	"github.com/edsctl/edsctl/pkg/internal/workspace"
 	"github.com/edsctl/edsctl/pkg/render"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -13,10 +15,10 @@ import (
 // accept refuses a result that does not validate; with allowInvalid, one that is worse than the file was before. The
 // warnings of a result that is accepted are shown, if the file did not have them before.
 func (t *edited) accept(after *eds.File, data []byte, allowInvalid bool) error {
-	report := t.v.report(after, &t.p, 0)
-	bad := errorsOf(&report, t.p.clients())
+	report := t.ws.Report(after)
+	bad := errorsOf(&report, t.validation.Clients)
 	if len(bad) > 0 && allowInvalid {
-		bad = more(bad, errorsOf(t.before(), t.p.clients()))
+		bad = more(bad, errorsOf(t.before(), t.validation.Clients))
 	}
 	if len(bad) == 0 {
 		t.warn(&report, data)
@@ -32,7 +34,7 @@ func (t *edited) accept(after *eds.File, data []byte, allowInvalid bool) error {
 // before is the report on the file as it was.
 func (t *edited) before() *validate.Report {
 	if t.report == nil {
-		report := t.v.report(t.load(t.data), &t.p, 0)
+		report := t.ws.Report(t.load(t.data))
 		t.report = &report
 	}
 	return t.report
@@ -77,7 +79,7 @@ func warningsOf(r *validate.Report, key func(*diag.Finding) string) map[string]i
 
 // refused tells that a result is not written because of its findings, which are shown: exit 1.
 func refused(name string) error {
-	return &codeError{exitFindings, withHint(fmt.Errorf("%s: nothing is written: the result does not validate", name),
+	return &codeError{exitFindings, hint.With(fmt.Errorf("%s: nothing is written: the result does not validate", name),
 		"--allow-invalid writes a result that is no worse than the file is")}
 }
 
@@ -103,19 +105,19 @@ func errorsOf(r *validate.Report, clients []diag.Client) map[string]int {
 
 // explain prints the findings that pick chooses.
 func (t *edited) explain(w io.Writer, r *validate.Report, data []byte, pick func(*diag.Finding) bool) {
-	shown := &render.Validation{Clients: t.p.clients()}
+	shown := &render.Validation{Clients: t.validation.Clients}
 	for i := range r.Findings {
 		if f := &r.Findings[i]; pick(f) {
 			shown.Findings = append(shown.Findings, *f)
 		}
 	}
 	validate.Sort(shown.Findings)
-	lines := lineIndex{}
-	lines.collect(t.name, data, shown.Findings)
+	var lines workspace.Lines
+	lines.Add(t.name, data)
 	for i := range shown.Findings {
 		f := &shown.Findings[i]
 		fmt.Fprintf(w, "%s:%s: %s: %s [%s]\n", f.File, f.Span.Start, f.Severity, f.Message, f.Rule)
-		if line, ok := lines.line(f.File, f.Span.Start.Line); ok {
+		if line, ok := lines.Line(f.File, f.Span.Start.Line); ok {
 			fmt.Fprintf(w, "  %d | %s\n", f.Span.Start.Line, line)
 		}
 		if f.Hint != "" {

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
@@ -30,7 +31,7 @@ func runEditor(ctx context.Context, env *Env, o *editOptions, t *edited) error {
 	copyPath := filepath.Join(dir, filepath.Base(t.name))
 	kept, err := t.editLoop(ctx, env, o, copyPath)
 	if kept {
-		notChanged := withHint(fmt.Errorf("%s: not changed", t.name), "your edits are kept in "+copyPath)
+		notChanged := hint.With(fmt.Errorf("%s: not changed", t.name), "your edits are kept in "+copyPath)
 		if err == nil { // given up
 			return &codeError{exitFindings, notChanged}
 		}
@@ -65,7 +66,7 @@ func (t *edited) editLoop(ctx context.Context, env *Env, o *editOptions, copyPat
 			return true, nil
 		}
 		text = saved
-		report := t.v.report(t.load(text), &t.p, 0)
+		report := t.ws.Report(t.load(text))
 		if remarks = t.remarks(&report, text, o.allowInvalid); remarks != "" {
 			continue
 		}
@@ -79,9 +80,9 @@ func (t *edited) editLoop(ctx context.Context, env *Env, o *editOptions, copyPat
 
 // remarks are the findings for which a text cannot be written, as lines for the top of the copy. Empty: it can.
 func (t *edited) remarks(report *validate.Report, text []byte, allowInvalid bool) string {
-	bad := errorsOf(report, t.p.clients())
+	bad := errorsOf(report, t.validation.Clients)
 	if allowInvalid {
-		bad = more(bad, errorsOf(t.before(), t.p.clients()))
+		bad = more(bad, errorsOf(t.before(), t.validation.Clients))
 	}
 	if len(bad) == 0 {
 		return ""
@@ -118,7 +119,7 @@ func openEditor(ctx context.Context, env *Env, path string) error {
 	cmd := exec.CommandContext(ctx, "sh", "-c", editor+` "$@"`, editor, path)
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = env.Stdin, env.Stdout, env.Stderr
 	if err := cmd.Run(); err != nil {
-		return withHint(fmt.Errorf("edit: the editor %q failed: %w", editor, err), "set VISUAL or EDITOR")
+		return hint.With(fmt.Errorf("edit: the editor %q failed: %w", editor, err), "set VISUAL or EDITOR")
 	}
 	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/render"
 )
 
@@ -72,22 +73,6 @@ func usageError(err error) error {
 // usagef is usageError with a text, in the form "<what>: <why>".
 func usagef(format string, args ...any) error { return usageError(fmt.Errorf(format, args...)) }
 
-// hintedError adds lines that tell the user how to go on.
-type hintedError struct {
-	error
-	hints []string
-}
-
-func (e *hintedError) Unwrap() error { return e.error }
-
-// withHint adds hints to an error; without any it is the error itself.
-func withHint(err error, hints ...string) error {
-	if len(hints) == 0 {
-		return err
-	}
-	return &hintedError{err, hints}
-}
-
 // exitCodeOf is the one mapping from what a command returned to the exit code. Of several (errors.Join), an interrupt
 // and a usage error come first, then 3, 4 and 1.
 func exitCodeOf(err error) int {
@@ -140,11 +125,8 @@ func printError(w io.Writer, err error) {
 			continue
 		}
 		fmt.Fprintf(w, "edsctl: %s\n", render.Printable(leaf.Error()))
-		var hinted *hintedError
-		if errors.As(leaf, &hinted) {
-			for _, hint := range hinted.hints {
-				fmt.Fprintf(w, "hint: %s\n", render.Printable(hint))
-			}
+		for _, line := range hint.Of(leaf) {
+			fmt.Fprintf(w, "hint: %s\n", render.Printable(line))
 		}
 	}
 }

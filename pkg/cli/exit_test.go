@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/edsctl/edsctl/pkg/internal/hint"
 )
 
 func TestExitCode(t *testing.T) {
@@ -20,7 +22,7 @@ func TestExitCode(t *testing.T) {
 		{"nothing", nil, 0},
 		{"findings", errFindings(), 1},
 		{"usage", usagef("validate: no path given"), 2},
-		{"hinted usage", fmt.Errorf("x: %w", withHint(usagef("y"), "z")), 2},
+		{"hinted usage", fmt.Errorf("x: %w", hint.With(usagef("y"), "z")), 2},
 		{"failure", failure, 3},
 		{"unanswered", errUnanswered(nil), 4},
 		{"interrupted", fmt.Errorf("read: %w", context.Canceled), 130},
@@ -42,7 +44,7 @@ func TestPrintError(t *testing.T) {
 	var b strings.Builder
 	printError(&b, errors.Join(
 		errFindings(), errUnanswered(nil), context.Canceled,
-		withHint(errors.New("a: b"), "c", "d"), usageError(withHint(errors.New("e: f"), "g")), errUnanswered(errors.New("h: i")),
+		hint.With(errors.New("a: b"), "c", "d"), usageError(hint.With(errors.New("e: f"), "g")), errUnanswered(errors.New("h: i")),
 	))
 	want := "edsctl: a: b\nhint: c\nhint: d\nedsctl: e: f\nhint: g\nedsctl: h: i\n"
 	if diff := cmp.Diff(want, b.String()); diff != "" {

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"google.golang.org/grpc/codes"
 
+	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/render"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -235,7 +236,7 @@ func explained(target string, failed *xds.StreamError, cause string, hints []str
 	if cause != "" {
 		text = fmt.Sprintf("%s (%s)", cause, text)
 	}
-	return withHint(fmt.Errorf("%s: %s", target, text), hints...)
+	return hint.With(fmt.Errorf("%s: %s", target, text), hints...)
 }
 
 // refusedNames is the error for names that the server has an error for instead of an assignment, and for those that were
@@ -262,7 +263,7 @@ func distinctNames(names []string) ([]string, error) {
 	seen := make(map[string]bool, len(names))
 	for _, name := range names {
 		if name == "" {
-			return nil, usageError(withHint(errors.New("a name is empty"), "leave it out to ask for all"))
+			return nil, usageError(hint.With(errors.New("a name is empty"), "leave it out to ask for all"))
 		}
 	}
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {

@@ -8,6 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/edsctl/edsctl/pkg/internal/hint"
 )
 
 // noEnvAnnotation marks flags that have no EDSCTL_ variable and cannot stand in a configuration file.
@@ -64,7 +66,7 @@ func oneOf(word string, allowed []string) error {
 	if slices.Contains(allowed, word) {
 		return nil
 	}
-	return withHint(errors.New("must be one of "+strings.Join(allowed, ", ")), didYouMean(word, allowed, "")...)
+	return hint.With(errors.New("must be one of "+strings.Join(allowed, ", ")), didYouMean(word, allowed, "")...)
 }
 
 // enumVar declares a flag that takes one of a list of words, names them in the help and completes them. An empty

@@ -11,12 +11,11 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/workspace"
 )
 
 type formatOptions struct {
-	inputOptions
-	profile
+	sourceOptions
 	check, diff, write bool
 }
 
@@ -55,18 +54,18 @@ func runFormat(cmd *cobra.Command, env *Env, o *formatOptions, args []string) er
 		return usagef("--write: cannot be combined with --check or --diff")
 	}
 	ctx := cmd.Context()
-	v, err := newValidation(ctx, env, &validateOptions{inputOptions: o.inputOptions, profile: o.profile, flags: cmd.Flags()})
+	ws, err := o.openWorkspace(cmd, env)
 	if err != nil {
 		return err
 	}
-	files, err := input.Find(ctx, args, input.Options{Stdin: env.Stdin, Include: o.include, Exclude: v.project.Excluded, MaxBytes: o.maxBytes})
+	files, err := ws.Find(ctx, args)
 	errs := []error{err}
 	if len(files) > 1 && !o.write && !o.check && !o.diff {
 		return usagef("format: several files cannot be printed: use --write, --check or --diff")
 	}
 	found, changed := false, false
 	for _, file := range files {
-		t, err := v.open(ctx, file)
+		t, err := readEdited(ctx, env, ws, file)
 		if err == nil {
 			found = found || t.hasAssignment()
 			var different bool
@@ -96,7 +95,7 @@ func (t *edited) format(ctx context.Context, o *formatOptions) (changed bool, er
 	if !t.hasAssignment() {
 		for _, r := range t.loaded.Resources {
 			if t.file.Named || r.Unreadable {
-				return false, absentError(r)
+				return false, workspace.AbsentError(r)
 			}
 		}
 		return false, nil

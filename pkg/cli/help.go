@@ -7,6 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/edsctl/edsctl/pkg/internal/hint"
 )
 
 // newHelpCmd is Cobra's help command with usage errors for what does not exist.
@@ -32,7 +34,7 @@ func newHelpCmd() *cobra.Command {
 			for _, arg := range args {
 				next := findSub(at, arg)
 				if next == nil {
-					return usageError(withHint(fmt.Errorf("help: no command or topic %q", strings.Join(args, " ")),
+					return usageError(hint.With(fmt.Errorf("help: no command or topic %q", strings.Join(args, " ")),
 						append(didYouMean(arg, subNames(at), "edsctl help "), "run 'edsctl help' for the list")...))
 				}
 				at = next

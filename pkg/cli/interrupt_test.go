@@ -24,7 +24,7 @@ func TestInterruptedWrites(t *testing.T) {
 		},
 		"edit, difference": func(ctx context.Context, t *edited) error { return t.write(ctx, []byte("x"), true) },
 		"fix": func(ctx context.Context, t *edited) error {
-			_, err := t.fix(ctx)
+			_, err := t.fix(ctx, false)
 			return err
 		},
 		"format": func(ctx context.Context, t *edited) error {
@@ -46,7 +46,7 @@ func TestInterruptedWrites(t *testing.T) {
 		env := &Env{Stdout: &stdout, Stderr: &stderr, Getenv: func(string) string { return "" }, UserConfigDir: func() (string, error) { return "", os.ErrNotExist }}
 		cmd := findSub(rootFor(env, []string{"edit"}), "edit")
 		cmd.SetContext(t.Context())
-		opened, err := openEdited(cmd, env, inputOptions{maxBytes: 1 << 20}, &profile{}, path)
+		opened, err := openEdited(cmd, env, &sourceOptions{}, path)
 		if err != nil {
 			t.Fatal(err)
 		}

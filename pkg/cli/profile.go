@@ -10,6 +10,8 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/config"
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/workspace"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
@@ -120,4 +122,15 @@ func (p *profile) minorVersion() int {
 		}
 	}
 	return validate.NewestEnvoy
+}
+
+// resolve converts the flag values to what the workspace needs.
+func (p *profile) resolve(getenv func(string) string) workspace.Profile {
+	return workspace.Profile{
+		Format: eds.Format(p.inputFormat), Shape: eds.Shape(p.inputShape), APIVersion: eds.APIVersion(p.apiVersion),
+		Validation: validate.Options{
+			Clients: p.clients(), Source: eds.Source(p.source), Origin: eds.Origin(p.origin), EnvoyVersion: p.minorVersion(),
+			UnknownFields: p.unknownKeys, ExpectName: p.expectName, RuleLevels: p.rules, Getenv: getenv,
+		},
+	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/render"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -161,7 +162,7 @@ func (r *replaying) missing(until time.Time) error {
 		if len(hints) == 0 && len(names) > 0 {
 			hints = []string{"it has " + quotedNames(names)}
 		}
-		errs = append(errs, withHint(fmt.Errorf("replay: nothing of %q is in the recording%s", name, by), hints...))
+		errs = append(errs, hint.With(fmt.Errorf("replay: nothing of %q is in the recording%s", name, by), hints...))
 	}
 	return errors.Join(errs...)
 }

@@ -12,6 +12,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/edsctl/edsctl/pkg/internal/hint"
 )
 
 // The groups of commands in the help.
@@ -192,7 +194,7 @@ func unknownCommand(root *cobra.Command, args []string) error {
 			names = append(names, cmd.Name())
 		}
 	}
-	return usageError(withHint(fmt.Errorf("%s: unknown command", args[0]), append(didYouMean(args[0], names, "edsctl "),
+	return usageError(hint.With(fmt.Errorf("%s: unknown command", args[0]), append(didYouMean(args[0], names, "edsctl "),
 		"run 'edsctl help' for the list of commands")...))
 }
 
@@ -200,7 +202,7 @@ func unknownCommand(root *cobra.Command, args []string) error {
 func usage(check cobra.PositionalArgs) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
 		if err := check(cmd, args); err != nil {
-			return usageError(withHint(fmt.Errorf("%s: %w", cmd.Name(), err), "usage: "+cmd.UseLine()))
+			return usageError(hint.With(fmt.Errorf("%s: %w", cmd.Name(), err), "usage: "+cmd.UseLine()))
 		}
 		return nil
 	}
@@ -264,16 +266,16 @@ func flagError(cmd *cobra.Command, err error) error {
 			}
 		})
 		if len(name) == 1 && missing.GetSpecifiedShortnames() != "" {
-			return usageError(withHint(fmt.Errorf("-%s: unknown flag", name), append(fileHint("-"+missing.GetSpecifiedShortnames()), seeHelp(cmd))...))
+			return usageError(hint.With(fmt.Errorf("-%s: unknown flag", name), append(fileHint("-"+missing.GetSpecifiedShortnames()), seeHelp(cmd))...))
 		}
-		return usageError(withHint(fmt.Errorf("--%s: unknown flag", name),
+		return usageError(hint.With(fmt.Errorf("--%s: unknown flag", name),
 			append(didYouMean("--"+name, names, ""), seeHelp(cmd))...))
 	case errors.As(err, &empty):
 		return usageError(fmt.Errorf("--%s: needs a value", empty.GetFlag().Name))
 	case errors.As(err, &invalid):
 		return flagValueError("--"+invalid.GetFlag().Name, invalid.GetValue(), invalid.Unwrap())
 	}
-	return usageError(withHint(fmt.Errorf("%s: %w", cmd.Name(), err), seeHelp(cmd)))
+	return usageError(hint.With(fmt.Errorf("%s: %w", cmd.Name(), err), seeHelp(cmd)))
 }
 
 // flagValueError says that a value does not fit the flag (or the variable) called name.
@@ -285,13 +287,9 @@ func flagValueError(name, value string, why error) error {
 	case errors.As(why, &number):
 		why = number.Err
 	}
-	var hinted *hintedError
 	err := fmt.Errorf("%s: value %q: %w", name, value, why)
 	if errors.Is(why, errHeaderForm) { // it may be a secret
 		err = fmt.Errorf("%s: %w", name, why)
-	}
-	if errors.As(why, &hinted) {
-		return usageError(withHint(err, hinted.hints...))
 	}
 	return usageError(err)
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/lint"
 	"github.com/edsctl/edsctl/pkg/render"
 )
@@ -33,7 +34,7 @@ func lookupRule(id string) (*lint.Rule, error) {
 	if rule := lint.Lookup(id); rule != nil {
 		return rule, nil
 	}
-	return nil, withHint(fmt.Errorf("unknown rule %q", id),
+	return nil, hint.With(fmt.Errorf("unknown rule %q", id),
 		append(didYouMean(id, ruleIDs(), ""), "run 'edsctl rules' for the list of rules")...)
 }
 

@@ -18,8 +18,7 @@ import (
 )
 
 type serveOptions struct {
-	inputOptions
-	profile
+	sourceOptions
 	listen              string
 	cert, key, clientCA string
 	force, noWatch      bool

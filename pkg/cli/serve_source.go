@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/workspace"
 	"github.com/edsctl/edsctl/pkg/render"
 	"github.com/edsctl/edsctl/pkg/xds/serve"
 )
@@ -18,6 +19,7 @@ import (
 type serveSource struct {
 	env     *Env
 	options *serveOptions
+	ws      *workspace.Workspace
 	args    []string
 	set     func([]serve.Assignment) error
 	started bool
@@ -73,10 +75,13 @@ func (s *serveSource) load(ctx context.Context) (render.ServeState, error) {
 	if missing != nil && (!s.started || len(files) == 0) {
 		return render.ServeState{}, missing
 	}
-	loaders := newLoaders(s.options.inputOptions)
 	clear(s.tried)
-	loaders.tried = func(place string) { s.tried[place] = true }
-	loader := loaders.of(&s.options.profile)
+	config := s.options.flagConfig(s.env)
+	config.OnLookup = func(place string) { s.tried[place] = true }
+	var err error
+	if s.ws, err = workspace.Open(ctx, config); err != nil {
+		return render.ServeState{}, err
+	}
 	round := newServeRound(s)
 	for _, f := range files {
 		data, err := s.read(ctx, f)
@@ -89,7 +94,7 @@ func (s *serveSource) load(ctx context.Context) (render.ServeState, error) {
 			round.unread(f.Name, err.Error())
 		default:
 			// A file that holds something now is one of which everything is worth a word.
-			round.take(loader.Load(f.Name, data, f.Named || s.holds(f.Name)))
+			round.take(s.ws.Parse(f.Name, data, f.Named || s.holds(f.Name)).File)
 		}
 	}
 	if missing != nil {

@@ -47,7 +47,7 @@ func (s *serveSource) lacking(r *eds.Resource) lack {
 	}
 	source := r.Cluster.Message.GetEdsClusterConfig().GetEdsConfig()
 	path := cmp.Or(source.GetPathConfigSource().GetPath(), source.GetPath()) //nolint:staticcheck // deprecated, and in use
-	file, _, err := s.options.followed(r.File, path)
+	file, _, err := s.ws.ReadReferenced(r.File, path)
 	why := "holds no ClusterLoadAssignment"
 	var at *fs.PathError
 	switch {

@@ -10,6 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/hint"
+	"github.com/edsctl/edsctl/pkg/internal/workspace"
 	"github.com/edsctl/edsctl/pkg/render"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -17,12 +19,10 @@ import (
 )
 
 type simulateOptions struct {
-	inputOptions
-	profile
+	sourceOptions
 	whatIfOptions
-	clusterFile string
-	name        string
-	outputs     []target
+	name    string
+	outputs []target
 
 	requests     int64
 	seed         uint64
@@ -99,9 +99,9 @@ func runSimulate(cmd *cobra.Command, env *Env, o *simulateOptions, args []string
 		return err
 	}
 	if o.compare && !changesAnything(options) {
-		return withHint(usagef("--compare: there is nothing to compare"), "give a what-if, such as --fail zone=a")
+		return hint.With(usagef("--compare: there is nothing to compare"), "give a what-if, such as --fail zone=a")
 	}
-	in, err := loadSimulated(cmd, env, o, args)
+	in, err := o.loadAssignments(cmd, env, o.name, args)
 	if err != nil {
 		return err
 	}
@@ -160,14 +160,14 @@ func renderOptions(cmd *cobra.Command, env *Env) func(target) render.Options {
 }
 
 // simulateAll computes the results, the clients of one assignment after each other.
-func simulateAll(o *simulateOptions, in []simulated, options *simulate.Options) (*render.Simulation, error) {
+func simulateAll(o *simulateOptions, in []workspace.Assignment, options *simulate.Options) (*render.Simulation, error) {
 	out := &render.Simulation{Results: []*simulate.Result{}}
 	shared := *options
 	shared.Optional = true
 	options = &shared
 	for _, r := range in {
-		for _, client := range r.profile.clients() {
-			with := r.options(o, options)
+		for _, client := range r.Validation.Clients {
+			with := o.optionsFor(&r, options)
 			result, err := simulate.FromResource(r.Resource, client, with)
 			if err != nil {
 				return nil, usageError(fmt.Errorf("%s: %w", r.Name, err))
@@ -252,7 +252,7 @@ func rejected(results []*simulate.Result, outputs []target) error {
 	return errors.Join(errs...)
 }
 
-func runSweep(cmd *cobra.Command, env *Env, o *simulateOptions, in []simulated, options *simulate.Options) error {
+func runSweep(cmd *cobra.Command, env *Env, o *simulateOptions, in []workspace.Assignment, options *simulate.Options) error {
 	s, err := selector.Parse(o.sweep)
 	if err != nil {
 		return usageError(fmt.Errorf("--sweep: %w", err))
@@ -263,8 +263,8 @@ func runSweep(cmd *cobra.Command, env *Env, o *simulateOptions, in []simulated, 
 	shared := *options
 	shared.Optional = true
 	for _, r := range in {
-		for _, client := range r.profile.clients() {
-			sweep, first, err := simulate.RunSweep(r.Resource, client, r.options(o, &shared), s)
+		for _, client := range r.Validation.Clients {
+			sweep, first, err := simulate.RunSweep(r.Resource, client, o.optionsFor(&r, &shared), s)
 			if first != nil {
 				results = append(results, first)
 			}

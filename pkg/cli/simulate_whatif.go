@@ -18,6 +18,8 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/hint"
+	"github.com/edsctl/edsctl/pkg/internal/workspace"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -228,7 +230,7 @@ func dnsHosts(r *eds.Resource) []string {
 }
 
 // unknownHosts is the error for a host name of --resolve that no DNS cluster has, also the local one of zone-aware routing.
-func (o *whatIfOptions) unknownHosts(in []simulated) error {
+func (o *whatIfOptions) unknownHosts(in []workspace.Assignment) error {
 	if len(o.resolve) == 0 {
 		return nil
 	}
@@ -241,7 +243,7 @@ func (o *whatIfOptions) unknownHosts(in []simulated) error {
 	}
 	for _, r := range o.resolve {
 		if !slices.Contains(hosts, r.key) {
-			return withHint(usagef("--resolve: no endpoint of a DNS cluster has the host name %q", r.key), didYouMean(r.key, hosts, "")...)
+			return hint.With(usagef("--resolve: no endpoint of a DNS cluster has the host name %q", r.key), didYouMean(r.key, hosts, "")...)
 		}
 	}
 	return nil

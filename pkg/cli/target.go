@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/author"
+	"github.com/edsctl/edsctl/pkg/internal/workspace"
 	"github.com/edsctl/edsctl/pkg/render"
 )
 
@@ -66,7 +67,7 @@ func (l *targetList) Append(s string) error {
 		if other.file == last.file && last.file == "" {
 			return fmt.Errorf("goes to standard output, as %q does: give one of them a file, FORMAT=FILE", other.format)
 		}
-		if absolute(other.file) == absolute(last.file) {
+		if workspace.AbsPath(other.file) == workspace.AbsPath(last.file) {
 			return fmt.Errorf("goes to the same file as %q", other.format)
 		}
 	}
@@ -158,7 +159,7 @@ func writeFile(t target, pending *[]*author.Pending, write func(io.Writer, strin
 }
 
 // simulatedFiles are the files of what is simulated, and of its clusters.
-func simulatedFiles(all []simulated) []string {
+func simulatedFiles(all []workspace.Assignment) []string {
 	var files []string
 	for i := range all {
 		files = append(files, all[i].File)

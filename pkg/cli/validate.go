@@ -1,28 +1,23 @@
 package cli
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/render"
+	"github.com/edsctl/edsctl/pkg/validate"
 )
 
 type validateOptions struct {
-	inputOptions
-	profile
-	clusterFile string
-	outputs     []target
-	failOn      string
-	ruleLevels  []ruleLevel
-	fix, diff   bool
-
-	flags *pflag.FlagSet // tells which values the user gave
+	sourceOptions
+	outputs   []target
+	failOn    string
+	fix, diff bool
 }
 
 // ruleLevel is one --rule.
@@ -48,7 +43,6 @@ each assignment. Exits 1 when there are findings at or above --fail-on.`,
 		GroupID: groupCheck,
 		Args:    atLeastOne("path"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			o.flags = cmd.Flags()
 			return runValidate(cmd, env, &o, args)
 		},
 	}
@@ -89,12 +83,12 @@ func runValidate(cmd *cobra.Command, env *Env, o *validateOptions, args []string
 	if o.diff && !o.fix {
 		return usagef("--diff: needs --fix")
 	}
-	run, err := newValidation(ctx, env, o)
+	ws, err := o.openWorkspace(cmd, env)
 	if err != nil {
 		return err
 	}
 	if o.fix {
-		differ, err := run.fixAll(ctx, args)
+		differ, err := fixAll(ctx, env, ws, args, o.diff)
 		switch {
 		case err != nil:
 			return err
@@ -104,17 +98,21 @@ func runValidate(cmd *cobra.Command, env *Env, o *validateOptions, args []string
 			return nil
 		}
 	}
-	result, inputErr := run.all(ctx, args)
+	checked, inputErr := ws.Validate(ctx, args)
+	result := &render.Validation{
+		Report: checked.Report, Files: checked.Files, Read: checked.Read, Skipped: len(checked.Skipped),
+		Clients: o.clients(), Line: checked.Lines.Line,
+	}
 	switch {
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case result.Files == 0 && result.Skipped == 0 && inputErr != nil:
 		return inputErr
 	}
-	if err := overInput(o.outputs, slices.Concat(result.Read, run.clusterFileNames(), args)); err != nil {
+	if err := overInput(o.outputs, slices.Concat(result.Read, args)); err != nil {
 		return err
 	}
-	run.noteUnmatched(result.Resources)
+	noteUnmatched(env, o.clusterFile, result.Resources)
 	targets, none := o.outputs, foundNone(result)
 	if inputErr != nil || none != nil { // a report that lacks a file, or is about nothing, must not look whole later
 		targets = slices.DeleteFunc(slices.Clone(targets), func(t target) bool { return t.file != "" })
@@ -146,7 +144,7 @@ func foundNone(v *render.Validation) error {
 
 // noneFound tells that a command found no assignment, and what that is.
 func noneFound(command, where string) error {
-	return withHint(fmt.Errorf("%s: no assignment found in %s", command, where),
+	return hint.With(fmt.Errorf("%s: no assignment found in %s", command, where),
 		"an assignment is a ClusterLoadAssignment: alone, in a cluster's load_assignment, or in a discovery response")
 }
 
@@ -174,31 +172,11 @@ func failOn(v *render.Validation, threshold string) error {
 	return nil
 }
 
-// newValidation prepares what all files of a run share.
-func newValidation(ctx context.Context, env *Env, o *validateOptions) (*validation, error) {
-	project, err := env.projectConfig()
-	if err != nil {
-		return nil, usageError(err)
-	}
-	user, err := env.userConfig()
-	if err != nil {
-		return nil, usageError(err)
-	}
-	v := &validation{env: env, options: o, project: project, loaders: newLoaders(o.inputOptions), flagRules: map[string]diag.Severity{}}
-	for _, r := range o.ruleLevels {
-		v.flagRules[r.id] = r.level
-	}
-	o.profile.rules = map[string]diag.Severity{}
-	for _, rules := range []map[string]diag.Severity{user.RuleLevels(), project.RuleLevels(), v.flagRules} {
-		for id, level := range rules {
-			o.profile.rules[id] = level
+// noteUnmatched names the assignments that no cluster of --cluster asks for, which usually means a misspelt name.
+func noteUnmatched(env *Env, clusterFile string, resources []validate.Resource) {
+	for i := range resources {
+		if r := &resources[i]; clusterFile != "" && r.Cluster == nil && !r.Absent {
+			fmt.Fprintf(env.Stderr, "edsctl: --cluster: no cluster in %s asks for %q: it is judged without one\n", clusterFile, r.Name)
 		}
 	}
-	if _, err := o.profile.with(project.All(), o.flags, v.flagRules); err != nil {
-		return nil, err // a mistake in an override is told also when no file fits its paths
-	}
-	if o.clusterFile != "" {
-		err = v.loadClusters(ctx, o.clusterFile)
-	}
-	return v, err
 }

@@ -17,6 +17,7 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -258,7 +259,7 @@ func (f *xdsFlags) dial(b *xds.Bootstrap, env *Env) (xds.Dial, error) {
 		d.Target, d.Plaintext = target, plaintext != nil && *plaintext
 	}
 	if d.Target == "" {
-		return d, usageError(withHint(errors.New("no server given"), "name it with --server HOST:PORT, or give an Envoy or gRPC bootstrap with --bootstrap FILE"))
+		return d, usageError(hint.With(errors.New("no server given"), "name it with --server HOST:PORT, or give an Envoy or gRPC bootstrap with --bootstrap FILE"))
 	}
 	if f.flags.Changed("plaintext") {
 		d.Plaintext = f.plaintext

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -21,7 +22,7 @@ func openRecording(ctx context.Context, file string, o xds.Options, names []stri
 		Names: names, NodeID: o.Node.GetId(),
 	})
 	if errors.Is(err, xds.ErrNoRecording) {
-		return nil, withHint(err, "give --record a new file, or a recording to append to")
+		return nil, hint.With(err, "give --record a new file, or a recording to append to")
 	}
 	return r, err
 }

@@ -1,0 +1,74 @@
+package cli
+
+import (
+	"maps"
+
+	"github.com/spf13/cobra"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/workspace"
+)
+
+// sourceOptions are the flags that choose a command's files and say how they are read.
+type sourceOptions struct {
+	inputOptions
+	profile
+	clusterFile string
+	ruleLevels  []ruleLevel
+}
+
+// flagConfig returns the workspace configuration that the flags alone describe.
+func (o *sourceOptions) flagConfig(env *Env) workspace.Config {
+	return workspace.Config{
+		Input:       input.Options{Stdin: env.Stdin, Include: o.include, MaxBytes: o.maxBytes},
+		PathMap:     o.pathMap,
+		ClusterFile: o.clusterFile,
+		Profile:     o.resolve(env.clientGetenv()),
+	}
+}
+
+// projectConfig is flagConfig with the excludes, rule levels and per-path overrides of the configuration files.
+func (o *sourceOptions) projectConfig(cmd *cobra.Command, env *Env) (workspace.Config, error) {
+	c := o.flagConfig(env)
+	project, err := env.projectConfig()
+	if err != nil {
+		return c, usageError(err)
+	}
+	user, err := env.userConfig()
+	if err != nil {
+		return c, usageError(err)
+	}
+	flagRules := map[string]diag.Severity{}
+	for _, r := range o.ruleLevels {
+		flagRules[r.id] = r.level
+	}
+	base, flags, getenv := o.profile, cmd.Flags(), c.Profile.Validation.Getenv
+	base.rules = map[string]diag.Severity{}
+	for _, rules := range []map[string]diag.Severity{user.RuleLevels(), project.RuleLevels(), flagRules} {
+		maps.Copy(base.rules, rules)
+	}
+	// Report a mistake in an override even if no file matches its paths.
+	if _, err := base.with(project.All(), flags, flagRules); err != nil {
+		return c, err
+	}
+	c.Input.Exclude, c.Profile = project.Excluded, base.resolve(getenv)
+	c.ProfileFor = func(name string) workspace.Profile {
+		p, _ := base.with(project.For(name), flags, flagRules) // checked above
+		return p.resolve(getenv)
+	}
+	return c, nil
+}
+
+// openWorkspace returns the workspace of a command that reads its files once.
+func (o *sourceOptions) openWorkspace(cmd *cobra.Command, env *Env) (*workspace.Workspace, error) {
+	c, err := o.projectConfig(cmd, env)
+	if err != nil {
+		return nil, err
+	}
+	c.Progress = func(total int) (step, done func()) {
+		p := newProgress(env, total)
+		return p.add, p.finish
+	}
+	return workspace.Open(cmd.Context(), c)
+}

@@ -1,0 +1,71 @@
+package workspace
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/parallel"
+)
+
+// File is one input and the resources found in it and in the files that it references.
+type File struct {
+	*eds.File
+	Data    []byte
+	Profile Profile
+	Named   bool  // the user named the file, as opposed to its directory
+	Err     error // why the file could not be read; it then has no resources
+	// Referenced is set by Load if another input references this file. That input has the same resources with more context.
+	Referenced bool
+}
+
+// Parse loads the contents of one file.
+func (w *Workspace) Parse(name string, data []byte, named bool) *File {
+	f := &File{Data: data, Profile: w.config.ProfileFor(name), Named: named}
+	f.File = w.loader(f.Profile).Load(name, data, named)
+	w.attachClusters(f.Resources, f.Profile)
+	return f
+}
+
+// Read reads and parses one file.
+func (w *Workspace) Read(ctx context.Context, in *input.File) *File {
+	var data []byte
+	err := ctx.Err()
+	if err == nil {
+		data, err = w.config.ReadFile(ctx, in)
+	}
+	if err != nil {
+		return &File{File: &eds.File{Name: in.Name}, Profile: w.config.ProfileFor(in.Name), Named: in.Named, Err: fmt.Errorf("%s: %w", in.Name, err)}
+	}
+	return w.Parse(in.Name, data, in.Named)
+}
+
+// Load reads the inputs in parallel and links them to each other. The result is in the order of the inputs.
+func (w *Workspace) Load(ctx context.Context, inputs []*input.File) []*File {
+	files := make([]*File, len(inputs))
+	step, done := w.config.Progress(len(inputs))
+	defer done()
+	parallel.For(len(inputs), 0, func(i int) {
+		f := w.Read(ctx, inputs[i])
+		if f.Skipped { // most files of a repository: do not keep them in memory
+			f.Data, f.Docs, f.Embedded = nil, nil, nil
+		}
+		files[i] = f
+		step()
+	})
+	markReferenced(files)
+	return files
+}
+
+func markReferenced(files []*File) {
+	referenced := map[string]bool{}
+	for _, f := range files {
+		for _, name := range f.Followed {
+			referenced[AbsPath(name)] = true
+		}
+	}
+	for _, f := range files {
+		f.Referenced = len(referenced) > 0 && len(f.Followed) == 0 && referenced[AbsPath(f.Name)]
+	}
+}

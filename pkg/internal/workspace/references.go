@@ -1,0 +1,85 @@
+package workspace
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"strings"
+	"syscall"
+
+	"github.com/edsctl/edsctl/pkg/input"
+)
+
+// PathMapping says that the files that Envoy sees under From are found under To.
+type PathMapping struct{ From, To string }
+
+// ReadReferenced reads a file that the configuration in another file references, and returns the path at which it was found.
+func (w *Workspace) ReadReferenced(from, name string) (string, []byte, error) {
+	candidates := candidatePaths(from, name)
+	if mapped, ok := w.mapPath(name); ok {
+		name, candidates = mapped, []string{mapped}
+	}
+	if w.config.OnLookup != nil {
+		w.mu.Lock()
+		for _, candidate := range candidates {
+			w.config.OnLookup(candidate)
+		}
+		w.mu.Unlock()
+	}
+	for _, candidate := range candidates {
+		if data, err := readRegular(candidate, w.config.Input.MaxBytes); !errors.Is(err, fs.ErrNotExist) {
+			return candidate, data, err
+		}
+	}
+	return name, nil, fs.ErrNotExist
+}
+
+func (w *Workspace) mapPath(name string) (string, bool) {
+	clean := path.Clean(filepath.ToSlash(name))
+	for _, m := range w.config.PathMap {
+		if rest, ok := strings.CutPrefix(clean, m.From); ok && (rest == "" || m.From == "/" || strings.HasPrefix(rest, "/")) {
+			return path.Join(m.To, rest), true
+		}
+	}
+	return "", false
+}
+
+// candidatePaths lists the path as written and then its suffixes beside the referencing file, longest first, so that
+// /etc/a/eds.yaml is a/eds.yaml rather than eds.yaml.
+func candidatePaths(from, name string) []string {
+	clean := path.Clean(filepath.ToSlash(name))
+	paths := []string{clean}
+	if from == input.Stdin {
+		return paths
+	}
+	for suffix, more := strings.TrimPrefix(clean, "/"), true; more; _, suffix, more = strings.Cut(suffix, "/") {
+		paths = append(paths, path.Join(path.Dir(from), suffix))
+	}
+	return paths
+}
+
+// AbsPath returns the spelling of a path by which two paths are compared.
+func AbsPath(name string) string {
+	if abs, err := filepath.Abs(name); err == nil {
+		return abs
+	}
+	return name
+}
+
+// readRegular refuses pipes and devices, because the path comes from a file and not from the user.
+func readRegular(name string, maxBytes int64) ([]byte, error) {
+	info, err := os.Stat(name)
+	switch {
+	case errors.Is(err, syscall.ENOTDIR):
+		return nil, fs.ErrNotExist
+	case err != nil:
+		return nil, err
+	case !info.Mode().IsRegular():
+		return nil, errors.New("not a regular file")
+	case info.Size() > maxBytes:
+		return nil, &input.TooLargeError{Limit: maxBytes}
+	}
+	return os.ReadFile(name)
+}

@@ -1,0 +1,107 @@
+// Package workspace turns the paths on a command line into loaded, linked and validated resources. Every command that reads
+// configuration goes through it, so they all see the same deployment.
+package workspace
+
+import (
+	"context"
+	"sync"
+
+	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/validate"
+)
+
+// Config says which files are read, and how. The zero value detects everything and validates for the newest Envoy.
+type Config struct {
+	Input       input.Options
+	PathMap     []PathMapping
+	ClusterFile string // the file or directory given with --cluster
+
+	Profile Profile
+	// ProfileFor returns the profile of one file. If it is nil, Profile applies to all files.
+	ProfileFor func(name string) Profile
+
+	// ReadFile, if set, replaces input.File.Read.
+	ReadFile func(context.Context, *input.File) ([]byte, error)
+	// OnLookup, if set, is called with every path at which a referenced file may be. Calls are serialized.
+	OnLookup func(path string)
+	// Progress, if set, is called when work on a number of files begins. step must be safe for concurrent use.
+	Progress func(total int) (step, done func())
+}
+
+// Profile holds the settings that a project can choose per path.
+type Profile struct {
+	Format     eds.Format
+	Shape      eds.Shape
+	APIVersion eds.APIVersion
+	Validation validate.Options
+}
+
+// Workspace reads files under one Config. It is safe for concurrent use.
+type Workspace struct {
+	config Config
+
+	clusters     []*eds.Resource // from Config.ClusterFile
+	clusterFiles []eds.FollowedFile
+
+	mu      sync.Mutex
+	loaders map[loaderKey]*eds.Loader // reused because a loader caches the schema
+}
+
+type loaderKey struct {
+	format       eds.Format
+	shape        eds.Shape
+	apiVersion   eds.APIVersion
+	source       eds.Source
+	origin       eds.Origin
+	envoyVersion int
+}
+
+// Open returns a workspace. It fails only if Config.ClusterFile cannot be used.
+func Open(ctx context.Context, c Config) (*Workspace, error) {
+	if c.Input.MaxBytes == 0 {
+		c.Input.MaxBytes = input.DefaultMaxBytes
+	}
+	if c.ProfileFor == nil {
+		c.ProfileFor = func(string) Profile { return c.Profile }
+	}
+	if c.ReadFile == nil {
+		c.ReadFile = func(ctx context.Context, f *input.File) ([]byte, error) { return f.Read(ctx) }
+	}
+	if c.Progress == nil {
+		c.Progress = func(int) (step, done func()) { return func() {}, func() {} }
+	}
+	w := &Workspace{config: c, loaders: map[loaderKey]*eds.Loader{}}
+	if c.ClusterFile != "" {
+		if err := w.loadClusters(ctx); err != nil {
+			return nil, err
+		}
+	}
+	return w, nil
+}
+
+// Find lists the files that the arguments name. It can return both files and an error.
+func (w *Workspace) Find(ctx context.Context, args []string) ([]*input.File, error) {
+	return input.Find(ctx, args, w.config.Input)
+}
+
+// FindAll is like Find for one path, but ignores the include and exclude patterns.
+func (w *Workspace) FindAll(ctx context.Context, path string) ([]*input.File, error) {
+	return input.Find(ctx, []string{path}, input.Options{Stdin: w.config.Input.Stdin, MaxBytes: w.config.Input.MaxBytes})
+}
+
+func (w *Workspace) loader(p Profile) *eds.Loader {
+	key := loaderKey{p.Format, p.Shape, p.APIVersion, p.Validation.Source, p.Validation.Origin, p.Validation.EnvoyVersion}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.loaders[key] == nil {
+		w.loaders[key] = eds.NewLoader(eds.Options{
+			Format: key.format, Shape: key.shape, APIVersion: key.apiVersion,
+			Source: key.source, Origin: key.origin, EnvoyVersion: key.envoyVersion,
+			Limits:   document.Limits{MaxBytes: int(w.config.Input.MaxBytes)},
+			ReadFile: w.ReadReferenced,
+		})
+	}
+	return w.loaders[key]
+}
