@@ -27,7 +27,7 @@ type changedResource struct {
 // stays as it is.
 func applyChanges(r *eds.Resource, o *Options) (changedResource, error) {
 	out := changedResource{Resource: r}
-	edits := slices.ContainsFunc(o.Changes, func(c Change) bool { return c.Kind != Unreachable })
+	edits := slices.ContainsFunc(o.Changes, func(c Change) bool { return c.Kind != Unreachable && c.Kind != SetAge })
 	documented := o.AsDocumented && o.OverprovisioningFactor == nil && disablesOverprovisioning(r)
 	if edits || o.OverprovisioningFactor != nil || documented {
 		clone := *r
@@ -44,6 +44,7 @@ func applyChanges(r *eds.Resource, o *Options) (changedResource, error) {
 			return out, err
 		case err != nil:
 			out.missed = append(out.missed, Missed{i, err})
+		case c.Kind == SetAge: // not part of the assignment; see applyAges
 		case c.Kind == Unreachable:
 			out.unreachable = append(out.unreachable, c)
 		default:

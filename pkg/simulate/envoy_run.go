@@ -41,6 +41,7 @@ func (s *run) envoy() error {
 		s.result.Notes = append(s.result.Notes, "the cluster has no subsets: metadata_match does not count")
 	}
 	s.surroundingNotes(&in)
+	s.applyAges(&in, names)
 	in.Tables = s.o.tables
 	model, err := envoy.Build(in)
 	if err != nil {
@@ -57,6 +58,7 @@ func (s *run) envoy() error {
 		s.result.Notes = append(s.result.Notes, "no priority scores above 0 and not all are in panic: in a STRICT_DNS cluster the loads are then what the order in which its names are resolved leaves, and cannot be predicted")
 	}
 	s.result.fillEnvoy(names.cla, &in, e)
+	s.explainAges(&in)
 	if hashes(&in) {
 		s.result.pick = model.Pick
 		s.tieNotes(model)
@@ -189,7 +191,9 @@ func (s *run) localCluster() (cla *endpointv3.ClusterLoadAssignment, copies bool
 
 // sampleEnvoy makes seeded requests with Envoy's pick algorithms.
 func (s *run) sampleEnvoy(m *envoy.Model) {
-	sample := m.Run(s.o.Requests, rand.New(rand.NewPCG(s.o.Seed, 0)))
+	var sample envoy.Sample
+	picker := m.NewPicker(rand.New(rand.NewPCG(s.o.Seed, 0)))
+	s.o.inBatches(func(requests int64) { picker.Run(requests, &sample) })
 	s.result.Sample = &Run{Requests: s.o.Requests, Seed: s.o.Seed, Dropped: sample.Dropped, Unavailable: sample.Unavailable}
 	s.result.addSamples(sample.Endpoints)
 }

@@ -18,6 +18,9 @@ func (s *run) grpc() {
 		a = logicalDNSAssignment(a)
 		s.result.Notes = append(s.result.Notes, "gRPC reads only the address out of a LOGICAL_DNS cluster: no locality, weight, health or drop counts")
 	}
+	if s.o.setsAge() {
+		s.result.Notes = append(s.result.Notes, "--age has no effect for gRPC: slow start is modelled for Envoy only")
+	}
 	g := grpc.Simulate(a, grpcPolicy(s.cluster(), env))
 	s.result.fillGRPC(s.assignment(), a, g)
 	s.result.ZoneAware.Reason = "gRPC has no zone-aware routing"
@@ -72,16 +75,18 @@ func (s *run) sampleGRPC(a *grpc.Assignment, g *grpc.Result) {
 	first := firstIndices(a)
 	counts := make([]int64, len(s.result.Endpoints))
 	out := &Run{Requests: s.o.Requests, Seed: s.o.Seed}
-	for range s.o.Requests {
-		switch p := picker.Pick(nil); p.Outcome {
-		case grpc.Served:
-			counts[first[p.Endpoint.Locality]+p.Endpoint.Endpoint]++
-		case grpc.Dropped:
-			out.Dropped++
-		default:
-			out.Unavailable++
+	s.o.inBatches(func(requests int64) {
+		for range requests {
+			switch p := picker.Pick(nil); p.Outcome {
+			case grpc.Served:
+				counts[first[p.Endpoint.Locality]+p.Endpoint.Endpoint]++
+			case grpc.Dropped:
+				out.Dropped++
+			default:
+				out.Unavailable++
+			}
 		}
-	}
+	})
 	s.result.Sample = out
 	s.result.addSamples(counts)
 }

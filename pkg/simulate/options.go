@@ -1,6 +1,8 @@
 package simulate
 
 import (
+	"time"
+
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
@@ -45,6 +47,8 @@ type Options struct {
 	Seed     uint64
 	RPS      float64
 	Explain  bool
+	// Progress, if set, is called from time to time with the number of Requests simulated since the previous call.
+	Progress func(requests int64)
 
 	// tables of one step of a sweep are used again by the next.
 	tables *envoy.Tables
@@ -64,6 +68,7 @@ const (
 	SetWeight              // load_balancing_weight
 	Fail                   // UNHEALTHY
 	Unreachable            // no connection succeeds (gRPC)
+	SetAge                 // time since the endpoint became healthy, for slow start (Envoy)
 )
 
 // Change is one what-if.
@@ -76,4 +81,5 @@ type Change struct {
 	// the nearest, spread evenly over the localities. Both nil: all.
 	Count   *int
 	Percent *float64
+	Age     time.Duration // SetAge
 }

@@ -47,6 +47,10 @@ type Result struct {
 	Sample *Run    `json:"sample,omitempty"`
 	Steps  []Step  `json:"steps,omitempty"`
 
+	Fleet    *Fleet    `json:"fleet,omitempty"`
+	Failures []Failure `json:"failures,omitempty"` // worst first
+	Capacity *Capacity `json:"capacity,omitempty"`
+
 	// Missed are the changes that select no endpoint (Options.Optional), in their order.
 	Missed []Missed `json:"-"`
 

@@ -2,6 +2,18 @@ package simulate
 
 import "math"
 
+// inBatches splits Requests into batches and reports progress after each.
+func (o *Options) inBatches(run func(requests int64)) {
+	const batchSize = 1 << 20
+	for left := o.Requests; left > 0; left -= batchSize {
+		n := min(left, batchSize)
+		run(n)
+		if o.Progress != nil {
+			o.Progress(n)
+		}
+	}
+}
+
 // addSamples writes what seeded requests gave each endpoint, in the order of the endpoints, beside its expected share.
 func (r *Result) addSamples(counts []int64) {
 	n := float64(r.Sample.Requests)

@@ -1,6 +1,8 @@
 package simulate
 
 import (
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
@@ -12,12 +14,18 @@ func (r *Result) Share(s selector.Selector) (float64, error) {
 	sum := 0.0
 	for i := range r.Endpoints {
 		e := &r.Endpoints[i]
-		group := r.cla.GetEndpoints()[e.Group]
-		if s.Match(group, group.GetLbEndpoints()[e.Index]) {
+		if s.Match(r.Definition(e)) {
 			sum += e.Share
 		}
 	}
 	return min(sum, 1), nil
+}
+
+// Definition returns the messages that define one of the result's endpoints, with what-ifs applied. They must not be
+// modified.
+func (r *Result) Definition(e *Endpoint) (*endpointv3.LocalityLbEndpoints, *endpointv3.LbEndpoint) {
+	group := r.cla.GetEndpoints()[e.Group]
+	return group, group.GetLbEndpoints()[e.Index]
 }
 
 // bound takes away what adding up floating-point numbers puts on top of 1.

@@ -23,6 +23,9 @@ type Sweep struct {
 	// Priorities are the levels that the points have shares for.
 	Priorities []uint32     `json:"priorities"`
 	Points     []SweepPoint `json:"points"`
+	// Clusters names the cluster of each entry of Priorities. It is set for routes and aggregate clusters.
+	Clusters []string `json:"clusters,omitempty"`
+	Notes    []string `json:"notes,omitempty"`
 }
 
 // SweepPoint is the traffic with some endpoints failed.
@@ -38,20 +41,41 @@ type SweepPoint struct {
 	Panic []uint32 `json:"panic"`
 	// MaxEndpoint is the largest share of one endpoint.
 	MaxEndpoint float64 `json:"max_endpoint"`
+
+	Localities []SweepLocality `json:"localities"`
+	LocalReply float64         `json:"local_reply,omitempty"`
+	Untraced   float64         `json:"untraced,omitempty"`
+	CrossZone  *float64        `json:"cross_zone,omitempty"` // set for a fleet
+}
+
+// SweepLocality is the share of one locality at one point of a sweep.
+type SweepLocality struct {
+	Cluster  string `json:"cluster,omitempty"`
+	Priority uint32 `json:"priority"`
+	LocalityID
+	Share float64 `json:"share"`
+	Panic bool    `json:"panic,omitempty"` // its priority is in panic
 }
 
 // RunSweep fails 0 to 100 % of the endpoints that a selector picks, on top of the options' own changes. Which endpoints
 // fail first: see Change.Count. The assignment must be accepted, or the options force it; otherwise the result says why and
 // the sweep is nil. The result is also there when the selector matches nothing, which is an error.
 func RunSweep(r *eds.Resource, client diag.Client, o *Options, s selector.Selector) (*Sweep, *Result, error) {
+	return RunSweepFunc(func(o *Options) (*Result, error) { return FromResource(r, client, o) }, o, s)
+}
+
+// RunSweepFunc is like RunSweep, but gets each result from a function, which may simulate a route or a fleet.
+func RunSweepFunc(simulate func(*Options) (*Result, error), o *Options, s selector.Selector) (*Sweep, *Result, error) {
 	options := *o
-	options.HashKeys, options.Requests, options.Explain, options.tables = nil, 0, false, &envoy.Tables{}
-	first, err := FromResource(r, client, &options)
+	options.HashKeys, options.Requests, options.Explain = nil, 0, false
+	first, err := simulate(&options)
 	if err != nil || !first.Accepted() && (!o.Force || first.Verdict == string(diag.NotApplicable)) {
 		return nil, first, err
 	}
-	// The verdict does not depend on health.
-	options.Check = nil
+	if len(first.Clusters) == 0 && first.Fleet == nil {
+		// The verdict does not depend on health, and hash tables can be reused as long as there is only one policy.
+		options.Check, options.tables = nil, &envoy.Tables{}
+	}
 	refs, err := s.Select(first.cla)
 	if err != nil {
 		return nil, first, err
@@ -63,14 +87,19 @@ func RunSweep(r *eds.Resource, client diag.Client, o *Options, s selector.Select
 	out := &Sweep{Name: first.Name, File: first.File, Client: first.Client, Selector: s.String(), Selected: len(refs)}
 	for _, p := range first.Priorities {
 		out.Priorities = append(out.Priorities, p.Priority)
+		if len(first.Clusters) > 0 {
+			out.Clusters = append(out.Clusters, p.Cluster)
+		}
 	}
+	out.Notes = appendMissing(nil, first.Notes...)
 	for _, n := range sweepCounts(len(refs)) {
 		options.Changes = append(slices.Clone(o.Changes), Change{Kind: Fail, Selector: s, Count: &n})
-		result, err := FromResource(r, client, &options)
+		result, err := simulate(&options)
 		if err != nil {
 			return nil, nil, err
 		}
-		out.Points = append(out.Points, sweepPoint(result, selection, n))
+		out.Points = append(out.Points, sweepPoint(result, first.Priorities, selection, n))
+		out.Notes = appendMissing(out.Notes, result.Notes...)
 	}
 	return out, first, nil
 }
@@ -85,14 +114,24 @@ func sweepCounts(n int) []int {
 	return counts
 }
 
-func sweepPoint(r *Result, selection map[selector.Ref]bool, failed int) SweepPoint {
+func sweepPoint(r *Result, levels []Priority, selection map[selector.Ref]bool, failed int) SweepPoint {
 	p := SweepPoint{
 		Failed: failed, Percent: 100 * float64(failed) / float64(len(selection)), Panic: []uint32{},
-		Dropped: r.Dropped, Unavailable: r.Unavailable, Shares: make([]float64, len(r.Priorities)),
+		Dropped: r.Dropped, Unavailable: r.Unavailable, Shares: make([]float64, len(levels)),
+		LocalReply: r.LocalReply, Untraced: r.Untraced, Localities: []SweepLocality{},
 	}
-	for i, level := range r.Priorities {
-		p.Shares[i] = level.Share
-		if level.Panic && level.Load != (Percents{}) {
+	if r.Fleet != nil {
+		p.CrossZone = &r.Fleet.CrossZone
+	}
+	for _, level := range r.Priorities {
+		if i := slices.IndexFunc(levels, func(l Priority) bool { return l.Cluster == level.Cluster && l.Priority == level.Priority }); i >= 0 {
+			p.Shares[i] = level.Share
+		}
+		for _, l := range level.Localities {
+			p.Localities = append(p.Localities, SweepLocality{level.Cluster, level.Priority, l.LocalityID, l.Share, level.Panic})
+		}
+		reached := level.Cluster == "" || level.Share+level.Unavailable > 0
+		if level.Panic && level.Load != (Percents{}) && reached && !slices.Contains(p.Panic, level.Priority) {
 			p.Panic = append(p.Panic, level.Priority)
 		}
 	}

@@ -15,8 +15,17 @@ type Sample struct {
 // Run makes requests one after the other with Envoy's pick algorithms, as one worker of a fresh Envoy does. Hash policies
 // get a random hash each. Memory does not grow with the number of requests.
 func (m *Model) Run(requests int64, rng *rand.Rand) Sample {
-	p := m.NewPicker(rng)
-	s := Sample{Requests: requests, Drops: make([]int64, len(m.drops)), Endpoints: make([]int64, len(m.hosts))}
+	var s Sample
+	m.NewPicker(rng).Run(requests, &s)
+	return s
+}
+
+// Run makes further requests and adds them to a sample, which is either empty or comes from this picker.
+func (p *Picker) Run(requests int64, s *Sample) {
+	if s.Endpoints == nil {
+		s.Drops, s.Endpoints = make([]int64, len(p.m.drops)), make([]int64, len(p.m.hosts))
+	}
+	s.Requests += requests
 	for range requests {
 		if category := p.drop(); category >= 0 {
 			s.Drops[category]++
@@ -33,7 +42,6 @@ func (m *Model) Run(requests int64, rng *rand.Rand) Sample {
 			s.Endpoints[endpoint]++
 		}
 	}
-	return s
 }
 
 // Picker is the state of one worker's load balancers.

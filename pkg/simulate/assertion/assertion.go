@@ -56,7 +56,7 @@ func (a *Assertion) String() string { return a.text }
 func fieldNames() []string {
 	return []string{"name", "file", "line", "client", "cluster", "api_version", "policy", "verdict", "message", "method", "notes",
 		"dropped", "drops", "unavailable", "panic", "zone_aware", "subset", "priorities", "endpoints", "keys", "rps", "sample", "steps",
-		"route", "clusters", "local_reply", "untraced"}
+		"route", "clusters", "local_reply", "untraced", "fleet", "failures", "capacity"}
 }
 
 // Outcome is what an assertion came to.

@@ -1,0 +1,56 @@
+// Package scenario runs simulations of assignments, aggregate clusters, routes and fleets in one way. Each of them is a
+// Subject, so what-ifs, comparisons, sweeps, failure analysis and assertions work for all of them.
+package scenario
+
+import (
+	"sync"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// Subject is something whose traffic can be simulated for one client.
+type Subject struct {
+	Name   string
+	Client diag.Client
+	// Resource supplies the node and the local cluster. For a route it is any resource of the deployment, or nil.
+	Resource *eds.Resource
+	Options  *simulate.Options
+	// Simulate is called with Options or with a modified copy of them, possibly many times.
+	Simulate func(*simulate.Options) (*simulate.Result, error)
+}
+
+// FromResource returns the subject for an assignment or an aggregate cluster.
+func FromResource(r *eds.Resource, client diag.Client, o *simulate.Options) Subject {
+	return Subject{
+		Name: r.Name, Client: client, Resource: r, Options: o,
+		Simulate: func(o *simulate.Options) (*simulate.Result, error) { return simulate.FromResource(r, client, o) },
+	}
+}
+
+// ValidateOnce returns a copy of the options that validates each resource only once. It is meant for a series of runs
+// that differ only in endpoint health or in the caller, neither of which affects the verdict.
+func ValidateOnce(o *simulate.Options) *simulate.Options {
+	out := *o
+	if o.Check == nil {
+		return &out
+	}
+	type key struct{ file, name, cluster string }
+	var mu sync.Mutex
+	verdicts := map[key][len(diag.Clients)]diag.Verdict{}
+	check := o.Check
+	out.Check = func(r *eds.Resource) [len(diag.Clients)]diag.Verdict {
+		k := key{file: r.File, name: r.Name}
+		if r.Cluster != nil {
+			k.cluster = r.Cluster.Message.GetName()
+		}
+		mu.Lock()
+		defer mu.Unlock()
+		if _, ok := verdicts[k]; !ok {
+			verdicts[k] = check(r)
+		}
+		return verdicts[k]
+	}
+	return &out
+}

@@ -1,0 +1,86 @@
+package simulate
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/edsctl/edsctl/pkg/lb/envoy"
+)
+
+// ParseAge parses SELECTOR=DURATION.
+func ParseAge(text string) (Change, error) {
+	s, value, err := cutValue(text, "SELECTOR=DURATION")
+	if err != nil {
+		return Change{}, err
+	}
+	age, err := time.ParseDuration(value)
+	if err != nil || age < 0 {
+		return Change{}, fmt.Errorf("%q is not a valid age; use a duration such as 10s or 2m", value)
+	}
+	return Change{Kind: SetAge, Selector: s, Age: age}, nil
+}
+
+func (o *Options) setsAge() bool {
+	return slices.ContainsFunc(o.Changes, func(c Change) bool { return c.Kind == SetAge })
+}
+
+// applyAges sets the ages of the selected endpoints and notes what was assumed about slow start.
+func (s *run) applyAges(in *envoy.Input, names resolved) {
+	note := func(format string, args ...any) {
+		s.result.Notes = append(s.result.Notes, fmt.Sprintf(format, args...))
+	}
+	window := time.Duration(in.Policy.SlowStart.WindowMillis) * time.Millisecond
+	aged := false
+	for _, c := range s.o.Changes {
+		if c.Kind == SetAge && s.applyAge(c, in, names) {
+			aged = true
+		}
+	}
+	switch {
+	case window <= 0:
+		if aged {
+			note("--age has no effect: the load balancing policy has no slow start window")
+		}
+	case in.Policy.Name != envoy.RoundRobin && in.Policy.Name != envoy.LeastRequest:
+		note("slow start is not modelled for %s: these shares apply once every endpoint has been healthy for %s", in.Policy.Name, window)
+	case aged:
+		note("slow start lasts %s; endpoints without --age are assumed to be older than that", window)
+	default:
+		note("slow start: these shares apply once every endpoint has been healthy for %s; newer endpoints get less (simulate --age SELECTOR=DURATION)", window)
+	}
+}
+
+// applyAge reports whether the change selected an endpoint.
+func (s *run) applyAge(c Change, in *envoy.Input, names resolved) (selected bool) {
+	millis := c.Age.Milliseconds()
+	for i, group := range s.assignment().GetEndpoints() {
+		for j := range in.Groups[i].Endpoints {
+			index := j
+			if names.origin != nil { // selectors see host names, not the addresses they resolve to
+				index = names.origin[i][j].Index
+			}
+			if c.Selector.Match(group, group.GetLbEndpoints()[index]) {
+				in.Groups[i].Endpoints[j].HealthyMillis, selected = &millis, true
+			}
+		}
+	}
+	return selected
+}
+
+// explainAges adds the slow start factor to the explanation of each endpoint that is still warming up.
+func (s *run) explainAges(in *envoy.Input) {
+	if !s.o.setsAge() || in.Policy.Name != envoy.RoundRobin && in.Policy.Name != envoy.LeastRequest {
+		return
+	}
+	for i := range s.result.Endpoints {
+		e := &s.result.Endpoints[i]
+		age := in.Groups[e.Group].Endpoints[e.Index].HealthyMillis
+		if age == nil || e.Class != ClassHealthy {
+			continue
+		}
+		if factor := in.Policy.SlowStart.Factor(*age); factor < 1 {
+			e.Why += fmt.Sprintf("; slow start multiplies its weight by %.3g", factor)
+		}
+	}
+}
