@@ -2,7 +2,6 @@ package author
 
 import (
 	"bytes"
-	_ "embed"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -16,12 +15,6 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/eds"
 )
-
-// schemaDocs has the first sentence about each field, from the comments of the .proto files: the messages of Go do not
-// carry them. A line is the full name of the field, a tab and the sentence. A test writes it.
-//
-//go:embed schema_docs.txt
-var schemaDocs string
 
 // AnySchema is the shape of a schema that recognises each of the others by its keys.
 const AnySchema eds.Shape = "auto"
@@ -44,7 +37,7 @@ type schema = map[string]any
 // Schema writes the JSON Schema (2020-12) of a shape: what Envoy takes in YAML and JSON, both spellings of the fields and
 // its leniences included. Clusters and bootstraps have one in v3 only.
 func Schema(o SchemaOptions) ([]byte, error) {
-	b := &schemaBuilder{version: o.Version, strict: o.Strict || o.Shape == eds.ShapeBootstrap, defs: schema{}, docs: fieldDocs(), inDefs: map[protoreflect.FullName]bool{}}
+	b := &schemaBuilder{version: o.Version, strict: o.Strict || o.Shape == eds.ShapeBootstrap, defs: schema{}, inDefs: map[protoreflect.FullName]bool{}}
 	if o.Version != eds.V3 {
 		switch o.Shape {
 		case eds.ShapeCluster, eds.ShapeCDS, eds.ShapeBootstrap, AnySchema:
@@ -88,19 +81,8 @@ type schemaBuilder struct {
 	version eds.APIVersion
 	strict  bool
 	defs    schema
-	docs    map[string]string
 	queue   []protoreflect.MessageDescriptor
 	inDefs  map[protoreflect.FullName]bool // messages whose definition has their name
-}
-
-func fieldDocs() map[string]string {
-	docs := map[string]string{}
-	for line := range strings.Lines(schemaDocs) {
-		if name, doc, ok := strings.Cut(strings.TrimSuffix(line, "\n"), "\t"); ok {
-			docs[name] = doc
-		}
-	}
-	return docs
 }
 
 // def refers to a definition, which is made when it is first asked for.

@@ -114,9 +114,9 @@ func rulesOf(fd protoreflect.FieldDescriptor) *validate.FieldRules {
 	return &validate.FieldRules{}
 }
 
-// documented adds what the .proto file says of a field.
+// documented adds the description of a field and whether it is deprecated.
 func (b *schemaBuilder) documented(fd protoreflect.FieldDescriptor, s schema) schema {
-	doc := b.docs[string(fd.FullName())]
+	doc := describe(fd)
 	options, _ := fd.Options().(*descriptorpb.FieldOptions)
 	if doc == "" && !options.GetDeprecated() {
 		return s
