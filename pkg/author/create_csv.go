@@ -20,7 +20,7 @@ func ReadTable(r io.Reader) ([]*EndpointSpec, error) {
 	if err != nil {
 		return nil, err
 	}
-	text := strings.TrimPrefix(string(data), string(utf8BOM))
+	text := strings.TrimPrefix(string(data), "\ufeff")
 	in := csv.NewReader(strings.NewReader(text))
 	in.Comment = '#'
 	in.TrimLeadingSpace = true

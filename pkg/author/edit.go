@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/textedit"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
@@ -30,7 +31,7 @@ type Outcome struct {
 	Want     *endpointv3.ClusterLoadAssignment
 	Messages []string
 
-	changes changeSet
+	changes textedit.Changes
 }
 
 // Edited is the result of an edit.
@@ -86,10 +87,10 @@ func (e *Edited) step(load Load, pick func(*eds.Resource) bool, step Step) (matc
 			return match, fmt.Errorf("%s: %w", r.Name, err)
 		}
 		match.some = true
-		if o == nil || o.changes.isEmpty() {
+		if o == nil || o.changes.IsEmpty() {
 			continue
 		}
-		patches, err := patchesOf(r.Node, &o.changes)
+		patches, err := o.changes.Patches(r.Node)
 		if o.Want.GetClusterName() != r.Assignment.GetClusterName() {
 			patches = append(patches, renameWrapper(r, o.Want.GetClusterName())...)
 		}
@@ -146,7 +147,7 @@ type pending struct {
 // touched is an assignment with the changes that were asked for.
 type touched struct {
 	resource *eds.Resource
-	changes  *changeSet
+	changes  *textedit.Changes
 }
 
 func newPending(data []byte) *pending { return &pending{data: data} }
@@ -155,13 +156,13 @@ func (p *pending) add(d *document.Document, patches []document.Patch) error {
 	if !bytes.Equal(d.Outer(), p.data) {
 		return errors.New("only files in UTF-8 can be edited")
 	}
-	patches, err := outward(d, patches)
+	patches, err := textedit.ToOuterFile(d, patches)
 	p.patches = append(p.patches, patches...)
 	return err
 }
 
 func (p *pending) apply() ([]byte, error) {
-	return document.Apply(p.data, distinct(p.patches))
+	return textedit.Apply(p.data, p.patches)
 }
 
 // errNotExact tells that the text would not say what the edit is to say, so that it must not be written.
@@ -220,4 +221,27 @@ func shallow[M proto.Message](m M) M {
 	}
 	to.SetUnknown(from.GetUnknown())
 	return to.Interface().(M)
+}
+
+// AnchorError tells that an edit would change text that is used in several places, not all of which are meant.
+type AnchorError struct {
+	Name string // of the anchor
+	Line int    // of the place that was to be edited
+}
+
+func (e *AnchorError) Error() string {
+	return fmt.Sprintf("line %d: the anchor &%s is used in several places, and the edit is not about all of them: write the value out, or select all places", e.Line, e.Name)
+}
+
+// explain replaces errNotExact by an AnchorError if a shared anchor is the cause.
+func (p *pending) explain(err error) error {
+	if !errors.Is(err, errNotExact) {
+		return err
+	}
+	for _, t := range p.changes {
+		if a := t.changes.SharedAnchor(t.resource.Node); a != nil {
+			return &AnchorError{Name: a.Name, Line: a.Line}
+		}
+	}
+	return err
 }

@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/textedit"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
@@ -174,8 +175,7 @@ func (d *draft) addEndpoint(spec *EndpointSpec) error {
 	if found >= 0 {
 		group := d.group(found)
 		group.LbEndpoints = append(group.LbEndpoints, spec.Endpoint)
-		l := d.changes.list(listPath(found))
-		l.added = append(l.added, addition{message: spec.Endpoint})
+		d.changes.Append(listPath(found), textedit.Item{Message: spec.Endpoint})
 		d.say("%s: added (%s)", address, localityText(group))
 		return nil
 	}
@@ -185,8 +185,7 @@ func (d *draft) addEndpoint(spec *EndpointSpec) error {
 		group.LoadBalancingWeight = wrapperspb.UInt32(*spec.LocalityWeight)
 	}
 	d.Want.Endpoints = append(d.Want.Endpoints, group)
-	l := d.changes.list(diag.Path{{Name: "endpoints"}})
-	l.added = append(l.added, addition{message: group})
+	d.changes.Append(diag.Path{{Name: "endpoints"}}, textedit.Item{Message: group})
 	d.say("%s: added (new: %s)", address, localityText(group))
 	return nil
 }

@@ -97,8 +97,6 @@ func weightText(w *wrapperspb.UInt32Value) string {
 	return strconv.FormatUint(uint64(w.GetValue()), 10)
 }
 
-func number(n uint32) *literal { return bare(strconv.FormatUint(uint64(n), 10)) }
-
 // byGroup goes through the groups of endpoints in their order, each with its part of refs.
 func byGroup(refs []selector.Ref) iter.Seq2[int, []selector.Ref] {
 	return func(yield func(int, []selector.Ref) bool) {

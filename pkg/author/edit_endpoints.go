@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/literal"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
@@ -94,9 +95,9 @@ func (d *draft) weight(path diag.Path, what string, old, w *wrapperspb.UInt32Val
 	}
 	d.say("%s: load_balancing_weight %s -> %s", what, weightText(old), weightText(w))
 	if w == nil {
-		d.changes.set(path.Field("load_balancing_weight"), nil)
+		d.changes.Set(path.Field("load_balancing_weight"), nil)
 	} else {
-		d.changes.set(path.Field("load_balancing_weight"), number(w.GetValue()))
+		d.changes.Set(path.Field("load_balancing_weight"), literal.Uint(w.GetValue()))
 	}
 	return true
 }
@@ -141,15 +142,15 @@ func (d *draft) health(r selector.Ref, status *corev3.HealthStatus) {
 	e := d.old.Endpoints[r.Group].LbEndpoints[r.Index]
 	path := endpointPath(r).Field("health_status")
 	var to corev3.HealthStatus
-	var value *literal
+	var value *literal.Value
 	if status != nil {
 		to = *status
-		value = &literal{kind: enumLiteral, text: to.String()}
+		value = literal.Enum(to.String())
 	}
 	if e.GetHealthStatus() == to && (to != 0 || status != nil) {
 		return // UNKNOWN is what an absent status means
 	}
-	d.changes.set(path, value)
+	d.changes.Set(path, value)
 	if e.GetHealthStatus() == to {
 		return
 	}
@@ -182,9 +183,10 @@ func Remove(s selector.Selector, prune bool) Verb {
 // take removes endpoints from their groups.
 func (d *draft) take(refs []selector.Ref) {
 	for g, part := range byGroup(refs) {
-		gone := d.changes.list(listPath(g)).removed
+		gone := map[int]bool{}
 		for _, r := range part {
 			gone[r.Index] = true
+			d.changes.Remove(listPath(g), r.Index)
 		}
 		group := d.group(g)
 		kept := make([]*endpointv3.LbEndpoint, 0, len(group.LbEndpoints))
@@ -223,7 +225,7 @@ func pruneStep(emptied marks) Step {
 		d.Want.Endpoints = nil
 		for g, group := range d.old.Endpoints {
 			if gone[g] && len(group.GetLbEndpoints()) == 0 {
-				d.changes.list(diag.Path{{Name: "endpoints"}}).removed[g] = true
+				d.changes.Remove(diag.Path{{Name: "endpoints"}}, g)
 				d.say("%s: removed, it has no endpoint left", localityText(group))
 				continue
 			}

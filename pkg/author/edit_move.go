@@ -9,6 +9,8 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/literal"
+	"github.com/edsctl/edsctl/pkg/internal/textedit"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
@@ -158,20 +160,19 @@ func (d *draft) moveGroups(s selector.Selector, to Place) error {
 		}
 		made := dest.group()
 		made.LoadBalancingWeight = group.GetLoadBalancingWeight()
-		v, err := messageOf(made)
+		v, err := literal.FromMessage(made)
 		if err != nil {
 			return err
 		}
-		v.put("lb_endpoints", &literal{kind: listLiteral}) // the endpoints come in the next step
+		v.Put("lb_endpoints", literal.List()) // the endpoints come in the next step
 		d.addGroup(made, v, groupPath(g))
 		d.say("new: %s", localityText(made))
 	}
 	return nil
 }
 
-func (d *draft) addGroup(group *endpointv3.LocalityLbEndpoints, v *literal, like diag.Path) {
-	l := d.changes.list(diag.Path{{Name: "endpoints"}})
-	l.added = append(l.added, addition{message: group, text: v, like: like})
+func (d *draft) addGroup(group *endpointv3.LocalityLbEndpoints, v *literal.Value, like diag.Path) {
+	d.changes.Append(diag.Path{{Name: "endpoints"}}, textedit.Item{Message: group, Value: v, Like: like})
 	d.Want.Endpoints = append(d.Want.Endpoints, group)
 }
 
@@ -188,9 +189,9 @@ func (d *draft) relocate(g int, to spot) {
 		switch {
 		case f.from == f.to:
 		case f.to == "":
-			d.changes.collapse(path.Field("locality").Field(f.name))
+			d.changes.Prune(path.Field("locality").Field(f.name))
 		default:
-			d.changes.set(path.Field("locality").Field(f.name), str(f.to))
+			d.changes.Set(path.Field("locality").Field(f.name), literal.String(f.to))
 		}
 	}
 	if group.Locality != nil && to.region == "" && to.zone == "" && to.subZone == "" {
@@ -199,9 +200,9 @@ func (d *draft) relocate(g int, to spot) {
 	if to.priority != from.priority {
 		group.Priority = to.priority
 		if to.priority == 0 {
-			d.changes.set(path.Field("priority"), nil)
+			d.changes.Set(path.Field("priority"), nil)
 		} else {
-			d.changes.set(path.Field("priority"), number(to.priority))
+			d.changes.Set(path.Field("priority"), literal.Uint(to.priority))
 		}
 	}
 	d.say("locality moved (%s -> %s)", localityText(old), localityText(group))
@@ -225,8 +226,7 @@ func (d *draft) moveEndpoints(s selector.Selector, to Place, emptied marks) erro
 		moving = append(moving, r)
 		group := d.group(g)
 		group.LbEndpoints = append(group.LbEndpoints, e)
-		l := d.changes.list(listPath(g))
-		l.added = append(l.added, addition{message: e, from: endpointPath(r)})
+		d.changes.Append(listPath(g), textedit.Item{Message: e, From: endpointPath(r)})
 		d.say("%s: moved (%s -> %s)", addressOf(e), localityText(from), localityText(group))
 	}
 	d.take(moving)

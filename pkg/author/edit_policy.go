@@ -12,6 +12,8 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/literal"
+	"github.com/edsctl/edsctl/pkg/internal/textedit"
 )
 
 func policyPath(field string) diag.Path { return diag.Path{{Name: "policy"}, {Name: field}} }
@@ -29,7 +31,7 @@ func (d *draft) policy() *endpointv3.ClusterLoadAssignment_Policy {
 // PolicySetting is one field of the policy with its new value.
 type PolicySetting struct {
 	field, text string
-	value       *literal // nil: taken out
+	value       *literal.Value // nil: taken out
 	apply       func(*endpointv3.ClusterLoadAssignment_Policy)
 }
 
@@ -67,7 +69,7 @@ func (s *PolicySetting) factor(value string) error {
 		if err != nil {
 			return fmt.Errorf("overprovisioning_factor %q must be a whole number of percent, such as 140", value)
 		}
-		w, s.value = wrapperspb.UInt32(n), number(n)
+		w, s.value = wrapperspb.UInt32(n), literal.Uint(n)
 	}
 	s.apply = func(p *endpointv3.ClusterLoadAssignment_Policy) { p.OverprovisioningFactor = w }
 	return nil
@@ -81,7 +83,7 @@ func (s *PolicySetting) staleAfter(value string) error {
 			return fmt.Errorf("endpoint_stale_after %q must be a duration, such as 30s", value)
 		}
 		stale = durationpb.New(t)
-		s.value = str(durationText(stale))
+		s.value = literal.String(literal.DurationText(stale))
 	}
 	s.apply = func(p *endpointv3.ClusterLoadAssignment_Policy) { p.EndpointStaleAfter = stale }
 	return nil
@@ -90,7 +92,7 @@ func (s *PolicySetting) staleAfter(value string) error {
 func (s *PolicySetting) weighted(value string) error {
 	switch value {
 	case "true", "false":
-		s.value = bare(value)
+		s.value = literal.Bare(value)
 	case None:
 	default:
 		return fmt.Errorf("weighted_priority_health %q must be true, false or none", value)
@@ -106,9 +108,9 @@ func SetPolicy(settings []PolicySetting) Verb {
 		verb.Steps = append(verb.Steps, stepOf(func(d *draft) error {
 			s.apply(d.policy())
 			if s.value == nil {
-				d.changes.collapse(policyPath(s.field))
+				d.changes.Prune(policyPath(s.field))
 			} else {
-				d.changes.set(policyPath(s.field), s.value)
+				d.changes.Set(policyPath(s.field), s.value)
 			}
 			if !sameAssignment(d.old, d.Want) {
 				d.say("policy.%s: now %s", s.field, s.text)
@@ -199,24 +201,23 @@ func (d *draft) drop(s DropSetting) error {
 func (d *draft) addDrop(s DropSetting) {
 	drop := &endpointv3.ClusterLoadAssignment_Policy_DropOverload{Category: s.Category, DropPercentage: s.Percent}
 	d.policy().DropOverloads = append(d.policy().DropOverloads, drop)
-	percent := &literal{kind: mapLiteral}
-	percent.put("numerator", number(s.Percent.GetNumerator()))
-	percent.put("denominator", &literal{kind: enumLiteral, text: s.Percent.GetDenominator().String()})
-	v := &literal{kind: mapLiteral}
-	v.put("category", str(s.Category))
-	v.put("drop_percentage", percent)
-	l := d.changes.list(policyPath("drop_overloads"))
-	l.added = append(l.added, addition{message: drop, text: v})
+	percent := literal.Map()
+	percent.Put("numerator", literal.Uint(s.Percent.GetNumerator()))
+	percent.Put("denominator", literal.Enum(s.Percent.GetDenominator().String()))
+	v := literal.Map()
+	v.Put("category", literal.String(s.Category))
+	v.Put("drop_percentage", percent)
+	d.changes.Append(policyPath("drop_overloads"), textedit.Item{Message: drop, Value: v})
 }
 
 func (d *draft) removeDrop(at int) {
 	p := d.policy()
 	p.DropOverloads = append(p.DropOverloads[:at:at], p.DropOverloads[at+1:]...)
 	if len(p.DropOverloads) == 0 {
-		d.changes.collapse(policyPath("drop_overloads"))
+		d.changes.Prune(policyPath("drop_overloads"))
 		return
 	}
-	d.changes.list(policyPath("drop_overloads")).removed[at] = true
+	d.changes.Remove(policyPath("drop_overloads"), at)
 }
 
 func (d *draft) changeDrop(at int, s DropSetting) {
@@ -226,9 +227,9 @@ func (d *draft) changeDrop(at int, s DropSetting) {
 	d.policy().DropOverloads[at] = drop
 	path := policyPath("drop_overloads").Index(at).Field("drop_percentage")
 	if old == nil || old.GetNumerator() != s.Percent.GetNumerator() {
-		d.changes.set(path.Field("numerator"), number(s.Percent.GetNumerator()))
+		d.changes.Set(path.Field("numerator"), literal.Uint(s.Percent.GetNumerator()))
 	}
 	if old.GetDenominator() != s.Percent.GetDenominator() {
-		d.changes.set(path.Field("denominator"), &literal{kind: enumLiteral, text: s.Percent.GetDenominator().String()})
+		d.changes.Set(path.Field("denominator"), literal.Enum(s.Percent.GetDenominator().String()))
 	}
 }

@@ -1,6 +1,7 @@
 package author
 
 import (
+	"bytes"
 	"errors"
 	"math/big"
 	"strconv"
@@ -12,6 +13,8 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/literal"
+	"github.com/edsctl/edsctl/pkg/internal/textedit"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
@@ -26,12 +29,12 @@ type exchange struct {
 
 // canonical tells whether a field is absent, or written as an edit would write it.
 func canonical(message document.Node, field string) bool {
-	p, ok := pairOf(message, field, camelCase(field))
+	p, ok := textedit.FindEntry(message, field, literal.CamelCase(field))
 	if !ok {
 		return true
 	}
-	text := p.val.Text()
-	if p.val.Kind() != document.Scalar || isBlockScalar(p.val) || p.val.Tag() != "" || p.val.Anchor() != "" {
+	text := p.Value.Text()
+	if p.Value.Kind() != document.Scalar || (p.Value.Style() == document.Literal || p.Value.Style() == document.Folded) || p.Value.Tag() != "" || p.Value.Anchor() != "" {
 		return false
 	}
 	if n, err := strconv.ParseUint(text, 10, 32); err == nil {
@@ -40,9 +43,9 @@ func canonical(message document.Node, field string) bool {
 	if field == "health_status" && text != strings.ToUpper(text) || text == "UNKNOWN" {
 		return false
 	}
-	start, end := p.val.Offsets()
-	written := string(p.val.Document().Source()[start:end])
-	return p.val.Style() == document.Plain && isPlain(text) || written == quoted(text)
+	start, end := p.Value.Offsets()
+	written := string(p.Value.Document().Source()[start:end])
+	return written+"\n" == string(textedit.EncodeYAML(literal.String(text))) || written == textedit.Quote(text)
 }
 
 // exchanges of one assignment: edits of its first, middle and last endpoint, and of the whole.
@@ -79,10 +82,10 @@ func exchanges(t *testing.T, r *eds.Resource) []exchange {
 }
 
 func emptyPolicy(r *eds.Resource) bool {
-	p, ok := pairOf(r.Node, "policy")
-	return ok && (isNull(p.val) || !p.val.First().IsValid() || func() bool {
-		d, ok := pairOf(p.val, "drop_overloads", "dropOverloads")
-		return ok && !d.val.First().IsValid()
+	p, ok := textedit.FindEntry(r.Node, "policy")
+	return ok && (!p.Value.First().IsValid() || func() bool {
+		d, ok := textedit.FindEntry(p.Value, "drop_overloads", "dropOverloads")
+		return ok && !d.Value.First().IsValid()
 	}())
 }
 
@@ -144,7 +147,7 @@ func endpointExchanges(t *testing.T, r *eds.Resource, ref selector.Ref) []exchan
 	if found, err := s.Select(r.Assignment); err != nil || len(found) != 1 {
 		return nil
 	}
-	_, written := pairOf(n, "health_status", "healthStatus")
+	_, written := textedit.FindEntry(n, "health_status", "healthStatus")
 	unread := written && health == nil // a name that is no status
 	out := []exchange{
 		{name: "weight", there: SetWeight(s, uint32p(77), false), back: SetWeight(s, weight, false), within: n, lossyBack: !canonical(n, "load_balancing_weight")},
@@ -270,7 +273,7 @@ func outside(t *testing.T, f text, r *eds.Resource, x exchange, after string) {
 		from = above
 	}
 	to := end
-	if end == 0 || !isBreak(src[end-1]) {
+	if end == 0 || src[end-1] != '\n' {
 		to = lineEnd(src, end)
 	}
 	if x.name == "remove" { // an emptied list is written behind its key
@@ -281,4 +284,15 @@ func outside(t *testing.T, f text, r *eds.Resource, x exchange, after string) {
 	if tail := f.data[to:]; !strings.HasPrefix(after, f.data[:from]) || !strings.HasSuffix(after, tail) {
 		t.Errorf("%s: %s of %s changes bytes outside:\n%s", f.name, x.name, r.Name, lineDiff(f.data, after))
 	}
+}
+
+func blank(b []byte) bool { return len(bytes.TrimSpace(b)) == 0 }
+
+func lineStart(src []byte, at int) int { return bytes.LastIndexAny(src[:at], "\r\n") + 1 }
+
+func lineEnd(src []byte, at int) int {
+	if i := bytes.IndexByte(src[at:], '\n'); i >= 0 {
+		return at + i + 1
+	}
+	return len(src)
 }

@@ -4,6 +4,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/literal"
+	"github.com/edsctl/edsctl/pkg/internal/textedit"
 )
 
 // Rename gives the assignment another cluster_name. Where it is in a wrapper that says the old name too, that says the
@@ -14,7 +16,7 @@ func Rename(name string) Verb {
 			return nil
 		}
 		d.Want.ClusterName = name
-		d.changes.set(diag.Path{{Name: "cluster_name"}}, str(name))
+		d.changes.Set(diag.Path{{Name: "cluster_name"}}, literal.String(name))
 		d.say("cluster_name %q -> %q", d.old.GetClusterName(), name)
 		return nil
 	})
@@ -26,12 +28,11 @@ func renameWrapper(r *eds.Resource, name string) []document.Patch {
 		return nil
 	}
 	wrapper := wrapperOf(r.Node.Document().Root, r.Node)
-	pr, ok := pairOf(wrapper, "name")
-	if !ok || pr.val.Kind() != document.Scalar || isBlockScalar(pr.val) {
+	pr, ok := textedit.FindEntry(wrapper, "name")
+	if !ok {
 		return nil
 	}
-	start, end := pr.val.Offsets()
-	return []document.Patch{{Start: start, End: end, New: styleOf(wrapper).scalar(str(name), pr.val)}}
+	return textedit.NewEditor(wrapper).ReplaceScalar(pr.Value, literal.String(name))
 }
 
 // wrapperOf finds the mapping whose "resource" a node is.
@@ -39,7 +40,7 @@ func wrapperOf(n, resource document.Node) document.Node {
 	if n.Kind() == document.Alias || n == resource {
 		return document.Node{}
 	}
-	if pr, ok := pairOf(n, "resource"); ok && pr.val.Target() == resource.Target() {
+	if pr, ok := textedit.FindEntry(n, "resource"); ok && pr.Value.Target() == resource.Target() {
 		return n
 	}
 	if n.Kind() == document.Scalar {

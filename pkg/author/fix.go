@@ -7,6 +7,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/textedit"
 )
 
 // FixRule is a rule whose findings can be fixed.
@@ -15,7 +16,7 @@ type FixRule struct {
 	What string // what the fix does, and when it does nothing
 	// neutral: what Envoy reads must stay the same.
 	neutral bool
-	fix     func(f *fixer, p diag.Problem) bool
+	fix     func(f *fixer, p diag.Problem) []document.Patch
 }
 
 // FixRules lists the rules with a certain fix, by id.
@@ -25,7 +26,7 @@ func FixRules() []FixRule {
 		{"duplicate-key", "takes out the later of two copies that are the same, byte for byte", true, (*fixer).duplicate},
 		{"enum-case", "writes the name as the API does", true, (*fixer).hinted},
 		{"field-both-spellings", "takes out the later of the two when both have the same value, byte for byte", true, (*fixer).duplicate},
-		{"json-bom", "takes the byte order mark out", false, (*fixer).byteOrderMark},
+		{"json-bom", "takes the byte order mark out", false, nil},
 		{"json-lenient", "writes what Envoy reads: `5` for `{value: 5}`, `\"5s\"` for `{seconds: 5}`, `true` for `\"yes\"`, `8` for `010`; lists of other forms stay", true, (*fixer).lenient},
 		{"unknown-field", "writes the name of the field where another spelling, or a usual mistake (`port`, `weight`, `health`, `status`), is the only thing that is wrong", false, (*fixer).misspelt},
 		{"v2-type", "writes the type URL of v3, unless the assignment has a field that v3 does not have", false, (*fixer).typeURL},
@@ -91,7 +92,7 @@ func (f *Fixed) candidates(want func(p diag.Problem) bool) []candidate {
 	seen := map[AppliedFix]bool{}
 	clusters := map[*eds.Cluster]bool{}
 	for _, res := range f.File.Own() {
-		fx := newFixer(f.File, res)
+		fx := fixers{}
 		problems, own := res.Problems, len(res.Problems)
 		if c := res.Cluster; c != nil && !c.FromFlag && !clusters[c] {
 			clusters[c] = true
@@ -99,15 +100,16 @@ func (f *Fixed) candidates(want func(p diag.Problem) bool) []candidate {
 		}
 		for i, p := range problems {
 			rule, ok := rules[p.Rule]
-			shown := p
+			shown, root := p, res.Node
 			if i >= own {
 				shown.Path = diag.Path{{Name: "cluster"}}.Join(p.Path)
+				root = res.Cluster.Node
 			}
 			if !ok || !want(shown) {
 				continue
 			}
 			c := candidate{AppliedFix: AppliedFix{p.Rule, p.Message, p.Span.Start.Line}, neutral: rule.neutral}
-			if patches, ok := fx.patchesFor(rule, p, i >= own, f.Data); ok && !seen[c.AppliedFix] {
+			if patches := fx.patches(rule, p, root, f.Data); len(patches) > 0 && !seen[c.AppliedFix] {
 				seen[c.AppliedFix] = true
 				c.patches = patches
 				out = append(out, c)
@@ -126,7 +128,7 @@ func (f *Fixed) try(load Load, candidates []candidate) bool {
 		patches = append(patches, c.patches...)
 		neutral = neutral && c.neutral
 	}
-	data, err := document.Apply(f.Data, distinct(patches))
+	data, err := textedit.Apply(f.Data, patches)
 	if err != nil || bytes.Equal(data, f.Data) {
 		return false
 	}

@@ -2,6 +2,7 @@ package author
 
 import (
 	"bytes"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -9,152 +10,92 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/literal"
+	"github.com/edsctl/edsctl/pkg/internal/textedit"
 )
 
-// fixer computes the patches of fixes for one assignment, in the text that it stands in.
+// fixer computes the fixes for the problems of one assignment or cluster. A method returns nil if it has no safe fix.
 type fixer struct {
-	file     *eds.File
-	resource *eds.Resource
-	changers map[document.Node]*changer
-	*changer
-	raw []document.Patch // of the outermost file, for what has no tree
+	*textedit.Editor
+	root document.Node
 }
 
-func newFixer(file *eds.File, r *eds.Resource) *fixer {
-	return &fixer{file: file, resource: r, changers: map[document.Node]*changer{}}
+// fixers holds the fixer of each message that has needed one.
+type fixers map[document.Node]*fixer
+
+// patches returns the patches of the file data that fix a problem of the message at root.
+func (all fixers) patches(rule FixRule, p diag.Problem, root document.Node, data []byte) []document.Patch {
+	if rule.ID == "json-bom" { // the mark is outside every document
+		return []document.Patch{{End: len("\ufeff")}}
+	}
+	if !root.IsValid() || !bytes.Equal(root.Document().Outer(), data) {
+		return nil
+	}
+	if all[root] == nil {
+		all[root] = &fixer{textedit.NewEditor(root), root}
+	}
+	patches, err := textedit.ToOuterFile(root.Document(), rule.fix(all[root], p))
+	if err != nil {
+		return nil
+	}
+	return patches
 }
 
-// patchesFor asks a rule for its patches. The paths of problems of a cluster start there.
-func (f *fixer) patchesFor(rule FixRule, p diag.Problem, inCluster bool, data []byte) ([]document.Patch, bool) {
-	f.raw = nil
-	root := f.resource.Node
-	if inCluster {
-		root = f.resource.Cluster.Node
-	}
-	f.changer = nil
-	if root.IsValid() {
-		if f.changers[root] == nil {
-			f.changers[root] = newChanger(root)
-		}
-		f.changer = f.changers[root]
-		f.patches = nil
-		if !bytes.Equal(root.Document().Outer(), data) {
-			return nil, false
-		}
-	}
-	if !rule.fix(f, p) {
-		return nil, false
-	}
-	if f.changer == nil {
-		return f.raw, len(f.raw) > 0
-	}
-	out, err := outward(root.Document(), f.patches)
-	return append(out, f.raw...), err == nil && len(out)+len(f.raw) > 0
-}
-
-// at finds the entry that a path names: the value of a field with its key, or an item of a list without one.
-func (f *fixer) at(path diag.Path) (pr pair, around document.Node, ok bool) {
-	if f.changer == nil {
-		return pair{}, document.Node{}, false
-	}
-	n := f.root.Target()
-	pr.val = f.root
-	for _, step := range path {
-		around = n
-		if step.Name == "" && !step.IsKey {
-			items, err := f.itemsAt(n)
-			if err != nil || step.Index >= len(items) {
-				return pair{}, document.Node{}, false
-			}
-			pr = pair{val: items[step.Index]}
-		} else {
-			names := []string{step.Name, camelCase(step.Name)}
-			if step.IsKey {
-				names = names[:1]
-			}
-			if pr, ok = pairOf(n, names...); !ok {
-				return pair{}, document.Node{}, false
-			}
-		}
-		n = pr.val.Target()
-	}
-	return pr, around, true
-}
-
-// scalarAt finds the scalar of a problem; it must stand at the place that the problem names, not behind an alias.
+// scalarAt finds the scalar of a problem. It must be written at the problem's position, not behind an alias.
 func (f *fixer) scalarAt(p diag.Problem) (document.Node, bool) {
-	pr, _, ok := f.at(p.Path)
-	if !ok || pr.val.Kind() != document.Scalar || pr.val.Span() != p.Span {
-		return document.Node{}, false
-	}
-	return pr.val, true
+	entry, _, ok := f.Lookup(p.Path)
+	return entry.Value, ok && entry.Value.Kind() == document.Scalar && entry.Value.Span() == p.Span
 }
 
-// hinted replaces a scalar by the one in "write X".
-func (f *fixer) hinted(p diag.Problem) bool {
+// hinted replaces a scalar by the X of the hint "write X".
+func (f *fixer) hinted(p diag.Problem) []document.Patch {
 	n, ok := f.scalarAt(p)
 	text, certain := strings.CutPrefix(p.Hint, "write ")
-	if !ok || !certain {
-		return false
+	switch {
+	case !ok || !certain:
+		return nil
+	case p.Rule == "enum-case":
+		return f.ReplaceScalar(n, literal.Enum(text))
 	}
-	start, end := n.Offsets()
-	l := &literal{kind: enumLiteral, text: text}
-	if p.Rule != "enum-case" {
-		f.replace(start, end, text) // in quotes it would still be a string
-		return true
-	}
-	f.replace(start, end, f.scalar(l, n))
-	return true
+	return textedit.ReplaceText(n, text) // in quotes it would still be a string
 }
 
-// quote puts a plain scalar into quotes.
-func (f *fixer) quote(p diag.Problem) bool {
+// quote puts a plain scalar in quotes.
+func (f *fixer) quote(p diag.Problem) []document.Patch {
 	n, ok := f.scalarAt(p)
 	if !ok || n.Style() != document.Plain {
-		return false
+		return nil
 	}
-	start, end := n.Offsets()
-	f.replace(start, end, quoted(n.Text()))
-	return true
+	return textedit.ReplaceText(n, textedit.Quote(n.Text()))
 }
 
-// lenient writes a wrapper, a duration, a boolean or a number in the usual form.
-func (f *fixer) lenient(p diag.Problem) bool {
-	pr, _, ok := f.at(p.Path)
-	if !ok || pr.val.Span() != p.Span {
-		return false
+// lenient writes a wrapper, a duration, a boolean or a number in the standard form.
+func (f *fixer) lenient(p diag.Problem) []document.Patch {
+	entry, _, ok := f.Lookup(p.Path)
+	if !ok || entry.Value.Span() != p.Span {
+		return nil
 	}
-	if pr.val.Kind() == document.Scalar {
+	if entry.Value.Kind() != document.Mapping {
 		return f.hinted(p)
 	}
-	if pr.val.Kind() != document.Mapping || !pr.key.IsValid() || pr.val.Anchor() != "" || f.hasComments(pr.val) {
-		return false
-	}
-	v, ok := compactForm(pr.val)
+	text, ok := compactForm(entry.Value)
 	if !ok {
-		return false
+		return nil
 	}
-	start, end := pr.val.FullOffsets()
-	if isBlock(pr.val) {
-		f.replace(f.colonEnd(pr.key), end, " "+v)
-	} else {
-		f.replace(start, end, v)
-	}
-	return true
+	return f.CollapseMapping(entry, text)
 }
 
 // compactForm is the scalar that stands for {value: x} or {seconds: s, nanos: n}.
 func compactForm(n document.Node) (string, bool) {
-	pairs := pairsOf(n)
-	if value, ok := pairOf(n, "value"); ok && len(pairs) == 1 && value.val.Kind() == document.Scalar && !isNull(value.val) && !isBlockScalar(value.val) && value.val.Tag() == "" {
-		start, end := value.val.Offsets()
-		return string(n.Document().Source()[start:end]), true
+	pairs := textedit.Entries(n)
+	if value, ok := textedit.FindEntry(n, "value"); ok && len(pairs) == 1 {
+		return textedit.InlineScalar(value.Value)
 	}
 	var amounts [2]int64
 	for _, pr := range pairs {
-		unit := slices.Index([]string{"seconds", "nanos"}, pr.key.Target().Text())
-		amount, err := strconv.ParseInt(pr.val.Text(), 10, 64)
-		if unit < 0 || err != nil || amount < 0 || pr.val.Kind() != document.Scalar {
+		unit := slices.Index([]string{"seconds", "nanos"}, pr.Key.Target().Text())
+		amount, err := strconv.ParseInt(pr.Value.Text(), 10, 64)
+		if unit < 0 || err != nil || amount < 0 || pr.Value.Kind() != document.Scalar {
 			return "", false
 		}
 		amounts[unit] = amount
@@ -168,38 +109,21 @@ func compactForm(n document.Node) (string, bool) {
 		text += "." + strings.TrimRight(digits, "0")
 	}
 	if n.Document().Format == document.JSON {
-		return quoted(text + "s"), true
+		return textedit.Quote(text + "s"), true
 	}
 	return text + "s", true
 }
 
-// hasComments tells whether there are comments inside of a node.
-func (f *fixer) hasComments(n document.Node) bool {
-	from, to := n.Offsets()
-	if bytes.IndexByte(f.src[from:to], '#') < 0 {
-		return false
-	}
-	for start := range n.Document().Comments() {
-		if start > from && start < to {
-			return true
-		}
-	}
-	return false
-}
+var durationHint = regexp.MustCompile(`^write ([0-9]+(\.[0-9]+)?s)$`)
 
 // duration writes 5s for 5.
-func (f *fixer) duration(p diag.Problem) bool {
+func (f *fixer) duration(p diag.Problem) []document.Patch {
 	n, ok := f.scalarAt(p)
-	text, certain := strings.CutPrefix(p.Hint, "write ")
-	if !ok || !certain || n.Style() != document.Plain || !plainSeconds().MatchString(text) {
-		return false
+	hint := durationHint.FindStringSubmatch(p.Hint)
+	if !ok || hint == nil || n.Style() != document.Plain {
+		return nil
 	}
-	if f.json {
-		text = quoted(text)
-	}
-	start, end := n.Offsets()
-	f.replace(start, end, text)
-	return true
+	return f.ReplaceScalar(n, literal.String(hint[1]))
 }
 
 // usualMistakes are words that people write for a field of another name (eds knows in which messages).
@@ -207,129 +131,94 @@ func usualMistakes() map[string]string {
 	return map[string]string{"port": "port_value", "weight": "load_balancing_weight", "health": "health_status", "status": "health_status"}
 }
 
-// misspelt renames a key whose field is certain.
-func (f *fixer) misspelt(p diag.Problem) bool {
+// misspelt renames a key if it is certain which field was meant.
+func (f *fixer) misspelt(p diag.Problem) []document.Patch {
 	field, certain := strings.CutPrefix(p.Hint, "did you mean `")
 	field, closed := strings.CutSuffix(field, "`?")
 	if !certain || !closed || len(p.Path) == 0 {
-		return false
+		return nil
 	}
 	word := p.Path[len(p.Path)-1].Name
-	normal := func(s string) string {
-		return strings.ToLower(strings.NewReplacer("_", "", "-", "", " ", "").Replace(s))
+	if foldName(word) != foldName(field) && usualMistakes()[word] != field {
+		return nil
 	}
-	if normal(word) != normal(field) && usualMistakes()[word] != field {
-		return false
+	entry, parent, ok := f.Lookup(p.Path[:len(p.Path)-1].Join(diag.Path{{Name: word, IsKey: true}}))
+	if !ok || entry.Key.Span() != p.Span {
+		return nil
 	}
-	_, around, ok := f.at(p.Path[:len(p.Path)-1].Join(diag.Path{{Name: word, IsKey: true}}))
+	if _, taken := textedit.FindEntry(parent, field, literal.CamelCase(field)); taken {
+		return nil
+	}
+	return f.RenameKey(entry.Key, field)
+}
+
+var wordSeparators = strings.NewReplacer("_", "", "-", "", " ", "")
+
+// foldName makes names equal that differ only in case and in how their words are joined.
+func foldName(name string) string { return strings.ToLower(wordSeparators.Replace(name)) }
+
+// removedField deletes a field.
+func (f *fixer) removedField(p diag.Problem) []document.Patch {
+	var changes textedit.Changes
+	changes.Prune(p.Path)
+	patches, err := changes.Patches(f.root)
+	if err != nil {
+		return nil
+	}
+	return patches
+}
+
+// duplicate deletes the reported entry if all its copies have the same value.
+func (f *fixer) duplicate(p diag.Problem) []document.Patch {
+	parent, _, ok := f.Lookup(p.Path)
 	if !ok {
-		return false
+		return nil
 	}
-	snake := field
-	if _, taken := pairOf(around, snake, camelCase(snake)); taken {
-		return false
+	entries := textedit.Entries(parent.Value)
+	i := slices.IndexFunc(entries, func(e textedit.Entry) bool { return e.Key.Span() == p.Span })
+	if i < 0 {
+		return nil
 	}
-	pr, _ := pairOf(around, word)
-	if pr.key.Kind() != document.Scalar || pr.key.Span() != p.Span {
-		return false
+	reported, copies := entries[i], 0
+	for _, e := range entries {
+		if literal.CamelCase(e.Key.Target().Text()) != literal.CamelCase(reported.Key.Target().Text()) {
+			continue
+		}
+		if !bytes.Equal(sourceOf(e.Value), sourceOf(reported.Value)) {
+			return nil
+		}
+		copies++
 	}
-	if f.camel {
-		field = camelCase(field)
+	if copies < 2 {
+		return nil
 	}
-	start, end := pr.key.Offsets()
-	if pr.key.Style() != document.Plain {
-		start, end = start+1, end-1
-	}
-	f.replace(start, end, field)
-	return true
+	return f.RemoveEntry(parent.Value.Target(), reported)
 }
 
-// removedField takes a field out.
-func (f *fixer) removedField(p diag.Problem) bool {
-	if f.changer == nil {
-		return false
-	}
-	patches, err := patchesOf(f.root, &changeSet{sets: []fieldSet{{path: p.Path, collapse: true}}})
-	f.patches = patches
-	return err == nil && len(patches) > 0
+func sourceOf(n document.Node) []byte {
+	start, end := n.FullOffsets()
+	return n.Document().Source()[start:end]
 }
 
-// duplicate takes out the copy at which the problem is, if another says the same.
-func (f *fixer) duplicate(p diag.Problem) bool {
-	pr, _, ok := f.at(p.Path)
-	if !ok || pr.val.Target().Kind() != document.Mapping {
-		return false
+// typeURL replaces every type URL of an older assignment in the document by that of v3.
+func (f *fixer) typeURL(diag.Problem) []document.Patch { return f.upgradeURLs(f.root.Document().Root) }
+
+func (f *fixer) upgradeURLs(n document.Node) []document.Patch {
+	if n.Kind() != document.Mapping && n.Kind() != document.Sequence {
+		return nil
 	}
-	n := pr.val.Target()
-	var copies []pair
-	var at pair
-	for _, c := range pairsOf(n) {
-		if c.key.Span() == p.Span {
-			at = c
+	var patches []document.Patch
+	for _, name := range []string{"@type", "type_url", "typeUrl"} {
+		entry, ok := textedit.FindEntry(n, name)
+		if !ok || entry.Value.Kind() != document.Scalar {
+			continue
+		}
+		if v, ok := eds.VersionOfURL(entry.Value.Text()); ok && v != eds.V3 {
+			patches = append(patches, f.ReplaceScalar(entry.Value, literal.String(eds.AssignmentURL(eds.V3)))...)
 		}
 	}
-	if !at.key.IsValid() {
-		return false
+	for c := n.First(); c.IsValid(); c = c.Next() {
+		patches = append(patches, f.upgradeURLs(c)...)
 	}
-	for _, c := range pairsOf(n) {
-		if same := camelCase(c.key.Target().Text()) == camelCase(at.key.Target().Text()); same && c != at {
-			copies = append(copies, c)
-		}
-	}
-	for _, c := range copies {
-		if f.valueText(c) != f.valueText(at) {
-			return false
-		}
-	}
-	if len(copies) == 0 || f.hasComments(at.val) {
-		return false
-	}
-	if isFlow(n) {
-		pairs := pairsOf(n)
-		f.removeFromFlow(n, func(i int) bool { return pairs[i] == at })
-		return true
-	}
-	return f.removeFromBlock(n, at) == nil
-}
-
-func (f *fixer) valueText(pr pair) string {
-	start, end := pr.val.FullOffsets()
-	return string(f.src[start:end])
-}
-
-// typeURL writes the URL of v3 wherever the document has that of an older API.
-func (f *fixer) typeURL(diag.Problem) bool {
-	if f.changer == nil {
-		return false
-	}
-	var walk func(n document.Node)
-	walk = func(n document.Node) {
-		if n.Kind() == document.Mapping {
-			for _, name := range []string{"@type", "type_url", "typeUrl"} {
-				if pr, ok := pairOf(n, name); ok && pr.val.Kind() == document.Scalar {
-					f.upgradeURL(pr.val)
-				}
-			}
-		}
-		if n.Kind() == document.Mapping || n.Kind() == document.Sequence {
-			for c := n.First(); c.IsValid(); c = c.Next() {
-				walk(c)
-			}
-		}
-	}
-	walk(f.root.Document().Root)
-	return len(f.patches) > 0
-}
-
-func (f *fixer) upgradeURL(n document.Node) {
-	if v, ok := eds.VersionOfURL(n.Text()); ok && v != eds.V3 && !isBlockScalar(n) {
-		start, end := n.Offsets()
-		f.replace(start, end, f.scalar(str(eds.AssignmentURL(eds.V3)), n))
-	}
-}
-
-// byteOrderMark takes the mark out that a JSON reader does not take.
-func (f *fixer) byteOrderMark(diag.Problem) bool {
-	f.raw = append(f.raw, document.Patch{Start: 0, End: len(utf8BOM)})
-	return true
+	return patches
 }

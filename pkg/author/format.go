@@ -7,10 +7,11 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/textedit"
 )
 
 // FormatWidth is the width in characters up to which a collection in flow style stays on one line.
-const FormatWidth = 120
+const FormatWidth = textedit.FormatWidth
 
 // errNotNeutral tells that a formatted text would not mean the same.
 var errNotNeutral = errors.New("the text cannot be formatted without changing what it says")
@@ -76,9 +77,6 @@ func formatTargets(data []byte, file *eds.File) ([]*eds.Resource, error) {
 type formatter struct {
 	oneLine bool // JSON lines: a document must stay on its line
 	reorder bool
-	// comments of the documents of this pass
-	comments map[*document.Document][]span
-	flows    map[*document.Document][]span // that are in no other one
 }
 
 // pass formats some of a file's assignments and checks that nothing changes its meaning.
@@ -87,14 +85,14 @@ func (f formatter) pass(data []byte, file *eds.File, load Load, which []int) ([]
 	if err != nil {
 		return nil, err
 	}
-	f.comments, f.flows = map[*document.Document][]span{}, map[*document.Document][]span{}
+	layout := textedit.Formatter{SingleLine: f.oneLine, Reorder: f.reorder}
 	var patches []document.Patch
 	for _, i := range which {
-		p, err := f.assignment(targets[i])
+		p, err := layout.Format(targets[i].Node, targets[i].Original.ProtoReflect().Descriptor())
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", targets[i].Name, err)
 		}
-		out, err := outward(targets[i].Node.Document(), []document.Patch{p})
+		out, err := textedit.ToOuterFile(targets[i].Node.Document(), []document.Patch{p})
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", targets[i].Name, err)
 		}

@@ -13,6 +13,8 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/literal"
+	"github.com/edsctl/edsctl/pkg/internal/textedit"
 )
 
 // endpointSlice has the fields of discovery.k8s.io/v1 and v1beta1 that an assignment needs.
@@ -145,21 +147,20 @@ func parseSlices(data []byte) ([]endpointSlice, error) {
 		return nil, err
 	}
 	var out []endpointSlice
-	budget := maxTreeNodes
 	for _, d := range docs {
 		if !d.Root.IsValid() {
 			continue
 		}
-		l, err := treeLiteral(d.Root, &budget)
+		l, err := literal.FromNode(d.Root)
 		if err != nil {
 			return nil, err
 		}
-		text, err := encodeJSON(l, false)
+		text, err := textedit.EncodeJSON(l, false)
 		if err != nil {
 			return nil, err
 		}
 		var s endpointSlice
-		if l.kind != mapLiteral {
+		if l.Kind != literal.KindMap {
 			continue
 		}
 		if err := json.Unmarshal(text, &s); err != nil {
