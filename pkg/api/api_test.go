@@ -27,8 +27,7 @@ var roots = []struct{ v3alpha, v2 proto.Message }{
 	{&apiv3alpha.DeltaDiscoveryResponse{}, &apiv2.DeltaDiscoveryResponse{}},
 }
 
-// TestTables compares all that there is with the columns of api-versions.md, as transcribed in testdata. That the v2
-// table is also what go-control-plane has is tested in apitest, where ours is not linked.
+// TestTables compares every message with the field tables in testdata.
 func TestTables(t *testing.T) {
 	t.Parallel()
 	var v3alpha, v2 []proto.Message
@@ -47,7 +46,7 @@ func TestTables(t *testing.T) {
 }
 
 // TestSubsetOfV2 compares every message with its namesake in v2, mechanically: what both have is the same, and v2 has
-// more only in the places that api-versions.md lists.
+// more only in the fields listed here.
 func TestSubsetOfV2(t *testing.T) {
 	t.Parallel()
 	c := comparison{seen: map[protoreflect.FullName]bool{}}

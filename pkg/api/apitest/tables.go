@@ -1,5 +1,4 @@
-// Package apitest writes descriptors as lines of text, so that tests can compare them with tables. It links no version
-// of the API: two packages with the same names of messages cannot be in one program.
+// Package apitest writes descriptors as lines of text, so that tests can compare them with tables.
 package apitest
 
 import (

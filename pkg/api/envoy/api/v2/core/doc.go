@@ -1,2 +1,0 @@
-// Package corev2 has the messages that the v2 API shares: nodes, localities, addresses, metadata.
-package corev2

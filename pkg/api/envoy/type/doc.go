@@ -1,2 +1,0 @@
-// Package typev2 has the value types of the v2 API.
-package typev2
