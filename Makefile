@@ -33,9 +33,7 @@ docs:
 	UPDATE=1 $(GO) test -count=1 -run '^TestDocs' ./pkg/... ./cmd/...
 
 generate:
-	cp "$$($(GO) list -m -f '{{.Dir}}' github.com/envoyproxy/protoc-gen-validate)/validate/validate.proto" pkg/api/proto/validate/validate.proto
-	chmod u+w pkg/api/proto/validate/validate.proto
-	$(TOOL) buf generate
+	$(GO) -C tools run ./protogen ../pkg/api/proto ..
 
 fuzz:
 	@GO='$(GO)' sh .ci/fuzz $(FUZZTIME)

@@ -104,11 +104,10 @@ func (x *ClusterLoadAssignment) GetPolicy() *ClusterLoadAssignment_Policy {
 // Policy is what applies to the whole assignment.
 type ClusterLoadAssignment_Policy struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Categories, applied one after the other to what the one before lets through: 60 % and then 50 % drop 60 % and
-	// 20 % of all requests and let 20 % pass.
+	// Each category sees only the requests that the earlier ones kept: two categories of 10% drop 19% in total.
 	DropOverloads []*ClusterLoadAssignment_Policy_DropOverload `protobuf:"bytes,2,rep,name=drop_overloads,json=dropOverloads,proto3" json:"drop_overloads,omitempty"`
 	// Percentage; 140 when absent. A priority or locality takes its full load while its percentage of healthy
-	// endpoints times this factor is at least 100 %: with 140, down to 72 %.
+	// endpoints times this factor is at least 100 %: with 200, down to half.
 	OverprovisioningFactor *wrapperspb.UInt32Value `protobuf:"bytes,3,opt,name=overprovisioning_factor,json=overprovisioningFactor,proto3" json:"overprovisioning_factor,omitempty"`
 	// How long the endpoints may be used without a newer assignment; for ever when absent.
 	EndpointStaleAfter *durationpb.Duration `protobuf:"bytes,4,opt,name=endpoint_stale_after,json=endpointStaleAfter,proto3" json:"endpoint_stale_after,omitempty"`
