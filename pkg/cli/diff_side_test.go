@@ -16,10 +16,10 @@ func TestDiffHostileSides(t *testing.T) {
 	_, stderr, code := runMain(t, "diff", "admin://"+addr+"/no\x1b[31m\nbody", "admin://"+addr)
 	_, missing, _ := strings.Cut(stderr, addr)
 	tests := []struct{ name, got, want string }{
-		{"server", (&diffOptions{timeout: 15 * time.Second}).noAnswer("cp:1/a\x1b[31m\nb", []string{"a\x1b[31m\nb"}).Error(), `xds://cp:1/a` + "\ufffd" + `[31m b: no answer for "a\x1b[31m\nb" within 15s`},
+		{"server", (&diffOptions{timeout: 15 * time.Second}).noAnswer("cp:1/a\x1b[31m\nb", []string{"a\x1b[31m\nb"}).Error(), `xds://cp:1/a` + "\\x1b" + `[31m b: no answer for "a\x1b[31m\nb" within 15s`},
 		{
 			"admin", fmt.Sprintf("%d %s", code, missing),
-			"4 /no\ufffd[31m body: Envoy has no active cluster for \"no\\x1b[31m\\nbody\"\n",
+			"4 /no\\x1b[31m body: Envoy has no active cluster for \"no\\x1b[31m\\nbody\"\n",
 		},
 	}
 	for _, tt := range tests {
@@ -28,7 +28,7 @@ func TestDiffHostileSides(t *testing.T) {
 		}
 	}
 	_, stderr, code = runMain(t, "diff", "gone\x1b.yaml", "gone\x1b.yaml")
-	if strings.Contains(stderr, "\x1b") || !strings.Contains(stderr, "gone\ufffd.yaml") || code != exitFailure {
+	if strings.Contains(stderr, "\x1b") || !strings.Contains(stderr, "gone\\x1b.yaml") || code != exitFailure {
 		t.Errorf("exit code %d, %q", code, stderr)
 	}
 }

@@ -117,7 +117,7 @@ func openEditor(ctx context.Context, env *Env, path string) error {
 		editor = "vi"
 	}
 	cmd := exec.CommandContext(ctx, "sh", "-c", editor+` "$@"`, editor, path)
-	cmd.Stdin, cmd.Stdout, cmd.Stderr = env.Stdin, env.Stdout, env.Stderr
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = env.Stdin, env.Stdout, env.rawStderr()
 	if err := cmd.Run(); err != nil {
 		return hint.With(fmt.Errorf("edit: the editor %q failed: %w", editor, err), "set VISUAL or EDITOR")
 	}

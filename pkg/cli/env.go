@@ -7,6 +7,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/edsctl/edsctl/pkg/config"
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 )
 
 // Env is the world around a run: streams and environment. Commands use it instead of package os.
@@ -35,6 +36,25 @@ type Version struct {
 
 // isTerminal tells whether a stream is a terminal.
 func isTerminal(stream any) bool {
+	if w, ok := stream.(escape.Writer); ok {
+		stream = w.Raw
+	}
 	f, ok := stream.(interface{ Fd() uintptr })
 	return ok && term.IsTerminal(int(f.Fd()))
+}
+
+// rawStderr returns standard error without the escaping that Main adds, for colour, progress bars and child processes.
+func (e *Env) rawStderr() io.Writer {
+	if w, ok := e.Stderr.(escape.Writer); ok {
+		return w.Raw
+	}
+	return e.Stderr
+}
+
+// documentOutput returns standard output for a document or a patch: exact in a pipe or file, escaped on a terminal.
+func (e *Env) documentOutput() io.Writer {
+	if isTerminal(e.Stdout) {
+		return escape.Writer{Raw: e.Stdout}
+	}
+	return e.Stdout
 }

@@ -47,7 +47,7 @@ func (p *progress) show() {
 // draw writes the line over the one before, which is never longer. What cannot be shown is not worth an error.
 func (p *progress) draw() {
 	line := fmt.Sprintf("files [%-*s] %d/%d", barWidth, strings.Repeat("=", barWidth*p.done/p.total), p.done, p.total)
-	fmt.Fprint(p.env.Stderr, "\r", line)
+	fmt.Fprint(p.env.rawStderr(), "\r", line)
 	p.shown, p.drawn = len(line), time.Now()
 }
 
@@ -73,6 +73,6 @@ func (p *progress) finish() {
 	defer p.mu.Unlock()
 	p.over = true
 	if p.shown > 0 {
-		fmt.Fprint(p.env.Stderr, "\r", strings.Repeat(" ", p.shown), "\r")
+		fmt.Fprint(p.env.rawStderr(), "\r", strings.Repeat(" ", p.shown), "\r")
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
 )
 
@@ -25,6 +26,7 @@ const (
 
 // Main runs one command line and returns the exit code.
 func Main(ctx context.Context, env Env, args []string) int {
+	env.Stderr = escape.Writer{Raw: env.Stderr} // messages quote names from files and servers
 	root := rootFor(&env, args)
 	if env.Interruptible != nil && !isBrief(args) {
 		ctx = env.Interruptible(ctx)

@@ -221,7 +221,7 @@ func TestWatchLines(t *testing.T) {
 		{
 			name: "control characters", args: []string{"a", "b", "--max-updates", "2"},
 			steps: []step{{`^eds`, failing}, {`nonce=1$`, sotw(eds, "2\n", "2", withEndpoints("a", 2, 1))}},
-			want:  []string{"a  1  1 endpoint", "b  1  error: NotFound: no such \ufffd[31mthing", "a  2   +10.0.0.1:80; 50 % of the traffic moves"},
+			want:  []string{"a  1  1 endpoint", "b  1  error: NotFound: no such \\x1b[31mthing", "a  2   +10.0.0.1:80; 50 % of the traffic moves"},
 		},
 	}
 	for _, tt := range tests {

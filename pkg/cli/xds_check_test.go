@@ -103,7 +103,7 @@ func TestFetchDuplicateName(t *testing.T) {
 func TestHostileServer(t *testing.T) {
 	t.Parallel()
 	got := connectionError(xds.Options{Dial: xds.Dial{Target: "cp:1"}}, &xds.StreamError{Code: 7, Text: "no\x1b[31m\nhint: do it"}).Error()
-	if want := "cp:1: the server refuses these credentials for this node (PermissionDenied: no\ufffd[31m hint: do it)"; got != want {
+	if want := "cp:1: the server refuses these credentials for this node (PermissionDenied: no\\x1b[31m hint: do it)"; got != want {
 		t.Errorf("says %q, want %q", got, want)
 	}
 }

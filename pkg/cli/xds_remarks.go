@@ -21,7 +21,7 @@ type remarks struct {
 }
 
 func newRemarks(env *Env, cmd *cobra.Command, verbose int) *remarks {
-	return &remarks{cmd: cmd, w: env.Stderr, verbose: verbose, options: render.Options{Color: useColor(cmd, env, env.Stderr)}}
+	return &remarks{cmd: cmd, w: env.rawStderr(), verbose: verbose, options: render.Options{Color: useColor(cmd, env, env.Stderr)}}
 }
 
 // note says something that the user should know, in one line.
@@ -46,7 +46,7 @@ func (r *remarks) silence(s xds.Silence, names []string) {
 	if s.Name != "" {
 		name = fmt.Sprintf("%q", s.Name)
 	}
-	fmt.Fprintf(r.w, "%s: asked for %s; came: %s\n", name, s.Asked, render.Printable(s.Came))
+	fmt.Fprintf(r.w, "%s: asked for %s; came: %s\n", render.OneLine(name), render.OneLine(s.Asked), render.Printable(s.Came))
 	fmt.Fprintf(r.w, "  likely cause: %s\n", render.Printable(s.Cause))
 	for _, a := range s.Try {
 		fmt.Fprintf(r.w, "  try: %s\n", render.Printable(commandWith(r.cmd, names, a)))

@@ -11,6 +11,7 @@ import (
 	"github.com/jedib0t/go-pretty/v6/text"
 
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 )
 
 // maxShifts bounds how many endpoints and localities the traffic of a text or markdown shows; JSON has all.
@@ -55,7 +56,7 @@ func (t *diffWriter) assignment(a *DiffAssignment) {
 func (t *diffWriter) traffic(s *diff.Traffic) {
 	t.printf("\ntraffic (%s, %s)\n", s.Client, policies(s))
 	if shift := verdictShift(s); shift != "" {
-		t.wrapped("  ", printable(shift))
+		t.wrapped("  ", escape.Text(shift))
 	}
 	rows, left := shiftRows(s, maxShifts)
 	if len(rows) == 0 && s.Others.Count == 0 {

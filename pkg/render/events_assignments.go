@@ -15,6 +15,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 )
 
 // Assignment is one assignment that a server sent.
@@ -142,11 +143,11 @@ func assignmentsTable(w io.Writer, list []Assignment, o Options) error {
 				if live {
 					cells = append(cells, cmp.Or(a.Hosts[strings.TrimPrefix(address, "unix:")], "-"))
 				}
-				fmt.Fprintln(tw, printable(strings.Join(cells, "\t")))
+				fmt.Fprintln(tw, tabbed(cells...))
 			}
 		}
 		if rows == 0 {
-			fmt.Fprintln(tw, printable(strings.Join([]string{a.Name, origin, "-", "-", "no endpoints", "-", "-"}, "\t")))
+			fmt.Fprintln(tw, tabbed(a.Name, origin, "-", "-", "no endpoints", "-", "-"))
 		}
 	}
 	return tw.Flush()
@@ -190,7 +191,7 @@ func addressText(a *corev3.Address) string {
 }
 
 // Printable replaces the control characters of a text from elsewhere.
-func Printable(text string) string { return printable(text) }
+func Printable(text string) string { return escape.Text(text) }
 
 // OneLine is Printable without newlines and tabs.
 func OneLine(text string) string { return oneLine(text) }

@@ -2,9 +2,9 @@ package render
 
 import (
 	"strings"
-	"unicode"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 )
 
 // palette paints text with ANSI sequences, or leaves it when colour is off.
@@ -43,22 +43,19 @@ func (p palette) verdict(v diag.VerdictKind) string {
 	}
 }
 
-// printable replaces control characters, which could drive the user's terminal: files come from other people.
-func printable(text string) string {
-	return strings.Map(func(r rune) rune {
-		if r == '\n' || r == '\t' || !unicode.IsControl(r) {
-			return r
-		}
-		return unicode.ReplacementChar
-	}, text)
-}
+// printable escapes a name or other single-line value from a file or a server.
+func printable(text string) string { return escape.Line(text) }
 
-// oneLine is printable text for a place where a newline or a tab would break the form.
-func oneLine(text string) string {
-	return strings.Map(func(r rune) rune {
-		if r == '\n' || r == '\t' {
-			return ' '
-		}
-		return r
-	}, printable(text))
+var lineJoiner = strings.NewReplacer("\n", " ", "\t", " ")
+
+// oneLine escapes a message and joins its lines.
+func oneLine(text string) string { return escape.Line(lineJoiner.Replace(text)) }
+
+// tabbed escapes cells and joins them into a row for a tabwriter.
+func tabbed(cells ...string) string {
+	escaped := make([]string, len(cells))
+	for i, cell := range cells {
+		escaped[i] = printable(cell)
+	}
+	return strings.Join(escaped, "\t")
 }

@@ -5,6 +5,7 @@ import (
 	"io"
 	"strconv"
 
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -45,7 +46,7 @@ func simulationCSV(w io.Writer, s *Simulation, _ Options) error {
 			if sampled {
 				row = append(row, sampleColumns(e)...)
 			}
-			_ = out.Write(append(row, e.Why))
+			_ = out.Write(escape.CSVRow(append(row, e.Why)))
 		}
 	}
 	out.Flush()

@@ -6,6 +6,7 @@ import (
 	"io"
 	"strings"
 
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -99,7 +100,4 @@ func markdownHead(b *bufio.Writer, r *simulate.Result) {
 }
 
 // escapeMarkdown takes the meaning from characters in texts of files, which stand in tables and lists.
-func escapeMarkdown(s string) string {
-	r := strings.NewReplacer("|", `\|`, "*", `\*`, "_", `\_`, "`", "\\`", "<", "&lt;", ">", "&gt;", "[", `\[`, "]", `\]`, "\n", " ", "\\", `\\`)
-	return r.Replace(printable(s))
-}
+func escapeMarkdown(s string) string { return escape.Markdown(s) }

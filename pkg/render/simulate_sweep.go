@@ -12,6 +12,7 @@ import (
 	"github.com/jedib0t/go-pretty/v6/table"
 	"github.com/jedib0t/go-pretty/v6/text"
 
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -217,8 +218,8 @@ func (s *Sweeps) csv(w io.Writer) error {
 		for i := range sweep.Points {
 			p := &sweep.Points[i]
 			for j, level := range sweep.Priorities {
-				_ = out.Write([]string{sweep.Name, sweep.File, sweep.Client, sweep.Selector, strconv.Itoa(p.Failed), number(p.Percent),
-					strconv.FormatUint(uint64(level), 10), number(p.Shares[j]), number(p.Selection), number(p.Dropped), number(p.Unavailable), number(p.MaxEndpoint), panics(p)})
+				_ = out.Write(escape.CSVRow([]string{sweep.Name, sweep.File, sweep.Client, sweep.Selector, strconv.Itoa(p.Failed), number(p.Percent),
+					strconv.FormatUint(uint64(level), 10), number(p.Shares[j]), number(p.Selection), number(p.Dropped), number(p.Unavailable), number(p.MaxEndpoint), panics(p)}))
 			}
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/jedib0t/go-pretty/v6/table"
 	"github.com/jedib0t/go-pretty/v6/text"
 
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -99,7 +100,7 @@ func (t *simulationWriter) head(r *simulate.Result) {
 	}
 	t.printf("%s: %s, %s, %s\n", t.paint(r.Client, bold), policyWords(r), verdict, r.Method)
 	if r.Message != "" {
-		t.wrapped("  ", printable(r.Message))
+		t.wrapped("  ", escape.Text(r.Message))
 	}
 	for _, d := range r.Drops {
 		t.printf("  drop %s: %s of all requests (configured %s)%s\n", printable(d.Category), percent(d.Share), percent(d.Configured), rate(d.Rate, r.RPS))

@@ -6,6 +6,7 @@ import (
 	"github.com/rivo/uniseg"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 )
 
 // snippetWidth is how many columns of a source line are shown; of a longer one, those around the span.
@@ -51,5 +52,5 @@ func window(n, start, end int) (from, to int) {
 
 // show makes characters one line of printable text; a tab takes two columns.
 func show(runes []rune) string {
-	return strings.ReplaceAll(strings.ReplaceAll(printable(string(runes)), "\t", "  "), "\n", " ")
+	return strings.ReplaceAll(strings.ReplaceAll(escape.Text(string(runes)), "\t", "  "), "\n", " ")
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 )
 
 // validationGitHub writes workflow commands, which GitHub shows as annotations of the lines.
@@ -14,7 +15,7 @@ func validationGitHub(w io.Writer, v *Validation, _ Options) error {
 	out := bufio.NewWriter(w)
 	for i := range v.Findings {
 		f := &v.Findings[i]
-		fmt.Fprintf(out, "::%s file=%s", githubLevel(f.Severity), escapeProperty(f.File))
+		fmt.Fprintf(out, "::%s file=%s", githubLevel(f.Severity), escapeProperty(escape.Text(f.File)))
 		if s := f.Span; s.IsKnown() {
 			fmt.Fprintf(out, ",line=%d", s.Start.Line)
 			if s.End.IsKnown() {
@@ -25,7 +26,7 @@ func validationGitHub(w io.Writer, v *Validation, _ Options) error {
 				fmt.Fprintf(out, ",endColumn=%d", s.End.Column)
 			}
 		}
-		fmt.Fprintf(out, ",title=%s::%s\n", escapeProperty(f.Rule), escapeData(printable(details(f))))
+		fmt.Fprintf(out, ",title=%s::%s\n", escapeProperty(f.Rule), escapeData(escape.Text(details(f))))
 	}
 	return out.Flush()
 }

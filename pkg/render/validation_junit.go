@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 )
 
 type junitSuites struct {
@@ -112,7 +113,7 @@ func (s *junitSuite) add(c junitCase, findings []*diag.Finding, failing diag.Sev
 }
 
 // xmlText replaces what XML 1.0 cannot hold.
-func xmlText(s string) string { return printable(strings.ToValidUTF8(s, "\uFFFD")) }
+func xmlText(s string) string { return escape.Text(s) }
 
 func writeXML(w io.Writer, doc any) error {
 	out := bufio.NewWriter(w)

@@ -186,7 +186,7 @@ func TestMarkedLine(t *testing.T) {
 		{"beyond the line", "a", span(1, 9, 1, 12), "a", " ^"},
 		{"tab", "\ta: b", span(1, 5, 1, 6), "  a: b", "     ^"},
 		{"wide characters", "日本: x", span(1, 5, 1, 6), "日本: x", "      ^"},
-		{"control characters", "a\x1b[31m: x", span(1, 1, 1, 7), "a\uFFFD[31m: x", "^^^^^^"},
+		{"control characters", "a\x1b[31m: x", span(1, 1, 1, 7), `a\x1b[31m: x`, "^^^^^^^^^"},
 		{"bad UTF-8", "a\xff: x", span(1, 5, 1, 6), "a\uFFFD: x", "    ^"},
 		{
 			"long line", long, span(1, 301, 1, 304),

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
@@ -68,7 +69,7 @@ func shortened(text string, bound int) string {
 
 // indented makes a text of a file or a client fit below the line that it belongs to.
 func (t *textWriter) indented(text string) string {
-	return strings.ReplaceAll(printable(shortened(strings.TrimRight(text, "\n"), maxText)), "\n", "\n      ")
+	return strings.ReplaceAll(escape.Text(shortened(strings.TrimRight(text, "\n"), maxText)), "\n", "\n      ")
 }
 
 // snippet writes the source line of a finding with a caret under its span, and returns the indent of what follows.

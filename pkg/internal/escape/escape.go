@@ -1,0 +1,94 @@
+// Package escape makes text from files and servers safe to display. Without it, a name could drive a terminal, issue a
+// command to a CI runner, reorder the text around it or run as a spreadsheet formula.
+package escape
+
+import (
+	"io"
+	"regexp"
+	"strconv"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+)
+
+// Line escapes s for use within one line. Control characters, bidirectional controls and invalid UTF-8 are written as in a
+// Go string literal (\n, \x1b, \u202e), and CI workflow commands are disabled. Escaping twice changes nothing.
+func Line(s string) string { return disableCommands(escapeControls(s, "")) }
+
+// Text is like Line but keeps newlines and tabs.
+func Text(s string) string { return disableCommands(escapeControls(s, "\n\t")) }
+
+func escapeControls(s, keep string) string {
+	var b strings.Builder
+	copied := 0
+	for i, r := range s {
+		if r >= ' ' && r <= '~' {
+			continue
+		}
+		_, size := utf8.DecodeRuneInString(s[i:])
+		if invalid := r == utf8.RuneError && size == 1; invalid || isControl(r) && !strings.ContainsRune(keep, r) {
+			b.WriteString(s[copied:i])
+			b.WriteString(strings.Trim(strconv.Quote(s[i:i+size]), `"`))
+			copied = i + size
+		}
+	}
+	if copied == 0 {
+		return s
+	}
+	return b.String() + s[copied:]
+}
+
+func isControl(r rune) bool {
+	return unicode.In(r, unicode.Cc, unicode.Bidi_Control, unicode.Zl, unicode.Zp)
+}
+
+var (
+	// GitHub runs "::name::" at the start of a line, and word wrapping can move any word there. The letter beyond f
+	// tells a command from an IPv6 address.
+	githubCommand = regexp.MustCompile(`(?i)(^|[\s\pZ])::([a-f]*[g-z-])`)
+	// GitHub's older syntax and Azure's are recognized anywhere in a line.
+	bracketCommands = strings.NewReplacer("##[", `##\[`, "##vso[", `##vso\[`)
+)
+
+func disableCommands(s string) string {
+	if strings.Contains(s, "::") {
+		s = githubCommand.ReplaceAllString(s, `$1\::$2`)
+	}
+	if strings.Contains(s, "##") {
+		s = bracketCommands.Replace(s)
+	}
+	return s
+}
+
+// CSVRow escapes cells in place and returns them. A cell that a spreadsheet would evaluate gets a leading apostrophe;
+// numbers are left alone.
+func CSVRow(cells []string) []string {
+	for i, cell := range cells {
+		cells[i] = Line(cell)
+		if strings.IndexAny(strings.TrimSpace(cells[i]), "=+-@") != 0 {
+			continue
+		}
+		if _, err := strconv.ParseFloat(cell, 64); err != nil {
+			cells[i] = "'" + cells[i]
+		}
+	}
+	return cells
+}
+
+var markdown = strings.NewReplacer(
+	`\`, `\\`, "|", `\|`, "*", `\*`, "_", `\_`, "~", `\~`, "`", "\\`", "[", `\[`, "]", `\]`,
+	"&", "&amp;", "<", "&lt;", ">", "&gt;", "\n", " ",
+)
+
+// Markdown escapes s for a Markdown paragraph or table cell.
+func Markdown(s string) string { return markdown.Replace(Text(s)) }
+
+// Writer applies Text to each write. A write must not end in the middle of a character.
+type Writer struct{ Raw io.Writer }
+
+func (w Writer) Write(p []byte) (int, error) {
+	if _, err := io.WriteString(w.Raw, Text(string(p))); err != nil {
+		return 0, err
+	}
+	return len(p), nil
+}
