@@ -100,7 +100,6 @@ func run(ctx context.Context, o options) (missed int, err error) {
 		}
 	}
 	for _, measure := range []func() (int, error){
-		func() (int, error) { return startUp(ctx, w, o, programs) },
 		func() (int, error) { return library(w, o, in) },
 		func() (int, error) { return live(ctx, w, o, programs) },
 	} {
@@ -168,12 +167,12 @@ func copyFile(to, from string, mode os.FileMode) error {
 }
 
 // programs are the paths of what is run.
-type programs struct{ edsctl, baseline, startup, generate string }
+type programs struct{ edsctl, baseline, generate string }
 
 func build(ctx context.Context, dir string) (programs, error) {
-	p := programs{filepath.Join(dir, "edsctl"), filepath.Join(dir, "baseline"), filepath.Join(dir, "startup"), filepath.Join(dir, "generate")}
+	p := programs{filepath.Join(dir, "edsctl"), filepath.Join(dir, "baseline"), filepath.Join(dir, "generate")}
 	for path, pkg := range map[string]string{
-		p.edsctl: "./cmd/edsctl", p.baseline: "./bench/baseline", p.startup: "./bench/startup", p.generate: "./bench/generate",
+		p.edsctl: "./cmd/edsctl", p.baseline: "./bench/baseline", p.generate: "./bench/generate",
 	} {
 		args := []string{"build", "-trimpath", "-ldflags", "-s -w", "-o", path}
 		if path == p.edsctl {

@@ -9,10 +9,10 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
-	"google.golang.org/protobuf/reflect/protoregistry"
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
 )
 
 // binaryBootstrap reads a bootstrap in binary. Envoy goes on with what it has got by then when the bytes are damaged
@@ -158,7 +158,7 @@ func (r *reader) outlinedProblems(b []byte, field outlineField, o *outline, at d
 	if inner := o.inner[field.name]; inner != nil {
 		return r.outlineProblems(b, inner, at, parents)
 	}
-	mt, err := protoregistry.GlobalTypes.FindMessageByName(protoreflect.FullName(name))
+	mt, err := envoyapi.Types.FindMessageByName(protoreflect.FullName(name))
 	if err != nil || name == clusterMessage || name == "google.protobuf.Any" {
 		return nil
 	}

@@ -6,7 +6,8 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/reflect/protoreflect"
-	"google.golang.org/protobuf/reflect/protoregistry"
+
+	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
 )
 
 // messageType is what is known of a message: its outline, its descriptor, or nothing.
@@ -24,7 +25,7 @@ func (t messageType) field(number protowire.Number) (inner messageType, isMessag
 		if !ok {
 			return messageType{}, false, false
 		}
-		mt, err := protoregistry.GlobalTypes.FindMessageByName(protoreflect.FullName(t.outline.linked[f.name]))
+		mt, err := envoyapi.Types.FindMessageByName(protoreflect.FullName(t.outline.linked[f.name]))
 		if err == nil {
 			return messageType{descriptor: mt.Descriptor()}, true, false
 		}

@@ -7,11 +7,11 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/reflect/protoreflect"
-	"google.golang.org/protobuf/reflect/protoregistry"
 	"google.golang.org/protobuf/types/descriptorpb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
 )
 
 // maxDurationSeconds is the range of a Duration in proto JSON, ten thousand years.
@@ -256,7 +256,7 @@ func (d *decoder) anyMessage(v value) {
 	}
 	d.out = protowire.AppendTag(d.out, 1, protowire.BytesType)
 	d.out = protowire.AppendString(d.out, url)
-	mt, err := protoregistry.GlobalTypes.FindMessageByURL(url)
+	mt, err := envoyapi.Types.FindMessageByURL(url)
 	if err != nil || strings.HasPrefix(string(mt.Descriptor().FullName()), "envoy.api.v2.") {
 		d.skipValue(v.node) // a type that edsctl does not model, or of which it said that Envoy has none
 		d.step("<any>", "", func() { d.typesTwice(v.node) })

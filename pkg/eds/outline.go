@@ -8,10 +8,10 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/reflect/protoreflect"
-	"google.golang.org/protobuf/reflect/protoregistry"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
 )
 
 // outline is a message that edsctl does not decode, but of which it knows the fields.
@@ -292,7 +292,7 @@ func (d *decoder) outlinedField(k document.Node, field outlineField, o *outline)
 
 // linked reads a message of a type that is linked, for what Envoy refuses in it and nothing less.
 func (d *decoder) linked(f frame, n document.Node, name string) {
-	mt, err := protoregistry.GlobalTypes.FindMessageByName(protoreflect.FullName(name))
+	mt, err := envoyapi.Types.FindMessageByName(protoreflect.FullName(name))
 	if v := look(n); err == nil && v.kind != jsonNull && classify(mt.Descriptor().FullName()) == notWellKnown {
 		out, before := d.out, len(d.problems)
 		d.within(f, func() { d.object(v, mt.Descriptor()) })

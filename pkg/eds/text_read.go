@@ -12,10 +12,10 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
-	"google.golang.org/protobuf/reflect/protoregistry"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
 )
 
 // textReader turns text protobuf into messages and, where a message is not linked, into its bytes as far as an outline
@@ -35,7 +35,7 @@ func (t *textReader) without(n *textNode, m proto.Message, left *textNode) error
 	if err != nil {
 		return err
 	}
-	err = prototext.Unmarshal(src.out, m)
+	err = prototext.UnmarshalOptions{Resolver: envoyapi.Types}.Unmarshal(src.out, m)
 	if err == nil {
 		return nil
 	}
@@ -125,7 +125,7 @@ func (n *textNode) isUnlinked() bool {
 	if !n.bracketed || !n.isMessage || n.inList || !strings.Contains(n.name, "/") {
 		return false
 	}
-	_, err := protoregistry.GlobalTypes.FindMessageByURL(n.name)
+	_, err := envoyapi.Types.FindMessageByURL(n.name)
 	return err != nil
 }
 
@@ -238,7 +238,7 @@ func (t *textReader) outlinedValue(f *textNode, field outlineField, o *outline) 
 	if name := o.linked[field.name]; name == clusterMessage {
 		b, err := t.cluster(f, V3)
 		return protowire.AppendBytes(nil, b), err
-	} else if mt, err := protoregistry.GlobalTypes.FindMessageByName(protoreflect.FullName(name)); err == nil {
+	} else if mt, err := envoyapi.Types.FindMessageByName(protoreflect.FullName(name)); err == nil {
 		return t.bytes(f, mt.New().Interface())
 	}
 	return protowire.AppendBytes(nil, nil), nil

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
-	"google.golang.org/protobuf/reflect/protoregistry"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
 )
 
 // officialPackages are the first parts of the packages in which the official build of Envoy has types.
@@ -78,7 +78,7 @@ func outermost(name string) string {
 }
 
 func isLinked(name string) bool {
-	_, err := protoregistry.GlobalTypes.FindMessageByName(protoreflect.FullName(name))
+	_, err := envoyapi.Types.FindMessageByName(protoreflect.FullName(name))
 	return err == nil
 }
 
