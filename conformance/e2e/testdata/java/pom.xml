@@ -1,0 +1,18 @@
+<project>
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>edsctl</groupId>
+  <artifactId>e2e-control-plane</artifactId>
+  <version>1</version>
+  <dependencies>
+    <dependency>
+      <groupId>io.envoyproxy.controlplane</groupId>
+      <artifactId>server</artifactId>
+      <version>1.0.49</version>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-netty-shaded</artifactId>
+      <version>1.62.2</version>
+    </dependency>
+  </dependencies>
+</project>
