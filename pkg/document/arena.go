@@ -1,7 +1,7 @@
 package document
 
-// record is the stored form of a node. For an alias child is its target, for a block scalar it is how the text is
-// indented (see blockIndent); a collection's child is its first item or key.
+// record is the stored form of a node. For an alias child is its target, for a block scalar it is the column that
+// its indentation is measured from; a collection's child is its first item or key.
 type record struct {
 	start, end uint32
 	child      uint32
@@ -53,4 +53,19 @@ type properties struct {
 	tag, tagEnd       uint32 // range of the tag as written; empty when there is none
 	anchor, anchorEnd uint32 // range of the anchor's name without the &
 	resolved          string // the tag after its handle was replaced
+}
+
+// children links the children of a node in order.
+type children struct {
+	arena        *arena
+	parent, last uint32
+}
+
+func (l *children) add(id uint32) {
+	if l.last == 0 {
+		l.arena.at(l.parent).child = id
+	} else {
+		l.arena.at(l.last).next = id
+	}
+	l.last = id
 }

@@ -75,11 +75,10 @@ func (c *treeChecker) key(i uint32) bool {
 	}
 	if target := key.Target(); target.record().kind != Scalar && c.ignored == 0 {
 		start, _ := target.FullOffsets()
-		s := scanner{src: c.d.file.src}
 		c.err = &SyntaxError{
 			Span:    key.Span(),
 			Message: fmt.Sprintf("a %s cannot be a key", target.Kind()),
-			Envoy:   s.text(&scanError{uint32(start), "bad conversion"}),
+			Envoy:   yamlError{start, "bad conversion"}.envoyText(c.d.file),
 		}
 		return false
 	}

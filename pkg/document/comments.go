@@ -63,17 +63,14 @@ func (c *commentFinder) gap(to int) {
 
 // found yields the comment at an offset.
 func (c *commentFinder) found(start int) {
-	end := start
-	for end < len(c.src) && !is(c.src[end], chBreak) {
-		end++
-	}
+	end := lineBreaks.find(c.src, start)
 	c.at = end
 	c.stopped = c.stopped || !c.yield(start, end)
 }
 
 // inDirective tells whether the # at an offset is inside a word of a directive.
 func (c *commentFinder) inDirective(at int) bool {
-	if at == 0 || is(c.src[at-1], chBlank|chBreak) {
+	if at == 0 || whitespace[c.src[at-1]] {
 		return false
 	}
 	line := bytes.LastIndexAny(c.src[:at], "\r\n") + 1
@@ -85,7 +82,7 @@ func (c *commentFinder) inDirective(at int) bool {
 
 // nextInDirective is where the comment behind a # inside of a directive's word begins, or the end of the line.
 func (c *commentFinder) nextInDirective(at int) int {
-	for at < len(c.src) && !is(c.src[at], chBreak) && !(c.src[at] == '#' && is(c.src[at-1], chBlank)) {
+	for at < len(c.src) && !lineBreaks[c.src[at]] && (c.src[at] != '#' || !blanks[c.src[at-1]]) {
 		at++
 	}
 	c.at = at
@@ -111,10 +108,7 @@ func (c *commentFinder) properties(p properties) {
 
 // header yields the comment in the first line of a block scalar.
 func (c *commentFinder) header(start int) {
-	end := start
-	for end < len(c.src) && !is(c.src[end], chBreak) {
-		end++
-	}
+	end := lineBreaks.find(c.src, start)
 	if i := bytes.IndexByte(c.src[start:end], '#'); i >= 0 && !c.stopped {
 		c.found(start + i)
 	}

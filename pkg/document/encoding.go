@@ -30,29 +30,29 @@ func detectEncoding(src []byte) (decode func([]byte) []byte, skip int) {
 	case bytes.HasPrefix(src, utf8BOM):
 		return nil, len(utf8BOM)
 	case n >= 4 && b == [4]byte{0, 0, 0xFE, 0xFF}:
-		return utf32(binary.BigEndian), 4
+		return fromUTF32(binary.BigEndian), 4
 	case isNUL(0) && isNUL(1) && isNUL(2):
-		return utf32(binary.BigEndian), 0
+		return fromUTF32(binary.BigEndian), 0
 	case isNUL(0) && isNUL(1):
 		return nil, 0
 	case isNUL(0) && n > 1 && b[1] != 0xBB && b[1] != 0xBF && b[1] < 0xEF:
-		return utf16(binary.BigEndian), 0
+		return fromUTF16(binary.BigEndian), 0
 	case n >= 2 && b[0] == 0xFE && b[1] == 0xFF:
-		return utf16(binary.BigEndian), 2
+		return fromUTF16(binary.BigEndian), 2
 	case n >= 4 && b == [4]byte{0xFF, 0xFE, 0, 0}:
-		return utf32(binary.LittleEndian), 4
+		return fromUTF32(binary.LittleEndian), 4
 	case n >= 2 && b[0] == 0xFF && b[1] == 0xFE:
-		return utf16(binary.LittleEndian), 2
+		return fromUTF16(binary.LittleEndian), 2
 	case n > 0 && b[0] != 0xBB && b[0] != 0xBF && b[0] < 0xEF && isNUL(1) && isNUL(2) && isNUL(3):
-		return utf32(binary.LittleEndian), 0
+		return fromUTF32(binary.LittleEndian), 0
 	case n > 0 && b[0] != 0 && b[0] != 0xBB && b[0] != 0xBF && b[0] < 0xEF && isNUL(1):
-		return utf16(binary.LittleEndian), 0
+		return fromUTF16(binary.LittleEndian), 0
 	}
 	return nil, 0
 }
 
-// utf16 returns a converter. A surrogate without its partner becomes U+FFFD, an odd byte at the end is dropped.
-func utf16(order binary.ByteOrder) func([]byte) []byte {
+// fromUTF16 returns a converter. A surrogate without its partner becomes U+FFFD, an odd byte at the end is dropped.
+func fromUTF16(order binary.ByteOrder) func([]byte) []byte {
 	return func(src []byte) []byte {
 		out := make([]byte, 0, len(src)/2+len(src)/8)
 		for ; len(src) >= 2; src = src[2:] {
@@ -69,7 +69,7 @@ func utf16(order binary.ByteOrder) func([]byte) []byte {
 	}
 }
 
-func utf32(order binary.ByteOrder) func([]byte) []byte {
+func fromUTF32(order binary.ByteOrder) func([]byte) []byte {
 	return func(src []byte) []byte {
 		out := make([]byte, 0, len(src)/4+len(src)/16)
 		for ; len(src) >= 4; src = src[4:] {

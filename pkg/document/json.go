@@ -3,7 +3,6 @@ package document
 import (
 	"bytes"
 	"fmt"
-	"strconv"
 	"strings"
 	"unicode/utf8"
 
@@ -97,12 +96,6 @@ func (p *jsonParser) fail(at int, reason string) bool {
 	return false
 }
 
-// inside adds the step that leads to the value with the error; false, for the caller to return.
-func (p *jsonParser) inside(step diag.Step) bool {
-	p.err.Path = append(diag.Path{step}, p.err.Path...)
-	return false
-}
-
 func (p *jsonParser) failEOF() bool { return p.fail(len(p.src), "unexpected EOF") }
 
 // char is the byte at pos as protobuf shows it in an error text.
@@ -115,24 +108,14 @@ func (p *jsonParser) char() string {
 
 // skip passes white space; false at the end.
 func (p *jsonParser) skip() bool {
-	for p.pos < len(p.src) {
-		switch p.src[p.pos] {
-		case ' ', '\n', '\t', '\r':
-			p.pos++
-		default:
-			return true
-		}
-	}
-	return false
+	p.pos = whitespace.skip(p.src, p.pos)
+	return p.pos < len(p.src)
 }
 
-// accept passes a byte behind white space if it is c.
-func (p *jsonParser) accept(c byte) bool {
-	if p.skip() && p.src[p.pos] == c {
-		p.pos++
-		return true
-	}
-	return false
+// peek skips white space and returns the next byte.
+func (p *jsonParser) peek() byte {
+	p.skip()
+	return byteAt(p.src, p.pos)
 }
 
 // expect passes a literal behind white space or fails.
@@ -156,7 +139,7 @@ func (p *jsonParser) document() (uint32, bool) {
 		isBOM := bytes.HasPrefix(p.src[p.pos:], utf8BOM)
 		p.expect("{")
 		if isBOM {
-			p.err.Rule, p.err.Message = "json-bom", "a byte order mark stands before the JSON value"
+			p.err.Rule, p.err.Message = "json-bom", "the JSON document begins with a byte order mark"
 		}
 		return 0, false
 	}
@@ -176,12 +159,11 @@ func (p *jsonParser) value() (uint32, bool) {
 	if !p.skip() {
 		return 0, p.failEOF()
 	}
-	start := p.pos
 	switch c := p.src[p.pos]; c {
 	case '{':
-		return p.object()
+		return p.collection(Mapping, '}')
 	case '[':
-		return p.array()
+		return p.collection(Sequence, ']')
 	case '"', '\'':
 		if c == '\'' {
 			p.lenient(singleQuotes, p.pos, p.pos+1)
@@ -197,11 +179,7 @@ func (p *jsonParser) value() (uint32, bool) {
 		if c != '-' && (c < '0' || c > '9') {
 			return 0, p.fail(p.pos, fmt.Sprintf("unexpected character: '%s'", p.char()))
 		}
-		n, simple := p.numberLen(start)
-		if !p.number(n, simple) {
-			return 0, false
-		}
-		return p.doc.nodes.add(record{start: uint32(start), end: uint32(start + n), kind: Scalar, style: Plain, raw: true}), true
+		return p.number()
 	}
 }
 
@@ -211,23 +189,6 @@ func (p *jsonParser) literal(word string) (uint32, bool) {
 		return 0, false
 	}
 	return p.doc.nodes.add(record{start: start, end: uint32(p.pos), kind: Scalar, style: Plain, raw: true}), true
-}
-
-// enter passes the bracket that opens a collection and adds its node.
-func (p *jsonParser) enter(kind Kind) (uint32, bool) {
-	start := uint32(p.pos)
-	p.pos++
-	if p.depth == maxJSONDepth {
-		return 0, p.fail(p.pos, "JSON content was too deeply nested")
-	}
-	p.depth++
-	return p.doc.nodes.add(record{start: start, kind: kind, style: Flow}), true
-}
-
-func (p *jsonParser) leave(id uint32) (uint32, bool) {
-	p.depth--
-	p.doc.nodes.at(id).end = uint32(p.pos)
-	return id, true
 }
 
 // broken ends a collection with what cannot be read, which begins behind an offset: a collection that was begun, or
@@ -243,71 +204,58 @@ func (p *jsonParser) broken(list *children, id uint32, at int, style Style) (uin
 	return list.parent, false
 }
 
-func (p *jsonParser) array() (uint32, bool) {
-	id, ok := p.enter(Sequence)
-	if !ok {
-		return 0, false
+// collection reads an array or an object.
+func (p *jsonParser) collection(kind Kind, closing byte) (uint32, bool) {
+	if p.depth == maxJSONDepth {
+		return 0, p.fail(p.pos+1, "JSON content was too deeply nested")
 	}
+	id := p.doc.nodes.add(record{start: uint32(p.pos), kind: kind, style: Flow})
 	list := children{arena: &p.doc.nodes, parent: id}
-	n, comma := 0, true
-	for ; !p.accept(']'); comma = p.accept(',') {
-		if !comma {
-			p.fail(p.pos, "expected ','")
-			return p.broken(&list, 0, p.pos, Block)
+	p.pos++
+	p.depth++
+	for index := 0; p.peek() != closing; index++ {
+		if index > 0 {
+			if byteAt(p.src, p.pos) != ',' {
+				p.fail(p.pos, "expected ','")
+				return p.broken(&list, 0, p.pos, Block)
+			}
+			if p.pos++; p.peek() == closing {
+				p.lenient(trailingComma, p.pos, p.pos+1)
+				break
+			}
 		}
-		at := p.pos
-		item, ok := p.value()
-		if !ok {
-			p.inside(diag.Step{Index: n})
-			return p.broken(&list, item, at, Plain)
+		if kind == Mapping {
+			key, ok := p.key()
+			if !ok || !p.expect(":") {
+				return p.broken(&list, 0, p.pos, Block)
+			}
+			list.add(key)
 		}
-		list.add(item)
-		n++
-	}
-	if comma && n > 0 {
-		p.lenient(trailingComma, p.pos-1, p.pos)
-	}
-	return p.leave(id)
-}
-
-func (p *jsonParser) object() (uint32, bool) {
-	id, ok := p.enter(Mapping)
-	if !ok {
-		return 0, false
-	}
-	list := children{arena: &p.doc.nodes, parent: id}
-	some, comma := false, true
-	for ; !p.accept('}'); comma = p.accept(',') {
-		if !comma {
-			p.fail(p.pos, "expected ','")
-			return p.broken(&list, 0, p.pos, Block)
-		}
-		if !p.skip() {
-			p.failEOF()
-			return p.broken(&list, 0, p.pos, Block)
-		}
-		key, ok := p.key()
-		if !ok || !p.expect(":") {
-			return p.broken(&list, 0, p.pos, Block)
-		}
-		list.add(key)
-		at := p.pos
+		start := p.pos
 		value, ok := p.value()
 		if !ok {
-			p.inside(diag.Step{Name: Node{p.doc, key}.Text()})
-			return p.broken(&list, value, at, Plain)
+			step := diag.Step{Index: index}
+			if kind == Mapping {
+				step = diag.Step{Name: Node{p.doc, list.last}.Text()}
+			}
+			p.err.Path = append(diag.Path{step}, p.err.Path...)
+			return p.broken(&list, value, start, Plain)
 		}
 		list.add(value)
-		some = true
 	}
-	if comma && some {
-		p.lenient(trailingComma, p.pos-1, p.pos)
-	}
-	return p.leave(id)
+	p.pos++
+	p.depth--
+	p.doc.nodes.at(id).end = uint32(p.pos)
+	return id, true
 }
+
+var identifierBytes = setOf(alphanumeric + "_")
 
 // key reads the name of a member: a string or a bare word.
 func (p *jsonParser) key() (uint32, bool) {
+	if p.pos == len(p.src) {
+		return 0, p.failEOF()
+	}
 	if c := p.src[p.pos]; c == '"' || c == '\'' {
 		if c == '\'' {
 			p.lenient(singleQuotes, p.pos, p.pos+1)
@@ -315,84 +263,11 @@ func (p *jsonParser) key() (uint32, bool) {
 		return p.str(c)
 	}
 	start := p.pos
-	for p.pos < len(p.src) && (p.src[p.pos] == '_' || is(p.src[p.pos], chWord) && p.src[p.pos] != '-') {
-		p.pos++
-	}
+	p.pos = identifierBytes.skip(p.src, start)
 	word := string(p.src[start:p.pos])
 	if word == "" || word[0] <= '9' || word == "null" || word == "true" || word == "false" {
 		return 0, p.fail(start, "expected bare word")
 	}
 	p.lenient(bareKey, start, p.pos)
 	return p.doc.nodes.add(record{start: uint32(start), end: uint32(p.pos), kind: Scalar, style: Plain, raw: true}), true
-}
-
-// numberLen is the length of what protobuf takes for a number at offset i, and whether it consists of digits only.
-func (p *jsonParser) numberLen(i int) (n int, simple bool) {
-	const (
-		integer = iota
-		fraction
-		exponent
-	)
-	state, prev := integer, byte(0)
-	simple = true
-	for ; i+n < len(p.src); n++ {
-		c := p.src[i+n]
-		digitBefore := prev >= '0' && prev <= '9'
-		switch {
-		case c >= '0' && c <= '9':
-			prev = c
-			continue
-		case state == integer && c == '-' && !digitBefore:
-		case state == integer && c == '.' && digitBefore:
-			state = fraction
-		case state != exponent && (c == 'e' || c == 'E') && digitBefore:
-			state = exponent
-		case (prev == 'e' || prev == 'E') && (c == '-' || c == '+'):
-		default:
-			return n, simple
-		}
-		prev, simple = c, false
-	}
-	return n, simple
-}
-
-// number passes a number of n bytes and checks it and what follows.
-func (p *jsonParser) number(n int, simple bool) bool {
-	start := p.pos
-	p.pos += n
-	text := p.src[start:p.pos]
-	digits := text
-	if len(digits) > 0 && digits[0] == '-' {
-		digits = digits[1:]
-	}
-	switch {
-	case len(digits) == 0:
-		return p.fail(start, "expected a number")
-	case len(digits) > 1 && digits[0] == '0' && digits[1] >= '0' && digits[1] <= '9':
-		return p.fail(start, "number cannot have extraneous leading zero")
-	case digits[len(digits)-1] == '.':
-		return p.fail(start, "number cannot have trailing period")
-	}
-	const maxDigits = 308 // of an integer that a float64 can surely hold
-	if simple && n <= maxDigits {
-		return p.numberEnd()
-	}
-	if _, err := strconv.ParseFloat(string(text), 64); err != nil {
-		return p.fail(start, fmt.Sprintf("invalid number: '%s'", text))
-	}
-	return p.numberEnd()
-}
-
-// numberEnd checks what follows a number.
-func (p *jsonParser) numberEnd() bool {
-	if p.pos == len(p.src) {
-		return true
-	}
-	if !p.skip() {
-		return p.failEOF()
-	}
-	if c := p.src[p.pos]; c != ',' && c != ']' && c != '}' {
-		return p.fail(p.pos, fmt.Sprintf("unexpected character: '%s'", p.char()))
-	}
-	return true
 }

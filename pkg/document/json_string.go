@@ -2,6 +2,8 @@ package document
 
 import (
 	"fmt"
+	"strconv"
+	"unicode/utf16"
 	"unicode/utf8"
 )
 
@@ -58,62 +60,50 @@ func (p *jsonParser) escape() (rune, bool) {
 		p.pos++
 		return 0, p.fail(p.pos, fmt.Sprintf("invalid escape char: '%s'", shown))
 	}
-	high, ok := p.hex4()
-	if !ok || high < 0xD800 || high > 0xDFFF {
-		return high, ok
+	unit := p.codeUnit()
+	switch {
+	case !utf16.IsSurrogate(unit):
+	case unit >= firstLowSurrogate:
+		p.fail(p.pos, "unpaired low surrogate")
+	case p.expect(`\u`):
+		if unit = utf16.DecodeRune(unit, p.codeUnit()); unit == utf8.RuneError {
+			p.fail(p.pos, "invalid low surrogate")
+		}
 	}
-	if high >= 0xDC00 {
-		return 0, p.fail(p.pos, "unpaired low surrogate")
-	}
-	if !p.expect(`\u`) {
-		return 0, false
-	}
-	low, ok := p.hex4()
-	if !ok {
-		return 0, false
-	}
-	if low < 0xDC00 || low > 0xDFFF {
-		return 0, p.fail(p.pos, "invalid low surrogate")
-	}
-	return 0x10000 + (high-0xD800)<<10 + (low - 0xDC00), true
+	return unit, p.err == nil
 }
 
-// hex4 passes four hexadecimal digits.
-func (p *jsonParser) hex4() (rune, bool) {
+const firstLowSurrogate = 0xDC00
+
+// codeUnit reads the four digits after \u. It returns 0 after an error.
+func (p *jsonParser) codeUnit() rune {
 	if len(p.src)-p.pos < 4 {
-		return 0, p.failEOF()
-	}
-	value := rune(0)
-	for _, c := range p.src[p.pos : p.pos+4] {
-		if !isHex(c) {
-			p.pos += 4
-			return 0, p.fail(p.pos, "invalid Unicode escape")
-		}
-		digit := rune(c & 0xF)
-		if c > '9' {
-			digit += 9
-		}
-		value = value<<4 | digit
+		p.failEOF()
+		return 0
 	}
 	p.pos += 4
-	return value, true
+	unit, err := strconv.ParseUint(string(p.src[p.pos-4:p.pos]), 16, 16)
+	if err != nil {
+		p.fail(p.pos, "invalid Unicode escape")
+	}
+	return rune(unit)
 }
 
 // decodeJSONString returns the text of a string that was read before, and where it comes from.
 func decodeJSONString(src []byte, start, end int, pieces *[]piece) []byte {
-	st := scalarState{pieces: pieces}
+	out := textBuilder{pieces: pieces}
 	p := jsonParser{src: src[:end-1], pos: start + 1}
 	for p.pos < len(p.src) {
 		from := p.pos
 		if p.src[from] == '\\' {
 			c, _ := p.escape()
-			st.addFor(utf8.AppendRune(nil, c), from, p.pos)
+			out.write(string(c), from, p.pos)
 			continue
 		}
 		for p.pos < len(p.src) && p.src[p.pos] != '\\' {
 			p.pos++
 		}
-		st.add(src, from, p.pos)
+		out.copy(src, from, p.pos)
 	}
-	return st.out
+	return out.text
 }

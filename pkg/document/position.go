@@ -13,7 +13,7 @@ import (
 type file struct {
 	src       []byte
 	bom       int     // bytes of the byte order mark
-	lineBreak byte    // the byte that begins a new line for yaml-cpp; 0: there was none
+	lineBreak byte    // the last byte of the first line break; only this byte advances Envoy's line count in YAML
 	outer     *file   // the text that this one is embedded in, if any
 	pieces    []piece // how this text maps to the outer one
 	host      Node    // the scalar in it whose text this is

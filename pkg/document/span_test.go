@@ -82,13 +82,7 @@ func checkScalar(t testing.TB, n Node, text []byte, flow bool) {
 	r := n.record()
 	switch {
 	case n.Style() == Literal || n.Style() == Folded:
-		indent := int(r.child >> 1)
-		if r.child&1 != 0 {
-			docs, err = ParseYAML(text, Limits{})
-			break
-		}
-		digit := int(text[bytes.IndexAny(text, "123456789")] - '0')
-		docs, err = ParseYAML(append([]byte(strings.Repeat(" ", indent-digit)+"a: "), text...), Limits{})
+		docs, err = ParseYAML(append([]byte(strings.Repeat(" ", int(r.child))+"a: "), text...), Limits{})
 	case flow:
 		docs, err = ParseYAML(fmt.Appendf(nil, "  [%s]", text), Limits{})
 	default:

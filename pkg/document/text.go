@@ -44,25 +44,17 @@ func (d *Document) decode(r *record, pieces *[]piece) []byte {
 	if d.Format == JSON {
 		return decodeJSONString(d.file.src, int(r.start), int(r.end), pieces)
 	}
-	// Columns do not matter for flow scalars any more, but the begin of the scalar must not look like that of a line.
-	s := &scanner{src: d.file.src, pos: int(r.start), lineStart: -1, lineBreak: d.file.lineBreak}
-	s.scalar.pieces = pieces
-	switch r.style {
-	case Literal, Folded:
-		s.lineStart = bytes.LastIndexByte(s.src[:s.pos], s.lineBreak) + 1
-		chomp, _, _, _ := s.scanBlockHeader()
-		end := s.scanBlockText(r.style, chomp, int(r.child>>1), r.child&1 != 0)
+	c := cursor{src: d.file.src, pos: int(r.start), newline: d.file.lineBreak}
+	out := textBuilder{text: make([]byte, 0, r.end-r.start), pieces: pieces}
+	if r.style == Literal || r.style == Folded {
+		c.lineStart = max(bytes.LastIndexByte(c.src[:c.pos], c.newline)+1, d.file.bom)
+		c.readBlockScalar(int(r.child), &out)
 		if pieces != nil {
-			clampPieces(*pieces, end)
+			clampPieces(*pieces, int(r.end))
 		}
-	case SingleQuoted:
-		s.pos++
-		s.scanFlowScalar('\'', 0, int(r.end))
-	case DoubleQuoted:
-		s.pos++
-		s.scanFlowScalar('"', 0, int(r.end))
-	default:
-		s.scanFlowScalar(0, 0, int(r.end))
+	} else {
+		c.src = c.src[:r.end]
+		c.unfold(r.style, &out)
 	}
-	return s.scalar.out
+	return out.text
 }

@@ -1,13 +1,5 @@
 package document
 
-import (
-	"strconv"
-	"strings"
-)
-
-// maxYAMLDepth is the level of nested nodes at which yaml-cpp gives up (DepthGuard in SingleDocParser::HandleNode).
-const maxYAMLDepth = 500
-
 // ParseYAML reads all documents of a stream. When one of them is broken it returns those before it and the
 // *SyntaxError; Envoy itself reads only the first document, so an error behind it does not concern Envoy. An empty
 // stream has no document.
@@ -20,22 +12,28 @@ func ParseYAML(src []byte, lim Limits) ([]*Document, error) {
 }
 
 func parseYAML(f *file, lim Limits) ([]*Document, error) {
-	p := &yamlParser{file: f, lim: lim, scan: newScanner(f.src, f.bom)}
+	f.lineBreak = '\n'
+	if i := lineBreaks.find(f.src, 0); i < len(f.src) {
+		f.lineBreak = f.src[afterBreak(f.src, i)-1]
+	}
+	p := &yamlParser{cursor: newCursor(f), blocks: []block{{column: -1}}}
+	p.brackets = make([]byte, 0, 32) // so that copies of the cursor rarely allocate
 	var docs []*Document
 	for {
-		d := p.document()
-		f.lineBreak = p.scan.lineBreak
-		if p.err == nil && d != nil && p.suspect {
-			p.err = checkTree(d, lim)
-			for _, alias := range p.cycles {
-				d.nodes.at(alias).child = 0 // ignored by Envoy; nobody shall follow it for ever
+		d := p.document(f)
+		if p.err != nil {
+			return docs, p.err.syntaxError(f)
+		}
+		if d == nil {
+			return docs, nil
+		}
+		if p.needsCheck {
+			if err := checkTree(d, lim); err != nil {
+				return docs, err
 			}
 		}
-		switch {
-		case p.err != nil:
-			return docs, p.err
-		case d == nil:
-			return docs, nil
+		for _, alias := range p.cycles {
+			d.nodes.at(alias).child = 0 // Envoy ignores it, and no walk of the tree may loop
 		}
 		if len(docs) > 0 {
 			docs[len(docs)-1].next = d.start
@@ -45,175 +43,62 @@ func parseYAML(f *file, lim Limits) ([]*Document, error) {
 	}
 }
 
-// yamlParser builds documents from the scanner's tokens.
+// yamlParser is a predictive recursive-descent parser that works directly on the text, with no stream of tokens. Block
+// structure comes from comparing columns (block.contains). The one thing that the element at the cursor does not tell
+// is whether it begins a key; atKey finds that out on a copy of the cursor.
 type yamlParser struct {
-	file *file
-	lim  Limits
-	scan *scanner
-	err  *SyntaxError
+	cursor
+	blocks      []block // the open block collections, above one that represents the document
+	spareBlocks []block // storage for the skimmer's copy
+	phrase      phrase  // the result of the last look ahead
+	skimmedAll  bool    // the rest of the file is known to have no malformed element
+	handles     tagHandles
 
-	dirs    directives
-	doc     *Document
-	anchors map[string]uint32
-	cycles  []uint32 // aliases inside of what they name
-	suspect bool     // the document has an alias or a collection as a key
-	context []collection
-	depth   int
-	end     uint32 // where the last token that belongs to a value ended
+	doc        *Document
+	anchors    map[string]uint32
+	cycles     []uint32 // aliases inside the node that they refer to
+	needsCheck bool     // the document has an alias, or a collection as a key
+	depth      int      // number of open collections
+	end        uint32   // end of the last element that is part of a node
 }
 
-// collection is the kind of a collection that is being read.
-type collection uint8
-
-const (
-	blockSeq collection = iota
-	blockMap
-	flowSeq
-	flowMap
-	compactMap
-)
-
-// document reads the next document; nil at the end of the stream or after an error.
-func (p *yamlParser) document() *Document {
-	first := p.scan.peek()
-	start := first.start
-	if !p.directives() {
+// document reads the next document. It returns nil at the end of the file.
+func (p *yamlParser) document(f *file) *Document {
+	start := p.pos
+	if p.sym == symDirective { // otherwise the directives of the previous document stay in force
+		p.directives()
+	}
+	if p.sym == symEOF {
 		return nil
 	}
-	t := p.scan.peek()
-	if p.failed() || t.kind == tokEnd {
-		return nil
+	expectedNodes := 0
+	if p.doc == nil {
+		expectedNodes = len(p.src) / yamlBytesPerNode
 	}
-	if start == atEnd {
-		start = uint32(len(p.file.src))
+	p.doc = &Document{Format: YAML, file: f, start: uint32(start), nodes: newArena(expectedNodes)}
+	p.anchors, p.cycles, p.needsCheck, p.end = nil, nil, false, uint32(start)
+	if p.sym == symDocStart {
+		p.consume()
 	}
-	count := len(p.file.src) / yamlBytesPerNode
-	if start > 0 {
-		count = 0 // not that of all documents that follow
+	body := p.pos
+	p.doc.Root = Node{p.doc, p.node(false)}
+	for p.sym == symDocEnd {
+		p.consume()
 	}
-	p.doc = &Document{Format: YAML, file: p.file, start: start, nodes: newArena(count)}
-	p.anchors, p.cycles, p.suspect, p.depth, p.end = nil, nil, false, 0, start
-	if t.kind == tokDocStart {
-		p.end = t.end
-		p.scan.pop()
-	}
-	taken := p.scan.base
-	root, ok := p.node()
-	if !ok {
-		return nil
-	}
-	p.doc.Root = Node{p.doc, root}
 	p.doc.end = p.end
-	for t = p.scan.peek(); t.kind == tokDocEnd; t = p.scan.peek() {
-		p.doc.end = t.end
-		p.scan.pop()
-	}
-	if p.failed() {
-		return nil
-	}
-	if p.scan.base == taken && t.kind != tokEnd && t.kind != tokDocStart {
-		p.scan.pop() // a token that begins no node would be read for ever
+	p.lookAhead() // Envoy also rejects a document that is directly followed by something malformed
+	if p.pos == body && !p.sym.isBoundary() {
+		p.take(0) // a stray comma, which no document would ever consume
 	}
 	return p.doc
 }
 
-// failed tells whether there is an error, and makes one of the scanner's the parser's.
-func (p *yamlParser) failed() bool {
-	if p.err == nil && p.scan.err != nil {
-		p.setError(p.scan.err.at, p.scan.err.reason, "")
+// unexpected fails at the cursor, unless what is there is malformed in itself.
+func (p *yamlParser) unexpected(reason string) {
+	p.lookAhead()
+	if p.sym == symEOF {
+		p.fail(atEOF, reason)
+	} else {
+		p.fail(p.pos, reason)
 	}
-	return p.err != nil
-}
-
-// fail records an error at a place; false, for the caller to return.
-func (p *yamlParser) fail(at uint32, reason string) bool {
-	if !p.failed() {
-		p.setError(at, reason, "")
-	}
-	return false
-}
-
-func (p *yamlParser) setError(at uint32, reason, rule string) {
-	start := min(int(at), len(p.file.src))
-	end := start
-	if end < len(p.file.src) && p.file.src[end] != '\n' && p.file.src[end] != '\r' {
-		end++
-	}
-	p.err = &SyntaxError{
-		Span:    p.file.span(start, end),
-		Message: strings.ToLower(reason[:1]) + reason[1:],
-		Envoy:   p.scan.text(&scanError{at, reason}),
-		Rule:    rule,
-	}
-}
-
-// directives reads the directives before a document. Those of the document before stay in force if there are none.
-func (p *yamlParser) directives() bool {
-	read := false
-	for {
-		t := *p.scan.peek()
-		if p.failed() {
-			return false
-		}
-		if t.kind != tokDirective {
-			return true
-		}
-		if !read {
-			read, p.dirs = true, directives{}
-		}
-		words := strings.FieldsFunc(string(p.file.src[t.start+1:t.end]), func(r rune) bool { return r == ' ' || r == '\t' })
-		name := ""
-		if len(words) > 0 && !is(p.file.src[t.start+1], chBlank) {
-			name, words = words[0], words[1:]
-		}
-		reason := ""
-		switch name {
-		case "YAML":
-			reason = p.dirs.setVersion(words)
-		case "TAG":
-			reason = p.dirs.setHandle(words)
-		}
-		if reason != "" {
-			return p.fail(t.start, reason)
-		}
-		p.scan.pop()
-	}
-}
-
-// setVersion takes a %YAML directive; it returns yaml-cpp's reason to refuse it.
-func (d *directives) setVersion(words []string) string {
-	if len(words) != 1 {
-		return "YAML directives must have exactly one argument"
-	}
-	if d.hasVersion {
-		return "repeated YAML directive"
-	}
-	major, minor, ok := strings.Cut(words[0], ".")
-	if _, err := strconv.ParseInt(minor, 10, 32); err != nil {
-		ok = false
-	}
-	n, err := strconv.ParseInt(major, 10, 32)
-	if err != nil || !ok {
-		return "bad YAML version: " + words[0]
-	}
-	if n > 1 {
-		return "YAML major version too large"
-	}
-	d.hasVersion = true
-	return ""
-}
-
-// setHandle takes a %TAG directive; it returns yaml-cpp's reason to refuse it.
-func (d *directives) setHandle(words []string) string {
-	if len(words) != 2 {
-		return "TAG directives must have exactly two arguments"
-	}
-	if _, ok := d.handles[words[0]]; ok {
-		return "repeated TAG directive"
-	}
-	if d.handles == nil {
-		d.handles = map[string]string{}
-	}
-	d.handles[words[0]] = words[1]
-	return ""
 }

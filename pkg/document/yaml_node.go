@@ -1,198 +1,210 @@
 package document
 
-// node reads one node with its properties; 0 and false after an error. Its children are linked, itself not yet.
-func (p *yamlParser) node() (uint32, bool) {
-	if p.depth++; p.depth >= maxYAMLDepth {
-		if !p.failed() {
-			p.setError(p.scan.mark(), "bad file", "nesting-too-deep")
-			p.err.Message = "lists and mappings are nested too deeply"
-		}
-		return 0, false
-	}
-	id, ok := p.nodeInside()
-	p.depth--
-	return id, ok
+// maxYAMLDepth is the level of nesting that Envoy rejects.
+const maxYAMLDepth = 500
+
+// block is a block collection that is being read.
+type block struct {
+	column   int // of its keys or dashes
+	sequence bool
 }
 
-func (p *yamlParser) nodeInside() (uint32, bool) {
-	t := p.scan.peek()
+// contains reports whether the element at the cursor is part of the block.
+func (b block) contains(c *cursor) bool {
+	column := c.column()
+	return !c.sym.isBoundary() && (column > b.column || column == b.column && (!b.sequence || c.sym == symDash))
+}
+
+func (p *yamlParser) block() block { return p.blocks[len(p.blocks)-1] }
+
+// form is the production of the grammar that applies at the cursor.
+type form uint8
+
+const (
+	formEmpty   form = iota // the element belongs to an enclosing collection, or nowhere
+	formElement             // a scalar, alias, property or flow collection, as the symbol says
+	formBlockSequence
+	formBlockMapping
+	formPair // a mapping of one entry that has neither braces nor indentation of its own
+)
+
+// predict chooses the form of a node. isItem is set directly inside square brackets.
+func (p *yamlParser) predict(isItem, hasProperties bool) form {
+	if p.inFlow() {
+		if p.sym == symColon && !hasProperties || isItem && (p.sym == symQuestion || p.atKey()) {
+			return formPair
+		}
+		return formElement
+	}
+	parent := p.block()
 	switch {
-	case p.failed():
-		return 0, false
-	case t.kind == tokEnd:
-		return p.null(), true
-	case t.kind == tokValue: // a value without a key makes a mapping of its own
-		return p.compactMap(t.start, &properties{})
-	case t.kind == tokAlias:
-		return p.alias(*t)
-	}
-	var props properties
-	if t.kind == tokTag || t.kind == tokAnchor {
-		var ok bool
-		if props, ok = p.properties(); !ok {
-			return 0, false
+	case !parent.contains(&p.cursor), p.pos == p.keyColon:
+	case p.sym == symDash:
+		if p.column() > parent.column || !parent.sequence {
+			return formBlockSequence
 		}
-		t = p.scan.peek()
+	case !p.atEntry():
+		return formElement
+	case !p.aligned():
+		return formBlockMapping
+	case p.sym == symColon && !hasProperties:
+		return formPair
 	}
-	var id uint32
-	switch t.kind {
-	case tokScalar:
-		id = p.doc.nodes.add(record{start: t.start, end: t.end, child: t.aux, kind: Scalar, style: t.style, raw: t.raw})
-		p.end = t.end
-		p.scan.pop()
-		p.keep(id, &props)
-		return id, true
-	case tokFlowSeqStart, tokBlockSeqStart, tokFlowMapStart, tokBlockMapStart:
-		return p.collection(*t, &props)
-	case tokKey:
-		if len(p.context) > 0 && p.context[len(p.context)-1] == flowSeq {
-			return p.compactMap(t.start, &props)
-		}
-	}
-	id = p.null()
-	p.keep(id, &props)
-	return id, true
+	return formEmpty
 }
 
-// null adds an absent value behind the last token.
-func (p *yamlParser) null() uint32 {
-	return p.doc.nodes.add(record{start: p.end, end: p.end, kind: Scalar, style: Plain, raw: true})
+// atEntry reports whether an entry of a mapping begins at the cursor.
+func (p *yamlParser) atEntry() bool { return p.sym == symQuestion || p.sym == symColon || p.atKey() }
+
+// aligned reports whether the cursor is in the column of the current block's entries.
+func (p *yamlParser) aligned() bool {
+	return p.column() == p.block().column || p.sym < symOpen && len(p.blocks) > 1 && p.column() == p.margin()
 }
 
-// keep stores the properties of a node.
-func (p *yamlParser) keep(id uint32, props *properties) {
-	if props.tagEnd == 0 && props.anchorEnd == 0 {
-		return
+// margin returns the column that further lines of a scalar must exceed. After the first element of a phrase Envoy
+// measures from that element, so that the text of "- &a |" must be indented past the anchor.
+func (p *yamlParser) margin() int {
+	if p.pos <= p.phrase.end && p.pos > p.phrase.start && !p.gapBreak && p.column() >= p.phrase.margin {
+		return max(p.block().column, p.phrase.margin)
 	}
-	if p.doc.props == nil {
-		p.doc.props = map[uint32]properties{}
+	return p.block().column
+}
+
+// consume takes an element that counts towards the range of the nodes around it.
+func (p *yamlParser) consume() (raw bool) {
+	end, raw := p.take(p.margin())
+	p.end = uint32(end)
+	return raw
+}
+
+// node reads a node with its properties. There is a node even after an error.
+func (p *yamlParser) node(isItem bool) uint32 {
+	if p.depth+1 >= maxYAMLDepth {
+		p.lookAhead()
+		p.fail(p.phrase.readTo, nestedTooDeeply)
 	}
-	p.doc.props[id] = *props
-	if props.anchorEnd != 0 {
-		if p.anchors == nil {
-			p.anchors = map[string]uint32{}
+	id := p.doc.nodes.add(record{})
+	form, hasProperties := p.predict(isItem, false), false
+	for form == formElement && (p.sym == symTag || p.sym == symAnchor) {
+		p.property(id)
+		form, hasProperties = p.predict(isItem, true), true
+	}
+
+	r := record{start: uint32(p.pos), kind: Scalar}
+	switch {
+	case form > formElement, form == formElement && p.sym == symOpen:
+		p.collection(id, form)
+		return id
+	case form == formElement && (p.sym == symPlain || p.sym == symQuoted || p.sym == symBlockScalar):
+		r.style = scalarStyles[p.src[p.pos]]
+		if p.sym == symBlockScalar {
+			r.child = uint32(max(p.margin(), 0))
 		}
-		p.anchors[string(p.file.src[props.anchor:props.anchorEnd])] = id
+		r.raw = p.consume()
+	case form == formElement && p.sym == symAlias && !hasProperties:
+		r.kind, r.child = Alias, p.alias(id)
+	default:
+		r.start, r.raw = p.end, true
 	}
-}
-
-// open adds a collection, before its children so that they can name it.
-func (p *yamlParser) open(start uint32, kind Kind, style Style, props *properties) uint32 {
-	id := p.doc.nodes.add(record{start: start, end: start, kind: kind, style: style})
-	p.keep(id, props)
+	r.end = p.end
+	*p.doc.nodes.at(id) = r
 	return id
 }
 
-// properties reads the tags and anchors before a node.
-func (p *yamlParser) properties() (props properties, ok bool) {
-	for {
-		t := p.scan.peek()
-		if p.failed() {
-			return props, false
-		}
-		if t.kind != tokTag && t.kind != tokAnchor {
-			return props, true
-		}
-		if props.tagEnd == 0 && props.anchorEnd == 0 {
-			props.start = t.start
-		}
-		if t.kind == tokTag {
-			if props.resolved != "" {
-				return props, p.fail(t.start, "cannot assign multiple tags to the same node")
-			}
-			props.tag, props.tagEnd = t.start, t.end
-			props.resolved = p.dirs.resolveTag(string(p.file.src[t.start:t.end]), int(t.end) == len(p.file.src))
-		} else {
-			if props.anchorEnd != 0 {
-				return props, p.fail(t.start, "cannot assign multiple anchors to the same node")
-			}
-			props.anchor, props.anchorEnd = t.start+1, t.end
-		}
-		p.end = t.end
-		p.scan.pop()
-	}
+// scalarStyles maps the first byte of a scalar to its style.
+var scalarStyles = [256]Style{'\'': SingleQuoted, '"': DoubleQuoted, '|': Literal, '>': Folded}
+
+// empty adds a key or value that is not written.
+func (p *yamlParser) empty() uint32 {
+	return p.doc.nodes.add(record{start: p.end, end: p.end, kind: Scalar, raw: true})
 }
 
-func (p *yamlParser) alias(t token) (uint32, bool) {
-	name := string(p.file.src[t.start+1 : t.end])
-	target, ok := p.anchors[name]
-	if !ok {
-		return 0, p.fail(t.start, "the referenced anchor is not defined: "+name)
+// collection reads a sequence or mapping into the record id, whose kind stays Invalid until it is complete.
+func (p *yamlParser) collection(id uint32, form form) {
+	start, kind, style := p.pos, Mapping, Block
+	if form == formBlockSequence || form == formElement && p.src[start] == '[' {
+		kind = Sequence
 	}
-	p.suspect = true
-	p.end = t.end
-	p.scan.pop()
-	id := p.doc.nodes.add(record{start: t.start, end: t.end, child: target, kind: Alias})
-	if r := p.doc.nodes.at(target); r.kind != Scalar && r.end == r.start { // it has no end yet
-		p.cycles = append(p.cycles, id)
+	if form == formElement || p.inFlow() {
+		style = Flow
 	}
-	return id, true
-}
-
-// collection reads a sequence or mapping from its first token.
-func (p *yamlParser) collection(t token, props *properties) (id uint32, ok bool) {
-	p.scan.pop()
-	if t.kind == tokFlowSeqStart || t.kind == tokFlowMapStart {
-		p.end = t.end
-	}
-	switch t.kind {
-	case tokFlowSeqStart:
-		id = p.open(t.start, Sequence, Flow, props)
-		ok = p.inside(flowSeq, id)
-	case tokBlockSeqStart:
-		id = p.open(t.start, Sequence, Block, props)
-		ok = p.inside(blockSeq, id)
-	case tokFlowMapStart:
-		id = p.open(t.start, Mapping, Flow, props)
-		ok = p.inside(flowMap, id)
-	default:
-		id = p.open(t.start, Mapping, Block, props)
-		ok = p.inside(blockMap, id)
-	}
-	return id, ok
-}
-
-// inside reads the children of a collection, which ends with the last of them or its bracket.
-func (p *yamlParser) inside(c collection, id uint32) (ok bool) {
-	p.context = append(p.context, c)
 	list := children{arena: &p.doc.nodes, parent: id}
-	switch c {
-	case blockSeq:
-		ok = p.blockSeqItems(&list)
-	case blockMap:
-		ok = p.blockMapEntries(&list)
-	case flowSeq:
-		ok = p.flowSeqItems(&list)
-	case flowMap:
-		ok = p.flowMapEntries(&list)
+	p.depth++
+	switch form {
+	case formPair:
+		p.entry(&list, p.sym != symColon)
+	case formElement:
+		p.flowEntries(&list, kind)
 	default:
-		ok = p.compactMapEntry(&list)
+		p.blockEntries(&list, block{column: p.column(), sequence: kind == Sequence})
 	}
-	p.context = p.context[:len(p.context)-1]
-	p.doc.nodes.at(id).end = p.end
-	return ok
+	p.depth--
+	r := p.doc.nodes.at(id)
+	r.start, r.end, r.kind, r.style = uint32(start), p.end, kind, style
 }
 
-// children links the children of a node in order.
-type children struct {
-	arena        *arena
-	parent, last uint32
+func (p *yamlParser) blockEntries(list *children, b block) {
+	p.blocks = append(p.blocks, b)
+	for b.contains(&p.cursor) {
+		switch {
+		case b.sequence && p.column() == b.column:
+			p.consume()
+			list.add(p.node(false))
+		case b.sequence:
+			p.unexpected("end of sequence not found")
+		case p.aligned() && p.atEntry():
+			p.entry(list, p.sym != symColon)
+		default:
+			p.unexpected("end of map not found")
+		}
+	}
+	p.blocks = p.blocks[:len(p.blocks)-1]
 }
 
-func (l *children) add(id uint32) {
-	if l.last == 0 {
-		l.arena.at(l.parent).child = id
+func (p *yamlParser) flowEntries(list *children, kind Kind) {
+	p.consume()
+	for p.sym != symClose && p.sym != symEOF {
+		if kind == Sequence {
+			list.add(p.node(true))
+		} else {
+			p.entry(list, p.sym == symQuestion || p.atKey())
+		}
+		if p.sym != symComma {
+			break
+		}
+		p.take(0)
+	}
+	switch {
+	case p.sym == symClose:
+		p.consume()
+	case kind == Sequence:
+		p.unexpected("end of sequence flow not found")
+	default:
+		p.unexpected("end of map flow not found")
+	}
+}
+
+// entry reads a key and a value, either of which may be left out.
+func (p *yamlParser) entry(list *children, hasKey bool) {
+	p.end = uint32(p.pos)
+	if hasKey {
+		if p.depth+1 >= maxYAMLDepth {
+			p.lookAhead() // the error will point past the colon
+		}
+		if p.sym == symQuestion {
+			p.consume()
+		} else {
+			p.entryStart = false // the key must not be taken for the start of another mapping
+		}
+		list.add(p.node(false))
+		p.needsCheck = p.needsCheck || p.doc.nodes.at(list.last).kind != Scalar
 	} else {
-		l.arena.at(l.last).next = id
+		list.add(p.empty())
 	}
-	l.last = id
-}
-
-// read reads a node as the next child.
-func (p *yamlParser) read(list *children) bool {
-	id, ok := p.node()
-	if ok {
-		list.add(id)
+	if p.sym == symColon && (p.pos == p.keyColon || p.inFlow() || p.aligned()) {
+		p.consume()
+		list.add(p.node(false))
+	} else {
+		list.add(p.empty())
 	}
-	return ok
 }
