@@ -9,7 +9,7 @@ ENVOY_VERSION ?= 1.40.0
 # Packages that are tested with the race detector.
 RACE    ?= ./...
 
-.PHONY: build test check docs generate fuzz bench conformance e2e-istio
+.PHONY: build test check docs generate fuzz bench conformance e2e e2e-istio
 
 # grpcnotrace leaves out gRPC's tracing pages, whose templates keep the linker from leaving methods out: five megabytes.
 build:
@@ -48,6 +48,12 @@ conformance:
 	$(GO) run ./conformance/traffic -version $(ENVOY_VERSION) -envoy .conformance/$(ENVOY_VERSION)/bin/envoy $(TRAFFICFLAGS) || failed=1; \
 	EDSCTL_ENVOY=$(CURDIR)/.conformance/$(ENVOY_VERSION)/bin/envoy $(GO) test -count=1 -run '^TestEnvoy' ./pkg/xds/serve || failed=1; \
 	exit $$failed
+
+# Other control planes and clients on loopback; conformance/e2e/install lists the tools that this needs.
+e2e: build
+	conformance/install $(ENVOY_VERSION)
+	conformance/e2e/install
+	EDSCTL_ENVOY=$(CURDIR)/.conformance/$(ENVOY_VERSION)/bin/envoy $(GO) test -count=1 -tags e2e $(E2EFLAGS) ./conformance/e2e
 
 # istiod in the test's process: a module of its own, which takes about 15 minutes to build for the first time.
 e2e-istio:
