@@ -8,10 +8,11 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
-	"google.golang.org/protobuf/reflect/protoregistry"
 	"google.golang.org/protobuf/types/known/emptypb"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/redact"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -25,7 +26,7 @@ func EventLine(w io.Writer, ev *xds.Event, whole bool) {
 		if m == nil {
 			continue
 		}
-		data, err := protojson.MarshalOptions{UseProtoNames: true, Resolver: anyTypes{protoregistry.GlobalTypes}}.Marshal(m)
+		data, err := protojson.MarshalOptions{UseProtoNames: true, Resolver: anyTypes{}}.Marshal(redact.Message(m))
 		if err != nil {
 			data = []byte(err.Error())
 		}
@@ -34,13 +35,13 @@ func EventLine(w io.Writer, ev *xds.Event, whole bool) {
 }
 
 // anyTypes knows the assignments in all spellings of their type. Of what else is not known only the type is shown.
-type anyTypes struct{ *protoregistry.Types }
+type anyTypes struct{ envoyapi.Resolver }
 
 func (t anyTypes) FindMessageByURL(url string) (protoreflect.MessageType, error) {
 	if v, ok := eds.VersionOfURL(url); ok {
 		return eds.NewAssignment(v).ProtoReflect().Type(), nil
 	}
-	if known, err := t.Types.FindMessageByURL(url); err == nil {
+	if known, err := t.Resolver.FindMessageByURL(url); err == nil {
 		return known, nil
 	}
 	return (&emptypb.Empty{}).ProtoReflect().Type(), nil

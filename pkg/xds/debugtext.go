@@ -15,6 +15,8 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/redact"
 )
 
 // debugText prints a message as C++ protobuf's DebugString does, which is what Envoy puts into its errors: fields by
@@ -32,7 +34,7 @@ const debugMarker = "goo.gle/debugonly  \n"
 
 func writeMessage(b *strings.Builder, m protoreflect.Message, depth int) {
 	if any, ok := m.Interface().(*anypb.Any); ok {
-		if inner, err := any.UnmarshalNew(); err == nil {
+		if inner, err := envoyapi.Unpack(any); err == nil {
 			block(b, "["+any.GetTypeUrl()+"]", inner.ProtoReflect(), depth)
 			return
 		}
@@ -147,7 +149,7 @@ const dumpMark = "<dump>"
 // and takes none of its clusters; otherwise it is the cluster's part of the error.
 func ClusterRefusalText(c *Cluster, text string) (full string, whole bool) {
 	if strings.HasPrefix(text, constraintText) {
-		return debugText(c.Message) + ": " + text, true
+		return debugText(redact.Message(c.Message)) + ": " + text, true
 	}
 	return strings.ReplaceAll(text, dumpMark, debugMarker), strings.HasPrefix(text, durationText)
 }

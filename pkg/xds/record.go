@@ -16,6 +16,8 @@ import (
 
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/pkg/internal/redact"
 )
 
 // recordingVersion is the version of the format (docs/recordings.md).
@@ -33,8 +35,8 @@ type RecordHeader struct {
 	NodeID    string    `json:"node_id"`
 }
 
-// recordLine is one event. Message is the protobuf message in base64, exactly as it travelled (but for the encoding's
-// freedom in the order of fields); the fields beside it repeat what a reader looks for.
+// recordLine is one event. Message is the protobuf message in base64, as it was sent except that clusters
+// are redacted; the fields beside it repeat what a reader looks for.
 type recordLine struct {
 	Time    time.Time `json:"time"`
 	Event   Kind      `json:"event"`
@@ -149,6 +151,9 @@ func (r *Recorder) Record(ev *Event) error {
 	m := ev.Message
 	if m == nil {
 		m = ev.Request
+	}
+	if ev.Message != nil && ev.IsCDS() {
+		m = redact.Message(m)
 	}
 	switch m.(type) {
 	case *discoveryv3.DeltaDiscoveryRequest, *discoveryv3.DeltaDiscoveryResponse:

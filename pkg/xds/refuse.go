@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/redact"
 )
 
 // refuse is what a client says of a response as a whole, before it looks into the resources: the stages 02 to 04 of
@@ -31,7 +32,7 @@ func refuseSotW(r *response) error {
 		}
 		isOther := item.Any.GetTypeUrl() != r.typeURL
 		if isOther && !item.Wrapped {
-			text := fmt.Sprintf("%s does not match the message-wide type URL %s in DiscoveryResponse %s", item.Any.GetTypeUrl(), r.typeURL, debugText(r.message))
+			text := fmt.Sprintf("%s does not match the message-wide type URL %s in DiscoveryResponse %s", item.Any.GetTypeUrl(), r.typeURL, debugText(redact.Message(r.message)))
 			return &DecodeError{i, text}
 		}
 		if isOther || item.Err != nil {
@@ -54,7 +55,7 @@ func (s *session) refuseDelta(r *response) error {
 			continue
 		}
 		if url := item.Any.GetTypeUrl(); url != r.typeURL {
-			return fmt.Errorf("type URL %s embedded in an individual Any does not match the message-wide type URL %s in DeltaDiscoveryResponse %s", url, r.typeURL, debugText(r.message))
+			return fmt.Errorf("type URL %s embedded in an individual Any does not match the message-wide type URL %s in DeltaDiscoveryResponse %s", url, r.typeURL, debugText(redact.Message(r.message)))
 		}
 	}
 	for _, name := range r.removed {
@@ -72,7 +73,7 @@ func (s *session) refuseDelta(r *response) error {
 }
 
 func unpackText(item *Resource, typeURL string) string {
-	return fmt.Sprintf("Unable to unpack as %s: %s", strings.TrimPrefix(typeURL, typePrefix), debugText(item.Any))
+	return fmt.Sprintf("Unable to unpack as %s: %s", strings.TrimPrefix(typeURL, typePrefix), debugText(redact.Message(item.Any)))
 }
 
 // DecodeError is what Envoy refuses a response for when it decodes the resource with an index.
