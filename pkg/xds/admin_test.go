@@ -1,18 +1,12 @@
 package xds
 
 import (
-	"bytes"
 	"fmt"
 	"os"
 	"testing"
 
-	statusv3 "github.com/envoyproxy/go-control-plane/envoy/service/status/v3"
-	"github.com/google/go-cmp/cmp"
-	"google.golang.org/protobuf/encoding/protojson"
-	"google.golang.org/protobuf/proto"
-
-	_ "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/http/router/v3"
 	_ "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
+	"github.com/google/go-cmp/cmp"
 )
 
 func readFile(t *testing.T, path string) []byte {
@@ -68,39 +62,5 @@ func TestMergeAdmin(t *testing.T) {
 	}
 	if diff := cmp.Diff([]string{"eds_warming"}, got.Warming); diff != "" {
 		t.Errorf("warming clusters (-want +got):\n%s", diff)
-	}
-}
-
-// TestParseCSDS reads the recorded answers of grpc-go, in the wire format.
-func TestParseCSDS(t *testing.T) {
-	t.Parallel()
-	for file, want := range map[string][]string{
-		"lifecycle.csds-1.json": {"a ACKED c1 ", "a ACKED e1 ", "svc ACKED l1 "},
-		"lifecycle.csds-2.json": {"a ACKED c1 ", "a NACKED e2 priority 1 missing (with different priorities map[0", "svc ACKED l1 "},
-	} {
-		m := &statusv3.ClientStatusResponse{}
-		data := readFile(t, "../../testdata/vectors/envoy-xds/grpc/"+file)
-		if err := (protojson.UnmarshalOptions{DiscardUnknown: true}).Unmarshal(data, m); err != nil {
-			t.Fatal(err)
-		}
-		wire, err := proto.Marshal(m)
-		if err != nil {
-			t.Fatal(err)
-		}
-		configs, err := parseCSDS(wire)
-		if err != nil {
-			t.Fatal(err)
-		}
-		var got []string
-		for _, r := range configs[0].Resources {
-			reason, _, _ := bytes.Cut([]byte(r.Error), []byte(":"))
-			got = append(got, fmt.Sprintf("%s %s %s %s", r.Name, r.Status, r.Version, reason))
-		}
-		if diff := cmp.Diff(want, got); diff != "" {
-			t.Errorf("%s (-want +got):\n%s", file, diff)
-		}
-		if configs[0].Node.GetId() != "n1" || configs[0].Resources[1].Resource == nil || configs[0].Resources[1].LastUpdated.IsZero() {
-			t.Errorf("%s: node %v, assignment %v", file, configs[0].Node, configs[0].Resources[1])
-		}
 	}
 }

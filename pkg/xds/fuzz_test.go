@@ -7,8 +7,11 @@ import (
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
+	statusv3 "github.com/envoyproxy/go-control-plane/envoy/service/status/v3"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
+
+	"github.com/edsctl/edsctl/pkg/eds"
 )
 
 // FuzzResponses feeds a session with whatever a server may send, in both variants: it must not panic, must answer every
@@ -92,5 +95,23 @@ func FuzzRecording(f *testing.F) {
 // FuzzCSDS parses client status responses of any bytes.
 func FuzzCSDS(f *testing.F) {
 	f.Add([]byte{0x0a, 0x02, 0x1a, 0x00})
-	f.Fuzz(func(_ *testing.T, data []byte) { _, _ = parseCSDS(data) })
+	f.Fuzz(func(_ *testing.T, data []byte) {
+		if reply := new(statusv3.ClientStatusResponse); proto.Unmarshal(data, reply) == nil {
+			_, _ = clientConfigs(reply)
+		}
+	})
+}
+
+// FuzzREST decodes any reply to a poll, as assignments and as clusters.
+func FuzzREST(f *testing.F) {
+	f.Add([]byte(`{"version_info":"1","resources":[{"@type":"` + AssignmentURL(V3) + `","cluster_name":"a"},null,{}]}`))
+	f.Add([]byte(`{"resources":{"@type":"` + ClusterURL(V2) + `","name":"a","type":"eds"}}`))
+	assignments := newLoader(Options{}, eds.FromREST, false, eds.JSON, eds.ShapeResponse)
+	f.Fuzz(func(_ *testing.T, data []byte) {
+		for _, loader := range []*eds.Loader{assignments, nil} {
+			if reply, err := parseREST("", data, loader); err == nil {
+				reply.response().decode(assignments)
+			}
+		}
+	})
 }
