@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/url"
 	"slices"
 	"strings"
 
@@ -126,6 +127,12 @@ func (f *xdsFlags) plainDial(env *Env, flag, server string) (xds.Dial, error) {
 		return d, usagef("%s: value %q: %w", flag, redactURL(server), err)
 	}
 	d.Target = target
+	if u, err := url.Parse(server); err == nil && (u.Scheme == "http" || u.Scheme == "https") {
+		d.Path = strings.TrimRight(u.EscapedPath(), "/")
+		for _, page := range []string{"/config_dump", "/clusters"} { // a URL copied from the browser
+			d.Path = strings.TrimSuffix(d.Path, page)
+		}
+	}
 	secure := f.caCert != "" || f.cert != "" || f.insecure || f.serverName != ""
 	d.Plaintext = !secure && (plaintext == nil || *plaintext)
 	return d, nil

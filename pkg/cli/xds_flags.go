@@ -1,11 +1,13 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net"
 	"net/url"
 	"strings"
 	"time"
@@ -18,6 +20,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
+	"github.com/edsctl/edsctl/pkg/internal/monitor"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -153,6 +156,11 @@ func (f *xdsFlags) options(ctx context.Context, env *Env) (o xds.Options, notes 
 		}
 		o.Client, o.NodeOnce = preset.Client, o.NodeOnce || preset.NodeOnce
 	}
+	if f.as == "kuma" && b.Transport != "" {
+		preset.Transport = b.Transport // older releases have no delta, and their bootstrap says so
+	}
+	f.choose("transport-version", "", string(b.Version), func(s string) { o.TransportVersion = xds.Version(s) })
+	f.choose("resource-version", "", string(b.Version), func(s string) { o.ResourceVersion = xds.Version(s) })
 	f.choose("transport", string(preset.Transport), string(b.Transport), func(s string) { o.Transport = xds.Transport(s) })
 	f.choose("service", string(preset.Service), string(b.Service), func(s string) { o.Service = xds.Service(s) })
 	if o.Node, err = f.node(b.Node, &preset, env); err != nil {
@@ -160,6 +168,14 @@ func (f *xdsFlags) options(ctx context.Context, env *Env) (o xds.Options, notes 
 	}
 	if o.Dial, err = f.dial(b, env); err != nil {
 		return o, nil, err
+	}
+	o.Dial.RawToken = o.Dial.RawToken || preset.RawToken
+	if f.as == "envoy" && o.Dial.Authority == "" && b.ServerCluster != "" {
+		host, _, _ := net.SplitHostPort(o.Dial.Target) // the certificate is still checked against the real host
+		o.Dial.Authority, o.Dial.ServerName = b.ServerCluster, cmp.Or(o.Dial.ServerName, host)
+	}
+	if monitor.IsKuma(f.as, o.Node) {
+		b.Notes = append(b.Notes, fmt.Sprintf("Kuma allows one stream per node id: while edsctl is connected as %q, that proxy cannot reconnect", o.Node.GetId()))
 	}
 	return o, b.Notes, nil
 }
@@ -205,7 +221,7 @@ func (f *xdsFlags) node(base *corev3.Node, preset *xds.Preset, env *Env) (*corev
 		n = proto.Clone(base).(*corev3.Node)
 	}
 	for _, field := range f.nodeMetadata {
-		if n.Metadata == nil {
+		if n.GetMetadata().GetFields() == nil {
 			n.Metadata = &structpb.Struct{Fields: map[string]*structpb.Value{}}
 		}
 		n.Metadata.Fields[field.key] = field.value
@@ -246,7 +262,7 @@ func (f *xdsFlags) dial(b *xds.Bootstrap, env *Env) (xds.Dial, error) {
 		Target: b.Target, Plaintext: b.Plaintext, CACert: b.CACert, Cert: b.Cert, Key: b.Key, ServerName: b.SNI, Authority: b.Authority,
 		Headers: append(append([]xds.Header(nil), b.Headers...), f.headers...), TokenFile: b.TokenFile, Insecure: f.insecure,
 		MaxMsgSize: f.maxMsgSize, ConnectTimeout: f.connectTimeout, Keepalive: f.keepalive, UserAgent: "edsctl/" + env.Version.Number,
-		ReadFile: newFlagFiles(maxCredentials).read,
+		ReadFile: newFlagFiles(maxCredentials).read, TLS: b.TLS, RawToken: b.RawToken,
 	}
 	for _, name := range []string{"HTTPS_PROXY", "https_proxy", "HTTP_PROXY", "http_proxy"} {
 		d.Secrets = append(d.Secrets, proxySecrets(env.Getenv(name))...)
@@ -257,6 +273,9 @@ func (f *xdsFlags) dial(b *xds.Bootstrap, env *Env) (xds.Dial, error) {
 			return d, usagef("--server: value %q: %w", redactURL(f.server), err)
 		}
 		d.Target, d.Plaintext = target, plaintext != nil && *plaintext
+	}
+	if d.Target == "" && f.bootstrap != "" {
+		return d, usageError(hint.With(fmt.Errorf("no management server found in %s", f.bootstrap), append(b.Notes, "name it with --server HOST:PORT")...))
 	}
 	if d.Target == "" {
 		return d, usageError(hint.With(errors.New("no server given"), "name it with --server HOST:PORT, or give an Envoy or gRPC bootstrap with --bootstrap FILE"))

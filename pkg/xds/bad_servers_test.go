@@ -292,7 +292,7 @@ func TestBadServers(t *testing.T) {
 			},
 		},
 		{
-			name: "no JSON", wantErr: "the answer is no DiscoveryResponse in JSON", opts: func(o *Options) { o.Transport = REST },
+			name: "no JSON", wantErr: "the reply is not a DiscoveryResponse in JSON", opts: func(o *Options) { o.Transport = REST },
 			serve: func(t *testing.T) string {
 				return serveHTTP(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "<html>") }))
 			},

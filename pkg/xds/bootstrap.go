@@ -1,24 +1,29 @@
 package xds
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"net"
-	"strconv"
+	"slices"
 	"strings"
 
+	bootstrapv3 "github.com/envoyproxy/go-control-plane/envoy/config/bootstrap/v3"
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
-	"google.golang.org/protobuf/encoding/protojson"
+	credentialv3 "github.com/envoyproxy/go-control-plane/envoy/config/grpc_credential/v3"
+	tlsv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/transport_sockets/tls/v3"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
-// Bootstrap is what a bootstrap file tells a client of control planes: who it is, where the server is and how to get in.
+// Bootstrap is what an xDS client needs from a bootstrap file: its identity, the server and the credentials.
 type Bootstrap struct {
 	Node      *corev3.Node
 	NodeOnce  bool
-	Target    string // empty: it names no server
+	Target    string // empty if the file names no server
 	Plaintext bool
 	CACert    string
 	Cert, Key string
@@ -26,258 +31,238 @@ type Bootstrap struct {
 	Authority string
 	Headers   []Header
 	TokenFile string
-	Transport Transport // empty: not said
-	Service   Service   // empty: not said
-	// StaticClusters are the names of the clusters that CDS cannot redefine; StaticEDS the names that the static
-	// clusters with EDS ask for.
+	Transport Transport // empty if not specified
+	Service   Service   // empty if not specified
+	// StaticClusters are the names of the clusters that CDS cannot redefine. StaticEDS are the assignments that the
+	// static EDS clusters subscribe to.
 	StaticClusters []string
 	StaticEDS      []string
 	HasCDS         bool // clusters come from CDS
-	// Notes are what could not be taken over.
+	// Notes describe settings that could not be used.
 	Notes []string
 	GRPC  bool // it is a gRPC bootstrap
+
+	// TLS and RawToken are the values for the Dial fields of the same names.
+	TLS      *tlsv3.CommonTlsContext
+	RawToken bool
+	// ServerCluster is the cluster of the management server. Envoy sends its name as the host unless Authority is set.
+	ServerCluster string
+	// Version is V2 if only an Envoy that speaks v2 can read the server's cluster, and otherwise empty.
+	Version Version
 }
 
-// tree is a JSON object, read without a schema: a bootstrap holds extensions of hundreds of types.
-type tree map[string]any
-
-// get follows field names (snake case, with the camel case spelling accepted); an index is its decimal number.
-func (t tree) get(path ...string) any {
-	var v any = map[string]any(t)
-	for _, p := range path {
-		switch node := v.(type) {
-		case map[string]any:
-			next, ok := node[p]
-			if !ok {
-				next = node[camel(p)]
-			}
-			v = next
-		case []any:
-			i, err := strconv.Atoi(p)
-			if err != nil || i >= len(node) {
-				return nil
-			}
-			v = node[i]
-		default:
-			return nil
-		}
-	}
-	return v
+func (b *Bootstrap) notef(format string, args ...any) {
+	b.Notes = append(b.Notes, fmt.Sprintf(format, args...))
 }
 
-func (t tree) text(path ...string) string {
-	s, _ := t.get(path...).(string)
-	return s
-}
-
-func (t tree) object(path ...string) tree {
-	m, _ := t.get(path...).(map[string]any)
-	return m
-}
-
-func (t tree) list(path ...string) []tree {
-	items, _ := t.get(path...).([]any)
-	var out []tree
-	for _, item := range items {
-		if m, ok := item.(map[string]any); ok {
-			out = append(out, m)
-		}
-	}
-	return out
-}
-
-func camel(s string) string {
-	parts := strings.Split(s, "_")
-	for i := 1; i < len(parts); i++ {
-		if parts[i] != "" {
-			parts[i] = strings.ToUpper(parts[i][:1]) + parts[i][1:]
-		}
-	}
-	return strings.Join(parts, "")
-}
-
-// ReadBootstrap reads an Envoy bootstrap (YAML or JSON) or a gRPC bootstrap (JSON).
+// ReadBootstrap reads an Envoy bootstrap (YAML or JSON) or a gRPC bootstrap (JSON). Mistakes in parts that a client does
+// not need, such as listeners, are ignored.
 func ReadBootstrap(data []byte) (*Bootstrap, error) {
-	v, err := eds.Untyped(data)
+	untyped, err := eds.Untyped(data)
 	if err != nil {
-		return nil, fmt.Errorf("is neither YAML nor JSON: %w", err)
+		return nil, fmt.Errorf("invalid YAML or JSON: %w", err)
 	}
-	t, ok := v.(map[string]any)
+	root, ok := untyped.(map[string]any)
 	if !ok {
-		return nil, errors.New("is no bootstrap: it is not a mapping")
+		return nil, errors.New("not a bootstrap: it is not a mapping")
 	}
-	root, b := tree(t), &Bootstrap{}
-	if n := root.object("node"); n != nil {
-		if b.Node, err = readNode(n); err != nil {
-			return nil, fmt.Errorf("node: %w", err)
-		}
-	}
-	if root.get("xds_servers") != nil {
-		b.GRPC = true
-		return b, b.readGRPC(root)
-	}
-	if root.get("static_resources") == nil && root.get("dynamic_resources") == nil && b.Node == nil {
-		return nil, errors.New("is no bootstrap: it has neither node, static_resources and dynamic_resources nor xds_servers")
-	}
-	b.readEnvoy(root)
-	return b, nil
-}
-
-func readNode(n tree) (*corev3.Node, error) {
-	data, err := json.Marshal(n)
+	config := &bootstrapv3.Bootstrap{}
+	problems, err := eds.NewLoader(eds.Options{}).Unmarshal(data, config)
 	if err != nil {
 		return nil, err
 	}
-	node := &corev3.Node{}
-	if err := (protojson.UnmarshalOptions{DiscardUnknown: true}).Unmarshal(data, node); err != nil {
-		return nil, errors.New(strings.TrimPrefix(strings.ReplaceAll(err.Error(), "\u00a0", " "), "proto: "))
-	}
-	return node, nil
-}
-
-// readGRPC takes the first server, as gRPC does while that can be reached (grpc-eds.md 5.1).
-func (b *Bootstrap) readGRPC(t tree) error {
-	servers := t.list("xds_servers")
-	if len(servers) == 0 {
-		return errors.New("required field `xds_servers` not found in bootstrap configuration")
-	}
-	server := servers[0]
-	if b.Target = server.text("server_uri"); b.Target == "" {
-		return errors.New("`server_uri` field in server config cannot be empty")
-	}
-	if len(servers) > 1 {
-		b.Notes = append(b.Notes, fmt.Sprintf("the first of %d xds_servers is asked", len(servers)))
-	}
-	if err := b.channelCreds(server.list("channel_creds")); err != nil {
-		return err
-	}
-	for _, c := range server.list("call_creds") {
-		if c.text("type") == "jwt_token_file" {
-			b.TokenFile = c.text("config", "jwt_token_file")
-		}
-	}
-	b.Service, b.Transport, b.NodeOnce, b.HasCDS = ServiceADS, SotW, true, true
-	return nil
-}
-
-func (b *Bootstrap) channelCreds(creds []tree) error {
-	for _, c := range creds {
-		switch c.text("type") {
-		case "insecure":
-			b.Plaintext = true
-		case "google_default":
-			b.Notes = append(b.Notes, "channel_creds google_default: give an access token with --bearer-token-file")
-		case "tls":
-			b.CACert = c.text("config", "ca_certificate_file")
-			b.Cert, b.Key = c.text("config", "certificate_file"), c.text("config", "private_key_file")
-		default:
-			continue
-		}
-		return nil
-	}
-	return errors.New("`channel_creds` field in server config cannot be empty")
-}
-
-// readEnvoy finds the management server of ADS, else that of the first static cluster with EDS over an API.
-func (b *Bootstrap) readEnvoy(t tree) {
-	clusters := t.list("static_resources", "clusters")
-	var source tree
-	for _, c := range clusters {
-		b.StaticClusters = append(b.StaticClusters, c.text("name"))
-		if c.text("type") != "EDS" && c.text("cluster_type", "name") != edsExtension {
-			continue
-		}
-		name := c.text("eds_cluster_config", "service_name")
-		if name == "" {
-			name = c.text("name")
-		}
-		b.StaticEDS = append(b.StaticEDS, name)
-		if api := c.object("eds_cluster_config", "eds_config", "api_config_source"); api != nil && source == nil {
-			source, b.Service = api, ServiceEDS
-		}
-	}
-	cds := t.object("dynamic_resources", "cds_config")
-	b.HasCDS = cds != nil
-	if api := cds.object("api_config_source"); api != nil && source == nil {
-		source, b.Service = api, ServiceEDS
-	}
-	if ads := t.object("dynamic_resources", "ads_config"); ads != nil {
-		source, b.Service = ads, ServiceADS
-	}
-	if source != nil {
-		b.readSource(source, clusters)
-	}
-}
-
-func (b *Bootstrap) readSource(source tree, clusters []tree) {
-	switch source.text("api_type") {
-	case "GRPC", "AGGREGATED_GRPC":
-		b.Transport = SotW
-	case "DELTA_GRPC", "AGGREGATED_DELTA_GRPC":
-		b.Transport = Delta
-	case "REST":
-		b.Transport = REST
-	}
-	b.NodeOnce, _ = source.get("set_node_on_first_message_only").(bool)
-	name := source.text("cluster_names", "0")
-	if services := source.list("grpc_services"); len(services) > 0 {
-		g := services[0]
-		for _, h := range g.list("initial_metadata") {
-			b.Headers = append(b.Headers, Header{h.text("key"), h.text("value")})
-		}
-		if uri := g.text("google_grpc", "target_uri"); uri != "" {
-			b.googleGRPC(uri, g.object("google_grpc"))
-			return
-		}
-		name, b.Authority = g.text("envoy_grpc", "cluster_name"), g.text("envoy_grpc", "authority")
-	}
-	for _, c := range clusters {
-		if c.text("name") == name {
-			b.server(c)
-			return
-		}
-	}
-	b.Notes = append(b.Notes, fmt.Sprintf("the management server's cluster %q is not among the static clusters", name))
-}
-
-func (b *Bootstrap) googleGRPC(uri string, g tree) {
-	b.Target = uri
-	ssl := g.object("channel_credentials", "ssl_credentials")
-	b.Plaintext = ssl == nil && g.get("channel_credentials", "google_default") == nil
-	b.CACert = ssl.text("root_certs", "filename")
-	b.Cert, b.Key = ssl.text("cert_chain", "filename"), ssl.text("private_key", "filename")
-}
-
-// server takes address and TLS of the management server's cluster.
-func (b *Bootstrap) server(c tree) {
-	address := c.object("load_assignment", "endpoints", "0", "lb_endpoints", "0", "endpoint", "address")
-	switch host := address.text("socket_address", "address"); {
-	case address.text("pipe", "path") != "":
-		b.Target = "unix:" + address.text("pipe", "path")
-	case host != "":
-		port := fmt.Sprint(address.get("socket_address", "port_value")) // a number, which proto JSON may have in quotes
-		if _, err := strconv.ParseUint(port, 10, 16); err != nil {
-			port = "0"
-		}
-		b.Target = net.JoinHostPort(host, port)
+	b := &Bootstrap{Node: config.GetNode()}
+	switch {
+	case root["xds_servers"] != nil:
+		err = b.readGRPC(root["xds_servers"])
+	case config.GetStaticResources() == nil && config.GetDynamicResources() == nil && b.Node == nil:
+		err = errors.New("not a bootstrap: expected node, static_resources, dynamic_resources or xds_servers")
 	default:
-		b.Notes = append(b.Notes, fmt.Sprintf("the management server's cluster %q has no address", c.text("name")))
+		b.readEnvoy(config, root)
+	}
+	if err != nil {
+		return nil, err
+	}
+	server := fmt.Sprintf("static_resources.clusters[%d].", slices.Index(b.StaticClusters, b.ServerCluster))
+	for _, p := range problems {
+		switch path := p.Path.String(); {
+		case strings.HasPrefix(path, "node"):
+			return nil, fmt.Errorf("line %d: node: %s", p.Span.Start.Line, p.Message)
+		case strings.HasPrefix(path, "dynamic_resources"), strings.HasPrefix(path, server):
+			// The problem's message may quote the value, which may be a credential.
+			b.notef("line %d of the bootstrap: ignoring the invalid value of %s", p.Span.Start.Line, path)
+		}
+	}
+	return b, nil
+}
+
+// readEnvoy finds the management server: that of ADS, else that of the first static EDS cluster, else that of CDS.
+func (b *Bootstrap) readEnvoy(config *bootstrapv3.Bootstrap, root map[string]any) {
+	static, dynamic := config.GetStaticResources(), config.GetDynamicResources()
+	source := dynamic.GetAdsConfig()
+	for _, c := range static.GetClusters() {
+		b.StaticClusters = append(b.StaticClusters, c.GetName())
+		if eds.ClusterType(c) == eds.TypeEDS {
+			b.StaticEDS = append(b.StaticEDS, cmp.Or(c.GetEdsClusterConfig().GetServiceName(), c.GetName()))
+			source = cmp.Or(source, c.GetEdsClusterConfig().GetEdsConfig().GetApiConfigSource())
+		}
+	}
+	b.HasCDS = dynamic.GetCdsConfig() != nil
+	if source = cmp.Or(source, dynamic.GetCdsConfig().GetApiConfigSource()); source == nil {
 		return
 	}
-	tls := c.object("transport_socket", "typed_config")
-	if !strings.HasSuffix(tls.text("@type"), ".UpstreamTlsContext") {
+	b.Service = ServiceEDS
+	if dynamic.GetAdsConfig() != nil {
+		b.Service = ServiceADS
+	}
+	if b.readSource(source); b.Target != "" {
+		return
+	}
+	i := slices.Index(b.StaticClusters, b.ServerCluster)
+	if i < 0 {
+		b.notef("the management server's cluster %q is not among the static clusters", b.ServerCluster)
+		return
+	}
+	b.readServerCluster(static.GetClusters()[i], untypedCluster(root, i), static.GetSecrets())
+}
+
+func (b *Bootstrap) readSource(source *corev3.ApiConfigSource) {
+	switch source.GetApiType() {
+	case corev3.ApiConfigSource_GRPC, corev3.ApiConfigSource_AGGREGATED_GRPC:
+		b.Transport = SotW
+	case corev3.ApiConfigSource_DELTA_GRPC, corev3.ApiConfigSource_AGGREGATED_DELTA_GRPC:
+		b.Transport = Delta
+	case corev3.ApiConfigSource_REST:
+		b.Transport = REST
+	}
+	b.NodeOnce = source.GetSetNodeOnFirstMessageOnly()
+	service := firstOf(source.GetGrpcServices())
+	for _, h := range service.GetInitialMetadata() {
+		b.Headers = append(b.Headers, Header{h.GetKey(), cmp.Or(h.GetValue(), string(h.GetRawValue()))})
+	}
+	b.ServerCluster = cmp.Or(service.GetEnvoyGrpc().GetClusterName(), firstOf(source.GetClusterNames()))
+	b.Authority = service.GetEnvoyGrpc().GetAuthority()
+	if google := service.GetGoogleGrpc(); google != nil {
+		b.readGoogleGRPC(google)
+	}
+}
+
+func (b *Bootstrap) readGoogleGRPC(g *corev3.GrpcService_GoogleGrpc) {
+	ssl := g.GetChannelCredentials().GetSslCredentials()
+	b.Target = g.GetTargetUri()
+	b.Plaintext = ssl == nil && g.GetChannelCredentials().GetGoogleDefault() == nil && len(g.GetCallCredentials()) == 0
+	if ssl != nil {
+		b.readTLS(&tlsv3.CommonTlsContext{
+			TlsCertificates: []*tlsv3.TlsCertificate{{CertificateChain: ssl.GetCertChain(), PrivateKey: ssl.GetPrivateKey()}},
+			ValidationContextType: &tlsv3.CommonTlsContext_ValidationContext{
+				ValidationContext: &tlsv3.CertificateValidationContext{TrustedCa: ssl.GetRootCerts()},
+			},
+		}, nil)
+	}
+	for _, c := range g.GetCallCredentials() {
+		file := &credentialv3.FileBasedMetadataConfig{}
+		switch {
+		case c.GetAccessToken() != "":
+			b.Headers = append(b.Headers, Header{"authorization", bearerPrefix + c.GetAccessToken()})
+		case c.GetFromPlugin().GetTypedConfig().UnmarshalTo(file) == nil && isTokenFile(file):
+			b.TokenFile, b.RawToken = file.GetSecretData().GetFilename(), file.GetHeaderPrefix() == ""
+		default:
+			b.notef("the bootstrap's call_credentials are not supported: give a token with --bearer-token-file or -H")
+		}
+	}
+}
+
+// isTokenFile reports whether Dial.TokenFile can express the credentials.
+func isTokenFile(c *credentialv3.FileBasedMetadataConfig) bool {
+	return c.GetSecretData().GetFilename() != "" && (c.GetHeaderKey() == "" || c.GetHeaderKey() == "authorization") &&
+		(c.GetHeaderPrefix() == "" || c.GetHeaderPrefix() == bearerPrefix)
+}
+
+// readServerCluster takes the address and TLS settings of the management server's cluster. untyped is the same cluster,
+// for the v2 fields hosts and tls_context, which older releases of Consul write.
+func (b *Bootstrap) readServerCluster(c *clusterv3.Cluster, untyped map[string]any, secrets []*tlsv3.Secret) {
+	address := firstOf(firstOf(c.GetLoadAssignment().GetEndpoints()).GetLbEndpoints()).GetEndpoint().GetAddress()
+	if hosts, _ := untyped["hosts"].([]any); address == nil {
+		if address = new(corev3.Address); decodeUntyped(firstOf(hosts), address) {
+			b.Version = V2
+		}
+	}
+	switch socket := address.GetSocketAddress(); {
+	case address.GetPipe().GetPath() != "":
+		b.Target = "unix:" + address.GetPipe().GetPath()
+	case socket.GetAddress() != "":
+		b.Target = net.JoinHostPort(socket.GetAddress(), fmt.Sprint(socket.GetPortValue()))
+	default:
+		b.notef("the management server's cluster %q has no address", c.GetName())
+		return
+	}
+	upstream, socket := &tlsv3.UpstreamTlsContext{}, c.GetTransportSocket().GetTypedConfig()
+	switch {
+	case socket.UnmarshalTo(upstream) == nil, decodeUntyped(untyped["tls_context"], upstream):
+	case strings.HasSuffix(socket.GetTypeUrl(), ".UpstreamTlsContext") || strings.HasSuffix(c.GetTransportSocket().GetName(), "tls"):
+		// The decoder skips types of older API versions, whose fields have the same names.
+		fields, _ := untyped["transport_socket"].(map[string]any)
+		decodeUntyped(fields["typed_config"], upstream)
+	default:
 		b.Plaintext = true
 		return
 	}
-	b.SNI = tls.text("sni")
-	common := tls.object("common_tls_context")
-	b.CACert = common.text("validation_context", "trusted_ca", "filename")
-	if b.CACert == "" {
-		b.CACert = common.text("combined_validation_context", "default_validation_context", "trusted_ca", "filename")
+	b.SNI = upstream.GetSni()
+	b.readTLS(upstream.GetCommonTlsContext(), secrets)
+}
+
+// readTLS resolves references to static secrets. SDS files are read later, for every connection.
+func (b *Bootstrap) readTLS(common *tlsv3.CommonTlsContext, secrets []*tlsv3.Secret) {
+	static := func(ref *tlsv3.SdsSecretConfig, what, flags string) *tlsv3.Secret {
+		if ref == nil || sdsPath(ref) != "" {
+			return nil
+		}
+		for _, s := range secrets {
+			if ref.GetSdsConfig() == nil && s.GetName() == ref.GetName() {
+				return s
+			}
+		}
+		b.notef("the %s comes from an SDS server, which edsctl does not query: give it with %s", what, flags)
+		return nil
 	}
-	b.Cert = common.text("tls_certificates", "0", "certificate_chain", "filename")
-	b.Key = common.text("tls_certificates", "0", "private_key", "filename")
-	if common.get("tls_certificate_sds_secret_configs") != nil && b.Cert == "" {
-		b.Notes = append(b.Notes, "the client certificate comes from SDS, which is not asked: give it with --cert and --key")
+	if s := static(firstOf(common.GetTlsCertificateSdsSecretConfigs()), "client certificate", "--cert and --key"); s != nil {
+		common.TlsCertificates = []*tlsv3.TlsCertificate{s.GetTlsCertificate()}
 	}
+	validation, ref := validationOf(common)
+	if s := static(ref, "CA certificate", "--cacert"); s != nil {
+		proto.Merge(validation, s.GetValidationContext())
+		common.ValidationContextType = &tlsv3.CommonTlsContext_ValidationContext{ValidationContext: validation}
+	}
+	b.TLS, b.CACert = common, validation.GetTrustedCa().GetFilename()
+	pair := firstOf(common.GetTlsCertificates())
+	b.Cert, b.Key = pair.GetCertificateChain().GetFilename(), pair.GetPrivateKey().GetFilename()
+}
+
+// untypedCluster returns the fields of the static cluster with index i as they are written, or nil.
+func untypedCluster(root map[string]any, i int) map[string]any {
+	static, _ := root["static_resources"].(map[string]any)
+	clusters, _ := static["clusters"].([]any)
+	if i >= len(clusters) {
+		return nil
+	}
+	cluster, _ := clusters[i].(map[string]any)
+	return cluster
+}
+
+// decodeUntyped decodes a value of eds.Untyped into m, and reports whether there was one.
+func decodeUntyped(value any, m proto.Message) bool {
+	data, err := json.Marshal(value)
+	if value == nil || err != nil {
+		return false
+	}
+	_, err = eds.NewLoader(eds.Options{}).Unmarshal(data, m)
+	return err == nil
+}
+
+// firstOf returns the first element, or the zero value for an empty list.
+func firstOf[T any](list []T) (first T) {
+	if len(list) > 0 {
+		first = list[0]
+	}
+	return first
 }

@@ -2,8 +2,6 @@ package xds
 
 import (
 	"context"
-	"crypto/tls"
-	"crypto/x509"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -13,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	tlsv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/transport_sockets/tls/v3"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/credentials/insecure"
@@ -38,6 +37,13 @@ type Dial struct {
 	Secrets    []string // further values that are hidden in what the server says, such as a proxy's password
 	MaxMsgSize int      // bytes of one response; 0: 256 MiB
 	UserAgent  string
+
+	// Path is a prefix for the paths of HTTP requests, without a trailing slash.
+	Path string
+	// RawToken sends the content of TokenFile without the "Bearer " prefix.
+	RawToken bool
+	// TLS supplies the certificates that CACert, Cert and Key leave unset: inline, as files or as SDS files.
+	TLS *tlsv3.CommonTlsContext
 
 	ConnectTimeout time.Duration // of one attempt; 0: 10 s
 	Keepalive      time.Duration // time without traffic after which the connection is probed; 0: 5 min, negative: never
@@ -140,39 +146,7 @@ func ParseServer(s string) (target string, plaintext *bool, err error) {
 	return host, plaintext, nil
 }
 
-// tlsConfig builds the client's TLS configuration from the files.
-func (d *Dial) tlsConfig(ctx context.Context) (*tls.Config, error) {
-	cfg := &tls.Config{MinVersion: tls.VersionTLS12, ServerName: d.ServerName, InsecureSkipVerify: d.Insecure} //nolint:gosec // --insecure is the user's wish
-	if d.CACert != "" {
-		pem, err := d.read(ctx, "the CA certificate", d.CACert)
-		if err != nil {
-			return nil, err
-		}
-		cfg.RootCAs = x509.NewCertPool()
-		if !cfg.RootCAs.AppendCertsFromPEM(pem) {
-			return nil, fmt.Errorf("read the CA certificate: %q holds no PEM certificate", d.CACert)
-		}
-	}
-	if (d.Cert == "") != (d.Key == "") {
-		return nil, errors.New("a client certificate needs both a certificate and a key")
-	}
-	if d.Cert != "" {
-		cert, err := d.read(ctx, "the client certificate", d.Cert)
-		if err != nil {
-			return nil, err
-		}
-		key, err := d.read(ctx, "the key of the client certificate", d.Key)
-		if err != nil {
-			return nil, err
-		}
-		pair, err := tls.X509KeyPair(cert, key)
-		if err != nil {
-			return nil, fmt.Errorf("read the client certificate: %w", err)
-		}
-		cfg.Certificates = []tls.Certificate{pair}
-	}
-	return cfg, nil
-}
+const bearerPrefix = "Bearer "
 
 // headers returns the headers of a new stream, with the token as it stands in its file now.
 func (d *Dial) headers(ctx context.Context) (metadata.MD, error) {
@@ -186,18 +160,25 @@ func (d *Dial) headers(ctx context.Context) (metadata.MD, error) {
 			return nil, err
 		}
 		d.secrets.add(string(token))
-		md.Set("authorization", "Bearer "+strings.TrimSpace(string(token)))
+		value := strings.TrimSpace(string(token))
+		if !d.RawToken {
+			value = bearerPrefix + value
+		}
+		md.Set("authorization", value)
 	}
 	return md, nil
 }
 
 // connect makes the client connection. It does not wait for the network.
 func (d *Dial) connect(ctx context.Context) (*grpc.ClientConn, error) {
-	creds := insecure.NewCredentials()
+	creds, serverName := insecure.NewCredentials(), ""
 	if !d.Plaintext {
 		cfg, err := d.tlsConfig(ctx)
 		if err != nil {
 			return nil, err
+		}
+		if d.Authority != "" { // gRPC rejects a server name that differs from the authority
+			serverName, cfg.ServerName = cfg.ServerName, ""
 		}
 		creds = credentials.NewTLS(cfg)
 	}
@@ -207,7 +188,7 @@ func (d *Dial) connect(ctx context.Context) (*grpc.ClientConn, error) {
 	}
 	d.progress = &progress{}
 	opts := []grpc.DialOption{
-		grpc.WithTransportCredentials(tracedCredentials{creds, d.progress}),
+		grpc.WithTransportCredentials(tracedCredentials{creds, d.progress, serverName}),
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(int(d.maxMsgSize())), grpc.MaxCallSendMsgSize(64<<20)),
 		grpc.WithUserAgent(d.UserAgent),
 		grpc.WithDisableServiceConfig(),

@@ -13,7 +13,7 @@ func Fetch(ctx context.Context, opts Options, names []string, fn func(*Event) er
 	err := Watch(ctx, opts, names, func(ev *Event) error {
 		err := fn(ev) // which may mark clusters as refused: their assignments are not waited for
 		t.Add(ev)
-		if ev.IsCDS() && ev.Kind == Received && opts.Ack == AckValid {
+		if ev.IsCDS() && ev.Kind == Received && opts.Ack == AckValid && len(names) == 0 {
 			t.refusedClusters, _ = splitStop(err)
 		}
 		if ev.Kind != Received {

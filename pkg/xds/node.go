@@ -1,6 +1,8 @@
 package xds
 
 import (
+	"fmt"
+
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
@@ -19,6 +21,8 @@ func nodeFor(n *corev3.Node, v Version) *corev3.Node {
 	agent := n.GetUserAgentName()
 	if version := n.GetUserAgentVersion(); version != "" {
 		agent += "/" + version
+	} else if v := n.GetUserAgentBuildVersion().GetVersion(); v != nil {
+		agent += fmt.Sprintf("/%d.%d.%d", v.GetMajorNumber(), v.GetMinorNumber(), v.GetPatch())
 	}
 	out.DynamicParameters = nil
 	if v != V2 {

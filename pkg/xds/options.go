@@ -77,6 +77,10 @@ type Options struct {
 	// StaticClusters are the names of the bootstrap's clusters: Envoy ignores one of that name in CDS.
 	StaticClusters []string
 
+	// ClusterWait, if positive, also subscribes to CDS when names are given, so that assignments come with their
+	// clusters. It is how long the first assignments wait for a server that neither answers nor rejects that request.
+	ClusterWait time.Duration
+
 	// Reconnect keeps going when a stream ends: with a backoff as Envoy's. Otherwise Watch returns a *StreamError.
 	Reconnect bool
 	// FetchTimeout is how long a cluster waits for its first assignment before it counts as answered (Envoy's

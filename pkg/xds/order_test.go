@@ -244,7 +244,7 @@ func TestFetchRefusedClusters(t *testing.T) {
 	if !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("all clusters refused: %v", err)
 	}
-	want := "the client refuses the clusters, so it asks for no assignment: bad"
+	want := "the client rejects the clusters, so it requests no assignments: bad"
 	if got := tr.Explain(o, ""); len(got) != 2 || got[0].Cause != want {
 		t.Errorf("the silence is explained by %+v, want %q", got, want)
 	}

@@ -12,6 +12,7 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 
 	"github.com/edsctl/edsctl/pkg/eds"
 )
@@ -21,6 +22,7 @@ import (
 type pollState struct {
 	typeURL string
 	version string
+	failure int // the HTTP status that was last reported for this name
 }
 
 func (p *pollState) request(node *corev3.Node, names []string) *discoveryv3.DiscoveryRequest {
@@ -46,6 +48,7 @@ type poller struct {
 	eds, cds         pollState
 	byName           map[string]*pollState // REST: Envoy polls for each cluster on its own
 	clusters         *warming
+	lookup           *clusterLookup
 	exchanges        int
 	fn               func(*Event) error
 	loader           *eds.Loader
@@ -53,7 +56,7 @@ type poller struct {
 
 func newPoller(o Options, names []string, fn func(*Event) error) *poller {
 	p := &poller{
-		o: o, names: names, follow: len(names) == 0, fn: fn, byName: map[string]*pollState{},
+		o: o, names: names, follow: len(names) == 0, fn: fn, lookup: newClusterLookup(o, names), byName: map[string]*pollState{},
 		eds: pollState{typeURL: AssignmentURL(o.ResourceVersion)}, cds: pollState{typeURL: ClusterURL(o.ResourceVersion)},
 	}
 	source := eds.FromSotW
@@ -114,7 +117,7 @@ func isStreamError(err error) bool {
 func (p *poller) round(ctx context.Context) error {
 	if p.follow {
 		if err := p.exchange(ctx, p.cdsPath, &p.cds, nil); err != nil {
-			return err
+			return p.fail(ctx, p.cdsPath, err)
 		}
 		p.names = p.clusters.names()
 		wanted := setOf(p.names)
@@ -123,52 +126,111 @@ func (p *poller) round(ctx context.Context) error {
 			return nil
 		}
 	}
+	if p.lookup != nil {
+		err := p.exchange(ctx, p.cdsPath, &p.cds, nil)
+		if _, stop := splitStop(err); stop { // if the server is down, the poll for assignments reports it
+			return err
+		}
+	}
+	if err := p.pollAssignments(ctx); err != nil {
+		return p.fail(ctx, p.edsPath, err)
+	}
+	if p.lookup.pending() {
+		p.lookup = nil // the server works, but has no CDS
+	}
+	return nil
+}
+
+// pollAssignments asks for all names. Over REST each has its own request, and an HTTP error concerns that name only,
+// unless all names get one.
+func (p *poller) pollAssignments(ctx context.Context) error {
 	if p.o.Transport != REST {
 		return p.exchange(ctx, p.edsPath, &p.eds, p.names)
 	}
+	failures := map[string]*StreamError{}
 	for _, name := range p.names {
 		state := p.byName[name]
 		if state == nil {
 			state = &pollState{typeURL: p.eds.typeURL}
 			p.byName[name] = state
 		}
-		if err := p.exchange(ctx, p.edsPath, state, []string{name}); err != nil {
+		var failed *StreamError
+		switch err := p.exchange(ctx, p.edsPath, state, []string{name}); {
+		case errors.As(err, &failed) && failed.HTTP != 0:
+			failures[name] = failed
+		case err != nil:
 			return err
+		default:
+			state.failure = 0
 		}
 	}
-	return nil
+	if len(failures) == len(p.byName) {
+		return failures[p.names[0]]
+	}
+	return p.reportFailures(failures)
 }
 
-func (p *poller) exchange(ctx context.Context, path string, state *pollState, names []string) error {
-	p.exchanges++
-	req := state.request(p.o.Node, names)
-	report := func(ev *Event) error {
+// reportFailures reports new HTTP errors as the resource_errors of a response, which is how a stream would carry them.
+func (p *poller) reportFailures(failures map[string]*StreamError) error {
+	m := &discoveryv3.DiscoveryResponse{TypeUrl: p.eds.typeURL}
+	for _, name := range slices.Sorted(maps.Keys(failures)) {
+		if failed, state := failures[name], p.byName[name]; state.failure != failed.HTTP {
+			state.failure = failed.HTTP
+			m.ResourceErrors = append(m.ResourceErrors, &discoveryv3.ResourceError{
+				ResourceName: &discoveryv3.ResourceName{Name: name}, ErrorDetail: status.New(failed.Code, strings.ToValidUTF8(failed.Error(), "")).Proto(),
+			})
+		}
+	}
+	if len(m.ResourceErrors) == 0 {
+		return nil
+	}
+	return p.receive(fromSotW(m), &p.eds, nil, p.reporter(p.edsPath))
+}
+
+// reporter returns the callback for events of the current exchange.
+func (p *poller) reporter(path string) func(*Event) error {
+	return func(ev *Event) error {
 		ev.Time, ev.Stream, ev.Method = p.o.Now(), p.exchanges, path
 		return p.fn(ev)
 	}
+}
+
+// exchange sends one request and handles its response. The caller reports a failure.
+func (p *poller) exchange(ctx context.Context, path string, state *pollState, names []string) error {
+	p.exchanges++
+	req, report := state.request(p.o.Node, names), p.reporter(path)
 	if err := report(&Event{Kind: Sent, TypeURL: state.typeURL, Names: req.GetResourceNames(), Version: state.version, Request: req}); err != nil {
 		return asStop(err)
 	}
-	callCtx, cancel := context.WithTimeout(ctx, p.o.RequestTimeout)
+	timeout := p.o.RequestTimeout
+	if state == &p.cds && p.lookup.pending() {
+		timeout = p.o.ClusterWait
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	resp, err := p.ask(callCtx, path, req)
-	if err != nil {
-		if isOver(ctx, err) && (!isUnready(err) || !errors.Is(ctx.Err(), context.DeadlineExceeded)) {
-			return ctx.Err()
-		}
-		retry := time.Duration(-1)
-		if p.o.Reconnect && isStreamError(err) {
-			retry = p.o.RefreshDelay
-		}
-		if ferr := report(&Event{Kind: Closed, Err: err, Retry: retry}); ferr != nil {
-			return asStop(ferr)
-		}
+	resp, err := p.ask(ctx, path, req)
+	if resp == nil {
 		return err
 	}
-	if resp == nil {
-		return nil
-	}
 	return p.receive(resp, state, names, report)
+}
+
+// fail reports the error of an exchange and returns the error that ends the round.
+func (p *poller) fail(ctx context.Context, path string, err error) error {
+	if _, stop := splitStop(err); stop {
+		return err
+	}
+	if isOver(ctx, err) && (!isUnready(err) || !errors.Is(ctx.Err(), context.DeadlineExceeded)) {
+		return ctx.Err()
+	}
+	retry := time.Duration(-1)
+	if p.o.Reconnect && isStreamError(err) {
+		retry = p.o.RefreshDelay
+	}
+	if ferr := p.reporter(path)(&Event{Kind: Closed, Err: err, Retry: retry}); ferr != nil {
+		return asStop(ferr)
+	}
+	return err
 }
 
 // receive judges an answer as Envoy does: everything in it goes to the subscriber, asked for or not.
@@ -179,6 +241,7 @@ func (p *poller) receive(r *response, state *pollState, names []string, report f
 	isCDS := state == &p.cds
 	if !isCDS {
 		r.decode(p.loader)
+		p.lookup.attach(r)
 		if p.follow {
 			r.surround(p.clusters)
 		}
@@ -190,6 +253,13 @@ func (p *poller) receive(r *response, state *pollState, names []string, report f
 	}
 	markPassed(r.items, p.o.Client)
 	ev.Resources = r.items
+	if isCDS && !p.follow {
+		ev.Clusters, state.version = p.lookup.update(r), r.version
+		if _, stop := splitStop(report(ev)); stop {
+			return Stop(nil)
+		}
+		return nil
+	}
 	whole := refuseSotW(r)
 	ev.Refused = whole
 	if isCDS {

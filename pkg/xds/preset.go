@@ -1,10 +1,12 @@
 package xds
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	typev3 "github.com/envoyproxy/go-control-plane/envoy/type/v3"
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -25,6 +27,7 @@ type Preset struct {
 	AgentV    string   // user_agent_version
 	Client    diag.Client
 	NodeOnce  bool
+	RawToken  bool // the value for Dial.RawToken
 }
 
 // Presets are the values of --as, in the order of help texts.
@@ -39,7 +42,7 @@ func Presets() []Preset {
 			NodeID: kind + "~127.0.0.1~edsctl.default~default.svc.cluster.local", Cluster: "edsctl.default", Metadata: m,
 		}
 	}
-	grpc := istio("grpc", "a gRPC workload without a proxy of Istio", map[string]string{"GENERATOR": "grpc"})
+	grpc := istio("grpc", "a proxyless gRPC workload in Istio", map[string]string{"GENERATOR": "grpc"})
 	grpc.NodeID = "sidecar~127.0.0.1~edsctl.default~default.svc.cluster.local"
 	grpc.Client, grpc.NodeOnce = diag.GRPC, true
 	return []Preset{
@@ -48,14 +51,14 @@ func Presets() []Preset {
 			Name: "grpc", About: "a gRPC client (grpc-go 1.85)", Service: ServiceADS, Transport: SotW, Agent: "gRPC Go", AgentV: "1.85.0",
 			Features: []string{"envoy.lb.does_not_support_overprovisioning", "xds.config.resource-in-sotw"}, Client: diag.GRPC, NodeOnce: true,
 		},
-		istio("sidecar", "a sidecar of Istio in namespace default", nil),
-		istio("router", "a gateway of Istio in namespace default", nil),
-		istio("waypoint", "a waypoint of Istio in namespace default", nil),
+		istio("sidecar", "an Istio sidecar", nil),
+		istio("router", "an Istio gateway", nil),
+		istio("waypoint", "an Istio waypoint", nil),
 		grpc,
-		{Name: "consul", About: "a proxy of Consul: --node-id is the proxy's service id", Service: ServiceADS, Transport: Delta},
-		{Name: "contour", About: "an Envoy of Contour", Service: ServiceEDS, NodeID: "contour", Cluster: "contour"},
-		{Name: "envoy-gateway", About: "an Envoy of Envoy Gateway: --node-cluster is <namespace>/<gateway>", Service: ServiceADS, Transport: Delta},
-		{Name: "kuma", About: "a data plane of Kuma: --node-id is <mesh>.<name>", Service: ServiceADS},
+		{Name: "consul", About: "a Consul proxy: --node-id is the proxy's service id", Service: ServiceADS, Transport: Delta},
+		{Name: "contour", About: "a Contour proxy", Service: ServiceEDS, NodeID: "contour", Cluster: "contour"},
+		{Name: "envoy-gateway", About: "an Envoy Gateway proxy: --node-cluster is <namespace>/<gateway>", Service: ServiceADS, Transport: Delta},
+		{Name: "kuma", About: "a Kuma data plane proxy: --node-id is <mesh>.<name>", Service: ServiceADS, Transport: Delta, RawToken: true},
 		{Name: "traffic-director", About: "a client of Google's Traffic Director: --node-id is projects/<number>/networks/<name>/nodes/<id>", Service: ServiceADS, Transport: SotW},
 	}
 }
@@ -80,10 +83,13 @@ func (p *Preset) Apply(n *corev3.Node) {
 	if n.GetCluster() == "" {
 		n.Cluster = p.Cluster
 	}
-	if n.Metadata == nil && len(p.Metadata) > 0 {
+	if n.GetMetadata().GetFields() == nil && len(p.Metadata) > 0 {
 		n.Metadata = &structpb.Struct{Fields: map[string]*structpb.Value{}}
 	}
 	for k, v := range p.Metadata {
+		if k == "NAMESPACE" { // istiod prefers this key to the node id, so the two must agree
+			v = cmp.Or(istioNamespace(n.GetId()), v)
+		}
 		if n.Metadata.Fields[k] == nil {
 			n.Metadata.Fields[k] = structpb.NewStringValue(v)
 		}
@@ -94,5 +100,25 @@ func (p *Preset) Apply(n *corev3.Node) {
 	if p.Agent != "" && n.GetUserAgentName() == "" {
 		n.UserAgentName = p.Agent
 		n.UserAgentVersionType = &corev3.Node_UserAgentVersion{UserAgentVersion: p.AgentV}
+		// Control planes such as Consul and sovereign look for Envoy's version in this form only.
+		v := &typev3.SemanticVersion{}
+		if _, err := fmt.Sscanf(p.AgentV, "%d.%d.%d", &v.MajorNumber, &v.MinorNumber, &v.Patch); err == nil && p.Agent == "envoy" {
+			n.UserAgentVersionType = &corev3.Node_UserAgentBuildVersion{UserAgentBuildVersion: &corev3.BuildVersion{Version: v}}
+		}
 	}
+}
+
+// istioNamespace returns the namespace in a node id of the form TYPE~IP~POD.NAMESPACE~NAMESPACE.svc.DOMAIN, or "".
+func istioNamespace(id string) string {
+	parts := strings.Split(id, "~")
+	if len(parts) != 4 {
+		return ""
+	}
+	if namespace, _, ok := strings.Cut(parts[3], ".svc."); ok {
+		return namespace
+	}
+	if dot := strings.LastIndex(parts[2], "."); dot >= 0 {
+		return parts[2][dot+1:]
+	}
+	return ""
 }

@@ -1,6 +1,7 @@
 package xds
 
 import (
+	"cmp"
 	"context"
 	"net"
 	"net/http/httptrace"
@@ -58,12 +59,13 @@ func (p *progress) unready(method string) *StreamError {
 // tracedCredentials tell how far gRPC has come.
 type tracedCredentials struct {
 	credentials.TransportCredentials
-	progress *progress
+	progress   *progress
+	serverName string // verified instead of the authority, if set
 }
 
 func (c tracedCredentials) ClientHandshake(ctx context.Context, authority string, conn net.Conn) (net.Conn, credentials.AuthInfo, error) {
 	c.progress.reach(connected)
-	secure, info, err := c.TransportCredentials.ClientHandshake(ctx, authority, conn)
+	secure, info, err := c.TransportCredentials.ClientHandshake(ctx, cmp.Or(c.serverName, authority), conn)
 	if err == nil {
 		c.progress.reach(secured)
 	}
@@ -71,7 +73,7 @@ func (c tracedCredentials) ClientHandshake(ctx context.Context, authority string
 }
 
 func (c tracedCredentials) Clone() credentials.TransportCredentials {
-	return tracedCredentials{c.TransportCredentials.Clone(), c.progress}
+	return tracedCredentials{c.TransportCredentials.Clone(), c.progress, c.serverName}
 }
 
 // traced is a context for one request of net/http, which tells how far it has come.

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"time"
 
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	"google.golang.org/protobuf/proto"
@@ -17,7 +18,7 @@ type replayed struct {
 }
 
 func newReplayed(h RecordHeader) *replayed {
-	o := Options{Transport: h.Transport, ResourceVersion: h.Resource, Ack: AckAlways}.withDefaults()
+	o := Options{Transport: h.Transport, ResourceVersion: h.Resource, Ack: AckAlways, ClusterWait: time.Second}.withDefaults()
 	if o.Transport != Delta {
 		o.Transport = SotW // polls are read as responses of the same shape
 	}

@@ -3,8 +3,6 @@ package xds
 import (
 	"errors"
 	"fmt"
-	"runtime"
-	"sync"
 	"unicode/utf8"
 
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
@@ -15,6 +13,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/parallel"
 )
 
 // response is a response of either variant, taken apart but not judged.
@@ -132,7 +131,7 @@ func (r *response) decode(loader *eds.Loader) {
 		names[i] = r.items[i].Name
 	}
 	all := eds.NewResponse(r.typeURL, names, r.removed)
-	inParallel(len(r.items), func(i int) {
+	parallel.For(len(r.items), 0, func(i int) {
 		item := &r.items[i]
 		around := new(*all)
 		around.Index, around.AnyURL = i, item.Any.GetTypeUrl()
@@ -168,29 +167,6 @@ func (r *response) decode(loader *eds.Loader) {
 
 // noMessage are bytes that no message has.
 var noMessage = []byte{0xff}
-
-// parallelFrom is the number of resources from which decoding on several processors pays.
-const parallelFrom = 64
-
-// inParallel calls f for 0 to n-1, on all processors when there are many.
-func inParallel(n int, f func(int)) {
-	if n < parallelFrom {
-		for i := range n {
-			f(i)
-		}
-		return
-	}
-	workers := runtime.GOMAXPROCS(0)
-	var wg sync.WaitGroup
-	for w := range workers {
-		wg.Go(func() {
-			for i := w; i < n; i += workers {
-				f(i)
-			}
-		})
-	}
-	wg.Wait()
-}
 
 // surround gives the assignments the clusters that ask for them.
 func (r *response) surround(w *warming) {

@@ -9,16 +9,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"net"
 	"net/http"
-	"slices"
 	"strings"
 
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/protobuf/encoding/protojson"
-	"google.golang.org/protobuf/types/known/anypb"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
 )
@@ -49,7 +47,7 @@ func watchREST(ctx context.Context, o Options, names []string, fn func(*Event) e
 	return p.run(ctx)
 }
 
-// httpClient returns a client for the target, and the scheme and host of its URLs.
+// httpClient returns a client for the target, and the prefix of its URLs.
 func (d *Dial) httpClient(ctx context.Context) (*http.Client, string, error) {
 	transport := &http.Transport{Proxy: http.ProxyFromEnvironment, ForceAttemptHTTP2: false, TLSNextProto: map[string]func(string, *tls.Conn) http.RoundTripper{}}
 	base := "http://" + d.Target
@@ -68,7 +66,7 @@ func (d *Dial) httpClient(ctx context.Context) (*http.Client, string, error) {
 		base = "https" + strings.TrimPrefix(base, "http")
 	}
 	client := &http.Client{Transport: transport, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
-	return client, base, nil
+	return client, base + d.Path, nil
 }
 
 // requestJSON is the body of a poll: compact, since protojson's spaces vary from build to build.
@@ -158,71 +156,54 @@ func (b *body) response() *response {
 	return r
 }
 
-// parseREST reads the body of a good answer: names of fields in both spellings, unknown fields left out. Assignments
-// are read once more as Envoy reads JSON, since Go's reader refuses or drops some of what Envoy takes (enum names in any
-// case, for one), and since what it leaves out is to be reported. A nil loader is for bodies without assignments.
+// parseREST decodes the body of a successful poll with the decoder for files, because protojson rejects some of what
+// Envoy accepts. The loader is for assignments; it is nil for a response with clusters.
 func parseREST(url string, data []byte, loader *eds.Loader) (*body, error) {
-	out := &discoveryv3.DiscoveryResponse{}
-	err := (protojson.UnmarshalOptions{DiscardUnknown: true}).Unmarshal(data, out)
-	loaded, readable := asEnvoyReads(data, loader)
-	switch {
-	case err == nil:
-	case readable:
-		out = headOf(data, loaded)
-	default:
-		text := strings.ReplaceAll(err.Error(), "\u00a0", " ")
-		return nil, &StreamError{Method: url, Code: codes.Internal, Text: "the answer is no DiscoveryResponse in JSON: " + strings.TrimPrefix(text, "proto: ")}
+	invalid := func(reason string) error {
+		return &StreamError{Method: url, Code: codes.Internal, Text: "the reply is not a DiscoveryResponse in JSON: " + reason}
 	}
-	for i, res := range loaded {
-		if i >= len(out.Resources) {
-			delete(loaded, i)
-			continue
-		}
-		if res.Absent || res.Unreadable || isWrapper(out.Resources[i].GetTypeUrl()) {
-			continue
-		}
-		if any, err := anypb.New(res.Original); err == nil {
-			out.Resources[i] = any
-		}
+	if !bytes.HasPrefix(bytes.TrimSpace(data), []byte("{")) {
+		return nil, invalid("expected an object")
 	}
-	return &body{out, loaded}, nil
-}
-
-// asEnvoyReads reads the resources of a response by their index. readable: Envoy can read one of them at least.
-func asEnvoyReads(data []byte, loader *eds.Loader) (out map[int]*eds.Resource, readable bool) {
-	out = map[int]*eds.Resource{}
-	if loader == nil {
-		return out, false
+	isCDS := loader == nil
+	if isCDS {
+		loader = eds.NewLoader(eds.Options{Format: eds.JSON, Shape: eds.ShapeCDS})
 	}
+	out := &body{&discoveryv3.DiscoveryResponse{}, map[int]*eds.Resource{}}
+	problems, err := loader.Unmarshal(data, out.DiscoveryResponse)
+	if err != nil {
+		return nil, invalid(err.Error())
+	}
+	// Load also reads older API versions, and keeps the findings of each assignment.
+	readable := false
 	for _, r := range loader.Load("response", data, true).Resources {
-		if r.Response == nil || r.Original == nil && !r.Absent {
+		if r.Response == nil || r.Response.Index >= len(out.Resources) {
 			continue
 		}
-		out[r.Response.Index] = r
-		readable = readable || !r.Absent && !r.Unreadable
-	}
-	return out, readable
-}
-
-// headOf is a response whose JSON Go's reader refuses: the fields around the resources as far as they can be read, and of
-// the resources their types.
-func headOf(data []byte, resources map[int]*eds.Resource) *discoveryv3.DiscoveryResponse {
-	var head struct {
-		Version  string `json:"version_info"`
-		Version2 string `json:"versionInfo"`
-		TypeURL  string `json:"type_url"`
-		TypeURL2 string `json:"typeUrl"`
-	}
-	_ = json.Unmarshal(data, &head)
-	out := &discoveryv3.DiscoveryResponse{VersionInfo: cmp.Or(head.Version, head.Version2), TypeUrl: cmp.Or(head.TypeURL, head.TypeURL2)}
-	for i := range slices.Max(slices.Collect(maps.Keys(resources))) + 1 {
-		any := &anypb.Any{}
-		if r := resources[i]; r != nil {
-			any.TypeUrl = r.Response.AnyURL
+		var m proto.Message
+		switch {
+		case isCDS && r.Cluster != nil:
+			m = r.Cluster.Message
+		case !isCDS:
+			if out.loaded[r.Response.Index] = r; !r.Absent && !r.Unreadable {
+				m, readable = r.Original, true
+			}
 		}
-		out.Resources = append(out.Resources, any)
+		packed := out.Resources[r.Response.Index]
+		packed.TypeUrl = cmp.Or(packed.TypeUrl, r.Response.AnyURL)
+		if m != nil && !isWrapper(packed.TypeUrl) {
+			if packed.Value, err = proto.Marshal(m); err != nil {
+				return nil, invalid(err.Error())
+			}
+		}
 	}
-	return out
+	for _, p := range problems {
+		// A custom build of Envoy may know more types. The message is left out because it may quote a credential.
+		if !readable && p.Rule != "any-type-unknown" {
+			return nil, invalid(fmt.Sprintf("line %d, column %d: invalid value for %s [%s]", p.Span.Start.Line, p.Span.Start.Column, p.Path, p.Rule))
+		}
+	}
+	return out, nil
 }
 
 // statusText is what a server says beside an HTTP status, in one short line.

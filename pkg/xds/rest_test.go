@@ -1,16 +1,22 @@
 package xds
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
+	"fmt"
+	"io"
+	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/testing/protocmp"
+	"google.golang.org/protobuf/types/known/anypb"
 
 	"github.com/edsctl/edsctl/pkg/eds"
 )
@@ -115,5 +121,44 @@ func TestParseRESTAsEnvoy(t *testing.T) {
 	r.decode(newLoader(Options{}, eds.FromREST, false, "", ""))
 	if got := r.items[0].Assignment.Assignment.GetEndpoints()[0].GetLbEndpoints()[0].GetHealthStatus(); got != corev3.HealthStatus_DRAINING || resp.GetVersionInfo() != "5" {
 		t.Errorf("read health %v and version %q", got, resp.GetVersionInfo())
+	}
+}
+
+func TestParseRESTClusters(t *testing.T) {
+	t.Parallel()
+	for _, version := range []Version{V3, V2} {
+		for _, fields := range []string{
+			`"transport_socket": {"typed_config": {"@type": "type.googleapis.com/envoy.extensions.transport_sockets.tls.v3.UpstreamTlsContext", "sni": "a"}}`,
+			`"filters": {"typed_config": {"@type": "type.googleapis.com/example.Custom", "x": 1}}`,
+		} {
+			text := fmt.Sprintf(`{"resources": [{"@type": %q, "name": "a", "type": "eds", "eds_cluster_config": {"eds_config": {"ads": {}}}, %s}]}`, ClusterURL(version), fields)
+			reply, err := parseREST("", []byte(text), nil)
+			if err != nil {
+				t.Fatalf("%s: %v", text, err)
+			}
+			if c := readCluster(reply.response().items[0]); c.Service != "a" {
+				t.Errorf("%s: read as %+v", text, c)
+			}
+		}
+	}
+}
+
+func TestRESTErrorForOneName(t *testing.T) {
+	t.Parallel()
+	o := testOptions(serveHTTP(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if request, _ := io.ReadAll(r.Body); !bytes.Contains(request, []byte(`["a"]`)) {
+			http.Error(w, "unknown", http.StatusNotFound)
+			return
+		}
+		data, _ := protojson.Marshal(&discoveryv3.DiscoveryResponse{Resources: []*anypb.Any{anyOf(t, cla("a", "127.0.0.1"))}})
+		_, _ = w.Write(data)
+	})))
+	o.Transport, o.ClusterWait = REST, time.Hour
+	tr, err := fetchAll(t, o, "zz", "a")
+	if diff := cmp.Diff(map[string]string{"a": "127.0.0.1", "zz": "zz: Unknown: HTTP status 404: unknown"}, summary(tr)); diff != "" || err != nil {
+		t.Errorf("%v (-want +got):\n%s", err, diff)
+	}
+	if _, err := fetchAll(t, o, "yy", "zz"); !isStreamError(err) {
+		t.Errorf("all names failed, but the error is %v", err)
 	}
 }

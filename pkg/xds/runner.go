@@ -26,6 +26,10 @@ type runner struct {
 	leds    map[string]bool // names of which it was told that LEDS is not followed
 	inbox   chan incoming
 	fn      func(*Event) error
+
+	deferred  []incoming // assignments that wait for their clusters
+	releaseAt time.Time  // when they stop waiting
+	waited    bool       // later assignments do not wait again
 }
 
 func newRunner(o Options, names []string, ads bool, fn func(*Event) error) *runner {
@@ -49,14 +53,14 @@ func (r *runner) methods() []method {
 		kind = "Delta"
 	}
 	types := []string{r.session.edsURL}
-	if r.session.follow {
+	if r.session.cds != nil {
 		types = []string{r.session.cdsURL, r.session.edsURL}
 	}
 	if r.session.ads {
 		return []method{{"/" + n.adsService + "/" + kind + "AggregatedResources", types}}
 	}
 	var out []method
-	if r.session.follow {
+	if r.session.cds != nil {
 		out = append(out, method{"/" + n.cdsService + "/" + kind + "Clusters", []string{r.session.cdsURL}})
 	}
 	return append(out, method{"/" + n.edsService + "/" + kind + "Endpoints", []string{r.session.edsURL}})
@@ -83,12 +87,19 @@ func (r *runner) run(ctx context.Context) (err error) {
 		select {
 		case <-ctx.Done():
 			timer.Stop()
+			if err := r.release(context.WithoutCancel(ctx)); err != nil {
+				return endOf(err)
+			}
 			return r.over(ctx)
 		case <-timer.C:
 			err = r.tick(ctx)
 		case in := <-r.inbox:
 			timer.Stop()
-			err = r.handle(ctx, in)
+			if r.session.lookup.pending() && ctx.Err() == nil {
+				err = r.awaitClusters(ctx, in)
+			} else {
+				err = r.handle(ctx, in)
+			}
 		}
 		if err != nil {
 			return r.end(err)
@@ -166,6 +177,9 @@ func (r *runner) wait() time.Duration {
 			next = n.at
 		}
 	}
+	if len(r.deferred) > 0 && (next.IsZero() || r.releaseAt.Before(next)) {
+		next = r.releaseAt
+	}
 	if next.IsZero() {
 		return time.Hour
 	}
@@ -239,6 +253,11 @@ func (r *runner) send(ctx context.Context, out outgoing) error {
 
 func (r *runner) tick(ctx context.Context) error {
 	now := r.o.Now()
+	if !now.Before(r.releaseAt) {
+		if err := r.release(ctx); err != nil {
+			return err
+		}
+	}
 	expired, stalled := r.session.tick(now)
 	for _, ev := range []*Event{{Kind: Expired, Time: now, Names: expired}, {Kind: Stalled, Time: now, Names: stalled}} {
 		if len(ev.Names) == 0 {
@@ -262,7 +281,7 @@ func (r *runner) handle(ctx context.Context, in incoming) error {
 		}
 		return r.closed(in, now)
 	}
-	r.heard = true
+	r.heard = r.heard || r.session.lookup == nil || in.resp.typeURL != r.session.cdsURL
 	r.backoff[in.link.method].reset()
 	ev := &Event{Time: now, Stream: in.link.id, Method: in.link.method}
 	stop, ok := r.session.receive(in.resp, now, ev, r.fn)

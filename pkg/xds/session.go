@@ -27,7 +27,8 @@ type session struct {
 
 	loader         *eds.Loader
 	edsURL, cdsURL string
-	eds, cds       subscription    // cds is nil unless follow
+	eds, cds       subscription    // cds is nil unless follow or lookup is set
+	lookup         *clusterLookup  // nil unless clusters are wanted for fixed names
 	warm           *warming        // the clusters of CDS; nil unless follow
 	fixed          map[string]bool // names, unless follow
 	ttl            map[string]time.Time
@@ -66,6 +67,9 @@ func newSession(o Options, names []string, ads bool) *session {
 		s.warm = newWarming(o.FetchTimeout, o.StaticClusters, o.Now())
 		s.warm.settled = s.afterWarming // one by one: Envoy sends a request for each
 	} else {
+		if s.lookup = newClusterLookup(o, names); s.lookup != nil {
+			s.cds = s.subscription(s.cdsURL, true)
+		}
 		changes := make([]change, len(names))
 		for i, name := range names {
 			changes[i] = change{name, true}
@@ -90,7 +94,7 @@ func (s *session) opened(typeURLs ...string) {
 	}
 	for _, url := range typeURLs {
 		switch {
-		case url == s.cdsURL && s.follow:
+		case url == s.cdsURL && s.cds != nil:
 			s.cds.open()
 			s.flush(s.cds)
 		case url == s.edsURL && (!s.follow || s.warm.begun):
@@ -156,6 +160,8 @@ func (s *session) receive(r *response, now time.Time, ev *Event, check func(*Eve
 	isCDS := s.follow && r.typeURL == s.cdsURL
 	switch {
 	case isCDS:
+	case s.lookup != nil && r.typeURL == s.cdsURL:
+		return s.receiveLookup(r, ev, check), true
 	case r.typeURL != s.edsURL:
 		return false, false
 	case s.follow && !s.warm.begun:
@@ -171,6 +177,7 @@ func (s *session) receive(r *response, now time.Time, ev *Event, check func(*Eve
 		sub, asked = s.cds, func(string) bool { return true }
 	} else {
 		r.decode(s.loader)
+		s.lookup.attach(r)
 		if s.follow {
 			r.surround(s.warm)
 		}

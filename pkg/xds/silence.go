@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"google.golang.org/grpc/codes"
 )
 
@@ -33,6 +34,7 @@ var (
 	byDelta      = Attempt{"transport", string(Delta)}
 	byEDS        = Attempt{"service", string(ServiceEDS)}
 	otherNode    = Attempt{"node-id", "ID"}
+	otherCluster = Attempt{"node-cluster", "NAMESPACE/GATEWAY"}
 	asSidecar    = Attempt{"as", "istio-sidecar"}
 	longer       = Attempt{"timeout", "60s"}
 	taken        = Attempt{"ack", "always"}
@@ -74,17 +76,16 @@ func (t *Tracker) Kind(preset string) Server {
 // Explain says why names stayed without an answer. preset is the value of --as.
 func (t *Tracker) Explain(o Options, preset string) []Silence {
 	o = o.withDefaults()
-	kind := t.Kind(preset)
 	if t.fixed == nil && !t.hasCDS {
 		s := Silence{Asked: "all clusters", Came: t.came("CDS")}
-		s.Cause, s.Try = t.noClusters(o, kind)
+		s.Cause, s.Try = t.noClusters(o, preset)
 		return []Silence{s}
 	}
 	clusters := t.namedOtherwise()
 	var out []Silence
 	for _, name := range t.Unanswered() {
 		s := Silence{Name: name, Asked: t.asked(o) + clusters[name], Came: t.came("EDS")}
-		s.Cause, s.Try = t.noAssignment(o, kind, name)
+		s.Cause, s.Try = t.noAssignment(o, preset, name)
 		out = append(out, s)
 	}
 	return out
@@ -171,58 +172,82 @@ func quoted(names []string) string {
 	return strings.Join(out, ", ")
 }
 
-// noClusters is the cause of silence after asking for all clusters.
-func (t *Tracker) noClusters(o Options, kind Server) (string, []Attempt) {
+// noClusters is the likely cause of silence after asking for all clusters.
+func (t *Tracker) noClusters(o Options, preset string) (string, []Attempt) {
 	switch {
 	case t.OnlyIgnored():
 		return t.wrongType(ClusterURL(o.ResourceVersion))
-	case kind == Istiod:
+	case t.Kind(preset) == Istiod:
 		return istiodCause(o.Node.GetId())
 	case t.Responses == 0 && (o.Transport == REST || o.Transport == Unary):
 		return noReply, []Attempt{longer}
 	case t.Responses == 0:
-		return unknownNode(o.Node.GetId()), []Attempt{otherNode}
+		return unknownNode(o.Node, preset)
 	}
-	return "the server answers, but not for clusters", nil
+	return "the server responds, but not to the request for clusters", nil
 }
 
-func unknownNode(id string) string {
-	if id == "" {
-		return "the node has no id: many servers keep a configuration for each id and say nothing to others"
+// unknownNode explains how the server chooses a node's configuration.
+func unknownNode(node *corev3.Node, preset string) (string, []Attempt) {
+	switch id := node.GetId(); {
+	case preset == "envoy-gateway":
+		return fmt.Sprintf("Envoy Gateway has no Gateway %q: it selects the configuration by node cluster, not by node id", node.GetCluster()), []Attempt{otherCluster}
+	case preset == "contour":
+		return "Contour is not ready: it serves the same configuration to every node", []Attempt{longer}
+	case preset == "consul":
+		return fmt.Sprintf("Consul has no proxy with the service id %q", id), []Attempt{otherNode}
+	case preset == "kuma":
+		return fmt.Sprintf("Kuma has no Dataplane %q: the node id must be MESH.NAME", id), []Attempt{otherNode}
+	case id == "":
+		return "the node has no id, and many servers ignore unknown nodes", []Attempt{otherNode}
+	default:
+		return fmt.Sprintf("the server has nothing for node id %q (many servers ignore unknown nodes)", id), []Attempt{otherNode}
 	}
-	return fmt.Sprintf("the server has nothing for node id %q: go-control-plane waits in silence for a node that it does not know", id)
 }
 
-// noAssignment is the cause of silence about one name.
-func (t *Tracker) noAssignment(o Options, kind Server, name string) (string, []Attempt) {
+// noAssignment is the likely cause of silence about one name.
+func (t *Tracker) noAssignment(o Options, preset, name string) (string, []Attempt) {
+	kind := t.Kind(preset)
+	// Only the snapshot caches of go-control-plane and java-control-plane have an ADS mode.
+	adsMode := o.Transport == SotW && (kind == UnknownServer || kind == GoControlPlane || kind == Kuma)
 	ads := len(t.Methods) > 0 && strings.Contains(t.Methods[len(t.Methods)-1], "Aggregated")
-	switch {
+	switch c := t.clusters[name]; {
 	case t.OnlyIgnored():
 		return t.wrongType(AssignmentURL(o.ResourceVersion))
 	case t.refusedClusters != nil:
-		return "the client refuses the clusters, so it asks for no assignment: " + withoutDump(t.refusedClusters), []Attempt{taken}
+		return "the client rejects the clusters, so it requests no assignments: " + withoutDump(t.refusedClusters), []Attempt{taken}
+	case t.fixed != nil && c.IsEDS() && c.Service != name:
+		return fmt.Sprintf("%q is a cluster; its assignment is named %q", name, c.Service), []Attempt{withoutNames}
 	case kind == Istiod && t.Responses == 0:
 		return istiodCause(o.Node.GetId())
 	case t.Responses == 0 && (o.Transport == REST || o.Transport == Unary):
 		return noReply, []Attempt{longer}
-	case t.Responses == 0 && t.fixed != nil && o.Transport == SotW && ads:
-		return "go-control-plane in ADS mode answers only when every assignment that it has is asked for; or it has nothing for node id " + fmt.Sprintf("%q", o.Node.GetId()),
-			[]Attempt{withoutNames, byDelta, otherNode}
-	case t.Responses == 0 && t.fixed != nil && o.Transport == SotW: // its cache is the same behind every service
-		return unknownNode(o.Node.GetId()) + "; or it is in ADS mode, where it answers only when every assignment that it has is asked for",
-			[]Attempt{withoutNames, byDelta, otherNode}
-	case t.Responses == 0:
-		return unknownNode(o.Node.GetId()), []Attempt{otherNode}
-	case t.fixed == nil && t.EDSResponses == 0 && ads && o.Transport == SotW:
-		return "the clusters came but no assignment: a server that has just started may not have them yet, and go-control-plane in ADS mode " +
-			"stays silent while it has an assignment that no cluster asks for", []Attempt{byDelta, byEDS}
-	case t.fixed == nil && t.EDSResponses == 0:
-		return "the clusters came but no assignment: the server may not have its endpoints yet", []Attempt{longer}
+	case t.fixed != nil && t.EDSResponses == 0:
+		return t.noNamedAssignment(o, preset, name, adsMode)
+	case t.EDSResponses == 0 && ads && adsMode:
+		return "the server sent clusters but no assignments: it may have just started, or it is a snapshot cache in ADS mode " +
+			"with an assignment that no cluster uses", []Attempt{byDelta, byEDS}
+	case t.EDSResponses == 0:
+		return "the server sent clusters but no assignments: it may not have the endpoints yet", []Attempt{longer}
 	case t.EmptyEDS:
 		return fmt.Sprintf("the server does not have %q for this node", name), []Attempt{withoutNames}
 	}
-	return fmt.Sprintf("the server has other assignments for this node, but not %q (the name is the service_name of the cluster, which may differ from its name)", name),
+	return fmt.Sprintf("the server has other assignments for this node, but not %q (use the cluster's service_name, which may differ from its name)", name),
 		[]Attempt{withoutNames}
+}
+
+// noNamedAssignment lists the causes that remain possible when a request for names gets no response at all.
+func (t *Tracker) noNamedAssignment(o Options, preset, name string, adsMode bool) (string, []Attempt) {
+	cause, try := fmt.Sprintf("the server has no assignment named %q", name), []Attempt{withoutNames}
+	if adsMode {
+		cause += "; or it is a snapshot cache in ADS mode, which responds only when all its assignments are requested"
+		try = append(try, byDelta)
+	}
+	if t.Responses > 0 { // the clusters arrived, so the server knows the node
+		return cause, try
+	}
+	node, more := unknownNode(o.Node, preset)
+	return cause + "; or " + node, append(try, more...)
 }
 
 // withoutDump is the text of a refusal without the cluster that Envoy prints before it, line by line.
@@ -293,13 +318,15 @@ func ExplainClose(err *StreamError, o Options) (cause string, hints []string) {
 		return "nothing listens there", nil
 	case has("no such host", "produced zero addresses"):
 		return "the host name is not known", nil
+	case has("already an active stream from this node"):
+		return "Kuma allows one stream per node id, and this id is in use", []string{"read the running proxy with --admin instead"}
 	case err.Code == codes.Unimplemented:
 		return "the server does not have this service", otherService(err.Method, o)
 	case err.Code == codes.Unauthenticated:
 		return "the server wants credentials", []string{"give them with --bearer-token-file, -H 'name: value', or --cert and --key"}
 	case err.Code == codes.PermissionDenied:
 		return "the server refuses these credentials for this node", []string{"check that node id and credentials belong together"}
-	case err.Code == codes.ResourceExhausted && has("larger than max"):
+	case err.Code == codes.ResourceExhausted && has("larger than"):
 		return "the response is larger than the limit", []string{"raise it with --max-msg-size"}
 	case err.Code == codes.InvalidArgument && has("service node", "node information"):
 		c, _ := istiodCause(o.Node.GetId())
@@ -314,7 +341,7 @@ func ExplainClose(err *StreamError, o Options) (cause string, hints []string) {
 
 // wantsCertificate is the cause when a server wants a client certificate, or another one than it was given.
 func wantsCertificate(cause string, o Options) (string, []string) {
-	if o.Dial.Cert != "" {
+	if o.Dial.hasCertificate() {
 		return "the server does not accept the client certificate: it may be of another authority than the server trusts", nil
 	}
 	return cause, []string{"give it with --cert and --key"}

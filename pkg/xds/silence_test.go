@@ -8,13 +8,12 @@ import (
 	"time"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	"github.com/envoyproxy/go-control-plane/pkg/cache/types"
 	"github.com/envoyproxy/go-control-plane/pkg/cache/v3"
 	"github.com/envoyproxy/go-control-plane/pkg/resource/v3"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
-
-	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 )
 
 // TestSilence provokes the known kinds of silence with real servers, and reads the explanation.
@@ -46,11 +45,11 @@ func TestSilence(t *testing.T) {
 	}{
 		{
 			name: "a subset of a cache in ADS mode", cache: func(t *testing.T) cache.Cache { return snapshotCache(t, true) }, service: ServiceADS,
-			names: []string{"a"}, cause: "answers only when every assignment that it has is asked for", try: "without names",
+			names: []string{"a"}, cause: "responds only when all its assignments are requested", try: "without names",
 		},
 		{
 			name: "an unknown node", cache: func(t *testing.T) cache.Cache { return snapshotCache(t, false) }, service: ServiceEDS, names: []string{"a"},
-			node: "nobody", cause: `waits in silence for a node that it does not know`, try: "--node-id",
+			node: "nobody", cause: `the server has nothing for node id "nobody"`, try: "--node-id",
 		},
 		{
 			name: "an unknown node, clusters", cache: func(t *testing.T) cache.Cache { return snapshotCache(t, false) }, service: ServiceADS,
@@ -65,7 +64,7 @@ func TestSilence(t *testing.T) {
 			cause: `the server has other assignments for this node, but not "nope"`, try: "without names",
 		},
 		{
-			name: "clusters without assignments", cache: onlyClusters, service: ServiceADS, cause: "the clusters came but no assignment", try: "--transport delta",
+			name: "clusters without assignments", cache: onlyClusters, service: ServiceADS, cause: "sent clusters but no assignments", try: "--transport delta",
 		},
 		{
 			name: "a node id that istiod cannot parse", cache: func(t *testing.T) cache.Cache { return snapshotCache(t, false) }, service: ServiceADS, names: []string{"a"},

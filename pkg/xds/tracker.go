@@ -165,7 +165,7 @@ func (t *Tracker) Names() []string {
 	return slices.Sorted(maps.Keys(set))
 }
 
-// Clusters are the clusters of CDS by name, sorted; empty unless the names come from it.
+// Clusters are the clusters of CDS by name, sorted. When names are given they need Options.ClusterWait.
 func (t *Tracker) Clusters() []Cluster {
 	out := make([]Cluster, 0, len(t.clusters))
 	for _, name := range slices.Sorted(maps.Keys(t.clusters)) {

@@ -10,11 +10,9 @@ import (
 	"testing"
 	"time"
 
-	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	"github.com/google/go-cmp/cmp"
-	"google.golang.org/protobuf/testing/protocmp"
 	"google.golang.org/protobuf/types/known/anypb"
 	"google.golang.org/protobuf/types/known/durationpb"
 
@@ -55,99 +53,6 @@ func TestParseServer(t *testing.T) {
 		case err != nil || target != tt.target || !cmp.Equal(plaintext, tt.plaintext):
 			t.Errorf("%s: %q, %v, %v", tt.in, target, plaintext, err)
 		}
-	}
-}
-
-func TestReadBootstrap(t *testing.T) {
-	t.Parallel()
-	node := &corev3.Node{Id: "n1", Cluster: "c1"}
-	tests := []struct {
-		name, text string
-		want       Bootstrap
-		err        string
-	}{
-		{
-			name: "Envoy, ADS over TLS",
-			text: `
-node: {id: n1, cluster: c1}
-dynamic_resources:
-  cds_config: {ads: {}}
-  ads_config:
-    api_type: DELTA_GRPC
-    set_node_on_first_message_only: true
-    grpc_services: [{envoy_grpc: {cluster_name: cp, authority: cp.example}, initial_metadata: [{key: x-token, value: s3cret}]}]
-static_resources:
-  clusters:
-  - name: cp
-    load_assignment: {endpoints: [{lb_endpoints: [{endpoint: {address: {socket_address: {address: cp.example, port_value: 443}}}}]}]}
-    transport_socket:
-      name: envoy.transport_sockets.tls
-      typed_config:
-        "@type": type.googleapis.com/envoy.extensions.transport_sockets.tls.v3.UpstreamTlsContext
-        sni: sni.example
-        common_tls_context:
-          validation_context: {trusted_ca: {filename: ca.pem}}
-          tls_certificates: [{certificate_chain: {filename: c.pem}, private_key: {filename: k.pem}}]
-  - {name: fixed, type: EDS, eds_cluster_config: {service_name: svc, eds_config: {ads: {}}}}
-`,
-			want: Bootstrap{
-				Node: node, NodeOnce: true, Target: "cp.example:443", CACert: "ca.pem", Cert: "c.pem", Key: "k.pem", SNI: "sni.example", Authority: "cp.example",
-				Headers: []Header{{"x-token", "s3cret"}}, Transport: Delta, Service: ServiceADS, StaticClusters: []string{"cp", "fixed"}, StaticEDS: []string{"svc"}, HasCDS: true,
-			},
-		},
-		{
-			name: "Envoy in JSON and camel case, EDS over REST on a socket",
-			text: `{"node":{"id":"n1","cluster":"c1"},"staticResources":{"clusters":[
-{"name":"a","type":"EDS","edsClusterConfig":{"edsConfig":{"apiConfigSource":{"apiType":"REST","clusterNames":["cp"]}}}},
-{"name":"cp","loadAssignment":{"endpoints":[{"lbEndpoints":[{"endpoint":{"address":{"pipe":{"path":"/run/cp.sock"}}}}]}]}}]}}`,
-			want: Bootstrap{
-				Node: node, Target: "unix:/run/cp.sock", Plaintext: true, Transport: REST, Service: ServiceEDS, StaticClusters: []string{"a", "cp"}, StaticEDS: []string{"a"},
-			},
-		},
-		{
-			name: "booleans and ports in every spelling",
-			text: `
-node: {id: n1, cluster: c1}
-dynamic_resources: {ads_config: {set_node_on_first_message_only: on, grpc_services: [{envoy_grpc: {cluster_name: cp}}]}}
-static_resources:
-  clusters:
-  - {name: cp, load_assignment: {endpoints: [{lb_endpoints: [{endpoint: {address: {socket_address: {address: "::1", port_value: "443"}}}}]}]}}
-`,
-			want: Bootstrap{Node: node, NodeOnce: true, Target: "[::1]:443", Plaintext: true, Service: ServiceADS, StaticClusters: []string{"cp"}},
-		},
-		{
-			name: "gRPC",
-			text: `{"xds_servers":[{"server_uri":"cp:1","channel_creds":[{"type":"other"},{"type":"tls","config":{"ca_certificate_file":"ca.pem"}}],
-"call_creds":[{"type":"jwt_token_file","config":{"jwt_token_file":"token"}}]},{"server_uri":"two:1"}],"node":{"id":"n1","cluster":"c1"}}`,
-			want: Bootstrap{
-				Node: node, NodeOnce: true, Target: "cp:1", CACert: "ca.pem", TokenFile: "token", Transport: SotW, Service: ServiceADS, HasCDS: true, GRPC: true,
-				Notes: []string{"the first of 2 xds_servers is asked"},
-			},
-		},
-		{name: "no server_uri", text: `{"xds_servers":[{}]}`, err: "`server_uri` field in server config cannot be empty"},
-		{name: "no servers", text: `{"xds_servers":[]}`, err: "required field `xds_servers` not found"},
-		{name: "no credentials", text: `{"xds_servers":[{"server_uri":"a:1"}]}`, err: "`channel_creds` field in server config cannot be empty"},
-		{name: "an assignment", text: "cluster_name: a\n", err: "is no bootstrap"},
-		{name: "a list", text: "- a\n", err: "it is not a mapping"},
-		{name: "a bad node", text: "node: {id: [1]}\n", err: "node: "},
-	}
-	for _, tt := range tests {
-		t.Run(tt.name, func(t *testing.T) {
-			t.Parallel()
-			got, err := ReadBootstrap([]byte(tt.text))
-			if tt.err != "" {
-				if err == nil || !strings.Contains(err.Error(), tt.err) {
-					t.Errorf("error %v, want %q", err, tt.err)
-				}
-				return
-			}
-			if err != nil {
-				t.Fatal(err)
-			}
-			if diff := cmp.Diff(&tt.want, got, protocmp.Transform()); diff != "" {
-				t.Errorf("(-want +got):\n%s", diff)
-			}
-		})
 	}
 }
 

@@ -1,0 +1,37 @@
+package eds
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/document"
+)
+
+// Unmarshal decodes a YAML or JSON document into any Envoy message by the rules that Load applies to files: enum names
+// in any case, a single value in place of a list, unknown fields ignored.
+//
+// Values that cannot be decoded are left out of m and returned as problems. The error is for text that cannot be parsed.
+func (l *Loader) Unmarshal(src []byte, m proto.Message) ([]diag.Problem, error) {
+	doc, err := l.firstDocument(src)
+	if err != nil {
+		return nil, err
+	}
+	d := (&reader{Loader: l}).newDecoder(wire{root: string(proto.MessageName(m))})
+	d.message(doc.Root, m)
+	return slices.DeleteFunc(d.problems, func(p diag.Problem) bool { return !isHard(p.Rule) }), nil
+}
+
+func (l *Loader) firstDocument(src []byte) (*document.Document, error) {
+	if l.opts.Format == JSON {
+		return document.ParseJSON(src, l.opts.Limits)
+	}
+	docs, err := document.Parse(src, l.opts.Limits)
+	if len(docs) == 0 {
+		return nil, cmp.Or(err, errors.New("the document is empty"))
+	}
+	return docs[0], nil
+}

@@ -1,0 +1,146 @@
+package xds
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"os"
+
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	tlsv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/transport_sockets/tls/v3"
+	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/pkg/eds"
+)
+
+// tlsConfig builds the client's TLS configuration. Files are read again for every connection, since they may be rotated.
+func (d *Dial) tlsConfig(ctx context.Context) (*tls.Config, error) {
+	cfg := &tls.Config{MinVersion: tls.VersionTLS12, ServerName: d.ServerName, InsecureSkipVerify: d.Insecure} //nolint:gosec // requested with --insecure
+	if err := d.loadTrust(ctx, cfg); err != nil {
+		return nil, err
+	}
+	if err := d.loadCertificate(ctx, cfg); err != nil {
+		return nil, err
+	}
+	return cfg, nil
+}
+
+func (d *Dial) loadTrust(ctx context.Context, cfg *tls.Config) error {
+	validation, ref := validationOf(d.TLS)
+	if d.CACert == "" && !d.Insecure {
+		secret, err := d.readSecret(ctx, ref)
+		if err != nil {
+			return err
+		}
+		proto.Merge(validation, secret.GetValidationContext())
+	}
+	for _, san := range validation.GetMatchTypedSubjectAltNames() {
+		if san.GetSanType() == tlsv3.SubjectAltNameMatcher_DNS {
+			cfg.ServerName = cmp.Or(cfg.ServerName, san.GetMatcher().GetExact())
+		}
+	}
+	if d.CACert == "" && validation.GetTrustedCa() == nil {
+		return nil
+	}
+	ca, err := d.readData(ctx, "the CA certificate", d.CACert, validation.GetTrustedCa())
+	if err != nil {
+		return err
+	}
+	cfg.RootCAs = x509.NewCertPool()
+	if !cfg.RootCAs.AppendCertsFromPEM(ca) {
+		return fmt.Errorf("read the CA certificate: %q contains no PEM certificate", cmp.Or(d.CACert, validation.GetTrustedCa().GetFilename(), "trusted_ca"))
+	}
+	return nil
+}
+
+func (d *Dial) loadCertificate(ctx context.Context, cfg *tls.Config) error {
+	pair := firstOf(d.TLS.GetTlsCertificates())
+	if pair == nil && d.Cert == "" {
+		secret, err := d.readSecret(ctx, firstOf(d.TLS.GetTlsCertificateSdsSecretConfigs()))
+		if err != nil {
+			return err
+		}
+		pair = secret.GetTlsCertificate()
+	}
+	switch hasCert, hasKey := d.Cert != "" || pair.GetCertificateChain() != nil, d.Key != "" || pair.GetPrivateKey() != nil; {
+	case hasCert != hasKey:
+		return errors.New("a client certificate needs both a certificate and a key")
+	case !hasCert:
+		return nil
+	}
+	cert, err := d.readData(ctx, "the client certificate", d.Cert, pair.GetCertificateChain())
+	if err != nil {
+		return err
+	}
+	key, err := d.readData(ctx, "the key of the client certificate", d.Key, pair.GetPrivateKey())
+	if err != nil {
+		return err
+	}
+	parsed, err := tls.X509KeyPair(cert, key)
+	if err != nil {
+		return fmt.Errorf("read the client certificate: %w", err)
+	}
+	cfg.Certificates = []tls.Certificate{parsed}
+	return nil
+}
+
+// hasCertificate reports whether a client certificate is configured.
+func (d *Dial) hasCertificate() bool {
+	return d.Cert != "" || firstOf(d.TLS.GetTlsCertificates()).GetCertificateChain() != nil ||
+		sdsPath(firstOf(d.TLS.GetTlsCertificateSdsSecretConfigs())) != ""
+}
+
+// readData returns the content of file, or of source if file is empty.
+func (d *Dial) readData(ctx context.Context, what, file string, source *corev3.DataSource) ([]byte, error) {
+	switch file = cmp.Or(file, source.GetFilename()); {
+	case file != "":
+		return d.read(ctx, what, file)
+	case source.GetEnvironmentVariable() != "":
+		value, ok := os.LookupEnv(source.GetEnvironmentVariable())
+		if !ok {
+			return nil, fmt.Errorf("read %s: the environment variable %q is not set", what, source.GetEnvironmentVariable())
+		}
+		return []byte(value), nil
+	case source.GetInlineString() != "":
+		return []byte(source.GetInlineString()), nil
+	}
+	return source.GetInlineBytes(), nil
+}
+
+// readSecret reads a secret from its SDS file. It returns nil if ref does not name a file.
+func (d *Dial) readSecret(ctx context.Context, ref *tlsv3.SdsSecretConfig) (*tlsv3.Secret, error) {
+	path := sdsPath(ref)
+	if path == "" {
+		return nil, nil
+	}
+	data, err := d.read(ctx, "the SDS file", path)
+	if err != nil {
+		return nil, err
+	}
+	response := &discoveryv3.DiscoveryResponse{}
+	if _, err := eds.NewLoader(eds.Options{}).Unmarshal(data, response); err != nil {
+		return nil, fmt.Errorf("read the SDS file: %s: invalid YAML or JSON", path) // err may quote a key
+	}
+	for _, resource := range response.GetResources() {
+		secret := &tlsv3.Secret{}
+		if resource.UnmarshalTo(secret) == nil && secret.GetName() == ref.GetName() {
+			return secret, nil
+		}
+	}
+	return nil, fmt.Errorf("read the SDS file: %s: no secret named %q", path, ref.GetName())
+}
+
+func sdsPath(ref *tlsv3.SdsSecretConfig) string {
+	return cmp.Or(ref.GetSdsConfig().GetPathConfigSource().GetPath(), ref.GetSdsConfig().GetPath()) //nolint:staticcheck // Envoy still accepts path
+}
+
+// validationOf returns a copy of the inline validation context, never nil, and the secret that adds to it, if any.
+func validationOf(c *tlsv3.CommonTlsContext) (*tlsv3.CertificateValidationContext, *tlsv3.SdsSecretConfig) {
+	combined := c.GetCombinedValidationContext()
+	inline := cmp.Or(c.GetValidationContext(), combined.GetDefaultValidationContext(), &tlsv3.CertificateValidationContext{})
+	return proto.CloneOf(inline), cmp.Or(c.GetValidationContextSdsSecretConfig(), combined.GetValidationContextSdsSecretConfig())
+}
