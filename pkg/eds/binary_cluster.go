@@ -44,11 +44,16 @@ func (r *reader) wireCluster(b []byte, p placement) (c *Cluster, assignment []by
 
 // staged makes unknown fields in a bootstrap, all of which Envoy looks for before anything else, come first.
 func staged(problems []diag.Problem, p placement) []diag.Problem {
-	if p.bootstrap != nil {
-		for i := range problems {
-			if refusesBootstrap(problems[i]) {
-				problems[i].Envoy.Stage = "00d-unknown"
-			}
+	if p.bootstrap == nil {
+		return problems
+	}
+	return unknownFirst(problems)
+}
+
+func unknownFirst(problems []diag.Problem) []diag.Problem {
+	for i := range problems {
+		if refusesBootstrap(problems[i]) {
+			problems[i].Envoy.Stage = "00d-unknown"
 		}
 	}
 	return problems

@@ -1,7 +1,6 @@
 package eds
 
 import (
-	"slices"
 	"strings"
 	"unicode"
 
@@ -123,45 +122,28 @@ func looksLikeAssignment(src []byte) bool {
 // looksLikeBootstrap tells whether bytes are those of a bootstrap, as far as they go: something of it stands in
 // static_resources or dynamic_resources, its first cluster has a name, and no field is of another kind than its own.
 func looksLikeBootstrap(src []byte) bool {
-	src, _ = salvage(src, outlineType(bootstrapOutline()), 0)
-	root := unlinkedMessage{wire: src}
-	o, fits := bootstrapOutline(), true
-	eachField(src, func(number protowire.Number, kind protowire.Type, _ []byte) bool {
-		if slices.ContainsFunc(o.fields, func(f outlineField) bool { return f.number == number }) {
-			_, fits = o.numbered(number, kind)
-		}
-		return fits
-	})
-	if !fits {
+	m, _ := salvageBootstrap(src)
+	switch static := m.GetStaticResources(); {
+	case hasWrongWireType(m):
 		return false
+	case len(static.GetClusters()) > 0:
+		c := static.GetClusters()[0]
+		return !hasWrongWireType(c) && (isPrintable(c.GetName()) || c.GetName() == "" && c.GetLoadAssignment() != nil)
+	case len(static.GetListeners()) > 0:
+		return isPrintable(static.GetListeners()[0].GetName())
+	default:
+		return static == nil && proto.Size(m.GetDynamicResources()) > 0 && (m.GetNode() != nil || m.GetAdmin() != nil)
 	}
-	static, isStatic := root.message(wireField("static_resources"))
-	if clusters := static.list(unlinkedField{number: 2}); len(clusters) > 0 {
-		return isCluster(clusters[0].wire)
-	}
-	if listeners := static.list(unlinkedField{number: 1}); len(listeners) > 0 {
-		return isPrintable(listeners[0].text(unlinkedField{number: 1}))
-	}
-	_, hasNode := root.message(wireField("node"))
-	_, hasAdmin := root.message(wireField("admin"))
-	dynamic, isDynamic := root.message(wireField("dynamic_resources"))
-	return isDynamic && !isStatic && len(dynamic.wire) > 0 && (hasNode || hasAdmin)
 }
 
-// isCluster tells whether bytes are a Cluster with a name or at least an assignment, in which the fields that it knows are
-// of their kinds.
-func isCluster(b []byte) bool {
-	c := newCluster()
-	if proto.Unmarshal(b, c) != nil || !isPrintable(c.GetName()) && (c.GetName() != "" || c.GetLoadAssignment() == nil) {
-		return false
-	}
-	fds := c.ProtoReflect().Descriptor().Fields()
-	return eachField(c.ProtoReflect().GetUnknown(), func(number protowire.Number, _ protowire.Type, _ []byte) bool {
-		if fds.ByNumber(number) != nil {
-			b = nil
-		}
-		return true
-	}) && b != nil
+// hasWrongWireType reports whether a field of m was kept as unknown although m has a field of that number.
+func hasWrongWireType(m proto.Message) bool {
+	fields, wrong := m.ProtoReflect().Descriptor().Fields(), false
+	eachField(m.ProtoReflect().GetUnknown(), func(number protowire.Number, _ protowire.Type, _ []byte) bool {
+		wrong = fields.ByNumber(number) != nil
+		return !wrong
+	})
+	return wrong
 }
 
 func isPrintable(name string) bool {

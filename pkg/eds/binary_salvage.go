@@ -6,47 +6,11 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/reflect/protoreflect"
-
-	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
 )
-
-// messageType is what is known of a message: its outline, its descriptor, or nothing.
-type messageType struct {
-	outline    *outline
-	descriptor protoreflect.MessageDescriptor
-}
-
-func outlineType(o *outline) messageType { return messageType{outline: o} }
-
-// field is what a field holds: a message, a string or something else.
-func (t messageType) field(number protowire.Number) (inner messageType, isMessage, isString bool) {
-	if t.outline != nil {
-		f, ok := t.outline.numbered(number, protowire.BytesType)
-		if !ok {
-			return messageType{}, false, false
-		}
-		mt, err := envoyapi.Types.FindMessageByName(protoreflect.FullName(t.outline.linked[f.name]))
-		if err == nil {
-			return messageType{descriptor: mt.Descriptor()}, true, false
-		}
-		innerOutline := t.outline.inner[f.name]
-		return outlineType(innerOutline), innerOutline != nil, f.is&isText != 0
-	}
-	fd := t.descriptor.Fields().ByNumber(number)
-	switch {
-	case fd == nil:
-	case fd.Message() != nil:
-		return messageType{descriptor: fd.Message()}, true, false
-	}
-	return messageType{}, false, fd != nil && fd.Kind() == protoreflect.StringKind
-}
-
-// isEntry tells whether the message is an entry of a map.
-func (t messageType) isEntry() bool { return t.descriptor != nil && t.descriptor.IsMapEntry() }
 
 // salvage are the bytes of a message that protobuf has read when it meets damage, and whether there is none. A message
 // that was begun counts, with its fields up to there, and so does a string.
-func salvage(b []byte, t messageType, depth int) (out []byte, whole bool) {
+func salvage(b []byte, md protoreflect.MessageDescriptor, depth int) (out []byte, whole bool) {
 	if depth > wireDepthLimit {
 		return nil, false
 	}
@@ -65,7 +29,7 @@ func salvage(b []byte, t messageType, depth int) (out []byte, whole bool) {
 			if size < 0 {
 				return b[:sound:sound], false
 			}
-		} else if value, ok := salvageValue(rest[n:], size, t, number, depth); !ok {
+		} else if value, ok := salvageValue(rest[n:], size, md, number, depth); !ok {
 			out = b[:sound:sound]
 			if value != nil {
 				out = protowire.AppendBytes(protowire.AppendTag(out, number, kind), value)
@@ -80,11 +44,12 @@ func salvage(b []byte, t messageType, depth int) (out []byte, whole bool) {
 
 // salvageValue is what is left of the value of a length-delimited field, nil where nothing is: a message is there as soon
 // as its tag is, an entry of a map only when it is whole.
-func salvageValue(b []byte, size int, t messageType, number protowire.Number, depth int) (value []byte, whole bool) {
-	inner, isMessage, isString := t.field(number)
+func salvageValue(b []byte, size int, md protoreflect.MessageDescriptor, number protowire.Number, depth int) (value []byte, whole bool) {
+	fd := md.Fields().ByNumber(number)
+	isMessage, isString := fd != nil && fd.Message() != nil, fd != nil && fd.Kind() == protoreflect.StringKind
 	_, n := protowire.ConsumeVarint(b)
 	switch {
-	case n < 0 && isMessage && !inner.isEntry():
+	case n < 0 && isMessage && !fd.IsMap():
 		return []byte{}, false
 	case n < 0:
 		return nil, false
@@ -97,9 +62,9 @@ func salvageValue(b []byte, size int, t messageType, number protowire.Number, de
 	switch {
 	case isMessage:
 		var sound bool
-		value, sound = salvage(value, inner, depth+1)
+		value, sound = salvage(value, fd.Message(), depth+1)
 		whole = whole && sound
-		if !whole && inner.isEntry() {
+		if !whole && fd.IsMap() {
 			return nil, false
 		}
 	case isString && !utf8.Valid(value):

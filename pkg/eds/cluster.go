@@ -4,11 +4,8 @@ import (
 	"bytes"
 	"fmt"
 	"slices"
-	"strings"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
-	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
-	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
@@ -74,51 +71,6 @@ func edsName(c *clusterv3.Cluster) string {
 		return name
 	}
 	return c.GetName()
-}
-
-// bootstrap reads the static clusters of a bootstrap with what edsctl models around them.
-func (r *reader) bootstrap(root document.Node) {
-	d := r.newDecoder(wire{root: bootstrapMessage})
-	d.outlined(root, bootstrapOutline())
-	r.addPart(d, nil)
-	r.staticClusters(r.surroundings(root), root)
-}
-
-// surroundings reads what a bootstrap says of all clusters.
-func (r *reader) surroundings(root document.Node) *Bootstrap {
-	b := &Bootstrap{File: r.name, Node: root}
-	node := &corev3.Node{}
-	r.decodePart(copies(root, "node"), node, wire{root: bootstrapMessage, at: "node", message: "envoy.config.core.v3.Node", depth: 1}, diag.Path{}.Field("node"))
-	b.NodeID, b.NodeCluster, b.NodeLocality = node.GetId(), node.GetCluster(), node.GetLocality()
-	if v := look(reach(root, "cluster_manager", "local_cluster_name")); v.kind == jsonString {
-		b.LocalClusterName = v.text
-	}
-	b.HasADS, b.HasCDS = reach(root, "dynamic_resources", "ads_config").IsValid(), reach(root, "dynamic_resources", "cds_config").IsValid()
-	switch strings.ToUpper(look(reach(root, "dynamic_resources", "ads_config", "api_type")).text) {
-	case "DELTA_GRPC", "AGGREGATED_DELTA_GRPC":
-		b.ADSIsDelta = true
-	}
-	for _, ext := range items(child(root, "bootstrap_extensions")) {
-		b.HasInternalListener = b.HasInternalListener || textOf(ext, "name") == "envoy.bootstrap.internal_listener" ||
-			strings.HasSuffix(textOf(child(ext, "typed_config"), "@type"), ".InternalListener")
-	}
-	r.runtime(b, reach(root, "layered_runtime", "layers"))
-	b.entries = b.Runtime()
-	return b
-}
-
-// runtime reads the static layers of the runtime.
-func (r *reader) runtime(b *Bootstrap, layers document.Node) {
-	for i, layer := range items(layers) {
-		static := child(layer, "static_layer")
-		if !static.IsValid() {
-			continue
-		}
-		s := &structpb.Struct{}
-		at := fmt.Sprintf("layered_runtime.layers[%d].static_layer", i)
-		r.decodePart([]document.Node{static}, s, wire{root: bootstrapMessage, at: at, message: "google.protobuf.Struct", depth: 4}, diag.Path{}.Field("layered_runtime.layers").Index(i).Field("static_layer"))
-		b.StaticLayers = append(b.StaticLayers, s)
-	}
 }
 
 // staticClusters reads static_resources.clusters. All of them are decoded before the first resource is made, since

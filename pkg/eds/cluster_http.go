@@ -1,10 +1,13 @@
 package eds
 
+import (
+	httpv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/upstreams/http/v3"
+)
+
 // HTTPOptionsName is the key of typed_extension_protocol_options under which a cluster's HTTP settings are.
 const HTTPOptionsName = "envoy.extensions.upstreams.http.v3.HttpProtocolOptions"
 
-// HTTPOptions is what edsctl reads of the HttpProtocolOptions of a cluster (upstreams/http/v3/http_protocol_options.proto),
-// whose package is not linked.
+// HTTPOptions is what edsctl reads of the HttpProtocolOptions of a cluster (upstreams/http/v3/http_protocol_options.proto).
 type HTTPOptions struct {
 	Upstream    bool // upstream_protocol_options, a required oneof, has a member
 	Explicit    bool // it is explicit_http_config
@@ -21,34 +24,16 @@ func (c *Cluster) HTTPOptions() (HTTPOptions, bool) {
 	if !ok {
 		return HTTPOptions{}, false
 	}
-	root := messageOf(config, child(child(c.Node, "typed_extension_protocol_options"), HTTPOptionsName), nil)
-	set := func(path ...unlinkedField) bool {
-		m, ok := root, true
-		for _, f := range path {
-			if m, ok = m.message(f); !ok {
-				return false
-			}
-		}
-		return true
-	}
-	o := HTTPOptions{
-		Explicit: set(explicitConfig), Auto: set(autoConfig), HTTP3: set(explicitConfig, http3Options),
-		HTTP2:       set(explicitConfig, http2Options) || set(downstreamConfig, http2Options) || set(autoConfig),
-		MaxRequests: set(commonOptions, maxRequests),
-	}
-	o.Protocol = set(explicitConfig, http1Options) || set(explicitConfig, http2Options) || o.HTTP3
-	o.Upstream = o.Explicit || o.Auto || set(downstreamConfig)
-	return o, true
+	var m httpv3.HttpProtocolOptions
+	_ = config.UnmarshalTo(&m) // another type or damaged bytes count as empty options, which Envoy rejects too
+	explicit := m.GetExplicitHttpConfig()
+	return HTTPOptions{
+		Upstream:    m.GetUpstreamProtocolOptions() != nil,
+		Explicit:    explicit != nil,
+		Protocol:    explicit.GetProtocolConfig() != nil,
+		HTTP2:       explicit.GetHttp2ProtocolOptions() != nil || m.GetUseDownstreamProtocolConfig().GetHttp2ProtocolOptions() != nil || m.GetAutoConfig() != nil,
+		HTTP3:       explicit.GetHttp3ProtocolOptions() != nil,
+		Auto:        m.GetAutoConfig() != nil,
+		MaxRequests: m.GetCommonHttpProtocolOptions().GetMaxRequestsPerConnection() != nil,
+	}, true
 }
-
-// Fields of HttpProtocolOptions and of the messages in it.
-var (
-	commonOptions    = unlinkedField{"common_http_protocol_options", 1}
-	explicitConfig   = unlinkedField{"explicit_http_config", 3}
-	downstreamConfig = unlinkedField{"use_downstream_protocol_config", 4}
-	autoConfig       = unlinkedField{"auto_config", 5}
-	http1Options     = unlinkedField{"http_protocol_options", 1}
-	http2Options     = unlinkedField{"http2_protocol_options", 2}
-	http3Options     = unlinkedField{"http3_protocol_options", 3}
-	maxRequests      = unlinkedField{"max_requests_per_connection", 6}
-)

@@ -30,8 +30,7 @@ type frame struct {
 	key   document.Node // the key as written; invalid for the steps that Envoy names itself
 	name  string        // of such a step: "<any>", "<struct>", "<list>"
 	typ   string        // type of such a step, as Envoy prints it
-	field string        // name of a field of an outline
-	info  *fieldInfo    // nil for both
+	info  *fieldInfo    // nil for such a step
 	index int           // element of a list, or entry of a map; -1 when neither
 	lists int           // lists inside the list before this element: Envoy counts them as well
 	entry document.Node // key of a map's entry
@@ -68,10 +67,13 @@ type decoder struct {
 	bothSpellings bool
 	// cause is the error behind which nothing of the document was read, in protobuf's words; see brokenText.
 	cause string
+	// assignmentsOnly drops the problems inside extensions that have nothing to do with load balancing.
+	assignmentsOnly bool
 	// typed: the object of the root message may hold an @type.
 	typed bool
-	// skip leaves a field of the root message to the caller.
-	skip protoreflect.Name
+	// skip leaves a field to the caller. It belongs to a message skipDepth levels below the root.
+	skip      protoreflect.Name
+	skipDepth int
 	// skipped are the values of that field: of both spellings, and in JSON of all copies.
 	skipped []document.Node
 	// numbers reads YAML's numbers in a Struct as numbers; numberAsText: Envoy took one of them for a string.
@@ -210,7 +212,7 @@ func (d *decoder) fields(v value, m *messageInfo, mode fieldsMode) {
 			if !(d.typed && len(d.frames) == 0 && e.text() == "@type") {
 				d.unknownField(e, m.md)
 			}
-		case d.skip != "" && len(d.frames) == 0 && e.info.fd.Name() == d.skip:
+		case d.skip != "" && len(d.frames) == d.skipDepth && e.info.fd.Name() == d.skip:
 			if look(e.value).kind != jsonNull { // null sets nothing
 				d.skipped = append(d.skipped, e.value)
 			}
@@ -293,14 +295,10 @@ func (d *decoder) singular(v value, info *fieldInfo) {
 func (d *decoder) path() diag.Path {
 	p := make(diag.Path, 0, 2*len(d.frames))
 	for _, f := range d.frames {
-		name := f.field
-		if f.info != nil {
-			name = string(f.info.fd.Name())
-		}
-		if name == "" {
+		if f.info == nil {
 			continue
 		}
-		p = append(p, diag.Step{Name: name})
+		p = append(p, diag.Step{Name: string(f.info.fd.Name())})
 		switch {
 		case f.entry.IsValid():
 			text, _ := keyText(f.entry)
@@ -310,4 +308,11 @@ func (d *decoder) path() diag.Path {
 		}
 	}
 	return slices.Clip(p)
+}
+
+// within reads a value at one more step of the path.
+func (d *decoder) within(f frame, read func()) {
+	d.frames = append(d.frames, f)
+	read()
+	d.frames = d.frames[:len(d.frames)-1]
 }

@@ -108,3 +108,23 @@ func (d *decoder) replaced(b []byte, m *messageInfo) []byte {
 	})
 	return out
 }
+
+// eachField calls f for every field on the wire, with what follows its tag, until f returns false. It is false when the bytes
+// are damaged.
+func eachField(b []byte, f func(number protowire.Number, kind protowire.Type, value []byte) bool) bool {
+	for len(b) > 0 {
+		number, kind, n := protowire.ConsumeTag(b)
+		if n < 0 {
+			return false
+		}
+		size := protowire.ConsumeFieldValue(number, kind, b[n:])
+		if size < 0 {
+			return false
+		}
+		if !f(number, kind, b[n:n+size]) {
+			break
+		}
+		b = b[n+size:]
+	}
+	return true
+}

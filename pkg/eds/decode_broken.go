@@ -1,12 +1,10 @@
 package eds
 
 import (
-	"fmt"
 	"strings"
 	"unicode/utf8"
 
-	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
-	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	bootstrapv3 "github.com/envoyproxy/go-control-plane/envoy/config/bootstrap/v3"
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	"google.golang.org/protobuf/proto"
 
@@ -23,111 +21,22 @@ func (r *reader) brokenText(w wire, e *document.SyntaxError) string {
 		return ""
 	}
 	w.message = w.root
-	b := &brokenReader{reader: r, where: w, cause: e.Envoy}
-	root := e.Read.Root
+	d := r.newDecoder(w)
+	d.cause, d.typed = e.Envoy, true
+	if v := look(e.Read.Root); v.broken && (v.text == "" || v.kind == jsonNull) {
+		return d.causeText()
+	}
+	var m proto.Message = &bootstrapv3.Bootstrap{}
 	if w.root == responseMessage {
-		b.decode(root, w, &discoveryv3.DiscoveryResponse{})
-		return b.text
+		m = &discoveryv3.DiscoveryResponse{}
 	}
-	b.bootstrap(root)
-	return b.text
-}
-
-// brokenReader reads the parts of a broken document that edsctl models, up to the first error.
-type brokenReader struct {
-	*reader
-	where wire
-	cause string
-	text  string
-}
-
-// decode reads a message for the sake of its first error.
-func (b *brokenReader) decode(n document.Node, w wire, m proto.Message) {
-	if b.text != "" {
-		return
-	}
-	if v := look(n); v.broken && (v.text == "" || v.kind == jsonNull) {
-		b.at(w)
-		return
-	}
-	d := b.newDecoder(w)
-	d.cause, d.typed = b.cause, true
-	d.message(n, m)
-	for i, p := range d.problems {
-		if hasHard(d.problems[i:i+1]) && p.Envoy.Message != "" {
-			b.text = p.Envoy.Message
-			return
+	d.message(e.Read.Root, m)
+	for _, p := range d.problems {
+		if isHard(p.Rule) && p.Envoy.Message != "" {
+			return p.Envoy.Message
 		}
 	}
-}
-
-// bootstrap reads the node and the static clusters of a bootstrap.
-func (b *brokenReader) bootstrap(root document.Node) {
-	for k := root.First(); k.IsValid() && k.Next().IsValid(); k = k.Next().Next() {
-		key, _ := keyText(k)
-		w := b.where
-		w.at = key
-		switch {
-		case sameField(key, "node"):
-			w.message, w.depth = "envoy.config.core.v3.Node", 1
-			b.decode(k.Next(), w, &corev3.Node{})
-		case sameField(key, "static_resources"):
-			w.message = "envoy.config.bootstrap.v3.Bootstrap.StaticResources"
-			b.staticResources(k.Next(), w)
-		}
-	}
-}
-
-// staticResources reads the clusters among the static resources.
-func (b *brokenReader) staticResources(n document.Node, w wire) {
-	if v := look(n); v.broken || v.kind != jsonObject && v.kind != jsonNull {
-		b.decode(n, w, newCluster()) // another message, but only its brace is looked at
-		return
-	}
-	for k := n.First(); k.IsValid(); k = k.Next().Next() {
-		key, _ := keyText(k)
-		list := k.Next()
-		switch {
-		case !list.IsValid():
-			b.at(w)
-		case (key == "listeners" || key == "secrets") && endsBroken(list):
-			return // of a type that is not modelled
-		case !sameField(key, "clusters") && endsBroken(list):
-			b.at(w)
-		case sameField(key, "clusters"):
-			b.clusters(list, w, key)
-		}
-	}
-}
-
-func (b *brokenReader) clusters(list document.Node, w wire, key string) {
-	w.message, w.depth = clusterMessage, 3
-	prefix := w.at + "." + key
-	w.at = prefix
-	if v := look(list); v.kind != jsonArray {
-		w.depth--
-		b.decode(list, w, newCluster())
-		return
-	}
-	i := 0
-	for n := list.First(); n.IsValid(); n = n.Next() {
-		if n.Kind() == document.Broken && n.Style() == document.Block {
-			b.at(w)
-			return
-		}
-		w.at = fmt.Sprintf("%s[%d]", prefix, i)
-		b.decode(n, w, &clusterv3.Cluster{})
-		i++
-	}
-}
-
-// at is the error at the place of a message itself.
-func (b *brokenReader) at(w wire) {
-	if b.text == "" {
-		d := b.newDecoder(w)
-		d.cause = b.cause
-		b.text = d.causeText()
-	}
+	return ""
 }
 
 // endsBroken tells whether a node is where the document is broken, or around that.

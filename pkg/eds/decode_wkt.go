@@ -3,6 +3,7 @@ package eds
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 
 	"google.golang.org/protobuf/encoding/protowire"
@@ -226,7 +227,7 @@ func typeURL(n document.Node) (url string, at document.Node, ok bool) {
 	return url, at, ok
 }
 
-// anyMessage writes an Any: its value where the type is one that edsctl models, the type alone otherwise.
+// anyMessage writes an Any: its value where the type is linked, the type alone otherwise.
 func (d *decoder) anyMessage(v value) {
 	if v.kind != jsonObject {
 		d.unexpected(v, "{")
@@ -258,17 +259,27 @@ func (d *decoder) anyMessage(v value) {
 	d.out = protowire.AppendString(d.out, url)
 	mt, err := envoyapi.Types.FindMessageByURL(url)
 	if err != nil || strings.HasPrefix(string(mt.Descriptor().FullName()), "envoy.api.v2.") {
-		d.skipValue(v.node) // a type that edsctl does not model, or of which it said that Envoy has none
+		d.skipValue(v.node) // a contrib type, or an unknown one that is already reported
 		d.step("<any>", "", func() { d.typesTwice(v.node) })
-		if messageName(url) == HTTPOptionsName {
-			o := httpOutline()
-			d.step("<any>", o.message, func() { d.outlined(v.node, o) })
-		}
 		return
 	}
 	md := mt.Descriptor()
+	before, wasHard := len(d.problems), d.hard
 	d.nested(2, func() { d.step("<any>", string(md.FullName()), func() { d.anyValue(v, md) }) })
+	if d.assignmentsOnly && isUnrelatedExtension(string(md.FullName())) {
+		kept := slices.DeleteFunc(d.problems[before:], func(p diag.Problem) bool { return !isUnknownType(p) })
+		d.problems, d.hard = d.problems[:before+len(kept)], wasHard || hasHard(kept)
+	}
 }
+
+// isUnrelatedExtension reports whether a message configures an extension that the checks of assignments do not read.
+func isUnrelatedExtension(name string) bool {
+	extension, ok := strings.CutPrefix(name, "envoy.extensions.")
+	category, _, _ := strings.Cut(extension, ".")
+	return ok && category != "clusters" && category != "load_balancing_policies" && name != HTTPOptionsName
+}
+
+func isUnknownType(p diag.Problem) bool { return p.Rule == "any-type-unknown" || p.Rule == "v2-type" }
 
 // anyValue writes what stands in an Any beside its @type: the fields of the message, or "value" for well-known types.
 func (d *decoder) anyValue(v value, md protoreflect.MessageDescriptor) {

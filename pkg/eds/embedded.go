@@ -25,6 +25,7 @@ func (r *reader) embedded(folder document.Node, key string, n document.Node) {
 		}
 		r.add(res)
 	}
+	r.adoptConfigs(inner, n, folder)
 	r.file.Embedded = append(append(r.file.Embedded, inner.file.Docs...), inner.file.Embedded...)
 }
 

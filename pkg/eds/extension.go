@@ -103,8 +103,8 @@ func (r *reader) asBytes(source Source, content Format) string {
 	number, _, _ := protowire.ConsumeTag(r.src)
 	switch {
 	case source == FromBootstrap:
-		src, _ := salvage(r.src, outlineType(bootstrapOutline()), 0)
-		if found := r.outlineProblems(src, bootstrapOutline(), nil, nil); len(found) > 0 {
+		m, _ := salvageBootstrap(r.src)
+		if found := r.wireProblems(m.ProtoReflect(), nil, nil); len(found) > 0 && refusesBootstrap(found[0]) {
 			return "Protobuf message (" + found[0].Envoy.Message + ") has unknown fields"
 		}
 	case source != FromFile && content == JSON: // the brace begins a group, whose field is kept until the damage is met

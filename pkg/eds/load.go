@@ -35,6 +35,8 @@ type Options struct {
 	Origin       Origin     // "" takes that of the shape
 	EnvoyVersion int        // minor version, default 40
 	Limits       document.Limits
+	// AssignmentsOnly leaves out the problems inside extensions such as TLS, and does not follow LDS and RDS files.
+	AssignmentsOnly bool
 	// ReadFile reads an EDS file that a bootstrap names and returns the name to show for it; nil: none is followed.
 	// With fs.ErrNotExist the name is the path, unless that was mapped to another place.
 	ReadFile func(bootstrap, path string) (name string, src []byte, err error)
@@ -65,6 +67,8 @@ type File struct {
 	Name      string
 	Format    Format
 	Resources []*Resource
+	// Configs are the bootstraps, listeners and route configurations, also of a file that is Skipped.
+	Configs []*Config
 	// Docs are the documents of a text file, for source lines, comments and edits.
 	Docs []*document.Document
 	// Embedded are the documents that stand as text in those of Docs.
@@ -89,6 +93,7 @@ type FollowedFile struct {
 func (l *Loader) Load(name string, src []byte, named bool) *File {
 	in := &reader{Loader: l, file: &File{Name: name}, name: name, src: src, suffix: suffixOf(name), named: named}
 	in.read()
+	in.findConfigs()
 	if l.opts.ReadFile != nil {
 		in.followFiles()
 	}

@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"google.golang.org/protobuf/reflect/protoreflect"
-
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
 )
@@ -74,7 +72,7 @@ func (r *reader) loadAssignmentWire(p placement) wire {
 
 // newDecoder makes a decoder for a message of the file.
 func (r *reader) newDecoder(w wire) *decoder {
-	return &decoder{schema: &r.schema, version: r.opts.EnvoyVersion, where: w}
+	return &decoder{schema: &r.schema, version: r.opts.EnvoyVersion, where: w, assignmentsOnly: r.opts.AssignmentsOnly}
 }
 
 // assignment decodes an assignment of any API version and upgrades it.
@@ -149,22 +147,4 @@ func isHard(rule string) bool {
 		return true
 	}
 	return false
-}
-
-// decodePart decodes a part of a bootstrap, at a path in it, into m and adds its problems to those around the resources.
-func (r *reader) decodePart(copies []document.Node, m protoreflect.ProtoMessage, w wire, at diag.Path) {
-	if len(copies) == 0 {
-		return
-	}
-	d := r.newDecoder(w)
-	d.message(copies[0], m, copies[1:]...)
-	r.addPart(d, at)
-}
-
-// addPart adds what a decoder found in a part of a bootstrap to the problems around the resources.
-func (r *reader) addPart(d *decoder, at diag.Path) {
-	for _, p := range d.problems {
-		p.Path = diag.Path{}.Field("bootstrap").Join(at).Join(p.Path)
-		r.around = append(r.around[:len(r.around):len(r.around)], p)
-	}
 }

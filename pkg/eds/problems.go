@@ -118,6 +118,8 @@ func (d *decoder) unknownField(e entry, md protoreflect.MessageDescriptor) {
 	rule, message, hint := "unknown-field", fmt.Sprintf("%s has no field %q", md.Name(), e.text()), ""
 	replaced := replacedNames[md.FullName()][e.text()]
 	switch {
+	case e.info != nil:
+		message = fmt.Sprintf("%q is unknown to Envoy before 1.%d", e.info.fd.Name(), e.info.since)
 	case e.text() == "<<" && e.key.Document().Format == document.YAML:
 		rule, message = "merge-key", mergeKeyText
 	case e.text() == "disable_overprovisioning" || e.text() == "disableOverprovisioning":
@@ -127,6 +129,9 @@ func (d *decoder) unknownField(e entry, md protoreflect.MessageDescriptor) {
 		}
 	case e.text() == "value" && d.typed && len(d.frames) == 0:
 		hint = "the fields of the message stand beside \"@type\""
+	case e.text() == "config" && md.Fields().ByName("typed_config") != nil:
+		replaced = `use "typed_config"`
+		fallthrough
 	case replaced != "":
 		message, hint = fmt.Sprintf("%s has no field %q any more", md.Name(), e.text()), replaced
 	default:

@@ -1,6 +1,7 @@
 package eds
 
 import (
+	bootstrapv3 "github.com/envoyproxy/go-control-plane/envoy/config/bootstrap/v3"
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
@@ -166,6 +167,9 @@ func (c *Cluster) HasUnknown(name string) bool {
 
 // Bootstrap holds what edsctl models of the bootstrap around a resource.
 type Bootstrap struct {
+	// Message is the decoded bootstrap without its static clusters, which are in Clusters.
+	Message *bootstrapv3.Bootstrap
+
 	File                string // that it stands in, as shown; not always that of the assignment
 	NodeID, NodeCluster string
 	NodeLocality        *corev3.Locality           // nil when absent

@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	bootstrapv3 "github.com/envoyproxy/go-control-plane/envoy/config/bootstrap/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/encoding/protojson"
@@ -199,15 +200,12 @@ func FuzzLoad(f *testing.F) {
 		for _, format := range []Format{Binary, TextProto} {
 			checkLoaded(t, src, NewLoader(Options{Format: format, Shape: ShapeBootstrap}).Load(name, src, true))
 		}
-		if sound, _ := salvage(src, outlineType(bootstrapOutline()), 0); len(sound) > 0 {
-			if again, whole := salvage(sound, outlineType(bootstrapOutline()), 0); !whole || !bytes.Equal(again, sound) {
+		if sound, _ := salvage(src, bootstrapDescriptor(), 0); len(sound) > 0 {
+			if again, whole := salvage(sound, bootstrapDescriptor(), 0); !whole || !bytes.Equal(again, sound) {
 				t.Errorf("what is left of %q is damaged: %q, then %q", src, sound, again)
 			}
-			static, _ := unlinkedMessage{wire: sound}.message(wireField("static_resources"))
-			for _, c := range static.list(unlinkedField{number: 2}) {
-				if err := proto.Unmarshal(c.wire, newCluster()); err != nil {
-					t.Errorf("what is left of a cluster, %q: %v", c.wire, err)
-				}
+			if err := proto.Unmarshal(sound, &bootstrapv3.Bootstrap{}); err != nil {
+				t.Errorf("what is left, %q, does not decode: %v", sound, err)
 			}
 		}
 		strict := &endpointv3.ClusterLoadAssignment{}

@@ -52,6 +52,11 @@ func classify(name protoreflect.FullName) wellKnown {
 // They are those by which the versions of go-control-plane's envoy module differ, in the messages that are modelled.
 var newFields = sync.OnceValue(func() map[protoreflect.FullName]int {
 	return map[protoreflect.FullName]int{
+		"envoy.config.bootstrap.v3.Bootstrap.enable_worker_cpu_affinity":                                                                 39,
+		"envoy.config.bootstrap.v3.Admin.allow_paths":                                                                                    37,
+		"envoy.extensions.upstreams.http.v3.HttpProtocolOptions.hash_policy":                                                             37,
+		"envoy.extensions.upstreams.http.v3.HttpProtocolOptions.request_mirror_policies":                                                 37,
+		"envoy.extensions.upstreams.http.v3.HttpProtocolOptions.retry_policy":                                                            37,
 		"envoy.config.cluster.v3.Cluster.transport_socket_matcher":                                                                       37,
 		"envoy.config.core.v3.Http2ProtocolOptions.enable_huffman_encoding":                                                              37,
 		"envoy.config.core.v3.QuicProtocolOptions.client_packet_writer":                                                                  37,

@@ -96,7 +96,7 @@ func TestShapes(t *testing.T) {
 		{"lenient JSON", "a.json", "{'cluster_name': 'c', endpoints: [],}", []string{`assignment file "c"; 1:2 json-lenient; 1:23 json-lenient; 1:37 json-lenient`}},
 		{"a template", "a.yaml", "cluster_name: c\nendpoints: [{priority: \"{{ p }}\"}]", []string{`assignment file "c"; 2:25 template-unrendered; 2:24 value-type endpoints[0].priority`}},
 		{"nothing", "a.yaml", "hello: world", []string{`response file "" absent; 0:0 no-assignment`}},
-		{"an unknown type in a bootstrap", "a.yaml", "static_resources:\n  listeners: [{typed_config: {\"@type\": type.googleapis.com/envoy.config.filter.http.lua.v2.Lua}}]\n  clusters: [{name: x, load_assignment: {cluster_name: c}}]", []string{`bootstrap bootstrap "c" in x; 2:40 any-type-unknown`}},
+		{"an unknown type in a bootstrap", "a.yaml", "static_resources:\n  listeners: [{listener_filters: [{typed_config: {\"@type\": type.googleapis.com/envoy.config.filter.http.lua.v2.Lua}}]}]\n  clusters: [{name: x, load_assignment: {cluster_name: c}}]", []string{`bootstrap bootstrap "c" in x; 2:60 any-type-unknown bootstrap.static_resources.listeners[0].listener_filters[0].typed_config`}},
 		{"a misspelt top of a bootstrap", "a.yaml", "static_resources: {clusters: [{name: x, load_assignment: {cluster_name: c}}]}\nadmim: {}", []string{`bootstrap bootstrap "c" in x; 2:1 unknown-field bootstrap.admim`}},
 	}
 	for _, tt := range tests {

@@ -20,13 +20,15 @@ var replacedNames = map[protoreflect.FullName]map[string]string{
 	"envoy.config.endpoint.v3.ClusterLoadAssignment.Policy": {
 		"disable_overprovisioning": "delete it: Envoy never implemented it",
 	},
-	"envoy.config.core.v3.TransportSocket": {"config": `use "typed_config"`},
 	"envoy.config.core.v3.HealthCheck.HttpHealthCheck": {
 		"use_http2":    `use "codec_client_type: HTTP2"`,
 		"service_name": `use "service_name_matcher"`,
 	},
-	"envoy.config.core.v3.HealthCheck.CustomHealthCheck": {"config": `use "typed_config"`},
-	"envoy.config.core.v3.ApiConfigSource":               {"cluster_name": `use "cluster_names" or "grpc_services"`},
+	"envoy.config.listener.v3.FilterChain": {"tls_context": `use "transport_socket" with a DownstreamTlsContext`},
+	"envoy.config.route.v3.RouteMatch":     {"regex": `use "safe_regex"`},
+	"envoy.config.route.v3.RouteAction":    {"host_rewrite": `use "host_rewrite_literal"`},
+	"envoy.config.route.v3.CorsPolicy":     {"allow_origin": `use "allow_origin_string_match"`},
+	"envoy.config.core.v3.ApiConfigSource": {"cluster_name": `use "cluster_names" or "grpc_services"`},
 }
 
 // commonMistakes are words that people write for a field of another name, by message.

@@ -3,6 +3,7 @@ package eds
 import (
 	"errors"
 
+	bootstrapv3 "github.com/envoyproxy/go-control-plane/envoy/config/bootstrap/v3"
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	"google.golang.org/protobuf/proto"
@@ -66,11 +67,8 @@ func (r *reader) textMessage(root *textNode, shape Shape) error {
 		}
 		return err
 	case ShapeBootstrap:
-		b, err := t.outlined(root, bootstrapOutline())
-		if err == nil {
-			r.wireBootstrap(b, root)
-		}
-		return err
+		m := &bootstrapv3.Bootstrap{}
+		return read(m, func() { r.wireBootstrap(m) })
 	}
 	m := NewAssignment(r.opts.APIVersion)
 	return read(m, func() {

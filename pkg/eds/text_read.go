@@ -3,7 +3,6 @@ package eds
 import (
 	"bytes"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -11,15 +10,14 @@ import (
 	"google.golang.org/protobuf/encoding/prototext"
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
-	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
 )
 
-// textReader turns text protobuf into messages and, where a message is not linked, into its bytes as far as an outline
-// knows it. Errors are of *textError, at what Envoy refuses the whole text for.
+// textReader turns text protobuf into messages. An Any of a contrib or unknown type keeps only its URL.
+// Errors are of *textError, at what Envoy refuses the whole text for.
 type textReader struct {
 	version int // minor version of Envoy
 }
@@ -134,9 +132,6 @@ func (t *textReader) anyValue(n *textNode) ([]byte, error) {
 	if version, ok := ClusterVersionOfURL(n.name); ok {
 		return t.cluster(n, version)
 	}
-	if messageName(n.name) == HTTPOptionsName {
-		return t.outlined(n, httpOutline())
-	}
 	return nil, nil
 }
 
@@ -167,83 +162,6 @@ func (t *textReader) bytes(n *textNode, m proto.Message) ([]byte, error) {
 	return protowire.AppendBytes(nil, b), err
 }
 
-// outlined are the bytes of a message of which an outline is known. What neither that nor a linked message describes is
-// there and empty.
-func (t *textReader) outlined(n *textNode, o *outline) ([]byte, error) {
-	var out []byte
-	seen := map[string]bool{}
-	for _, f := range n.fields {
-		field, known := o.written(f, t.version)
-		switch {
-		case !known && !f.bracketed && slices.Contains(o.reserved, f.name):
-			continue
-		case !known:
-			return nil, textErrorf(f.at, "unknown field: %s", f.name)
-		case f.isEmpty && !f.colon && field.is&(isText|isBool) != 0:
-			return nil, textErrorf(f.at, "missing field separator :")
-		case field.is&(isList|isEntries) != 0:
-		case f.inList || f.isEmpty:
-			return nil, textErrorf(f.start, "unexpected token: [")
-		case seen[field.name]:
-			return nil, textErrorf(f.at, "non-repeated field %q is repeated", f.name)
-		case field.is&isOneof != 0 && seen[""]:
-			return nil, textErrorf(f.at, "error parsing %q, its oneof is already set", f.name)
-		}
-		if f.isEmpty {
-			continue
-		}
-		seen[field.name] = true
-		seen[""] = seen[""] || field.is&isOneof != 0
-		value, err := t.outlinedValue(f, field, o)
-		if err != nil {
-			return nil, err
-		}
-		kind := protowire.BytesType
-		if field.is&isBool != 0 {
-			kind = protowire.VarintType
-		}
-		out = append(protowire.AppendTag(out, field.number, kind), value...)
-	}
-	return out, nil
-}
-
-// written is the field of a message that a text names.
-func (o *outline) written(f *textNode, version int) (outlineField, bool) {
-	i := slices.IndexFunc(o.fields, func(field outlineField) bool { return field.name == f.name && !f.bracketed })
-	if i < 0 {
-		return outlineField{}, false
-	}
-	return o.fields[i], version >= o.since(o.fields[i])
-}
-
-func (t *textReader) outlinedValue(f *textNode, field outlineField, o *outline) ([]byte, error) {
-	scalar := field.is&(isText|isBool) != 0
-	switch {
-	case scalar == f.isMessage:
-		return nil, textErrorf(f.start, "unexpected token: %s", shortText(f.source()))
-	case scalar && !f.colon:
-		return nil, textErrorf(f.at, "missing field separator :")
-	case field.is&isText != 0:
-		text, err := textString(f)
-		return protowire.AppendString(nil, text), err
-	case field.is&isBool != 0:
-		var b wrapperspb.BoolValue
-		err := textScalar(f, &b)
-		return protowire.AppendVarint(nil, protowire.EncodeBool(b.GetValue())), err
-	}
-	if inner := o.inner[field.name]; inner != nil {
-		b, err := t.outlined(f, inner)
-		return protowire.AppendBytes(nil, b), err
-	}
-	if name := o.linked[field.name]; name == clusterMessage {
-		b, err := t.cluster(f, V3)
-		return protowire.AppendBytes(nil, b), err
-	} else if mt, err := envoyapi.Types.FindMessageByName(protoreflect.FullName(name)); err == nil {
-		return t.bytes(f, mt.New().Interface())
-	}
-	return protowire.AppendBytes(nil, nil), nil
-}
-
 // textString is the string that a value is.
 func textString(f *textNode) (string, error) {
 	var s wrapperspb.StringValue
@@ -272,16 +190,6 @@ func quoteText(s string) string {
 	}
 	b.WriteByte('"')
 	return b.String()
-}
-
-// shortText is the beginning of a text, for messages.
-func shortText(src []byte) string {
-	const most = 20
-	line, _, _ := bytes.Cut(src, []byte("\n"))
-	if len(line) > most {
-		return string(line[:most])
-	}
-	return string(line)
 }
 
 // missingType is the first type of an Any in a text that Envoy certainly does not have, nil when it may have all of them.

@@ -2,6 +2,7 @@ package eds
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
@@ -172,7 +173,7 @@ func (r *reader) document(doc *document.Document, shape Shape) {
 	if has(root, "format_version") && isMapping(root) {
 		return // a report of edsctl's own, from an earlier run in the same folder
 	}
-	r.scan(root, shape)
+	r.noteLeniences(doc)
 	if shape == ShapeList && r.opts.Shape == "" {
 		r.listedBootstrap(root)
 	}
@@ -257,52 +258,10 @@ func (r *reader) search(n document.Node, depth int) {
 	}
 }
 
-// scan looks through the parts of a bootstrap that are not decoded for types that Envoy certainly does not have, which
-// make it refuse all of it, and notes what protobuf's reader tolerates in JSON.
-func (r *reader) scan(root document.Node, shape Shape) {
-	w := wire{root: responseMessage, file: r.name}
-	switch {
-	case r.source(shape) == FromBootstrap:
-		w = wire{root: bootstrapMessage}
-	case r.source(shape) == FromREST:
-		w.file = ""
-	}
-	s := &scanner{d: r.newDecoder(w)}
-	for _, l := range root.Document().Leniences() {
-		s.d.add(diag.Problem{Rule: "json-lenient", Span: l.Span, Message: l.What + ": Envoy's reader takes it, others do not"})
-	}
-	if shape == ShapeBootstrap {
-		s.skip = child(child(root, "static_resources"), "clusters").Target()
-		s.walk(root, 0)
-	}
-	r.around = append(r.around[:len(r.around):len(r.around)], s.d.problems...)
-}
-
-type scanner struct {
-	d    *decoder
-	skip document.Node // a part that is decoded, and reported there
-}
-
-func (s *scanner) walk(n document.Node, depth int) {
-	n = n.Target()
-	if depth > 4*jsonDepthLimit || n == s.skip {
-		return
-	}
-	switch n.Kind() {
-	case document.Sequence:
-		for c := n.First(); c.IsValid(); c = c.Next() {
-			if c.Kind() != document.Scalar {
-				s.walk(c, depth+1)
-			}
-		}
-	case document.Mapping:
-		for k := n.First(); k.IsValid(); k = k.Next().Next() {
-			if v := k.Next(); v.Kind() != document.Scalar {
-				s.walk(v, depth+1)
-			}
-		}
-		if url, at, ok := typeURL(n); ok {
-			s.d.checkTypeURL(url, at)
-		}
+// noteLeniences reports what protobuf's reader tolerates in a JSON document.
+func (r *reader) noteLeniences(doc *document.Document) {
+	r.around = slices.Clip(r.around)
+	for _, l := range doc.Leniences() {
+		r.around = append(r.around, diag.Problem{Rule: "json-lenient", Span: l.Span, Message: l.What + ": Envoy's reader takes it, others do not"})
 	}
 }

@@ -2,6 +2,7 @@ package eds
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"google.golang.org/protobuf/encoding/protowire"
@@ -41,7 +42,7 @@ func (r *reader) wireProblems(m protoreflect.Message, path diag.Path, parents []
 			p := diag.Problem{Rule: "unknown-field", Path: path.Field(string(f.fd.Name())), Message: fmt.Sprintf("%q is unknown to Envoy before 1.%d", f.fd.Name(), f.since)}
 			p.Envoy = diag.Override{Stage: "05-unknown", Message: unknownNumberText(name, parents, []string{fmt.Sprint(f.fd.Number())})}
 			if r.text != nil { // whose reader knows no name that the message does not have
-				p.Envoy = r.unreadText(parents)
+				p.Envoy = r.unreadText(append(slices.Clip(parents), name))
 			}
 			out = append(out, p)
 		}

@@ -1,0 +1,115 @@
+package eds
+
+import (
+	bootstrapv3 "github.com/envoyproxy/go-control-plane/envoy/config/bootstrap/v3"
+	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/document"
+)
+
+// Config is a part of Envoy's configuration besides clusters and assignments: a bootstrap, a listener from LDS or a
+// route configuration from RDS.
+type Config struct {
+	// Entry says where the part is, which bootstrap it belongs to and what the decoder found in it. It is an absent
+	// resource that is not listed in File.Resources.
+	Entry *Resource
+	// Message is a Bootstrap, Listener or RouteConfiguration of the v3 API. It is nil if the entry only carries the
+	// problems of an LDS or RDS file.
+	Message proto.Message
+	// Unchecked is set if Envoy is not given the part as written, so validation does not apply: it is in a config dump,
+	// or in a Kubernetes object that a controller completes.
+	Unchecked bool
+}
+
+// Listener is a static or dynamic listener.
+type Listener struct {
+	Message   *listenerv3.Listener
+	File      string     // as shown to the user
+	Bootstrap *Bootstrap // that holds it or leads to its file; nil if there is none
+}
+
+// RouteConfig is a route configuration that listeners refer to by name.
+type RouteConfig struct {
+	Message   *routev3.RouteConfiguration
+	File      string     // as shown to the user
+	Bootstrap *Bootstrap // that leads to its file or is in the same dump; nil if there is none
+}
+
+// Bootstraps returns the bootstraps in the file, including those without static clusters and those in config dumps.
+func (f *File) Bootstraps() []*Bootstrap {
+	var out []*Bootstrap
+	for _, c := range f.Configs {
+		if _, ok := c.Message.(*bootstrapv3.Bootstrap); ok {
+			out = append(out, c.Entry.Bootstrap)
+		}
+	}
+	return out
+}
+
+// Listeners returns the listeners in the file and in the LDS files that were followed from it.
+func (f *File) Listeners() []Listener {
+	var out []Listener
+	for _, c := range f.Configs {
+		switch m := c.Message.(type) {
+		case *bootstrapv3.Bootstrap:
+			for _, static := range m.GetStaticResources().GetListeners() {
+				out = append(out, Listener{static, c.Entry.File, c.Entry.Bootstrap})
+			}
+		case *listenerv3.Listener:
+			out = append(out, Listener{m, c.Entry.File, c.Entry.Bootstrap})
+		}
+	}
+	return out
+}
+
+// RouteConfigs returns the route configurations in the file and in the RDS files that were followed from it. Those that
+// are written inside a listener are not included.
+func (f *File) RouteConfigs() []RouteConfig {
+	var out []RouteConfig
+	for _, c := range f.Configs {
+		if m, ok := c.Message.(*routev3.RouteConfiguration); ok {
+			out = append(out, RouteConfig{m, c.Entry.File, c.Entry.Bootstrap})
+		}
+	}
+	return out
+}
+
+// addConfig adds a part of the configuration, which is at node n, to the file.
+func (r *reader) addConfig(m proto.Message, n document.Node, problems []diag.Problem) *Config {
+	entry := r.newResource(ShapeResponse)
+	entry.Absent, entry.Node, entry.Around = true, n, nil
+	entry.Source, entry.Origin = FromFile, OriginCDS // Envoy treats unknown fields as in any dynamic resource
+	entry.Problems, entry.Unreadable = problems, hasHard(problems)
+	if named, ok := m.(interface{ GetName() string }); ok {
+		entry.Name = named.GetName()
+	}
+	r.blameTemplate(entry)
+	c := &Config{Entry: entry, Message: m}
+	r.file.Configs = append(r.file.Configs, c)
+	return c
+}
+
+// blameTemplate reports an unrendered template if its placeholders can be why a value does not decode.
+func (r *reader) blameTemplate(entry *Resource) {
+	hard := firstHard(entry)
+	if hard == nil {
+		return
+	}
+	if p, _, _, ok := r.template(); ok && r.brokenByTemplate(hard.Span.Start.Line) {
+		p.Envoy = diag.Override{Stage: hard.Envoy.Stage, Message: hard.Envoy.Message}
+		entry.Problems = append([]diag.Problem{p}, entry.Problems...)
+	}
+}
+
+// adoptConfigs takes over what a reader found in the string host, which is a value of folder.
+func (r *reader) adoptConfigs(inner *reader, host, folder document.Node) {
+	for _, c := range inner.file.Configs {
+		if !c.Entry.Embedded {
+			c.Entry.Embedded, c.Entry.host, c.Entry.folder = true, host, folder
+		}
+		r.file.Configs = append(r.file.Configs, c)
+	}
+}
