@@ -171,6 +171,8 @@ func serveText(ev *serve.Event, p palette) string {
 			text += fmt.Sprintf(", %d removed", len(ev.Removed))
 		}
 		return text
+	case serve.Downgraded:
+		return fmt.Sprintf("%s %s: %s", p.paint("downgraded", bold, yellow), oneLine(strings.Join(ev.Names, ", ")), ev.Message)
 	case serve.Nacked:
 		return fmt.Sprintf("%s %s %s version %q: %s", who, p.paint("NACK", bold, red), kind, shortVersion(ev.Version), oneLine(lastLine(ev.Message)))
 	default:

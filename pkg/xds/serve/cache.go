@@ -279,7 +279,7 @@ func (s *store) create(req any, url string, w *watch) (func(), error) {
 	delete(s.owners, req)
 	st := s.streams[key]
 	if !ok || st == nil {
-		return nil, errors.New("a request of no known stream")
+		return nil, errors.New("request on an unknown stream")
 	}
 	if s.types[url] == nil {
 		return nil, nil // a type that is not served: silence, as a server that has nothing for the node

@@ -30,6 +30,7 @@ const (
 	Acked        EventKind = "ack"
 	Nacked       EventKind = "nack" // Message says why
 	Fetched      EventKind = "fetched"
+	Downgraded   EventKind = "downgraded" // Message lists what an older API version cannot express
 )
 
 // Event is one thing that happened between the server and a client.

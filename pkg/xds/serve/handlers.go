@@ -16,6 +16,9 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/encoding/protojson"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/pkg/eds"
 )
 
 // handlers connect the discovery services that are served with go-control-plane's servers.
@@ -23,20 +26,37 @@ type handlers struct {
 	sotw  sotw.Server
 	delta delta.Server
 	rest  rest.Server
+
+	translator *translator
 }
 
-// services are the discovery services that are served, with the names of their methods. All have the same messages, so
-// one table does what five generated packages would, whose descriptors every start of edsctl would have to register.
+// services lists the discovery services and their methods. All use the same messages on the wire.
 var services = [...]struct {
+	version            eds.APIVersion // of the assignments, unless a request names another
 	name               string
 	typeURL            string // empty: each request tells
 	sotw, delta, unary string // no unary: it is not served
 }{
-	{"envoy.service.discovery.v3.AggregatedDiscoveryService", "", "StreamAggregatedResources", "DeltaAggregatedResources", ""},
-	{"envoy.service.cluster.v3.ClusterDiscoveryService", clusterURL, "StreamClusters", "DeltaClusters", "FetchClusters"},
-	{"envoy.service.endpoint.v3.EndpointDiscoveryService", assignmentURL, "StreamEndpoints", "DeltaEndpoints", "FetchEndpoints"},
-	{"envoy.service.listener.v3.ListenerDiscoveryService", listenerURL, "StreamListeners", "DeltaListeners", ""},
-	{"envoy.service.route.v3.RouteDiscoveryService", routeURL, "StreamRoutes", "DeltaRoutes", ""},
+	{eds.V3, "envoy.service.discovery.v3.AggregatedDiscoveryService", "", "StreamAggregatedResources", "DeltaAggregatedResources", ""},
+	{eds.V3, "envoy.service.cluster.v3.ClusterDiscoveryService", clusterURL, "StreamClusters", "DeltaClusters", "FetchClusters"},
+	{eds.V3, "envoy.service.endpoint.v3.EndpointDiscoveryService", assignmentURL, "StreamEndpoints", "DeltaEndpoints", "FetchEndpoints"},
+	{eds.V3, "envoy.service.listener.v3.ListenerDiscoveryService", listenerURL, "StreamListeners", "DeltaListeners", ""},
+	{eds.V3, "envoy.service.route.v3.RouteDiscoveryService", routeURL, "StreamRoutes", "DeltaRoutes", ""},
+	{eds.V3Alpha, "envoy.api.v3alpha.EndpointDiscoveryService", assignmentURL, "StreamEndpoints", "DeltaEndpoints", "FetchEndpoints"},
+	{eds.V3Alpha, "envoy.service.discovery.v3alpha.AggregatedDiscoveryService", "", "StreamAggregatedResources", "DeltaAggregatedResources", ""},
+	{eds.V2, "envoy.api.v2.EndpointDiscoveryService", assignmentURL, "StreamEndpoints", "DeltaEndpoints", "FetchEndpoints"},
+	{eds.V2, "envoy.service.discovery.v2.AggregatedDiscoveryService", "", "StreamAggregatedResources", "DeltaAggregatedResources", ""},
+}
+
+// restPaths are the paths of the REST API.
+var restPaths = map[string]struct {
+	version eds.APIVersion
+	typeURL string
+}{
+	"/v3/discovery:clusters":       {eds.V3, clusterURL},
+	"/v3/discovery:endpoints":      {eds.V3, assignmentURL},
+	"/v3alpha/discovery:endpoints": {eds.V3Alpha, assignmentURL},
+	"/v2/discovery:endpoints":      {eds.V2, assignmentURL},
 }
 
 type (
@@ -47,30 +67,39 @@ type (
 func (h *handlers) register(server *grpc.Server) {
 	for _, s := range services {
 		desc := &grpc.ServiceDesc{ServiceName: s.name, Streams: []grpc.StreamDesc{
-			{StreamName: s.sotw, ServerStreams: true, ClientStreams: true, Handler: func(_ any, stream grpc.ServerStream) error {
+			{StreamName: s.sotw, ServerStreams: true, ClientStreams: true, Handler: h.translator.handler(s.version, func(stream grpc.ServerStream) error {
 				return h.sotw.StreamHandler(&sotwStream{ServerStream: stream}, s.typeURL)
-			}},
-			{StreamName: s.delta, ServerStreams: true, ClientStreams: true, Handler: func(_ any, stream grpc.ServerStream) error {
+			})},
+			{StreamName: s.delta, ServerStreams: true, ClientStreams: true, Handler: h.translator.handler(s.version, func(stream grpc.ServerStream) error {
 				return h.delta.DeltaStreamHandler(&deltaStream{ServerStream: stream}, s.typeURL)
-			}},
+			})},
 		}}
 		if s.unary != "" {
-			desc.Methods = []grpc.MethodDesc{{MethodName: s.unary, Handler: h.fetch(s.typeURL)}}
+			desc.Methods = []grpc.MethodDesc{{MethodName: s.unary, Handler: h.unary(s.typeURL, s.version)}}
 		}
 		server.RegisterService(desc, nil)
 	}
 }
 
-// fetch answers unary calls, of a server without interceptors. That nothing changed is an error there, as with
-// go-control-plane.
-func (h *handlers) fetch(typeURL string) grpc.MethodHandler {
+// fetch answers one poll, in the version that the request names or else in the given one.
+func (h *handlers) fetch(ctx context.Context, req *discoveryv3.DiscoveryRequest, typeURL string, version eds.APIVersion) (proto.Message, error) {
+	version, _ = requestedVersion(req.GetTypeUrl(), version)
+	req.TypeUrl = typeURL
+	resp, err := h.rest.Fetch(ctx, req)
+	if err != nil {
+		return nil, err
+	}
+	return h.translator.response(resp, version)
+}
+
+// unary handles unary calls, without interceptors. As in go-control-plane, an unchanged version is an error.
+func (h *handlers) unary(typeURL string, version eds.APIVersion) grpc.MethodHandler {
 	return func(_ any, ctx context.Context, decode func(any) error, _ grpc.UnaryServerInterceptor) (any, error) {
 		req := &discoveryv3.DiscoveryRequest{}
 		if err := decode(req); err != nil {
 			return nil, err
 		}
-		req.TypeUrl = typeURL
-		resp, err := h.rest.Fetch(ctx, req)
+		resp, err := h.fetch(ctx, req, typeURL, version)
 		if err != nil {
 			return nil, status.Error(codes.Unknown, err.Error())
 		}
@@ -83,9 +112,9 @@ const maxBody = 16 << 20
 
 // ServeHTTP answers polls as go-control-plane's gateway does.
 func (h *handlers) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	url := map[string]string{"/v3/discovery:endpoints": assignmentURL, "/v3/discovery:clusters": clusterURL}[path.Clean(r.URL.Path)]
-	if url == "" {
-		http.Error(w, "no endpoint", http.StatusNotFound)
+	route, ok := restPaths[path.Clean(r.URL.Path)]
+	if !ok {
+		http.Error(w, "unknown path", http.StatusNotFound)
 		return
 	}
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxBody))
@@ -98,8 +127,7 @@ func (h *handlers) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "cannot parse JSON body: "+err.Error(), http.StatusBadRequest)
 		return
 	}
-	req.TypeUrl = url
-	resp, err := h.rest.Fetch(r.Context(), req)
+	resp, err := h.fetch(r.Context(), req, route.typeURL, route.version)
 	var skip *types.SkipFetchError
 	switch {
 	case errors.As(err, &skip):

@@ -205,14 +205,20 @@ func TestOldVersions(t *testing.T) {
 	}
 }
 
-// TestVersionNotSpoken asks a v3 server in v2: the error says what to try.
+// TestVersionNotSpoken asks for a version that is not served: the error says what to try.
 func TestVersionNotSpoken(t *testing.T) {
 	t.Parallel()
-	s := start(t, Options{}, assignment("a", "127.0.0.1"))
-	o := options(s.addr)
+	lis, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	srv := grpc.NewServer()
+	go func() { _ = srv.Serve(lis) }()
+	defer srv.Stop()
+	o := options(lis.Addr().String())
 	o.TransportVersion, o.ResourceVersion = xds.V2, xds.V2
 	notes := 0
-	_, err := xds.Fetch(t.Context(), o, []string{"a"}, func(ev *xds.Event) error {
+	_, err = xds.Fetch(t.Context(), o, []string{"a"}, func(ev *xds.Event) error {
 		if ev.Kind == xds.Note {
 			notes++
 		}

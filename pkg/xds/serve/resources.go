@@ -78,7 +78,7 @@ func build(list []Assignment) (map[string]*resources, error) {
 				key, e.service = cluster.GetName(), name
 			}
 			if out[url].entries[key] != nil {
-				return nil, fmt.Errorf("%q is there twice", key)
+				return nil, fmt.Errorf("duplicate name %q", key)
 			}
 			out[url].entries[key] = e
 		}

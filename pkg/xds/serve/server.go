@@ -57,6 +57,8 @@ func New(opts Options) *Server {
 		sotw:  sotw.NewServer(ctx, s.store, calls, sotw.WithOrderedADS(), sotw.WithLogger(quiet), sotw.DeactivateLegacyWildcardForTypes(named)),
 		delta: delta.NewServer(ctx, s.store, calls, delta.WithLogger(quiet), delta.DeactivateLegacyWildcardForTypes(named)),
 		rest:  rest.NewServer(s.store, calls),
+
+		translator: &translator{log: calls.tell},
 	}
 	s.grpc = grpc.NewServer(
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: 5 * time.Second, PermitWithoutStream: true}),

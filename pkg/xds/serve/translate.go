@@ -1,0 +1,131 @@
+package serve
+
+import (
+	"fmt"
+	"strings"
+	"sync"
+
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/anypb"
+
+	"github.com/edsctl/edsctl/pkg/eds"
+)
+
+// requestedVersion returns the version of the assignment type that a request names, or else fallback.
+func requestedVersion(typeURL string, fallback eds.APIVersion) (version eds.APIVersion, isAssignment bool) {
+	if v, ok := eds.VersionOfURL(typeURL); ok && typeURL == eds.AssignmentURL(v) {
+		return v, true
+	}
+	return fallback, false
+}
+
+// translator rewrites the v3 responses of the store for clients of v2 and v3alpha. The discovery messages of all three
+// versions are compatible on the wire, so only the assignments and type URLs change.
+type translator struct {
+	log      func(Event)
+	reported sync.Map // the last omissions reported, by version and assignment name
+}
+
+// response returns m in the given version. It does not modify m, whose resources all clients share.
+func (t *translator) response(m proto.Message, version eds.APIVersion) (proto.Message, error) {
+	if typed, ok := m.(interface{ GetTypeUrl() string }); !ok || version == eds.V3 || typed.GetTypeUrl() != assignmentURL {
+		return m, nil
+	}
+	m = proto.Clone(m)
+	var resources []*anypb.Any
+	switch m := m.(type) {
+	case *discoveryv3.DiscoveryResponse:
+		m.TypeUrl, resources = eds.AssignmentURL(version), m.GetResources()
+	case *discoveryv3.DeltaDiscoveryResponse:
+		m.TypeUrl = eds.AssignmentURL(version)
+		for _, r := range m.GetResources() {
+			resources = append(resources, r.GetResource())
+		}
+	}
+	for _, r := range resources {
+		if err := t.rewrite(r, version); err != nil {
+			return nil, fmt.Errorf("convert an assignment to %s: %w", version, err)
+		}
+	}
+	return m, nil
+}
+
+func (t *translator) rewrite(resource *anypb.Any, version eds.APIVersion) (err error) {
+	cla := &endpointv3.ClusterLoadAssignment{}
+	if err := resource.UnmarshalTo(cla); err != nil {
+		return err
+	}
+	resource.TypeUrl = eds.AssignmentURL(version)
+	omitted := strings.Join(downgrade(cla, version), ", ")
+	if last, _ := t.reported.Swap([2]string{string(version), cla.GetClusterName()}, omitted); omitted != "" && last != omitted {
+		t.log(Event{
+			Kind: Downgraded, TypeURL: resource.TypeUrl, Names: []string{cla.GetClusterName()},
+			Message: fmt.Sprintf("omitted what %s cannot express: %s", version, omitted),
+		})
+	}
+	resource.Value, err = proto.MarshalOptions{Deterministic: true}.Marshal(cla)
+	return err
+}
+
+// translatedStream presents a stream of any API version as one of v3.
+type translatedStream struct {
+	grpc.ServerStream
+	translator *translator
+
+	mu      sync.Mutex
+	version eds.APIVersion // of the assignments that the client wants
+	err     error          // why a request was refused; go-control-plane discards the errors of RecvMsg
+}
+
+func (s *translatedStream) RecvMsg(m any) error {
+	if err := s.ServerStream.RecvMsg(m); err != nil {
+		return err
+	}
+	switch m := m.(type) {
+	case *discoveryv3.DiscoveryRequest:
+		return s.upgradeType(&m.TypeUrl)
+	case *discoveryv3.DeltaDiscoveryRequest:
+		return s.upgradeType(&m.TypeUrl)
+	}
+	return nil
+}
+
+func (s *translatedStream) upgradeType(typeURL *string) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if version, ok := requestedVersion(*typeURL, s.version); ok {
+		s.version, *typeURL = version, assignmentURL
+	} else if version, ok := eds.ClusterVersionOfURL(*typeURL); ok && version != eds.V3 {
+		s.err = status.Errorf(codes.Unimplemented, "clusters are served in v3 only; request %s assignments by name", version)
+	}
+	return s.err
+}
+
+func (s *translatedStream) SendMsg(m any) error {
+	s.mu.Lock()
+	version := s.version
+	s.mu.Unlock()
+	response, err := s.translator.response(m.(proto.Message), version)
+	if err != nil {
+		return err
+	}
+	return s.ServerStream.SendMsg(response)
+}
+
+// handler wraps serve for a service whose default version is the given one.
+func (t *translator) handler(version eds.APIVersion, serve func(grpc.ServerStream) error) grpc.StreamHandler {
+	return func(_ any, stream grpc.ServerStream) error {
+		s := &translatedStream{ServerStream: stream, translator: t, version: version}
+		if err := serve(s); err != nil {
+			return err
+		}
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		return s.err
+	}
+}
