@@ -185,7 +185,7 @@ func addressText(a *corev3.Address) string {
 	case *corev3.Address_Pipe:
 		return "unix:" + v.Pipe.GetPath()
 	case *corev3.Address_EnvoyInternalAddress:
-		return "internal:" + v.EnvoyInternalAddress.GetServerListenerName()
+		return "envoy://" + v.EnvoyInternalAddress.GetServerListenerName() + "/" + v.EnvoyInternalAddress.GetEndpointId()
 	}
 	return "-"
 }

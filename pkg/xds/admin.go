@@ -4,21 +4,19 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
 	"net"
-	"net/http"
 	"slices"
 	"strconv"
 	"strings"
 
+	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
-	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
-	"google.golang.org/grpc/codes"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/admindump"
+	"github.com/edsctl/edsctl/pkg/internal/hoststatus"
 )
 
 // Admin is what a running Envoy has applied: its config dump with EDS, merged with the state of its hosts.
@@ -27,12 +25,15 @@ type Admin struct {
 	Warming     []string          // clusters that wait for their first assignment, in neither endpoint
 }
 
-// AdminAssignment is one assignment as Envoy has it. Health, in the resource, is what Envoy routes by: EDS's word with
-// the verdicts of health checks and outlier detection in it.
+// AdminAssignment is one assignment as Envoy uses it. It includes hosts in pending_dynamic_removal, which EDS has removed
+// but which take traffic until they fail a health check.
 type AdminAssignment struct {
+	// Resource has the health that Envoy routes by, including the results of health checks and outlier detection.
 	Resource *eds.Resource
 	Cluster  string            // name of the cluster
-	Hosts    map[string]string // by address: what else is known of the host, such as "failed_active_hc"; empty ones left out
+	Hosts    map[string]string // comma-separated health flags, such as "failed_active_hc", by address as /clusters prints it
+	// WithEDSHealth is Resource with the health that the control plane sent.
+	WithEDSHealth *eds.Resource
 }
 
 // IsEDS tells whether the cluster takes its endpoints from EDS, as far as the dump tells.
@@ -40,147 +41,61 @@ func (a *AdminAssignment) IsEDS() bool {
 	return a.Resource.Cluster == nil || eds.ClusterType(a.Resource.Cluster.Message) == eds.TypeEDS
 }
 
-// adminClusters is /clusters?format=json as far as it is used (xds-protocol.md 11.2).
-type adminClusters struct {
-	Statuses []adminCluster `json:"cluster_statuses"`
-}
-
-type adminCluster struct {
-	Name    string      `json:"name"`
-	Service string      `json:"eds_service_name"`
-	Hosts   []adminHost `json:"host_statuses"`
-}
-
-type adminHost struct {
-	Address struct {
-		Socket struct {
-			Address string `json:"address"`
-			Port    uint32 `json:"port_value"`
-		} `json:"socket_address"`
-		Pipe struct {
-			Path string `json:"path"`
-		} `json:"pipe"`
-	} `json:"address"`
-	Health struct {
-		EDS             string `json:"eds_health_status"`
-		FailedActive    bool   `json:"failed_active_health_check"`
-		FailedOutlier   bool   `json:"failed_outlier_check"`
-		DegradedActive  bool   `json:"failed_active_degraded_check"`
-		PendingRemoval  bool   `json:"pending_dynamic_removal"`
-		PendingActive   bool   `json:"pending_active_hc"`
-		Excluded        bool   `json:"excluded_via_immediate_hc_fail"`
-		ActiveTimeout   bool   `json:"active_hc_timeout"`
-		DegradedOutlier bool   `json:"failed_degraded_outlier_detection"`
-	} `json:"health_status"`
-}
-
-func (h *adminHost) key() string {
-	if h.Address.Pipe.Path != "" {
-		return h.Address.Pipe.Path
-	}
-	return net.JoinHostPort(h.Address.Socket.Address, strconv.Itoa(int(h.Address.Socket.Port)))
-}
-
-// state says what EDS did not say of a host.
-func (h *adminHost) state() string {
-	var out []string
-	for _, flag := range []struct {
-		set  bool
-		name string
-	}{
-		{h.Health.FailedActive, "failed_active_hc"}, {h.Health.FailedOutlier, "failed_outlier_check"}, {h.Health.DegradedActive, "degraded_active_hc"},
-		{h.Health.PendingRemoval, "pending_dynamic_removal"}, {h.Health.PendingActive, "pending_active_hc"},
-		{h.Health.Excluded, "excluded_via_immediate_hc_fail"}, {h.Health.ActiveTimeout, "active_hc_timeout"},
-		{h.Health.DegradedOutlier, "degraded_outlier_detection"},
-	} {
-		if flag.set {
-			out = append(out, flag.name)
-		}
-	}
-	return strings.Join(out, ",")
-}
-
 // ReadAdmin asks a running Envoy for what it has applied. With names, only the assignments of that name (the cluster's
 // service_name or name) are returned.
 func ReadAdmin(ctx context.Context, d Dial, names []string) (*Admin, error) {
-	client, base, err := d.httpClient(ctx)
+	dump, err := GetAdmin(ctx, d, admindump.DumpPage)
 	if err != nil {
 		return nil, err
 	}
-	defer client.CloseIdleConnections()
-	d.secrets = newSecrets(&d)
-	dump, err := d.get(ctx, client, base+"/config_dump?include_eds")
+	status, err := GetAdmin(ctx, d, admindump.ClustersPage)
 	if err != nil {
-		return nil, d.secrets.hideError(err)
-	}
-	status, err := d.get(ctx, client, base+"/clusters?format=json")
-	if err != nil {
-		return nil, d.secrets.hideError(err)
-	}
-	return mergeAdmin(dump, status, names)
-}
-
-func (d *Dial) get(ctx context.Context, client *http.Client, url string) ([]byte, error) {
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
-	if err != nil {
-		return nil, fmt.Errorf("ask %q: %w", url, err)
-	}
-	if err := d.addHeaders(ctx, req.Header); err != nil {
 		return nil, err
 	}
-	resp, err := client.Do(req)
+	admin, err := mergeAdmin(dump, status, names)
 	if err != nil {
-		return nil, httpError(url, err)
+		return nil, fmt.Errorf("%s: %w", d.Target, err)
 	}
-	defer resp.Body.Close()
-	data, err := io.ReadAll(io.LimitReader(resp.Body, d.maxMsgSize()+1))
-	switch {
-	case err != nil:
-		return nil, httpError(url, err)
-	case int64(len(data)) > d.maxMsgSize():
-		return nil, fmt.Errorf("the answer of %q is larger than %d bytes", url, d.maxMsgSize())
-	case resp.StatusCode != http.StatusOK:
-		return nil, &StreamError{Method: url, Code: codes.Unknown, HTTP: resp.StatusCode, Text: d.statusText(resp, data)}
-	}
-	return data, nil
+	return admin, nil
 }
 
-// mergeAdmin puts the two answers together (xds-protocol.md 11.1 and 11.2).
+// mergeAdmin combines the two pages: only the dump has locality weights and metadata, and only /clusters says why a host
+// is unhealthy.
 func mergeAdmin(dump, status []byte, names []string) (*Admin, error) {
-	var clusters adminClusters
-	if err := json.Unmarshal(status, &clusters); err != nil {
-		return nil, fmt.Errorf("/clusters is no JSON of Envoy: %w", err)
+	parts, err := admindump.Split(dump)
+	if err != nil {
+		return nil, fmt.Errorf("/config_dump: %w", err)
 	}
-	var shape struct {
-		Configs []struct {
-			Type    string `json:"@type"`
-			Warming []struct {
-				Cluster struct {
-					Name string `json:"name"`
-				} `json:"cluster"`
-			} `json:"dynamic_warming_clusters"`
-		} `json:"configs"`
-	}
-	if err := json.Unmarshal(dump, &shape); err != nil || shape.Configs == nil {
-		return nil, errors.Join(errors.New("/config_dump is no config dump of Envoy"), err)
+	clusters, err := admindump.Clusters(status)
+	if err != nil {
+		return nil, fmt.Errorf("/clusters: %w", err)
 	}
 	out := &Admin{}
-	for _, c := range shape.Configs {
-		for _, w := range c.Warming {
-			out.Warming = append(out.Warming, w.Cluster.Name)
+	for _, entry := range parts.Warming {
+		var cluster struct{ Name string }
+		if err := json.Unmarshal(entry.Cluster, &cluster); err != nil {
+			return nil, fmt.Errorf("/config_dump: %w", admindump.JSONError(err))
 		}
+		out.Warming = append(out.Warming, cluster.Name)
 	}
 	slices.Sort(out.Warming)
-	unused := clusters.byService()
+	unused := map[string][]*adminv3.ClusterStatus{} // by assignment name, which clusters may share
+	for _, c := range clusters.GetClusterStatuses() {
+		name := cmp.Or(c.GetEdsServiceName(), c.GetName())
+		unused[name] = append(unused[name], c)
+	}
 	loaded := eds.NewLoader(eds.Options{Format: eds.JSON, Shape: eds.ShapeConfigDump}).Load("config_dump", dump, true)
 	for _, r := range loaded.Resources {
 		if r.Absent || !isEndpointsDump(r) {
 			continue
 		}
-		a := AdminAssignment{Resource: r, Cluster: r.Name, Hosts: map[string]string{}}
+		a := AdminAssignment{Resource: r, WithEDSHealth: r, Cluster: r.Name, Hosts: map[string]string{}}
 		if same := unused[r.Name]; len(same) > 0 {
-			a.merge(same[0])
-			unused[r.Name] = same[1:]
+			i := max(0, slices.IndexFunc(same, func(c *adminv3.ClusterStatus) bool {
+				return r.Cluster != nil && c.GetName() == r.Cluster.Message.GetName()
+			}))
+			a.merge(same[i])
+			unused[r.Name] = slices.Delete(same, i, i+1)
 		}
 		if len(names) == 0 || slices.Contains(names, r.Name) || slices.Contains(names, a.Cluster) {
 			out.Assignments = append(out.Assignments, a)
@@ -194,52 +109,65 @@ func isEndpointsDump(r *eds.Resource) bool {
 	return r.Cluster == nil || r.Cluster.Message.GetLoadAssignment() == nil
 }
 
-// byService are the clusters by the names of their assignments, in order.
-func (c *adminClusters) byService() map[string][]*adminCluster {
-	out := make(map[string][]*adminCluster, len(c.Statuses))
-	for i := range c.Statuses {
-		s := &c.Statuses[i]
-		name := cmp.Or(s.Service, s.Name)
-		out[name] = append(out[name], s)
+// merge takes the health of each host from /clusters.
+func (a *AdminAssignment) merge(c *adminv3.ClusterStatus) {
+	a.Cluster = c.GetName()
+	hosts := map[string]*adminv3.HostStatus{}
+	for _, host := range c.GetHostStatuses() {
+		key := addressKey(host.GetAddress())
+		hosts[key] = host
+		if flags := healthFlags(host.GetHealthStatus()); flags != "" {
+			a.Hosts[key] = flags
+		}
 	}
-	return out
+	a.WithEDSHealth = withHealth(a.Resource, hosts, hoststatus.EDSHealth)
+	a.Resource = withHealth(a.Resource, hosts, hoststatus.EffectiveHealth)
 }
 
-// merge takes over what /clusters knows better: DRAINING, hosts that are only kept until their checks fail, and flags.
-func (a *AdminAssignment) merge(c *adminCluster) {
-	a.Cluster = c.Name
-	hosts := map[string]*adminHost{}
-	for i := range c.Hosts {
-		hosts[c.Hosts[i].key()] = &c.Hosts[i]
+func withHealth(r *eds.Resource, hosts map[string]*adminv3.HostStatus, health func(*adminv3.HostStatus) corev3.HealthStatus) *eds.Resource {
+	cla := proto.CloneOf(r.Assignment)
+	for _, group := range cla.GetEndpoints() {
+		for _, ep := range group.GetLbEndpoints() {
+			if host := hosts[addressKey(ep.GetEndpoint().GetAddress())]; host != nil {
+				ep.HealthStatus = cmp.Or(health(host), corev3.HealthStatus_HEALTHY)
+			}
+		}
 	}
-	message := proto.Clone(a.Resource.Assignment).(*endpointv3.ClusterLoadAssignment)
-	for _, group := range message.GetEndpoints() {
-		group.LbEndpoints = slices.DeleteFunc(group.LbEndpoints, func(ep *endpointv3.LbEndpoint) bool {
-			host := hosts[addressKey(ep.GetEndpoint().GetAddress())]
-			return host != nil && a.mergeHost(ep, host)
-		})
-	}
-	merged := *a.Resource
-	merged.Assignment, merged.Original, merged.CoarseHealth = message, message, false
-	a.Resource = &merged
+	out := *r
+	out.Assignment, out.Original, out.CoarseHealth = cla, cla, false
+	return &out
 }
 
-// mergeHost tells whether the host has left the assignment and lives on only because of its health checks.
-func (a *AdminAssignment) mergeHost(ep *endpointv3.LbEndpoint, host *adminHost) bool {
-	key := addressKey(ep.GetEndpoint().GetAddress())
-	if state := host.state(); state != "" {
-		a.Hosts[key] = state
+// healthFlags lists the flags that the proxy set on a host itself.
+func healthFlags(h *adminv3.HostHealthStatus) string {
+	var out []string
+	for _, flag := range []struct {
+		set  bool
+		name string
+	}{
+		{h.GetFailedActiveHealthCheck(), "failed_active_hc"},
+		{h.GetFailedOutlierCheck(), "failed_outlier_check"},
+		{h.GetFailedActiveDegradedCheck(), "degraded_active_hc"},
+		{h.GetPendingDynamicRemoval(), "pending_dynamic_removal"},
+		{h.GetPendingActiveHc(), "pending_active_hc"},
+		{h.GetExcludedViaImmediateHcFail(), "excluded_via_immediate_hc_fail"},
+		{h.GetActiveHcTimeout(), "active_hc_timeout"},
+		{h.GetFailedDegradedOutlierDetection(), "degraded_outlier_detection"},
+	} {
+		if flag.set {
+			out = append(out, flag.name)
+		}
 	}
-	if host.Health.EDS == corev3.HealthStatus_DRAINING.String() {
-		ep.HealthStatus = corev3.HealthStatus_DRAINING
-	}
-	return host.Health.PendingRemoval
+	return strings.Join(out, ",")
 }
 
 // addressKey is an address in the form in which /clusters has it.
 func addressKey(a *corev3.Address) string {
 	if p := a.GetPipe(); p != nil {
 		return p.GetPath()
+	}
+	if internal := a.GetEnvoyInternalAddress(); internal != nil {
+		return "envoy://" + internal.GetServerListenerName() + "/" + internal.GetEndpointId()
 	}
 	return net.JoinHostPort(a.GetSocketAddress().GetAddress(), strconv.Itoa(int(a.GetSocketAddress().GetPortValue())))
 }

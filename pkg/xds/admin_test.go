@@ -3,6 +3,7 @@ package xds
 import (
 	"fmt"
 	"os"
+	"strings"
 	"testing"
 
 	_ "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
@@ -62,5 +63,31 @@ func TestMergeAdmin(t *testing.T) {
 	}
 	if diff := cmp.Diff([]string{"eds_warming"}, got.Warming); diff != "" {
 		t.Errorf("warming clusters (-want +got):\n%s", diff)
+	}
+}
+
+func TestMergeAdminHostState(t *testing.T) {
+	t.Parallel()
+	var endpoints, hosts []string
+	for i, health := range []string{`"DRAINING"`, `"HEALTHY", "pending_dynamic_removal": true`, `"HEALTHY", "failed_outlier_check": true`} {
+		address := fmt.Sprintf(`"address": {"envoy_internal_address": {"server_listener_name": "l", "endpoint_id": "%d"}}`, i)
+		endpoints = append(endpoints, `{"endpoint": {`+address+`}}`)
+		hosts = append(hosts, `{`+address+`, "health_status": {"eds_health_status": `+health+`}}`)
+	}
+	dump := `{"configs": [{"dynamic_endpoint_configs": [{"endpoint_config": {"cluster_name": "a", "endpoints": [{"lb_endpoints": [` + strings.Join(endpoints, ",") + `]}]}}]}]}`
+	got, err := mergeAdmin([]byte(dump), []byte(`{"cluster_statuses": [{"name": "a", "host_statuses": [`+strings.Join(hosts, ",")+`]}]}`), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := []string{
+		"a a envoy://l/0 p0 DRAINING w0 lw0 ",
+		"a a envoy://l/1 p0 HEALTHY w0 lw0 pending_dynamic_removal",
+		"a a envoy://l/2 p0 UNHEALTHY w0 lw0 failed_outlier_check",
+	}
+	if diff := cmp.Diff(want, hostLines(got)); diff != "" {
+		t.Errorf("hosts (-want +got):\n%s", diff)
+	}
+	if health := got.Assignments[0].WithEDSHealth.Assignment.GetEndpoints()[0].GetLbEndpoints()[2].GetHealthStatus(); health.String() != "HEALTHY" {
+		t.Errorf("EDS health of the ejected host = %s, want HEALTHY", health)
 	}
 }

@@ -1,0 +1,60 @@
+package xds
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+
+	"google.golang.org/grpc/codes"
+)
+
+// GetAdmin returns one page of Envoy's admin interface, such as "/clusters?format=json". It sends a single GET request,
+// follows no redirects and reads at most d.MaxMsgSize bytes.
+func GetAdmin(ctx context.Context, d Dial, page string) ([]byte, error) {
+	d.secrets = newSecrets(&d)
+	data, err := d.get(ctx, page)
+	if err != nil {
+		return nil, d.secrets.hideError(err)
+	}
+	return data, nil
+}
+
+func (d *Dial) get(ctx context.Context, page string) ([]byte, error) {
+	client, base, err := d.httpClient(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer client.CloseIdleConnections()
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, base+page, nil)
+	if err != nil {
+		return nil, err
+	}
+	if err := d.addHeaders(ctx, req.Header); err != nil {
+		return nil, err
+	}
+	if d.Authority != "" {
+		req.Host = d.Authority
+	}
+	resp, err := client.Do(req)
+	if err != nil {
+		return nil, httpError(base+page, err)
+	}
+	defer func() { _ = resp.Body.Close() }()
+	var data []byte
+	if resp.ContentLength <= d.maxMsgSize() {
+		data, err = io.ReadAll(io.LimitReader(resp.Body, d.maxMsgSize()+1))
+	}
+	switch {
+	case resp.StatusCode != http.StatusOK:
+		return nil, &StreamError{Method: base + page, Code: codes.Unknown, HTTP: resp.StatusCode, Text: d.statusText(resp, data)}
+	case max(resp.ContentLength, int64(len(data))) > d.maxMsgSize():
+		return nil, fmt.Errorf("%s: the response is larger than %d bytes (--max-msg-size)", req.URL.Path, d.maxMsgSize())
+	case errors.Is(err, io.ErrUnexpectedEOF):
+		return nil, httpError(base+page, fmt.Errorf("%s: the response was truncated after %d bytes", req.URL.Path, len(data)))
+	case err != nil:
+		return nil, httpError(base+page, err)
+	}
+	return data, nil
+}
