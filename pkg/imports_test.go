@@ -35,9 +35,11 @@ var directions = []direction{
 	{"pkg/diag", nil, "the vocabulary of all others knows none of them"},
 	{"pkg/diff", []string{"pkg/diag", "pkg/eds", "pkg/selector", "pkg/simulate"}, "a difference is one of resources and their shares, not of findings"},
 	{"pkg/document", []string{"pkg/diag"}, "a tree knows nothing of the API"},
-	{"pkg/eds", []string{"pkg/api/...", "pkg/diag", "pkg/document", "pkg/internal/envoyapi"}, "resources are read without judging them"},
+	{"pkg/eds", []string{"pkg/internal/hoststatus", "pkg/api/...", "pkg/diag", "pkg/document", "pkg/internal/envoyapi"}, "resources are read without judging them"},
 	{"pkg/edscheck", []string{"pkg/diag", "pkg/eds", "pkg/internal/deployment", "pkg/simulate", "pkg/validate"}, "the library takes messages, not files"},
 	{"pkg/internal/hint", nil, "any package may import it"},
+	{"pkg/internal/hoststatus", nil, "parses admin output into Envoy's own messages"},
+	{"pkg/internal/escape", nil, "any package may import it"},
 	{"pkg/internal/parallel", nil, "any package may import it"},
 	{"pkg/internal/workspace", []string{"pkg/diag", "pkg/document", "pkg/eds", "pkg/edscheck", "pkg/input", "pkg/internal/deployment", "pkg/simulate", "pkg/validate"}, "a use case returns data; cli and render present it"},
 	{"pkg/internal/envoyapi", []string{"pkg/api/...", "pkg/diag"}, "it describes the API and reads no input"},
@@ -56,7 +58,7 @@ var directions = []direction{
 }
 
 // utilities may be imported by every package.
-var utilities = []string{"pkg/internal/hint", "pkg/internal/parallel"}
+var utilities = []string{"pkg/internal/escape", "pkg/internal/hint", "pkg/internal/parallel"}
 
 // bans says where a package from elsewhere may be imported.
 var bans = []struct {

@@ -122,6 +122,7 @@ func (r *reader) notUnpackable(why string) diag.Problem {
 
 // AddResponse adds the resources of a DiscoveryResponse.
 func (r *reader) AddResponse(m *discoveryv3.DiscoveryResponse) {
+	r.noteNonce(m.GetNonce())
 	names := make([]string, len(m.GetResources()))
 	for i, a := range m.GetResources() {
 		names[i] = nameInAny(a)

@@ -9,81 +9,156 @@ import (
 	"github.com/edsctl/edsctl/pkg/document"
 )
 
-// configDump reads a config_dump of Envoy's admin interface, whole or one of its elements. Each assignment is judged
-// alone; the clusters in the dump are its context.
+// The lists of a ClustersConfigDump and of an EndpointsConfigDump. Warming clusters come last, since an active cluster of
+// the same name is the one that takes traffic.
+var (
+	dumpClusterLists  = []string{"static_clusters", "dynamic_active_clusters", "dynamic_warming_clusters"}
+	dumpEndpointLists = []string{"static_endpoint_configs", "dynamic_endpoint_configs"}
+)
+
+// isDumpPart recognizes a section or an entry of a config dump that was cut out with jq or an editor.
+func isDumpPart(n document.Node) bool {
+	return has(n, dumpEndpointLists...) || has(n, "dynamic_active_clusters") || has(child(n, "endpoint_config"), "cluster_name") ||
+		has(n, "last_updated") && hasKnownType(child(n, "cluster"))
+}
+
+// isDumpedAssignment recognizes an endpoint_config on its own by the defaults that Envoy spells out in a dump. Elsewhere a
+// locality weight of 0 is an error.
+func isDumpedAssignment(n document.Node) bool {
+	if !has(child(n, "policy"), "overprovisioning_factor") {
+		return false
+	}
+	marked := false
+	for _, group := range items(child(n, "endpoints")) {
+		for _, e := range items(child(group, "lb_endpoints")) {
+			if !has(e, "health_status") || !has(e, "load_balancing_weight") || !has(child(e, "endpoint"), "health_check_config") {
+				return false
+			}
+			marked = marked || has(n, "@type") || textOf(group, "load_balancing_weight") == "0"
+		}
+	}
+	return marked
+}
+
+// dumpEntries returns the entries of the given lists that hold a message under key. With ?resource=, the elements of the
+// dump are such entries themselves.
+func dumpEntries(elements []document.Node, key string, lists []string) []document.Node {
+	entries := slices.DeleteFunc(slices.Clone(elements), func(e document.Node) bool { return !has(e, "@type") && !isDumpPart(e) })
+	for _, list := range lists {
+		for _, e := range elements {
+			entries = append(entries, items(child(e, list))...)
+		}
+	}
+	return slices.DeleteFunc(entries, func(entry document.Node) bool {
+		return !has(child(entry, key), "name", "cluster_name")
+	})
+}
+
+// dumpedCluster is a cluster of a config dump.
+type dumpedCluster struct {
+	placement
+	loadAssignment document.Node // invalid if it has none
+	hasEndpoints   bool          // the dump has an endpoint_config for it
+}
+
+// configDump reads all or part of a config dump. Each assignment is checked alone, with its cluster as context.
 func (r *reader) configDump(root document.Node) {
 	elements := items(child(root, "configs"))
 	if len(elements) == 0 {
 		elements = []document.Node{root}
 	}
-	clusters := map[string]*Cluster{}
-	type static struct {
-		cluster *Cluster
-		inner   []document.Node
-		place   placement
-	}
-	var withAssignment []static
-	weighsHealth := map[*Cluster]bool{} // which the endpoints of a dump do not tell
 	boot, before := r.dumpedBootstrap(elements), len(r.file.Resources)
-	for _, e := range elements {
-		for _, key := range []string{"static_clusters", "dynamic_active_clusters", "dynamic_warming_clusters"} {
-			for _, entry := range items(child(e, key)) {
-				n := child(entry, "cluster")
-				if !isMapping(n) {
-					continue
-				}
-				p := r.clusterPlace(ShapeConfigDump, len(clusters))
-				c, inner := r.decodeCluster(n, p)
-				c.Problems = nil // Envoy's own output
-				clusters[edsName(c.Message)] = c
-				if boot != nil && key == "static_clusters" {
-					boot.Clusters = append(boot.Clusters, c)
-				}
-				if len(inner) > 0 {
-					withAssignment = append(withAssignment, static{c, inner, p})
-					weighsHealth[c] = textOf(child(inner[0], "policy"), "weighted_priority_health") == "true"
-				}
-			}
-		}
-	}
-	seen := map[string]bool{}
-	for _, e := range elements {
-		for _, key := range []string{"static_endpoint_configs", "dynamic_endpoint_configs"} {
-			for _, entry := range items(child(e, key)) {
-				n := child(entry, "endpoint_config")
-				if !isMapping(n) {
-					continue
-				}
-				p := placement{shape: ShapeConfigDump, version: r.dumpVersion(n), where: r.assignmentWire(0, "")}
-				name := textOf(n, "cluster_name")
-				p.cluster = clusters[name]
-				seen[name] = true
-				res := r.assignment(n, p)
-				res.CoarseHealth = true
-				if weighsHealth[p.cluster] {
-					keepWeightedHealth(res.Assignment)
-				}
-				r.add(res)
-			}
-		}
-	}
-	for _, s := range withAssignment {
-		if !seen[textOf(s.inner[0], "cluster_name")] && !seen[s.cluster.Message.GetName()] {
-			s.place.cluster = s.cluster
-			s.place.where = r.assignmentWire(0, "")
-			res := r.assignment(s.inner[0], s.place)
-			s.cluster.Message.LoadAssignment = res.Assignment
+	clusters := r.dumpedClusters(elements, boot)
+	r.dumpedEndpoints(elements, clusters)
+	for _, c := range clusters {
+		switch m := c.cluster.Message; {
+		case c.hasEndpoints:
+		case c.loadAssignment.IsValid():
+			c.where = r.assignmentWire(0, "")
+			res := r.assignment(c.loadAssignment, c.placement)
+			m.LoadAssignment = res.Assignment
 			r.add(res)
+		case m.GetEdsClusterConfig() != nil || m.GetClusterType() != nil:
+			r.clusterAlone(c.cluster, c.placement) // its endpoints may be in another file
 		}
 	}
-	if len(seen) == 0 && len(withAssignment) == 0 {
+	if boot == nil && len(clusters) == 0 && len(r.file.Resources) == before {
 		r.searchBelow(root)
-		found := r.file.Resources[before:]
-		if !slices.ContainsFunc(found, func(res *Resource) bool { return !res.Absent }) {
-			r.file.Resources = r.file.Resources[:before] // clusters alone: the dump was taken without their assignments
-		}
+	}
+	whole := has(root, "configs") && !has(elements[0], "cluster")
+	if whole && r.named && !slices.ContainsFunc(r.file.Resources[before:], func(res *Resource) bool { return !res.Absent }) {
+		r.file.Resources = r.file.Resources[:before] // taken without include_eds, which no-assignment then points out
 	}
 	boot.surround(r.file.Resources[before:])
+}
+
+// dumpedClusters decodes one cluster per name, including those that only the dumped bootstrap lists.
+func (r *reader) dumpedClusters(elements []document.Node, boot *Bootstrap) []*dumpedCluster {
+	var nodes []document.Node
+	for _, entry := range dumpEntries(elements, "cluster", dumpClusterLists) {
+		nodes = append(nodes, child(entry, "cluster"))
+	}
+	static := map[string]bool{}
+	for _, e := range elements {
+		for _, entry := range items(child(e, "static_clusters")) {
+			static[textOf(child(entry, "cluster"), "name")] = true
+		}
+		for _, n := range items(reach(e, "bootstrap", "static_resources", "clusters")) {
+			nodes, static[textOf(n, "name")] = append(nodes, n), true
+		}
+	}
+	var clusters []*dumpedCluster
+	seen := map[string]bool{}
+	for _, n := range nodes {
+		name := textOf(n, "name")
+		if seen[name] {
+			continue
+		}
+		seen[name] = true
+		c := &dumpedCluster{placement: r.clusterPlace(ShapeConfigDump, len(clusters)), loadAssignment: child(n, "load_assignment")}
+		c.cluster, _ = r.decodeCluster(n, c.placement)
+		c.cluster.Problems = nil // Envoy's own output
+		if boot != nil && static[name] {
+			boot.Clusters = append(boot.Clusters, c.cluster)
+		}
+		clusters = append(clusters, c)
+	}
+	return clusters
+}
+
+// dumpedEndpoints reads the endpoint_config entries. Envoy writes one per cluster, even if clusters share a service name.
+func (r *reader) dumpedEndpoints(elements []document.Node, clusters []*dumpedCluster) {
+	waiting := map[string][]*dumpedCluster{}
+	for _, c := range clusters {
+		name := edsName(c.cluster.Message)
+		waiting[name] = append(waiting[name], c)
+	}
+	for _, entry := range dumpEntries(elements, "endpoint_config", dumpEndpointLists) {
+		n := child(entry, "endpoint_config")
+		c, name := &dumpedCluster{}, textOf(n, "cluster_name")
+		if queue := waiting[name]; len(queue) > 0 {
+			c, waiting[name] = queue[0], queue[1:]
+		}
+		c.hasEndpoints = true
+		var res *Resource
+		if has(entry, "client_status") { // Envoy never sets it here: this is the assignment as a client received it
+			res = r.assignment(n, placement{shape: ShapeAny, version: r.dumpVersion(n), where: r.assignmentWire(0, "")})
+			res.Cluster = c.cluster
+		} else {
+			res = r.dumpedAssignment(n, c.cluster)
+		}
+		if textOf(child(c.loadAssignment, "policy"), "weighted_priority_health") == "true" {
+			keepWeightedHealth(res.Assignment)
+		}
+		r.add(res)
+	}
+}
+
+// dumpedAssignment reads an assignment that Envoy rebuilt from the hosts of a cluster.
+func (r *reader) dumpedAssignment(n document.Node, cluster *Cluster) *Resource {
+	res := r.assignment(n, placement{shape: ShapeConfigDump, version: r.dumpVersion(n), where: r.assignmentWire(0, ""), cluster: cluster})
+	res.CoarseHealth = true
+	return res
 }
 
 // dumpedBootstrap is the bootstrap in a dump, without what is wrong with its text; nil when there is none.

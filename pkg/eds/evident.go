@@ -38,10 +38,33 @@ func evidentShape(n document.Node) Shape {
 func (r *reader) rootShape(n document.Node) Shape {
 	resources := child(n, "resources")
 	isEmpty := isMapping(n) && (onlyKeys(n, "cluster_name") || onlyKeys(n, "resources") && isSequence(resources) && !resources.Target().First().IsValid())
-	if isEmpty || r.named && r.depth == 0 {
+	shape := evidentShape(n)
+	if isEmpty || shape == noShape && r.named && r.depth == 0 && !isChartValues(n) {
 		return recognise(n)
 	}
-	return evidentShape(n)
+	return shape
+}
+
+// isChartValues reports whether a mapping that shares a key with an Envoy message is really a file like Helm's values:
+// its resources are those of a container, or it carries a bootstrap somewhere inside.
+func isChartValues(n document.Node) bool {
+	resources := child(n, "resources")
+	return has(n, "resources") && !isSequence(resources) && !onlyKeys(n, responseKeys...) || containsBootstrap(n, 0)
+}
+
+func containsBootstrap(n document.Node, depth int) bool {
+	if n.Kind() == document.Scalar {
+		return strings.Contains(n.Text(), "static_resources") || strings.Contains(n.Text(), "staticResources")
+	}
+	if n.Kind() != document.Mapping && n.Kind() != document.Sequence || depth > 16 {
+		return false
+	}
+	for c := n.First(); c.IsValid(); c = c.Next() {
+		if containsBootstrap(c, depth+1) {
+			return true
+		}
+	}
+	return false
 }
 
 // hasKnownType tells whether a message says by its @type which shape it is.
@@ -56,11 +79,11 @@ func evidentResource(n document.Node) bool {
 
 // evidentAssignment looks for localities under any key, so that a misspelt `endpoints` is still reported.
 func evidentAssignment(n document.Node) bool {
-	if has(n, "lb_endpoints", "named_endpoints") || has(n, "cluster_name") && (has(n, "endpoints") || isSequence(child(n, "endpoint")) || isMapping(child(n, "policy"))) {
+	if has(n, "lb_endpoints", "named_endpoints") || has(n, "cluster_name") && (has(n, "endpoints") && onlyKeys(n, "@type", "cluster_name", "endpoints", "policy") || isSequence(child(n, "endpoint")) || isMapping(child(n, "policy"))) {
 		return true
 	}
 	isPart := func(part document.Node) bool {
-		return has(part, "lb_endpoints", "locality", "load_balancing_weight", "leds_cluster_locality_config",
+		return has(part, "lb_endpoints", "lb_endpoint", "locality", "load_balancing_weight", "leds_cluster_locality_config",
 			"drop_overloads", "overprovisioning_factor", "endpoint_stale_after", "weighted_priority_health", "disable_overprovisioning")
 	}
 	return anyValue(n, isPart)

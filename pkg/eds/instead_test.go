@@ -9,8 +9,6 @@ import (
 func TestHintsOfUnread(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct{ file, text, hint string }{
-		{"a.json", `{"cluster_statuses": [{"name": "a", "host_statuses": []}]}`, "this is the state of hosts"},
-		{"a.json", `[{"name": "a", "hostStatuses": []}]`, "this is the state of hosts"},
 		{"a.json", `{"xds_servers": [], "node": {"id": "a"}}`, "this is the bootstrap of a gRPC client"},
 		{"a.json", `{"configs": [{"dynamic_active_clusters": [{"cluster": {"name": "a", "type": "EDS", "eds_cluster_config": {"eds_config": {"ads": {}}}}}]}]}`,
 			"a dump has the assignments of EDS if it is asked for them"},

@@ -75,6 +75,8 @@ type File struct {
 	Embedded []*document.Document
 	// Skipped: nothing about the file is worth a word: it holds no assignment and was not named by the user.
 	Skipped bool
+	// SkipReason says what a skipped file is, such as "Grafana dashboard".
+	SkipReason string
 	// Followed are the EDS files that were read because a bootstrap names them, as shown.
 	Followed []string
 	// FollowedDocs are their contents.
@@ -102,7 +104,7 @@ func (l *Loader) Load(name string, src []byte, named bool) *File {
 		return f
 	}
 	if !named {
-		f.Skipped = true
+		f.Skipped, f.SkipReason = true, in.skipReason()
 		return f
 	}
 	in.absent(diag.Problem{
@@ -136,6 +138,7 @@ type reader struct {
 	text   *textNode      // the root of text protobuf
 
 	textResources []*textNode // what its resources are
+	streamed      bool        // the response was saved from a gRPC stream
 	isEDSFile     bool        // a cluster names the text as its EDS file
 }
 
@@ -164,6 +167,9 @@ func (r *reader) isMarked() bool {
 
 // read finds the format and reads the file in it.
 func (r *reader) read() {
+	if r.readHostText() {
+		return
+	}
 	format := r.opts.Format
 	if format == AutoFormat {
 		format = detectFormat(r.src, r.suffix)
@@ -174,7 +180,9 @@ func (r *reader) read() {
 	r.file.Format = format
 	switch format {
 	case Binary:
-		r.readBinary()
+		if !r.isForeignBinary() {
+			r.readBinary()
+		}
 	case TextProto:
 		r.readText()
 	case JSON:
@@ -209,7 +217,7 @@ func (r *reader) readJSON() {
 // readAsOne tells whether Envoy would be given the file as it is, for one JSON document: it refuses a second one.
 func (r *reader) readAsOne() bool {
 	lines := r.suffix == ".jsonl" || r.suffix == ".ndjson"
-	return r.readByEnvoy() && r.name != "<stdin>" && r.depth == 0 && !lines && envoyParser(r.suffix) == JSON
+	return r.readByEnvoy() && !r.streamed && r.name != "<stdin>" && r.depth == 0 && !lines && envoyParser(r.suffix) == JSON
 }
 
 func (r *reader) readJSONLines() {
@@ -232,7 +240,7 @@ func (r *reader) readYAML() {
 	var se *document.SyntaxError
 	switch {
 	case err == nil:
-	case errors.As(err, &se) && first.readByEnvoy():
+	case errors.As(err, &se) && first.readByEnvoy() && !r.streamed:
 		r.tail(unseen(r.restOf(docs, se)))
 	default:
 		r.syntax(err, YAML)
@@ -387,7 +395,7 @@ func (r *reader) rootMessage() string {
 
 // broken adds an absent resource for a text that cannot be read, if the text is meant for Envoy.
 func (r *reader) broken(p diag.Problem) {
-	if !r.named && !r.isMarked() {
+	if !r.named && !r.looksLikeEnvoy() {
 		return
 	}
 	r.absent(p)

@@ -15,6 +15,10 @@ import (
 
 // response reads a DiscoveryResponse or a DeltaDiscoveryResponse.
 func (r *reader) response(n document.Node, shape Shape) {
+	r.noteNonce(textOf(n, "nonce"))
+	if shape == ShapeResponse && r.infersDelivery() && isResourceSet(n) {
+		shape = ShapeDeltaResponse
+	}
 	root, message := responseMessage, proto.Message(&discoveryv3.DiscoveryResponse{})
 	if shape == ShapeDeltaResponse {
 		root, message = deltaResponseMessage, &discoveryv3.DeltaDiscoveryResponse{}
@@ -49,7 +53,11 @@ func (r *reader) response(n document.Node, shape Shape) {
 			if !isSequence(list) {
 				at = "resources" // a single message where a list belongs
 			}
-			nodes, places, names = append(nodes, item), append(places, at), append(names, itemName(item))
+			name := itemName(item)
+			if shape == ShapeDeltaResponse && !has(n, "type_url") && wrapsOtherType(item) {
+				name = "" // names are unique per type: a cluster and its assignment share one
+			}
+			nodes, places, names = append(nodes, item), append(places, at), append(names, name)
 		}
 	}
 	resp := NewResponse(textOf(n, "type_url"), names, removed)
@@ -70,7 +78,7 @@ func (r *reader) response(n document.Node, shape Shape) {
 	}
 	some := len(r.file.Resources) > before
 	r.mixedTypes(nodes, shape, r.file.Resources[before:])
-	if some && r.onStream(shape) || !some && (r.opts.Shape != "" || r.opts.Source == FromFile) {
+	if some && r.onStream(shape) || !some && (r.opts.Shape != "" || r.opts.Source == FromFile || r.opts.Source == FromREST || VersionKnown(resp.TypeURL)) {
 		for _, i := range others {
 			r.otherType(nodes[i], shape, resp, i)
 		}
@@ -86,7 +94,7 @@ func (r *reader) onStream(shape Shape) bool {
 // mixedTypes reports resources of other types beside an assignment in an EDS file: all are unpacked as assignments before
 // any is looked at.
 func (r *reader) mixedTypes(nodes []document.Node, shape Shape, found []*Resource) {
-	if len(nodes) < 2 || shape != ShapeResponse || r.source(shape) != FromFile {
+	if len(nodes) < 2 || shape != ShapeResponse || r.source(shape) != FromFile && r.source(shape) != FromREST {
 		return
 	}
 	for _, n := range nodes {
@@ -358,7 +366,9 @@ func (r *reader) wrapper(n document.Node, p placement, at string) {
 		return
 	}
 	if version, isCluster := ClusterVersionOfURL(url); isCluster {
+		before := len(r.file.Resources)
 		r.typedCluster(inner, p, version, url, urlNode)
+		r.deliverByCDS(r.file.Resources[before:])
 		return
 	}
 	version, isAssignment := VersionOfURL(url)

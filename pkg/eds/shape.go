@@ -35,8 +35,10 @@ func recognise(n document.Node) Shape {
 	switch {
 	case has(n, "static_resources"), has(n, "dynamic_resources") && has(n, "node", "admin", "cluster_manager"):
 		return ShapeBootstrap
-	case has(n, "configs") && isSequence(child(n, "configs")):
+	case has(n, "configs") && isSequence(child(n, "configs")), isDumpPart(n):
 		return ShapeConfigDump
+	case isHostStatus(n):
+		return ShapeHostStatus
 	case has(n, "api_version") && has(n, "kind"), has(n, "apiVersion") && has(n, "kind"):
 		return ShapeEmbedded
 	case has(n, "system_version_info", "removed_resources"):

@@ -32,7 +32,7 @@ func (r *reader) documents(docs []*document.Document, broken bool) (first Shape)
 		outer := r.around
 		if i == 0 {
 			r.document(doc, own)
-		} else if r.document(doc, r.shapeOf(doc)); first.readByEnvoy() && doc.Format == document.YAML {
+		} else if r.document(doc, r.shapeOf(doc)); first.readByEnvoy() && !r.streamed && doc.Format == document.YAML {
 			r.laterDocument(doc, before)
 		}
 		r.around = outer
@@ -196,7 +196,13 @@ func (r *reader) listedBootstrap(list document.Node) {
 
 // shape reads a node that is known to be of a shape.
 func (r *reader) shape(n document.Node, shape Shape) {
+	if (shape == ShapeAssignment || shape == ShapeAny) && r.infersDelivery() && isDumpedAssignment(n) {
+		r.add(r.dumpedAssignment(n, nil))
+		return
+	}
 	switch shape {
+	case ShapeHostStatus:
+		r.hostStatus(n)
 	case ShapeBootstrap:
 		r.bootstrap(n)
 	case ShapeResponse, ShapeDeltaResponse, ShapeCDS:
@@ -219,7 +225,7 @@ func (r *reader) shape(n document.Node, shape Shape) {
 	case ShapeCluster:
 		r.cluster(n, r.clusterPlace(ShapeCluster, 0))
 	default:
-		if r.isMarked() {
+		if r.isMarked() || isCiliumConfig(n) {
 			r.search(n, 0)
 		}
 	}
@@ -235,6 +241,10 @@ func (r *reader) search(n document.Node, depth int) {
 	n = n.Target()
 	switch n.Kind() {
 	case document.Mapping:
+		if isCiliumConfig(n) {
+			r.ciliumConfig(n)
+			return
+		}
 		if s := evidentShape(n); depth > 0 && s != noShape && s != ShapeEmbedded {
 			r.shape(n, s)
 			return
@@ -243,7 +253,7 @@ func (r *reader) search(n document.Node, depth int) {
 			key, _ := keyText(k)
 			if v := k.Next().Target(); v.Kind() == document.Scalar {
 				r.embedded(n, key, v)
-			} else {
+			} else if !sameField(key, "dns_cache_config") { // has a name and DNS settings, like a cluster
 				r.search(v, depth+1)
 			}
 		}

@@ -20,8 +20,6 @@ type Report struct {
 	// HealthOnly is set when the input omits weights, localities or priorities, as istioctl's table and the output of
 	// "grep health_flags" do.
 	HealthOnly bool
-	// Lines holds the first line of each cluster of a text input, by name.
-	Lines map[string]int
 }
 
 // SyntaxError describes a line of a text input that cannot be parsed.
@@ -49,7 +47,7 @@ func Parse(src []byte) (*Report, error) {
 }
 
 var textStart = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`^[^\s"'{][^"']*::(observability_name|added_via_api|default_priority|outlier|cx_active|hostname|health_flags)::`)
+	return regexp.MustCompile(`^[^\s"'{]([^\s"']|\w \w)*::(observability_name|added_via_api|default_priority|outlier|cx_active|hostname|health_flags)::`)
 })
 
 // IsText reports whether src starts like the text form of /clusters or like istioctl's table.

@@ -43,7 +43,7 @@ type builder struct {
 
 func newBuilder() *builder {
 	return &builder{
-		report: &Report{Clusters: &adminv3.Clusters{}, Lines: map[string]int{}},
+		report: &Report{Clusters: &adminv3.Clusters{}},
 		byName: map[string]*adminv3.ClusterStatus{},
 	}
 }
@@ -67,7 +67,7 @@ func (b *builder) cluster(name string) *adminv3.ClusterStatus {
 	c := b.byName[name]
 	if c == nil {
 		c = &adminv3.ClusterStatus{Name: name}
-		b.byName[name], b.report.Lines[name] = c, b.line
+		b.byName[name] = c
 		b.report.ClusterStatuses = append(b.report.ClusterStatuses, c)
 	}
 	return c

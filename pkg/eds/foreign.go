@@ -1,0 +1,68 @@
+package eds
+
+import (
+	"bytes"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/descriptorpb"
+)
+
+var (
+	// envoySyntax matches a key that only Envoy has, or the type of an assignment where a message declares it.
+	envoySyntax = pattern(`(?m)(^|[\s{,"'])(static_resources|staticResources|load_assignment|loadAssignment|lb_endpoints|lbEndpoints)\\?["']?[ \t]*([:{<]|\r?$)` +
+		`|(@type|type_url|typeUrl|\[)["':\s]*[\w.]*/envoy\.[\w.]+\.Cluster(LoadAssignment)?\b`)
+	// assignmentStart matches a text whose first key is the name of an assignment.
+	assignmentStart = pattern(`^\x{feff}?(#.*\n|[-\s{\["'])*(cluster_name|clusterName)["']?\s*:`)
+)
+
+// looksLikeEnvoy reports whether a text that cannot be parsed is meant as Envoy configuration. A mere mention of
+// cluster_name is not enough: dashboards, Helm charts and other programs' settings use that word too.
+func (r *reader) looksLikeEnvoy() bool {
+	if !r.isMarked() {
+		return false
+	}
+	return r.file.Format == Binary || envoySyntax().Match(r.src) || assignmentStart().Match(r.src) && !HasPlaceholder(string(r.src))
+}
+
+// isForeignBinary reports whether a binary file belongs to another program.
+func (r *reader) isForeignBinary() bool {
+	switch {
+	case r.opts.Shape != "" || r.isEDSFile:
+		return false
+	case isDescriptorSet(r.src):
+		return true
+	}
+	return !r.named && !bytes.Contains(r.src, []byte("/envoy.")) && !looksLikeBootstrap(r.src) && !looksLikeAssignment(r.src)
+}
+
+// isDescriptorSet recognizes the output of protoc that Envoy's gRPC-JSON transcoder needs beside its configuration.
+func isDescriptorSet(src []byte) bool {
+	var set descriptorpb.FileDescriptorSet
+	return bytes.Contains(src[:min(len(src), sniffLen)], []byte(".proto")) && proto.Unmarshal(src, &set) == nil &&
+		len(set.GetFile()) > 0 && strings.HasSuffix(set.GetFile()[0].GetName(), ".proto")
+}
+
+// skipReason describes a file in which nothing was found.
+func (r *reader) skipReason() string {
+	f := r.file
+	switch {
+	case len(bytes.TrimSpace(r.src)) == 0:
+		return "empty file"
+	case f.Format == Binary && isDescriptorSet(r.src):
+		return "protobuf descriptor set"
+	case f.Format == Binary:
+		return "binary file without clusters or assignments"
+	case len(f.Docs) == 0 && HasPlaceholder(string(r.src[:min(len(r.src), sniffLen)])):
+		return "template without Envoy configuration"
+	case len(f.Docs) == 0:
+		return "not recognized as Envoy configuration"
+	case has(f.Docs[0].Root, "panels"):
+		return "Grafana dashboard"
+	case has(f.Docs[0].Root, "format_version"):
+		return "written by edsctl"
+	case has(f.Docs[0].Root, "api_version") && has(f.Docs[0].Root, "kind"):
+		return "Kubernetes manifest without clusters or assignments"
+	}
+	return "no clusters or assignments"
+}

@@ -1,0 +1,92 @@
+package eds
+
+import (
+	"errors"
+	"slices"
+
+	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/hoststatus"
+)
+
+// Shapes that list the hosts of a running Envoy. Their assignments are reconstructed, so they have no Node and cannot be edited.
+const (
+	// ShapeHostStatus is Envoy's /clusters, or istioctl's endpoints as JSON or YAML.
+	ShapeHostStatus Shape = "host-status"
+	// ShapeHostHealth is a list without weights, localities or priorities, such as istioctl's table.
+	ShapeHostHealth Shape = "host-health"
+)
+
+// ListsHosts reports whether s is ShapeHostStatus or ShapeHostHealth.
+func (s Shape) ListsHosts() bool { return s == ShapeHostStatus || s == ShapeHostHealth }
+
+// plainText is the format of /clusters and of istioctl's table.
+const plainText Format = "text"
+
+// readHostText reads the text form of /clusters or istioctl's table. It returns false if the input is neither.
+func (r *reader) readHostText() bool {
+	if r.opts.Format != AutoFormat || r.opts.Shape != "" || !hoststatus.IsText(document.ToUTF8(r.src[:min(len(r.src), sniffLen)])) {
+		return false
+	}
+	r.file.Format = plainText
+	report, err := hoststatus.Parse(document.ToUTF8(r.src))
+	if err != nil {
+		p := diag.Problem{Rule: "syntax", Message: err.Error()}
+		if syntax, ok := errors.AsType[*hoststatus.SyntaxError](err); ok {
+			p.Message, p.Span.Start = syntax.Err.Error(), diag.Position{Line: syntax.Line, Column: 1}
+		}
+		r.unreadableHosts(p)
+		return true
+	}
+	shape := ShapeHostStatus
+	if report.HealthOnly {
+		shape = ShapeHostHealth
+	}
+	for _, status := range report.GetClusterStatuses() {
+		r.addHosts(status, shape)
+	}
+	return true
+}
+
+func isHostStatus(n document.Node) bool {
+	return slices.ContainsFunc(items(child(n, "cluster_statuses")), isClusterStatus) || isClusterStatus(n)
+}
+
+func isClusterStatus(n document.Node) bool {
+	return has(n, "name") && (has(n, "added_via_api") || has(n, "observability_name") && has(n, "circuit_breakers") ||
+		has(child(n, "host_statuses").Target().First(), "health_status"))
+}
+
+// hostStatus reads an admin Clusters message, or one ClusterStatus of it.
+func (r *reader) hostStatus(n document.Node) {
+	statuses := []document.Node{n}
+	if has(n, "cluster_statuses") {
+		statuses = items(child(n, "cluster_statuses"))
+	}
+	for _, node := range statuses {
+		status := &adminv3.ClusterStatus{}
+		d := r.newDecoder(wire{})
+		d.message(node, status)
+		// Unknown fields come from a newer Envoy, but an unknown health status would be read as healthy.
+		if i := slices.IndexFunc(d.problems, func(p diag.Problem) bool { return isHard(p.Rule) || p.Rule == "enum-name-unknown" }); i >= 0 {
+			r.unreadableHosts(diag.Problem{Rule: "value-type", Span: d.problems[i].Span, Message: d.problems[i].Message})
+			continue
+		}
+		r.addHosts(status, ShapeHostStatus)
+	}
+}
+
+func (r *reader) addHosts(status *adminv3.ClusterStatus, shape Shape) {
+	res := r.newResource(shape)
+	res.Assignment = hoststatus.Assignment(status, hoststatus.EffectiveHealth)
+	res.Name, res.Original = res.Assignment.GetClusterName(), res.Assignment
+	r.add(res)
+}
+
+func (r *reader) unreadableHosts(p diag.Problem) {
+	res := r.newResource(ShapeHostStatus)
+	res.Absent, res.Unreadable, res.Problems = true, true, []diag.Problem{p}
+	r.add(res)
+}
