@@ -182,7 +182,7 @@ func diffPair(env *Env, o *diffOptions, pair diff.Pair, known map[*eds.Resource]
 			}
 		}
 	}
-	if pair.Old != nil && pair.New != nil && !kept {
+	if pair.Old != nil && pair.New != nil && !kept && !pair.Old.Shape.ListsHosts() && !pair.New.Shape.ListsHosts() {
 		a.Findings = updateFindings(pair, known)
 	}
 	return a, nil

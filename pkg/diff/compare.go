@@ -23,10 +23,11 @@ type comparison struct {
 func (c *comparison) add(change Change) { c.changes = append(c.changes, change) }
 
 func (c *comparison) compare(p Pair) {
-	if p.Old.Name != p.New.Name {
+	// istioctl's table has the name of the cluster, which need not be that of the assignment.
+	if p.Old.Name != p.New.Name && (p.Old.Shape == eds.ShapeHostHealth) == (p.New.Shape == eds.ShapeHostHealth) {
 		c.add(Change{Kind: Renamed, Old: p.Old.Name, New: p.New.Name})
 	}
-	c.dumped = (p.Old.Shape == eds.ShapeConfigDump) != (p.New.Shape == eds.ShapeConfigDump)
+	c.dumped = fromProxy(p.Old) != fromProxy(p.New) || detail(p.Old) != detail(p.New)
 	c.coarse = p.Old.CoarseHealth || p.New.CoarseHealth
 	c.policy(p.Old.Assignment.GetPolicy(), p.New.Assignment.GetPolicy())
 	c.cluster(p)

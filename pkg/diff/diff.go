@@ -51,6 +51,8 @@ type Result struct {
 	Changes []Change `json:"changes"`
 	// Traffic is what the changes do, by client; empty when nothing changed, or there is only one version.
 	Traffic []Traffic `json:"traffic"`
+	// Notes name what could not be compared, because the form of one input does not show it.
+	Notes []string `json:"notes,omitempty"`
 
 	compared *comparison // nil when one side does not exist
 }
@@ -109,7 +111,8 @@ func Compare(p Pair) *Result {
 		out.Changes = append(out.Changes, Change{Kind: AssignmentRemoved, Old: p.Old.Name})
 	default:
 		c := &comparison{}
-		c.compare(p)
+		c.compare(fillUnknowns(p))
+		out.Notes = notCompared(p)
 		out.Changes, out.compared = append(out.Changes, c.changes...), c
 	}
 	return out

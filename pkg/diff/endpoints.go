@@ -154,7 +154,7 @@ func (c *comparison) endpoint(was, now *located) {
 	if !sameAdditional(was.GetEndpoint().GetAdditionalAddresses(), now.GetEndpoint().GetAdditionalAddresses()) {
 		report(Endpoint, "additional_addresses", additionalText(was.GetEndpoint()), additionalText(now.GetEndpoint()))
 	}
-	if o, n := was.GetEndpoint().GetHealthCheckConfig(), now.GetEndpoint().GetHealthCheckConfig(); !isEmpty(o) && !isEmpty(n) && !proto.Equal(o, n) || isEmpty(o) != isEmpty(n) {
+	if o, n := c.healthCheck(was), c.healthCheck(now); !isEmpty(o) && !isEmpty(n) && !proto.Equal(o, n) || isEmpty(o) != isEmpty(n) {
 		report(Endpoint, "health_check_config", "", "")
 	}
 	if o, n := protocol(was.LbEndpoint), protocol(now.LbEndpoint); o != n {
@@ -169,6 +169,20 @@ func (c *comparison) hostname(e *located) string {
 		return ""
 	}
 	return name
+}
+
+// healthCheck returns the part of an endpoint's health check settings that both sides show.
+func (c *comparison) healthCheck(e *located) *endpointv3.Endpoint_HealthCheckConfig {
+	config := e.GetEndpoint().GetHealthCheckConfig()
+	if !c.dumped || config == nil {
+		return config
+	}
+	shown := &endpointv3.Endpoint_HealthCheckConfig{Hostname: config.GetHostname()}
+	port := cmp.Or(config.GetPortValue(), config.GetAddress().GetSocketAddress().GetPortValue())
+	if port != e.GetEndpoint().GetAddress().GetSocketAddress().GetPortValue() {
+		shown.PortValue = port
+	}
+	return shown
 }
 
 // shown is the health that a running Envoy shows for a status.

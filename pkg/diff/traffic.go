@@ -86,6 +86,7 @@ func (r *Result) Impact(p Pair, client diag.Client, before, after *simulate.Opti
 	if r.Same() || r.compared == nil {
 		return nil
 	}
+	p = fillUnknowns(p)
 	var was, now *simulate.Result
 	var errs [2]error
 	var wg sync.WaitGroup

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -179,4 +180,14 @@ func shiftRows(t *diff.Traffic, limit int) (rows []shiftRow, left int) {
 		add(e.Address, e.Shift)
 	}
 	return rows, 0
+}
+
+// notes returns the distinct notes about what could not be compared.
+func (d *Diff) notes() []string {
+	var notes []string
+	for _, a := range d.Assignments {
+		notes = append(notes, a.Notes...)
+	}
+	slices.Sort(notes)
+	return slices.Compact(notes)
 }

@@ -16,7 +16,6 @@ func diffMarkdown(w io.Writer, d *Diff) error {
 	b := bufio.NewWriter(w)
 	if d.Same() {
 		fmt.Fprintln(b, "No change to the assignments.")
-		return b.Flush()
 	}
 	first := true
 	for i := range d.Assignments {
@@ -29,6 +28,9 @@ func diffMarkdown(w io.Writer, d *Diff) error {
 		}
 		first = false
 		markdownAssignment(b, a)
+	}
+	for _, note := range d.notes() {
+		fmt.Fprintf(b, "\nNote: %s\n", escapeMarkdown(note))
 	}
 	return b.Flush()
 }

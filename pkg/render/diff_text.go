@@ -17,7 +17,7 @@ import (
 // maxShifts bounds how many endpoints and localities the traffic of a text or markdown shows; JSON has all.
 const maxShifts = 20
 
-// diffText writes the changes and their effect for people; nothing when the sides are the same.
+// diffText writes the changes and their effect for people; only notes when the sides are the same.
 func diffText(w io.Writer, d *Diff, o Options) error {
 	t := diffWriter{simulationWriter{Writer: bufio.NewWriter(w), palette: palette(o.Color)}}
 	first := true
@@ -31,6 +31,9 @@ func diffText(w io.Writer, d *Diff, o Options) error {
 		}
 		first = false
 		t.assignment(a)
+	}
+	for _, note := range d.notes() {
+		t.wrapped("note: ", note)
 	}
 	return t.Flush()
 }

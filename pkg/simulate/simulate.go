@@ -161,6 +161,7 @@ func asEDS(m *clusterv3.Cluster) *clusterv3.Cluster {
 
 // notes says what a reader has to know about how the resource was taken.
 func (r *Result) notes(resource *eds.Resource, client diag.Client) {
+	r.Notes = append(r.Notes, inputNotes(resource)...)
 	if v := resource.APIVersion; v == eds.V2 || v == eds.V3Alpha {
 		r.Notes = append(r.Notes, fmt.Sprintf("written in API %s, simulated after the upgrade to v3", v))
 	}

@@ -1,0 +1,115 @@
+package diff
+
+import (
+	"fmt"
+
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/pkg/eds"
+)
+
+// detail ranks how much of an assignment a resource's input shows.
+func detail(r *eds.Resource) int {
+	switch r.Shape {
+	case eds.ShapeHostHealth:
+		return 0
+	case eds.ShapeHostStatus:
+		return 1
+	}
+	return 2
+}
+
+// fromProxy reports whether a running Envoy reconstructed the assignment from its hosts.
+func fromProxy(r *eds.Resource) bool { return r.Shape == eds.ShapeConfigDump || r.Shape.ListsHosts() }
+
+// notCompared names what the less detailed side of a pair cannot tell.
+func notCompared(p Pair) []string {
+	either := func(s eds.Shape) bool { return p.Old.Shape == s || p.New.Shape == s }
+	switch {
+	case either(eds.ShapeHostHealth):
+		return []string{"only addresses and health are compared: the host list lacks weights, localities, priorities, metadata and policy"}
+	case either(eds.ShapeHostStatus):
+		return []string{"not compared, because /clusters lacks them: locality weights, metadata, additional addresses, health check settings and policy"}
+	case p.Old.CoarseHealth || p.New.CoarseHealth:
+		return []string{"not compared, because a config dump lacks them: DRAINING versus UNHEALTHY, locality metadata, proximity, health check addresses, endpoint_stale_after and weighted_priority_health"}
+	}
+	return nil
+}
+
+// fillUnknowns takes what one side cannot tell from the other side, so that it neither counts as a change nor moves traffic.
+func fillUnknowns(p Pair) Pair {
+	switch {
+	case detail(p.Old) < detail(p.New):
+		p.Old = completeHosts(p.Old, p.New)
+	case detail(p.New) < detail(p.Old):
+		p.New = completeHosts(p.New, p.Old)
+	}
+	return p
+}
+
+// completeHosts returns a copy of a host list, completed from a more detailed reference.
+func completeHosts(hosts, reference *eds.Resource) *eds.Resource {
+	cla := proto.CloneOf(reference.Assignment)
+	known := newEndpointPool(cla)
+	groups := map[place]*endpointv3.LocalityLbEndpoints{}
+	for _, g := range cla.GetEndpoints() {
+		g.LbEndpoints, groups[placeOf(g)] = nil, g
+	}
+	healthOnly := hosts.Shape == eds.ShapeHostHealth
+	for _, host := range locate(hosts.Assignment) {
+		match, repeated := known.take(&host)
+		switch {
+		case repeated:
+			continue
+		case match != nil:
+			match.HealthStatus = host.GetHealthStatus()
+			if healthOnly {
+				host.place = match.place
+			} else {
+				match.LoadBalancingWeight = host.GetLoadBalancingWeight()
+			}
+			host.LbEndpoint = match.LbEndpoint
+		case healthOnly && len(groups) == 1:
+			host.place = placeOf(cla.GetEndpoints()[0])
+		}
+		g := groups[host.place]
+		if g == nil {
+			g = &endpointv3.LocalityLbEndpoints{Priority: host.place.priority, Locality: hosts.Assignment.GetEndpoints()[host.group].GetLocality()}
+			groups[host.place], cla.Endpoints = g, append(cla.Endpoints, g)
+		}
+		g.LbEndpoints = append(g.LbEndpoints, host.LbEndpoint)
+	}
+	out := *hosts
+	out.Assignment, out.Original = cla, cla
+	return &out
+}
+
+// endpointPool holds the endpoints that no host has been matched with yet, by address.
+type endpointPool map[string][]*located
+
+func newEndpointPool(cla *endpointv3.ClusterLoadAssignment) endpointPool {
+	pool := endpointPool{}
+	for _, e := range locate(cla) {
+		pool[e.address] = append(pool[e.address], &e)
+	}
+	return pool
+}
+
+// take removes and returns the endpoint that a host came from. A host of a DNS cluster matches the name that it was
+// resolved from; repeated is true for further addresses of that name.
+func (p endpointPool) take(host *located) (match *located, repeated bool) {
+	key, e := host.address, host.GetEndpoint()
+	if _, ok := p[key]; !ok {
+		key = fmt.Sprintf("%s:%d", e.GetHostname(), e.GetAddress().GetSocketAddress().GetPortValue())
+	}
+	candidates, ok := p[key]
+	if len(candidates) == 0 {
+		return nil, ok && key != host.address
+	}
+	p[key] = candidates[1:]
+	if key == host.address && e.GetHostname() != "" && candidates[0].GetEndpoint() != nil {
+		candidates[0].GetEndpoint().Hostname = e.GetHostname()
+	}
+	return candidates[0], false
+}
