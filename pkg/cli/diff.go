@@ -118,6 +118,9 @@ func runDiff(cmd *cobra.Command, env *Env, o *diffOptions, args []string) error 
 	if !out.Same() {
 		return errFindings()
 	}
+	for _, note := range out.Notes() { // text output stays empty when nothing differs
+		fmt.Fprintf(env.Stderr, "note: %s\n", note)
+	}
 	return nil
 }
 

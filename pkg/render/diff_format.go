@@ -182,8 +182,8 @@ func shiftRows(t *diff.Traffic, limit int) (rows []shiftRow, left int) {
 	return rows, 0
 }
 
-// notes returns the distinct notes about what could not be compared.
-func (d *Diff) notes() []string {
+// Notes returns the distinct notes about what could not be compared.
+func (d *Diff) Notes() []string {
 	var notes []string
 	for _, a := range d.Assignments {
 		notes = append(notes, a.Notes...)

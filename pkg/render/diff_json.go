@@ -29,7 +29,7 @@ type jsonDiffFinding struct {
 
 // diffJSON writes the difference for machines: assignments without changes are left out.
 func diffJSON(w io.Writer, d *Diff) error {
-	doc := jsonDiff{FormatVersion: formatVersion, Old: d.Old, New: d.New, Same: d.Same(), Notes: d.notes(), Assignments: []jsonDiffAssignment{}}
+	doc := jsonDiff{FormatVersion: formatVersion, Old: d.Old, New: d.New, Same: d.Same(), Notes: d.Notes(), Assignments: []jsonDiffAssignment{}}
 	for _, a := range d.Assignments {
 		if a.Same() {
 			continue

@@ -29,7 +29,7 @@ func diffMarkdown(w io.Writer, d *Diff) error {
 		first = false
 		markdownAssignment(b, a)
 	}
-	for _, note := range d.notes() {
+	for _, note := range d.Notes() {
 		fmt.Fprintf(b, "\nNote: %s\n", escapeMarkdown(note))
 	}
 	return b.Flush()

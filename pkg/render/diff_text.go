@@ -17,8 +17,11 @@ import (
 // maxShifts bounds how many endpoints and localities the traffic of a text or markdown shows; JSON has all.
 const maxShifts = 20
 
-// diffText writes the changes and their effect for people; only notes when the sides are the same.
+// diffText writes the changes and their effect for people; nothing when the sides are the same.
 func diffText(w io.Writer, d *Diff, o Options) error {
+	if d.Same() {
+		return nil
+	}
 	t := diffWriter{simulationWriter{Writer: bufio.NewWriter(w), palette: palette(o.Color)}}
 	first := true
 	for i := range d.Assignments {
@@ -32,7 +35,7 @@ func diffText(w io.Writer, d *Diff, o Options) error {
 		first = false
 		t.assignment(a)
 	}
-	for _, note := range d.notes() {
+	for _, note := range d.Notes() {
 		t.wrapped("note: ", note)
 	}
 	return t.Flush()
