@@ -2,12 +2,15 @@ package document
 
 import "fmt"
 
-// checkTree finds what the text of a document allows but nobody can read: collections as keys, which yaml-cpp cannot
-// convert, aliases inside of what they name, on which Envoy crashes, and aliases that multiply too often. It visits
-// nodes in the order of Envoy's parseYamlNode and stops at the first. What stands under a key with the tag !ignore
-// Envoy does not look at, so only the limits count there.
+// maxAliasBytes is how much scalar text the aliases of one file may add to it.
+const maxAliasBytes = 64 << 20
+
+// checkTree finds what is valid syntax but cannot be read: a collection as a key, which Envoy rejects, an alias inside
+// the node that it refers to, which crashes Envoy, and aliases that exceed the limits. It stops at the first, in document
+// order. Envoy skips entries whose key is tagged !ignore, so only the limits apply to those.
 func checkTree(d *Document, lim Limits) *SyntaxError {
-	c := &treeChecker{d: d, lim: lim, seen: map[uint32]extent{}}
+	root, _, _ := d.file.outermost(0, 0)
+	c := &treeChecker{d: d, root: root, lim: lim, seen: map[uint32]extent{}}
 	c.visit(d.Root.i, 1)
 	return c.err
 }
@@ -15,6 +18,7 @@ func checkTree(d *Document, lim Limits) *SyntaxError {
 // extent of a subtree with its aliases followed.
 type extent struct {
 	nodes     int
+	bytes     int // of its scalars
 	depth     int
 	open      bool // it is being visited
 	unchecked bool // it was visited for the limits only
@@ -22,6 +26,7 @@ type extent struct {
 
 type treeChecker struct {
 	d        *Document
+	root     *file // the outermost file, whose documents share one budget
 	lim      Limits
 	seen     map[uint32]extent // of the collections that have properties
 	expanded int               // nodes that aliases added
@@ -33,7 +38,7 @@ func (c *treeChecker) visit(i uint32, depth int) (e extent) {
 	r := c.d.nodes.at(i)
 	switch {
 	case r.kind == Scalar:
-		return extent{nodes: 1, depth: 1}
+		return extent{nodes: 1, bytes: int(r.end - r.start), depth: 1}
 	case depth > c.lim.MaxDepth:
 		c.limit(Node{c.d, i}, fmt.Sprintf("the document is nested deeper than %d levels", c.lim.MaxDepth))
 		return extent{}
@@ -51,6 +56,7 @@ func (c *treeChecker) visit(i uint32, depth int) (e extent) {
 			if !c.key(child) {
 				ignored = 1
 			}
+			e.bytes += c.keyBytes(Node{c.d, child})
 			child = c.d.nodes.at(child).next
 			e.nodes++
 		}
@@ -58,6 +64,7 @@ func (c *treeChecker) visit(i uint32, depth int) (e extent) {
 		sub := c.visit(child, depth+1)
 		c.ignored -= ignored
 		e.nodes += sub.nodes
+		e.bytes += sub.bytes
 		e.depth = max(e.depth, sub.depth)
 	}
 	e.depth++
@@ -88,8 +95,10 @@ func (c *treeChecker) key(i uint32) bool {
 func (c *treeChecker) follow(i uint32, r *record, depth int) extent {
 	alias := Node{c.d, i}
 	if c.d.nodes.at(r.child).kind == Scalar {
+		e := c.visit(r.child, depth)
 		c.expanded++
-		return extent{nodes: 1, depth: 1}
+		c.charge(alias, e)
+		return e
 	}
 	e, seen := c.seen[r.child]
 	switch {
@@ -98,7 +107,7 @@ func (c *treeChecker) follow(i uint32, r *record, depth int) extent {
 	case e.open:
 		c.err = &SyntaxError{
 			Span:    alias.Span(),
-			Message: fmt.Sprintf("the alias %q stands inside the node that it names", c.d.file.src[r.start:r.end]),
+			Message: fmt.Sprintf("the alias %q is inside the node that it refers to", c.d.file.src[r.start:r.end]),
 			Rule:    "yaml-alias-cycle",
 		}
 		return e
@@ -112,7 +121,29 @@ func (c *treeChecker) follow(i uint32, r *record, depth int) extent {
 	} else if depth+e.depth > c.lim.MaxDepth {
 		c.limit(alias, fmt.Sprintf("with its aliases the document is nested deeper than %d levels", c.lim.MaxDepth))
 	}
+	c.charge(alias, e)
 	return e
+}
+
+// keyBytes returns the length of a key, and charges it if the key is an alias.
+func (c *treeChecker) keyBytes(key Node) int {
+	start, end := key.Target().Offsets()
+	if key.Kind() == Alias {
+		c.charge(key, extent{bytes: end - start})
+	}
+	return end - start
+}
+
+// charge adds the expansion of an alias to the totals of the file. Both limits grow with the file, so that a long stream
+// of ordinary documents stays within them.
+func (c *treeChecker) charge(alias Node, e extent) {
+	size := int64(len(c.root.src))
+	if c.root.aliasNodes.Add(int64(e.nodes))-size > int64(c.lim.MaxAliasExpansion) {
+		c.limit(alias, fmt.Sprintf("the aliases of the file expand to more than %d nodes", c.lim.MaxAliasExpansion))
+	}
+	if c.root.aliasBytes.Add(int64(e.bytes))-size > maxAliasBytes {
+		c.limit(alias, fmt.Sprintf("the aliases of the file expand to more than %d MiB of text", maxAliasBytes>>20))
+	}
 }
 
 func (c *treeChecker) limit(n Node, message string) {

@@ -8,6 +8,7 @@ import (
 
 // Embedded reads the text of a scalar as a file of its own: a ConfigMap's data key, a quoted JSON text. Spans and
 // positions of the result are those of the outermost file, also in errors; offsets count in the text (Source).
+// Aliases in the text count towards the limits of the outermost file on every call.
 func (n Node) Embedded(format Format, lim Limits) ([]*Document, error) {
 	n = n.Target()
 	if n.Kind() != Scalar {

@@ -25,6 +25,11 @@ func TestNasty(t *testing.T) {
 	}{
 		{"billion laughs", laughs, "limit-exceeded"},
 		{"billion laughs under !ignore", "!ignore a:\n  " + strings.ReplaceAll(laughs, "\n", "\n  "), "limit-exceeded"},
+		{"aliases of a long string", "- &s " + line + strings.Repeat("\n- *s", 70), "limit-exceeded"},
+		{"fewer aliases of a long string", "- &s " + line + strings.Repeat("\n- *s", 60), "-"},
+		{"aliases of a long string as keys", "- &s " + line + strings.Repeat("\n- *s : 1", 70), "limit-exceeded"},
+		{"aliases of a mapping with a long key", "- &m {? " + line + "}" + strings.Repeat("\n- *m", 70), "limit-exceeded"},
+		{"aliases in many documents", strings.Repeat("---\n"+laughs[:strings.Index(laughs, "a5:")], 10), "limit-exceeded"},
 		{"deep aliases", deepAliases, "limit-exceeded"},
 		{"alias cycle", "a: &a [*a]\n", "yaml-alias-cycle"},
 		{"alias cycle in a value", "a: &a {b: {c: *a}}\n", "yaml-alias-cycle"},
@@ -119,6 +124,19 @@ func TestLimits(t *testing.T) {
 	checkRule(t, err, "-")
 }
 
+func TestEmbeddedTextsShareAliasLimit(t *testing.T) {
+	text := "[&a [" + strings.Repeat("1,", 99) + "]" + strings.Repeat(",*a", 100) + "]" // adds 10,000 nodes
+	lim := Limits{MaxAliasExpansion: 15_000}
+	docs, err := ParseYAML(fmt.Appendf(nil, "[%q, %q]", text, text), lim)
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, err = docs[0].Root.First().Embedded(YAML, lim)
+	checkRule(t, err, "-")
+	_, err = docs[0].Root.First().Next().Embedded(YAML, lim)
+	checkRule(t, err, "limit-exceeded")
+}
+
 func TestFirstDocumentSurvives(t *testing.T) {
 	docs, err := ParseYAML([]byte("a: b\n---\n{[\n"), Limits{})
 	if len(docs) != 1 || err == nil {
@@ -128,6 +146,9 @@ func TestFirstDocumentSurvives(t *testing.T) {
 
 func FuzzParseYAML(f *testing.F) {
 	for _, s := range []string{"a: b\n", "- |\n  a\n", "{a: [b, 'c']}", "&a [*a]", "? a\n: b", "%TAG ! x\n---\n!a b", "\"\\x41\"", "\xff\xfea\x00"} {
+		f.Add([]byte(s))
+	}
+	for _, s := range mutants {
 		f.Add([]byte(s))
 	}
 	f.Fuzz(func(t *testing.T, src []byte) {

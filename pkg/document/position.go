@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"sort"
 	"sync"
+	"sync/atomic"
 	"unicode/utf8"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -17,6 +18,8 @@ type file struct {
 	outer     *file   // the text that this one is embedded in, if any
 	pieces    []piece // how this text maps to the outer one
 	host      Node    // the scalar in it whose text this is
+
+	aliasNodes, aliasBytes atomic.Int64 // what aliases have added so far, including those of embedded texts
 
 	once  sync.Once
 	lines []uint32 // offsets at which lines begin
