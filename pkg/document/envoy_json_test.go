@@ -77,7 +77,7 @@ func TestEnvoyLiveJSON(t *testing.T) {
 
 var (
 	jsonError = regexp.MustCompile(`(?s)Unable to parse JSON as proto \(INVALID_ARGUMENT: (?:invalid JSON +in .*?, +near +(\d+):(\d+) +\(offset +\d+\): +)?(.*)`)
-	blanks    = regexp.MustCompile(`  +`)
+	blankRuns = regexp.MustCompile(`  +`)
 )
 
 func askEnvoyJSON(t *testing.T, text []byte) recording {
@@ -105,7 +105,7 @@ func askEnvoyJSON(t *testing.T, text []byte) recording {
 	if strings.HasSuffix(m[3], "character: '\n") {
 		m[3] = strings.TrimSuffix(m[3], "\n") // cut at a NUL
 	}
-	r.Error = blanks.ReplaceAllString(strings.ToValidUTF8(m[3], "\ufffd"), " ")
+	r.Error = blankRuns.ReplaceAllString(strings.ToValidUTF8(m[3], "\ufffd"), " ")
 	r.Line, _ = strconv.Atoi(m[1])
 	r.Column, _ = strconv.Atoi(m[2])
 	return r
@@ -117,7 +117,7 @@ func compareJSONWithEnvoy(t *testing.T, r recording) {
 	var se *SyntaxError
 	got := ""
 	if errors.As(err, &se) {
-		got = blanks.ReplaceAllString(se.Envoy, " ")
+		got = blankRuns.ReplaceAllString(se.Envoy, " ")
 	}
 	if got != r.Error {
 		t.Errorf("%q\ngot   %q\nenvoy %q", r.text(), got, r.Error)

@@ -66,7 +66,7 @@ func TestEnvoyRecordings(t *testing.T) {
 	t.Logf("%d texts", n)
 }
 
-// TestEnvoyLive compares random texts with a real Envoy, when there is one, and records new ones.
+// TestEnvoyLive adds the texts of -envoy-record to the recordings.
 func TestEnvoyLive(t *testing.T) {
 	if *envoyPath == "" {
 		t.Skip("no -envoy")
@@ -95,10 +95,6 @@ func TestEnvoyLive(t *testing.T) {
 			fmt.Fprintf(out, "%s\n", b)
 		}
 	}
-	rnd := rand.New(rand.NewPCG(*envoySeed, 0))
-	for range *envoyRandom {
-		compareWithEnvoy(t, askEnvoy(t, randomText(rnd)))
-	}
 }
 
 var envoyOutcome = regexp.MustCompile(`(?s)error initializing configuration '[^']*': (.*)`)
@@ -110,20 +106,24 @@ func askEnvoy(t *testing.T, text []byte) recording {
 		t.Fatal(err)
 	}
 	out, err := exec.Command(*envoyPath, "--mode", "validate", "-l", "critical", "-c", path).CombinedOutput()
+	if err == nil {
+		return newRecording(text, "")
+	}
+	m := envoyOutcome.FindSubmatch(bytes.TrimRight(out, "\n"))
+	if m == nil {
+		return newRecording(text, "crash")
+	}
+	return newRecording(text, string(m[1]))
+}
+
+// newRecording interprets what Envoy said about a text.
+func newRecording(text []byte, msg string) recording {
 	r := recording{In: string(text)}
 	if !json.Valid([]byte(strconv.Quote(r.In))) || r.In != strings.ToValidUTF8(r.In, "") {
 		r.In, r.Hex = "", fmt.Sprintf("%x", text)
 	}
-	if err == nil {
-		return r
-	}
-	m := envoyOutcome.FindSubmatch(bytes.TrimRight(out, "\n"))
-	if m == nil {
-		r.Error = "crash"
-		return r
-	}
-	switch msg := string(m[1]); {
-	case strings.HasPrefix(msg, "yaml-cpp: "):
+	switch {
+	case msg == "crash", strings.HasPrefix(msg, "yaml-cpp: "):
 		r.Error = msg
 	case strings.HasPrefix(msg, "Unable to convert YAML as JSON"):
 		r.JSON = "null"

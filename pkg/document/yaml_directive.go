@@ -65,9 +65,10 @@ func (p *yamlParser) directives() {
 	}
 }
 
-// majorVersion returns the first number of a version such as "1.2".
+// majorVersion returns the first number of a version such as "1.2". Envoy accepts any byte in place of the dot.
 func majorVersion(version string) (major int64, ok bool) {
-	before, after, _ := strings.Cut(version, ".")
+	dot := digits.skip([]byte(version), 1)
+	before, after := version[:dot], version[min(dot+1, len(version)):]
 	major, majorErr := strconv.ParseInt(before, 10, 32)
 	_, minorErr := strconv.ParseInt(after, 10, 32)
 	return major, majorErr == nil && minorErr == nil
