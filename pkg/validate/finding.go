@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"slices"
+	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -32,7 +33,6 @@ func finding(r *ruled, o Options, grpcApplies bool, finder *eds.Finder) (found, 
 	if !f.Span.IsKnown() && f.Path != nil {
 		f.Span = finder.Span(f.Path)
 	}
-	f.Fingerprint = fingerprint(&f)
 	return found{f, r.around || c.Resource.NamedBy != nil || aboutSurroundings(f.Path)}, true
 }
 
@@ -92,10 +92,14 @@ func (r *ruled) grpcAlone() bool {
 
 // fingerprint identifies a finding over changes elsewhere in the file: no line numbers.
 func fingerprint(f *diag.Finding) string {
-	h := sha256.New()
-	for _, part := range []string{f.File, f.Resource, f.Rule, f.Path.String()} {
-		h.Write([]byte(part))
-		h.Write([]byte{0})
-	}
-	return hex.EncodeToString(h.Sum(nil)[:16])
+	id := digestOf(f.File, f.Resource, f.Rule, f.Path.String())
+	return hex.EncodeToString(id[:])
+}
+
+// digest stands for a list of strings.
+type digest [16]byte
+
+func digestOf(parts ...string) digest {
+	sum := sha256.Sum256([]byte(strings.Join(parts, "\x00") + "\x00"))
+	return digest(sum[:16])
 }

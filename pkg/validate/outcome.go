@@ -8,38 +8,32 @@ import (
 	"github.com/edsctl/edsctl/pkg/lint"
 )
 
-// rule gives each problem its rule and its outcomes. A problem without any effect on a client is left out, unless its
-// rule is an advice.
-func rule(problems []produced) []ruled {
-	if len(problems) == 0 {
-		return nil
-	}
-	var facts [len(diag.Clients)]*lint.Facts
-	var c *lint.Context // of the facts
-	all := make([]ruled, 0, len(problems))
-	for _, p := range problems {
-		if p.in != c {
-			c = p.in
-			for _, client := range diag.Clients {
-				facts[client] = c.Facts(client)
-			}
-		}
-		r := ruled{produced: p, rule: lint.Lookup(p.Rule)}
-		if r.rule == nil {
-			panic("rule " + p.Rule + " is not in the registry") // a producer's mistake, found by its own tests
-		}
+// ruler gives problems their rules and outcomes. It keeps the facts of the last context.
+type ruler struct {
+	context *lint.Context
+	facts   [len(diag.Clients)]*lint.Facts
+}
+
+// apply returns false for a problem that has no effect on any client, unless its rule is advice.
+func (u *ruler) apply(p produced) (ruled, bool) {
+	c := p.in
+	if c != u.context {
+		u.context = c
 		for _, client := range diag.Clients {
-			r.outcomes[client] = outcome(c, client, &r, facts[client])
+			u.facts[client] = c.Facts(client)
 		}
-		if !c.GRPCReads() && !aboutSurroundings(p.Path) {
-			r.outcomes[diag.GRPC] = diag.Outcome{Stage: "-"}
-		}
-		if !r.rule.Departs && r.outcomes[diag.Envoy].Effect == diag.None && r.outcomes[diag.GRPC].Effect == diag.None {
-			continue
-		}
-		all = append(all, r)
 	}
-	return all
+	r := ruled{produced: p, rule: lint.Lookup(p.Rule)}
+	if r.rule == nil {
+		panic("rule " + p.Rule + " is not in the registry") // a producer's mistake, found by its own tests
+	}
+	for _, client := range diag.Clients {
+		r.outcomes[client] = outcome(c, client, &r, u.facts[client])
+	}
+	if !c.GRPCReads() && !aboutSurroundings(p.Path) {
+		r.outcomes[diag.GRPC] = diag.Outcome{Stage: "-"}
+	}
+	return r, r.rule.Departs || r.outcomes[diag.Envoy].Effect != diag.None || r.outcomes[diag.GRPC].Effect != diag.None
 }
 
 func override(p *diag.Problem, client diag.Client) diag.Override {

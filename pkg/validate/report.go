@@ -11,6 +11,30 @@ type Report struct {
 	Resources []Resource
 	Findings  []diag.Finding // by resource and file, then position, then rule
 	Ignored   int            // findings that ignore comments took out
+	Omitted   []Omitted      // findings beyond Options.MaxFindings
+}
+
+// Omitted stands for the findings of one rule that were counted but not kept.
+type Omitted struct {
+	File     string
+	Rule     string
+	Severity diag.Severity
+	Lines    []int // one for each finding; 0 if it has no position
+}
+
+// Count returns the number of findings with a severity, including omitted ones.
+func (r *Report) Count(severity diag.Severity) (n int) {
+	for i := range r.Findings {
+		if r.Findings[i].Severity == severity {
+			n++
+		}
+	}
+	for _, o := range r.Omitted {
+		if o.Severity == severity {
+			n += len(o.Lines)
+		}
+	}
+	return n
 }
 
 // Resource is one judged assignment, or the entry of a file or a cluster that holds none.

@@ -29,45 +29,52 @@ type found struct {
 	shared bool
 }
 
-// judge judges one resource: its findings and the verdict of each client. ResourceIndex is left for the caller.
-func judge(r *eds.Resource, o Options) (Resource, []found) {
-	c := newContext(r, o)
-	all := rule(produce(c))
-	judged := Resource{
-		File: r.File, Name: r.Name, Absent: r.Absent, APIVersion: r.APIVersion, Source: c.Source, Cluster: describe(c.Cluster),
-		Verdicts: [len(diag.Clients)]diag.Verdict{diag.Envoy: verdict(c, diag.Envoy, all), diag.GRPC: grpcVerdict(c, all)},
+// judge returns the verdicts on one resource and passes its findings to emit. If Envoy may read the resource in two ways,
+// the worse verdict counts, and the findings of both.
+func judge(r *eds.Resource, o Options, emit func(found)) Resource {
+	if r.Alternative == nil {
+		return judgeReading(r, o, emit)
 	}
-	judged.Start = r.Start()
-	grpcApplies := appliesToGRPC(c)
-	findings := make([]found, 0, len(all))
-	finder := eds.NewFinder(r)
-	for i := range all {
-		if f, ok := finding(&all[i], o, grpcApplies, finder); ok {
-			findings = append(findings, f)
+	seen := map[digest]bool{}
+	judged := judgeReading(r, o, func(f found) {
+		seen[digestOf(f.Rule, f.Path.String())] = true
+		emit(f)
+	})
+	other := judge(r.Alternative, o, func(f found) {
+		if id := digestOf(f.Rule, f.Path.String()); !seen[id] {
+			seen[id] = true
+			emit(f)
 		}
-	}
-	if r.Alternative != nil {
-		findings = worse(&judged, findings, r.Alternative, o)
-	}
-	return judged, findings
-}
-
-// worse takes over the verdict of the other reading of a resource where it is worse, and what only the other reading
-// shows.
-func worse(judged *Resource, findings []found, alternative *eds.Resource, o Options) []found {
-	other, more := judge(alternative, o)
+	})
 	for i, v := range other.Verdicts {
 		if rank(v.Kind) > rank(judged.Verdicts[i].Kind) {
 			judged.Verdicts[i] = v
 		}
 	}
-	for _, f := range more {
-		same := func(have found) bool { return have.Rule == f.Rule && slices.Equal(have.Path, f.Path) }
-		if !slices.ContainsFunc(findings, same) {
-			findings = append(findings, f)
+	return judged
+}
+
+// judgeReading handles each problem as it is found, because a small file can have millions.
+func judgeReading(r *eds.Resource, o Options, emit func(found)) Resource {
+	c := newContext(r, o)
+	grpcApplies := appliesToGRPC(c)
+	finder := eds.NewFinder(r)
+	var rules ruler
+	var decisive decisiveProblems
+	produce(c, func(p produced) {
+		problem, ok := rules.apply(p)
+		if !ok {
+			return
 		}
+		decisive.consider(c, &problem)
+		if f, ok := finding(&problem, o, grpcApplies, finder); ok {
+			emit(f)
+		}
+	})
+	return Resource{
+		File: r.File, Start: r.Start(), Name: r.Name, Absent: r.Absent, APIVersion: r.APIVersion, Source: c.Source, Cluster: describe(c.Cluster),
+		Verdicts: [len(diag.Clients)]diag.Verdict{diag.Envoy: decisive.verdict(c, diag.Envoy), diag.GRPC: decisive.grpcVerdict(c)},
 	}
-	return findings
 }
 
 // rank orders verdicts from good to bad.
@@ -133,12 +140,16 @@ func clusterContext(c *lint.Context) *lint.Context {
 	return &outer
 }
 
-// produce collects what decoder, constraints and checks find, in this order; within each in the order of the clients.
-func produce(c *lint.Context) []produced {
-	var all []produced
+// produce emits what decoder, constraints and checks find, in this order; within each in the order of the clients.
+func produce(c *lint.Context, emit func(produced)) {
+	unreadable := c.Resource.Unreadable || c.Cluster != nil && c.Cluster.Unreadable
+	var lost []diag.Path
 	add := func(in *lint.Context, around bool, problems []diag.Problem) {
 		for _, p := range problems {
-			all = append(all, produced{p, around, in})
+			if unreadable && losesValue(p.Rule) {
+				lost = append(lost, p.Path)
+			}
+			emit(produced{p, around, in})
 		}
 	}
 	outer := clusterContext(c)
@@ -151,13 +162,13 @@ func produce(c *lint.Context) []produced {
 	if c.Cluster != nil {
 		for _, p := range c.Cluster.Problems {
 			p.Path = diag.Path{}.Field("cluster").Join(p.Path)
-			all = append(all, produced{p, false, outer})
+			add(outer, false, []diag.Problem{p})
 		}
 	}
-	lost := unreadable(c, all)
+	slices.SortFunc(lost, comparePaths)
 	report := func(p diag.Problem) {
 		if !follows(p.Path, lost) {
-			all = append(all, produced{Problem: p, in: c})
+			emit(produced{Problem: p, in: c})
 		}
 	}
 	lint.Constraints(c, report)
@@ -166,7 +177,6 @@ func produce(c *lint.Context) []produced {
 			e.Check(c, report)
 		}
 	}
-	return all
 }
 
 // aboutSurroundingsOnly tells whether a check needs no assignment: it speaks of the response, or of the cluster or the
@@ -183,20 +193,13 @@ func aboutSurroundingsOnly(c *lint.Context, e lint.Entry) bool {
 	})
 }
 
-// unreadable lists the paths of values that the reader refused, so that the message does not hold them.
-func unreadable(c *lint.Context, problems []produced) []diag.Path {
-	if !c.Resource.Unreadable && (c.Cluster == nil || !c.Cluster.Unreadable) {
-		return nil
+// losesValue reports whether a rule is about a value that the decoder rejected and left out of the message.
+func losesValue(rule string) bool {
+	switch rule {
+	case "value-type", "yaml-scalar-type", "oneof-set-twice", "any-type-missing", "any-type-unknown", "nesting-too-deep":
+		return true
 	}
-	var lost []diag.Path
-	for _, p := range problems {
-		switch p.Rule {
-		case "value-type", "yaml-scalar-type", "oneof-set-twice", "any-type-missing", "any-type-unknown", "nesting-too-deep":
-			lost = append(lost, p.Path)
-		}
-	}
-	slices.SortFunc(lost, comparePaths)
-	return lost
+	return false
 }
 
 // follows tells whether something found at a path only follows from a value that could not be read at or below it. The

@@ -51,15 +51,8 @@ func (r *Report) Suppress(file string, docs []*document.Document, o Options) {
 			at[key{ig.rule, noLine}] = append(at[key{ig.rule, noLine}], i)
 		}
 	}
-	r.Findings = slices.DeleteFunc(r.Findings, func(f diag.Finding) bool {
-		if f.File != file {
-			return false
-		}
-		line := noLine
-		if f.Span.IsKnown() {
-			line = f.Span.Start.Line
-		}
-		takers := at[key{f.Rule, line}]
+	suppress := func(rule string, line int) bool {
+		takers := at[key{rule, line}]
 		for _, i := range takers {
 			ignores[i].unused = false
 		}
@@ -67,7 +60,12 @@ func (r *Report) Suppress(file string, docs []*document.Document, o Options) {
 			r.Ignored++
 		}
 		return len(takers) > 0
-	})
+	}
+	r.Findings = slices.DeleteFunc(r.Findings, func(f diag.Finding) bool { return f.File == file && suppress(f.Rule, f.Span.Start.Line) })
+	for i, o := range r.Omitted {
+		r.Omitted[i].Lines = slices.DeleteFunc(o.Lines, func(line int) bool { return o.File == file && suppress(o.Rule, line) })
+	}
+	r.Omitted = slices.DeleteFunc(r.Omitted, func(o Omitted) bool { return len(o.Lines) == 0 })
 	for i := range ignores {
 		if f, ok := ignores[i].finding(file, o); ok {
 			r.Findings = append(r.Findings, f)

@@ -3,7 +3,6 @@ package validate
 import (
 	"cmp"
 	"math"
-	"slices"
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -12,22 +11,30 @@ import (
 	"github.com/edsctl/edsctl/pkg/lint"
 )
 
-// verdict of a client: that of the first finding, in the client's own order of checks, that ends its reading.
-func verdict(c *lint.Context, client diag.Client, all []ruled) diag.Verdict {
-	var first *ruled
-	var firstOrder order
-	if slices.ContainsFunc(all, func(r ruled) bool { return r.Rule == "limit-exceeded" }) {
-		return diag.Verdict{Kind: diag.NotApplicable, Message: "the document exceeds a limit and was not read"}
-	}
-	for i := range all {
-		out := &all[i].outcomes[client]
-		if out.Stage == "-" || out.Stage == "" || out.Effect < diag.Drop {
+// decisiveProblems holds, for each client, the first problem in the client's own order of checks that stops it.
+type decisiveProblems struct {
+	first     [len(diag.Clients)]*ruled
+	order     [len(diag.Clients)]order
+	overLimit bool
+}
+
+func (d *decisiveProblems) consider(c *lint.Context, r *ruled) {
+	d.overLimit = d.overLimit || r.Rule == "limit-exceeded"
+	for _, client := range diag.Clients {
+		if out := &r.outcomes[client]; out.Stage == "-" || out.Stage == "" || out.Effect < diag.Drop {
 			continue
 		}
-		if o := orderOf(c, client, &all[i]); first == nil || o.compare(firstOrder) < 0 {
-			first, firstOrder = &all[i], o
+		if o := orderOf(c, client, r); d.first[client] == nil || o.compare(d.order[client]) < 0 {
+			d.first[client], d.order[client] = new(*r), o
 		}
 	}
+}
+
+func (d *decisiveProblems) verdict(c *lint.Context, client diag.Client) diag.Verdict {
+	if d.overLimit {
+		return diag.Verdict{Kind: diag.NotApplicable, Message: "the document exceeds a limit and was not read"}
+	}
+	first := d.first[client]
 	if first == nil {
 		if c.Resource.Absent && c.Cluster == nil {
 			return diag.Verdict{Kind: diag.NotApplicable, Message: "there is no assignment"}
@@ -46,14 +53,14 @@ func verdict(c *lint.Context, client diag.Client, all []ruled) diag.Verdict {
 }
 
 // grpcVerdict is the verdict of gRPC where there is a resource for it, else says why there is none.
-func grpcVerdict(c *lint.Context, all []ruled) diag.Verdict {
+func (d *decisiveProblems) grpcVerdict(c *lint.Context) diag.Verdict {
 	if c.Source == eds.FromBootstrap {
 		return diag.Verdict{Kind: diag.NotApplicable, Message: "gRPC does not read an Envoy bootstrap"}
 	}
 	if !appliesToGRPC(c) {
 		return diag.Verdict{Kind: diag.NotApplicable, Message: "the text cannot be read, so there is no resource"}
 	}
-	return verdict(c, diag.GRPC, all)
+	return d.verdict(c, diag.GRPC)
 }
 
 // appliesToGRPC tells whether gRPC ever gets the resource: not of a bootstrap, nor of text that Envoy cannot read.
