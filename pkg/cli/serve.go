@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/pkg/internal/reload"
 	"github.com/edsctl/edsctl/pkg/render"
 	"github.com/edsctl/edsctl/pkg/xds/serve"
 )
@@ -30,14 +31,16 @@ func newServeCmd(env *Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "serve PATH...",
 		Short: "Serve assignments to local Envoys and gRPC clients",
-		Long: `Serve the assignments in files and directories as a management server: state of the world and delta, EDS and ADS,
-unary calls and REST, all on one port. Each assignment gets a cluster, and for gRPC clients a listener and a route
-(xds:///NAME), so that the clients need nothing else.
+		Long: `Run a management server for the assignments in files and directories. One port
+serves EDS and ADS (state of the world and delta), unary calls and REST, in
+API versions v3, v3alpha and v2. In v3, each assignment also gets a cluster,
+and a listener and route for gRPC clients (xds:///NAME).
 
-The files are watched. What changes is pushed if it validates; what does not is kept back, with the reason, and the
-last good version stays. Clients, what they accept and what they refuse are told as it happens. Ctrl-C ends it with 0.`,
+The files are watched, and valid changes are pushed. An invalid change is kept
+back and reported, and clients keep the last good version. Connections, ACKs
+and NACKs are logged to standard output. Ctrl-C exits with code 0.`,
 		Example: `  edsctl serve eds.yaml
-  edsctl serve --listen 127.0.0.1:18000 --cert server.pem --key server.key --client-ca ca.pem clusters/
+  edsctl serve --cert server.pem --key server.key --client-ca ca.pem clusters/
   edsctl serve --client grpc -o ndjson eds.yaml`,
 		GroupID: groupLive,
 		Args:    atLeastOne("path"),
@@ -46,12 +49,13 @@ last good version stays. Clients, what they accept and what they refuse are told
 	o.inputOptions.bind(cmd)
 	o.profile.bind(cmd, "input-format", "input-shape", "api-version", "client", "envoy-version")
 	fs := cmd.Flags()
-	fs.StringVar(&o.listen, "listen", "127.0.0.1:18000", "address to listen on, HOST:PORT or unix:PATH; port 0 takes a free one")
-	fs.StringVar(&o.cert, "cert", "", "file with the server's certificate; without it there is no TLS")
-	fs.StringVar(&o.key, "key", "", "file with the key of the certificate")
-	fs.StringVar(&o.clientCA, "client-ca", "", "file with the certificates that must have signed those of clients")
-	fs.BoolVar(&o.force, "force", false, "push also what a client would refuse")
-	fs.BoolVar(&o.noWatch, "no-watch", false, "do not watch the files")
+	fs.StringVar(&o.clusterFile, "cluster", "", "file with the clusters to serve with the assignments")
+	fs.StringVar(&o.listen, "listen", "127.0.0.1:18000", "address to listen on, HOST:PORT or unix:PATH; port 0 picks a free port")
+	fs.StringVar(&o.cert, "cert", "", "server certificate file; enables TLS")
+	fs.StringVar(&o.key, "key", "", "private key file for --cert")
+	fs.StringVar(&o.clientCA, "client-ca", "", "require client certificates signed by a CA in this file")
+	fs.BoolVar(&o.force, "force", false, "also push assignments that a client would reject")
+	fs.BoolVar(&o.noWatch, "no-watch", false, "do not reload files when they change")
 	noProject(fs, "listen", "cert", "key", "client-ca")
 	outputVar(cmd, &o.output, render.ServeFormats())
 	return cmd
@@ -64,23 +68,24 @@ func runServe(cmd *cobra.Command, env *Env, o *serveOptions, args []string) erro
 	}
 	show := &serveLog{env: env, format: o.output, options: render.Options{Color: useColor(cmd, env, env.Stdout)}}
 	server := serve.New(serve.Options{TLS: cfg, Log: show.event})
-	source := newServeSource(env, o, args, server.Set)
+	source := reload.New(reload.Config{Workspace: o.flagConfig(env), Paths: args, Force: o.force, Publish: server.Set})
 	ctx := cmd.Context()
 	// The watch begins before the files are read, so that no change falls in between.
 	var files *serve.FileWatch
 	if !o.noWatch {
-		if files, err = serve.WatchFiles(source.watched); err != nil {
+		if files, err = serve.WatchFiles(source.Watched); err != nil {
 			return err
 		}
 		defer files.Close()
 	}
-	first, err := source.load(ctx)
+	loaded, err := source.Load(ctx)
 	if err != nil {
 		return err
 	}
+	first := serveState(loaded)
 	isFixed := o.noWatch || !slices.ContainsFunc(args, func(arg string) bool { return arg != "-" })
-	if len(first.Served) == 0 && (source.nothing || isFixed) {
-		return nothingToServe(args, first.Kept, source.nothing)
+	if len(first.Served) == 0 && (source.Empty() || isFixed) {
+		return nothingToServe(args, first.Kept, source.Empty())
 	}
 	network, address := "tcp", o.listen
 	if path, ok := strings.CutPrefix(o.listen, "unix:"); ok {
@@ -101,7 +106,7 @@ func runServe(cmd *cobra.Command, env *Env, o *serveOptions, args []string) erro
 			return
 		}
 		err := files.Run(ctx, func() {
-			if next := source.reload(ctx); next.Changed() {
+			if next := serveState(source.Reload(ctx)); next.Changed() {
 				show.state(next)
 			}
 		})
@@ -113,6 +118,17 @@ func runServe(cmd *cobra.Command, env *Env, o *serveOptions, args []string) erro
 	err = server.Serve(ctx, lis)
 	cancel()
 	return errors.Join(err, <-watched, show.failed())
+}
+
+func serveState(s reload.State) render.ServeState {
+	out := render.ServeState{
+		Served: s.Served, Added: s.Added, Updated: s.Updated, Removed: s.Removed,
+		KeptOver: s.KeptOver, Problem: s.Problem, ProblemOver: s.ProblemOver,
+	}
+	for _, k := range s.Kept {
+		out.Kept = append(out.Kept, render.KeptBack(k))
+	}
+	return out
 }
 
 // nothingToServe is the error at the start for files without an assignment, and where there is no file whose change could
@@ -145,7 +161,7 @@ func (o *serveOptions) tlsConfig(ctx context.Context) (*tls.Config, error) {
 		return nil, nil
 	}
 	if o.cert == "" || o.key == "" {
-		return nil, usagef("--cert and --key belong together")
+		return nil, usagef("--cert and --key must be used together")
 	}
 	files := newFlagFiles(maxCredentials)
 	cert, err := files.read(ctx, o.cert)
@@ -168,7 +184,7 @@ func (o *serveOptions) tlsConfig(ctx context.Context) (*tls.Config, error) {
 		}
 		cfg.ClientCAs = x509.NewCertPool()
 		if !cfg.ClientCAs.AppendCertsFromPEM(pem) {
-			return nil, fmt.Errorf("read the clients' CA certificate: %q holds no PEM certificate", o.clientCA)
+			return nil, fmt.Errorf("read the clients' CA certificate: %q contains no PEM certificate", o.clientCA)
 		}
 		cfg.ClientAuth = tls.RequireAndVerifyClientCert
 	}
@@ -197,7 +213,7 @@ func (l *serveLog) write(f func() error) {
 	defer l.mu.Unlock()
 	if err := f(); err != nil && l.err == nil {
 		l.err = err
-		fmt.Fprintf(l.env.Stderr, "note: what happens cannot be told any more, serving goes on: %s\n", err)
+		fmt.Fprintf(l.env.Stderr, "note: cannot write the event log, but still serving: %s\n", err)
 	}
 }
 

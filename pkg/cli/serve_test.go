@@ -22,7 +22,7 @@ func TestServeFullStandardOutput(t *testing.T) {
 	if err := log.failed(); !errors.Is(err, syscall.ENOSPC) {
 		t.Errorf("ends with %v", err)
 	}
-	if want := "note: what happens cannot be told any more, serving goes on: no space left on device\n"; stderr.String() != want {
+	if want := "note: cannot write the event log, but still serving: no space left on device\n"; stderr.String() != want {
 		t.Errorf("says %q, want %q", stderr.String(), want)
 	}
 }
@@ -44,11 +44,11 @@ func TestServeNothing(t *testing.T) {
 		args []string
 		want string
 	}{
-		{[]string{empty}, "edsctl: serve: no assignment found in \"" + empty + "\"\nedsctl: " + empty + ": envoy reject: the document is empty [yaml-document]\n"},
+		{[]string{empty}, "edsctl: serve: no assignment found in \"" + empty + "\"\nedsctl: " + empty + ": Envoy would reject it: the document is empty [yaml-document]\n"},
 		{[]string{comment, other}, "serve: no assignment found in \"" + comment + "\", \"" + other + "\"\n"},
 		{[]string{dir + "/o*"}, "serve: no assignment found in \"" + dir + "/o*\"\n"},
 		{[]string{"-"}, "serve: no assignment found in \"-\"\n"},
-		{[]string{refused, "--no-watch"}, "serve: nothing in \"" + refused + "\" can be served, and no file is watched\nedsctl: a: envoy reject: "},
+		{[]string{refused, "--no-watch"}, "serve: nothing in \"" + refused + "\" can be served, and no file is watched\nedsctl: a: Envoy would reject it: "},
 	}
 	for _, tt := range tests {
 		args := append([]string{"serve", "--listen", "127.0.0.1:0"}, tt.args...)

@@ -82,15 +82,15 @@ func ServeChange(w io.Writer, format string, s *ServeState, o Options) error {
 	for _, k := range s.Kept {
 		name, what := k.Name, "not served"
 		if k.Part {
-			name = "a part of " + name
+			name = "part of " + name
 		}
 		if k.Serving {
-			what = "the last good version is served"
+			what = "serving the last good version"
 		}
 		fmt.Fprintf(&b, "%s %s (%s): %s\n", p.paint("kept back", bold, yellow), printable(name), what, printable(k.Reason))
 	}
 	if s.ProblemOver != "" {
-		fmt.Fprintf(&b, "%s %s\n", p.paint("problem over:", bold, green), printable(s.ProblemOver))
+		fmt.Fprintf(&b, "%s %s\n", p.paint("resolved:", bold, green), printable(s.ProblemOver))
 	}
 	if s.Problem != "" {
 		fmt.Fprintf(&b, "%s %s\n", p.paint("problem:", bold, red), printable(s.Problem))

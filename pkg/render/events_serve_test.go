@@ -42,10 +42,10 @@ func TestServeChange(t *testing.T) {
 		state ServeState
 		want  string
 	}{
-		{ServeState{Kept: []KeptBack{{Name: "x.yaml", Reason: "why", Part: true}}}, "kept back a part of x.yaml (not served): why\n"},
-		{ServeState{Kept: []KeptBack{{Name: "x", Reason: "why", Serving: true}}}, "kept back x (the last good version is served): why\n"},
+		{ServeState{Kept: []KeptBack{{Name: "x.yaml", Reason: "why", Part: true}}}, "kept back part of x.yaml (not served): why\n"},
+		{ServeState{Kept: []KeptBack{{Name: "x", Reason: "why", Serving: true}}}, "kept back x (serving the last good version): why\n"},
 		{ServeState{KeptOver: []string{"a", "x.yaml"}}, "no longer kept back a, x.yaml\n"},
-		{ServeState{ProblemOver: "d: gone"}, "problem over: d: gone\n"},
+		{ServeState{ProblemOver: "d: gone"}, "resolved: d: gone\n"},
 		{ServeState{}, ""},
 	}
 	for _, tt := range tests {

@@ -1,4 +1,4 @@
-package cli
+package reload
 
 import (
 	"cmp"
@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io/fs"
 	"slices"
-	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -26,10 +25,10 @@ func served(r *eds.Resource, a serve.Assignment) *eds.Resource {
 type lack struct{ label, why, name string }
 
 // noAssignment is also said of files that validate reads.
-const noAssignment = "the file holds no ClusterLoadAssignment"
+const noAssignment = "the file contains no ClusterLoadAssignment"
 
 // lacking says what a resource without an assignment, or without the name of one, lacks.
-func (s *serveSource) lacking(r *eds.Resource) lack {
+func (s *Source) lacking(r *eds.Resource) lack {
 	name := ""
 	if r.Cluster != nil {
 		name = cmp.Or(r.Cluster.Message.GetEdsClusterConfig().GetServiceName(), r.Cluster.Message.GetName())
@@ -48,7 +47,7 @@ func (s *serveSource) lacking(r *eds.Resource) lack {
 	source := r.Cluster.Message.GetEdsClusterConfig().GetEdsConfig()
 	path := cmp.Or(source.GetPathConfigSource().GetPath(), source.GetPath()) //nolint:staticcheck // deprecated, and in use
 	file, _, err := s.ws.ReadReferenced(r.File, path)
-	why := "holds no ClusterLoadAssignment"
+	why := "contains no ClusterLoadAssignment"
 	var at *fs.PathError
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -58,31 +57,51 @@ func (s *serveSource) lacking(r *eds.Resource) lack {
 	case err != nil:
 		why = "cannot be read: " + err.Error()
 	}
-	return lack{file, fmt.Sprintf("the EDS file of the cluster %q in %s %s", r.Cluster.Message.GetName(), r.File, why), name}
+	return lack{file, fmt.Sprintf("the EDS file of cluster %q in %s %s", r.Cluster.Message.GetName(), r.File, why), name}
 }
 
 // refused says why one of the chosen clients would not take a resource; empty: all would.
-func (s *serveSource) refused(r *eds.Resource) string {
+func (s *Source) refused(r *eds.Resource) string {
 	_, why := s.verdict(r)
 	return why
 }
 
 // verdict is refused with the file that is to blame.
-func (s *serveSource) verdict(r *eds.Resource) (file, why string) {
-	report := validate.Run([]*eds.Resource{r}, validate.Options{
-		Clients: s.options.profile.clients(), EnvoyVersion: s.options.profile.minorVersion(), Source: r.Source, Origin: r.Origin, Getenv: s.env.clientGetenv(),
-	})
-	for _, c := range s.options.profile.clients() {
+func (s *Source) verdict(r *eds.Resource) (file, why string) {
+	options := s.config.Workspace.Profile.Validation
+	options.Source, options.Origin = r.Source, r.Origin
+	report := validate.Run([]*eds.Resource{r}, options)
+	for _, c := range options.Clients {
 		v := report.Resources[0].Verdicts[c]
 		if v.Kind == diag.Accept || v.Kind == diag.NotApplicable && !r.Unreadable && !r.Absent {
 			continue
 		}
 		for _, f := range report.Findings {
 			if f.Rule == v.Rule {
-				return cmp.Or(f.File, r.File), strings.Join([]string{c.String(), string(v.Kind) + ":", f.Message, "[" + f.Rule + "]"}, " ")
+				return cmp.Or(f.File, r.File), fmt.Sprintf("%s: %s [%s]", describeVerdict(c, v), f.Message, f.Rule)
 			}
 		}
-		return r.File, c.String() + " " + string(v.Kind) + ": " + v.Message
+		if v.Kind == diag.NotApplicable && !r.Unreadable {
+			return r.File, noAssignment
+		}
+		return r.File, describeVerdict(c, v) + ": " + v.Message
 	}
 	return r.File, ""
+}
+
+func describeVerdict(c diag.Client, v diag.Verdict) string {
+	client := "Envoy"
+	if c == diag.GRPC {
+		client = "gRPC"
+	}
+	switch v.Kind {
+	case diag.Rejected:
+		return client + " would reject it"
+	case diag.Ignored:
+		return client + " would ignore it"
+	case diag.Crashes:
+		return client + " would crash"
+	default:
+		return "it cannot be validated for " + client
+	}
 }

@@ -1,10 +1,8 @@
-package cli
+package reload
 
 import (
 	"maps"
 	"slices"
-
-	"github.com/edsctl/edsctl/pkg/render"
 )
 
 // keptBack is why something is not pushed, and whether its last good version is served.
@@ -21,14 +19,14 @@ type subject struct{ name, file string }
 func inFile(name, file string) string { return name + " in " + file }
 
 // keep notes a file that cannot be read, or a part of it. Of two reasons the first is told.
-func (r *serveRound) keep(file, why string) {
+func (r *round) keep(file, why string) {
 	if _, ok := r.kept[file]; !ok {
 		r.kept[file] = keptBack{what: subject{file: file}, reason: why}
 	}
 }
 
 // keepOn keeps back what was, where nothing is known of it.
-func (r *serveRound) keepOn() {
+func (r *round) keepOn() {
 	for label, k := range r.source.kept {
 		if _, ok := r.kept[label]; !ok {
 			r.kept[label] = k
@@ -37,7 +35,7 @@ func (r *serveRound) keepOn() {
 }
 
 // refuse offers the last good version of what is refused.
-func (r *serveRound) refuse(name, file, why string) {
+func (r *round) refuse(name, file, why string) {
 	label := name
 	if _, taken := r.kept[label]; taken || label == "" {
 		label = inFile(name, file)
@@ -47,7 +45,7 @@ func (r *serveRound) refuse(name, file, why string) {
 }
 
 // compareKept tells what is kept back now and was not, or for another reason, and what is not any more.
-func (s *serveSource) compareKept(r *serveRound, state *render.ServeState) {
+func (s *Source) compareKept(r *round, state *State) {
 	still := map[subject]bool{}
 	for _, o := range r.offers {
 		if !o.good {
@@ -59,7 +57,7 @@ func (s *serveSource) compareKept(r *serveRound, state *render.ServeState) {
 		still[k.what] = true
 		old.what = k.what
 		if old != k {
-			state.Kept = append(state.Kept, render.KeptBack{Name: label, Reason: k.reason, Serving: k.serving, Part: k.part})
+			state.Kept = append(state.Kept, KeptBack{Name: label, Reason: k.reason, Serving: k.serving, Part: k.part})
 		}
 	}
 	for _, label := range slices.Sorted(maps.Keys(s.kept)) {

@@ -1,4 +1,4 @@
-package cli
+package reload
 
 import (
 	"cmp"
@@ -8,44 +8,75 @@ import (
 	"maps"
 	"os"
 	"slices"
+	"strings"
 	"syscall"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/workspace"
 	"github.com/edsctl/edsctl/pkg/xds/serve"
 )
 
-// serveRound is one reading of all files: what they offer, and what becomes of it.
-type serveRound struct {
-	source   *serveSource
+// round is one reading of all files: what they offer, and what becomes of it.
+type round struct {
+	source   *Source
 	offers   []offer
 	fresh    map[string]bool   // names of which a good version is offered
 	clusters map[string]string // what is served with a cluster, and from where, by its name
 	next     map[string]servedAssignment
 	fed      map[string]bool     // files of which something new is served
 	kept     map[string]keptBack // by assignment or file
+	broken   map[string]bool     // files that cannot be read or parsed
 	holds    bool                // a file holds an assignment, or what may be one and cannot be read
 }
 
 // offer is what a file has for a name. Where that is not good, the last good version stands in for it.
 type offer struct {
 	name, file string
-	assignment serve.Assignment
+	assignment servedAssignment
 	good       bool
 	from       string // where it stands, if it is good: an EDS file of a bootstrap, or the file itself
 	label      string // where kept tells why it is not
 }
 
-func newServeRound(s *serveSource) *serveRound {
-	return &serveRound{
+func newRound(s *Source) *round {
+	return &round{
 		source: s, fresh: map[string]bool{}, clusters: map[string]string{}, next: map[string]servedAssignment{}, fed: map[string]bool{},
-		kept: map[string]keptBack{},
+		kept: map[string]keptBack{}, broken: map[string]bool{},
 	}
 }
 
+func (r *round) addFiles(files []*workspace.File) {
+	for _, f := range files {
+		r.broken[f.Name] = f.Err != nil || slices.ContainsFunc(f.Resources, func(res *eds.Resource) bool { return res.Unreadable })
+	}
+	for _, f := range files {
+		switch {
+		case f.Err != nil:
+			_, isStream := r.source.streams.Load(f.Name)
+			r.holds = r.holds || !isStream
+			r.unread(f.Name, strings.TrimPrefix(f.Err.Error(), f.Name+": "))
+		case !f.Referenced:
+			r.take(f.File)
+		}
+	}
+}
+
+// withCluster pairs an assignment with its cluster. While the cluster's own file is broken the last good cluster stays,
+// so that a typo there does not reset the load balancing policy.
+func (r *round) withCluster(res *eds.Resource, file string) servedAssignment {
+	a := servedAssignment{Assignment: serve.Assignment{Message: res.Assignment}}
+	if old := r.source.good[res.Assignment.GetClusterName()]; old.clusterFile != file && r.broken[old.clusterFile] {
+		a.Cluster, a.clusterFile = old.Cluster, old.clusterFile
+	} else if res.Cluster != nil {
+		a.Cluster, a.clusterFile = res.Cluster.Message, res.Cluster.File
+	}
+	return a
+}
+
 // unread keeps what a file held that cannot be read now.
-func (r *serveRound) unread(file, why string) {
+func (r *round) unread(file, why string) {
 	r.keep(file, why)
 	for _, name := range r.source.heldBy(file) {
 		r.offers = append(r.offers, offer{name: name, file: file, label: file})
@@ -53,7 +84,7 @@ func (r *serveRound) unread(file, why string) {
 }
 
 // hidden keeps what files held that are there, but cannot be found: their folder cannot be listed.
-func (r *serveRound) hidden(found []*input.File, why error) {
+func (r *round) hidden(found []*input.File, why error) {
 	held := map[string]bool{}
 	for _, a := range r.source.good {
 		held[a.file] = true
@@ -69,17 +100,14 @@ func (r *serveRound) hidden(found []*input.File, why error) {
 }
 
 // take judges the assignments of one file.
-func (r *serveRound) take(loaded *eds.File) {
+func (r *round) take(loaded *eds.File) {
 	file := loaded.Name
 	held := r.source.heldBy(file)
 	offered := map[string]bool{}
 	label, whole := "", true // label: where the first part without a name is told; whole: there was nothing that could not be read
 	for _, res := range loaded.Used() {
 		name := res.Assignment.GetClusterName()
-		a := serve.Assignment{Message: res.Assignment}
-		if res.Cluster != nil && res.Cluster.Message != nil {
-			a.Cluster = res.Cluster.Message
-		}
+		a := r.withCluster(res, file)
 		switch {
 		case res.Absent || res.Unreadable && name == "":
 			part := r.source.lacking(res)
@@ -104,7 +132,7 @@ func (r *serveRound) take(loaded *eds.File) {
 			r.refuse(name, file, r.source.refused(res))
 		default:
 			r.holds = true
-			if reason := r.source.refused(served(res, a)); reason != "" && !r.source.options.force {
+			if reason := r.source.refused(served(res, a.Assignment)); reason != "" && !r.source.config.Force {
 				r.refuse(name, file, reason)
 				break
 			}
@@ -134,7 +162,7 @@ func isBroken(r *eds.Resource) bool {
 }
 
 // settle decides what is served: in the order of files, so that of two that cannot be served together the first is.
-func (r *serveRound) settle() map[string]servedAssignment {
+func (r *round) settle() map[string]servedAssignment {
 	for _, o := range r.offers {
 		switch {
 		case o.good:
@@ -160,20 +188,21 @@ func (r *serveRound) settle() map[string]servedAssignment {
 }
 
 // old places the last good version of what a file has now in a bad one, if there is one that can be served.
-func (r *serveRound) old(name, file string) bool {
+func (r *round) old(name, file string) bool {
 	old, ok := r.source.good[name]
-	return ok && r.place(name, file, old.Assignment) == ""
+	return ok && r.place(name, file, old) == ""
 }
 
 // place serves an assignment, unless it says why it cannot be served beside the others.
-func (r *serveRound) place(name, file string, a serve.Assignment) (why string) {
+func (r *round) place(name, file string, a servedAssignment) (why string) {
 	if other, ok := r.next[name]; ok {
-		return "the name is served from " + other.file + " already"
+		return "the name is already served from " + other.file
 	}
 	cluster := a.ClusterName()
 	if other, ok := r.clusters[cluster]; ok {
-		return fmt.Sprintf("the cluster %q is served with %s already", cluster, other)
+		return fmt.Sprintf("cluster %q is already served with %s", cluster, other)
 	}
-	r.next[name], r.clusters[cluster] = servedAssignment{a, file}, inFile(name, file)
+	a.file = file
+	r.next[name], r.clusters[cluster] = a, inFile(name, file)
 	return ""
 }
