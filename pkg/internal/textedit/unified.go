@@ -3,8 +3,6 @@ package textedit
 import (
 	"fmt"
 	"strings"
-
-	"github.com/aymanbagabas/go-udiff"
 )
 
 // contextLines is how many lines a unified diff shows around a change.
@@ -13,7 +11,7 @@ const contextLines = 3
 // UnifiedDiff shows the lines that differ between two versions of a file, as diff -u does; empty when none does.
 func UnifiedDiff(name string, before, after []byte) string {
 	was, now := splitLines(string(before)), splitLines(string(after))
-	hunks := hunksOf(was, now)
+	hunks := diffLines(was, now)
 	if len(hunks) == 0 {
 		return ""
 	}
@@ -29,37 +27,6 @@ func UnifiedDiff(name string, before, after []byte) string {
 		i = end
 	}
 	return b.String()
-}
-
-// lineChange replaces the lines from start to end by others.
-type lineChange struct {
-	start, end int
-	lines      []string
-}
-
-// hunksOf lists the changes in the order of the lines, whole lines each.
-func hunksOf(old, new []string) []lineChange {
-	from, to := 0, 0 // equal lines at both ends are passed over first: most edits are small
-	for from < len(old) && from < len(new) && old[from] == new[from] {
-		from++
-	}
-	for to < len(old)-from && to < len(new)-from && old[len(old)-1-to] == new[len(new)-1-to] {
-		to++
-	}
-	middle, changed := old[from:len(old)-to], new[from:len(new)-to]
-	if len(middle) == 0 && len(changed) == 0 {
-		return nil
-	}
-	text := strings.Join(middle, "")
-	var out []lineChange
-	line, at := from, 0
-	for _, e := range udiff.Lines(text, strings.Join(changed, "")) {
-		line += strings.Count(text[at:e.Start], "\n")
-		removed := len(splitLines(text[e.Start:e.End]))
-		out = append(out, lineChange{line, line + removed, splitLines(e.New)})
-		line, at = line+strings.Count(text[e.Start:e.End], "\n"), e.End
-	}
-	return out
 }
 
 // writeHunk writes neighbouring changes as one hunk and returns by how many lines the text grows.

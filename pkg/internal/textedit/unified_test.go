@@ -1,6 +1,7 @@
 package textedit
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"os"
 	"os/exec"
@@ -60,4 +61,23 @@ func randomLines(rnd *rand.Rand, n int) []string {
 		out[i] = strings.Repeat("a", rnd.IntN(6))
 	}
 	return out
+}
+
+func TestUnifiedDiffShowsOnlyRealChanges(t *testing.T) {
+	t.Parallel()
+	for _, addresses := range []int{1000, 7} { // with 7, no line is unique
+		var before, after strings.Builder
+		for i := range 1000 {
+			item := fmt.Sprintf("endpoint:\n  address: %d\n  port: 80\n", i%addresses)
+			before.WriteString(item)
+			if i%10 == 0 {
+				before.WriteString("  draining\n")
+			}
+			after.WriteString(item + "  draining\n")
+		}
+		diff := UnifiedDiff("f", []byte(before.String()), []byte(after.String()))
+		if added, removed := strings.Count(diff, "\n+ "), strings.Count(diff, "\n-"); added != 900 || removed != 0 {
+			t.Errorf("%d addresses: %d lines added and %d removed, want 900 and 0", addresses, added, removed)
+		}
+	}
 }
