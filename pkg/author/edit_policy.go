@@ -138,12 +138,19 @@ func ParseDrop(text string) (DropSetting, error) {
 	if value == None {
 		return s, nil
 	}
+	var err error
+	s.Percent, err = parseFractionalPercent(value)
+	return s, err
+}
+
+// parseFractionalPercent reads a percentage or a fraction, using the smallest denominator that is exact.
+func parseFractionalPercent(value string) (*typev3.FractionalPercent, error) {
 	percent, ok := new(big.Rat).SetString(strings.TrimSuffix(value, "%"))
 	if strings.Contains(value, "/") && ok {
 		percent.Mul(percent, big.NewRat(100, 1))
 	}
 	if !ok || percent.Sign() < 0 {
-		return s, fmt.Errorf("%q must be a percentage such as 60 or 0.5%%, a fraction such as 5/10000, or none", value)
+		return nil, fmt.Errorf("%q must be a percentage such as 60 or 0.5%%, a fraction such as 5/10000, or none", value)
 	}
 	for _, d := range []struct {
 		denominator typev3.FractionalPercent_DenominatorType
@@ -151,11 +158,10 @@ func ParseDrop(text string) (DropSetting, error) {
 	}{{typev3.FractionalPercent_HUNDRED, 1}, {typev3.FractionalPercent_TEN_THOUSAND, 100}, {typev3.FractionalPercent_MILLION, 10_000}} {
 		n := new(big.Rat).Mul(percent, big.NewRat(d.perPercent, 1))
 		if n.IsInt() && n.Num().IsUint64() && n.Num().Uint64() <= 1<<32-1 {
-			s.Percent = &typev3.FractionalPercent{Numerator: uint32(n.Num().Uint64()), Denominator: d.denominator} //nolint:gosec // bounded
-			return s, nil
+			return &typev3.FractionalPercent{Numerator: uint32(n.Num().Uint64()), Denominator: d.denominator}, nil
 		}
 	}
-	return s, fmt.Errorf("%q is finer than a millionth, which the API cannot say", value)
+	return nil, fmt.Errorf("%q is finer than a millionth, which the API cannot say", value)
 }
 
 // SetDrop changes drop_overloads.
@@ -201,12 +207,9 @@ func (d *draft) drop(s DropSetting) error {
 func (d *draft) addDrop(s DropSetting) {
 	drop := &endpointv3.ClusterLoadAssignment_Policy_DropOverload{Category: s.Category, DropPercentage: s.Percent}
 	d.policy().DropOverloads = append(d.policy().DropOverloads, drop)
-	percent := literal.Map()
-	percent.Put("numerator", literal.Uint(s.Percent.GetNumerator()))
-	percent.Put("denominator", literal.Enum(s.Percent.GetDenominator().String()))
 	v := literal.Map()
 	v.Put("category", literal.String(s.Category))
-	v.Put("drop_percentage", percent)
+	v.Put("drop_percentage", percentValue(s.Percent))
 	d.changes.Append(policyPath("drop_overloads"), textedit.Item{Message: drop, Value: v})
 }
 
@@ -232,4 +235,12 @@ func (d *draft) changeDrop(at int, s DropSetting) {
 	if old.GetDenominator() != s.Percent.GetDenominator() {
 		d.changes.Set(path.Field("denominator"), literal.Enum(s.Percent.GetDenominator().String()))
 	}
+}
+
+// percentValue spells out both fields, even if they have their default values.
+func percentValue(p *typev3.FractionalPercent) *literal.Value {
+	percent := literal.Map()
+	percent.Put("numerator", literal.Uint(p.GetNumerator()))
+	percent.Put("denominator", literal.Enum(p.GetDenominator().String()))
+	return percent
 }

@@ -30,7 +30,7 @@ func FixRules() []FixRule {
 		{"json-lenient", "writes what Envoy reads: `5` for `{value: 5}`, `\"5s\"` for `{seconds: 5}`, `true` for `\"yes\"`, `8` for `010`; lists of other forms stay", true, (*fixer).lenient},
 		{"unknown-field", "writes the name of the field where another spelling, or a usual mistake (`port`, `weight`, `health`, `status`), is the only thing that is wrong", false, (*fixer).misspelt},
 		{"v2-type", "writes the type URL of v3, unless the assignment has a field that v3 does not have", false, (*fixer).typeURL},
-		{"value-type", "writes `5s` for a duration `5`; everything else stays", false, (*fixer).duration},
+		{"value-type", "writes `5s` for a duration `5`, and `{numerator: 60}` for a `drop_percentage` of `60`", false, (*fixer).valueType},
 		{"yaml-boolean", "writes `true` or `false`", true, (*fixer).hinted},
 		{"yaml-scalar-type", "puts the text in quotes", false, (*fixer).quote},
 	}
@@ -49,30 +49,40 @@ type AppliedFix struct {
 	Line          int // in the file as it was when the fix was made
 }
 
-// maxRounds bounds how often a file is read again: a fix may bring to light what was hidden before.
-const maxRounds = 8
-
-// Fix makes the certain fixes of a file, for the problems that want chooses. A fix counts only if, read again, the file
-// has fewer problems, no new ones, and otherwise says the same.
+// Fix applies the safe fixes for the problems that want selects. A fix is kept only if the file then has fewer problems
+// and no new ones.
 func Fix(data []byte, file *eds.File, load Load, want func(p diag.Problem) bool) *Fixed {
-	out := &Fixed{Data: data, File: file}
-	refused := map[AppliedFix]bool{}
-	for range maxRounds {
-		candidates := slices.DeleteFunc(out.candidates(want), func(c candidate) bool { return refused[c.AppliedFix] })
-		if len(candidates) == 0 {
-			break
+	current := &Fixed{Data: data, File: file}
+	for { // a fix can enable another; this ends because every round removes problems
+		round := fixRound{base: current, load: load}
+		round.add(current.candidates(want))
+		if round.result == nil {
+			return current
 		}
-		if out.try(load, candidates) {
-			continue
-		}
-		for _, c := range candidates { // one of them is wrong, or two meet in one place
-			if out.try(load, []candidate{c}) {
-				break // the places of the others have moved
-			}
-			refused[c.AppliedFix] = true
-		}
+		current = round.result
 	}
-	return out
+}
+
+// fixRound finds the fixes that can be applied together to one version of a file.
+type fixRound struct {
+	base     *Fixed
+	load     Load
+	accepted []candidate
+	result   *Fixed // base with the accepted fixes; nil if there are none
+}
+
+// add accepts as many candidates as possible. It bisects to isolate those that overlap or do harm.
+func (r *fixRound) add(candidates []candidate) {
+	if len(candidates) == 0 {
+		return
+	}
+	all := slices.Concat(r.accepted, candidates)
+	if result := r.base.with(r.load, all); result != nil {
+		r.accepted, r.result = all, result
+	} else if half := len(candidates) / 2; half > 0 {
+		r.add(candidates[:half])
+		r.add(candidates[half:])
+	}
 }
 
 // candidate is a fix that may be made.
@@ -89,7 +99,11 @@ func (f *Fixed) candidates(want func(p diag.Problem) bool) []candidate {
 	for _, r := range FixRules() {
 		rules[r.ID] = r
 	}
-	seen := map[AppliedFix]bool{}
+	type site struct {
+		AppliedFix
+		column int
+	}
+	seen := map[site]bool{} // aliases repeat a problem
 	clusters := map[*eds.Cluster]bool{}
 	for _, res := range f.File.Own() {
 		fx := fixers{}
@@ -109,8 +123,9 @@ func (f *Fixed) candidates(want func(p diag.Problem) bool) []candidate {
 				continue
 			}
 			c := candidate{AppliedFix: AppliedFix{p.Rule, p.Message, p.Span.Start.Line}, neutral: rule.neutral}
-			if patches := fx.patches(rule, p, root, f.Data); len(patches) > 0 && !seen[c.AppliedFix] {
-				seen[c.AppliedFix] = true
+			at := site{c.AppliedFix, p.Span.Start.Column}
+			if patches := fx.patches(rule, p, root, f.Data); len(patches) > 0 && !seen[at] {
+				seen[at] = true
 				c.patches = patches
 				out = append(out, c)
 			}
@@ -120,8 +135,8 @@ func (f *Fixed) candidates(want func(p diag.Problem) bool) []candidate {
 	return out
 }
 
-// try makes fixes and keeps the result if it is better.
-func (f *Fixed) try(load Load, candidates []candidate) bool {
+// with returns the file with more fixes applied, or nil if they do not improve it.
+func (f *Fixed) with(load Load, candidates []candidate) *Fixed {
 	var patches []document.Patch
 	neutral := true
 	for _, c := range candidates {
@@ -130,17 +145,17 @@ func (f *Fixed) try(load Load, candidates []candidate) bool {
 	}
 	data, err := textedit.Apply(f.Data, patches)
 	if err != nil || bytes.Equal(data, f.Data) {
-		return false
+		return nil
 	}
 	after := load(data)
 	if !fewerProblems(f.File, after) || neutral && compare(f.File, after, nil) != nil {
-		return false
+		return nil
 	}
-	f.Data, f.File = data, after
+	out := &Fixed{Data: data, File: after, Fixes: slices.Clone(f.Fixes)}
 	for _, c := range candidates {
-		f.Fixes = append(f.Fixes, c.AppliedFix)
+		out.Fixes = append(out.Fixes, c.AppliedFix)
 	}
-	return true
+	return out
 }
 
 // fewerProblems tells whether a file has fewer problems than before and of no rule more.

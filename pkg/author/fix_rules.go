@@ -114,6 +114,30 @@ func compactForm(n document.Node) (string, bool) {
 	return text + "s", true
 }
 
+// valueType fixes a plain number that stands for a percentage or a duration.
+func (f *fixer) valueType(p diag.Problem) []document.Patch {
+	if len(p.Path) > 0 && p.Path[len(p.Path)-1].Name == "drop_percentage" {
+		return f.percentage(p)
+	}
+	return f.duration(p)
+}
+
+// percentText matches "60", "2.5" and "0.5%". A bare 0.5 could also mean one half, so it is left to the user.
+var percentText = regexp.MustCompile(`^(0|[1-9][0-9]?(\.[0-9]+)?|100|0\.[0-9]+%)%?$`)
+
+// percentage writes a FractionalPercent for a plain percentage.
+func (f *fixer) percentage(p diag.Problem) []document.Patch {
+	n, ok := f.scalarAt(p)
+	if !ok || !percentText.MatchString(n.Text()) {
+		return nil
+	}
+	percent, err := parseFractionalPercent(n.Text())
+	if err != nil {
+		return nil
+	}
+	return f.ReplaceScalar(n, percentValue(percent))
+}
+
 var durationHint = regexp.MustCompile(`^write ([0-9]+(\.[0-9]+)?s)$`)
 
 // duration writes 5s for 5.

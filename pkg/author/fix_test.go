@@ -1,6 +1,7 @@
 package author
 
 import (
+	"bytes"
 	"strings"
 	"testing"
 
@@ -76,4 +77,30 @@ func TestFixCorpus(t *testing.T) {
 		}
 	}
 	t.Log(fixed)
+}
+
+func TestFixManyOnOneLine(t *testing.T) {
+	t.Parallel()
+	// Renaming "weight" would cause a type error, so that fix is refused. It must not hold up the others.
+	src := `{"cluster_name":"a","endpoints":[{"lb_endpoints":[` + strings.Repeat(`{"health_status":"healthy"},`, 3000) + `{"weight":"x"}]}]}`
+	got := fixText("a.json", src)
+	if string(got.Data) != strings.ReplaceAll(src, "healthy", "HEALTHY") || len(got.Fixes) != 3000 {
+		t.Errorf("%d fixes, want 3000; %d values are left", len(got.Fixes), bytes.Count(got.Data, []byte("healthy")))
+	}
+}
+
+func TestFixDropPercentage(t *testing.T) {
+	t.Parallel()
+	const prefix = "cluster_name: a\npolicy:\n  drop_overloads:\n  - category: c\n    drop_percentage: "
+	for value, want := range map[string]string{
+		"60":     "{numerator: 60, denominator: HUNDRED}",
+		"2.5":    "{numerator: 250, denominator: TEN_THOUSAND}",
+		`"0.5%"`: "{numerator: 50, denominator: TEN_THOUSAND}",
+		"0.5":    "0.5",
+		"600":    "600",
+	} {
+		if got := string(fixText("a.yaml", prefix+value).Data); got != prefix+want {
+			t.Errorf("%s: got %s, want %s", value, strings.TrimPrefix(got, prefix), want)
+		}
+	}
 }

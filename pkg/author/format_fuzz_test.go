@@ -39,7 +39,7 @@ func FuzzFormat(f *testing.F) {
 			}
 		}
 		fixed := Fix(src, load(src), load, func(diag.Problem) bool { return true })
-		if again := Fix(fixed.Data, fixed.File, load, func(diag.Problem) bool { return true }); len(again.Fixes) > 0 && len(fixed.Fixes) < maxRounds {
+		if again := Fix(fixed.Data, fixed.File, load, func(diag.Problem) bool { return true }); len(again.Fixes) > 0 {
 			t.Errorf("fix again: %v\n%q", again.Fixes, fixed.Data)
 		}
 		all := mustSelect(t, "all")
