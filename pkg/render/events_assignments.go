@@ -13,7 +13,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
 
-	"github.com/edsctl/edsctl/pkg/author"
+	"github.com/edsctl/edsctl/pkg/author/convert"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/escape"
 )
@@ -69,9 +69,9 @@ func assignmentsText(w io.Writer, format eds.Format, list []Assignment) error {
 			return err
 		}
 	}
-	write := author.EncodeMessages
+	write := convert.EncodeMessages
 	if format == eds.JSON {
-		write = author.EncodeList
+		write = convert.EncodeList
 	}
 	data, err := write(format, messages...)
 	if err != nil {
@@ -108,7 +108,7 @@ func assignmentsProto(w io.Writer, format eds.Format, list []Assignment) error {
 		}
 		m = response
 	}
-	data, err := author.EncodeMessages(format, m)
+	data, err := convert.EncodeMessages(format, m)
 	if err != nil {
 		return fmt.Errorf("write %s: %w", format, err)
 	}

@@ -1,0 +1,29 @@
+package render
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"regexp"
+
+	"sigs.k8s.io/yaml"
+)
+
+// unsafeInYAML matches the characters that JSON allows unescaped but a YAML parser rejects or folds.
+var unsafeInYAML = regexp.MustCompile(`[\x{7f}-\x{9f}\x{feff}\x{fffe}\x{ffff}]`)
+
+// writeYAML converts the JSON that write produces to YAML. Keys are sorted, as in kubectl's output.
+func writeYAML(w io.Writer, write func(io.Writer) error) error {
+	var b bytes.Buffer
+	if err := write(&b); err != nil {
+		return err
+	}
+	text, err := yaml.JSONToYAML(unsafeInYAML.ReplaceAllFunc(b.Bytes(), func(char []byte) []byte {
+		return fmt.Appendf(nil, `\u%04x`, bytes.Runes(char)[0])
+	}))
+	if err != nil {
+		return err
+	}
+	_, err = w.Write(text)
+	return err
+}
