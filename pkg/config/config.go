@@ -116,13 +116,15 @@ func FindProject(dir string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	for name := ProjectFile; ; name = "../" + name {
-		_, err := os.Stat(filepath.Join(dir, ProjectFile))
-		if err == nil {
-			return name, nil
-		}
-		if !errors.Is(err, fs.ErrNotExist) {
-			return "", fmt.Errorf("%s: %w", name, errors.Unwrap(err))
+	for up := ""; ; up += "../" {
+		for _, name := range []string{ProjectFile, ".edsctl.yml"} {
+			_, err := os.Stat(filepath.Join(dir, name))
+			if err == nil {
+				return up + name, nil
+			}
+			if !errors.Is(err, fs.ErrNotExist) {
+				return "", fmt.Errorf("%s: %w", up+name, errors.Unwrap(err))
+			}
 		}
 		if parent := filepath.Dir(dir); parent != dir {
 			dir = parent
