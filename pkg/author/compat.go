@@ -112,5 +112,10 @@ func KeepOwner(f *Pending, info fs.FileInfo) error { return atomicfile.KeepOwner
 
 // WriteFile atomically replaces a file that contains old. It returns ErrChanged if the content differs.
 func WriteFile(ctx context.Context, path string, old, data []byte) error {
+	unlock, err := atomicfile.Lock(ctx, path, nil)
+	if err != nil {
+		return err
+	}
+	defer unlock()
 	return atomicfile.Replace(ctx, path, old, data)
 }

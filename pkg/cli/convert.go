@@ -11,7 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/edsctl/edsctl/pkg/author"
+	"github.com/edsctl/edsctl/pkg/author/convert"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
@@ -52,22 +52,24 @@ each loss. convert does not validate: what breaks a constraint is named and conv
 }
 
 // writeOptions say what is written, and where.
-type writeOptions struct{ format, shape, version, file string }
+type writeOptions struct {
+	outputFile
+	format, shape, version string
+}
 
 // bind declares the flags. Empty defaults keep what the input has.
 func (o *writeOptions) bind(cmd *cobra.Command, shape, version string) {
 	var formats, shapes []string
-	for _, f := range author.Formats() {
+	for _, f := range convert.Formats() {
 		formats = append(formats, string(f))
 	}
-	for _, s := range author.Shapes() {
+	for _, s := range convert.Shapes() {
 		shapes = append(shapes, string(s))
 	}
 	enumVar(cmd, &o.format, "to-format", "", formats, "format to write (by the extension of the output file when unset)")
 	enumVar(cmd, &o.shape, "to-shape", shape, shapes, "shape to write")
 	enumVar(cmd, &o.version, "to-api-version", version, []string{"v2", "v3alpha", "v3"}, "API version to write")
-	cmd.Flags().StringVarP(&o.file, "output-file", "o", "", "file to write instead of standard output")
-	noEnv(cmd.Flags(), "output-file")
+	o.outputFile.bind(cmd)
 }
 
 // formatByExtension is the format that the extension of a file stands for, empty when it tells nothing.
@@ -102,11 +104,16 @@ func runConvert(cmd *cobra.Command, env *Env, o *convertOptions, args []string) 
 	if o.split != "" && o.file != "" {
 		return usagef("convert: --split and --output-file exclude each other")
 	}
+	unlock, err := o.begin(cmd, env)
+	if err != nil {
+		return err
+	}
+	defer unlock()
 	in, err := readConversion(cmd.Context(), env, o, args)
 	if err != nil {
 		return err
 	}
-	c := author.Conversion{Format: o.formatOf(in[0].File.Format), Shape: eds.Shape(o.shape), Version: eds.APIVersion(o.version)}
+	c := convert.Conversion{Format: o.formatOf(in[0].File.Format), Shape: eds.Shape(o.shape), Version: eds.APIVersion(o.version)}
 	if o.split != "" {
 		return o.splitInto(cmd.Context(), env, c, in)
 	}
@@ -117,11 +124,11 @@ func runConvert(cmd *cobra.Command, env *Env, o *convertOptions, args []string) 
 	if err := o.report(env, out); err != nil {
 		return err
 	}
-	return writeWhole(cmd.Context(), env, o.file, out.Data)
+	return o.write(cmd.Context(), env, c.Format, out.Data)
 }
 
 // readConversion reads the files of the arguments.
-func readConversion(ctx context.Context, env *Env, o *convertOptions, args []string) ([]author.ConversionInput, error) {
+func readConversion(ctx context.Context, env *Env, o *convertOptions, args []string) ([]convert.Input, error) {
 	ws, err := workspace.Open(ctx, o.flagConfig(env))
 	if err != nil {
 		return nil, err
@@ -130,7 +137,7 @@ func readConversion(ctx context.Context, env *Env, o *convertOptions, args []str
 	if err != nil {
 		return nil, err
 	}
-	var in []author.ConversionInput
+	var in []convert.Input
 	var errs []error
 	for _, file := range files {
 		loaded := ws.Read(ctx, file)
@@ -139,7 +146,7 @@ func readConversion(ctx context.Context, env *Env, o *convertOptions, args []str
 			continue
 		}
 		loaded.Resources = withoutFollowed(loaded.Resources)
-		in = append(in, author.ConversionInput{File: loaded.File, Data: loaded.Data})
+		in = append(in, convert.Input{File: loaded.File, Data: loaded.Data})
 	}
 	if err := errors.Join(errs...); err != nil {
 		return nil, err
@@ -164,10 +171,10 @@ func withoutFollowed(all []*eds.Resource) []*eds.Resource {
 // conversionError adds what the user can do. What the target cannot say ends with exit 1, as a loss does; what must be
 // said on the command line is a usage error.
 func (o *convertOptions) conversionError(err error) error {
-	var shape *author.ShapeError
-	var several *author.SeveralError
-	var target *author.TargetError
-	var none *author.NoAssignmentError
+	var shape *convert.ShapeError
+	var several *convert.SeveralError
+	var target *convert.TargetError
+	var none *convert.NoAssignmentError
 	toShape := "say what to write with --to-shape, such as --to-shape list for the assignments alone"
 	switch {
 	case errors.As(err, &shape) && shape.Shape == "":
@@ -182,19 +189,19 @@ func (o *convertOptions) conversionError(err error) error {
 		return hint.With(fmt.Errorf("convert: %w", err), shapeHint)
 	case errors.As(err, &none):
 		return fmt.Errorf("convert: %w", err)
-	case errors.Is(err, author.ErrVersions):
+	case errors.Is(err, convert.ErrVersions):
 		return usageError(hint.With(fmt.Errorf("convert: %w", err), "say which to write with --to-api-version"))
 	}
 	return err
 }
 
 // report lists what is lost, which is refused unless it was allowed, and what breaks a constraint.
-func (o *convertOptions) report(env *Env, out *author.Converted) error {
+func (o *convertOptions) report(env *Env, out *convert.Result) error {
 	for _, b := range out.Broken {
-		fmt.Fprintf(env.Stderr, "edsctl: converted as it is: %s\n", b)
+		printLine(env.Stderr, "edsctl: converted as it is: %s", b)
 	}
 	if printLosses(env, out.Losses, o.drop) {
-		if o.inputShape == "" && slices.ContainsFunc(out.Losses, func(l author.Loss) bool { return l.Field > 0 }) {
+		if o.inputShape == "" && slices.ContainsFunc(out.Losses, func(l convert.Loss) bool { return l.Field > 0 }) {
 			fmt.Fprintln(env.Stderr, "hint: "+shapeHint)
 		}
 		return errFindings()
@@ -206,7 +213,7 @@ func (o *convertOptions) report(env *Env, out *author.Converted) error {
 const shapeHint = "bytes do not tell what they are: say it with --input-shape, such as cluster, any or resource"
 
 // printLosses names what the target cannot say, and tells whether that is a reason not to write.
-func printLosses(env *Env, losses []author.Loss, drop bool) (refused bool) {
+func printLosses(env *Env, losses []convert.Loss, drop bool) (refused bool) {
 	word := "cannot be converted"
 	if drop {
 		word = "dropped"
@@ -223,7 +230,7 @@ func printLosses(env *Env, losses []author.Loss, drop bool) (refused bool) {
 		if len(l.Path) > 0 {
 			path = l.Path.String() + ": "
 		}
-		fmt.Fprintf(env.Stderr, "%s%s: %s%s\n", place, word, path, l.Message)
+		printLine(env.Stderr, "%s%s: %s%s", place, word, path, l.Message)
 	}
 	refused = len(losses) > 0 && !drop
 	if refused {
@@ -233,7 +240,7 @@ func printLosses(env *Env, losses []author.Loss, drop bool) (refused bool) {
 }
 
 // splitInto writes one file for each assignment. Nothing is written unless all of it can be.
-func (o *convertOptions) splitInto(ctx context.Context, env *Env, c author.Conversion, in []author.ConversionInput) error {
+func (o *convertOptions) splitInto(ctx context.Context, env *Env, c convert.Conversion, in []convert.Input) error {
 	parts, err := c.Split(in)
 	if err != nil {
 		return o.conversionError(err)
@@ -244,12 +251,15 @@ func (o *convertOptions) splitInto(ctx context.Context, env *Env, c author.Conve
 	if err := o.report(env, &parts[0]); err != nil {
 		return err
 	}
-	if err := os.MkdirAll(o.split, 0o777); err != nil {
-		return fmt.Errorf("%s: %w", o.split, bareError(err))
+	if !o.dryRun {
+		if err := os.MkdirAll(o.split, 0o777); err != nil {
+			return fmt.Errorf("%s: %w", o.split, bareError(err))
+		}
 	}
-	names := author.FileNames(parts, c.Format)
+	names := convert.FileNames(parts, c.Format)
 	for i := range parts {
-		if err := writeWhole(ctx, env, filepath.Join(o.split, names[i]), parts[i].Data); err != nil {
+		out := outputFile{filepath.Join(o.split, names[i]), o.dryRun}
+		if err := out.write(ctx, env, c.Format, parts[i].Data); err != nil {
 			return err
 		}
 	}

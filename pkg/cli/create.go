@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/author"
+	"github.com/edsctl/edsctl/pkg/author/convert"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
@@ -24,6 +25,7 @@ type createOptions struct {
 	tables, slices  []string
 	hosts, services []string
 	slice           author.SliceOptions
+	maxBytes        int64
 	dnsServer       string
 	timeout         time.Duration
 	drops           []author.DropSetting
@@ -63,6 +65,8 @@ The result is validated first; with findings of severity error nothing is writte
 	listVar(fs, &o.endpoints, "endpoint", "ADDRESS[,KEY=VALUE]...", "endpoint (repeatable)", author.ParseEndpoint)
 	listVar(fs, &o.tables, "csv", "FILE", "comma or tab separated endpoints, - for standard input (repeatable)", asIs)
 	listVar(fs, &o.slices, "endpoint-slice", "FILE", "Kubernetes EndpointSlices in YAML or JSON, - for standard input (repeatable)", asIs)
+	o.maxBytes = input.DefaultMaxBytes
+	fs.Var((*byteLimit)(&o.maxBytes), "max-bytes", "maximum size of an input file, in bytes")
 	fs.StringVar(&o.slice.Service, "service", "", "service whose slices to take, NAME or NAMESPACE/NAME")
 	fs.StringVar(&o.slice.Port, "port", "", "port of the slices to take, name or number")
 	enumVar(cmd, &o.slice.AddressType, "address-type", "", []string{"ipv4", "ipv6", "fqdn", "all"}, "addresses to take of slices and DNS")
@@ -107,6 +111,14 @@ func runCreate(cmd *cobra.Command, env *Env, o *createOptions, args []string) er
 	if err := o.checkSources(cmd.Flags()); err != nil {
 		return err
 	}
+	unlock, err := o.begin(cmd, env)
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	if o.isOneOf(env, slices.Concat(o.tables, o.slices)) {
+		return usagef("create: refusing to overwrite the input file %s", o.file)
+	}
 	c := author.Creation{Drops: o.drops, LocalityWeights: o.weights}
 	if len(args) > 0 {
 		c.Name = args[0]
@@ -134,19 +146,19 @@ func runCreate(cmd *cobra.Command, env *Env, o *createOptions, args []string) er
 	if err := o.check(env, made); err != nil {
 		return err
 	}
-	t := author.Target{Format: o.formatOf(eds.YAML), Shape: eds.Shape(o.shape), Version: eds.APIVersion(o.version)}
-	data, err := t.Write([]author.Item{{Assignment: made}})
+	t := convert.Target{Format: o.formatOf(eds.YAML), Shape: eds.Shape(o.shape), Version: eds.APIVersion(o.version)}
+	data, err := t.Write([]convert.Item{{Assignment: made}})
 	if err != nil { // the target cannot say it
 		return &codeError{exitFindings, fmt.Errorf("create: %w", err)}
 	}
-	return writeWhole(cmd.Context(), env, o.file, data)
+	return o.write(cmd.Context(), env, t.Format, data)
 }
 
 // gather collects the endpoints of all sources, in the order of the flags' kinds.
 func (o *createOptions) gather(cmd *cobra.Command, env *Env, c *author.Creation) error {
 	c.Endpoints = o.endpoints
 	for _, name := range o.tables {
-		data, err := readNamed(cmd.Context(), env, name)
+		data, err := readNamed(cmd.Context(), env, name, o.maxBytes)
 		if err != nil {
 			return err
 		}
@@ -168,7 +180,7 @@ func (o *createOptions) gatherSlices(cmd *cobra.Command, env *Env, c *author.Cre
 	}
 	var texts []author.SliceText
 	for _, name := range o.slices {
-		data, err := readNamed(cmd.Context(), env, name)
+		data, err := readNamed(cmd.Context(), env, name, o.maxBytes)
 		if err != nil {
 			return err
 		}
@@ -179,7 +191,7 @@ func (o *createOptions) gatherSlices(cmd *cobra.Command, env *Env, c *author.Cre
 		return hint.With(err, sliceHint(err)...)
 	}
 	for _, note := range found.Notes {
-		fmt.Fprintf(env.Stderr, "note: %s\n", note)
+		printLine(env.Stderr, "note: %s", note)
 	}
 	if c.Name == "" {
 		c.Name = found.Service
@@ -219,23 +231,4 @@ func (o *createOptions) gatherDNS(ctx context.Context, c *author.Creation) error
 		c.Endpoints = append(c.Endpoints, found...)
 	}
 	return nil
-}
-
-// readNamed reads a file, or standard input for "-".
-func readNamed(ctx context.Context, env *Env, name string) ([]byte, error) {
-	files, err := input.Find(ctx, []string{name}, input.Options{Stdin: env.Stdin, MaxBytes: input.DefaultMaxBytes})
-	if err != nil {
-		return nil, err
-	}
-	if info, err := os.Stat(name); err == nil && info.IsDir() {
-		return nil, fmt.Errorf("%s: is a folder", name)
-	}
-	if len(files) != 1 {
-		return nil, fmt.Errorf("%s: names %d files, not one", name, len(files))
-	}
-	data, err := files[0].Read(ctx)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", files[0].Name, err)
-	}
-	return data, nil
 }

@@ -6,7 +6,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/edsctl/edsctl/pkg/author"
+	"github.com/edsctl/edsctl/pkg/author/convert"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
@@ -15,7 +15,7 @@ import (
 
 // convert brings an assignment into the API version that is written.
 func (o *createOptions) convert(env *Env, assignment *endpointv3.ClusterLoadAssignment) (proto.Message, error) {
-	made, losses, err := author.InVersion(assignment, eds.APIVersion(o.version))
+	made, losses, err := convert.InVersion(assignment, eds.APIVersion(o.version))
 	if err != nil {
 		return nil, fmt.Errorf("create: %w", err)
 	}
@@ -29,12 +29,12 @@ func (o *createOptions) convert(env *Env, assignment *endpointv3.ClusterLoadAssi
 // own version for the older ones. Findings are told with their paths, since the text is not there yet.
 func (o *createOptions) check(env *Env, made proto.Message) error {
 	version := eds.APIVersion(o.version)
-	t := author.Target{Format: eds.YAML, Shape: eds.Shape(o.shape), Version: version}
+	t := convert.Target{Format: eds.YAML, Shape: eds.Shape(o.shape), Version: version}
 	loading := eds.Options{APIVersion: version, EnvoyVersion: o.minorVersion()}
 	if version != eds.V3 {
 		t.Shape, loading.Shape = eds.ShapeAssignment, eds.ShapeAssignment
 	}
-	text, err := t.Write([]author.Item{{Assignment: made}})
+	text, err := t.Write([]convert.Item{{Assignment: made}})
 	if err != nil {
 		return fmt.Errorf("create: %w", err)
 	}
@@ -51,9 +51,9 @@ func (o *createOptions) check(env *Env, made proto.Message) error {
 		if len(f.Path) > 0 {
 			path = f.Path.String() + ": "
 		}
-		fmt.Fprintf(env.Stderr, "%s: %s%s [%s]\n", f.Severity, path, f.Message, f.Rule)
+		printLine(env.Stderr, "%s: %s%s [%s]", f.Severity, path, f.Message, f.Rule)
 		if f.Hint != "" {
-			fmt.Fprintf(env.Stderr, "  hint: %s\n", f.Hint)
+			printLine(env.Stderr, "  hint: %s", f.Hint)
 		}
 	}
 	if failed && !o.allowInvalid {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 
@@ -12,12 +11,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/author"
-	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
 	"github.com/edsctl/edsctl/pkg/selector"
-	"github.com/edsctl/edsctl/pkg/validate"
 )
 
 type editOptions struct {
@@ -130,10 +126,11 @@ func runEdit(cmd *cobra.Command, env *Env, o *editOptions, args []string) error 
 	if err := checkEditFlags(cmd.Flags(), args[1:]); err != nil {
 		return err
 	}
-	t, err := openEdited(cmd, env, &o.sourceOptions, args[0])
+	t, err := openEdited(cmd, env, &o.sourceOptions, args[0], len(args) > 1 && !o.dryRun)
 	if err != nil {
 		return err
 	}
+	defer t.unlock()
 	if len(args) == 1 {
 		return runEditor(cmd.Context(), env, o, t)
 	}
@@ -142,35 +139,40 @@ func runEdit(cmd *cobra.Command, env *Env, o *editOptions, args []string) error 
 	if err != nil {
 		return usageError(fmt.Errorf("%s: %w", args[1], err))
 	}
-	pick, err := o.pick(t)
+	names, err := o.pick(t)
 	if err != nil {
 		return err
 	}
-	edited, err := author.Edit(t.data, t.loaded, t.load, pick, verb)
+	edited, err := t.Edit(names, verb)
 	if none := new(selector.NoMatchError); errors.As(err, &none) {
-		return usageError(fmt.Errorf("%s: %w", t.name, err))
+		return usageError(fmt.Errorf("%s: %w", t.Name, err))
 	}
 	if err != nil {
-		return fmt.Errorf("%s: %w", t.name, err)
+		return fmt.Errorf("%s: %w", t.Name, err)
 	}
 	return t.finish(cmd.Context(), edited, o)
 }
 
 // finish checks, shows and writes what came of an edit.
-func (t *edited) finish(ctx context.Context, e *author.Edited, o *editOptions) error {
+func (t *editedFile) finish(ctx context.Context, e *author.Edited, o *editOptions) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	if string(e.Data) == string(t.data) {
-		fmt.Fprintf(t.env.Stderr, "%s: nothing to change\n", t.name)
+	if string(e.Data) == string(t.Data) {
+		printLine(t.env.Stderr, "%s: nothing to change", t.Name)
 		if t.isStdin() {
-			_, err := t.env.Stdout.Write(t.data)
-			return err
+			return t.write(ctx, t.Data, o.dryRun)
 		}
 		return nil
 	}
-	if err := t.accept(e.File, e.Data, o.allowInvalid); err != nil {
-		return err
+	findings, ok := t.Review(e.File, o.allowInvalid)
+	t.printFindings(t.env.Stderr, findings, e.Data)
+	switch {
+	case !ok && o.allowInvalid:
+		return &codeError{exitFindings, fmt.Errorf("%s: nothing is written: the result would be worse than the file is", t.Name)}
+	case !ok:
+		return &codeError{exitFindings, hint.With(fmt.Errorf("%s: nothing is written: the result does not validate", t.Name),
+			"--allow-invalid writes a result that is no worse than the file is")}
 	}
 	if o.dryRun && ctx.Err() == nil {
 		t.describe(e.Changes)
@@ -186,24 +188,23 @@ func (t *edited) finish(ctx context.Context, e *author.Edited, o *editOptions) e
 const describedChanges = 20
 
 // describe says what changed.
-func (t *edited) describe(changes []author.Change) {
+func (t *editedFile) describe(changes []author.Change) {
 	for _, c := range changes {
 		for i, m := range c.Messages {
 			if i == describedChanges && len(c.Messages) > i+1 {
-				fmt.Fprintf(t.env.Stderr, "%s: and %s more\n", c.Name, counted(len(c.Messages)-i, "change"))
+				printLine(t.env.Stderr, "%s: and %s more", c.Name, counted(len(c.Messages)-i, "change"))
 				break
 			}
-			fmt.Fprintf(t.env.Stderr, "%s: %s\n", c.Name, m)
+			printLine(t.env.Stderr, "%s: %s", c.Name, m)
 		}
 	}
 }
 
 // pick chooses the assignments that are edited: the one with the name, all, or the only one.
-func (o *editOptions) pick(t *edited) (func(*eds.Resource) bool, error) {
-	var names []string
-	chosen := map[*eds.Resource]bool{}
+func (o *editOptions) pick(t *editedFile) ([]string, error) {
+	var names, chosen []string
 	var first error
-	for _, r := range t.loaded.Resources {
+	for _, r := range t.Resources {
 		switch {
 		case r.Absent:
 			if first == nil {
@@ -215,31 +216,20 @@ func (o *editOptions) pick(t *edited) (func(*eds.Resource) bool, error) {
 		}
 		names = append(names, r.Name)
 		if o.name == "" || r.Name == o.name || r.Cluster != nil && r.Cluster.Message.GetName() == o.name {
-			chosen[r] = true
+			chosen = append(chosen, r.Name)
 		}
 	}
 	switch {
 	case len(names) == 0 && first != nil:
 		return nil, first
 	case len(names) == 0:
-		return nil, fmt.Errorf("%s: the file holds no assignment of its own", t.name)
+		return nil, fmt.Errorf("%s: the file holds no assignment of its own", t.Name)
 	case len(chosen) == 0:
 		return nil, noSuchName(o.name, names)
 	case len(chosen) > 1 && o.name == "" && !o.all:
-		return nil, hint.With(usagef("%s holds %s: say which with --name, or --all", t.name, counted(len(names), "assignment")), "they are "+someNames(names))
+		return nil, hint.With(usagef("%s holds %s: say which with --name, or --all", t.Name, counted(len(names), "assignment")), "they are "+someNames(names))
 	}
-	// A later pass has resources of its own: they are told apart by their names, in the same order.
-	picked := map[string]bool{}
-	for r := range chosen {
-		picked[r.Name] = true
-	}
-	before := map[string]bool{}
-	for _, r := range t.loaded.Resources {
-		before[r.Name] = true
-	}
-	return func(r *eds.Resource) bool {
-		return !r.Absent && !r.Followed && (picked[r.Name] || !before[r.Name]) // renamed by a pass before
-	}, nil
+	return chosen, nil
 }
 
 // shownNames is how many names an error lists.
@@ -260,65 +250,4 @@ func noSuchName(name string, names []string) error {
 		hints = []string{"there is " + someNames(names)}
 	}
 	return hint.With(fmt.Errorf("--name: no assignment is called %q", name), hints...)
-}
-
-// edited is a file that is being edited.
-type edited struct {
-	env        *Env
-	ws         *workspace.Workspace
-	validation validate.Options
-	file       *input.File
-	name       string
-	data       []byte
-	loaded     *eds.File
-	load       author.Load
-	report     *validate.Report // on the file as it was, once it was asked for
-}
-
-// openEdited reads a file that is to be edited.
-func openEdited(cmd *cobra.Command, env *Env, o *sourceOptions, name string) (*edited, error) {
-	ctx := cmd.Context()
-	ws, err := o.openWorkspace(cmd, env)
-	if err != nil {
-		return nil, err
-	}
-	files, err := ws.FindAll(ctx, name)
-	if err != nil {
-		return nil, err
-	}
-	if len(files) != 1 || !files[0].Named {
-		return nil, usagef("%s: give one file", name)
-	}
-	return readEdited(ctx, env, ws, files[0])
-}
-
-func readEdited(ctx context.Context, env *Env, ws *workspace.Workspace, file *input.File) (*edited, error) {
-	f := ws.Read(ctx, file)
-	if f.Err != nil {
-		return nil, f.Err
-	}
-	return &edited{
-		env: env, ws: ws, validation: f.Profile.Validation, file: file, name: file.Name, data: f.Data, loaded: f.File,
-		load: func(data []byte) *eds.File { return ws.Parse(file.Name, data, file.Named).File },
-	}, nil
-}
-
-func (t *edited) isStdin() bool { return t.name == input.Stdin }
-
-// write puts the new text into the file, or shows the difference.
-func (t *edited) write(ctx context.Context, data []byte, diff bool) error {
-	switch {
-	case ctx.Err() != nil:
-		return ctx.Err()
-	case diff:
-		_, err := io.WriteString(t.env.Stdout, author.UnifiedDiff(t.name, t.data, data))
-		return err
-	case t.isStdin():
-		_, err := t.env.Stdout.Write(data)
-		return err
-	}
-	if err := author.WriteFile(ctx, t.name, t.data, data); err != nil {
-		return fmt.Errorf("%s: %w", t.name, err)
-	}
-	return nil
 }

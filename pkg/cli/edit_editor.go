@@ -13,14 +13,13 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
-	"github.com/edsctl/edsctl/pkg/validate"
 )
 
 // remark begins the lines that edit puts at the top of the copy in the editor and takes out again.
 const remark = "#~ "
 
 // runEditor opens a copy of the file in the user's editor until what is saved validates, or is given up.
-func runEditor(ctx context.Context, env *Env, o *editOptions, t *edited) error {
+func runEditor(ctx context.Context, env *Env, o *editOptions, t *editedFile) error {
 	if t.isStdin() {
 		return usagef("edit: standard input cannot be opened in an editor")
 	}
@@ -28,10 +27,10 @@ func runEditor(ctx context.Context, env *Env, o *editOptions, t *edited) error {
 	if err != nil {
 		return fmt.Errorf("edit: %w", err)
 	}
-	copyPath := filepath.Join(dir, filepath.Base(t.name))
+	copyPath := filepath.Join(dir, filepath.Base(t.Name))
 	kept, err := t.editLoop(ctx, env, o, copyPath)
 	if kept {
-		notChanged := hint.With(fmt.Errorf("%s: not changed", t.name), "your edits are kept in "+copyPath)
+		notChanged := hint.With(fmt.Errorf("%s: not changed", t.Name), "your edits are kept in "+copyPath)
 		if err == nil { // given up
 			return &codeError{exitFindings, notChanged}
 		}
@@ -41,14 +40,14 @@ func runEditor(ctx context.Context, env *Env, o *editOptions, t *edited) error {
 }
 
 // editLoop lets the user edit; kept tells that the copy holds work that is not in the file.
-func (t *edited) editLoop(ctx context.Context, env *Env, o *editOptions, copyPath string) (kept bool, err error) {
-	text, remarks := t.data, ""
+func (t *editedFile) editLoop(ctx context.Context, env *Env, o *editOptions, copyPath string) (kept bool, err error) {
+	text, remarks := t.Data, ""
 	for {
 		if err := os.WriteFile(copyPath, append([]byte(remarks), text...), 0o600); err != nil {
-			return !bytes.Equal(text, t.data), fmt.Errorf("edit: %w", bareError(err))
+			return !bytes.Equal(text, t.Data), fmt.Errorf("edit: %w", bareError(err))
 		}
 		if err := openEditor(ctx, env, copyPath); err != nil {
-			return copyDiffers(copyPath, t.data), err
+			return copyDiffers(copyPath, t.Data), err
 		}
 		saved, err := os.ReadFile(copyPath)
 		if err != nil {
@@ -56,41 +55,38 @@ func (t *edited) editLoop(ctx context.Context, env *Env, o *editOptions, copyPat
 		}
 		saved = withoutRemarks(saved)
 		switch {
-		case bytes.Equal(saved, t.data):
-			fmt.Fprintf(env.Stderr, "%s: nothing to change\n", t.name)
+		case bytes.Equal(saved, t.Data):
+			printLine(env.Stderr, "%s: nothing to change", t.Name)
 			return false, nil
 		case len(bytes.TrimSpace(saved)) == 0:
-			fmt.Fprintf(env.Stderr, "%s: nothing was saved, so nothing is changed\n", t.name)
+			printLine(env.Stderr, "%s: nothing was saved, so nothing is changed", t.Name)
 			return false, nil
 		case remarks != "" && bytes.Equal(saved, text):
 			return true, nil
 		}
 		text = saved
-		report := t.ws.Report(t.load(text))
-		if remarks = t.remarks(&report, text, o.allowInvalid); remarks != "" {
+		findings, ok := t.Review(t.Parse(text), o.allowInvalid)
+		if !ok {
+			remarks = t.remarks(findings, text)
 			continue
 		}
-		t.warn(&report, text)
-		if err := t.write(ctx, text, o.dryRun); err != nil {
-			return true, err
+		t.printFindings(env.Stderr, findings, text)
+		// An open editor must not block other edits, so the lock is taken only now. Saving fails if the file has changed.
+		unlock, err := lockFile(ctx, env, t.Name)
+		if err == nil {
+			err = t.write(ctx, text, o.dryRun)
+			unlock()
 		}
-		return false, nil
+		return err != nil, err
 	}
 }
 
-// remarks are the findings for which a text cannot be written, as lines for the top of the copy. Empty: it can.
-func (t *edited) remarks(report *validate.Report, text []byte, allowInvalid bool) string {
-	bad := errorsOf(report, t.validation.Clients)
-	if allowInvalid {
-		bad = more(bad, errorsOf(t.before(), t.validation.Clients))
-	}
-	if len(bad) == 0 {
-		return ""
-	}
+// remarks are the findings for which a text cannot be written, as lines for the top of the copy.
+func (t *editedFile) remarks(findings []diag.Finding, text []byte) string {
 	var b bytes.Buffer
 	b.WriteString("this does not validate; save it unchanged to give up. These lines are taken out again.\n")
 	// The lines above the text do not count in the positions.
-	t.explain(&b, report, text, func(f *diag.Finding) bool { return bad[errorKey(f.Resource, f.Rule)] > 0 })
+	t.printFindings(&b, findings, text)
 	lines := strings.SplitAfter(strings.TrimSuffix(b.String(), "\n"), "\n")
 	return remark + strings.Join(lines, remark) + "\n"
 }

@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/pkg/author"
-	"github.com/edsctl/edsctl/pkg/eds"
 )
 
 // TestInterruptedWrites ends the context of runs that have read their files: nothing is written or printed, and the exit
@@ -17,26 +16,26 @@ import (
 func TestInterruptedWrites(t *testing.T) {
 	t.Parallel()
 	const text = "cluster_name: a\nendpoints: [{lb_endpoints: [{endpoint: {address: {socket_address: {address: 192.0.2.1, port_value: 80}}}, health_status: healthy}]}]\n"
-	for name, write := range map[string]func(ctx context.Context, t *edited) error{
-		"edit": func(ctx context.Context, t *edited) error {
-			e, err := author.Edit(t.data, t.loaded, t.load, func(*eds.Resource) bool { return true }, author.Rename("b"))
+	for name, write := range map[string]func(ctx context.Context, t *editedFile) error{
+		"edit": func(ctx context.Context, t *editedFile) error {
+			e, err := t.Edit([]string{"a"}, author.Rename("b"))
 			return errors.Join(err, t.finish(ctx, e, &editOptions{allowInvalid: true}))
 		},
-		"edit, difference": func(ctx context.Context, t *edited) error { return t.write(ctx, []byte("x"), true) },
-		"fix": func(ctx context.Context, t *edited) error {
+		"edit, difference": func(ctx context.Context, t *editedFile) error { return t.write(ctx, []byte("x"), true) },
+		"fix": func(ctx context.Context, t *editedFile) error {
 			_, err := t.fix(ctx, false)
 			return err
 		},
-		"format": func(ctx context.Context, t *edited) error {
+		"format": func(ctx context.Context, t *editedFile) error {
 			_, err := t.format(ctx, &formatOptions{write: true})
 			return err
 		},
-		"format, printed": func(ctx context.Context, t *edited) error {
+		"format, printed": func(ctx context.Context, t *editedFile) error {
 			_, err := t.format(ctx, &formatOptions{})
 			return err
 		},
-		"output file":     func(ctx context.Context, t *edited) error { return writeWhole(ctx, t.env, t.name, []byte("x")) },
-		"standard output": func(ctx context.Context, t *edited) error { return writeWhole(ctx, t.env, "", []byte("x")) },
+		"output file":     func(ctx context.Context, t *editedFile) error { return writeWhole(ctx, t.env, t.Name, []byte("x")) },
+		"standard output": func(ctx context.Context, t *editedFile) error { return writeWhole(ctx, t.env, "", []byte("x")) },
 	} {
 		path := filepath.Join(t.TempDir(), "a.yaml")
 		if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
@@ -46,7 +45,7 @@ func TestInterruptedWrites(t *testing.T) {
 		env := &Env{Stdout: &stdout, Stderr: &stderr, Getenv: func(string) string { return "" }, UserConfigDir: func() (string, error) { return "", os.ErrNotExist }}
 		cmd := findSub(rootFor(env, []string{"edit"}), "edit")
 		cmd.SetContext(t.Context())
-		opened, err := openEdited(cmd, env, &sourceOptions{}, path)
+		opened, err := openEdited(cmd, env, &sourceOptions{}, path, false)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -6,15 +6,16 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/edsctl/edsctl/pkg/author"
+	"github.com/edsctl/edsctl/pkg/author/jsonschema"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
 func newSchemaCmd(env *Env) *cobra.Command {
-	var version, file string
+	var version string
+	var out outputFile
 	var strict bool
 	var shapes []string
-	for _, s := range author.SchemaShapes() {
+	for _, s := range jsonschema.Shapes() {
 		shapes = append(shapes, string(s))
 	}
 	cmd := &cobra.Command{
@@ -34,27 +35,31 @@ The shapes are ` + strings.Join(shapes, ", ") + `. "auto" tells the others apart
 				return err
 			}
 			if len(args) == 1 {
-				if err := oneOf(args[0], shapes); err != nil {
+				if err := oneOf(strings.ToLower(args[0]), shapes); err != nil {
 					return fmt.Errorf("shape %q %w", args[0], err)
 				}
 			}
 			return nil
 		}),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			o := author.SchemaOptions{Shape: author.AnySchema, Version: eds.APIVersion(version), Strict: strict}
+			o := jsonschema.Options{Shape: jsonschema.Auto, Version: eds.APIVersion(version), Strict: strict}
 			if len(args) == 1 {
-				o.Shape = eds.Shape(args[0])
+				o.Shape = eds.Shape(strings.ToLower(args[0]))
 			}
-			data, err := author.Schema(o)
+			data, err := jsonschema.Generate(o)
 			if err != nil {
 				return usageError(fmt.Errorf("schema: %w", err))
 			}
-			return writeWhole(cmd.Context(), env, file, data)
+			unlock, err := out.begin(cmd, env)
+			if err != nil {
+				return err
+			}
+			defer unlock()
+			return out.write(cmd.Context(), env, eds.JSON, data)
 		},
 	}
 	enumVar(cmd, &version, "api-version", string(eds.V3), []string{"v2", "v3alpha", "v3"}, "API version")
 	cmd.Flags().BoolVar(&strict, "strict", false, "refuse unknown fields and enum names everywhere, not only where Envoy does")
-	cmd.Flags().StringVarP(&file, "output-file", "o", "", "file to write instead of standard output")
-	noEnv(cmd.Flags(), "output-file")
+	out.bind(cmd)
 	return cmd
 }

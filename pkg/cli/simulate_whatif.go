@@ -1,13 +1,11 @@
 package cli
 
 import (
-	"bufio"
 	"context"
 	"encoding/json"
 	"fmt"
 	"math"
 	"net/netip"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -129,7 +127,7 @@ func (o *simulateOptions) simulation(cmd *cobra.Command, env *Env) (*simulate.Op
 		out.Resolve[r.key] = append(out.Resolve[r.key], strings.Split(r.value, ",")...)
 	}
 	if o.hashKeysFile != "" {
-		keys, err := readHashKeys(env, o.hashKeysFile)
+		keys, err := readHashKeys(cmd.Context(), env, o.hashKeysFile, o.maxBytes)
 		if err != nil {
 			return nil, err
 		}
@@ -187,29 +185,6 @@ func metadataValue(s string) any {
 		return value
 	}
 	return s
-}
-
-// readHashKeys reads one key a line; "-" is standard input.
-func readHashKeys(env *Env, file string) ([]string, error) {
-	in := env.Stdin
-	if file != "-" {
-		f, err := os.Open(file)
-		if err != nil {
-			return nil, fmt.Errorf("--hash-keys: %s: %w", file, bareError(err))
-		}
-		defer f.Close()
-		in = f
-	}
-	var keys []string
-	scan := bufio.NewScanner(in)
-	scan.Buffer(nil, 1<<20)
-	for scan.Scan() {
-		keys = append(keys, scan.Text())
-	}
-	if err := scan.Err(); err != nil {
-		return nil, fmt.Errorf("--hash-keys: %s: %w", file, err)
-	}
-	return keys, nil
 }
 
 // dnsHosts are the host names of a DNS cluster; nil for others.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/edsctl/edsctl/pkg/author"
+	"github.com/edsctl/edsctl/pkg/internal/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
 	"github.com/edsctl/edsctl/pkg/render"
 )
@@ -87,7 +87,7 @@ func (l *targetList) Replace(texts []string) error {
 // writeTargets writes a result to every target. Files are written beside their place and put there when all of them
 // are complete, so that a failure or an interrupt leaves what was there.
 func writeTargets(ctx context.Context, env *Env, targets []target, write func(w io.Writer, format string, o render.Options) error, options func(target) render.Options) error {
-	var pending []*author.Pending
+	var pending []*atomicfile.Pending
 	defer func() {
 		for _, f := range pending {
 			_ = f.Cleanup() // a no-op for those that are in their place
@@ -123,7 +123,7 @@ func writeTargets(ctx context.Context, env *Env, targets []target, write func(w 
 }
 
 // writeFile writes one target to a pending file. What is no regular file (a device, a pipe) is written as it is.
-func writeFile(t target, pending *[]*author.Pending, write func(io.Writer, string, render.Options) error, o render.Options) error {
+func writeFile(t target, pending *[]*atomicfile.Pending, write func(io.Writer, string, render.Options) error, o render.Options) error {
 	path := t.file
 	if real, err := filepath.EvalSymlinks(path); err == nil {
 		path = real
@@ -144,14 +144,14 @@ func writeFile(t target, pending *[]*author.Pending, write func(io.Writer, strin
 	case exists && info.Mode().Perm()&0o222 == 0:
 		return errors.New("the file is read-only")
 	}
-	f, err := author.NewPending(path)
+	f, err := atomicfile.NewPending(path)
 	if err != nil {
 		return err
 	}
 	*pending = append(*pending, f)
 	if exists {
 		// Only root gives files away: what others may write, such as a report of root's, becomes theirs.
-		if err := author.KeepOwner(f, info); err != nil && !errors.Is(err, fs.ErrPermission) {
+		if err := atomicfile.KeepOwner(f, info); err != nil && !errors.Is(err, fs.ErrPermission) {
 			return fmt.Errorf("keep the owner: %w", bareError(err))
 		}
 	}

@@ -53,9 +53,10 @@ each assignment. Exits 1 when there are findings at or above --fail-on.`,
 	enumVar(cmd, &o.failOn, "fail-on", diag.Error.String(), []string{"error", "warning", "info", failNever}, "least severity that makes the exit code 1")
 	listVar(cmd.Flags(), &o.ruleLevels, "rule", "ID=off|info|warning|error", "severity of a rule (repeatable)", parseRuleLevel)
 	completeFlag(cmd, "rule", completeRuleLevels)
-	cmd.Flags().BoolVar(&o.fix, "fix", false, "make the fixes that are certain (docs/fix.md), and report what is left")
-	cmd.Flags().BoolVar(&o.diff, "diff", false, "with --fix: show the fixes and write nothing; exit 1 when there are any")
-	noEnv(cmd.Flags(), "fix", "diff")
+	cmd.Flags().BoolVar(&o.fix, "fix", false, "apply safe fixes, then report the remaining findings")
+	cmd.Flags().BoolVar(&o.diff, "diff", false, "with --fix: preview the fixes; exit 1 if there are any")
+	cmd.Flags().BoolVar(&o.diff, "dry-run", false, "same as --diff")
+	noEnv(cmd.Flags(), "fix", "diff", "dry-run")
 	completeFlag(cmd, "expect-name", completeNames(env))
 	return cmd
 }
@@ -81,7 +82,7 @@ func parseRuleLevel(s string) (ruleLevel, error) {
 func runValidate(cmd *cobra.Command, env *Env, o *validateOptions, args []string) error {
 	ctx := cmd.Context()
 	if o.diff && !o.fix {
-		return usagef("--diff: needs --fix")
+		return usagef("--diff and --dry-run require --fix")
 	}
 	ws, err := o.openWorkspace(cmd, env)
 	if err != nil {

@@ -3,15 +3,10 @@ package cli
 import (
 	"context"
 	"errors"
-	"fmt"
-	"slices"
 
-	"github.com/edsctl/edsctl/pkg/author"
-	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
-	"github.com/edsctl/edsctl/pkg/validate"
 )
 
 // fixAll makes the certain fixes of all files, or shows them, and tells whether there are any. What cannot be read is
@@ -24,16 +19,20 @@ func fixAll(ctx context.Context, env *Env, ws *workspace.Workspace, args []strin
 	var errs []error
 	for _, file := range files {
 		if file.Name == input.Stdin && !preview {
-			return false, hint.With(usagef("--fix: standard input cannot be written"), "--fix --diff shows the fixes")
+			return false, hint.With(usagef("--fix: standard input cannot be written"), "use --fix --dry-run to preview the fixes")
 		}
 		if err := ctx.Err(); err != nil {
 			return false, err
 		}
-		t, err := readEdited(ctx, env, ws, file)
+		t, err := readEdited(ctx, env, ws, file, !preview)
+		if _, ok := errors.AsType[*lockError](err); ok {
+			errs = append(errs, err)
+		}
 		if err != nil {
 			continue
 		}
 		fixed, err := t.fix(ctx, preview)
+		t.unlock()
 		errs = append(errs, err)
 		differ = differ || fixed
 	}
@@ -41,8 +40,8 @@ func fixAll(ctx context.Context, env *Env, ws *workspace.Workspace, args []strin
 }
 
 // fix makes the fixes of one file.
-func (t *edited) fix(ctx context.Context, preview bool) (changed bool, err error) {
-	result := author.Fix(t.data, t.loaded, t.load, t.wanted())
+func (t *editedFile) fix(ctx context.Context, preview bool) (changed bool, err error) {
+	result := t.Fix()
 	if len(result.Fixes) == 0 {
 		return false, nil
 	}
@@ -54,27 +53,7 @@ func (t *edited) fix(ctx context.Context, preview bool) (changed bool, err error
 		if preview {
 			done = "can be fixed"
 		}
-		fmt.Fprintf(t.env.Stderr, "%s:%d: %s: %s [%s]\n", t.name, f.Line, done, f.Message, f.Rule)
+		printLine(t.env.Stderr, "%s:%d: %s: %s [%s]", t.Name, f.Line, done, f.Message, f.Rule)
 	}
 	return true, nil
-}
-
-// wanted chooses the problems whose fixes are wanted: not those of rules that are off, or that a comment ignores. They
-// are known by rule and path, since a fix moves what stands below it.
-func (t *edited) wanted() func(p diag.Problem) bool {
-	type problem struct{ rule, path string }
-	judging := t.validation
-	report := validate.Run(t.loaded.Resources, judging)
-	ignored := map[problem]bool{}
-	for i := range report.Findings {
-		ignored[problem{report.Findings[i].Rule, report.Findings[i].Path.String()}] = true
-	}
-	report.Suppress(t.name, slices.Concat(t.loaded.Docs, t.loaded.Embedded), judging)
-	for i := range report.Findings {
-		delete(ignored, problem{report.Findings[i].Rule, report.Findings[i].Path.String()})
-	}
-	return func(p diag.Problem) bool {
-		level, set := t.validation.RuleLevels[p.Rule]
-		return !(set && level == diag.Off) && !ignored[problem{p.Rule, p.Path.String()}]
-	}
 }

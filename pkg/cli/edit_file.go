@@ -1,0 +1,115 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/atomicfile"
+	"github.com/edsctl/edsctl/pkg/internal/escape"
+	"github.com/edsctl/edsctl/pkg/internal/rewrite"
+	"github.com/edsctl/edsctl/pkg/internal/textedit"
+	"github.com/edsctl/edsctl/pkg/internal/workspace"
+)
+
+// editedFile is a file that edit, format or validate --fix is working on.
+type editedFile struct {
+	*rewrite.File
+	env    *Env
+	unlock func()
+}
+
+// openEdited reads the one file that an argument names. See readEdited.
+func openEdited(cmd *cobra.Command, env *Env, o *sourceOptions, name string, lock bool) (*editedFile, error) {
+	ws, err := o.openWorkspace(cmd, env)
+	if err != nil {
+		return nil, err
+	}
+	files, err := ws.FindAll(cmd.Context(), name)
+	if err != nil {
+		return nil, err
+	}
+	if len(files) != 1 || !files[0].Named {
+		return nil, usagef("%s: expected a single file", name)
+	}
+	return readEdited(cmd.Context(), env, ws, files[0], lock)
+}
+
+// readEdited reads a file, after locking it if lock is set. The caller must call unlock.
+func readEdited(ctx context.Context, env *Env, ws *workspace.Workspace, file *input.File, lock bool) (t *editedFile, err error) {
+	t = &editedFile{env: env, unlock: func() {}}
+	if lock && file.Name != input.Stdin {
+		if t.unlock, err = lockFile(ctx, env, file.Name); err != nil {
+			return nil, err
+		}
+	}
+	if t.File, err = rewrite.Read(ctx, ws, file); err != nil {
+		t.unlock()
+		return nil, err
+	}
+	return t, nil
+}
+
+// lockFile keeps other edsctl processes from rewriting a file.
+func lockFile(ctx context.Context, env *Env, name string) (unlock func(), err error) {
+	unlock, err = atomicfile.Lock(ctx, name, func() {
+		fmt.Fprintf(env.Stderr, "%s: waiting for another process to unlock the file\n", name)
+	})
+	if err != nil {
+		return nil, &lockError{name, err}
+	}
+	return unlock, nil
+}
+
+type lockError struct {
+	name string
+	err  error
+}
+
+func (e *lockError) Error() string { return e.name + ": " + e.err.Error() }
+func (e *lockError) Unwrap() error { return e.err }
+
+func (t *editedFile) isStdin() bool { return t.Name == input.Stdin }
+
+// write saves the new contents, or previews them as a diff.
+func (t *editedFile) write(ctx context.Context, data []byte, preview bool) error {
+	switch {
+	case ctx.Err() != nil:
+		return ctx.Err()
+	case preview:
+		return printDiff(t.env, t.Name, t.Data, data)
+	case t.isStdin():
+		_, err := t.env.documentOutput().Write(data)
+		return err
+	}
+	return t.Save(ctx, data)
+}
+
+func printDiff(env *Env, name string, before, after []byte) error {
+	_, err := io.WriteString(env.documentOutput(), textedit.UnifiedDiff(escape.Line(name), before, after))
+	return err
+}
+
+// printFindings prints findings in the new contents of the file, each with its source line.
+func (t *editedFile) printFindings(w io.Writer, findings []diag.Finding, data []byte) {
+	var lines workspace.Lines
+	lines.Add(t.Name, data)
+	for _, f := range findings {
+		printLine(w, "%s:%s: %s: %s [%s]", f.File, f.Span.Start, f.Severity, f.Message, f.Rule)
+		if line, ok := lines.Line(f.File, f.Span.Start.Line); ok {
+			fmt.Fprintf(w, "  %d | %s\n", f.Span.Start.Line, line)
+		}
+		if f.Hint != "" {
+			printLine(w, "  hint: %s", f.Hint)
+		}
+	}
+}
+
+// printLine prints exactly one line, even if the arguments contain line breaks.
+func printLine(w io.Writer, format string, args ...any) {
+	fmt.Fprintln(w, escape.Line(fmt.Sprintf(format, args...)))
+}

@@ -1,0 +1,42 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"os"
+
+	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/plaintext"
+)
+
+// readNamed reads a file, or standard input for "-".
+func readNamed(ctx context.Context, env *Env, name string, maxBytes int64) ([]byte, error) {
+	files, err := input.Find(ctx, []string{name}, input.Options{Stdin: env.Stdin, MaxBytes: maxBytes})
+	if err != nil {
+		return nil, err
+	}
+	if info, err := os.Stat(name); err == nil && info.IsDir() {
+		return nil, fmt.Errorf("%s: is a folder", name)
+	}
+	if len(files) != 1 {
+		return nil, fmt.Errorf("%s: names %d files, not one", name, len(files))
+	}
+	data, err := files[0].Read(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", files[0].Name, err)
+	}
+	return data, nil
+}
+
+// readHashKeys reads one key per line and skips blank lines.
+func readHashKeys(ctx context.Context, env *Env, name string, maxBytes int64) ([]string, error) {
+	data, err := readNamed(ctx, env, name, maxBytes)
+	if err != nil {
+		return nil, fmt.Errorf("--hash-keys: %w", err)
+	}
+	keys, err := plaintext.Lines(data)
+	if err != nil {
+		return nil, fmt.Errorf("--hash-keys: %s: %w", name, err)
+	}
+	return keys, nil
+}

@@ -1,0 +1,82 @@
+package cli
+
+import (
+	"bytes"
+	"context"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/edsctl/edsctl/pkg/author/convert"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/input"
+)
+
+// outputFile holds the flags of a command whose -o names a file.
+type outputFile struct {
+	file   string
+	dryRun bool
+}
+
+func (o *outputFile) bind(cmd *cobra.Command) {
+	cmd.Flags().StringVarP(&o.file, "output-file", "o", "", "write to this file instead of standard output")
+	cmd.Flags().BoolVar(&o.dryRun, "dry-run", false, "show what would change without writing any file")
+	noEnv(cmd.Flags(), "output-file", "dry-run")
+}
+
+// begin checks the name of the output file and locks it, so that it can safely be an input too.
+func (o *outputFile) begin(cmd *cobra.Command, env *Env) (unlock func(), err error) {
+	if format := eds.Format(strings.ToLower(o.file)); slices.Contains(convert.Formats(), format) {
+		advice := "this command always writes JSON"
+		if cmd.Flags().Lookup("to-format") != nil {
+			advice = "to choose the format, use --to-format " + string(format)
+		}
+		printLine(env.Stderr, "warning: -o writes to a file named %q; %s", o.file, advice)
+	}
+	if o.file == stdoutName {
+		o.file = ""
+	}
+	return o.lock(cmd.Context(), env)
+}
+
+func (o *outputFile) lock(ctx context.Context, env *Env) (unlock func(), err error) {
+	if o.dryRun {
+		return func() {}, nil
+	}
+	return lockFile(ctx, env, o.file)
+}
+
+// isOneOf reports whether the output is one of the named files, under any name. "-" is what standard input reads.
+func (o *outputFile) isOneOf(env *Env, names []string) bool {
+	output, err := os.Stat(o.file)
+	if err != nil || !output.Mode().IsRegular() {
+		return false
+	}
+	return slices.ContainsFunc(names, func(name string) bool {
+		info, err := os.Stat(name)
+		if stdin, ok := env.Stdin.(*os.File); ok && (name == "-" || name == input.Stdin) {
+			info, err = stdin.Stat()
+		}
+		return err == nil && os.SameFile(info, output)
+	})
+}
+
+// write writes the output or, with --dry-run, shows how the file would change.
+func (o *outputFile) write(ctx context.Context, env *Env, format eds.Format, data []byte) error {
+	if !o.dryRun || o.file == "" {
+		return writeWhole(ctx, env, o.file, data)
+	}
+	var old []byte
+	if info, err := os.Stat(o.file); err == nil && info.Mode().IsRegular() {
+		if old, err = os.ReadFile(o.file); err != nil {
+			return err
+		}
+	}
+	if format == eds.Binary && !bytes.Equal(old, data) {
+		printLine(env.Stdout, "%s: would write %s", o.file, counted(len(data), "byte"))
+		return nil
+	}
+	return printDiff(env, o.file, old, data)
+}

@@ -1,0 +1,85 @@
+package rewrite
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/validate"
+)
+
+// Review decides whether new contents may be saved. If not, it returns the findings that prevent it; otherwise it
+// returns the new warnings. With allowInvalid, errors that the file already had are tolerated.
+func (f *File) Review(after *eds.File, allowInvalid bool) (findings []diag.Finding, ok bool) {
+	report := f.ws.Report(after)
+	errs := f.countErrors(&report)
+	if len(errs) > 0 && allowInvalid {
+		errs = errs.increasedSince(f.countErrors(f.originalReport()))
+	}
+	if len(errs) > 0 {
+		return filter(&report, func(x diag.Finding) bool { return errs[key{x.Resource, x.Rule}] > 0 }), false
+	}
+	warnings := countWarnings(&report)
+	if len(warnings) == 0 {
+		return nil, true
+	}
+	warnings = warnings.increasedSince(countWarnings(f.originalReport()))
+	return filter(&report, func(x diag.Finding) bool {
+		// If the rule's total has not grown, the resource was only renamed.
+		return x.Severity == diag.Warning && warnings[key{x.Resource, x.Rule}] > 0 && warnings[key{rule: x.Rule}] > 0
+	}), true
+}
+
+func (f *File) originalReport() *validate.Report {
+	if f.report == nil {
+		f.report = new(f.ws.Report(f.Parse(f.Data)))
+	}
+	return f.report
+}
+
+type key struct{ resource, rule string }
+
+type counts map[key]int
+
+func (c counts) increasedSince(before counts) counts {
+	increased := maps.Clone(c)
+	maps.DeleteFunc(increased, func(k key, n int) bool { return n <= before[k] })
+	return increased
+}
+
+// countErrors counts errors and unknown verdicts.
+func (f *File) countErrors(r *validate.Report) counts {
+	c := counts{}
+	for _, finding := range r.Findings {
+		if finding.Severity == diag.Error {
+			c[key{finding.Resource, finding.Rule}]++
+		}
+	}
+	for _, resource := range r.Resources {
+		for _, client := range f.Profile.Validation.Clients {
+			if v := resource.Verdicts[client]; v.Kind == diag.Unknown {
+				c[key{resource.Name, v.Rule}]++
+			}
+		}
+	}
+	return c
+}
+
+// countWarnings counts warnings. A key without a resource holds the total of its rule.
+func countWarnings(r *validate.Report) counts {
+	c := counts{}
+	for _, finding := range r.Findings {
+		if finding.Severity == diag.Warning {
+			c[key{finding.Resource, finding.Rule}]++
+			c[key{rule: finding.Rule}]++
+		}
+	}
+	return c
+}
+
+func filter(r *validate.Report, keep func(diag.Finding) bool) []diag.Finding {
+	kept := slices.DeleteFunc(r.Findings, func(f diag.Finding) bool { return !keep(f) })
+	validate.Sort(kept)
+	return kept
+}
