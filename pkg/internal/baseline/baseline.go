@@ -1,0 +1,163 @@
+// Package baseline records the findings that a repository has today, so that later runs report only new ones.
+package baseline
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/document"
+)
+
+const (
+	kind          = "edsctl-baseline"
+	formatVersion = "1"
+)
+
+var errNotBaseline = errors.New("not a baseline file")
+
+// Baseline is the content of a baseline file.
+type Baseline struct {
+	Kind          string  `json:"kind"`
+	FormatVersion string  `json:"format_version"`
+	Findings      []Entry `json:"findings"`
+
+	dir string // absolute directory of the file
+}
+
+// Entry identifies one finding. It has no line and no message, so that it survives edits and new releases of edsctl.
+type Entry struct {
+	File     string `json:"file"` // relative to the baseline, with forward slashes
+	Resource string `json:"resource,omitempty"`
+	Rule     string `json:"rule"`
+	Severity string `json:"severity"`
+	Path     string `json:"path,omitempty"`
+}
+
+// New returns a baseline of findings, to be stored in the named file.
+func New(name string, findings []diag.Finding) *Baseline {
+	b := &Baseline{Kind: kind, FormatVersion: formatVersion, dir: absolute(filepath.Dir(name))}
+	b.Findings = b.entries(findings)
+	slices.SortFunc(b.Findings, func(x, y Entry) int {
+		return cmp.Or(cmp.Compare(x.File, y.File), cmp.Compare(x.Resource, y.Resource), cmp.Compare(x.Rule, y.Rule),
+			cmp.Compare(x.Path, y.Path), cmp.Compare(x.Severity, y.Severity))
+	})
+	return b
+}
+
+// IsBaseline reports whether data was written as a baseline, even if it has since been damaged by a merge conflict.
+func IsBaseline(data []byte) bool { return bytes.Contains(document.ToUTF8(data), []byte(`"`+kind+`"`)) }
+
+// Parse reads the content of the named baseline file.
+func Parse(name string, data []byte) (*Baseline, error) {
+	if !IsBaseline(data) {
+		return nil, errNotBaseline
+	}
+	data = bytes.TrimPrefix(document.ToUTF8(data), []byte("\ufeff"))
+	line := func(offset int64) int { return 1 + bytes.Count(data[:min(int(offset), len(data))], []byte("\n")) }
+	b := &Baseline{dir: absolute(filepath.Dir(name))}
+	err := json.Unmarshal(data, b)
+	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
+		return nil, fmt.Errorf("line %d: %w", line(syntax.Offset), err)
+	}
+	if b.Kind != kind {
+		return nil, errNotBaseline
+	}
+	if b.FormatVersion != formatVersion {
+		return nil, fmt.Errorf("unsupported format_version %q: this edsctl reads %q", b.FormatVersion, formatVersion)
+	}
+	if mismatch, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		return nil, fmt.Errorf("line %d: unexpected %s in %q", line(mismatch.Offset), mismatch.Value, mismatch.Field)
+	}
+	if i := slices.IndexFunc(b.Findings, func(e Entry) bool { return e.File == "" || e.Rule == "" || e.Severity == "" }); i >= 0 {
+		return nil, fmt.Errorf("findings[%d]: file, rule and severity are required", i)
+	}
+	return b, err
+}
+
+// Marshal returns the content of the baseline file.
+func (b *Baseline) Marshal() ([]byte, error) {
+	data, err := json.MarshalIndent(b, "", "  ")
+	return append(data, '\n'), err
+}
+
+var listIndex = regexp.MustCompile(`\[\d+\]`)
+
+func (e Entry) withoutIndexes() Entry {
+	e.Path = listIndex.ReplaceAllString(e.Path, "[]")
+	return e
+}
+
+// Filter returns the findings that the baseline does not cover, and the number of unused entries about the checked files.
+// Each entry covers one finding: at the same path if there is one, otherwise at another position of the same lists.
+func (b *Baseline) Filter(findings []diag.Finding, checked []string) (fresh []diag.Finding, unused int) {
+	exact := map[Entry]int{}
+	for _, e := range b.Findings {
+		exact[e]++
+	}
+	entries, covered := b.entries(findings), make([]bool, len(findings))
+	for i, e := range entries {
+		covered[i] = take(exact, e)
+	}
+	moved := map[Entry]int{}
+	for e, n := range exact {
+		moved[e.withoutIndexes()] += n
+	}
+	for i, e := range entries {
+		if !covered[i] && !take(moved, e.withoutIndexes()) {
+			fresh = append(fresh, findings[i])
+		}
+	}
+	wasChecked := map[string]bool{}
+	for _, name := range checked {
+		wasChecked[b.relative(name)] = true
+	}
+	for e, n := range moved {
+		if wasChecked[e.File] {
+			unused += n
+		}
+	}
+	return fresh, unused
+}
+
+func take(counts map[Entry]int, e Entry) bool {
+	if counts[e] == 0 {
+		return false
+	}
+	counts[e]--
+	return true
+}
+
+func (b *Baseline) entries(findings []diag.Finding) []Entry {
+	entries, file := make([]Entry, len(findings)), ""
+	for i, f := range findings {
+		if i == 0 || f.File != findings[i-1].File {
+			file = b.relative(f.File)
+		}
+		entries[i] = Entry{File: file, Resource: f.Resource, Rule: f.Rule, Severity: f.Severity.String(), Path: f.Path.String()}
+	}
+	return entries
+}
+
+// relative makes the name of a file independent of the working directory. Standard input and live sources keep their names.
+func (b *Baseline) relative(name string) string {
+	rel, err := filepath.Rel(b.dir, absolute(name))
+	if err != nil || name == "<stdin>" || strings.Contains(name, "://") {
+		return name
+	}
+	return filepath.ToSlash(rel)
+}
+
+func absolute(name string) string {
+	if abs, err := filepath.Abs(name); err == nil {
+		return abs
+	}
+	return name
+}
