@@ -8,124 +8,117 @@ import (
 	"net"
 	"slices"
 	"strings"
+	"unicode"
 
-	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+	"github.com/edsctl/edsctl/pkg/internal/plaintext"
 )
 
-// ReadTable reads endpoints from comma or tab separated values. The first line names the columns: "address" (with or
-// without a port), "port", and the keys of an endpoint spec; cells that are empty say nothing. Lines that begin with #
-// are comments. Tabs separate when the first line has one. Errors name the line and the column.
+// Table is a parsed table of endpoints.
+type Table struct {
+	Endpoints []*EndpointSpec
+	Lines     []int    // the line of each endpoint
+	Notes     []string // about rows and columns that were ignored
+}
+
+// TableColumns lists the column names of a table.
+func TableColumns() []string { return append([]string{"address", "port"}, EndpointKeys()...) }
+
+// ReadTable is like ParseTable but returns only the endpoints.
 func ReadTable(r io.Reader) ([]*EndpointSpec, error) {
 	data, err := io.ReadAll(r)
 	if err != nil {
 		return nil, err
 	}
-	text := strings.TrimPrefix(string(data), "\ufeff")
-	in := csv.NewReader(strings.NewReader(text))
-	in.Comment = '#'
-	in.TrimLeadingSpace = true
-	if strings.Contains(headerLine(text), "\t") {
-		in.Comma, in.LazyQuotes, in.TrimLeadingSpace = '\t', true, false
-	}
-	header, err := in.Read()
-	if errors.Is(err, io.EOF) {
-		return nil, errors.New("the table is empty: its first line must name the columns")
-	}
+	table, err := ParseTable(data)
 	if err != nil {
-		return nil, tableError(err)
-	}
-	for i := range header {
-		header[i] = strings.TrimSpace(header[i])
-	}
-	if err := checkHeader(header); err != nil {
 		return nil, err
 	}
-	var out []*EndpointSpec
-	for {
-		row, err := in.Read()
-		if errors.Is(err, io.EOF) {
-			return out, nil
-		}
-		if err != nil {
-			return nil, tableError(err)
-		}
-		spec, column, err := rowSpec(header, row)
-		if err != nil {
-			line, _ := in.FieldPos(max(column, 0))
-			return nil, fmt.Errorf("line %d: %w", line, err)
-		}
-		out = append(out, spec)
-	}
+	return table.Endpoints, nil
 }
 
-// headerLine is the first line that is no comment.
-func headerLine(text string) string {
-	for line := range strings.Lines(text) {
-		if !strings.HasPrefix(line, "#") && strings.TrimSpace(line) != "" {
-			return line
-		}
-	}
-	return ""
-}
-
-// tableError says what is wrong with a table in the words of this program.
-func tableError(err error) error {
-	var parse *csv.ParseError
-	if !errors.As(err, &parse) {
-		return err
-	}
-	if errors.Is(parse.Err, csv.ErrFieldCount) {
-		return fmt.Errorf("line %d: the number of cells is not that of the first line", parse.Line)
-	}
-	return fmt.Errorf("line %d: %w", parse.Line, parse.Err)
-}
-
-// TableColumns are the names that the columns of a table may have.
-func TableColumns() []string { return append([]string{"address", "port"}, EndpointKeys()...) }
-
-func checkHeader(header []string) error {
-	seen := map[string]bool{}
-	for _, name := range header {
-		if seen[name] {
-			return fmt.Errorf("column %q occurs twice", name)
-		}
-		seen[name] = true
-		if !slices.Contains(TableColumns(), name) && !strings.HasPrefix(name, "metadata.") {
-			return fmt.Errorf("unknown column %q: must be one of %s", name, strings.Join(TableColumns(), ", "))
-		}
-	}
-	if !seen["address"] {
-		return errors.New("no column is called \"address\"")
-	}
-	return nil
-}
-
-// rowSpec makes an endpoint of a row; column is that of the error.
-func rowSpec(header, row []string) (spec *EndpointSpec, column int, err error) {
-	for i, cell := range row {
-		if err := CheckText(cell); err != nil {
-			return nil, i, fmt.Errorf("column %q: %w", header[i], err)
-		}
-	}
-	at := slices.Index(header, "address")
-	address := strings.TrimSpace(row[at])
-	if i := slices.Index(header, "port"); i >= 0 && strings.TrimSpace(row[i]) != "" && !strings.HasPrefix(address, "unix:") {
-		address = net.JoinHostPort(strings.Trim(address, "[]"), strings.TrimSpace(row[i]))
-	}
-	a, err := parseAddress(address)
+// ParseTable reads endpoints from values separated by commas, semicolons, tabs or bars. The header is the first row with
+// an address column. Empty rows, empty cells and lines that start with # are skipped. Errors name the line.
+func ParseTable(data []byte) (*Table, error) {
+	text, err := plaintext.Decode(data)
 	if err != nil {
-		return nil, at, err
+		return nil, err
 	}
-	endpoint := &endpointv3.Endpoint{Address: a}
-	spec = &EndpointSpec{Endpoint: &endpointv3.LbEndpoint{HostIdentifier: &endpointv3.LbEndpoint_Endpoint{Endpoint: endpoint}}}
-	for i, name := range header {
-		value := strings.TrimSpace(row[i])
-		if name == "address" || name == "port" || value == "" {
+	h, err := findHeader(text)
+	if err != nil {
+		return nil, err
+	}
+	table := &Table{Notes: h.notes}
+	for rows := newCSVReader(text[h.end:], h.separator); ; {
+		row, err := rows.Read()
+		if errors.Is(err, io.EOF) {
+			return table, nil
+		}
+		if parse, ok := errors.AsType[*csv.ParseError](err); ok {
+			return nil, fmt.Errorf("line %d: %w", h.line+parse.StartLine, parse.Err)
+		} else if err != nil {
+			return nil, err
+		}
+		if trimCells(row); isEmptyRow(row) || slices.Equal(row, h.cells) { // concatenated files repeat the header
 			continue
 		}
-		if err := spec.set(name, value, endpoint); err != nil {
-			return nil, i, err
+		line, _ := rows.FieldPos(0)
+		line += h.line
+		spec, err := h.endpoint(row)
+		if err != nil {
+			return nil, fmt.Errorf("line %d: %w", line, err)
+		}
+		table.Endpoints, table.Lines = append(table.Endpoints, spec), append(table.Lines, line)
+	}
+}
+
+func newCSVReader(text string, separator rune) *csv.Reader {
+	r := csv.NewReader(strings.NewReader(text))
+	r.Comma, r.Comment, r.FieldsPerRecord = separator, '#', -1
+	r.LazyQuotes, r.TrimLeadingSpace = separator == '\t', separator != '\t'
+	return r
+}
+
+// trimCells removes spaces, including the invisible ones that come with text copied from a web page.
+func trimCells(row []string) {
+	for i := range row {
+		row[i] = strings.TrimFunc(row[i], func(r rune) bool { return unicode.IsSpace(r) || unicode.Is(unicode.Cf, r) })
+	}
+}
+
+func isEmptyRow(row []string) bool { return strings.Join(row, "") == "" }
+
+// endpoint converts a row.
+func (h *tableHeader) endpoint(row []string) (*EndpointSpec, error) {
+	shared := min(len(row), len(h.cells))
+	if !isEmptyRow(row[shared:]) || !isEmptyRow(h.cells[shared:]) {
+		return nil, fmt.Errorf("expected %d cells separated by %q, as in the header; found %d", len(h.cells), h.separator, len(row))
+	}
+	cells := map[string]string{}
+	for i, column := range h.columns[:shared] {
+		if err := CheckText(row[i]); err != nil && column != "" {
+			return nil, fmt.Errorf("column %q: %w; save the file as UTF-8", column, err)
+		}
+		cells[column] = row[i]
+	}
+	address := cells["address"]
+	if port := cells["port"]; port != "" && !strings.HasPrefix(address, "unix:") {
+		if _, own, err := net.SplitHostPort(address); err != nil {
+			address = net.JoinHostPort(strings.Trim(address, "[]"), port)
+		} else if own != port {
+			return nil, fmt.Errorf("address %q conflicts with port %q", address, port)
 		}
 	}
-	return spec, 0, nil
+	spec, err := specOf(address, "")
+	if err != nil {
+		return nil, err
+	}
+	for _, column := range h.columns {
+		if column == "" || column == "address" || column == "port" || cells[column] == "" {
+			continue
+		}
+		if err := spec.set(column, cells[column], spec.Endpoint.GetEndpoint()); err != nil {
+			return nil, err
+		}
+	}
+	return spec, nil
 }

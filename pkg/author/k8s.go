@@ -1,7 +1,6 @@
 package author
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net"
@@ -10,43 +9,9 @@ import (
 	"strings"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
-	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
-	"github.com/edsctl/edsctl/pkg/document"
-	"github.com/edsctl/edsctl/pkg/internal/literal"
-	"github.com/edsctl/edsctl/pkg/internal/textedit"
+	"github.com/edsctl/edsctl/pkg/internal/endpointslice"
 )
-
-// endpointSlice has the fields of discovery.k8s.io/v1 and v1beta1 that an assignment needs.
-type endpointSlice struct {
-	Kind     string `json:"kind"`
-	Metadata struct {
-		Name      string            `json:"name"`
-		Namespace string            `json:"namespace"`
-		Labels    map[string]string `json:"labels"`
-	} `json:"metadata"`
-	AddressType string          `json:"addressType"`
-	Endpoints   []sliceEndpoint `json:"endpoints"`
-	Ports       []slicePort     `json:"ports"`
-	Items       []endpointSlice `json:"items"` // of a list
-}
-
-type sliceEndpoint struct {
-	Addresses  []string `json:"addresses"`
-	Conditions struct {
-		Ready       *bool `json:"ready"`
-		Serving     *bool `json:"serving"`
-		Terminating *bool `json:"terminating"`
-	} `json:"conditions"`
-	Zone     *string           `json:"zone"`
-	Topology map[string]string `json:"topology"` // v1beta1
-}
-
-type slicePort struct {
-	Name     *string `json:"name"`
-	Port     *int32  `json:"port"`
-	Protocol *string `json:"protocol"`
-}
 
 // SliceOptions choose among what EndpointSlices hold. What is empty must not be ambiguous.
 type SliceOptions struct {
@@ -81,26 +46,17 @@ func choice(what, format string, args ...any) error {
 	return &ChoiceError{what, fmt.Sprintf(format, args...)}
 }
 
-// serviceLabel names the service that a slice belongs to.
-const serviceLabel = "kubernetes.io/service-name"
-
-// The labels of a zone and a region in the topology of v1beta1.
-const (
-	zoneLabel   = "topology.kubernetes.io/zone"
-	regionLabel = "topology.kubernetes.io/region"
-)
-
 // ReadSlices reads the EndpointSlices of one service from YAML (one document or several) or JSON, alone or in lists. An
 // endpoint that stands in several slices, as happens while they are rewritten, is taken once.
 func ReadSlices(texts []SliceText, o SliceOptions) (*Slices, error) {
-	var all []endpointSlice
+	var all []endpointslice.Slice
 	for _, t := range texts {
-		found, err := parseSlices(t.Data)
+		found, err := endpointslice.Parse(t.Data)
 		if err == nil && len(found) == 0 {
 			err = errors.New("the file holds no EndpointSlice")
 		}
 		if err != nil {
-			return nil, inFile(t.Name, err)
+			return nil, fmt.Errorf("%s: %w", t.Name, err)
 		}
 		all = append(all, found...)
 	}
@@ -108,7 +64,7 @@ func ReadSlices(texts []SliceText, o SliceOptions) (*Slices, error) {
 	if err != nil {
 		return nil, err
 	}
-	out := &Slices{Service: chosen[0].service(), Namespace: chosen[0].Metadata.Namespace}
+	out := &Slices{Service: chosen[0].Service(), Namespace: chosen[0].Metadata.Namespace}
 	if chosen, err = sliceAddressType(chosen, o.AddressType); err != nil {
 		return nil, err
 	}
@@ -118,12 +74,14 @@ func ReadSlices(texts []SliceText, o SliceOptions) (*Slices, error) {
 	at := map[string]int{}
 	for i := range chosen {
 		s := &chosen[i]
-		port, note, err := s.port(o.Port)
+		port, note, err := choosePort(s, o.Port)
 		if err != nil {
 			return nil, err
 		}
-		if note != "" {
+		if note != "" && !slices.Contains(out.Notes, note) {
 			out.Notes = append(out.Notes, note)
+		}
+		if port.Port == 0 {
 			continue
 		}
 		for j := range s.Endpoints {
@@ -133,81 +91,23 @@ func ReadSlices(texts []SliceText, o SliceOptions) (*Slices, error) {
 	return out, nil
 }
 
-// inFile names the file of an error: in front of its position, where it has one.
-func inFile(name string, err error) error {
-	if syntax := new(document.SyntaxError); errors.As(err, &syntax) && syntax.Span.IsKnown() {
-		return fmt.Errorf("%s:%w", name, err)
-	}
-	return fmt.Errorf("%s: %w", name, err)
-}
-
-func parseSlices(data []byte) ([]endpointSlice, error) {
-	docs, err := document.Parse(data, document.Limits{})
-	if err != nil {
-		return nil, err
-	}
-	var out []endpointSlice
-	for _, d := range docs {
-		if !d.Root.IsValid() {
-			continue
-		}
-		l, err := literal.FromNode(d.Root)
-		if err != nil {
-			return nil, err
-		}
-		text, err := textedit.EncodeJSON(l, false)
-		if err != nil {
-			return nil, err
-		}
-		var s endpointSlice
-		if l.Kind != literal.KindMap {
-			continue
-		}
-		if err := json.Unmarshal(text, &s); err != nil {
-			return nil, fmt.Errorf("read an EndpointSlice: %w", err)
-		}
-		out = append(out, s.flat()...)
-	}
-	return out, nil
-}
-
-// flat is the slice itself, or the slices in a list.
-func (s *endpointSlice) flat() []endpointSlice {
-	switch s.Kind {
-	case "EndpointSlice":
-		return []endpointSlice{*s}
-	case "List", "EndpointSliceList":
-		var out []endpointSlice
-		for i := range s.Items {
-			if s.Kind == "EndpointSliceList" && s.Items[i].Kind == "" { // items of a typed list need not tell
-				s.Items[i].Kind = "EndpointSlice"
-			}
-			out = append(out, s.Items[i].flat()...)
-		}
-		return out
-	}
-	return nil
-}
-
-func (s *endpointSlice) service() string { return s.Metadata.Labels[serviceLabel] }
-
-func (s *endpointSlice) fullName() string {
-	if s.service() == "" {
+func serviceName(s *endpointslice.Slice) string {
+	if s.Service() == "" {
 		return "slice " + s.Metadata.Namespace + "/" + s.Metadata.Name
 	}
-	return s.Metadata.Namespace + "/" + s.service()
+	return s.Metadata.Namespace + "/" + s.Service()
 }
 
 // sliceService picks the slices of one service.
-func sliceService(all []endpointSlice, want string) ([]endpointSlice, error) {
+func sliceService(all []endpointslice.Slice, want string) ([]endpointslice.Slice, error) {
 	var names []string
-	var out []endpointSlice
+	var out []endpointslice.Slice
 	for i := range all {
 		s := &all[i]
-		if !slices.Contains(names, s.fullName()) {
-			names = append(names, s.fullName())
+		if !slices.Contains(names, serviceName(s)) {
+			names = append(names, serviceName(s))
 		}
-		if want == "" || want == s.service() || want == s.fullName() {
+		if want == "" || want == s.Service() || want == serviceName(s) {
 			out = append(out, *s)
 		}
 	}
@@ -216,7 +116,7 @@ func sliceService(all []endpointSlice, want string) ([]endpointSlice, error) {
 		return nil, fmt.Errorf("no EndpointSlice belongs to the service %q: there is %s", want, strings.Join(names, ", "))
 	}
 	for i := range out {
-		if out[i].fullName() != out[0].fullName() {
+		if serviceName(&out[i]) != serviceName(&out[0]) {
 			return nil, choice("service", "the slices belong to several services: %s", strings.Join(names, ", "))
 		}
 	}
@@ -224,9 +124,9 @@ func sliceService(all []endpointSlice, want string) ([]endpointSlice, error) {
 }
 
 // sliceAddressType picks the slices of one address type.
-func sliceAddressType(all []endpointSlice, want string) ([]endpointSlice, error) {
+func sliceAddressType(all []endpointslice.Slice, want string) ([]endpointslice.Slice, error) {
 	var types []string
-	var out []endpointSlice
+	var out []endpointslice.Slice
 	for i := range all {
 		if t := strings.ToLower(all[i].AddressType); !slices.Contains(types, t) {
 			types = append(types, t)
@@ -245,10 +145,10 @@ func sliceAddressType(all []endpointSlice, want string) ([]endpointSlice, error)
 }
 
 // checkPort refuses a port that none of the slices has, if they have any: those of a service without endpoints need not.
-func checkPort(all []endpointSlice, want string) error {
+func checkPort(all []endpointslice.Slice, want string) error {
 	var names []string
 	for i := range all {
-		found, has := all[i].ports(want)
+		found, has := matchPorts(&all[i], want)
 		if len(found) > 0 {
 			return nil
 		}
@@ -261,90 +161,69 @@ func checkPort(all []endpointSlice, want string) error {
 	return fmt.Errorf("no slice has the port %q: there is %s", want, strings.Join(slices.Compact(names), ", "))
 }
 
-// ports finds the ports with a name or number, all of them when want is empty, and lists all that there are.
-func (s *endpointSlice) ports(want string) (found []slicePort, names []string) {
+// matchPorts returns the usable ports with a name or number (all if want is empty), and the labels of all usable ports.
+func matchPorts(s *endpointslice.Slice, want string) (found []endpointslice.Port, labels []string) {
 	for _, p := range s.Ports {
-		if p.Port == nil || p.Protocol != nil && *p.Protocol == "SCTP" {
+		if p.Port == 0 || !p.IsTCP() && !p.IsUDP() {
 			continue
 		}
-		number := strconv.Itoa(int(*p.Port))
-		label := number
-		if p.Name != nil && *p.Name != "" {
-			label = *p.Name + " (" + number + ")"
-		}
-		names = append(names, label)
-		if want == "" || want == number || p.Name != nil && want == *p.Name {
+		labels = append(labels, p.String())
+		if want == "" || want == p.Name || want == strconv.Itoa(int(p.Port)) {
 			found = append(found, p)
 		}
 	}
-	return found, names
+	return found, labels
 }
 
-// port is the port of a slice's endpoints. A note says why the slice is left out.
-func (s *endpointSlice) port(want string) (port uint32, note string, err error) {
-	found, names := s.ports(want)
+// choosePort returns the port of a slice's endpoints, or the zero Port and a note if the slice is skipped.
+func choosePort(s *endpointslice.Slice, want string) (port endpointslice.Port, note string, err error) {
+	found, labels := matchPorts(s, want)
+	tcp := slices.IndexFunc(found, endpointslice.Port.IsTCP)
 	switch {
-	case len(found) == 1, len(found) > 1 && want != "": // the same number with two protocols
-		return uint32(*found[0].Port), "", nil //nolint:gosec // checked when the address is made
-	case len(found) > 1:
-		return 0, "", choice("port", "slice %q has several ports: %s", s.Metadata.Name, strings.Join(names, ", "))
+	case len(found) > 1 && want == "":
+		return port, "", choice("port", "slice %q has several ports: %s", s.Metadata.Name, strings.Join(labels, ", "))
+	case tcp >= 0 && slices.ContainsFunc(found, endpointslice.Port.IsUDP):
+		return found[tcp], fmt.Sprintf("port %s is both TCP and UDP; using TCP (select the port by name for UDP)", want), nil
+	case tcp >= 0:
+		return found[tcp], "", nil
+	case len(found) > 0:
+		return found[0], fmt.Sprintf("port %s is written with protocol UDP; it needs a UDP proxy listener", found[0]), nil
 	case len(s.Endpoints) == 0:
-		return 0, fmt.Sprintf("slice %q has no endpoints", s.Metadata.Name), nil
-	case len(names) == 0:
-		return 0, fmt.Sprintf("slice %q is left out: it has no port", s.Metadata.Name), nil
+		return port, fmt.Sprintf("slice %q has no endpoints", s.Metadata.Name), nil
+	case len(labels) == 0:
+		return port, fmt.Sprintf("skipped slice %q: it has no TCP or UDP port", s.Metadata.Name), nil
 	}
-	return 0, fmt.Sprintf("slice %q is left out: it has no port %q, only %s", s.Metadata.Name, want, strings.Join(names, ", ")), nil
+	return port, fmt.Sprintf("skipped slice %q: it has no port %q, only %s", s.Metadata.Name, want, strings.Join(labels, ", ")), nil
 }
 
-// add takes an endpoint of a slice. Its addresses stand for the same: clients use the first.
-func (out *Slices) add(e *sliceEndpoint, port uint32, at map[string]int) {
+// add adds an endpoint of a slice. index holds the position of each address that has been added.
+func (out *Slices) add(e *endpointslice.Endpoint, port endpointslice.Port, index map[string]int) {
 	if len(e.Addresses) == 0 {
 		return
 	}
-	address := net.JoinHostPort(e.Addresses[0], strconv.Itoa(int(port)))
-	a, err := parseAddress(address)
+	address := net.JoinHostPort(e.Addresses[0], strconv.Itoa(int(port.Port)))
+	spec, err := specOf(address, "")
 	if err != nil {
-		out.Notes = append(out.Notes, fmt.Sprintf("endpoint %s is left out: %v", address, err))
+		out.Notes = append(out.Notes, fmt.Sprintf("skipped endpoint %s: %v", address, err))
 		return
 	}
-	spec := &EndpointSpec{Endpoint: &endpointv3.LbEndpoint{
-		HostIdentifier: &endpointv3.LbEndpoint_Endpoint{Endpoint: &endpointv3.Endpoint{Address: a}},
-		HealthStatus:   e.health(),
-	}}
-	zone, region := e.Topology[zoneLabel], e.Topology[regionLabel]
-	if e.Zone != nil {
-		zone = *e.Zone
+	if socket := spec.Endpoint.GetEndpoint().GetAddress().GetSocketAddress(); socket != nil && port.IsUDP() {
+		socket.Protocol = corev3.SocketAddress_UDP
 	}
+	spec.Endpoint.HealthStatus = e.Health()
+	region, zone := e.Locality()
 	if zone != "" {
 		spec.Place.Zone = &zone
 	}
 	if region != "" {
 		spec.Place.Region = &region
 	}
-	if i, again := at[address]; again {
-		if out.Endpoints[i].Endpoint.GetHealthStatus() != corev3.HealthStatus_HEALTHY { // the newer state is the better one
+	if i, repeated := index[address]; repeated {
+		if out.Endpoints[i].Endpoint.GetHealthStatus() != corev3.HealthStatus_HEALTHY { // a healthy copy wins
 			out.Endpoints[i] = spec
 		}
 		return
 	}
-	at[address] = len(out.Endpoints)
+	index[address] = len(out.Endpoints)
 	out.Endpoints = append(out.Endpoints, spec)
-}
-
-// health follows the conditions of the API: an absent "ready" means true, an absent "serving" means the same as "ready".
-// One that terminates but still serves is drained; one that does not serve gets nothing.
-func (e *sliceEndpoint) health() corev3.HealthStatus {
-	ready := e.Conditions.Ready == nil || *e.Conditions.Ready
-	serving := ready
-	if e.Conditions.Serving != nil {
-		serving = *e.Conditions.Serving
-	}
-	terminating := e.Conditions.Terminating != nil && *e.Conditions.Terminating
-	switch {
-	case ready:
-		return corev3.HealthStatus_HEALTHY
-	case serving && terminating:
-		return corev3.HealthStatus_DRAINING
-	}
-	return corev3.HealthStatus_UNHEALTHY
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
@@ -33,6 +34,8 @@ type createOptions struct {
 	overprovision   uint32
 	drop            bool
 	allowInvalid    bool
+
+	origins map[*endpointv3.LbEndpoint]string // FILE:LINE of the endpoints that come from tables
 }
 
 func newCreateCmd(env *Env) *cobra.Command {
@@ -143,7 +146,7 @@ func runCreate(cmd *cobra.Command, env *Env, o *createOptions, args []string) er
 	if err != nil {
 		return err
 	}
-	if err := o.check(env, made); err != nil {
+	if err := o.check(env, assignment, made); err != nil {
 		return err
 	}
 	t := convert.Target{Format: o.formatOf(eds.YAML), Shape: eds.Shape(o.shape), Version: eds.APIVersion(o.version)}
@@ -157,16 +160,23 @@ func runCreate(cmd *cobra.Command, env *Env, o *createOptions, args []string) er
 // gather collects the endpoints of all sources, in the order of the flags' kinds.
 func (o *createOptions) gather(cmd *cobra.Command, env *Env, c *author.Creation) error {
 	c.Endpoints = o.endpoints
+	o.origins = map[*endpointv3.LbEndpoint]string{}
 	for _, name := range o.tables {
 		data, err := readNamed(cmd.Context(), env, name, o.maxBytes)
 		if err != nil {
 			return err
 		}
-		found, err := author.ReadTable(strings.NewReader(string(data)))
+		table, err := author.ParseTable(data)
 		if err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
-		c.Endpoints = append(c.Endpoints, found...)
+		for _, note := range table.Notes {
+			printLine(env.Stderr, "note: %s: %s", name, note)
+		}
+		for i, spec := range table.Endpoints {
+			o.origins[spec.Endpoint] = fmt.Sprintf("%s:%d", name, table.Lines[i])
+		}
+		c.Endpoints = append(c.Endpoints, table.Endpoints...)
 	}
 	if err := o.gatherSlices(cmd, env, c); err != nil {
 		return err

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
@@ -27,7 +28,7 @@ func (o *createOptions) convert(env *Env, assignment *endpointv3.ClusterLoadAssi
 
 // check validates what is about to be written, as it would be read: in its shape for v3, and by the constraints of its
 // own version for the older ones. Findings are told with their paths, since the text is not there yet.
-func (o *createOptions) check(env *Env, made proto.Message) error {
+func (o *createOptions) check(env *Env, assignment *endpointv3.ClusterLoadAssignment, made proto.Message) error {
 	version := eds.APIVersion(o.version)
 	t := convert.Target{Format: eds.YAML, Shape: eds.Shape(o.shape), Version: version}
 	loading := eds.Options{APIVersion: version, EnvoyVersion: o.minorVersion()}
@@ -49,7 +50,7 @@ func (o *createOptions) check(env *Env, made proto.Message) error {
 		failed = failed || f.Severity == diag.Error
 		path := ""
 		if len(f.Path) > 0 {
-			path = f.Path.String() + ": "
+			path = cmp.Or(o.origins[endpointAt(assignment, f.Path)], f.Path.String()) + ": "
 		}
 		printLine(env.Stderr, "%s: %s%s [%s]", f.Severity, path, f.Message, f.Rule)
 		if f.Hint != "" {
@@ -60,4 +61,12 @@ func (o *createOptions) check(env *Env, made proto.Message) error {
 		return &codeError{exitFindings, hint.With(fmt.Errorf("create: nothing is written: the result does not validate"), "--allow-invalid writes it all the same")}
 	}
 	return nil
+}
+
+// endpointAt returns the endpoint that a path leads into, or nil.
+func endpointAt(cla *endpointv3.ClusterLoadAssignment, path diag.Path) *endpointv3.LbEndpoint {
+	if len(path) < 4 || path[0].Name != "endpoints" || path[2].Name != "lb_endpoints" {
+		return nil
+	}
+	return cla.GetEndpoints()[path[1].Index].GetLbEndpoints()[path[3].Index]
 }

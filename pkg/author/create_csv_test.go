@@ -1,0 +1,95 @@
+package author
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"google.golang.org/protobuf/proto"
+)
+
+func TestReadTable(t *testing.T) {
+	t.Parallel()
+	tests := []struct {
+		name, text string
+		want       []string
+		err        string
+	}{
+		{"comma", "\ufeff# a comment\naddress,port,weight,zone,priority,health\n10.0.0.1,80,2,a,0,HEALTHY\n::1,81,,b,1,\nunix:/a,82,,,,draining\n", []string{
+			"priority 0, locality /a: 10.0.0.1:80 w2 HEALTHY", "priority 0: unix:/a DRAINING", "priority 1, locality /b: [::1]:81",
+		}, ""},
+		{"tab, address with port", "address\thostname\n10.0.0.1:80\th\n[::1]:80\t\n", []string{"priority 0: 10.0.0.1:80 h, [::1]:80"}, ""},
+		{"quotes", "address,metadata.envoy.lb.version\n10.0.0.1:80,\"a,b\"\n", []string{"priority 0: 10.0.0.1:80"}, ""},
+		{"empty", "", nil, "the table is empty"},
+		{"no address", "port,weight\n", nil, `line 1: expected a header with an "address" column`},
+		{"unknown column", "address,wieght\n", nil, `unknown column "wieght"`},
+		{"twice", "address,address\n", nil, "both give the address"},
+		{"bad cell", "address,weight\n10.0.0.1:80,1\n10.0.0.2:80,0\n", nil, `line 3: weight "0"`},
+		{"bad port", "address,port\n10.0.0.1,http\n", nil, `line 2: port "http"`},
+		{"not UTF-8", "address,zone\n10.0.0.1:80,a\n10.0.0.2:80,\xff\n", nil, `line 3: column "zone": "\xff" is not valid UTF-8`},
+		{"ragged", "address,port\n10.0.0.1\n", nil, "line 2: expected 2 cells"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			t.Parallel()
+			specs, err := ReadTable(strings.NewReader(tt.text))
+			if tt.err != "" {
+				if err == nil || !strings.Contains(err.Error(), tt.err) {
+					t.Fatalf("error %v, want %q", err, tt.err)
+				}
+				return
+			}
+			if err != nil {
+				t.Fatal(err)
+			}
+			if diff := cmp.Diff(tt.want, summary(t, specs)); diff != "" {
+				t.Errorf("(-want +got)\n%s", diff)
+			}
+		})
+	}
+}
+
+var savedTables = []struct {
+	name, text  string
+	line, notes int
+}{
+	{"semicolons", "sep=;\r\naddress;port;zone\r\n10.0.0.1;80;a\r\n", 3, 0},
+	{"title and empty rows", "Backends,,\n,,\nAddress,PORT, Zone \n,,\n10.0.0.1,80,a\n,,\n", 5, 1},
+	{"extra columns", "#,IP Address,Owner,Port,Zone,\n1,10.0.0.1,J\xfcrgen,80,a\n", 2, 2},
+	{"alias beside the name", "host,address,zone\nweb,10.0.0.1:80,a\n", 2, 1},
+	{"CR", "address,port,zone\r10.0.0.1:80,80,a\u200b\raddress,port,zone\r", 2, 0},
+	{"UTF-16", "\xff\xfe" + strings.Join(strings.Split("address\tzone\n10.0.0.1:80\ta", ""), "\x00") + "\x00", 2, 0},
+}
+
+func TestParseTableAsSaved(t *testing.T) {
+	t.Parallel()
+	for _, tt := range savedTables {
+		table, err := ParseTable([]byte(tt.text))
+		if err != nil {
+			t.Errorf("%s: %v", tt.name, err)
+			continue
+		}
+		got := summary(t, table.Endpoints)
+		if !slices.Equal(got, []string{"priority 0, locality /a: 10.0.0.1:80"}) || table.Lines[0] != tt.line || len(table.Notes) != tt.notes {
+			t.Errorf("%s: got %q on lines %v with notes %q", tt.name, got, table.Lines, table.Notes)
+		}
+	}
+}
+
+func FuzzParseTable(f *testing.F) {
+	for _, tt := range savedTables {
+		f.Add(tt.text)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		table, err := ParseTable([]byte(text))
+		if err != nil {
+			return
+		}
+		for _, spec := range table.Endpoints {
+			if _, err := proto.Marshal(spec.Endpoint); err != nil {
+				t.Error(err)
+			}
+		}
+	})
+}

@@ -1,0 +1,73 @@
+package endpointslice
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+)
+
+const (
+	sliceYAML = "kind: EndpointSlice\nports:\n- port: 80\n"
+	sliceJSON = `{"kind": "EndpointSlice", "ports": [{"port": 80}]}`
+)
+
+var parseTests = []struct {
+	name, text string
+	slices     int
+	err        string
+}{
+	{"documents", "---\n" + sliceYAML + "--- # next\n" + sliceYAML + "---\n", 2, ""},
+	{"JSON stream", "\ufeff" + sliceJSON + "\r\n" + sliceJSON, 2, ""},
+	{"other kinds", "kind: List\nitems:\n- {kind: Other, ports: x}\n- " + sliceJSON, 1, ""},
+	{"typed list", "kind: EndpointSliceList\nitems: [{ports: [{port: 80}]}]", 1, ""},
+	{"merge key", "kind: EndpointSlice\nx: &p {port: 80}\nports: [{<<: *p}]", 1, ""},
+	{"concatenated", sliceYAML + sliceYAML, 0, `line 4: key "kind" already set in map`},
+	{"quoted port", sliceYAML + "---\n" + sliceYAML + "- port: \"81\"\n", 0, "line 8: ports.port: expected a number up to 65535, found string"},
+	{"large port", sliceYAML + "- port: 70000\n", 0, "line 4: ports.port: expected a number up to 65535, found number 70000"},
+	{"in a list", "kind: List\nitems:\n- kind: EndpointSlice\n  endpoints:\n  - addresses: [a]\n  - addresses: b\n", 0, "line 6: items[0].endpoints.addresses: expected a list, found string"},
+	{"syntax", sliceYAML + "---\na: b: c\n", 0, "line 5: mapping values are not allowed in this context"},
+}
+
+func TestParse(t *testing.T) {
+	for _, tt := range parseTests {
+		got, err := Parse([]byte(tt.text))
+		if fmt.Sprint(err) != cmp.Or(tt.err, "<nil>") || len(got) != tt.slices {
+			t.Errorf("%s: got %d slices and error %v, want %d and %q", tt.name, len(got), err, tt.slices, tt.err)
+		}
+		for _, s := range got {
+			if !slices.Equal(s.Ports, []Port{{Port: 80}}) {
+				t.Errorf("%s: got ports %v", tt.name, s.Ports)
+			}
+		}
+	}
+}
+
+func TestHealth(t *testing.T) {
+	for conditions, want := range map[string]string{
+		"":                                "HEALTHY",
+		"ready: false":                    "UNHEALTHY",
+		"ready: false, terminating: true": "DRAINING",
+		"ready: false, terminating: true, serving: false": "UNHEALTHY",
+	} {
+		got, err := Parse([]byte(sliceYAML + "endpoints: [{conditions: {" + conditions + "}}]"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if health := got[0].Endpoints[0].Health().String(); health != want {
+			t.Errorf("{%s}: got %s, want %s", conditions, health, want)
+		}
+	}
+}
+
+func FuzzParse(f *testing.F) {
+	for _, tt := range parseTests {
+		f.Add(tt.text)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		if _, err := Parse([]byte(text)); err != nil && strings.Contains(err.Error(), "cannot unmarshal") {
+			t.Errorf("the error shows Go types: %v", err)
+		}
+	})
+}
