@@ -63,38 +63,6 @@ func (r *Result) Same() bool { return len(r.Changes) == 0 }
 // Pair is an assignment on both sides; one of them is nil when it exists on the other side only.
 type Pair struct{ Old, New *eds.Resource }
 
-// Match pairs the assignments of two sides by name. Two sides with one assignment each are a pair whatever their names.
-// The order is that of the new side, then what only the old side has.
-func Match(before, after []*eds.Resource) []Pair {
-	if len(before) == 1 && len(after) == 1 {
-		return []Pair{{before[0], after[0]}}
-	}
-	// Names may occur more than once: the first of one side goes with the first of the other.
-	byName := map[string][]*eds.Resource{}
-	for _, r := range before {
-		byName[r.Name] = append(byName[r.Name], r)
-	}
-	var pairs []Pair
-	for _, r := range after {
-		if same := byName[r.Name]; len(same) > 0 {
-			pairs = append(pairs, Pair{same[0], r})
-			byName[r.Name] = same[1:]
-			continue
-		}
-		pairs = append(pairs, Pair{New: r})
-	}
-	taken := map[*eds.Resource]bool{}
-	for _, p := range pairs {
-		taken[p.Old] = true
-	}
-	for _, r := range before {
-		if !taken[r] {
-			pairs = append(pairs, Pair{Old: r})
-		}
-	}
-	return pairs
-}
-
 // Compare lists the changes of a pair.
 func Compare(p Pair) *Result {
 	out := &Result{Changes: []Change{}, Traffic: []Traffic{}}
