@@ -41,6 +41,7 @@ func (s *run) envoy() error {
 		s.result.Notes = append(s.result.Notes, "the cluster has no subsets: metadata_match does not count")
 	}
 	s.surroundingNotes(&in)
+	s.noteEnvoyContext(&in, &config)
 	s.applyAges(&in, names)
 	in.Tables = s.o.tables
 	model, err := envoy.Build(in)

@@ -14,8 +14,11 @@ import (
 // newestEnvoy is the minor version that is simulated where none is named.
 const newestEnvoy = 40
 
-// FromResource simulates an assignment for one client. Errors: a selector of a what-if that matches nothing.
+// FromResource simulates an assignment for one client. o may be nil. It fails if a what-if selects no endpoint.
 func FromResource(r *eds.Resource, client diag.Client, o *Options) (*Result, error) {
+	if o == nil {
+		o = &Options{}
+	}
 	s := &run{o: o, client: client}
 	if err := s.prepare(r); err != nil {
 		return nil, err
@@ -25,6 +28,11 @@ func FromResource(r *eds.Resource, client diag.Client, o *Options) (*Result, err
 	s.whatIfNotes()
 	if o.AsDocumented && o.OverprovisioningFactor == nil && client == diag.Envoy && disablesOverprovisioning(r) {
 		s.result.Notes = append(s.result.Notes, "disable_overprovisioning is followed as documented: overprovisioning factor 100; no Envoy ever did")
+	}
+	if s.result.Accepted() || o.Force {
+		s.noteInput(r)
+	} else if r.Cluster != nil {
+		s.noteCluster(r)
 	}
 	switch {
 	case s.result.Verdict == string(diag.NotApplicable): // nothing to say about traffic

@@ -18,10 +18,24 @@ func (s *run) judge() {
 		return
 	}
 	if s.o.Check == nil {
+		s.checkConstraints()
 		return
 	}
 	v := s.o.Check(s.judged())[s.client]
 	s.result.Verdict, s.result.Message = string(v.Kind), v.Message
+}
+
+// checkConstraints is the fallback without Options.Check: Envoy rejects endpoints that violate the API's constraints.
+func (s *run) checkConstraints() {
+	if s.client != diag.Envoy {
+		return
+	}
+	for _, group := range s.assignment().GetEndpoints() {
+		if err := group.Validate(); err != nil {
+			s.result.Verdict, s.result.Message = string(diag.Rejected), err.Error()
+			return
+		}
+	}
 }
 
 // judged is the resource that the verdict is about. With AsDocumented it has one drop category at most: the API allows

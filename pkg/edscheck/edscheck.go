@@ -1,0 +1,102 @@
+// Package edscheck validates and simulates endpoint assignments in a Go program, typically a control plane that wants to know
+// what its clients will do with an update before it sends one. The results are those of the edsctl command.
+//
+// The functions do not modify their arguments and are safe for concurrent use.
+package edscheck
+
+import (
+	"errors"
+	"fmt"
+
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/simulate"
+	"github.com/edsctl/edsctl/pkg/validate"
+)
+
+// Options describe the client that receives an assignment. The zero value is the newest Envoy with a default EDS cluster.
+type Options struct {
+	Client diag.Client
+	// Cluster is the cluster that asks for the assignment. The snapshot functions use the snapshot's clusters instead.
+	Cluster *clusterv3.Cluster
+	// EnvoyVersion is a minor version, such as 39 for Envoy 1.39. The default is the newest that edsctl knows.
+	EnvoyVersion int
+	// Getenv looks up the environment of a gRPC client. By default no variable is set.
+	Getenv func(string) string
+	// WhatIf holds further inputs of a simulation, such as failed endpoints or the caller's locality. Its Check, EnvoyVersion
+	// and Getenv fields are replaced.
+	WhatIf *simulate.Options
+}
+
+func (o Options) validation() validate.Options {
+	return validate.Options{Clients: []diag.Client{o.Client}, EnvoyVersion: o.EnvoyVersion, Getenv: o.Getenv}
+}
+
+func (o Options) loader() *eds.Loader {
+	return eds.NewLoader(eds.Options{EnvoyVersion: o.EnvoyVersion})
+}
+
+// Report holds the verdicts and findings of a validation.
+type Report struct {
+	validate.Report
+	client diag.Client
+}
+
+// Err returns nil if the client accepts every resource, even with warnings. Otherwise it joins one *RejectedError for each
+// resource that is not accepted.
+func (r *Report) Err() error {
+	var errs []error
+	for _, res := range r.Resources {
+		if v := res.Verdicts[r.client]; v.Kind != diag.Accept {
+			errs = append(errs, &RejectedError{Name: res.Name, Client: r.client, Verdict: v})
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// RejectedError reports that a client does not apply a resource.
+type RejectedError struct {
+	Name    string
+	Client  diag.Client
+	Verdict diag.Verdict // with the rule id and the message that the client logs
+}
+
+func (e *RejectedError) Error() string {
+	return fmt.Sprintf("%s does not accept %q: %s", e.Client, e.Name, e.Verdict.Message)
+}
+
+// Validate reports what the client does when it receives an assignment.
+func Validate(cla *endpointv3.ClusterLoadAssignment, o Options) *Report {
+	return o.validate(o.loader().FromProto(cla, o.Cluster))
+}
+
+// Simulate computes each endpoint's share of the traffic. If the client does not accept the assignment, the error wraps a
+// *RejectedError. Result.Notes lists the assumptions that were made.
+func Simulate(cla *endpointv3.ClusterLoadAssignment, o Options) (*simulate.Result, error) {
+	return o.simulate(o.loader().FromProto(cla, o.Cluster), o.WhatIf)
+}
+
+func (o Options) validate(resources ...*eds.Resource) *Report {
+	return &Report{Report: validate.Run(resources, o.validation()), client: o.Client}
+}
+
+func (o Options) simulate(r *eds.Resource, whatIf *simulate.Options) (*simulate.Result, error) {
+	if r.Absent && !r.Unreadable && !simulate.WithoutEndpoints(r) {
+		return nil, fmt.Errorf("cluster %q has no assignment", r.Cluster.Message.GetName())
+	}
+	options := SimulationOptions(r, o.validation(), whatIf)
+	result, err := simulate.FromResource(r, o.Client, options)
+	if err != nil || result.Accepted() || options.Force {
+		return result, err
+	}
+	if err := o.validate(r).Err(); err != nil {
+		return nil, err
+	}
+	if result.Verdict == string(diag.NotApplicable) {
+		return result, nil
+	}
+	return nil, fmt.Errorf("cannot simulate %q: %s", r.Name, result.Message)
+}

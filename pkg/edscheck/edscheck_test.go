@@ -1,0 +1,115 @@
+package edscheck_test
+
+import (
+	"errors"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+	"github.com/envoyproxy/go-control-plane/pkg/cache/types"
+	"github.com/envoyproxy/go-control-plane/pkg/cache/v3"
+	"github.com/envoyproxy/go-control-plane/pkg/resource/v3"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/edscheck"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+func TestRejections(t *testing.T) {
+	t.Parallel()
+	duplicates := orders(zone("a", 1, "192.0.2.1", 80), zone("b", 1, "192.0.2.1", 80))
+	tests := []struct {
+		name    string
+		cla     *endpointv3.ClusterLoadAssignment
+		options edscheck.Options
+		rule    string
+	}{
+		{name: "port out of range", cla: orders(zone("a", 1, "192.0.2.1", 70000)), rule: "socket-address-port-range"},
+		{name: "nil assignment", rule: "cla-cluster-name-empty"},
+		{name: "invalid UTF-8", cla: orders(zone("\xff", 1, "192.0.2.1", 80)), rule: "resource-not-unpackable"},
+		{name: "Envoy accepts duplicates", cla: duplicates},
+		{name: "gRPC rejects duplicates", cla: duplicates, options: edscheck.Options{Client: diag.GRPC}, rule: "duplicate-endpoint"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			_, simulateErr := edscheck.Simulate(tt.cla, tt.options)
+			for _, err := range []error{edscheck.Validate(tt.cla, tt.options).Err(), simulateErr} {
+				rejected, ok := errors.AsType[*edscheck.RejectedError](err)
+				if tt.rule == "" && err != nil || tt.rule != "" && (!ok || rejected.Verdict.Rule != tt.rule) {
+					t.Errorf("got %v (%#v), want rule %q", err, rejected, tt.rule)
+				}
+			}
+		})
+	}
+}
+
+func TestSnapshotReportsEachCluster(t *testing.T) {
+	t.Parallel()
+	snapshot, err := cache.NewSnapshot("1", map[resource.Type][]types.Resource{resource.ClusterType: {
+		ordersCluster("waiting", false),
+		&clusterv3.Cluster{Name: "good", LoadAssignment: orders(zone("a", 1, "192.0.2.1", 80))},
+		&clusterv3.Cluster{Name: "bad", LoadAssignment: orders(zone("a", 1, "orders.example.com", 80))},
+	}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := edscheck.ValidateSnapshot(snapshot, edscheck.Options{}).Err(); err == nil || !strings.Contains(err.Error(), "malformed IP address") {
+		t.Errorf("ValidateSnapshot: got %v, want the host name rejected", err)
+	}
+	results, err := edscheck.SimulateSnapshot(snapshot, edscheck.Options{})
+	if len(results) != 1 || results[0].Cluster.Name != "good" || err == nil || !strings.Contains(err.Error(), `"waiting" has no assignment`) {
+		t.Errorf("SimulateSnapshot: got %d results and %v", len(results), err)
+	}
+}
+
+func TestFromResourceWithoutOptions(t *testing.T) {
+	t.Parallel()
+	for port, want := range map[uint32]string{80: "accept", 70000: "reject"} {
+		result, err := simulate.FromResource(eds.FromProto(orders(zone("a", 1, "192.0.2.1", port)), nil), diag.Envoy, nil)
+		if err != nil || result.Verdict != want {
+			t.Errorf("port %d: got %+v, %v; want %s", port, result, err, want)
+		}
+	}
+}
+
+// A program panics at start if two of its packages register the same proto file.
+func TestImportFromAnotherModule(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds a program")
+	}
+	t.Parallel()
+	root, err := filepath.Abs("../..")
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := t.TempDir()
+	for _, name := range []string{"../../go.mod", "../../go.sum", "testdata/consumer/main.go"} {
+		data, err := os.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(filepath.Join(dir, filepath.Base(name)), data, 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	const module = "github.com/edsctl/edsctl"
+	var out []byte
+	for _, args := range [][]string{
+		{"mod", "edit", "-module=example.com/consumer", "-require=" + module + "@v0.0.0", "-replace=" + module + "=" + root},
+		{"run", "."},
+	} {
+		cmd := exec.CommandContext(t.Context(), "go", args...)
+		cmd.Dir = dir
+		if out, err = cmd.CombinedOutput(); err != nil {
+			t.Fatalf("go %s: %v\n%s", args[0], err, out)
+		}
+	}
+	if want := "orders 50 <nil>\n"; string(out) != want {
+		t.Errorf("got %q, want %q", out, want)
+	}
+}
