@@ -1,6 +1,7 @@
 package eds
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -20,14 +21,15 @@ func (r *Resource) edsPath() (string, diag.Path) {
 	if r.Shape == ShapeConfigDump || r.Cluster == nil || r.Cluster.Message.GetType() != clusterv3.Cluster_EDS {
 		return "", nil
 	}
-	base := diag.Path{}.Field("eds_cluster_config.eds_config")
-	switch s := r.Cluster.Message.GetEdsClusterConfig().GetEdsConfig().GetConfigSourceSpecifier().(type) {
-	case *corev3.ConfigSource_PathConfigSource:
-		return s.PathConfigSource.GetPath(), base.Field("path_config_source.path")
-	case *corev3.ConfigSource_Path: //nolint:staticcheck // deprecated, and in use
-		return s.Path, base.Field("path")
+	return sourcePath(r.Cluster.Message.GetEdsClusterConfig().GetEdsConfig(), diag.Path{}.Field("cluster.eds_cluster_config.eds_config"))
+}
+
+// sourcePath returns the file that the config source at a path reads, if any, and the path of the field that names it.
+func sourcePath(source *corev3.ConfigSource, at diag.Path) (string, diag.Path) {
+	if s := source.GetPathConfigSource(); s != nil {
+		return s.GetPath(), at.Field("path_config_source.path")
 	}
-	return "", nil
+	return source.GetPath(), at.Field("path") //nolint:staticcheck // deprecated, and in use
 }
 
 // adopt makes a resource of an EDS file that of the cluster whose entry r is.
@@ -36,65 +38,108 @@ func (r *Resource) adopt(res *Resource) {
 		r.adopt(res.Alternative)
 	}
 	res.NamedBy, res.Cluster, res.Bootstrap, res.Origin = r, r.Cluster, r.Bootstrap, r.Origin
-	if r.Bootstrap != nil && !res.Absent {
+	if r.Bootstrap != nil && r.Shape == ShapeBootstrap && !res.Absent {
 		r.Bootstrap.Assignments[r.Cluster.Message.GetName()] = res
 	}
 }
 
-// followFiles puts the resources of EDS files in the place of the clusters that name them. It comes last, when the entries
-// of these have all that is wrong with their own file.
+// followFiles loads the files that config sources reference: first each bootstrap's CDS file, then each cluster's EDS file,
+// whose resources replace the cluster's entry. It runs last, when the entries have all the problems of their own file.
 func (r *reader) followFiles() {
-	f := follower{reader: r, keys: map[document.Node]bool{}}
+	f := follower{reader: r, keys: map[document.Node]bool{}, loaders: map[Shape]*Loader{}}
 	entries := r.file.Resources
+	for _, c := range r.file.Configs {
+		if c.Entry.Shape == ShapeBootstrap {
+			entries = append(entries, f.followCDS(c.Entry)...)
+		}
+	}
 	r.file.Resources = make([]*Resource, 0, len(entries))
 	for _, entry := range entries {
-		f.follow(entry)
+		if !f.keys[entry.host] {
+			f.followEDS(entry)
+		}
 	}
-	if len(f.keys) > 0 { // they are not judged once more alone
-		r.file.Resources = slices.DeleteFunc(r.file.Resources, func(res *Resource) bool { return f.keys[res.host] })
-	}
+	// A key that was read in the context of its bootstrap is not checked again on its own.
+	r.file.Resources = slices.DeleteFunc(r.file.Resources, func(res *Resource) bool { return f.keys[res.host] })
 }
 
 type follower struct {
 	*reader
-	keys  map[document.Node]bool // the embedded texts that were read as EDS files
-	ofEDS *Loader                // one for all of them, since a loader learns its schema; nil until the first
+	keys    map[document.Node]bool // the embedded texts that were read as referenced files
+	loaders map[Shape]*Loader      // reused because a loader caches the schema
 }
 
-// follow adds what an entry stands for.
-func (f *follower) follow(entry *Resource) {
+// followCDS returns the entries of the clusters in the CDS file of an entry's bootstrap.
+func (f *follower) followCDS(entry *Resource) []*Resource {
+	b := entry.Bootstrap
+	name, at := sourcePath(b.Message.GetDynamicResources().GetCdsConfig(), diag.Path{}.Field("bootstrap.dynamic_resources.cds_config"))
+	if name == "" {
+		return nil
+	}
+	file, err := f.open(entry, name, ShapeCDS)
+	if err != nil {
+		entry.reportMissing("config-path-not-found", "CDS", name, at, err)
+		return nil
+	}
+	b.CDSFile = file.Name
+	for _, res := range file.Resources {
+		res.Bootstrap = b
+		if res.Alternative != nil {
+			res.Alternative.Bootstrap = b
+		}
+		if res.Cluster == nil {
+			continue
+		}
+		for _, member := range AggregateMembers(res.Cluster.Message) {
+			b.aggregates[member] = cmp.Or(b.aggregates[member], res.Cluster)
+		}
+	}
+	return file.Resources
+}
+
+// followEDS adds an entry, or the resources of its cluster's EDS file.
+func (f *follower) followEDS(entry *Resource) {
 	name, at := entry.edsPath()
 	if name == "" {
 		f.add(entry)
 		return
 	}
-	found, err := f.edsFile(entry, name)
-	if err == nil && len(found) == 0 {
+	file, err := f.open(entry, name, ShapeResponse)
+	if err == nil && len(file.Resources) == 0 {
 		err = errors.New("holds no ClusterLoadAssignment")
 	}
 	switch {
 	case err != nil:
-		entry.Problems = append(entry.Problems, diag.Problem{
-			Rule: "eds-path-not-found", Path: diag.Path{}.Field("cluster").Join(at), Span: entry.Cluster.span(at),
-			Message: fmt.Sprintf("the EDS file %q %v", name, err),
-			Hint:    "if Envoy sees it elsewhere, say where with --path-map FROM=TO",
-		})
+		entry.reportMissing("eds-path-not-found", "EDS", name, at, err)
 		f.add(entry)
+		return
 	case !entry.Absent: // Envoy checks a load_assignment that it does not use, so that stays with its own problems
 		entry.Superseded = true
 		f.add(entry)
 		entry = new(*entry)
 		entry.Absent, entry.Superseded, entry.Name, entry.Problems = true, false, edsName(entry.Cluster.Message), nil
 	}
-	for _, res := range found {
+	for _, res := range file.Resources {
 		entry.adopt(res)
 		f.add(res)
 	}
 }
 
-// edsFile reads the file that an entry names. The error is the end of a sentence about that file.
-func (f *follower) edsFile(entry *Resource, written string) ([]*Resource, error) {
+// reportMissing records that the file referenced at a path could not be used.
+func (r *Resource) reportMissing(rule, kind, name string, at diag.Path, err error) {
+	r.Problems = append(r.Problems, diag.Problem{
+		Rule: rule, Path: at, Span: r.Span(at),
+		Message: fmt.Sprintf("the %s file %q %v", kind, name, err),
+		Hint:    "if Envoy sees it elsewhere, say where with --path-map FROM=TO",
+	})
+}
+
+// open reads a file that an entry references. The error completes a sentence about that file.
+func (f *follower) open(entry *Resource, written string, shape Shape) (*File, error) {
 	name, src, err := f.opts.ReadFile(f.name, written)
+	if errors.Is(err, fs.ErrNotExist) && entry.File != f.name {
+		name, src, err = f.opts.ReadFile(entry.File, written)
+	}
 	switch {
 	case err == nil:
 	case !errors.Is(err, fs.ErrNotExist):
@@ -102,46 +147,48 @@ func (f *follower) edsFile(entry *Resource, written string) ([]*Resource, error)
 	case name != written:
 		return nil, fmt.Errorf("was not found at %q, where --path-map leads", name)
 	default:
-		return f.sibling(entry, path.Base(written))
+		return f.openSibling(entry, path.Base(written), shape)
 	}
-	sub := &reader{Loader: f.edsLoader(), file: &File{Name: name}, name: name, src: src, suffix: suffixOf(written), named: true, isEDSFile: true}
+	sub := &reader{Loader: f.loaderFor(shape), file: &File{Name: name}, name: name, src: src, suffix: suffixOf(written), named: true, isEDSFile: true}
 	sub.read()
 	f.file.Followed = append(f.file.Followed, name)
 	f.file.FollowedDocs = append(f.file.FollowedDocs, FollowedFile{Name: name, Source: src, Docs: sub.file.Docs})
 	for _, res := range sub.file.Resources {
 		res.Followed = true
 	}
-	return sub.file.Resources, nil
+	return sub.file, nil
 }
 
-// sibling reads the text under another key beside that of an entry: the keys of a ConfigMap are files in one directory.
-func (f *follower) sibling(entry *Resource, key string) ([]*Resource, error) {
+// openSibling reads the text under another key beside that of an entry: the keys of a ConfigMap are files in one directory.
+func (f *follower) openSibling(entry *Resource, key string, shape Shape) (*File, error) {
 	n := child(entry.folder, key).Target()
-	if !n.IsValid() || n.Kind() != document.Scalar || envoyParser(suffixOf(key)) == TextProto {
+	if !n.IsValid() || n == entry.host || n.Kind() != document.Scalar || envoyParser(suffixOf(key)) == TextProto {
 		return nil, errors.New("was not found: neither as written nor beside the bootstrap")
 	}
 	sub := f.inside(key, n)
-	sub.Loader, sub.isEDSFile = f.edsLoader(), true
+	sub.Loader, sub.isEDSFile, sub.file.Name = f.loaderFor(shape), true, f.name
 	sub.readEmbedded()
 	for _, res := range sub.file.Resources {
-		res.Embedded, res.Followed = true, f.keys[n] // the first reading is the file's own, which can be edited
+		res.Embedded, res.folder = true, entry.folder
+		res.Followed = f.keys[n] // the first reading is the file's own, which can be edited
 	}
 	f.keys[n] = true
-	return sub.file.Resources, nil
+	return sub.file, nil
 }
 
-// edsLoader reads EDS files, whatever the user said of the file that names them.
-func (f *follower) edsLoader() *Loader {
-	if f.ofEDS != nil {
-		return f.ofEDS
+// loaderFor returns the loader of referenced files, to which the user's format and shape do not apply.
+func (f *follower) loaderFor(shape Shape) *Loader {
+	if f.loaders[shape] == nil {
+		opts := f.opts
+		opts.Shape, opts.Format = shape, AutoFormat
+		if shape == ShapeCDS {
+			opts.Source, opts.Origin = FromCDS, OriginCDS
+		} else if opts.Source.InLoadAssignment() {
+			opts.Source = ""
+		}
+		f.loaders[shape] = NewLoader(opts)
 	}
-	opts := f.opts
-	opts.Shape, opts.Format = ShapeResponse, AutoFormat
-	if opts.Source.InLoadAssignment() {
-		opts.Source = ""
-	}
-	f.ofEDS = NewLoader(opts)
-	return f.ofEDS
+	return f.loaders[shape]
 }
 
 // Own are the resources that stand in the file's own text, with the entries of the clusters whose EDS files were found.
@@ -149,7 +196,7 @@ func (f *File) Own() []*Resource {
 	own := make([]*Resource, 0, len(f.Resources))
 	var entry *Resource
 	for _, res := range f.Resources {
-		if res.NamedBy != nil && res.NamedBy != entry {
+		if res.NamedBy != nil && res.NamedBy != entry && !res.NamedBy.Followed {
 			entry = res.NamedBy
 			own = append(own, entry)
 		}

@@ -45,17 +45,22 @@ func (b *build) byManager() {
 
 // isDuplicate tells whether an earlier cluster of the bootstrap has the same name.
 func (b *build) isDuplicate() bool {
-	if b.c.Bootstrap == nil || b.c.Cluster == nil || b.c.Cluster.FromFlag {
+	if b.c.Bootstrap == nil || b.c.Cluster == nil || b.c.Cluster.FromFlag || b.fromCDSFile() {
 		return false
 	}
 	same := b.c.Bootstrap.Named(b.m.GetName()) // in the order of their indices
 	return len(same) > 0 && same[0].Index < b.c.Cluster.Index
 }
 
+// fromCDSFile reports whether the cluster is in a CDS response, whether or not a bootstrap references that.
+func (b *build) fromCDSFile() bool {
+	return cmp.Or(b.c.Resource.NamedBy, b.c.Resource).Shape == eds.ShapeCDS
+}
+
 // isDuplicateInCDS tells whether an earlier cluster of the CDS response has the same name.
 func (b *build) isDuplicateInCDS() bool {
 	res := cmp.Or(b.c.Resource.NamedBy, b.c.Resource)
-	if b.c.Bootstrap != nil || b.c.Cluster == nil || b.c.Cluster.FromFlag || res.Response == nil || res.Shape != eds.ShapeCDS {
+	if b.c.Cluster == nil || b.c.Cluster.FromFlag || res.Response == nil || res.Shape != eds.ShapeCDS {
 		return false
 	}
 	copies, first, _ := res.Response.Uses()

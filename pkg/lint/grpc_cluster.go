@@ -10,7 +10,7 @@ import (
 
 // byGRPC checks the type of the cluster as grpc-go does when it has taken the policy (unmarshal_cds.go).
 func (b *build) byGRPC() {
-	if b.c.Bootstrap != nil && !b.c.Cluster.FromFlag {
+	if b.c.Bootstrap != nil && !b.c.Cluster.FromFlag && !b.fromCDSFile() {
 		return // gRPC reads no bootstrap
 	}
 	g := &b.policies[diag.GRPC]

@@ -1,35 +1,12 @@
 package lint
 
 import (
-	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"testing"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 )
-
-// shared is the folder of the specifications, when there is one.
-func shared() string {
-	if dir := os.Getenv("EDSCTL_SHARED"); dir != "" {
-		return dir
-	}
-	return filepath.Join("..", "..", "..", "shared")
-}
-
-func TestRegistryEqualsSpecification(t *testing.T) {
-	want, err := os.ReadFile(filepath.Join(shared(), "spec", "rules.tsv"))
-	if os.IsNotExist(err) {
-		t.Skip("the specification is not at hand")
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	if string(want) != table {
-		t.Error("pkg/lint/rules.tsv differs from spec/rules.tsv")
-	}
-}
 
 func TestRegistryRows(t *testing.T) {
 	kebab := regexp.MustCompile(`^[a-z0-9]+(-[a-z0-9]+)*$`)

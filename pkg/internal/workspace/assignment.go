@@ -1,13 +1,12 @@
 package workspace
 
 import (
-	"context"
-	"errors"
 	"fmt"
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/edscheck"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -17,6 +16,7 @@ import (
 type Assignment struct {
 	*eds.Resource
 	Validation validate.Options
+	Deployment *deployment.Deployment // nil if the assignment has no cluster
 }
 
 // SimulationOptions completes base, which may be nil, for this assignment. It returns nil for a nil assignment.
@@ -32,49 +32,14 @@ func (a *Assignment) HasName(name string) bool {
 	return a.Name == name || a.Cluster != nil && a.Cluster.Message.GetName() == name
 }
 
-// Assignments loads the assignments in the files that the arguments name. It fails if a file cannot be read.
-func (w *Workspace) Assignments(ctx context.Context, args []string) ([]Assignment, error) {
-	inputs, err := w.Find(ctx, args)
-	errs := []error{err}
-	var out []Assignment
-	for _, f := range w.Load(ctx, inputs) {
-		if !f.Referenced {
-			found, err := f.assignments()
-			out, errs = append(out, found...), append(errs, f.Err, err)
-		}
-	}
-	if err := errors.Join(errs...); err != nil {
-		return nil, err
-	}
-	return out, nil
-}
-
 // Adopt treats resources that were not read from a file, such as those of a recording, like the workspace's own.
 func (w *Workspace) Adopt(resources []*eds.Resource) []Assignment {
-	w.attachClusters(resources, w.config.Profile)
+	resources = w.attachClusters(resources, w.config.Profile)
 	out := make([]Assignment, len(resources))
 	for i, r := range resources {
 		out[i] = Assignment{Resource: r, Validation: w.config.Profile.Validation}
 	}
 	return out
-}
-
-func (f *File) assignments() ([]Assignment, error) {
-	var found []Assignment
-	var errs []error
-	unreadable := false
-	for _, r := range f.Used() {
-		if r.Absent && (r.Unreadable || !simulate.WithoutEndpoints(r)) {
-			errs = append(errs, AbsentError(r))
-			unreadable = unreadable || r.Unreadable
-			continue
-		}
-		found = append(found, Assignment{Resource: r, Validation: f.Profile.Validation})
-	}
-	if unreadable || len(found) == 0 {
-		return nil, errors.Join(errs...)
-	}
-	return found, nil
 }
 
 // AbsentError explains why a resource has no assignment.

@@ -4,6 +4,10 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
@@ -18,15 +22,19 @@ func (w *Workspace) loadClusters(ctx context.Context) error {
 	}
 	// The profile's format and shape describe the assignments, not this file.
 	loader := w.loader(Profile{Validation: validate.Options{EnvoyVersion: w.config.Profile.Validation.EnvoyVersion}})
+	w.clusters = map[string][]*eds.Resource{}
 	for _, file := range files {
 		data, err := w.config.ReadFile(ctx, file)
 		if err != nil {
 			return fmt.Errorf("--cluster: %s: %w", file.Name, err)
 		}
 		w.clusterFiles = append(w.clusterFiles, eds.FollowedFile{Name: file.Name, Source: data})
-		for _, r := range loader.Load(file.Name, data, true).Own() {
-			if r.Cluster != nil && r.NamedBy == nil && !r.Superseded {
-				w.clusters = append(w.clusters, r)
+		loaded := loader.Load(file.Name, data, true)
+		w.applyNodeOptions(loaded, data)
+		w.clusterFiles = append(w.clusterFiles, loaded.FollowedDocs...)
+		for _, r := range loaded.Used() {
+			if r = cmp.Or(r.NamedBy, r); r.Cluster != nil && !slices.ContainsFunc(w.clusters[r.Name], sameCluster(r)) {
+				w.clusters[r.Name] = append(w.clusters[r.Name], r)
 			}
 		}
 	}
@@ -36,26 +44,35 @@ func (w *Workspace) loadClusters(ctx context.Context) error {
 	return nil
 }
 
-// attachClusters gives each resource the cluster from Config.ClusterFile that asks for it. If that file has a single
-// cluster, it applies to every resource without one.
-func (w *Workspace) attachClusters(resources []*eds.Resource, p Profile) {
-	for _, r := range resources {
-		if owner := w.clusterFor(r); owner != nil {
-			AttachCluster(r, owner, p)
-		}
-	}
+func sameCluster(r *eds.Resource) func(*eds.Resource) bool {
+	return func(other *eds.Resource) bool { return proto.Equal(other.Cluster.Message, r.Cluster.Message) }
 }
 
-func (w *Workspace) clusterFor(res *eds.Resource) *eds.Resource {
-	for _, r := range w.clusters {
-		if r.Name == cmp.Or(res.NamedBy, res).Name {
-			return r
+// attachClusters gives each resource the cluster from Config.ClusterFile that asks for it. An assignment that several of them
+// ask for is repeated for each.
+func (w *Workspace) attachClusters(resources []*eds.Resource, p Profile) []*eds.Resource {
+	out := make([]*eds.Resource, 0, len(resources))
+	for _, r := range resources {
+		owners := w.clustersFor(r)
+		if len(owners) == 0 {
+			out = append(out, r)
+		}
+		for i, owner := range owners {
+			attached := *r
+			attached.Followed = r.Followed || i > 0 // an edit changes the text once
+			AttachCluster(&attached, owner, p)
+			out = append(out, &attached)
 		}
 	}
-	if len(w.clusters) == 1 && res.Cluster == nil {
-		return w.clusters[0]
+	return out
+}
+
+// clustersFor returns the clusters that ask for r. If all ask for one name, they also apply to every resource without a cluster.
+func (w *Workspace) clustersFor(r *eds.Resource) []*eds.Resource {
+	if len(w.clusters) == 1 && r.Cluster == nil {
+		return slices.Collect(maps.Values(w.clusters))[0]
 	}
-	return nil
+	return w.clusters[cmp.Or(r.NamedBy, r).Name]
 }
 
 // AttachCluster gives r the cluster and the bootstrap of another resource.

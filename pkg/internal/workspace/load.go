@@ -3,9 +3,11 @@ package workspace
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/parallel"
 )
 
@@ -18,13 +20,16 @@ type File struct {
 	Err     error // why the file could not be read; it then has no resources
 	// Referenced is set by Load if another input references this file. That input has the same resources with more context.
 	Referenced bool
+	// Deployments is set by Load, to the same value for all files.
+	Deployments *deployment.Set
 }
 
 // Parse loads the contents of one file.
 func (w *Workspace) Parse(name string, data []byte, named bool) *File {
 	f := &File{Data: data, Profile: w.config.ProfileFor(name), Named: named}
 	f.File = w.loader(f.Profile).Load(name, data, named)
-	w.attachClusters(f.Resources, f.Profile)
+	w.applyNodeOptions(f.File, data)
+	f.Resources = w.attachClusters(f.Resources, f.Profile)
 	return f
 }
 
@@ -48,24 +53,50 @@ func (w *Workspace) Load(ctx context.Context, inputs []*input.File) []*File {
 	defer done()
 	parallel.For(len(inputs), 0, func(i int) {
 		f := w.Read(ctx, inputs[i])
-		if f.Skipped { // most files of a repository: do not keep them in memory
+		if f.Skipped && len(f.Configs) == 0 { // most files of a repository: do not keep them in memory
 			f.Data, f.Docs, f.Embedded = nil, nil, nil
 		}
 		files[i] = f
 		step()
 	})
-	markReferenced(files)
+	Link(files)
 	return files
 }
 
-func markReferenced(files []*File) {
-	referenced := map[string]bool{}
+// Link pairs the assignments of parsed files with their clusters. Load calls it.
+func Link(files []*File) {
+	markReferenced(files)
+	var roots []*eds.File
 	for _, f := range files {
-		for _, name := range f.Followed {
-			referenced[AbsPath(name)] = true
+		if !f.Referenced {
+			roots = append(roots, f.File)
 		}
 	}
+	set := deployment.Link(roots...)
 	for _, f := range files {
-		f.Referenced = len(referenced) > 0 && len(f.Followed) == 0 && referenced[AbsPath(f.Name)]
+		f.Resources, f.Deployments = set.Resources(f.File), set
+	}
+}
+
+// markReferenced starts from the bootstraps and lets no marked file mark another, so that a cycle cannot hide all its files.
+func markReferenced(files []*File) {
+	if !slices.ContainsFunc(files, func(f *File) bool { return len(f.Followed) > 0 }) {
+		return
+	}
+	var bootstraps, others []*File
+	byPath := map[string]*File{}
+	for _, f := range files {
+		if len(f.Bootstraps()) > 0 {
+			bootstraps = append(bootstraps, f)
+		} else {
+			others, byPath[AbsPath(f.Name)] = append(others, f), f
+		}
+	}
+	for _, f := range slices.Concat(bootstraps, others) {
+		for _, name := range f.Followed {
+			if target := byPath[AbsPath(name)]; target != nil && target != f && !f.Referenced {
+				target.Referenced = true
+			}
+		}
 	}
 }

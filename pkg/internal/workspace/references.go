@@ -46,7 +46,7 @@ func (w *Workspace) mapPath(name string) (string, bool) {
 	return "", false
 }
 
-// candidatePaths lists the path as written and then its suffixes beside the referencing file, longest first, so that
+// candidatePaths lists the path as written and its suffixes beside the referencing file, longest first, so that
 // /etc/a/eds.yaml is a/eds.yaml rather than eds.yaml.
 func candidatePaths(from, name string) []string {
 	clean := path.Clean(filepath.ToSlash(name))
@@ -56,6 +56,9 @@ func candidatePaths(from, name string) []string {
 	}
 	for suffix, more := strings.TrimPrefix(clean, "/"), true; more; _, suffix, more = strings.Cut(suffix, "/") {
 		paths = append(paths, path.Join(path.Dir(from), suffix))
+	}
+	if !path.IsAbs(clean) { // ./eds.yaml in prod/envoy.yaml means prod/eds.yaml, wherever edsctl runs
+		paths[0], paths[1] = paths[1], paths[0]
 	}
 	return paths
 }

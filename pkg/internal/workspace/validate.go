@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/parallel"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -37,30 +38,49 @@ func (w *Workspace) Validate(ctx context.Context, args []string) (*Validation, e
 	reports := make([]validate.Report, len(files))
 	parallel.For(len(files), 0, func(i int) {
 		if f := files[i]; ctx.Err() == nil && !f.Skipped && !f.Referenced {
-			reports[i] = w.Report(f.File)
+			reports[i] = w.check(f.File)
 		}
 	})
 	return w.merge(files, reports), errors.Join(errs...)
 }
 
-// Report validates one file. The files that it references reach the same client and so share its profile, but they have
-// their own rule levels and ignore comments.
+// Report validates one parsed file on its own.
 func (w *Workspace) Report(f *eds.File) validate.Report {
-	options := w.config.ProfileFor(f.Name).Validation
-	options.FileLevels = map[string]map[string]diag.Severity{}
-	var referenced []eds.FollowedFile
-	for _, file := range f.FollowedDocs {
-		if _, seen := options.FileLevels[file.Name]; !seen {
-			options.FileLevels[file.Name] = w.config.ProfileFor(file.Name).Validation.RuleLevels
-			referenced = append(referenced, file)
+	linked := *f
+	linked.Resources = deployment.Link(f).Resources(f)
+	report := w.check(&linked)
+	w.suppress(&report, f)
+	return report
+}
+
+// check validates a linked file. The files that it is linked to reach the same client and so share its profile, but they have
+// their own rule levels.
+func (w *Workspace) check(f *eds.File) validate.Report {
+	linked := slices.Clone(f.Followed)
+	for _, r := range f.Resources {
+		if r.NamedBy != nil {
+			linked = append(linked, r.NamedBy.File)
 		}
 	}
-	report := validate.Run(f.Resources, options)
-	report.Suppress(f.Name, slices.Concat(f.Docs, f.Embedded), options)
-	for _, file := range referenced {
-		report.Suppress(file.Name, file.Docs, options)
+	options := w.config.ProfileFor(f.Name).Validation
+	options.FileLevels = map[string]map[string]diag.Severity{}
+	for _, name := range slices.Compact(linked) {
+		options.FileLevels[name] = w.config.ProfileFor(name).Validation.RuleLevels
 	}
-	return report
+	return validate.Run(f.Resources, options)
+}
+
+// suppress applies the ignore comments of the files and of those that they reference, once per file.
+func (w *Workspace) suppress(report *validate.Report, files ...*eds.File) {
+	done := map[string]bool{}
+	for _, f := range files {
+		for _, text := range append([]eds.FollowedFile{{Name: f.Name, Docs: slices.Concat(f.Docs, f.Embedded)}}, f.FollowedDocs...) {
+			if !done[text.Name] {
+				done[text.Name] = true
+				report.Suppress(text.Name, text.Docs, w.config.ProfileFor(text.Name).Validation)
+			}
+		}
+	}
 }
 
 // merge joins the reports in the order of the files. A finding in a file that several inputs reference is reported once.
@@ -73,7 +93,8 @@ func (w *Workspace) merge(files []*File, reports []validate.Report) *Validation 
 	}
 	out := &Validation{Lines: &Lines{}}
 	out.addSources(w.clusterFiles...)
-	reported := map[findingKey]bool{}
+	reportedBy := map[findingKey]*File{}
+	var checked []*eds.File
 	for i, file := range files {
 		if file.Err != nil {
 			continue
@@ -83,16 +104,20 @@ func (w *Workspace) merge(files []*File, reports []validate.Report) *Validation 
 			continue
 		}
 		out.Files++
+		if !file.Referenced {
+			checked = append(checked, file.File)
+		}
 		out.addSources(eds.FollowedFile{Name: file.Name, Source: file.Data})
 		out.addSources(file.FollowedDocs...)
 		for _, f := range reports[i].Findings {
-			if f.File != file.Name {
-				key := findingKey{f.Fingerprint, f.Message, f.Span, f.Severity, f.Clients}
-				if reported[key] {
-					continue
-				}
-				reported[key] = true
+			key := findingKey{f.Fingerprint, f.Message, f.Span, f.Severity, f.Clients}
+			if f.Span.IsKnown() { // the fingerprint depends on the resource through which a shared file was reached
+				key.fingerprint = f.File + ":" + f.Rule
 			}
+			if first := reportedBy[key]; first != nil && first != file {
+				continue
+			}
+			reportedBy[key] = file
 			if f.ResourceIndex >= 0 {
 				f.ResourceIndex += len(out.Resources)
 			}
@@ -102,6 +127,7 @@ func (w *Workspace) merge(files []*File, reports []validate.Report) *Validation 
 		out.Ignored += reports[i].Ignored
 	}
 	validate.Sort(out.Findings)
+	w.suppress(&out.Report, checked...)
 	return out
 }
 

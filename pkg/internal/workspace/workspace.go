@@ -17,6 +17,7 @@ type Config struct {
 	Input       input.Options
 	PathMap     []PathMapping
 	ClusterFile string // the file or directory given with --cluster
+	Node        Node
 
 	Profile Profile
 	// ProfileFor returns the profile of one file. If it is nil, Profile applies to all files.
@@ -42,11 +43,12 @@ type Profile struct {
 type Workspace struct {
 	config Config
 
-	clusters     []*eds.Resource // from Config.ClusterFile
+	clusters     map[string][]*eds.Resource // from Config.ClusterFile, by the name that they ask for
 	clusterFiles []eds.FollowedFile
 
-	mu      sync.Mutex
-	loaders map[loaderKey]*eds.Loader // reused because a loader caches the schema
+	mu       sync.Mutex
+	loaders  map[loaderKey]*eds.Loader // reused because a loader caches the schema
+	commands map[string][]command      // by directory
 }
 
 type loaderKey struct {
@@ -72,7 +74,7 @@ func Open(ctx context.Context, c Config) (*Workspace, error) {
 	if c.Progress == nil {
 		c.Progress = func(int) (step, done func()) { return func() {}, func() {} }
 	}
-	w := &Workspace{config: c, loaders: map[loaderKey]*eds.Loader{}}
+	w := &Workspace{config: c, loaders: map[loaderKey]*eds.Loader{}, commands: map[string][]command{}}
 	if c.ClusterFile != "" {
 		if err := w.loadClusters(ctx); err != nil {
 			return nil, err

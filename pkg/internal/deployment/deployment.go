@@ -1,0 +1,57 @@
+package deployment
+
+import (
+	"github.com/edsctl/edsctl/pkg/eds"
+)
+
+// Deployment is the configuration of one proxy, as far as the input has it. It is safe for concurrent use.
+type Deployment struct {
+	File      string         // the bootstrap's file, or else the first file
+	Bootstrap *eds.Bootstrap // nil if the input has none
+
+	set       *Set
+	clusters  map[string]*eds.Resource
+	listeners []eds.Listener
+	routes    []eds.RouteConfig
+	dumped    bool
+}
+
+// Assignment returns the resource of the named cluster, or nil if the cluster is unknown or ambiguous. The resource is Absent
+// if the cluster has no assignment or the input lacks it. d may be nil.
+func (d *Deployment) Assignment(cluster string) *eds.Resource {
+	if d == nil {
+		return nil
+	}
+	if r := d.clusters[cluster]; r != nil || d.Complete() {
+		return r
+	}
+	return onlyNearest(d.set.clusters, cluster, d.set.locate(d.File))
+}
+
+// Complete reports whether the input has every cluster of the proxy. d may be nil.
+func (d *Deployment) Complete() bool {
+	return d != nil && d.Bootstrap != nil && (!d.Bootstrap.HasCDS || d.Bootstrap.CDSFile != "" || d.dumped)
+}
+
+// Listeners returns the static and dynamic listeners.
+func (d *Deployment) Listeners() []eds.Listener { return d.listeners }
+
+// RouteConfigs returns the RDS resources, including those that no listener names.
+func (d *Deployment) RouteConfigs() []eds.RouteConfig { return d.routes }
+
+// RouteConfig returns the named RDS resource, or nil if it is unknown or ambiguous.
+func (d *Deployment) RouteConfig(name string) *eds.RouteConfig {
+	for i := range d.routes {
+		if rc := &d.routes[i]; rc.Bootstrap != nil && rc.Message.GetName() == name {
+			return rc
+		}
+	}
+	return onlyNearest(d.set.routes, name, d.set.locate(d.File))
+}
+
+func onlyNearest[T any](x index[*T], name string, from location) *T {
+	if found, _ := x.nearest(name, from, parentDirectory); len(found) == 1 {
+		return found[0]
+	}
+	return nil
+}

@@ -1,0 +1,136 @@
+package deployment
+
+import (
+	"iter"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/document"
+)
+
+// Role words in a file or directory name say what it contains, not which deployment it belongs to.
+var (
+	resourceWords = []string{
+		"cds", "cluster", "clusters", "eds", "endpoint", "endpoints", "cla", "assignment", "assignments",
+		"lds", "listener", "listeners", "rds", "route", "routes",
+	}
+	genericWords = []string{"bootstrap", "envoy", "xds", "config", "configs", "conf", "dynamic"}
+)
+
+// location is where a resource is, with the role words removed from its path. Both prod/clusters/web.yaml and
+// prod/web.endpoints.yaml have the directory "prod" and the label "web".
+type location struct {
+	doc   *document.Document
+	file  string
+	dir   string
+	label string
+	typed bool // the path names a resource type, as in NAME.clusters.yaml
+}
+
+// locate returns the location of a file. cwd resolves relative names.
+func locate(cwd, file string) location {
+	path := file
+	if !filepath.IsAbs(path) {
+		path = filepath.Join(cwd, path)
+	}
+	dirs := strings.Split(filepath.ToSlash(filepath.Dir(path)), "/")
+	stem := words(strings.TrimSuffix(filepath.Base(path), filepath.Ext(path)))
+	at := location{file: file, typed: slices.ContainsFunc(stem, isResourceWord) || isResourceWord(dirs[len(dirs)-1])}
+	at.dir = strings.Join(slices.DeleteFunc(dirs, isRoleWord), "/")
+	at.label = strings.Join(slices.DeleteFunc(stem, isRoleWord), "-")
+	return at
+}
+
+func words(name string) []string {
+	return strings.FieldsFunc(strings.ToLower(name), func(r rune) bool { return r == '.' || r == '-' || r == '_' })
+}
+
+func isResourceWord(w string) bool { return slices.Contains(resourceWords, w) }
+func isRoleWord(w string) bool     { return isResourceWord(w) || slices.Contains(genericWords, w) }
+
+// reach is how far a search extends.
+type reach int
+
+const (
+	sameDocument reach = iota
+	sameFile
+	sameLabel
+	sameDirectory
+	parentDirectory
+)
+
+// area is a set of locations that are equally near to each other.
+type area struct {
+	reach reach
+	doc   *document.Document
+	path  string
+}
+
+// areas yields the areas around a location, nearest first. Sibling directories are never among them, so staging/ cannot
+// supply anything for prod/.
+func (l location) areas(limit reach) iter.Seq[area] {
+	return func(yield func(area) bool) {
+		for _, a := range [...]area{{sameDocument, l.doc, l.file}, {sameFile, nil, l.file}, l.labelArea(), {sameDirectory, nil, l.dir}} {
+			if a.reach > limit || !yield(a) {
+				return
+			}
+		}
+		for dir := l.dir; limit == parentDirectory && strings.Contains(dir, "/"); {
+			dir = dir[:strings.LastIndexByte(dir, '/')]
+			if !yield(area{sameDirectory, nil, dir}) {
+				return
+			}
+		}
+	}
+}
+
+func (l location) labelArea() area { return area{sameLabel, nil, l.dir + "/" + l.label} }
+
+// namesOtherDeployment reports whether l is labelled for a deployment that from does not belong to, as staging.clusters.yaml
+// is for prod.endpoints.yaml and prod/eds.yaml. A label taken from the resource's own name does not count.
+func (l location) namesOtherDeployment(from location, resource string) bool {
+	if !l.typed || l.label == "" || l.file == from.file || l.dir == from.dir && from.label == "" {
+		return false
+	}
+	known := words(strings.ReplaceAll(strings.TrimPrefix(from.dir, l.dir), "/", "-") + "-" + from.label + "-" + resource)
+	return slices.ContainsFunc(words(l.label), func(w string) bool { return !slices.Contains(known, w) })
+}
+
+// index finds the nearest values with a name, in a time that does not depend on the number of files.
+type index[T any] map[indexKey][]located[T]
+
+type indexKey struct {
+	name string
+	area area
+}
+
+type located[T any] struct {
+	value T
+	at    location
+}
+
+func (x index[T]) add(name string, at location, value T) {
+	for a := range at.areas(sameDirectory) {
+		key := indexKey{name, a}
+		x[key] = append(x[key], located[T]{value, at})
+	}
+}
+
+// nearest returns the equally near values with a name, and those that it passed over because their file is named for another
+// deployment.
+func (x index[T]) nearest(name string, from location, limit reach) (found, passedOver []T) {
+	for a := range from.areas(limit) {
+		for _, c := range x[indexKey{name, a}] {
+			if c.at.namesOtherDeployment(from, name) {
+				passedOver = append(passedOver, c.value)
+			} else {
+				found = append(found, c.value)
+			}
+		}
+		if len(found) > 0 {
+			break
+		}
+	}
+	return found, passedOver
+}

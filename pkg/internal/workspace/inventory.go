@@ -1,0 +1,86 @@
+package workspace
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/deployment"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// Inventory is what a set of files offers for simulation.
+type Inventory struct {
+	Assignments []Assignment
+	Deployments []*deployment.Deployment
+	// Notes name what is left out: referenced files that were not found, clusters without endpoints and templates.
+	Notes []string
+}
+
+// Inventory loads the files that the arguments name. The error joins the files that cannot be read; the result covers the rest.
+func (w *Workspace) Inventory(ctx context.Context, args []string) (*Inventory, error) {
+	inputs, err := w.Find(ctx, args)
+	errs := []error{err}
+	inv := &Inventory{}
+	for _, f := range w.Load(ctx, inputs) {
+		inv.Deployments = f.Deployments.Deployments
+		if !f.Referenced {
+			errs = append(errs, f.Err, inv.add(f))
+		}
+	}
+	return inv, errors.Join(errs...)
+}
+
+// Assignments returns the assignments of Inventory.
+func (w *Workspace) Assignments(ctx context.Context, args []string) ([]Assignment, error) {
+	inv, err := w.Inventory(ctx, args)
+	return inv.Assignments, err
+}
+
+func (inv *Inventory) add(f *File) error {
+	for _, c := range f.Configs {
+		inv.noteProblems(c.Entry, "config-path-not-found")
+	}
+	var errs []error
+	var withoutEndpoints []string
+	for _, r := range f.Used() {
+		switch {
+		case !f.Named && r.Unreadable && inv.noteProblems(r, "template-unrendered"):
+		case !r.Absent || !r.Unreadable && simulate.WithoutEndpoints(r):
+			if r.NamedBy != nil {
+				inv.noteProblems(r.NamedBy, "eds-path-not-found")
+			}
+			inv.Assignments = append(inv.Assignments, Assignment{Resource: r, Validation: f.Profile.Validation, Deployment: f.Deployments.Of(r)})
+		case r.Unreadable, r.Cluster == nil && f.Named && len(f.Resources) == 1 && len(f.Configs) == 0:
+			errs = append(errs, AbsentError(r))
+		case r.Cluster != nil && !inv.noteProblems(r, "eds-path-not-found"):
+			withoutEndpoints = append(withoutEndpoints, r.Cluster.Message.GetName())
+		}
+	}
+	if n := len(withoutEndpoints); n > 0 {
+		others := ""
+		if n > 1 {
+			others = fmt.Sprintf(" and %d more", n-1)
+		}
+		inv.Notes = append(inv.Notes, fmt.Sprintf("%s: the input has no endpoints for cluster %q%s", f.Name, withoutEndpoints[0], others))
+	}
+	return errors.Join(errs...)
+}
+
+// noteProblems adds a note for each of a resource's problems with a rule, and reports whether there were any.
+func (inv *Inventory) noteProblems(r *eds.Resource, rule string) (found bool) {
+	for _, p := range slices.Concat(r.Problems, r.Around) {
+		if p.Rule != rule {
+			continue
+		}
+		found = true
+		note := strings.TrimSuffix(fmt.Sprintf("%s: %s; %s", r.File, p.Message, p.Hint), "; ")
+		if len(inv.Notes) == 0 || inv.Notes[len(inv.Notes)-1] != note {
+			inv.Notes = append(inv.Notes, note)
+		}
+	}
+	return found
+}

@@ -1,0 +1,9 @@
+clusters:
+- {name: backend, type: EDS, eds_cluster_config: {eds_config: {ads: {}}}, lb_policy: ROUND_ROBIN}
+endpoints:
+- cluster_name: backend
+  endpoints:
+  - locality: {zone: a}
+    load_balancing_weight: 1
+    lb_endpoints:
+    - endpoint: {address: {socket_address: {address: 192.0.2.1, port_value: 8080}}}
