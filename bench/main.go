@@ -130,6 +130,7 @@ func rows(o options, p programs, in inputs) []row {
 		{"100,000 endpoints in JSON, against protojson", validate(in.json), command{p.baseline, "json", in.json}, 1.3, 0},
 		{"100,000 endpoints in a bootstrap, against envoy --mode validate", validate(in.bootstrap), envoy, 0.5, 0},
 		{"10,000 files of 1 to 4 KB, against reading and parsing them", validate(in.files), command{p.baseline, "files", in.files}, 1.6, 0},
+		{"20,000 clusters in separate files, against 2,000", validate(filepath.Join(o.dir, "deployment-20000")), validate(filepath.Join(o.dir, "deployment-2000")), 12, 12},
 		{"edit of one endpoint in 100,000, against parsing the file twice", command{p.edsctl, "edit", in.edited, "scale-weights", "address=10.0.200.7", "2"}, command{p.baseline, "yaml-twice", in.yaml}, 1.3, 0},
 	}
 }
@@ -154,6 +155,11 @@ func inputsIn(ctx context.Context, generate, dir string) (inputs, error) {
 	}
 	if _, err := (command{generate, dir}).run(ctx); err != nil {
 		return in, err
+	}
+	for _, n := range []int{2000, 20000} {
+		if err := writeDeployment(filepath.Join(dir, fmt.Sprint("deployment-", n)), n); err != nil {
+			return in, err
+		}
 	}
 	return in, copyFile(in.edited, in.yaml, 0o600)
 }

@@ -18,6 +18,7 @@ type suite struct {
 
 var suites = []suite{
 	{name: "clusters", size: 200, needsEnvoy: true, run: runClusters},
+	{name: "deployments", size: 250, needsEnvoy: true, run: runDeployments},
 	{name: "grpc", size: 60, run: runGRPC},
 }
 
