@@ -17,7 +17,7 @@ type Subject struct {
 	// Resource supplies the node and the local cluster. For a route it is any resource of the deployment, or nil.
 	Resource *eds.Resource
 	Options  *simulate.Options
-	// Simulate is called with Options or with a modified copy of them, possibly many times.
+	// Simulate is called with Options or with a modified copy of them, possibly many times and concurrently.
 	Simulate func(*simulate.Options) (*simulate.Result, error)
 }
 
@@ -52,5 +52,15 @@ func ValidateOnce(o *simulate.Options) *simulate.Options {
 		}
 		return verdicts[k]
 	}
+	return &out
+}
+
+// Rebase returns base with the settings that a Plan varies between runs taken from o. It lets a subject that consists
+// of other subjects pass a run on to each of them.
+func Rebase(o, base *simulate.Options) *simulate.Options {
+	out := *base
+	out.Changes, out.Optional, out.Runtime = o.Changes, o.Optional, o.Runtime
+	out.Policy, out.PanicThreshold, out.OverprovisioningFactor, out.LocalityWeighted = o.Policy, o.PanicThreshold, o.OverprovisioningFactor, o.LocalityWeighted
+	out.HashKeys, out.Requests, out.Explain, out.Progress = o.HashKeys, o.Requests, o.Explain, o.Progress
 	return &out
 }

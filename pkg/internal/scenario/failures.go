@@ -1,0 +1,95 @@
+package scenario
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"sync"
+
+	"github.com/edsctl/edsctl/pkg/internal/parallel"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// failureWorkers bounds memory, since each worker holds a complete result.
+const failureWorkers = 4
+
+// analyzeFailures fails each member of the plan's domain in turn and adds the ranked outcomes to base.
+func (p *Plan) analyzeFailures(s Subject, base *simulate.Result, progress func(float64)) error {
+	faults := p.Failures.faults(base)
+	outcomes := make([]simulate.Failure, len(faults))
+	notes, errs := make([][]string, len(faults)), make([]error, len(faults))
+	var mu sync.Mutex
+	done := 0
+	parallel.For(len(faults), failureWorkers, func(i int) {
+		options := sharesOnly(s.Options)
+		options.Changes = append(slices.Clone(options.Changes), simulate.Change{Kind: simulate.Fail, Selector: faults[i].selector})
+		r, err := s.Simulate(options)
+		switch {
+		case err != nil:
+			errs[i] = err
+		case len(r.Endpoints) == 0:
+			errs[i] = errors.New("cannot simulate the failure of " + faults[i].selector.String() + ": " + r.Message)
+		default:
+			outcomes[i], notes[i] = faults[i].outcome(r, p.Capacity), r.Notes
+		}
+		mu.Lock()
+		defer mu.Unlock()
+		done++
+		progress(float64(done) / float64(len(faults)))
+	})
+	if err := cmp.Or(errs...); err != nil {
+		return err
+	}
+	slices.SortStableFunc(outcomes, worstFirst)
+	base.Failures = outcomes
+	for _, note := range slices.Concat(append(notes, p.failureNotes(base))...) {
+		if !slices.Contains(base.Notes, note) {
+			base.Notes = append(base.Notes, note)
+		}
+	}
+	return nil
+}
+
+// outcome summarizes the result of a simulation with the fault.
+func (f *fault) outcome(r *simulate.Result, capacity float64) simulate.Failure {
+	out := simulate.Failure{Name: f.selector.String(), Equivalent: f.equivalent, Lost: r.Unavailable, Untraced: r.Untraced}
+	failed := func(e *simulate.Endpoint) bool { return f.selector.Match(r.Definition(e)) }
+	dead := func(e *simulate.Endpoint) bool { return isDown(e) || failed(e) }
+	for i := range r.Endpoints {
+		e := &r.Endpoints[i]
+		if !dead(e) {
+			continue
+		}
+		out.ToDead = min(out.ToDead+e.Share, 1)
+		if e.Class != simulate.ClassDuplicate && failed(e) {
+			out.Failed++
+		}
+	}
+	out.Hottest, out.Overloaded = hostLoads(r, dead, capacity)
+	return out
+}
+
+// worstFirst orders failures by the requests that fail, then by the load of the hottest survivor.
+func worstFirst(a, b simulate.Failure) int {
+	failing := func(f simulate.Failure) float64 { return math.Round((f.Lost + f.ToDead) / tolerance) }
+	hottest := func(f simulate.Failure) float64 {
+		if f.Hottest == nil {
+			return 0
+		}
+		return math.Round(f.Hottest.Share / tolerance)
+	}
+	return cmp.Or(cmp.Compare(failing(b), failing(a)), cmp.Compare(hottest(b), hottest(a)))
+}
+
+func (p *Plan) failureNotes(r *simulate.Result) []string {
+	notes := []string{"failure analysis assumes that the client already sees the failed endpoints as unhealthy"}
+	if r.Fleet != nil && (p.Failures == Zone || p.Failures == Region) {
+		notes = append(notes, fmt.Sprintf("callers in a failed %s are assumed to keep sending requests", p.Failures))
+	}
+	if p.Capacity > 0 && slices.ContainsFunc(r.Failures, func(f simulate.Failure) bool { return f.Lost+f.ToDead > 0 }) {
+		notes = append(notes, "--capacity checks only surviving hosts; to fail on lost requests too, add --assert 'failures.all(f, f.lost + f.to_dead == 0.0)'")
+	}
+	return notes
+}

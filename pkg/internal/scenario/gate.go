@@ -1,0 +1,60 @@
+package scenario
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/simulate"
+	"github.com/edsctl/edsctl/pkg/simulate/assertion"
+)
+
+// Violation is a false assertion or an overloaded host.
+type Violation struct {
+	Result  *simulate.Result
+	Message string
+	Details []string
+}
+
+// Violations checks every result that has shares against the assertions and against its capacity.
+func (o *Outcome) Violations(assertions []*assertion.Assertion) ([]Violation, error) {
+	var out []Violation
+	for _, r := range o.Results {
+		if !r.Accepted() && len(r.Endpoints) == 0 {
+			continue
+		}
+		outcomes, err := assertion.Evaluate(assertions, r)
+		if err != nil {
+			return nil, fmt.Errorf("%s (%s): %w", r.Name, r.Client, err)
+		}
+		for _, outcome := range outcomes {
+			if !outcome.Holds {
+				out = append(out, Violation{r, "assertion is false: " + outcome.Assertion.String(), outcome.Values})
+			}
+		}
+		if details := overloads(r); len(details) > 0 {
+			out = append(out, Violation{r, fmt.Sprintf("a host exceeds the capacity of %g requests/s", r.Capacity.RPS), details})
+		}
+	}
+	return out, nil
+}
+
+// overloads describes the first few situations in which a host is above its capacity.
+func overloads(r *simulate.Result) []string {
+	const limit = 5
+	var lines []string
+	add := func(when string, h *simulate.HostLoad) {
+		lines = append(lines, fmt.Sprintf("%s, %s receives %.6g requests/s", when, h.Address, h.Rate))
+	}
+	if r.Capacity != nil && r.Capacity.Overloaded > 0 {
+		add("as simulated", r.Capacity.Hottest)
+	}
+	for _, f := range r.Failures {
+		if f.Overloaded > 0 {
+			add("if "+f.Name+" fails", f.Hottest)
+		}
+	}
+	if len(lines) > limit {
+		return slices.Concat(lines[:limit], []string{fmt.Sprintf("and %d more", len(lines)-limit)})
+	}
+	return lines
+}

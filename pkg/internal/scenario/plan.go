@@ -1,0 +1,177 @@
+package scenario
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/selector"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// Plan says what to compute for each subject, besides its shares.
+type Plan struct {
+	Compare  bool               // also simulate without the what-ifs
+	Sweep    *selector.Selector // fail 0 to 100% of these endpoints
+	Failures Domain             // fail each of these in turn; empty for none
+	Capacity float64            // requests per second that one host can serve; 0 for no limit
+	// Progress, if set, receives an estimate of the fraction of the work that is done.
+	Progress func(done float64)
+}
+
+// Outcome is the result of a Plan.
+type Outcome struct {
+	Results []*simulate.Result // one per subject
+	Before  []*simulate.Result // with Plan.Compare, one per subject
+	Sweeps  []*simulate.Sweep  // with Plan.Sweep, one per subject that has selected endpoints
+	// NotSwept are the results that have no sweep because they have no shares.
+	NotSwept []*simulate.Result
+
+	sweepMiss error // why the sweep selected nothing in the first subject where it did not
+}
+
+// Run simulates the subjects. A selector may match nothing in some of them, but it is an error if it matches nothing
+// in all of them.
+func (p *Plan) Run(ctx context.Context, subjects []Subject) (*Outcome, error) {
+	out := &Outcome{Results: []*simulate.Result{}}
+	for i, s := range subjects {
+		progress := func(done float64) {
+			if p.Progress != nil {
+				p.Progress((float64(i) + min(done, 1)) / float64(len(subjects)))
+			}
+		}
+		run := p.simulate
+		if p.Sweep != nil {
+			run = p.sweep
+		}
+		if err := run(s.prepared(ctx), out, progress); err != nil {
+			return nil, fmt.Errorf("%s: %w", s.Name, err)
+		}
+		progress(1)
+	}
+	if err := unmatchedChanges(out.Results); err != nil {
+		return nil, err
+	}
+	if out.sweepMiss != nil && len(out.Sweeps) == 0 && !slices.ContainsFunc(out.NotSwept, Rejected) {
+		return nil, out.sweepMiss
+	}
+	return out, nil
+}
+
+// prepared returns a copy of the subject that tolerates unmatched selectors and stops when ctx is done.
+func (s Subject) prepared(ctx context.Context) Subject {
+	options, run := *s.Options, s.Simulate
+	options.Optional = true
+	s.Options = &options
+	s.Simulate = func(o *simulate.Options) (*simulate.Result, error) {
+		if err := ctx.Err(); err != nil {
+			return nil, err
+		}
+		return run(o)
+	}
+	return s
+}
+
+func (p *Plan) simulate(s Subject, out *Outcome, progress func(float64)) error {
+	requests, done := float64(s.Options.Requests), 0.0
+	s.Options.Progress = func(n int64) {
+		done += float64(n)
+		progress(done / requests)
+	}
+	if p.Compare {
+		requests *= 2
+		before, err := s.Simulate(withoutWhatIfs(s.Options))
+		if err != nil {
+			return err
+		}
+		out.Before = append(out.Before, before)
+	}
+	s.Options = ValidateOnce(s.Options)
+	result, err := s.Simulate(s.Options)
+	if err != nil {
+		return err
+	}
+	out.Results = append(out.Results, result)
+	if len(result.Endpoints) == 0 {
+		return nil
+	}
+	if p.Capacity > 0 {
+		result.Capacity = &simulate.Capacity{RPS: p.Capacity}
+		result.Capacity.Hottest, result.Capacity.Overloaded = hostLoads(result, isDown, p.Capacity)
+	}
+	if p.Failures == "" {
+		return nil
+	}
+	return p.analyzeFailures(s, result, progress)
+}
+
+func (p *Plan) sweep(s Subject, out *Outcome, progress func(float64)) error {
+	const longestSweep = 102 // the state before, then one run per percent
+	runs := 0.0
+	sweep, first, err := simulate.RunSweepFunc(func(o *simulate.Options) (*simulate.Result, error) {
+		progress(runs / longestSweep)
+		runs++
+		return s.Simulate(o)
+	}, ValidateOnce(s.Options), *p.Sweep)
+	_, noMatch := errors.AsType[*selector.NoMatchError](err)
+	switch {
+	case noMatch && first != nil:
+		if out.sweepMiss == nil {
+			out.sweepMiss = fmt.Errorf("%s: %w", s.Name, err)
+		}
+	case err != nil:
+		return err
+	case sweep == nil:
+		out.NotSwept = append(out.NotSwept, first)
+	default:
+		out.Sweeps = append(out.Sweeps, sweep)
+	}
+	out.Results = append(out.Results, first)
+	return nil
+}
+
+// Rejected reports whether the client would not use the configuration behind a result.
+func Rejected(r *simulate.Result) bool {
+	return !r.Accepted() && r.Verdict != string(diag.NotApplicable)
+}
+
+// HasWhatIfs reports whether the options change the configuration, so that there is a before and an after.
+func HasWhatIfs(o *simulate.Options) bool {
+	return len(o.Changes) > 0 || o.Policy != "" || o.PanicThreshold != nil || o.OverprovisioningFactor != nil || o.LocalityWeighted != nil
+}
+
+func withoutWhatIfs(o *simulate.Options) *simulate.Options {
+	before := *o
+	before.Changes, before.Policy, before.PanicThreshold, before.OverprovisioningFactor, before.LocalityWeighted = nil, "", nil, nil, nil
+	return &before
+}
+
+// sharesOnly returns a copy of the options without the extras that do not affect shares.
+func sharesOnly(o *simulate.Options) *simulate.Options {
+	out := *o
+	out.HashKeys, out.Requests, out.Explain, out.Optional = nil, 0, false, true
+	return &out
+}
+
+// unmatchedChanges returns an error for each what-if that selects no endpoint in any result.
+func unmatchedChanges(results []*simulate.Result) error {
+	results = slices.DeleteFunc(slices.Clone(results), func(r *simulate.Result) bool { return r.Verdict == string(diag.NotApplicable) })
+	if len(results) == 0 {
+		return nil
+	}
+	misses := map[int]int{}
+	for _, r := range results {
+		for _, m := range r.Missed {
+			misses[m.Change]++
+		}
+	}
+	var errs []error
+	for _, m := range results[0].Missed {
+		if misses[m.Change] == len(results) {
+			errs = append(errs, fmt.Errorf("%s: %w", results[0].Name, m.Err))
+		}
+	}
+	return errors.Join(errs...)
+}
