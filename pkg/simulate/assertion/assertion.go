@@ -1,6 +1,5 @@
 // Package assertion evaluates CEL expressions over simulation results: the fields of the JSON output by their names, and
-// share(SELECTOR), the share of the endpoints that a selector picks. The CEL environment is made when the first expression
-// is compiled, so that a program that only links this package pays nothing.
+// share(SELECTOR), the share of the endpoints that a selector picks.
 package assertion
 
 import (
@@ -9,7 +8,7 @@ import (
 	"fmt"
 	"strings"
 
-	"cel.dev/cel-go/common/ast"
+	"cel.dev/cel-go/cel"
 	"cel.dev/cel-go/common/types"
 	"cel.dev/cel-go/common/types/ref"
 
@@ -23,7 +22,7 @@ const shareFunction = "share"
 // Assertion is a compiled expression.
 type Assertion struct {
 	text string
-	ast  *ast.AST
+	ast  *cel.Ast
 }
 
 // Compile parses and checks expressions. An error names the expression and what is wrong in it.
@@ -37,12 +36,12 @@ func Compile(texts []string) ([]*Assertion, error) {
 	}
 	var out []*Assertion
 	for _, text := range texts {
-		checked, err := env.compile(text)
+		checked, err := compile(env, text)
 		if err != nil {
 			return nil, fmt.Errorf("assertion %q: %w", text, err)
 		}
-		if t := checked.GetType(checked.Expr().ID()); !t.IsExactType(types.BoolType) && !t.IsExactType(types.DynType) {
-			return nil, fmt.Errorf("assertion %q: is a %s, not true or false", text, t)
+		if t := checked.OutputType(); !t.IsExactType(types.BoolType) && !t.IsExactType(types.DynType) {
+			return nil, fmt.Errorf("assertion %q: must be true or false, but has type %s", text, t)
 		}
 		out = append(out, &Assertion{text: text, ast: checked})
 	}
@@ -92,21 +91,25 @@ func Evaluate(assertions []*Assertion, r *simulate.Result) ([]Outcome, error) {
 	return out, nil
 }
 
-func (a *Assertion) evaluate(env *environment, fields map[string]any) (Outcome, error) {
-	value, state, err := env.evaluate(a.ast, fields)
+func (a *Assertion) evaluate(env *cel.Env, fields map[string]any) (Outcome, error) {
+	program, err := env.Program(a.ast, cel.EvalOptions(cel.OptTrackState))
+	if err != nil {
+		return Outcome{}, err
+	}
+	value, details, err := program.Eval(fields)
 	switch {
 	case err != nil && strings.Contains(err.Error(), "no such overload"):
-		return Outcome{}, fmt.Errorf("%w (shares are decimal numbers: 2.0 goes with them, 2 does not)", err)
+		return Outcome{}, fmt.Errorf("%w (numbers in a result are doubles: write 2.0 instead of 2)", err)
 	case err != nil:
 		return Outcome{}, err
 	}
 	holds, ok := value.Value().(bool)
 	if !ok {
-		return Outcome{}, fmt.Errorf("is %v, not true or false", value.Value())
+		return Outcome{}, fmt.Errorf("must be true or false, but is %v", value.Value())
 	}
 	out := Outcome{Assertion: a, Holds: holds}
 	if !holds {
-		out.Values = explain(a.ast, state)
+		out.Values = explain(a.ast.NativeRep(), details.State())
 	}
 	return out, nil
 }
@@ -138,6 +141,7 @@ func fieldsOf(r *simulate.Result) (map[string]any, error) {
 	if err := json.Unmarshal(text, &fields); err != nil {
 		return nil, err
 	}
+	fields["local_reply"], fields["untraced"] = r.LocalReply, r.Untraced // JSON omits them when they are 0
 	for _, name := range fieldNames() {
 		if _, ok := fields[name]; !ok {
 			fields[name] = nil

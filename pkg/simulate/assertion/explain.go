@@ -1,6 +1,7 @@
 package assertion
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -67,7 +68,7 @@ func (x *explainer) visit(e ast.Expr) {
 	}
 }
 
-// element says which element of a list with addresses a variable was: the first whose field has the value of e.
+// element says which element of a list with addresses or names a variable was: the first whose field has the value of e.
 func (x *explainer) element(variable string, e ast.Expr) {
 	value, ok := x.state.Value(e.ID())
 	if !ok || x.seen[variable] {
@@ -80,9 +81,9 @@ func (x *explainer) element(variable string, e ast.Expr) {
 	}
 	for _, candidate := range x.variables[variable] {
 		fields, _ := candidate.(map[string]any)
-		if address, ok := fields["address"].(string); ok && fields[e.AsSelect().FieldName()] == value.Value() {
+		if name, ok := cmp.Or(fields["address"], fields["name"]).(string); ok && fields[e.AsSelect().FieldName()] == value.Value() {
 			x.seen[variable] = true
-			x.out = append(x.out, variable+" = "+address)
+			x.out = append(x.out, variable+" = "+name)
 			return
 		}
 	}
