@@ -34,18 +34,21 @@ func newDiffCmd(env *Env) *cobra.Command {
 	var o diffOptions
 	cmd := &cobra.Command{
 		Use:   "diff OLD NEW",
-		Short: "Compare two versions of assignments, and what the change does to the traffic",
-		Long: `Compare assignments without regard to order: endpoints that come, go or move, weights, health, metadata, localities, drops
-and the rest of the policy. Then show the traffic before and after, the largest difference first, the part of the hash keys
-that moves, and what Envoy will not do with the update.
+		Short: "Compare two versions of assignments and show the effect on traffic",
+		Long: `Compare assignments, ignoring order: added, removed and moved endpoints,
+weights, health, metadata, localities and policy. Then show the traffic before
+and after, the fraction of hash keys that move, and any part of the update that
+Envoy will not apply.
 
-Assignments are matched by name; two sides with one assignment each are compared whatever their names. Each side is a
-file, "-", a recording of fetch or watch, a management server (xds://HOST:PORT/NAME) or a running Envoy
-(admin://HOST:PORT/NAME). Exits 0 when the sides are the same, 1 when they differ.`,
+Assignments are matched by name, unless each side has only one. A side can be a
+file, a directory, "-", a recording from fetch or watch, a management server
+(xds://HOST:PORT/NAME) or a running Envoy (admin://HOST:PORT/NAME).
+
+Exits 0 if the sides are the same and 1 if they differ.`,
 		Example: `  edsctl diff old.yaml new.yaml
   git show main:eds.yaml | edsctl diff - eds.yaml
   edsctl diff --client all --output markdown old.yaml new.yaml
-  edsctl diff --plaintext admin://127.0.0.1:9901/backend xds://127.0.0.1:18000/backend`,
+  edsctl diff --plaintext admin://127.0.0.1:9901/web xds://127.0.0.1:18000/web`,
 		GroupID: groupCheck,
 		Args: usage(func(_ *cobra.Command, args []string) error {
 			if len(args) != 2 {
@@ -60,16 +63,17 @@ file, "-", a recording of fetch or watch, a management server (xds://HOST:PORT/N
 	}
 	o.inputOptions.bind(cmd)
 	o.profile.bind(cmd, "input-format", "input-shape", "api-version", "client", "source", "cluster-origin", "envoy-version", "expect-name")
-	cmd.Flags().Lookup("client").Usage = "whose traffic is compared"
+	cmd.Flags().Lookup("client").Usage = "client to simulate"
 	o.xdsFlags.bind(cmd)
 	if err := cmd.Flags().MarkHidden("server"); err != nil { // it stands in the side
 		panic(err) // not declared: a mistake that every start shows
 	}
-	timeoutVar(cmd, &o.timeout, "longest time to wait for all answers of a live side")
-	cmd.Flags().StringVar(&o.clusterFile, "cluster", "", "file with the Cluster (or clusters) around the assignments")
-	cmd.Flags().StringVar(&o.name, "name", "", "name of the one assignment to compare (all when unset)")
+	timeoutVar(cmd, &o.timeout, "how long to wait for a server or proxy")
+	cmd.Flags().StringVar(&o.clusterFile, "cluster", "", "file with the clusters that use the assignments")
+	cmd.Flags().StringVar(&o.name, "name", "", "compare only the assignment or cluster with this name")
 	completeFlag(cmd, "name", completeNames(env))
-	targetsVar(cmd, &o.outputs, render.DiffFormats(), "output format, and the file to write instead of standard output (repeatable)")
+	targetsVar(cmd, &o.outputs, render.DiffFormats(), "output format, optionally with a file to write (repeatable)")
+	cmd.Flags().Bool("show-all", false, "list every row instead of folding long tables")
 	return cmd
 }
 
@@ -102,13 +106,17 @@ func runDiff(cmd *cobra.Command, env *Env, o *diffOptions, args []string) error 
 			resources[i] = append(resources[i], r.Resource)
 		}
 	}
-	for _, pair := range diff.Match(resources[0], resources[1]) {
+	pairs, progress := diff.Match(resources[0], resources[1]), newProgress(env, "comparing")
+	defer progress.finish()
+	for i, pair := range pairs {
+		progress.set(float64(i) / float64(len(pairs)))
 		a, err := diffPair(env, o, pair, known)
 		if err != nil {
 			return err
 		}
 		out.Assignments = append(out.Assignments, a)
 	}
+	progress.finish()
 	if err := overInput(o.outputs, slices.Concat(simulatedFiles(sides[0]), simulatedFiles(sides[1]), args, []string{o.clusterFile})); err != nil {
 		return err
 	}
@@ -181,7 +189,7 @@ func diffPair(env *Env, o *diffOptions, pair diff.Pair, known map[*eds.Resource]
 		if client == diag.Envoy && len(a.Traffic) > 0 && a.Traffic[0].Kept {
 			kept = true
 			if t := &a.Traffic[0]; storesDrops(pair, after) {
-				t.Notes = append(t.Notes, "Envoy stores drop_overloads before it refuses the update: they count from the next change of its endpoints on")
+				t.Notes = append(t.Notes, "Envoy stores drop_overloads before it rejects the update, and applies them the next time the endpoints change")
 			}
 		}
 	}

@@ -2,77 +2,69 @@ package cli
 
 import (
 	"fmt"
-	"strings"
+	"io"
 	"sync"
+	"sync/atomic"
 	"time"
+
+	"github.com/schollz/progressbar/v3"
 )
 
 const (
-	progressAfter = time.Second            // how long a run may take before it shows its progress
-	progressEvery = 100 * time.Millisecond // how often the progress is drawn at most
-	barWidth      = 40                     // columns
+	barDelay    = time.Second      // shorter runs show no bar
+	logInterval = 15 * time.Second // between progress lines when stderr is not a terminal
+	barSteps    = 1000
 )
 
-// progress shows on a terminal how many files of a long run are done.
+// progress reports on a long computation: as a bar on a terminal, and otherwise as an occasional line.
 type progress struct {
-	env   *Env
-	total int
-	end   func() bool
+	w        io.Writer
+	terminal bool
+	activity string
 
-	mu    sync.Mutex
-	done  int
-	over  bool
-	shown int       // length of the line on the terminal, 0 until it is worth showing
-	drawn time.Time // when
+	mu   sync.Mutex
+	next time.Time // nothing is written before this
+	bar  *progressbar.ProgressBar
 }
 
-// newProgress starts the wait for a run over total files; nil, on which everything may be called, when stderr is no terminal.
-func newProgress(env *Env, total int) *progress {
-	if total < 2 || !isTerminal(env.Stderr) {
-		return nil
+func newProgress(env *Env, activity string) *progress {
+	p := &progress{w: env.rawStderr(), terminal: isTerminal(env.rawStderr()), activity: activity, next: time.Now().Add(logInterval)}
+	if p.terminal {
+		p.next = time.Now().Add(barDelay)
 	}
-	p := &progress{env: env, total: total}
-	p.end = time.AfterFunc(progressAfter, p.show).Stop
 	return p
 }
 
-func (p *progress) show() {
+// set reports the fraction of the work that is done. Write errors are ignored: progress is not part of the result.
+func (p *progress) set(done float64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if !p.over { // it may end while this waits
-		p.draw()
+	switch {
+	case time.Now().Before(p.next) || done >= 1:
+	case p.terminal:
+		if p.bar == nil {
+			p.bar = progressbar.NewOptions(barSteps, progressbar.OptionSetWriter(p.w), progressbar.OptionSetDescription(p.activity),
+				progressbar.OptionThrottle(100*time.Millisecond), progressbar.OptionSetPredictTime(false))
+		}
+		_ = p.bar.Set(int(done * barSteps))
+	default:
+		fmt.Fprintf(p.w, "%s: %.1f%% done\n", p.activity, 100*done)
+		p.next = time.Now().Add(logInterval)
 	}
 }
 
-// draw writes the line over the one before, which is never longer. What cannot be shown is not worth an error.
-func (p *progress) draw() {
-	line := fmt.Sprintf("files [%-*s] %d/%d", barWidth, strings.Repeat("=", barWidth*p.done/p.total), p.done, p.total)
-	fmt.Fprint(p.env.rawStderr(), "\r", line)
-	p.shown, p.drawn = len(line), time.Now()
+// counter returns a function to call after each of total steps. It is safe for concurrent use.
+func (p *progress) counter(total int) (step func()) {
+	var done atomic.Int64
+	return func() { p.set(float64(done.Add(1)) / float64(total)) }
 }
 
-func (p *progress) add() {
-	if p == nil {
-		return
-	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.done++
-	if p.shown > 0 && time.Since(p.drawn) >= progressEvery {
-		p.draw()
-	}
-}
-
-// finish takes the line off the terminal.
+// finish removes the bar.
 func (p *progress) finish() {
-	if p == nil {
-		return
-	}
-	p.end()
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.over = true
-	if p.shown > 0 {
-		fmt.Fprint(p.env.rawStderr(), "\r", strings.Repeat(" ", p.shown), "\r")
+	if p.bar != nil {
+		_ = p.bar.Clear()
+		p.bar = nil
 	}
 }

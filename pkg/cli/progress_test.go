@@ -4,29 +4,35 @@ import (
 	"bytes"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 )
 
-func TestProgress(t *testing.T) {
+func TestProgressInLog(t *testing.T) {
 	t.Parallel()
-	if p := newProgress(&Env{Stderr: new(bytes.Buffer)}, 100); p != nil {
-		t.Fatal("progress is shown where there is no terminal")
-	}
-	var none *progress
-	none.add()
-	none.finish()
+	synctest.Test(t, func(t *testing.T) {
+		var out bytes.Buffer
+		step := newProgress(&Env{Stderr: &out}, "simulating").counter(4)
+		step()
+		time.Sleep(logInterval)
+		step()
+		step()
+		if got, want := out.String(), "simulating: 50.0% done\n"; got != want {
+			t.Errorf("wrote %q, want %q", got, want)
+		}
+	})
+}
 
+func TestProgressOnTerminal(t *testing.T) {
+	t.Parallel()
 	var out bytes.Buffer
-	p := &progress{env: &Env{Stderr: &out}, total: 4, end: func() bool { return true }}
-	p.add()
-	p.show()
-	p.add() // too soon to be drawn
-	p.drawn = p.drawn.Add(-progressEvery)
-	p.add()
+	p := &progress{w: &out, terminal: true, activity: "simulating"}
+	p.set(0.25)
+	if got := out.String(); !strings.Contains(got, "simulating  25%") {
+		t.Errorf("wrote %q, want a bar at 25%%", got)
+	}
 	p.finish()
-	p.show() // too late
-	want := "\rfiles [" + strings.Repeat("=", 10) + strings.Repeat(" ", 30) + "] 1/4" +
-		"\rfiles [" + strings.Repeat("=", 30) + strings.Repeat(" ", 10) + "] 3/4\r" + strings.Repeat(" ", 52) + "\r"
-	if got := out.String(); got != want {
-		t.Errorf("wrote %q, want %q", got, want)
+	if got := out.String(); !strings.HasSuffix(got, "     \r") {
+		t.Errorf("wrote %q, want the bar erased", got)
 	}
 }

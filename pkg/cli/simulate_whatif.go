@@ -16,6 +16,7 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/fleet"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -23,14 +24,14 @@ import (
 
 // whatIfOptions are the flags that change what is simulated.
 type whatIfOptions struct {
-	policy                                  string
-	setHealth, setWeight, fail, unreachable []simulate.Change
-	panicThreshold                          float64
-	overprovisioningFactor                  uint32
-	localityWeighted, asDocumented, force   bool
-	nodeLocality, localCluster              string
-	metadataMatch, runtime                  []keyValue
-	resolve                                 []keyValue
+	policy                                       string
+	setHealth, setWeight, fail, unreachable, age []simulate.Change
+	panicThreshold                               float64
+	overprovisioningFactor                       uint32
+	localityWeighted, asDocumented, force        bool
+	nodeLocality, localCluster                   string
+	metadataMatch, runtime                       []keyValue
+	resolve                                      []keyValue
 }
 
 // keyValue is one KEY=VALUE.
@@ -38,22 +39,23 @@ type keyValue struct{ key, value string }
 
 func (o *whatIfOptions) bind(cmd *cobra.Command) {
 	flags := cmd.Flags()
-	enumVar(cmd, &o.policy, "lb-policy", "", simulate.Policies(), "load balancing policy instead of the cluster's")
-	listVar(flags, &o.setHealth, "set-health", "SELECTOR=STATUS", "what if endpoints had this health_status (repeatable)", simulate.ParseSetHealth)
-	listVar(flags, &o.setWeight, "set-weight", "SELECTOR=WEIGHT", "what if endpoints had this load_balancing_weight (repeatable)", simulate.ParseSetWeight)
-	listVar(flags, &o.fail, "fail", "SELECTOR[=N|P%]", "what if endpoints, or N or P % of them, were unhealthy (repeatable)", simulate.ParseFail)
+	enumVar(cmd, &o.policy, "lb-policy", "", simulate.Policies(), "override the cluster's load balancing policy")
+	listVar(flags, &o.setHealth, "set-health", "SELECTOR=STATUS", "set the health_status of endpoints (repeatable)", simulate.ParseSetHealth)
+	listVar(flags, &o.setWeight, "set-weight", "SELECTOR=WEIGHT", "set the load_balancing_weight of endpoints (repeatable)", simulate.ParseSetWeight)
+	listVar(flags, &o.fail, "fail", "SELECTOR[=N|P%]", "mark endpoints, or N or P% of them, as unhealthy (repeatable)", simulate.ParseFail)
 	listVar(flags, &o.unreachable, "unreachable", "SELECTOR", "endpoints that gRPC cannot connect to (repeatable)", simulate.ParseUnreachable)
-	flags.Float64Var(&o.panicThreshold, "panic-threshold", 50, "healthy_panic_threshold in percent instead of the cluster's; 0 turns panic off")
-	flags.Uint32Var(&o.overprovisioningFactor, "overprovisioning-factor", 140, "overprovisioning_factor in percent instead of the assignment's")
-	flags.BoolVar(&o.localityWeighted, "locality-weighted", false, "whether Envoy uses locality weights, whatever the cluster says")
+	listVar(flags, &o.age, "age", "SELECTOR=DURATION", "time since endpoints became healthy, for slow start (repeatable)", simulate.ParseAge)
+	flags.Float64Var(&o.panicThreshold, "panic-threshold", 50, "override healthy_panic_threshold (percent); 0 disables panic mode")
+	flags.Uint32Var(&o.overprovisioningFactor, "overprovisioning-factor", 140, "override overprovisioning_factor (percent)")
+	flags.BoolVar(&o.localityWeighted, "locality-weighted", false, "override whether Envoy uses locality weights")
 	flags.StringVar(&o.nodeLocality, "node-locality", "", "locality of the proxy as REGION/ZONE/SUB_ZONE, for zone-aware routing")
 	flags.StringVar(&o.localCluster, "local-cluster", "", "file with the assignment of the proxy's own cluster, for zone-aware routing")
-	listVar(flags, &o.metadataMatch, "metadata-match", "KEY=VALUE", "metadata_match of the route under envoy.lb, for subsets (repeatable)", parseMatch)
-	listVar(flags, &o.runtime, "runtime", "KEY=VALUE", "runtime key of Envoy (repeatable)", parseKeyValue)
+	listVar(flags, &o.metadataMatch, "metadata-match", "KEY=VALUE", "the route's metadata_match under envoy.lb, for subsets (repeatable)", parseMatch)
+	listVar(flags, &o.runtime, "runtime", "KEY=VALUE", "set an Envoy runtime key (repeatable)", parseKeyValue)
 	listVar(flags, &o.resolve, "resolve", "HOST=IP[,IP]", "addresses of a host name in a DNS cluster (repeatable)", parseResolve)
-	hasCommas(flags, "set-health", "set-weight", "fail", "unreachable", "resolve")
-	flags.BoolVar(&o.asDocumented, "as-documented", false, "follow the API's documentation where Envoy never built it")
-	flags.BoolVar(&o.force, "force", false, "compute shares also for an assignment that the client rejects")
+	hasCommas(flags, "set-health", "set-weight", "fail", "unreachable", "age", "resolve")
+	flags.BoolVar(&o.asDocumented, "as-documented", false, "follow the API documentation where Envoy behaves differently")
+	flags.BoolVar(&o.force, "force", false, "compute shares even if the client rejects the assignment")
 }
 
 func parseKeyValue(s string) (keyValue, error) {
@@ -65,7 +67,7 @@ func parseKeyValue(s string) (keyValue, error) {
 func parseMatch(s string) (keyValue, error) {
 	match, err := parseKeyValue(s)
 	if err == nil && isJSON(match.value) && !json.Valid([]byte(match.value)) {
-		return keyValue{}, fmt.Errorf("%s is no JSON (text that begins like a list or an object needs quotes: %s)", match.value, strconv.Quote(match.value))
+		return keyValue{}, fmt.Errorf("%s is not valid JSON (quote a string that starts with [ or {: %s)", match.value, strconv.Quote(match.value))
 	}
 	return match, err
 }
@@ -89,11 +91,6 @@ func parseResolve(s string) (keyValue, error) {
 	return keyValue{host, addresses}, nil
 }
 
-// changesAnything tells whether the options differ from what is in the files, so that there is a before and an after.
-func changesAnything(o *simulate.Options) bool {
-	return len(o.Changes) > 0 || o.Policy != "" || o.PanicThreshold != nil || o.OverprovisioningFactor != nil || o.LocalityWeighted != nil
-}
-
 // simulation turns the flags into options, but for the verdicts, which depend on the file.
 func (o *simulateOptions) simulation(cmd *cobra.Command, env *Env) (*simulate.Options, error) {
 	out := &simulate.Options{
@@ -101,7 +98,7 @@ func (o *simulateOptions) simulation(cmd *cobra.Command, env *Env) (*simulate.Op
 		HashKeys: o.hashKeys, Requests: o.requests, Seed: o.seed, RPS: o.rps, Explain: o.explain,
 		Runtime: map[string]string{}, Resolve: map[string][]string{},
 	}
-	for _, changes := range [][]simulate.Change{o.setHealth, o.setWeight, o.fail, o.unreachable} {
+	for _, changes := range [][]simulate.Change{o.setHealth, o.setWeight, o.fail, o.unreachable, o.age} {
 		out.Changes = append(out.Changes, changes...)
 	}
 	flags := cmd.Flags()
@@ -138,8 +135,8 @@ func (o *simulateOptions) simulation(cmd *cobra.Command, env *Env) (*simulate.Op
 
 // parseLocality reads REGION/ZONE/SUB_ZONE; what is left off is empty.
 func parseLocality(s string) *corev3.Locality {
-	parts := append(strings.SplitN(s, "/", 3), "", "")
-	return &corev3.Locality{Region: parts[0], Zone: parts[1], SubZone: strings.TrimSuffix(parts[2], "/")}
+	l := fleet.ParseLocality(s)
+	return &corev3.Locality{Region: l.Region, Zone: l.Zone, SubZone: l.SubZone}
 }
 
 // matchFor are the criteria of --metadata-match for an assignment. A value is text where an endpoint has that text under
@@ -234,15 +231,8 @@ func (o *simulateOptions) readLocalCluster(ctx context.Context, env *Env, out *s
 		return fmt.Errorf("--local-cluster: %w", err)
 	}
 	if len(resources) != 1 {
-		return fmt.Errorf("--local-cluster: %s holds %s, not one", o.localCluster, counted(len(resources), "assignment"))
+		return fmt.Errorf("--local-cluster: %s contains %s; expected one", o.localCluster, counted(len(resources), "assignment"))
 	}
 	out.LocalCluster = resources[0].Assignment
 	return nil
-}
-
-// withoutWhatIfs are the options for the state before.
-func withoutWhatIfs(o *simulate.Options) *simulate.Options {
-	before := *o
-	before.Changes, before.Policy, before.PanicThreshold, before.OverprovisioningFactor, before.LocalityWeighted = nil, "", nil, nil, nil
-	return &before
 }

@@ -67,8 +67,8 @@ func (o *sourceOptions) openWorkspace(cmd *cobra.Command, env *Env) (*workspace.
 		return nil, err
 	}
 	c.Progress = func(total int) (step, done func()) {
-		p := newProgress(env, total)
-		return p.add, p.finish
+		p := newProgress(env, "reading files")
+		return p.counter(total), p.finish
 	}
 	return workspace.Open(cmd.Context(), c)
 }

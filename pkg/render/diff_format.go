@@ -1,7 +1,6 @@
 package render
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -53,7 +52,7 @@ func (d *Diff) Write(w io.Writer, format string, o Options) error {
 	case "json":
 		return diffJSON(w, d)
 	case "markdown":
-		return diffMarkdown(w, d)
+		return diffMarkdown(w, d, o)
 	}
 	return fmt.Errorf("unknown output format %q: must be one of %s", format, strings.Join(DiffFormats(), ", "))
 }
@@ -123,22 +122,53 @@ func orUnset(s string) string {
 	return s
 }
 
-// verdictShift says how the client's verdict changes; empty when it accepts both.
+// verdictShift describes the client's verdicts. It is empty if the client accepts both versions.
 func verdictShift(t *diff.Traffic) string {
-	switch {
-	case t.OldVerdict == t.NewVerdict && t.NewVerdict == "accept":
+	was := verdictSentence(t.Client, t.OldVerdict, "the old version", t.OldMessage)
+	now := verdictSentence(t.Client, t.NewVerdict, "the new version", t.NewMessage)
+	switch accept := string(diag.Accept); {
+	case t.OldVerdict == accept && t.NewVerdict == accept:
 		return ""
 	case t.OldVerdict == t.NewVerdict:
-		return fmt.Sprintf("%s before and after: %s", t.NewVerdict, t.NewMessage)
+		return verdictSentence(t.Client, t.NewVerdict, "both versions", t.NewMessage)
+	case t.Kept:
+		return verdictSentence(t.Client, t.NewVerdict, "the update and keeps the old version", t.NewMessage)
+	case t.OldVerdict == accept:
+		return now
 	}
-	text := fmt.Sprintf("%s -> %s", t.OldVerdict, t.NewVerdict)
-	if t.Kept {
-		text += ", the client goes on with the old assignment"
+	return strings.TrimSuffix(now, ".") + ". " + was
+}
+
+// changeLine is a change in words.
+type changeLine struct{ mark, subject, words string }
+
+// changeLines describes changes. Long runs of the same change to different endpoints are folded unless showAll is set.
+func changeLines(changes []diff.Change, showAll bool) []changeLine {
+	lines := make([]changeLine, len(changes))
+	for i := range changes {
+		lines[i] = changeLine{changeMark(&changes[i]), changeSubject(&changes[i]), changeWords(&changes[i])}
 	}
-	if message := cmp.Or(t.NewMessage, t.OldMessage); message != "" {
-		text += ": " + message
+	if showAll {
+		return lines
 	}
-	return text
+	return foldRuns(lines, func(a, b changeLine) bool { return a.words == b.words }, func(hidden []changeLine) changeLine {
+		return changeLine{hidden[0].mark, fmt.Sprintf("... %d more (--show-all)", len(hidden)), hidden[0].words}
+	})
+}
+
+// shiftRemarks returns the lines below a traffic table from which some rows were omitted.
+func shiftRemarks(t *diff.Traffic, omitted int) []string {
+	var lines []string
+	if omitted > 0 {
+		lines = append(lines, plural(omitted, "more row")+" not shown (--show-all)")
+	}
+	if t.Others.Count > 0 {
+		lines = append(lines, fmt.Sprintf("%s changed by under 0.005 points each (total %s)", plural(t.Others.Count, "other endpoint"), signed(t.Others.Delta)))
+	}
+	if t.KeysMoved != nil {
+		lines = append(lines, percent(*t.KeysMoved)+" of the hash keys move to another endpoint")
+	}
+	return lines
 }
 
 // policies are the policy, or that before and after.
@@ -156,7 +186,7 @@ type shiftRow struct {
 }
 
 // shiftRows are the lines of the traffic table, the sums first.
-func shiftRows(t *diff.Traffic, limit int) (rows []shiftRow, left int) {
+func shiftRows(t *diff.Traffic, showAll bool) (rows []shiftRow, omitted int) {
 	add := func(name string, s diff.Shift) { rows = append(rows, shiftRow{name, s}) }
 	if t.Dropped.Before != 0 || t.Dropped.After != 0 {
 		add("dropped", t.Dropped)
@@ -168,18 +198,19 @@ func shiftRows(t *diff.Traffic, limit int) (rows []shiftRow, left int) {
 		add(fmt.Sprintf("priority %d", p.Priority), p.Shift)
 	}
 	for i, l := range t.Localities {
-		if i == limit {
+		if i == maxShifts && !showAll {
+			omitted = len(t.Localities) - i
 			break
 		}
 		add(fmt.Sprintf("P%d %s", l.Priority, l.LocalityID), l.Shift)
 	}
 	for i, e := range t.Endpoints {
-		if i == limit {
-			return rows, len(t.Endpoints) - limit
+		if i == maxShifts && !showAll {
+			return rows, omitted + len(t.Endpoints) - i
 		}
 		add(e.Address, e.Shift)
 	}
-	return rows, 0
+	return rows, omitted
 }
 
 // Notes returns the distinct notes about what could not be compared.

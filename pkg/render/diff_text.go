@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"math"
-	"strings"
 
 	"github.com/jedib0t/go-pretty/v6/table"
 	"github.com/jedib0t/go-pretty/v6/text"
@@ -22,7 +21,7 @@ func diffText(w io.Writer, d *Diff, o Options) error {
 	if d.Same() {
 		return nil
 	}
-	t := diffWriter{simulationWriter{Writer: bufio.NewWriter(w), palette: palette(o.Color)}}
+	t := diffWriter{simulationWriter{Writer: bufio.NewWriter(w), palette: palette(o.Color), showAll: o.ShowAll}}
 	first := true
 	for i := range d.Assignments {
 		a := &d.Assignments[i]
@@ -45,11 +44,9 @@ type diffWriter struct{ simulationWriter }
 
 func (t *diffWriter) assignment(a *DiffAssignment) {
 	t.printf("%s  %s\n", t.paint(printable(a.Name), bold), plural(len(a.Changes), "change"))
-	for i := range a.Changes {
-		c := &a.Changes[i]
-		mark := changeMark(c)
-		colour := map[string]string{"+": green, "-": red, "~": yellow}[mark]
-		t.printf("  %s %s  %s\n", t.paint(mark, colour), printable(changeSubject(c)), printable(changeWords(c)))
+	for _, c := range changeLines(a.Changes, t.showAll) {
+		colour := map[string]string{"+": green, "-": red, "~": yellow}[c.mark]
+		t.printf("  %s %s  %s\n", t.paint(c.mark, colour), printable(c.subject), printable(c.words))
 	}
 	for i := range a.Traffic {
 		t.traffic(&a.Traffic[i])
@@ -64,23 +61,15 @@ func (t *diffWriter) traffic(s *diff.Traffic) {
 	if shift := verdictShift(s); shift != "" {
 		t.wrapped("  ", escape.Text(shift))
 	}
-	rows, left := shiftRows(s, maxShifts)
+	rows, omitted := shiftRows(s, t.showAll)
 	if len(rows) == 0 && s.Others.Count == 0 {
-		t.printf("  the same shares as before\n")
+		t.printf("  shares are unchanged\n")
 	}
 	t.shifts(rows)
-	if left > 0 {
-		t.printf("  and %s more\n", plural(left, "endpoint"))
+	for _, line := range shiftRemarks(s, omitted) {
+		t.printf("  %s\n", line)
 	}
-	if s.Others.Count > 0 {
-		t.printf("  and %s by less than 0.005 points each, %s in all\n", plural(s.Others.Count, "other endpoint"), signed(s.Others.Delta))
-	}
-	if s.KeysMoved != nil {
-		t.printf("  %s of the hash keys move to another endpoint\n", percent(*s.KeysMoved))
-	}
-	for _, note := range s.Notes {
-		t.wrapped("  note: ", printable(note))
-	}
+	t.notes(s.Notes)
 }
 
 // shiftNameWidth leaves room for the three columns of numbers within the page.
@@ -97,13 +86,11 @@ func (t *diffWriter) shifts(rows []shiftRow) {
 		{Number: 3, Align: text.AlignRight, AlignHeader: text.AlignRight},
 		{Number: 4, Align: text.AlignRight, AlignHeader: text.AlignRight},
 	})
-	out.AppendHeader(table.Row{"", "before", "after", "points"})
+	out.AppendHeader(table.Row{"", "before", "after", "change"})
 	for _, r := range rows {
 		out.AppendRow(table.Row{printable(r.name), percent(r.Before), percent(r.After), signed(r.Delta)})
 	}
-	for _, line := range strings.Split(out.Render(), "\n") {
-		t.printf("%s\n", strings.TrimRight(line, " "))
-	}
+	t.render(out)
 }
 
 // signed is a difference of shares in percentage points: two decimals, more for one that is smaller.

@@ -35,6 +35,7 @@ type Options struct {
 	Color bool
 	// Terminal: the output is a terminal, which shows bars and charts.
 	Terminal bool
+	ShowAll  bool   // do not fold repeated rows
 	Version  string // of edsctl, for formats that name the tool
 	FailOn   string // the value of --fail-on, for formats that tell failures
 }

@@ -1,9 +1,12 @@
 package render
 
 import (
+	"cmp"
 	"encoding/csv"
 	"io"
+	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -11,10 +14,14 @@ import (
 
 // simulationCSV writes one row an endpoint. The columns of --requests and --rps are there when one result has them.
 func simulationCSV(w io.Writer, s *Simulation, _ Options) error {
-	sampled, rated := false, false
+	if slices.ContainsFunc(s.Results, func(r *simulate.Result) bool { return len(r.Failures) > 0 }) {
+		return failuresCSV(w, s.Results)
+	}
+	sampled, rated, clustered := false, false, false
 	for _, r := range s.Results {
 		sampled = sampled || r.Sample != nil
 		rated = rated || r.RPS > 0
+		clustered = clustered || len(r.Clusters) > 0
 	}
 	out := csv.NewWriter(w)
 	header := []string{"name", "file", "client", "verdict", "address", "path", "priority", "region", "zone", "sub_zone", "health_status", "class", "weight", "share"}
@@ -27,7 +34,11 @@ func simulationCSV(w io.Writer, s *Simulation, _ Options) error {
 	if sampled {
 		header = append(header, "requests", "sampled_share", "standard_error")
 	}
-	_ = out.Write(append(header, "why")) // the writer keeps the error
+	header = append(header, "why")
+	if clustered {
+		header = append(header, "cluster")
+	}
+	_ = out.Write(header) // the writer keeps the error
 	for i, r := range s.Results {
 		var before map[endpointKey]float64
 		if s.Before != nil {
@@ -46,11 +57,35 @@ func simulationCSV(w io.Writer, s *Simulation, _ Options) error {
 			if sampled {
 				row = append(row, sampleColumns(e)...)
 			}
-			_ = out.Write(escape.CSVRow(append(row, e.Why)))
+			row = append(row, e.Why)
+			if clustered {
+				row = append(row, e.Cluster)
+			}
+			_ = out.Write(escape.CSVRow(row))
 		}
 	}
 	out.Flush()
 	return out.Error()
+}
+
+// failuresCSV writes one row per failure.
+func failuresCSV(w io.Writer, results []*simulate.Result) error {
+	rows := [][]string{{"name", "file", "client", "failure", "failed", "lost", "to_dead", "untraced", "hottest", "hottest_share", "hottest_rate", "overloaded", "equivalent"}}
+	for _, r := range results {
+		for _, f := range r.Failures {
+			h := cmp.Or(f.Hottest, &simulate.HostLoad{})
+			rate, overloaded := "", ""
+			if r.RPS > 0 {
+				rate = number(h.Rate)
+			}
+			if r.Capacity != nil {
+				overloaded = strconv.Itoa(f.Overloaded)
+			}
+			rows = append(rows, escape.CSVRow([]string{r.Name, r.File, r.Client, f.Name, strconv.Itoa(f.Failed), number(f.Lost), number(f.ToDead),
+				number(f.Untraced), h.Address, number(h.Share), rate, overloaded, strings.Join(f.Equivalent, " ")}))
+		}
+	}
+	return csv.NewWriter(w).WriteAll(rows)
 }
 
 func sampleColumns(e *simulate.Endpoint) []string {
@@ -65,12 +100,12 @@ func number(f float64) string { return strconv.FormatFloat(f, 'g', -1, 64) }
 // endpointKey finds the same endpoint in two results, whose clients may spell its address differently. The address tells
 // those apart that one host name was resolved to.
 type endpointKey struct {
-	group, index int
-	resolved     string
+	group, index      int
+	cluster, resolved string
 }
 
 func keyOf(e *simulate.Endpoint) endpointKey {
-	key := endpointKey{group: e.Group, index: e.Index}
+	key := endpointKey{cluster: e.Cluster, group: e.Group, index: e.Index}
 	if e.Name != "" {
 		key.resolved = e.Address
 	}

@@ -11,26 +11,26 @@ import (
 )
 
 // simulationMarkdown writes a heading and a table for each assignment, for reports and pull requests.
-func simulationMarkdown(w io.Writer, s *Simulation, _ Options) error {
+func simulationMarkdown(w io.Writer, s *Simulation, o Options) error {
 	b := bufio.NewWriter(w)
 	for i, columns := range s.columnGroups() {
 		if i > 0 {
 			fmt.Fprintln(b)
 		}
-		markdownGroup(b, columns, s.Before != nil)
+		markdownGroup(b, columns, s.Before != nil, o.ShowAll)
 	}
 	return b.Flush()
 }
 
-func markdownGroup(b *bufio.Writer, columns []column, compared bool) {
+func markdownGroup(b *bufio.Writer, columns []column, compared, showAll bool) {
 	first := columns[0].result
 	fmt.Fprintf(b, "### %s\n\n", escapeMarkdown(first.Name))
 	for i, c := range columns {
 		if !compared || i > 0 {
-			markdownHead(b, c.result)
+			markdownHead(b, c.result, beforeOf(columns, compared))
 		}
 	}
-	rows := tree(columns, compared)
+	rows, _ := foldedTree(columns, compared, showAll)
 	if len(rows) == 0 {
 		return
 	}
@@ -38,10 +38,10 @@ func markdownGroup(b *bufio.Writer, columns []column, compared bool) {
 	fmt.Fprintf(b, "\n| %s |\n|---|---|%s\n", strings.Join(header, " | "), strings.Repeat("--:|", len(header)-2))
 	for _, row := range rows {
 		name := escapeMarkdown(row.name)
-		switch row.depth {
-		case 0:
+		switch {
+		case row.depth == 0:
 			name = "**" + name + "**"
-		case 1:
+		case row.endpoint == nil:
 			name = "*" + name + "*"
 		}
 		fmt.Fprintf(b, "| %s | %s | %s |", name, row.health, row.weight)
@@ -52,6 +52,9 @@ func markdownGroup(b *bufio.Writer, columns []column, compared bool) {
 	}
 	for i, c := range columns {
 		if !compared || i > 0 {
+			for _, g := range analysisGrids(c.result, len(columns) > 1 && !compared, showAll) {
+				markdownGrid(b, g)
+			}
 			markdownKeys(b, c.result, beforeOf(columns, compared), len(columns) > 1 && !compared)
 			markdownSteps(b, c.result, len(columns) > 1 && !compared)
 		}
@@ -78,24 +81,13 @@ func markdownSteps(b *bufio.Writer, r *simulate.Result, named bool) {
 	}
 }
 
-func markdownHead(b *bufio.Writer, r *simulate.Result) {
-	fmt.Fprintf(b, "- %s, %s: **%s**", r.Client, policyWords(r), r.Verdict)
-	if r.Message != "" {
-		fmt.Fprintf(b, " (%s)", escapeMarkdown(r.Message))
-	}
-	fmt.Fprintf(b, ", dropped %s, unavailable %s", percent(r.Dropped), percent(r.Unavailable))
-	if r.RPS > 0 {
-		fmt.Fprintf(b, " (%.4g and %.4g of %.4g requests/s)", r.Dropped*r.RPS, r.Unavailable*r.RPS, r.RPS)
-	}
-	fmt.Fprintln(b)
-	for _, d := range r.Drops {
-		fmt.Fprintf(b, "  - drop %s: %s of all requests (configured %s)\n", escapeMarkdown(d.Category), percent(d.Share), percent(d.Configured))
-	}
-	if s := r.Sample; s != nil {
-		fmt.Fprintf(b, "  - %d seeded requests (seed %d): %d dropped, %d unavailable\n", s.Requests, s.Seed, s.Dropped, s.Unavailable)
+func markdownHead(b *bufio.Writer, r, before *simulate.Result) {
+	fmt.Fprintf(b, "- **%s**\n", escapeMarkdown(strings.TrimSpace(headline(r))))
+	for _, f := range factsOf(r, before) {
+		fmt.Fprintf(b, "  - %s\n", escapeMarkdown(f.text))
 	}
 	for _, note := range r.Notes {
-		fmt.Fprintf(b, "  - %s\n", escapeMarkdown(note))
+		fmt.Fprintf(b, "  - note: %s\n", escapeMarkdown(note))
 	}
 }
 

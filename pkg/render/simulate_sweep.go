@@ -5,12 +5,11 @@ import (
 	"encoding/csv"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/guptarohit/asciigraph"
-	"github.com/jedib0t/go-pretty/v6/table"
-	"github.com/jedib0t/go-pretty/v6/text"
 
 	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -75,11 +74,13 @@ func seriesOf(s *simulate.Sweep) []series {
 			out = append(out, line)
 		}
 	}
-	for i, p := range s.Priorities {
-		add(fmt.Sprintf("priority %d", p), true, func(at *simulate.SweepPoint) float64 { return at.Shares[i] })
+	for i := range s.Priorities {
+		add(printable(levelName(s, i, "priority ")), true, func(at *simulate.SweepPoint) float64 { return at.Shares[i] })
 	}
 	add("unavailable", false, func(at *simulate.SweepPoint) float64 { return at.Unavailable })
 	add("dropped", false, func(at *simulate.SweepPoint) float64 { return at.Dropped })
+	add("local reply", false, func(at *simulate.SweepPoint) float64 { return at.LocalReply })
+	add("untraced", false, func(at *simulate.SweepPoint) float64 { return at.Untraced })
 	return out
 }
 
@@ -112,16 +113,21 @@ func (s *Sweeps) table(w io.Writer, o Options) error {
 		t.printf("%s  %s, failing %s (%s)\n\n", t.paint(printable(sweep.Name), bold), sweep.Client, printable(sweep.Selector), plural(sweep.Selected, "endpoint"))
 		t.printf("%s\n\n", t.chart(sweep, o.Color))
 		for _, r := range panicRanges(sweep) {
-			t.printf("%s\n\n", t.paint(fmt.Sprintf("panic from %.4g%% to %.4g%% failed: health is ignored", r[0], r[1]), yellow))
+			failed := fmt.Sprintf("%.4g%%", r[0])
+			if r[1] > r[0] {
+				failed += fmt.Sprintf(" to %.4g%%", r[1])
+			}
+			t.printf("%s\n\n", t.paint("panic mode with "+failed+" failed: health is ignored", yellow))
 		}
-		t.points(sweep)
+		t.grid(sweepGrid(sweep))
+		t.notes(sweep.Notes)
 	}
 	for i, r := range s.Rejected {
 		if i > 0 || len(s.Sweeps) > 0 {
 			t.printf("\n")
 		}
 		t.title(r)
-		t.head(r)
+		t.head(r, nil)
 	}
 	return t.Flush()
 }
@@ -174,32 +180,45 @@ func (t *simulationWriter) chart(s *simulate.Sweep, color bool) string {
 	return asciigraph.PlotMany(data, options...) + "\n" + axisTitle + "\n      " + strings.Join(legend, "   ")
 }
 
-const axisTitle = "      share of all requests over failed endpoints of the selection"
+const axisTitle = "      share of all requests as the selected endpoints fail"
 
-func (t *simulationWriter) points(s *simulate.Sweep) {
-	out := plainTable("", "  ")
-	header := table.Row{"failed", ""}
-	for _, p := range s.Priorities {
-		header = append(header, fmt.Sprintf("P%d", p))
+// levelName names the i-th priority of a sweep, with a prefix such as "P" before its number.
+func levelName(s *simulate.Sweep, i int, prefix string) string {
+	name := fmt.Sprintf("%s%d", prefix, s.Priorities[i])
+	if len(s.Clusters) > 0 {
+		return s.Clusters[i] + " " + name
 	}
-	header = append(header, "dropped", "unavail.", "largest", "panic")
-	configs := make([]table.ColumnConfig, len(header))
-	for i := range header {
-		configs[i] = table.ColumnConfig{Number: i + 1, Align: text.AlignRight, AlignHeader: text.AlignRight}
-	}
-	out.SetColumnConfigs(configs)
-	out.AppendHeader(header)
-	for i := range s.Points {
-		p := &s.Points[i]
-		row := table.Row{p.Failed, fmt.Sprintf("%.1f%%", p.Percent)}
-		for _, share := range p.Shares {
-			row = append(row, percent(share))
+	return name
+}
+
+// sweepGrid has one row per point.
+func sweepGrid(s *simulate.Sweep) grid {
+	g := grid{rows: make([][]gridCell, len(s.Points))}
+	column := func(title string, cell func(*simulate.SweepPoint) gridCell) {
+		g.header = append(g.header, title)
+		for i := range s.Points {
+			g.rows[i] = append(g.rows[i], cell(&s.Points[i]))
 		}
-		out.AppendRow(append(row, percent(p.Dropped), percent(p.Unavailable), percent(p.MaxEndpoint), panics(p)))
 	}
-	for _, line := range strings.Split(out.Render(), "\n") {
-		t.printf("%s\n", strings.TrimRight(line, " "))
+	column("failed", func(p *simulate.SweepPoint) gridCell { return countCell(p.Failed) })
+	column("percent", func(p *simulate.SweepPoint) gridCell { return numberCell(fmt.Sprintf("%.1f%%", p.Percent), p.Percent) })
+	for i := range s.Priorities {
+		column(levelName(s, i, "P"), func(p *simulate.SweepPoint) gridCell { return shareCell(p.Shares[i]) })
 	}
+	column("dropped", func(p *simulate.SweepPoint) gridCell { return shareCell(p.Dropped) })
+	column("unavailable", func(p *simulate.SweepPoint) gridCell { return shareCell(p.Unavailable).alertIf(p.Unavailable > 0) })
+	if slices.ContainsFunc(s.Points, func(p simulate.SweepPoint) bool { return p.LocalReply > 0 }) {
+		column("local reply", func(p *simulate.SweepPoint) gridCell { return shareCell(p.LocalReply) })
+	}
+	if slices.ContainsFunc(s.Points, func(p simulate.SweepPoint) bool { return p.Untraced > 0 }) {
+		column("untraced", func(p *simulate.SweepPoint) gridCell { return shareCell(p.Untraced) })
+	}
+	if !slices.ContainsFunc(s.Points, func(p simulate.SweepPoint) bool { return p.CrossZone == nil }) {
+		column("cross-zone", func(p *simulate.SweepPoint) gridCell { return shareCell(*p.CrossZone) })
+	}
+	column("hottest", func(p *simulate.SweepPoint) gridCell { return shareCell(p.MaxEndpoint) })
+	column("panic", func(p *simulate.SweepPoint) gridCell { return textCell(panics(p)) })
+	return g
 }
 
 // panics names the priorities of a point that are in panic.
@@ -212,14 +231,21 @@ func panics(p *simulate.SweepPoint) string {
 }
 
 func (s *Sweeps) csv(w io.Writer) error {
+	header := []string{"name", "file", "client", "selector", "failed", "percent", "priority", "share", "selection", "dropped", "unavailable", "max_endpoint", "panic"}
+	if slices.ContainsFunc(s.Sweeps, func(s *simulate.Sweep) bool { return len(s.Clusters) > 0 }) {
+		header = append(header, "cluster")
+	}
 	out := csv.NewWriter(w)
-	_ = out.Write([]string{"name", "file", "client", "selector", "failed", "percent", "priority", "share", "selection", "dropped", "unavailable", "max_endpoint", "panic"})
+	_ = out.Write(header)
 	for _, sweep := range s.Sweeps {
+		clusters := make([]string, len(sweep.Priorities))
+		copy(clusters, sweep.Clusters)
 		for i := range sweep.Points {
 			p := &sweep.Points[i]
 			for j, level := range sweep.Priorities {
-				_ = out.Write(escape.CSVRow([]string{sweep.Name, sweep.File, sweep.Client, sweep.Selector, strconv.Itoa(p.Failed), number(p.Percent),
-					strconv.FormatUint(uint64(level), 10), number(p.Shares[j]), number(p.Selection), number(p.Dropped), number(p.Unavailable), number(p.MaxEndpoint), panics(p)}))
+				row := []string{sweep.Name, sweep.File, sweep.Client, sweep.Selector, strconv.Itoa(p.Failed), number(p.Percent), strconv.FormatUint(uint64(level), 10),
+					number(p.Shares[j]), number(p.Selection), number(p.Dropped), number(p.Unavailable), number(p.MaxEndpoint), panics(p), clusters[j]}
+				_ = out.Write(escape.CSVRow(row[:len(header)]))
 			}
 		}
 	}
@@ -233,19 +259,15 @@ func (s *Sweeps) markdown(w io.Writer) error {
 		if i > 0 {
 			fmt.Fprintln(b)
 		}
-		fmt.Fprintf(b, "### %s (%s), failing %s\n\n| failed | |", escapeMarkdown(sweep.Name), sweep.Client, escapeMarkdown(sweep.Selector))
-		for _, p := range sweep.Priorities {
-			fmt.Fprintf(b, " P%d |", p)
+		fmt.Fprintf(b, "### %s (%s), failing %s\n", escapeMarkdown(sweep.Name), sweep.Client, escapeMarkdown(sweep.Selector))
+		markdownGrid(b, sweepGrid(sweep))
+		for _, note := range sweep.Notes {
+			fmt.Fprintf(b, "\nNote: %s.\n", escapeMarkdown(note))
 		}
-		fmt.Fprintf(b, " dropped | unavailable | largest | panic |\n|--:|--:|%s--:|--:|--:|---|\n", strings.Repeat("--:|", len(sweep.Priorities)))
-		for j := range sweep.Points {
-			p := &sweep.Points[j]
-			fmt.Fprintf(b, "| %d | %.1f%% |", p.Failed, p.Percent)
-			for _, share := range p.Shares {
-				fmt.Fprintf(b, " %s |", percent(share))
-			}
-			fmt.Fprintf(b, " %s | %s | %s | %s |\n", percent(p.Dropped), percent(p.Unavailable), percent(p.MaxEndpoint), panics(p))
-		}
+	}
+	for _, r := range s.Rejected {
+		fmt.Fprintf(b, "\n### %s\n\n", escapeMarkdown(r.Name))
+		markdownHead(b, r, nil)
 	}
 	return b.Flush()
 }

@@ -23,7 +23,7 @@ const (
 
 // simulationTable writes for people: what holds for the assignment, then its shares by priority and locality.
 func simulationTable(w io.Writer, s *Simulation, o Options) error {
-	t := simulationWriter{Writer: bufio.NewWriter(w), palette: palette(o.Color), bars: o.Terminal}
+	t := simulationWriter{Writer: bufio.NewWriter(w), palette: palette(o.Color), bars: o.Terminal, showAll: o.ShowAll}
 	for i, columns := range s.columnGroups() {
 		if i > 0 {
 			t.printf("\n")
@@ -36,7 +36,7 @@ func simulationTable(w io.Writer, s *Simulation, o Options) error {
 type simulationWriter struct {
 	*bufio.Writer // keeps the first error until Flush
 	palette
-	bars bool
+	bars, showAll bool
 }
 
 func (t *simulationWriter) printf(format string, args ...any) { fmt.Fprintf(t.Writer, format, args...) }
@@ -47,15 +47,21 @@ func (t *simulationWriter) group(columns []column, compared bool) {
 		if compared && i == 0 {
 			continue // the head is that of the state after
 		}
-		t.head(c.result)
+		t.head(c.result, beforeOf(columns, compared))
 	}
-	rows := tree(columns, compared)
+	rows, folded := foldedTree(columns, compared, t.showAll)
 	if len(rows) > 0 {
 		t.printf("\n")
 		t.table(columns, rows, compared)
 	}
+	if folded {
+		t.printf("%s\n", t.paint(foldedHint, dim))
+	}
 	for i, c := range columns {
 		if !compared || i > 0 {
+			for _, g := range analysisGrids(c.result, len(columns) > 1 && !compared, t.showAll) {
+				t.grid(g)
+			}
 			t.keys(c.result, beforeOf(columns, compared), len(columns) > 1 && !compared)
 			t.steps(c.result, len(columns) > 1 && !compared)
 		}
@@ -89,94 +95,38 @@ func beforeOf(columns []column, compared bool) *simulate.Result {
 	return columns[0].result
 }
 
-// policyWords is the policy of a result for people.
-func policyWords(r *simulate.Result) string { return cmp.Or(r.Policy, "no policy") }
+// head describes a result as a whole. before may be nil.
+func (t *simulationWriter) head(r, before *simulate.Result) {
+	if r.Accepted() {
+		t.printf("%s\n", printable(headline(r)))
+	} else {
+		t.hanging("", escape.Text(headline(r)), red)
+	}
+	for _, f := range factsOf(r, before) {
+		t.hanging("  ", printable(f.text), f.color)
+	}
+	t.notes(r.Notes)
+}
 
-// head says what holds for all endpoints.
-func (t *simulationWriter) head(r *simulate.Result) {
-	verdict := t.paint(r.Verdict, green)
-	if !r.Accepted() {
-		verdict = t.paint(r.Verdict, bold, red)
-	}
-	t.printf("%s: %s, %s, %s\n", t.paint(r.Client, bold), policyWords(r), verdict, r.Method)
-	if r.Message != "" {
-		t.wrapped("  ", escape.Text(r.Message))
-	}
-	for _, d := range r.Drops {
-		t.printf("  drop %s: %s of all requests (configured %s)%s\n", printable(d.Category), percent(d.Share), percent(d.Configured), rate(d.Rate, r.RPS))
-	}
-	if len(r.Drops) > 1 {
-		t.printf("  dropped in all: %s%s\n", percent(r.Dropped), rate(r.Dropped*r.RPS, r.RPS))
-	}
-	if r.Unavailable > 0 {
-		t.printf("  %s%s\n", t.paint("unavailable: "+percent(r.Unavailable), red), rate(r.Unavailable*r.RPS, r.RPS))
-	}
-	if r.Panic {
-		t.printf("  %s\n", t.paint("total panic: every priority is in panic, health is ignored", yellow))
-	}
-	if r.ZoneAware.Mode != "off" {
-		t.wrapped("  ", "zone-aware routing "+r.ZoneAware.Mode+": "+r.ZoneAware.Reason)
-	}
-	if r.Subset != nil {
-		t.wrapped("  ", strings.TrimSuffix(fmt.Sprintf("subset: %s, %s: %s", r.Subset.Kind, plural(r.Subset.Hosts, "endpoint"), r.Subset.Reason), ": "))
-	}
-	for _, line := range priorityLines(r.Priorities) {
-		t.wrapped("  ", line)
-	}
-	if s := r.Sample; s != nil {
-		t.printf("  %d seeded requests (seed %d): %d dropped, %d unavailable\n", s.Requests, s.Seed, s.Dropped, s.Unavailable)
-	}
-	for _, note := range r.Notes {
+func (t *simulationWriter) notes(notes []string) {
+	for _, note := range notes {
 		t.wrapped("  note: ", printable(note))
 	}
 }
 
-// priorityLines has one line for the priorities of a gap, which may be very many.
-func priorityLines(priorities []simulate.Priority) []string {
-	var lines []string
-	for i := 0; i < len(priorities); i++ {
-		p := &priorities[i]
-		line, end := priorityLine(p), i
-		for p.Hosts == 0 && end+1 < len(priorities) && priorities[end+1].Hosts == 0 && priorityLine(&priorities[end+1]) == line {
-			end++
+// hanging writes a text within the page and indents its later lines further.
+func (t *simulationWriter) hanging(indent, s, color string) {
+	if text.StringWidth(indent+s) > pageWidth {
+		s = text.WrapSoft(s, pageWidth-len(indent)-2)
+	}
+	prefix := indent
+	for line := range strings.SplitSeq(s, "\n") {
+		if line = strings.TrimRight(line, " "); color != "" {
+			line = t.paint(line, color)
 		}
-		name := fmt.Sprintf("priority %d: ", p.Priority)
-		if end > i {
-			name = fmt.Sprintf("priorities %d to %d: ", p.Priority, priorities[end].Priority)
-		}
-		lines, i = append(lines, name+line), end
+		t.printf("%s%s\n", prefix, line)
+		prefix = indent + "  "
 	}
-	return lines
-}
-
-// priorityLine is the reason for a priority's share.
-func priorityLine(p *simulate.Priority) string {
-	line := ""
-	if a := p.Availability; a != nil {
-		line += fmt.Sprintf("availability %s, ", percents(*a))
-	}
-	line += fmt.Sprintf("load %s", percents(p.Load))
-	if p.Panic {
-		line += ", panic"
-	}
-	if p.Why != "" {
-		line += " (" + p.Why + ")"
-	}
-	return line
-}
-
-func percents(p simulate.Percents) string {
-	if p.Degraded == 0 {
-		return fmt.Sprintf("%d%%", p.Healthy)
-	}
-	return fmt.Sprintf("%d%% + %d%% degraded", p.Healthy, p.Degraded)
-}
-
-func rate(perSecond, rps float64) string {
-	if rps == 0 {
-		return ""
-	}
-	return fmt.Sprintf(", %.4g requests/s", perSecond)
 }
 
 // wrapped writes a text within the page, its later lines under the first.
@@ -247,9 +197,7 @@ func (t *simulationWriter) table(columns []column, rows []shareRow, compared boo
 		configs = append(configs, table.ColumnConfig{Number: len(header) + 1, Align: text.AlignLeft})
 	}
 	out.SetColumnConfigs(configs)
-	for _, line := range strings.Split(out.Render(), "\n") {
-		t.printf("%s\n", strings.TrimRight(line, " "))
-	}
+	t.render(out)
 }
 
 // wrapName breaks a name that is wider than the column, each line indented by its depth in the tree.
@@ -270,7 +218,7 @@ func shareHeader(columns []column, compared bool) []string {
 	}
 	last := columns[len(columns)-1].result
 	if compared && pointed(last) {
-		header = append(header, "points")
+		header = append(header, "change")
 	}
 	if last.RPS > 0 {
 		header = append(header, "requests/s")
@@ -293,7 +241,7 @@ func shareCells(columns []column, row shareRow, compared bool) []string {
 		cells = append(cells, points(row.shares[1]-row.shares[0]))
 	}
 	if r.RPS > 0 {
-		cells = append(cells, fmt.Sprintf("%.4g", row.shares[last]*r.RPS))
+		cells = append(cells, perSecond(row.shares[last]*r.RPS))
 	}
 	if r.Sample != nil {
 		cells = append(cells, sampledCell(row.endpoint, compared))
@@ -335,7 +283,7 @@ func (t *simulationWriter) keys(r, before *simulate.Result, named bool) {
 	if len(r.Keys) == 0 {
 		return
 	}
-	t.printf("\nkeys%s\n", of(r, named))
+	t.printf("\nHash keys%s\n", of(r, named))
 	for i, k := range r.Keys {
 		t.printf("  %-24s %20d  %s\n", printable(k.Key), k.Hash, printable(keyWay(r, before, i)))
 	}
@@ -343,8 +291,9 @@ func (t *simulationWriter) keys(r, before *simulate.Result, named bool) {
 
 // keyWay is the endpoint of a hash key, with that of the state before where it is another one.
 func keyWay(r, before *simulate.Result, i int) string {
-	way := cmp.Or(r.Keys[i].Address, "no endpoint")
-	if before == nil || !before.HasPick() || i >= len(before.Keys) || before.Keys[i].Address == r.Keys[i].Address {
+	way := joinNonEmpty(" ", cmp.Or(r.Keys[i].Address, "no endpoint"), labelled("in", r.Keys[i].Cluster))
+	hashedBefore := before != nil && (before.HasPick() || len(before.Clusters) > 0)
+	if !hashedBefore || len(before.Keys) != len(r.Keys) || before.Keys[i].Address == r.Keys[i].Address {
 		return way
 	}
 	return cmp.Or(before.Keys[i].Address, "no endpoint") + " -> " + way
@@ -355,7 +304,7 @@ func (t *simulationWriter) steps(r *simulate.Result, named bool) {
 	if len(r.Steps) == 0 {
 		return
 	}
-	t.printf("\ncomputation%s\n", of(r, named))
+	t.printf("\nComputation%s\n", of(r, named))
 	for i, s := range r.Steps {
 		t.wrapped(fmt.Sprintf("  %2d. %s: ", i+1, s.Stage), printable(s.Text))
 	}
@@ -365,5 +314,5 @@ func of(r *simulate.Result, named bool) string {
 	if !named {
 		return ""
 	}
-	return " of " + r.Client
+	return " (" + clientTitle(r.Client) + ")"
 }

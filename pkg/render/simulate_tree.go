@@ -15,9 +15,9 @@ type column struct {
 	shares map[endpointKey]float64
 }
 
-// shareRow is one line of the tree priority > locality > endpoint.
+// shareRow is one line of the tree cluster > priority > locality > endpoint.
 type shareRow struct {
-	depth  int // 0 priority, 1 locality, 2 endpoint
+	depth  int // clusters appear only for routes and aggregates
 	name   string
 	health string
 	weight string
@@ -34,6 +34,57 @@ func tree(columns []column, compared bool) []shareRow {
 		described = []column{columns[1], columns[0]} // endpoints are shown as they are afterwards
 	}
 	endpoints := everyEndpoint(described)
+	var rows []shareRow
+	seen := map[string]bool{}
+	for _, c := range described {
+		for _, cluster := range c.result.Clusters {
+			if !seen[cluster.Name] {
+				seen[cluster.Name] = true
+				rows = append(rows, clusterRows(columns, cluster.Name, endpoints)...)
+			}
+		}
+	}
+	if len(rows) == 0 {
+		return priorityRows(columns, endpoints)
+	}
+	return rows
+}
+
+const foldedHint = "Identical endpoints are folded; --show-all lists them."
+
+// foldedTree is tree with long runs of identical endpoints folded, unless showAll is set.
+func foldedTree(columns []column, compared, showAll bool) (rows []shareRow, folded bool) {
+	rows = tree(columns, compared)
+	if showAll {
+		return rows, false
+	}
+	rows = foldRuns(rows, func(a, b shareRow) bool {
+		return a.endpoint != nil && b.endpoint != nil && a.endpoint.Sampled == nil &&
+			a.health == b.health && a.weight == b.weight && slices.Equal(a.shares, b.shares)
+	}, func(hidden []shareRow) shareRow {
+		row := hidden[0]
+		row.name, folded = fmt.Sprintf("... %d more, each", len(hidden)), true
+		return row
+	})
+	return rows, folded
+}
+
+func clusterRows(columns []column, name string, endpoints []*simulate.Endpoint) []shareRow {
+	row := shareRow{name: "cluster " + name, shares: make([]float64, len(columns))}
+	for i, c := range columns {
+		if at := slices.IndexFunc(c.result.Clusters, func(c simulate.ClusterShare) bool { return c.Name == name }); at >= 0 {
+			row.shares[i] = c.result.Clusters[at].Share
+		}
+	}
+	below := priorityRows(columns, slices.DeleteFunc(slices.Clone(endpoints), func(e *simulate.Endpoint) bool { return e.Cluster != name }))
+	for i := range below {
+		below[i].depth++
+	}
+	return append([]shareRow{row}, below...)
+}
+
+// priorityRows returns the rows for the endpoints of one cluster.
+func priorityRows(columns []column, endpoints []*simulate.Endpoint) []shareRow {
 	slices.SortStableFunc(endpoints, func(a, b *simulate.Endpoint) int { return cmp.Compare(a.Priority, b.Priority) })
 	var rows []shareRow
 	for len(endpoints) > 0 {
@@ -41,7 +92,7 @@ func tree(columns []column, compared bool) []shareRow {
 		for n < len(endpoints) && endpoints[n].Priority == endpoints[0].Priority {
 			n++
 		}
-		rows = append(rows, priorityRow(columns, endpoints[0].Priority))
+		rows = append(rows, priorityRow(columns, endpoints[0].Cluster, endpoints[0].Priority))
 		rows = append(rows, localityRows(columns, endpoints[:n])...)
 		endpoints = endpoints[n:]
 	}
@@ -64,11 +115,11 @@ func everyEndpoint(columns []column) []*simulate.Endpoint {
 	return out
 }
 
-func priorityRow(columns []column, priority uint32) shareRow {
+func priorityRow(columns []column, cluster string, priority uint32) shareRow {
 	row := shareRow{name: fmt.Sprintf("priority %d", priority), shares: make([]float64, len(columns))}
 	for i, c := range columns {
 		for j := range c.result.Priorities {
-			if p := &c.result.Priorities[j]; p.Priority == priority {
+			if p := &c.result.Priorities[j]; p.Cluster == cluster && p.Priority == priority {
 				row.shares[i] = p.Share
 			}
 		}
@@ -85,7 +136,7 @@ func localityRows(columns []column, endpoints []*simulate.Endpoint) []shareRow {
 		}
 		groups[e.Locality] = append(groups[e.Locality], e)
 	}
-	weights := localityWeights(columns, endpoints[0].Priority)
+	weights := localityWeights(columns, endpoints[0].Cluster, endpoints[0].Priority)
 	var rows []shareRow
 	for _, id := range order {
 		row := shareRow{depth: 1, name: id.String(), weight: weights[id], shares: make([]float64, len(columns))}
@@ -104,11 +155,11 @@ func localityRows(columns []column, endpoints []*simulate.Endpoint) []shareRow {
 }
 
 // localityWeights are the weights of the localities of a priority, those of the last column that has one.
-func localityWeights(columns []column, priority uint32) map[simulate.LocalityID]string {
+func localityWeights(columns []column, cluster string, priority uint32) map[simulate.LocalityID]string {
 	out := map[simulate.LocalityID]string{}
 	for _, c := range columns {
 		for i := range c.result.Priorities {
-			if c.result.Priorities[i].Priority != priority {
+			if p := &c.result.Priorities[i]; p.Cluster != cluster || p.Priority != priority {
 				continue
 			}
 			for _, l := range c.result.Priorities[i].Localities {
@@ -143,7 +194,7 @@ func (s *Simulation) columnGroups() [][]column {
 
 // cell is a share in a column; "-" where the client does not take the assignment.
 func (c column) cell(share float64) string {
-	if len(c.result.Endpoints) == 0 {
+	if len(c.result.Endpoints) == 0 && len(c.result.Clusters) == 0 {
 		return "-"
 	}
 	return percent(share)

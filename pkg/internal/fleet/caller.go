@@ -53,8 +53,18 @@ func ParseLocality(text string) simulate.LocalityID {
 // Localities is the set of localities that occur in the input.
 type Localities map[simulate.LocalityID]bool
 
-// Add adds the localities of an assignment, which may be nil.
-func (known Localities) Add(cla *endpointv3.ClusterLoadAssignment) {
+// Add adds the localities of a resource's endpoints and of its node.
+func (known Localities) Add(r *eds.Resource) {
+	known.addAssignment(r.Assignment)
+	if node, ok := NodeLocality(r); ok {
+		known[node] = true
+	}
+}
+
+// AddLocalCluster adds the localities of a subject's local cluster.
+func (known Localities) AddLocalCluster(s scenario.Subject) { known.addAssignment(localCluster(s)) }
+
+func (known Localities) addAssignment(cla *endpointv3.ClusterLoadAssignment) {
 	for _, group := range cla.GetEndpoints() {
 		known[localityID(group.GetLocality())] = true
 	}

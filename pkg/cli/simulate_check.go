@@ -1,0 +1,87 @@
+package cli
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/edsctl/edsctl/pkg/internal/escape"
+	"github.com/edsctl/edsctl/pkg/internal/hint"
+	"github.com/edsctl/edsctl/pkg/internal/scenario"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// check rejects invalid values and combinations of flags.
+func (o *simulateOptions) check(args []string) error {
+	isRate := func(f float64) bool { return f >= 0 && !math.IsInf(f, 1) }
+	switch {
+	case o.requests < 0:
+		return usagef("--requests: must not be negative")
+	case !isRate(o.rps):
+		return usagef("--rps: must be finite and not negative")
+	case !isRate(o.capacity):
+		return usagef("--capacity: must be finite and not negative")
+	case o.capacity > 0 && o.rps == 0:
+		return usagef("--capacity: needs --rps")
+	case o.plot != "" && o.sweep == "":
+		return usagef("--plot: needs --sweep")
+	case o.sweep != "" && (len(o.assertions) > 0 || o.compare || o.requests > 0 || o.explain || o.rps > 0 || o.hasHashKeys() || o.failures != ""):
+		return usagef("--sweep: cannot be combined with --assert, --compare, --requests, --explain, --rps, --failures or hash keys")
+	case o.wantsFleet() && (o.nodeLocality != "" || o.hasHashKeys()):
+		return usagef("--fleet: cannot be combined with --node-locality or hash keys, which describe a single caller")
+	case len(o.callerFiles) > 0 && len(args) > 0:
+		return hint.With(usagef("--caller-file: cannot be combined with path arguments"), "pass clusters that all callers share with --cluster")
+	}
+	if o.plot != "" {
+		_, err := plotFormat(o.plot)
+		return err
+	}
+	return nil
+}
+
+func (o *simulateOptions) hasHashKeys() bool { return len(o.hashKeys) > 0 || o.hashKeysFile != "" }
+
+func (o *simulateOptions) onlyCSV() bool {
+	return !slices.ContainsFunc(o.outputs, func(t target) bool { return t.format != "csv" })
+}
+
+// warnIneffective reports the flags and runtime keys that made no difference, and the notes that CSV has no place for.
+func (o *simulateOptions) warnIneffective(cmd *cobra.Command, env *Env, subjects []scenario.Subject, outcome *scenario.Outcome) error {
+	warnIf := func(condition bool, message string) {
+		if condition {
+			fmt.Fprintf(env.Stderr, "warning: %s\n", message)
+		}
+	}
+	unseen := o.onlyCSV() && len(o.assertions) == 0
+	warnIf(cmd.Flags().Changed("seed") && o.requests == 0, "--seed has no effect without --requests")
+	warnIf(cmd.Flags().Changed("capacity") && o.capacity == 0, "--capacity 0 turns the capacity check off")
+	warnIf(unseen && o.hasHashKeys(), "CSV output does not include hash keys; use -o table or -o json")
+	warnIf(unseen && o.explain, "CSV output does not include --explain; use -o table or -o json")
+	warnIf(o.onlyCSV() && o.failures != "" && (o.compare || o.requests > 0), "CSV output of --failures does not include --compare or --requests")
+	for _, r := range o.runtime {
+		known := slices.Contains(simulate.RuntimeKeys(), r.key)
+		if known && (o.sweep != "" || o.failures != "" || o.compare) {
+			continue // it may matter in one of the other states
+		}
+		matters, err := outcome.RuntimeKeyMatters(subjects, r.key)
+		if err != nil {
+			return err
+		}
+		message := []string{fmt.Sprintf("--runtime %s=%s has no effect on the result", r.key, r.value)}
+		if !known {
+			message = append(message, didYouMean(r.key, simulate.RuntimeKeys(), "")...)
+		}
+		warnIf(!matters, strings.Join(message, "; "))
+	}
+	if o.onlyCSV() {
+		for _, r := range outcome.Results {
+			for _, note := range r.Notes {
+				fmt.Fprintf(env.Stderr, "note: %s (%s): %s\n", escape.Line(r.Name), r.Client, escape.Line(note))
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,150 @@
+package cli
+
+import (
+	"errors"
+	"os"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/edsctl/edsctl/pkg/internal/fleet"
+	"github.com/edsctl/edsctl/pkg/internal/hint"
+	"github.com/edsctl/edsctl/pkg/internal/scenario"
+	"github.com/edsctl/edsctl/pkg/internal/workspace"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// fleetOptions are the flags that describe the callers.
+type fleetOptions struct {
+	fleet       bool
+	callers     []fleet.Caller
+	callerFiles []callerFile
+}
+
+// callerFile is the input of the callers in one locality.
+type callerFile struct {
+	locality simulate.LocalityID
+	path     string
+}
+
+func (o *fleetOptions) bind(cmd *cobra.Command) {
+	flags := cmd.Flags()
+	flags.BoolVar(&o.fleet, "fleet", false, "sum over all callers, by default the endpoints of the local cluster")
+	listVar(flags, &o.callers, "caller", "LOCALITY=WEIGHT", "relative request rate of the callers in a locality; implies --fleet (repeatable)", fleet.ParseCaller)
+	listVar(flags, &o.callerFiles, "caller-file", "LOCALITY=PATH", "input of the callers in a locality; implies --fleet (repeatable)", func(s string) (callerFile, error) {
+		locality, path, err := splitPair(s, "LOCALITY=PATH")
+		return callerFile{fleet.ParseLocality(locality), path}, err
+	})
+	noEnv(flags, "caller-file") // it takes the place of the arguments
+}
+
+func (o *fleetOptions) wantsFleet() bool {
+	return o.fleet || len(o.callers) > 0 || len(o.callerFiles) > 0
+}
+
+// loadFleets is like loadSubjects, but each subject sums over all callers.
+func (o *simulateOptions) loadFleets(cmd *cobra.Command, env *Env, shared *simulate.Options, paths []string) ([]scenario.Subject, []workspace.Assignment, error) {
+	files := o.callerFiles
+	if len(files) == 0 {
+		files = o.proxyFiles(cmd, env, paths)
+	}
+	if len(files) > 0 {
+		return o.loadViews(cmd, env, shared, files)
+	}
+	subjects, in, err := o.loadSubjects(cmd, env, shared, paths)
+	if err != nil {
+		return nil, nil, err
+	}
+	callers, err := o.resolvedCallers(knownLocalities(in, subjects))
+	if err != nil {
+		return nil, nil, err
+	}
+	subjects, err = fleet.Shared(subjects, callers)
+	if errors.Is(err, fleet.ErrNoCallers) {
+		err = hint.With(usagef("--fleet: %w", err), "pass --local-cluster FILE, --caller LOCALITY=WEIGHT or --caller-file LOCALITY=PATH")
+	}
+	return subjects, in, err
+}
+
+// proxyFiles treats the paths as callers if they are dumps or bootstraps of proxies in at least two localities.
+func (o *simulateOptions) proxyFiles(cmd *cobra.Command, env *Env, paths []string) []callerFile {
+	if len(paths) < 2 {
+		return nil
+	}
+	var files []callerFile
+	for _, path := range paths {
+		if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() { // a pipe can be read only once
+			return nil
+		}
+		in, err := o.loadAssignments(cmd, env, "", []string{path})
+		if err != nil { // reported when the paths are loaded together
+			return nil
+		}
+		locality, ok := fleet.NodeLocality(in[0].Resource)
+		if !ok {
+			return nil
+		}
+		files = append(files, callerFile{locality, path})
+	}
+	if !slices.ContainsFunc(files, func(f callerFile) bool { return f.locality != files[0].locality }) {
+		return nil
+	}
+	return files
+}
+
+// loadViews builds fleets whose callers each have their own input.
+func (o *simulateOptions) loadViews(cmd *cobra.Command, env *Env, shared *simulate.Options, files []callerFile) ([]scenario.Subject, []workspace.Assignment, error) {
+	if scenario.Domain(o.failures) == scenario.Priority {
+		return nil, nil, hint.With(usagef("--failures priority: each caller has its own priorities"), "use --failures zone or --failures region")
+	}
+	var all []workspace.Assignment
+	views := make([]fleet.View, len(files))
+	for i, f := range files {
+		subjects, in, err := o.loadSubjects(cmd, env, shared, []string{f.path})
+		if err != nil {
+			return nil, nil, err
+		}
+		views[i].Subjects, all = subjects, append(all, in...)
+	}
+	known := knownLocalities(all, views[0].Subjects)
+	callers, err := o.resolvedCallers(known)
+	if err != nil {
+		return nil, nil, err
+	}
+	for i, f := range files {
+		if views[i].Locality, err = known.Resolve(f.locality); err != nil {
+			return nil, nil, usagef("--caller-file: %w", err)
+		}
+	}
+	subjects, err := fleet.FromViews(views, callers)
+	if err != nil {
+		return nil, nil, hint.With(usagef("--fleet: %w", err), "pass one --caller LOCALITY=WEIGHT for each input")
+	}
+	return subjects, all, nil
+}
+
+func knownLocalities(in []workspace.Assignment, subjects []scenario.Subject) fleet.Localities {
+	known := fleet.Localities{}
+	for _, a := range in {
+		known.Add(a.Resource)
+	}
+	for _, s := range subjects {
+		known.AddLocalCluster(s)
+	}
+	return known
+}
+
+func (o *fleetOptions) resolvedCallers(known fleet.Localities) ([]fleet.Caller, error) {
+	var callers []fleet.Caller
+	for _, c := range o.callers {
+		var err error
+		if c.Locality, err = known.Resolve(c.Locality); err != nil {
+			return nil, usagef("--caller: %w", err)
+		}
+		if slices.ContainsFunc(callers, func(other fleet.Caller) bool { return other.Locality == c.Locality }) {
+			return nil, usagef("--caller: locality %s is given twice", c.Locality)
+		}
+		callers = append(callers, c)
+	}
+	return callers, nil
+}

@@ -1,0 +1,25 @@
+package render
+
+// A run of more than longestRun identical rows is folded after its first keptOfRun.
+const (
+	longestRun = 10
+	keptOfRun  = 3
+)
+
+// foldRuns replaces the tail of each long run of identical rows with one summary row.
+func foldRuns[T any](rows []T, identical func(a, b T) bool, summary func(hidden []T) T) []T {
+	var out []T
+	for len(rows) > 0 {
+		n := 1
+		for n < len(rows) && identical(rows[0], rows[n]) {
+			n++
+		}
+		if n > longestRun {
+			out = append(append(out, rows[:keptOfRun]...), summary(rows[keptOfRun:n]))
+		} else {
+			out = append(out, rows[:n]...)
+		}
+		rows = rows[n:]
+	}
+	return out
+}
