@@ -32,11 +32,24 @@ func (s Selector) noMatch(cla *endpointv3.ClusterLoadAssignment) error {
 		}
 		values := present(cla, t.key)
 		if len(values) == 0 {
-			return &NoMatchError{fmt.Sprintf("selector %q matches nothing: no endpoint has a %s", s.text, t.key)}
+			return &NoMatchError{fmt.Sprintf("selector %q matches nothing: no endpoint has %s set", s.text, t.key)}
 		}
-		return &NoMatchError{fmt.Sprintf("selector %q matches nothing: no endpoint has %s %q; there is %s", s.text, t.key, t.value, near(t.value, values))}
+		return &NoMatchError{fmt.Sprintf("selector %q matches nothing: no endpoint has %s %q; available %s: %s", s.text, t.key, t.value, pluralKey(t.key), near(t.value, values))}
 	}
-	return &NoMatchError{fmt.Sprintf("selector %q matches nothing: each part matches endpoints, but no endpoint matches all of them", s.text)}
+	return &NoMatchError{fmt.Sprintf("selector %q matches nothing: each term matches some endpoints, but no endpoint matches all of them", s.text)}
+}
+
+// pluralKey names the values of a key in a message.
+func pluralKey(key string) string {
+	switch key {
+	case "priority":
+		return "priorities"
+	case "address":
+		return "addresses"
+	case "region", "zone", "sub_zone", "hostname", "cluster":
+		return key + "s"
+	}
+	return "values"
 }
 
 func (t term) matchesAny(cla *endpointv3.ClusterLoadAssignment) bool {

@@ -68,7 +68,7 @@ func split(text string) ([]string, error) {
 		}
 	}
 	if quoted {
-		return nil, fmt.Errorf("the quotation mark is not closed")
+		return nil, fmt.Errorf("missing closing quotation mark")
 	}
 	return append(parts, strings.TrimSpace(b.String())), nil
 }

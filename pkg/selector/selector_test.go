@@ -78,13 +78,13 @@ func TestSelect(t *testing.T) {
 func TestSelectNothing(t *testing.T) {
 	cla := assignment(t)
 	for text, want := range map[string]string{
-		"zone=c":                         `no endpoint has zone "c"; there is "a", "b"`,
-		"priority=7":                     `no endpoint has priority "7"; there is "0", "1"`,
-		"address=10.0.0.3":               `no endpoint has address "10.0.0.3"; there is "10.0.0.1:80", "10.0.0.2:81"`,
-		"hostname=two":                   `no endpoint has hostname "two"; there is "one,1"`,
-		"metadata.envoy.lb.version=v2":   `there is "2", "v1"`,
-		"metadata.envoy.lb.flavour=mint": "no endpoint has a metadata.envoy.lb.flavour",
-		"zone=a,priority=1":              "each part matches endpoints, but no endpoint matches all of them",
+		"zone=c":                         `no endpoint has zone "c"; available zones: "a", "b"`,
+		"priority=7":                     `no endpoint has priority "7"; available priorities: "0", "1"`,
+		"address=10.0.0.3":               `no endpoint has address "10.0.0.3"; available addresses: "10.0.0.1:80", "10.0.0.2:81"`,
+		"hostname=two":                   `no endpoint has hostname "two"; available hostnames: "one,1"`,
+		"metadata.envoy.lb.version=v2":   `available values: "2", "v1"`,
+		"metadata.envoy.lb.flavour=mint": "no endpoint has metadata.envoy.lb.flavour set",
+		"zone=a,priority=1":              "each term matches some endpoints, but no endpoint matches all of them",
 	} {
 		s, err := Parse(text)
 		if err != nil {
@@ -112,7 +112,7 @@ func TestParseErrors(t *testing.T) {
 		"health=FINE":        `unknown health status "FINE"`,
 		"address=":           "the address is empty",
 		"metadata.version=1": `unknown key "metadata.version"`,
-		`hostname="a`:        "the quotation mark is not closed",
+		`hostname="a`:        "missing closing quotation mark",
 		"zone=a,":            `"" is not KEY=VALUE`,
 		"all=50%":            `"all" takes no value`,
 	} {

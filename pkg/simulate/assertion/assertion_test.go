@@ -68,7 +68,7 @@ func TestCompileErrors(t *testing.T) {
 	for text, want := range map[string]string{
 		`share(`:          "Syntax error",
 		`nothing == 1`:    "undeclared reference to 'nothing'",
-		`1 + 1`:           "is a int, not true or false",
+		`1 + 1`:           "must be true or false, but has type int",
 		`share(1) == 1.0`: "found no matching overload",
 	} {
 		if _, err := Compile([]string{text}); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "\n") {
@@ -79,10 +79,10 @@ func TestCompileErrors(t *testing.T) {
 
 func TestEvaluateErrors(t *testing.T) {
 	for text, want := range map[string]string{
-		`share("zone=x") > 0.0`: `no endpoint has zone "x"; there is "a", "b"`,
+		`share("zone=x") > 0.0`: `no endpoint has zone "x"; available zones: "a", "b"`,
 		`share("zon=a") > 0.0`:  `did you mean "zone"?`,
 		`zone_aware.mod == ""`:  "no such key",
-		`share("all") * 2 > 1`:  "2.0 goes with them",
+		`share("all") * 2 > 1`:  "write 2.0 instead of 2",
 	} {
 		compiled, err := Compile([]string{text})
 		if err != nil {
