@@ -76,6 +76,8 @@ func present(cla *endpointv3.ClusterLoadAssignment, key string) []string {
 			switch key {
 			case "priority":
 				add(strconv.FormatUint(uint64(group.GetPriority()), 10))
+			case "cluster":
+				add(clusterOf(group))
 			case "region":
 				add(group.GetLocality().GetRegion())
 			case "zone":

@@ -1,4 +1,4 @@
-// Package selector picks endpoints of an assignment by a short expression: all, priority=0, region=r, zone=z,
+// Package selector picks endpoints of an assignment by a short expression: all, cluster=c, priority=0, region=r, zone=z,
 // sub_zone=s, address=10.0.0.0/24, hostname=h, health=DEGRADED, metadata.envoy.lb.version=v1, combined with "," (and).
 package selector
 
@@ -29,7 +29,7 @@ type term struct {
 }
 
 // keys are the keys that a term can have, in the order of messages.
-var keys = [...]string{"all", "priority", "region", "zone", "sub_zone", "address", "hostname", "health", "metadata.NAMESPACE.KEY"}
+var keys = [...]string{"all", "cluster", "priority", "region", "zone", "sub_zone", "address", "hostname", "health", "metadata.NAMESPACE.KEY"}
 
 // String returns the text that the selector was parsed from.
 func (s Selector) String() string { return s.text }
@@ -96,6 +96,7 @@ func (s Selector) MatchAddress(group *endpointv3.LocalityLbEndpoints, endpoint *
 // Select lists the endpoints of an assignment that match, in document order. None is an error that says which term
 // excludes everything and names near values.
 func (s Selector) Select(cla *endpointv3.ClusterLoadAssignment) ([]Ref, error) {
+	cla = s.withClusterNames(cla)
 	var refs []Ref
 	for i, group := range cla.GetEndpoints() {
 		for j, endpoint := range group.GetLbEndpoints() {

@@ -47,6 +47,8 @@ func newMatcher(key, value string) (matcher, error) {
 		return func(g *endpointv3.LocalityLbEndpoints, _ *endpointv3.LbEndpoint) bool {
 			return g.GetPriority() == uint32(n)
 		}, nil
+	case "cluster":
+		return func(g *endpointv3.LocalityLbEndpoints, _ *endpointv3.LbEndpoint) bool { return clusterOf(g) == value }, nil
 	case "region":
 		return func(g *endpointv3.LocalityLbEndpoints, _ *endpointv3.LbEndpoint) bool {
 			return g.GetLocality().GetRegion() == value
