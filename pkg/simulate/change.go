@@ -20,6 +20,7 @@ type changedResource struct {
 	*eds.Resource
 	unreachable []Change // that gRPC has to apply: connections, not settings
 	missed      []Missed
+	failed      []selector.Ref
 	notes       []string // on changes that do less than they say
 }
 
@@ -38,7 +39,7 @@ func applyChanges(r *eds.Resource, o *Options) (changedResource, error) {
 		out.Resource = &clone
 	}
 	for i, c := range o.Changes {
-		refs, err := c.Selector.Select(out.Assignment)
+		refs, err := c.Selector.Select(selectable(out.Resource))
 		switch {
 		case err != nil && !o.Optional:
 			return out, err
@@ -48,10 +49,10 @@ func applyChanges(r *eds.Resource, o *Options) (changedResource, error) {
 		case c.Kind == Unreachable:
 			out.unreachable = append(out.unreachable, c)
 		default:
-			if c.Kind == Fail && c.Count != nil && *c.Count > len(refs) {
-				out.notes = append(out.notes, fmt.Sprintf("%q selects fewer than %d endpoints: all of them fail", c.Selector, *c.Count))
+			out.notes = append(out.notes, c.shortfall(len(refs))...)
+			if refs = c.apply(out.Assignment, refs); c.Kind == Fail {
+				out.failed = append(out.failed, refs...)
 			}
-			c.apply(out.Assignment, refs)
 		}
 	}
 	factor := o.OverprovisioningFactor
@@ -67,8 +68,21 @@ func applyChanges(r *eds.Resource, o *Options) (changedResource, error) {
 	return out, nil
 }
 
-// apply edits the endpoints of the assignment that the selector picks.
-func (c Change) apply(cla *endpointv3.ClusterLoadAssignment, refs []selector.Ref) {
+// selectable returns the view of an assignment that selectors are matched against.
+func selectable(r *eds.Resource) *endpointv3.ClusterLoadAssignment {
+	return selector.InCluster(r.Assignment, cmp.Or(clusterOf(r).GetName(), r.Name))
+}
+
+// shortfall returns a note if the change asks for more endpoints than it selects.
+func (c Change) shortfall(selected int) []string {
+	if c.Kind != Fail || c.Count == nil || *c.Count <= selected {
+		return nil
+	}
+	return []string{fmt.Sprintf("%q selects fewer than %d endpoints: all of them fail", c.Selector, *c.Count)}
+}
+
+// apply edits the selected endpoints, or as many of them as the change asks for, and returns those.
+func (c Change) apply(cla *endpointv3.ClusterLoadAssignment, refs []selector.Ref) []selector.Ref {
 	if c.Kind == Fail {
 		refs = spread(refs)[:c.amount(len(refs))]
 	}
@@ -85,6 +99,7 @@ func (c Change) apply(cla *endpointv3.ClusterLoadAssignment, refs []selector.Ref
 			}
 		}
 	}
+	return refs
 }
 
 // amount is how many of n endpoints fail.

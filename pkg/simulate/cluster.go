@@ -54,7 +54,7 @@ func describeCluster(m *clusterv3.Cluster, source eds.Source) (string, clusterKi
 }
 
 // WithoutEndpoints tells whether the resource stands for a cluster of a type that does not balance over the endpoints of
-// an assignment, such as ORIGINAL_DST or an aggregate cluster: its result is not_applicable, with an assignment or without.
+// an assignment, such as ORIGINAL_DST, whose result is not_applicable, or an aggregate cluster, which uses its members.
 func WithoutEndpoints(r *eds.Resource) bool {
 	_, kind := describeCluster(clusterOf(r), r.Source)
 	return kind == kindNoEndpoints

@@ -13,17 +13,22 @@ import (
 	"github.com/edsctl/edsctl/pkg/lb/envoy"
 )
 
-// envoy runs Envoy's model. Errors: an address of Options.Resolve that is none.
-func (s *run) envoy() error {
-	names := resolved{cla: s.assignment()}
-	var err error
+// envoyInput resolves host names and builds the input of Envoy's model. It fails on an invalid address in Options.Resolve.
+func (s *run) envoyInput() (in envoy.Input, names resolved, err error) {
+	names = resolved{cla: s.assignment()}
 	if s.kind == kindStrictDNS {
 		if names, err = resolve(s.assignment(), s.o.Resolve); err != nil {
-			return err
+			return in, names, err
 		}
 	}
 	s.dnsNotes(names)
 	context, err := s.envoyContext()
+	return envoyInput(names.cla, context), names, err
+}
+
+// envoy runs Envoy's model.
+func (s *run) envoy() error {
+	in, names, err := s.envoyInput()
 	if err != nil {
 		return err
 	}
@@ -33,7 +38,7 @@ func (s *run) envoy() error {
 		s.withoutShares()
 		return nil
 	}
-	in := envoyInput(names.cla, context)
+	s.applyArrival(&in)
 	if config.Has("load_aware_locality") && hashes(&in) {
 		s.result.Notes = append(s.result.Notes, fmt.Sprintf("load_aware_locality chooses nothing: under it Envoy uses %s for the whole cluster", in.Policy.Name))
 	}
@@ -58,6 +63,7 @@ func (s *run) envoy() error {
 		// Observed: factor 1, two UNHEALTHY in priority 0, two of three healthy in priority 1, where all requests went.
 		s.result.Notes = append(s.result.Notes, "no priority scores above 0 and not all are in panic: in a STRICT_DNS cluster the loads are then what the order in which its names are resolved leaves, and cannot be predicted")
 	}
+	s.showAggregateLoads(&in, e)
 	s.result.fillEnvoy(names.cla, &in, e)
 	s.explainAges(&in)
 	if hashes(&in) {
@@ -74,6 +80,7 @@ func (s *run) envoy() error {
 		}
 	}
 	names.restore(s.result)
+	s.failoverNotes()
 	return nil
 }
 

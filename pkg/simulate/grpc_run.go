@@ -12,16 +12,13 @@ import (
 
 // grpc runs gRPC's model.
 func (s *run) grpc() {
-	env := readGRPCEnv(s.o.Getenv)
-	a := grpcAssignment(s.assignment(), env, s.reachable())
+	a, g := s.grpcModel()
 	if s.kind == kindLogicalDNS {
-		a = logicalDNSAssignment(a)
 		s.result.Notes = append(s.result.Notes, "gRPC reads only the address out of a LOGICAL_DNS cluster: no locality, weight, health or drop counts")
 	}
 	if s.o.setsAge() {
 		s.result.Notes = append(s.result.Notes, "--age has no effect for gRPC: slow start is modelled for Envoy only")
 	}
-	g := grpc.Simulate(a, grpcPolicy(s.cluster(), env))
 	s.result.fillGRPC(s.assignment(), a, g)
 	s.result.ZoneAware.Reason = "gRPC has no zone-aware routing"
 	if g.Ring != nil {
@@ -41,6 +38,14 @@ func (s *run) grpc() {
 	if s.o.Explain {
 		s.result.Steps = grpcSteps(a, g)
 	}
+}
+
+func (s *run) grpcModel() (*grpc.Assignment, *grpc.Result) {
+	a := grpcAssignment(s.result.cla, readGRPCEnv(s.o.Getenv), s.reachable())
+	if s.kind == kindLogicalDNS {
+		a = logicalDNSAssignment(a)
+	}
+	return a, grpc.Simulate(a, s.grpcPolicy())
 }
 
 // reachable tells whether connections to an address succeed, after the Unreachable changes. A selector by address makes

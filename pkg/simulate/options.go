@@ -13,9 +13,9 @@ import (
 )
 
 // Options are everything that a simulation takes beside the resource. The zero value simulates the resource as it is
-// under the newest Envoy, and takes every assignment for accepted.
+// under the newest Envoy, and checks only the API's constraints.
 type Options struct {
-	// Check judges a resource for both clients, indexed by diag.Client; nil accepts all.
+	// Check judges a resource for both clients, indexed by diag.Client; if nil, only the API's constraints are checked.
 	Check func(*eds.Resource) [len(diag.Clients)]diag.Verdict
 
 	EnvoyVersion int // minor version: 40 is 1.40; 0 is the newest
@@ -41,6 +41,9 @@ type Options struct {
 	Runtime                map[string]string
 	// Resolve has the addresses (IP or IP:port) of host names in DNS clusters.
 	Resolve map[string][]string
+	// Clusters finds the members of aggregate clusters and the targets of routes. If it is nil, members are looked up in
+	// the bootstrap around the aggregate cluster.
+	Clusters ClusterSet
 
 	HashKeys []string
 	Requests int64 // seeded requests; 0 is none

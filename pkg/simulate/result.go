@@ -69,7 +69,8 @@ type Missed struct {
 // Cluster is what a result says about the Cluster around the assignment.
 type Cluster struct {
 	Name string `json:"name"`
-	Type string `json:"type"` // EDS, STATIC, ..., or the name of a cluster_type
+	Type string `json:"type"`           // EDS, STATIC, ..., or the name of a cluster_type
+	File string `json:"file,omitempty"` // set if the cluster is not in the assignment's file
 }
 
 // Route describes how requests get from a listener to their clusters.
@@ -230,6 +231,8 @@ type Run struct {
 	Seed        uint64 `json:"seed"`
 	Dropped     int64  `json:"dropped"`
 	Unavailable int64  `json:"unavailable"`
+	LocalReply  int64  `json:"local_reply,omitempty"`
+	Untraced    int64  `json:"untraced,omitempty"`
 }
 
 // Key is where the requests with one hash key go. Address is empty when no endpoint takes them.

@@ -9,17 +9,26 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/lb/envoy"
+	"github.com/edsctl/edsctl/pkg/selector"
 )
 
 // newestEnvoy is the minor version that is simulated where none is named.
 const newestEnvoy = 40
 
-// FromResource simulates an assignment for one client. o may be nil. It fails if a what-if selects no endpoint.
+// FromResource simulates an assignment or an aggregate cluster for one client. o may be nil. It fails if a what-if
+// selects no endpoint.
 func FromResource(r *eds.Resource, client diag.Client, o *Options) (*Result, error) {
 	if o == nil {
 		o = &Options{}
 	}
-	s := &run{o: o, client: client}
+	if isAggregate(r) {
+		return fromAggregate(r, client, o)
+	}
+	return (&run{o: o, client: client}).simulate(r)
+}
+
+func (s *run) simulate(r *eds.Resource) (*Result, error) {
+	o, client := s.o, s.client
 	if err := s.prepare(r); err != nil {
 		return nil, err
 	}
@@ -45,6 +54,7 @@ func FromResource(r *eds.Resource, client diag.Client, o *Options) (*Result, err
 			return nil, err
 		}
 	}
+	s.applyRequestHash()
 	s.result.bound()
 	s.result.applyRates(o.RPS)
 	return s.result, nil
@@ -52,11 +62,13 @@ func FromResource(r *eds.Resource, client diag.Client, o *Options) (*Result, err
 
 // run is one simulation on its way.
 type run struct {
-	o      *Options
-	client diag.Client
+	o       *Options
+	client  diag.Client
+	arrival arrival
 
 	resource    *eds.Resource // with what-ifs and the policy of the options in it
 	unreachable []Change
+	failed      []selector.Ref // by what-ifs
 	kind        clusterKind
 	result      *Result
 }
@@ -89,15 +101,18 @@ func (s *run) prepare(r *eds.Resource) error {
 		changed = overXDS(changed)
 		_, s.kind = describeCluster(clusterOf(changed), changed.Source)
 	}
-	s.resource, s.unreachable = changed, what.unreachable
+	s.resource, s.unreachable, s.failed = changed, what.unreachable, what.failed
 	s.result = &Result{
 		Name: r.Name, File: r.File, Line: r.Span(nil).Start.Line, Client: s.client.String(), APIVersion: string(r.APIVersion),
 		Method: "analytic", Notes: append([]string{}, what.notes...), Drops: []Drop{}, Priorities: []Priority{}, Endpoints: []Endpoint{},
-		ZoneAware: ZoneAware{Mode: "off"}, Missed: what.missed, cla: changed.Assignment,
+		ZoneAware: ZoneAware{Mode: "off"}, Missed: what.missed, cla: selectable(changed),
 	}
 	if m := clusterOf(r); m != nil {
 		typeName, _ := describeCluster(m, r.Source)
 		s.result.Cluster = &Cluster{Name: m.GetName(), Type: typeName}
+		if r.Cluster.File != r.File {
+			s.result.Cluster.File = r.Cluster.File
+		}
 	}
 	s.result.Policy = s.policyName()
 	return nil
@@ -117,7 +132,7 @@ func (s *run) policyName() string {
 		if config := eds.GRPCPolicy(s.cluster()); config.Picker().Name == "" || config.Picker().Name == "wrr_locality" {
 			return ""
 		}
-		return string(grpcPolicy(s.cluster(), readGRPCEnv(s.o.Getenv)).Kind)
+		return string(s.grpcPolicy().Kind)
 	}
 	config := eds.EnvoyPolicy(s.cluster(), s.version())
 	if envoyPolicy(&config).Name == envoy.LoadAwareLocality {

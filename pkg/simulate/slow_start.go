@@ -54,7 +54,7 @@ func (s *run) applyAges(in *envoy.Input, names resolved) {
 // applyAge reports whether the change selected an endpoint.
 func (s *run) applyAge(c Change, in *envoy.Input, names resolved) (selected bool) {
 	millis := c.Age.Milliseconds()
-	for i, group := range s.assignment().GetEndpoints() {
+	for i, group := range s.result.cla.GetEndpoints() {
 		for j := range in.Groups[i].Endpoints {
 			index := j
 			if names.origin != nil { // selectors see host names, not the addresses they resolve to

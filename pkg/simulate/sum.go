@@ -46,6 +46,8 @@ func (s *Sum) Add(r *Result, fraction float64) {
 		t.Sample.Requests += r.Sample.Requests
 		t.Sample.Dropped += r.Sample.Dropped
 		t.Sample.Unavailable += r.Sample.Unavailable
+		t.Sample.LocalReply += r.Sample.LocalReply
+		t.Sample.Untraced += r.Sample.Untraced
 	}
 	s.addGroups(r, fraction)
 	s.addEndpoints(r, fraction)

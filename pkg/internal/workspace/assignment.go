@@ -24,7 +24,11 @@ func (a *Assignment) SimulationOptions(base *simulate.Options) *simulate.Options
 	if a == nil {
 		return nil
 	}
-	return edscheck.SimulationOptions(a.Resource, a.Validation, base)
+	o := edscheck.SimulationOptions(a.Resource, a.Validation, base)
+	if a.Deployment != nil {
+		o.Clusters = a.Deployment
+	}
+	return o
 }
 
 // HasName reports whether the assignment or its cluster has the given name.

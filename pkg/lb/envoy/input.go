@@ -40,6 +40,8 @@ type Input struct {
 	Tables *Tables
 	// Match is the request's metadata_match under envoy.lb (subsets); values are those of structpb.Value.AsInterface.
 	Match map[string]any
+	// Choice is set for requests that come through an aggregate cluster.
+	Choice *Choice
 }
 
 // Defaults of the API (endpoint.proto, cluster.proto).

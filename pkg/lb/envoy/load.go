@@ -41,10 +41,7 @@ type Loads struct {
 // 35 * 100 / 98 = 35, 35 and 28 in integers; the 2 that remain go to priority 0: 37, 35, 28.
 func PriorityLoads(levels []Counts, cfg LoadConfig) Loads {
 	n := len(levels)
-	l := Loads{
-		HealthyAvailability: make([]uint32, n), DegradedAvailability: make([]uint32, n),
-		Healthy: make([]uint32, n), Degraded: make([]uint32, n), Panic: make([]bool, n),
-	}
+	l := newLoads(n)
 	if n == 0 {
 		l.Rest = 100
 		return l
@@ -67,6 +64,13 @@ func PriorityLoads(levels []Counts, cfg LoadConfig) Loads {
 	}
 	l.Rest = 100 - sum
 	return l
+}
+
+func newLoads(n int) Loads {
+	return Loads{
+		HealthyAvailability: make([]uint32, n), DegradedAvailability: make([]uint32, n),
+		Healthy: make([]uint32, n), Degraded: make([]uint32, n), Panic: make([]bool, n),
+	}
 }
 
 // step takes one more priority into account.

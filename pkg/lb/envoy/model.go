@@ -118,6 +118,9 @@ func (m *Model) balance(a *attempt) (*balancer, error) {
 		LevelByLevel:           in.levelByLevel(),
 	}
 	b.loads = PriorityLoads(b.counts, config)
+	if in.followsChoice() && in.Choice.Priority < len(b.levels) {
+		b.loads.impose(*in.Choice)
+	}
 	if in.Policy.hashes() {
 		return b, b.buildTables()
 	}

@@ -93,6 +93,8 @@ func (b *balancer) explainLoads(s *steps) {
 	}
 	s.add("load", "normalized total availability: min(100, sum) = %d", l.NormalizedTotal)
 	switch {
+	case in.followsChoice():
+		s.add("load", "the aggregate cluster has already picked the %s endpoints of priority %d", in.Choice.Class, in.Choice.Priority)
 	case l.TotalPanic:
 		s.add("panic", "every priority is below the threshold of %d %%: load goes by the number of endpoints, excluded ones too", in.Threshold())
 	case l.NormalizedTotal > 0:

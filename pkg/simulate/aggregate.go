@@ -1,0 +1,248 @@
+package simulate
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/failover"
+	"github.com/edsctl/edsctl/pkg/lb/envoy"
+)
+
+// maxAggregateDepth is the nesting at which gRPC gives up (gRFC A37).
+const maxAggregateDepth = 16
+
+func isAggregate(r *eds.Resource) bool {
+	return r != nil && eds.ClusterType(clusterOf(r)) == eds.TypeAggregate
+}
+
+// fromAggregate simulates requests that are sent straight to an aggregate cluster.
+func fromAggregate(r *eds.Resource, client diag.Client, o *Options) (*Result, error) {
+	name := clusterOf(r).GetName()
+	c := newComposite(&Split{Name: name, File: r.File, Line: r.Span(nil).Start.Line}, client, o, r)
+	c.clusters[name] = &upstream{name: name, resource: r}
+	typeName, _ := describeCluster(clusterOf(r), r.Source)
+	c.result.Cluster, c.result.APIVersion = &Cluster{Name: name, Type: typeName}, string(r.APIVersion)
+	return c.simulate([]Target{{Cluster: name, Share: 1}})
+}
+
+// addMembers looks up the members of an aggregate cluster. Only gRPC descends into nested aggregates.
+func (c *composite) addMembers(u *upstream) {
+	if !isAggregate(u.resource) || u.members != nil {
+		return
+	}
+	for _, name := range eds.AggregateMembers(clusterOf(u.resource)) {
+		member := c.lookUp(name)
+		if u.members = append(u.members, member); c.client == diag.GRPC {
+			c.addMembers(member)
+		}
+	}
+}
+
+// checkAggregate records the client's verdict on an aggregate cluster and returns the cluster as the client receives it.
+func (c *composite) checkAggregate(u *upstream) *clusterv3.Cluster {
+	r := *u.resource
+	if c.client == diag.GRPC && r.Source == eds.FromBootstrap {
+		r.Source, r.Shape, r.Origin, r.Bootstrap = eds.FromCDS, eds.ShapeCluster, eds.OriginCDS, nil
+		if m := proto.CloneOf(clusterOf(&r)); m.GetLbPolicy() == clusterv3.Cluster_CLUSTER_PROVIDED {
+			m.LbPolicy = clusterv3.Cluster_ROUND_ROBIN
+			r.Cluster = new(*r.Cluster)
+			r.Cluster.Message = m
+			c.note("grpc-go rejects the lb_policy CLUSTER_PROVIDED of %s; the shares assume that a control plane sends ROUND_ROBIN instead", u.name)
+		}
+	}
+	if c.o.Check != nil {
+		v := c.o.Check(&r)[c.client]
+		c.reject(u, string(v.Kind), v.Message)
+	}
+	return clusterOf(&r)
+}
+
+// envoyInputOf returns the hosts and settings of a cluster after the what-ifs.
+func (c *composite) envoyInputOf(u *upstream) (envoy.Input, error) {
+	s := c.newRun(u, &arrival{})
+	if err := s.prepare(u.resource); err != nil {
+		return envoy.Input{}, err
+	}
+	in, _, err := s.envoyInput()
+	return in, err
+}
+
+func (c *composite) sendToEnvoyAggregate(u *upstream, t Target) error {
+	via := arrival{Target: t, aggregate: c.checkAggregate(u)}
+	own, err := c.envoyInputOf(u)
+	if err != nil {
+		return err
+	}
+	if !t.TCP && len(own.Drops) > 0 {
+		drops, pass := composedDrops(u.resource.Assignment)
+		c.addDrops(u.name, drops, t.Share)
+		c.result.Dropped += t.Share * (1 - pass)
+		via.Share *= pass
+	}
+	c.noteEnvoyMembers(u)
+	// Members that follow one with unknown endpoints cannot be placed.
+	known := u.members
+	if i := slices.IndexFunc(known, func(m *upstream) bool { return c.unknown(m) != "" }); i >= 0 {
+		known = known[:i]
+	}
+	inputs := make([]envoy.Input, len(known))
+	for i, m := range known {
+		if c.hasAssignment(m) {
+			if inputs[i], err = c.envoyInputOf(m); err != nil {
+				return err
+			}
+		}
+	}
+	levels, loads := envoy.AggregateLoads(inputs, own.Threshold())
+	healthy := uint32(0)
+	for _, availability := range loads.HealthyAvailability {
+		healthy += availability
+	}
+	idle := "the aggregate cluster gives it no load"
+	switch {
+	case len(known) < len(u.members) && healthy < 100:
+		c.result.Untraced += via.Share
+		c.note("the split of aggregate cluster %s depends on the health of %s, which is not known", u.name, u.members[len(known)].name)
+		idle = "its load is not known"
+	case len(levels) == 0:
+		c.result.Unavailable += via.Share
+		c.note("no member of aggregate cluster %s has a host, so every request fails with \"no healthy upstream\"", u.name)
+	default:
+		c.sendToLevels(u, via, levels, &loads)
+	}
+	addIdleMembers(u.members, via, idle)
+	return nil
+}
+
+// sendToLevels adds an arrival for each priority and health class that has load.
+func (c *composite) sendToLevels(u *upstream, via arrival, levels []envoy.AggregateLevel, loads *envoy.Loads) {
+	if loads.TotalPanic {
+		c.note("every priority of aggregate cluster %s is in panic, so load is divided by the number of hosts", u.name)
+	}
+	byMember := map[int]map[int]Percents{}
+	for i, level := range levels {
+		member := u.members[level.Member]
+		if byMember[level.Member] == nil {
+			byMember[level.Member] = map[int]Percents{}
+		}
+		byMember[level.Member][level.Priority] = Percents{loads.Healthy[i], loads.Degraded[i]}
+		text := fmt.Sprintf("%d of %d healthy, availability %d, load %d%%", level.Healthy, level.Hosts-level.Excluded, loads.HealthyAvailability[i], loads.Healthy[i])
+		if level.Degraded > 0 {
+			text += fmt.Sprintf("; %d degraded, availability %d, load %d%%", level.Degraded, loads.DegradedAvailability[i], loads.Degraded[i])
+		}
+		c.step("aggregate", "priority %d of %s is priority %d of %s: %s", i, u.name, level.Priority, member.name, text)
+		for class, load := range []uint32{envoy.ClassHealthy: loads.Healthy[i], envoy.ClassDegraded: loads.Degraded[i]} {
+			if load > 0 {
+				a := via
+				a.Share, a.Why = via.Share*float64(load)/100, fmt.Sprintf("member %d of %d", level.Member+1, len(u.members))
+				a.choice, a.loads = &envoy.Choice{Priority: level.Priority, Class: envoy.Class(class)}, byMember[level.Member]
+				member.arrivals = append(member.arrivals, &a)
+			}
+		}
+	}
+}
+
+// addIdleMembers makes members without requests appear in the result.
+func addIdleMembers(members []*upstream, via arrival, why string) {
+	via.Share, via.Why = 0, why
+	for _, m := range members {
+		if len(m.arrivals) == 0 {
+			m.arrivals = append(m.arrivals, new(via))
+		}
+	}
+}
+
+// noteEnvoyMembers names the members to or from which Envoy does not fail over.
+func (c *composite) noteEnvoyMembers(u *upstream) {
+	for i, m := range u.members {
+		switch {
+		case c.missing(m):
+			c.note("member %s of aggregate cluster %s does not exist; Envoy skips it", m.name, u.name)
+		case isAggregate(m.resource):
+			c.note("member %s of aggregate cluster %s is itself an aggregate cluster; Envoy skips it", m.name, u.name)
+		case m.resource != nil && i < len(u.members)-1 && failover.Unmonitored(clusterOf(m.resource)):
+			c.note("member %s has no health checks or outlier detection, so Envoy does not fail over when its hosts go down", m.name)
+		}
+	}
+}
+
+// sendToGRPCAggregate gives all requests to the first member that has a reachable endpoint.
+func (c *composite) sendToGRPCAggregate(u *upstream, t Target) error {
+	via := arrival{Target: t, aggregate: c.checkAggregate(u)}
+	members, problem := c.flatten(u, 0, map[*upstream]bool{})
+	if problem != "" || len(members) == 0 {
+		c.result.Unavailable += t.Share
+		c.note("gRPC fails every RPC to aggregate cluster %s: %s", u.name, cmp.Or(problem, "it has no leaf clusters"))
+		addIdleMembers(members, via, "the aggregate cluster is not usable")
+		return nil
+	}
+	c.note("grpc-go uses the load balancing policy of aggregate cluster %s for all members; gRPC for C++ and Java uses each member's own", u.name)
+	for i, m := range members {
+		last := i == len(members)-1
+		if !c.hasAssignment(m) && !last {
+			c.result.Untraced += t.Share
+			c.note("the split of aggregate cluster %s depends on the health of %s, which is not known", u.name, m.name)
+			addIdleMembers(members, via, "its load is not known")
+			return nil
+		}
+		ready, err := c.grpcReady(m, &via)
+		if err != nil {
+			return err
+		}
+		if ready || last {
+			via.Why = "the first member with a reachable endpoint"
+			if !ready {
+				via.Why = "the last member"
+			}
+			c.step("aggregate", "%s is %s and receives all RPCs to %s", m.name, via.Why, u.name)
+			m.arrivals = append(m.arrivals, new(via))
+			break
+		}
+		c.step("aggregate", "%s has no reachable endpoint, so the next member is tried", m.name)
+		addIdleMembers(members[i:i+1], via, "no endpoint is reachable")
+	}
+	addIdleMembers(members, via, "an earlier member receives all RPCs")
+	return nil
+}
+
+func (c *composite) grpcReady(u *upstream, via *arrival) (bool, error) {
+	if !c.hasAssignment(u) {
+		return false, nil
+	}
+	s := c.newRun(u, via)
+	if err := s.prepare(u.resource); err != nil {
+		return false, err
+	}
+	_, g := s.grpcModel()
+	return g.Ready, nil
+}
+
+// flatten lists the clusters below an aggregate depth first, each once. problem says why gRPC cannot use the aggregate.
+func (c *composite) flatten(u *upstream, depth int, seen map[*upstream]bool) (leaves []*upstream, problem string) {
+	switch {
+	case depth >= maxAggregateDepth:
+		return nil, fmt.Sprintf("it is nested more than %d levels deep", maxAggregateDepth)
+	case seen[u]:
+		return nil, ""
+	}
+	seen[u] = true
+	switch {
+	case c.missing(u):
+		return []*upstream{u}, fmt.Sprintf("member %s does not exist", u.name)
+	case !isAggregate(u.resource):
+		return []*upstream{u}, ""
+	case depth > 0:
+		c.checkAggregate(u)
+	}
+	for _, m := range u.members {
+		below, why := c.flatten(m, depth+1, seen)
+		leaves, problem = append(leaves, below...), cmp.Or(problem, why)
+	}
+	return leaves, problem
+}

@@ -1,0 +1,57 @@
+package simulate
+
+import (
+	"slices"
+
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	"google.golang.org/protobuf/types/known/structpb"
+
+	"github.com/edsctl/edsctl/pkg/internal/failover"
+	"github.com/edsctl/edsctl/pkg/selector"
+)
+
+// closedBreakers returns the circuit breakers of zero that apply to the simulated traffic.
+func (s *run) closedBreakers(runtime map[string]*structpb.Value) []failover.Breaker {
+	a, priority := &s.arrival, corev3.RoutingPriority_DEFAULT
+	if a.HighPriority {
+		priority = corev3.RoutingPriority_HIGH
+	}
+	closed := failover.ClosedBreakers(s.cluster(), priority, runtime)
+	if a.aggregate != nil { // a TCP proxy checks max_connections of the cluster that it names
+		closed = slices.DeleteFunc(closed, func(b failover.Breaker) bool { return !b.HTTP })
+		closed = append(closed, failover.ClosedBreakers(a.aggregate, priority, runtime)...)
+	}
+	routed := a.Cluster != ""
+	return slices.DeleteFunc(closed, func(b failover.Breaker) bool { return a.TCP && !b.TCP || routed && !a.TCP && !b.HTTP })
+}
+
+// failoverNotes says where Envoy would not reach the simulated state: it cannot mark the failed hosts unhealthy, or a
+// circuit breaker rejects the requests after load balancing.
+func (s *run) failoverNotes() {
+	r, runtime := s.result, s.runtime()
+	for _, b := range s.closedBreakers(runtime) {
+		r.Notes = append(r.Notes, b.String()+"; the shares show where the traffic would go without it")
+	}
+	if len(s.failed) == 0 || s.cluster().GetOutlierDetection() == nil {
+		return
+	}
+	isFailed := make(map[selector.Ref]bool, len(s.failed))
+	for _, ref := range s.failed {
+		isFailed[ref] = true
+	}
+	hosts, failed := 0, 0
+	for i := range r.Endpoints {
+		if e := &r.Endpoints[i]; e.Class != ClassDuplicate {
+			if hosts++; isFailed[selector.Ref{Group: e.Group, Index: e.Index}] {
+				failed++
+			}
+		}
+	}
+	if ejection, ok := failover.EjectionLimit(s.cluster(), hosts, runtime); ok && failed > ejection.Limit {
+		outcome := ", so the failover shown here will not happen: failed hosts keep receiving requests"
+		if s.kind == kindEDS {
+			outcome = ", so the failover shown here happens only once the control plane reports the failed hosts"
+		}
+		r.Notes = append(r.Notes, ejection.String()+outcome)
+	}
+}

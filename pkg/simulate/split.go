@@ -1,0 +1,280 @@
+package simulate
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/selector"
+)
+
+// Split is how a route divides its requests before load balancing. The shares of the targets, LocalReply, Unavailable
+// and Untraced add up to 1. The other fields are copied to the result.
+type Split struct {
+	Name, File string
+	Line       int
+	Route      *Route
+	// Verdict is set if the client does not use the route at all.
+	Verdict *diag.Verdict
+
+	Targets                           []Target
+	LocalReply, Unavailable, Untraced float64
+
+	Notes []string
+	Steps []Step
+}
+
+// Target is a share of the requests that is sent to a cluster. A cluster may be the target of several shares.
+type Target struct {
+	Cluster string
+	Share   float64
+	Why     string
+
+	MetadataMatch map[string]any // under envoy.lb
+	// Hash is set if all requests have the same hash. If not, HashNote is noted for clusters with a hash policy.
+	Hash     *uint64
+	HashNote string
+	// TCP marks connections of a TCP proxy, to which drop_overloads does not apply.
+	TCP bool
+	// HighPriority selects the circuit breakers of routing priority HIGH.
+	HighPriority bool
+}
+
+// ClusterSet finds the clusters that routes and aggregate clusters refer to.
+type ClusterSet interface {
+	// Assignment returns the resource of a cluster, or nil. It is Absent if the cluster has no endpoints in the input.
+	Assignment(cluster string) *eds.Resource
+	// Complete reports whether the set has all of the client's clusters, so that any other does not exist.
+	Complete() bool
+}
+
+// staticClusters is the ClusterSet of the bootstrap around a resource.
+type staticClusters struct{ around *eds.Resource }
+
+func (s staticClusters) Assignment(name string) *eds.Resource {
+	b := s.around.Surroundings()
+	if b == nil || len(b.Named(name)) == 0 {
+		return nil
+	}
+	empty := &endpointv3.ClusterLoadAssignment{}
+	return cmp.Or(b.Assignments[name], &eds.Resource{
+		File: b.File, Name: name, Absent: true, Assignment: empty, Original: empty, Cluster: b.Named(name)[0],
+		APIVersion: s.around.APIVersion, Shape: s.around.Shape, Source: s.around.Source, Origin: s.around.Origin, Bootstrap: s.around.Bootstrap,
+	})
+}
+
+func (s staticClusters) Complete() bool {
+	b := s.around.Surroundings()
+	return b != nil && !b.HasCDS
+}
+
+// FromSplit simulates the clusters behind a route and combines them into one result. It finds them in Options.Clusters.
+// What-ifs treat the endpoints of all clusters as one list. The errors are those of FromResource.
+func FromSplit(split *Split, client diag.Client, o *Options) (*Result, error) {
+	return newComposite(split, client, cmp.Or(o, &Options{}), &eds.Resource{}).simulate(split.Targets)
+}
+
+// composite is a simulation of several clusters.
+type composite struct {
+	o      *Options
+	client diag.Client
+	set    ClusterSet
+	result *Result
+
+	clusters map[string]*upstream
+	leaves   []*upstream // all that are not aggregates, in order of appearance
+	requests []int64     // sampled requests by endpoint of the result
+}
+
+// upstream is one cluster of a composite.
+type upstream struct {
+	name     string
+	resource *eds.Resource // nil if the cluster is not in the input
+	members  []*upstream   // of an aggregate cluster
+	changes  []Change      // its part of the what-ifs
+	arrivals []*arrival
+}
+
+func newComposite(split *Split, client diag.Client, o *Options, around *eds.Resource) *composite {
+	c := &composite{o: o, client: client, set: o.Clusters, clusters: map[string]*upstream{}, result: &Result{
+		Name: split.Name, File: split.File, Line: split.Line, Client: client.String(), Route: split.Route,
+		Verdict: string(diag.Accept), Method: "analytic", Notes: append([]string{}, split.Notes...),
+		LocalReply: split.LocalReply, Unavailable: split.Unavailable, Untraced: split.Untraced,
+		Drops: []Drop{}, Priorities: []Priority{}, Endpoints: []Endpoint{}, ZoneAware: ZoneAware{Mode: "off"},
+		cla: &endpointv3.ClusterLoadAssignment{},
+	}}
+	if c.set == nil {
+		c.set = staticClusters{around}
+	}
+	if o.Explain {
+		c.result.Steps = slices.Clone(split.Steps)
+	}
+	if v := split.Verdict; v != nil {
+		c.result.Verdict, c.result.Message = string(v.Kind), v.Message
+	}
+	return c
+}
+
+func (c *composite) simulate(targets []Target) (*Result, error) {
+	if !c.result.Accepted() {
+		return c.withoutShares(), nil
+	}
+	for _, t := range targets {
+		c.addMembers(c.lookUp(t.Cluster))
+	}
+	if err := c.divideChanges(); err != nil {
+		return nil, err
+	}
+	for _, t := range targets {
+		if err := c.send(t); err != nil {
+			return nil, err
+		}
+	}
+	c.divideRequests()
+	for _, u := range c.leaves {
+		if err := c.addCluster(u); err != nil {
+			return nil, fmt.Errorf("cluster %s: %w", u.name, err)
+		}
+	}
+	if !c.result.Accepted() && !c.o.Force {
+		return c.withoutShares(), nil
+	}
+	c.finish()
+	return c.result, nil
+}
+
+// lookUp returns the upstream for a name, and creates it on first use.
+func (c *composite) lookUp(name string) *upstream {
+	if c.clusters[name] == nil {
+		u := &upstream{name: name, resource: c.set.Assignment(name)}
+		if c.clusters[name] = u; !isAggregate(u.resource) {
+			c.leaves = append(c.leaves, u)
+		}
+	}
+	return c.clusters[name]
+}
+
+// send passes a target on to its cluster, or to the members of an aggregate cluster.
+func (c *composite) send(t Target) error {
+	u := c.clusters[t.Cluster]
+	switch {
+	case !isAggregate(u.resource):
+		u.arrivals = append(u.arrivals, &arrival{Target: t})
+		return nil
+	case c.client == diag.GRPC:
+		return c.sendToGRPCAggregate(u, t)
+	}
+	return c.sendToEnvoyAggregate(u, t)
+}
+
+// missing reports whether the client is known not to have the cluster.
+func (c *composite) missing(u *upstream) bool { return u.resource == nil && c.set.Complete() }
+
+// unknown returns why the endpoints of a cluster that may exist are not known, or "".
+func (c *composite) unknown(u *upstream) string {
+	r := u.resource
+	switch {
+	case c.missing(u) || isAggregate(r):
+		return ""
+	case r == nil:
+		return "the cluster is not in the input; add its CDS file or use a config dump"
+	}
+	switch name, kind := describeCluster(clusterOf(r), r.Source); {
+	case kind == kindNoEndpoints:
+		return fmt.Sprintf("a cluster of type %s finds its hosts at run time", name)
+	case kind == kindEDS && r.Absent:
+		return "its endpoints are not in the input; add its EDS file or use a config dump with include_eds"
+	}
+	return ""
+}
+
+func (c *composite) hasAssignment(u *upstream) bool {
+	return u.resource != nil && !isAggregate(u.resource) && c.unknown(u) == ""
+}
+
+// divideChanges selects from the endpoints of all clusters at once, so that "--fail all=2" fails two endpoints and not two
+// in each cluster, and gives each cluster its part of each change.
+func (c *composite) divideChanges() error {
+	if len(c.o.Changes) == 0 {
+		return nil
+	}
+	all := &endpointv3.ClusterLoadAssignment{}
+	var owners []*upstream // by group
+	for _, u := range c.leaves {
+		if c.hasAssignment(u) {
+			groups := selector.InCluster(u.resource.Assignment, u.name).GetEndpoints()
+			all.Endpoints, owners = append(all.Endpoints, groups...), append(owners, slices.Repeat([]*upstream{u}, len(groups))...)
+		}
+	}
+	all = editable(all)
+	for i, change := range c.o.Changes {
+		refs, err := change.Selector.Select(all)
+		if err != nil && !c.o.Optional {
+			return err
+		} else if err != nil {
+			c.result.Missed = append(c.result.Missed, Missed{i, err})
+			c.note("%s", err)
+			continue
+		}
+		c.result.Notes = append(c.result.Notes, change.shortfall(len(refs))...)
+		counts := map[*upstream]int{}
+		for _, ref := range change.apply(all, refs) {
+			counts[owners[ref.Group]]++
+		}
+		for u, count := range counts {
+			part := change
+			part.Count, part.Percent = &count, nil
+			u.changes = append(u.changes, part)
+		}
+	}
+	return nil
+}
+
+// newRun returns the simulation of one arrival at a cluster.
+func (c *composite) newRun(u *upstream, a *arrival) *run {
+	o := *c.o
+	o.Changes, o.Requests, o.Seed, o.RPS, o.tables = u.changes, a.requests, a.seed, 0, nil
+	if c.result.Route == nil {
+		return &run{o: &o, client: c.client, arrival: *a}
+	}
+	o.MetadataMatch = map[string]any{}
+	maps.Copy(o.MetadataMatch, a.MetadataMatch)
+	maps.Copy(o.MetadataMatch, c.o.MetadataMatch) // like dynamic metadata, it overrides the route's
+	return &run{o: &o, client: c.client, arrival: *a}
+}
+
+// reject records the first cluster that the client does not accept.
+func (c *composite) reject(u *upstream, verdict, message string) {
+	if !c.result.Accepted() || verdict == string(diag.Accept) || verdict == string(diag.NotApplicable) {
+		return
+	}
+	if c.result.Route != nil || u.name != c.result.Name {
+		message = "cluster " + u.name + ": " + message
+	}
+	c.result.Verdict, c.result.Message = verdict, message
+}
+
+func (c *composite) withoutShares() *Result {
+	r := c.result
+	r.Drops, r.Priorities, r.Endpoints, r.Clusters, r.Keys, r.Sample = []Drop{}, []Priority{}, []Endpoint{}, nil, nil, nil
+	r.Dropped, r.LocalReply, r.Untraced, r.Unavailable = 0, 0, 0, 1
+	if r.Verdict == string(diag.NotApplicable) {
+		r.Unavailable = 0
+	}
+	return r
+}
+
+func (c *composite) note(format string, args ...any) {
+	c.result.Notes = appendMissing(c.result.Notes, fmt.Sprintf(format, args...))
+}
+
+func (c *composite) step(stage, format string, args ...any) {
+	if c.o.Explain {
+		c.result.Steps = append(c.result.Steps, Step{stage, fmt.Sprintf(format, args...)})
+	}
+}

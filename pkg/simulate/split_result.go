@@ -1,0 +1,252 @@
+package simulate
+
+import (
+	"cmp"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+)
+
+// divideRequests assigns each of Options.Requests at random to an arrival, or to an outcome that reaches no cluster.
+func (c *composite) divideRequests() {
+	if c.o.Requests <= 0 {
+		return
+	}
+	r, rng := c.result, rand.New(rand.NewPCG(c.o.Seed, 1))
+	r.Sample = &Run{Requests: c.o.Requests, Seed: c.o.Seed}
+	var bounds []float64
+	var counters []*int64
+	total := 0.0
+	add := func(share float64, counter *int64) {
+		if share > 0 {
+			total += share
+			bounds, counters = append(bounds, total), append(counters, counter)
+		}
+	}
+	add(r.Dropped, &r.Sample.Dropped)
+	add(r.Unavailable, &r.Sample.Unavailable)
+	add(r.LocalReply, &r.Sample.LocalReply)
+	add(r.Untraced, &r.Sample.Untraced)
+	for _, u := range c.leaves {
+		for _, a := range u.arrivals {
+			a.seed = rng.Uint64()
+			add(a.Share, &a.requests)
+		}
+	}
+	if len(bounds) == 0 {
+		return
+	}
+	for range c.o.Requests {
+		i, _ := slices.BinarySearch(bounds, rng.Float64()*total)
+		*counters[i]++
+	}
+}
+
+// addCluster simulates all arrivals at a cluster and adds them to the result.
+func (c *composite) addCluster(u *upstream) error {
+	if len(u.arrivals) == 0 {
+		return nil
+	}
+	r, sample := c.result, cmp.Or(c.result.Sample, &Run{})
+	total := ClusterShare{Name: u.name}
+	var reasons []string
+	var requests int64
+	for _, a := range u.arrivals {
+		total.Share += a.Share
+		requests += a.requests
+		total.Aggregate, reasons = cmp.Or(total.Aggregate, a.aggregate.GetName()), appendMissing(reasons, a.describe())
+	}
+	switch {
+	case c.missing(u):
+		total.Unavailable, reasons = total.Share, append(reasons, "the cluster does not exist")
+		sample.Unavailable += requests
+		if total.Share > 0 {
+			c.note("cluster %s does not exist, so requests to it fail", u.name)
+		}
+	case !c.hasAssignment(u):
+		total.Untraced, reasons = total.Share, append(reasons, "its endpoints are not known")
+		sample.Untraced += requests
+		c.note("cluster %s: %s", u.name, c.unknown(u))
+	default:
+		for _, a := range u.arrivals {
+			var err error
+			if a.result, err = c.newRun(u, a).simulate(u.resource); err != nil {
+				return err
+			}
+			c.reject(u, a.result.Verdict, a.result.Message)
+			total.Policy = a.result.Policy
+			total.Dropped += a.Share * a.result.Dropped
+			total.Unavailable += a.Share * a.result.Unavailable
+			c.addDetails(u, a)
+		}
+		c.addPriorities(u)
+		c.addEndpoints(u)
+	}
+	total.Why, total.Rate = strings.Join(reasons, "; "), total.Share*c.o.RPS
+	r.Dropped += total.Dropped
+	r.Unavailable += total.Unavailable
+	r.Untraced += total.Untraced
+	r.Clusters = append(r.Clusters, total)
+	return nil
+}
+
+func (a *arrival) describe() string {
+	if len(a.MetadataMatch) == 0 {
+		return a.Why
+	}
+	var pairs []string
+	for key, value := range a.MetadataMatch {
+		pairs = append(pairs, fmt.Sprint(key, "=", value))
+	}
+	slices.Sort(pairs)
+	return a.Why + " with " + strings.Join(pairs, ",")
+}
+
+// addDetails adds the drops, keys, notes and steps of an arrival.
+func (c *composite) addDetails(u *upstream, a *arrival) {
+	r, part := c.result, a.result
+	c.addDrops(u.name, part.Drops, a.Share)
+	if part.Sample != nil {
+		r.Sample.Dropped += part.Sample.Dropped
+		r.Sample.Unavailable += part.Sample.Unavailable
+	}
+	for _, note := range part.Notes {
+		c.note("cluster %s: %s", u.name, note)
+	}
+	if a.Share == 0 {
+		return
+	}
+	if part.Method != "analytic" {
+		r.Method = part.Method
+	}
+	if subset := part.Subset; subset != nil && subset.Kind != "subset" {
+		c.note("cluster %s: %s (%s)", u.name, subset.Reason, subset.Kind)
+	}
+	for _, key := range part.Keys {
+		key.Cluster = u.name
+		r.Keys = append(r.Keys, key)
+	}
+	c.step("cluster", "%s receives %s of all requests (%s); the next steps divide that share", u.name, decimal(a.Share), a.describe())
+	r.Steps = append(r.Steps, part.Steps...)
+}
+
+func (c *composite) addDrops(cluster string, drops []Drop, share float64) {
+	for _, d := range drops {
+		initial := Drop{Cluster: cluster, Category: d.Category, Configured: d.Configured}
+		findOrAppend(&c.result.Drops, initial, func(o Drop) bool { o.Share = 0; return o == initial }).Share += share * d.Share
+	}
+}
+
+// addPriorities sums each priority over the arrivals. The arrival that sends most to it supplies the description.
+func (c *composite) addPriorities(u *upstream) {
+	for i := range u.arrivals[0].result.Priorities {
+		var parts []Priority
+		for _, a := range u.arrivals {
+			p := a.result.Priorities[i]
+			if p.scale(a.Share); a.aggregate != nil && a.Share == 0 {
+				p.Load, p.Why = Percents{}, fmt.Sprintf("%d of %d healthy, not in use", p.Healthy, p.Hosts)
+			}
+			parts = append(parts, p)
+		}
+		slices.SortStableFunc(parts, func(a, b Priority) int { return cmp.Compare(b.Share+b.Unavailable, a.Share+a.Unavailable) })
+		sum := parts[0]
+		sum.Cluster = u.name
+		for _, p := range parts[1:] {
+			sum.Share += p.Share
+			sum.Unavailable += p.Unavailable
+			sum.Panic = sum.Panic || p.Panic && p.Share > 0
+			for j := range p.Localities {
+				sum.Localities[j].Share += p.Localities[j].Share
+			}
+		}
+		c.result.Priorities = append(c.result.Priorities, sum)
+	}
+}
+
+func (p *Priority) scale(factor float64) {
+	p.Share *= factor
+	p.Unavailable *= factor
+	for i := range p.Localities {
+		p.Localities[i].Share *= factor
+	}
+}
+
+// addEndpoints sums each endpoint over the arrivals. The arrival that sends most to it supplies the reason.
+func (c *composite) addEndpoints(u *upstream) {
+	r := c.result
+	busiest := slices.MaxFunc(u.arrivals, func(a, b *arrival) int { return cmp.Compare(a.Share, b.Share) })
+	for i, e := range busiest.result.Endpoints {
+		if e.Share > 0 && busiest.Share == 0 {
+			e.Why = "its cluster receives no requests"
+		}
+		e.Cluster, e.Group, e.Share = u.name, e.Group+len(r.cla.Endpoints), 0
+		largest, requests := 0.0, int64(0)
+		for _, a := range u.arrivals {
+			part := &a.result.Endpoints[i]
+			share := a.Share * part.Share
+			if e.Share += share; share > largest {
+				largest, e.Why = share, part.Why
+			}
+			if part.Sampled != nil {
+				requests += part.Requests
+			}
+		}
+		r.Endpoints, c.requests = append(r.Endpoints, e), append(c.requests, requests)
+	}
+	r.cla.Endpoints = append(r.cla.Endpoints, busiest.result.cla.GetEndpoints()...)
+}
+
+// finish fills in the fields that summarize all clusters.
+func (c *composite) finish() {
+	r := c.result
+	var policies []string
+	var active []*Result
+	for _, u := range c.leaves {
+		for _, a := range u.arrivals {
+			if a.result == nil {
+				continue
+			}
+			if policies = appendMissing(policies, a.result.Policy); a.Share > 0 {
+				active = append(active, a.result)
+			}
+		}
+	}
+	r.Policy = strings.Join(policies, ", ")
+	r.Panic = len(active) > 0 && !slices.ContainsFunc(active, func(part *Result) bool { return !part.Panic })
+	if len(active) == 1 {
+		r.ZoneAware, r.Subset = active[0].ZoneAware, active[0].Subset
+	} else if i := slices.IndexFunc(active, func(part *Result) bool { return part.ZoneAware.Mode != "off" }); i >= 0 {
+		r.ZoneAware = ZoneAware{active[i].ZoneAware.Mode, "in " + active[i].Name + ": " + active[i].ZoneAware.Reason}
+	}
+	seen := map[Key]bool{}
+	r.Keys = slices.DeleteFunc(r.Keys, func(k Key) bool {
+		repeated := seen[k]
+		seen[k] = true
+		return repeated
+	})
+	r.Notes = c.mergeCommonNotes()
+	if r.Sample != nil {
+		r.addSamples(c.requests)
+	}
+	r.bound()
+	r.applyRates(c.o.RPS)
+}
+
+// mergeCommonNotes replaces a note that every cluster has with one that names none of them.
+func (c *composite) mergeCommonNotes() []string {
+	notes, clusters := []string{}, c.result.Clusters
+	for _, note := range c.result.Notes {
+		for _, cluster := range clusters {
+			text, ok := strings.CutPrefix(note, "cluster "+cluster.Name+": ")
+			lacks := func(other ClusterShare) bool {
+				return !slices.Contains(c.result.Notes, "cluster "+other.Name+": "+text)
+			}
+			if ok && len(clusters) > 1 && !slices.ContainsFunc(clusters, lacks) {
+				note = "all clusters: " + text
+			}
+		}
+		notes = appendMissing(notes, note)
+	}
+	return notes
+}
