@@ -1,0 +1,209 @@
+package route
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// act applies a route's action to the requests that it takes.
+func (s *splitter) act(r *routev3.Route, index int, d draw) {
+	match := simulate.RouteMatch{Name: routeName(r, index), Match: describeMatch(r.GetMatch()), Share: d.share}
+	switch {
+	case len(r.GetRouteSpecifiers()) > 0 && s.client == diag.Envoy:
+		match.Action = "route_specifiers"
+		s.untraced(d.share, "route %s has route_specifiers, which are not modelled", match.Name)
+	case r.GetRoute() != nil:
+		match.Action = s.forward(r, match.Name, d)
+	case s.client == diag.GRPC:
+		match.Action = "unsupported action"
+		s.noRoute(d.share, fmt.Sprintf("route %s does not forward to a cluster", match.Name))
+	case r.GetRedirect() != nil:
+		match.Action = "redirect"
+		s.LocalReply += d.share
+	case r.GetDirectResponse() != nil:
+		match.Action = fmt.Sprintf("direct response %d", r.GetDirectResponse().GetStatus())
+		s.LocalReply += d.share
+	default:
+		match.Action = "handled by a filter"
+		s.untraced(d.share, "route %s leaves the request to a filter, which is not modelled", match.Name)
+	}
+	s.Route.Matches = append(s.Route.Matches, match)
+}
+
+// forward sends requests to the clusters of a route and returns a description of the action.
+func (s *splitter) forward(r *routev3.Route, name string, d draw) string {
+	action := r.GetRoute()
+	target := simulate.Target{Cluster: action.GetCluster(), Share: d.share, Why: "route " + name}
+	target.Hash, target.HashNote = s.requestHash(r)
+	if s.client == diag.Envoy {
+		target.MetadataMatch = criteria(action.GetMetadataMatch())
+		target.HighPriority = action.GetPriority() == corev3.RoutingPriority_HIGH
+		s.noteExtraRequests(action)
+	}
+	switch {
+	case action.GetWeightedClusters() != nil:
+		s.forwardWeighted(action, target, d)
+		return "weighted clusters"
+	case action.GetClusterHeader() != "":
+		s.addTarget(target, action.GetClusterHeader())
+		return "cluster from header " + action.GetClusterHeader()
+	case action.GetCluster() != "":
+		s.addTarget(target, "")
+		return "cluster " + action.GetCluster()
+	}
+	plugin := cmp.Or(action.GetClusterSpecifierPlugin(), action.GetInlineClusterSpecifierPlugin().GetExtension().GetName())
+	s.untraced(d.share, "route %s gets its cluster from the plugin %s, which is not modelled", name, plugin)
+	return "cluster from plugin " + plugin
+}
+
+func (s *splitter) forwardWeighted(action *routev3.RouteAction, common simulate.Target, d draw) {
+	config := action.GetWeightedClusters()
+	weights, total := s.weights(config)
+	if total == 0 {
+		s.untraced(d.share, "the weights of %s add up to 0", common.Why)
+		return
+	}
+	number := s.fixedNumber(config, common.Hash)
+	if s.client == diag.Envoy && config.GetUseHashPolicy().GetValue() && number == nil {
+		s.note("use_hash_policy picks the cluster by the request hash; the shares are averages over all hashes")
+		if common.HashNote != noHashPolicy && common.HashNote != nothingToHash {
+			d = anyNumber(d.share)
+		}
+	}
+	low := uint64(0)
+	for i, c := range config.GetClusters() {
+		high := low + weights[i]
+		target := common
+		target.Cluster, target.Why = c.GetName(), fmt.Sprintf("weight %d of %d", weights[i], total)
+		switch {
+		case number == nil:
+			if target.Share = d.between(low, high, total); differs(target.Share, d.share*float64(weights[i])/float64(total)) {
+				s.note(sharedNumberNote)
+			}
+		case *number%total >= low && *number%total < high:
+			target.Why += ", selected by the request"
+		default:
+			target.Share, target.Why = 0, target.Why+", not selected by the request"
+		}
+		if s.client == diag.Envoy {
+			target.MetadataMatch = criteria(action.GetMetadataMatch(), c.GetMetadataMatch())
+		}
+		s.addTarget(target, c.GetClusterHeader())
+		low = high
+	}
+}
+
+// weights returns the weights of the clusters after runtime overrides.
+func (s *splitter) weights(config *routev3.WeightedCluster) (weights []uint64, total uint64) {
+	for _, c := range config.GetClusters() {
+		weight := uint64(c.GetWeight().GetValue())
+		if prefix := config.GetRuntimeKeyPrefix(); prefix != "" && s.client == diag.Envoy {
+			if n, ok := eds.RuntimeInteger(s.runtime[prefix+"."+c.GetName()]); ok {
+				weight = uint64(uint32(n))
+			} else {
+				s.note("clusters without a runtime key under %s have their configured weight (--runtime %s.CLUSTER=WEIGHT)", prefix, prefix)
+			}
+		}
+		weights, total = append(weights, weight), total+weight
+	}
+	return weights, total
+}
+
+// fixedNumber returns the number that the request supplies in place of the random one, or nil.
+func (s *splitter) fixedNumber(config *routev3.WeightedCluster, hash *uint64) *uint64 {
+	if s.client == diag.GRPC || s.request == nil {
+		return nil
+	}
+	if config.GetUseHashPolicy().GetValue() {
+		return hash
+	}
+	value, _ := s.request.header(config.GetHeaderName())
+	if n, err := strconv.ParseUint(value, 10, 64); err == nil {
+		return &n
+	}
+	return nil
+}
+
+// addTarget adds a cluster to the split. If header is set, the request names the cluster.
+func (s *splitter) addTarget(target simulate.Target, header string) {
+	if header != "" {
+		if s.request == nil || s.request.isUnknown(header) {
+			s.untraced(target.Share, "the header %s names the cluster; use --route with --request-header", header)
+			return
+		}
+		values := s.request.values(header)
+		if len(values) == 0 || values[0] == "" {
+			s.Unavailable += target.Share
+			s.note("the request fails because it has no %s header to name the cluster (--request-header)", header)
+			return
+		}
+		target.Cluster = values[0]
+	}
+	s.step("cluster %s gets %s (%s)", target.Cluster, percent(target.Share), target.Why)
+	s.Targets = append(s.Targets, target)
+}
+
+func (s *splitter) proxyTCP() {
+	proxy := s.chain.tcp
+	match := simulate.RouteMatch{Name: "tcp_proxy", Match: "all connections", Action: "weighted clusters", Share: 1}
+	if names := s.chain.filters.GetFilterChainMatch().GetServerNames(); len(names) > 0 {
+		match.Match = "server name " + Abbreviate(names)
+	}
+	target := simulate.Target{Cluster: proxy.GetCluster(), Share: 1, Why: "TCP proxy", TCP: true, MetadataMatch: criteria(proxy.GetMetadataMatch())}
+	if len(proxy.GetHashPolicy()) == 0 {
+		target.HashNote = "the TCP proxy has no hash_policy, so each connection gets a random hash"
+	}
+	total := uint64(0)
+	for _, c := range proxy.GetWeightedClusters().GetClusters() {
+		total += uint64(c.GetWeight())
+	}
+	switch {
+	case proxy.GetCluster() != "":
+		match.Action = "cluster " + proxy.GetCluster()
+		s.addTarget(target, "")
+	case total == 0:
+		s.untraced(1, "the TCP proxy has no cluster with a weight")
+	default:
+		for _, c := range proxy.GetWeightedClusters().GetClusters() {
+			target.Cluster, target.Share = c.GetName(), float64(c.GetWeight())/float64(total)
+			target.Why, target.MetadataMatch = fmt.Sprintf("weight %d of %d", c.GetWeight(), total), criteria(proxy.GetMetadataMatch(), c.GetMetadataMatch())
+			s.addTarget(target, "")
+		}
+	}
+	s.Route.Matches = append(s.Route.Matches, match)
+}
+
+// criteria merges the envoy.lb keys of several metadata_match fields. Later ones win.
+func criteria(matches ...*corev3.Metadata) map[string]any {
+	merged := map[string]any{}
+	for _, m := range matches {
+		maps.Copy(merged, m.GetFilterMetadata()["envoy.lb"].AsMap())
+	}
+	return merged
+}
+
+// noteExtraRequests mentions load that a route causes beyond the first attempt of each request.
+func (s *splitter) noteExtraRequests(action *routev3.RouteAction) {
+	levels := [][]*routev3.RouteAction_RequestMirrorPolicy{
+		action.GetRequestMirrorPolicies(), s.host.GetRequestMirrorPolicies(), s.chain.config.GetRequestMirrorPolicies(),
+	}
+	// Only the most specific level that has mirrors applies.
+	if i := slices.IndexFunc(levels, func(l []*routev3.RouteAction_RequestMirrorPolicy) bool { return len(l) > 0 }); i >= 0 {
+		for _, mirror := range levels[i] {
+			s.note("requests are also mirrored to %s; the shares do not include the copies", cmp.Or(mirror.GetCluster(), "the cluster in header "+mirror.GetClusterHeader()))
+		}
+	}
+	if retriesOtherPriorities(s.host, action) {
+		s.note("the shares are those of first attempts; retry_priority sends retries to other priorities")
+	}
+}

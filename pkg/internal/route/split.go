@@ -1,0 +1,226 @@
+package route
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+	"google.golang.org/protobuf/types/known/structpb"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// splitter builds the split of one flow for one client.
+type splitter struct {
+	*simulate.Split
+	chain   *chain
+	client  diag.Client
+	runtime map[string]*structpb.Value
+	request *received // nil unless a request is followed
+	host    *routev3.VirtualHost
+}
+
+// Split divides the flow over its clusters. runtime holds Envoy's runtime values by key.
+func (f *Flow) Split(client diag.Client, runtime map[string]*structpb.Value) *simulate.Split {
+	c := f.chain
+	s := &splitter{chain: c, client: client, host: f.host, Split: &simulate.Split{
+		Name: f.Name, File: c.File, Line: c.Line,
+		Route: &simulate.Route{RouteConfig: c.config.GetName(), VirtualHost: f.host.GetName(), Matches: []simulate.RouteMatch{}},
+	}}
+	if client == diag.Envoy {
+		s.runtime = runtime
+	}
+	if c.listener != nil {
+		s.Route.Listener = c.name
+	}
+	if f.request != nil && c.isHTTP() {
+		s.request, s.Route.Request = c.receive(*f.request, client), f.request.Method+" "+f.Name
+	}
+	if s.Verdict = c.verdict(client); s.Verdict != nil {
+		return s.Split
+	}
+	s.noteFilters()
+	if f.request != nil {
+		if host, _ := splitPort(strings.ToLower(f.request.Host)); c.serverNameRank(host) < 0 {
+			s.note("the filter chain does not list %s in server_names; the shares assume a TLS server name that it does list", host)
+		}
+	}
+	switch {
+	case c.tcp != nil:
+		s.proxyTCP()
+	case !c.isHTTP():
+		s.untraced(1, "listener %s has no HTTP connection manager or TCP proxy, and other proxies are not modelled", c.name)
+	case c.http.GetScopedRoutes() != nil:
+		s.untraced(1, "listener %s uses scoped_routes, which is not modelled; use --listener with the name of a route configuration", c.name)
+	case c.config == nil:
+		s.untraced(1, "route configuration %q is not in the input; add its RDS file or use a config dump", c.http.GetRds().GetRouteConfigName())
+	case f.request != nil:
+		s.followRequest()
+	case s.hostIsModelled():
+		s.followRoute(f.index)
+	}
+	return s.Split
+}
+
+// verdict returns why the client does not use the chain, or nil if it does.
+func (c *chain) verdict(client diag.Client) *diag.Verdict {
+	switch {
+	case c.Problem != "":
+		return &diag.Verdict{Kind: diag.Rejected, Message: c.Problem}
+	case client == diag.Envoy:
+		return nil
+	case !c.isHTTP():
+		return &diag.Verdict{Kind: diag.NotApplicable, Message: "gRPC supports HTTP routes only"}
+	}
+	if problem := grpcProblem(c.config); problem != "" {
+		return &diag.Verdict{Kind: diag.Rejected, Message: problem}
+	}
+	return nil
+}
+
+func (s *splitter) followRequest() {
+	if s.request.answer != "" {
+		s.reply(simulate.RouteMatch{Name: "path_with_escaped_slashes_action", Match: "escaped slash", Action: s.request.answer, Share: 1})
+		return
+	}
+	config := s.chain.config
+	if s.host = findHost(config, s.request, s.client); s.host == nil {
+		if config.GetVhds() != nil {
+			s.untraced(1, "no virtual host in the input matches %s, and those from VHDS are not known", s.request.host)
+			return
+		}
+		var domains []string
+		for _, host := range config.GetVirtualHosts() {
+			domains = append(domains, host.GetDomains()...)
+		}
+		s.noRoute(1, fmt.Sprintf("no virtual host matches %s (domains: %s)", s.request.host, Abbreviate(domains)))
+		return
+	}
+	s.Route.VirtualHost = s.host.GetName()
+	s.step("host %s selects virtual host %s (domains: %s)", s.request.host, s.host.GetName(), Abbreviate(s.host.GetDomains()))
+	if scheme, _ := s.request.header("x-forwarded-proto"); s.client == diag.Envoy && scheme != "https" && s.host.GetRequireTls() != routev3.VirtualHost_NONE {
+		if s.host.GetRequireTls() == routev3.VirtualHost_EXTERNAL_ONLY {
+			s.note("require_tls is EXTERNAL_ONLY, and the request is assumed to be external")
+		}
+		s.reply(simulate.RouteMatch{Name: "require_tls", Match: "not HTTPS", Action: "redirect", Share: 1})
+		return
+	}
+	if s.hostIsModelled() {
+		s.matchRoutes()
+	}
+}
+
+// hostIsModelled reports whether the virtual host picks from its list of routes. If not, all requests are untraced.
+func (s *splitter) hostIsModelled() bool {
+	if s.host.GetMatcher() != nil {
+		s.untraced(1, "virtual host %s uses a matcher tree, which is not modelled", s.host.GetName())
+	} else if len(s.host.GetRouteSpecifiers())+len(s.chain.config.GetRouteSpecifiers()) > 0 {
+		s.untraced(1, "route_specifiers can replace the routes of virtual host %s and are not modelled", s.host.GetName())
+	}
+	return s.Untraced == 0
+}
+
+// matchRoutes tries the routes in order until they have taken all requests.
+func (s *splitter) matchRoutes() {
+	rest := anyNumber(1)
+	for i, r := range s.host.GetRoutes() {
+		label := fmt.Sprintf("%s (%s)", routeName(r, i), describeMatch(r.GetMatch()))
+		if field := grpcIgnores(r); s.client == diag.GRPC && field != "" {
+			s.step("%s: gRPC skips routes with %s", label, field)
+			continue
+		}
+		m := matcher{request: s.request, client: s.client}
+		if failed := m.mismatch(r.GetMatch()); failed != "" {
+			s.step("%s: the %s does not match", label, failed)
+			continue
+		}
+		var taken draw
+		taken, rest = s.applyFraction(r, rest)
+		if len(m.undecided) > 0 {
+			s.untraced(taken.share, "cannot tell whether route %s matches: it depends on %s", routeName(r, i), strings.Join(m.undecided, " and "))
+		} else {
+			s.step("%s matches %s of the requests", label, percent(taken.share))
+			s.act(r, i, taken)
+		}
+		if rest.share == 0 {
+			return
+		}
+	}
+	s.noRoute(rest.share, fmt.Sprintf("%s of the requests match no route of virtual host %s", percent(rest.share), s.host.GetName()))
+}
+
+// followRoute splits the requests that one route takes, whatever they look like.
+func (s *splitter) followRoute(index int) {
+	r := s.host.GetRoutes()[index]
+	if field := grpcIgnores(r); s.client == diag.GRPC && field != "" {
+		s.Verdict = &diag.Verdict{Kind: diag.NotApplicable, Message: "gRPC skips routes with " + field}
+		return
+	}
+	taken, _ := s.applyFraction(r, anyNumber(1))
+	if r.GetMatch().GetRuntimeFraction() != nil {
+		s.note("runtime_fraction limits this route to %s of the requests that match it; the shares are fractions of those it takes", percent(taken.share))
+	}
+	hasFraction := func(r *routev3.Route) bool { return r.GetMatch().GetRuntimeFraction() != nil }
+	if s.client == diag.Envoy && r.GetRoute().GetWeightedClusters() != nil && slices.ContainsFunc(s.host.GetRoutes()[:index], hasFraction) {
+		s.note("an earlier runtime_fraction uses the same random number as these weights and skews them for requests that match both routes; use --route to see by how much")
+	}
+	if taken.share == 0 {
+		taken = anyNumber(1)
+	}
+	taken.share = 1
+	s.act(r, index, taken)
+}
+
+// applyFraction divides the requests that meet a route's other conditions into those it takes and those it passes on.
+func (s *splitter) applyFraction(r *routev3.Route, d draw) (taken, rest draw) {
+	config := r.GetMatch().GetRuntimeFraction()
+	if config == nil {
+		return d, anyNumber(0)
+	}
+	f := readFraction(config, s.runtime)
+	if s.client == diag.GRPC { // draws a new number each time
+		return anyNumber(d.share * f.value()), anyNumber(d.share * (1 - f.value()))
+	}
+	if key := config.GetRuntimeKey(); key != "" && s.runtime[key] == nil {
+		s.note("runtime key %s is not set, so runtime_fraction has its default of %s (--runtime %s=PERCENT)", key, percent(f.value()), key)
+	}
+	if taken, rest = d.divide(f); differs(taken.share, d.share*f.value()) {
+		s.note(sharedNumberNote)
+	}
+	return taken, rest
+}
+
+const sharedNumberNote = "Envoy uses one random number per request for every runtime_fraction and for weighted_clusters, so their percentages do not multiply"
+
+func differs(a, b float64) bool { return max(a-b, b-a) > 1e-9 }
+
+func (s *splitter) reply(match simulate.RouteMatch) {
+	s.Route.Matches = append(s.Route.Matches, match)
+	s.LocalReply += match.Share
+}
+
+func (s *splitter) noRoute(share float64, reason string) {
+	s.Unavailable += share
+	if s.client == diag.GRPC {
+		s.note("%s; gRPC fails with UNAVAILABLE", reason)
+	} else {
+		s.note("%s; Envoy responds with 404", reason)
+	}
+}
+
+func (s *splitter) untraced(share float64, format string, args ...any) {
+	s.Untraced += share
+	s.note(format, args...)
+}
+
+func (s *splitter) note(format string, args ...any) {
+	if text := fmt.Sprintf(format, args...); !slices.Contains(s.Notes, text) {
+		s.Notes = append(s.Notes, text)
+	}
+}
+
+func (s *splitter) step(format string, args ...any) {
+	s.Steps = append(s.Steps, simulate.Step{Stage: "route", Text: fmt.Sprintf(format, args...)})
+}
