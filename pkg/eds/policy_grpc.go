@@ -1,6 +1,7 @@
 package eds
 
 import (
+	"cmp"
 	"fmt"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
@@ -86,26 +87,19 @@ func grpcUnexpectedPolicy(m *clusterv3.Cluster) string {
 // grpcRingSizes is the reason for which ring_hash's own parser refuses sizes (balancer/ringhash/config.go), and the
 // field; both empty when it takes them. A 0 is the default of the policy: 1024 and 4096.
 func grpcRingSizes(h *HashConfig) (field, reason string) {
-	const upper = 8 << 20
+	const limit, tooLarge = 8 << 20, "%s_ring_size value of %d is greater than max supported value %d for this field"
 	minimum, maximum := h.RingSizes()
-	if minimum > upper {
-		return "minimum_ring_size", fmt.Sprintf("min_ring_size value of %d is greater than max supported value %d for this field", minimum, upper)
-	}
-	if maximum > upper {
-		return "maximum_ring_size", fmt.Sprintf("max_ring_size value of %d is greater than max supported value %d for this field", maximum, upper)
-	}
-	if minimum == 0 {
-		minimum = 1024
-	}
-	if maximum == 0 {
-		maximum = 4096
-	}
-	if minimum <= maximum {
+	minimum, maximum = cmp.Or(minimum, 1024), cmp.Or(maximum, 4096)
+	switch inverted := fmt.Sprintf("min %d is greater than max %d", minimum, maximum); {
+	case minimum <= maximum && maximum <= limit:
 		return "", ""
+	case minimum > limit:
+		return "minimum_ring_size", fmt.Sprintf(tooLarge, "min", minimum, limit)
+	case maximum > limit:
+		return "maximum_ring_size", fmt.Sprintf(tooLarge, "max", maximum, limit)
+	case h.MinimumRingSize == nil:
+		return "maximum_ring_size", inverted
+	default:
+		return "minimum_ring_size", inverted
 	}
-	field = "minimum_ring_size"
-	if h.MinimumRingSize == nil {
-		field = "maximum_ring_size"
-	}
-	return field, fmt.Sprintf("min %d is greater than max %d", minimum, maximum)
 }

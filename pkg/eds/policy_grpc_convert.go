@@ -89,7 +89,7 @@ func grpcConvert(config *anypb.Any, at diag.Path, depth int) (*grpcConverted, *R
 			return refuse("cluster-constraint", "", text)
 		}
 		c.policy.Shuffle = m.GetShuffleAddressList()
-		c.config = grpcEntry("pick_first", grpcJSON(pfConfig{ShuffleAddressList: c.policy.Shuffle}))
+		c.config = grpcEntry("pick_first", grpcJSON(map[string]bool{"shuffleAddressList": c.policy.Shuffle}))
 	case policyPackage + "least_request.v3.LeastRequest":
 		var m leastrequestv3.LeastRequest
 		if text := decoded(&m); text != "" {
@@ -100,7 +100,7 @@ func grpcConvert(config *anypb.Any, at diag.Path, depth int) (*grpcConverted, *R
 			c.policy.ChoiceCount = optional(m.GetChoiceCount())
 		}
 		c.fields["choiceCount"] = "choice_count"
-		c.config = grpcEntry("least_request_experimental", grpcJSON(grpcLeastRequest{ChoiceCount: count}))
+		c.config = grpcEntry("least_request_experimental", grpcJSON(grpcSettings{ChoiceCount: count}))
 	case policyPackage + "ring_hash.v3.RingHash":
 		var m ringhashv3.RingHash
 		if text := decoded(&m); text != "" {
@@ -113,7 +113,7 @@ func grpcConvert(config *anypb.Any, at diag.Path, depth int) (*grpcConverted, *R
 		c.policy.LocalityWeighted, c.policy.Hash = true, h
 		c.fields["minRingSize"], c.fields["maxRingSize"] = "minimum_ring_size", "maximum_ring_size"
 		minimum, maximum := h.RingSizes()
-		c.config = grpcEntry("ring_hash_experimental", grpcJSON(grpcRingHash{MinRingSize: minimum, MaxRingSize: maximum}))
+		c.config = grpcEntry("ring_hash_experimental", grpcJSON(grpcSettings{MinRingSize: minimum, MaxRingSize: maximum}))
 	case policyPackage + "client_side_weighted_round_robin.v3.ClientSideWeightedRoundRobin":
 		var m wrrv3.ClientSideWeightedRoundRobin
 		if text := decoded(&m); text != "" {
@@ -187,13 +187,27 @@ func grpcCustomPolicy(url string, value *structpb.Struct, at diag.Path) (*grpcCo
 	return &grpcConverted{config: grpcEntry(registered, text), policy: p, at: at}, nil
 }
 
+// grpcSettings has the settings of all policies that are converted from Envoy's messages, in the order in which gRPC's
+// errors print them.
+type grpcSettings struct {
+	ChoiceCount uint32       `json:"choiceCount,omitempty"`
+	MinRingSize uint64       `json:"minRingSize,omitempty"`
+	MaxRingSize uint64       `json:"maxRingSize,omitempty"`
+	OutOfBand   bool         `json:"enableOobLoadReport,omitempty"`
+	Reporting   grpcDuration `json:"oobReportingPeriod,omitempty"`
+	Blackout    grpcDuration `json:"blackoutPeriod,omitempty"`
+	Expiration  grpcDuration `json:"weightExpirationPeriod,omitempty"`
+	Update      grpcDuration `json:"weightUpdatePeriod,omitempty"`
+	Penalty     float64      `json:"errorUtilizationPenalty,omitempty"`
+}
+
 // weightedRoundRobin is the configuration that the converter writes.
-func weightedRoundRobin(m *wrrv3.ClientSideWeightedRoundRobin) wrrLBConfig {
+func weightedRoundRobin(m *wrrv3.ClientSideWeightedRoundRobin) grpcSettings {
 	seconds := func(d *durationpb.Duration) grpcDuration { return grpcDuration(d.AsDuration()) }
-	return wrrLBConfig{
-		EnableOOBLoadReport: m.GetEnableOobLoadReport().GetValue(), OOBReportingPeriod: seconds(m.GetOobReportingPeriod()), BlackoutPeriod: seconds(m.GetBlackoutPeriod()),
-		WeightExpirationPeriod: seconds(m.GetWeightExpirationPeriod()), WeightUpdatePeriod: seconds(m.GetWeightUpdatePeriod()),
-		ErrorUtilizationPenalty: float64(m.GetErrorUtilizationPenalty().GetValue()),
+	return grpcSettings{
+		OutOfBand: m.GetEnableOobLoadReport().GetValue(), Reporting: seconds(m.GetOobReportingPeriod()), Blackout: seconds(m.GetBlackoutPeriod()),
+		Expiration: seconds(m.GetWeightExpirationPeriod()), Update: seconds(m.GetWeightUpdatePeriod()),
+		Penalty: float64(m.GetErrorUtilizationPenalty().GetValue()),
 	}
 }
 

@@ -66,17 +66,14 @@ func grpcCrashBelow(field string, list json.RawMessage) (at diag.Path, crash boo
 	if isAbsent(list) {
 		return at, true
 	}
-	var entries intermediateBalancerConfig
-	_ = json.Unmarshal(list, &entries)
-	for i, entry := range entries {
-		for name, config := range entry {
-			if grpcCustom[name] != "" {
-				inner, crash := grpcCrash(name, config)
-				return at.Index(i).Field(name).Join(inner), crash
-			}
-		}
+	var entries grpcPolicies
+	_ = json.Unmarshal(list, &entries) // already checked
+	i, name := entries.choose()
+	if name == "" {
+		return nil, false
 	}
-	return nil, false
+	inner, crash := grpcCrash(name, entries[i][name])
+	return at.Index(i).Field(name).Join(inner), crash
 }
 
 func isAbsent(text json.RawMessage) bool { return len(text) == 0 || string(text) == "null" }

@@ -16,8 +16,8 @@ var grpcCustom = map[string]string{
 	"xds_cluster_manager_experimental": "xds_cluster_manager_experimental",
 }
 
-// grpcService reads one policy of a service config; ok is false when gRPC has no such policy. What its parser refuses is
-// none of its business (parseGRPC).
+// grpcService reads one policy of a service config; ok is false when gRPC has no such policy. Invalid values are left to
+// checkGRPCConfig.
 func grpcService(registered string, text json.RawMessage, at diag.Path) (p PolicyConfig, ok bool) {
 	name, ok := grpcCustom[registered]
 	if !ok {
@@ -49,13 +49,9 @@ func grpcService(registered string, text json.RawMessage, at diag.Path) (p Polic
 }
 
 // grpcServiceList is the first policy of a list that gRPC has.
-func grpcServiceList(list []map[string]json.RawMessage, at diag.Path) PolicyConfig {
-	for i, entry := range list {
-		for name, text := range entry {
-			if p, ok := grpcService(name, text, at.Index(i).Field(name)); ok {
-				return p
-			}
-		}
+func grpcServiceList(list grpcPolicies, at diag.Path) (p PolicyConfig) {
+	if i, name := list.choose(); name != "" {
+		p, _ = grpcService(name, list[i][name], at.Index(i).Field(name))
 	}
-	return PolicyConfig{}
+	return p
 }

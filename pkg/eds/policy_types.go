@@ -37,7 +37,7 @@ const always = 1
 
 const policyPackage = "envoy.extensions.load_balancing_policies."
 
-// policyTypes are the policies of Envoy (envoy-lb.md 0.1, envoy-versions) and of gRPC, by the full name of the message.
+// policyTypes are the policies of Envoy and of gRPC, by the full name of the message.
 var policyTypes = map[string]policyType{
 	policyPackage + "round_robin.v3.RoundRobin":     {"round_robin", func() proto.Message { return &roundrobinv3.RoundRobin{} }, always},
 	policyPackage + "least_request.v3.LeastRequest": {"least_request", func() proto.Message { return &leastrequestv3.LeastRequest{} }, always},
