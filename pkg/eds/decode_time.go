@@ -25,90 +25,88 @@ func (d *decoder) timestamp(v value, md protoreflect.MessageDescriptor) {
 	d.secondsAndNanos(md, secs, nanos)
 }
 
-// parseTimestamp follows protobuf's ParseTimestamp, which takes fewer digits than are usual, and days that no month has;
-// cause is the end of its error, empty when the text is good.
+// These patterns match any text. They only split it into parts, so that the first bad part can be named as Envoy does.
+var (
+	durationParts  = pattern(`(?s)^([-\d]*)(\.\d*)?(.*)`)
+	timestampParts = pattern(`(?s)^(\d{0,4}-)?(\d{0,2}-)?(\d{0,2}T)?(\d{0,2}:)?(\d{0,2}:)?(\d*)(\.\d*)?(.*)`)
+)
+
+var zoneOffset = pattern(`^[+-](\d{0,2}):(\d{0,3}$|\d{0,2}\D)`)
+
+// parseDuration returns a duration, or the end of Envoy's error.
+func parseDuration(s string) (secs int64, nanos int32, cause string) {
+	parts := durationParts().FindStringSubmatch(s)
+	whole, fraction, unit := parts[1], parts[2], parts[3]
+	secs, err := strconv.ParseInt(whole, 10, 64)
+	nanos, ok := nanoseconds(fraction)
+	switch {
+	case whole == "":
+		cause = "duration must start with an integer"
+	case err != nil:
+		cause = "duration had bad seconds"
+	case secs < -maxDurationSeconds || secs > maxDurationSeconds:
+		cause = "duration out of range"
+	case !ok:
+		cause = "duration had bad nanoseconds"
+	case unit != "s":
+		cause = "duration must end with a single 's'"
+	case whole[0] == '-':
+		nanos = -nanos
+	}
+	return secs, nanos, cause
+}
+
+// parseTimestamp returns a time, or the end of Envoy's error. Unlike RFC 3339, Envoy accepts numbers with too few digits
+// and days that the month does not have.
 func parseTimestamp(s string) (secs int64, nanos int32, cause string) {
-	const shortest = len("2020-01-02T03:04:05Z")
-	if len(s) < shortest {
+	if len(s) < len("2020-01-02T03:04:05Z") {
 		return 0, 0, "timestamp string too short"
 	}
-	parts := []struct {
-		digits      int
-		end, cause  string
-		least, part int
+	parts := timestampParts().FindStringSubmatch(s)[1:]
+	seconds, fraction, zone := parts[5], parts[6], parts[7]
+	n := func(i int) int { return leadingInt(parts[i]) }
+	nanos, nanosOK := nanoseconds(fraction)
+	offset := zoneOffset().FindStringSubmatch(zone)
+	for _, defect := range []struct {
+		present bool
+		cause   string
 	}{
-		{4, "-", "bad year", 1, 0}, {2, "-", "bad month", 1, 0}, {2, "T", "bad day", 1, 0},
-		{2, ":", "bad hours", 0, 0}, {2, ":", "bad minutes", 0, 0}, {2, "", "bad seconds", 0, 0},
-	}
-	for i := range parts {
-		p := &parts[i]
-		var ok bool
-		if p.part, s, ok = timeDigits(s, p.digits, p.end); !ok || p.part < p.least {
-			return 0, 0, p.cause + " in timestamp"
+		{n(0) == 0, "bad year in timestamp"},
+		{n(1) == 0, "bad month in timestamp"},
+		{n(2) == 0, "bad day in timestamp"},
+		{parts[3] == "", "bad hours in timestamp"},
+		{parts[4] == "", "bad minutes in timestamp"},
+		{len(seconds) > 3 || len(seconds) == 3 && fraction+zone != "", "bad seconds in timestamp"},
+		{!nanosOK, "timestamp had bad nanoseconds"},
+		{zone == "", "timestamp missing timezone offset"},
+		{zone != "Z" && strings.IndexAny(zone, "+-") != 0, "bad timezone offset"},
+		{zone != "Z" && len(zone) != len("+00:00"), "timestamp offset of wrong size."},
+		{zone != "Z" && offset == nil, "timestamp offset has bad hours and minutes"},
+	} {
+		if defect.present {
+			return 0, 0, defect.cause
 		}
 	}
-	t := time.Date(parts[0].part, time.Month(parts[1].part), parts[2].part, parts[3].part, parts[4].part, parts[5].part, 0, time.UTC)
-	nanos, s, ok := timeNanos(s)
-	if !ok {
-		return 0, 0, "timestamp had bad nanoseconds"
+	east := 0
+	if offset != nil {
+		east = leadingInt(offset[1])*3600 + leadingInt(offset[2])*60
 	}
-	offset, cause := timeOffset(s)
-	return t.Unix() - offset, nanos, cause
+	if zone[0] == '-' {
+		east = -east
+	}
+	return time.Date(n(0), time.Month(n(1)), n(2), n(3), n(4), n(5), 0, time.FixedZone("", east)).Unix(), nanos, ""
 }
 
-// timeOffset reads the zone at the end of a time: Z, or hours and minutes.
-func timeOffset(s string) (secs int64, cause string) {
-	switch {
-	case s == "":
-		return 0, "timestamp missing timezone offset"
-	case s == "Z":
-		return 0, ""
-	case s[0] != '+' && s[0] != '-':
-		return 0, "bad timezone offset"
-	case len(s) != len("+00:00"):
-		return 0, "timestamp offset of wrong size."
-	}
-	hours, rest, okHours := timeDigits(s[1:], 2, ":")
-	minutes, _, okMinutes := timeDigits(rest, 2, "")
-	if !okHours || !okMinutes {
-		return 0, "timestamp offset has bad hours and minutes"
-	}
-	secs = int64(hours)*3600 + int64(minutes)*60
-	if s[0] == '-' {
-		secs = -secs
-	}
-	return secs, ""
+// leadingInt returns the value of digits that may be followed by a separator, or 0 if there are none.
+func leadingInt(s string) int {
+	n, _ := strconv.Atoi(strings.TrimRightFunc(s, func(r rune) bool { return r < '0' || r > '9' }))
+	return n
 }
 
-// timeDigits takes digits and what must follow them; one digit more than usual is let through where nothing comes after it.
-func timeDigits(s string, most int, end string) (n int, rest string, ok bool) {
-	for i := 0; s != ""; i++ {
-		if i > most {
-			return 0, s, false
-		}
-		if s[0] < '0' || s[0] > '9' {
-			break
-		}
-		n = n*10 + int(s[0]-'0')
-		s = s[1:]
-	}
-	rest, ok = strings.CutPrefix(s, end)
-	return n, rest, ok
-}
-
-// timeNanos takes the digits after a point, up to nine.
-func timeNanos(s string) (nanos int32, rest string, ok bool) {
-	fraction, ok := strings.CutPrefix(s, ".")
-	if !ok {
-		return 0, s, true
-	}
-	rest = strings.TrimLeft(fraction, "0123456789")
-	digits := fraction[:len(fraction)-len(rest)]
-	if digits == "" || len(digits) > 9 {
-		return 0, s, false
-	}
-	n, err := strconv.ParseInt((digits + "00000000")[:9], 10, 32)
-	return int32(n), rest, err == nil //nolint:gosec // nine digits
+// nanoseconds converts an optional fraction, which is a point and one to nine digits.
+func nanoseconds(fraction string) (nanos int32, ok bool) {
+	padded := strings.TrimPrefix(fraction, ".") + "000000000"
+	return int32(leadingInt(padded[:9])), fraction != "." && len(fraction) <= len(".123456789")
 }
 
 // fieldMask reads names of fields in lowerCamelCase with commas between them.

@@ -103,49 +103,6 @@ func (d *decoder) secondsAndNanos(md protoreflect.MessageDescriptor, secs int64,
 	d.varint(md.Fields().ByNumber(2), uint64(int64(nanos))) //nolint:gosec // as the wire has negative numbers
 }
 
-// parseDuration follows protobuf's ParseDuration; cause is the end of its error, empty when the text is good.
-func parseDuration(s string) (secs int64, nanos int32, cause string) {
-	end := 0
-	for end < len(s) && (s[end] == '-' || s[end] >= '0' && s[end] <= '9') {
-		end++
-	}
-	if end == 0 {
-		return 0, 0, "duration must start with an integer"
-	}
-	n, err := atoi(s[:end])
-	if err != nil || n.abs > math.MaxInt64 {
-		return 0, 0, "duration had bad seconds"
-	}
-	if n.abs > maxDurationSeconds {
-		return 0, 0, "duration out of range"
-	}
-	secs = int64(n.abs) //nolint:gosec // bounded
-	rest := s[end:]
-	if strings.HasPrefix(rest, ".") {
-		digits := 0
-		for digits+1 < len(rest) && rest[digits+1] >= '0' && rest[digits+1] <= '9' {
-			nanos = nanos*10 + int32(rest[digits+1]-'0')
-			if digits++; digits > 9 {
-				break
-			}
-		}
-		if digits == 0 || digits > 9 {
-			return 0, 0, "duration had bad nanoseconds"
-		}
-		for i := digits; i < 9; i++ {
-			nanos *= 10
-		}
-		rest = rest[digits+1:]
-	}
-	if rest != "s" {
-		return 0, 0, "duration must end with a single 's'"
-	}
-	if strings.HasPrefix(s, "-") {
-		secs, nanos = -secs, -nanos
-	}
-	return secs, nanos, ""
-}
-
 // step reads through one of the steps that protobuf puts into its paths for a Struct, a list or an Any.
 func (d *decoder) step(name, typ string, read func()) {
 	d.within(frame{name: name, typ: "message " + typ, index: -1}, read)
