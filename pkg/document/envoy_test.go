@@ -128,7 +128,7 @@ func newRecording(text []byte, msg string) recording {
 	case strings.HasPrefix(msg, "Unable to convert YAML as JSON"):
 		r.JSON = "null"
 	case strings.Contains(msg, "Unable to parse JSON as proto"):
-		if _, after, ok := strings.Cut(msg, "): "); ok && json.Valid([]byte(after)) {
+		if _, after, ok := strings.Cut(msg, "'{'): "); ok && json.Valid([]byte(after)) {
 			r.JSON = after
 		}
 	}
