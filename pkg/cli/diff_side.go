@@ -12,6 +12,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
+	"github.com/edsctl/edsctl/pkg/internal/monitor"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
 	"github.com/edsctl/edsctl/pkg/render"
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -82,11 +83,7 @@ func (o *diffOptions) fromServer(cmd *cobra.Command, env *Env, side string) ([]*
 	if unanswered := tracker.Unanswered(); len(unanswered) > 0 {
 		return nil, o.noAnswer(side, unanswered)
 	}
-	var out []*eds.Resource
-	for _, a := range fetched(tracker) {
-		out = append(out, a.Resource)
-	}
-	return out, nil
+	return monitor.FromTracker(tracker).File(side).Resources, nil
 }
 
 // noAnswer is the error for names of a side that a server says nothing of. The side is as the user gave it.
@@ -112,7 +109,7 @@ func (o *diffOptions) fromAdmin(cmd *cobra.Command, env *Env, side string) ([]*e
 	for _, a := range admin.Assignments {
 		out = append(out, a.Resource)
 	}
-	return out, missing(schemeAdmin+render.OneLine(side), names, admin)
+	return out, (&runningClient{dial: d}).missingError(schemeAdmin+render.OneLine(side), monitor.FromAdmin(admin).Missing(names))
 }
 
 // recordingMark begins the first line of a recording.

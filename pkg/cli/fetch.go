@@ -3,15 +3,16 @@ package cli
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
-	"google.golang.org/grpc/codes"
 
+	"github.com/edsctl/edsctl/pkg/author/convert"
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
+	"github.com/edsctl/edsctl/pkg/internal/monitor"
 	"github.com/edsctl/edsctl/pkg/render"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -19,45 +20,49 @@ import (
 type fetchOptions struct {
 	xdsFlags
 	xdsCheck
-	timeout time.Duration
-	output  string
-	verbose int
-	record  string
-	admin   string
-	csds    string
-	retry   bool
+	clientFlags
+	timeout      time.Duration
+	output       string
+	verbose      int
+	record       string
+	withClusters bool
+	retry        bool
 }
 
 func newFetchCmd(env *Env) *cobra.Command {
 	var o fetchOptions
 	cmd := &cobra.Command{
 		Use:   "fetch [NAME...]",
-		Short: "Ask a control plane for assignments, and say what is wrong with them",
-		Long: `Ask a management server for the assignments with the given names, as Envoy or a gRPC client would, and print them.
-Without names, ask for the clusters first and for the assignment of every cluster with EDS.
+		Short: "Get assignments from a control plane or a running proxy",
+		Long: `Request the named assignments from a management server, as Envoy or a gRPC
+client would, and print them. Without names, request the clusters first and
+then the assignment of every EDS cluster.
 
-What comes is validated as it comes; findings go to standard error. Names that stay without an answer until --timeout
-are explained, and make the exit code 4.`,
+Traffic also depends on the cluster, so add --with-clusters if the output is
+for simulate or diff.
+
+The assignments are validated, and findings go to standard error. If a name
+gets no response within --timeout, fetch prints the likely cause and exits 4.`,
 		Example: `  edsctl fetch backend --server 127.0.0.1:18000 --plaintext
   edsctl fetch --server istiod.istio-system:15010 --plaintext --as istio-sidecar -o table
   edsctl fetch --bootstrap envoy.yaml --transport delta
-  edsctl fetch backend --server 127.0.0.1:18000 --plaintext | edsctl simulate -
+  edsctl fetch backend --server 127.0.0.1:18000 --plaintext --with-clusters
   edsctl fetch --admin http://127.0.0.1:9901 -o table
   edsctl fetch --csds 127.0.0.1:50051`,
 		GroupID: groupLive,
 		RunE:    func(cmd *cobra.Command, args []string) error { return runFetch(cmd, env, &o, args) },
 	}
 	o.xdsFlags.bind(cmd)
+	o.bindClusterWait(cmd)
 	o.xdsCheck.bind(cmd)
+	o.clientFlags.bind(cmd)
 	o.bindFailOn(cmd)
 	timeoutVar(cmd, &o.timeout, "longest time to wait for all answers")
 	cmd.Flags().BoolVar(&o.retry, "retry", false, "try again until --timeout when the connection fails or ends")
 	cmd.Flags().CountVarP(&o.verbose, "verbose", "v", "tell what is sent and received; twice: whole messages")
 	cmd.Flags().StringVar(&o.record, "record", "", "append every message to this file, for edsctl replay")
 	noEnv(cmd.Flags(), "record")
-	cmd.Flags().StringVar(&o.admin, "admin", "", "read a running Envoy through its admin interface at this URL or HOST:PORT")
-	cmd.Flags().StringVar(&o.csds, "csds", "", "read a gRPC client through its client status service at HOST:PORT")
-	noProject(cmd.Flags(), "admin", "csds")
+	cmd.Flags().BoolVar(&o.withClusters, "with-clusters", false, "print a config dump that also has the clusters and the node's locality")
 	outputVar(cmd, &o.output, render.AssignmentFormats())
 	return cmd
 }
@@ -78,184 +83,96 @@ func runFetch(cmd *cobra.Command, env *Env, o *fetchOptions, names []string) err
 	if err != nil {
 		return err
 	}
-	if err := refuseRecord(o.record, o.admin, o.csds); err != nil {
-		return err
+	if o.withClusters && o.output != "yaml" && o.output != "json" {
+		return usagef("--with-clusters needs --output yaml or json")
 	}
-	switch {
-	case o.admin != "" && o.csds != "":
-		return usagef("--admin and --csds exclude each other")
-	case o.admin != "":
-		return runFetchAdmin(cmd, env, o, names)
-	case o.csds != "":
-		return runFetchCSDS(cmd, env, o, names)
-	}
-	ctx, cancel := context.WithTimeout(cmd.Context(), o.timeout)
-	defer cancel()
-	opts, notes, err := o.options(ctx, env)
+	client, err := o.selected(env, &o.xdsFlags, o.record)
 	if err != nil {
 		return err
 	}
-	opts.Reconnect = o.retry
+	ctx, cancel := context.WithTimeout(cmd.Context(), o.timeout)
+	defer cancel()
 	say := newRemarks(env, cmd, o.verbose)
-	for _, n := range notes {
-		say.note(n)
+	if client != nil {
+		return o.fetchFromClient(ctx, env, say, client, names)
 	}
-	if len(names) == 0 {
-		names = o.fixed
+	return o.fetchFromServer(ctx, env, say, names)
+}
+
+func (o *fetchOptions) fetchFromServer(ctx context.Context, env *Env, say *remarks, names []string) error {
+	sub, err := o.subscription(ctx, env, say, names)
+	if err != nil {
+		return err
 	}
-	check := o.newChecker(env, &opts)
-	recorder, err := openRecording(ctx, o.record, opts, names)
+	sub.Reconnect = o.retry
+	if !o.withClusters && o.record == "" && !o.flags.Changed("cluster-wait") {
+		sub.ClusterWait = 0 // the output has no place for clusters
+	}
+	check := o.newChecker(env, &sub.Options)
+	recorder, err := openRecording(ctx, o.record, sub.Options, sub.names)
 	if err != nil {
 		return err
 	}
 	var recordErr error
-	tracker, err := xds.Fetch(ctx, opts, names, func(ev *xds.Event) error {
+	tracker, fetchErr := xds.Fetch(ctx, sub.Options, sub.names, func(ev *xds.Event) error {
 		if recordErr = recorder.Record(ev); recordErr != nil {
 			return xds.Stop(nil)
 		}
 		say.event(ev)
-		return check.event(ev)
+		sub.proxy.Attach(ev)
+		return check.Event(ev)
 	})
-	if recordErr = errors.Join(recordErr, recorder.Close()); recordErr != nil {
-		return recordErr
-	}
-	if cmd.Context().Err() != nil {
-		return cmd.Context().Err()
-	}
-	out := fetched(tracker)
-	if werr := render.Assignments(env.Stdout, o.output, out, render.Options{Color: useColor(cmd, env, env.Stdout)}); werr != nil {
-		return werr
-	}
-	failed := check.report(say)
-	sayClusters(say, tracker)
-	if err == nil && len(names) == 0 && len(tracker.Clusters()) == 0 {
-		say.note(noClusters(o.as))
-	}
-	return errors.Join(fetchError(say, tracker, opts, o, names, err), failed)
-}
-
-// noClusters is the remark on a server that answers, but with no cluster; preset is the value of --as.
-func noClusters(preset string) string {
-	text := "the server has no clusters for this node"
-	if preset == "istio-grpc" {
-		text += ": istiod makes them for a gRPC client by name only, so give names"
-	}
-	return text
-}
-
-// fetched are the assignments that came, in the order of the names.
-func fetched(t *xds.Tracker) []render.Assignment {
-	var out []render.Assignment
-	for _, name := range t.Names() {
-		if a := t.Answer(name); a != nil && a.Resource != nil && a.Resource.Assignment != nil {
-			any := a.Resource.Any
-			out = append(out, render.Assignment{
-				Name: name, Version: a.Resource.Version, Resource: a.Resource.Assignment, TypeURL: any.GetTypeUrl(), Wire: any.GetValue(),
-			})
-		}
-	}
-	return out
-}
-
-// sayClusters names the clusters whose endpoints do not come by EDS, and why.
-func sayClusters(say *remarks, t *xds.Tracker) {
-	for _, c := range t.Clusters() {
-		switch {
-		case c.Err != nil:
-			say.note(fmt.Sprintf("cluster %q: %s", c.Name, c.Err))
-		case c.Why != "" && !c.IsEDS():
-			say.note(fmt.Sprintf("cluster %q has no EDS: %s", c.Name, c.Why))
-		case c.Why != "":
-			say.note(fmt.Sprintf("cluster %q: %s", c.Name, c.Why))
-		}
-	}
-	for _, name := range t.Names() {
-		switch a := t.Answer(name); {
-		case a == nil:
-		case a.Error != nil && a.Error.Code == codes.NotFound:
-			say.note(fmt.Sprintf("%q does not exist: the server says %s: %s", name, a.Error.Code, a.Error.Message))
-		case a.Removed:
-			say.note(fmt.Sprintf("%q does not exist: the server lists it as removed", name))
-		}
-	}
-}
-
-// fetchError is the error that a fetch ends with: a failed connection, or names without an answer, each explained.
-func fetchError(say *remarks, t *xds.Tracker, opts xds.Options, o *fetchOptions, names []string, err error) error {
-	var failed *xds.StreamError
-	switch {
-	case errors.As(err, &failed):
-		return connectionError(opts, failed)
-	case errors.Is(err, context.DeadlineExceeded):
-		if errors.As(t.LastClose, &failed) && t.Responses == 0 {
-			return connectionError(opts, failed) // with --retry
-		}
-	case err != nil:
+	if err := errors.Join(recordErr, recorder.Close(), say.cmd.Context().Err()); err != nil {
 		return err
 	}
-	silences := t.Explain(opts, o.as)
-	if len(silences) == 0 {
-		return refusedNames(t, names)
+	if err := o.print(env, say, monitor.FromTracker(tracker)); err != nil {
+		return err
 	}
+	failed := o.report(say, check, diag.Info)
+	sub.noteSkipped(say, tracker)
+	silences, err := sub.outcome("fetch", tracker, o.timeout, fetchErr)
 	for _, s := range silences {
-		say.silence(s, names)
+		say.silence(s, sub.names)
 	}
-	what := "clusters"
-	if silences[0].Name != "" {
-		what = quotedNames(t.Unanswered())
-	}
-	if t.OnlyIgnored() {
-		return errUnanswered(fmt.Errorf("fetch: no answer for %s within %s: what came is of type %q", what, o.timeout, strings.TrimPrefix(t.IgnoredType, "type.googleapis.com/")))
-	}
-	return errUnanswered(fmt.Errorf("fetch: no answer for %s within %s", what, o.timeout))
+	return errors.Join(err, failed)
 }
 
-// quotedNames lists names for a message.
-func quotedNames(names []string) string {
-	const most = 5
-	quoted := make([]string, 0, most+1)
-	for i, n := range names {
-		if i == most {
-			quoted = append(quoted, fmt.Sprintf("%d more", len(names)-most))
-			break
+func (o *fetchOptions) print(env *Env, say *remarks, s *monitor.Snapshot) error {
+	if !o.withClusters {
+		return printAssignments(env, o.output, s)
+	}
+	return printConfigDump(env, say, o.output, s)
+}
+
+func printAssignments(env *Env, format string, s *monitor.Snapshot) error {
+	var list []render.Assignment
+	for _, held := range s.Assignments {
+		a := render.Assignment{Name: held.Name, Version: held.Version, Resource: held.Assignment, TypeURL: held.Any.GetTypeUrl(), Wire: held.Any.GetValue()}
+		if held.Admin != nil {
+			a.Cluster, a.Hosts = held.Admin.Cluster, held.Admin.Hosts
 		}
-		quoted = append(quoted, fmt.Sprintf("%q", n))
-	}
-	return strings.Join(quoted, ", ")
-}
-
-// connectionError says why a server could not be asked, in one line with hints. What the server says is its own text.
-func connectionError(o xds.Options, failed *xds.StreamError) error {
-	cause, hints := xds.ExplainClose(failed, o)
-	return explained(o.Dial.Target, failed, cause, hints)
-}
-
-// explained puts what a server says and what it means into one line.
-func explained(target string, failed *xds.StreamError, cause string, hints []string) error {
-	text := render.Printable(strings.Join(strings.Fields(failed.Error()), " "))
-	if cause != "" {
-		text = fmt.Sprintf("%s (%s)", cause, text)
-	}
-	return hint.With(fmt.Errorf("%s: %s", target, text), hints...)
-}
-
-// refusedNames is the error for names that the server has an error for instead of an assignment, and for those that were
-// not asked for because edsctl does not follow them. That one does not exist is an answer.
-func refusedNames(t *xds.Tracker, names []string) error {
-	var errs []error
-	for _, name := range t.Names() {
-		if a := t.Answer(name); a != nil && a.Resource == nil && a.Error != nil && a.Error.Code != codes.NotFound {
-			errs = append(errs, errUnanswered(fmt.Errorf("fetch: the server has an error for %q: %s: %s", name, a.Error.Code, a.Error.Message)))
+		if a.Resource != nil {
+			list = append(list, a)
 		}
 	}
-	if asked := t.Names(); len(asked) < len(names) {
-		for _, name := range names {
-			if !slices.Contains(asked, name) {
-				errs = append(errs, errUnanswered(fmt.Errorf("fetch: %q was not asked for", name)))
-			}
-		}
+	return render.Assignments(env.documentOutput(), format, list, render.Options{})
+}
+
+func printConfigDump(env *Env, say *remarks, format string, s *monitor.Snapshot) error {
+	if len(s.Assignments) == 0 {
+		return nil
 	}
-	return errors.Join(errs...)
+	say.noCluster(s.WithoutCluster()...)
+	dump, err := s.ConfigDump()
+	if err != nil {
+		return err
+	}
+	data, err := convert.EncodeMessages(eds.Format(format), dump)
+	if err != nil {
+		return err
+	}
+	_, err = env.documentOutput().Write(data)
+	return err
 }
 
 // distinctNames leaves out copies, which no client asks for. A name that is empty is a variable that was not set.

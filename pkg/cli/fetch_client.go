@@ -5,112 +5,138 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"google.golang.org/grpc/codes"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/hint"
+	"github.com/edsctl/edsctl/pkg/internal/monitor"
 	"github.com/edsctl/edsctl/pkg/render"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
-// runFetchAdmin reads a running Envoy instead of a management server.
-func runFetchAdmin(cmd *cobra.Command, env *Env, o *fetchOptions, names []string) error {
-	d, err := o.plainDial(env, "--admin", o.admin)
-	if err != nil {
-		return err
-	}
-	ctx, cancel := context.WithTimeout(cmd.Context(), o.timeout)
-	defer cancel()
-	say := newRemarks(env, cmd, o.verbose)
-	admin, err := xds.ReadAdmin(ctx, d, names)
-	if err != nil {
-		return clientError(ctx, d, err, false)
-	}
-	var list []render.Assignment
-	var resources []*eds.Resource
-	for _, a := range admin.Assignments {
-		list = append(list, render.Assignment{Name: a.Resource.Name, Cluster: a.Cluster, TypeURL: xds.AssignmentURL(xds.V3), Resource: a.Resource, Hosts: a.Hosts})
-		if a.IsEDS() {
-			resources = append(resources, a.Resource)
-		}
-	}
-	if err := render.Assignments(env.Stdout, o.output, list, render.Options{Color: useColor(cmd, env, env.Stdout)}); err != nil {
-		return err
-	}
-	for _, w := range admin.Warming {
-		say.note(fmt.Sprintf("cluster %q is warming: it waits for its first assignment", w))
-	}
-	check := o.newChecker(env, &xds.Options{Dial: d})
-	if o.verbose == 0 {
-		check.least = diag.Warning // what Envoy has applied is rebuilt: advice about its form is of no use
-	}
-	check.judge(resources)
-	failed := check.report(say)
-	return errors.Join(missing("fetch", names, admin), failed)
+// clientFlags select a running client instead of a management server.
+type clientFlags struct{ admin, csds countedString }
+
+// countedString is a string flag that knows how often it was given.
+type countedString struct {
+	value string
+	count int
 }
 
-// missing is the error for names that Envoy does not have.
-func missing(what string, names []string, admin *xds.Admin) error {
-	var absent []string
-	for _, n := range names {
-		found := false
-		for _, a := range admin.Assignments {
-			found = found || a.Resource.Name == n || a.Cluster == n
-		}
-		if !found {
-			absent = append(absent, n)
-		}
+func (s *countedString) String() string { return s.value }
+func (s *countedString) Type() string   { return "string" }
+
+func (s *countedString) Set(value string) error {
+	s.value = value
+	s.count++
+	return nil
+}
+
+func (c *clientFlags) bind(cmd *cobra.Command) {
+	cmd.Flags().Var(&c.admin, "admin", "read a running Envoy through its admin interface: URL or HOST:PORT")
+	cmd.Flags().Var(&c.csds, "csds", "read a gRPC client through its client status service: HOST:PORT")
+	noProject(cmd.Flags(), "admin", "csds")
+}
+
+// selected returns the client that the flags name, or nil. record is the value of --record.
+func (c *clientFlags) selected(env *Env, f *xdsFlags, record string) (*runningClient, error) {
+	flag, given := "--admin", c.admin
+	if c.csds.value != "" {
+		flag, given = "--csds", c.csds
 	}
-	if len(absent) == 0 {
+	switch {
+	case given.value == "":
+		return nil, nil
+	case c.admin.value != "" && c.csds.value != "":
+		return nil, usagef("--admin and --csds cannot be combined")
+	case given.count > 1:
+		return nil, usageError(hint.With(fmt.Errorf("%s can be given only once", flag), "use 'edsctl status' to compare several proxies"))
+	case record != "":
+		return nil, usagef("--record saves what a management server sends: it cannot be combined with --admin or --csds")
+	}
+	d, err := f.plainDial(env, flag, given.value)
+	return &runningClient{dial: d, csds: c.csds.value != ""}, err
+}
+
+// runningClient is an Envoy or, if csds is set, a gRPC process.
+type runningClient struct {
+	dial xds.Dial
+	csds bool
+}
+
+func (c *runningClient) options() *xds.Options {
+	if c.csds {
+		return &xds.Options{Dial: c.dial, Client: diag.GRPC}
+	}
+	return &xds.Options{Dial: c.dial}
+}
+
+func (c *runningClient) read(ctx context.Context, names []string) (*monitor.Snapshot, error) {
+	if c.csds {
+		configs, err := xds.ReadCSDS(ctx, c.dial)
+		return monitor.FromCSDS(configs, names), err
+	}
+	admin, err := xds.ReadAdmin(ctx, c.dial, names)
+	if err != nil {
+		return nil, err
+	}
+	return monitor.FromAdmin(admin), nil
+}
+
+// missingError is the error for names that the client does not have.
+func (c *runningClient) missingError(what string, names []string) error {
+	switch {
+	case len(names) == 0:
 		return nil
+	case c.csds:
+		return errUnanswered(fmt.Errorf("%s: the gRPC client has no assignment for %s", what, quotedNames(names)))
 	}
-	return errUnanswered(fmt.Errorf("%s: Envoy has no active cluster for %s", what, quotedNames(absent)))
+	return errUnanswered(fmt.Errorf("%s: Envoy has no active cluster for %s", what, quotedNames(names)))
 }
 
-// runFetchCSDS reads a gRPC client.
-func runFetchCSDS(cmd *cobra.Command, env *Env, o *fetchOptions, names []string) error {
-	d, err := o.plainDial(env, "--csds", o.csds)
+// fetchFromClient prints the assignments of a running client.
+func (o *fetchOptions) fetchFromClient(ctx context.Context, env *Env, say *remarks, c *runningClient, names []string) error {
+	if c.csds && !o.withClusters && (o.output == "table" || !o.flags.Changed("output")) {
+		return o.printClientStatus(ctx, env, say, c, names)
+	}
+	snapshot, err := c.read(ctx, names)
 	if err != nil {
+		return clientError(ctx, c.dial, err, c.csds)
+	}
+	if err := o.print(env, say, snapshot); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(cmd.Context(), o.timeout)
-	defer cancel()
-	configs, err := xds.ReadCSDS(ctx, d)
+	say.clientState(snapshot)
+	least := diag.Info
+	if !c.csds && o.verbose == 0 {
+		least = diag.Warning // Envoy rebuilds what it dumps, so advice about the form is useless
+	}
+	check := o.newChecker(env, c.options())
+	_ = check.Event(snapshot.Response()) // there is nobody to send a NACK to
+	return errors.Join(c.missingError("fetch", snapshot.Missing(names)), o.report(say, check, least), o.rejectionError(snapshot))
+}
+
+// printClientStatus prints a table of all resource types of a gRPC process.
+func (o *fetchOptions) printClientStatus(ctx context.Context, env *Env, say *remarks, c *runningClient, names []string) error {
+	configs, err := xds.ReadCSDS(ctx, c.dial)
 	if err != nil {
-		return clientError(ctx, d, err, true)
+		return clientError(ctx, c.dial, err, true)
 	}
-	options := render.Options{Color: useColor(cmd, env, env.Stdout)}
-	if o.output == "table" || !o.flags.Changed("output") {
-		return render.ClientConfigs(env.Stdout, configs, names, options)
-	}
-	var list []render.Assignment
-	var resources []*eds.Resource
-	for _, c := range configs {
-		for _, r := range c.Resources {
-			if r.Resource != nil && (len(names) == 0 || slices.Contains(names, r.Name)) {
-				list = append(list, render.Assignment{Name: r.Name, Version: r.Version, TypeURL: r.TypeURL, Resource: r.Resource})
-				resources = append(resources, r.Resource)
-			}
-		}
-	}
-	if err := render.Assignments(env.Stdout, o.output, list, options); err != nil {
+	if err := render.ClientConfigs(env.Stdout, configs, names, render.Options{Color: useColor(say.cmd, env, env.Stdout)}); err != nil {
 		return err
 	}
-	say := newRemarks(env, cmd, o.verbose)
-	for _, c := range configs {
-		for _, r := range c.Resources {
-			if r.Error != "" {
-				say.note(fmt.Sprintf("client %q refused version %q of %q: %s", c.Node.GetId(), r.FailedVersion, r.Name, render.Reason(r.Error)))
-			}
-		}
+	return errors.Join(c.missingError("fetch", monitor.Undelivered(configs, names)), o.rejectionError(monitor.FromCSDS(configs, names)))
+}
+
+// rejectionError makes a NACK by the client count like a finding.
+func (o *fetchOptions) rejectionError(s *monitor.Snapshot) error {
+	if len(s.Rejections) > 0 && o.failOn != failNever {
+		return errFindings()
 	}
-	check := o.newChecker(env, &xds.Options{Dial: d, Client: diag.GRPC})
-	check.judge(resources)
-	return check.report(say)
+	return nil
 }
 
 // plainDial is the way to a client: plaintext unless the flags or the URL speak of TLS.

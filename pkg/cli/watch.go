@@ -4,10 +4,13 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/pkg/internal/hint"
+	"github.com/edsctl/edsctl/pkg/internal/monitor"
 	"github.com/edsctl/edsctl/pkg/render"
 	"github.com/edsctl/edsctl/pkg/simulate/assertion"
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -16,34 +19,39 @@ import (
 type watchOptions struct {
 	xdsFlags
 	xdsCheck
+	clientFlags
 	maxUpdates int
 	duration   time.Duration
 	until      string
 	output     string
 	verbose    int
 	record     string
-	admin      string
-	csds       string
+	timeout    time.Duration
 }
 
 func newWatchCmd(env *Env) *cobra.Command {
 	var o watchOptions
 	cmd := &cobra.Command{
 		Use:   "watch [NAME...]",
-		Short: "Show the changes of assignments as a control plane sends them",
-		Long: `Subscribe to the assignments with the given names, or to those of all clusters, and print a line for every change:
-what changed, and which part of the traffic goes elsewhere because of it. Connections that end are made anew.
+		Short: "Show changes to assignments as they happen",
+		Long: `Subscribe to the named assignments, or to those of all clusters, and print a
+line for every update: what changed and how much traffic it moves. watch
+reconnects if the connection is lost.
 
-It runs until Ctrl-C, --for, --max-updates or --until end it, all with exit code 0.`,
+Ctrl-C, --for, --max-updates and --until end the watch with exit code 0.
+To gate a rollout, combine --until with --timeout, which exits 4.`,
 		Example: `  edsctl watch backend --server 127.0.0.1:18000 --plaintext
   edsctl watch --bootstrap envoy.yaml -o ndjson | jq .
   edsctl watch --admin http://127.0.0.1:9901
-  edsctl watch backend --server 127.0.0.1:18000 --plaintext --until 'size(endpoints) >= 3' --for 60s`,
+  edsctl watch backend --server 127.0.0.1:18000 --plaintext \
+    --until 'size(endpoints) >= 3' --timeout 60s`,
 		GroupID: groupLive,
 		RunE:    func(cmd *cobra.Command, args []string) error { return runWatch(cmd, env, &o, args) },
 	}
 	o.xdsFlags.bind(cmd)
+	o.bindClusterWait(cmd)
 	o.xdsCheck.bind(cmd)
+	o.clientFlags.bind(cmd)
 	fs := cmd.Flags()
 	fs.IntVar(&o.maxUpdates, "max-updates", 0, "end after so many changes of assignments; 0: no limit")
 	limitFlag(fs, "max-updates", "a number of changes, or 0 for no limit", func() bool { return o.maxUpdates >= 0 })
@@ -53,9 +61,9 @@ It runs until Ctrl-C, --for, --max-updates or --until end it, all with exit code
 	fs.CountVarP(&o.verbose, "verbose", "v", "tell what is sent and received; twice: whole messages")
 	fs.StringVar(&o.record, "record", "", "append every message to this file, for edsctl replay")
 	noEnv(fs, "record")
-	fs.StringVar(&o.admin, "admin", "", "watch a running Envoy through its admin interface at this URL or HOST:PORT, every --refresh-delay")
-	fs.StringVar(&o.csds, "csds", "", "watch a gRPC client through its client status service at HOST:PORT, every --refresh-delay")
-	noProject(fs, "admin", "csds")
+	fs.DurationVar(&o.timeout, "timeout", 0, "exit 4 if --until or --max-updates is not reached in this time; 0: no limit")
+	limitFlag(fs, "timeout", "a duration like 60s, or 0 for no limit", func() bool { return o.timeout >= 0 })
+	noEnv(fs, "timeout") // a timeout that is configured for fetch must not end every watch
 	outputVar(cmd, &o.output, render.WatchFormats())
 	return cmd
 }
@@ -68,67 +76,92 @@ func runWatch(cmd *cobra.Command, env *Env, o *watchOptions, names []string) err
 	if names, err = distinctNames(names); err != nil {
 		return err
 	}
-	if err := refuseRecord(o.record, o.admin, o.csds); err != nil {
-		return err
+	if o.timeout > 0 && until == nil && o.maxUpdates == 0 {
+		return usageError(hint.With(errors.New("--timeout needs --until or --max-updates"), "use --for to watch for a fixed time"))
 	}
-	say := newRemarks(env, cmd, o.verbose)
-	client, opts, err := o.clientSource(env, names)
+	client, err := o.selected(env, &o.xdsFlags, o.record)
 	if err != nil {
 		return err
 	}
-	if client == nil {
-		var notes []string
-		if opts, notes, err = o.options(cmd.Context(), env); err != nil {
-			return err
+	ctx, cancel := o.limit(cmd.Context())
+	defer cancel()
+	w := &monitor.Watcher{Names: names, Until: until, MaxUpdates: o.maxUpdates}
+	out := newWatchOutput(cmd, env, w, o.output, o.verbose)
+	w.Emit = func(ev monitor.Event) {
+		if out.write(ev); out.err != nil {
+			cancel()
 		}
-		for _, n := range notes {
-			say.note(n)
-		}
-		if len(names) == 0 {
-			names = o.fixed
-		}
-	}
-	opts.Reconnect = true
-	recorder, err := openRecording(cmd.Context(), o.record, opts, names)
-	if err != nil {
-		return err
-	}
-	w := &watching{
-		say: say, check: o.newChecker(env, &opts), recorder: recorder, until: until, left: o.maxUpdates,
-		names: names, env: env, format: o.output, live: client != nil,
-		clusters: followedClusters{static: opts.StaticClusters}, options: render.Options{Color: useColor(cmd, env, env.Stdout)},
-	}
-	ctx := cmd.Context()
-	if o.duration > 0 {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, o.duration)
-		defer cancel()
 	}
 	if client != nil {
-		p := &clientPoll{read: client, from: opts.Dial.Target, every: cmp.Or(o.refresh, xds.DefaultRefreshDelay), asked: names}
-		if err = p.run(ctx, w); err != nil && ctx.Err() == nil {
-			err = clientError(ctx, opts.Dial, err, o.csds != "")
-		}
+		err = o.watchClient(ctx, env, out.say, w, client)
 	} else {
-		err = xds.Watch(ctx, opts, names, w.event)
+		err = o.watchServer(ctx, env, out.say, w)
 	}
-	err = errors.Join(w.writeErr, recorder.Close(), endOfWatch(opts, err))
-	if err != nil && cmd.Context().Err() != nil && w.writeErr == nil {
-		return nil
+	switch {
+	case out.err != nil:
+		return out.err
+	case err == nil || ctx.Err() == nil:
+		return err
+	case !errors.Is(context.Cause(ctx), errWatchTimeout):
+		return nil // --for or Ctrl-C
+	case until == nil:
+		return errUnanswered(fmt.Errorf("watch: fewer than %s within %s", counted(o.maxUpdates, "update"), o.timeout))
 	}
-	return err
+	if unmet := w.Unmet(); unmet != nil {
+		return errUnanswered(fmt.Errorf("watch: --until did not hold within %s: %w", o.timeout, unmet))
+	}
+	return nil
 }
 
-// endOfWatch makes nothing of the ends that the user chose.
-func endOfWatch(opts xds.Options, err error) error {
-	var failed *xds.StreamError
+var errWatchTimeout = errors.New("--timeout has passed")
+
+// limit ends the context at --timeout or --for, whichever is earlier.
+func (o *watchOptions) limit(ctx context.Context) (context.Context, context.CancelFunc) {
 	switch {
-	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
-		return nil
-	case errors.As(err, &failed):
-		return connectionError(opts, failed)
+	case o.timeout > 0 && (o.duration == 0 || o.timeout <= o.duration):
+		return context.WithTimeoutCause(ctx, o.timeout, errWatchTimeout)
+	case o.duration > 0:
+		return context.WithTimeout(ctx, o.duration)
 	}
-	return err
+	return context.WithCancel(ctx)
+}
+
+func (o *watchOptions) watchClient(ctx context.Context, env *Env, say *remarks, w *monitor.Watcher, c *runningClient) error {
+	w.Checker = o.newChecker(env, c.options())
+	names := w.Names
+	read := func(ctx context.Context) (*monitor.Snapshot, error) { return c.read(ctx, names) }
+	if err := w.Poll(ctx, read, cmp.Or(o.refresh, xds.DefaultRefreshDelay), say.event); err != nil {
+		return clientError(ctx, c.dial, err, c.csds)
+	}
+	return nil
+}
+
+func (o *watchOptions) watchServer(ctx context.Context, env *Env, say *remarks, w *monitor.Watcher) error {
+	sub, err := o.subscription(ctx, env, say, w.Names)
+	if err != nil {
+		return err
+	}
+	sub.Reconnect = true
+	w.Checker, w.Names, w.StaticClusters = o.newChecker(env, &sub.Options), sub.names, sub.StaticClusters
+	recorder, err := openRecording(ctx, o.record, sub.Options, sub.names)
+	if err != nil {
+		return err
+	}
+	var recordErr error
+	err = xds.Watch(ctx, sub.Options, sub.names, func(ev *xds.Event) error {
+		recordErr = cmp.Or(recordErr, recorder.Record(ev))
+		say.event(ev)
+		sub.proxy.Attach(ev)
+		done, nack := w.Handle(ev)
+		if done || recordErr != nil {
+			return xds.Stop(nack)
+		}
+		return nack
+	})
+	if failed, ok := errors.AsType[*xds.StreamError](err); ok {
+		err = connectionError(sub.Options, failed)
+	}
+	return errors.Join(recordErr, recorder.Close(), err)
 }
 
 func compileUntil(expr string) ([]*assertion.Assertion, error) {

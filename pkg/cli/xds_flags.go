@@ -37,12 +37,15 @@ type xdsFlags struct {
 	headers                            []xds.Header
 	tokenFile                          string
 	connectTimeout, keepalive, refresh time.Duration
+	clusterWait                        time.Duration
 	maxMsgSize                         int
 	ack                                string
 
 	flags *pflag.FlagSet
 	// fixed are the names that a bootstrap without CDS asks for: those of its own clusters with EDS.
 	fixed []string
+	// envoyBootstrap is the text of --bootstrap, unless that is a gRPC bootstrap.
+	envoyBootstrap []byte
 }
 
 // nodeField is one --node-metadata.
@@ -94,6 +97,37 @@ func (f *xdsFlags) bind(cmd *cobra.Command) {
 		"keepalive", "refresh-delay", "max-msg-size", "ack")
 }
 
+// bindClusterWait declares --cluster-wait for a command that needs the clusters of named assignments.
+func (f *xdsFlags) bindClusterWait(cmd *cobra.Command) {
+	fs := cmd.Flags()
+	fs.DurationVar(&f.clusterWait, "cluster-wait", 500*time.Millisecond, "how long named assignments wait for their clusters; 0: do not request clusters")
+	limitFlag(fs, "cluster-wait", "a duration like 5s, or 0", func() bool { return f.clusterWait >= 0 })
+	noProject(fs, "cluster-wait")
+}
+
+// subscription is what to ask a management server for, and as whom.
+type subscription struct {
+	xds.Options
+	names  []string
+	preset string
+	proxy  *monitor.Proxy
+}
+
+// subscription resolves the flags and prints their notes. Without names, a bootstrap that has no CDS supplies them.
+func (f *xdsFlags) subscription(ctx context.Context, env *Env, say *remarks, names []string) (*subscription, error) {
+	options, notes, err := f.options(ctx, env)
+	if err != nil {
+		return nil, err
+	}
+	for _, n := range notes {
+		say.note(n)
+	}
+	if len(names) == 0 {
+		names = f.fixed
+	}
+	return &subscription{options, names, f.as, monitor.NewProxy(options.Node, f.envoyBootstrap)}, nil
+}
+
 func texts[T ~string](values []T) []string {
 	out := make([]string, len(values))
 	for i, v := range values {
@@ -141,13 +175,13 @@ func (f *xdsFlags) options(ctx context.Context, env *Env) (o xds.Options, notes 
 	o = xds.Options{
 		Transport: xds.Transport(f.transport), Service: xds.Service(f.service), Ack: xds.AckMode(f.ack), RefreshDelay: f.refresh,
 		TransportVersion: xds.Version(f.transportVersion), ResourceVersion: xds.Version(f.resourceVersion),
-		NodeOnce: b.NodeOnce, StaticClusters: b.StaticClusters,
+		NodeOnce: b.NodeOnce, StaticClusters: b.StaticClusters, ClusterWait: f.clusterWait,
 	}
 	if b.GRPC {
 		o.Client = diag.GRPC
 	}
-	if !b.HasCDS {
-		f.fixed = b.StaticEDS
+	if !b.HasCDS && len(b.StaticEDS) > 0 {
+		f.fixed, o.ClusterWait = b.StaticEDS, 0 // the bootstrap has the clusters
 	}
 	var preset xds.Preset
 	if f.as != "" {
@@ -211,6 +245,9 @@ func (f *xdsFlags) readBootstrap(ctx context.Context, env *Env) (*xds.Bootstrap,
 	b, err := xds.ReadBootstrap(data)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	if !b.GRPC {
+		f.envoyBootstrap = data
 	}
 	return b, nil
 }

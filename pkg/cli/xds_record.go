@@ -26,11 +26,3 @@ func openRecording(ctx context.Context, file string, o xds.Options, names []stri
 	}
 	return r, err
 }
-
-// refuseRecord refuses --record where no management server is asked.
-func refuseRecord(record, admin, csds string) error {
-	if record != "" && admin+csds != "" {
-		return usagef("--record keeps what a management server sends: it cannot be combined with --admin or --csds")
-	}
-	return nil
-}

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/edsctl/edsctl/pkg/internal/monitor"
 	"github.com/edsctl/edsctl/pkg/render"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -107,8 +108,37 @@ func shellQuoted(w string) string {
 	return "'" + strings.ReplaceAll(w, "'", `'\''`) + "'"
 }
 
-func (r *remarks) findings(v *render.Validation) {
-	if err := v.Write(r.w, render.ValidationFormats()[0], r.options); err != nil {
+func (r *remarks) findings(v *render.Validation, failOn string) {
+	options := r.options
+	options.FailOn = failOn
+	if err := v.Write(r.w, render.ValidationFormats()[0], options); err != nil {
 		r.note(err.Error())
+	}
+}
+
+// noCluster warns that traffic is computed without the cluster's settings.
+func (r *remarks) noCluster(names ...string) {
+	if len(names) == 0 {
+		return
+	}
+	text := fmt.Sprintf("no cluster was received for %s, so its load balancing settings are unknown", quotedNames(names))
+	if r.cmd.Flags().Lookup("cluster-wait") != nil {
+		text += " (raise --cluster-wait, or define it in --bootstrap)"
+	}
+	r.note(text)
+}
+
+// clientState reports what the assignments of a running client do not show.
+func (r *remarks) clientState(s *monitor.Snapshot) {
+	for _, name := range s.Warming {
+		r.note(fmt.Sprintf("cluster %q is warming: it is waiting for its first assignment", name))
+	}
+	for _, held := range s.Assignments {
+		for _, address := range held.PendingRemoval() {
+			r.note(fmt.Sprintf("cluster %q: %s was removed by EDS, but takes traffic until it fails a health check (pending_dynamic_removal)", held.ClusterName(), address))
+		}
+	}
+	for _, rejected := range s.Rejections {
+		r.note(fmt.Sprintf("the client rejected version %q of %q: %s", rejected.Version, rejected.Name, render.Reason(rejected.Reason)))
 	}
 }

@@ -124,14 +124,14 @@ func replayOnTheWire(t *testing.T, name, file string) {
 		*f.value = f.byDefault
 	}
 	check := flags.newChecker(&Env{Getenv: func(string) string { return "" }}, &o)
-	check.options.UnknownFields = "default"
+	check.Options.UnknownFields = "default"
 	ctx, cancel := context.WithTimeout(t.Context(), 60*time.Second)
 	defer cancel()
 	go func() {
 		<-s.done
 		cancel()
 	}()
-	err = xds.Watch(ctx, o, s.names(), check.event)
+	err = xds.Watch(ctx, o, s.names(), check.Event)
 	select {
 	case <-s.done:
 	default:
@@ -191,7 +191,7 @@ func TestRefusalsOfGRPC(t *testing.T) {
 				}
 				return xds.Stop(nil)
 			}
-			return check.event(ev)
+			return check.Event(ev)
 		})
 		cancel()
 		stop()

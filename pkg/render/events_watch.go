@@ -38,6 +38,8 @@ type Change struct {
 	Moved, Dropped, Unavailable float64
 	// Rules are findings that need both versions.
 	Rules []DiffFinding
+	// NoCluster is set if the cluster is unknown, so that the fractions assume default settings.
+	NoCluster bool
 }
 
 // IsEmpty tells whether nothing changed.
@@ -175,6 +177,7 @@ type changeJSON struct {
 	Moved       float64       `json:"moved"`
 	Dropped     float64       `json:"dropped"`
 	Unavailable float64       `json:"unavailable"`
+	NoCluster   bool          `json:"no_cluster,omitempty"`
 }
 
 type watchFinding struct {
@@ -189,7 +192,7 @@ func (l *WatchLine) asJSON() watchJSON {
 		FormatVersion: "1", Event: l.Event, Time: l.Time.UTC(), Name: l.Name, Version: l.Version, First: l.First, Refused: l.Refused, Message: l.Text, NotEDS: l.NotEDS,
 	}
 	if c := l.Change; c != nil {
-		out.Change = &changeJSON{c.Endpoints, append([]diff.Change{}, c.Changes...), c.Moved, c.Dropped, c.Unavailable}
+		out.Change = &changeJSON{c.Endpoints, append([]diff.Change{}, c.Changes...), c.Moved, c.Dropped, c.Unavailable, c.NoCluster}
 		for _, f := range l.findings() {
 			out.Findings = append(out.Findings, watchFinding{f.Rule, f.Severity.String(), f.Path.String(), f.Message})
 		}

@@ -241,6 +241,7 @@ func (p *poller) receive(r *response, state *pollState, names []string, report f
 	isCDS := state == &p.cds
 	if !isCDS {
 		r.decode(p.loader)
+		r.acceptVersion(state.typeURL)
 		p.lookup.attach(r)
 		if p.follow {
 			r.surround(p.clusters)

@@ -3,6 +3,7 @@ package xds
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"unicode/utf8"
 
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
@@ -163,6 +164,26 @@ func (r *response) decode(loader *eds.Loader) {
 			item.Err = errors.New(res.Problems[len(res.Problems)-1].Message)
 		}
 	})
+}
+
+// acceptVersion makes assignments of the requested type pass as v3. Today's clients reject older API versions, but a user
+// who asks for one is not speaking for those clients.
+func (r *response) acceptVersion(requested string) {
+	current := AssignmentURL(V3)
+	for _, item := range r.items {
+		a := item.Assignment
+		if a == nil || requested == current || a.Response.AnyURL != requested {
+			continue
+		}
+		a.Response.AnyURL = current
+		if a.Response.TypeURL == requested {
+			a.Response.TypeURL = current
+		}
+		a.Problems = slices.DeleteFunc(a.Problems, func(p diag.Problem) bool {
+			return len(p.Path) == 0 && (p.Rule == "v2-type" || p.Rule == "any-type-unknown")
+		})
+		a.Unreadable = a.Unreadable && len(a.Problems) > 0
+	}
 }
 
 // noMessage are bytes that no message has.

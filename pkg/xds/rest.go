@@ -185,8 +185,8 @@ func parseREST(url string, data []byte, loader *eds.Loader) (*body, error) {
 		case isCDS && r.Cluster != nil:
 			m = r.Cluster.Message
 		case !isCDS:
-			if out.loaded[r.Response.Index] = r; !r.Absent && !r.Unreadable {
-				m, readable = r.Original, true
+			if out.loaded[r.Response.Index] = r; !r.Absent {
+				m, readable = r.Original, readable || !r.Unreadable
 			}
 		}
 		packed := out.Resources[r.Response.Index]

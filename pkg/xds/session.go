@@ -177,6 +177,7 @@ func (s *session) receive(r *response, now time.Time, ev *Event, check func(*Eve
 		sub, asked = s.cds, func(string) bool { return true }
 	} else {
 		r.decode(s.loader)
+		r.acceptVersion(s.edsURL)
 		s.lookup.attach(r)
 		if s.follow {
 			r.surround(s.warm)

@@ -1,0 +1,52 @@
+package cli
+
+import (
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"github.com/edsctl/edsctl/pkg/internal/monitor"
+	"github.com/edsctl/edsctl/pkg/lint"
+	"github.com/edsctl/edsctl/pkg/render"
+)
+
+// watchOutput prints the events of watch and replay.
+type watchOutput struct {
+	stdout  io.Writer
+	say     *remarks
+	watcher *monitor.Watcher
+	format  string
+	options render.Options
+	err     error // of the first failed write
+}
+
+func newWatchOutput(cmd *cobra.Command, env *Env, w *monitor.Watcher, format string, verbose int) *watchOutput {
+	return &watchOutput{
+		stdout: env.Stdout, say: newRemarks(env, cmd, verbose), watcher: w, format: format, options: render.Options{Color: useColor(cmd, env, env.Stdout)},
+	}
+}
+
+func (o *watchOutput) write(ev monitor.Event) {
+	if o.err != nil || ev.Kind == monitor.Connecting && o.format != "ndjson" {
+		return
+	}
+	line := &render.WatchLine{
+		Event: string(ev.Kind), Time: ev.Time, Name: ev.Name, Version: ev.Version, Text: ev.Text, First: ev.First, Report: ev.Report, NotEDS: ev.NotEDS,
+	}
+	if ev.Rejected {
+		line.Refused = o.watcher.Checker.Client.String()
+	}
+	if ev.Kind == monitor.ClustersChanged {
+		line.Text = counted(ev.Clusters, "cluster") + ", " + counted(ev.Subscriptions, "EDS name")
+	}
+	if c := ev.Change; c != nil {
+		line.Change = &render.Change{Endpoints: c.Endpoints, Changes: c.Changes, Moved: c.Moved, Dropped: c.Dropped, Unavailable: c.Unavailable, NoCluster: c.NoCluster}
+		for _, p := range c.Problems {
+			line.Change.Rules = append(line.Change.Rules, render.DiffFinding{Rule: p.Rule, Severity: lint.Lookup(p.Rule).Severity, Path: p.Path.String(), Message: p.Message})
+		}
+		if c.NoCluster && ev.First {
+			o.say.noCluster(ev.Name)
+		}
+	}
+	o.err = render.Watch(o.stdout, o.format, line, o.options)
+}

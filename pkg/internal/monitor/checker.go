@@ -1,0 +1,147 @@
+package monitor
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/validate"
+	"github.com/edsctl/edsctl/pkg/xds"
+)
+
+// Checker validates assignments as they arrive and keeps the latest report for each name.
+type Checker struct {
+	Client  diag.Client // whose rejection becomes a NACK
+	Options validate.Options
+	Source  string   // shown as the file of findings
+	Off     bool     // validate nothing
+	NACKs   bool     // rejections are sent to the server, so clusters are checked too
+	Only    []string // the names to report on; empty for all
+
+	reports   map[string]validate.Report
+	order     []string
+	rejection error // of the latest EDS response as a whole
+}
+
+func (c *Checker) shows(name string) bool { return len(c.Only) == 0 || slices.Contains(c.Only, name) }
+
+// checked is one resource of a response with its own report.
+type checked struct {
+	validate.Report
+	resource *eds.Resource
+	index    int // in the response
+}
+
+// Event validates a response and returns the reason for which the client would reject it.
+func (c *Checker) Event(ev *xds.Event) error {
+	switch {
+	case ev.Kind != xds.Received || c.Off:
+		return nil
+	case ev.IsCDS() && c.NACKs && c.Client == diag.Envoy:
+		return c.checkClusters(ev)
+	case ev.IsCDS():
+		return nil
+	}
+	if len(c.Only) == 0 || slices.ContainsFunc(ev.Resources, func(r xds.Resource) bool { return c.shows(r.Name) }) {
+		c.rejection = ev.Refused
+	}
+	var all []checked
+	for i := range ev.Resources {
+		item := &ev.Resources[i]
+		if r := cmp.Or(item.Assignment, item.Broken); r != nil && !item.Heartbeat && !item.Inline {
+			all = append(all, checked{resource: r, index: i})
+		}
+	}
+	c.validate(all)
+	c.store(all, ev)
+	if c.Client == diag.GRPC {
+		return grpcNACK(all)
+	}
+	return envoyNACK(all, ev)
+}
+
+// validate checks the resources together and gives each its own report.
+func (c *Checker) validate(all []checked) {
+	resources := make([]*eds.Resource, len(all))
+	for i := range all {
+		resources[i] = all[i].resource
+		resources[i].File = c.Source
+	}
+	report := validate.Run(resources, c.Options)
+	// Positions would refer to the text of a reply, which the user does not see.
+	for i := range all {
+		report.Resources[i].Start = diag.Position{}
+		all[i].Resources = report.Resources[i : i+1]
+	}
+	for _, f := range report.Findings {
+		if i := f.ResourceIndex; i >= 0 {
+			f.Span, f.ResourceIndex = diag.Span{}, 0
+			all[i].Findings = append(all[i].Findings, f)
+		}
+	}
+}
+
+// store keeps the reports of subscribed names. Findings in a duplicate go with the copy that the client uses.
+func (c *Checker) store(all []checked, ev *xds.Event) {
+	if c.reports == nil {
+		c.reports = map[string]validate.Report{}
+	}
+	stored := make(map[string]bool, len(all))
+	for _, duplicates := range []bool{false, true} {
+		for _, one := range all {
+			name, item := one.resource.Name, &ev.Resources[one.index]
+			if item.Passed != duplicates || !item.Asked || !c.shows(name) {
+				continue
+			}
+			report, known := c.reports[name]
+			if !known {
+				c.order = append(c.order, name)
+			}
+			if stored[name] {
+				report.Findings = slices.Concat(report.Findings, one.Findings)
+			} else {
+				report = one.Report
+			}
+			c.reports[name], stored[name] = report, true
+		}
+	}
+}
+
+// latest returns the report on the latest version of an assignment, or nil.
+func (c *Checker) latest(name string) *validate.Report {
+	if r, ok := c.reports[name]; ok {
+		return &r
+	}
+	return nil
+}
+
+// rejects reports whether the client rejects the latest version of an assignment.
+func (c *Checker) rejects(name string) bool {
+	r, ok := c.reports[name]
+	return ok && isRejection(r.Resources[0].Verdicts[c.Client])
+}
+
+func isRejection(v diag.Verdict) bool { return v.Kind == diag.Rejected || v.Kind == diag.Crashes }
+
+// Report joins the latest reports of all names.
+func (c *Checker) Report() validate.Report {
+	out := validate.Report{Resources: make([]validate.Resource, 0, len(c.order))}
+	for _, name := range c.order {
+		r := c.reports[name]
+		for _, f := range r.Findings {
+			f.ResourceIndex = len(out.Resources)
+			out.Findings = append(out.Findings, f)
+		}
+		out.Resources = append(out.Resources, r.Resources...)
+	}
+	return out
+}
+
+// Rejection returns why the client rejects the latest response as a whole, unless a finding already says so.
+func (c *Checker) Rejection() error {
+	if slices.ContainsFunc(c.order, c.rejects) {
+		return nil
+	}
+	return c.rejection
+}

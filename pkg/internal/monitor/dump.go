@@ -1,0 +1,123 @@
+package monitor
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
+	bootstrapv3 "github.com/envoyproxy/go-control-plane/envoy/config/bootstrap/v3"
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/anypb"
+	"google.golang.org/protobuf/types/known/structpb"
+
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/redact"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// ConfigDump returns the assignments with their clusters and the proxy's locality, runtime and local cluster, in the form of
+// Envoy's config dump. It copies only settings that affect load balancing, so that it cannot contain credentials.
+func (s *Snapshot) ConfigDump() (*adminv3.ConfigDump, error) {
+	var d dump
+	var bootstrap *eds.Bootstrap
+	for _, held := range s.Assignments {
+		if r := held.Assignment; r != nil {
+			bootstrap = cmp.Or(bootstrap, r.Surroundings())
+			d.add(r, held.Version)
+			for _, c := range held.shared {
+				d.addCluster(c)
+			}
+		}
+	}
+	out := &adminv3.ConfigDump{}
+	if bootstrap != nil {
+		name := bootstrap.LocalClusterName
+		if local := bootstrap.Assignments[name]; local != nil && s.find(name) == nil {
+			d.add(local, "")
+		}
+		out.Configs = append(out.Configs, d.pack(&adminv3.BootstrapConfigDump{Bootstrap: balancingBootstrap(bootstrap)}))
+	}
+	out.Configs = append(out.Configs, d.pack(&d.clusters), d.pack(&d.endpoints))
+	return out, d.err
+}
+
+type dump struct {
+	clusters  adminv3.ClustersConfigDump
+	endpoints adminv3.EndpointsConfigDump
+	err       error // the first failure of pack
+}
+
+func (d *dump) pack(m proto.Message) *anypb.Any {
+	packed, err := anypb.New(m)
+	d.err = cmp.Or(d.err, err)
+	return packed
+}
+
+func (d *dump) add(r *eds.Resource, version string) {
+	assignment := r.Assignment
+	if r.Cluster != nil {
+		c := r.Cluster.Message
+		d.addCluster(c)
+		if eds.ClusterType(c) != eds.TypeEDS { // a dump pairs these by the cluster's name
+			assignment = proto.CloneOf(assignment)
+			assignment.ClusterName = c.GetName()
+		}
+	}
+	// Envoy never sets client_status here. It tells the reader that the assignment has lost no detail.
+	d.endpoints.DynamicEndpointConfigs = append(d.endpoints.DynamicEndpointConfigs, &adminv3.EndpointsConfigDump_DynamicEndpointConfig{
+		VersionInfo: version, EndpointConfig: d.pack(assignment), ClientStatus: adminv3.ClientResourceStatus_ACKED,
+	})
+}
+
+func (d *dump) addCluster(c *clusterv3.Cluster) {
+	out := balancingSettings(c)
+	out.Name, out.ClusterDiscoveryType = c.GetName(), c.GetClusterDiscoveryType()
+	out.OutlierDetection, out.CircuitBreakers = c.GetOutlierDetection(), c.GetCircuitBreakers()
+	if c.GetEdsClusterConfig() != nil {
+		out.EdsClusterConfig = &clusterv3.Cluster_EdsClusterConfig{
+			ServiceName: c.GetEdsClusterConfig().GetServiceName(),
+			EdsConfig:   &corev3.ConfigSource{ConfigSourceSpecifier: &corev3.ConfigSource_Ads{Ads: &corev3.AggregatedConfigSource{}}},
+		}
+	}
+	for _, h := range c.GetHealthChecks() { // it matters that there are checks; their paths and payloads may be secret
+		out.HealthChecks = append(out.HealthChecks, &corev3.HealthCheck{
+			Timeout: h.GetTimeout(), Interval: h.GetInterval(), HealthyThreshold: h.GetHealthyThreshold(), UnhealthyThreshold: h.GetUnhealthyThreshold(),
+			HealthChecker: &corev3.HealthCheck_TcpHealthCheck_{TcpHealthCheck: &corev3.HealthCheck_TcpHealthCheck{}},
+		})
+	}
+	d.clusters.DynamicActiveClusters = append(d.clusters.DynamicActiveClusters, &adminv3.ClustersConfigDump_DynamicCluster{Cluster: d.pack(redact.Message(out))})
+}
+
+// balancingSettings returns the part of a cluster that configures its load balancer.
+func balancingSettings(c *clusterv3.Cluster) *clusterv3.Cluster {
+	return &clusterv3.Cluster{
+		LbPolicy: c.GetLbPolicy(), LbConfig: c.GetLbConfig(), LoadBalancingPolicy: c.GetLoadBalancingPolicy(),
+		CommonLbConfig: c.GetCommonLbConfig(), LbSubsetConfig: c.GetLbSubsetConfig(), IgnoreHealthOnHostRemoval: c.GetIgnoreHealthOnHostRemoval(),
+	}
+}
+
+// BalanceAlike reports whether two clusters configure their load balancers in the same way.
+func BalanceAlike(a, b *clusterv3.Cluster) bool {
+	return proto.Equal(balancingSettings(a), balancingSettings(b))
+}
+
+func balancingBootstrap(b *eds.Bootstrap) *bootstrapv3.Bootstrap {
+	out := &bootstrapv3.Bootstrap{Node: &corev3.Node{Id: b.NodeID, Cluster: b.NodeCluster, Locality: b.NodeLocality}}
+	if b.LocalClusterName != "" {
+		out.ClusterManager = &bootstrapv3.ClusterManager{LocalClusterName: b.LocalClusterName}
+	}
+	runtime := maps.Clone(b.Runtime())
+	maps.DeleteFunc(runtime, func(key string, _ *structpb.Value) bool {
+		return !slices.Contains(simulate.RuntimeKeys(), key) && !strings.HasPrefix(key, "envoy.reloadable_features.")
+	})
+	if len(runtime) > 0 {
+		out.LayeredRuntime = &bootstrapv3.LayeredRuntime{Layers: []*bootstrapv3.RuntimeLayer{{
+			Name: "static", LayerSpecifier: &bootstrapv3.RuntimeLayer_StaticLayer{StaticLayer: &structpb.Struct{Fields: runtime}},
+		}}}
+	}
+	return out
+}

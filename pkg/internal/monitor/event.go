@@ -1,0 +1,97 @@
+package monitor
+
+import (
+	"time"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/edscheck"
+	"github.com/edsctl/edsctl/pkg/lint"
+	"github.com/edsctl/edsctl/pkg/simulate"
+	"github.com/edsctl/edsctl/pkg/validate"
+)
+
+// Kind is the type of an Event. The values appear in JSON output.
+type Kind string
+
+// The kinds of events.
+const (
+	Updated         Kind = "update"
+	Removed         Kind = "removed"
+	Failed          Kind = "error"
+	Expired         Kind = "expired"
+	Stalled         Kind = "stalled"
+	ClustersChanged Kind = "clusters"
+	Connecting      Kind = "connecting"
+	Connected       Kind = "connected"
+	Disconnected    Kind = "disconnected"
+)
+
+// Event is a change in what the client holds, or in its connection.
+type Event struct {
+	Kind    Kind
+	Time    time.Time
+	Name    string
+	Version string
+	Text    string
+
+	// For Updated:
+	First    bool             // the first version of this name
+	Rejected bool             // the client keeps the previous version
+	Change   *Change          // nil if the resource could not be decoded
+	Report   *validate.Report // nil if validation is off
+
+	// For ClustersChanged:
+	Clusters, Subscriptions int
+	NotEDS                  []string // "name: reason"
+}
+
+// Change is the effect of a new version of an assignment.
+type Change struct {
+	Endpoints int // in the new version
+	Changes   []diff.Change
+	Problems  []diag.Problem // from the rules that compare two versions
+	// Moved is the fraction of requests that goes elsewhere. Dropped and Unavailable are fractions after the change.
+	Moved, Dropped, Unavailable float64
+	// NoCluster is set if the cluster is unknown, so that the fractions assume default settings.
+	NoCluster bool
+}
+
+// version is one version of an assignment with its traffic.
+type version struct {
+	resource *eds.Resource
+	traffic  *simulate.Result // nil if it cannot be simulated
+}
+
+func (c *Checker) simulate(r *eds.Resource) *version {
+	options := edscheck.SimulationOptions(r, c.Options, &simulate.Options{Force: true})
+	options.Check = nil // the checker already has the verdict
+	v := &version{resource: r}
+	if result, err := simulate.FromResource(r, c.Client, options); err == nil {
+		v.traffic = result
+	}
+	return v
+}
+
+// compare describes the step from one version to the next. before is nil for the first version.
+func compare(before, after *version, o validate.Options) *Change {
+	change := &Change{NoCluster: after.resource.Cluster == nil}
+	for _, group := range after.resource.Assignment.GetEndpoints() {
+		change.Endpoints += len(group.GetLbEndpoints())
+	}
+	if after.traffic != nil {
+		change.Dropped, change.Unavailable = after.traffic.Dropped, after.traffic.Unavailable
+	}
+	if before == nil {
+		return change
+	}
+	if change.Changes = diff.Compare(diff.Pair{Old: before.resource, New: after.resource}).Changes; len(change.Changes) == 0 {
+		return change
+	}
+	change.Problems = lint.UpdateProblems(validate.Context(before.resource, o), validate.Context(after.resource, o))
+	if before.traffic != nil && after.traffic != nil {
+		change.Moved = diff.MovedTraffic(before.traffic, after.traffic)
+	}
+	return change
+}

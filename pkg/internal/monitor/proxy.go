@@ -1,0 +1,58 @@
+package monitor
+
+import (
+	"cmp"
+
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/xds"
+)
+
+// Proxy is what a client knows without its control plane and needs for load balancing: its locality, runtime, local
+// cluster and static EDS clusters.
+type Proxy struct {
+	bootstrap *eds.Bootstrap                // nil if nothing is known
+	static    map[string]*clusterv3.Cluster // by the name of the assignment
+}
+
+// NewProxy describes the client with the given node. envoyBootstrap is the text of its bootstrap, or nil.
+func NewProxy(node *corev3.Node, envoyBootstrap []byte) *Proxy {
+	p := &Proxy{static: map[string]*clusterv3.Cluster{}}
+	if envoyBootstrap != nil {
+		for _, r := range eds.NewLoader(eds.Options{Shape: eds.ShapeBootstrap}).Load("bootstrap", envoyBootstrap, true).Resources {
+			p.bootstrap = cmp.Or(p.bootstrap, r.Bootstrap)
+			if r.Cluster != nil && eds.ClusterType(r.Cluster.Message) == eds.TypeEDS {
+				p.static[r.Name] = r.Cluster.Message
+			}
+		}
+	}
+	if p.bootstrap == nil && node.GetLocality() != nil {
+		p.bootstrap = &eds.Bootstrap{HasCDS: true}
+	}
+	if b := p.bootstrap; b != nil {
+		b.NodeID, b.NodeCluster, b.NodeLocality = node.GetId(), node.GetCluster(), node.GetLocality()
+		if b.Assignments == nil {
+			b.Assignments = map[string]*eds.Resource{}
+		}
+	}
+	return p
+}
+
+// Attach gives the assignments of a response the proxy's context.
+func (p *Proxy) Attach(ev *xds.Event) {
+	for i := range ev.Resources {
+		if r := &ev.Resources[i]; r.Assignment != nil && !r.Passed {
+			p.attach(r.Assignment)
+		}
+	}
+}
+
+func (p *Proxy) attach(r *eds.Resource) {
+	r.Dumped = p.bootstrap
+	if c := p.static[r.Name]; c != nil {
+		r.Cluster, r.Origin = &eds.Cluster{Message: c}, eds.OriginBootstrap
+		p.bootstrap.Assignments[c.GetName()] = r
+	}
+}

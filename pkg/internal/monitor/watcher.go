@@ -1,0 +1,225 @@
+package monitor
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/simulate/assertion"
+	"github.com/edsctl/edsctl/pkg/xds"
+)
+
+// Watcher turns the protocol events of a subscription into changes of what the client holds.
+type Watcher struct {
+	Checker        *Checker
+	Emit           func(Event)
+	Names          []string               // the subscribed names; empty if they come from CDS
+	StaticClusters []string               // clusters that CDS cannot redefine
+	Until          []*assertion.Assertion // the watch is done when these hold for every assignment
+	MaxUpdates     int                    // the watch is done after this many updates; 0 for no limit
+	Replayed       bool                   // the events come from a recording, which does not say whether a reconnect followed
+
+	states   map[string]*state
+	clusters clusterSet
+	updates  int
+	polled   bool // the events come from a running client, which has accepted whatever it holds
+	down     bool // a disconnect has been reported
+}
+
+// state is what is known about one name.
+type state struct {
+	accepted *version      // the latest version that the client accepted, or nil
+	rejected *eds.Resource // the latest version, if the client rejected it
+	broken   *string       // the bytes of the latest version, if they could not be decoded
+	reported bool
+}
+
+func (w *Watcher) state(name string) *state {
+	if w.states == nil {
+		w.states = map[string]*state{}
+	}
+	if w.states[name] == nil {
+		w.states[name] = &state{}
+	}
+	return w.states[name]
+}
+
+// Resubscribe starts a new run of a recording. The assignments are kept, so that changes between runs show.
+func (w *Watcher) Resubscribe(names []string) { w.Names, w.clusters = names, clusterSet{} }
+
+// Handle takes one event. It reports whether the watch is done, and why the client would reject a response.
+func (w *Watcher) Handle(ev *xds.Event) (done bool, nack error) {
+	nack = w.Checker.Event(ev)
+	switch ev.Kind {
+	case xds.Received:
+		w.received(ev)
+		return w.exhausted() || w.untilHolds(), nack
+	case xds.Opened:
+		w.Emit(Event{Kind: Connecting, Time: ev.Time, Text: ev.Method})
+	case xds.Closed:
+		if !w.down {
+			w.down = true
+			w.Emit(Event{Kind: Disconnected, Time: ev.Time, Text: w.closeText(ev)})
+		}
+	case xds.Expired:
+		w.emitEach(ev, Expired, ev.Names, "its TTL expired; Envoy keeps the endpoints")
+	case xds.Stalled:
+		text := "no assignment arrived in time; Envoy continues with the previous one, or without endpoints"
+		if w.polled {
+			text = "the client does not have it"
+		}
+		w.emitEach(ev, Stalled, ev.Names, text)
+	}
+	return false, nil
+}
+
+func (w *Watcher) emitEach(ev *xds.Event, kind Kind, names []string, text string) {
+	for _, name := range names {
+		if w.Checker.shows(name) {
+			w.Emit(Event{Kind: kind, Time: ev.Time, Name: name, Version: ev.Version, Text: text})
+		}
+	}
+}
+
+func (w *Watcher) closeText(ev *xds.Event) string {
+	if ev.Err == nil {
+		return "the server closed the stream; reconnecting"
+	}
+	text := strings.Join(strings.Fields(ev.Err.Error()), " ")
+	if ev.Retry < 0 && !w.Replayed {
+		return text
+	}
+	return text + "; reconnecting"
+}
+
+func (w *Watcher) exhausted() bool { return w.MaxUpdates > 0 && w.updates >= w.MaxUpdates }
+
+func (w *Watcher) received(ev *xds.Event) {
+	if ev.IsCDS() && len(w.Names) > 0 {
+		w.refreshClusters(ev)
+		return
+	}
+	if w.down {
+		w.down = false
+		w.Emit(Event{Kind: Connected, Time: ev.Time, Text: ev.Method})
+	}
+	if ev.IsCDS() {
+		w.followClusters(ev)
+		return
+	}
+	for i := range ev.Resources {
+		switch r := &ev.Resources[i]; {
+		case !r.Asked || r.Passed || !w.Checker.shows(r.Name):
+		case r.Assignment != nil:
+			if w.update(ev, r); w.exhausted() {
+				return
+			}
+		case r.Broken != nil && !r.Heartbeat:
+			w.undecodable(ev, r)
+		}
+	}
+	w.remove(ev)
+	for _, e := range ev.Errors {
+		w.emitEach(ev, Failed, []string{e.Name}, e.Code.String()+": "+e.Message)
+	}
+}
+
+func (w *Watcher) remove(ev *xds.Event) {
+	text := "the server says that it does not exist; Envoy keeps its endpoints"
+	if w.polled {
+		text = "the client no longer has it"
+	}
+	for _, name := range ev.Removed {
+		// If its cluster is gone too, that has been reported, and there are no endpoints to keep.
+		if !w.clusters.reported || slices.Contains(w.clusters.subscriptions, name) {
+			w.emitEach(ev, Removed, []string{name}, text)
+		}
+		delete(w.states, name)
+	}
+}
+
+// undecodable reports a resource that is not an assignment, once while its bytes stay the same.
+func (w *Watcher) undecodable(ev *xds.Event, r *xds.Resource) {
+	s, body := w.state(r.Name), string(r.Any.GetValue())
+	if s.broken != nil && *s.broken == body {
+		return
+	}
+	s.broken, s.rejected = &body, nil
+	out := Event{Kind: Updated, Time: ev.Time, Name: r.Name, Version: r.Version, Rejected: true, Report: w.Checker.latest(r.Name)}
+	out.Text = w.Checker.Client.String() + " rejects it and keeps the previous version"
+	if out.Report != nil && len(out.Report.Findings) > 0 {
+		f := out.Report.Findings[0]
+		out.Text += ": " + f.Message + " [" + f.Rule + "]"
+	}
+	w.Emit(out)
+}
+
+func (w *Watcher) update(ev *xds.Event, r *xds.Resource) {
+	s, rejected := w.state(r.Name), !w.polled && w.Checker.rejects(r.Name)
+	s.broken = nil
+	if rejected && s.rejected != nil && proto.Equal(s.rejected.Original, r.Assignment.Original) {
+		return // a server sends it again whenever another assignment changes
+	}
+	next := w.Checker.simulate(r.Assignment)
+	change := compare(s.accepted, next, w.Checker.Options)
+	if rejected {
+		s.rejected, change.Moved = r.Assignment, 0
+	} else {
+		same := s.accepted != nil && len(change.Changes) == 0
+		if s.accepted, s.rejected = next, nil; same {
+			return
+		}
+	}
+	w.updates++
+	w.Emit(Event{
+		Kind: Updated, Time: ev.Time, Name: r.Name, Version: r.Version,
+		First: !s.reported, Rejected: rejected, Change: change, Report: w.Checker.latest(r.Name),
+	})
+	s.reported = true
+}
+
+func (w *Watcher) subscriptions() []string {
+	if len(w.Names) > 0 {
+		return w.Names
+	}
+	return w.clusters.subscriptions
+}
+
+func (w *Watcher) untilHolds() bool {
+	names := w.subscriptions()
+	return len(w.Until) > 0 && len(names) > 0 && !slices.ContainsFunc(names, func(name string) bool { return w.unmet(name) != nil })
+}
+
+// Unmet explains why Until does not hold, or returns nil.
+func (w *Watcher) Unmet() error {
+	if len(w.subscriptions()) == 0 {
+		return errors.New("no assignments were received")
+	}
+	for _, name := range w.subscriptions() {
+		if err := w.unmet(name); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (w *Watcher) unmet(name string) error {
+	s := w.states[name]
+	if s == nil || s.accepted == nil || s.accepted.traffic == nil {
+		return fmt.Errorf("no usable assignment was received for %q", name)
+	}
+	outcomes, err := assertion.Evaluate(w.Until, s.accepted.traffic)
+	if err != nil {
+		return fmt.Errorf("%q: %w", name, err)
+	}
+	for _, outcome := range outcomes {
+		if !outcome.Holds {
+			return fmt.Errorf("it is false for %q", name)
+		}
+	}
+	return nil
+}
