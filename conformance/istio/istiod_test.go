@@ -149,10 +149,10 @@ func TestFetchAll(t *testing.T) {
 		{
 			"sidecar", []string{"--as", "istio-sidecar"}, allEndpoints,
 			[]string{
-				`cluster "BlackHoleCluster" has no EDS: its type is STATIC, its endpoints are in the cluster itself`,
-				`cluster "InboundPassthroughCluster" has no EDS: its type is ORIGINAL_DST, it has no endpoints`,
-				`cluster "PassthroughCluster" has no EDS: its type is ORIGINAL_DST, it has no endpoints`,
-				`cluster "outbound|443||api.example" has no EDS: its type is STRICT_DNS, its endpoints are in the cluster itself`,
+				`cluster "BlackHoleCluster" does not use EDS: its type is STATIC, so its endpoints are inline`,
+				`cluster "InboundPassthroughCluster" does not use EDS: its type is ORIGINAL_DST, which has no endpoints`,
+				`cluster "PassthroughCluster" does not use EDS: its type is ORIGINAL_DST, which has no endpoints`,
+				`cluster "outbound|443||api.example" does not use EDS: its type is STRICT_DNS, so its endpoints are inline`,
 			},
 		},
 		{"sidecar, delta", []string{"--as", "istio-sidecar", "--transport", "delta"}, allEndpoints, nil},
@@ -162,13 +162,13 @@ func TestFetchAll(t *testing.T) {
 		},
 		{
 			"router", []string{"--as", "istio-router"}, allEndpoints,
-			[]string{`cluster "BlackHoleCluster" has no EDS: its type is STATIC, its endpoints are in the cluster itself`},
+			[]string{`cluster "BlackHoleCluster" does not use EDS: its type is STATIC, so its endpoints are inline`},
 		},
 		{
 			"waypoint", []string{"--as", "istio-waypoint"}, nil,
-			[]string{`cluster "main_internal" has no EDS: its type is STATIC, its endpoints are in the cluster itself`},
+			[]string{`cluster "main_internal" does not use EDS: its type is STATIC, so its endpoints are inline`},
 		},
-		{"gRPC", []string{"--as", "istio-grpc"}, nil, []string{"istiod makes them for a gRPC client by name only, so give names"}},
+		{"gRPC", []string{"--as", "istio-grpc"}, nil, []string{"istiod serves gRPC clients by name only, so give names"}},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

@@ -57,9 +57,9 @@ gets no response within --timeout, fetch prints the likely cause and exits 4.`,
 	o.xdsCheck.bind(cmd)
 	o.clientFlags.bind(cmd)
 	o.bindFailOn(cmd)
-	timeoutVar(cmd, &o.timeout, "longest time to wait for all answers")
-	cmd.Flags().BoolVar(&o.retry, "retry", false, "try again until --timeout when the connection fails or ends")
-	cmd.Flags().CountVarP(&o.verbose, "verbose", "v", "tell what is sent and received; twice: whole messages")
+	timeoutVar(cmd, &o.timeout, "maximum time to wait for all responses")
+	cmd.Flags().BoolVar(&o.retry, "retry", false, "reconnect until --timeout if the connection fails")
+	cmd.Flags().CountVarP(&o.verbose, "verbose", "v", "log requests and responses; -vv prints whole messages")
 	cmd.Flags().StringVar(&o.record, "record", "", "append every message to this file, for edsctl replay")
 	noEnv(cmd.Flags(), "record")
 	cmd.Flags().BoolVar(&o.withClusters, "with-clusters", false, "print a config dump that also has the clusters and the node's locality")
@@ -180,7 +180,7 @@ func distinctNames(names []string) ([]string, error) {
 	seen := make(map[string]bool, len(names))
 	for _, name := range names {
 		if name == "" {
-			return nil, usageError(hint.With(errors.New("a name is empty"), "leave it out to ask for all"))
+			return nil, usageError(hint.With(errors.New("a name is empty"), "omit it to request all assignments"))
 		}
 	}
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {

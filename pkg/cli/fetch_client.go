@@ -187,12 +187,12 @@ func explainClient(d xds.Dial, failed *xds.StreamError, csds bool) (cause string
 	for i, hint := range hints {
 		switch {
 		case failed.Code == codes.Unimplemented && csds:
-			return "the server does not have the client status service", []string{"name the port on which the gRPC process offers it; --admin reads an Envoy"}
+			return "the server does not have the client status service", []string{"use the port on which the gRPC process serves CSDS; --admin reads an Envoy"}
 		case strings.Contains(hint, "--transport") && csds:
-			hints[i] = "name the port of the client status service; --admin reads an Envoy"
+			hints[i] = "use the port of the client status service; --admin reads an Envoy"
 		case strings.Contains(hint, "--transport"):
-			hints[i] = "name the port of the admin interface; --csds reads a gRPC client"
-		case strings.Contains(hint, "leave out --plaintext"):
+			hints[i] = "use the port of the admin interface; --csds reads a gRPC client"
+		case strings.Contains(hint, "remove --plaintext"):
 			hints[i] = "begin the address with https://"
 		case strings.Contains(hint, "add --plaintext"):
 			hints[i] = "begin the address with http://"

@@ -72,7 +72,7 @@ func TestFetchRefusedAsWhole(t *testing.T) {
 	addr, stop := serveStream(t, play([]step{{`^eds`, resp}}))
 	defer stop()
 	recording := filepath.Join(t.TempDir(), "x.rec")
-	want := "edsctl: " + addr + ": envoy refuses the response as a whole, with every assignment in it: type.googleapis.com/envoy.config.core.v3.Node " +
+	want := "edsctl: " + addr + ": envoy rejects the whole response: type.googleapis.com/envoy.config.core.v3.Node " +
 		"does not match the message-wide type URL type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment in DiscoveryResponse\n"
 	args := []string{"fetch", "a", "--server", addr, "--plaintext", "--service", "eds", "--record", recording}
 	stdout, stderr, code := runMain(t, args...)
@@ -93,7 +93,7 @@ func TestFetchTooLargeForGRPC(t *testing.T) {
 	addr, stop := serveStream(t, play([]step{{`^eds`, sotw(xds.AssignmentURL(xds.V3), "1", "1", large)}}))
 	defer stop()
 	args := []string{"fetch", "a", "--server", addr, "--plaintext", "--service", "eds", "--output", "table"}
-	want := "grpc refuses the response as a whole, with every assignment in it: rpc error: code = ResourceExhausted desc = grpc: received message larger than max ("
+	want := "grpc rejects the whole response: rpc error: code = ResourceExhausted desc = grpc: received message larger than max ("
 	if _, stderr, code := runMain(t, append(args, "--client", "grpc")...); code != exitFindings || !strings.Contains(stderr, want) || !strings.HasSuffix(stderr, "vs. 4194304)\n") {
 		t.Errorf("exit code %d, %s", code, stderr)
 	}

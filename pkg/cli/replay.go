@@ -48,8 +48,8 @@ version of each assignment instead, or the version at the time of --at.`,
 	o.bindFailOn(cmd)
 	fs := cmd.Flags()
 	listVar(fs, &o.names, "name", "NAME", "show only this assignment (repeatable)", func(s string) (string, error) { return s, nil })
-	fs.StringVar(&o.at, "at", "", "leave out what came after this time (RFC 3339)")
-	fs.CountVarP(&o.verbose, "verbose", "v", "show every message; twice: whole messages")
+	fs.StringVar(&o.at, "at", "", "ignore events after this time (RFC 3339)")
+	fs.CountVarP(&o.verbose, "verbose", "v", "log requests and responses; -vv prints whole messages")
 	fs.BoolVar(&o.withClusters, "with-clusters", false, "with -o yaml or json, print a config dump that also has the clusters")
 	outputVar(cmd, &o.output, append(render.WatchFormats(), "yaml", "json", "textpb", "pb"))
 	return cmd

@@ -35,9 +35,9 @@ func TestReplayNames(t *testing.T) {
 		{nil, exitFindings, addr + `: error: "host.example" is no IP address`},
 		{[]string{"--name", "bad"}, exitFindings, addr + `: assignment "bad": envoy verdict reject`},
 		{[]string{"--name", "a"}, 0, "1 assignment; envoy: 1 accept; 0 errors"},
-		{[]string{"--name", "bat"}, exitFailure, "edsctl: replay: nothing of \"bat\" is in the recording\nhint: did you mean 'bad'?\n"},
-		{[]string{"--name", "a", "--name", "nothing"}, exitFailure, "edsctl: replay: nothing of \"nothing\" is in the recording\nhint: it has \"a\", \"bad\"\n"},
-		{[]string{"--at", "2020-01-01T00:00:00Z"}, exitFailure, "edsctl: replay: no assignment had come by 2020-01-01T00:00:00Z: the recording begins at "},
+		{[]string{"--name", "bat"}, exitFailure, "edsctl: replay: \"bat\" is not in the recording\nhint: did you mean 'bad'?\n"},
+		{[]string{"--name", "a", "--name", "nothing"}, exitFailure, "edsctl: replay: \"nothing\" is not in the recording\nhint: recorded names: \"a\", \"bad\"\n"},
+		{[]string{"--at", "2020-01-01T00:00:00Z"}, exitFailure, "edsctl: replay: no assignment had arrived by 2020-01-01T00:00:00Z: the recording begins at "},
 	}
 	for _, tt := range tests {
 		for _, format := range append(render.WatchFormats(), "yaml") {

@@ -81,7 +81,7 @@ func TestEchoedSecrets(t *testing.T) {
 		{"watch", append([]string{"watch", "-o", "ndjson", "--for", "1s"}, streams(denied)...), `denied Bearer *** ***`},
 		{"watch of an answer", append([]string{"watch", "-o", "ndjson", "--max-updates", "1", "-v"}, streams(answered)...), `"version_info":"Bearer *** ***"`},
 		{"REST status", append([]string{"fetch", "-H", "x-mode: status"}, asREST...), "Bearer ***"},
-		{"REST body", append([]string{"fetch", "-H", "x-mode: body"}, asREST...), "the answer is no DiscoveryResponse in JSON"},
+		{"REST body", append([]string{"fetch", "-H", "x-mode: body"}, asREST...), "the reply is not a DiscoveryResponse in JSON"},
 		{"diff", []string{"diff", "xds://" + streams(denied)[1] + "/a", "-", "--plaintext"}, "denied Bearer *** ***"},
 	}
 	for i, tt := range tests {

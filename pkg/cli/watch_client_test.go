@@ -119,7 +119,7 @@ func TestWatchAdmin(t *testing.T) {
 				{held: held{withEndpoints("b", 1, 1), withEndpoints("a", 2, 1)}},
 			},
 			want: []string{
-				"a  -  1 endpoint", "b  -  stalled: the client does not hold it", "a  -  removed: the client does not hold it any more", "b  -  1 endpoint",
+				"a  -  1 endpoint", "b  -  stalled: the client does not have it", "a  -  removed: the client no longer has it", "b  -  1 endpoint",
 				"a  -  2 endpoints",
 			},
 		},
@@ -137,7 +137,7 @@ func TestWatchAdmin(t *testing.T) {
 				{held: held{withEndpoints("a", 2, 1), withEndpoints("b", 1, 1)}, static: withEndpoints("xds", 1, 1)},
 				{held: held{withEndpoints("a", 2, 1)}, static: withEndpoints("xds", 1, 1)},
 			},
-			want: []string{"xds  -  1 endpoint", "a  -  2 endpoints", "b  -  1 endpoint", "b  -  removed: the client does not hold it any more"},
+			want: []string{"xds  -  1 endpoint", "a  -  2 endpoints", "b  -  1 endpoint", "b  -  removed: the client no longer has it"},
 		},
 		{
 			name: "a restart", args: []string{"--max-updates", "2"},
@@ -226,8 +226,8 @@ func TestWatchCSDS(t *testing.T) {
 		got[i], _, _ = strings.Cut(got[i], "; error: ")
 	}
 	want := []string{
-		"bad  1  1 endpoint; 100 % no healthy upstream", "a  -  stalled: the client does not hold it", "a  1  1 endpoint; 100 % no healthy upstream",
-		"bad  -  removed: the client does not hold it any more", `a  -  error: InvalidArgument: the client refuses version "2": priority 0 missing`, "a  1  +10.0.0.1:80; 0 % of the traffic moves; 100 % no healthy upstream",
+		"bad  1  1 endpoint; 100 % no healthy upstream", "a  -  stalled: the client does not have it", "a  1  1 endpoint; 100 % no healthy upstream",
+		"bad  -  removed: the client no longer has it", `a  -  error: InvalidArgument: the client rejected version "2": priority 0 missing`, "a  1  +10.0.0.1:80; 0 % of the traffic moves; 100 % no healthy upstream",
 	}
 	if diff := cmp.Diff(want, got); diff != "" || code != 0 {
 		t.Errorf("exit code %d, %s(-want +got):\n%s", code, stderr, diff)
@@ -250,8 +250,8 @@ func TestClientHints(t *testing.T) {
 		args []string
 		want string
 	}{
-		{[]string{"--csds", lis.Addr().String()}, "hint: name the port on which the gRPC process offers it; --admin reads an Envoy\n"},
-		{[]string{"--admin", addr}, "hint: name the port of the admin interface; --csds reads a gRPC client\n"},
+		{[]string{"--csds", lis.Addr().String()}, "hint: use the port on which the gRPC process serves CSDS; --admin reads an Envoy\n"},
+		{[]string{"--admin", addr}, "hint: use the port of the admin interface; --csds reads a gRPC client\n"},
 	}
 	for _, tt := range tests {
 		for _, command := range []string{"fetch", "watch"} {

@@ -145,7 +145,7 @@ func TestWatchLines(t *testing.T) {
 		{`nonce=3$`, sotw(eds, "4", "4", withEndpoints("a", 1, 1), withEndpoints("bad", 2, 1))},
 		{`nonce=4$`, sotw(eds, "5", "5", withEndpoints("a", 1, 1), withHost("bad", "other.example"))},
 	}
-	const refusal = `; envoy refuses it and keeps the last version; error: `
+	const refusal = `; envoy rejects it and keeps the previous version; error: `
 	tests := []struct {
 		name  string
 		args  []string
@@ -162,8 +162,8 @@ func TestWatchLines(t *testing.T) {
 				{`^eds .*nonce=4$`, delta(cds, "3", "5", []string{"a", "b"})},
 			},
 			want: []string{
-				"-  1  2 clusters, 2 names for EDS", "a  1  2 endpoints", "b  1  1 endpoint", "-  2  3 clusters, 3 names for EDS", "c  2  3 endpoints",
-				"-  3  1 cluster, 1 name for EDS",
+				"-  1  2 clusters, 2 EDS names", "a  1  2 endpoints", "b  1  1 endpoint", "-  2  3 clusters, 3 EDS names", "c  2  3 endpoints",
+				"-  3  1 cluster, 1 EDS name",
 			},
 		},
 		{
@@ -173,7 +173,7 @@ func TestWatchLines(t *testing.T) {
 				{`^eds b,a nonce=$`, sotw(eds, "1", "2", withEndpoints("a", 3, 1), withEndpoints("b", 1, 1))},
 				{`^eds .*nonce=2$`, sotw(cds, "2", "3", overADS("a"))},
 			},
-			want: []string{"-  1  2 clusters, 2 names for EDS", "a  1  3 endpoints", "b  1  1 endpoint", "-  2  1 cluster, 1 name for EDS"},
+			want: []string{"-  1  2 clusters, 2 EDS names", "a  1  3 endpoints", "b  1  1 endpoint", "-  2  1 cluster, 1 EDS name"},
 		},
 		{
 			name: "one more cluster in the same version", args: []string{"--max-updates", "2"},
@@ -184,7 +184,7 @@ func TestWatchLines(t *testing.T) {
 				{`^cds .*nonce=3$`, sotw(cds, "1", "4", overADS("a"), overADS("b"))},
 				{`^eds b,a nonce=2$`, sotw(eds, "2", "5", withEndpoints("a", 1, 1), withEndpoints("b", 1, 1))},
 			},
-			want: []string{"-  1  1 cluster, 1 name for EDS", "a  1  1 endpoint", "-  1  2 clusters, 2 names for EDS", "b  2  1 endpoint"},
+			want: []string{"-  1  1 cluster, 1 EDS name", "a  1  1 endpoint", "-  1  2 clusters, 2 EDS names", "b  2  1 endpoint"},
 		},
 		{
 			name: "a cluster that comes back waits for its assignment", args: []string{"--transport", "delta", "--until", "size(endpoints) >= 2"},
@@ -196,7 +196,7 @@ func TestWatchLines(t *testing.T) {
 				{`^eds [+]a `, delta(eds, "3", "5", nil, withEndpoints("a", 2, 1))},
 			},
 			want: []string{
-				"-  1  2 clusters, 2 names for EDS", "a  1  2 endpoints", "b  1  1 endpoint", "-  2  1 cluster, 1 name for EDS", "-  3  1 cluster, 1 name for EDS",
+				"-  1  2 clusters, 2 EDS names", "a  1  2 endpoints", "b  1  1 endpoint", "-  2  1 cluster, 1 EDS name", "-  3  1 cluster, 1 EDS name",
 				"a  3  2 endpoints",
 			},
 		},
@@ -214,7 +214,7 @@ func TestWatchLines(t *testing.T) {
 				{`nonce=3$`, sotw(eds, "4", "4", withEndpoints("a", 2, 1))},
 			},
 			want: []string{
-				"a  1  1 endpoint", "a  2  update: envoy refuses it and keeps the last version: the bytes are no ClusterLoadAssignment: cannot parse invalid wire-format data [resource-not-unpackable]",
+				"a  1  1 endpoint", "a  2  update: envoy rejects it and keeps the previous version: the bytes are no ClusterLoadAssignment: cannot parse invalid wire-format data [resource-not-unpackable]",
 				"a  4  +10.0.0.1:80; 50 % of the traffic moves",
 			},
 		},

@@ -19,7 +19,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
-// TestFetchDuplicateName fetches a response with one name twice (case 99): both clients take it, Envoy the first copy.
+// TestFetchDuplicateName fetches a response with one name twice: both clients take it, Envoy the first copy.
 func TestFetchDuplicateName(t *testing.T) {
 	t.Parallel()
 	resp := &discoveryv3.DiscoveryResponse{VersionInfo: "1", Nonce: "1", TypeUrl: xds.AssignmentURL(xds.V3)}
@@ -53,7 +53,7 @@ func TestFetchDuplicateName(t *testing.T) {
 func TestHostileServer(t *testing.T) {
 	t.Parallel()
 	got := connectionError(xds.Options{Dial: xds.Dial{Target: "cp:1"}}, &xds.StreamError{Code: 7, Text: "no\x1b[31m\nhint: do it"}).Error()
-	if want := "cp:1: the server refuses these credentials for this node (PermissionDenied: no\\x1b[31m hint: do it)"; got != want {
+	if want := "cp:1: the server rejects these credentials for this node (PermissionDenied: no\\x1b[31m hint: do it)"; got != want {
 		t.Errorf("says %q, want %q", got, want)
 	}
 }

@@ -30,7 +30,7 @@ func (s *subscription) noteSkipped(say *remarks, t *xds.Tracker) {
 		case c.Err != nil:
 			say.note(fmt.Sprintf("cluster %q: %s", c.Name, c.Err))
 		case c.Why != "" && !c.IsEDS():
-			say.note(fmt.Sprintf("cluster %q has no EDS: %s", c.Name, c.Why))
+			say.note(fmt.Sprintf("cluster %q does not use EDS: %s", c.Name, c.Why))
 		case c.Why != "":
 			say.note(fmt.Sprintf("cluster %q: %s", c.Name, c.Why))
 		}

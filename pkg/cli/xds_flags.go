@@ -58,34 +58,34 @@ func (f *xdsFlags) bind(cmd *cobra.Command) {
 	fs := cmd.Flags()
 	f.flags = fs
 	fs.StringVar(&f.server, "server", "", "management server: HOST:PORT, a URL or unix:PATH")
-	fs.StringVar(&f.bootstrap, "bootstrap", "", "Envoy bootstrap or gRPC bootstrap with server, node and credentials (default: the file in GRPC_XDS_BOOTSTRAP)")
+	fs.StringVar(&f.bootstrap, "bootstrap", "", "Envoy or gRPC bootstrap that supplies the server, node and credentials (default: $GRPC_XDS_BOOTSTRAP)")
 	var presets []string
 	for _, p := range xds.Presets() {
 		presets = append(presets, p.Name)
 	}
-	enumVar(cmd, &f.as, "as", "", presets, "ask as this kind of client does")
-	enumVar(cmd, &f.transport, "transport", string(xds.SotW), texts(xds.Transports), "way of asking")
-	enumVar(cmd, &f.service, "service", string(xds.ServiceAuto), texts(xds.Services), "discovery service to ask; auto changes over when the server does not have it")
+	enumVar(cmd, &f.as, "as", "", presets, "preset for a kind of client or control plane")
+	enumVar(cmd, &f.transport, "transport", string(xds.SotW), texts(xds.Transports), "xDS protocol variant")
+	enumVar(cmd, &f.service, "service", string(xds.ServiceAuto), texts(xds.Services), "discovery service; auto tries the other if one is unimplemented")
 	enumVar(cmd, &f.transportVersion, "transport-version", string(xds.V3), texts(xds.TransportVersions), "API version of services and requests")
-	enumVar(cmd, &f.resourceVersion, "resource-version", string(xds.V3), texts(xds.ResourceVersions), "API version of the resources asked for")
-	fs.StringVar(&f.nodeID, "node-id", "", `id of the node to be (default "edsctl")`)
-	fs.StringVar(&f.nodeCluster, "node-cluster", "", `cluster of the node (default "edsctl")`)
-	fs.StringVar(&f.nodeLocality, "node-locality", "", "locality of the node, REGION/ZONE/SUB_ZONE")
-	listVar(fs, &f.nodeMetadata, "node-metadata", "KEY=VALUE", "metadata of the node; a value in {} or [] is JSON (repeatable)", parseNodeField)
+	enumVar(cmd, &f.resourceVersion, "resource-version", string(xds.V3), texts(xds.ResourceVersions), "API version of the requested resources")
+	fs.StringVar(&f.nodeID, "node-id", "", `node id to send (default "edsctl")`)
+	fs.StringVar(&f.nodeCluster, "node-cluster", "", `node cluster to send (default "edsctl")`)
+	fs.StringVar(&f.nodeLocality, "node-locality", "", "node locality to send, as REGION/ZONE/SUB_ZONE")
+	listVar(fs, &f.nodeMetadata, "node-metadata", "KEY=VALUE", "node metadata to send; a value in {} or [] is JSON (repeatable)", parseNodeField)
 	fs.BoolVar(&f.plaintext, "plaintext", false, "do not use TLS")
 	fs.BoolVar(&f.insecure, "insecure", false, "use TLS without verifying the server's certificate")
-	fs.StringVar(&f.caCert, "cacert", "", "file with the certificates that may have signed the server's")
+	fs.StringVar(&f.caCert, "cacert", "", "file with the CA certificates that verify the server")
 	fs.StringVar(&f.cert, "cert", "", "file with the client certificate")
 	fs.StringVar(&f.key, "key", "", "file with the key of the client certificate")
 	fs.StringVar(&f.serverName, "servername", "", "name that the server's certificate must have")
 	fs.StringVar(&f.authority, "authority", "", "value of the :authority header")
-	fs.VarP(&list[xds.Header]{items: &f.headers, parse: parseHeader, kind: "'NAME: VALUE'"}, "header", "H", "header of every request (repeatable); its value is never printed")
+	fs.VarP(&list[xds.Header]{items: &f.headers, parse: parseHeader, kind: "'NAME: VALUE'"}, "header", "H", "header to send with every request (repeatable); its value is never printed")
 	hasCommas(fs, "node-metadata")
 	fs.StringVar(&f.tokenFile, "bearer-token-file", "", "file with a token, read for every stream and sent as authorization: Bearer")
-	fs.DurationVar(&f.connectTimeout, "connect-timeout", 10*time.Second, "longest time to wait for a connection")
-	fs.DurationVar(&f.keepalive, "keepalive", xds.DefaultKeepalive, "time of silence after which the connection is probed; negative: never")
-	fs.DurationVar(&f.refresh, "refresh-delay", xds.DefaultRefreshDelay, "time between two polls of rest and unary, at least 100ms")
-	fs.IntVar(&f.maxMsgSize, "max-msg-size", 256<<20, "largest response, in bytes")
+	fs.DurationVar(&f.connectTimeout, "connect-timeout", 10*time.Second, "maximum time to wait for a connection")
+	fs.DurationVar(&f.keepalive, "keepalive", xds.DefaultKeepalive, "idle time before a keepalive ping; negative: never")
+	fs.DurationVar(&f.refresh, "refresh-delay", xds.DefaultRefreshDelay, "polling interval for rest, unary, --admin and --csds; at least 100ms")
+	fs.IntVar(&f.maxMsgSize, "max-msg-size", 256<<20, "maximum response size in bytes")
 	limitFlag(fs, "connect-timeout", "a duration like 10s, or 0 for the default of 10s", func() bool { return f.connectTimeout >= 0 })
 	limitFlag(fs, "refresh-delay", "a duration from 100ms to 24h, or 0 for the default of 1s", func() bool {
 		return f.refresh == 0 || f.refresh >= 100*time.Millisecond && f.refresh <= 24*time.Hour
@@ -157,7 +157,7 @@ func parseNodeField(s string) (nodeField, error) {
 	if strings.HasPrefix(value, "{") || strings.HasPrefix(value, "[") {
 		var v any
 		if err := json.Unmarshal([]byte(value), &v); err != nil {
-			return nodeField{}, fmt.Errorf("is no JSON: %w", err)
+			return nodeField{}, fmt.Errorf("invalid JSON: %w", err)
 		}
 		if field.value, err = structpb.NewValue(v); err != nil {
 			return nodeField{}, err
@@ -326,10 +326,10 @@ func (f *xdsFlags) dial(b *xds.Bootstrap, env *Env) (xds.Dial, error) {
 		}
 	}
 	if (f.cert != "" || f.key != "") && (d.Cert == "" || d.Key == "") {
-		return d, usagef("--cert and --key belong together")
+		return d, usagef("--cert and --key must be given together")
 	}
 	if d.Plaintext && (f.insecure || f.caCert != "" || f.cert != "" || f.key != "" || f.serverName != "") {
-		return d, usagef("--plaintext cannot be combined with flags about TLS")
+		return d, usagef("--plaintext cannot be combined with TLS flags")
 	}
 	return d, nil
 }

@@ -37,7 +37,7 @@ func (r *remarks) event(ev *xds.Event) {
 		render.EventLine(r.w, ev, r.verbose > 1)
 	}
 	if ev.Kind == xds.Received && ev.Refused != nil && r.verbose == 0 {
-		r.note(fmt.Sprintf("response %q is one that the client refuses: %s", ev.Version, render.Reason(ev.Refused.Error())))
+		r.note(fmt.Sprintf("the client rejects response %q: %s", ev.Version, render.Reason(ev.Refused.Error())))
 	}
 }
 
@@ -47,7 +47,7 @@ func (r *remarks) silence(s xds.Silence, names []string) {
 	if s.Name != "" {
 		name = fmt.Sprintf("%q", s.Name)
 	}
-	fmt.Fprintf(r.w, "%s: asked for %s; came: %s\n", render.OneLine(name), render.OneLine(s.Asked), render.Printable(s.Came))
+	fmt.Fprintf(r.w, "%s: requested %s; received %s\n", render.OneLine(name), render.OneLine(s.Asked), render.Printable(s.Came))
 	fmt.Fprintf(r.w, "  likely cause: %s\n", render.Printable(s.Cause))
 	for _, a := range s.Try {
 		fmt.Fprintf(r.w, "  try: %s\n", render.Printable(commandWith(r.cmd, names, a)))

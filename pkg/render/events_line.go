@@ -61,16 +61,16 @@ func eventText(ev *xds.Event) string {
 		}
 		return text
 	case xds.Expired:
-		return "the TTL ran out of " + strings.Join(ev.Names, ", ")
+		return "TTL expired for " + strings.Join(ev.Names, ", ")
 	case xds.Stalled:
-		return "no assignment came in time for " + strings.Join(ev.Names, ", ")
+		return "no assignment arrived in time for " + strings.Join(ev.Names, ", ")
 	case xds.Closed:
 		text := "closed"
 		if ev.Err != nil {
 			text += ": " + ev.Err.Error()
 		}
 		if ev.Retry >= 0 {
-			text += fmt.Sprintf("; again in %s", ev.Retry.Round(1e6))
+			text += fmt.Sprintf("; retrying in %s", ev.Retry.Round(1e6))
 		}
 		return text
 	default:
@@ -91,7 +91,7 @@ func sentText(ev *xds.Event, kind string) string {
 	}
 	text := fmt.Sprintf("sent request %s version %q: %s", kind, ev.Version, names)
 	if len(ev.Dropped) > 0 {
-		text += ", no longer " + strings.Join(ev.Dropped, ", ")
+		text += "; unsubscribed " + strings.Join(ev.Dropped, ", ")
 	}
 	return text
 }

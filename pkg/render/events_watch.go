@@ -117,7 +117,7 @@ func (l *WatchLine) text(p palette) string {
 	}
 	switch {
 	case l.Refused != "":
-		parts = append(parts, p.paint(l.Refused+" refuses it and keeps the last version", bold, red))
+		parts = append(parts, p.paint(l.Refused+" rejects it and keeps the previous version", bold, red))
 	case !whole:
 		parts = append(parts, fmt.Sprintf("%s of the traffic moves", percentText(c.Moved)))
 	}

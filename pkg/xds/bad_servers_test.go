@@ -151,7 +151,7 @@ func TestBadServers(t *testing.T) {
 			},
 		},
 		{
-			name: "refuses", cause: "the server wants credentials", wantErr: "Unauthenticated: no token",
+			name: "refuses", cause: "the server requires credentials", wantErr: "Unauthenticated: no token",
 			serve: func(t *testing.T) string {
 				return serveScript(t, func(endpointservice.EndpointDiscoveryService_StreamEndpointsServer) error {
 					return status.Error(codes.Unauthenticated, "no token")
@@ -225,7 +225,7 @@ func TestBadServers(t *testing.T) {
 			},
 		},
 		{
-			name: "TLS, asked over REST without", cause: "the server wants TLS", opts: func(o *Options) { o.Transport = REST },
+			name: "TLS, asked over REST without", cause: "the server requires TLS", opts: func(o *Options) { o.Transport = REST },
 			serve: func(t *testing.T) string {
 				return rawServer(t, func(c net.Conn) { // net/http's words
 					if r, err := http.ReadRequest(bufio.NewReader(c)); err == nil {
@@ -236,11 +236,11 @@ func TestBadServers(t *testing.T) {
 			},
 		},
 		{
-			name: "gRPC over TLS, asked over REST without", cause: "the server closed the connection at once: it may want TLS", opts: func(o *Options) { o.Transport = REST },
+			name: "gRPC over TLS, asked over REST without", cause: "the server closed the connection immediately: it may require TLS", opts: func(o *Options) { o.Transport = REST },
 			serve: func(t *testing.T) string { return serveTLS(t, trusted, good("1")) },
 		},
 		{
-			name: "a client certificate of another authority", cause: "the server does not accept the client certificate: it may be of another authority than the server trusts",
+			name: "a client certificate of another authority", cause: "the server does not accept the client certificate: it may not trust the issuer",
 			opts: func(o *Options) {
 				o.Dial.Plaintext, o.Dial.CACert, o.Dial.ServerName, o.Dial.Cert, o.Dial.Key = false, ca, "localhost", strangerCert, strangerKey
 			},
@@ -253,7 +253,7 @@ func TestBadServers(t *testing.T) {
 			},
 		},
 		{
-			name: "closes the connection", cause: "the server closed the connection at once: it may want TLS",
+			name: "closes the connection", cause: "the server closed the connection immediately: it may require TLS",
 			serve: func(t *testing.T) string { return rawServer(t, func(net.Conn) {}) },
 		},
 		{
@@ -263,7 +263,7 @@ func TestBadServers(t *testing.T) {
 			},
 		},
 		{
-			name: "an expired certificate", cause: "the server's certificate is not valid now",
+			name: "an expired certificate", cause: "the server's certificate has expired or is not yet valid",
 			opts:  func(o *Options) { o.Dial.Plaintext, o.Dial.CACert, o.Dial.ServerName = false, expiredCA, "localhost" },
 			serve: func(t *testing.T) string { return serveTLS(t, expired, good("1")) },
 		},
@@ -382,8 +382,8 @@ func TestSilentServers(t *testing.T) {
 	t.Parallel()
 	addr := rawServer(t, func(c net.Conn) { _, _ = io.Copy(io.Discard, c) })
 	const (
-		noTLS   = "the server takes connections, but says nothing to the handshake of TLS"
-		noHTTP2 = "the server takes connections, but says nothing in HTTP/2"
+		noTLS   = "the server accepts connections but does not respond to the TLS handshake"
+		noHTTP2 = "the server accepts connections but does not respond to HTTP/2"
 	)
 	tests := []struct {
 		transport Transport

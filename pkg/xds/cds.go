@@ -8,7 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// edsExtension is the cluster type extension that means EDS (xds-protocol.md 9).
+// edsExtension is the cluster type extension that means EDS.
 const edsExtension = "envoy.cluster.eds"
 
 // Cluster is one cluster of a CDS response, and what it means for endpoints.
@@ -48,9 +48,9 @@ func readCluster(item Resource) Cluster {
 		}
 		return c
 	} else if ext == nil && m.GetType() != clusterv3.Cluster_EDS {
-		c.Why = fmt.Sprintf("its type is %s, its endpoints are in the cluster itself", m.GetType())
+		c.Why = fmt.Sprintf("its type is %s, so its endpoints are inline", m.GetType())
 		if m.GetType() == clusterv3.Cluster_ORIGINAL_DST {
-			c.Why = "its type is ORIGINAL_DST, it has no endpoints"
+			c.Why = "its type is ORIGINAL_DST, which has no endpoints"
 		}
 		return c
 	}
@@ -76,7 +76,7 @@ func readEDS(c *Cluster) {
 		c.Err = fmt.Errorf("Missing config source specifier in envoy::config::core::v3::ConfigSource")
 	case *corev3.ConfigSource_ApiConfigSource:
 		c.Service = service
-		c.Why = "its endpoints come from " + apiSource(spec.ApiConfigSource) + ", asked here all the same"
+		c.Why = "its endpoints come from " + apiSource(spec.ApiConfigSource) + ", but edsctl requests them from this one"
 	case *corev3.ConfigSource_Path:
 		c.Why = fmt.Sprintf("its endpoints come from the file %q", spec.Path)
 	case *corev3.ConfigSource_PathConfigSource:
@@ -86,7 +86,7 @@ func readEDS(c *Cluster) {
 		c.Err = fmt.Errorf("Missing config source specifier in envoy::config::core::v3::ConfigSource")
 	}
 	if c.Service != "" && isXDSTP(c.Service) {
-		c.Why, c.Service = fmt.Sprintf("its service_name %q is an xdstp name, which is not followed", c.Service), ""
+		c.Why, c.Service = fmt.Sprintf("its service_name %q is an xdstp name, which edsctl does not support", c.Service), ""
 	}
 }
 
@@ -94,16 +94,16 @@ func readEDS(c *Cluster) {
 func apiSource(s *corev3.ApiConfigSource) string {
 	for _, g := range s.GetGrpcServices() {
 		if name := g.GetEnvoyGrpc().GetClusterName(); name != "" {
-			return fmt.Sprintf("a management server of their own (cluster %q)", name)
+			return fmt.Sprintf("a separately configured management server (cluster %q)", name)
 		}
 		if uri := g.GetGoogleGrpc().GetTargetUri(); uri != "" {
-			return fmt.Sprintf("a management server of their own (%q)", uri)
+			return fmt.Sprintf("a separately configured management server (%q)", uri)
 		}
 	}
 	for _, name := range s.GetClusterNames() {
-		return fmt.Sprintf("a management server of their own (cluster %q)", name)
+		return fmt.Sprintf("a separately configured management server (cluster %q)", name)
 	}
-	return "a management server of their own"
+	return "a separately configured management server"
 }
 
 func isXDSTP(name string) bool { return len(name) >= 6 && name[:6] == "xdstp:" }

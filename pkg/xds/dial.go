@@ -116,7 +116,7 @@ func ParseServer(s string) (target string, plaintext *bool, err error) {
 	}
 	u, err := url.Parse(s)
 	if err != nil {
-		return "", nil, fmt.Errorf("is no URL: %w", errors.Unwrap(err))
+		return "", nil, fmt.Errorf("invalid URL: %w", errors.Unwrap(err))
 	}
 	if u.User != nil {
 		return "", nil, errUserInfo

@@ -10,7 +10,7 @@ import (
 )
 
 // A state-of-the-world server may answer a NACK with the response that was refused, at once and for ever: go-control-plane's
-// snapshot cache does. Envoy goes along at full speed (xds-protocol.md 4), which would be thousands of requests a second.
+// snapshot cache does. Envoy goes along at full speed, which would be thousands of requests a second.
 const (
 	promptNACKs  = 10 // of one reason in a row that are sent at once
 	nackDelayMin = time.Second
@@ -52,7 +52,7 @@ func (r *runner) holdBack(out outgoing, now time.Time) (held bool, err error) {
 	if !first {
 		return true, nil
 	}
-	text := fmt.Sprintf("the server answers every NACK of %s with the same response: from now on they are sent after %s to %s, where Envoy would send them at once",
+	text := fmt.Sprintf("the server answers every NACK of %s with the same response: delaying further NACKs by %s to %s (Envoy would not delay them)",
 		strings.TrimPrefix(out.typeURL, typePrefix), nackDelayMin, nackDelayMax)
 	return true, r.fn(&Event{Kind: Note, Time: now, Text: text})
 }

@@ -8,7 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// buildVersionField is Node.build_version of v2 and v3alpha, reserved in v3 (api-versions.md 3).
+// buildVersionField is Node.build_version of v2 and v3alpha, reserved in v3.
 const buildVersionField = 5
 
 // nodeFor puts a node into the shape of a transport version. The messages of all versions are compatible on the wire,

@@ -12,7 +12,7 @@ import (
 // Transport is the way messages travel.
 type Transport string
 
-// The transports (product.md, fetch).
+// The transports.
 const (
 	SotW  Transport = "sotw"
 	Delta Transport = "delta"

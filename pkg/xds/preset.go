@@ -12,7 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
-// Preset is what one kind of control plane needs of a client (xds-protocol.md 10), for --as.
+// Preset is what one kind of control plane needs of a client, for --as.
 type Preset struct {
 	Name  string
 	About string

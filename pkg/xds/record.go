@@ -64,16 +64,16 @@ type Recorder struct {
 }
 
 // ErrNoRecording is for a file that holds something else: nothing is appended to it.
-var ErrNoRecording = errors.New("is no recording of edsctl")
+var ErrNoRecording = errors.New("is not an edsctl recording")
 
 // NewRecorder opens a recording for appending, and begins a run. The end of the context ends the wait for who reads a pipe.
 func NewRecorder(ctx context.Context, path string, h RecordHeader) (*Recorder, error) {
 	if holdsOther(path) {
-		return nil, fmt.Errorf("%s: the file is there and %w", path, ErrNoRecording)
+		return nil, fmt.Errorf("%s: the file exists and %w", path, ErrNoRecording)
 	}
 	f, err := os.OpenFile(path, os.O_CREATE|os.O_APPEND|os.O_WRONLY|syscall.O_NONBLOCK, 0o600)
 	if errors.Is(err, syscall.ENXIO) {
-		return nil, fmt.Errorf("open the recording %s: nobody reads the pipe", path)
+		return nil, fmt.Errorf("open the recording %s: the pipe has no reader", path)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("open the recording %s: %w", path, bare(err))
@@ -180,7 +180,7 @@ func (r *Recorder) Close() error {
 
 // notBegun is the error for a file that is something else.
 func notBegun(line int) error {
-	return fmt.Errorf("line %d: this is no recording of edsctl: it does not begin with edsctl_recording", line)
+	return fmt.Errorf("line %d: not an edsctl recording: it does not begin with edsctl_recording", line)
 }
 
 // isBegun tells whether a line may be the header of a run that was cut off.
@@ -221,7 +221,7 @@ func ReadRecording(in io.Reader, header func(RecordHeader) error, fn func(*Event
 					return notBegun(n)
 				}
 				if cut == nil {
-					cut = fmt.Errorf("line %d of the recording is no JSON object: %w", n, err)
+					cut = fmt.Errorf("line %d of the recording is not a JSON object: %w", n, err)
 				}
 				continue
 			}
@@ -233,7 +233,7 @@ func ReadRecording(in io.Reader, header func(RecordHeader) error, fn func(*Event
 		cut = nil
 		switch {
 		case h.Recording != "" && h.Recording != recordingVersion:
-			return fmt.Errorf("line %d: the recording has format version %q, only %q is known", n, h.Recording, recordingVersion)
+			return fmt.Errorf("line %d: the recording has format version %q, but only %q is supported", n, h.Recording, recordingVersion)
 		case h.Recording != "":
 			run = newReplayed(h)
 			err = header(h)

@@ -109,10 +109,10 @@ func TestRecording(t *testing.T) {
 func TestReadRecordingErrors(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
-		"{}\n":   "line 1: this is no recording of edsctl",
-		"a: b\n": "line 1: this is no recording of edsctl", "\x00\x01": "line 1: this is no recording of edsctl",
-		`{"edsctl_recording":"1"}` + "\nx\n" + `{"event":"note"}` + "\n":                "line 2 of the recording is no JSON object",
-		`{"edsctl_recording":"9"}` + "\n":                                               `format version "9", only "1" is known`,
+		"{}\n":   "line 1: not an edsctl recording",
+		"a: b\n": "line 1: not an edsctl recording", "\x00\x01": "line 1: not an edsctl recording",
+		`{"edsctl_recording":"1"}` + "\nx\n" + `{"event":"note"}` + "\n":                "line 2 of the recording is not a JSON object",
+		`{"edsctl_recording":"9"}` + "\n":                                               `format version "9", but only "1" is supported`,
 		`{"edsctl_recording":"1"}` + "\n" + `{"event":"response","message":"?"}` + "\n": "line 2 of the recording: message",
 	} {
 		err := ReadRecording(strings.NewReader(text), func(RecordHeader) error { return nil }, func(*Event) error { return nil })

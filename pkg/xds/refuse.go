@@ -11,8 +11,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/redact"
 )
 
-// refuse is what a client says of a response as a whole, before it looks into the resources: the stages 02 to 04 of
-// envoy-eds-rules.md 0.1. The texts are the clients' own. nil: the response is sound.
+// refuse is what a client says of a response as a whole, before it looks into the resources.
+// The texts are the clients' own. nil: the response is sound.
 func (s *session) refuse(r *response) error {
 	if s.client == diag.GRPC {
 		return refuseGRPC(r)
@@ -94,7 +94,7 @@ func earlier(refused, nack error) error {
 	return refused
 }
 
-// refuseGRPC follows grpc-go's DecodeResourceTypeAndName and its collection of errors (grpc-eds.md 1).
+// refuseGRPC follows grpc-go's DecodeResourceTypeAndName and its collection of errors.
 func refuseGRPC(r *response) error {
 	var errs []string
 	for i := range r.items {

@@ -159,7 +159,7 @@ func (r *response) decode(loader *eds.Loader) {
 		if item.Err != nil || !known {
 			return
 		}
-		item.Err = errors.New("the bytes are no assignment")
+		item.Err = errors.New("the resource is not a valid assignment")
 		if len(res.Problems) > 0 {
 			item.Err = errors.New(res.Problems[len(res.Problems)-1].Message)
 		}

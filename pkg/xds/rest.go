@@ -105,7 +105,7 @@ func (d *Dial) post(ctx context.Context, client *http.Client, url string, req *d
 	var at progress
 	hr, err := http.NewRequestWithContext(at.traced(ctx), http.MethodPost, url, bytes.NewReader(asked))
 	if err != nil {
-		return nil, fmt.Errorf("ask %q: %w", url, err)
+		return nil, fmt.Errorf("request %q: %w", url, err)
 	}
 	if err := d.addHeaders(ctx, hr.Header); err != nil {
 		return nil, err
@@ -175,7 +175,7 @@ func parseREST(url string, data []byte, loader *eds.Loader) (*body, error) {
 		return nil, invalid(err.Error())
 	}
 	// Load also reads older API versions, and keeps the findings of each assignment.
-	readable := false
+	reported := false // problems become findings of an assignment
 	for _, r := range loader.Load("response", data, true).Resources {
 		if r.Response == nil || r.Response.Index >= len(out.Resources) {
 			continue
@@ -186,7 +186,7 @@ func parseREST(url string, data []byte, loader *eds.Loader) (*body, error) {
 			m = r.Cluster.Message
 		case !isCDS:
 			if out.loaded[r.Response.Index] = r; !r.Absent {
-				m, readable = r.Original, readable || !r.Unreadable
+				m, reported = r.Original, true
 			}
 		}
 		packed := out.Resources[r.Response.Index]
@@ -199,7 +199,7 @@ func parseREST(url string, data []byte, loader *eds.Loader) (*body, error) {
 	}
 	for _, p := range problems {
 		// A custom build of Envoy may know more types. The message is left out because it may quote a credential.
-		if !readable && p.Rule != "any-type-unknown" {
+		if !reported && p.Rule != "any-type-unknown" {
 			return nil, invalid(fmt.Sprintf("line %d, column %d: invalid value for %s [%s]", p.Span.Start.Line, p.Span.Start.Column, p.Path, p.Rule))
 		}
 	}

@@ -286,7 +286,7 @@ func (r *runner) handle(ctx context.Context, in incoming) error {
 	ev := &Event{Time: now, Stream: in.link.id, Method: in.link.method}
 	stop, ok := r.session.receive(in.resp, now, ev, r.fn)
 	if !ok {
-		text := fmt.Sprintf("ignored a response of type %q: it was not asked for, so it is not answered", strings.TrimPrefix(in.resp.typeURL, typePrefix))
+		text := fmt.Sprintf("ignored a response of type %q, which was not requested", strings.TrimPrefix(in.resp.typeURL, typePrefix))
 		return r.fn(&Event{Kind: Note, Time: now, Stream: in.link.id, Text: text, Ignored: true, TypeURL: in.resp.typeURL})
 	}
 	if err := r.sendAll(ctx); err != nil {
@@ -314,7 +314,7 @@ func (r *runner) noteLEDS(ev *Event) error {
 				continue
 			}
 			r.leds[res.Name] = true
-			text := fmt.Sprintf("%q has a locality whose endpoints come by LEDS from the collection %q: LEDS is not followed", res.Name, collection)
+			text := fmt.Sprintf("%q has a locality whose endpoints come from the LEDS collection %q: edsctl does not fetch LEDS", res.Name, collection)
 			if err := r.fn(&Event{Kind: Note, Time: ev.Time, Stream: ev.Stream, Text: text}); err != nil {
 				return err
 			}

@@ -117,7 +117,7 @@ func (t *Tracker) came(what string) string {
 	}
 	switch {
 	case t.OnlyIgnored():
-		return fmt.Sprintf("%s of type %q, which was not asked for", responses(t.Ignored), strings.TrimPrefix(t.IgnoredType, typePrefix))
+		return fmt.Sprintf("%s of type %q, which was not requested", responses(t.Ignored), strings.TrimPrefix(t.IgnoredType, typePrefix))
 	case t.Responses == 0:
 		return "nothing"
 	case n == 0:
@@ -125,7 +125,7 @@ func (t *Tracker) came(what string) string {
 	case t.EmptyEDS && what == "EDS" && n == 1:
 		return fmt.Sprintf("an empty response, version %q", t.NodeVersion)
 	}
-	text := fmt.Sprintf("%s for %s, the last of version %q, without this name", responses(n), what, t.NodeVersion)
+	text := fmt.Sprintf("%s for %s (last version %q) without this name", responses(n), what, t.NodeVersion)
 	if len(t.Strangers) > 0 {
 		text += ", but with " + quoted(t.Strangers)
 	}
@@ -135,10 +135,10 @@ func (t *Tracker) came(what string) string {
 // OnlyIgnored tells whether responses came, and all of them of a type that was not asked for.
 func (t *Tracker) OnlyIgnored() bool { return t.Responses == 0 && t.Ignored > 0 }
 
-// wrongType is the cause when the server answers with another type than want.
+// wrongType is the cause when the server responds with a type other than want.
 func (t *Tracker) wrongType(want string) (string, []Attempt) {
 	if t.IgnoredType == "" {
-		return fmt.Sprintf("the response has no type_url, where %q is needed: a client ignores it", strings.TrimPrefix(want, typePrefix)), nil
+		return fmt.Sprintf("the response has no type_url, so a client ignores it; expected %q", strings.TrimPrefix(want, typePrefix)), nil
 	}
 	var try []Attempt
 	for _, v := range ResourceVersions {
@@ -146,11 +146,11 @@ func (t *Tracker) wrongType(want string) (string, []Attempt) {
 			try = append(try, Attempt{"resource-version", string(v)})
 		}
 	}
-	return fmt.Sprintf("the server answers with another type than %q: a client ignores that", strings.TrimPrefix(want, typePrefix)), try
+	return fmt.Sprintf("the server responds with a type other than %q, which a client ignores", strings.TrimPrefix(want, typePrefix)), try
 }
 
 // noReply is the cause when a request was taken and not answered.
-const noReply = "the server took the request, and did not answer it in time"
+const noReply = "the server accepted the request but did not respond in time"
 
 func responses(n int) string {
 	if n == 1 {
@@ -263,7 +263,7 @@ func istiodCause(id string) (string, []Attempt) {
 	if len(parts) != 4 {
 		return fmt.Sprintf("istiod cannot parse node id %q: it must have the form %s", id, form), []Attempt{asSidecar}
 	}
-	return "istiod answers clusters for every proxy, but EDS only for names that are asked for; is it ready, and does the namespace in the node id match the credentials?",
+	return "istiod is not ready, or the namespace in the node id does not match the credentials",
 		[]Attempt{withoutNames}
 }
 
@@ -284,48 +284,48 @@ func ExplainClose(err *StreamError, o Options) (cause string, hints []string) {
 	closed := has(inPreface, "connection reset", "broken pipe") || o.Transport == REST && text == "EOF"
 	switch {
 	case has("looked like an HTTP/1.1 header", "malformed HTTP response", "unexpected HTTP status code", "frame too large") && err.HTTP == 0 && o.Transport != REST:
-		return "the server speaks HTTP/1, not gRPC", []string{"ask it with --transport rest, or name the gRPC port"}
+		return "the server speaks HTTP/1, not gRPC", []string{"use --transport rest, or the server's gRPC port"}
 	case has(`malformed HTTP response "\x15\x03`, "Client sent an HTTP request to an HTTPS server"): // an alert of TLS, or Go's words for it
-		return "the server wants TLS", []string{withTLS(o)}
+		return "the server requires TLS", []string{withTLS(o)}
 	case o.Transport == REST && err.HTTP == 0 && has("malformed HTTP response", "readLoopPeekFailLocked", "server closed idle connection"):
 		// The greeting of HTTP/2 comes unasked: net/http meets it before or after it has sent its request.
-		return "the server does not speak HTTP/1: it may be a gRPC port", []string{"leave out --transport rest"}
+		return "the server does not speak HTTP/1: it may be a gRPC port", []string{"remove --transport rest"}
 	case has("first record does not look like a TLS handshake"):
 		return "the server does not speak TLS", []string{"add --plaintext"}
 	case has("certificate has expired", "is not yet valid"):
-		return "the server's certificate is not valid now", []string{"--insecure asks it all the same"}
+		return "the server's certificate has expired or is not yet valid", []string{"--insecure skips the verification"}
 	case has("x509: certificate is valid for", "doesn't contain any IP SANs", "certificate is not valid for any names"):
 		return "the server's certificate is for another name", []string{"give the name with --servername"}
 	case has("signed by unknown authority"):
 		return "the server's certificate is signed by an unknown authority", []string{"give the authority's certificate with --cacert"}
 	case has("certificate required", "bad certificate", "unknown certificate authority", "unknown certificate"):
-		return wantsCertificate("the server wants a client certificate that it knows", o)
+		return wantsCertificate("the server requires a trusted client certificate", o)
 	case silent && has(inHandshake, "TLS handshake timeout"):
-		return "the server takes connections, but says nothing to the handshake of TLS", []string{"if it has no TLS, add --plaintext"}
+		return "the server accepts connections but does not respond to the TLS handshake", []string{"if it has no TLS, add --plaintext"}
 	case silent && has(inPreface) && o.Dial.Plaintext:
-		return "the server takes connections, but says nothing in HTTP/2", []string{"if it has TLS, leave out --plaintext"}
+		return "the server accepts connections but does not respond to HTTP/2", []string{"if it has TLS, remove --plaintext"}
 	case silent && has(inPreface):
-		return "the server takes connections, but says nothing in HTTP/2: it may be no gRPC port", nil
+		return "the server accepts connections but does not respond to HTTP/2: it may not be a gRPC port", nil
 	case silent && has(inDial, "Error while dialing", "dial tcp"):
-		return "nothing answers at this address: it may be wrong, or a firewall in between", nil
+		return "the connection timed out: check the address and any firewall", nil
 	case silent && err.Code == codes.DeadlineExceeded:
 		return noReply, nil
 	case closed && o.Dial.Plaintext:
-		return "the server closed the connection at once: it may want TLS", []string{withTLS(o)}
+		return "the server closed the connection immediately: it may require TLS", []string{withTLS(o)}
 	case closed:
-		return wantsCertificate("the server closed the connection at once: it may want a client certificate", o)
+		return wantsCertificate("the server closed the connection immediately: it may require a client certificate", o)
 	case has("connection refused", "no such file or directory"):
 		return "nothing listens there", nil
 	case has("no such host", "produced zero addresses"):
-		return "the host name is not known", nil
+		return "the host name cannot be resolved", nil
 	case has("already an active stream from this node"):
 		return "Kuma allows one stream per node id, and this id is in use", []string{"read the running proxy with --admin instead"}
 	case err.Code == codes.Unimplemented:
 		return "the server does not have this service", otherService(err.Method, o)
 	case err.Code == codes.Unauthenticated:
-		return "the server wants credentials", []string{"give them with --bearer-token-file, -H 'name: value', or --cert and --key"}
+		return "the server requires credentials", []string{"give them with --bearer-token-file, -H 'name: value', or --cert and --key"}
 	case err.Code == codes.PermissionDenied:
-		return "the server refuses these credentials for this node", []string{"check that node id and credentials belong together"}
+		return "the server rejects these credentials for this node", []string{"check that the credentials match the node id"}
 	case err.Code == codes.ResourceExhausted && has("larger than"):
 		return "the response is larger than the limit", []string{"raise it with --max-msg-size"}
 	case err.Code == codes.InvalidArgument && has("service node", "node information"):
@@ -342,7 +342,7 @@ func ExplainClose(err *StreamError, o Options) (cause string, hints []string) {
 // wantsCertificate is the cause when a server wants a client certificate, or another one than it was given.
 func wantsCertificate(cause string, o Options) (string, []string) {
 	if o.Dial.hasCertificate() {
-		return "the server does not accept the client certificate: it may be of another authority than the server trusts", nil
+		return "the server does not accept the client certificate: it may not trust the issuer", nil
 	}
 	return cause, []string{"give it with --cert and --key"}
 }
@@ -350,9 +350,9 @@ func wantsCertificate(cause string, o Options) (string, []string) {
 // withTLS is the hint to use it.
 func withTLS(o Options) string {
 	if o.Transport == REST {
-		return "leave out --plaintext, and write https:// instead of http://"
+		return "remove --plaintext, and write https:// instead of http://"
 	}
-	return "leave out --plaintext"
+	return "remove --plaintext"
 }
 
 // otherService proposes what a server that lacks a service may have instead.

@@ -126,8 +126,8 @@ func TestServiceChange(t *testing.T) {
 func TestWrongType(t *testing.T) {
 	t.Parallel()
 	tests := []struct{ typeURL, came, cause, try string }{
-		{"type.googleapis.com/foo.Bar", `1 response of type "foo.Bar", which was not asked for`, `the server answers with another type than "envoy.config.endpoint.v3.ClusterLoadAssignment"`, "[]"},
-		{AssignmentURL(V2), `1 response of type "envoy.api.v2.ClusterLoadAssignment"`, "the server answers with another type", "[--resource-version v2]"},
+		{"type.googleapis.com/foo.Bar", `1 response of type "foo.Bar", which was not requested`, `the server responds with a type other than "envoy.config.endpoint.v3.ClusterLoadAssignment"`, "[]"},
+		{AssignmentURL(V2), `1 response of type "envoy.api.v2.ClusterLoadAssignment"`, "the server responds with a type other", "[--resource-version v2]"},
 		{"", `1 response of type ""`, "the response has no type_url", "[]"},
 	}
 	for _, tt := range tests {

@@ -160,7 +160,7 @@ func TestTTL(t *testing.T) {
 	}
 }
 
-// TestStalled waits for a first assignment in vain, and for one after the cluster changed (cases 94 and 101).
+// TestStalled waits for a first assignment in vain, and for one after the cluster changed.
 func TestStalled(t *testing.T) {
 	t.Parallel()
 	s := fixedSession(Options{})
@@ -210,7 +210,7 @@ func TestLEDSIsNamed(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
-	if len(notes) != 1 || !strings.Contains(notes[0], "LEDS is not followed") {
+	if len(notes) != 1 || !strings.Contains(notes[0], "does not fetch LEDS") {
 		t.Errorf("notes %q", notes)
 	}
 }

@@ -3,7 +3,7 @@ package xds
 // Version is an API version as spelt on the wire. Transport (method names, node) and resource (type URLs) have one each.
 type Version string
 
-// The versions (xds-protocol.md 1). V3Alpha is that of the founding document, V3AlphaLate that of 2020-01-05 to 01-15,
+// The versions. V3Alpha is the envoy.api.v3alpha package of 2019, V3AlphaLate that of 2020-01-05 to 01-15,
 // V3AlphaService the resource name of 2020-01-03 and 01-04 alone.
 const (
 	V2             Version = "v2"
@@ -68,7 +68,7 @@ func AssignmentURL(v Version) string { return typePrefix + namesOf(v).assignment
 // ClusterURL is the type URL of a Cluster in a version.
 func ClusterURL(v Version) string { return typePrefix + namesOf(v).cluster }
 
-// resourceURLs are the type URLs of the Resource wrapper (xds-protocol.md 1.2).
+// resourceURLs are the type URLs of the Resource wrapper.
 const (
 	wrapperV3 = typePrefix + "envoy.service.discovery.v3.Resource"
 	wrapperV2 = typePrefix + "envoy.api.v2.Resource"

@@ -27,7 +27,7 @@ func watch(ctx context.Context, o Options, names []string, fn func(*Event) error
 		}
 	}
 	if len(names) == 0 && len(skipped) > 0 {
-		return errors.New("none of the names can be followed")
+		return errors.New("none of the names is supported")
 	}
 	o.Node = nodeFor(o.Node, o.TransportVersion)
 	switch o.Transport {
@@ -44,7 +44,7 @@ func watch(ctx context.Context, o Options, names []string, fn func(*Event) error
 func followable(names []string) (out, skipped []string) {
 	for _, n := range names {
 		if isXDSTP(n) {
-			skipped = append(skipped, fmt.Sprintf("%q is an xdstp name: xdstp resources are not followed", n))
+			skipped = append(skipped, fmt.Sprintf("%q is an xdstp name, which edsctl does not support", n))
 			continue
 		}
 		out = append(out, n)
