@@ -82,8 +82,14 @@ func runDiff(cmd *cobra.Command, env *Env, o *diffOptions, args []string) error 
 	var errs [2]error
 	var err error
 	var wg sync.WaitGroup
+	var notes [2][]string
 	for i, arg := range args {
-		wg.Go(func() { sides[i], errs[i] = loadSide(cmd, env, o, arg) })
+		wg.Go(func() {
+			side := *o
+			sides[i], errs[i] = loadSide(cmd, env, &side, arg)
+			// Unlike simulate, diff cannot skip an unreadable file: its assignments would appear as added or removed.
+			notes[i], errs[i] = side.gaps.notes, errors.Join(errs[i], side.gaps.unreadable)
+		})
 	}
 	wg.Wait()
 	if errs[0] != nil && errs[1] != nil && errs[0].Error() == errs[1].Error() {
@@ -96,7 +102,7 @@ func runDiff(cmd *cobra.Command, env *Env, o *diffOptions, args []string) error 
 	if sides, err = o.named(cmd, sides, args); err != nil {
 		return err
 	}
-	out := &render.Diff{Old: args[0], New: args[1]}
+	out := &render.Diff{Old: args[0], New: args[1], InputNotes: slices.Concat(notes[:]...)}
 	known := map[*eds.Resource]*workspace.Assignment{}
 	var resources [2][]*eds.Resource
 	for i := range sides {

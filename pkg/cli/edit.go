@@ -55,6 +55,7 @@ validates or is left unchanged.`,
 	flags := cmd.Flags()
 	o.inputOptions.bindFile(cmd)
 	o.profile.bind(cmd)
+	bindNodeFlags(flags)
 	flags.StringVar(&o.name, "name", "", "name of the one assignment to edit")
 	flags.BoolVar(&o.all, "all", false, "edit every assignment of the file in which the selector matches")
 	flags.BoolVar(&o.locality, "locality", false, "set-weight, scale-weights: change the weights of the localities")

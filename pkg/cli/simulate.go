@@ -72,7 +72,8 @@ exceeds --capacity.`,
 			return atLeastOne("path")(cmd, args)
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return runSimulate(cmd, env, &o, args)
+			err := runSimulate(cmd, env, &o, args)
+			return errors.Join(o.gaps.report(env), err)
 		},
 	}
 	flags := cmd.Flags()
@@ -85,6 +86,7 @@ exceeds --capacity.`,
 	completeFlag(cmd, "name", completeNames(env))
 	targetsVar(cmd, &o.outputs, render.SimulationFormats(), "output format, optionally with a file to write (repeatable)")
 	flags.Bool("show-all", false, "list every row instead of folding long tables")
+	bindNodeFlags(flags)
 	o.whatIfOptions.bind(cmd)
 	o.fleetOptions.bind(cmd)
 	flags.Int64Var(&o.requests, "requests", 0, "also simulate `N` requests")
@@ -183,7 +185,7 @@ func (o *simulateOptions) runPlan(cmd *cobra.Command, env *Env, subjects []scena
 
 func (o *simulateOptions) write(cmd *cobra.Command, env *Env, outcome *scenario.Outcome) error {
 	if o.sweep == "" {
-		out := &render.Simulation{Results: outcome.Results, Before: outcome.Before}
+		out := &render.Simulation{Results: outcome.Results, Before: outcome.Before, Notes: o.gaps.allNotes()}
 		return writeTargets(cmd.Context(), env, o.outputs, out.Write, renderOptions(cmd, env))
 	}
 	out := &render.Sweeps{Sweeps: outcome.Sweeps, Rejected: outcome.NotSwept}

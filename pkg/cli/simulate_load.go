@@ -2,9 +2,13 @@ package cli
 
 import (
 	"context"
+	"errors"
+	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -16,17 +20,50 @@ func (o *simulateOptions) optionsFor(a *workspace.Assignment, shared *simulate.O
 	return out
 }
 
-// loadAssignments reads the assignments that the arguments name, or those with one name. Finding none is an error.
-func (o *sourceOptions) loadAssignments(cmd *cobra.Command, env *Env, name string, args []string) ([]workspace.Assignment, error) {
+// inputGaps collects what a run's input lacked, to be reported after the results.
+type inputGaps struct {
+	notes      []string
+	unreadable error
+}
+
+// report prints the notes and returns the errors of the files that could not be read.
+func (g *inputGaps) report(env *Env) error {
+	for _, note := range g.notes {
+		fmt.Fprintf(env.Stderr, "note: %s\n", escape.Line(note))
+	}
+	return g.unreadable
+}
+
+// allNotes returns the notes for a report that is read without the run's standard error.
+func (g *inputGaps) allNotes() []string {
+	notes := slices.Clone(g.notes)
+	for _, err := range leaves(g.unreadable) {
+		notes = append(notes, "not read: "+err.Error())
+	}
+	return notes
+}
+
+// loadInventory reads the paths. An unreadable file does not hide the others: its error goes to o.gaps.
+func (o *sourceOptions) loadInventory(cmd *cobra.Command, env *Env, args []string) (*workspace.Inventory, error) {
 	ws, err := o.openWorkspace(cmd, env)
 	if err != nil {
 		return nil, err
 	}
-	all, err := ws.Assignments(cmd.Context(), args)
+	inv, err := ws.Inventory(cmd.Context(), args)
+	if err != nil && len(inv.Assignments) == 0 {
+		return nil, err
+	}
+	o.gaps = inputGaps{append(o.gaps.notes, inv.Notes...), errors.Join(o.gaps.unreadable, err)}
+	return inv, nil
+}
+
+// loadAssignments reads the assignments that the arguments name, or those with one name. Finding none is an error.
+func (o *sourceOptions) loadAssignments(cmd *cobra.Command, env *Env, name string, args []string) ([]workspace.Assignment, error) {
+	inv, err := o.loadInventory(cmd, env, args)
 	if err != nil {
 		return nil, err
 	}
-	return named(cmd, all, name, args)
+	return named(cmd, inv.Assignments, name, args)
 }
 
 // named keeps the assignments with a name; all when it is empty.

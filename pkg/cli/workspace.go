@@ -4,6 +4,7 @@ import (
 	"maps"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/input"
@@ -16,6 +17,15 @@ type sourceOptions struct {
 	profile
 	clusterFile string
 	ruleLevels  []ruleLevel
+
+	gaps inputGaps // filled while loading
+}
+
+// bindNodeFlags declares the flags that override a bootstrap's node. xdsFlags includes them.
+func bindNodeFlags(flags *pflag.FlagSet) {
+	flags.String("node-id", "", "node id, like Envoy's --service-node")
+	flags.String("node-cluster", "", "node cluster, like Envoy's --service-cluster")
+	noProject(flags, "node-id", "node-cluster")
 }
 
 // flagConfig returns the workspace configuration that the flags alone describe.
@@ -31,6 +41,8 @@ func (o *sourceOptions) flagConfig(env *Env) workspace.Config {
 // projectConfig is flagConfig with the excludes, rule levels and per-path overrides of the configuration files.
 func (o *sourceOptions) projectConfig(cmd *cobra.Command, env *Env) (workspace.Config, error) {
 	c := o.flagConfig(env)
+	c.Node.ID, _ = cmd.Flags().GetString("node-id") // empty for commands without these flags
+	c.Node.Cluster, _ = cmd.Flags().GetString("node-cluster")
 	project, err := env.projectConfig()
 	if err != nil {
 		return c, usageError(err)

@@ -15,6 +15,8 @@ type Diff struct {
 	// Old and New are the sides as the user named them.
 	Old, New    string
 	Assignments []DiffAssignment
+	// InputNotes name what the sides lack, such as a referenced file that was not found.
+	InputNotes []string
 }
 
 // DiffAssignment is one assignment of a Diff, with what the update will not do.
@@ -215,7 +217,7 @@ func shiftRows(t *diff.Traffic, showAll bool) (rows []shiftRow, omitted int) {
 
 // Notes returns the distinct notes about what could not be compared.
 func (d *Diff) Notes() []string {
-	var notes []string
+	notes := slices.Clone(d.InputNotes)
 	for _, a := range d.Assignments {
 		notes = append(notes, a.Notes...)
 	}

@@ -13,6 +13,8 @@ type Simulation struct {
 	Results []*simulate.Result
 	// Before are the results without the what-ifs, in the order of Results; nil unless they are compared.
 	Before []*simulate.Result
+	// Notes name what is missing from Results, such as a cluster whose endpoints are not in the input.
+	Notes []string
 }
 
 type simulationFormat struct {

@@ -10,11 +10,12 @@ type jsonSimulation struct {
 	FormatVersion string             `json:"format_version"`
 	Results       []*simulate.Result `json:"results"`
 	Before        []*simulate.Result `json:"before,omitempty"`
+	Notes         []string           `json:"notes,omitempty"`
 }
 
 // simulationJSON writes the document of product.md, Output shapes.
 func simulationJSON(w io.Writer, s *Simulation, _ Options) error {
-	return writeJSON(w, jsonSimulation{formatVersion, s.Results, s.Before})
+	return writeJSON(w, jsonSimulation{formatVersion, s.Results, s.Before, s.Notes})
 }
 
 // simulationYAML is the same document in YAML.
