@@ -18,17 +18,17 @@ func newCompletionCmd(env *Env) *cobra.Command {
 	return &cobra.Command{
 		Use:   "completion bash|fish|powershell|zsh",
 		Short: "Print a completion script for a shell",
-		Long: `Print a script that completes commands, flags, their values, the ids of rules and the names in a file.
+		Long: `Print a script that completes commands, flags, flag values, rule ids and assignment names.
 
-  bash        source <(edsctl completion bash)
-  zsh         edsctl completion zsh > "${fpath[1]}/_edsctl"
-  fish        edsctl completion fish > ~/.config/fish/completions/edsctl.fish
-  powershell  edsctl completion powershell | Out-String | Invoke-Expression`,
+  source <(edsctl completion bash)
+  edsctl completion zsh > "${fpath[1]}/_edsctl"
+  edsctl completion fish > ~/.config/fish/completions/edsctl.fish
+  edsctl completion powershell | Out-String | Invoke-Expression`,
 		Args: usage(func(_ *cobra.Command, args []string) error {
 			if len(args) != 1 {
 				return fmt.Errorf("give one shell: %s", strings.Join(shells, ", "))
 			}
-			if err := oneOf(args[0], shells); err != nil {
+			if _, err := oneOf(args[0], shells); err != nil {
 				return fmt.Errorf("shell %q: %w", args[0], err)
 			}
 			return nil
@@ -37,7 +37,7 @@ func newCompletionCmd(env *Env) *cobra.Command {
 		Annotations: plain(),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			root := cmd.Root()
-			switch args[0] {
+			switch strings.ToLower(args[0]) {
 			case "bash":
 				return root.GenBashCompletionV2(env.Stdout, true)
 			case "fish":

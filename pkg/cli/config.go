@@ -15,14 +15,14 @@ import (
 
 // loadConfigs gives the environment the two configuration files, read once, when they are first asked for. They may
 // set the flags of any command of the whole tree.
-func (env *Env) loadConfigs(whole func() *cobra.Command) {
+func (env *Env) loadConfigs(root *cobra.Command) {
 	env.projectConfig = sync.OnceValues(func() (*config.File, error) {
 		name, err := config.FindProject(".")
 		if name == "" || err != nil {
 			return nil, err
 		}
 		return config.Load(name, func() config.Known {
-			return config.Known{Rules: ruleIDs(), Flags: projectFlags(whole()), PathFlags: pathFlags()}
+			return config.Known{Rules: ruleIDs(), Flags: projectFlags(root), PathFlags: pathFlags()}
 		})
 	})
 	env.userConfig = sync.OnceValues(func() (*config.File, error) {
@@ -34,7 +34,7 @@ func (env *Env) loadConfigs(whole func() *cobra.Command) {
 			return nil, nil // nor in one that cannot be entered, such as root's in many containers
 		}
 		return config.Load(filepath.Join(dir, "edsctl", "config.yaml"), func() config.Known {
-			return config.Known{Rules: ruleIDs(), Flags: settableFlags(whole()), PathFlags: pathFlags()}
+			return config.Known{Rules: ruleIDs(), Flags: settableFlags(root), PathFlags: pathFlags()}
 		})
 	})
 }

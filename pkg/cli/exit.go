@@ -10,7 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/render"
 )
 
-// The exit codes (product.md, Conventions). The texts are those of "edsctl help exit-codes" and docs/exit-codes.md.
+// The exit codes. The texts are those of "edsctl help exit-codes" and docs/exit-codes.md.
 const (
 	exitOK          = 0
 	exitFindings    = 1
@@ -27,12 +27,12 @@ type exitCode struct {
 
 func exitCodes() []exitCode {
 	return []exitCode{
-		{exitOK, "all is well"},
-		{exitFindings, "findings at or above the threshold, a failed assertion, a rejected assignment in simulate, a difference in diff or format --check, a conversion whose target cannot say everything, or an edit whose result does not validate"},
-		{exitUsage, "the command line, the environment or a configuration file is wrong"},
-		{exitFailure, "it could not be done: a file cannot be read, no assignment was found, there is no connection"},
-		{exitUnanswered, "timed out or unanswered names; what came was printed"},
-		{exitInterrupted, "interrupted (SIGINT ends watch and serve with 0)"},
+		{exitOK, "success"},
+		{exitFindings, "a check failed: findings at or above --fail-on, a false assertion, a rejected assignment, an overloaded host, a difference or drift, or a refused edit or conversion"},
+		{exitUsage, "invalid command line, environment variable or configuration file"},
+		{exitFailure, "the command could not run: unreadable input, no assignment found or no connection"},
+		{exitUnanswered, "timed out; any partial result was printed"},
+		{exitInterrupted, "interrupted (watch and serve exit 0 on SIGINT)"},
 	}
 }
 

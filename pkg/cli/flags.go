@@ -3,6 +3,7 @@ package cli
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -54,19 +55,44 @@ func (e enum) String() string { return *e.value }
 func (e enum) Type() string   { return "WORD" }
 
 func (e enum) Set(s string) error {
-	if err := oneOf(s, e.allowed); err != nil {
-		return err
+	word, err := oneOf(s, e.allowed)
+	if err == nil {
+		*e.value = word
 	}
-	*e.value = s
-	return nil
+	return err
 }
 
-// oneOf checks that a word is in a list, and says which it could be.
-func oneOf(word string, allowed []string) error {
-	if slices.Contains(allowed, word) {
-		return nil
+// oneOf returns the allowed value that a word stands for.
+func oneOf(word string, allowed []string) (string, error) {
+	if i := slices.IndexFunc(allowed, func(a string) bool { return normalizeWord(a) == normalizeWord(word) }); i >= 0 {
+		return allowed[i], nil
 	}
-	return hint.With(errors.New("must be one of "+strings.Join(allowed, ", ")), didYouMean(word, allowed, "")...)
+	return "", hint.With(errors.New("must be one of "+strings.Join(allowed, ", ")), didYouMean(word, allowed, "")...)
+}
+
+var releaseNumber = regexp.MustCompile(`^v?(\d+\.\d+)(\.\d+)?$`)
+
+// normalizeWord maps equivalent spellings to one: RING_HASH and ring-hash, table and text, v1.39.2 and 1.39.
+func normalizeWord(word string) string {
+	if word = strings.ReplaceAll(strings.ToLower(word), "_", "-"); word == "table" {
+		return "text"
+	}
+	return releaseNumber.ReplaceAllString(word, "$1")
+}
+
+// aliasFormatFlag makes --format another name for the flag that chooses a command's output format.
+func aliasFormatFlag(cmd *cobra.Command) {
+	for _, target := range []string{"to-format", "output"} {
+		if cmd.Flags().Lookup(target) != nil {
+			cmd.Flags().SetNormalizeFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
+				if name == "format" {
+					name = target
+				}
+				return pflag.NormalizedName(name)
+			})
+			return
+		}
+	}
 }
 
 // enumVar declares a flag that takes one of a list of words, names them in the help and completes them. An empty
@@ -79,6 +105,15 @@ func enumVar(cmd *cobra.Command, value *string, name, byDefault string, allowed 
 func enumVarP(cmd *cobra.Command, value *string, name, short, byDefault string, allowed []string, help string) {
 	*value = byDefault
 	cmd.Flags().VarP(enum{value, allowed}, name, short, help+": "+strings.Join(allowed, ", "))
+	declareValues(cmd, name, allowed)
+}
+
+// valuesAnnotation lists the values that a flag accepts.
+const valuesAnnotation = "edsctl_values"
+
+// declareValues records and completes the values of a new flag.
+func declareValues(cmd *cobra.Command, name string, allowed []string) {
+	cmd.Flags().Lookup(name).Annotations = map[string][]string{valuesAnnotation: allowed}
 	completeFlag(cmd, name, cobra.FixedCompletions(words(allowed), cobra.ShellCompDirectiveNoFileComp))
 }
 

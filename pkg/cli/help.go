@@ -76,7 +76,7 @@ func exitCodesHelp() string {
 	for _, c := range exitCodes() {
 		fmt.Fprintf(&b, "%4d  %s\n", c.code, c.meaning)
 	}
-	b.WriteString("\nWhere several apply: 3, then 4, then 1.")
+	b.WriteString("\nIf several apply, 3 takes precedence over 4, and 4 over 1.")
 	return b.String()
 }
 
@@ -119,10 +119,10 @@ func flagNames(root *cobra.Command, of func(*cobra.Command) bool, settable func(
 
 func environmentHelp(root *cobra.Command) string {
 	var b strings.Builder
-	b.WriteString(`A flag that the command line leaves unset takes its value from the variable EDSCTL_<FLAG>, then from the project's
-.edsctl.yaml (found in the working directory or above), then from edsctl/config.yaml in the user's configuration folder.
-A repeatable flag takes a comma separated list; selectors, assertions, --resolve, --endpoint and --node-metadata, which have
-commas in them, one a line. Flags that make a command write have no variable.
+	b.WriteString(`A flag that is not on the command line takes its value from EDSCTL_<FLAG>, then from the project's .edsctl.yaml (in the
+working directory or above), then from edsctl/config.yaml in the user's configuration directory. Separate the values of a
+repeatable flag with commas, or with newlines if the values can contain commas, as selectors and assertions can. Flags that
+write files have no variable.
 
 `)
 	for _, name := range settableFlags(root) {

@@ -19,7 +19,7 @@ type inputOptions struct {
 }
 
 func (o *inputOptions) bind(cmd *cobra.Command) {
-	listVar(cmd.Flags(), &o.include, "include", "GLOB", "further files of directories to read (repeatable)", parseGlob)
+	listVar(cmd.Flags(), &o.include, "include", "GLOB", "also read matching files in directories (repeatable)", parseGlob)
 	o.bindFile(cmd)
 }
 
@@ -27,8 +27,8 @@ func (o *inputOptions) bind(cmd *cobra.Command) {
 func (o *inputOptions) bindFile(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	o.maxBytes = input.DefaultMaxBytes
-	flags.Var((*byteLimit)(&o.maxBytes), "max-bytes", "limit for one document, in bytes")
-	listVar(flags, &o.pathMap, "path-map", "FROM=TO", "where to find EDS files that a bootstrap names (repeatable)", parsePathMapping)
+	flags.Var((*byteLimit)(&o.maxBytes), "max-bytes", "maximum size of a file, in bytes")
+	listVar(flags, &o.pathMap, "path-map", "FROM=TO", "where to find the files that a bootstrap references (repeatable)", parsePathMapping)
 }
 
 func parseGlob(s string) (string, error) {

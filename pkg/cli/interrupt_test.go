@@ -43,7 +43,7 @@ func TestInterruptedWrites(t *testing.T) {
 		}
 		var stdout, stderr bytes.Buffer
 		env := &Env{Stdout: &stdout, Stderr: &stderr, Getenv: func(string) string { return "" }, UserConfigDir: func() (string, error) { return "", os.ErrNotExist }}
-		cmd := findSub(rootFor(env, []string{"edit"}), "edit")
+		cmd := findSub(NewRoot(env), "edit")
 		cmd.SetContext(t.Context())
 		opened, err := openEdited(cmd, env, &sourceOptions{}, path, false)
 		if err != nil {

@@ -35,16 +35,16 @@ const clientAll = "all"
 
 func (p *profile) flags() []profileFlag {
 	return []profileFlag{
-		{"input-format", "", "format of the input (detected when unset)", []string{"yaml", "json", "jsonl", "pb", "textpb"}, &p.inputFormat},
-		{"input-shape", "", "shape of the input (detected when unset)", []string{"assignment", "list", "response", "delta-response", "any", "resource",
+		{"input-format", "", "input format (detected by default)", []string{"yaml", "json", "jsonl", "pb", "textpb"}, &p.inputFormat},
+		{"input-shape", "", "input shape (detected by default)", []string{"assignment", "list", "response", "delta-response", "any", "resource",
 			"cluster", "cds", "bootstrap", "config-dump", "embedded"}, &p.inputShape},
-		{"api-version", "v3", "API version of documents that do not tell theirs", []string{"v2", "v3alpha", "v3"}, &p.apiVersion},
-		{"client", diag.Envoy.String(), "whose verdict decides severities and exit code", []string{diag.Envoy.String(), diag.GRPC.String(), clientAll}, &p.client},
-		{"source", "", "how the assignment reaches Envoy (by shape when unset)", []string{"bootstrap", "cds", "file", "sotw", "delta", "rest"}, &p.source},
-		{"cluster-origin", "", "where the EDS cluster is defined (by shape when unset)", []string{"bootstrap", "cds"}, &p.origin},
-		{"envoy-version", envoyVersions()[0], "version of Envoy", envoyVersions(), &p.envoyVersion},
+		{"api-version", "v3", "API version to assume", []string{"v2", "v3alpha", "v3"}, &p.apiVersion},
+		{"client", diag.Envoy.String(), "client to check for", []string{diag.Envoy.String(), diag.GRPC.String(), clientAll}, &p.client},
+		{"source", "", "how the assignment reaches Envoy (inferred by default)", []string{"bootstrap", "cds", "file", "sotw", "delta", "rest"}, &p.source},
+		{"cluster-origin", "", "where the EDS cluster is defined (inferred by default)", []string{"bootstrap", "cds"}, &p.origin},
+		{"envoy-version", envoyVersions()[0], "Envoy version", envoyVersions(), &p.envoyVersion},
 		{"expect-name", "", "name that the EDS cluster asks for", nil, &p.expectName},
-		{"unknown-fields", "default", "what Envoy's flags tell it to do with unknown fields", []string{"default", "strict", "warn", "ignore"}, &p.unknownKeys},
+		{"unknown-fields", "default", "how Envoy is configured to treat unknown fields", []string{"default", "strict", "warn", "ignore"}, &p.unknownKeys},
 	}
 }
 
@@ -91,9 +91,11 @@ func (p profile) with(overrides []config.Override, flags *pflag.FlagSet, flagRul
 			}
 			text := strings.Join(setting.Values, ",")
 			if f.allowed != nil {
-				if err := oneOf(text, f.allowed); err != nil {
+				word, err := oneOf(text, f.allowed)
+				if err != nil {
 					return p, flagValueError(setting.Where, text, err)
 				}
+				text = word
 			}
 			*f.value = text
 		}

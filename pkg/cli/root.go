@@ -27,8 +27,8 @@ const (
 // Main runs one command line and returns the exit code.
 func Main(ctx context.Context, env Env, args []string) int {
 	env.Stderr = escape.Writer{Raw: env.Stderr} // messages quote names from files and servers
-	root := rootFor(&env, args)
-	if env.Interruptible != nil && !isBrief(args) {
+	root := NewRoot(&env)
+	if env.Interruptible != nil {
 		ctx = env.Interruptible(ctx)
 	}
 	polite := endsItself(root, args)
@@ -82,61 +82,41 @@ func endsItself(root *cobra.Command, args []string) bool {
 	return err == nil && slices.Contains([]string{"fetch", "watch", "serve", "edit"}, cmd.Name())
 }
 
-// isBrief tells whether a command line prints what is in the program and nothing else.
-func isBrief(args []string) bool {
-	return len(args) > 0 && (args[0] == "version" || args[0] == "completion")
-}
-
-// constructors are the commands by their names.
-var constructors = [...]struct {
-	name string
-	make func(*Env) *cobra.Command
-}{
-	{"validate", newValidateCmd},
-	{"simulate", newSimulateCmd},
-	{"diff", newDiffCmd},
-	{"fetch", newFetchCmd},
-	{"watch", newWatchCmd},
-	{"replay", newReplayCmd},
-	{"serve", newServeCmd},
-	{"create", newCreateCmd},
-	{"convert", newConvertCmd},
-	{"edit", newEditCmd},
-	{"format", newFormatCmd},
-	{"schema", newSchemaCmd},
-	{"rules", newRulesCmd},
-	{"version", newVersionCmd},
-	{"completion", newCompletionCmd},
+var constructors = []func(*Env) *cobra.Command{
+	newValidateCmd,
+	newSimulateCmd,
+	newDiffCmd,
+	newFetchCmd,
+	newWatchCmd,
+	newReplayCmd,
+	newServeCmd,
+	newCreateCmd,
+	newConvertCmd,
+	newEditCmd,
+	newFormatCmd,
+	newSchemaCmd,
+	newRulesCmd,
+	newVersionCmd,
+	newCompletionCmd,
 }
 
 // NewRoot returns the command tree.
 func NewRoot(env *Env) *cobra.Command {
 	root := newRoot(env)
-	for _, c := range constructors {
-		root.AddCommand(c.make(env))
+	for _, construct := range constructors {
+		cmd := construct(env)
+		aliasFormatFlag(cmd)
+		root.AddCommand(cmd)
 	}
-	addGroups(root)
+	root.AddGroup(
+		&cobra.Group{ID: groupCheck, Title: "Check and simulate:"},
+		&cobra.Group{ID: groupLive, Title: "Debug control planes and proxies:"},
+		&cobra.Group{ID: groupAuthor, Title: "Write assignments:"},
+	)
 	root.AddCommand(helpTopics(root)...)
-	env.loadConfigs(func() *cobra.Command { return root })
+	env.loadConfigs(root)
 	applySettings(root, env)
 	return root
-}
-
-// rootFor returns as much of the command tree as a command line needs: when it begins with the name of a command, that
-// one. The flags of all the others are a tenth of the time in which a command starts.
-func rootFor(env *Env, args []string) *cobra.Command {
-	for _, c := range constructors {
-		if len(args) > 0 && args[0] == c.name {
-			root := newRoot(env)
-			root.AddCommand(c.make(env))
-			addGroups(root)
-			whole := *env // its tree is for looking at
-			env.loadConfigs(func() *cobra.Command { return NewRoot(&whole) })
-			applySettings(root, env)
-			return root
-		}
-	}
-	return NewRoot(env)
 }
 
 // newRoot returns the root without commands.
@@ -144,9 +124,9 @@ func newRoot(env *Env) *cobra.Command {
 	var version bool
 	root := &cobra.Command{
 		Use:   "edsctl",
-		Short: "Check, simulate, fetch and serve Envoy's endpoint assignments",
-		Long: `edsctl checks, simulates, fetches and serves ClusterLoadAssignments, the endpoint discovery resources of Envoy
-and of gRPC. It says what each of the two would do with an assignment, without running either.`,
+		Short: "Validate, simulate, fetch and edit Envoy endpoint assignments",
+		Long: `edsctl tells you what Envoy and gRPC will do with endpoint assignments (ClusterLoadAssignment, EDS): whether they accept
+them, and where the traffic goes. It does not need either to be installed.`,
 		Args: unknownCommand,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if version {
@@ -165,24 +145,12 @@ and of gRPC. It says what each of the two would do with an assignment, without r
 	root.PersistentFlags().SortFlags = true
 	addColorFlag(root)
 	root.PersistentFlags().BoolP("help", "h", false, "show help")
-	root.Flags().BoolVar(&version, "version", false, "print the version, as the command of that name does")
+	root.Flags().BoolVar(&version, "version", false, "print the version")
 	noEnv(root.Flags(), "version")
+	root.SetHelpFunc(printHelp)
 	root.SetUsageFunc(printUsage)
 	root.SetHelpCommand(newHelpCmd())
 	return root
-}
-
-// addGroups declares the groups that have a command.
-func addGroups(root *cobra.Command) {
-	for _, group := range []*cobra.Group{
-		{ID: groupCheck, Title: "Check and simulate:"},
-		{ID: groupLive, Title: "Talk to control planes and clients:"},
-		{ID: groupAuthor, Title: "Write assignments:"},
-	} {
-		if slices.ContainsFunc(root.Commands(), func(cmd *cobra.Command) bool { return cmd.GroupID == group.ID }) {
-			root.AddGroup(group)
-		}
-	}
 }
 
 // unknownCommand refuses arguments of the root command, which are commands that do not exist.
@@ -259,6 +227,8 @@ func flagError(cmd *cobra.Command, err error) error {
 	var invalid *pflag.InvalidValueError
 	var empty *pflag.ValueRequiredError
 	switch {
+	case errors.As(err, &missing) && slices.Contains([]string{"f", "file", "filename"}, missing.GetSpecifiedName()):
+		return usageError(hint.With(err, "give files as arguments: "+cmd.UseLine(), "to choose an output format, use --format"))
 	case errors.As(err, &missing):
 		name := missing.GetSpecifiedName()
 		var names []string
@@ -305,5 +275,5 @@ func fileHint(arg string) []string {
 	if _, err := os.Stat(arg); err != nil {
 		return nil
 	}
-	return []string{fmt.Sprintf("for the file of this name give './%s'", arg)}
+	return []string{fmt.Sprintf("to read the file with this name, write './%s'", arg)}
 }

@@ -42,9 +42,8 @@ func newRulesCmd(env *Env) *cobra.Command {
 	var output string
 	cmd := &cobra.Command{
 		Use:   "rules [ID]...",
-		Short: "List the rules of validate, or explain some",
-		Long: `List the rules of validate: what each is about and how severe it is. With ids, explain these: what Envoy and gRPC do,
-where in their order of checks it happens, since which version, and a bad and a good example.
+		Short: "List or explain the validation rules",
+		Long: `List the validation rules. Given rule ids, show what Envoy and gRPC do in each case, with a bad and a good example.
 
 ` + rulesHelp,
 		Example: `  edsctl rules
@@ -82,17 +81,15 @@ func runRules(env *Env, output string, ids []string) error {
 	}
 }
 
-// rulesHelp says how findings, severities and verdicts hang together (product.md, validate).
-const rulesHelp = `A finding is what a rule reports. For each client (envoy, grpc) it has an effect: crash, reject, drop, ignore, rewrite,
-warn or none. The severity follows from the effects on the clients that --client selects:
+const rulesHelp = `A finding has an effect on each client: crash, reject, drop, ignore, rewrite, warn or none. Its severity depends on the
+clients selected with --client:
 
-  error     a selected client rejects the assignment or crashes
-  warning   it accepts, but drops, ignores, rewrites or warns
-  info      only a client that was not selected does any of this
+  error     a selected client rejects the resource or crashes
+  warning   it accepts the resource, but drops, ignores, rewrites or warns
+  info      only another client is affected
 
-Some rules depart from this; their page says so. --rule ID=LEVEL and .edsctl.yaml set another level, and the comment
-"# edsctl:ignore ID -- reason" on the line or above it takes a finding out.
+Some rules have a fixed severity instead. Override a severity with --rule ID=LEVEL or in .edsctl.yaml. To ignore one finding,
+write "# edsctl:ignore ID -- reason" on or above its line.
 
-A verdict is what a client does with an assignment as a whole: accept, reject, crash, ignore (neither ACK nor NACK,
-no hosts), not_applicable or unknown. Its message is that of the first failure in the client's own order of checks.
-Rules that are off, and findings that are ignored, still count for verdicts.`
+A verdict is what a client does with the whole resource: accept, reject, crash, ignore (neither ACK nor NACK), not_applicable
+or unknown. Its message is the first error that the client would log. Disabling a rule or ignoring a finding does not change it.`

@@ -35,7 +35,7 @@ The shapes are ` + strings.Join(shapes, ", ") + `. "auto" tells the others apart
 				return err
 			}
 			if len(args) == 1 {
-				if err := oneOf(strings.ToLower(args[0]), shapes); err != nil {
+				if _, err := oneOf(strings.ToLower(args[0]), shapes); err != nil {
 					return fmt.Errorf("shape %q %w", args[0], err)
 				}
 			}

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/config"
+	"github.com/edsctl/edsctl/pkg/render"
 )
 
 // originAnnotation tells where the value of a flag came from.
@@ -77,10 +78,10 @@ func fillFlag(f *pflag.Flag, env *Env, project, user *config.File) error {
 	}{{fromProject, project}, {fromUser, user}} {
 		if setting, ok := file.config.Flag(f.Name); ok {
 			if file.origin == fromProject && !hasProject(f) {
-				return usageError(fmt.Errorf("%s: a project's file cannot say which servers are talked to and how: use the command line, a variable or the user's file", setting.Where))
+				return usageError(fmt.Errorf("%s: connection flags cannot be set in a project file; use the command line, an environment variable or the user configuration", setting.Where))
 			}
 			if file.origin == fromProject && namesFile(f.Name, setting.Values) {
-				return usageError(fmt.Errorf("%s: a project's file cannot say which files are written: use the command line", setting.Where))
+				return usageError(fmt.Errorf("%s: output files cannot be set in a project file; use the command line", setting.Where))
 			}
 			if file.origin == fromProject {
 				setting.Values = besideProject(f.Name, setting)
@@ -165,6 +166,12 @@ func hasCommas(flags *pflag.FlagSet, names ...string) { annotate(flags, commaAnn
 
 // setFlag gives a flag its values; name says where they stand.
 func setFlag(f *pflag.Flag, name string, values []string) error {
+	if f.Name == "output" {
+		// The setting is shared by all commands, so skip the formats that only other commands have.
+		if values = slices.DeleteFunc(slices.Clone(values), func(v string) bool { return isOtherCommandsFormat(f, v) }); len(values) == 0 {
+			return nil
+		}
+	}
 	f.Changed = true
 	if slice, ok := f.Value.(pflag.SliceValue); ok {
 		if err := slice.Replace(values); err != nil {
@@ -179,4 +186,11 @@ func setFlag(f *pflag.Flag, name string, values []string) error {
 		return flagValueError(name, values[0], err)
 	}
 	return nil
+}
+
+func isOtherCommandsFormat(f *pflag.Flag, value string) bool {
+	format, _, _ := strings.Cut(value, "=")
+	_, here := oneOf(format, f.Annotations[valuesAnnotation])
+	_, anywhere := oneOf(format, slices.Concat(render.ValidationFormats(), render.SimulationFormats(), []string{"ndjson", "pb", "textpb"}))
+	return here != nil && anywhere == nil
 }

@@ -61,7 +61,7 @@ func probe(t *testing.T, variables map[string]string, project, user string) (run
 		root := &cobra.Command{Use: "edsctl", SilenceErrors: true, SilenceUsage: true}
 		root.CompletionOptions.DisableDefaultCmd = true
 		root.AddCommand(cmd)
-		env.loadConfigs(func() *cobra.Command { return root })
+		env.loadConfigs(root)
 		applySettings(root, env)
 		root.SetArgs(append([]string{"probe"}, args...))
 		root.SetErr(new(bytes.Buffer))
@@ -113,7 +113,7 @@ func TestSettingsErrors(t *testing.T) {
 		{"list variable", map[string]string{"EDSCTL_INCLUDE": "a,bad"}, "", `EDSCTL_INCLUDE: value "a,bad": is bad`},
 		{"project", nil, "flags:\n  client: foo", `.edsctl.yaml:2:11: client: value "foo": must be one of envoy, grpc, all`},
 		{"two values for one", nil, "flags: {client: [envoy, grpc]}", ".edsctl.yaml:1:17: client: takes one value, not 2"},
-		{"a project's file names no files to write", nil, "flags: {output: json=/x}", ".edsctl.yaml:1:17: output: a project's file cannot say which files are written: use the command line"},
+		{"a project's file names no files to write", nil, "flags: {output: json=/x}", ".edsctl.yaml:1:17: output: output files cannot be set in a project file; use the command line"},
 		{"what writes cannot be set", nil, "flags: {write: true}", `.edsctl.yaml:1:9: flag "write" cannot be set here: must be one of client, include, output`},
 	}
 	for _, tt := range tests {

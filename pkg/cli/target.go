@@ -28,11 +28,12 @@ func targetsVar(cmd *cobra.Command, targets *[]target, formats []string, help st
 	*targets = []target{{format: formats[0]}}
 	l := &targetList{list[target]{items: targets, kind: "FORMAT[=FILE]", texts: formats[:1], parse: func(s string) (target, error) {
 		format, file, hasFile := strings.Cut(s, "=")
-		if err := oneOf(format, formats); err != nil {
+		format, err := oneOf(format, formats)
+		if err != nil {
 			return target{}, err
 		}
 		if hasFile && file == "" {
-			return target{}, fmt.Errorf("%q names no file", s)
+			return target{}, fmt.Errorf("%q is missing a file name", s)
 		}
 		if file == stdoutName {
 			file = ""
@@ -40,7 +41,7 @@ func targetsVar(cmd *cobra.Command, targets *[]target, formats []string, help st
 		return target{format, file}, nil
 	}}, false}
 	cmd.Flags().VarP(l, "output", "o", help+": "+strings.Join(formats, ", "))
-	completeFlag(cmd, "output", cobra.FixedCompletions(words(formats), cobra.ShellCompDirectiveNoFileComp))
+	declareValues(cmd, "output", formats)
 }
 
 // targetList is a list whose first value takes the place of the default.
@@ -65,7 +66,7 @@ func (l *targetList) Append(s string) error {
 	last := items[len(items)-1]
 	for _, other := range items[:len(items)-1] {
 		if other.file == last.file && last.file == "" {
-			return fmt.Errorf("goes to standard output, as %q does: give one of them a file, FORMAT=FILE", other.format)
+			return fmt.Errorf("%q already goes to standard output; use FORMAT=FILE for one of them", other.format)
 		}
 		if workspace.AbsPath(other.file) == workspace.AbsPath(last.file) {
 			return fmt.Errorf("goes to the same file as %q", other.format)
@@ -179,7 +180,7 @@ func overInput(targets []target, names []string) error {
 		}
 		for _, name := range names {
 			if from, err := os.Stat(name); err == nil && os.SameFile(from, to) {
-				return usagef("-o %s=%s: would write over the input %s", t.format, t.file, name)
+				return usagef("-o %s=%s: would overwrite the input %s", t.format, t.file, name)
 			}
 		}
 	}

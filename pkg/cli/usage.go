@@ -1,19 +1,23 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strings"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 )
 
-// usageWidth is the width to which descriptions of flags are wrapped.
-const usageWidth = 100
+// printHelp prints a command's description and usage. Main reports write errors.
+func printHelp(cmd *cobra.Command, _ []string) {
+	fmt.Fprintln(cmd.OutOrStdout(), wrapDescription(cmp.Or(cmd.Long, cmd.Short)))
+	if cmd.Runnable() {
+		fmt.Fprint(cmd.OutOrStdout(), "\n", cmd.UsageString())
+	}
+}
 
-// printUsage is Cobra's usage in the form of a function: its template would keep the linker from leaving methods out,
-// which costs megabytes.
+// printUsage replaces Cobra's usage template, which can neither group flags nor wrap lines.
 func printUsage(cmd *cobra.Command) error {
 	var b strings.Builder
 	b.WriteString("Usage:")
@@ -24,15 +28,18 @@ func printUsage(cmd *cobra.Command) error {
 		b.WriteString("\n  " + cmd.CommandPath() + " [command]")
 	}
 	b.WriteString("\n")
+	if len(cmd.Aliases) > 0 {
+		b.WriteString("\nAliases:\n  " + cmd.NameAndAliases() + "\n")
+	}
 	if cmd.HasExample() {
-		b.WriteString("\nExamples:\n" + cmd.Example + "\n")
+		b.WriteString("\nExamples:\n" + wrapExamples(cmd.Example) + "\n")
 	}
 	usageCommands(&b, cmd)
-	usageFlags(&b, "Flags", cmd.LocalFlags())
-	usageFlags(&b, "Global Flags", cmd.InheritedFlags())
+	writeFlags(&b, "Flags", cmd.LocalFlags())
+	writeFlags(&b, "Global flags", cmd.InheritedFlags())
 	usageList(&b, "Help topics", cmd.Commands(), func(sub *cobra.Command) bool { return sub.IsAdditionalHelpTopicCommand() })
 	if cmd.HasAvailableSubCommands() {
-		fmt.Fprintf(&b, "\nUse \"%s [command] --help\" for more about a command, \"%[1]s help TOPIC\" for a topic.\n", cmd.CommandPath())
+		fmt.Fprintf(&b, "\nUse \"%s help NAME\" for more about a command or topic.\n", cmd.CommandPath())
 	}
 	_, err := io.WriteString(cmd.OutOrStderr(), b.String())
 	return err
@@ -60,12 +67,6 @@ func usageList(b *strings.Builder, title string, all []*cobra.Command, pick func
 		fmt.Fprintf(b, "\n%s:\n", title)
 	}
 	for _, sub := range picked {
-		fmt.Fprintf(b, "  %-*s  %s\n", width, sub.Name(), sub.Short)
-	}
-}
-
-func usageFlags(b *strings.Builder, title string, flags *pflag.FlagSet) {
-	if text := strings.TrimRight(flags.FlagUsagesWrapped(usageWidth), " \n"); text != "" {
-		fmt.Fprintf(b, "\n%s:\n%s\n", title, text)
+		fmt.Fprintf(b, "  %-*s  %s\n", width, sub.Name(), wrapAt(sub.Short, width+4))
 	}
 }

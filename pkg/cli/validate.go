@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -15,9 +16,10 @@ import (
 
 type validateOptions struct {
 	sourceOptions
-	outputs   []target
-	failOn    string
-	fix, diff bool
+	outputs    []target
+	allowEmpty bool
+	failOn     string
+	fix, diff  bool
 }
 
 // ruleLevel is one --rule.
@@ -29,29 +31,34 @@ type ruleLevel struct {
 func newValidateCmd(env *Env) *cobra.Command {
 	var o validateOptions
 	cmd := &cobra.Command{
-		Use:   "validate PATH...",
-		Short: "Report what Envoy or gRPC would refuse, and likely mistakes",
-		Long: `Read assignments from files, directories (recursive), globs ("**" too) and "-" (standard input), in any format and shape:
-bare assignments, responses, clusters, bootstraps, config dumps, ConfigMaps; YAML, JSON, binary or text protobuf.
+		Use:     "validate [PATH...]",
+		Aliases: []string{"lint", "check"},
+		Short:   "Report what Envoy or gRPC would reject, and likely mistakes",
+		Long: `Check bootstraps, xDS resources, config dumps and Kubernetes objects that embed them, in YAML, JSON or protobuf. A PATH is
+a file, a directory, a glob or "-" for standard input. The default is the current directory. Referenced files are followed, and
+assignments are paired with their clusters.
 
-Report every problem at its line and column with what each client does about it, and the verdict of each client on
-each assignment. Exits 1 when there are findings at or above --fail-on.`,
+Each finding has a line and column and says what the client will do. Exits 1 if there are findings at or above --fail-on.`,
 		Example: `  edsctl validate envoy.yaml
   edsctl validate --client grpc --source sotw 'clusters/**/*.json'
   edsctl validate --output text --output sarif=edsctl.sarif deploy/
   kubectl get configmap envoy -o yaml | edsctl validate -`,
 		GroupID: groupCheck,
-		Args:    atLeastOne("path"),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if len(args) == 0 {
+				args = []string{"."}
+			}
 			return runValidate(cmd, env, &o, args)
 		},
 	}
 	o.inputOptions.bind(cmd)
 	o.profile.bind(cmd)
-	cmd.Flags().StringVar(&o.clusterFile, "cluster", "", "file with the Cluster (or clusters) around the assignments")
-	targetsVar(cmd, &o.outputs, render.ValidationFormats(), "output format, and the file to write instead of standard output (repeatable)")
-	enumVar(cmd, &o.failOn, "fail-on", diag.Error.String(), []string{"error", "warning", "info", failNever}, "least severity that makes the exit code 1")
+	bindNodeFlags(cmd.Flags())
+	cmd.Flags().StringVar(&o.clusterFile, "cluster", "", "file with the clusters that use the assignments")
+	targetsVar(cmd, &o.outputs, render.ValidationFormats(), "output format, optionally with a file to write (repeatable)")
+	enumVar(cmd, &o.failOn, "fail-on", diag.Error.String(), []string{"error", "warning", "info", failNever}, "exit 1 for findings of this severity or higher")
 	listVar(cmd.Flags(), &o.ruleLevels, "rule", "ID=off|info|warning|error", "severity of a rule (repeatable)", parseRuleLevel)
+	cmd.Flags().BoolVar(&o.allowEmpty, "allow-empty", false, "exit 0 if the directories contain no Envoy configuration")
 	completeFlag(cmd, "rule", completeRuleLevels)
 	cmd.Flags().BoolVar(&o.fix, "fix", false, "apply safe fixes, then report the remaining findings")
 	cmd.Flags().BoolVar(&o.diff, "diff", false, "with --fix: preview the fixes; exit 1 if there are any")
@@ -72,10 +79,10 @@ func parseRuleLevel(s string) (ruleLevel, error) {
 	if _, err := lookupRule(id); err != nil {
 		return ruleLevel{}, err
 	}
-	if err := oneOf(text, severityNames()); err != nil {
+	if _, err := oneOf(text, severityNames()); err != nil {
 		return ruleLevel{}, fmt.Errorf("level %q: %w", text, err)
 	}
-	level, err := diag.ParseSeverity(text)
+	level, err := diag.ParseSeverity(strings.ToLower(text))
 	return ruleLevel{id, level}, err
 }
 
@@ -115,6 +122,9 @@ func runValidate(cmd *cobra.Command, env *Env, o *validateOptions, args []string
 	}
 	noteUnmatched(env, o.clusterFile, result.Resources)
 	targets, none := o.outputs, foundNone(result)
+	if o.allowEmpty {
+		none = nil
+	}
 	if inputErr != nil || none != nil { // a report that lacks a file, or is about nothing, must not look whole later
 		targets = slices.DeleteFunc(slices.Clone(targets), func(t target) bool { return t.file != "" })
 	}
@@ -177,7 +187,7 @@ func failOn(v *render.Validation, threshold string) error {
 func noteUnmatched(env *Env, clusterFile string, resources []validate.Resource) {
 	for i := range resources {
 		if r := &resources[i]; clusterFile != "" && r.Cluster == nil && !r.Absent {
-			fmt.Fprintf(env.Stderr, "edsctl: --cluster: no cluster in %s asks for %q: it is judged without one\n", clusterFile, r.Name)
+			fmt.Fprintf(env.Stderr, "edsctl: --cluster: no cluster in %s asks for %q: it is checked without one\n", clusterFile, r.Name)
 		}
 	}
 }

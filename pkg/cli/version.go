@@ -12,7 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
-// What the rules know beside validate.NewestEnvoy (product.md, Terms).
+// What the rules know beside validate.NewestEnvoy.
 const (
 	oldestEnvoy = 36
 	grpcVersion = "1.85"
@@ -31,7 +31,7 @@ func newVersionCmd(env *Env) *cobra.Command {
 	var output string
 	cmd := &cobra.Command{
 		Use:         "version",
-		Short:       "Print the version, and the versions of the clients that it knows",
+		Short:       "Print the version and the supported client versions",
 		Args:        noArgs(),
 		Annotations: plain(),
 		RunE:        func(*cobra.Command, []string) error { return printVersion(env, output) },

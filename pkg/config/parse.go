@@ -110,7 +110,7 @@ func (p *parser) items(n document.Node) (out []document.Node) {
 // text returns the text of a scalar.
 func (p *parser) text(n document.Node) (string, bool) {
 	if n.Target().Kind() != document.Scalar || isNull(n.Target()) {
-		p.fail(n, "must be a text, a number or a boolean")
+		p.fail(n, "must be a string, a number or a boolean")
 		return "", false
 	}
 	return n.Target().Text(), true
@@ -160,7 +160,7 @@ func flagAdvice(name string, known []string) string {
 	if near, ok := diag.Nearest(name, known); ok {
 		return fmt.Sprintf("did you mean %q?", near)
 	}
-	return "a file sets no flags that make a command write, and a project's file none that name servers; 'edsctl help environment' lists the others"
+	return "flags that write files cannot be configured, and connection flags only in the user configuration; see 'edsctl help environment'"
 }
 
 func (p *parser) flags(n document.Node, known []string) map[string]Setting {

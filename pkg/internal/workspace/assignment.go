@@ -49,7 +49,7 @@ func (w *Workspace) Adopt(resources []*eds.Resource) []Assignment {
 // AbsentError explains why a resource has no assignment.
 func AbsentError(r *eds.Resource) error {
 	if len(r.Problems) == 0 {
-		return fmt.Errorf("%s: the file holds no assignment", r.File)
+		return fmt.Errorf("%s: the file contains no assignment", r.File)
 	}
 	p, place := r.Problems[0], r.File
 	if p.Span.IsKnown() {
@@ -59,5 +59,5 @@ func AbsentError(r *eds.Resource) error {
 	if name == input.Stdin {
 		name = "-"
 	}
-	return hint.With(fmt.Errorf("%s: %s", place, p.Message), fmt.Sprintf("run 'edsctl validate %s' for all that is wrong with it", name))
+	return hint.With(fmt.Errorf("%s: %s", place, p.Message), fmt.Sprintf("run 'edsctl validate %s' for details", name))
 }

@@ -1,0 +1,126 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/jedib0t/go-pretty/v6/text"
+	"github.com/spf13/pflag"
+)
+
+const helpWidth = 80
+
+// wrapDescription reflows prose to the help width. An indented line is a row of a table, whose last column is wrapped.
+func wrapDescription(description string) string {
+	var lines []string
+	inProse := false
+	for line := range strings.SplitSeq(strings.TrimRight(description, "\n"), "\n") {
+		prose := line != "" && line[0] != ' '
+		if prose && inProse {
+			lines[len(lines)-1] += " " + line
+		} else {
+			lines = append(lines, line)
+		}
+		inProse = prose
+	}
+	for i, line := range lines {
+		if len(line) <= helpWidth {
+			continue
+		}
+		column := 0
+		if line[0] == ' ' {
+			column = strings.LastIndex(line[:helpWidth*3/4], "  ") + len("  ")
+		}
+		lines[i] = line[:column] + wrapAt(line[column:], column)
+	}
+	return strings.Join(lines, "\n")
+}
+
+// wrapAt wraps text that starts at a column, and indents the following lines to it.
+func wrapAt(s string, column int) string {
+	lines := strings.Split(text.WrapSoft(s, helpWidth-column), "\n")
+	for i := range lines {
+		lines[i] = strings.TrimRight(lines[i], " ")
+	}
+	return strings.Join(lines, "\n"+strings.Repeat(" ", column))
+}
+
+// shellWord matches a word of a command line, including its quoted parts. A long flag stays with the word after it.
+var shellWord = regexp.MustCompile(`(--\S+ \b|--\S+ '[^']*')?('[^']*'|"[^"]*"|\S)*`)
+
+// wrapExamples breaks long command lines with backslashes, so that they can still be pasted into a shell.
+func wrapExamples(examples string) string {
+	var lines []string
+	for line := range strings.SplitSeq(examples, "\n") {
+		if len(line) > helpWidth {
+			words := slices.DeleteFunc(shellWord.FindAllString(line, -1), func(w string) bool { return w == "" })
+			line = " "
+			for _, word := range words {
+				if len(line+" "+word+` \`) > helpWidth {
+					lines, line = append(lines, line+` \`), "   "
+				}
+				line += " " + word
+			}
+		}
+		lines = append(lines, line)
+	}
+	return strings.Join(lines, "\n")
+}
+
+// flagGroups are the headings of flags in the help. Other flags come first, under "Flags".
+var flagGroups = []struct{ title, flags string }{
+	{"What-if flags", "fail set-health set-weight unreachable age lb-policy locality-weighted panic-threshold overprovisioning-factor as-documented compare sweep"},
+	{"Request flags", "route routes method request-header listener metadata-match hash-key hash-keys requests seed"},
+	{"Fleet flags", "fleet caller caller-file failures capacity rps"},
+	{"Output flags", "output output-file quiet verbose show-all explain plot record"},
+	{"Input flags", "include input-format input-shape api-version path-map max-bytes"},
+	{"Proxy flags", "client envoy-version cluster cluster-origin source expect-name unknown-fields node-id node-cluster node-locality node-metadata local-cluster runtime resolve"},
+	{"Connection flags", "bootstrap as transport transport-version resource-version service ack retry timeout connect-timeout cluster-wait keepalive refresh-delay max-msg-size authority header"},
+	{"Security flags", "plaintext insecure cacert cert key client-ca servername bearer-token-file"},
+}
+
+// writeFlags lists a command's flags, in groups if there are many.
+func writeFlags(b *strings.Builder, heading string, set *pflag.FlagSet) {
+	const maxUngrouped = 12
+	var flags []*pflag.Flag
+	set.VisitAll(func(f *pflag.Flag) {
+		if !f.Hidden {
+			flags = append(flags, f)
+		}
+	})
+	titles, sections := []string{heading}, map[string]string{}
+	titleOf := map[string]string{}
+	if len(flags) > maxUngrouped {
+		for _, g := range flagGroups {
+			titles = append(titles, g.title)
+			for name := range strings.FieldsSeq(g.flags) {
+				titleOf[name] = g.title
+			}
+		}
+	}
+	for _, f := range flags {
+		sections[cmp.Or(titleOf[f.Name], heading)] += flagHelp(f)
+	}
+	for _, title := range titles {
+		if sections[title] != "" {
+			fmt.Fprintf(b, "\n%s:\n%s", title, sections[title])
+		}
+	}
+}
+
+// flagHelp formats one flag. pflag aligns all descriptions with the longest flag, which leaves too little room for them.
+func flagHelp(f *pflag.Flag) string {
+	const column = 30
+	single := pflag.NewFlagSet("", pflag.ContinueOnError)
+	single.AddFlag(f)
+	line := strings.TrimSuffix(single.FlagUsages(), "\n")
+	start := strings.Index(line, "--")
+	name, description, _ := strings.Cut(line[start:], "   ")
+	if name = line[:start] + name; len(name)+2 > column {
+		name += "\n" + strings.Repeat(" ", column)
+	}
+	return fmt.Sprintf("%-*s%s\n", column, name, wrapAt(description, column))
+}

@@ -1,0 +1,31 @@
+package cli
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestHelpFitsTheTerminal(t *testing.T) {
+	t.Parallel()
+	var out strings.Builder
+	root := NewRoot(&Env{Stdout: &out})
+	for _, cmd := range append(root.Commands(), root) {
+		out.Reset()
+		if err := cmd.Help(); err != nil || out.Len() == 0 {
+			t.Fatalf("%s has no help: %v", cmd.Name(), err)
+		}
+		for line := range strings.SplitSeq(out.String(), "\n") {
+			if len([]rune(line)) > helpWidth {
+				t.Errorf("%s: line is too long: %s", cmd.Name(), line)
+			}
+		}
+	}
+}
+
+func TestExamplesBreakOutsideQuotes(t *testing.T) {
+	t.Parallel()
+	const first, second = `  edsctl simulate envoy.yaml --assert 'share("zone=a") <= 0.5'`, `--assert 'dropped == 0.0'`
+	if got, want := wrapExamples(first+" "+second), first+" \\\n    "+second; got != want {
+		t.Errorf("got\n%s\nwant\n%s", got, want)
+	}
+}
