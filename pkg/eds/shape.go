@@ -33,7 +33,8 @@ func recognise(n document.Node) Shape {
 		}
 	}
 	switch {
-	case has(n, "static_resources"), has(n, "dynamic_resources") && has(n, "node", "admin", "cluster_manager"):
+	case has(n, "static_resources"), has(n, "dynamic_resources") && has(n, "node", "admin", "cluster_manager"),
+		has(child(n, "dynamic_resources"), "cds_config", "lds_config", "ads_config"):
 		return ShapeBootstrap
 	case has(n, "configs") && isSequence(child(n, "configs")), isDumpPart(n):
 		return ShapeConfigDump
