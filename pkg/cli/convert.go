@@ -22,6 +22,7 @@ type convertOptions struct {
 	writeOptions
 	drop  bool
 	split string
+	name  string
 }
 
 func newConvertCmd(env *Env) *cobra.Command {
@@ -47,7 +48,9 @@ each loss. convert does not validate: what breaks a constraint is named and conv
 	o.writeOptions.bind(cmd, "", "")
 	cmd.Flags().BoolVar(&o.drop, "drop-unsupported", false, "leave out what the target cannot say, and name each loss")
 	cmd.Flags().StringVar(&o.split, "split", "", "folder to write one file for each assignment into")
-	noEnv(cmd.Flags(), "drop-unsupported", "split")
+	cmd.Flags().StringVar(&o.name, "name", "", "convert only the assignment or cluster with this name")
+	completeFlag(cmd, "name", completeNames(env))
+	noEnv(cmd.Flags(), "drop-unsupported", "split", "name")
 	return cmd
 }
 
@@ -113,7 +116,10 @@ func runConvert(cmd *cobra.Command, env *Env, o *convertOptions, args []string) 
 	if err != nil {
 		return err
 	}
-	c := convert.Conversion{Format: o.formatOf(in[0].File.Format), Shape: eds.Shape(o.shape), Version: eds.APIVersion(o.version)}
+	if err := o.checkName(in); err != nil {
+		return err
+	}
+	c := convert.Conversion{Format: o.formatOf(in[0].File.Format), Shape: eds.Shape(o.shape), Version: eds.APIVersion(o.version), Name: o.name}
 	if o.split != "" {
 		return o.splitInto(cmd.Context(), env, c, in)
 	}
@@ -123,6 +129,9 @@ func runConvert(cmd *cobra.Command, env *Env, o *convertOptions, args []string) 
 	}
 	if err := o.report(env, out); err != nil {
 		return err
+	}
+	if len(out.Losses)+len(out.Omitted) > 0 && o.isOneOf(statInputs(env, inputNames(in))) {
+		return hint.With(usagef("convert: refusing to overwrite the input file %s, because the output holds less", o.file), "write to another file")
 	}
 	return o.write(cmd.Context(), env, c.Format, out.Data)
 }
@@ -155,6 +164,31 @@ func readConversion(ctx context.Context, env *Env, o *convertOptions, args []str
 		return nil, noneFound("convert", counted(len(files), "file"))
 	}
 	return in, nil
+}
+
+// checkName reports a --name that selects nothing.
+func (o *convertOptions) checkName(in []convert.Input) error {
+	var names []string
+	for _, f := range in {
+		for _, r := range f.File.Resources {
+			if (&workspace.Assignment{Resource: r}).HasName(o.name) {
+				return nil
+			}
+			names = append(names, r.Name)
+		}
+	}
+	if o.name == "" {
+		return nil
+	}
+	return noSuchName(o.name, names)
+}
+
+func inputNames(in []convert.Input) []string {
+	names := make([]string, len(in))
+	for i, f := range in {
+		names[i] = f.File.Name
+	}
+	return names
 }
 
 // withoutFollowed leaves out what stands in other files.
@@ -206,6 +240,9 @@ func (o *convertOptions) report(env *Env, out *convert.Result) error {
 		}
 		return errFindings()
 	}
+	for _, l := range out.Omitted {
+		printLine(env.Stderr, "note: %s: not in the output: %s", l.File, l.Message)
+	}
 	return nil
 }
 
@@ -251,15 +288,28 @@ func (o *convertOptions) splitInto(ctx context.Context, env *Env, c convert.Conv
 	if err := o.report(env, &parts[0]); err != nil {
 		return err
 	}
+	inputs := statInputs(env, inputNames(in))
+	var outputs []outputFile
+	for _, name := range convert.FileNames(parts, c.Format) {
+		out := outputFile{filepath.Join(o.split, name), o.dryRun}
+		if out.isOneOf(inputs) {
+			return hint.With(usagef("convert: refusing to overwrite the input file %s", out.file), "split into another directory")
+		}
+		outputs = append(outputs, out)
+	}
 	if !o.dryRun {
 		if err := os.MkdirAll(o.split, 0o777); err != nil {
 			return fmt.Errorf("%s: %w", o.split, bareError(err))
 		}
 	}
-	names := convert.FileNames(parts, c.Format)
-	for i := range parts {
-		out := outputFile{filepath.Join(o.split, names[i]), o.dryRun}
-		if err := out.write(ctx, env, c.Format, parts[i].Data); err != nil {
+	for i, out := range outputs {
+		unlock, err := out.lock(ctx, env)
+		if err != nil {
+			return err
+		}
+		err = out.write(ctx, env, c.Format, parts[i].Data)
+		unlock()
+		if err != nil {
 			return err
 		}
 	}

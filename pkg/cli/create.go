@@ -119,7 +119,7 @@ func runCreate(cmd *cobra.Command, env *Env, o *createOptions, args []string) er
 		return err
 	}
 	defer unlock()
-	if o.isOneOf(env, slices.Concat(o.tables, o.slices)) {
+	if o.isOneOf(statInputs(env, slices.Concat(o.tables, o.slices))) {
 		return usagef("create: refusing to overwrite the input file %s", o.file)
 	}
 	c := author.Creation{Drops: o.drops, LocalityWeights: o.weights}

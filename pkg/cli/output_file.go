@@ -3,6 +3,7 @@ package cli
 import (
 	"bytes"
 	"context"
+	"io/fs"
 	"os"
 	"slices"
 	"strings"
@@ -48,19 +49,25 @@ func (o *outputFile) lock(ctx context.Context, env *Env) (unlock func(), err err
 	return lockFile(ctx, env, o.file)
 }
 
-// isOneOf reports whether the output is one of the named files, under any name. "-" is what standard input reads.
-func (o *outputFile) isOneOf(env *Env, names []string) bool {
+// isOneOf reports whether the output is one of the files, under any name.
+func (o *outputFile) isOneOf(files []fs.FileInfo) bool {
 	output, err := os.Stat(o.file)
-	if err != nil || !output.Mode().IsRegular() {
-		return false
-	}
-	return slices.ContainsFunc(names, func(name string) bool {
+	return err == nil && slices.ContainsFunc(files, func(f fs.FileInfo) bool { return os.SameFile(f, output) })
+}
+
+// statInputs identifies the regular files among the inputs, including one that standard input is redirected from.
+func statInputs(env *Env, names []string) []fs.FileInfo {
+	var files []fs.FileInfo
+	for _, name := range names {
 		info, err := os.Stat(name)
 		if stdin, ok := env.Stdin.(*os.File); ok && (name == "-" || name == input.Stdin) {
 			info, err = stdin.Stat()
 		}
-		return err == nil && os.SameFile(info, output)
-	})
+		if err == nil && info.Mode().IsRegular() {
+			files = append(files, info)
+		}
+	}
+	return files
 }
 
 // write writes the output or, with --dry-run, shows how the file would change.

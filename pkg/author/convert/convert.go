@@ -9,10 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/literal"
 )
@@ -22,6 +20,8 @@ type Conversion struct {
 	Format  eds.Format
 	Shape   eds.Shape
 	Version eds.APIVersion
+	// Name, if set, selects the assignment with this name, or that of the cluster with this name.
+	Name string
 }
 
 // Input is a file to convert, read and as bytes.
@@ -36,6 +36,9 @@ type Result struct {
 	Names []string // of the assignments in Data
 	// Losses are what the target cannot say; it is left out of Data.
 	Losses []Loss
+	// Omitted is what the requested shape or format has no place for, such as comments, or the listeners of a bootstrap
+	// whose clusters are extracted.
+	Omitted []Loss
 	// Broken are the constraints of the target's version that assignments break, as they did before.
 	Broken []string
 }
@@ -72,18 +75,18 @@ func (c Conversion) Convert(in []Input) (*Result, error) {
 	if c.keepsDocuments(in) {
 		return c.documents(in)
 	}
-	b, err := c.collect(in)
+	b, err := c.collect(in, c.Name == "")
 	if err != nil {
 		return nil, err
 	}
-	out := &Result{Losses: b.losses, Broken: b.broken, Names: b.names}
+	out := &Result{Losses: b.losses, Omitted: b.omitted, Broken: b.broken, Names: b.names}
 	out.Data, err = b.target.Write(b.items)
 	return out, err
 }
 
 // Split is Convert with one output for each assignment.
 func (c Conversion) Split(in []Input) ([]Result, error) {
-	b, err := c.collect(in)
+	b, err := c.collect(in, false)
 	if err != nil {
 		return nil, err
 	}
@@ -99,7 +102,7 @@ func (c Conversion) Split(in []Input) ([]Result, error) {
 		out[i] = Result{Data: data, Names: b.names[i : i+1]}
 	}
 	if len(out) > 0 {
-		out[0].Losses, out[0].Broken = b.losses, b.broken
+		out[0].Losses, out[0].Omitted, out[0].Broken = b.losses, b.omitted, b.broken
 	}
 	return out, nil
 }
@@ -108,7 +111,7 @@ func isText(f eds.Format) bool { return f == eds.YAML || f == eds.JSON || f == e
 
 // keepsDocuments tells whether only the text format of whole documents changes.
 func (c Conversion) keepsDocuments(in []Input) bool {
-	if !isText(c.Format) {
+	if !isText(c.Format) || c.Name != "" {
 		return false
 	}
 	for _, f := range in {
@@ -160,6 +163,9 @@ func (c Conversion) documents(in []Input) (*Result, error) {
 		out.Data = bytes.Clone(in[0].Data)
 		return out, nil
 	}
+	for _, f := range in {
+		out.Omitted = append(out.Omitted, omittedText(f)...)
+	}
 	var err error
 	out.Data, err = encodeValues(c.Format, values)
 	return out, err
@@ -167,24 +173,33 @@ func (c Conversion) documents(in []Input) (*Result, error) {
 
 // batch is what is written from the messages, rather than from the text.
 type batch struct {
-	c      Conversion
-	target Target
-	items  []Item
-	names  []string
-	losses []Loss
-	broken []string
+	c       Conversion
+	target  Target
+	items   []Item
+	names   []string
+	losses  []Loss
+	omitted []Loss
+	broken  []string
 }
 
-// collect converts the assignments of files one by one.
-func (c Conversion) collect(in []Input) (*batch, error) {
+// collect converts the assignments of files one by one. whole is set if they all go to the same output.
+func (c Conversion) collect(in []Input, whole bool) (*batch, error) {
 	b := &batch{c: c, target: Target{Format: c.Format}}
 	if err := b.choose(in); err != nil {
 		return nil, err
 	}
+	if b.target.Shape == eds.ShapeBootstrap {
+		if whole {
+			b.keepBootstrap(in)
+		}
+		if b.target.bootstrap == nil && c.Shape == "" {
+			return nil, &ShapeError{b.target.Shape}
+		}
+	}
 	var envelopes []*envelope
 	for _, f := range in {
 		wrapping := newWrapping(f)
-		for _, r := range f.File.Resources {
+		for _, r := range c.selected(f) {
 			e, err := wrapping.of(r)
 			if err != nil {
 				return nil, fmt.Errorf("%s: %w", r.File, err)
@@ -200,19 +215,31 @@ func (c Conversion) collect(in []Input) (*batch, error) {
 			}
 		}
 		for _, e := range wrapping.all() {
+			e.file = f.File.Name
 			b.losses = append(b.losses, e.others(f.File.Name)...)
 		}
+		b.noteSurroundings(f)
 	}
 	if len(b.items) == 0 && len(b.losses) == 0 && !isResponse(b.target.Shape) {
 		return nil, &NoAssignmentError{in[0].File.Name, in[0].File.Format}
 	}
 	if len(envelopes) == 1 {
-		b.envelope(envelopes[0], in[0].File.Name)
+		b.envelope(envelopes[0], envelopes[0].file)
+	}
+	for _, e := range envelopes {
+		b.noteEnvelope(e)
 	}
 	slices.SortStableFunc(b.losses, func(x, y Loss) int {
 		return cmp.Or(strings.Compare(x.File, y.File), x.Span.Start.Line-y.Span.Start.Line, x.Span.Start.Column-y.Span.Start.Column)
 	})
 	return b, nil
+}
+
+// selected returns the resources of a file that Name selects.
+func (c Conversion) selected(f Input) []*eds.Resource {
+	return slices.DeleteFunc(slices.Clone(f.File.Resources), func(r *eds.Resource) bool {
+		return c.Name != "" && r.Name != c.Name && (r.Cluster == nil || r.Cluster.Message.GetName() != c.Name)
+	})
 }
 
 // choose finds the shape and the version to write.
@@ -226,7 +253,7 @@ func (b *batch) choose(in []Input) error {
 	}
 	b.target.Shape, b.target.Version = b.c.Shape, b.c.Version
 	for _, f := range in {
-		for _, r := range f.File.Resources {
+		for _, r := range b.c.selected(f) {
 			shape := r.Shape
 			if b.c.Shape == "" && b.target.Shape != "" && b.target.Shape != shape {
 				return &ShapeError{}
@@ -248,7 +275,7 @@ func (b *batch) choose(in []Input) error {
 	if b.target.Version == "" {
 		b.target.Version = eds.V3
 	}
-	if b.target.Shape == "" || !slices.Contains(Shapes(), b.target.Shape) || b.c.Shape == "" && b.target.Shape == eds.ShapeBootstrap {
+	if b.target.Shape == "" || !slices.Contains(Shapes(), b.target.Shape) {
 		return &ShapeError{b.target.Shape}
 	}
 	return nil
@@ -258,15 +285,15 @@ func (b *batch) choose(in []Input) error {
 func (b *batch) add(r *eds.Resource, e *envelope, format eds.Format) error {
 	it := Item{Wrapper: e.wrapper(r)}
 	it.Wrapped = r.Response != nil && r.Response.Wrapped
-	holdsClusters := b.target.Shape == eds.ShapeCluster || b.target.Shape == eds.ShapeCDS || b.target.Shape == eds.ShapeBootstrap
-	if r.Absent && (r.Cluster == nil || !holdsClusters) {
+	keepCluster := holdsClusters(b.target.Shape)
+	if r.Absent && (r.Cluster == nil || !keepCluster) {
 		if r.Response != nil && r.Response.Count > 0 && !r.Response.NoBody && r.Cluster == nil {
 			b.losses = append(b.losses, Loss{File: r.File, Span: r.Node.Span(), Message: fmt.Sprintf("a resource of type %q is not converted", r.Response.AnyURL)})
 		}
 		return nil
 	}
 	p := b.pruner(format)
-	if holdsClusters && r.Cluster != nil {
+	if keepCluster && r.Cluster != nil {
 		if b.target.Version != eds.V3 {
 			return &TargetError{fmt.Sprintf("%s: a Cluster is not converted to %s: write the assignment alone", r.File, b.target.Version)}
 		}
@@ -351,20 +378,5 @@ func broken(name string, m proto.Message) []string {
 	for _, e := range all.AllErrors() {
 		out = append(out, fmt.Sprintf("%q: %s", name, e))
 	}
-	return out
-}
-
-// cluster is the Cluster around an assignment without it.
-func (b *batch) cluster(r *eds.Resource, format eds.Format) *clusterv3.Cluster {
-	out := proto.CloneOf(r.Cluster.Message)
-	out.LoadAssignment = nil
-	p := b.pruner(format)
-	p.message(out.ProtoReflect(), nil, diag.Path{}.Field("cluster"))
-	for _, problem := range r.Cluster.Problems {
-		if problem.Rule == "unknown-field" || problem.Rule == "enum-name-unknown" {
-			p.losses = append(p.losses, Loss{Path: diag.Path{}.Field("cluster").Join(problem.Path), Span: problem.Span, Message: problem.Message})
-		}
-	}
-	b.losses = append(b.losses, placed(p.losses, r)...)
 	return out
 }

@@ -5,6 +5,7 @@ import (
 	"net/netip"
 	"time"
 
+	bootstrapv3 "github.com/envoyproxy/go-control-plane/envoy/config/bootstrap/v3"
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
@@ -44,6 +45,8 @@ type Target struct {
 	// Response has the fields of a response but its resources: a DiscoveryResponse or a DeltaDiscoveryResponse of v3;
 	// nil when there are none.
 	Response proto.Message
+
+	bootstrap *bootstrapv3.Bootstrap // what surrounds the clusters of a bootstrap, if anything
 }
 
 // TargetError tells what a format, a shape and an API version together cannot say.
@@ -71,11 +74,14 @@ func (t *Target) Write(items []Item) ([]byte, error) {
 	case eds.ShapeResponse, eds.ShapeDeltaResponse, eds.ShapeCDS:
 		return encode(t.Format, []written{t.response(items)})
 	case eds.ShapeBootstrap:
-		clusters := around{name: "clusters", number: 2, repeated: true}
+		rest := &bootstrapv3.Bootstrap{}
+		proto.Merge(rest, t.bootstrap)
+		rest.StaticResources = nil
+		clusters := around{base: t.bootstrap.GetStaticResources(), name: "clusters", number: 2, repeated: true}
 		for i := range items {
 			clusters.inner = append(clusters.inner, items[i].cluster())
 		}
-		return encode(t.Format, []written{around{name: "static_resources", number: 2, inner: []written{clusters}}})
+		return encode(t.Format, []written{around{base: rest, name: "static_resources", number: 2, inner: []written{clusters}}})
 	}
 	list := make([]written, len(items))
 	for i := range items {

@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/known/anypb"
 
+	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/literal"
 )
 
@@ -41,7 +42,7 @@ func (w *textWriter) block(name string, inner func() error) error {
 // message writes the fields of a message in the order of the .proto file. An Any is expanded when its type is known.
 func (w *textWriter) message(m protoreflect.Message) error {
 	if a, ok := m.Interface().(*anypb.Any); ok {
-		if inner, err := a.UnmarshalNew(); err == nil {
+		if inner, err := envoyapi.Unpack(a); err == nil {
 			return w.block("["+a.GetTypeUrl()+"]", func() error { return w.message(inner.ProtoReflect()) })
 		}
 	}

@@ -16,12 +16,14 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/literal"
 	"github.com/edsctl/edsctl/pkg/internal/textedit"
 )
 
 // envelope is a response without the resources in it.
 type envelope struct {
+	file     string
 	response proto.Message                 // DiscoveryResponse or DeltaDiscoveryResponse of v3
 	wrappers map[int]*discoveryv3.Resource // by index, without the resource
 	foreign  map[int]string                // type URLs of resources that hold no assignment and no cluster
@@ -141,7 +143,7 @@ func fromLiteral(l *literal.Value, m proto.Message) error {
 	if err != nil {
 		return err
 	}
-	return protojson.Unmarshal(data, m)
+	return protojson.UnmarshalOptions{Resolver: envoyapi.Types}.Unmarshal(data, m)
 }
 
 // protoEnvelope reads the fields around the resources of a response in text or binary protobuf.

@@ -23,7 +23,7 @@ func dropped(r *eds.Resource) []Loss {
 	var out []Loss
 	for _, p := range r.Problems {
 		removed := p.Rule == "disable-overprovisioning-removed" && r.APIVersion == eds.V3
-		if p.Span.IsKnown() && (removed || p.Rule == "unknown-field" || p.Rule == "enum-name-unknown") {
+		if p.Span.IsKnown() && (removed || p.Rule == "merge-key" || p.Rule == "unknown-field" || p.Rule == "enum-name-unknown") {
 			out = append(out, Loss{Path: p.Path, Span: p.Span, Message: p.Message})
 		}
 	}

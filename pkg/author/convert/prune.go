@@ -2,6 +2,7 @@ package convert
 
 import (
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -9,12 +10,12 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
-	"google.golang.org/protobuf/reflect/protoregistry"
 	"google.golang.org/protobuf/types/known/anypb"
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/literal"
 )
 
@@ -49,6 +50,8 @@ func (p *pruner) message(m protoreflect.Message, to protoreflect.MessageDescript
 	case *structpb.Struct, *structpb.Value, *structpb.ListValue:
 		p.numbers(v, path)
 		return
+	case *anypb.Any:
+		p.typedConfig(v, path)
 	}
 	p.unknown(m, path)
 	fds := m.Descriptor().Fields()
@@ -77,9 +80,15 @@ func (p *pruner) field(m protoreflect.Message, fd, target protoreflect.FieldDesc
 		p.entries(m, fd, target, at)
 	case fd.Message() == nil:
 	case fd.IsList():
-		for i := range m.Get(fd).List().Len() {
-			p.message(m.Get(fd).List().Get(i).Message(), messageType(target), at.Index(i))
+		list, kept := m.Mutable(fd).List(), 0
+		for i := range list.Len() {
+			if item := list.Get(i); !p.opaque(item.Message(), at.Index(i)) {
+				p.message(item.Message(), messageType(target), at.Index(i))
+				list.Set(kept, item)
+				kept++
+			}
 		}
+		list.Truncate(kept)
 	case p.opaque(m.Get(fd).Message(), at):
 		m.Clear(fd)
 	default:
@@ -89,14 +98,8 @@ func (p *pruner) field(m protoreflect.Message, fd, target protoreflect.FieldDesc
 
 func (p *pruner) entries(m protoreflect.Message, fd, target protoreflect.FieldDescriptor, at diag.Path) {
 	entries := m.Mutable(fd).Map()
-	var keys []string
-	entries.Range(func(k protoreflect.MapKey, _ protoreflect.Value) bool {
-		keys = append(keys, k.String())
-		return true
-	})
-	slices.Sort(keys)
-	for _, k := range keys {
-		key := protoreflect.ValueOfString(k).MapKey()
+	for _, key := range literal.SortedMapKeys(entries) {
+		k := key.String()
 		entry := at.Key(k)
 		switch {
 		case k == "" && p.newKeyRule(fd, target):
@@ -130,13 +133,31 @@ func messageType(fd protoreflect.FieldDescriptor) protoreflect.MessageDescriptor
 	return fd.Message()
 }
 
+// typedConfig prunes the content of an Any that has to be written as text or was read from text.
+func (p *pruner) typedConfig(a *anypb.Any, path diag.Path) {
+	if !p.text && !p.fromText {
+		return
+	}
+	content, err := envoyapi.Unpack(a)
+	if err != nil {
+		return // opaque reports unknown types, and writing reports corrupt bytes
+	}
+	before := len(p.losses)
+	if p.message(content.ProtoReflect(), nil, path); len(p.losses) == before {
+		return
+	}
+	if a.Value, err = (message{content}).wire(); err != nil {
+		p.lose(path, "%v", err)
+	}
+}
+
 // opaque tells whether m is an Any whose content cannot be carried over: its type is not known, and either side is text.
 func (p *pruner) opaque(m protoreflect.Message, at diag.Path) bool {
 	a, ok := m.Interface().(*anypb.Any)
 	if !ok || p.whole || !p.text && !p.fromText {
 		return false
 	}
-	if _, err := protoregistry.GlobalTypes.FindMessageByURL(a.GetTypeUrl()); err == nil || a.GetTypeUrl() == "" {
+	if _, err := envoyapi.Types.FindMessageByURL(a.GetTypeUrl()); err == nil || a.GetTypeUrl() == "" {
 		return false
 	}
 	p.lose(at, "the type %q is not known, so its content cannot be converted", a.GetTypeUrl())
@@ -175,7 +196,7 @@ func (p *pruner) numbers(m proto.Message, path diag.Path) {
 	}
 	switch v := m.(type) {
 	case *structpb.Struct:
-		for _, k := range sortedKeys(v.GetFields()) {
+		for _, k := range slices.Sorted(maps.Keys(v.GetFields())) {
 			p.numbers(v.GetFields()[k], path.Key(k))
 		}
 	case *structpb.ListValue:
@@ -201,13 +222,4 @@ func (p *pruner) number(f float64, path diag.Path) {
 	case p.yaml && f != float64(int32(f)):
 		p.lose(path, "Envoy reads the number %s as a string in YAML", literal.NumberText(f))
 	}
-}
-
-func sortedKeys[V any](m map[string]V) []string {
-	keys := make([]string, 0, len(m))
-	for k := range m {
-		keys = append(keys, k)
-	}
-	slices.Sort(keys)
-	return keys
 }

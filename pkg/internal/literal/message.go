@@ -3,17 +3,22 @@ package literal
 import (
 	"encoding/base64"
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
 
+	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/known/anypb"
 	"google.golang.org/protobuf/types/known/durationpb"
+	"google.golang.org/protobuf/types/known/fieldmaskpb"
 	"google.golang.org/protobuf/types/known/structpb"
+	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
 )
 
 // literalOf writes a message in proto JSON form, fields in the order of the .proto file.
@@ -29,6 +34,9 @@ func literalOf(m protoreflect.Message) (*Value, error) {
 		return valueLiteral(structpb.NewListValue(v)), nil
 	case *anypb.Any:
 		return anyLiteral(v)
+	case *timestamppb.Timestamp, *fieldmaskpb.FieldMask:
+		text, err := protojson.Marshal(v)
+		return String(strings.Trim(string(text), `"`)), err
 	}
 	if IsWrapper(m.Descriptor()) {
 		fd := m.Descriptor().Fields().ByNumber(1)
@@ -111,9 +119,17 @@ func FromScalar(fd protoreflect.FieldDescriptor, v protoreflect.Value) *Value {
 			return Enum(string(ev.Name()))
 		}
 		return Bare(strconv.Itoa(int(v.Enum())))
-	case protoreflect.FloatKind:
-		return Bare(strconv.FormatFloat(v.Float(), 'g', -1, 32))
-	case protoreflect.DoubleKind:
+	case protoreflect.FloatKind, protoreflect.DoubleKind:
+		switch f := v.Float(); {
+		case math.IsNaN(f):
+			return String("NaN")
+		case math.IsInf(f, 1):
+			return String("Infinity")
+		case math.IsInf(f, -1):
+			return String("-Infinity")
+		case fd.Kind() == protoreflect.FloatKind:
+			return Bare(strconv.FormatFloat(f, 'g', -1, 32))
+		}
 		return Bare(NumberText(v.Float()))
 	}
 	return Bare(v.String())
@@ -180,6 +196,9 @@ func valueLiteral(v *structpb.Value) *Value {
 
 // anyLiteral writes an Any whose type is known.
 func anyLiteral(a *anypb.Any) (*Value, error) {
+	if a.GetTypeUrl() == "" && len(a.GetValue()) == 0 {
+		return Map(), nil
+	}
 	inner, err := contentOf(a)
 	if err != nil {
 		return nil, fmt.Errorf("a message of type %q cannot be written as text: its type is not known", a.GetTypeUrl())
@@ -204,7 +223,7 @@ func anyLiteral(a *anypb.Any) (*Value, error) {
 func contentOf(a *anypb.Any) (proto.Message, error) {
 	v, ok := eds.VersionOfURL(a.GetTypeUrl())
 	if !ok {
-		return a.UnmarshalNew()
+		return envoyapi.Unpack(a)
 	}
 	m := eds.NewAssignment(v)
 	return m, proto.Unmarshal(a.GetValue(), m)

@@ -1,0 +1,184 @@
+package convert
+
+import (
+	"bytes"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/textedit"
+)
+
+// omit records that something is not in the output.
+func (b *batch) omit(file, what string) {
+	b.omitted = append(b.omitted, Loss{File: file, Message: what})
+}
+
+// omitAll records a list of names, unless it is empty.
+func (b *batch) omitAll(file, what string, names []string) {
+	if len(names) > 0 {
+		slices.Sort(names)
+		b.omit(file, what+" ("+strings.Join(slices.Compact(names), ", ")+")")
+	}
+}
+
+// noteSurroundings records what a file holds besides the messages that are converted.
+func (b *batch) noteSurroundings(f Input) {
+	name, selected := f.File.Name, b.c.selected(f)
+	b.omitted = append(b.omitted, omittedText(f)...)
+	if len(selected) < len(f.File.Resources) {
+		b.omit(name, "resources with other names")
+	}
+	var settings, clusters []string
+	for _, r := range selected {
+		switch {
+		case r.Cluster == nil || holdsClusters(b.target.Shape):
+		case r.Absent:
+			clusters = append(clusters, r.Cluster.Message.GetName())
+		default:
+			settings = append(settings, setFields(r.Cluster.Message, "load_assignment")...)
+		}
+	}
+	b.omitAll(name, "cluster fields", settings)
+	b.omitAll(name, "clusters without endpoints", clusters)
+	for _, bootstrap := range f.File.Bootstraps() {
+		if m := bootstrap.Message; b.target.bootstrap == nil {
+			b.omitAll(name, "bootstrap fields", append(setFields(m, "static_resources"), setFields(m.GetStaticResources(), "clusters")...))
+		}
+	}
+	if slices.ContainsFunc(f.File.Resources, func(r *eds.Resource) bool { return r.Embedded || !slices.Contains(Shapes(), r.Shape) }) {
+		b.omit(name, "the rest of the enclosing document")
+	} else {
+		b.omitAll(name, "other content", otherContent(f.File))
+	}
+}
+
+// noteEnvelope records the fields of a response and of its Resource wrappers that are not carried over.
+func (b *batch) noteEnvelope(e *envelope) {
+	if e.response != nil && b.target.Response == nil {
+		b.omitAll(e.file, "response fields", setFields(e.response, "type_url"))
+	}
+	if s := b.target.Shape; len(e.wrappers) == 0 || s == eds.ShapeResource || s == eds.ShapeDeltaResponse || s == eds.ShapeResponse && b.allWrapped() {
+		return
+	}
+	var fields []string
+	for _, w := range e.wrappers {
+		fields = append(fields, setFields(w, "resource")...)
+	}
+	b.omitAll(e.file, "Resource fields", fields)
+}
+
+func (b *batch) allWrapped() bool {
+	return !slices.ContainsFunc(b.items, func(it Item) bool { return it.Wrapper != nil && !it.Wrapped })
+}
+
+// setFields lists the populated fields of a message, with one exception.
+func setFields(m proto.Message, except protoreflect.Name) []string {
+	var names []string
+	for fd := range m.ProtoReflect().Range {
+		if fd.Name() != except {
+			names = append(names, string(fd.Name()))
+		}
+	}
+	return names
+}
+
+// otherContent names the parts of a text file that are outside every resource, cluster, response and bootstrap.
+func otherContent(f *eds.File) []string {
+	known := map[document.Node]bool{}
+	for _, r := range f.Resources {
+		n := r.Node
+		if r.Cluster != nil {
+			n = r.Cluster.Node
+		}
+		if r.Bootstrap != nil {
+			n = r.Bootstrap.Node
+		}
+		if r.Response != nil && n.IsValid() {
+			n = n.Document().Root
+		}
+		known[n.Target()] = true
+	}
+	var names []string
+	for i, d := range f.Docs {
+		if !d.Root.IsValid() || len(f.Docs) == 1 && known[document.Node{}] {
+			continue
+		}
+		others, found := outside(d.Root, known)
+		if !found && d.Root.Kind() != document.Scalar {
+			others = []string{fmt.Sprintf("document %d", i+1)}
+		}
+		names = append(names, others...)
+	}
+	return names
+}
+
+// outside names the branches of n that hold no known node. found reports whether any branch holds one.
+func outside(n document.Node, known map[document.Node]bool) (names []string, found bool) {
+	if known[n.Target()] || n.Kind() != document.Mapping && n.Kind() != document.Sequence {
+		return nil, known[n.Target()]
+	}
+	for child := n.First(); child.IsValid(); child = child.Next() {
+		name := "list items"
+		if n.Kind() == document.Mapping {
+			name, child = child.Target().Text(), child.Next()
+		}
+		if inner, ok := outside(child, known); ok {
+			names, found = append(names, inner...), true
+		} else {
+			names = append(names, name)
+		}
+	}
+	return names, found
+}
+
+// textProtoComment matches a # outside quotes.
+var textProtoComment = regexp.MustCompile(`(?m)^([^"'#\n]|"(\\.|[^"\\\n])*"|'(\\.|[^'\\\n])*')*#`)
+
+// omittedText lists what is lost whenever a text is parsed and written again.
+func omittedText(f Input) []Loss {
+	found := map[string]bool{}
+	if f.File.Format == eds.TextProto && bytes.Contains(f.Data, []byte("#")) && textProtoComment.Match(f.Data) {
+		found["comments"] = true
+	}
+	for _, d := range f.File.Docs {
+		for range d.Comments() {
+			found["comments"] = true
+			break
+		}
+		findUnreadKeys(d.Root, found)
+	}
+	var omitted []Loss
+	for _, what := range slices.Sorted(maps.Keys(found)) {
+		omitted = append(omitted, Loss{File: f.File.Name, Message: what})
+	}
+	return omitted
+}
+
+// findUnreadKeys adds the kinds of entries below n that Envoy does not read.
+func findUnreadKeys(n document.Node, found map[string]bool) {
+	if n.Kind() != document.Mapping && n.Kind() != document.Sequence {
+		return
+	}
+	seen := map[string]bool{}
+	for _, entry := range textedit.Entries(n) {
+		switch key, ok := eds.ReadKey(entry.Key); {
+		case !ok:
+			found["keys tagged !ignore"] = true
+		case seen[key]:
+			found["repeated keys"] = true
+		default:
+			seen[key] = true
+		}
+	}
+	for child := n.First(); child.IsValid(); child = child.Next() {
+		findUnreadKeys(child, found)
+	}
+}
