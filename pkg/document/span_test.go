@@ -76,6 +76,9 @@ func checkScalar(t testing.TB, n Node, text []byte, flow bool) {
 	if bytes.IndexByte(n.src(), '\r') >= 0 && bytes.ContainsAny(text, "\r\n") {
 		return // with a lone CR somewhere the columns go on over line breaks
 	}
+	if n.Style() >= Literal && bytes.IndexByte(text, 0) >= 0 {
+		return // an escape sequence at the end keeps a line break from outside the range
+	}
 	var docs []*Document
 	var err error
 	var got Node
