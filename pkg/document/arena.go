@@ -1,11 +1,10 @@
 package document
 
-// record is the stored form of a node. For an alias child is its target, for a block scalar it is the column that
-// its indentation is measured from; a collection's child is its first item or key.
+// record is the stored form of a node. It takes 16 bytes; what few nodes need is in maps of the Document.
 type record struct {
 	start, end uint32
-	child      uint32
 	next       uint32
+	first      uint8 // distance to the first child, which is added right after its parent; 0 if there is none
 	kind       Kind
 	style      Style
 	raw        bool // the text of the scalar is the bytes between start and end (without the quotes)
@@ -63,9 +62,17 @@ type children struct {
 
 func (l *children) add(id uint32) {
 	if l.last == 0 {
-		l.arena.at(l.parent).child = id
+		l.arena.at(l.parent).first = uint8(id - l.parent)
 	} else {
 		l.arena.at(l.last).next = id
 	}
 	l.last = id
+}
+
+// put sets an entry of a map that is created on first use.
+func put[K comparable, V any](m *map[K]V, key K, value V) {
+	if *m == nil {
+		*m = map[K]V{}
+	}
+	(*m)[key] = value
 }

@@ -50,7 +50,7 @@ func (c *treeChecker) visit(i uint32, depth int) (e extent) {
 		c.seen[i] = extent{open: true}
 	}
 	e = extent{nodes: 1, unchecked: c.ignored > 0}
-	for child := r.child; child != 0 && c.err == nil; child = c.d.nodes.at(child).next {
+	for child := (Node{c.d, i}).First().i; child != 0 && c.err == nil; child = c.d.nodes.at(child).next {
 		ignored := 0
 		if r.kind == Mapping {
 			if !c.key(child) {
@@ -93,14 +93,14 @@ func (c *treeChecker) key(i uint32) bool {
 }
 
 func (c *treeChecker) follow(i uint32, r *record, depth int) extent {
-	alias := Node{c.d, i}
-	if c.d.nodes.at(r.child).kind == Scalar {
-		e := c.visit(r.child, depth)
+	alias, target := Node{c.d, i}, c.d.targets[i]
+	if c.d.nodes.at(target).kind == Scalar {
+		e := c.visit(target, depth)
 		c.expanded++
 		c.charge(alias, e)
 		return e
 	}
-	e, seen := c.seen[r.child]
+	e, seen := c.seen[target]
 	switch {
 	case e.open && c.ignored > 0:
 		return extent{nodes: 1, depth: 1}
@@ -113,7 +113,7 @@ func (c *treeChecker) follow(i uint32, r *record, depth int) extent {
 		return e
 	case !seen, e.unchecked && c.ignored == 0:
 		// The target stands where nothing was checked, in a key or under one with !ignore.
-		e = c.visit(r.child, depth)
+		e = c.visit(target, depth)
 	}
 	c.expanded += e.nodes
 	if c.expanded > c.lim.MaxAliasExpansion {

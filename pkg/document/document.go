@@ -131,6 +131,8 @@ type Document struct {
 	next       uint32 // where the next document of the file begins; 0: there is none
 	nodes      arena
 	props      map[uint32]properties
+	targets    map[uint32]uint32 // of aliases
+	margins    map[uint32]int    // of block scalars: the column that indentation is measured from
 	leniences  []Lenience
 }
 

@@ -16,7 +16,7 @@ func (n Node) Embedded(format Format, lim Limits) ([]*Document, error) {
 	}
 	lim = lim.withDefaults()
 	f := &file{outer: n.d.file, host: n}
-	f.src = n.d.decode(n.record(), &f.pieces)
+	f.src = n.decode(&f.pieces)
 	if err := lim.checkSize(f.src); err != nil {
 		return nil, err
 	}
@@ -44,7 +44,7 @@ func (n Node) TextSpan(start, end int) diag.Span {
 		return diag.Span{}
 	}
 	f := &file{outer: n.d.file, host: n}
-	f.src = n.d.decode(n.record(), &f.pieces)
+	f.src = n.decode(&f.pieces)
 	return f.span(start, end)
 }
 

@@ -80,16 +80,20 @@ func (n Node) src() []byte {
 // Target follows an alias to the node it names; any other node is its own target. It is invalid for an alias inside
 // of the node that it names, which there is only under a key with the tag !ignore.
 func (n Node) Target() Node {
-	if n.i == 0 {
+	if n.i == 0 || n.d.targets == nil {
 		return n
 	}
-	if r := n.record(); r.kind == Alias {
-		if r.child == 0 {
-			return Node{}
-		}
-		return Node{n.d, r.child}
+	return n.followAlias()
+}
+
+func (n Node) followAlias() Node {
+	if n.record().kind != Alias {
+		return n
 	}
-	return n
+	if target, ok := n.d.targets[n.i]; ok {
+		return Node{n.d, target}
+	}
+	return Node{}
 }
 
 // First is the first child: the first item of a sequence or the first key of a mapping (of the target of an alias).
@@ -99,10 +103,10 @@ func (n Node) First() Node {
 		return n
 	}
 	r := n.record()
-	if r.kind == Scalar || r.child == 0 {
+	if r.first == 0 {
 		return Node{}
 	}
-	return Node{n.d, r.child}
+	return Node{n.d, n.i + uint32(r.first)}
 }
 
 // Next is the next sibling. The children of a mapping alternate key, value, key, value.

@@ -82,10 +82,9 @@ func checkScalar(t testing.TB, n Node, text []byte, flow bool) {
 	var docs []*Document
 	var err error
 	var got Node
-	r := n.record()
 	switch {
 	case n.Style() == Literal || n.Style() == Folded:
-		docs, err = ParseYAML(append([]byte(strings.Repeat(" ", int(r.child))+"a: "), text...), Limits{})
+		docs, err = ParseYAML(append([]byte(strings.Repeat(" ", n.d.margins[n.i])+"a: "), text...), Limits{})
 	case flow:
 		docs, err = ParseYAML(fmt.Appendf(nil, "  [%s]", text), Limits{})
 	default:

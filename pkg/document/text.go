@@ -21,7 +21,7 @@ func (n Node) TextBytes() []byte {
 		start, end := r.rawRange()
 		return n.d.file.src[start:end]
 	}
-	return n.d.decode(r, nil)
+	return n.decode(nil)
 }
 
 // rawRange is the range of a raw scalar's text.
@@ -33,7 +33,8 @@ func (r *record) rawRange() (start, end uint32) {
 }
 
 // decode reads the text of a scalar again, and notes where it comes from when pieces is not nil.
-func (d *Document) decode(r *record, pieces *[]piece) []byte {
+func (n Node) decode(pieces *[]piece) []byte {
+	d, r := n.d, n.record()
 	if r.raw {
 		start, end := r.rawRange()
 		if pieces != nil {
@@ -48,7 +49,7 @@ func (d *Document) decode(r *record, pieces *[]piece) []byte {
 	out := textBuilder{text: make([]byte, 0, r.end-r.start), pieces: pieces}
 	if r.style == Literal || r.style == Folded {
 		c.lineStart = max(bytes.LastIndexByte(c.src[:c.pos], c.newline)+1, d.file.bom)
-		c.readBlockScalar(int(r.child), &out)
+		c.readBlockScalar(d.margins[n.i], &out)
 		if pieces != nil {
 			clampPieces(*pieces, int(r.end))
 		}

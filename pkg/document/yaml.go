@@ -33,7 +33,7 @@ func parseYAML(f *file, lim Limits) ([]*Document, error) {
 			}
 		}
 		for _, alias := range p.cycles {
-			d.nodes.at(alias).child = 0 // Envoy ignores it, and no walk of the tree may loop
+			delete(d.targets, alias) // Envoy ignores it, and no walk of the tree may loop
 		}
 		if len(docs) > 0 {
 			docs[len(docs)-1].next = d.start

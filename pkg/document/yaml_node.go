@@ -98,11 +98,12 @@ func (p *yamlParser) node(isItem bool) uint32 {
 	case form == formElement && (p.sym == symPlain || p.sym == symQuoted || p.sym == symBlockScalar):
 		r.style = scalarStyles[p.src[p.pos]]
 		if p.sym == symBlockScalar {
-			r.child = uint32(max(p.margin(), 0))
+			put(&p.doc.margins, id, max(p.margin(), 0))
 		}
 		r.raw = p.consume()
 	case form == formElement && p.sym == symAlias && !hasProperties:
-		r.kind, r.child = Alias, p.alias(id)
+		r.kind = Alias
+		put(&p.doc.targets, id, p.alias(id))
 	default:
 		r.start, r.raw = p.end, true
 	}

@@ -62,9 +62,6 @@ func (p *yamlParser) property(id uint32) {
 	if p.consume(); p.err != nil {
 		return
 	}
-	if p.doc.props == nil {
-		p.doc.props, p.anchors = map[uint32]properties{}, map[string]uint32{}
-	}
 	props, ok := p.doc.props[id]
 	if !ok {
 		props.start = uint32(start)
@@ -81,9 +78,9 @@ func (p *yamlParser) property(id uint32) {
 		p.fail(start, "cannot assign multiple anchors to the same node")
 	default:
 		props.anchor, props.anchorEnd = uint32(start+1), p.end
-		p.anchors[text[1:]] = id
+		put(&p.anchors, text[1:], id)
 	}
-	p.doc.props[id] = props
+	put(&p.doc.props, id, props)
 }
 
 // alias reads the alias that becomes the node id and returns its target.
