@@ -2,6 +2,7 @@ package eds
 
 import (
 	"fmt"
+	"math/big"
 	"strings"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
@@ -189,22 +190,7 @@ func (p *PolicyConfig) checkTable() {
 	switch {
 	case size == 1:
 		p.Refusals = append(p.Refusals, Refusal{Rule: "maglev-table-size-one", Path: at, Late: true, Crash: true, Message: "Caught Floating point exception"})
-	case uint32(size) != 1 && !isPrime(uint64(uint32(size))): //nolint:gosec // isPrime takes an uint32_t, so only the low half is looked at
+	case uint32(size) != 1 && !big.NewInt(int64(uint32(size))).ProbablyPrime(0): // exact; Envoy tests only the low 32 bits
 		p.Refusals = append(p.Refusals, Refusal{Rule: "maglev-table-size-not-prime", Path: at, Late: true, Message: "The table size of maglev must be prime number"})
 	}
-}
-
-func isPrime(n uint64) bool {
-	if n < 4 {
-		return n == 2 || n == 3
-	}
-	if n%2 == 0 {
-		return false
-	}
-	for d := uint64(3); d <= n/d; d += 2 {
-		if n%d == 0 {
-			return false
-		}
-	}
-	return true
 }

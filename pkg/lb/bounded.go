@@ -1,6 +1,9 @@
 package lb
 
-import "math"
+import (
+	"iter"
+	"math"
+)
 
 // Bounded is consistent hashing with bounded load (thread_aware_lb_impl.cc, BoundedLoadHashingLoadBalancer): a host that
 // has more than its slots of active requests passes the request on to others in an order that the hash decides.
@@ -20,33 +23,34 @@ func (b Bounded) Overload(host int, active, clusterActive uint32) float64 {
 // Pick returns the host for a hash whose ring or table names first. overload is asked for a host's factor; the first
 // candidate at or below 1 wins, else the one with the smallest.
 func (b Bounded) Pick(hash uint64, first int, overload func(host int) float64) int {
-	least := overload(first)
-	if least <= 1 {
-		return first
-	}
-	n := len(b.Weights)
-	order := make([]uint32, n)
-	for i := range order {
-		order[i] = uint32(i)
-	}
-	random := newMT19937(uint32(hash))
-	best := first
-	for i := range n {
-		j := i + int(random.below(uint32(n-i)))
-		order[i], order[j] = order[j], order[i]
-		host := int(order[i])
-		if host == first {
-			continue
+	best, lowest := first, math.Inf(1)
+	for host := range probeOrder(first, len(b.Weights), uint32(hash)) {
+		if load := overload(host); load < lowest {
+			best, lowest = host, load
 		}
-		factor := overload(host)
-		if factor <= 1 {
-			return host
-		}
-		if factor < least {
-			best, least = host, factor
+		if lowest <= 1 {
+			break
 		}
 	}
 	return best
+}
+
+// probeOrder yields first and then the other hosts below n, in the order of a seeded Fisher-Yates shuffle. Only displaced
+// hosts are stored, since a pick rarely needs more than a few.
+func probeOrder(first, n int, seed uint32) iter.Seq[int] {
+	return func(yield func(int) bool) {
+		if !yield(first) {
+			return
+		}
+		random, offsets := newMT19937(seed), map[int]int{} // slot s holds host s + offsets[s]
+		for drawn := range n {
+			slot := drawn + int(random.below(uint32(n-drawn)))
+			if host := slot + offsets[slot]; host != first && !yield(host) {
+				return
+			}
+			offsets[slot] = drawn + offsets[drawn] - slot
+		}
+	}
 }
 
 // mt19937 is the 32-bit Mersenne Twister with the initialization by one value (std::mt19937).

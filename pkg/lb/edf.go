@@ -1,5 +1,11 @@
 package lb
 
+import (
+	"cmp"
+	"math"
+	"slices"
+)
+
 // EDF is Envoy's earliest-deadline-first scheduler (source/common/upstream/edf_scheduler.h): each entry is due again
 // 1/weight after it was picked, and the entry with the earliest deadline is next; equal deadlines are served in the order
 // in which they were queued. In the long run entry i has weight_i / sum of the picks.
@@ -8,7 +14,6 @@ package lb
 // 1 (1, due at 1.5), 1 (1.5, due at 2), 0, 1: the sequence 1 0 1, 1 0 1.
 type EDF struct {
 	heap    []edfEntry
-	now     float64
 	counter uint64
 }
 
@@ -28,29 +33,40 @@ const maxEmulatedPicks = 429496729
 // NewEDF starts a scheduler over entries with positive weights as if picks had been made, which is how Envoy gives each
 // worker another start (EdfScheduler::createWithPicks). Picks is taken modulo 429496729.
 func NewEDF(weights []float64, picks uint32) *EDF {
-	s := &EDF{heap: make([]edfEntry, 0, len(weights)), counter: uint64(len(weights))}
+	s := &EDF{heap: make([]edfEntry, len(weights)), counter: uint64(len(weights))}
+	if len(weights) == 0 {
+		return s
+	}
 	picks %= maxEmulatedPicks
-	sum := 0.0
+	// Entry i is due at the multiples of 1/weight. Skip all deadlines before the time picks/total, then make the few picks
+	// that are still missing.
+	total := 0.0
 	for _, w := range weights {
-		sum += w + 1e-13 // against loss of precision, as upstream
+		total += w + seedBias
 	}
-	done := uint32(0)
+	missing := int64(picks)
 	for i, w := range weights {
-		w += 1e-13
-		floor := uint32(float64(w*float64(picks)) / sum)
-		if floor > 0 && float64(floor)/w >= float64(picks)/sum {
-			floor--
-		}
-		done += floor
-		if at := float64(floor) / w; at > s.now {
-			s.now = at
-		}
-		s.push(edfEntry{deadline: float64(floor+1) / w, order: uint64(i), index: i})
+		skipped := deadlinesBefore(w+seedBias, float64(picks), total)
+		s.heap[i] = edfEntry{deadline: (skipped + 1) / (w + seedBias), order: uint64(i), index: i}
+		missing -= int64(skipped)
 	}
-	for ; done < picks && len(weights) > 0; done++ {
+	slices.SortStableFunc(s.heap, func(a, b edfEntry) int { return cmp.Compare(a.deadline, b.deadline) }) // a sorted slice is a heap
+	for range missing {
 		s.Pick(func(i int) float64 { return weights[i] })
 	}
 	return s
+}
+
+// seedBias is what Envoy adds to each weight for the first deadlines. It decides ties.
+const seedBias = 1e-13
+
+// deadlinesBefore counts the positive multiples of 1/weight that are less than picks/total.
+func deadlinesBefore(weight, picks, total float64) float64 {
+	n := math.Floor(weight * picks / total)
+	if n/weight < picks/total {
+		return n
+	}
+	return max(n-1, 0)
 }
 
 // Pick returns the next entry, or -1 when there is none. weight gives the weight with which the picked entry is queued
@@ -60,23 +76,10 @@ func (s *EDF) Pick(weight func(index int) float64) int {
 		return -1
 	}
 	top := s.heap[0]
-	s.now = top.deadline
-	s.heap[0] = edfEntry{deadline: s.now + 1/weight(top.index), order: s.counter, index: top.index}
+	s.heap[0] = edfEntry{deadline: top.deadline + 1/weight(top.index), order: s.counter, index: top.index}
 	s.counter++
 	s.down()
 	return top.index
-}
-
-func (s *EDF) push(e edfEntry) {
-	s.heap = append(s.heap, e)
-	for i := len(s.heap) - 1; i > 0; {
-		parent := (i - 1) / 2
-		if !s.heap[i].before(s.heap[parent]) {
-			return
-		}
-		s.heap[i], s.heap[parent] = s.heap[parent], s.heap[i]
-		i = parent
-	}
 }
 
 func (s *EDF) down() {

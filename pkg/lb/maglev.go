@@ -5,6 +5,7 @@ import (
 	"container/heap"
 	"errors"
 	"math"
+	"math/big"
 	"slices"
 )
 
@@ -18,8 +19,8 @@ const maxTableSize = 1 << 28
 var (
 	//lint:ignore ST1005 these are Envoy's words
 	ErrTableNotPrime = errors.New("The table size of maglev must be prime number")
-	ErrTableOne      = errors.New("a maglev table of size 1 ends the Envoy process")
-	ErrTableTooLarge = errors.New("a maglev table above 268435456 entries is not built")
+	ErrTableOne      = errors.New("a maglev table of size 1 crashes Envoy")
+	ErrTableTooLarge = errors.New("maglev tables of more than 268435456 entries are not supported")
 )
 
 // Table is a Maglev table: each entry names a host.
@@ -43,7 +44,7 @@ func NewTable(hosts []Weighted, size uint64) (*Table, error) {
 		return nil, ErrTableOne
 	case size > maxTableSize:
 		return nil, ErrTableTooLarge
-	case !isPrime(size):
+	case !new(big.Int).SetUint64(size).ProbablyPrime(0): // exact below 2^64
 		return nil, ErrTableNotPrime
 	}
 	t := &Table{n: len(hosts)}
@@ -222,15 +223,3 @@ func (t *Table) Len() int { return len(t.entries) }
 
 // Entry is the host of the i-th entry.
 func (t *Table) Entry(i int) int { return int(t.entries[i]) }
-
-func isPrime(n uint64) bool {
-	if n < 2 {
-		return false
-	}
-	for d := uint64(2); d*d <= n; d++ {
-		if n%d == 0 {
-			return false
-		}
-	}
-	return true
-}

@@ -37,7 +37,7 @@ type Ring struct {
 	min, max uint64
 }
 
-// NewRing builds a ring as ring_hash_lb.cc and grpc-go's ring.go do. The order of hosts decides who gets the entries
+// NewRing builds the ring that Envoy and gRPC use (gRFC A42). The order of hosts decides who gets the entries
 // that remain when weights do not divide the ring.
 //
 // Worked example: weights 1/6, 2/6, 3/6 and sizes 12 to 8388608: scale = min(ceil(12/6)/(1/6), 8388608) = 12, so the
@@ -64,25 +64,31 @@ func NewRing(hosts []Weighted, cfg RingConfig) (*Ring, error) {
 
 	hashes := make([]uint64, 0, r.size+1)
 	owners := make([]uint32, 0, r.size+1)
-	text := make([]byte, 0, 64)
 	r.min = r.size
-	var current, target float64
-	for i, h := range hosts {
-		// The product is rounded on its own: a fused multiply-add gives other rings than Envoy's on amd64.
-		target += float64(scale * h.Weight)
-		text = append(append(text[:0], h.Key...), '_')
-		prefix := len(text)
-		count := uint64(0)
-		for ; current < target; current++ {
-			text = strconv.AppendUint(text[:prefix], count, 10)
-			hashes = append(hashes, cfg.Function.Sum(text))
-			owners = append(owners, uint32(i))
-			count++
-		}
+	for host, count := range entryCounts(hosts, scale) {
 		r.min, r.max = min(r.min, count), max(r.max, count)
+		prefix := slices.Grow([]byte(hosts[host].Key+"_"), len("67108864"))
+		for replica := range count {
+			hashes = append(hashes, cfg.Function.Sum(strconv.AppendUint(prefix, replica, 10)))
+			owners = append(owners, uint32(host))
+		}
 	}
 	r.sort(hashes, owners)
 	return r, nil
+}
+
+// entryCounts lays the hosts end to end on a line, each scale * weight long, and counts the integers that each one covers.
+func entryCounts(hosts []Weighted, scale float64) []uint64 {
+	counts := make([]uint64, len(hosts))
+	start := 0.0
+	for i, h := range hosts {
+		end := start + float64(scale*h.Weight) // the conversion prevents a fused multiply-add, which changes rings
+		if end > start {                       // false for NaN
+			counts[i] = uint64(math.Ceil(end) - math.Ceil(start))
+		}
+		start = end
+	}
+	return counts
 }
 
 // sort orders entries by hash, stably. Hashes are spread evenly, so that about two land in each of the buckets by leading

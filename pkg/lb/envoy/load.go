@@ -1,5 +1,7 @@
 package envoy
 
+import "slices"
+
 // LoadConfig is what the loads of priorities depend on beside the hosts.
 type LoadConfig struct {
 	// OverprovisioningFactor in percent; 0 means DefaultOverprovisioningFactor.
@@ -35,7 +37,7 @@ type Loads struct {
 }
 
 // PriorityLoads computes the loads of a fresh cluster with these priorities, which are 0, 1, ... with gaps as zero
-// Counts (load_balancer_impl.cc, recalculatePerPriorityState and what follows it).
+// Counts (see "Priority levels" and "Panic threshold" in Envoy's architecture overview).
 //
 // Worked example, factor 140, threshold 0: 25, 25 and 20 of 100 healthy score 35, 35 and 28, together 98. Loads are
 // 35 * 100 / 98 = 35, 35 and 28 in integers; the 2 that remain go to priority 0: 37, 35, 28.
@@ -83,39 +85,50 @@ func (l *Loads) score(levels []Counts, i int, cfg LoadConfig) {
 	l.HealthyAvailability[i], l.DegradedAvailability[i] = levels[i].availability(cfg.factor(), cfg.WeightedPriorityHealth)
 }
 
-// compute distributes the load over the levels known and then looks for panic.
+// compute sets the panic flags and loads of the known levels from their scores.
+//
+// Worked example, threshold 50: 5 and 65 of 100 healthy score 7 and 91, together 98. Priority 0 is in panic and priority 1
+// is not, so the loads follow the scores: 8 and 92. If every level is in panic they follow the host counts, including
+// excluded hosts: 5, 6 and 3 hosts get 37, 42 and 21.
 func (l *Loads) compute(levels []Counts, cfg LoadConfig) {
-	total := uint32(0)
-	for i := range levels {
-		total = min(100, total+l.HealthyAvailability[i]+l.DegradedAvailability[i])
+	// Claims on the load, in order of precedence: the healthy part of each level, then the degraded part of each.
+	n := len(levels)
+	byScore, byHosts := make([]uint64, 2*n), make([]uint64, 2*n)
+	var scores, hosts uint64
+	for i, c := range levels {
+		byScore[i], byScore[n+i], byHosts[i] = uint64(l.HealthyAvailability[i]), uint64(l.DegradedAvailability[i]), c.Hosts
+		scores, hosts = scores+byScore[i]+byScore[n+i], hosts+c.Hosts
 	}
-	l.NormalizedTotal = total
-	if total > 0 {
-		l.distribute(len(levels))
+	scores = min(scores, 100)
+	for i, c := range levels {
+		l.Panic[i] = scores < 100 && c.inPanic(cfg.PanicThreshold)
 	}
-	l.findPanic(levels, cfg)
+	l.NormalizedTotal = uint32(scores)
+	l.TotalPanic = !slices.Contains(l.Panic[:n], false)
+	l.Hole = scores == 0 && !l.TotalPanic && cfg.PanicThreshold > 0
+
+	claims, whole := byScore, scores
+	if l.TotalPanic {
+		claims, whole = byHosts, hosts
+	}
+	if whole > 0 {
+		percents := apportion(claims, whole)
+		copy(l.Healthy, percents[:n])
+		copy(l.Degraded, percents[n:])
+	} else if !l.Hole {
+		l.Healthy[0] = 100
+	}
 }
 
-// distribute splits 100 by score: all healthy scores in order of priority, then all degraded ones. What integer division
-// leaves goes to the first priority with a healthy score, or else with a degraded one (distributeLoad).
-func (l *Loads) distribute(levels int) {
-	left := uint32(100)
-	pass := func(loads, scores []uint32) (first int) {
-		first = -1
-		for i := range levels {
-			if first < 0 && scores[i] > 0 {
-				first = i
-			}
-			loads[i] = min(left, scores[i]*100/l.NormalizedTotal)
-			left -= loads[i]
-		}
-		return first
+// apportion gives each claim its part of whole in percent, rounded down, until 100 are used up. The first positive claim
+// also gets what rounding leaves over.
+func apportion(claims []uint64, whole uint64) []uint32 {
+	percents := make([]uint32, len(claims))
+	given := uint32(0)
+	for i, claim := range claims {
+		percents[i] = min(uint32(100*claim/whole), 100-given)
+		given += percents[i]
 	}
-	healthy := pass(l.Healthy, l.HealthyAvailability)
-	degraded := pass(l.Degraded, l.DegradedAvailability)
-	if healthy >= 0 {
-		l.Healthy[healthy] += left
-	} else if degraded >= 0 {
-		l.Degraded[degraded] += left
-	}
+	percents[slices.IndexFunc(claims, func(claim uint64) bool { return claim > 0 })] += 100 - given
+	return percents
 }

@@ -153,7 +153,7 @@ func (r *Result) fail(text string) *Result {
 	return r
 }
 
-// unavailable is the error text of RPCs when the active priority is not ready (grpc-eds.md 4.2).
+// unavailable is the error text of RPCs when the active priority is not ready.
 func (m *model) unavailable(active int) string {
 	if m.p.WrrLocality > 1 {
 		return "no children to pick from"
