@@ -1,0 +1,121 @@
+package drift
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/validate"
+)
+
+// target is an assignment that proxies should hold.
+type target struct {
+	resource   *eds.Resource
+	endpoints  *endpointSet
+	rejections memo[clientVersion, string]
+}
+
+type clientVersion struct {
+	client diag.Client
+	minor  int
+}
+
+func newTarget(r *eds.Resource) *target {
+	shown := showsAll
+	switch {
+	case r.Shape == eds.ShapeHostHealth:
+		shown = showsUnready
+	case r.Shape == eds.ShapeHostStatus:
+		shown = showsUnready | showsPlacement
+	case r.CoarseHealth:
+		shown &^= showsHealth
+	}
+	return &target{resource: r, endpoints: newEndpointSet(r.Assignment, shown)}
+}
+
+// asUpdate wraps an assignment as one that arrives over EDS.
+func asUpdate(cla *endpointv3.ClusterLoadAssignment) *eds.Resource {
+	return &eds.Resource{
+		Name: cla.GetClusterName(), Assignment: cla, Original: cla,
+		APIVersion: eds.V3, Shape: eds.ShapeAssignment, Source: eds.FromSotW, Origin: eds.OriginCDS,
+	}
+}
+
+// rejection returns why the proxy would reject the assignment as an EDS update, or "" if it would not.
+func (t *target) rejection(s *snapshot) string {
+	return t.rejections.get(clientVersion{s.client, s.envoyVersion()}, func() string {
+		options := validate.Options{Clients: []diag.Client{s.client}, EnvoyVersion: s.envoyVersion()}
+		report := validate.Run([]*eds.Resource{asUpdate(t.resource.Assignment)}, options)
+		verdict := report.Resources[0].Verdicts[s.client]
+		for _, f := range report.Findings {
+			if verdict.Kind == diag.Rejected && f.Rule == verdict.Rule {
+				return fmt.Sprintf("%s [%s]", f.Message, f.Rule)
+			}
+		}
+		return ""
+	})
+}
+
+// expectTarget records what the named cluster should hold, and reports whether that is a valid update.
+func (s *snapshot) expectTarget(name string, t *target) (valid bool) {
+	if slices.ContainsFunc(t.resource.Assignment.GetEndpoints(), func(g *endpointv3.LocalityLbEndpoints) bool { return g.GetLedsClusterLocalityConfig() != nil }) {
+		s.note("not compared, because the endpoints come from LEDS", name)
+		return false
+	}
+	s.expected[name] = t.endpoints
+	reason := t.rejection(s)
+	if known, rejected := s.rejected[name]; rejected {
+		s.rejected[name] = cmp.Or(known, reason)
+	} else if reason != "" {
+		s.note("the expected assignment is not valid: "+reason, name)
+	}
+	return reason == ""
+}
+
+// assignments is a reference with the same targets, by name, for all proxies.
+type assignments map[string]*target
+
+func newAssignments(resources []*eds.Resource) (Reference, error) {
+	out := assignments{}
+	for _, r := range resources {
+		switch other := out[r.Name]; {
+		case other == nil:
+			out[r.Name] = newTarget(r)
+		case !proto.Equal(other.resource.Assignment, r.Assignment):
+			return nil, fmt.Errorf("assignment %q is defined differently in %s and %s", r.Name, other.resource.File, r.File)
+		}
+	}
+	return out, nil
+}
+
+func (a assignments) expect(_ context.Context, s *snapshot) error {
+	for _, c := range s.candidates() {
+		if t := cmp.Or(a[c.service], a[c.name]); t != nil && (c.isEDS() || !t.isStatic()) {
+			s.expectTarget(c.name, t)
+		} else if c.isEDS() || c.viaCDS {
+			s.note("not in the reference, so not compared", c.name)
+		}
+	}
+	for name, c := range s.warming {
+		if t := a[c.service]; t != nil && c.isEDS() && s.selects(name, c.service) {
+			s.expectTarget(name, t)
+		}
+	}
+	for name, t := range a {
+		if s.selects(name, name) && !t.isStatic() && !s.has(name) {
+			s.expected[name] = t.endpoints
+		}
+	}
+	return nil
+}
+
+// isStatic reports whether the assignment is part of a cluster that does not use EDS.
+func (t *target) isStatic() bool {
+	return t.resource.Cluster != nil && eds.ClusterType(t.resource.Cluster.Message) != eds.TypeEDS
+}

@@ -1,0 +1,137 @@
+package drift
+
+import (
+	"math/bits"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+)
+
+// expectConsensus expects of each proxy what most proxies hold.
+func expectConsensus(snapshots []*snapshot) {
+	holders, groups := map[string][]*snapshot{}, map[string][]*snapshot{}
+	for _, s := range snapshots {
+		if s.unreadable {
+			continue
+		}
+		groups[s.node.GetCluster()] = append(groups[s.node.GetCluster()], s)
+		for name, c := range s.clusters {
+			if s.selects(name, c.service) {
+				holders[name] = append(holders[name], s)
+			}
+		}
+	}
+	for name, all := range holders {
+		peers := edsHolders(name, all)
+		if len(peers) == 0 {
+			continue
+		}
+		winner := vote(name, peers)
+		if len(peers) > 1 {
+			for _, s := range peers {
+				s.expected[name] = winner.endpointSet
+			}
+		}
+		for _, group := range groups {
+			expectPresence(winner, group)
+		}
+	}
+}
+
+// edsHolders returns the proxies in which the cluster uses EDS. Where the type is unknown, other proxies may show it.
+func edsHolders(name string, holders []*snapshot) []*snapshot {
+	someEDS := slices.ContainsFunc(holders, func(s *snapshot) bool { return s.clusters[name].isEDS() })
+	someOther := slices.ContainsFunc(holders, func(s *snapshot) bool { return s.clusters[name].kind == kindOther })
+	var out []*snapshot
+	for _, s := range holders {
+		switch c := s.clusters[name]; {
+		case c.isEDS(), c.kind == kindUnknown && someEDS:
+			out = append(out, s)
+		case someOther:
+		case c.viaCDS:
+			s.note("assumed to use EDS, because the cluster type is not shown", name)
+			out = append(out, s)
+		default:
+			s.note(assumedStatic, name)
+		}
+	}
+	return out
+}
+
+// voters leaves out proxies that are known to miss updates of the cluster, unless all of them do.
+func voters(name string, proxies []*snapshot) []*snapshot {
+	trusted := slices.DeleteFunc(slices.Clone(proxies), func(s *snapshot) bool {
+		_, rejected := s.rejected[name]
+		return s.disconnected || rejected || s.cdsRejected && s.clusters[name] == nil
+	})
+	if len(trusted) == 0 {
+		return proxies
+	}
+	return trusted
+}
+
+// vote returns the most common version of a cluster. All voters decide on what they all show; then those of the winners
+// that show the most decide on the rest.
+func vote(name string, peers []*snapshot) *cluster {
+	var ballots []*cluster
+	common := showsAll
+	for _, s := range voters(name, peers) {
+		ballots, common = append(ballots, s.clusters[name]), common&s.clusters[name].detail
+	}
+	ballots, tied := plurality(ballots, common)
+	most := slices.MaxFunc(ballots, func(a, b *cluster) int { return bits.OnesCount8(uint8(a.detail)) - bits.OnesCount8(uint8(b.detail)) }).detail
+	ballots, tiedAgain := plurality(slices.DeleteFunc(ballots, func(c *cluster) bool { return c.detail != most }), most)
+	if tied || tiedAgain {
+		for _, s := range peers {
+			s.note("no majority, so the version listed first is taken as current; use --against to be sure", name)
+		}
+	}
+	return ballots[0]
+}
+
+// plurality returns the largest group of equal ballots, and of several the one that starts first.
+func plurality(ballots []*cluster, d detail) (winners []*cluster, tied bool) {
+	content, groups := map[*cluster]string{}, map[string][]*cluster{}
+	var order []string
+	for _, c := range ballots {
+		key, ok := content[c]
+		if !ok {
+			data, _ := proto.MarshalOptions{Deterministic: true}.Marshal(c.canonical(d)) // decoded messages always encode
+			key = string(data)
+			content[c] = key
+		}
+		if groups[key] == nil {
+			order = append(order, key)
+		}
+		groups[key] = append(groups[key], c)
+	}
+	for _, key := range order {
+		if group := groups[key]; len(group) > len(winners) {
+			winners, tied = group, false
+		} else if len(group) == len(winners) {
+			tied = true
+		}
+	}
+	return winners, tied
+}
+
+// expectPresence decides whether the proxies of one node.cluster should have a cluster at all. Proxies of different
+// services normally have different clusters.
+func expectPresence(c *cluster, group []*snapshot) {
+	group = slices.DeleteFunc(slices.Clone(group), func(s *snapshot) bool { return !s.selects(c.name, c.service) })
+	lead := 0
+	for _, s := range voters(c.name, group) {
+		if s.clusters[c.name] != nil || s.warming[c.name] != nil {
+			lead++
+		} else {
+			lead--
+		}
+	}
+	for _, s := range group {
+		if own := s.clusters[c.name]; own == nil && lead >= 0 {
+			s.expected[c.name] = c.endpointSet
+		} else if own != nil && own.kind != kindOther && lead < 0 {
+			s.expected[c.name] = nil
+		}
+	}
+}

@@ -1,0 +1,72 @@
+package drift
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/xds"
+)
+
+// CSDS is the client status service of a gRPC process. Each node that it reports counts as one proxy.
+type CSDS struct {
+	Name  string
+	Dial  xds.Dial
+	Names []string // in addition to Options.Names
+}
+
+func (c CSDS) name() string { return c.Name }
+
+func (c CSDS) read(ctx context.Context, _ *decoder) ([]*snapshot, error) {
+	configs, err := xds.ReadCSDS(ctx, c.Dial)
+	if err != nil {
+		return nil, err
+	}
+	var out []*snapshot
+	byNode := map[string]*snapshot{} // gRPC has one client per channel target, all with the same node
+	for _, config := range configs {
+		s := byNode[config.Node.GetId()]
+		if s == nil {
+			s = newSnapshot(c.Name, c.Names)
+			s.client, s.node, s.adsTransport = diag.GRPC, config.Node, xds.SotW
+			s.note("CSDS does not report whether a client is connected")
+			byNode[config.Node.GetId()], out = s, append(out, s)
+		}
+		for _, r := range config.Resources {
+			s.addClientResource(r)
+		}
+	}
+	if len(out) == 0 {
+		return nil, errors.New("the process has no xDS client")
+	}
+	if len(out) > 1 {
+		for _, s := range out {
+			s.source = fmt.Sprintf("%s (%s)", c.Name, s.node.GetId())
+		}
+	}
+	return out, nil
+}
+
+func (s *snapshot) addClientResource(r xds.ClientResource) {
+	name := r.Name
+	_, isCluster := eds.ClusterVersionOfURL(r.TypeURL)
+	_, isAssignment := eds.VersionOfURL(r.TypeURL)
+	if isAssignment {
+		config := clusterConfig{name: name, service: name, kind: kindEDS}
+		if r.Resource == nil {
+			s.warming[name] = &config
+		} else {
+			if config.definition = r.Resource.Cluster; config.definition != nil {
+				name = config.definition.Message.GetName()
+				config.name = name
+			}
+			s.clusters[name] = &cluster{config, newEndpointSet(r.Resource.Assignment, showsAll)}
+		}
+	}
+	if r.Status == "NACKED" && (isCluster || isAssignment) {
+		s.rejected[name] = cmp.Or(r.Error, "no reason given")
+	}
+}

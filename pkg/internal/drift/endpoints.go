@@ -1,0 +1,176 @@
+package drift
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+	typev3 "github.com/envoyproxy/go-control-plane/envoy/type/v3"
+	"google.golang.org/protobuf/types/known/wrapperspb"
+
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// detail says what a source shows besides addresses. Two sources are compared on what both show.
+type detail uint8
+
+const (
+	showsHealth    detail = 1 << iota // as EDS sent it, unmixed with the proxy's own checks
+	showsDraining                     // as distinct from UNHEALTHY
+	showsUnready                      // endpoints that are not healthy are listed as such, not left out
+	showsPlacement                    // weight, priority and locality
+	showsPolicy                       // metadata, locality weights, drops and overprovisioning
+
+	showsAll = showsHealth | showsDraining | showsUnready | showsPlacement | showsPolicy
+)
+
+// endpointSet is an assignment with its defaults filled in, as a proxy would report it.
+type endpointSet struct {
+	detail          detail
+	endpoints       []endpoint
+	localityWeights map[place]uint32
+	policy          *endpointv3.ClusterLoadAssignment_Policy
+}
+
+type endpoint struct {
+	address  string
+	host     *endpointv3.Endpoint
+	place    place
+	weight   uint32
+	metadata *corev3.Metadata
+	// health is what EDS sent; effective includes the proxy's health checks and outlier detection.
+	health, effective corev3.HealthStatus
+	pendingRemoval    bool
+}
+
+type place struct {
+	priority uint32
+	simulate.LocalityID
+}
+
+func placeOf(priority uint32, l *corev3.Locality) place {
+	return place{priority, simulate.LocalityID{Region: l.GetRegion(), Zone: l.GetZone(), SubZone: l.GetSubZone()}}
+}
+
+func reportedHealth(h corev3.HealthStatus) corev3.HealthStatus {
+	if h == corev3.HealthStatus_TIMEOUT {
+		return corev3.HealthStatus_UNHEALTHY
+	}
+	return cmp.Or(h, corev3.HealthStatus_HEALTHY)
+}
+
+// newEndpointSet keeps the first endpoint with each address, as Envoy does.
+func newEndpointSet(cla *endpointv3.ClusterLoadAssignment, d detail) *endpointSet {
+	set := &endpointSet{detail: d, localityWeights: map[place]uint32{}, policy: cla.GetPolicy()}
+	seen := map[string]bool{}
+	for _, group := range cla.GetEndpoints() {
+		at := placeOf(group.GetPriority(), group.GetLocality())
+		if weight := group.GetLoadBalancingWeight(); weight != nil && group.GetLocality() != nil {
+			set.localityWeights[at] = weight.GetValue()
+		}
+		for _, e := range group.GetLbEndpoints() {
+			address, health := simulate.EnvoyAddress(e.GetEndpoint().GetAddress()), reportedHealth(e.GetHealthStatus())
+			if seen[address] {
+				continue
+			}
+			seen[address] = true
+			set.endpoints = append(set.endpoints, endpoint{
+				address: address, host: e.GetEndpoint(), place: at, weight: max(1, e.GetLoadBalancingWeight().GetValue()),
+				metadata: e.GetMetadata(), health: health, effective: health,
+			})
+		}
+	}
+	return set
+}
+
+func (s *endpointSet) byAddress() map[string]endpoint {
+	out := make(map[string]endpoint, len(s.endpoints))
+	for _, e := range s.endpoints {
+		out[e.address] = e
+	}
+	return out
+}
+
+// assignment returns the endpoints with their effective health.
+func (s *endpointSet) assignment() *endpointv3.ClusterLoadAssignment {
+	cla := &endpointv3.ClusterLoadAssignment{Policy: s.policy}
+	groups := map[place]*endpointv3.LocalityLbEndpoints{}
+	for _, e := range s.endpoints {
+		group := groups[e.place]
+		if group == nil {
+			group = &endpointv3.LocalityLbEndpoints{
+				Priority: e.place.priority, Locality: &corev3.Locality{Region: e.place.Region, Zone: e.place.Zone, SubZone: e.place.SubZone},
+			}
+			if weight := s.localityWeights[e.place]; weight > 0 {
+				group.LoadBalancingWeight = wrapperspb.UInt32(weight)
+			}
+			groups[e.place], cla.Endpoints = group, append(cla.Endpoints, group)
+		}
+		group.LbEndpoints = append(group.LbEndpoints, &endpointv3.LbEndpoint{
+			HostIdentifier: &endpointv3.LbEndpoint_Endpoint{Endpoint: e.host},
+			HealthStatus:   e.effective, LoadBalancingWeight: wrapperspb.UInt32(e.weight), Metadata: e.metadata,
+		})
+	}
+	return cla
+}
+
+// canonical returns what EDS sent, sorted and reduced to the given detail. Equal content gives equal messages.
+func (s *endpointSet) canonical(d detail) *endpointv3.ClusterLoadAssignment {
+	out := &endpointSet{}
+	for _, e := range s.endpoints {
+		ready := e.health == corev3.HealthStatus_HEALTHY || e.health == corev3.HealthStatus_DEGRADED
+		if e.pendingRemoval || !ready && d&(showsHealth|showsUnready) == showsHealth {
+			continue
+		}
+		reduced := endpoint{host: &endpointv3.Endpoint{Address: opaqueAddress(e.address)}, address: e.address}
+		if d&showsHealth != 0 && d&showsUnready != 0 {
+			reduced.effective = e.health
+			if !ready && d&showsDraining == 0 {
+				reduced.effective = corev3.HealthStatus_UNHEALTHY
+			}
+		}
+		if d&showsPlacement != 0 {
+			reduced.place, reduced.weight = e.place, e.weight
+		}
+		if fields := e.metadata.GetFilterMetadata(); d&showsPolicy != 0 && len(fields) > 0 {
+			reduced.metadata = &corev3.Metadata{FilterMetadata: fields}
+		}
+		out.endpoints = append(out.endpoints, reduced)
+	}
+	slices.SortFunc(out.endpoints, func(a, b endpoint) int { return cmp.Compare(a.address, b.address) })
+	if d&showsPolicy != 0 && len(out.endpoints) > 0 {
+		out.localityWeights, out.policy = s.localityWeights, canonicalPolicy(s.policy)
+	}
+	return out.assignment()
+}
+
+// opaqueAddress carries only the text by which Envoy identifies a host, so that spellings of an IPv6 address, and fields
+// that Envoy does not report, make no difference.
+func opaqueAddress(text string) *corev3.Address {
+	return &corev3.Address{Address: &corev3.Address_Pipe{Pipe: &corev3.Pipe{Path: text}}}
+}
+
+var denominators = map[typev3.FractionalPercent_DenominatorType]float64{
+	typev3.FractionalPercent_HUNDRED: 1e2, typev3.FractionalPercent_TEN_THOUSAND: 1e4, typev3.FractionalPercent_MILLION: 1e6,
+}
+
+// canonicalPolicy keeps the two settings that a config dump shows. Envoy stores the drop rate as a float32, so the last
+// digits that it reports are unreliable.
+func canonicalPolicy(p *endpointv3.ClusterLoadAssignment_Policy) *endpointv3.ClusterLoadAssignment_Policy {
+	const defaultOverprovisioning = 140
+	out := &endpointv3.ClusterLoadAssignment_Policy{
+		OverprovisioningFactor: wrapperspb.UInt32(cmp.Or(p.GetOverprovisioningFactor().GetValue(), defaultOverprovisioning)),
+	}
+	for _, drop := range p.GetDropOverloads() {
+		rate := float64(drop.GetDropPercentage().GetNumerator()) / denominators[drop.GetDropPercentage().GetDenominator()]
+		if parts := math.Round(min(rate, 1) * 1e4); parts > 0 {
+			out.DropOverloads = append(out.DropOverloads, &endpointv3.ClusterLoadAssignment_Policy_DropOverload{
+				Category:       "drop",
+				DropPercentage: &typev3.FractionalPercent{Numerator: uint32(parts), Denominator: typev3.FractionalPercent_TEN_THOUSAND},
+			})
+		}
+	}
+	return out
+}

@@ -1,0 +1,67 @@
+package drift
+
+import (
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestObserve(t *testing.T) {
+	t.Parallel()
+	counters := func(a, b int) fakeEnvoy {
+		return web(fakeHost{n: 1, weight: 3, requests: a}, fakeHost{n: 2, requests: b})
+	}
+	hashed := func(f fakeEnvoy) fakeEnvoy {
+		f.settings = `"lb_policy": "RING_HASH",`
+		return f
+	}
+	restarted := counters(500, 500)
+	restarted.started = "later"
+	tests := []struct {
+		name          string
+		before, after fakeEnvoy
+		requests      uint64
+		deviations    int
+		untested      string
+	}{
+		{"as predicted", counters(100, 900), counters(840, 1160), 1000, 0, ""},
+		{"skewed", counters(0, 0), counters(650, 350), 1000, 2, ""},
+		{"too few to tell", counters(0, 0), counters(1, 4), 5, 0, ""},
+		{"one counter reset", counters(900, 100), counters(10, 300), 210, 0, "reset"},
+		{"restart with higher counters", counters(10, 10), restarted, 1000, 0, "reset"},
+		{"new endpoint", web(hosts(2)...), counters(100, 900), 1000, 0, "changed"},
+		{"hash policy", hashed(counters(0, 0)), hashed(counters(0, 1000)), 1000, 0, "hash keys"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			r := run(t, []Source{startEnvoy(t, "a", tt.before, tt.after)}, Options{Observe: time.Millisecond})
+			if len(r.Observations) != 1 {
+				t.Fatalf("got %d observations, want 1", len(r.Observations))
+			}
+			o := r.Observations[0]
+			if o.Requests != tt.requests || r.Deviations() != tt.deviations || !strings.Contains(o.Untested, tt.untested) || tt.untested == "" && o.Untested != "" {
+				t.Errorf("got %+v, want %d requests, %d deviations, untested %q", o, tt.requests, tt.deviations, tt.untested)
+			}
+		})
+	}
+}
+
+// A fixed limit of three standard errors would flag dozens of these endpoints.
+func TestRandomTrafficIsNotFlagged(t *testing.T) {
+	t.Parallel()
+	const endpoints, requests = 50, 64
+	random := rand.New(rand.NewPCG(1, 2))
+	report := &Report{}
+	for range 200 {
+		o := &Observation{Requests: requests, Endpoints: slices.Repeat([]ObservedEndpoint{{Predicted: 1.0 / endpoints}}, endpoints)}
+		for range requests {
+			o.Endpoints[random.IntN(endpoints)].Observed += 1.0 / requests
+		}
+		report.Observations = append(report.Observations, o)
+	}
+	if flagDeviations(report.Observations); report.Deviations() != 0 {
+		t.Errorf("flagged %d endpoints, want none", report.Deviations())
+	}
+}

@@ -1,0 +1,114 @@
+package drift
+
+// State summarizes one proxy.
+type State string
+
+// The states. A proxy is in the first one that applies.
+const (
+	Unreachable  State = "unreachable" // it could not be read
+	Disconnected State = "disconnected"
+	Rejected     State = "rejected"
+	Stale        State = "stale"
+	Unknown      State = "unknown" // it was read, but could not be compared with the reference
+	InSync       State = "in_sync"
+)
+
+// Report is the outcome of Run, in the JSON form of the status command.
+type Report struct {
+	Summary      map[State]int  `json:"summary"`
+	Proxies      []*Proxy       `json:"proxies"`
+	Problems     []*Problem     `json:"problems"`
+	Observations []*Observation `json:"observations,omitempty"`
+	Notes        []*Note        `json:"notes"`
+}
+
+// Proxy is the verdict on one proxy.
+type Proxy struct {
+	Source   string `json:"source"`
+	NodeID   string `json:"node_id,omitempty"`
+	State    State  `json:"state"`
+	Reason   string `json:"reason,omitempty"`
+	Compared int    `json:"clusters_compared"`
+	Stale    int    `json:"clusters_stale"`
+	// Err is why the proxy or its reference could not be read. Reason includes it.
+	Err error `json:"-"`
+}
+
+// Problem is one set of differences in one cluster, with all the proxies that have it.
+type Problem struct {
+	Cluster string   `json:"cluster"`
+	Changes []Change `json:"changes"`
+	// Traffic is the share of a proxy's requests to the cluster that would go elsewhere without the differences. It is nil
+	// if that cannot be computed.
+	Traffic *Range   `json:"traffic_affected,omitempty"`
+	Proxies []string `json:"proxies"`
+}
+
+// Range spans the values of several proxies.
+type Range struct {
+	Min float64 `json:"min"`
+	Max float64 `json:"max"`
+}
+
+// ChangeKind says how a proxy differs from what is expected.
+type ChangeKind string
+
+// The kinds of changes.
+const (
+	Missing        ChangeKind = "missing"
+	Extra          ChangeKind = "extra"
+	Changed        ChangeKind = "changed"
+	PendingRemoval ChangeKind = "pending_dynamic_removal"
+	MissingCluster ChangeKind = "missing_cluster"
+	ExtraCluster   ChangeKind = "extra_cluster"
+	Warming        ChangeKind = "warming"
+)
+
+// Change is one difference.
+type Change struct {
+	Kind     ChangeKind `json:"kind"`
+	Address  string     `json:"address,omitempty"`
+	Locality string     `json:"locality,omitempty"`
+	Field    string     `json:"field,omitempty"`
+	Actual   string     `json:"actual,omitempty"`
+	Expected string     `json:"expected,omitempty"`
+}
+
+// Observation compares the requests that one proxy sent to one cluster with the prediction.
+type Observation struct {
+	Source   string  `json:"source"`
+	Cluster  string  `json:"cluster"`
+	Seconds  float64 `json:"seconds"`
+	Requests uint64  `json:"requests"`
+	// Untested says why no endpoint is flagged, whatever its share.
+	Untested  string             `json:"untested,omitempty"`
+	Endpoints []ObservedEndpoint `json:"endpoints"`
+}
+
+// ObservedEndpoint holds shares of the requests that reached any endpoint of the cluster.
+type ObservedEndpoint struct {
+	Address   string  `json:"address"`
+	Requests  uint64  `json:"requests"`
+	Observed  float64 `json:"observed"`
+	Predicted float64 `json:"predicted"`
+	Deviates  bool    `json:"deviates"` // by more than sampling error
+}
+
+// Note states an assumption or a limit of the comparison.
+type Note struct {
+	Message string   `json:"message"`
+	Proxies []string `json:"proxies"`
+}
+
+// Deviations counts the endpoints whose observed share is flagged.
+func (r *Report) Deviations() int {
+	n := 0
+	for _, o := range r.Observations {
+		for _, e := range o.Endpoints {
+			if e.Deviates {
+				n++
+			}
+		}
+	}
+	return n
+}

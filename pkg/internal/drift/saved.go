@@ -1,0 +1,118 @@
+package drift
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/admindump"
+	"github.com/edsctl/edsctl/pkg/internal/plaintext"
+)
+
+// saved is the files that were saved from one Envoy.
+type saved struct {
+	files []*input.File
+	words []string // the page that each file is named after
+}
+
+// pageFile splits a file name around the name of an admin page.
+var pageFile = regexp.MustCompile(`^(.*?)(?:config[_-]?)?(dump|clusters|stats)([._-].*?)??(?:\.json|\.txt)?$`)
+
+// SavedProxies returns the proxies saved in files, directories and globs. A path without files counts as unreachable.
+func SavedProxies(ctx context.Context, paths []string, o input.Options) []Source {
+	o.Include = slices.Concat(o.Include, []string{"*.txt", "*dump", "*clusters", "*stats", "*dump-*", "clusters-*", "stats-*"})
+	var files []*input.File
+	var failed []Source
+	seen := map[string]bool{}
+	for _, path := range paths {
+		found, err := input.Find(ctx, []string{path}, o)
+		if err != nil || len(found) == 0 {
+			failed = append(failed, missingPath{path, cmp.Or(err, errors.New("no saved admin pages found"))})
+		}
+		for _, f := range found {
+			if name := filepath.Clean(f.Name); !seen[name] {
+				seen[name], files = true, append(files, f)
+			}
+		}
+	}
+	return append(groupFiles(files), failed...)
+}
+
+type missingPath struct {
+	path string
+	err  error
+}
+
+func (m missingPath) name() string { return m.path }
+
+func (m missingPath) read(context.Context, *decoder) ([]*snapshot, error) { return nil, m.err }
+
+// groupFiles groups files by proxy. Files belong together if their paths differ only in the name of the page and the
+// extension, as do a.dump.json and a.clusters.txt, or a/config_dump.json and a/stats.
+func groupFiles(files []*input.File) []Source {
+	var sources []Source
+	byKey := map[[3]string]*saved{}
+	for _, f := range files {
+		dir, base := filepath.Split(f.Name)
+		m := pageFile.FindStringSubmatch(base)
+		if m == nil {
+			sources = append(sources, &saved{files: []*input.File{f}})
+			continue
+		}
+		key := [3]string{dir, m[1], m[3]}
+		proxy := byKey[key]
+		if proxy == nil || slices.Contains(proxy.words, m[2]) {
+			proxy = &saved{}
+			byKey[key], sources = proxy, append(sources, proxy)
+		}
+		proxy.files, proxy.words = append(proxy.files, f), append(proxy.words, m[2])
+	}
+	return sources
+}
+
+func (v *saved) name() string { return v.files[max(0, slices.Index(v.words, "dump"))].Name }
+
+func (v *saved) read(ctx context.Context, d *decoder) ([]*snapshot, error) {
+	var p pages
+	for i, f := range v.files {
+		data, err := f.Read(ctx)
+		if err == nil {
+			err = p.add(data, len(v.files) > 1 && v.words[i] == "stats")
+		}
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", filepath.Base(f.Name), err)
+		}
+	}
+	s := newSnapshot(v.name(), nil)
+	return []*snapshot{s}, d.decode(s, p)
+}
+
+// add takes the statistics, or a page that it recognizes by its content.
+func (p *pages) add(data []byte, isStats bool) error {
+	text, err := plaintext.Decode(data)
+	if err != nil {
+		return err
+	}
+	data = []byte(text)
+	if isStats {
+		p.stats = data
+		return nil
+	}
+	if strings.TrimSpace(text) == "" {
+		return errors.New("the file is empty")
+	}
+	if dump, err := admindump.Split(data); !errors.Is(err, admindump.ErrNotDump) {
+		p.dump = dump
+		return err
+	}
+	if p.hosts, err = admindump.Clusters(data); errors.Is(err, admindump.ErrNotClusters) {
+		return errors.New("not a JSON config dump or the output of /clusters; pass assignments with --against")
+	}
+	return err
+}

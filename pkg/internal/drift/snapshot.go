@@ -1,0 +1,147 @@
+package drift
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+)
+
+// snapshot is what one proxy held when it was read, and what it should have held.
+type snapshot struct {
+	source     string
+	names      []string // the clusters or assignments to look at; empty for all
+	unreadable bool
+	err        error
+
+	client diag.Client
+	node   *corev3.Node // nil if the source does not include it
+	bootstrap
+	clusters map[string]*cluster
+	warming  map[string]*clusterConfig
+
+	disconnected bool
+	rejected     map[string]string // the reason, if known, by the cluster whose update was rejected
+	cdsRejected  bool
+	cdsVersion   string // of the last accepted CDS update
+
+	taken    time.Time
+	requests map[string]map[string]uint64 // rq_total by cluster and address, without zeros
+	created  map[string]string            // when each cluster with requests was built
+
+	// expected has an entry for each cluster that can be compared. A nil entry means that it should not exist.
+	expected map[string]*endpointSet
+	// current holds the clusters whose expected endpoints are a valid update that the control plane sends now.
+	current map[string]bool
+	notes   map[string][]string // the clusters, if any, to which each message applies
+}
+
+func newSnapshot(source string, names []string) *snapshot {
+	return &snapshot{
+		source: source, names: names, taken: time.Now(),
+		clusters: map[string]*cluster{}, warming: map[string]*clusterConfig{}, rejected: map[string]string{},
+		requests: map[string]map[string]uint64{}, created: map[string]string{},
+		expected: map[string]*endpointSet{}, current: map[string]bool{}, notes: map[string][]string{},
+	}
+}
+
+// cluster is immutable, and shared by all proxies that hold the same configuration and endpoints.
+type cluster struct {
+	clusterConfig
+	*endpointSet
+}
+
+type clusterConfig struct {
+	name, service string
+	kind          clusterKind
+	viaCDS        bool
+	definition    *eds.Cluster // nil if the source does not include it
+}
+
+type clusterKind int
+
+const (
+	kindUnknown clusterKind = iota // /clusters does not show the type
+	kindEDS
+	kindFileEDS
+	kindOther // static, DNS and so on: never drift
+)
+
+func (c *clusterConfig) isEDS() bool { return c.kind == kindEDS || c.kind == kindFileEDS }
+
+func (s *snapshot) selects(name, service string) bool {
+	return len(s.names) == 0 || slices.Contains(s.names, name) || slices.Contains(s.names, service)
+}
+
+// has reports whether the proxy has a cluster or assignment of that name.
+func (s *snapshot) has(name string) bool {
+	if s.clusters[name] != nil || s.warming[name] != nil {
+		return true
+	}
+	for _, c := range s.clusters {
+		if c.service == name {
+			return true
+		}
+	}
+	for _, c := range s.warming {
+		if c.service == name {
+			return true
+		}
+	}
+	return false
+}
+
+// candidates returns the selected clusters that may use EDS, sorted by name.
+func (s *snapshot) candidates() []*cluster {
+	var out []*cluster
+	for _, c := range s.clusters {
+		if c.kind != kindOther && s.selects(c.name, c.service) {
+			out = append(out, c)
+		}
+	}
+	slices.SortFunc(out, func(a, b *cluster) int { return strings.Compare(a.name, b.name) })
+	return out
+}
+
+func (s *snapshot) envoyVersion() int {
+	if s.client != diag.Envoy {
+		return 0
+	}
+	return int(s.node.GetUserAgentBuildVersion().GetVersion().GetMinorNumber())
+}
+
+func (s *snapshot) note(message string, clusters ...string) {
+	s.notes[message] = append(s.notes[message], clusters...)
+}
+
+func (s *snapshot) noteMessages() []string {
+	messages := slices.Sorted(maps.Keys(s.notes))
+	for i, message := range messages {
+		if clusters := s.notes[message]; len(clusters) > 0 {
+			messages[i] = listNames(clusters) + ": " + message
+		}
+	}
+	return messages
+}
+
+// listNames sorts names and abbreviates a long list.
+func listNames(names []string) string {
+	const shown = 3
+	names = slices.Compact(slices.Sorted(slices.Values(names)))
+	if len(names) > shown {
+		return fmt.Sprintf("%s and %d more", strings.Join(names[:shown], ", "), len(names)-shown)
+	}
+	return strings.Join(names, ", ")
+}
+
+// Notes that several comparisons make.
+const (
+	assumedStatic = "assumed to be static and not compared, because the cluster type is not shown"
+	recovered     = "an earlier update was rejected, but the current one is applied"
+)

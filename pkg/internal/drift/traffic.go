@@ -1,0 +1,146 @@
+package drift
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// impact is the share of a cluster's traffic that a difference moves, and what that number assumes.
+type impact struct {
+	share *float64
+	notes []string
+}
+
+// impactKey holds everything that an impact depends on.
+type impactKey struct {
+	comparison
+	clientVersion
+	locality place
+	local    *cluster
+	runtime  string
+}
+
+func (s *snapshot) impactKey(c comparison) impactKey {
+	return impactKey{c, clientVersion{s.client, s.envoyVersion()}, placeOf(0, s.node.GetLocality()), s.clusters[s.localCluster], fmt.Sprint(s.runtime, s.dynamicRuntime)}
+}
+
+func (s *snapshot) impact(c comparison) impact {
+	now, err := s.predict(c.actual)
+	if err != nil {
+		return impact{notes: []string{err.Error()}}
+	}
+	updated, err := s.predict(&cluster{c.actual.clusterConfig, c.updated()})
+	if err != nil {
+		return impact{notes: []string{err.Error()}}
+	}
+	// Endpoints that lose traffic lose as much as the others gain, so it is enough to add up the losses.
+	moved := max(0, now.Dropped-updated.Dropped) + max(0, now.Unavailable-updated.Unavailable)
+	after := sharesByAddress(updated)
+	for _, e := range now.Endpoints {
+		moved += max(0, e.Share-after[e.Address])
+	}
+	notes := now.Notes
+	if c.expected.detail&showsPlacement == 0 && c.actual.detail&showsPlacement != 0 {
+		notes = append(notes, "traffic shares assume that a missing endpoint has the weight and priority of others in its zone")
+	}
+	return impact{share: new(math.Round(moved*1e9) / 1e9), notes: notes}
+}
+
+func sharesByAddress(r *simulate.Result) map[string]float64 {
+	shares := make(map[string]float64, len(r.Endpoints))
+	for _, e := range r.Endpoints {
+		shares[e.Address] += e.Share
+	}
+	return shares
+}
+
+// updated returns the proxy's endpoints after it has applied the expected ones. What was not compared stays as it is, and
+// so do the results of the proxy's health checks.
+func (c comparison) updated() *endpointSet {
+	d := c.actual.detail & c.expected.detail
+	out := &endpointSet{detail: c.actual.detail, localityWeights: c.actual.localityWeights, policy: c.actual.policy}
+	if d&showsPolicy != 0 {
+		out.localityWeights, out.policy = c.expected.localityWeights, canonicalPolicy(c.expected.policy)
+	}
+	held := c.actual.byAddress()
+	for _, e := range c.expected.endpoints {
+		if e.pendingRemoval {
+			continue
+		}
+		old, isHeld := held[e.address]
+		e.effective = e.health
+		if isHeld && (d&showsHealth == 0 || old.health == e.health || old.effective == corev3.HealthStatus_UNHEALTHY && old.health != old.effective) {
+			e.effective = old.effective
+		}
+		if !isHeld {
+			old = c.actual.neighbor(e)
+		}
+		if d&showsPlacement == 0 {
+			e.place, e.weight = old.place, old.weight
+		}
+		if d&showsPolicy == 0 && isHeld {
+			e.host, e.metadata = old.host, old.metadata
+		}
+		out.endpoints = append(out.endpoints, e)
+	}
+	return out
+}
+
+// neighbor returns an endpoint in the zone of e, or else any, or else e itself.
+func (s *endpointSet) neighbor(e endpoint) endpoint {
+	if len(s.endpoints) == 0 {
+		return e
+	}
+	return s.endpoints[max(0, slices.IndexFunc(s.endpoints, func(other endpoint) bool { return other.place.Zone == e.place.Zone }))]
+}
+
+// predict simulates a cluster with this proxy's locality, local cluster and static runtime.
+func (s *snapshot) predict(c *cluster) (*simulate.Result, error) {
+	r := c.resource()
+	r.Dumped = &eds.Bootstrap{NodeLocality: s.node.GetLocality(), LocalClusterName: s.localCluster, StaticLayers: s.runtime}
+	if local := s.clusters[s.localCluster]; local != nil {
+		r.Dumped.Assignments = map[string]*eds.Resource{local.name: local.resource()}
+	}
+	result, err := simulate.FromResource(r, s.client, &simulate.Options{EnvoyVersion: s.envoyVersion(), Check: accepted})
+	if err == nil && !result.Accepted() {
+		err = errors.New(result.Message)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("traffic cannot be predicted: %w", err)
+	}
+	switch {
+	case c.definition == nil:
+		result.Notes = []string{"traffic shares assume round robin with default settings, because the cluster's definition is unknown"}
+	case c.detail&showsPolicy == 0 && c.definition.Message.GetCommonLbConfig().GetLocalityWeightedLbConfig() != nil:
+		return nil, errors.New("traffic cannot be predicted without locality weights; save /config_dump?include_eds")
+	}
+	for i, note := range result.Notes {
+		result.Notes[i], _, _ = strings.Cut(note, "; use --") // flags of simulate
+	}
+	if s.dynamicRuntime {
+		result.Notes = append(result.Notes, "traffic shares ignore runtime values from disk or RTDS")
+	}
+	return result, nil
+}
+
+// accepted skips validation, since the proxy is already running the cluster.
+func accepted(*eds.Resource) [len(diag.Clients)]diag.Verdict {
+	return [...]diag.Verdict{{Kind: diag.Accept}, {Kind: diag.Accept}}
+}
+
+func (c *cluster) resource() *eds.Resource {
+	cla := c.assignment()
+	cla.ClusterName = c.service
+	r := asUpdate(cla)
+	r.Cluster = c.definition
+	return r
+}
