@@ -61,8 +61,10 @@ func runPage(t *testing.T, page, bin string) {
 		return
 	}
 	dir := t.TempDir()
-	if err := os.CopyFS(filepath.Join(dir, "testdata/example"), os.DirFS("../../testdata/example")); err != nil {
-		t.Fatal(err)
+	for _, name := range []string{"testdata/example", "testdata/fleet"} {
+		if err := os.CopyFS(filepath.Join(dir, name), os.DirFS("../../"+name)); err != nil {
+			t.Fatal(err)
+		}
 	}
 	got := rewritePage(string(data), func(name, text string) {
 		path := filepath.Join(dir, filepath.FromSlash(name))

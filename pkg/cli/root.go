@@ -88,6 +88,7 @@ var constructors = []func(*Env) *cobra.Command{
 	newDiffCmd,
 	newFetchCmd,
 	newWatchCmd,
+	newStatusCmd,
 	newReplayCmd,
 	newServeCmd,
 	newCreateCmd,

@@ -1,0 +1,120 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/edsctl/edsctl/pkg/internal/drift"
+	"github.com/edsctl/edsctl/pkg/internal/driftreport"
+)
+
+type statusOptions struct {
+	sourceOptions
+	xdsFlags
+	run          drift.Options
+	against      []string
+	allowLockout bool
+	showAll      bool
+	output       string
+}
+
+func newStatusCmd(env *Env) *cobra.Command {
+	var o statusOptions
+	cmd := &cobra.Command{
+		Use:   "status SOURCE...",
+		Short: "Show which proxies have out-of-date endpoints",
+		Long: `Report each proxy as in sync, stale, rejected, disconnected or unreachable.
+Then list the missing, extra and changed endpoints, grouped across proxies,
+with the share of traffic affected.
+
+A SOURCE is an Envoy admin interface (HOST:PORT, admin://HOST:PORT or a URL),
+a gRPC client (csds://HOST:PORT), or saved /config_dump, /clusters and /stats
+files. Proxies are compared with each other unless --against names a control
+plane, files with assignments, or EndpointSlices. A control plane is asked as
+each proxy's own node, and the TLS and header flags then apply only to it.
+
+Exits 0 if all proxies are in sync, 1 if not, 3 if one cannot be read or
+compared, and 4 if one timed out.`,
+		Example: `  edsctl status 10.0.0.1:9901 10.0.0.2:9901 10.0.0.3:9901
+  edsctl status 127.0.0.1:9901 --against xds://127.0.0.1:18000 --plaintext
+  kubectl get endpointslices -A -o json | edsctl status dumps/ --against -
+  edsctl status 127.0.0.1:9901 --name backend --observe 10s`,
+		GroupID: groupLive,
+		Args:    atLeastOne("source"),
+		RunE:    func(cmd *cobra.Command, args []string) error { return runStatus(cmd, env, &o, args) },
+	}
+	o.inputOptions.bind(cmd)
+	o.profile.bind(cmd)
+	o.xdsFlags.bind(cmd)
+	fs := cmd.Flags()
+	fs.Lookup("server").Hidden = true // --against names the server
+	asText := func(s string) (string, error) { return s, nil }
+	listVar(fs, &o.against, "against", "SOURCE", "compare with xds://HOST:PORT, or with files (repeatable)", asText)
+	listVar(fs, &o.run.Names, "name", "NAME", "only this cluster or assignment (repeatable)", asText)
+	fs.DurationVar(&o.run.Observe, "observe", 0, "count requests for this long and compare with the prediction")
+	fs.IntVar(&o.run.Concurrency, "concurrency", 8, "number of proxies to read at a time")
+	fs.BoolVar(&o.allowLockout, "allow-lockout", false, "ask Kuma as each proxy, although that can lock the proxy out")
+	fs.BoolVar(&o.showAll, "show-all", false, "do not shorten long lists")
+	timeoutVar(cmd, &o.run.Timeout, "time limit for each proxy and each query of the control plane")
+	limitFlag(fs, "observe", "a duration like 10s", func() bool { return o.run.Observe >= 0 })
+	limitFlag(fs, "concurrency", "a number, at least 1", func() bool { return o.run.Concurrency > 0 })
+	noProject(fs, "against", "allow-lockout")
+	noEnv(fs, "allow-lockout")
+	outputVar(cmd, &o.output, []string{"table", "json"})
+	return cmd
+}
+
+func runStatus(cmd *cobra.Command, env *Env, o *statusOptions, args []string) (err error) {
+	if slices.Contains(args, "-") && slices.Contains(o.against, "-") {
+		return usagef("standard input cannot be both a source and --against")
+	}
+	if o.run.Reference, err = o.reference(cmd, env); err != nil {
+		return err
+	}
+	sources, err := o.sources(cmd.Context(), env, args)
+	if err != nil {
+		return err
+	}
+	readings := len(sources)
+	if o.run.Observe > 0 {
+		readings *= 2
+		fmt.Fprintf(env.Stderr, "note: counting requests for %s\n", o.run.Observe)
+	}
+	progress := newProgress(env, "reading proxies")
+	o.run.Step = progress.counter(readings)
+	report, err := drift.Run(cmd.Context(), sources, o.run)
+	progress.finish()
+	if err != nil {
+		return err
+	}
+	if o.output == "json" {
+		err = driftreport.JSON(env.documentOutput(), report)
+	} else {
+		err = driftreport.Table(env.Stdout, report, driftreport.Options{Color: useColor(cmd, env, env.Stdout), ShowAll: o.showAll})
+	}
+	return errors.Join(err, statusExit(report))
+}
+
+// statusExit returns only exit codes, since the report has the details.
+func statusExit(report *drift.Report) error {
+	var errs []error
+	for _, p := range report.Proxies {
+		switch {
+		case errors.Is(p.Err, drift.ErrLockout):
+			return usageError(drift.ErrLockout)
+		case errors.Is(p.Err, drift.ErrTimeout):
+			errs = append(errs, errUnanswered(nil))
+		case p.Err != nil:
+			errs = append(errs, &codeError{code: exitFailure})
+		case p.State != drift.InSync:
+			errs = append(errs, errFindings())
+		}
+	}
+	if report.Deviations() > 0 {
+		errs = append(errs, errFindings())
+	}
+	return errors.Join(errs...)
+}
