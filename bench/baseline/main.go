@@ -21,7 +21,7 @@ import (
 
 func main() {
 	if len(os.Args) < 3 {
-		fmt.Fprintln(os.Stderr, "usage: baseline yaml|yaml-twice|json|files PATH | stream ADDRESS NAME...")
+		fmt.Fprintln(os.Stderr, "usage: baseline yaml|yaml-twice|json|files PATH | stream ADDRESS NAME... | admin URL...")
 		os.Exit(2)
 	}
 	if err := run(os.Args[1], os.Args[2], os.Args[3:]); err != nil {
@@ -34,6 +34,8 @@ func run(mode, path string, names []string) error {
 	switch mode {
 	case "files":
 		return parseAll(path)
+	case "admin":
+		return readAdmins(append(names, path))
 	case "stream":
 		return stream(path, names)
 	}
