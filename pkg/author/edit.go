@@ -71,6 +71,7 @@ func Edit(data []byte, file *eds.File, load Load, pick func(*eds.Resource) bool,
 func (e *Edited) step(load Load, pick func(*eds.Resource) bool, step Step) (match matching, err error) {
 	want := map[int]*endpointv3.ClusterLoadAssignment{}
 	p := newPending(e.Data)
+	first := map[*endpointv3.ClusterLoadAssignment]int{} // an assignment is listed once for each cluster that uses it
 	for i, r := range e.File.Resources {
 		if !pick(r) {
 			continue
@@ -78,6 +79,11 @@ func (e *Edited) step(load Load, pick func(*eds.Resource) bool, step Step) (matc
 		if !r.Node.IsValid() {
 			return match, fmt.Errorf("%s: only YAML and JSON can be edited, not %s", r.Name, e.File.Format)
 		}
+		if k, seen := first[r.Assignment]; seen {
+			want[i] = want[k]
+			continue
+		}
+		first[r.Assignment] = i
 		o, err := step(r.Assignment)
 		if none := new(selector.NoMatchError); errors.As(err, &none) {
 			match.err = fmt.Errorf("%s: %w", r.Name, err)
@@ -104,7 +110,7 @@ func (e *Edited) step(load Load, pick func(*eds.Resource) bool, step Step) (matc
 		p.changes = append(p.changes, touched{r, &o.changes})
 		e.note(r.Name, o.Messages)
 	}
-	if len(want) == 0 {
+	if len(p.changes) == 0 {
 		return match, nil
 	}
 	data, err := p.apply()

@@ -1,8 +1,10 @@
 package author
 
 import (
+	"errors"
 	"fmt"
 	"math/big"
+	"slices"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
@@ -38,6 +40,29 @@ func ScaleWeights(s selector.Selector, factor *big.Rat, locality bool) Verb {
 			return nil, err
 		}
 		return wrapperspb.UInt32(scaled), nil
+	})
+}
+
+// Reweigh sets the weights of all localities and endpoints to those that plan chooses. plan must return a copy of the
+// assignment that differs only in weights.
+func Reweigh(plan func(*endpointv3.ClusterLoadAssignment) (*endpointv3.ClusterLoadAssignment, error)) Verb {
+	return verbOf(func(d *draft) (err error) {
+		if d.Want, err = plan(d.old); err != nil {
+			return err
+		}
+		if !slices.EqualFunc(d.old.GetEndpoints(), d.Want.GetEndpoints(), func(a, b *endpointv3.LocalityLbEndpoints) bool {
+			return len(a.GetLbEndpoints()) == len(b.GetLbEndpoints())
+		}) {
+			return errors.New("the plan adds or removes endpoints")
+		}
+		for g, group := range d.old.GetEndpoints() {
+			want := d.Want.Endpoints[g]
+			d.weight(groupPath(g), localityText(group), group.GetLoadBalancingWeight(), want.GetLoadBalancingWeight())
+			for i, e := range group.GetLbEndpoints() {
+				d.weight(listPath(g).Index(i), addressOf(e), e.GetLoadBalancingWeight(), want.LbEndpoints[i].GetLoadBalancingWeight())
+			}
+		}
+		return nil
 	})
 }
 

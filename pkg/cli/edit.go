@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/author"
+	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
 	"github.com/edsctl/edsctl/pkg/selector"
@@ -24,6 +25,7 @@ type editOptions struct {
 	prune        bool
 	dryRun       bool
 	allowInvalid bool
+	simulate     simulateOptions // for shift
 }
 
 func newEditCmd(env *Env) *cobra.Command {
@@ -62,6 +64,8 @@ validates or is left unchanged.`,
 	flags.BoolVar(&o.prune, "prune", false, "remove, move: take out localities that are left without endpoints")
 	flags.BoolVar(&o.dryRun, "dry-run", false, "show the difference and write nothing")
 	flags.BoolVar(&o.allowInvalid, "allow-invalid", false, "write a result that does not validate, if it is no worse than before")
+	flags.StringVar(&o.clusterFile, "cluster", "", "file with the cluster that uses the assignment")
+	o.bindShift(cmd)
 	noEnv(flags, "allow-invalid", "dry-run")
 	completeFlag(cmd, "name", completeNames(env))
 	return cmd
@@ -92,13 +96,16 @@ func checkEditArgs(_ *cobra.Command, args []string) error {
 // checkEditFlags refuses flags that a verb, or an edit without one, does not look at.
 func checkEditFlags(flags *pflag.FlagSet, verb []string) error {
 	if len(verb) == 0 {
-		return refuseFlags(flags, "has no effect without a verb", "all", "name", "locality", "prune")
+		return refuseFlags(flags, "has no effect without a verb", append([]string{"all", "name", "locality", "prune"}, shiftFlags...)...)
 	}
 	var unused []string
 	for flag, verbs := range map[string][]string{"locality": {"set-weight", "scale-weights"}, "prune": {"remove", "move"}} {
 		if !slices.Contains(verbs, verb[0]) {
 			unused = append(unused, flag)
 		}
+	}
+	if verb[0] != "shift" {
+		unused = append(unused, shiftFlags...)
 	}
 	slices.Sort(unused)
 	return refuseFlags(flags, "has no effect on "+verb[0], unused...)
@@ -136,10 +143,19 @@ func runEdit(cmd *cobra.Command, env *Env, o *editOptions, args []string) error 
 		return runEditor(cmd.Context(), env, o, t)
 	}
 	defer exitSoon(cmd.Context(), env)() // there is no editor to wait for
+	if args[1] == "shift" {
+		return o.runShift(cmd, t, args[2:])
+	}
 	verb, err := parseVerb(o, args[1], args[2:])
 	if err != nil {
 		return usageError(fmt.Errorf("%s: %w", args[1], err))
 	}
+	return o.apply(cmd.Context(), t, verb)
+}
+
+// apply makes an edit of the selected assignments.
+func (o *editOptions) apply(ctx context.Context, t *editedFile, verb author.Verb) error {
+	verb.Optional = o.all
 	names, err := o.pick(t)
 	if err != nil {
 		return err
@@ -151,7 +167,7 @@ func runEdit(cmd *cobra.Command, env *Env, o *editOptions, args []string) error 
 	if err != nil {
 		return fmt.Errorf("%s: %w", t.Name, err)
 	}
-	return t.finish(cmd.Context(), edited, o)
+	return t.finish(ctx, edited, o)
 }
 
 // finish checks, shows and writes what came of an edit.
@@ -205,6 +221,8 @@ func (t *editedFile) describe(changes []author.Change) {
 func (o *editOptions) pick(t *editedFile) ([]string, error) {
 	var names, chosen []string
 	var first error
+	var elsewhere string
+	distinct := map[document.Node]bool{} // several clusters can share an assignment
 	for _, r := range t.Resources {
 		switch {
 		case r.Absent:
@@ -213,21 +231,24 @@ func (o *editOptions) pick(t *editedFile) ([]string, error) {
 			}
 			continue
 		case r.Followed:
+			elsewhere = r.File
 			continue
 		}
 		names = append(names, r.Name)
 		if o.name == "" || r.Name == o.name || r.Cluster != nil && r.Cluster.Message.GetName() == o.name {
-			chosen = append(chosen, r.Name)
+			chosen, distinct[r.Node] = append(chosen, r.Name), true
 		}
 	}
 	switch {
+	case len(names) == 0 && elsewhere != "":
+		return nil, hint.With(fmt.Errorf("%s: the file holds no assignment of its own", t.Name), fmt.Sprintf("edit %s with --cluster %s", elsewhere, t.Name))
 	case len(names) == 0 && first != nil:
 		return nil, first
 	case len(names) == 0:
 		return nil, fmt.Errorf("%s: the file holds no assignment of its own", t.Name)
 	case len(chosen) == 0:
 		return nil, noSuchName(o.name, names)
-	case len(chosen) > 1 && o.name == "" && !o.all:
+	case len(distinct) > 1 && o.name == "" && !o.all:
 		return nil, hint.With(usagef("%s holds %s: say which with --name, or --all", t.Name, counted(len(names), "assignment")), "they are "+someNames(names))
 	}
 	return chosen, nil

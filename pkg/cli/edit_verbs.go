@@ -32,6 +32,7 @@ func editVerbs() []editVerb {
 		{"remove", "SELECTOR", "take endpoints out", 1, withSelector(func(o *editOptions, s selector.Selector) author.Verb { return author.Remove(s, o.prune) })},
 		{"set-weight", "SELECTOR WEIGHT|none", "give endpoints (--locality: their localities) a load_balancing_weight", 2, parseSetWeight},
 		{"scale-weights", "SELECTOR FACTOR", "multiply weights, by 2, 0.5, 150% or 2/3", 2, parseScaleWeights},
+		{"shift", "SELECTOR PERCENT", "find weights that give endpoints this share of the traffic", 2, nil}, // see runShift
 		{"set-health", "SELECTOR STATUS|none", "give endpoints a health_status", 2, parseSetHealth},
 		{"drain", "SELECTOR", "set-health DRAINING", 1, withSelector(func(_ *editOptions, s selector.Selector) author.Verb { return author.Drain(s) })},
 		{"undrain", "SELECTOR", "take out the health_status of endpoints that are DRAINING", 1, withSelector(func(_ *editOptions, s selector.Selector) author.Verb { return author.Undrain(s) })},
@@ -55,9 +56,7 @@ func editVerbsHelp() string {
 func parseVerb(o *editOptions, name string, args []string) (author.Verb, error) {
 	for _, v := range editVerbs() {
 		if v.name == name {
-			verb, err := v.parse(o, args)
-			verb.Optional = o.all
-			return verb, err
+			return v.parse(o, args)
 		}
 	}
 	return author.Verb{}, errors.New("unknown verb") // checked with the arguments

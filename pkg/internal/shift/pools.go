@@ -1,0 +1,85 @@
+package shift
+
+import (
+	"math"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/selector"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// The two sides of a shift.
+const (
+	rest = iota
+	selection
+)
+
+// sides holds an amount for the rest and for the selection.
+type sides [2]float64
+
+// poolID names a set of endpoints that compete for the same requests. Weights move traffic only within a pool.
+type poolID struct {
+	priority uint32
+	degraded bool
+}
+
+// pools holds the shares in each pool that gets traffic.
+type pools map[poolID]sides
+
+func refOf(e simulate.Endpoint) selector.Ref { return selector.Ref{Group: e.Group, Index: e.Index} }
+
+func poolOf(r *simulate.Result, e simulate.Endpoint) poolID {
+	inPanic := slices.ContainsFunc(r.Priorities, func(p simulate.Priority) bool { return p.Priority == e.Priority && p.Panic })
+	return poolID{e.Priority, e.Class == simulate.ClassDegraded && !inPanic}
+}
+
+func (p *problem) side(r selector.Ref) int {
+	if p.selected[r] {
+		return selection
+	}
+	return rest
+}
+
+// share returns the share of the selection. The selector is not applied again, because it may match on weights.
+func (p *problem) share(r *simulate.Result) (sum float64) {
+	for _, e := range r.Endpoints {
+		if p.selected[refOf(e)] {
+			sum += e.Share
+		}
+	}
+	return sum
+}
+
+func (p *problem) pools(r *simulate.Result) pools {
+	all := pools{}
+	for _, e := range r.Endpoints {
+		if e.Share > 0 {
+			id := poolOf(r, e)
+			shares := all[id]
+			shares[p.side(refOf(e))] += e.Share
+			all[id] = shares
+		}
+	}
+	return all
+}
+
+// shareWith predicts the share of the selection if its weights are multiplied by factor.
+func (all pools) shareWith(factor float64) (sum float64) {
+	for _, s := range all {
+		sum += (s[rest] + s[selection]) * factor * s[selection] / (s[rest] + factor*s[selection])
+	}
+	return sum
+}
+
+// factorFor is the inverse of shareWith.
+func (all pools) factorFor(target float64) float64 {
+	low, high := 1/maxFactor, float64(maxFactor)
+	for range 64 {
+		if middle := math.Sqrt(low * high); all.shareWith(middle) < target {
+			low = middle
+		} else {
+			high = middle
+		}
+	}
+	return low
+}

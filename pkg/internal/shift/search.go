@@ -1,0 +1,189 @@
+package shift
+
+import (
+	"fmt"
+	"math"
+	"slices"
+
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/pkg/selector"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// problem is a request for a share under one simulator.
+type problem struct {
+	original *endpointv3.ClusterLoadAssignment
+	selected map[selector.Ref]bool
+	target   float64
+	simulate Simulator
+	before   *simulate.Result
+}
+
+// trial is a simulated choice of weights.
+type trial struct {
+	assignment *endpointv3.ClusterLoadAssignment
+	result     *simulate.Result
+	share      float64 // of the selection
+	distortion float64 // share of all requests that moved within the selection or within the rest
+}
+
+const (
+	maxFactor     = 1e9
+	maxDistortion = 0.002
+	// A hash ring only approximates the weights, and every change of weights reshuffles a part of it.
+	ringSlack   = 5
+	searchSteps = 16
+)
+
+// tolerance is 0.1 percentage points, and less for targets near 0% and 100%.
+func (p *problem) tolerance() float64 { return min(0.001, 0.02*p.target, 0.02*(1-p.target)) }
+
+func (p *problem) miss(t *trial) float64 { return math.Abs(t.share - p.target) }
+
+func (p *problem) accepts(t *trial) bool {
+	if t.result.HasPick() {
+		return p.miss(t) <= ringSlack*p.tolerance()
+	}
+	return p.miss(t) <= p.tolerance() && t.distortion <= maxDistortion
+}
+
+func (p *problem) solve() (*trial, error) {
+	if !p.before.Accepted() {
+		return nil, p.unreachable("%s does not accept the assignment: %s", p.before.Client, p.before.Message)
+	}
+	current := &trial{assignment: p.original, result: p.before, share: p.share(p.before)}
+	if p.miss(current) < 1e-9 || p.before.HasPick() && p.miss(current) <= p.tolerance() {
+		return current, nil
+	}
+	pools := p.pools(p.before)
+	if err := p.checkRange(pools); err != nil {
+		return nil, err
+	}
+	byLocality, err := p.usesLocalityWeights()
+	if err != nil {
+		return nil, err
+	}
+	closest, err := p.search(pools.factorFor(p.target), byLocality)
+	if err != nil {
+		return nil, err
+	}
+	if closest == nil || p.miss(closest) > p.miss(current)-1e-12 {
+		closest = current
+	}
+	if !p.accepts(closest) {
+		return nil, p.explain(closest)
+	}
+	return closest, nil
+}
+
+// usesLocalityWeights changes the weight of one locality in each priority and reports whether any traffic moves.
+func (p *problem) usesLocalityWeights() (bool, error) {
+	probe, changed := proto.CloneOf(p.original), map[uint32]bool{}
+	for _, e := range p.before.Endpoints {
+		w := probe.Endpoints[e.Group].GetLoadBalancingWeight()
+		if w == nil || e.Share == 0 || changed[e.Priority] {
+			continue
+		}
+		changed[e.Priority] = true
+		if w.Value < 1000 {
+			w.Value *= 10
+		} else {
+			w.Value /= 10
+		}
+	}
+	result, err := p.simulate(probe)
+	if err != nil {
+		return false, err
+	}
+	same := func(a, b simulate.Endpoint) bool { return math.Abs(a.Share-b.Share) < 1e-12 }
+	return !slices.EqualFunc(p.before.Endpoints, result.Endpoints, same), nil
+}
+
+// search bisects on the factor, starting from an estimate that is exact for most policies. It returns the closest
+// trial, or nil if the weights would overflow.
+func (p *problem) search(estimate float64, byLocality bool) (closest *trial, err error) {
+	low, high := estimate/100, estimate*100
+	for range searchSteps {
+		factor := math.Sqrt(low * high)
+		cla, ok := p.reweigh(factor, byLocality)
+		if !ok {
+			break
+		}
+		t, err := p.evaluate(cla)
+		if err != nil {
+			return nil, err
+		}
+		if closest == nil || p.miss(t) < p.miss(closest) {
+			closest = t
+		}
+		switch {
+		case p.miss(t) <= p.tolerance():
+			return t, nil
+		case t.share < p.target:
+			low = factor
+		default:
+			high = factor
+		}
+	}
+	return closest, nil
+}
+
+func (p *problem) evaluate(cla *endpointv3.ClusterLoadAssignment) (*trial, error) {
+	result, err := p.simulate(cla)
+	if err != nil {
+		return nil, err
+	}
+	t := &trial{assignment: cla, result: result, share: p.share(result)}
+	if !result.Accepted() || !p.before.Accepted() {
+		return t, nil
+	}
+	before, after := p.pools(p.before), p.pools(result)
+	for i, e := range p.before.Endpoints {
+		if e.Share > 0 {
+			id, side := poolOf(p.before, e), p.side(refOf(e))
+			proportional := e.Share * after[id][side] / before[id][side]
+			t.distortion += math.Abs(result.Endpoints[i].Share-proportional) / 2
+		}
+	}
+	return t, nil
+}
+
+func (p *problem) unreachable(format string, args ...any) error {
+	return &UnreachableError{Reason: fmt.Sprintf(format, args...), Notes: p.before.Notes}
+}
+
+// checkRange rejects targets that would need traffic to move between pools.
+func (p *problem) checkRange(all pools) error {
+	if p.share(p.before) == 0 {
+		why := "the client ignores them"
+		if i := slices.IndexFunc(p.before.Endpoints, func(e simulate.Endpoint) bool { return p.selected[refOf(e)] }); i >= 0 {
+			why = p.before.Endpoints[i].Address + ": " + p.before.Endpoints[i].Why
+		}
+		return p.unreachable("the selected endpoints get no traffic (%s)", why)
+	}
+	switch low, high := all.shareWith(1/maxFactor), all.shareWith(maxFactor); {
+	case high-low < 1e-9:
+		return p.unreachable("the share stays at %s, because no other endpoint of the same priority and health gets traffic", Percent(high))
+	case p.target <= low || p.target >= high:
+		return p.unreachable("priorities, health and drops keep the share between %.1f%% and %.1f%%, whatever the weights", 100*low, 100*high)
+	}
+	return nil
+}
+
+// explain says why the closest trial is not good enough.
+func (p *problem) explain(closest *trial) error {
+	r, share := p.before, Percent(closest.share)
+	switch mode := r.ZoneAware.Mode; {
+	case p.miss(closest) <= p.tolerance():
+		return p.unreachable("with %s and %s, weights that give this share also change the proportions among the endpoints", r.Client, r.Policy)
+	case mode == "direct" || mode == "residual":
+		return p.unreachable("zone-aware routing decides how much each zone gets; the closest share is %s", share)
+	case closest.assignment == p.original:
+		return p.unreachable("with %s and %s, no valid weights change this share; it stays at %s", r.Client, r.Policy, share)
+	case r.HasPick():
+		return p.unreachable("the %s table is too small for this share; the closest is %s", r.Policy, share)
+	}
+	return p.unreachable("with %s and %s, the closest share that weights can give is %s", r.Client, r.Policy, share)
+}

@@ -1,0 +1,102 @@
+// Package shift finds the weights that give some endpoints a chosen share of the traffic.
+//
+// Multiplying the weights of the selection by one factor keeps the proportions inside and outside it. The solver
+// estimates that factor, rounds the weights to small integers and checks them by simulation, so it needs no knowledge of
+// individual policies.
+package shift
+
+import (
+	"fmt"
+	"math"
+	"strconv"
+	"strings"
+
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+
+	"github.com/edsctl/edsctl/pkg/selector"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// Simulator computes the traffic of an assignment under a fixed client and cluster.
+type Simulator func(*endpointv3.ClusterLoadAssignment) (*simulate.Result, error)
+
+// Solution is an assignment with new weights.
+type Solution struct {
+	Assignment *endpointv3.ClusterLoadAssignment
+	Outcomes   []Outcome // one for each Simulator
+}
+
+// Outcome is the effect of a solution on one client.
+type Outcome struct {
+	Before, After float64 // share of the selection
+	Result        *simulate.Result
+}
+
+// UnreachableError explains why no weights give the requested share.
+type UnreachableError struct {
+	Reason string
+	Notes  []string // what the simulation assumed
+}
+
+func (e *UnreachableError) Error() string { return e.Reason }
+
+// ParseShare reads a percentage such as "10%" and returns it as a fraction.
+func ParseShare(text string) (float64, error) {
+	number, hasSign := strings.CutSuffix(text, "%")
+	percent, err := strconv.ParseFloat(number, 64)
+	switch {
+	case !hasSign || err != nil || math.IsNaN(percent) || percent < 0 || percent > 100:
+		return 0, fmt.Errorf("share %q must be a percentage, such as 10%%", text)
+	case percent == 0 || percent == 100:
+		return 0, fmt.Errorf("a share of %s needs a weight of 0, which is not valid; use drain or remove", text)
+	}
+	return percent / 100, nil
+}
+
+// Percent formats a share.
+func Percent(share float64) string { return fmt.Sprintf("%.4g%%", 100*share) }
+
+// Solve returns a copy of cla in which the selected endpoints get the target share of all requests under every
+// simulator. There must be at least one.
+func Solve(cla *endpointv3.ClusterLoadAssignment, s selector.Selector, target float64, simulators ...Simulator) (*Solution, error) {
+	refs, err := s.Select(cla)
+	if err != nil {
+		return nil, err
+	}
+	selected := map[selector.Ref]bool{}
+	for _, r := range refs {
+		selected[r] = true
+	}
+	problems := make([]*problem, len(simulators))
+	for i, simulator := range simulators {
+		p := &problem{original: cla, selected: selected, target: target, simulate: simulator}
+		if p.before, err = simulator(cla); err != nil {
+			return nil, err
+		}
+		problems[i] = p
+	}
+	found, err := problems[0].solve()
+	if err != nil {
+		return nil, err
+	}
+	solution := &Solution{Assignment: found.assignment}
+	for _, p := range problems {
+		t, err := p.evaluate(found.assignment)
+		if err != nil {
+			return nil, err
+		}
+		if !p.accepts(t) {
+			return nil, p.unreachable("the weights for %s do not work for %s, where the share would be %s",
+				describe(found.result), describe(p.before), Percent(t.share))
+		}
+		solution.Outcomes = append(solution.Outcomes, Outcome{Before: p.share(p.before), After: t.share, Result: t.result})
+	}
+	return solution, nil
+}
+
+func describe(r *simulate.Result) string {
+	if r.Cluster == nil {
+		return r.Client
+	}
+	return fmt.Sprintf("%s with cluster %q", r.Client, r.Cluster.Name)
+}

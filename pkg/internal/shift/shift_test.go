@@ -1,0 +1,154 @@
+package shift
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"strings"
+	"testing"
+
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+
+	"github.com/edsctl/edsctl/pkg/author"
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/selector"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// build makes an assignment from endpoint specs without addresses, separated by spaces.
+func build(t *testing.T, specs string) *endpointv3.ClusterLoadAssignment {
+	t.Helper()
+	c := author.Creation{Name: "a"}
+	for i, keys := range strings.Fields(specs) {
+		spec, err := author.ParseEndpoint(fmt.Sprintf("10.0.0.%d:80,locality_weight=1,%s", i+1, keys))
+		if err != nil {
+			t.Fatal(err)
+		}
+		c.Endpoints = append(c.Endpoints, spec)
+	}
+	cla, err := author.Create(&c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return cla
+}
+
+func under(client diag.Client, policy string, localityWeighted bool) Simulator {
+	return func(cla *endpointv3.ClusterLoadAssignment) (*simulate.Result, error) {
+		return simulate.FromResource(eds.FromProto(cla, nil), client, &simulate.Options{Policy: policy, LocalityWeighted: &localityWeighted})
+	}
+}
+
+func solve(t *testing.T, cla *endpointv3.ClusterLoadAssignment, selection string, share float64, simulators ...Simulator) (*Solution, error) {
+	t.Helper()
+	s, err := selector.Parse(selection)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return Solve(cla, s, share, simulators...)
+}
+
+// weightsOf lists each locality's weight and then those of its endpoints. 0 is an absent weight.
+func weightsOf(cla *endpointv3.ClusterLoadAssignment) string {
+	var groups []string
+	for _, g := range cla.GetEndpoints() {
+		var weights []uint32
+		for _, e := range g.GetLbEndpoints() {
+			weights = append(weights, e.GetLoadBalancingWeight().GetValue())
+		}
+		groups = append(groups, fmt.Sprintf("%d%v", g.GetLoadBalancingWeight().GetValue(), weights))
+	}
+	return strings.Join(groups, " ")
+}
+
+const twoZones = "zone=a,weight=20 zone=a,weight=10 zone=b"
+
+var (
+	flat     = under(diag.Envoy, "round_robin", false)
+	weighted = under(diag.Envoy, "round_robin", true)
+	grpc     = under(diag.GRPC, "round_robin", false)
+)
+
+func TestSolve(t *testing.T) {
+	for _, tt := range []struct {
+		name, endpoints, selection string
+		share                      float64
+		simulator                  Simulator
+		want                       string
+	}{
+		{"endpoint weights", twoZones, "zone=b", 0.1, flat, "1[6 3] 1[0]"},
+		{"locality weights", twoZones, "zone=b", 0.1, weighted, "9[20 10] 1[0]"},
+		{"gRPC", twoZones, "zone=b", 0.25, grpc, "3[20 10] 1[0]"},
+		{"part of a locality", "zone=a zone=a zone=b", "address=10.0.0.1", 0.1, weighted, "2[0 3] 3[0]"},
+		{"standby priority", "zone=a zone=b zone=a,priority=1 zone=b,priority=1", "zone=b", 0.2, flat, "1[4] 1[0] 1[0] 1[0]"},
+		{"unhealthy endpoint", "zone=a zone=a zone=a,health=unhealthy zone=b", "zone=b", 0.2, flat, "1[2 2 2] 1[0]"},
+		{"already there", "zone=a,weight=90 zone=b,weight=10", "zone=b", 0.1, flat, "1[90] 1[10]"},
+		{"tiny share", "zone=a zone=b", "zone=b", 0.0001, flat, "1[9999] 1[0]"},
+		{"maglev", twoZones, "zone=b", 0.1, under(diag.Envoy, "maglev", true), "9[20 10] 1[0]"},
+	} {
+		got, err := solve(t, build(t, tt.endpoints), tt.selection, tt.share, tt.simulator)
+		if err != nil {
+			t.Errorf("%s: %v", tt.name, err)
+		} else if weightsOf(got.Assignment) != tt.want {
+			t.Errorf("%s: got %s, want %s", tt.name, weightsOf(got.Assignment), tt.want)
+		}
+	}
+}
+
+func TestSolveUnreachable(t *testing.T) {
+	for _, tt := range []struct {
+		endpoints, selection string
+		simulators           []Simulator
+		want                 string
+	}{
+		{twoZones, "all", []Simulator{flat}, "stays at 100%"},
+		{twoZones + ",priority=1", "zone=b", []Simulator{flat}, "get no traffic"},
+		{"zone=a zone=a,health=unhealthy zone=b,priority=1 zone=c,priority=1", "zone=b", []Simulator{flat}, "between 0.0% and 30.0%"},
+		{twoZones, "zone=b", []Simulator{under(diag.Envoy, "random", false)}, "no valid weights change this share"},
+		{twoZones, "address=10.0.0.1", []Simulator{grpc}, "also change the proportions"},
+		{twoZones, "zone=b", []Simulator{flat, grpc}, "do not work for grpc"},
+	} {
+		_, err := solve(t, build(t, tt.endpoints), tt.selection, 0.4, tt.simulators...)
+		if _, ok := errors.AsType[*UnreachableError](err); !ok || !strings.Contains(err.Error(), tt.want) {
+			t.Errorf("%s in %s: got %v, want %q", tt.selection, tt.endpoints, err, tt.want)
+		}
+	}
+}
+
+// TestSolveRamp shifts the same assignment again and again, as a canary rollout does.
+func TestSolveRamp(t *testing.T) {
+	for name, tt := range map[string]struct {
+		simulator Simulator
+		tolerance float64
+	}{
+		"flat": {flat, 0.001}, "weighted": {weighted, 0.001},
+		"ring":          {under(diag.Envoy, "ring_hash", false), 0.005},
+		"weighted ring": {under(diag.Envoy, "ring_hash", true), 0.005},
+		"gRPC ring":     {under(diag.GRPC, "ring_hash", false), 0.005},
+	} {
+		cla := build(t, "zone=a,hostname=new zone=a,weight=2 zone=a zone=b,hostname=new zone=b zone=c")
+		for _, share := range []float64{0.01, 0.05, 0.125, 0.33, 0.5, 0.9, 0.1} {
+			got, err := solve(t, cla, "hostname=new", share, tt.simulator)
+			if err != nil {
+				t.Fatalf("%s, %v: %v", name, share, err)
+			}
+			cla = got.Assignment
+			e := got.Outcomes[0].Result.Endpoints
+			if math.Abs(e[0].Share+e[3].Share-share) > tt.tolerance || e[1].Weight != 2*e[2].Weight || e[1].Weight > 20_000 {
+				t.Errorf("%s, %v: got %v with %s", name, share, e[0].Share+e[3].Share, weightsOf(cla))
+			}
+		}
+	}
+}
+
+func TestParseShare(t *testing.T) {
+	if got, err := ParseShare("12.5%"); got != 0.125 || err != nil {
+		t.Errorf("got %v, %v", got, err)
+	}
+	for _, text := range []string{"0.1", "0%", "100%", "101%", "-1%", "NaN%", "%"} {
+		if _, err := ParseShare(text); err == nil {
+			t.Errorf("%s is accepted", text)
+		}
+	}
+}

@@ -1,0 +1,125 @@
+package shift
+
+import (
+	"cmp"
+	"maps"
+	"math"
+	"slices"
+
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/wrapperspb"
+
+	"github.com/edsctl/edsctl/pkg/selector"
+)
+
+// reweigh returns a copy of the assignment in which the selection weighs factor times as much. With byLocality, an
+// endpoint competes only within its locality, so the locality's weight must grow with the weights in it. Priorities in
+// which the selection gets no traffic are left alone. ok is false if the weights do not fit in 32 bits.
+func (p *problem) reweigh(factor float64, byLocality bool) (cla *endpointv3.ClusterLoadAssignment, ok bool) {
+	cla = proto.CloneOf(p.original)
+	shares, affected := make([]sides, len(cla.GetEndpoints())), map[uint32]bool{}
+	for _, e := range p.before.Endpoints {
+		shares[e.Group][p.side(refOf(e))] += e.Share
+		affected[e.Priority] = affected[e.Priority] || e.Share > 0 && p.selected[refOf(e)]
+	}
+	factors := sides{rest: 1, selection: factor}
+	byPriority := map[uint32][]weight{}
+	for g, group := range cla.GetEndpoints() {
+		priority := group.GetPriority()
+		if !affected[priority] {
+			continue
+		}
+		var endpoints []weight
+		var totals sides
+		for i, e := range group.GetLbEndpoints() {
+			side := p.side(selector.Ref{Group: g, Index: i})
+			endpoints = append(endpoints, weight{&e.LoadBalancingWeight, factors[side]})
+			totals[side] += float64(endpoints[i].value())
+		}
+		if !byLocality {
+			byPriority[priority] = append(byPriority[priority], endpoints...)
+			continue
+		}
+		if !scale(endpoints) {
+			return nil, false
+		}
+		if group.GetLoadBalancingWeight().GetValue() > 0 { // a locality without a weight gets no traffic, and must not start to
+			s := cmp.Or(shares[g], totals, sides{rest: 1})
+			selectedPart := s[selection] / (s[rest] + s[selection])
+			byPriority[priority] = append(byPriority[priority], weight{&group.LoadBalancingWeight, 1 + selectedPart*(factor-1)})
+		}
+	}
+	for _, weights := range byPriority {
+		if !scale(weights) {
+			return nil, false
+		}
+	}
+	return cla, true
+}
+
+// weight is a load_balancing_weight field and the factor to multiply it by.
+type weight struct {
+	field  **wrapperspb.UInt32Value
+	factor float64
+}
+
+func (w weight) value() uint32 { return max(1, (*w.field).GetValue()) }
+
+// scale multiplies competing weights by their factors and reduces them to small integers. Weights with the same factor
+// keep their ratios exactly: 20, 10 and 10 with factors 1, 1 and 1/3 become 6, 3 and 1. It reports whether they fit.
+func scale(weights []weight) bool {
+	divisors := map[float64]uint32{} // by factor
+	for _, w := range weights {
+		divisors[w.factor] = gcd(divisors[w.factor], w.value())
+	}
+	var units []float64
+	for factor, divisor := range divisors {
+		units = append(units, factor*float64(divisor))
+	}
+	factors := slices.Collect(maps.Keys(divisors))
+	if len(factors) == 0 || slices.Max(factors)/slices.Min(factors) < 1+1e-9 {
+		return true // no ratio changes
+	}
+	multiplier, sum := integerMultiplier(units), 0.0
+	for _, w := range weights {
+		divisor := divisors[w.factor]
+		value := float64(w.value()/divisor) * math.Round(w.factor*float64(divisor)*multiplier)
+		if sum += value; sum > math.MaxUint32 {
+			return false
+		}
+		if uint32(value) != w.value() {
+			*w.field = wrapperspb.UInt32(uint32(value))
+		}
+	}
+	return true
+}
+
+// integerMultiplier returns the smallest number that makes all values whole: exactly if that keeps the smallest of them
+// within 100, and otherwise to within 0.1%.
+func integerMultiplier(values []float64) float64 {
+	smallest := slices.Min(values)
+	fits := func(n, tolerance float64) bool {
+		return !slices.ContainsFunc(values, func(v float64) bool {
+			scaled := v * n / smallest
+			return math.Abs(scaled-math.Round(scaled)) > tolerance*scaled
+		})
+	}
+	for n := 1.0; n <= 100; n++ {
+		if fits(n, 1e-9) {
+			return n / smallest
+		}
+	}
+	n := 1.0
+	for !fits(n, 0.001) { // true by n = 500
+		n++
+	}
+	return n / smallest
+}
+
+func gcd(a, b uint32) uint32 {
+	for b != 0 {
+		a, b = b, a%b
+	}
+	return a
+}
