@@ -28,6 +28,9 @@ const (
 	Policy            Kind = "policy"    // drop_overloads, overprovisioning_factor, ..., named in Field
 	Cluster           Kind = "cluster"   // what the cluster around the assignment says, named in Field
 	Bootstrap         Kind = "bootstrap" // what is around the cluster, named in Field
+	Route             Kind = "route"     // a setting of a route or TCP proxy, named in Field
+	RouteAdded        Kind = "route_added"
+	RouteRemoved      Kind = "route_removed"
 )
 
 // Change is one difference. Old and New are values as a reader would write them; empty when there is none.

@@ -25,10 +25,14 @@ type Traffic struct {
 	OldPolicy string   `json:"old_policy,omitempty"` // where it is another one
 	Notes     []string `json:"notes,omitempty"`
 
-	Dropped     Shift           `json:"dropped"`
-	Unavailable Shift           `json:"unavailable"`
-	Priorities  []PriorityShift `json:"priorities"`
-	Localities  []LocalityShift `json:"localities"`
+	Dropped     Shift `json:"dropped"`
+	Unavailable Shift `json:"unavailable"`
+	// LocalReply, Untraced and Clusters are set for routes and aggregate clusters, in place of Priorities and Localities.
+	LocalReply Shift           `json:"local_reply,omitzero"`
+	Untraced   Shift           `json:"untraced,omitzero"`
+	Clusters   []ClusterShift  `json:"clusters,omitempty"`
+	Priorities []PriorityShift `json:"priorities"`
+	Localities []LocalityShift `json:"localities"`
 	// Endpoints are those that changed themselves and those whose share moves by more than Threshold, the largest delta
 	// first. Others sums up the rest.
 	Endpoints []EndpointShift `json:"endpoints"`
@@ -134,7 +138,7 @@ func (r *Result) changedAddresses() map[string]bool {
 	return out
 }
 
-func (r *Result) traffic(client diag.Client, was, now *simulate.Result) Traffic {
+func newTraffic(client diag.Client, was, now *simulate.Result) Traffic {
 	t := Traffic{
 		Client: client.String(), OldVerdict: was.Verdict, NewVerdict: now.Verdict, OldMessage: was.Message, NewMessage: now.Message,
 		Policy: cmp.Or(now.Policy, was.Policy), Dropped: shift(was.Dropped, now.Dropped), Unavailable: shift(was.Unavailable, now.Unavailable),
@@ -148,6 +152,14 @@ func (r *Result) traffic(client diag.Client, was, now *simulate.Result) Traffic 
 	if was.Policy != now.Policy {
 		t.OldPolicy = was.Policy
 	}
+	return t
+}
+
+func (r *Result) traffic(client diag.Client, was, now *simulate.Result) Traffic {
+	if len(was.Clusters)+len(now.Clusters) > 0 {
+		return Between(client, was, now)
+	}
+	t := newTraffic(client, was, now)
 	t.levels(was, now)
 	t.endpoints(r.shifts(was, now), r.changedAddresses())
 	if was.HasPick() && now.HasPick() {
@@ -238,7 +250,7 @@ func (t *Traffic) endpoints(shifts []EndpointShift, changed map[string]bool) {
 		listed += e.Delta
 	}
 	if t.Others.Count > 0 {
-		t.Others.Delta = -(listed + t.Dropped.Delta + t.Unavailable.Delta)
+		t.Others.Delta = -(listed + t.Dropped.Delta + t.Unavailable.Delta + t.LocalReply.Delta + t.Untraced.Delta)
 	}
 }
 

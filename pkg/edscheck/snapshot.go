@@ -32,7 +32,14 @@ func SimulateSnapshot(s Snapshot, o Options) ([]*simulate.Result, error) {
 	whatIf.Optional = true
 	var results []*simulate.Result
 	var errs []error
-	for _, r := range snapshotResources(s, o.loader()) {
+	resources, clusters := snapshotResources(s, o.loader()), snapshotClusters{}
+	for _, r := range resources {
+		if r.Cluster != nil {
+			clusters[r.Cluster.Message.GetName()] = r
+		}
+	}
+	whatIf.Clusters = clusters
+	for _, r := range resources {
 		if result, err := o.simulate(r, &whatIf); err != nil {
 			errs = append(errs, err)
 		} else {
@@ -41,6 +48,14 @@ func SimulateSnapshot(s Snapshot, o Options) ([]*simulate.Result, error) {
 	}
 	return results, errors.Join(errs...)
 }
+
+// snapshotClusters finds the members of aggregate clusters.
+type snapshotClusters map[string]*eds.Resource
+
+func (s snapshotClusters) Assignment(cluster string) *eds.Resource { return s[cluster] }
+
+// Complete is false because the proxy's bootstrap may have more clusters.
+func (snapshotClusters) Complete() bool { return false }
 
 func snapshotResources(s Snapshot, loader *eds.Loader) (resources []*eds.Resource) {
 	clusters, assignments := s.GetResources(eds.ClusterURL(eds.V3)), s.GetResources(eds.AssignmentURL(eds.V3))

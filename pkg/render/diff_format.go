@@ -1,6 +1,7 @@
 package render
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -62,9 +63,9 @@ func (d *Diff) Write(w io.Writer, format string, o Options) error {
 // changeMark is the sign of a change, as in a diff.
 func changeMark(c *diff.Change) string {
 	switch c.Kind {
-	case diff.Added, diff.AssignmentAdded:
+	case diff.Added, diff.AssignmentAdded, diff.RouteAdded:
 		return "+"
-	case diff.Removed, diff.AssignmentRemoved:
+	case diff.Removed, diff.AssignmentRemoved, diff.RouteRemoved:
 		return "-"
 	}
 	return "~"
@@ -79,6 +80,8 @@ func changeSubject(c *diff.Change) string {
 		return changePlace(c)
 	case c.Kind == diff.Cluster:
 		return "cluster"
+	case c.Kind == diff.Route, c.Kind == diff.RouteAdded, c.Kind == diff.RouteRemoved:
+		return "route"
 	case c.Kind == diff.Policy:
 		return "policy"
 	case c.Kind == diff.Bootstrap:
@@ -104,9 +107,13 @@ func changeWords(c *diff.Change) string {
 		return "added"
 	case diff.AssignmentRemoved:
 		return "removed"
+	case diff.RouteAdded:
+		return "added: " + c.New
+	case diff.RouteRemoved:
+		return "removed: " + c.Old
 	case diff.Moved:
 		return fmt.Sprintf("moved: %s -> %s", c.Old, c.New)
-	case diff.Policy, diff.Endpoint, diff.Locality, diff.Cluster, diff.Bootstrap:
+	case diff.Policy, diff.Endpoint, diff.Locality, diff.Cluster, diff.Bootstrap, diff.Route:
 		what = c.Field
 	case diff.LocalityWeight:
 		what = "weight"
@@ -176,7 +183,7 @@ func shiftRemarks(t *diff.Traffic, omitted int) []string {
 // policies are the policy, or that before and after.
 func policies(t *diff.Traffic) string {
 	if t.OldPolicy == "" {
-		return t.Policy
+		return cmp.Or(t.Policy, "policy unknown")
 	}
 	return t.OldPolicy + " -> " + t.Policy
 }
@@ -195,6 +202,15 @@ func shiftRows(t *diff.Traffic, showAll bool) (rows []shiftRow, omitted int) {
 	}
 	if t.Unavailable.Before != 0 || t.Unavailable.After != 0 {
 		add("unavailable", t.Unavailable)
+	}
+	if t.LocalReply.Delta != 0 {
+		add("local reply", t.LocalReply)
+	}
+	if t.Untraced.Delta != 0 {
+		add("untraced", t.Untraced)
+	}
+	for _, c := range t.Clusters {
+		add("cluster "+c.Name, c.Shift)
 	}
 	for _, p := range t.Priorities {
 		add(fmt.Sprintf("priority %d", p.Priority), p.Shift)
