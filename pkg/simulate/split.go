@@ -35,7 +35,7 @@ type Target struct {
 	Share   float64
 	Why     string
 
-	MetadataMatch map[string]any // under envoy.lb
+	MetadataMatch map[string]any // under envoy.lb; nil if it is not known
 	// Hash is set if all requests have the same hash. If not, HashNote is noted for clusters with a hash policy.
 	Hash     *uint64
 	HashNote string
@@ -239,12 +239,10 @@ func (c *composite) divideChanges() error {
 func (c *composite) newRun(u *upstream, a *arrival) *run {
 	o := *c.o
 	o.Changes, o.Requests, o.Seed, o.RPS, o.tables = u.changes, a.requests, a.seed, 0, nil
-	if c.result.Route == nil {
-		return &run{o: &o, client: c.client, arrival: *a}
+	if a.MetadataMatch != nil {
+		o.MetadataMatch = maps.Clone(a.MetadataMatch)
+		maps.Copy(o.MetadataMatch, c.o.MetadataMatch) // like dynamic metadata, it overrides the route's
 	}
-	o.MetadataMatch = map[string]any{}
-	maps.Copy(o.MetadataMatch, a.MetadataMatch)
-	maps.Copy(o.MetadataMatch, c.o.MetadataMatch) // like dynamic metadata, it overrides the route's
 	return &run{o: &o, client: c.client, arrival: *a}
 }
 

@@ -137,7 +137,7 @@ func fieldsOf(r *simulate.Result) (map[string]any, error) {
 	if err != nil {
 		return nil, err
 	}
-	fields := map[string]any{}
+	fields := map[string]any{"local_reply": 0.0, "untraced": 0.0} // shares that JSON omits when they are 0
 	if err := json.Unmarshal(text, &fields); err != nil {
 		return nil, err
 	}
