@@ -45,7 +45,7 @@ func unmodelled(config *eds.PolicyConfig) string {
 			subsets++
 		case "load_aware_locality":
 			if aware++; aware > 1 || subsets > 1 {
-				return fmt.Sprintf("edsctl cannot tell where requests go under %s: Envoy 1.40 crashed with it", strings.Join(config.Chain(), " > "))
+				return fmt.Sprintf("cannot simulate the policy chain %s, which crashes Envoy 1.40", strings.Join(config.Chain(), " > "))
 			}
 		}
 	}

@@ -40,10 +40,10 @@ func (s *run) envoy() error {
 	}
 	s.applyArrival(&in)
 	if config.Has("load_aware_locality") && hashes(&in) {
-		s.result.Notes = append(s.result.Notes, fmt.Sprintf("load_aware_locality chooses nothing: under it Envoy uses %s for the whole cluster", in.Policy.Name))
+		s.result.Notes = append(s.result.Notes, fmt.Sprintf("load_aware_locality has no effect here: Envoy applies %s to the whole cluster", in.Policy.Name))
 	}
 	if len(s.o.MetadataMatch) > 0 && in.Policy.Subset == nil && in.Policy.Inside == nil {
-		s.result.Notes = append(s.result.Notes, "the cluster has no subsets: metadata_match does not count")
+		s.result.Notes = append(s.result.Notes, "metadata_match has no effect because the cluster has no subsets")
 	}
 	s.surroundingNotes(&in)
 	s.noteEnvoyContext(&in, &config)
@@ -61,7 +61,7 @@ func (s *run) envoy() error {
 	}
 	if e.Loads.Hole && s.kind == kindStrictDNS {
 		// Observed: factor 1, two UNHEALTHY in priority 0, two of three healthy in priority 1, where all requests went.
-		s.result.Notes = append(s.result.Notes, "no priority scores above 0 and not all are in panic: in a STRICT_DNS cluster the loads are then what the order in which its names are resolved leaves, and cannot be predicted")
+		s.result.Notes = append(s.result.Notes, "every priority has an availability of 0, but not all are in panic; in a STRICT_DNS cluster the loads then depend on the order of DNS responses and cannot be predicted")
 	}
 	s.showAggregateLoads(&in, e)
 	s.result.fillEnvoy(names.cla, &in, e)
@@ -90,13 +90,13 @@ func (s *run) surroundingNotes(in *envoy.Input) {
 		s.result.Notes = append(s.result.Notes, fmt.Sprintf(format, args...))
 	}
 	if s.o.NodeLocality != nil && in.Local == nil && !hashes(in) && in.Policy.Name != envoy.LoadAwareLocality {
-		note("there is no local cluster (--local-cluster FILE), so that the node's locality does not count")
+		note("the node's locality has no effect without a local cluster (--local-cluster FILE)")
 	}
 	if s.resource.CoarseHealth && hasUnhealthy(s.assignment()) {
-		note("a config dump has DRAINING endpoints as UNHEALTHY: what is in it may be either (edsctl fetch --admin URL tells)")
+		note("a config dump shows DRAINING endpoints as UNHEALTHY; use 'edsctl fetch --admin URL' to tell them apart")
 	}
 	if after := s.assignment().GetPolicy().GetEndpointStaleAfter().AsDuration(); s.kind == kindEDS && after >= time.Millisecond {
-		note("without a newer assignment Envoy has no endpoints any more after %s (endpoint_stale_after)", after)
+		note("Envoy removes all endpoints if it receives no update within %s (endpoint_stale_after)", after)
 	}
 	if b := s.resource.Surroundings(); b != nil && len(in.Drops) > 0 {
 		if over := b.AggregateOf(s.cluster().GetName()); over != nil {
@@ -126,16 +126,16 @@ func (s *run) refuse(message string) {
 
 func (s *run) dnsNotes(names resolved) {
 	if s.kind == kindStrictDNS && names.unresolved() {
-		s.result.Notes = append(s.result.Notes, "a host name is taken for one endpoint; in truth each address that it resolves to has the full weight (--resolve HOST=IP,IP)")
+		s.result.Notes = append(s.result.Notes, "each host name is counted as one endpoint, but Envoy gives the full weight to every address it resolves to (--resolve HOST=IP,IP)")
 	}
 }
 
-// tieNotes names the endpoints that have the same place on the ring or in the table (envoy-hash-lb.md 1, "Equal keys").
+// tieNotes names the endpoints that have the same place on the ring or in the table.
 func (s *run) tieNotes(m *envoy.Model) {
 	for _, t := range m.Tables() {
 		for _, tie := range t.Ties {
 			e := &s.result.Endpoints[tie[0]]
-			s.result.Notes = append(s.result.Notes, fmt.Sprintf("%d endpoints have the hash key of %s: which of them gets a request cannot be predicted, only what they get together", len(tie), e.Address))
+			s.result.Notes = append(s.result.Notes, fmt.Sprintf("%d endpoints share the hash key of %s, so only their combined share can be predicted", len(tie), e.Address))
 			if len(s.result.Notes) > maxTieNotes {
 				return
 			}
@@ -191,7 +191,7 @@ func (s *run) localCluster() (cla *endpointv3.ClusterLoadAssignment, copies bool
 			return nil, false, err
 		}
 		if names.unresolved() {
-			s.result.Notes = append(s.result.Notes, "a host name of the local cluster is taken for one endpoint; in truth each address that it resolves to counts (--resolve HOST=IP,IP)")
+			s.result.Notes = append(s.result.Notes, "each host name in the local cluster is counted as one endpoint, but Envoy counts every address it resolves to (--resolve HOST=IP,IP)")
 		}
 	}
 	return names.cla, kind != kindEDS, nil

@@ -123,7 +123,7 @@ func (x *envoyExplainer) text(s *envoy.EndpointShare) string {
 
 func (x *envoyExplainer) why(s *envoy.EndpointShare) string {
 	if s.Duplicate {
-		return "the address is defined before: Envoy ignores this copy"
+		return "duplicate address; Envoy uses only the first occurrence"
 	}
 	p := &x.e.Priorities[s.Priority]
 	load := p.HealthyLoad
@@ -135,17 +135,17 @@ func (x *envoyExplainer) why(s *envoy.EndpointShare) string {
 	}
 	switch {
 	case s.Share > 0 && x.e.Subset.Single:
-		return "the one endpoint of its subset (single_host_per_subset)"
+		return "the endpoint chosen for its subset (single_host_per_subset)"
 	case s.Later > s.Share/2:
-		return "gets what the subset has no endpoint for: " + strings.Join(x.e.Subset.Later, ", ")
+		return "receives the requests that the subset cannot serve: " + strings.Join(x.e.Subset.Later, ", ")
 	case s.Share > 0:
 		return x.served(s, p, load)
 	case x.e.Subset.Single:
-		return "not the one endpoint of its subset (single_host_per_subset)"
+		return "not the endpoint chosen for its subset (single_host_per_subset)"
 	case x.e.Subset.Used && load > 0 && s.Class != envoy.ClassUnhealthy:
-		return "not in the subset that the request is balanced over"
+		return "not in the selected subset"
 	case s.Excluded:
-		return "excluded: gets nothing and counts nowhere"
+		return "excluded from load balancing and from the health percentage"
 	case s.Class == envoy.ClassUnhealthy && !p.Panic:
 		return "unhealthy, and its priority is not in panic"
 	case load == 0:
@@ -155,11 +155,11 @@ func (x *envoyExplainer) why(s *envoy.EndpointShare) string {
 	case hashes(x.in):
 		return x.unhashed(s, p)
 	case p.Panic && x.in.Policy.ZoneAware.FailTrafficOnPanic:
-		return "panic, and fail_traffic_on_panic is set"
+		return "its priority is in panic and fail_traffic_on_panic is set"
 	case len(x.e.Subset.Later) > 0:
-		return "not among what is tried for the request"
+		return "not in the selected subset or its fallbacks"
 	case x.byName:
-		return "its locality gets nothing"
+		return "its locality receives no requests"
 	default:
 		return "never chosen"
 	}
@@ -181,7 +181,7 @@ func (x *envoyExplainer) unhashed(s *envoy.EndpointShare, p *envoy.Priority) str
 	if p.Share == 0 {
 		return "no endpoint has an " + what
 	}
-	return "no " + what + ", which has too few for all endpoints"
+	return "no " + what + ", which is too small to hold every endpoint"
 }
 
 func hashes(in *envoy.Input) bool {
@@ -191,20 +191,20 @@ func hashes(in *envoy.Input) bool {
 // served says how the share of an endpoint that gets requests comes about.
 func (x *envoyExplainer) served(s *envoy.EndpointShare, p *envoy.Priority, load uint32) string {
 	l := x.list(s)
-	text := fmt.Sprintf("load %d %% of priority %d", load, s.Priority)
+	text := fmt.Sprintf("priority %d has %d%% of the load", s.Priority, load)
 	if p.Panic {
-		text += " in panic: all its endpoints"
+		text += " and is in panic"
 	}
 	if x.byName {
 		text += ", locality " + LocalityID(s.Locality).String()
 		if percent := x.e.ZoneAware.EnabledPercent; s.Priority == 0 && x.zoned && percent < 100 {
 			// Two lists at once: what the endpoint has of each would need both.
-			return text + fmt.Sprintf(" for the %d %% that are routed by zone, all localities for the rest", percent)
+			return text + fmt.Sprintf(" for the %d%% that are routed by zone, all localities for the rest", percent)
 		}
 	}
 	switch x.in.Policy.EndpointPolicy() {
 	case envoy.RingHash, envoy.Maglev:
-		return text + ", its part of the hash space"
+		return text + ", divided by hash space"
 	case envoy.Random, envoy.ClientSideWeighted:
 		return text + fmt.Sprintf(", 1 of %d", l.hosts)
 	default:

@@ -27,20 +27,20 @@ func envoyZoneAware(in *envoy.Input, e *envoy.Result) ZoneAware {
 	}
 	switch {
 	case z.LocalPanic:
-		out.Reason = "the local cluster is in panic and fail_traffic_on_panic is set: what is routed by zone fails"
+		out.Reason = "zone-routed requests fail because the local cluster is in panic and fail_traffic_on_panic is set"
 	case z.Forced:
-		out.Reason = "force_local_zone keeps all requests in the own locality, whatever its part of the endpoints"
+		out.Reason = "force_local_zone keeps all requests in the local zone, regardless of its share of the endpoints"
 	case z.Mode == envoy.ZoneDirect:
-		out.Reason = "the own locality has its part of the endpoints or more: all requests stay"
+		out.Reason = "the local zone has enough endpoints, so all requests stay there"
 	default:
-		rest := "the rest goes where capacity is left"
+		rest := "the rest go to zones with spare capacity"
 		if last := len(z.ResidualCapacity) - 1; z.ResidualCapacity[last] == 0 {
-			rest = "no locality has capacity left for the rest, which goes to any"
+			rest = "no zone has spare capacity, so the rest go to a random zone"
 		}
-		out.Reason = fmt.Sprintf("%s of the requests stay in the own locality, %s", decimal(float64(z.LocalPercent)/10000), rest)
+		out.Reason = fmt.Sprintf("%s of the requests stay in the local zone; %s", decimal(float64(z.LocalPercent)/10000), rest)
 	}
 	if z.EnabledPercent < 100 {
-		out.Reason += fmt.Sprintf("; routing_enabled: this is for %d %% of the requests", z.EnabledPercent)
+		out.Reason += fmt.Sprintf("; routing_enabled applies this to %d%% of the requests", z.EnabledPercent)
 	}
 	return out
 }
@@ -53,12 +53,12 @@ func notZoned(in *envoy.Input, e *envoy.Result) string {
 	}
 	for i := range p.Localities {
 		if p.Localities[i].EffectiveWeight > 0 {
-			return "locality weights come first"
+			return "locality weights take precedence"
 		}
 	}
 	switch {
 	case e.ZoneAware.EnabledPercent == 0:
-		return "routing_enabled is 0 %"
+		return "routing_enabled is 0%"
 	case e.ZoneAware.LocalPanic && !in.Policy.ZoneAware.FailTrafficOnPanic:
 		return "the local cluster is in panic"
 	}
@@ -78,14 +78,14 @@ func routedByZone(in *envoy.Input, e *envoy.Result) uint64 {
 func zoneMissing(in *envoy.Input, e *envoy.Result) string {
 	switch e.ZoneAware.Reason {
 	case "cluster too small":
-		return fmt.Sprintf(": healthy endpoints in priority 0: %d, min_cluster_size is %d", e.ZoneAware.Healthy, minClusterSize(in))
+		return fmt.Sprintf(": the number of healthy endpoints in priority 0 is %d, but min_cluster_size is %d", e.ZoneAware.Healthy, minClusterSize(in))
 	case "one upstream locality":
-		return fmt.Sprintf(": priority 0 has endpoints in %d, two are needed", e.ZoneAware.Localities)
+		return fmt.Sprintf(": priority 0 needs endpoints in at least 2 localities; found %d", e.ZoneAware.Localities)
 	case "one local locality":
-		return fmt.Sprintf(": the local cluster has endpoints in %d, two are needed", e.ZoneAware.LocalLocalities)
+		return fmt.Sprintf(": the local cluster needs endpoints in at least 2 localities; found %d", e.ZoneAware.LocalLocalities)
 	case "no local host in own locality":
 		if in.NodeLocality == nil {
-			return ": the node has none (--node-locality)"
+			return ": the node's locality is not set (--node-locality)"
 		}
 		return fmt.Sprintf(": the local cluster has no endpoint in %s", LocalityID(*in.NodeLocality))
 	}

@@ -17,7 +17,7 @@ func grpcSteps(a *grpc.Assignment, g *grpc.Result) []Step {
 	}
 	for i, l := range a.Localities {
 		if l.Weight == 0 {
-			add("locality", "endpoints[%d] has no locality weight: gRPC does not see it", i)
+			add("locality", "endpoints[%d] has no locality weight, so gRPC ignores it", i)
 		}
 	}
 	for i, p := range g.Priorities {
@@ -34,16 +34,16 @@ func grpcSteps(a *grpc.Assignment, g *grpc.Result) []Step {
 		what := "is not needed"
 		switch {
 		case i == g.Active && g.Ready:
-			what = "is the first that can be reached: it gets 100 %"
+			what = "is the first reachable priority and receives all RPCs"
 		case i == g.Active:
-			what = "is the last that is tried: " + g.Error
+			what = "is the last priority tried: " + g.Error
 		case i < g.Active:
-			what = "cannot be reached: the next one is tried"
+			what = "is unreachable, so the next priority is tried"
 		}
 		add("priority", "priority %d: %d of %d endpoints are HEALTHY or UNKNOWN, %d can be reached; it %s", p.Number, usable, total, up, what)
 	}
 	if len(g.Priorities) == 0 {
-		add("priority", "there is no locality with a weight: %s", g.Error)
+		add("priority", "no locality has a weight: %s", g.Error)
 	}
 	steps = append(steps, grpcDropSteps(g)...)
 	if g.Ready {
@@ -58,17 +58,17 @@ func grpcDropSteps(g *grpc.Result) []Step {
 		return nil
 	}
 	if !g.Ready {
-		return []Step{{"drop", "no RPC is picked, so the drop categories are not asked"}}
+		return []Step{{"drop", "drop categories do not apply because no endpoint is ready"}}
 	}
 	var steps []Step
 	left := 1.0
 	for _, d := range g.Drops {
 		rate := float64(d.PerMillion) / 1e6
-		steps = append(steps, Step{"drop", fmt.Sprintf("category %q drops %s of what is left: %s x %s = %s", d.Category,
+		steps = append(steps, Step{"drop", fmt.Sprintf("category %q drops %s of the remaining RPCs: %s x %s = %s", d.Category,
 			decimal(rate), decimal(left), decimal(rate), decimal(d.Share))})
 		left *= 1 - rate
 	}
-	return append(steps, Step{"drop", fmt.Sprintf("%s pass", decimal(left))})
+	return append(steps, Step{"drop", fmt.Sprintf("%s of the RPCs are not dropped", decimal(left))})
 }
 
 // policySteps shows how the active priority divides what passed the drops.
@@ -78,7 +78,7 @@ func (x *grpcExplainer) policySteps(pass float64) []Step {
 	}
 	stage := "policy"
 	if x.policy.WrrLocality == 0 {
-		return []Step{{stage, fmt.Sprintf("%s without wrr_locality: %s of the %d endpoints that can be reached; locality and endpoint weights are not used",
+		return []Step{{stage, fmt.Sprintf("%s without wrr_locality: %s of the %d reachable endpoints; locality and endpoint weights are not used",
 			x.policy.Kind, x.eachOf(pass, x.activeUp), x.activeUp)}}
 	}
 	var steps []Step
@@ -86,13 +86,13 @@ func (x *grpcExplainer) policySteps(pass float64) []Step {
 		l := &x.a.Localities[i]
 		name := LocalityID{l.Region, l.Zone, l.SubZone}
 		if x.up[i] == 0 {
-			steps = append(steps, Step{"locality", fmt.Sprintf("locality %s: no endpoint can be reached, its weight %d does not count", name, l.Weight)})
+			steps = append(steps, Step{"locality", fmt.Sprintf("locality %s: no endpoint is reachable, so its weight of %d is ignored", name, l.Weight)})
 			continue
 		}
 		share := pass * float64(l.Weight) / float64(x.weight)
 		steps = append(steps,
 			Step{"locality", fmt.Sprintf("locality %s: %s x weight %d / %d = %s", name, decimal(pass), l.Weight, x.weight, decimal(share))},
-			Step{stage, fmt.Sprintf("locality %s: %s gives %s of its %d endpoints that can be reached; endpoint weights are not used", name, x.policy.Kind, x.eachOf(share, x.up[i]), x.up[i])})
+			Step{stage, fmt.Sprintf("locality %s: %s gives %s of its %d reachable endpoints; endpoint weights are not used", name, x.policy.Kind, x.eachOf(share, x.up[i]), x.up[i])})
 	}
 	return steps
 }
@@ -100,9 +100,9 @@ func (x *grpcExplainer) policySteps(pass float64) []Step {
 func (x *grpcExplainer) eachOf(share float64, n int) string {
 	if x.policy.Kind == grpc.PickFirst {
 		if x.policy.Shuffle {
-			return fmt.Sprintf("%s in proportion to the weights, to the first of a shuffle,", decimal(share))
+			return fmt.Sprintf("%s to the first in a weighted shuffle", decimal(share))
 		}
-		return fmt.Sprintf("%s to the first that connects", decimal(share))
+		return fmt.Sprintf("%s to the first", decimal(share))
 	}
 	return fmt.Sprintf("%s / %d = %s to each", decimal(share), n, decimal(share/float64(n)))
 }
@@ -129,7 +129,7 @@ func (x *grpcExplainer) ringSteps(pass float64) []Step {
 		}
 		e := &x.a.Localities[ref.Locality].Endpoints[ref.Endpoint]
 		weight := x.g.Weights[ref.Locality][ref.Endpoint]
-		steps = append(steps, Step{"hash", fmt.Sprintf("%s: weight %d of %d in 1/2^31, ideal %s; %d entries own %s of the hashes",
+		steps = append(steps, Step{"hash", fmt.Sprintf("%s: normalized weight %d of %d, ideal share %s; %d entries own %s of the hashes",
 			e.Key(), weight, sum, decimal(pass*float64(weight)/float64(sum)), x.entries[ref], decimal(x.g.Endpoints[ref.Locality][ref.Endpoint]))})
 	}
 	return steps

@@ -14,7 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/lb/grpc"
 )
 
-// grpcEnv is what gRPC's environment variables change (grpc-eds.md 2.5).
+// grpcEnv is what gRPC's environment variables change.
 type grpcEnv struct {
 	dualstack  bool
 	hashKeys   bool
@@ -102,7 +102,7 @@ func grpcAddress(a *corev3.Address, reachable bool) grpc.Address {
 }
 
 // logicalDNSAssignment is what gRPC makes of the load_assignment of a LOGICAL_DNS cluster: one endpoint of weight 1,
-// whatever else is written (grpc-eds.md 4.4).
+// whatever else is written.
 func logicalDNSAssignment(a *grpc.Assignment) *grpc.Assignment {
 	out := &grpc.Assignment{Localities: make([]grpc.Locality, len(a.Localities))}
 	for i := range a.Localities {

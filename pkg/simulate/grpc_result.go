@@ -67,13 +67,13 @@ func grpcLocality(l *grpc.Locality, share float64) Locality {
 func grpcPriorityWhy(g *grpc.Result, i, up int) string {
 	switch {
 	case i == g.Active && g.Ready:
-		return "the first priority that can be reached gets everything"
+		return "the first reachable priority receives all RPCs"
 	case i == g.Active:
-		return "no priority can be reached: the last one that was tried answers with its error"
+		return "no priority is reachable; RPCs fail with the error of the last one"
 	case i < g.Active && up == 0:
-		return "no endpoint is usable and reachable: the next priority is tried"
+		return "no endpoint is healthy and reachable, so the next priority is tried"
 	default:
-		return "an earlier priority gets everything"
+		return "a higher priority receives all RPCs"
 	}
 }
 
@@ -190,13 +190,13 @@ func (x *grpcExplainer) text(group int, reason grpc.Reason) string {
 	case grpc.Health:
 		return "gRPC uses HEALTHY and UNKNOWN endpoints only"
 	case grpc.LocalityWeight:
-		return "the locality has no weight: gRPC does not see it"
+		return "gRPC ignores localities without a weight"
 	case grpc.InactivePriority:
-		return fmt.Sprintf("priority %d gets everything", x.g.Priorities[x.g.Active].Number)
+		return fmt.Sprintf("priority %d receives all RPCs", x.g.Priorities[x.g.Active].Number)
 	case grpc.Unreachable:
-		return "no connection succeeds"
+		return "unreachable"
 	case grpc.NoRingEntry:
-		return "too light for an entry on the ring"
+		return "its weight is too low for an entry on the ring"
 	case grpc.NotFirst:
 		return "pick_first connected to another endpoint"
 	case grpc.PolicyFails:
@@ -213,7 +213,7 @@ func (x *grpcExplainer) among(n int) string {
 	case x.policy.Kind != grpc.PickFirst:
 		return fmt.Sprintf("1 of %d", n)
 	case x.policy.Shuffle:
-		return fmt.Sprintf("the first of %d in a shuffle by weight", n)
+		return fmt.Sprintf("the first of %d in a weighted shuffle", n)
 	default:
 		return fmt.Sprintf("the first of %d that connects", n)
 	}

@@ -14,7 +14,7 @@ import (
 func (s *run) grpc() {
 	a, g := s.grpcModel()
 	if s.kind == kindLogicalDNS {
-		s.result.Notes = append(s.result.Notes, "gRPC reads only the address out of a LOGICAL_DNS cluster: no locality, weight, health or drop counts")
+		s.result.Notes = append(s.result.Notes, "gRPC reads only the address of a LOGICAL_DNS cluster and ignores its locality, weight, health status and drops")
 	}
 	if s.o.setsAge() {
 		s.result.Notes = append(s.result.Notes, "--age has no effect for gRPC: slow start is modelled for Envoy only")

@@ -183,7 +183,7 @@ func TestUnmodelledPolicies(t *testing.T) {
 		"load_aware_locality > " + anyV + " > load_aware_locality > round_robin",
 	} {
 		r := nestedResult(t, cla, policies, Options{})
-		if r.Verdict != string(diag.Unknown) || !strings.HasPrefix(r.Message, "edsctl cannot tell where requests go under ") || len(r.Endpoints) > 0 {
+		if r.Verdict != string(diag.Unknown) || !strings.HasPrefix(r.Message, "cannot simulate the policy chain") || len(r.Endpoints) > 0 {
 			t.Errorf("%s: verdict %s, message %q, shares %q", policies, r.Verdict, r.Message, sharesText(r))
 		}
 	}
@@ -198,20 +198,20 @@ func TestLoadAwareWords(t *testing.T) {
 		steps            []string
 	}{
 		{"load_aware_locality > round_robin", "load_aware_locality > round_robin", []string{
-			"locality: load_aware_locality: before any load report a locality has the weight of its eligible endpoints; locality weights do not count",
-			"locality: priority 0, /a/: 2 eligible endpoints, share 0.666666667 of the load of 100 %",
-			"locality: priority 0, /b/: 1 eligible endpoints, share 0.333333333 of the load of 100 %",
-			"policy: round_robin: weight / sum of its list",
+			"locality: load_aware_locality: until load reports arrive, localities are weighted by their eligible endpoints; locality weights are ignored",
+			"locality: priority 0, /a/: 2 eligible endpoints, share 0.666666667 of the load of 100%",
+			"locality: priority 0, /b/: 1 eligible endpoints, share 0.333333333 of the load of 100%",
+			"policy: round_robin: each candidate gets its weight / the sum of weights",
 			"policy: priority 0, /a/: 2 endpoints, sum of weights 2",
 			"policy: priority 0, /b/: 1 endpoints, sum of weights 1",
 		}},
 		{"load_aware_locality > random", "load_aware_locality > random", []string{
-			"policy: random: an endpoint of its list, all alike; weights do not count",
+			"policy: random: every candidate is equally likely; weights are ignored",
 			"policy: priority 0, /a/: 2 endpoints",
 		}},
 		{"load_aware_locality > " + noneV + " > ring_hash", "load_aware_locality > ring_hash", []string{
-			"policy: ring_hash: each locality has one of its own",
-			"subset: priority 0, /b/: no host: no match criteria, the cluster falls back to NO_FALLBACK",
+			"policy: ring_hash: each locality has its own ring or table",
+			"subset: priority 0, /b/: no host: no match criteria, so the cluster falls back to NO_FALLBACK",
 		}},
 		{anyV + " > load_aware_locality > ring_hash", "load_aware_locality > ring_hash", []string{
 			"policy: ring_hash under load_aware_locality finds no endpoint inside a subset: every request fails",
@@ -254,7 +254,7 @@ func TestUnawareSubset(t *testing.T) {
 	cla := nested(t, "a: Hx")
 	cla.Endpoints[0].LoadBalancingWeight = wrapperspb.UInt32(3)
 	r := nestedResult(t, cla, anyV+" > round_robin", Options{Explain: true, LocalityWeighted: new(true), MetadataMatch: map[string]any{"v": "x"}})
-	want := "priority 0: subsets that are not locality_weight_aware have no locality weights, so that their endpoints form one list"
+	want := "priority 0: locality weights are ignored because the subsets are not locality_weight_aware"
 	if !slices.ContainsFunc(r.Steps, func(s Step) bool { return s.Text == want }) {
 		t.Errorf("no step %q in %v", want, r.Steps)
 	}

@@ -36,7 +36,7 @@ func (s *run) simulate(r *eds.Resource) (*Result, error) {
 	s.result.notes(r, client)
 	s.whatIfNotes()
 	if o.AsDocumented && o.OverprovisioningFactor == nil && client == diag.Envoy && disablesOverprovisioning(r) {
-		s.result.Notes = append(s.result.Notes, "disable_overprovisioning is followed as documented: overprovisioning factor 100; no Envoy ever did")
+		s.result.Notes = append(s.result.Notes, "disable_overprovisioning is applied as documented (overprovisioning factor 100); Envoy has never implemented it")
 	}
 	if s.result.Accepted() || o.Force {
 		s.noteInput(r)
@@ -186,10 +186,10 @@ func asEDS(m *clusterv3.Cluster) *clusterv3.Cluster {
 func (r *Result) notes(resource *eds.Resource, client diag.Client) {
 	r.Notes = append(r.Notes, inputNotes(resource)...)
 	if v := resource.APIVersion; v == eds.V2 || v == eds.V3Alpha {
-		r.Notes = append(r.Notes, fmt.Sprintf("written in API %s, simulated after the upgrade to v3", v))
+		r.Notes = append(r.Notes, fmt.Sprintf("the assignment uses API %s and was upgraded to v3 for the simulation", v))
 	}
 	if client == diag.GRPC && resource.Source == eds.FromBootstrap {
-		r.Notes = append(r.Notes, "gRPC reads no bootstrap: computed as if a control plane had sent the assignment over xDS")
+		r.Notes = append(r.Notes, "gRPC does not read Envoy bootstraps; simulated as if a control plane had sent the assignment over xDS")
 	}
 }
 
@@ -200,10 +200,10 @@ func (s *run) whatIfNotes() {
 		note(m.Err.Error())
 	}
 	if s.client == diag.Envoy && len(s.unreachable) > 0 {
-		note("Envoy's load balancing does not know which endpoints can be reached: unreachable ones count for gRPC only (set their health_status for Envoy)")
+		note("--unreachable affects only gRPC, because Envoy balances by health status; use --fail for Envoy")
 	}
 	if s.client == diag.GRPC && (s.o.PanicThreshold != nil || s.o.OverprovisioningFactor != nil || s.o.LocalityWeighted != nil || s.o.NodeLocality != nil || s.o.LocalCluster != nil || len(s.o.Runtime) > 0 || len(s.o.MetadataMatch) > 0) {
-		note("what-ifs about Envoy's own settings (panic, overprovisioning, locality weights, zones, subsets, runtime) do not count for gRPC")
+		note("options for Envoy's settings (panic, overprovisioning, locality weights, zones, subsets, runtime) have no effect on gRPC")
 	}
 }
 

@@ -14,7 +14,7 @@ func (s *run) judge() {
 	s.result.Verdict = string(diag.Accept)
 	if s.kind == kindNoEndpoints {
 		s.result.Verdict = string(diag.NotApplicable)
-		s.result.Message = "a cluster of type " + s.result.Cluster.Type + " does not balance over the endpoints of an assignment"
+		s.result.Message = "a cluster of type " + s.result.Cluster.Type + " does not use an endpoint assignment"
 		return
 	}
 	if s.o.Check == nil {
@@ -54,7 +54,7 @@ func (s *run) judged() *eds.Resource {
 	if s.resource.Original == proto.Message(s.resource.Assignment) {
 		out.Original = out.Assignment
 	}
-	s.result.Notes = append(s.result.Notes, "Envoy refuses more than one drop category; computed as the API documents it: each acts on what the previous let through")
+	s.result.Notes = append(s.result.Notes, "Envoy rejects more than one drop category; simulated as the API documents it, with each category applied to the requests that remain")
 	return &out
 }
 

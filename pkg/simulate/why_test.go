@@ -39,23 +39,23 @@ func TestWhyNothing(t *testing.T) {
 		want           []string // share and reason of each endpoint
 	}{
 		{"panic on a ring with locality weights", `"lb_policy": "RING_HASH", "common_lb_config": {"locality_weighted_lb_config": {}}`, weighted, nil, []string{
-			"49: load 100 % of priority 0 in panic: all its endpoints, its part of the hash space",
-			"51: load 100 % of priority 0 in panic: all its endpoints, its part of the hash space",
+			"49: priority 0 has 100% of the load and is in panic, divided by hash space",
+			"51: priority 0 has 100% of the load and is in panic, divided by hash space",
 			"0: no entry on the ring: its locality has no weight"}},
 		{"panic fails", `"common_lb_config": {"zone_aware_lb_config": {"fail_traffic_on_panic": true}}`, fails, nil, []string{
-			"0: panic, and fail_traffic_on_panic is set", "0: panic, and fail_traffic_on_panic is set"}},
+			"0: its priority is in panic and fail_traffic_on_panic is set", "0: panic, and fail_traffic_on_panic is set"}},
 		{"no ring", `"lb_policy": "RING_HASH", "ring_hash_lb_config": {"minimum_ring_size": 0}`, zones("a: 192.0.2.1"), nil, []string{
 			"0: no endpoint has an entry on the ring"}},
 		{"small table", `"lb_policy": "MAGLEV", "maglev_lb_config": {"table_size": 2}`, zones("a: 192.0.2.1 192.0.2.2 192.0.2.3"), nil, []string{
-			"50: load 100 % of priority 0, its part of the hash space", "50: load 100 % of priority 0, its part of the hash space",
-			"0: no entry in the table, which has too few for all endpoints"}},
+			"50: priority 0 has 100% of the load, divided by hash space", "50: priority 0 has 100% of the load, divided by hash space",
+			"0: no entry in the table, which is too small to hold every endpoint"}},
 		{"one of a subset", `"lb_subset_config": {"subset_selectors": [{"keys": ["v"], "single_host_per_subset": true}]}`,
 			labelled(zones("a: 192.0.2.1 192.0.2.2")), map[string]any{"v": "a"}, []string{
-				"100: the one endpoint of its subset (single_host_per_subset)", "0: not the one endpoint of its subset (single_host_per_subset)"}},
+				"100: the endpoint chosen for its subset (single_host_per_subset)", "0: not the endpoint chosen for its subset (single_host_per_subset)"}},
 		{"second attempt", `"lb_subset_config": {"subset_selectors": [{"keys": ["v"]}], "fallback_policy": "DEFAULT_SUBSET", "default_subset": {"v": "none"}, "panic_mode_any": true}`,
 			sick(zones("a: 192.0.2.1", "b: 192.0.2.2 192.0.2.3 192.0.2.4")), nil, []string{
-				"0: not among what is tried for the request", "33: gets what the subset has no endpoint for: panic mode any",
-				"33: gets what the subset has no endpoint for: panic mode any", "33: gets what the subset has no endpoint for: panic mode any"}},
+				"0: not in the selected subset or its fallbacks", "33: receives the requests that the subset cannot serve: panic mode any",
+				"33: receives the requests that the subset cannot serve: panic mode any", "33: receives the requests that the subset cannot serve: panic mode any"}},
 	} {
 		r, err := FromResource(inCluster(t, `"type": "STATIC", `+c.cluster, c.cla), diag.Envoy, &Options{MetadataMatch: c.match})
 		if err != nil {

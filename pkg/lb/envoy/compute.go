@@ -199,7 +199,7 @@ func (m *Model) fill(r *Result, t *tally) {
 		}
 		if b == nil {
 			if m.subset.Single && int(m.hosts[m.balancers[0].single].priority) == i {
-				p.HealthyAvailability, p.HealthyLoad, p.Why = 100, 100, "single_host_per_subset: one endpoint gets all"
+				p.HealthyAvailability, p.HealthyLoad, p.Why = 100, 100, "single_host_per_subset: one endpoint receives all requests"
 			}
 			continue
 		}

@@ -25,12 +25,12 @@ func (b *balancer) whyPriority(level int) string {
 	}
 	switch {
 	case l.TotalPanic:
-		parts = append(parts, "total panic: load by endpoint count, to all endpoints")
+		parts = append(parts, "all priorities in panic: load is divided by endpoint count and ignores health")
 	case l.Panic[level] && b.load(level, ClassHealthy)+b.load(level, ClassDegraded) > 0:
 		parts = append(parts, "panic: load goes to all endpoints")
 	}
 	if l.Rest > 0 && level == 0 {
-		parts = append(parts, "no priority scores above 0 and not all are in panic: all load stays here")
+		parts = append(parts, "keeps all load because every priority has an availability of 0 but not all are in panic")
 	}
 	return strings.Join(parts, ", ")
 }

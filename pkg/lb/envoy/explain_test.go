@@ -39,12 +39,12 @@ health: priority 0: availability min(100, floor(140 * 25 / 100 endpoints)) = 35
 health: priority 1: availability min(100, floor(140 * 25 / 100 endpoints)) = 35
 health: priority 2: availability min(100, floor(140 * 20 / 100 endpoints)) = 28
 load: normalized total availability: min(100, sum) = 98
-load: load of a priority: floor(availability * 100 / 98), healthy ones first; what is left of 100 goes to the first that is available
+load: load of a priority: floor(availability * 100 / 98), healthy before degraded; any remainder goes to the first available priority
 load: healthy loads 37/35/28, degraded loads 0/0/0
-policy: round_robin: weight / sum of its list
-policy: priority 0, healthy: 25 endpoints, sum of weights 25, load 37 %
-policy: priority 1, healthy: 25 endpoints, sum of weights 25, load 35 %
-policy: priority 2, healthy: 20 endpoints, sum of weights 20, load 28 %`
+policy: round_robin: each candidate gets its weight / the sum of weights
+policy: priority 0, healthy: 25 endpoints, sum of weights 25, load 37%
+policy: priority 1, healthy: 25 endpoints, sum of weights 25, load 35%
+policy: priority 2, healthy: 20 endpoints, sum of weights 20, load 28%`
 	if diff := cmp.Diff(want, strings.Join(lines, "\n")); diff != "" {
 		t.Errorf("steps (-want +got):\n%s", diff)
 	}

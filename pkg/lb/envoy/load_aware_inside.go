@@ -88,7 +88,7 @@ func (m *Model) insideResult() {
 	for _, local := range m.balancers[0].inside {
 		hosts += local.model.subset.Hosts
 	}
-	const reason = "load_aware_locality chooses the locality by all its endpoints, the subset is taken inside it"
+	const reason = "load_aware_locality picks a locality based on all its endpoints, then selects the subset within it"
 	if m.subset.Used {
 		m.subset.Reason += "; " + reason
 	} else {

@@ -27,14 +27,14 @@ func (m *Model) Explain(r *Result) []Step {
 	}
 	switch {
 	case len(m.balancers) == 0:
-		s.add("subset", "no endpoints are left: every request that is not dropped fails")
+		s.add("subset", "no endpoints are left, so every request that is not dropped fails")
 	default:
 		for i, b := range m.balancers {
 			if i > 0 {
-				s.add("subset", "what finds no endpoint is balanced again, attempt %d: %s", i+1, b.kind)
+				s.add("subset", "requests without an endpoint are balanced again (attempt %d): %s", i+1, b.kind)
 			}
 			if b.single >= 0 {
-				s.add("subset", "single_host_per_subset: %s gets all, whatever its health", m.hosts[b.single].Address)
+				s.add("subset", "single_host_per_subset: %s receives all requests, regardless of its health", m.hosts[b.single].Address)
 				continue
 			}
 			b.explainLoads(s)
@@ -58,10 +58,10 @@ func (m *Model) explainDrops(s *steps) {
 		pass *= 1 - d.Rate
 	}
 	if limit := m.in.DropLimitPercent; limit != nil && len(m.drops) == 1 {
-		s.add("drop", "the runtime key load_balancing_policy.drop_overload_limit bounds the rate: %d %%", *limit)
+		s.add("drop", "the runtime key load_balancing_policy.drop_overload_limit limits the rate to %d%%", *limit)
 	}
 	if m.rejected != "" {
-		s.add("drop", "Envoy refuses this assignment: %s", m.rejected)
+		s.add("drop", "Envoy rejects this assignment: %s", m.rejected)
 	}
 }
 
@@ -96,19 +96,19 @@ func (b *balancer) explainLoads(s *steps) {
 	case in.followsChoice():
 		s.add("load", "the aggregate cluster has already picked the %s endpoints of priority %d", in.Choice.Class, in.Choice.Priority)
 	case l.TotalPanic:
-		s.add("panic", "every priority is below the threshold of %d %%: load goes by the number of endpoints, excluded ones too", in.Threshold())
+		s.add("panic", "every priority is below the threshold of %d%%, so load is divided by the number of endpoints, including excluded ones", in.Threshold())
 	case l.NormalizedTotal > 0:
-		s.add("load", "load of a priority: floor(availability * 100 / %d), healthy ones first; what is left of 100 goes to the first that is available", l.NormalizedTotal)
+		s.add("load", "load of a priority: floor(availability * 100 / %d), healthy before degraded; any remainder goes to the first available priority", l.NormalizedTotal)
 	case l.Hole:
 		s.add("load", "every availability is 0, but not every priority is in panic: Envoy computes no loads")
 	}
 	s.add("load", "healthy loads %s, degraded loads %s", joined(l.Healthy), joined(l.Degraded))
 	if l.Rest > 0 {
-		s.add("load", "the %d %% without a load go to the healthy endpoints of priority 0", l.Rest)
+		s.add("load", "the unassigned %d%% goes to the healthy endpoints of priority 0", l.Rest)
 	}
 	for i, c := range b.counts {
 		if l.Panic[i] && !l.TotalPanic {
-			s.add("panic", "priority %d: %.6g %% available is below the threshold of %d %%: all its endpoints are used", i, c.availablePercent(), in.Threshold())
+			s.add("panic", "priority %d: %.6g%% available is below the threshold of %d%%: all its endpoints are used", i, c.availablePercent(), in.Threshold())
 		}
 	}
 }

@@ -4,7 +4,7 @@ import "fmt"
 
 // explainLoadAware shows how load_aware_locality chooses a locality.
 func (b *balancer) explainLoadAware(s *steps) {
-	s.add("locality", "load_aware_locality: before any load report a locality has the weight of its eligible endpoints; locality weights do not count")
+	s.add("locality", "load_aware_locality: until load reports arrive, localities are weighted by their eligible endpoints; locality weights are ignored")
 	for _, c := range b.cells() {
 		lv, eligible := &b.levels[c.level], b.eligible(c)
 		weights, sum := b.loadAwareWeights(lv, eligible), 0.0
@@ -12,11 +12,11 @@ func (b *balancer) explainLoadAware(s *steps) {
 			sum += w
 		}
 		if lv.hasLocal && weights[0] > 0 && weights[0] < 1 {
-			s.add("locality", "priority %d: the own locality has all but remote_probe_fraction, which the others share", c.level)
+			s.add("locality", "priority %d: the local zone receives everything except remote_probe_fraction, which the other zones share", c.level)
 		}
 		for i, w := range weights {
 			if n := len(eligible(&lv.localities[i])); n > 0 {
-				s.add("locality", "priority %d, %s: %d eligible endpoints, share %s of the load of %d %%", c.level, lv.localities[i].name, n, number(w/sum), c.hi-c.lo)
+				s.add("locality", "priority %d, %s: %d eligible endpoints, share %s of the load of %d%%", c.level, lv.localities[i].name, n, number(w/sum), c.hi-c.lo)
 			}
 		}
 	}
@@ -41,7 +41,7 @@ func (b *balancer) explainInside(s *steps, c cell) {
 // randomWords say how random takes an endpoint: with a number of its own inside load_aware_locality.
 func randomWords(p *Policy) string {
 	if p.Name == LoadAwareLocality {
-		return "random: an endpoint of its list, all alike; weights do not count"
+		return "random: every candidate is equally likely; weights are ignored"
 	}
-	return "random: endpoint number r mod size of its list, with the r whose r mod 100 chose the priority; weights do not count"
+	return "random: one random number r picks the priority (r mod 100) and the endpoint (r mod the number of candidates); weights are ignored"
 }

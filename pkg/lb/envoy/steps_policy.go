@@ -27,27 +27,27 @@ func (b *balancer) explainLocalities(s *steps) {
 		s.add("zone-aware", "zone-aware routing is not used: priority 0 is in panic")
 		return
 	case b.wrr != nil && b.wrr[0][ClassHealthy].weights != nil:
-		s.add("zone-aware", "zone-aware routing is not used: locality weights come first")
+		s.add("zone-aware", "zone-aware routing is not used: locality weights take precedence")
 		return
 	}
 	lv := &b.levels[0]
 	for i := range lv.localities {
-		s.add("zone-aware", "%s: %d of 10000 of the local cluster, %d of 10000 of this one; gets %s", lv.localities[i].name, z.LocalShare[i], z.Upstream[i],
+		s.add("zone-aware", "%s has %d/10000 of the local cluster and %d/10000 of this cluster, and receives %s", lv.localities[i].name, z.LocalShare[i], z.Upstream[i],
 			number(b.zone.shares[i]))
 	}
 	switch {
 	case z.Forced:
-		s.add("zone-aware", "direct: force_local_zone keeps everything in the own zone, whatever its part")
+		s.add("zone-aware", "direct: force_local_zone keeps all requests in the local zone")
 	case z.Mode == ZoneDirect:
-		s.add("zone-aware", "direct: this cluster has enough in the own zone, everything stays there")
+		s.add("zone-aware", "direct: the local zone has enough endpoints, so all requests stay there")
 	default:
-		s.add("zone-aware", "residual: %d of 10000 stay in the own zone, the rest goes where capacity is left (cumulative %v)", z.LocalPercent, z.ResidualCapacity)
+		s.add("zone-aware", "residual: %d of 10000 requests stay in the local zone; the rest go to zones with spare capacity (cumulative %v)", z.LocalPercent, z.ResidualCapacity)
 	}
 	if z.EnabledPercent < 100 {
-		s.add("zone-aware", "routing_enabled: only %d %% of the requests are routed by zone", z.EnabledPercent)
+		s.add("zone-aware", "routing_enabled: only %d%% of the requests are routed by zone", z.EnabledPercent)
 	}
 	if z.LocalPanic {
-		s.add("zone-aware", "the local cluster is in panic: zones do not count")
+		s.add("zone-aware", "the local cluster is in panic, so zones are ignored")
 	}
 }
 
@@ -57,10 +57,10 @@ func (b *balancer) explainWeights(s *steps, c cell) {
 	w, lv := b.wrr[c.level][c.class], &b.levels[c.level]
 	switch {
 	case lv.unweighted:
-		s.add("locality", "priority %d: subsets that are not locality_weight_aware have no locality weights, so that their endpoints form one list", c.level)
+		s.add("locality", "priority %d: locality weights are ignored because the subsets are not locality_weight_aware", c.level)
 		return
 	case w.weights == nil:
-		s.add("locality", "priority %d: no locality with %s endpoints has a weight, so that they form one list", c.level, c.class)
+		s.add("locality", "priority %d: no locality with %s endpoints has a weight, so localities are ignored", c.level, c.class)
 		return
 	}
 	for i := range lv.localities {
@@ -83,15 +83,15 @@ func (b *balancer) explainPolicy(s *steps) {
 	}
 	switch p.EndpointPolicy() {
 	case RingHash, Maglev:
-		s.add("policy", "%s: each locality has one of its own", p.Endpoint)
+		s.add("policy", "%s: each locality has its own ring or table", p.Endpoint)
 	case Random:
 		s.add("policy", "%s", randomWords(p))
 	case ClientSideWeighted:
-		s.add("policy", "client_side_weighted_round_robin: weights come from load reports; without any all endpoints of a list are alike")
+		s.add("policy", "client_side_weighted_round_robin: weights come from load reports; without reports, all candidates get equal shares")
 	case LeastRequest:
-		s.add("policy", "least_request: alike among equal weights, else weight / sum of its list, while no request is active")
+		s.add("policy", "least_request: with no active requests, each candidate gets its weight / the sum of weights")
 	default:
-		s.add("policy", "round_robin: weight / sum of its list")
+		s.add("policy", "round_robin: each candidate gets its weight / the sum of weights")
 	}
 	for _, c := range b.cells() {
 		lv := &b.levels[c.level]
@@ -99,7 +99,7 @@ func (b *balancer) explainPolicy(s *steps) {
 		case p.Name == LoadAwareLocality:
 			b.explainInside(s, c)
 		case b.loads.Panic[c.level] && p.ZoneAware.FailTrafficOnPanic:
-			s.add("policy", "priority %d is in panic and fail_traffic_on_panic is set: its %d %% fail", c.level, c.hi-c.lo)
+			s.add("policy", "priority %d is in panic and fail_traffic_on_panic is set, so its %d%% of the requests fail", c.level, c.hi-c.lo)
 		case b.loads.Panic[c.level]:
 			b.explainList(s, fmt.Sprintf("priority %d, all", c.level), lv.hosts, c)
 		case b.wrr != nil && b.wrr[c.level][c.class].weights != nil || c.level == 0 && b.zone.shares != nil:
@@ -116,7 +116,7 @@ func (b *balancer) explainPolicy(s *steps) {
 
 func (b *balancer) explainList(s *steps, name string, l list, c cell) {
 	if len(l) == 0 {
-		s.add("policy", "%s: no endpoints for the load of %d %%", name, c.hi-c.lo)
+		s.add("policy", "%s: no endpoints for the load of %d%%", name, c.hi-c.lo)
 		return
 	}
 	switch b.m.in.Policy.EndpointPolicy() {
@@ -125,7 +125,7 @@ func (b *balancer) explainList(s *steps, name string, l list, c cell) {
 			s.add("policy", "%s: %d endpoints", name, len(l))
 			return
 		}
-		s.add("policy", "%s: %d endpoints, residues %d to %d", name, len(l), c.lo, c.hi-1)
+		s.add("policy", "%s: %d endpoints, for r mod 100 from %d to %d", name, len(l), c.lo, c.hi-1)
 	case ClientSideWeighted:
 		s.add("policy", "%s: %d endpoints", name, len(l))
 	default:
@@ -133,7 +133,7 @@ func (b *balancer) explainList(s *steps, name string, l list, c cell) {
 		for _, h := range l {
 			sum += b.weight(h)
 		}
-		load := fmt.Sprintf(", load %d %%", c.hi-c.lo)
+		load := fmt.Sprintf(", load %d%%", c.hi-c.lo)
 		if b.m.in.Policy.Name == LoadAwareLocality {
 			load = "" // the locality has a part of it
 		}
@@ -144,7 +144,7 @@ func (b *balancer) explainList(s *steps, name string, l list, c cell) {
 func (b *balancer) explainTables(s *steps) {
 	for i, t := range b.tables {
 		if t.empty() {
-			s.add("hash", "priority %d: no entries, a hash that leads here finds no endpoint", i)
+			s.add("hash", "priority %d: no entries, so requests hashed to this priority fail", i)
 			continue
 		}
 		kind, entries := "ring", 0
@@ -158,9 +158,9 @@ func (b *balancer) explainTables(s *steps) {
 		}
 		s.add("hash", "priority %d: %s of %d entries, %d to %d for each of %d endpoints", i, kind, entries, least, most, len(t.hosts))
 		for _, tie := range t.ties() {
-			s.add("hash", "priority %d: %s and %d more have one hash key; which of them gets its hashes cannot be predicted", i,
+			s.add("hash", "priority %d: %s and %d more share a hash key; which of them receives the requests cannot be predicted", i,
 				b.m.hosts[tie[0]].Address, len(tie)-1)
 		}
 	}
-	s.add("hash", "the hash modulo 100 chooses the priority, the same hash its place in the %s", map[bool]string{true: "table", false: "ring"}[b.m.in.Policy.Name == Maglev])
+	s.add("hash", "the hash modulo 100 picks the priority, and the full hash picks the entry in the %s", map[bool]string{true: "table", false: "ring"}[b.m.in.Policy.Name == Maglev])
 }

@@ -105,7 +105,7 @@ func (m *Model) find(used map[string]any) ([]attempt, string) {
 			return []attempt{found}, found.matching() + " " + describe(used)
 		}
 		if sel := selectorOf(s.Selectors, used); sel != nil && sel.Fallback != NotDefined {
-			reason := fmt.Sprintf("no host matches %s, the selector falls back to %s", describe(used), sel.Fallback)
+			reason := fmt.Sprintf("no host matches %s, so the selector falls back to %s", describe(used), sel.Fallback)
 			switch sel.Fallback {
 			case AnyEndpoint:
 				return []attempt{m.anyEndpoint()}, reason
@@ -130,7 +130,7 @@ func (m *Model) find(used map[string]any) ([]attempt, string) {
 	if len(used) == 0 {
 		reason = "no match criteria"
 	}
-	reason += ", the cluster falls back to " + string(cmp.Or(s.Fallback, NoFallback))
+	reason += ", so the cluster falls back to " + string(cmp.Or(s.Fallback, NoFallback))
 	var next []attempt
 	switch s.Fallback {
 	case AnyEndpoint:
@@ -144,7 +144,7 @@ func (m *Model) find(used map[string]any) ([]attempt, string) {
 		any := m.anyEndpoint()
 		any.kind = "panic mode any"
 		next = append(next, any)
-		reason += "; what finds no endpoint there goes to any (panic_mode_any)"
+		reason += "; if that has no endpoint, any endpoint is used (panic_mode_any)"
 	}
 	return next, reason
 }
