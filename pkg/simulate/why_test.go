@@ -43,7 +43,7 @@ func TestWhyNothing(t *testing.T) {
 			"51: priority 0 has 100% of the load and is in panic, divided by hash space",
 			"0: no entry on the ring: its locality has no weight"}},
 		{"panic fails", `"common_lb_config": {"zone_aware_lb_config": {"fail_traffic_on_panic": true}}`, fails, nil, []string{
-			"0: its priority is in panic and fail_traffic_on_panic is set", "0: panic, and fail_traffic_on_panic is set"}},
+			"0: its priority is in panic and fail_traffic_on_panic is set", "0: its priority is in panic and fail_traffic_on_panic is set"}},
 		{"no ring", `"lb_policy": "RING_HASH", "ring_hash_lb_config": {"minimum_ring_size": 0}`, zones("a: 192.0.2.1"), nil, []string{
 			"0: no endpoint has an entry on the ring"}},
 		{"small table", `"lb_policy": "MAGLEV", "maglev_lb_config": {"table_size": 2}`, zones("a: 192.0.2.1 192.0.2.2 192.0.2.3"), nil, []string{
