@@ -20,6 +20,7 @@ type profile struct {
 	inputFormat, inputShape, apiVersion   string
 	client, source, origin                string
 	envoyVersion, expectName, unknownKeys string
+	scope                                 string
 	rules                                 map[string]diag.Severity
 }
 
@@ -44,6 +45,7 @@ func (p *profile) flags() []profileFlag {
 		{"cluster-origin", "", "where the EDS cluster is defined (inferred by default)", []string{"bootstrap", "cds"}, &p.origin},
 		{"envoy-version", envoyVersions()[0], "Envoy version", envoyVersions(), &p.envoyVersion},
 		{"expect-name", "", "name that the EDS cluster asks for", nil, &p.expectName},
+		{"scope", "all", "what to check: the whole configuration, or only assignments and their clusters", []string{"all", "assignments"}, &p.scope},
 		{"unknown-fields", "default", "how Envoy is configured to treat unknown fields", []string{"default", "strict", "warn", "ignore"}, &p.unknownKeys},
 	}
 }
@@ -133,6 +135,7 @@ func (p *profile) resolve(getenv func(string) string) workspace.Profile {
 		Validation: validate.Options{
 			Clients: p.clients(), Source: eds.Source(p.source), Origin: eds.Origin(p.origin), EnvoyVersion: p.minorVersion(),
 			UnknownFields: p.unknownKeys, ExpectName: p.expectName, RuleLevels: p.rules, Getenv: getenv,
+			AssignmentsOnly: p.scope == "assignments",
 		},
 	}
 }

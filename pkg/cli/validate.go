@@ -141,7 +141,7 @@ func runValidate(cmd *cobra.Command, env *Env, o *validateOptions, args []string
 // is none are enough.
 func foundNone(v *render.Validation) error {
 	for i := range v.Resources {
-		if !v.Resources[i].Absent || v.Resources[i].Cluster != nil {
+		if !v.Resources[i].Absent || v.Resources[i].Cluster != nil || v.Resources[i].Kind != "" {
 			return nil
 		}
 	}

@@ -250,7 +250,7 @@ func (d *decoder) field(e entry, oneofs *[8]*fieldInfo) {
 		}
 		*set = e.info
 	}
-	if e.info.deprecated && v.kind != jsonNull {
+	if e.info.deprecated && isSet(v, e.info.fd) {
 		d.deprecatedField(e)
 	}
 	switch {
@@ -264,6 +264,21 @@ func (d *decoder) field(e entry, oneofs *[8]*fieldInfo) {
 		d.singular(v, e.info)
 	}
 	d.frames = d.frames[:len(d.frames)-1]
+}
+
+// isSet reports whether a value makes its field present in the message. Envoy does not notice the others.
+func isSet(v value, fd protoreflect.FieldDescriptor) bool {
+	switch {
+	case v.kind == jsonNull:
+		return false
+	case fd.HasPresence(), v.kind == jsonObject:
+		return true
+	case v.kind == jsonArray:
+		return v.node.Target().First().IsValid()
+	case fd.Enum() != nil && v.kind == jsonString:
+		return v.text != string(fd.Enum().Values().Get(0).Name())
+	}
+	return fd.IsList() || v.text != fd.Default().String()
 }
 
 // setTwice reports a member of a oneof after another one or after itself, which the reader refuses even in the legacy

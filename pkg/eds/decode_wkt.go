@@ -216,6 +216,9 @@ func (d *decoder) anyMessage(v value) {
 	d.out = protowire.AppendString(d.out, url)
 	mt, err := envoyapi.Types.FindMessageByURL(url)
 	if err != nil || strings.HasPrefix(string(mt.Descriptor().FullName()), "envoy.api.v2.") {
+		if name := messageName(url); !d.assignmentsOnly && isContrib(name, d.version) {
+			d.add(d.problem(at, "contrib-type", "type %q needs the contrib build of Envoy; its fields are not checked", name))
+		}
 		d.skipValue(v.node) // a contrib type, or an unknown one that is already reported
 		d.step("<any>", "", func() { d.typesTwice(v.node) })
 		return

@@ -59,6 +59,9 @@ func (r *reader) followFiles() {
 			f.followEDS(entry)
 		}
 	}
+	if !r.opts.AssignmentsOnly {
+		f.followListeners()
+	}
 	// A key that was read in the context of its bootstrap is not checked again on its own.
 	r.file.Resources = slices.DeleteFunc(r.file.Resources, func(res *Resource) bool { return f.keys[res.host] })
 }
@@ -90,6 +93,7 @@ func (f *follower) followCDS(entry *Resource) []*Resource {
 		if res.Cluster == nil {
 			continue
 		}
+		b.CDSClusters = append(b.CDSClusters, res.Cluster)
 		for _, member := range AggregateMembers(res.Cluster.Message) {
 			b.aggregates[member] = cmp.Or(b.aggregates[member], res.Cluster)
 		}

@@ -55,6 +55,11 @@ func unknownTypeReason(name string, version int) string {
 	return ""
 }
 
+// isContrib reports whether a message is that of an extension which Envoy has, but not in its standard build.
+func isContrib(name string, version int) bool {
+	return strings.HasPrefix(name, "envoy.extensions.") && !isLinked(outermost(name)) && unknownTypeReason(name, version) == ""
+}
+
 // nearestType is the name of Envoy's that may have been meant; empty when none is near.
 func nearestType(name string) string {
 	const slips = 3

@@ -17,6 +17,7 @@ var checks = []Entry{
 	{Rules: responseRules, Check: responseChecks},
 	{Rules: []string{"duration-invalid"}, Check: clusterDurations},
 	{Rules: clusterBuildRules, Check: clusterBuild},
+	{Rules: configRules, Check: clusterExtensions}, // Config applies these rules outside the clusters
 	{Rules: dropRules, Check: dropChecks},
 	{Rules: bootstrapRules, Check: bootstrapChecks}, // has the runtime limit of drops
 	{Rules: ledsRules, Check: ledsChecks},

@@ -21,8 +21,9 @@ func (b *build) bySource() {
 	at := inCluster("eds_cluster_config.eds_config")
 	config := b.m.GetEdsClusterConfig().GetEdsConfig()
 	if boot := b.c.Bootstrap; boot != nil && (boot.NodeID == "" || boot.NodeCluster == "") {
-		b.envoy(stageSource, "node-id-missing", diag.Path{}.Field("bootstrap.node"), "an EDS cluster needs node.id and node.cluster",
-			nodeUser(boot, config)+": node 'id' and 'cluster' are required. Set it either in 'node' config or via --service-node and --service-cluster options.")
+		p := missingNode()
+		b.envoy(stageSource, p.Rule, p.Path, p.Message, nodeUser(boot, config)+nodeRequired)
+		b.problem(p.Rule, p.Path, p.Message).Hint = p.Hint
 	}
 	switch source := config.GetConfigSourceSpecifier().(type) {
 	case *corev3.ConfigSource_Path:
@@ -51,7 +52,7 @@ func (b *build) fileSource(s *corev3.PathConfigSource, at diag.Path) {
 	watched, polled := s.GetWatchedDirectory() != nil, s.GetPollInterval() != nil
 	switch path := s.GetPath(); {
 	case watched && polled:
-		b.envoy(stageSource, rule, at.Field("poll_interval"), "an EDS file has either a poll_interval or a watched_directory",
+		b.envoy(stageSource, rule, at.Field("poll_interval"), "poll_interval and watched_directory cannot both be set",
 			"PathConfigSource poll_interval and watched_directory cannot both be set")
 	case !watched && !polled && path != "" && !strings.Contains(path, "/") && !eds.HasPlaceholder(path):
 		message := fmt.Sprintf("path %q has no directory that Envoy could watch", path)
@@ -114,7 +115,7 @@ func (b *build) apiSource(s *corev3.ApiConfigSource, at diag.Path) {
 		says("api_type", "api_type must be said: GRPC, DELTA_GRPC or REST",
 			"REST_LEGACY no longer a supported ApiConfigSource. Please specify an explicit supported api_type in the following config: <dump>")
 	case aggregated:
-		says("api_type", fmt.Sprintf("api_type %s is none for EDS: use ads", s.GetApiType()), fmt.Sprintf("Unsupported config source %s", s.GetApiType()))
+		says("api_type", fmt.Sprintf("api_type %s is not supported here: use ads", s.GetApiType()), fmt.Sprintf("Unsupported config source %s", s.GetApiType()))
 	case s.GetApiType() == corev3.ApiConfigSource_REST && s.GetRefreshDelay() == nil:
 		says("refresh_delay", "a REST source needs a refresh_delay", "refresh_delay is required for REST API configuration sources")
 	case isGRPC:
@@ -148,13 +149,18 @@ func grpcSource(s *corev3.ApiConfigSource) *refusal {
 
 // sourceNames: checkApiConfigSourceNames, and the clusters behind the names.
 func (b *build) sourceNames(s *corev3.ApiConfigSource, at diag.Path, isGRPC bool, says func(field, message, text string)) {
+	maxServices := 1
+	if b.c.guardOn("envoy.restart_features.xds_failover_support") {
+		maxServices = 2
+	}
 	switch {
 	case len(s.GetClusterNames()) == 0 && len(s.GetGrpcServices()) == 0:
 		says("", "the config source names no cluster", "API configs must have either a gRPC service or a cluster name defined: <dump>")
 	case isGRPC && len(s.GetClusterNames()) > 0:
 		says("cluster_names", "cluster_names is for REST: a gRPC source needs grpc_services", "envoy.config.core.v3.ApiConfigSource::(AGGREGATED_)(DELTA_)GRPC must not have a cluster name specified: <dump>")
-	case isGRPC && len(s.GetGrpcServices()) > 1:
-		says("grpc_services", "a gRPC source has one service", "envoy.config.core.v3.ApiConfigSource::(AGGREGATED_)(DELTA_)GRPC must have no more than 1 gRPC services specified: <dump>")
+	case isGRPC && len(s.GetGrpcServices()) > maxServices:
+		says("grpc_services", "a gRPC source has one service, or two with xDS failover",
+			fmt.Sprintf("envoy.config.core.v3.ApiConfigSource::(AGGREGATED_)(DELTA_)GRPC must have no more than %d gRPC services specified: <dump>", maxServices))
 	case !isGRPC && len(s.GetGrpcServices()) > 0:
 		says("grpc_services", "grpc_services needs api_type GRPC or DELTA_GRPC", "envoy.config.core.v3.ApiConfigSource, if not a gRPC type, must not have a gRPC service specified: <dump>")
 	case !isGRPC && len(s.GetClusterNames()) != 1:

@@ -44,10 +44,14 @@ func (w *walk) addresses() address {
 			allIP = false
 		}
 	}
-	if !allIP && w.c.EnvoyVersion < 38 {
+	if !allIP && (w.c.EnvoyVersion < 38 || w.c.guardOff("envoy.reloadable_features.happy_eyeballs_sort_non_ip_addresses")) {
+		says := EnvoySays("additional_addresses must be IP addresses.")
+		if kind := w.c.ClusterType(); kind == TypeStatic || kind == TypeEDS {
+			says.Effect = new(diag.Reject) // the registry knows the version, but not the guard
+		}
 		w.report(diag.Problem{
 			Rule: "additional-address-not-ip", Path: w.at("endpoint.additional_addresses"),
-			Message: "an endpoint with additional_addresses may have IP addresses only", Envoy: EnvoySays("additional_addresses must be IP addresses."),
+			Message: "an endpoint with additional_addresses may have IP addresses only", Envoy: says,
 		})
 	}
 	return main

@@ -21,6 +21,8 @@ type Context struct {
 	ExpectName    string              // --expect-name; empty when not said
 	UnknownFields string              // --unknown-fields: "default", "strict", "warn" or "ignore"
 	Getenv        func(string) string // gRPC's environment variables (grpc-eds.md 2.5)
+	// AssignmentsOnly leaves out the typed configurations of a cluster that do not affect load balancing, such as TLS.
+	AssignmentsOnly bool
 
 	policies [len(diag.Clients)]*eds.PolicyConfig // read when first asked for
 }

@@ -38,6 +38,8 @@ func (v *violation) words() string {
 		return fmt.Sprintf("one of %s must be set", strings.Join(members, ", "))
 	case strings.HasPrefix(v.reason, "value length must be at least 1 "):
 		return fmt.Sprintf("%s must not be empty", v.field)
+	case v.reason == "value is required":
+		return v.field + " is required"
 	case v.value == "":
 		return fmt.Sprintf("%s: %s", v.field, v.reason)
 	}
@@ -100,7 +102,7 @@ func collect(err error, at protoreflect.Message, path diag.Path, chain string, o
 	case !inside:
 	case fd.IsMap():
 		next = next.Key(key)
-		value = value.Map().Get(mapKey(fd, key))
+		value = mapValue(fd, value.Map(), key)
 	case fd.IsList():
 		i, _ := strconv.Atoi(key)
 		next = next.Index(i)
@@ -120,13 +122,17 @@ func collect(err error, at protoreflect.Message, path diag.Path, chain string, o
 	})
 }
 
-// mapKey converts the text of a key to the type of the map's keys: strings, in all messages that are checked.
-func mapKey(fd protoreflect.FieldDescriptor, key string) protoreflect.MapKey {
+// mapValue returns the value under the key with the given text, whatever the type of the keys.
+func mapValue(fd protoreflect.FieldDescriptor, m protoreflect.Map, key string) protoreflect.Value {
 	if fd.MapKey().Kind() == protoreflect.StringKind {
-		return protoreflect.ValueOfString(key).MapKey()
+		return m.Get(protoreflect.ValueOfString(key).MapKey())
 	}
-	n, _ := strconv.ParseUint(key, 10, 32)
-	return protoreflect.ValueOfUint32(uint32(n)).MapKey()
+	for k, v := range m.Range {
+		if k.String() == key {
+			return v
+		}
+	}
+	return protoreflect.Value{}
 }
 
 func top(path diag.Path, otherwise string) string {

@@ -24,6 +24,7 @@ type jsonResource struct {
 	Line       int                   `json:"line,omitempty"`
 	Column     int                   `json:"column,omitempty"`
 	Name       string                `json:"name"`
+	Kind       string                `json:"kind,omitempty"`
 	APIVersion string                `json:"api_version,omitempty"`
 	Source     string                `json:"source,omitempty"`
 	Cluster    *jsonCluster          `json:"cluster,omitempty"`
@@ -103,7 +104,7 @@ func validationJSON(w io.Writer, v *Validation, _ Options) error {
 
 func resourceJSON(r *validate.Resource) jsonResource {
 	out := jsonResource{
-		File: r.File, Line: r.Start.Line, Column: r.Start.Column, Name: r.Name,
+		File: r.File, Line: r.Start.Line, Column: r.Start.Column, Name: r.Name, Kind: r.Kind,
 		APIVersion: string(r.APIVersion), Source: string(r.Source),
 		Verdicts: byClient[jsonVerdict]{verdictJSON(r.Verdicts[diag.Envoy]), verdictJSON(r.Verdicts[diag.GRPC])},
 	}

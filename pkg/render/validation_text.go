@@ -128,6 +128,10 @@ func (t *textWriter) verdictText(client diag.Client, v diag.Verdict) string {
 // label names a resource in text.
 func label(r *validate.Resource) string {
 	switch {
+	case r.Kind != "" && r.Name == "":
+		return r.Kind
+	case r.Kind != "":
+		return r.Kind + " " + strconv.Quote(shortened(r.Name, maxName))
 	case r.Name == "" && r.Absent:
 		return "no assignment"
 	case r.Name == "":

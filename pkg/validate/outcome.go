@@ -48,7 +48,7 @@ func outcome(c *lint.Context, client diag.Client, r *ruled, facts *lint.Facts) d
 	o := override(&r.Problem, client)
 	effect := r.rule.Effect(client, facts)
 	if client == diag.Envoy {
-		effect = byFlag(c, r.Rule, effect)
+		effect = byFlag(c, &r.Problem, effect)
 	}
 	if o.Effect != nil {
 		effect = *o.Effect

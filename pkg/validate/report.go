@@ -47,6 +47,8 @@ type Resource struct {
 	Source     eds.Source
 	Cluster    *Cluster // nil when there is none at hand
 	Verdicts   [len(diag.Clients)]diag.Verdict
+	// Kind is the short name of the message, such as "Listener", if the entry is for an eds.Config; otherwise empty.
+	Kind string
 }
 
 // Cluster is what a report says about the Cluster around an assignment, in the words of the API.

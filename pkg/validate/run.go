@@ -27,6 +27,9 @@ type Options struct {
 	Cluster       *eds.Cluster             // stands for the cluster around every resource (--cluster)
 	Workers       int                      // resources judged at a time; 0: as many as there are processors
 
+	// AssignmentsOnly limits the checks to assignments, their clusters and the parts of a bootstrap that these depend on.
+	AssignmentsOnly bool
+
 	// FileLevels take the place of RuleLevels for the findings in some files, by their names.
 	FileLevels map[string]map[string]diag.Severity
 
@@ -47,22 +50,32 @@ func (o *Options) level(file, rule string) (severity diag.Severity, set bool) {
 
 // Run judges resources. The order of the report does not depend on the number of workers.
 func Run(resources []*eds.Resource, o Options) Report {
-	report := Report{Resources: make([]Resource, len(resources))}
 	all := newCollector(o.MaxFindings)
+	return all.report(judgeAll(resources, o, all))
+}
+
+// judgeAll returns the verdicts on the resources and adds their findings to all.
+func judgeAll(resources []*eds.Resource, o Options, all *collector) []Resource {
+	judged := make([]Resource, len(resources))
 	// Merging after each batch bounds what many resources hold together.
 	batch := make([]*collector, min(len(resources), 32))
 	for start := 0; start < len(resources); start += len(batch) {
 		n := min(len(batch), len(resources)-start)
 		parallel.For(n, o.Workers, func(i int) {
 			batch[i] = all.forResource(start + i)
-			report.Resources[start+i] = judge(resources[start+i], o, batch[i].add)
+			judged[start+i] = judge(resources[start+i], o, batch[i].add)
 		})
 		for _, c := range batch[:n] {
 			all.merge(c)
 		}
 	}
-	all.dropTemplateEffects()
-	report.Findings, report.Omitted = all.split()
+	return judged
+}
+
+func (c *collector) report(judged []Resource) Report {
+	report := Report{Resources: judged}
+	c.dropTemplateEffects()
+	report.Findings, report.Omitted = c.split()
 	Sort(report.Findings)
 	return report
 }

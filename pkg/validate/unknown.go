@@ -1,6 +1,8 @@
 package validate
 
 import (
+	"strings"
+
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/lint"
@@ -8,7 +10,8 @@ import (
 
 // byFlag changes the effect of what is unknown or deprecated by --unknown-fields, which stands for Envoy's flags
 // (envoy-eds-rules.md 0.3 and 11). The static visitor is that of the bootstrap and of binary payloads of clusters in it.
-func byFlag(c *lint.Context, rule string, effect diag.Effect) diag.Effect {
+func byFlag(c *lint.Context, p *diag.Problem, effect diag.Effect) diag.Effect {
+	rule := p.Rule
 	static := effect == diag.Reject
 	switch {
 	case isUnknown(rule):
@@ -17,7 +20,7 @@ func byFlag(c *lint.Context, rule string, effect diag.Effect) diag.Effect {
 		if c.UnknownFields == "ignore" && (c.Origin == eds.OriginCDS || c.Source == eds.FromCDS) && c.Source != eds.FromBootstrap {
 			return diag.None
 		}
-		if failsOnDeprecated(c) {
+		if failsOnDeprecated(c, p) {
 			return diag.Reject
 		}
 		return effect
@@ -35,14 +38,21 @@ func byFlag(c *lint.Context, rule string, effect diag.Effect) diag.Effect {
 	return effect
 }
 
-// failsOnDeprecated tells whether the runtime of the bootstrap refuses deprecated fields. It does so for what comes by
-// xDS; the bootstrap itself is read before there is a runtime.
-func failsOnDeprecated(c *lint.Context) bool {
+// failsOnDeprecated tells whether the runtime of the bootstrap refuses a deprecated field. It can do so for what comes by
+// xDS; the bootstrap itself is read before there is a runtime. A key for the one field wins over the general ones.
+func failsOnDeprecated(c *lint.Context, p *diag.Problem) bool {
 	if c.Bootstrap == nil || c.Source == eds.FromBootstrap {
 		return false
 	}
-	on, _ := eds.RuntimeFlag(c.Bootstrap.Runtime()["envoy.features.fail_on_any_deprecated_feature"])
-	return on
+	runtime := c.Bootstrap.Runtime()
+	_, field, _ := strings.Cut(p.Envoy.Message, "deprecated option '")
+	field, _, _ = strings.Cut(field, "'")
+	if allowed, set := eds.RuntimeFlag(runtime["envoy.deprecated_features:"+field]); set {
+		return !allowed
+	}
+	failAll, _ := eds.RuntimeFlag(runtime["envoy.features.fail_on_any_deprecated_feature"])
+	allowAll, _ := eds.RuntimeFlag(runtime["envoy.features.enable_all_deprecated_features"])
+	return failAll && !allowAll
 }
 
 // isUnknown tells whether a rule is about a field or a value that Envoy does not know.

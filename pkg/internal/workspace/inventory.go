@@ -44,6 +44,7 @@ func (inv *Inventory) add(f *File) error {
 	for _, c := range f.Configs {
 		inv.noteProblems(c.Entry, "config-path-not-found")
 	}
+	inv.Notes = append(inv.Notes, configNotes(f)...)
 	var errs []error
 	var withoutEndpoints []string
 	for _, r := range f.Used() {

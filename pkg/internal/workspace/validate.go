@@ -33,6 +33,7 @@ func (w *Workspace) Validate(ctx context.Context, args []string) (*Validation, e
 		if tooLarge, ok := errors.AsType[*input.TooLargeError](f.Err); ok {
 			f.Resources, f.Err = []*eds.Resource{tooLargeResource(f.Name, tooLarge)}, nil
 		}
+		f.Skipped = f.Skipped && !validate.ChecksConfig(f.File, f.Profile.Validation)
 		errs = append(errs, f.Err)
 	}
 	reports := make([]validate.Report, len(files))
@@ -44,10 +45,10 @@ func (w *Workspace) Validate(ctx context.Context, args []string) (*Validation, e
 	return w.merge(files, reports), errors.Join(errs...)
 }
 
-// Report validates one parsed file on its own.
+// Report validates the assignments and clusters of one parsed file on its own.
 func (w *Workspace) Report(f *eds.File) validate.Report {
 	linked := *f
-	linked.Resources = deployment.Link(f).Resources(f)
+	linked.Resources, linked.Configs = deployment.Link(f).Resources(f), nil
 	report := w.check(&linked)
 	w.suppress(&report, f)
 	return report
@@ -67,7 +68,7 @@ func (w *Workspace) check(f *eds.File) validate.Report {
 	for _, name := range slices.Compact(linked) {
 		options.FileLevels[name] = w.config.ProfileFor(name).Validation.RuleLevels
 	}
-	return validate.Run(f.Resources, options)
+	return validate.RunFile(f, options)
 }
 
 // suppress applies the ignore comments of the files and of those that they reference, once per file.

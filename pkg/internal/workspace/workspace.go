@@ -52,12 +52,13 @@ type Workspace struct {
 }
 
 type loaderKey struct {
-	format       eds.Format
-	shape        eds.Shape
-	apiVersion   eds.APIVersion
-	source       eds.Source
-	origin       eds.Origin
-	envoyVersion int
+	format          eds.Format
+	shape           eds.Shape
+	apiVersion      eds.APIVersion
+	source          eds.Source
+	origin          eds.Origin
+	envoyVersion    int
+	assignmentsOnly bool
 }
 
 // Open returns a workspace. It fails only if Config.ClusterFile cannot be used.
@@ -94,13 +95,13 @@ func (w *Workspace) FindAll(ctx context.Context, path string) ([]*input.File, er
 }
 
 func (w *Workspace) loader(p Profile) *eds.Loader {
-	key := loaderKey{p.Format, p.Shape, p.APIVersion, p.Validation.Source, p.Validation.Origin, p.Validation.EnvoyVersion}
+	key := loaderKey{p.Format, p.Shape, p.APIVersion, p.Validation.Source, p.Validation.Origin, p.Validation.EnvoyVersion, p.Validation.AssignmentsOnly}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.loaders[key] == nil {
 		w.loaders[key] = eds.NewLoader(eds.Options{
 			Format: key.format, Shape: key.shape, APIVersion: key.apiVersion,
-			Source: key.source, Origin: key.origin, EnvoyVersion: key.envoyVersion,
+			Source: key.source, Origin: key.origin, EnvoyVersion: key.envoyVersion, AssignmentsOnly: key.assignmentsOnly,
 			Limits:   document.Limits{MaxBytes: int(w.config.Input.MaxBytes)},
 			ReadFile: w.ReadReferenced,
 		})

@@ -1,0 +1,194 @@
+package eds
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	bootstrapv3 "github.com/envoyproxy/go-control-plane/envoy/config/bootstrap/v3"
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
+	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/anypb"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
+)
+
+// followListeners loads the LDS file of each bootstrap, and then the RDS files that the listeners reference.
+func (f *follower) followListeners() {
+	for _, c := range f.file.Configs {
+		if m, ok := c.Message.(*bootstrapv3.Bootstrap); ok && !c.Unchecked {
+			f.followLDS(c.Entry, m.GetDynamicResources().GetLdsConfig())
+		}
+	}
+	type subscription struct {
+		bootstrap  *Bootstrap
+		file, name string
+	}
+	seen := map[subscription]bool{}
+	for _, c := range f.file.Configs {
+		var root diag.Path
+		if c.Entry.Shape == ShapeBootstrap {
+			root = root.Field("bootstrap")
+		}
+		if c.Unchecked || c.Message == nil {
+			continue
+		}
+		envoyapi.Walk(c.Message, root, func(v envoyapi.Visit) bool {
+			manager, ok := v.Message.(*hcmv3.HttpConnectionManager)
+			if !ok {
+				return true
+			}
+			file, at := sourcePath(manager.GetRds().GetConfigSource(), v.Path.Field("rds.config_source"))
+			if s := (subscription{c.Entry.Bootstrap, file, manager.GetRds().GetRouteConfigName()}); !seen[s] {
+				seen[s] = true
+				f.followRDS(c.Entry, file, at, s.name)
+			}
+			return false
+		})
+	}
+}
+
+func (f *follower) followLDS(entry *Resource, source *corev3.ConfigSource) {
+	file, at := sourcePath(source, diag.Path{}.Field("bootstrap.dynamic_resources.lds_config"))
+	seen := map[string]bool{}
+	for _, c := range f.readConfigFile(entry, "LDS", file, at, &listenerv3.Listener{}) {
+		name := c.Entry.Name
+		if seen[name] {
+			c.rejectName(fmt.Sprintf("an earlier listener is also named %q", name),
+				fmt.Sprintf("Error adding/updating listener(s) %s: duplicate listener %[1]s found", name))
+		}
+		seen[name] = true
+	}
+}
+
+func (f *follower) followRDS(entry *Resource, file string, at diag.Path, want string) {
+	switch found := f.readConfigFile(entry, "RDS", file, at, &routev3.RouteConfiguration{}); {
+	case len(found) > 1:
+		found[1].rejectName(fmt.Sprintf("an RDS file must hold one route configuration, not %d", len(found)),
+			fmt.Sprintf("Unexpected RDS resource length: %d", len(found)))
+	case len(found) == 1 && found[0].Entry.Name != want:
+		got := found[0].Entry.Name
+		found[0].rejectName(fmt.Sprintf("the route configuration is named %q, but the listener asks for %q", got, want),
+			fmt.Sprintf("Unexpected RDS configuration (expecting %s): %s", want, got))
+	}
+}
+
+func (c *Config) rejectName(message, says string) {
+	c.Entry.Problems = append(c.Entry.Problems, diag.Problem{
+		Rule: "config-file-invalid", Path: diag.Path{}.Field("name"), Message: message, Envoy: diag.Override{Message: says},
+	})
+}
+
+// readConfigFile adds the content of the file, if any, that an entry references at a path. It returns the resources that
+// have the type of want.
+func (f *follower) readConfigFile(entry *Resource, kind, name string, at diag.Path, want proto.Message) []*Config {
+	if name == "" {
+		return nil
+	}
+	file, err := f.open(entry, name, ShapeResponse)
+	if err != nil {
+		entry.reportMissing("config-path-not-found", kind, name, at, err)
+		return nil
+	}
+	r := &reader{Loader: f.Loader, file: &File{}, name: file.Name, src: f.src, suffix: suffixOf(name)}
+	if i := slices.IndexFunc(f.file.FollowedDocs, func(d FollowedFile) bool { return d.Name == file.Name }); i >= 0 {
+		r.src = f.file.FollowedDocs[i].Source
+	}
+	problems := envelopeProblems(file, kind)
+	if len(file.Docs) > 0 {
+		problems = append(problems, r.decodeConfigs(file.Docs[0].Root, want)...)
+	} else {
+		problems = append(problems, r.unmarshalConfigs(file.Format, want)...)
+	}
+	found := r.file.Configs
+	if len(problems) > 0 {
+		r.addConfig(nil, document.Node{}, problems)
+	}
+	for _, c := range r.file.Configs {
+		c.Entry.Bootstrap, c.Entry.Followed, c.Entry.folder = entry.Bootstrap, true, entry.folder
+	}
+	f.file.Configs = append(f.file.Configs, r.file.Configs...)
+	return found
+}
+
+// envelopeProblems returns what is wrong with a response apart from its resources, which open took for assignments.
+func envelopeProblems(file *File, kind string) []diag.Problem {
+	if len(file.Resources) == 0 {
+		return nil
+	}
+	first := file.Resources[0]
+	problems := slices.Clone(first.Around)
+	if first.Response == nil {
+		problems = append(problems, first.Problems...)
+	}
+	for i := range problems {
+		p := &problems[i]
+		p.Message = strings.Replace(p.Message, "EDS", kind, 1)
+		if p.Rule == "file-eds-wrong-shape" {
+			p.Hint = `list the resources under "resources", each with its "@type"`
+		}
+	}
+	return slices.DeleteFunc(problems, func(p diag.Problem) bool { return p.Rule == "any-type-mismatch" })
+}
+
+// decodeConfigs adds the resources of a response in YAML or JSON, and returns the problems of those of another type.
+func (r *reader) decodeConfigs(response document.Node, want proto.Message) []diag.Problem {
+	var problems []diag.Problem
+	for i, n := range items(child(response, "resources")) {
+		if messageName(textOf(n, "@type")) == wrapperMessage {
+			n = child(n, "resource")
+		}
+		url, at, _ := typeURL(n)
+		if messageName(url) == string(proto.MessageName(want)) {
+			r.decodeConfig(n, want.ProtoReflect().New().Interface(), i)
+			continue
+		}
+		d := r.newDecoder(wire{file: r.name, root: responseMessage, at: fmt.Sprintf("resources[%d]", i), message: "google.protobuf.Any", depth: 2})
+		d.message(n, &anypb.Any{})
+		switch {
+		case d.hard:
+			problems = append(problems, d.problems...)
+		case url != "":
+			problems = append(problems, wrongResourceType(url, at.Span(), want))
+		}
+	}
+	return problems
+}
+
+// unmarshalConfigs is decodeConfigs for binary and text protobuf.
+func (r *reader) unmarshalConfigs(format Format, want proto.Message) []diag.Problem {
+	unmarshal := proto.Unmarshal
+	if format != Binary {
+		unmarshal = UnmarshalText
+	}
+	var response discoveryv3.DiscoveryResponse
+	if unmarshal(r.src, &response) != nil {
+		return nil // already reported with the envelope
+	}
+	var problems []diag.Problem
+	for _, a := range response.GetResources() {
+		if wrapper := new(discoveryv3.Resource); a.UnmarshalTo(wrapper) == nil {
+			a = wrapper.GetResource()
+		}
+		if m := want.ProtoReflect().New(); a.UnmarshalTo(m.Interface()) == nil {
+			r.addConfig(m.Interface(), document.Node{}, r.wireProblems(m, nil, nil))
+		} else if a != nil {
+			problems = append(problems, wrongResourceType(a.GetTypeUrl(), diag.Span{}, want))
+		}
+	}
+	return problems
+}
+
+func wrongResourceType(url string, at diag.Span, want proto.Message) diag.Problem {
+	name := proto.MessageName(want)
+	return diag.Problem{
+		Rule: "config-file-invalid", Span: at, Message: fmt.Sprintf("the resource of type %q is not a valid %s", url, name.Name()),
+		Envoy: diag.Override{Stage: "04-unpack", Message: fmt.Sprintf("Unable to unpack as %s: <dump>", name)},
+	}
+}

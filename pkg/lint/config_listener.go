@@ -1,0 +1,89 @@
+package lint
+
+import (
+	"fmt"
+	"net"
+	"strings"
+
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+)
+
+// staticListeners checks the listeners of a bootstrap, and that they have different names and addresses.
+func (k configCheck) staticListeners(listeners []*listenerv3.Listener, at diag.Path) {
+	type socket struct {
+		address, namespace string
+		protocol           corev3.SocketAddress_Protocol
+	}
+	names, bound := map[string]bool{}, map[socket]bool{}
+	for i, l := range listeners {
+		if l.GetName() != "" && names[l.GetName()] {
+			k.warn(problemf("listener-invalid", at.Index(i).Field("name"), "an earlier listener is also named %q, so Envoy ignores this one", l.GetName()))
+			continue
+		}
+		names[l.GetName()] = true
+		k.walk(l, at.Index(i))
+		a := l.GetAddress().GetSocketAddress()
+		if a.GetPortValue() == 0 || l.GetApiListener() != nil {
+			continue
+		}
+		s := socket{hostPort(a), a.GetNetworkNamespaceFilepath(), a.GetProtocol()}
+		if bound[s] {
+			k.reject(problemf("listener-invalid", at.Index(i).Field("address"), "an earlier listener also has the address %s", s.address),
+				fmt.Sprintf("error adding listener: '%s' has duplicate address '%s' as existing listener", l.GetName(), s.address))
+		}
+		bound[s] = true
+	}
+}
+
+func hostPort(a *corev3.SocketAddress) string {
+	return net.JoinHostPort(a.GetAddress(), fmt.Sprint(a.GetPortValue()))
+}
+
+// listener checks that a listener can accept connections and choose a filter chain for them.
+func (k configCheck) listener(l *listenerv3.Listener, at diag.Path) {
+	if l.GetApiListener() != nil || l.GetInternalListener() != nil {
+		return
+	}
+	if l.GetAddress() == nil {
+		k.reject(problemf("listener-invalid", at, "the listener has no address"), fmt.Sprintf("error adding listener named '%s': address is necessary", l.GetName()))
+	}
+	k.listenAddress(l.GetAddress(), at.Field("address"))
+	socket := l.GetAddress().GetSocketAddress()
+	if socket == nil || socket.GetProtocol() != corev3.SocketAddress_TCP || l.GetFcdsConfig() != nil {
+		return
+	}
+	says := "error adding listener '" + hostPort(socket) + "': "
+	if len(l.GetFilterChains()) == 0 && l.GetDefaultFilterChain() == nil {
+		k.reject(problemf("listener-invalid", at, "the listener has no filter_chains"), says+"no filter chains specified")
+	}
+	if l.GetFilterChainMatcher() != nil {
+		return // it replaces filter_chain_match
+	}
+	first := map[string]int{}
+	for i, chain := range l.GetFilterChains() {
+		match, _ := proto.Marshal(chain.GetFilterChainMatch()) // it was decoded, so it encodes
+		if j, seen := first[string(match)]; seen {
+			k.reject(problemf("listener-invalid", at.Field("filter_chains").Index(i), "this filter chain matches the same connections as filter_chains[%d]", j),
+				says+fmt.Sprintf("filter chain '%s' has the same matching rules defined as '%s'", chain.GetName(), l.GetFilterChains()[j].GetName()))
+			continue
+		}
+		first[string(match)] = i
+	}
+}
+
+// listenAddress reports a host name where Envoy needs an IP address to bind to.
+func (k configCheck) listenAddress(a *corev3.Address, at diag.Path) {
+	s := a.GetSocketAddress()
+	if s.GetAddress() == "" || s.GetResolverName() != "" || eds.HasPlaceholder(s.GetAddress()) {
+		return
+	}
+	if strings.HasPrefix(resolveSocket(s).says, "malformed IP address") {
+		k.reject(problemf("listener-invalid", at.Field("socket_address.address"), "%q is not a valid IP address to listen on", s.GetAddress()),
+			"malformed IP address: "+s.GetAddress())
+	}
+}

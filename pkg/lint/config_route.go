@@ -1,0 +1,125 @@
+package lint
+
+import (
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+	tcpv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/tcp_proxy/v3"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
+)
+
+// routeCheck checks one route configuration.
+type routeCheck struct {
+	configCheck
+	validated bool // Envoy requires the clusters to exist when it loads the routes
+}
+
+// routeConfig checks the domains of a route configuration and where its routes lead.
+func (k configCheck) routeConfig(rc *routev3.RouteConfiguration, v envoyapi.Visit) {
+	r := routeCheck{configCheck: k, validated: v.Field != nil && v.Field.Name() == "route_config"} // the default is on only for inline routes
+	if explicit := rc.GetValidateClusters(); explicit != nil {
+		r.validated = explicit.GetValue()
+	}
+	domains := map[string]string{}
+	for i, host := range rc.GetVirtualHosts() {
+		at := v.Path.Field("virtual_hosts").Index(i)
+		for j, route := range host.GetRoutes() {
+			r.action(route.GetRoute(), at.Field("routes").Index(j).Field("route"))
+		}
+		for j, domain := range host.GetDomains() {
+			domain = strings.ToLower(domain)
+			if owner, taken := domains[domain]; taken {
+				says := "Only unique values for domains are permitted. Duplicate entry of domain " + domain
+				if domain == "*" {
+					says = "Only a single wildcard domain is permitted"
+				}
+				k.reject(problemf("route-invalid", at.Field("domains").Index(j), "domain %q is already listed in virtual host %q", domain, owner),
+					says+" in route "+rc.GetName())
+			}
+			domains[domain] = host.GetName()
+		}
+	}
+}
+
+func (r routeCheck) action(a *routev3.RouteAction, at diag.Path) {
+	r.cluster(a.GetCluster(), "cluster", at.Field("cluster"))
+	if weighted := a.GetWeightedClusters().GetClusters(); len(weighted) > 0 {
+		r.weightedClusters(weighted, at.Field("weighted_clusters.clusters"))
+	}
+	for i, mirror := range a.GetRequestMirrorPolicies() {
+		r.cluster(mirror.GetCluster(), "shadow cluster", at.Field("request_mirror_policies").Index(i).Field("cluster"))
+	}
+}
+
+func (r routeCheck) weightedClusters(clusters []*routev3.WeightedCluster_ClusterWeight, at diag.Path) {
+	var sum uint64
+	complete := true
+	for i, c := range clusters {
+		if c.GetWeight() == nil {
+			complete = false
+			r.reject(problemf("route-invalid", at.Index(i), "a weighted cluster needs a weight"), "Field 'weight' is missing in: <dump>")
+		}
+		if c.GetName() == "" && c.GetClusterHeader() == "" {
+			r.reject(problemf("route-invalid", at.Index(i), "a weighted cluster needs a name or a cluster_header"), "At least one of name or cluster_header need to be specified")
+		}
+		sum += uint64(c.GetWeight().GetValue())
+		r.cluster(c.GetName(), "weighted cluster", at.Index(i).Field("name"))
+	}
+	switch {
+	case sum == 0 && complete:
+		r.reject(problemf("route-invalid", at, "all weights are 0"), "Sum of weights in the weighted_cluster must be greater than 0.")
+	case sum > math.MaxUint32:
+		r.reject(problemf("route-invalid", at, "the weights add up to %d, more than 4294967295", sum), "The sum of weights of all weighted clusters of route exceeds 4294967295")
+	}
+}
+
+// tcpProxy checks the clusters of a TCP proxy, which Envoy looks up only when a connection arrives.
+func (k configCheck) tcpProxy(proxy *tcpv3.TcpProxy, at diag.Path) {
+	if proxy.GetOnDemand() != nil {
+		return
+	}
+	r := routeCheck{configCheck: k}
+	r.cluster(proxy.GetCluster(), "cluster", at.Field("cluster"))
+	for i, c := range proxy.GetWeightedClusters().GetClusters() {
+		r.cluster(c.GetName(), "weighted cluster", at.Field("weighted_clusters.clusters").Index(i).Field("name"))
+	}
+}
+
+// maxSuggestionCandidates bounds the work for each unknown name, since a misplaced list can make every name unknown.
+const maxSuggestionCandidates = 500
+
+// cluster reports a reference to a cluster that does not exist; role is Envoy's word for the reference.
+func (r routeCheck) cluster(name, role string, at diag.Path) {
+	boot := r.c.Bootstrap
+	if name == "" || boot == nil || len(boot.Named(name)) > 0 || eds.HasPlaceholder(name) {
+		return
+	}
+	p := problemf("route-cluster-unknown", at, "cluster %q is not defined", name)
+	switch missing := r.clusters != nil && !r.clusters[name]; {
+	case missing:
+		if len(r.clusters) > maxSuggestionCandidates {
+			break
+		}
+		if near, ok := diag.Nearest(name, slices.Sorted(maps.Keys(r.clusters))); ok {
+			p.Hint = fmt.Sprintf("did you mean `%s`?", near)
+		}
+	case r.static && r.validated && boot.HasCDS:
+		p.Message = fmt.Sprintf("cluster %q is not static, and Envoy loads static listeners before CDS", name)
+		p.Hint = "set `validate_clusters: false` in the route configuration"
+	default:
+		return
+	}
+	if !r.validated {
+		p.Message += ": Envoy accepts the configuration, but cannot send traffic there"
+		r.warn(p)
+		return
+	}
+	r.reject(p, fmt.Sprintf("route: unknown %s '%s'", role, name))
+}

@@ -1,0 +1,118 @@
+package validate
+
+import (
+	"cmp"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/lint"
+)
+
+// RunFile is like Run for the resources of a file, and also checks its bootstraps, listeners and route configurations.
+// One of these gets an entry in the report, after the resources, if it has a finding or if the file holds nothing else.
+func RunFile(f *eds.File, o Options) Report {
+	if !ChecksConfig(f, o) {
+		return Run(f.Resources, o)
+	}
+	resources := slices.DeleteFunc(slices.Clone(f.Resources), func(r *eds.Resource) bool {
+		return len(r.Problems) == 1 && r.Problems[0].Rule == "no-assignment"
+	})
+	all := newCollector(o.MaxFindings)
+	judged := judgeAll(resources, o, all)
+	clusters := clusterNames(f)
+	for _, config := range f.Configs {
+		if config.Unchecked {
+			continue
+		}
+		own := all.forResource(len(judged))
+		// Static clusters have already reported the problems that they share with their bootstrap.
+		shared := config.Entry.Shape == eds.ShapeBootstrap && slices.ContainsFunc(resources, func(r *eds.Resource) bool {
+			return r.Bootstrap == config.Entry.Bootstrap && cmp.Or(r.NamedBy, r).Shape == eds.ShapeBootstrap
+		})
+		listed := len(resources) == 0
+		entry := judgeConfig(config, clusters[config.Entry.Bootstrap], o, func(f found, around bool) {
+			if !around || !shared {
+				listed = true
+				own.add(f)
+			}
+		})
+		if listed {
+			judged = append(judged, entry)
+			all.merge(own)
+		}
+	}
+	return all.report(judged)
+}
+
+// ChecksConfig reports whether RunFile checks more of a file than its resources.
+func ChecksConfig(f *eds.File, o Options) bool {
+	return slices.ContainsFunc(f.Configs, func(c *eds.Config) bool {
+		return !c.Unchecked && (!o.AssignmentsOnly || c.Entry.Shape == eds.ShapeBootstrap)
+	})
+}
+
+// judgeConfig returns Envoy's verdict on a part of the configuration and emits its findings.
+func judgeConfig(config *eds.Config, clusters map[string]bool, o Options, emit func(f found, around bool)) Resource {
+	o.Source, o.Origin, o.Cluster = "", "", nil // they describe assignments
+	r := config.Entry
+	c, finder := newContext(r, o), eds.NewFinder(r)
+	var rules ruler
+	var decisive decisiveProblems
+	add := func(p diag.Problem, around bool) {
+		p.GRPC = diag.Override{Effect: new(diag.None)}
+		problem, ok := rules.apply(produced{p, true, c})
+		if !ok || o.AssignmentsOnly && !around && p.Rule != "config-path-not-found" {
+			return
+		}
+		decisive.consider(c, &problem)
+		if f, ok := finding(&problem, o, false, finder); ok {
+			emit(f, around)
+		}
+	}
+	var lost []diag.Path
+	for i, p := range slices.Concat(r.Around, r.Problems) {
+		if losesValue(p.Rule) {
+			lost = append(lost, p.Path)
+		}
+		add(p, i < len(r.Around))
+	}
+	slices.SortFunc(lost, comparePaths)
+	if config.Message != nil {
+		lint.Config(c, config.Message, clusters, func(p diag.Problem) {
+			if !follows(p.Path, lost) {
+				add(p, false)
+			}
+		})
+	}
+	out := Resource{File: r.File, Start: r.Start(), Name: r.Name, Kind: kindOf(config), Absent: true, APIVersion: r.APIVersion, Source: r.Source}
+	out.Verdicts[diag.GRPC] = diag.Verdict{Kind: diag.NotApplicable, Message: "only clusters and assignments are checked for gRPC"}
+	if out.Verdicts[diag.Envoy] = decisive.verdict(c, diag.Envoy); out.Verdicts[diag.Envoy].Kind == diag.NotApplicable && config.Message != nil {
+		out.Verdicts[diag.Envoy] = diag.Verdict{Kind: diag.Accept}
+	}
+	return out
+}
+
+func kindOf(config *eds.Config) string {
+	if config.Message == nil {
+		return "DiscoveryResponse"
+	}
+	return string(proto.MessageName(config.Message).Name())
+}
+
+// clusterNames returns the names of the static and dynamic clusters of each bootstrap for which all of them are known.
+func clusterNames(f *eds.File) map[*eds.Bootstrap]map[string]bool {
+	names := map[*eds.Bootstrap]map[string]bool{}
+	for _, b := range f.Bootstraps() {
+		if b.HasCDS && len(b.CDSClusters) == 0 {
+			continue
+		}
+		names[b] = map[string]bool{}
+		for _, c := range slices.Concat(b.Clusters, b.CDSClusters) {
+			names[b][c.Message.GetName()] = true
+		}
+	}
+	return names
+}

@@ -1,0 +1,15 @@
+node: {id: proxy-1, cluster: edge}
+static_resources:
+  clusters:
+  - name: backend
+  listeners:
+  - address: {socket_address: {address: 127.0.0.1, port_value: 8080}}
+    filter_chains:
+    - filters:
+      - name: http
+        typed_config:
+          "@type": type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager
+          stat_prefix: ingress
+          rds:
+            route_config_name: public
+            config_source: {path_config_source: {path: ./rds.yaml}}
