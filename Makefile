@@ -5,7 +5,7 @@ TOOL     = $(GO) tool -modfile=tools/go.mod
 VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo devel)
 FUZZTIME ?= 30s
 # The release of Envoy that make conformance installs and runs.
-ENVOY_VERSION ?= 1.40.0
+ENVOY_VERSION ?= 1.40.2
 # Packages that are tested with the race detector.
 RACE    ?= ./...
 
@@ -34,6 +34,7 @@ docs:
 
 generate:
 	$(GO) -C tools run ./protogen ../pkg/api/proto ..
+	$(GO) generate ./pkg/internal/envoyapi
 
 fuzz:
 	@GO='$(GO)' sh .ci/fuzz $(FUZZTIME)
@@ -45,6 +46,7 @@ bench:
 conformance:
 	@failed=0; \
 	$(GO) run ./conformance -version $(ENVOY_VERSION) $(CONFORMANCEFLAGS) || failed=1; \
+	$(GO) run ./conformance/config -version $(ENVOY_VERSION) -envoy .conformance/$(ENVOY_VERSION)/bin/envoy $(CONFIGFLAGS) || failed=1; \
 	$(GO) run ./conformance/traffic -version $(ENVOY_VERSION) -envoy .conformance/$(ENVOY_VERSION)/bin/envoy $(TRAFFICFLAGS) || failed=1; \
 	EDSCTL_ENVOY=$(CURDIR)/.conformance/$(ENVOY_VERSION)/bin/envoy $(GO) test -count=1 -run '^TestEnvoy' ./pkg/xds/serve || failed=1; \
 	exit $$failed

@@ -31,7 +31,7 @@ type options struct {
 
 func main() {
 	var o options
-	flag.StringVar(&o.version, "version", "1.40.0", "release of Envoy to install and run")
+	flag.StringVar(&o.version, "version", "1.40.2", "release of Envoy to install and run")
 	flag.StringVar(&o.envoy, "envoy", "", "Envoy binary of that version, instead of installing one")
 	flag.StringVar(&o.edsctl, "edsctl", "", "edsctl binary, instead of building one")
 	flag.StringVar(&o.dir, "dir", ".conformance/run", "folder for the inputs")

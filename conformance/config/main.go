@@ -1,0 +1,136 @@
+// Command config compares edsctl with envoy --mode validate on bootstraps that are mutated outside their clusters, or on
+// the bootstraps named as arguments. It fails if edsctl rejects one that Envoy accepts. Misses are listed by cause.
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/validate"
+)
+
+type testCase struct {
+	name, path string
+	data       []byte
+	// envoy and edsctl are the reasons for rejecting the bootstrap; empty if it is accepted.
+	envoy, edsctl string
+}
+
+var (
+	envoy   = flag.String("envoy", "envoy", "Envoy binary")
+	version = flag.String("version", "1.40.2", "release of that binary")
+	dir     = flag.String("dir", ".conformance/config", "folder for the mutated bootstraps")
+	seed    = flag.Uint64("seed", 1, "seed of the mutations")
+	count   = flag.Int("mutations", 1100, "number of random mutations")
+	only    = flag.String("only", "", "run only the mutations whose description contains this text")
+	verbose = flag.Bool("v", false, "print every miss")
+)
+
+func main() {
+	flag.Parse()
+	if err := run(context.Background()); err != nil {
+		fmt.Fprintln(os.Stderr, "config:", err)
+		os.Exit(1)
+	}
+}
+
+func run(ctx context.Context) error {
+	var minor int
+	if _, err := fmt.Sscanf(*version, "1.%d", &minor); err != nil {
+		return fmt.Errorf("-version: %w", err)
+	}
+	binary, err := exec.LookPath(*envoy)
+	if err != nil {
+		return err
+	}
+	if binary, err = filepath.Abs(binary); err != nil {
+		return err
+	}
+	cases, err := loadCases()
+	if err != nil {
+		return err
+	}
+	loader := eds.NewLoader(eds.Options{Shape: eds.ShapeBootstrap, EnvoyVersion: minor})
+	for i := range cases {
+		c := &cases[i]
+		c.edsctl = rejection(validate.RunFile(loader.Load(c.path, c.data, true), validate.Options{EnvoyVersion: minor}))
+		if c.envoy, err = envoyRejection(ctx, binary, c.path); err != nil {
+			return fmt.Errorf("%s: %w", c.path, err)
+		}
+		if c.name == "unchanged" && c.envoy != "" {
+			return fmt.Errorf("the unchanged bootstrap is rejected: %s", c.envoy)
+		}
+	}
+	return report(cases)
+}
+
+// loadCases reads the files named as arguments, or else writes the mutations.
+func loadCases() ([]testCase, error) {
+	var cases []testCase
+	for _, path := range flag.Args() {
+		data, err := os.ReadFile(path)
+		if err != nil {
+			return nil, err
+		}
+		cases = append(cases, testCase{path: path, data: data})
+	}
+	if err := os.MkdirAll(*dir, 0o700); err != nil || len(cases) > 0 {
+		return cases, err
+	}
+	all, err := mutations(*seed, *count)
+	if err != nil {
+		return nil, err
+	}
+	for i, c := range all {
+		if !strings.Contains(c.name, *only) {
+			continue
+		}
+		c.path = filepath.Join(*dir, fmt.Sprintf("%04d%s", i, []string{".json", ".yaml"}[i%2])) // Envoy has a reader for each
+		if err := os.WriteFile(c.path, c.data, 0o600); err != nil {
+			return nil, err
+		}
+		cases = append(cases, c)
+	}
+	return cases, nil
+}
+
+func rejection(report validate.Report) string {
+	for _, r := range report.Resources {
+		if v := r.Verdicts[diag.Envoy]; v.Kind == diag.Rejected || v.Kind == diag.Crashes {
+			return v.Rule + ": " + v.Message
+		}
+	}
+	return ""
+}
+
+// envoyRejection runs Envoy in the scratch folder, where it may create the log files that a bootstrap names.
+func envoyRejection(ctx context.Context, binary, path string) (string, error) {
+	path, err := filepath.Abs(path)
+	if err != nil {
+		return "", err
+	}
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, binary, "--mode", "validate", "--concurrency", "1", "--log-level", "critical", "--log-format", "%v", "-c", path)
+	cmd.Dir = *dir
+	out, err := cmd.CombinedOutput()
+	exit, failed := errors.AsType[*exec.ExitError](err)
+	switch {
+	case !failed || ctx.Err() != nil:
+		return "", err
+	case exit.ExitCode() != 1:
+		return "crash", nil
+	}
+	_, reason, _ := strings.Cut(string(out), path+"': ")
+	return cmp.Or(strings.Join(strings.Fields(reason), " "), "no reason given"), nil
+}
