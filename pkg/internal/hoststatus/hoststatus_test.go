@@ -70,6 +70,7 @@ func TestParse(t *testing.T) {
 		{"unknown flag", "\na::10.0.0.1:80::health_flags::/new", `line 2: unknown health flag "new"`},
 		{"truncated", "a::/x::health_flags::healthy\na::/x::weight::2\na::/y::health_flags::healthy", `line 3: the output is incomplete: "a::/y::weight" is missing`},
 		{"table", "$ istioctl pc endpoints p\n" + header + "fd00::1:80 HEALTHY FAILED a\nunix://./XDS HEALTHY OK b", "a fd00::1 UNHEALTHY, b ./XDS HEALTHY"},
+		{"table from a web page", strings.ReplaceAll(header+"10.0.0.1:80 HEALTHY OK a", " ", "\u00a0"), "a 10.0.0.1 HEALTHY"},
 		{"table without header", "10.0.0.1:80  DRAINING  OK  outbound|80||a", "outbound|80||a 10.0.0.1 DRAINING"},
 		{"table with a bad address", header + "10.0.0.300:80 HEALTHY OK a", `line 2: "10.0.0.300:80" is not a valid IP address and port`},
 		{"istioctl JSON", `[{"name":"a","new":1,"hostStatuses":[{"address":{"pipe":{"path":"/x"}},"healthStatus":{"failedOutlierCheck":true}}]}]`, "a /x UNHEALTHY"},

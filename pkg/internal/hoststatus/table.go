@@ -12,7 +12,7 @@ import (
 
 // tableStart matches the header of istioctl's table, or a row whose header was removed by grep.
 var tableStart = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`^(ENDPOINT\s+STATUS\s+OUTLIER CHECK\s+CLUSTER|\S+:\S+\s+[A-Z]+\s+(OK|FAILED)\s+\S+)$`)
+	return regexp.MustCompile(`^(ENDPOINT\W+STATUS\W+OUTLIER\WCHECK\W+CLUSTER.*|\S+:\S+\s+[A-Z]+\s+(OK|FAILED)\s+\S+)$`)
 })
 
 // parseTable reads the table printed by "istioctl proxy-config endpoints".
