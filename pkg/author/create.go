@@ -89,7 +89,7 @@ func setLocalityWeight(group *endpointv3.LocalityLbEndpoints, spec *EndpointSpec
 		return nil
 	}
 	if old := group.GetLoadBalancingWeight(); old != nil && old.GetValue() != *spec.LocalityWeight {
-		return fmt.Errorf("endpoint %s gives its locality (%s) the weight %d, and one before it gave %d", addressOf(spec.Endpoint), localityText(group), *spec.LocalityWeight, old.GetValue())
+		return fmt.Errorf("endpoint %s gives its locality (%s) the weight %d, but an earlier endpoint gave it %d", addressOf(spec.Endpoint), localityText(group), *spec.LocalityWeight, old.GetValue())
 	}
 	group.LoadBalancingWeight = wrapperspb.UInt32(*spec.LocalityWeight)
 	return nil
@@ -114,7 +114,7 @@ func weighLocalities(cla *endpointv3.ClusterLoadAssignment, weights []LocalityWe
 			for _, g := range cla.GetEndpoints() {
 				have = append(have, localityText(g))
 			}
-			return fmt.Errorf("locality weight %q: no endpoint has that locality, there is %s", w.text, strings.Join(have, "; "))
+			return fmt.Errorf("locality weight %q: no endpoint has that locality; available: %s", w.text, strings.Join(have, "; "))
 		}
 	}
 	return nil
@@ -124,7 +124,7 @@ func setPolicyOf(cla *endpointv3.ClusterLoadAssignment, c *Creation) error {
 	policy := &endpointv3.ClusterLoadAssignment_Policy{}
 	for _, d := range c.Drops {
 		if d.Percent == nil {
-			return fmt.Errorf("drop %q: there is nothing to take out of a new assignment", d.Category)
+			return fmt.Errorf("drop %q: none is only valid when editing", d.Category)
 		}
 		policy.DropOverloads = append(policy.DropOverloads, &endpointv3.ClusterLoadAssignment_Policy_DropOverload{Category: d.Category, DropPercentage: d.Percent})
 	}

@@ -196,7 +196,7 @@ func srvWeights(targets []target) ([]uint32, error) {
 		multiple = multiple / gcd(multiple, n) * n
 		plain = plain && t.Weight == targets[0].Weight && n == uint64(len(targets[0].addresses))
 		if multiple > math.MaxUint32 {
-			return nil, fmt.Errorf("the numbers of addresses of the targets at priority %d have no small common multiple", t.Priority)
+			return nil, fmt.Errorf("the weights at priority %d overflow when divided among the addresses", t.Priority)
 		}
 	}
 	out := make([]uint32, len(targets))
@@ -206,7 +206,7 @@ func srvWeights(targets []target) ([]uint32, error) {
 	for i, t := range targets {
 		w := uint64(max(t.Weight, 1)) * multiple / uint64(len(t.addresses))
 		if w > math.MaxUint32 {
-			return nil, fmt.Errorf("the weight of %q is too large once it is shared out over its addresses", t.Target)
+			return nil, fmt.Errorf("the weight of %q overflows when divided among its addresses", t.Target)
 		}
 		out[i] = uint32(w)
 	}

@@ -77,7 +77,7 @@ func (e *Edited) step(load Load, pick func(*eds.Resource) bool, step Step) (matc
 			continue
 		}
 		if !r.Node.IsValid() {
-			return match, fmt.Errorf("%s: only YAML and JSON can be edited, not %s", r.Name, e.File.Format)
+			return match, fmt.Errorf("%s: %w", r.Name, &notTextError{"edited", r.Shape, e.File.Format})
 		}
 		if k, seen := first[r.Assignment]; seen {
 			want[i] = want[k]
@@ -160,7 +160,7 @@ func newPending(data []byte) *pending { return &pending{data: data} }
 
 func (p *pending) add(d *document.Document, patches []document.Patch) error {
 	if !bytes.Equal(d.Outer(), p.data) {
-		return errors.New("only files in UTF-8 can be edited")
+		return errors.New("only UTF-8 files can be edited")
 	}
 	patches, err := textedit.ToOuterFile(d, patches)
 	p.patches = append(p.patches, patches...)
@@ -172,7 +172,7 @@ func (p *pending) apply() ([]byte, error) {
 }
 
 // errNotExact tells that the text would not say what the edit is to say, so that it must not be written.
-var errNotExact = errors.New("the text cannot be edited in place: the result would not say exactly what was asked for")
+var errNotExact = errors.New("cannot make this edit in place without changing something else")
 
 // compare checks that a file holds exactly the assignments that it is to hold after an edit.
 func compare(before, after *eds.File, want map[int]*endpointv3.ClusterLoadAssignment) error {
@@ -236,7 +236,7 @@ type AnchorError struct {
 }
 
 func (e *AnchorError) Error() string {
-	return fmt.Sprintf("line %d: the anchor &%s is used in several places, and the edit is not about all of them: write the value out, or select all places", e.Line, e.Name)
+	return fmt.Sprintf("line %d: the anchor &%s is also used outside the selection; expand the alias or select all its uses", e.Line, e.Name)
 }
 
 // explain replaces errNotExact by an AnchorError if a shared anchor is the cause.
@@ -251,3 +251,19 @@ func (p *pending) explain(err error) error {
 	}
 	return err
 }
+
+// notTextError reports that an assignment is not written out as YAML or JSON in its file.
+type notTextError struct {
+	action string
+	shape  eds.Shape
+	format eds.Format
+}
+
+func (e *notTextError) Error() string {
+	if e.shape.ListsHosts() {
+		return fmt.Sprintf("a list of a proxy's hosts cannot be %s; convert it first", e.action)
+	}
+	return fmt.Sprintf("only YAML and JSON can be %s, not %s", e.action, e.format)
+}
+
+func (e *notTextError) Unwrap() error { return errors.ErrUnsupported }

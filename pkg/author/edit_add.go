@@ -160,14 +160,14 @@ func (d *draft) addEndpoint(spec *EndpointSpec) error {
 	for g, group := range d.old.GetEndpoints() {
 		for _, e := range group.GetLbEndpoints() {
 			if addressOf(e) == address {
-				return fmt.Errorf("endpoint %s is there already (%s)", address, localityText(group))
+				return fmt.Errorf("endpoint %s already exists (%s)", address, localityText(group))
 			}
 		}
 		if !spec.Place.matches(group) {
 			continue
 		}
 		if found >= 0 {
-			return fmt.Errorf("endpoint %s fits %s and %s: say more of its place (region, zone, sub_zone, priority)",
+			return fmt.Errorf("endpoint %s matches both (%s) and (%s); specify its region, zone, sub_zone or priority",
 				address, localityText(d.old.Endpoints[found]), localityText(group))
 		}
 		found = g

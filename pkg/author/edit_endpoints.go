@@ -251,7 +251,7 @@ func pruneStep(emptied marks) Step {
 		for g, group := range d.old.Endpoints {
 			if gone[g] && len(group.GetLbEndpoints()) == 0 {
 				d.changes.Remove(diag.Path{{Name: "endpoints"}}, g)
-				d.say("%s: removed, it has no endpoint left", localityText(group))
+				d.say("%s: removed because it is now empty", localityText(group))
 				continue
 			}
 			d.Want.Endpoints = append(d.Want.Endpoints, group)

@@ -61,7 +61,7 @@ func (p *Place) set(key, value string) (known bool, err error) {
 	case "priority":
 		n, err := strconv.ParseUint(value, 10, 32)
 		if err != nil {
-			return true, fmt.Errorf("priority %q must be a whole number, 0 is the highest", value)
+			return true, fmt.Errorf("priority %q must be a whole number (0 is the highest)", value)
 		}
 		priority := uint32(n)
 		p.Priority = &priority

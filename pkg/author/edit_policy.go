@@ -67,7 +67,7 @@ func (s *PolicySetting) factor(value string) error {
 	if value != None {
 		n, err := parseUint32(strings.TrimSuffix(value, "%"))
 		if err != nil {
-			return fmt.Errorf("overprovisioning_factor %q must be a whole number of percent, such as 140", value)
+			return fmt.Errorf("overprovisioning_factor %q must be a whole percentage, such as 140", value)
 		}
 		w, s.value = wrapperspb.UInt32(n), literal.Uint(n)
 	}
@@ -161,7 +161,7 @@ func parseFractionalPercent(value string) (*typev3.FractionalPercent, error) {
 			return &typev3.FractionalPercent{Numerator: uint32(n.Num().Uint64()), Denominator: d.denominator}, nil
 		}
 	}
-	return nil, fmt.Errorf("%q is finer than a millionth, which the API cannot say", value)
+	return nil, fmt.Errorf("%q cannot be represented exactly in millionths", value)
 }
 
 // SetDrop changes drop_overloads.
@@ -188,9 +188,9 @@ func (d *draft) drop(s DropSetting) error {
 			categories = append(categories, fmt.Sprintf("%q", o.GetCategory()))
 		}
 		if len(categories) == 0 {
-			return fmt.Errorf("no category %q: nothing is dropped", s.Category)
+			return fmt.Errorf("unknown category %q; the assignment has no drop_overloads", s.Category)
 		}
-		return fmt.Errorf("no category %q: there is %s", s.Category, strings.Join(categories, ", "))
+		return fmt.Errorf("unknown category %q; available categories: %s", s.Category, strings.Join(categories, ", "))
 	case at < 0:
 		d.addDrop(s)
 	case s.Percent == nil:

@@ -22,17 +22,17 @@ type FixRule struct {
 // FixRules lists the rules with a certain fix, by id.
 func FixRules() []FixRule {
 	return []FixRule{
-		{"disable-overprovisioning-removed", "takes the field out: Envoy never implemented it", false, (*fixer).removedField},
-		{"duplicate-key", "takes out the later of two copies that are the same, byte for byte", true, (*fixer).duplicate},
-		{"enum-case", "writes the name as the API does", true, (*fixer).hinted},
-		{"field-both-spellings", "takes out the later of the two when both have the same value, byte for byte", true, (*fixer).duplicate},
-		{"json-bom", "takes the byte order mark out", false, nil},
-		{"json-lenient", "writes what Envoy reads: `5` for `{value: 5}`, `\"5s\"` for `{seconds: 5}`, `true` for `\"yes\"`, `8` for `010`; lists of other forms stay", true, (*fixer).lenient},
-		{"unknown-field", "writes the name of the field where another spelling, or a usual mistake (`port`, `weight`, `health`, `status`), is the only thing that is wrong", false, (*fixer).misspelt},
-		{"v2-type", "writes the type URL of v3, unless the assignment has a field that v3 does not have", false, (*fixer).typeURL},
+		{"disable-overprovisioning-removed", "removes the field, which Envoy never implemented", false, (*fixer).removedField},
+		{"duplicate-key", "removes the second copy if both are identical", true, (*fixer).duplicate},
+		{"enum-case", "writes the name in the API's letter case", true, (*fixer).hinted},
+		{"field-both-spellings", "removes the second spelling if both values are identical", true, (*fixer).duplicate},
+		{"json-bom", "removes the byte order mark", false, nil},
+		{"json-lenient", "writes the standard form: `5` for `{value: 5}`, `\"5s\"` for `{seconds: 5}`, `true` for `\"yes\"`, `8` for `010`; lists are not changed", true, (*fixer).lenient},
+		{"unknown-field", "corrects letter case and separators, and the common mistakes `port`, `weight`, `health` and `status`", false, (*fixer).misspelt},
+		{"v2-type", "writes the v3 type URL, unless the assignment has a field that v3 does not have", false, (*fixer).typeURL},
 		{"value-type", "writes `5s` for a duration `5`, and `{numerator: 60}` for a `drop_percentage` of `60`", false, (*fixer).valueType},
 		{"yaml-boolean", "writes `true` or `false`", true, (*fixer).hinted},
-		{"yaml-scalar-type", "puts the text in quotes", false, (*fixer).quote},
+		{"yaml-scalar-type", "quotes the value", false, (*fixer).quote},
 	}
 }
 

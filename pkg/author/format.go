@@ -14,7 +14,7 @@ import (
 const FormatWidth = textedit.FormatWidth
 
 // errNotNeutral tells that a formatted text would not mean the same.
-var errNotNeutral = errors.New("the text cannot be formatted without changing what it says")
+var errNotNeutral = errors.New("formatting would change the meaning of the file")
 
 // Format writes the assignments of a file in canonical order and style: fields in the order of the API, two columns of
 // indentation, lists not indented, a blank line at most, flow collections on one line or taken apart. Comments stay
@@ -62,9 +62,9 @@ func formatTargets(data []byte, file *eds.File) ([]*eds.Resource, error) {
 		switch {
 		case r.Absent || r.Followed:
 		case !r.Node.IsValid():
-			return nil, fmt.Errorf("only YAML and JSON can be formatted, not %s", file.Format)
+			return nil, &notTextError{"formatted", r.Shape, file.Format}
 		case string(r.Node.Document().Outer()) != string(data):
-			return nil, errors.New("only files in UTF-8 can be formatted")
+			return nil, errors.New("only UTF-8 files can be formatted")
 		case r.Node.Kind() == document.Mapping && !seen[r.Node]:
 			seen[r.Node] = true
 			out = append(out, r)

@@ -53,7 +53,7 @@ func ReadSlices(texts []SliceText, o SliceOptions) (*Slices, error) {
 	for _, t := range texts {
 		found, err := endpointslice.Parse(t.Data)
 		if err == nil && len(found) == 0 {
-			err = errors.New("the file holds no EndpointSlice")
+			err = errors.New("no EndpointSlice found")
 		}
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", t.Name, err)
@@ -113,7 +113,7 @@ func sliceService(all []endpointslice.Slice, want string) ([]endpointslice.Slice
 	}
 	slices.Sort(names)
 	if len(out) == 0 {
-		return nil, fmt.Errorf("no EndpointSlice belongs to the service %q: there is %s", want, strings.Join(names, ", "))
+		return nil, fmt.Errorf("no EndpointSlice belongs to the service %q; available services: %s", want, strings.Join(names, ", "))
 	}
 	for i := range out {
 		if serviceName(&out[i]) != serviceName(&out[0]) {
@@ -139,7 +139,7 @@ func sliceAddressType(all []endpointslice.Slice, want string) ([]endpointslice.S
 		return nil, choice("address-type", "the slices have several address types: %s", strings.Join(types, ", "))
 	}
 	if len(out) == 0 {
-		return nil, fmt.Errorf("no slice has the address type %q: there is %s", want, strings.Join(types, ", "))
+		return nil, fmt.Errorf("no slice has the address type %q; available types: %s", want, strings.Join(types, ", "))
 	}
 	return out, nil
 }
@@ -158,7 +158,7 @@ func checkPort(all []endpointslice.Slice, want string) error {
 		return nil
 	}
 	slices.Sort(names)
-	return fmt.Errorf("no slice has the port %q: there is %s", want, strings.Join(slices.Compact(names), ", "))
+	return fmt.Errorf("no slice has the port %q; available ports: %s", want, strings.Join(slices.Compact(names), ", "))
 }
 
 // matchPorts returns the usable ports with a name or number (all if want is empty), and the labels of all usable ports.

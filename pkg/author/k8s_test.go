@@ -110,9 +110,9 @@ func TestReadSlices(t *testing.T) {
 		{"v1beta1", v1beta1, SliceOptions{}, []string{"priority 0, locality r/z: [2001:db8::1]:80 HEALTHY"}, 0, ""},
 		{"two services", kubectlSlices + "---\n" + v1beta1, SliceOptions{Port: "80"}, nil, 0, "several services: n/old, shop/web"},
 		{"chosen service", kubectlSlices + "---\n" + v1beta1, SliceOptions{Service: "old"}, []string{"priority 0, locality r/z: [2001:db8::1]:80 HEALTHY"}, 0, ""},
-		{"no such service", v1beta1, SliceOptions{Service: "x"}, nil, 0, `no EndpointSlice belongs to the service "x": there is n/old`},
+		{"no such service", v1beta1, SliceOptions{Service: "x"}, nil, 0, `no EndpointSlice belongs to the service "x"; available services: n/old`},
 		{"two address types", v1beta1 + "\n---\n" + strings.Replace(v1beta1, "IPv6", "IPv4", 1), SliceOptions{}, nil, 0, "several address types: ipv6, ipv4"},
-		{"other objects", "kind: Service\n---\nkind: Endpoints\n", SliceOptions{}, nil, 0, "the file holds no EndpointSlice"},
+		{"other objects", "kind: Service\n---\nkind: Endpoints\n", SliceOptions{}, nil, 0, "no EndpointSlice found"},
 		{"no text", "a: [", SliceOptions{}, nil, 0, "slices.yaml: line 1: did not find"},
 	}
 	for _, tt := range tests {

@@ -29,16 +29,19 @@ func newConvertCmd(env *Env) *cobra.Command {
 	var o convertOptions
 	cmd := &cobra.Command{
 		Use:   "convert PATH...",
-		Short: "Write assignments in another format, shape or API version",
-		Long: `Read assignments in any format and shape, and write them in another: YAML, JSON, JSON lines, text or binary protobuf;
-alone, in a list, a response, a cluster or a bootstrap; in v2, v3alpha or v3. What is not asked for stays as it is.
+		Short: "Convert to another format, shape or API version",
+		Long: `Convert assignments between formats (YAML, JSON, JSON Lines, text and binary
+protobuf), shapes (such as list, response, cluster and bootstrap) and API
+versions. Whichever of the three you do not set is taken from the input.
 
-What the target cannot say is listed with its lines and refused (exit code 1); --drop-unsupported leaves it out and names
-each loss. convert does not validate: what breaks a constraint is named and converted.`,
+Fields that the target does not support are errors (exit code 1) unless you pass
+--drop-unsupported. Anything else that is left out, such as comments, is listed
+in a note. An input file is never replaced by an output that holds less.
+Invalid values are reported but still converted.`,
 		Example: `  edsctl convert --to-format json eds.yaml
   edsctl convert --to-shape response --to-format pb -o eds.pb clusters/
   edsctl convert --to-api-version v3 --drop-unsupported old.yaml
-  edsctl convert --split out/ response.pb && edsctl convert --to-shape response --to-format pb out/`,
+  edsctl convert --split out/ response.pb`,
 		GroupID: groupAuthor,
 		Args:    atLeastOne("path"),
 		RunE:    func(cmd *cobra.Command, args []string) error { return runConvert(cmd, env, &o, args) },
@@ -46,8 +49,8 @@ each loss. convert does not validate: what breaks a constraint is named and conv
 	o.inputOptions.bind(cmd)
 	o.profile.bind(cmd, "input-format", "input-shape", "api-version")
 	o.writeOptions.bind(cmd, "", "")
-	cmd.Flags().BoolVar(&o.drop, "drop-unsupported", false, "leave out what the target cannot say, and name each loss")
-	cmd.Flags().StringVar(&o.split, "split", "", "folder to write one file for each assignment into")
+	cmd.Flags().BoolVar(&o.drop, "drop-unsupported", false, "drop unsupported fields and list them")
+	cmd.Flags().StringVar(&o.split, "split", "", "write one file per assignment into this directory")
 	cmd.Flags().StringVar(&o.name, "name", "", "convert only the assignment or cluster with this name")
 	completeFlag(cmd, "name", completeNames(env))
 	noEnv(cmd.Flags(), "drop-unsupported", "split", "name")
@@ -69,9 +72,9 @@ func (o *writeOptions) bind(cmd *cobra.Command, shape, version string) {
 	for _, s := range convert.Shapes() {
 		shapes = append(shapes, string(s))
 	}
-	enumVar(cmd, &o.format, "to-format", "", formats, "format to write (by the extension of the output file when unset)")
-	enumVar(cmd, &o.shape, "to-shape", shape, shapes, "shape to write")
-	enumVar(cmd, &o.version, "to-api-version", version, []string{"v2", "v3alpha", "v3"}, "API version to write")
+	enumVar(cmd, &o.format, "to-format", "", formats, "output format (default: from the file extension)")
+	enumVar(cmd, &o.shape, "to-shape", shape, shapes, "output shape")
+	enumVar(cmd, &o.version, "to-api-version", version, []string{"v2", "v3alpha", "v3"}, "output API version")
 	o.outputFile.bind(cmd)
 }
 
@@ -105,7 +108,7 @@ func (o *writeOptions) formatOf(byDefault eds.Format) eds.Format {
 
 func runConvert(cmd *cobra.Command, env *Env, o *convertOptions, args []string) error {
 	if o.split != "" && o.file != "" {
-		return usagef("convert: --split and --output-file exclude each other")
+		return usagef("convert: --split and --output-file cannot be combined")
 	}
 	unlock, err := o.begin(cmd, env)
 	if err != nil {
@@ -202,14 +205,14 @@ func withoutFollowed(all []*eds.Resource) []*eds.Resource {
 	return out
 }
 
-// conversionError adds what the user can do. What the target cannot say ends with exit 1, as a loss does; what must be
+// conversionError adds what the user can do. What the target does not support ends with exit 1, as a loss does; what must be
 // said on the command line is a usage error.
 func (o *convertOptions) conversionError(err error) error {
 	var shape *convert.ShapeError
 	var several *convert.SeveralError
 	var target *convert.TargetError
 	var none *convert.NoAssignmentError
-	toShape := "say what to write with --to-shape, such as --to-shape list for the assignments alone"
+	toShape := "choose a shape with --to-shape; for example, list extracts the assignments"
 	switch {
 	case errors.As(err, &shape) && shape.Shape == "":
 		return usageError(hint.With(fmt.Errorf("convert: %w", err), toShape))
@@ -224,7 +227,7 @@ func (o *convertOptions) conversionError(err error) error {
 	case errors.As(err, &none):
 		return fmt.Errorf("convert: %w", err)
 	case errors.Is(err, convert.ErrVersions):
-		return usageError(hint.With(fmt.Errorf("convert: %w", err), "say which to write with --to-api-version"))
+		return usageError(hint.With(fmt.Errorf("convert: %w", err), "choose one with --to-api-version"))
 	}
 	return err
 }
@@ -232,7 +235,7 @@ func (o *convertOptions) conversionError(err error) error {
 // report lists what is lost, which is refused unless it was allowed, and what breaks a constraint.
 func (o *convertOptions) report(env *Env, out *convert.Result) error {
 	for _, b := range out.Broken {
-		printLine(env.Stderr, "edsctl: converted as it is: %s", b)
+		printLine(env.Stderr, "edsctl: converted, but not valid: %s", b)
 	}
 	if printLosses(env, out.Losses, o.drop) {
 		if o.inputShape == "" && slices.ContainsFunc(out.Losses, func(l convert.Loss) bool { return l.Field > 0 }) {
@@ -247,9 +250,9 @@ func (o *convertOptions) report(env *Env, out *convert.Result) error {
 }
 
 // shapeHint is for bytes that may be another message than they were taken for.
-const shapeHint = "bytes do not tell what they are: say it with --input-shape, such as cluster, any or resource"
+const shapeHint = "binary input does not state its type; try --input-shape cluster, any or resource"
 
-// printLosses names what the target cannot say, and tells whether that is a reason not to write.
+// printLosses names what the target does not support, and tells whether that is a reason not to write.
 func printLosses(env *Env, losses []convert.Loss, drop bool) (refused bool) {
 	word := "cannot be converted"
 	if drop {
@@ -271,7 +274,7 @@ func printLosses(env *Env, losses []convert.Loss, drop bool) (refused bool) {
 	}
 	refused = len(losses) > 0 && !drop
 	if refused {
-		fmt.Fprintln(env.Stderr, "hint: --drop-unsupported leaves it out")
+		fmt.Fprintln(env.Stderr, "hint: use --drop-unsupported to drop these fields")
 	}
 	return refused
 }
@@ -283,7 +286,7 @@ func (o *convertOptions) splitInto(ctx context.Context, env *Env, c convert.Conv
 		return o.conversionError(err)
 	}
 	if len(parts) == 0 {
-		return errors.New("convert: there is no assignment to write")
+		return errors.New("convert: no assignment found")
 	}
 	if err := o.report(env, &parts[0]); err != nil {
 		return err

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
@@ -42,19 +41,20 @@ func newCreateCmd(env *Env) *cobra.Command {
 	var o createOptions
 	cmd := &cobra.Command{
 		Use:   "create [NAME]",
-		Short: "Make an assignment from endpoints, a table, Kubernetes or DNS",
-		Long: `Make an assignment from endpoints named on the command line, from comma or tab separated values, from the EndpointSlices
-of a Kubernetes service, or from DNS, and write it in any format, shape and API version. Sources can be combined.
+		Short: "Create an assignment from flags, CSV, Kubernetes or DNS",
+		Long: `Create an assignment from flags, CSV files, Kubernetes EndpointSlices or DNS.
+Sources can be combined. With --endpoint-slice, NAME defaults to the service.
 
-An endpoint is ADDRESS:PORT, [IPv6]:PORT or unix:PATH, followed by ",KEY=VALUE" with the keys
-` + strings.Join(author.EndpointKeys(), ", ") + `.
-The first line of a table names its columns: ` + strings.Join(author.TableColumns()[:2], ", ") + ` and the same keys.
-NAME may be left out with --endpoint-slice: it is then that of the service.
+An endpoint is HOST:PORT, [IPv6]:PORT or unix:PATH, optionally followed by
+",KEY=VALUE" pairs. The keys are weight, health, hostname, region, zone,
+sub_zone, locality, priority, locality_weight and metadata.NAMESPACE.KEY.
+The columns of a CSV file are address, port and the same keys.
 
-The result is validated first; with findings of severity error nothing is written (exit code 1).`,
-		Example: `  edsctl create backend --endpoint 10.0.0.1:80,weight=2,zone=a --endpoint '[2001:db8::1]:80,zone=b,priority=1'
-  edsctl create backend --csv endpoints.csv --drop throttle=5 --to-shape bootstrap -o envoy.yaml
-  kubectl get endpointslices -l kubernetes.io/service-name=web -o yaml | edsctl create --endpoint-slice - --port http
+If the result has errors, nothing is written and the exit code is 1.`,
+		Example: `  edsctl create backend --endpoint 10.0.0.1:80,weight=2,zone=a
+  edsctl create backend --csv endpoints.csv --to-shape bootstrap -o envoy.yaml
+  kubectl get endpointslices -o yaml |
+    edsctl create --endpoint-slice - --service web --port http
   edsctl create backend --dns backend.example.com:80
   edsctl create ldap --srv _ldap._tcp.example.com --to-format json`,
 		GroupID: groupAuthor,
@@ -65,25 +65,25 @@ The result is validated first; with findings of severity error nothing is writte
 	o.profile.bind(cmd, "client", "envoy-version")
 	fs := cmd.Flags()
 	asIs := func(s string) (string, error) { return s, nil }
-	listVar(fs, &o.endpoints, "endpoint", "ADDRESS[,KEY=VALUE]...", "endpoint (repeatable)", author.ParseEndpoint)
-	listVar(fs, &o.tables, "csv", "FILE", "comma or tab separated endpoints, - for standard input (repeatable)", asIs)
+	listVar(fs, &o.endpoints, "endpoint", "ADDRESS[,KEY=VALUE]...", "add an endpoint (repeatable)", author.ParseEndpoint)
+	listVar(fs, &o.tables, "csv", "FILE", "CSV or TSV file of endpoints, - for standard input (repeatable)", asIs)
 	listVar(fs, &o.slices, "endpoint-slice", "FILE", "Kubernetes EndpointSlices in YAML or JSON, - for standard input (repeatable)", asIs)
 	o.maxBytes = input.DefaultMaxBytes
 	fs.Var((*byteLimit)(&o.maxBytes), "max-bytes", "maximum size of an input file, in bytes")
-	fs.StringVar(&o.slice.Service, "service", "", "service whose slices to take, NAME or NAMESPACE/NAME")
-	fs.StringVar(&o.slice.Port, "port", "", "port of the slices to take, name or number")
-	enumVar(cmd, &o.slice.AddressType, "address-type", "", []string{"ipv4", "ipv6", "fqdn", "all"}, "addresses to take of slices and DNS")
-	listVar(fs, &o.hosts, "dns", "HOST:PORT", "host whose A and AAAA records to take (repeatable)", func(s string) (string, error) { return s, author.CheckHostPort(s) })
-	listVar(fs, &o.services, "srv", "NAME", "name whose SRV records to take (repeatable)", asIs)
-	fs.StringVar(&o.dnsServer, "dns-server", "", "name server to ask, HOST:PORT (that of the system when unset)")
-	fs.DurationVar(&o.timeout, "timeout", 15*time.Second, "limit for all look-ups together")
-	limitFlag(fs, "timeout", "a duration like 15s, more than 0", func() bool { return o.timeout > 0 })
+	fs.StringVar(&o.slice.Service, "service", "", "use the slices of this service: NAME or NAMESPACE/NAME")
+	fs.StringVar(&o.slice.Port, "port", "", "use this port of the slices, by name or number")
+	enumVar(cmd, &o.slice.AddressType, "address-type", "", []string{"ipv4", "ipv6", "fqdn", "all"}, "address type to use from slices and DNS")
+	listVar(fs, &o.hosts, "dns", "HOST:PORT", "add a host's A and AAAA records (repeatable)", func(s string) (string, error) { return s, author.CheckHostPort(s) })
+	listVar(fs, &o.services, "srv", "NAME", "add the targets of a name's SRV records (repeatable)", asIs)
+	fs.StringVar(&o.dnsServer, "dns-server", "", "DNS server as HOST:PORT (default: the system's)")
+	fs.DurationVar(&o.timeout, "timeout", 15*time.Second, "total time limit for DNS lookups")
+	limitFlag(fs, "timeout", "a positive duration, such as 15s", func() bool { return o.timeout > 0 })
 	listVar(fs, &o.drops, "drop", "CATEGORY=PERCENT", "share of requests to drop (repeatable)", author.ParseDrop)
 	listVar(fs, &o.weights, "locality-weight", "LOCALITY=WEIGHT", "weight of a locality: ZONE=N, REGION/ZONE/SUB_ZONE=N, ZONE=auto or auto for the number of endpoints (repeatable)", author.ParseLocalityWeight)
 	hasCommas(fs, "endpoint")
-	fs.Uint32Var(&o.overprovision, "overprovisioning-factor", 0, "percent; Envoy takes 140 when unset")
-	fs.BoolVar(&o.drop, "drop-unsupported", false, "leave out what the API version cannot say, and name each loss")
-	fs.BoolVar(&o.allowInvalid, "allow-invalid", false, "write the result even if it does not validate")
+	fs.Uint32Var(&o.overprovision, "overprovisioning-factor", 0, "overprovisioning factor in percent (Envoy's default is 140)")
+	fs.BoolVar(&o.drop, "drop-unsupported", false, "drop fields that the API version lacks and list them")
+	fs.BoolVar(&o.allowInvalid, "allow-invalid", false, "write the result even if it has errors")
 	noEnv(fs, "endpoint", "csv", "endpoint-slice", "dns", "srv", "drop-unsupported", "allow-invalid")
 	return cmd
 }
@@ -93,19 +93,19 @@ func (o *createOptions) checkSources(flags *pflag.FlagSet) error {
 	dns := len(o.hosts)+len(o.services) > 0
 	var errs []error
 	if len(o.slices) == 0 {
-		errs = append(errs, refuseFlags(flags, "chooses among EndpointSlices, but there is no --endpoint-slice", "service", "port"))
+		errs = append(errs, refuseFlags(flags, "requires --endpoint-slice", "service", "port"))
 	}
 	if len(o.slices) == 0 && !dns {
-		errs = append(errs, refuseFlags(flags, "chooses among addresses of EndpointSlices and DNS, but there is no --endpoint-slice, --dns or --srv", "address-type"))
+		errs = append(errs, refuseFlags(flags, "requires --endpoint-slice, --dns or --srv", "address-type"))
 	}
 	if !dns {
-		errs = append(errs, refuseFlags(flags, "is about DNS, but there is no --dns or --srv", "dns-server", "timeout"))
+		errs = append(errs, refuseFlags(flags, "requires --dns or --srv", "dns-server", "timeout"))
 	}
 	if err := errors.Join(errs...); err != nil {
 		return err
 	}
 	if len(o.endpoints)+len(o.tables)+len(o.slices)+len(o.drops) == 0 && !dns && !flags.Changed("overprovisioning-factor") {
-		return hint.With(usagef("create: nothing to make an assignment of"), "say where the endpoints are: --endpoint, --csv, --endpoint-slice, --dns or --srv")
+		return hint.With(usagef("create: no endpoints given"), "use --endpoint, --csv, --endpoint-slice, --dns or --srv")
 	}
 	return nil
 }
@@ -151,7 +151,7 @@ func runCreate(cmd *cobra.Command, env *Env, o *createOptions, args []string) er
 	}
 	t := convert.Target{Format: o.formatOf(eds.YAML), Shape: eds.Shape(o.shape), Version: eds.APIVersion(o.version)}
 	data, err := t.Write([]convert.Item{{Assignment: made}})
-	if err != nil { // the target cannot say it
+	if err != nil { // the target does not support it
 		return &codeError{exitFindings, fmt.Errorf("create: %w", err)}
 	}
 	return o.write(cmd.Context(), env, t.Format, data)

@@ -58,7 +58,7 @@ func (o *createOptions) check(env *Env, assignment *endpointv3.ClusterLoadAssign
 		}
 	}
 	if failed && !o.allowInvalid {
-		return &codeError{exitFindings, hint.With(fmt.Errorf("create: nothing is written: the result does not validate"), "--allow-invalid writes it all the same")}
+		return &codeError{exitFindings, hint.With(fmt.Errorf("create: nothing was written because the result has errors"), "use --allow-invalid to write it anyway")}
 	}
 	return nil
 }

@@ -32,19 +32,24 @@ func newEditCmd(env *Env) *cobra.Command {
 	var o editOptions
 	cmd := &cobra.Command{
 		Use:   "edit FILE [VERB ARG...]",
-		Short: "Change an assignment in its file, and nothing else in the file",
-		Long: `Change the assignment in a file: YAML or JSON, alone or in a response, a cluster, a bootstrap or a ConfigMap. Comments,
-order, quotes, blank lines and line ends stay as they are. The file is written only if the result validates, in one go: at
-any moment the old or the new file is there. "-" edits standard input and writes standard output.
+		Short: "Edit an assignment in place, keeping comments and layout",
+		Long: `Edit an assignment in a YAML or JSON file, including one inside a response,
+cluster, bootstrap or ConfigMap. Comments and layout are preserved. The file is
+replaced atomically, and only if the result is valid. With "-" as FILE, edit
+reads standard input and writes standard output.
 
 ` + editVerbsHelp() + `
 
-See 'edsctl help selectors' for SELECTOR. A PLACE is priority=N, region=R, zone=Z, sub_zone=S, locality=R/Z/S, joined
-with ",". Without a verb the file is opened in $VISUAL or $EDITOR, again and again with the findings as comments, until it
-validates or is left unchanged.`,
+See 'edsctl help selectors' for SELECTOR. PLACE is a comma-separated list of
+priority=N, region=R, zone=Z, sub_zone=S or locality=R/Z/S. FIELD is
+overprovisioning_factor, endpoint_stale_after or weighted_priority_health.
+
+Without a verb, the file opens in $VISUAL or $EDITOR. If you save it with
+errors, the editor reopens and shows them.`,
 		Example: `  edsctl edit envoy.yaml drain address=192.0.2.7
   edsctl edit envoy.yaml --name backend set-weight zone=a 3
   edsctl edit envoy.yaml add 192.0.2.9:8080,weight=2,zone=a,priority=1
+  edsctl edit eds.yaml shift zone=b 10% --cluster envoy.yaml
   edsctl edit envoy.yaml move zone=b priority=1 --dry-run
   edsctl edit envoy.yaml`,
 		GroupID:           groupAuthor,
@@ -58,12 +63,12 @@ validates or is left unchanged.`,
 	o.inputOptions.bindFile(cmd)
 	o.profile.bind(cmd)
 	bindNodeFlags(flags)
-	flags.StringVar(&o.name, "name", "", "name of the one assignment to edit")
-	flags.BoolVar(&o.all, "all", false, "edit every assignment of the file in which the selector matches")
-	flags.BoolVar(&o.locality, "locality", false, "set-weight, scale-weights: change the weights of the localities")
-	flags.BoolVar(&o.prune, "prune", false, "remove, move: take out localities that are left without endpoints")
-	flags.BoolVar(&o.dryRun, "dry-run", false, "show the difference and write nothing")
-	flags.BoolVar(&o.allowInvalid, "allow-invalid", false, "write a result that does not validate, if it is no worse than before")
+	flags.StringVar(&o.name, "name", "", "edit the assignment or cluster with this name")
+	flags.BoolVar(&o.all, "all", false, "edit every assignment that the selector matches")
+	flags.BoolVar(&o.locality, "locality", false, "set-weight, scale-weights: change locality weights")
+	flags.BoolVar(&o.prune, "prune", false, "remove, move: delete localities that become empty")
+	flags.BoolVar(&o.dryRun, "dry-run", false, "show a diff instead of writing the file")
+	flags.BoolVar(&o.allowInvalid, "allow-invalid", false, "tolerate errors that the file already has")
 	flags.StringVar(&o.clusterFile, "cluster", "", "file with the cluster that uses the assignment")
 	o.bindShift(cmd)
 	noEnv(flags, "allow-invalid", "dry-run")
@@ -186,10 +191,10 @@ func (t *editedFile) finish(ctx context.Context, e *author.Edited, o *editOption
 	t.printFindings(t.env.Stderr, findings, e.Data)
 	switch {
 	case !ok && o.allowInvalid:
-		return &codeError{exitFindings, fmt.Errorf("%s: nothing is written: the result would be worse than the file is", t.Name)}
+		return &codeError{exitFindings, fmt.Errorf("%s: nothing was written because the edit adds errors", t.Name)}
 	case !ok:
-		return &codeError{exitFindings, hint.With(fmt.Errorf("%s: nothing is written: the result does not validate", t.Name),
-			"--allow-invalid writes a result that is no worse than the file is")}
+		return &codeError{exitFindings, hint.With(fmt.Errorf("%s: nothing was written because the result has errors", t.Name),
+			"if the file already had these errors, use --allow-invalid")}
 	}
 	if o.dryRun && ctx.Err() == nil {
 		t.describe(e.Changes)
@@ -241,15 +246,15 @@ func (o *editOptions) pick(t *editedFile) ([]string, error) {
 	}
 	switch {
 	case len(names) == 0 && elsewhere != "":
-		return nil, hint.With(fmt.Errorf("%s: the file holds no assignment of its own", t.Name), fmt.Sprintf("edit %s with --cluster %s", elsewhere, t.Name))
+		return nil, hint.With(fmt.Errorf("%s: the file itself contains no assignment", t.Name), fmt.Sprintf("edit %s with --cluster %s", elsewhere, t.Name))
 	case len(names) == 0 && first != nil:
 		return nil, first
 	case len(names) == 0:
-		return nil, fmt.Errorf("%s: the file holds no assignment of its own", t.Name)
+		return nil, fmt.Errorf("%s: the file itself contains no assignment", t.Name)
 	case len(chosen) == 0:
 		return nil, noSuchName(o.name, names)
 	case len(distinct) > 1 && o.name == "" && !o.all:
-		return nil, hint.With(usagef("%s holds %s: say which with --name, or --all", t.Name, counted(len(names), "assignment")), "they are "+someNames(names))
+		return nil, hint.With(usagef("%s holds %s; choose one with --name, or use --all", t.Name, counted(len(names), "assignment")), "available names: "+someNames(names))
 	}
 	return chosen, nil
 }
@@ -269,7 +274,7 @@ func someNames(names []string) string {
 func noSuchName(name string, names []string) error {
 	hints := didYouMean(name, names, "")
 	if hints == nil {
-		hints = []string{"there is " + someNames(names)}
+		hints = []string{"available names: " + someNames(names)}
 	}
 	return hint.With(fmt.Errorf("--name: no assignment is called %q", name), hints...)
 }

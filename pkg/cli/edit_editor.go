@@ -59,7 +59,7 @@ func (t *editedFile) editLoop(ctx context.Context, env *Env, o *editOptions, cop
 			printLine(env.Stderr, "%s: nothing to change", t.Name)
 			return false, nil
 		case len(bytes.TrimSpace(saved)) == 0:
-			printLine(env.Stderr, "%s: nothing was saved, so nothing is changed", t.Name)
+			printLine(env.Stderr, "%s: edit canceled because the saved file was empty", t.Name)
 			return false, nil
 		case remarks != "" && bytes.Equal(saved, text):
 			return true, nil
@@ -84,7 +84,7 @@ func (t *editedFile) editLoop(ctx context.Context, env *Env, o *editOptions, cop
 // remarks are the findings for which a text cannot be written, as lines for the top of the copy.
 func (t *editedFile) remarks(findings []diag.Finding, text []byte) string {
 	var b bytes.Buffer
-	b.WriteString("this does not validate; save it unchanged to give up. These lines are taken out again.\n")
+	b.WriteString("Fix these errors, or save without changes to cancel. These lines will be removed.\n")
 	// The lines above the text do not count in the positions.
 	t.printFindings(&b, findings, text)
 	lines := strings.SplitAfter(strings.TrimSuffix(b.String(), "\n"), "\n")

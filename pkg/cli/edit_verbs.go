@@ -22,23 +22,23 @@ func (v editVerb) check(args []string) error {
 	if len(args) == v.n || v.n < 0 && len(args) > 0 {
 		return nil
 	}
-	return fmt.Errorf("the verb is used as: %s %s", v.name, v.args)
+	return fmt.Errorf("wrong number of arguments; expected %s %s", v.name, v.args)
 }
 
 // editVerbs are the verbs in the order of the help.
 func editVerbs() []editVerb {
 	return []editVerb{
 		{"add", "HOST:PORT[,weight=W,zone=Z,priority=P,...]...", "add endpoints", -1, parseAdd},
-		{"remove", "SELECTOR", "take endpoints out", 1, withSelector(func(o *editOptions, s selector.Selector) author.Verb { return author.Remove(s, o.prune) })},
-		{"set-weight", "SELECTOR WEIGHT|none", "give endpoints (--locality: their localities) a load_balancing_weight", 2, parseSetWeight},
-		{"scale-weights", "SELECTOR FACTOR", "multiply weights, by 2, 0.5, 150% or 2/3", 2, parseScaleWeights},
+		{"remove", "SELECTOR", "remove endpoints", 1, withSelector(func(o *editOptions, s selector.Selector) author.Verb { return author.Remove(s, o.prune) })},
+		{"set-weight", "SELECTOR WEIGHT|none", "set endpoint weights, or locality weights with --locality", 2, parseSetWeight},
+		{"scale-weights", "SELECTOR FACTOR", "multiply weights by a factor such as 2, 0.5, 150% or 2/3", 2, parseScaleWeights},
 		{"shift", "SELECTOR PERCENT", "find weights that give endpoints this share of the traffic", 2, nil}, // see runShift
-		{"set-health", "SELECTOR STATUS|none", "give endpoints a health_status", 2, parseSetHealth},
-		{"drain", "SELECTOR", "set-health DRAINING", 1, withSelector(func(_ *editOptions, s selector.Selector) author.Verb { return author.Drain(s) })},
-		{"undrain", "SELECTOR", "take out the health_status of endpoints that are DRAINING", 1, withSelector(func(_ *editOptions, s selector.Selector) author.Verb { return author.Undrain(s) })},
+		{"set-health", "SELECTOR STATUS|none", "set health_status", 2, parseSetHealth},
+		{"drain", "SELECTOR", "set health_status to DRAINING", 1, withSelector(func(_ *editOptions, s selector.Selector) author.Verb { return author.Drain(s) })},
+		{"undrain", "SELECTOR", "remove health_status where it is DRAINING", 1, withSelector(func(_ *editOptions, s selector.Selector) author.Verb { return author.Undrain(s) })},
 		{"move", "SELECTOR PLACE", "move endpoints to another priority or locality", 2, parseMove},
 		{"set-drop", "CATEGORY=PERCENT|none...", "change drop_overloads", -1, parseSetDrop},
-		{"set-policy", "FIELD=VALUE|none...", "change " + strings.Join(author.PolicyFields(), ", "), -1, parseSetPolicy},
+		{"set-policy", "FIELD=VALUE|none...", "change a field of the policy", -1, parseSetPolicy},
 		{"rename", "NAME", "change cluster_name", 1, func(_ *editOptions, args []string) (author.Verb, error) { return author.Rename(args[0]), nil }},
 	}
 }

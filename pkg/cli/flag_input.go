@@ -16,10 +16,10 @@ func readNamed(ctx context.Context, env *Env, name string, maxBytes int64) ([]by
 		return nil, err
 	}
 	if info, err := os.Stat(name); err == nil && info.IsDir() {
-		return nil, fmt.Errorf("%s: is a folder", name)
+		return nil, fmt.Errorf("%s: is a directory", name)
 	}
 	if len(files) != 1 {
-		return nil, fmt.Errorf("%s: names %d files, not one", name, len(files))
+		return nil, fmt.Errorf("%s: matches %d files; expected one", name, len(files))
 	}
 	data, err := files[0].Read(ctx)
 	if err != nil {

@@ -23,13 +23,13 @@ func newFormatCmd(env *Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "format PATH...",
 		Aliases: []string{"fmt"},
-		Short:   "Write assignments in canonical order and style",
-		Long: `Write the assignments of YAML and JSON files in canonical order and style: fields in the order of the API, two columns of
-indentation, flow collections on one line or taken apart. Comments stay with their fields, and Envoy reads the same as
-before. What is around the assignments (a bootstrap, a ConfigMap) stays as it is.
+		Short:   "Format assignments in the canonical style",
+		Long: `Format the assignments in YAML and JSON files: fields in API order, two-space
+indentation and consistent flow collections. Comments stay with their fields,
+and the meaning never changes. The rest of the file is left untouched.
 
-One file is printed; with --check, --diff or --write there may be several, and directories. --check exits 1 when a file
-would change.`,
+By default, format prints one file. With --check, --diff or --write, it accepts
+several files and directories.`,
 		Example: `  edsctl format envoy.yaml
   edsctl format --check deploy/
   edsctl format -w 'clusters/**/*.yaml'`,
@@ -42,9 +42,9 @@ would change.`,
 	flags := cmd.Flags()
 	o.inputOptions.bind(cmd)
 	o.profile.bind(cmd, "input-format", "input-shape", "api-version")
-	flags.BoolVar(&o.check, "check", false, "name the files that would change, and exit 1 if there is one")
+	flags.BoolVar(&o.check, "check", false, "list the files that would change; exit 1 if there are any")
 	flags.BoolVar(&o.diff, "diff", false, "show what would change")
-	flags.BoolVarP(&o.write, "write", "w", false, "write the files")
+	flags.BoolVarP(&o.write, "write", "w", false, "rewrite the files in place")
 	flags.BoolVar(&o.dryRun, "dry-run", false, "same as --diff, and overrides --write")
 	noEnv(flags, "write", "dry-run")
 	return cmd
@@ -65,7 +65,7 @@ func runFormat(cmd *cobra.Command, env *Env, o *formatOptions, args []string) er
 	files, err := ws.Find(ctx, args)
 	errs := []error{err}
 	if len(files) > 1 && !o.write && !o.check && !o.diff {
-		return usagef("format: several files cannot be printed: use --write, --check or --diff")
+		return usagef("format: cannot print more than one file; use --write, --check or --diff")
 	}
 	found, changed := false, false
 	for _, file := range files {
@@ -107,8 +107,8 @@ func (t *editedFile) format(ctx context.Context, o *formatOptions) (changed bool
 	}
 	data, err := t.Formatted()
 	if err != nil {
-		if binary := t.Format == eds.Binary || t.Format == eds.TextProto; binary && !t.Named { // it is left alone
-			return false, nil //nolint:nilerr // see above
+		if errors.Is(err, errors.ErrUnsupported) && !t.Named {
+			return false, nil // one of many files in a directory
 		}
 		return false, fmt.Errorf("%s: %w", t.Name, err)
 	}

@@ -21,11 +21,12 @@ func newSchemaCmd(env *Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "schema [SHAPE]",
 		Short: "Print the JSON Schema of a shape, for editors",
-		Long: `Print the JSON Schema (2020-12) of a shape, for completion, documentation and checks in an editor. It has the fields in
-both spellings with the constraints of the API, the names of enums, what the API says of each field, and what Envoy
-reads leniently: enum names in any case, numbers in strings, one value for a list of one.
+		Long: `Print a JSON Schema (2020-12) for completion, hover text and checks in an
+editor. It accepts what Envoy accepts, including both spellings of field names,
+enum names in any case and numbers in strings.
 
-The shapes are ` + strings.Join(shapes, ", ") + `. "auto" tells the others apart by their keys.`,
+SHAPE is assignment, list, response, delta-response, any, resource, cluster,
+cds or bootstrap. The default, auto, detects the shape from a file's keys.`,
 		Example: `  edsctl schema bootstrap --strict -o envoy.schema.json
   edsctl schema response -o eds.schema.json`,
 		GroupID:   groupAuthor,
@@ -59,7 +60,7 @@ The shapes are ` + strings.Join(shapes, ", ") + `. "auto" tells the others apart
 		},
 	}
 	enumVar(cmd, &version, "api-version", string(eds.V3), []string{"v2", "v3alpha", "v3"}, "API version")
-	cmd.Flags().BoolVar(&strict, "strict", false, "refuse unknown fields and enum names everywhere, not only where Envoy does")
+	cmd.Flags().BoolVar(&strict, "strict", false, "reject unknown fields and enum names even where Envoy ignores them")
 	out.bind(cmd)
 	return cmd
 }

@@ -19,7 +19,7 @@ func fixAll(ctx context.Context, env *Env, ws *workspace.Workspace, args []strin
 	var errs []error
 	for _, file := range files {
 		if file.Name == input.Stdin && !preview {
-			return false, hint.With(usagef("--fix: standard input cannot be written"), "use --fix --dry-run to preview the fixes")
+			return false, hint.With(usagef("--fix: cannot modify standard input"), "use --fix --dry-run to preview the fixes")
 		}
 		if err := ctx.Err(); err != nil {
 			return false, err

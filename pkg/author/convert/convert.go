@@ -34,7 +34,7 @@ type Input struct {
 type Result struct {
 	Data  []byte
 	Names []string // of the assignments in Data
-	// Losses are what the target cannot say; it is left out of Data.
+	// Losses are what the target does not support; it is left out of Data.
 	Losses []Loss
 	// Omitted is what the requested shape or format has no place for, such as comments, or the listeners of a bootstrap
 	// whose clusters are extracted.
@@ -48,13 +48,13 @@ type ShapeError struct{ Shape eds.Shape }
 
 func (e *ShapeError) Error() string {
 	if e.Shape == "" {
-		return "the files are of several shapes"
+		return "the inputs have different shapes"
 	}
-	return fmt.Sprintf("a %s is not written whole in another format or API version", e.Shape)
+	return fmt.Sprintf("cannot convert the whole %s with these options", e.Shape)
 }
 
 // ErrVersions tells that the API version to write must be said.
-var ErrVersions = errors.New("the assignments are of several API versions")
+var ErrVersions = errors.New("the assignments have different API versions")
 
 // NoAssignmentError tells that there is nothing to convert.
 type NoAssignmentError struct {
@@ -288,14 +288,14 @@ func (b *batch) add(r *eds.Resource, e *envelope, format eds.Format) error {
 	keepCluster := holdsClusters(b.target.Shape)
 	if r.Absent && (r.Cluster == nil || !keepCluster) {
 		if r.Response != nil && r.Response.Count > 0 && !r.Response.NoBody && r.Cluster == nil {
-			b.losses = append(b.losses, Loss{File: r.File, Span: r.Node.Span(), Message: fmt.Sprintf("a resource of type %q is not converted", r.Response.AnyURL)})
+			b.losses = append(b.losses, Loss{File: r.File, Span: r.Node.Span(), Message: fmt.Sprintf("unsupported resource type %q", r.Response.AnyURL)})
 		}
 		return nil
 	}
 	p := b.pruner(format)
 	if keepCluster && r.Cluster != nil {
 		if b.target.Version != eds.V3 {
-			return &TargetError{fmt.Sprintf("%s: a Cluster is not converted to %s: write the assignment alone", r.File, b.target.Version)}
+			return &TargetError{fmt.Sprintf("%s: cannot convert a Cluster to %s; only assignments can change API version", r.File, b.target.Version)}
 		}
 		it.Cluster = b.cluster(r, format)
 	}
@@ -358,7 +358,7 @@ func sameBytes(source, out proto.Message) error {
 		return err
 	}
 	if !bytes.Equal(before, after) {
-		return errors.New("the converted message is not the same")
+		return errors.New("the converted message differs from the original")
 	}
 	return nil
 }

@@ -202,7 +202,7 @@ type SeveralError struct {
 }
 
 func (e *SeveralError) Error() string {
-	return fmt.Sprintf("%s holds one message, not %d", e.Format, e.Count)
+	return fmt.Sprintf("%s can hold only one message; found %d", e.Format, e.Count)
 }
 
 // EncodeMessages writes messages as they are: several in YAML documents, a JSON list or JSON lines; in text and binary

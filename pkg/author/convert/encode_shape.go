@@ -57,7 +57,7 @@ func (e *TargetError) Error() string { return e.Message }
 // check refuses a list in protobuf, which has none.
 func (t *Target) check() error {
 	if t.Shape == eds.ShapeList && !t.isText() {
-		return &TargetError{fmt.Sprintf("%s has no list of assignments: write a response", t.Format)}
+		return &TargetError{fmt.Sprintf("%s cannot hold a list of assignments; use the response shape", t.Format)}
 	}
 	return nil
 }

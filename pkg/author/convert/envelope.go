@@ -97,7 +97,7 @@ func textEnvelope(doc *document.Document, shape eds.Shape) (*envelope, error) {
 	list := root.Take("resources")
 	root.Take("@type")
 	if err := fromLiteral(root, e.response); err != nil {
-		return nil, fmt.Errorf("the response around the resources: %w", err)
+		return nil, fmt.Errorf("invalid response: %w", err)
 	}
 	if list == nil {
 		return e, nil
@@ -213,7 +213,7 @@ func (e *envelope) others(file string) []Loss {
 	var out []Loss
 	for i := 0; len(out) < len(e.foreign); i++ {
 		if url, ok := e.foreign[i]; ok {
-			out = append(out, Loss{File: file, Path: diag.Path{}.Field("resources").Index(i), Message: fmt.Sprintf("a resource of type %q is not converted", url)})
+			out = append(out, Loss{File: file, Path: diag.Path{}.Field("resources").Index(i), Message: fmt.Sprintf("unsupported resource type %q", url)})
 		}
 	}
 	return out
@@ -277,7 +277,7 @@ func (p *pruner) typeURL(m protoreflect.Message) {
 	case isCluster:
 		m.Set(fd, protoreflect.ValueOfString(eds.ClusterURL(p.to)))
 	case p.to != from:
-		p.lose(diag.Path{}.Field("type_url"), "the type %q has no counterpart in %s that is known", old, p.to)
+		p.lose(diag.Path{}.Field("type_url"), "type %q has no known equivalent in %s", old, p.to)
 		m.Clear(fd)
 	}
 }
@@ -305,7 +305,7 @@ func toSotW(m proto.Message) (proto.Message, []Loss) {
 	}
 	p := pruner{}
 	if len(d.GetRemovedResources()) > 0 || len(d.GetRemovedResourceNames()) > 0 {
-		p.lose(diag.Path{}.Field("removed_resources"), "a DiscoveryResponse names no removed resources")
+		p.lose(diag.Path{}.Field("removed_resources"), "a DiscoveryResponse cannot list removed resources")
 	}
 	out := &discoveryv3.DiscoveryResponse{
 		VersionInfo: d.GetSystemVersionInfo(), TypeUrl: d.GetTypeUrl(), Nonce: d.GetNonce(), ControlPlane: d.GetControlPlane(), ResourceErrors: d.GetResourceErrors(),

@@ -19,7 +19,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/literal"
 )
 
-// Loss is something that the target of a conversion cannot say.
+// Loss is a part of the input that is missing from the output.
 type Loss struct {
 	File     string
 	Resource string    // name of the assignment; empty for what is around them
@@ -29,7 +29,7 @@ type Loss struct {
 	Field    protowire.Number // of an unknown field of binary protobuf
 }
 
-// pruner takes out of a message what the target cannot say, and lists it.
+// pruner takes out of a message what the target does not support, and lists it.
 type pruner struct {
 	to       eds.APIVersion // "": that of the source
 	yaml     bool           // the target is YAML
@@ -103,7 +103,7 @@ func (p *pruner) entries(m protoreflect.Message, fd, target protoreflect.FieldDe
 		entry := at.Key(k)
 		switch {
 		case k == "" && p.newKeyRule(fd, target):
-			p.lose(entry, "%s takes no empty key in %q", p.to, fd.Name())
+			p.lose(entry, "%s does not allow an empty key in %q", p.to, fd.Name())
 			entries.Clear(key)
 		case fd.MapValue().Message() == nil:
 		case p.opaque(entries.Get(key).Message(), entry):
@@ -160,7 +160,7 @@ func (p *pruner) opaque(m protoreflect.Message, at diag.Path) bool {
 	if _, err := envoyapi.Types.FindMessageByURL(a.GetTypeUrl()); err == nil || a.GetTypeUrl() == "" {
 		return false
 	}
-	p.lose(at, "the type %q is not known, so its content cannot be converted", a.GetTypeUrl())
+	p.lose(at, "unknown type %q", a.GetTypeUrl())
 	return true
 }
 
@@ -218,7 +218,7 @@ func (p *pruner) numbers(m proto.Message, path diag.Path) {
 func (p *pruner) number(f float64, path diag.Path) {
 	switch {
 	case math.IsNaN(f) || math.IsInf(f, 0):
-		p.lose(path, "JSON and YAML have no number %v", f)
+		p.lose(path, "JSON and YAML cannot represent %v", f)
 	case p.yaml && f != float64(int32(f)):
 		p.lose(path, "Envoy reads the number %s as a string in YAML", literal.NumberText(f))
 	}

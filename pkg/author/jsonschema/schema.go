@@ -44,7 +44,7 @@ func Generate(o Options) ([]byte, error) {
 	if o.Version != eds.V3 {
 		switch o.Shape {
 		case eds.ShapeCluster, eds.ShapeCDS, eds.ShapeBootstrap, Auto:
-			return nil, fmt.Errorf("the shape %q has a schema in v3 only", o.Shape)
+			return nil, fmt.Errorf("the shape %q is only available for v3", o.Shape)
 		}
 	}
 	root, err := b.shape(o.Shape)
@@ -66,13 +66,13 @@ func Generate(o Options) ([]byte, error) {
 
 func shapeTitles() map[eds.Shape]string {
 	return map[eds.Shape]string{
-		Auto:                   "An Envoy assignment, or a file around one",
+		Auto:                   "An Envoy assignment, or a file that contains one",
 		eds.ShapeAssignment:    "ClusterLoadAssignment",
 		eds.ShapeList:          "List of ClusterLoadAssignments",
 		eds.ShapeResponse:      "DiscoveryResponse with ClusterLoadAssignments, such as an EDS file",
 		eds.ShapeDeltaResponse: "DeltaDiscoveryResponse with ClusterLoadAssignments",
 		eds.ShapeAny:           "ClusterLoadAssignment with @type",
-		eds.ShapeResource:      "Resource around a ClusterLoadAssignment",
+		eds.ShapeResource:      "Resource that wraps a ClusterLoadAssignment",
 		eds.ShapeCluster:       "Cluster",
 		eds.ShapeCDS:           "DiscoveryResponse with Clusters, such as a CDS file",
 		eds.ShapeBootstrap:     "Envoy bootstrap",

@@ -12,7 +12,7 @@ import (
 )
 
 // ErrChanged tells that a file is not any more what was read.
-var ErrChanged = errors.New("the file was changed by somebody else in the meantime")
+var ErrChanged = errors.New("the file was modified by another process after it was read")
 
 // Replace puts data into the place of a file that held old: a new file beside it, complete and on disk, that is
 // renamed. At any moment the old or the new content is there. Mode and owner stay; where path is a symbolic link, what
@@ -49,7 +49,7 @@ func fill(f *Pending, info fs.FileInfo, data []byte) error {
 		return err
 	}
 	if err := KeepOwner(f, info); err != nil {
-		return fmt.Errorf("keep the owner: %w", bareError(err))
+		return fmt.Errorf("cannot preserve the file's owner: %w", bareError(err))
 	}
 	return f.Chmod(info.Mode() & (fs.ModePerm | fs.ModeSetuid | fs.ModeSetgid | fs.ModeSticky)) // chown may clear bits
 }

@@ -10,7 +10,7 @@ import (
 // maxTreeNodes bounds what the aliases of a document expand to.
 const maxTreeNodes = 50_000_000
 
-var errTooLarge = errors.New("the aliases of the document expand to too much")
+var errTooLarge = errors.New("the document is too large after expanding its aliases")
 
 // Reader converts documents. All documents of one Reader share a limit on the expansion of aliases.
 type Reader struct{ nodes int }

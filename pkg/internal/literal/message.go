@@ -201,7 +201,7 @@ func anyLiteral(a *anypb.Any) (*Value, error) {
 	}
 	inner, err := contentOf(a)
 	if err != nil {
-		return nil, fmt.Errorf("a message of type %q cannot be written as text: its type is not known", a.GetTypeUrl())
+		return nil, fmt.Errorf("cannot write a message of type %q as text: unknown type or corrupt content", a.GetTypeUrl())
 	}
 	out := Map()
 	out.Put("@type", String(a.GetTypeUrl()))

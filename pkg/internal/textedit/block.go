@@ -105,7 +105,7 @@ func (p *patcher) keyColumn(pairs []Entry) (int, error) {
 	}
 	line, column, _ := p.keyPlace(at)
 	if strings.Trim(string(p.src[line:line+column]), " -") != "" {
-		return 0, layoutError(at, "the key is written in a way that cannot be edited: put it on a line of its own")
+		return 0, layoutError(at, "cannot edit this key; put it on its own line")
 	}
 	return column, nil
 }
@@ -172,7 +172,7 @@ func (p *patcher) removeFromBlock(n document.Node, at Entry) error {
 		return nil
 	}
 	if strings.Trim(string(p.src[line:line+column]), " -") != "" || pairs[0].Key != at.Key {
-		return layoutError(at.Key, "the key is written in a way that cannot be edited: put it on a line of its own")
+		return layoutError(at.Key, "cannot edit this key; put it on its own line")
 	}
 	next, _ := pairs[1].Key.FullOffsets()
 	nextLine, nextColumn, _ := p.keyPlace(pairs[1].Key)
@@ -223,7 +223,7 @@ func (p *patcher) itemRange(items []document.Node, i int) (start, end, column in
 	line := p.lineStart(dash)
 	column = dash - line
 	if strings.Trim(string(p.src[line:dash]), " ") != "" || p.src[dash] != '-' {
-		return 0, 0, 0, layoutError(items[i], "the list item is written in a way that cannot be edited: put it on a line of its own")
+		return 0, 0, 0, layoutError(items[i], "cannot edit this list item; put it on its own line")
 	}
 	return p.headComments(line, column), p.tailComments(p.endOfLines(items[i]), column), column, nil
 }

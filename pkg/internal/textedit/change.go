@@ -160,7 +160,7 @@ func (c *changer) itemsAt(n document.Node) ([]document.Node, error) {
 		return items, nil
 	}
 	if n.Kind() != document.Sequence {
-		return nil, layoutError(n, "a list belongs here, but it is written as a single value")
+		return nil, layoutError(n, "expected a list, found a single value")
 	}
 	items := itemsOf(n)
 	for _, item := range items {
@@ -189,7 +189,7 @@ func (c *changer) set(s fieldSet) error {
 			continue
 		}
 		if n.Kind() != document.Mapping {
-			return layoutError(n, "a mapping belongs here")
+			return layoutError(n, "expected a mapping")
 		}
 		pr, ok := FindEntry(n, step.Name, literal.CamelCase(step.Name))
 		last := i == len(path)-1

@@ -61,7 +61,7 @@ func (r *layoutReader) lineOf(at int) int {
 }
 
 // errLayout tells that a text has a form that is not formatted.
-var errLayout = errors.New("the text has a form that cannot be formatted: a key that is a collection, or not on one line")
+var errLayout = errors.New("cannot format complex keys, or a comment at the end of a flow collection")
 
 // newLayoutReader prepares to read a node, given the comments of its document.
 func newLayoutReader(n document.Node, comments []span) *layoutReader {
