@@ -24,12 +24,9 @@ func Rename(name string) Verb {
 
 // renameWrapper is the patch for the name of the wrapper around an assignment, if that is the same as its own.
 func renameWrapper(r *eds.Resource, name string) []document.Patch {
-	if r.Response == nil || !r.Response.Wrapped || r.Response.WrapName != r.Assignment.GetClusterName() {
-		return nil
-	}
 	wrapper := wrapperOf(r.Node.Document().Root, r.Node)
 	pr, ok := textedit.FindEntry(wrapper, "name")
-	if !ok {
+	if !ok || pr.Value.Target().Text() != r.Assignment.GetClusterName() {
 		return nil
 	}
 	return textedit.NewEditor(wrapper).ReplaceScalar(pr.Value, literal.String(name))
