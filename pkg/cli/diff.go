@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/routediff"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
 	"github.com/edsctl/edsctl/pkg/lint"
 	"github.com/edsctl/edsctl/pkg/render"
@@ -28,6 +29,8 @@ type diffOptions struct {
 	name    string
 	timeout time.Duration
 	outputs []target
+
+	proxies []*workspace.Proxy // of the side that was loaded with this copy of the options
 }
 
 func newDiffCmd(env *Env) *cobra.Command {
@@ -38,7 +41,8 @@ func newDiffCmd(env *Env) *cobra.Command {
 		Long: `Compare assignments, ignoring order: added, removed and moved endpoints,
 weights, health, metadata, localities and policy. Then show the traffic before
 and after, the fraction of hash keys that move, and any part of the update that
-Envoy will not apply.
+Envoy will not apply. If both sides have routes, their clusters and weights are
+compared too.
 
 Assignments are matched by name, unless each side has only one. A side can be a
 file, a directory, "-", a recording from fetch or watch, a management server
@@ -83,10 +87,12 @@ func runDiff(cmd *cobra.Command, env *Env, o *diffOptions, args []string) error 
 	var err error
 	var wg sync.WaitGroup
 	var notes [2][]string
+	var proxies [2][]*workspace.Proxy
 	for i, arg := range args {
 		wg.Go(func() {
 			side := *o
 			sides[i], errs[i] = loadSide(cmd, env, &side, arg)
+			proxies[i] = side.proxies
 			// Unlike simulate, diff cannot skip an unreadable file: its assignments would appear as added or removed.
 			notes[i], errs[i] = side.gaps.notes, errors.Join(errs[i], side.gaps.unreadable)
 		})
@@ -121,6 +127,15 @@ func runDiff(cmd *cobra.Command, env *Env, o *diffOptions, args []string) error 
 			return err
 		}
 		out.Assignments = append(out.Assignments, a)
+	}
+	if o.name == "" {
+		routes, err := routediff.Routes(proxies[0], proxies[1], o.profile.clients())
+		if err != nil {
+			return err
+		}
+		for _, r := range routes {
+			out.Assignments = append(out.Assignments, render.DiffAssignment{Result: r})
+		}
 	}
 	progress.finish()
 	if err := overInput(o.outputs, slices.Concat(simulatedFiles(sides[0]), simulatedFiles(sides[1]), args, []string{o.clusterFile})); err != nil {
@@ -184,7 +199,11 @@ func diffPair(env *Env, o *diffOptions, pair diff.Pair, known map[*eds.Resource]
 			return a, fmt.Errorf("%s: %w", a.Name, err)
 		}
 	}
-	if a.Same() {
+	shifted, err := routediff.AggregateChanges(pair, o.profile.clients(), before, after)
+	if err != nil {
+		return a, fmt.Errorf("%s: %w", a.Name, err)
+	}
+	if a.Changes = append(a.Changes, shifted...); a.Same() {
 		return a, nil
 	}
 	kept := false // by Envoy, whose rules about updates then say nothing

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -37,12 +38,24 @@ func loadSide(cmd *cobra.Command, env *Env, o *diffOptions, arg string) ([]works
 	case isRecording(arg):
 		live, err = fromRecording(arg)
 	default:
-		return o.loadAssignments(cmd, env, "", []string{arg})
+		return o.loadFiles(cmd, env, arg)
 	}
 	if err != nil {
 		return nil, err
 	}
 	return surroundLive(cmd, env, o, live, arg)
+}
+
+// loadFiles reads a side from files, which may hold routes and no assignment.
+func (o *diffOptions) loadFiles(cmd *cobra.Command, env *Env, path string) ([]workspace.Assignment, error) {
+	inv, err := o.loadInventory(cmd, env, []string{path})
+	if err != nil {
+		return nil, err
+	}
+	if o.proxies = inv.Proxies(); len(inv.Assignments) > 0 || slices.ContainsFunc(o.proxies, (*workspace.Proxy).HasRoutes) {
+		return inv.Assignments, nil
+	}
+	return named(cmd, inv.Assignments, "", []string{path})
 }
 
 // splitSide cuts HOST:PORT/NAME[,NAME]; without a name all are wanted.

@@ -22,6 +22,7 @@ type simulateOptions struct {
 	sourceOptions
 	whatIfOptions
 	fleetOptions
+	routeOptions
 	name    string
 	outputs []target
 
@@ -53,6 +54,9 @@ Flags override them. The what-if flags --set-health, --set-weight, --fail and
 --unreachable are applied in that order and take a selector (see 'edsctl help
 selectors'). A partial --fail is spread evenly over the localities.
 
+--route follows a request from the listener through its route to the endpoints
+of all its clusters. --routes shows every route and TCP proxy.
+
 --fleet sums the traffic of all callers. --failures fails each zone, region,
 priority or endpoint in turn and ranks the outcomes.
 
@@ -60,6 +64,7 @@ Exits 1 if the client rejects an assignment, an assertion is false, or a host
 exceeds --capacity.`,
 		Example: `  edsctl simulate envoy.yaml
   edsctl simulate --client all --name backend envoy.yaml
+  edsctl simulate --route example.com/api --request-header x-user=7 envoy.yaml
   edsctl simulate --fail zone=a=50% --compare envoy.yaml
   edsctl simulate --sweep zone=a -o html=report.html envoy.yaml
   edsctl simulate --fleet --failures zone --rps 9000 --capacity 800 envoy.yaml
@@ -89,6 +94,7 @@ exceeds --capacity.`,
 	bindNodeFlags(flags)
 	o.whatIfOptions.bind(cmd)
 	o.fleetOptions.bind(cmd)
+	o.routeOptions.bind(cmd)
 	flags.Int64Var(&o.requests, "requests", 0, "also simulate `N` requests")
 	flags.Uint64Var(&o.seed, "seed", 1, "random seed for --requests")
 	flags.Float64Var(&o.rps, "rps", 0, "total requests per second; shows rates next to shares")
@@ -153,6 +159,9 @@ func runSimulate(cmd *cobra.Command, env *Env, o *simulateOptions, args []string
 
 // loadSubjects reads the paths and returns what is to be simulated, together with the assignments involved.
 func (o *simulateOptions) loadSubjects(cmd *cobra.Command, env *Env, shared *simulate.Options, paths []string) ([]scenario.Subject, []workspace.Assignment, error) {
+	if o.usesRoutes() {
+		return o.loadRoutes(cmd, env, shared, paths)
+	}
 	in, err := o.loadAssignments(cmd, env, o.name, paths)
 	var subjects []scenario.Subject
 	for i := range in {

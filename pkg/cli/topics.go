@@ -3,6 +3,7 @@ package cli
 const selectorsHelp = `A selector picks endpoints of an assignment:
 
   all                            every endpoint
+  cluster=c                      those of one cluster
   priority=0                     those of a priority (0 is the highest)
   region=r  zone=z  sub_zone=s   those of a locality
   address=192.0.2.0/24           by address: a CIDR, an IP, IP:port, or what stands in the address as written

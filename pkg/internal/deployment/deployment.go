@@ -14,6 +14,9 @@ type Deployment struct {
 	listeners []eds.Listener
 	routes    []eds.RouteConfig
 	dumped    bool
+
+	aggregates []*eds.Cluster
+	routing    routing
 }
 
 // Assignment returns the resource of the named cluster, or nil if the cluster is unknown or ambiguous. The resource is Absent

@@ -15,6 +15,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
+const weightedAction = "weighted clusters"
+
 // act applies a route's action to the requests that it takes.
 func (s *splitter) act(r *routev3.Route, index int, d draw) {
 	match := simulate.RouteMatch{Name: routeName(r, index), Match: describeMatch(r.GetMatch()), Share: d.share}
@@ -53,7 +55,7 @@ func (s *splitter) forward(r *routev3.Route, name string, d draw) string {
 	switch {
 	case action.GetWeightedClusters() != nil:
 		s.forwardWeighted(action, target, d)
-		return "weighted clusters"
+		return weightedAction
 	case action.GetClusterHeader() != "":
 		s.addTarget(target, action.GetClusterHeader())
 		return "cluster from header " + action.GetClusterHeader()
@@ -155,7 +157,7 @@ func (s *splitter) addTarget(target simulate.Target, header string) {
 
 func (s *splitter) proxyTCP() {
 	proxy := s.chain.tcp
-	match := simulate.RouteMatch{Name: "tcp_proxy", Match: "all connections", Action: "weighted clusters", Share: 1}
+	match := simulate.RouteMatch{Name: "tcp_proxy", Match: "all connections", Action: weightedAction, Share: 1}
 	if names := s.chain.filters.GetFilterChainMatch().GetServerNames(); len(names) > 0 {
 		match.Match = "server name " + Abbreviate(names)
 	}

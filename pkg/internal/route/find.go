@@ -24,12 +24,17 @@ type Flow struct {
 	index   int // of the route in host; -1 if host has a matcher tree
 }
 
-// AmbiguousError reports that several listeners could receive a request.
-type AmbiguousError struct{ Listeners []string }
+// Listener returns the name of the flow's filter chain.
+func (f *Flow) Listener() string { return f.chain.name }
 
-func (e *AmbiguousError) Error() string {
-	return "several listeners could receive the request: " + Abbreviate(e.Listeners)
-}
+// Parts returns the listener and the route configuration that define the flow.
+func (f *Flow) Parts() []Part { return f.chain.parts }
+
+// File returns the file that holds the flow's routes.
+func (f *Flow) File() string { return f.chain.parts[len(f.chain.parts)-1].File }
+
+// Known reports whether the flow is a TCP proxy or has routes that are in the input.
+func (f *Flow) Known() bool { return f.chain.tcp != nil || f.chain.config != nil }
 
 // Abbreviate joins the first names of a list and counts the rest.
 func Abbreviate(names []string) string {
@@ -68,7 +73,7 @@ func (t *Table) Find(r Request, listener string) (*Flow, error) {
 		name := r.Host + r.Path
 		return &Flow{Name: name, Key: name, chain: chains[0], request: &r}, nil
 	}
-	return nil, &AmbiguousError{chainNames(chains)}
+	return nil, fmt.Errorf("several listeners could receive the request: %s", Abbreviate(chainNames(chains)))
 }
 
 // serverNameRank is higher the more specifically the chain's server_names match a host. It is 0 for a chain without

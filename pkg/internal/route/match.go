@@ -3,6 +3,7 @@ package route
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -18,6 +19,8 @@ type matcher struct {
 	request   *received
 	client    diag.Client
 	undecided []string
+	// joinHeaders matches a repeated header as one comma-separated value, not value by value.
+	joinHeaders bool
 }
 
 func (m *matcher) cannotDecide(what string) bool {
@@ -128,15 +131,20 @@ func (m *matcher) header(h *routev3.HeaderMatcher) bool {
 		}
 		return (present == wantsPresent(h)) != h.GetInvertMatch()
 	}
-	// A missing header fails a test of its value even if the test is inverted.
-	return present && m.invert(h.GetInvertMatch(), func() bool {
+	values := m.request.values(h.GetName())
+	if m.joinHeaders || len(values) == 0 {
+		values = []string{value}
+	}
+	passes := func(value string) bool {
 		if span != nil {
 			n, err := strconv.ParseInt(value, 10, 64)
 			return err == nil && n >= span.GetStart() && n < span.GetEnd()
 		}
 		_, legacyExact := h.GetHeaderMatchSpecifier().(*routev3.HeaderMatcher_ExactMatch)
 		return legacyExact && m.client == diag.Envoy && pattern.GetExact() == "" || m.text(pattern, value)
-	})
+	}
+	// A missing header fails a test of its value even if the test is inverted.
+	return present && m.invert(h.GetInvertMatch(), func() bool { return slices.ContainsFunc(values, passes) })
 }
 
 func wantsPresent(h *routev3.HeaderMatcher) bool {

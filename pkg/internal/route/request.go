@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -42,6 +43,8 @@ func ParseRequest(text string) (Request, error) {
 	switch {
 	case r.Host == "":
 		return Request{}, errors.New("the host is missing; use HOST/PATH, such as example.com/api")
+	case strings.Contains(r.Host, "@"):
+		return Request{}, errors.New("credentials in the URL are not supported; use --request-header")
 	case !httpguts.ValidHostHeader(r.Host):
 		return Request{}, fmt.Errorf("%q is not a valid host", r.Host)
 	case strings.ContainsFunc(r.Path, func(c rune) bool { return c <= ' ' || c == 0x7f }):
@@ -121,7 +124,7 @@ func (c *chain) receive(r Request, client diag.Client) *received {
 		Header{":scheme", cmp.Or(c.http.GetSchemeHeaderTransformation().GetSchemeToOverwrite(), scheme)})
 	out.unknown = c.unknownHeaders(out)
 	if c.config.GetIgnorePathParametersInPathMatching() {
-		out.path, _, _ = strings.Cut(out.path, ";")
+		out.path = regexp.MustCompile(";[^/]*").ReplaceAllString(out.path, "")
 	}
 	return out
 }
@@ -170,12 +173,13 @@ func normalizePath(path string, http *hcmv3.HttpConnectionManager) (normalized, 
 	return path, ""
 }
 
-// removeDotSegments resolves "." and "..", also if escaped. Unlike path.Clean it keeps empty segments.
+// removeDotSegments resolves "." and "..", also if escaped or followed by parameters. Unlike path.Clean it keeps empty segments.
 func removeDotSegments(path string) string {
 	var kept []string
 	segments := strings.Split(path, "/")[1:]
 	for i, segment := range segments {
-		plain, _ := url.PathUnescape(segment) // a bad escape is not a dot
+		plain, _, _ := strings.Cut(segment, ";")
+		plain, _ = url.PathUnescape(plain) // a bad escape is not a dot
 		if plain != "." && plain != ".." {
 			kept = append(kept, segment)
 			continue

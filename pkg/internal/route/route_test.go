@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/lb"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -41,7 +42,7 @@ func anyHost(routes string) string {
 func follow(t *testing.T, client diag.Client, manager, request string) *simulate.Split {
 	t.Helper()
 	l := decode(t, `{name: in, filter_chains: [{`+httpFilters(manager)+`}]}`, &listenerv3.Listener{})
-	flow, err := NewTable([]Listener{{Message: l}}, nil).Find(parse(t, request), "")
+	flow, err := NewTable([]eds.Listener{{Message: l}}, nil, func(string) *eds.RouteConfig { return nil }).Find(parse(t, request), "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -99,6 +100,7 @@ func TestMatch(t *testing.T) {
 		{`prefix: /, headers: [{name: X-A, string_match: {exact: one, ignore_case: true}}]`, "h/ x-a=ONE", yes, yes},
 		{`prefix: /, headers: [{name: x-a, string_match: {exact: one}, invert_match: true}]`, "h/", no, no},
 		{`prefix: /, headers: [{name: x-a, string_match: {exact: one}, invert_match: true, treat_missing_header_as_empty: true}]`, "h/", yes, no},
+		{`prefix: /, headers: [{name: x-a, string_match: {exact: two}}]`, "h/ x-a=one x-a=two", yes, no},
 		{`prefix: /, headers: [{name: x-a, present_match: false}]`, "h/", yes, yes},
 		{`prefix: /, headers: [{name: x-a, range_match: {start: 5, end: 10}}]`, "h/ x-a=10", no, no},
 		{`prefix: /, headers: [{name: ":method", exact_match: GET}]`, "h/", yes, no},
@@ -205,14 +207,14 @@ func TestFindListener(t *testing.T) {
 	chain := func(domain, fields string) string {
 		return `{` + httpFilters(`route_config: {virtual_hosts: [{domains: ["`+domain+`"]}]}`) + `, ` + fields + `}, `
 	}
-	listener := func(name string, port int, chains string) Listener {
+	listener := func(name string, port int, chains string) eds.Listener {
 		text := fmt.Sprintf(`{name: %s, address: {socket_address: {address: 0.0.0.0, port_value: %d}}, filter_chains: [%s]}`, name, port, chains)
-		return Listener{Message: decode(t, text, &listenerv3.Listener{})}
+		return eds.Listener{Message: decode(t, text, &listenerv3.Listener{})}
 	}
-	table := NewTable([]Listener{
+	table := NewTable([]eds.Listener{
 		listener("one", 80, chain("a*", "")), listener("two", 81, chain("ab*", "")),
 		listener("tls", 443, chain("*", `name: any, filter_chain_match: {server_names: ["*.org"]}`)+chain("*", `filter_chain_match: {server_names: [x.org]}`)),
-	}, nil)
+	}, nil, nil)
 	for _, c := range []struct{ request, listener, want string }{
 		{"ax", "", "one"}, {"abx:81", "", "two"}, {"abx", "81", "two"}, {"abx", "0.0.0.0:80", "one"},
 		{"x.org", "", "tls/1"}, {"y.org", "", "tls/any"}, {"x.org", "tls/any", "tls/any"},
@@ -268,7 +270,7 @@ func FuzzSplit(f *testing.F) {
 			return
 		}
 		r.Headers = []Header{h}
-		table := NewTable(nil, []Config{{Message: config}})
+		table := NewTable(nil, []eds.RouteConfig{{Message: config}}, nil)
 		found, err := table.Find(r, "")
 		if err != nil {
 			t.Fatal(err)

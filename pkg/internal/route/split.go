@@ -2,6 +2,7 @@ package route
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -9,6 +10,7 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -22,11 +24,26 @@ type splitter struct {
 	host    *routev3.VirtualHost
 }
 
-// Split divides the flow over its clusters. runtime holds Envoy's runtime values by key.
+const individualHeadersGuard = "envoy.reloadable_features.match_headers_individually"
+
+// Runtime returns the runtime values that apply to routing: those of a bootstrap, which may be nil, and of the options.
+func Runtime(b *eds.Bootstrap, o *simulate.Options) map[string]*structpb.Value {
+	values := map[string]*structpb.Value{}
+	maps.Copy(values, b.Runtime())
+	for key, value := range o.Runtime {
+		values[key] = eds.RuntimeText(value)
+	}
+	if o.EnvoyVersion != 0 && o.EnvoyVersion < 39 { // the release that introduced the guard
+		values[individualHeadersGuard] = structpb.NewBoolValue(false)
+	}
+	return values
+}
+
+// Split divides the flow over its clusters.
 func (f *Flow) Split(client diag.Client, runtime map[string]*structpb.Value) *simulate.Split {
 	c := f.chain
 	s := &splitter{chain: c, client: client, host: f.host, Split: &simulate.Split{
-		Name: f.Name, File: c.File, Line: c.Line,
+		Name: f.Name, File: f.File(),
 		Route: &simulate.Route{RouteConfig: c.config.GetName(), VirtualHost: f.host.GetName(), Matches: []simulate.RouteMatch{}},
 	}}
 	if client == diag.Envoy {
@@ -67,8 +84,6 @@ func (f *Flow) Split(client diag.Client, runtime map[string]*structpb.Value) *si
 // verdict returns why the client does not use the chain, or nil if it does.
 func (c *chain) verdict(client diag.Client) *diag.Verdict {
 	switch {
-	case c.Problem != "":
-		return &diag.Verdict{Kind: diag.Rejected, Message: c.Problem}
 	case client == diag.Envoy:
 		return nil
 	case !c.isHTTP():
@@ -124,6 +139,7 @@ func (s *splitter) hostIsModelled() bool {
 
 // matchRoutes tries the routes in order until they have taken all requests.
 func (s *splitter) matchRoutes() {
+	individually, set := eds.RuntimeFlag(s.runtime[individualHeadersGuard])
 	rest := anyNumber(1)
 	for i, r := range s.host.GetRoutes() {
 		label := fmt.Sprintf("%s (%s)", routeName(r, i), describeMatch(r.GetMatch()))
@@ -131,7 +147,7 @@ func (s *splitter) matchRoutes() {
 			s.step("%s: gRPC skips routes with %s", label, field)
 			continue
 		}
-		m := matcher{request: s.request, client: s.client}
+		m := matcher{request: s.request, client: s.client, joinHeaders: s.client == diag.GRPC || set && !individually}
 		if failed := m.mismatch(r.GetMatch()); failed != "" {
 			s.step("%s: the %s does not match", label, failed)
 			continue

@@ -15,27 +15,16 @@ import (
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
 	tcpv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/tcp_proxy/v3"
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
+
+	"github.com/edsctl/edsctl/pkg/eds"
 )
 
-// Source says where a listener or route configuration was read.
-type Source struct {
-	File string
-	Line int
-	// Problem is set if the text could not be decoded completely. No shares are computed from such a message.
-	Problem string
-}
-
-// Listener is a listener with its source.
-type Listener struct {
-	Message *listenerv3.Listener
-	Source
-}
-
-// Config is a route configuration with its source.
-type Config struct {
-	Message *routev3.RouteConfiguration
-	Source
+// Part is a listener or a route configuration, with the file that it is in.
+type Part struct {
+	File    string
+	Message proto.Message
 }
 
 // Table holds the routing of one proxy.
@@ -43,7 +32,7 @@ type Table struct{ chains []*chain }
 
 // chain is a filter chain, an API listener, or a route configuration that no listener refers to.
 type chain struct {
-	Source
+	parts    []Part // the last one holds the routes
 	name     string // LISTENER, or LISTENER/CHAIN if the listener has several
 	listener *listenerv3.Listener
 	filters  *listenerv3.FilterChain
@@ -53,39 +42,35 @@ type chain struct {
 	tcp    *tcpv3.TcpProxy
 }
 
-// NewTable links listeners with the route configurations that they refer to.
-func NewTable(listeners []Listener, configs []Config) *Table {
+// NewTable links listeners with their route configurations. find returns the one with a name, or nil.
+func NewTable(listeners []eds.Listener, configs []eds.RouteConfig, find func(name string) *eds.RouteConfig) *Table {
 	t := &Table{}
 	for _, l := range listeners {
 		t.addListener(l)
 	}
-	byName := map[string]Config{}
-	for _, c := range configs {
-		byName[c.Message.GetName()] = c
-	}
 	used := map[string]bool{}
 	for _, c := range t.chains {
-		if c.config != nil {
-			used[c.config.GetName()] = true // a config dump repeats inline routes
+		if rds := c.http.GetRds(); rds != nil {
+			if found := find(rds.GetRouteConfigName()); found != nil {
+				c.config, c.parts = found.Message, append(c.parts, Part{found.File, found.Message})
+			}
 		}
-		name := c.http.GetRds().GetRouteConfigName()
-		if config, ok := byName[name]; ok && c.http.GetRds() != nil {
-			config.Problem = cmp.Or(c.Problem, config.Problem)
-			c.config, c.Source, used[name] = config.Message, config.Source, true
+		if c.config != nil {
+			used[c.config.GetName()] = true // a config dump also repeats inline routes
 		}
 	}
 	for _, c := range configs {
 		if name := c.Message.GetName(); !used[name] {
-			t.chains = append(t.chains, &chain{Source: c.Source, name: name, config: c.Message})
+			t.chains = append(t.chains, &chain{parts: []Part{{c.File, c.Message}}, name: name, config: c.Message})
 		}
 	}
 	return t
 }
 
-func (t *Table) addListener(l Listener) {
-	name := listenerName(l.Message)
+func (t *Table) addListener(l eds.Listener) {
+	name, parts := listenerName(l.Message), []Part{{l.File, l.Message}}
 	if api := l.Message.GetApiListener(); api != nil {
-		c := &chain{Source: l.Source, name: name, listener: l.Message}
+		c := &chain{parts: parts, name: name, listener: l.Message}
 		c.readProxy(api.GetApiListener())
 		t.chains = append(t.chains, c)
 		return
@@ -99,7 +84,7 @@ func (t *Table) addListener(l Listener) {
 		uses[filters.GetName()]++
 	}
 	for i, filters := range all {
-		c := &chain{Source: l.Source, name: name, listener: l.Message, filters: filters}
+		c := &chain{parts: parts, name: name, listener: l.Message, filters: filters}
 		switch {
 		case len(all) == 1:
 		case filters.GetName() != "" && uses[filters.GetName()] == 1:
@@ -113,7 +98,7 @@ func (t *Table) addListener(l Listener) {
 		t.chains = append(t.chains, c)
 	}
 	if len(all) == 0 { // UDP
-		t.chains = append(t.chains, &chain{Source: l.Source, name: name, listener: l.Message})
+		t.chains = append(t.chains, &chain{parts: parts, name: name, listener: l.Message})
 	}
 }
 

@@ -14,15 +14,23 @@ type Usage struct {
 	HighPriority bool
 	// RetriesOtherPriorities is set if a route has a retry_priority such as previous_priorities.
 	RetriesOtherPriorities bool
+	// FailsOver is set for a member of an aggregate cluster that other members follow.
+	FailsOver bool
+}
+
+// Union combines two usages.
+func (u Usage) Union(v Usage) Usage {
+	return Usage{
+		HTTP: u.HTTP || v.HTTP, TCP: u.TCP || v.TCP, HighPriority: u.HighPriority || v.HighPriority,
+		RetriesOtherPriorities: u.RetriesOtherPriorities || v.RetriesOtherPriorities, FailsOver: u.FailsOver || v.FailsOver,
+	}
 }
 
 // Usages returns the usage of every cluster that a route or TCP proxy names.
 func (t *Table) Usages() map[string]Usage {
 	usages := map[string]Usage{}
 	add := func(name string, u Usage) {
-		if old := usages[name]; name != "" {
-			usages[name] = Usage{old.HTTP || u.HTTP, old.TCP || u.TCP, old.HighPriority || u.HighPriority, old.RetriesOtherPriorities || u.RetriesOtherPriorities}
-		}
+		usages[name] = usages[name].Union(u)
 	}
 	for _, c := range t.chains {
 		add(c.tcp.GetCluster(), Usage{TCP: true})
@@ -39,22 +47,6 @@ func (t *Table) Usages() map[string]Usage {
 		}
 	})
 	return usages
-}
-
-// RuntimeKeys returns the runtime keys that the routes read.
-func (t *Table) RuntimeKeys() []string {
-	var keys []string
-	t.eachRoute(func(_ *routev3.VirtualHost, r *routev3.Route) {
-		if key := r.GetMatch().GetRuntimeFraction().GetRuntimeKey(); key != "" {
-			keys = append(keys, key)
-		}
-		if weighted := r.GetRoute().GetWeightedClusters(); weighted.GetRuntimeKeyPrefix() != "" {
-			for _, c := range weighted.GetClusters() {
-				keys = append(keys, weighted.GetRuntimeKeyPrefix()+"."+c.GetName())
-			}
-		}
-	})
-	return keys
 }
 
 func (t *Table) eachRoute(visit func(*routev3.VirtualHost, *routev3.Route)) {

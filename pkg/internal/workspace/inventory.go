@@ -18,6 +18,8 @@ type Inventory struct {
 	Deployments []*deployment.Deployment
 	// Notes name what is left out: referenced files that were not found, clusters without endpoints and templates.
 	Notes []string
+
+	configs map[string]*configFile // by the file that holds a bootstrap, listener or route configuration
 }
 
 // Inventory loads the files that the arguments name. The error joins the files that cannot be read; the result covers the rest.
@@ -41,6 +43,7 @@ func (w *Workspace) Assignments(ctx context.Context, args []string) ([]Assignmen
 }
 
 func (inv *Inventory) add(f *File) error {
+	inv.addConfigs(f)
 	for _, c := range f.Configs {
 		inv.noteProblems(c.Entry, "config-path-not-found")
 	}

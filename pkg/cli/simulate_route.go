@@ -1,0 +1,128 @@
+package cli
+
+import (
+	"errors"
+	"slices"
+
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+	"github.com/spf13/cobra"
+
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/hint"
+	"github.com/edsctl/edsctl/pkg/internal/route"
+	"github.com/edsctl/edsctl/pkg/internal/scenario"
+	"github.com/edsctl/edsctl/pkg/internal/workspace"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// routeOptions are the flags that make a simulation start at a listener instead of a cluster.
+type routeOptions struct {
+	route, method, listener string
+	requestHeaders          []string
+	allRoutes               bool
+}
+
+func (o *routeOptions) bind(cmd *cobra.Command) {
+	flags := cmd.Flags()
+	flags.StringVar(&o.route, "route", "", "follow a request for `HOST/PATH` from the listener to the endpoints")
+	flags.StringVar(&o.method, "method", "GET", "HTTP `METHOD` of the --route request")
+	// Headers are parsed later, because the error for a flag's value would print it, and it may be a credential.
+	listVar(flags, &o.requestHeaders, "request-header", "NAME=VALUE", "header of the --route request (repeatable)", func(s string) (string, error) { return s, nil })
+	hasCommas(flags, "request-header")
+	flags.BoolVar(&o.allRoutes, "routes", false, "simulate every route and TCP proxy")
+	flags.StringVar(&o.listener, "listener", "", "`NAME`, address or port of the listener for --route or --routes")
+}
+
+// usesRoutes reports whether any of the flags is set.
+func (o *routeOptions) usesRoutes() bool {
+	return o.route != "" || o.allRoutes || o.listener != "" || o.describesRequest()
+}
+
+func (o *routeOptions) describesRequest() bool { return o.method != "GET" || len(o.requestHeaders) > 0 }
+
+// request checks the flags and returns the request to follow, or nil for --routes.
+func (o *simulateOptions) request() (*route.Request, error) {
+	switch {
+	case o.route == "" && o.describesRequest():
+		return nil, usagef("--method and --request-header need --route")
+	case o.route == "" && !o.allRoutes:
+		return nil, usagef("--listener needs --route or --routes")
+	case o.route != "" && o.allRoutes:
+		return nil, usagef("--route cannot be combined with --routes")
+	case o.name != "":
+		return nil, usagef("--name cannot be combined with --route or --routes")
+	case o.allRoutes:
+		return nil, nil
+	}
+	r, err := route.ParseRequest(o.route)
+	if err != nil {
+		return nil, usagef("--route: %w", err)
+	}
+	if r.Method, err = route.ParseMethod(o.method); err != nil {
+		return nil, usagef("--method: %w", err)
+	}
+	for _, text := range o.requestHeaders {
+		header, err := route.ParseHeader(text)
+		if err != nil {
+			return nil, usagef("--request-header: %w", err)
+		}
+		r.Headers = append(r.Headers, header)
+	}
+	return &r, nil
+}
+
+// loadRoutes is loadSubjects for --route and --routes.
+func (o *simulateOptions) loadRoutes(cmd *cobra.Command, env *Env, shared *simulate.Options, paths []string) ([]scenario.Subject, []workspace.Assignment, error) {
+	request, err := o.request()
+	if err != nil {
+		return nil, nil, err
+	}
+	inv, err := o.loadInventory(cmd, env, paths)
+	if err != nil {
+		return nil, nil, err
+	}
+	labelled := &endpointv3.ClusterLoadAssignment{}
+	for _, a := range inv.Assignments {
+		labelled.Endpoints = append(labelled.Endpoints, a.Assignment.GetEndpoints()...)
+	}
+	var subjects []scenario.Subject
+	var listeners []string
+	for _, p := range inv.Proxies() {
+		flows, err := o.flows(p, request)
+		if err != nil {
+			return nil, nil, err
+		}
+		listeners = append(listeners, p.Routes().Listeners()...)
+		options := p.SimulationOptions(shared)
+		options.MetadataMatch = o.matchFor(labelled)
+		for _, flow := range flows {
+			for _, client := range p.Validation.Clients {
+				subjects = append(subjects, scenario.Subject{
+					Name: flow.Name, Client: client, Resource: &eds.Resource{File: p.File, Bootstrap: p.Bootstrap}, Options: options,
+					Simulate: func(o *simulate.Options) (*simulate.Result, error) { return p.Simulate(flow, client, o) },
+				})
+			}
+		}
+	}
+	switch {
+	case len(subjects) > 0:
+		return subjects, inv.Assignments, nil
+	case o.listener != "" && len(listeners) > 0 && !slices.Contains(listeners, o.listener):
+		return nil, nil, usagef("--listener: unknown listener %q; available listeners: %s", o.listener, route.Abbreviate(listeners))
+	}
+	return nil, nil, hint.With(errors.New("the input has no routes or TCP proxies"), "pass a bootstrap with listeners, its LDS and RDS files, or a config dump")
+}
+
+func (o *routeOptions) flows(p *workspace.Proxy, request *route.Request) ([]*route.Flow, error) {
+	if request == nil {
+		return p.Routes().Flows(o.listener), nil
+	}
+	flow, err := p.Routes().Find(*request, o.listener)
+	if err != nil {
+		return nil, hint.With(usagef("%s: %w", p.File, err), "choose one with --listener")
+	}
+	if flow == nil {
+		return nil, nil
+	}
+	return []*route.Flow{flow}, nil
+}
