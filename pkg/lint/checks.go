@@ -25,6 +25,7 @@ var checks = []Entry{
 	{Rules: localityRules, Check: localityChecks},
 	{Rules: assignmentRules, Check: assignmentChecks},
 	{Rules: clusterUsageRules, Check: clusterUsageChecks},
+	{Rules: failoverRules, Check: failoverChecks},
 	{Rules: hashRules, Check: hashChecks},
 	{Rules: policyUsageRules, Check: policyUsageChecks},
 	{Rules: policyWeightRules, Check: policyWeightChecks},

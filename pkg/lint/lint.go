@@ -5,6 +5,7 @@ package lint
 import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/deployment"
 )
 
 // Context is what a check may look at.
@@ -23,6 +24,8 @@ type Context struct {
 	Getenv        func(string) string // gRPC's environment variables (grpc-eds.md 2.5)
 	// AssignmentsOnly leaves out the typed configurations of a cluster that do not affect load balancing, such as TLS.
 	AssignmentsOnly bool
+	// Deployment has the other clusters and the routes of the same proxy. It may be nil.
+	Deployment *deployment.Deployment
 
 	policies [len(diag.Clients)]*eds.PolicyConfig // read when first asked for
 }

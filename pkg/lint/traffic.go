@@ -228,7 +228,7 @@ func (w *walk) onlyHealthy() {
 			return
 		}
 	}
-	if priorities < 2 {
+	if priorities < 2 || w.c.retriesOtherPriorities() {
 		return
 	}
 	if c := w.c.Cluster; c != nil && (len(c.Message.GetHealthChecks()) > 0 || c.Message.GetOutlierDetection() != nil) {

@@ -99,7 +99,7 @@ func newContext(r *eds.Resource, o Options) *lint.Context {
 	c := &lint.Context{
 		Resource: r, Cluster: r.Cluster, Bootstrap: r.Bootstrap, Source: r.Source, Origin: r.Origin,
 		EnvoyVersion: o.EnvoyVersion, ExpectName: o.ExpectName, UnknownFields: o.UnknownFields, Getenv: o.Getenv,
-		AssignmentsOnly: o.AssignmentsOnly,
+		AssignmentsOnly: o.AssignmentsOnly, Deployment: o.Deployments.Of(r),
 	}
 	c.SourceGiven = r.SourceGiven
 	if o.Source != "" && (r.NamedBy == nil || !o.Source.InLoadAssignment()) { // an EDS file is no load_assignment

@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/parallel"
 )
 
@@ -29,6 +30,9 @@ type Options struct {
 
 	// AssignmentsOnly limits the checks to assignments, their clusters and the parts of a bootstrap that these depend on.
 	AssignmentsOnly bool
+
+	// Deployments links resources across files. The edsctl command sets it; other programs leave it nil.
+	Deployments *deployment.Set
 
 	// FileLevels take the place of RuleLevels for the findings in some files, by their names.
 	FileLevels map[string]map[string]diag.Severity

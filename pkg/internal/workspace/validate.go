@@ -39,7 +39,7 @@ func (w *Workspace) Validate(ctx context.Context, args []string) (*Validation, e
 	reports := make([]validate.Report, len(files))
 	parallel.For(len(files), 0, func(i int) {
 		if f := files[i]; ctx.Err() == nil && !f.Skipped && !f.Referenced {
-			reports[i] = w.check(f.File)
+			reports[i] = w.check(f.File, f.Deployments)
 		}
 	})
 	return w.merge(files, reports), errors.Join(errs...)
@@ -47,16 +47,16 @@ func (w *Workspace) Validate(ctx context.Context, args []string) (*Validation, e
 
 // Report validates the assignments and clusters of one parsed file on its own.
 func (w *Workspace) Report(f *eds.File) validate.Report {
-	linked := *f
-	linked.Resources, linked.Configs = deployment.Link(f).Resources(f), nil
-	report := w.check(&linked)
+	linked, set := *f, deployment.Link(f)
+	linked.Resources, linked.Configs = set.Resources(f), nil
+	report := w.check(&linked, set)
 	w.suppress(&report, f)
 	return report
 }
 
 // check validates a linked file. The files that it is linked to reach the same client and so share its profile, but they have
 // their own rule levels.
-func (w *Workspace) check(f *eds.File) validate.Report {
+func (w *Workspace) check(f *eds.File, set *deployment.Set) validate.Report {
 	linked := slices.Clone(f.Followed)
 	for _, r := range f.Resources {
 		if r.NamedBy != nil {
@@ -64,6 +64,7 @@ func (w *Workspace) check(f *eds.File) validate.Report {
 		}
 	}
 	options := w.config.ProfileFor(f.Name).Validation
+	options.Deployments = set
 	options.FileLevels = map[string]map[string]diag.Severity{}
 	for _, name := range slices.Compact(linked) {
 		options.FileLevels[name] = w.config.ProfileFor(name).Validation.RuleLevels

@@ -4,7 +4,7 @@ static_resources:
   - name: backend
     type: STATIC
     connect_timeout: 1s
-    outlier_detection: {}
+    outlier_detection: {max_ejection_percent: 100}
     load_assignment:
       cluster_name: backend
       endpoints:
