@@ -11,6 +11,8 @@ import (
 	"strings"
 	"syscall"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
@@ -196,6 +198,9 @@ func (r *round) old(name, file string) bool {
 // place serves an assignment, unless it says why it cannot be served beside the others.
 func (r *round) place(name, file string, a servedAssignment) (why string) {
 	if other, ok := r.next[name]; ok {
+		if other.ClusterName() != a.ClusterName() && proto.Equal(other.Message, a.Message) {
+			return fmt.Sprintf("cluster %q shares it with %q, and only one cluster per assignment is served", a.ClusterName(), other.ClusterName())
+		}
 		return "the name is already served from " + other.file
 	}
 	cluster := a.ClusterName()

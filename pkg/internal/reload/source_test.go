@@ -192,6 +192,29 @@ func TestSource(t *testing.T) {
 	}
 }
 
+func TestBrokenClusterFileKeepsPolicy(t *testing.T) {
+	t.Chdir(t.TempDir())
+	var got string
+	config := Config{Paths: []string{"d"}, Publish: func(list []serve.Assignment) error {
+		got = shown(list) + " " + list[0].Cluster.GetLbPolicy().String()
+		return nil
+	}}
+	config.Workspace.Profile.Validation.Clients = []diag.Client{diag.Envoy}
+	s := New(config)
+	for _, step := range []struct{ files, want string }{
+		{"d/a.yaml=a@1 d/c.yaml={name:a,type:EDS,lb_policy:MAGLEV,eds_cluster_config:{eds_config:{ads:{}}}}", "a@1 MAGLEV"},
+		{"d/a.yaml=a@2 d/c.yaml={", "a@2 MAGLEV"},
+		{"-d/c.yaml", "a@2 ROUND_ROBIN"},
+	} {
+		for change := range strings.FieldsSeq(step.files) {
+			apply(t, change)
+		}
+		if _, err := s.Load(t.Context()); err != nil || got != step.want {
+			t.Errorf("after %s: serving %q with error %v, want %q", step.files, got, err, step.want)
+		}
+	}
+}
+
 // apply makes the change that a step describes.
 func apply(t *testing.T, change string) {
 	t.Helper()
