@@ -59,6 +59,8 @@ endpoints:
 	}
 	unmatched := startFleet(t, web(hosts(1)...).with("test/shop/http").with("outbound|80|v1|shop.prod.svc"))
 	checkReport(t, run(t, unmatched, o), "unknown")
+	anyNamespace := against(t, "{kind: EndpointSlice, metadata: {labels: {kubernetes.io/service-name: shop}}}")
+	checkReport(t, run(t, unmatched, anyNamespace), "in_sync")
 	o.Names = []string{"web"}
 	checkReport(t, run(t, unmatched, o), "in_sync")
 }

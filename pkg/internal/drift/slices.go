@@ -97,7 +97,7 @@ func (all services) find(name string) service {
 		name = parts[3]
 	}
 	if parts := strings.Split(name, "/"); len(parts) > 1 { // Contour: NAMESPACE/SERVICE/PORT
-		return all[parts[1]][parts[0]]
+		return all.lookup(parts[1], parts[0])
 	}
 	name, _, _ = strings.Cut(name, ":")
 	parts := strings.Split(strings.ReplaceAll(name, "_", "."), ".") // DNS, or Kuma's SERVICE_NAMESPACE_svc_PORT
@@ -105,9 +105,17 @@ func (all services) find(name string) service {
 	case len(parts) == 1:
 		return only(all[name])
 	case len(parts) == 2 || parts[2] == "svc":
-		return all[parts[0]][parts[1]]
+		return all.lookup(parts[0], parts[1])
 	}
 	return nil
+}
+
+// lookup falls back to slices without a namespace, as in a manifest that has not been applied.
+func (all services) lookup(name, namespace string) service {
+	if svc := all[name][namespace]; svc != nil {
+		return svc
+	}
+	return all[name][""]
 }
 
 var noEndpoints = &endpointSet{detail: showsHealth}

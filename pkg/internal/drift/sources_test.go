@@ -1,13 +1,19 @@
 package drift
 
 import (
+	"context"
 	"errors"
 	"io"
+	"net"
 	"net/http"
 	"os"
 	"strings"
 	"testing"
 	"time"
+
+	statusv3 "github.com/envoyproxy/go-control-plane/envoy/service/status/v3"
+	"google.golang.org/grpc"
+	"google.golang.org/protobuf/encoding/protojson"
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
@@ -97,7 +103,39 @@ func TestSavedProxies(t *testing.T) {
 	checkReport(t, report, "in_sync in_sync stale disconnected unreachable unreachable | web [c.json] 50% missing .2")
 }
 
-func TestCSDSRejection(t *testing.T) {
+type recordedCSDS struct {
+	statusv3.UnimplementedClientStatusDiscoveryServiceServer
+	file string
+}
+
+func (r recordedCSDS) FetchClientStatus(context.Context, *statusv3.ClientStatusRequest) (*statusv3.ClientStatusResponse, error) {
+	data, err := os.ReadFile("../../../testdata/vectors/envoy-xds/grpc/" + r.file)
+	reply := &statusv3.ClientStatusResponse{}
+	return reply, errors.Join(err, protojson.UnmarshalOptions{DiscardUnknown: true}.Unmarshal(data, reply))
+}
+
+// TestCSDS replays what grpc-go reported before and after it rejected an update.
+func TestCSDS(t *testing.T) {
+	t.Parallel()
+	var sources []Source
+	for _, file := range []string{"lifecycle.csds-1.json", "lifecycle.csds-2.json"} {
+		lis, err := net.Listen("tcp", "127.0.0.1:0")
+		if err != nil {
+			t.Fatal(err)
+		}
+		server := grpc.NewServer()
+		statusv3.RegisterClientStatusDiscoveryServiceServer(server, recordedCSDS{file: file})
+		go func() { _ = server.Serve(lis) }()
+		t.Cleanup(server.Stop)
+		sources = append(sources, CSDS{Name: file, Dial: xds.Dial{Target: lis.Addr().String(), Plaintext: true}})
+	}
+	proxies := run(t, sources, Options{}).Proxies
+	if proxies[0].State != InSync || proxies[1].State != Rejected || !strings.Contains(proxies[1].Reason, "priority 1 missing") {
+		t.Errorf("got %+v and %+v", proxies[0], proxies[1])
+	}
+}
+
+func TestRejectedResourceIsNotPrinted(t *testing.T) {
 	t.Parallel()
 	s := newSnapshot("client", nil)
 	s.addClientResource(xds.ClientResource{TypeURL: eds.AssignmentURL(eds.V3), Name: "web", Status: "NACKED", Error: `zero weight: endpoint:{key:"CANARY"}`})

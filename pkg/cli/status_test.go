@@ -1,0 +1,31 @@
+package cli
+
+import (
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+)
+
+// A proxy's URL keeps its path, and a proxy never receives the control plane's credentials.
+func TestStatusRequest(t *testing.T) {
+	t.Parallel()
+	for want, flags := range map[string][]string{
+		"/pods/a:9901/proxy/config_dump secret": nil,
+		"/pods/a:9901/proxy/config_dump ":       {"--against", "xds://unix:unused.sock"},
+	} {
+		var got string
+		server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+			got = r.URL.Path + " " + r.Header.Get("x-token")
+		}))
+		env := Env{
+			Stdout: io.Discard, Stderr: t.Output(), Getenv: func(string) string { return "" },
+			UserConfigDir: func() (string, error) { return t.TempDir(), nil },
+		}
+		code := Main(t.Context(), env, append([]string{"status", server.URL + "/pods/a:9901/proxy/", "-H", "x-token: secret"}, flags...))
+		server.Close()
+		if got != want || code != exitFailure {
+			t.Errorf("with %q: request %q and exit code %d, want %q and %d", flags, got, code, want, exitFailure)
+		}
+	}
+}
