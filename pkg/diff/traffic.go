@@ -39,6 +39,9 @@ type Traffic struct {
 	Others    Others          `json:"others"`
 	// KeysMoved is the part of the hash space whose endpoint is another one afterwards; null for policies without hash.
 	KeysMoved *float64 `json:"keys_moved"`
+
+	// Before and After hold the complete distributions, including what does not move. Only their shares and verdicts are set.
+	Before, After *simulate.Result `json:"-"`
 }
 
 // Threshold is the least difference of a share that is listed for endpoints that did not change themselves: what two
@@ -120,11 +123,20 @@ func keptTraffic(client diag.Client, was, now *simulate.Result) Traffic {
 		Client: client.String(), OldVerdict: was.Verdict, NewVerdict: now.Verdict, OldMessage: was.Message, NewMessage: now.Message, Kept: true,
 		Policy: was.Policy, Dropped: shift(was.Dropped, was.Dropped), Unavailable: shift(was.Unavailable, was.Unavailable),
 		Priorities: []PriorityShift{}, Localities: []LocalityShift{}, Endpoints: []EndpointShift{}, Notes: slices.Clone(was.Notes),
+		Before: distribution(was), After: distribution(was),
 	}
 	if was.HasPick() {
 		t.KeysMoved = new(0.0)
 	}
 	return t
+}
+
+// distribution copies the shares out of a result, so that its hash rings and tables can be freed.
+func distribution(r *simulate.Result) *simulate.Result {
+	return &simulate.Result{
+		Name: r.Name, Verdict: r.Verdict, Dropped: r.Dropped, Unavailable: r.Unavailable, LocalReply: r.LocalReply, Untraced: r.Untraced,
+		Clusters: r.Clusters, Priorities: r.Priorities, Endpoints: r.Endpoints,
+	}
 }
 
 // changedAddresses are the endpoints that a change names.
@@ -143,6 +155,7 @@ func newTraffic(client diag.Client, was, now *simulate.Result) Traffic {
 		Client: client.String(), OldVerdict: was.Verdict, NewVerdict: now.Verdict, OldMessage: was.Message, NewMessage: now.Message,
 		Policy: cmp.Or(now.Policy, was.Policy), Dropped: shift(was.Dropped, now.Dropped), Unavailable: shift(was.Unavailable, now.Unavailable),
 		Priorities: []PriorityShift{}, Localities: []LocalityShift{}, Endpoints: []EndpointShift{},
+		Before: distribution(was), After: distribution(now),
 	}
 	for _, note := range slices.Concat(was.Notes, now.Notes) {
 		if !slices.Contains(t.Notes, note) {
@@ -163,7 +176,7 @@ func (r *Result) traffic(client diag.Client, was, now *simulate.Result) Traffic 
 	t.levels(was, now)
 	t.endpoints(r.shifts(was, now), r.changedAddresses())
 	if was.HasPick() && now.HasPick() {
-		t.KeysMoved = new(keysMoved(was, now))
+		t.KeysMoved = new(was.KeysMoved(now))
 	}
 	return t
 }
@@ -252,23 +265,4 @@ func (t *Traffic) endpoints(shifts []EndpointShift, changed map[string]bool) {
 	if t.Others.Count > 0 {
 		t.Others.Delta = -(listed + t.Dropped.Delta + t.Unavailable.Delta + t.LocalReply.Delta + t.Untraced.Delta)
 	}
-}
-
-// keySamples is the number of hashes that stand for the hash space.
-const keySamples = 1 << 18
-
-// golden spreads multiples evenly over 64 bits (Knuth's multiplicative hashing); it is odd, so that all remainders of
-// 100, by which Envoy chooses the priority, occur equally often.
-const golden = 0x9E3779B97F4A7C15
-
-// keysMoved is the part of evenly spread hashes that go to another endpoint, or to none, afterwards.
-func keysMoved(was, now *simulate.Result) float64 {
-	moved := 0
-	for i := range uint64(keySamples) {
-		hash := i * golden
-		if was.Pick(hash) != now.Pick(hash) {
-			moved++
-		}
-	}
-	return float64(moved) / keySamples
 }

@@ -67,7 +67,7 @@ func (s *run) envoy() error {
 	s.result.fillEnvoy(names.cla, &in, e)
 	s.explainAges(&in)
 	if hashes(&in) {
-		s.result.pick = model.Pick
+		s.result.pick, s.result.ring = model.Pick, model.SoleRing()
 		s.tieNotes(model)
 	}
 	s.addKeys()

@@ -1,6 +1,10 @@
 package simulate
 
-import endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+import (
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+
+	"github.com/edsctl/edsctl/pkg/lb"
+)
 
 // Result is the expected traffic of one assignment under one client, in the JSON shape of the simulate command. All
 // shares are fractions of all requests that reach the cluster: dropped, unavailable and the endpoints' shares add up to 1.
@@ -58,6 +62,7 @@ type Result struct {
 	cla *endpointv3.ClusterLoadAssignment
 	// pick is the index of the endpoint that a request hash goes to, -1 for none; nil for policies without hash.
 	pick func(hash uint64) int
+	ring *lb.Ring // set if this ring alone determines pick
 }
 
 // Missed is a change that selects no endpoint of the assignment, and why.

@@ -7,6 +7,18 @@ import "github.com/edsctl/edsctl/pkg/lb"
 // ring. It is for hash policies only.
 func (m *Model) Pick(hash uint64) int { return m.PickActive(hash, nil) }
 
+// SoleRing returns the ring that every request uses, or nil if there is none or more than one.
+func (m *Model) SoleRing() *lb.Ring {
+	if len(m.balancers) != 1 || m.balancers[0].tables == nil {
+		return nil
+	}
+	b := m.balancers[0]
+	if cells := b.cells(); len(cells) == 1 {
+		return b.tables[cells[0].level].ring
+	}
+	return nil
+}
+
 // PickActive is Pick with requests in flight by endpoint, for bounded load; nil is an idle cluster.
 func (m *Model) PickActive(hash uint64, active []uint32) int {
 	for _, b := range m.balancers {
