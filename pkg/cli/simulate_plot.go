@@ -20,11 +20,18 @@ func plotFormat(file string) (string, error) {
 	return format, nil
 }
 
+// maxPNGPanels bounds memory: each panel takes almost 2 MB as a bitmap.
+const maxPNGPanels = 50
+
 // writePlot writes the picture of a sweep to a file.
 func writePlot(ctx context.Context, env *Env, file string, sweeps *render.Sweeps) error {
 	format, err := plotFormat(file)
 	if err != nil {
 		return err
+	}
+	if total := len(sweeps.Sweeps); format == "png" && total > maxPNGPanels {
+		fmt.Fprintf(env.Stderr, "warning: --plot: the PNG shows the first %d of %d sweeps; use an .svg file or -o html for all\n", maxPNGPanels, total)
+		sweeps = &render.Sweeps{Sweeps: sweeps.Sweeps[:maxPNGPanels]}
 	}
 	draw := func(w io.Writer, format string, _ render.Options) error { return sweeps.Plot(w, format) }
 	if err := writeTargets(ctx, env, []target{{format, file}}, draw, func(target) render.Options { return render.Options{} }); err != nil {

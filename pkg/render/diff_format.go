@@ -45,7 +45,7 @@ func (d *Diff) Same() bool {
 }
 
 // DiffFormats names the formats of Diff.Write, the default first.
-func DiffFormats() []string { return []string{"text", "json", "markdown"} }
+func DiffFormats() []string { return []string{"text", "json", "markdown", "html"} }
 
 // Write writes the difference in one of DiffFormats.
 func (d *Diff) Write(w io.Writer, format string, o Options) error {
@@ -56,6 +56,8 @@ func (d *Diff) Write(w io.Writer, format string, o Options) error {
 		return diffJSON(w, d)
 	case "markdown":
 		return diffMarkdown(w, d, o)
+	case "html":
+		return diffHTML(w, d, o)
 	}
 	return fmt.Errorf("unknown output format %q: must be one of %s", format, strings.Join(DiffFormats(), ", "))
 }

@@ -3,11 +3,14 @@ package render
 import (
 	"bufio"
 	"fmt"
+	"math"
 	"strconv"
 	"strings"
 
 	"github.com/jedib0t/go-pretty/v6/table"
 	"github.com/jedib0t/go-pretty/v6/text"
+
+	"github.com/edsctl/edsctl/pkg/internal/htmlreport"
 )
 
 // grid is a table that can be written as text, Markdown or HTML. Its texts are not escaped yet.
@@ -19,16 +22,21 @@ type grid struct {
 }
 
 type gridCell struct {
-	text  string
-	value *float64 // the number that text shows
-	alert bool
+	text    string
+	value   *float64 // the number that text shows
+	isShare bool
+	alert   bool
 }
 
 func textCell(s string) gridCell { return gridCell{text: s} }
 
 func numberCell(s string, value float64) gridCell { return gridCell{text: s, value: &value} }
 
-func shareCell(share float64) gridCell { return numberCell(percent(share), share) }
+func shareCell(share float64) gridCell {
+	return gridCell{text: percent(share), value: &share, isShare: true}
+}
+
+func changeCell(delta float64) gridCell { return numberCell(signed(delta), delta) }
 
 func countCell(n int) gridCell { return numberCell(strconv.Itoa(n), float64(n)) }
 
@@ -36,6 +44,17 @@ func countCell(n int) gridCell { return numberCell(strconv.Itoa(n), float64(n)) 
 func (c gridCell) alertIf(alert bool) gridCell {
 	c.alert = alert
 	return c
+}
+
+// columnsOf gives a grid one row per item and returns a function that appends a column.
+func columnsOf[T any](g *grid, items []T) func(title string, cell func(*T) gridCell) {
+	g.rows = make([][]gridCell, len(items))
+	return func(title string, cell func(*T) gridCell) {
+		g.header = append(g.header, title)
+		for i := range items {
+			g.rows[i] = append(g.rows[i], cell(&items[i]))
+		}
+	}
 }
 
 func (g *grid) isNumeric(column int) bool {
@@ -121,4 +140,45 @@ func markdownGrid(b *bufio.Writer, g grid) {
 	if g.footer != "" {
 		fmt.Fprintf(b, "\n%s\n", g.footer)
 	}
+}
+
+func (c gridCell) html() htmlreport.Cell {
+	return htmlreport.Cell{Text: c.text, Value: c.value, Alert: c.alert}
+}
+
+// htmlTables converts the grids that have rows. Shares get a bar, scaled to the largest share in their grid.
+func htmlTables(grids ...grid) []htmlreport.Table {
+	var tables []htmlreport.Table
+	for _, g := range grids {
+		t := htmlreport.Table{Title: g.title}
+		for i, title := range g.header {
+			t.Columns = append(t.Columns, htmlreport.Column{Title: title, Numeric: g.isNumeric(i)})
+		}
+		largest := g.largestShare()
+		for _, row := range g.rows {
+			cells := make([]htmlreport.Cell, len(row))
+			for i, c := range row {
+				if cells[i] = c.html(); c.isShare && largest > 0 {
+					cells[i].Bar = int(math.Round(95 * *c.value / largest))
+				}
+			}
+			t.Rows = append(t.Rows, cells)
+		}
+		if len(t.Rows) > 0 {
+			tables = append(tables, t)
+		}
+	}
+	return tables
+}
+
+func (g *grid) largestShare() float64 {
+	largest := 0.0
+	for _, row := range g.rows {
+		for _, c := range row {
+			if c.isShare {
+				largest = max(largest, *c.value)
+			}
+		}
+	}
+	return largest
 }

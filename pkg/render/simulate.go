@@ -29,6 +29,7 @@ var simulationFormats = [...]simulationFormat{
 	{"yaml", simulationYAML},
 	{"csv", simulationCSV},
 	{"markdown", simulationMarkdown},
+	{"html", simulationHTML},
 }
 
 // SimulationFormats names the formats of Simulation.Write and Sweeps.Write, the default first.

@@ -12,7 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// Measures of a plot in pixels: panels of one sweep each below each other.
+// Dimensions of a panel in pixels. Each sweep has one panel.
 const (
 	plotWidth   = 960
 	panelHeight = 460
@@ -37,7 +37,9 @@ func (s *Sweeps) Plot(w io.Writer, format string) error {
 	if len(s.Sweeps) == 0 {
 		return errors.New("there is no curve to plot")
 	}
-	width, height := plotWidth, panelHeight*len(s.Sweeps)
+	// Panels are twice as wide as they are high, so this makes the picture roughly square.
+	columns := int(math.Round(math.Sqrt(float64(len(s.Sweeps)) / 2)))
+	width, height := plotWidth*columns, panelHeight*((len(s.Sweeps)+columns-1)/columns)
 	var c canvas
 	switch format {
 	case plotSVG:
@@ -49,7 +51,8 @@ func (s *Sweeps) Plot(w io.Writer, format string) error {
 	}
 	c.rect(0, 0, width, height, drawing.ColorWhite)
 	for i, sweep := range s.Sweeps {
-		panel{c, i * panelHeight}.draw(sweep)
+		c.left = i % columns * plotWidth
+		panel{c, i / columns * panelHeight}.draw(sweep)
 	}
 	if err := c.r.Save(w); err != nil {
 		return fmt.Errorf("plot: %w", err)
@@ -58,16 +61,19 @@ func (s *Sweeps) Plot(w io.Writer, format string) error {
 }
 
 // canvas draws the few shapes of a plot; what it draws with is reset after each.
-type canvas struct{ r chartdraw.Renderer }
+type canvas struct {
+	r    chartdraw.Renderer
+	left int // added to every x
+}
 
 // point is a place on the canvas in pixels from the upper left corner.
 type point struct{ x, y int }
 
 func (c canvas) line(points []point, color drawing.Color, width float64) {
 	defer c.r.ResetStyle()
-	c.r.MoveTo(points[0].x, points[0].y)
+	c.r.MoveTo(c.left+points[0].x, points[0].y)
 	for _, to := range points[1:] {
-		c.r.LineTo(to.x, to.y)
+		c.r.LineTo(c.left+to.x, to.y)
 	}
 	c.r.SetStrokeColor(color)
 	c.r.SetStrokeWidth(width)
@@ -76,9 +82,9 @@ func (c canvas) line(points []point, color drawing.Color, width float64) {
 
 func (c canvas) rect(left, top, right, bottom int, color drawing.Color) {
 	defer c.r.ResetStyle()
-	c.r.MoveTo(left, top)
+	c.r.MoveTo(c.left+left, top)
 	for _, to := range []point{{right, top}, {right, bottom}, {left, bottom}, {left, top}} {
-		c.r.LineTo(to.x, to.y)
+		c.r.LineTo(c.left+to.x, to.y)
 	}
 	c.r.SetFillColor(color)
 	c.r.Fill()
@@ -92,7 +98,7 @@ func (c canvas) write(s string, at point, radians, size float64) {
 		defer c.r.ClearTextRotation()
 		c.r.SetTextRotation(radians)
 	}
-	c.r.Text(s, at.x, at.y)
+	c.r.Text(s, c.left+at.x, at.y)
 }
 
 // widthOf measures a text in pixels.
@@ -134,9 +140,9 @@ func colorOf(name string, i int) drawing.Color {
 }
 
 func (p panel) draw(s *simulate.Sweep) {
-	p.text(fmt.Sprintf("%s (%s): requests while %s fails", printable(s.Name), s.Client, printable(s.Selector)), plotLeft, 32, 15)
-	for _, r := range panicRanges(s) {
-		p.shade(s, r)
+	p.fitted(fmt.Sprintf("%s (%s): requests while %s fails", printable(s.Name), s.Client, printable(s.Selector)), plotLeft, 32, 15)
+	for _, r := range shadedRanges(s) {
+		p.rect(p.x(r[0]), p.y(100), p.x(r[1]), p.y(0), panicColor())
 	}
 	p.axes()
 	lines := seriesOf(s)
@@ -168,19 +174,26 @@ func (p panel) y(percent float64) int {
 
 func (p panel) text(s string, x, y int, size float64) { p.write(s, point{x, p.top + y}, 0, size) }
 
+// fitted writes a text that must end inside the panel. It shrinks the font, and then removes the middle of the text.
+func (p panel) fitted(s string, x, y int, size float64) {
+	const smallest, longest = 9, 200
+	room := (plotWidth - x) * 92 / 100 // an SVG viewer may substitute a wider font
+	for size > smallest && p.widthOf(s, size) > room {
+		size--
+	}
+	runes := []rune(s)
+	for half := min(len(runes), longest) / 2; half > 0 && p.widthOf(s, size) > room; half-- {
+		s = string(runes[:half]) + "..." + string(runes[len(runes)-half:])
+	}
+	p.text(s, x, y, size)
+}
+
 // centred writes a text with its middle at x.
 func (p panel) centred(s string, x, y int, size float64) {
 	p.text(s, x-p.widthOf(s, size)/2, y, size)
 }
 
 func panicColor() drawing.Color { return drawing.ColorFromHex("#fde2c4") }
-
-// shade fills a panic region, half a step beyond its first and last point.
-func (p panel) shade(s *simulate.Sweep, r [2]float64) {
-	half := 50.0 / float64(max(len(s.Points)-1, 1))
-	from, to := math.Max(0, r[0]-half), math.Min(100, r[1]+half)
-	p.rect(p.x(from), p.y(100), p.x(to), p.y(0), panicColor())
-}
 
 // axes draws the frame with a grid, ticks, numbers, titles and units.
 func (p panel) axes() {
@@ -197,7 +210,7 @@ func (p panel) axes() {
 		p.centred(fmt.Sprintf("%.0f", v), p.x(v), p.y(0)-p.top+tickLength+16, 11)
 	}
 	p.line([]point{{p.x(0), p.y(100)}, {p.x(0), p.y(0)}, {p.x(100), p.y(0)}}, frame, 1.5)
-	p.centred("failed endpoints of the selection (%)", p.x(50), panelHeight-20, 12)
+	p.centred("selected endpoints that have failed (%)", p.x(50), panelHeight-20, 12)
 	title := "share of all requests (%)"
 	length := p.widthOf(title, 12)
 	p.write(title, point{30, p.y(50) + length/2}, -math.Pi/2, 12)
@@ -207,10 +220,14 @@ func (p panel) legend(lines []series, panicking bool) {
 	x, y := plotWidth-plotRight+20, plotTop+10
 	entry := func(name string, draw func(y int)) {
 		draw(p.top + y - 4)
-		p.text(name, x+34, y, 12)
+		p.fitted(name, x+34, y, 12)
 		y += 24
 	}
 	for i, line := range lines {
+		if y > panelHeight-plotBottom {
+			entry(fmt.Sprintf("and %d more", len(lines)-i), func(int) {})
+			break
+		}
 		entry(line.name, func(at int) {
 			p.line([]point{{x, at}, {x + 26, at}}, colorOf(line.name, i), 2.5)
 		})

@@ -48,6 +48,8 @@ func (s *Sweeps) Write(w io.Writer, format string, o Options) error {
 		return s.csv(w)
 	case "markdown":
 		return s.markdown(w)
+	case "html":
+		return s.html(w, o)
 	}
 	return fmt.Errorf("unknown output format %q: must be one of %s", format, strings.Join(SimulationFormats(), ", "))
 }
@@ -101,6 +103,16 @@ func panicRanges(s *simulate.Sweep) [][2]float64 {
 		}
 	}
 	return out
+}
+
+// shadedRanges are the panic ranges, widened by half a step so that a single point is visible.
+func shadedRanges(s *simulate.Sweep) [][2]float64 {
+	half := 50.0 / float64(max(len(s.Points)-1, 1))
+	ranges := panicRanges(s)
+	for i, r := range ranges {
+		ranges[i] = [2]float64{max(0, r[0]-half), min(100, r[1]+half)}
+	}
+	return ranges
 }
 
 // table writes a chart in characters and the points below it.
@@ -193,13 +205,8 @@ func levelName(s *simulate.Sweep, i int, prefix string) string {
 
 // sweepGrid has one row per point.
 func sweepGrid(s *simulate.Sweep) grid {
-	g := grid{rows: make([][]gridCell, len(s.Points))}
-	column := func(title string, cell func(*simulate.SweepPoint) gridCell) {
-		g.header = append(g.header, title)
-		for i := range s.Points {
-			g.rows[i] = append(g.rows[i], cell(&s.Points[i]))
-		}
-	}
+	var g grid
+	column := columnsOf(&g, s.Points)
 	column("failed", func(p *simulate.SweepPoint) gridCell { return countCell(p.Failed) })
 	column("percent", func(p *simulate.SweepPoint) gridCell { return numberCell(fmt.Sprintf("%.1f%%", p.Percent), p.Percent) })
 	for i := range s.Priorities {

@@ -1,0 +1,181 @@
+package render
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/internal/htmlreport"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// A flow diagram has about flowRows rows, and a node has at most flowBranches children. The rest is folded.
+const (
+	flowRows     = 30
+	flowBranches = 10
+)
+
+// flowNode is a node of a flow diagram before folding.
+type flowNode struct {
+	label    string
+	kind     string // in the plural, for the label of folded nodes; empty if the node is never folded
+	share    float64
+	tone     htmlreport.Tone
+	children []*flowNode
+	byLabel  map[[2]string]*flowNode
+}
+
+// send adds a share to the child with the given kind and label, which it creates if necessary, and returns the child.
+func (n *flowNode) send(kind, label string, share float64) *flowNode {
+	key := [2]string{kind, label}
+	if n.byLabel == nil {
+		n.byLabel = map[[2]string]*flowNode{}
+	}
+	child := n.byLabel[key]
+	if child == nil {
+		child = &flowNode{label: label, kind: kind}
+		n.byLabel[key], n.children = child, append(n.children, child)
+	}
+	child.share += share
+	return child
+}
+
+// priority sends a share through a cluster, if there is one, to a priority.
+func (n *flowNode) priority(cluster string, priority uint32, panics bool, share float64) *flowNode {
+	if cluster != "" {
+		n = n.send("clusters", cluster, share)
+	}
+	label := fmt.Sprintf("priority %d", priority)
+	if !panics {
+		return n.send("priorities", label, share)
+	}
+	n = n.send("priorities", label+" (panic)", share)
+	n.tone = htmlreport.Warning
+	return n
+}
+
+func (n *flowNode) locality(id simulate.LocalityID, share float64) *flowNode {
+	if id == (simulate.LocalityID{}) {
+		return n.send("localities", "no locality", share)
+	}
+	return n.send("localities", id.String(), share)
+}
+
+// unserved adds the requests that end at this node without reaching an endpoint.
+func (n *flowNode) unserved(dropped, unavailable, localReply, untraced float64) {
+	add := func(label string, share float64, tone htmlreport.Tone) {
+		if share > 1e-12 { // anything smaller is a rounding error
+			n.send("", label, share).tone = tone
+		}
+	}
+	add("dropped", dropped, htmlreport.Warning)
+	add("unavailable", unavailable, htmlreport.Bad)
+	add("answered by the proxy", localReply, htmlreport.Neutral)
+	add("untraced", untraced, htmlreport.Neutral)
+}
+
+// isDead reports whether an endpoint is known to be unable to serve.
+func isDead(e *simulate.Endpoint) bool { return e.Health == "UNHEALTHY" || e.Health == "TIMEOUT" }
+
+func resultFlow(r *simulate.Result) *htmlreport.Node {
+	type level struct {
+		cluster  string
+		priority uint32
+	}
+	root := &flowNode{label: r.Name, share: 1}
+	dropped, unavailable, untraced := r.Dropped, r.Unavailable, r.Untraced
+	for _, c := range r.Clusters {
+		root.send("clusters", c.Name, c.Dropped+c.Unavailable+c.Untraced).unserved(c.Dropped, c.Unavailable, 0, c.Untraced)
+		dropped, unavailable, untraced = dropped-c.Dropped, unavailable-c.Unavailable, untraced-c.Untraced
+	}
+	root.unserved(dropped, unavailable, r.LocalReply, untraced)
+	panics := map[level]bool{}
+	for _, p := range r.Priorities {
+		panics[level{p.Cluster, p.Priority}] = p.Panic
+		if p.Hosts > 0 {
+			root.priority(p.Cluster, p.Priority, p.Panic, 0) // puts the priorities in order
+		}
+	}
+	for i := range r.Endpoints {
+		e := &r.Endpoints[i]
+		locality := root.priority(e.Cluster, e.Priority, panics[level{e.Cluster, e.Priority}], e.Share).locality(e.Locality, e.Share)
+		if isDead(e) {
+			locality.send("unhealthy endpoints", e.Address+" (unhealthy)", e.Share).tone = htmlreport.Bad
+		} else {
+			locality.send("endpoints", e.Address, e.Share)
+		}
+	}
+	return root.diagram()
+}
+
+func sweepFlow(name string, p *simulate.SweepPoint) *htmlreport.Node {
+	root := &flowNode{label: name, share: 1}
+	for _, l := range p.Localities {
+		root.priority(l.Cluster, l.Priority, l.Panic, l.Share).locality(l.LocalityID, l.Share)
+	}
+	root.unserved(p.Dropped, p.Unavailable, p.LocalReply, p.Untraced)
+	return root.diagram()
+}
+
+// diagram folds the tree and gives each of its main branches a colour.
+func (n *flowNode) diagram() *htmlreport.Node {
+	root := n.fold(flowRows)
+	for i, child := range root.Children {
+		child.Tone = cmp.Or(child.Tone, htmlreport.Series(i))
+	}
+	return root
+}
+
+// fold converts a tree so that it has roughly the given number of leaves. It keeps the children with the largest
+// shares and merges the others by kind.
+func (n *flowNode) fold(rows int) *htmlreport.Node {
+	branches := slices.DeleteFunc(slices.Clone(n.children), func(c *flowNode) bool { return c.kind == "" })
+	if limit := min(rows, flowBranches); len(branches) > limit {
+		branches = mergeSmallest(branches, limit-1)
+	}
+	out := &htmlreport.Node{Label: n.label, Share: n.share, ShareText: percent(n.share), Tone: n.tone}
+	for _, c := range branches {
+		out.Children = append(out.Children, c.fold(max(1, rows/len(branches))))
+	}
+	for _, c := range n.children {
+		if c.kind == "" {
+			out.Children = append(out.Children, c.fold(1))
+		}
+	}
+	return out
+}
+
+// mergeSmallest keeps at most the given number of nodes, in their order, followed by one node for each kind of the rest.
+func mergeSmallest(nodes []*flowNode, keep int) []*flowNode {
+	ranked := slices.SortedStableFunc(slices.Values(nodes), func(a, b *flowNode) int { return cmp.Compare(b.share, a.share) })
+	// There is no point in naming a few of many equally loaded endpoints.
+	for keep > 0 && len(ranked[keep].children) == 0 && ranked[keep].kind != "localities" && ranked[keep-1].share == ranked[keep].share {
+		keep--
+	}
+	var out []*flowNode
+	rest := map[string][]*flowNode{}
+	for _, n := range nodes {
+		if slices.Contains(ranked[:keep], n) {
+			out = append(out, n)
+		} else {
+			rest[n.kind] = append(rest[n.kind], n)
+		}
+	}
+	for _, kind := range slices.Sorted(maps.Keys(rest)) {
+		group := rest[kind]
+		if len(group) == 1 {
+			out = append(out, group[0])
+			continue
+		}
+		merged := &flowNode{label: fmt.Sprintf("%d %s", len(group), kind), tone: group[0].tone}
+		if slices.ContainsFunc(out, func(n *flowNode) bool { return n.kind == kind }) {
+			merged.label = fmt.Sprintf("%d more %s", len(group), kind)
+		}
+		for _, n := range group {
+			merged.share += n.share
+		}
+		out = append(out, merged)
+	}
+	return out
+}

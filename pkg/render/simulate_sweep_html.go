@@ -1,0 +1,74 @@
+package render
+
+import (
+	"fmt"
+	"io"
+
+	"github.com/edsctl/edsctl/pkg/internal/htmlreport"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// Each stop of a slider has its own diagram. To bound the size of a page, its sliders share maxFrames stops, but each
+// gets at least minFrames.
+const (
+	maxFrames = 1500
+	minFrames = 5
+)
+
+func (s *Sweeps) html(w io.Writer, o Options) error {
+	page := htmlreport.Page{Title: "Failure sweep", Subtitle: "Where requests go as the selected endpoints fail", Version: o.Version, ShowAll: o.ShowAll}
+	for _, sweep := range s.Sweeps {
+		page.Sections = append(page.Sections, sweepSection(sweep, max(maxFrames/len(s.Sweeps), minFrames)))
+	}
+	for _, r := range s.Rejected {
+		page.Sections = append(page.Sections, resultSection(r, nil))
+	}
+	return page.Write(w)
+}
+
+func sweepSection(s *simulate.Sweep, frames int) htmlreport.Section {
+	points := sweepGrid(s)
+	points.title = "Steps"
+	section := htmlreport.Section{
+		Title: s.Name, Subtitle: joinNonEmpty(" · ", clientTitle(s.Client), "failing "+s.Selector, s.File),
+		Status: htmlreport.Cell{Text: "no panic"}, Chart: sweepChart(s), Notes: s.Notes, Tables: htmlTables(points),
+	}
+	if ranges := panicRanges(s); len(ranges) > 0 {
+		section.Status = htmlreport.Cell{Text: fmt.Sprintf("panic at %.4g%% failed", ranges[0][0]), Alert: true}
+	}
+	frames = min(frames, len(s.Points))
+	for i := range frames {
+		p := &s.Points[i*(len(s.Points)-1)/max(frames-1, 1)]
+		frame := htmlreport.Frame{
+			Label: fmt.Sprintf("%d of %s failed (%.1f%%)", p.Failed, plural(s.Selected, "endpoint"), p.Percent), Percent: p.Percent,
+			Flow: sweepFlow(s.Name, p),
+			Figures: []htmlreport.Figure{
+				shareFigure("To the selected endpoints", p.Selection, ""), lossFigure("Dropped", p.Dropped, ""),
+				lossFigure("Unavailable", p.Unavailable, ""), shareFigure("Hottest endpoint", p.MaxEndpoint, ""),
+			},
+		}
+		if p.CrossZone != nil {
+			frame.Figures = append(frame.Figures, shareFigure("Cross-zone", *p.CrossZone, ""))
+		}
+		section.Frames = append(section.Frames, frame)
+	}
+	return section
+}
+
+func sweepChart(s *simulate.Sweep) *htmlreport.Chart {
+	chart := &htmlreport.Chart{Shaded: shadedRanges(s)}
+	for i := range s.Points {
+		chart.X = append(chart.X, s.Points[i].Percent)
+	}
+	for i, line := range seriesOf(s) {
+		tone := htmlreport.Series(i)
+		switch line.name {
+		case "unavailable":
+			tone = htmlreport.Bad
+		case "dropped":
+			tone = htmlreport.Warning
+		}
+		chart.Lines = append(chart.Lines, htmlreport.Line{Name: line.name, Tone: tone, Values: line.values})
+	}
+	return chart
+}
