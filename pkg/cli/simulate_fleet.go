@@ -76,7 +76,8 @@ func (o *simulateOptions) proxyFiles(cmd *cobra.Command, env *Env, paths []strin
 		if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() { // a pipe can be read only once
 			return nil
 		}
-		in, err := o.loadAssignments(cmd, env, "", []string{path})
+		probe := o.sourceOptions // a copy, so that notes about the input are not collected twice
+		in, err := probe.loadAssignments(cmd, env, "", []string{path})
 		if err != nil { // reported when the paths are loaded together
 			return nil
 		}

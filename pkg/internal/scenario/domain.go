@@ -8,6 +8,7 @@ import (
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -127,6 +128,7 @@ func endpointFaults(r *simulate.Result) []fault {
 		listed[hostOf(r.Definition(&r.Endpoints[i]))]++
 	}
 	var faults []fault
+	localitiesMatter := usesLocalities(r)
 	symmetric, classes, seen := isSymmetric(r), map[endpointClass]int{}, map[host]bool{}
 	for i := range r.Endpoints {
 		e := &r.Endpoints[i]
@@ -137,7 +139,10 @@ func endpointFaults(r *simulate.Result) []fault {
 		}
 		seen[h] = true
 		if symmetric && listed[h] == 1 {
-			class := endpointClass{level: level{e.Cluster, e.Priority}, locality: e.Locality, health: e.Health, why: e.Why, weight: e.Weight, share: e.Share}
+			class := endpointClass{level: level{e.Cluster, e.Priority}, health: e.Class, why: e.Why, weight: e.Weight, share: e.Share}
+			if localitiesMatter {
+				class.locality = e.Locality
+			}
 			if r.Subset != nil || len(r.Clusters) > 0 {
 				class.labels = fmt.Sprintf("%#v", definition.GetMetadata().GetFilterMetadata()["envoy.lb"].AsMap())
 			}
@@ -152,6 +157,19 @@ func endpointFaults(r *simulate.Result) []fault {
 		})})
 	}
 	return faults
+}
+
+// usesLocalities reports whether an endpoint's locality may affect its traffic. It errs on the side of true.
+func usesLocalities(r *simulate.Result) bool {
+	plain := r.Client == diag.Envoy.String() && slices.Contains([]string{"round_robin", "least_request", "random"}, r.Policy)
+	if !plain || r.ZoneAware.Mode != "off" || r.Fleet != nil || len(r.Clusters) > 0 {
+		return true
+	}
+	return slices.ContainsFunc(r.Priorities, func(p simulate.Priority) bool {
+		// EffectiveWeight shows that locality weights are in use, but only for the healthy endpoints of the first subset.
+		hidden := p.Degraded > 0 || r.Subset != nil
+		return slices.ContainsFunc(p.Localities, func(l simulate.Locality) bool { return l.EffectiveWeight > 0 || hidden && l.Weight > 0 })
+	})
 }
 
 // isSymmetric reports whether two endpoints with the same settings can trade places without changing the outcome.
