@@ -81,7 +81,7 @@ func run(ctx context.Context, o options) (missed int, err error) {
 	}
 	w := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "WHAT\tEDSCTL\tBASELINE\tRATIO\tBAR\t")
-	for _, r := range rows(o, programs, in) {
+	for _, r := range append(rows(o, programs, in), trafficRows(o, programs)...) {
 		if !o.wants(r.name) {
 			continue
 		}

@@ -44,6 +44,9 @@ func generate(dir string) error {
 	if err := writeJSON(filepath.Join(dir, "large.json"), text.String()); err != nil {
 		return err
 	}
+	if err := writeTraffic(dir); err != nil {
+		return err
+	}
 	return writeFiles(filepath.Join(dir, "files"))
 }
 

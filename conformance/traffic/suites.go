@@ -19,6 +19,7 @@ type suite struct {
 var suites = []suite{
 	{name: "clusters", size: 200, needsEnvoy: true, run: runClusters},
 	{name: "deployments", size: 250, needsEnvoy: true, run: runDeployments},
+	{name: "fleets", size: 20, needsEnvoy: true, run: runFleets},
 	{name: "grpc", size: 60, run: runGRPC},
 }
 

@@ -1,0 +1,20 @@
+package main
+
+import "path/filepath"
+
+// trafficRows compare the analyses that run many simulations with a single one.
+func trafficRows(o options, p programs) []row {
+	simulate := func(flags ...string) command {
+		return append(command{p.edsctl, "simulate", filepath.Join(o.dir, "fleet.yaml"), "--name", "service"}, flags...)
+	}
+	diff := func(policy string) command {
+		// diff exits with 1 when the sides differ.
+		return command{"sh", "-c", `"$0" diff "$1-old.yaml" "$1-new.yaml"; test $? = 1`, p.edsctl, filepath.Join(o.dir, policy)}
+	}
+	return []row{
+		{name: "--failures zone on 10,000 endpoints in 30 zones, against simulate", edsctl: simulate("--failures", "zone"), baseline: simulate(), bar: 5},
+		{name: "--fleet on 10,000 endpoints in 30 zones, against simulate", edsctl: simulate("--fleet"), baseline: simulate(), bar: 5},
+		{name: "--failures endpoint on 10,000 endpoints in 30 zones, against simulate", edsctl: simulate("--failures", "endpoint"), baseline: simulate(), bar: 20},
+		{name: "diff of 2,000 ring_hash clusters with 20 changed, against round_robin", edsctl: diff("RING_HASH"), baseline: diff("ROUND_ROBIN"), bar: 3},
+	}
+}
