@@ -9,7 +9,7 @@ ENVOY_VERSION ?= 1.40.2
 # Packages that are tested with the race detector.
 RACE    ?= ./...
 
-.PHONY: build test check docs generate fuzz bench conformance e2e e2e-istio
+.PHONY: build test test-browser check docs generate fuzz bench conformance e2e e2e-istio
 
 # grpcnotrace leaves out gRPC's tracing pages, whose templates keep the linker from leaving methods out: five megabytes.
 build:
@@ -18,6 +18,10 @@ build:
 test:
 	$(GO) test -shuffle=on ./...
 	@cat testdata/vectors/*.golden
+
+# The HTML reports in headless Chromium. Needs chromium and chromedriver.
+test-browser: build
+	$(GO) test -count=1 -tags browser ./conformance/browser
 
 check:
 	@sh .ci/check-format
