@@ -35,11 +35,26 @@ func locate(cwd, file string) location {
 		path = filepath.Join(cwd, path)
 	}
 	dirs := strings.Split(filepath.ToSlash(filepath.Dir(path)), "/")
-	stem := words(strings.TrimSuffix(filepath.Base(path), filepath.Ext(path)))
-	at := location{file: file, typed: slices.ContainsFunc(stem, isResourceWord) || isResourceWord(dirs[len(dirs)-1])}
-	at.dir = strings.Join(slices.DeleteFunc(dirs, isRoleWord), "/")
-	at.label = strings.Join(slices.DeleteFunc(stem, isRoleWord), "-")
-	return at
+	parent, stem := dirs[len(dirs)-1], strings.TrimSuffix(filepath.Base(path), filepath.Ext(path))
+	return location{
+		file: file, dir: strings.Join(slices.DeleteFunc(dirs, isRoleWord), "/"), label: strings.Join(labelWords(parent, stem), "-"),
+		typed: slices.ContainsFunc(words(stem), isResourceWord) || isResourceWord(parent),
+	}
+}
+
+// labelWords removes the role words from a file's stem. Where the type has a fixed place, as in http-route.clusters.yaml and
+// clusters/http-route.yaml, other role words are part of the label.
+func labelWords(parent, stem string) []string {
+	all, plain := words(stem), slices.DeleteFunc(words(stem), isRoleWord)
+	switch {
+	case len(plain) == 0:
+		return nil
+	case isResourceWord(strings.TrimPrefix(filepath.Ext(stem), ".")):
+		return all[:len(all)-1]
+	case isResourceWord(parent):
+		return slices.DeleteFunc(all, func(w string) bool { return w == parent || w+"s" == parent })
+	}
+	return plain
 }
 
 func words(name string) []string {
@@ -94,7 +109,7 @@ func (l location) namesOtherDeployment(from location, resource string) bool {
 		return false
 	}
 	known := words(strings.ReplaceAll(strings.TrimPrefix(from.dir, l.dir), "/", "-") + "-" + from.label + "-" + resource)
-	return slices.ContainsFunc(words(l.label), func(w string) bool { return !slices.Contains(known, w) })
+	return slices.ContainsFunc(words(l.label), func(w string) bool { return !isRoleWord(w) && !slices.Contains(known, w) })
 }
 
 // index finds the nearest values with a name, in a time that does not depend on the number of files.

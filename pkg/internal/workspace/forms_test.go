@@ -73,6 +73,7 @@ func randomForms(t *testing.T, rng *rand.Rand) map[string]files {
 	return map[string]files{
 		"bootstrap": {"envoy.yaml": text(with(bootstrap, "static_resources", object{"clusters": []object{local, with(cluster, "load_assignment", assignment)}}))},
 		"chain":     chain,
+		"mounted":   {"envoy.yaml": chain["envoy.yaml"], "configs/one.yaml": chain["one.yaml"], "configs/two.yaml": chain["two.yaml"]},
 		"ConfigMap": {"map.yaml": text(object{"apiVersion": "v1", "kind": "ConfigMap", "data": chain})},
 		"responses": {"envoy.yaml": text(dynamic(ads)), "cds.yaml": response(edsCluster(ads)), "eds.yaml": response(cla)},
 		"dump": {"dump.yaml": text(object{"configs": []object{

@@ -71,6 +71,7 @@ func TestPairing(t *testing.T) {
 		{"same file before directory", files{"all.yaml": weighted + "---\n" + endpoints, "cds.yaml": plain}, []string{"90"}},
 		{"named pairs", files{"a.clusters.yaml": weighted, "a.endpoints.yaml": endpoints, "b.clusters.yaml": plain, "b.endpoints.yaml": endpoints}, []string{"90", "50"}},
 		{"a pair supplies no third file", files{"a.clusters.yaml": weighted, "a.endpoints.yaml": endpoints, "eds.yaml": endpoints}, []string{"90", "none"}},
+		{"role word in a label", files{"a-route.clusters.yaml": weighted, "a.clusters.yaml": plain, "a-route.endpoints.yaml": endpoints}, []string{"90"}},
 		{"directories by type", files{"clusters/a.yaml": weighted, "clusters/b.yaml": plain, "endpoints/a.yaml": endpoints}, []string{"90"}},
 		{"named after the cluster", files{"orders-cluster.yaml": weighted, "hosts.yaml": endpoints}, []string{"90"}},
 		{"parent directory", files{"cds.yaml": weighted, "prod/eds.yaml": endpoints}, []string{"90"}},

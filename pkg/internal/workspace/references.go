@@ -57,6 +57,9 @@ func candidatePaths(from, name string) []string {
 	for suffix, more := strings.TrimPrefix(clean, "/"), true; more; _, suffix, more = strings.Cut(suffix, "/") {
 		paths = append(paths, path.Join(path.Dir(from), suffix))
 	}
+	for _, dir := range []string{"config", "configs", "conf", "xds"} { // commonly mounted under another name
+		paths = append(paths, path.Join(path.Dir(from), dir, path.Base(clean)))
+	}
 	if !path.IsAbs(clean) { // ./eds.yaml in prod/envoy.yaml means prod/eds.yaml, wherever edsctl runs
 		paths[0], paths[1] = paths[1], paths[0]
 	}
