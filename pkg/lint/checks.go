@@ -1,6 +1,8 @@
 package lint
 
-import "slices"
+import (
+	"slices"
+)
 
 // Entry is one check function with the ids of all rules that it produces.
 type Entry struct {
@@ -32,4 +34,5 @@ var checks = []Entry{
 	{Rules: []string{"zone-aware-inactive"}, Check: zoneAware},
 	{Rules: grpcAssignmentRules, Check: withGRPCDNS(grpcAssignmentChecks)},
 	{Rules: []string{"grpc-typed-metadata-invalid"}, Check: grpcMetadata},
+	{Rules: []string{"grpc-not-portable"}, Check: grpcPortability},
 }

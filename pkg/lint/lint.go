@@ -26,6 +26,7 @@ type Context struct {
 	AssignmentsOnly bool
 	// Deployment has the other clusters and the routes of the same proxy. It may be nil.
 	Deployment *deployment.Deployment
+	Clients    []diag.Client // those that the user selected; empty means Envoy
 
 	policies [len(diag.Clients)]*eds.PolicyConfig // read when first asked for
 }

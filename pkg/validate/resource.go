@@ -98,7 +98,7 @@ func describe(c *eds.Cluster) *Cluster {
 func newContext(r *eds.Resource, o Options) *lint.Context {
 	c := &lint.Context{
 		Resource: r, Cluster: r.Cluster, Bootstrap: r.Bootstrap, Source: r.Source, Origin: r.Origin,
-		EnvoyVersion: o.EnvoyVersion, ExpectName: o.ExpectName, UnknownFields: o.UnknownFields, Getenv: o.Getenv,
+		EnvoyVersion: o.EnvoyVersion, ExpectName: o.ExpectName, UnknownFields: o.UnknownFields, Getenv: o.Getenv, Clients: o.Clients,
 		AssignmentsOnly: o.AssignmentsOnly, Deployment: o.Deployments.Of(r),
 	}
 	c.SourceGiven = r.SourceGiven
