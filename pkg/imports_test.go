@@ -52,12 +52,14 @@ var directions = []direction{
 	{"pkg/lb/envoy", []string{"pkg/lb"}, "a client's algorithms work on plain structs"},
 	{"pkg/lb/grpc", []string{"pkg/lb"}, "a client's algorithms work on plain structs"},
 	{"pkg/lint", []string{"pkg/internal/envoyapi", "pkg/diag", "pkg/eds", "pkg/lb/...", "pkg/simulate", "pkg/internal/deployment", "pkg/internal/failover"}, "a check sees one resource; the pipeline around it is validate"},
-	{"pkg/render", []string{"pkg/author", "pkg/config", "pkg/diag", "pkg/diff", "pkg/eds", "pkg/lint", "pkg/simulate", "pkg/validate", "pkg/xds/..."}, "output decides nothing, so it needs no readers"},
+	{"pkg/render", []string{"pkg/author", "pkg/config", "pkg/diag", "pkg/diff", "pkg/eds", "pkg/internal/envoyapi", "pkg/internal/redact", "pkg/lint", "pkg/simulate", "pkg/validate", "pkg/xds/..."}, "output decides nothing, so it needs no readers"},
 	{"pkg/selector", []string{"pkg/diag"}, "a selector works on plain values"},
 	{"pkg/simulate", []string{"pkg/diag", "pkg/eds", "pkg/internal/failover", "pkg/lb/...", "pkg/selector"}, "whether a client accepts is told to it, so that lint may ask for shares"},
 	{"pkg/simulate/assertion", []string{"pkg/selector", "pkg/simulate"}, "an expression sees a result, and cel-go is linked by those who want expressions"},
 	{"pkg/validate", []string{"pkg/diag", "pkg/document", "pkg/eds", "pkg/lint", "pkg/internal/deployment"}, "a report is data; render writes it"},
-	{"pkg/xds", []string{"pkg/api/...", "pkg/diag", "pkg/eds"}, "the wire client is told what to refuse"},
+	{"pkg/internal/monitor", []string{"pkg/diag", "pkg/diff", "pkg/document", "pkg/eds", "pkg/edscheck", "pkg/internal/redact", "pkg/lint", "pkg/simulate/...", "pkg/validate", "pkg/xds"}, "a use case returns data; cli and render present it"},
+	{"pkg/internal/redact", []string{"pkg/internal/envoyapi"}, "it needs only the API's annotations"},
+	{"pkg/xds", []string{"pkg/api/...", "pkg/diag", "pkg/eds", "pkg/internal/admindump", "pkg/internal/envoyapi", "pkg/internal/hoststatus", "pkg/internal/redact"}, "the wire client is told what to refuse"},
 	{"pkg/xds/serve", []string{"pkg/api/...", "pkg/diag", "pkg/eds", "pkg/xds"}, "the server is told what not to push"},
 }
 
@@ -72,7 +74,7 @@ var bans = []struct {
 }{
 	{"github.com/spf13/cobra", []string{"pkg/cli"}, "a library without commands can be tested without them"},
 	{"github.com/spf13/pflag", []string{"pkg/cli"}, "options are structs below the commands"},
-	{"google.golang.org/grpc/...", []string{"pkg/xds/...", "pkg/api/...", "pkg/cli"}, "everything but the wire works offline"},
+	{"google.golang.org/grpc/...", []string{"pkg/xds/...", "pkg/api/...", "pkg/cli", "pkg/internal/monitor"}, "everything but the wire works offline"},
 	{"github.com/envoyproxy/go-control-plane/pkg/...", []string{"pkg/xds/serve", "pkg/edscheck"}, "only these work with snapshots"},
 	{"go.yaml.in/yaml/...", []string{"pkg/document"}, "Envoy's YAML is not Go's: one package knows the difference"},
 	{"gopkg.in/yaml...", nil, "superseded"},

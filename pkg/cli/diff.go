@@ -4,9 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
-	"time"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"github.com/spf13/cobra"
@@ -25,9 +23,7 @@ import (
 
 type diffOptions struct {
 	sourceOptions
-	xdsFlags
 	name    string
-	timeout time.Duration
 	outputs []target
 
 	proxies []*workspace.Proxy // of the side that was loaded with this copy of the options
@@ -46,7 +42,8 @@ compared too.
 
 Assignments are matched by name, unless each side has only one. A side can be a
 file, a directory, "-", a recording from fetch or watch, a management server
-(xds://HOST:PORT/NAME) or a running Envoy (admin://HOST:PORT/NAME).
+(xds://HOST:PORT/NAME), a running Envoy (admin://HOST:PORT/NAME) or a gRPC
+client (csds://HOST:PORT/NAME).
 
 Exits 0 if the sides are the same and 1 if they differ.`,
 		Example: `  edsctl diff old.yaml new.yaml
@@ -68,11 +65,7 @@ Exits 0 if the sides are the same and 1 if they differ.`,
 	o.inputOptions.bind(cmd)
 	o.profile.bind(cmd, "input-format", "input-shape", "api-version", "client", "source", "cluster-origin", "envoy-version", "expect-name")
 	cmd.Flags().Lookup("client").Usage = "client to simulate"
-	o.xdsFlags.bind(cmd)
-	if err := cmd.Flags().MarkHidden("server"); err != nil { // it stands in the side
-		panic(err) // not declared: a mistake that every start shows
-	}
-	timeoutVar(cmd, &o.timeout, "how long to wait for a server or proxy")
+	o.live.bind(cmd)
 	cmd.Flags().StringVar(&o.clusterFile, "cluster", "", "file with the clusters that use the assignments")
 	cmd.Flags().StringVar(&o.name, "name", "", "compare only the assignment or cluster with this name")
 	completeFlag(cmd, "name", completeNames(env))
@@ -82,6 +75,7 @@ Exits 0 if the sides are the same and 1 if they differ.`,
 }
 
 func runDiff(cmd *cobra.Command, env *Env, o *diffOptions, args []string) error {
+	o.readLiveSides(cmd, env, args)
 	var sides [2][]workspace.Assignment
 	var errs [2]error
 	var err error
@@ -91,7 +85,7 @@ func runDiff(cmd *cobra.Command, env *Env, o *diffOptions, args []string) error 
 	for i, arg := range args {
 		wg.Go(func() {
 			side := *o
-			sides[i], errs[i] = loadSide(cmd, env, &side, arg)
+			sides[i], errs[i] = side.loadSide(cmd, env, arg)
 			proxies[i] = side.proxies
 			// Unlike simulate, diff cannot skip an unreadable file: its assignments would appear as added or removed.
 			notes[i], errs[i] = side.gaps.notes, errors.Join(errs[i], side.gaps.unreadable)
@@ -104,7 +98,7 @@ func runDiff(cmd *cobra.Command, env *Env, o *diffOptions, args []string) error 
 	if err = errors.Join(errs[:]...); err != nil {
 		return err
 	}
-	sides[1], sides[0] = asked(args[0], sides[1]), asked(args[1], sides[0])
+	sides[1], sides[0] = narrowToNames(args[0], sides[0], sides[1]), narrowToNames(args[1], sides[1], sides[0])
 	if sides, err = o.named(cmd, sides, args); err != nil {
 		return err
 	}
@@ -151,28 +145,6 @@ func runDiff(cmd *cobra.Command, env *Env, o *diffOptions, args []string) error 
 		fmt.Fprintf(env.Stderr, "note: %s\n", note)
 	}
 	return nil
-}
-
-// asked keeps those of the other side's assignments that a live side is asked for by name, if there are any.
-func asked(side string, other []workspace.Assignment) []workspace.Assignment {
-	rest, live := strings.CutPrefix(side, schemeXDS)
-	if !live {
-		rest, live = strings.CutPrefix(side, schemeAdmin)
-	}
-	_, names := splitSide(rest)
-	if !live || len(names) == 0 {
-		return other
-	}
-	var out []workspace.Assignment
-	for _, r := range other {
-		if slices.ContainsFunc(names, r.HasName) {
-			out = append(out, r)
-		}
-	}
-	if len(out) == 0 {
-		return other
-	}
-	return out
 }
 
 // named keeps the assignments that --name asks for. One side may lack them: that is a difference.

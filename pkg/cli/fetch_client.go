@@ -173,6 +173,8 @@ func clientError(ctx context.Context, d xds.Dial, err error, csds bool) error {
 	case errors.As(err, &failed):
 		cause, hints := explainClient(d, failed, csds)
 		return explained(d.Target, failed, cause, hints)
+	case !strings.HasPrefix(err.Error(), d.Target):
+		return fmt.Errorf("%s: %w", d.Target, err)
 	}
 	return err
 }

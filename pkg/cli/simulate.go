@@ -65,6 +65,7 @@ exceeds --capacity.`,
 		Example: `  edsctl simulate envoy.yaml
   edsctl simulate --client all --name backend envoy.yaml
   edsctl simulate --route example.com/api --request-header x-user=7 envoy.yaml
+  edsctl simulate admin://127.0.0.1:9901/backend
   edsctl simulate --fail zone=a=50% --compare envoy.yaml
   edsctl simulate --sweep zone=a -o html=report.html envoy.yaml
   edsctl simulate --fleet --failures zone --rps 9000 --capacity 800 envoy.yaml
@@ -77,6 +78,7 @@ exceeds --capacity.`,
 			return atLeastOne("path")(cmd, args)
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
+			o.readLive(cmd, env, args)
 			err := runSimulate(cmd, env, &o, args)
 			return errors.Join(o.gaps.report(env), err)
 		},
@@ -109,6 +111,7 @@ exceeds --capacity.`,
 	flags.Float64Var(&o.capacity, "capacity", 0, "exit 1 if a host gets more than `RPS` requests per second (needs --rps)")
 	listVar(flags, &o.assertions, "assert", "EXPR", "CEL expression that must be true for each result (repeatable)", verbatim)
 	hasCommas(flags, "assert")
+	o.live.bindOnce(cmd)
 	return cmd
 }
 

@@ -42,6 +42,7 @@ Each finding has a line and column and says what the client will do. Exits 1 if 
 		Example: `  edsctl validate envoy.yaml
   edsctl validate --client grpc --source sotw 'clusters/**/*.json'
   edsctl validate --output text --output sarif=edsctl.sarif deploy/
+  edsctl validate --plaintext xds://127.0.0.1:18000
   kubectl get configmap envoy -o yaml | edsctl validate -`,
 		GroupID: groupCheck,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -65,6 +66,7 @@ Each finding has a line and column and says what the client will do. Exits 1 if 
 	cmd.Flags().BoolVar(&o.diff, "dry-run", false, "same as --diff")
 	noEnv(cmd.Flags(), "fix", "diff", "dry-run")
 	completeFlag(cmd, "expect-name", completeNames(env))
+	o.live.bindOnce(cmd)
 	return cmd
 }
 
@@ -90,6 +92,9 @@ func runValidate(cmd *cobra.Command, env *Env, o *validateOptions, args []string
 	ctx := cmd.Context()
 	if o.diff && !o.fix {
 		return usagef("--diff and --dry-run require --fix")
+	}
+	if o.readLive(cmd, env, args); o.fix && len(o.liveInputs) > 0 {
+		return usagef("--fix: cannot change a live source or a recording")
 	}
 	ws, err := o.openWorkspace(cmd, env)
 	if err != nil {

@@ -18,6 +18,9 @@ type sourceOptions struct {
 	clusterFile string
 	ruleLevels  []ruleLevel
 
+	live       liveOptions
+	liveInputs map[string]*liveInput // by argument; filled by readLive
+
 	gaps inputGaps // filled while loading
 }
 
@@ -34,6 +37,7 @@ func (o *sourceOptions) flagConfig(env *Env) workspace.Config {
 		Input:       input.Options{Stdin: env.Stdin, Include: o.include, MaxBytes: o.maxBytes},
 		PathMap:     o.pathMap,
 		ClusterFile: o.clusterFile,
+		External:    o.externalInputs(),
 		Profile:     o.resolve(env.clientGetenv()),
 	}
 }

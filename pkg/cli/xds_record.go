@@ -1,11 +1,15 @@
 package cli
 
 import (
+	"bytes"
 	"context"
 	"errors"
+	"fmt"
+	"os"
 	"time"
 
 	"github.com/edsctl/edsctl/pkg/internal/hint"
+	"github.com/edsctl/edsctl/pkg/internal/monitor"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -25,4 +29,39 @@ func openRecording(ctx context.Context, file string, o xds.Options, names []stri
 		return nil, hint.With(err, "give --record a new file, or a recording to append to")
 	}
 	return r, err
+}
+
+// recordingMark begins the first line of a recording.
+const recordingMark = `{"edsctl_recording":`
+
+func isRecording(file string) bool {
+	if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() {
+		return false // the next reader reports the error; a pipe can be read only once
+	}
+	f, err := os.Open(file)
+	if err != nil {
+		return false
+	}
+	defer func() { _ = f.Close() }()
+	head := make([]byte, len(recordingMark))
+	n, _ := f.Read(head)
+	return bytes.Equal(head[:n], []byte(recordingMark))
+}
+
+// readRecording returns the latest version of each assignment in a recording.
+func readRecording(file string) (*monitor.Snapshot, error) {
+	f, err := os.Open(file)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = f.Close() }()
+	var history monitor.History
+	err = xds.ReadRecording(f, func(xds.RecordHeader) error { return nil }, func(ev *xds.Event) error {
+		history.Add(ev)
+		return nil
+	})
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", file, err)
+	}
+	return history.Snapshot(nil), nil
 }

@@ -154,7 +154,7 @@ func abbreviated(items []string) string {
 	return fmt.Sprintf("%s and %d more", strings.Join(items[:most], " "), len(items)-most)
 }
 
-func percentText(share float64) string { return fmt.Sprintf("%.3g %%", share*100) }
+func percentText(share float64) string { return fmt.Sprintf("%.3g%%", share*100) }
 
 type watchJSON struct {
 	FormatVersion string            `json:"format_version"`

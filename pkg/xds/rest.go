@@ -174,6 +174,9 @@ func parseREST(url string, data []byte, loader *eds.Loader) (*body, error) {
 	if err != nil {
 		return nil, invalid(err.Error())
 	}
+	if proto.Size(out.DiscoveryResponse) == 0 && hasOnlyForeignFields(data) {
+		return nil, invalid("it has none of the expected fields")
+	}
 	// Load also reads older API versions, and keeps the findings of each assignment.
 	reported := false // problems become findings of an assignment
 	for _, r := range loader.Load("response", data, true).Resources {
@@ -204,6 +207,19 @@ func parseREST(url string, data []byte, loader *eds.Loader) (*body, error) {
 		}
 	}
 	return out, nil
+}
+
+// hasOnlyForeignFields tells the JSON of some other service from an empty response.
+func hasOnlyForeignFields(data []byte) bool {
+	var object map[string]json.RawMessage
+	_ = json.Unmarshal(data, &object) // the syntax has been checked
+	fields := (&discoveryv3.DiscoveryResponse{}).ProtoReflect().Descriptor().Fields()
+	for key := range object {
+		if fields.ByTextName(key) != nil || fields.ByJSONName(key) != nil {
+			return false
+		}
+	}
+	return len(object) > 0
 }
 
 // statusText is what a server says beside an HTTP status, in one short line.

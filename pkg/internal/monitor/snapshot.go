@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	"google.golang.org/protobuf/proto"
@@ -20,6 +21,8 @@ type Snapshot struct {
 	Assignments []Held
 	Rejections  []Rejection // known for gRPC clients only
 	Warming     []string    // clusters of an Envoy that wait for their first assignment
+
+	named sync.Once // both sides of a diff may be the same snapshot
 }
 
 // Held is one assignment of a Snapshot. Its Assignment is nil if it could not be decoded.
@@ -187,6 +190,13 @@ func (s *Snapshot) Response() *xds.Event {
 // File returns the snapshot as if it had been loaded from a file, with one resource for each cluster.
 func (s *Snapshot) File(name string) *eds.File {
 	f := &eds.File{Name: name}
+	s.named.Do(func() {
+		for _, held := range s.Assignments {
+			if r := held.Assignment; r != nil && r.Dumped != nil {
+				r.Dumped.File = name
+			}
+		}
+	})
 	add := func(r eds.Resource) {
 		// Positions would refer to the text of a reply, which the user does not see.
 		r.File, r.Node = name, document.Node{}

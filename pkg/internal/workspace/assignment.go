@@ -36,16 +36,6 @@ func (a *Assignment) HasName(name string) bool {
 	return a.Name == name || a.Cluster != nil && a.Cluster.Message.GetName() == name
 }
 
-// Adopt treats resources that were not read from a file, such as those of a recording, like the workspace's own.
-func (w *Workspace) Adopt(resources []*eds.Resource) []Assignment {
-	resources = w.attachClusters(resources, w.config.Profile)
-	out := make([]Assignment, len(resources))
-	for i, r := range resources {
-		out[i] = Assignment{Resource: r, Validation: w.config.Profile.Validation}
-	}
-	return out
-}
-
 // AbsentError explains why a resource has no assignment.
 func AbsentError(r *eds.Resource) error {
 	if len(r.Problems) == 0 {

@@ -1,6 +1,7 @@
 package workspace
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -35,6 +36,12 @@ func (w *Workspace) Parse(name string, data []byte, named bool) *File {
 
 // Read reads and parses one file.
 func (w *Workspace) Read(ctx context.Context, in *input.File) *File {
+	if load := w.config.External[in.Name]; load != nil {
+		loaded, err := load()
+		f := &File{File: cmp.Or(loaded, &eds.File{Name: in.Name}), Profile: w.config.Profile, Named: true, Err: err}
+		f.Resources = w.attachClusters(f.Resources, f.Profile)
+		return f
+	}
 	var data []byte
 	err := ctx.Err()
 	if err == nil {

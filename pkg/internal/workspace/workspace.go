@@ -4,6 +4,7 @@ package workspace
 
 import (
 	"context"
+	"slices"
 	"sync"
 
 	"github.com/edsctl/edsctl/pkg/document"
@@ -23,6 +24,8 @@ type Config struct {
 	// ProfileFor returns the profile of one file. If it is nil, Profile applies to all files.
 	ProfileFor func(name string) Profile
 
+	// External loads the arguments that are not files to parse, such as live sources.
+	External map[string]func() (*eds.File, error)
 	// ReadFile, if set, replaces input.File.Read.
 	ReadFile func(context.Context, *input.File) ([]byte, error)
 	// OnLookup, if set, is called with every path at which a referenced file may be. Calls are serialized.
@@ -86,7 +89,17 @@ func Open(ctx context.Context, c Config) (*Workspace, error) {
 
 // Find lists the files that the arguments name. It can return both files and an error.
 func (w *Workspace) Find(ctx context.Context, args []string) ([]*input.File, error) {
-	return input.Find(ctx, args, w.config.Input)
+	var paths []string
+	var external []*input.File
+	for i, arg := range args {
+		if w.config.External[arg] == nil {
+			paths = append(paths, arg)
+		} else if slices.Index(args, arg) == i {
+			external = append(external, &input.File{Name: arg, Named: true})
+		}
+	}
+	files, err := input.Find(ctx, paths, w.config.Input)
+	return append(files, external...), err
 }
 
 // FindAll is like Find for one path, but ignores the include and exclude patterns.
