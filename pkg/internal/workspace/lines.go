@@ -10,6 +10,7 @@ type Lines struct {
 	file   string
 	number int    // of the first line in rest
 	rest   []byte // of file
+	text   string // of that line, which can be megabytes long and have thousands of findings
 }
 
 // Add makes the contents of a file available.
@@ -26,6 +27,9 @@ func (l *Lines) Line(file string, number int) (string, bool) {
 	if !ok || number < 1 {
 		return "", false
 	}
+	if file == l.file && number == l.number {
+		return l.text, true
+	}
 	if file != l.file || number < l.number {
 		l.file, l.number, l.rest = file, 1, data
 	}
@@ -33,5 +37,6 @@ func (l *Lines) Line(file string, number int) (string, bool) {
 		_, l.rest, _ = bytes.Cut(l.rest, []byte("\n"))
 	}
 	line, _, _ := bytes.Cut(l.rest, []byte("\n"))
-	return string(bytes.TrimSuffix(line, []byte("\r"))), true
+	l.text = string(bytes.TrimSuffix(line, []byte("\r")))
+	return l.text, true
 }
