@@ -9,7 +9,7 @@ ENVOY_VERSION ?= 1.40.2
 # Packages that are tested with the race detector.
 RACE    ?= ./...
 
-.PHONY: build test test-browser check docs generate fuzz bench conformance e2e e2e-istio
+.PHONY: build test test-browser check docs generate fuzz bench conformance conformance-yaml e2e e2e-istio
 
 # grpcnotrace leaves out gRPC's tracing pages, whose templates keep the linker from leaving methods out: five megabytes.
 build:
@@ -53,7 +53,14 @@ conformance:
 	$(GO) run ./conformance/config -version $(ENVOY_VERSION) -envoy .conformance/$(ENVOY_VERSION)/bin/envoy $(CONFIGFLAGS) || failed=1; \
 	$(GO) run ./conformance/traffic -version $(ENVOY_VERSION) -envoy .conformance/$(ENVOY_VERSION)/bin/envoy $(TRAFFICFLAGS) || failed=1; \
 	EDSCTL_ENVOY=$(CURDIR)/.conformance/$(ENVOY_VERSION)/bin/envoy $(GO) test -count=1 -run '^TestEnvoy' ./pkg/xds/serve || failed=1; \
+	$(MAKE) conformance-yaml || failed=1; \
 	exit $$failed
+
+# The YAML parser alone: MUTANTS mutated documents, and as many random texts.
+MUTANTS ?= 5000
+conformance-yaml:
+	sh conformance/install $(ENVOY_VERSION)
+	$(GO) test -count=1 -v -run '^TestEnvoyMutants$$' ./pkg/document -envoy $(CURDIR)/.conformance/$(ENVOY_VERSION)/bin/envoy -envoy-random $(MUTANTS)
 
 # Other control planes and clients on loopback; conformance/e2e/install lists the tools that this needs.
 e2e: build
