@@ -19,6 +19,7 @@ func (r *reader) cluster(n document.Node, p placement) {
 
 // decodeCluster decodes a Cluster; its load_assignment is returned as a node, or several in JSON.
 func (r *reader) decodeCluster(n document.Node, p placement) (*Cluster, []document.Node) {
+	r.budget.countEntry()
 	c := &Cluster{File: r.name, Message: &clusterv3.Cluster{}, Index: p.index, Node: n}
 	d := r.newDecoder(p.where)
 	d.typed = p.shape != ShapeBootstrap // whose clusters are no Any

@@ -55,6 +55,10 @@ type decoder struct {
 	problems []diag.Problem
 	hard     bool // a problem that makes the whole text unreadable was found
 
+	problemBytes  *int          // used by the problems of the whole file; nil: no limit
+	keptWhole     []problemKind // see abridge
+	shareMetadata bool
+
 	out       []byte // the message on the wire
 	frames    []frame
 	jsonDepth int     // containers around the value being read, in the document as Envoy gets it
@@ -122,7 +126,11 @@ func (d *decoder) message(n document.Node, m proto.Message, more ...document.Nod
 	if a, ok := m.(*endpointv3.ClusterLoadAssignment); ok && plainAssignment(d.out, a) {
 		return
 	}
-	if err := proto.Unmarshal(d.out, m); err != nil {
+	unmarshal := proto.Unmarshal
+	if d.shareMetadata {
+		unmarshal = unmarshalShared
+	}
+	if err := unmarshal(d.out, m); err != nil {
 		d.hardProblem(diag.Problem{Rule: "value-type", Span: n.Span(), Message: plainError(err)})
 	}
 }

@@ -33,7 +33,7 @@ func (r *reader) embedded(folder document.Node, key string, n document.Node) {
 func (r *reader) inside(key string, n document.Node) *reader {
 	return &reader{
 		Loader: r.Loader, file: &File{}, name: r.name, src: []byte(n.Text()), suffix: suffixOf(key), named: true,
-		around: r.around, depth: r.depth + 1, host: n,
+		around: r.around, depth: r.depth + 1, host: n, budget: r.budget,
 	}
 }
 

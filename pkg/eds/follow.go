@@ -154,7 +154,7 @@ func (f *follower) open(entry *Resource, written string, shape Shape) (*File, er
 		return f.openSibling(entry, path.Base(written), shape)
 	}
 	sub := &reader{Loader: f.loaderFor(shape), file: &File{Name: name}, name: name, src: src, suffix: suffixOf(written), named: true, isEDSFile: true}
-	sub.read()
+	sub.withBudget(sub.read)
 	f.file.Followed = append(f.file.Followed, name)
 	f.file.FollowedDocs = append(f.file.FollowedDocs, FollowedFile{Name: name, Source: src, Docs: sub.file.Docs})
 	for _, res := range sub.file.Resources {

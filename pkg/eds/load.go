@@ -37,6 +37,8 @@ type Options struct {
 	Limits       document.Limits
 	// AssignmentsOnly leaves out the problems inside extensions such as TLS, and does not follow LDS and RDS files.
 	AssignmentsOnly bool
+	// ShareMetadata saves memory by letting endpoints with equal metadata point to one message, which must not be modified.
+	ShareMetadata bool
 	// ReadFile reads an EDS file that a bootstrap names and returns the name to show for it; nil: none is followed.
 	// With fs.ErrNotExist the name is the path, unless that was mapped to another place.
 	ReadFile func(bootstrap, path string) (name string, src []byte, err error)
@@ -94,8 +96,10 @@ type FollowedFile struct {
 // an assignment is a problem. It never fails: what cannot be read becomes a problem of an absent resource.
 func (l *Loader) Load(name string, src []byte, named bool) *File {
 	in := &reader{Loader: l, file: &File{Name: name}, name: name, src: src, suffix: suffixOf(name), named: named}
-	in.read()
-	in.findConfigs()
+	in.withBudget(func() {
+		in.read()
+		in.findConfigs()
+	})
 	if l.opts.ReadFile != nil {
 		in.followFiles()
 	}
@@ -126,6 +130,7 @@ func suffixOf(name string) string {
 // reader reads one file, or one text embedded in it.
 type reader struct {
 	*Loader
+	budget *budget // nil: no limit
 	file   *File
 	name   string
 	src    []byte
@@ -448,6 +453,7 @@ func (l *Loader) origin(s Shape) Origin {
 
 // newResource makes a resource of the file with an empty assignment.
 func (r *reader) newResource(s Shape) *Resource {
+	r.budget.countEntry()
 	m := NewAssignment(V3)
 	v3, _, _ := Upgrade(m) // the identity for v3
 	return &Resource{

@@ -72,7 +72,11 @@ func (r *reader) loadAssignmentWire(p placement) wire {
 
 // newDecoder makes a decoder for a message of the file.
 func (r *reader) newDecoder(w wire) *decoder {
-	return &decoder{schema: &r.schema, version: r.opts.EnvoyVersion, where: w, assignmentsOnly: r.opts.AssignmentsOnly}
+	d := &decoder{schema: &r.schema, version: r.opts.EnvoyVersion, where: w, assignmentsOnly: r.opts.AssignmentsOnly, shareMetadata: r.opts.ShareMetadata}
+	if r.budget != nil {
+		d.problemBytes = &r.budget.problemBytes
+	}
+	return d
 }
 
 // assignment decodes an assignment of any API version and upgrades it.

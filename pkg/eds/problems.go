@@ -18,7 +18,10 @@ func (d *decoder) problem(n document.Node, rule, format string, args ...any) dia
 	return diag.Problem{Rule: rule, Path: d.path(), Span: n.Span(), Message: fmt.Sprintf(format, args...)}
 }
 
-func (d *decoder) add(p diag.Problem) { d.problems = append(d.problems, p) }
+func (d *decoder) add(p diag.Problem) {
+	d.abridge(&p)
+	d.problems = append(d.problems, p)
+}
 
 // hardProblem adds a problem that makes the text unreadable for Envoy.
 func (d *decoder) hardProblem(p diag.Problem) {
