@@ -5,7 +5,6 @@ import (
 	"context"
 	"os"
 	"os/signal"
-	"runtime/debug"
 	"syscall"
 
 	"github.com/edsctl/edsctl/pkg/cli"
@@ -15,10 +14,8 @@ import (
 var version string
 
 func main() {
-	// Most commands end before the memory that they no longer need matters, and those that run on have small heaps: less
-	// of the time goes to collecting it.
 	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(400)
+		tuneGC()
 	}
 	os.Exit(cli.Main(context.Background(), cli.Env{
 		Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr, Getenv: os.Getenv, UserConfigDir: os.UserConfigDir,
