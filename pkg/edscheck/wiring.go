@@ -17,6 +17,7 @@ func SimulationOptions(r *eds.Resource, v validate.Options, base *simulate.Optio
 	out.EnvoyVersion, out.Getenv = v.EnvoyVersion, v.Getenv
 	out.Check = func(simulated *eds.Resource) [len(diag.Clients)]diag.Verdict {
 		options := v
+		options.MaxFindings = 1           // only the verdicts are used
 		if simulated.Source != r.Source { // for gRPC, a bootstrap's assignment is simulated as if it came over xDS
 			options.Source, options.Origin = "", ""
 		}

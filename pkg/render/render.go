@@ -24,8 +24,8 @@ type Validation struct {
 
 // count tells how many findings have each severity.
 func (v *Validation) count() (counts [diag.Error + 1]int) {
-	for i := range v.Findings {
-		counts[v.Findings[i].Severity]++
+	for severity := range counts {
+		counts[severity] = v.Count(diag.Severity(severity))
 	}
 	return counts
 }

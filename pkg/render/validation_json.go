@@ -79,6 +79,7 @@ type jsonSummary struct {
 	Warnings  int `json:"warnings"`
 	Infos     int `json:"infos"`
 	Ignored   int `json:"ignored"`
+	Omitted   int `json:"omitted,omitempty"`
 }
 
 // validationJSON writes the document of product.md, Output shapes.
@@ -98,6 +99,9 @@ func validationJSON(w io.Writer, v *Validation, _ Options) error {
 	doc.Summary = jsonSummary{
 		Files: v.Files, Skipped: v.Skipped, Resources: v.countResources(), Ignored: v.Ignored,
 		Errors: counts[diag.Error], Warnings: counts[diag.Warning], Infos: counts[diag.Info],
+	}
+	for _, o := range v.Omitted {
+		doc.Summary.Omitted += len(o.Lines)
 	}
 	return writeJSON(w, doc)
 }

@@ -2,6 +2,7 @@
 package rewrite
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"slices"
@@ -55,6 +56,9 @@ func (f *File) Formatted() ([]byte, error) { return author.Format(f.Data, f.File
 func (f *File) Fix() *author.Fixed {
 	type problem struct{ rule, path string } // not the position, which earlier fixes move
 	options := f.Profile.Validation
+	if bytes.Contains(f.Data, []byte("edsctl")) {
+		options.MaxFindings = 0 // an ignore comment may apply to any finding
+	}
 	report := validate.Run(f.Resources, options)
 	suppressed := map[problem]bool{}
 	for _, finding := range report.Findings {

@@ -3,6 +3,7 @@ package workspace
 import (
 	"context"
 	"errors"
+	"reflect"
 	"slices"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
@@ -126,6 +127,11 @@ func (w *Workspace) merge(files []*File, reports []validate.Report) *Validation 
 			out.Findings = append(out.Findings, f)
 		}
 		out.Resources = append(out.Resources, reports[i].Resources...)
+		for _, o := range reports[i].Omitted {
+			if !slices.ContainsFunc(out.Omitted, func(have validate.Omitted) bool { return reflect.DeepEqual(have, o) }) {
+				out.Omitted = append(out.Omitted, o)
+			}
+		}
 		out.Ignored += reports[i].Ignored
 	}
 	validate.Sort(out.Findings)
