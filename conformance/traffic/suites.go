@@ -21,6 +21,7 @@ var suites = []suite{
 	{name: "deployments", size: 250, needsEnvoy: true, run: runDeployments},
 	{name: "fleets", size: 20, needsEnvoy: true, run: runFleets},
 	{name: "grpc", size: 60, run: runGRPC},
+	{name: "shift", size: 20, needsEnvoy: true, run: runShifts},
 }
 
 // selectSuites returns the suites that -suites names, or all that can run.
