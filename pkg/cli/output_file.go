@@ -3,6 +3,7 @@ package cli
 import (
 	"bytes"
 	"context"
+	"fmt"
 	"io/fs"
 	"os"
 	"slices"
@@ -72,6 +73,12 @@ func statInputs(env *Env, names []string) []fs.FileInfo {
 
 // write writes the output or, with --dry-run, shows how the file would change.
 func (o *outputFile) write(ctx context.Context, env *Env, format eds.Format, data []byte) error {
+	if o.file == "" && format != eds.Binary && ctx.Err() == nil {
+		if _, err := env.documentOutput().Write(data); err != nil {
+			return fmt.Errorf("standard output: %w", bareError(err))
+		}
+		return nil
+	}
 	if !o.dryRun || o.file == "" {
 		return writeWhole(ctx, env, o.file, data)
 	}

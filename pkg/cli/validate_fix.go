@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"errors"
+	"io/fs"
 
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
@@ -25,7 +26,7 @@ func fixAll(ctx context.Context, env *Env, ws *workspace.Workspace, args []strin
 			return false, err
 		}
 		t, err := readEdited(ctx, env, ws, file, !preview)
-		if _, ok := errors.AsType[*lockError](err); ok {
+		if _, ok := errors.AsType[*lockError](err); ok && !errors.Is(err, fs.ErrPermission) {
 			errs = append(errs, err)
 		}
 		if err != nil {
