@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -22,7 +23,10 @@ type profile struct {
 	envoyVersion, expectName, unknownKeys string
 	scope                                 string
 	rules                                 map[string]diag.Severity
+	maxFindings                           *uint // nil for commands without the flag
 }
+
+const defaultMaxFindings uint = 25_000
 
 // profileFlag is one flag of a profile. Without allowed values it takes any text.
 type profileFlag struct {
@@ -135,6 +139,7 @@ func (p *profile) resolve(getenv func(string) string) workspace.Profile {
 		Validation: validate.Options{
 			Clients: p.clients(), Source: eds.Source(p.source), Origin: eds.Origin(p.origin), EnvoyVersion: p.minorVersion(),
 			UnknownFields: p.unknownKeys, ExpectName: p.expectName, RuleLevels: p.rules, Getenv: getenv,
+			MaxFindings:     int(*cmp.Or(p.maxFindings, new(defaultMaxFindings))),
 			AssignmentsOnly: p.scope == "assignments",
 		},
 	}

@@ -58,6 +58,7 @@ Each finding has a line and column and says what the client will do. Exits 1 if 
 	cmd.Flags().StringVar(&o.clusterFile, "cluster", "", "file with the clusters that use the assignments")
 	targetsVar(cmd, &o.outputs, render.ValidationFormats(), "output format, optionally with a file to write (repeatable)")
 	enumVar(cmd, &o.failOn, "fail-on", diag.Error.String(), []string{"error", "warning", "info", failNever}, "exit 1 for findings of this severity or higher")
+	o.maxFindings = cmd.Flags().Uint("max-findings", defaultMaxFindings, "maximum findings to list per input and rule; 0 lists all")
 	listVar(cmd.Flags(), &o.ruleLevels, "rule", "ID=off|info|warning|error", "severity of a rule (repeatable)", parseRuleLevel)
 	cmd.Flags().BoolVar(&o.allowEmpty, "allow-empty", false, "exit 0 if the directories contain no Envoy configuration")
 	completeFlag(cmd, "rule", completeRuleLevels)
@@ -96,6 +97,7 @@ func runValidate(cmd *cobra.Command, env *Env, o *validateOptions, args []string
 	if o.readLive(cmd, env, args); o.fix && len(o.liveInputs) > 0 {
 		return usagef("--fix: cannot change a live source or a recording")
 	}
+	o.readOnly = !o.fix
 	ws, err := o.openWorkspace(cmd, env)
 	if err != nil {
 		return err
@@ -139,6 +141,10 @@ func runValidate(cmd *cobra.Command, env *Env, o *validateOptions, args []string
 	if err != nil {
 		return errors.Join(inputErr, err)
 	}
+	for _, omitted := range result.Omitted {
+		fmt.Fprintf(env.Stderr, "note: %q: omitted %s of %s; --max-findings 0 lists all\n",
+			omitted.File, counted(len(omitted.Lines), "finding"), omitted.Rule)
+	}
 	return errors.Join(inputErr, none, failOn(result, o.failOn))
 }
 
@@ -173,8 +179,8 @@ func failOn(v *render.Validation, threshold string) error {
 	if err != nil {
 		return err
 	}
-	for i := range v.Findings {
-		if v.Findings[i].Severity >= least {
+	for severity := least; severity <= diag.Error; severity++ {
+		if v.Count(severity) > 0 {
 			return errFindings()
 		}
 	}

@@ -16,6 +16,7 @@ type sourceOptions struct {
 	inputOptions
 	profile
 	clusterFile string
+	readOnly    bool // see workspace.Config
 	ruleLevels  []ruleLevel
 
 	live       liveOptions
@@ -36,6 +37,7 @@ func (o *sourceOptions) flagConfig(env *Env) workspace.Config {
 	return workspace.Config{
 		Input:       input.Options{Stdin: env.Stdin, Include: o.include, MaxBytes: o.maxBytes},
 		PathMap:     o.pathMap,
+		ReadOnly:    o.readOnly,
 		ClusterFile: o.clusterFile,
 		External:    o.externalInputs(),
 		Profile:     o.resolve(env.clientGetenv()),

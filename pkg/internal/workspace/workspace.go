@@ -18,6 +18,7 @@ type Config struct {
 	Input       input.Options
 	PathMap     []PathMapping
 	ClusterFile string // the file or directory given with --cluster
+	ReadOnly    bool   // the caller does not modify messages, so they may share parts
 	Node        Node
 
 	Profile Profile
@@ -115,8 +116,9 @@ func (w *Workspace) loader(p Profile) *eds.Loader {
 		w.loaders[key] = eds.NewLoader(eds.Options{
 			Format: key.format, Shape: key.shape, APIVersion: key.apiVersion,
 			Source: key.source, Origin: key.origin, EnvoyVersion: key.envoyVersion, AssignmentsOnly: key.assignmentsOnly,
-			Limits:   document.Limits{MaxBytes: int(w.config.Input.MaxBytes)},
-			ReadFile: w.ReadReferenced,
+			Limits:        document.Limits{MaxBytes: int(w.config.Input.MaxBytes)},
+			ShareMetadata: w.config.ReadOnly,
+			ReadFile:      w.ReadReferenced,
 		})
 	}
 	return w.loaders[key]
