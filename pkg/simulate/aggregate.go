@@ -47,6 +47,7 @@ func (c *composite) addMembers(u *upstream) {
 // checkAggregate records the client's verdict on an aggregate cluster and returns the cluster as the client receives it.
 func (c *composite) checkAggregate(u *upstream) *clusterv3.Cluster {
 	r := *u.resource
+	c.incomplete = c.incomplete || r.Cluster.Unreadable
 	if c.client == diag.GRPC && r.Source == eds.FromBootstrap {
 		r.Source, r.Shape, r.Origin, r.Bootstrap = eds.FromCDS, eds.ShapeCluster, eds.OriginCDS, nil
 		if m := proto.CloneOf(clusterOf(&r)); m.GetLbPolicy() == clusterv3.Cluster_CLUSTER_PROVIDED {

@@ -9,12 +9,14 @@ import (
 	"github.com/edsctl/edsctl/pkg/lb/grpc"
 )
 
+const unavailableRPCsNote = "RPCs without an endpoint fail with UNAVAILABLE: "
+
 // fillGRPC writes the outcome of the gRPC model into a result.
 func (r *Result) fillGRPC(cla *endpointv3.ClusterLoadAssignment, a *grpc.Assignment, g *grpc.Result) {
 	r.Dropped, r.Unavailable = g.Dropped, g.Unavailable
 	r.Drops = grpcDrops(g.Drops)
 	if g.Unavailable > 0 {
-		r.Notes = append(r.Notes, "RPCs without an endpoint fail with UNAVAILABLE: "+g.Error)
+		r.Notes = append(r.Notes, unavailableRPCsNote+g.Error)
 	}
 	if g.Ring != nil && len(g.Ring.Ties) > 0 {
 		r.Notes = append(r.Notes, fmt.Sprintf("several endpoints have the hash key %q: one of them gets all their requests, and which one differs from run to run; shares are the mean", g.Ring.Ties[0]))

@@ -85,6 +85,8 @@ type composite struct {
 	client diag.Client
 	set    ClusterSet
 	result *Result
+	// incomplete is set if a cluster has no shares, not even with Options.Force.
+	incomplete bool
 
 	clusters map[string]*upstream
 	leaves   []*upstream // all that are not aggregates, in order of appearance
@@ -141,7 +143,7 @@ func (c *composite) simulate(targets []Target) (*Result, error) {
 			return nil, fmt.Errorf("cluster %s: %w", u.name, err)
 		}
 	}
-	if !c.result.Accepted() && !c.o.Force {
+	if c.incomplete || !c.result.Accepted() && !c.o.Force {
 		return c.withoutShares(), nil
 	}
 	c.finish()

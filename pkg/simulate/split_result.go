@@ -79,6 +79,10 @@ func (c *composite) addCluster(u *upstream) error {
 			total.Dropped += a.Share * a.result.Dropped
 			total.Unavailable += a.Share * a.result.Unavailable
 			c.addDetails(u, a)
+			if !a.result.Accepted() && len(a.result.Endpoints) == 0 {
+				c.incomplete = true
+				return nil
+			}
 		}
 		c.addPriorities(u)
 		c.addEndpoints(u)
@@ -112,7 +116,9 @@ func (c *composite) addDetails(u *upstream, a *arrival) {
 		r.Sample.Unavailable += part.Sample.Unavailable
 	}
 	for _, note := range part.Notes {
-		c.note("cluster %s: %s", u.name, note)
+		if a.Share > 0 || !strings.HasPrefix(note, unavailableRPCsNote) {
+			c.note("cluster %s: %s", u.name, note)
+		}
 	}
 	if a.Share == 0 {
 		return

@@ -78,7 +78,21 @@ func TestAggregate(t *testing.T) {
 			if got := percentages(result); got != want {
 				t.Errorf("%s, %s: got %s, want %s", c.name, client, got, want)
 			}
+			if notes := strings.Join(result.Notes, "\n"); result.Unavailable == 0 && strings.Contains(notes, unavailableRPCsNote) {
+				t.Errorf("%s: no RPC fails, but the notes are %q", c.name, notes)
+			}
 		}
+	}
+}
+
+func TestMemberWithoutSharesCannotBeForced(t *testing.T) {
+	clusters := aggregateYAML("all", "a, b") + memberYAML("a", "HU", "lb_policy: MAGLEV, maglev_lb_config: {table_size: 4}", "") + memberYAML("b", "H", "", "")
+	r, err := FromResource(firstCluster(t, clusters), diag.Envoy, &Options{Force: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := percentages(r); got != "unavailable=100" || !strings.HasPrefix(r.Message, "cluster a: ") {
+		t.Errorf("got %s with the message %q", got, r.Message)
 	}
 }
 
