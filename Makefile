@@ -1,7 +1,8 @@
-# Everything that CI runs is here; CI itself runs .ci/run. Tools are pinned in tools/go.mod and built on first use.
+# CI runs .ci/run. Tools are built on first use; the proto generators are pinned in tools/go.mod.
 
 GO      ?= go
-TOOL     = $(GO) tool -modfile=tools/go.mod
+LINT    ?= $(GO) run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
+RELEASE ?= $(GO) run github.com/goreleaser/goreleaser/v2@v2.17.0
 VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo devel)
 FUZZTIME ?= 30s
 # The release of Envoy that make conformance installs and runs.
@@ -9,29 +10,43 @@ ENVOY_VERSION ?= 1.40.2
 # Packages that are tested with the race detector.
 RACE    ?= ./...
 
-.PHONY: build test test-browser check docs generate fuzz bench conformance conformance-yaml e2e e2e-istio
+.PHONY: build test test-browser check lint dist test-dist docs generate fuzz bench conformance conformance-yaml e2e e2e-istio
 
-# grpcnotrace leaves out gRPC's tracing pages, whose templates keep the linker from leaving methods out: five megabytes.
+# The Envoy API takes minutes to compile, so all targets use the same settings and share the build cache.
+# grpcnotrace leaves out gRPC's tracing pages.
+export CGO_ENABLED = 0
+export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -tags=grpcnotrace
+
 build:
-	CGO_ENABLED=0 $(GO) build -trimpath -tags grpcnotrace -ldflags '-s -w -X main.version=$(VERSION)' -o bin/edsctl ./cmd/edsctl
+	$(GO) build -ldflags '-s -w -X main.version=$(VERSION)' -o bin/edsctl ./cmd/edsctl
 
+# The tests compare their counts with these files. Those on third-party files may be skipped, so theirs are not printed.
 test:
 	$(GO) test -shuffle=on ./...
-	@cat testdata/vectors/*.golden
+	@cat $(filter-out %realworld.golden,$(wildcard testdata/vectors/*.golden))
 
-# The HTML reports in headless Chromium. Needs chromium and chromedriver.
-test-browser: build
-	$(GO) test -count=1 -tags browser ./conformance/browser
-
-check:
-	@sh .ci/check-format
-	$(GO) vet ./...
-	GOOS=windows GOARCH=amd64 $(GO) vet ./cmd/... ./pkg/...
-	GOOS=darwin GOARCH=arm64 $(GO) vet ./cmd/... ./pkg/...
-	$(TOOL) staticcheck ./...
+check: lint
 	@sh .ci/check-words
 	@sh .ci/check-generated
-	$(GO) test -race -short -shuffle=on -timeout 25m $(RACE)
+	GOOS=windows GOARCH=amd64 $(GO) vet ./cmd/... ./pkg/...
+	GOOS=darwin GOARCH=arm64 $(GO) vet ./cmd/... ./pkg/...
+	CGO_ENABLED=1 $(GO) test -race -vet=off -short -shuffle=on -timeout 25m $(RACE)
+
+# All standard linters apply to the code written since the first release, and staticcheck to everything.
+lint:
+	@sh .ci/check-format
+	$(GO) vet ./...
+	$(LINT) run --new-from-rev 236459d
+	$(LINT) run --enable-only staticcheck,unused
+
+dist: build
+	mkdir -p bin/completions
+	for shell in bash zsh fish; do bin/edsctl completion $$shell >bin/completions/edsctl.$$shell || exit 1; done
+	bin/edsctl completion powershell >bin/completions/edsctl.ps1
+	$(RELEASE) release --snapshot --clean
+
+test-dist: dist
+	.ci/test-dist
 
 docs:
 	UPDATE=1 $(GO) test -count=1 -run '^TestDocs' ./pkg/... ./cmd/...

@@ -1,0 +1,37 @@
+version: 2
+project_name: edsctl
+builds:
+  - main: ./cmd/edsctl
+    env: [CGO_ENABLED=0]
+    flags: [-trimpath]
+    tags: [grpcnotrace]
+    ldflags: ["-s -w -X main.version={{ .Version }}"]
+    targets: [linux_amd64, linux_arm64, darwin_amd64, darwin_arm64, windows_amd64]
+archives:
+  - formats: [tar.gz]
+    format_overrides:
+      - {goos: windows, formats: [zip]}
+    files:
+      - LICENSE
+      - NOTICE
+      - README.md
+      - CHANGELOG.md
+      - {src: bin/completions/*, dst: completions, strip_parent: true}
+      - {src: docs/man/*, dst: man, strip_parent: true}
+nfpms:
+  - formats: [deb]
+    description: Validate, simulate, fetch and edit Envoy endpoint assignments
+    maintainer: The edsctl maintainers
+    license: Apache-2.0
+    section: net
+    contents:
+      - {src: LICENSE, dst: /usr/share/doc/edsctl/copyright}
+      - {src: NOTICE, dst: /usr/share/doc/edsctl/NOTICE}
+      - {src: docs/man/*, dst: /usr/share/man/man1/}
+      - {src: bin/completions/edsctl.bash, dst: /usr/share/bash-completion/completions/edsctl}
+      - {src: bin/completions/edsctl.zsh, dst: /usr/share/zsh/vendor-completions/_edsctl}
+      - {src: bin/completions/edsctl.fish, dst: /usr/share/fish/vendor_completions.d/edsctl.fish}
+checksum:
+  name_template: checksums.txt
+release:
+  disable: true
