@@ -85,6 +85,7 @@ func Compare(p Pair) *Result {
 		c.compare(fillUnknowns(p))
 		out.Notes = notCompared(p)
 		out.Changes, out.compared = append(out.Changes, c.changes...), c
+		out.maskUndecoded(p)
 	}
 	return out
 }

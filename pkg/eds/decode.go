@@ -193,7 +193,11 @@ func (d *decoder) closeLength(start int) {
 // object writes the fields of an object as those of a message.
 func (d *decoder) object(v value, md protoreflect.MessageDescriptor) {
 	if v.kind != jsonObject {
+		before := len(d.problems)
 		d.unexpected(v, "{")
+		if md.Name() == "FractionalPercent" && len(d.problems) > before {
+			d.problems[before].Hint = percentHint(v.text)
+		}
 		return
 	}
 	if d.enter(v) {

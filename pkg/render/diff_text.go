@@ -35,7 +35,7 @@ func diffText(w io.Writer, d *Diff, o Options) error {
 		t.assignment(a)
 	}
 	for _, note := range d.Notes() {
-		t.wrapped("note: ", note)
+		t.wrapped("note: ", printable(note))
 	}
 	return t.Flush()
 }

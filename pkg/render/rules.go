@@ -108,14 +108,16 @@ func explain(w io.Writer, r *lint.Rule) {
 	examples(w, r.ID)
 }
 
-// EffectInWords is what a client does with what a rule is about: "reject (file, rest), otherwise warn; decides at 07-pgv".
+var qualifierWords = strings.NewReplacer("@bootstrap", " for a cluster in the bootstrap", ">=", "since ", "<", "before ")
+
+// EffectInWords is what a client does with what a rule is about: "reject (file, rest), otherwise warn".
 func EffectInWords(r *lint.Rule, client diag.Client) string {
 	var parts []string
 	for _, c := range r.Effects[client] {
 		text := c.Effect.String()
 		switch {
 		case len(c.Qualifiers) > 0:
-			text += " (" + strings.Join(c.Qualifiers, ", ") + ")"
+			text += " (" + qualifierWords.Replace(strings.Join(c.Qualifiers, ", ")) + ")"
 		case len(parts) > 0:
 			text = "otherwise " + text
 		}
@@ -124,11 +126,7 @@ func EffectInWords(r *lint.Rule, client diag.Client) string {
 	if len(parts) == 0 {
 		parts = []string{diag.None.String()}
 	}
-	text := strings.Join(parts, ", ")
-	if stages := r.Stages[client]; len(stages) > 0 && stages[0] != "-" {
-		text += "; decides at " + strings.Join(stages, " or ")
-	}
-	return text
+	return strings.Join(parts, ", ")
 }
 
 // NeedsInWords is the least context with which a rule can speak.

@@ -28,6 +28,8 @@ func FromResource(r *eds.Resource, client diag.Client, o *Options) (*Result, err
 }
 
 func (s *run) simulate(r *eds.Resource) (*Result, error) {
+	var documentedNotes []string
+	r, s.o, documentedNotes = applyDocumented(r, s.client, s.o)
 	o, client := s.o, s.client
 	if err := s.prepare(r); err != nil {
 		return nil, err
@@ -35,9 +37,7 @@ func (s *run) simulate(r *eds.Resource) (*Result, error) {
 	s.judge()
 	s.result.notes(r, client)
 	s.whatIfNotes()
-	if o.AsDocumented && o.OverprovisioningFactor == nil && client == diag.Envoy && disablesOverprovisioning(r) {
-		s.result.Notes = append(s.result.Notes, "disable_overprovisioning is applied as documented (overprovisioning factor 100); Envoy has never implemented it")
-	}
+	s.result.Notes = append(s.result.Notes, documentedNotes...)
 	if s.result.Accepted() || o.Force {
 		s.noteInput(r)
 	} else if r.Cluster != nil {
@@ -45,6 +45,8 @@ func (s *run) simulate(r *eds.Resource) (*Result, error) {
 	}
 	switch {
 	case s.result.Verdict == string(diag.NotApplicable): // nothing to say about traffic
+	case len(r.UndecodedValues()) > 0:
+		s.refuseUndecoded(r.UndecodedValues()[0])
 	case !s.result.Accepted() && !o.Force:
 		s.withoutShares()
 	case client == diag.GRPC:
