@@ -108,7 +108,7 @@ func explain(w io.Writer, r *lint.Rule) {
 	examples(w, r.ID)
 }
 
-var qualifierWords = strings.NewReplacer("@bootstrap", " for a cluster in the bootstrap", ">=", "since ", "<", "before ")
+var qualifierWords = strings.NewReplacer("@bootstrap", " for bootstrap clusters", ">=", "since ", "<", "before ")
 
 // EffectInWords is what a client does with what a rule is about: "reject (file, rest), otherwise warn".
 func EffectInWords(r *lint.Rule, client diag.Client) string {
