@@ -14,10 +14,11 @@ import (
 // Validation is what a run of validate found.
 type Validation struct {
 	validate.Report
-	Files   int           // that were read
-	Read    []string      // their names, and those of the EDS files that they name
-	Skipped int           // files of directories that hold no assignment
-	Clients []diag.Client // whose verdicts count
+	Files     int           // that were read
+	Read      []string      // their names, and those of the EDS files that they name
+	Skipped   int           // files of directories that hold no assignment
+	Baselined int           // findings that a baseline removed
+	Clients   []diag.Client // whose verdicts count
 	// Line returns the text of a line of a file, without its end; false when it is not known. It may be nil.
 	Line func(file string, line int) (string, bool)
 }
@@ -36,6 +37,7 @@ type Options struct {
 	// Terminal: the output is a terminal, which shows bars and charts.
 	Terminal bool
 	ShowAll  bool   // do not fold repeated rows
+	Quiet    bool   // show only findings that fail the run
 	Version  string // of edsctl, for formats that name the tool
 	FailOn   string // the value of --fail-on, for formats that tell failures
 }
@@ -52,6 +54,8 @@ var validationFormats = [...]validationFormat{
 	{"sarif", validationSARIF},
 	{"junit", validationJUnit},
 	{"github", validationGitHub},
+	{"gitlab", validationGitLab},
+	{"markdown", validationMarkdown},
 }
 
 // ValidationFormats names the formats of Write, the default first.

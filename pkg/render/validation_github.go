@@ -10,11 +10,22 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/escape"
 )
 
-// validationGitHub writes workflow commands, which GitHub shows as annotations of the lines.
-func validationGitHub(w io.Writer, v *Validation, _ Options) error {
+// maxAnnotations is how many annotations of each level GitHub shows for a step. It drops the rest without notice.
+const maxAnnotations = 10
+
+// validationGitHub writes workflow commands, which GitHub shows as annotations. Findings beyond its limit become plain log
+// lines, and a summary follows whenever a finding has no annotation.
+func validationGitHub(w io.Writer, v *Validation, o Options) error {
 	out := bufio.NewWriter(w)
-	for i := range v.Findings {
-		f := &v.Findings[i]
+	findings, otherClients := v.forReview(o)
+	var counts [diag.Error + 1]int
+	logged := 0
+	for _, f := range findings {
+		if counts[f.Severity]++; counts[f.Severity] > maxAnnotations && !o.ShowAll {
+			fmt.Fprintln(out, escape.Line(fmt.Sprintf("%s: %s: %s [%s]", place(f.File, f.Span.Start), f.Severity, messageWithHint(f), f.Rule)))
+			logged++
+			continue
+		}
 		fmt.Fprintf(out, "::%s file=%s", githubLevel(f.Severity), escapeProperty(escape.Text(f.File)))
 		if s := f.Span; s.IsKnown() {
 			fmt.Fprintf(out, ",line=%d", s.Start.Line)
@@ -27,6 +38,12 @@ func validationGitHub(w io.Writer, v *Validation, _ Options) error {
 			}
 		}
 		fmt.Fprintf(out, ",title=%s::%s\n", escapeProperty(f.Rule), escapeData(escape.Text(details(f))))
+	}
+	if logged > 0 {
+		fmt.Fprintf(out, "%s only in this log: GitHub shows %d annotations of each level per step\n", plural(logged, "finding"), maxAnnotations)
+	}
+	if logged+otherClients > 0 {
+		fmt.Fprint(out, v.plainSummary(otherClients))
 	}
 	return out.Flush()
 }

@@ -79,10 +79,11 @@ type jsonSummary struct {
 	Warnings  int `json:"warnings"`
 	Infos     int `json:"infos"`
 	Ignored   int `json:"ignored"`
+	Baselined int `json:"baselined,omitempty"`
 	Omitted   int `json:"omitted,omitempty"`
 }
 
-// validationJSON writes the document of product.md, Output shapes.
+// validationJSON writes the document that docs/output-formats.md describes.
 func validationJSON(w io.Writer, v *Validation, _ Options) error {
 	doc := jsonValidation{
 		FormatVersion: formatVersion,
@@ -97,7 +98,7 @@ func validationJSON(w io.Writer, v *Validation, _ Options) error {
 	}
 	counts := v.count()
 	doc.Summary = jsonSummary{
-		Files: v.Files, Skipped: v.Skipped, Resources: v.countResources(), Ignored: v.Ignored,
+		Files: v.Files, Skipped: v.Skipped, Resources: v.countResources(), Ignored: v.Ignored, Baselined: v.Baselined,
 		Errors: counts[diag.Error], Warnings: counts[diag.Warning], Infos: counts[diag.Info],
 	}
 	for _, o := range v.Omitted {

@@ -45,10 +45,7 @@ type junitFailure struct {
 // validationJUnit writes a test suite a file and a test case an assignment. Errors, and what else fails the run, are its
 // failures; weaker findings stand in its output.
 func validationJUnit(w io.Writer, v *Validation, o Options) error {
-	failing := diag.Error
-	if least, err := diag.ParseSeverity(o.FailOn); err == nil {
-		failing = least
-	}
+	failing := o.failing()
 	doc := junitSuites{Name: "edsctl validate"}
 	at := map[string]int{} // suite of a file
 	suite := func(file string) *junitSuite {

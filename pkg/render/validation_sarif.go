@@ -1,6 +1,7 @@
 package render
 
 import (
+	"cmp"
 	"io"
 	"net/url"
 	"path/filepath"
@@ -13,8 +14,10 @@ import (
 // homepage of the project, and of the pages of its rules.
 const homepage = "https://github.com/edsctl/edsctl"
 
-// The part of SARIF 2.1.0 that is written; a test holds it against the official schema. The libraries that there are
-// bring a validator that keeps the linker from leaving methods out, which costs six megabytes.
+// GitHub code scanning rejects a run with more results, and limits the length of a rule's description.
+const maxSARIFResults, maxSARIFDescription = 25_000, 1000
+
+// sarifLog is the part of SARIF 2.1.0 that edsctl writes. A test checks the output against the schema.
 type sarifLog struct {
 	Schema  string     `json:"$schema"`
 	Version string     `json:"version"`
@@ -22,9 +25,25 @@ type sarifLog struct {
 }
 
 type sarifRun struct {
-	Tool       sarifTool     `json:"tool"`
-	ColumnKind string        `json:"columnKind"`
-	Results    []sarifResult `json:"results"`
+	Tool        sarifTool         `json:"tool"`
+	ColumnKind  string            `json:"columnKind"`
+	Results     []sarifResult     `json:"results"`
+	Invocations []sarifInvocation `json:"invocations,omitempty"`
+}
+
+type sarifInvocation struct {
+	ExecutionSuccessful bool                `json:"executionSuccessful"`
+	Notifications       []sarifNotification `json:"toolExecutionNotifications"`
+}
+
+type sarifNotification struct {
+	Level   string    `json:"level"`
+	Message sarifText `json:"message"`
+}
+
+type sarifHelp struct {
+	Text     string `json:"text"`
+	Markdown string `json:"markdown"`
 }
 
 type sarifTool struct {
@@ -41,6 +60,8 @@ type sarifDriver struct {
 type sarifRule struct {
 	ID                   string         `json:"id"`
 	ShortDescription     *sarifText     `json:"shortDescription,omitempty"`
+	FullDescription      *sarifText     `json:"fullDescription,omitempty"`
+	Help                 *sarifHelp     `json:"help,omitempty"`
 	HelpURI              string         `json:"helpUri,omitempty"`
 	DefaultConfiguration *sarifSettings `json:"defaultConfiguration,omitempty"`
 }
@@ -91,16 +112,28 @@ type sarifLogical struct {
 // validationSARIF writes a SARIF 2.1.0 log with one run. The rules of the findings are described in it; what each
 // client does is in the result's properties.
 func validationSARIF(w io.Writer, v *Validation, o Options) error {
+	findings := make([]*diag.Finding, len(v.Findings))
+	for i := range v.Findings {
+		findings[i] = &v.Findings[i]
+	}
+	if len(findings) > maxSARIFResults && !o.ShowAll {
+		sortBySeverity(findings)
+		findings = findings[:maxSARIFResults]
+	}
 	run := sarifRun{
 		Tool: sarifTool{sarifDriver{
 			Name: "edsctl", Version: o.Version, InformationURI: homepage, Rules: []sarifRule{},
 		}},
 		ColumnKind: "unicodeCodePoints",
-		Results:    make([]sarifResult, len(v.Findings)),
+		Results:    make([]sarifResult, len(findings)),
+	}
+	counts := v.count()
+	if omitted := counts[diag.Error] + counts[diag.Warning] + counts[diag.Info] - len(findings); omitted > 0 {
+		message := sarifText{plural(omitted, "finding") + " omitted to limit the size of this report"}
+		run.Invocations = []sarifInvocation{{true, []sarifNotification{{"warning", message}}}}
 	}
 	index := map[string]int{}
-	for i := range v.Findings {
-		f := &v.Findings[i]
+	for i, f := range findings {
 		at, ok := index[f.Rule]
 		if !ok {
 			at = len(run.Tool.Driver.Rules)
@@ -119,6 +152,10 @@ func ruleSARIF(id string) sarifRule {
 	rule := sarifRule{ID: id}
 	if registered := lint.Lookup(id); registered != nil {
 		rule.ShortDescription = &sarifText{registered.Summary}
+		help := cmp.Or(strings.TrimSpace(lint.Explanation(id)), registered.Summary)
+		plain := strings.NewReplacer("**", "", "`", "").Replace(help)
+		rule.FullDescription = &sarifText{shortened(strings.Join(strings.Fields(plain), " "), maxSARIFDescription)}
+		rule.Help = &sarifHelp{plain, help}
 		rule.HelpURI = rulePage(id)
 		rule.DefaultConfiguration = &sarifSettings{levelSARIF(registered.Severity)}
 	}

@@ -2,11 +2,14 @@ package render
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/owenrumney/go-sarif/v3/pkg/report/v210/sarif"
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -145,13 +148,34 @@ func TestValidationOfNothing(t *testing.T) {
 	}
 }
 
-// SARIF is held against the official schema, of which testdata has a copy.
-func TestSARIFIsValid(t *testing.T) {
-	schema, err := jsonschema.NewCompiler().Compile("testdata/sarif-schema-2.1.0.json")
+// sarifSchema compiles the official schema, which go-sarif holds in an unexported constant. That package's own Validate
+// would check its re-encoding of a report, not the bytes that edsctl writes.
+func sarifSchema(t *testing.T) *jsonschema.Schema {
+	t.Helper()
+	dir, err := exec.CommandContext(t.Context(), "go", "list", "-f={{.Dir}}", reflect.TypeFor[sarif.Report]().PkgPath()).Output()
 	if err != nil {
 		t.Fatal(err)
 	}
-	for name, v := range map[string]*Validation{"sample": sample(), "nothing": {}} {
+	src, err := os.ReadFile(filepath.Join(strings.TrimSpace(string(dir)), "schema.go"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, literal, _ := strings.Cut(string(src), "`")
+	doc, err := jsonschema.UnmarshalJSON(strings.NewReader(strings.TrimRight(literal, "`\n")))
+	if err != nil {
+		t.Fatal(err)
+	}
+	compiler := jsonschema.NewCompiler()
+	if err := compiler.AddResource("sarif.json", doc); err != nil {
+		t.Fatal(err)
+	}
+	return compiler.MustCompile("sarif.json")
+}
+
+func TestSARIFIsValid(t *testing.T) {
+	schema := sarifSchema(t)
+	omitted := &Validation{Report: validate.Report{Omitted: []validate.Omitted{{Severity: diag.Error, Lines: []int{1}}}}}
+	for name, v := range map[string]*Validation{"sample": sample(), "nothing": {}, "omitted": omitted} {
 		var b strings.Builder
 		if err := v.Write(&b, "sarif", Options{Version: "1.2.3"}); err != nil {
 			t.Fatal(err)
@@ -168,7 +192,7 @@ func TestSARIFIsValid(t *testing.T) {
 
 func TestUnknownFormat(t *testing.T) {
 	err := sample().Write(&strings.Builder{}, "xml", Options{})
-	if want := `unknown output format "xml": must be one of text, json, sarif, junit, github`; err == nil || err.Error() != want {
+	if want := `unknown output format "xml": must be one of text, json, sarif, junit, github, gitlab, markdown`; err == nil || err.Error() != want {
 		t.Errorf("error %v, want %s", err, want)
 	}
 }

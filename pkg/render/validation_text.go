@@ -16,11 +16,20 @@ import (
 // that they do not take, then a summary.
 func validationText(w io.Writer, v *Validation, o Options) error {
 	t := textWriter{Writer: bufio.NewWriter(w), palette: palette(o.Color), v: v}
-	for i := range v.Findings {
-		t.finding(&v.Findings[i])
+	findings, otherClients := v.forReview(o)
+	var folded map[*diag.Finding][]*diag.Finding
+	folds := !o.ShowAll && v.Files > 0 // commands that report on no files have no --show-all
+	if folds {
+		findings, folded = fold(findings)
 	}
-	t.verdicts()
-	t.summary()
+	for _, f := range findings {
+		t.finding(f)
+		t.foldedLine(folded[f])
+	}
+	t.verdicts(o.Quiet, folds)
+	if !o.Quiet {
+		t.summary(otherClients)
+	}
 	return t.Flush()
 }
 
@@ -39,6 +48,9 @@ func (t *textWriter) finding(f *diag.Finding) {
 	t.printf("%s: %s: %s %s\n", t.paint(place(printable(f.File), f.Span.Start), bold), t.severity(f.Severity),
 		t.indented(f.Message), t.paint("["+f.Rule+"]", dim))
 	indent := t.snippet(f)
+	if !f.Span.IsKnown() && f.Resource != "" {
+		t.printf("%sin %s\n", indent, printable(strings.TrimSpace(fmt.Sprintf("%q %s", shortened(f.Resource, maxName), f.Path))))
+	}
 	for _, client := range diag.Clients {
 		outcome := f.Clients[client]
 		if outcome.Effect == diag.None {
@@ -95,7 +107,8 @@ func (t *textWriter) snippet(f *diag.Finding) string {
 
 // verdicts says what the selected clients do with each assignment that one of them does not accept. The message is
 // left to the finding that decides, when that is shown.
-func (t *textWriter) verdicts() {
+func (t *textWriter) verdicts(quiet, folds bool) {
+	listed, folded := map[[2]string]int{}, 0 // by file and rule
 	shown := map[string]bool{}
 	key := func(index int, rule string) string { return strconv.Itoa(index) + " " + rule }
 	for i := range t.v.Findings {
@@ -105,7 +118,12 @@ func (t *textWriter) verdicts() {
 		r := &t.v.Resources[i]
 		for _, client := range t.v.Clients {
 			verdict := r.Verdicts[client]
-			if verdict.Kind == diag.Accept || verdict.Kind == diag.NotApplicable {
+			if verdict.Kind == diag.Accept || verdict.Kind == diag.NotApplicable || quiet && verdict.Kind != diag.Unknown {
+				continue
+			}
+			group := [2]string{r.File, verdict.Rule}
+			if listed[group]++; folds && listed[group] > maxPerRule {
+				folded++
 				continue
 			}
 			t.printf("%s: %s: %s", t.paint(place(printable(r.File), r.Start), bold), label(r), t.verdictText(client, verdict))
@@ -114,6 +132,9 @@ func (t *textWriter) verdicts() {
 			}
 			t.printf("\n")
 		}
+	}
+	if folded > 0 {
+		t.printf("%s of the same kinds (--show-all)\n", plural(folded, "more verdict"))
 	}
 }
 
@@ -141,7 +162,7 @@ func label(r *validate.Resource) string {
 }
 
 // summary is the last line: what was looked at, the verdicts of the selected clients, and the findings by severity.
-func (t *textWriter) summary() {
+func (t *textWriter) summary(otherClients int) {
 	v := t.v
 	if v.Files+v.Skipped > 0 { // none: the assignments came from a control plane
 		t.printf("%s", plural(v.Files, "file"))
@@ -159,11 +180,27 @@ func (t *textWriter) summary() {
 		t.printf("; %s: %s", client, t.tally(client))
 	}
 	counts := v.count()
+	counts[diag.Info] -= otherClients
 	t.printf("; %s, %s, %s", plural(counts[diag.Error], "error"), plural(counts[diag.Warning], "warning"), plural(counts[diag.Info], "info"))
 	if v.Ignored > 0 {
 		t.printf(", %d ignored", v.Ignored)
 	}
+	if v.Baselined > 0 {
+		t.printf(", %d in the baseline", v.Baselined)
+	}
+	if otherClients > 0 {
+		t.printf("; %d more for other clients (--client all)", otherClients)
+	}
 	t.printf("\n")
+}
+
+// plainSummary returns the summary of text output for use in other formats.
+func (v *Validation) plainSummary(otherClients int) string {
+	var b strings.Builder
+	t := textWriter{Writer: bufio.NewWriter(&b), v: v}
+	t.summary(otherClients)
+	_ = t.Flush() // a strings.Builder cannot fail
+	return b.String()
 }
 
 func (t *textWriter) tally(client diag.Client) string {

@@ -1,0 +1,50 @@
+package render
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+)
+
+// repeated returns n identical warnings, an info that concerns only gRPC, and an error.
+func repeated(n int) *Validation {
+	v := &Validation{Files: 1, Clients: []diag.Client{diag.Envoy}}
+	for i := range n {
+		v.Findings = append(v.Findings, diag.Finding{Rule: "port-zero", Severity: diag.Warning, File: "a", Span: span(i+1, 1, i+1, 2), Message: "AGAIN", Fingerprint: "f"})
+	}
+	v.Findings = append(v.Findings,
+		diag.Finding{Rule: "locality-missing", Severity: diag.Info, File: "a", Message: "OTHER", Clients: [2]diag.Outcome{diag.GRPC: {Effect: diag.Reject}}},
+		diag.Finding{Rule: "syntax", Severity: diag.Error, File: "z", Message: "LAST"})
+	return v
+}
+
+func TestFindingsShown(t *testing.T) {
+	t.Parallel()
+	for _, tt := range []struct {
+		name, format string
+		options      Options
+		warnings     int
+		want         map[string]int // occurrences in the output
+	}{
+		{"folded", "text", Options{}, 20, map[string]int{"AGAIN": 3, "17 more warnings of this kind, starting at line 4": 1, "20 warnings, 0 infos": 1, "OTHER": 0, "--client all": 1}},
+		{"all", "text", Options{ShowAll: true}, 20, map[string]int{"AGAIN": 20, "OTHER": 1}},
+		{"failing info", "text", Options{FailOn: "info"}, 0, map[string]int{"OTHER": 1}},
+		{"quiet", "text", Options{Quiet: true}, 20, map[string]int{"LAST": 1, "\n": 1}},
+		{"complete JSON", "json", Options{Quiet: true}, 20, map[string]int{"AGAIN": 20, "OTHER": 1}},
+		{"annotations", "github", Options{}, 20, map[string]int{"::warning ": 10, "::error ": 1, "AGAIN": 20, "OTHER": 0, "--client all": 1}},
+		{"fingerprints", "gitlab", Options{}, 2, map[string]int{`"f"`: 1, `"f-2"`: 1}},
+		{"comment size", "markdown", Options{}, 2000, map[string]int{"LAST": 1, "more findings not shown": 1}},
+		{"results", "sarif", Options{}, maxSARIFResults, map[string]int{`"ruleId"`: maxSARIFResults, "LAST": 1, "2 findings omitted": 1}},
+	} {
+		var b strings.Builder
+		if err := repeated(tt.warnings).Write(&b, tt.format, tt.options); err != nil {
+			t.Fatal(err)
+		}
+		for text, want := range tt.want {
+			if got := strings.Count(b.String(), text); got != want {
+				t.Errorf("%s: %q occurs %d times, want %d", tt.name, text, got, want)
+			}
+		}
+	}
+}
