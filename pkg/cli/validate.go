@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/render"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -20,6 +21,10 @@ type validateOptions struct {
 	allowEmpty bool
 	failOn     string
 	fix, diff  bool
+	baseline   baselineOptions
+
+	showAll, quiet bool
+	verbose        int // a count, as in the other commands that share EDSCTL_VERBOSE
 }
 
 // ruleLevel is one --rule.
@@ -65,6 +70,10 @@ Each finding has a line and column and says what the client will do. Exits 1 if 
 	cmd.Flags().BoolVar(&o.fix, "fix", false, "apply safe fixes, then report the remaining findings")
 	cmd.Flags().BoolVar(&o.diff, "diff", false, "with --fix: preview the fixes; exit 1 if there are any")
 	cmd.Flags().BoolVar(&o.diff, "dry-run", false, "same as --diff")
+	o.baseline.bind(cmd)
+	cmd.Flags().BoolVar(&o.showAll, "show-all", false, "show repeated findings and those for other clients")
+	cmd.Flags().BoolVarP(&o.quiet, "quiet", "q", false, "print only findings that fail the run")
+	cmd.Flags().CountVarP(&o.verbose, "verbose", "v", "list skipped files with the reason")
 	noEnv(cmd.Flags(), "fix", "diff", "dry-run")
 	completeFlag(cmd, "expect-name", completeNames(env))
 	o.live.bindOnce(cmd)
@@ -124,10 +133,15 @@ func runValidate(cmd *cobra.Command, env *Env, o *validateOptions, args []string
 	case result.Files == 0 && result.Skipped == 0 && inputErr != nil:
 		return inputErr
 	}
-	if err := overInput(o.outputs, slices.Concat(result.Read, args)); err != nil {
+	if err := overInput(o.outputs, slices.Concat(result.Read, args, []string{o.baseline.readFrom, o.baseline.writeTo})); err != nil {
 		return err
 	}
 	noteUnmatched(env, o.clusterFile, result.Resources)
+	if o.verbose > 0 {
+		for _, f := range checked.Skipped {
+			fmt.Fprintf(env.Stderr, "skipped %s: %s\n", escape.Line(f.Name), f.SkipReason)
+		}
+	}
 	targets, none := o.outputs, foundNone(result)
 	if o.allowEmpty {
 		none = nil
@@ -135,8 +149,14 @@ func runValidate(cmd *cobra.Command, env *Env, o *validateOptions, args []string
 	if inputErr != nil || none != nil { // a report that lacks a file, or is about nothing, must not look whole later
 		targets = slices.DeleteFunc(slices.Clone(targets), func(t target) bool { return t.file != "" })
 	}
+	if err := o.baseline.apply(ctx, env, result, inputErr == nil && none == nil, o.quiet); err != nil {
+		return errors.Join(inputErr, err)
+	}
 	err = writeTargets(ctx, env, targets, result.Write, func(t target) render.Options {
-		return render.Options{Color: t.file == "" && useColor(cmd, env, env.Stdout), Version: env.Version.Number, FailOn: o.failOn}
+		return render.Options{
+			Color: t.file == "" && useColor(cmd, env, env.Stdout), Version: env.Version.Number,
+			FailOn: o.failOn, ShowAll: o.showAll, Quiet: o.quiet,
+		}
 	})
 	if err != nil {
 		return errors.Join(inputErr, err)
