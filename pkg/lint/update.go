@@ -29,6 +29,9 @@ func UpdateChecks() []UpdateEntry {
 // UpdateProblems are what all update checks report, in their order. Only EDS clusters take updates in place: a cluster
 // with a load_assignment is made anew.
 func UpdateProblems(was, now *Context) []diag.Problem {
+	if len(was.Resource.UndecodedValues())+len(now.Resource.UndecodedValues()) > 0 {
+		return nil // the zeros in their place would look like changes
+	}
 	if was.ClusterType() != TypeEDS || now.ClusterType() != TypeEDS {
 		return nil
 	}
