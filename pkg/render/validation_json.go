@@ -6,6 +6,7 @@ import (
 	"io"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
@@ -150,7 +151,7 @@ func (v *Validation) countResources() (n int) {
 // writeJSON writes one indented document. Text is written as it is: it does not end up in HTML.
 func writeJSON(w io.Writer, doc any) error {
 	buffered := bufio.NewWriter(w)
-	enc := json.NewEncoder(buffered)
+	enc := json.NewEncoder(escape.JSONWriter{Raw: buffered})
 	enc.SetEscapeHTML(false)
 	enc.SetIndent("", "  ")
 	if err := enc.Encode(doc); err != nil {

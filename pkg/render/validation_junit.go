@@ -73,7 +73,7 @@ func validationJUnit(w io.Writer, v *Validation, o Options) error {
 	}
 	for i := range v.Resources {
 		r := &v.Resources[i]
-		name := r.Name
+		name := escape.Line(r.Name)
 		if name == "" {
 			name = "(" + label(r) + ")"
 		}

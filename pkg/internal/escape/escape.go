@@ -3,6 +3,7 @@
 package escape
 
 import (
+	"fmt"
 	"io"
 	"regexp"
 	"strconv"
@@ -82,6 +83,27 @@ var markdown = strings.NewReplacer(
 
 // Markdown escapes s for a Markdown paragraph or table cell.
 func Markdown(s string) string { return markdown.Replace(Text(s)) }
+
+// JSONWriter writes the controls that JSON encoders leave in strings as \u escapes, which keeps every value the same.
+// A write must not end in the middle of a character.
+type JSONWriter struct{ Raw io.Writer }
+
+func (w JSONWriter) Write(p []byte) (int, error) {
+	written := 0
+	for i, c := range p {
+		if c <= '~' {
+			continue
+		}
+		if r, size := utf8.DecodeRune(p[i:]); isControl(r) {
+			if _, err := fmt.Fprintf(w.Raw, `%s\u%04x`, p[written:i], r); err != nil {
+				return written, err
+			}
+			written = i + size
+		}
+	}
+	n, err := w.Raw.Write(p[written:])
+	return written + n, err
+}
 
 // Writer applies Text to each write. A write must not end in the middle of a character.
 type Writer struct{ Raw io.Writer }

@@ -1,7 +1,9 @@
 package escape_test
 
 import (
+	"encoding/json"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/edsctl/edsctl/pkg/internal/escape"
@@ -37,5 +39,14 @@ func TestMarkdown(t *testing.T) {
 	t.Parallel()
 	if got, want := escape.Markdown("a|b\n<i>[x](y)&lt;"), `a\|b &lt;i&gt;\[x\](y)&amp;lt;`; got != want {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestJSONWriter(t *testing.T) {
+	t.Parallel()
+	var b strings.Builder
+	err := json.NewEncoder(escape.JSONWriter{Raw: &b}).Encode("ü\u202e\u009bx")
+	if want := `"ü\u202e\u009bx"` + "\n"; err != nil || b.String() != want {
+		t.Errorf("got %q, %v; want %q", b.String(), err, want)
 	}
 }
