@@ -16,12 +16,11 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/connectivity"
 	"google.golang.org/grpc/credentials/insecure"
-	"google.golang.org/grpc/health"
-	healthv1 "google.golang.org/grpc/health/grpc_health_v1"
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/status"
 	"google.golang.org/grpc/xds"
+	"google.golang.org/protobuf/types/known/emptypb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -36,24 +35,13 @@ const grpcWarmUp = 400
 
 // runGRPC sends RPCs through grpc-go's own xDS client in this process.
 func runGRPC(ctx context.Context, o options) (outcomes []outcome, err error) {
-	backend, err := net.Listen("tcp", "0.0.0.0:0") // every address of 127.0.0.0/8
+	servers, err := startGRPCServers()
 	if err != nil {
 		return nil, err
 	}
-	server := grpc.NewServer()
-	healthv1.RegisterHealthServer(server, health.NewServer())
-	go func() { _ = server.Serve(backend) }() // ends with Stop
-	defer server.Stop()
-	refused, err := closedPort()
-	if err != nil {
-		return nil, err
-	}
-	control, err := listenControlPlane()
-	if err != nil {
-		return nil, err
-	}
-	defer control.server.Stop()
-	g := &generator{rng: rand.New(rand.NewPCG(o.seed, 1)), port: backend.Addr().(*net.TCPAddr).Port}
+	defer servers.stop()
+	control, refused := servers.control, servers.refused
+	g := &generator{rng: rand.New(rand.NewPCG(o.seed, 1)), port: servers.port}
 	for i := range o.size + o.size/5 {
 		s := g.grpcScenario("grpc-"+strconv.Itoa(i), refused)
 		if i >= o.size {
@@ -69,6 +57,56 @@ func runGRPC(ctx context.Context, o options) (outcomes []outcome, err error) {
 		outcomes = append(outcomes, *out)
 	}
 	return outcomes, nil
+}
+
+// grpcServers are a control plane and a backend that answers every method.
+type grpcServers struct {
+	control *controlPlane
+	backend *grpc.Server
+	port    int // of the backend
+	refused int // a port where nothing listens
+}
+
+func startGRPCServers() (s *grpcServers, err error) {
+	s = &grpcServers{backend: grpc.NewServer(grpc.UnknownServiceHandler(func(_ any, stream grpc.ServerStream) error {
+		return errors.Join(stream.RecvMsg(&emptypb.Empty{}), stream.SendMsg(&emptypb.Empty{}))
+	}))}
+	if s.refused, err = closedPort(); err != nil {
+		return nil, err
+	}
+	if s.control, err = listenControlPlane(); err != nil {
+		return nil, err
+	}
+	listener, err := net.Listen("tcp", "0.0.0.0:0") // every address of 127.0.0.0/8
+	if err != nil {
+		s.stop()
+		return nil, err
+	}
+	s.port = listener.Addr().(*net.TCPAddr).Port
+	go func() { _ = s.backend.Serve(listener) }() // ends with Stop
+	return s, nil
+}
+
+func (s *grpcServers) stop() {
+	s.control.server.Stop()
+	s.backend.Stop()
+}
+
+// dial opens a channel to xds:///name.
+func (c *controlPlane) dial(name string) (*grpc.ClientConn, error) {
+	bootstrap := fmt.Sprintf(`{"xds_servers": [{"server_uri": "127.0.0.1:%d", "channel_creds": [{"type": "insecure"}]}], "node": {"id": "traffic"}}`, c.port)
+	resolver, err := xds.NewXDSResolverWithConfigForTesting([]byte(bootstrap))
+	if err != nil {
+		return nil, err
+	}
+	return grpc.NewClient("xds:///"+name, grpc.WithResolvers(resolver), grpc.WithTransportCredentials(insecure.NewCredentials()))
+}
+
+// useEDS makes a cluster take its endpoints from ADS.
+func useEDS(cluster *clusterv3.Cluster) {
+	cluster.LoadAssignment = nil
+	cluster.ClusterDiscoveryType = &clusterv3.Cluster_Type{Type: clusterv3.Cluster_EDS}
+	cluster.EdsClusterConfig = &clusterv3.Cluster_EdsClusterConfig{EdsConfig: &corev3.ConfigSource{ConfigSourceSpecifier: &corev3.ConfigSource_Ads{Ads: &corev3.AggregatedConfigSource{}}}}
 }
 
 // closedPort is a port where nothing listens.
@@ -91,8 +129,7 @@ func (s *grpcScenario) run(ctx context.Context, o options, control *controlPlane
 		return nil, err
 	}
 	cluster.Name, cla.ClusterName = s.name, s.name
-	cluster.ClusterDiscoveryType = &clusterv3.Cluster_Type{Type: clusterv3.Cluster_EDS}
-	cluster.EdsClusterConfig = &clusterv3.Cluster_EdsClusterConfig{EdsConfig: &corev3.ConfigSource{ConfigSourceSpecifier: &corev3.ConfigSource_Ads{Ads: &corev3.AggregatedConfigSource{}}}}
+	useEDS(cluster)
 	if err := control.serve(s.name, cluster, cla, s.keyed); err != nil {
 		return nil, err
 	}
@@ -106,7 +143,7 @@ func (s *grpcScenario) run(ctx context.Context, o options, control *controlPlane
 	if out.expected, err = s.predict(cla, cluster, keys); err != nil {
 		return nil, err
 	}
-	return out, s.send(ctx, out, control.port, keys)
+	return out, s.send(ctx, out, control, keys)
 }
 
 func (s *grpcScenario) predict(cla *endpointv3.ClusterLoadAssignment, cluster *clusterv3.Cluster, keys []string) (*simulate.Result, error) {
@@ -123,20 +160,14 @@ func (s *grpcScenario) predict(cla *endpointv3.ClusterLoadAssignment, cluster *c
 }
 
 // send makes the RPCs on one channel, one after the other.
-func (s *grpcScenario) send(ctx context.Context, out *outcome, port int, keys []string) error {
-	bootstrap := fmt.Sprintf(`{"xds_servers": [{"server_uri": "127.0.0.1:%d", "channel_creds": [{"type": "insecure"}]}], "node": {"id": "traffic"}}`, port)
-	resolver, err := xds.NewXDSResolverWithConfigForTesting([]byte(bootstrap))
-	if err != nil {
-		return err
-	}
-	conn, err := grpc.NewClient("xds:///"+s.name, grpc.WithResolvers(resolver), grpc.WithTransportCredentials(insecure.NewCredentials()))
+func (s *grpcScenario) send(ctx context.Context, out *outcome, control *controlPlane, keys []string) error {
+	conn, err := control.dial(s.name)
 	if err != nil {
 		return err
 	}
 	defer conn.Close()
 	settle(ctx, conn)
-	client := healthv1.NewHealthClient(conn)
-	if err := warmUp(ctx, client, out.expected.Unavailable < 1); err != nil {
+	if err := warmUp(ctx, conn, out.expected.Unavailable < 1); err != nil {
 		return err
 	}
 	for i := range out.requests {
@@ -144,7 +175,7 @@ func (s *grpcScenario) send(ctx context.Context, out *outcome, port int, keys []
 		if s.keyed {
 			key = keys[i]
 		}
-		got, err := call(ctx, client, key)
+		got, err := call(ctx, conn, key)
 		if err != nil {
 			return err
 		}
@@ -165,10 +196,10 @@ func (s *grpcScenario) send(ctx context.Context, out *outcome, port int, keys []
 
 // warmUp makes RPCs that are not counted. Where some must succeed it goes on until one does: on a busy machine a channel may
 // still be on its way to the endpoints that take the place of those that refuse.
-func warmUp(ctx context.Context, client healthv1.HealthClient, succeeds bool) error {
+func warmUp(ctx context.Context, conn *grpc.ClientConn, succeeds bool) error {
 	end := time.Now().Add(10 * time.Second)
 	for i := 0; ; i++ {
-		got, err := call(ctx, client, "warm-"+strconv.Itoa(i))
+		got, err := call(ctx, conn, "warm-"+strconv.Itoa(i))
 		if err != nil {
 			return err
 		}
@@ -190,12 +221,17 @@ func settle(ctx context.Context, conn *grpc.ClientConn) {
 	}
 }
 
-// call makes one RPC and returns the address that answered, or what became of it.
-func call(ctx context.Context, client healthv1.HealthClient, key string) (string, error) {
-	ctx, cancel := context.WithTimeout(metadata.AppendToOutgoingContext(ctx, keyHeader, key), 5*time.Second)
+// call makes one RPC with a hash key.
+func call(ctx context.Context, conn *grpc.ClientConn, key string) (string, error) {
+	return invoke(metadata.AppendToOutgoingContext(ctx, keyHeader, key), conn, "/test/Call")
+}
+
+// invoke makes one RPC and returns the address that answered, or what became of it.
+func invoke(ctx context.Context, conn *grpc.ClientConn, method string) (string, error) {
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
 	var from peer.Peer
-	_, err := client.Check(ctx, &healthv1.HealthCheckRequest{}, grpc.Peer(&from))
+	err := conn.Invoke(ctx, method, &emptypb.Empty{}, &emptypb.Empty{}, grpc.Peer(&from))
 	switch {
 	case err == nil:
 		return from.Addr.String(), nil

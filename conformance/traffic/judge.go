@@ -20,7 +20,7 @@ func (out *outcome) judge() (verdict string, ok bool) {
 		}
 		return fmt.Sprintf("%d keys go where they were predicted", out.requests), true
 	}
-	shares := map[string]float64{dropped: out.expected.Dropped, unavailable: out.expected.Unavailable}
+	shares := map[string]float64{dropped: out.expected.Dropped, unavailable: out.expected.Unavailable, localReply: out.expected.LocalReply}
 	for _, e := range out.expected.Endpoints {
 		shares[e.Address] += e.Share
 	}

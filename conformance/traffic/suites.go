@@ -21,6 +21,10 @@ var suites = []suite{
 	{name: "deployments", size: 250, needsEnvoy: true, run: runDeployments},
 	{name: "fleets", size: 20, needsEnvoy: true, run: runFleets},
 	{name: "grpc", size: 60, run: runGRPC},
+	{name: "routes", size: 120, needsEnvoy: true, run: runRoutes},
+	{name: "aggregates", size: 100, needsEnvoy: true, run: runAggregates},
+	{name: "grpc-routes", size: 30, run: runGRPCRoutes},
+	{name: "grpc-aggregates", size: 50, run: runGRPCAggregates},
 	{name: "shift", size: 20, needsEnvoy: true, run: runShifts},
 }
 
