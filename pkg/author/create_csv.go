@@ -51,6 +51,9 @@ func ParseTable(data []byte) (*Table, error) {
 	for rows := newCSVReader(text[h.end:], h.separator); ; {
 		row, err := rows.Read()
 		if errors.Is(err, io.EOF) {
+			if len(table.Endpoints) == 0 {
+				table.Notes = append(table.Notes, "the table has a header but no endpoints")
+			}
 			return table, nil
 		}
 		if parse, ok := errors.AsType[*csv.ParseError](err); ok {
@@ -99,6 +102,9 @@ func (h *tableHeader) endpoint(row []string) (*EndpointSpec, error) {
 			return nil, fmt.Errorf("column %q: %w; save the file as UTF-8", column, err)
 		}
 		cells[column] = row[i]
+	}
+	for _, column := range []string{"port", "weight", "priority", "locality_weight"} {
+		cells[column] = strings.TrimSuffix(cells[column], ".0") // pandas writes integers this way if a column has gaps
 	}
 	address := cells["address"]
 	if port := cells["port"]; port != "" && !strings.HasPrefix(address, "unix:") {

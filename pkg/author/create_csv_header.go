@@ -99,11 +99,14 @@ func (h *tableHeader) checkColumns() error {
 			if err := CheckText(column); err != nil {
 				return fmt.Errorf("line %d: column %w", h.line, err)
 			}
+			if lb := "metadata.envoy.lb."; strings.HasPrefix(strings.ToLower(column), lb) && !strings.HasPrefix(column, lb) {
+				h.notes = append(h.notes, fmt.Sprintf("column %q: metadata names are case-sensitive, and Envoy reads only envoy.lb", cell))
+			}
 			continue
 		}
 		for _, name := range TableColumns() {
 			if !slices.Contains(h.columns, name) && diag.Distance(foldName(cell), foldName(name)) == 1 {
-				return fmt.Errorf("line %d: unknown column %q; did you mean %q?", h.line, cell, name)
+				return fmt.Errorf("line %d: unknown column %q (did you mean %q?)", h.line, cell, name)
 			}
 		}
 		if cell != "" {

@@ -58,6 +58,8 @@ var savedTables = []struct {
 	{"title and empty rows", "Backends,,\n,,\nAddress,PORT, Zone \n,,\n10.0.0.1,80,a\n,,\n", 5, 1},
 	{"extra columns", "#,IP Address,Owner,Port,Zone,\n1,10.0.0.1,J\xfcrgen,80,a\n", 2, 2},
 	{"alias beside the name", "host,address,zone\nweb,10.0.0.1:80,a\n", 2, 1},
+	{"pandas", ",address,port,zone\n0,10.0.0.1,80.0,a\n", 2, 0},
+	{"upper-case metadata", "ADDRESS,ZONE,METADATA.ENVOY.LB.V\n10.0.0.1:80,a,1\n", 2, 1},
 	{"CR", "address,port,zone\r10.0.0.1:80,80,a\u200b\raddress,port,zone\r", 2, 0},
 	{"UTF-16", "\xff\xfe" + strings.Join(strings.Split("address\tzone\n10.0.0.1:80\ta", ""), "\x00") + "\x00", 2, 0},
 }

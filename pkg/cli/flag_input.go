@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 
@@ -28,13 +29,16 @@ func readNamed(ctx context.Context, env *Env, name string, maxBytes int64) ([]by
 	return data, nil
 }
 
-// readHashKeys reads one key per line and skips blank lines.
+// readHashKeys reads one key per line and skips blank lines. Surrounding spaces are dropped, as in an HTTP header.
 func readHashKeys(ctx context.Context, env *Env, name string, maxBytes int64) ([]string, error) {
 	data, err := readNamed(ctx, env, name, maxBytes)
 	if err != nil {
 		return nil, fmt.Errorf("--hash-keys: %w", err)
 	}
 	keys, err := plaintext.Lines(data)
+	if err == nil && len(keys) == 0 {
+		err = errors.New("the file contains no keys")
+	}
 	if err != nil {
 		return nil, fmt.Errorf("--hash-keys: %s: %w", name, err)
 	}

@@ -4,7 +4,6 @@ package plaintext
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"golang.org/x/text/encoding/unicode"
@@ -27,11 +26,17 @@ func Decode(data []byte) (string, error) {
 	return text, nil
 }
 
-// Lines decodes data and returns the lines that are not blank.
+// Lines decodes data and returns the lines that are not blank, without surrounding spaces and tabs.
 func Lines(data []byte) ([]string, error) {
 	text, err := Decode(data)
 	if err != nil {
 		return nil, err
 	}
-	return slices.DeleteFunc(strings.Split(text, "\n"), func(line string) bool { return strings.TrimSpace(line) == "" }), nil
+	var lines []string
+	for line := range strings.Lines(text) {
+		if line = strings.Trim(line, " \t\n"); line != "" {
+			lines = append(lines, line)
+		}
+	}
+	return lines, nil
 }

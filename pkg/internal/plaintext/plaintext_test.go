@@ -11,6 +11,7 @@ var spellings = map[string]string{
 	"no final newline": "a\né",
 	"blank lines":      "\na\n \t\né\n\n",
 	"CRLF with BOM":    "\ufeffa\r\né\r\n",
+	"padded":           " a\t\né \n",
 	"CR":               "a\ré\r",
 	"UTF-16LE":         "\xff\xfea\x00\r\x00\n\x00\xe9\x00",
 	"UTF-16BE":         "\xfe\xff\x00a\x00\n\x00\xe9",
