@@ -200,7 +200,7 @@ func (o *simulateOptions) write(cmd *cobra.Command, env *Env, outcome *scenario.
 		out := &render.Simulation{Results: outcome.Results, Before: outcome.Before, Notes: o.gaps.allNotes()}
 		return writeTargets(cmd.Context(), env, o.outputs, out.Write, renderOptions(cmd, env))
 	}
-	out := &render.Sweeps{Sweeps: outcome.Sweeps, Rejected: outcome.NotSwept}
+	out := &render.Sweeps{Sweeps: outcome.Sweeps, Rejected: outcome.NotSwept, Notes: o.gaps.allNotes()}
 	err := writeTargets(cmd.Context(), env, o.outputs, out.Write, renderOptions(cmd, env))
 	if err == nil && o.plot != "" && len(out.Sweeps) > 0 {
 		err = writePlot(cmd.Context(), env, o.plot, out)

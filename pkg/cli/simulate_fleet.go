@@ -130,7 +130,7 @@ func knownLocalities(in []workspace.Assignment, subjects []scenario.Subject) fle
 		known.Add(a.Resource)
 	}
 	for _, s := range subjects {
-		known.AddLocalCluster(s)
+		known.AddRelated(s)
 	}
 	return known
 }

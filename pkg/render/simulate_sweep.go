@@ -20,18 +20,20 @@ type Sweeps struct {
 	Sweeps []*simulate.Sweep
 	// Rejected are the results of what the client does not take, so that there is no curve.
 	Rejected []*simulate.Result
+	Notes    []string // as in Simulation
 }
 
 type jsonSweeps struct {
 	FormatVersion string             `json:"format_version"`
 	Sweeps        []*simulate.Sweep  `json:"sweeps"`
 	Rejected      []*simulate.Result `json:"rejected,omitempty"`
+	Notes         []string           `json:"notes,omitempty"`
 }
 
 // Write writes the curves in one of SimulationFormats.
 func (s *Sweeps) Write(w io.Writer, format string, o Options) error {
 	asJSON := func(w io.Writer) error {
-		doc := jsonSweeps{formatVersion, s.Sweeps, s.Rejected}
+		doc := jsonSweeps{formatVersion, s.Sweeps, s.Rejected, s.Notes}
 		if doc.Sweeps == nil {
 			doc.Sweeps = []*simulate.Sweep{}
 		}
@@ -232,7 +234,13 @@ func sweepGrid(s *simulate.Sweep) grid {
 func panics(p *simulate.SweepPoint) string {
 	var names []string
 	for _, level := range p.Panic {
-		names = append(names, fmt.Sprintf("P%d", level))
+		var clusters []string
+		for _, l := range p.Localities {
+			if l.Panic && l.Priority == level {
+				clusters = append(clusters, l.Cluster)
+			}
+		}
+		names = append(names, joinNonEmpty(" ", strings.Join(slices.Compact(clusters), ","), fmt.Sprintf("P%d", level)))
 	}
 	return strings.Join(names, " ")
 }

@@ -17,6 +17,7 @@ const (
 
 func (s *Sweeps) html(w io.Writer, o Options) error {
 	page := htmlreport.Page{Title: "Failure sweep", Subtitle: "Where requests go as the selected endpoints fail", Version: o.Version, ShowAll: o.ShowAll}
+	page.Notes = s.Notes
 	for _, sweep := range s.Sweeps {
 		page.Sections = append(page.Sections, sweepSection(sweep, max(maxFrames/len(s.Sweeps), minFrames)))
 	}

@@ -52,7 +52,7 @@ type Result struct {
 	Steps  []Step  `json:"steps,omitempty"`
 
 	Fleet    *Fleet    `json:"fleet,omitempty"`
-	Failures []Failure `json:"failures,omitempty"` // worst first
+	Failures []Failure `json:"failures,omitzero"` // worst first
 	Capacity *Capacity `json:"capacity,omitempty"`
 
 	// Missed are the changes that select no endpoint (Options.Optional), in their order.

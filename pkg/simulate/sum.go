@@ -63,7 +63,7 @@ func (s *Sum) start(r *Result) {
 	for i := range t.Endpoints {
 		t.Endpoints[i].Share = 0
 	}
-	t.cla = &endpointv3.ClusterLoadAssignment{Endpoints: slices.Clone(r.cla.GetEndpoints())}
+	t.cla = &endpointv3.ClusterLoadAssignment{ClusterName: r.cla.GetClusterName(), Endpoints: slices.Clone(r.cla.GetEndpoints())}
 	if r.Route != nil {
 		t.Route = new(*r.Route)
 		t.Route.Matches = []RouteMatch{}

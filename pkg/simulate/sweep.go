@@ -1,6 +1,7 @@
 package simulate
 
 import (
+	"fmt"
 	"math"
 	"slices"
 
@@ -91,7 +92,8 @@ func RunSweepFunc(simulate func(*Options) (*Result, error), o *Options, s select
 			out.Clusters = append(out.Clusters, p.Cluster)
 		}
 	}
-	out.Notes = appendMissing(nil, first.Notes...)
+	out.Notes = slices.Clone(first.Notes)
+	seen := slices.Clone(first.Notes)
 	for _, n := range sweepCounts(len(refs)) {
 		options.Changes = append(slices.Clone(o.Changes), Change{Kind: Fail, Selector: s, Count: &n})
 		result, err := simulate(&options)
@@ -99,7 +101,11 @@ func RunSweepFunc(simulate func(*Options) (*Result, error), o *Options, s select
 			return nil, nil, err
 		}
 		out.Points = append(out.Points, sweepPoint(result, first.Priorities, selection, n))
-		out.Notes = appendMissing(out.Notes, result.Notes...)
+		for _, note := range result.Notes {
+			if !slices.Contains(seen, note) {
+				seen, out.Notes = append(seen, note), append(out.Notes, fmt.Sprintf("with %d failed: %s", n, note))
+			}
+		}
 	}
 	return out, first, nil
 }

@@ -61,8 +61,20 @@ func (known Localities) Add(r *eds.Resource) {
 	}
 }
 
-// AddLocalCluster adds the localities of a subject's local cluster.
-func (known Localities) AddLocalCluster(s scenario.Subject) { known.addAssignment(localCluster(s)) }
+// AddRelated adds the localities of a subject's local cluster and, for an aggregate cluster, those of its members.
+func (known Localities) AddRelated(s scenario.Subject) {
+	known.addAssignment(localCluster(s))
+	if s.Resource == nil || !simulate.WithoutEndpoints(s.Resource) {
+		return
+	}
+	o := *s.Options
+	o.Changes, o.Requests = nil, 0
+	if r, err := s.Simulate(&o); err == nil { // the real run reports the error
+		for i := range r.Endpoints {
+			known[r.Endpoints[i].Locality] = true
+		}
+	}
+}
 
 func (known Localities) addAssignment(cla *endpointv3.ClusterLoadAssignment) {
 	for _, group := range cla.GetEndpoints() {

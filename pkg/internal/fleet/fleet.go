@@ -126,6 +126,9 @@ func (f *fleet) simulate(o *simulate.Options) (*simulate.Result, error) {
 	for _, missed := range r.Missed {
 		r.Notes = append(r.Notes, missed.Err.Error())
 	}
+	if r.Untraced > 0 {
+		r.Notes = append(r.Notes, "requests that are not traced to an endpoint are not counted as cross-zone")
+	}
 	if r.Sample != nil {
 		r.Sample.Seed = o.Seed
 	}

@@ -185,7 +185,7 @@ func isSymmetric(r *simulate.Result) bool {
 		case "ring_hash", "maglev", "pick_first":
 			return true
 		case "random":
-			return len(r.Priorities) > 1
+			return len(r.Priorities) > 1 || r.Fleet != nil // a caller may have more priorities than the sum shows
 		}
 		return false
 	})

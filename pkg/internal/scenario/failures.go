@@ -44,10 +44,17 @@ func (p *Plan) analyzeFailures(s Subject, base *simulate.Result, progress func(f
 	}
 	slices.SortStableFunc(outcomes, worstFirst)
 	base.Failures = outcomes
-	for _, note := range slices.Concat(append(notes, p.failureNotes(base))...) {
-		if !slices.Contains(base.Notes, note) {
-			base.Notes = append(base.Notes, note)
+	seen := slices.Clone(base.Notes)
+	for i := range faults {
+		for _, note := range notes[i] {
+			if !slices.Contains(seen, note) {
+				seen = append(seen, note)
+				base.Notes = append(base.Notes, fmt.Sprintf("if %s fails: %s", faults[i].selector, note))
+			}
 		}
+	}
+	if len(faults) > 0 {
+		base.Notes = append(base.Notes, p.failureNotes(base)...)
 	}
 	return nil
 }

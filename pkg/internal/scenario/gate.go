@@ -19,7 +19,7 @@ type Violation struct {
 func (o *Outcome) Violations(assertions []*assertion.Assertion) ([]Violation, error) {
 	var out []Violation
 	for _, r := range o.Results {
-		if !r.Accepted() && len(r.Endpoints) == 0 {
+		if !hasShares(r) {
 			continue
 		}
 		outcomes, err := assertion.Evaluate(assertions, r)

@@ -94,8 +94,11 @@ func (p *Plan) simulate(s Subject, out *Outcome, progress func(float64)) error {
 		return err
 	}
 	out.Results = append(out.Results, result)
-	if len(result.Endpoints) == 0 {
+	if !hasShares(result) {
 		return nil
+	}
+	if zoned := result.ZoneAware.Mode; result.Fleet == nil && (zoned == "direct" || zoned == "residual") && (p.Capacity > 0 || p.Failures != "") {
+		result.Notes = append(result.Notes, "host loads assume that all requests come from this proxy's zone; --fleet sums over all callers")
 	}
 	if p.Capacity > 0 {
 		result.Capacity = &simulate.Capacity{RPS: p.Capacity}
@@ -131,6 +134,8 @@ func (p *Plan) sweep(s Subject, out *Outcome, progress func(float64)) error {
 	out.Results = append(out.Results, first)
 	return nil
 }
+
+func hasShares(r *simulate.Result) bool { return r.Accepted() || len(r.Endpoints) > 0 }
 
 // Rejected reports whether the client would not use the configuration behind a result.
 func Rejected(r *simulate.Result) bool {

@@ -97,6 +97,11 @@ func (a *Assertion) evaluate(env *cel.Env, fields map[string]any) (Outcome, erro
 		return Outcome{}, err
 	}
 	value, details, err := program.Eval(fields)
+	for _, name := range []string{"fleet", "failures", "capacity"} {
+		if err != nil && fields[name] == nil && a.uses(name) {
+			return Outcome{}, fmt.Errorf("%s is available only with --%s", name, name)
+		}
+	}
 	switch {
 	case err != nil && strings.Contains(err.Error(), "no such overload"):
 		return Outcome{}, fmt.Errorf("%w (numbers in a result are doubles: write 2.0 instead of 2)", err)
@@ -112,6 +117,16 @@ func (a *Assertion) evaluate(env *cel.Env, fields map[string]any) (Outcome, erro
 		out.Values = explain(a.ast.NativeRep(), details.State())
 	}
 	return out, nil
+}
+
+// uses reports whether the expression refers to a variable.
+func (a *Assertion) uses(variable string) bool {
+	for _, reference := range a.ast.NativeRep().ReferenceMap() {
+		if reference.Name == variable {
+			return true
+		}
+	}
+	return false
 }
 
 func share(r *simulate.Result, arg ref.Val) ref.Val {
