@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/monitor"
 	"github.com/edsctl/edsctl/pkg/internal/routediff"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
 	"github.com/edsctl/edsctl/pkg/lint"
@@ -163,6 +164,7 @@ func (o *diffOptions) named(cmd *cobra.Command, sides [2][]workspace.Assignment,
 
 // diffPair compares two versions of one assignment and simulates both for each client.
 func diffPair(env *Env, o *diffOptions, pair diff.Pair, known map[*eds.Resource]*workspace.Assignment) (render.DiffAssignment, error) {
+	monitor.AlignClusters(pair.Old, pair.New)
 	lendCluster(pair, o.resolve(env.clientGetenv()))
 	a := render.DiffAssignment{Result: diff.Compare(pair)}
 	before, after := known[pair.Old].SimulationOptions(nil), known[pair.New].SimulationOptions(nil)

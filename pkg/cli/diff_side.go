@@ -14,7 +14,12 @@ import (
 func (o *diffOptions) readLiveSides(cmd *cobra.Command, env *Env, args []string) {
 	o.readLive(cmd, env, args)
 	for i, arg := range args {
-		if in, other := o.liveInputs[arg], o.liveInputs[args[1-i]]; in != nil && in.err == nil && other != nil && other.Scheme == monitor.XDS {
+		in, other := o.liveInputs[arg], o.liveInputs[args[1-i]]
+		if in == nil || in.err != nil {
+			continue
+		}
+		in.snapshot.Dump = nil // live sides are compared by their assignments
+		if other != nil && other.Scheme == monitor.XDS {
 			in.snapshot.DropLocalState()
 		}
 	}

@@ -75,7 +75,7 @@ func outputVar(cmd *cobra.Command, value *string, formats []string) {
 // timeoutVar declares --timeout.
 func timeoutVar(cmd *cobra.Command, timeout *time.Duration, help string) {
 	cmd.Flags().DurationVar(timeout, "timeout", 15*time.Second, help)
-	limitFlag(cmd.Flags(), "timeout", "a duration like 15s, more than 0", func() bool { return *timeout > 0 })
+	limitFlag(cmd.Flags(), "timeout", "a positive duration, such as 15s", func() bool { return *timeout > 0 })
 }
 
 func runFetch(cmd *cobra.Command, env *Env, o *fetchOptions, names []string) error {

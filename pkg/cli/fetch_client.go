@@ -83,7 +83,11 @@ func (c *runningClient) read(ctx context.Context, names []string) (*monitor.Snap
 	if err != nil {
 		return nil, err
 	}
-	return monitor.FromAdmin(admin), nil
+	snapshot := monitor.FromAdmin(admin)
+	if len(names) == 0 {
+		snapshot.Dump = admin.Dump
+	}
+	return snapshot, nil
 }
 
 // missingError is the error for names that the client does not have.

@@ -23,7 +23,8 @@ import (
 // liveOptions let a command that reads files also read servers, running clients and recordings.
 type liveOptions struct {
 	xdsFlags
-	timeout time.Duration
+	timeout         time.Duration
+	connectionFlags []string // those without effect on files
 }
 
 // bind declares the connection flags, except those to skip and those that the command already has.
@@ -37,6 +38,9 @@ func (o *liveOptions) bind(cmd *cobra.Command, skip ...string) {
 	all.Flags().VisitAll(func(f *pflag.Flag) {
 		if o.flags.Lookup(f.Name) == nil && !slices.Contains(skip, f.Name) {
 			o.flags.AddFlag(f)
+			if f.Name != "node-id" && f.Name != "node-cluster" {
+				o.connectionFlags = append(o.connectionFlags, f.Name)
+			}
 		}
 	})
 }
@@ -88,6 +92,11 @@ func (o *sourceOptions) readLive(cmd *cobra.Command, env *Env, args []string) {
 		}
 		inputs[i] = in
 	})
+	if !slices.ContainsFunc(inputs, func(in *liveInput) bool { return in != nil && in.Scheme != "" }) {
+		for _, err := range leaves(refuseFlags(cmd.Flags(), "has no effect without an xds://, admin:// or csds:// source", o.live.connectionFlags...)) {
+			fmt.Fprintf(env.Stderr, "note: %s\n", err)
+		}
+	}
 	o.liveInputs = map[string]*liveInput{}
 	for i, in := range inputs {
 		if in == nil {

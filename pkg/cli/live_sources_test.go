@@ -59,6 +59,9 @@ func TestLiveSourcesPrintNoSecrets(t *testing.T) {
 			{"@type": "type.googleapis.com/envoy.admin.v3.BootstrapConfigDump",
 				"bootstrap": {"node": ` + secretNode + `, "layered_runtime": {"layers": [{"name": "l", "static_layer": {"key": "CANARY"}}]}}},
 			{"@type": "type.googleapis.com/envoy.admin.v3.ClustersConfigDump", "dynamic_active_clusters": [{"cluster": ` + secretCluster + `}]},
+			{"@type": "type.googleapis.com/envoy.admin.v3.RoutesConfigDump", "dynamic_route_configs": [{"route_config": {
+				"@type": "type.googleapis.com/envoy.config.route.v3.RouteConfiguration", "name": "r",
+				"virtual_hosts": [{"name": "v", "domains": ["*"], "routes": [{"match": {"prefix": "/"}, "route": {"cluster": "a"}}]}]}}]},
 			{"@type": "type.googleapis.com/envoy.admin.v3.EndpointsConfigDump", "dynamic_endpoint_configs": [{"endpoint_config": ` + liveAssignment + `}]}]}`,
 	}
 	web := serveHandler(t, func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, pages[r.URL.Path]) })
@@ -79,6 +82,12 @@ func TestLiveSourcesPrintNoSecrets(t *testing.T) {
 		if code > exitFindings || stdout == "" || strings.Contains(stdout+stderr, "CANARY") {
 			t.Errorf("%q: exit code %d:\n%s%s", args, code, stdout, stderr)
 		}
+	}
+	if stdout, stderr, code := runMain(t, "diff", recording, "xds://"+web, "--plaintext", "--transport=rest"); code != 0 {
+		t.Errorf("redaction counts as a change: %s%s", stdout, stderr)
+	}
+	if stdout, stderr, _ := runMain(t, "simulate", admin, "--route", "web.example/"); !strings.Contains(stdout, "192.0.2.1:80") {
+		t.Errorf("the route does not reach the endpoint: %s%s", stdout, stderr)
 	}
 	recorded, err := readRecording(recording)
 	if err != nil {

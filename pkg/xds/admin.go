@@ -23,6 +23,7 @@ import (
 type Admin struct {
 	Assignments []AdminAssignment // in the order of the dump
 	Warming     []string          // clusters that wait for their first assignment, in neither endpoint
+	Dump        *eds.File         // the whole config dump, including listeners and routes
 }
 
 // AdminAssignment is one assignment as Envoy uses it. It includes hosts in pending_dynamic_removal, which EDS has removed
@@ -85,6 +86,7 @@ func mergeAdmin(dump, status []byte, names []string) (*Admin, error) {
 		unused[name] = append(unused[name], c)
 	}
 	loaded := eds.NewLoader(eds.Options{Format: eds.JSON, Shape: eds.ShapeConfigDump}).Load("config_dump", dump, true)
+	out.Dump = loaded
 	for _, r := range loaded.Resources {
 		if r.Absent || !isEndpointsDump(r) {
 			continue

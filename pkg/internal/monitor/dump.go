@@ -74,6 +74,11 @@ func (d *dump) add(r *eds.Resource, version string) {
 }
 
 func (d *dump) addCluster(c *clusterv3.Cluster) {
+	d.clusters.DynamicActiveClusters = append(d.clusters.DynamicActiveClusters, &adminv3.ClustersConfigDump_DynamicCluster{Cluster: d.pack(reduce(c))})
+}
+
+// reduce returns the settings of a cluster that ConfigDump keeps.
+func reduce(c *clusterv3.Cluster) *clusterv3.Cluster {
 	out := balancingSettings(c)
 	out.Name, out.ClusterDiscoveryType = c.GetName(), c.GetClusterDiscoveryType()
 	out.OutlierDetection, out.CircuitBreakers = c.GetOutlierDetection(), c.GetCircuitBreakers()
@@ -89,7 +94,43 @@ func (d *dump) addCluster(c *clusterv3.Cluster) {
 			HealthChecker: &corev3.HealthCheck_TcpHealthCheck_{TcpHealthCheck: &corev3.HealthCheck_TcpHealthCheck{}},
 		})
 	}
-	d.clusters.DynamicActiveClusters = append(d.clusters.DynamicActiveClusters, &adminv3.ClustersConfigDump_DynamicCluster{Cluster: d.pack(redact.Message(out))})
+	return redact.Message(out)
+}
+
+// AlignClusters prepares two resources for comparison, so that what was left out of one cluster is not reported as a change.
+// If one was written by ConfigDump, both clusters are reduced. If one was redacted, both are.
+func AlignClusters(a, b *eds.Resource) {
+	if a == nil || b == nil || a.Cluster == nil || b.Cluster == nil {
+		return
+	}
+	both := []*eds.Resource{a, b}
+	trim := reduce
+	switch {
+	case slices.ContainsFunc(both, isReduced):
+	case slices.ContainsFunc(both, isRedacted):
+		trim = redact.Message
+	default:
+		return
+	}
+	for _, r := range both {
+		cluster := *r.Cluster
+		cluster.Message = trim(cluster.Message)
+		cluster.Message.LoadAssignment = r.Cluster.Message.GetLoadAssignment()
+		r.Cluster = &cluster
+	}
+}
+
+// isReduced recognizes the output of ConfigDump. The loader gives its assignments the shape of an Any, unlike Envoy's.
+func isReduced(r *eds.Resource) bool {
+	if r.Shape != eds.ShapeAny || !r.Node.IsValid() {
+		return false
+	}
+	firstKey, _ := eds.ReadKey(r.Node.Document().Root.First())
+	return firstKey == "configs" && proto.Equal(r.Cluster.Message, reduce(r.Cluster.Message))
+}
+
+func isRedacted(r *eds.Resource) bool {
+	return (r.Shape == eds.ShapeConfigDump || !r.Node.IsValid()) && redact.Applied(r.Cluster.Message)
 }
 
 // balancingSettings returns the part of a cluster that configures its load balancer.

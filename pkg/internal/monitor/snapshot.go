@@ -21,6 +21,8 @@ type Snapshot struct {
 	Assignments []Held
 	Rejections  []Rejection // known for gRPC clients only
 	Warming     []string    // clusters of an Envoy that wait for their first assignment
+	// Dump, if set, is an Envoy's config dump. File takes listeners, routes and clusters without endpoints from it.
+	Dump *eds.File
 
 	named sync.Once // both sides of a diff may be the same snapshot
 }
@@ -212,6 +214,17 @@ func (s *Snapshot) File(name string) *eds.File {
 			r.Cluster = &eds.Cluster{Message: c}
 			add(r)
 		}
+	}
+	if s.Dump != nil {
+		for _, r := range s.Dump.Resources {
+			if r.Absent && r.Cluster != nil {
+				add(*r)
+			}
+		}
+		for _, c := range s.Dump.Configs {
+			c.Entry.File = name
+		}
+		f.Configs = s.Dump.Configs
 	}
 	return f
 }

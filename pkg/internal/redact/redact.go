@@ -2,6 +2,8 @@
 package redact
 
 import (
+	"bytes"
+
 	udpa "github.com/cncf/xds/go/udpa/annotations"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
@@ -22,6 +24,12 @@ func Message[M proto.Message](m M) M {
 	m = proto.CloneOf(m)
 	walk(m.ProtoReflect(), false, 0)
 	return m
+}
+
+// Applied reports whether Message or Envoy has replaced a value in m.
+func Applied(m proto.Message) bool {
+	data, err := proto.Marshal(m)
+	return err == nil && bytes.Contains(data, []byte(placeholder))
 }
 
 // walk redacts m in place and reports whether it changed. Below a sensitive field all text is sensitive.
