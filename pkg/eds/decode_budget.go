@@ -24,6 +24,7 @@ func (d *decoder) abridge(p *diag.Problem) {
 		return
 	}
 	if *d.problemBytes <= maxProblemBytes {
+		p.Path = slices.Clip(slices.Clone(p.Path)) // it was allocated with room for every level of nesting
 		*d.problemBytes += len(p.Message) + len(p.Hint) + len(p.Envoy.Message) + stepBytes*cap(p.Path)
 		for _, step := range p.Path {
 			*d.problemBytes += len(step.Name)
