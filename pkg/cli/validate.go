@@ -106,6 +106,12 @@ func runValidate(cmd *cobra.Command, env *Env, o *validateOptions, args []string
 	if o.readLive(cmd, env, args); o.fix && len(o.liveInputs) > 0 {
 		return usagef("--fix: cannot change a live source or a recording")
 	}
+	if o.baseline.readFrom != "" || o.baseline.writeTo != "" {
+		if *o.maxFindings > 0 && cmd.Flags().Changed("max-findings") {
+			fmt.Fprintln(env.Stderr, "note: --max-findings has no effect with a baseline, which needs every finding")
+		}
+		*o.maxFindings = 0
+	}
 	o.readOnly = !o.fix
 	ws, err := o.openWorkspace(cmd, env)
 	if err != nil {
