@@ -21,11 +21,17 @@ const (
 )
 
 func main() {
-	if len(os.Args) != 2 {
-		fmt.Fprintln(os.Stderr, "usage: generate FOLDER")
+	var err error
+	switch args := os.Args[1:]; {
+	case len(args) == 1:
+		err = generate(args[0])
+	case len(args) == 2 && args[0] == "-million":
+		err = write(args[1], func(w io.Writer) { writeAssignment(w, "million", 1000, 1000, "") })
+	default:
+		fmt.Fprintln(os.Stderr, "usage: generate FOLDER | generate -million FILE")
 		os.Exit(2)
 	}
-	if err := generate(os.Args[1]); err != nil {
+	if err != nil {
 		fmt.Fprintln(os.Stderr, "generate:", err)
 		os.Exit(1)
 	}
