@@ -25,6 +25,10 @@ test:
 	$(GO) test -shuffle=on ./...
 	@cat $(filter-out %realworld.golden,$(wildcard testdata/vectors/*.golden))
 
+# The HTML reports in headless Chromium. Needs chromium and chromedriver.
+test-browser: build
+	$(GO) test -count=1 -tags browser ./conformance/browser
+
 check: lint
 	@sh .ci/check-words
 	@sh .ci/check-generated
