@@ -7,7 +7,6 @@ import (
 	"net/netip"
 	"strconv"
 	"strings"
-	"sync"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
@@ -39,7 +38,6 @@ type seenAddresses struct {
 	texts     map[textAddress]place
 	grpcTakes bool // grpc-go reads the locality that is looked at
 	onlyFirst bool // grpc-go does not read additional addresses
-	pooled    bool // v4 is of the pool
 }
 
 // seenPlaces are where the clients saw an address first.
@@ -55,25 +53,7 @@ func (s *seenAddresses) init(c *Context) {
 	for _, g := range c.Resource.Assignment.GetEndpoints() {
 		n += len(g.GetLbEndpoints())
 	}
-	if s.pooled = n <= pooledPlaces; !s.pooled {
-		s.v4 = make(map[uint64]seenPlaces, n)
-		return
-	}
-	s.v4 = placesPool.Get().(map[uint64]seenPlaces)
-}
-
-// pooledPlaces is the largest number of addresses whose map is used again for the next assignment.
-const pooledPlaces = 1024
-
-var placesPool = sync.Pool{New: func() any { return map[uint64]seenPlaces{} }}
-
-// release gives the map back when the walk has ended.
-func (s *seenAddresses) release() {
-	if s.pooled {
-		clear(s.v4)
-		placesPool.Put(s.v4)
-	}
-	s.v4 = nil
+	s.v4 = make(map[uint64]seenPlaces, n)
 }
 
 // plain is the key of an IPv4 address with its port; false for all others.

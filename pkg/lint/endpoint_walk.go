@@ -49,7 +49,6 @@ func endpointChecks(c *Context, report func(diag.Problem)) {
 		eds: kind == eds.TypeEDS, static: kind == eds.TypeStatic, dns: kind == eds.TypeStrictDNS || kind == eds.TypeLogicalDNS,
 	}
 	w.seen.init(c)
-	defer w.seen.release()
 	w.hashKeys.init(c)
 	w.sums.init()
 	w.traffic.weights = map[uint32]uint32{}

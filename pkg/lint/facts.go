@@ -1,8 +1,6 @@
 package lint
 
 import (
-	"sync"
-
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -86,7 +84,7 @@ func (c *Context) Policy(client diag.Client) *eds.PolicyConfig {
 		case c.Cluster != nil && c.Cluster.Message != nil:
 			c.policies[client] = readPolicy(client, c.Cluster.Message, c.EnvoyVersion)
 		default:
-			c.policies[client] = policyWithoutCluster(client, c.EnvoyVersion)
+			c.policies[client] = readPolicy(client, nil, c.EnvoyVersion)
 		}
 	}
 	return c.policies[client]
@@ -97,23 +95,6 @@ func readPolicy(client diag.Client, m *clusterv3.Cluster, envoyVersion int) *eds
 		return new(eds.EnvoyPolicy(m, envoyVersion))
 	}
 	return new(eds.GRPCPolicy(m))
-}
-
-type policyKey struct {
-	client       diag.Client
-	envoyVersion int
-}
-
-// withoutCluster has what policyWithoutCluster made: a response may hold ten thousand assignments without a cluster.
-var withoutCluster sync.Map // from policyKey to *eds.PolicyConfig
-
-func policyWithoutCluster(client diag.Client, envoyVersion int) *eds.PolicyConfig {
-	key := policyKey{client, envoyVersion}
-	p, ok := withoutCluster.Load(key)
-	if !ok {
-		p, _ = withoutCluster.LoadOrStore(key, readPolicy(client, nil, envoyVersion))
-	}
-	return p.(*eds.PolicyConfig)
 }
 
 // Facts for the effects on one client.
