@@ -58,9 +58,9 @@ func main() {
 	}
 }
 
-// findEnvoy looks where make conformance puts Envoy, then in PATH.
+// findEnvoy looks where make conformance puts Envoy, then in PATH. It avoids the Python launcher, whose start would be timed.
 func findEnvoy() string {
-	if found, _ := filepath.Glob(".conformance/*/bin/envoy"); len(found) > 0 {
+	if found, _ := filepath.Glob(".conformance/*/lib/python*/site-packages/envoy/_bin/envoy"); len(found) > 0 {
 		return found[len(found)-1]
 	}
 	path, _ := exec.LookPath("envoy")
@@ -100,6 +100,7 @@ func run(ctx context.Context, o options) (missed int, err error) {
 		}
 	}
 	for _, measure := range []func() (int, error){
+		func() (int, error) { return footprint(ctx, w, o, programs) },
 		func() (int, error) { return library(w, o, in) },
 		func() (int, error) { return live(ctx, w, o, programs) },
 	} {
@@ -126,7 +127,7 @@ func rows(o options, p programs, in inputs) []row {
 	}
 	validate := func(path string) command { return command{p.edsctl, "validate", "--color", "never", path} }
 	return []row{
-		{"100,000 endpoints in YAML, against yaml/v4's Node", validate(in.yaml), command{p.baseline, "yaml", in.yaml}, 1.5, 1.6},
+		{"100,000 endpoints in YAML, against yaml/v4's Node", validate(in.yaml), command{p.baseline, "yaml", in.yaml}, 0.6, 1.6},
 		{"100,000 endpoints in JSON, against protojson", validate(in.json), command{p.baseline, "json", in.json}, 1.3, 0},
 		{"100,000 endpoints in a bootstrap, against envoy --mode validate", validate(in.bootstrap), envoy, 0.5, 0},
 		{"10,000 files of 1 to 4 KB, against reading and parsing them", validate(in.files), command{p.baseline, "files", in.files}, 1.6, 0},

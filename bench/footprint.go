@@ -1,0 +1,37 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"text/tabwriter"
+)
+
+// smallBootstrap has one HTTP listener and one cluster.
+const smallBootstrap = "testdata/lint/route-cluster-unknown/good.yaml"
+
+// footprint measures what linking the whole Envoy API costs: the size of the binary and the time of a short run.
+func footprint(ctx context.Context, w *tabwriter.Writer, o options, p programs) (missed int, err error) {
+	if size := (row{name: "stripped binary, against 70 MB"}); o.wants(size.name) {
+		info, err := os.Stat(p.edsctl)
+		if err != nil {
+			return 0, err
+		}
+		missed += size.print(w, "", float64(info.Size())/1e6, 70, "%.0f MB", 1)
+	}
+	r := row{name: "small bootstrap, against envoy --mode validate", bar: 0.5}
+	if !o.wants(r.name) {
+		return missed, nil
+	}
+	if o.envoy == "" {
+		fmt.Fprintf(w, "%s\t-\t-\t-\t%.1f\tskipped: no Envoy\n", r.name, r.bar)
+		return missed, nil
+	}
+	o.begins(r.name)
+	a, b, err := compare(ctx, 10*o.runs, command{p.edsctl, "validate", smallBootstrap},
+		command{o.envoy, "--mode", "validate", "--log-level", "error", "-c", smallBootstrap})
+	if err != nil {
+		return missed, err
+	}
+	return missed + r.print(w, "", a.seconds, b.seconds, "%.4g s", r.bar), nil
+}
