@@ -11,7 +11,9 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -33,6 +35,7 @@ var (
 	seed    = flag.Uint64("seed", 1, "seed of the mutations")
 	count   = flag.Int("mutations", 1100, "number of random mutations")
 	only    = flag.String("only", "", "run only the mutations whose description contains this text")
+	workers = flag.Int("workers", runtime.GOMAXPROCS(0), "Envoy processes at a time")
 	verbose = flag.Bool("v", false, "print every miss")
 )
 
@@ -61,15 +64,23 @@ func run(ctx context.Context) error {
 		return err
 	}
 	loader := eds.NewLoader(eds.Options{Shape: eds.ShapeBootstrap, EnvoyVersion: minor})
-	for i := range cases {
-		c := &cases[i]
-		c.edsctl = rejection(validate.RunFile(loader.Load(c.path, c.data, true), validate.Options{EnvoyVersion: minor}))
-		if c.envoy, err = envoyRejection(ctx, binary, c.path); err != nil {
-			return fmt.Errorf("%s: %w", c.path, err)
-		}
-		if c.name == "unchanged" && c.envoy != "" {
-			return fmt.Errorf("the unchanged bootstrap is rejected: %s", c.envoy)
-		}
+	errs := make([]error, max(*workers, 1))
+	var group sync.WaitGroup
+	for worker := range errs {
+		group.Go(func() {
+			for i := worker; i < len(cases) && errs[worker] == nil; i += len(errs) {
+				c := &cases[i]
+				c.edsctl = rejection(validate.RunFile(loader.Load(c.path, c.data, true), validate.Options{EnvoyVersion: minor}))
+				c.envoy, errs[worker] = envoyRejection(ctx, binary, c.path)
+			}
+		})
+	}
+	group.Wait()
+	if err := errors.Join(errs...); err != nil {
+		return err
+	}
+	if len(cases) > 0 && cases[0].name == "unchanged" && cases[0].envoy != "" {
+		return fmt.Errorf("the unchanged bootstrap is rejected: %s", cases[0].envoy)
 	}
 	return report(cases)
 }
@@ -121,7 +132,7 @@ func envoyRejection(ctx context.Context, binary, path string) (string, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, binary, "--mode", "validate", "--concurrency", "1", "--log-level", "critical", "--log-format", "%v", "-c", path)
+	cmd := exec.CommandContext(ctx, binary, "--mode", "validate", "--concurrency", "1", "--log-level", "critical", "-c", path)
 	cmd.Dir = *dir
 	out, err := cmd.CombinedOutput()
 	exit, failed := errors.AsType[*exec.ExitError](err)

@@ -25,6 +25,9 @@ var causes = []struct {
 	{"other logic of a filter, route or listener", regexp.MustCompile(``)},
 }
 
+// constraintOrLookup matches the expected reasons for a broken constraint. Another one may hide an extension that does not validate.
+var constraintOrLookup = regexp.MustCompile(`Proto constraint|Didn't find a registered|could not find @type|Unable to unpack|doesn't support virtual host`)
+
 // report prints the comparison and returns an error if there is a false reject.
 func report(cases []testCase) error {
 	var accepted, rejected, falseRejects int
@@ -40,6 +43,9 @@ func report(cases []testCase) error {
 			misses = append(misses, c)
 		default:
 			rejected++
+			if *verbose && strings.HasPrefix(c.edsctl, "config-constraint") && !constraintOrLookup.MatchString(c.envoy) {
+				fmt.Printf("other reason %s %q: %.160s\n", c.path, c.name, c.envoy)
+			}
 		}
 	}
 	fmt.Printf("%d bootstraps against Envoy %s: both accept %d, both reject %d, %d missed, %d false rejects\n",

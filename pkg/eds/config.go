@@ -1,6 +1,9 @@
 package eds
 
 import (
+	"slices"
+	"strings"
+
 	bootstrapv3 "github.com/envoyproxy/go-control-plane/envoy/config/bootstrap/v3"
 	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
@@ -20,7 +23,7 @@ type Config struct {
 	// problems of an LDS or RDS file.
 	Message proto.Message
 	// Unchecked is set if Envoy is not given the part as written, so validation does not apply: it is in a config dump,
-	// or in a Kubernetes object that a controller completes.
+	// in a Kubernetes object that a controller completes, or is merged into another bootstrap.
 	Unchecked bool
 }
 
@@ -109,7 +112,17 @@ func (r *reader) adoptConfigs(inner *reader, host, folder document.Node) {
 	for _, c := range inner.file.Configs {
 		if !c.Entry.Embedded {
 			c.Entry.Embedded, c.Entry.host, c.Entry.folder = true, host, folder
+			c.Unchecked = c.Unchecked || isOverride(folder)
 		}
 		r.file.Configs = append(r.file.Configs, c)
 	}
+}
+
+// isOverride reports whether a bootstrap that is a value of parent is merged into another one: by Envoy Gateway, or by
+// --config-yaml in arguments that also name a file.
+func isOverride(parent document.Node) bool {
+	return textOf(parent, "type") == "Merge" || slices.ContainsFunc(items(parent), func(arg document.Node) bool {
+		text := look(arg).text
+		return text == "-c" || strings.HasPrefix(text, "--config-path")
+	})
 }

@@ -2,7 +2,6 @@ package lint
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
@@ -16,15 +15,14 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
 )
 
-// laxExtensions are the messages of filters and the like that Envoy was seen to load without checking their constraints.
-var laxExtensions = []protoreflect.FullName{}
-
 // isValidated reports whether Envoy is known to check the constraints of the content of an Any. That is up to each
 // extension, so it holds only for the kinds that the conformance suite tries one by one.
 func isValidated(v envoyapi.Visit) bool {
 	name := proto.MessageName(v.Message)
-	return !slices.Contains(laxExtensions, name) && (typedKinds[v.Field.ContainingMessage().FullName()] != "" ||
-		v.Field.Name() == "typed_per_filter_config" || name == eds.HTTPOptionsName || name.Parent().Parent().Name() == "compressor")
+	if v.Field.Name() == "typed_per_filter_config" {
+		return name.Parent() != "envoy.extensions.filters.http.grpc_http1_reverse_bridge.v3"
+	}
+	return typedKinds[v.Field.ContainingMessage().FullName()] != "" || name == eds.HTTPOptionsName || name.Parent().Parent().Name() == "compressor"
 }
 
 // extension checks the content of an Any.

@@ -69,6 +69,9 @@ func (r routeCheck) weightedClusters(clusters []*routev3.WeightedCluster_Cluster
 		if c.GetName() == "" && c.GetClusterHeader() == "" {
 			r.reject(problemf("route-invalid", at.Index(i), "a weighted cluster needs a name or a cluster_header"), "At least one of name or cluster_header need to be specified")
 		}
+		if c.GetName() != "" && c.GetClusterHeader() != "" {
+			r.reject(problemf("route-invalid", at.Index(i), "name and cluster_header cannot both be set"), "Only one of name or cluster_header can be specified")
+		}
 		sum += uint64(c.GetWeight().GetValue())
 		r.cluster(c.GetName(), "weighted cluster", at.Index(i).Field("name"))
 	}

@@ -1,0 +1,37 @@
+package eds
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestListenersOfDump(t *testing.T) {
+	t.Parallel()
+	dump := strings.NewReplacer("LISTENER", `"@type": `+urlPrefix+listenerMessage, "ROUTES", `"@type": `+urlPrefix+routeConfigMessage).Replace(`
+configs:
+- "@type": type.googleapis.com/envoy.admin.v3.BootstrapConfigDump
+  bootstrap: {node: {id: a}, static_resources: {listeners: [{name: static}]}}
+- static_listeners: [{listener: {LISTENER, name: static}}]
+  dynamic_listeners:
+  - active_state: {listener: {LISTENER, name: active}}
+    warming_state: {listener: {LISTENER, name: next}}
+    draining_state: {listener: {LISTENER, name: old}}
+- static_route_configs: [{route_config: {ROUTES, name: inline}}]
+  dynamic_route_configs: [{route_config: {ROUTES, name: rds}}]
+`)
+	f := NewLoader(Options{}).Load("dump.yaml", []byte(dump), false)
+	var got []string
+	for _, l := range f.Listeners() {
+		got = append(got, l.Bootstrap.NodeID+"/"+l.Message.GetName())
+	}
+	for _, r := range f.RouteConfigs() {
+		got = append(got, r.Bootstrap.NodeID+"/"+r.Message.GetName())
+	}
+	if want := []string{"a/static", "a/active", "a/rds"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	if slices.ContainsFunc(f.Configs, func(c *Config) bool { return !c.Unchecked }) {
+		t.Error("a part of a dump is to be checked")
+	}
+}
