@@ -2,6 +2,10 @@ package lint
 
 import (
 	"fmt"
+	"slices"
+
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -28,8 +32,12 @@ func assignmentChecks(c *Context, report func(diag.Problem)) {
 	}
 	policy := a.GetPolicy()
 	if f := policy.GetOverprovisioningFactor(); f != nil && f.GetValue() > 0 && f.GetValue() < 100 {
+		var envoy diag.Override
+		if !slices.ContainsFunc(a.GetEndpoints(), dependsOnOverprovisioning) {
+			envoy.Effect = new(diag.None)
+		}
 		report(diag.Problem{
-			Rule: "overprovisioning-below-100", Path: root.Field("policy.overprovisioning_factor"),
+			Rule: "overprovisioning-below-100", Path: root.Field("policy.overprovisioning_factor"), Envoy: envoy,
 			Message: fmt.Sprintf("with an overprovisioning_factor of %d a fully healthy priority counts as %d %% available and the rest spills over", f.GetValue(), f.GetValue()),
 		})
 	}
@@ -66,4 +74,11 @@ func staleAfterChecks(c *Context, report func(diag.Problem)) {
 		p.Message = fmt.Sprintf("when no new assignment comes for %s, Envoy removes all endpoints", d.AsDuration())
 	}
 	report(p)
+}
+
+// dependsOnOverprovisioning reports whether a locality can receive spilled traffic or cause some.
+func dependsOnOverprovisioning(g *endpointv3.LocalityLbEndpoints) bool {
+	return g.GetPriority() > 0 || slices.ContainsFunc(g.GetLbEndpoints(), func(e *endpointv3.LbEndpoint) bool {
+		return e.GetHealthStatus() > corev3.HealthStatus_HEALTHY
+	})
 }

@@ -98,7 +98,11 @@ func (w *walk) routable(ip netip.Addr, path func() diag.Path) {
 	var what string
 	switch {
 	case plain.IsUnspecified():
-		what = "the unspecified address"
+		w.report(diag.Problem{
+			Rule: "address-unroutable", Path: path().Field("socket_address.address"), Envoy: diag.Override{Effect: new(diag.None)},
+			Message: fmt.Sprintf("%s is the unspecified address: on Linux, connections to it go to the client's own host", ip),
+		})
+		return
 	case plain.IsMulticast():
 		what = "a multicast address"
 	case plain == broadcast:

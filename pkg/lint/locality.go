@@ -41,7 +41,9 @@ func localityChecks(c *Context, report func(diag.Problem)) {
 	first := make(map[localityKey]int, len(groups))
 	firstWeighted := make(map[localityKey]int, len(groups)) // those that grpc-go reads
 	served := map[uint32]bool{}                             // priorities with endpoints
+	entries := map[uint32]int{}                             // by priority
 	for _, g := range groups {
+		entries[g.GetPriority()]++
 		if len(g.GetLbEndpoints()) > 0 {
 			served[g.GetPriority()] = true
 		}
@@ -49,7 +51,8 @@ func localityChecks(c *Context, report func(diag.Problem)) {
 	for i, g := range groups {
 		path := groupPath(i)
 		duplicateLocality(g, i, first, firstWeighted, report)
-		if g.GetLoadBalancingWeight() != nil && g.GetLocality() == nil {
+		weightMatters := entries[g.GetPriority()] > 1 || c.Cluster == nil || c.Policy(diag.Envoy).LocalityWeights()
+		if g.GetLoadBalancingWeight() != nil && g.GetLocality() == nil && weightMatters {
 			report(diag.Problem{
 				Rule: "locality-weight-without-locality", Path: path.Field("load_balancing_weight"),
 				Message: "the weight of an entry without locality is lost: write a locality, it may be empty",

@@ -136,7 +136,7 @@ func rings(c *Context, p *eds.PolicyConfig, report func(diag.Problem)) {
 		return
 	}
 	for _, table := range model.Tables() {
-		if keys := model.RingKeys(table.Priority); len(keys) > 0 {
+		if keys := model.RingKeys(table.Priority); len(keys) > 1 { // a single endpoint gets everything
 			ringSize(p, table, keys, model.RingShares(table.Priority), report)
 		}
 	}
@@ -241,9 +241,12 @@ func ringSize(p *eds.PolicyConfig, table lbenvoy.TableStats, keys []lbenvoy.Ring
 				largest = i
 			}
 		}
-		report(diag.Problem{Rule: "ring-hash-small-ring", Path: at, Message: fmt.Sprintf(
-			"the ring of priority %d has %d entries, %d to %d an endpoint: one gets %.1f %% of the requests instead of %.1f %%",
-			table.Priority, table.Entries, table.Least, table.Most, 100*shares[largest], 100*keys[largest].Weight)})
+		const visible = 0.001 // a smaller difference is lost in the rounding below
+		if shares[largest]-keys[largest].Weight >= visible {
+			report(diag.Problem{Rule: "ring-hash-small-ring", Path: at, Message: fmt.Sprintf(
+				"the ring of priority %d has %d entries, %d to %d an endpoint: one gets %.1f %% of the requests instead of %.1f %%",
+				table.Priority, table.Entries, table.Least, table.Most, 100*shares[largest], 100*keys[largest].Weight)})
+		}
 	}
 	if p.Hash.MinimumRingSize == nil {
 		return

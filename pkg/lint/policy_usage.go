@@ -3,6 +3,7 @@ package lint
 import (
 	"fmt"
 	"math"
+	"strings"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 
@@ -46,7 +47,8 @@ func configUnused(c *Context, m *clusterv3.Cluster, report func(diag.Problem)) {
 		written = string(fd.Name())
 	}
 	if m.GetLoadBalancingPolicy() != nil {
-		if policy := m.GetLbPolicy(); policy != clusterv3.Cluster_ROUND_ROBIN && policy != clusterv3.Cluster_LOAD_BALANCING_POLICY_CONFIG && c.ClusterType() != TypeOriginalDst {
+		if policy := m.GetLbPolicy(); policy != clusterv3.Cluster_ROUND_ROBIN && policy != clusterv3.Cluster_LOAD_BALANCING_POLICY_CONFIG && c.ClusterType() != TypeOriginalDst &&
+			!strings.EqualFold(policy.String(), c.Policy(diag.Envoy).Picker().Name) { // control planes write both for older proxies
 			say("lb_policy", fmt.Sprintf("lb_policy %s has no effect beside load_balancing_policy", policy))
 		}
 		if written != "" && written != "original_dst_lb_config" {

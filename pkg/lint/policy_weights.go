@@ -24,7 +24,7 @@ func policyWeightChecks(c *Context, report func(diag.Problem)) {
 		}
 		report(diag.Problem{Rule: "locality-weight-ignored", Path: groupPath(differs).Field("load_balancing_weight"), Message: message})
 	}
-	if subset := c.Policy(diag.Envoy).Find("subset"); subset != nil && weights && c.Policy(diag.Envoy).LocalityWeights() {
+	if subset := c.Policy(diag.Envoy).Find("subset"); subset != nil && weights && len(c.Resource.Assignment.GetEndpoints()) > 1 && c.Policy(diag.Envoy).LocalityWeights() {
 		message := "inside a subset there are no locality weights without locality_weight_aware"
 		if subset.Subset.LocalityWeightAware {
 			message = "a subset may leave a locality empty: the weights of the others then share its traffic"

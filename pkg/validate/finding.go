@@ -70,6 +70,8 @@ func severityFor(r *ruled, client diag.Client) diag.Severity {
 	switch {
 	case effect >= diag.Reject, r.unreadable():
 		return diag.Error
+	case advice && r.rule.Severity == diag.Warning && r.Envoy.Effect != nil: // the check found this instance harmless
+		return diag.Info
 	case r.rule.Departs && !silenced && (client == diag.Envoy && !r.grpcAlone() || advice):
 		return r.rule.Severity
 	case effect > diag.None:
