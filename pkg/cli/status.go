@@ -91,7 +91,7 @@ func runStatus(cmd *cobra.Command, env *Env, o *statusOptions, args []string) (e
 		return err
 	}
 	if o.output == "json" {
-		err = driftreport.JSON(env.documentOutput(), report)
+		err = driftreport.JSON(env.Stdout, report)
 	} else {
 		err = driftreport.Table(env.Stdout, report, driftreport.Options{Color: useColor(cmd, env, env.Stdout), ShowAll: o.showAll})
 	}

@@ -17,7 +17,7 @@ import (
 
 // JSON writes the whole report as one document.
 func JSON(w io.Writer, r *drift.Report) error {
-	enc := json.NewEncoder(w)
+	enc := json.NewEncoder(escape.JSONWriter{Raw: w})
 	enc.SetIndent("", "  ")
 	enc.SetEscapeHTML(false)
 	return enc.Encode(struct {
