@@ -43,6 +43,7 @@ var directions = []direction{
 	{"pkg/internal/scenario", []string{"pkg/diag", "pkg/eds", "pkg/selector", "pkg/simulate/..."}, "a plan runs on any subject, so it knows neither routes nor fleets"},
 	{"pkg/internal/hint", nil, "any package may import it"},
 	{"pkg/internal/hoststatus", nil, "parses admin output into Envoy's own messages"},
+	{"pkg/internal/baseline", []string{"pkg/diag", "pkg/document"}, "a baseline is matched against findings, not resources"},
 	{"pkg/internal/escape", nil, "any package may import it"},
 	{"pkg/internal/parallel", nil, "any package may import it"},
 	{"pkg/internal/workspace", []string{"pkg/diag", "pkg/document", "pkg/eds", "pkg/edscheck", "pkg/input", "pkg/internal/deployment", "pkg/simulate", "pkg/validate", "pkg/internal/route"}, "a use case returns data; cli and render present it"},
