@@ -32,7 +32,7 @@ func (c *comparison) compare(p Pair) {
 	c.policy(p.Old.Assignment.GetPolicy(), p.New.Assignment.GetPolicy())
 	c.cluster(p)
 	c.localities(p.Old.Assignment, p.New.Assignment)
-	c.endpoints(p.Old.Assignment, p.New.Assignment)
+	c.endpoints(p)
 }
 
 // place is a locality at a priority, which is how localities are told apart.

@@ -59,11 +59,12 @@ func addressOf(e *endpointv3.LbEndpoint) string {
 }
 
 // endpoints matches endpoints by address and compares them.
-func (c *comparison) endpoints(before, after *endpointv3.ClusterLoadAssignment) {
-	c.was, c.now = locate(before), locate(after)
+func (c *comparison) endpoints(p Pair) {
+	c.was, c.now = locate(p.Old.Assignment), locate(p.New.Assignment)
 	c.match()
+	merged := c.mergedAddresses(p)
 	for i := range c.was {
-		if c.was[i].match < 0 {
+		if c.was[i].match < 0 && !merged[c.was[i].address] {
 			change := c.was[i].change(Removed)
 			change.OldPath = c.was[i].path()
 			c.add(change)
@@ -71,6 +72,9 @@ func (c *comparison) endpoints(before, after *endpointv3.ClusterLoadAssignment) 
 	}
 	for i := range c.now {
 		if c.now[i].match < 0 {
+			if merged[c.now[i].address] {
+				continue
+			}
 			change := c.now[i].change(Added)
 			change.NewPath = c.now[i].path()
 			c.add(change)

@@ -48,6 +48,24 @@ func fillUnknowns(p Pair) Pair {
 	return p
 }
 
+// mergedAddresses returns the addresses that a proxy lists exactly once, if the other side is its configuration. Envoy keeps
+// only the first copy of an address that comes by EDS, so further copies are not missing from the proxy.
+func (c *comparison) mergedAddresses(p Pair) map[string]bool {
+	hosts, config := c.was, p.New
+	if fromProxy(p.New) {
+		hosts, config = c.now, p.Old
+	}
+	if fromProxy(p.Old) == fromProxy(p.New) || config.Source.InLoadAssignment() {
+		return nil
+	}
+	merged := map[string]bool{}
+	for _, host := range hosts {
+		_, repeated := merged[host.address]
+		merged[host.address] = host.match >= 0 && !repeated
+	}
+	return merged
+}
+
 // completeHosts returns a copy of a host list, completed from a more detailed reference.
 func completeHosts(hosts, reference *eds.Resource) *eds.Resource {
 	cla := proto.CloneOf(reference.Assignment)
