@@ -32,7 +32,7 @@ func TestReplayNames(t *testing.T) {
 		code int
 		want string // part of standard error
 	}{
-		{nil, exitFindings, addr + `: error: "host.example" is no IP address`},
+		{nil, exitFindings, addr + `: error: "host.example" is not a valid IP address`},
 		{[]string{"--name", "bad"}, exitFindings, addr + `: assignment "bad": envoy verdict reject`},
 		{[]string{"--name", "a"}, 0, "1 assignment; envoy: 1 accept; 0 errors"},
 		{[]string{"--name", "bat"}, exitFailure, "edsctl: replay: \"bat\" is not in the recording\nhint: did you mean 'bad'?\n"},

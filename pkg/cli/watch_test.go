@@ -214,7 +214,7 @@ func TestWatchLines(t *testing.T) {
 				{`nonce=3$`, sotw(eds, "4", "4", withEndpoints("a", 2, 1))},
 			},
 			want: []string{
-				"a  1  1 endpoint", "a  2  update: envoy rejects it and keeps the previous version: the bytes are no ClusterLoadAssignment: cannot parse invalid wire-format data [resource-not-unpackable]",
+				"a  1  1 endpoint", "a  2  update: envoy rejects it and keeps the previous version: the bytes are not a ClusterLoadAssignment: cannot parse invalid wire-format data [resource-not-unpackable]",
 				"a  4  +10.0.0.1:80; 50% of the traffic moves",
 			},
 		},

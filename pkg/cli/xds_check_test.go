@@ -111,7 +111,7 @@ func runMain(t *testing.T, args ...string) (stdout, stderr string, code int) {
 // TestFetchJudgesForClient: what fetch finds counts for the client that it asks as, unless --client says otherwise.
 func TestFetchJudgesForClient(t *testing.T) {
 	t.Parallel()
-	// grpc-go takes an address that is no IP address, Envoy does not.
+	// grpc-go takes an address that is not a valid IP address, Envoy does not.
 	named := withEndpoints("a", 1, 1)
 	named.Endpoints[0].Locality, named.Endpoints[0].LoadBalancingWeight = &corev3.Locality{Zone: "z"}, wrapperspb.UInt32(1)
 	named.Endpoints[0].LbEndpoints[0].GetEndpoint().GetAddress().GetSocketAddress().Address = "host.example"

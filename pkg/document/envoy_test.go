@@ -239,7 +239,7 @@ func keyText(k Node) string {
 	return envoyText(k.Text())
 }
 
-// envoyText is a text as it comes out of Envoy's JSON: bytes that are no UTF-8 become blanks.
+// envoyText is a text as it comes out of Envoy's JSON: bytes that are not valid UTF-8 become blanks.
 func envoyText(s string) string {
 	var b strings.Builder
 	for _, r := range strings.ToValidUTF8(s, "\uffff") {

@@ -78,7 +78,7 @@ func (r *reader) binaryResponse() {
 func (r *reader) damagedResponse() {
 	garbage := diag.Problem{
 		Rule:    "file-eds-pb-garbage",
-		Message: "the file is no DiscoveryResponse: Envoy takes a .pb file that it cannot read as empty, without an error",
+		Message: "the file is not a DiscoveryResponse: Envoy takes a .pb file that it cannot read as empty, without an error",
 	}
 	for rest := r.src; len(rest) > 0; {
 		num, typ, n := protowire.ConsumeTag(rest)
@@ -114,7 +114,7 @@ func VersionKnown(url string) bool {
 }
 
 func (r *reader) notUnpackable(why string) diag.Problem {
-	p := diag.Problem{Rule: "resource-not-unpackable", Message: "the bytes are no ClusterLoadAssignment: " + why}
+	p := diag.Problem{Rule: "resource-not-unpackable", Message: "the bytes are not a ClusterLoadAssignment: " + why}
 	p.Envoy.Message = unpackText
 	p.GRPC.Message = grpcUnmarshalling + "proto: cannot parse invalid wire-format data"
 	return p

@@ -24,7 +24,7 @@ func (r *reader) damagedBootstrap(before int) {
 	warn := diag.Warn
 	p := diag.Problem{
 		Rule:    "file-eds-pb-garbage",
-		Message: "the bytes of the bootstrap are damaged: Envoy takes what stands before that, without an error",
+		Message: "the bytes of the bootstrap are damaged: Envoy uses the part before the damage, without an error",
 		Envoy:   diag.Override{Effect: &warn, Stage: "-"},
 	}
 	if len(r.file.Resources) == before {

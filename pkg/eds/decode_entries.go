@@ -157,7 +157,7 @@ func (d *decoder) twoSpellings(old, e *entry, isYAML bool) {
 	if old.dead {
 		return
 	}
-	message := "field %q is already given as %q at %s: which one Envoy uses is left to chance"
+	message := "field %q is already given as %q at %s: which one Envoy uses is unpredictable"
 	if !isYAML {
 		message = "field %q is already given as %q at %s: Envoy reads one after the other"
 	}

@@ -127,14 +127,14 @@ func (d *decoder) mapKey(e entry, fd protoreflect.FieldDescriptor) {
 		d.out = protowire.AppendBytes(d.out, e.raw)
 	case protoreflect.BoolKind:
 		if e.text() != "true" && e.text() != "false" {
-			d.typeError(e.key, fmt.Sprintf("the key %q is no boolean", e.text()), fmt.Sprintf("expected bool string, got '%s'", e.text()))
+			d.typeError(e.key, fmt.Sprintf("the key %q is not a boolean", e.text()), fmt.Sprintf("expected bool string, got '%s'", e.text()))
 			return
 		}
 		d.varint(fd, protowire.EncodeBool(e.text() == "true"))
 	default:
 		n, err := atoi(e.text())
 		if err != nil || n.neg {
-			d.typeError(e.key, fmt.Sprintf("the key %q is no number", e.text()), "non-number characters in quoted number")
+			d.typeError(e.key, fmt.Sprintf("the key %q is not a number", e.text()), "non-number characters in quoted number")
 			return
 		}
 		d.varint(fd, n.abs)

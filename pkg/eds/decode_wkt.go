@@ -268,7 +268,7 @@ func (d *decoder) anyValue(v value, md protoreflect.MessageDescriptor) {
 			inner.node = e.value
 			d.anyForm(inner, wkt, md)
 		default:
-			d.typeError(e.key, fmt.Sprintf("%q does not belong into an Any of type %s: write its content under \"value\"", e.text(), md.FullName()),
+			d.typeError(e.key, fmt.Sprintf("%q does not belong in an Any of type %s: write its content under \"value\"", e.text(), md.FullName()),
 				"fields in a well-known-typed Any must be @type or value")
 		}
 	}

@@ -27,7 +27,7 @@ func (p *PolicyConfig) madeBy(wrapper string) {
 	}
 }
 
-// checkPanic: a threshold that is no number passes the constraints. The constructor of the first load balancer of the
+// checkPanic: a threshold that is not a number passes the constraints. The constructor of the first load balancer of the
 // chain that looks at it throws (load_balancer_impl.cc, LoadBalancerBase); those of the hash policies and of
 // load_aware_locality are made with the cluster, the others by the workers.
 func (p *PolicyConfig) checkPanic() {
@@ -52,7 +52,7 @@ func (p *PolicyConfig) checkPanic() {
 	p.Refusals = slices.Insert(p.Refusals, i, r)
 }
 
-// percentRange is Envoy's text about a percentage that is no number (protobuf/utility.cc, convertPercent).
+// percentRange is Envoy's text about a percentage that is not a number (protobuf/utility.cc, convertPercent).
 const percentRange = "Value not in the range of 0..100 range."
 
 func notNumber(f *float64) bool { return f != nil && math.IsNaN(*f) }

@@ -131,7 +131,7 @@ func (d *decoder) unknownField(e entry, md protoreflect.MessageDescriptor) {
 			rule = "unknown-field"
 		}
 	case e.text() == "value" && d.typed && len(d.frames) == 0:
-		hint = "the fields of the message stand beside \"@type\""
+		hint = "the fields of the message belong next to \"@type\""
 	case e.text() == "config" && md.Fields().ByName("typed_config") != nil:
 		replaced = `use "typed_config"`
 		fallthrough
@@ -139,7 +139,7 @@ func (d *decoder) unknownField(e entry, md protoreflect.MessageDescriptor) {
 		message, hint = fmt.Sprintf("%s has no field %q any more", md.Name(), e.text()), replaced
 	default:
 		if in, ok := holder(md, e.text()); ok {
-			hint = fmt.Sprintf("`%s` belongs into `%s`", e.text(), in)
+			hint = fmt.Sprintf("`%s` belongs in `%s`", e.text(), in)
 		} else if name, ok := suggestField(md, e.text()); ok {
 			hint = fmt.Sprintf("did you mean `%s`?", name)
 		}

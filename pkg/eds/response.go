@@ -103,7 +103,7 @@ func (r *reader) mixedTypes(nodes []document.Node, shape Shape, found []*Resourc
 		if !ok || isWrapper || VersionKnown(url) || unknownTypeReason(url[strings.LastIndexByte(url, '/')+1:], r.opts.EnvoyVersion) != "" {
 			continue
 		}
-		p := diag.Problem{Rule: "any-type-mismatch", Span: at.Span(), Message: fmt.Sprintf("%q is no ClusterLoadAssignment", url)}
+		p := diag.Problem{Rule: "any-type-mismatch", Span: at.Span(), Message: fmt.Sprintf("%q is not a ClusterLoadAssignment", url)}
 		p.Envoy = diag.Override{Stage: "04-unpack", Message: unpackText}
 		for _, res := range found {
 			if res.Shape == shape && !hasRule(res.Problems, p.Rule) {
@@ -458,7 +458,7 @@ func (r *reader) otherType(n document.Node, shape Shape, resp *Response, i int) 
 		own = *resp
 	}
 	own.Index, own.AnyURL = i, url
-	p := diag.Problem{Rule: "any-type-mismatch", Span: at.Span(), Message: fmt.Sprintf("%q is no ClusterLoadAssignment", url)}
+	p := diag.Problem{Rule: "any-type-mismatch", Span: at.Span(), Message: fmt.Sprintf("%q is not a ClusterLoadAssignment", url)}
 	w := r.assignmentWire(i, "")
 	switch source := r.source(shape); source {
 	case FromSotW, FromDelta:

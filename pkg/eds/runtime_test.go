@@ -50,7 +50,7 @@ func TestRuntimeInteger(t *testing.T) {
 		}
 	}
 	if _, ok := RuntimeInteger(nil); ok {
-		t.Error("no entry is no number")
+		t.Error("no entry is not a number")
 	}
 }
 
@@ -99,7 +99,7 @@ func TestRuntimeLayers(t *testing.T) {
 			t.Errorf("%s: got %d, %v, want %d", key, got, ok, want)
 		}
 	}
-	for _, key := range []string{"f", "f.numerator", "g"} { // what is no number hides the number of the layer before
+	for _, key := range []string{"f", "f.numerator", "g"} { // what is not a number hides the number of the layer before
 		if got, ok := RuntimeInteger(values[key]); ok {
 			t.Errorf("%s: got %d, want none", key, got)
 		}

@@ -128,7 +128,7 @@ func (s *textScanner) name(f *textNode) error {
 		case c == ']' && name.Len() > 0:
 			s.at++
 			if f.name = name.String(); !bracketName().MatchString(f.name) {
-				return textErrorf(f.at, "%q is no name of a type", f.name)
+				return textErrorf(f.at, "%q is not a valid type name", f.name)
 			}
 			return nil
 		default:

@@ -39,7 +39,7 @@ func unknownTypeReason(name string, version int) string {
 	case v2Package().MatchString(pkg):
 		return fmt.Sprintf("type %q belongs to the v2 API, which was removed in Envoy 1.18", name)
 	case !slices.Contains(officialPackages, first) && !strings.HasPrefix(name, "io.prometheus."):
-		return fmt.Sprintf("type %q is none that Envoy has", name)
+		return fmt.Sprintf("type %q is unknown to Envoy", name)
 	case slices.Contains(wholePackages, pkg):
 		if !isLinked(name) {
 			return fmt.Sprintf("type %q does not exist", name)
@@ -50,7 +50,7 @@ func unknownTypeReason(name string, version int) string {
 			return "Envoy does not have this load balancing policy"
 		}
 	case first == "envoy" && !strings.Contains(envoyTypes, "\n"+outermost(name)+"\n"):
-		return fmt.Sprintf("type %q is none that Envoy has", name)
+		return fmt.Sprintf("type %q is unknown to Envoy", name)
 	}
 	return ""
 }

@@ -78,9 +78,9 @@ func resolveSocket(s *corev3.SocketAddress) address {
 	return address{kind: ipAddress, ip: netip.AddrPortFrom(ip, uint16(s.GetPortValue()))}
 }
 
-// notIP tells what is wrong with a text that is no IP address.
+// notIP tells what is wrong with a text that is not a valid IP address.
 func notIP(text string) string {
-	words := strconv.Quote(text) + " is no IP address"
+	words := strconv.Quote(text) + " is not a valid IP address"
 	isLetter := func(r rune) bool { return r >= 'g' && r <= 'z' || r >= 'G' && r <= 'Z' }
 	if strings.ContainsFunc(text, isLetter) && !strings.ContainsAny(text, ":%/") {
 		words += ": a name can be resolved in a STRICT_DNS or LOGICAL_DNS cluster only"
@@ -95,7 +95,7 @@ func meantIP(text string) string {
 		rest = strings.TrimSuffix(after, "/")
 	}
 	if at, err := netip.ParseAddrPort(rest); err == nil {
-		return fmt.Sprintf("write %q; the port belongs into port_value", at.Addr())
+		return fmt.Sprintf("write %q; the port belongs in port_value", at.Addr())
 	}
 	if of, err := netip.ParsePrefix(rest); err == nil {
 		return fmt.Sprintf("write %q", of.Addr())

@@ -6,9 +6,9 @@ import "testing"
 func TestMeantIP(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
-		"192.0.2.1:80":          `write "192.0.2.1"; the port belongs into port_value`,
-		"[2001:db8::1]:80":      `write "2001:db8::1"; the port belongs into port_value`,
-		"http://192.0.2.1:80/":  `write "192.0.2.1"; the port belongs into port_value`,
+		"192.0.2.1:80":          `write "192.0.2.1"; the port belongs in port_value`,
+		"[2001:db8::1]:80":      `write "2001:db8::1"; the port belongs in port_value`,
+		"http://192.0.2.1:80/":  `write "192.0.2.1"; the port belongs in port_value`,
 		"http://192.0.2.1":      `write "192.0.2.1"`,
 		"[2001:db8::1]":         `write "2001:db8::1"`,
 		" 192.0.2.1":            `write "192.0.2.1"`,

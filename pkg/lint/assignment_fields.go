@@ -27,7 +27,7 @@ func assignmentChecks(c *Context, report func(diag.Problem)) {
 	}
 	if n := len(a.GetNamedEndpoints()); n > 0 {
 		report(diag.Problem{
-			Rule: "named-endpoints-ignored", Path: root.Field("named_endpoints"), Message: fmt.Sprintf("named_endpoints (%d) are used by no client: list them in lb_endpoints", n),
+			Rule: "named-endpoints-ignored", Path: root.Field("named_endpoints"), Message: fmt.Sprintf("named_endpoints (%d) are not used by any client: list them in lb_endpoints", n),
 		})
 	}
 	policy := a.GetPolicy()

@@ -35,10 +35,10 @@ func (b *build) byManager() {
 	at := diag.Path{}.Field("bootstrap.cluster_manager.local_cluster_name")
 	switch {
 	case len(boot.Named(boot.LocalClusterName)) == 0:
-		b.envoy(stageLocal, "local-cluster-unknown", at, fmt.Sprintf("local_cluster_name %q is no cluster of the bootstrap", boot.LocalClusterName),
+		b.envoy(stageLocal, "local-cluster-unknown", at, fmt.Sprintf("local_cluster_name %q is not a static cluster", boot.LocalClusterName),
 			fmt.Sprintf("local cluster '%s' must be defined", boot.LocalClusterName))
 	case b.kind == eds.TypeAggregate && b.m.GetName() == boot.LocalClusterName:
-		b.envoyEffect(diag.Crash, stageLocal, "cluster-constraint", at, "an aggregate cluster as the local cluster ends the Envoy process",
+		b.envoyEffect(diag.Crash, stageLocal, "cluster-constraint", at, "an aggregate cluster as the local cluster crashes Envoy",
 			"Caught Segmentation fault")
 	}
 }

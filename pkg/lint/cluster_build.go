@@ -48,7 +48,7 @@ const (
 	stageApply     = "14-apply"
 )
 
-// The places in the order of grpc-go within 00-cluster (unmarshal_cds.go; grpc-eds.md 4.1).
+// The places in the order of grpc-go within 00-cluster (unmarshal_cds.go).
 const (
 	grpcStageName      = "00-a-name"
 	grpcStagePolicy    = "00-b-policy"    // lb_policy

@@ -50,7 +50,7 @@ func (b *build) byHealthChecks() {
 		switch name := check.GetName(); {
 		case len(b.m.GetHealthChecks()) == 1:
 		case name == "":
-			r = &refusal{at, "of several health checks each needs a name",
+			r = &refusal{at, "each health check needs a name when there are several",
 				fmt.Sprintf("health check at index %d is missing a name; all health checks must have a name when multiple health checks are configured", i)}
 		case names[name]:
 			r = &refusal{at.Field("name"), fmt.Sprintf("another health check is named %q", name),
@@ -75,7 +75,7 @@ func (b *build) http3Check() {
 			for _, end := range group.GetLbEndpoints() {
 				if !end.GetEndpoint().GetHealthCheckConfig().GetDisableActiveHealthCheck() {
 					b.envoyEffect(diag.Crash, stageChecks, "cluster-constraint", inCluster("health_checks").Index(i).Field("http_health_check.codec_client_type"),
-						"health checks with HTTP3 end the Envoy process", "std::terminate called! Uncaught unknown exception, see trace.")
+						"health checks with HTTP3 crash Envoy", "std::terminate called! Uncaught unknown exception, see trace.")
 					return
 				}
 			}
@@ -214,7 +214,7 @@ func payload(p *corev3.HealthCheck_Payload) *refusal {
 	if _, err := hex.DecodeString(p.GetText()); err == nil {
 		return nil
 	}
-	return &refusal{diag.Path{}.Field("text"), "text of a health check is in hexadecimal digits, two a byte", fmt.Sprintf("invalid hex string '%s'", p.GetText())}
+	return &refusal{diag.Path{}.Field("text"), "text of a health check must be hexadecimal, two digits per byte", fmt.Sprintf("invalid hex string '%s'", p.GetText())}
 }
 
 func (b *build) grpcCheck(c *corev3.HealthCheck_GrpcHealthCheck) *refusal {
@@ -267,7 +267,7 @@ func regex(pattern string) *refusal {
 	if says == "" {
 		return nil
 	}
-	return &refusal{nil, fmt.Sprintf("%q is no regular expression: %s", pattern, says), says}
+	return &refusal{nil, fmt.Sprintf("%q is not a valid regular expression: %s", pattern, says), says}
 }
 
 // outlierDetector: DetectorConfig (outlier_detection_impl.cc), in milliseconds.

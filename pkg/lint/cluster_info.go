@@ -68,7 +68,7 @@ func (b *build) protocolOptions() *refusal {
 		return &refusal{at, "one of explicit_http_config, use_downstream_protocol_config and auto_config is required",
 			`Proto constraint validation failed (field: "upstream_protocol_options", reason: is required)`}
 	case o.Explicit && !o.Protocol:
-		return &refusal{at.Field("explicit_http_config"), "explicit_http_config says no protocol",
+		return &refusal{at.Field("explicit_http_config"), "explicit_http_config selects no protocol",
 			`Proto constraint validation failed (HttpProtocolOptionsValidationError.ExplicitHttpConfig: embedded message failed validation | caused by field: "protocol_config", reason: is required)`}
 	case o.Auto && plain:
 		return &refusal{at.Field("auto_config"), "auto_config needs a transport socket with ALPN, such as TLS",
@@ -243,7 +243,7 @@ func (b *build) dnsResolvers() *refusal {
 		case a.says != "":
 			return &refusal{at.Field(a.field), a.words, a.says}
 		case a.kind == pipeAddress || a.kind == internalAddress:
-			return &refusal{at, "a DNS resolver has an IP address", fmt.Sprintf("DNS resolver '%s' is not an IP address", a.name)}
+			return &refusal{at, "a DNS resolver must be an IP address", fmt.Sprintf("DNS resolver '%s' is not an IP address", a.name)}
 		}
 	}
 	return nil

@@ -75,13 +75,13 @@ func nodeUser(boot *eds.Bootstrap, config *corev3.ConfigSource) string {
 func (b *build) adsSource(at diag.Path) {
 	byCDS := b.c.Source == eds.FromCDS || !b.c.InLoadAssignment() && b.c.Origin == eds.OriginCDS
 	if byCDS && b.surroundingsKnown() && (b.c.Bootstrap == nil || !b.c.Bootstrap.HasADS) {
-		b.envoy(stageSource, "eds-ads-not-configured", at.Field("ads"), "eds_config is ads, but no dynamic_resources.ads_config is at hand",
+		b.envoy(stageSource, "eds-ads-not-configured", at.Field("ads"), "eds_config is ads, but no dynamic_resources.ads_config was found",
 			"ADS must be configured to support an ADS config source")
 	}
 }
 
 // surroundingsKnown tells whether what stands around the cluster is known: its bootstrap is at hand, or the user said how
-// the cluster arrives, so that it is judged as if it were all that there is (envoy-eds-rules.md 0.6).
+// the cluster arrives, so that it is judged as if it were all that there is.
 func (b *build) surroundingsKnown() bool {
 	return b.c.Bootstrap != nil || b.c.SourceGiven && b.c.InLoadAssignment() && b.c.Cluster != nil && !b.c.Cluster.FromFlag && b.c.Resource.Shape != eds.ShapeConfigDump
 }
@@ -107,12 +107,12 @@ func (b *build) apiSource(s *corev3.ApiConfigSource, at diag.Path) {
 		b.sourceNames(s, at, false, says)
 	}
 	if s.GetTransportApiVersion() == corev3.ApiVersion_V2 { //nolint:staticcheck // what Envoy refuses
-		b.envoy(stageSource, "transport-api-version-v2", at.Field("transport_api_version"), "transport_api_version V2 is gone from Envoy: use V3",
+		b.envoy(stageSource, "transport-api-version-v2", at.Field("transport_api_version"), "transport_api_version V2 was removed from Envoy: use V3",
 			"V2 xDS transport protocol version is deprecated in <dump>")
 	}
 	switch {
 	case s.GetApiType() == 0:
-		says("api_type", "api_type must be said: GRPC, DELTA_GRPC or REST",
+		says("api_type", "api_type must be set: GRPC, DELTA_GRPC or REST",
 			"REST_LEGACY no longer a supported ApiConfigSource. Please specify an explicit supported api_type in the following config: <dump>")
 	case aggregated:
 		says("api_type", fmt.Sprintf("api_type %s is not supported here: use ads", s.GetApiType()), fmt.Sprintf("Unsupported config source %s", s.GetApiType()))
@@ -141,7 +141,7 @@ func grpcSource(s *corev3.ApiConfigSource) *refusal {
 		}
 	}
 	if rate := s.GetRateLimitSettings().GetFillRate(); rate != nil && (math.IsNaN(rate.GetValue()) || math.IsInf(rate.GetValue(), 0)) {
-		return &refusal{diag.Path{}.Field("rate_limit_settings.fill_rate"), "fill_rate is no number",
+		return &refusal{diag.Path{}.Field("rate_limit_settings.fill_rate"), "fill_rate is not a number",
 			fmt.Sprintf("The value of fill_rate in RateLimitSettings (%s) must not be NaN nor Inf", strings.ToLower(strings.TrimPrefix(fmt.Sprint(rate.GetValue()), "+")))}
 	}
 	return nil

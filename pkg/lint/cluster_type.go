@@ -56,7 +56,7 @@ func (b *build) unknownType(factory string) {
 			fmt.Sprintf("Didn't find a registered cluster factory implementation for type: '%s'", factory))
 		return
 	}
-	b.envoy(stageType, "cluster-type-unknown", inCluster("cluster_type.name"), fmt.Sprintf("cluster_type %q is none that Envoy has", factory),
+	b.envoy(stageType, "cluster-type-unknown", inCluster("cluster_type.name"), fmt.Sprintf("cluster_type %q is unknown to Envoy", factory),
 		fmt.Sprintf("Didn't find a registered cluster factory implementation for name: '%s'", factory))
 }
 

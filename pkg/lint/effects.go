@@ -59,7 +59,7 @@ func (e Expression) Strongest() diag.Effect {
 	return strongest
 }
 
-// Facts are what qualifiers ask about (envoy-eds-rules.md 0.5).
+// Facts are what qualifiers ask about.
 type Facts struct {
 	Words        []string            // source, source@origin, pb@origin, cluster type, policies, locality_weighted, load_balancing_policy
 	EnvoyVersion int                 // minor version: 40 is 1.40
@@ -70,7 +70,7 @@ type Facts struct {
 func (f *Facts) fits(q string) bool {
 	switch {
 	case strings.HasPrefix(q, "GRPC_"):
-		// Variables that are off by default are switched on by "true" in any case (grpc-eds.md 2.5).
+		// Variables that are off by default are switched on by "true" in any case.
 		return f.Getenv != nil && strings.EqualFold(f.Getenv(q), "true")
 	case strings.HasPrefix(q, "<1."):
 		return f.EnvoyVersion < minor(q[len("<"):])

@@ -63,7 +63,7 @@ func (w *walk) missing() {
 	if named, ok := w.end.GetHostIdentifier().(*endpointv3.LbEndpoint_EndpointName); ok {
 		w.report(diag.Problem{
 			Rule: "endpoint-name-not-implemented", Path: w.at("endpoint_name"), Envoy: says,
-			Message: fmt.Sprintf("endpoint_name %q is looked up by no client: write the endpoint itself", named.EndpointName),
+			Message: fmt.Sprintf("endpoint_name %q is not supported by any client: write the endpoint itself", named.EndpointName),
 		})
 		return
 	}

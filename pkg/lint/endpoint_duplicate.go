@@ -47,7 +47,7 @@ type seenPlaces struct {
 }
 
 func (s *seenAddresses) init(c *Context) {
-	// On unless switched off with "false" (grpc-eds.md 2.5).
+	// On unless switched off with "false".
 	s.onlyFirst = strings.EqualFold(c.Getenv("GRPC_EXPERIMENTAL_XDS_DUALSTACK_ENDPOINTS"), "false")
 	n := 0
 	for _, g := range c.Resource.Assignment.GetEndpoints() {
@@ -190,11 +190,11 @@ func (w *walk) duplicate(path diag.Path, a address, first place, envoy bool, tex
 	} else {
 		p.Envoy.Effect = &none
 	}
-	p.Message = fmt.Sprintf("address %q occurs already at %s", name, first)
+	p.Message = fmt.Sprintf("address %q already appears at %s", name, first)
 	switch {
 	case envoy && a.kind == internalAddress && w.eds:
 		p.Rule = "duplicate-internal-endpoint"
-		p.Message = fmt.Sprintf("internal address %q occurs already at %s: give each endpoint its own endpoint_id", name, first)
+		p.Message = fmt.Sprintf("internal address %q already appears at %s: give each endpoint its own endpoint_id", name, first)
 	case envoy && w.static:
 		p.Rule = "duplicate-endpoint-static"
 		p.Message += ": in a STATIC cluster it counts twice"

@@ -52,7 +52,7 @@ func (w *walk) healthCheckAddress(check *endpointv3.Endpoint_HealthCheckConfig) 
 	case (got.kind == pipeAddress || got.kind == internalAddress) && check.GetPortValue() != 0:
 		w.report(diag.Problem{
 			Rule: "health-check-port-over-non-ip-hc-address", Path: w.at("endpoint.health_check_config.port_value"),
-			Message: "Envoy dies of a health check port together with a health check address that is no IP address: remove the port",
+			Message: "Envoy dies of a health check port together with a health check address that is not a valid IP address: remove the port",
 			Envoy:   EnvoySays("Caught Segmentation fault, suspect faulting address 0x0"),
 		})
 	}
@@ -106,7 +106,7 @@ func (w *walk) fields() {
 	case health < corev3.HealthStatus_UNKNOWN || health > corev3.HealthStatus_DEGRADED:
 		w.report(diag.Problem{
 			Rule: "health-status-undefined-number", Path: w.at("health_status"),
-			Message: fmt.Sprintf("health_status %d is no member of the enum: Envoy takes the endpoint as healthy, gRPC as unusable", health),
+			Message: fmt.Sprintf("health_status %d is not a value of the enum: Envoy takes the endpoint as healthy, gRPC as unusable", health),
 		})
 	}
 	if meta := w.end.GetMetadata(); meta != nil {

@@ -17,13 +17,13 @@ func (w *walk) metadata(meta *corev3.Metadata) {
 	fields := meta.GetFilterMetadata()[loadBalancing].GetFields()
 	if v, ok := fields["canary"]; ok && !isBool(v) {
 		w.report(diag.Problem{
-			Rule: "canary", Path: w.metadataPath("canary"), Message: fmt.Sprintf("canary is %s, but counts only as a boolean", valueKind(v)),
+			Rule: "canary", Path: w.metadataPath("canary"), Message: fmt.Sprintf("canary is %s, but must be a boolean to have an effect", valueKind(v)),
 		})
 	}
 	if v, ok := fields["hash_key"]; ok && v.GetStringValue() == "" {
 		w.report(diag.Problem{
 			Rule: "hash-key-not-string", Path: w.metadataPath("hash_key"),
-			Message: fmt.Sprintf("hash_key is %s, but counts only as a string that is not empty", valueKind(v)),
+			Message: fmt.Sprintf("hash_key is %s, but must be a non-empty string to have an effect", valueKind(v)),
 		})
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
-// The cluster types that qualifiers name (envoy-eds-rules.md 0.5). Every other cluster_type has its own name.
+// The cluster types that qualifiers name. Every other cluster_type has its own name.
 const (
 	TypeEDS         = eds.TypeEDS
 	TypeStatic      = eds.TypeStatic
@@ -18,7 +18,7 @@ const (
 )
 
 // ClusterType is the type of the cluster around the assignment. Without a cluster at hand it is an EDS cluster, or a
-// STATIC one where the source says that the assignment is a load_assignment (0.6).
+// STATIC one where the source says that the assignment is a load_assignment.
 func (c *Context) ClusterType() string {
 	if c.Cluster == nil || c.Cluster.Message == nil {
 		if c.Source.InLoadAssignment() {
@@ -30,7 +30,7 @@ func (c *Context) ClusterType() string {
 }
 
 // ClusterName is the name of the cluster around the assignment; "v" for the STATIC cluster that a bare assignment is
-// put into (0.6), and the assignment's own name for an EDS cluster that is not at hand.
+// put into, and the assignment's own name for an EDS cluster that is not at hand.
 func (c *Context) ClusterName() string {
 	switch {
 	case c.Cluster != nil && c.Cluster.Message != nil:

@@ -14,7 +14,7 @@ var grpcAssignmentRules = []string{
 	"address-not-socket", "drop-overload-numerator-large", "grpc-field-ignored", "grpc-no-partial-spill", "leds-not-in-grpc", "locality-missing",
 }
 
-// grpcAssignmentChecks reports what gRPC makes of an assignment and Envoy does not (unmarshal_eds.go; grpc-eds.md 11).
+// grpcAssignmentChecks reports what gRPC makes of an assignment and Envoy does not (unmarshal_eds.go).
 func grpcAssignmentChecks(c *Context, report func(diag.Problem)) {
 	a := c.Resource.Assignment
 	g := grpcWalk{c: c, report: report}
@@ -112,7 +112,7 @@ func (g *grpcWalk) policy(p *endpointv3.ClusterLoadAssignment_Policy) {
 	for i, d := range p.GetDropOverloads() {
 		if n := d.GetDropPercentage().GetNumerator(); n > largest {
 			g.report(diag.Problem{Rule: "drop-overload-numerator-large", Path: diag.Path{}.Field("policy.drop_overloads").Index(i).Field("drop_percentage.numerator"),
-				Message: fmt.Sprintf("grpc-go up to 1.83 drops another share than this: its arithmetic overflows above a numerator of %d", largest)})
+				Message: fmt.Sprintf("grpc-go up to 1.83 drops a different share: its arithmetic overflows above a numerator of %d", largest)})
 		}
 	}
 }

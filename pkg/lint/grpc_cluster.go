@@ -38,7 +38,7 @@ func (b *build) grpcAggregate() {
 	at := inCluster("cluster_type.typed_config")
 	switch {
 	case says != "":
-		b.grpc(diag.Reject, grpcStageType, "cluster-constraint", at, "the bytes are no aggregate ClusterConfig", says)
+		b.grpc(diag.Reject, grpcStageType, "cluster-constraint", at, "the bytes are not an aggregate ClusterConfig", says)
 	case len(members) == 0:
 		b.grpc(diag.Reject, grpcStageType, "cluster-constraint", at.Field("clusters"), "an aggregate cluster needs clusters",
 			"xds: aggregate cluster has empty clusters field in response: <dump>")
@@ -84,7 +84,7 @@ func (b *build) grpcIf(known bool, rule string, at diag.Path, message, says stri
 }
 
 // GRPCReads tells whether gRPC looks at the assignment at all: not at the load_assignment of an EDS or aggregate
-// cluster (grpc-eds.md 4.1).
+// cluster.
 func (c *Context) GRPCReads() bool {
 	if !c.InLoadAssignment() || c.Cluster == nil {
 		return true

@@ -18,7 +18,7 @@ func (b *build) grpcFields() {
 	}
 	b.grpcTransport()
 	if field, says, invalid := grpcOutliers(b.m.GetOutlierDetection()); invalid {
-		refuse(grpcStageOutlier, "outlier_detection."+field, "gRPC does not take this duration", says)
+		refuse(grpcStageOutlier, "outlier_detection."+field, "gRPC rejects this duration", says)
 	}
 	if lrs := b.m.GetLrsServer(); lrs != nil && lrs.GetSelf() == nil {
 		refuse(grpcStageLRS, "lrs_server", "gRPC sends load reports to self only",

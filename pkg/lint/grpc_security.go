@@ -15,13 +15,13 @@ func (b *build) grpcTransport() {
 		b.grpc(diag.Reject, stage, "cluster-constraint", at, message, says)
 	}
 	if len(b.m.GetTransportSocketMatches()) > 0 {
-		refuse(grpcStageMatches, inCluster("transport_socket_matches"), "gRPC takes no transport_socket_matches", "unsupported transport_socket_matches field is non-empty: <dump>")
+		refuse(grpcStageMatches, inCluster("transport_socket_matches"), "gRPC does not support transport_socket_matches", "unsupported transport_socket_matches field is non-empty: <dump>")
 		return
 	}
 	security := eds.ReadGRPCSecurity(b.c.Cluster, b.c.grpcSwitch)
 	if security.Says != "" {
 		first, _, _ := strings.Cut(security.Says, "\n")
-		refuse(grpcStageMatches, security.Path, "gRPC does not take this transport_socket: "+first, security.Says)
+		refuse(grpcStageMatches, security.Path, "gRPC rejects this transport_socket: "+first, security.Says)
 		return
 	}
 	if security.Identity == "" && security.Root == "" {

@@ -56,7 +56,7 @@ func ledsLocality(c *Context, g *endpointv3.LocalityLbEndpoints, path diag.Path,
 	if says := collectionNameError(name); says != "" {
 		report(diag.Problem{
 			Rule: "leds-collection-name-invalid", Path: at.Field("leds_collection_name"),
-			Message: fmt.Sprintf("leds_collection_name %q is none of a collection of endpoints: %s", name, says), Envoy: EnvoySays(says),
+			Message: fmt.Sprintf("leds_collection_name %q does not name a collection of endpoints: %s", name, says), Envoy: EnvoySays(says),
 		})
 		return // Envoy does not come to the source
 	}
@@ -128,7 +128,7 @@ func ledsSource(c *Context, source *corev3.ConfigSource, path diag.Path, report 
 		switch {
 		case c.Bootstrap == nil && !c.SourceGiven: // whether there is ADS is not known
 		case !hasADS:
-			refuse("leds_config is ads, but no bootstrap with ads_config is at hand", EnvoySays(adsNotConfigured))
+			refuse("leds_config is ads, but no bootstrap with ads_config was found", EnvoySays(adsNotConfigured))
 		case !c.Bootstrap.ADSIsDelta:
 			report(diag.Problem{Rule: "leds-over-sotw-ads", Path: path.Field("ads"), Message: "LEDS over a state-of-the-world ADS stream never answers: use DELTA_GRPC"})
 		}
@@ -153,7 +153,7 @@ func ledsAPI(c *Context, api *corev3.ApiConfigSource, hasADS bool, refuse func(s
 		}
 	case corev3.ApiConfigSource_AGGREGATED_GRPC, corev3.ApiConfigSource_AGGREGATED_DELTA_GRPC:
 		if !hasADS && (c.Bootstrap != nil || c.SourceGiven) {
-			refuse("leds_config is aggregated, but no bootstrap with ads_config is at hand", EnvoySays(adsNotConfigured))
+			refuse("leds_config is aggregated, but no bootstrap with ads_config was found", EnvoySays(adsNotConfigured))
 		}
 	case corev3.ApiConfigSource_GRPC, corev3.ApiConfigSource_REST:
 		says := EnvoySays("Unknown xdstp:// transport API type in <dump>")

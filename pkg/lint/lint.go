@@ -15,13 +15,13 @@ type Context struct {
 	Bootstrap *eds.Bootstrap // nil when none is at hand
 	Source    eds.Source
 	// SourceGiven: the user said how it arrives, so that it is judged as if there were nothing else around it: a
-	// bootstrap without ADS and without other clusters (envoy-eds-rules.md 0.6). Otherwise what is not at hand is unknown.
+	// bootstrap without ADS and without other clusters. Otherwise what is not at hand is unknown.
 	SourceGiven   bool
 	Origin        eds.Origin
 	EnvoyVersion  int                 // minor version: 40 is 1.40
 	ExpectName    string              // --expect-name; empty when not said
 	UnknownFields string              // --unknown-fields: "default", "strict", "warn" or "ignore"
-	Getenv        func(string) string // gRPC's environment variables (grpc-eds.md 2.5)
+	Getenv        func(string) string // gRPC's environment variables
 	// AssignmentsOnly leaves out the typed configurations of a cluster that do not affect load balancing, such as TLS.
 	AssignmentsOnly bool
 	// Deployment has the other clusters and the routes of the same proxy. It may be nil.

@@ -59,7 +59,7 @@ func localityChecks(c *Context, report func(diag.Problem)) {
 			})
 		}
 		if g.GetProximity() != nil {
-			report(diag.Problem{Rule: "proximity-ignored", Path: path.Field("proximity"), Message: "proximity is used by no client"})
+			report(diag.Problem{Rule: "proximity-ignored", Path: path.Field("proximity"), Message: "proximity is not used by any client"})
 		}
 		if len(g.GetLbEndpoints()) == 0 && g.GetLbConfig() == nil && g.GetLedsClusterLocalityConfig() == nil {
 			report(diag.Problem{Rule: "locality-without-endpoints", Path: path, Message: withoutEndpoints(g.GetPriority(), served)})
@@ -90,7 +90,7 @@ func duplicateLocality(g *endpointv3.LocalityLbEndpoints, i int, first, firstWei
 	}
 	p := diag.Problem{
 		Rule: "locality-duplicate", Path: groupPath(i).Field("locality"),
-		Message: fmt.Sprintf("locality %s occurs already at endpoints[%d] in priority %d: Envoy joins them, the last weight counts", localityName(g.GetLocality()), before, key.priority),
+		Message: fmt.Sprintf("locality %s already appears at endpoints[%d] in priority %d: Envoy joins them, the last weight counts", localityName(g.GetLocality()), before, key.priority),
 	}
 	if weighted {
 		p.GRPC = GRPCSays(fmt.Sprintf("duplicate locality %s with the same priority %d", localityText(g.GetLocality()), key.priority))
@@ -112,7 +112,7 @@ func withoutEndpoints(priority uint32, served map[uint32]bool) string {
 	if served[priority] {
 		return "the locality has no endpoints and does not exist for Envoy"
 	}
-	return fmt.Sprintf("the locality has no endpoints, and so has priority %d: its traffic goes to the next one", priority)
+	return fmt.Sprintf("the locality has no endpoints, nor does priority %d: its traffic goes to the next one", priority)
 }
 
 // missingWeights reports once that localities with endpoints have no weight.

@@ -86,7 +86,7 @@ func assignmentViolations(c *Context, report func(diag.Problem)) {
 	for _, v := range violations(original) {
 		rule := violationRule(&v)
 		if rule == "locality-weight-zero" && c.Resource.Shape == "config-dump" {
-			continue // the dump writes 0 for an absent weight (envoy-eds-rules.md 0.6)
+			continue // the dump writes 0 for an absent weight
 		}
 		if rule == "stale-after-not-positive" && !isZero(c.Resource.Assignment.GetPolicy().GetEndpointStaleAfter()) {
 			continue // refused one step earlier: staleAfter

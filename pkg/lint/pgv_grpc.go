@@ -64,8 +64,8 @@ func contains(path diag.Path, field string) bool {
 	return false
 }
 
-// grpcClusterConstraint is the same for a cluster: grpc-go looks at the name, at choice_count under LEAST_REQUEST
-// (grpc-eds.md 11), and at outlier_detection.
+// grpcClusterConstraint is the same for a cluster: grpc-go looks at the name, at choice_count under LEAST_REQUEST,
+// and at outlier_detection.
 func grpcClusterConstraint(c *Context, path diag.Path) diag.Override {
 	m := c.Cluster.Message
 	reject, none := diag.Reject, diag.None

@@ -18,8 +18,8 @@ var policyWords = map[string]string{
 	"lb-policy-conflict":          "load_balancing_policy cannot be combined with this field",
 	"lb-policy-cluster-provided":  "CLUSTER_PROVIDED cannot be combined with lb_subset_config",
 	"wrr-locality-child":          "wrr_locality takes client_side_weighted_round_robin only",
-	"hash-policy-empty":           "an empty entry in hash_policy ends the Envoy process",
-	"maglev-table-size-one":       "table_size 1 ends the Envoy process: use a larger prime number",
+	"hash-policy-empty":           "an empty entry in hash_policy crashes Envoy",
+	"maglev-table-size-one":       "table_size 1 crashes Envoy: use a larger prime number",
 	"duration-invalid":            durationWords,
 	"grpc-ring-hash-function":     "gRPC takes ring_hash with hash_function XX_HASH only",
 	"grpc-lb-policy-unsupported":  "gRPC does not know this load balancing policy",
@@ -35,10 +35,10 @@ func refusalWords(r *eds.Refusal, h *eds.HashConfig) string {
 		minimum, maximum := h.RingSizes()
 		return fmt.Sprintf("minimum_ring_size %d is larger than maximum_ring_size %d", minimum, maximum)
 	case "maglev-table-size-not-prime":
-		return fmt.Sprintf("table_size %d is no prime number", h.Table())
+		return fmt.Sprintf("table_size %d is not a prime number", h.Table())
 	case "lb-policy-cluster-provided":
 		if r.Late {
-			return "cluster_provided is no policy inside of another one"
+			return "cluster_provided cannot be nested in another policy"
 		}
 	case "lb-policy-unknown":
 		return "there is no load balancing policy that Envoy has"
@@ -155,7 +155,7 @@ func (b *build) grpcRefusal(r *eds.Refusal, h *eds.HashConfig) {
 	stage, effect, words := grpcStagePolicy, diag.Reject, refusalWords(r, h)
 	switch {
 	case r.Crash: // after the ACK, which is the recorded verdict
-		stage, effect, words = "-", diag.Crash, "gRPC takes this policy without what belongs into it, and ends the process when it uses it"
+		stage, effect, words = "-", diag.Crash, "gRPC takes this policy without what belongs in it, and ends the process when it uses it"
 	case r.Late:
 		stage, effect = "-", diag.Drop
 	case strings.HasPrefix(at.String(), "cluster.load_balancing_policy"):

@@ -13,7 +13,7 @@ import (
 // Producer says who finds what a rule is about.
 type Producer string
 
-// The producers (envoy-eds-rules.md 0.5).
+// The producers.
 const (
 	ByDecoder Producer = "decoder" // while the document or the response is read
 	ByPGV     Producer = "pgv"     // a constraint of the API: rows of pgv.go, no function
@@ -31,7 +31,7 @@ type Rule struct {
 	Departs  bool                          // the severity does not follow from the effects
 	Needs    string                        // least context: cla, cluster, bootstrap, source, update
 	Since    string                        // first Envoy version ("1.29", "1.32.3"); empty: always or unknown
-	Spec     string                        // file and heading
+	Spec     string                        // the rule's page in the repository
 }
 
 //go:embed rules.tsv
@@ -61,7 +61,7 @@ func Rules() []Rule { return load().rules }
 // Lookup finds a rule by its id; nil when there is none.
 func Lookup(id string) *Rule { return load().byID[id] }
 
-var columns = []string{"id", "producer", "summary", "stage_envoy", "envoy", "stage_grpc", "grpc", "severity", "needs", "since", "spec"}
+var columns = []string{"id", "producer", "summary", "stage_envoy", "envoy", "stage_grpc", "grpc", "severity", "needs", "since"}
 
 func parseTable(text string) ([]Rule, error) {
 	lines := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
@@ -83,7 +83,7 @@ func parseRow(f []string) (Rule, error) {
 	if len(f) != len(columns) {
 		return Rule{}, fmt.Errorf("has %d columns, not %d", len(f), len(columns))
 	}
-	r := Rule{ID: f[0], Producer: Producer(f[1]), Summary: f[2], Needs: f[8], Since: f[9], Spec: f[10]}
+	r := Rule{ID: f[0], Producer: Producer(f[1]), Summary: f[2], Needs: f[8], Since: f[9], Spec: "docs/rules/" + f[0] + ".md"}
 	r.Stages[diag.Envoy], r.Stages[diag.GRPC] = strings.Split(f[3], "|"), strings.Split(f[5], "|")
 	var err error
 	if r.Effects[diag.Envoy], err = parseExpression(f[4]); err != nil {

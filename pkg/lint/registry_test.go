@@ -42,7 +42,7 @@ func TestRegistryRows(t *testing.T) {
 	}
 }
 
-// severityOf is product.md's rule for the client that is selected.
+// severityOf is the severity for the client that is selected.
 func severityOf(e diag.Effect) diag.Severity {
 	switch {
 	case e >= diag.Reject:

@@ -62,7 +62,7 @@ func (d *delivery) typeURL() {
 	if d.c.Source == eds.FromDelta {
 		says = fmt.Sprintf("Dropping received DeltaDiscoveryResponse for non-existent subscription %s.", url)
 	}
-	why := "none that a client asked for"
+	why := "not one that the client requested"
 	if v, ok := eds.VersionOfURL(url); ok && v != eds.V3 {
 		why = fmt.Sprintf("of API version %s, and clients ask for v3 only, Envoy since 1.18", v)
 	}
@@ -73,7 +73,7 @@ func (d *delivery) typeURL() {
 func (d *delivery) empty() {
 	message := "the response holds no assignment: the cluster keeps its endpoints"
 	if d.stream {
-		message = "the response holds no assignment: it does not reach the cluster, which keeps its endpoints or goes on waiting"
+		message = "the response holds no assignment: it does not reach the cluster, which keeps its endpoints or keeps waiting"
 	}
 	p := diag.Problem{Rule: "eds-empty-update", Path: root(), Message: message}
 	if d.want != "" && !d.stream {
@@ -117,7 +117,7 @@ func (d *delivery) body() {
 	if !d.r.NoBody {
 		return
 	}
-	p := diag.Problem{Rule: "resource-without-body", Path: root(), Message: "a resource without a body: only a heartbeat of the version in use may be that",
+	p := diag.Problem{Rule: "resource-without-body", Path: root(), Message: "a resource without a body: only a heartbeat for the current version may omit it",
 		GRPC: GRPCSays(`unexpected resource type: "" `)}
 	if d.c.Source == eds.FromDelta {
 		p.Envoy = diag.Override{Stage: "02-any", Message: "type URL embedded in an individual Any does not match the message-wide type URL " + assignmentType + " in DeltaDiscoveryResponse <dump>"}
@@ -159,7 +159,7 @@ func (d *delivery) names() {
 		name = d.want // a delta response names its resources: that of a bare assignment is the one that was asked for
 	}
 	if d.r.Wrapped && d.c.Source == eds.FromSotW && (name != d.want && d.want != "" || d.want == "" && name != got) {
-		d.report(diag.Problem{Rule: "sotw-wrapper-empty-name", Path: root(), Message: fmt.Sprintf("the wrapper's name is %q: Envoy goes by it, so the resource is not delivered as %q", name, cmp.Or(d.want, got))})
+		d.report(diag.Problem{Rule: "sotw-wrapper-empty-name", Path: root(), Message: fmt.Sprintf("the wrapper's name is %q: Envoy uses that name, so the resource is not delivered as %q", name, cmp.Or(d.want, got))})
 		return
 	}
 	if d.want == "" {

@@ -18,7 +18,7 @@ func dropAlone(u *Update, report func(diag.Problem)) {
 	if len(u.changed) > 0 || slices.EqualFunc(was, now, func(a, b *endpointv3.ClusterLoadAssignment_Policy_DropOverload) bool { return proto.Equal(a, b) }) {
 		return
 	}
-	does := "goes on dropping as before"
+	does := "keeps dropping as before"
 	if len(was) == 0 {
 		does = "drops nothing"
 	}

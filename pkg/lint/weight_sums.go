@@ -82,7 +82,7 @@ func (w *walk) hostWeightSums() []sumProblem {
 	both := map[place]bool{}
 	for _, priority := range slices.Sorted(maps.Keys(s.over)) {
 		at := s.over[priority]
-		p := hostSum(at, fmt.Sprintf("the endpoint weights of priority %d sum up to %d, more than %d", priority, *s.envoy[priority], uint64(maxWeightSum)))
+		p := hostSum(at, fmt.Sprintf("the endpoint weights of priority %d add up to %d, more than %d", priority, *s.envoy[priority], uint64(maxWeightSum)))
 		p.Envoy = envoySum(w.c, "The sum of weights of all upstream hosts in a locality exceeds 4294967295")
 		p.GRPC.Effect = new(diag.None)
 		if s.overHere[at] {
@@ -95,7 +95,7 @@ func (w *walk) hostWeightSums() []sumProblem {
 		if both[at] {
 			continue
 		}
-		p := hostSum(at, fmt.Sprintf("the endpoint weights of endpoints[%d] sum up to more than %d", at.group, uint64(maxWeightSum)))
+		p := hostSum(at, fmt.Sprintf("the endpoint weights of endpoints[%d] add up to more than %d", at.group, uint64(maxWeightSum)))
 		p.Envoy.Effect, p.GRPC = new(diag.None), grpcHostSum
 		out = append(out, sumProblem{w.c.Resource.Assignment.GetEndpoints()[at.group].GetPriority(), p})
 	}
@@ -178,7 +178,7 @@ func setFirst(m map[uint32]int, p uint32, i int) {
 func localitySum(c *Context, i int, priority uint32, sum uint64, envoy, grpc bool) diag.Problem {
 	p := diag.Problem{
 		Rule: "locality-weight-sum-overflow", Path: groupPath(i).Field("load_balancing_weight"),
-		Message: fmt.Sprintf("the locality weights of priority %d sum up to %d, more than %d", priority, sum, uint64(maxWeightSum)),
+		Message: fmt.Sprintf("the locality weights of priority %d add up to %d, more than %d", priority, sum, uint64(maxWeightSum)),
 		Envoy:   envoySum(c, "The sum of weights of all localities at the same priority exceeds 4294967295"),
 		GRPC:    GRPCSays(fmt.Sprintf("sum of weights of localities at the same priority %d exceeded maximal value", priority)),
 	}

@@ -62,7 +62,7 @@ func TestParseSetHealthAndWeight(t *testing.T) {
 		}
 	}
 	if _, err := ParseSetWeight("all=heavy"); err == nil {
-		t.Error("a weight that is no number was taken")
+		t.Error("a weight that is not a number was taken")
 	}
 }
 

@@ -80,7 +80,7 @@ func severityFor(r *ruled, client diag.Client) diag.Severity {
 	return diag.Info
 }
 
-// unreadable tells whether a problem is why the text cannot be read (envoy-eds-rules.md 0.5: stage 04 or before). gRPC has
+// unreadable tells whether a problem is why the text cannot be read (stage 04 or before). gRPC has
 // no verdict then, which must not pass for a good one.
 func (r *ruled) unreadable() bool {
 	envoy := r.outcomes[diag.Envoy]

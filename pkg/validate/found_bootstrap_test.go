@@ -301,16 +301,16 @@ func TestMisplacedKeys(t *testing.T) {
 	t.Parallel()
 	const cluster = "static_resources: {clusters: [{name: a, type: STATIC, load_assignment: {cluster_name: a}, "
 	for text, hint := range map[string]string{
-		cluster + "endpoints: []}]}\n": "`endpoints` belongs into `load_assignment`",
-		"node: {id: a}\nclusters: [{name: a, load_assignment: {cluster_name: a}}]\n":      "`clusters` belongs into `static_resources`",
-		"cluster_name: a\nlb_endpoints: []\n":                                             "`lb_endpoints` belongs into `endpoints`",
-		"cluster_name: a\nendpoints: [{lb_endpoints: [{address: {}}]}]\n":                 "`address` belongs into `endpoint`",
+		cluster + "endpoints: []}]}\n": "`endpoints` belongs in `load_assignment`",
+		"node: {id: a}\nclusters: [{name: a, load_assignment: {cluster_name: a}}]\n":      "`clusters` belongs in `static_resources`",
+		"cluster_name: a\nlb_endpoints: []\n":                                             "`lb_endpoints` belongs in `endpoints`",
+		"cluster_name: a\nendpoints: [{lb_endpoints: [{address: {}}]}]\n":                 "`address` belongs in `endpoint`",
 		"cluster_name: a\nendpoints: [{lb_endpoints: [{endpont: {}}]}]\n":                 "did you mean `endpoint`?",
-		"cluster_name: a\noverprovisioningFactor: 5\n":                                    "`overprovisioningFactor` belongs into `policy`",
+		"cluster_name: a\noverprovisioningFactor: 5\n":                                    "`overprovisioningFactor` belongs in `policy`",
 		"cluster_name: a\nendpoints: [{lb_endpoints: [{endpoint: {port_value: 1}}]}]\n":   "",
 		"cluster_name: a\nendpoints: [{lb_endpoints: [{endpoint: {addresss: {}}}]}]\n":    "did you mean `address`?",
-		"cluster_name: a\nendpoints: [{zone: a, lb_endpoints: [{endpoint: {}}]}]\n":       "`zone` belongs into `locality`",
-		"cluster_name: a\nendpoints: [{lb_endpoints: [{endpoint: {}, hostname: a.b}]}]\n": "`hostname` belongs into `endpoint`",
+		"cluster_name: a\nendpoints: [{zone: a, lb_endpoints: [{endpoint: {}}]}]\n":       "`zone` belongs in `locality`",
+		"cluster_name: a\nendpoints: [{lb_endpoints: [{endpoint: {}, hostname: a.b}]}]\n": "`hostname` belongs in `endpoint`",
 	} {
 		loaded := eds.NewLoader(eds.Options{EnvoyVersion: 40}).Load("a.yaml", []byte(text), true)
 		report := validate.Run(loaded.Resources, validate.Options{})

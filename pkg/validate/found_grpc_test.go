@@ -102,7 +102,7 @@ func TestFoundGRPCPolicies(t *testing.T) {
 		{"a count of 0 is none", policy(lbPolicies + "least_request.v3.LeastRequest, choice_count: 0"), nil, ""},
 		{"a count of 1", policy(lbPolicies + "least_request.v3.LeastRequest, choice_count: 1"), nil,
 			invalid("least_request_experimental", `{ "choiceCount": 1 }`, "least-request: lbConfig.choiceCount: 1, must be >= 2")},
-		{"a penalty that is no number", policy(lbPolicies + "client_side_weighted_round_robin.v3.ClientSideWeightedRoundRobin, error_utilization_penalty: NaN"), nil,
+		{"a penalty that is not a number", policy(lbPolicies + "client_side_weighted_round_robin.v3.ClientSideWeightedRoundRobin, error_utilization_penalty: NaN"), nil,
 			converting + "error marshaling JSON for type *converter.wrrLBConfig: json: unsupported value: NaN"},
 		{"an infinite penalty", policy(lbPolicies + "client_side_weighted_round_robin.v3.ClientSideWeightedRoundRobin, error_utilization_penalty: -Infinity"), nil,
 			converting + "error marshaling JSON for type *converter.wrrLBConfig: json: unsupported value: -Inf"},

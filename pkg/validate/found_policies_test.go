@@ -253,7 +253,7 @@ func TestFoundOverrideHost(t *testing.T) {
 	})
 }
 
-// TestFoundPercents: a percentage that is no number passes the constraints. The workers throw when they make their load
+// TestFoundPercents: a percentage that is not a number passes the constraints. The workers throw when they make their load
 // balancers, which nobody catches in a DNS cluster that resolves an address.
 func TestFoundPercents(t *testing.T) {
 	t.Parallel()

@@ -78,7 +78,7 @@ func TestFoundText(t *testing.T) {
 		{name: "a prefix of a type written as in no URL", text: instead("type.googleapis.com/", "a%2/"), rule: "syntax", at: "13:11"},
 		{name: "no prefix of a type", text: instead("type.googleapis.com/", "/"), rule: "syntax", at: "13:11"},
 		{name: "an empty list of strings without a colon", text: textBootstrap + "node_context_params []\n", rule: "syntax", at: "34:1"},
-		{name: "bytes that are no UTF-8", text: instead(`"nod"`, "\"n\xffd\""), rule: "syntax", at: "2:7"},
+		{name: "bytes that are not valid UTF-8", text: instead(`"nod"`, "\"n\xffd\""), rule: "syntax", at: "2:7"},
 		{name: "a NUL", text: instead(`"nod"`, "\"n\x00d\""), rule: "syntax", at: "2:7"},
 		{name: "an unknown field of the bootstrap", text: textBootstrap + "foo: 1\n", rule: "syntax", at: "34:1"},
 		{name: "an unknown field of a cluster", text: instead("type: STATIC", "type: STATIC foo: 1"), rule: "syntax", at: "23:18"},
@@ -179,7 +179,7 @@ func TestFoundBinary(t *testing.T) {
 				"StaticResourcesValidationError.Clusters[0]: embedded message failed validation | caused by ClusterValidationError.LoadAssignment: " +
 				"embedded message failed validation | caused by ClusterLoadAssignmentValidationError.ClusterName: value length must be at least 1 characters)",
 		},
-		{name: "bytes that are no UTF-8", bytes: base + cluster(wire(1, "tw\xffo"), second, wire(33, wire(1, "two"))), last: true},
+		{name: "bytes that are not valid UTF-8", bytes: base + cluster(wire(1, "tw\xffo"), second, wire(33, wire(1, "two"))), last: true},
 		{name: "an unknown field", bytes: base + wire(99, "x"), rule: "unknown-field", message: fmt.Sprintf(unknown, "bootstrap.v3.Bootstrap(root)", "99")},
 		{name: "an unknown field, and cut off", bytes: wire(99, "x") + base[:len(base)-1], rule: "unknown-field", message: fmt.Sprintf(unknown, "bootstrap.v3.Bootstrap(root)", "99")},
 		{name: "an unknown field of the static resources", bytes: wire(2, wire(9, "x")) + base, rule: "unknown-field", message: fmt.Sprintf(unknown, "bootstrap.v3.Bootstrap.StaticResources(envoy.config.bootstrap.v3.Bootstrap)", "9")},

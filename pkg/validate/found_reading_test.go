@@ -139,7 +139,7 @@ func TestFoundReading(t *testing.T) {
 			message: strings.Replace(inFile, "yaml", "json", 1) + ", near <pos>: unexpected character: '",
 		},
 		{
-			name: "YAML with bytes that are no UTF-8 in a file for JSON", file: "eds.conf", text: "version_info: \"a\xffb\"\nresources: []",
+			name: "YAML with bytes that are not valid UTF-8 in a file for JSON", file: "eds.conf", text: "version_info: \"a\xffb\"\nresources: []",
 			kind: diag.Rejected, rule: "syntax", message: strings.Replace(inFile, "yaml", "conf", 1) + ", near <pos>: unexpected character: 'v'; expected '{')",
 		},
 		{
@@ -174,7 +174,7 @@ func TestFoundReading(t *testing.T) {
 			kind: diag.Rejected, rule: "value-type", message: invalid + cluster + "alt_stat_name: string, near <pos>: Invalid UTF-8 string)",
 		},
 		{
-			name: "bytes that are no UTF-8 in a key of a map", file: "bootstrap.yaml",
+			name: "bytes that are not valid UTF-8 in a key of a map", file: "bootstrap.yaml",
 			text: found("metadata: {filter_metadata: {\"a\xff\": {\"b\xc3\": c, \"\xc0\x80\": d}}}"), kind: diag.Accept,
 		},
 		{

@@ -51,7 +51,7 @@ func TestFound(t *testing.T) {
 			kind: diag.Crashes, rule: "health-check-port-over-non-ip-hc-address", message: "Caught Segmentation fault",
 		},
 		{
-			name: "a panic threshold that is no number", file: "bootstrap.yaml", text: found("common_lb_config: {healthy_panic_threshold: {value: NaN}}"),
+			name: "a panic threshold that is not a number", file: "bootstrap.yaml", text: found("common_lb_config: {healthy_panic_threshold: {value: NaN}}"),
 			kind: diag.Rejected, rule: "cluster-constraint", message: "Value not in the range of 0..100 range.",
 		},
 		{

@@ -87,7 +87,7 @@ func TestFoundTyped(t *testing.T) {
 			"a table size whose low half is a prime number", policies(typed("maglev.v3.Maglev", "table_size: 9007199254740993")), diag.Accept, "", "",
 		},
 		{
-			"a table size whose low half is no prime number", policies(direct("maglev.v3.Maglev", "table_size: 4294967300")), diag.Rejected, "maglev-table-size-not-prime",
+			"a table size whose low half is not a prime number", policies(direct("maglev.v3.Maglev", "table_size: 4294967300")), diag.Rejected, "maglev-table-size-not-prime",
 			"The table size of maglev must be prime number",
 		},
 		{

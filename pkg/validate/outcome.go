@@ -73,7 +73,7 @@ func stage(c *lint.Context, alternatives []string, effect diag.Effect) string {
 		return alternatives[0]
 	}
 	last := alternatives[len(alternatives)-1]
-	if last == "-" { // decides only where it rejects (grpc-eds.md 11)
+	if last == "-" { // decides only where it rejects
 		if effect >= diag.Reject {
 			return alternatives[0]
 		}

@@ -8,8 +8,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/lint"
 )
 
-// byFlag changes the effect of what is unknown or deprecated by --unknown-fields, which stands for Envoy's flags
-// (envoy-eds-rules.md 0.3 and 11). The static visitor is that of the bootstrap and of binary payloads of clusters in it.
+// byFlag changes the effect of what is unknown or deprecated by --unknown-fields, which stands for Envoy's flags.
+// The static visitor is that of the bootstrap and of binary payloads of clusters in it.
 func byFlag(c *lint.Context, p *diag.Problem, effect diag.Effect) diag.Effect {
 	rule := p.Rule
 	static := effect == diag.Reject

@@ -168,12 +168,12 @@ func number(t *testing.T, v any) float64 {
 	case string:
 		r, ok := new(big.Rat).SetString(v)
 		if !ok {
-			t.Fatalf("%q is no number", v)
+			t.Fatalf("%q is not a number", v)
 		}
 		f, _ := r.Float64()
 		return f
 	}
-	t.Fatalf("%v is no number", v)
+	t.Fatalf("%v is not a number", v)
 	return 0
 }
 
