@@ -1,3 +1,2 @@
-// Package apiv3alpha is version v3alpha of the endpoint discovery API, as the founding document of September to
-// December 2019 has it: a subset of v2, with its own type names.
+// Package apiv3alpha is version v3alpha of the endpoint discovery API, as published in November 2019. See NOTICE.
 package apiv3alpha
