@@ -103,6 +103,7 @@ func run(ctx context.Context, o options) (missed int, err error) {
 		func() (int, error) { return footprint(ctx, w, o, programs) },
 		func() (int, error) { return library(w, o, in) },
 		func() (int, error) { return live(ctx, w, o, programs) },
+		func() (int, error) { return million(ctx, w, o, programs) },
 	} {
 		more, err := measure()
 		if err != nil {
