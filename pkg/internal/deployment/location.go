@@ -15,7 +15,7 @@ var (
 		"cds", "cluster", "clusters", "eds", "endpoint", "endpoints", "cla", "assignment", "assignments",
 		"lds", "listener", "listeners", "rds", "route", "routes",
 	}
-	genericWords = []string{"bootstrap", "envoy", "xds", "config", "configs", "conf", "dynamic"}
+	genericWords = []string{"bootstrap", "envoy", "xds", "config", "configs", "conf", "dump", "dynamic", "static", "active"}
 )
 
 // location is where a resource is, with the role words removed from its path. Both prod/clusters/web.yaml and

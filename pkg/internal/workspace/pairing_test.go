@@ -74,6 +74,7 @@ func TestPairing(t *testing.T) {
 		{"role word in a label", files{"a-route.clusters.yaml": weighted, "a.clusters.yaml": plain, "a-route.endpoints.yaml": endpoints}, []string{"90"}},
 		{"directories by type", files{"clusters/a.yaml": weighted, "clusters/b.yaml": plain, "endpoints/a.yaml": endpoints}, []string{"90"}},
 		{"named after the cluster", files{"orders-cluster.yaml": weighted, "hosts.yaml": endpoints}, []string{"90"}},
+		{"parts of a dump", files{"config_dump_dynamic_active_clusters.yaml": weighted, "config_dump_eds.yaml": endpoints}, []string{"90"}},
 		{"parent directory", files{"cds.yaml": weighted, "prod/eds.yaml": endpoints}, []string{"90"}},
 		{"own directory before parent", files{"cds.yaml": weighted, "prod/cds.yaml": plain, "prod/eds.yaml": endpoints}, []string{"50"}},
 		{"sibling directory", files{"staging/cds.yaml": weighted, "prod/eds.yaml": endpoints}, []string{"none"}},
