@@ -1,14 +1,14 @@
 package eds
 
 import (
-	"strings"
-
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
+	"github.com/edsctl/edsctl/pkg/internal/decode"
 )
 
 // readBinary reads binary protobuf. What it is must be guessed where --input-shape does not say: bytes have no names.
@@ -48,14 +48,9 @@ func (r *reader) readBinary() {
 
 // binarySyntax reports bytes that are no message of the shape that was asked for.
 func (r *reader) binarySyntax(err error) {
-	p := diag.Problem{Rule: "syntax", Message: "no binary protobuf: " + plainError(err)}
+	p := diag.Problem{Rule: "syntax", Message: "no binary protobuf: " + decode.ErrorText(err)}
 	p.Envoy = diag.Override{Stage: "00b-syntax"}
 	r.broken(p)
-}
-
-// plainError is a protobuf error without the blank that differs from build to build.
-func plainError(err error) string {
-	return strings.TrimPrefix(strings.ReplaceAll(err.Error(), "\u00a0", " "), "proto: ")
 }
 
 // binaryResponse reads a DiscoveryResponse. Envoy swallows the error of a .pb file that it cannot read and goes on
@@ -115,8 +110,8 @@ func VersionKnown(url string) bool {
 
 func (r *reader) notUnpackable(why string) diag.Problem {
 	p := diag.Problem{Rule: "resource-not-unpackable", Message: "the bytes are not a ClusterLoadAssignment: " + why}
-	p.Envoy.Message = unpackText
-	p.GRPC.Message = grpcUnmarshalling + "proto: cannot parse invalid wire-format data"
+	p.Envoy.Message = decode.UnpackErrorText
+	p.GRPC.Message = policy.GRPCUnmarshalText + "proto: cannot parse invalid wire-format data"
 	return p
 }
 

@@ -10,6 +10,9 @@ import (
 	"google.golang.org/protobuf/types/known/anypb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
+	"github.com/edsctl/edsctl/pkg/internal/decode"
+	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
 )
 
 // nameInAny is the name of a resource in a SotW response as a client takes it.
@@ -40,7 +43,7 @@ func (r *reader) Add(a *anypb.Any, shape Shape, resp *Response) {
 		if err := proto.Unmarshal(a.GetValue(), &w); err != nil {
 			res := r.newResource(shape)
 			res.Absent, res.Response = true, resp
-			res.Problems = append(res.Problems, r.notUnpackable(plainError(err)))
+			res.Problems = append(res.Problems, r.notUnpackable(decode.ErrorText(err)))
 			r.add(res)
 			return
 		}
@@ -107,7 +110,7 @@ func (r *reader) foreign(a *anypb.Any, shape Shape, resp *Response) {
 		return
 	}
 	p := diag.Problem{Rule: "any-type-mismatch", Message: fmt.Sprintf("type %q is not a ClusterLoadAssignment", a.GetTypeUrl())}
-	p.Envoy = diag.Override{Stage: "04-unpack", Message: unpackText}
+	p.Envoy = diag.Override{Stage: "04-unpack", Message: decode.UnpackErrorText}
 	if source := r.source(shape); source == FromSotW || source == FromDelta {
 		ps := mismatchProblem(p, a.GetTypeUrl(), resp, source)
 		if len(ps) == 0 { // the whole response is of that type: nobody asked for it
@@ -130,9 +133,9 @@ func (r *reader) binaryURLProblems(url string, shape Shape, resp *Response) []di
 	if v, _ := VersionOfURL(url); v != V3 {
 		p.Rule, p.Hint = "v2-type", fmt.Sprintf("write %q", AssignmentURL(V3))
 		p.Message = fmt.Sprintf("type %q belongs to an API that was removed in Envoy 1.18", url)
-		p.Envoy = diag.Override{Stage: "02-any", Message: unpackText}
-		if n := r.resourceText(shape, resp); n != nil && len(n.fields) > 0 { // no type of this name is found
-			text := r.textProblem(p.Rule, p.Message, n.fields[0].nameSpan(), r.textRoot(shape))
+		p.Envoy = diag.Override{Stage: "02-any", Message: decode.UnpackErrorText}
+		if n := r.resourceText(shape, resp); n != nil && len(n.Fields) > 0 { // no type of this name is found
+			text := r.textProblem(p.Rule, p.Message, n.Fields[0].NameSpan(), r.textRoot(shape))
 			p.Span, p.Envoy = text.Span, text.Envoy
 		}
 		return []diag.Problem{p}
@@ -176,14 +179,14 @@ func (r *reader) addBytes(b []byte, p placement) *Resource {
 	res.Problems = append(res.Problems, p.problems...)
 	r.add(res)
 	res.Original = NewAssignment(p.version)
-	if m, ok := res.Original.(*endpointv3.ClusterLoadAssignment); ok && plainAssignment(b, m) {
+	if m, ok := res.Original.(*endpointv3.ClusterLoadAssignment); ok && decode.PlainAssignment(b, m) {
 		res.Assignment, res.Name = m, m.GetClusterName()
 		return res
 	}
 	if err := proto.Unmarshal(b, res.Original); err != nil {
 		res.Absent = true
-		p := r.notUnpackable(plainError(err))
-		p.GRPC.Message = grpcUnmarshalling + GRPCError(err)
+		p := r.notUnpackable(decode.ErrorText(err))
+		p.GRPC.Message = policy.GRPCUnmarshalText + GRPCError(err)
 		res.Problems = append(res.Problems, p)
 		res.Original = NewAssignment(V3)
 		return res
@@ -192,7 +195,7 @@ func (r *reader) addBytes(b []byte, p placement) *Resource {
 	v3, lost, err := Upgrade(res.Original)
 	if err != nil {
 		res.Absent = true
-		res.Problems = append(res.Problems, r.notUnpackable(plainError(err)))
+		res.Problems = append(res.Problems, r.notUnpackable(decode.ErrorText(err)))
 		return res
 	}
 	res.Assignment, res.Name = v3, v3.GetClusterName()
@@ -200,7 +203,7 @@ func (r *reader) addBytes(b []byte, p placement) *Resource {
 		res.Problems = append(res.Problems, diag.Problem{
 			Rule: "disable-overprovisioning-removed", Path: path,
 			Message: "\"disable_overprovisioning\" does not exist in v3 and never had an effect in Envoy",
-			Envoy:   diag.Override{Stage: "05-unknown", Message: unknownNumberText("envoy.config.endpoint.v3.ClusterLoadAssignment.Policy", []string{assignmentMessage}, []string{"5"})},
+			Envoy:   diag.Override{Stage: "05-unknown", Message: unknownNumberText("envoy.config.endpoint.v3.ClusterLoadAssignment.Policy", []string{envoyapi.AssignmentMessage}, []string{"5"})},
 		})
 	}
 	return res

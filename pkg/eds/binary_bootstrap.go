@@ -6,6 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
 )
 
 // binaryBootstrap reads a bootstrap in binary. Envoy goes on with what it has got by then when the bytes are damaged
@@ -51,12 +52,12 @@ func (r *reader) wireBootstrap(m *bootstrapv3.Bootstrap) {
 		m.StaticResources.Clusters = nil
 	}
 	b := r.addBootstrap(m, document.Node{}, unknownFirst(r.wireProblems(m.ProtoReflect(), nil, nil))).Entry.Bootstrap
-	written := r.text.field("static_resources").all("clusters")
+	written := r.text.Field("static_resources").All("clusters")
 	var inner [][]byte
 	var places []placement
 	for i, cluster := range clusters {
 		p := placement{shape: ShapeBootstrap, version: r.opts.APIVersion, index: i, bootstrap: b}
-		p.parents = []string{bootstrapMessage, bootstrapMessage + ".StaticResources"}
+		p.parents = []string{envoyapi.BootstrapMessage, envoyapi.BootstrapMessage + ".StaticResources"}
 		if i < len(written) {
 			p.text = written[i]
 		}

@@ -8,10 +8,10 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds/policy"
+	"github.com/edsctl/edsctl/pkg/internal/decode"
+	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
 )
-
-// loadAssignmentNumber is that of load_assignment in a Cluster of every API version.
-const loadAssignmentNumber = 33
 
 // addCluster adds the resources of a Cluster in binary.
 func (r *reader) addCluster(b []byte, p placement) {
@@ -30,7 +30,7 @@ func (r *reader) wireCluster(b []byte, p placement) (c *Cluster, assignment []by
 	if err := proto.Unmarshal(own, c.Message); err != nil {
 		res := r.newResource(p.shape)
 		res.Cluster, res.Response, res.Absent, res.text = c, p.response, true, p.text
-		res.Problems = append(p.problems, r.clusterNotUnpackable(plainError(err), GRPCError(err)))
+		res.Problems = append(p.problems, r.clusterNotUnpackable(decode.ErrorText(err), GRPCError(err)))
 		r.add(res)
 		return nil, nil
 	}
@@ -52,7 +52,7 @@ func staged(problems []diag.Problem, p placement) []diag.Problem {
 
 func unknownFirst(problems []diag.Problem) []diag.Problem {
 	for i := range problems {
-		if refusesBootstrap(problems[i]) {
+		if decode.RefusesBootstrap(problems[i]) {
 			problems[i].Envoy.Stage = "00d-unknown"
 		}
 	}
@@ -66,7 +66,7 @@ func splitAssignment(b []byte) (own, assignment []byte) {
 		if n < 0 {
 			return b, nil // whoever decodes it says so
 		}
-		if number != loadAssignmentNumber || kind != protowire.BytesType {
+		if number != envoyapi.LoadAssignmentNumber || kind != protowire.BytesType {
 			own = append(own, rest[:n]...)
 			rest = rest[n:]
 			continue
@@ -85,8 +85,8 @@ func splitAssignment(b []byte) (own, assignment []byte) {
 // clusterNotUnpackable is the problem of bytes that are no Cluster.
 func (r *reader) clusterNotUnpackable(why, grpc string) diag.Problem {
 	p := r.notUnpackable(why)
-	p.Envoy.Message = clusterText(unpackText)
-	p.GRPC = diag.Override{Message: grpcUnmarshalling + grpc, Stage: "00-0-unpack"} // before anything of the cluster
+	p.Envoy.Message = clusterText(decode.UnpackErrorText)
+	p.GRPC = diag.Override{Message: policy.GRPCUnmarshalText + grpc, Stage: "00-0-unpack"} // before anything of the cluster
 	return p
 }
 
@@ -103,14 +103,14 @@ func (r *reader) wireClusterResources(c *Cluster, assignment []byte, p placement
 		return
 	}
 	if p.text != nil {
-		p.text = p.text.content().field("load_assignment")
+		p.text = p.text.Content().Field("load_assignment")
 	}
-	p.parents = append(p.parents[:len(p.parents):len(p.parents)], clusterMessage)
+	p.parents = append(p.parents[:len(p.parents):len(p.parents)], envoyapi.ClusterMessage)
 	res := r.addBytes(assignment, p)
 	res.Problems = staged(res.Problems, p)
 	if res.Absent {
 		last := len(res.Problems) - 1
-		res.Problems[last] = r.clusterNotUnpackable(res.Problems[last].Message, strings.TrimPrefix(res.Problems[last].GRPC.Message, grpcUnmarshalling))
+		res.Problems[last] = r.clusterNotUnpackable(res.Problems[last].Message, strings.TrimPrefix(res.Problems[last].GRPC.Message, policy.GRPCUnmarshalText))
 		res.Name = edsName(c.Message)
 		return
 	}

@@ -1,6 +1,7 @@
 package eds
 
 import (
+	"regexp"
 	"strings"
 	"unicode"
 
@@ -8,10 +9,12 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
+
+	"github.com/edsctl/edsctl/pkg/internal/decode"
 )
 
 // plausibleURL is a type URL: an Any must have one for bytes to be taken for a response.
-var plausibleURL = pattern(`^[\x21-\x7e]*/[A-Za-z_][\w.]*$`)
+var plausibleURL = regexp.MustCompile(`^[\x21-\x7e]*/[A-Za-z_][\w.]*$`)
 
 // recogniseBinary guesses what bytes are.
 func (r *reader) recogniseBinary() Shape {
@@ -28,7 +31,7 @@ func (r *reader) recogniseBinary() Shape {
 		return ShapeDeltaResponse
 	}
 	var a anypb.Any
-	if proto.Unmarshal(r.src, &a) == nil && len(a.ProtoReflect().GetUnknown()) == 0 && plausibleURL().MatchString(a.GetTypeUrl()) {
+	if proto.Unmarshal(r.src, &a) == nil && len(a.ProtoReflect().GetUnknown()) == 0 && plausibleURL.MatchString(a.GetTypeUrl()) {
 		return ShapeAny
 	}
 	return ShapeAssignment
@@ -62,7 +65,7 @@ func looksLikeResponse(src []byte) bool {
 			if m < 0 {
 				body = cut(rest[n:])
 			}
-			return plausibleURL().MatchString(anyURL(body))
+			return plausibleURL.MatchString(anyURL(body))
 		}
 		if m < 0 {
 			return false
@@ -102,11 +105,11 @@ func looksLikeDelta(src []byte) bool {
 		return false
 	}
 	for _, res := range m.GetResources() {
-		if plausibleURL().MatchString(res.GetResource().GetTypeUrl()) {
+		if plausibleURL.MatchString(res.GetResource().GetTypeUrl()) {
 			return true
 		}
 	}
-	return len(m.GetRemovedResources()) > 0 && plausibleURL().MatchString(m.GetTypeUrl())
+	return len(m.GetRemovedResources()) > 0 && plausibleURL.MatchString(m.GetTypeUrl())
 }
 
 // looksLikeAssignment tells whether bytes are an assignment with a name.
@@ -139,7 +142,7 @@ func looksLikeBootstrap(src []byte) bool {
 // hasWrongWireType reports whether a field of m was kept as unknown although m has a field of that number.
 func hasWrongWireType(m proto.Message) bool {
 	fields, wrong := m.ProtoReflect().Descriptor().Fields(), false
-	eachField(m.ProtoReflect().GetUnknown(), func(number protowire.Number, _ protowire.Type, _ []byte) bool {
+	decode.EachField(m.ProtoReflect().GetUnknown(), func(number protowire.Number, _ protowire.Type, _ []byte) bool {
 		wrong = fields.ByNumber(number) != nil
 		return !wrong
 	})

@@ -6,12 +6,14 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"github.com/edsctl/edsctl/pkg/internal/decode"
 )
 
 // salvage are the bytes of a message that protobuf has read when it meets damage, and whether there is none. A message
 // that was begun counts, with its fields up to there, and so does a string.
 func salvage(b []byte, md protoreflect.MessageDescriptor, depth int) (out []byte, whole bool) {
-	if depth > wireDepthLimit {
+	if depth > decode.WireDepthLimit {
 		return nil, false
 	}
 	sound := 0 // bytes of b that are taken as they are

@@ -10,6 +10,8 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/decode"
+	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
 )
 
 func bootstrapDescriptor() protoreflect.MessageDescriptor {
@@ -43,10 +45,10 @@ func (r *reader) surroundings(root document.Node) *Bootstrap {
 // decodeBootstrap decodes everything but the static clusters, which each get their own problems.
 func (r *reader) decodeBootstrap(root document.Node) (*bootstrapv3.Bootstrap, []diag.Problem) {
 	m := &bootstrapv3.Bootstrap{}
-	d := r.newDecoder(wire{root: bootstrapMessage, message: bootstrapMessage})
-	d.skip, d.skipDepth = "clusters", 1
-	d.message(root, m)
-	return m, d.problems
+	d := r.newDecoder(decode.Location{Root: envoyapi.BootstrapMessage, Message: envoyapi.BootstrapMessage})
+	d.Skip, d.SkipDepth = "clusters", 1
+	d.Decode(root, m)
+	return m, d.Problems
 }
 
 // addBootstrap adds a bootstrap to the file. The problems that concern its clusters count for each resource that follows.
@@ -67,20 +69,20 @@ func (r *reader) addBootstrap(m *bootstrapv3.Bootstrap, root document.Node, prob
 	entry := c.Entry
 	entry.Shape, entry.Source, entry.Origin = ShapeBootstrap, FromBootstrap, OriginBootstrap
 	entry.Bootstrap, entry.text, entry.Around = b, r.text, r.around
-	entry.Unreadable = entry.Unreadable || hasHard(r.around)
+	entry.Unreadable = entry.Unreadable || decode.HasFatal(r.around)
 	return c
 }
 
 // concernsClusters reports whether a problem of a bootstrap counts for the verdicts of its clusters: it is in the top
 // levels of the document or in a setting that clusters depend on, or it shows that the file is for another Envoy.
 func concernsClusters(p diag.Problem) bool {
-	if len(p.Path) == 0 || isUnknownType(p) {
+	if len(p.Path) == 0 || decode.IsUnknownType(p) {
 		return true
 	}
 	if slices.ContainsFunc(p.Path, func(s diag.Step) bool { return s.Name == "typed_config" }) {
 		return false
 	}
-	losesData := refusesBootstrap(p) || p.Rule == "duplicate-key"
+	losesData := decode.RefusesBootstrap(p) || p.Rule == "duplicate-key"
 	switch p.Path[0].Name {
 	case "node", "layered_runtime":
 		return true

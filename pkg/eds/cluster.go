@@ -7,8 +7,10 @@ import (
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 
-	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/decode"
+	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/envoyjson"
 )
 
 // cluster reads a Cluster and the assignment in it. A cluster without one still makes an entry, so that it is judged.
@@ -22,20 +24,20 @@ func (r *reader) decodeCluster(n document.Node, p placement) (*Cluster, []docume
 	r.budget.countEntry()
 	c := &Cluster{File: r.name, Message: &clusterv3.Cluster{}, Index: p.index, Node: n}
 	d := r.newDecoder(p.where)
-	d.typed = p.shape != ShapeBootstrap // whose clusters are no Any
-	d.skip = "load_assignment"
-	d.message(n, c.Message)
-	for _, problem := range d.problems {
+	d.AllowTypeKey = p.shape != ShapeBootstrap // whose clusters are no Any
+	d.Skip = "load_assignment"
+	d.Decode(n, c.Message)
+	for _, problem := range d.Problems {
 		if p.version != V3 && problem.Rule == "unknown-field" {
 			continue // a field of the older API, which Envoy refuses as a whole
 		}
 		c.Problems = append(c.Problems, problem)
 	}
-	c.Unreadable = d.hard
-	if d.numberAsText && c.Message.GetLoadBalancingPolicy() != nil {
+	c.Unreadable = d.Unreadable
+	if d.NumberAsText && c.Message.GetLoadBalancingPolicy() != nil {
 		c.grpcPolicy = r.policyWithNumbers(n, p)
 	}
-	return c, d.skipped
+	return c, d.Skipped
 }
 
 // clusterResources adds the resources of a cluster that was decoded.
@@ -62,7 +64,7 @@ func (r *reader) clusterAlone(c *Cluster, p placement) {
 	res.APIVersion, res.Node, res.text = p.version, c.Node, c.text
 	res.Response, res.Cluster, res.Bootstrap = p.response, c, p.bootstrap
 	res.Problems = append(res.Problems, p.problems...)
-	res.Unreadable = c.Unreadable || hasHard(p.problems) || hasHard(r.around)
+	res.Unreadable = c.Unreadable || decode.HasFatal(p.problems) || decode.HasFatal(r.around)
 	r.add(res)
 }
 
@@ -77,16 +79,16 @@ func edsName(c *clusterv3.Cluster) string {
 // staticClusters reads static_resources.clusters. All of them are decoded before the first resource is made, since
 // each may look at the others.
 func (r *reader) staticClusters(b *Bootstrap, root document.Node) {
-	static := copyWith(root, "static_resources", "clusters")
+	static := envoyjson.CopyWith(root, "static_resources", "clusters")
 	prefix := writtenKey(root, "static_resources") + "." + writtenKey(static, "clusters")
 	var inner [][]document.Node
 	var places []placement
-	for _, list := range copies(static, "clusters") {
-		for i, n := range items(list) {
+	for _, list := range envoyjson.Copies(static, "clusters") {
+		for i, n := range envoyjson.Items(list) {
 			p := placement{shape: ShapeBootstrap, version: r.opts.APIVersion, index: len(b.Clusters), bootstrap: b}
-			p.where = wire{root: bootstrapMessage, at: fmt.Sprintf("%s[%d]", prefix, i), message: clusterMessage, depth: 3}
-			if !isSequence(list) { // a single message where a list belongs
-				p.where.at = prefix
+			p.where = decode.Location{Root: envoyapi.BootstrapMessage, Path: fmt.Sprintf("%s[%d]", prefix, i), Message: envoyapi.ClusterMessage, Depth: 3}
+			if !envoyjson.IsSequence(list) { // a single message where a list belongs
+				p.where.Path = prefix
 			}
 			c, la := r.decodeCluster(n, p)
 			b.Clusters = append(b.Clusters, c)
@@ -115,16 +117,11 @@ func (r *reader) noCluster(b *Bootstrap, lost bool) {
 	if len(b.Clusters) > 0 {
 		return
 	}
-	if r.opts.Shape == ShapeBootstrap || (r.named || lost) && slices.ContainsFunc(r.around, refusesBootstrap) || lost && hasRule(r.around, "duplicate-key") {
+	if r.opts.Shape == ShapeBootstrap || (r.named || lost) && slices.ContainsFunc(r.around, decode.RefusesBootstrap) || lost && hasRule(r.around, "duplicate-key") {
 		res := r.newResource(ShapeBootstrap)
-		res.Absent, res.Bootstrap, res.Unreadable = true, b, hasHard(r.around)
+		res.Absent, res.Bootstrap, res.Unreadable = true, b, decode.HasFatal(r.around)
 		r.add(res)
 	}
-}
-
-// refusesBootstrap tells of a problem in the text of a bootstrap that Envoy does not start with.
-func refusesBootstrap(p diag.Problem) bool {
-	return isHard(p.Rule) || p.Rule == "unknown-field" || p.Rule == "merge-key" || p.Rule == "enum-name-unknown"
 }
 
 // index notes the assignments of the bootstrap's clusters by the cluster's name.
@@ -140,7 +137,7 @@ func (b *Bootstrap) index(resources []*Resource) {
 // writtenKey is a field's key as written in a mapping.
 func writtenKey(n document.Node, key string) string {
 	for k := n.Target().First(); k.IsValid(); k = k.Next().Next() {
-		if text, ok := keyText(k); ok && sameField(text, key) {
+		if text, ok := envoyjson.KeyText(k); ok && envoyjson.SameField(text, key) {
 			return text
 		}
 	}

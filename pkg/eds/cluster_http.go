@@ -4,9 +4,6 @@ import (
 	httpv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/upstreams/http/v3"
 )
 
-// HTTPOptionsName is the key of typed_extension_protocol_options under which a cluster's HTTP settings are.
-const HTTPOptionsName = "envoy.extensions.upstreams.http.v3.HttpProtocolOptions"
-
 // HTTPOptions is what edsctl reads of the HttpProtocolOptions of a cluster (upstreams/http/v3/http_protocol_options.proto).
 type HTTPOptions struct {
 	Upstream    bool // upstream_protocol_options, a required oneof, has a member

@@ -11,6 +11,8 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/decode"
+	"github.com/edsctl/edsctl/pkg/internal/envoyjson"
 )
 
 // Config is a part of Envoy's configuration besides clusters and assignments: a bootstrap, a listener from LDS or a
@@ -85,7 +87,7 @@ func (r *reader) addConfig(m proto.Message, n document.Node, problems []diag.Pro
 	entry := r.newResource(ShapeResponse)
 	entry.Absent, entry.Node, entry.Around = true, n, nil
 	entry.Source, entry.Origin = FromFile, OriginCDS // Envoy treats unknown fields as in any dynamic resource
-	entry.Problems, entry.Unreadable = problems, hasHard(problems)
+	entry.Problems, entry.Unreadable = problems, decode.HasFatal(problems)
 	if named, ok := m.(interface{ GetName() string }); ok {
 		entry.Name = named.GetName()
 	}
@@ -121,8 +123,8 @@ func (r *reader) adoptConfigs(inner *reader, host, folder document.Node) {
 // isOverride reports whether a bootstrap that is a value of parent is merged into another one: by Envoy Gateway, or by
 // --config-yaml in arguments that also name a file.
 func isOverride(parent document.Node) bool {
-	return textOf(parent, "type") == "Merge" || slices.ContainsFunc(items(parent), func(arg document.Node) bool {
-		text := look(arg).text
+	return envoyjson.TextOf(parent, "type") == "Merge" || slices.ContainsFunc(envoyjson.Items(parent), func(arg document.Node) bool {
+		text := envoyjson.ValueOf(arg).Text
 		return text == "-c" || strings.HasPrefix(text, "--config-path")
 	})
 }

@@ -7,6 +7,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/envoyjson"
 )
 
 // The lists of a ClustersConfigDump and of an EndpointsConfigDump. Warming clusters come last, since an active cluster of
@@ -18,23 +19,23 @@ var (
 
 // isDumpPart recognizes a section or an entry of a config dump that was cut out with jq or an editor.
 func isDumpPart(n document.Node) bool {
-	return has(n, dumpEndpointLists...) || has(n, "dynamic_active_clusters") || has(child(n, "endpoint_config"), "cluster_name") ||
-		has(n, "last_updated") && hasKnownType(child(n, "cluster"))
+	return envoyjson.Has(n, dumpEndpointLists...) || envoyjson.Has(n, "dynamic_active_clusters") || envoyjson.Has(envoyjson.Child(n, "endpoint_config"), "cluster_name") ||
+		envoyjson.Has(n, "last_updated") && hasKnownType(envoyjson.Child(n, "cluster"))
 }
 
 // isDumpedAssignment recognizes an endpoint_config on its own by the defaults that Envoy spells out in a dump. Elsewhere a
 // locality weight of 0 is an error.
 func isDumpedAssignment(n document.Node) bool {
-	if !has(child(n, "policy"), "overprovisioning_factor") {
+	if !envoyjson.Has(envoyjson.Child(n, "policy"), "overprovisioning_factor") {
 		return false
 	}
 	marked := false
-	for _, group := range items(child(n, "endpoints")) {
-		for _, e := range items(child(group, "lb_endpoints")) {
-			if !has(e, "health_status") || !has(e, "load_balancing_weight") || !has(child(e, "endpoint"), "health_check_config") {
+	for _, group := range envoyjson.Items(envoyjson.Child(n, "endpoints")) {
+		for _, e := range envoyjson.Items(envoyjson.Child(group, "lb_endpoints")) {
+			if !envoyjson.Has(e, "health_status") || !envoyjson.Has(e, "load_balancing_weight") || !envoyjson.Has(envoyjson.Child(e, "endpoint"), "health_check_config") {
 				return false
 			}
-			marked = marked || has(n, "@type") || textOf(group, "load_balancing_weight") == "0"
+			marked = marked || envoyjson.Has(n, "@type") || envoyjson.TextOf(group, "load_balancing_weight") == "0"
 		}
 	}
 	return marked
@@ -43,14 +44,14 @@ func isDumpedAssignment(n document.Node) bool {
 // dumpEntries returns the entries of the given lists that hold a message under key. With ?resource=, the elements of the
 // dump are such entries themselves.
 func dumpEntries(elements []document.Node, key string, lists []string) []document.Node {
-	entries := slices.DeleteFunc(slices.Clone(elements), func(e document.Node) bool { return !has(e, "@type") && !isDumpPart(e) })
+	entries := slices.DeleteFunc(slices.Clone(elements), func(e document.Node) bool { return !envoyjson.Has(e, "@type") && !isDumpPart(e) })
 	for _, list := range lists {
 		for _, e := range elements {
-			entries = append(entries, items(child(e, list))...)
+			entries = append(entries, envoyjson.Items(envoyjson.Child(e, list))...)
 		}
 	}
 	return slices.DeleteFunc(entries, func(entry document.Node) bool {
-		return !has(child(entry, key), "name", "cluster_name")
+		return !envoyjson.Has(envoyjson.Child(entry, key), "name", "cluster_name")
 	})
 }
 
@@ -63,7 +64,7 @@ type dumpedCluster struct {
 
 // configDump reads all or part of a config dump. Each assignment is checked alone, with its cluster as context.
 func (r *reader) configDump(root document.Node) {
-	elements := items(child(root, "configs"))
+	elements := envoyjson.Items(envoyjson.Child(root, "configs"))
 	if len(elements) == 0 {
 		elements = []document.Node{root}
 	}
@@ -85,7 +86,7 @@ func (r *reader) configDump(root document.Node) {
 	if boot == nil && len(clusters) == 0 && len(r.file.Resources) == before {
 		r.searchBelow(root)
 	}
-	whole := has(root, "configs") && !has(elements[0], "cluster")
+	whole := envoyjson.Has(root, "configs") && !envoyjson.Has(elements[0], "cluster")
 	if whole && r.named && !slices.ContainsFunc(r.file.Resources[before:], func(res *Resource) bool { return !res.Absent }) {
 		r.file.Resources = r.file.Resources[:before] // taken without include_eds, which no-assignment then points out
 	}
@@ -96,26 +97,26 @@ func (r *reader) configDump(root document.Node) {
 func (r *reader) dumpedClusters(elements []document.Node, boot *Bootstrap) []*dumpedCluster {
 	var nodes []document.Node
 	for _, entry := range dumpEntries(elements, "cluster", dumpClusterLists) {
-		nodes = append(nodes, child(entry, "cluster"))
+		nodes = append(nodes, envoyjson.Child(entry, "cluster"))
 	}
 	static := map[string]bool{}
 	for _, e := range elements {
-		for _, entry := range items(child(e, "static_clusters")) {
-			static[textOf(child(entry, "cluster"), "name")] = true
+		for _, entry := range envoyjson.Items(envoyjson.Child(e, "static_clusters")) {
+			static[envoyjson.TextOf(envoyjson.Child(entry, "cluster"), "name")] = true
 		}
-		for _, n := range items(reach(e, "bootstrap", "static_resources", "clusters")) {
-			nodes, static[textOf(n, "name")] = append(nodes, n), true
+		for _, n := range envoyjson.Items(envoyjson.Descend(e, "bootstrap", "static_resources", "clusters")) {
+			nodes, static[envoyjson.TextOf(n, "name")] = append(nodes, n), true
 		}
 	}
 	var clusters []*dumpedCluster
 	seen := map[string]bool{}
 	for _, n := range nodes {
-		name := textOf(n, "name")
+		name := envoyjson.TextOf(n, "name")
 		if seen[name] {
 			continue
 		}
 		seen[name] = true
-		c := &dumpedCluster{placement: r.clusterPlace(ShapeConfigDump, len(clusters)), loadAssignment: child(n, "load_assignment")}
+		c := &dumpedCluster{placement: r.clusterPlace(ShapeConfigDump, len(clusters)), loadAssignment: envoyjson.Child(n, "load_assignment")}
 		c.cluster, _ = r.decodeCluster(n, c.placement)
 		c.cluster.Problems = nil // Envoy's own output
 		if boot != nil && static[name] {
@@ -134,20 +135,20 @@ func (r *reader) dumpedEndpoints(elements []document.Node, clusters []*dumpedClu
 		waiting[name] = append(waiting[name], c)
 	}
 	for _, entry := range dumpEntries(elements, "endpoint_config", dumpEndpointLists) {
-		n := child(entry, "endpoint_config")
-		c, name := &dumpedCluster{}, textOf(n, "cluster_name")
+		n := envoyjson.Child(entry, "endpoint_config")
+		c, name := &dumpedCluster{}, envoyjson.TextOf(n, "cluster_name")
 		if queue := waiting[name]; len(queue) > 0 {
 			c, waiting[name] = queue[0], queue[1:]
 		}
 		c.hasEndpoints = true
 		var res *Resource
-		if has(entry, "client_status") { // Envoy never sets it here: this is the assignment as a client received it
+		if envoyjson.Has(entry, "client_status") { // Envoy never sets it here: this is the assignment as a client received it
 			res = r.assignment(n, placement{shape: ShapeAny, version: r.dumpVersion(n), where: r.assignmentWire(0, "")})
 			res.Cluster = c.cluster
 		} else {
 			res = r.dumpedAssignment(n, c.cluster)
 		}
-		if textOf(child(c.loadAssignment, "policy"), "weighted_priority_health") == "true" {
+		if envoyjson.TextOf(envoyjson.Child(c.loadAssignment, "policy"), "weighted_priority_health") == "true" {
 			keepWeightedHealth(res.Assignment)
 		}
 		r.add(res)
@@ -164,7 +165,7 @@ func (r *reader) dumpedAssignment(n document.Node, cluster *Cluster) *Resource {
 // dumpedBootstrap is the bootstrap in a dump, without what is wrong with its text; nil when there is none.
 func (r *reader) dumpedBootstrap(elements []document.Node) *Bootstrap {
 	for _, e := range elements {
-		if n := child(e, "bootstrap"); isMapping(n) {
+		if n := envoyjson.Child(e, "bootstrap"); envoyjson.IsMapping(n) {
 			around := r.around
 			b := r.surroundings(n)
 			r.around = around
@@ -201,7 +202,7 @@ func keepWeightedHealth(cla *endpointv3.ClusterLoadAssignment) {
 
 // dumpVersion is the API version of an assignment in a dump.
 func (r *reader) dumpVersion(n document.Node) APIVersion {
-	if url, _, ok := typeURL(n); ok {
+	if url, _, ok := envoyjson.TypeURL(n); ok {
 		if v, known := VersionOfURL(url); known {
 			return v
 		}
@@ -212,7 +213,7 @@ func (r *reader) dumpVersion(n document.Node) APIVersion {
 // searchBelow looks for assignments in the values of a mapping.
 func (r *reader) searchBelow(n document.Node) {
 	for k := n.Target().First(); k.IsValid(); k = k.Next().Next() {
-		if key, _ := keyText(k); !strings.HasPrefix(key, "@") {
+		if key, _ := envoyjson.KeyText(k); !strings.HasPrefix(key, "@") {
 			r.search(k.Next(), 1)
 		}
 	}

@@ -9,6 +9,9 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/decode"
+	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/envoyjson"
 )
 
 const (
@@ -40,8 +43,8 @@ type configFinder struct {
 const maxConfigDepth = 8
 
 func (f configFinder) find(n document.Node, depth int) {
-	for i, item := range items(n) {
-		if !isMapping(item) || depth > maxConfigDepth || has(item, "endpoints", "load_assignment", "static_resources") {
+	for i, item := range envoyjson.Items(n) {
+		if !envoyjson.IsMapping(item) || depth > maxConfigDepth || envoyjson.Has(item, "endpoints", "load_assignment", "static_resources") {
 			continue
 		}
 		if m := newConfigMessage(item, depth == 0); m != nil {
@@ -63,26 +66,26 @@ func (f configFinder) find(n document.Node, depth int) {
 // no new connections.
 func (f configFinder) skips(parent document.Node, key string) bool {
 	switch {
-	case sameField(key, "static_listeners"):
+	case envoyjson.SameField(key, "static_listeners"):
 		return f.dumped != nil
-	case sameField(key, "warming_state"):
-		return has(parent, "active_state")
+	case envoyjson.SameField(key, "warming_state"):
+		return envoyjson.Has(parent, "active_state")
 	}
-	return key == "value" || sameField(key, "static_route_configs") || sameField(key, "draining_state") || sameField(key, "error_state")
+	return key == "value" || envoyjson.SameField(key, "static_route_configs") || envoyjson.SameField(key, "draining_state") || envoyjson.SameField(key, "error_state")
 }
 
 // newConfigMessage returns an empty Listener or RouteConfiguration if n is one, and nil otherwise. Without "@type" they
 // are recognised only at the top of a document.
 func newConfigMessage(n document.Node, top bool) proto.Message {
-	url, _, typed := typeURL(n)
+	url, _, typed := envoyjson.TypeURL(n)
 	anyHas := func(list, key string) bool {
-		return top && !typed && slices.ContainsFunc(items(child(n, list)), func(item document.Node) bool { return has(item, key) })
+		return top && !typed && slices.ContainsFunc(envoyjson.Items(envoyjson.Child(n, list)), func(item document.Node) bool { return envoyjson.Has(item, key) })
 	}
 	switch {
-	case messageName(url) == listenerMessage,
-		has(n, "address", "internal_listener") && (anyHas("filter_chains", "filters") || anyHas("default_filter_chain", "filters")):
+	case envoyapi.MessageName(url) == listenerMessage,
+		envoyjson.Has(n, "address", "internal_listener") && (anyHas("filter_chains", "filters") || anyHas("default_filter_chain", "filters")):
 		return &listenerv3.Listener{}
-	case messageName(url) == routeConfigMessage, anyHas("virtual_hosts", "domains") && anyHas("virtual_hosts", "routes"):
+	case envoyapi.MessageName(url) == routeConfigMessage, anyHas("virtual_hosts", "domains") && anyHas("virtual_hosts", "routes"):
 		return &routev3.RouteConfiguration{}
 	}
 	return nil
@@ -90,11 +93,11 @@ func newConfigMessage(n document.Node, top bool) proto.Message {
 
 // decodeConfig decodes the i-th resource of a response into m and adds it to the file.
 func (r *reader) decodeConfig(n document.Node, m proto.Message, i int) *Config {
-	d := r.newDecoder(wire{
-		file: r.name, root: responseMessage, at: fmt.Sprintf("resources[%d].<any>", i),
-		message: string(proto.MessageName(m)), depth: 2, inAny: true,
+	d := r.newDecoder(decode.Location{
+		File: r.name, Root: envoyapi.ResponseMessage, Path: fmt.Sprintf("resources[%d].<any>", i),
+		Message: string(proto.MessageName(m)), Depth: 2, InAny: true,
 	})
-	d.typed = true
-	d.message(n, m)
-	return r.addConfig(m, n, d.problems)
+	d.AllowTypeKey = true
+	d.Decode(n, m)
+	return r.addConfig(m, n, d.Problems)
 }

@@ -4,11 +4,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
 )
 
 func TestListenersOfDump(t *testing.T) {
 	t.Parallel()
-	dump := strings.NewReplacer("LISTENER", `"@type": `+urlPrefix+listenerMessage, "ROUTES", `"@type": `+urlPrefix+routeConfigMessage).Replace(`
+	dump := strings.NewReplacer("LISTENER", `"@type": `+envoyapi.URLPrefix+listenerMessage, "ROUTES", `"@type": `+envoyapi.URLPrefix+routeConfigMessage).Replace(`
 configs:
 - "@type": type.googleapis.com/envoy.admin.v3.BootstrapConfigDump
   bootstrap: {node: {id: a}, static_resources: {listeners: [{name: static}]}}

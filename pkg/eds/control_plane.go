@@ -7,6 +7,7 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/envoyjson"
 )
 
 // infersDelivery reports whether only the content can tell how the input reaches Envoy: no flag says so, and no config
@@ -29,15 +30,15 @@ func (r *reader) source(s Shape) Source {
 // isResourceSet reports whether n is a bare list of {name, resource} pairs, as Kuma writes them. That is a valid
 // DeltaDiscoveryResponse, except that it may mix resource types.
 func isResourceSet(n document.Node) bool {
-	resources := items(child(n, "resources"))
-	return len(resources) > 0 && !has(n, "version_info") && !slices.ContainsFunc(resources, func(item document.Node) bool {
-		return has(item, "@type") || !has(child(item, "resource"), "@type")
+	resources := envoyjson.Items(envoyjson.Child(n, "resources"))
+	return len(resources) > 0 && !envoyjson.Has(n, "version_info") && !slices.ContainsFunc(resources, func(item document.Node) bool {
+		return envoyjson.Has(item, "@type") || !envoyjson.Has(envoyjson.Child(item, "resource"), "@type")
 	})
 }
 
 // wrapsOtherType reports whether a {name, resource} pair holds something other than an assignment.
 func wrapsOtherType(item document.Node) bool {
-	url, _, ok := typeURL(child(item, "resource"))
+	url, _, ok := envoyjson.TypeURL(envoyjson.Child(item, "resource"))
 	return ok && !VersionKnown(url)
 }
 
@@ -52,7 +53,7 @@ func (r *reader) deliverByCDS(clusters []*Resource) {
 }
 
 func isCiliumConfig(n document.Node) bool {
-	kind := textOf(n, "kind")
+	kind := envoyjson.TextOf(n, "kind")
 	return kind == "CiliumEnvoyConfig" || kind == "CiliumClusterwideEnvoyConfig"
 }
 
@@ -60,7 +61,7 @@ func isCiliumConfig(n document.Node) bool {
 // clusters without a config source at itself; ADS stands in for that source here.
 func (r *reader) ciliumConfig(n document.Node) {
 	before := len(r.file.Resources)
-	for _, item := range items(child(child(n, "spec"), "resources")) {
+	for _, item := range envoyjson.Items(envoyjson.Child(envoyjson.Child(n, "spec"), "resources")) {
 		r.alone(item)
 	}
 	for _, res := range r.file.Resources[before:] {

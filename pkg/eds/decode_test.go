@@ -221,6 +221,7 @@ func TestEnvoyTexts(t *testing.T) {
 // TestManyKeys finds equal keys and both spellings of a field in mappings so large that keys are looked up, as in small
 // ones.
 func TestManyKeys(t *testing.T) {
+	const manyKeys = 32 // where the decoder starts to index the keys
 	for _, n := range []int{1, manyKeys - 2, manyKeys - 1, manyKeys, 3 * manyKeys} {
 		var many strings.Builder
 		for i := range n {

@@ -4,31 +4,25 @@ import (
 	"bytes"
 	"regexp"
 	"strings"
-	"sync"
 	"unicode/utf8"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/textpb"
 )
-
-// pattern compiles a regular expression when it is first asked for: most commands need none, and compiling is a good
-// part of the time in which they start.
-func pattern(expr string) func() *regexp.Regexp {
-	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(expr) })
-}
 
 // sniffLen is how much of a file decides about its format.
 const sniffLen = 4096
 
 var (
 	// textProtoLine is a line that occurs in text proto only: a field name before a brace, or an expanded Any.
-	textProtoLine = pattern(`(?m)^\s*(\w+\s*[{<]\s*$|\w+\s*:?\s*[{<].*[}>]\s*$|\[[\w./]+/[\w.]+\]\s*[{<])`)
+	textProtoLine = regexp.MustCompile(`(?m)^\s*(\w+\s*[{<]\s*$|\w+\s*:?\s*[{<].*[}>]\s*$|\[[\w./]+/[\w.]+\]\s*[{<])`)
 	// textProtoField begins a message at the left margin, where a mapping of YAML has nothing but keys, or is a field
 	// behind a string in the same line.
-	textProtoField = pattern(`(?m)^(\w+[ \t]*[{<]([^{]|$)|\w+:[ \t]*("[^"\n]*"|'[^'\n]*')[ \t]+\w+[ \t]*[:{<])`)
+	textProtoField = regexp.MustCompile(`(?m)^(\w+[ \t]*[{<]([^{]|$)|\w+:[ \t]*("[^"\n]*"|'[^'\n]*')[ \t]+\w+[ \t]*[:{<])`)
 	// textProtoColon is what begins a message or a flow mapping.
-	textProtoColon = pattern(`(?m)^\w+:[ \t]*[{<][ \t]*$`)
-	yamlFlowLine   = pattern(`(?m)^\s*[\w@"']+\s*:\s`)
+	textProtoColon = regexp.MustCompile(`(?m)^\w+:[ \t]*[{<][ \t]*$`)
+	yamlFlowLine   = regexp.MustCompile(`(?m)^\s*[\w@"']+\s*:\s`)
 )
 
 // detectFormat finds the format of a file from its content; the extension decides only between readings that are both
@@ -60,7 +54,7 @@ func detectFormat(src []byte, suffix string) Format {
 			return Binary
 		}
 	case ".pb_text", ".textproto", ".txtpb", ".textpb", ".prototxt", ".pbtxt":
-		if len(trimmed) == 0 || !bytes.HasPrefix(trimmed, []byte("{")) && textProtoLine().Match(head) || textProtoColon().Match(head) || isTextProto(src) {
+		if len(trimmed) == 0 || !bytes.HasPrefix(trimmed, []byte("{")) && textProtoLine.Match(head) || textProtoColon.Match(head) || isTextProto(src) {
 			return TextProto
 		}
 	}
@@ -73,11 +67,11 @@ func detectFormat(src []byte, suffix string) Format {
 	if ext == ".json" && (len(trimmed) == 0 || trimmed[0] == '/') {
 		return JSON
 	}
-	if textProtoField().Match(head) || textProtoColon().Match(head) && noFlow(src) {
+	if textProtoField.Match(head) || textProtoColon.Match(head) && noFlow(src) {
 		return TextProto
 	}
-	if m := textProtoLine().FindIndex(head); m != nil && !strings.Contains(string(head[m[0]:m[1]]), ": ") {
-		if y := yamlFlowLine().FindIndex(head); y == nil || y[0] > m[0] {
+	if m := textProtoLine.FindIndex(head); m != nil && !strings.Contains(string(head[m[0]:m[1]]), ": ") {
+		if y := yamlFlowLine.FindIndex(head); y == nil || y[0] > m[0] {
 			return TextProto
 		}
 	}
@@ -86,20 +80,20 @@ func detectFormat(src []byte, suffix string) Format {
 
 // isTextProto tells whether a whole text can be text proto.
 func isTextProto(src []byte) bool {
-	_, err := scanText(src)
+	_, err := textpb.Parse(src)
 	return err == nil
 }
 
 // noFlow tells whether a text can be text proto and no flow mappings of YAML, which have a comma between their entries.
 func noFlow(src []byte) bool {
-	root, err := scanText(src)
+	root, err := textpb.Parse(src)
 	if err != nil {
 		return false
 	}
 	some := false
-	root.each(func(n *textNode) bool {
-		for i := 1; i < len(n.fields); i++ {
-			from, to := n.fields[i-1].end, n.fields[i].at
+	root.Walk(func(n *textpb.Node) bool {
+		for i := 1; i < len(n.Fields); i++ {
+			from, to := n.Fields[i-1].End, n.Fields[i].NameOffset
 			some = some || from <= to && bytes.IndexByte(src[from:to], ',') < 0
 		}
 		return !some

@@ -1,6 +1,7 @@
 package eds
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -56,14 +57,14 @@ func (r *reader) readEmbedded() {
 }
 
 var (
-	configLine = pattern(`^\s*(\{|\[\s*\{|["']?(static_resources|staticResources|resources|load_assignment|loadAssignment)["']?\s*:\s*[{[])`)
+	configLine = regexp.MustCompile(`^\s*(\{|\[\s*\{|["']?(static_resources|staticResources|resources|load_assignment|loadAssignment)["']?\s*:\s*[{[])`)
 	// configStart is how a file of Envoy begins: with a key, a list of mappings or JSON, maybe after comments. Scripts
 	// and prose begin otherwise.
-	configStart = pattern(`^(\s*(#.*|---.*|%.*)?\n)*\s*(- +)?(["']?@?\w+["']?\s*:(\s|$)|[{\[])`)
+	configStart = regexp.MustCompile(`^(\s*(#.*|---.*|%.*)?\n)*\s*(- +)?(["']?@?\w+["']?\s*:(\s|$)|[{\[])`)
 )
 
 // isConfigLine tells whether a text of one line is meant as a document: prose may have a mark of Envoy, too.
-func isConfigLine(text string) bool { return configLine().MatchString(text) }
+func isConfigLine(text string) bool { return configLine.MatchString(text) }
 
 // meantAsConfig tells whether a text that cannot be parsed is meant as a file of Envoy, and is no script, document or
 // source that only speaks of one.
@@ -74,5 +75,5 @@ func (r *reader) meantAsConfig() bool {
 	if slices.Contains([]string{".yaml", ".yml", ".json", ".pb_text"}, strings.ToLower(r.suffix)) {
 		return true
 	}
-	return configStart().Match(r.src)
+	return configStart.Match(r.src)
 }

@@ -7,6 +7,7 @@ import (
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/envoyjson"
 )
 
 // evidentShape is the shape of a node of which nobody said that it is Envoy's: a file in a directory, a part of another
@@ -18,10 +19,10 @@ func evidentShape(n document.Node) Shape {
 	switch {
 	case hasKnownType(n):
 	case shape == ShapeResponse:
-		evident = has(n, "type_url", "nonce") || has(n, "version_info") && has(n, "resources") ||
-			slices.ContainsFunc(items(child(n, "resources")), evidentResource)
+		evident = envoyjson.Has(n, "type_url", "nonce") || envoyjson.Has(n, "version_info") && envoyjson.Has(n, "resources") ||
+			slices.ContainsFunc(envoyjson.Items(envoyjson.Child(n, "resources")), evidentResource)
 	case shape == ShapeResource:
-		evident = evidentResource(child(n, "resource"))
+		evident = evidentResource(envoyjson.Child(n, "resource"))
 	case shape == ShapeAssignment:
 		evident = evidentAssignment(n)
 	case shape == ShapeCluster:
@@ -36,8 +37,8 @@ func evidentShape(n document.Node) Shape {
 // rootShape is the shape of a whole document, or of an item of a document that is a list. What the user names is taken
 // for Envoy's, however little of it is right; so is an assignment that is only its name, and an empty response.
 func (r *reader) rootShape(n document.Node) Shape {
-	resources := child(n, "resources")
-	isEmpty := isMapping(n) && (onlyKeys(n, "cluster_name") || onlyKeys(n, "resources") && isSequence(resources) && !resources.Target().First().IsValid())
+	resources := envoyjson.Child(n, "resources")
+	isEmpty := envoyjson.IsMapping(n) && (onlyKeys(n, "cluster_name") || onlyKeys(n, "resources") && envoyjson.IsSequence(resources) && !resources.Target().First().IsValid())
 	shape := evidentShape(n)
 	if isEmpty || shape == noShape && r.named && r.depth == 0 && !isChartValues(n) {
 		return recognise(n)
@@ -48,8 +49,8 @@ func (r *reader) rootShape(n document.Node) Shape {
 // isChartValues reports whether a mapping that shares a key with an Envoy message is really a file like Helm's values:
 // its resources are those of a container, or it carries a bootstrap somewhere inside.
 func isChartValues(n document.Node) bool {
-	resources := child(n, "resources")
-	return has(n, "resources") && !isSequence(resources) && !onlyKeys(n, responseKeys...) || containsBootstrap(n, 0)
+	resources := envoyjson.Child(n, "resources")
+	return envoyjson.Has(n, "resources") && !envoyjson.IsSequence(resources) && !onlyKeys(n, responseKeys...) || containsBootstrap(n, 0)
 }
 
 func containsBootstrap(n document.Node, depth int) bool {
@@ -69,21 +70,21 @@ func containsBootstrap(n document.Node, depth int) bool {
 
 // hasKnownType tells whether a message says by its @type which shape it is.
 func hasKnownType(n document.Node) bool {
-	url, _, ok := typeURL(n)
+	url, _, ok := envoyjson.TypeURL(n)
 	return ok && recogniseURL(url) != noShape
 }
 
 func evidentResource(n document.Node) bool {
-	return has(n, "@type", "type_url", "cluster_name") || isMapping(n) && evidentShape(n) != noShape
+	return envoyjson.Has(n, "@type", "type_url", "cluster_name") || envoyjson.IsMapping(n) && evidentShape(n) != noShape
 }
 
 // evidentAssignment looks for localities under any key, so that a misspelt `endpoints` is still reported.
 func evidentAssignment(n document.Node) bool {
-	if has(n, "lb_endpoints", "named_endpoints") || has(n, "cluster_name") && (has(n, "endpoints") && onlyKeys(n, "@type", "cluster_name", "endpoints", "policy") || isSequence(child(n, "endpoint")) || isMapping(child(n, "policy"))) {
+	if envoyjson.Has(n, "lb_endpoints", "named_endpoints") || envoyjson.Has(n, "cluster_name") && (envoyjson.Has(n, "endpoints") && onlyKeys(n, "@type", "cluster_name", "endpoints", "policy") || envoyjson.IsSequence(envoyjson.Child(n, "endpoint")) || envoyjson.IsMapping(envoyjson.Child(n, "policy"))) {
 		return true
 	}
 	isPart := func(part document.Node) bool {
-		return has(part, "lb_endpoints", "lb_endpoint", "locality", "load_balancing_weight", "leds_cluster_locality_config",
+		return envoyjson.Has(part, "lb_endpoints", "lb_endpoint", "locality", "load_balancing_weight", "leds_cluster_locality_config",
 			"drop_overloads", "overprovisioning_factor", "endpoint_stale_after", "weighted_priority_health", "disable_overprovisioning")
 	}
 	return anyValue(n, isPart)
@@ -92,7 +93,7 @@ func evidentAssignment(n document.Node) bool {
 // anyValue tells whether a value of a mapping, or an item of one, is of a kind.
 func anyValue(n document.Node, is func(document.Node) bool) bool {
 	for k := n.Target().First(); k.IsValid(); k = k.Next().Next() {
-		if slices.ContainsFunc(items(k.Next()), is) {
+		if slices.ContainsFunc(envoyjson.Items(k.Next()), is) {
 			return true
 		}
 	}
@@ -101,15 +102,15 @@ func anyValue(n document.Node, is func(document.Node) bool) bool {
 
 // evidentCluster looks for an assignment under any key, likewise.
 func evidentCluster(n document.Node) bool {
-	_, hasType := clusterv3.Cluster_DiscoveryType_value[strings.ToUpper(textOf(n, "type"))]
-	return hasType || has(n, "load_assignment", "lb_policy", "eds_cluster_config", "dns_lookup_family") ||
-		has(child(n, "cluster_type"), "name", "typed_config") || has(child(n, "load_balancing_policy"), "policies") ||
-		slices.ContainsFunc(items(child(n, "hosts")), func(host document.Node) bool { return has(host, "socket_address", "pipe", "url") }) ||
-		anyValue(n, func(v document.Node) bool { return isMapping(v) && evidentAssignment(v) })
+	_, hasType := clusterv3.Cluster_DiscoveryType_value[strings.ToUpper(envoyjson.TextOf(n, "type"))]
+	return hasType || envoyjson.Has(n, "load_assignment", "lb_policy", "eds_cluster_config", "dns_lookup_family") ||
+		envoyjson.Has(envoyjson.Child(n, "cluster_type"), "name", "typed_config") || envoyjson.Has(envoyjson.Child(n, "load_balancing_policy"), "policies") ||
+		slices.ContainsFunc(envoyjson.Items(envoyjson.Child(n, "hosts")), func(host document.Node) bool { return envoyjson.Has(host, "socket_address", "pipe", "url") }) ||
+		anyValue(n, func(v document.Node) bool { return envoyjson.IsMapping(v) && evidentAssignment(v) })
 }
 
 // isFragment tells whether a mapping is a patch of Istio's EnvoyFilter that is merged into a cluster which is not at hand:
 // what its value lacks, such as a name and a type, says nothing of the result.
 func isFragment(n document.Node) bool {
-	return textOf(n, "operation") == "MERGE" && has(n, "value") && !has(child(n, "value"), "name")
+	return envoyjson.TextOf(n, "operation") == "MERGE" && envoyjson.Has(n, "value") && !envoyjson.Has(envoyjson.Child(n, "value"), "name")
 }

@@ -12,6 +12,8 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/decode"
+	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
 )
 
 // envoyParser is the reader that Envoy chooses for a file by its extension (MessageUtil::loadFromFile).
@@ -68,9 +70,9 @@ func (r *reader) extension(content Format) {
 
 // misread adds what Envoy says when it reads the text with the wrong parser; false when that reads it all the same.
 func (r *reader) misread(p *diag.Problem, first *Resource, content, parser Format) bool {
-	w := wire{root: responseMessage, file: r.name}
+	w := decode.Location{Root: envoyapi.ResponseMessage, File: r.name}
 	if first.Source == FromBootstrap {
-		w = wire{root: bootstrapMessage}
+		w = decode.Location{Root: envoyapi.BootstrapMessage}
 	}
 	var se *document.SyntaxError
 	switch parser {
@@ -79,14 +81,14 @@ func (r *reader) misread(p *diag.Problem, first *Resource, content, parser Forma
 		if !errors.As(err, &se) {
 			return false // JSON after all
 		}
-		p.Envoy.Message = w.parseText(jsonErrorText(w.root, "", cmp.Or(notAnObject(r.src), se.Envoy)))
+		p.Envoy.Message = w.ParseErrorText(jsonErrorText(w.Root, "", cmp.Or(notAnObject(r.src), se.Envoy)))
 	case YAML:
-		p.Envoy.Message = w.inFile("Unable to convert YAML as JSON: " + string(r.src[:min(200, len(r.src))]))
+		p.Envoy.Message = w.InFile("Unable to convert YAML as JSON: " + string(r.src[:min(200, len(r.src))]))
 		if _, err := document.ParseYAML(r.src, r.opts.Limits); errors.As(err, &se) {
-			p.Envoy.Message = w.inFile(se.Envoy)
+			p.Envoy.Message = w.InFile(se.Envoy)
 		}
 	case TextProto:
-		p.Envoy.Message = w.inFile(fmt.Sprintf("Unable to parse file %q as a text protobuf (type %s)", r.name, w.root))
+		p.Envoy.Message = w.InFile(fmt.Sprintf("Unable to parse file %q as a text protobuf (type %s)", r.name, w.Root))
 	case Binary:
 		p.Envoy.Message = r.asBytes(first.Source, content)
 		if p.Envoy.Message == "" {
@@ -104,11 +106,11 @@ func (r *reader) asBytes(source Source, content Format) string {
 	switch {
 	case source == FromBootstrap:
 		m, _ := salvageBootstrap(r.src)
-		if found := r.wireProblems(m.ProtoReflect(), nil, nil); len(found) > 0 && refusesBootstrap(found[0]) {
+		if found := r.wireProblems(m.ProtoReflect(), nil, nil); len(found) > 0 && decode.RefusesBootstrap(found[0]) {
 			return "Protobuf message (" + found[0].Envoy.Message + ") has unknown fields"
 		}
 	case source != FromFile && content == JSON: // the brace begins a group, whose field is kept until the damage is met
-		return fmt.Sprintf("Protobuf message (type %s(root) with unknown field set {%d}) has unknown fields", responseMessage, number)
+		return fmt.Sprintf("Protobuf message (type %s(root) with unknown field set {%d}) has unknown fields", envoyapi.ResponseMessage, number)
 	}
 	return ""
 }

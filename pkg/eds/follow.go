@@ -13,6 +13,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/envoyjson"
 )
 
 // edsPath is the EDS file of the resource's cluster, and where in the cluster it is written; empty when it has none. A dump
@@ -165,7 +166,7 @@ func (f *follower) open(entry *Resource, written string, shape Shape) (*File, er
 
 // openSibling reads the text under another key beside that of an entry: the keys of a ConfigMap are files in one directory.
 func (f *follower) openSibling(entry *Resource, key string, shape Shape) (*File, error) {
-	n := child(entry.folder, key).Target()
+	n := envoyjson.Child(entry.folder, key).Target()
 	if !n.IsValid() || n == entry.host || n.Kind() != document.Scalar || envoyParser(suffixOf(key)) == TextProto {
 		return nil, errors.New("was not found: neither as written nor beside the bootstrap")
 	}

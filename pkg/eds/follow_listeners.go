@@ -16,7 +16,9 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/decode"
 	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/envoyjson"
 )
 
 // followListeners loads the LDS file of each bootstrap, and then the RDS files that the listeners reference.
@@ -140,20 +142,20 @@ func envelopeProblems(file *File, kind string) []diag.Problem {
 // decodeConfigs adds the resources of a response in YAML or JSON, and returns the problems of those of another type.
 func (r *reader) decodeConfigs(response document.Node, want proto.Message) []diag.Problem {
 	var problems []diag.Problem
-	for i, n := range items(child(response, "resources")) {
-		if messageName(textOf(n, "@type")) == wrapperMessage {
-			n = child(n, "resource")
+	for i, n := range envoyjson.Items(envoyjson.Child(response, "resources")) {
+		if envoyapi.MessageName(envoyjson.TextOf(n, "@type")) == envoyapi.WrapperMessage {
+			n = envoyjson.Child(n, "resource")
 		}
-		url, at, _ := typeURL(n)
-		if messageName(url) == string(proto.MessageName(want)) {
+		url, at, _ := envoyjson.TypeURL(n)
+		if envoyapi.MessageName(url) == string(proto.MessageName(want)) {
 			r.decodeConfig(n, want.ProtoReflect().New().Interface(), i)
 			continue
 		}
-		d := r.newDecoder(wire{file: r.name, root: responseMessage, at: fmt.Sprintf("resources[%d]", i), message: "google.protobuf.Any", depth: 2})
-		d.message(n, &anypb.Any{})
+		d := r.newDecoder(decode.Location{File: r.name, Root: envoyapi.ResponseMessage, Path: fmt.Sprintf("resources[%d]", i), Message: "google.protobuf.Any", Depth: 2})
+		d.Decode(n, &anypb.Any{})
 		switch {
-		case d.hard:
-			problems = append(problems, d.problems...)
+		case d.Unreadable:
+			problems = append(problems, d.Problems...)
 		case url != "":
 			problems = append(problems, wrongResourceType(url, at.Span(), want))
 		}

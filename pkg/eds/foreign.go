@@ -2,18 +2,21 @@ package eds
 
 import (
 	"bytes"
+	"regexp"
 	"strings"
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/descriptorpb"
+
+	"github.com/edsctl/edsctl/pkg/internal/envoyjson"
 )
 
 var (
 	// envoySyntax matches a key that only Envoy has, or the type of an assignment where a message declares it.
-	envoySyntax = pattern(`(?m)(^|[\s{,"'])(static_resources|staticResources|load_assignment|loadAssignment|lb_endpoints|lbEndpoints)\\?["']?[ \t]*([:{<]|\r?$)` +
+	envoySyntax = regexp.MustCompile(`(?m)(^|[\s{,"'])(static_resources|staticResources|load_assignment|loadAssignment|lb_endpoints|lbEndpoints)\\?["']?[ \t]*([:{<]|\r?$)` +
 		`|(@type|type_url|typeUrl|\[)["':\s]*[\w.]*/envoy\.[\w.]+\.Cluster(LoadAssignment)?\b`)
 	// assignmentStart matches a text whose first key is the name of an assignment.
-	assignmentStart = pattern(`^\x{feff}?(#.*\n|[-\s{\["'])*(cluster_name|clusterName)["']?\s*:`)
+	assignmentStart = regexp.MustCompile(`^\x{feff}?(#.*\n|[-\s{\["'])*(cluster_name|clusterName)["']?\s*:`)
 )
 
 // looksLikeEnvoy reports whether a text that cannot be parsed is meant as Envoy configuration. A mere mention of
@@ -22,7 +25,7 @@ func (r *reader) looksLikeEnvoy() bool {
 	if !r.isMarked() {
 		return false
 	}
-	return r.file.Format == Binary || envoySyntax().Match(r.src) || assignmentStart().Match(r.src) && !HasPlaceholder(string(r.src))
+	return r.file.Format == Binary || envoySyntax.Match(r.src) || assignmentStart.Match(r.src) && !HasPlaceholder(string(r.src))
 }
 
 // isForeignBinary reports whether a binary file belongs to another program.
@@ -57,11 +60,11 @@ func (r *reader) skipReason() string {
 		return "template without Envoy configuration"
 	case len(f.Docs) == 0:
 		return "not recognized as Envoy configuration"
-	case has(f.Docs[0].Root, "panels"):
+	case envoyjson.Has(f.Docs[0].Root, "panels"):
 		return "Grafana dashboard"
-	case has(f.Docs[0].Root, "format_version"):
+	case envoyjson.Has(f.Docs[0].Root, "format_version"):
 		return "written by edsctl"
-	case has(f.Docs[0].Root, "api_version") && has(f.Docs[0].Root, "kind"):
+	case envoyjson.Has(f.Docs[0].Root, "api_version") && envoyjson.Has(f.Docs[0].Root, "kind"):
 		return "Kubernetes manifest without clusters or assignments"
 	}
 	return "no clusters or assignments"

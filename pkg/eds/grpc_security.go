@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
 )
 
 // GRPCSecurity is what grpc-go makes of the transport_socket of a cluster.
@@ -25,8 +26,8 @@ type GRPCSecurity struct {
 }
 
 const (
-	upstreamTLSContext = urlPrefix + "envoy.extensions.transport_sockets.tls.v3.UpstreamTlsContext"
-	http11Proxy        = urlPrefix + "envoy.extensions.transport_sockets.http_11_proxy.v3.Http11ProxyUpstreamTransport"
+	upstreamTLSContext = envoyapi.URLPrefix + "envoy.extensions.transport_sockets.tls.v3.UpstreamTlsContext"
+	http11Proxy        = envoyapi.URLPrefix + "envoy.extensions.transport_sockets.http_11_proxy.v3.Http11ProxyUpstreamTransport"
 	inCommonContext    = " in CommonTlsContext message: <dump>"
 	maxSNI             = 255
 )

@@ -8,6 +8,8 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/decode"
+	"github.com/edsctl/edsctl/pkg/internal/envoyjson"
 	"github.com/edsctl/edsctl/pkg/internal/hoststatus"
 )
 
@@ -51,27 +53,27 @@ func (r *reader) readHostText() bool {
 }
 
 func isHostStatus(n document.Node) bool {
-	return slices.ContainsFunc(items(child(n, "cluster_statuses")), isClusterStatus) || isClusterStatus(n)
+	return slices.ContainsFunc(envoyjson.Items(envoyjson.Child(n, "cluster_statuses")), isClusterStatus) || isClusterStatus(n)
 }
 
 func isClusterStatus(n document.Node) bool {
-	return has(n, "name") && (has(n, "added_via_api") || has(n, "observability_name") && has(n, "circuit_breakers") ||
-		has(child(n, "host_statuses").Target().First(), "health_status"))
+	return envoyjson.Has(n, "name") && (envoyjson.Has(n, "added_via_api") || envoyjson.Has(n, "observability_name") && envoyjson.Has(n, "circuit_breakers") ||
+		envoyjson.Has(envoyjson.Child(n, "host_statuses").Target().First(), "health_status"))
 }
 
 // hostStatus reads an admin Clusters message, or one ClusterStatus of it.
 func (r *reader) hostStatus(n document.Node) {
 	statuses := []document.Node{n}
-	if has(n, "cluster_statuses") {
-		statuses = items(child(n, "cluster_statuses"))
+	if envoyjson.Has(n, "cluster_statuses") {
+		statuses = envoyjson.Items(envoyjson.Child(n, "cluster_statuses"))
 	}
 	for _, node := range statuses {
 		status := &adminv3.ClusterStatus{}
-		d := r.newDecoder(wire{})
-		d.message(node, status)
+		d := r.newDecoder(decode.Location{})
+		d.Decode(node, status)
 		// Unknown fields come from a newer Envoy, but an unknown health status would be read as healthy.
-		if i := slices.IndexFunc(d.problems, func(p diag.Problem) bool { return isHard(p.Rule) || p.Rule == "enum-name-unknown" }); i >= 0 {
-			r.unreadableHosts(diag.Problem{Rule: "value-type", Span: d.problems[i].Span, Message: d.problems[i].Message})
+		if i := slices.IndexFunc(d.Problems, func(p diag.Problem) bool { return decode.IsFatal(p.Rule) || p.Rule == "enum-name-unknown" }); i >= 0 {
+			r.unreadableHosts(diag.Problem{Rule: "value-type", Span: d.Problems[i].Span, Message: d.Problems[i].Message})
 			continue
 		}
 		r.addHosts(status, ShapeHostStatus)

@@ -3,14 +3,13 @@ package eds
 import (
 	"bytes"
 	"errors"
-	"fmt"
 	"path/filepath"
-	"strings"
-
-	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/decode"
+	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/textpb"
 )
 
 // Format is the syntax of an input (product.md, --input-format).
@@ -47,7 +46,7 @@ type Options struct {
 // Loader finds and decodes the assignments of inputs. It may be used by several goroutines.
 type Loader struct {
 	opts   Options
-	schema schema
+	schema decode.Schema
 }
 
 // NewLoader returns a loader with the defaults of opts filled in.
@@ -60,9 +59,6 @@ func NewLoader(opts Options) *Loader {
 	}
 	return &Loader{opts: opts}
 }
-
-// NewestEnvoy is the minor version of the newest Envoy whose behaviour is known.
-const NewestEnvoy = 40
 
 // File is what was found in one input.
 type File struct {
@@ -140,11 +136,11 @@ type reader struct {
 	depth  int            // how deep this text is embedded in others
 	host   document.Node  // the scalar whose text it is
 	marked *bool          // whether the text has an Envoy mark; nil: nobody has looked
-	text   *textNode      // the root of text protobuf
+	text   *textpb.Node   // the root of text protobuf
 
-	textResources []*textNode // what its resources are
-	streamed      bool        // the response was saved from a gRPC stream
-	isEDSFile     bool        // a cluster names the text as its EDS file
+	textResources []*textpb.Node // what its resources are
+	streamed      bool           // the response was saved from a gRPC stream
+	isEDSFile     bool           // a cluster names the text as its EDS file
 }
 
 // envoyMarks are words by which a text that cannot be parsed is recognised as meant for Envoy.
@@ -274,128 +270,15 @@ func (r *reader) readByEnvoy() bool {
 	return false
 }
 
-// syntax reports text that cannot be parsed.
-func (r *reader) syntax(err error, format Format) {
-	var se *document.SyntaxError
-	if !errors.As(err, &se) {
-		se = &document.SyntaxError{Message: err.Error()}
-	}
-	if t, _, _, ok := r.template(); ok && r.brokenByTemplate(se.Span.Start.Line) {
-		t.Envoy = diag.Override{Stage: "00b-syntax", Message: r.syntaxText(se, format)}
-		r.broken(t)
-		return
-	}
-	rule := se.Rule
-	if rule == "" {
-		rule = "syntax"
-	}
-	p := diag.Problem{Rule: rule, Span: se.Span, Message: se.Message, Hint: r.syntaxHint(se)}
-	p.Envoy = diag.Override{Stage: "00b-syntax", Message: r.syntaxText(se, format)}
-	switch rule {
-	case "json-bom":
-		p.Envoy.Stage = ""
-	case "limit-exceeded":
-		p.Envoy = diag.Override{}
-	case "nesting-too-deep":
-		if format == JSON {
-			p.Envoy.Stage = "00c-json"
-		}
-	}
-	r.broken(p)
-}
-
-// syntaxText is what Envoy says of the error. An EDS or CDS file is named in it, a bootstrap is not.
-func (r *reader) syntaxText(se *document.SyntaxError, format Format) string {
-	w := wire{root: r.rootMessage()}
-	if r.rootMessage() == responseMessage && r.source("") != FromREST {
-		w.file = r.name
-	}
-	if r.named && r.depth == 0 && r.name != "<stdin>" && format == YAML && envoyParser(r.suffix) == JSON {
-		if _, err := document.ParseJSON(r.src, r.opts.Limits); err != nil { // what Envoy takes the file for
-			errors.As(err, &se)
-			format = JSON
-		}
-	}
-	switch {
-	case format == JSON:
-		if text := notAnObject(r.src); text != "" {
-			return w.parseText(jsonErrorText(w.root, "", text))
-		}
-		if text := r.brokenText(w, se); text != "" {
-			return text
-		}
-		return w.parseText(jsonErrorText(w.root, jsonPlace(w.root, se.Path), se.Envoy))
-	case w.file != "":
-		return "in " + w.file + ", " + se.Envoy
-	}
-	return se.Envoy
-}
-
-// jsonPlace is where an error of the JSON reader is, as protobuf says it. An Any is passed over as a whole before it is
-// read, so in a response it is the resource; in a bootstrap it is the field, as far as edsctl models it.
-func jsonPlace(root string, path diag.Path) string {
-	switch {
-	case root == responseMessage && len(path) > 1 && path[0].Name == "resources" && path[1].Name == "":
-		return fmt.Sprintf(" @ resources[%d]: message google.protobuf.Any", path[1].Index)
-	case root == bootstrapMessage && len(path) > 2 && sameField(path[0].Name, "static_resources") && path[1].Name == "clusters" && path[2].Name == "":
-		return clusterPlace(path)
-	}
-	return ""
-}
-
-// clusterPlace is the path of a field of a static cluster with its type.
-func clusterPlace(path diag.Path) string {
-	text := fmt.Sprintf("%s.%s[%d]", path[0].Name, path[1].Name, path[2].Index)
-	typ := "message " + clusterMessage
-	md := (&clusterv3.Cluster{}).ProtoReflect().Descriptor()
-	for i := 3; i < len(path) && md != nil; i++ {
-		fd := md.Fields().ByTextName(path[i].Name)
-		if fd == nil {
-			fd = md.Fields().ByJSONName(path[i].Name)
-		}
-		if fd == nil || fd.IsMap() {
-			return "" // skipped over, or without a name of its own
-		}
-		text += "." + path[i].Name
-		typ, md = typeName(fd), fd.Message()
-		if i+1 < len(path) && path[i+1].Name == "" {
-			i++
-			text += fmt.Sprintf("[%d]", path[i].Index)
-		}
-		if md != nil && classify(md.FullName()) != notWellKnown {
-			break // an Any is passed over, a wrapper is its value
-		}
-	}
-	return " @ " + text + ": " + typ
-}
-
-// jsonErrorText puts a lexer's error into the frame that protobuf gives it. A few texts stand alone.
-func jsonErrorText(root, place, cause string) string {
-	if cause == "unexpected EOF" || strings.HasPrefix(cause, "extraneous characters") {
-		return cause
-	}
-	return "invalid JSON in " + root + place + ", near <pos>: " + cause
-}
-
-// The outermost messages of the files that Envoy reads.
-const (
-	bootstrapMessage     = "envoy.config.bootstrap.v3.Bootstrap"
-	responseMessage      = "envoy.service.discovery.v3.DiscoveryResponse"
-	deltaResponseMessage = "envoy.service.discovery.v3.DeltaDiscoveryResponse"
-	assignmentMessage    = "envoy.config.endpoint.v3.ClusterLoadAssignment"
-	clusterMessage       = "envoy.config.cluster.v3.Cluster"
-	wrapperMessage       = "envoy.service.discovery.v3.Resource"
-)
-
 // rootMessage is the outermost message that Envoy would take a text for whose shape is not known.
 func (r *reader) rootMessage() string {
 	switch {
 	case r.opts.Source == FromBootstrap || r.opts.Shape == ShapeBootstrap:
-		return bootstrapMessage
+		return envoyapi.BootstrapMessage
 	case r.opts.Source == "" && (bytes.Contains(r.src, []byte("static_resources")) || bytes.Contains(r.src, []byte("staticResources"))):
-		return bootstrapMessage
+		return envoyapi.BootstrapMessage
 	}
-	return responseMessage
+	return envoyapi.ResponseMessage
 }
 
 // broken adds an absent resource for a text that cannot be read, if the text is meant for Envoy.
@@ -419,7 +302,7 @@ func (r *reader) guessShape() Shape {
 	if r.opts.Shape != "" {
 		return r.opts.Shape
 	}
-	if r.rootMessage() == bootstrapMessage {
+	if r.rootMessage() == envoyapi.BootstrapMessage {
 		return ShapeBootstrap
 	}
 	return ShapeResponse

@@ -2,46 +2,48 @@ package eds
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/decode"
+	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/textpb"
 )
 
 // placement is where an assignment or a cluster stands.
 type placement struct {
 	shape     Shape
 	version   APIVersion
-	where     wire
+	where     decode.Location
 	index     int // of a cluster in its list
 	response  *Response
 	cluster   *Cluster
 	bootstrap *Bootstrap
 	problems  []diag.Problem  // found around it that concern it alone
 	parents   []string        // the messages around it on the wire
-	text      *textNode       // where it stands in text protobuf
+	text      *textpb.Node    // where it stands in text protobuf
 	before    []document.Node // earlier copies of it, in JSON
 }
 
 // assignmentWire is how an assignment is wrapped on its way to Envoy by its source; i is its index in the response.
 // at is set when the assignment really stands somewhere else in its document.
-func (r *reader) assignmentWire(i int, at string) wire {
+func (r *reader) assignmentWire(i int, at string) decode.Location {
 	source := r.opts.Source
 	if source == "" {
 		source = FromFile
 	}
 	switch source {
 	case FromBootstrap:
-		return wire{root: bootstrapMessage, at: "static_resources.clusters[0].load_assignment", message: assignmentMessage, depth: 4}
+		return decode.Location{Root: envoyapi.BootstrapMessage, Path: "static_resources.clusters[0].load_assignment", Message: envoyapi.AssignmentMessage, Depth: 4}
 	case FromCDS:
-		return wire{file: r.name, root: responseMessage, at: "resources[0].<any>.load_assignment", message: assignmentMessage, depth: 3, inAny: true}
+		return decode.Location{File: r.name, Root: envoyapi.ResponseMessage, Path: "resources[0].<any>.load_assignment", Message: envoyapi.AssignmentMessage, Depth: 3, InAny: true}
 	}
-	w := wire{root: responseMessage, at: fmt.Sprintf("resources[%d].<any>", i), message: assignmentMessage, depth: 2, inAny: true}
+	w := decode.Location{Root: envoyapi.ResponseMessage, Path: fmt.Sprintf("resources[%d].<any>", i), Message: envoyapi.AssignmentMessage, Depth: 2, InAny: true}
 	if at != "" {
-		w.at = at
+		w.Path = at
 	}
 	if source == FromFile {
-		w.file = r.name
+		w.File = r.name
 	}
 	return w
 }
@@ -50,31 +52,31 @@ func (r *reader) assignmentWire(i int, at string) wire {
 func (r *reader) clusterPlace(shape Shape, i int) placement {
 	p := placement{shape: shape, version: r.opts.APIVersion, index: i}
 	if r.source(shape) == FromBootstrap {
-		p.where = wire{root: bootstrapMessage, at: fmt.Sprintf("static_resources.clusters[%d]", i), message: clusterMessage, depth: 3}
+		p.where = decode.Location{Root: envoyapi.BootstrapMessage, Path: fmt.Sprintf("static_resources.clusters[%d]", i), Message: envoyapi.ClusterMessage, Depth: 3}
 		return p
 	}
-	p.where = wire{file: r.name, root: responseMessage, at: fmt.Sprintf("resources[%d].<any>", i), message: clusterMessage, depth: 2, inAny: true}
+	p.where = decode.Location{File: r.name, Root: envoyapi.ResponseMessage, Path: fmt.Sprintf("resources[%d].<any>", i), Message: envoyapi.ClusterMessage, Depth: 2, InAny: true}
 	return p
 }
 
 // loadAssignmentWire is where the load_assignment of a cluster stands.
-func (r *reader) loadAssignmentWire(p placement) wire {
+func (r *reader) loadAssignmentWire(p placement) decode.Location {
 	switch r.source(p.shape) {
 	case FromBootstrap, FromCDS:
 		w := p.where
-		w.at += ".load_assignment"
-		w.message = assignmentMessage
-		w.depth++
+		w.Path += ".load_assignment"
+		w.Message = envoyapi.AssignmentMessage
+		w.Depth++
 		return w
 	}
 	return r.assignmentWire(0, "") // --source said that it comes by EDS
 }
 
 // newDecoder makes a decoder for a message of the file.
-func (r *reader) newDecoder(w wire) *decoder {
-	d := &decoder{schema: &r.schema, version: r.opts.EnvoyVersion, where: w, assignmentsOnly: r.opts.AssignmentsOnly, shareMetadata: r.opts.ShareMetadata}
+func (r *reader) newDecoder(w decode.Location) *decode.Decoder {
+	d := decode.New(decode.Options{Schema: &r.schema, EnvoyVersion: r.opts.EnvoyVersion, Location: w, AssignmentsOnly: r.opts.AssignmentsOnly, ShareMetadata: r.opts.ShareMetadata})
 	if r.budget != nil {
-		d.problemBytes = &r.budget.problemBytes
+		d.ProblemBytes = &r.budget.problemBytes
 	}
 	return d
 }
@@ -97,13 +99,13 @@ func (r *reader) decodeAssignment(n document.Node, p placement, firstWins bool) 
 	res.Original = NewAssignment(p.version)
 
 	d := r.newDecoder(p.where)
-	d.firstWins = firstWins
-	d.typed = p.cluster == nil || p.shape == ShapeConfigDump // a load_assignment is no Any
+	d.FirstWins = firstWins
+	d.AllowTypeKey = p.cluster == nil || p.shape == ShapeConfigDump // a load_assignment is no Any
 	all := append(p.before[:len(p.before):len(p.before)], n)
-	d.message(all[0], res.Original, all[1:]...)
-	res.Problems = append(res.Problems, d.problems...)
-	res.Unreadable = d.hard || hasHard(p.problems) || hasHard(r.around)
-	if d.bothSpellings {
+	d.Decode(all[0], res.Original, all[1:]...)
+	res.Problems = append(res.Problems, d.Problems...)
+	res.Unreadable = d.Unreadable || decode.HasFatal(p.problems) || decode.HasFatal(r.around)
+	if d.BothSpellings {
 		res.Alternative = res
 	}
 	v3, lost, err := Upgrade(res.Original)
@@ -138,17 +140,4 @@ func dropZeroWeights(res *Resource) {
 			group.LoadBalancingWeight = nil
 		}
 	}
-}
-
-// hasHard tells whether one of the problems makes the text unreadable.
-func hasHard(ps []diag.Problem) bool {
-	return slices.ContainsFunc(ps, func(p diag.Problem) bool { return isHard(p.Rule) })
-}
-
-func isHard(rule string) bool {
-	switch rule {
-	case "value-type", "yaml-scalar-type", "yaml-document", "oneof-set-twice", "any-type-missing", "any-type-unknown", "nesting-too-deep", "syntax":
-		return true
-	}
-	return false
 }

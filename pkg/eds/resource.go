@@ -10,16 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
-)
-
-// APIVersion of a resource.
-type APIVersion string
-
-// The API versions (api-versions.md). V3Alpha is that of the founding document and its two later spellings.
-const (
-	V2      APIVersion = "v2"
-	V3Alpha APIVersion = "v3alpha"
-	V3      APIVersion = "v3"
+	"github.com/edsctl/edsctl/pkg/internal/textpb"
 )
 
 // Source is how an assignment reaches Envoy.
@@ -120,7 +111,7 @@ type Resource struct {
 	// Node is the assignment in its document; invalid for binary and text proto.
 	Node document.Node
 
-	text *textNode // the assignment in text proto, nil elsewhere
+	text *textpb.Node // the assignment in text proto, nil elsewhere
 }
 
 // Cluster is the Cluster around an assignment.
@@ -140,7 +131,7 @@ type Cluster struct {
 	// Node is the cluster in its document; invalid when not from text.
 	Node document.Node
 
-	text       *textNode                      // the cluster in text proto
+	text       *textpb.Node                   // the cluster in text proto
 	grpcPolicy *clusterv3.LoadBalancingPolicy // see GRPCPolicy; nil: that of Message
 }
 
@@ -189,7 +180,7 @@ type Bootstrap struct {
 	// cluster's is needed for zone awareness.
 	Assignments map[string]*Resource
 	Node        document.Node // root of the bootstrap
-	text        *textNode     // the same in text proto
+	text        *textpb.Node  // the same in text proto
 }
 
 // Response is the response (DiscoveryResponse or DeltaDiscoveryResponse) that a resource came in.

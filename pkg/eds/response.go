@@ -11,60 +11,63 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/decode"
+	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/envoyjson"
 )
 
 // response reads a DiscoveryResponse or a DeltaDiscoveryResponse.
 func (r *reader) response(n document.Node, shape Shape) {
-	r.noteNonce(textOf(n, "nonce"))
+	r.noteNonce(envoyjson.TextOf(n, "nonce"))
 	if shape == ShapeResponse && r.infersDelivery() && isResourceSet(n) {
 		shape = ShapeDeltaResponse
 	}
-	root, message := responseMessage, proto.Message(&discoveryv3.DiscoveryResponse{})
+	root, message := envoyapi.ResponseMessage, proto.Message(&discoveryv3.DiscoveryResponse{})
 	if shape == ShapeDeltaResponse {
-		root, message = deltaResponseMessage, &discoveryv3.DeltaDiscoveryResponse{}
+		root, message = envoyapi.DeltaResponseMessage, &discoveryv3.DeltaDiscoveryResponse{}
 	}
-	w := wire{root: root, message: root}
+	w := decode.Location{Root: root, Message: root}
 	if r.source(shape) == FromFile || r.source(shape) == FromCDS {
-		w.file = r.name
+		w.File = r.name
 	}
-	if look(n).kind != jsonObject {
+	if envoyjson.ValueOf(n).Kind != envoyjson.Object {
 		r.wrongRoot(n, w)
 		return
 	}
-	lists := copies(n, "resources")
-	if !has(n, responseKeys...) && !has(n, "type_url", "nonce", "canary", "control_plane", "resource_errors") && look(n).node.First().IsValid() {
+	lists := envoyjson.Copies(n, "resources")
+	if !envoyjson.Has(n, responseKeys...) && !envoyjson.Has(n, "type_url", "nonce", "canary", "control_plane", "resource_errors") && envoyjson.ValueOf(n).Node.First().IsValid() {
 		r.wrongShape(n)
 		return
 	}
 	d := r.newDecoder(w)
-	d.skip = "resources"
-	d.message(n, message)
-	r.around = append(r.around[:len(r.around):len(r.around)], d.problems...)
+	d.Skip = "resources"
+	d.Decode(n, message)
+	r.around = append(r.around[:len(r.around):len(r.around)], d.Problems...)
 
 	var names, removed []string
-	for _, name := range items(child(n, "removed_resources")) {
-		removed = append(removed, look(name).text)
+	for _, name := range envoyjson.Items(envoyjson.Child(n, "removed_resources")) {
+		removed = append(removed, envoyjson.ValueOf(name).Text)
 	}
 	var nodes []document.Node
 	var places []string
 	for _, list := range lists {
-		for i, item := range items(list) {
+		for i, item := range envoyjson.Items(list) {
 			at := fmt.Sprintf("resources[%d]", i)
-			if !isSequence(list) {
+			if !envoyjson.IsSequence(list) {
 				at = "resources" // a single message where a list belongs
 			}
 			name := itemName(item)
-			if shape == ShapeDeltaResponse && !has(n, "type_url") && wrapsOtherType(item) {
+			if shape == ShapeDeltaResponse && !envoyjson.Has(n, "type_url") && wrapsOtherType(item) {
 				name = "" // names are unique per type: a cluster and its assignment share one
 			}
 			nodes, places, names = append(nodes, item), append(places, at), append(names, name)
 		}
 	}
-	resp := NewResponse(textOf(n, "type_url"), names, removed)
+	resp := NewResponse(envoyjson.TextOf(n, "type_url"), names, removed)
 	if len(nodes) == 0 {
 		res := r.newResource(shape)
 		res.Absent, res.Response, res.Node = true, resp, n // a node, since Envoy read it as text
-		res.Unreadable = hasHard(r.around)
+		res.Unreadable = decode.HasFatal(r.around)
 		r.add(res)
 		return
 	}
@@ -98,13 +101,13 @@ func (r *reader) mixedTypes(nodes []document.Node, shape Shape, found []*Resourc
 		return
 	}
 	for _, n := range nodes {
-		url, at, ok := typeURL(n)
+		url, at, ok := envoyjson.TypeURL(n)
 		_, isWrapper := WrapperVersionOfURL(url)
-		if !ok || isWrapper || VersionKnown(url) || unknownTypeReason(url[strings.LastIndexByte(url, '/')+1:], r.opts.EnvoyVersion) != "" {
+		if !ok || isWrapper || VersionKnown(url) || envoyapi.UnknownTypeReason(url[strings.LastIndexByte(url, '/')+1:], r.opts.EnvoyVersion) != "" {
 			continue
 		}
 		p := diag.Problem{Rule: "any-type-mismatch", Span: at.Span(), Message: fmt.Sprintf("%q is not a ClusterLoadAssignment", url)}
-		p.Envoy = diag.Override{Stage: "04-unpack", Message: unpackText}
+		p.Envoy = diag.Override{Stage: "04-unpack", Message: decode.UnpackErrorText}
 		for _, res := range found {
 			if res.Shape == shape && !hasRule(res.Problems, p.Rule) {
 				res.Around = append(res.Around[:len(res.Around):len(res.Around)], p)
@@ -115,26 +118,26 @@ func (r *reader) mixedTypes(nodes []document.Node, shape Shape, found []*Resourc
 }
 
 // wrongRoot reports a document that is no mapping where Envoy expects a response.
-func (r *reader) wrongRoot(n document.Node, w wire) {
-	v := look(n)
-	if v.kind != jsonArray {
+func (r *reader) wrongRoot(n document.Node, w decode.Location) {
+	v := envoyjson.ValueOf(n)
+	if v.Kind != envoyjson.Array {
 		return // reported already as no mapping at all
 	}
 	p := diag.Problem{Rule: "yaml-document", Span: n.Span(), Message: "an EDS file must be a mapping with \"resources\", not a list"}
-	p.Envoy = diag.Override{Stage: "00b-syntax", Message: w.parseText(fmt.Sprintf("invalid JSON in %s, near <pos>: unexpected character: '['; expected '{'", w.root))}
+	p.Envoy = diag.Override{Stage: "00b-syntax", Message: w.ParseErrorText(fmt.Sprintf("invalid JSON in %s, near <pos>: unexpected character: '['; expected '{'", w.Root))}
 	r.broken(p)
 }
 
 // wrongShape reports an EDS file that is a mapping but no response: all its keys are unknown and it counts as empty.
 func (r *reader) wrongShape(n document.Node) {
-	key, _ := keyText(n.Target().First())
+	key, _ := envoyjson.KeyText(n.Target().First())
 	p := diag.Problem{
 		Rule: "file-eds-wrong-shape", Span: n.Target().First().Span(),
 		Message: "an EDS file must hold a DiscoveryResponse: Envoy knows none of its keys and takes it as empty",
 		Hint:    "put the assignment under \"resources\" with \"@type\": " + AssignmentURL(V3),
 	}
-	w := wire{root: responseMessage}
-	p.Envoy.Message = w.unknownText(fmt.Sprintf("invalid JSON in %s, near <pos>: no such field: '%s'", responseMessage, key))
+	w := decode.Location{Root: envoyapi.ResponseMessage}
+	p.Envoy.Message = w.UnknownFieldText(fmt.Sprintf("invalid JSON in %s, near <pos>: no such field: '%s'", envoyapi.ResponseMessage, key))
 	res := r.newResource(ShapeResponse)
 	res.Absent, res.Unreadable = true, true
 	res.Problems = append(res.Problems, p)
@@ -143,29 +146,29 @@ func (r *reader) wrongShape(n document.Node) {
 
 // itemName is the name of a resource as a client takes it.
 func itemName(n document.Node) string {
-	if name := textOf(n, "name"); name != "" && child(n, "resource").IsValid() {
+	if name := envoyjson.TextOf(n, "name"); name != "" && envoyjson.Child(n, "resource").IsValid() {
 		return name
 	}
-	if inner := child(n, "resource"); inner.IsValid() {
+	if inner := envoyjson.Child(n, "resource"); inner.IsValid() {
 		n = inner
 	}
-	if name := textOf(n, "cluster_name"); name != "" {
+	if name := envoyjson.TextOf(n, "cluster_name"); name != "" {
 		return name
 	}
-	return textOf(n, "name")
+	return envoyjson.TextOf(n, "name")
 }
 
 // item reads one resource of a response.
 func (r *reader) item(n document.Node, shape Shape, resp *Response, at string, i int) {
 	own := *resp
 	own.Index = i
-	v := look(n)
-	if v.kind == jsonNull || v.kind == jsonObject && !v.node.First().IsValid() {
+	v := envoyjson.ValueOf(n)
+	if v.Kind == envoyjson.Null || v.Kind == envoyjson.Object && !v.Node.First().IsValid() {
 		own.NoBody = true
 		r.noBody(n, placement{shape: shape, response: &own})
 		return
 	}
-	if v.kind != jsonObject {
+	if v.Kind != envoyjson.Object {
 		p := placement{shape: shape, response: &own, where: r.resourceWire(shape, at, i)}
 		p.problems = []diag.Problem{noAny(v, n, p.where, at)}
 		r.notRead(n, p)
@@ -180,7 +183,7 @@ func (r *reader) noBody(n document.Node, p placement) {
 	res.Absent, res.Response, res.Node = true, p.response, n
 	res.Name = p.response.WrapName
 	res.Problems = append(res.Problems, p.problems...)
-	res.Unreadable = hasHard(p.problems)
+	res.Unreadable = decode.HasFatal(p.problems)
 	r.add(res)
 }
 
@@ -193,23 +196,23 @@ func (r *reader) notRead(n document.Node, p placement) {
 }
 
 // noAny is the problem of a value that is no mapping where an Any belongs, at a path.
-func noAny(v value, n document.Node, w wire, at string) diag.Problem {
+func noAny(v envoyjson.Value, n document.Node, w decode.Location, at string) diag.Problem {
 	p := diag.Problem{Rule: "value-type", Span: n.Span(), Message: "a resource must be a mapping with \"@type\""}
-	p.Envoy.Message = w.parseText(fmt.Sprintf("invalid JSON in %s @ %s: message google.protobuf.Any, near <pos>: unexpected character: '%s'; expected '{'", w.root, at, v.first()))
+	p.Envoy.Message = w.ParseErrorText(fmt.Sprintf("invalid JSON in %s @ %s: message google.protobuf.Any, near <pos>: unexpected character: '%s'; expected '{'", w.Root, at, v.FirstChar()))
 	return p
 }
 
 // resourceWire is how an assignment stands in a response, at a path of its list.
-func (r *reader) resourceWire(shape Shape, at string, i int) wire {
+func (r *reader) resourceWire(shape Shape, at string, i int) decode.Location {
 	if r.source(shape) == FromCDS {
-		return wire{file: r.name, root: responseMessage, at: at + ".<any>", message: assignmentMessage, depth: 2, inAny: true}
+		return decode.Location{File: r.name, Root: envoyapi.ResponseMessage, Path: at + ".<any>", Message: envoyapi.AssignmentMessage, Depth: 2, InAny: true}
 	}
 	return r.assignmentWire(i, at+".<any>")
 }
 
 // typed reads a resource as an Any, a Resource wrapper or what is left of either.
 func (r *reader) typed(n document.Node, shape Shape, resp *Response, at string, i int) {
-	url, urlNode, ok := typeURL(n)
+	url, urlNode, ok := envoyjson.TypeURL(n)
 	w := r.resourceWire(shape, at, i)
 	if resp != nil {
 		resp.AnyURL = url
@@ -225,14 +228,14 @@ func (r *reader) typed(n document.Node, shape Shape, resp *Response, at string, 
 	}
 	if _, isWrapper := WrapperVersionOfURL(url); isWrapper {
 		d := r.newDecoder(w)
-		d.checkTypeURL(url, urlNode)
-		p.problems = d.withHint(url)
+		d.CheckTypeURL(url, urlNode)
+		p.problems = d.TypeURLProblems(url)
 		r.wrapper(n, p, at)
 		return
 	}
 	version, isAssignment := VersionOfURL(url)
 	if !isAssignment {
-		if !has(n, "cluster_name", "endpoints") {
+		if !envoyjson.Has(n, "cluster_name", "endpoints") {
 			return // another type, none of edsctl's business
 		}
 		if r.ofOtherType(url, shape) {
@@ -249,7 +252,7 @@ func (r *reader) typed(n document.Node, shape Shape, resp *Response, at string, 
 // ofOtherType tells whether a resource that Envoy reads as text is of a type that it knows: the keys of an assignment
 // make none of it. A type that it does not know is taken for a misspelt one.
 func (r *reader) ofOtherType(url string, shape Shape) bool {
-	return strings.LastIndexByte(url, '/') > 0 && !r.onStream(shape) && unknownTypeReason(messageName(url), r.opts.EnvoyVersion) == ""
+	return strings.LastIndexByte(url, '/') > 0 && !r.onStream(shape) && envoyapi.UnknownTypeReason(envoyapi.MessageName(url), r.opts.EnvoyVersion) == ""
 }
 
 // urlProblems judges the type URL of an assignment.
@@ -259,22 +262,10 @@ func (r *reader) urlProblems(url string, at document.Node, resp *Response, p pla
 		problem := diag.Problem{Rule: "any-type-mismatch", Span: at.Span(), Message: fmt.Sprintf("type %q is not that of the response", url)}
 		return mismatchProblem(problem, url, resp, r.source(p.shape))
 	}
-	if !d.checkTypeURL(url, at) || len(d.problems) > 0 {
-		return d.withHint(url)
+	if !d.CheckTypeURL(url, at) || len(d.Problems) > 0 {
+		return d.TypeURLProblems(url)
 	}
 	return nil
-}
-
-// withHint adds to a finding about an old type URL the one that took its place.
-func (d *decoder) withHint(url string) []diag.Problem {
-	for i := range d.problems {
-		d.problems[i].Path = nil
-		if d.problems[i].Rule == "v2-type" {
-			d.problems[i].Message = fmt.Sprintf("type %q belongs to an API that was removed in Envoy 1.18", url)
-			d.problems[i].Hint = fmt.Sprintf("write %q", AssignmentURL(V3))
-		}
-	}
-	return d.problems
 }
 
 // mismatchProblem completes the problem of an Any whose type is not that of its response, as the client of a stream
@@ -301,8 +292,8 @@ func mismatchProblem(p diag.Problem, url string, resp *Response, source Source) 
 
 // untyped reads a resource without @type: as it stands in a DeltaDiscoveryResponse, or with a finding.
 func (r *reader) untyped(n document.Node, p placement, at string) {
-	inner := child(n, "resource")
-	if p.shape == ShapeDeltaResponse && has(n, "resource", "name", "version") {
+	inner := envoyjson.Child(n, "resource")
+	if p.shape == ShapeDeltaResponse && envoyjson.Has(n, "resource", "name", "version") {
 		r.wrapper(n, p, at)
 		return
 	}
@@ -311,23 +302,23 @@ func (r *reader) untyped(n document.Node, p placement, at string) {
 		problem.Span = key.Span()
 	}
 	problem.Hint = "add \"@type\": " + AssignmentURL(V3)
-	if has(n, "type_url") {
+	if envoyjson.Has(n, "type_url") {
 		problem.Hint = "in YAML and JSON the fields of the message stand beside its \"@type\", instead of type_url and value"
 	}
 	w := p.where
-	problem.Envoy.Message = w.parseText(fmt.Sprintf("invalid JSON in %s @ %s: message google.protobuf.Any, near <pos>: in legacy mode, missing @type in Any is only allowed for an empty object", w.root, at))
+	problem.Envoy.Message = w.ParseErrorText(fmt.Sprintf("invalid JSON in %s @ %s: message google.protobuf.Any, near <pos>: in legacy mode, missing @type in Any is only allowed for an empty object", w.Root, at))
 	p.problems = append(p.problems, problem)
-	if inner.IsValid() && isMapping(inner) {
+	if inner.IsValid() && envoyjson.IsMapping(inner) {
 		r.wrapper(n, p, at)
 		return
 	}
 	p.version = r.opts.APIVersion
-	if has(n, "load_assignment") || has(n, "name") && has(n, clusterKeys...) {
-		p.where.message = clusterMessage
+	if envoyjson.Has(n, "load_assignment") || envoyjson.Has(n, "name") && envoyjson.Has(n, clusterKeys...) {
+		p.where.Message = envoyapi.ClusterMessage
 		r.cluster(n, p)
 		return
 	}
-	if !has(n, "cluster_name", "endpoints") {
+	if !envoyjson.Has(n, "cluster_name", "endpoints") {
 		r.notRead(n, p)
 		return
 	}
@@ -336,31 +327,31 @@ func (r *reader) untyped(n document.Node, p placement, at string) {
 
 // wrapper reads a Resource message, or a mapping of its form.
 func (r *reader) wrapper(n document.Node, p placement, at string) {
-	inner := child(n, "resource")
+	inner := envoyjson.Child(n, "resource")
 	if p.response == nil {
 		p.response = NewResponse("", []string{itemName(n)}, nil)
 	}
 	own := *p.response
-	own.Wrapped, own.WrapName, own.Version = true, textOf(n, "name"), textOf(n, "version")
+	own.Wrapped, own.WrapName, own.Version = true, envoyjson.TextOf(n, "name"), envoyjson.TextOf(n, "version")
 	if p.shape == ShapeDeltaResponse {
 		own.Wrapped = false // its own form, no wrapper
 	}
 	p.response = &own
 	p.problems = append(p.problems, r.wrapperProblems(n, p, at)...)
-	if v := look(inner); inner.IsValid() && v.kind != jsonObject {
+	if v := envoyjson.ValueOf(inner); inner.IsValid() && v.Kind != envoyjson.Object {
 		p.problems = append(p.problems, noAny(v, inner, p.where, wrapperAt(p, at)+".resource"))
 		r.notRead(n, p)
 		return
 	}
-	if !inner.IsValid() || !isMapping(inner) || !look(inner).node.First().IsValid() {
+	if !inner.IsValid() || !envoyjson.IsMapping(inner) || !envoyjson.ValueOf(inner).Node.First().IsValid() {
 		own.NoBody = true
 		r.noBody(n, p)
 		return
 	}
-	url, urlNode, ok := typeURL(inner)
+	url, urlNode, ok := envoyjson.TypeURL(inner)
 	own.AnyURL = url
-	p.where.at = wrapperAt(p, at) + ".resource.<any>"
-	p.where.depth++
+	p.where.Path = wrapperAt(p, at) + ".resource.<any>"
+	p.where.Depth++
 	if !ok {
 		r.untyped(inner, placementWithout(p), at+".<any>.resource")
 		return
@@ -391,15 +382,15 @@ func wrapperAt(p placement, at string) string {
 // wrapperProblems judges the fields of a Resource message but for the resource in it.
 func (r *reader) wrapperProblems(n document.Node, p placement, at string) []diag.Problem {
 	w := p.where
-	w.message, w.at = wrapperMessage, wrapperAt(p, at)
+	w.Message, w.Path = envoyapi.WrapperMessage, wrapperAt(p, at)
 	d := r.newDecoder(w)
-	d.typed, d.skip = true, "resource"
+	d.AllowTypeKey, d.Skip = true, "resource"
 	var m discoveryv3.Resource
-	d.message(n, &m)
-	for i := range d.problems {
-		d.problems[i].Path = nil // those of a resource begin at the assignment
+	d.Decode(n, &m)
+	for i := range d.Problems {
+		d.Problems[i].Path = nil // those of a resource begin at the assignment
 	}
-	return append(d.problems, negativeTTL(&m, child(n, "ttl"))...)
+	return append(d.Problems, negativeTTL(&m, envoyjson.Child(n, "ttl"))...)
 }
 
 // negativeTTL is what Envoy says of a time to live that it cannot count in milliseconds (DecodedResourceImpl).
@@ -429,27 +420,27 @@ func (r *reader) typedCluster(n document.Node, p placement, version APIVersion, 
 	if p.shape == ShapeAny {
 		p.shape = ShapeCluster
 	}
-	if src := r.opts.Source; (src == FromFile || src == FromREST || src == FromSotW || src == FromDelta) && !has(n, "load_assignment") || r.opts.Shape == ShapeResponse {
+	if src := r.opts.Source; (src == FromFile || src == FromREST || src == FromSotW || src == FromDelta) && !envoyjson.Has(n, "load_assignment") || r.opts.Shape == ShapeResponse {
 		return // said to be an EDS response: the caller reports the type
 	}
 	where := p.where
 	p = placement{shape: p.shape, version: version, index: p.index, response: p.response, problems: p.problems, where: r.clusterPlace(p.shape, p.index).where}
 	if r.source(p.shape) != FromBootstrap {
-		p.where.at = where.at
+		p.where.Path = where.Path
 	}
 	d := r.newDecoder(p.where)
-	if !d.checkTypeURL(url, at) || len(d.problems) > 0 {
-		for i := range d.problems {
-			d.problems[i].Path = nil
+	if !d.CheckTypeURL(url, at) || len(d.Problems) > 0 {
+		for i := range d.Problems {
+			d.Problems[i].Path = nil
 		}
-		p.problems = append(p.problems, d.problems...)
+		p.problems = append(p.problems, d.Problems...)
 	}
 	r.cluster(n, p)
 }
 
 // otherType adds an entry for a resource whose type is none that EDS delivers.
 func (r *reader) otherType(n document.Node, shape Shape, resp *Response, i int) {
-	url, at, ok := typeURL(n)
+	url, at, ok := envoyjson.TypeURL(n)
 	if !ok {
 		return
 	}
@@ -468,15 +459,15 @@ func (r *reader) otherType(n document.Node, shape Shape, resp *Response, i int) 
 		}
 		p = ps[0]
 	default:
-		p.Envoy = diag.Override{Stage: "04-unpack", Message: unpackText}
-		if has(n, "cluster_name") {
+		p.Envoy = diag.Override{Stage: "04-unpack", Message: decode.UnpackErrorText}
+		if envoyjson.Has(n, "cluster_name") {
 			p.Hint = fmt.Sprintf("write %q", AssignmentURL(V3))
 		}
-		w.at, w.message = strings.TrimSuffix(w.at, ".<any>"), "google.protobuf.Any"
+		w.Path, w.Message = strings.TrimSuffix(w.Path, ".<any>"), "google.protobuf.Any"
 		d := r.newDecoder(w)
-		d.message(n, &anypb.Any{})
-		if at := slices.IndexFunc(d.problems, func(p diag.Problem) bool { return isHard(p.Rule) || p.Rule == "v2-type" }); at >= 0 {
-			p = d.problems[at]
+		d.Decode(n, &anypb.Any{})
+		if at := slices.IndexFunc(d.Problems, func(p diag.Problem) bool { return decode.IsFatal(p.Rule) || p.Rule == "v2-type" }); at >= 0 {
+			p = d.Problems[at]
 			p.Path = nil
 		}
 	}
@@ -488,8 +479,8 @@ func (r *reader) otherType(n document.Node, shape Shape, resp *Response, i int) 
 
 // alone reads a typed message that stands for itself: an Any with an assignment or a Cluster, or a Resource.
 func (r *reader) alone(n document.Node) {
-	url, _, ok := typeURL(n)
-	if _, isWrapper := WrapperVersionOfURL(url); isWrapper || !ok && child(n, "resource").IsValid() {
+	url, _, ok := envoyjson.TypeURL(n)
+	if _, isWrapper := WrapperVersionOfURL(url); isWrapper || !ok && envoyjson.Child(n, "resource").IsValid() {
 		p := placement{shape: ShapeResource, version: V3, where: r.assignmentWire(0, "")}
 		r.wrapper(n, p, "resources[0]")
 		return

@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/decode"
 )
 
 // fill sets random fields of a message, to a depth.
@@ -57,15 +58,15 @@ func fill(rng *rand.Rand, m protoreflect.Message, depth int) {
 // fillMessage keeps the well-known types within what proto JSON can say.
 func fillMessage(rng *rand.Rand, m protoreflect.Message, depth int) {
 	fields := m.Descriptor().Fields()
-	switch classify(m.Descriptor().FullName()) {
-	case wktDuration:
+	switch m.Descriptor().FullName() {
+	case "google.protobuf.Duration":
 		m.Set(fields.ByNumber(1), protoreflect.ValueOfInt64(rng.Int64N(1000)))
 		m.Set(fields.ByNumber(2), protoreflect.ValueOfInt32(rng.Int32N(1_000_000_000)))
-	case wktAny:
+	case "google.protobuf.Any":
 		return
-	case wktValue:
+	case "google.protobuf.Value":
 		m.Set(fields.ByNumber(3), protoreflect.ValueOfString("v"))
-	case wktStruct:
+	case "google.protobuf.Struct":
 		v := m.Mutable(fields.ByNumber(1)).Map().NewValue()
 		fillMessage(rng, v.Message(), depth)
 		m.Mutable(fields.ByNumber(1)).Map().Set(protoreflect.ValueOfString("k").MapKey(), v)
@@ -140,7 +141,7 @@ func checkSpans(t *rapid.T, res *Resource, m protoreflect.Message, at diag.Path)
 	m.Range(func(fd protoreflect.FieldDescriptor, v protoreflect.Value) bool {
 		p := at.Field(string(fd.Name()))
 		switch {
-		case fd.IsMap() || fd.Message() != nil && classify(fd.Message().FullName()) != notWellKnown:
+		case fd.IsMap() || fd.Message() != nil && decode.HasCustomJSON(fd.Message().FullName()):
 		case fd.IsList() && fd.Message() != nil:
 			for i := range v.List().Len() {
 				checkSpans(t, res, v.List().Get(i).Message(), p.Index(i))

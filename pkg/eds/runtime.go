@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"google.golang.org/protobuf/types/known/structpb"
+
+	"github.com/edsctl/edsctl/pkg/internal/decode"
 )
 
 // Runtime is the entries of the static layers by key, the last layer first. A key may be written with dots or as nested
@@ -85,7 +87,7 @@ func runtimeNumber(v *structpb.Value) (float64, bool) {
 	case *structpb.Value_NumberValue:
 		return kind.NumberValue, true
 	case *structpb.Value_StringValue:
-		return atod(kind.StringValue)
+		return decode.ParseDouble(kind.StringValue)
 	}
 	return 0, false
 }

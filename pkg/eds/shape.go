@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/envoyjson"
 )
 
 // noShape: nothing that holds an assignment was recognised.
@@ -21,36 +22,36 @@ var (
 // recognise tells what a node is, from its keys.
 func recognise(n document.Node) Shape {
 	n = n.Target()
-	if isSequence(n) {
+	if envoyjson.IsSequence(n) {
 		return ShapeList
 	}
-	if !isMapping(n) {
+	if !envoyjson.IsMapping(n) {
 		return noShape
 	}
-	if url, _, ok := typeURL(n); ok {
+	if url, _, ok := envoyjson.TypeURL(n); ok {
 		if s := recogniseURL(url); s != noShape {
 			return s
 		}
 	}
 	switch {
-	case has(n, "static_resources"), has(n, "dynamic_resources") && has(n, "node", "admin", "cluster_manager"),
-		has(child(n, "dynamic_resources"), "cds_config", "lds_config", "ads_config"):
+	case envoyjson.Has(n, "static_resources"), envoyjson.Has(n, "dynamic_resources") && envoyjson.Has(n, "node", "admin", "cluster_manager"),
+		envoyjson.Has(envoyjson.Child(n, "dynamic_resources"), "cds_config", "lds_config", "ads_config"):
 		return ShapeBootstrap
-	case has(n, "configs") && isSequence(child(n, "configs")), isDumpPart(n):
+	case envoyjson.Has(n, "configs") && envoyjson.IsSequence(envoyjson.Child(n, "configs")), isDumpPart(n):
 		return ShapeConfigDump
 	case isHostStatus(n):
 		return ShapeHostStatus
-	case has(n, "api_version") && has(n, "kind"), has(n, "apiVersion") && has(n, "kind"):
+	case envoyjson.Has(n, "api_version") && envoyjson.Has(n, "kind"), envoyjson.Has(n, "apiVersion") && envoyjson.Has(n, "kind"):
 		return ShapeEmbedded
-	case has(n, "system_version_info", "removed_resources"):
+	case envoyjson.Has(n, "system_version_info", "removed_resources"):
 		return ShapeDeltaResponse
-	case has(n, "resources") && looksLikeResources(child(n, "resources")), onlyKeys(n, responseKeys...):
+	case envoyjson.Has(n, "resources") && looksLikeResources(envoyjson.Child(n, "resources")), onlyKeys(n, responseKeys...):
 		return ShapeResponse
-	case has(n, "cluster_name") && !has(n, "weight", "route"), onlyKeys(n, "cluster_name", "endpoints", "policy", "named_endpoints"):
+	case envoyjson.Has(n, "cluster_name") && !envoyjson.Has(n, "weight", "route"), onlyKeys(n, "cluster_name", "endpoints", "policy", "named_endpoints"):
 		return ShapeAssignment
-	case has(n, "load_assignment"), has(n, "name") && has(n, clusterKeys...):
+	case envoyjson.Has(n, "load_assignment"), envoyjson.Has(n, "name") && envoyjson.Has(n, clusterKeys...):
 		return ShapeCluster
-	case has(n, "resource") && isMapping(child(n, "resource")) && has(n, "name"):
+	case envoyjson.Has(n, "resource") && envoyjson.IsMapping(envoyjson.Child(n, "resource")) && envoyjson.Has(n, "name"):
 		return ShapeResource
 	case nearlyBootstrap(n):
 		return ShapeBootstrap
@@ -87,11 +88,11 @@ func recogniseURL(url string) Shape {
 
 // looksLikeResources tells whether a list may be that of a response: nothing, or messages with a type or a name.
 func looksLikeResources(n document.Node) bool {
-	for _, item := range items(n) {
-		if isMapping(item) && !has(item, "@type", "resource", "name", "cluster_name", "type_url") && item.Target().First().IsValid() {
+	for _, item := range envoyjson.Items(n) {
+		if envoyjson.IsMapping(item) && !envoyjson.Has(item, "@type", "resource", "name", "cluster_name", "type_url") && item.Target().First().IsValid() {
 			return false
 		}
-		if !isMapping(item) && look(item).kind != jsonNull {
+		if !envoyjson.IsMapping(item) && envoyjson.ValueOf(item).Kind != envoyjson.Null {
 			return false
 		}
 	}
@@ -103,13 +104,13 @@ func onlyKeys(n document.Node, keys ...string) bool {
 	n = n.Target()
 	some := false
 	for k := n.First(); k.IsValid(); k = k.Next().Next() {
-		text, ok := keyText(k)
+		text, ok := envoyjson.KeyText(k)
 		if !ok {
 			return false
 		}
 		known := false
 		for _, key := range keys {
-			known = known || sameField(text, key)
+			known = known || envoyjson.SameField(text, key)
 		}
 		if !known {
 			return false
@@ -122,16 +123,16 @@ func onlyKeys(n document.Node, keys ...string) bool {
 // nearlyBootstrap tells whether a mapping is a bootstrap whose static_resources are misspelt or missing around the
 // clusters.
 func nearlyBootstrap(n document.Node) bool {
-	if has(n, "static_resources") {
+	if envoyjson.Has(n, "static_resources") {
 		return false
 	}
 	isCluster := func(item document.Node) bool { return recognise(item) == ShapeCluster }
-	if has(n, "node", "admin", "dynamic_resources", "cluster_manager", "layered_runtime") && slices.ContainsFunc(items(child(n, "clusters")), isCluster) {
+	if envoyjson.Has(n, "node", "admin", "dynamic_resources", "cluster_manager", "layered_runtime") && slices.ContainsFunc(envoyjson.Items(envoyjson.Child(n, "clusters")), isCluster) {
 		return true
 	}
 	for k := n.Target().First(); k.IsValid(); k = k.Next().Next() {
-		text, ok := keyText(k)
-		if !ok || !has(k.Next(), "clusters", "listeners") {
+		text, ok := envoyjson.KeyText(k)
+		if !ok || !envoyjson.Has(k.Next(), "clusters", "listeners") {
 			continue
 		}
 		if _, near := diag.Nearest(letters(text), []string{"staticresources"}); near {
@@ -143,11 +144,11 @@ func nearlyBootstrap(n document.Node) bool {
 
 // nearlyResponse tells whether a document is a response whose resources are misspelt.
 func nearlyResponse(n document.Node) bool {
-	if !isMapping(n) {
+	if !envoyjson.IsMapping(n) {
 		return false
 	}
 	for k := n.Target().First(); k.IsValid(); k = k.Next().Next() {
-		if text, _ := keyText(k); isSequence(k.Next()) && hasKnownType(k.Next().Target().First()) {
+		if text, _ := envoyjson.KeyText(k); envoyjson.IsSequence(k.Next()) && hasKnownType(k.Next().Target().First()) {
 			_, near := diag.Nearest(text, []string{"resources"})
 			return near
 		}
@@ -168,7 +169,7 @@ func letters(key string) string {
 // nearlyAssignment tells whether a mapping is an assignment whose cluster_name is misspelt.
 func nearlyAssignment(n document.Node) bool {
 	for k := n.Target().First(); k.IsValid(); k = k.Next().Next() {
-		text, ok := keyText(k)
+		text, ok := envoyjson.KeyText(k)
 		if !ok {
 			continue
 		}
@@ -176,8 +177,8 @@ func nearlyAssignment(n document.Node) bool {
 		case "clustername":
 			return true
 		case "endpoints", "endpointz":
-			for _, e := range items(k.Next()) {
-				if has(e, "lb_endpoints") {
+			for _, e := range envoyjson.Items(k.Next()) {
+				if envoyjson.Has(e, "lb_endpoints") {
 					return true
 				}
 			}

@@ -5,6 +5,8 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/envoyjson"
+	"github.com/edsctl/edsctl/pkg/internal/textpb"
 )
 
 // Span of the value at a canonical path; that of the nearest ancestor that is written when the value itself is not, and
@@ -12,7 +14,7 @@ import (
 // Cluster or the Bootstrap around the assignment.
 func (r *Resource) Span(p diag.Path) diag.Span {
 	if _, text, p := r.rootOf(p); text != nil {
-		return text.below(p, (*textNode).all).span()
+		return text.Find(p, (*textpb.Node).All).Span()
 	}
 	return r.Lookup(p).Span()
 }
@@ -20,7 +22,7 @@ func (r *Resource) Span(p diag.Path) diag.Span {
 // Start is where the assignment, or the cluster that stands for it, begins; the zero Position for binary.
 func (r *Resource) Start() diag.Position {
 	if r.text != nil {
-		return r.text.span().Start
+		return r.text.Span().Start
 	}
 	return r.Node.Span().Start
 }
@@ -28,7 +30,7 @@ func (r *Resource) Start() diag.Position {
 // span is where the value at a path of the cluster stands.
 func (c *Cluster) span(p diag.Path) diag.Span {
 	if c.text != nil {
-		return c.text.below(p, (*textNode).all).span()
+		return c.text.Find(p, (*textpb.Node).All).Span()
 	}
 	return spanBelow(c.Node, p)
 }
@@ -45,20 +47,20 @@ type Finder struct {
 	resource *Resource
 	lists    map[document.Node][]document.Node
 	maps     map[document.Node]map[string]document.Node
-	texts    map[textField][]*textNode
+	texts    map[textField][]*textpb.Node
 }
 
 // textField is a field of a message in text proto.
 type textField struct {
-	message *textNode
+	message *textpb.Node
 	name    string
 }
 
-func (f *Finder) textChildren(n *textNode, name string) []*textNode {
+func (f *Finder) textChildren(n *textpb.Node, name string) []*textpb.Node {
 	key := textField{n, name}
 	all, ok := f.texts[key]
 	if !ok {
-		all = n.all(name)
+		all = n.All(name)
 		f.texts[key] = all
 	}
 	return all
@@ -66,14 +68,14 @@ func (f *Finder) textChildren(n *textNode, name string) []*textNode {
 
 // NewFinder makes a Finder for a resource.
 func NewFinder(r *Resource) *Finder {
-	return &Finder{r, map[document.Node][]document.Node{}, map[document.Node]map[string]document.Node{}, map[textField][]*textNode{}}
+	return &Finder{r, map[document.Node][]document.Node{}, map[document.Node]map[string]document.Node{}, map[textField][]*textpb.Node{}}
 }
 
 // Span is Resource.Span.
 func (f *Finder) Span(p diag.Path) diag.Span {
 	n, text, p := f.resource.rootOf(p)
 	if text != nil {
-		return text.below(p, f.textChildren).span()
+		return text.Find(p, f.textChildren).Span()
 	}
 	for _, s := range p {
 		next := f.step(n, s)
@@ -102,7 +104,7 @@ func (f *Finder) step(n document.Node, s diag.Step) document.Node {
 	}
 	list, ok := f.lists[n]
 	if !ok {
-		list = flatten(n, nil)
+		list = envoyjson.Flatten(n, nil)
 		f.lists[n] = list
 	}
 	if s.Index < len(list) {
@@ -112,7 +114,7 @@ func (f *Finder) step(n document.Node, s diag.Step) document.Node {
 }
 
 // rootOf is what a path starts from, as a node or in text proto, and the rest of the path.
-func (r *Resource) rootOf(p diag.Path) (document.Node, *textNode, diag.Path) {
+func (r *Resource) rootOf(p diag.Path) (document.Node, *textpb.Node, diag.Path) {
 	node, text := r.Node, r.text
 	if len(p) > 0 {
 		switch p[0].Name {
@@ -149,12 +151,12 @@ func step(n document.Node, s diag.Step) document.Node {
 	case s.IsKey:
 		return childKey(n, s.Name)
 	case s.Name != "":
-		if c := child(n, s.Name); c.IsValid() {
+		if c := envoyjson.Child(n, s.Name); c.IsValid() {
 			return c
 		}
 		return unknownKey(n, s.Name)
 	}
-	flat := flatten(n, nil)
+	flat := envoyjson.Flatten(n, nil)
 	if s.Index < len(flat) {
 		return flat[s.Index]
 	}
@@ -176,7 +178,7 @@ func childKey(n document.Node, key string) document.Node {
 func keyed(n document.Node) iter.Seq2[string, document.Node] {
 	return func(yield func(string, document.Node) bool) {
 		for k := n.Target().First(); k.IsValid(); k = k.Next().Next() {
-			if text, ok := keyText(k); ok && !yield(text, k.Next()) {
+			if text, ok := envoyjson.KeyText(k); ok && !yield(text, k.Next()) {
 				return
 			}
 		}
@@ -186,24 +188,9 @@ func keyed(n document.Node) iter.Seq2[string, document.Node] {
 // unknownKey is the key itself of a field that the message does not have.
 func unknownKey(n document.Node, key string) document.Node {
 	for k := n.Target().First(); k.IsValid() && n.Target().Kind() == document.Mapping; k = k.Next().Next() {
-		if text, ok := keyText(k); ok && text == key {
+		if text, ok := envoyjson.KeyText(k); ok && text == key {
 			return k
 		}
 	}
 	return document.Node{}
-}
-
-// flatten lists the elements of a list as protobuf's lenient reader counts them: lists inside are spread out.
-func flatten(n document.Node, out []document.Node) []document.Node {
-	if !isSequence(n) {
-		return append(out, n)
-	}
-	for c := n.Target().First(); c.IsValid(); c = c.Next() {
-		if isSequence(c) {
-			out = flatten(c, out)
-		} else {
-			out = append(out, c)
-		}
-	}
-	return out
 }

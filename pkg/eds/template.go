@@ -10,14 +10,14 @@ import (
 )
 
 var templateMarks = []struct {
-	re     func() *regexp.Regexp
+	re     *regexp.Regexp
 	engine string
 }{
-	{pattern(`\{%-?\s*\w`), "Jinja"},
-	{pattern(`\{\{[-#/^>]?\s*(\.|\$|range|if|with|end|include|template|define|toYaml|tpl|printf|index)`), "Go or Helm"},
-	{pattern(`\{\{[{&#/^>!]?-?\s*["A-Za-z_.$]`), "Mustache or Jinja"},
-	{pattern(`<%[=-]?\s`), "ERB"},
-	{pattern(`\$\{[\w.:?-]+[^}\n]*\}`), "shell or Terraform"},
+	{regexp.MustCompile(`\{%-?\s*\w`), "Jinja"},
+	{regexp.MustCompile(`\{\{[-#/^>]?\s*(\.|\$|range|if|with|end|include|template|define|toYaml|tpl|printf|index)`), "Go or Helm"},
+	{regexp.MustCompile(`\{\{[{&#/^>!]?-?\s*["A-Za-z_.$]`), "Mustache or Jinja"},
+	{regexp.MustCompile(`<%[=-]?\s`), "ERB"},
+	{regexp.MustCompile(`\$\{[\w.:?-]+[^}\n]*\}`), "shell or Terraform"},
 }
 
 // firstMark looks for the first mark of a template that is not yet rendered, outside comments; start is -1 without one.
@@ -27,7 +27,7 @@ func firstMark(src []byte) (start, end int, engine string) {
 	}
 	start = -1
 	for _, t := range templateMarks {
-		for _, m := range t.re().FindAllIndex(src, -1) {
+		for _, m := range t.re.FindAllIndex(src, -1) {
 			length := closingMark(src[m[0]:])
 			if length == 0 || inComment(src, m[0]) {
 				continue
@@ -67,9 +67,9 @@ func (r *reader) brokenByTemplate(errorLine int) bool {
 	number := r.spanOf(0, 0).Start.Line
 	for line := range bytes.Lines(r.src) {
 		if number != errorLine {
-			line = quotedText().ReplaceAll(line, nil)
+			line = quotedText.ReplaceAll(line, nil)
 		}
-		if lineDirective().Match(line) || HasPlaceholder(string(line)) {
+		if lineDirective.Match(line) || HasPlaceholder(string(line)) {
 			return true
 		}
 		number++
@@ -78,9 +78,9 @@ func (r *reader) brokenByTemplate(errorLine int) bool {
 }
 
 var (
-	quotedText = pattern(`"([^"\\]|\\.)*"|'[^']*'`)
+	quotedText = regexp.MustCompile(`"([^"\\]|\\.)*"|'[^']*'`)
 	// lineDirective begins a loop or a comment of a template, which may go on over several lines.
-	lineDirective = pattern(`^\s*(\{[{%#]|%\{|<%)`)
+	lineDirective = regexp.MustCompile(`^\s*(\{[{%#]|%\{|<%)`)
 )
 
 // closingMark is the length of the template expression at the beginning of text, 0 when it does not end in its line.

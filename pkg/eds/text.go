@@ -2,6 +2,8 @@ package eds
 
 import (
 	"errors"
+	"fmt"
+	"regexp"
 
 	bootstrapv3 "github.com/envoyproxy/go-control-plane/envoy/config/bootstrap/v3"
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
@@ -10,16 +12,18 @@ import (
 	"google.golang.org/protobuf/types/known/anypb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/textpb"
 )
 
 func newCluster() *clusterv3.Cluster { return &clusterv3.Cluster{} }
 
-var removedName = pattern(`(?m)^[^#"]*\b(disable_overprovisioning)\b\s*:\s*true`)
+var removedName = regexp.MustCompile(`(?m)^[^#"]*\b(disable_overprovisioning)\b\s*:\s*true`)
 
 // readText reads text proto: a DiscoveryResponse or a bootstrap, as in Envoy's .pb_text files, an assignment, a Cluster, an
 // Any or a Resource.
 func (r *reader) readText() {
-	root, err := scanText(r.src)
+	root, err := textpb.Parse(r.src)
 	shape := r.opts.Shape
 	if shape == "" {
 		shape = r.recogniseText(root)
@@ -37,16 +41,16 @@ func (r *reader) readText() {
 }
 
 // textMessage reads the message of a shape.
-func (r *reader) textMessage(root *textNode, shape Shape) error {
-	t := &textReader{version: r.opts.EnvoyVersion}
+func (r *reader) textMessage(root *textpb.Node, shape Shape) error {
+	t := &textpb.Reader{EnvoyVersion: r.opts.EnvoyVersion}
 	read := func(m proto.Message, add func()) error {
-		err := t.message(root, m)
+		err := t.Unmarshal(root, m)
 		if err == nil {
 			add()
 		}
 		return err
 	}
-	r.text, r.textResources = root, root.all("resources")
+	r.text, r.textResources = root, root.All("resources")
 	switch shape {
 	case ShapeResponse, ShapeCDS:
 		m := &discoveryv3.DiscoveryResponse{}
@@ -61,7 +65,7 @@ func (r *reader) textMessage(root *textNode, shape Shape) error {
 		m := &discoveryv3.Resource{}
 		return read(m, func() { r.addWrapper(m, ShapeResource, NewResponse("", []string{m.GetName()}, nil), true) })
 	case ShapeCluster:
-		b, err := t.cluster(root, r.opts.APIVersion)
+		b, err := t.MarshalCluster(root, r.opts.APIVersion)
 		if err == nil {
 			r.addCluster(b, placement{shape: ShapeCluster, version: r.opts.APIVersion, text: root})
 		}
@@ -78,12 +82,12 @@ func (r *reader) textMessage(root *textNode, shape Shape) error {
 }
 
 // missingTextType reports a type in an Any that Envoy does not have: it cannot read the text then.
-func (r *reader) missingTextType(root *textNode, shape Shape) {
-	n, reason := missingType(root, r.opts.EnvoyVersion)
-	if n == nil || shape != ShapeBootstrap && isOldResource(n.name) {
+func (r *reader) missingTextType(root *textpb.Node, shape Shape) {
+	n, reason := textpb.MissingType(root, r.opts.EnvoyVersion)
+	if n == nil || shape != ShapeBootstrap && isOldResource(n.Name) {
 		return // reported with the resource
 	}
-	p := r.textProblem("any-type-unknown", reason, n.nameSpan(), r.textRoot(shape))
+	p := r.textProblem("any-type-unknown", reason, n.NameSpan(), r.textRoot(shape))
 	r.around = append(r.around[:len(r.around):len(r.around)], p)
 }
 
@@ -96,28 +100,28 @@ func isOldResource(url string) bool {
 
 // UnmarshalText reads text protobuf into a message that is linked, whatever types are in its Anys.
 func UnmarshalText(src []byte, m proto.Message) error {
-	root, err := scanText(src)
+	root, err := textpb.Parse(src)
 	if err != nil {
 		return err
 	}
-	return (&textReader{version: NewestEnvoy}).message(root, m)
+	return (&textpb.Reader{EnvoyVersion: NewestEnvoy}).Unmarshal(root, m)
 }
 
 // recogniseText tells what a text is, from its fields.
-func (r *reader) recogniseText(root *textNode) Shape {
-	first := root.field("resources")
+func (r *reader) recogniseText(root *textpb.Node) Shape {
+	first := root.Field("resources")
 	switch {
-	case len(root.fields) > 0 && root.fields[0].bracketed:
+	case len(root.Fields) > 0 && root.Fields[0].Bracketed:
 		return ShapeAny
-	case root.has("static_resources"), root.has("dynamic_resources") && root.has("node", "admin", "cluster_manager"):
+	case root.Has("static_resources"), root.Has("dynamic_resources") && root.Has("node", "admin", "cluster_manager"):
 		return ShapeBootstrap
-	case root.has("resource"):
+	case root.Has("resource"):
 		return ShapeResource
-	case root.has("system_version_info", "removed_resources"), first != nil && first.has("name", "version", "aliases", "resource"):
+	case root.Has("system_version_info", "removed_resources"), first != nil && first.Has("name", "version", "aliases", "resource"):
 		return ShapeDeltaResponse
-	case root.has("resources", "version_info"), len(root.fields) == 0:
+	case root.Has("resources", "version_info"), len(root.Fields) == 0:
 		return ShapeResponse
-	case root.has("load_assignment", "connect_timeout", "lb_policy"):
+	case root.Has("load_assignment", "connect_timeout", "lb_policy"):
 		return ShapeCluster
 	case envoyParser(r.suffix) == TextProto && isResponseText(r.src):
 		return ShapeResponse
@@ -133,9 +137,9 @@ func isResponseText(src []byte) bool {
 // textSyntax reports text proto that cannot be parsed, an unknown field included.
 func (r *reader) textSyntax(err error, shape Shape) {
 	var span diag.Span
-	var te *textError
+	var te *textpb.Error
 	if errors.As(err, &te) {
-		span = spanOf(r.src, te.at, min(te.at+1, len(r.src)))
+		span = spanOf(r.src, te.Offset, min(te.Offset+1, len(r.src)))
 		span.End = diag.Position{Line: span.Start.Line, Column: span.Start.Column + 1}
 	}
 	r.broken(r.textProblem("syntax", err.Error(), span, r.textRoot(shape)))
@@ -143,10 +147,10 @@ func (r *reader) textSyntax(err error, shape Shape) {
 
 // textRoot is the message that Envoy reads a text of a shape as.
 func (r *reader) textRoot(shape Shape) string {
-	if r.source(shape) == FromBootstrap || r.rootMessage() == bootstrapMessage {
-		return bootstrapMessage
+	if r.source(shape) == FromBootstrap || r.rootMessage() == envoyapi.BootstrapMessage {
+		return envoyapi.BootstrapMessage
 	}
-	return responseMessage
+	return envoyapi.ResponseMessage
 }
 
 // removedInText reports disable_overprovisioning, whose name is reserved in v3: parsers of text proto skip it without a
@@ -156,17 +160,48 @@ func (r *reader) removedInText() {
 		return
 	}
 	none := diag.None
-	for _, m := range removedName().FindAllSubmatchIndex(r.src, -1) {
+	for _, m := range removedName.FindAllSubmatchIndex(r.src, -1) {
 		res := r.file.Resources[0]
 		for _, other := range r.file.Resources {
-			if other.text != nil && other.text.start <= m[2] && m[2] < other.text.end {
+			if other.text != nil && other.text.Start <= m[2] && m[2] < other.text.End {
 				res = other
 			}
 		}
 		res.Problems = append(res.Problems, diag.Problem{
-			Rule: "disable-overprovisioning-removed", Span: r.text.src.span(m[2], m[3]), Path: disableOverprovisioning,
+			Rule: "disable-overprovisioning-removed", Span: r.text.Source.Span(m[2], m[3]), Path: envoyapi.DisableOverprovisioningPath,
 			Message: "\"disable_overprovisioning\" was removed in v3 and never had an effect in Envoy", Hint: "delete it",
 			Envoy: diag.Override{Effect: &none, Stage: "-"},
 		})
 	}
+}
+
+// resourceText is where a resource of a text stands: of a response by its index, and in the wrapper around it.
+func (r *reader) resourceText(shape Shape, resp *Response) *textpb.Node {
+	n := r.text
+	switch {
+	case n == nil:
+		return nil
+	case shape == ShapeResponse || shape == ShapeCDS || shape == ShapeDeltaResponse:
+		if resp == nil || resp.Index >= len(r.textResources) {
+			return nil
+		}
+		n = r.textResources[resp.Index]
+	}
+	for {
+		inner := n.Content().Field("resource")
+		if inner == nil {
+			return n
+		}
+		n = inner
+	}
+}
+
+// textProblem is what Envoy says of a text that it cannot read; root is the message it is read as.
+func (r *reader) textProblem(rule, message string, span diag.Span, root string) diag.Problem {
+	p := diag.Problem{Rule: rule, Message: message, Span: span}
+	p.Envoy = diag.Override{Stage: "00b-syntax", Message: fmt.Sprintf("Unable to parse file %q as a text protobuf (type %s)", r.name, root)}
+	if root != envoyapi.BootstrapMessage {
+		p.Envoy.Message = "in " + r.name + ", " + p.Envoy.Message
+	}
+	return p
 }

@@ -4,7 +4,11 @@ import (
 	"slices"
 	"strings"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/decode"
+	"github.com/edsctl/edsctl/pkg/internal/envoyjson"
 )
 
 // UndecodedValues returns the problems of values that could not be decoded, in the assignment and in the load balancing
@@ -24,4 +28,32 @@ func (r *Resource) UndecodedValues() []diag.Problem {
 	return slices.DeleteFunc(problems, func(p diag.Problem) bool {
 		return len(p.Path) == 0 || p.Rule != "value-type" && p.Rule != "yaml-scalar-type"
 	})
+}
+
+// WithPlainPercentages returns a copy of r in which a drop_percentage written as a plain number is decoded, or r itself if
+// there is none. The example in the API's documentation is written that way, although no client accepts it.
+func (r *Resource) WithPlainPercentages() *Resource {
+	if !r.Unreadable {
+		return r
+	}
+	out := *r
+	out.Assignment = proto.CloneOf(r.Assignment)
+	if r.APIVersion == V3 {
+		out.Original = out.Assignment
+	}
+	drops := out.Assignment.GetPolicy().GetDropOverloads()
+	out.Problems = slices.DeleteFunc(slices.Clone(r.Problems), func(p diag.Problem) bool {
+		// The path is policy.drop_overloads[i].drop_percentage.
+		if p.Rule != "value-type" || len(p.Path) != 4 || p.Path[3].Name != "drop_percentage" || p.Path[2].Index >= len(drops) {
+			return false
+		}
+		percent := decode.ParsePercent(envoyjson.ValueOf(r.Lookup(p.Path)).Text)
+		drops[p.Path[2].Index].DropPercentage = percent
+		return percent != nil
+	})
+	if len(out.Problems) == len(r.Problems) {
+		return r
+	}
+	out.Unreadable = decode.HasFatal(out.Problems) || decode.HasFatal(r.Around) || r.Cluster != nil && r.Cluster.Unreadable
+	return &out
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/decode"
 )
 
 // Unmarshal decodes a YAML or JSON document into any Envoy message by the rules that Load applies to files: enum names
@@ -20,9 +21,9 @@ func (l *Loader) Unmarshal(src []byte, m proto.Message) ([]diag.Problem, error) 
 	if err != nil {
 		return nil, err
 	}
-	d := (&reader{Loader: l}).newDecoder(wire{root: string(proto.MessageName(m))})
-	d.message(doc.Root, m)
-	return slices.DeleteFunc(d.problems, func(p diag.Problem) bool { return !isHard(p.Rule) }), nil
+	d := (&reader{Loader: l}).newDecoder(decode.Location{Root: string(proto.MessageName(m))})
+	d.Decode(doc.Root, m)
+	return slices.DeleteFunc(d.Problems, func(p diag.Problem) bool { return !decode.IsFatal(p.Rule) }), nil
 }
 
 func (l *Loader) firstDocument(src []byte) (*document.Document, error) {

@@ -6,6 +6,9 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/decode"
+	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/envoyjson"
 )
 
 // maxEmbedding is how many texts inside texts are looked into.
@@ -49,13 +52,13 @@ func (r *reader) firstShape(docs []*document.Document, broken bool) Shape {
 	}
 	root := docs[0].Root
 	first := r.shapeOf(docs[0])
-	if first != noShape || docs[0].Format != document.YAML || !isMapping(root) {
+	if first != noShape || docs[0].Format != document.YAML || !envoyjson.IsMapping(root) {
 		return first
 	}
 	if shape := r.laterShape(docs); shape != noShape {
 		return shape
 	}
-	if broken && (r.rootMessage() == bootstrapMessage || onlyKeys(root, BootstrapFields()...)) {
+	if broken && (r.rootMessage() == envoyapi.BootstrapMessage || onlyKeys(root, BootstrapFields()...)) {
 		return ShapeBootstrap
 	}
 	return noShape
@@ -87,7 +90,7 @@ func (r *reader) laterDocument(doc *document.Document, before int) {
 	span.End = diag.Position{Line: span.Start.Line, Column: span.Start.Column + len("---")}
 	p := unseen(span)
 	found := r.file.Resources[before:]
-	if len(found) == 0 && isMapping(doc.Root) && doc.Root.First().IsValid() {
+	if len(found) == 0 && envoyjson.IsMapping(doc.Root) && doc.Root.First().IsValid() {
 		r.tail(p)
 		return
 	}
@@ -128,22 +131,22 @@ func isScalarRoot(n document.Node) bool { return n.Target().Kind() == document.S
 func (r *reader) noMapping(docs []*document.Document) {
 	isJSON := len(docs) > 0 && docs[0].Format == document.JSON || r.suffix != "" && envoyParser(r.suffix) == JSON
 	p := diag.Problem{Rule: "yaml-document", Message: "the document is no mapping"}
-	if len(docs) == 0 || !docs[0].Root.IsValid() || look(docs[0].Root).kind == jsonNull {
+	if len(docs) == 0 || !docs[0].Root.IsValid() || envoyjson.ValueOf(docs[0].Root).Kind == envoyjson.Null {
 		p.Message = "the document is empty"
 	}
 	if len(docs) > 0 && docs[0].Root.IsValid() {
 		p.Span = docs[0].Root.Span()
 	}
-	w := wire{root: r.rootMessage()}
-	if w.root == responseMessage && r.source("") != FromREST {
-		w.file = r.name
+	w := decode.Location{Root: r.rootMessage()}
+	if w.Root == envoyapi.ResponseMessage && r.source("") != FromREST {
+		w.File = r.name
 	}
 	text := "Unable to convert YAML as JSON: " + string(r.src[:min(len(r.src), 200)])
-	if w.file != "" {
-		text = "in " + w.file + ", " + text
+	if w.File != "" {
+		text = "in " + w.File + ", " + text
 	}
 	if isJSON {
-		text = w.parseText(jsonErrorText(w.root, "", cmp.Or(notAnObject(r.src), "unexpected EOF")))
+		text = w.ParseErrorText(jsonErrorText(w.Root, "", cmp.Or(notAnObject(r.src), "unexpected EOF")))
 	}
 	p.Envoy = diag.Override{Stage: "00b-syntax", Message: text}
 	r.broken(p)
@@ -170,7 +173,7 @@ func (r *reader) shapeOf(doc *document.Document) Shape {
 // document reads the assignments of one document.
 func (r *reader) document(doc *document.Document, shape Shape) {
 	root := doc.Root
-	if has(root, "format_version") && isMapping(root) {
+	if envoyjson.Has(root, "format_version") && envoyjson.IsMapping(root) {
 		return // a report of edsctl's own, from an earlier run in the same folder
 	}
 	r.noteLeniences(doc)
@@ -182,13 +185,13 @@ func (r *reader) document(doc *document.Document, shape Shape) {
 
 // listedBootstrap reports a bootstrap that stands in a list, where Envoy wants the message itself.
 func (r *reader) listedBootstrap(list document.Node) {
-	for _, item := range items(list) {
+	for _, item := range envoyjson.Items(list) {
 		if recognise(item) != ShapeBootstrap {
 			continue
 		}
 		p := diag.Problem{Rule: "yaml-document", Span: list.Span(), Message: "a bootstrap must be a mapping, not a list"}
-		w := wire{root: bootstrapMessage}
-		p.Envoy = diag.Override{Stage: "00b-syntax", Message: w.parseText(jsonErrorText(w.root, "", "unexpected character: '['; expected '{'"))}
+		w := decode.Location{Root: envoyapi.BootstrapMessage}
+		p.Envoy = diag.Override{Stage: "00b-syntax", Message: w.ParseErrorText(jsonErrorText(w.Root, "", "unexpected character: '['; expected '{'"))}
 		r.around = append(r.around[:len(r.around):len(r.around)], p)
 		return
 	}
@@ -210,7 +213,7 @@ func (r *reader) shape(n document.Node, shape Shape) {
 	case ShapeConfigDump:
 		r.configDump(n)
 	case ShapeList:
-		for _, item := range items(n) {
+		for _, item := range envoyjson.Items(n) {
 			if s := r.rootShape(item); s != noShape && s != ShapeEmbedded {
 				r.shape(item, s)
 			} else {
@@ -250,10 +253,10 @@ func (r *reader) search(n document.Node, depth int) {
 			return
 		}
 		for k := n.First(); k.IsValid(); k = k.Next().Next() {
-			key, _ := keyText(k)
+			key, _ := envoyjson.KeyText(k)
 			if v := k.Next().Target(); v.Kind() == document.Scalar {
 				r.embedded(n, key, v)
-			} else if !sameField(key, "dns_cache_config") { // has a name and DNS settings, like a cluster
+			} else if !envoyjson.SameField(key, "dns_cache_config") { // has a name and DNS settings, like a cluster
 				r.search(v, depth+1)
 			}
 		}

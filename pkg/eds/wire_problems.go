@@ -9,12 +9,14 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/decode"
+	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
 )
 
 // wireProblems reports what Envoy says of the fields of a binary message and of those in it: numbers that it does not
 // know, and deprecated fields.
 func (r *reader) wireProblems(m protoreflect.Message, path diag.Path, parents []string) []diag.Problem {
-	if isPlain(m) {
+	if decode.IsPlain(m) {
 		return nil
 	}
 	var out []diag.Problem
@@ -37,10 +39,10 @@ func (r *reader) wireProblems(m protoreflect.Message, path diag.Path, parents []
 		p.Envoy = diag.Override{Stage: "05-unknown", Message: unknownNumberText(name, parents, numbers)}
 		out = append(out, p)
 	}
-	for _, f := range r.schema.message(m.Descriptor()).recent {
-		if r.opts.EnvoyVersion < f.since && m.Has(f.fd) {
-			p := diag.Problem{Rule: "unknown-field", Path: path.Field(string(f.fd.Name())), Message: fmt.Sprintf("%q is unknown to Envoy before 1.%d", f.fd.Name(), f.since)}
-			p.Envoy = diag.Override{Stage: "05-unknown", Message: unknownNumberText(name, parents, []string{fmt.Sprint(f.fd.Number())})}
+	for _, f := range r.schema.Lookup(m.Descriptor()).Recent {
+		if r.opts.EnvoyVersion < f.Since && m.Has(f.Descriptor) {
+			p := diag.Problem{Rule: "unknown-field", Path: path.Field(string(f.Descriptor.Name())), Message: fmt.Sprintf("%q is unknown to Envoy before 1.%d", f.Descriptor.Name(), f.Since)}
+			p.Envoy = diag.Override{Stage: "05-unknown", Message: unknownNumberText(name, parents, []string{fmt.Sprint(f.Descriptor.Number())})}
 			if r.text != nil { // whose reader knows no name that the message does not have
 				p.Envoy = r.unreadText(append(slices.Clip(parents), name))
 			}
@@ -48,14 +50,14 @@ func (r *reader) wireProblems(m protoreflect.Message, path diag.Path, parents []
 		}
 	}
 	parents = append(parents[:len(parents):len(parents)], name)
-	known := r.schema.message(m.Descriptor()).fields
+	known := r.schema.Lookup(m.Descriptor()).Fields
 	m.Range(func(fd protoreflect.FieldDescriptor, v protoreflect.Value) bool {
-		if fd.Message() == nil && !known[string(fd.Name())].deprecated {
+		if fd.Message() == nil && !known[string(fd.Name())].Deprecated {
 			return true
 		}
 		at := path.Field(string(fd.Name()))
-		if known[string(fd.Name())].deprecated {
-			out = append(out, deprecatedProblem(fd, at))
+		if known[string(fd.Name())].Deprecated {
+			out = append(out, decode.DeprecatedProblem(fd, at))
 		}
 		switch {
 		case fd.IsMap() && fd.MapValue().Message() != nil:
@@ -77,9 +79,9 @@ func (r *reader) wireProblems(m protoreflect.Message, path diag.Path, parents []
 
 // unreadText is what Envoy says of text proto with a name that it does not know, in a message in these.
 func (r *reader) unreadText(parents []string) diag.Override {
-	root := responseMessage
-	if len(parents) > 0 && parents[0] == bootstrapMessage {
-		root = bootstrapMessage
+	root := envoyapi.ResponseMessage
+	if len(parents) > 0 && parents[0] == envoyapi.BootstrapMessage {
+		root = envoyapi.BootstrapMessage
 	}
 	reject := diag.Reject
 	o := r.textProblem("", "", diag.Span{}, root).Envoy
