@@ -65,6 +65,10 @@ var directions = []direction{
 	{"pkg/internal/failover", []string{"pkg/eds"}, "both lint and simulate use it"},
 	{"pkg/internal/route", []string{"pkg/diag", "pkg/eds", "pkg/lb/...", "pkg/simulate"}, "it matches messages and reads no files"},
 	{"pkg/internal/routediff", []string{"pkg/diag", "pkg/diff", "pkg/eds", "pkg/internal/route", "pkg/internal/workspace", "pkg/simulate"}, "a use case returns data; cli and render present it"},
+	{"pkg/internal/admindump", []string{"pkg/internal/hoststatus"}, "it splits replies without decoding resources"},
+	{"pkg/internal/drift", []string{"pkg/diag", "pkg/diff", "pkg/eds", "pkg/input", "pkg/internal/admindump", "pkg/internal/endpointslice", "pkg/internal/hoststatus", "pkg/internal/monitor", "pkg/internal/plaintext", "pkg/internal/workspace", "pkg/simulate", "pkg/validate", "pkg/xds"}, "a use case returns data; driftreport presents it"},
+	{"pkg/internal/driftreport", []string{"pkg/internal/drift"}, "output decides nothing, so it needs no readers"},
+	{"pkg/internal/reload", []string{"pkg/diag", "pkg/eds", "pkg/input", "pkg/internal/workspace", "pkg/validate", "pkg/xds/serve"}, "a use case returns data; cli and render present it"},
 	{"pkg/lb", nil, "mechanisms know neither protos nor clients"},
 	{"pkg/lb/envoy", []string{"pkg/lb"}, "a client's algorithms work on plain structs"},
 	{"pkg/lb/grpc", []string{"pkg/lb"}, "a client's algorithms work on plain structs"},
@@ -91,7 +95,7 @@ var bans = []struct {
 }{
 	{"github.com/spf13/cobra", []string{"pkg/cli"}, "a library without commands can be tested without them"},
 	{"github.com/spf13/pflag", []string{"pkg/cli"}, "options are structs below the commands"},
-	{"google.golang.org/grpc/...", []string{"pkg/xds/...", "pkg/api/...", "pkg/cli", "pkg/internal/monitor"}, "everything but the wire works offline"},
+	{"google.golang.org/grpc/...", []string{"pkg/internal/drift", "pkg/xds/...", "pkg/api/...", "pkg/cli", "pkg/internal/monitor"}, "everything but the wire works offline"},
 	{"github.com/envoyproxy/go-control-plane/pkg/...", []string{"pkg/xds/serve", "pkg/edscheck"}, "only these work with snapshots"},
 	{"go.yaml.in/yaml/...", []string{"pkg/document"}, "Envoy's YAML is not Go's: one package knows the difference"},
 	{"gopkg.in/yaml...", nil, "superseded"},
@@ -185,7 +189,7 @@ func TestSources(t *testing.T) {
 		if err != nil {
 			return err
 		}
-		if ast.IsGenerated(f) {
+		if ast.IsGenerated(f) || f.Name.Name == "main" { // a generator or a test fixture
 			return nil
 		}
 		ast.Inspect(f, func(n ast.Node) bool {
