@@ -38,7 +38,7 @@ func assignmentChecks(c *Context, report func(diag.Problem)) {
 		}
 		report(diag.Problem{
 			Rule: "overprovisioning-below-100", Path: root.Field("policy.overprovisioning_factor"), Envoy: envoy,
-			Message: fmt.Sprintf("with an overprovisioning_factor of %d a fully healthy priority counts as %d %% available and the rest spills over", f.GetValue(), f.GetValue()),
+			Message: fmt.Sprintf("with an overprovisioning_factor of %d a fully healthy priority counts as %d %% available, and any lower priority gets the rest", f.GetValue(), f.GetValue()),
 		})
 	}
 	if policy.GetWeightedPriorityHealth() {

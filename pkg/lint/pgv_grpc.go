@@ -38,8 +38,7 @@ func grpcConstraint(c *Context, rule string, path diag.Path) diag.Override {
 	return diag.Override{}
 }
 
-// GRPCTakesLocality tells whether grpc-go reads the i-th entry of endpoints: it skips those without a weight (step 6a
-// of grpc-eds.md 1.1).
+// GRPCTakesLocality tells whether grpc-go reads the i-th entry of endpoints: it skips those without a weight.
 func GRPCTakesLocality(c *Context, i int) bool {
 	groups := c.Resource.Assignment.GetEndpoints()
 	return i >= 0 && i < len(groups) && groups[i].GetLoadBalancingWeight().GetValue() != 0
