@@ -3,6 +3,7 @@ package xds
 import (
 	"encoding/json"
 	"errors"
+	"fmt"
 )
 
 // grpcServer is an entry of xds_servers in a gRPC bootstrap.
@@ -61,6 +62,9 @@ func (b *Bootstrap) readChannelCreds(creds []grpcCredentials) error {
 			continue
 		}
 		return nil
+	}
+	if len(creds) > 0 {
+		return fmt.Errorf("unsupported channel_creds type %q: must be insecure, tls or google_default", creds[0].Type)
 	}
 	return errors.New("`channel_creds` field in server config cannot be empty")
 }

@@ -122,6 +122,7 @@ dynamic_resources:
 		{name: "no server_uri", text: `{"xds_servers":[{}]}`, err: "`server_uri` field in server config cannot be empty"},
 		{name: "no servers", text: `{"xds_servers":[]}`, err: "required field `xds_servers` not found"},
 		{name: "no credentials", text: `{"xds_servers":[{"server_uri":"a:1"}]}`, err: "`channel_creds` field in server config cannot be empty"},
+		{name: "unknown credentials", text: `{"xds_servers":[{"server_uri":"a:1","channel_creds":[{"type":"TLS"}]}]}`, err: `unsupported channel_creds type "TLS"`},
 		{name: "an assignment", text: "cluster_name: a\n", err: "not a bootstrap"},
 		{name: "a list", text: "- a\n", err: "it is not a mapping"},
 		{name: "a bad node", text: "node: {id: [1]}\n", err: "node: "},
