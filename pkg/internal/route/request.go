@@ -165,7 +165,7 @@ func normalizePath(path string, http *hcmv3.HttpConnectionManager) (normalized, 
 		}
 	}
 	if http.GetNormalizePath().GetValue() {
-		path = removeDotSegments(strings.ReplaceAll(path, `\`, "/"))
+		path = removeDotSegments(strings.ReplaceAll(decodeUnreserved(path), `\`, "/"))
 	}
 	for http.GetMergeSlashes() && strings.Contains(path, "//") {
 		path = strings.ReplaceAll(path, "//", "/")
@@ -173,13 +173,22 @@ func normalizePath(path string, http *hcmv3.HttpConnectionManager) (normalized, 
 	return path, ""
 }
 
-// removeDotSegments resolves "." and "..", also if escaped or followed by parameters. Unlike path.Clean it keeps empty segments.
+// decodeUnreserved decodes the escapes of characters that need none (RFC 3986, section 2.3).
+func decodeUnreserved(path string) string {
+	return regexp.MustCompile("%[[:xdigit:]]{2}").ReplaceAllStringFunc(path, func(escape string) string {
+		if plain, err := url.PathUnescape(escape); err == nil && url.QueryEscape(plain) == plain {
+			return plain
+		}
+		return escape
+	})
+}
+
+// removeDotSegments resolves "." and "..", also if followed by parameters. Unlike path.Clean it keeps empty segments.
 func removeDotSegments(path string) string {
 	var kept []string
 	segments := strings.Split(path, "/")[1:]
 	for i, segment := range segments {
 		plain, _, _ := strings.Cut(segment, ";")
-		plain, _ = url.PathUnescape(plain) // a bad escape is not a dot
 		if plain != "." && plain != ".." {
 			kept = append(kept, segment)
 			continue

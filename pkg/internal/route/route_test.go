@@ -157,7 +157,7 @@ func TestVirtualHostAndNormalization(t *testing.T) {
 		{"", ".com/x", "c0=100"},
 		{"strip_any_host_port: true, strip_trailing_host_dot: true", "a.example.com.:80/x", "c4=100"},
 		{"", "h//x", "unavailable=100"},
-		{"merge_slashes: true, normalize_path: true", "h//y/%2e%2e/x", "c0=100"},
+		{"merge_slashes: true, normalize_path: true", "h//y/%2e%2e/%78", "c0=100"},
 		{"path_with_escaped_slashes_action: REJECT_REQUEST", "h/%2fx", "local=100"},
 	} {
 		if got := summary(follow(t, diag.Envoy, `route_config: {virtual_hosts: [`+hosts+`]}, `+c.manager, c.request)); got != c.want {
