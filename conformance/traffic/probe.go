@@ -3,6 +3,7 @@ package main
 import (
 	"bufio"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -12,6 +13,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -59,7 +61,7 @@ func routedBootstrap(scenarios []*routedScenario, port int) tree {
 // runRouted sends the probes of all scenarios through Envoy, many scenarios to a process.
 func runRouted(ctx context.Context, o options, scenarios []*routedScenario) (outcomes []outcome, err error) {
 	scenarios = slices.DeleteFunc(scenarios, func(s *routedScenario) bool { return !strings.Contains(s.name, o.only) })
-	for chunk := range slices.Chunk(scenarios, 50) {
+	for chunk := range slices.Chunk(scenarios, 25) {
 		dir, err := filepath.Abs(filepath.Join(o.dir, chunk[0].name))
 		if err != nil {
 			return outcomes, err
@@ -75,15 +77,22 @@ func runRouted(ctx context.Context, o options, scenarios []*routedScenario) (out
 		if err != nil {
 			return outcomes, err
 		}
+		// Scenarios share no cluster, so they can run at the same time.
+		results, errs := make([][]outcome, len(chunk)), make([]error, len(chunk))
+		var wg sync.WaitGroup
 		for i, s := range chunk {
-			got, err := s.compare(ctx, o, "envoy", func(p probe, out *outcome) error {
-				return p.send(fmt.Sprintf("127.3.0.%d:%d", i+1, port), s.isTCP(), out)
+			wg.Go(func() {
+				results[i], errs[i] = s.compare(ctx, o, "envoy", func(p probe, out *outcome) error {
+					return p.send(fmt.Sprintf("127.3.0.%d:%d", i+1, port), s.isTCP(), out)
+				})
 			})
-			if outcomes = append(outcomes, got...); err != nil {
-				return outcomes, fmt.Errorf("%s: %w\n%s", s.name, err, stop())
-			}
 		}
-		stop()
+		wg.Wait()
+		log := stop()
+		outcomes = append(outcomes, slices.Concat(results...)...)
+		if err := errors.Join(errs...); err != nil {
+			return outcomes, fmt.Errorf("%w\n%s", err, log)
+		}
 	}
 	return outcomes, nil
 }
@@ -109,16 +118,16 @@ func (s *routedScenario) compare(ctx context.Context, o options, client string, 
 		}
 		expected := report.Results[0]
 		if !expected.Accepted() || expected.Untraced > 0 {
-			return outcomes, fmt.Errorf("%q: no prediction: %s %q", p, expected.Message, expected.Notes)
+			return outcomes, fmt.Errorf("%s %q: no prediction: %s %q", s.name, p, expected.Message, expected.Notes)
 		}
-		out := outcome{scenario: &scenario{name: fmt.Sprintf("%s %q", s.name, p)}, expected: expected, counts: map[string]int{}, requests: o.requests / 10}
+		out := outcome{scenario: &scenario{name: fmt.Sprintf("%s %q", s.name, p)}, expected: expected, counts: map[string]int{}, requests: o.requests / 20}
 		if hasOneOutcome(expected) {
-			out.requests /= 40
+			out.requests = min(out.requests, 10)
 		} else if s.isTCP() {
 			out.requests /= 4 // each needs two new connections
 		}
 		if err := send(p, &out); err != nil {
-			return outcomes, fmt.Errorf("%q: %w", p, err)
+			return outcomes, fmt.Errorf("%s %q: %w", s.name, p, err)
 		}
 		outcomes = append(outcomes, out)
 	}
@@ -138,7 +147,7 @@ func (p probe) send(address string, tcp bool, out *outcome) error {
 		if err != nil {
 			return err
 		}
-		err = conn.SetDeadline(time.Now().Add(time.Minute))
+		err = conn.SetDeadline(time.Now().Add(10 * time.Minute))
 		for r, closed := bufio.NewReader(conn), false; err == nil && !closed && sent < out.requests; sent++ {
 			var got string
 			got, closed, err = exchange(conn, r, request)

@@ -44,7 +44,7 @@ func runRoutedGRPC(ctx context.Context, o options, generate func(g *generator, i
 		}
 		got, err := s.compare(ctx, o, "grpc", func(p probe, out *outcome) error { return p.call(ctx, servers.control, out) })
 		if outcomes = append(outcomes, got...); err != nil {
-			return outcomes, fmt.Errorf("%s: %w", s.name, err)
+			return outcomes, err
 		}
 	}
 	return outcomes, nil
