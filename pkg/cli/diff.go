@@ -6,25 +6,19 @@ import (
 	"slices"
 	"sync"
 
-	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"github.com/spf13/cobra"
-	"google.golang.org/protobuf/proto"
 
-	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/diff"
-	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/monitor"
+	"github.com/edsctl/edsctl/pkg/internal/impact"
 	"github.com/edsctl/edsctl/pkg/internal/routediff"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
-	"github.com/edsctl/edsctl/pkg/lint"
 	"github.com/edsctl/edsctl/pkg/render"
 	"github.com/edsctl/edsctl/pkg/simulate"
-	"github.com/edsctl/edsctl/pkg/validate"
 )
 
 type diffOptions struct {
 	sourceOptions
 	name    string
+	policy  string
 	outputs []target
 
 	proxies []*workspace.Proxy // of the side that was loaded with this copy of the options
@@ -69,6 +63,7 @@ Exits 0 if the sides are the same and 1 if they differ.`,
 	o.live.bind(cmd)
 	cmd.Flags().StringVar(&o.clusterFile, "cluster", "", "file with the clusters that use the assignments")
 	cmd.Flags().StringVar(&o.name, "name", "", "compare only the assignment or cluster with this name")
+	enumVar(cmd, &o.policy, "lb-policy", "", simulate.Policies(), "compare the traffic of assignments under this load balancing policy")
 	completeFlag(cmd, "name", completeNames(env))
 	targetsVar(cmd, &o.outputs, render.DiffFormats(), "output format, optionally with a file to write (repeatable)")
 	cmd.Flags().Bool("show-all", false, "list every row instead of folding long tables")
@@ -104,22 +99,16 @@ func runDiff(cmd *cobra.Command, env *Env, o *diffOptions, args []string) error 
 		return err
 	}
 	out := &render.Diff{Old: args[0], New: args[1], InputNotes: slices.Concat(notes[:]...)}
-	known := map[*eds.Resource]*workspace.Assignment{}
-	var resources [2][]*eds.Resource
-	for i := range sides {
-		for j := range sides[i] {
-			r := &sides[i][j]
-			known[r.Resource] = r
-			resources[i] = append(resources[i], r.Resource)
-		}
-	}
-	pairs, progress := diff.Match(resources[0], resources[1]), newProgress(env, "comparing")
+	progress := newProgress(env, "comparing")
 	defer progress.finish()
-	for i, pair := range pairs {
-		progress.set(float64(i) / float64(len(pairs)))
-		a, err := diffPair(env, o, pair, known)
-		if err != nil {
-			return err
+	compared, err := impact.Compare(sides[0], sides[1], impact.Options{Profile: o.resolve(env.clientGetenv()), Policy: o.policy, Progress: progress.set})
+	if err != nil {
+		return err
+	}
+	for _, c := range compared {
+		a := render.DiffAssignment{Result: c.Result}
+		for _, f := range c.Findings {
+			a.Findings = append(a.Findings, render.DiffFinding{Rule: f.Rule, Severity: f.Severity, Path: f.Path.String(), Message: f.Message})
 		}
 		out.Assignments = append(out.Assignments, a)
 	}
@@ -160,82 +149,4 @@ func (o *diffOptions) named(cmd *cobra.Command, sides [2][]workspace.Assignment,
 		sides[i] = slices.DeleteFunc(sides[i], func(r workspace.Assignment) bool { return !r.HasName(o.name) })
 	}
 	return sides, nil
-}
-
-// diffPair compares two versions of one assignment and simulates both for each client.
-func diffPair(env *Env, o *diffOptions, pair diff.Pair, known map[*eds.Resource]*workspace.Assignment) (render.DiffAssignment, error) {
-	monitor.AlignClusters(pair.Old, pair.New)
-	lendCluster(pair, o.resolve(env.clientGetenv()))
-	a := render.DiffAssignment{Result: diff.Compare(pair)}
-	before, after := known[pair.Old].SimulationOptions(nil), known[pair.New].SimulationOptions(nil)
-	if slices.Contains(o.profile.clients(), diag.Envoy) {
-		if err := a.Surroundings(pair, after); err != nil {
-			return a, fmt.Errorf("%s: %w", a.Name, err)
-		}
-	}
-	shifted, err := routediff.AggregateChanges(pair, o.profile.clients(), before, after)
-	if err != nil {
-		return a, fmt.Errorf("%s: %w", a.Name, err)
-	}
-	if a.Changes = append(a.Changes, shifted...); a.Same() {
-		return a, nil
-	}
-	kept := false // by Envoy, whose rules about updates then say nothing
-	for _, client := range o.profile.clients() {
-		if err := a.Impact(pair, client, before, after); err != nil {
-			return a, fmt.Errorf("%s: %w", a.Name, err)
-		}
-		if client == diag.Envoy && len(a.Traffic) > 0 && a.Traffic[0].Kept {
-			kept = true
-			if t := &a.Traffic[0]; storesDrops(pair, after) {
-				t.Notes = append(t.Notes, "Envoy stores drop_overloads before it rejects the update, and applies them the next time the endpoints change")
-			}
-		}
-	}
-	if pair.Old != nil && pair.New != nil && !kept && !pair.Old.Shape.ListsHosts() && !pair.New.Shape.ListsHosts() {
-		a.Findings = updateFindings(pair, known)
-	}
-	return a, nil
-}
-
-// storesDrops tells whether an update that Envoy refuses changes what it drops: endpoints are looked at after the drops,
-// which reach the workers with the next change of the hosts (eds.cc, update).
-func storesDrops(pair diff.Pair, after *simulate.Options) bool {
-	was, now := pair.Old.Assignment.GetPolicy().GetDropOverloads(), pair.New.Assignment.GetPolicy().GetDropOverloads()
-	if pair.New.Source == eds.FromCDS || slices.EqualFunc(was, now, func(a, b *endpointv3.ClusterLoadAssignment_Policy_DropOverload) bool { return proto.Equal(a, b) }) {
-		return false
-	}
-	rule := lint.Lookup(after.Check(pair.New)[diag.Envoy].Rule)
-	return rule != nil && (slices.Contains(rule.Stages[diag.Envoy], "12-host") || slices.Contains(rule.Stages[diag.Envoy], "13-cluster"))
-}
-
-// lendCluster gives a side without a cluster that of the other side: a bootstrap compared with an EDS file, or a running
-// Envoy with a management server. Both are balanced alike then, and only the change moves traffic.
-func lendCluster(pair diff.Pair, p workspace.Profile) {
-	switch {
-	case pair.Old == nil || pair.New == nil:
-	case pair.Old.Cluster == nil && pair.New.Cluster != nil:
-		workspace.AttachCluster(pair.Old, pair.New, p)
-	case pair.New.Cluster == nil && pair.Old.Cluster != nil:
-		workspace.AttachCluster(pair.New, pair.Old, p)
-	}
-}
-
-// updateFindings are what the rules about updates report, with the severities that the profile gives them.
-func updateFindings(pair diff.Pair, known map[*eds.Resource]*workspace.Assignment) []render.DiffFinding {
-	var out []render.DiffFinding
-	for _, p := range lint.UpdateProblems(lintContext(known[pair.Old]), lintContext(known[pair.New])) {
-		severity := lint.Lookup(p.Rule).Severity
-		if level, ok := known[pair.New].Validation.RuleLevels[p.Rule]; ok {
-			severity = level
-		}
-		if severity != diag.Off {
-			out = append(out, render.DiffFinding{Rule: p.Rule, Severity: severity, Path: p.Path.String(), Message: p.Message})
-		}
-	}
-	return out
-}
-
-func lintContext(r *workspace.Assignment) *lint.Context {
-	return validate.Context(r.Resource, r.Validation)
 }
