@@ -10,7 +10,7 @@ ENVOY_VERSION ?= 1.40.2
 # Packages that are tested with the race detector.
 RACE    ?= ./...
 
-.PHONY: build test test-browser check lint dist test-dist docs generate fuzz bench conformance conformance-yaml e2e e2e-istio
+.PHONY: build test test-browser check lint lint-scripts dist test-dist docs generate fuzz bench conformance conformance-yaml e2e e2e-istio
 
 # The Envoy API takes minutes to compile, so all targets use the same settings and share the build cache.
 # grpcnotrace leaves out gRPC's tracing pages.
@@ -42,6 +42,9 @@ lint:
 	$(GO) vet ./...
 	$(LINT) run --new-from-rev 236459d
 	$(LINT) run --enable-only staticcheck,unused
+
+lint-scripts:
+	.ci/lint-scripts
 
 dist: build
 	mkdir -p bin/completions

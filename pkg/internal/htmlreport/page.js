@@ -20,6 +20,7 @@ function matches(text, query) {
 function setUpTable(section) {
   const body = section.querySelector("tbody");
   const filter = section.querySelector("input");
+  /** @type {HTMLButtonElement} */
   const more = section.querySelector(".more");
   const headings = [...section.querySelectorAll("th")];
   const limit = Number(section.dataset.limit);
@@ -67,8 +68,10 @@ function setUpTable(section) {
  * @param {HTMLElement} section
  */
 function setUpFrames(section) {
+  /** @type {NodeListOf<HTMLElement>} */
   const frames = section.querySelectorAll(".frame");
   const buttons = section.querySelectorAll(".switch button");
+  /** @type {HTMLInputElement} */
   const slider = section.querySelector(".slider input");
 
   /** @param {number} index */
@@ -88,12 +91,13 @@ function setUpFrames(section) {
   }
 }
 
-const sections = [...document.querySelectorAll(".section")];
+const sections = /** @type {HTMLElement[]} */ ([...document.querySelectorAll(".section")]);
 sections.forEach(setUpFrames);
 document.querySelectorAll(".table").forEach(setUpTable);
 
 document.getElementById("find")?.addEventListener("input", (event) => {
-  for (const section of sections) section.hidden = !matches(section.querySelector("summary").textContent, event.target.value);
+  const query = /** @type {HTMLInputElement} */ (event.target).value;
+  for (const section of sections) section.hidden = !matches(section.querySelector("summary").textContent, query);
   document.getElementById("nothing").hidden = sections.some((section) => !section.hidden);
 });
 
