@@ -94,8 +94,7 @@ type received struct {
 func (c *chain) receive(r Request, client diag.Client) *received {
 	out := &received{host: r.Host, path: r.Path, headers: slices.Clone(r.Headers)}
 	if client == diag.GRPC {
-		out.setDefault("content-type", "application/grpc")
-		return out
+		return out // grpc-go picks the route before it adds any header, even content-type
 	}
 	host, port := splitPort(r.Host)
 	if c.http.GetStripTrailingHostDot() {

@@ -107,6 +107,7 @@ func TestMatch(t *testing.T) {
 		{`prefix: /, headers: [{name: x-request-id, prefix_match: a}]`, "h/", unknown, no},
 		{`prefix: /, query_parameters: [{name: q, string_match: {exact: one}}]`, "h/?q=one&q=two", yes, no},
 		{`prefix: /, cookies: [{name: c, string_match: {exact: one}}]`, "h/ cookie=c=two", no, yes},
+		{`prefix: /, headers: [{name: content-type, prefix_match: application/grpc}]`, "h/", no, no},
 		{`prefix: /, grpc: {}`, "h/ content-type=application/grpc-web", no, yes},
 		{`prefix: /, tls_context: {presented: true}`, "h/", unknown, yes},
 		{`prefix: /other, tls_context: {presented: true}`, "h/", no, no},
