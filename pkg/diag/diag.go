@@ -49,7 +49,7 @@ func ParseSeverity(s string) (Severity, error) {
 // Effect is what a client does with what a finding is about.
 type Effect uint8
 
-// The effects, weakest first (product.md, envoy-eds-rules.md 0.5).
+// The effects, weakest first.
 const (
 	None    Effect = iota
 	Warn           // the client logs and goes on
@@ -92,7 +92,7 @@ func (c Client) String() string { return [...]string{"envoy", "grpc"}[c] }
 // VerdictKind is what a client does with a resource as a whole.
 type VerdictKind string
 
-// The verdicts (product.md, validate).
+// The verdicts.
 const (
 	Accept        VerdictKind = "accept"
 	Rejected      VerdictKind = "reject"

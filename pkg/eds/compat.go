@@ -24,7 +24,7 @@ const NewestEnvoy = envoyapi.NewestEnvoy
 // APIVersion of a resource.
 type APIVersion = envoyapi.APIVersion
 
-// The API versions (api-versions.md). V3Alpha is that of the founding document and its two later spellings.
+// The API versions. V3Alpha covers all three package names that v3alpha had.
 const (
 	V2      = envoyapi.V2
 	V3Alpha = envoyapi.V3Alpha
@@ -32,7 +32,7 @@ const (
 )
 
 // Upgrade turns an assignment of any API version into v3. All fields that the versions share have the same numbers and
-// types, so the upgrade is the identity on the bytes (api-versions.md 1): a field that v3 does not have stays in the
+// types, so the upgrade is the identity on the bytes: a field that v3 does not have stays in the
 // message as an unknown one. lost lists the paths of those that are set, in the words of the old version; there is one
 // such field, policy.disable_overprovisioning. A v3 message is returned as it is.
 func Upgrade(m proto.Message) (v3 *endpointv3.ClusterLoadAssignment, lost []diag.Path, err error) {
@@ -83,7 +83,7 @@ func ReadKey(k document.Node) (string, bool) { return envoyjson.ReadKey(k) }
 // cannot be parsed.
 func Untyped(src []byte) (any, error) { return envoyjson.Untyped(src) }
 
-// The cluster types that edsctl models, in the words of the registry (envoy-eds-rules.md 0.5).
+// The cluster types that edsctl models, as named in pkg/lint/rules.tsv.
 const (
 	TypeEDS         = policy.TypeEDS
 	TypeStatic      = policy.TypeStatic

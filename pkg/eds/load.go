@@ -12,7 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/textpb"
 )
 
-// Format is the syntax of an input (product.md, --input-format).
+// Format is the syntax of an input (--input-format).
 type Format string
 
 // The formats. AutoFormat is detected from the content.
@@ -308,7 +308,7 @@ func (r *reader) guessShape() Shape {
 	return ShapeResponse
 }
 
-// source is how an assignment of a shape reaches Envoy (envoy-eds-rules.md 0.6).
+// source is how an assignment of a shape reaches Envoy.
 func (l *Loader) source(s Shape) Source {
 	if l.opts.Source != "" {
 		return l.opts.Source

@@ -16,7 +16,7 @@ import (
 // Source is how an assignment reaches Envoy.
 type Source string
 
-// The sources (product.md, --source).
+// The sources (--source).
 const (
 	FromBootstrap Source = "bootstrap"
 	FromCDS       Source = "cds"
@@ -29,7 +29,7 @@ const (
 // InLoadAssignment tells whether an assignment of this source is the load_assignment of a cluster, not an EDS resource.
 func (s Source) InLoadAssignment() bool { return s == FromBootstrap || s == FromCDS }
 
-// Origin is where the EDS cluster is defined: OriginBootstrap or OriginCDS (product.md, --cluster-origin).
+// Origin is where the EDS cluster is defined: OriginBootstrap or OriginCDS (--cluster-origin).
 type Origin string
 
 // The origins.
@@ -38,7 +38,7 @@ const (
 	OriginCDS       Origin = "cds"
 )
 
-// Shape is what was found around an assignment (product.md, --input-shape).
+// Shape is what was found around an assignment (--input-shape).
 type Shape string
 
 // The shapes.
@@ -79,7 +79,7 @@ type Resource struct {
 	Dumped *Bootstrap
 	// CoarseHealth: the health is that of a config dump, where DRAINING endpoints are UNHEALTHY.
 	CoarseHealth bool
-	Response     *Response // nil when the resource stands alone (0.6)
+	Response     *Response // nil when the resource stands alone
 
 	// Problems are what the decoder found, in document order.
 	Problems []diag.Problem

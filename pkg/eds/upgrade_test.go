@@ -116,7 +116,7 @@ func TestUpgrade(t *testing.T) {
 	}
 }
 
-// TestRoundTrips is api-versions.md 4.7: under deterministic encoding, going up and back down is the identity.
+// TestRoundTrips: under deterministic encoding, going up and back down is the identity.
 func TestRoundTrips(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {

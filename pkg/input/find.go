@@ -13,7 +13,7 @@ import (
 	"github.com/bmatcuk/doublestar/v4"
 )
 
-// Extensions that a walk over a directory reads (product.md, What it reads).
+// Extensions that a walk over a directory reads.
 var extensions = []string{".yaml", ".yml", ".json", ".jsonl", ".pb", ".pb_text", ".textproto", ".conf"}
 
 // globSigns make an argument that names no file a glob.

@@ -17,7 +17,7 @@ import (
 // Stdin is the name under which standard input is shown.
 const Stdin = "<stdin>"
 
-// DefaultMaxBytes is the default limit of a document (product.md, --max-bytes).
+// DefaultMaxBytes is the default limit of a document (--max-bytes).
 const DefaultMaxBytes = 256 << 20
 
 // writerWait bounds the wait for somebody to write to a named pipe, so that a pipe without a writer ends in an error.

@@ -13,7 +13,7 @@ type jsonSimulation struct {
 	Notes         []string           `json:"notes,omitempty"`
 }
 
-// simulationJSON writes the document of product.md, Output shapes.
+// simulationJSON writes the document described in docs/simulate.md.
 func simulationJSON(w io.Writer, s *Simulation, _ Options) error {
 	return writeJSON(w, jsonSimulation{formatVersion, s.Results, s.Before, s.Notes})
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
 )
 
-// The cluster types that edsctl models, in the words of the registry (envoy-eds-rules.md 0.5).
+// The cluster types that edsctl models, as named in pkg/lint/rules.tsv.
 const (
 	TypeEDS         = "eds"
 	TypeStatic      = "static"

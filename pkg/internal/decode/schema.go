@@ -48,7 +48,7 @@ func classify(name protoreflect.FullName) wellKnown {
 }
 
 // newFields are the fields that not all known versions of Envoy have, with the first minor version that does
-// (api-versions.md 2). An older one takes them for unknown.
+// (older releases treat them as unknown).
 // They are those by which the versions of go-control-plane's envoy module differ, in the messages that are modelled.
 var newFields = sync.OnceValue(func() map[protoreflect.FullName]int {
 	return map[protoreflect.FullName]int{

@@ -12,7 +12,7 @@ import (
 )
 
 // Upgrade turns an assignment of any API version into v3. All fields that the versions share have the same numbers and
-// types, so the upgrade is the identity on the bytes (api-versions.md 1): a field that v3 does not have stays in the
+// types, so the upgrade is the identity on the bytes: a field that v3 does not have stays in the
 // message as an unknown one. lost lists the paths of those that are set, in the words of the old version; there is one
 // such field, policy.disable_overprovisioning. A v3 message is returned as it is.
 func Upgrade(m proto.Message) (v3 *endpointv3.ClusterLoadAssignment, lost []diag.Path, err error) {

@@ -14,7 +14,7 @@ import (
 // URLPrefix is what Envoy and gRPC put before the name of a message in a type URL.
 const URLPrefix = "type.googleapis.com/"
 
-// Names of the messages by API version (api-versions.md 1, xds-protocol.md 1.2). The first name is the one to write;
+// Names of the messages by API version. The first name is the one to write;
 // v3alpha was renamed twice in its last fortnight, and those two spellings are read as well.
 var (
 	assignmentNames = map[APIVersion][]string{
@@ -91,7 +91,7 @@ const NewestEnvoy = 40
 // APIVersion of a resource.
 type APIVersion string
 
-// The API versions (api-versions.md). V3Alpha is that of the founding document and its two later spellings.
+// The API versions. V3Alpha covers all three package names that v3alpha had.
 const (
 	V2      APIVersion = "v2"
 	V3Alpha APIVersion = "v3alpha"
