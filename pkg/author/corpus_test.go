@@ -22,7 +22,7 @@ func corpus(t *testing.T) []text {
 	}
 	var out []text
 	seen := map[string]bool{}
-	for _, dir := range []string{"../../testdata/cases", "../../testdata/lint", "../../testdata/example", filepath.Join(shared, "cases"), filepath.Join(shared, "realworld")} {
+	for _, dir := range []string{"../../testdata/cases", "../../testdata/lint", "../../testdata/example", filepath.Join(shared, "realworld")} {
 		err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
 			if err != nil || d.IsDir() || strings.HasSuffix(path, ".out") || strings.HasSuffix(path, ".md") || strings.HasSuffix(path, ".tsv") {
 				return nil //nolint:nilerr // a folder that is not there

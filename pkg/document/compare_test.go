@@ -78,9 +78,9 @@ func compareV4(t testing.TB, src []byte) (compared bool) {
 
 // TestCompareFiles compares the reading of files with that of go.yaml.in/yaml.
 func TestCompareFiles(t *testing.T) {
-	for _, folder := range []string{"cases", "realworld"} {
+	for _, folder := range corpusDirs() {
 		n := 0
-		eachFile(t, sharedFolder(t, folder), func(path string, src []byte) {
+		eachFile(t, folder, func(path string, src []byte) {
 			if compareV4(t, src) {
 				n++
 				return

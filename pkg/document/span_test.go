@@ -118,17 +118,18 @@ func checkJSONScalar(t testing.TB, n Node, text []byte) {
 	}
 }
 
-// sharedFile finds a folder beside the project, or skips the test.
-func sharedFolder(t testing.TB, name string) string {
+// corpusDirs returns the repository's cases and, if they are available, the files of other projects.
+func corpusDirs() []string {
 	root := os.Getenv("EDSCTL_SHARED")
 	if root == "" {
 		root = "../../../shared"
 	}
-	dir := filepath.Join(root, name)
-	if _, err := os.Stat(dir); err != nil {
-		t.Skipf("no %s", dir)
+	dirs := []string{"../../testdata/cases"}
+	realworld := filepath.Join(root, "realworld")
+	if _, err := os.Stat(realworld); err == nil {
+		dirs = append(dirs, realworld)
 	}
-	return dir
+	return dirs
 }
 
 // eachFile calls f with the files of a folder that Envoy would read as YAML or JSON.
@@ -154,9 +155,9 @@ func eachFile(t testing.TB, dir string, f func(path string, src []byte)) {
 }
 
 func TestSpansOfFiles(t *testing.T) {
-	for _, folder := range []string{"cases", "realworld"} {
+	for _, folder := range corpusDirs() {
 		n := 0
-		eachFile(t, sharedFolder(t, folder), func(path string, src []byte) {
+		eachFile(t, folder, func(path string, src []byte) {
 			docs, err := ParseYAML(src, Limits{})
 			for _, d := range docs {
 				checkDocument(t, d)

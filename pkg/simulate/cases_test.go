@@ -82,23 +82,12 @@ func caseRuns(t *testing.T) []caseRun {
 	}
 }
 
-// corpus is the folder of cases, beside the repository; the test is skipped where it is absent.
-func corpus(t *testing.T) string {
-	t.Helper()
-	shared := os.Getenv("EDSCTL_SHARED")
-	if shared == "" {
-		shared = filepath.Join("..", "..", "testdata")
-	}
-	if _, err := os.Stat(filepath.Join(shared, "cases", "README.md")); err != nil {
-		t.Skip("no corpus of cases")
-	}
-	return filepath.Join(shared, "cases")
-}
+const casesDir = "../../testdata/cases"
 
 // loadCase reads the assignment of a case as the commands do. Case 79 is read with its unquoted y quoted.
-func loadCase(t *testing.T, dir, file, name string) *eds.Resource {
+func loadCase(t *testing.T, file, name string) *eds.Resource {
 	t.Helper()
-	data, err := os.ReadFile(filepath.Join(dir, file))
+	data, err := os.ReadFile(filepath.Join(casesDir, file))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -129,8 +118,7 @@ func simulateCase(t *testing.T, r *eds.Resource, client diag.Client, o simulate.
 }
 
 func TestCaseNumbers(t *testing.T) {
-	dir := corpus(t)
-	numbers := readNumbers(t, filepath.Join(dir, "README.md"))
+	numbers := readNumbers(t, filepath.Join(casesDir, "README.md"))
 	checked := 0
 	for _, tt := range caseRuns(t) {
 		t.Run(tt.file+" "+tt.label, func(t *testing.T) {
@@ -138,7 +126,7 @@ func TestCaseNumbers(t *testing.T) {
 			if len(lines) == 0 {
 				t.Fatalf("no numbers %q for case %s", tt.label, tt.number)
 			}
-			result := simulateCase(t, loadCase(t, dir, tt.file, tt.name), tt.client, tt.o)
+			result := simulateCase(t, loadCase(t, tt.file, tt.name), tt.client, tt.o)
 			if !result.Accepted() {
 				t.Fatalf("verdict %s: %s", result.Verdict, result.Message)
 			}
@@ -245,17 +233,16 @@ func within(t *testing.T, what string, got, want float64) {
 
 // TestCaseWords has the cases whose expectation is a sentence.
 func TestCaseWords(t *testing.T) {
-	dir := corpus(t)
 	t.Run("gRPC refuses what has no locality", func(t *testing.T) {
 		for _, file := range []string{"60-one-group-without-locality.yaml", "85-ring-hash-small-ring.yaml", "86-ring-hash-size-zero.yaml", "91-edf-start-not-proportional.yaml"} {
-			r := simulateCase(t, loadCase(t, dir, file, ""), diag.GRPC, simulate.Options{})
+			r := simulateCase(t, loadCase(t, file, ""), diag.GRPC, simulate.Options{})
 			if r.Verdict != "reject" || !strings.Contains(r.Message, "locality without ID") || len(r.Endpoints) > 0 {
 				t.Errorf("%s: %s %q with %d endpoints", file, r.Verdict, r.Message, len(r.Endpoints))
 			}
 		}
 	})
 	t.Run("79 as written", func(t *testing.T) {
-		data, err := os.ReadFile(filepath.Join(dir, "79-locality-health-adjusts-weight.yaml"))
+		data, err := os.ReadFile(filepath.Join(casesDir, "79-locality-health-adjusts-weight.yaml"))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -266,7 +253,7 @@ func TestCaseWords(t *testing.T) {
 		}
 	})
 	t.Run("83 zone-aware", func(t *testing.T) {
-		r := loadCase(t, dir, "83-zone-aware-too-small.yaml", "upstream")
+		r := loadCase(t, "83-zone-aware-too-small.yaml", "upstream")
 		node := &corev3.Locality{Zone: "cluster-1"}
 		off := simulateCase(t, r, diag.Envoy, simulate.Options{NodeLocality: node})
 		if off.ZoneAware.Mode != "none" || !strings.Contains(off.ZoneAware.Reason, "6") {
@@ -282,32 +269,32 @@ func TestCaseWords(t *testing.T) {
 	})
 	t.Run("85 small rings", func(t *testing.T) {
 		for file, n := range map[string]int{"85-ring-hash-small-ring.yaml": 2, "85-ring-hash-small-ring.three.yaml": 3} {
-			r := simulateCase(t, loadCase(t, dir, file, ""), diag.Envoy, simulate.Options{Explain: true})
+			r := simulateCase(t, loadCase(t, file, ""), diag.Envoy, simulate.Options{Explain: true})
 			if len(r.Endpoints) != n || r.Method != "exact hash space" {
 				t.Errorf("%s: %d endpoints, method %s", file, len(r.Endpoints), r.Method)
 			}
 		}
 	})
 	t.Run("86 empty ring", func(t *testing.T) {
-		r := simulateCase(t, loadCase(t, dir, "86-ring-hash-size-zero.yaml", ""), diag.Envoy, simulate.Options{})
+		r := simulateCase(t, loadCase(t, "86-ring-hash-size-zero.yaml", ""), diag.Envoy, simulate.Options{})
 		within(t, "unavailable", r.Unavailable, 1)
 	})
 	t.Run("87 maglev", func(t *testing.T) {
-		r := simulateCase(t, loadCase(t, dir, "87-maglev-weights.yaml", ""), diag.Envoy, simulate.Options{})
+		r := simulateCase(t, loadCase(t, "87-maglev-weights.yaml", ""), diag.Envoy, simulate.Options{})
 		within(t, "first", r.Endpoints[0].Share, 21846.0/65537)
 		within(t, "second", r.Endpoints[1].Share, 43691.0/65537)
 	})
 	t.Run("89 drops", func(t *testing.T) {
-		r := simulateCase(t, loadCase(t, dir, "89-drop-overload-single.yaml", ""), diag.Envoy, simulate.Options{})
+		r := simulateCase(t, loadCase(t, "89-drop-overload-single.yaml", ""), diag.Envoy, simulate.Options{})
 		within(t, "dropped", r.Dropped, 0.3)
 		within(t, "first", r.Endpoints[0].Share, 0.35)
 		for _, client := range diag.Clients {
-			all := simulateCase(t, loadCase(t, dir, "89-drop-overload-single.all.yaml", ""), client, simulate.Options{})
+			all := simulateCase(t, loadCase(t, "89-drop-overload-single.all.yaml", ""), client, simulate.Options{})
 			within(t, "all dropped", all.Dropped, 1)
 		}
 	})
 	t.Run("90 subset", func(t *testing.T) {
-		r := simulateCase(t, loadCase(t, dir, "90-subset-with-locality-weights.yaml", ""), diag.Envoy, simulate.Options{MetadataMatch: map[string]any{"version": "a"}})
+		r := simulateCase(t, loadCase(t, "90-subset-with-locality-weights.yaml", ""), diag.Envoy, simulate.Options{MetadataMatch: map[string]any{"version": "a"}})
 		for _, e := range r.Endpoints {
 			if (e.Address == "192.0.2.1:80") != (e.Share == 1) {
 				t.Errorf("%s has %v", e.Address, e.Share)
