@@ -10,9 +10,9 @@ import (
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
-// TestFoundBootstrap has what stands beside the static clusters in a bootstrap, with what Envoy 1.40.0 says of it, after
+// TestBootstrapFields has what stands beside the static clusters in a bootstrap, with what Envoy 1.40.0 says of it, after
 // "invalid JSON in envoy.config.bootstrap.v3.Bootstrap"; nothing where it takes the file. since: the first version that does.
-func TestFoundBootstrap(t *testing.T) {
+func TestBootstrapFields(t *testing.T) {
 	t.Parallel()
 	const clusters = "  clusters: [{name: a, type: STATIC, load_assignment: {cluster_name: a}}]\n"
 	const base = "static_resources:\n" + clusters
@@ -112,8 +112,8 @@ func TestFoundBootstrap(t *testing.T) {
 	}
 }
 
-// TestFoundBootstrapInFolder: a bootstrap whose clusters are lost is no file without an assignment.
-func TestFoundBootstrapInFolder(t *testing.T) {
+// TestBootstrapInFolder: a bootstrap whose clusters are lost is no file without an assignment.
+func TestBootstrapInFolder(t *testing.T) {
 	t.Parallel()
 	for _, text := range []string{
 		"static-resources: {clusters: [{name: a}]}\n",
@@ -127,8 +127,8 @@ func TestFoundBootstrapInFolder(t *testing.T) {
 	}
 }
 
-// TestFoundBootstrapSkipped: a bootstrap without an assignment that was found in a folder says nothing of its other parts.
-func TestFoundBootstrapSkipped(t *testing.T) {
+// TestBootstrapSkipped: a bootstrap without an assignment that was found in a folder says nothing of its other parts.
+func TestBootstrapSkipped(t *testing.T) {
 	t.Parallel()
 	for _, text := range []string{
 		"static_resources: {clusterz: [{name: a}]}\n",
@@ -142,8 +142,8 @@ func TestFoundBootstrapSkipped(t *testing.T) {
 	}
 }
 
-// TestFoundNodeMissing has what Envoy 1.40.0 misses the node for.
-func TestFoundNodeMissing(t *testing.T) {
+// TestNodeMissing has what Envoy 1.40.0 misses the node for.
+func TestNodeMissing(t *testing.T) {
 	t.Parallel()
 	const ads, file, cla = "ads: {}", "path_config_source: {path: /dev/null}", "type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment"
 	tests := []struct{ api, source, user string }{
@@ -163,8 +163,8 @@ func TestFoundNodeMissing(t *testing.T) {
 	}
 }
 
-// TestFoundTypes: no message of the name is in Envoy 1.40.0, wherever it stands.
-func TestFoundTypes(t *testing.T) {
+// TestUnknownTypes: no message of the name is in Envoy 1.40.0, wherever it stands.
+func TestUnknownTypes(t *testing.T) {
 	t.Parallel()
 	const (
 		prefix  = "type.googleapis.com/envoy.extensions."
@@ -203,8 +203,8 @@ func TestFoundTypes(t *testing.T) {
 	}
 }
 
-// TestFoundKeysTwice: of a key that a bootstrap has twice the last copy counts in YAML, and both do in JSON.
-func TestFoundKeysTwice(t *testing.T) {
+// TestBootstrapRepeatedKeys: of a key that a bootstrap has twice the last copy counts in YAML, and both do in JSON.
+func TestBootstrapRepeatedKeys(t *testing.T) {
 	t.Parallel()
 	const good = `{"clusters": [{"name": "a", "type": "STATIC", "load_assignment": {"cluster_name": "a"}}]}`
 	bad := strings.NewReplacer("STATIC", "STATIC\", \"connect_timeout\": \"0s", `"name": "a"`, `"name": "b"`).Replace(good)
@@ -228,8 +228,8 @@ func TestFoundKeysTwice(t *testing.T) {
 	}
 }
 
-// TestFoundFirstInJSON: JSON is read from its beginning to its end, so the first of several errors is the one that is named.
-func TestFoundFirstInJSON(t *testing.T) {
+// TestFirstErrorInJSON: JSON is read from its beginning to its end, so the first of several errors is the one that is named.
+func TestFirstErrorInJSON(t *testing.T) {
 	t.Parallel()
 	const assignment = `"load_assignment": {"cluster_name": "a", "foo": 5}`
 	for fields, want := range map[string]string{
@@ -249,8 +249,8 @@ func TestFoundFirstInJSON(t *testing.T) {
 	}
 }
 
-// TestFoundOneofTwice: in JSON the second member is the one that is named.
-func TestFoundOneofTwice(t *testing.T) {
+// TestOneofTwice: in JSON the second member is the one that is named.
+func TestOneofTwice(t *testing.T) {
 	t.Parallel()
 	const name = "envoy.extensions.upstreams.http.v3.HttpProtocolOptions"
 	const before = `{"static_resources": {"clusters": [{"name": "a", "type": "STATIC", "load_assignment": {"cluster_name": "a"}`
@@ -276,8 +276,8 @@ func TestFoundOneofTwice(t *testing.T) {
 	}
 }
 
-// TestFoundHTTPOptions: the keys of HttpProtocolOptions, whose package is not linked.
-func TestFoundHTTPOptions(t *testing.T) {
+// TestHTTPOptions: the keys of HttpProtocolOptions, whose package is not linked.
+func TestHTTPOptions(t *testing.T) {
 	t.Parallel()
 	const name, at = "envoy.extensions.upstreams.http.v3.HttpProtocolOptions", " @ static_resources.clusters[0].typed_extension_protocol_options[0].<any>"
 	for fields, want := range map[string]string{

@@ -9,9 +9,9 @@ import (
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
-// TestFoundCopies has JSON with keys that occur twice, and what Envoy 1.40.0 said of it, "" where it took it: it goes on
+// TestRepeatedKeys has JSON with keys that occur twice, and what Envoy 1.40.0 said of it, "" where it took it: it goes on
 // with the message or the list that it has, but what an object sets replaces what a copy of that object set before.
-func TestFoundCopies(t *testing.T) {
+func TestRepeatedKeys(t *testing.T) {
 	t.Parallel()
 	const (
 		multiple  = "Cluster drop_overloads config has 2 categories. Envoy only support one."
@@ -66,8 +66,8 @@ func TestFoundCopies(t *testing.T) {
 	}
 }
 
-// TestFoundOtherTypes has types of resources with the keys of an assignment, and what Envoy 1.40.0 said of the EDS file.
-func TestFoundOtherTypes(t *testing.T) {
+// TestOtherTypes has types of resources with the keys of an assignment, and what Envoy 1.40.0 said of the EDS file.
+func TestOtherTypes(t *testing.T) {
 	t.Parallel()
 	const unpack = "Unable to unpack as envoy.config.endpoint.v3.ClusterLoadAssignment: "
 	for name, says := range map[string]string{

@@ -9,8 +9,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
-// TestFound has inputs on which make conformance found edsctl and a client to differ.
-func TestFound(t *testing.T) {
+// TestClientVerdicts has inputs on which make conformance found edsctl and a client to differ.
+func TestClientVerdicts(t *testing.T) {
 	t.Parallel()
 	tests := []struct {
 		name, file, text string

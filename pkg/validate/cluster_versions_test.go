@@ -9,9 +9,9 @@ import (
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
-// TestFoundVersions has fields of a STATIC cluster that not every Envoy takes, each tried with Envoy 1.36.4, 1.37.0, 1.38.3,
+// TestFieldsByVersion has fields of a STATIC cluster that not every Envoy takes, each tried with Envoy 1.36.4, 1.37.0, 1.38.3,
 // 1.39.3 and 1.40.0: since is the first that does, and says how those before refuse it.
-func TestFoundVersions(t *testing.T) {
+func TestFieldsByVersion(t *testing.T) {
 	t.Parallel()
 	check := func(body string) string {
 		return "{timeout: 1s, interval: 1s, unhealthy_threshold: 1, healthy_threshold: 1, " + body + "}"
@@ -56,8 +56,8 @@ func TestFoundVersions(t *testing.T) {
 	}
 }
 
-// TestFoundBefore has clusters with a gap in their priorities, as Envoy 1.38.3 took them.
-func TestFoundBefore(t *testing.T) {
+// TestPriorityGapsInOlderEnvoy has clusters with a gap in their priorities, as Envoy 1.38.3 took them.
+func TestPriorityGapsInOlderEnvoy(t *testing.T) {
 	t.Parallel()
 	const policies = "type.googleapis.com/envoy.extensions.load_balancing_policies."
 	for fields, want := range map[string]diag.VerdictKind{

@@ -9,8 +9,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
-// TestFoundReading has texts that Envoy's readers were found to take otherwise than edsctl.
-func TestFoundReading(t *testing.T) {
+// TestParsing has texts that Envoy's readers were found to take otherwise than edsctl.
+func TestParsing(t *testing.T) {
 	t.Parallel()
 	const (
 		invalid  = "Unable to parse JSON as proto (INVALID_ARGUMENT: invalid JSON in envoy.config.bootstrap.v3.Bootstrap"

@@ -48,8 +48,8 @@ static_resources: {
 admin: {}
 `
 
-// TestFoundText has bootstraps in text proto and what Envoy 1.40 said of them.
-func TestFoundText(t *testing.T) {
+// TestTextProto has bootstraps in text proto and what Envoy 1.40 said of them.
+func TestTextProto(t *testing.T) {
 	t.Parallel()
 	instead := func(old, new string) string { return strings.Replace(textBootstrap, old, new, 1) }
 	const constraint = "Proto constraint validation failed (BootstrapValidationError.StaticResources: embedded message failed validation | " +
@@ -127,8 +127,8 @@ func TestFoundText(t *testing.T) {
 	}
 }
 
-// TestFoundTextVersions: a field that an older Envoy does not have is a name that its reader of text proto does not know.
-func TestFoundTextVersions(t *testing.T) {
+// TestTextVersions: a field that an older Envoy does not have is a name that its reader of text proto does not know.
+func TestTextVersions(t *testing.T) {
 	t.Parallel()
 	const eds39 = `resources { [type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment] { cluster_name: "v" endpoints { lb_endpoints { endpoint { observability_name: "a" } } } } }`
 	const says = `Unable to parse file "b.pb_text" as a text protobuf (type envoy.`
@@ -150,8 +150,8 @@ func wire(number protowire.Number, parts ...string) string {
 	return string(protowire.AppendBytes(protowire.AppendTag(nil, number, protowire.BytesType), []byte(strings.Join(parts, ""))))
 }
 
-// TestFoundBinary has bootstraps in binary and what Envoy 1.40 said of them.
-func TestFoundBinary(t *testing.T) {
+// TestBinaryProto has bootstraps in binary and what Envoy 1.40 said of them.
+func TestBinaryProto(t *testing.T) {
 	t.Parallel()
 	second := "\x22\x02\x08\x01" // connect_timeout
 	cluster := func(fields ...string) string { return wire(2, wire(2, fields...)) }

@@ -30,7 +30,7 @@ type grpcFound struct {
 	message      string
 }
 
-func TestFoundGRPCPolicies(t *testing.T) {
+func TestGRPCPolicies(t *testing.T) {
 	t.Parallel()
 	child := func(list string) string { return grpcTyped("xds_wrr_locality_experimental", "{childPolicy: "+list+"}") }
 	inChild := func(list string) string {
@@ -172,7 +172,7 @@ func policyOf(m *clusterv3.Cluster) *anypb.Any {
 	return m.GetLoadBalancingPolicy().GetPolicies()[0].GetTypedExtensionConfig().GetTypedConfig()
 }
 
-func TestFoundGRPCSecurity(t *testing.T) {
+func TestGRPCSecurity(t *testing.T) {
 	t.Parallel()
 	const (
 		noRoot   = "security configuration on the client-side does not contain root certificate provider instance name"
@@ -251,8 +251,8 @@ func transport(context string) string {
 	return `transport_socket: {name: envoy.transport_sockets.tls, typed_config: {"@type": "type.googleapis.com/envoy.extensions.transport_sockets.tls.v3.UpstreamTlsContext", ` + context + "}}"
 }
 
-// TestFoundGRPCCrashes has clusters that grpc-go acknowledges, and some that end its process then.
-func TestFoundGRPCCrashes(t *testing.T) {
+// TestGRPCCrashes has clusters that grpc-go acknowledges, and some that end its process then.
+func TestGRPCCrashes(t *testing.T) {
 	t.Parallel()
 	tests := []struct {
 		name, policy string
@@ -291,7 +291,7 @@ func TestFoundGRPCCrashes(t *testing.T) {
 	}
 }
 
-func TestFoundGRPCCluster(t *testing.T) {
+func TestGRPCCluster(t *testing.T) {
 	t.Parallel()
 	const aggregate = `type: null, eds_cluster_config: null, cluster_type: {name: envoy.clusters.aggregate, typed_config: {"@type": "type.googleapis.com/`
 	duration := func(set func(*clusterv3.OutlierDetection, *durationpb.Duration), d *durationpb.Duration) func(*clusterv3.Cluster) {

@@ -9,9 +9,9 @@ import (
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
-// TestFoundClusters has fields of clusters with what Envoy 1.40.0 said about them, "" where it took them, by
+// TestClusterFields has fields of clusters with what Envoy 1.40.0 said about them, "" where it took them, by
 // envoy --mode validate. Each is in a STATIC cluster v with one endpoint, unless it says its type.
-func TestFoundClusters(t *testing.T) {
+func TestClusterFields(t *testing.T) {
 	t.Parallel()
 	check := func(body string) string {
 		return "health_checks: [{timeout: 1s, interval: 1s, unhealthy_threshold: 1, healthy_threshold: 1, " + body + "}]"
@@ -172,9 +172,9 @@ func TestFoundClusters(t *testing.T) {
 	}
 }
 
-// TestFoundClusterTwice: of two clusters of one name in a CDS response Envoy 1.40.0 applies the first, and does not look
+// TestClusterTwice: of two clusters of one name in a CDS response Envoy 1.40.0 applies the first, and does not look
 // at the second.
-func TestFoundClusterTwice(t *testing.T) {
+func TestClusterTwice(t *testing.T) {
 	t.Parallel()
 	cluster := func(name, address string) string {
 		return "- {\"@type\": type.googleapis.com/envoy.config.cluster.v3.Cluster, name: " + name + ", connect_timeout: 1s, type: STATIC, load_assignment: {cluster_name: a, " +

@@ -9,8 +9,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
-// TestFoundTwice has JSON with messages that are there twice, and what Envoy 1.40 said of it.
-func TestFoundTwice(t *testing.T) {
+// TestRepeatedMessages has JSON with messages that are there twice, and what Envoy 1.40 said of it.
+func TestRepeatedMessages(t *testing.T) {
 	t.Parallel()
 	const (
 		claURL = "type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment"

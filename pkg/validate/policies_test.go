@@ -76,8 +76,8 @@ const (
 		"{locality: {zone: b}, load_balancing_weight: 1, lb_endpoints: [{endpoint: {address: {socket_address: {address: 1.2.3.5, port_value: 80}}}}]}]}"
 )
 
-// TestFoundWeightSums: override_host does not ask the policy inside about the endpoints.
-func TestFoundWeightSums(t *testing.T) {
+// TestWeightSums: override_host does not ask the policy inside about the endpoints.
+func TestWeightSums(t *testing.T) {
 	t.Parallel()
 	maglev := lbPolicy("maglev", "")
 	const hosts, localities = "The sum of weights of all upstream hosts in a locality exceeds 4294967295", "The sum of weights of all localities at the same priority exceeds 4294967295"
@@ -94,8 +94,8 @@ func TestFoundWeightSums(t *testing.T) {
 	})
 }
 
-// TestFoundKeyLengths: the rings of wrappers have keys too.
-func TestFoundKeyLengths(t *testing.T) {
+// TestKeyLengths: the rings of wrappers have keys too.
+func TestKeyLengths(t *testing.T) {
 	t.Parallel()
 	// hosts are two endpoints, the first with the key.
 	hosts := func(kind, fields string, key int) string {
@@ -129,8 +129,8 @@ func TestFoundKeyLengths(t *testing.T) {
 	})
 }
 
-// TestFoundTables: what no endpoint gets into is not built.
-func TestFoundTables(t *testing.T) {
+// TestHashTables: what no endpoint gets into is not built.
+func TestHashTables(t *testing.T) {
 	t.Parallel()
 	one, four := lbPolicy("maglev", "table_size: 1"), lbPolicy("maglev", "table_size: 4")
 	static := func(p string) string {
@@ -157,8 +157,8 @@ func static(policy string) string {
 
 const oneAddress = "load_assignment: {cluster_name: v, endpoints: [{lb_endpoints: [{endpoint: {address: {socket_address: {address: 1.2.3.4, port_value: 80}}}}]}]}"
 
-// TestFoundPolicyDurations: the durations of extensions are checked where they are read.
-func TestFoundPolicyDurations(t *testing.T) {
+// TestPolicyDurations: the durations of extensions are checked where they are read.
+func TestPolicyDurations(t *testing.T) {
 	t.Parallel()
 	const rule, negative, large = "duration-invalid", "Invalid duration: Expected positive duration: <dump>", "Invalid duration: Duration out-of-range: <dump>"
 	roundRobin := func(window string) string {
@@ -194,8 +194,8 @@ func TestFoundPolicyDurations(t *testing.T) {
 	})
 }
 
-// TestFoundLoadAware: the numbers of load_aware_locality are checked before the policy inside.
-func TestFoundLoadAware(t *testing.T) {
+// TestLoadAware: the numbers of load_aware_locality are checked before the policy inside.
+func TestLoadAware(t *testing.T) {
 	t.Parallel()
 	aware := func(fields string) string {
 		return static(lbPolicy("load_aware_locality", fields+", endpoint_picking_policy: "+lbPolicy("round_robin", "")))
@@ -225,8 +225,8 @@ func TestFoundLoadAware(t *testing.T) {
 	})
 }
 
-// TestFoundOverrideHost: its constraints, then its sources, then its fallback policy.
-func TestFoundOverrideHost(t *testing.T) {
+// TestOverrideHost: its constraints, then its sources, then its fallback policy.
+func TestOverrideHost(t *testing.T) {
 	t.Parallel()
 	override := func(fields, fallback string) string {
 		return static(lbPolicy("override_host", fields+", fallback_policy: "+fallback))
@@ -253,9 +253,9 @@ func TestFoundOverrideHost(t *testing.T) {
 	})
 }
 
-// TestFoundPercents: a percentage that is not a number passes the constraints. The workers throw when they make their load
+// TestPercents: a percentage that is not a number passes the constraints. The workers throw when they make their load
 // balancers, which nobody catches in a DNS cluster that resolves an address.
-func TestFoundPercents(t *testing.T) {
+func TestPercents(t *testing.T) {
 	t.Parallel()
 	const rule, says, crash = "cluster-constraint", "Value not in the range of 0..100 range.", "std::terminate called! Uncaught EnvoyException 'Value not in the range of 0..100 range.', see trace."
 	const zone, panics = "zone_aware_lb_config: {routing_enabled: {value: NaN}}", ", common_lb_config: {healthy_panic_threshold: {value: NaN}}"
@@ -292,8 +292,8 @@ func TestFoundPercents(t *testing.T) {
 	})
 }
 
-// TestFoundHashRegex: the regular expressions of hash policies are compiled.
-func TestFoundHashRegex(t *testing.T) {
+// TestHashRegex: the regular expressions of hash policies are compiled.
+func TestHashRegex(t *testing.T) {
 	t.Parallel()
 	maglev := func(regexes ...string) string {
 		var list []string

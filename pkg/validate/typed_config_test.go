@@ -16,8 +16,8 @@ const (
 	inPolicy  = inCluster + ".load_balancing_policy.policies"
 )
 
-// TestFoundTyped has the typed configurations on which edsctl and Envoy 1.40.0 were found to differ.
-func TestFoundTyped(t *testing.T) {
+// TestTypedConfig has the typed configurations on which edsctl and Envoy 1.40.0 were found to differ.
+func TestTypedConfig(t *testing.T) {
 	t.Parallel()
 	tests := []struct {
 		name, cluster string // fields of the cluster in the bootstrap
@@ -300,8 +300,8 @@ func unreadableIn(message, at, cause string) string {
 	return "Unable to parse JSON as proto (INVALID_ARGUMENT: invalid JSON in envoy.extensions.load_balancing_policies." + message + " @ " + at + ", near <pos>: " + cause + ")"
 }
 
-// TestFoundTypedByCDS: what is unknown in a TypedStruct refuses a cluster that came by CDS only where Envoy is told to.
-func TestFoundTypedByCDS(t *testing.T) {
+// TestTypedByCDS: what is unknown in a TypedStruct refuses a cluster that came by CDS only where Envoy is told to.
+func TestTypedByCDS(t *testing.T) {
 	t.Parallel()
 	text := "resources:\n- \"@type\": type.googleapis.com/envoy.config.cluster.v3.Cluster\n  name: c\n  type: STATIC\n  connect_timeout: 1s\n" +
 		"  load_assignment: {cluster_name: c}\n  " + policies(typed("round_robin.v3.RoundRobin", "foo: 1")) + "\n"
@@ -318,8 +318,8 @@ func TestFoundTypedByCDS(t *testing.T) {
 	}
 }
 
-// TestFoundTypedVersions: a policy is known from the version on that brought it, wherever it stands.
-func TestFoundTypedVersions(t *testing.T) {
+// TestTypedVersions: a policy is known from the version on that brought it, wherever it stands.
+func TestTypedVersions(t *testing.T) {
 	t.Parallel()
 	nested := direct("subset.v3.Subset", "subset_lb_policy: "+list(direct("wrr_locality.v3.WrrLocality", "")))
 	text := "static_resources: {clusters: [{name: c, type: STATIC, connect_timeout: 1s, load_assignment: {cluster_name: c}, " +

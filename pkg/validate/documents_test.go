@@ -9,8 +9,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
-// TestFoundDocuments: Envoy 1.40.0 takes the first document of each file as its bootstrap, whatever follows it.
-func TestFoundDocuments(t *testing.T) {
+// TestMultipleDocuments: Envoy 1.40.0 takes the first document of each file as its bootstrap, whatever follows it.
+func TestMultipleDocuments(t *testing.T) {
 	t.Parallel()
 	const (
 		clusters = "static_resources: {clusters: [{name: a, type: STATIC, connect_timeout: 0s, load_assignment: {cluster_name: a}}]}\n"
