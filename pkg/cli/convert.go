@@ -13,6 +13,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/author/convert"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
 )
@@ -302,7 +303,7 @@ func (o *convertOptions) splitInto(ctx context.Context, env *Env, c convert.Conv
 	}
 	if !o.dryRun {
 		if err := os.MkdirAll(o.split, 0o777); err != nil {
-			return fmt.Errorf("%s: %w", o.split, bareError(err))
+			return fmt.Errorf("%s: %w", o.split, atomicfile.BareError(err))
 		}
 	}
 	for i, out := range outputs {

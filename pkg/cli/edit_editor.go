@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
 )
 
@@ -44,14 +45,14 @@ func (t *editedFile) editLoop(ctx context.Context, env *Env, o *editOptions, cop
 	text, remarks := t.Data, ""
 	for {
 		if err := os.WriteFile(copyPath, append([]byte(remarks), text...), 0o600); err != nil {
-			return !bytes.Equal(text, t.Data), fmt.Errorf("edit: %w", bareError(err))
+			return !bytes.Equal(text, t.Data), fmt.Errorf("edit: %w", atomicfile.BareError(err))
 		}
 		if err := openEditor(ctx, env, copyPath); err != nil {
 			return copyDiffers(copyPath, t.Data), err
 		}
 		saved, err := os.ReadFile(copyPath)
 		if err != nil {
-			return true, fmt.Errorf("edit: %w", bareError(err))
+			return true, fmt.Errorf("edit: %w", atomicfile.BareError(err))
 		}
 		saved = withoutRemarks(saved)
 		switch {

@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/author/convert"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/atomicfile"
 )
 
 // outputFile holds the flags of a command whose -o names a file.
@@ -75,7 +76,7 @@ func statInputs(env *Env, names []string) []fs.FileInfo {
 func (o *outputFile) write(ctx context.Context, env *Env, format eds.Format, data []byte) error {
 	if o.file == "" && format != eds.Binary && ctx.Err() == nil {
 		if _, err := env.documentOutput().Write(data); err != nil {
-			return fmt.Errorf("standard output: %w", bareError(err))
+			return fmt.Errorf("standard output: %w", atomicfile.BareError(err))
 		}
 		return nil
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/internal/monitor"
 	"github.com/edsctl/edsctl/pkg/render"
@@ -138,7 +139,7 @@ func openInput(ctx context.Context, env *Env, path string) (io.Reader, func(), e
 	}
 	f, err := os.Open(path)
 	if err != nil {
-		return nil, nil, fmt.Errorf("%s: %w", path, bareError(err))
+		return nil, nil, fmt.Errorf("%s: %w", path, atomicfile.BareError(err))
 	}
 	return f, func() { _ = f.Close() }, nil
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/edsctl/edsctl/pkg/internal/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
 )
@@ -40,7 +41,7 @@ func Main(ctx context.Context, env Env, args []string) int {
 	root.SetOut(help)
 	err := root.ExecuteContext(ctx)
 	if err == nil && help.err != nil {
-		err = fmt.Errorf("standard output: %w", bareError(help.err))
+		err = fmt.Errorf("standard output: %w", atomicfile.BareError(help.err))
 	}
 	if ctx.Err() != nil && (err != nil || !polite) {
 		err = context.Canceled // whatever a command made of it

@@ -102,7 +102,7 @@ func writeTargets(ctx context.Context, env *Env, targets []target, write func(w 
 			return err
 		}
 		if err := writeFile(t, &pending, write, options(t)); err != nil {
-			return fmt.Errorf("%s: %w", t.file, bareError(err))
+			return fmt.Errorf("%s: %w", t.file, atomicfile.BareError(err))
 		}
 	}
 	if err := ctx.Err(); err != nil { // what was interrupted leaves what was there
@@ -110,13 +110,13 @@ func writeTargets(ctx context.Context, env *Env, targets []target, write func(w 
 	}
 	for _, f := range pending {
 		if err := f.CloseAtomicallyReplace(); err != nil {
-			return fmt.Errorf("%s: %w", f.Name(), bareError(err))
+			return fmt.Errorf("%s: %w", f.Name(), atomicfile.BareError(err))
 		}
 	}
 	for _, t := range targets {
 		if t.file == "" {
 			if err := write(env.Stdout, t.format, options(t)); err != nil {
-				return fmt.Errorf("standard output: %w", bareError(err))
+				return fmt.Errorf("standard output: %w", atomicfile.BareError(err))
 			}
 		}
 	}
@@ -153,7 +153,7 @@ func writeFile(t target, pending *[]*atomicfile.Pending, write func(io.Writer, s
 	if exists {
 		// Only root gives files away: what others may write, such as a report of root's, becomes theirs.
 		if err := atomicfile.KeepOwner(f, info); err != nil && !errors.Is(err, fs.ErrPermission) {
-			return fmt.Errorf("keep the owner: %w", bareError(err))
+			return fmt.Errorf("keep the owner: %w", atomicfile.BareError(err))
 		}
 	}
 	return write(f, t.format, o)
@@ -190,14 +190,6 @@ func overInput(targets []target, names []string) error {
 func joinClose(err error, f io.Closer) error {
 	if closeErr := f.Close(); err == nil {
 		return closeErr
-	}
-	return err
-}
-
-// bareError takes operation and path off an error of package os: the caller names the file.
-func bareError(err error) error {
-	if pathErr, ok := err.(*fs.PathError); ok {
-		return pathErr.Err
 	}
 	return err
 }

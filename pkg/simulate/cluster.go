@@ -91,7 +91,7 @@ func hasPolicy(r *eds.Resource, policy string, client diag.Client) bool {
 	if r.Cluster == nil || r.Cluster.Message == nil {
 		return false
 	}
-	config, other := eds.EnvoyPolicy(r.Cluster.Message, newestEnvoy), eds.GRPCPolicy(r.Cluster.Message)
+	config, other := eds.EnvoyPolicy(r.Cluster.Message, eds.NewestEnvoy), eds.GRPCPolicy(r.Cluster.Message)
 	if client == diag.GRPC {
 		config, other = other, config
 	}

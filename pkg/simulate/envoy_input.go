@@ -39,7 +39,7 @@ type envoyContext struct {
 // envoyInput turns protos into the input of Envoy's model. Its groups and endpoints keep their places.
 func envoyInput(cla *endpointv3.ClusterLoadAssignment, c envoyContext) envoy.Input {
 	if c.version == 0 {
-		c.version = newestEnvoy
+		c.version = eds.NewestEnvoy
 	}
 	config := eds.EnvoyPolicy(c.cluster, c.version)
 	in := envoy.Input{

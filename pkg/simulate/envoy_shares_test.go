@@ -86,7 +86,7 @@ func TestEnvoySharesVectors(t *testing.T) {
 		t.Run(s.ID, func(t *testing.T) {
 			c := s.context(t)
 			in := envoyInput(message(t, s.Assignment, &endpointv3.ClusterLoadAssignment{}), c)
-			config := eds.EnvoyPolicy(c.cluster, newestEnvoy)
+			config := eds.EnvoyPolicy(c.cluster, eds.NewestEnvoy)
 			if len(config.Refusals) > 0 {
 				checked.scenarios, checked.rejected = checked.scenarios+1, checked.rejected+1
 				if config.Refusals[0].Message != s.Observed.Rejected {

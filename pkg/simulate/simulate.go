@@ -12,9 +12,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
-// newestEnvoy is the minor version that is simulated where none is named.
-const newestEnvoy = 40
-
 // FromResource simulates an assignment or an aggregate cluster for one client. o may be nil. It fails if a what-if
 // selects no endpoint.
 func FromResource(r *eds.Resource, client diag.Client, o *Options) (*Result, error) {
@@ -145,7 +142,7 @@ func (s *run) policyName() string {
 
 func (s *run) version() int {
 	if s.o.EnvoyVersion == 0 {
-		return newestEnvoy
+		return eds.NewestEnvoy
 	}
 	return s.o.EnvoyVersion
 }

@@ -13,7 +13,7 @@ import (
 )
 
 // NewestEnvoy is the newest minor version of Envoy whose behaviour is known.
-const NewestEnvoy = 40
+const NewestEnvoy = eds.NewestEnvoy
 
 // Options of a run. The zero value judges as Envoy 1.40 does and takes the source from the shape.
 type Options struct {

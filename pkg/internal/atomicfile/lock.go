@@ -33,7 +33,7 @@ func Lock(ctx context.Context, path string, onWait func()) (unlock func(), err e
 		case errors.Is(err, errors.ErrUnsupported): // on such a file system, Replace still detects most conflicts
 			return unlock, nil
 		case err != nil:
-			return nil, bareError(err)
+			return nil, BareError(err)
 		case locked && isCurrent(lock):
 			return unlock, nil
 		}

@@ -39,11 +39,11 @@ func KeepOwner(f *Pending, info fs.FileInfo) error {
 func syncDir(dir string) error {
 	d, err := os.Open(dir)
 	if err != nil {
-		return bareError(err)
+		return BareError(err)
 	}
 	err = d.Sync()
 	if closeErr := d.Close(); err == nil {
 		err = closeErr
 	}
-	return bareError(err)
+	return BareError(err)
 }

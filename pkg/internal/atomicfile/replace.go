@@ -21,15 +21,15 @@ var ErrChanged = errors.New("the file was modified by another process after it w
 func Replace(ctx context.Context, path string, old, data []byte) error {
 	path, info, err := writable(path)
 	if err != nil {
-		return bareError(err)
+		return BareError(err)
 	}
 	f, err := NewPending(path)
 	if err != nil {
-		return bareError(err)
+		return BareError(err)
 	}
 	defer func() { _ = f.Cleanup() }() // a no-op once the file is in its place
 	if err := fill(f, info, data); err != nil {
-		return bareError(err)
+		return BareError(err)
 	}
 	if now, err := os.ReadFile(path); err != nil || !bytes.Equal(now, old) {
 		return ErrChanged
@@ -38,7 +38,7 @@ func Replace(ctx context.Context, path string, old, data []byte) error {
 		return err
 	}
 	if err := f.CloseAtomicallyReplace(); err != nil {
-		return bareError(err)
+		return BareError(err)
 	}
 	return syncDir(filepath.Dir(path))
 }
@@ -49,7 +49,7 @@ func fill(f *Pending, info fs.FileInfo, data []byte) error {
 		return err
 	}
 	if err := KeepOwner(f, info); err != nil {
-		return fmt.Errorf("cannot preserve the file's owner: %w", bareError(err))
+		return fmt.Errorf("cannot preserve the file's owner: %w", BareError(err))
 	}
 	return f.Chmod(info.Mode() & (fs.ModePerm | fs.ModeSetuid | fs.ModeSetgid | fs.ModeSticky)) // chown may clear bits
 }
@@ -77,8 +77,8 @@ func writable(path string) (string, fs.FileInfo, error) {
 	return path, info, f.Close()
 }
 
-// bareError takes operation and path off an error of package os: the caller names the file.
-func bareError(err error) error {
+// BareError strips the operation and path from a file system error, for callers that name the file themselves.
+func BareError(err error) error {
 	var pathErr *fs.PathError
 	if errors.As(err, &pathErr) {
 		return pathErr.Err
