@@ -135,7 +135,7 @@ func runConvert(cmd *cobra.Command, env *Env, o *convertOptions, args []string) 
 		return err
 	}
 	if len(out.Losses)+len(out.Omitted) > 0 && o.isOneOf(statInputs(env, inputNames(in))) {
-		return hint.With(usagef("convert: refusing to overwrite the input file %s, because the output holds less", o.file), "write to another file")
+		return hint.With(usagef("convert: refusing to overwrite the input file %s, because data would be lost", o.file), "write to another file")
 	}
 	return o.write(cmd.Context(), env, c.Format, out.Data)
 }

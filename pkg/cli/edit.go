@@ -254,7 +254,7 @@ func (o *editOptions) pick(t *editedFile) ([]string, error) {
 	case len(chosen) == 0:
 		return nil, noSuchName(o.name, names)
 	case len(distinct) > 1 && o.name == "" && !o.all:
-		return nil, hint.With(usagef("%s holds %s; choose one with --name, or use --all", t.Name, counted(len(names), "assignment")), "available names: "+someNames(names))
+		return nil, hint.With(usagef("%s contains %s; choose one with --name, or use --all", t.Name, counted(len(names), "assignment")), "available names: "+someNames(names))
 	}
 	return chosen, nil
 }

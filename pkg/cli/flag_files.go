@@ -36,7 +36,7 @@ func (f *flagFiles) read(ctx context.Context, name string) ([]byte, error) {
 	}
 	data, err := input.ReadFile(ctx, name, f.maxBytes)
 	if errors.Is(err, context.DeadlineExceeded) {
-		return nil, errors.New("nothing came in time") // it is not the server that is late
+		return nil, errors.New("timed out waiting for input") // it is not the server that is late
 	}
 	if info, statErr := os.Stat(name); err == nil && statErr == nil && !info.Mode().IsRegular() {
 		f.once[name] = data

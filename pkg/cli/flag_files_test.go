@@ -43,15 +43,15 @@ func TestFlagFiles(t *testing.T) {
 		args []string
 		want string
 	}{
-		{[]string{"fetch", "a", "--timeout", "200ms", "--bootstrap", pipe}, "read the bootstrap: " + pipe + ": nothing came in time"},
+		{[]string{"fetch", "a", "--timeout", "200ms", "--bootstrap", pipe}, "read the bootstrap: " + pipe + ": timed out waiting for input"},
 		{[]string{"fetch", "a", "--bootstrap", none}, "read the bootstrap: " + none + ": no such file or directory"},
-		{fetch("--plaintext", "--bearer-token-file", pipe), "read the bearer token: " + pipe + ": nothing came in time"},
+		{fetch("--plaintext", "--bearer-token-file", pipe), "read the bearer token: " + pipe + ": timed out waiting for input"},
 		{fetch("--plaintext", "--bearer-token-file", zero, "--timeout", "30s"), "read the bearer token: " + zero + ": more than 1048576 bytes"},
-		{fetch("--plaintext", "--bearer-token-file", pipe, "--transport", "rest"), "read the bearer token: " + pipe + ": nothing came in time"},
-		{fetch("--plaintext", "--bearer-token-file", pipe, "--transport", "unary"), "read the bearer token: " + pipe + ": nothing came in time"},
-		{fetch("--cacert", pipe), "read the CA certificate: " + pipe + ": nothing came in time"},
+		{fetch("--plaintext", "--bearer-token-file", pipe, "--transport", "rest"), "read the bearer token: " + pipe + ": timed out waiting for input"},
+		{fetch("--plaintext", "--bearer-token-file", pipe, "--transport", "unary"), "read the bearer token: " + pipe + ": timed out waiting for input"},
+		{fetch("--cacert", pipe), "read the CA certificate: " + pipe + ": timed out waiting for input"},
 		{fetch("--cacert", zero, "--transport", "rest", "--timeout", "30s"), "read the CA certificate: " + zero + ": more than 1048576 bytes"},
-		{fetch("--cert", pipe, "--key", zero), "read the client certificate: " + pipe + ": nothing came in time"},
+		{fetch("--cert", pipe, "--key", zero), "read the client certificate: " + pipe + ": timed out waiting for input"},
 		{fetch("--plaintext", "--record", unread), "open the recording " + unread + ": the pipe has no reader"},
 		{fetch("--plaintext", "--record", other), other + ": the file exists and is not an edsctl recording\nhint: give --record a new file"},
 		{[]string{"watch", "a", "--server", addr, "--plaintext", "--record", other}, other + ": the file exists and is not an edsctl recording"},

@@ -88,7 +88,7 @@ func (o *sourceOptions) readLive(cmd *cobra.Command, env *Env, args []string) {
 			in.err = o.live.readClient(ctx, env, say, shown, in, hasServer)
 		}
 		if in.err == nil && len(in.snapshot.Assignments) == 0 {
-			in.err = fmt.Errorf("%s: there is no assignment", shown)
+			in.err = fmt.Errorf("%s: no assignment found", shown)
 		}
 		inputs[i] = in
 	})

@@ -39,7 +39,7 @@ func (s *subscription) noteSkipped(say *remarks, t *xds.Tracker) {
 		switch a := t.Answer(name); {
 		case a == nil:
 		case a.Error != nil && a.Error.Code == codes.NotFound:
-			say.note(fmt.Sprintf("%q does not exist: the server says %s: %s", name, a.Error.Code, a.Error.Message))
+			say.note(fmt.Sprintf("%q does not exist: the server returned %s: %s", name, a.Error.Code, a.Error.Message))
 		case a.Removed:
 			say.note(fmt.Sprintf("%q does not exist: the server lists it as removed", name))
 		}

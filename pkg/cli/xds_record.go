@@ -19,7 +19,7 @@ func openRecording(ctx context.Context, file string, o xds.Options, names []stri
 		return nil, nil
 	}
 	if file == stdoutName {
-		return nil, usagef("--record: needs a file: standard output is for the result")
+		return nil, usagef("--record: needs a file, because the result goes to standard output")
 	}
 	r, err := xds.NewRecorder(ctx, file, xds.RecordHeader{
 		Time: time.Now().UTC(), Server: o.Dial.Target, Transport: o.Transport, Service: o.Service, Resource: o.ResourceVersion,

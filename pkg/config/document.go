@@ -13,7 +13,7 @@ func parseDocument(data []byte) (document.Node, error) {
 	case err != nil:
 		return document.Node{}, err
 	case len(docs) > 1:
-		return document.Node{}, errors.New(docs[1].Span().Start.String() + ": a configuration file has one document")
+		return document.Node{}, errors.New(docs[1].Span().Start.String() + ": a configuration file must contain only one document")
 	case len(docs) == 0:
 		return document.Node{}, nil
 	}

@@ -25,7 +25,7 @@ func Apply(src []byte, patches []Patch) ([]byte, error) {
 	at := 0
 	for _, p := range sorted {
 		if p.Start < 0 || p.End < p.Start || p.End > len(src) {
-			return nil, fmt.Errorf("patch of bytes %d to %d does not lie in a text of %d bytes", p.Start, p.End, len(src))
+			return nil, fmt.Errorf("patch of bytes %d to %d is outside a text of %d bytes", p.Start, p.End, len(src))
 		}
 		if p.Start < at {
 			return nil, fmt.Errorf("patch of bytes %d to %d overlaps the one before", p.Start, p.End)

@@ -48,7 +48,7 @@ func (r *reader) readBinary() {
 
 // binarySyntax reports bytes that are no message of the shape that was asked for.
 func (r *reader) binarySyntax(err error) {
-	p := diag.Problem{Rule: "syntax", Message: "no binary protobuf: " + decode.ErrorText(err)}
+	p := diag.Problem{Rule: "syntax", Message: "invalid binary protobuf: " + decode.ErrorText(err)}
 	p.Envoy = diag.Override{Stage: "00b-syntax"}
 	r.broken(p)
 }
@@ -73,7 +73,7 @@ func (r *reader) binaryResponse() {
 func (r *reader) damagedResponse() {
 	garbage := diag.Problem{
 		Rule:    "file-eds-pb-garbage",
-		Message: "the file is not a DiscoveryResponse: Envoy takes a .pb file that it cannot read as empty, without an error",
+		Message: "the file is not a DiscoveryResponse: Envoy silently treats an unreadable .pb file as empty",
 	}
 	for rest := r.src; len(rest) > 0; {
 		num, typ, n := protowire.ConsumeTag(rest)
@@ -88,7 +88,7 @@ func (r *reader) damagedResponse() {
 					res.Absent = true
 					res.Response = &Response{Count: 1, AnyURL: url, NoBody: left == 0}
 					if left > 0 {
-						res.Problems = append(res.Problems, r.notUnpackable("it ends in the middle"))
+						res.Problems = append(res.Problems, r.notUnpackable("the data is truncated"))
 					}
 					r.add(res)
 					return

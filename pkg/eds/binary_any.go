@@ -125,7 +125,7 @@ func (r *reader) foreign(a *anypb.Any, shape Shape, resp *Response) {
 
 // binaryURLProblems judges the type URL of an assignment's Any.
 func (r *reader) binaryURLProblems(url string, shape Shape, resp *Response) []diag.Problem {
-	p := diag.Problem{Rule: "any-type-mismatch", Message: fmt.Sprintf("type %q is not that of the response", url)}
+	p := diag.Problem{Rule: "any-type-mismatch", Message: fmt.Sprintf("type %q does not match the response's type_url", url)}
 	switch source := r.source(shape); source {
 	case FromSotW, FromDelta:
 		return mismatchProblem(p, url, resp, source)

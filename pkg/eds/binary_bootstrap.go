@@ -25,7 +25,7 @@ func (r *reader) damagedBootstrap(before int) {
 	warn := diag.Warn
 	p := diag.Problem{
 		Rule:    "file-eds-pb-garbage",
-		Message: "the bytes of the bootstrap are damaged: Envoy uses the part before the damage, without an error",
+		Message: "the bootstrap is damaged: Envoy silently uses the part before the damage",
 		Envoy:   diag.Override{Effect: &warn, Stage: "-"},
 	}
 	if len(r.file.Resources) == before {

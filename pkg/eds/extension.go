@@ -50,7 +50,7 @@ func (r *reader) extension(content Format) {
 	p := diag.Problem{
 		Rule:    "file-extension-mismatch",
 		Message: fmt.Sprintf("the content is %s, but Envoy reads a file with the extension %q as %s", formatWords[content], r.suffix, formatWords[parser]),
-		Hint:    "name it " + formatSuffixes[content],
+		Hint:    "change the extension to " + formatSuffixes[content],
 	}
 	if content == YAML || content == JSON {
 		p.Span = r.spanOf(0, min(1, len(r.src)))
@@ -93,7 +93,7 @@ func (r *reader) misread(p *diag.Problem, first *Resource, content, parser Forma
 		p.Envoy.Message = r.asBytes(first.Source, content)
 		if p.Envoy.Message == "" {
 			p.Rule = "file-eds-pb-garbage"
-			p.Message = "the content is no binary protobuf: Envoy takes a .pb file that it cannot read as empty, without an error"
+			p.Message = "the content is not binary protobuf: Envoy silently treats an unreadable .pb file as empty"
 		}
 	}
 	return true

@@ -111,7 +111,7 @@ func (f *follower) followEDS(entry *Resource) {
 	}
 	file, err := f.open(entry, name, ShapeResponse)
 	if err == nil && len(file.Resources) == 0 {
-		err = errors.New("holds no ClusterLoadAssignment")
+		err = errors.New("contains no ClusterLoadAssignment")
 	}
 	switch {
 	case err != nil:
@@ -135,7 +135,7 @@ func (r *Resource) reportMissing(rule, kind, name string, at diag.Path, err erro
 	r.Problems = append(r.Problems, diag.Problem{
 		Rule: rule, Path: at, Span: r.Span(at),
 		Message: fmt.Sprintf("the %s file %q %v", kind, name, err),
-		Hint:    "if Envoy sees it elsewhere, say where with --path-map FROM=TO",
+		Hint:    "use --path-map FROM=TO to map Envoy's path to a local one",
 	})
 }
 
@@ -150,7 +150,7 @@ func (f *follower) open(entry *Resource, written string, shape Shape) (*File, er
 	case !errors.Is(err, fs.ErrNotExist):
 		return nil, fmt.Errorf("cannot be read: %w", err)
 	case name != written:
-		return nil, fmt.Errorf("was not found at %q, where --path-map leads", name)
+		return nil, fmt.Errorf("was not found at %q (from --path-map)", name)
 	default:
 		return f.openSibling(entry, path.Base(written), shape)
 	}
@@ -168,7 +168,7 @@ func (f *follower) open(entry *Resource, written string, shape Shape) (*File, er
 func (f *follower) openSibling(entry *Resource, key string, shape Shape) (*File, error) {
 	n := envoyjson.Child(entry.folder, key).Target()
 	if !n.IsValid() || n == entry.host || n.Kind() != document.Scalar || envoyParser(suffixOf(key)) == TextProto {
-		return nil, errors.New("was not found: neither as written nor beside the bootstrap")
+		return nil, errors.New("was not found at that path or next to the bootstrap")
 	}
 	sub := f.inside(key, n)
 	sub.Loader, sub.isEDSFile, sub.file.Name = f.loaderFor(shape), true, f.name

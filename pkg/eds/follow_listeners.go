@@ -72,7 +72,7 @@ func (f *follower) followLDS(entry *Resource, source *corev3.ConfigSource) {
 func (f *follower) followRDS(entry *Resource, file string, at diag.Path, want string) {
 	switch found := f.readConfigFile(entry, "RDS", file, at, &routev3.RouteConfiguration{}); {
 	case len(found) > 1:
-		found[1].rejectName(fmt.Sprintf("an RDS file must hold one route configuration, not %d", len(found)),
+		found[1].rejectName(fmt.Sprintf("an RDS file must contain one route configuration, not %d", len(found)),
 			fmt.Sprintf("Unexpected RDS resource length: %d", len(found)))
 	case len(found) == 1 && found[0].Entry.Name != want:
 		got := found[0].Entry.Name

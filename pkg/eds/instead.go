@@ -11,9 +11,9 @@ import (
 
 // instead are words of files that speak of endpoints but hold no assignment, and where there is one instead.
 var instead = []struct{ words, hint string }{
-	{"dynamic_active_clusters dynamicActiveClusters dynamic_warming_clusters dynamicWarmingClusters", "a dump has the assignments of EDS if it is asked for them: take /config_dump?include_eds, or edsctl fetch --admin URL"},
-	{"EndpointSlice", "make an assignment of it with edsctl create --endpoint-slice FILE"},
-	{"xds_servers", "this is the bootstrap of a gRPC client: edsctl fetch NAME --bootstrap FILE asks its server"},
+	{"dynamic_active_clusters dynamicActiveClusters dynamic_warming_clusters dynamicWarmingClusters", "to include EDS assignments, use /config_dump?include_eds or edsctl fetch --admin URL"},
+	{"EndpointSlice", "convert it to an assignment with edsctl create --endpoint-slice FILE"},
+	{"xds_servers", "this is a gRPC bootstrap; query its server with edsctl fetch NAME --bootstrap FILE"},
 }
 
 // insteadOf is a hint about a file without an assignment; empty when nothing is known of it.
@@ -32,10 +32,10 @@ func insteadOf(src []byte) string {
 func (r *reader) syntaxHint(se *document.SyntaxError) string {
 	switch {
 	case strings.HasPrefix(se.Message, "unexpected character: '/'"), strings.HasPrefix(se.Message, "unexpected character: '#'"):
-		return "JSON has no comments"
+		return "JSON does not allow comments"
 	case se.Message == "unknown token" && r.depth == 0:
 		if c, ok := runeAt(r.src, se.Span.Start); ok && strings.ContainsRune("@`%", c) {
-			return fmt.Sprintf("put it in quotes: no plain text of YAML begins with %c", c)
+			return fmt.Sprintf("put it in quotes: an unquoted YAML value cannot start with %c", c)
 		}
 	}
 	return ""

@@ -9,16 +9,16 @@ import (
 func TestHintsOfUnread(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct{ file, text, hint string }{
-		{"a.json", `{"xds_servers": [], "node": {"id": "a"}}`, "this is the bootstrap of a gRPC client"},
+		{"a.json", `{"xds_servers": [], "node": {"id": "a"}}`, "this is a gRPC bootstrap"},
 		{"a.json", `{"configs": [{"dynamic_active_clusters": [{"cluster": {"name": "a", "type": "EDS", "eds_cluster_config": {"eds_config": {"ads": {}}}}}]}]}`,
-			"a dump has the assignments of EDS if it is asked for them"},
-		{"a.yaml", "kind: EndpointSlice\napiVersion: discovery.k8s.io/v1\n", "make an assignment of it"},
+			"to include EDS assignments"},
+		{"a.yaml", "kind: EndpointSlice\napiVersion: discovery.k8s.io/v1\n", "convert it to an assignment"},
 		{"a.yaml", "name: a\n", ""},
-		{"a.yaml", "resources:\n- @type: a\n  cluster_name: b\n", "put it in quotes: no plain text of YAML begins with @"},
-		{"a.yaml", "cluster_name: %a\n", "put it in quotes: no plain text of YAML begins with %"},
+		{"a.yaml", "resources:\n- @type: a\n  cluster_name: b\n", "put it in quotes: an unquoted YAML value cannot start with @"},
+		{"a.yaml", "cluster_name: %a\n", "put it in quotes: an unquoted YAML value cannot start with %"},
 		{"a.yaml", "resources:\r- @type: a\r  cluster_name: b\r", ""}, // lines that end otherwise
 		{"a.yaml", "cluster_name: a: b\n", ""},
-		{"a.json", "// a\n{\"cluster_name\": \"a\"}", "JSON has no comments"},
+		{"a.json", "// a\n{\"cluster_name\": \"a\"}", "JSON does not allow comments"},
 	} {
 		f := NewLoader(Options{}).Load(tt.file, []byte(tt.text), true)
 		got := ""

@@ -109,7 +109,7 @@ func (l *Loader) Load(name string, src []byte, named bool) *File {
 	}
 	in.absent(diag.Problem{
 		Rule:    "no-assignment",
-		Message: "the file holds no ClusterLoadAssignment",
+		Message: "the file contains no ClusterLoadAssignment",
 		Hint:    insteadOf(src),
 	})
 	return f

@@ -133,7 +133,7 @@ func (r *reader) wrongShape(n document.Node) {
 	key, _ := envoyjson.KeyText(n.Target().First())
 	p := diag.Problem{
 		Rule: "file-eds-wrong-shape", Span: n.Target().First().Span(),
-		Message: "an EDS file must hold a DiscoveryResponse: Envoy knows none of its keys and takes it as empty",
+		Message: "an EDS file must contain a DiscoveryResponse: Envoy recognizes none of these keys and treats the file as empty",
 		Hint:    "put the assignment under \"resources\" with \"@type\": " + AssignmentURL(V3),
 	}
 	w := decode.Location{Root: envoyapi.ResponseMessage}
@@ -259,7 +259,7 @@ func (r *reader) ofOtherType(url string, shape Shape) bool {
 func (r *reader) urlProblems(url string, at document.Node, resp *Response, p placement) []diag.Problem {
 	d := r.newDecoder(p.where)
 	if r.onStream(p.shape) {
-		problem := diag.Problem{Rule: "any-type-mismatch", Span: at.Span(), Message: fmt.Sprintf("type %q is not that of the response", url)}
+		problem := diag.Problem{Rule: "any-type-mismatch", Span: at.Span(), Message: fmt.Sprintf("type %q does not match the response's type_url", url)}
 		return mismatchProblem(problem, url, resp, r.source(p.shape))
 	}
 	if !d.CheckTypeURL(url, at) || len(d.Problems) > 0 {
@@ -303,7 +303,7 @@ func (r *reader) untyped(n document.Node, p placement, at string) {
 	}
 	problem.Hint = "add \"@type\": " + AssignmentURL(V3)
 	if envoyjson.Has(n, "type_url") {
-		problem.Hint = "in YAML and JSON the fields of the message stand beside its \"@type\", instead of type_url and value"
+		problem.Hint = "in YAML and JSON, write \"@type\" and the message's fields instead of type_url and value"
 	}
 	w := p.where
 	problem.Envoy.Message = w.ParseErrorText(fmt.Sprintf("invalid JSON in %s @ %s: message google.protobuf.Any, near <pos>: in legacy mode, missing @type in Any is only allowed for an empty object", w.Root, at))
@@ -399,7 +399,7 @@ func negativeTTL(m *discoveryv3.Resource, n document.Node) []diag.Problem {
 	if ttl.GetSeconds() >= 0 && ttl.GetNanos() >= 0 {
 		return nil
 	}
-	p := diag.Problem{Rule: "duration-invalid", Span: n.Span(), Message: "the time to live of a resource cannot be negative"}
+	p := diag.Problem{Rule: "duration-invalid", Span: n.Span(), Message: "a resource's ttl must not be negative"}
 	p.Envoy = diag.Override{Stage: "02-any", Message: "Invalid duration: Expected positive duration: <dump>"}
 	return []diag.Problem{p}
 }

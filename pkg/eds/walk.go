@@ -107,7 +107,7 @@ func (r *reader) laterDocument(doc *document.Document, before int) {
 func unseen(at diag.Span) diag.Problem {
 	p := diag.Problem{
 		Rule: "multi-document", Span: at,
-		Message: "Envoy reads only the first document of a YAML file: what follows is not seen",
+		Message: "Envoy reads only the first document of a YAML file and ignores the rest",
 	}
 	p.Envoy = diag.Override{Stage: "00b-syntax"}
 	return p
@@ -130,7 +130,7 @@ func isScalarRoot(n document.Node) bool { return n.Target().Kind() == document.S
 // noMapping reports a file that is empty or a bare scalar.
 func (r *reader) noMapping(docs []*document.Document) {
 	isJSON := len(docs) > 0 && docs[0].Format == document.JSON || r.suffix != "" && envoyParser(r.suffix) == JSON
-	p := diag.Problem{Rule: "yaml-document", Message: "the document is no mapping"}
+	p := diag.Problem{Rule: "yaml-document", Message: "the document is not a mapping"}
 	if len(docs) == 0 || !docs[0].Root.IsValid() || envoyjson.ValueOf(docs[0].Root).Kind == envoyjson.Null {
 		p.Message = "the document is empty"
 	}
@@ -275,6 +275,6 @@ func (r *reader) search(n document.Node, depth int) {
 func (r *reader) noteLeniences(doc *document.Document) {
 	r.around = slices.Clip(r.around)
 	for _, l := range doc.Leniences() {
-		r.around = append(r.around, diag.Problem{Rule: "json-lenient", Span: l.Span, Message: l.What + ": Envoy's reader takes it, others do not"})
+		r.around = append(r.around, diag.Problem{Rule: "json-lenient", Span: l.Span, Message: l.What + ": Envoy accepts this, but it is not standard JSON"})
 	}
 }

@@ -31,10 +31,10 @@ func (r *reader) wireProblems(m protoreflect.Message, path diag.Path, parents []
 			numbers = append(numbers, fmt.Sprint(num))
 			unknown = unknown[n:]
 		}
-		p := diag.Problem{Rule: "unknown-field", Path: path, Message: fmt.Sprintf("%s has no field with the number %s", m.Descriptor().Name(), strings.Join(numbers, ", "))}
+		p := diag.Problem{Rule: "unknown-field", Path: path, Message: fmt.Sprintf("%s has no field number %s", m.Descriptor().Name(), strings.Join(numbers, ", "))}
 		if strings.HasSuffix(name, "ClusterLoadAssignment.Policy") && len(numbers) == 1 && numbers[0] == "5" {
 			p.Rule = "disable-overprovisioning-removed"
-			p.Message = "field 5 of the policy is \"disable_overprovisioning\" of v2, which v3 does not have and Envoy never implemented"
+			p.Message = "field 5 of the policy is v2's \"disable_overprovisioning\", which was removed in v3 and never had an effect in Envoy"
 		}
 		p.Envoy = diag.Override{Stage: "05-unknown", Message: unknownNumberText(name, parents, numbers)}
 		out = append(out, p)

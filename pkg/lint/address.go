@@ -83,7 +83,7 @@ func notIP(text string) string {
 	words := strconv.Quote(text) + " is not a valid IP address"
 	isLetter := func(r rune) bool { return r >= 'g' && r <= 'z' || r >= 'G' && r <= 'Z' }
 	if strings.ContainsFunc(text, isLetter) && !strings.ContainsAny(text, ":%/") {
-		words += ": a name can be resolved in a STRICT_DNS or LOGICAL_DNS cluster only"
+		words += ": host names need a STRICT_DNS or LOGICAL_DNS cluster"
 	}
 	return words
 }

@@ -22,7 +22,7 @@ func assignmentChecks(c *Context, report func(diag.Problem)) {
 	root := diag.Path{}
 	if c.ClusterType() == eds.TypeEDS && c.EndpointsUsed() && isEmpty(c) {
 		report(diag.Problem{
-			Rule: "eds-no-endpoints", Path: root.Field("endpoints"), Message: "the assignment has no endpoints: Envoy removes those that it has",
+			Rule: "eds-no-endpoints", Path: root.Field("endpoints"), Message: "the assignment has no endpoints: Envoy removes all existing ones",
 		})
 	}
 	if n := len(a.GetNamedEndpoints()); n > 0 {
@@ -38,13 +38,13 @@ func assignmentChecks(c *Context, report func(diag.Problem)) {
 		}
 		report(diag.Problem{
 			Rule: "overprovisioning-below-100", Path: root.Field("policy.overprovisioning_factor"), Envoy: envoy,
-			Message: fmt.Sprintf("with an overprovisioning_factor of %d a fully healthy priority counts as %d %% available, and any lower priority gets the rest", f.GetValue(), f.GetValue()),
+			Message: fmt.Sprintf("with an overprovisioning_factor of %d a fully healthy priority counts as %d%% available, and any lower priority gets the rest", f.GetValue(), f.GetValue()),
 		})
 	}
 	if policy.GetWeightedPriorityHealth() {
 		report(diag.Problem{
 			Rule: "weighted-priority-health", Path: root.Field("policy.weighted_priority_health"),
-			Message: "weighted_priority_health changes the loads of priorities only, neither locality weights nor panic",
+			Message: "weighted_priority_health affects only priority loads, not locality weights or panic mode",
 		})
 	}
 	staleAfterChecks(c, report)
@@ -71,7 +71,7 @@ func staleAfterChecks(c *Context, report func(diag.Problem)) {
 		p.Rule, p.Message = "stale-after-sub-millisecond", fmt.Sprintf("endpoint_stale_after is %s: less than a millisecond means never", d.AsDuration())
 	} else {
 		p.Rule = "stale-after-removes"
-		p.Message = fmt.Sprintf("when no new assignment comes for %s, Envoy removes all endpoints", d.AsDuration())
+		p.Message = fmt.Sprintf("if no new assignment arrives within %s, Envoy removes all endpoints", d.AsDuration())
 	}
 	report(p)
 }

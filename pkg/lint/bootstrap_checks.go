@@ -33,7 +33,7 @@ func localPriority(c *Context, report func(diag.Problem)) {
 	for i, group := range c.Resource.Assignment.GetEndpoints() {
 		if group.GetPriority() > 0 {
 			report(diag.Problem{Rule: "local-cluster-priority", Path: groupPath(i).Field("priority"),
-				Message: fmt.Sprintf("%q is the local cluster, which may have priority 0 only", name),
+				Message: fmt.Sprintf("%q is the local cluster, which can use only priority 0", name),
 				Envoy:   EnvoySays(fmt.Sprintf("Unexpected non-zero priority for local cluster '%s'.", name))})
 			return
 		}

@@ -20,11 +20,11 @@ var providers = []string{
 // byManager checks what the cluster manager does when a cluster has been made (cluster_manager_impl.cc, loadCluster).
 func (b *build) byManager() {
 	if b.isDuplicate() {
-		b.envoy(stageDuplicate, "cluster-name-duplicate", inCluster("name"), fmt.Sprintf("there is another cluster %q before this one", b.m.GetName()),
+		b.envoy(stageDuplicate, "cluster-name-duplicate", inCluster("name"), fmt.Sprintf("cluster %q is already defined", b.m.GetName()),
 			fmt.Sprintf("cluster manager: duplicate cluster '%s'", b.m.GetName()))
 	}
 	if b.isDuplicateInCDS() {
-		b.envoy(stageTwice, "cluster-name-duplicate", inCluster("name"), fmt.Sprintf("there is another cluster %q before this one, which is the one that Envoy applies", b.m.GetName()),
+		b.envoy(stageTwice, "cluster-name-duplicate", inCluster("name"), fmt.Sprintf("cluster %q is already defined: Envoy uses the first definition", b.m.GetName()),
 			fmt.Sprintf("duplicate cluster %s found", b.m.GetName()))
 	}
 	b.provided()

@@ -28,7 +28,7 @@ func zoneAware(c *Context, report func(diag.Problem)) {
 	if config != nil {
 		at = config.ZoneAware.Path
 	}
-	report(diag.Problem{Rule: "zone-aware-inactive", Path: at, Message: fmt.Sprintf("there is no zone-aware routing in cluster %q: %s", c.ClusterName(), reason)})
+	report(diag.Problem{Rule: "zone-aware-inactive", Path: at, Message: fmt.Sprintf("zone-aware routing is inactive in cluster %q: %s", c.ClusterName(), reason)})
 }
 
 // zoneConfig is the policy with a zone_aware_lb_config; nil when there is none.
@@ -53,7 +53,7 @@ func zoneReason(c *Context, config *eds.PolicyConfig, local bool) string {
 	}
 	switch {
 	case !local:
-		return "the bootstrap names no local_cluster_name"
+		return "the bootstrap does not set local_cluster_name"
 	case policy.LocalityWeights():
 		return "locality-weighted load balancing is on"
 	case c.Bootstrap.NodeLocality == nil:
@@ -70,7 +70,7 @@ func zoneReason(c *Context, config *eds.PolicyConfig, local bool) string {
 	case result.Mode == lbenvoy.ZoneNone:
 		return zoneWords(c, result.Reason)
 	case (result.Mode == lbenvoy.ZoneDirect || result.Mode == lbenvoy.ZoneResidual) && result.EnabledPercent == 0:
-		return "routing_enabled is 0 %"
+		return "routing_enabled is 0%"
 	}
 	return ""
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
-const durationWords = "a duration must not be negative, and at most 9223372035s"
+const durationWords = "a duration must be between 0s and 9223372035s"
 
 // clusterDurations reports durations of the cluster that Envoy refuses before it comes to constraints (utility.cc,
 // validateDurationNoThrow; stage 06-duration), and those of the assignment's leds_config.

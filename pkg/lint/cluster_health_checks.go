@@ -40,7 +40,7 @@ func (b *build) refuse(stage string, r *refusal) {
 // (cluster_factory_impl.cc): one after the other, until one is refused.
 func (b *build) byHealthChecks() {
 	if len(b.m.GetHealthChecks()) > 1 && b.c.EnvoyVersion < 40 {
-		b.refuse(stageChecks, &refusal{inCluster("health_checks"), "before Envoy 1.40 a cluster has one health check", "Multiple health checks not supported"})
+		b.refuse(stageChecks, &refusal{inCluster("health_checks"), "Envoy before 1.40 supports only one health check per cluster", "Multiple health checks not supported"})
 		return
 	}
 	names := map[string]bool{}
@@ -157,7 +157,7 @@ func httpCheck(c *corev3.HealthCheck_HttpHealthCheck) *refusal {
 			if method == corev3.RequestMethod_METHOD_UNSPECIFIED {
 				name = "GET"
 			}
-			return &refusal{diag.Path{}.Field("send"), "a request with method " + name + " has no payload",
+			return &refusal{diag.Path{}.Field("send"), "a request with method " + name + " cannot have a payload",
 				fmt.Sprintf("HTTP health check cannot specify a request payload with method '%s'. Only methods that support a request body (POST, PUT, PATCH, OPTIONS) can be used with payload.", name)}
 		}
 		if r := payload(c.GetSend()); r != nil {
@@ -185,7 +185,7 @@ func statuses(list []*typev3.Int64Range, word string) *refusal {
 		default:
 			continue
 		}
-		return &refusal{diag.Path{}.Field(word + "_statuses").Index(i), "a range of statuses is from 100 to 600, with start less than end",
+		return &refusal{diag.Path{}.Field(word + "_statuses").Index(i), "a status range must be within 100 to 600, with start less than end",
 			"Invalid http " + word + " status range: " + says}
 	}
 	return nil

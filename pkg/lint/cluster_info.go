@@ -95,7 +95,7 @@ func (b *build) httpOptions() *refusal {
 	if says == "" {
 		return nil
 	}
-	return &refusal{at.Field("custom_settings_parameters"), "a setting of HTTP/2 cannot be given this way", says}
+	return &refusal{at.Field("custom_settings_parameters"), "invalid custom HTTP/2 setting", says}
 }
 
 // http2Settings: validateCustomSettingsParameters (http2/codec_impl or utility.cc, Http2::Utility). "" is fine.
@@ -149,7 +149,7 @@ func hostThresholds(c *clusterv3.CircuitBreakers) *refusal {
 			{"max_connection_pools", t.GetMaxConnectionPools() != nil}, {"retry_budget", t.GetRetryBudget() != nil},
 		} {
 			if field.set {
-				return &refusal{at.Field(field.name), "per_host_thresholds can have max_connections only", "Unsupported field in per_host_thresholds"}
+				return &refusal{at.Field(field.name), "per_host_thresholds supports only max_connections", "Unsupported field in per_host_thresholds"}
 			}
 		}
 	}
@@ -190,7 +190,7 @@ func (b *build) bindConfig() *refusal {
 	}
 	switch {
 	case len(addresses) > 2:
-		return &refusal{at, "there can be one extra source address only",
+		return &refusal{at, "only one extra source address is allowed",
 			owner + " has more than one extra/additional source addresses. Only one extra/additional source can be supported in BindConfig's extra_source_addresses/additional_source_addresses field"}
 	case len(addresses) == 2 && addresses[0].ip.Addr().Is4() == addresses[1].ip.Addr().Is4():
 		return &refusal{at, "the two source addresses need different IP versions",

@@ -159,7 +159,7 @@ func (b *build) sourceNames(s *corev3.ApiConfigSource, at diag.Path, isGRPC bool
 	case isGRPC && len(s.GetClusterNames()) > 0:
 		says("cluster_names", "cluster_names is for REST: a gRPC source needs grpc_services", "envoy.config.core.v3.ApiConfigSource::(AGGREGATED_)(DELTA_)GRPC must not have a cluster name specified: <dump>")
 	case isGRPC && len(s.GetGrpcServices()) > maxServices:
-		says("grpc_services", "a gRPC source has one service, or two with xDS failover",
+		says("grpc_services", "a gRPC source must have one service, or two with xDS failover",
 			fmt.Sprintf("envoy.config.core.v3.ApiConfigSource::(AGGREGATED_)(DELTA_)GRPC must have no more than %d gRPC services specified: <dump>", maxServices))
 	case !isGRPC && len(s.GetGrpcServices()) > 0:
 		says("grpc_services", "grpc_services needs api_type GRPC or DELTA_GRPC", "envoy.config.core.v3.ApiConfigSource, if not a gRPC type, must not have a gRPC service specified: <dump>")

@@ -52,7 +52,7 @@ const typeRedis = "envoy.clusters.redis"
 // unknownType: there is no factory of that name, or for that message.
 func (b *build) unknownType(factory string) {
 	if eds.ClusterByMessage(b.m) {
-		b.envoy(stageType, "cluster-type-unknown", inCluster("cluster_type.typed_config"), fmt.Sprintf("%q configures no cluster type that Envoy has", factory),
+		b.envoy(stageType, "cluster-type-unknown", inCluster("cluster_type.typed_config"), fmt.Sprintf("%q does not configure a known cluster type", factory),
 			fmt.Sprintf("Didn't find a registered cluster factory implementation for type: '%s'", factory))
 		return
 	}

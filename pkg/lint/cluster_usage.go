@@ -29,7 +29,7 @@ func clusterUsageChecks(c *Context, report func(diag.Problem)) {
 	for i, group := range c.Resource.Assignment.GetEndpoints() {
 		u.group = i
 		if u.kind == TypeLogicalDNS && group.GetPriority() != 0 {
-			u.say("logical-dns-priority", groupPath(i).Field("priority"), fmt.Sprintf("a LOGICAL_DNS cluster has priority 0, not %d", group.GetPriority()))
+			u.say("logical-dns-priority", groupPath(i).Field("priority"), fmt.Sprintf("a LOGICAL_DNS cluster always uses priority 0, not %d", group.GetPriority()))
 		}
 		for j, end := range group.GetLbEndpoints() {
 			u.index = j
@@ -131,13 +131,13 @@ func (u *usage) healthCheck(end *endpointv3.LbEndpoint) {
 	}
 	if checked && end.GetEndpoint().GetAddress().GetEnvoyInternalAddress() != nil && u.first("cluster-config-crash") {
 		u.say("cluster-config-crash", u.at("endpoint.address.envoy_internal_address"),
-			`health checks on an internal address end "envoy --mode validate" ("panic: not implemented"), though not a running Envoy`)
+			`health checks on an internal address crash "envoy --mode validate" ("panic: not implemented"), though not a running Envoy`)
 	}
 	for i, check := range u.c.Cluster.Message.GetHealthChecks() {
 		proxy := check.GetTcpHealthCheck().GetProxyProtocolConfig()
 		if proxy != nil && proxy.GetVersion() == corev3.ProxyProtocolConfig_V1 && u.kind != TypeEDS && u.first("cluster-config-crash") {
 			u.say("cluster-config-crash", inCluster("health_checks").Index(i).Field("tcp_health_check.proxy_protocol_config"),
-				`health checks with version 1 of the PROXY protocol end "envoy --mode validate" ("Caught Segmentation fault"), though not a running Envoy`)
+				`health checks with version 1 of the PROXY protocol crash "envoy --mode validate" ("Caught Segmentation fault"), though not a running Envoy`)
 		}
 	}
 }

@@ -53,7 +53,7 @@ func dropRatio(d *endpointv3.ClusterLoadAssignment_Policy_DropOverload, path dia
 	}
 	report(diag.Problem{
 		Rule: "drop-overload-over-100", Path: path.Field("drop_percentage"),
-		Message: fmt.Sprintf("category %q drops %d of %d, more than 100 %%", d.GetCategory(), p.GetNumerator(), denominators[p.GetDenominator()]),
+		Message: fmt.Sprintf("category %q drops %d of %d, more than 100%%", d.GetCategory(), p.GetNumerator(), denominators[p.GetDenominator()]),
 		Envoy: EnvoySays(fmt.Sprintf("Cluster drop_overloads config is invalid. drop_ratio=%s(Numerator %d / Denominator %d). The valid range is 0~1.",
 			floatText(r), p.GetNumerator(), denominators[p.GetDenominator()])),
 	})

@@ -35,7 +35,7 @@ func (w *walk) addresses() address {
 		if additional.GetAddress() == nil {
 			w.report(diag.Problem{
 				Rule: "additional-address-missing", Path: w.at("endpoint.additional_addresses").Index(k),
-				Message: "an additional address without address", Envoy: EnvoySays(addressMustBeSet + resolverHint),
+				Message: "an additional_addresses entry has no address", Envoy: EnvoySays(addressMustBeSet + resolverHint),
 			})
 			continue
 		}
@@ -51,7 +51,7 @@ func (w *walk) addresses() address {
 		}
 		w.report(diag.Problem{
 			Rule: "additional-address-not-ip", Path: w.at("endpoint.additional_addresses"),
-			Message: "an endpoint with additional_addresses may have IP addresses only", Envoy: says,
+			Message: "an endpoint with additional_addresses must use only IP addresses", Envoy: says,
 		})
 	}
 	return main
@@ -125,7 +125,7 @@ func (w *walk) socketFields(s *corev3.SocketAddress, path func() diag.Path) {
 	if s.GetProtocol() == corev3.SocketAddress_UDP {
 		w.report(diag.Problem{
 			Rule: "protocol-udp-ignored", Path: path().Field("socket_address.protocol"),
-			Message: "the protocol of an endpoint's address is not read: listener and filter decide what is sent",
+			Message: "the protocol of an endpoint's address is ignored: the listener and its filters determine the protocol",
 		})
 	}
 	if s.GetIpv4Compat() {
@@ -153,7 +153,7 @@ func (f *families) report(w *walk) {
 	if f.v4 && f.v6 {
 		w.report(diag.Problem{
 			Rule: "endpoint-ip-family-unsupported", Path: f.path.Field("socket_address.address"),
-			Message: "the assignment has IPv4 and IPv6 addresses: on a host that lacks one of the families Envoy refuses all of it",
+			Message: "the assignment has IPv4 and IPv6 addresses: Envoy rejects it on a host that does not support both",
 		})
 	}
 }

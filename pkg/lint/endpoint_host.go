@@ -52,7 +52,7 @@ func (w *walk) healthCheckAddress(check *endpointv3.Endpoint_HealthCheckConfig) 
 	case (got.kind == pipeAddress || got.kind == internalAddress) && check.GetPortValue() != 0:
 		w.report(diag.Problem{
 			Rule: "health-check-port-over-non-ip-hc-address", Path: w.at("endpoint.health_check_config.port_value"),
-			Message: "Envoy dies of a health check port together with a health check address that is not a valid IP address: remove the port",
+			Message: "a health check port with a non-IP health check address crashes Envoy: remove the port",
 			Envoy:   EnvoySays("Caught Segmentation fault, suspect faulting address 0x0"),
 		})
 	}
@@ -76,7 +76,7 @@ func (w *walk) scopedHealthCheck(check *endpointv3.Endpoint_HealthCheckConfig, m
 	}
 	w.report(diag.Problem{
 		Rule: "health-check-address-malformed", Path: w.at("endpoint.health_check_config.port_value"),
-		Message: fmt.Sprintf("before Envoy 1.38 there may be no health check port for %s, an IPv6 address with a zone", main.ip.Addr()),
+		Message: fmt.Sprintf("Envoy before 1.38 does not support a health check port for %s, an IPv6 address with a zone", main.ip.Addr()),
 		Envoy:   w.healthCheckSays(fmt.Sprintf("invalid ipv6 address '%s'", main.ip.Addr().WithZone(zone))),
 	})
 }
@@ -106,7 +106,7 @@ func (w *walk) fields() {
 	case health < corev3.HealthStatus_UNKNOWN || health > corev3.HealthStatus_DEGRADED:
 		w.report(diag.Problem{
 			Rule: "health-status-undefined-number", Path: w.at("health_status"),
-			Message: fmt.Sprintf("health_status %d is not a value of the enum: Envoy takes the endpoint as healthy, gRPC as unusable", health),
+			Message: fmt.Sprintf("health_status %d is not a known value: Envoy treats the endpoint as healthy, gRPC as unusable", health),
 		})
 	}
 	if meta := w.end.GetMetadata(); meta != nil {

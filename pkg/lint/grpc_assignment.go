@@ -51,7 +51,7 @@ func (g *grpcWalk) locality(group *endpointv3.LocalityLbEndpoints) {
 			GRPC: GRPCSays("EDS response contains a locality without ID, locality: <dump>")})
 	}
 	if group.GetLedsClusterLocalityConfig() != nil {
-		g.report(diag.Problem{Rule: "leds-not-in-grpc", Path: groupPath(g.group).Field("leds_cluster_locality_config"), Message: "gRPC has no LEDS: it sees the endpoints in lb_endpoints only"})
+		g.report(diag.Problem{Rule: "leds-not-in-grpc", Path: groupPath(g.group).Field("leds_cluster_locality_config"), Message: "gRPC does not support LEDS: it uses only lb_endpoints"})
 	}
 }
 
@@ -72,7 +72,7 @@ func (g *grpcWalk) address(a *corev3.Address, field string) {
 }
 
 func notSocketWords(what string) string {
-	return "gRPC cannot use " + what + ": grpc-go takes it for \":0\", C++ and Java refuse the assignment"
+	return "gRPC cannot use " + what + ": grpc-go treats it as \":0\"; C++ and Java reject the assignment"
 }
 
 // notSocket names an address of a kind that gRPC cannot use; empty for others, and for those that break a constraint.
@@ -138,7 +138,7 @@ func (g *grpcWalk) spill(a *endpointv3.ClusterLoadAssignment) {
 	}
 	at := firstOf(a, uint32(active), unhealthy)
 	g.report(diag.Problem{Rule: "grpc-no-partial-spill", Path: groupPath(at), Message: fmt.Sprintf(
-		"Envoy sends %d %% of the requests to priority %d and the rest elsewhere; gRPC sends all to it while one of its endpoints is up", load, active)})
+		"Envoy sends %d%% of the requests to priority %d and the rest elsewhere; gRPC sends all to it while one of its endpoints is up", load, active)})
 }
 
 // priorityCounts counts the endpoints of each priority by health, and finds the priority that gRPC would use: the first

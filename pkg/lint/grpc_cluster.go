@@ -27,9 +27,9 @@ func (b *build) byGRPC() {
 	case custom.GetName() == eds.AggregateName:
 		b.grpcAggregate()
 	case custom == nil:
-		b.grpcType(fmt.Sprintf("gRPC does not know clusters of type %s", b.m.GetType()), fmt.Sprintf("unsupported cluster type (%s, <nil>) in response: <dump>", b.m.GetType()))
+		b.grpcType(fmt.Sprintf("gRPC does not support clusters of type %s", b.m.GetType()), fmt.Sprintf("unsupported cluster type (%s, <nil>) in response: <dump>", b.m.GetType()))
 	default:
-		b.grpcType(fmt.Sprintf("gRPC does not know clusters of type %q", factory), fmt.Sprintf("unsupported cluster type (%s, <dump>) in response: <dump>", b.m.GetType()))
+		b.grpcType(fmt.Sprintf("gRPC does not support clusters of type %q", factory), fmt.Sprintf("unsupported cluster type (%s, <dump>) in response: <dump>", b.m.GetType()))
 	}
 }
 
@@ -68,7 +68,7 @@ func (b *build) grpcEDS() {
 				rule, at = "eds-cluster-without-config", inCluster(where)
 			}
 		}
-		b.grpc(diag.Reject, grpcStageType, rule, at, "gRPC takes EDS from ads or self only", "CDS's EDS config source is not ADS or Self: <dump>")
+		b.grpc(diag.Reject, grpcStageType, rule, at, "gRPC requires eds_config to be ads or self", "CDS's EDS config source is not ADS or Self: <dump>")
 	}
 	if strings.HasPrefix(b.m.GetName(), "xdstp:") && config.GetServiceName() == "" {
 		b.grpc(diag.Reject, grpcStageType, "grpc-xdstp-service-name", inCluster("eds_cluster_config.service_name"),

@@ -21,7 +21,7 @@ func (b *build) grpcFields() {
 		refuse(grpcStageOutlier, "outlier_detection."+field, "gRPC rejects this duration", says)
 	}
 	if lrs := b.m.GetLrsServer(); lrs != nil && lrs.GetSelf() == nil {
-		refuse(grpcStageLRS, "lrs_server", "gRPC sends load reports to self only",
+		refuse(grpcStageLRS, "lrs_server", "gRPC requires lrs_server to be self",
 			fmt.Sprintf("unsupported config_source_specifier %T in lrs_server field", lrs.GetConfigSourceSpecifier()))
 	}
 }

@@ -42,7 +42,7 @@ func grpcMetadata(c *Context, report func(diag.Problem)) {
 				reason = "empty url field in audience metadata"
 			}
 			if reason != "" {
-				p := diag.Problem{Rule: "grpc-typed-metadata-invalid", Path: at.Field("typed_filter_metadata").Key(key), Message: "gRPC refuses this metadata: " + reason}
+				p := diag.Problem{Rule: "grpc-typed-metadata-invalid", Path: at.Field("typed_filter_metadata").Key(key), Message: "gRPC rejects this metadata: " + reason}
 				p.GRPC = diag.Override{Effect: new(diag.Reject), Message: fmt.Sprintf("metadata conversion for key %q and type %q failed: %s", key, value.GetTypeUrl(), reason)}
 				report(p)
 			}

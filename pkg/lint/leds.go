@@ -35,7 +35,7 @@ func ledsChecks(c *Context, report func(diag.Problem)) {
 	if first >= 0 && len(groups) > 1 && c.ClusterType() == eds.TypeEDS {
 		report(diag.Problem{
 			Rule: "leds-pending", Path: groupPath(first).Field("leds_cluster_locality_config"),
-			Message: "nothing of the assignment is applied until every LEDS locality has answered, failed or timed out",
+			Message: "the assignment is not applied until every LEDS locality has answered, failed or timed out",
 		})
 	}
 }
@@ -46,7 +46,7 @@ func ledsLocality(c *Context, g *endpointv3.LocalityLbEndpoints, path diag.Path,
 	at := path.Field("leds_cluster_locality_config")
 	if len(g.GetLbEndpoints()) > 0 {
 		report(diag.Problem{
-			Rule: "leds-and-endpoints", Path: at, Message: "a locality has either lb_endpoints or leds_cluster_locality_config",
+			Rule: "leds-and-endpoints", Path: at, Message: "lb_endpoints and leds_cluster_locality_config cannot both be set",
 			Envoy: EnvoySays(fmt.Sprintf("A ClusterLoadAssignment for cluster %s cannot include both LEDS (resource: %s) and a list of endpoints.", c.ClusterName(), name)),
 		})
 	}

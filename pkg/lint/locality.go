@@ -55,7 +55,7 @@ func localityChecks(c *Context, report func(diag.Problem)) {
 		if g.GetLoadBalancingWeight() != nil && g.GetLocality() == nil && weightMatters {
 			report(diag.Problem{
 				Rule: "locality-weight-without-locality", Path: path.Field("load_balancing_weight"),
-				Message: "the weight of an entry without locality is lost: write a locality, it may be empty",
+				Message: "the weight is ignored without a locality: add one, even if it is empty",
 			})
 		}
 		if g.GetProximity() != nil {
@@ -90,7 +90,7 @@ func duplicateLocality(g *endpointv3.LocalityLbEndpoints, i int, first, firstWei
 	}
 	p := diag.Problem{
 		Rule: "locality-duplicate", Path: groupPath(i).Field("locality"),
-		Message: fmt.Sprintf("locality %s already appears at endpoints[%d] in priority %d: Envoy joins them, the last weight counts", localityName(g.GetLocality()), before, key.priority),
+		Message: fmt.Sprintf("locality %s already appears at endpoints[%d] in priority %d: Envoy merges them and uses the last weight", localityName(g.GetLocality()), before, key.priority),
 	}
 	if weighted {
 		p.GRPC = GRPCSays(fmt.Sprintf("duplicate locality %s with the same priority %d", localityText(g.GetLocality()), key.priority))
@@ -110,7 +110,7 @@ func localityName(l *corev3.Locality) string {
 
 func withoutEndpoints(priority uint32, served map[uint32]bool) string {
 	if served[priority] {
-		return "the locality has no endpoints and does not exist for Envoy"
+		return "the locality has no endpoints, so Envoy ignores it"
 	}
 	return fmt.Sprintf("the locality has no endpoints, nor does priority %d: its traffic goes to the next one", priority)
 }
@@ -133,9 +133,9 @@ func missingWeights(c *Context, report func(diag.Problem)) {
 	if missing == 0 {
 		return
 	}
-	message := fmt.Sprintf("%d of %d localities have no load_balancing_weight: they get no traffic where locality weights count", missing, all)
+	message := fmt.Sprintf("%d of %d localities have no load_balancing_weight: they get no traffic when locality weights are used", missing, all)
 	if missing == all {
-		message = "no locality has a load_balancing_weight: none gets traffic where locality weights count"
+		message = "no locality has a load_balancing_weight: none gets traffic when locality weights are used"
 	}
 	report(diag.Problem{Rule: "locality-weight-missing", Path: groupPath(first), Message: message})
 }
@@ -171,7 +171,7 @@ func priorityGap(c *Context, report func(diag.Problem)) {
 		p.GRPC = GRPCSays(fmt.Sprintf("priority %d missing (with different priorities %s received)", missing, priorityMap(weighted)))
 	}
 	if envoy {
-		p.Message = fmt.Sprintf("there is no priority %d: priorities are 0, 1, 2 and so on", gap)
+		p.Message = fmt.Sprintf("priority %d is missing: priorities should be consecutive from 0", gap)
 	} else {
 		gap = missing
 		p.Message = fmt.Sprintf("priority %d has no locality with a weight, so there is a gap for gRPC", gap)

@@ -17,12 +17,12 @@ var policyWords = map[string]string{
 	"lb-policy-config-missing":    "lb_policy LOAD_BALANCING_POLICY_CONFIG needs a load_balancing_policy",
 	"lb-policy-conflict":          "load_balancing_policy cannot be combined with this field",
 	"lb-policy-cluster-provided":  "CLUSTER_PROVIDED cannot be combined with lb_subset_config",
-	"wrr-locality-child":          "wrr_locality takes client_side_weighted_round_robin only",
+	"wrr-locality-child":          "wrr_locality supports only client_side_weighted_round_robin",
 	"hash-policy-empty":           "an empty entry in hash_policy crashes Envoy",
 	"maglev-table-size-one":       "table_size 1 crashes Envoy: use a larger prime number",
 	"duration-invalid":            durationWords,
-	"grpc-ring-hash-function":     "gRPC takes ring_hash with hash_function XX_HASH only",
-	"grpc-lb-policy-unsupported":  "gRPC does not know this load balancing policy",
+	"grpc-ring-hash-function":     "gRPC's ring_hash supports only hash_function XX_HASH",
+	"grpc-lb-policy-unsupported":  "gRPC does not support this load balancing policy",
 	"maglev-table-size-not-prime": "table_size must be a prime number",
 }
 
@@ -41,7 +41,7 @@ func refusalWords(r *eds.Refusal, h *eds.HashConfig) string {
 			return "cluster_provided cannot be nested in another policy"
 		}
 	case "lb-policy-unknown":
-		return "there is no load balancing policy that Envoy has"
+		return "Envoy supports none of the listed load balancing policies"
 	}
 	if words, ok := policyWords[r.Rule]; ok {
 		return words
@@ -155,7 +155,7 @@ func (b *build) grpcRefusal(r *eds.Refusal, h *eds.HashConfig) {
 	stage, effect, words := grpcStagePolicy, diag.Reject, refusalWords(r, h)
 	switch {
 	case r.Crash: // after the ACK, which is the recorded verdict
-		stage, effect, words = "-", diag.Crash, "gRPC takes this policy without what belongs in it, and ends the process when it uses it"
+		stage, effect, words = "-", diag.Crash, "gRPC accepts this incomplete policy, but crashes when it uses it"
 	case r.Late:
 		stage, effect = "-", diag.Drop
 	case strings.HasPrefix(at.String(), "cluster.load_balancing_policy"):

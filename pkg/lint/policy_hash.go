@@ -208,7 +208,7 @@ func keyLength(c *Context, keys []lbenvoy.RingKey, report func(diag.Problem)) bo
 		if k.Entries > 0 && digits > 1 && len(k.Key)+1+digits > capacity {
 			i, j := placeOf(c, k.Endpoint)
 			report(diag.Problem{Rule: "ring-hash-key-length", Path: endpointPath(i, j), Envoy: EnvoySays("Caught Aborted"),
-				Message: fmt.Sprintf("the hash key of this endpoint has %d bytes: with an index of %d digits it overruns a buffer of Envoy, which crashes", len(k.Key), digits)})
+				Message: fmt.Sprintf("the hash key of this endpoint has %d bytes: with an index of %d digits it overruns a buffer and crashes Envoy", len(k.Key), digits)})
 			return true
 		}
 	}
@@ -244,7 +244,7 @@ func ringSize(p *eds.PolicyConfig, table lbenvoy.TableStats, keys []lbenvoy.Ring
 		const visible = 0.001 // a smaller difference is lost in the rounding below
 		if shares[largest]-keys[largest].Weight >= visible {
 			report(diag.Problem{Rule: "ring-hash-small-ring", Path: at, Message: fmt.Sprintf(
-				"the ring of priority %d has %d entries, %d to %d per endpoint: one gets %.1f %% of the requests instead of %.1f %%",
+				"the ring of priority %d has %d entries, %d to %d per endpoint: one gets %.1f%% of the requests instead of %.1f%%",
 				table.Priority, table.Entries, table.Least, table.Most, 100*shares[largest], 100*keys[largest].Weight)})
 		}
 	}

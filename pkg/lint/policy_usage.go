@@ -49,10 +49,10 @@ func configUnused(c *Context, m *clusterv3.Cluster, report func(diag.Problem)) {
 	if m.GetLoadBalancingPolicy() != nil {
 		if policy := m.GetLbPolicy(); policy != clusterv3.Cluster_ROUND_ROBIN && policy != clusterv3.Cluster_LOAD_BALANCING_POLICY_CONFIG && c.ClusterType() != TypeOriginalDst &&
 			!strings.EqualFold(policy.String(), c.Policy(diag.Envoy).Picker().Name) { // control planes write both for older proxies
-			say("lb_policy", fmt.Sprintf("lb_policy %s has no effect beside load_balancing_policy", policy))
+			say("lb_policy", fmt.Sprintf("lb_policy %s has no effect when load_balancing_policy is set", policy))
 		}
 		if written != "" && written != "original_dst_lb_config" {
-			say(written, written+" has no effect beside load_balancing_policy")
+			say(written, written+" has no effect when load_balancing_policy is set")
 		}
 		return
 	}
@@ -71,12 +71,12 @@ func percents(c *Context, m *clusterv3.Cluster, report func(diag.Problem)) {
 		if float64(whole) == *value {
 			return
 		}
-		message := fmt.Sprintf("%g %% becomes %d %%", *value, whole)
+		message := fmt.Sprintf("%g%% becomes %d%%", *value, whole)
 		switch {
 		case whole == 0:
 			message += ", " + zero
 			if *value < 1 {
-				message += fmt.Sprintf(": percentages are 0 to 100, is %g meant?", *value*100)
+				message += fmt.Sprintf(": percentages range from 0 to 100; did you mean %g?", *value*100)
 			}
 		case *value == math.Trunc(*value):
 			message += " in Envoy's arithmetic"

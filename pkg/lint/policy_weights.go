@@ -20,14 +20,14 @@ func policyWeightChecks(c *Context, report func(diag.Problem)) {
 	if differs >= 0 {
 		message := "the localities of a priority have different weights, but the policy is not locality-weighted: set locality_weighted_lb_config"
 		if c.Policy(diag.Envoy).LocalityWeights() {
-			message = fmt.Sprintf("gRPC's bare %s ignores the weights of localities", c.Policy(diag.GRPC).Picker().Name)
+			message = fmt.Sprintf("gRPC's %s ignores locality weights outside wrr_locality", c.Policy(diag.GRPC).Picker().Name)
 		}
 		report(diag.Problem{Rule: "locality-weight-ignored", Path: groupPath(differs).Field("load_balancing_weight"), Message: message})
 	}
 	if subset := c.Policy(diag.Envoy).Find("subset"); subset != nil && weights && len(c.Resource.Assignment.GetEndpoints()) > 1 && c.Policy(diag.Envoy).LocalityWeights() {
-		message := "inside a subset there are no locality weights without locality_weight_aware"
+		message := "subsets ignore locality weights unless locality_weight_aware is set"
 		if subset.Subset.LocalityWeightAware {
-			message = "a subset may leave a locality empty: the weights of the others then share its traffic"
+			message = "a subset may leave a locality empty: the others then share its traffic by weight"
 		}
 		report(diag.Problem{Rule: "subset-locality-weights", Path: groupPath(first).Field("load_balancing_weight"), Message: message})
 	}
@@ -107,7 +107,7 @@ func randomSkew(c *Context, report func(diag.Problem)) {
 		even := sums[of(e)] / float64(counts[of(e)])
 		if math.Abs(e.Share-even) > even/10 {
 			report(diag.Problem{Rule: "random-priority-skew", Path: endpointPath(e.Group, e.Index), Message: fmt.Sprintf(
-				"RANDOM gives this endpoint of priority %d %.2f %% of the requests, where an even split gives %.2f %%: the number that chooses the priority chooses the endpoint too",
+				"RANDOM gives this endpoint of priority %d %.2f%% of the requests, where an even split gives %.2f%%: the number that chooses the priority chooses the endpoint too",
 				e.Priority, 100*e.Share, 100*even)})
 			return
 		}

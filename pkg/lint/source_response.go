@@ -64,16 +64,16 @@ func (d *delivery) typeURL() {
 	}
 	why := "not one that the client requested"
 	if v, ok := eds.VersionOfURL(url); ok && v != eds.V3 {
-		why = fmt.Sprintf("of API version %s, and clients ask for v3 only, Envoy since 1.18", v)
+		why = fmt.Sprintf("from API version %s, but clients request only v3 (Envoy since 1.18)", v)
 	}
 	d.report(diag.Problem{Rule: "response-type-not-subscribed", Path: root(), Envoy: EnvoySays(says),
-		Message: fmt.Sprintf("the response's type_url %q is %s: it is answered neither with ACK nor with NACK", url, why)})
+		Message: fmt.Sprintf("the response's type_url %q is %s: the client sends no ACK or NACK", url, why)})
 }
 
 func (d *delivery) empty() {
-	message := "the response holds no assignment: the cluster keeps its endpoints"
+	message := "the response contains no assignment: the cluster keeps its endpoints"
 	if d.stream {
-		message = "the response holds no assignment: it does not reach the cluster, which keeps its endpoints or keeps waiting"
+		message = "the response contains no assignment: it does not reach the cluster, which keeps its endpoints or keeps waiting"
 	}
 	p := diag.Problem{Rule: "eds-empty-update", Path: root(), Message: message}
 	if d.want != "" && !d.stream {
@@ -97,7 +97,7 @@ func (d *delivery) duplicate() {
 		p.Envoy = diag.Override{Stage: "03-delta", Message: fmt.Sprintf("duplicate name %s found among added/updated resources", name)}
 	case removed:
 		p.Envoy = diag.Override{Stage: "03-delta", Message: fmt.Sprintf("duplicate name %s found in the union of added+removed resources", name)}
-		p.Message = fmt.Sprintf("the name %q is among the added and the removed resources", name)
+		p.Message = fmt.Sprintf("the name %q is both added and removed", name)
 	case d.c.Source == eds.FromSotW:
 		if d.r.Index == first {
 			return // that one is used
@@ -136,7 +136,7 @@ func (d *delivery) body() {
 
 func (d *delivery) count() {
 	d.report(diag.Problem{Rule: "eds-resource-count", Path: root(), Envoy: EnvoySays(d.wrongCount()),
-		Message: fmt.Sprintf("an EDS file or REST answer must hold exactly one assignment, this one holds %d", d.r.Count)})
+		Message: fmt.Sprintf("an EDS file or REST response must contain exactly one assignment; found %d", d.r.Count)})
 }
 
 // names follows the resource to the watch with its name, and then into the cluster.
@@ -166,7 +166,7 @@ func (d *delivery) names() {
 		return
 	}
 	if name != d.want {
-		p := diag.Problem{Rule: "resource-name-not-watched", Path: root().Field("cluster_name"), Message: fmt.Sprintf("nobody asked for %q: the cluster asks for %q", name, d.want)}
+		p := diag.Problem{Rule: "resource-name-not-watched", Path: root().Field("cluster_name"), Message: fmt.Sprintf("assignment %q was not requested: the cluster asks for %q", name, d.want)}
 		if got == d.want {
 			p.GRPC.Effect = new(diag.None) // gRPC takes the name from the resource
 		}
@@ -190,7 +190,7 @@ func (d *delivery) mismatch(got string) {
 		Message: fmt.Sprintf("cluster_name is %q, but the EDS cluster asks for %q", got, d.want),
 		Envoy:   EnvoySays(fmt.Sprintf("Unexpected EDS cluster (expecting %s): %s", d.want, got)),
 		// gRPC goes by the name in the resource, whatever the wrapper or the response calls it, and sees no other.
-		GRPC: diag.Override{Effect: new(diag.Drop), Stage: "08-watch", Message: fmt.Sprintf("nobody asked for %q", got)},
+		GRPC: diag.Override{Effect: new(diag.Drop), Stage: "08-watch", Message: fmt.Sprintf("assignment %q was not requested", got)},
 	}
 	d.report(p)
 }

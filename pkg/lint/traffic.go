@@ -111,9 +111,9 @@ func (w *walk) weightedInLocality() bool {
 
 func (w *walk) weightIgnored() string {
 	if w.c.Policy(diag.Envoy).Has("random", "client_side_weighted_round_robin") {
-		return fmt.Sprintf("the policy %s does not use the weights of endpoints", w.c.Policy(diag.Envoy).Picker().Name)
+		return fmt.Sprintf("the policy %s ignores endpoint weights", w.c.Policy(diag.Envoy).Picker().Name)
 	}
-	return "endpoint weights differ: Envoy uses them, gRPC does so with ring_hash only"
+	return "endpoint weights differ: Envoy uses them, but gRPC does so only with ring_hash"
 }
 
 // panics reports priorities that are in panic and get traffic, so that their unhealthy endpoints do.
@@ -130,7 +130,7 @@ func (w *walk) panics(loads lbenvoy.Loads, cfg lbenvoy.LoadConfig) {
 		}
 		w.report(diag.Problem{
 			Rule: "panic-ignores-health", Path: groupPath(firstOf(w.c.Resource.Assignment, uint32(p), unhealthy)),
-			Message: fmt.Sprintf("priority %d is in panic: %d %% of its endpoints are usable, the threshold is %d %%, so its %d UNHEALTHY or DRAINING endpoints get traffic too",
+			Message: fmt.Sprintf("priority %d is in panic: %d%% of its endpoints are usable, the threshold is %d%%, so its %d UNHEALTHY or DRAINING endpoints get traffic too",
 				p, percent, cfg.PanicThreshold, bad),
 		})
 	}
@@ -238,9 +238,9 @@ func (w *walk) onlyHealthy() {
 	lower := slices.IndexFunc(w.c.Resource.Assignment.GetEndpoints(), func(g *endpointv3.LocalityLbEndpoints) bool {
 		return g.GetPriority() > uint32(first) && len(g.GetLbEndpoints()) > 0
 	})
-	message := fmt.Sprintf("lower priorities get no traffic while nothing marks an endpoint of priority %d unhealthy: neither health_status here nor health checks", first)
+	message := fmt.Sprintf("lower priorities get no traffic until an endpoint of priority %d is unhealthy, but none is marked unhealthy and there are no health checks", first)
 	if w.c.Cluster == nil {
-		message += " (unless its cluster has some)"
+		message += " (unless the cluster defines them)"
 	}
 	w.report(diag.Problem{Rule: "priority-without-health-source", Path: groupPath(max(lower, 0)).Field("priority"), Message: message})
 }

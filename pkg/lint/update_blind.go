@@ -41,7 +41,7 @@ func (u *Update) blindFields(was, now *updateHost, report func(diag.Problem)) {
 		})
 	}
 	if !slices.EqualFunc(was.GetEndpoint().GetAdditionalAddresses(), now.GetEndpoint().GetAdditionalAddresses(), func(a, b *endpointv3.Endpoint_AdditionalAddress) bool { return proto.Equal(a, b) }) {
-		say("endpoint.additional_addresses", "a change of additional_addresses is not applied to an endpoint that stays")
+		say("endpoint.additional_addresses", "a change of additional_addresses is not applied to an existing endpoint")
 	}
 	if a, b := was.GetEndpoint().GetHostname(), now.GetEndpoint().GetHostname(); a != b && u.Now.EnvoyVersion < hostnameVersion {
 		say("endpoint.hostname", "the change of hostname from %q to %q is not applied before Envoy 1.39", a, b)
@@ -50,10 +50,10 @@ func (u *Update) blindFields(was, now *updateHost, report func(diag.Problem)) {
 		say("endpoint.health_check_config", "a change of health_check_config is not applied: the cluster has no health checks")
 	}
 	if !eds.SameMetadata(was.group.GetMetadata(), now.group.GetMetadata()) {
-		say("endpoint", "a change of its locality's metadata is not applied to an endpoint that stays")
+		say("endpoint", "a change of its locality's metadata is not applied to an existing endpoint")
 	}
 	if a, b := was.GetHealthStatus(), now.GetHealthStatus(); a != b && !u.changed[now.priority] && healthClass(a) == "unhealthy" && healthClass(b) == "unhealthy" && isDraining(a) != isDraining(b) {
-		say("health_status", "the change from %s to %s alone is not noticed: it counts as before until something else changes in priority %d", a, b, now.priority)
+		say("health_status", "the change from %s to %s has no effect until something else changes in priority %d", a, b, now.priority)
 	}
 }
 

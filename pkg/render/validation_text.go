@@ -174,7 +174,7 @@ func (t *textWriter) summary(otherClients int) {
 	assignments := v.countResources()
 	t.printf("%s", plural(assignments, "assignment"))
 	if others := len(v.Resources) - assignments; others > 0 && assignments > 0 { // clusters and files, which have verdicts too
-		t.printf(" (and %d judged without one)", others)
+		t.printf(" (and %d checked without an assignment)", others)
 	}
 	for _, client := range v.Clients {
 		t.printf("; %s: %s", client, t.tally(client))
@@ -217,7 +217,7 @@ func (t *textWriter) tally(client diag.Client) string {
 		}
 	}
 	if len(parts) == 0 {
-		return "nothing to judge"
+		return "nothing to check"
 	}
 	return strings.Join(parts, ", ")
 }

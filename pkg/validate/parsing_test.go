@@ -114,7 +114,7 @@ func TestParsing(t *testing.T) {
 		},
 		{
 			name: "an unknown key in a response without resources", file: "eds.yaml", text: "foo: 1\nresources: []",
-			kind: diag.Ignored, rule: "eds-empty-update", message: "the response holds no assignment",
+			kind: diag.Ignored, rule: "eds-empty-update", message: "the response contains no assignment",
 		},
 		{
 			name: "a Cluster beside an assignment", file: "eds.yaml", text: "resources: [" + cla + `, {"@type": type.googleapis.com/envoy.config.cluster.v3.Cluster, name: v}]`,
@@ -128,7 +128,7 @@ func TestParsing(t *testing.T) {
 		},
 		{
 			name: "text proto without resources", file: "eds.pb_text", text: "version_info: 'a'",
-			kind: diag.Ignored, rule: "eds-empty-update", message: "the response holds no assignment",
+			kind: diag.Ignored, rule: "eds-empty-update", message: "the response contains no assignment",
 		},
 		{
 			name: "a NUL alone in YAML", file: "eds.yaml", text: "\x00",

@@ -89,7 +89,7 @@ func (ig *ignore) finding(file string, o Options) (diag.Finding, bool) {
 	case ig.rule == "":
 		f.Message = fmt.Sprintf("%q names no rule: write %q", ignoreMark, "# "+ignoreMark+" rule-id -- reason")
 	case lint.Lookup(ig.rule) == nil:
-		f.Message = fmt.Sprintf("there is no rule %q to ignore", ig.rule)
+		f.Message = fmt.Sprintf("unknown rule %q in ignore comment", ig.rule)
 	default:
 		f.Message = fmt.Sprintf("no finding of %q on line %d to ignore", ig.rule, ig.line)
 	}

@@ -44,7 +44,7 @@ func TestSuppress(t *testing.T) {
 		},
 		{
 			name: "no such rule, no rule", text: "a: 1 # edsctl:ignore prot-zero -- x\nb: 1 # edsctl:ignore -- x\n",
-			want: []string{`1:22 unused-ignore: there is no rule "prot-zero" to ignore`,
+			want: []string{`1:22 unused-ignore: unknown rule "prot-zero" in ignore comment`,
 				`2:6 unused-ignore: "edsctl:ignore" names no rule: write "# edsctl:ignore rule-id -- reason"`},
 		},
 		{

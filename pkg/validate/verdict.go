@@ -37,7 +37,7 @@ func (d *decisiveProblems) verdict(c *lint.Context, client diag.Client) diag.Ver
 	first := d.first[client]
 	if first == nil {
 		if c.Resource.Absent && c.Cluster == nil {
-			return diag.Verdict{Kind: diag.NotApplicable, Message: "there is no assignment"}
+			return diag.Verdict{Kind: diag.NotApplicable, Message: "no assignment found"}
 		}
 		return diag.Verdict{Kind: diag.Accept}
 	}
@@ -58,7 +58,7 @@ func (d *decisiveProblems) grpcVerdict(c *lint.Context) diag.Verdict {
 		return diag.Verdict{Kind: diag.NotApplicable, Message: "gRPC does not read an Envoy bootstrap"}
 	}
 	if !appliesToGRPC(c) {
-		return diag.Verdict{Kind: diag.NotApplicable, Message: "the text cannot be read, so there is no resource"}
+		return diag.Verdict{Kind: diag.NotApplicable, Message: "the input cannot be parsed"}
 	}
 	return d.verdict(c, diag.GRPC)
 }

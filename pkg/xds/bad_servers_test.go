@@ -302,7 +302,7 @@ func TestBadServers(t *testing.T) {
 			serve: func(t *testing.T) string { return serveScript(t, answer(good("1"))) },
 		},
 		{
-			name: "nothing listens", cause: "nothing listens there",
+			name: "nothing listens", cause: "nothing is listening at that address",
 			serve: func(t *testing.T) string {
 				addr := rawServer(t, func(net.Conn) {})
 				_, port, _ := net.SplitHostPort(addr)

@@ -315,7 +315,7 @@ func ExplainClose(err *StreamError, o Options) (cause string, hints []string) {
 	case closed:
 		return wantsCertificate("the server closed the connection immediately: it may require a client certificate", o)
 	case has("connection refused", "no such file or directory"):
-		return "nothing listens there", nil
+		return "nothing is listening at that address", nil
 	case has("no such host", "produced zero addresses"):
 		return "the host name cannot be resolved", nil
 	case has("already an active stream from this node"):

@@ -57,7 +57,7 @@ func (d *Decoder) brokenOfValue(v envoyjson.Value) {
 
 // broke reports the place where the document is broken.
 func (d *Decoder) broke(n document.Node) {
-	p := d.problem(n, "value-type", "the document is broken here")
+	p := d.problem(n, "value-type", "invalid syntax")
 	p.Envoy.Message = d.SyntaxErrorText()
 	d.hardProblem(p)
 }

@@ -256,7 +256,7 @@ const (
 // field reads one known field of a message.
 func (d *Decoder) field(e entry, oneofs *[8]*FieldInfo) {
 	if e.value.Tag() == envoyjson.IgnoreTag {
-		d.add(d.problem(e.value, "ignore-tag-misplaced", "the tag !ignore on a value does nothing: put it before the key %q to drop the entry", e.text()))
+		d.add(d.problem(e.value, "ignore-tag-misplaced", "!ignore has no effect on a value: put it before the key %q to drop the entry", e.text()))
 	}
 	d.frames = append(d.frames, frame{key: e.key, info: e.info, index: -1})
 	v := envoyjson.ValueOf(e.value)

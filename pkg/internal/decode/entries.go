@@ -118,7 +118,7 @@ func (d *Decoder) typeTwice(key document.Node) bool {
 	default:
 		return false
 	}
-	d.typeError(key, "an Any has one \"@type\" only", "repeated @type in Any")
+	d.typeError(key, "\"@type\" must not be repeated", "repeated @type in Any")
 	d.frames, d.Location = frames, where
 	return true
 }
@@ -147,7 +147,7 @@ func (d *Decoder) duplicateKey(key, first document.Node, added bool) diag.Proble
 	text, _ := envoyjson.KeyText(key)
 	which := "the last one wins"
 	if added {
-		which = "Envoy reads one after the other"
+		which = "Envoy reads both, in order"
 	}
 	return d.problem(key, "duplicate-key", "key %q occurs twice in one mapping, first at %s: %s", text, first.Span().Start, which)
 }
@@ -160,7 +160,7 @@ func (d *Decoder) twoSpellings(old, e *entry, isYAML bool) {
 	}
 	message := "field %q is already given as %q at %s: which one Envoy uses is unpredictable"
 	if !isYAML {
-		message = "field %q is already given as %q at %s: Envoy reads one after the other"
+		message = "field %q is already given as %q at %s: Envoy reads both, in order"
 	}
 	d.add(d.problem(e.key, "field-both-spellings", message, e.text(), old.text(), old.key.Span().Start))
 	d.BothSpellings = d.BothSpellings || isYAML

@@ -46,7 +46,7 @@ func (d *Decoder) enumByName(v envoyjson.Value, ed protoreflect.EnumDescriptor) 
 	for i := range ed.Values().Len() {
 		ev := ed.Values().Get(i)
 		if strings.EqualFold(string(ev.Name()), v.Text) {
-			p := d.problem(v.Node, "enum-case", "%q is %s in proto JSON: Envoy takes any case, strict readers do not", v.Text, ev.Name())
+			p := d.problem(v.Node, "enum-case", "%q is %s in proto JSON: Envoy ignores letter case, but strict parsers do not", v.Text, ev.Name())
 			p.Hint = fmt.Sprintf("write %s", ev.Name())
 			d.add(p)
 			return ev.Number(), true

@@ -19,7 +19,7 @@ func (d *Decoder) listField(v envoyjson.Value, info *FieldInfo) {
 	before := len(d.Problems)
 	d.singular(v, info)
 	if len(d.Problems) == before || !d.Unreadable {
-		d.add(d.problem(v.Node, "json-lenient", "a list belongs here: Envoy reads a single value as a list of one"))
+		d.add(d.problem(v.Node, "json-lenient", "expected a list: Envoy reads a single value as a one-item list"))
 	}
 }
 
@@ -33,7 +33,7 @@ func (d *Decoder) elements(v envoyjson.Value, info *FieldInfo) {
 		top := &d.frames[len(d.frames)-1]
 		top.index++
 		if n.Tag() == envoyjson.IgnoreTag {
-			d.add(d.problem(n, "ignore-tag-misplaced", "the tag !ignore on a list item does nothing: it works on keys only"))
+			d.add(d.problem(n, "ignore-tag-misplaced", "!ignore has no effect on a list item: it applies only to keys"))
 		}
 		item := envoyjson.ValueOf(n)
 		item.Node = n
@@ -46,7 +46,7 @@ func (d *Decoder) elements(v envoyjson.Value, info *FieldInfo) {
 			d.add(d.problem(n, "json-lenient", "null in a list: Envoy reads it as an empty value"))
 			d.zero(info.Descriptor)
 		case item.Kind == envoyjson.Array && info.wkt != wktValue && info.wkt != wktList:
-			d.add(d.problem(n, "json-lenient", "a list inside a list: Envoy reads its items as items of the outer one"))
+			d.add(d.problem(n, "json-lenient", "nested list: Envoy flattens it"))
 			top.index-- // the items count on
 			top.lists++
 			d.elements(item, info)

@@ -98,7 +98,7 @@ func TypeName(fd protoreflect.FieldDescriptor) string {
 	return fd.Kind().String()
 }
 
-const mergeKeyText = "Envoy does not merge YAML keys: `<<` is an unknown field and what it should bring is lost"
+const mergeKeyText = "Envoy does not support YAML merge keys: `<<` is an unknown field and its values are lost"
 
 // unknownField reports a key that is no field of md.
 func (d *Decoder) unknownField(e entry, md protoreflect.MessageDescriptor) {
@@ -120,7 +120,7 @@ func (d *Decoder) unknownField(e entry, md protoreflect.MessageDescriptor) {
 		replaced = `use "typed_config"`
 		fallthrough
 	case replaced != "":
-		message, hint = fmt.Sprintf("%s has no field %q any more", md.Name(), e.text()), replaced
+		message, hint = fmt.Sprintf("%s no longer has the field %q", md.Name(), e.text()), replaced
 	default:
 		if in, ok := holder(md, e.text()); ok {
 			hint = fmt.Sprintf("`%s` belongs in `%s`", e.text(), in)
@@ -179,7 +179,7 @@ func DeprecatedProblem(fd protoreflect.FieldDescriptor, path diag.Path) diag.Pro
 	md := fd.ContainingMessage()
 	p := diag.Problem{Rule: "deprecated-field", Path: path, Message: fmt.Sprintf("field %q of %s is deprecated", fd.Name(), md.Name())}
 	if fd.FullName() == "envoy.config.endpoint.v3.LocalityLbEndpoints.load_balancer_endpoints" {
-		p.Rule, p.Message = "load-balancer-endpoints-ignored", fmt.Sprintf("%q is deprecated and not read: its endpoints are lost", fd.Name())
+		p.Rule, p.Message = "load-balancer-endpoints-ignored", fmt.Sprintf("%q is deprecated and ignored: its endpoints are lost", fd.Name())
 	}
 	file := fd.ParentFile().Path()
 	p.Envoy = diag.Override{Stage: "05-unknown", Message: fmt.Sprintf("Deprecated field: type %s Using deprecated option '%s' from file %s. This configuration will be removed from Envoy soon. Please see https://www.envoyproxy.io/docs/envoy/latest/version_history/version_history for details. If continued use of this field is absolutely necessary, see https://www.envoyproxy.io/docs/envoy/latest/configuration/operations/runtime#using-runtime-overrides-for-deprecated-features for how to apply a temporary and highly discouraged override.",

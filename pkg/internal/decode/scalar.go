@@ -99,7 +99,7 @@ func (d *Decoder) stringValue(v envoyjson.Value) (string, bool) {
 		if v.Kind == envoyjson.Bool {
 			what = "a boolean"
 		}
-		p := d.problem(v.Node, "yaml-scalar-type", "%s must be a string, and %s without quotes is %s for Envoy", d.fieldName(), v.Raw, what)
+		p := d.problem(v.Node, "yaml-scalar-type", "%s must be a string, but Envoy reads the unquoted %s as %s", d.fieldName(), v.Raw, what)
 		p.Hint = fmt.Sprintf("put it in quotes: %q", v.Raw)
 		p.Envoy.Message = d.jsonText(fmt.Sprintf(`unexpected character: '%s'; expected '"'`, v.FirstChar()))
 		d.hardProblem(p)
@@ -131,7 +131,7 @@ func (d *Decoder) boolValue(v envoyjson.Value) (val, ok bool) {
 	switch v.Kind {
 	case envoyjson.Bool:
 		if v.Plain && !strings.EqualFold(v.Raw, v.Text) {
-			p := d.problem(v.Node, "yaml-boolean", "%s is the boolean %s for Envoy, and a string for readers of YAML 1.2", v.Raw, v.Text)
+			p := d.problem(v.Node, "yaml-boolean", "%s is the boolean %s in Envoy, but a string in YAML 1.2", v.Raw, v.Text)
 			p.Hint = "write " + v.Text
 			d.add(p)
 		}
@@ -167,7 +167,7 @@ type number struct {
 // fitsInt64: a larger number is read in floating point, and found to be too large there.
 func (n number) fitsInt64() bool { return n.abs <= math.MaxInt64 || n.neg && n.abs == 1<<63 }
 
-var errNoNumber = errors.New("no number")
+var errNoNumber = errors.New("not a number")
 
 // atoi is absl::SimpleAtoi without its leniency towards blanks: an optional sign and decimal digits.
 func atoi(s string) (number, error) {

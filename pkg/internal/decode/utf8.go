@@ -30,17 +30,17 @@ func (d *Decoder) validKey(e entry) []byte {
 func (d *Decoder) repaired(n document.Node, what, text string) (string, bool) {
 	text, ok := rewritten(text)
 	if !ok {
-		d.typeError(n, what+" holds bytes that are not valid UTF-8", "Invalid UTF-8 string")
+		d.typeError(n, what+" is not valid UTF-8", "Invalid UTF-8 string")
 		return "", false
 	}
-	d.add(d.problem(n, "invalid-utf8", "%s holds bytes that are not valid UTF-8: Envoy puts blanks in their place", what))
+	d.add(d.problem(n, "invalid-utf8", "%s is not valid UTF-8: Envoy replaces the invalid bytes with spaces", what))
 	return text, true
 }
 
 // unknownUTF8 reports a text that the reader refuses in what it passes over.
 func (d *Decoder) unknownUTF8(n document.Node, text string) {
 	if _, ok := rewritten(text); !ok {
-		d.typeError(n, fmt.Sprintf("%q holds bytes that are not valid UTF-8", text), "Invalid UTF-8 string")
+		d.typeError(n, fmt.Sprintf("%q is not valid UTF-8", text), "Invalid UTF-8 string")
 	}
 }
 

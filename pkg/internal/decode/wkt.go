@@ -36,7 +36,7 @@ func (d *Decoder) anyForm(v envoyjson.Value, wkt wellKnown, md protoreflect.Mess
 		return
 	}
 	if v.Kind == envoyjson.Object { // the plain form, which strict readers refuse for these types
-		p := d.problem(v.Node, "json-lenient", "%s is written as a message: Envoy reads it, other proto JSON readers do not", d.fieldName())
+		p := d.problem(v.Node, "json-lenient", "%s is written as a message: Envoy accepts this, but other proto JSON parsers do not", d.fieldName())
 		if wkt == wktWrapper {
 			p.Hint = d.wrapperHint(v)
 		}
@@ -77,7 +77,7 @@ func (d *Decoder) wrapperHint(v envoyjson.Value) string {
 // duration reads seconds with up to nine decimals and the letter s.
 func (d *Decoder) duration(v envoyjson.Value, md protoreflect.MessageDescriptor) {
 	if v.Kind != envoyjson.String {
-		p := d.problem(v.Node, "value-type", "%s must be a duration in seconds with an s, like \"30s\"", d.fieldName())
+		p := d.problem(v.Node, "value-type", "%s must be a duration in seconds, such as \"30s\"", d.fieldName())
 		if v.Kind == envoyjson.Number {
 			p.Hint = fmt.Sprintf("write %ss", v.Text)
 		}
@@ -92,7 +92,7 @@ func (d *Decoder) duration(v envoyjson.Value, md protoreflect.MessageDescriptor)
 	v.Text = text
 	secs, nanos, cause := parseDuration(v.Text)
 	if cause != "" {
-		d.typeError(v.Node, fmt.Sprintf("%s must be a duration in seconds with an s, like \"30s\" or \"0.5s\", not %q", d.fieldName(), v.Text), cause)
+		d.typeError(v.Node, fmt.Sprintf("%s must be a duration in seconds, such as \"30s\" or \"0.5s\", not %q", d.fieldName(), v.Text), cause)
 		return
 	}
 	d.secondsAndNanos(md, secs, nanos)
@@ -272,7 +272,7 @@ func (d *Decoder) CheckTypeURL(url string, at document.Node) bool {
 	}
 	name := url[slash+1:]
 	if reason := envoyapi.UnknownTypeReason(name, d.EnvoyVersion); reason != "" {
-		p := d.problem(at, "any-type-unknown", "%s: Envoy cannot read the whole file", reason)
+		p := d.problem(at, "any-type-unknown", "%s: Envoy cannot load the file", reason)
 		p.Envoy = diag.Override{Stage: "00c-json", Message: d.parseText(fmt.Sprintf("could not find @type '%s'", url))}
 		switch {
 		case strings.HasPrefix(name, envoyapi.PolicyPackage): // gRPC may have it

@@ -47,7 +47,7 @@ func (s *Set) pairWithin(limit reach, assignments, clusters []*eds.Resource) (re
 		distinct, agree := distinctClusters(candidates)
 		switch {
 		case !agree:
-			s.leaveUnpaired(a, "the clusters that ask for %q in %s are equally near and differ", candidates)
+			s.leaveUnpaired(a, "the clusters that ask for %q in %s differ, and none is closest", candidates)
 		case len(distinct) > 0:
 			for _, c := range distinct {
 				joined := attachCluster(a, c)

@@ -47,7 +47,7 @@ func UnknownTypeReason(name string, version int) string {
 	case strings.HasPrefix(name, PolicyPackage):
 		since, some := policySince[strings.TrimPrefix(pkg, PolicyPackage)]
 		if some && (since == 0 || version < since) || !isLinked(name) { // all that Envoy has are
-			return "Envoy does not have this load balancing policy"
+			return "Envoy does not support this load balancing policy"
 		}
 	case first == "envoy" && !strings.Contains(envoyTypes, "\n"+outermost(name)+"\n"):
 		return fmt.Sprintf("type %q is unknown to Envoy", name)

@@ -118,7 +118,7 @@ func TestSource(t *testing.T) {
 			}},
 			{files: "eds2>eds", serves: "a@1 b@1", log: []string{"no longer kept back eds/a.yaml, eds/b.yaml"}},
 			{files: "eds/a.yaml=garbage", serves: "a@1 b@1", log: []string{"kept back eds/a.yaml (serving the last good version): Envoy would reject it: [yaml-document]"}},
-			{files: "eds/a.yaml=resources:[]", serves: "a@1 b@1", log: []string{"kept back eds/a.yaml (serving the last good version): Envoy would ignore it: the response holds no assignment: the cluster keeps its endpoints [eds-empty-update]"}},
+			{files: "eds/a.yaml=resources:[]", serves: "a@1 b@1", log: []string{"kept back eds/a.yaml (serving the last good version): Envoy would ignore it: the response contains no assignment: the cluster keeps its endpoints [eds-empty-update]"}},
 			{files: "eds/b.yaml=eds-b@2", serves: "a@1 b@2", log: []string{"updated b"}},
 			{files: "-eds/a.yaml eds/a.yaml/x=", serves: "a@1 b@2", log: []string{
 				`kept back eds/a.yaml (serving the last good version): the EDS file of cluster "a" in boot.yaml cannot be read: not a regular file`,

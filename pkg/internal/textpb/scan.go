@@ -205,7 +205,7 @@ func (s *textScanner) text(f *Node) error {
 		start := s.at
 		for s.at++; ; s.at++ {
 			if s.at >= len(s.src) || s.src[s.at] == '\n' {
-				return textErrorf(start, "the string has no end")
+				return textErrorf(start, "unterminated string")
 			}
 			if s.src[s.at] == '\\' {
 				s.at++
