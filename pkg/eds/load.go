@@ -146,7 +146,7 @@ type reader struct {
 // envoyMarks are words by which a text that cannot be parsed is recognised as meant for Envoy.
 var envoyMarks = []string{
 	"static_resources", "staticResources", "load_assignment", "loadAssignment", "lb_endpoints", "lbEndpoints",
-	"cluster_name", "clusterName", "ClusterLoadAssignment",
+	"dynamic_resources", "dynamicResources", "cluster_name", "clusterName", "ClusterLoadAssignment",
 }
 
 func hasEnvoyMark(src []byte) bool {
