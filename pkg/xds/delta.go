@@ -9,17 +9,17 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// deltaSubscription follows Envoy's NewGrpcMuxImpl and DeltaSubscriptionState: answers queue up while the type is
-// paused, and the first of them carries what else there is to say.
+// deltaSubscription is the state of one resource type on a delta stream. Every response gets its own ACK or NACK, so these
+// are queued while the type is paused.
 type deltaSubscription struct {
-	typeURL        string
-	wildcard       bool // the legacy wildcard: no name is ever sent
-	names          map[string]bool
-	added, removed map[string]bool   // what the server has to be told of the names
-	versions       map[string]string // accepted ones
-	answers        []deltaAnswer
-	began          bool // something was sent on this stream
-	paused         bool
+	typeURL  string
+	wildcard bool              // the legacy wildcard: no name is ever sent
+	names    map[string]bool   // wanted now
+	touched  []string          // names whose watches changed since the last request, with repeats
+	versions map[string]string // accepted ones
+	answers  []deltaAnswer
+	began    bool // something was sent on this stream
+	paused   bool
 }
 
 type deltaAnswer struct {
@@ -28,24 +28,19 @@ type deltaAnswer struct {
 }
 
 func newDeltaSubscription(typeURL string, wildcard bool) *deltaSubscription {
-	return &deltaSubscription{
-		typeURL: typeURL, wildcard: wildcard, names: map[string]bool{}, added: map[string]bool{}, removed: map[string]bool{}, versions: map[string]string{},
-	}
+	return &deltaSubscription{typeURL: typeURL, wildcard: wildcard, names: map[string]bool{}, versions: map[string]string{}}
 }
 
-// setNames keeps the last change of each name, since the user of a name that went and came back has to be reminded of its
-// resource. An unsubscribed name is forgotten: a later subscription starts without a version.
+// setNames marks names to be mentioned in the next request, even if their changes cancel out.
 func (s *deltaSubscription) setNames(_ func() []string, changes []change) {
 	for _, c := range changes {
+		s.touched = append(s.touched, c.name)
 		if c.watched {
-			s.names[c.name], s.added[c.name] = true, true
-			delete(s.removed, c.name)
-			continue
+			s.names[c.name] = true
+		} else {
+			delete(s.names, c.name)
+			s.drop(c.name)
 		}
-		delete(s.names, c.name)
-		delete(s.added, c.name)
-		delete(s.versions, c.name)
-		s.removed[c.name] = true
 	}
 }
 
@@ -74,27 +69,16 @@ func (s *deltaSubscription) holds(name string) (string, bool) {
 	return v, ok
 }
 
-// drop forgets the version of a resource whose TTL ran out.
+// drop forgets the version of a resource that has expired or is no longer wanted.
 func (s *deltaSubscription) drop(name string) { delete(s.versions, name) }
 
 func (s *deltaSubscription) next() (proto.Message, Ack) {
-	due := len(s.added)+len(s.removed) > 0 || !s.began && (s.wildcard || len(s.names) > 0)
+	due := len(s.touched) > 0 || !s.began && (s.wildcard || len(s.names) > 0)
 	if s.paused || !due && len(s.answers) == 0 {
 		return nil, NoAck
 	}
-	req := &discoveryv3.DeltaDiscoveryRequest{TypeUrl: s.typeURL}
-	if !s.began { // a new server may know nothing: it is told everything
-		s.began = true
-		s.added = maps.Clone(s.names)
-		clear(s.removed)
-		if len(s.versions) > 0 {
-			req.InitialResourceVersions = maps.Clone(s.versions)
-		}
-	}
-	req.ResourceNamesSubscribe = slices.Sorted(maps.Keys(s.added))
-	req.ResourceNamesUnsubscribe = slices.Sorted(maps.Keys(s.removed))
-	clear(s.added)
-	clear(s.removed)
+	req := s.request()
+	s.began, s.touched = true, nil
 	if len(s.answers) == 0 {
 		return req, NoAck
 	}
@@ -105,4 +89,21 @@ func (s *deltaSubscription) next() (proto.Message, Ack) {
 		return req, NACK
 	}
 	return req, ACK
+}
+
+// request describes the whole subscription at the start of a stream, and afterwards only the touched names.
+func (s *deltaSubscription) request() *discoveryv3.DeltaDiscoveryRequest {
+	req := &discoveryv3.DeltaDiscoveryRequest{TypeUrl: s.typeURL}
+	if !s.began {
+		req.ResourceNamesSubscribe, req.InitialResourceVersions = slices.Sorted(maps.Keys(s.names)), maps.Clone(s.versions)
+		return req
+	}
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(s.touched))) {
+		if s.names[name] {
+			req.ResourceNamesSubscribe = append(req.ResourceNamesSubscribe, name)
+		} else {
+			req.ResourceNamesUnsubscribe = append(req.ResourceNamesUnsubscribe, name)
+		}
+	}
+	return req
 }
