@@ -99,6 +99,9 @@ func mergeAdmin(dump, status []byte, names []string) (*Admin, error) {
 			a.merge(same[i])
 			unused[r.Name] = slices.Delete(same, i, i+1)
 		}
+		if r.Dumped != nil && r.Cluster != nil { // it may be the local cluster or a member of an aggregate cluster
+			r.Dumped.Assignments[a.Cluster] = a.Resource
+		}
 		if len(names) == 0 || slices.Contains(names, r.Name) || slices.Contains(names, a.Cluster) {
 			out.Assignments = append(out.Assignments, a)
 		}

@@ -25,8 +25,11 @@ func (d *Deployment) Assignment(cluster string) *eds.Resource {
 	if d == nil {
 		return nil
 	}
-	if r := d.clusters[cluster]; r != nil || d.Complete() {
+	if r := d.clusters[cluster]; r != nil {
 		return r
+	}
+	if d.Complete() {
+		return d.Bootstrap.Assignments[cluster] // a live source lists only the clusters that were asked for
 	}
 	return onlyNearest(d.set.clusters, cluster, d.set.locate(d.File))
 }

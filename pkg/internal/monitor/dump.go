@@ -24,10 +24,14 @@ import (
 func (s *Snapshot) ConfigDump() (*adminv3.ConfigDump, error) {
 	var d dump
 	var bootstrap *eds.Bootstrap
+	var needed []string // clusters that the traffic of the others depends on
 	for _, held := range s.Assignments {
 		if r := held.Assignment; r != nil {
 			bootstrap = cmp.Or(bootstrap, r.Surroundings())
 			d.add(r, held.Version)
+			if r.Cluster != nil {
+				needed = append(needed, eds.AggregateMembers(r.Cluster.Message)...)
+			}
 			for _, c := range held.shared {
 				d.addCluster(c)
 			}
@@ -35,9 +39,12 @@ func (s *Snapshot) ConfigDump() (*adminv3.ConfigDump, error) {
 	}
 	out := &adminv3.ConfigDump{}
 	if bootstrap != nil {
-		name := bootstrap.LocalClusterName
-		if local := bootstrap.Assignments[name]; local != nil && s.find(name) == nil {
-			d.add(local, "")
+		needed = append(needed, bootstrap.LocalClusterName)
+		slices.Sort(needed)
+		for _, name := range slices.Compact(needed) {
+			if r := bootstrap.Assignments[name]; r != nil && s.find(name) == nil {
+				d.add(r, "")
+			}
 		}
 		out.Configs = append(out.Configs, d.pack(&adminv3.BootstrapConfigDump{Bootstrap: balancingBootstrap(bootstrap)}))
 	}
