@@ -15,11 +15,7 @@ func (o *diffOptions) readLiveSides(cmd *cobra.Command, env *Env, args []string)
 	o.readLive(cmd, env, args)
 	for i, arg := range args {
 		in, other := o.liveInputs[arg], o.liveInputs[args[1-i]]
-		if in == nil || in.err != nil {
-			continue
-		}
-		in.snapshot.Dump = nil // live sides are compared by their assignments
-		if other != nil && other.Scheme == monitor.XDS {
+		if in != nil && in.err == nil && other != nil && other.Scheme == monitor.XDS {
 			in.snapshot.DropLocalState()
 		}
 	}
@@ -31,9 +27,7 @@ func (o *diffOptions) loadSide(cmd *cobra.Command, env *Env, arg string) ([]work
 	if err != nil {
 		return nil, err
 	}
-	if o.liveInputs[arg] == nil {
-		o.proxies = inv.Proxies()
-	}
+	o.proxies = inv.Proxies()
 	if slices.ContainsFunc(o.proxies, (*workspace.Proxy).HasRoutes) {
 		return inv.Assignments, nil
 	}

@@ -140,8 +140,9 @@ func Undelivered(configs []xds.ClientConfig, names []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return known[name] && !lacking[name] })
 }
 
-// DropLocalState removes what an Envoy did not get from EDS: other clusters, and the results of its own health checks.
+// DropLocalState removes what an Envoy did not get from EDS: routes, other clusters and the results of its own health checks.
 func (s *Snapshot) DropLocalState() {
+	s.Dump = nil
 	s.Assignments = slices.DeleteFunc(s.Assignments, func(h Held) bool { return h.Inline })
 	for i, held := range s.Assignments {
 		if held.Admin != nil {
@@ -198,6 +199,11 @@ func (s *Snapshot) File(name string) *eds.File {
 				r.Dumped.File = name
 			}
 		}
+		if s.Dump != nil {
+			for _, c := range s.Dump.Configs {
+				c.Entry.File = name
+			}
+		}
 	})
 	add := func(r eds.Resource) {
 		// Positions would refer to the text of a reply, which the user does not see.
@@ -220,9 +226,6 @@ func (s *Snapshot) File(name string) *eds.File {
 			if r.Absent && r.Cluster != nil {
 				add(*r)
 			}
-		}
-		for _, c := range s.Dump.Configs {
-			c.Entry.File = name
 		}
 		f.Configs = s.Dump.Configs
 	}
