@@ -54,6 +54,10 @@ func (p *Plan) Run(ctx context.Context, subjects []Subject) (*Outcome, error) {
 	if err := unmatchedChanges(out.Results); err != nil {
 		return nil, err
 	}
+	traced := func(r *simulate.Result) bool { return len(r.Endpoints) > 0 || r.Untraced == 0 }
+	if p.Capacity > 0 && !slices.ContainsFunc(out.Results, traced) {
+		return nil, errors.New("--capacity: no request can be traced to an endpoint; run without --capacity to see why")
+	}
 	if out.sweepMiss != nil && len(out.Sweeps) == 0 && !slices.ContainsFunc(out.NotSwept, Rejected) {
 		return nil, out.sweepMiss
 	}
@@ -103,6 +107,9 @@ func (p *Plan) simulate(s Subject, out *Outcome, progress func(float64)) error {
 	if p.Capacity > 0 {
 		result.Capacity = &simulate.Capacity{RPS: p.Capacity}
 		result.Capacity.Hottest, result.Capacity.Overloaded = hostLoads(result, isDown, p.Capacity)
+		if result.Untraced > 0 {
+			result.Notes = append(result.Notes, "--capacity does not count the requests that are not traced to an endpoint")
+		}
 	}
 	if p.Failures == "" {
 		return nil
