@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 
+	"sigs.k8s.io/yaml"
+
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/plaintext"
@@ -106,6 +108,11 @@ func (p *pages) add(data []byte, isStats bool) error {
 	}
 	if strings.TrimSpace(text) == "" {
 		return errors.New("the file is empty")
+	}
+	if strings.HasPrefix(text, "configs:") { // as written by fetch --with-clusters
+		if data, err = yaml.YAMLToJSON(data); err != nil {
+			return err
+		}
 	}
 	if dump, err := admindump.Split(data); !errors.Is(err, admindump.ErrNotDump) {
 		p.dump = dump
