@@ -71,6 +71,7 @@ Exits 0 if the sides are the same and 1 if they differ.`,
 }
 
 func runDiff(cmd *cobra.Command, env *Env, o *diffOptions, args []string) error {
+	args = withoutQueries(args)
 	o.readLiveSides(cmd, env, args)
 	var sides [2][]workspace.Assignment
 	var errs [2]error

@@ -103,6 +103,7 @@ func runValidate(cmd *cobra.Command, env *Env, o *validateOptions, args []string
 	if o.diff && !o.fix {
 		return usagef("--diff and --dry-run require --fix")
 	}
+	args = withoutQueries(args)
 	if o.readLive(cmd, env, args); o.fix && len(o.liveInputs) > 0 {
 		return usagef("--fix: cannot change a live source or a recording")
 	}

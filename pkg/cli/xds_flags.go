@@ -353,7 +353,23 @@ func redactURL(s string) string {
 		scheme, rest = "", s
 	}
 	if at := strings.LastIndex(rest, "@"); at >= 0 {
-		return scheme + "***@" + rest[at+1:]
+		s = scheme + "***@" + rest[at+1:]
 	}
-	return s
+	return withoutQuery(s)
+}
+
+// withoutQuery removes the query from an HTTP URL. It is never sent, and may hold a token that reports would repeat.
+func withoutQuery(arg string) string {
+	if strings.HasPrefix(arg, "http://") || strings.HasPrefix(arg, "https://") {
+		arg, _, _ = strings.Cut(arg, "?")
+	}
+	return arg
+}
+
+func withoutQueries(args []string) []string {
+	out := make([]string, len(args))
+	for i, arg := range args {
+		out[i] = withoutQuery(arg)
+	}
+	return out
 }
