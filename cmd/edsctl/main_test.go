@@ -34,14 +34,18 @@ func TestScripts(t *testing.T) {
 }
 
 // admin starts what answers like the admin interface of the recorded Envoy of testdata/vectors/envoy-xds/admin, and puts
-// its address into the variable ADMIN.
+// its address into the variable ADMIN. An argument names another directory with the same files.
 func admin(ts *testscript.TestScript, neg bool, args []string) {
-	if neg || len(args) != 0 {
-		ts.Fatalf("usage: admin")
+	if neg || len(args) > 1 {
+		ts.Fatalf("usage: admin [DIR]")
+	}
+	dir := "../../testdata/vectors/envoy-xds/admin"
+	if len(args) == 1 {
+		dir = ts.MkAbs(args[0])
 	}
 	answers := map[string][]byte{}
 	for request, file := range map[string]string{"/config_dump?include_eds": "config_dump_include_eds.json", "/clusters?format=json": "clusters.json"} {
-		data, err := os.ReadFile("../../testdata/vectors/envoy-xds/admin/" + file)
+		data, err := os.ReadFile(dir + "/" + file)
 		ts.Check(err)
 		answers[request] = data
 	}

@@ -78,7 +78,8 @@ exceeds --capacity.`,
 			return atLeastOne("path")(cmd, args)
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			o.readLive(cmd, env, args)
+			args = withoutQueries(args)
+			o.readLive(cmd, env, slices.Concat(args, o.callerPaths()))
 			err := runSimulate(cmd, env, &o, args)
 			return errors.Join(o.gaps.report(env), err)
 		},

@@ -33,13 +33,21 @@ func (o *fleetOptions) bind(cmd *cobra.Command) {
 	listVar(flags, &o.callers, "caller", "LOCALITY=WEIGHT", "relative request rate of the callers in a locality; implies --fleet (repeatable)", fleet.ParseCaller)
 	listVar(flags, &o.callerFiles, "caller-file", "LOCALITY=PATH", "input of the callers in a locality; implies --fleet (repeatable)", func(s string) (callerFile, error) {
 		locality, path, err := splitPair(s, "LOCALITY=PATH")
-		return callerFile{fleet.ParseLocality(locality), path}, err
+		return callerFile{fleet.ParseLocality(locality), withoutQuery(path)}, err
 	})
 	noEnv(flags, "caller-file") // it takes the place of the arguments
 }
 
 func (o *fleetOptions) wantsFleet() bool {
 	return o.fleet || len(o.callers) > 0 || len(o.callerFiles) > 0
+}
+
+func (o *fleetOptions) callerPaths() []string {
+	var paths []string
+	for _, f := range o.callerFiles {
+		paths = append(paths, f.path)
+	}
+	return paths
 }
 
 // loadFleets is like loadSubjects, but each subject sums over all callers.
@@ -66,19 +74,25 @@ func (o *simulateOptions) loadFleets(cmd *cobra.Command, env *Env, shared *simul
 	return subjects, in, err
 }
 
-// proxyFiles treats the paths as callers if they are dumps or bootstraps of proxies in at least two localities.
+// proxyFiles treats the inputs as callers if they are running proxies, dumps or bootstraps in at least two localities.
 func (o *simulateOptions) proxyFiles(cmd *cobra.Command, env *Env, paths []string) []callerFile {
-	if len(paths) < 2 {
+	config, err := o.projectConfig(cmd, env)
+	if err != nil { // like the errors below, reported when the paths are loaded together
+		return nil
+	}
+	inputs, err := config.Find(cmd.Context(), paths)
+	if err != nil || len(inputs) < 2 {
 		return nil
 	}
 	var files []callerFile
-	for _, path := range paths {
-		if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() { // a pipe can be read only once
+	for _, input := range inputs {
+		path := input.Name
+		if info, err := os.Stat(path); o.liveInputs[path] == nil && (err != nil || !info.Mode().IsRegular()) { // a pipe can be read only once
 			return nil
 		}
 		probe := o.sourceOptions // a copy, so that notes about the input are not collected twice
 		in, err := probe.loadAssignments(cmd, env, "", []string{path})
-		if err != nil { // reported when the paths are loaded together
+		if err != nil {
 			return nil
 		}
 		locality, ok := fleet.NodeLocality(in[0].Resource)

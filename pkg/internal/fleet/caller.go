@@ -160,7 +160,11 @@ func lacksLocalCluster(s scenario.Subject) bool {
 	if b := bootstrapOf(s.Resource); b != nil {
 		return b.LocalClusterName != ""
 	}
-	return s.Resource.Cluster != nil && s.Resource.Cluster.Message.GetCommonLbConfig().GetZoneAwareLbConfig() != nil
+	if s.Resource.Cluster == nil {
+		return false
+	}
+	policy := eds.EnvoyPolicy(s.Resource.Cluster.Message, s.Options.EnvoyVersion)
+	return policy.Picker().ZoneAware.Path != nil
 }
 
 // proportionalCluster returns a local cluster whose hosts are distributed like the callers' weights.

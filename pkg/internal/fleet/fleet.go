@@ -126,6 +126,9 @@ func (f *fleet) simulate(o *simulate.Options) (*simulate.Result, error) {
 	for _, missed := range r.Missed {
 		r.Notes = append(r.Notes, missed.Err.Error())
 	}
+	if !f.ownInputs && len(f.members) > 1 && slices.ContainsFunc(r.Priorities, func(p simulate.Priority) bool { return p.Priority > 0 }) {
+		r.Notes = append(r.Notes, "all callers are assumed to have the same priorities; if each zone gets its own, as in Istio, use --caller-file LOCALITY=PATH")
+	}
 	if r.Untraced > 0 {
 		r.Notes = append(r.Notes, "requests that are not traced to an endpoint are not counted as cross-zone")
 	}

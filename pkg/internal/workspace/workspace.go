@@ -90,16 +90,21 @@ func Open(ctx context.Context, c Config) (*Workspace, error) {
 
 // Find lists the files that the arguments name. It can return both files and an error.
 func (w *Workspace) Find(ctx context.Context, args []string) ([]*input.File, error) {
+	return w.config.Find(ctx, args)
+}
+
+// Find is Workspace.Find without opening a workspace, which reads the cluster file.
+func (c *Config) Find(ctx context.Context, args []string) ([]*input.File, error) {
 	var paths []string
 	var external []*input.File
 	for i, arg := range args {
-		if w.config.External[arg] == nil {
+		if c.External[arg] == nil {
 			paths = append(paths, arg)
 		} else if slices.Index(args, arg) == i {
 			external = append(external, &input.File{Name: arg, Named: true})
 		}
 	}
-	files, err := input.Find(ctx, paths, w.config.Input)
+	files, err := input.Find(ctx, paths, c.Input)
 	return append(files, external...), err
 }
 
