@@ -77,7 +77,7 @@ func TestParseErrors(t *testing.T) {
 		{"not a mapping", "rules: [a]", "c.yaml:1:8: must be a mapping"},
 		{"not a mapping at all", "- a", "c.yaml:1:1: must be a mapping"},
 		{"twice", "rules: {}\nrules: {}", `c.yaml:2:1: key "rules" occurs twice`},
-		{"a value missing", "flags: {client: }", "c.yaml:1:16: must be a text, a number or a boolean"},
+		{"a value missing", "flags: {client: }", "c.yaml:1:16: must be a string, a number or a boolean"},
 		{"two mistakes", "a: 1\nb: 2", "c.yaml:1:1: unknown key \"a\": must be one of exclude, flags, overrides, rules\nc.yaml:2:1: unknown key \"b\": must be one of exclude, flags, overrides, rules"},
 		{"two documents", "rules: {}\n---\nrules: {}", "c.yaml:2:1: a configuration file must contain only one document"},
 		{"not YAML", "rules: {", "c.yaml:1:9: "},
