@@ -1,6 +1,7 @@
 package lint
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -8,6 +9,7 @@ import (
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -98,38 +100,43 @@ func (b *build) httpOptions() *refusal {
 	return &refusal{at.Field("custom_settings_parameters"), "invalid custom HTTP/2 setting", says}
 }
 
-// http2Settings: validateCustomSettingsParameters (http2/codec_impl or utility.cc, Http2::Utility). "" is fine.
+// http2Settings returns Envoy's error for custom_settings_parameters, or "" if it accepts them.
 func http2Settings(o *corev3.Http2ProtocolOptions) string {
-	const push, connect, tableSize, streams, window = 2, 8, 1, 3, 4 // identifiers of RFC 9113, 6.5.2, and RFC 8441
-	values := map[uint32]uint32{}
-	var inconsistent, named []string
-	for _, p := range o.GetCustomSettingsParameters() {
-		id, value := p.GetIdentifier().GetValue(), p.GetValue().GetValue()
-		if before, again := values[id]; again && before != value {
-			inconsistent = append(inconsistent, fmt.Sprintf("0x%02x", id))
-		} else {
-			values[id] = value
-		}
-		switch {
-		case id == push && value == 1:
-			return "server push is not supported by Envoy and can not be enabled via a SETTINGS parameter."
-		case id == connect:
-			return `the "allow_connect" SETTINGS parameter must only be configured through the named field`
-		case id == tableSize && o.GetHpackTableSize() != nil:
-			named = append(named, "hpack_table_size")
-		case id == streams && o.GetMaxConcurrentStreams() != nil:
-			named = append(named, "max_concurrent_streams")
-		case id == window && o.GetInitialStreamWindowSize() != nil:
-			named = append(named, "initial_stream_window_size")
+	// Identifiers are from RFC 9113, section 6.5.2, and RFC 8441.
+	const enablePush, enableConnect = 2, 8
+	fields := map[uint32]protoreflect.Name{1: "hpack_table_size", 3: "max_concurrent_streams", 4: "initial_stream_window_size"}
+
+	custom, m := o.GetCustomSettingsParameters(), o.ProtoReflect()
+	first := map[uint32]uint32{}
+	forbidden := ""
+	for _, p := range slices.Backward(custom) { // the earliest entry wins
+		id := p.GetIdentifier().GetValue()
+		if first[id] = p.GetValue().GetValue(); id == enableConnect {
+			forbidden = `the "allow_connect" SETTINGS parameter must only be configured through the named field`
+		} else if id == enablePush && first[id] == 1 {
+			forbidden = "server push is not supported by Envoy and can not be enabled via a SETTINGS parameter."
 		}
 	}
-	switch {
-	case len(inconsistent) > 0:
-		return "inconsistent HTTP/2 custom SETTINGS parameter(s) detected; identifiers = {" + strings.Join(inconsistent, ",") + "}"
-	case len(named) > 0:
-		return "the {" + strings.Join(named, ",") + "} HTTP/2 SETTINGS parameter(s) can not be configured through both named and custom parameters"
+	list := func(format string, offends func(id, value uint32) (label string, ok bool)) string {
+		var labels []string
+		for _, p := range custom {
+			if label, ok := offends(p.GetIdentifier().GetValue(), p.GetValue().GetValue()); ok {
+				labels = append(labels, label)
+			}
+		}
+		if len(labels) == 0 {
+			return ""
+		}
+		return fmt.Sprintf(format, strings.Join(labels, ","))
 	}
-	return ""
+	contradicts := func(id, value uint32) (string, bool) { return fmt.Sprintf("0x%02x", id), value != first[id] }
+	hasField := func(id, _ uint32) (string, bool) {
+		name, ok := fields[id]
+		return string(name), ok && m.Has(m.Descriptor().Fields().ByName(name))
+	}
+	return cmp.Or(forbidden,
+		list("inconsistent HTTP/2 custom SETTINGS parameter(s) detected; identifiers = {%s}", contradicts),
+		list("the {%s} HTTP/2 SETTINGS parameter(s) can not be configured through both named and custom parameters", hasField))
 }
 
 // hostThresholds: of a single host only connections are limited. The first entry of a priority counts.
