@@ -17,7 +17,7 @@ func NewEditor(root document.Node) *Editor { return &Editor{newChanger(root)} }
 
 // Lookup finds the entry at path and the collection that holds it. The entry of a list item has no key.
 func (e *Editor) Lookup(path diag.Path) (entry Entry, parent document.Node, ok bool) {
-	entry, ok = Entry{Value: e.c.root}, true
+	entry = Entry{Value: e.c.root}
 	for _, step := range path {
 		parent = entry.Value.Target()
 		switch {
