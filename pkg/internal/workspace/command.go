@@ -13,16 +13,16 @@ import (
 // command is what a command line tells about the Envoy that it starts.
 type command struct {
 	node                Node
-	config              string // base name of the configuration file; empty if the configuration is inline
+	config              string // path of the configuration file, outside the container if known; empty if it is inline
 	firstLine, lastLine int    // of a container's definition
 }
 
 const nodeOptionPrefix = "--service-"
 
-// parseCommand reads Envoy's options from a shell command or from a Dockerfile's JSON array.
-func parseCommand(text string) command {
-	c := command{config: "envoy.yaml"} // the default of the official image
-	words := strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(`"',[]\`, r) })
+// parseCommand reads Envoy's options from a shell command or from a Dockerfile's JSON array. mounts are SOURCE:TARGET pairs.
+func parseCommand(text string, mounts []string) command {
+	c := command{config: "/etc/envoy/envoy.yaml"} // the default of the official image
+	words := shellWords(text)
 	for i := 1; i < len(words); i++ {
 		switch value := words[i]; words[i-1] {
 		case "--service-node":
@@ -32,21 +32,53 @@ func parseCommand(text string) command {
 		case "--service-zone":
 			c.node.Zone = value
 		case "-c", "--config-path":
-			c.config = path.Base(value)
+			if path.Ext(value) != "" { // neither a variable nor the argument of sh -c
+				c.config = value
+			}
+		case "-v", "--volume":
+			mounts = append(slices.Clip(mounts), value)
 		case "--config-yaml":
 			if !slices.Contains(words, "-c") && !slices.Contains(words, "--config-path") {
 				c.config = ""
 			}
 		}
 	}
+	c.config = hostPath(c.config, mounts)
 	return c
+}
+
+func shellWords(text string) []string {
+	text = strings.NewReplacer(`"$(pwd)"`, ".", "$(pwd)", ".", "${PWD}", ".", "$PWD", ".").Replace(text)
+	return strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(`"',[]\`, r) })
+}
+
+// hostPath returns where a file in a container comes from, or name itself if no mount supplies it.
+func hostPath(name string, mounts []string) string {
+	host := name
+	for _, mount := range mounts {
+		source, target, _ := strings.Cut(mount, ":")
+		target, _, _ = strings.Cut(target, ":")
+		if name == target {
+			return source
+		}
+		if rest, ok := strings.CutPrefix(name, path.Clean(target)+"/"); ok {
+			host = path.Join(source, rest)
+		}
+	}
+	return host
 }
 
 // scriptCommands finds the lines of a shell script or Dockerfile that set node options.
 func scriptCommands(data []byte) (commands []command) {
+	var copies []string
 	for line := range strings.Lines(strings.NewReplacer("\\\r\n", " ", "\\\n", " ").Replace(string(data))) {
+		if strings.HasPrefix(line, "COPY ") || strings.HasPrefix(line, "ADD ") {
+			if w := shellWords(line); len(w) > 2 {
+				copies = append(copies, strings.Join(w[len(w)-2:], ":"))
+			}
+		}
 		if strings.Contains(line, nodeOptionPrefix) && !strings.HasPrefix(strings.TrimSpace(line), "#") {
-			commands = append(commands, parseCommand(line))
+			commands = append(commands, parseCommand(line, copies))
 		}
 	}
 	return commands
@@ -59,8 +91,8 @@ func containerCommands(data []byte) (commands []command) {
 	}
 	var visit func(document.Node)
 	visit = func(n document.Node) {
-		if text := commandLine(n); strings.Contains(text, nodeOptionPrefix) || strings.Contains(text, "--config-yaml") {
-			c := parseCommand(text)
+		if text := fieldText(n, "entrypoint", "command", "args"); strings.Contains(text, nodeOptionPrefix) || strings.Contains(text, "--config-yaml") {
+			c := parseCommand(text, shellWords(fieldText(n, "volumes")))
 			c.firstLine, c.lastLine = n.Span().Start.Line, n.Span().End.Line
 			commands = append(commands, c)
 			return
@@ -76,14 +108,14 @@ func containerCommands(data []byte) (commands []command) {
 	return commands
 }
 
-// commandLine joins the entrypoint, command and args of a container.
-func commandLine(container document.Node) string {
+// fieldText joins the strings in the named fields of a container.
+func fieldText(container document.Node, names ...string) string {
 	if container.Kind() != document.Mapping {
 		return ""
 	}
 	var parts []string
 	for key := container.First(); key.IsValid(); key = key.Next().Next() {
-		if name := key.Text(); name == "entrypoint" || name == "command" || name == "args" {
+		if slices.Contains(names, key.Text()) {
 			value := key.Next().Target()
 			parts = append(parts, value.Text())
 			for item := value.First(); item.IsValid(); item = item.Next() {

@@ -41,7 +41,7 @@ func (w *Workspace) applyNodeOptions(f *eds.File, data []byte) {
 		if inline >= 0 {
 			own()[inline].node.applyTo(b)
 		} else {
-			nodeFor(slices.Concat(own(), w.commandsBeside(f.Name)), func(name string) bool {
+			nodeFor(slices.Concat(own(), w.commandsNear(f.Name, config.Entry.Embedded)), func(name string) bool {
 				if config.Entry.Embedded { // a key of a ConfigMap
 					return bytes.Contains(data, []byte(name+":"))
 				}
@@ -54,7 +54,7 @@ func (w *Workspace) applyNodeOptions(f *eds.File, data []byte) {
 
 // nodeFor returns the node options of the commands that start a configuration file.
 func nodeFor(commands []command, isConfig func(baseName string) bool) Node {
-	commands = slices.DeleteFunc(commands, func(c command) bool { return c.config == "" || !isConfig(c.config) })
+	commands = slices.DeleteFunc(commands, func(c command) bool { return c.config == "" || !isConfig(filepath.Base(c.config)) })
 	if len(commands) == 0 {
 		return Node{}
 	}
@@ -65,24 +65,48 @@ func nodeFor(commands []command, isConfig func(baseName string) bool) Node {
 	return node
 }
 
-// launcherName matches the files that usually hold Envoy's command line.
-var launcherName = regexp.MustCompile(`(?i)dockerfile|\.sh$|(compose|deploy|daemonset|statefulset|pod|workload).*\.ya?ml$`)
+var (
+	// launcherName matches the files that usually hold Envoy's command line.
+	launcherName = regexp.MustCompile(`(?i)dockerfile|makefile|\.sh$|(compose|deploy|daemonset|statefulset|pod|workload).*\.ya?ml$`)
+	// manifestName matches the files that may hold the workload of a ConfigMap.
+	manifestName = regexp.MustCompile(`\.ya?ml$`)
+)
 
-// commandsBeside returns the Envoy command lines in the directory of a file. Each directory is read once.
-func (w *Workspace) commandsBeside(file string) []command {
+// commandsNear returns the Envoy command lines in the directory of a file, and those up to two directories above it that lead
+// to this very file.
+func (w *Workspace) commandsNear(file string, embedded bool) []command {
 	if _, err := os.Stat(file); err != nil { // standard input or a live source
 		return nil
 	}
+	file = AbsPath(file)
 	dir := filepath.Dir(file)
+	if embedded {
+		return w.commandsIn(dir, manifestName)
+	}
+	commands := slices.Clip(w.commandsIn(dir, launcherName))
+	for range 2 {
+		dir = filepath.Dir(dir)
+		for _, c := range w.commandsIn(dir, launcherName) {
+			if filepath.Join(dir, c.config) == file {
+				commands = append(commands, c)
+			}
+		}
+	}
+	return commands
+}
+
+// commandsIn returns the Envoy command lines in the matching files of a directory, which it reads once.
+func (w *Workspace) commandsIn(dir string, names *regexp.Regexp) []command {
+	key := dir + "/" + names.String()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	commands, ok := w.commands[dir]
+	commands, ok := w.commands[key]
 	if ok {
 		return commands
 	}
 	entries, _ := os.ReadDir(dir) // without the listing, a missing node is reported as usual
 	for _, entry := range entries {
-		if !launcherName.MatchString(entry.Name()) {
+		if !names.MatchString(entry.Name()) {
 			continue
 		}
 		data, err := readRegular(filepath.Join(dir, entry.Name()), w.config.Input.MaxBytes)
@@ -94,6 +118,6 @@ func (w *Workspace) commandsBeside(file string) []command {
 			commands = append(commands, scriptCommands(data)...)
 		}
 	}
-	w.commands[dir] = commands
+	w.commands[key] = commands
 	return commands
 }

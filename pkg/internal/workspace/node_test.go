@@ -22,6 +22,13 @@ var nodeTests = []struct {
 	{"ConfigMap and workload", files{"x.yaml": configMap + "containers:\n- command: [envoy, -c, /etc/edge.yaml]\n  args: [--service-node, n, --service-zone, a]\n"}, "n//a"},
 	{"workload of another file", files{"x.yaml": configMap + "containers:\n- args: [-c, /etc/other.yaml, --service-node, n]\n"}, "//"},
 	{"Compose", files{"envoy.yaml": emptyBootstrap, "compose.yml": "services: {proxy: {command: --service-cluster c --service-zone $ZONE}}"}, "/c/"},
+	{"workload in any manifest", files{"x.yaml": configMap, "y.yaml": "args: [-c, /etc/edge.yaml, --service-node, n]"}, "n//"},
+	{"renamed by a volume", files{"edge.yaml": emptyBootstrap, "envoy.yaml": emptyBootstrap,
+		"compose.yml": "{command: --service-node n, volumes: ['./edge.yaml:/etc/envoy/envoy.yaml:ro']}"}, "n// //"},
+	{"renamed by COPY", files{"edge.yaml": emptyBootstrap, "Dockerfile": "COPY edge.yaml /e.yaml\nCMD envoy -c /e.yaml --service-node n"}, "n//"},
+	{"mounted from the parent", files{"a/envoy.yaml": emptyBootstrap, "b/envoy.yaml": emptyBootstrap,
+		"run.sh": "docker run -v $(pwd)/b:/etc/envoy/ envoy --service-node n"}, "// n//"},
+	{"through a shell", files{"envoy.yaml": emptyBootstrap, "compose.yml": "command: [sh, -c, envoy -c $CONF --service-node n]"}, "n//"},
 	{"Dockerfile", files{"edge.yaml": emptyBootstrap, "Dockerfile": "# envoy -c edge.yaml --service-node old\nCMD [\"envoy\", \"-c\", \"/edge.yaml\", \\\n \"--service-node\", \"n\"]\n"}, "n//"},
 }
 
