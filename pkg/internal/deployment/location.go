@@ -15,8 +15,10 @@ var (
 		"cds", "cluster", "clusters", "eds", "endpoint", "endpoints", "cla", "assignment", "assignments",
 		"lds", "listener", "listeners", "rds", "route", "routes",
 	}
-	genericWords = []string{"bootstrap", "envoy", "xds", "config", "configs", "conf", "dump", "dynamic", "static", "active"}
+	genericWords = []string{"bootstrap", "envoy", "xds", "config", "configs", "conf", "dump", "dynamic", "static", "active", "configmap", "response"}
 )
+
+var environmentWords = []string{"dev", "development", "qa", "uat", "stage", "staging", "stg", "preprod", "prod", "production", "prd"}
 
 // location is where a resource is, with the role words removed from its path. Both prod/clusters/web.yaml and
 // prod/web.endpoints.yaml have the directory "prod" and the label "web".
@@ -26,6 +28,8 @@ type location struct {
 	dir   string
 	label string
 	typed bool // the path names a resource type, as in NAME.clusters.yaml
+
+	namespace string // of the Kubernetes object around the resource, if any
 }
 
 // locate returns the location of a file. cwd resolves relative names.
@@ -61,8 +65,9 @@ func words(name string) []string {
 	return strings.FieldsFunc(strings.ToLower(name), func(r rune) bool { return r == '.' || r == '-' || r == '_' })
 }
 
-func isResourceWord(w string) bool { return slices.Contains(resourceWords, w) }
-func isRoleWord(w string) bool     { return isResourceWord(w) || slices.Contains(genericWords, w) }
+func isResourceWord(w string) bool    { return slices.Contains(resourceWords, w) }
+func isEnvironmentWord(w string) bool { return slices.Contains(environmentWords, w) }
+func isRoleWord(w string) bool        { return isResourceWord(w) || slices.Contains(genericWords, w) }
 
 // reach is how far a search extends.
 type reach int
@@ -103,13 +108,18 @@ func (l location) areas(limit reach) iter.Seq[area] {
 func (l location) labelArea() area { return area{sameLabel, nil, l.dir + "/" + l.label} }
 
 // namesOtherDeployment reports whether l is labelled for a deployment that from does not belong to, as staging.clusters.yaml
-// is for prod.endpoints.yaml and prod/eds.yaml. A label taken from the resource's own name does not count.
+// is for prod.endpoints.yaml and prod/eds.yaml. A label that is a sequence number or the resource's own name does not count.
 func (l location) namesOtherDeployment(from location, resource string) bool {
-	if !l.typed || l.label == "" || l.file == from.file || l.dir == from.dir && from.label == "" {
+	unlabelled := from.label == "" || slices.Equal(words(from.label), words(resource))
+	if strings.Trim(l.label, "0123456789") == "" || l.file == from.file || l.dir == from.dir && unlabelled {
 		return false
 	}
 	known := words(strings.ReplaceAll(strings.TrimPrefix(from.dir, l.dir), "/", "-") + "-" + from.label + "-" + resource)
-	return slices.ContainsFunc(words(l.label), func(w string) bool { return !isRoleWord(w) && !slices.Contains(known, w) })
+	return slices.ContainsFunc(words(l.label), func(w string) bool {
+		// Without a resource type in the name, as in envoy-staging.yaml, only an environment is known to be a label.
+		isLabel := l.typed && !isRoleWord(w) || isEnvironmentWord(w) && slices.ContainsFunc(known, isEnvironmentWord)
+		return isLabel && !slices.Contains(known, w)
+	})
 }
 
 // index finds the nearest values with a name, in a time that does not depend on the number of files.
@@ -137,6 +147,9 @@ func (x index[T]) add(name string, at location, value T) {
 func (x index[T]) nearest(name string, from location, limit reach) (found, passedOver []T) {
 	for a := range from.areas(limit) {
 		for _, c := range x[indexKey{name, a}] {
+			if c.at.namespace != from.namespace && c.at.namespace != "" && from.namespace != "" {
+				continue
+			}
 			if c.at.namesOtherDeployment(from, name) {
 				passedOver = append(passedOver, c.value)
 			} else {

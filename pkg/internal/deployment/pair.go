@@ -17,19 +17,40 @@ import (
 
 // pairAssignments gives each assignment without a cluster the EDS clusters that ask for it.
 func (s *Set) pairAssignments(resources []*eds.Resource) {
-	var clusters, assignments []*eds.Resource
+	var clusters, assignments, referenced []*eds.Resource
 	for _, r := range resources {
 		switch {
 		case r.Cluster == nil && !r.Absent:
 			assignments = append(assignments, r)
 		case r.Cluster != nil && r.Absent && r.NamedBy == nil && eds.ClusterType(r.Cluster.Message) == eds.TypeEDS:
 			clusters = append(clusters, r)
+		case r.NamedBy != nil && !r.Embedded:
+			referenced = append(referenced, r)
 		}
 	}
 	assignments = s.pairWithin(sameLabel, assignments, clusters)
 	// A labelled file that has found its own endpoints is a deployment by itself and supplies no other file.
 	clusters = slices.DeleteFunc(clusters, func(c *eds.Resource) bool { return s.paired[c] != nil && s.locationOf(c).label != "" })
-	s.pairWithin(parentDirectory, assignments, clusters)
+	s.pairVersions(s.pairWithin(parentDirectory, assignments, clusters), referenced)
+}
+
+// pairVersions treats an assignment beside a referenced one of the same name as another version of it: file-based EDS is
+// updated by moving a file such as eds-next.yaml over eds.yaml.
+func (s *Set) pairVersions(assignments, referenced []*eds.Resource) {
+	if len(assignments) == 0 {
+		return
+	}
+	byName := index[*eds.Resource]{}
+	for _, r := range referenced {
+		byName.add(r.NamedBy.Name, s.locationOf(r), r.NamedBy)
+	}
+	for _, a := range assignments {
+		candidates, _ := byName.nearest(a.Name, s.locationOf(a), sameDirectory)
+		distinct, _ := distinctClusters(candidates)
+		for _, c := range distinct {
+			s.replaced[a] = append(s.replaced[a], attachCluster(a, c))
+		}
+	}
 }
 
 // pairWithin pairs the assignments that have a cluster within reach, and returns the others.

@@ -6,8 +6,11 @@ import (
 	"cmp"
 	"os"
 	"slices"
+	"sort"
 
+	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/envoyjson"
 )
 
 // Set is the result of linking a number of files.
@@ -16,7 +19,8 @@ type Set struct {
 	Deployments []*Deployment
 
 	cwd       string
-	locations map[string]location // by file
+	locations map[string]location             // by file
+	docs      map[string][]*document.Document // likewise
 
 	replaced map[*eds.Resource][]*eds.Resource // what pairing made of an assignment or of a cluster's entry
 	paired   map[*eds.Resource]*eds.Resource   // the assignment of a cluster's entry
@@ -38,12 +42,13 @@ func Link(files ...*eds.File) *Set {
 	s := &Set{
 		locations: map[string]location{}, replaced: map[*eds.Resource][]*eds.Resource{}, groups: map[group]*Deployment{},
 		managed: map[area][]*eds.Bootstrap{}, clusters: index[*eds.Resource]{}, routes: index[*eds.RouteConfig]{},
+		docs: map[string][]*document.Document{},
 	}
 	s.cwd, _ = os.Getwd() // without it, relative names are still related to each other
 	var resources []*eds.Resource
 	for _, f := range files {
 		resources = append(resources, f.Used()...)
-		s.locations[f.Name] = locate(s.cwd, f.Name)
+		s.locations[f.Name], s.docs[f.Name] = locate(s.cwd, f.Name), f.Docs
 		for _, b := range f.Bootstraps() {
 			if a := s.locate(b.File).labelArea(); b.HasCDS && b.CDSFile == "" {
 				s.managed[a] = append(s.managed[a], b)
@@ -161,5 +166,11 @@ func (s *Set) locate(file string) location {
 func (s *Set) locationOf(r *eds.Resource) location {
 	at := s.locate(r.File)
 	at.doc = r.Node.Document()
+	if r.Embedded {
+		docs, line := s.docs[r.File], r.Start().Line
+		if next := sort.Search(len(docs), func(i int) bool { return docs[i].Span().Start.Line > line }); next > 0 {
+			at.namespace = envoyjson.TextOf(envoyjson.Child(docs[next-1].Root, "metadata"), "namespace")
+		}
+	}
 	return at
 }

@@ -61,6 +61,10 @@ func simulateFiles(t *testing.T, contents files) (results []*simulate.Result) {
 	return results
 }
 
+func inNamespace(namespace, text string) string {
+	return fmt.Sprintf("---\nkind: ConfigMap\nmetadata: {namespace: %s}\ndata: {x.yaml: %q}\n", namespace, text)
+}
+
 func TestPairing(t *testing.T) {
 	t.Parallel()
 	tests := []struct {
@@ -79,6 +83,10 @@ func TestPairing(t *testing.T) {
 		{"own directory before parent", files{"cds.yaml": weighted, "prod/cds.yaml": plain, "prod/eds.yaml": endpoints}, []string{"50"}},
 		{"sibling directory", files{"staging/cds.yaml": weighted, "prod/eds.yaml": endpoints}, []string{"none"}},
 		{"another label", files{"staging-cds.yaml": weighted, "prod-eds.yaml": endpoints}, []string{"ambiguous"}},
+		{"another environment", files{"envoy-staging.yaml": weighted, "eds-prod.yaml": endpoints}, []string{"ambiguous"}},
+		{"namespaces", files{"all.yaml": inNamespace("a", weighted) + inNamespace("b", plain) + inNamespace("a", endpoints) + inNamespace("c", endpoints)}, []string{"90", "none"}},
+		{"sequence numbers", files{"01-clusters.yaml": weighted, "02-endpoints.yaml": endpoints}, []string{"90"}},
+		{"named after the assignment", files{"backend-clusters.yaml": weighted, "orders-eds.yaml": endpoints}, []string{"90"}},
 		{"label of the directory", files{"prod-cds.yaml": weighted, "staging-cds.yaml": plain, "prod/eds.yaml": endpoints}, []string{"90"}},
 		{"equally near and different", files{"x.yaml": weighted, "y.yaml": plain, "eds.yaml": endpoints}, []string{"ambiguous"}},
 		{"equally near and equal", files{"x.yaml": weighted, "y.yaml": weighted, "eds.yaml": endpoints}, []string{"90"}},
