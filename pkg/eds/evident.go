@@ -1,6 +1,7 @@
 package eds
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -53,9 +54,11 @@ func isChartValues(n document.Node) bool {
 	return envoyjson.Has(n, "resources") && !envoyjson.IsSequence(resources) && !onlyKeys(n, responseKeys...) || containsBootstrap(n, 0)
 }
 
+var bootstrapKey = regexp.MustCompile(`(static|dynamic)(_r|R)esources`)
+
 func containsBootstrap(n document.Node, depth int) bool {
 	if n.Kind() == document.Scalar {
-		return strings.Contains(n.Text(), "static_resources") || strings.Contains(n.Text(), "staticResources")
+		return bootstrapKey.MatchString(n.Text())
 	}
 	if n.Kind() != document.Mapping && n.Kind() != document.Sequence || depth > 16 {
 		return false

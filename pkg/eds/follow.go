@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"path"
 	"slices"
+	"strings"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
@@ -92,6 +93,7 @@ func (f *follower) followCDS(entry *Resource) []*Resource {
 			res.Alternative.Bootstrap = b
 		}
 		if res.Cluster == nil {
+			res.reportNotCluster()
 			continue
 		}
 		b.CDSClusters = append(b.CDSClusters, res.Cluster)
@@ -100,6 +102,21 @@ func (f *follower) followCDS(entry *Resource) []*Resource {
 		}
 	}
 	return file.Resources
+}
+
+// reportNotCluster corrects an entry of a CDS file that the loader took for part of an EDS response.
+func (r *Resource) reportNotCluster() {
+	if !r.Absent {
+		r.Problems = []diag.Problem{wrongResourceType(AssignmentURL(r.APIVersion), r.Span(nil), &clusterv3.Cluster{})}
+		r.Absent, r.Unreadable = true, true
+		return
+	}
+	reword := strings.NewReplacer("an EDS file", "a CDS file", "the assignment", "the cluster",
+		"endpoint.v3.ClusterLoadAssignment", "cluster.v3.Cluster", "a ClusterLoadAssignment", "a Cluster").Replace
+	for i := range r.Problems {
+		p := &r.Problems[i]
+		p.Message, p.Hint, p.Envoy.Message = reword(p.Message), reword(p.Hint), reword(p.Envoy.Message)
+	}
 }
 
 // followEDS adds an entry, or the resources of its cluster's EDS file.
@@ -141,6 +158,9 @@ func (r *Resource) reportMissing(rule, kind, name string, at diag.Path, err erro
 
 // open reads a file that an entry references. The error completes a sentence about that file.
 func (f *follower) open(entry *Resource, written string, shape Shape) (*File, error) {
+	if folder := f.folderWith(entry, path.Base(written)); folder.IsValid() && !f.isMapped(written) {
+		return f.openKey(folder, path.Base(written), shape), nil
+	}
 	name, src, err := f.opts.ReadFile(f.name, written)
 	if errors.Is(err, fs.ErrNotExist) && entry.File != f.name {
 		name, src, err = f.opts.ReadFile(entry.File, written)
@@ -152,7 +172,7 @@ func (f *follower) open(entry *Resource, written string, shape Shape) (*File, er
 	case name != written:
 		return nil, fmt.Errorf("was not found at %q (from --path-map)", name)
 	default:
-		return f.openSibling(entry, path.Base(written), shape)
+		return nil, errors.New("was not found at that path or next to the bootstrap")
 	}
 	sub := &reader{Loader: f.loaderFor(shape), file: &File{Name: name}, name: name, src: src, suffix: suffixOf(written), named: true, isEDSFile: true}
 	sub.withBudget(sub.read)
@@ -164,21 +184,53 @@ func (f *follower) open(entry *Resource, written string, shape Shape) (*File, er
 	return sub.file, nil
 }
 
-// openSibling reads the text under another key beside that of an entry: the keys of a ConfigMap are files in one directory.
-func (f *follower) openSibling(entry *Resource, key string, shape Shape) (*File, error) {
-	n := envoyjson.Child(entry.folder, key).Target()
-	if !n.IsValid() || n == entry.host || n.Kind() != document.Scalar || envoyParser(suffixOf(key)) == TextProto {
-		return nil, errors.New("was not found at that path or next to the bootstrap")
+// isMapped reports whether the user has mapped a path. Nothing is beside standard input, so only a mapping changes the name.
+func (f *follower) isMapped(written string) bool {
+	name, _, _ := f.opts.ReadFile("<stdin>", written)
+	return path.Clean(name) != path.Clean(written)
+}
+
+// folderWith returns the ConfigMap data that supplies a file to an embedded entry: its own, or else the only one in the
+// namespace that has the key and no other proxy's bootstrap.
+func (f *follower) folderWith(entry *Resource, key string) document.Node {
+	if !entry.folder.IsValid() || envoyParser(suffixOf(key)) == TextProto {
+		return document.Node{}
 	}
+	hasKey := func(folder document.Node) bool {
+		n := envoyjson.Child(folder, key).Target()
+		return n.IsValid() && n != entry.host && n.Kind() == document.Scalar
+	}
+	if hasKey(entry.folder) {
+		return entry.folder
+	}
+	namespace := func(doc *document.Document) string {
+		return envoyjson.TextOf(envoyjson.Child(doc.Root, "metadata"), "namespace")
+	}
+	var found []document.Node
+	for _, doc := range f.file.Docs {
+		data := envoyjson.Child(doc.Root, "data").Target()
+		if hasKey(data) && namespace(doc) == namespace(entry.folder.Document()) && !containsBootstrap(data, 0) {
+			found = append(found, data)
+		}
+	}
+	if len(found) != 1 {
+		return document.Node{}
+	}
+	return found[0]
+}
+
+// openKey reads the text under a key: the keys of a ConfigMap are files in one directory.
+func (f *follower) openKey(folder document.Node, key string, shape Shape) *File {
+	n := envoyjson.Child(folder, key).Target()
 	sub := f.inside(key, n)
 	sub.Loader, sub.isEDSFile, sub.file.Name = f.loaderFor(shape), true, f.name
 	sub.readEmbedded()
 	for _, res := range sub.file.Resources {
-		res.Embedded, res.folder = true, entry.folder
+		res.Embedded, res.folder = true, folder
 		res.Followed = f.keys[n] // the first reading is the file's own, which can be edited
 	}
 	f.keys[n] = true
-	return sub.file, nil
+	return sub.file
 }
 
 // loaderFor returns the loader of referenced files, to which the user's format and shape do not apply.

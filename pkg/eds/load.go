@@ -147,6 +147,7 @@ type reader struct {
 var envoyMarks = []string{
 	"static_resources", "staticResources", "load_assignment", "loadAssignment", "lb_endpoints", "lbEndpoints",
 	"dynamic_resources", "dynamicResources", "cluster_name", "clusterName", "ClusterLoadAssignment",
+	"dynamic_resources", "dynamicResources", "eds_cluster_config", "edsClusterConfig",
 }
 
 func hasEnvoyMark(src []byte) bool {

@@ -23,6 +23,8 @@ func RunFile(f *eds.File, o Options) Report {
 	all := newCollector(o.MaxFindings)
 	judged := judgeAll(resources, o, all)
 	clusters := clusterNames(f)
+	// An empty CDS file yields an entry too, but one without a verdict on the bootstrap.
+	empty := !slices.ContainsFunc(resources, func(r *eds.Resource) bool { return !r.Followed || r.Cluster != nil || r.Unreadable })
 	for _, config := range f.Configs {
 		if config.Unchecked {
 			continue
@@ -32,7 +34,7 @@ func RunFile(f *eds.File, o Options) Report {
 		shared := config.Entry.Shape == eds.ShapeBootstrap && slices.ContainsFunc(resources, func(r *eds.Resource) bool {
 			return r.Bootstrap == config.Entry.Bootstrap && cmp.Or(r.NamedBy, r).Shape == eds.ShapeBootstrap
 		})
-		listed := len(resources) == 0
+		listed := empty
 		entry := judgeConfig(config, clusters[config.Entry.Bootstrap], o, func(f found, around bool) {
 			if !around || !shared {
 				listed = true
