@@ -5,11 +5,13 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/jedib0t/go-pretty/v6/table"
 	"github.com/jedib0t/go-pretty/v6/text"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -24,13 +26,35 @@ const (
 // simulationTable writes for people: what holds for the assignment, then its shares by priority and locality.
 func simulationTable(w io.Writer, s *Simulation, o Options) error {
 	t := simulationWriter{Writer: bufio.NewWriter(w), palette: palette(o.Color), bars: o.Terminal, showAll: o.ShowAll}
-	for i, columns := range s.columnGroups() {
+	groups, hidden := s.columnGroups(), 0
+	if !o.ShowAll {
+		groups, hidden = foldNotApplicable(groups)
+	}
+	for i, columns := range groups {
 		if i > 0 {
 			t.printf("\n")
 		}
 		t.group(columns, s.Before != nil)
 	}
+	if hidden > 0 {
+		t.printf("\n%s\n", t.paint(plural(hidden, "more cluster")+" without an assignment to simulate; use --show-all to list", dim))
+	}
 	return t.Flush()
+}
+
+// foldNotApplicable keeps only the first few clusters that have nothing to simulate. A mesh has hundreds of type ORIGINAL_DST.
+func foldNotApplicable(groups [][]column) (shown [][]column, hidden int) {
+	const maxShown = 3
+	seen := 0
+	for _, columns := range groups {
+		if !slices.ContainsFunc(columns, func(c column) bool { return c.result.Verdict != string(diag.NotApplicable) || c.result.Route != nil }) {
+			if seen++; seen > maxShown {
+				continue
+			}
+		}
+		shown = append(shown, columns)
+	}
+	return shown, len(groups) - len(shown)
 }
 
 type simulationWriter struct {
