@@ -8,10 +8,13 @@ import (
 	"github.com/edsctl/edsctl/pkg/document"
 )
 
+// lastAppliedKey is the annotation in which kubectl keeps a copy of an object, possibly an outdated one.
+const lastAppliedKey = "kubectl.kubernetes.io/last-applied-configuration"
+
 // embedded reads a text that stands as a string in another document: a file in a ConfigMap, an argument of a container.
 // The key is the name of the file if it has an extension; else nobody knows how Envoy gets the text.
 func (r *reader) embedded(folder document.Node, key string, n document.Node) {
-	if r.depth >= maxEmbedding || n.Style() == document.Plain {
+	if r.depth >= maxEmbedding || n.Style() == document.Plain || key == lastAppliedKey {
 		return
 	}
 	text := n.Text()

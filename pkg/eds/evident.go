@@ -1,6 +1,7 @@
 package eds
 
 import (
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -41,7 +42,7 @@ func (r *reader) rootShape(n document.Node) Shape {
 	resources := envoyjson.Child(n, "resources")
 	isEmpty := envoyjson.IsMapping(n) && (onlyKeys(n, "cluster_name") || onlyKeys(n, "resources") && envoyjson.IsSequence(resources) && !resources.Target().First().IsValid())
 	shape := evidentShape(n)
-	if isEmpty || shape == noShape && r.named && r.depth == 0 && !isChartValues(n) {
+	if isEmpty && !strings.HasPrefix(filepath.Base(r.name), "kustomization.") || shape == noShape && r.named && r.depth == 0 && !isChartValues(n) {
 		return recognise(n)
 	}
 	return shape

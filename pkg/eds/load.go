@@ -276,7 +276,7 @@ func (r *reader) rootMessage() string {
 	switch {
 	case r.opts.Source == FromBootstrap || r.opts.Shape == ShapeBootstrap:
 		return envoyapi.BootstrapMessage
-	case r.opts.Source == "" && (bytes.Contains(r.src, []byte("static_resources")) || bytes.Contains(r.src, []byte("staticResources"))):
+	case r.opts.Source == "" && bootstrapKey.Match(r.src):
 		return envoyapi.BootstrapMessage
 	}
 	return envoyapi.ResponseMessage
