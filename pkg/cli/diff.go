@@ -17,6 +17,7 @@ import (
 
 type diffOptions struct {
 	sourceOptions
+	callerOptions
 	name    string
 	policy  string
 	outputs []target
@@ -60,6 +61,9 @@ Exits 0 if the sides are the same and 1 if they differ.`,
 	o.inputOptions.bind(cmd)
 	o.profile.bind(cmd, "input-format", "input-shape", "api-version", "client", "source", "cluster-origin", "envoy-version", "expect-name")
 	cmd.Flags().Lookup("client").Usage = "client to simulate"
+	o.callerOptions.bind(cmd)
+	noProject(cmd.Flags(), "node-locality")
+	o.bindVerbose(cmd)
 	o.live.bind(cmd)
 	cmd.Flags().StringVar(&o.clusterFile, "cluster", "", "file with the clusters that use the assignments")
 	cmd.Flags().StringVar(&o.name, "name", "", "compare only the assignment or cluster with this name")
@@ -77,18 +81,20 @@ func runDiff(cmd *cobra.Command, env *Env, o *diffOptions, args []string) error 
 	var errs [2]error
 	var err error
 	var wg sync.WaitGroup
+	var skipped [2][]*workspace.File
 	var notes [2][]string
 	var proxies [2][]*workspace.Proxy
 	for i, arg := range args {
 		wg.Go(func() {
 			side := *o
 			sides[i], errs[i] = side.loadSide(cmd, env, arg)
-			proxies[i] = side.proxies
+			proxies[i], skipped[i] = side.proxies, side.gaps.skipped
 			// Unlike simulate, diff cannot skip an unreadable file: its assignments would appear as added or removed.
 			notes[i], errs[i] = side.gaps.notes, errors.Join(errs[i], side.gaps.unreadable)
 		})
 	}
 	wg.Wait()
+	o.listSkipped(env, slices.Concat(skipped[:]...))
 	if errs[0] != nil && errs[1] != nil && errs[0].Error() == errs[1].Error() {
 		errs[1] = nil // of a flag, which both sides read
 	}
@@ -99,10 +105,17 @@ func runDiff(cmd *cobra.Command, env *Env, o *diffOptions, args []string) error 
 	if sides, err = o.named(cmd, sides, args); err != nil {
 		return err
 	}
+	shared, err := o.simulation(cmd, env, slices.Concat(sides[:]...))
+	if err != nil {
+		return err
+	}
 	out := &render.Diff{Old: args[0], New: args[1], InputNotes: slices.Concat(notes[:]...)}
 	progress := newProgress(env, "comparing")
 	defer progress.finish()
-	compared, err := impact.Compare(sides[0], sides[1], impact.Options{Profile: o.resolve(env.clientGetenv()), Policy: o.policy, Progress: progress.set})
+	compared, err := impact.Compare(sides[0], sides[1], impact.Options{
+		Profile: o.profile.resolve(env.clientGetenv()), Progress: progress.set,
+		Simulation: func(a *workspace.Assignment) *simulate.Options { return o.optionsFor(a, shared) },
+	})
 	if err != nil {
 		return err
 	}
@@ -123,7 +136,7 @@ func runDiff(cmd *cobra.Command, env *Env, o *diffOptions, args []string) error 
 		}
 	}
 	progress.finish()
-	if err := overInput(o.outputs, slices.Concat(simulatedFiles(sides[0]), simulatedFiles(sides[1]), args, []string{o.clusterFile})); err != nil {
+	if err := overInput(o.outputs, slices.Concat(simulatedFiles(sides[0]), simulatedFiles(sides[1]), args, []string{o.clusterFile, o.localCluster})); err != nil {
 		return err
 	}
 	if err := writeTargets(cmd.Context(), env, o.outputs, out.Write, renderOptions(cmd, env)); err != nil {
@@ -150,4 +163,18 @@ func (o *diffOptions) named(cmd *cobra.Command, sides [2][]workspace.Assignment,
 		sides[i] = slices.DeleteFunc(sides[i], func(r workspace.Assignment) bool { return !r.HasName(o.name) })
 	}
 	return sides, nil
+}
+
+// simulation returns the options for both sides, and warns about values that cannot apply to them.
+func (o *diffOptions) simulation(cmd *cobra.Command, env *Env, in []workspace.Assignment) (*simulate.Options, error) {
+	if err := o.unknownHosts(in); err != nil {
+		fmt.Fprintf(env.Stderr, "warning: %v\n", err)
+	}
+	for _, r := range o.runtime {
+		if !slices.Contains(simulate.RuntimeKeys(), r.key) {
+			fmt.Fprintf(env.Stderr, "warning: --runtime %q has no effect unless a cluster names it as a runtime_key\n", r.key)
+		}
+	}
+	shared := &simulate.Options{Policy: o.policy}
+	return shared, o.describeCaller(cmd.Context(), o.flagConfig(env), shared)
 }

@@ -81,6 +81,7 @@ exceeds --capacity.`,
 			args = withoutQueries(args)
 			o.readLive(cmd, env, slices.Concat(args, o.callerPaths()))
 			err := runSimulate(cmd, env, &o, args)
+			o.listSkipped(env, o.gaps.skipped)
 			return errors.Join(o.gaps.report(env), err)
 		},
 	}
@@ -94,6 +95,7 @@ exceeds --capacity.`,
 	completeFlag(cmd, "name", completeNames(env))
 	targetsVar(cmd, &o.outputs, render.SimulationFormats(), "output format, optionally with a file to write (repeatable)")
 	flags.Bool("show-all", false, "list every row instead of folding long tables")
+	o.bindVerbose(cmd)
 	bindNodeFlags(flags)
 	o.whatIfOptions.bind(cmd)
 	o.fleetOptions.bind(cmd)

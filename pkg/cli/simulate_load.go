@@ -14,9 +14,11 @@ import (
 )
 
 // optionsFor completes the options of the run for one assignment.
-func (o *simulateOptions) optionsFor(a *workspace.Assignment, shared *simulate.Options) *simulate.Options {
+func (o *callerOptions) optionsFor(a *workspace.Assignment, shared *simulate.Options) *simulate.Options {
 	out := a.SimulationOptions(shared)
-	out.MetadataMatch = o.matchFor(a.Assignment)
+	if a != nil {
+		out.MetadataMatch = o.matchFor(a.Assignment)
+	}
 	return out
 }
 
@@ -24,6 +26,7 @@ func (o *simulateOptions) optionsFor(a *workspace.Assignment, shared *simulate.O
 type inputGaps struct {
 	notes      []string
 	unreadable error
+	skipped    []*workspace.File
 }
 
 // report prints the notes and returns the errors of the files that could not be read.
@@ -53,7 +56,7 @@ func (o *sourceOptions) loadInventory(cmd *cobra.Command, env *Env, args []strin
 	if err != nil && len(inv.Assignments) == 0 {
 		return nil, err
 	}
-	o.gaps = inputGaps{append(o.gaps.notes, inv.Notes...), errors.Join(o.gaps.unreadable, err)}
+	o.gaps = inputGaps{append(o.gaps.notes, inv.Notes...), errors.Join(o.gaps.unreadable, err), append(o.gaps.skipped, inv.Skipped...)}
 	return inv, nil
 }
 
@@ -89,8 +92,7 @@ func named(cmd *cobra.Command, all []workspace.Assignment, name string, args []s
 }
 
 // loadFile reads the assignments in the file that a flag names.
-func loadFile(ctx context.Context, env *Env, o *simulateOptions, name string) ([]workspace.Assignment, error) {
-	c := o.flagConfig(env)
+func loadFile(ctx context.Context, c workspace.Config, name string) ([]workspace.Assignment, error) {
 	c.ClusterFile = ""
 	ws, err := workspace.Open(ctx, c)
 	if err != nil {

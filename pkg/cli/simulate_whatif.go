@@ -29,9 +29,14 @@ type whatIfOptions struct {
 	panicThreshold                               float64
 	overprovisioningFactor                       uint32
 	localityWeighted, asDocumented, force        bool
-	nodeLocality, localCluster                   string
-	metadataMatch, runtime                       []keyValue
-	resolve                                      []keyValue
+	callerOptions
+}
+
+// callerOptions supply what the input does not say about the proxy and its requests.
+type callerOptions struct {
+	nodeLocality, localCluster string
+	metadataMatch, runtime     []keyValue
+	resolve                    []keyValue
 }
 
 // keyValue is one KEY=VALUE.
@@ -48,14 +53,20 @@ func (o *whatIfOptions) bind(cmd *cobra.Command) {
 	flags.Float64Var(&o.panicThreshold, "panic-threshold", 50, "override healthy_panic_threshold (percent); 0 disables panic mode")
 	flags.Uint32Var(&o.overprovisioningFactor, "overprovisioning-factor", 140, "override overprovisioning_factor (percent)")
 	flags.BoolVar(&o.localityWeighted, "locality-weighted", false, "override whether Envoy uses locality weights")
+	o.callerOptions.bind(cmd)
+	hasCommas(flags, "set-health", "set-weight", "fail", "unreachable", "age")
+	flags.BoolVar(&o.asDocumented, "as-documented", false, "follow the API documentation where Envoy behaves differently")
+	flags.BoolVar(&o.force, "force", false, "compute shares even if the client rejects the assignment")
+}
+
+func (o *callerOptions) bind(cmd *cobra.Command) {
+	flags := cmd.Flags()
 	flags.StringVar(&o.nodeLocality, "node-locality", "", "locality of the proxy as REGION/ZONE/SUB_ZONE, for zone-aware routing")
 	flags.StringVar(&o.localCluster, "local-cluster", "", "file with the assignment of the proxy's own cluster, for zone-aware routing")
 	listVar(flags, &o.metadataMatch, "metadata-match", "KEY=VALUE", "the route's metadata_match under envoy.lb, for subsets (repeatable)", parseMatch)
 	listVar(flags, &o.runtime, "runtime", "KEY=VALUE", "set an Envoy runtime key (repeatable)", parseKeyValue)
 	listVar(flags, &o.resolve, "resolve", "HOST=IP[,IP]", "addresses of a host name in a DNS cluster (repeatable)", parseResolve)
-	hasCommas(flags, "set-health", "set-weight", "fail", "unreachable", "age", "resolve")
-	flags.BoolVar(&o.asDocumented, "as-documented", false, "follow the API documentation where Envoy behaves differently")
-	flags.BoolVar(&o.force, "force", false, "compute shares even if the client rejects the assignment")
+	hasCommas(flags, "resolve")
 }
 
 func parseKeyValue(s string) (keyValue, error) {
@@ -96,7 +107,6 @@ func (o *simulateOptions) simulation(cmd *cobra.Command, env *Env) (*simulate.Op
 	out := &simulate.Options{
 		Policy: o.policy, AsDocumented: o.asDocumented, Force: o.force, Getenv: env.clientGetenv(),
 		HashKeys: o.hashKeys, Requests: o.requests, Seed: o.seed, RPS: o.rps, Explain: o.explain,
-		Runtime: map[string]string{}, Resolve: map[string][]string{},
 	}
 	for _, changes := range [][]simulate.Change{o.setHealth, o.setWeight, o.fail, o.unreachable, o.age} {
 		out.Changes = append(out.Changes, changes...)
@@ -114,15 +124,6 @@ func (o *simulateOptions) simulation(cmd *cobra.Command, env *Env) (*simulate.Op
 	if flags.Changed("locality-weighted") {
 		out.LocalityWeighted = &o.localityWeighted
 	}
-	if o.nodeLocality != "" {
-		out.NodeLocality = parseLocality(o.nodeLocality)
-	}
-	for _, r := range o.runtime {
-		out.Runtime[r.key] = r.value
-	}
-	for _, r := range o.resolve {
-		out.Resolve[r.key] = append(out.Resolve[r.key], strings.Split(r.value, ",")...)
-	}
 	if o.hashKeysFile != "" {
 		keys, err := readHashKeys(cmd.Context(), env, o.hashKeysFile, o.maxBytes)
 		if err != nil {
@@ -130,7 +131,7 @@ func (o *simulateOptions) simulation(cmd *cobra.Command, env *Env) (*simulate.Op
 		}
 		out.HashKeys = append(out.HashKeys, keys...)
 	}
-	return out, o.readLocalCluster(cmd.Context(), env, out)
+	return out, o.describeCaller(cmd.Context(), o.flagConfig(env), out)
 }
 
 // parseLocality reads REGION/ZONE/SUB_ZONE; what is left off is empty.
@@ -141,7 +142,7 @@ func parseLocality(s string) *corev3.Locality {
 
 // matchFor are the criteria of --metadata-match for an assignment. A value is text where an endpoint has that text under
 // the key, else what it looks like: a number, true or false, a list or an object in JSON, or text. Quotes make it text.
-func (o *whatIfOptions) matchFor(cla *endpointv3.ClusterLoadAssignment) map[string]any {
+func (o *callerOptions) matchFor(cla *endpointv3.ClusterLoadAssignment) map[string]any {
 	if len(o.metadataMatch) == 0 {
 		return nil
 	}
@@ -202,7 +203,7 @@ func dnsHosts(r *eds.Resource) []string {
 }
 
 // unknownHosts is the error for a host name of --resolve that no DNS cluster has, also the local one of zone-aware routing.
-func (o *whatIfOptions) unknownHosts(in []workspace.Assignment) error {
+func (o *callerOptions) unknownHosts(in []workspace.Assignment) error {
 	if len(o.resolve) == 0 {
 		return nil
 	}
@@ -221,12 +222,22 @@ func (o *whatIfOptions) unknownHosts(in []workspace.Assignment) error {
 	return nil
 }
 
-// readLocalCluster reads the assignment of --local-cluster.
-func (o *simulateOptions) readLocalCluster(ctx context.Context, env *Env, out *simulate.Options) error {
+// describeCaller sets the options that are the same for every assignment. c says how to read --local-cluster.
+func (o *callerOptions) describeCaller(ctx context.Context, c workspace.Config, out *simulate.Options) error {
+	out.Runtime, out.Resolve = map[string]string{}, map[string][]string{}
+	if o.nodeLocality != "" {
+		out.NodeLocality = parseLocality(o.nodeLocality)
+	}
+	for _, r := range o.runtime {
+		out.Runtime[r.key] = r.value
+	}
+	for _, r := range o.resolve {
+		out.Resolve[r.key] = append(out.Resolve[r.key], strings.Split(r.value, ",")...)
+	}
 	if o.localCluster == "" {
 		return nil
 	}
-	resources, err := loadFile(ctx, env, o, o.localCluster)
+	resources, err := loadFile(ctx, c, o.localCluster)
 	if err != nil {
 		return fmt.Errorf("--local-cluster: %w", err)
 	}

@@ -9,7 +9,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/render"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -24,7 +23,6 @@ type validateOptions struct {
 	baseline   baselineOptions
 
 	showAll, quiet bool
-	verbose        int // a count, as in the other commands that share EDSCTL_VERBOSE
 }
 
 // ruleLevel is one --rule.
@@ -73,7 +71,7 @@ Each finding has a line and column and says what the client will do. Exits 1 if 
 	o.baseline.bind(cmd)
 	cmd.Flags().BoolVar(&o.showAll, "show-all", false, "show repeated findings and those for other clients")
 	cmd.Flags().BoolVarP(&o.quiet, "quiet", "q", false, "print only findings that fail the run")
-	cmd.Flags().CountVarP(&o.verbose, "verbose", "v", "list skipped files with the reason")
+	o.bindVerbose(cmd)
 	noEnv(cmd.Flags(), "fix", "diff", "dry-run")
 	completeFlag(cmd, "expect-name", completeNames(env))
 	o.live.bindOnce(cmd)
@@ -144,11 +142,7 @@ func runValidate(cmd *cobra.Command, env *Env, o *validateOptions, args []string
 		return err
 	}
 	noteUnmatched(env, o.clusterFile, result.Resources)
-	if o.verbose > 0 {
-		for _, f := range checked.Skipped {
-			fmt.Fprintf(env.Stderr, "skipped %s: %s\n", escape.Line(f.Name), f.SkipReason)
-		}
-	}
+	o.listSkipped(env, checked.Skipped)
 	targets, none := o.outputs, foundNone(result)
 	if o.allowEmpty {
 		none = nil

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"fmt"
 	"maps"
 
 	"github.com/spf13/cobra"
@@ -8,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
 )
 
@@ -17,6 +19,7 @@ type sourceOptions struct {
 	profile
 	clusterFile string
 	readOnly    bool // see workspace.Config
+	verbose     int  // a count, as in the other commands that share EDSCTL_VERBOSE
 	ruleLevels  []ruleLevel
 
 	live       liveOptions
@@ -30,6 +33,19 @@ func bindNodeFlags(flags *pflag.FlagSet) {
 	flags.String("node-id", "", "node id, like Envoy's --service-node")
 	flags.String("node-cluster", "", "node cluster, like Envoy's --service-cluster")
 	noProject(flags, "node-id", "node-cluster")
+}
+
+func (o *sourceOptions) bindVerbose(cmd *cobra.Command) {
+	cmd.Flags().CountVarP(&o.verbose, "verbose", "v", "list skipped files with the reason")
+}
+
+func (o *sourceOptions) listSkipped(env *Env, skipped []*workspace.File) {
+	if o.verbose == 0 {
+		return
+	}
+	for _, f := range skipped {
+		fmt.Fprintf(env.Stderr, "skipped %s: %s\n", escape.Line(f.Name), f.SkipReason)
+	}
 }
 
 // flagConfig returns the workspace configuration that the flags alone describe.

@@ -22,9 +22,9 @@ import (
 
 // Options apply to both sides of a comparison.
 type Options struct {
-	Profile  workspace.Profile
-	Policy   string // replaces the clusters' load balancing policy, if set
-	Progress func(fraction float64)
+	Profile    workspace.Profile
+	Simulation func(*workspace.Assignment) *simulate.Options // must accept nil
+	Progress   func(fraction float64)
 }
 
 // Change is the comparison of one assignment.
@@ -60,8 +60,7 @@ func comparePair(o Options, pair diff.Pair, known map[*eds.Resource]*workspace.A
 	monitor.AlignClusters(pair.Old, pair.New)
 	lendCluster(pair, o.Profile)
 	a := Change{Result: diff.Compare(pair)}
-	base := &simulate.Options{Policy: o.Policy}
-	before, after := known[pair.Old].SimulationOptions(base), known[pair.New].SimulationOptions(base)
+	before, after := o.Simulation(known[pair.Old]), o.Simulation(known[pair.New])
 	if slices.Contains(o.Profile.Validation.Clients, diag.Envoy) {
 		if err := a.Surroundings(pair, after); err != nil {
 			return a, err

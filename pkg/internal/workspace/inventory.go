@@ -18,6 +18,8 @@ type Inventory struct {
 	Deployments []*deployment.Deployment
 	// Notes name what is left out: referenced files that were not found, clusters without endpoints and templates.
 	Notes []string
+	// Skipped are the inputs without Envoy configuration.
+	Skipped []*File
 
 	configs map[string]*configFile // by the file that holds a bootstrap, listener or route configuration
 }
@@ -29,7 +31,11 @@ func (w *Workspace) Inventory(ctx context.Context, args []string) (*Inventory, e
 	inv := &Inventory{}
 	for _, f := range w.Load(ctx, inputs) {
 		inv.Deployments = f.Deployments.Deployments
-		if !f.Referenced {
+		switch {
+		case f.Referenced:
+		case f.Skipped && len(f.Configs) == 0:
+			inv.Skipped = append(inv.Skipped, f)
+		default:
 			errs = append(errs, f.Err, inv.add(f))
 		}
 	}
