@@ -255,7 +255,7 @@ func reason(err error) string {
 // outside checks that what an edit may change is all that it changed.
 func outside(t *testing.T, f text, r *eds.Resource, x exchange, after string) {
 	t.Helper()
-	if x.name == "rename" && r.Response != nil && r.Response.Wrapped {
+	if x.name == "rename" && wrapperOf(r.Node.Document().Root, r.Node).IsValid() {
 		return // the wrapper is renamed too
 	}
 	n := x.within

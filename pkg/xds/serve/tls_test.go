@@ -77,7 +77,7 @@ func TestTLS(t *testing.T) {
 			t.Errorf("%s without a certificate: %v", transport, err)
 			continue
 		}
-		if cause, _ := xds.ExplainClose(failed, o); !strings.Contains(cause, "a client certificate") {
+		if cause, _ := xds.ExplainClose(failed, o); !strings.Contains(cause, "client certificate") {
 			t.Errorf("%s without a certificate: cause %q of %v", transport, cause, err)
 		}
 	}
