@@ -17,6 +17,7 @@ import (
 type validateOptions struct {
 	sourceOptions
 	outputs    []target
+	name       string
 	allowEmpty bool
 	failOn     string
 	fix, diff  bool
@@ -64,6 +65,9 @@ Each finding has a line and column and says what the client will do. Exits 1 if 
 	o.maxFindings = cmd.Flags().Uint("max-findings", defaultMaxFindings, "maximum findings to list per input and rule; 0 lists all")
 	listVar(cmd.Flags(), &o.ruleLevels, "rule", "ID=off|info|warning|error", "severity of a rule (repeatable)", parseRuleLevel)
 	cmd.Flags().BoolVar(&o.allowEmpty, "allow-empty", false, "exit 0 if the directories contain no Envoy configuration")
+	cmd.Flags().StringVar(&o.name, "name", "", "check only the assignment or cluster with this name")
+	noEnv(cmd.Flags(), "name") // a name configured for simulate must not narrow a CI check
+	completeFlag(cmd, "name", completeNames(env))
 	completeFlag(cmd, "rule", completeRuleLevels)
 	cmd.Flags().BoolVar(&o.fix, "fix", false, "apply safe fixes, then report the remaining findings")
 	cmd.Flags().BoolVar(&o.diff, "diff", false, "with --fix: preview the fixes; exit 1 if there are any")
@@ -111,6 +115,14 @@ func runValidate(cmd *cobra.Command, env *Env, o *validateOptions, args []string
 		}
 		*o.maxFindings = 0
 	}
+	var names []string
+	if o.name != "" {
+		if o.fix {
+			return usagef("--name: cannot be combined with --fix")
+		}
+		// Comments about the other resources would look unused.
+		names, o.ruleLevels = []string{o.name}, append(o.ruleLevels, ruleLevel{"unused-ignore", diag.Off})
+	}
 	o.readOnly = !o.fix
 	ws, err := o.openWorkspace(cmd, env)
 	if err != nil {
@@ -127,7 +139,7 @@ func runValidate(cmd *cobra.Command, env *Env, o *validateOptions, args []string
 			return nil
 		}
 	}
-	checked, inputErr := ws.Validate(ctx, args)
+	checked, inputErr := ws.Validate(ctx, args, names...)
 	result := &render.Validation{
 		Report: checked.Report, Files: checked.Files, Read: checked.Read, Skipped: len(checked.Skipped),
 		Clients: o.clients(), Line: checked.Lines.Line,
@@ -137,6 +149,8 @@ func runValidate(cmd *cobra.Command, env *Env, o *validateOptions, args []string
 		return ctx.Err()
 	case result.Files == 0 && result.Skipped == 0 && inputErr != nil:
 		return inputErr
+	case o.name != "" && len(result.Resources) == 0:
+		return errors.Join(inputErr, fmt.Errorf("--name: no assignment or cluster is named %q", o.name))
 	}
 	if err := overInput(o.outputs, slices.Concat(result.Read, args, []string{o.baseline.readFrom, o.baseline.writeTo})); err != nil {
 		return err

@@ -84,6 +84,9 @@ func evidentResource(n document.Node) bool {
 
 // evidentAssignment looks for localities under any key, so that a misspelt `endpoints` is still reported.
 func evidentAssignment(n document.Node) bool {
+	if hosts := envoyjson.Items(envoyjson.Child(n, "endpoints")); len(hosts) > 0 && !slices.ContainsFunc(hosts, envoyjson.IsMapping) {
+		return false // a list of addresses, as etcd and others have
+	}
 	if envoyjson.Has(n, "lb_endpoints", "named_endpoints") || envoyjson.Has(n, "cluster_name") && (envoyjson.Has(n, "endpoints") && onlyKeys(n, "@type", "cluster_name", "endpoints", "policy") || envoyjson.IsSequence(envoyjson.Child(n, "endpoint")) || envoyjson.IsMapping(envoyjson.Child(n, "policy"))) {
 		return true
 	}

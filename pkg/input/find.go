@@ -204,7 +204,8 @@ func (f *finder) walkReal(ctx context.Context, dir string, seen map[string]bool,
 func (f *finder) excluded(name string) bool { return f.Exclude != nil && f.Exclude(name) }
 
 func (f *finder) wanted(name string) bool {
-	return slices.Contains(extensions, strings.ToLower(path.Ext(name))) || Match(f.Include, name)
+	return slices.Contains(extensions, strings.ToLower(path.Ext(name))) || Match(f.Include, name) ||
+		Match([]string{"*{clusters,endpoints}*.txt"}, name) // saved from /clusters or istioctl
 }
 
 // Match tells whether one of the globs fits a path. A glob without a slash is matched against the last element only.

@@ -122,3 +122,11 @@ func TestIgnoreCommentInPairedCluster(t *testing.T) {
 		t.Errorf("got %v, %d ignored and findings %+v; want one ignored finding", err, v.Ignored, v.Findings)
 	}
 }
+
+func TestMissingFileInAnotherDirectory(t *testing.T) {
+	t.Parallel()
+	w, dir := openWith(t, files{"staging/eds.yaml": endpoints})
+	if name, _, err := w.ReadReferenced(dir+"/staging/envoy.yaml", "../prod/eds.yaml"); !errors.Is(err, os.ErrNotExist) {
+		t.Errorf("got %s, %v; want no file", name, err)
+	}
+}

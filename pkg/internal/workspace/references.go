@@ -54,6 +54,9 @@ func candidatePaths(from, name string) []string {
 	if from == input.Stdin {
 		return paths
 	}
+	if strings.HasPrefix(clean, "../") { // explicitly somewhere else, so a file of the same name nearby is not it
+		return []string{path.Join(path.Dir(from), clean), clean}
+	}
 	for suffix, more := strings.TrimPrefix(clean, "/"), true; more; _, suffix, more = strings.Cut(suffix, "/") {
 		paths = append(paths, path.Join(path.Dir(from), suffix))
 	}

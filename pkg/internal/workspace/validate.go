@@ -26,13 +26,20 @@ type Validation struct {
 }
 
 // Validate checks the files that the arguments name. The error joins the failures to read a file; the result covers the rest.
-func (w *Workspace) Validate(ctx context.Context, args []string) (*Validation, error) {
+// If names are given, only those assignments or clusters are checked, and any unreadable text that might contain them.
+func (w *Workspace) Validate(ctx context.Context, args []string, names ...string) (*Validation, error) {
 	inputs, err := w.Find(ctx, args)
 	errs := []error{err}
 	files := w.Load(ctx, inputs)
 	for _, f := range files {
 		if tooLarge, ok := errors.AsType[*input.TooLargeError](f.Err); ok {
 			f.Resources, f.Err = []*eds.Resource{tooLargeResource(f.Name, tooLarge)}, nil
+		}
+		if len(names) > 0 {
+			f.Configs = nil
+			f.Resources = slices.DeleteFunc(f.Resources, func(r *eds.Resource) bool {
+				return (r.Name != "" || !r.Unreadable) && !slices.ContainsFunc(names, (&Assignment{Resource: r}).HasName)
+			})
 		}
 		f.Skipped = f.Skipped && !validate.ChecksConfig(f.File, f.Profile.Validation)
 		errs = append(errs, f.Err)
