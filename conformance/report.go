@@ -129,7 +129,19 @@ var exceptions = map[string]string{
 	"duplicate-endpoint-static":   "gRPC refuses a STATIC cluster before its endpoints",
 	"eds-ads-not-configured":      "a CDS response comes without its bootstrap",
 	"grpc-typed-metadata-invalid": "needs environment variables of gRPC",
+
+	"config-constraint":     outsideClusters,
+	"config-file-invalid":   outsideClusters,
+	"config-source-invalid": outsideClusters,
+	"filter-order":          outsideClusters,
+	"listener-invalid":      outsideClusters,
+	"route-cluster-unknown": outsideClusters,
+	"route-invalid":         outsideClusters,
+	"secret-unknown":        outsideClusters,
+	"typed-config-missing":  outsideClusters,
 }
+
+const outsideClusters = "outside the clusters: see conformance/config and the deployments suite"
 
 // gone has the first minor version in which a rule no longer fires.
 var gone = map[string]int{"additional-address-not-ip": 38, "priority-gap-crash": 39}
