@@ -483,3 +483,19 @@ func TestTokenFileAway(t *testing.T) {
 		t.Errorf("a file that was never there: %v", err)
 	}
 }
+
+// The text of a failure depends on whether net/http reads the server's first bytes before or after it writes the request.
+func TestExplainRESTFailureBeforeTheRequest(t *testing.T) {
+	t.Parallel()
+	const closed = "the server closed the connection immediately: it may require a client certificate"
+	for text, want := range map[string]string{
+		"readLoopPeekFailLocked: %!w(<nil>)":                              "the server does not speak HTTP/1: it may be a gRPC port",
+		"readLoopPeekFailLocked: remote error: tls: certificate required": "the server requires a trusted client certificate",
+		"readLoopPeekFailLocked: read: connection reset by peer":          closed,
+		"http: server closed idle connection":                             closed,
+	} {
+		if got, _ := ExplainClose(&StreamError{Code: codes.Unavailable, Text: text}, Options{Transport: REST}); got != want {
+			t.Errorf("%s: cause %q, want %q", text, got, want)
+		}
+	}
+}

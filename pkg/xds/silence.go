@@ -281,14 +281,15 @@ func ExplainClose(err *StreamError, o Options) (cause string, hints []string) {
 	}
 	// The second is how gRPC ends an attempt that takes too long.
 	silent := has(inSilence, "use of closed network connection", "context deadline exceeded", "i/o timeout", "TLS handshake timeout")
-	closed := has(inPreface, "connection reset", "broken pipe") || o.Transport == REST && text == "EOF"
+	// net/http describes a reply differently if it arrives before the request has been written.
+	closed := has(inPreface, "connection reset", "broken pipe") || o.Transport == REST && (text == "EOF" || has("server closed idle connection"))
+	unsolicited := has("readLoopPeekFailLocked") && !closed && !has("tls: ")
 	switch {
 	case has("looked like an HTTP/1.1 header", "malformed HTTP response", "unexpected HTTP status code", "frame too large") && err.HTTP == 0 && o.Transport != REST:
 		return "the server speaks HTTP/1, not gRPC", []string{"use --transport rest, or the server's gRPC port"}
 	case has(`malformed HTTP response "\x15\x03`, "Client sent an HTTP request to an HTTPS server"): // an alert of TLS, or Go's words for it
 		return "the server requires TLS", []string{withTLS(o)}
-	case o.Transport == REST && err.HTTP == 0 && has("malformed HTTP response", "readLoopPeekFailLocked", "server closed idle connection"):
-		// The greeting of HTTP/2 comes unasked: net/http meets it before or after it has sent its request.
+	case o.Transport == REST && err.HTTP == 0 && (unsolicited || has("malformed HTTP response")):
 		return "the server does not speak HTTP/1: it may be a gRPC port", []string{"remove --transport rest"}
 	case has("first record does not look like a TLS handshake"):
 		return "the server does not speak TLS", []string{"add --plaintext"}
