@@ -14,7 +14,7 @@ const explanationWidth = 100
 
 // explanation writes the text about a rule, broken into lines, without the marks of Markdown for bold.
 func explanation(w io.Writer, id string) {
-	text := strings.NewReplacer("**Envoy** ", "Envoy: ", "**gRPC** ", "gRPC: ", "**", "").Replace(lint.Explanation(id))
+	text := strings.ReplaceAll(lint.Explanation(id), "**", "")
 	for paragraph := range strings.SplitSeq(strings.TrimSpace(text), "\n\n") {
 		fmt.Fprintln(w)
 		fill(w, paragraph, "  ")
