@@ -1,14 +1,14 @@
 # CI runs .ci/run. Tools are built on first use; the proto generators are pinned in tools/go.mod.
 
-GO      ?= go
-LINT    ?= $(GO) run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
-RELEASE ?= $(GO) run github.com/goreleaser/goreleaser/v2@v2.17.0
+GO ?= go
+GOLANGCI_LINT ?= $(GO) run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
+GORELEASER ?= $(GO) run github.com/goreleaser/goreleaser/v2@v2.17.0
 VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo devel)
 FUZZTIME ?= 30s
 # The release of Envoy that make conformance installs and runs.
 ENVOY_VERSION ?= 1.40.2
 # Packages that are tested with the race detector.
-RACE    ?= ./...
+RACE ?= ./...
 
 .PHONY: build test test-browser check lint lint-scripts dist test-dist docs generate fuzz bench conformance conformance-yaml e2e e2e-istio
 
@@ -40,8 +40,8 @@ check: lint
 lint:
 	@sh .ci/check-format
 	$(GO) vet ./...
-	$(LINT) run --new-from-rev 236459d
-	$(LINT) run --enable-only staticcheck,unused
+	$(GOLANGCI_LINT) run --new-from-rev 236459d
+	$(GOLANGCI_LINT) run --enable-only staticcheck,unused
 
 lint-scripts:
 	.ci/lint-scripts
@@ -50,7 +50,7 @@ dist: build
 	mkdir -p bin/completions
 	for shell in bash zsh fish; do bin/edsctl completion $$shell >bin/completions/edsctl.$$shell || exit 1; done
 	bin/edsctl completion powershell >bin/completions/edsctl.ps1
-	$(RELEASE) release --snapshot --clean
+	$(GORELEASER) release --snapshot --clean
 
 test-dist: dist
 	.ci/test-dist
