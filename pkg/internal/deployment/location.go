@@ -18,6 +18,9 @@ var (
 	genericWords = []string{"bootstrap", "envoy", "xds", "config", "configs", "conf", "dump", "dynamic", "static", "active", "configmap", "response"}
 )
 
+// commonDirectories hold what their siblings share, as base/ does for Kustomize overlays, and so count as their parent.
+var commonDirectories = []string{"base", "bases", "common"}
+
 var environmentWords = []string{"dev", "development", "qa", "uat", "stage", "staging", "stg", "preprod", "prod", "production", "prd"}
 
 // location is where a resource is, with the role words removed from its path. Both prod/clusters/web.yaml and
@@ -29,6 +32,7 @@ type location struct {
 	label string
 	typed bool // the path names a resource type, as in NAME.clusters.yaml
 
+	realDir   string // with the role words
 	namespace string // of the Kubernetes object around the resource, if any
 }
 
@@ -40,8 +44,9 @@ func locate(cwd, file string) location {
 	}
 	dirs := strings.Split(filepath.ToSlash(filepath.Dir(path)), "/")
 	parent, stem := dirs[len(dirs)-1], strings.TrimSuffix(filepath.Base(path), filepath.Ext(path))
+	dirs = slices.DeleteFunc(dirs, func(d string) bool { return isRoleWord(d) || slices.Contains(commonDirectories, d) })
 	return location{
-		file: file, dir: strings.Join(slices.DeleteFunc(dirs, isRoleWord), "/"), label: strings.Join(labelWords(parent, stem), "-"),
+		file: file, realDir: filepath.Dir(path), dir: strings.Join(dirs, "/"), label: strings.Join(labelWords(parent, stem), "-"),
 		typed: slices.ContainsFunc(words(stem), isResourceWord) || isResourceWord(parent),
 	}
 }
@@ -75,6 +80,7 @@ type reach int
 const (
 	sameDocument reach = iota
 	sameFile
+	sameLabelAndRealDir
 	sameLabel
 	sameDirectory
 	parentDirectory
@@ -91,7 +97,10 @@ type area struct {
 // supply anything for prod/.
 func (l location) areas(limit reach) iter.Seq[area] {
 	return func(yield func(area) bool) {
-		for _, a := range [...]area{{sameDocument, l.doc, l.file}, {sameFile, nil, l.file}, l.labelArea(), {sameDirectory, nil, l.dir}} {
+		for _, a := range [...]area{
+			{sameDocument, l.doc, l.file}, {sameFile, nil, l.file}, {sameLabelAndRealDir, nil, l.realDir + "/" + l.label},
+			l.labelArea(), {sameDirectory, nil, l.dir},
+		} {
 			if a.reach > limit || !yield(a) {
 				return
 			}

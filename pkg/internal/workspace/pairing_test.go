@@ -81,6 +81,8 @@ func TestPairing(t *testing.T) {
 		{"parts of a dump", files{"config_dump_dynamic_active_clusters.yaml": weighted, "config_dump_eds.yaml": endpoints}, []string{"90"}},
 		{"parent directory", files{"cds.yaml": weighted, "prod/eds.yaml": endpoints}, []string{"90"}},
 		{"own directory before parent", files{"cds.yaml": weighted, "prod/cds.yaml": plain, "prod/eds.yaml": endpoints}, []string{"50"}},
+		{"Kustomize base", files{"base/cds.yaml": weighted, "overlays/a/eds.yaml": endpoints, "overlays/b/cds.yaml": plain, "overlays/b/eds.yaml": endpoints}, []string{"90", "50"}},
+		{"pairs in directories with role names", files{"envoy/cds.yaml": weighted, "envoy/eds.yaml": endpoints, "xds/cds.yaml": plain, "xds/eds.yaml": endpoints}, []string{"90", "50"}},
 		{"sibling directory", files{"staging/cds.yaml": weighted, "prod/eds.yaml": endpoints}, []string{"none"}},
 		{"another label", files{"staging-cds.yaml": weighted, "prod-eds.yaml": endpoints}, []string{"ambiguous"}},
 		{"another environment", files{"envoy-staging.yaml": weighted, "eds-prod.yaml": endpoints}, []string{"ambiguous"}},
