@@ -59,7 +59,7 @@ var directions = []direction{
 	{"pkg/internal/baseline", []string{"pkg/diag", "pkg/document"}, "a baseline is matched against findings, not resources"},
 	{"pkg/internal/escape", nil, "any package may import it"},
 	{"pkg/internal/parallel", nil, "any package may import it"},
-	{"pkg/internal/workspace", []string{"pkg/diag", "pkg/document", "pkg/eds", "pkg/edscheck", "pkg/input", "pkg/internal/deployment", "pkg/simulate", "pkg/validate", "pkg/internal/route"}, "a use case returns data; cli and render present it"},
+	{"pkg/internal/workspace", []string{"pkg/diag", "pkg/document", "pkg/eds", "pkg/edscheck", "pkg/input", "pkg/internal/decode", "pkg/internal/deployment", "pkg/simulate", "pkg/validate", "pkg/internal/route"}, "a use case returns data; cli and render present it"},
 	{"pkg/internal/envoyapi", []string{"pkg/api/...", "pkg/diag"}, "it describes the API and reads no input"},
 	{"pkg/input", nil, "finding bytes needs no idea of what is in them"},
 	{"pkg/internal/failover", []string{"pkg/eds"}, "both lint and simulate use it"},

@@ -2,10 +2,13 @@ package workspace
 
 import (
 	"fmt"
+	"slices"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/edscheck"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/decode"
 	"github.com/edsctl/edsctl/pkg/internal/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -38,16 +41,34 @@ func (a *Assignment) HasName(name string) bool {
 
 // AbsentError explains why a resource has no assignment.
 func AbsentError(r *eds.Resource) error {
-	if len(r.Problems) == 0 {
+	p, name, ok := causeOfAbsence(r)
+	if !ok {
 		return fmt.Errorf("%s: the file contains no assignment", r.File)
 	}
-	p, place := r.Problems[0], r.File
+	place := name
 	if p.Span.IsKnown() {
 		place += ":" + p.Span.Start.String()
 	}
-	name := r.File
 	if name == input.Stdin {
 		name = "-"
 	}
 	return hint.With(fmt.Errorf("%s: %s", place, p.Message), fmt.Sprintf("run 'edsctl validate %s' for details", name))
+}
+
+// causeOfAbsence prefers a problem that makes the text unreadable, which may be in the cluster or the enclosing document.
+func causeOfAbsence(r *eds.Resource) (p diag.Problem, file string, ok bool) {
+	isFatal := func(p diag.Problem) bool { return decode.IsFatal(p.Rule) }
+	own := slices.Concat(r.Problems, r.Around)
+	if i := slices.IndexFunc(own, isFatal); i >= 0 {
+		return own[i], r.File, true
+	}
+	if c := r.Cluster; c != nil {
+		if i := slices.IndexFunc(c.Problems, isFatal); i >= 0 {
+			return c.Problems[i], c.File, true
+		}
+	}
+	if len(r.Problems) > 0 {
+		return r.Problems[0], r.File, true
+	}
+	return diag.Problem{}, "", false
 }
