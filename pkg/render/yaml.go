@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"regexp"
+	"unicode"
 
 	"sigs.k8s.io/yaml"
 )
@@ -23,6 +24,10 @@ func writeYAML(w io.Writer, write func(io.Writer) error) error {
 	}))
 	if err != nil {
 		return err
+	}
+	if bytes.ContainsFunc(text, func(r rune) bool { return unicode.Is(unicode.Bidi_Control, r) }) {
+		// The library cannot escape these, but JSON can, and JSON is valid YAML.
+		text = b.Bytes()
 	}
 	_, err = w.Write(text)
 	return err

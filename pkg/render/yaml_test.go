@@ -20,3 +20,15 @@ func TestWriteYAMLKeepsStrings(t *testing.T) {
 		t.Errorf("got %q, %v; want %q", got, err, want)
 	}
 }
+
+func TestWriteYAMLEscapesBidirectionalControls(t *testing.T) {
+	const want = "a\u202eb"
+	var out bytes.Buffer
+	if err := writeYAML(&out, func(w io.Writer) error { return writeJSON(w, want) }); err != nil {
+		t.Fatal(err)
+	}
+	var got string
+	if err := yaml.Unmarshal(out.Bytes(), &got); err != nil || got != want || bytes.ContainsRune(out.Bytes(), '\u202e') {
+		t.Errorf("%q reads as %q, %v; want %q, escaped", out.Bytes(), got, err, want)
+	}
+}

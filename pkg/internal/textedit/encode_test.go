@@ -74,3 +74,10 @@ func sameInYAML(errorf func(string, ...any), in []byte) {
 		errorf("%s\n(-want +got):\n%s", text, diff)
 	}
 }
+
+func TestQuoteEscapesBidirectionalControls(t *testing.T) {
+	t.Parallel()
+	if got, want := Quote("ü\u202e"), `"ü\u202e"`; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+	"unicode"
 
 	"github.com/edsctl/edsctl/pkg/document"
 )
@@ -263,5 +264,5 @@ func isPrintableRune(r rune) bool {
 	case r < ' ', r >= 0x7f && r < 0xa0, r == 0x2028, r == 0x2029, r == 0xfeff, r == 0xfffe, r == 0xffff:
 		return false
 	}
-	return true
+	return !unicode.Is(unicode.Bidi_Control, r) // valid in YAML, but it reorders the text around it on a screen
 }
