@@ -27,14 +27,6 @@ func (r *Resource) Start() diag.Position {
 	return r.Node.Span().Start
 }
 
-// span is where the value at a path of the cluster stands.
-func (c *Cluster) span(p diag.Path) diag.Span {
-	if c.text != nil {
-		return c.text.Find(p, (*textpb.Node).All).Span()
-	}
-	return spanBelow(c.Node, p)
-}
-
 // Lookup is the node of the value at a canonical path, or of its nearest ancestor that is written.
 func (r *Resource) Lookup(p diag.Path) document.Node {
 	root, _, p := r.rootOf(p)
@@ -130,9 +122,6 @@ func (r *Resource) rootOf(p diag.Path) (document.Node, *textpb.Node, diag.Path) 
 	}
 	return node, text, p
 }
-
-// spanBelow is the span of what a path leads to from a node, or of the nearest ancestor.
-func spanBelow(n document.Node, p diag.Path) diag.Span { return below(n, p).Span() }
 
 func below(n document.Node, p diag.Path) document.Node {
 	for _, s := range p {

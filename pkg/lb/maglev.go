@@ -17,7 +17,6 @@ const maxTableSize = 1 << 28
 
 // Errors of NewTable. A size of 1 passes Envoy's check for primes and then ends the process with a division by zero.
 var (
-	//lint:ignore ST1005 these are Envoy's words
 	ErrTableNotPrime = errors.New("The table size of maglev must be prime number")
 	ErrTableOne      = errors.New("a maglev table of size 1 crashes Envoy")
 	ErrTableTooLarge = errors.New("maglev tables of more than 268435456 entries are not supported")
