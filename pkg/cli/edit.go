@@ -240,7 +240,7 @@ func (o *editOptions) pick(t *editedFile) ([]string, error) {
 			continue
 		}
 		names = append(names, r.Name)
-		if o.name == "" || r.Name == o.name || r.Cluster != nil && r.Cluster.Message.GetName() == o.name {
+		if o.name == "" || (&workspace.Assignment{Resource: r}).HasName(o.name) {
 			chosen, distinct[r.Node] = append(chosen, r.Name), true
 		}
 	}

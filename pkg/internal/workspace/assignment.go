@@ -1,6 +1,7 @@
 package workspace
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -36,7 +37,15 @@ func (a *Assignment) SimulationOptions(base *simulate.Options) *simulate.Options
 
 // HasName reports whether the assignment or its cluster has the given name.
 func (a *Assignment) HasName(name string) bool {
-	return a.Name == name || a.Cluster != nil && a.Cluster.Message.GetName() == name
+	if a.Name == name {
+		return true
+	}
+	c := a.Cluster
+	if c == nil || c.Message.GetName() != name {
+		return false
+	}
+	// A lone cluster from --cluster is attached to every assignment, but its name stands only for the one that it asks for.
+	return !c.FromFlag || a.Name == cmp.Or(c.Message.GetEdsClusterConfig().GetServiceName(), c.Message.GetLoadAssignment().GetClusterName(), name)
 }
 
 // AbsentError explains why a resource has no assignment.

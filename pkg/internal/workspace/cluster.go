@@ -52,8 +52,12 @@ func sameCluster(r *eds.Resource) func(*eds.Resource) bool {
 // ask for is repeated for each.
 func (w *Workspace) attachClusters(resources []*eds.Resource, p Profile) []*eds.Resource {
 	out := make([]*eds.Resource, 0, len(resources))
+	fallback := w.fallbackClusters(resources)
 	for _, r := range resources {
-		owners := w.clustersFor(r)
+		owners := w.clusters[cmp.Or(r.NamedBy, r).Name]
+		if len(owners) == 0 && r.Cluster == nil {
+			owners = fallback
+		}
 		if len(owners) == 0 {
 			out = append(out, r)
 		}
@@ -67,12 +71,18 @@ func (w *Workspace) attachClusters(resources []*eds.Resource, p Profile) []*eds.
 	return out
 }
 
-// clustersFor returns the clusters that ask for r. If all ask for one name, they also apply to every resource without a cluster.
-func (w *Workspace) clustersFor(r *eds.Resource) []*eds.Resource {
-	if len(w.clusters) == 1 && r.Cluster == nil {
-		return slices.Collect(maps.Values(w.clusters))[0]
+// fallbackClusters returns the clusters for a file's assignments that none asks for. If all clusters ask for one name, they
+// apply to the others too, so that a misspelt name is reported. An EDS cluster that finds its assignment in the file does not.
+func (w *Workspace) fallbackClusters(resources []*eds.Resource) []*eds.Resource {
+	if len(w.clusters) != 1 {
+		return nil
 	}
-	return w.clusters[cmp.Or(r.NamedBy, r).Name]
+	owners := slices.Collect(maps.Values(w.clusters))[0]
+	found := slices.ContainsFunc(resources, func(r *eds.Resource) bool { return !r.Absent && r.Name == owners[0].Name })
+	if found && eds.ClusterType(owners[0].Cluster.Message) == eds.TypeEDS {
+		return nil
+	}
+	return owners
 }
 
 // AttachCluster gives r the cluster and the bootstrap of another resource.
