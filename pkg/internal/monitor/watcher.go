@@ -25,6 +25,7 @@ type Watcher struct {
 
 	states   map[string]*state
 	clusters clusterSet
+	seen     assertion.Scope // every accepted version, so that Until can wait for an endpoint to be removed
 	updates  int
 	polled   bool // the events come from a running client, which has accepted whatever it holds
 	down     bool // a disconnect has been reported
@@ -169,6 +170,7 @@ func (w *Watcher) update(ev *xds.Event, r *xds.Resource) {
 	if rejected {
 		s.rejected, change.Moved = r.Assignment, 0
 	} else {
+		w.seen.Add(w.Until, next.traffic)
 		same := s.accepted != nil && len(change.Changes) == 0
 		if s.accepted, s.rejected = next, nil; same {
 			return
@@ -212,7 +214,7 @@ func (w *Watcher) unmet(name string) error {
 	if s == nil || s.accepted == nil || s.accepted.traffic == nil {
 		return fmt.Errorf("no usable assignment was received for %q", name)
 	}
-	outcomes, err := assertion.Evaluate(w.Until, s.accepted.traffic)
+	outcomes, err := w.seen.Evaluate(w.Until, s.accepted.traffic)
 	if err != nil {
 		return fmt.Errorf("%q: %w", name, err)
 	}

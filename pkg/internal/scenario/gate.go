@@ -15,14 +15,23 @@ type Violation struct {
 	Details []string
 }
 
+// String names the result and the violation, without the details.
+func (v Violation) String() string {
+	return fmt.Sprintf("%s (%s): %s", v.Result.Name, v.Result.Client, v.Message)
+}
+
 // Violations checks every result that has shares against the assertions and against its capacity.
 func (o *Outcome) Violations(assertions []*assertion.Assertion) ([]Violation, error) {
+	var scope assertion.Scope
+	for _, r := range o.Results {
+		scope.Add(assertions, r)
+	}
 	var out []Violation
 	for _, r := range o.Results {
 		if !hasShares(r) {
 			continue
 		}
-		outcomes, err := assertion.Evaluate(assertions, r)
+		outcomes, err := scope.Evaluate(assertions, r)
 		if err != nil {
 			return nil, fmt.Errorf("%s (%s): %w", r.Name, r.Client, err)
 		}

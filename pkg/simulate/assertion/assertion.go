@@ -69,10 +69,15 @@ type Outcome struct {
 // Evaluate applies assertions to a result. Errors: an expression cannot be computed, for instance because a selector
 // matches nothing.
 func Evaluate(assertions []*Assertion, r *simulate.Result) ([]Outcome, error) {
+	return new(Scope).Evaluate(assertions, r)
+}
+
+// Evaluate is like the function of that name, but a selector that has matched within the scope may match nothing in r.
+func (s *Scope) Evaluate(assertions []*Assertion, r *simulate.Result) ([]Outcome, error) {
 	if len(assertions) == 0 {
 		return nil, nil
 	}
-	env, err := newEnvironment(func(arg ref.Val) ref.Val { return share(r, arg) })
+	env, err := newEnvironment(func(arg ref.Val) ref.Val { return s.share(r, arg) })
 	if err != nil {
 		return nil, err
 	}
@@ -129,17 +134,17 @@ func (a *Assertion) uses(variable string) bool {
 	return false
 }
 
-func share(r *simulate.Result, arg ref.Val) ref.Val {
+func (s *Scope) share(r *simulate.Result, arg ref.Val) ref.Val {
 	text, ok := arg.Value().(string)
 	if !ok {
 		return types.MaybeNoSuchOverloadErr(arg)
 	}
-	s, err := selector.Parse(text)
+	selection, err := selector.Parse(text)
 	if err != nil {
 		return types.WrapErr(err)
 	}
-	sum, err := r.Share(s)
-	if err != nil {
+	sum, err := r.Share(selection)
+	if err != nil && !s.matched[text] {
 		return types.WrapErr(err)
 	}
 	return types.Double(sum)
@@ -152,7 +157,7 @@ func fieldsOf(r *simulate.Result) (map[string]any, error) {
 	if err != nil {
 		return nil, err
 	}
-	fields := map[string]any{"local_reply": 0.0, "untraced": 0.0} // shares that JSON omits when they are 0
+	var fields map[string]any
 	if err := json.Unmarshal(text, &fields); err != nil {
 		return nil, err
 	}
