@@ -108,6 +108,7 @@ func NewRoot(env *Env) *cobra.Command {
 	for _, construct := range constructors {
 		cmd := construct(env)
 		aliasFormatFlag(cmd)
+		reportRepeats(cmd, env)
 		root.AddCommand(cmd)
 	}
 	root.AddGroup(

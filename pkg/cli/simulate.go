@@ -156,7 +156,7 @@ func runSimulate(cmd *cobra.Command, env *Env, o *simulateOptions, args []string
 		return usageError(err)
 	}
 	return errors.Join(
-		o.write(cmd, env, outcome),
+		o.write(cmd, env, outcome, violations),
 		o.warnIneffective(cmd, env, subjects, outcome),
 		reportViolations(env, violations),
 		o.rejected(outcome),
@@ -198,9 +198,12 @@ func (o *simulateOptions) runPlan(cmd *cobra.Command, env *Env, subjects []scena
 	return plan.Run(cmd.Context(), subjects)
 }
 
-func (o *simulateOptions) write(cmd *cobra.Command, env *Env, outcome *scenario.Outcome) error {
+func (o *simulateOptions) write(cmd *cobra.Command, env *Env, outcome *scenario.Outcome, violations []scenario.Violation) error {
 	if o.sweep == "" {
 		out := &render.Simulation{Results: outcome.Results, Before: outcome.Before, Notes: o.gaps.allNotes()}
+		for _, v := range violations {
+			out.Notes = append(out.Notes, "failed: "+v.String())
+		}
 		return writeTargets(cmd.Context(), env, o.outputs, out.Write, renderOptions(cmd, env))
 	}
 	out := &render.Sweeps{Sweeps: outcome.Sweeps, Rejected: outcome.NotSwept, Notes: o.gaps.allNotes()}
@@ -225,7 +228,7 @@ func renderOptions(cmd *cobra.Command, env *Env) func(target) render.Options {
 // reportViolations prints false assertions and overloads, and returns exit code 1 if there are any.
 func reportViolations(env *Env, violations []scenario.Violation) error {
 	for _, v := range violations {
-		fmt.Fprintf(env.Stderr, "edsctl: %s (%s): %s\n", escape.Line(v.Result.Name), v.Result.Client, v.Message)
+		fmt.Fprintf(env.Stderr, "edsctl: %s\n", escape.Line(v.String()))
 		for _, line := range v.Details {
 			fmt.Fprintf(env.Stderr, "  %s\n", escape.Line(line))
 		}

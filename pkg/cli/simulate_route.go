@@ -81,6 +81,9 @@ func (o *simulateOptions) loadRoutes(cmd *cobra.Command, env *Env, shared *simul
 	if err != nil {
 		return nil, nil, err
 	}
+	if o.allRoutes && o.rps > 0 {
+		o.gaps.notes = append(o.gaps.notes, "each route is assumed to receive the whole --rps, and a host's load is not summed over routes")
+	}
 	labelled := &endpointv3.ClusterLoadAssignment{}
 	for _, a := range inv.Assignments {
 		labelled.Endpoints = append(labelled.Endpoints, a.Assignment.GetEndpoints()...)

@@ -19,6 +19,9 @@ func simulationMarkdown(w io.Writer, s *Simulation, o Options) error {
 		}
 		markdownGroup(b, columns, s.Before != nil, o.ShowAll)
 	}
+	for _, note := range s.Notes {
+		fmt.Fprintf(b, "\n> %s\n", escapeMarkdown(note))
+	}
 	return b.Flush()
 }
 
