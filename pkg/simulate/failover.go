@@ -32,6 +32,10 @@ func (s *run) failoverNotes() {
 	for _, b := range s.closedBreakers(runtime) {
 		r.Notes = append(r.Notes, b.String()+"; the shares show where the traffic would go without it")
 	}
+	// An aggregate cluster has its own note about such members.
+	if len(s.failed) > 0 && len(r.Priorities) > 1 && s.arrival.aggregate == nil && failover.Unmonitored(s.cluster()) {
+		r.Notes = append(r.Notes, "the cluster has no health checks or outlier detection, so the failover shown here happens only if health_status is changed")
+	}
 	if len(s.failed) == 0 || s.cluster().GetOutlierDetection() == nil {
 		return
 	}

@@ -99,12 +99,16 @@ func (a *arrival) describe() string {
 	if len(a.MetadataMatch) == 0 {
 		return a.Why
 	}
+	return a.Why + " with " + a.subsetName()
+}
+
+func (a *arrival) subsetName() string {
 	var pairs []string
 	for key, value := range a.MetadataMatch {
 		pairs = append(pairs, fmt.Sprint(key, "=", value))
 	}
 	slices.Sort(pairs)
-	return a.Why + " with " + strings.Join(pairs, ",")
+	return strings.Join(pairs, ",")
 }
 
 // addDetails adds the drops, keys, notes and steps of an arrival.
@@ -153,6 +157,9 @@ func (c *composite) addPriorities(u *upstream) {
 			if p.scale(a.Share); a.aggregate != nil && a.Share == 0 {
 				p.Load, p.Why = Percents{}, fmt.Sprintf("%d of %d healthy, not in use", p.Healthy, p.Hosts)
 			}
+			if len(u.arrivals) > 1 && len(a.MetadataMatch) > 0 {
+				p.Why = "subset " + a.subsetName() + ": " + p.Why
+			}
 			parts = append(parts, p)
 		}
 		slices.SortStableFunc(parts, func(a, b Priority) int { return cmp.Compare(b.Share+b.Unavailable, a.Share+a.Unavailable) })
@@ -161,7 +168,9 @@ func (c *composite) addPriorities(u *upstream) {
 		for _, p := range parts[1:] {
 			sum.Share += p.Share
 			sum.Unavailable += p.Unavailable
-			sum.Panic = sum.Panic || p.Panic && p.Share > 0
+			if p.Panic && p.Share > 0 && !sum.Panic {
+				sum.Panic, sum.Why = true, sum.Why+"; "+p.Why
+			}
 			for j := range p.Localities {
 				sum.Localities[j].Share += p.Localities[j].Share
 			}
@@ -222,8 +231,8 @@ func (c *composite) finish() {
 	r.Panic = len(active) > 0 && !slices.ContainsFunc(active, func(part *Result) bool { return !part.Panic })
 	if len(active) == 1 {
 		r.ZoneAware, r.Subset = active[0].ZoneAware, active[0].Subset
-	} else if i := slices.IndexFunc(active, func(part *Result) bool { return part.ZoneAware.Mode != "off" }); i >= 0 {
-		r.ZoneAware = ZoneAware{active[i].ZoneAware.Mode, "in " + active[i].Name + ": " + active[i].ZoneAware.Reason}
+	} else if zoned := slices.DeleteFunc(active, func(part *Result) bool { return part.ZoneAware.Mode == "off" }); len(zoned) > 0 {
+		r.ZoneAware = combinedZoneAware(zoned)
 	}
 	seen := map[Key]bool{}
 	r.Keys = slices.DeleteFunc(r.Keys, func(k Key) bool {
@@ -237,6 +246,20 @@ func (c *composite) finish() {
 	}
 	r.bound()
 	r.applyRates(c.o.RPS)
+}
+
+// combinedZoneAware describes the zone-aware routing of several clusters by the first cluster in each mode.
+func combinedZoneAware(parts []*Result) ZoneAware {
+	var modes, reasons []string
+	for _, part := range parts {
+		if z := part.ZoneAware; !slices.Contains(modes, z.Mode) {
+			modes, reasons = append(modes, z.Mode), append(reasons, "in "+part.Name+": "+z.Reason)
+		}
+	}
+	if len(modes) > 1 {
+		return ZoneAware{"mixed", strings.Join(reasons, "; ")}
+	}
+	return ZoneAware{modes[0], reasons[0]}
 }
 
 // mergeCommonNotes replaces a note that every cluster has with one that names none of them.

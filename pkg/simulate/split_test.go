@@ -172,3 +172,39 @@ func TestFailoverNotes(t *testing.T) {
 		}
 	}
 }
+
+func TestFailoverWithoutHealthSourceIsNoted(t *testing.T) {
+	for fields, want := range map[string]bool{"": true, "health_checks: [{}]": false} {
+		cluster := strings.Replace(memberYAML("a", "H", fields, ""), "endpoints: [{locality", "endpoints: [{priority: 1}, {locality", 1)
+		r, err := FromResource(firstCluster(t, cluster), diag.Envoy, &Options{Changes: []Change{{Kind: Fail}}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.Contains(strings.Join(r.Notes, "\n"), "no health checks or outlier detection"); got != want {
+			t.Errorf("%q: got notes %q", fields, r.Notes)
+		}
+	}
+}
+
+func TestPanicOfOneSubsetIsAttributed(t *testing.T) {
+	o := &Options{Clusters: staticClusters{firstCluster(t, memberYAML("s", "HU", "lb_subset_config: {subset_selectors: [{keys: [v]}]}", ""))}}
+	r, err := FromSplit(&Split{Targets: []Target{
+		{Cluster: "s", Share: 0.8, MetadataMatch: map[string]any{"v": "v0"}}, {Cluster: "s", Share: 0.2, MetadataMatch: map[string]any{"v": "v1"}},
+	}}, diag.Envoy, o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if p := r.Priorities[0]; !p.Panic || !strings.HasPrefix(p.Why, "subset v=v0: 1 of 1 healthy; subset v=v1: 0 of 1 healthy") {
+		t.Errorf("got panic %t: %s", p.Panic, p.Why)
+	}
+}
+
+func TestCombinedZoneAware(t *testing.T) {
+	a, b := &Result{Name: "a", ZoneAware: ZoneAware{"none", "too small"}}, &Result{Name: "b", ZoneAware: ZoneAware{"direct", "enough"}}
+	if got, want := combinedZoneAware([]*Result{a, b, a}), (ZoneAware{"mixed", "in a: too small; in b: enough"}); got != want {
+		t.Errorf("got %v, want %v", got, want)
+	}
+	if got, want := combinedZoneAware([]*Result{b, b}), (ZoneAware{"direct", "in b: enough"}); got != want {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
