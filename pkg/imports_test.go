@@ -63,7 +63,7 @@ var directions = []direction{
 	{"pkg/internal/envoyapi", []string{"pkg/api/...", "pkg/diag"}, "it describes the API and reads no input"},
 	{"pkg/input", nil, "finding bytes needs no idea of what is in them"},
 	{"pkg/internal/failover", []string{"pkg/eds"}, "both lint and simulate use it"},
-	{"pkg/internal/route", []string{"pkg/diag", "pkg/eds", "pkg/lb/...", "pkg/simulate"}, "it matches messages and reads no files"},
+	{"pkg/internal/route", []string{"pkg/diag", "pkg/eds", "pkg/internal/envoyapi", "pkg/lb/...", "pkg/simulate"}, "it matches messages and reads no files"},
 	{"pkg/internal/routediff", []string{"pkg/diag", "pkg/diff", "pkg/eds", "pkg/internal/route", "pkg/internal/workspace", "pkg/simulate"}, "a use case returns data; cli and render present it"},
 	{"pkg/internal/admindump", []string{"pkg/internal/hoststatus"}, "it splits replies without decoding resources"},
 	{"pkg/internal/drift", []string{"pkg/diag", "pkg/diff", "pkg/eds", "pkg/input", "pkg/internal/admindump", "pkg/internal/endpointslice", "pkg/internal/hoststatus", "pkg/internal/monitor", "pkg/internal/plaintext", "pkg/internal/workspace", "pkg/simulate", "pkg/validate", "pkg/xds"}, "a use case returns data; driftreport presents it"},

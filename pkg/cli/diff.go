@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/internal/impact"
@@ -33,8 +34,8 @@ func newDiffCmd(env *Env) *cobra.Command {
 		Long: `Compare assignments, ignoring order: added, removed and moved endpoints,
 weights, health, metadata, localities and policy. Then show the traffic before
 and after, the fraction of hash keys that move, and any part of the update that
-Envoy will not apply. If both sides have routes, their clusters and weights are
-compared too.
+Envoy will not apply. If both sides have routes, their order, domains, match
+conditions, clusters, weights and hash policies are compared too.
 
 Assignments are matched by name, unless each side has only one. A side can be a
 file, a directory, "-", a recording from fetch or watch, a management server
@@ -127,10 +128,11 @@ func runDiff(cmd *cobra.Command, env *Env, o *diffOptions, args []string) error 
 		out.Assignments = append(out.Assignments, a)
 	}
 	if o.name == "" {
-		routes, err := routediff.Routes(proxies[0], proxies[1], o.profile.clients())
+		routes, notes, err := routediff.Routes(proxies[0], proxies[1], o.profile.clients(), o.routeOptions(*shared, slices.Concat(sides[:]...)))
 		if err != nil {
 			return err
 		}
+		out.InputNotes = append(out.InputNotes, notes...)
 		for _, r := range routes {
 			out.Assignments = append(out.Assignments, render.DiffAssignment{Result: r})
 		}
@@ -165,6 +167,16 @@ func (o *diffOptions) named(cmd *cobra.Command, sides [2][]workspace.Assignment,
 	return sides, nil
 }
 
+// routeOptions adapts the options to routes, which --lb-policy does not apply to.
+func (o *diffOptions) routeOptions(shared simulate.Options, in []workspace.Assignment) *simulate.Options {
+	all := &endpointv3.ClusterLoadAssignment{}
+	for _, a := range in {
+		all.Endpoints = append(all.Endpoints, a.Assignment.GetEndpoints()...)
+	}
+	shared.Policy, shared.MetadataMatch = "", o.matchFor(all)
+	return &shared
+}
+
 // simulation returns the options for both sides, and warns about values that cannot apply to them.
 func (o *diffOptions) simulation(cmd *cobra.Command, env *Env, in []workspace.Assignment) (*simulate.Options, error) {
 	if err := o.unknownHosts(in); err != nil {
@@ -172,7 +184,7 @@ func (o *diffOptions) simulation(cmd *cobra.Command, env *Env, in []workspace.As
 	}
 	for _, r := range o.runtime {
 		if !slices.Contains(simulate.RuntimeKeys(), r.key) {
-			fmt.Fprintf(env.Stderr, "warning: --runtime %q has no effect unless a cluster names it as a runtime_key\n", r.key)
+			fmt.Fprintf(env.Stderr, "warning: --runtime %q has no effect unless a cluster or route names it as a runtime_key\n", r.key)
 		}
 	}
 	shared := &simulate.Options{Policy: o.policy}

@@ -140,7 +140,7 @@ func (s *splitter) fixedNumber(config *routev3.WeightedCluster, hash *uint64) *u
 func (s *splitter) addTarget(target simulate.Target, header string) {
 	if header != "" {
 		if s.request == nil || s.request.isUnknown(header) {
-			s.untraced(target.Share, "the header %s names the cluster; use --route with --request-header", header)
+			s.untraced(target.Share, "the header %s names the cluster; use simulate --route with --request-header", header)
 			return
 		}
 		values := s.request.values(header)

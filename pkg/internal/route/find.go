@@ -15,17 +15,13 @@ import (
 // or the connections of a TCP proxy.
 type Flow struct {
 	Name string
-	// Key identifies the flow across versions of a configuration, even if routes are reordered.
-	Key string
 
 	chain   *chain
 	request *Request // nil unless a request is followed
 	host    *routev3.VirtualHost
-	index   int // of the route in host; -1 if host has a matcher tree
+	index   int   // of the route in host; -1 if host has a matcher tree
+	rivals  []int // see WithRivals
 }
-
-// Listener returns the name of the flow's filter chain.
-func (f *Flow) Listener() string { return f.chain.name }
 
 // Parts returns the listener and the route configuration that define the flow.
 func (f *Flow) Parts() []Part { return f.chain.parts }
@@ -70,8 +66,7 @@ func (t *Table) Find(r Request, listener string) (*Flow, error) {
 	case 0:
 		return nil, nil
 	case 1:
-		name := r.Host + r.Path
-		return &Flow{Name: name, Key: name, chain: chains[0], request: &r}, nil
+		return &Flow{Name: r.Host + r.Path, chain: chains[0], request: &r}, nil
 	}
 	return nil, fmt.Errorf("several listeners could receive the request: %s", Abbreviate(chainNames(chains)))
 }
@@ -108,31 +103,31 @@ func prefer(chains []*chain, test func(*chain) bool) []*chain {
 // Flows returns a flow for every route and TCP proxy of a listener, or of all listeners if the name is empty.
 func (t *Table) Flows(listener string) []*Flow {
 	var flows []*Flow
-	uses := map[string]int{}
-	add := func(f Flow) {
-		if uses[f.Key]++; uses[f.Key] > 1 {
-			f.Key += fmt.Sprintf(" #%d", uses[f.Key])
-		}
-		flows = append(flows, &f)
-	}
 	for _, c := range t.chains {
 		if !c.calledBy(listener) {
 			continue
 		}
 		if c.config == nil {
-			add(Flow{Name: c.name, Key: c.name, chain: c})
+			flows = append(flows, &Flow{Name: c.name, chain: c})
 		}
 		for _, host := range c.config.GetVirtualHosts() {
-			name := strings.TrimPrefix(c.name+" > "+host.GetName(), " > ")
 			if host.GetMatcher() != nil {
-				add(Flow{Name: name, Key: name, chain: c, host: host, index: -1})
+				flows = append(flows, &Flow{Name: c.hostName(host), chain: c, host: host, index: -1})
 			}
-			for i, r := range host.GetRoutes() {
-				add(Flow{Name: name + " > " + routeName(r, i), Key: name + " > " + describeMatch(r.GetMatch()), chain: c, host: host, index: i})
+			for i := range host.GetRoutes() {
+				flows = append(flows, c.routeFlow(host, i))
 			}
 		}
 	}
 	return flows
+}
+
+func (c *chain) hostName(host *routev3.VirtualHost) string {
+	return strings.TrimPrefix(c.name+" > "+host.GetName(), " > ")
+}
+
+func (c *chain) routeFlow(host *routev3.VirtualHost, index int) *Flow {
+	return &Flow{Name: c.hostName(host) + " > " + routeName(host.GetRoutes()[index], index), chain: c, host: host, index: index}
 }
 
 func routeName(r *routev3.Route, index int) string {

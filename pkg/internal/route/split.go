@@ -75,7 +75,10 @@ func (f *Flow) Split(client diag.Client, runtime map[string]*structpb.Value) *si
 		s.untraced(1, "route configuration %q is not in the input; add its RDS file or use a config dump", c.http.GetRds().GetRouteConfigName())
 	case f.request != nil:
 		s.followRequest()
-	case s.hostIsModelled():
+	case !s.hostIsModelled():
+	case f.rivals != nil:
+		s.followRivals(f.rivals)
+	default:
 		s.followRoute(f.index)
 	}
 	return s.Split
@@ -164,14 +167,28 @@ func (s *splitter) matchRoutes() {
 			return
 		}
 	}
-	s.noRoute(rest.share, fmt.Sprintf("%s of the requests match no route of virtual host %s", percent(rest.share), s.host.GetName()))
+	s.passOn(rest)
+}
+
+// passOn fails the requests that no route took.
+func (s *splitter) passOn(rest draw) {
+	if rest.share > 0 {
+		s.noRoute(rest.share, fmt.Sprintf("%s of the requests match no route of virtual host %s", percent(rest.share), s.host.GetName()))
+	}
+}
+
+// skips reports whether the client skips a route of a flow, which then has no shares.
+func (s *splitter) skips(r *routev3.Route) bool {
+	if field := grpcIgnores(r); s.client == diag.GRPC && field != "" {
+		s.Verdict = &diag.Verdict{Kind: diag.NotApplicable, Message: "gRPC skips routes with " + field}
+	}
+	return s.Verdict != nil
 }
 
 // followRoute splits the requests that one route takes, whatever they look like.
 func (s *splitter) followRoute(index int) {
 	r := s.host.GetRoutes()[index]
-	if field := grpcIgnores(r); s.client == diag.GRPC && field != "" {
-		s.Verdict = &diag.Verdict{Kind: diag.NotApplicable, Message: "gRPC skips routes with " + field}
+	if s.skips(r) {
 		return
 	}
 	taken, _ := s.applyFraction(r, anyNumber(1))
@@ -180,7 +197,7 @@ func (s *splitter) followRoute(index int) {
 	}
 	hasFraction := func(r *routev3.Route) bool { return r.GetMatch().GetRuntimeFraction() != nil }
 	if s.client == diag.Envoy && r.GetRoute().GetWeightedClusters() != nil && slices.ContainsFunc(s.host.GetRoutes()[:index], hasFraction) {
-		s.note("an earlier runtime_fraction uses the same random number as these weights and skews them for requests that match both routes; use --route to see by how much")
+		s.note("an earlier runtime_fraction uses the same random number as these weights and skews them for requests that match both routes; use simulate --route to see by how much")
 	}
 	if taken.share == 0 {
 		taken = anyNumber(1)

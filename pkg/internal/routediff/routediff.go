@@ -16,88 +16,178 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// version is a route or TCP proxy on one side.
+const noShares = "the effect of some route changes depends on the requests, so no shares are shown for them; " +
+	"run 'edsctl simulate --route HOST/PATH' on both sides"
+
+// version is a filter chain on one side.
 type version struct {
-	proxy *workspace.Proxy
-	flow  *route.Flow
+	*route.Outline
+	proxy   *workspace.Proxy
+	options *simulate.Options
 }
 
-// Routes returns a result for each route or TCP proxy that was changed, added or removed. It skips listeners whose routes
-// only one side has, because the other input may simply not include them.
-func Routes(before, after []*workspace.Proxy, clients []diag.Client) ([]*diff.Result, error) {
+// Routes returns a result for each filter chain, virtual host, route or TCP proxy that differs. It skips listeners whose
+// routes only one side has, because the other input may simply not include them, and names them in the notes.
+func Routes(before, after []*workspace.Proxy, clients []diag.Client, o *simulate.Options) (results []*diff.Result, notes []string, err error) {
 	if len(before) == 0 || len(after) == 0 {
-		return nil, nil
+		return nil, nil, nil
 	}
-	sides := [2][]*workspace.Proxy{before, after}
-	versions := map[*eds.Resource]version{}
-	var keys [2][]*eds.Resource // stand-ins that let diff.Match pair routes by key and path
-	for i, proxies := range sides {
-		inOther := map[string]bool{}
-		for _, p := range sides[1-i] {
-			for _, flow := range p.Routes().Flows("") {
-				inOther[flow.Listener()] = inOther[flow.Listener()] || flow.Known()
+	sides := [2][]version{versionsOf(before, o), versionsOf(after, o)}
+	versions := map[*eds.Resource]version{nil: {Outline: &route.Outline{}}}
+	var keys [2][]*eds.Resource // stand-ins that let diff.Match pair chains by name and path
+	var skipped []string
+	for i, side := range sides {
+		listeners, known := map[string]bool{}, map[string]bool{}
+		for _, v := range sides[1-i] {
+			listeners[v.Listener], known[v.Name] = true, known[v.Name] || v.Known
+		}
+		for _, v := range side {
+			switch hasRoutes, hasChain := known[v.Name]; {
+			case !v.Known:
+			case hasRoutes || !hasChain && listeners[v.Listener]:
+				key := &eds.Resource{Name: v.Name, File: v.File}
+				keys[i], versions[key] = append(keys[i], key), v
+			default:
+				skipped = append(skipped, v.Name)
 			}
 		}
-		for _, p := range proxies {
-			for _, flow := range p.Routes().Flows("") {
-				if flow.Known() && inOther[flow.Listener()] {
-					key := &eds.Resource{Name: flow.Key, File: flow.File()}
-					keys[i], versions[key] = append(keys[i], key), version{p, flow}
-				}
-			}
-		}
 	}
-	var results []*diff.Result
+	if slices.Sort(skipped); len(skipped) > 0 {
+		notes = append(notes, "not compared, because only one side has their routes: "+route.Abbreviate(slices.Compact(skipped)))
+	}
 	for _, pair := range diff.Match(keys[0], keys[1]) {
-		r, err := compare(versions[pair.Old], versions[pair.New], clients)
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", r.Name, err)
+		c := comparison{was: versions[pair.Old], now: versions[pair.New], clients: clients}
+		if err := c.compare(c.was.root(c.now), c.now.root(c.was)); err != nil {
+			return nil, nil, err
 		}
-		if !r.Same() {
-			results = append(results, r)
-		}
+		results = append(results, c.results...)
 	}
-	return results, nil
+	return results, notes, nil
 }
 
-func compare(was, now version, clients []diag.Client) (*diff.Result, error) {
-	r := &diff.Result{Name: cmp.Or(now.flow, was.flow).Name, Traffic: []diff.Traffic{}}
-	var before, after map[string]string
-	if was.flow != nil {
-		r.OldFile, before = was.flow.File(), was.flow.Settings(was.proxy.Bootstrap.Runtime())
-	}
-	if now.flow != nil {
-		r.NewFile, after = now.flow.File(), now.flow.Settings(now.proxy.Bootstrap.Runtime())
-	}
-	fields := slices.AppendSeq(slices.Collect(maps.Keys(before)), maps.Keys(after))
-	slices.Sort(fields)
-	for _, field := range slices.Compact(fields) {
-		if before[field] != after[field] {
-			r.Changes = append(r.Changes, diff.Change{Kind: diff.Route, Field: field, Old: before[field], New: after[field]})
+func versionsOf(proxies []*workspace.Proxy, base *simulate.Options) (versions []version) {
+	for _, p := range proxies {
+		o := p.SimulationOptions(base)
+		for _, outline := range p.Routes().Outlines(route.Runtime(p.Bootstrap, o)) {
+			versions = append(versions, version{outline, p, o})
 		}
 	}
-	// Shares are fractions of the requests that a route takes, so they do not show a change in which ones it takes.
-	movesShares := slices.ContainsFunc(r.Changes, func(c diff.Change) bool { return c.Field != route.MatchSetting && c.Field != route.FractionSetting })
+	return versions
+}
+
+// root returns the chain, with the settings of its listener if the other side has them too. It is nil for a missing chain.
+func (v version) root(other version) *route.Node {
+	if v.proxy == nil {
+		return nil
+	}
+	if other.Inherited != nil {
+		maps.Copy(v.Settings, v.Inherited)
+	}
+	return &v.Node
+}
+
+// comparison collects the differences between two versions of a filter chain.
+type comparison struct {
+	was, now version
+	clients  []diag.Client
+	results  []*diff.Result
+}
+
+// compare adds the differences of two nodes and of their children. One of them may be nil.
+func (c *comparison) compare(was, now *route.Node) error {
+	either := cmp.Or(now, was)
+	r := &diff.Result{Name: either.Path, Traffic: []diff.Traffic{}}
+	if was != nil {
+		r.OldFile = c.was.File
+	}
+	if now != nil {
+		r.NewFile = c.now.File
+	}
+	before, after := cmp.Or(was, &route.Node{}), cmp.Or(now, &route.Node{})
+	children := pairUp(before.Children, after.Children)
+	explained := false
 	switch {
-	case was.flow == nil:
-		r.Changes = []diff.Change{{Kind: diff.RouteAdded, New: after[route.MatchSetting]}}
-	case now.flow == nil:
-		r.Changes = []diff.Change{{Kind: diff.RouteRemoved, Old: before[route.MatchSetting]}}
-	case movesShares:
-		for _, client := range clients {
-			old, oldErr := was.simulate(client)
-			current, err := now.simulate(client)
-			if err := errors.Join(oldErr, err); err != nil {
-				return r, err
-			}
-			r.Traffic = append(r.Traffic, diff.Between(client, old, current))
+	case either.Flow == nil:
+		r.Changes = append(changes(before.Settings, after.Settings), reordered(before.Children, children)...)
+	case was == nil:
+		r.Changes = []diff.Change{{Kind: diff.RouteAdded, New: now.Selector}}
+	case now == nil:
+		r.Changes = []diff.Change{{Kind: diff.RouteRemoved, Old: was.Selector}}
+	default:
+		r.Changes = changes(was.Settings, now.Settings)
+		var err error
+		if explained, err = c.addTraffic(r, was, now); err != nil {
+			return fmt.Errorf("%s: %w", r.Name, err)
 		}
 	}
-	return r, nil
+	if !r.Same() {
+		if c.results = append(c.results, r); !explained {
+			r.Notes = []string{noShares}
+		}
+	}
+	for _, p := range children {
+		if err := c.compare(p.was, p.now); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
-func (v version) simulate(client diag.Client) (*simulate.Result, error) {
-	return v.proxy.Simulate(v.flow, client, v.proxy.SimulationOptions(nil))
+// changes lists the settings that differ. One that overlaps others is listed only if nothing else is.
+func changes(was, now route.Settings) []diff.Change {
+	fields := slices.AppendSeq(slices.Collect(maps.Keys(was)), maps.Keys(now))
+	slices.Sort(fields)
+	var distinct, overlapping []diff.Change
+	for _, field := range slices.Compact(fields) {
+		change := diff.Change{Kind: diff.Route, Field: field}
+		if was[field].Text != now[field].Text {
+			change.Old, change.New = was[field].Text, now[field].Text
+		}
+		switch {
+		case was[field] == now[field]:
+		case now[field].Overlaps:
+			overlapping = append(overlapping, change)
+		default:
+			distinct = append(distinct, change)
+		}
+	}
+	if len(distinct) == 0 {
+		return overlapping
+	}
+	return distinct
+}
+
+// addTraffic simulates both versions of a route if that shows the effect of a change, and reports whether it shows all.
+func (c *comparison) addTraffic(r *diff.Result, was, now *route.Node) (complete bool, err error) {
+	changed := func(field string) bool { return was.Settings[field] != now.Settings[field] }
+	before, after, widened := was.Flow, now.Flow, false
+	if changed(route.FractionSetting) && !changed(route.MatchSetting) {
+		if a, b := before.WithRivals(), after.WithRivals(); a != nil && b != nil {
+			before, after, widened = a, b, true
+		}
+	}
+	shown := 0
+	for _, change := range r.Changes {
+		if was.Settings[change.Field].Splits || now.Settings[change.Field].Splits || widened && change.Field == route.FractionSetting {
+			shown++
+		}
+	}
+	if shown == 0 {
+		return false, nil
+	}
+	for _, client := range c.clients {
+		old, oldErr := c.was.simulate(before, client)
+		current, err := c.now.simulate(after, client)
+		if err := errors.Join(oldErr, err); err != nil {
+			return false, err
+		}
+		r.Traffic = append(r.Traffic, diff.Between(client, old, current))
+	}
+	return shown == len(r.Changes), nil
+}
+
+func (v version) simulate(flow *route.Flow, client diag.Client) (*simulate.Result, error) {
+	return v.proxy.Simulate(flow, client, v.options)
 }
 
 // AggregateChanges reports an aggregate cluster whose members get other shares, which a change in a member can cause.
