@@ -147,7 +147,11 @@ func assignmentsTable(w io.Writer, list []Assignment, o Options) error {
 			}
 		}
 		if rows == 0 {
-			fmt.Fprintln(tw, tabbed(a.Name, origin, "-", "-", "no endpoints", "-", "-"))
+			cells := []string{a.Name, origin, "-", "-", "no endpoints", "-", "-"}
+			if live {
+				cells = append(cells, "-")
+			}
+			fmt.Fprintln(tw, tabbed(cells...))
 		}
 	}
 	return tw.Flush()
