@@ -61,13 +61,30 @@ type Change struct {
 // version is one version of an assignment with its traffic.
 type version struct {
 	resource *eds.Resource
+	members  []*eds.Resource  // of an aggregate cluster
 	traffic  *simulate.Result // nil if it cannot be simulated
 }
+
+// clusterIndex finds the members of an aggregate cluster.
+type clusterIndex map[string]*eds.Resource
+
+func (c clusterIndex) Assignment(name string) *eds.Resource { return c[name] }
+
+// Complete is true because only a running Envoy supplies aggregate clusters, and its dump has every active cluster.
+func (c clusterIndex) Complete() bool { return true }
 
 func (c *Checker) simulate(r *eds.Resource) *version {
 	options := edscheck.SimulationOptions(r, c.Options, &simulate.Options{Force: true})
 	options.Check = nil // the checker already has the verdict
 	v := &version{resource: r}
+	if r.Cluster != nil && r.Dumped != nil && eds.ClusterType(r.Cluster.Message) == eds.TypeAggregate {
+		options.Clusters = clusterIndex(r.Dumped.Assignments)
+		for _, name := range eds.AggregateMembers(r.Cluster.Message) {
+			if member := r.Dumped.Assignments[name]; member != nil {
+				v.members = append(v.members, member)
+			}
+		}
+	}
 	if result, err := simulate.FromResource(r, c.Client, options); err == nil {
 		v.traffic = result
 	}
@@ -77,8 +94,10 @@ func (c *Checker) simulate(r *eds.Resource) *version {
 // compare describes the step from one version to the next. before is nil for the first version.
 func compare(before, after *version, o validate.Options) *Change {
 	change := &Change{NoCluster: after.resource.Cluster == nil}
-	for _, group := range after.resource.Assignment.GetEndpoints() {
-		change.Endpoints += len(group.GetLbEndpoints())
+	for _, r := range append([]*eds.Resource{after.resource}, after.members...) {
+		for _, group := range r.Assignment.GetEndpoints() {
+			change.Endpoints += len(group.GetLbEndpoints())
+		}
 	}
 	if after.traffic != nil {
 		change.Dropped, change.Unavailable = after.traffic.Dropped, after.traffic.Unavailable
@@ -86,7 +105,11 @@ func compare(before, after *version, o validate.Options) *Change {
 	if before == nil {
 		return change
 	}
-	if change.Changes = diff.Compare(diff.Pair{Old: before.resource, New: after.resource}).Changes; len(change.Changes) == 0 {
+	change.Changes = diff.Compare(diff.Pair{Old: before.resource, New: after.resource}).Changes
+	for _, members := range diff.Match(before.members, after.members) {
+		change.Changes = append(change.Changes, diff.Compare(members).Changes...)
+	}
+	if len(change.Changes) == 0 {
 		return change
 	}
 	change.Problems = lint.UpdateProblems(validate.Context(before.resource, o), validate.Context(after.resource, o))

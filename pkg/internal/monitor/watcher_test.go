@@ -2,6 +2,7 @@ package monitor
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
@@ -70,5 +71,22 @@ func TestWatcherSimulatesWithTheClientsEnvironment(t *testing.T) {
 	endpoints := c.simulate(twoZones(t, 1, &eds.Cluster{Message: ring}).Resources[0].Assignment).traffic.Endpoints
 	if a, b := endpoints[0].Share, endpoints[1].Share; min(a, b) != 0 || max(a, b) == 0 {
 		t.Errorf("shares %v and %v, but a ring of size 1 holds one endpoint", a, b)
+	}
+}
+
+func TestAggregateFollowsItsMembers(t *testing.T) {
+	const dump = `{configs: [{bootstrap: {node: {id: a}}},
+  {dynamic_active_clusters: [{cluster: {name: web, type: EDS, eds_cluster_config: {eds_config: {ads: {}}}}},
+    {cluster: {name: both, lb_policy: CLUSTER_PROVIDED, cluster_type: {name: envoy.clusters.aggregate,
+      typed_config: {"@type": type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig, clusters: [web]}}}}]},
+  {dynamic_endpoint_configs: [{endpoint_config: {cluster_name: both}}, {endpoint_config: {cluster_name: web, endpoints: [{lb_endpoints: [
+    {endpoint: {address: {socket_address: {address: 192.0.2.1, port_value: 80}}}},
+    {endpoint: {address: {socket_address: {address: 192.0.2.2, port_value: 80}}}, load_balancing_weight: WEIGHT}]}]}}]}]}`
+	read := func(weight string) *version {
+		f := eds.NewLoader(eds.Options{Shape: eds.ShapeConfigDump}).Load("dump.yaml", []byte(strings.Replace(dump, "WEIGHT", weight, 1)), true)
+		return new(Checker).simulate(f.Resources[0])
+	}
+	if c := compare(read("1"), read("3"), validate.Options{}); c.Endpoints != 2 || len(c.Changes) != 1 || c.Moved != 0.25 {
+		t.Errorf("got %+v, want 2 endpoints and one change that moves 0.25", c)
 	}
 }
