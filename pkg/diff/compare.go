@@ -27,7 +27,7 @@ func (c *comparison) compare(p Pair) {
 	if p.Old.Name != p.New.Name && (p.Old.Shape == eds.ShapeHostHealth) == (p.New.Shape == eds.ShapeHostHealth) {
 		c.add(Change{Kind: Renamed, Old: p.Old.Name, New: p.New.Name})
 	}
-	c.dumped = fromProxy(p.Old) != fromProxy(p.New) || detail(p.Old) != detail(p.New)
+	c.dumped = p.Old.Reported() != p.New.Reported() || detail(p.Old) != detail(p.New)
 	c.coarse = p.Old.CoarseHealth || p.New.CoarseHealth
 	c.policy(p.Old.Assignment.GetPolicy(), p.New.Assignment.GetPolicy())
 	c.cluster(p)

@@ -20,9 +20,6 @@ func detail(r *eds.Resource) int {
 	return 2
 }
 
-// fromProxy reports whether a running Envoy reconstructed the assignment from its hosts.
-func fromProxy(r *eds.Resource) bool { return r.Shape == eds.ShapeConfigDump || r.Shape.ListsHosts() }
-
 // notCompared names what the less detailed side of a pair cannot tell.
 func notCompared(p Pair) []string {
 	either := func(s eds.Shape) bool { return p.Old.Shape == s || p.New.Shape == s }
@@ -33,6 +30,8 @@ func notCompared(p Pair) []string {
 		return []string{"not compared, because /clusters lacks them: locality weights, metadata, additional addresses, health check settings and policy"}
 	case p.Old.CoarseHealth || p.New.CoarseHealth:
 		return []string{"not compared, because a config dump lacks them: DRAINING versus UNHEALTHY, locality metadata, proximity, health check addresses, endpoint_stale_after and weighted_priority_health"}
+	case p.Old.Reported() != p.New.Reported():
+		return []string{"not compared, because Envoy does not report them: locality metadata, proximity, health check addresses, endpoint_stale_after and weighted_priority_health"}
 	}
 	return nil
 }
@@ -52,10 +51,10 @@ func fillUnknowns(p Pair) Pair {
 // only the first copy of an address that comes by EDS, so further copies are not missing from the proxy.
 func (c *comparison) mergedAddresses(p Pair) map[string]bool {
 	hosts, config := c.was, p.New
-	if fromProxy(p.New) {
+	if p.New.Reported() {
 		hosts, config = c.now, p.Old
 	}
-	if fromProxy(p.Old) == fromProxy(p.New) || config.Source.InLoadAssignment() {
+	if p.Old.Reported() == p.New.Reported() || config.Source.InLoadAssignment() {
 		return nil
 	}
 	merged := map[string]bool{}

@@ -145,6 +145,9 @@ func (r *reader) dumpedEndpoints(elements []document.Node, clusters []*dumpedClu
 		if envoyjson.Has(entry, "client_status") { // Envoy never sets it here: this is the assignment as a client received it
 			res = r.assignment(n, placement{shape: ShapeAny, version: r.dumpVersion(n), where: r.assignmentWire(0, "")})
 			res.Cluster = c.cluster
+			if !envoyjson.Has(entry, "version_info") && spellsOutDefaults(res.Assignment) { // or as fetch --admin read it from an Envoy
+				res.Shape = ShapeConfigDump
+			}
 		} else {
 			res = r.dumpedAssignment(n, c.cluster)
 		}

@@ -83,7 +83,7 @@ func (r *reader) hostStatus(n document.Node) {
 func (r *reader) addHosts(status *adminv3.ClusterStatus, shape Shape) {
 	res := r.newResource(shape)
 	res.Assignment = hoststatus.Assignment(status, hoststatus.EffectiveHealth)
-	res.Name, res.Original = res.Assignment.GetClusterName(), res.Assignment
+	res.Name, res.Original, res.Hosts = res.Assignment.GetClusterName(), res.Assignment, status.GetHostStatuses()
 	r.add(res)
 }
 

@@ -1,6 +1,7 @@
 package eds
 
 import (
+	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
 	bootstrapv3 "github.com/envoyproxy/go-control-plane/envoy/config/bootstrap/v3"
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
@@ -79,7 +80,9 @@ type Resource struct {
 	Dumped *Bootstrap
 	// CoarseHealth: the health is that of a config dump, where DRAINING endpoints are UNHEALTHY.
 	CoarseHealth bool
-	Response     *Response // nil when the resource stands alone
+	// Hosts is the state of the hosts in /clusters, which tells EDS health from local checks; nil if the input lacks it.
+	Hosts    []*adminv3.HostStatus
+	Response *Response // nil when the resource stands alone
 
 	// Problems are what the decoder found, in document order.
 	Problems []diag.Problem

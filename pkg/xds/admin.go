@@ -127,6 +127,7 @@ func (a *AdminAssignment) merge(c *adminv3.ClusterStatus) {
 	}
 	a.WithEDSHealth = withHealth(a.Resource, hosts, hoststatus.EDSHealth)
 	a.Resource = withHealth(a.Resource, hosts, hoststatus.EffectiveHealth)
+	a.Resource.Hosts = c.GetHostStatuses()
 }
 
 func withHealth(r *eds.Resource, hosts map[string]*adminv3.HostStatus, health func(*adminv3.HostStatus) corev3.HealthStatus) *eds.Resource {

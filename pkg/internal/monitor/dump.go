@@ -74,7 +74,7 @@ func (d *dump) add(r *eds.Resource, version string) {
 			assignment.ClusterName = c.GetName()
 		}
 	}
-	// Envoy never sets client_status here. It tells the reader that the assignment has lost no detail.
+	// Envoy never sets client_status here. It tells the reader that DRAINING has not become UNHEALTHY.
 	d.endpoints.DynamicEndpointConfigs = append(d.endpoints.DynamicEndpointConfigs, &adminv3.EndpointsConfigDump_DynamicEndpointConfig{
 		VersionInfo: version, EndpointConfig: d.pack(assignment), ClientStatus: adminv3.ClientResourceStatus_ACKED,
 	})
@@ -127,9 +127,9 @@ func AlignClusters(a, b *eds.Resource) {
 	}
 }
 
-// isReduced recognizes the output of ConfigDump. The loader gives its assignments the shape of an Any, unlike Envoy's.
+// isReduced recognizes the output of ConfigDump. Unlike those of Envoy's own dump, its assignments have exact health.
 func isReduced(r *eds.Resource) bool {
-	if r.Shape != eds.ShapeAny || !r.Node.IsValid() {
+	if r.CoarseHealth || r.Absent || !r.Node.IsValid() {
 		return false
 	}
 	firstKey, _ := eds.ReadKey(r.Node.Document().Root.First())
