@@ -33,7 +33,7 @@ func newTarget(r *eds.Resource) *target {
 		shown = showsUnready
 	case r.Shape == eds.ShapeHostStatus:
 		shown = showsUnready | showsPlacement
-	case r.CoarseHealth:
+	case r.CoarseHealth, r.HealthMayBeLocal():
 		shown &^= showsHealth
 	}
 	return &target{resource: r, endpoints: newEndpointSet(r.Assignment, shown)}
@@ -96,10 +96,18 @@ func newAssignments(resources []*eds.Resource) (Reference, error) {
 
 func (a assignments) expect(_ context.Context, s *snapshot) error {
 	for _, c := range s.candidates() {
-		if t := cmp.Or(a[c.service], a[c.name]); t != nil && (c.isEDS() || !t.isStatic()) {
+		switch t := cmp.Or(a[c.service], a[c.name]); {
+		case t == nil:
+			if c.isEDS() || c.viaCDS {
+				s.note("not in the reference, so not compared", c.name)
+			}
+		case c.isEDS() || !t.isStatic():
 			s.expectTarget(c.name, t)
-		} else if c.isEDS() || c.viaCDS {
-			s.note("not in the reference, so not compared", c.name)
+		case c.viaCDS && eds.ClusterType(t.resource.Cluster.Message) == eds.TypeStatic: // a control plane may serve it over EDS
+			s.note(assumedEDS, c.name)
+			s.expectTarget(c.name, t)
+		default:
+			s.note(assumedStatic, c.name)
 		}
 	}
 	for name, c := range s.warming {

@@ -49,7 +49,7 @@ func edsHolders(name string, holders []*snapshot) []*snapshot {
 			out = append(out, s)
 		case someOther:
 		case c.viaCDS:
-			s.note("assumed to use EDS, because the cluster type is not shown", name)
+			s.note(assumedEDS, name)
 			out = append(out, s)
 		default:
 			s.note(assumedStatic, name)

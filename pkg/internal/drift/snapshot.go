@@ -142,6 +142,7 @@ func listNames(names []string) string {
 
 // Notes that several comparisons make.
 const (
+	assumedEDS    = "assumed to use EDS, because the cluster type is not shown"
 	assumedStatic = "assumed to be static and not compared, because the cluster type is not shown"
 	recovered     = "an earlier update was rejected, but the current one is applied"
 )
