@@ -2,6 +2,7 @@ package diff
 
 import (
 	"math"
+	"slices"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"google.golang.org/protobuf/proto"
@@ -63,7 +64,7 @@ func surroundings(was, now *eds.Bootstrap) []Change {
 	}
 	if was.LocalClusterName != now.LocalClusterName {
 		report("cluster_manager.local_cluster_name", was.LocalClusterName, now.LocalClusterName)
-	} else if !proto.Equal(localAssignment(was), localAssignment(now)) {
+	} else if !sameEndpoints(was.Assignments[was.LocalClusterName], now.Assignments[now.LocalClusterName]) {
 		report("local cluster "+now.LocalClusterName, "", "")
 	}
 	old, values := was.Runtime(), now.Runtime()
@@ -82,9 +83,10 @@ func localityText(l *corev3.Locality) string {
 	return simulate.LocalityID{Region: l.GetRegion(), Zone: l.GetZone(), SubZone: l.GetSubZone()}.String()
 }
 
-func localAssignment(b *eds.Bootstrap) proto.Message {
-	if r := b.Assignments[b.LocalClusterName]; r != nil {
-		return r.Assignment
+// sameEndpoints compares by meaning, because each Envoy lists its own locality first. Either resource may be nil.
+func sameEndpoints(was, now *eds.Resource) bool {
+	if was == nil || now == nil {
+		return was == now
 	}
-	return nil
+	return !slices.ContainsFunc(Compare(Pair{was, now}).Changes, func(c Change) bool { return c.Kind != Cluster && c.Kind != Renamed })
 }

@@ -64,8 +64,14 @@ func (u *Update) checksHealth() bool {
 	return u.Now.Cluster == nil || len(u.Now.Cluster.Message.GetHealthChecks()) > 0
 }
 
-// blindOrder reports priorities whose endpoints are only in another order.
+// blindOrder reports priorities whose endpoints are only in another order, if that can affect a hash ring.
 func (u *Update) blindOrder(order map[uint32][]int, report func(diag.Problem)) {
+	if u.Was.Resource.Shape == eds.ShapeConfigDump || u.Now.Resource.Shape == eds.ShapeConfigDump { // Envoy lists its hosts in an order of its own
+		return
+	}
+	if u.Now.Cluster != nil && u.Now.Policy(diag.Envoy).Find("ring_hash") == nil {
+		return
+	}
 	var priorities []uint32
 	for priority, indices := range order {
 		if !u.changed[priority] && !slices.IsSorted(indices) {
