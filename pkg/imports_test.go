@@ -69,7 +69,7 @@ var directions = []direction{
 	{"pkg/internal/drift", []string{"pkg/diag", "pkg/diff", "pkg/eds", "pkg/input", "pkg/internal/admindump", "pkg/internal/endpointslice", "pkg/internal/hoststatus", "pkg/internal/monitor", "pkg/internal/plaintext", "pkg/internal/workspace", "pkg/simulate", "pkg/validate", "pkg/xds"}, "a use case returns data; driftreport presents it"},
 	{"pkg/internal/driftreport", []string{"pkg/internal/drift"}, "output decides nothing, so it needs no readers"},
 	{"pkg/internal/reload", []string{"pkg/diag", "pkg/eds", "pkg/input", "pkg/internal/workspace", "pkg/validate", "pkg/xds/serve"}, "a use case returns data; cli and render present it"},
-	{"pkg/internal/impact", []string{"pkg/diag", "pkg/diff", "pkg/eds", "pkg/internal/monitor", "pkg/internal/routediff", "pkg/internal/workspace", "pkg/lint", "pkg/simulate", "pkg/validate"}, "a use case returns data; cli and render present it"},
+	{"pkg/internal/impact", []string{"pkg/diag", "pkg/diff", "pkg/eds", "pkg/internal/hoststatus", "pkg/internal/monitor", "pkg/internal/route", "pkg/internal/routediff", "pkg/internal/workspace", "pkg/lint", "pkg/simulate", "pkg/validate"}, "a use case returns data; cli and render present it"},
 	{"pkg/lb", nil, "mechanisms know neither protos nor clients"},
 	{"pkg/lb/envoy", []string{"pkg/lb"}, "a client's algorithms work on plain structs"},
 	{"pkg/lb/grpc", []string{"pkg/lb"}, "a client's algorithms work on plain structs"},

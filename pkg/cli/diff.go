@@ -77,7 +77,7 @@ Exits 0 if the sides are the same and 1 if they differ.`,
 
 func runDiff(cmd *cobra.Command, env *Env, o *diffOptions, args []string) error {
 	args = withoutQueries(args)
-	o.readLiveSides(cmd, env, args)
+	o.readLive(cmd, env, args)
 	var sides [2][]workspace.Assignment
 	var errs [2]error
 	var err error
@@ -105,6 +105,10 @@ func runDiff(cmd *cobra.Command, env *Env, o *diffOptions, args []string) error 
 	sides[1], sides[0] = narrowToNames(args[0], sides[0], sides[1]), narrowToNames(args[1], sides[1], sides[0])
 	if sides, err = o.named(cmd, sides, args); err != nil {
 		return err
+	}
+	for i := range sides {
+		kept, dropped := impact.DropStatic(sides[i], sides[1-i])
+		sides[i], notes[i] = kept, append(notes[i], dropped...)
 	}
 	shared, err := o.simulation(cmd, env, slices.Concat(sides[:]...))
 	if err != nil {

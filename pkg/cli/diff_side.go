@@ -9,18 +9,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
 )
 
-// readLiveSides reads the sides that are not files. Compared with a control plane, an Envoy's static clusters and its own
-// health checks are not differences.
-func (o *diffOptions) readLiveSides(cmd *cobra.Command, env *Env, args []string) {
-	o.readLive(cmd, env, args)
-	for i, arg := range args {
-		in, other := o.liveInputs[arg], o.liveInputs[args[1-i]]
-		if in != nil && in.err == nil && other != nil && other.Scheme == monitor.XDS {
-			in.snapshot.DropLocalState()
-		}
-	}
-}
-
 // loadSide loads one side. Files may hold routes and no assignment.
 func (o *diffOptions) loadSide(cmd *cobra.Command, env *Env, arg string) ([]workspace.Assignment, error) {
 	inv, err := o.loadInventory(cmd, env, []string{arg})

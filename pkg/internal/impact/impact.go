@@ -59,10 +59,12 @@ func Compare(before, after []workspace.Assignment, o Options) ([]Change, error) 
 func comparePair(o Options, pair diff.Pair, known map[*eds.Resource]*workspace.Assignment) (Change, error) {
 	monitor.AlignClusters(pair.Old, pair.New)
 	lendCluster(pair, o.Profile)
-	a := Change{Result: diff.Compare(pair)}
+	v := viewsOf(pair)
+	a := Change{Result: diff.Compare(v.sent)}
+	a.Notes = slices.Concat(a.Notes, v.notes, unclearHealth(pair, a.Result))
 	before, after := o.Simulation(known[pair.Old]), o.Simulation(known[pair.New])
 	if slices.Contains(o.Profile.Validation.Clients, diag.Envoy) {
-		if err := a.Surroundings(pair, after); err != nil {
+		if err := a.Surroundings(v.routed, after); err != nil {
 			return a, err
 		}
 	}
@@ -75,7 +77,7 @@ func comparePair(o Options, pair diff.Pair, known map[*eds.Resource]*workspace.A
 	}
 	kept := false // by Envoy, whose rules about updates then say nothing
 	for _, client := range o.Profile.Validation.Clients {
-		if err := a.Impact(pair, client, before, after); err != nil {
+		if err := a.Impact(v.routed, client, before, after); err != nil {
 			return a, err
 		}
 		if client == diag.Envoy && len(a.Traffic) > 0 && a.Traffic[0].Kept {
@@ -86,7 +88,7 @@ func comparePair(o Options, pair diff.Pair, known map[*eds.Resource]*workspace.A
 		}
 	}
 	if pair.Old != nil && pair.New != nil && !kept && !pair.Old.Shape.ListsHosts() && !pair.New.Shape.ListsHosts() {
-		a.Findings = updateFindings(pair, known)
+		a.Findings = updateFindings(v.sent, known[pair.Old].Validation, known[pair.New].Validation)
 	}
 	return a, nil
 }
@@ -115,11 +117,11 @@ func lendCluster(pair diff.Pair, p workspace.Profile) {
 }
 
 // updateFindings are what the rules about updates report, with the severities that the profile gives them.
-func updateFindings(pair diff.Pair, known map[*eds.Resource]*workspace.Assignment) []diag.Finding {
+func updateFindings(pair diff.Pair, before, after validate.Options) []diag.Finding {
 	var out []diag.Finding
-	for _, p := range lint.UpdateProblems(lintContext(known[pair.Old]), lintContext(known[pair.New])) {
+	for _, p := range lint.UpdateProblems(validate.Context(pair.Old, before), validate.Context(pair.New, after)) {
 		severity := lint.Lookup(p.Rule).Severity
-		if level, ok := known[pair.New].Validation.RuleLevels[p.Rule]; ok {
+		if level, ok := after.RuleLevels[p.Rule]; ok {
 			severity = level
 		}
 		if severity != diag.Off {
@@ -127,8 +129,4 @@ func updateFindings(pair diff.Pair, known map[*eds.Resource]*workspace.Assignmen
 		}
 	}
 	return out
-}
-
-func lintContext(r *workspace.Assignment) *lint.Context {
-	return validate.Context(r.Resource, r.Validation)
 }

@@ -140,17 +140,6 @@ func Undelivered(configs []xds.ClientConfig, names []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return known[name] && !lacking[name] })
 }
 
-// DropLocalState removes what an Envoy did not get from EDS: routes, other clusters and the results of its own health checks.
-func (s *Snapshot) DropLocalState() {
-	s.Dump = nil
-	s.Assignments = slices.DeleteFunc(s.Assignments, func(h Held) bool { return h.Inline })
-	for i, held := range s.Assignments {
-		if held.Admin != nil {
-			s.Assignments[i].Assignment = held.Admin.WithEDSHealth
-		}
-	}
-}
-
 // find returns the assignment with a name, or else that of the cluster with that name.
 func (s *Snapshot) find(name string) *Held {
 	i := slices.IndexFunc(s.Assignments, func(h Held) bool { return h.Name == name })

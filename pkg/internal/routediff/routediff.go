@@ -192,7 +192,7 @@ func (v version) simulate(flow *route.Flow, client diag.Client) (*simulate.Resul
 
 // AggregateChanges reports an aggregate cluster whose members get other shares, which a change in a member can cause.
 func AggregateChanges(p diff.Pair, clients []diag.Client, before, after *simulate.Options) ([]diff.Change, error) {
-	if !isAggregate(p.Old) || !isAggregate(p.New) {
+	if !isAggregate(p.Old) || !isAggregate(p.New) || before.Clusters == nil || after.Clusters == nil { // a lent cluster has no members
 		return nil, nil
 	}
 	for _, client := range clients {
