@@ -6,7 +6,6 @@ import (
 	"slices"
 	"sync"
 
-	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/internal/impact"
@@ -173,11 +172,7 @@ func (o *diffOptions) named(cmd *cobra.Command, sides [2][]workspace.Assignment,
 
 // routeOptions adapts the options to routes, which --lb-policy does not apply to.
 func (o *diffOptions) routeOptions(shared simulate.Options, in []workspace.Assignment) *simulate.Options {
-	all := &endpointv3.ClusterLoadAssignment{}
-	for _, a := range in {
-		all.Endpoints = append(all.Endpoints, a.Assignment.GetEndpoints()...)
-	}
-	shared.Policy, shared.MetadataMatch = "", o.matchFor(all)
+	shared.Policy, shared.MetadataMatch = "", o.matchForAll(in)
 	return &shared
 }
 

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"slices"
 
-	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -84,10 +83,7 @@ func (o *simulateOptions) loadRoutes(cmd *cobra.Command, env *Env, shared *simul
 	if o.allRoutes && o.rps > 0 {
 		o.gaps.notes = append(o.gaps.notes, "each route is assumed to receive the whole --rps, and a host's load is not summed over routes")
 	}
-	labelled := &endpointv3.ClusterLoadAssignment{}
-	for _, a := range inv.Assignments {
-		labelled.Endpoints = append(labelled.Endpoints, a.Assignment.GetEndpoints()...)
-	}
+	match := o.matchForAll(inv.Assignments)
 	var subjects []scenario.Subject
 	var listeners []string
 	for _, p := range inv.Proxies() {
@@ -97,7 +93,7 @@ func (o *simulateOptions) loadRoutes(cmd *cobra.Command, env *Env, shared *simul
 		}
 		listeners = append(listeners, p.Routes().Listeners()...)
 		options := p.SimulationOptions(shared)
-		options.MetadataMatch = o.matchFor(labelled)
+		options.MetadataMatch = match
 		for _, flow := range flows {
 			for _, client := range p.Validation.Clients {
 				subjects = append(subjects, scenario.Subject{
