@@ -32,8 +32,8 @@ func (d *Decoder) enumValue(v envoyjson.Value, ed protoreflect.EnumDescriptor) (
 		}
 		return n, true // an unknown name becomes 0
 	case envoyjson.Number:
-		i, ok := d.intValue(v, math.MinInt32, math.MaxInt32)
-		return protoreflect.EnumNumber(i), ok //nolint:gosec // bounded above
+		l, ok := d.numberValue(v, &numberKinds[protoreflect.Int32Kind])
+		return protoreflect.EnumNumber(l.whole.bits()), ok //nolint:gosec // bounded above
 	}
 	d.typeError(v.Node, fmt.Sprintf("%s must be one of %s", d.fieldName(), enumNames(ed)), "expected number or string")
 	return 0, false
