@@ -26,7 +26,10 @@ func (s *byteSet) find(src []byte, i int) int {
 	return i
 }
 
-const alphanumeric = "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
+const (
+	letters      = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
+	alphanumeric = "0123456789" + letters
+)
 
 var (
 	blanks     = setOf(" \t")

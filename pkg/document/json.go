@@ -120,14 +120,16 @@ func (p *jsonParser) peek() byte {
 
 // expect passes a literal behind white space or fails.
 func (p *jsonParser) expect(literal string) bool {
-	if !p.skip() || len(p.src)-p.pos < len(literal) {
+	p.skip()
+	next := p.src[p.pos:min(p.pos+len(literal), len(p.src))]
+	if string(next) == literal {
+		p.pos += len(next)
+		return true
+	}
+	if len(next) < len(literal) { // even if what is there already differs
 		return p.failEOF()
 	}
-	if string(p.src[p.pos:p.pos+len(literal)]) != literal {
-		return p.fail(p.pos, fmt.Sprintf("unexpected character: '%s'; expected '%s'", p.char(), literal))
-	}
-	p.pos += len(literal)
-	return true
+	return p.fail(p.pos, fmt.Sprintf("unexpected character: '%s'; expected '%s'", p.char(), literal))
 }
 
 // document reads the only value of a file. Envoy expects a message, so it misses a brace where no value begins.
@@ -249,7 +251,12 @@ func (p *jsonParser) collection(kind Kind, closing byte) (uint32, bool) {
 	return id, true
 }
 
-var identifierBytes = setOf(alphanumeric + "_")
+// A key without quotes is an identifier, [A-Za-z_][A-Za-z0-9_]*, that is not reserved.
+var (
+	identifierStart = setOf(letters + "_")
+	identifierBytes = setOf(alphanumeric + "_")
+	reservedWords   = map[string]bool{"null": true, "true": true, "false": true}
+)
 
 // key reads the name of a member: a string or a bare word.
 func (p *jsonParser) key() (uint32, bool) {
@@ -264,8 +271,7 @@ func (p *jsonParser) key() (uint32, bool) {
 	}
 	start := p.pos
 	p.pos = identifierBytes.skip(p.src, start)
-	word := string(p.src[start:p.pos])
-	if word == "" || word[0] <= '9' || word == "null" || word == "true" || word == "false" {
+	if !identifierStart[p.src[start]] || reservedWords[string(p.src[start:p.pos])] {
 		return 0, p.fail(start, "expected bare word")
 	}
 	p.lenient(bareKey, start, p.pos)

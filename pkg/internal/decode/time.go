@@ -112,22 +112,17 @@ func nanoseconds(fraction string) (nanos int32, ok bool) {
 	return int32(leadingInt(padded[:9])), fraction != "." && len(fraction) <= len(".123456789")
 }
 
+var capital = regexp.MustCompile(`[A-Z]`)
+
 // fieldMask reads names of fields in lowerCamelCase with commas between them.
 func (d *Decoder) fieldMask(v envoyjson.Value, md protoreflect.MessageDescriptor) {
 	s, ok := d.stringValue(v)
 	if !ok || s == "" {
 		return
 	}
-	for path := range strings.SplitSeq(s, ",") {
-		var snake strings.Builder
-		for _, c := range []byte(path) {
-			if c >= 'A' && c <= 'Z' {
-				snake.WriteByte('_')
-				c += 'a' - 'A'
-			}
-			snake.WriteByte(c)
-		}
+	snake := capital.ReplaceAllStringFunc(s, func(c string) string { return "_" + strings.ToLower(c) })
+	for path := range strings.SplitSeq(snake, ",") {
 		d.out = protowire.AppendTag(d.out, md.Fields().ByNumber(1).Number(), protowire.BytesType)
-		d.out = protowire.AppendString(d.out, snake.String())
+		d.out = protowire.AppendString(d.out, path)
 	}
 }

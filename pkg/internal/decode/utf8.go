@@ -2,6 +2,7 @@ package decode
 
 import (
 	"fmt"
+	"math/bits"
 	"strings"
 	"unicode/utf8"
 
@@ -65,33 +66,22 @@ func rewritten(s string) (string, bool) {
 	return b.String(), true
 }
 
-// looseRune decodes a character without care for how many bytes it needs, or which it may be. Bytes that are none are
-// a blank: those up to the first that does not belong to it.
+// looseRune decodes a character, overlong forms and surrogates included. Anything else is a blank, which also swallows
+// the byte that interrupts a sequence.
 func looseRune(s string) (c rune, n int) {
-	size := 1
-	switch lead := rune(s[0]); {
-	case lead>>5 == 0b110:
-		size, c = 2, lead&0x1F
-	case lead>>4 == 0b1110:
-		size, c = 3, lead&0xF
-	case lead>>3 == 0b11110:
-		size, c = 4, lead&0x7
-	default:
+	size := bits.LeadingZeros8(^s[0])
+	if size < 2 || size > utf8.UTFMax {
 		return ' ', 1
 	}
-	for n = 1; n < size; n++ {
-		if n == len(s) {
-			return ' ', n
-		}
-		if s[n]&0xC0 != 0x80 {
-			return ' ', n + 1
-		}
+	s = s[:min(size, len(s))]
+	c = rune(s[0] & (0x7F >> size))
+	for n = 1; n < len(s) && !utf8.RuneStart(s[n]); n++ {
 		c = c<<6 | rune(s[n]&0x3F)
 	}
-	if c > utf8.MaxRune {
-		c = ' '
+	if n < size || c > utf8.MaxRune {
+		return ' ', min(n+1, len(s))
 	}
-	return c, size
+	return c, n
 }
 
 // isEscaped tells whether the writer escapes a character.

@@ -19,48 +19,51 @@ import (
 // maxDurationSeconds is the range of a Duration in proto JSON, ten thousand years.
 const maxDurationSeconds = 315576000000
 
+// jsonForm is how proto JSON writes a well-known type.
+type jsonForm struct {
+	read func(*Decoder, envoyjson.Value, protoreflect.MessageDescriptor)
+	// These say which values read is given. Otherwise an object holds the message's fields, and null is an empty message.
+	object, null bool
+}
+
+// form is a method because a table in a variable would be an initialization cycle: the readers call anyForm.
+func (w wellKnown) form() jsonForm {
+	return [...]jsonForm{
+		wktAny:       {read: (*Decoder).anyMessage, object: true, null: true},
+		wktStruct:    {read: (*Decoder).structMessage, object: true, null: true},
+		wktValue:     {read: (*Decoder).valueMessage, object: true, null: true},
+		wktFieldMask: {read: (*Decoder).fieldMask, null: true},
+		wktList:      {read: (*Decoder).listMessage},
+		wktDuration:  {read: (*Decoder).duration},
+		wktTimestamp: {read: (*Decoder).timestamp},
+		wktWrapper:   {read: (*Decoder).wrapper},
+	}[w]
+}
+
 // anyForm writes the content of a message in whatever form proto JSON gives it.
 func (d *Decoder) anyForm(v envoyjson.Value, wkt wellKnown, md protoreflect.MessageDescriptor) {
-	switch wkt {
-	case notWellKnown:
+	if wkt == notWellKnown {
 		d.object(v, md)
 		return
-	case wktAny:
-		d.anyMessage(v)
-		return
-	case wktStruct:
-		d.structMessage(v, md)
-		return
-	case wktValue:
-		d.valueMessage(v, md)
-		return
 	}
-	if v.Kind == envoyjson.Object { // the plain form, which strict readers refuse for these types
+	switch form := wkt.form(); {
+	case v.Kind == envoyjson.Null && !form.null: // the "value" in an Any; elsewhere null does not come here
+	case v.Kind == envoyjson.Object && !form.object:
 		p := d.problem(v.Node, "json-lenient", "%s is written as a message: Envoy accepts this, but other proto JSON parsers do not", d.fieldName())
 		if wkt == wktWrapper {
 			p.Hint = d.wrapperHint(v)
 		}
 		d.add(p)
 		d.object(v, md)
-		return
+	default:
+		form.read(d, v, md)
 	}
-	if v.Kind == envoyjson.Null && wkt != wktFieldMask {
-		return // the "value" in an Any; elsewhere null does not come here
-	}
-	switch wkt {
-	case wktWrapper:
-		d.wireDepth++
-		d.scalar(v, md.Fields().ByNumber(1))
-		d.wireDepth--
-	case wktDuration:
-		d.duration(v, md)
-	case wktTimestamp:
-		d.timestamp(v, md)
-	case wktList:
-		d.listMessage(v, md)
-	case wktFieldMask:
-		d.fieldMask(v, md)
-	}
+}
+
+func (d *Decoder) wrapper(v envoyjson.Value, md protoreflect.MessageDescriptor) {
+	d.wireDepth++
+	d.scalar(v, md.Fields().ByNumber(1))
+	d.wireDepth--
 }
 
 func (d *Decoder) wrapperHint(v envoyjson.Value) string {
@@ -171,7 +174,7 @@ func (d *Decoder) valueMessage(v envoyjson.Value, md protoreflect.MessageDescrip
 }
 
 // anyMessage writes an Any: its value where the type is linked, the type alone otherwise.
-func (d *Decoder) anyMessage(v envoyjson.Value) {
+func (d *Decoder) anyMessage(v envoyjson.Value, _ protoreflect.MessageDescriptor) {
 	if v.Kind != envoyjson.Object {
 		d.unexpected(v, "{")
 		return
