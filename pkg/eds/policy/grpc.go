@@ -7,7 +7,7 @@ import (
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 )
 
-// grpcMaxDepth is the number of nested lists that grpc-go reads (xdslbregistry.go, ConvertToServiceConfig; A51).
+// grpcMaxDepth is the number of nested lists that grpc-go reads (A51).
 const grpcMaxDepth = 16
 
 // GRPCMaxChoiceCount is what grpc-go lowers a greater choice_count to (leastrequest.go, ParseConfig; A48).
@@ -21,19 +21,17 @@ func ForGRPC(m *clusterv3.Cluster) Config {
 	if m.GetLoadBalancingPolicy() == nil {
 		return legacy
 	}
-	c, cause := grpcConvertList(m.GetLoadBalancingPolicy(), clusterPath("load_balancing_policy"), 0)
-	var p Config
+	config, p, chain, cause := grpcConvert(m.GetLoadBalancingPolicy(), clusterPath("load_balancing_policy"))
 	switch {
 	case cause != nil:
 		cause.Message = "error converting LoadBalancingPolicy <dump> in response: <dump>: " + cause.Message
 		p = Config{FromExtension: true, Path: cause.Path}
 		p.Refusals = []Refusal{*cause}
 	default:
-		p = c.policy
-		if err := parseGRPCList(c.config); err != nil {
-			p.refuse(err.rule, c.locate(err.at), fmt.Sprintf("JSON generated from xDS LB policy registry: %s is invalid: %s", grpcPretty(c.config), err.text))
-		} else if at, crash := grpcCrashBelow("", c.config); crash {
-			p.Refusals = append(p.Refusals, Refusal{Rule: "cluster-constraint", Path: c.locate(at[3:]), Crash: true, Message: grpcPanic})
+		if err := parseGRPCList(config); err != nil {
+			p.refuse(err.rule, chain.locate(err.at), fmt.Sprintf("JSON generated from xDS LB policy registry: %s is invalid: %s", grpcPretty(config), err.text))
+		} else if at, crash := grpcCrashBelow("", config); crash {
+			p.Refusals = append(p.Refusals, Refusal{Rule: "cluster-constraint", Path: chain.locate(at[3:]), Crash: true, Message: grpcPanic})
 		}
 	}
 	var early []Refusal

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"reflect"
+	"slices"
 	"strings"
 
 	udpav1 "github.com/cncf/xds/go/udpa/type/v1"
@@ -15,147 +17,207 @@ import (
 	ringhashv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/load_balancing_policies/ring_hash/v3"
 	wrrlocalityv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/load_balancing_policies/wrr_locality/v3"
 	"google.golang.org/protobuf/proto"
-	"google.golang.org/protobuf/types/known/anypb"
+	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/known/durationpb"
-	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
 )
 
-// grpcConverted is a policy as grpc-go's converters give it to its parsers (xdslbregistry/converter).
-type grpcConverted struct {
-	config json.RawMessage // [{"name": {...}}]
-	policy Config
-	at     diag.Path         // of its typed_config
-	fields map[string]string // its fields by their names in JSON; nil for a TypedStruct
-	child  *grpcConverted    // of wrr_locality
+// grpcPolicyType is a message that grpc-go turns into an entry of a service config.
+type grpcPolicyType struct {
+	registered string        // the policy's name in gRPC; empty for a TypedStruct, which names the policy itself
+	message    proto.Message // a nil of its type; unset if gRPC does not look at the content
+	settings   []grpcSetting // in the order in which gRPC's errors print them
 }
 
-// locate is the path in the cluster of a path in the configuration.
-func (c *grpcConverted) locate(config diag.Path) diag.Path {
-	switch {
-	case c.fields == nil:
-		return c.at.Field("value").Join(config)
-	case len(config) == 0:
-		return c.at
-	case c.child != nil && len(config) > 2:
-		return c.child.locate(config[3:]) // childPolicy[0].name
-	}
-	return c.at.Field(c.fields[config[0].Name])
+// grpcSetting maps a field of such a message to a key of the service config.
+type grpcSetting struct {
+	field, key string
+	absent     any // the value if the field is not set
 }
 
-// grpcConvertList converts the first policy of a list that gRPC knows, or tells why it cannot (ConvertToServiceConfig).
-func grpcConvertList(list *clusterv3.LoadBalancingPolicy, at diag.Path, depth int) (*grpcConverted, *Refusal) {
-	refusal := &Refusal{Rule: "grpc-lb-policy-unsupported", Path: at}
-	if depth >= grpcMaxDepth {
-		refusal.Message = "lb policy <dump> exceeds max depth supported: 16 layers"
-		return nil, refusal
-	}
-	for i, item := range list.GetPolicies() {
-		path := at.Field("policies").Index(i).Field("typed_extension_config.typed_config")
-		c, cause := grpcConvert(item.GetTypedExtensionConfig().GetTypedConfig(), path, depth)
-		if c != nil || cause != nil {
-			return c, cause
-		}
-	}
-	refusal.Message = "no supported policy found in policy list +<dump>"
-	return nil, refusal
+const (
+	grpcTypes    = "type.googleapis.com/"
+	grpcPolicyAt = grpcTypes + envoyapi.PolicyPackage
+)
+
+// grpcPolicyTypes is keyed by whole type URLs, because gRPC compares them as text.
+var grpcPolicyTypes = map[string]grpcPolicyType{
+	grpcTypes + "xds.type.v3.TypedStruct":        {message: (*xdsv3.TypedStruct)(nil)},
+	grpcTypes + "udpa.type.v1.TypedStruct":       {message: (*udpav1.TypedStruct)(nil)},
+	grpcPolicyAt + "round_robin.v3.RoundRobin":   {registered: "round_robin"},
+	grpcPolicyAt + "wrr_locality.v3.WrrLocality": {registered: "xds_wrr_locality_experimental", message: (*wrrlocalityv3.WrrLocality)(nil)},
+	grpcPolicyAt + "pick_first.v3.PickFirst": {"pick_first", (*pickfirstv3.PickFirst)(nil), []grpcSetting{
+		{"shuffle_address_list", "shuffleAddressList", false},
+	}},
+	grpcPolicyAt + "least_request.v3.LeastRequest": {"least_request_experimental", (*leastrequestv3.LeastRequest)(nil), []grpcSetting{
+		{"choice_count", "choiceCount", 2},
+	}},
+	grpcPolicyAt + "ring_hash.v3.RingHash": {"ring_hash_experimental", (*ringhashv3.RingHash)(nil), []grpcSetting{
+		{"minimum_ring_size", "minRingSize", DefaultMinimumRingSize},
+		{"maximum_ring_size", "maxRingSize", DefaultMaximumRingSize},
+	}},
+	grpcPolicyAt + "client_side_weighted_round_robin.v3.ClientSideWeightedRoundRobin": {"weighted_round_robin", (*wrrv3.ClientSideWeightedRoundRobin)(nil), []grpcSetting{
+		{"enable_oob_load_report", "enableOobLoadReport", nil},
+		{"oob_reporting_period", "oobReportingPeriod", nil},
+		{"blackout_period", "blackoutPeriod", nil},
+		{"weight_expiration_period", "weightExpirationPeriod", nil},
+		{"weight_update_period", "weightUpdatePeriod", nil},
+		{"error_utilization_penalty", "errorUtilizationPenalty", nil},
+	}},
 }
 
-const grpcTypes = "type.googleapis.com/"
+// value is what the service config says for a setting. It is nil for a wrapper or a duration of zero, which is left out.
+func (s grpcSetting) value(m protoreflect.Message) any {
+	fd := m.Descriptor().Fields().ByName(protoreflect.Name(s.field))
+	if !m.Has(fd) {
+		return s.absent
+	}
+	v := m.Get(fd).Interface()
+	if inner, ok := v.(protoreflect.Message); ok {
+		v = inner.Get(inner.Descriptor().Fields().ByNumber(1)).Interface()
+		if d, ok := inner.Interface().(*durationpb.Duration); ok {
+			v = grpcDuration(d.AsDuration())
+		}
+	}
+	if reflect.ValueOf(v).IsZero() {
+		return nil
+	}
+	if f, ok := v.(float32); ok {
+		return float64(f) // errors show the digits of the wider number
+	}
+	return v
+}
 
-// grpcConvert converts one entry; both results are nil when gRPC passes over it. It compares type URLs as text.
-func grpcConvert(config *anypb.Any, at diag.Path, depth int) (*grpcConverted, *Refusal) {
-	inner, ok := strings.CutPrefix(config.GetTypeUrl(), grpcTypes)
-	if !ok {
-		return nil, nil
+// grpcChoice is the entry that gRPC takes from a list of policies.
+type grpcChoice struct {
+	grpcPolicyType           // its message is the decoded one
+	at             diag.Path // of the typed_config
+}
+
+// grpcChain is the choices from the outermost list to the innermost. All but the last are wrr_locality.
+type grpcChain []grpcChoice
+
+// grpcConvert returns the service config that grpc-go makes of a list of policies, its meaning and where its parts came from.
+func grpcConvert(list *clusterv3.LoadBalancingPolicy, at diag.Path) (config json.RawMessage, p Config, chain grpcChain, cause *Refusal) {
+	chain, cause = grpcSelect(list, at)
+	wrappers := chain
+	if cause == nil {
+		wrappers = chain[:len(chain)-1]
+		config, p, cause = chain[len(chain)-1].leaf()
 	}
-	c := &grpcConverted{at: at, fields: map[string]string{}}
-	c.policy = Config{Name: policyTypes[inner].name, FromExtension: true, Path: at, ConfigPath: at}
-	refuse := func(rule, field, message string) (*grpcConverted, *Refusal) {
-		path := at
-		if field != "" {
-			path = at.Field(field)
-		}
-		return nil, &Refusal{Rule: rule, Path: path, Message: message}
-	}
-	decoded := func(m proto.Message) string { return grpcDecode(config.GetValue(), m) }
-	switch inner {
-	case envoyapi.PolicyPackage + "round_robin.v3.RoundRobin":
-		c.config = grpcEntry("round_robin", []byte("{}"))
-	case envoyapi.PolicyPackage + "pick_first.v3.PickFirst":
-		var m pickfirstv3.PickFirst
-		if text := decoded(&m); text != "" {
-			return refuse("cluster-constraint", "", text)
-		}
-		c.policy.Shuffle = m.GetShuffleAddressList()
-		c.config = grpcEntry("pick_first", grpcJSON(map[string]bool{"shuffleAddressList": c.policy.Shuffle}))
-	case envoyapi.PolicyPackage + "least_request.v3.LeastRequest":
-		var m leastrequestv3.LeastRequest
-		if text := decoded(&m); text != "" {
-			return refuse("cluster-constraint", "", text)
-		}
-		count := orDefault(optional(m.GetChoiceCount()), 2)
-		if count != 0 { // the converter leaves a 0 out, and the default counts
-			c.policy.ChoiceCount = optional(m.GetChoiceCount())
-		}
-		c.fields["choiceCount"] = "choice_count"
-		c.config = grpcEntry("least_request_experimental", grpcJSON(grpcSettings{ChoiceCount: count}))
-	case envoyapi.PolicyPackage + "ring_hash.v3.RingHash":
-		var m ringhashv3.RingHash
-		if text := decoded(&m); text != "" {
-			return refuse("cluster-constraint", "", text)
-		}
-		if m.GetHashFunction() != ringhashv3.RingHash_XX_HASH {
-			return refuse("grpc-ring-hash-function", "hash_function", fmt.Sprintf("unsupported ring_hash hash function %v", m.GetHashFunction()))
-		}
-		h := &HashConfig{Function: m.GetHashFunction().String(), MinimumRingSize: optional(m.GetMinimumRingSize()), MaximumRingSize: optional(m.GetMaximumRingSize())}
-		c.policy.LocalityWeighted, c.policy.Hash = true, h
-		c.fields["minRingSize"], c.fields["maxRingSize"] = "minimum_ring_size", "maximum_ring_size"
-		minimum, maximum := h.RingSizes()
-		c.config = grpcEntry("ring_hash_experimental", grpcJSON(grpcSettings{MinRingSize: minimum, MaxRingSize: maximum}))
-	case envoyapi.PolicyPackage + "client_side_weighted_round_robin.v3.ClientSideWeightedRoundRobin":
-		var m wrrv3.ClientSideWeightedRoundRobin
-		if text := decoded(&m); text != "" {
-			return refuse("cluster-constraint", "", text)
-		}
-		text, err := json.Marshal(weightedRoundRobin(&m))
-		if err != nil {
-			return refuse("cluster-constraint", "error_utilization_penalty", "error marshaling JSON for type *converter.wrrLBConfig: "+err.Error())
-		}
-		c.fields["errorUtilizationPenalty"] = "error_utilization_penalty"
-		c.config = grpcEntry("weighted_round_robin", text)
-	case envoyapi.PolicyPackage + "wrr_locality.v3.WrrLocality":
-		var m wrrlocalityv3.WrrLocality
-		if text := decoded(&m); text != "" {
-			return refuse("cluster-constraint", "", text)
-		}
-		child, cause := grpcConvertList(m.GetEndpointPickingPolicy(), at.Field("endpoint_picking_policy"), depth+1)
+	for _, c := range slices.Backward(wrappers) {
 		if cause != nil {
 			cause.Message = "error converting endpoint picking policy: " + cause.Message + " for <dump>"
-			return nil, cause
+			continue
 		}
-		c.policy.LocalityWeighted = true
-		c.policy.adopt(child.policy)
-		c.child = child
-		c.config = grpcEntry("xds_wrr_locality_experimental", grpcJSON(map[string]json.RawMessage{"childPolicy": child.config}))
-	case "xds.type.v3.TypedStruct":
-		var m xdsv3.TypedStruct
-		if text := decoded(&m); text != "" {
-			return refuse("cluster-constraint", "", text)
-		}
-		return grpcCustomPolicy(m.GetTypeUrl(), m.GetValue(), at)
-	case "udpa.type.v1.TypedStruct":
-		var m udpav1.TypedStruct
-		if text := decoded(&m); text != "" {
-			return refuse("cluster-constraint", "", text)
-		}
-		return grpcCustomPolicy(m.GetTypeUrl(), m.GetValue(), at)
-	default:
-		return nil, nil
+		outer := c.policy()
+		outer.LocalityWeighted = true
+		outer.adopt(p)
+		config, p = grpcEntry(c.registered, grpcJSON(map[string]json.RawMessage{"childPolicy": config})), outer
 	}
-	return c, nil
+	return config, p, chain, cause
+}
+
+// grpcSelect follows wrr_locality inwards. With a refusal, the chain is the wrappers around the list that has the fault.
+func grpcSelect(list *clusterv3.LoadBalancingPolicy, at diag.Path) (chain grpcChain, cause *Refusal) {
+	for len(chain) < grpcMaxDepth {
+		c, cause := grpcFirstSupported(list, at)
+		if cause != nil {
+			return chain, cause
+		}
+		chain = append(chain, c)
+		wrapper, ok := c.message.(*wrrlocalityv3.WrrLocality)
+		if !ok {
+			return chain, nil
+		}
+		list, at = wrapper.GetEndpointPickingPolicy(), c.at.Field("endpoint_picking_policy")
+	}
+	return chain, &Refusal{Rule: grpcUnsupported, Path: at, Message: "lb policy <dump> exceeds max depth supported: 16 layers"}
+}
+
+// grpcFirstSupported decodes the first entry that gRPC has a policy for.
+func grpcFirstSupported(list *clusterv3.LoadBalancingPolicy, at diag.Path) (grpcChoice, *Refusal) {
+	for i, item := range list.GetPolicies() {
+		config := item.GetTypedExtensionConfig().GetTypedConfig()
+		c := grpcChoice{grpcPolicyTypes[config.GetTypeUrl()], at.Field("policies").Index(i).Field("typed_extension_config.typed_config")}
+		if c.message != nil {
+			c.message = c.message.ProtoReflect().New().Interface()
+			if text := grpcDecode(config.GetValue(), c.message); text != "" {
+				return c, &Refusal{Rule: "cluster-constraint", Path: c.at, Message: text}
+			}
+		}
+		if s, ok := c.message.(structMessage); ok {
+			c.registered = envoyapi.MessageName(s.GetTypeUrl())
+		}
+		if grpcCustom[c.registered] != "" {
+			return c, nil
+		}
+	}
+	return grpcChoice{}, &Refusal{Rule: grpcUnsupported, Path: at, Message: "no supported policy found in policy list +<dump>"}
+}
+
+func (c grpcChoice) policy() Config {
+	return Config{Name: grpcCustom[c.registered], FromExtension: true, Path: c.at, ConfigPath: c.at}
+}
+
+// leaf converts the innermost choice.
+func (c grpcChoice) leaf() (json.RawMessage, Config, *Refusal) {
+	p := c.policy()
+	refuse := func(rule, field, format string, args ...any) (json.RawMessage, Config, *Refusal) {
+		return nil, Config{}, &Refusal{Rule: rule, Path: c.at.Field(field), Message: fmt.Sprintf(format, args...)}
+	}
+	switch m := c.message.(type) {
+	case structMessage: // its value is the configuration as it stands
+		text, err := json.Marshal(m.GetValue())
+		if err != nil {
+			return refuse("cluster-constraint", "value", "error converting custom lb policy %s: %s for <dump>", GRPCError(err), m.GetTypeUrl())
+		}
+		p, _ = grpcService(c.registered, text, c.at.Field("value"))
+		return grpcEntry(c.registered, text), p, nil
+	case *pickfirstv3.PickFirst:
+		p.Shuffle = m.GetShuffleAddressList()
+	case *leastrequestv3.LeastRequest:
+		if n := m.GetChoiceCount().GetValue(); n != 0 { // a 0 is left out, so the default counts
+			p.ChoiceCount = &n
+		}
+	case *ringhashv3.RingHash:
+		if m.GetHashFunction() != ringhashv3.RingHash_XX_HASH {
+			return refuse("grpc-ring-hash-function", "hash_function", "unsupported ring_hash hash function %v", m.GetHashFunction())
+		}
+		p.LocalityWeighted = true
+		p.Hash = &HashConfig{Function: "XX_HASH", MinimumRingSize: optional(m.GetMinimumRingSize()), MaximumRingSize: optional(m.GetMaximumRingSize())}
+	}
+	var members []string
+	for _, s := range c.settings {
+		v := s.value(c.message.ProtoReflect())
+		if v == nil {
+			continue
+		}
+		text, err := json.Marshal(v)
+		if err != nil { // only the penalty can be NaN or infinite
+			return refuse("cluster-constraint", s.field, "error marshaling JSON for type *converter.wrrLBConfig: %v", err)
+		}
+		members = append(members, fmt.Sprintf("%q:%s", s.key, text))
+	}
+	return grpcEntry(c.registered, []byte("{"+strings.Join(members, ",")+"}")), p, nil
+}
+
+// locate is the path in the cluster of a path in the service config.
+func (chain grpcChain) locate(config diag.Path) diag.Path {
+	const perWrapper = 3 // childPolicy[0].name
+	depth := min(len(config)/perWrapper, len(chain)-1)
+	c, config := chain[depth], config[depth*perWrapper:]
+	if _, ok := c.message.(structMessage); ok {
+		return c.at.Field("value").Join(config)
+	}
+	for _, s := range c.settings {
+		if len(config) > 0 && config[0].Name == s.key {
+			return c.at.Field(s.field)
+		}
+	}
+	return c.at
 }
 
 // grpcDecode decodes the message of an Any and tells what grpc-go says when it cannot; empty when it can.
@@ -171,45 +233,6 @@ const GRPCUnmarshalText = "failed to unmarshal resource: "
 // GRPCError is the text of an error of protobuf with single plain blanks: they differ from build to build.
 func GRPCError(err error) string {
 	return strings.ReplaceAll(strings.ReplaceAll(err.Error(), "\u00a0", " "), "  ", " ")
-}
-
-// grpcCustomPolicy converts a TypedStruct: the part of its type_url after the last slash names the policy, in the case in
-// which it is registered, and its value is the configuration as JSON (convertCustomPolicy).
-func grpcCustomPolicy(url string, value *structpb.Struct, at diag.Path) (*grpcConverted, *Refusal) {
-	registered := envoyapi.MessageName(url)
-	if grpcCustom[registered] == "" {
-		return nil, nil
-	}
-	text, err := json.Marshal(value)
-	if err != nil {
-		return nil, &Refusal{Rule: "cluster-constraint", Path: at.Field("value"), Message: fmt.Sprintf("error converting custom lb policy %s: %s for <dump>", GRPCError(err), url)}
-	}
-	p, _ := grpcService(registered, text, at.Field("value"))
-	return &grpcConverted{config: grpcEntry(registered, text), policy: p, at: at}, nil
-}
-
-// grpcSettings has the settings of all policies that are converted from Envoy's messages, in the order in which gRPC's
-// errors print them.
-type grpcSettings struct {
-	ChoiceCount uint32       `json:"choiceCount,omitempty"`
-	MinRingSize uint64       `json:"minRingSize,omitempty"`
-	MaxRingSize uint64       `json:"maxRingSize,omitempty"`
-	OutOfBand   bool         `json:"enableOobLoadReport,omitempty"`
-	Reporting   grpcDuration `json:"oobReportingPeriod,omitempty"`
-	Blackout    grpcDuration `json:"blackoutPeriod,omitempty"`
-	Expiration  grpcDuration `json:"weightExpirationPeriod,omitempty"`
-	Update      grpcDuration `json:"weightUpdatePeriod,omitempty"`
-	Penalty     float64      `json:"errorUtilizationPenalty,omitempty"`
-}
-
-// weightedRoundRobin is the configuration that the converter writes.
-func weightedRoundRobin(m *wrrv3.ClientSideWeightedRoundRobin) grpcSettings {
-	seconds := func(d *durationpb.Duration) grpcDuration { return grpcDuration(d.AsDuration()) }
-	return grpcSettings{
-		OutOfBand: m.GetEnableOobLoadReport().GetValue(), Reporting: seconds(m.GetOobReportingPeriod()), Blackout: seconds(m.GetBlackoutPeriod()),
-		Expiration: seconds(m.GetWeightExpirationPeriod()), Update: seconds(m.GetWeightUpdatePeriod()),
-		Penalty: float64(m.GetErrorUtilizationPenalty().GetValue()),
-	}
 }
 
 func grpcEntry(name string, config []byte) json.RawMessage {
