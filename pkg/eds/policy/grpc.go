@@ -1,10 +1,11 @@
 package policy
 
 import (
-	"cmp"
 	"fmt"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
+
+	"github.com/edsctl/edsctl/pkg/internal/ringsize"
 )
 
 // grpcMaxDepth is the number of nested lists that grpc-go reads (A51).
@@ -82,22 +83,14 @@ func grpcUnexpectedPolicy(m *clusterv3.Cluster) string {
 	return "grpc-lb-policy-unsupported"
 }
 
-// grpcRingSizes is the reason for which ring_hash's own parser refuses sizes (balancer/ringhash/config.go), and the
-// field; both empty when it takes them. A 0 is the default of the policy: 1024 and 4096.
+// grpcRingSizes is the field to blame and the reason for which ring_hash refuses its sizes; both empty when it takes them.
 func grpcRingSizes(h *HashConfig) (field, reason string) {
-	const limit, tooLarge = 8 << 20, "%s_ring_size value of %d is greater than max supported value %d for this field"
-	minimum, maximum := h.RingSizes()
-	minimum, maximum = cmp.Or(minimum, 1024), cmp.Or(maximum, 4096)
-	switch inverted := fmt.Sprintf("min %d is greater than max %d", minimum, maximum); {
-	case minimum <= maximum && maximum <= limit:
+	switch fault, reason := ringsize.Of(h.RingSizes()).Check(); {
+	case fault == ringsize.None:
 		return "", ""
-	case minimum > limit:
-		return "minimum_ring_size", fmt.Sprintf(tooLarge, "min", minimum, limit)
-	case maximum > limit:
-		return "maximum_ring_size", fmt.Sprintf(tooLarge, "max", maximum, limit)
-	case h.MinimumRingSize == nil:
-		return "maximum_ring_size", inverted
+	case fault == ringsize.MaximumTooLarge, h.MinimumRingSize == nil:
+		return "maximum_ring_size", reason
 	default:
-		return "minimum_ring_size", inverted
+		return "minimum_ring_size", reason
 	}
 }

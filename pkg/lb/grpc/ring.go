@@ -2,10 +2,11 @@ package grpc
 
 import (
 	"cmp"
-	"fmt"
+	"errors"
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/pkg/internal/ringsize"
 	"github.com/edsctl/edsctl/pkg/lb"
 )
 
@@ -13,35 +14,19 @@ import (
 const (
 	DefaultMinRingSize = 1024
 	DefaultMaxRingSize = 8388608 // what xDS sends when the field is absent; the cap follows
-	zeroMaxRingSize    = 4096    // what a written 0 means
-	RingSizeUpperBound = 8388608
+	RingSizeUpperBound = ringsize.Limit
 	DefaultRingSizeCap = 4096
 )
 
 // RingSizes returns the sizes that the ring is built with, after defaults and cap. The error is the text of a
 // configuration that gRPC's parser refuses; it does not depend on the cap.
 func (p Policy) RingSizes() (minSize, maxSize uint64, err error) {
-	minSize, maxSize = DefaultMinRingSize, DefaultMaxRingSize
-	if p.MinRingSize != nil {
-		minSize = *p.MinRingSize
-	}
-	if p.MaxRingSize != nil {
-		maxSize = *p.MaxRingSize
-	}
-	for _, size := range []struct {
-		field string
-		value uint64
-	}{{"min_ring_size", minSize}, {"max_ring_size", maxSize}} {
-		if size.value > RingSizeUpperBound {
-			return 0, 0, fmt.Errorf("%s value of %d is greater than max supported value %d for this field", size.field, size.value, RingSizeUpperBound)
-		}
-	}
-	minSize, maxSize = cmp.Or(minSize, DefaultMinRingSize), cmp.Or(maxSize, zeroMaxRingSize)
-	if minSize > maxSize {
-		return 0, 0, fmt.Errorf("min %d is greater than max %d", minSize, maxSize)
+	sizes := ringsize.Of(*cmp.Or(p.MinRingSize, new(uint64(DefaultMinRingSize))), *cmp.Or(p.MaxRingSize, new(uint64(DefaultMaxRingSize))))
+	if fault, text := sizes.Check(); fault != ringsize.None {
+		return 0, 0, errors.New(text)
 	}
 	limit := cmp.Or(p.RingSizeCap, DefaultRingSizeCap)
-	return min(minSize, limit), min(maxSize, limit), nil
+	return min(sizes.Minimum, limit), min(sizes.Maximum, limit), nil
 }
 
 // member is a usable endpoint on the ring.
