@@ -1,7 +1,5 @@
 package envoy
 
-import "strings"
-
 // Rings lists the endpoints of every ring that Envoy makes for the cluster, whatever requests ask for: one by priority,
 // and with subsets those of each of them and of each fallback (subset_lb.cc). load_aware_locality makes the rings of the
 // whole cluster (load_aware_locality_lb.cc, WorkerLocalLbFactory); where it has subsets inside (inLocalities), which are
@@ -113,8 +111,7 @@ func (m *Model) everySubset() []attempt {
 			continue
 		}
 		for _, sel := range s.Selectors {
-			for _, kvs := range extract(sel.Keys, h.Metadata, s.ListAsAny) {
-				name := strings.Join(kvs, "\x00")
+			for _, name := range s.subsetNames(s.filedUnder(sel, h.Metadata), h.Metadata) {
 				n, known := index[name]
 				if !known {
 					n = len(subsets)
@@ -137,4 +134,22 @@ func (m *Model) everySubset() []attempt {
 		}
 	}
 	return all
+}
+
+// subsetNames has a distinct text for each set of criteria over the keys that metadata satisfies.
+func (s *Subset) subsetNames(keys []string, metadata map[string]any) (names []string) {
+	if len(keys) == 0 {
+		return nil
+	}
+	tails := []string{""}
+	if len(keys) > 1 {
+		tails = s.subsetNames(keys[1:], metadata)
+	}
+	for _, value := range s.offers(metadata[keys[0]]) {
+		head := keys[0] + "=" + spell(value) + "\x00"
+		for _, tail := range tails {
+			names = append(names, head+tail)
+		}
+	}
+	return names
 }

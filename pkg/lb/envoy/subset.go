@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 )
 
 // fallbackListKey is the criterion that holds the list of metadata fallbacks (FALLBACK_LIST).
@@ -20,17 +19,17 @@ type attempt struct {
 	kind   string
 	match  map[string]any
 	hosts  int
-	// criteria are what is left of the request's for a subset inside this one (LoadBalancerContextWrapper).
+	// criteria are what is left of the request's for a subset inside this one.
 	criteria map[string]any
 }
 
-// attempts resolves the subset load balancer (subset_lb.cc): which hosts a request with the given criteria uses, in the
+// attempts resolves the subset load balancer: which hosts a request with the given criteria uses, in the
 // order in which they are tried. A subset inside another one does the same with each set of hosts that it is given.
 func (m *Model) attempts() ([]attempt, string) {
 	if m.in.Policy.Subset == nil {
 		return []attempt{{levels: m.full, single: -1, criteria: m.in.Match}}, ""
 	}
-	outer, reason := m.lookup()
+	outer, reason := m.ownAttempts()
 	if m.in.Policy.Subset.Inner == nil {
 		return outer, reason
 	}
@@ -54,99 +53,97 @@ func (m *Model) within(a attempt) *Model {
 	return &Model{in: &in, hosts: m.hosts, full: a.levels}
 }
 
-// lookup is the attempts of one subset load balancer.
-func (m *Model) lookup() ([]attempt, string) {
-	s, match := m.in.Policy.Subset, m.in.Match
-	fallbacks, has := match[fallbackListKey]
-	if !s.MetadataFallbackList || !has {
-		return m.iterate(match)
-	}
-	rest := maps.Clone(match)
-	delete(rest, fallbackListKey)
-	entries, _ := fallbacks.([]any)
-	if len(entries) == 0 {
-		return m.iterate(rest)
-	}
-	var all []attempt
-	var reasons []string
-	for _, entry := range entries {
-		merged := maps.Clone(rest)
-		if override, ok := entry.(map[string]any); ok {
-			maps.Copy(merged, override)
-		}
-		next, reason := m.iterate(merged)
-		all = append(all, next...)
-		reasons = append(reasons, reason)
-	}
-	return all, strings.Join(reasons, "; then ")
-}
-
-// iterate is one round of the lookup (chooseHostIteration), whose attempts leave the criteria that it used.
-func (m *Model) iterate(match map[string]any) ([]attempt, string) {
-	used := match
-	if s := m.in.Policy.Subset; s.AllowRedundantKeys {
-		used = withoutRedundant(s.Selectors, match)
-	}
-	attempts, reason := m.find(used)
-	for i := range attempts {
-		if attempts[i].criteria == nil { // else a round inside this one has used fewer
-			attempts[i].criteria = used
-		}
-	}
-	return attempts, reason
-}
-
-// find is the subset of exactly these keys and values if it has a host; else the fallback of the selector with these keys;
-// else the cluster's.
-func (m *Model) find(used map[string]any) ([]attempt, string) {
+// ownAttempts is the attempts of one subset load balancer. It works through a list of criteria, each of which ends in a
+// subset, ends in a fallback, or is replaced by fewer keys.
+func (m *Model) ownAttempts() (all []attempt, reason string) {
 	s := m.in.Policy.Subset
-	if len(used) > 0 {
-		if found, ok := m.findSubset(used); ok {
-			return []attempt{found}, found.matching() + " " + describe(used)
-		}
-		if sel := selectorOf(s.Selectors, used); sel != nil && sel.Fallback != NotDefined {
-			reason := fmt.Sprintf("no host matches %s, so the selector falls back to %s", describe(used), sel.Fallback)
-			switch sel.Fallback {
-			case AnyEndpoint:
-				return []attempt{m.anyEndpoint()}, reason
-			case DefaultSubset:
-				return []attempt{m.defaultSubset()}, reason
-			case KeysSubset:
-				fewer := map[string]any{}
-				for _, key := range sel.FallbackKeys {
-					if v, ok := used[key]; ok {
-						fewer[key] = v
-					}
-				}
-				if len(fewer) < len(used) { // Envoy refuses a configuration that would not end
-					next, why := m.iterate(fewer)
-					return next, reason + ": " + why
-				}
+	for work := s.alternatives(m.in.Match); len(work) > 0; {
+		criteria, start := s.withoutRedundant(work[0]), len(all)
+		if found, ok := m.subsetOf(criteria); ok {
+			all = append(all, found)
+			reason += found.matching() + " " + describe(criteria)
+		} else {
+			f := s.fallbackFor(criteria)
+			reason += f.reason
+			if f.fewer != nil {
+				work[0] = f.fewer
+				reason += ": "
+				continue
 			}
-			return nil, reason
+			all = append(all, m.fallbackAttempts(f)...)
+		}
+		for i := start; i < len(all); i++ {
+			all[i].criteria = criteria
+		}
+		if work = work[1:]; len(work) > 0 {
+			reason += "; then "
 		}
 	}
-	reason := "no host matches " + describe(used)
-	if len(used) == 0 {
-		reason = "no match criteria"
+	return all, reason
+}
+
+// alternatives is the criteria to try in turn: the request's, overlaid with each entry of its fallback list if it has one.
+func (s *Subset) alternatives(match map[string]any) []map[string]any {
+	if !s.MetadataFallbackList || match == nil {
+		return []map[string]any{match}
 	}
-	reason += ", so the cluster falls back to " + string(cmp.Or(s.Fallback, NoFallback))
-	var next []attempt
-	switch s.Fallback {
+	entries, _ := match[fallbackListKey].([]any)
+	all := make([]map[string]any, max(len(entries), 1))
+	for i := range all {
+		all[i] = maps.Clone(match)
+		delete(all[i], fallbackListKey)
+	}
+	for i, entry := range entries {
+		overlay, _ := entry.(map[string]any)
+		maps.Copy(all[i], overlay)
+	}
+	return all
+}
+
+// miss is what becomes of criteria that no host matches.
+type miss struct {
+	kind     Fallback
+	fewer    map[string]any // the criteria to try instead, for KeysSubset
+	panicAny bool           // any endpoint is tried afterwards
+	reason   string
+}
+
+// fallbackFor is the fallback of the selector with the keys of the criteria, or else the cluster's.
+func (s *Subset) fallbackFor(criteria map[string]any) miss {
+	f := miss{reason: "no match criteria"}
+	if len(criteria) > 0 {
+		f.reason = "no host matches " + describe(criteria)
+	}
+	if sel := selectorOf(s.Selectors, criteria); sel != nil && sel.Fallback != NotDefined {
+		f.kind = sel.Fallback
+		f.reason += ", so the selector falls back to " + string(f.kind)
+		// Envoy refuses a configuration in which the keys do not become fewer.
+		if fewer := only(sel.FallbackKeys, criteria); f.kind == KeysSubset && len(fewer) < len(criteria) {
+			f.fewer = fewer
+		}
+		return f
+	}
+	f.kind = cmp.Or(s.Fallback, NoFallback)
+	f.reason += ", so the cluster falls back to " + string(f.kind)
+	if f.panicAny = s.PanicModeAny && (f.kind == AnyEndpoint || f.kind == DefaultSubset); f.panicAny {
+		f.reason += "; if that has no endpoint, any endpoint is used (panic_mode_any)"
+	}
+	return f
+}
+
+func (m *Model) fallbackAttempts(f miss) (all []attempt) {
+	switch f.kind {
 	case AnyEndpoint:
-		next = []attempt{m.anyEndpoint()}
+		all = append(all, m.anyEndpoint())
 	case DefaultSubset:
-		next = []attempt{m.defaultSubset()}
-	default:
-		return nil, reason
+		all = append(all, m.defaultSubset())
 	}
-	if s.PanicModeAny {
-		any := m.anyEndpoint()
-		any.kind = "panic mode any"
-		next = append(next, any)
-		reason += "; if that has no endpoint, any endpoint is used (panic_mode_any)"
+	if f.panicAny {
+		last := m.anyEndpoint()
+		last.kind = "panic mode any"
+		all = append(all, last)
 	}
-	return next, reason
+	return all
 }
 
 // matching says how many hosts of a subset there are.
@@ -177,20 +174,28 @@ func (s *Subset) sorted() *Subset {
 	return &out
 }
 
-// withoutRedundant is the criteria of the first selector whose keys are all there, or the criteria as they are.
-func withoutRedundant(selectors []Selector, match map[string]any) map[string]any {
-	for _, sel := range selectors {
-		part := map[string]any{}
-		for _, key := range sel.Keys {
-			if v, ok := match[key]; ok {
-				part[key] = v
-			}
-		}
-		if keys := sortedKeys(sel.Keys); len(keys) > 0 && len(part) == len(keys) {
+// withoutRedundant applies allow_redundant_keys: the criteria shrink to those of the first selector whose keys are all there.
+func (s *Subset) withoutRedundant(criteria map[string]any) map[string]any {
+	if !s.AllowRedundantKeys {
+		return criteria
+	}
+	for _, sel := range s.Selectors {
+		if part := only(sel.Keys, criteria); len(part) > 0 && len(part) == len(sortedKeys(sel.Keys)) {
 			return part
 		}
 	}
-	return match
+	return criteria
+}
+
+// only is the criteria that have one of the keys. It is never nil.
+func only(keys []string, criteria map[string]any) map[string]any {
+	part := map[string]any{}
+	for _, key := range keys {
+		if v, ok := criteria[key]; ok {
+			part[key] = v
+		}
+	}
+	return part
 }
 
 // selectorOf is the selector whose fallback applies to the keys of the criteria. An earlier selector that begins with
@@ -199,7 +204,7 @@ func selectorOf(selectors []Selector, match map[string]any) *Selector {
 	want := slices.Sorted(maps.Keys(match))
 	for i := range selectors {
 		keys := sortedKeys(selectors[i].Keys)
-		if len(keys) < len(want) || !slices.Equal(keys[:len(want)], want) {
+		if len(want) == 0 || len(keys) < len(want) || !slices.Equal(keys[:len(want)], want) {
 			continue
 		}
 		if len(keys) == len(want) {

@@ -1,6 +1,7 @@
 package envoy
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -9,46 +10,37 @@ import (
 	"strings"
 )
 
-// findSubset collects the hosts of the subset of these criteria; ok is false when there is none.
-func (m *Model) findSubset(match map[string]any) (attempt, bool) {
-	s := m.in.Policy.Subset
-	want := make([]string, 0, len(match))
-	for _, key := range slices.Sorted(maps.Keys(match)) {
-		want = append(want, pair(key, match[key]))
-	}
-	// The first selector that creates a subset decides whether it has one host.
-	single, created, of := false, false, 0
-	in, held := make([]bool, len(m.hosts)), m.held()
-	first := make(map[uint32]int32)
-	for i := range m.hosts {
-		h := &m.hosts[i]
-		if !held[i] || h.Metadata == nil {
-			continue
-		}
-		for _, sel := range s.Selectors {
-			if !slices.ContainsFunc(extract(sel.Keys, h.Metadata, s.ListAsAny), func(kvs []string) bool { return slices.Equal(kvs, want) }) {
-				continue
-			}
-			if !created {
-				single, created = sel.SingleHostPerSubset, true
-			}
-			if !in[i] {
-				in[i] = true
-				of++
-			}
-			if _, ok := first[h.priority]; !ok {
-				first[h.priority] = int32(i)
-			}
-		}
-	}
-	if !created {
+// subsetOf collects the hosts that satisfy the criteria and that a selector files under exactly their keys; ok is false
+// when there is none.
+func (m *Model) subsetOf(criteria map[string]any) (a attempt, ok bool) {
+	s, keys := m.in.Policy.Subset, slices.Sorted(maps.Keys(criteria))
+	if len(keys) == 0 {
 		return attempt{}, false
 	}
-	if single {
-		lowest := slices.Min(slices.Collect(maps.Keys(first)))
-		return attempt{single: first[lowest], of: of, kind: "subset", match: match, hosts: 1}, true
+	in, wanted := m.held(), spelled(criteria)
+	var members list
+	single := false
+	for i := range m.hosts {
+		metadata, selector := m.hosts[i].Metadata, -1
+		if in[i] && s.satisfies(metadata, wanted) {
+			selector = slices.IndexFunc(s.Selectors, func(sel Selector) bool { return slices.Equal(s.filedUnder(sel, metadata), keys) })
+		}
+		if in[i] = selector >= 0; !in[i] {
+			continue
+		}
+		if members == nil { // the first host's selector decides for the subset
+			single = s.Selectors[selector].SingleHostPerSubset
+		}
+		members = append(members, int32(i))
 	}
-	return m.filtered(in, "subset", match), true
+	switch {
+	case members == nil:
+		return attempt{}, false
+	case single:
+		first := slices.MinFunc(members, func(a, b int32) int { return cmp.Compare(m.hosts[a].priority, m.hosts[b].priority) })
+		return attempt{single: first, of: len(members), kind: "subset", match: criteria, hosts: 1}, true
+	}
+	return m.filtered(in, "subset", criteria), true
 }
 
 // held marks the hosts of the levels: all that count, or those that a subset around this one leaves.
@@ -62,45 +54,56 @@ func (m *Model) held() []bool {
 	return held
 }
 
-// extract is the subsets that a host belongs to under a selector: the pairs of its keys in order, several when a list
-// counts as any of its values (extractSubsetMetadata). A key whose list is empty vanishes if it comes first.
-func extract(keys []string, metadata map[string]any, listAsAny bool) [][]string {
-	var all [][]string
-	for _, key := range sortedKeys(keys) {
+// offers is the wanted values that a host's value satisfies: itself, or under list_as_any each item of a list.
+func (s *Subset) offers(value any) []any {
+	if items, isList := value.([]any); isList && s.ListAsAny {
+		return items
+	}
+	return []any{value}
+}
+
+// satisfies reports whether metadata offers every wanted value, given as spelled returns them.
+func (s *Subset) satisfies(metadata map[string]any, wanted map[string]string) bool {
+	for key, want := range wanted {
+		value, ok := metadata[key]
+		if !ok || !slices.ContainsFunc(s.offers(value), func(v any) bool { return spell(v) == want }) {
+			return false
+		}
+	}
+	return true
+}
+
+// filedUnder is the sorted keys of the subsets that a selector puts a host in, none if the host lacks one of the
+// selector's. A key that offers no value drops out, and so do the keys before it.
+func (s *Subset) filedUnder(sel Selector, metadata map[string]any) []string {
+	keys, from := sortedKeys(sel.Keys), 0
+	for i, key := range keys {
 		value, ok := metadata[key]
 		if !ok {
 			return nil
 		}
-		values := []any{value}
-		items, isList := value.([]any)
-		if isList && listAsAny {
-			values = items
+		if len(s.offers(value)) == 0 {
+			from = i + 1
 		}
-		if len(all) == 0 {
-			for _, v := range values {
-				all = append(all, []string{pair(key, v)})
-			}
-			continue
-		}
-		var longer [][]string
-		for _, kvs := range all {
-			for _, v := range values {
-				longer = append(longer, append(slices.Clone(kvs), pair(key, v)))
-			}
-		}
-		all = longer
 	}
-	return all
+	return keys[from:]
 }
 
-// pair is a text that is equal exactly when key and value are.
-func pair(key string, value any) string {
+// spell returns a text that is equal exactly when the values are.
+func spell(value any) string {
 	text, err := json.Marshal(value)
 	if err != nil {
-		// NaN and infinities, which JSON has no form for.
-		text = fmt.Append(nil, value)
+		return fmt.Sprint(value) // NaN and infinities, which JSON has no form for
 	}
-	return key + "=" + string(text)
+	return string(text)
+}
+
+func spelled(criteria map[string]any) map[string]string {
+	texts := make(map[string]string, len(criteria))
+	for key, value := range criteria {
+		texts[key] = spell(value)
+	}
+	return texts
 }
 
 func (m *Model) anyEndpoint() attempt {
@@ -113,29 +116,11 @@ func (m *Model) anyEndpoint() attempt {
 
 func (m *Model) defaultSubset() attempt {
 	s := m.in.Policy.Subset
-	in := make([]bool, len(m.hosts))
+	in, wanted := make([]bool, len(m.hosts)), spelled(s.DefaultSubset)
 	for i := range m.hosts {
-		in[i] = matches(s.DefaultSubset, m.hosts[i].Metadata, s.ListAsAny)
+		in[i] = s.satisfies(m.hosts[i].Metadata, wanted)
 	}
 	return m.filtered(in, "fallback default subset", s.DefaultSubset)
-}
-
-// matches reports whether metadata has all labels (Config::Metadata::metadataLabelMatch).
-func matches(labels, metadata map[string]any, listAsAny bool) bool {
-	for key, want := range labels {
-		value, ok := metadata[key]
-		if !ok {
-			return false
-		}
-		if items, isList := value.([]any); isList && listAsAny {
-			if !slices.ContainsFunc(items, func(v any) bool { return pair(key, v) == pair(key, want) }) {
-				return false
-			}
-		} else if pair(key, value) != pair(key, want) {
-			return false
-		}
-	}
-	return true
 }
 
 // filtered is the levels with only some hosts. Localities keep their places; their weights stay only if the subsets are
@@ -167,8 +152,7 @@ func (m *Model) filtered(in []bool, kind string, match map[string]any) attempt {
 	return a
 }
 
-// subsetWeight is round(weight * hosts in the subset / hosts in the locality) in 32-bit floats, or the weight itself
-// (HostSubsetImpl::determineLocalityWeights).
+// subsetWeight is round(weight * hosts in the subset / hosts in the locality) in 32-bit floats, or the weight itself.
 func subsetWeight(s *Subset, old *locality, left int) uint32 {
 	switch {
 	case !s.LocalityWeightAware:
