@@ -34,48 +34,43 @@ func (w *worker) locality(level int, class Class) int {
 // zone is the locality that zone-aware routing chooses, -1 for the flat list; ok is false when the request fails.
 func (w *worker) zone() (locality int, ok bool) {
 	z := &w.b.zone
-	if e := z.result.EnabledPercent; e < 100 && w.rng.Uint64()%100 >= e {
-		return -1, true
-	}
 	switch {
-	case z.fail:
-		return 0, false
-	case z.result.LocalPanic:
+	case !w.happens(z.result.EnabledPercent, 100):
 		return -1, true
-	case z.result.Mode == ZoneDirect:
+	case z.result.LocalPanic:
+		return -1, !z.fail
+	case w.happens(z.stay, perTenThousand):
 		return 0, true
-	case w.rng.Uint64()%perTenThousand < z.result.LocalPercent:
-		return 0, true
-	case z.anyGroup:
-		return int(w.rng.Uint64() % uint64(len(z.shares))), true
 	}
-	capacity := z.result.ResidualCapacity
-	threshold := w.rng.Uint64() % capacity[len(capacity)-1]
-	for i, c := range capacity {
-		if threshold < c {
-			return i, true
-		}
-	}
-	return len(capacity) - 1, true
+	return weightAt(z.spill, w.rng.Uint64()%total(z.spill)), true
 }
+
+// happens is true in n of every scale draws. A certainty uses no random number.
+func (w *worker) happens(n, scale uint64) bool { return n >= scale || w.rng.Uint64()%scale < n }
 
 // loadAware draws a locality by its weight; -1 when none has an eligible host.
 func (w *worker) loadAware(c cell) int {
-	weights, sum := w.b.loadAwareWeights(&w.b.levels[c.level], w.b.eligible(c)), 0.0
+	weights := w.b.loadAwareWeights(&w.b.levels[c.level], w.b.eligible(c))
+	return weightAt(weights, w.rng.Float64()*total(weights))
+}
+
+// weightAt lays the weights end to end and returns the one that covers a point below their total; -1 if all are 0.
+func weightAt[W uint64 | float64](weights []W, point W) int {
+	last := -1 // takes a point that rounding has pushed past the end
+	for i, weight := range weights {
+		if point < weight {
+			return i
+		}
+		if weight > 0 {
+			last, point = i, point-weight
+		}
+	}
+	return last
+}
+
+func total[W uint64 | float64](weights []W) (sum W) {
 	for _, weight := range weights {
 		sum += weight
 	}
-	last := -1
-	at := w.rng.Float64() * sum
-	for i, weight := range weights {
-		if weight == 0 {
-			continue
-		}
-		last = i
-		if at < weight {
-			break
-		}
-		at -= weight
-	}
-	return last
+	return sum
 }

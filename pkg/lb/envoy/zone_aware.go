@@ -1,16 +1,20 @@
 package envoy
 
-// zone is the state of zone-aware routing of priority 0 (ZoneAwareLoadBalancerBase, load_balancer_impl.cc).
+import (
+	"cmp"
+	"slices"
+)
+
+// zone is how zone-aware routing divides the requests of priority 0.
 type zone struct {
 	result ZoneAwareResult
-	// hasLocal: locality 0 of priority 0 is the node's own.
-	hasLocal bool
 	// fail: requests that are routed by zone find no host while the local cluster is in panic (fail_traffic_on_panic).
 	fail bool
-	// shares of the localities of priority 0 among the requests that are routed by zone.
+	// Of 10000 requests that are routed by zone, stay go to locality 0. The others are divided in proportion to spill.
+	stay  uint64
+	spill []uint64
+	// shares is the outcome of both, by locality; nil when nothing is routed by zone.
 	shares []float64
-	// anyGroup: no locality has capacity left, so that what does not stay goes to any locality, empty ones too.
-	anyGroup bool
 }
 
 // perTenThousand is Envoy's scale for the percentages of localities.
@@ -29,128 +33,90 @@ func (m *Model) zoneAware(levels []level, threshold uint64) zone {
 	if all := arrange(in.Local.Groups, localHosts, in.NodeLocality); len(all) > 0 {
 		own = all[0]
 	}
-	z := zone{hasLocal: lv.hasLocal}
 	force := config.ForceLocalZoneMinSize
-	if in.Runtime.ForceLocalZoneMinSize != nil && *in.Runtime.ForceLocalZoneMinSize > 0 {
-		force = in.Runtime.ForceLocalZoneMinSize
+	if size := in.Runtime.ForceLocalZoneMinSize; size != nil && *size > 0 {
+		force = size
 	}
-	z.result.Mode, z.result.Healthy, z.result.Localities, z.result.LocalLocalities = ZoneNone, len(lv.healthy), len(lv.localities), len(own.localities)
-	if z.result.Reason = m.zonePrecondition(lv, &own, force != nil); z.result.Reason != "" {
-		return z
+	least := *cmp.Or(in.Runtime.MinClusterSize, config.MinClusterSize, new(uint64(DefaultMinClusterSize)))
+	r := ZoneAwareResult{Mode: ZoneNone, Healthy: len(lv.healthy), Localities: len(lv.localities), LocalLocalities: len(own.localities)}
+	for _, obstacle := range []struct {
+		present bool
+		reason  string
+	}{
+		{r.Localities < 2, "one upstream locality"},
+		{r.LocalLocalities < 2 && force == nil, "one local locality"},
+		{!own.hasLocal, "no local host in own locality"},
+		{uint64(r.Healthy) < least, "cluster too small"},
+	} {
+		if obstacle.present {
+			r.Reason = obstacle.reason
+			return zone{result: r}
+		}
 	}
-	enabled := 100.0
-	if config.RoutingEnabled != nil {
-		enabled = *config.RoutingEnabled
+	r.EnabledPercent = runtimePercent(*cmp.Or(config.RoutingEnabled, new(100.0)), in.Runtime.ZoneRoutingEnabled)
+	r.LocalPanic = own.counts(localHosts).inPanic(threshold)
+
+	supply, demand := lv.presence(m.hosts, config.ByWeight), own.presence(localHosts, config.ByWeight)
+	for i := range lv.localities {
+		l := &lv.localities[i]
+		if len(l.healthy) == 0 {
+			delete(demand, l.name) // Envoy counts no callers where they have no healthy host to call
+		}
+		r.Upstream, r.LocalShare = append(r.Upstream, supply[l.name]), append(r.LocalShare, demand[l.name])
 	}
-	z.result.EnabledPercent = runtimePercent(enabled, in.Runtime.ZoneRoutingEnabled)
-	z.result.LocalPanic = own.counts(localHosts).inPanic(threshold)
-	z.fail = config.FailTrafficOnPanic && z.result.LocalPanic
-	z.route(lv, m.percentages(lv, m.hosts), m.localPercentages(lv, &own, localHosts), force)
+	z := zone{result: r, fail: config.FailTrafficOnPanic && r.LocalPanic}
+	z.divide(lv.hasLocal, force != nil && uint64(len(lv.localities[0].healthy)) >= *force)
 	return z
 }
 
-// zonePrecondition names the first condition that is not met, or is empty.
-func (m *Model) zonePrecondition(lv, own *level, forced bool) string {
-	least := uint64(DefaultMinClusterSize)
-	if size := m.in.Policy.ZoneAware.MinClusterSize; size != nil {
-		least = *size
+// presence is each locality's part of the healthy hosts, or of their weight, in 1/10000, truncated.
+func (lv *level) presence(hosts []host, byWeight bool) map[Locality]uint64 {
+	size := func(healthy list) (sum uint64) {
+		if !byWeight {
+			return uint64(len(healthy))
+		}
+		for _, h := range healthy {
+			sum += uint64(hosts[h].weight)
+		}
+		return sum
 	}
-	if size := m.in.Runtime.MinClusterSize; size != nil {
-		least = *size
-	}
-	switch {
-	case len(lv.localities) < 2:
-		return "one upstream locality"
-	case len(own.localities) < 2 && !forced:
-		return "one local locality"
-	case !own.hasLocal:
-		return "no local host in own locality"
-	case uint64(len(lv.healthy)) < least:
-		return "cluster too small"
-	}
-	return ""
-}
-
-// weigh is a locality's weight for its percentage: healthy hosts, or the sum of their weights.
-func (m *Model) weigh(hosts []host, healthy list) uint64 {
-	if !m.in.Policy.ZoneAware.ByWeight {
-		return uint64(len(healthy))
-	}
-	sum := uint64(0)
-	for _, i := range healthy {
-		sum += uint64(hosts[i].weight)
-	}
-	return sum
-}
-
-// percentages of the upstream localities, in 1/10000, truncated.
-func (m *Model) percentages(lv *level, hosts []host) []uint64 {
-	result := make([]uint64, len(lv.localities))
-	total := uint64(0)
+	parts, whole := make(map[Locality]uint64, len(lv.localities)), max(size(lv.healthy), 1)
 	for i := range lv.localities {
-		result[i] = m.weigh(hosts, lv.localities[i].healthy)
-		total += result[i]
+		parts[lv.localities[i].name] = perTenThousand * size(lv.localities[i].healthy) / whole
 	}
-	for i := range result {
-		if total > 0 {
-			result[i] = perTenThousand * result[i] / total
-		}
-	}
-	return result
+	return parts
 }
 
-// localPercentages are those of the local cluster, by upstream locality; a locality that has no healthy upstream host or
-// is missing in the local cluster has 0.
-func (m *Model) localPercentages(lv, own *level, localHosts []host) []uint64 {
-	shares := m.percentages(own, localHosts)
-	byName := make(map[Locality]uint64, len(shares))
-	for i := range own.localities {
-		byName[own.localities[i].name] = shares[i]
+// divide keeps as many requests at home as the hosts there can take, and spills the others in proportion to each
+// locality's surplus of hosts over callers. hasLocal says that locality 0 is the node's own.
+//
+// Worked example: upstream 25/50/25 against local 40/40/20 in percent. 2500 * 10000 / 4000 = 6250 of 10000 requests stay.
+// The surpluses are 0, 1000 and 500, so the remaining 0.375 is split into 0.25 and 0.125.
+func (z *zone) divide(hasLocal, forced bool) {
+	r := &z.result
+	if hasLocal && r.Upstream[0] > 0 {
+		z.stay = perTenThousand * r.Upstream[0] / max(r.Upstream[0], r.LocalShare[0])
 	}
-	result := make([]uint64, len(lv.localities))
-	for i := range lv.localities {
-		if len(lv.localities[i].healthy) > 0 {
-			result[i] = byName[lv.localities[i].name]
-		}
+	if r.Forced = hasLocal && forced && z.stay < perTenThousand; r.Forced {
+		z.stay = perTenThousand
 	}
-	return result
-}
+	surplus := make([]uint64, len(r.Upstream))
+	for i, supply := range r.Upstream {
+		surplus[i] = supply - min(supply, r.LocalShare[i])
+	}
+	if z.spill = surplus; total(surplus) == 0 { // then any locality will do, even an empty one
+		z.spill = slices.Repeat([]uint64{1}, len(surplus))
+	}
+	stay, spilled := float64(z.stay)/perTenThousand, float64(total(z.spill))
+	for _, weight := range z.spill {
+		z.shares = append(z.shares, (1-stay)*float64(weight)/spilled)
+	}
+	z.shares[0] += stay
 
-// route chooses between direct and residual routing. Worked example: upstream 25/50/25 against local 40/40/20 in percent:
-// of the own zone's requests 2500 * 10000 / 4000 = 6250 of 10000 stay; the others have 0, 1000 and 500 capacity left, so
-// that the rest of 0.375 is split 0.25 and 0.125.
-func (z *zone) route(lv *level, upstream, local []uint64, force *uint64) {
-	z.result.Upstream, z.result.LocalShare = upstream, local
-	z.shares = make([]float64, len(lv.localities))
-	forced := force != nil && uint64(len(lv.localities[0].healthy)) >= *force
-	enough := upstream[0] > 0 && upstream[0] >= local[0]
-	if z.hasLocal && (enough || forced) {
-		z.result.Mode, z.result.Forced = ZoneDirect, !enough
-		z.shares[0] = 1
-		return
-	}
-	z.result.Mode = ZoneResidual
-	if z.hasLocal && local[0] > 0 {
-		z.result.LocalPercent = upstream[0] * perTenThousand / local[0]
-	}
-	z.result.ResidualCapacity = make([]uint64, len(upstream))
-	left := uint64(0)
-	for i := range upstream {
-		if (i > 0 || !z.hasLocal) && upstream[i] > local[i] {
-			left += upstream[i] - local[i]
+	if r.Mode = ZoneDirect; z.stay < perTenThousand {
+		r.Mode, r.LocalPercent, r.ResidualCapacity = ZoneResidual, z.stay, slices.Clone(surplus)
+		for i := 1; i < len(surplus); i++ {
+			r.ResidualCapacity[i] += r.ResidualCapacity[i-1]
 		}
-		z.result.ResidualCapacity[i] = left
-	}
-	stay := float64(z.result.LocalPercent) / perTenThousand
-	z.shares[0] = stay
-	z.anyGroup = left == 0
-	previous := uint64(0)
-	for i, capacity := range z.result.ResidualCapacity {
-		if z.anyGroup {
-			z.shares[i] += (1 - stay) / float64(len(upstream))
-		} else {
-			z.shares[i] += (1 - stay) * float64(capacity-previous) / float64(left)
-		}
-		previous = capacity
 	}
 }
