@@ -3,6 +3,7 @@ package envoy
 import (
 	"errors"
 	"fmt"
+	"slices"
 )
 
 // Model is an Input with everything resolved that does not depend on a request. It is not changed by its methods.
@@ -162,48 +163,42 @@ func (b *balancer) load(level int, c Class) uint32 {
 	return b.loads.Healthy[level]
 }
 
-// cell is the part of the residues r mod 100 that leads to a level and class: from lo to below hi
-// (LoadBalancerBase::choosePriority).
+// cell is the part of the residues r mod 100 that leads to a level and class: from lo to below hi.
 type cell struct {
 	level  int
 	class  Class
 	lo, hi int
 }
 
-// cells cover the residues 0 to 99: healthy loads in order of priority, then degraded ones, then the rest of a hole.
-func (b *balancer) cells() []cell {
-	var cells []cell
+// cells yields the cells that cover the residues 0 to 99: healthy loads in order of priority, then degraded ones, then
+// the rest of a hole. It is an iterator because every simulated request searches it.
+func (l *Loads) cells(yield func(cell) bool) {
 	at := 0
-	for _, c := range []Class{ClassHealthy, ClassDegraded} {
-		loads := b.loads.Healthy
-		if c == ClassDegraded {
-			loads = b.loads.Degraded
+	for _, class := range []Class{ClassHealthy, ClassDegraded} {
+		loads := l.Healthy
+		if class == ClassDegraded {
+			loads = l.Degraded
 		}
 		for i, load := range loads {
-			if load > 0 {
-				cells = append(cells, cell{i, c, at, at + int(load)})
-				at += int(load)
+			if load > 0 && !yield(cell{i, class, at, at + int(load)}) {
+				return
 			}
+			at += int(load)
 		}
 	}
 	if at < 100 {
-		cells = append(cells, cell{0, ClassHealthy, at, 100})
+		yield(cell{0, ClassHealthy, at, 100})
 	}
-	return cells
 }
+
+func (b *balancer) cells() []cell { return slices.Collect(b.loads.cells) }
 
 // ChoosePriority is the level and class that a random number or hash leads to.
 func (l *Loads) ChoosePriority(random uint64) (level int, class Class) {
-	k, sum := uint32(random%100)+1, uint32(0)
-	for i, load := range l.Healthy {
-		if sum += load; k <= sum {
-			return i, ClassHealthy
+	for c := range l.cells {
+		if level, class = c.level, c.class; int(random%100) < c.hi {
+			break
 		}
 	}
-	for i, load := range l.Degraded {
-		if sum += load; k <= sum {
-			return i, ClassDegraded
-		}
-	}
-	return 0, ClassHealthy
+	return level, class
 }
