@@ -1,5 +1,7 @@
 package grpc
 
+import "cmp"
+
 // distribute divides what passed the drops among the endpoints of the active priority.
 func (r *Result) distribute(pass float64) {
 	p := r.Priorities[r.Active]
@@ -114,41 +116,27 @@ func (r *Result) pickFirst(share float64, refs []Ref) {
 
 func (r *Result) weight(ref Ref) uint32 { return r.Weights[ref.Locality][ref.Endpoint] }
 
-// firstToConnect follows pick_first: the addresses of all endpoints in order, each once, the families interleaved from
-// that of the first address on; the first that answers wins (pickfirst.go, interleaveAddresses).
-func (r *Result) firstToConnect(refs []Ref) (Ref, bool) {
-	type candidate struct {
-		ref Ref
-		up  bool
-	}
-	seen := map[string]bool{}
-	families := map[int][]candidate{}
-	var order []int
-	total := 0
+// firstToConnect is the endpoint of the first address that answers. pick_first tries each address once and alternates
+// between the families, so an address ranks by its position in its family, then by when its family first appeared.
+func (r *Result) firstToConnect(refs []Ref) (first Ref, ok bool) {
+	type rank struct{ position, family int }
+	var best rank
+	next, seen := map[int]rank{}, map[string]bool{}
 	for _, ref := range refs {
 		for _, a := range r.endpoint(ref).Addresses {
 			if seen[a.Text] {
 				continue
 			}
-			seen[a.Text] = true
 			f := family(a.Text)
-			if _, ok := families[f]; !ok {
-				order = append(order, f)
+			own, known := next[f]
+			if !known {
+				own.family = len(next)
 			}
-			families[f] = append(families[f], candidate{ref, a.Reachable})
-			total++
-		}
-	}
-	for round := 0; total > 0; round++ {
-		for _, f := range order {
-			if round >= len(families[f]) {
-				continue
-			}
-			total--
-			if c := families[f][round]; c.up {
-				return c.ref, true
+			seen[a.Text], next[f] = true, rank{own.position + 1, own.family}
+			if a.Reachable && (!ok || cmp.Or(own.position-best.position, own.family-best.family) < 0) {
+				first, best, ok = ref, own, true
 			}
 		}
 	}
-	return Ref{}, false
+	return first, ok
 }
