@@ -15,21 +15,22 @@ func LeastOfN(n, choices int, active func(index int) uint32, draw func() uint64)
 	return best
 }
 
-// LeastOfAll picks uniformly among those with the fewest active requests (unweightedHostPickFullScan): it replaces the
-// candidate by the k-th equal one with probability 1/k.
+// LeastOfAll picks uniformly among those with the fewest active requests, with one draw. It returns -1 if n is 0.
 func LeastOfAll(n int, active func(index int) uint32, draw func() uint64) int {
-	best, equal := -1, uint64(0)
+	if n <= 0 {
+		return -1
+	}
+	ties, fewest := make([]int, 0, 64), active(0) // on the stack for most clusters
 	for i := range n {
-		switch {
-		case best < 0 || active(i) < active(best):
-			best, equal = i, 1
-		case active(i) == active(best):
-			if equal++; draw()%equal == 0 {
-				best = i
-			}
+		requests := active(i)
+		if requests < fewest {
+			ties, fewest = ties[:0], requests
+		}
+		if requests == fewest {
+			ties = append(ties, i)
 		}
 	}
-	return best
+	return ties[draw()%uint64(len(ties))]
 }
 
 // LeastOfNShares is the exact share of each index under LeastOfN with constant active requests: those with v requests win
