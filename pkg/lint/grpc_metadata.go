@@ -61,21 +61,24 @@ func grpcMetadata(c *Context, report func(diag.Problem)) {
 	}
 }
 
-// proxyReason is why proxyAddressConverter refuses an address; empty when it takes it.
+// proxyReason is why gRPC refuses the address of a proxy, which must be an IP address with a port; empty when it takes it.
 func proxyReason(value *anypb.Any) string {
 	var a corev3.Address
-	if err := proto.Unmarshal(value.GetValue(), &a); err != nil {
-		return "failed to unmarshal resource from Any proto: <dump>"
-	}
+	decodeErr := proto.Unmarshal(value.GetValue(), &a)
 	s := a.GetSocketAddress()
-	if s == nil {
-		return "no socket_address field in metadata"
-	}
-	if _, err := netip.ParseAddr(s.GetAddress()); err != nil {
-		return fmt.Sprintf("address field is not a valid IPv4 or IPv6 address: %q", s.GetAddress())
-	}
-	if s.GetPortValue() == 0 {
-		return "port value not set in socket_address"
+	_, ipErr := netip.ParseAddr(s.GetAddress())
+	for _, fault := range []struct {
+		present bool
+		reason  string
+	}{
+		{decodeErr != nil, "failed to unmarshal resource from Any proto: <dump>"},
+		{s == nil, "no socket_address field in metadata"},
+		{ipErr != nil, fmt.Sprintf("address field is not a valid IPv4 or IPv6 address: %q", s.GetAddress())},
+		{s.GetPortValue() == 0, "port value not set in socket_address"},
+	} {
+		if fault.present {
+			return fault.reason
+		}
 	}
 	return ""
 }

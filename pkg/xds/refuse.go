@@ -42,25 +42,23 @@ func refuseSotW(r *response) error {
 	return nil
 }
 
-// refuseDelta follows DeltaSubscriptionState::handleGoodResponse; bodies are decoded only for names that are watched.
+// refuseDelta finds the first fault among the added and then the removed names: a repeated name, or a body of another
+// type. Only then are bodies decoded, and only for names that are watched.
 func (s *session) refuseDelta(r *response) error {
-	seen := map[string]bool{}
+	var names []string
 	for i := range r.items {
-		item := &r.items[i]
-		if seen[item.Name] {
-			return fmt.Errorf("duplicate name %s found among added/updated resources", item.Name)
-		}
-		seen[item.Name] = true
-		if item.Heartbeat {
-			continue
-		}
-		if url := item.Any.GetTypeUrl(); url != r.typeURL {
-			return fmt.Errorf("type URL %s embedded in an individual Any does not match the message-wide type URL %s in DeltaDiscoveryResponse %s", url, r.typeURL, debugText(redact.Message(r.message)))
-		}
+		names = append(names, r.items[i].Name)
 	}
-	for _, name := range r.removed {
-		if seen[name] {
+	seen := map[string]bool{}
+	for i, name := range append(names, r.removed...) {
+		switch added := i < len(r.items); {
+		case seen[name] && added:
+			return fmt.Errorf("duplicate name %s found among added/updated resources", name)
+		case seen[name]:
 			return fmt.Errorf("duplicate name %s found in the union of added+removed resources", name)
+		case added && !r.items[i].Heartbeat && r.items[i].Any.GetTypeUrl() != r.typeURL:
+			return fmt.Errorf("type URL %s embedded in an individual Any does not match the message-wide type URL %s in DeltaDiscoveryResponse %s",
+				r.items[i].Any.GetTypeUrl(), r.typeURL, debugText(redact.Message(r.message)))
 		}
 		seen[name] = true
 	}
