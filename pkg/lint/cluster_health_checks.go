@@ -36,8 +36,7 @@ func (b *build) refuse(stage string, r *refusal) {
 	}
 }
 
-// byHealthChecks makes the health checkers, as ClusterFactoryImplBase::create does after the cluster and its hosts
-// (cluster_factory_impl.cc): one after the other, until one is refused.
+// byHealthChecks reports the first health check that Envoy refuses. Envoy reads them after the cluster and its hosts.
 func (b *build) byHealthChecks() {
 	if len(b.m.GetHealthChecks()) > 1 && b.c.EnvoyVersion < 40 {
 		b.refuse(stageChecks, &refusal{inCluster("health_checks"), "Envoy before 1.40 supports only one health check per cluster", "Multiple health checks not supported"})
@@ -113,8 +112,8 @@ var (
 	healthEventSinks = []string{"envoy.extensions.health_check.event_sinks.file.v3.HealthCheckEventFileSink"}
 )
 
-// registered: Envoy finds an extension by the message of its configuration alone (config/utility.h,
-// getAndCheckFactory). What a TypedStruct names is not looked at here.
+// registered refuses an extension whose message is not listed: Envoy finds extensions by that message alone, not by
+// name. What a TypedStruct names is not looked at here.
 func registered(name string, config *anypb.Any, messages []string) *refusal {
 	_, typ, _ := strings.Cut(config.GetTypeUrl(), "/")
 	if slices.Contains(messages, typ) || typ == "xds.type.v3.TypedStruct" || typ == "udpa.type.v1.TypedStruct" {
@@ -133,7 +132,7 @@ func noExtension(name string, config *anypb.Any) *refusal {
 	return registered(name, config, nil)
 }
 
-// httpCheck: HttpHealthCheckerImpl (health_checkers/http/health_checker_impl.cc).
+// httpCheck returns the first fault in the headers, status ranges, payloads and service name of an HTTP health check.
 func httpCheck(c *corev3.HealthCheck_HttpHealthCheck) *refusal {
 	if r := headersToAdd(c.GetRequestHeadersToAdd(), "request_headers_to_add"); r != nil {
 		return r
@@ -170,7 +169,7 @@ func httpCheck(c *corev3.HealthCheck_HttpHealthCheck) *refusal {
 	return stringMatcher(c.GetServiceNameMatcher()).below(diag.Path{}.Field("service_name_matcher"))
 }
 
-// statuses: HttpStatusChecker (the same file). The numbers are read as unsigned.
+// statuses requires ranges that are not empty and lie within 100 to 600. Envoy reads the numbers as unsigned.
 func statuses(list []*typev3.Int64Range, word string) *refusal {
 	for i, s := range list {
 		start, end := uint64(s.GetStart()), uint64(s.GetEnd())
@@ -224,7 +223,7 @@ func (b *build) grpcCheck(c *corev3.HealthCheck_GrpcHealthCheck) *refusal {
 	return headersToAdd(c.GetInitialMetadata(), "initial_metadata")
 }
 
-// speaksHTTP2 tells whether the cluster has the feature HTTP2 (upstreams/http/config.cc).
+// speaksHTTP2 tells whether the cluster can use HTTP/2. Typed HTTP options override the cluster's own field.
 func (b *build) speaksHTTP2() bool {
 	if options, ok := b.c.Cluster.HTTPOptions(); ok {
 		return options.HTTP2
@@ -232,7 +231,7 @@ func (b *build) speaksHTTP2() bool {
 	return b.m.GetHttp2ProtocolOptions() != nil //nolint:staticcheck // still read
 }
 
-// headersToAdd: Router::HeaderParser::configure (header_parser.cc).
+// headersToAdd refuses a header that sets both append and append_action, or that may not be modified.
 func headersToAdd(list []*corev3.HeaderValueOption, field string) *refusal {
 	for i, h := range list {
 		at := diag.Path{}.Field(field).Index(i)
@@ -246,12 +245,12 @@ func headersToAdd(list []*corev3.HeaderValueOption, field string) *refusal {
 	return nil
 }
 
-// modifiable: Http::HeaderUtility::isModifiableHeader.
+// modifiable tells whether a configuration may set or remove a header: any but pseudo-headers and Host.
 func modifiable(name string) bool {
 	return !strings.HasPrefix(name, ":") && !strings.EqualFold(name, "host")
 }
 
-// stringMatcher checks what a matcher is made of (common/common/matchers.h).
+// stringMatcher refuses a regular expression that is invalid or combined with ignore_case.
 func stringMatcher(m *matcherv3.StringMatcher) *refusal {
 	if m.GetSafeRegex() == nil {
 		return nil
@@ -270,7 +269,7 @@ func regex(pattern string) *refusal {
 	return &refusal{nil, fmt.Sprintf("%q is not a valid regular expression: %s", pattern, says), says}
 }
 
-// outlierDetector: DetectorConfig (outlier_detection_impl.cc), in milliseconds.
+// outlierDetector refuses a max_ejection_time below base_ejection_time. Envoy compares whole milliseconds.
 func outlierDetector(o *clusterv3.OutlierDetection) *refusal {
 	if o.GetMaxEjectionTime() == nil {
 		return nil

@@ -15,8 +15,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
-// byInfo checks what ClusterInfoImpl reads before the policy (upstream_impl.cc): protocols, thresholds and the addresses
-// that connections are made from; and what the DNS types read around it (cluster_factory_impl.cc, strict_dns_cluster.cc).
+// byInfo checks the settings that Envoy reads before the policy: protocols, thresholds and the addresses that connections
+// are made from; and what the DNS types read around them.
 func (b *build) byInfo() {
 	if b.takesNames() {
 		b.refuse(stageResolvers, b.dnsResolvers())
@@ -35,7 +35,7 @@ func (b *build) byInfo() {
 	}
 }
 
-// transportSockets: createTransportSocketFactory, and those of transport_socket_matches.
+// transportSockets refuses a transport socket, of the cluster or of a match, whose type cannot be an extension.
 func (b *build) transportSockets() *refusal {
 	if s := b.m.GetTransportSocket(); s != nil {
 		if r := noExtension(s.GetName(), s.GetTypedConfig()); r != nil {
@@ -51,7 +51,8 @@ func (b *build) transportSockets() *refusal {
 	return nil
 }
 
-// protocolOptions: parseExtensionProtocolOptions, and ProtocolOptionsConfigImpl for HTTP (upstreams/http/config.cc).
+// protocolOptions refuses options under a name that Envoy does not have, and HTTP options that select no protocol or one
+// that the transport socket cannot carry.
 func (b *build) protocolOptions() *refusal {
 	at := inCluster("typed_extension_protocol_options")
 	for _, name := range slices.Sorted(maps.Keys(b.m.GetTypedExtensionProtocolOptions())) {
@@ -82,7 +83,7 @@ func (b *build) protocolOptions() *refusal {
 	return nil
 }
 
-// httpOptions: createOptions and ProtocolOptionsConfigImpl, of the fields of the cluster itself.
+// httpOptions checks the HTTP fields of the cluster itself, which count only when it has no typed HTTP options.
 func (b *build) httpOptions() *refusal {
 	if _, typed := b.c.Cluster.HTTPOptions(); typed {
 		return nil
@@ -173,7 +174,7 @@ func (b *build) maxRequests() *refusal {
 		"Only one of max_requests_per_connection from Cluster or HttpProtocolOptions can be specified"}
 }
 
-// bindConfig: parseBindConfig and the default selector of local addresses.
+// bindConfig allows a source address and at most one more, of the other IP version.
 func (b *build) bindConfig() *refusal {
 	bind := b.m.GetUpstreamBindConfig()
 	at := inCluster("upstream_bind_config")
@@ -225,7 +226,7 @@ func sources(bind *corev3.BindConfig) []sourceAddress {
 	return out
 }
 
-// dnsResolvers: the addresses of the resolvers of c-ares (dns_factory_util.cc, dns_resolver/cares/dns_impl.cc).
+// dnsResolvers requires a typed resolver to be an extension, and otherwise the resolvers to be IP addresses.
 func (b *build) dnsResolvers() *refusal {
 	config, at := b.m.GetTypedDnsResolverConfig(), inCluster("typed_dns_resolver_config")
 	if b.m.GetClusterType() != nil {
@@ -256,7 +257,7 @@ func (b *build) dnsResolvers() *refusal {
 	return nil
 }
 
-// originalDst: OriginalDstCluster (original_dst_cluster.cc).
+// originalDst refuses a header name that an ORIGINAL_DST cluster is not told to use.
 func (b *build) originalDst() *refusal {
 	config := b.m.GetOriginalDstLbConfig() //nolint:staticcheck // still read
 	if b.m.GetType() != clusterv3.Cluster_ORIGINAL_DST || config.GetHttpHeaderName() == "" || config.GetUseHttpHeader() {

@@ -9,7 +9,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
-// grpcTransport: unmarshal_cds.go, securityConfigFromCluster.
+// grpcTransport reports what gRPC rejects about transport security: any transport_socket_matches, a transport_socket that
+// it cannot use, or a certificate provider that its bootstrap lacks.
 func (b *build) grpcTransport() {
 	refuse := func(stage string, at diag.Path, message, says string) {
 		b.grpc(diag.Reject, stage, "cluster-constraint", at, message, says)
