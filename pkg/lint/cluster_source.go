@@ -89,38 +89,44 @@ func (b *build) surroundingsKnown() bool {
 // apiSource checks an api_config_source.
 func (b *build) apiSource(s *corev3.ApiConfigSource, at diag.Path) {
 	const rule = "eds-source-cluster-unknown"
-	says := func(field, message, text string) {
-		p := at
-		if field != "" {
-			p = at.Field(field)
-		}
-		b.envoy(stageSource, rule, p, message, text)
-	}
-	aggregated, isGRPC := false, false
-	switch s.GetApiType() {
-	case corev3.ApiConfigSource_AGGREGATED_GRPC, corev3.ApiConfigSource_AGGREGATED_DELTA_GRPC:
-		aggregated = true
-	case corev3.ApiConfigSource_GRPC, corev3.ApiConfigSource_DELTA_GRPC:
-		isGRPC = true
-		b.sourceNames(s, at, true, says)
+	says := func(field, message, text string) { b.envoy(stageSource, rule, at.Field(field), message, text) }
+	switch r := sourceServers(b.c, s).below(at); {
+	case isAggregatedSource(s):
+	case r != nil:
+		b.envoy(stageSource, rule, r.at, r.message, r.says)
 	default:
-		b.sourceNames(s, at, false, says)
+		b.sourceClusters(s, at)
 	}
-	if s.GetTransportApiVersion() == corev3.ApiVersion_V2 { //nolint:staticcheck // what Envoy refuses
-		b.envoy(stageSource, "transport-api-version-v2", at.Field("transport_api_version"), "transport_api_version V2 was removed from Envoy: use V3",
-			"V2 xDS transport protocol version is deprecated in <dump>")
+	if r := transportVersion(s).below(at); r != nil {
+		b.envoy(stageSource, "transport-api-version-v2", r.at, r.message, r.says)
 	}
 	switch {
 	case s.GetApiType() == 0:
 		says("api_type", "api_type must be set: GRPC, DELTA_GRPC or REST",
 			"REST_LEGACY no longer a supported ApiConfigSource. Please specify an explicit supported api_type in the following config: <dump>")
-	case aggregated:
+	case isAggregatedSource(s):
 		says("api_type", fmt.Sprintf("api_type %s is not supported here: use ads", s.GetApiType()), fmt.Sprintf("Unsupported config source %s", s.GetApiType()))
 	case s.GetApiType() == corev3.ApiConfigSource_REST && s.GetRefreshDelay() == nil:
 		says("refresh_delay", "a REST source needs a refresh_delay", "refresh_delay is required for REST API configuration sources")
-	case isGRPC:
+	case isGRPCSource(s):
 		b.refuse(stageSource, grpcSource(s).below(at))
 	}
+}
+
+func transportVersion(s *corev3.ApiConfigSource) *refusal {
+	if s.GetTransportApiVersion() != corev3.ApiVersion_V2 {
+		return nil
+	}
+	return &refusal{diag.Path{}.Field("transport_api_version"), "transport_api_version V2 was removed from Envoy: use V3",
+		"V2 xDS transport protocol version is deprecated in <dump>"}
+}
+
+func isGRPCSource(s *corev3.ApiConfigSource) bool {
+	return s.GetApiType() == corev3.ApiConfigSource_GRPC || s.GetApiType() == corev3.ApiConfigSource_DELTA_GRPC
+}
+
+func isAggregatedSource(s *corev3.ApiConfigSource) bool {
+	return s.GetApiType() == corev3.ApiConfigSource_AGGREGATED_GRPC || s.GetApiType() == corev3.ApiConfigSource_AGGREGATED_DELTA_GRPC
 }
 
 // grpcSource: the client of the stream (grpc/async_client_impl.cc, AsyncClientImpl::create), then its limits
@@ -147,27 +153,29 @@ func grpcSource(s *corev3.ApiConfigSource) *refusal {
 	return nil
 }
 
-// sourceNames: checkApiConfigSourceNames, and the clusters behind the names.
-func (b *build) sourceNames(s *corev3.ApiConfigSource, at diag.Path, isGRPC bool, says func(field, message, text string)) {
-	maxServices := 1
-	if b.c.guardOn("envoy.restart_features.xds_failover_support") {
+// sourceServers checks that a source names its servers in the way that its api_type requires.
+func sourceServers(c *Context, s *corev3.ApiConfigSource) *refusal {
+	const message = "envoy.config.core.v3.ApiConfigSource"
+	isGRPC := isGRPCSource(s)
+	names, services, maxServices := len(s.GetClusterNames()), len(s.GetGrpcServices()), 1
+	if c.guardOn("envoy.restart_features.xds_failover_support") {
 		maxServices = 2
 	}
+	atNames, atServices := diag.Path{}.Field("cluster_names"), diag.Path{}.Field("grpc_services")
 	switch {
-	case len(s.GetClusterNames()) == 0 && len(s.GetGrpcServices()) == 0:
-		says("", "the config source names no cluster", "API configs must have either a gRPC service or a cluster name defined: <dump>")
-	case isGRPC && len(s.GetClusterNames()) > 0:
-		says("cluster_names", "cluster_names is for REST: a gRPC source needs grpc_services", "envoy.config.core.v3.ApiConfigSource::(AGGREGATED_)(DELTA_)GRPC must not have a cluster name specified: <dump>")
-	case isGRPC && len(s.GetGrpcServices()) > maxServices:
-		says("grpc_services", "a gRPC source must have one service, or two with xDS failover",
-			fmt.Sprintf("envoy.config.core.v3.ApiConfigSource::(AGGREGATED_)(DELTA_)GRPC must have no more than %d gRPC services specified: <dump>", maxServices))
-	case !isGRPC && len(s.GetGrpcServices()) > 0:
-		says("grpc_services", "grpc_services needs api_type GRPC or DELTA_GRPC", "envoy.config.core.v3.ApiConfigSource, if not a gRPC type, must not have a gRPC service specified: <dump>")
-	case !isGRPC && len(s.GetClusterNames()) != 1:
-		says("cluster_names", "a REST source needs exactly one cluster name", "envoy.config.core.v3.ApiConfigSource must have a singleton cluster name specified: <dump>")
-	default:
-		b.sourceClusters(s, at)
+	case names == 0 && services == 0:
+		return &refusal{nil, "the config source names no cluster", "API configs must have either a gRPC service or a cluster name defined: <dump>"}
+	case isGRPC && names > 0:
+		return &refusal{atNames, "cluster_names is for REST: a gRPC source needs grpc_services", message + "::(AGGREGATED_)(DELTA_)GRPC must not have a cluster name specified: <dump>"}
+	case isGRPC && services > maxServices:
+		return &refusal{atServices, "a gRPC source must have one service, or two with xDS failover",
+			fmt.Sprintf("%s::(AGGREGATED_)(DELTA_)GRPC must have no more than %d gRPC services specified: <dump>", message, maxServices)}
+	case !isGRPC && services > 0:
+		return &refusal{atServices, "grpc_services needs api_type GRPC or DELTA_GRPC", message + ", if not a gRPC type, must not have a gRPC service specified: <dump>"}
+	case !isGRPC && names != 1:
+		return &refusal{atNames, "a REST source needs exactly one cluster name", message + " must have a singleton cluster name specified: <dump>"}
 	}
+	return nil
 }
 
 // sourceClusters: what a config source names must be a primary cluster, one that needs no other to be initialised. Envoy

@@ -20,6 +20,9 @@ const nodeRequired = ": node 'id' and 'cluster' are required. Set it either in '
 // dynamicResources checks where a bootstrap gets its clusters and listeners from.
 func (k configCheck) dynamicResources(d *bootstrapv3.Bootstrap_DynamicResources, at diag.Path) {
 	ads := d.GetAdsConfig()
+	if r := adsConfig(k.c, ads).below(at.Field("ads_config")); r != nil {
+		k.reject(problemf("config-source-invalid", r.at, "%s", r.message), r.says)
+	}
 	if services := ads.GetGrpcServices(); len(services) > 0 {
 		if name := services[0].GetEnvoyGrpc().GetClusterName(); name != "" && len(k.c.Bootstrap.Named(name)) == 0 {
 			k.reject(problemf("config-source-invalid", at.Field("ads_config.grpc_services").Index(0).Field("envoy_grpc.cluster_name"),
@@ -35,6 +38,19 @@ func (k configCheck) dynamicResources(d *bootstrapv3.Bootstrap_DynamicResources,
 	if d.GetLdsResourcesLocator() == "" {
 		k.subscription(d.GetLdsConfig(), at.Field("lds_config"), &listenerv3.Listener{})
 	}
+}
+
+// adsConfig checks the settings of the ADS stream, which may be nil.
+func adsConfig(c *Context, ads *corev3.ApiConfigSource) *refusal {
+	switch servers := sourceServers(c, ads); {
+	case ads == nil:
+		return nil
+	case servers != nil && !isAggregatedSource(ads):
+		return servers
+	case !isGRPCSource(ads):
+		return &refusal{diag.Path{}.Field("api_type"), "ADS needs api_type GRPC or DELTA_GRPC", "envoy.config.core.v3.ApiConfigSource type must be of non-aggregated gRPC: <dump>"}
+	}
+	return transportVersion(ads)
 }
 
 // needsNode reports a bootstrap without the node that a subscriber needs. The message is the same for all subscribers,

@@ -2,13 +2,13 @@ package validate_test
 
 import (
 	"fmt"
-	"github.com/edsctl/edsctl/pkg/validate"
 	"io/fs"
 	"strings"
 	"testing"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/validate"
 )
 
 const (
@@ -157,4 +157,28 @@ func FuzzRunFile(f *testing.F) {
 			}
 		}
 	})
+}
+
+// The texts are those of Envoy 1.36 and 1.40.
+func TestADSConfig(t *testing.T) {
+	t.Parallel()
+	const service = "grpc_services: [{envoy_grpc: {cluster_name: xds}}]"
+	for ads, want := range map[string]string{
+		"api_type: DELTA_GRPC, " + service:                      "",
+		service:                                                 "if not a gRPC type, must not have a gRPC service specified",
+		"api_type: GRPC":                                        "must have either a gRPC service or a cluster name defined",
+		"api_type: GRPC, cluster_names: [xds]":                  "must not have a cluster name specified",
+		"api_type: REST, cluster_names: [xds]":                  "type must be of non-aggregated gRPC",
+		"api_type: AGGREGATED_GRPC, " + service:                 "type must be of non-aggregated gRPC",
+		"api_type: GRPC, transport_api_version: V2, " + service: "V2 xDS transport protocol version is deprecated",
+	} {
+		bootstrap := testNodeLine + "static_resources: {clusters: [{name: xds}]}\ndynamic_resources: {ads_config: {" + ads + "}}"
+		got := ""
+		for _, r := range runWithFiles(bootstrap, "", "", validate.Options{}).Resources {
+			got += r.Verdicts[diag.Envoy].Message
+		}
+		if !strings.Contains(got, want) || want == "" && got != "" {
+			t.Errorf("%s: got %q, want %q", ads, got, want)
+		}
+	}
 }
