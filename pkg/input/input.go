@@ -112,7 +112,10 @@ func (f *File) readPipe(ctx context.Context) ([]byte, error) {
 			if err != nil || len(data) > 0 {
 				return data, err
 			}
-			if time.Now().After(deadline) || ctx.Err() != nil {
+			if err := ctx.Err(); err != nil {
+				return nil, err
+			}
+			if time.Now().After(deadline) {
 				return nil, fmt.Errorf("nothing was written to the pipe for %v", writerWait)
 			}
 			time.Sleep(writerWait / 500)
