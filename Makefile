@@ -7,8 +7,9 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo deve
 FUZZTIME ?= 30s
 # The release of Envoy that make conformance installs and runs.
 ENVOY_VERSION ?= 1.40.2
-# Packages that are tested with the race detector.
-RACE ?= ./...
+# The packages that run goroutines or share state between them. RACE=./... tests all, which takes minutes longer.
+RACE ?= ./pkg/cli ./pkg/diff ./pkg/edscheck ./pkg/input ./pkg/validate ./pkg/xds/... \
+	$(addprefix ./pkg/internal/,atomicfile drift hoststatus monitor reload scenario workspace)
 
 .PHONY: build test test-browser check lint lint-scripts dist test-dist docs generate fuzz bench conformance conformance-yaml e2e e2e-istio
 
@@ -27,13 +28,15 @@ test:
 
 # The HTML reports in headless Chromium. Needs chromium and chromedriver.
 test-browser: build
-	$(GO) test -count=1 -tags browser ./conformance/browser
+	$(GO) test -count=1 -tags grpcnotrace,browser ./conformance/browser
 
+# Each platform recompiles the Envoy API, so macOS is checked only for two packages that do not import it.
+# make dist builds the rest.
 check: lint
 	@sh .ci/check-words
 	@sh .ci/check-generated
 	GOOS=windows GOARCH=amd64 $(GO) vet ./cmd/... ./pkg/...
-	GOOS=darwin GOARCH=arm64 $(GO) vet ./cmd/... ./pkg/...
+	GOOS=darwin GOARCH=arm64 $(GO) vet ./pkg/input ./pkg/internal/atomicfile
 	CGO_ENABLED=1 $(GO) test -race -vet=off -short -shuffle=on -timeout 25m $(RACE)
 
 # All standard linters apply to the code written since the first release, and staticcheck to everything.
@@ -88,7 +91,7 @@ conformance-yaml:
 e2e: build
 	conformance/install $(ENVOY_VERSION)
 	conformance/e2e/install
-	EDSCTL_ENVOY=$(CURDIR)/.conformance/$(ENVOY_VERSION)/bin/envoy $(GO) test -count=1 -tags e2e $(E2EFLAGS) ./conformance/e2e
+	EDSCTL_ENVOY=$(CURDIR)/.conformance/$(ENVOY_VERSION)/bin/envoy $(GO) test -count=1 -tags grpcnotrace,e2e $(E2EFLAGS) ./conformance/e2e
 
 # istiod in the test's process: a module of its own, which takes about 15 minutes to build for the first time.
 e2e-istio:
