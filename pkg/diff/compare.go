@@ -80,7 +80,13 @@ func (c *comparison) localities(before, after *endpointv3.ClusterLoadAssignment)
 			c.add(change)
 		}
 		if c.dumped {
-			continue // metadata and proximity are not in a dump
+			continue // the remaining fields are not in a dump
+		}
+		if o, n := jsonText(was[p].last.GetLedsClusterLocalityConfig()), jsonText(now[p].last.GetLedsClusterLocalityConfig()); o != n {
+			change := p.change(Locality)
+			change.Field, change.Old, change.New = "leds_cluster_locality_config", o, n
+			change.OldPath, change.NewPath = was[p].path, now[p].path
+			c.add(change)
 		}
 		if !eds.SameMetadata(was[p].last.GetMetadata(), now[p].last.GetMetadata()) {
 			change := p.change(Locality)

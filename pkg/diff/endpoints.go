@@ -164,6 +164,29 @@ func (c *comparison) endpoint(was, now *located) {
 	if o, n := protocol(was.LbEndpoint), protocol(now.LbEndpoint); o != n {
 		report(Endpoint, "protocol", o, n)
 	}
+	if c.dumped {
+		return
+	}
+	before := unreportedFields(was.GetEndpoint())
+	for i, after := range unreportedFields(now.GetEndpoint()) {
+		if before[i] != after {
+			report(Endpoint, after.name, before[i].value, after.value)
+		}
+	}
+}
+
+type fieldValue struct{ name, value string }
+
+// unreportedFields returns the settings of an endpoint that a running Envoy may not show.
+func unreportedFields(e *endpointv3.Endpoint) [5]fieldValue {
+	socket := e.GetAddress().GetSocketAddress()
+	return [...]fieldValue{
+		{"observability_name", e.GetObservabilityName()},
+		{"resolver_name", socket.GetResolverName()},
+		{"named_port", socket.GetNamedPort()},
+		{"network_namespace_filepath", socket.GetNetworkNamespaceFilepath()},
+		{"ipv4_compat", strconv.FormatBool(socket.GetIpv4Compat())},
+	}
 }
 
 // hostname of an endpoint. In DNS clusters a running Envoy shows the name, or the IP address, that was resolved.

@@ -43,6 +43,9 @@ func (u *Update) blindFields(was, now *updateHost, report func(diag.Problem)) {
 	if !slices.EqualFunc(was.GetEndpoint().GetAdditionalAddresses(), now.GetEndpoint().GetAdditionalAddresses(), func(a, b *endpointv3.Endpoint_AdditionalAddress) bool { return proto.Equal(a, b) }) {
 		say("endpoint.additional_addresses", "a change of additional_addresses is not applied to an existing endpoint")
 	}
+	if a, b := was.GetEndpoint().GetObservabilityName(), now.GetEndpoint().GetObservabilityName(); a != b {
+		say("endpoint.observability_name", "the change of observability_name from %q to %q is not applied to an existing endpoint", a, b)
+	}
 	if a, b := was.GetEndpoint().GetHostname(), now.GetEndpoint().GetHostname(); a != b && u.Now.EnvoyVersion < hostnameVersion {
 		say("endpoint.hostname", "the change of hostname from %q to %q is not applied before Envoy 1.39", a, b)
 	}
