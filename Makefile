@@ -14,9 +14,9 @@ RACE ?= ./pkg/cli ./pkg/diff ./pkg/edscheck ./pkg/input ./pkg/validate ./pkg/xds
 .PHONY: build test test-browser check lint lint-scripts dist test-dist docs generate fuzz bench conformance conformance-yaml e2e e2e-istio
 
 # The Envoy API takes minutes to compile, so all targets use the same settings and share the build cache.
-# grpcnotrace leaves out gRPC's tracing pages.
+# grpcnotrace leaves out gRPC's tracing pages. Debug information would add a quarter to the compile time.
 export CGO_ENABLED = 0
-export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -tags=grpcnotrace
+export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -tags=grpcnotrace -gcflags=all=-dwarf=false
 
 build:
 	$(GO) build -ldflags '-s -w -X main.version=$(VERSION)' -o bin/edsctl ./cmd/edsctl
@@ -30,13 +30,10 @@ test:
 test-browser: build
 	$(GO) test -count=1 -tags grpcnotrace,browser ./conformance/browser
 
-# Each platform recompiles the Envoy API, so macOS is checked only for two packages that do not import it.
-# make dist builds the rest.
 check: lint
 	@sh .ci/check-words
 	@sh .ci/check-generated
-	GOOS=windows GOARCH=amd64 $(GO) vet ./cmd/... ./pkg/...
-	GOOS=darwin GOARCH=arm64 $(GO) vet ./pkg/input ./pkg/internal/atomicfile
+	$(GO) -C tools run ./typecheck .. windows/amd64 darwin/arm64
 	CGO_ENABLED=1 $(GO) test -race -vet=off -short -shuffle=on -timeout 25m $(RACE)
 
 # All standard linters apply to the code written since the first release, and staticcheck to everything.
