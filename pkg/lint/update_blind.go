@@ -15,6 +15,7 @@ import (
 // that it has, and changes that it does not notice unless something else in the priority changes too.
 func blindSpots(u *Update, report func(diag.Problem)) {
 	order := map[uint32][]int{} // indices into was, in the order of now, by priority
+	fromProxy := u.Was.Resource.Reported() || u.Now.Resource.Reported()
 	for i := range u.now {
 		now := &u.now[i]
 		j, known := u.before[now.address]
@@ -28,12 +29,13 @@ func blindSpots(u *Update, report func(diag.Problem)) {
 		if !sameLocality(was.group.GetLocality(), now.group.GetLocality()) {
 			continue // a new host takes its place
 		}
-		u.blindFields(was, now, report)
+		u.blindFields(was, now, fromProxy, report)
 	}
 	u.blindOrder(order, report)
 }
 
-func (u *Update) blindFields(was, now *updateHost, report func(diag.Problem)) {
+// blindFields checks one endpoint. With fromProxy it skips the fields that a running Envoy does not report.
+func (u *Update) blindFields(was, now *updateHost, fromProxy bool, report func(diag.Problem)) {
 	say := func(field, format string, args ...any) {
 		report(diag.Problem{
 			Rule: "in-place-update-blind-spots", Path: now.path.Field(field),
@@ -43,7 +45,7 @@ func (u *Update) blindFields(was, now *updateHost, report func(diag.Problem)) {
 	if !slices.EqualFunc(was.GetEndpoint().GetAdditionalAddresses(), now.GetEndpoint().GetAdditionalAddresses(), func(a, b *endpointv3.Endpoint_AdditionalAddress) bool { return proto.Equal(a, b) }) {
 		say("endpoint.additional_addresses", "a change of additional_addresses is not applied to an existing endpoint")
 	}
-	if a, b := was.GetEndpoint().GetObservabilityName(), now.GetEndpoint().GetObservabilityName(); a != b {
+	if a, b := was.GetEndpoint().GetObservabilityName(), now.GetEndpoint().GetObservabilityName(); a != b && !fromProxy {
 		say("endpoint.observability_name", "the change of observability_name from %q to %q is not applied to an existing endpoint", a, b)
 	}
 	if a, b := was.GetEndpoint().GetHostname(), now.GetEndpoint().GetHostname(); a != b && u.Now.EnvoyVersion < hostnameVersion {
@@ -52,7 +54,7 @@ func (u *Update) blindFields(was, now *updateHost, report func(diag.Problem)) {
 	if a, b := was.GetEndpoint().GetHealthCheckConfig(), now.GetEndpoint().GetHealthCheckConfig(); !proto.Equal(a, b) && (isSet(a) || isSet(b)) && !u.checksHealth() {
 		say("endpoint.health_check_config", "a change of health_check_config is not applied: the cluster has no health checks")
 	}
-	if !eds.SameMetadata(was.group.GetMetadata(), now.group.GetMetadata()) {
+	if !fromProxy && !eds.SameMetadata(was.group.GetMetadata(), now.group.GetMetadata()) {
 		say("endpoint", "a change of its locality's metadata is not applied to an existing endpoint")
 	}
 	if a, b := was.GetHealthStatus(), now.GetHealthStatus(); a != b && !u.changed[now.priority] && healthClass(a) == "unhealthy" && healthClass(b) == "unhealthy" && isDraining(a) != isDraining(b) {
