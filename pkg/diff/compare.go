@@ -73,31 +73,25 @@ func (c *comparison) localities(before, after *endpointv3.ClusterLoadAssignment)
 	}
 	slices.SortFunc(places, place.compare)
 	for _, p := range places {
-		if o, n := was[p].weight, now[p].weight; o != n {
-			change := p.change(LocalityWeight)
-			change.Old, change.New = o, n
-			change.OldPath, change.NewPath = was[p].path, now[p].path
+		report := func(kind Kind, field, old, new string) {
+			change := p.change(kind)
+			change.Field, change.Old, change.New, change.OldPath, change.NewPath = field, old, new, was[p].path, now[p].path
 			c.add(change)
+		}
+		if o, n := was[p].weight, now[p].weight; o != n {
+			report(LocalityWeight, "", o, n)
 		}
 		if c.dumped {
 			continue // the remaining fields are not in a dump
 		}
 		if o, n := jsonText(was[p].last.GetLedsClusterLocalityConfig()), jsonText(now[p].last.GetLedsClusterLocalityConfig()); o != n {
-			change := p.change(Locality)
-			change.Field, change.Old, change.New = "leds_cluster_locality_config", o, n
-			change.OldPath, change.NewPath = was[p].path, now[p].path
-			c.add(change)
+			report(Locality, "leds_cluster_locality_config", o, n)
 		}
 		if !eds.SameMetadata(was[p].last.GetMetadata(), now[p].last.GetMetadata()) {
-			change := p.change(Locality)
-			change.Field, change.OldPath, change.NewPath = "metadata", was[p].path, now[p].path
-			c.add(change)
+			report(Locality, "metadata", "", "")
 		}
 		if o, n := was[p].last.GetProximity().GetValue(), now[p].last.GetProximity().GetValue(); o != n {
-			change := p.change(Locality)
-			change.Field, change.Old, change.New = "proximity", strconv.FormatUint(uint64(o), 10), strconv.FormatUint(uint64(n), 10)
-			change.OldPath, change.NewPath = was[p].path, now[p].path
-			c.add(change)
+			report(Locality, "proximity", strconv.FormatUint(uint64(o), 10), strconv.FormatUint(uint64(n), 10))
 		}
 	}
 }
