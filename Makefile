@@ -8,8 +8,8 @@ FUZZTIME ?= 30s
 # The release of Envoy that make conformance installs and runs.
 ENVOY_VERSION ?= 1.40.2
 # The packages that run goroutines or share state between them. RACE=./... tests all, which takes minutes longer.
-RACE ?= ./pkg/cli ./pkg/diff ./pkg/edscheck ./pkg/input ./pkg/validate ./pkg/xds/... \
-	$(addprefix ./pkg/internal/,atomicfile drift hoststatus monitor reload scenario workspace)
+RACE ?= ./pkg/cli ./pkg/diff ./pkg/document ./pkg/edscheck ./pkg/input ./pkg/validate ./pkg/xds/... \
+	$(addprefix ./pkg/internal/,atomicfile decode drift hoststatus monitor reload scenario workspace)
 
 .PHONY: build test test-browser check lint lint-scripts dist test-dist docs generate fuzz bench conformance conformance-yaml e2e e2e-istio
 
