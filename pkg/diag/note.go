@@ -1,0 +1,70 @@
+package diag
+
+import "slices"
+
+// Note states an assumption or a limit of a result.
+type Note struct {
+	// Code identifies the kind of note, such as "no-cluster". Programs test it instead of the text.
+	Code string
+	// Subject is the part of the result that the note is about, such as "cluster web". It is empty for the whole result.
+	Subject string
+	// Text is for people. It recommends no flag, because several commands may print it.
+	Text string
+	// Needs is the input that would resolve the note, if there is one.
+	Needs Input
+}
+
+// Input is something that a user can supply to make a result more complete.
+type Input string
+
+// The inputs that notes ask for.
+const (
+	NeedsAddresses    Input = "addresses" // of host names
+	NeedsAges         Input = "ages"      // of endpoints in slow start
+	NeedsCallerFiles  Input = "caller files"
+	NeedsCallers      Input = "callers"
+	NeedsCluster      Input = "cluster"
+	NeedsHeaders      Input = "request headers"
+	NeedsListener     Input = "listener"
+	NeedsLocalCluster Input = "local cluster"
+	NeedsLocality     Input = "node locality"
+	NeedsMetadata     Input = "metadata match"
+	NeedsRuntime      Input = "runtime"
+	NeedsZones        Input = "node locality and local cluster"
+)
+
+// Advice says how the user of one program or command supplies each input, such as "--cluster FILE".
+type Advice map[Input]string
+
+// Format returns the note as one line, with the advice for its input if there is any.
+func (n Note) Format(advice Advice) string {
+	text := n.Text
+	if n.Subject != "" {
+		text = n.Subject + ": " + text
+	}
+	if how := advice[n.Needs]; how != "" {
+		text += "; use " + how
+	}
+	return text
+}
+
+// About returns the note with a subject in front of the one that it has.
+func (n Note) About(subject string) Note {
+	if n.Subject != "" {
+		subject += ": " + n.Subject
+	}
+	n.Subject = subject
+	return n
+}
+
+// Notes is a list without repetitions.
+type Notes []Note
+
+// Add appends a note unless the list has it, and reports whether it did.
+func (list *Notes) Add(n Note) bool {
+	if slices.Contains(*list, n) {
+		return false
+	}
+	*list = append(*list, n)
+	return true
+}
