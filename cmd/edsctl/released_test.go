@@ -116,6 +116,15 @@ func TestReleasedJSON(t *testing.T) {
 		"replay":   "replay watch.rec -o ndjson",
 		"rules":    "rules -o json",
 		"version":  "version -o json",
+
+		"gitlab":     "validate . vendor/rejected.yaml -o gitlab",
+		"baseline":   "validate ../deployment/mistakes.yaml --baseline ../deployment/baseline.json --client envoy --rule port-zero=warning -o json",
+		"route":      "simulate ../deployment/old.yaml --route shop/ -o json",
+		"routes":     "simulate ../deployment/old.yaml --routes -o json",
+		"fleet":      "simulate ../deployment/old.yaml --name stable --caller a=1 --caller b=2 -o json",
+		"failures":   "simulate ../deployment/old.yaml --name stable --failures zone --rps 100 --capacity 80 -o json",
+		"route-diff": "diff ../deployment/old.yaml ../deployment/new.yaml -o json",
+		"status":     "status ../deployment/proxy-1.clusters.txt ../deployment/proxy-2.clusters.txt --against ../deployment/old.yaml -o json",
 	} {
 		out, code := runInReleasedProject(t, strings.Fields(args)...)
 		lines = append(lines, fmt.Sprintf("%s exits %d", name, code))
@@ -155,6 +164,7 @@ func TestReleasedJSONTags(t *testing.T) {
 	for output, pattern := range map[string]string{
 		"events": "render/events_*.go", "validate": "render/validation_*.go", "diff": "render/diff_*.go",
 		"recording": "xds/record*.go", "version": "cli/version.go",
+		"status": "internal/drift/report*.go", "baseline": "internal/baseline/*.go",
 	} {
 		files, err := fs.Glob(sources, pattern)
 		if err != nil {
@@ -211,5 +221,20 @@ func TestReleasedConfig(t *testing.T) {
 	want := []string{"legacy/port.yaml locality-missing error", "port.yaml locality-missing error", "port.yaml port-zero info"}
 	if code != 1 || !slices.Equal(got, want) {
 		t.Errorf("exit code %d with findings %q, want 1 with %q", code, got, want)
+	}
+}
+
+func TestReleasedBaseline(t *testing.T) {
+	t.Parallel()
+	out, code := runInReleasedProject(t, "validate", "../deployment/mistakes.yaml", "--baseline", "../deployment/baseline.json",
+		"--client", "envoy", "--rule", "port-zero=warning", "-o", "json")
+	var report struct {
+		Summary struct{ Errors, Warnings, Baselined int }
+	}
+	if err := json.Unmarshal(out, &report); err != nil {
+		t.Fatal(err)
+	}
+	if s := report.Summary; code != 0 || s.Errors != 0 || s.Warnings != 0 || s.Baselined != 3 {
+		t.Errorf("exit code %d with %+v, want 0 with all three findings in the baseline", code, s)
 	}
 }
