@@ -3,9 +3,10 @@ package main
 import (
 	"fmt"
 	"maps"
-	"math"
 	"slices"
 	"strings"
+
+	"gonum.org/v1/gonum/mathext"
 )
 
 // leastP is the probability below which counts disagree with shares. Counts of schedulers scatter less than independent
@@ -49,7 +50,7 @@ func (out *outcome) judge() (verdict string, ok bool) {
 	}
 	p := 1.0
 	if bins > 1 {
-		p = upperGamma(float64(bins-1)/2, statistic/2)
+		p = mathext.GammaIncRegComp(float64(bins-1)/2, statistic/2)
 	}
 	text := fmt.Sprintf("chi-square %.1f over %d bins, p = %.3g", statistic, bins, p)
 	if p < leastP {
@@ -69,44 +70,4 @@ func (out *outcome) table(shares map[string]float64) string {
 		fmt.Fprintf(&b, "\n  priority %d: load %+v, panic %v, %s", p.Priority, p.Load, p.Panic, p.Why)
 	}
 	return b.String()
-}
-
-// upperGamma is the regularized upper incomplete gamma function Q(a, x): by its series below a+1, by its continued
-// fraction above.
-func upperGamma(a, x float64) float64 {
-	if x <= 0 {
-		return 1
-	}
-	logGamma, _ := math.Lgamma(a)
-	scale := math.Exp(a*math.Log(x) - x - logGamma)
-	if x < a+1 {
-		term := 1 / a
-		sum := term
-		for n := a + 1; term > sum*1e-15; n++ {
-			term *= x / n
-			sum += term
-		}
-		return 1 - sum*scale
-	}
-	const tiny = 1e-300
-	b := x + 1 - a
-	c, d := 1/tiny, 1/b
-	h := d
-	for i := 1.0; i < 10_000; i++ {
-		an := -i * (i - a)
-		b += 2
-		d = an*d + b
-		if math.Abs(d) < tiny {
-			d = tiny
-		}
-		if c = b + an/c; math.Abs(c) < tiny {
-			c = tiny
-		}
-		d = 1 / d
-		h *= d * c
-		if math.Abs(d*c-1) < 1e-15 {
-			break
-		}
-	}
-	return scale * h
 }
