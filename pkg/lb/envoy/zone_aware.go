@@ -90,8 +90,8 @@ func (lv *level) presence(hosts []host, byWeight bool) map[Locality]uint64 {
 // divide keeps as many requests at home as the hosts there can take, and spills the others in proportion to each
 // locality's surplus of hosts over callers. hasLocal says that locality 0 is the node's own.
 //
-// Worked example: upstream 25/50/25 against local 40/40/20 in percent. 2500 * 10000 / 4000 = 6250 of 10000 requests stay.
-// The surpluses are 0, 1000 and 500, so the remaining 0.375 is split into 0.25 and 0.125.
+// Worked example: the hosts are spread 10/30/60 and the callers 50/20/30, in percent. 1000 * 10000 / 5000 = 2000 of 10000
+// requests stay. The surpluses are 0, 1000 and 3000, so the remaining 0.8 is split into 0.2 and 0.6.
 func (z *zone) divide(hasLocal, forced bool) {
 	r := &z.result
 	if hasLocal && r.Upstream[0] > 0 {
