@@ -18,7 +18,7 @@ const enough = 10
 // tally is what a run shows of one rule.
 type tally struct{ fired, decided, silent, disagreed int }
 
-// report prints what a run shows. It returns false when a verdict differs, or a rule is not shown enough.
+// report prints what a run shows. It returns false when a verdict or its message differs, or a rule is not shown enough.
 func report(w io.Writer, o options, cases []*testCase) bool {
 	rules := map[string]*tally{}
 	for i := range lint.Rules() {
@@ -76,7 +76,7 @@ func report(w io.Writer, o options, cases []*testCase) bool {
 	show(w, "verdict", different, o.show)
 	show(w, "message", worded, o.show)
 	fmt.Fprintf(w, "%d inputs, %d verdicts differ, %d messages differ, %d rules shown too little\n", len(cases), len(different), len(worded), short)
-	return len(different) == 0 && short == 0
+	return len(different) == 0 && len(worded) == 0 && short == 0
 }
 
 // show prints some of the cases: two at most of a kind.

@@ -1,5 +1,6 @@
 // Command config compares edsctl with envoy --mode validate on bootstraps that are mutated outside their clusters, or on
-// the bootstraps named as arguments. It fails if edsctl rejects one that Envoy accepts. Misses are listed by cause.
+// the bootstraps named as arguments. It fails if edsctl rejects one that Envoy accepts, or misses a rejection that
+// misses.txt does not list. Misses are counted by cause.
 package main
 
 import (
@@ -36,6 +37,7 @@ var (
 	count   = flag.Int("mutations", 1100, "number of random mutations")
 	only    = flag.String("only", "", "run only the mutations whose description contains this text")
 	workers = flag.Int("workers", runtime.GOMAXPROCS(0), "Envoy processes at a time")
+	update  = flag.Bool("update", false, "rewrite "+missesFile)
 	verbose = flag.Bool("v", false, "print every miss")
 )
 

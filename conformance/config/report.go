@@ -28,7 +28,7 @@ var causes = []struct {
 // constraintOrLookup matches the expected reasons for a broken constraint. Another one may hide an extension that does not validate.
 var constraintOrLookup = regexp.MustCompile(`Proto constraint|Didn't find a registered|could not find @type|Unable to unpack|doesn't support virtual host`)
 
-// report prints the comparison and returns an error if there is a false reject.
+// report prints the comparison and returns an error if there is a false reject or an unexpected miss.
 func report(cases []testCase) error {
 	var accepted, rejected, falseRejects int
 	var misses []testCase
@@ -48,8 +48,9 @@ func report(cases []testCase) error {
 			}
 		}
 	}
-	fmt.Printf("%d bootstraps against Envoy %s: both accept %d, both reject %d, %d missed, %d false rejects\n",
-		len(cases), *version, accepted, rejected, len(misses), falseRejects)
+	fmt.Printf("%d bootstraps against Envoy %s: both accept %d, Envoy rejects %d, of which %d are missed, %d false rejects\n",
+		len(cases), *version, accepted, rejected+len(misses), len(misses), falseRejects)
+	err := checkMisses(misses, rejected)
 	for _, cause := range causes {
 		var lines []string
 		misses = slices.DeleteFunc(misses, func(c testCase) bool {
@@ -67,7 +68,7 @@ func report(cases []testCase) error {
 		}
 	}
 	if falseRejects > 0 {
-		return errors.New("edsctl rejects bootstraps that Envoy accepts")
+		err = errors.Join(err, errors.New("edsctl rejects bootstraps that Envoy accepts"))
 	}
-	return nil
+	return err
 }

@@ -79,17 +79,18 @@ func compareV4(t testing.TB, src []byte) (compared bool) {
 // TestCompareFiles compares the reading of files with that of go.yaml.in/yaml.
 func TestCompareFiles(t *testing.T) {
 	for _, folder := range corpusDirs() {
-		n := 0
+		compared := 0
 		eachFile(t, folder, func(path string, src []byte) {
-			if compareV4(t, src) {
-				n++
-				return
-			}
-			_, err := ParseYAML(src, Limits{})
 			var node yamlv4.Node
-			t.Logf("%s: %v; yaml: %v", filepath.Base(path), err, yamlv4.Unmarshal(src, &node))
+			if compareV4(t, src) {
+				compared++
+			} else if _, err := ParseYAML(src, Limits{}); err != nil && yamlv4.Unmarshal(src, &node) == nil {
+				t.Errorf("%s is valid YAML, but: %v", filepath.Base(path), err)
+			}
 		})
-		t.Logf("%s: %d files compared", folder, n)
+		if compared == 0 {
+			t.Errorf("%s: no file was compared", folder)
+		}
 	}
 }
 
