@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/internal/drift"
-	"github.com/edsctl/edsctl/pkg/internal/driftreport"
+	"github.com/edsctl/edsctl/pkg/render"
 )
 
 type statusOptions struct {
@@ -90,11 +90,7 @@ func runStatus(cmd *cobra.Command, env *Env, o *statusOptions, args []string) (e
 	if err != nil {
 		return err
 	}
-	if o.output == "json" {
-		err = driftreport.JSON(env.Stdout, report)
-	} else {
-		err = driftreport.Table(env.Stdout, report, driftreport.Options{Color: useColor(cmd, env, env.Stdout), ShowAll: o.showAll})
-	}
+	err = render.Status(env.Stdout, o.output, report, render.Options{Color: useColor(cmd, env, env.Stdout), ShowAll: o.showAll})
 	return errors.Join(err, statusExit(report))
 }
 

@@ -1,10 +1,8 @@
-// Package driftreport prints the report of "edsctl status".
-package driftreport
+package render
 
 import (
 	"bytes"
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"io"
 	"slices"
@@ -12,49 +10,37 @@ import (
 	"text/tabwriter"
 
 	"github.com/edsctl/edsctl/pkg/internal/drift"
-	"github.com/edsctl/edsctl/pkg/internal/escape"
 )
-
-// JSON writes the whole report as one document.
-func JSON(w io.Writer, r *drift.Report) error {
-	enc := json.NewEncoder(escape.JSONWriter{Raw: w})
-	enc.SetIndent("", "  ")
-	enc.SetEscapeHTML(false)
-	return enc.Encode(struct {
-		FormatVersion string `json:"format_version"`
-		*drift.Report
-	}{"1", r})
-}
-
-// Options of Table.
-type Options struct {
-	Color   bool
-	ShowAll bool // do not shorten long lists
-}
 
 // How many items of each list are shown by default.
 const (
-	maxProxies  = 3
-	maxRows     = 10
-	maxSections = 20
+	statusProxies  = 3
+	statusRows     = 10
+	statusSections = 20
 )
 
-type printer struct {
+type statusWriter struct {
 	Options
 	*tabwriter.Writer
 	report *drift.Report
 }
 
-// Table writes one line for each proxy, then the problems, observations and notes.
-func Table(w io.Writer, r *drift.Report, o Options) error {
+// Status writes the report of the status command as "json", or as a table of proxies followed by problems and notes.
+func Status(w io.Writer, format string, r *drift.Report, o Options) error {
+	if format == "json" {
+		return writeJSON(w, struct {
+			FormatVersion string `json:"format_version"`
+			*drift.Report
+		}{formatVersion, r})
+	}
 	var aligned, out bytes.Buffer
-	p := &printer{o, tabwriter.NewWriter(&aligned, 0, 0, 2, ' ', 0), r}
+	p := &statusWriter{o, tabwriter.NewWriter(&aligned, 0, 0, 2, ' ', 0), r}
 	p.proxies()
-	list(p, r.Problems, maxSections, "\n... and %d more problems", p.problem)
-	list(p, flaggedFirst(r.Observations, func(o *drift.Observation) bool { return slices.ContainsFunc(o.Endpoints, deviates) }),
-		maxSections, "\n... and %d more observed clusters", p.observation)
+	listSome(p, r.Problems, statusSections, "\n... and %d more problems", p.problem)
+	listSome(p, flaggedFirst(r.Observations, func(o *drift.Observation) bool { return slices.ContainsFunc(o.Endpoints, deviates) }),
+		statusSections, "\n... and %d more observed clusters", p.observation)
 	p.row()
-	list(p, r.Notes, maxSections, "... and %d more notes", p.note)
+	listSome(p, r.Notes, statusSections, "... and %d more notes", p.note)
 	p.summary()
 	if err := p.Flush(); err != nil {
 		return err
@@ -66,18 +52,13 @@ func Table(w io.Writer, r *drift.Report, o Options) error {
 	return err
 }
 
-func (p *printer) row(cells ...string) {
-	for i, cell := range cells {
-		cells[i] = escape.Line(cell)
-	}
-	fmt.Fprintln(p, strings.Join(cells, "\t"))
-}
+func (p *statusWriter) row(cells ...string) { _, _ = fmt.Fprintln(p, tabbed(cells...)) }
 
-// list prints up to limit items, and then the number of the others in the format more.
-func list[T any](p *printer, items []T, limit int, more string, show func(T)) {
+// listSome prints up to limit items, and then the number of the others in the format more.
+func listSome[T any](p *statusWriter, items []T, limit int, more string, show func(T)) {
 	for i, item := range items {
 		if i == limit && len(items) > limit+1 && !p.ShowAll {
-			fmt.Fprintf(p, more+" (--show-all)\n", len(items)-limit)
+			_, _ = fmt.Fprintf(p, more+" (--show-all)\n", len(items)-limit)
 			return
 		}
 		show(item)
@@ -91,26 +72,21 @@ func flaggedFirst[T any](items []T, flagged func(T) bool) []T {
 
 func deviates(e drift.ObservedEndpoint) bool { return e.Deviates }
 
-func (p *printer) proxies() {
-	const red, green, yellow, plain = 31, 32, 33, 39
-	colors := map[drift.State]int{drift.InSync: green, drift.Stale: yellow, drift.Unknown: yellow}
-	paint := func(text string, color int) string {
-		if !p.Color {
-			return text
-		}
-		return fmt.Sprintf("\x1b[%dm%s\x1b[0m", color, text)
-	}
+func (p *statusWriter) proxies() {
+	const plain = "39"
+	colors := map[drift.State]string{drift.InSync: green, drift.Stale: yellow, drift.Unknown: yellow}
+	paint := palette(p.Color).paint
 	// The header is painted too, because tabwriter counts escape sequences as text.
-	fmt.Fprintf(p, "PROXY\tNODE\t%s\tCLUSTERS\tDETAIL\n", paint("STATE", plain))
+	_, _ = fmt.Fprintf(p, "PROXY\tNODE\t%s\tCLUSTERS\tDETAIL\n", paint("STATE", plain))
 	for _, proxy := range p.report.Proxies {
-		fmt.Fprintf(p, "%s\t%s\t%s\t%d\t%s\n", escape.Line(proxy.Source), escape.Line(cmp.Or(proxy.NodeID, "-")),
-			paint(words(proxy.State), cmp.Or(colors[proxy.State], red)), proxy.Compared, escape.Line(proxy.Reason))
+		_, _ = fmt.Fprintf(p, "%s\t%s\t%s\t%d\t%s\n", printable(proxy.Source), printable(cmp.Or(proxy.NodeID, "-")),
+			paint(spaced(proxy.State), cmp.Or(colors[proxy.State], red)), proxy.Compared, printable(proxy.Reason))
 	}
 }
 
-func words[T ~string](id T) string { return strings.ReplaceAll(string(id), "_", " ") }
+func spaced[T ~string](id T) string { return strings.ReplaceAll(string(id), "_", " ") }
 
-func (p *printer) problem(problem *drift.Problem) {
+func (p *statusWriter) problem(problem *drift.Problem) {
 	title := fmt.Sprintf("%s on %s", problem.Cluster, countProxies(len(problem.Proxies)))
 	if t := problem.Traffic; t != nil {
 		title += ": " + strings.Join(slices.Compact([]string{percent(t.Min), percent(t.Max)}), " to ") + " of its traffic is affected"
@@ -118,7 +94,7 @@ func (p *printer) problem(problem *drift.Problem) {
 	p.row()
 	p.row(title)
 	p.row("  proxies", p.names(problem.Proxies))
-	list(p, problem.Changes, maxRows, "  ... and %d more differences", func(c drift.Change) {
+	listSome(p, problem.Changes, statusRows, "  ... and %d more differences", func(c drift.Change) {
 		switch c.Kind {
 		case drift.MissingCluster:
 			p.row("  missing", "the whole cluster")
@@ -140,11 +116,11 @@ func (p *printer) problem(problem *drift.Problem) {
 	})
 }
 
-func (p *printer) observation(o *drift.Observation) {
+func (p *statusWriter) observation(o *drift.Observation) {
 	p.row()
 	p.row(fmt.Sprintf("%s on %s, observed for %.1fs", o.Cluster, o.Source, o.Seconds))
 	p.row("  ENDPOINT", "REQUESTS", "OBSERVED", "PREDICTED", "")
-	list(p, flaggedFirst(o.Endpoints, deviates), maxRows, "  ... and %d more endpoints", func(e drift.ObservedEndpoint) {
+	listSome(p, flaggedFirst(o.Endpoints, deviates), statusRows, "  ... and %d more endpoints", func(e drift.ObservedEndpoint) {
 		flag := ""
 		if e.Deviates {
 			flag = "beyond sampling error"
@@ -156,7 +132,7 @@ func (p *printer) observation(o *drift.Observation) {
 	}
 }
 
-func (p *printer) note(n *drift.Note) {
+func (p *statusWriter) note(n *drift.Note) {
 	if len(n.Proxies) == len(p.report.Proxies)-p.report.Summary[drift.Unreachable] {
 		p.row("note: " + n.Message)
 	} else {
@@ -164,11 +140,11 @@ func (p *printer) note(n *drift.Note) {
 	}
 }
 
-func (p *printer) summary() {
+func (p *statusWriter) summary() {
 	var counts []string
 	for _, state := range []drift.State{drift.InSync, drift.Stale, drift.Rejected, drift.Disconnected, drift.Unreachable, drift.Unknown} {
 		if n := p.report.Summary[state]; n > 0 {
-			counts = append(counts, fmt.Sprintf("%d %s", n, words(state)))
+			counts = append(counts, fmt.Sprintf("%d %s", n, spaced(state)))
 		}
 	}
 	text := countProxies(len(p.report.Proxies)) + ": " + strings.Join(counts, ", ")
@@ -178,9 +154,9 @@ func (p *printer) summary() {
 	p.row(text)
 }
 
-func (p *printer) names(proxies []string) string {
-	if len(proxies) > maxProxies && !p.ShowAll {
-		return fmt.Sprintf("%s and %d more", strings.Join(proxies[:maxProxies], ", "), len(proxies)-maxProxies)
+func (p *statusWriter) names(proxies []string) string {
+	if len(proxies) > statusProxies && !p.ShowAll {
+		return fmt.Sprintf("%s and %d more", strings.Join(proxies[:statusProxies], ", "), len(proxies)-statusProxies)
 	}
 	return strings.Join(proxies, ", ")
 }
@@ -191,5 +167,3 @@ func countProxies(n int) string {
 	}
 	return fmt.Sprintf("%d proxies", n)
 }
-
-func percent(share float64) string { return fmt.Sprintf("%.2f%%", 100*share) }
