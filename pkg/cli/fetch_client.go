@@ -11,6 +11,7 @@ import (
 	"google.golang.org/grpc/codes"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/connfail"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/internal/monitor"
 	"github.com/edsctl/edsctl/pkg/render"
@@ -190,19 +191,17 @@ func explainClient(d xds.Dial, failed *xds.StreamError, csds bool) (cause string
 		o.Transport = xds.Unary
 	}
 	cause, hints = xds.ExplainClose(failed, o)
-	for i, hint := range hints {
-		switch {
-		case failed.Code == codes.Unimplemented && csds:
-			return "the server does not have the client status service", []string{"use the port on which the gRPC process serves CSDS; --admin reads an Envoy"}
-		case strings.Contains(hint, "--transport") && csds:
-			hints[i] = "use the port of the client status service; --admin reads an Envoy"
-		case strings.Contains(hint, "--transport"):
-			hints[i] = "use the port of the admin interface; --csds reads a gRPC client"
-		case strings.Contains(hint, "remove --plaintext"):
-			hints[i] = "begin the address with https://"
-		case strings.Contains(hint, "add --plaintext"):
-			hints[i] = "begin the address with http://"
-		}
+	switch code, _, _ := (connfail.Failure{Text: failed.Text, HTTP: failed.HTTP, REST: !csds, Plaintext: d.Plaintext}).Explain(); {
+	case failed.Code == codes.Unimplemented && csds:
+		return "the server does not have the client status service", []string{"use the port on which the gRPC process serves CSDS; --admin reads an Envoy"}
+	case code == connfail.WrongProtocol && csds:
+		return cause, []string{"use the port of the client status service; --admin reads an Envoy"}
+	case code == connfail.WrongProtocol:
+		return cause, []string{"use the port of the admin interface; --csds reads a gRPC client"}
+	case code == connfail.NeedsTLS:
+		return cause, []string{"begin the address with https://"}
+	case code == connfail.NeedsPlaintext:
+		return cause, []string{"begin the address with http://"}
 	}
 	return cause, hints
 }

@@ -15,6 +15,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/connfail"
 )
 
 // pollState is the client's state for one type that is polled: a request has no nonce and no error_detail, so a refusal
@@ -100,7 +101,7 @@ func (p *poller) run(ctx context.Context) error {
 // isUnready tells whether no connection came up.
 func isUnready(err error) bool {
 	var failed *StreamError
-	return errors.As(err, &failed) && failed.Code == codes.DeadlineExceeded && strings.HasSuffix(failed.Text, inSilence)
+	return errors.As(err, &failed) && failed.Code == codes.DeadlineExceeded && strings.HasSuffix(failed.Text, connfail.NoAnswer)
 }
 
 // isOver tells whether the context has ended and err, if any, tells no more than that.

@@ -9,6 +9,8 @@ import (
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials"
+
+	"github.com/edsctl/edsctl/pkg/internal/connfail"
 )
 
 // progress is how far a connection has come, to tell a server that does not take it from one that does not answer. nil
@@ -29,14 +31,6 @@ func (p *progress) reach(stage int32) {
 	}
 }
 
-// The parts of error texts by which ExplainClose knows the stage; they are those of gRPC.
-const (
-	inDial      = "error while dialing"
-	inHandshake = "authentication handshake failed"
-	inPreface   = "error reading server preface"
-	inSilence   = "no answer in time"
-)
-
 // unready says which answer is waited for on the way to a connection; nil: it is there.
 func (p *progress) unready(method string) *StreamError {
 	if p == nil {
@@ -45,15 +39,15 @@ func (p *progress) unready(method string) *StreamError {
 	var stage string
 	switch p.at.Load() {
 	case dialing:
-		stage = inDial
+		stage = connfail.InDial
 	case connected:
-		stage = inHandshake
+		stage = connfail.InHandshake
 	case secured:
-		stage = inPreface
+		stage = connfail.InPreface
 	default:
 		return nil
 	}
-	return &StreamError{Method: method, Code: codes.DeadlineExceeded, Text: stage + ": " + inSilence}
+	return &StreamError{Method: method, Code: codes.DeadlineExceeded, Text: stage + ": " + connfail.NoAnswer}
 }
 
 // tracedCredentials tell how far gRPC has come.

@@ -6,6 +6,8 @@ import (
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"google.golang.org/grpc/codes"
+
+	"github.com/edsctl/edsctl/pkg/internal/connfail"
 )
 
 // Silence says of one name, or of the whole fetch when Name is empty, what was asked, what came and what is the likely
@@ -270,55 +272,17 @@ func istiodCause(id string) (string, []Attempt) {
 // ExplainClose says what the end of a stream, or the failure to open one, means. hints are what to do about it.
 func ExplainClose(err *StreamError, o Options) (cause string, hints []string) {
 	o = o.withDefaults()
-	text := err.Text
-	has := func(parts ...string) bool {
-		for _, p := range parts {
-			if strings.Contains(text, p) {
-				return true
-			}
-		}
-		return false
-	}
-	// The second is how gRPC ends an attempt that takes too long.
-	silent := has(inSilence, "use of closed network connection", "context deadline exceeded", "i/o timeout", "TLS handshake timeout")
-	// net/http describes a reply differently if it arrives before the request has been written.
-	closed := has(inPreface, "connection reset", "broken pipe") || o.Transport == REST && (text == "EOF" || has("server closed idle connection"))
-	unsolicited := has("readLoopPeekFailLocked") && !closed && !has("tls: ")
+	has := func(part string) bool { return strings.Contains(err.Text, part) }
+	code, cause, hint := connfail.Failure{Text: err.Text, HTTP: err.HTTP, REST: o.Transport == REST, Plaintext: o.Dial.Plaintext}.Explain()
 	switch {
-	case has("looked like an HTTP/1.1 header", "malformed HTTP response", "unexpected HTTP status code", "frame too large") && err.HTTP == 0 && o.Transport != REST:
-		return "the server speaks HTTP/1, not gRPC", []string{"use --transport rest, or the server's gRPC port"}
-	case has(`malformed HTTP response "\x15\x03`, "Client sent an HTTP request to an HTTPS server"): // an alert of TLS, or Go's words for it
-		return "the server requires TLS", []string{withTLS(o)}
-	case o.Transport == REST && err.HTTP == 0 && (unsolicited || has("malformed HTTP response")):
-		return "the server does not speak HTTP/1: it may be a gRPC port", []string{"remove --transport rest"}
-	case has("first record does not look like a TLS handshake"):
-		return "the server does not speak TLS", []string{"add --plaintext"}
-	case has("certificate has expired", "is not yet valid"):
-		return "the server's certificate has expired or is not yet valid", []string{"--insecure skips the verification"}
-	case has("x509: certificate is valid for", "doesn't contain any IP SANs", "certificate is not valid for any names"):
-		return "the server's certificate is for another name", []string{"give the name with --servername"}
-	case has("signed by unknown authority"):
-		return "the server's certificate is signed by an unknown authority", []string{"give the authority's certificate with --cacert"}
-	case has("certificate required", "bad certificate", "unknown certificate authority", "unknown certificate"):
-		return wantsCertificate("the server requires a trusted client certificate", o)
-	case silent && has(inHandshake, "TLS handshake timeout"):
-		return "the server accepts connections but does not respond to the TLS handshake", []string{"if it has no TLS, add --plaintext"}
-	case silent && has(inPreface) && o.Dial.Plaintext:
-		return "the server accepts connections but does not respond to HTTP/2", []string{"if it has TLS, remove --plaintext"}
-	case silent && has(inPreface):
-		return "the server accepts connections but does not respond to HTTP/2: it may not be a gRPC port", nil
-	case silent && has(inDial, "Error while dialing", "dial tcp"):
-		return "the connection timed out: check the address and any firewall", nil
-	case silent && err.Code == codes.DeadlineExceeded:
+	case code == connfail.NeedsCertificate && o.Dial.hasCertificate():
+		return "the server does not accept the client certificate: it may not trust the issuer", nil
+	case code == connfail.TimedOut && err.Code == codes.DeadlineExceeded:
 		return noReply, nil
-	case closed && o.Dial.Plaintext:
-		return "the server closed the connection immediately: it may require TLS", []string{withTLS(o)}
-	case closed:
-		return wantsCertificate("the server closed the connection immediately: it may require a client certificate", o)
-	case has("connection refused", "no such file or directory"):
-		return "nothing is listening at that address", nil
-	case has("no such host", "produced zero addresses"):
-		return "the host name cannot be resolved", nil
+	case hint != "":
+		return cause, []string{hint}
+	case cause != "":
+		return cause, nil
 	case has("already an active stream from this node"):
 		return "Kuma allows one stream per node id, and this id is in use", []string{"read the running proxy with --admin instead"}
 	case err.Code == codes.Unimplemented:
@@ -329,7 +293,7 @@ func ExplainClose(err *StreamError, o Options) (cause string, hints []string) {
 		return "the server rejects these credentials for this node", []string{"check that the credentials match the node id"}
 	case err.Code == codes.ResourceExhausted && has("larger than"):
 		return "the response is larger than the limit", []string{"raise it with --max-msg-size"}
-	case err.Code == codes.InvalidArgument && has("service node", "node information"):
+	case err.Code == codes.InvalidArgument && (has("service node") || has("node information")):
 		c, _ := istiodCause(o.Node.GetId())
 		return c, []string{"use --as istio-sidecar or give --node-id"}
 	case err.Code == codes.Unknown && has("not implemented") && o.Transport == SotW:
@@ -338,22 +302,6 @@ func ExplainClose(err *StreamError, o Options) (cause string, hints []string) {
 		return "the server closed the stream before everything was answered", nil
 	}
 	return "", nil
-}
-
-// wantsCertificate is the cause when a server wants a client certificate, or another one than it was given.
-func wantsCertificate(cause string, o Options) (string, []string) {
-	if o.Dial.hasCertificate() {
-		return "the server does not accept the client certificate: it may not trust the issuer", nil
-	}
-	return cause, []string{"give it with --cert and --key"}
-}
-
-// withTLS is the hint to use it.
-func withTLS(o Options) string {
-	if o.Transport == REST {
-		return "remove --plaintext, and write https:// instead of http://"
-	}
-	return "remove --plaintext"
 }
 
 // otherService proposes what a server that lacks a service may have instead.

@@ -1,0 +1,90 @@
+// Package connfail finds out why a connection failed, from the error texts of gRPC, net/http and crypto/tls.
+package connfail
+
+import (
+	"slices"
+	"strings"
+)
+
+// Code identifies the causes whose remedy depends on the command and its flags.
+type Code int
+
+// The codes.
+const (
+	Other            Code = iota
+	WrongProtocol         // HTTP/1 instead of gRPC, or the reverse
+	NeedsTLS              // the connection was plaintext
+	NeedsPlaintext        // the connection used TLS
+	NeedsCertificate      // a client certificate is missing or not trusted
+	TimedOut              // at an unknown stage
+)
+
+// The parts of error texts that show how far a connection got. The first three are those of gRPC.
+const (
+	InDial      = "error while dialing"
+	InHandshake = "authentication handshake failed"
+	InPreface   = "error reading server preface"
+	NoAnswer    = "no answer in time"
+)
+
+// Failure is an error and the kind of connection on which it occurred.
+type Failure struct {
+	Text      string
+	HTTP      int // the status of the reply, if there was one
+	REST      bool
+	Plaintext bool
+}
+
+// Explain returns the cause, or "" if it is unknown, and the remedy for a connection to a management server.
+func (f Failure) Explain() (code Code, cause, hint string) {
+	has := func(parts ...string) bool {
+		return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(f.Text, part) })
+	}
+	// The second is how gRPC ends an attempt that takes too long.
+	silent := has(NoAnswer, "use of closed network connection", "context deadline exceeded", "i/o timeout", "TLS handshake timeout")
+	// net/http describes a reply differently if it arrives before the request has been written.
+	closed := has(InPreface, "connection reset", "broken pipe") || f.REST && (f.Text == "EOF" || has("server closed idle connection"))
+	unsolicited := has("readLoopPeekFailLocked") && !closed && !has("tls: ")
+	useTLS := "remove --plaintext"
+	if f.REST {
+		useTLS += ", and write https:// instead of http://"
+	}
+	const giveCertificate = "give it with --cert and --key"
+	switch {
+	case has("looked like an HTTP/1.1 header", "malformed HTTP response", "unexpected HTTP status code", "frame too large") && f.HTTP == 0 && !f.REST:
+		return WrongProtocol, "the server speaks HTTP/1, not gRPC", "use --transport rest, or the server's gRPC port"
+	case has(`malformed HTTP response "\x15\x03`, "Client sent an HTTP request to an HTTPS server"): // an alert of TLS, or Go's words for it
+		return NeedsTLS, "the server requires TLS", useTLS
+	case f.REST && f.HTTP == 0 && (unsolicited || has("malformed HTTP response")):
+		return WrongProtocol, "the server does not speak HTTP/1: it may be a gRPC port", "remove --transport rest"
+	case has("first record does not look like a TLS handshake"):
+		return NeedsPlaintext, "the server does not speak TLS", "add --plaintext"
+	case has("certificate has expired", "is not yet valid"):
+		return Other, "the server's certificate has expired or is not yet valid", "--insecure skips the verification"
+	case has("x509: certificate is valid for", "doesn't contain any IP SANs", "certificate is not valid for any names"):
+		return Other, "the server's certificate is for another name", "give the name with --servername"
+	case has("signed by unknown authority"):
+		return Other, "the server's certificate is signed by an unknown authority", "give the authority's certificate with --cacert"
+	case has("certificate required", "bad certificate", "unknown certificate"):
+		return NeedsCertificate, "the server requires a trusted client certificate", giveCertificate
+	case silent && has(InHandshake, "TLS handshake timeout"):
+		return NeedsPlaintext, "the server accepts connections but does not respond to the TLS handshake", "if it has no TLS, add --plaintext"
+	case silent && has(InPreface) && f.Plaintext:
+		return NeedsTLS, "the server accepts connections but does not respond to HTTP/2", "if it has TLS, remove --plaintext"
+	case silent && has(InPreface):
+		return Other, "the server accepts connections but does not respond to HTTP/2: it may not be a gRPC port", ""
+	case silent && has(InDial, "Error while dialing", "dial tcp"):
+		return Other, "the connection timed out: check the address and any firewall", ""
+	case silent:
+		return TimedOut, "", ""
+	case closed && f.Plaintext:
+		return NeedsTLS, "the server closed the connection immediately: it may require TLS", useTLS
+	case closed:
+		return NeedsCertificate, "the server closed the connection immediately: it may require a client certificate", giveCertificate
+	case has("connection refused", "no such file or directory"):
+		return Other, "nothing is listening at that address", ""
+	case has("no such host", "produced zero addresses"):
+		return Other, "the host name cannot be resolved", ""
+	}
+	return Other, "", ""
+}

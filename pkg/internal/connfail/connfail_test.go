@@ -1,0 +1,24 @@
+package connfail
+
+import "testing"
+
+func TestCodes(t *testing.T) {
+	t.Parallel()
+	for failure, want := range map[Failure]Code{
+		{Text: "frame too large"}:                                   WrongProtocol,
+		{Text: "frame too large", HTTP: 500}:                        Other,
+		{Text: `malformed HTTP response "\x00"`, REST: true}:        WrongProtocol,
+		{Text: `malformed HTTP response "\x15\x03"`, REST: true}:    NeedsTLS,
+		{Text: "EOF", REST: true, Plaintext: true}:                  NeedsTLS,
+		{Text: "EOF", REST: true}:                                   NeedsCertificate,
+		{Text: "first record does not look like a TLS handshake"}:   NeedsPlaintext,
+		{Text: InHandshake + ": " + NoAnswer}:                       NeedsPlaintext,
+		{Text: InPreface + ": " + NoAnswer, Plaintext: true}:        NeedsTLS,
+		{Text: "context deadline exceeded"}:                         TimedOut,
+		{Text: "dial tcp 127.0.0.1:1: connect: connection refused"}: Other,
+	} {
+		if got, cause, _ := failure.Explain(); got != want {
+			t.Errorf("%+v: code %d (%s), want %d", failure, got, cause, want)
+		}
+	}
+}
