@@ -4,9 +4,8 @@ import (
 	"context"
 	"errors"
 	"io"
-	"os"
+	"io/fs"
 	"path"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -25,6 +24,7 @@ type Options struct {
 	Include  []string               // globs of further files that a directory walk takes (--include)
 	Exclude  func(path string) bool // tells whether a walk leaves a path out; nil: none
 	MaxBytes int64                  // limit for each file; 0: DefaultMaxBytes
+	Tree     Tree                   // where files and "-" are read; nil: Disk(Stdin)
 }
 
 // PathError tells which argument could not be used, and why.
@@ -48,6 +48,9 @@ func (e *PathError) Unwrap() error { return e.Err }
 func Find(ctx context.Context, args []string, o Options) ([]*File, error) {
 	if o.MaxBytes == 0 {
 		o.MaxBytes = DefaultMaxBytes
+	}
+	if o.Tree == nil {
+		o.Tree = Disk(o.Stdin)
 	}
 	for _, glob := range o.Include {
 		if !ValidGlob(glob) {
@@ -80,10 +83,10 @@ func (f *finder) fail(path string, err error) { f.errs = append(f.errs, &PathErr
 
 func (f *finder) add(ctx context.Context, arg string) error {
 	if arg == "-" {
-		f.take(Stdin, true).reader = f.Stdin
+		f.take(Stdin, true)
 		return nil
 	}
-	info, err := os.Stat(arg)
+	info, err := f.Tree.Stat(arg)
 	switch {
 	case err != nil && strings.ContainsAny(arg, globSigns):
 		return f.glob(ctx, arg)
@@ -103,7 +106,7 @@ func (f *finder) take(name string, named bool) *File {
 		file.Named = file.Named || named
 		return file
 	}
-	file := &File{Name: name, Named: named, maxBytes: f.MaxBytes}
+	file := &File{Name: name, Named: named, tree: f.Tree, maxBytes: f.MaxBytes}
 	f.at[name] = file
 	f.files = append(f.files, file)
 	return file
@@ -115,7 +118,7 @@ func (f *finder) glob(ctx context.Context, pattern string) error {
 	if !doublestar.ValidatePattern(pattern) {
 		return errors.New("no such file, and not a valid glob")
 	}
-	matches, err := matching(ctx, pattern)
+	matches, err := matching(ctx, f.Tree, pattern)
 	if err != nil {
 		return err
 	}
@@ -125,7 +128,7 @@ func (f *finder) glob(ctx context.Context, pattern string) error {
 	recursive := strings.Contains(pattern, "**")
 	for _, match := range matches {
 		match = clean(match)
-		info, err := os.Stat(match)
+		info, err := f.Tree.Stat(match)
 		switch {
 		case err != nil || f.excluded(match): // a dangling link
 		case info.Mode().IsRegular():
@@ -159,10 +162,7 @@ func (f *finder) walkReal(ctx context.Context, dir string, seen map[string]bool,
 	if ctx.Err() != nil {
 		return nil
 	}
-	realDir, err := filepath.EvalSymlinks(dir)
-	if err == nil {
-		realDir, err = filepath.Abs(realDir)
-	}
+	realDir, err := f.Tree.RealPath(dir)
 	if err != nil {
 		f.fail(dir, err)
 		return nil
@@ -171,7 +171,7 @@ func (f *finder) walkReal(ctx context.Context, dir string, seen map[string]bool,
 		return nil
 	}
 	seen[realDir] = true
-	entries, err := os.ReadDir(dir)
+	entries, err := f.Tree.ReadDir(dir)
 	if err != nil {
 		f.fail(dir, err)
 	}
@@ -181,9 +181,9 @@ func (f *finder) walkReal(ctx context.Context, dir string, seen map[string]bool,
 			continue
 		}
 		mode := entry.Type()
-		isLink := mode&os.ModeSymlink != 0
+		isLink := mode&fs.ModeSymlink != 0
 		if isLink {
-			info, err := os.Stat(name)
+			info, err := f.Tree.Stat(name)
 			if err != nil {
 				continue // a dangling link
 			}

@@ -2,8 +2,8 @@ package input
 
 import (
 	"context"
+	"errors"
 	"io/fs"
-	"os"
 	"path"
 	"slices"
 
@@ -11,9 +11,9 @@ import (
 )
 
 // matching lists the paths that fit a valid glob with slashes, sorted.
-func matching(ctx context.Context, glob string) ([]string, error) {
+func matching(ctx context.Context, tree Tree, glob string) ([]string, error) {
 	base, pattern := doublestar.SplitPattern(glob)
-	matches, err := doublestar.Glob(loopFree{os.DirFS(base), ctx}, pattern, doublestar.WithNoHidden())
+	matches, err := doublestar.Glob(loopFree{ctx, tree, base}, pattern, doublestar.WithNoHidden())
 	for i := range matches {
 		matches[i] = path.Join(base, matches[i])
 	}
@@ -24,27 +24,30 @@ func matching(ctx context.Context, glob string) ([]string, error) {
 // loopFree is a file system in which no directory holds one that is above it, as for `find -L`: two links that loop would
 // give ** 2^40 paths. It is empty once its context has ended.
 type loopFree struct {
-	fs.FS
-	ctx context.Context
+	ctx  context.Context
+	tree Tree
+	base string
 }
 
-// Stat keeps fs.Stat from opening the file, which waits at a pipe.
-func (l loopFree) Stat(name string) (fs.FileInfo, error) { return fs.Stat(l.FS, name) }
+// Open is never called, because matching needs only Stat and ReadDir.
+func (loopFree) Open(string) (fs.File, error) { return nil, errors.ErrUnsupported }
+
+func (l loopFree) Stat(name string) (fs.FileInfo, error) { return l.tree.Stat(path.Join(l.base, name)) }
 
 func (l loopFree) ReadDir(dir string) ([]fs.DirEntry, error) {
 	if err := l.ctx.Err(); err != nil {
 		return nil, err
 	}
-	entries, err := fs.ReadDir(l.FS, dir)
+	entries, err := l.tree.ReadDir(path.Join(l.base, dir))
 	return slices.DeleteFunc(entries, func(e fs.DirEntry) bool { return !e.Type().IsRegular() && l.loops(path.Join(dir, e.Name())) }), err
 }
 
-// loops tells whether a path ends in a directory that it has been through.
+// loops reports whether a path ends in a directory that it has been through.
 func (l loopFree) loops(name string) bool {
-	end, err := l.Stat(name)
+	end, err := l.tree.RealPath(path.Join(l.base, name))
 	for err == nil && name != "." {
 		name = path.Dir(name)
-		if above, err := l.Stat(name); err == nil && os.SameFile(above, end) {
+		if above, err := l.tree.RealPath(path.Join(l.base, name)); err == nil && above == end {
 			return true
 		}
 	}

@@ -6,12 +6,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
-	"os"
 	"path/filepath"
-	"syscall"
-	"time"
 )
 
 // Stdin is the name under which standard input is shown.
@@ -20,15 +16,12 @@ const Stdin = "<stdin>"
 // DefaultMaxBytes is the default limit of a document (--max-bytes).
 const DefaultMaxBytes = 256 << 20
 
-// writerWait bounds the wait for somebody to write to a named pipe, so that a pipe without a writer ends in an error.
-const writerWait = 5 * time.Second
-
 // File is one input: where to read it and how to name it. Its content is read by Read only.
 type File struct {
 	Name  string // as shown to the user; Stdin for "-"
 	Named bool   // an argument of its own, not found in a directory or by a glob
 
-	reader   io.Reader // set for "-"
+	tree     Tree
 	maxBytes int64
 }
 
@@ -53,94 +46,11 @@ func ReadFile(ctx context.Context, name string, maxBytes int64) ([]byte, error) 
 // Read returns the bytes of the file. Errors: *TooLargeError, those of the file system without the path (the caller
 // names the file), and the context's.
 func (f *File) Read(ctx context.Context) ([]byte, error) {
-	if f.reader != nil {
-		return f.await(ctx, func() ([]byte, error) { return f.readAll(f.reader) })
+	tree := f.tree
+	if tree == nil {
+		tree = Disk(nil)
 	}
-	info, err := os.Stat(f.Name)
-	if err != nil {
-		return nil, bare(err)
-	}
-	switch mode := info.Mode(); {
-	case mode.IsRegular():
-		return f.readRegular(info.Size())
-	case mode&fs.ModeNamedPipe != 0:
-		return f.readPipe(ctx)
-	case mode&fs.ModeSocket != 0:
-		return nil, errors.New("is a socket, not a file")
-	default: // a device such as /dev/stdin
-		return f.await(ctx, func() ([]byte, error) {
-			file, err := os.Open(f.Name)
-			if err != nil {
-				return nil, bare(err)
-			}
-			defer file.Close()
-			return f.readAll(file)
-		})
-	}
-}
-
-func (f *File) readRegular(size int64) ([]byte, error) {
-	if size > f.maxBytes {
-		return nil, &TooLargeError{f.maxBytes}
-	}
-	data, err := os.ReadFile(f.Name)
-	if err == nil && int64(len(data)) > f.maxBytes { // it grew, or /proc does not tell sizes
-		return nil, &TooLargeError{f.maxBytes}
-	}
-	return data, bare(err)
-}
-
-func (f *File) readAll(r io.Reader) ([]byte, error) {
-	data, err := io.ReadAll(io.LimitReader(r, f.maxBytes+1))
-	if err == nil && int64(len(data)) > f.maxBytes {
-		return nil, &TooLargeError{f.maxBytes}
-	}
-	return data, bare(err)
-}
-
-// readPipe reads a named pipe. It is opened without waiting for a writer, which would wait for ever where there is
-// none; until the writer comes, reads report the end of the file.
-func (f *File) readPipe(ctx context.Context) ([]byte, error) {
-	file, err := os.OpenFile(f.Name, os.O_RDONLY|syscall.O_NONBLOCK, 0)
-	if err != nil {
-		return nil, bare(err)
-	}
-	defer file.Close()
-	return f.await(ctx, func() ([]byte, error) {
-		for deadline := time.Now().Add(writerWait); ; {
-			data, err := f.readAll(file)
-			if err != nil || len(data) > 0 {
-				return data, err
-			}
-			if err := ctx.Err(); err != nil {
-				return nil, err
-			}
-			if time.Now().After(deadline) {
-				return nil, fmt.Errorf("nothing was written to the pipe for %v", writerWait)
-			}
-			time.Sleep(writerWait / 500)
-		}
-	})
-}
-
-// await returns what read does, or the context's error as soon as that ends: a read of a pipe or a terminal cannot be
-// interrupted otherwise.
-func (f *File) await(ctx context.Context, read func() ([]byte, error)) ([]byte, error) {
-	type result struct {
-		data []byte
-		err  error
-	}
-	done := make(chan result, 1)
-	go func() {
-		data, err := read()
-		done <- result{data, err}
-	}()
-	select {
-	case r := <-done:
-		return r.data, r.err
-	case <-ctx.Done():
-		return nil, ctx.Err()
-	}
+	return tree.ReadFile(ctx, f.Name, f.maxBytes)
 }
 
 // bare takes operation and path off an error of package os.

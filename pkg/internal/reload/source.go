@@ -6,7 +6,6 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -52,8 +51,8 @@ type Source struct {
 	good    map[string]servedAssignment
 	kept    map[string]keptBack // by assignment or file, as last reported
 	problem string              // as last reported
-	streams sync.Map            // the streamContent of standard input and pipes, by name
-	tried   map[string]bool     // possible locations of referenced files
+	tried   *lookups            // possible locations of referenced files
+	streams sync.Map            // the names of standard input and pipes
 	empty   bool
 }
 
@@ -62,17 +61,13 @@ type servedAssignment struct {
 	file, clusterFile string
 }
 
-type streamContent struct {
-	data []byte
-	err  error
-}
-
 // New returns a source that has not loaded anything yet.
 func New(c Config) *Source {
-	s := &Source{config: c, tried: map[string]bool{}}
-	s.config.Workspace.ReadFile = s.read
-	s.config.Workspace.OnLookup = func(path string) { s.tried[path] = true }
-	return s
+	in := &c.Workspace.Input
+	if in.Tree == nil {
+		in.Tree = input.Disk(in.Stdin) // one for all loads, because standard input and pipes can be read only once
+	}
+	return &Source{config: c, tried: &lookups{Tree: in.Tree, names: map[string]bool{}}}
 }
 
 // Empty reports whether the last load found no assignment at all, not even a broken one.
@@ -80,7 +75,7 @@ func (s *Source) Empty() bool { return s.empty }
 
 // Watched returns the paths and the files that they reference.
 func (s *Source) Watched() serve.Watched {
-	w := serve.Watched{Files: slices.Sorted(maps.Keys(s.tried))}
+	w := serve.Watched{Files: s.tried.sorted()}
 	for _, arg := range s.config.Paths {
 		if scope, ok := input.ScopeOf(arg, s.config.Workspace.Input); ok {
 			w.Scopes = append(w.Scopes, scope)
@@ -97,12 +92,11 @@ func (s *Source) Load(ctx context.Context) (State, error) {
 	if missing != nil && (!s.started || len(files) == 0) {
 		return State{}, missing
 	}
-	clear(s.tried)
-	if file := s.config.Workspace.ClusterFile; file != "" {
-		s.tried[file] = true
-	}
+	clear(s.tried.names)
+	config := s.config.Workspace
+	config.Input.Tree = s.tried
 	var err error
-	if s.ws, err = workspace.Open(ctx, s.config.Workspace); err != nil {
+	if s.ws, err = workspace.Open(ctx, config); err != nil {
 		return State{}, err
 	}
 	inUse := map[string]bool{}
@@ -111,6 +105,9 @@ func (s *Source) Load(ctx context.Context) (State, error) {
 	}
 	for _, f := range files {
 		f.Named = f.Named || inUse[f.Name] // if it breaks, report that instead of skipping it as unrelated
+		if info, err := s.tried.Tree.Stat(f.Name); f.Name == input.Stdin || err == nil && !info.Mode().IsRegular() {
+			s.streams.Store(f.Name, true)
+		}
 	}
 	loaded := s.ws.Load(ctx, files)
 	if ctx.Err() != nil {
@@ -177,21 +174,6 @@ func (s *Source) Reload(ctx context.Context) State {
 const servedStill = "; still serving the previous assignments"
 
 func oneLine(err error) string { return strings.ReplaceAll(err.Error(), "\n", "; ") }
-
-// read reads a file. Standard input and pipes can be read only once, so their content is cached.
-func (s *Source) read(ctx context.Context, f *input.File) ([]byte, error) {
-	info, err := os.Stat(f.Name)
-	if f.Name != input.Stdin && (err != nil || info.Mode().IsRegular()) {
-		return f.Read(ctx)
-	}
-	if cached, ok := s.streams.Load(f.Name); ok {
-		content := cached.(streamContent)
-		return content.data, content.err
-	}
-	data, err := f.Read(ctx)
-	s.streams.Store(f.Name, streamContent{data, err})
-	return data, err
-}
 
 // heldBy names what is served from a file.
 func (s *Source) heldBy(file string) []string {

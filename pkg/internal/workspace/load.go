@@ -45,7 +45,7 @@ func (w *Workspace) Read(ctx context.Context, in *input.File) *File {
 	var data []byte
 	err := ctx.Err()
 	if err == nil {
-		data, err = w.config.ReadFile(ctx, in)
+		data, err = in.Read(ctx)
 	}
 	if err != nil {
 		return &File{File: &eds.File{Name: in.Name}, Profile: w.config.ProfileFor(in.Name), Named: in.Named, Err: fmt.Errorf("%s: %w", in.Name, err)}

@@ -3,7 +3,6 @@ package workspace
 import (
 	"bytes"
 	"cmp"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -75,7 +74,7 @@ var (
 // commandsNear returns the Envoy command lines in the directory of a file, and those up to two directories above it that lead
 // to this very file.
 func (w *Workspace) commandsNear(file string, embedded bool) []command {
-	if _, err := os.Stat(file); err != nil { // standard input or a live source
+	if _, err := w.config.Input.Tree.RealPath(file); err != nil { // standard input or a live source
 		return nil
 	}
 	file = AbsPath(file)
@@ -104,12 +103,12 @@ func (w *Workspace) commandsIn(dir string, names *regexp.Regexp) []command {
 	if ok {
 		return commands
 	}
-	entries, _ := os.ReadDir(dir) // without the listing, a missing node is reported as usual
+	entries, _ := w.config.Input.Tree.ReadDir(dir) // without the listing, a missing node is reported as usual
 	for _, entry := range entries {
 		if !names.MatchString(entry.Name()) {
 			continue
 		}
-		data, err := readRegular(filepath.Join(dir, entry.Name()), w.config.Input.MaxBytes)
+		data, err := w.readRegular(filepath.Join(dir, entry.Name()))
 		switch {
 		case err != nil:
 		case strings.HasSuffix(entry.Name(), "ml"):

@@ -1,9 +1,9 @@
 package workspace
 
 import (
+	"context"
 	"errors"
 	"io/fs"
-	"os"
 	"path"
 	"path/filepath"
 	"strings"
@@ -21,15 +21,8 @@ func (w *Workspace) ReadReferenced(from, name string) (string, []byte, error) {
 	if mapped, ok := w.mapPath(name); ok {
 		name, candidates = mapped, []string{mapped}
 	}
-	if w.config.OnLookup != nil {
-		w.mu.Lock()
-		for _, candidate := range candidates {
-			w.config.OnLookup(candidate)
-		}
-		w.mu.Unlock()
-	}
 	for _, candidate := range candidates {
-		if data, err := readRegular(candidate, w.config.Input.MaxBytes); !errors.Is(err, fs.ErrNotExist) {
+		if data, err := w.readRegular(candidate); !errors.Is(err, fs.ErrNotExist) {
 			return candidate, data, err
 		}
 	}
@@ -78,8 +71,8 @@ func AbsPath(name string) string {
 }
 
 // readRegular refuses pipes and devices, because the path comes from a file and not from the user.
-func readRegular(name string, maxBytes int64) ([]byte, error) {
-	info, err := os.Stat(name)
+func (w *Workspace) readRegular(name string) ([]byte, error) {
+	info, err := w.config.Input.Tree.Stat(name)
 	switch {
 	case errors.Is(err, syscall.ENOTDIR):
 		return nil, fs.ErrNotExist
@@ -87,8 +80,6 @@ func readRegular(name string, maxBytes int64) ([]byte, error) {
 		return nil, err
 	case !info.Mode().IsRegular():
 		return nil, errors.New("not a regular file")
-	case info.Size() > maxBytes:
-		return nil, &input.TooLargeError{Limit: maxBytes}
 	}
-	return os.ReadFile(name)
+	return w.config.Input.Tree.ReadFile(context.Background(), name, w.config.Input.MaxBytes)
 }

@@ -15,7 +15,7 @@ import (
 
 // Config says which files are read, and how. The zero value detects everything and validates for the newest Envoy.
 type Config struct {
-	Input       input.Options
+	Input       input.Options // its Tree supplies every file, including those that are referenced
 	PathMap     []PathMapping
 	ClusterFile string // the file or directory given with --cluster
 	ReadOnly    bool   // the caller does not modify messages, so they may share parts
@@ -27,10 +27,6 @@ type Config struct {
 
 	// External loads the arguments that are not files to parse, such as live sources.
 	External map[string]func() (*eds.File, error)
-	// ReadFile, if set, replaces input.File.Read.
-	ReadFile func(context.Context, *input.File) ([]byte, error)
-	// OnLookup, if set, is called with every path at which a referenced file may be. Calls are serialized.
-	OnLookup func(path string)
 	// Progress, if set, is called when work on a number of files begins. step must be safe for concurrent use.
 	Progress func(total int) (step, done func())
 }
@@ -73,8 +69,8 @@ func Open(ctx context.Context, c Config) (*Workspace, error) {
 	if c.ProfileFor == nil {
 		c.ProfileFor = func(string) Profile { return c.Profile }
 	}
-	if c.ReadFile == nil {
-		c.ReadFile = func(ctx context.Context, f *input.File) ([]byte, error) { return f.Read(ctx) }
+	if c.Input.Tree == nil {
+		c.Input.Tree = input.Disk(c.Input.Stdin)
 	}
 	if c.Progress == nil {
 		c.Progress = func(int) (step, done func()) { return func() {}, func() {} }
@@ -108,9 +104,12 @@ func (c *Config) Find(ctx context.Context, args []string) ([]*input.File, error)
 	return append(files, external...), err
 }
 
+// ReadFile reads a file that Find returned.
+func (*Config) ReadFile(ctx context.Context, f *input.File) ([]byte, error) { return f.Read(ctx) }
+
 // FindAll is like Find for one path, but ignores the include and exclude patterns.
 func (w *Workspace) FindAll(ctx context.Context, path string) ([]*input.File, error) {
-	return input.Find(ctx, []string{path}, input.Options{Stdin: w.config.Input.Stdin, MaxBytes: w.config.Input.MaxBytes})
+	return input.Find(ctx, []string{path}, input.Options{Tree: w.config.Input.Tree, MaxBytes: w.config.Input.MaxBytes})
 }
 
 func (w *Workspace) loader(p Profile) *eds.Loader {
