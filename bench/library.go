@@ -84,7 +84,7 @@ func (r libraryRow) compare(n int) (a, b float64, err error) {
 
 func read(name string, src []byte) (*eds.Resource, error) {
 	resources := eds.NewLoader(eds.Options{}).Load(name, src, true).Resources
-	if len(resources) != 1 || resources[0].Absent {
+	if len(resources) != 1 || resources[0].Kind() != eds.KindAssignment {
 		return nil, fmt.Errorf("%s holds no single assignment", name)
 	}
 	return resources[0], nil

@@ -58,6 +58,7 @@ var directions = []direction{
 	{"pkg/internal/hoststatus", nil, "parses admin output into Envoy's own messages"},
 	{"pkg/internal/baseline", []string{"pkg/diag", "pkg/document"}, "a baseline is matched against findings, not resources"},
 	{"pkg/internal/escape", nil, "any package may import it"},
+	{"pkg/internal/pairing", nil, "any package may import it"},
 	{"pkg/internal/parallel", nil, "any package may import it"},
 	{"pkg/internal/workspace", []string{"pkg/diag", "pkg/document", "pkg/eds", "pkg/edscheck", "pkg/input", "pkg/internal/decode", "pkg/internal/deployment", "pkg/simulate", "pkg/validate", "pkg/internal/route"}, "a use case returns data; cli and render present it"},
 	{"pkg/internal/envoyapi", []string{"pkg/api/...", "pkg/diag"}, "it describes the API and reads no input"},
@@ -87,7 +88,7 @@ var directions = []direction{
 }
 
 // utilities may be imported by every package.
-var utilities = []string{"pkg/internal/escape", "pkg/internal/hint", "pkg/internal/parallel"}
+var utilities = []string{"pkg/internal/escape", "pkg/internal/hint", "pkg/internal/pairing", "pkg/internal/parallel"}
 
 // bans says where a package from elsewhere may be imported.
 var bans = []struct {

@@ -60,7 +60,7 @@ func formatTargets(data []byte, file *eds.File) ([]*eds.Resource, error) {
 	seen := map[document.Node]bool{}
 	for _, r := range file.Resources {
 		switch {
-		case r.Absent || r.Followed:
+		case r.Kind() != eds.KindAssignment || r.Followed:
 		case !r.Node.IsValid():
 			return nil, &notTextError{"formatted", r.Shape, file.Format}
 		case string(r.Node.Document().Outer()) != string(data):

@@ -89,7 +89,7 @@ func runFormat(cmd *cobra.Command, env *Env, o *formatOptions, args []string) er
 }
 
 func (t *editedFile) hasAssignment() bool {
-	return slices.ContainsFunc(t.Resources, func(r *eds.Resource) bool { return !r.Absent })
+	return slices.ContainsFunc(t.Resources, func(r *eds.Resource) bool { return r.Kind() == eds.KindAssignment })
 }
 
 // format writes, shows or compares the formatted text, and tells whether it differs.

@@ -24,11 +24,11 @@ func (c *comparison) add(change Change) { c.changes = append(c.changes, change) 
 
 func (c *comparison) compare(p Pair) {
 	// istioctl's table has the name of the cluster, which need not be that of the assignment.
-	if p.Old.Name != p.New.Name && (p.Old.Shape == eds.ShapeHostHealth) == (p.New.Shape == eds.ShapeHostHealth) {
+	if p.Old.Name != p.New.Name && p.Old.Shows().Has(eds.ShowsPlacement) == p.New.Shows().Has(eds.ShowsPlacement) {
 		c.add(Change{Kind: Renamed, Old: p.Old.Name, New: p.New.Name})
 	}
-	c.dumped = p.Old.Reported() != p.New.Reported() || detail(p.Old) != detail(p.New)
-	c.coarse = p.Old.CoarseHealth || p.New.CoarseHealth
+	c.dumped = p.Old.Reported() != p.New.Reported() || structure(p.Old) != structure(p.New)
+	c.coarse = !(p.Old.Shows() & p.New.Shows()).Has(eds.ShowsDraining)
 	c.policy(p.Old.Assignment.GetPolicy(), p.New.Assignment.GetPolicy())
 	c.cluster(p)
 	c.localities(p.Old.Assignment, p.New.Assignment)

@@ -9,26 +9,17 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
-// detail ranks how much of an assignment a resource's input shows.
-func detail(r *eds.Resource) int {
-	switch r.Shape {
-	case eds.ShapeHostHealth:
-		return 0
-	case eds.ShapeHostStatus:
-		return 1
-	}
-	return 2
-}
+// structure returns the part of what an input shows that does not concern health. Policy implies placement, so the results are ordered.
+func structure(r *eds.Resource) eds.Detail { return r.Shows() & (eds.ShowsPlacement | eds.ShowsPolicy) }
 
 // notCompared names what the less detailed side of a pair cannot tell.
 func notCompared(p Pair) []string {
-	either := func(s eds.Shape) bool { return p.Old.Shape == s || p.New.Shape == s }
-	switch {
-	case either(eds.ShapeHostHealth):
+	switch both := p.Old.Shows() & p.New.Shows(); {
+	case !both.Has(eds.ShowsPlacement):
 		return []string{"only addresses and health are compared: the host list lacks weights, localities, priorities, metadata and policy"}
-	case either(eds.ShapeHostStatus):
+	case !both.Has(eds.ShowsPolicy):
 		return []string{"not compared, because /clusters lacks them: locality weights, metadata, additional addresses, health check settings and policy"}
-	case p.Old.CoarseHealth || p.New.CoarseHealth:
+	case !both.Has(eds.ShowsDraining):
 		return []string{"not compared, because a config dump lacks them: DRAINING versus UNHEALTHY, locality metadata, proximity, health check addresses, endpoint_stale_after and weighted_priority_health"}
 	case p.Old.Reported() != p.New.Reported():
 		return []string{"not compared, because Envoy does not report them: locality metadata, proximity, health check addresses, endpoint_stale_after and weighted_priority_health"}
@@ -39,9 +30,9 @@ func notCompared(p Pair) []string {
 // fillUnknowns takes what one side cannot tell from the other side, so that it neither counts as a change nor moves traffic.
 func fillUnknowns(p Pair) Pair {
 	switch {
-	case detail(p.Old) < detail(p.New):
+	case structure(p.Old) < structure(p.New):
 		p.Old = completeHosts(p.Old, p.New)
-	case detail(p.New) < detail(p.Old):
+	case structure(p.New) < structure(p.Old):
 		p.New = completeHosts(p.New, p.Old)
 	}
 	return p
@@ -73,7 +64,7 @@ func completeHosts(hosts, reference *eds.Resource) *eds.Resource {
 	for _, g := range cla.GetEndpoints() {
 		g.LbEndpoints, groups[placeOf(g)] = nil, g
 	}
-	healthOnly := hosts.Shape == eds.ShapeHostHealth
+	healthOnly := !hosts.Shows().Has(eds.ShowsPlacement)
 	for _, host := range locate(hosts.Assignment) {
 		match, repeated := known.take(&host)
 		switch {

@@ -13,7 +13,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/envoyjson"
 )
 
-// The names in this file are part of this package's API and are implemented in the packages below it.
+// This file is a facade over the packages below eds, so that callers need only one import. Its names are not deprecated:
+// they are part of this package's API, and the rest of edsctl uses them.
 
 // HTTPOptionsName is the key of typed_extension_protocol_options under which a cluster's HTTP settings are.
 const HTTPOptionsName = envoyapi.HTTPOptionsName

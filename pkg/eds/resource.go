@@ -78,7 +78,7 @@ type Resource struct {
 	Bootstrap *Bootstrap // nil when the resource is in no bootstrap
 	// Dumped is the bootstrap in the same config dump, which a running Envoy has taken: no rule judges it.
 	Dumped *Bootstrap
-	// CoarseHealth: the health is that of a config dump, where DRAINING endpoints are UNHEALTHY.
+	// CoarseHealth: the health is that of a config dump, where DRAINING endpoints are UNHEALTHY. Callers should use Shows.
 	CoarseHealth bool
 	// Hosts is the state of the hosts in /clusters, which tells EDS health from local checks; nil if the input lacks it.
 	Hosts    []*adminv3.HostStatus
@@ -95,6 +95,7 @@ type Resource struct {
 	// Absent: there is no assignment. The entry stands for a file or a response that holds none (Name is empty), so that
 	// its problems (syntax, eds-empty-update, no-assignment) have a verdict, or for a Cluster without load_assignment
 	// (Cluster is set, Name is its EDS name). Only rules about the text, the response and the cluster apply.
+	// Callers should use Kind.
 	Absent bool
 	// Alternative is the same resource read with the other choice where both spellings of a field are present: Envoy
 	// chooses at random, and the verdict is that of the worse one. Usually nil.

@@ -84,7 +84,7 @@ func (o Options) validate(resources ...*eds.Resource) *Report {
 }
 
 func (o Options) simulate(r *eds.Resource, whatIf *simulate.Options) (*simulate.Result, error) {
-	if r.Absent && !r.Unreadable && !simulate.WithoutEndpoints(r) {
+	if r.Kind() != eds.KindAssignment && !r.Unreadable && !simulate.WithoutEndpoints(r) {
 		return nil, fmt.Errorf("cluster %q has no assignment", r.Cluster.Message.GetName())
 	}
 	options := SimulationOptions(r, o.validation(), whatIf)

@@ -15,7 +15,7 @@ var bootstrapRules = []string{
 
 // bootstrapChecks reports what the bootstrap makes of the assignment.
 func bootstrapChecks(c *Context, report func(diag.Problem)) {
-	if c.Bootstrap == nil || c.Resource.Absent {
+	if c.Bootstrap == nil || c.Resource.Kind() != eds.KindAssignment {
 		return
 	}
 	localPriority(c, report)

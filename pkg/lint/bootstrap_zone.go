@@ -12,7 +12,7 @@ import (
 // zoneAware reports the condition for which zone-aware routing is not active although the bootstrap names a local
 // cluster, or the cluster has a zone_aware_lb_config (load_balancer_impl.cc, earlyExitNonLocalityRouting).
 func zoneAware(c *Context, report func(diag.Problem)) {
-	if c.Cluster == nil || c.Cluster.Message == nil || c.Resource.Absent || !c.EndpointsUsed() || len(c.Resource.Assignment.GetEndpoints()) == 0 {
+	if c.Cluster == nil || c.Cluster.Message == nil || c.Resource.Kind() != eds.KindAssignment || !c.EndpointsUsed() || len(c.Resource.Assignment.GetEndpoints()) == 0 {
 		return
 	}
 	config := zoneConfig(c)

@@ -98,7 +98,7 @@ func newBuild(c *Context) *build {
 
 // loadAssignment of the cluster around the resource; nil when there is none.
 func (b *build) loadAssignment() *endpointv3.ClusterLoadAssignment {
-	if b.c.InLoadAssignment() && !b.c.Resource.Absent {
+	if b.c.InLoadAssignment() && b.c.Resource.Kind() == eds.KindAssignment {
 		return b.c.Resource.Assignment
 	}
 	return b.m.GetLoadAssignment()

@@ -91,7 +91,7 @@ func (b *build) withoutAssignment() {
 		b.envoy(stageType, "lb-policy-cluster-provided", inCluster("lb_policy"), fmt.Sprintf("%s needs lb_policy CLUSTER_PROVIDED, not %s", label, policy),
 			fmt.Sprintf("cluster: LB policy %s is not valid for Cluster type %s. Only 'CLUSTER_PROVIDED' is allowed with cluster type '%s'", policy, name, provided))
 	}
-	if b.m.GetLoadAssignment() != nil || b.c.InLoadAssignment() && !b.c.Resource.Absent {
+	if b.m.GetLoadAssignment() != nil || b.c.InLoadAssignment() && b.c.Resource.Kind() == eds.KindAssignment {
 		b.envoy(stageType, "cluster-type-no-load-assignment", b.inLoadAssignment(""), label+" must not have a load_assignment", says)
 	}
 }

@@ -17,7 +17,7 @@ var clusterUsageRules = []string{
 
 // clusterUsageChecks reports what the type of the cluster makes of its assignment.
 func clusterUsageChecks(c *Context, report func(diag.Problem)) {
-	if c.Cluster == nil || c.Cluster.Message == nil || c.Resource.Absent {
+	if c.Cluster == nil || c.Cluster.Message == nil || c.Resource.Kind() != eds.KindAssignment {
 		return
 	}
 	u := usage{c: c, report: report, kind: c.ClusterType()}

@@ -22,7 +22,7 @@ func failoverChecks(c *Context, report func(diag.Problem)) {
 	}
 	checkAggregateMembers(c, report)
 	checkCircuitBreakers(c, report)
-	if !c.Resource.Absent && c.EndpointsUsed() {
+	if c.Resource.Kind() == eds.KindAssignment && c.EndpointsUsed() {
 		checkEjectionLimit(c, report)
 	}
 }

@@ -64,7 +64,7 @@ func Constraints(c *Context, report func(diag.Problem)) {
 	for _, p := range before {
 		report(p)
 	}
-	if !c.Resource.Absent {
+	if c.Resource.Kind() == eds.KindAssignment {
 		assignmentViolations(c, report)
 	}
 	for _, p := range after {

@@ -28,7 +28,7 @@ func hashChecks(c *Context, report func(diag.Problem)) {
 		report(diag.Problem{Rule: "ring-hash-size-zero", Path: hash.ConfigPath.Field("minimum_ring_size"), Envoy: EnvoySays("no healthy upstream"),
 			Message: "minimum_ring_size is 0: the ring is empty and every request fails"})
 	}
-	if c.Resource.Absent || !c.EndpointsUsed() {
+	if c.Resource.Kind() != eds.KindAssignment || !c.EndpointsUsed() {
 		return
 	}
 	degradedUnused(c, hash, report)

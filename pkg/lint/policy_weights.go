@@ -5,6 +5,7 @@ import (
 	"math"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
 	lbenvoy "github.com/edsctl/edsctl/pkg/lb/envoy"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -13,7 +14,7 @@ var policyWeightRules = []string{"locality-weight-ignored", "random-priority-ske
 
 // policyWeightChecks compares the weights of localities with what the policy of the cluster makes of them.
 func policyWeightChecks(c *Context, report func(diag.Problem)) {
-	if c.Cluster == nil || c.Cluster.Message == nil || c.Resource.Absent || !c.EndpointsUsed() {
+	if c.Cluster == nil || c.Cluster.Message == nil || c.Resource.Kind() != eds.KindAssignment || !c.EndpointsUsed() {
 		return
 	}
 	weights, first, differs := localityWeights(c)

@@ -27,7 +27,7 @@ type delivery struct {
 // responseChecks reports what is wrong with the response around the assignment, in the order of Envoy
 // (grpc_mux_impl.cc, delta_subscription_state.cc, watch_map.cc, eds.cc onConfigUpdate).
 func responseChecks(c *Context, report func(diag.Problem)) {
-	if c.InLoadAssignment() || c.Resource.Absent && c.Resource.Response == nil {
+	if c.InLoadAssignment() || c.Resource.Kind() != eds.KindAssignment && c.Resource.Response == nil {
 		return
 	}
 	d := delivery{c: c, r: &eds.Response{}, report: report, stream: c.Source == eds.FromSotW || c.Source == eds.FromDelta}

@@ -56,7 +56,7 @@ func (s *run) noteMissingCluster(r *eds.Resource) {
 	groups := r.Assignment.GetEndpoints()
 	weighted := slices.ContainsFunc(groups, func(g *endpointv3.LocalityLbEndpoints) bool { return g.GetLoadBalancingWeight() != nil })
 	switch {
-	case r.Shape == eds.ShapeHostStatus: // inputNotes covers it
+	case !r.Shows().Has(eds.ShowsPolicy): // inputNotes covers it
 	case len(groups) > 1 && weighted && s.client == diag.Envoy && s.o.LocalityWeighted == nil:
 		s.notef("no cluster was given, so default settings are assumed and locality weights are not applied; use --cluster FILE")
 	case len(groups) > 1 || len(groups) == 1 && len(groups[0].GetLbEndpoints()) > 1:

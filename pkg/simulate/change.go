@@ -33,7 +33,9 @@ func applyChanges(r *eds.Resource, o *Options) (changedResource, error) {
 	if edits || o.OverprovisioningFactor != nil || documented {
 		clone := *r
 		clone.Assignment = editable(r.Assignment)
-		clone.CoarseHealth = r.CoarseHealth && hasUnhealthy(r.Assignment) // the health that a what-if sets is exact
+		if !hasUnhealthy(r.Assignment) {
+			clone.CoarseHealth = false // the health that a what-if sets is exact
+		}
 		if r.Original == proto.Message(r.Assignment) {
 			clone.Original = clone.Assignment
 		}

@@ -92,7 +92,7 @@ func (s *run) surroundingNotes(in *envoy.Input) {
 	if s.o.NodeLocality != nil && in.Local == nil && !hashes(in) && in.Policy.Name != envoy.LoadAwareLocality {
 		note("the node's locality has no effect without a local cluster (--local-cluster FILE)")
 	}
-	if s.resource.CoarseHealth && hasUnhealthy(s.assignment()) {
+	if !s.resource.Shows().Has(eds.ShowsDraining) && hasUnhealthy(s.assignment()) {
 		note("a config dump shows DRAINING endpoints as UNHEALTHY; use 'edsctl fetch --admin URL' to tell them apart")
 	}
 	if after := s.assignment().GetPolicy().GetEndpointStaleAfter().AsDuration(); s.kind == kindEDS && after >= time.Millisecond {

@@ -72,7 +72,7 @@ func judgeReading(r *eds.Resource, o Options, emit func(found)) Resource {
 		}
 	})
 	return Resource{
-		File: r.File, Start: r.Start(), Name: r.Name, Absent: r.Absent, APIVersion: r.APIVersion, Source: c.Source, Cluster: describe(c.Cluster),
+		File: r.File, Start: r.Start(), Name: r.Name, Absent: r.Kind() != eds.KindAssignment, APIVersion: r.APIVersion, Source: c.Source, Cluster: describe(c.Cluster),
 		Verdicts: [len(diag.Clients)]diag.Verdict{diag.Envoy: decisive.verdict(c, diag.Envoy), diag.GRPC: decisive.grpcVerdict(c)},
 	}
 }
@@ -174,7 +174,7 @@ func produce(c *lint.Context, emit func(produced)) {
 	}
 	lint.Constraints(c, report)
 	for _, e := range lint.Checks() {
-		if !c.Resource.Absent || aboutSurroundingsOnly(c, e) {
+		if c.Resource.Kind() == eds.KindAssignment || aboutSurroundingsOnly(c, e) {
 			e.Check(c, report)
 		}
 	}

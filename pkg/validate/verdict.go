@@ -36,7 +36,7 @@ func (d *decisiveProblems) verdict(c *lint.Context, client diag.Client) diag.Ver
 	}
 	first := d.first[client]
 	if first == nil {
-		if c.Resource.Absent && c.Cluster == nil {
+		if c.Resource.Kind() != eds.KindAssignment && c.Cluster == nil {
 			return diag.Verdict{Kind: diag.NotApplicable, Message: "no assignment found"}
 		}
 		return diag.Verdict{Kind: diag.Accept}

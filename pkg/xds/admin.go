@@ -88,7 +88,7 @@ func mergeAdmin(dump, status []byte, names []string) (*Admin, error) {
 	loaded := eds.NewLoader(eds.Options{Format: eds.JSON, Shape: eds.ShapeConfigDump}).Load("config_dump", dump, true)
 	out.Dump = loaded
 	for _, r := range loaded.Resources {
-		if r.Absent || !isEndpointsDump(r) {
+		if r.Kind() != eds.KindAssignment || !isEndpointsDump(r) {
 			continue
 		}
 		a := AdminAssignment{Resource: r, WithEDSHealth: r, Cluster: r.Name, Hosts: map[string]string{}}

@@ -142,7 +142,7 @@ func (r *response) decode(loader *eds.Loader) {
 		switch {
 		case r.loaded[i] != nil:
 			res = r.loaded[i]
-			known = known || !res.Absent
+			known = known || res.Kind() == eds.KindAssignment
 		case item.Err != nil: // the wrapper around it is none
 			res = loader.Wire(noMessage, eds.V3, shape, around)
 		case known:
@@ -150,7 +150,7 @@ func (r *response) decode(loader *eds.Loader) {
 		default:
 			res = loader.WireWithout(item.Any, shape, around)
 		}
-		if !res.Absent {
+		if res.Kind() == eds.KindAssignment {
 			item.Assignment = res
 			return
 		}

@@ -149,7 +149,7 @@ func (b *body) response() *response {
 	r := fromSotW(b.DiscoveryResponse)
 	r.loaded = b.loaded
 	for i, res := range b.loaded {
-		if item := &r.items[i]; item.Name == "" && !res.Absent {
+		if item := &r.items[i]; item.Name == "" && res.Kind() == eds.KindAssignment {
 			item.Name = res.Name // of a body without "@type" there is no message
 		}
 	}
@@ -188,7 +188,7 @@ func parseREST(url string, data []byte, loader *eds.Loader) (*body, error) {
 		case isCDS && r.Cluster != nil:
 			m = r.Cluster.Message
 		case !isCDS:
-			if out.loaded[r.Response.Index] = r; !r.Absent {
+			if out.loaded[r.Response.Index] = r; r.Kind() == eds.KindAssignment {
 				m, reported = r.Original, true
 			}
 		}

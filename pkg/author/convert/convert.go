@@ -120,7 +120,7 @@ func (c Conversion) keepsDocuments(in []Input) bool {
 		}
 		for _, r := range f.File.Resources {
 			switch {
-			case c.Shape != "" && c.Shape != r.Shape, c.Version != "" && c.Version != r.APIVersion && !r.Absent:
+			case c.Shape != "" && c.Shape != r.Shape, c.Version != "" && c.Version != r.APIVersion && r.Kind() == eds.KindAssignment:
 				return false
 			case r.Shape == eds.ShapeList && c.Format == eds.JSONLines && f.File.Format != eds.JSONLines:
 				return false
@@ -140,7 +140,7 @@ func (c Conversion) documents(in []Input) (*Result, error) {
 			if err := unreadable(r); err != nil {
 				return nil, err
 			}
-			if r.Absent {
+			if r.Kind() != eds.KindAssignment {
 				continue
 			}
 			out.Names = append(out.Names, r.Name)
@@ -204,7 +204,7 @@ func (c Conversion) collect(in []Input, whole bool) (*batch, error) {
 			if err != nil {
 				return nil, fmt.Errorf("%s: %w", r.File, err)
 			}
-			if r.Absent && e != nil && e.other {
+			if r.Kind() != eds.KindAssignment && e != nil && e.other {
 				return nil, &NoAssignmentError{r.File, f.File.Format}
 			}
 			if e != nil && !slices.Contains(envelopes, e) {
@@ -261,7 +261,7 @@ func (b *batch) choose(in []Input) error {
 			if b.target.Shape == "" {
 				b.target.Shape = shape
 			}
-			if r.Absent {
+			if r.Kind() != eds.KindAssignment {
 				continue
 			}
 			if b.c.Version == "" && b.target.Version != "" && b.target.Version != r.APIVersion {
@@ -286,7 +286,7 @@ func (b *batch) add(r *eds.Resource, e *envelope, format eds.Format) error {
 	it := Item{Wrapper: e.wrapper(r)}
 	it.Wrapped = r.Response != nil && r.Response.Wrapped
 	keepCluster := holdsClusters(b.target.Shape)
-	if r.Absent && (r.Cluster == nil || !keepCluster) {
+	if r.Kind() != eds.KindAssignment && (r.Cluster == nil || !keepCluster) {
 		if r.Response != nil && r.Response.Count > 0 && !r.Response.NoBody && r.Cluster == nil {
 			b.losses = append(b.losses, Loss{File: r.File, Span: r.Node.Span(), Message: fmt.Sprintf("unsupported resource type %q", r.Response.AnyURL)})
 		}
@@ -299,7 +299,7 @@ func (b *batch) add(r *eds.Resource, e *envelope, format eds.Format) error {
 		}
 		it.Cluster = b.cluster(r, format)
 	}
-	if !r.Absent {
+	if r.Kind() == eds.KindAssignment {
 		m, err := b.assignment(r, p)
 		if err != nil {
 			return fmt.Errorf("%s: %q: %w", r.File, r.Name, err)

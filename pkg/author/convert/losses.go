@@ -57,12 +57,12 @@ func unreadable(r *eds.Resource) error {
 		default:
 			continue
 		}
-		if p.Rule == "template-unrendered" && !r.Absent || p.Rule == "yaml-document" && r.Node.IsValid() {
+		if p.Rule == "template-unrendered" && r.Kind() == eds.KindAssignment || p.Rule == "yaml-document" && r.Node.IsValid() {
 			continue
 		}
 		return &UnreadableError{r.File, p.Span, p.Message}
 	}
-	if r.Absent && r.Unreadable && len(r.Problems) > 0 {
+	if r.Kind() == eds.KindUnreadable && len(r.Problems) > 0 {
 		return &UnreadableError{r.File, r.Problems[0].Span, r.Problems[0].Message}
 	}
 	return nil

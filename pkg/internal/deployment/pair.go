@@ -20,9 +20,9 @@ func (s *Set) pairAssignments(resources []*eds.Resource) {
 	var clusters, assignments, referenced []*eds.Resource
 	for _, r := range resources {
 		switch {
-		case r.Cluster == nil && !r.Absent:
+		case r.Cluster == nil && r.Kind() == eds.KindAssignment:
 			assignments = append(assignments, r)
-		case r.Cluster != nil && r.Absent && r.NamedBy == nil && eds.ClusterType(r.Cluster.Message) == eds.TypeEDS:
+		case r.Cluster != nil && r.Kind() != eds.KindAssignment && r.NamedBy == nil && eds.ClusterType(r.Cluster.Message) == eds.TypeEDS:
 			clusters = append(clusters, r)
 		case r.NamedBy != nil && !r.Embedded:
 			referenced = append(referenced, r)

@@ -127,7 +127,7 @@ func (s *Set) addCluster(r *eds.Resource) {
 	if d.clusters[name] == nil || static { // CDS cannot replace a static cluster
 		d.clusters[name] = r
 	}
-	if static && !r.Absent && b.Assignments[name] == nil {
+	if static && r.Kind() == eds.KindAssignment && b.Assignments[name] == nil {
 		b.Assignments[name] = r // zone-aware routing looks up the local cluster here
 	}
 }

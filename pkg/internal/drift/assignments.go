@@ -27,16 +27,7 @@ type clientVersion struct {
 }
 
 func newTarget(r *eds.Resource) *target {
-	shown := showsAll
-	switch {
-	case r.Shape == eds.ShapeHostHealth:
-		shown = showsUnready
-	case r.Shape == eds.ShapeHostStatus:
-		shown = showsUnready | showsPlacement
-	case r.CoarseHealth, r.HealthMayBeLocal():
-		shown &^= showsHealth
-	}
-	return &target{resource: r, endpoints: newEndpointSet(r.Assignment, shown)}
+	return &target{resource: r, endpoints: newEndpointSet(r.Assignment, r.Shows())}
 }
 
 // asUpdate wraps an assignment as one that arrives over EDS.

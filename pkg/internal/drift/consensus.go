@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/pkg/eds"
 )
 
 // expectConsensus expects of each proxy what most proxies hold.
@@ -74,7 +76,7 @@ func voters(name string, proxies []*snapshot) []*snapshot {
 // that show the most decide on the rest.
 func vote(name string, peers []*snapshot) *cluster {
 	var ballots []*cluster
-	common := showsAll
+	common := eds.ShowsAll
 	for _, s := range voters(name, peers) {
 		ballots, common = append(ballots, s.clusters[name]), common&s.clusters[name].detail
 	}
@@ -90,7 +92,7 @@ func vote(name string, peers []*snapshot) *cluster {
 }
 
 // plurality returns the largest group of equal ballots, and of several the one that starts first.
-func plurality(ballots []*cluster, d detail) (winners []*cluster, tied bool) {
+func plurality(ballots []*cluster, d eds.Detail) (winners []*cluster, tied bool) {
 	content, groups := map[*cluster]string{}, map[string][]*cluster{}
 	var order []string
 	for _, c := range ballots {

@@ -13,6 +13,7 @@ import (
 
 	"google.golang.org/grpc/codes"
 
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/monitor"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -57,7 +58,7 @@ func (cp *ControlPlane) expect(ctx context.Context, s *snapshot) error {
 		case tracker.EDSResponses > 0 && (len(own.endpoints) == 0 || own.kind == kindUnknown):
 			s.note("not compared, because the control plane sent no assignment", name)
 		case answer != nil && answer.Removed:
-			s.expected[name] = &endpointSet{detail: showsAll}
+			s.expected[name] = &endpointSet{detail: eds.ShowsAll}
 		default:
 			unanswered = append(unanswered, service)
 		}

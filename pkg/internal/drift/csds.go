@@ -63,7 +63,7 @@ func (s *snapshot) addClientResource(r xds.ClientResource) {
 				name = config.definition.Message.GetName()
 				config.name = name
 			}
-			s.clusters[name] = &cluster{config, newEndpointSet(r.Resource.Assignment, showsAll)}
+			s.clusters[name] = &cluster{config, newEndpointSet(r.Resource.Assignment, eds.ShowsAll)}
 		}
 	}
 	if r.Status == "NACKED" && (isCluster || isAssignment) {

@@ -41,7 +41,7 @@ type decoder struct {
 type clusterKey struct {
 	config clusterConfig
 	dumped *endpointv3.ClusterLoadAssignment
-	detail detail
+	detail eds.Detail
 	hosts  uint64
 }
 
@@ -139,7 +139,7 @@ func (d *decoder) decodeAssignments(s *snapshot, dump *admindump.Dump) (map[stri
 			section := fmt.Appendf(nil, `{"dynamic_endpoint_configs": [{"endpoint_config": %s}]}`, entry.Assignment)
 			for _, r := range d.dumpLoader.Load("config_dump", section, true).Resources {
 				// A newer or custom Envoy may report fields and types that edsctl does not know.
-				if !r.Absent && !slices.ContainsFunc(r.Problems, func(p diag.Problem) bool { return p.Rule == "value-type" }) {
+				if r.Kind() == eds.KindAssignment && !slices.ContainsFunc(r.Problems, func(p diag.Problem) bool { return p.Rule == "value-type" }) {
 					return r.Assignment
 				}
 			}
@@ -179,11 +179,11 @@ func inferConfig(status *adminv3.ClusterStatus, filtered bool) clusterConfig {
 
 // fromHosts takes the hosts from /clusters, which tells EDS health from local checks, and the rest from the dump, if any.
 func (d *decoder) fromHosts(config clusterConfig, dumped *endpointv3.ClusterLoadAssignment, status *adminv3.ClusterStatus, healthOnly bool) *cluster {
-	shown := showsAll
+	shown := eds.ShowsAll
 	if dumped == nil {
-		shown &^= showsPolicy
+		shown &^= eds.ShowsPolicy
 		if healthOnly {
-			shown &^= showsPlacement
+			shown &^= eds.ShowsPlacement
 		}
 	}
 	var hash maphash.Hash
@@ -215,9 +215,9 @@ func (d *decoder) fromHosts(config clusterConfig, dumped *endpointv3.ClusterLoad
 
 // fromDump is for a dump without /clusters, where a failed health check looks like an UNHEALTHY from EDS.
 func (d *decoder) fromDump(config clusterConfig, dumped *endpointv3.ClusterLoadAssignment) *cluster {
-	shown := showsAll &^ showsDraining
+	shown := eds.ShowsAll &^ eds.ShowsDraining
 	if c := config.definition; c == nil || len(c.Message.GetHealthChecks()) > 0 || c.Message.GetOutlierDetection() != nil {
-		shown &^= showsHealth
+		shown &^= eds.ShowsHealth
 	}
 	return d.clusters.get(clusterKey{config: config, dumped: dumped, detail: shown}, func() *cluster {
 		return &cluster{config, newEndpointSet(dumped, shown)}

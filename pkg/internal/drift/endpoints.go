@@ -10,25 +10,13 @@ import (
 	typev3 "github.com/envoyproxy/go-control-plane/envoy/type/v3"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/simulate"
-)
-
-// detail says what a source shows besides addresses. Two sources are compared on what both show.
-type detail uint8
-
-const (
-	showsHealth    detail = 1 << iota // as EDS sent it, unmixed with the proxy's own checks
-	showsDraining                     // as distinct from UNHEALTHY
-	showsUnready                      // endpoints that are not healthy are listed as such, not left out
-	showsPlacement                    // weight, priority and locality
-	showsPolicy                       // metadata, locality weights, drops and overprovisioning
-
-	showsAll = showsHealth | showsDraining | showsUnready | showsPlacement | showsPolicy
 )
 
 // endpointSet is an assignment with its defaults filled in, as a proxy would report it.
 type endpointSet struct {
-	detail          detail
+	detail          eds.Detail
 	endpoints       []endpoint
 	localityWeights map[place]uint32
 	policy          *endpointv3.ClusterLoadAssignment_Policy
@@ -62,7 +50,7 @@ func reportedHealth(h corev3.HealthStatus) corev3.HealthStatus {
 }
 
 // newEndpointSet keeps the first endpoint with each address, as Envoy does.
-func newEndpointSet(cla *endpointv3.ClusterLoadAssignment, d detail) *endpointSet {
+func newEndpointSet(cla *endpointv3.ClusterLoadAssignment, d eds.Detail) *endpointSet {
 	set := &endpointSet{detail: d, localityWeights: map[place]uint32{}, policy: cla.GetPolicy()}
 	seen := map[string]bool{}
 	for _, group := range cla.GetEndpoints() {
@@ -117,30 +105,30 @@ func (s *endpointSet) assignment() *endpointv3.ClusterLoadAssignment {
 }
 
 // canonical returns what EDS sent, sorted and reduced to the given detail. Equal content gives equal messages.
-func (s *endpointSet) canonical(d detail) *endpointv3.ClusterLoadAssignment {
+func (s *endpointSet) canonical(d eds.Detail) *endpointv3.ClusterLoadAssignment {
 	out := &endpointSet{}
 	for _, e := range s.endpoints {
 		ready := e.health == corev3.HealthStatus_HEALTHY || e.health == corev3.HealthStatus_DEGRADED
-		if e.pendingRemoval || !ready && d&(showsHealth|showsUnready) == showsHealth {
+		if e.pendingRemoval || !ready && d&(eds.ShowsHealth|eds.ShowsUnready) == eds.ShowsHealth {
 			continue
 		}
 		reduced := endpoint{host: &endpointv3.Endpoint{Address: opaqueAddress(e.address)}, address: e.address}
-		if d&showsHealth != 0 && d&showsUnready != 0 {
+		if d.Has(eds.ShowsHealth) && d.Has(eds.ShowsUnready) {
 			reduced.effective = e.health
-			if !ready && d&showsDraining == 0 {
+			if !ready && !d.Has(eds.ShowsDraining) {
 				reduced.effective = corev3.HealthStatus_UNHEALTHY
 			}
 		}
-		if d&showsPlacement != 0 {
+		if d.Has(eds.ShowsPlacement) {
 			reduced.place, reduced.weight = e.place, e.weight
 		}
-		if fields := e.metadata.GetFilterMetadata(); d&showsPolicy != 0 && len(fields) > 0 {
+		if fields := e.metadata.GetFilterMetadata(); d.Has(eds.ShowsPolicy) && len(fields) > 0 {
 			reduced.metadata = &corev3.Metadata{FilterMetadata: fields}
 		}
 		out.endpoints = append(out.endpoints, reduced)
 	}
 	slices.SortFunc(out.endpoints, func(a, b endpoint) int { return cmp.Compare(a.address, b.address) })
-	if d&showsPolicy != 0 && len(out.endpoints) > 0 {
+	if d.Has(eds.ShowsPolicy) && len(out.endpoints) > 0 {
 		out.localityWeights, out.policy = s.localityWeights, canonicalPolicy(s.policy)
 	}
 	return out.assignment()

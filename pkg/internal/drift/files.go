@@ -46,7 +46,7 @@ func Files(ctx context.Context, ws *workspace.Workspace, paths []string) (Refere
 			if r.Unreadable {
 				return nil, workspace.AbsentError(r)
 			}
-			if !r.Absent {
+			if r.Kind() == eds.KindAssignment {
 				resources = append(resources, r)
 			}
 		}

@@ -86,13 +86,13 @@ func (ps *problemSet) compare(s *snapshot, name string) ([]Change, *float64) {
 	return changes, result.share
 }
 
-func (s *snapshot) noteLimits(name string, d detail) {
-	if d&showsHealth == 0 {
+func (s *snapshot) noteLimits(name string, d eds.Detail) {
+	if !d.Has(eds.ShowsHealth) {
 		s.note("health was not compared, because one side mixes it with the results of local checks", name)
 	}
-	if d&showsPlacement == 0 {
+	if !d.Has(eds.ShowsPlacement) {
 		s.note("weights, localities, priorities, metadata and policy were not compared, because one side does not show them")
-	} else if d&showsPolicy == 0 {
+	} else if !d.Has(eds.ShowsPolicy) {
 		s.note("locality weights, metadata and policy were not compared, because /clusters does not show them")
 	}
 }

@@ -10,6 +10,7 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/endpointslice"
 )
 
@@ -35,7 +36,7 @@ func newServices(all []endpointslice.Slice) services {
 		}
 	}
 	for k, endpoints := range groups {
-		out[k.name][k.namespace][k.port] = newEndpointSet(&endpointv3.ClusterLoadAssignment{Endpoints: endpoints}, showsHealth)
+		out[k.name][k.namespace][k.port] = newEndpointSet(&endpointv3.ClusterLoadAssignment{Endpoints: endpoints}, eds.ShowsHealth)
 	}
 	return out
 }
@@ -118,7 +119,7 @@ func (all services) lookup(name, namespace string) service {
 	return all[name][""]
 }
 
-var noEndpoints = &endpointSet{detail: showsHealth}
+var noEndpoints = &endpointSet{detail: eds.ShowsHealth}
 
 // closestPort picks the port and address type that the cluster's endpoints use. The cluster's name does not help: it has
 // the port of the service, while slices have that of the pods.

@@ -49,7 +49,7 @@ func (s *snapshot) impact(c comparison) impact {
 		moved += max(0, e.Share-after[e.Address])
 	}
 	notes := now.Notes
-	if c.expected.detail&showsPlacement == 0 && c.actual.detail&showsPlacement != 0 {
+	if !c.expected.detail.Has(eds.ShowsPlacement) && c.actual.detail.Has(eds.ShowsPlacement) {
 		notes = append(notes, "traffic shares assume that a missing endpoint has the weight and priority of others in its zone")
 	}
 	return impact{share: new(math.Round(moved*1e9) / 1e9), notes: notes}
@@ -68,7 +68,7 @@ func sharesByAddress(r *simulate.Result) map[string]float64 {
 func (c comparison) updated() *endpointSet {
 	d := c.actual.detail & c.expected.detail
 	out := &endpointSet{detail: c.actual.detail, localityWeights: c.actual.localityWeights, policy: c.actual.policy}
-	if d&showsPolicy != 0 {
+	if d.Has(eds.ShowsPolicy) {
 		out.localityWeights, out.policy = c.expected.localityWeights, canonicalPolicy(c.expected.policy)
 	}
 	held := c.actual.byAddress()
@@ -78,16 +78,16 @@ func (c comparison) updated() *endpointSet {
 		}
 		old, isHeld := held[e.address]
 		e.effective = e.health
-		if isHeld && (d&showsHealth == 0 || old.health == e.health || old.effective == corev3.HealthStatus_UNHEALTHY && old.health != old.effective) {
+		if isHeld && (!d.Has(eds.ShowsHealth) || old.health == e.health || old.effective == corev3.HealthStatus_UNHEALTHY && old.health != old.effective) {
 			e.effective = old.effective
 		}
 		if !isHeld {
 			old = c.actual.neighbor(e)
 		}
-		if d&showsPlacement == 0 {
+		if !d.Has(eds.ShowsPlacement) {
 			e.place, e.weight = old.place, old.weight
 		}
-		if d&showsPolicy == 0 && isHeld {
+		if !d.Has(eds.ShowsPolicy) && isHeld {
 			e.host, e.metadata = old.host, old.metadata
 		}
 		out.endpoints = append(out.endpoints, e)
@@ -120,7 +120,7 @@ func (s *snapshot) predict(c *cluster) (*simulate.Result, error) {
 	switch {
 	case c.definition == nil:
 		result.Notes = []string{"traffic shares assume round robin with default settings, because the cluster's definition is unknown"}
-	case c.detail&showsPolicy == 0 && c.definition.Message.GetCommonLbConfig().GetLocalityWeightedLbConfig() != nil:
+	case !c.detail.Has(eds.ShowsPolicy) && c.definition.Message.GetCommonLbConfig().GetLocalityWeightedLbConfig() != nil:
 		return nil, errors.New("traffic cannot be predicted without locality weights; save /config_dump?include_eds")
 	}
 	for i, note := range result.Notes {

@@ -87,7 +87,7 @@ func comparePair(o Options, pair diff.Pair, known map[*eds.Resource]*workspace.A
 			}
 		}
 	}
-	if pair.Old != nil && pair.New != nil && !kept && !pair.Old.Shape.ListsHosts() && !pair.New.Shape.ListsHosts() {
+	if pair.Old != nil && pair.New != nil && !kept && (pair.Old.Shows() & pair.New.Shows()).Has(eds.ShowsPolicy) {
 		a.Findings = updateFindings(v.sent, known[pair.Old].Validation, known[pair.New].Validation)
 	}
 	return a, nil

@@ -129,7 +129,7 @@ func AlignClusters(a, b *eds.Resource) {
 
 // isReduced recognizes the output of ConfigDump. Unlike those of Envoy's own dump, its assignments have exact health.
 func isReduced(r *eds.Resource) bool {
-	if r.CoarseHealth || r.Absent || !r.Node.IsValid() {
+	if !r.Shows().Has(eds.ShowsDraining) || r.Kind() != eds.KindAssignment || !r.Node.IsValid() {
 		return false
 	}
 	firstKey, _ := eds.ReadKey(r.Node.Document().Root.First())

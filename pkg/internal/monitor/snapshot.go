@@ -212,7 +212,7 @@ func (s *Snapshot) File(name string) *eds.File {
 	}
 	if s.Dump != nil {
 		for _, r := range s.Dump.Resources {
-			if r.Absent && r.Cluster != nil {
+			if r.Kind() == eds.KindCluster {
 				add(*r)
 			}
 		}

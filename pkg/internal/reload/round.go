@@ -111,7 +111,7 @@ func (r *round) take(loaded *eds.File) {
 		name := res.Assignment.GetClusterName()
 		a := r.withCluster(res, file)
 		switch {
-		case res.Absent || res.Unreadable && name == "":
+		case res.Kind() != eds.KindAssignment || res.Unreadable && name == "":
 			part := r.source.lacking(res)
 			r.holds = r.holds || part.name != "" || isBroken(res)
 			whole = whole && !res.Unreadable && part.name == ""

@@ -73,7 +73,7 @@ func (s *Source) verdict(r *eds.Resource) (file, why string) {
 	report := validate.Run([]*eds.Resource{r}, options)
 	for _, c := range options.Clients {
 		v := report.Resources[0].Verdicts[c]
-		if v.Kind == diag.Accept || v.Kind == diag.NotApplicable && !r.Unreadable && !r.Absent {
+		if v.Kind == diag.Accept || v.Kind == diag.NotApplicable && !r.Unreadable && r.Kind() == eds.KindAssignment {
 			continue
 		}
 		for _, f := range report.Findings {

@@ -45,7 +45,7 @@ func (f *File) Edit(names []string, verb author.Verb) (*author.Edited, error) {
 	for _, name := range names {
 		delete(others, name)
 	}
-	pick := func(r *eds.Resource) bool { return !r.Absent && !r.Followed && !others[r.Name] }
+	pick := func(r *eds.Resource) bool { return r.Kind() == eds.KindAssignment && !r.Followed && !others[r.Name] }
 	return author.Edit(f.Data, f.File.File, f.Parse, pick, verb)
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/pairing"
 	"github.com/edsctl/edsctl/pkg/internal/route"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -33,8 +34,7 @@ func Routes(before, after []*workspace.Proxy, clients []diag.Client, o *simulate
 		return nil, nil, nil
 	}
 	sides := [2][]version{versionsOf(before, o), versionsOf(after, o)}
-	versions := map[*eds.Resource]version{nil: {Outline: &route.Outline{}}}
-	var keys [2][]*eds.Resource // stand-ins that let diff.Match pair chains by name and path
+	var compared [2][]*version
 	var skipped []string
 	for i, side := range sides {
 		listeners, known := map[string]bool{}, map[string]bool{}
@@ -45,8 +45,7 @@ func Routes(before, after []*workspace.Proxy, clients []diag.Client, o *simulate
 			switch hasRoutes, hasChain := known[v.Name]; {
 			case !v.Known:
 			case hasRoutes || !hasChain && listeners[v.Listener]:
-				key := &eds.Resource{Name: v.Name, File: v.File}
-				keys[i], versions[key] = append(keys[i], key), v
+				compared[i] = append(compared[i], &v)
 			default:
 				skipped = append(skipped, v.Name)
 			}
@@ -55,8 +54,9 @@ func Routes(before, after []*workspace.Proxy, clients []diag.Client, o *simulate
 	if slices.Sort(skipped); len(skipped) > 0 {
 		notes = append(notes, "not compared, because only one side has their routes: "+route.Abbreviate(slices.Compact(skipped)))
 	}
-	for _, pair := range diff.Match(keys[0], keys[1]) {
-		c := comparison{was: versions[pair.Old], now: versions[pair.New], clients: clients}
+	missing := &version{Outline: &route.Outline{}}
+	for _, pair := range pairing.Match(compared[0], compared[1], func(v *version) pairing.Key { return pairing.Key{Name: v.Name, File: v.File} }) {
+		c := comparison{was: *cmp.Or(pair.Old, missing), now: *cmp.Or(pair.New, missing), clients: clients}
 		if err := c.compare(c.was.root(c.now), c.now.root(c.was)); err != nil {
 			return nil, nil, err
 		}

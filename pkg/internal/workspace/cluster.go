@@ -78,7 +78,7 @@ func (w *Workspace) fallbackClusters(resources []*eds.Resource) []*eds.Resource 
 		return nil
 	}
 	owners := slices.Collect(maps.Values(w.clusters))[0]
-	found := slices.ContainsFunc(resources, func(r *eds.Resource) bool { return !r.Absent && r.Name == owners[0].Name })
+	found := slices.ContainsFunc(resources, func(r *eds.Resource) bool { return r.Kind() == eds.KindAssignment && r.Name == owners[0].Name })
 	if found && eds.ClusterType(owners[0].Cluster.Message) == eds.TypeEDS {
 		return nil
 	}

@@ -59,7 +59,7 @@ func (inv *Inventory) add(f *File) error {
 	for _, r := range f.Used() {
 		switch {
 		case !f.Named && r.Unreadable && inv.noteProblems(r, "template-unrendered"):
-		case !r.Absent || !r.Unreadable && simulate.WithoutEndpoints(r):
+		case r.Kind() == eds.KindAssignment || r.Kind() == eds.KindCluster && simulate.WithoutEndpoints(r):
 			if r.NamedBy != nil {
 				inv.noteProblems(r.NamedBy, "eds-path-not-found")
 			}

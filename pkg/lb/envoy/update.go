@@ -16,6 +16,7 @@ type Checking struct {
 
 // Update returns the input that a fresh Envoy would have to get to be in the state of one that had before and then got
 // after by EDS (eds.cc, upstream_impl.cc updateDynamicHostList). Policy and surroundings are those of after.
+// It is provided for library users only: no command calls it, because package lint has its own rules for updates.
 //
 //   - A priority changes only if an endpoint came, went or differs in weight, class, metadata, hostname or locality, or if
 //     a locality weight or one of the two policy values differs. If nothing but the order or UNHEALTHY and DRAINING
