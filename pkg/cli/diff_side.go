@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/edsctl/edsctl/pkg/internal/monitor"
+	"github.com/edsctl/edsctl/pkg/internal/source"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
 )
 
@@ -28,17 +28,17 @@ func (o *diffOptions) loadSide(cmd *cobra.Command, env *Env, arg string) ([]work
 // A cluster that was looked up for such a side is context. If it balances like the other side's, it is dropped in favour
 // of that one, so that differences such as the cluster type are not reported.
 func narrowToNames(arg string, side, other []workspace.Assignment) []workspace.Assignment {
-	source, _ := monitor.ParseSource(arg)
-	named := slices.DeleteFunc(slices.Clone(other), func(a workspace.Assignment) bool { return !slices.ContainsFunc(source.Names, a.HasName) })
+	ref, _ := source.Parse(arg)
+	named := slices.DeleteFunc(slices.Clone(other), func(a workspace.Assignment) bool { return !slices.ContainsFunc(ref.Names, a.HasName) })
 	if len(named) == 0 {
 		named = other
 	}
-	if source.Scheme == monitor.Admin || len(source.Names) == 0 {
+	if ref.Scheme == source.Admin || len(ref.Names) == 0 {
 		return named
 	}
 	for _, a := range side {
 		if a.Cluster != nil && slices.ContainsFunc(named, func(b workspace.Assignment) bool {
-			return (a.Name == b.Name || len(named) == 1) && b.Cluster != nil && monitor.BalanceAlike(a.Cluster.Message, b.Cluster.Message)
+			return (a.Name == b.Name || len(named) == 1) && b.Cluster != nil && source.BalanceAlike(a.Cluster.Message, b.Cluster.Message)
 		}) {
 			a.Cluster = nil
 		}

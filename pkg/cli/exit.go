@@ -7,6 +7,7 @@ import (
 	"io"
 
 	"github.com/edsctl/edsctl/pkg/internal/hint"
+	"github.com/edsctl/edsctl/pkg/internal/source"
 	"github.com/edsctl/edsctl/pkg/render"
 )
 
@@ -93,6 +94,8 @@ func codeOf(err error) int {
 	switch {
 	case errors.As(err, &coded):
 		return coded.code
+	case errors.As(err, new(source.UnansweredError)):
+		return exitUnanswered
 	case errors.Is(err, context.Canceled):
 		return exitInterrupted
 	default:

@@ -12,7 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
-	"github.com/edsctl/edsctl/pkg/internal/monitor"
+	"github.com/edsctl/edsctl/pkg/internal/source"
 	"github.com/edsctl/edsctl/pkg/render"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -86,7 +86,7 @@ func runFetch(cmd *cobra.Command, env *Env, o *fetchOptions, names []string) err
 	if o.withClusters && o.output != "yaml" && o.output != "json" {
 		return usagef("--with-clusters needs --output yaml or json")
 	}
-	client, err := o.selected(env, &o.xdsFlags, o.record)
+	client, err := o.selected(env, &o.xdsFlags, o.record, names)
 	if err != nil {
 		return err
 	}
@@ -94,7 +94,7 @@ func runFetch(cmd *cobra.Command, env *Env, o *fetchOptions, names []string) err
 	defer cancel()
 	say := newRemarks(env, cmd, o.verbose)
 	if client != nil {
-		return o.fetchFromClient(ctx, env, say, client, names)
+		return o.fetchFromClient(ctx, env, say, client)
 	}
 	return o.fetchFromServer(ctx, env, say, names)
 }
@@ -109,42 +109,42 @@ func (o *fetchOptions) fetchFromServer(ctx context.Context, env *Env, say *remar
 		sub.ClusterWait = 0 // the output has no place for clusters
 	}
 	check := o.newChecker(env, &sub.Options)
-	recorder, err := openRecording(ctx, o.record, sub.Options, sub.names)
+	recorder, err := openRecording(ctx, o.record, sub.Options, sub.Names)
 	if err != nil {
 		return err
 	}
 	var recordErr error
-	tracker, fetchErr := xds.Fetch(ctx, sub.Options, sub.names, func(ev *xds.Event) error {
+	tracker, fetchErr := xds.Fetch(ctx, sub.Options, sub.Names, func(ev *xds.Event) error {
 		if recordErr = recorder.Record(ev); recordErr != nil {
 			return xds.Stop(nil)
 		}
 		say.event(ev)
-		sub.proxy.Attach(ev)
+		sub.Proxy.Attach(ev)
 		return check.Event(ev)
 	})
 	if err := errors.Join(recordErr, recorder.Close(), say.cmd.Context().Err()); err != nil {
 		return err
 	}
-	if err := o.print(env, say, monitor.FromTracker(tracker)); err != nil {
+	if err := o.print(env, say, source.FromTracker(tracker)); err != nil {
 		return err
 	}
 	failed := o.report(say, check, diag.Info)
-	sub.noteSkipped(say, tracker)
-	silences, err := sub.outcome("fetch", tracker, o.timeout, fetchErr)
+	say.notes(sub.Skipped(tracker))
+	silences, err := sub.Outcome("fetch", tracker, o.timeout, fetchErr)
 	for _, s := range silences {
-		say.silence(s, sub.names)
+		say.silence(s, sub.Names)
 	}
 	return errors.Join(err, failed)
 }
 
-func (o *fetchOptions) print(env *Env, say *remarks, s *monitor.Snapshot) error {
+func (o *fetchOptions) print(env *Env, say *remarks, s *source.Snapshot) error {
 	if !o.withClusters {
 		return printAssignments(env, o.output, s)
 	}
 	return printConfigDump(env, say, o.output, s)
 }
 
-func printAssignments(env *Env, format string, s *monitor.Snapshot) error {
+func printAssignments(env *Env, format string, s *source.Snapshot) error {
 	var list []render.Assignment
 	for _, held := range s.Assignments {
 		a := render.Assignment{Name: held.Name, Version: held.Version, Resource: held.Assignment, TypeURL: held.Any.GetTypeUrl(), Wire: held.Any.GetValue()}
@@ -158,7 +158,7 @@ func printAssignments(env *Env, format string, s *monitor.Snapshot) error {
 	return render.Assignments(env.documentOutput(), format, list, render.Options{})
 }
 
-func printConfigDump(env *Env, say *remarks, format string, s *monitor.Snapshot) error {
+func printConfigDump(env *Env, say *remarks, format string, s *source.Snapshot) error {
 	if len(s.Assignments) == 0 {
 		return nil
 	}

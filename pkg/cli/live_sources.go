@@ -14,8 +14,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
-	"github.com/edsctl/edsctl/pkg/internal/monitor"
 	"github.com/edsctl/edsctl/pkg/internal/parallel"
+	"github.com/edsctl/edsctl/pkg/internal/source"
 	"github.com/edsctl/edsctl/pkg/render"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -52,11 +52,11 @@ func (o *liveOptions) bindOnce(cmd *cobra.Command) {
 
 // liveInput is the result of reading one argument.
 type liveInput struct {
-	monitor.Source // zero for a recording
-	snapshot       *monitor.Snapshot
-	grpc           bool // the source is a gRPC client, or was asked as one
-	notes          bytes.Buffer
-	err            error
+	source.Ref // zero for a recording
+	snapshot   *source.Snapshot
+	grpc       bool // the source is a gRPC client, or was asked as one
+	notes      bytes.Buffer
+	err        error
 }
 
 // maxConnections bounds the live sources that are read at once.
@@ -68,21 +68,21 @@ func (o *sourceOptions) readLive(cmd *cobra.Command, env *Env, args []string) {
 	for name, value := range map[string]*string{"node-id": &o.live.nodeID, "node-cluster": &o.live.nodeCluster, "node-locality": &o.live.nodeLocality} {
 		*value, _ = cmd.Flags().GetString(name) // the command may have declared it itself
 	}
-	hasServer := slices.ContainsFunc(args, func(arg string) bool { return strings.HasPrefix(arg, string(monitor.XDS)) })
+	hasServer := slices.ContainsFunc(args, func(arg string) bool { return strings.HasPrefix(arg, string(source.XDS)) })
 	inputs := make([]*liveInput, len(args))
 	parallel.For(len(args), maxConnections, func(i int) {
-		source, isLive := monitor.ParseSource(args[i])
+		ref, isLive := source.Parse(args[i])
 		if !isLive && !isRecording(args[i]) {
 			return
 		}
-		in := &liveInput{Source: source}
+		in := &liveInput{Ref: ref}
 		ctx, cancel := context.WithTimeout(cmd.Context(), o.live.timeout)
 		defer cancel()
 		say, shown := &remarks{cmd: cmd, w: &in.notes}, render.OneLine(args[i])
 		switch {
 		case !isLive:
 			in.snapshot, in.err = readRecording(args[i])
-		case source.Scheme == monitor.XDS:
+		case ref.Scheme == source.XDS:
 			in.err = o.readServer(ctx, env, say, shown, in)
 		default:
 			in.err = o.live.readClient(ctx, env, say, shown, in, hasServer)
@@ -125,11 +125,9 @@ func (o *sourceOptions) externalInputs() map[string]func() (*eds.File, error) {
 }
 
 func (o *sourceOptions) readServer(ctx context.Context, env *Env, say *remarks, shown string, in *liveInput) error {
-	flags := o.live.xdsFlags
-	if flags.server = in.Address; flags.server != "" { // otherwise the bootstrap names it
-		if _, _, err := xds.ParseServer(flags.server); err != nil {
-			return usagef("%s: value %q: %w", monitor.XDS, redactURL(flags.server), err)
-		}
+	flags, err := o.live.forServer(string(source.XDS), in.Ref)
+	if err != nil {
+		return err
 	}
 	sub, err := flags.subscription(ctx, env, say, in.Names)
 	if err != nil {
@@ -138,17 +136,17 @@ func (o *sourceOptions) readServer(ctx context.Context, env *Env, say *remarks, 
 	in.grpc = sub.Client == diag.GRPC
 	check := (&xdsCheck{profile: o.profile, clientFlag: flags.flags.Lookup("client")}).newChecker(env, &sub.Options)
 	check.Off = !check.NACKs // the command validates for itself
-	tracker, err := xds.Fetch(ctx, sub.Options, sub.names, func(ev *xds.Event) error {
+	tracker, err := xds.Fetch(ctx, sub.Options, sub.Names, func(ev *xds.Event) error {
 		say.event(ev)
-		sub.proxy.Attach(ev)
+		sub.Proxy.Attach(ev)
 		return check.Event(ev)
 	})
-	silences, err := sub.outcome(shown, tracker, o.live.timeout, err)
+	silences, err := sub.Outcome(shown, tracker, o.live.timeout, err)
 	if len(silences) > 0 {
 		return hint.With(err, "likely cause: "+silences[0].Cause)
 	}
-	in.snapshot = monitor.FromTracker(tracker)
-	sub.noteSkipped(say, tracker)
+	in.snapshot = source.FromTracker(tracker)
+	say.notes(sub.Skipped(tracker))
 	if o.clusterFile == "" {
 		say.noCluster(in.snapshot.WithoutCluster()...)
 	}
@@ -157,20 +155,19 @@ func (o *sourceOptions) readServer(ctx context.Context, env *Env, say *remarks, 
 
 // readClient reads an Envoy or a gRPC process. hasServer says that the command also has an xds:// source.
 func (o *liveOptions) readClient(ctx context.Context, env *Env, say *remarks, shown string, in *liveInput, hasServer bool) error {
-	flags := o.xdsFlags
-	flags.server, flags.bootstrap = "", ""
-	if hasServer && strings.HasPrefix(in.Address, "http://") { // the credentials are for the server
-		flags = xdsFlags{flags: o.flags, maxMsgSize: o.maxMsgSize}
+	flags := &o.xdsFlags
+	if hasServer && strings.HasPrefix(in.Address, "http://") {
+		flags = flags.withoutCredentials()
 	}
-	d, err := flags.plainDial(env, string(in.Scheme), in.Address)
+	clients, err := flags.clients(env, string(in.Scheme), in.Ref)
 	if err != nil {
 		return err
 	}
-	in.grpc = in.Scheme == monitor.CSDS
-	client := &runningClient{dial: d, csds: in.grpc}
-	if in.snapshot, err = client.read(ctx, in.Names); err != nil {
-		return clientError(ctx, d, err, client.csds)
+	c := clients[0]
+	in.grpc = c.Kind == diag.GRPC
+	if in.snapshot, err = c.Read(ctx); err != nil {
+		return c.Explain(ctx, err)
 	}
 	say.clientState(in.snapshot)
-	return client.missingError(shown, in.snapshot.Missing(in.Names))
+	return c.MissingError(shown, in.snapshot.Missing(in.Names))
 }

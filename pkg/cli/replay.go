@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/atomicfile"
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/internal/monitor"
 	"github.com/edsctl/edsctl/pkg/render"
@@ -160,7 +161,7 @@ func notRecorded(wanted, recorded []string, begin, until time.Time) error {
 		}
 		hints := didYouMean(name, recorded, "")
 		if len(hints) == 0 && len(recorded) > 0 {
-			hints = []string{"recorded names: " + quotedNames(recorded)}
+			hints = []string{"recorded names: " + escape.QuotedNames(recorded)}
 		}
 		errs = append(errs, hint.With(fmt.Errorf("replay: %q is not in the recording%s", name, by), hints...))
 	}

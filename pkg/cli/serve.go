@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/internal/reload"
 	"github.com/edsctl/edsctl/pkg/render"
 	"github.com/edsctl/edsctl/pkg/xds/serve"
@@ -134,9 +135,9 @@ func serveState(s reload.State) render.ServeState {
 // nothingToServe is the error at the start for files without an assignment, and where there is no file whose change could
 // bring a good one.
 func nothingToServe(args []string, kept []render.KeptBack, nothing bool) error {
-	errs := []error{fmt.Errorf("serve: no assignment found in %s", quotedNames(args))}
+	errs := []error{fmt.Errorf("serve: no assignment found in %s", escape.QuotedNames(args))}
 	if !nothing {
-		errs[0] = fmt.Errorf("serve: nothing in %s can be served, and no file is watched", quotedNames(args))
+		errs[0] = fmt.Errorf("serve: nothing in %s can be served, and no file is watched", escape.QuotedNames(args))
 	}
 	for _, k := range kept {
 		errs = append(errs, fmt.Errorf("%s: %s", k.Name, k.Reason))

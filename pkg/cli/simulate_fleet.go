@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/fleet"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/internal/scenario"
+	"github.com/edsctl/edsctl/pkg/internal/source"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -33,7 +34,7 @@ func (o *fleetOptions) bind(cmd *cobra.Command) {
 	listVar(flags, &o.callers, "caller", "LOCALITY=WEIGHT", "relative request rate of the callers in a locality; implies --fleet (repeatable)", fleet.ParseCaller)
 	listVar(flags, &o.callerFiles, "caller-file", "LOCALITY=PATH", "input of the callers in a locality; implies --fleet (repeatable)", func(s string) (callerFile, error) {
 		locality, path, err := splitPair(s, "LOCALITY=PATH")
-		return callerFile{fleet.ParseLocality(locality), withoutQuery(path)}, err
+		return callerFile{fleet.ParseLocality(locality), source.WithoutQuery(path)}, err
 	})
 	noEnv(flags, "caller-file") // it takes the place of the arguments
 }

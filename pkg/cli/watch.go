@@ -11,6 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/internal/monitor"
+	"github.com/edsctl/edsctl/pkg/internal/source"
 	"github.com/edsctl/edsctl/pkg/render"
 	"github.com/edsctl/edsctl/pkg/simulate/assertion"
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -79,7 +80,7 @@ func runWatch(cmd *cobra.Command, env *Env, o *watchOptions, names []string) err
 	if o.timeout > 0 && until == nil && o.maxUpdates == 0 {
 		return usageError(hint.With(errors.New("--timeout needs --until or --max-updates"), "use --for to watch for a fixed time"))
 	}
-	client, err := o.selected(env, &o.xdsFlags, o.record)
+	client, err := o.selected(env, &o.xdsFlags, o.record, names)
 	if err != nil {
 		return err
 	}
@@ -126,12 +127,10 @@ func (o *watchOptions) limit(ctx context.Context) (context.Context, context.Canc
 	return context.WithCancel(ctx)
 }
 
-func (o *watchOptions) watchClient(ctx context.Context, env *Env, say *remarks, w *monitor.Watcher, c *runningClient) error {
-	w.Checker = o.newChecker(env, c.options())
-	names := w.Names
-	read := func(ctx context.Context) (*monitor.Snapshot, error) { return c.read(ctx, names) }
-	if err := w.Poll(ctx, read, cmp.Or(o.refresh, xds.DefaultRefreshDelay), say.event); err != nil {
-		return clientError(ctx, c.dial, err, c.csds)
+func (o *watchOptions) watchClient(ctx context.Context, env *Env, say *remarks, w *monitor.Watcher, c *source.Client) error {
+	w.Checker = o.newChecker(env, &xds.Options{Dial: c.Dial, Client: c.Kind})
+	if err := w.Poll(ctx, c.Read, cmp.Or(o.refresh, xds.DefaultRefreshDelay), say.event); err != nil {
+		return c.Explain(ctx, err)
 	}
 	return nil
 }
@@ -142,16 +141,16 @@ func (o *watchOptions) watchServer(ctx context.Context, env *Env, say *remarks, 
 		return err
 	}
 	sub.Reconnect = true
-	w.Checker, w.Names, w.StaticClusters = o.newChecker(env, &sub.Options), sub.names, sub.StaticClusters
-	recorder, err := openRecording(ctx, o.record, sub.Options, sub.names)
+	w.Checker, w.Names, w.StaticClusters = o.newChecker(env, &sub.Options), sub.Names, sub.StaticClusters
+	recorder, err := openRecording(ctx, o.record, sub.Options, sub.Names)
 	if err != nil {
 		return err
 	}
 	var recordErr error
-	err = xds.Watch(ctx, sub.Options, sub.names, func(ev *xds.Event) error {
+	err = xds.Watch(ctx, sub.Options, sub.Names, func(ev *xds.Event) error {
 		recordErr = cmp.Or(recordErr, recorder.Record(ev))
 		say.event(ev)
-		sub.proxy.Attach(ev)
+		sub.Proxy.Attach(ev)
 		done, nack := w.Handle(ev)
 		if done || recordErr != nil {
 			return xds.Stop(nack)
@@ -159,7 +158,7 @@ func (o *watchOptions) watchServer(ctx context.Context, env *Env, say *remarks, 
 		return nack
 	})
 	if failed, ok := errors.AsType[*xds.StreamError](err); ok {
-		err = connectionError(sub.Options, failed)
+		err = source.ConnectionError(sub.Options, failed)
 	}
 	return errors.Join(recordErr, recorder.Close(), err)
 }

@@ -20,7 +20,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
-	"github.com/edsctl/edsctl/pkg/internal/monitor"
+	"github.com/edsctl/edsctl/pkg/internal/source"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -105,27 +105,46 @@ func (f *xdsFlags) bindClusterWait(cmd *cobra.Command) {
 	noProject(fs, "cluster-wait")
 }
 
-// subscription is what to ask a management server for, and as whom.
-type subscription struct {
-	xds.Options
-	names  []string
-	preset string
-	proxy  *monitor.Proxy
-}
-
 // subscription resolves the flags and prints their notes. Without names, a bootstrap that has no CDS supplies them.
-func (f *xdsFlags) subscription(ctx context.Context, env *Env, say *remarks, names []string) (*subscription, error) {
+func (f *xdsFlags) subscription(ctx context.Context, env *Env, say *remarks, names []string) (*source.Server, error) {
 	options, notes, err := f.options(ctx, env)
 	if err != nil {
 		return nil, err
 	}
-	for _, n := range notes {
-		say.note(n)
-	}
+	say.notes(notes)
 	if len(names) == 0 {
 		names = f.fixed
 	}
-	return &subscription{options, names, f.as, monitor.NewProxy(options.Node, f.envoyBootstrap)}, nil
+	return &source.Server{Options: options, Names: names, Preset: f.as, Proxy: source.NewProxy(options.Node, f.envoyBootstrap)}, nil
+}
+
+// forServer returns the flags with the server that an xds:// source names. If it names none, the bootstrap does.
+func (f xdsFlags) forServer(label string, ref source.Ref) (*xdsFlags, error) {
+	if f.server = ref.Address; f.server != "" {
+		if _, _, err := xds.ParseServer(f.server); err != nil {
+			return nil, usagef("%s: value %q: %w", label, source.RedactURL(f.server), err)
+		}
+	}
+	return &f, nil
+}
+
+// withoutCredentials is for clients that are read together with a management server, whose credentials they must not see.
+func (f *xdsFlags) withoutCredentials() *xdsFlags {
+	return &xdsFlags{flags: f.flags, maxMsgSize: f.maxMsgSize, connectTimeout: f.connectTimeout}
+}
+
+// clients returns the running clients that ref names. label begins the text of an error in ref.
+func (f xdsFlags) clients(env *Env, label string, ref source.Ref) ([]*source.Client, error) {
+	f.server, f.bootstrap = "", ""
+	d, err := f.dial(&xds.Bootstrap{Target: ref.Address}, env)
+	if err != nil {
+		return nil, err
+	}
+	clients, err := source.Resolve(ref, d)
+	if err != nil {
+		return nil, usagef("%s: %w", label, err)
+	}
+	return clients, nil
 }
 
 func texts[T ~string](values []T) []string {
@@ -208,7 +227,7 @@ func (f *xdsFlags) options(ctx context.Context, env *Env) (o xds.Options, notes 
 		host, _, _ := net.SplitHostPort(o.Dial.Target) // the certificate is still checked against the real host
 		o.Dial.Authority, o.Dial.ServerName = b.ServerCluster, cmp.Or(o.Dial.ServerName, host)
 	}
-	if monitor.IsKuma(f.as, o.Node) {
+	if source.IsKuma(f.as, o.Node) {
 		b.Notes = append(b.Notes, fmt.Sprintf("Kuma allows one stream per node id: while edsctl is connected as %q, that proxy cannot reconnect", o.Node.GetId()))
 	}
 	return o, b.Notes, nil
@@ -307,7 +326,7 @@ func (f *xdsFlags) dial(b *xds.Bootstrap, env *Env) (xds.Dial, error) {
 	if f.server != "" {
 		target, plaintext, err := xds.ParseServer(f.server)
 		if err != nil {
-			return d, usagef("--server: value %q: %w", redactURL(f.server), err)
+			return d, usagef("--server: value %q: %w", source.RedactURL(f.server), err)
 		}
 		d.Target, d.Plaintext = target, plaintext != nil && *plaintext
 	}
@@ -344,32 +363,10 @@ func proxySecrets(proxy string) []string {
 	return []string{password, base64.StdEncoding.EncodeToString([]byte(u.User.Username() + ":" + password))}
 }
 
-// redactURL hides a password in a URL that is not accepted, or in a HOST:PORT that looks like one.
-func redactURL(s string) string {
-	scheme, rest, ok := strings.Cut(s, "://")
-	if ok {
-		scheme += "://"
-	} else {
-		scheme, rest = "", s
-	}
-	if at := strings.LastIndex(rest, "@"); at >= 0 {
-		s = scheme + "***@" + rest[at+1:]
-	}
-	return withoutQuery(s)
-}
-
-// withoutQuery removes the query from an HTTP URL. It is never sent, and may hold a token that reports would repeat.
-func withoutQuery(arg string) string {
-	if strings.HasPrefix(arg, "http://") || strings.HasPrefix(arg, "https://") {
-		arg, _, _ = strings.Cut(arg, "?")
-	}
-	return arg
-}
-
 func withoutQueries(args []string) []string {
 	out := make([]string, len(args))
 	for i, arg := range args {
-		out[i] = withoutQuery(arg)
+		out[i] = source.WithoutQuery(arg)
 	}
 	return out
 }

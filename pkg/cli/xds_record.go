@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/internal/monitor"
+	"github.com/edsctl/edsctl/pkg/internal/source"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -49,7 +50,7 @@ func isRecording(file string) bool {
 }
 
 // readRecording returns the latest version of each assignment in a recording.
-func readRecording(file string) (*monitor.Snapshot, error) {
+func readRecording(file string) (*source.Snapshot, error) {
 	f, err := os.Open(file)
 	if err != nil {
 		return nil, err

@@ -8,7 +8,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/edsctl/edsctl/pkg/internal/monitor"
+	"github.com/edsctl/edsctl/pkg/internal/escape"
+	"github.com/edsctl/edsctl/pkg/internal/source"
 	"github.com/edsctl/edsctl/pkg/render"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -27,6 +28,12 @@ func newRemarks(env *Env, cmd *cobra.Command, verbose int) *remarks {
 
 // note says something that the user should know, in one line.
 func (r *remarks) note(text string) { fmt.Fprintf(r.w, "note: %s\n", render.OneLine(text)) }
+
+func (r *remarks) notes(texts []string) {
+	for _, text := range texts {
+		r.note(text)
+	}
+}
 
 // event says what happened: notes always, the rest with -v.
 func (r *remarks) event(ev *xds.Event) {
@@ -121,7 +128,7 @@ func (r *remarks) noCluster(names ...string) {
 	if len(names) == 0 {
 		return
 	}
-	text := fmt.Sprintf("no cluster was received for %s, so its load balancing settings are unknown", quotedNames(names))
+	text := fmt.Sprintf("no cluster was received for %s, so its load balancing settings are unknown", escape.QuotedNames(names))
 	if r.cmd.Flags().Lookup("cluster-wait") != nil {
 		text += " (raise --cluster-wait, or define it in --bootstrap)"
 	}
@@ -129,7 +136,7 @@ func (r *remarks) noCluster(names ...string) {
 }
 
 // clientState reports what the assignments of a running client do not show.
-func (r *remarks) clientState(s *monitor.Snapshot) {
+func (r *remarks) clientState(s *source.Snapshot) {
 	for _, name := range s.Warming {
 		r.note(fmt.Sprintf("cluster %q is warming: it is waiting for its first assignment", name))
 	}

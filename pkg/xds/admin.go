@@ -45,34 +45,33 @@ func (a *AdminAssignment) IsEDS() bool {
 // ReadAdmin asks a running Envoy for what it has applied. With names, only the assignments of that name (the cluster's
 // service_name or name) are returned.
 func ReadAdmin(ctx context.Context, d Dial, names []string) (*Admin, error) {
-	dump, err := GetAdmin(ctx, d, admindump.DumpPage)
+	var getErr error
+	admin, err := mergeAdmin(func(page string) (data []byte, err error) {
+		data, getErr = GetAdmin(ctx, d, page)
+		return data, getErr
+	}, names)
 	if err != nil {
-		return nil, err
-	}
-	status, err := GetAdmin(ctx, d, admindump.ClustersPage)
-	if err != nil {
-		return nil, err
-	}
-	admin, err := mergeAdmin(dump, status, names)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", d.Target, err)
+		return nil, cmp.Or(getErr, fmt.Errorf("%s: %w", d.Target, err))
 	}
 	return admin, nil
 }
 
 // mergeAdmin combines the two pages: only the dump has locality weights and metadata, and only /clusters says why a host
 // is unhealthy.
-func mergeAdmin(dump, status []byte, names []string) (*Admin, error) {
-	parts, err := admindump.Split(dump)
+func mergeAdmin(get func(page string) ([]byte, error), names []string) (*Admin, error) {
+	var dump []byte
+	pages, err := admindump.Read(func(page string) ([]byte, error) {
+		data, err := get(page)
+		if page == admindump.DumpPage {
+			dump = data
+		}
+		return data, err
+	}, "")
 	if err != nil {
-		return nil, fmt.Errorf("/config_dump: %w", err)
-	}
-	clusters, err := admindump.Clusters(status)
-	if err != nil {
-		return nil, fmt.Errorf("/clusters: %w", err)
+		return nil, err
 	}
 	out := &Admin{}
-	for _, entry := range parts.Warming {
+	for _, entry := range pages.Dump.Warming {
 		var cluster struct{ Name string }
 		if err := json.Unmarshal(entry.Cluster, &cluster); err != nil {
 			return nil, fmt.Errorf("/config_dump: %w", admindump.JSONError(err))
@@ -81,7 +80,7 @@ func mergeAdmin(dump, status []byte, names []string) (*Admin, error) {
 	}
 	slices.Sort(out.Warming)
 	unused := map[string][]*adminv3.ClusterStatus{} // by assignment name, which clusters may share
-	for _, c := range clusters.GetClusterStatuses() {
+	for _, c := range pages.Hosts.GetClusterStatuses() {
 		name := cmp.Or(c.GetEdsServiceName(), c.GetName())
 		unused[name] = append(unused[name], c)
 	}

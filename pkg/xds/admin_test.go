@@ -8,6 +8,8 @@ import (
 
 	_ "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/edsctl/edsctl/pkg/internal/admindump"
 )
 
 func readFile(t *testing.T, path string) []byte {
@@ -34,12 +36,18 @@ func hostLines(a *Admin) []string {
 	return out
 }
 
+func adminPages(dump, clusters []byte) func(string) ([]byte, error) {
+	return func(page string) ([]byte, error) {
+		return map[string][]byte{admindump.DumpPage: dump, admindump.ClustersPage: clusters}[page], nil
+	}
+}
+
 // TestMergeAdmin reads the answers of a recorded Envoy.
 func TestMergeAdmin(t *testing.T) {
 	t.Parallel()
 	const dir = "../../testdata/vectors/envoy-xds/admin/"
 	dump, clusters := readFile(t, dir+"config_dump_include_eds.json"), readFile(t, dir+"clusters.json")
-	got, err := mergeAdmin(dump, clusters, []string{"svc-full", "eds_ring", "hc1"})
+	got, err := mergeAdmin(adminPages(dump, clusters), []string{"svc-full", "eds_ring", "hc1"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -75,7 +83,7 @@ func TestMergeAdminHostState(t *testing.T) {
 		hosts = append(hosts, `{`+address+`, "health_status": {"eds_health_status": `+health+`}}`)
 	}
 	dump := `{"configs": [{"dynamic_endpoint_configs": [{"endpoint_config": {"cluster_name": "a", "endpoints": [{"lb_endpoints": [` + strings.Join(endpoints, ",") + `]}]}}]}]}`
-	got, err := mergeAdmin([]byte(dump), []byte(`{"cluster_statuses": [{"name": "a", "host_statuses": [`+strings.Join(hosts, ",")+`]}]}`), nil)
+	got, err := mergeAdmin(adminPages([]byte(dump), []byte(`{"cluster_statuses": [{"name": "a", "host_statuses": [`+strings.Join(hosts, ",")+`]}]}`)), nil)
 	if err != nil {
 		t.Fatal(err)
 	}

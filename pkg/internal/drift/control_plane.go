@@ -14,7 +14,7 @@ import (
 	"google.golang.org/grpc/codes"
 
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/monitor"
+	"github.com/edsctl/edsctl/pkg/internal/source"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -32,7 +32,7 @@ var ErrLockout = errors.New("connecting to Kuma with a proxy's node id can lock 
 
 func (cp *ControlPlane) expect(ctx context.Context, s *snapshot) error {
 	o := cp.optionsFor(s)
-	if monitor.IsKuma("", o.Node) && !cp.AllowLockout {
+	if source.IsKuma("", o.Node) && !cp.AllowLockout {
 		return ErrLockout
 	}
 	services := s.subscriptions()

@@ -18,13 +18,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// pages holds the replies of one Envoy. Each may be missing.
-type pages struct {
-	dump  *admindump.Dump
-	hosts *hoststatus.Report
-	stats []byte
-}
-
 type digest = [sha256.Size]byte
 
 // decoder turns pages into snapshots that share their equal clusters.
@@ -54,9 +47,9 @@ func newDecoder(countRequests bool) *decoder {
 }
 
 // decode fills in s.
-func (d *decoder) decode(s *snapshot, p pages) error {
-	dump := cmp.Or(p.dump, &admindump.Dump{})
-	if p.hosts == nil && len(dump.Endpoints) == 0 {
+func (d *decoder) decode(s *snapshot, p *admindump.Pages) error {
+	dump := cmp.Or(p.Dump, &admindump.Dump{})
+	if p.Hosts == nil && len(dump.Endpoints) == 0 {
 		return errors.New("no endpoints found; save /config_dump?include_eds or /clusters")
 	}
 	s.started = dump.Started
@@ -74,13 +67,13 @@ func (d *decoder) decode(s *snapshot, p pages) error {
 		return err
 	}
 	statNames := map[string]string{}
-	if p.hosts != nil {
-		for _, status := range p.hosts.GetClusterStatuses() {
+	if p.Hosts != nil {
+		for _, status := range p.Hosts.GetClusterStatuses() {
 			config, ok := configs[status.GetName()]
 			if !ok {
-				config = inferConfig(status, p.hosts.HealthOnly)
+				config = inferConfig(status, p.Hosts.HealthOnly)
 			}
-			c := d.fromHosts(config, dumped[config.service], status, p.hosts.HealthOnly)
+			c := d.fromHosts(config, dumped[config.service], status, p.Hosts.HealthOnly)
 			s.clusters[c.name], statNames[c.name] = c, status.GetObservabilityName()
 			if d.countRequests {
 				s.countRequests(status)
@@ -97,7 +90,7 @@ func (d *decoder) decode(s *snapshot, p pages) error {
 			s.clusters[name] = d.fromDump(config, cla)
 		}
 	}
-	s.readStats(p.stats, statNames)
+	s.readStats(p.Stats, statNames)
 	return nil
 }
 

@@ -17,7 +17,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/parallel"
 )
 
-// Source is where proxies are read from: an Admin, a CSDS or the result of SavedProxies.
+// Source is where proxies are read from: a Live or the result of SavedProxies.
 type Source interface {
 	name() string
 	read(context.Context, *decoder) ([]*snapshot, error)
@@ -33,7 +33,7 @@ type Reference interface {
 type Options struct {
 	Reference   Reference     // nil compares the proxies with each other
 	Names       []string      // clusters or assignments to look at; empty for all
-	Observe     time.Duration // how long to count the requests of Admin sources; 0 for not at all
+	Observe     time.Duration // how long to count the requests of live Envoys; 0 for not at all
 	Concurrency int
 	Timeout     time.Duration // for each reading of a proxy, and for each query of the reference
 	Step        func()        // if set, called concurrently after each reading of a source

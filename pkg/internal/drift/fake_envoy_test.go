@@ -12,6 +12,8 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/source"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -94,7 +96,7 @@ func (f fakeEnvoy) pages(id string) map[string]string {
 }
 
 // startEnvoy serves the next of the given states at each reading.
-func startEnvoy(t *testing.T, id string, states ...fakeEnvoy) Admin {
+func startEnvoy(t *testing.T, id string, states ...fakeEnvoy) Live {
 	var readings atomic.Int32
 	return startServer(t, id, func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/config_dump" {
@@ -108,10 +110,10 @@ func startEnvoy(t *testing.T, id string, states ...fakeEnvoy) Admin {
 	})
 }
 
-func startServer(t *testing.T, name string, handler http.HandlerFunc) Admin {
+func startServer(t *testing.T, name string, handler http.HandlerFunc) Live {
 	server := httptest.NewServer(handler)
 	t.Cleanup(server.Close)
-	return Admin{Name: name, Dial: xds.Dial{Target: server.Listener.Addr().String(), Plaintext: true, MaxMsgSize: 1 << 20}}
+	return Live{&source.Client{Name: name, Kind: diag.Envoy, Dial: xds.Dial{Target: server.Listener.Addr().String(), Plaintext: true, MaxMsgSize: 1 << 20}}}
 }
 
 // startFleet names the proxies a, b, c and so on.

@@ -10,6 +10,7 @@ import (
 
 	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/parallel"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -39,7 +40,7 @@ func (o *Options) observe(ctx context.Context, sources []Source, first [][]*snap
 		if before.unreadable {
 			return
 		}
-		if _, ok := sources[i].(Admin); !ok {
+		if live, ok := sources[i].(Live); !ok || live.Kind != diag.Envoy {
 			before.note("requests can be observed only through a live admin interface")
 			return
 		}

@@ -81,11 +81,11 @@ func groupFiles(files []*input.File) []Source {
 func (v *saved) name() string { return v.files[max(0, slices.Index(v.words, "dump"))].Name }
 
 func (v *saved) read(ctx context.Context, d *decoder) ([]*snapshot, error) {
-	var p pages
+	p := &admindump.Pages{}
 	for i, f := range v.files {
 		data, err := f.Read(ctx)
 		if err == nil {
-			err = p.add(data, len(v.files) > 1 && v.words[i] == "stats")
+			err = addPage(p, data, len(v.files) > 1 && v.words[i] == "stats")
 		}
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", filepath.Base(f.Name), err)
@@ -95,15 +95,15 @@ func (v *saved) read(ctx context.Context, d *decoder) ([]*snapshot, error) {
 	return []*snapshot{s}, d.decode(s, p)
 }
 
-// add takes the statistics, or a page that it recognizes by its content.
-func (p *pages) add(data []byte, isStats bool) error {
+// addPage takes the statistics, or a page that it recognizes by its content.
+func addPage(p *admindump.Pages, data []byte, isStats bool) error {
 	text, err := plaintext.Decode(data)
 	if err != nil {
 		return err
 	}
 	data = []byte(text)
 	if isStats {
-		p.stats = data
+		p.Stats = data
 		return nil
 	}
 	if strings.TrimSpace(text) == "" {
@@ -115,10 +115,10 @@ func (p *pages) add(data []byte, isStats bool) error {
 		}
 	}
 	if dump, err := admindump.Split(data); !errors.Is(err, admindump.ErrNotDump) {
-		p.dump = dump
+		p.Dump = dump
 		return err
 	}
-	if p.hosts, err = admindump.Clusters(data); errors.Is(err, admindump.ErrNotClusters) {
+	if p.Hosts, err = admindump.Clusters(data); errors.Is(err, admindump.ErrNotClusters) {
 		return errors.New("not a JSON config dump or the output of /clusters; pass assignments with --against")
 	}
 	return err

@@ -15,8 +15,11 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/protobuf/encoding/protojson"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/admindump"
+	"github.com/edsctl/edsctl/pkg/internal/source"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -127,7 +130,7 @@ func TestCSDS(t *testing.T) {
 		statusv3.RegisterClientStatusDiscoveryServiceServer(server, recordedCSDS{file: file})
 		go func() { _ = server.Serve(lis) }()
 		t.Cleanup(server.Stop)
-		sources = append(sources, CSDS{Name: file, Dial: xds.Dial{Target: lis.Addr().String(), Plaintext: true}})
+		sources = append(sources, Live{&source.Client{Name: file, Kind: diag.GRPC, Dial: xds.Dial{Target: lis.Addr().String(), Plaintext: true}}})
 	}
 	proxies := run(t, sources, Options{}).Proxies
 	if proxies[0].State != InSync || proxies[1].State != Rejected || !strings.Contains(proxies[1].Reason, "priority 1 missing") {
@@ -150,8 +153,8 @@ func FuzzAdminPages(f *testing.F) {
 	f.Add(seed["/config_dump"], seed["/clusters"], seed["/stats"])
 	f.Add("", "web::192.0.2.1:80::health_flags::healthy", `{"stats": [{"name": "cluster.web.update_rejected", "value": 1}]}`)
 	f.Fuzz(func(t *testing.T, dump, clusters, stats string) {
-		p := pages{stats: []byte(stats)}
-		_, _ = p.add([]byte(dump), false), p.add([]byte(clusters), false) // either may be enough
+		p := &admindump.Pages{Stats: []byte(stats)}
+		_, _ = addPage(p, []byte(dump), false), addPage(p, []byte(clusters), false) // either may be enough
 		a, b := newSnapshot("a", nil), newSnapshot("b", nil)
 		if newDecoder(true).decode(a, p) != nil || newDecoder(true).decode(b, p) != nil {
 			return

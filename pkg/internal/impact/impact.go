@@ -12,8 +12,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/monitor"
 	"github.com/edsctl/edsctl/pkg/internal/routediff"
+	"github.com/edsctl/edsctl/pkg/internal/source"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
 	"github.com/edsctl/edsctl/pkg/lint"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -57,7 +57,7 @@ func Compare(before, after []workspace.Assignment, o Options) ([]Change, error) 
 
 // comparePair compares two versions of one assignment and simulates both for each client.
 func comparePair(o Options, pair diff.Pair, known map[*eds.Resource]*workspace.Assignment) (Change, error) {
-	monitor.AlignClusters(pair.Old, pair.New)
+	source.AlignClusters(pair.Old, pair.New)
 	lendCluster(pair, o.Profile)
 	v := viewsOf(pair)
 	a := Change{Result: diff.Compare(v.sent)}

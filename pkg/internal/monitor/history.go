@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/edsctl/edsctl/pkg/internal/source"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -52,11 +53,11 @@ func (h *History) Add(ev *xds.Event) {
 func (h *History) Names() []string { return slices.Sorted(maps.Keys(h.latest)) }
 
 // Snapshot returns the latest version of the named assignments, or of all.
-func (h *History) Snapshot(names []string) *Snapshot {
-	s := &Snapshot{}
+func (h *History) Snapshot(names []string) *source.Snapshot {
+	s := &source.Snapshot{}
 	for _, name := range h.Names() {
 		if r := h.latest[name]; r != nil && (len(names) == 0 || slices.Contains(names, name)) {
-			s.Assignments = append(s.Assignments, Held{Resource: *r})
+			s.Assignments = append(s.Assignments, source.Held{Resource: *r})
 		}
 	}
 	return s

@@ -9,6 +9,7 @@ import (
 
 	"google.golang.org/grpc/codes"
 
+	"github.com/edsctl/edsctl/pkg/internal/source"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -17,9 +18,9 @@ const pollTimeout = 15 * time.Second
 
 // Poll watches a running client by reading it at an interval, until the watch is done or ctx ends. observe sees each
 // protocol event that is derived from the snapshots. Only a failure of the first read is an error.
-func (w *Watcher) Poll(ctx context.Context, read func(context.Context) (*Snapshot, error), interval time.Duration, observe func(*xds.Event)) error {
+func (w *Watcher) Poll(ctx context.Context, read func(context.Context) (*source.Snapshot, error), interval time.Duration, observe func(*xds.Event)) error {
 	w.polled = true
-	requested, previous := w.Names, &Snapshot{}
+	requested, previous := w.Names, &source.Snapshot{}
 	for n := 1; ; n++ {
 		readCtx, cancel := context.WithTimeout(ctx, pollTimeout)
 		current, err := read(readCtx)
@@ -29,8 +30,8 @@ func (w *Watcher) Poll(ctx context.Context, read func(context.Context) (*Snapsho
 		case ctx.Err() != nil:
 			return ctx.Err()
 		case err == nil:
-			w.Names = current.resolve(requested)
-			events, previous = append(events, current.since(previous)), current
+			w.Names = resolve(current, requested)
+			events, previous = append(events, since(previous, current)), current
 			if missing := current.Missing(requested); n == 1 && len(missing) > 0 {
 				events = append(events, &xds.Event{Kind: xds.Stalled, Names: missing})
 			}
@@ -55,10 +56,10 @@ func (w *Watcher) Poll(ctx context.Context, read func(context.Context) (*Snapsho
 }
 
 // resolve replaces cluster names by the names of their assignments. Without names it returns all that come from EDS.
-func (s *Snapshot) resolve(requested []string) []string {
+func resolve(s *source.Snapshot, requested []string) []string {
 	var names []string
 	for _, name := range requested {
-		if held := s.find(name); held != nil {
+		if held := s.Find(name); held != nil {
 			name = held.Name
 		}
 		names = append(names, name)
@@ -72,7 +73,7 @@ func (s *Snapshot) resolve(requested []string) []string {
 }
 
 // since returns the response that would turn the previous snapshot into s.
-func (s *Snapshot) since(previous *Snapshot) *xds.Event {
+func since(previous, s *source.Snapshot) *xds.Event {
 	ev := s.Response()
 	gone := map[string]bool{}
 	for _, held := range previous.Assignments {

@@ -35,7 +35,7 @@ endpoints:
 - {locality: {zone: b}, load_balancing_weight: 1, lb_endpoints: {endpoint: {address: {socket_address: {address: 192.0.2.2, port_value: 80}}}}}
 `, weight))
 	r := &eds.Resource{Name: "web", APIVersion: eds.V3, Source: eds.FromSotW, Assignment: m, Original: m, Cluster: cluster}
-	return &xds.Event{Kind: xds.Received, TypeURL: xds.AssignmentURL(xds.V3), Resources: []xds.Resource{heldResource("", r)}}
+	return &xds.Event{Kind: xds.Received, TypeURL: xds.AssignmentURL(xds.V3), Resources: []xds.Resource{{Name: r.Name, Version: "", Asked: true, Assignment: r}}}
 }
 
 func TestWatcherFollowsTheClusterOfANamedAssignment(t *testing.T) {

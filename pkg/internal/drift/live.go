@@ -8,19 +8,29 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/source"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
-// CSDS is the client status service of a gRPC process. Each node that it reports counts as one proxy.
-type CSDS struct {
-	Name  string
-	Dial  xds.Dial
-	Names []string // in addition to Options.Names
+// Live is a running client. An Envoy receives GET requests for three pages and nothing else. Each node that a gRPC process
+// reports counts as one proxy. The client's names apply in addition to Options.Names.
+type Live struct{ *source.Client }
+
+func (c Live) name() string { return c.Name }
+
+func (c Live) read(ctx context.Context, d *decoder) ([]*snapshot, error) {
+	if c.Kind == diag.GRPC {
+		return c.readCSDS(ctx)
+	}
+	pages, err := c.Pages(ctx, statsPage)
+	if err != nil {
+		return nil, err
+	}
+	s := newSnapshot(c.Name, c.Names)
+	return []*snapshot{s}, d.decode(s, pages)
 }
 
-func (c CSDS) name() string { return c.Name }
-
-func (c CSDS) read(ctx context.Context, _ *decoder) ([]*snapshot, error) {
+func (c Live) readCSDS(ctx context.Context) ([]*snapshot, error) {
 	configs, err := xds.ReadCSDS(ctx, c.Dial)
 	if err != nil {
 		return nil, err

@@ -1,4 +1,4 @@
-package monitor
+package source
 
 import (
 	"strings"
@@ -9,7 +9,11 @@ import (
 
 const podProxy = "localhost:8001/api/v1/namespaces/shop/pods/web-0:15000/proxy"
 
-var sources = map[string]Source{
+var sources = map[string]struct {
+	scheme  Scheme
+	address string
+	names   []string
+}{
 	"envoy.yaml":                       {},
 	"xds://cp:1":                       {XDS, "cp:1", nil},
 	"xds:///a":                         {XDS, "", []string{"a"}},
@@ -22,21 +26,25 @@ var sources = map[string]Source{
 	"https://proxy.example/admin":      {Admin, "https://proxy.example/admin", nil},
 }
 
-func TestParseSource(t *testing.T) {
-	for arg, want := range sources {
-		got, ok := ParseSource(arg)
+func TestParse(t *testing.T) {
+	for arg, parts := range sources {
+		want := Ref{Arg: arg, Scheme: parts.scheme, Address: parts.address, Names: parts.names}
+		if parts.scheme == "" {
+			want = Ref{}
+		}
+		got, ok := Parse(arg)
 		if diff := cmp.Diff(want, got); diff != "" || ok != (want.Scheme != "") {
 			t.Errorf("%s: %v (-want +got):\n%s", arg, ok, diff)
 		}
 	}
 }
 
-func FuzzParseSource(f *testing.F) {
+func FuzzParse(f *testing.F) {
 	for arg := range sources {
 		f.Add(arg)
 	}
 	f.Fuzz(func(t *testing.T, arg string) {
-		s, _ := ParseSource(arg)
+		s, _ := Parse(arg)
 		for _, name := range s.Names {
 			if name == "" || !strings.Contains(arg, name) {
 				t.Errorf("%q yields the name %q", arg, name)

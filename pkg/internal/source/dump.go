@@ -1,4 +1,4 @@
-package monitor
+package source
 
 import (
 	"cmp"
@@ -42,7 +42,7 @@ func (s *Snapshot) ConfigDump() (*adminv3.ConfigDump, error) {
 		needed = append(needed, bootstrap.LocalClusterName)
 		slices.Sort(needed)
 		for _, name := range slices.Compact(needed) {
-			if r := bootstrap.Assignments[name]; r != nil && s.find(name) == nil {
+			if r := bootstrap.Assignments[name]; r != nil && s.Find(name) == nil {
 				d.add(r, "")
 			}
 		}

@@ -1,4 +1,4 @@
-package monitor
+package source
 
 import (
 	"cmp"
@@ -140,8 +140,8 @@ func Undelivered(configs []xds.ClientConfig, names []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return known[name] && !lacking[name] })
 }
 
-// find returns the assignment with a name, or else that of the cluster with that name.
-func (s *Snapshot) find(name string) *Held {
+// Find returns the assignment with a name, or else that of the cluster with that name.
+func (s *Snapshot) Find(name string) *Held {
 	i := slices.IndexFunc(s.Assignments, func(h Held) bool { return h.Name == name })
 	if i < 0 {
 		i = slices.IndexFunc(s.Assignments, func(h Held) bool { return h.ClusterName() == name })
@@ -155,7 +155,7 @@ func (s *Snapshot) find(name string) *Held {
 // Missing returns the names that are neither held nor rejected.
 func (s *Snapshot) Missing(names []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {
-		return s.find(name) != nil || slices.ContainsFunc(s.Rejections, func(r Rejection) bool { return r.Name == name })
+		return s.Find(name) != nil || slices.ContainsFunc(s.Rejections, func(r Rejection) bool { return r.Name == name })
 	})
 }
 

@@ -1,0 +1,98 @@
+package source
+
+import (
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// Scheme is the kind of a live source.
+type Scheme string
+
+// The schemes.
+const (
+	XDS   Scheme = "xds://"   // a management server
+	Admin Scheme = "admin://" // the admin interface of an Envoy
+	CSDS  Scheme = "csds://"  // the client status service of a gRPC process
+)
+
+// Ref is a command-line argument that names running processes instead of a file.
+type Ref struct {
+	Arg     string // as given
+	Scheme  Scheme
+	Address string   // HOST:PORT, unix:PATH or, for Admin, a URL; empty if a bootstrap names the server
+	Names   []string // empty for all assignments
+}
+
+var (
+	// kubectlProxy matches HOST:PORT and the path under which the Kubernetes API server proxies a pod or service.
+	kubectlProxy = regexp.MustCompile(`^([^/]+/api/v1/namespaces/[^/]+/(?:pods|services)/[^/]+/proxy)(?:/(.*))?$`)
+	// unixSocket matches a socket followed by names. Both may contain slashes, so the extension separates them.
+	unixSocket  = regexp.MustCompile(`^(unix:.*?\.sock(?:et)?)/(.*)$`)
+	bareAddress = regexp.MustCompile(`^(unix:.+|[^/\\]+:\d+)$`)
+)
+
+// Parse parses SCHEME://ADDRESS[/NAME[,NAME...]], or an http or https URL of an admin interface. It returns false
+// for any other argument.
+func Parse(arg string) (Ref, bool) {
+	if isHTTP(arg) {
+		return Ref{Arg: arg, Scheme: Admin, Address: arg}, true
+	}
+	for _, scheme := range []Scheme{XDS, Admin, CSDS} {
+		rest, ok := strings.CutPrefix(arg, string(scheme))
+		if !ok {
+			continue
+		}
+		address, names, _ := strings.Cut(rest, "/")
+		if m := kubectlProxy.FindStringSubmatch(rest); m != nil && scheme == Admin {
+			address, names = "http://"+m[1], m[2]
+		} else if m := unixSocket.FindStringSubmatch(rest); m != nil {
+			address, names = m[1], m[2]
+		} else if address == "unix:" {
+			address, names = rest, ""
+		}
+		s := Ref{Arg: arg, Scheme: scheme, Address: address}
+		for name := range strings.SplitSeq(names, ",") {
+			if name != "" && !slices.Contains(s.Names, name) {
+				s.Names = append(s.Names, name)
+			}
+		}
+		return s, true
+	}
+	return Ref{}, false
+}
+
+// ParseOrAddress is like Parse, but also takes a bare address for an admin interface, unless a file has that name.
+func ParseOrAddress(arg string) (Ref, bool) {
+	if _, err := os.Stat(arg); err != nil && bareAddress.MatchString(arg) {
+		return Ref{Arg: arg, Scheme: Admin, Address: arg}, true
+	}
+	return Parse(arg)
+}
+
+func isHTTP(s string) bool {
+	return strings.HasPrefix(s, "http://") || strings.HasPrefix(s, "https://")
+}
+
+// RedactURL hides a password in a URL that is not accepted, or in a HOST:PORT that looks like one.
+func RedactURL(s string) string {
+	scheme, rest, ok := strings.Cut(s, "://")
+	if ok {
+		scheme += "://"
+	} else {
+		scheme, rest = "", s
+	}
+	if at := strings.LastIndex(rest, "@"); at >= 0 {
+		s = scheme + "***@" + rest[at+1:]
+	}
+	return WithoutQuery(s)
+}
+
+// WithoutQuery removes the query from an HTTP URL. It is never sent, and may hold a token that reports would repeat.
+func WithoutQuery(arg string) string {
+	if isHTTP(arg) {
+		arg, _, _ = strings.Cut(arg, "?")
+	}
+	return arg
+}
