@@ -49,7 +49,7 @@ var directions = []direction{
 	{"pkg/internal/decode", []string{"pkg/diag", "pkg/document", "pkg/internal/envoyapi", "pkg/internal/envoyjson"}, "it decodes one message and knows nothing of files"},
 	{"pkg/internal/envoyjson", []string{"pkg/diag", "pkg/document"}, "a JSON value has no schema"},
 	{"pkg/internal/textpb", []string{"pkg/diag", "pkg/internal/decode", "pkg/internal/envoyapi"}, "it decodes one message and knows nothing of files"},
-	{"pkg/edscheck", []string{"pkg/diag", "pkg/eds", "pkg/internal/deployment", "pkg/simulate", "pkg/validate"}, "the library takes messages, not files"},
+	{"pkg/edscheck", []string{"pkg/diag", "pkg/eds", "pkg/internal/deployment", "pkg/internal/envoyapi", "pkg/simulate", "pkg/validate"}, "the library takes messages, not files"},
 	{"pkg/internal/deployment", []string{"pkg/diag", "pkg/document", "pkg/eds", "pkg/internal/envoyjson", "pkg/internal/route"}, "it links loaded resources, so that rules and simulations can use it"},
 	{"pkg/internal/fleet", []string{"pkg/diag", "pkg/eds", "pkg/internal/scenario", "pkg/simulate"}, "a fleet combines subjects, wherever they were loaded from"},
 	{"pkg/internal/htmlreport", nil, "a page shows the numbers that it is given"},

@@ -9,19 +9,16 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/edsctl/edsctl/pkg/validate"
+	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
 )
 
-// What the rules know beside validate.NewestEnvoy.
-const (
-	oldestEnvoy = 36
-	grpcVersion = "1.85"
-)
+// grpcVersion is the release of grpc-go that the rules describe.
+const grpcVersion = "1.85"
 
 // envoyVersions lists the values of --envoy-version, newest first.
 func envoyVersions() []string {
 	var out []string
-	for minor := validate.NewestEnvoy; minor >= oldestEnvoy; minor-- {
+	for minor := envoyapi.NewestEnvoy; minor >= envoyapi.OldestEnvoy; minor-- {
 		out = append(out, fmt.Sprintf("1.%d", minor))
 	}
 	return out
@@ -56,7 +53,7 @@ func printVersion(env *Env, output string) error {
 			GRPC          string   `json:"grpc"`
 		}{"1", v.Number, v.Commit, v.Date, runtime.Version(), runtime.GOOS + "/" + runtime.GOARCH, envoyVersions(), grpcVersion})
 	}
-	_, err := fmt.Fprintf(env.Stdout, "edsctl %s (Envoy 1.%d to 1.%d, grpc-go %s)\n", v.Number, oldestEnvoy, validate.NewestEnvoy, grpcVersion)
+	_, err := fmt.Fprintf(env.Stdout, "edsctl %s (Envoy 1.%d to 1.%d, grpc-go %s)\n", v.Number, envoyapi.OldestEnvoy, envoyapi.NewestEnvoy, grpcVersion)
 	return err
 }
 

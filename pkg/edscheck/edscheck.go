@@ -7,12 +7,14 @@ package edscheck
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
 	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -31,6 +33,16 @@ type Options struct {
 	WhatIf *simulate.Options
 }
 
+func (o Options) check() error {
+	if !slices.Contains(diag.Clients[:], o.Client) {
+		return fmt.Errorf("unknown client %d: must be diag.Envoy or diag.GRPC", o.Client)
+	}
+	if v := o.EnvoyVersion; v != 0 && (v < envoyapi.OldestEnvoy || v > envoyapi.NewestEnvoy) {
+		return fmt.Errorf("unknown Envoy version %d: must be a minor version from %d to %d", v, envoyapi.OldestEnvoy, envoyapi.NewestEnvoy)
+	}
+	return nil
+}
+
 func (o Options) validation() validate.Options {
 	return validate.Options{Clients: []diag.Client{o.Client}, EnvoyVersion: o.EnvoyVersion, Getenv: o.Getenv}
 }
@@ -43,12 +55,13 @@ func (o Options) loader() *eds.Loader {
 type Report struct {
 	validate.Report
 	client diag.Client
+	err    error // why nothing could be validated
 }
 
 // Err returns nil if the client accepts every resource, even with warnings. Otherwise it joins one *RejectedError for each
-// resource that is not accepted.
+// resource that is not accepted. If the arguments were invalid, the report is empty and Err says why.
 func (r *Report) Err() error {
-	var errs []error
+	errs := []error{r.err}
 	for _, res := range r.Resources {
 		if v := res.Verdicts[r.client]; v.Kind != diag.Accept {
 			errs = append(errs, &RejectedError{Name: res.Name, Client: r.client, Verdict: v})
@@ -70,12 +83,18 @@ func (e *RejectedError) Error() string {
 
 // Validate reports what the client does when it receives an assignment.
 func Validate(cla *endpointv3.ClusterLoadAssignment, o Options) *Report {
+	if err := o.check(); err != nil {
+		return &Report{err: err}
+	}
 	return o.validate(o.loader().FromProto(cla, o.Cluster))
 }
 
 // Simulate computes each endpoint's share of the traffic. If the client does not accept the assignment, the error wraps a
 // *RejectedError. Result.Notes lists the assumptions that were made.
 func Simulate(cla *endpointv3.ClusterLoadAssignment, o Options) (*simulate.Result, error) {
+	if err := o.check(); err != nil {
+		return nil, err
+	}
 	return o.simulate(o.loader().FromProto(cla, o.Cluster), o.WhatIf)
 }
 

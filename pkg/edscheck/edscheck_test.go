@@ -67,6 +67,37 @@ func TestSnapshotReportsEachCluster(t *testing.T) {
 	}
 }
 
+func TestInvalidArguments(t *testing.T) {
+	t.Parallel()
+	cla := orders(zone("a", 1, "192.0.2.1", 80))
+	check := func(want string, errs ...error) {
+		t.Helper()
+		for _, err := range errs {
+			if want == "" && err != nil || want != "" && (err == nil || !strings.Contains(err.Error(), want)) {
+				t.Errorf("got %v, want %q", err, want)
+			}
+		}
+	}
+	for _, tt := range []struct {
+		options edscheck.Options
+		want    string
+	}{
+		{edscheck.Options{EnvoyVersion: 3}, "unknown Envoy version 3"},
+		{edscheck.Options{EnvoyVersion: 36}, ""},
+		{edscheck.Options{EnvoyVersion: eds.NewestEnvoy}, ""},
+		{edscheck.Options{EnvoyVersion: eds.NewestEnvoy + 1}, "unknown Envoy version"},
+		{edscheck.Options{Client: 7}, "unknown client 7"},
+	} {
+		_, err := edscheck.Simulate(cla, tt.options)
+		_, snapshotErr := edscheck.SimulateSnapshot(&cache.Snapshot{}, tt.options)
+		check(tt.want, err, snapshotErr, edscheck.Validate(cla, tt.options).Err(), edscheck.ValidateSnapshot(&cache.Snapshot{}, tt.options).Err())
+	}
+	for _, snapshot := range []edscheck.Snapshot{nil, (*cache.Snapshot)(nil)} {
+		_, err := edscheck.SimulateSnapshot(snapshot, edscheck.Options{})
+		check("the snapshot is nil", err, edscheck.ValidateSnapshot(snapshot, edscheck.Options{}).Err())
+	}
+}
+
 func TestFromResourceWithoutOptions(t *testing.T) {
 	t.Parallel()
 	for port, want := range map[uint32]string{80: "accept", 70000: "reject"} {

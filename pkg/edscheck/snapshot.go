@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"maps"
+	"reflect"
 	"slices"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
@@ -21,6 +22,9 @@ type Snapshot interface {
 
 // ValidateSnapshot validates the clusters and assignments of a snapshot, each assignment with the clusters that ask for it.
 func ValidateSnapshot(s Snapshot, o Options) *Report {
+	if err := errors.Join(checkSnapshot(s), o.check()); err != nil {
+		return &Report{err: err}
+	}
 	return o.validate(snapshotResources(s, o.loader())...)
 }
 
@@ -28,6 +32,9 @@ func ValidateSnapshot(s Snapshot, o Options) *Report {
 // cluster asks for. It returns the results that it could compute, and joins the errors of the rest. A what-if that selects
 // nothing in one cluster is listed in that result's Missed field.
 func SimulateSnapshot(s Snapshot, o Options) ([]*simulate.Result, error) {
+	if err := errors.Join(checkSnapshot(s), o.check()); err != nil {
+		return nil, err
+	}
 	whatIf := *cmp.Or(o.WhatIf, &simulate.Options{})
 	whatIf.Optional = true
 	var results []*simulate.Result
@@ -47,6 +54,14 @@ func SimulateSnapshot(s Snapshot, o Options) ([]*simulate.Result, error) {
 		}
 	}
 	return results, errors.Join(errs...)
+}
+
+// checkSnapshot also refuses a nil *cache.Snapshot, which would otherwise pass as an empty one.
+func checkSnapshot(s Snapshot) error {
+	if v := reflect.ValueOf(s); s == nil || v.Kind() == reflect.Pointer && v.IsNil() {
+		return errors.New("the snapshot is nil")
+	}
+	return nil
 }
 
 // snapshotClusters finds the members of aggregate clusters.

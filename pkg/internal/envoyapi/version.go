@@ -88,6 +88,9 @@ func NewAssignment(v APIVersion) proto.Message {
 // NewestEnvoy is the minor version of the newest Envoy whose behaviour is known.
 const NewestEnvoy = 40
 
+// OldestEnvoy is the minor version of the oldest Envoy whose behaviour is known.
+const OldestEnvoy = 36
+
 // APIVersion of a resource.
 type APIVersion string
 
