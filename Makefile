@@ -3,6 +3,7 @@
 GO ?= go
 GOLANGCI_LINT ?= $(GO) run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
 GORELEASER ?= $(GO) run github.com/goreleaser/goreleaser/v2@v2.17.0
+GREMLINS ?= $(GO) run github.com/go-gremlins/gremlins/cmd/gremlins@v0.6.0
 VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo devel)
 FUZZTIME ?= 30s
 # The release of Envoy that make conformance installs and runs.
@@ -10,8 +11,10 @@ ENVOY_VERSION ?= 1.40.2
 # The packages that run goroutines or share state between them. RACE=./... tests all, which takes minutes longer.
 RACE ?= ./pkg/cli ./pkg/diff ./pkg/document ./pkg/edscheck ./pkg/input ./pkg/validate ./pkg/xds/... \
 	$(addprefix ./pkg/internal/,atomicfile decode drift hoststatus monitor reload scenario workspace)
+# The packages whose tests must kill 85% of the mutants.
+MUTATE ?= pkg/diff pkg/lb/grpc $(addprefix pkg/internal/,drift fleet redact route scenario workspace)
 
-.PHONY: build test test-browser check lint lint-scripts dist test-dist docs generate fuzz bench conformance conformance-yaml e2e e2e-istio
+.PHONY: build test test-browser check lint lint-scripts dist test-dist docs generate fuzz mutate bench conformance conformance-yaml e2e e2e-istio
 
 # The Envoy API takes minutes to compile, so all targets use the same settings and share the build cache.
 # grpcnotrace leaves out gRPC's tracing pages. Debug information would add a quarter to the compile time.
@@ -64,6 +67,9 @@ generate:
 
 fuzz:
 	@GO='$(GO)' sh .ci/fuzz $(FUZZTIME)
+
+mutate:
+	$(GO) -C tools run ./mutate -gremlins '$(GREMLINS)' .. $(MUTATE)
 
 bench:
 	$(GO) run ./bench $(BENCHFLAGS)
