@@ -24,14 +24,14 @@ func FixRules() []FixRule {
 	return []FixRule{
 		{"disable-overprovisioning-removed", "removes the field, which Envoy never implemented", false, (*fixer).removedField},
 		{"duplicate-key", "removes the second copy if both are identical", true, (*fixer).duplicate},
-		{"enum-case", "writes the name in the API's letter case", true, (*fixer).hinted},
+		{"enum-case", "writes the name in the API's letter case", true, (*fixer).replace},
 		{"field-both-spellings", "removes the second spelling if both values are identical", true, (*fixer).duplicate},
 		{"json-bom", "removes the byte order mark", false, nil},
 		{"json-lenient", "writes the standard form: `5` for `{value: 5}`, `\"5s\"` for `{seconds: 5}`, `true` for `\"yes\"`, `8` for `010`; lists are not changed", true, (*fixer).lenient},
 		{"unknown-field", "corrects letter case and separators, and the common mistakes `port`, `weight`, `health` and `status`", false, (*fixer).misspelt},
 		{"v2-type", "writes the v3 type URL, unless the assignment has a field that v3 does not have", false, (*fixer).typeURL},
 		{"value-type", "writes `5s` for a duration `5`, and `{numerator: 60}` for a `drop_percentage` of `60`", false, (*fixer).valueType},
-		{"yaml-boolean", "writes `true` or `false`", true, (*fixer).hinted},
+		{"yaml-boolean", "writes `true` or `false`", true, (*fixer).replace},
 		{"yaml-scalar-type", "quotes the value", false, (*fixer).quote},
 	}
 }

@@ -47,17 +47,16 @@ func (f *fixer) scalarAt(p diag.Problem) (document.Node, bool) {
 	return entry.Value, ok && entry.Value.Kind() == document.Scalar && entry.Value.Span() == p.Span
 }
 
-// hinted replaces a scalar by the X of the hint "write X".
-func (f *fixer) hinted(p diag.Problem) []document.Patch {
+// replace writes the problem's replacement in place of a scalar.
+func (f *fixer) replace(p diag.Problem) []document.Patch {
 	n, ok := f.scalarAt(p)
-	text, certain := strings.CutPrefix(p.Hint, "write ")
 	switch {
-	case !ok || !certain:
+	case !ok || p.Replacement == "":
 		return nil
 	case p.Rule == "enum-case":
-		return f.ReplaceScalar(n, literal.Enum(text))
+		return f.ReplaceScalar(n, literal.Enum(p.Replacement))
 	}
-	return textedit.ReplaceText(n, text) // in quotes it would still be a string
+	return textedit.ReplaceText(n, p.Replacement) // in quotes it would still be a string
 }
 
 // quote puts a plain scalar in quotes.
@@ -76,7 +75,7 @@ func (f *fixer) lenient(p diag.Problem) []document.Patch {
 		return nil
 	}
 	if entry.Value.Kind() != document.Mapping {
-		return f.hinted(p)
+		return f.replace(p)
 	}
 	text, ok := compactForm(entry.Value)
 	if !ok {
@@ -138,16 +137,13 @@ func (f *fixer) percentage(p diag.Problem) []document.Patch {
 	return f.ReplaceScalar(n, percentValue(percent))
 }
 
-var durationHint = regexp.MustCompile(`^write ([0-9]+(\.[0-9]+)?s)$`)
-
-// duration writes 5s for 5.
+// duration writes 5s for 5. A number with a sign or an exponent is left to the user.
 func (f *fixer) duration(p diag.Problem) []document.Patch {
 	n, ok := f.scalarAt(p)
-	hint := durationHint.FindStringSubmatch(p.Hint)
-	if !ok || hint == nil || n.Style() != document.Plain {
+	if !ok || p.Replacement == "" || strings.ContainsAny(p.Replacement, "+-eE") || n.Style() != document.Plain {
 		return nil
 	}
-	return f.ReplaceScalar(n, literal.String(hint[1]))
+	return f.ReplaceScalar(n, literal.String(p.Replacement))
 }
 
 // usualMistakes are words that people write for a field of another name (eds knows in which messages).
@@ -157,9 +153,8 @@ func usualMistakes() map[string]string {
 
 // misspelt renames a key if it is certain which field was meant.
 func (f *fixer) misspelt(p diag.Problem) []document.Patch {
-	field, certain := strings.CutPrefix(p.Hint, "did you mean `")
-	field, closed := strings.CutSuffix(field, "`?")
-	if !certain || !closed || len(p.Path) == 0 {
+	field := p.Replacement
+	if field == "" || len(p.Path) == 0 {
 		return nil
 	}
 	word := p.Path[len(p.Path)-1].Name

@@ -41,6 +41,7 @@ func TestFix(t *testing.T) {
 		{"field-both-spellings", "a.yaml", "cluster_name: a\nclusterName: a\n", "- clusterName: a\n"},
 		{"v2-type", "a.yaml", "resources:\n- \"@type\": type.googleapis.com/envoy.api.v2.ClusterLoadAssignment\n  cluster_name: a\n", "- - \"@type\": type.googleapis.com/envoy.api.v2.ClusterLoadAssignment\n+ - \"@type\": type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment\n"},
 		{"value-type: a duration", "a.yaml", "cluster_name: a\npolicy: {endpoint_stale_after: 30}\n", "- policy: {endpoint_stale_after: 30}\n+ policy: {endpoint_stale_after: 30s}\n"},
+		{"value-type: a negative duration", "a.yaml", "cluster_name: a\npolicy: {endpoint_stale_after: -30}\n", ""},
 		{"json-bom", "a.json", "\ufeff{\"cluster_name\": \"a\"}", "- \ufeff{\"cluster_name\": \"a\"}\n+ {\"cluster_name\": \"a\"}\n"},
 		{"in a ConfigMap", "a.yaml", "kind: ConfigMap\napiVersion: v1\ndata:\n  a.yaml: |\n    cluster_name: a\n    policy:\n      weighted_priority_health: on\n      endpoint_stale_after:\n        seconds: 3\n", "-       weighted_priority_health: on\n-       endpoint_stale_after:\n-         seconds: 3\n+       weighted_priority_health: true\n+       endpoint_stale_after: 3s\n"},
 	} {

@@ -132,6 +132,8 @@ type Problem struct {
 	Hint    string // set only when the fix is certain
 	Envoy   Override
 	GRPC    Override
+	// Replacement is the scalar or key that was probably meant in place of the one at Span. It is empty if none is known.
+	Replacement string
 }
 
 // Finding is a problem with everything a user is told about it.

@@ -47,7 +47,7 @@ func (d *Decoder) enumByName(v envoyjson.Value, ed protoreflect.EnumDescriptor) 
 		ev := ed.Values().Get(i)
 		if strings.EqualFold(string(ev.Name()), v.Text) {
 			p := d.problem(v.Node, "enum-case", "%q is %s in proto JSON: Envoy ignores letter case, but strict parsers do not", v.Text, ev.Name())
-			p.Hint = fmt.Sprintf("write %s", ev.Name())
+			suggest(&p, string(ev.Name()))
 			d.add(p)
 			return ev.Number(), true
 		}

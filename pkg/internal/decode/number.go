@@ -165,7 +165,7 @@ func (d *Decoder) unusualNumber(v envoyjson.Value, n number) {
 			sign = "-"
 		}
 		p := d.problem(v.Node, "json-lenient", "Envoy reads %s as %s%d; other readers may not", text, sign, n.abs)
-		p.Hint = fmt.Sprintf("write %s%d", sign, n.abs)
+		suggest(&p, fmt.Sprintf("%s%d", sign, n.abs))
 		d.add(p)
 	}
 }

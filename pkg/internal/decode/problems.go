@@ -25,6 +25,9 @@ func (d *Decoder) add(p diag.Problem) {
 	d.Problems = append(d.Problems, p)
 }
 
+// suggest gives a problem the scalar to write instead, and a hint that says so.
+func suggest(p *diag.Problem, scalar string) { p.Replacement, p.Hint = scalar, "write "+scalar }
+
 // hardProblem adds a problem that makes the text unreadable for Envoy.
 func (d *Decoder) hardProblem(p diag.Problem) {
 	d.Unreadable = true
@@ -103,7 +106,7 @@ const mergeKeyText = "Envoy does not support YAML merge keys: `<<` is an unknown
 // unknownField reports a key that is no field of md.
 func (d *Decoder) unknownField(e entry, md protoreflect.MessageDescriptor) {
 	rule, message, hint := "unknown-field", fmt.Sprintf("%s has no field %q", md.Name(), e.text()), ""
-	replaced := replacedNames[md.FullName()][e.text()]
+	replaced, meant := replacedNames[md.FullName()][e.text()], ""
 	switch {
 	case e.info != nil:
 		message = fmt.Sprintf("%q is unknown to Envoy before 1.%d", e.info.Descriptor.Name(), e.info.Since)
@@ -125,13 +128,13 @@ func (d *Decoder) unknownField(e entry, md protoreflect.MessageDescriptor) {
 		if in, ok := holder(md, e.text()); ok {
 			hint = fmt.Sprintf("`%s` belongs in `%s`", e.text(), in)
 		} else if name, ok := suggestField(md, e.text()); ok {
-			hint = fmt.Sprintf("did you mean `%s`?", name)
+			hint, meant = fmt.Sprintf("did you mean `%s`?", name), name
 		}
 	}
 	name, _ := rewritten(e.text())
 	p := d.problem(e.key, rule, "%s", message)
 	p.Path = append(p.Path, diag.Step{Name: e.text()})
-	p.Hint = hint
+	p.Hint, p.Replacement = hint, meant
 	p.Envoy = diag.Override{Stage: "00d-unknown", Message: d.Location.UnknownFieldText(d.invalidIn(md, fmt.Sprintf("no such field: '%s'", name)))}
 	d.add(p)
 	d.unknownUTF8(e.key, e.text())

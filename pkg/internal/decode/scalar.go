@@ -105,7 +105,7 @@ func (d *Decoder) boolValue(v envoyjson.Value) (val, ok bool) {
 	case envoyjson.Bool:
 		if v.Plain && !strings.EqualFold(v.Raw, v.Text) {
 			p := d.problem(v.Node, "yaml-boolean", "%s is the boolean %s in Envoy, but a string in YAML 1.2", v.Raw, v.Text)
-			p.Hint = "write " + v.Text
+			suggest(&p, v.Text)
 			d.add(p)
 		}
 		return v.Text == "true", true
@@ -122,7 +122,7 @@ func (d *Decoder) boolValue(v envoyjson.Value) (val, ok bool) {
 		}
 		if ok {
 			p := d.problem(v.Node, "json-lenient", "%s must be a boolean: Envoy reads the string %q as %t", d.fieldName(), v.Text, val)
-			p.Hint = fmt.Sprintf("write %t", val)
+			suggest(&p, fmt.Sprint(val))
 			d.add(p)
 			return val, true
 		}

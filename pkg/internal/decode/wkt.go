@@ -82,7 +82,7 @@ func (d *Decoder) duration(v envoyjson.Value, md protoreflect.MessageDescriptor)
 	if v.Kind != envoyjson.String {
 		p := d.problem(v.Node, "value-type", "%s must be a duration in seconds, such as \"30s\"", d.fieldName())
 		if v.Kind == envoyjson.Number {
-			p.Hint = fmt.Sprintf("write %ss", v.Text)
+			suggest(&p, v.Text+"s")
 		}
 		p.Envoy.Message = d.jsonText(fmt.Sprintf(`unexpected character: '%s'; expected '"'`, v.FirstChar()))
 		d.hardProblem(p)
