@@ -9,7 +9,6 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/internal/rewrite"
-	"github.com/edsctl/edsctl/pkg/internal/shift"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -30,7 +29,7 @@ func (o *editOptions) bindShift(cmd *cobra.Command) {
 
 func (o *editOptions) runShift(cmd *cobra.Command, t *editedFile, args []string) error {
 	selection, selectorErr := selector.Parse(args[0])
-	share, err := shift.ParseShare(args[1])
+	share, err := rewrite.ParseShare(args[1])
 	if err := cmp.Or(selectorErr, err); err != nil {
 		return usageError(fmt.Errorf("shift: %w", err))
 	}
@@ -43,7 +42,7 @@ func (o *editOptions) runShift(cmd *cobra.Command, t *editedFile, args []string)
 		return o.simulate.optionsFor(a, shared)
 	}}
 	err = o.apply(cmd.Context(), t, t.ShiftVerb(request))
-	if unreachable, ok := errors.AsType[*shift.UnreachableError](err); ok {
+	if unreachable, ok := errors.AsType[*rewrite.UnreachableError](err); ok {
 		return &codeError{exitFindings, hint.With(fmt.Errorf("cannot give %s a share of %s: %w", selection, args[1], err), unreachable.Notes...)}
 	}
 	if err != nil {
@@ -51,7 +50,7 @@ func (o *editOptions) runShift(cmd *cobra.Command, t *editedFile, args []string)
 	}
 	for _, outcome := range request.Outcomes {
 		r := outcome.Result
-		printLine(t.env.Stderr, "%s: share of %s: %s -> %s (%s, %s)", r.Name, selection, shift.Percent(outcome.Before), shift.Percent(outcome.After), r.Client, r.Policy)
+		printLine(t.env.Stderr, "%s: share of %s: %s -> %s (%s, %s)", r.Name, selection, rewrite.Percent(outcome.Before), rewrite.Percent(outcome.After), r.Client, r.Policy)
 		for _, note := range r.Notes {
 			printLine(t.env.Stderr, "note: %s", note)
 		}

@@ -7,7 +7,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/shift"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -20,7 +19,7 @@ type Shift struct {
 	// Options returns the settings with which an assignment is simulated.
 	Options func(*workspace.Assignment) *simulate.Options
 	// Outcomes is filled in as the verb runs.
-	Outcomes []shift.Outcome
+	Outcomes []ShiftOutcome
 }
 
 // ShiftVerb returns the edit for s. The share must hold for every selected client and for every cluster that uses
@@ -34,29 +33,26 @@ func (f *File) ShiftVerb(s *Shift) author.Verb {
 		users[name] = append(users[name], r)
 	}
 	return author.Reweigh(func(cla *endpointv3.ClusterLoadAssignment) (*endpointv3.ClusterLoadAssignment, error) {
-		var simulators []shift.Simulator
+		var simulators []simulator
 		for _, r := range users[cla.GetClusterName()] {
 			if !proto.Equal(r.Assignment, cla) {
 				continue
 			}
 			options := s.Options(&workspace.Assignment{Resource: r, Validation: f.Profile.Validation, Deployment: linked.Deployments.Of(r)})
 			for _, client := range f.Profile.Validation.Clients {
-				simulators = append(simulators, simulator(r, client, options))
+				simulators = append(simulators, simulatorFor(r, client, options))
 			}
 		}
 		if len(simulators) == 0 {
-			return nil, &shift.UnreachableError{Reason: "the cluster takes its endpoints from EDS and does not use this assignment"}
+			return nil, &UnreachableError{Reason: "the cluster takes its endpoints from EDS and does not use this assignment"}
 		}
-		solution, err := shift.Solve(cla, s.Selector, s.Share, simulators...)
-		if err != nil {
-			return nil, err
-		}
-		s.Outcomes = append(s.Outcomes, solution.Outcomes...)
-		return solution.Assignment, nil
+		shifted, outcomes, err := solveShift(cla, s.Selector, s.Share, simulators...)
+		s.Outcomes = append(s.Outcomes, outcomes...)
+		return shifted, err
 	})
 }
 
-func simulator(r *eds.Resource, client diag.Client, options *simulate.Options) shift.Simulator {
+func simulatorFor(r *eds.Resource, client diag.Client, options *simulate.Options) simulator {
 	return func(cla *endpointv3.ClusterLoadAssignment) (*simulate.Result, error) {
 		trial := *r
 		trial.Assignment = cla

@@ -1,4 +1,4 @@
-package shift
+package rewrite
 
 import (
 	"cmp"
@@ -16,7 +16,7 @@ import (
 // reweigh returns a copy of the assignment in which the selection weighs factor times as much. With byLocality, an
 // endpoint competes only within its locality, so the locality's weight must grow with the weights in it. Priorities in
 // which the selection gets no traffic are left alone. ok is false if the weights do not fit in 32 bits.
-func (p *problem) reweigh(factor float64, byLocality bool) (cla *endpointv3.ClusterLoadAssignment, ok bool) {
+func (p *shiftProblem) reweigh(factor float64, byLocality bool) (cla *endpointv3.ClusterLoadAssignment, ok bool) {
 	cla = proto.CloneOf(p.original)
 	shares, affected := make([]sides, len(cla.GetEndpoints())), map[uint32]bool{}
 	for _, e := range p.before.Endpoints {

@@ -1,4 +1,4 @@
-package shift
+package rewrite
 
 import (
 	"math"
@@ -33,7 +33,7 @@ func poolOf(r *simulate.Result, e simulate.Endpoint) poolID {
 	return poolID{e.Priority, e.Class == simulate.ClassDegraded && !inPanic}
 }
 
-func (p *problem) side(r selector.Ref) int {
+func (p *shiftProblem) side(r selector.Ref) int {
 	if p.selected[r] {
 		return selection
 	}
@@ -41,7 +41,7 @@ func (p *problem) side(r selector.Ref) int {
 }
 
 // share returns the share of the selection. The selector is not applied again, because it may match on weights.
-func (p *problem) share(r *simulate.Result) (sum float64) {
+func (p *shiftProblem) share(r *simulate.Result) (sum float64) {
 	for _, e := range r.Endpoints {
 		if p.selected[refOf(e)] {
 			sum += e.Share
@@ -50,7 +50,7 @@ func (p *problem) share(r *simulate.Result) (sum float64) {
 	return sum
 }
 
-func (p *problem) pools(r *simulate.Result) pools {
+func (p *shiftProblem) pools(r *simulate.Result) pools {
 	all := pools{}
 	for _, e := range r.Endpoints {
 		if e.Share > 0 {

@@ -1,9 +1,4 @@
-// Package shift finds the weights that give some endpoints a chosen share of the traffic.
-//
-// Multiplying the weights of the selection by one factor keeps the proportions inside and outside it. The solver
-// estimates that factor, rounds the weights to small integers and checks them by simulation, so it needs no knowledge of
-// individual policies.
-package shift
+package rewrite
 
 import (
 	"fmt"
@@ -17,17 +12,11 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// Simulator computes the traffic of an assignment under a fixed client and cluster.
-type Simulator func(*endpointv3.ClusterLoadAssignment) (*simulate.Result, error)
+// simulator computes the traffic of an assignment under a fixed client and cluster.
+type simulator func(*endpointv3.ClusterLoadAssignment) (*simulate.Result, error)
 
-// Solution is an assignment with new weights.
-type Solution struct {
-	Assignment *endpointv3.ClusterLoadAssignment
-	Outcomes   []Outcome // one for each Simulator
-}
-
-// Outcome is the effect of a solution on one client.
-type Outcome struct {
+// ShiftOutcome is the effect of a solution on one client.
+type ShiftOutcome struct {
 	Before, After float64 // share of the selection
 	Result        *simulate.Result
 }
@@ -56,42 +45,46 @@ func ParseShare(text string) (float64, error) {
 // Percent formats a share.
 func Percent(share float64) string { return fmt.Sprintf("%.4g%%", 100*share) }
 
-// Solve returns a copy of cla in which the selected endpoints get the target share of all requests under every
-// simulator. There must be at least one.
-func Solve(cla *endpointv3.ClusterLoadAssignment, s selector.Selector, target float64, simulators ...Simulator) (*Solution, error) {
+// solveShift returns a copy of cla in which the selected endpoints get the target share of all requests under every
+// simulator, and the outcome under each. There must be at least one simulator.
+//
+// Multiplying the weights of the selection by one factor keeps the proportions inside and outside it. The solver
+// estimates that factor, rounds the weights to small integers and checks them by simulation, so it needs no knowledge of
+// individual policies.
+func solveShift(cla *endpointv3.ClusterLoadAssignment, s selector.Selector, target float64, simulators ...simulator) (*endpointv3.ClusterLoadAssignment, []ShiftOutcome, error) {
 	refs, err := s.Select(cla)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	selected := map[selector.Ref]bool{}
 	for _, r := range refs {
 		selected[r] = true
 	}
-	problems := make([]*problem, len(simulators))
-	for i, simulator := range simulators {
-		p := &problem{original: cla, selected: selected, target: target, simulate: simulator}
-		if p.before, err = simulator(cla); err != nil {
-			return nil, err
+	problems := make([]*shiftProblem, len(simulators))
+	for i, run := range simulators {
+		p := &shiftProblem{original: cla, selected: selected, target: target, simulate: run}
+		if p.before, err = run(cla); err != nil {
+			return nil, nil, err
 		}
 		problems[i] = p
 	}
 	found, err := problems[0].solve()
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	solution := &Solution{Assignment: found.assignment}
+	var outcomes []ShiftOutcome
 	for _, p := range problems {
 		t, err := p.evaluate(found.assignment)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		if !p.accepts(t) {
-			return nil, p.unreachable("the weights for %s do not work for %s, where the share would be %s",
+			return nil, nil, p.unreachable("the weights for %s do not work for %s, where the share would be %s",
 				describe(found.result), describe(p.before), Percent(t.share))
 		}
-		solution.Outcomes = append(solution.Outcomes, Outcome{Before: p.share(p.before), After: t.share, Result: t.result})
+		outcomes = append(outcomes, ShiftOutcome{Before: p.share(p.before), After: t.share, Result: t.result})
 	}
-	return solution, nil
+	return found.assignment, outcomes, nil
 }
 
 func describe(r *simulate.Result) string {

@@ -1,4 +1,4 @@
-package shift
+package rewrite
 
 import (
 	"errors"
@@ -34,19 +34,19 @@ func build(t *testing.T, specs string) *endpointv3.ClusterLoadAssignment {
 	return cla
 }
 
-func under(client diag.Client, policy string, localityWeighted bool) Simulator {
+func under(client diag.Client, policy string, localityWeighted bool) simulator {
 	return func(cla *endpointv3.ClusterLoadAssignment) (*simulate.Result, error) {
 		return simulate.FromResource(eds.FromProto(cla, nil), client, &simulate.Options{Policy: policy, LocalityWeighted: &localityWeighted})
 	}
 }
 
-func solve(t *testing.T, cla *endpointv3.ClusterLoadAssignment, selection string, share float64, simulators ...Simulator) (*Solution, error) {
+func solve(t *testing.T, cla *endpointv3.ClusterLoadAssignment, selection string, share float64, simulators ...simulator) (*endpointv3.ClusterLoadAssignment, []ShiftOutcome, error) {
 	t.Helper()
 	s, err := selector.Parse(selection)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return Solve(cla, s, share, simulators...)
+	return solveShift(cla, s, share, simulators...)
 }
 
 // weightsOf lists each locality's weight and then those of its endpoints. 0 is an absent weight.
@@ -74,7 +74,7 @@ func TestSolve(t *testing.T) {
 	for _, tt := range []struct {
 		name, endpoints, selection string
 		share                      float64
-		simulator                  Simulator
+		simulator                  simulator
 		want                       string
 	}{
 		{"endpoint weights", twoZones, "zone=b", 0.1, flat, "1[6 3] 1[0]"},
@@ -87,11 +87,11 @@ func TestSolve(t *testing.T) {
 		{"tiny share", "zone=a zone=b", "zone=b", 0.0001, flat, "1[9999] 1[0]"},
 		{"maglev", twoZones, "zone=b", 0.1, under(diag.Envoy, "maglev", true), "9[20 10] 1[0]"},
 	} {
-		got, err := solve(t, build(t, tt.endpoints), tt.selection, tt.share, tt.simulator)
+		got, _, err := solve(t, build(t, tt.endpoints), tt.selection, tt.share, tt.simulator)
 		if err != nil {
 			t.Errorf("%s: %v", tt.name, err)
-		} else if weightsOf(got.Assignment) != tt.want {
-			t.Errorf("%s: got %s, want %s", tt.name, weightsOf(got.Assignment), tt.want)
+		} else if weightsOf(got) != tt.want {
+			t.Errorf("%s: got %s, want %s", tt.name, weightsOf(got), tt.want)
 		}
 	}
 }
@@ -99,17 +99,17 @@ func TestSolve(t *testing.T) {
 func TestSolveUnreachable(t *testing.T) {
 	for _, tt := range []struct {
 		endpoints, selection string
-		simulators           []Simulator
+		simulators           []simulator
 		want                 string
 	}{
-		{twoZones, "all", []Simulator{flat}, "stays at 100%"},
-		{twoZones + ",priority=1", "zone=b", []Simulator{flat}, "get no traffic"},
-		{"zone=a zone=a,health=unhealthy zone=b,priority=1 zone=c,priority=1", "zone=b", []Simulator{flat}, "between 0.0% and 30.0%"},
-		{twoZones, "zone=b", []Simulator{under(diag.Envoy, "random", false)}, "no valid weights change this share"},
-		{twoZones, "address=10.0.0.1", []Simulator{grpc}, "also change the proportions"},
-		{twoZones, "zone=b", []Simulator{flat, grpc}, "do not work for grpc"},
+		{twoZones, "all", []simulator{flat}, "stays at 100%"},
+		{twoZones + ",priority=1", "zone=b", []simulator{flat}, "get no traffic"},
+		{"zone=a zone=a,health=unhealthy zone=b,priority=1 zone=c,priority=1", "zone=b", []simulator{flat}, "between 0.0% and 30.0%"},
+		{twoZones, "zone=b", []simulator{under(diag.Envoy, "random", false)}, "no valid weights change this share"},
+		{twoZones, "address=10.0.0.1", []simulator{grpc}, "also change the proportions"},
+		{twoZones, "zone=b", []simulator{flat, grpc}, "do not work for grpc"},
 	} {
-		_, err := solve(t, build(t, tt.endpoints), tt.selection, 0.4, tt.simulators...)
+		_, _, err := solve(t, build(t, tt.endpoints), tt.selection, 0.4, tt.simulators...)
 		if _, ok := errors.AsType[*UnreachableError](err); !ok || !strings.Contains(err.Error(), tt.want) {
 			t.Errorf("%s in %s: got %v, want %q", tt.selection, tt.endpoints, err, tt.want)
 		}
@@ -119,7 +119,7 @@ func TestSolveUnreachable(t *testing.T) {
 // TestSolveRamp shifts the same assignment again and again, as a canary rollout does.
 func TestSolveRamp(t *testing.T) {
 	for name, tt := range map[string]struct {
-		simulator Simulator
+		simulator simulator
 		tolerance float64
 	}{
 		"flat": {flat, 0.001}, "weighted": {weighted, 0.001},
@@ -129,12 +129,12 @@ func TestSolveRamp(t *testing.T) {
 	} {
 		cla := build(t, "zone=a,hostname=new zone=a,weight=2 zone=a zone=b,hostname=new zone=b zone=c")
 		for _, share := range []float64{0.01, 0.05, 0.125, 0.33, 0.5, 0.9, 0.1} {
-			got, err := solve(t, cla, "hostname=new", share, tt.simulator)
+			got, outcomes, err := solve(t, cla, "hostname=new", share, tt.simulator)
 			if err != nil {
 				t.Fatalf("%s, %v: %v", name, share, err)
 			}
-			cla = got.Assignment
-			e := got.Outcomes[0].Result.Endpoints
+			cla = got
+			e := outcomes[0].Result.Endpoints
 			if math.Abs(e[0].Share+e[3].Share-share) > tt.tolerance || e[1].Weight != 2*e[2].Weight || e[1].Weight > 20_000 {
 				t.Errorf("%s, %v: got %v with %s", name, share, e[0].Share+e[3].Share, weightsOf(cla))
 			}

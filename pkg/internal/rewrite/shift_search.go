@@ -1,4 +1,4 @@
-package shift
+package rewrite
 
 import (
 	"fmt"
@@ -12,12 +12,12 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// problem is a request for a share under one simulator.
-type problem struct {
+// shiftProblem is a request for a share under one simulator.
+type shiftProblem struct {
 	original *endpointv3.ClusterLoadAssignment
 	selected map[selector.Ref]bool
 	target   float64
-	simulate Simulator
+	simulate simulator
 	before   *simulate.Result
 }
 
@@ -38,18 +38,18 @@ const (
 )
 
 // tolerance is 0.1 percentage points, and less for targets near 0% and 100%.
-func (p *problem) tolerance() float64 { return min(0.001, 0.02*p.target, 0.02*(1-p.target)) }
+func (p *shiftProblem) tolerance() float64 { return min(0.001, 0.02*p.target, 0.02*(1-p.target)) }
 
-func (p *problem) miss(t *trial) float64 { return math.Abs(t.share - p.target) }
+func (p *shiftProblem) miss(t *trial) float64 { return math.Abs(t.share - p.target) }
 
-func (p *problem) accepts(t *trial) bool {
+func (p *shiftProblem) accepts(t *trial) bool {
 	if t.result.HasPick() {
 		return p.miss(t) <= ringSlack*p.tolerance()
 	}
 	return p.miss(t) <= p.tolerance() && t.distortion <= maxDistortion
 }
 
-func (p *problem) solve() (*trial, error) {
+func (p *shiftProblem) solve() (*trial, error) {
 	if !p.before.Accepted() {
 		return nil, p.unreachable("%s does not accept the assignment: %s", p.before.Client, p.before.Message)
 	}
@@ -79,7 +79,7 @@ func (p *problem) solve() (*trial, error) {
 }
 
 // usesLocalityWeights changes the weight of one locality in each priority and reports whether any traffic moves.
-func (p *problem) usesLocalityWeights() (bool, error) {
+func (p *shiftProblem) usesLocalityWeights() (bool, error) {
 	probe, changed := proto.CloneOf(p.original), map[uint32]bool{}
 	for _, e := range p.before.Endpoints {
 		w := probe.Endpoints[e.Group].GetLoadBalancingWeight()
@@ -103,7 +103,7 @@ func (p *problem) usesLocalityWeights() (bool, error) {
 
 // search bisects on the factor, starting from an estimate that is exact for most policies. It returns the closest
 // trial, or nil if the weights would overflow.
-func (p *problem) search(estimate float64, byLocality bool) (closest *trial, err error) {
+func (p *shiftProblem) search(estimate float64, byLocality bool) (closest *trial, err error) {
 	low, high := estimate/100, estimate*100
 	for range searchSteps {
 		factor := math.Sqrt(low * high)
@@ -130,7 +130,7 @@ func (p *problem) search(estimate float64, byLocality bool) (closest *trial, err
 	return closest, nil
 }
 
-func (p *problem) evaluate(cla *endpointv3.ClusterLoadAssignment) (*trial, error) {
+func (p *shiftProblem) evaluate(cla *endpointv3.ClusterLoadAssignment) (*trial, error) {
 	result, err := p.simulate(cla)
 	if err != nil {
 		return nil, err
@@ -150,12 +150,12 @@ func (p *problem) evaluate(cla *endpointv3.ClusterLoadAssignment) (*trial, error
 	return t, nil
 }
 
-func (p *problem) unreachable(format string, args ...any) error {
+func (p *shiftProblem) unreachable(format string, args ...any) error {
 	return &UnreachableError{Reason: fmt.Sprintf(format, args...), Notes: p.before.Notes}
 }
 
 // checkRange rejects targets that would need traffic to move between pools.
-func (p *problem) checkRange(all pools) error {
+func (p *shiftProblem) checkRange(all pools) error {
 	if p.share(p.before) == 0 {
 		why := "the client ignores them"
 		if i := slices.IndexFunc(p.before.Endpoints, func(e simulate.Endpoint) bool { return p.selected[refOf(e)] }); i >= 0 {
@@ -173,7 +173,7 @@ func (p *problem) checkRange(all pools) error {
 }
 
 // explain says why the closest trial is not good enough.
-func (p *problem) explain(closest *trial) error {
+func (p *shiftProblem) explain(closest *trial) error {
 	r, share := p.before, Percent(closest.share)
 	switch mode := r.ZoneAware.Mode; {
 	case p.miss(closest) <= p.tolerance():
