@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,9 +14,11 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/author/convert"
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
+	"github.com/edsctl/edsctl/pkg/internal/rewrite"
 )
 
 type createOptions struct {
@@ -142,19 +145,46 @@ func runCreate(cmd *cobra.Command, env *Env, o *createOptions, args []string) er
 	if err != nil {
 		return usageError(fmt.Errorf("create: %w", err))
 	}
-	made, err := o.convert(env, assignment)
-	if err != nil {
-		return err
-	}
-	if err := o.check(env, assignment, made); err != nil {
-		return err
-	}
 	t := convert.Target{Format: o.formatOf(eds.YAML), Shape: eds.Shape(o.shape), Version: eds.APIVersion(o.version)}
+	made, losses, err := convert.InVersion(assignment, t.Version)
+	if err != nil {
+		return fmt.Errorf("create: %w", err)
+	}
+	if printLosses(env, losses, o.drop) {
+		return errFindings()
+	}
+	findings, err := rewrite.ReviewNew(made, t, o.resolve(env.clientGetenv()).Validation)
+	if err != nil {
+		return fmt.Errorf("create: %w", err)
+	}
+	if err := o.report(env, assignment, findings); err != nil {
+		return err
+	}
 	data, err := t.Write([]convert.Item{{Assignment: made}})
 	if err != nil { // the target does not support it
 		return &codeError{exitFindings, fmt.Errorf("create: %w", err)}
 	}
 	return o.write(cmd.Context(), env, t.Format, data)
+}
+
+// report prints findings with their paths, because there is no file to point into yet. It fails if one is an error.
+func (o *createOptions) report(env *Env, assignment *endpointv3.ClusterLoadAssignment, findings []diag.Finding) error {
+	failed := false
+	for _, f := range findings {
+		failed = failed || f.Severity == diag.Error
+		path := ""
+		if len(f.Path) > 0 {
+			path = cmp.Or(o.origins[rewrite.EndpointAt(assignment, f.Path)], f.Path.String()) + ": "
+		}
+		printLine(env.Stderr, "%s: %s%s [%s]", f.Severity, path, f.Message, f.Rule)
+		if f.Hint != "" {
+			printLine(env.Stderr, "  hint: %s", f.Hint)
+		}
+	}
+	if failed && !o.allowInvalid {
+		return &codeError{exitFindings, hint.With(errors.New("create: nothing was written because the result has errors"), "use --allow-invalid to write it anyway")}
+	}
+	return nil
 }
 
 // gather collects the endpoints of all sources, in the order of the flags' kinds.

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
+	"github.com/edsctl/edsctl/pkg/internal/workspace"
 	"github.com/edsctl/edsctl/pkg/render"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -24,6 +26,9 @@ type validateOptions struct {
 	baseline   baselineOptions
 
 	showAll, quiet bool
+
+	paths []string
+	color bool // of standard output
 }
 
 // ruleLevel is one --rule.
@@ -50,10 +55,11 @@ Each finding has a line and column and says what the client will do. Exits 1 if 
   kubectl get configmap envoy -o yaml | edsctl validate -`,
 		GroupID: groupCheck,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if len(args) == 0 {
-				args = []string{"."}
+			ws, err := o.complete(cmd, env, args)
+			if err != nil {
+				return err
 			}
-			return runValidate(cmd, env, &o, args)
+			return runValidate(cmd.Context(), env, ws, &o)
 		},
 	}
 	o.inputOptions.bind(cmd)
@@ -100,14 +106,19 @@ func parseRuleLevel(s string) (ruleLevel, error) {
 	return ruleLevel{id, level}, err
 }
 
-func runValidate(cmd *cobra.Command, env *Env, o *validateOptions, args []string) error {
-	ctx := cmd.Context()
-	if o.diff && !o.fix {
-		return usagef("--diff and --dry-run require --fix")
+// complete checks the flags against each other, fills in the options that follow from them and opens the workspace.
+func (o *validateOptions) complete(cmd *cobra.Command, env *Env, args []string) (*workspace.Workspace, error) {
+	switch {
+	case o.diff && !o.fix:
+		return nil, usagef("--diff and --dry-run require --fix")
+	case o.name != "" && o.fix:
+		return nil, usagef("--name: cannot be combined with --fix")
+	case len(args) == 0:
+		args = []string{"."}
 	}
-	args = withoutQueries(args)
-	if o.readLive(cmd, env, args); o.fix && len(o.liveInputs) > 0 {
-		return usagef("--fix: cannot change a live source or a recording")
+	o.paths, o.color, o.readOnly = withoutQueries(args), useColor(cmd, env, env.Stdout), !o.fix
+	if o.readLive(cmd, env, o.paths); o.fix && len(o.liveInputs) > 0 {
+		return nil, usagef("--fix: cannot change a live source or a recording")
 	}
 	if o.baseline.readFrom != "" || o.baseline.writeTo != "" {
 		if *o.maxFindings > 0 && cmd.Flags().Changed("max-findings") {
@@ -115,31 +126,23 @@ func runValidate(cmd *cobra.Command, env *Env, o *validateOptions, args []string
 		}
 		*o.maxFindings = 0
 	}
+	if o.name != "" { // comments about the other resources would look unused
+		o.ruleLevels = append(o.ruleLevels, ruleLevel{"unused-ignore", diag.Off})
+	}
+	return o.openWorkspace(cmd, env)
+}
+
+func runValidate(ctx context.Context, env *Env, ws *workspace.Workspace, o *validateOptions) error {
+	if o.fix {
+		if err := fixAll(ctx, env, ws, o.paths, o.diff); err != nil || o.diff {
+			return err
+		}
+	}
 	var names []string
 	if o.name != "" {
-		if o.fix {
-			return usagef("--name: cannot be combined with --fix")
-		}
-		// Comments about the other resources would look unused.
-		names, o.ruleLevels = []string{o.name}, append(o.ruleLevels, ruleLevel{"unused-ignore", diag.Off})
+		names = []string{o.name}
 	}
-	o.readOnly = !o.fix
-	ws, err := o.openWorkspace(cmd, env)
-	if err != nil {
-		return err
-	}
-	if o.fix {
-		differ, err := fixAll(ctx, env, ws, args, o.diff)
-		switch {
-		case err != nil:
-			return err
-		case differ && o.diff:
-			return errFindings()
-		case o.diff:
-			return nil
-		}
-	}
-	checked, inputErr := ws.Validate(ctx, args, names...)
+	checked, inputErr := ws.Validate(ctx, o.paths, names...)
 	result := &render.Validation{
 		Report: checked.Report, Files: checked.Files, Read: checked.Read, Skipped: len(checked.Skipped),
 		Clients: o.clients(), Line: checked.Lines.Line,
@@ -152,35 +155,39 @@ func runValidate(cmd *cobra.Command, env *Env, o *validateOptions, args []string
 	case o.name != "" && len(result.Resources) == 0:
 		return errors.Join(inputErr, fmt.Errorf("--name: no assignment or cluster is named %q", o.name))
 	}
-	if err := overInput(o.outputs, slices.Concat(result.Read, args, []string{o.baseline.readFrom, o.baseline.writeTo})); err != nil {
+	if err := overInput(o.outputs, slices.Concat(result.Read, o.paths, []string{o.baseline.readFrom, o.baseline.writeTo})); err != nil {
 		return err
 	}
 	noteUnmatched(env, o.clusterFile, result.Resources)
 	o.listSkipped(env, checked.Skipped)
-	targets, none := o.outputs, foundNone(result)
-	if o.allowEmpty {
-		none = nil
+	incomplete := inputErr
+	if !o.allowEmpty {
+		incomplete = errors.Join(inputErr, foundNone(result))
 	}
-	if inputErr != nil || none != nil { // a report that lacks a file, or is about nothing, must not look whole later
-		targets = slices.DeleteFunc(slices.Clone(targets), func(t target) bool { return t.file != "" })
-	}
-	if err := o.baseline.apply(ctx, env, result, inputErr == nil && none == nil, o.quiet); err != nil {
+	if err := o.report(ctx, env, result, incomplete == nil); err != nil {
 		return errors.Join(inputErr, err)
 	}
-	err = writeTargets(ctx, env, targets, result.Write, func(t target) render.Options {
-		return render.Options{
-			Color: t.file == "" && useColor(cmd, env, env.Stdout), Version: env.Version.Number,
-			FailOn: o.failOn, ShowAll: o.showAll, Quiet: o.quiet,
-		}
+	return errors.Join(incomplete, failOn(result, o.failOn))
+}
+
+// report applies the baseline and writes the outputs. An incomplete result is not written to files, where it would
+// later look complete.
+func (o *validateOptions) report(ctx context.Context, env *Env, result *render.Validation, complete bool) error {
+	if err := o.baseline.apply(ctx, env, result, complete, o.quiet); err != nil {
+		return err
+	}
+	targets := slices.DeleteFunc(slices.Clone(o.outputs), func(t target) bool { return t.file != "" && !complete })
+	err := writeTargets(ctx, env, targets, result.Write, func(t target) render.Options {
+		return render.Options{Color: t.file == "" && o.color, Version: env.Version.Number, FailOn: o.failOn, ShowAll: o.showAll, Quiet: o.quiet}
 	})
 	if err != nil {
-		return errors.Join(inputErr, err)
+		return err
 	}
 	for _, omitted := range result.Omitted {
 		fmt.Fprintf(env.Stderr, "note: %q: omitted %s of %s; --max-findings 0 lists all\n",
 			omitted.File, counted(len(omitted.Lines), "finding"), omitted.Rule)
 	}
-	return errors.Join(inputErr, none, failOn(result, o.failOn))
+	return nil
 }
 
 // foundNone is the error of a run that found no assignment: it must not look like success. Findings that say why there

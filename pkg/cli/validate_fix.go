@@ -10,20 +10,21 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
 )
 
-// fixAll makes the certain fixes of all files, or shows them, and tells whether there are any. What cannot be read is
+// fixAll makes the safe fixes in all files, or previews them and fails if there are any. Files that cannot be read are
 // left to the report.
-func fixAll(ctx context.Context, env *Env, ws *workspace.Workspace, args []string, preview bool) (differ bool, err error) {
+func fixAll(ctx context.Context, env *Env, ws *workspace.Workspace, args []string, preview bool) error {
 	files, err := ws.Find(ctx, args)
 	if err != nil && len(files) == 0 {
-		return false, err
+		return err
 	}
 	var errs []error
+	differ := false
 	for _, file := range files {
 		if file.Name == input.Stdin && !preview {
-			return false, hint.With(usagef("--fix: cannot modify standard input"), "use --fix --dry-run to preview the fixes")
+			return hint.With(usagef("--fix: cannot modify standard input"), "use --fix --dry-run to preview the fixes")
 		}
 		if err := ctx.Err(); err != nil {
-			return false, err
+			return err
 		}
 		t, err := readEdited(ctx, env, ws, file, !preview)
 		if _, ok := errors.AsType[*lockError](err); ok && !errors.Is(err, fs.ErrPermission) {
@@ -37,7 +38,10 @@ func fixAll(ctx context.Context, env *Env, ws *workspace.Workspace, args []strin
 		errs = append(errs, err)
 		differ = differ || fixed
 	}
-	return differ, errors.Join(errs...)
+	if err := errors.Join(errs...); err != nil || !differ || !preview {
+		return err
+	}
+	return errFindings()
 }
 
 // fix makes the fixes of one file.

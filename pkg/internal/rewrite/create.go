@@ -1,0 +1,37 @@
+package rewrite
+
+import (
+	"slices"
+
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/pkg/author/convert"
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/validate"
+)
+
+// ReviewNew returns the errors and warnings of an assignment that is about to be written to a target. A v3 assignment is
+// checked in the target's shape, and an older one alone, by the constraints of its own version.
+func ReviewNew(assignment proto.Message, t convert.Target, options validate.Options) ([]diag.Finding, error) {
+	t.Format = eds.YAML
+	loading := eds.Options{APIVersion: t.Version, EnvoyVersion: options.EnvoyVersion}
+	if t.Version != eds.V3 {
+		t.Shape, loading.Shape = eds.ShapeAssignment, eds.ShapeAssignment
+	}
+	text, err := t.Write([]convert.Item{{Assignment: assignment}})
+	if err != nil {
+		return nil, err
+	}
+	report := validate.Run(eds.NewLoader(loading).Load("new.yaml", text, true).Resources, options)
+	return slices.DeleteFunc(report.Findings, func(f diag.Finding) bool { return f.Severity == diag.Info }), nil
+}
+
+// EndpointAt returns the endpoint that a finding's path leads into, or nil.
+func EndpointAt(cla *endpointv3.ClusterLoadAssignment, path diag.Path) *endpointv3.LbEndpoint {
+	if len(path) < 4 || path[0].Name != "endpoints" || path[2].Name != "lb_endpoints" {
+		return nil
+	}
+	return cla.GetEndpoints()[path[1].Index].GetLbEndpoints()[path[3].Index]
+}
