@@ -2,7 +2,9 @@ package cli
 
 import (
 	"cmp"
+	"errors"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -22,6 +24,7 @@ type profile struct {
 	client, source, origin                string
 	envoyVersion, expectName, unknownKeys string
 	scope                                 string
+	customTypes                           []string
 	rules                                 map[string]diag.Severity
 	maxFindings                           *uint // nil for commands without the flag
 }
@@ -67,6 +70,18 @@ func (p *profile) bind(cmd *cobra.Command, names ...string) {
 		}
 		enumVar(cmd, f.value, f.name, f.byDefault, f.allowed, f.help)
 	}
+	if len(names) == 0 || slices.Contains(names, "custom-type") {
+		listVar(cmd.Flags(), &p.customTypes, "custom-type", "TYPE", "type that your build adds to Envoy, or a prefix that ends in * (repeatable)", parseCustomType)
+	}
+}
+
+var customTypePattern = regexp.MustCompile(`^(\S+/)?([\w.]+|[\w.]*\*)$`)
+
+func parseCustomType(s string) (string, error) {
+	if !customTypePattern.MatchString(s) {
+		return "", errors.New(`must be the full name of a message, or a prefix that ends in "*"`)
+	}
+	return s, nil
 }
 
 // pathFlags names the flags that an override of a project's file may set.
@@ -140,6 +155,7 @@ func (p *profile) resolve(getenv func(string) string) workspace.Profile {
 			Clients: p.clients(), Source: eds.Source(p.source), Origin: eds.Origin(p.origin), EnvoyVersion: p.minorVersion(),
 			UnknownFields: p.unknownKeys, ExpectName: p.expectName, RuleLevels: p.rules, Getenv: getenv,
 			MaxFindings:     int(*cmp.Or(p.maxFindings, new(defaultMaxFindings))),
+			CustomTypes:     p.customTypes,
 			AssignmentsOnly: p.scope == "assignments",
 		},
 	}

@@ -47,7 +47,7 @@ compared, and 4 if one timed out.`,
 		RunE:    func(cmd *cobra.Command, args []string) error { return runStatus(cmd, env, &o, args) },
 	}
 	o.inputOptions.bind(cmd)
-	o.profile.bind(cmd, "input-format", "input-shape", "api-version") // for --against
+	o.profile.bind(cmd, "input-format", "input-shape", "api-version", "custom-type") // for --against
 	o.xdsFlags.bind(cmd)
 	fs := cmd.Flags()
 	fs.Lookup("server").Hidden = true // --against names the server

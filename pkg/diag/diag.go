@@ -134,6 +134,8 @@ type Problem struct {
 	GRPC    Override
 	// Replacement is the scalar or key that was probably meant in place of the one at Span. It is empty if none is known.
 	Replacement string
+	// Type is the full name of the third-party message type that the problem is about, if any.
+	Type string
 }
 
 // Finding is a problem with everything a user is told about it.

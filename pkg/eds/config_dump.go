@@ -68,6 +68,7 @@ func (r *reader) configDump(root document.Node) {
 	if len(elements) == 0 {
 		elements = []document.Node{root}
 	}
+	r.running = true
 	boot, before := r.dumpedBootstrap(elements), len(r.file.Resources)
 	clusters := r.dumpedClusters(elements, boot)
 	r.dumpedEndpoints(elements, clusters)

@@ -36,6 +36,8 @@ type Options struct {
 	Limits       document.Limits
 	// AssignmentsOnly leaves out the problems inside extensions such as TLS, and does not follow LDS and RDS files.
 	AssignmentsOnly bool
+	// CustomTypes are types that the proxy's build adds to Envoy; see validate.Options.
+	CustomTypes []string
 	// ShareMetadata saves memory by letting endpoints with equal metadata point to one message, which must not be modified.
 	ShareMetadata bool
 	// ReadFile reads an EDS file that a bootstrap names and returns the name to show for it; nil: none is followed.
@@ -140,6 +142,7 @@ type reader struct {
 
 	textResources []*textpb.Node // what its resources are
 	streamed      bool           // the response was saved from a gRPC stream
+	running       bool           // the text is a config dump, so the proxy has every type in it
 	isEDSFile     bool           // a cluster names the text as its EDS file
 }
 

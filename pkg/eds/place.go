@@ -75,10 +75,16 @@ func (r *reader) loadAssignmentWire(p placement) decode.Location {
 // newDecoder makes a decoder for a message of the file.
 func (r *reader) newDecoder(w decode.Location) *decode.Decoder {
 	d := decode.New(decode.Options{Schema: &r.schema, EnvoyVersion: r.opts.EnvoyVersion, Location: w, AssignmentsOnly: r.opts.AssignmentsOnly, ShareMetadata: r.opts.ShareMetadata})
+	d.IsCustomType = r.isCustomType
 	if r.budget != nil {
 		d.ProblemBytes = &r.budget.problemBytes
 	}
 	return d
+}
+
+// isCustomType reports whether a type that the stock Envoy lacks may belong to the proxy's build.
+func (r *reader) isCustomType(name string) bool {
+	return r.running || envoyapi.Listed(r.opts.CustomTypes, name) || envoyapi.IsThirdParty(name, r.opts.EnvoyVersion)
 }
 
 // assignment decodes an assignment of any API version and upgrades it.

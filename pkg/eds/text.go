@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 
 	bootstrapv3 "github.com/envoyproxy/go-control-plane/envoy/config/bootstrap/v3"
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
@@ -12,6 +13,7 @@ import (
 	"google.golang.org/protobuf/types/known/anypb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/decode"
 	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/textpb"
 )
@@ -81,14 +83,20 @@ func (r *reader) textMessage(root *textpb.Node, shape Shape) error {
 	})
 }
 
-// missingTextType reports a type in an Any that Envoy does not have: it cannot read the text then.
+// missingTextType reports the third-party types in Anys, up to the first type that no Envoy has: it cannot read the text then.
 func (r *reader) missingTextType(root *textpb.Node, shape Shape) {
-	n, reason := textpb.MissingType(root, r.opts.EnvoyVersion)
-	if n == nil || shape != ShapeBootstrap && isOldResource(n.Name) {
-		return // reported with the resource
+	for _, n := range textpb.MissingTypes(root, r.opts.EnvoyVersion) {
+		if shape != ShapeBootstrap && isOldResource(n.Name) {
+			return // reported with the resource
+		}
+		name := envoyapi.MessageName(n.Name)
+		p := r.textProblem("any-type-unknown", envoyapi.UnknownTypeReason(name, r.opts.EnvoyVersion), n.NameSpan(), r.textRoot(shape))
+		if !r.isCustomType(name) {
+			r.around = append(slices.Clip(r.around), p)
+			return
+		}
+		r.around = append(slices.Clip(r.around), decode.CustomTypeProblem(p, name))
 	}
-	p := r.textProblem("any-type-unknown", reason, n.NameSpan(), r.textRoot(shape))
-	r.around = append(r.around[:len(r.around):len(r.around)], p)
 }
 
 // isOldResource tells whether a type URL is that of a resource, or of a wrapper, of an API version that Envoy no longer has.

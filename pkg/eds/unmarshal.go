@@ -22,6 +22,7 @@ func (l *Loader) Unmarshal(src []byte, m proto.Message) ([]diag.Problem, error) 
 		return nil, err
 	}
 	d := (&reader{Loader: l}).newDecoder(decode.Location{Root: string(proto.MessageName(m))})
+	d.IsCustomType = nil // the caller needs to know of every value that is left out
 	d.Decode(doc.Root, m)
 	return slices.DeleteFunc(d.Problems, func(p diag.Problem) bool { return !decode.IsFatal(p.Rule) }), nil
 }

@@ -17,8 +17,9 @@ func SimulationOptions(r *eds.Resource, v validate.Options, base *simulate.Optio
 	out.EnvoyVersion, out.Getenv = v.EnvoyVersion, v.Getenv
 	out.Check = func(simulated *eds.Resource) [len(diag.Clients)]diag.Verdict {
 		options := v
-		options.MaxFindings = 1           // only the verdicts are used
-		if simulated.Source != r.Source { // for gRPC, a bootstrap's assignment is simulated as if it came over xDS
+		options.CustomTypes = []string{"*"} // a third-party type does not stop a simulation
+		options.MaxFindings = 1             // only the verdicts are used
+		if simulated.Source != r.Source {   // for gRPC, a bootstrap's assignment is simulated as if it came over xDS
 			options.Source, options.Origin = "", ""
 		}
 		return validate.Run([]*eds.Resource{simulated}, options).Resources[0].Verdicts

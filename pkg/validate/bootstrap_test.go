@@ -182,8 +182,8 @@ func TestUnknownTypes(t *testing.T) {
 			prefix + "load_balancing_poliicies.round_robin.v3.RoundRobin", prefix + "load_balancing_policies.round_robin.v3.RoundRobin",
 		},
 		{
-			cluster + "}], listeners: [{filter_chains: [{filters: [{typed_config: {\"@type\": " + prefix + "filters.network.tcp.v3.Proxy}}]}]}]}\n",
-			prefix + "filters.network.tcp.v3.Proxy", "",
+			cluster + "}], listeners: [{filter_chains: [{filters: [{typed_config: {\"@type\": " + prefix + "filters.network.tcp_proxy.v3.Tunnel}}]}]}]}\n",
+			prefix + "filters.network.tcp_proxy.v3.Tunnel", "",
 		},
 	}
 	for _, tt := range tests {

@@ -61,9 +61,13 @@ func judgeConfig(config *eds.Config, clusters map[string]bool, o Options, emit f
 	o.Source, o.Origin, o.Cluster = "", "", nil // they describe assignments
 	r := config.Entry
 	c, finder := newContext(r, o), eds.NewFinder(r)
+	build := newProxyBuild(c, config.Message, o)
 	var rules ruler
 	var decisive decisiveProblems
 	add := func(p diag.Problem, around bool) {
+		if !build.keep(&p) {
+			return
+		}
 		p.GRPC = diag.Override{Effect: new(diag.None)}
 		problem, ok := rules.apply(produced{p, true, c})
 		if !ok || o.AssignmentsOnly && !around && p.Rule != "config-path-not-found" {
@@ -76,7 +80,7 @@ func judgeConfig(config *eds.Config, clusters map[string]bool, o Options, emit f
 	}
 	var lost []diag.Path
 	for i, p := range slices.Concat(r.Around, r.Problems) {
-		if losesValue(p.Rule) {
+		if losesValue(p.Rule) || build.lacks(p) {
 			lost = append(lost, p.Path)
 		}
 		add(p, i < len(r.Around))

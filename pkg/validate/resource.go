@@ -61,7 +61,7 @@ func judgeReading(r *eds.Resource, o Options, emit func(found)) Resource {
 	finder := eds.NewFinder(r)
 	var rules ruler
 	var decisive decisiveProblems
-	produce(c, func(p produced) {
+	produce(c, newProxyBuild(c, generated(c), o), func(p produced) {
 		problem, ok := rules.apply(p)
 		if !ok {
 			return
@@ -142,15 +142,17 @@ func clusterContext(c *lint.Context) *lint.Context {
 }
 
 // produce emits what decoder, constraints and checks find, in this order; within each in the order of the clients.
-func produce(c *lint.Context, emit func(produced)) {
+func produce(c *lint.Context, build *proxyBuild, emit func(produced)) {
 	unreadable := c.Resource.Unreadable || c.Cluster != nil && c.Cluster.Unreadable
 	var lost []diag.Path
 	add := func(in *lint.Context, around bool, problems []diag.Problem) {
 		for _, p := range problems {
-			if unreadable && losesValue(p.Rule) {
+			if unreadable && losesValue(p.Rule) || build.lacks(p) {
 				lost = append(lost, p.Path)
 			}
-			emit(produced{p, around, in})
+			if build.keep(&p) {
+				emit(produced{p, around, in})
+			}
 		}
 	}
 	outer := clusterContext(c)
@@ -168,7 +170,7 @@ func produce(c *lint.Context, emit func(produced)) {
 	}
 	slices.SortFunc(lost, comparePaths)
 	report := func(p diag.Problem) {
-		if !follows(p.Path, lost) {
+		if !follows(p.Path, lost) && build.keep(&p) {
 			emit(produced{Problem: p, in: c})
 		}
 	}

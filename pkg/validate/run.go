@@ -31,6 +31,9 @@ type Options struct {
 	// AssignmentsOnly limits the checks to assignments, their clusters and the parts of a bootstrap that these depend on.
 	AssignmentsOnly bool
 
+	// CustomTypes are the message types that the proxy's build adds to Envoy: full names, or prefixes that end in "*".
+	CustomTypes []string
+
 	// Deployments links resources across files. The edsctl command sets it; other programs leave it nil.
 	Deployments *deployment.Set
 

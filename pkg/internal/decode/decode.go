@@ -60,6 +60,8 @@ type Options struct {
 	StructNumbers bool
 	// AssignmentsOnly drops the problems inside extensions that have nothing to do with load balancing.
 	AssignmentsOnly bool
+	// IsCustomType, if set, selects the unknown types in an Any that are reported as CustomType and leave the text readable.
+	IsCustomType func(name string) bool
 	// ShareMetadata lets equal metadata share one message.
 	ShareMetadata bool
 	// ProblemBytes, if set, counts the memory used by the problems of a whole file so that it can be bounded.

@@ -198,7 +198,7 @@ func (d *Decoder) anyMessage(v envoyjson.Value, _ protoreflect.MessageDescriptor
 		}
 		return
 	}
-	if !d.CheckTypeURL(url, at) {
+	if !d.checkCustomType(url, at) && !d.CheckTypeURL(url, at) {
 		return
 	}
 	d.out = protowire.AppendTag(d.out, 1, protowire.BytesType)
@@ -276,7 +276,7 @@ func (d *Decoder) CheckTypeURL(url string, at document.Node) bool {
 	name := url[slash+1:]
 	if reason := envoyapi.UnknownTypeReason(name, d.EnvoyVersion); reason != "" {
 		p := d.problem(at, "any-type-unknown", "%s: Envoy cannot load the file", reason)
-		p.Envoy = diag.Override{Stage: "00c-json", Message: d.parseText(fmt.Sprintf("could not find @type '%s'", url))}
+		p.Envoy = diag.Override{Stage: "00c-json", Message: d.missingTypeText(url)}
 		switch {
 		case strings.HasPrefix(name, envoyapi.PolicyPackage): // gRPC may have it
 			p.Rule, p.Message = "lb-policy-unknown", reason+", so it cannot read the file"

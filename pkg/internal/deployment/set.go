@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/custombuild"
 	"github.com/edsctl/edsctl/pkg/internal/envoyjson"
 )
 
@@ -88,6 +89,20 @@ func (s *Set) Of(r *eds.Resource) *Deployment {
 		return nil
 	}
 	return s.groups[s.groupOf(r.Surroundings(), r.Cluster.File)]
+}
+
+// BuildOf returns what is known about the Envoy that receives a resource, a listener or a route configuration. listed are the
+// user's patterns of custom types. s may be nil.
+func (s *Set) BuildOf(r *eds.Resource, listed []string) custombuild.Build {
+	build := custombuild.Build{Running: cmp.Or(r.NamedBy, r).Shape == eds.ShapeConfigDump || r.Shape.ListsHosts(), Listed: listed}
+	b := r.Surroundings()
+	if b == nil && s != nil && len(s.managed) > 0 {
+		b = s.groupOf(nil, r.File).bootstrap
+	}
+	if b != nil {
+		build.Node = b.Message.GetNode()
+	}
+	return build
 }
 
 func (s *Set) addFile(f *eds.File) {

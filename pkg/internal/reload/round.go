@@ -132,6 +132,9 @@ func (r *round) take(loaded *eds.File) {
 		case res.Unreadable:
 			r.holds = true
 			r.refuse(name, file, r.source.refused(res))
+		case slices.ContainsFunc(res.Problems, func(p diag.Problem) bool { return p.Type != "" }):
+			r.holds = true
+			r.refuse(name, file, "it has a third-party type, which edsctl cannot encode")
 		default:
 			r.holds = true
 			if reason := r.source.refused(served(res, a.Assignment)); reason != "" && !r.source.config.Force {

@@ -193,15 +193,14 @@ func quoteText(s string) string {
 	return b.String()
 }
 
-// MissingType is the first type of an Any in a text that Envoy certainly does not have, nil when it may have all of them.
-func MissingType(root *Node, version int) (n *Node, reason string) {
+// MissingTypes returns the first Any of each type that the stock Envoy certainly does not have.
+func MissingTypes(root *Node, version int) (found []*Node) {
+	seen := map[string]bool{}
 	root.Walk(func(f *Node) bool {
-		if strings.LastIndexByte(f.Name, '/') > 0 && n == nil && f.Bracketed {
-			if reason = envoyapi.UnknownTypeReason(envoyapi.MessageName(f.Name), version); reason != "" {
-				n = f
-			}
+		if f.Bracketed && strings.LastIndexByte(f.Name, '/') > 0 && !seen[f.Name] && envoyapi.UnknownTypeReason(envoyapi.MessageName(f.Name), version) != "" {
+			seen[f.Name], found = true, append(found, f)
 		}
-		return n == nil
+		return true
 	})
-	return n, reason
+	return found
 }

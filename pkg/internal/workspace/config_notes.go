@@ -2,9 +2,14 @@ package workspace
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/decode"
+	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/route"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
@@ -32,4 +37,31 @@ func configNotes(f *File) []string {
 		notes = append(notes, fmt.Sprintf("%s: %s: %s; run 'edsctl validate' for details", place, effect, finding.Message))
 	}
 	return notes
+}
+
+// customTypeNotes names the third-party types that a simulation assumes the proxy to have. Istio's are known not to matter.
+func customTypeNotes(f *File) []string {
+	entries := slices.Clone(f.Resources)
+	for _, c := range f.Configs {
+		if !c.Unchecked {
+			entries = append(entries, c.Entry)
+		}
+	}
+	assumed := map[string]bool{}
+	for _, r := range entries {
+		problems := slices.Concat(r.Problems, r.Around)
+		if r.Cluster != nil {
+			problems = append(problems, r.Cluster.Problems...)
+		}
+		for _, p := range problems {
+			if p.Rule == decode.CustomType && envoyapi.Vendor(p.Type) != "istio" && !f.Deployments.BuildOf(r, f.Profile.Validation.CustomTypes).Has(p.Type) {
+				assumed[p.Type] = true
+			}
+		}
+	}
+	if len(assumed) == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("%s: a custom build is assumed, because the stock Envoy rejects the file for %s; the effect of such types is not modelled",
+		f.Name, route.Abbreviate(slices.Sorted(maps.Keys(assumed))))}
 }

@@ -49,6 +49,8 @@ func (w *Workspace) Assignments(ctx context.Context, args []string) ([]Assignmen
 }
 
 func (inv *Inventory) add(f *File) error {
+	inv.Notes = append(inv.Notes, customTypeNotes(f)...)
+	f.Profile.Validation.CustomTypes = []string{"*"}
 	inv.addConfigs(f)
 	for _, c := range f.Configs {
 		inv.noteProblems(c.Entry, "config-path-not-found")

@@ -5,6 +5,7 @@ package workspace
 import (
 	"context"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/edsctl/edsctl/pkg/document"
@@ -59,6 +60,7 @@ type loaderKey struct {
 	origin          eds.Origin
 	envoyVersion    int
 	assignmentsOnly bool
+	customTypes     string
 }
 
 // Open returns a workspace. It fails only if Config.ClusterFile cannot be used.
@@ -113,13 +115,15 @@ func (w *Workspace) FindAll(ctx context.Context, path string) ([]*input.File, er
 }
 
 func (w *Workspace) loader(p Profile) *eds.Loader {
-	key := loaderKey{p.Format, p.Shape, p.APIVersion, p.Validation.Source, p.Validation.Origin, p.Validation.EnvoyVersion, p.Validation.AssignmentsOnly}
+	key := loaderKey{p.Format, p.Shape, p.APIVersion, p.Validation.Source, p.Validation.Origin, p.Validation.EnvoyVersion, p.Validation.AssignmentsOnly,
+		strings.Join(p.Validation.CustomTypes, " ")}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.loaders[key] == nil {
 		w.loaders[key] = eds.NewLoader(eds.Options{
 			Format: key.format, Shape: key.shape, APIVersion: key.apiVersion,
 			Source: key.source, Origin: key.origin, EnvoyVersion: key.envoyVersion, AssignmentsOnly: key.assignmentsOnly,
+			CustomTypes:   p.Validation.CustomTypes,
 			Limits:        document.Limits{MaxBytes: int(w.config.Input.MaxBytes)},
 			ShareMetadata: w.config.ReadOnly,
 			ReadFile:      w.ReadReferenced,

@@ -1,0 +1,62 @@
+package validate
+
+import (
+	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/custombuild"
+	"github.com/edsctl/edsctl/pkg/internal/decode"
+	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
+	"github.com/edsctl/edsctl/pkg/lint"
+)
+
+// proxyBuild adjusts the problems of one resource to the build of Envoy that receives it.
+type proxyBuild struct {
+	custombuild.Build
+	context *lint.Context
+	message proto.Message // the cluster, assignment, listener or route configuration
+	istiod  *bool         // nil until a rule asks
+}
+
+func newProxyBuild(c *lint.Context, m proto.Message, o Options) *proxyBuild {
+	return &proxyBuild{Build: o.Deployments.BuildOf(c.Resource, o.CustomTypes), context: c, message: m}
+}
+
+// generated returns the message that shows whether a control plane generated a resource.
+func generated(c *lint.Context) proto.Message {
+	if c.Cluster != nil {
+		return c.Cluster.Message
+	}
+	return c.Resource.Assignment
+}
+
+// keep reports whether a problem applies to the build. It gives a third-party type that the build lacks the rule of an
+// unknown type.
+func (b *proxyBuild) keep(p *diag.Problem) bool {
+	c := b.context
+	switch p.Rule {
+	case decode.CustomType:
+		p.Rule = "any-type-unknown"
+		return !b.Has(p.Type)
+	case "cluster-type-unknown":
+		name := envoyapi.MessageName(c.Cluster.Message.GetClusterType().GetTypedConfig().GetTypeUrl())
+		return !b.Running && (name == "" || !envoyapi.IsThirdParty(name, c.EnvoyVersion) || !b.Has(name))
+	case "lb-policy-unknown":
+		if c.Cluster == nil {
+			return true
+		}
+		if name := custombuild.Policy(c.Cluster.Message, c.EnvoyVersion); name != "" && b.Has(name) {
+			p.Envoy.Effect = new(diag.None) // gRPC may still lack it
+		}
+	case "deprecated-field", "locality-weight-ignored": // Istio's users cannot change these
+		if b.istiod == nil {
+			b.istiod = new(c.Source != eds.FromBootstrap && b.FromIstiod(b.message))
+		}
+		return !*b.istiod
+	}
+	return true
+}
+
+// lacks reports whether a problem is about a value that the decoder left out and that the build cannot read either.
+func (b *proxyBuild) lacks(p diag.Problem) bool { return p.Rule == decode.CustomType && !b.Has(p.Type) }
