@@ -1,40 +1,132 @@
 package deployment
 
 import (
+	"cmp"
+	"fmt"
+	"net"
+	"slices"
+	"strconv"
 	"sync"
 
+	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
+	tcpv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/tcp_proxy/v3"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/anypb"
+
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/route"
 )
+
+// Part is a listener or a route configuration, with the file that it is in.
+type Part struct {
+	File    string
+	Message proto.Message
+}
+
+// Chain is a filter chain, an API listener, or a route configuration that no listener refers to.
+type Chain struct {
+	Parts    []Part // the last one holds the routes
+	Name     string // LISTENER, or LISTENER/CHAIN if the listener has several
+	Listener *listenerv3.Listener
+	Filters  *listenerv3.FilterChain
+
+	HTTP   *hcmv3.HttpConnectionManager
+	Config *routev3.RouteConfiguration // nil for TCP, and if the routes are not in the input
+	TCP    *tcpv3.TcpProxy
+}
+
+// ListenerName returns the name of the listener, or its address if it has none.
+func (c *Chain) ListenerName() string { return cmp.Or(c.Listener.GetName(), c.Address()) }
+
+// Address returns the address of the listener.
+func (c *Chain) Address() string {
+	if socket := c.Listener.GetAddress().GetSocketAddress(); socket != nil {
+		return net.JoinHostPort(socket.GetAddress(), fmt.Sprint(socket.GetPortValue()))
+	}
+	return c.Listener.GetAddress().GetPipe().GetPath()
+}
 
 // routing is derived from a deployment on first use.
 type routing struct {
 	once   sync.Once
-	table  *route.Table
-	usages map[string]route.Usage
+	chains []*Chain
+	usages map[string]Usage
 }
 
-// Routes returns the deployment's listeners, linked with their route configurations.
-func (d *Deployment) Routes() *route.Table {
+// Chains returns the deployment's filter chains, linked with their route configurations.
+func (d *Deployment) Chains() []*Chain {
 	d.routing.once.Do(func() {
-		d.routing.table = route.NewTable(d.listeners, d.routes, d.RouteConfig)
-		usages := d.routing.table.Usages()
-		for _, aggregate := range d.aggregates {
-			members := eds.AggregateMembers(aggregate.Message)
-			for i, name := range members {
-				usages[name] = usages[name].Union(usages[aggregate.Message.GetName()]).Union(route.Usage{FailsOver: i < len(members)-1})
+		d.routing.chains = Chains(d.listeners, d.routes, d.RouteConfig)
+		d.routing.usages = usages(d.routing.chains, d.aggregates)
+	})
+	return d.routing.chains
+}
+
+// Chains links listeners with their route configurations. find returns the one with a name, or nil.
+func Chains(listeners []eds.Listener, configs []eds.RouteConfig, find func(name string) *eds.RouteConfig) []*Chain {
+	var chains []*Chain
+	for _, l := range listeners {
+		chains = append(chains, listenerChains(l)...)
+	}
+	used := map[string]bool{}
+	for _, c := range chains {
+		if rds := c.HTTP.GetRds(); rds != nil {
+			if found := find(rds.GetRouteConfigName()); found != nil {
+				c.Config, c.Parts = found.Message, append(c.Parts, Part{found.File, found.Message})
 			}
 		}
-		d.routing.usages = usages
-	})
-	return d.routing.table
+		if c.Config != nil {
+			used[c.Config.GetName()] = true // a config dump also repeats inline routes
+		}
+	}
+	for _, c := range configs {
+		if name := c.Message.GetName(); !used[name] {
+			chains = append(chains, &Chain{Parts: []Part{{c.File, c.Message}}, Name: name, Config: c.Message})
+		}
+	}
+	return chains
 }
 
-// Usage says how the routes use a cluster, directly or through an aggregate cluster. d may be nil.
-func (d *Deployment) Usage(cluster string) route.Usage {
-	if d == nil {
-		return route.Usage{}
+func listenerChains(l eds.Listener) []*Chain {
+	whole := Chain{Parts: []Part{{l.File, l.Message}}, Listener: l.Message}
+	whole.Name = whole.ListenerName()
+	all := l.Message.GetFilterChains()
+	if fallback := l.Message.GetDefaultFilterChain(); fallback != nil {
+		all = append(slices.Clone(all), fallback)
 	}
-	d.Routes()
-	return d.routing.usages[cluster]
+	if api := l.Message.GetApiListener(); api != nil || len(all) == 0 { // a UDP listener has no chains either
+		whole.readProxy(api.GetApiListener())
+		return []*Chain{&whole}
+	}
+	uses := map[string]int{}
+	for _, filters := range all {
+		uses[filters.GetName()]++
+	}
+	chains := make([]*Chain, len(all))
+	for i, filters := range all {
+		c := whole
+		c.Filters, chains[i] = filters, &c
+		switch {
+		case len(all) == 1:
+		case filters.GetName() != "" && uses[filters.GetName()] == 1:
+			c.Name += "/" + filters.GetName()
+		default:
+			c.Name += "/" + strconv.Itoa(i)
+		}
+		for _, f := range filters.GetFilters() {
+			c.readProxy(f.GetTypedConfig())
+		}
+	}
+	return chains
+}
+
+// readProxy keeps a filter's configuration if it is an HTTP connection manager or a TCP proxy.
+func (c *Chain) readProxy(config *anypb.Any) {
+	if http := new(hcmv3.HttpConnectionManager); config.UnmarshalTo(http) == nil {
+		c.HTTP, c.Config = http, http.GetRouteConfig()
+	}
+	if tcp := new(tcpv3.TcpProxy); config.UnmarshalTo(tcp) == nil {
+		c.TCP = tcp
+	}
 }

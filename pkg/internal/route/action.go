@@ -12,6 +12,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/deployment"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -156,9 +157,9 @@ func (s *splitter) addTarget(target simulate.Target, header string) {
 }
 
 func (s *splitter) proxyTCP() {
-	proxy := s.chain.tcp
+	proxy := s.chain.TCP
 	match := simulate.RouteMatch{Name: "tcp_proxy", Match: "all connections", Action: weightedAction, Share: 1}
-	if names := s.chain.filters.GetFilterChainMatch().GetServerNames(); len(names) > 0 {
+	if names := s.chain.Filters.GetFilterChainMatch().GetServerNames(); len(names) > 0 {
 		match.Match = "server name " + Abbreviate(names)
 	}
 	target := simulate.Target{Cluster: proxy.GetCluster(), Share: 1, Why: "TCP proxy", TCP: true, MetadataMatch: criteria(proxy.GetMetadataMatch())}
@@ -197,7 +198,7 @@ func criteria(matches ...*corev3.Metadata) map[string]any {
 // noteExtraRequests mentions load that a route causes beyond the first attempt of each request.
 func (s *splitter) noteExtraRequests(action *routev3.RouteAction) {
 	levels := [][]*routev3.RouteAction_RequestMirrorPolicy{
-		action.GetRequestMirrorPolicies(), s.host.GetRequestMirrorPolicies(), s.chain.config.GetRequestMirrorPolicies(),
+		action.GetRequestMirrorPolicies(), s.host.GetRequestMirrorPolicies(), s.chain.Config.GetRequestMirrorPolicies(),
 	}
 	// Only the most specific level that has mirrors applies.
 	if i := slices.IndexFunc(levels, func(l []*routev3.RouteAction_RequestMirrorPolicy) bool { return len(l) > 0 }); i >= 0 {
@@ -205,7 +206,7 @@ func (s *splitter) noteExtraRequests(action *routev3.RouteAction) {
 			s.note("requests are also mirrored to %s; the shares do not include the copies", cmp.Or(mirror.GetCluster(), "the cluster in header "+mirror.GetClusterHeader()))
 		}
 	}
-	if retriesOtherPriorities(s.host, action) {
+	if deployment.RetriesOtherPriorities(s.host, action) {
 		s.note("the shares are those of first attempts; retry_priority sends retries to other priorities")
 	}
 }

@@ -32,19 +32,19 @@ func (s *splitter) noteFilters() {
 		}
 	}
 	c := s.chain
-	for _, f := range c.filters.GetFilters() {
+	for _, f := range c.Filters.GetFilters() {
 		add(f.GetName(), f.GetTypedConfig())
 	}
-	for _, e := range c.http.GetEarlyHeaderMutationExtensions() {
+	for _, e := range c.HTTP.GetEarlyHeaderMutationExtensions() {
 		add(e.GetName(), e.GetTypedConfig())
 	}
-	for _, f := range c.http.GetHttpFilters() {
+	for _, f := range c.HTTP.GetHttpFilters() {
 		add(f.GetName(), f.GetTypedConfig())
 	}
 	if len(names) > 0 {
 		s.note("filters that can change where a request goes are not modelled, and the shares assume that they do not: %s", strings.Join(names, ", "))
 	}
-	if c.listener == nil {
+	if c.Listener == nil {
 		s.note("no listener in the input uses this route configuration, so its filters and path normalization are not known")
 	}
 }

@@ -9,6 +9,7 @@ import (
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/deployment"
 )
 
 // Flow is traffic that can be split over clusters: one kind of request to a listener, everything that one route matches,
@@ -24,13 +25,13 @@ type Flow struct {
 }
 
 // Parts returns the listener and the route configuration that define the flow.
-func (f *Flow) Parts() []Part { return f.chain.parts }
+func (f *Flow) Parts() []deployment.Part { return f.chain.Parts }
 
 // File returns the file that holds the flow's routes.
-func (f *Flow) File() string { return f.chain.parts[len(f.chain.parts)-1].File }
+func (f *Flow) File() string { return f.chain.Parts[len(f.chain.Parts)-1].File }
 
 // Known reports whether the flow is a TCP proxy or has routes that are in the input.
-func (f *Flow) Known() bool { return f.chain.tcp != nil || f.chain.config != nil }
+func (f *Flow) Known() bool { return f.chain.TCP != nil || f.chain.Config != nil }
 
 // Abbreviate joins the first names of a list and counts the rest.
 func Abbreviate(names []string) string {
@@ -47,19 +48,19 @@ func (t *Table) Find(r Request, listener string) (*Flow, error) {
 	host, port := splitPort(strings.ToLower(r.Host))
 	chains := keep(t.chains, func(c *chain) bool { return c.calledBy(listener) })
 	chains = prefer(chains, func(c *chain) bool { return port != "" && c.port() == port })
-	chains = prefer(chains, func(c *chain) bool { return c.listener.GetApiListener() != nil && c.name == r.Host })
+	chains = prefer(chains, func(c *chain) bool { return c.Listener.GetApiListener() != nil && c.Name == r.Host })
 	best := map[string]int{}
 	for _, c := range chains {
-		name := listenerName(c.listener)
+		name := c.ListenerName()
 		best[name] = max(best[name], c.serverNameRank(host))
 	}
-	chains = prefer(chains, func(c *chain) bool { return c.serverNameRank(host) == best[listenerName(c.listener)] })
+	chains = prefer(chains, func(c *chain) bool { return c.serverNameRank(host) == best[c.ListenerName()] })
 	chains = prefer(chains, func(c *chain) bool { return r.Scheme == "" || !c.isHTTP() || c.isTLS() == (r.Scheme == "https") })
 	chains = prefer(chains, func(c *chain) bool {
-		if c.config == nil {
+		if c.Config == nil {
 			return c.isHTTP() || c.serverNameRank(host) > 0
 		}
-		return findHost(c.config, c.receive(r, diag.Envoy), diag.Envoy) != nil
+		return findHost(c.Config, c.receive(r, diag.Envoy), diag.Envoy) != nil
 	})
 	chains = prefer(chains, func(c *chain) bool { return c.isHTTP() || c.serverNameRank(host) > 0 })
 	switch len(chains) {
@@ -74,7 +75,7 @@ func (t *Table) Find(r Request, listener string) (*Flow, error) {
 // serverNameRank is higher the more specifically the chain's server_names match a host. It is 0 for a chain without
 // server_names and -1 if none matches.
 func (c *chain) serverNameRank(host string) int {
-	names := c.filters.GetFilterChainMatch().GetServerNames()
+	names := c.Filters.GetFilterChainMatch().GetServerNames()
 	if len(names) == 0 {
 		return 0
 	}
@@ -107,10 +108,10 @@ func (t *Table) Flows(listener string) []*Flow {
 		if !c.calledBy(listener) {
 			continue
 		}
-		if c.config == nil {
-			flows = append(flows, &Flow{Name: c.name, chain: c})
+		if c.Config == nil {
+			flows = append(flows, &Flow{Name: c.Name, chain: c})
 		}
-		for _, host := range c.config.GetVirtualHosts() {
+		for _, host := range c.Config.GetVirtualHosts() {
 			if host.GetMatcher() != nil {
 				flows = append(flows, &Flow{Name: c.hostName(host), chain: c, host: host, index: -1})
 			}
@@ -123,7 +124,7 @@ func (t *Table) Flows(listener string) []*Flow {
 }
 
 func (c *chain) hostName(host *routev3.VirtualHost) string {
-	return strings.TrimPrefix(c.name+" > "+host.GetName(), " > ")
+	return strings.TrimPrefix(c.Name+" > "+host.GetName(), " > ")
 }
 
 func (c *chain) routeFlow(host *routev3.VirtualHost, index int) *Flow {

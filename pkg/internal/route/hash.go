@@ -81,7 +81,7 @@ func (s *splitter) rewrites(r *routev3.Route, header string) bool {
 	case ":path":
 		return action.GetPrefixRewrite() != "" || action.GetPathRewrite() != "" || action.GetRegexRewrite() != nil || action.GetPathRewritePolicy() != nil
 	}
-	editors := []headerEditor{s.chain.config, s.host, r}
+	editors := []headerEditor{s.chain.Config, s.host, r}
 	for _, c := range action.GetWeightedClusters().GetClusters() {
 		editors = append(editors, c)
 	}

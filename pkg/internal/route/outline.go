@@ -59,21 +59,21 @@ const (
 func (t *Table) Outlines(runtime map[string]*structpb.Value) []*Outline {
 	var outlines []*Outline
 	for _, c := range t.chains {
-		whole := &Flow{Name: c.name, chain: c}
-		o := &Outline{Node: Node{Path: c.name, Name: c.name, Settings: Settings{}}, Listener: c.name, File: whole.File(), Known: whole.Known()}
-		if c.listener != nil {
-			o.Listener, o.Inherited = listenerName(c.listener), Settings{}
-			o.Inherited.hide(c.listener, "filter_chain_matcher")
-			o.Inherited.show(c.filters, "filter_chain_match")
-			o.Inherited.show(c.http, "merge_slashes", "normalize_path", "path_with_escaped_slashes_action", "strip_any_host_port",
+		whole := &Flow{Name: c.Name, chain: c}
+		o := &Outline{Node: Node{Path: c.Name, Name: c.Name, Settings: Settings{}}, Listener: c.Name, File: whole.File(), Known: whole.Known()}
+		if c.Listener != nil {
+			o.Listener, o.Inherited = c.ListenerName(), Settings{}
+			o.Inherited.hide(c.Listener, "filter_chain_matcher")
+			o.Inherited.show(c.Filters, "filter_chain_match")
+			o.Inherited.show(c.HTTP, "merge_slashes", "normalize_path", "path_with_escaped_slashes_action", "strip_any_host_port",
 				"strip_matching_host_port", "strip_trailing_host_dot")
 		}
-		o.Settings.show(c.config, "vhost_header", "ignore_port_in_host_matching", "ignore_path_parameters_in_path_matching", "internal_only_headers")
-		o.Settings.hide(c.config, "vhds", "cluster_specifier_plugins", "route_specifiers")
-		if c.tcp != nil {
+		o.Settings.show(c.Config, "vhost_header", "ignore_port_in_host_matching", "ignore_path_parameters_in_path_matching", "internal_only_headers")
+		o.Settings.hide(c.Config, "vhds", "cluster_specifier_plugins", "route_specifiers")
+		if c.TCP != nil {
 			o.Children = append(o.Children, whole.node(runtime))
 		}
-		for _, host := range c.config.GetVirtualHosts() {
+		for _, host := range c.Config.GetVirtualHosts() {
 			o.Children = append(o.Children, c.hostNode(host, runtime))
 		}
 		outlines = append(outlines, o)
@@ -112,7 +112,7 @@ func (f *Flow) node(runtime map[string]*structpb.Value) *Node {
 		settings[name] = Setting{Text: strings.TrimPrefix(settings[name].Text+" and "+weight, " and "), Splits: true}
 	}
 	if f.host == nil {
-		settings.show(f.chain.tcp, "hash_policy")
+		settings.show(f.chain.TCP, "hash_policy")
 		return n
 	}
 	r := f.host.GetRoutes()[f.index]

@@ -97,32 +97,32 @@ func (c *chain) receive(r Request, client diag.Client) *received {
 		return out // grpc-go picks the route before it adds any header, even content-type
 	}
 	host, port := splitPort(r.Host)
-	if c.http.GetStripTrailingHostDot() {
+	if c.HTTP.GetStripTrailingHostDot() {
 		host = strings.TrimSuffix(host, ".")
 	}
-	if strip := c.http.GetStripAnyHostPort() || c.http.GetStripMatchingHostPort() && port == c.port(); port != "" && !strip {
+	if strip := c.HTTP.GetStripAnyHostPort() || c.HTTP.GetStripMatchingHostPort() && port == c.port(); port != "" && !strip {
 		host += ":" + port
 	}
 	path, query, _ := strings.Cut(r.Path, "?")
 	out.host, out.query = host, query
-	out.path, out.answer = normalizePath(path, c.http)
+	out.path, out.answer = normalizePath(path, c.HTTP)
 
 	scheme := "http"
 	if c.isTLS() {
 		scheme = "https"
-	} else if c.listener == nil {
+	} else if c.Listener == nil {
 		scheme = cmp.Or(r.Scheme, scheme)
 	}
-	edge := c.http.GetUseRemoteAddress().GetValue()
-	if edge && c.http.GetXffNumTrustedHops() == 0 {
+	edge := c.HTTP.GetUseRemoteAddress().GetValue()
+	if edge && c.HTTP.GetXffNumTrustedHops() == 0 {
 		out.headers = slices.DeleteFunc(out.headers, func(h Header) bool { return h[0] == "x-forwarded-proto" })
 	}
 	out.setDefault("x-forwarded-proto", scheme)
 	scheme, _ = out.header("x-forwarded-proto")
 	out.headers = append(out.headers, Header{":authority", host}, Header{":method", r.Method}, Header{":path", out.path + r.Path[len(path):]},
-		Header{":scheme", cmp.Or(c.http.GetSchemeHeaderTransformation().GetSchemeToOverwrite(), scheme)})
+		Header{":scheme", cmp.Or(c.HTTP.GetSchemeHeaderTransformation().GetSchemeToOverwrite(), scheme)})
 	out.unknown = c.unknownHeaders(out)
-	if c.config.GetIgnorePathParametersInPathMatching() {
+	if c.Config.GetIgnorePathParametersInPathMatching() {
 		out.path = regexp.MustCompile(";[^/]*").ReplaceAllString(out.path, "")
 	}
 	return out
@@ -130,18 +130,18 @@ func (c *chain) receive(r Request, client diag.Client) *received {
 
 func (c *chain) unknownHeaders(r *received) []string {
 	names := []string{"x-envoy-internal", "x-forwarded-client-cert"}
-	edge := c.http.GetUseRemoteAddress().GetValue()
+	edge := c.HTTP.GetUseRemoteAddress().GetValue()
 	if edge {
 		names = append(names, "x-forwarded-for", "x-envoy-external-address")
 	}
-	if c.http.GetAppendXForwardedPort() {
+	if c.HTTP.GetAppendXForwardedPort() {
 		names = append(names, "x-forwarded-port")
 	}
-	generates := c.http.GetGenerateRequestId() == nil || c.http.GetGenerateRequestId().GetValue()
-	if _, sent := r.header("x-request-id"); generates && (!sent || edge && !c.http.GetPreserveExternalRequestId()) {
+	generates := c.HTTP.GetGenerateRequestId() == nil || c.HTTP.GetGenerateRequestId().GetValue()
+	if _, sent := r.header("x-request-id"); generates && (!sent || edge && !c.HTTP.GetPreserveExternalRequestId()) {
 		names = append(names, "x-request-id")
 	}
-	for _, name := range c.config.GetInternalOnlyHeaders() {
+	for _, name := range c.Config.GetInternalOnlyHeaders() {
 		if _, sent := r.header(name); sent {
 			names = append(names, strings.ToLower(name))
 		}

@@ -17,6 +17,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/deployment"
 	"github.com/edsctl/edsctl/pkg/lb"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -42,7 +43,7 @@ func anyHost(routes string) string {
 func follow(t *testing.T, client diag.Client, manager, request string) *simulate.Split {
 	t.Helper()
 	l := decode(t, `{name: in, filter_chains: [{`+httpFilters(manager)+`}]}`, &listenerv3.Listener{})
-	flow, err := NewTable([]eds.Listener{{Message: l}}, nil, func(string) *eds.RouteConfig { return nil }).Find(parse(t, request), "")
+	flow, err := NewTable(deployment.Chains([]eds.Listener{{Message: l}}, nil, func(string) *eds.RouteConfig { return nil })).Find(parse(t, request), "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -212,10 +213,10 @@ func TestFindListener(t *testing.T) {
 		text := fmt.Sprintf(`{name: %s, address: {socket_address: {address: 0.0.0.0, port_value: %d}}, filter_chains: [%s]}`, name, port, chains)
 		return eds.Listener{Message: decode(t, text, &listenerv3.Listener{})}
 	}
-	table := NewTable([]eds.Listener{
+	table := NewTable(deployment.Chains([]eds.Listener{
 		listener("one", 80, chain("a*", "")), listener("two", 81, chain("ab*", "")),
 		listener("tls", 443, chain("*", `name: any, filter_chain_match: {server_names: ["*.org"]}`)+chain("*", `filter_chain_match: {server_names: [x.org]}`)),
-	}, nil, nil)
+	}, nil, nil))
 	for _, c := range []struct{ request, listener, want string }{
 		{"ax", "", "one"}, {"abx:81", "", "two"}, {"abx", "81", "two"}, {"abx", "0.0.0.0:80", "one"},
 		{"x.org", "", "tls/1"}, {"y.org", "", "tls/any"}, {"x.org", "tls/any", "tls/any"},
@@ -224,7 +225,7 @@ func TestFindListener(t *testing.T) {
 		flow, err := table.Find(parse(t, c.request), c.listener)
 		got := fmt.Sprint(err)
 		if flow != nil {
-			got = flow.chain.name
+			got = flow.chain.Name
 		}
 		if got != c.want {
 			t.Errorf("%s on %q: got %s, want %s", c.request, c.listener, got, c.want)
@@ -271,7 +272,7 @@ func FuzzSplit(f *testing.F) {
 			return
 		}
 		r.Headers = []Header{h}
-		table := NewTable(nil, []eds.RouteConfig{{Message: config}}, nil)
+		table := NewTable(deployment.Chains(nil, []eds.RouteConfig{{Message: config}}, nil))
 		found, err := table.Find(r, "")
 		if err != nil {
 			t.Fatal(err)

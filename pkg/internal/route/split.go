@@ -44,13 +44,13 @@ func (f *Flow) Split(client diag.Client, runtime map[string]*structpb.Value) *si
 	c := f.chain
 	s := &splitter{chain: c, client: client, host: f.host, Split: &simulate.Split{
 		Name: f.Name, File: f.File(),
-		Route: &simulate.Route{RouteConfig: c.config.GetName(), VirtualHost: f.host.GetName(), Matches: []simulate.RouteMatch{}},
+		Route: &simulate.Route{RouteConfig: c.Config.GetName(), VirtualHost: f.host.GetName(), Matches: []simulate.RouteMatch{}},
 	}}
 	if client == diag.Envoy {
 		s.runtime = runtime
 	}
-	if c.listener != nil {
-		s.Route.Listener = c.name
+	if c.Listener != nil {
+		s.Route.Listener = c.Name
 	}
 	if f.request != nil && c.isHTTP() {
 		s.request, s.Route.Request = c.receive(*f.request, client), f.request.Method+" "+f.Name
@@ -65,14 +65,14 @@ func (f *Flow) Split(client diag.Client, runtime map[string]*structpb.Value) *si
 		}
 	}
 	switch {
-	case c.tcp != nil:
+	case c.TCP != nil:
 		s.proxyTCP()
 	case !c.isHTTP():
-		s.untraced(1, "listener %s has no HTTP connection manager or TCP proxy, and other proxies are not modelled", c.name)
-	case c.http.GetScopedRoutes() != nil:
-		s.untraced(1, "listener %s uses scoped_routes, which is not modelled; use --listener with the name of a route configuration", c.name)
-	case c.config == nil:
-		s.untraced(1, "route configuration %q is not in the input; add its RDS file or use a config dump", c.http.GetRds().GetRouteConfigName())
+		s.untraced(1, "listener %s has no HTTP connection manager or TCP proxy, and other proxies are not modelled", c.Name)
+	case c.HTTP.GetScopedRoutes() != nil:
+		s.untraced(1, "listener %s uses scoped_routes, which is not modelled; use --listener with the name of a route configuration", c.Name)
+	case c.Config == nil:
+		s.untraced(1, "route configuration %q is not in the input; add its RDS file or use a config dump", c.HTTP.GetRds().GetRouteConfigName())
 	case f.request != nil:
 		s.followRequest()
 	case !s.hostIsModelled():
@@ -92,7 +92,7 @@ func (c *chain) verdict(client diag.Client) *diag.Verdict {
 	case !c.isHTTP():
 		return &diag.Verdict{Kind: diag.NotApplicable, Message: "gRPC supports HTTP routes only"}
 	}
-	if problem := grpcProblem(c.config); problem != "" {
+	if problem := grpcProblem(c.Config); problem != "" {
 		return &diag.Verdict{Kind: diag.Rejected, Message: problem}
 	}
 	return nil
@@ -103,7 +103,7 @@ func (s *splitter) followRequest() {
 		s.reply(simulate.RouteMatch{Name: "path_with_escaped_slashes_action", Match: "escaped slash", Action: s.request.answer, Share: 1})
 		return
 	}
-	config := s.chain.config
+	config := s.chain.Config
 	if s.host = findHost(config, s.request, s.client); s.host == nil {
 		if config.GetVhds() != nil {
 			s.untraced(1, "no virtual host in the input matches %s, and those from VHDS are not known", s.request.host)
@@ -134,7 +134,7 @@ func (s *splitter) followRequest() {
 func (s *splitter) hostIsModelled() bool {
 	if s.host.GetMatcher() != nil {
 		s.untraced(1, "virtual host %s uses a matcher tree, which is not modelled", s.host.GetName())
-	} else if len(s.host.GetRouteSpecifiers())+len(s.chain.config.GetRouteSpecifiers()) > 0 {
+	} else if len(s.host.GetRouteSpecifiers())+len(s.chain.Config.GetRouteSpecifiers()) > 0 {
 		s.untraced(1, "route_specifiers can replace the routes of virtual host %s and are not modelled", s.host.GetName())
 	}
 	return s.Untraced == 0

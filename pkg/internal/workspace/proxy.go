@@ -55,6 +55,9 @@ func (inv *Inventory) Proxies() []*Proxy {
 	return proxies
 }
 
+// Routes returns the table through which the proxy's requests are followed.
+func (p *Proxy) Routes() *route.Table { return route.NewTable(p.Chains()) }
+
 // HasRoutes reports whether the input has any of the proxy's routes or TCP proxies, and not just references to them.
 func (p *Proxy) HasRoutes() bool {
 	return slices.ContainsFunc(p.Routes().Flows(""), (*route.Flow).Known)

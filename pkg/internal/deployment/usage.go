@@ -1,0 +1,71 @@
+package deployment
+
+import (
+	"cmp"
+
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+
+	"github.com/edsctl/edsctl/pkg/eds"
+)
+
+// Usage says how the routes of a deployment use a cluster.
+type Usage struct {
+	HTTP, TCP bool
+	// HighPriority is set if a route has priority HIGH, which has its own circuit breakers.
+	HighPriority bool
+	// RetriesOtherPriorities is set if a route has a retry_priority such as previous_priorities.
+	RetriesOtherPriorities bool
+	// FailsOver is set for a member of an aggregate cluster that other members follow.
+	FailsOver bool
+}
+
+func (u Usage) union(v Usage) Usage {
+	return Usage{
+		HTTP: u.HTTP || v.HTTP, TCP: u.TCP || v.TCP, HighPriority: u.HighPriority || v.HighPriority,
+		RetriesOtherPriorities: u.RetriesOtherPriorities || v.RetriesOtherPriorities, FailsOver: u.FailsOver || v.FailsOver,
+	}
+}
+
+// Usage says how the routes use a cluster, directly or through an aggregate cluster. d may be nil.
+func (d *Deployment) Usage(cluster string) Usage {
+	if d == nil {
+		return Usage{}
+	}
+	d.Chains()
+	return d.routing.usages[cluster]
+}
+
+// usages returns the usage of every cluster that a route, a TCP proxy or an aggregate cluster names.
+func usages(chains []*Chain, aggregates []*eds.Cluster) map[string]Usage {
+	all := map[string]Usage{}
+	add := func(name string, u Usage) { all[name] = all[name].union(u) }
+	for _, c := range chains {
+		add(c.TCP.GetCluster(), Usage{TCP: true})
+		for _, weighted := range c.TCP.GetWeightedClusters().GetClusters() {
+			add(weighted.GetName(), Usage{TCP: true})
+		}
+		for _, host := range c.Config.GetVirtualHosts() {
+			for _, r := range host.GetRoutes() {
+				action := r.GetRoute()
+				u := Usage{HTTP: true, HighPriority: action.GetPriority() == corev3.RoutingPriority_HIGH, RetriesOtherPriorities: RetriesOtherPriorities(host, action)}
+				add(action.GetCluster(), u)
+				for _, weighted := range action.GetWeightedClusters().GetClusters() {
+					add(weighted.GetName(), u)
+				}
+			}
+		}
+	}
+	for _, aggregate := range aggregates {
+		members := eds.AggregateMembers(aggregate.Message)
+		for i, name := range members {
+			add(name, all[aggregate.Message.GetName()].union(Usage{FailsOver: i < len(members)-1}))
+		}
+	}
+	return all
+}
+
+// RetriesOtherPriorities looks at the route's retry policy, which replaces that of the virtual host entirely.
+func RetriesOtherPriorities(host *routev3.VirtualHost, action *routev3.RouteAction) bool {
+	return cmp.Or(action.GetRetryPolicy(), host.GetRetryPolicy()).GetRetryPriority() != nil
+}
