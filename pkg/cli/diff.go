@@ -186,6 +186,6 @@ func (o *diffOptions) simulation(cmd *cobra.Command, env *Env, in []workspace.As
 			fmt.Fprintf(env.Stderr, "warning: --runtime %q has no effect unless a cluster or route names it as a runtime_key\n", r.key)
 		}
 	}
-	shared := &simulate.Options{Policy: o.policy}
+	shared := &simulate.Options{Policy: o.policy, Advice: adviceFor(cmd)}
 	return shared, o.describeCaller(cmd.Context(), o.flagConfig(env), shared)
 }

@@ -105,7 +105,7 @@ func parseResolve(s string) (keyValue, error) {
 // simulation turns the flags into options, but for the verdicts, which depend on the file.
 func (o *simulateOptions) simulation(cmd *cobra.Command, env *Env) (*simulate.Options, error) {
 	out := &simulate.Options{
-		Policy: o.policy, AsDocumented: o.asDocumented, Force: o.force, Getenv: env.clientGetenv(),
+		Policy: o.policy, AsDocumented: o.asDocumented, Force: o.force, Getenv: env.clientGetenv(), Advice: adviceFor(cmd),
 		HashKeys: o.hashKeys, Requests: o.requests, Seed: o.seed, RPS: o.rps, Explain: o.explain,
 	}
 	for _, changes := range [][]simulate.Change{o.setHealth, o.setWeight, o.fail, o.unreachable, o.age} {

@@ -24,6 +24,7 @@ const (
 	NeedsCallerFiles  Input = "caller files"
 	NeedsCallers      Input = "callers"
 	NeedsCluster      Input = "cluster"
+	NeedsDocumented   Input = "documented behaviour" // in place of the client's own
 	NeedsHeaders      Input = "request headers"
 	NeedsListener     Input = "listener"
 	NeedsLocalCluster Input = "local cluster"

@@ -54,7 +54,7 @@ func (c *composite) checkAggregate(u *upstream) *clusterv3.Cluster {
 			m.LbPolicy = clusterv3.Cluster_ROUND_ROBIN
 			r.Cluster = new(*r.Cluster)
 			r.Cluster.Message = m
-			c.note("grpc-go rejects the lb_policy CLUSTER_PROVIDED of %s; the shares assume that a control plane sends ROUND_ROBIN instead", u.name)
+			c.result.note("grpc-bootstrap", "grpc-go rejects the lb_policy CLUSTER_PROVIDED of %s; the shares assume that a control plane sends ROUND_ROBIN instead", u.name)
 		}
 	}
 	if c.o.Check != nil {
@@ -109,11 +109,11 @@ func (c *composite) sendToEnvoyAggregate(u *upstream, t Target) error {
 	switch {
 	case len(known) < len(u.members) && healthy < 100:
 		c.result.Untraced += via.Share
-		c.note("the split of aggregate cluster %s depends on the health of %s, which is not known", u.name, u.members[len(known)].name)
+		c.result.note("endpoints-unknown", "the split of aggregate cluster %s depends on the health of %s, which is not known", u.name, u.members[len(known)].name)
 		idle = "its load is not known"
 	case len(levels) == 0:
 		c.result.Unavailable += via.Share
-		c.note("no member of aggregate cluster %s has a host, so every request fails with \"no healthy upstream\"", u.name)
+		c.result.note("aggregate-empty", "no member of aggregate cluster %s has a host, so every request fails with \"no healthy upstream\"", u.name)
 	default:
 		c.sendToLevels(u, via, levels, &loads)
 	}
@@ -124,7 +124,7 @@ func (c *composite) sendToEnvoyAggregate(u *upstream, t Target) error {
 // sendToLevels adds an arrival for each priority and health class that has load.
 func (c *composite) sendToLevels(u *upstream, via arrival, levels []envoy.AggregateLevel, loads *envoy.Loads) {
 	if loads.TotalPanic {
-		c.note("every priority of aggregate cluster %s is in panic, so load is divided by the number of hosts", u.name)
+		c.result.note("aggregate-panic", "every priority of aggregate cluster %s is in panic, so load is divided by the number of hosts", u.name)
 	}
 	byMember := map[int]map[int]Percents{}
 	for i, level := range levels {
@@ -164,11 +164,11 @@ func (c *composite) noteEnvoyMembers(u *upstream) {
 	for i, m := range u.members {
 		switch {
 		case c.missing(m):
-			c.note("member %s of aggregate cluster %s does not exist; Envoy skips it", m.name, u.name)
+			c.result.note("member-skipped", "member %s of aggregate cluster %s does not exist; Envoy skips it", m.name, u.name)
 		case isAggregate(m.resource):
-			c.note("member %s of aggregate cluster %s is itself an aggregate cluster; Envoy skips it", m.name, u.name)
+			c.result.note("member-skipped", "member %s of aggregate cluster %s is itself an aggregate cluster; Envoy skips it", m.name, u.name)
 		case m.resource != nil && i < len(u.members)-1 && failover.Unmonitored(clusterOf(m.resource)):
-			c.note("member %s has no health checks or outlier detection, so Envoy does not fail over when its hosts go down", m.name)
+			c.result.note("unmonitored", "member %s has no health checks or outlier detection, so Envoy does not fail over when its hosts go down", m.name)
 		}
 	}
 }
@@ -179,16 +179,16 @@ func (c *composite) sendToGRPCAggregate(u *upstream, t Target) error {
 	members, problem := c.flatten(u, 0, map[*upstream]bool{})
 	if problem != "" || len(members) == 0 {
 		c.result.Unavailable += t.Share
-		c.note("gRPC fails every RPC to aggregate cluster %s: %s", u.name, cmp.Or(problem, "it has no leaf clusters"))
+		c.result.note("aggregate-unusable", "gRPC fails every RPC to aggregate cluster %s: %s", u.name, cmp.Or(problem, "it has no leaf clusters"))
 		addIdleMembers(members, via, "the aggregate cluster is not usable")
 		return nil
 	}
-	c.note("grpc-go uses the load balancing policy of aggregate cluster %s for all members; gRPC for C++ and Java uses each member's own", u.name)
+	c.result.note("aggregate-policy", "grpc-go uses the load balancing policy of aggregate cluster %s for all members; gRPC for C++ and Java uses each member's own", u.name)
 	for i, m := range members {
 		last := i == len(members)-1
 		if !c.hasAssignment(m) && !last {
 			c.result.Untraced += t.Share
-			c.note("the split of aggregate cluster %s depends on the health of %s, which is not known", u.name, m.name)
+			c.result.note("endpoints-unknown", "the split of aggregate cluster %s depends on the health of %s, which is not known", u.name, m.name)
 			addIdleMembers(members, via, "its load is not known")
 			return nil
 		}

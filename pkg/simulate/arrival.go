@@ -30,10 +30,10 @@ func (s *run) applyArrival(in *envoy.Input) {
 	case len(in.Drops) == 0:
 	case s.arrival.TCP:
 		in.Drops = nil
-		s.result.Notes = append(s.result.Notes, "drop_overloads does not apply to a TCP proxy")
+		s.result.note("drops-skipped", "drop_overloads does not apply to a TCP proxy")
 	case s.arrival.aggregate != nil:
 		in.Drops = nil
-		s.result.Notes = append(s.result.Notes, "drop_overloads does not apply to requests that come through an aggregate cluster")
+		s.result.note("drops-skipped", "drop_overloads does not apply to requests that come through an aggregate cluster")
 	}
 }
 
@@ -67,7 +67,7 @@ func (s *run) applyRequestHash() {
 	}
 	if hash == nil {
 		if s.arrival.HashNote != "" {
-			r.Notes = append(r.Notes, s.arrival.HashNote)
+			r.note("request-hash", "%s", s.arrival.HashNote)
 		}
 		return
 	}

@@ -12,10 +12,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/lb/envoy"
 )
 
-func (s *run) notef(format string, args ...any) {
-	s.result.Notes = append(s.result.Notes, fmt.Sprintf(format, args...))
-}
-
 // noteInput says which cluster was used, and what the input lacks or the client ignores. r is the resource as it was loaded.
 func (s *run) noteInput(r *eds.Resource) {
 	if r.Cluster == nil {
@@ -27,40 +23,40 @@ func (s *run) noteInput(r *eds.Resource) {
 	if s.client == diag.Envoy && slices.ContainsFunc(r.Assignment.GetEndpoints(), func(g *endpointv3.LocalityLbEndpoints) bool {
 		return g.GetLedsClusterLocalityConfig() != nil
 	}) {
-		s.notef("endpoints that come from LEDS are not in the input and are left out; simulate admin://HOST:PORT to include them")
+		s.result.note("leds", "endpoints that come from LEDS are not in the input and are left out; simulate admin://HOST:PORT to include them")
 	}
 }
 
 func (s *run) noteCluster(r *eds.Resource) {
 	name, b := r.Cluster.Message.GetName(), r.Surroundings()
 	if file := r.Cluster.File; file != "" && (file != r.File || r.NamedBy != nil && name != r.Name) {
-		s.notef("using cluster %q from %s", name, file)
+		s.result.note("cluster-source", "using cluster %q from %s", name, file)
 	}
 	if b == nil || b.File == r.Cluster.File || r.Origin != eds.OriginCDS {
 		return
 	}
 	if r.Bootstrap == nil {
-		s.notef("using the node and runtime from %s", b.File)
+		s.result.note("node-source", "using the node and runtime from %s", b.File)
 	}
 	if len(b.Named(name)) > 0 {
-		s.notef("Envoy ignores this CDS cluster, because %s has a static cluster named %q", b.File, name)
+		s.result.note("static-cluster-wins", "Envoy ignores this CDS cluster, because %s has a static cluster named %q", b.File, name)
 	}
 }
 
 func (s *run) noteMissingCluster(r *eds.Resource) {
 	for _, p := range r.Problems {
 		if p.Rule == "cluster-ambiguous" {
-			s.notef("%s; %s", p.Message, p.Hint)
+			s.result.ask(diag.NeedsCluster, p.Rule, "%s", p.Message)
 		}
 	}
 	groups := r.Assignment.GetEndpoints()
 	weighted := slices.ContainsFunc(groups, func(g *endpointv3.LocalityLbEndpoints) bool { return g.GetLoadBalancingWeight() != nil })
 	switch {
-	case !r.Shows().Has(eds.ShowsPolicy): // inputNotes covers it
+	case !r.Shows().Has(eds.ShowsPolicy): // noteShape covers it
 	case len(groups) > 1 && weighted && s.client == diag.Envoy && s.o.LocalityWeighted == nil:
-		s.notef("no cluster was given, so default settings are assumed and locality weights are not applied; use --cluster FILE")
+		s.result.ask(diag.NeedsCluster, "no-cluster", "no cluster was given, so default settings are assumed and locality weights are not applied")
 	case len(groups) > 1 || len(groups) == 1 && len(groups[0].GetLbEndpoints()) > 1:
-		s.notef("no cluster was given, so default settings are assumed; use --cluster FILE")
+		s.result.ask(diag.NeedsCluster, "no-cluster", "no cluster was given, so default settings are assumed")
 	}
 }
 
@@ -82,19 +78,19 @@ func (s *run) noteIgnoredText(r *eds.Resource) {
 	if len(problems) > 1 {
 		more = fmt.Sprintf(" (and %d more)", len(problems)-1)
 	}
-	s.notef("part of the input is ignored: %s%s; run 'edsctl validate' for details", problems[0].Message, more)
+	s.result.note("ignored-text", "part of the input is ignored: %s%s; run 'edsctl validate' for details", problems[0].Message, more)
 }
 
 // noteEnvoyContext names what Envoy takes from the request or the bootstrap, where the input does not supply it.
 func (s *run) noteEnvoyContext(in *envoy.Input, config *eds.PolicyConfig) {
 	if (in.Policy.Subset != nil || in.Policy.Inside != nil) && s.o.MetadataMatch == nil {
-		s.notef("the cluster has subsets, and these shares are for requests without a metadata match; use --metadata-match KEY=VALUE")
+		s.result.ask(diag.NeedsMetadata, "no-metadata-match", "the cluster has subsets, and these shares are for requests without a metadata match")
 	}
 	b := s.resource.Surroundings()
 	if b != nil && len(s.o.Runtime) == 0 && slices.ContainsFunc(b.Message.GetLayeredRuntime().GetLayers(), func(l *bootstrapv3.RuntimeLayer) bool {
 		return l.GetDiskLayer() != nil || l.GetRtdsLayer() != nil
 	}) {
-		s.notef("runtime values from disk or RTDS are not in the input; use --runtime KEY=VALUE")
+		s.result.ask(diag.NeedsRuntime, "runtime-unknown", "runtime values from disk or RTDS are not in the input")
 	}
 	localities, hosts := map[envoy.Locality]bool{}, 0
 	for _, g := range in.Groups {
@@ -107,8 +103,8 @@ func (s *run) noteEnvoyContext(in *envoy.Input, config *eds.PolicyConfig) {
 	switch {
 	case len(localities) < 2 || hashes(in) || in.Policy.LocalityWeighted || in.NodeLocality != nil:
 	case in.Local != nil || in.Policy.Name == envoy.LoadAwareLocality:
-		s.notef("the node's locality is not known, so no zone is preferred; use --node-locality REGION/ZONE")
+		s.result.ask(diag.NeedsLocality, "no-node-locality", "the node's locality is not known, so no zone is preferred")
 	case b == nil && s.result.Cluster != nil && (configured || uint64(hosts) >= minClusterSize(in)):
-		s.notef("no bootstrap was given, so zone-aware routing is assumed to be off; use --node-locality and --local-cluster")
+		s.result.ask(diag.NeedsZones, "no-bootstrap", "no bootstrap was given, so zone-aware routing is assumed to be off")
 	}
 }

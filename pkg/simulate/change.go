@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
@@ -21,7 +22,7 @@ type changedResource struct {
 	unreachable []Change // that gRPC has to apply: connections, not settings
 	missed      []Missed
 	failed      []selector.Ref
-	notes       []string // on changes that do less than they say
+	notes       diag.Notes // on changes that do less than they say
 }
 
 // applyChanges returns the resource with the what-ifs in it, itself when there are none. The resource that was passed in
@@ -77,11 +78,11 @@ func selectable(r *eds.Resource) *endpointv3.ClusterLoadAssignment {
 }
 
 // shortfall returns a note if the change asks for more endpoints than it selects.
-func (c Change) shortfall(selected int) []string {
+func (c Change) shortfall(selected int) diag.Notes {
 	if c.Kind != Fail || c.Count == nil || *c.Count <= selected {
 		return nil
 	}
-	return []string{fmt.Sprintf("%q selects fewer than %d endpoints: all of them fail", c.Selector, *c.Count)}
+	return diag.Notes{{Code: "selects-fewer", Text: fmt.Sprintf("%q selects fewer than %d endpoints: all of them fail", c.Selector, *c.Count)}}
 }
 
 // apply edits the selected endpoints, or as many of them as the change asks for, and returns those.

@@ -17,32 +17,33 @@ const documentedFactor = 100
 
 // applyDocumented adapts the resource and the options to Options.AsDocumented, and returns notes on where the API's
 // documentation and the client disagree.
-func applyDocumented(r *eds.Resource, client diag.Client, o *Options) (_ *eds.Resource, _ *Options, notes []string) {
+func applyDocumented(r *eds.Resource, client diag.Client, o *Options) (_ *eds.Resource, _ *Options, notes diag.Notes) {
+	note := func(code, text string) { notes.Add(diag.Note{Code: code, Text: text}) }
 	decoded := r.WithPlainPercentages()
 	if !o.AsDocumented {
 		if decoded != r {
-			notes = append(notes, "drop_percentage must be a FractionalPercent: --as-documented reads plain numbers, and 'edsctl validate --fix' rewrites them")
+			notes.Add(diag.Note{Code: "plain-percentage", Needs: diag.NeedsDocumented, Text: "drop_percentage must be a FractionalPercent, and 'edsctl validate --fix' rewrites plain numbers"})
 		}
 		if client == diag.Envoy && !o.Force && len(r.Assignment.GetPolicy().GetDropOverloads()) > 1 {
-			notes = append(notes, "Envoy supports one drop category; use --as-documented or --client grpc to apply all of them")
+			notes.Add(diag.Note{Code: "drop-categories", Needs: diag.NeedsDocumented, Text: "Envoy supports one drop category, and gRPC applies all of them"})
 		}
 		return r, o, notes
 	}
 	if decoded != r {
-		notes = append(notes, "drop_percentage is read as a plain percentage, as in the API's example; no client accepts that")
+		note("as-documented", "drop_percentage is read as a plain percentage, as in the API's example; no client accepts that")
 	}
 	if client != diag.Envoy {
 		return decoded, o, notes
 	}
 	if o.OverprovisioningFactor == nil && disablesOverprovisioning(r) {
-		notes = append(notes, "disable_overprovisioning is followed as documented: overprovisioning factor 100; Envoy never implemented it")
+		note("as-documented", "disable_overprovisioning is followed as documented: overprovisioning factor 100; Envoy never implemented it")
 	}
 	groups := r.Assignment.GetEndpoints()
 	hasWeight := func(g *endpointv3.LocalityLbEndpoints) bool { return g.GetLoadBalancingWeight() != nil }
 	if o.LocalityWeighted == nil && len(groups) > 1 && slices.ContainsFunc(groups, hasWeight) {
 		o = new(*o)
 		o.LocalityWeighted = new(true)
-		notes = append(notes, "a locality is picked by weight first, as documented; Envoy does that only in a locality-weighted cluster")
+		note("as-documented", "a locality is picked by weight first, as documented; Envoy does that only in a locality-weighted cluster")
 	}
 	return decoded, o, notes
 }

@@ -1,7 +1,6 @@
 package simulate
 
 import (
-	"fmt"
 	"math/rand/v2"
 	"time"
 
@@ -40,10 +39,10 @@ func (s *run) envoy() error {
 	}
 	s.applyArrival(&in)
 	if config.Has("load_aware_locality") && hashes(&in) {
-		s.result.Notes = append(s.result.Notes, fmt.Sprintf("load_aware_locality has no effect here: Envoy applies %s to the whole cluster", in.Policy.Name))
+		s.result.note("no-effect", "load_aware_locality has no effect here: Envoy applies %s to the whole cluster", in.Policy.Name)
 	}
 	if len(s.o.MetadataMatch) > 0 && in.Policy.Subset == nil && in.Policy.Inside == nil {
-		s.result.Notes = append(s.result.Notes, "metadata_match has no effect because the cluster has no subsets")
+		s.result.note("no-effect", "metadata_match has no effect because the cluster has no subsets")
 	}
 	s.surroundingNotes(&in)
 	s.noteEnvoyContext(&in, &config)
@@ -61,7 +60,7 @@ func (s *run) envoy() error {
 	}
 	if e.Loads.Hole && s.kind == kindStrictDNS {
 		// Observed: factor 1, two UNHEALTHY in priority 0, two of three healthy in priority 1, where all requests went.
-		s.result.Notes = append(s.result.Notes, "every priority has an availability of 0, but not all are in panic; in a STRICT_DNS cluster the loads then depend on the order of DNS responses and cannot be predicted")
+		s.result.note("dns-order", "every priority has an availability of 0, but not all are in panic; in a STRICT_DNS cluster the loads then depend on the order of DNS responses and cannot be predicted")
 	}
 	s.showAggregateLoads(&in, e)
 	s.result.fillEnvoy(names.cla, &in, e)
@@ -86,21 +85,18 @@ func (s *run) envoy() error {
 
 // surroundingNotes says where what is around the cluster does not do what it looks like.
 func (s *run) surroundingNotes(in *envoy.Input) {
-	note := func(format string, args ...any) {
-		s.result.Notes = append(s.result.Notes, fmt.Sprintf(format, args...))
-	}
 	if s.o.NodeLocality != nil && in.Local == nil && !hashes(in) && in.Policy.Name != envoy.LoadAwareLocality {
-		note("the node's locality has no effect without a local cluster (--local-cluster FILE)")
+		s.result.ask(diag.NeedsLocalCluster, "no-local-cluster", "the node's locality has no effect without a local cluster")
 	}
 	if !s.resource.Shows().Has(eds.ShowsDraining) && hasUnhealthy(s.assignment()) {
-		note("a config dump shows DRAINING endpoints as UNHEALTHY; use 'edsctl fetch --admin URL' to tell them apart")
+		s.result.note("partial-input", "a config dump shows DRAINING endpoints as UNHEALTHY; use 'edsctl fetch --admin URL' to tell them apart")
 	}
 	if after := s.assignment().GetPolicy().GetEndpointStaleAfter().AsDuration(); s.kind == kindEDS && after >= time.Millisecond {
-		note("Envoy removes all endpoints if it receives no update within %s (endpoint_stale_after)", after)
+		s.result.note("stale-after", "Envoy removes all endpoints if it receives no update within %s (endpoint_stale_after)", after)
 	}
 	if b := s.resource.Surroundings(); b != nil && len(in.Drops) > 0 {
 		if over := b.AggregateOf(s.cluster().GetName()); over != nil {
-			note("requests that come through the aggregate cluster %s are not dropped", over.Message.GetName())
+			s.result.note("drops-skipped", "requests that come through the aggregate cluster %s are not dropped", over.Message.GetName())
 		}
 	}
 }
@@ -126,7 +122,7 @@ func (s *run) refuse(message string) {
 
 func (s *run) dnsNotes(names resolved) {
 	if s.kind == kindStrictDNS && names.unresolved() {
-		s.result.Notes = append(s.result.Notes, "each host name is counted as one endpoint, but Envoy gives the full weight to every address it resolves to (--resolve HOST=IP,IP)")
+		s.result.ask(diag.NeedsAddresses, "unresolved", "each host name is counted as one endpoint, but Envoy gives the full weight to every address it resolves to")
 	}
 }
 
@@ -135,7 +131,7 @@ func (s *run) tieNotes(m *envoy.Model) {
 	for _, t := range m.Tables() {
 		for _, tie := range t.Ties {
 			e := &s.result.Endpoints[tie[0]]
-			s.result.Notes = append(s.result.Notes, fmt.Sprintf("%d endpoints share the hash key of %s, so only their combined share can be predicted", len(tie), e.Address))
+			s.result.note("hash-tie", "%d endpoints share the hash key of %s, so only their combined share can be predicted", len(tie), e.Address)
 			if len(s.result.Notes) > maxTieNotes {
 				return
 			}
@@ -182,7 +178,7 @@ func (s *run) localCluster() (cla *endpointv3.ClusterLoadAssignment, copies bool
 	}
 	local := b.Assignments[b.LocalClusterName]
 	if local == nil {
-		s.result.Notes = append(s.result.Notes, "the endpoints of the local cluster are not known (--local-cluster FILE)")
+		s.result.ask(diag.NeedsLocalCluster, "no-local-cluster", "the endpoints of the local cluster are not known")
 		return &endpointv3.ClusterLoadAssignment{ClusterName: b.LocalClusterName}, kind != kindEDS, nil
 	}
 	names := resolved{cla: local.Assignment}
@@ -191,7 +187,7 @@ func (s *run) localCluster() (cla *endpointv3.ClusterLoadAssignment, copies bool
 			return nil, false, err
 		}
 		if names.unresolved() {
-			s.result.Notes = append(s.result.Notes, "each host name in the local cluster is counted as one endpoint, but Envoy counts every address it resolves to (--resolve HOST=IP,IP)")
+			s.result.ask(diag.NeedsAddresses, "unresolved", "each host name in the local cluster is counted as one endpoint, but Envoy counts every address it resolves to")
 		}
 	}
 	return names.cla, kind != kindEDS, nil

@@ -85,7 +85,7 @@ func zoneMissing(in *envoy.Input, e *envoy.Result) string {
 		return fmt.Sprintf(": the local cluster needs endpoints in at least 2 localities; found %d", e.ZoneAware.LocalLocalities)
 	case "no local host in own locality":
 		if in.NodeLocality == nil {
-			return ": the node's locality is not set (--node-locality)"
+			return ": the node's locality is not set"
 		}
 		return fmt.Sprintf(": the local cluster has no endpoint in %s", LocalityID(*in.NodeLocality))
 	}

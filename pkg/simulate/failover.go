@@ -30,11 +30,11 @@ func (s *run) closedBreakers(runtime map[string]*structpb.Value) []failover.Brea
 func (s *run) failoverNotes() {
 	r, runtime := s.result, s.runtime()
 	for _, b := range s.closedBreakers(runtime) {
-		r.Notes = append(r.Notes, b.String()+"; the shares show where the traffic would go without it")
+		r.note("circuit-breaker", "%s; the shares show where the traffic would go without it", b)
 	}
 	// An aggregate cluster has its own note about such members.
 	if len(s.failed) > 0 && len(r.Priorities) > 1 && s.arrival.aggregate == nil && failover.Unmonitored(s.cluster()) {
-		r.Notes = append(r.Notes, "the cluster has no health checks or outlier detection, so the failover shown here happens only if health_status is changed")
+		r.note("unmonitored", "the cluster has no health checks or outlier detection, so the failover shown here happens only if health_status is changed")
 	}
 	if len(s.failed) == 0 || s.cluster().GetOutlierDetection() == nil {
 		return
@@ -56,6 +56,6 @@ func (s *run) failoverNotes() {
 		if s.kind == kindEDS {
 			outcome = ", so the failover shown here happens only once the control plane reports the failed hosts"
 		}
-		r.Notes = append(r.Notes, ejection.String()+outcome)
+		r.note("ejection-limit", "%s%s", ejection, outcome)
 	}
 }

@@ -9,17 +9,15 @@ import (
 	"github.com/edsctl/edsctl/pkg/lb/grpc"
 )
 
-const unavailableRPCsNote = "RPCs without an endpoint fail with UNAVAILABLE: "
-
 // fillGRPC writes the outcome of the gRPC model into a result.
 func (r *Result) fillGRPC(cla *endpointv3.ClusterLoadAssignment, a *grpc.Assignment, g *grpc.Result) {
 	r.Dropped, r.Unavailable = g.Dropped, g.Unavailable
 	r.Drops = grpcDrops(g.Drops)
 	if g.Unavailable > 0 {
-		r.Notes = append(r.Notes, unavailableRPCsNote+g.Error)
+		r.note(codeRPCsFail, "RPCs without an endpoint fail with UNAVAILABLE: %s", g.Error)
 	}
 	if g.Ring != nil && len(g.Ring.Ties) > 0 {
-		r.Notes = append(r.Notes, fmt.Sprintf("several endpoints have the hash key %q: one of them gets all their requests, and which one differs from run to run; shares are the mean", g.Ring.Ties[0]))
+		r.note("hash-tie", "several endpoints have the hash key %q: one of them gets all their requests, and which one differs from run to run; shares are the mean", g.Ring.Ties[0])
 	}
 	r.Priorities = grpcPriorities(a, g)
 	r.Endpoints = grpcEndpoints(cla, a, g)

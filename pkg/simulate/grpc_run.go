@@ -14,10 +14,10 @@ import (
 func (s *run) grpc() {
 	a, g := s.grpcModel()
 	if s.kind == kindLogicalDNS {
-		s.result.Notes = append(s.result.Notes, "gRPC reads only the address of a LOGICAL_DNS cluster and ignores its locality, weight, health status and drops")
+		s.result.note("logical-dns", "gRPC reads only the address of a LOGICAL_DNS cluster and ignores its locality, weight, health status and drops")
 	}
 	if s.o.setsAge() {
-		s.result.Notes = append(s.result.Notes, "--age has no effect for gRPC: slow start is modelled for Envoy only")
+		s.result.note("no-effect", "--age has no effect for gRPC: slow start is modelled for Envoy only")
 	}
 	s.result.fillGRPC(s.assignment(), a, g)
 	s.result.ZoneAware.Reason = "gRPC has no zone-aware routing"

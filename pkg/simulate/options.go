@@ -27,6 +27,8 @@ type Options struct {
 	Force bool
 	// Getenv reads gRPC's environment variables; nil is an empty environment.
 	Getenv func(string) string
+	// Advice is added to the notes that more input would resolve.
+	Advice diag.Advice
 
 	Changes []Change // what-if, in order
 	// Optional: a change that selects no endpoint changes nothing and is listed in Result.Missed. It is an error without.

@@ -19,7 +19,7 @@ func (r *Result) Pick(hash uint64) string {
 // addKeys shows where the hash keys of the options go. A key is hashed as a header's value is: XXH64.
 func (s *run) addKeys() {
 	if len(s.o.HashKeys) > 0 && s.result.pick == nil {
-		s.result.Notes = append(s.result.Notes, "hash keys have no effect because the policy does not use a request hash")
+		s.result.note("no-effect", "hash keys have no effect because the policy does not use a request hash")
 	}
 	for _, text := range s.o.HashKeys {
 		hash := lb.Sum64(text)

@@ -3,6 +3,7 @@ package simulate
 import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/lb"
 )
 
@@ -57,6 +58,9 @@ type Result struct {
 
 	// Missed are the changes that select no endpoint (Options.Optional), in their order.
 	Missed []Missed `json:"-"`
+
+	notes  diag.Notes // behind Notes
+	advice diag.Advice
 
 	// cla is what was simulated, with the what-ifs in it; Group and Index of the endpoints are places in it.
 	cla *endpointv3.ClusterLoadAssignment

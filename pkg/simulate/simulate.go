@@ -1,8 +1,6 @@
 package simulate
 
 import (
-	"fmt"
-
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
@@ -25,16 +23,16 @@ func FromResource(r *eds.Resource, client diag.Client, o *Options) (*Result, err
 }
 
 func (s *run) simulate(r *eds.Resource) (*Result, error) {
-	var documentedNotes []string
+	var documentedNotes diag.Notes
 	r, s.o, documentedNotes = applyDocumented(r, s.client, s.o)
 	o, client := s.o, s.client
 	if err := s.prepare(r); err != nil {
 		return nil, err
 	}
 	s.judge()
-	s.result.notes(r, client)
+	s.result.noteForm(r, client)
 	s.whatIfNotes()
-	s.result.Notes = append(s.result.Notes, documentedNotes...)
+	s.result.AddNotes(documentedNotes...)
 	if s.result.Accepted() || o.Force {
 		s.noteInput(r)
 	} else if r.Cluster != nil {
@@ -103,9 +101,10 @@ func (s *run) prepare(r *eds.Resource) error {
 	s.resource, s.unreachable, s.failed = changed, what.unreachable, what.failed
 	s.result = &Result{
 		Name: r.Name, File: r.File, Line: r.Span(nil).Start.Line, Client: s.client.String(), APIVersion: string(r.APIVersion),
-		Method: "analytic", Notes: append([]string{}, what.notes...), Drops: []Drop{}, Priorities: []Priority{}, Endpoints: []Endpoint{},
-		ZoneAware: ZoneAware{Mode: "off"}, Missed: what.missed, cla: selectable(changed),
+		Method: "analytic", Notes: []string{}, Drops: []Drop{}, Priorities: []Priority{}, Endpoints: []Endpoint{},
+		ZoneAware: ZoneAware{Mode: "off"}, Missed: what.missed, cla: selectable(changed), advice: s.o.Advice,
 	}
+	s.result.AddNotes(what.notes...)
 	if m := clusterOf(r); m != nil {
 		typeName, _ := describeCluster(m, r.Source)
 		s.result.Cluster = &Cluster{Name: m.GetName(), Type: typeName}
@@ -181,28 +180,25 @@ func asEDS(m *clusterv3.Cluster) *clusterv3.Cluster {
 	}
 }
 
-// notes says what a reader has to know about how the resource was taken.
-func (r *Result) notes(resource *eds.Resource, client diag.Client) {
-	r.Notes = append(r.Notes, inputNotes(resource)...)
+// noteForm says what the form of the input leaves out, and how it was converted.
+func (r *Result) noteForm(resource *eds.Resource, client diag.Client) {
+	r.noteShape(resource)
 	if v := resource.APIVersion; v == eds.V2 || v == eds.V3Alpha {
-		r.Notes = append(r.Notes, fmt.Sprintf("the assignment uses API %s and was upgraded to v3 for the simulation", v))
+		r.note("api-upgraded", "the assignment uses API %s and was upgraded to v3 for the simulation", v)
 	}
 	if client == diag.GRPC && resource.Source == eds.FromBootstrap {
-		r.Notes = append(r.Notes, "gRPC does not read Envoy bootstraps; simulated as if a control plane had sent the assignment over xDS")
+		r.note("grpc-bootstrap", "gRPC does not read Envoy bootstraps; simulated as if a control plane had sent the assignment over xDS")
 	}
 }
 
 // whatIfNotes names the what-ifs that do nothing: what selects nothing here, and what the client does not know.
 func (s *run) whatIfNotes() {
-	note := func(text string) { s.result.Notes = append(s.result.Notes, text) }
-	for _, m := range s.result.Missed {
-		note(m.Err.Error())
-	}
+	s.result.noteMissed()
 	if s.client == diag.Envoy && len(s.unreachable) > 0 {
-		note("--unreachable affects only gRPC, because Envoy balances by health status; use --fail for Envoy")
+		s.result.note("no-effect", "--unreachable affects only gRPC, because Envoy balances by health status; use --fail for Envoy")
 	}
 	if s.client == diag.GRPC && (s.o.PanicThreshold != nil || s.o.OverprovisioningFactor != nil || s.o.LocalityWeighted != nil || s.o.NodeLocality != nil || s.o.LocalCluster != nil || len(s.o.Runtime) > 0 || len(s.o.MetadataMatch) > 0) {
-		note("options for Envoy's settings (panic, overprovisioning, locality weights, zones, subsets, runtime) have no effect on gRPC")
+		s.result.note("no-effect", "options for Envoy's settings (panic, overprovisioning, locality weights, zones, subsets, runtime) have no effect on gRPC")
 	}
 }
 

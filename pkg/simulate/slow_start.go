@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/lb/envoy"
 )
 
@@ -27,9 +28,6 @@ func (o *Options) setsAge() bool {
 
 // applyAges sets the ages of the selected endpoints and notes what was assumed about slow start.
 func (s *run) applyAges(in *envoy.Input, names resolved) {
-	note := func(format string, args ...any) {
-		s.result.Notes = append(s.result.Notes, fmt.Sprintf(format, args...))
-	}
 	window := time.Duration(in.Policy.SlowStart.WindowMillis) * time.Millisecond
 	aged := false
 	for _, c := range s.o.Changes {
@@ -40,14 +38,14 @@ func (s *run) applyAges(in *envoy.Input, names resolved) {
 	switch {
 	case window <= 0:
 		if aged {
-			note("--age has no effect: the load balancing policy has no slow start window")
+			s.result.note("no-effect", "--age has no effect: the load balancing policy has no slow start window")
 		}
 	case in.Policy.Name != envoy.RoundRobin && in.Policy.Name != envoy.LeastRequest:
-		note("slow start is not modelled for %s: these shares apply once every endpoint has been healthy for %s", in.Policy.Name, window)
+		s.result.note("slow-start", "slow start is not modelled for %s: these shares apply once every endpoint has been healthy for %s", in.Policy.Name, window)
 	case aged:
-		note("slow start lasts %s; endpoints without --age are assumed to be older than that", window)
+		s.result.note("slow-start", "slow start lasts %s; endpoints without --age are assumed to be older than that", window)
 	default:
-		note("slow start: these shares apply once every endpoint has been healthy for %s; newer endpoints get less (simulate --age SELECTOR=DURATION)", window)
+		s.result.ask(diag.NeedsAges, "slow-start", "slow start: these shares apply once every endpoint has been healthy for %s; newer endpoints get less", window)
 	}
 }
 

@@ -25,8 +25,9 @@ type Split struct {
 	Targets                           []Target
 	LocalReply, Unavailable, Untraced float64
 
-	Notes []string
-	Steps []Step
+	Notes      []string
+	TypedNotes diag.Notes // listed after Notes
+	Steps      []Step
 }
 
 // Target is a share of the requests that is sent to a cluster. A cluster may be the target of several shares.
@@ -108,8 +109,9 @@ func newComposite(split *Split, client diag.Client, o *Options, around *eds.Reso
 		Verdict: string(diag.Accept), Method: "analytic", Notes: append([]string{}, split.Notes...),
 		LocalReply: split.LocalReply, Unavailable: split.Unavailable, Untraced: split.Untraced,
 		Drops: []Drop{}, Priorities: []Priority{}, Endpoints: []Endpoint{}, ZoneAware: ZoneAware{Mode: "off"},
-		cla: &endpointv3.ClusterLoadAssignment{},
+		cla: &endpointv3.ClusterLoadAssignment{}, advice: o.Advice,
 	}}
+	c.result.AddNotes(split.TypedNotes...)
 	if c.set == nil {
 		c.set = staticClusters{around}
 	}
@@ -220,10 +222,10 @@ func (c *composite) divideChanges() error {
 			return err
 		} else if err != nil {
 			c.result.Missed = append(c.result.Missed, Missed{i, err})
-			c.note("%s", err)
+			c.result.noteMissed()
 			continue
 		}
-		c.result.Notes = append(c.result.Notes, change.shortfall(len(refs))...)
+		c.result.AddNotes(change.shortfall(len(refs))...)
 		counts := map[*upstream]int{}
 		for _, ref := range change.apply(all, refs) {
 			counts[owners[ref.Group]]++
@@ -267,10 +269,6 @@ func (c *composite) withoutShares() *Result {
 		r.Unavailable = 0
 	}
 	return r
-}
-
-func (c *composite) note(format string, args ...any) {
-	c.result.Notes = appendMissing(c.result.Notes, fmt.Sprintf(format, args...))
 }
 
 func (c *composite) step(stage, format string, args ...any) {

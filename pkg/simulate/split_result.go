@@ -6,6 +6,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
+
+	"github.com/edsctl/edsctl/pkg/diag"
 )
 
 // divideRequests assigns each of Options.Requests at random to an arrival, or to an outcome that reaches no cluster.
@@ -62,12 +64,12 @@ func (c *composite) addCluster(u *upstream) error {
 		total.Unavailable, reasons = total.Share, append(reasons, "the cluster does not exist")
 		sample.Unavailable += requests
 		if total.Share > 0 {
-			c.note("cluster %s does not exist, so requests to it fail", u.name)
+			c.result.note("cluster-missing", "cluster %s does not exist, so requests to it fail", u.name)
 		}
 	case !c.hasAssignment(u):
 		total.Untraced, reasons = total.Share, append(reasons, "its endpoints are not known")
 		sample.Untraced += requests
-		c.note("cluster %s: %s", u.name, c.unknown(u))
+		r.AddNotes(diag.Note{Code: "endpoints-unknown", Subject: clusterSubject(u.name), Text: c.unknown(u)})
 	default:
 		for _, a := range u.arrivals {
 			var err error
@@ -119,9 +121,9 @@ func (c *composite) addDetails(u *upstream, a *arrival) {
 		r.Sample.Dropped += part.Sample.Dropped
 		r.Sample.Unavailable += part.Sample.Unavailable
 	}
-	for _, note := range part.Notes {
-		if a.Share > 0 || !strings.HasPrefix(note, unavailableRPCsNote) {
-			c.note("cluster %s: %s", u.name, note)
+	for _, note := range part.TypedNotes() {
+		if a.Share > 0 || note.Code != codeRPCsFail {
+			r.AddNotes(note.About(clusterSubject(u.name)))
 		}
 	}
 	if a.Share == 0 {
@@ -131,7 +133,7 @@ func (c *composite) addDetails(u *upstream, a *arrival) {
 		r.Method = part.Method
 	}
 	if subset := part.Subset; subset != nil && subset.Kind != "subset" {
-		c.note("cluster %s: %s (%s)", u.name, subset.Reason, subset.Kind)
+		r.AddNotes(diag.Note{Code: "subset-fallback", Subject: clusterSubject(u.name), Text: subset.Reason + " (" + subset.Kind + ")"})
 	}
 	for _, key := range part.Keys {
 		key.Cluster = u.name
@@ -240,7 +242,7 @@ func (c *composite) finish() {
 		seen[k] = true
 		return repeated
 	})
-	r.Notes = c.mergeCommonNotes()
+	r.mergeCommonNotes()
 	if r.Sample != nil {
 		r.addSamples(c.requests)
 	}
@@ -260,22 +262,4 @@ func combinedZoneAware(parts []*Result) ZoneAware {
 		return ZoneAware{"mixed", strings.Join(reasons, "; ")}
 	}
 	return ZoneAware{modes[0], reasons[0]}
-}
-
-// mergeCommonNotes replaces a note that every cluster has with one that names none of them.
-func (c *composite) mergeCommonNotes() []string {
-	notes, clusters := []string{}, c.result.Clusters
-	for _, note := range c.result.Notes {
-		for _, cluster := range clusters {
-			text, ok := strings.CutPrefix(note, "cluster "+cluster.Name+": ")
-			lacks := func(other ClusterShare) bool {
-				return !slices.Contains(c.result.Notes, "cluster "+other.Name+": "+text)
-			}
-			if ok && len(clusters) > 1 && !slices.ContainsFunc(clusters, lacks) {
-				note = "all clusters: " + text
-			}
-		}
-		notes = appendMissing(notes, note)
-	}
-	return notes
 }

@@ -78,7 +78,7 @@ func TestAggregate(t *testing.T) {
 			if got := percentages(result); got != want {
 				t.Errorf("%s, %s: got %s, want %s", c.name, client, got, want)
 			}
-			if notes := strings.Join(result.Notes, "\n"); result.Unavailable == 0 && strings.Contains(notes, unavailableRPCsNote) {
+			if notes := strings.Join(result.Notes, "\n"); result.Unavailable == 0 && strings.Contains(notes, "UNAVAILABLE") {
 				t.Errorf("%s: no RPC fails, but the notes are %q", c.name, notes)
 			}
 		}

@@ -37,7 +37,11 @@ func (s *Sum) Add(r *Result, fraction float64) {
 	if t.ZoneAware != r.ZoneAware {
 		t.ZoneAware = ZoneAware{Mode: "mixed", Reason: "depends on the caller"}
 	}
-	t.Notes = appendMissing(t.Notes, r.Notes...)
+	for _, n := range r.TypedNotes() {
+		if n.Code != codeSelectsNothing { // Result notes the changes that select nothing for every caller
+			t.AddNotes(n)
+		}
+	}
 	t.Missed = slices.DeleteFunc(t.Missed, func(m Missed) bool {
 		return !slices.ContainsFunc(r.Missed, func(other Missed) bool { return other.Change == m.Change })
 	})
@@ -135,7 +139,7 @@ func (s *Sum) addEndpoints(r *Result, fraction float64) {
 			sum.Priority, s.reprioritized = min(sum.Priority, e.Priority), true
 		}
 		if sum.Class != e.Class {
-			s.total.Notes = appendMissing(s.total.Notes, "the callers disagree about the health of some endpoints; the first caller's view is shown")
+			s.total.note("callers-differ", "the callers disagree about the health of some endpoints; the first caller's view is shown")
 		}
 	}
 }
@@ -181,8 +185,9 @@ func (s *Sum) Result() *Result {
 		return nil
 	}
 	s.sumLevels()
+	t.noteMissed()
 	if s.reprioritized {
-		t.Notes = append(t.Notes, "priorities differ between callers; each endpoint is listed under the highest priority it has for any caller")
+		t.note("callers-differ", "priorities differ between callers; each endpoint is listed under the highest priority it has for any caller")
 		t.Priorities = slices.DeleteFunc(t.Priorities, func(p Priority) bool { return p.Hosts == 0 && p.Unavailable == 0 })
 		for i := range t.Priorities {
 			p := &t.Priorities[i]

@@ -93,7 +93,7 @@ func RunSweepFunc(simulate func(*Options) (*Result, error), o *Options, s select
 		}
 	}
 	out.Notes = slices.Clone(first.Notes)
-	seen := slices.Clone(first.Notes)
+	seen := first.TypedNotes()
 	for _, n := range sweepCounts(len(refs)) {
 		options.Changes = append(slices.Clone(o.Changes), Change{Kind: Fail, Selector: s, Count: &n})
 		result, err := simulate(&options)
@@ -101,9 +101,9 @@ func RunSweepFunc(simulate func(*Options) (*Result, error), o *Options, s select
 			return nil, nil, err
 		}
 		out.Points = append(out.Points, sweepPoint(result, first.Priorities, selection, n))
-		for _, note := range result.Notes {
-			if !slices.Contains(seen, note) {
-				seen, out.Notes = append(seen, note), append(out.Notes, fmt.Sprintf("with %d failed: %s", n, note))
+		for _, note := range result.TypedNotes() {
+			if seen.Add(note) {
+				out.Notes = append(out.Notes, note.About(fmt.Sprintf("with %d failed", n)).Format(o.Advice))
 			}
 		}
 	}

@@ -54,7 +54,7 @@ func (s *run) judged() *eds.Resource {
 	if s.resource.Original == proto.Message(s.resource.Assignment) {
 		out.Original = out.Assignment
 	}
-	s.result.Notes = append(s.result.Notes, "Envoy rejects more than one drop category; simulated as the API documents it, with each category applied to the requests that remain")
+	s.result.note("as-documented", "Envoy rejects more than one drop category; simulated as the API documents it, with each category applied to the requests that remain")
 	return &out
 }
 

@@ -67,7 +67,7 @@ func TestZoneReasons(t *testing.T) {
 			reason: "0 of the requests stay in the local zone; the rest go to zones with spare capacity"},
 		{about: "panic", upstream: sickest, runtime: map[string]string{"upstream.zone_routing.min_cluster_size": "1"}, mode: "direct", first: 0.125,
 			reason: "not used: priority 0 is in panic"},
-		{about: "no locality", noLocality: true, mode: "none", first: 0.125, reason: "no local host in own locality: the node's locality is not set (--node-locality)"},
+		{about: "no locality", noLocality: true, mode: "none", first: 0.125, reason: "no local host in own locality: the node's locality is not set"},
 		{about: "no local host", local: zones("b: 192.0.9.1", "c: 192.0.9.2"), mode: "none", first: 0.125,
 			reason: "no local host in own locality: the local cluster has no endpoint in /a"},
 		{about: "one local locality", local: zones("a: 192.0.9.1"), mode: "none", first: 0.125,

@@ -5,13 +5,15 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/edscheck"
 	"github.com/edsctl/edsctl/pkg/simulate"
+	"github.com/edsctl/edsctl/pkg/validate"
 )
 
 // impact is the share of a cluster's traffic that a difference moves, and what that number assumes.
@@ -42,17 +44,11 @@ func (s *snapshot) impact(c comparison) impact {
 	if err != nil {
 		return impact{notes: []string{err.Error()}}
 	}
-	// Endpoints that lose traffic lose as much as the others gain, so it is enough to add up the losses.
-	moved := max(0, now.Dropped-updated.Dropped) + max(0, now.Unavailable-updated.Unavailable)
-	after := sharesByAddress(updated)
-	for _, e := range now.Endpoints {
-		moved += max(0, e.Share-after[e.Address])
-	}
 	notes := now.Notes
 	if !c.expected.detail.Has(eds.ShowsPlacement) && c.actual.detail.Has(eds.ShowsPlacement) {
 		notes = append(notes, "traffic shares assume that a missing endpoint has the weight and priority of others in its zone")
 	}
-	return impact{share: new(math.Round(moved*1e9) / 1e9), notes: notes}
+	return impact{share: new(math.Round(diff.MovedTraffic(now, updated)*1e9) / 1e9), notes: notes}
 }
 
 func sharesByAddress(r *simulate.Result) map[string]float64 {
@@ -110,7 +106,9 @@ func (s *snapshot) predict(c *cluster) (*simulate.Result, error) {
 	if local := s.clusters[s.localCluster]; local != nil {
 		r.Dumped.Assignments = map[string]*eds.Resource{local.name: local.resource()}
 	}
-	result, err := simulate.FromResource(r, s.client, &simulate.Options{EnvoyVersion: s.envoyVersion(), Check: accepted})
+	options := edscheck.SimulationOptions(r, validate.Options{EnvoyVersion: s.envoyVersion()}, nil)
+	options.Check = accepted
+	result, err := simulate.FromResource(r, s.client, options)
 	if err == nil && !result.Accepted() {
 		err = errors.New(result.Message)
 	}
@@ -122,9 +120,6 @@ func (s *snapshot) predict(c *cluster) (*simulate.Result, error) {
 		result.Notes = []string{"traffic shares assume round robin with default settings, because the cluster's definition is unknown"}
 	case !c.detail.Has(eds.ShowsPolicy) && c.definition.Message.GetCommonLbConfig().GetLocalityWeightedLbConfig() != nil:
 		return nil, errors.New("traffic cannot be predicted without locality weights; save /config_dump?include_eds")
-	}
-	for i, note := range result.Notes {
-		result.Notes[i], _, _ = strings.Cut(note, "; use --") // flags of simulate
 	}
 	if s.dynamicRuntime {
 		result.Notes = append(result.Notes, "traffic shares ignore runtime values from disk or RTDS")

@@ -17,7 +17,9 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-const equallyBusyNote = "each healthy endpoint of the local cluster is assumed to send the same number of requests (--caller LOCALITY=WEIGHT)"
+func equallyBusy() diag.Note {
+	return diag.Note{Code: "equal-callers", Needs: diag.NeedsCallers, Text: "each healthy endpoint of the local cluster is assumed to send the same number of requests"}
+}
 
 // Caller stands for the proxies in one locality. Weight is proportional to the requests that they send.
 type Caller struct {

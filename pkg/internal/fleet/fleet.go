@@ -25,7 +25,7 @@ type fleet struct {
 	// assumedLocal stands in for a local cluster that zone-aware routing needs and the input lacks.
 	assumedLocal *endpointv3.ClusterLoadAssignment
 	ownInputs    bool // each member has its own configuration
-	notes        []string
+	notes        diag.Notes
 }
 
 // member is a caller with the configuration that it uses.
@@ -43,13 +43,13 @@ func Shared(subjects []scenario.Subject, callers []Caller) ([]scenario.Subject, 
 		f, own := &fleet{}, callers
 		if len(own) == 0 {
 			own = localCallers(s)
-			f.notes = []string{equallyBusyNote}
+			f.notes = diag.Notes{equallyBusy()}
 		}
 		for _, c := range own {
 			f.members = append(f.members, member{c, s})
 		}
 		if len(own) == 0 {
-			out[i] = withNote(s, "not summed over a fleet: there is no local cluster (--local-cluster FILE or --caller LOCALITY=WEIGHT)")
+			out[i] = withNote(s, diag.Note{Code: "no-callers", Text: "not summed over a fleet: there is no local cluster", Needs: diag.NeedsCallers})
 			continue
 		}
 		out[i], found = f.subject(), true
@@ -60,12 +60,12 @@ func Shared(subjects []scenario.Subject, callers []Caller) ([]scenario.Subject, 
 	return out, nil
 }
 
-func withNote(s scenario.Subject, note string) scenario.Subject {
+func withNote(s scenario.Subject, note diag.Note) scenario.Subject {
 	run := s.Simulate
 	s.Simulate = func(o *simulate.Options) (*simulate.Result, error) {
 		r, err := run(o)
 		if err == nil {
-			r.Notes = append(r.Notes, note)
+			r.AddNotes(note)
 		}
 		return r, err
 	}
@@ -77,7 +77,7 @@ func (f *fleet) subject() scenario.Subject {
 	s := f.members[0].subject
 	if lacksLocalCluster(s) {
 		f.assumedLocal = proportionalCluster(f.members)
-		f.notes = append(f.notes, "zone-aware routing assumes a local cluster with proxies in proportion to the callers' weights (--local-cluster FILE)")
+		f.notes.Add(diag.Note{Code: "no-local-cluster", Needs: diag.NeedsLocalCluster, Text: "zone-aware routing assumes a local cluster with proxies in proportion to the callers' weights"})
 	}
 	s.Simulate = f.simulate
 	return s
@@ -107,10 +107,6 @@ func (f *fleet) simulate(o *simulate.Options) (*simulate.Result, error) {
 		if err != nil || !r.Accepted() && len(r.Endpoints) == 0 {
 			return r, err // without this caller's shares there is no sum
 		}
-		// A selector may match nothing for one caller. The sum keeps those that match nothing for all of them.
-		for _, missed := range r.Missed {
-			r.Notes = slices.DeleteFunc(r.Notes, func(note string) bool { return note == missed.Err.Error() })
-		}
 		fraction := m.Weight / total
 		sum.Add(r, fraction)
 		zones.add(m.Locality, r, fraction)
@@ -122,15 +118,12 @@ func (f *fleet) simulate(o *simulate.Options) (*simulate.Result, error) {
 	r := sum.Result()
 	r.Steps, r.Fleet = steps, zones.summary()
 	r.Fleet.Hottest = scenario.Hottest(r)
-	r.Notes = slices.Concat(r.Notes, f.notes, zones.notes())
-	for _, missed := range r.Missed {
-		r.Notes = append(r.Notes, missed.Err.Error())
-	}
+	r.AddNotes(slices.Concat(f.notes, zones.notes())...)
 	if !f.ownInputs && len(f.members) > 1 && slices.ContainsFunc(r.Priorities, func(p simulate.Priority) bool { return p.Priority > 0 }) {
-		r.Notes = append(r.Notes, "all callers are assumed to have the same priorities; if each zone gets its own, as in Istio, use --caller-file LOCALITY=PATH")
+		r.AddNotes(diag.Note{Code: "shared-priorities", Needs: diag.NeedsCallerFiles, Text: "all callers are assumed to have the same priorities, although Istio and others give each zone its own"})
 	}
 	if r.Untraced > 0 {
-		r.Notes = append(r.Notes, "requests that are not traced to an endpoint are not counted as cross-zone")
+		r.AddNotes(diag.Note{Code: "cross-zone", Text: "requests that are not traced to an endpoint are not counted as cross-zone"})
 	}
 	if r.Sample != nil {
 		r.Sample.Seed = o.Seed

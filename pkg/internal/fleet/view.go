@@ -48,14 +48,14 @@ func FromViews(views []View, callers []Caller) ([]scenario.Subject, error) {
 	out := make([]scenario.Subject, len(fleets))
 	for i, f := range fleets {
 		if len(f.members) < len(views) {
-			f.notes = append(f.notes, fmt.Sprintf("found in only %d of the %d callers' inputs; the other callers are assumed to send it no requests", len(f.members), len(views)))
+			f.notes.Add(diag.Note{Code: "callers-differ", Text: fmt.Sprintf("found in only %d of the %d callers' inputs; the other callers are assumed to send it no requests", len(f.members), len(views))})
 		}
 		out[i] = f.subject()
 	}
 	return out, nil
 }
 
-func viewWeights(views []View, callers []Caller) (weights []float64, notes []string, err error) {
+func viewWeights(views []View, callers []Caller) (weights []float64, notes diag.Notes, err error) {
 	if len(callers) > 0 {
 		weights, err = matchWeights(views, callers)
 		return weights, nil, err
@@ -65,10 +65,10 @@ func viewWeights(views []View, callers []Caller) (weights []float64, notes []str
 			if weights, err = matchWeights(views, local); err != nil {
 				return nil, nil, fmt.Errorf("the inputs do not match the local cluster: %w", err)
 			}
-			return weights, []string{equallyBusyNote}, nil
+			return weights, diag.Notes{equallyBusy()}, nil
 		}
 	}
-	return slices.Repeat([]float64{1}, len(views)), []string{"each input is assumed to send the same number of requests (--caller LOCALITY=WEIGHT)"}, nil
+	return slices.Repeat([]float64{1}, len(views)), diag.Notes{{Code: "equal-callers", Needs: diag.NeedsCallers, Text: "each input is assumed to send the same number of requests"}}, nil
 }
 
 // matchWeights gives each view the weight of its locality. Views of the same locality share it.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -65,13 +66,13 @@ func (z *zoneTraffic) summary() *simulate.Fleet {
 	return f
 }
 
-func (z *zoneTraffic) notes() []string {
-	var notes []string
+func (z *zoneTraffic) notes() diag.Notes {
+	var notes diag.Notes
 	if z.unplaced {
-		notes = append(notes, "requests from callers or to endpoints without a locality are not counted as cross-zone")
+		notes.Add(diag.Note{Code: "cross-zone", Text: "requests from callers or to endpoints without a locality are not counted as cross-zone"})
 	}
 	if len(z.remote) > 0 {
-		notes = append(notes, "no endpoint is in the same region and zone as these callers: "+strings.Join(z.remote, ", "))
+		notes.Add(diag.Note{Code: "cross-zone", Text: "no endpoint is in the same region and zone as these callers: " + strings.Join(z.remote, ", ")})
 	}
 	return notes
 }

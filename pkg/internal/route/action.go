@@ -78,7 +78,7 @@ func (s *splitter) forwardWeighted(action *routev3.RouteAction, common simulate.
 	}
 	number := s.fixedNumber(config, common.Hash)
 	if s.client == diag.Envoy && config.GetUseHashPolicy().GetValue() && number == nil {
-		s.note("use_hash_policy picks the cluster by the request hash; the shares are averages over all hashes")
+		s.note("use_hash_policy", "use_hash_policy picks the cluster by the request hash; the shares are averages over all hashes")
 		if common.HashNote != noHashPolicy && common.HashNote != nothingToHash {
 			d = anyNumber(d.share)
 		}
@@ -91,7 +91,7 @@ func (s *splitter) forwardWeighted(action *routev3.RouteAction, common simulate.
 		switch {
 		case number == nil:
 			if target.Share = d.between(low, high, total); differs(target.Share, d.share*float64(weights[i])/float64(total)) {
-				s.note(sharedNumberNote)
+				s.note("shared-number", sharedNumberNote)
 			}
 		case *number%total >= low && *number%total < high:
 			target.Why += ", selected by the request"
@@ -114,7 +114,7 @@ func (s *splitter) weights(config *routev3.WeightedCluster) (weights []uint64, t
 			if n, ok := eds.RuntimeInteger(s.runtime[prefix+"."+c.GetName()]); ok {
 				weight = uint64(uint32(n))
 			} else {
-				s.note("clusters without a runtime key under %s have their configured weight (--runtime %s.CLUSTER=WEIGHT)", prefix, prefix)
+				s.ask(diag.NeedsRuntime, "runtime-default", "clusters without the runtime key %s.CLUSTER have their configured weight", prefix)
 			}
 		}
 		weights, total = append(weights, weight), total+weight
@@ -141,13 +141,13 @@ func (s *splitter) fixedNumber(config *routev3.WeightedCluster, hash *uint64) *u
 func (s *splitter) addTarget(target simulate.Target, header string) {
 	if header != "" {
 		if s.request == nil || s.request.isUnknown(header) {
-			s.untraced(target.Share, "the header %s names the cluster; use simulate --route with --request-header", header)
+			s.untraced(target.Share, "the header %s names the cluster; run 'edsctl simulate --route HOST/PATH --request-header NAME=VALUE'", header)
 			return
 		}
 		values := s.request.values(header)
 		if len(values) == 0 || values[0] == "" {
 			s.Unavailable += target.Share
-			s.note("the request fails because it has no %s header to name the cluster (--request-header)", header)
+			s.ask(diag.NeedsHeaders, "cluster_header", "the request fails because it has no %s header to name the cluster", header)
 			return
 		}
 		target.Cluster = values[0]
@@ -203,10 +203,10 @@ func (s *splitter) noteExtraRequests(action *routev3.RouteAction) {
 	// Only the most specific level that has mirrors applies.
 	if i := slices.IndexFunc(levels, func(l []*routev3.RouteAction_RequestMirrorPolicy) bool { return len(l) > 0 }); i >= 0 {
 		for _, mirror := range levels[i] {
-			s.note("requests are also mirrored to %s; the shares do not include the copies", cmp.Or(mirror.GetCluster(), "the cluster in header "+mirror.GetClusterHeader()))
+			s.note("request_mirror_policies", "requests are also mirrored to %s; the shares do not include the copies", cmp.Or(mirror.GetCluster(), "the cluster in header "+mirror.GetClusterHeader()))
 		}
 	}
 	if deployment.RetriesOtherPriorities(s.host, action) {
-		s.note("the shares are those of first attempts; retry_priority sends retries to other priorities")
+		s.note("retry_priority", "the shares are those of first attempts; retry_priority sends retries to other priorities")
 	}
 }

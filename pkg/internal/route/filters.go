@@ -42,9 +42,9 @@ func (s *splitter) noteFilters() {
 		add(f.GetName(), f.GetTypedConfig())
 	}
 	if len(names) > 0 {
-		s.note("filters that can change where a request goes are not modelled, and the shares assume that they do not: %s", strings.Join(names, ", "))
+		s.note("filters", "filters that can change where a request goes are not modelled, and the shares assume that they do not: %s", strings.Join(names, ", "))
 	}
 	if c.Listener == nil {
-		s.note("no listener in the input uses this route configuration, so its filters and path normalization are not known")
+		s.note("no-listener", "no listener in the input uses this route configuration, so its filters and path normalization are not known")
 	}
 }

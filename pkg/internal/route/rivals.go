@@ -29,7 +29,7 @@ func (f *Flow) WithRivals() *Flow {
 
 // followRivals is matchRoutes for requests that are known to meet the conditions of the given routes.
 func (s *splitter) followRivals(indices []int) {
-	s.note("the shares are fractions of the requests that meet this route's other conditions, except those that an earlier route with different conditions takes")
+	s.note("rivals", "the shares are fractions of the requests that meet this route's other conditions, except those that an earlier route with different conditions takes")
 	rest := anyNumber(1)
 	for _, i := range indices {
 		if r := s.host.GetRoutes()[i]; rest.share > 0 && !s.skips(r) {

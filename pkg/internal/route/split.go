@@ -61,7 +61,7 @@ func (f *Flow) Split(client diag.Client, runtime map[string]*structpb.Value) *si
 	s.noteFilters()
 	if f.request != nil {
 		if host, _ := splitPort(strings.ToLower(f.request.Host)); c.serverNameRank(host) < 0 {
-			s.note("the filter chain does not list %s in server_names; the shares assume a TLS server name that it does list", host)
+			s.note("server-name", "the filter chain does not list %s in server_names; the shares assume a TLS server name that it does list", host)
 		}
 	}
 	switch {
@@ -70,7 +70,8 @@ func (f *Flow) Split(client diag.Client, runtime map[string]*structpb.Value) *si
 	case !c.isHTTP():
 		s.untraced(1, "listener %s has no HTTP connection manager or TCP proxy, and other proxies are not modelled", c.Name)
 	case c.HTTP.GetScopedRoutes() != nil:
-		s.untraced(1, "listener %s uses scoped_routes, which is not modelled; use --listener with the name of a route configuration", c.Name)
+		s.Untraced = 1
+		s.ask(diag.NeedsListener, "scoped_routes", "listener %s uses scoped_routes, which is not modelled, but each of its route configurations can be followed by name", c.Name)
 	case c.Config == nil:
 		s.untraced(1, "route configuration %q is not in the input; add its RDS file or use a config dump", c.HTTP.GetRds().GetRouteConfigName())
 	case f.request != nil:
@@ -120,7 +121,7 @@ func (s *splitter) followRequest() {
 	s.step("host %s selects virtual host %s (domains: %s)", s.request.host, s.host.GetName(), Abbreviate(s.host.GetDomains()))
 	if scheme, _ := s.request.header("x-forwarded-proto"); s.client == diag.Envoy && scheme != "https" && s.host.GetRequireTls() != routev3.VirtualHost_NONE {
 		if s.host.GetRequireTls() == routev3.VirtualHost_EXTERNAL_ONLY {
-			s.note("require_tls is EXTERNAL_ONLY, and the request is assumed to be external")
+			s.note("require_tls", "require_tls is EXTERNAL_ONLY, and the request is assumed to be external")
 		}
 		s.reply(simulate.RouteMatch{Name: "require_tls", Match: "not HTTPS", Action: "redirect", Share: 1})
 		return
@@ -193,11 +194,11 @@ func (s *splitter) followRoute(index int) {
 	}
 	taken, _ := s.applyFraction(r, anyNumber(1))
 	if r.GetMatch().GetRuntimeFraction() != nil {
-		s.note("runtime_fraction limits this route to %s of the requests that match it; the shares are fractions of those it takes", percent(taken.share))
+		s.note("runtime_fraction", "runtime_fraction limits this route to %s of the requests that match it; the shares are fractions of those it takes", percent(taken.share))
 	}
 	hasFraction := func(r *routev3.Route) bool { return r.GetMatch().GetRuntimeFraction() != nil }
 	if s.client == diag.Envoy && r.GetRoute().GetWeightedClusters() != nil && slices.ContainsFunc(s.host.GetRoutes()[:index], hasFraction) {
-		s.note("an earlier runtime_fraction uses the same random number as these weights and skews them for requests that match both routes; use simulate --route to see by how much")
+		s.note("shared-number", "an earlier runtime_fraction uses the same random number as these weights and skews them for requests that match both routes; run 'edsctl simulate --route' to see by how much")
 	}
 	if taken.share == 0 {
 		taken = anyNumber(1)
@@ -217,10 +218,10 @@ func (s *splitter) applyFraction(r *routev3.Route, d draw) (taken, rest draw) {
 		return anyNumber(d.share * f.value()), anyNumber(d.share * (1 - f.value()))
 	}
 	if key := config.GetRuntimeKey(); key != "" && s.runtime[key] == nil {
-		s.note("runtime key %s is not set, so runtime_fraction has its default of %s (--runtime %s=PERCENT)", key, percent(f.value()), key)
+		s.ask(diag.NeedsRuntime, "runtime-default", "runtime key %s is not set, so runtime_fraction has its default of %s", key, percent(f.value()))
 	}
 	if taken, rest = d.divide(f); differs(taken.share, d.share*f.value()) {
-		s.note(sharedNumberNote)
+		s.note("shared-number", sharedNumberNote)
 	}
 	return taken, rest
 }
@@ -237,21 +238,22 @@ func (s *splitter) reply(match simulate.RouteMatch) {
 func (s *splitter) noRoute(share float64, reason string) {
 	s.Unavailable += share
 	if s.client == diag.GRPC {
-		s.note("%s; gRPC fails with UNAVAILABLE", reason)
+		s.note("no-route", "%s; gRPC fails with UNAVAILABLE", reason)
 	} else {
-		s.note("%s; Envoy responds with 404", reason)
+		s.note("no-route", "%s; Envoy responds with 404", reason)
 	}
 }
 
 func (s *splitter) untraced(share float64, format string, args ...any) {
 	s.Untraced += share
-	s.note(format, args...)
+	s.note("untraced", format, args...)
 }
 
-func (s *splitter) note(format string, args ...any) {
-	if text := fmt.Sprintf(format, args...); !slices.Contains(s.Notes, text) {
-		s.Notes = append(s.Notes, text)
-	}
+func (s *splitter) note(code, format string, args ...any) { s.ask("", code, format, args...) }
+
+// ask adds a note that more input would resolve.
+func (s *splitter) ask(needs diag.Input, code, format string, args ...any) {
+	s.TypedNotes.Add(diag.Note{Code: code, Text: fmt.Sprintf(format, args...), Needs: needs})
 }
 
 func (s *splitter) step(format string, args ...any) {

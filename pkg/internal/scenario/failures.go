@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/parallel"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -19,7 +20,7 @@ const failureWorkers = 4
 func (p *Plan) analyzeFailures(s Subject, base *simulate.Result, progress func(float64)) error {
 	faults := p.Failures.faults(base)
 	outcomes := make([]simulate.Failure, len(faults))
-	notes, errs := make([][]string, len(faults)), make([]error, len(faults))
+	notes, errs := make([]diag.Notes, len(faults)), make([]error, len(faults))
 	var mu sync.Mutex
 	done := 0
 	parallel.For(len(faults), failureWorkers, func(i int) {
@@ -32,7 +33,7 @@ func (p *Plan) analyzeFailures(s Subject, base *simulate.Result, progress func(f
 		case len(r.Endpoints) == 0:
 			errs[i] = errors.New("cannot simulate the failure of " + faults[i].selector.String() + ": " + r.Message)
 		default:
-			outcomes[i], notes[i] = faults[i].outcome(r, p.Capacity), r.Notes
+			outcomes[i], notes[i] = faults[i].outcome(r, p.Capacity), r.TypedNotes()
 		}
 		mu.Lock()
 		defer mu.Unlock()
@@ -44,17 +45,16 @@ func (p *Plan) analyzeFailures(s Subject, base *simulate.Result, progress func(f
 	}
 	slices.SortStableFunc(outcomes, worstFirst)
 	base.Failures = outcomes
-	seen := slices.Clone(base.Notes)
+	seen := base.TypedNotes()
 	for i := range faults {
 		for _, note := range notes[i] {
-			if !slices.Contains(seen, note) {
-				seen = append(seen, note)
-				base.Notes = append(base.Notes, fmt.Sprintf("if %s fails: %s", faults[i].selector, note))
+			if seen.Add(note) {
+				base.AddNotes(note.About(fmt.Sprintf("if %s fails", faults[i].selector)))
 			}
 		}
 	}
 	if len(faults) > 0 {
-		base.Notes = append(base.Notes, p.failureNotes(base)...)
+		base.AddNotes(p.failureNotes(base)...)
 	}
 	return nil
 }
@@ -90,13 +90,13 @@ func worstFirst(a, b simulate.Failure) int {
 	return cmp.Or(cmp.Compare(failing(b), failing(a)), cmp.Compare(hottest(b), hottest(a)))
 }
 
-func (p *Plan) failureNotes(r *simulate.Result) []string {
-	notes := []string{"failure analysis assumes that the client already sees the failed endpoints as unhealthy"}
+func (p *Plan) failureNotes(r *simulate.Result) diag.Notes {
+	notes := diag.Notes{{Code: "failures", Text: "failure analysis assumes that the client already sees the failed endpoints as unhealthy"}}
 	if r.Fleet != nil && (p.Failures == Zone || p.Failures == Region) {
-		notes = append(notes, fmt.Sprintf("callers in a failed %s are assumed to keep sending requests", p.Failures))
+		notes.Add(diag.Note{Code: "failures", Text: fmt.Sprintf("callers in a failed %s are assumed to keep sending requests", p.Failures)})
 	}
 	if p.Capacity > 0 && slices.ContainsFunc(r.Failures, func(f simulate.Failure) bool { return f.Lost+f.ToDead > 0 }) {
-		notes = append(notes, "--capacity checks only surviving hosts; to fail on lost requests too, add --assert 'failures.all(f, f.lost + f.to_dead == 0.0)'")
+		notes.Add(diag.Note{Code: "capacity", Text: "--capacity checks only surviving hosts; to fail on lost requests too, add --assert 'failures.all(f, f.lost + f.to_dead == 0.0)'"})
 	}
 	return notes
 }

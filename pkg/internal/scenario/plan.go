@@ -102,13 +102,13 @@ func (p *Plan) simulate(s Subject, out *Outcome, progress func(float64)) error {
 		return nil
 	}
 	if zoned := result.ZoneAware.Mode; result.Fleet == nil && (zoned == "direct" || zoned == "residual") && (p.Capacity > 0 || p.Failures != "") {
-		result.Notes = append(result.Notes, "host loads assume that all requests come from this proxy's zone; --fleet sums over all callers")
+		result.AddNotes(diag.Note{Code: "one-zone", Text: "host loads assume that all requests come from this proxy's zone; --fleet sums over all callers"})
 	}
 	if p.Capacity > 0 {
 		result.Capacity = &simulate.Capacity{RPS: p.Capacity}
 		result.Capacity.Hottest, result.Capacity.Overloaded = hostLoads(result, isDown, p.Capacity)
 		if result.Untraced > 0 {
-			result.Notes = append(result.Notes, "--capacity does not count the requests that are not traced to an endpoint")
+			result.AddNotes(diag.Note{Code: "capacity", Text: "--capacity does not count the requests that are not traced to an endpoint"})
 		}
 	}
 	if p.Failures == "" {

@@ -1,0 +1,37 @@
+package cli
+
+import (
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+)
+
+// adviceFor says with which of its flags a command's user supplies what a note needs. It leaves out the inputs for which
+// the command has no flag.
+func adviceFor(cmd *cobra.Command) diag.Advice {
+	advice := diag.Advice{
+		diag.NeedsAddresses:    "--resolve HOST=IP,IP",
+		diag.NeedsAges:         "--age SELECTOR=DURATION",
+		diag.NeedsCallerFiles:  "--caller-file LOCALITY=PATH",
+		diag.NeedsCallers:      "--caller LOCALITY=WEIGHT",
+		diag.NeedsCluster:      "--cluster FILE",
+		diag.NeedsDocumented:   "--as-documented",
+		diag.NeedsHeaders:      "--request-header NAME=VALUE",
+		diag.NeedsListener:     "--listener NAME",
+		diag.NeedsLocalCluster: "--local-cluster FILE",
+		diag.NeedsLocality:     "--node-locality REGION/ZONE",
+		diag.NeedsMetadata:     "--metadata-match KEY=VALUE",
+		diag.NeedsRuntime:      "--runtime KEY=VALUE",
+		diag.NeedsZones:        "--node-locality and --local-cluster",
+	}
+	for input, usage := range advice {
+		for word := range strings.FieldsSeq(usage) {
+			if name, isFlag := strings.CutPrefix(word, "--"); isFlag && cmd.Flags().Lookup(name) == nil {
+				delete(advice, input)
+			}
+		}
+	}
+	return advice
+}

@@ -1,0 +1,65 @@
+package simulate
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+)
+
+// The codes of the notes that this package looks for again.
+const (
+	codeRPCsFail       = "rpcs-fail"
+	codeSelectsNothing = "selects-nothing"
+)
+
+// AddNotes adds the notes that the result does not have yet. Their text in Notes includes Options.Advice.
+func (r *Result) AddNotes(notes ...diag.Note) {
+	r.notes = r.TypedNotes()
+	for _, n := range notes {
+		if r.notes.Add(n) {
+			r.Notes = append(r.Notes, n.Format(r.advice))
+		}
+	}
+}
+
+// TypedNotes returns the note behind each entry of Notes. An entry that was appended directly has only a text.
+func (r *Result) TypedNotes() diag.Notes {
+	notes := slices.Clip(r.notes[:min(len(r.notes), len(r.Notes))])
+	for _, text := range r.Notes[len(notes):] {
+		notes = append(notes, diag.Note{Text: text})
+	}
+	return notes
+}
+
+func (r *Result) note(code, format string, args ...any) { r.ask("", code, format, args...) }
+
+// ask adds a note that more input would resolve.
+func (r *Result) ask(needs diag.Input, code, format string, args ...any) {
+	r.AddNotes(diag.Note{Code: code, Text: fmt.Sprintf(format, args...), Needs: needs})
+}
+
+func (r *Result) noteMissed() {
+	for _, m := range r.Missed {
+		r.note(codeSelectsNothing, "%s", m.Err)
+	}
+}
+
+func clusterSubject(name string) string { return "cluster " + name }
+
+// mergeCommonNotes replaces a note that every cluster has with one that names none of them.
+func (r *Result) mergeCommonNotes() {
+	notes := r.TypedNotes()
+	r.Notes = []string{}
+	for _, n := range notes {
+		lacks := func(c ClusterShare) bool {
+			other := n
+			other.Subject = clusterSubject(c.Name)
+			return !slices.Contains(notes, other)
+		}
+		if n.Subject != "" && len(r.Clusters) > 1 && !slices.ContainsFunc(r.Clusters, lacks) {
+			n.Subject = "all clusters"
+		}
+		r.AddNotes(n)
+	}
+}
