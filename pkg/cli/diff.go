@@ -59,7 +59,7 @@ Exits 0 if the sides are the same and 1 if they differ.`,
 		RunE: func(cmd *cobra.Command, args []string) error { return runDiff(cmd, env, &o, args) },
 	}
 	o.inputOptions.bind(cmd)
-	o.profile.bind(cmd, "input-format", "input-shape", "api-version", "client", "source", "cluster-origin", "envoy-version", "expect-name")
+	o.profile.bind(cmd, "input-format", "input-shape", "api-version", "client", "source", "cluster-origin", "envoy-version", "expect-name", "custom-type")
 	cmd.Flags().Lookup("client").Usage = "client to simulate"
 	o.callerOptions.bind(cmd)
 	noProject(cmd.Flags(), "node-locality")

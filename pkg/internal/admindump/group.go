@@ -1,0 +1,99 @@
+package admindump
+
+import (
+	"math/bits"
+	"path/filepath"
+	"regexp"
+)
+
+// Page is a kind of admin page.
+type Page uint8
+
+// The pages, as bits. A file whose name suggests none has the zero value.
+const (
+	ConfigDump Page = 1 << iota
+	HostList
+	Statistics
+)
+
+// PageGlobs match the usual names of saved pages that do not end in .json.
+func PageGlobs() []string {
+	return []string{"*dump", "*clusters", "*stats", "*metrics", "*.prom", "*{dump,clusters,stats,metrics}*.txt"}
+}
+
+// SavedPage is a file, by its index, with the page that it is named after.
+type SavedPage struct {
+	Index int
+	Page  Page
+}
+
+var (
+	pageWord      = regexp.MustCompile(`(?:config[_-]?)?(dump)|(clusters)|(stats|metrics)`)
+	pageExtension = regexp.MustCompile(`(\.json|\.txt|\.prom)?(\.gz)?$`)
+)
+
+// proxyKey is a path without the name of the page and the extension.
+type proxyKey struct{ dir, before, after string }
+
+// reading is one way to split a path. There are several if a proxy's own name contains the name of a page.
+type reading struct {
+	key  proxyKey
+	page Page
+}
+
+func readings(path string) []reading {
+	dir, base := filepath.Split(path)
+	base = base[:pageExtension.FindStringIndex(base)[0]]
+	var found []reading
+	for _, m := range pageWord.FindAllStringSubmatchIndex(base, -1) {
+		after := base[m[1]:]
+		if after != "" && after[0] != '.' && after[0] != '_' && after[0] != '-' {
+			continue
+		}
+		for i, page := range []Page{ConfigDump, HostList, Statistics} {
+			if m[2+2*i] >= 0 {
+				found = append(found, reading{proxyKey{filepath.Clean(dir), base[:m[0]], after}, page})
+			}
+		}
+	}
+	return found
+}
+
+// MayBe reports whether a file may be named after a page.
+func MayBe(path string, page Page) bool {
+	for _, r := range readings(path) {
+		if r.page == page {
+			return true
+		}
+	}
+	return false
+}
+
+// Group divides files among proxies, in the order of their first files. Files belong together if their paths differ only in
+// the name of the page and the extension, as do a.dump.json and a.clusters.txt, or a/config_dump.json and a/stats.
+func Group(paths []string) [][]SavedPage {
+	candidates := make([][]reading, len(paths))
+	pages := map[proxyKey]Page{}
+	for i, path := range paths {
+		candidates[i] = readings(path)
+		for _, r := range candidates[i] {
+			pages[r.key] |= r.page
+		}
+	}
+	var groups [][]SavedPage
+	group, taken := map[proxyKey]int{}, map[proxyKey]Page{}
+	for i := range paths {
+		var best reading // the reading that joins most pages, and the last of those
+		for _, r := range candidates[i] {
+			if bits.OnesCount8(uint8(pages[r.key])) >= bits.OnesCount8(uint8(pages[best.key])) {
+				best = r
+			}
+		}
+		if had := taken[best.key]; had == 0 || had&best.page != 0 {
+			group[best.key], taken[best.key], groups = len(groups), 0, append(groups, nil)
+		}
+		taken[best.key] |= best.page
+		groups[group[best.key]] = append(groups[group[best.key]], SavedPage{i, best.page})
+	}
+	return groups
+}

@@ -1,0 +1,54 @@
+package admindump
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// The rules about the state of a running proxy and about the limits of its pages. They are also the codes of notes.
+const (
+	AssignmentNotHeld    = "assignment-not-held"
+	ClusterWarming       = "cluster-warming"
+	DumpWithoutEndpoints = "dump-without-endpoints"
+	ListenerWarming      = "listener-warming"
+	PagesDisagree        = "pages-disagree"
+	RejectionsCounted    = "rejections-counted"
+	UpdateRejected       = "update-rejected"
+	UpdateWarming        = "update-warming"
+)
+
+// IsStateRule reports whether a rule is one of those above.
+func IsStateRule(rule string) bool {
+	return slices.Contains([]string{
+		AssignmentNotHeld, ClusterWarming, DumpWithoutEndpoints, ListenerWarming, PagesDisagree, RejectionsCounted, UpdateRejected, UpdateWarming,
+	}, rule)
+}
+
+const (
+	constraintFailed = "Proto constraint validation failed ("
+	maxReason        = 600
+)
+
+// quotedMessage matches the start of a message that Envoy prints as text protobuf or JSON.
+var quotedMessage = regexp.MustCompile(`\n|goo\.gle/debug|\[type\.googleapis\.com/|[\w:] \{|\w+: "`)
+
+// Reason returns the details of an error_state as one line, without the configuration that Envoy quotes in them. Envoy does
+// not redact that, so it can hold private keys.
+func Reason(details string) string {
+	if i := strings.LastIndex(details, constraintFailed); i >= 0 {
+		constraint, _, cut := strings.Cut(details[i:], "): ") // older versions print the message afterwards
+		if details, _, _ = strings.Cut(constraint, "\n"); cut {
+			details += ")"
+		}
+	} else if m := quotedMessage.FindStringIndex(details); m != nil && strings.TrimSpace(details[m[0]:]) != "" {
+		details = details[:strings.LastIndexAny(details[:m[0]+1], " \n")+1] + "..."
+	}
+	if details = strings.Join(strings.Fields(details), " "); len(details) > maxReason {
+		details = strings.ToValidUTF8(details[:maxReason], "") + "..."
+	}
+	if details == "" {
+		return "no reason is given"
+	}
+	return details
+}
