@@ -1,0 +1,40 @@
+package capture
+
+import (
+	"bytes"
+	"regexp"
+	"strconv"
+	"sync"
+)
+
+// numberedLine matches the prefix that grep -n, grep -Hn or cat -n gives a line. grep puts "-" after a line of context.
+var numberedLine = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^(?:([^\s:|]+):)?? *(\d+)([-:\t])`)
+})
+
+// withoutLineNumbers removes the prefixes if every line has one and the numbers increase within each file.
+func withoutLineNumbers(text []byte) []byte {
+	var out, file []byte
+	last, matched := 0, false
+	for line := range bytes.Lines(text) {
+		if trimmed := bytes.TrimSpace(line); len(trimmed) == 0 || string(trimmed) == "--" {
+			out = append(out, '\n')
+			continue
+		}
+		m := numberedLine().FindSubmatch(line[:min(len(line), 256)])
+		if m == nil {
+			return text
+		}
+		rest := line[len(m[0]):]
+		number, err := strconv.Atoi(string(m[2]))
+		// In "db:5432::", the number is a part of a cluster's name.
+		if err != nil || number <= last && bytes.Equal(m[1], file) || bytes.HasPrefix(rest, []byte(":")) {
+			return text
+		}
+		out, file, last, matched = append(out, rest...), m[1], number, matched || m[3][0] != '-'
+	}
+	if !matched {
+		return text
+	}
+	return out
+}

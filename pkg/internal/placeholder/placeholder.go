@@ -1,0 +1,216 @@
+// Package placeholder finds the placeholders of templates and replaces those that stand for values. It evaluates no
+// template language.
+package placeholder
+
+import (
+	"bytes"
+	"regexp"
+	"strings"
+	"sync"
+	"unicode/utf8"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+)
+
+// The engines that callers treat differently.
+const (
+	Go  = "Go or Helm"
+	YTT = "ytt"
+)
+
+// Mark is a placeholder or a directive. It never spans lines.
+type Mark struct {
+	Start, End int
+	Span       diag.Span
+	Text       string
+	Engine     string
+	Key        string // of the value that holds the mark, if it is on the same line
+	Name       string // of the variable, if the mark is not a larger expression
+	// Structural is set if the mark can stand for more than a scalar or a part of one: a loop, a key or a whole block.
+	Structural bool
+
+	operator, operand string // ":-" and "80" in ${PORT:-80}
+	startsValue       bool
+	unquotedJSON      bool
+}
+
+// IsAddress reports whether the mark is in the host of an address, where its text can never be meant literally.
+func (m Mark) IsAddress() bool { return m.Key == "address" }
+
+// IsImport reports whether the mark is a load statement of ytt, which adds nothing to the output.
+func (m Mark) IsImport() bool { return strings.HasPrefix(m.Text, "#@ load(") }
+
+type syntax struct {
+	engine  string
+	pattern *regexp.Regexp // its first group is the expression
+	// ambiguous is set if ordinary text can match, as "pa$word" does.
+	ambiguous bool
+}
+
+var (
+	syntaxes = sync.OnceValue(func() []syntax {
+		re := func(s string) *regexp.Regexp { return regexp.MustCompile(`^(?:` + s + `)`) }
+		return []syntax{
+			{engine: "Jinja", pattern: re(`\{%[-+]?\s*(\w.*?)%\}|\{#.*?#\}`)},
+			{engine: Go, pattern: re(`\{\{-?\s*((?:[.$]|/\*|(?:range|if|else|with|end|include|template|define|toYaml|tpl|printf|index|default|required)\b).*?)-?\}\}`)},
+			{engine: "Mustache or Jinja", pattern: re(`\{\{-?\s*([{&#/^>!]?\s*["'(\w].*?)-?\}\}`)},
+			{engine: "ERB", pattern: re(`<%[=-]?\s(.*?)-?%>`)},
+			{engine: "shell or Terraform", pattern: re(`\$\{ ?([\w.:?-](?:\$\{[^}]*\}|[^}])*)\}`)},
+			{engine: "Terraform", pattern: re(`%\{~? *((?:if|else|for|end)[^}]*)\}`)},
+			{engine: YTT, pattern: re(`\(@=(.*?)@\)`)},
+			{engine: "shell", pattern: re(`\$([A-Za-z_]\w*)`), ambiguous: true},
+			{engine: "Kubernetes", pattern: re(`\$\(([A-Z_][A-Z\d_]*)\)`), ambiguous: true},
+			{engine: "autoconf or sed", pattern: re(`@@?([A-Za-z_]\w*)@@?`), ambiguous: true},
+		}
+	})
+	yttDirective = compile(`^#@( *(load\(|(if|for|def|end|else|elif)\b)|(overlay|yaml)/)`)
+	// unfinished matches a directive that continues on the next line.
+	unfinished = compile(`^(\{\{-|\{\{ |\{%|\{#|<%)`)
+	control    = compile(`^([#/^>!]|\$\w+ *:?=|(if|else|elif|end\w*|range|for|with|define|block|set)\b)|\b(n?indent|toYaml|to_(nice_)?yaml|yamlencode)\b`)
+	variable   = compile(`^(?:data\.values\.|\.)?([A-Za-z_][\w.]*)$`)
+	expansion  = compile(`^(\w+)(:?[-=?])(.*)$`)
+	keyBefore  = compile(`(["']?)([\w@.-]+)["']?(?::[ \t]+|["']:)([^,{]*)$`)
+	keyAfter   = compile(`^[\w.-]*["']?:(\s|$)`)
+	// bareWord matches a word in capitals where an address, port or file belongs, as replaced by sed.
+	bareWord = compile(`\b(?:address|port_value|hostname|sni|path|filename)["']?: *["']?([_%<]*([A-Z][A-Z\d_]*[A-Z\d])[_%>]*)(?:["',}\s]|$)`)
+)
+
+func compile(pattern string) func() *regexp.Regexp {
+	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(pattern) })
+}
+
+// maxLength bounds a mark and the search for its key, which keeps the time linear on long lines.
+const maxLength = 512
+
+// Find returns the marks outside comments. Forms that also occur in ordinary text, such as $name, count only at the start of a
+// value or in an address.
+func Find(src []byte) []Mark { return find(src, false) }
+
+// FindInTemplate is like Find for a text that is known to be a template, where every form counts.
+func FindInTemplate(src []byte) []Mark { return find(src, true) }
+
+func find(src []byte, isTemplate bool) []Mark {
+	var marks []Mark
+	s := scanner{isTemplate: isTemplate}
+	for line := range bytes.Lines(src) {
+		s.number++
+		if isTemplate || mayHaveMark(line) {
+			marks = s.scan(bytes.TrimRight(line, "\r\n"), marks)
+		}
+		s.offset += len(line)
+	}
+	return marks
+}
+
+func mayHaveMark(line []byte) bool {
+	return bytes.IndexByte(line, '$') >= 0 || bytes.IndexByte(line, '%') >= 0 || bytes.Contains(line, []byte("{{")) ||
+		bytes.Count(line, []byte("@")) > bytes.Count(line, []byte("@type"))
+}
+
+// scanner finds the marks of one line after another.
+type scanner struct {
+	isTemplate     bool
+	offset, number int // of the line
+
+	line         []byte
+	indent       int
+	at, column   int // a known position in the line
+	previousKey  string
+	previousEnds int
+}
+
+func (s *scanner) scan(line []byte, marks []Mark) []Mark {
+	s.line, s.at, s.column, s.previousKey, s.previousEnds = line, 0, 1, "", 0
+	s.indent = len(line) - len(bytes.TrimLeft(line, " \t"))
+	first := len(marks)
+	var quote byte
+	for i := 0; i < len(line); i++ {
+		switch c := line[i]; {
+		case c == '\\' && quote == '"', c == '$' && i+1 < len(line) && line[i+1] == '$':
+			i++
+		case c == quote:
+			quote = 0
+		case quote == 0 && (c == '"' || c == '\'') && (i == 0 || strings.IndexByte(" \t:[{,", line[i-1]) >= 0):
+			quote = c
+		case c == '#' && quote == 0 && (i == 0 || line[i-1] == ' ' || line[i-1] == '\t'):
+			return s.comment(i, marks)
+		case startsMark(line[i:]):
+			if m, ok := s.match(i, quote != 0); ok {
+				marks, i = append(marks, m), m.End-s.offset-1
+			}
+		}
+	}
+	if s.isTemplate && len(marks) == first {
+		for _, m := range bareWord().FindAllSubmatchIndex(line, -1) {
+			marks = append(marks, s.mark(m[2], m[3], "sed", string(line[m[4]:m[5]]), false))
+		}
+	}
+	return marks
+}
+
+// startsMark spares the regular expressions most of the braces and "@type" keys of a large file.
+func startsMark(text []byte) bool {
+	if len(text) < 2 {
+		return false
+	}
+	switch string(text[:2]) {
+	case "{{", "{%", "{#", "<%", "%{", "(@":
+		return true
+	}
+	return text[0] == '$' || text[0] == '@' && !bytes.HasPrefix(text, []byte(`@type"`))
+}
+
+func (s *scanner) match(at int, quoted bool) (Mark, bool) {
+	text := s.line[at:min(len(s.line), at+maxLength)]
+	for _, syntax := range syntaxes() {
+		found := syntax.pattern.FindSubmatch(text)
+		if found == nil {
+			continue
+		}
+		m := s.mark(at, at+len(found[0]), syntax.engine, strings.TrimSpace(string(found[1])), quoted)
+		m.Structural = m.Structural || syntax.engine == "Jinja"
+		return m, !syntax.ambiguous || s.isTemplate || m.startsValue || m.IsAddress()
+	}
+	if at == s.indent && s.isTemplate && unfinished().Match(text) {
+		return s.mark(at, len(s.line), "Go or Jinja", "", false), true
+	}
+	return Mark{}, false
+}
+
+// comment adds the mark of ytt, whose expressions are YAML comments.
+func (s *scanner) comment(at int, marks []Mark) []Mark {
+	text, before := s.line[at:], bytes.TrimSpace(s.line[:at])
+	isValue := bytes.HasPrefix(text, []byte("#@ ")) && (bytes.HasSuffix(before, []byte(":")) || string(before) == "-")
+	if !isValue && !yttDirective().Match(text) {
+		return marks
+	}
+	m := s.mark(at, len(s.line), YTT, strings.TrimSpace(string(text[len("#@"):])), false)
+	m.Structural = m.Structural && !m.IsImport()
+	return append(marks, m)
+}
+
+// mark describes a range of the line. Ranges must be given from left to right.
+func (s *scanner) mark(start, end int, engine, expression string, quoted bool) Mark {
+	m := Mark{Start: s.offset + start, End: s.offset + end, Text: string(s.line[start:end]), Engine: engine}
+	s.at, s.column = start, s.column+utf8.RuneCount(s.line[s.at:start])
+	m.Span.Start = diag.Position{Line: s.number, Column: s.column}
+	m.Span.End = diag.Position{Line: s.number, Column: s.column + utf8.RuneCountInString(m.Text)}
+
+	before := s.line[min(start, max(s.previousEnds, start-maxLength)):start]
+	if key := keyBefore().FindSubmatch(before); key != nil {
+		m.Key, m.startsValue = string(key[2]), len(bytes.Trim(key[3], ` "'`)) == 0
+		m.unquotedJSON = len(key[1]) > 0 && !quoted
+	} else if !bytes.ContainsAny(before, ",{") {
+		m.Key = s.previousKey
+	}
+	s.previousKey, s.previousEnds = m.Key, end
+
+	if name := variable().FindStringSubmatch(expression); name != nil && !control().MatchString(expression) {
+		m.Name = name[1]
+	} else if parts := expansion().FindStringSubmatch(expression); parts != nil && strings.HasPrefix(m.Text, "${") {
+		m.Name, m.operator, m.operand = parts[1], parts[2], parts[3]
+	}
+	isKey := m.Key == "" && keyAfter().Match(s.line[end:min(len(s.line), end+maxLength)])
+	m.Structural = start == s.indent || isKey || m.Name == "" && control().MatchString(expression)
+	return m
+}

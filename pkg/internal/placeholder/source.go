@@ -1,0 +1,52 @@
+package placeholder
+
+import (
+	"bytes"
+	"path"
+	"strings"
+)
+
+// suffixes mark the source of a template, at the end of a file name or before its extension.
+const suffixes = "tpl,tmpl,template,j2,jinja,jinja2,mustache,hbs,erb,gotmpl,ctmpl,tftpl,envsubst"
+
+// SourceGlobs match the names of templates that do not end in the extension of their format.
+func SourceGlobs() []string { return []string{"*.{" + suffixes + "}", "*.{yaml,yml,json}.in"} }
+
+var (
+	suffixLast   = compile(`(?i)^(.+)\.(?:` + strings.ReplaceAll(suffixes, ",", "|") + `)$|^(.+\.(?:ya?ml|json))\.in$`)
+	suffixInside = compile(`(?i)^(.+)[._-](?:` + strings.ReplaceAll(suffixes, ",", "|") + `)(\.\w+)$`)
+	keyLine      = compile(`^\s*(?:- )?["']?([\w./-]+)["']?: *(.?)`)
+)
+
+// RenderedName returns the name of a template's output, such as envoy.yaml for envoy.yaml.tpl or envoy.template.yaml. It
+// returns false if the name is not that of a template.
+func RenderedName(name string) (string, bool) {
+	dir, base := path.Split(name)
+	m := suffixLast().FindStringSubmatch(base)
+	if m == nil {
+		m = suffixInside().FindStringSubmatch(base)
+	}
+	if m == nil {
+		return name, false
+	}
+	return dir + m[1] + m[2], true
+}
+
+// UnderTemplateKey reports whether a line of YAML belongs to a key that is named like a template, as in a ConfigMap.
+func UnderTemplateKey(src []byte, line int) bool {
+	depth := -1 // of that key, while its value lasts
+	for text := range bytes.Lines(src) {
+		if indent := len(text) - len(bytes.TrimLeft(text, " ")); indent <= depth && len(bytes.TrimSpace(text)) > 0 {
+			depth = -1
+		}
+		if m := keyLine().FindSubmatch(text[:min(len(text), maxLength)]); m != nil && depth < 0 {
+			if _, ok := RenderedName(string(m[1])); ok || string(m[1]) == "template" && bytes.ContainsAny(m[2], `"|`) {
+				depth = len(text) - len(bytes.TrimLeft(text, " "))
+			}
+		}
+		if line--; line == 0 {
+			return depth >= 0
+		}
+	}
+	return false
+}
