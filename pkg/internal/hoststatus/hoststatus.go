@@ -47,7 +47,8 @@ func Parse(src []byte) (*Report, error) {
 }
 
 var textStart = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`^[^\s"'{]([^\s"']|\w \w)*::(observability_name|added_via_api|default_priority|outlier|cx_active|hostname|health_flags)::`)
+	return regexp.MustCompile(`^[^\s"'{]([^\s"']|\w \w)*::(observability_name|eds_service_name|added_via_api|(default|high)_priority|outlier|` +
+		`(cx|rq)_[a-z_]+|hostname|health_flags|weight|region|(sub_)?zone|canary|priority|(local_origin_)?success_rate)::`)
 })
 
 // IsText reports whether src starts like the text form of /clusters or like istioctl's table.

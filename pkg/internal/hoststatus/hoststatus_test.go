@@ -60,10 +60,17 @@ func describe(src string) string {
 func TestParse(t *testing.T) {
 	t.Parallel()
 	const header = "ENDPOINT  STATUS  OUTLIER CHECK  CLUSTER\n"
+	const twoReadings = ", so the text has more than one reading; save each reading in its own file"
 	for _, tt := range []struct{ name, src, want string }{
 		{"separator in a name", "a::b::[::1]:80::health_flags::healthy", "a::b ::1 HEALTHY"},
 		{"relative pipe", "a::./etc/XDS::health_flags::healthy", "a ./etc/XDS HEALTHY"},
 		{"repeated address", strings.Repeat("a::10.0.0.1:80::health_flags::healthy\r\n", 2), "a 10.0.0.1 HEALTHY, a 10.0.0.1 HEALTHY"},
+		{"sorted by key", "a::/x::canary::false\na::/y::canary::false\na::/x::health_flags::healthy\na::/y::health_flags::/failed_active_hc\na::added_via_api::true", "a /x HEALTHY, a /y UNHEALTHY"},
+		{"address listed twice", "a::added_via_api::false\na::/x::health_flags::healthy\na::/y::health_flags::healthy\na::/x::health_flags::healthy", "a /x HEALTHY, a /y HEALTHY, a /x HEALTHY"},
+		{"two readings", strings.Repeat("a::added_via_api::false\na::/x::health_flags::healthy\n", 2), `line 3: "a::added_via_api" occurs again` + twoReadings},
+		{"two filtered readings", strings.Repeat("a::/x::health_flags::healthy\na::/y::health_flags::healthy\n", 2), `line 3: "a::/x" occurs again` + twoReadings},
+		{"two readings of one host", "a::/x::health_flags::healthy\na::/x::health_flags::/failed_active_hc", `line 2: "a::/x" occurs again` + twoReadings},
+		{"two tables", strings.Repeat(header+"10.0.0.1:80 HEALTHY OK a\n", 2), `line 4: "10.0.0.1:80" occurs again` + twoReadings},
 		{"internal addresses", "a::envoy://l/[fd00::1]:80::health_flags::healthy\na::envoy://l/y::health_flags::/degraded_active_hc", "a [fd00::1]:80 HEALTHY, a y DEGRADED"},
 		{"pending removal", "a::10.0.0.1:80::health_flags::/pending_dynamic_removal", "a 10.0.0.1 HEALTHY"},
 		{"first check pending", "a::10.0.0.1:80::health_flags::/failed_active_hc/pending_active_hc", "a 10.0.0.1 DRAINING"},

@@ -19,13 +19,19 @@ var tableStart = sync.OnceValue(func() *regexp.Regexp {
 func parseTable(src []byte) (*Report, error) {
 	b := newBuilder()
 	b.report.HealthOnly = true
-	if err := b.read(src, b.tableRow); err != nil {
+	rows := tableParser{b, map[[2]string]int{}}
+	if err := b.read(src, rows.parseRow); err != nil {
 		return nil, err
 	}
 	return b.report, nil
 }
 
-func (b *builder) tableRow(line string) error {
+type tableParser struct {
+	*builder
+	lines map[[2]string]int // the latest line of each cluster and address
+}
+
+func (b tableParser) parseRow(line string) error {
 	cells := strings.Fields(line)
 	if cells[0] == "ENDPOINT" {
 		return nil
@@ -40,7 +46,13 @@ func (b *builder) tableRow(line string) error {
 	if cells[2] != "OK" && cells[2] != "FAILED" {
 		return fmt.Errorf("invalid outlier check %q: expected OK or FAILED", cells[2])
 	}
-	host, err := b.addHost(strings.Join(cells[3:], " "), cells[0])
+	cluster := strings.Join(cells[3:], " ")
+	// Only in adjacent rows does a repeated address pass for one that the cluster lists twice.
+	if previous := b.lines[[2]string{cluster, cells[0]}]; previous > 0 && previous != b.line-1 {
+		return repeated(cells[0])
+	}
+	b.lines[[2]string{cluster, cells[0]}] = b.line
+	host, err := b.addHost(cluster, cells[0])
 	if err != nil {
 		return err
 	}
