@@ -8,6 +8,7 @@ import (
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/internal/envoyjson"
 )
@@ -19,7 +20,15 @@ func evidentShape(n document.Node) Shape {
 	shape := recognise(n)
 	evident := true
 	switch {
-	case hasKnownType(n):
+	case hasKnownType(n), shape == noShape, shape == ShapeList, shape == ShapeEmbedded:
+	case shape == ShapeBootstrap:
+		evident = evidentBootstrap(n)
+	case !hasValues(n):
+		evident = false
+	case shape == ShapeConfigDump:
+		evident = !envoyjson.Has(n, "configs") || slices.ContainsFunc(envoyjson.Items(envoyjson.Child(n, "configs")), func(part document.Node) bool {
+			return hasEnvoyType(part) || isDumpPart(part) || envoyjson.Has(part, "bootstrap", "static_clusters")
+		})
 	case shape == ShapeResponse:
 		evident = envoyjson.Has(n, "type_url", "nonce") || envoyjson.Has(n, "version_info") && envoyjson.Has(n, "resources") ||
 			slices.ContainsFunc(envoyjson.Items(envoyjson.Child(n, "resources")), evidentResource)
@@ -42,6 +51,9 @@ func (r *reader) rootShape(n document.Node) Shape {
 	resources := envoyjson.Child(n, "resources")
 	isEmpty := envoyjson.IsMapping(n) && (onlyKeys(n, "cluster_name") || onlyKeys(n, "resources") && envoyjson.IsSequence(resources) && !resources.Target().First().IsValid())
 	shape := evidentShape(n)
+	if envoyjson.Has(n, "static_resources") {
+		return recognise(n) // at the top of a file, the key is evidence enough
+	}
 	if isEmpty && !strings.HasPrefix(filepath.Base(r.name), "kustomization.") || shape == noShape && r.named && r.depth == 0 && !isChartValues(n) {
 		return recognise(n)
 	}
@@ -79,7 +91,56 @@ func hasKnownType(n document.Node) bool {
 }
 
 func evidentResource(n document.Node) bool {
-	return envoyjson.Has(n, "@type", "type_url", "cluster_name") || envoyjson.IsMapping(n) && evidentShape(n) != noShape
+	if hasEnvoyType(n) || envoyjson.Has(n, "cluster_name") {
+		return true
+	}
+	shape := evidentShape(n)
+	return envoyjson.IsMapping(n) && shape != noShape && shape != ShapeEmbedded // Azure's resources have an apiVersion and a kind
+}
+
+// hasEnvoyType reports whether a message names a type of the xDS API, even a misspelt one. JSON-LD has "@type" too.
+func hasEnvoyType(n document.Node) bool {
+	url := strings.ToLower(envoyjson.TextOf(n, "@type") + envoyjson.TextOf(n, "type_url"))
+	return strings.Contains(url, "envoy") || strings.Contains(url, "type.googleapis.com/") && !strings.Contains(url, "/google.")
+}
+
+// hasValues reports whether a mapping holds data, that is text or a list, in itself or in one of the messages of Envoy that
+// it may wrap. Schemas and API descriptions have Envoy's keys too, but describe each with a mapping of their own keywords.
+func hasValues(n document.Node) bool {
+	for key, value := range keyed(n) {
+		switch kind := envoyjson.ValueOf(value).Kind; {
+		case kind != envoyjson.Object && kind != envoyjson.Bool:
+			return true
+		case value.Target().First().Kind() == document.Mapping: // {{ placeholder }}
+			return true
+		case slices.ContainsFunc([]string{"load_assignment", "endpoint_config", "resource", "resources", "endpoints"}, func(field string) bool { return envoyjson.SameField(key, field) }) &&
+			envoyjson.Has(value, "@type", "cluster_name", "endpoints", "lb_endpoints"), key == "policy" && evidentAssignment(n):
+			return true
+		}
+	}
+	return false
+}
+
+// evidentBootstrap requires that a section of the bootstrap be empty or have one of its own fields, even a misspelt one.
+func evidentBootstrap(n document.Node) bool {
+	fields := []string{"clusters", "listeners", "secrets", "cdsconfig", "ldsconfig", "adsconfig"}
+	sections := 0
+	for _, name := range []string{"static_resources", "dynamic_resources"} {
+		section := envoyjson.Child(n, name)
+		if !section.IsValid() {
+			continue
+		}
+		sections++
+		if !envoyjson.IsMapping(section) || !section.Target().First().IsValid() {
+			return envoyjson.ValueOf(section).Kind != envoyjson.Bool
+		}
+		for key := range keyed(section) {
+			if _, near := diag.Nearest(letters(key), fields); near || slices.Contains(fields, letters(key)) {
+				return true
+			}
+		}
+	}
+	return sections == 0 // see nearlyBootstrap
 }
 
 // evidentAssignment looks for localities under any key, so that a misspelt `endpoints` is still reported.
