@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/internal/decode"
 	"github.com/edsctl/edsctl/pkg/internal/envoyjson"
+	"github.com/edsctl/edsctl/pkg/internal/placeholder"
 )
 
 // Config is a part of Envoy's configuration besides clusters and assignments: a bootstrap, a listener from LDS or a
@@ -91,22 +92,10 @@ func (r *reader) addConfig(m proto.Message, n document.Node, problems []diag.Pro
 	if named, ok := m.(interface{ GetName() string }); ok {
 		entry.Name = named.GetName()
 	}
-	r.blameTemplate(entry)
+	r.blameTemplate(entry, placeholder.Mark.IsAddress) // elsewhere, as in a script or a response body, the text may be literal
 	c := &Config{Entry: entry, Message: m}
 	r.file.Configs = append(r.file.Configs, c)
 	return c
-}
-
-// blameTemplate reports an unrendered template if its placeholders can be why a value does not decode.
-func (r *reader) blameTemplate(entry *Resource) {
-	hard := firstHard(entry)
-	if hard == nil {
-		return
-	}
-	if p, _, _, ok := r.template(); ok && r.brokenByTemplate(hard.Span.Start.Line) {
-		p.Envoy = diag.Override{Stage: hard.Envoy.Stage, Message: hard.Envoy.Message}
-		entry.Problems = append([]diag.Problem{p}, entry.Problems...)
-	}
 }
 
 // adoptConfigs takes over what a reader found in the string host, which is a value of folder.

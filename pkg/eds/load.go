@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/internal/decode"
 	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/placeholder"
 	"github.com/edsctl/edsctl/pkg/internal/textpb"
 )
 
@@ -140,6 +141,8 @@ type reader struct {
 	marked *bool          // whether the text has an Envoy mark; nil: nobody has looked
 	text   *textpb.Node   // the root of text protobuf
 
+	marks *[]placeholder.Mark // see placeholders; nil until then
+
 	textResources []*textpb.Node // what its resources are
 	streamed      bool           // the response was saved from a gRPC stream
 	running       bool           // the text is a config dump, so the proxy has every type in it
@@ -165,7 +168,7 @@ func hasEnvoyMark(src []byte) bool {
 // isMarked is hasEnvoyMark of the whole text, which may hold very many documents.
 func (r *reader) isMarked() bool {
 	if r.marked == nil {
-		r.marked = new(hasEnvoyMark(r.src))
+		r.marked = new(hasEnvoyMark(document.ToUTF8(r.src)))
 	}
 	return *r.marked
 }

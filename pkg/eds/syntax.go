@@ -47,7 +47,8 @@ func (r *reader) syntax(err error, format Format) {
 	if !errors.As(err, &se) {
 		se = &document.SyntaxError{Message: err.Error()}
 	}
-	if t, _, _, ok := r.template(); ok && r.brokenByTemplate(se.Span.Start.Line) {
+	if marks := r.placeholders(); len(marks) > 0 && r.brokenByTemplate(se.Span.Start.Line) {
+		t := templateProblem(marks[0])
 		t.Envoy = diag.Override{Stage: "00b-syntax", Message: r.syntaxText(se, format)}
 		r.broken(t)
 		return

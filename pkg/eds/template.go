@@ -4,62 +4,45 @@ import (
 	"bytes"
 	"fmt"
 	"regexp"
+	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/decode"
+	"github.com/edsctl/edsctl/pkg/internal/placeholder"
 )
 
-var templateMarks = []struct {
-	re     *regexp.Regexp
-	engine string
-}{
-	{regexp.MustCompile(`\{%-?\s*\w`), "Jinja"},
-	{regexp.MustCompile(`\{\{[-#/^>]?\s*(\.|\$|range|if|with|end|include|template|define|toYaml|tpl|printf|index)`), "Go or Helm"},
-	{regexp.MustCompile(`\{\{[{&#/^>!]?-?\s*["A-Za-z_.$]`), "Mustache or Jinja"},
-	{regexp.MustCompile(`<%[=-]?\s`), "ERB"},
-	{regexp.MustCompile(`\$\{[\w.:?-]+[^}\n]*\}`), "shell or Terraform"},
-}
+const ruleTemplate = "template-unrendered"
 
-// firstMark looks for the first mark of a template that is not yet rendered, outside comments; start is -1 without one.
-func firstMark(src []byte) (start, end int, engine string) {
-	if !bytes.Contains(src, []byte("{{")) && !bytes.Contains(src, []byte("{%")) && !bytes.Contains(src, []byte("${")) && !bytes.Contains(src, []byte("<%")) {
-		return -1, 0, ""
-	}
-	start = -1
-	for _, t := range templateMarks {
-		for _, m := range t.re.FindAllIndex(src, -1) {
-			length := closingMark(src[m[0]:])
-			if length == 0 || inComment(src, m[0]) {
-				continue
+// maxMarks bounds the marks that are considered, because each is compared with each resource.
+const maxMarks = 1000
+
+// placeholders returns the marks of the text, with their spans in the outermost file.
+func (r *reader) placeholders() []placeholder.Mark {
+	if r.marks == nil {
+		marks := placeholder.Find(r.src)
+		marks = marks[:min(len(marks), maxMarks)]
+		for i, m := range marks {
+			if r.host.IsValid() {
+				marks[i].Span = r.spanOf(m.Start, m.End)
 			}
-			if start < 0 || m[0] < start {
-				start, end, engine = m[0], m[0]+length, t.engine
-			}
-			break
 		}
+		r.marks = &marks
 	}
-	return start, end, engine
+	return *r.marks
 }
 
-// template is the problem of the first mark in the text, and where that stands.
-func (r *reader) template() (p diag.Problem, start, end int, ok bool) {
-	start, end, engine := firstMark(r.src)
-	if start < 0 {
-		return diag.Problem{}, 0, 0, false
-	}
+func templateProblem(m placeholder.Mark) diag.Problem {
 	return diag.Problem{
-		Rule:    "template-unrendered",
-		Span:    r.spanOf(start, end),
-		Message: fmt.Sprintf("the file is a template (%s) that has not been rendered: %s", engine, r.src[start:end]),
+		Rule:    ruleTemplate,
+		Span:    m.Span,
+		Message: fmt.Sprintf("the file is a template (%s) that has not been rendered: %s", m.Engine, m.Text),
 		Hint:    "render it first and validate the result",
-	}, start, end, true
+	}
 }
 
 // HasPlaceholder tells whether a text has the mark of a template in it.
-func HasPlaceholder(text string) bool {
-	start, _, _ := firstMark([]byte(text))
-	return start >= 0
-}
+func HasPlaceholder(text string) bool { return len(placeholder.Find([]byte(text))) > 0 }
 
 // brokenByTemplate tells whether marks of a template can be why the text has a syntax error in a line of the file. Those in
 // quotes on other lines cannot: the rendered text will have the error, too.
@@ -83,53 +66,50 @@ var (
 	lineDirective = regexp.MustCompile(`^\s*(\{[{%#]|%\{|<%)`)
 )
 
-// closingMark is the length of the template expression at the beginning of text, 0 when it does not end in its line.
-func closingMark(text []byte) int {
-	line, _, _ := bytes.Cut(text, []byte("\n"))
-	for open, end := range map[string]string{"{{": "}}", "{%": "%}", "${": "}", "<%": "%>"} {
-		if bytes.HasPrefix(line, []byte(open)) {
-			if i := bytes.Index(line, []byte(end)); i >= 0 {
-				return i + len(end)
-			}
+// markTemplate reports the placeholders in the resources that were read from the text itself.
+func (r *reader) markTemplate() {
+	for _, res := range r.file.Resources {
+		if !res.Embedded && !hasRule(res.Problems, ruleTemplate) {
+			r.blameTemplate(res, func(placeholder.Mark) bool { return true })
 		}
 	}
-	return 0
 }
 
-// inComment tells whether an offset is behind a # that begins a comment in its line.
-func inComment(src []byte, at int) bool {
-	line := src[bytes.LastIndexByte(src[:at], '\n')+1 : at]
-	return bytes.HasPrefix(bytes.TrimLeft(line, " \t"), []byte("#")) || bytes.Contains(line, []byte(" #"))
-}
-
-// markTemplate adds the finding about a template to the resources in whose text one of its marks stands.
-func (r *reader) markTemplate(docs []*document.Document) {
-	if r.depth > 0 || len(r.file.Resources) == 0 {
+// blameTemplate reports the placeholder that keeps Envoy from reading a resource. Otherwise it reports the first one in the
+// resource for which counts returns true.
+func (r *reader) blameTemplate(res *Resource, counts func(placeholder.Mark) bool) {
+	marks := r.placeholders()
+	if len(marks) == 0 {
 		return
 	}
-	t, start, end, ok := r.template()
-	if !ok || !inOneValue(docs, start, end) {
-		return
+	report := func(m placeholder.Mark, envoy diag.Override) {
+		p := templateProblem(m)
+		p.Envoy = envoy
+		res.Problems = append([]diag.Problem{p}, res.Problems...)
 	}
-	for _, res := range r.file.Resources {
-		if hasRule(res.Problems, "template-unrendered") {
+	hard := hardProblems(res)
+	for _, p := range hard {
+		if i := slices.IndexFunc(marks, func(m placeholder.Mark) bool { return overlap(m.Span, p.Span) }); i >= 0 {
+			report(marks[i], diag.Override{Stage: hard[0].Envoy.Stage, Message: hard[0].Envoy.Message})
 			return
 		}
 	}
-	for _, res := range r.file.Resources {
-		hard := firstHard(res)
-		if hard == nil && !within(res.Node, start) && (res.Cluster == nil || !within(res.Cluster.Node, start)) {
-			continue
-		}
-		p := t
-		if hard != nil {
-			p.Envoy = diag.Override{Stage: hard.Envoy.Stage, Message: hard.Envoy.Message}
-		} else {
-			none := diag.Warn
-			p.Envoy = diag.Override{Effect: &none, Stage: "-"}
-		}
-		res.Problems = append([]diag.Problem{p}, res.Problems...)
+	own := res.Node.Span()
+	if res.Cluster != nil && res.Cluster.Node.IsValid() {
+		own = res.Cluster.Node.Span()
 	}
+	for _, m := range marks {
+		// The marks of ytt are comments, which belong to no node.
+		if m.Engine == placeholder.YTT && !m.IsImport() || overlap(m.Span, own) && counts(m) && inOneValue(r.file.Docs, m.Start, m.End) {
+			report(m, diag.Override{Effect: new(diag.Warn), Stage: "-"})
+			return
+		}
+	}
+}
+
+func overlap(a, b diag.Span) bool {
+	before := func(x, y diag.Position) bool { return x.Line < y.Line || x.Line == y.Line && x.Column < y.Column }
+	return before(a.Start, b.End) && before(b.Start, a.End)
 }
 
 // inOneValue tells whether the text of a template is no accident of quotes and brackets that stand side by side: it is
@@ -154,31 +134,11 @@ func hasRule(ps []diag.Problem, rule string) bool {
 	return false
 }
 
-// firstHard is the first problem for which Envoy cannot read the text.
-func firstHard(res *Resource) *diag.Problem {
-	if !res.Unreadable {
-		return nil
-	}
-	lists := [][]diag.Problem{res.Around, res.Problems}
+// hardProblems returns the problems for which Envoy cannot read the text.
+func hardProblems(res *Resource) []diag.Problem {
+	all := slices.Concat(res.Around, res.Problems)
 	if res.Cluster != nil {
-		lists = append(lists, res.Cluster.Problems)
+		all = append(all, res.Cluster.Problems...)
 	}
-	for _, ps := range lists {
-		for i, p := range ps {
-			switch p.Rule {
-			case "value-type", "yaml-scalar-type", "yaml-document", "syntax", "oneof-set-twice", "any-type-missing", "any-type-unknown":
-				return &ps[i]
-			}
-		}
-	}
-	return nil
-}
-
-// within tells whether an offset is inside a node.
-func within(n document.Node, offset int) bool {
-	if !n.IsValid() {
-		return false
-	}
-	start, end := n.Offsets()
-	return start <= offset && offset < end
+	return slices.DeleteFunc(all, func(p diag.Problem) bool { return !res.Unreadable || !decode.IsFatal(p.Rule) })
 }

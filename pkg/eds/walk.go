@@ -40,7 +40,7 @@ func (r *reader) documents(docs []*document.Document, broken bool) (first Shape)
 		}
 		r.around = outer
 	}
-	r.markTemplate(docs)
+	r.markTemplate()
 	return first
 }
 
