@@ -108,13 +108,11 @@ func hasEnvoyType(n document.Node) bool {
 // it may wrap. Schemas and API descriptions have Envoy's keys too, but describe each with a mapping of their own keywords.
 func hasValues(n document.Node) bool {
 	for key, value := range keyed(n) {
-		switch kind := envoyjson.ValueOf(value).Kind; {
-		case kind != envoyjson.Object && kind != envoyjson.Bool:
-			return true
-		case value.Target().First().Kind() == document.Mapping: // {{ placeholder }}
-			return true
-		case slices.ContainsFunc([]string{"load_assignment", "endpoint_config", "resource", "resources", "endpoints"}, func(field string) bool { return envoyjson.SameField(key, field) }) &&
-			envoyjson.Has(value, "@type", "cluster_name", "endpoints", "lb_endpoints"), key == "policy" && evidentAssignment(n):
+		kind := envoyjson.ValueOf(value).Kind
+		isPlaceholder := value.Target().First().Kind() == document.Mapping // {{ name }} parses as a mapping in a mapping
+		isMessage := slices.Contains([]string{"loadassignment", "endpointconfig", "resource", "resources", "endpoints", "policy"}, letters(key)) &&
+			envoyjson.Has(value, "@type", "cluster_name", "endpoints", "lb_endpoints", "drop_overloads", "overprovisioning_factor")
+		if kind != envoyjson.Object && kind != envoyjson.Bool || isPlaceholder || isMessage {
 			return true
 		}
 	}

@@ -6,7 +6,7 @@ func TestForeignFilesAreSkipped(t *testing.T) {
 	t.Parallel()
 	for name, text := range map[string]string{
 		"cluster schema":    `{components: {schemas: {A: {properties: {name: {type: string}, connect_timeout: {type: string}, load_assignment: {type: object}}}}}}`,
-		"assignment schema": `{$defs: {A: {properties: {cluster_name: {type: string}, lb_endpoints: {type: array}, endpoints: {items: {$ref: a}}}}}}`,
+		"assignment schema": `{$defs: {A: {properties: {cluster_name: {type: string}, named_endpoints: {type: object}, policy: {allOf: [{$ref: a}]}, endpoints: {items: {$ref: a}}}}}}`,
 		"response schema":   `{properties: {version_info: {type: string}, resources: {type: array}, type_url: {const: a}, cluster_name: true}}`,
 		"dump schema":       `{properties: {dynamic_active_clusters: {type: array}, cluster_name: {}}}`,
 		"CRD":               `{apiVersion: v1, kind: CustomResourceDefinition, spec: {properties: {static_resources: {type: object, properties: {clusters: {}}}}}}`,

@@ -73,6 +73,11 @@ func (r *reader) markTemplate() {
 			r.blameTemplate(res, func(placeholder.Mark) bool { return true })
 		}
 	}
+	for _, c := range r.file.Configs { // a bootstrap has more problems than when it was added
+		if !c.Entry.Embedded && !hasRule(c.Entry.Problems, ruleTemplate) {
+			r.blameTemplate(c.Entry, placeholder.Mark.IsAddress)
+		}
+	}
 }
 
 // blameTemplate reports the placeholder that keeps Envoy from reading a resource. Otherwise it reports the first one in the
