@@ -1,15 +1,14 @@
 package cli
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/internal/impact"
-	"github.com/edsctl/edsctl/pkg/internal/routediff"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
 	"github.com/edsctl/edsctl/pkg/render"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -21,8 +20,6 @@ type diffOptions struct {
 	name    string
 	policy  string
 	outputs []target
-
-	proxies []*workspace.Proxy // of the side that was loaded with this copy of the options
 }
 
 func newDiffCmd(env *Env) *cobra.Command {
@@ -56,7 +53,13 @@ Exits 0 if the sides are the same and 1 if they differ.`,
 			}
 			return nil
 		}),
-		RunE: func(cmd *cobra.Command, args []string) error { return runDiff(cmd, env, &o, args) },
+		RunE: func(cmd *cobra.Command, args []string) error {
+			run, err := o.resolveRun(cmd, env, args)
+			if err != nil {
+				return err
+			}
+			return runDiff(cmd.Context(), env, run)
+		},
 	}
 	o.inputOptions.bind(cmd)
 	o.profile.bind(cmd, "input-format", "input-shape", "api-version", "client", "source", "cluster-origin", "envoy-version", "expect-name", "custom-type")
@@ -74,100 +77,85 @@ Exits 0 if the sides are the same and 1 if they differ.`,
 	return cmd
 }
 
-func runDiff(cmd *cobra.Command, env *Env, o *diffOptions, args []string) error {
-	args = withoutQueries(args)
-	o.readLive(cmd, env, args)
-	var sides [2][]workspace.Assignment
-	var errs [2]error
+// diffRun is a diff whose flags have been resolved.
+type diffRun struct {
+	*diffOptions
+	args   []string
+	config workspace.Config
+	shared *simulate.Options
+	render func(target) render.Options
+}
+
+func (o *diffOptions) resolveRun(cmd *cobra.Command, env *Env, args []string) (*diffRun, error) {
+	r := &diffRun{diffOptions: o, args: withoutQueries(args), render: renderOptions(cmd, env)}
+	o.readLive(cmd, env, r.args)
 	var err error
-	var wg sync.WaitGroup
-	var skipped [2][]*workspace.File
-	var notes [2][]string
-	var proxies [2][]*workspace.Proxy
-	for i, arg := range args {
-		wg.Go(func() {
-			side := *o
-			sides[i], errs[i] = side.loadSide(cmd, env, arg)
-			proxies[i], skipped[i] = side.proxies, side.gaps.skipped
-			// Unlike simulate, diff cannot skip an unreadable file: its assignments would appear as added or removed.
-			notes[i], errs[i] = side.gaps.notes, errors.Join(errs[i], side.gaps.unreadable)
-		})
+	if r.config, err = o.projectConfig(cmd, env); err != nil {
+		return nil, err
 	}
-	wg.Wait()
-	o.listSkipped(env, slices.Concat(skipped[:]...))
-	if errs[0] != nil && errs[1] != nil && errs[0].Error() == errs[1].Error() {
-		errs[1] = nil // of a flag, which both sides read
-	}
-	if err = errors.Join(errs[:]...); err != nil {
-		return err
-	}
-	sides[1], sides[0] = narrowToNames(args[0], sides[0], sides[1]), narrowToNames(args[1], sides[1], sides[0])
-	if sides, err = o.named(cmd, sides, args); err != nil {
-		return err
-	}
-	for i := range sides {
-		kept, dropped := impact.DropStatic(sides[i], sides[1-i])
-		sides[i], notes[i] = kept, append(notes[i], dropped...)
-	}
-	shared, err := o.simulation(cmd, env, slices.Concat(sides[:]...))
+	r.shared, err = o.simulation(cmd, env)
+	return r, err
+}
+
+func runDiff(ctx context.Context, env *Env, r *diffRun) error {
+	before, after, err := r.loadSides(ctx, env)
 	if err != nil {
 		return err
 	}
-	out := &render.Diff{Old: args[0], New: args[1], InputNotes: slices.Concat(notes[:]...)}
+	all := slices.Concat(before.Assignments, after.Assignments)
+	if err := overInput(r.outputs, slices.Concat(simulatedFiles(all), r.args, []string{r.clusterFile, r.localCluster})); err != nil {
+		return err
+	}
+	if err := r.checkName(all); err != nil {
+		return err
+	}
+	if err := r.unknownHosts(all); err != nil {
+		_, _ = fmt.Fprintf(env.Stderr, "warning: %v\n", err)
+	}
 	progress := newProgress(env, "comparing")
-	defer progress.finish()
-	compared, err := impact.Compare(sides[0], sides[1], impact.Options{
-		Profile: o.profile.resolve(env.clientGetenv()), Progress: progress.set,
-		Simulation: func(a *workspace.Assignment) *simulate.Options { return o.optionsFor(a, shared) },
+	report, err := impact.Compare(before, after, impact.Options{
+		Name: r.name, Profile: r.profile.resolve(env.clientGetenv()), Progress: progress.set, Routing: r.routeOptions(*r.shared, all),
+		Simulation: func(a *workspace.Assignment) *simulate.Options { return r.optionsFor(a, r.shared) },
 	})
+	progress.finish()
 	if err != nil {
 		return err
 	}
-	for _, c := range compared {
-		a := render.DiffAssignment{Result: c.Result}
-		for _, f := range c.Findings {
-			a.Findings = append(a.Findings, render.DiffFinding{Rule: f.Rule, Severity: f.Severity, Path: f.Path.String(), Message: f.Message})
-		}
-		out.Assignments = append(out.Assignments, a)
-	}
-	if o.name == "" {
-		routes, notes, err := routediff.Routes(proxies[0], proxies[1], o.profile.clients(), o.routeOptions(*shared, slices.Concat(sides[:]...)))
-		if err != nil {
-			return err
-		}
-		out.InputNotes = append(out.InputNotes, notes...)
-		for _, r := range routes {
-			out.Assignments = append(out.Assignments, render.DiffAssignment{Result: r})
-		}
-	}
-	progress.finish()
-	if err := overInput(o.outputs, slices.Concat(simulatedFiles(sides[0]), simulatedFiles(sides[1]), args, []string{o.clusterFile, o.localCluster})); err != nil {
-		return err
-	}
-	if err := writeTargets(cmd.Context(), env, o.outputs, out.Write, renderOptions(cmd, env)); err != nil {
+	out := diffOutput(r.args[0], r.args[1], report)
+	if err := writeTargets(ctx, env, r.outputs, out.Write, r.render); err != nil {
 		return err
 	}
 	if !out.Same() {
 		return errFindings()
 	}
 	for _, note := range out.Notes() { // text output stays empty when nothing differs
-		fmt.Fprintf(env.Stderr, "note: %s\n", note)
+		_, _ = fmt.Fprintf(env.Stderr, "note: %s\n", note)
 	}
 	return nil
 }
 
-// named keeps the assignments that --name asks for. One side may lack them: that is a difference.
-func (o *diffOptions) named(cmd *cobra.Command, sides [2][]workspace.Assignment, args []string) ([2][]workspace.Assignment, error) {
-	if o.name == "" {
-		return sides, nil
+// checkName fails if neither side has what --name asks for.
+func (o *diffOptions) checkName(all []workspace.Assignment) error {
+	if o.name == "" || slices.ContainsFunc(all, func(a workspace.Assignment) bool { return a.HasName(o.name) }) {
+		return nil
 	}
-	if _, err := named(cmd, slices.Concat(sides[0], sides[1]), o.name, args); err != nil {
-		return sides, err
+	names := make([]string, len(all))
+	for i, a := range all {
+		names[i] = a.Name
 	}
-	for i := range sides {
-		sides[i] = slices.DeleteFunc(sides[i], func(r workspace.Assignment) bool { return !r.HasName(o.name) })
+	return noSuchName(o.name, names)
+}
+
+func diffOutput(oldName, newName string, report *impact.Report) *render.Diff {
+	out := &render.Diff{Old: oldName, New: newName, InputNotes: report.Notes}
+	for _, r := range report.Results {
+		a := render.DiffAssignment{Result: r.Result}
+		for _, f := range r.Findings {
+			a.Findings = append(a.Findings, render.DiffFinding{Rule: f.Rule, Severity: f.Severity, Path: f.Path.String(), Message: f.Message})
+		}
+		out.Assignments = append(out.Assignments, a)
 	}
-	return sides, nil
+	return out
 }
 
 // routeOptions adapts the options to routes, which --lb-policy does not apply to.
@@ -177,10 +165,7 @@ func (o *diffOptions) routeOptions(shared simulate.Options, in []workspace.Assig
 }
 
 // simulation returns the options for both sides, and warns about values that cannot apply to them.
-func (o *diffOptions) simulation(cmd *cobra.Command, env *Env, in []workspace.Assignment) (*simulate.Options, error) {
-	if err := o.unknownHosts(in); err != nil {
-		fmt.Fprintf(env.Stderr, "warning: %v\n", err)
-	}
+func (o *diffOptions) simulation(cmd *cobra.Command, env *Env) (*simulate.Options, error) {
 	for _, r := range o.runtime {
 		if !slices.Contains(simulate.RuntimeKeys(), r.key) {
 			fmt.Fprintf(env.Stderr, "warning: --runtime %q has no effect unless a cluster or route names it as a runtime_key\n", r.key)

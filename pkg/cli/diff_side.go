@@ -1,47 +1,46 @@
 package cli
 
 import (
+	"context"
+	"errors"
 	"slices"
+	"sync"
 
-	"github.com/spf13/cobra"
-
+	"github.com/edsctl/edsctl/pkg/internal/impact"
 	"github.com/edsctl/edsctl/pkg/internal/source"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
 )
 
-// loadSide loads one side. Files may hold routes and no assignment.
-func (o *diffOptions) loadSide(cmd *cobra.Command, env *Env, arg string) ([]workspace.Assignment, error) {
-	inv, err := o.loadInventory(cmd, env, []string{arg})
-	if err != nil {
-		return nil, err
+// loadSides loads both sides in parallel.
+func (r *diffRun) loadSides(ctx context.Context, env *Env) (before, after impact.Side, err error) {
+	var sides [2]impact.Side
+	var errs [2]error
+	var wg sync.WaitGroup
+	for i, arg := range r.args {
+		wg.Go(func() { sides[i], errs[i] = loadSide(ctx, r.config, arg) })
 	}
-	o.proxies = inv.Proxies()
-	if slices.ContainsFunc(o.proxies, (*workspace.Proxy).HasRoutes) {
-		return inv.Assignments, nil
-	}
-	return named(cmd, inv.Assignments, "", []string{arg})
-}
-
-// narrowToNames handles a live side that was given names. It returns the other side's assignments with those names, or all
-// if there are none.
-//
-// A cluster that was looked up for such a side is context. If it balances like the other side's, it is dropped in favour
-// of that one, so that differences such as the cluster type are not reported.
-func narrowToNames(arg string, side, other []workspace.Assignment) []workspace.Assignment {
-	ref, _ := source.Parse(arg)
-	named := slices.DeleteFunc(slices.Clone(other), func(a workspace.Assignment) bool { return !slices.ContainsFunc(ref.Names, a.HasName) })
-	if len(named) == 0 {
-		named = other
-	}
-	if ref.Scheme == source.Admin || len(ref.Names) == 0 {
-		return named
-	}
-	for _, a := range side {
-		if a.Cluster != nil && slices.ContainsFunc(named, func(b workspace.Assignment) bool {
-			return (a.Name == b.Name || len(named) == 1) && b.Cluster != nil && source.BalanceAlike(a.Cluster.Message, b.Cluster.Message)
-		}) {
-			a.Cluster = nil
+	wg.Wait()
+	for _, side := range sides {
+		if side.Inventory != nil {
+			r.listSkipped(env, side.Skipped)
 		}
 	}
-	return named
+	if errs[0] != nil && errs[1] != nil && errs[0].Error() == errs[1].Error() {
+		errs[1] = nil // of a flag, which both sides read
+	}
+	return sides[0], sides[1], errors.Join(errs[:]...)
+}
+
+// loadSide loads one side. Unlike simulate, diff cannot skip an unreadable file: its assignments would appear as added or removed.
+func loadSide(ctx context.Context, c workspace.Config, arg string) (side impact.Side, err error) {
+	ws, err := workspace.Open(ctx, c)
+	if err != nil {
+		return side, err
+	}
+	side.Live, _ = source.Parse(arg)
+	side.Inventory, err = ws.Inventory(ctx, []string{arg})
+	if err == nil && len(side.Assignments) == 0 && !slices.ContainsFunc(side.Proxies(), (*workspace.Proxy).HasRoutes) {
+		err = noneFound("diff", "1 path")
+	}
+	return side, err
 }

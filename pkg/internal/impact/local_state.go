@@ -14,42 +14,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/hoststatus"
 	"github.com/edsctl/edsctl/pkg/internal/route"
-	"github.com/edsctl/edsctl/pkg/internal/workspace"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
-
-// DropStatic leaves out a proxy's clusters without EDS if the other side holds only EDS assignments, and so cannot have
-// them. The notes say what was left out, or might have been.
-func DropStatic(side, other []workspace.Assignment) (kept []workspace.Assignment, notes []string) {
-	names := map[string]bool{}
-	for _, a := range other {
-		if names[a.Name] = true; a.Reported() || lacksEDS(a.Resource) {
-			return side, nil
-		}
-	}
-	var static, untyped []string
-	for _, a := range side {
-		switch {
-		case names[a.Name] || !a.Reported():
-		case lacksEDS(a.Resource):
-			static = append(static, a.Name)
-			continue
-		case a.Cluster == nil:
-			untyped = append(untyped, a.Name)
-		}
-		kept = append(kept, a)
-	}
-	if len(kept) == 0 || len(other) == 0 { // then these clusters are what was asked about
-		return side, nil
-	}
-	if len(static) > 0 {
-		notes = append(notes, "not compared, because they do not use EDS and the other side has only EDS assignments: "+route.Abbreviate(static))
-	}
-	if len(untyped) > 0 && len(side)+len(other) > 2 { // single assignments are paired whatever their names
-		notes = append(notes, "only the proxy has these, but they may be static clusters, because the input does not show their type: "+route.Abbreviate(untyped))
-	}
-	return kept, notes
-}
 
 func lacksEDS(r *eds.Resource) bool {
 	return r.Cluster != nil && eds.ClusterType(r.Cluster.Message) != eds.TypeEDS

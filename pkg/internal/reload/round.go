@@ -56,7 +56,8 @@ func (r *round) addFiles(files []*workspace.File) {
 	for _, f := range files {
 		switch {
 		case f.Err != nil:
-			_, isStream := r.source.streams.Load(f.Name)
+			info, err := r.source.tried.Tree.Stat(f.Name)
+			isStream := f.Name == input.Stdin || err == nil && !info.Mode().IsRegular()
 			r.holds = r.holds || !isStream
 			r.unread(f.Name, strings.TrimPrefix(f.Err.Error(), f.Name+": "))
 		case !f.Referenced:

@@ -8,7 +8,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"sync"
 
 	"google.golang.org/protobuf/proto"
 
@@ -52,7 +51,6 @@ type Source struct {
 	kept    map[string]keptBack // by assignment or file, as last reported
 	problem string              // as last reported
 	tried   *lookups            // possible locations of referenced files
-	streams sync.Map            // the names of standard input and pipes
 	empty   bool
 }
 
@@ -105,9 +103,6 @@ func (s *Source) Load(ctx context.Context) (State, error) {
 	}
 	for _, f := range files {
 		f.Named = f.Named || inUse[f.Name] // if it breaks, report that instead of skipping it as unrelated
-		if info, err := s.tried.Tree.Stat(f.Name); f.Name == input.Stdin || err == nil && !info.Mode().IsRegular() {
-			s.streams.Store(f.Name, true)
-		}
 	}
 	loaded := s.ws.Load(ctx, files)
 	if ctx.Err() != nil {

@@ -24,7 +24,7 @@ func (w *Workspace) loadClusters(ctx context.Context) error {
 	loader := w.loader(Profile{Validation: validate.Options{EnvoyVersion: w.config.Profile.Validation.EnvoyVersion}})
 	w.clusters = map[string][]*eds.Resource{}
 	for _, file := range files {
-		data, err := w.config.ReadFile(ctx, file)
+		data, err := file.Read(ctx)
 		if err != nil {
 			return fmt.Errorf("--cluster: %s: %w", file.Name, err)
 		}

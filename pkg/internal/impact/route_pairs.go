@@ -1,4 +1,4 @@
-package routediff
+package impact
 
 import (
 	"cmp"

@@ -1,5 +1,4 @@
-// Package routediff compares how two versions of a configuration divide requests between clusters.
-package routediff
+package impact
 
 import (
 	"cmp"
@@ -10,7 +9,6 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
-	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/pairing"
 	"github.com/edsctl/edsctl/pkg/internal/route"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
@@ -27,9 +25,9 @@ type version struct {
 	options *simulate.Options
 }
 
-// Routes returns a result for each filter chain, virtual host, route or TCP proxy that differs. It skips listeners whose
+// compareRoutes returns a result for each filter chain, virtual host, route or TCP proxy that differs. It skips listeners whose
 // routes only one side has, because the other input may simply not include them, and names them in the notes.
-func Routes(before, after []*workspace.Proxy, clients []diag.Client, o *simulate.Options) (results []*diff.Result, notes []string, err error) {
+func compareRoutes(before, after []*workspace.Proxy, clients []diag.Client, o *simulate.Options) (results []*diff.Result, notes []string, err error) {
 	if len(before) == 0 || len(after) == 0 {
 		return nil, nil, nil
 	}
@@ -188,27 +186,4 @@ func (c *comparison) addTraffic(r *diff.Result, was, now *route.Node) (complete 
 
 func (v version) simulate(flow *route.Flow, client diag.Client) (*simulate.Result, error) {
 	return v.proxy.Simulate(flow, client, v.options)
-}
-
-// AggregateChanges reports an aggregate cluster whose members get other shares, which a change in a member can cause.
-func AggregateChanges(p diff.Pair, clients []diag.Client, before, after *simulate.Options) ([]diff.Change, error) {
-	if !isAggregate(p.Old) || !isAggregate(p.New) || before.Clusters == nil || after.Clusters == nil { // a lent cluster has no members
-		return nil, nil
-	}
-	for _, client := range clients {
-		was, oldErr := simulate.FromResource(p.Old, client, before)
-		now, err := simulate.FromResource(p.New, client, after)
-		if err := errors.Join(oldErr, err); err != nil {
-			return nil, err
-		}
-		known := was.Accepted() && now.Accepted() && was.Untraced+now.Untraced == 0
-		if known && len(diff.Between(client, was, now).Clusters) > 0 {
-			return []diff.Change{{Kind: diff.Cluster, Field: "shares of its members"}}, nil
-		}
-	}
-	return nil, nil
-}
-
-func isAggregate(r *eds.Resource) bool {
-	return r != nil && r.Cluster != nil && eds.ClusterType(r.Cluster.Message) == eds.TypeAggregate
 }
