@@ -61,6 +61,9 @@ func ReadSlices(texts []SliceText, o SliceOptions) (*Slices, error) {
 		all = append(all, found...)
 	}
 	chosen, err := sliceService(all, o.Service)
+	if err == nil {
+		chosen, err = endpointslice.Merge(chosen)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -4,11 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/endpointslice"
-	"github.com/edsctl/edsctl/pkg/internal/plaintext"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
 )
 
@@ -25,7 +23,7 @@ func Files(ctx context.Context, ws *workspace.Workspace, paths []string) (Refere
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", in.Name, err)
 		}
-		if text, err := plaintext.Decode(data); err == nil && strings.Contains(text, "EndpointSlice") {
+		if endpointslice.Mentioned(data) {
 			found, err := endpointslice.Parse(data)
 			if err != nil {
 				return nil, fmt.Errorf("%s: %w", in.Name, err)
@@ -55,7 +53,7 @@ func Files(ctx context.Context, ws *workspace.Workspace, paths []string) (Refere
 	case len(resources) > 0 && len(endpointSlices) > 0:
 		return nil, errors.New("found both assignments and EndpointSlices; compare with one kind at a time")
 	case len(endpointSlices) > 0:
-		return newServices(endpointSlices), nil
+		return newServices(endpointSlices)
 	case len(resources) > 0:
 		return newAssignments(resources)
 	}

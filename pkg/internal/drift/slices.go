@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -18,10 +19,19 @@ import (
 type services map[string]map[string]service
 
 // service holds the ready endpoints of each port, by port name and address type.
-type service map[string]*endpointSet
+type service map[servicePort]*endpointSet
 
-func newServices(all []endpointslice.Slice) services {
-	type key struct{ name, namespace, port string }
+type servicePort struct{ name, addressType string }
+
+func newServices(all []endpointslice.Slice) (Reference, error) {
+	all, err := endpointslice.Merge(all)
+	if err != nil {
+		return nil, err
+	}
+	type key struct {
+		name, namespace string
+		port            servicePort
+	}
 	groups := map[key][]*endpointv3.LocalityLbEndpoints{}
 	out := services{}
 	for _, slice := range all {
@@ -31,14 +41,14 @@ func newServices(all []endpointslice.Slice) services {
 		}
 		out[name][namespace] = service{}
 		for _, port := range slice.Ports {
-			k := key{name, namespace, port.Name + " " + slice.AddressType}
+			k := key{name, namespace, servicePort{port.Name, slice.AddressType}}
 			groups[k] = append(groups[k], readyEndpoints(slice, uint32(port.Port))...)
 		}
 	}
 	for k, endpoints := range groups {
 		out[k.name][k.namespace][k.port] = newEndpointSet(&endpointv3.ClusterLoadAssignment{Endpoints: endpoints}, eds.ShowsHealth)
 	}
-	return out
+	return out, nil
 }
 
 // readyEndpoints omits the others, since control planes either omit them too or send them as unhealthy.
@@ -61,21 +71,24 @@ func readyEndpoints(slice endpointslice.Slice, port uint32) []*endpointv3.Locali
 
 func (all services) expect(_ context.Context, s *snapshot) error {
 	for _, c := range s.candidates() {
-		svc := all.find(c.service)
+		svc, port := all.find(c.service)
 		if svc == nil {
-			svc = all.find(c.name)
+			svc, port = all.find(c.name)
 		}
 		if svc == nil && len(s.names) == 1 { // the user has paired one cluster with one service
-			svc = only(only(all))
+			svc, port = only(only(all)), ""
 		}
+		ports := svc.named(port)
 		switch {
 		case svc == nil && !c.isEDS() && !c.viaCDS:
 		case svc == nil:
 			s.note("not compared, because no service in the EndpointSlices matches the name", c.name)
 		case slices.ContainsFunc(c.endpoints, func(e endpoint) bool { return e.host.GetAddress().GetSocketAddress() == nil }):
 			s.note("not compared, because some endpoints are not IP addresses", c.name)
+		case len(ports) == 0 && len(svc) > 0:
+			s.note("not compared, because the service has no port with the name that the cluster ends in", c.name)
 		default:
-			s.expected[c.name] = svc.closestPort(c)
+			s.expected[c.name] = ports.closestPort(c)
 		}
 	}
 	return nil
@@ -89,26 +102,49 @@ func only[V any](m map[string]V) (value V) {
 	return value
 }
 
-// find returns the service that a cluster is named after, or nil.
-func (all services) find(name string) service {
+// find returns the service that a cluster is named after, or nil, and the port as the cluster's name gives it, if at all.
+func (all services) find(name string) (svc service, port string) {
 	if parts := strings.Split(name, "|"); len(parts) == 4 { // Istio: outbound|PORT|SUBSET|HOST
 		if parts[0] != "outbound" || parts[2] != "" {
-			return nil // a subset selects by pod labels, which slices do not have
+			return nil, "" // a subset selects by pod labels, which slices do not have
 		}
 		name = parts[3]
 	}
-	if parts := strings.Split(name, "/"); len(parts) > 1 { // Contour: NAMESPACE/SERVICE/PORT
-		return all.lookup(parts[1], parts[0])
+	switch parts := strings.Split(name, "/"); {
+	case len(parts) == 4 && parts[0] == "service" && portNumber.MatchString(parts[3]): // Envoy Gateway: service/NAMESPACE/SERVICE/PORT
+		return all.lookup(parts[2], parts[1]), parts[3]
+	case len(parts) == 3: // Contour's assignment: NAMESPACE/SERVICE/PORT_NAME
+		return all.lookup(parts[1], parts[0]), parts[2]
+	case len(parts) > 1: // Contour's cluster, NAMESPACE/SERVICE/PORT/HASH, or its assignment for a port without a name
+		return all.lookup(parts[1], parts[0]), ""
+	}
+	switch parts := strings.Split(name, "_"); {
+	case len(parts) == 7 && parts[0] == "kri" && parts[1] == "msvc": // Kuma: kri_msvc_MESH_ZONE_NAMESPACE_SERVICE_PORT
+		return all.lookup(parts[5], parts[4]), parts[6]
+	case len(parts) == 6 && parts[4] == "msvc": // before that: MESH_SERVICE_NAMESPACE_ZONE_msvc_PORT
+		return all.lookup(parts[1], parts[2]), parts[5]
 	}
 	name, _, _ = strings.Cut(name, ":")
-	parts := strings.Split(strings.ReplaceAll(name, "_", "."), ".") // DNS, or Kuma's SERVICE_NAMESPACE_svc_PORT
-	switch {
+	switch parts := strings.Split(strings.ReplaceAll(name, "_", "."), "."); { // DNS, or Kuma's SERVICE_NAMESPACE_svc_PORT
 	case len(parts) == 1:
-		return only(all[name])
+		return only(all[name]), ""
 	case len(parts) == 2 || parts[2] == "svc":
-		return all.lookup(parts[0], parts[1])
+		return all.lookup(parts[0], parts[1]), ""
 	}
-	return nil
+	return nil, ""
+}
+
+var portNumber = regexp.MustCompile(`^\d{1,5}$`)
+
+// named returns the ports that a cluster's name leaves open. A number leaves all open: it is the port of the service,
+// while slices have that of the pods.
+func (svc service) named(port string) service {
+	if port == "" || portNumber.MatchString(port) {
+		return svc
+	}
+	svc = maps.Clone(svc)
+	maps.DeleteFunc(svc, func(p servicePort, _ *endpointSet) bool { return p.name != port })
+	return svc
 }
 
 // lookup falls back to slices without a namespace, as in a manifest that has not been applied.
@@ -121,8 +157,7 @@ func (all services) lookup(name, namespace string) service {
 
 var noEndpoints = &endpointSet{detail: eds.ShowsHealth}
 
-// closestPort picks the port and address type that the cluster's endpoints use. The cluster's name does not help: it has
-// the port of the service, while slices have that of the pods.
+// closestPort picks the port and address type that the cluster's endpoints use.
 func (svc service) closestPort(c *cluster) *endpointSet {
 	type listener struct {
 		port uint32
@@ -136,7 +171,9 @@ func (svc service) closestPort(c *cluster) *endpointSet {
 		used[listenerOf(e)]++
 	}
 	best, bestScore := noEndpoints, -1
-	for _, port := range slices.Sorted(maps.Keys(svc)) {
+	for _, port := range slices.SortedFunc(maps.Keys(svc), func(a, b servicePort) int {
+		return cmp.Or(cmp.Compare(a.name, b.name), cmp.Compare(a.addressType, b.addressType))
+	}) {
 		for _, e := range svc[port].endpoints {
 			if score := used[listenerOf(e)]; score > bestScore {
 				best, bestScore = svc[port], score

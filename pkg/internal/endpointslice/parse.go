@@ -16,8 +16,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/plaintext"
 )
 
-// Parse returns the EndpointSlices in a stream of YAML documents or JSON values, alone or in lists. Objects of other
-// kinds are ignored. Errors name the line.
+// Parse returns the EndpointSlices in a stream of YAML documents or JSON values, alone or in lists. Endpoints are
+// converted to slices, and objects of other kinds are ignored. Errors name the line.
 func Parse(data []byte) ([]Slice, error) {
 	text, err := plaintext.Decode(data)
 	if err != nil {
@@ -37,6 +37,14 @@ func Parse(data []byte) ([]Slice, error) {
 		linesBefore += strings.Count(part, "\n")
 	}
 	return all, nil
+}
+
+var endpointsKind = regexp.MustCompile(`kind["']?\s*:\s*["']?Endpoints`)
+
+// Mentioned reports whether data may hold objects for Parse. It keeps Parse's errors away from files in other formats.
+func Mentioned(data []byte) bool {
+	text, err := plaintext.Decode(data)
+	return err == nil && (strings.Contains(text, "EndpointSlice") || endpointsKind.MatchString(text))
 }
 
 // checkAliases applies edsctl's limits to a text that may have aliases, because the YAML library does not bound the
@@ -113,7 +121,13 @@ func (s source) decode(object []byte, defaultKind string, path diag.Path) ([]Sli
 			return nil, s.typeError(err, path)
 		}
 		return []Slice{slice}, nil
-	case "List", "EndpointSliceList":
+	case "Endpoints":
+		var legacy endpoints
+		if err := json.Unmarshal(object, &legacy); err != nil {
+			return nil, s.typeError(err, path)
+		}
+		return legacy.slices(), nil
+	case "List", "EndpointSliceList", "EndpointsList":
 		if headerErr != nil {
 			return nil, s.typeError(headerErr, path)
 		}

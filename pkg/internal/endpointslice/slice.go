@@ -1,4 +1,4 @@
-// Package endpointslice reads Kubernetes EndpointSlices as kubectl prints them.
+// Package endpointslice reads Kubernetes EndpointSlices, and the older Endpoints, as kubectl prints them.
 package endpointslice
 
 import (
@@ -19,10 +19,14 @@ type Slice struct {
 	AddressType string     `json:"addressType"`
 	Endpoints   []Endpoint `json:"endpoints"`
 	Ports       []Port     `json:"ports"`
+
+	legacy, truncated bool // it was made from an Endpoints object; that object lacks some addresses
 }
 
+const serviceLabel = "kubernetes.io/service-name"
+
 // Service returns the name of the service that owns the slice, if any.
-func (s *Slice) Service() string { return s.Metadata.Labels["kubernetes.io/service-name"] }
+func (s *Slice) Service() string { return s.Metadata.Labels[serviceLabel] }
 
 // Port is a port of all endpoints in a slice.
 type Port struct {
