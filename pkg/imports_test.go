@@ -83,6 +83,7 @@ var directions = []direction{
 	{"pkg/simulate/assertion", []string{"pkg/selector", "pkg/simulate"}, "an expression sees a result, and cel-go is linked by those who want expressions"},
 	{"pkg/validate", []string{"pkg/internal/custombuild", "pkg/internal/decode", "pkg/internal/envoyapi", "pkg/diag", "pkg/document", "pkg/eds", "pkg/lint", "pkg/internal/deployment"}, "a report is data; render writes it"},
 	{"pkg/internal/monitor", []string{"pkg/diag", "pkg/diff", "pkg/document", "pkg/eds", "pkg/edscheck", "pkg/internal/source", "pkg/lint", "pkg/simulate/...", "pkg/validate", "pkg/xds"}, "a use case returns data; cli and render present it"},
+	{"pkg/internal/kube", []string{"pkg/internal/source", "pkg/xds"}, "it supplies connections and objects, and reads neither"},
 	{"pkg/internal/source", []string{"pkg/diag", "pkg/document", "pkg/eds", "pkg/internal/admindump", "pkg/internal/connfail", "pkg/internal/redact", "pkg/simulate", "pkg/xds"}, "it reads what is running, and judges nothing"},
 	{"pkg/internal/redact", []string{"pkg/internal/envoyapi"}, "it needs only the API's annotations"},
 	{"pkg/xds", []string{"pkg/api/...", "pkg/diag", "pkg/eds", "pkg/internal/admindump", "pkg/internal/connfail", "pkg/internal/envoyapi", "pkg/internal/hoststatus", "pkg/internal/redact"}, "the wire client is told what to refuse"},
@@ -106,7 +107,9 @@ var bans = []struct {
 	{"gopkg.in/yaml...", nil, "superseded"},
 	{"log", nil, "stderr belongs to cli; an error says what failed"},
 	{"log/slog", nil, "stderr belongs to cli; an error says what failed"},
-	{"k8s.io/...", nil, "costs ten megabytes and half of the start-up time"},
+	{"k8s.io/...", []string{"pkg/internal/kube"}, "only the program needs to link client-go"},
+	{"k8s.io/api/...", nil, "costs ten megabytes and half of the start-up time"},
+	{"k8s.io/client-go/kubernetes/...", nil, "links all of k8s.io/api"},
 	{"gonum.org/...", nil, "costs start-up time"},
 	{"github.com/stretchr/...", nil, "no assertion library"},
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/internal/rewrite"
+	"github.com/edsctl/edsctl/pkg/internal/source"
 )
 
 type createOptions struct {
@@ -28,6 +29,7 @@ type createOptions struct {
 	tables, slices  []string
 	hosts, services []string
 	slice           author.SliceOptions
+	kube            *kubeFlags
 	maxBytes        int64
 	dnsServer       string
 	timeout         time.Duration
@@ -56,6 +58,7 @@ The columns of a CSV file are address, port and the same keys.
 If the result has errors, nothing is written and the exit code is 1.`,
 		Example: `  edsctl create backend --endpoint 10.0.0.1:80,weight=2,zone=a
   edsctl create backend --csv endpoints.csv --to-shape bootstrap -o envoy.yaml
+  edsctl create --endpoint-slice k8s://shop/service/web --port http
   kubectl get endpointslices -o yaml |
     edsctl create --endpoint-slice - --service web --port http
   edsctl create backend --dns backend.example.com:80
@@ -70,7 +73,8 @@ If the result has errors, nothing is written and the exit code is 1.`,
 	asIs := func(s string) (string, error) { return s, nil }
 	listVar(fs, &o.endpoints, "endpoint", "ADDRESS[,KEY=VALUE]...", "add an endpoint (repeatable)", author.ParseEndpoint)
 	listVar(fs, &o.tables, "csv", "FILE", "CSV or TSV file of endpoints, - for standard input (repeatable)", asIs)
-	listVar(fs, &o.slices, "endpoint-slice", "FILE", "Kubernetes EndpointSlices in YAML or JSON, - for standard input (repeatable)", asIs)
+	listVar(fs, &o.slices, "endpoint-slice", "FILE", "EndpointSlices or Endpoints: a file, - for standard input, or k8s://NAMESPACE/service/NAME (repeatable)", asIs)
+	o.kube = bindKubeFlags(fs)
 	o.maxBytes = input.DefaultMaxBytes
 	fs.Var((*byteLimit)(&o.maxBytes), "max-bytes", "maximum size of an input file, in bytes")
 	fs.StringVar(&o.slice.Service, "service", "", "use the slices of this service: NAME or NAMESPACE/NAME")
@@ -79,7 +83,7 @@ If the result has errors, nothing is written and the exit code is 1.`,
 	listVar(fs, &o.hosts, "dns", "HOST:PORT", "add a host's A and AAAA records (repeatable)", func(s string) (string, error) { return s, author.CheckHostPort(s) })
 	listVar(fs, &o.services, "srv", "NAME", "add the targets of a name's SRV records (repeatable)", asIs)
 	fs.StringVar(&o.dnsServer, "dns-server", "", "DNS server as HOST:PORT (default: the system's)")
-	fs.DurationVar(&o.timeout, "timeout", 15*time.Second, "total time limit for DNS lookups")
+	fs.DurationVar(&o.timeout, "timeout", defaultTimeout, "time limit for all DNS lookups, and for each request to Kubernetes")
 	limitFlag(fs, "timeout", "a positive duration, such as 15s", func() bool { return o.timeout > 0 })
 	listVar(fs, &o.drops, "drop", "CATEGORY=PERCENT", "share of requests to drop (repeatable)", author.ParseDrop)
 	listVar(fs, &o.weights, "locality-weight", "LOCALITY=WEIGHT", "weight of a locality: ZONE=N, REGION/ZONE/SUB_ZONE=N, ZONE=auto or auto for the number of endpoints (repeatable)", author.ParseLocalityWeight)
@@ -102,7 +106,13 @@ func (o *createOptions) checkSources(flags *pflag.FlagSet) error {
 		errs = append(errs, refuseFlags(flags, "requires --endpoint-slice, --dns or --srv", "address-type"))
 	}
 	if !dns {
-		errs = append(errs, refuseFlags(flags, "requires --dns or --srv", "dns-server", "timeout"))
+		errs = append(errs, refuseFlags(flags, "requires --dns or --srv", "dns-server"))
+	}
+	if !slices.ContainsFunc(o.slices, source.IsKubernetes) {
+		errs = append(errs, refuseFlags(flags, "requires --endpoint-slice k8s://NAMESPACE", "kubeconfig", "context"))
+		if !dns {
+			errs = append(errs, refuseFlags(flags, "requires --dns or --srv, or a k8s:// source", "timeout"))
+		}
 	}
 	if err := errors.Join(errs...); err != nil {
 		return err
@@ -220,7 +230,7 @@ func (o *createOptions) gatherSlices(cmd *cobra.Command, env *Env, c *author.Cre
 	}
 	var texts []author.SliceText
 	for _, name := range o.slices {
-		data, err := readNamed(cmd.Context(), env, name, o.maxBytes)
+		data, err := o.readSlices(cmd.Context(), env, name)
 		if err != nil {
 			return err
 		}
@@ -238,6 +248,13 @@ func (o *createOptions) gatherSlices(cmd *cobra.Command, env *Env, c *author.Cre
 	}
 	c.Endpoints = append(c.Endpoints, found.Endpoints...)
 	return nil
+}
+
+func (o *createOptions) readSlices(ctx context.Context, env *Env, name string) ([]byte, error) {
+	if source.IsKubernetes(name) {
+		return o.kube.endpointSlices(ctx, env, name)
+	}
+	return readNamed(ctx, env, name, o.maxBytes)
 }
 
 // sliceHint names the flag that makes a choice.

@@ -72,9 +72,11 @@ func outputVar(cmd *cobra.Command, value *string, formats []string) {
 	enumVarP(cmd, value, "output", "o", formats[0], formats, "output format")
 }
 
+const defaultTimeout = 15 * time.Second
+
 // timeoutVar declares --timeout.
 func timeoutVar(cmd *cobra.Command, timeout *time.Duration, help string) {
-	cmd.Flags().DurationVar(timeout, "timeout", 15*time.Second, help)
+	cmd.Flags().DurationVar(timeout, "timeout", defaultTimeout, help)
 	limitFlag(cmd.Flags(), "timeout", "a positive duration, such as 15s", func() bool { return *timeout > 0 })
 }
 
@@ -86,13 +88,13 @@ func runFetch(cmd *cobra.Command, env *Env, o *fetchOptions, names []string) err
 	if o.withClusters && o.output != "yaml" && o.output != "json" {
 		return usagef("--with-clusters needs --output yaml or json")
 	}
-	client, err := o.selected(env, &o.xdsFlags, o.record, names)
+	say := newRemarks(env, cmd, o.verbose)
+	client, err := o.selected(cmd.Context(), env, say, &o.xdsFlags, o.record, names)
 	if err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(cmd.Context(), o.timeout)
 	defer cancel()
-	say := newRemarks(env, cmd, o.verbose)
 	if client != nil {
 		return o.fetchFromClient(ctx, env, say, client)
 	}

@@ -33,13 +33,13 @@ func (s *countedString) Set(value string) error {
 }
 
 func (c *clientFlags) bind(cmd *cobra.Command) {
-	cmd.Flags().Var(&c.admin, "admin", "read a running Envoy through its admin interface: URL or HOST:PORT")
+	cmd.Flags().Var(&c.admin, "admin", "read a running Envoy through its admin interface: URL, HOST:PORT or k8s://NAMESPACE/POD")
 	cmd.Flags().Var(&c.csds, "csds", "read a gRPC client through its client status service: HOST:PORT")
 	noProject(cmd.Flags(), "admin", "csds")
 }
 
 // selected returns the client that the flags name, or nil. record is the value of --record.
-func (c *clientFlags) selected(env *Env, f *xdsFlags, record string, names []string) (*source.Client, error) {
+func (c *clientFlags) selected(ctx context.Context, env *Env, say *remarks, f *xdsFlags, record string, names []string) (*source.Client, error) {
 	flag, scheme, given := "--admin", source.Admin, c.admin
 	if c.csds.value != "" {
 		flag, scheme, given = "--csds", source.CSDS, c.csds
@@ -56,11 +56,7 @@ func (c *clientFlags) selected(env *Env, f *xdsFlags, record string, names []str
 	case f.server != "" || f.bootstrap != "":
 		return nil, usagef("%s cannot be combined with --server or --bootstrap", flag)
 	}
-	clients, err := f.clients(env, flag, source.Ref{Arg: given.value, Scheme: scheme, Address: given.value, Names: names})
-	if err != nil {
-		return nil, err
-	}
-	return clients[0], nil
+	return f.client(ctx, env, say, flag, source.Ref{Arg: given.value, Scheme: scheme, Address: given.value, Names: names})
 }
 
 // fetchFromClient prints the assignments of a running client.

@@ -78,7 +78,7 @@ exceeds --capacity.`,
 			return atLeastOne("path")(cmd, args)
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			args = withoutQueries(args)
+			args = o.live.expand(cmd, env, args)
 			o.readLive(cmd, env, slices.Concat(args, o.callerPaths()))
 			err := runSimulate(cmd, env, &o, args)
 			o.listSkipped(env, o.gaps.skipped)

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/internal/drift"
+	"github.com/edsctl/edsctl/pkg/internal/source"
 	"github.com/edsctl/edsctl/pkg/render"
 )
 
@@ -31,15 +32,17 @@ Then list the missing, extra and changed endpoints, grouped across proxies,
 with the share of traffic affected.
 
 A SOURCE is an Envoy admin interface (HOST:PORT, admin://HOST:PORT or a URL),
-a gRPC client (csds://HOST:PORT), or saved /config_dump, /clusters and /stats
+pods (k8s://NAMESPACE/POD, k8s://NAMESPACE/deployment/NAME or
+k8s://NAMESPACE?selector=LABELS), a gRPC client (csds://HOST:PORT), or saved /config_dump, /clusters and /stats
 files. Proxies are compared with each other unless --against names a control
-plane, files with assignments, or EndpointSlices. A control plane is asked as
+plane, files with assignments, or EndpointSlices (k8s://NAMESPACE or files). A control plane is asked as
 each proxy's own node, and the TLS and header flags then apply only to it.
 
 Exits 0 if all proxies are in sync, 1 if not, 3 if one cannot be read or
 compared, and 4 if one timed out.`,
 		Example: `  edsctl status 10.0.0.1:9901 10.0.0.2:9901 10.0.0.3:9901
   edsctl status 127.0.0.1:9901 --against xds://127.0.0.1:18000 --plaintext
+  edsctl status 'k8s://shop?selector=app=web' --against k8s://shop
   kubectl get endpointslices -A -o json | edsctl status dumps/ --against -
   edsctl status 127.0.0.1:9901 --name backend --observe 10s`,
 		GroupID: groupLive,
@@ -52,7 +55,7 @@ compared, and 4 if one timed out.`,
 	fs := cmd.Flags()
 	fs.Lookup("server").Hidden = true // --against names the server
 	asText := func(s string) (string, error) { return s, nil }
-	listVar(fs, &o.against, "against", "SOURCE", "compare with xds://HOST:PORT, or with files (repeatable)", asText)
+	listVar(fs, &o.against, "against", "SOURCE", "compare with xds://HOST:PORT, k8s://NAMESPACE or files (repeatable)", asText)
 	listVar(fs, &o.run.Names, "name", "NAME", "only this cluster or assignment (repeatable)", asText)
 	fs.DurationVar(&o.run.Observe, "observe", 0, "count requests for this long and compare with the prediction")
 	fs.IntVar(&o.run.Concurrency, "concurrency", 8, "number of proxies to read at a time")
@@ -74,7 +77,7 @@ func runStatus(cmd *cobra.Command, env *Env, o *statusOptions, args []string) (e
 	if o.run.Reference, err = o.reference(cmd, env); err != nil {
 		return err
 	}
-	sources, err := o.sources(cmd.Context(), env, args)
+	sources, notes, err := o.sources(cmd.Context(), env, args)
 	if err != nil {
 		return err
 	}
@@ -90,6 +93,7 @@ func runStatus(cmd *cobra.Command, env *Env, o *statusOptions, args []string) (e
 	if err != nil {
 		return err
 	}
+	report.Notes = append(report.Notes, notes...)
 	err = render.Status(env.Stdout, o.output, report, render.Options{Color: useColor(cmd, env, env.Stdout), ShowAll: o.showAll})
 	return errors.Join(err, statusExit(report))
 }
@@ -101,7 +105,7 @@ func statusExit(report *drift.Report) error {
 		switch {
 		case errors.Is(p.Err, drift.ErrLockout):
 			return usageError(drift.ErrLockout)
-		case errors.Is(p.Err, drift.ErrTimeout):
+		case errors.Is(p.Err, drift.ErrTimeout), errors.As(p.Err, new(source.UnansweredError)):
 			errs = append(errs, errUnanswered(nil))
 		case p.Err != nil:
 			errs = append(errs, &codeError{code: exitFailure})

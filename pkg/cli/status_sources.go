@@ -2,12 +2,12 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/spf13/cobra"
 
-	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/drift"
 	"github.com/edsctl/edsctl/pkg/internal/source"
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -17,6 +17,7 @@ import (
 func (o *statusOptions) reference(cmd *cobra.Command, env *Env) (drift.Reference, error) {
 	for _, arg := range o.against {
 		ref, live := source.ParseOrAddress(arg)
+		live = live && ref.Scheme != source.Kubernetes // its EndpointSlices count as a file
 		if live && (ref.Scheme != source.XDS || len(o.against) > 1) {
 			return nil, usagef("--against %s: expected either one xds://HOST:PORT or files", source.RedactURL(arg))
 		}
@@ -34,6 +35,16 @@ func (o *statusOptions) reference(cmd *cobra.Command, env *Env) (drift.Reference
 	}
 	if len(o.against) == 0 {
 		return nil, nil
+	}
+	o.liveInputs = map[string]*liveInput{}
+	for _, arg := range o.against {
+		if source.IsKubernetes(arg) {
+			data, err := o.kube.endpointSlices(cmd.Context(), env, arg)
+			if err != nil {
+				return nil, err
+			}
+			o.liveInputs[arg] = &liveInput{objects: data}
+		}
 	}
 	ws, err := o.openWorkspace(cmd, env)
 	if err != nil {
@@ -61,15 +72,15 @@ func (o *statusOptions) controlPlane(ctx context.Context, env *Env, ref source.R
 	return &drift.ControlPlane{Options: options, AllowLockout: o.allowLockout}, nil
 }
 
-// sources returns the live proxies in the order of the arguments, followed by the saved ones.
-func (o *statusOptions) sources(ctx context.Context, env *Env, args []string) ([]drift.Source, error) {
+// sources returns the live proxies in the order of the arguments, followed by the saved ones, and notes about pods that
+// were skipped.
+func (o *statusOptions) sources(ctx context.Context, env *Env, args []string) (sources []drift.Source, notes []*drift.Note, err error) {
 	flags := &o.xdsFlags
 	if _, ok := o.run.Reference.(*drift.ControlPlane); ok {
 		flags = flags.withoutCredentials()
 	}
-	var sources []drift.Source
 	var paths []string
-	hasEnvoy := false
+	seen, hasEnvoy := map[string]bool{}, false
 	for i, arg := range args {
 		ref, live := source.ParseOrAddress(arg)
 		switch {
@@ -77,19 +88,28 @@ func (o *statusOptions) sources(ctx context.Context, env *Env, args []string) ([
 		case !live:
 			paths = append(paths, arg)
 		case ref.Scheme == source.XDS:
-			return nil, usagef("%s is a control plane, not a proxy; pass it with --against", source.RedactURL(arg))
+			return nil, nil, usagef("%s is a control plane, not a proxy; pass it with --against", source.RedactURL(arg))
 		default:
-			clients, err := flags.clients(env, "source", ref)
-			if err != nil {
-				return nil, err
+			clients, skipped, err := flags.clients(ctx, env, "source", ref)
+			if exitCodeOf(err) == exitUsage {
+				return nil, nil, err
+			}
+			if err != nil { // it must not hide the other proxies
+				sources = append(sources, drift.Unreadable(arg, errors.Unwrap(err)))
 			}
 			for _, c := range clients {
-				sources, hasEnvoy = append(sources, drift.Live{Client: c}), hasEnvoy || c.Kind == diag.Envoy
+				if !seen[c.Name] { // selectors may overlap
+					seen[c.Name], sources = true, append(sources, drift.Live{Client: c})
+				}
 			}
+			for _, message := range skipped {
+				notes = append(notes, &drift.Note{Message: message, Proxies: []string{arg}})
+			}
+			hasEnvoy = hasEnvoy || ref.Scheme != source.CSDS
 		}
 	}
 	if o.run.Observe > 0 && !hasEnvoy {
-		return nil, usagef("--observe needs the admin interface of a running Envoy")
+		return nil, nil, usagef("--observe needs the admin interface of a running Envoy")
 	}
-	return append(sources, drift.SavedProxies(ctx, paths, o.flagConfig(env).Input)...), nil
+	return append(sources, drift.SavedProxies(ctx, paths, o.flagConfig(env).Input)...), notes, nil
 }

@@ -116,7 +116,7 @@ func (o *validateOptions) complete(cmd *cobra.Command, env *Env, args []string) 
 	case len(args) == 0:
 		args = []string{"."}
 	}
-	o.paths, o.color, o.readOnly = withoutQueries(args), useColor(cmd, env, env.Stdout), !o.fix
+	o.paths, o.color, o.readOnly = o.live.expand(cmd, env, args), useColor(cmd, env, env.Stdout), !o.fix
 	if o.readLive(cmd, env, o.paths); o.fix && len(o.liveInputs) > 0 {
 		return nil, usagef("--fix: cannot change a live source or a recording")
 	}

@@ -80,7 +80,7 @@ func runWatch(cmd *cobra.Command, env *Env, o *watchOptions, names []string) err
 	if o.timeout > 0 && until == nil && o.maxUpdates == 0 {
 		return usageError(hint.With(errors.New("--timeout needs --until or --max-updates"), "use --for to watch for a fixed time"))
 	}
-	client, err := o.selected(env, &o.xdsFlags, o.record, names)
+	client, err := o.selected(cmd.Context(), env, newRemarks(env, cmd, o.verbose), &o.xdsFlags, o.record, names)
 	if err != nil {
 		return err
 	}
@@ -128,6 +128,7 @@ func (o *watchOptions) limit(ctx context.Context) (context.Context, context.Canc
 }
 
 func (o *watchOptions) watchClient(ctx context.Context, env *Env, say *remarks, w *monitor.Watcher, c *source.Client) error {
+	w.Names = c.Names // a k8s:// address may add some
 	w.Checker = o.newChecker(env, &xds.Options{Dial: c.Dial, Client: c.Kind})
 	if err := w.Poll(ctx, c.Read, cmp.Or(o.refresh, xds.DefaultRefreshDelay), say.event); err != nil {
 		return c.Explain(ctx, err)

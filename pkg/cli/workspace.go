@@ -50,14 +50,15 @@ func (o *sourceOptions) listSkipped(env *Env, skipped []*workspace.File) {
 
 // flagConfig returns the workspace configuration that the flags alone describe.
 func (o *sourceOptions) flagConfig(env *Env) workspace.Config {
-	return workspace.Config{
+	c := workspace.Config{
 		Input:       input.Options{Stdin: env.Stdin, Include: o.include, MaxBytes: o.maxBytes},
 		PathMap:     o.pathMap,
 		ReadOnly:    o.readOnly,
 		ClusterFile: o.clusterFile,
-		External:    o.externalInputs(),
 		Profile:     o.resolve(env.clientGetenv()),
 	}
+	o.addLiveInputs(&c)
+	return c
 }
 
 // projectConfig is flagConfig with the excludes, rule levels and per-path overrides of the configuration files.

@@ -42,6 +42,7 @@ type xdsFlags struct {
 	ack                                string
 
 	flags *pflag.FlagSet
+	kube  *kubeFlags
 	// fixed are the names that a bootstrap without CDS asks for: those of its own clusters with EDS.
 	fixed []string
 	// envoyBootstrap is the text of --bootstrap, unless that is a gRPC bootstrap.
@@ -56,8 +57,8 @@ type nodeField struct {
 
 func (f *xdsFlags) bind(cmd *cobra.Command) {
 	fs := cmd.Flags()
-	f.flags = fs
-	fs.StringVar(&f.server, "server", "", "management server: HOST:PORT, a URL or unix:PATH")
+	f.flags, f.kube = fs, bindKubeFlags(fs)
+	fs.StringVar(&f.server, "server", "", "management server: HOST:PORT, a URL, unix:PATH or k8s://NAMESPACE/service/NAME:PORT")
 	fs.StringVar(&f.bootstrap, "bootstrap", "", "Envoy or gRPC bootstrap that supplies the server, node and credentials (default: $GRPC_XDS_BOOTSTRAP)")
 	var presets []string
 	for _, p := range xds.Presets() {
@@ -118,8 +119,12 @@ func (f *xdsFlags) subscription(ctx context.Context, env *Env, say *remarks, nam
 	return &source.Server{Options: options, Names: names, Preset: f.as, Proxy: source.NewProxy(options.Node, f.envoyBootstrap)}, nil
 }
 
-// forServer returns the flags with the server that an xds:// source names. If it names none, the bootstrap does.
+// forServer returns the flags with the server that an xds:// source names. If it names none, a k8s:// address in --server
+// or the bootstrap does.
 func (f xdsFlags) forServer(label string, ref source.Ref) (*xdsFlags, error) {
+	if ref.Address == "" && source.IsKubernetes(f.server) {
+		return &f, nil
+	}
 	if f.server = ref.Address; f.server != "" {
 		if _, _, err := xds.ParseServer(f.server); err != nil {
 			return nil, usagef("%s: value %q: %w", label, source.RedactURL(f.server), err)
@@ -130,21 +135,34 @@ func (f xdsFlags) forServer(label string, ref source.Ref) (*xdsFlags, error) {
 
 // withoutCredentials is for clients that are read together with a management server, whose credentials they must not see.
 func (f *xdsFlags) withoutCredentials() *xdsFlags {
-	return &xdsFlags{flags: f.flags, maxMsgSize: f.maxMsgSize, connectTimeout: f.connectTimeout}
+	return &xdsFlags{flags: f.flags, kube: f.kube, maxMsgSize: f.maxMsgSize, connectTimeout: f.connectTimeout}
 }
 
-// clients returns the running clients that ref names. label begins the text of an error in ref.
-func (f xdsFlags) clients(env *Env, label string, ref source.Ref) ([]*source.Client, error) {
+// clients returns the running clients that ref names, and notes about what was left out. label begins the text of an
+// error in the address.
+func (f xdsFlags) clients(ctx context.Context, env *Env, label string, ref source.Ref) ([]*source.Client, []string, error) {
 	f.server, f.bootstrap = "", ""
 	d, err := f.dial(&xds.Bootstrap{Target: ref.Address}, env)
 	if err != nil {
+		return nil, nil, err
+	}
+	clients, notes, err := source.Resolve(ctx, ref, d, f.kube.pods(env))
+	if errors.As(err, new(source.AddressError)) {
+		err = usagef("%s: %w", label, err)
+	}
+	return clients, notes, err
+}
+
+// client is clients for a place that takes one proxy. Like kubectl, it picks a pod if there are several, and says so.
+func (f *xdsFlags) client(ctx context.Context, env *Env, say *remarks, label string, ref source.Ref) (*source.Client, error) {
+	clients, _, err := f.clients(ctx, env, label, ref)
+	if err != nil {
 		return nil, err
 	}
-	clients, err := source.Resolve(ref, d)
-	if err != nil {
-		return nil, usagef("%s: %w", label, err)
+	if len(clients) > 1 {
+		say.note(fmt.Sprintf("%s has %d proxies; reading only %s ('edsctl status' compares them all)", ref.Arg, len(clients), clients[0].Dial.Target))
 	}
-	return clients, nil
+	return clients[0], nil
 }
 
 func texts[T ~string](values []T) []string {
@@ -221,6 +239,11 @@ func (f *xdsFlags) options(ctx context.Context, env *Env) (o xds.Options, notes 
 	}
 	if o.Dial, err = f.dial(b, env); err != nil {
 		return o, nil, err
+	}
+	if source.IsKubernetes(f.server) {
+		if err := f.kube.forward(ctx, env, f.server, &o.Dial); err != nil {
+			return o, nil, err
+		}
 	}
 	o.Dial.RawToken = o.Dial.RawToken || preset.RawToken
 	if f.as == "envoy" && o.Dial.Authority == "" && b.ServerCluster != "" {
@@ -323,7 +346,9 @@ func (f *xdsFlags) dial(b *xds.Bootstrap, env *Env) (xds.Dial, error) {
 	for _, name := range []string{"HTTPS_PROXY", "https_proxy", "HTTP_PROXY", "http_proxy"} {
 		d.Secrets = append(d.Secrets, proxySecrets(env.Getenv(name))...)
 	}
-	if f.server != "" {
+	if source.IsKubernetes(f.server) {
+		d.Target, d.Plaintext = f.server, false
+	} else if f.server != "" {
 		target, plaintext, err := xds.ParseServer(f.server)
 		if err != nil {
 			return d, usagef("--server: value %q: %w", source.RedactURL(f.server), err)

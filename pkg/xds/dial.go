@@ -40,6 +40,8 @@ type Dial struct {
 
 	// Path is a prefix for the paths of HTTP requests, without a trailing slash.
 	Path string
+	// Connect, if set, makes the connections, and Target only names the server in messages.
+	Connect func(context.Context) (net.Conn, error)
 	// RawToken sends the content of TokenFile without the "Bearer " prefix.
 	RawToken bool
 	// TLS supplies the certificates that CACert, Cert and Key leave unset: inline, as files or as SDS files.
@@ -204,7 +206,12 @@ func (d *Dial) connect(ctx context.Context) (*grpc.ClientConn, error) {
 		}
 		opts = append(opts, grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: alive, Timeout: 20 * time.Second}))
 	}
-	conn, err := grpc.NewClient(d.Target, opts...)
+	target := d.Target
+	if d.Connect != nil {
+		target = "passthrough:///localhost"
+		opts = append(opts, grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) { return d.Connect(ctx) }))
+	}
+	conn, err := grpc.NewClient(target, opts...)
 	if err != nil {
 		return nil, fmt.Errorf("connect to %q: %w", d.Target, err)
 	}

@@ -51,7 +51,10 @@ func watchREST(ctx context.Context, o Options, names []string, fn func(*Event) e
 func (d *Dial) httpClient(ctx context.Context) (*http.Client, string, error) {
 	transport := &http.Transport{Proxy: http.ProxyFromEnvironment, ForceAttemptHTTP2: false, TLSNextProto: map[string]func(string, *tls.Conn) http.RoundTripper{}}
 	base := "http://" + d.Target
-	if path, ok := strings.CutPrefix(d.Target, "unix:"); ok {
+	if d.Connect != nil {
+		base, transport.Proxy = "http://localhost", nil
+		transport.DialContext = func(ctx context.Context, _, _ string) (net.Conn, error) { return d.Connect(ctx) }
+	} else if path, ok := strings.CutPrefix(d.Target, "unix:"); ok {
 		base = "http://localhost"
 		transport.DialContext = func(ctx context.Context, _, _ string) (net.Conn, error) {
 			return (&net.Dialer{}).DialContext(ctx, "unix", strings.TrimPrefix(path, "//"))

@@ -77,12 +77,12 @@ func (f Failure) Explain() (code Code, cause, hint string) {
 		return Other, "the connection timed out: check the address and any firewall", ""
 	case silent:
 		return TimedOut, "", ""
+	case has("connection refused", "no such file or directory"): // a forwarded port is refused after the connection is made
+		return Other, "nothing is listening at that address", ""
 	case closed && f.Plaintext:
 		return NeedsTLS, "the server closed the connection immediately: it may require TLS", useTLS
 	case closed:
 		return NeedsCertificate, "the server closed the connection immediately: it may require a client certificate", giveCertificate
-	case has("connection refused", "no such file or directory"):
-		return Other, "nothing is listening at that address", ""
 	case has("no such host", "produced zero addresses"):
 		return Other, "the host name cannot be resolved", ""
 	}

@@ -35,7 +35,7 @@ func SavedProxies(ctx context.Context, paths []string, o input.Options) []Source
 	for _, path := range paths {
 		found, err := input.Find(ctx, []string{path}, o)
 		if err != nil || len(found) == 0 {
-			failed = append(failed, missingPath{path, cmp.Or(err, errors.New("no saved admin pages found"))})
+			failed = append(failed, Unreadable(path, cmp.Or(err, errors.New("no saved admin pages found"))))
 		}
 		for _, f := range found {
 			if name := filepath.Clean(f.Name); !seen[name] {
@@ -46,14 +46,17 @@ func SavedProxies(ctx context.Context, paths []string, o input.Options) []Source
 	return append(groupFiles(files), failed...)
 }
 
-type missingPath struct {
+// Unreadable returns a source that is reported as unreachable because of err.
+func Unreadable(name string, err error) Source { return unreadable{name, err} }
+
+type unreadable struct {
 	path string
 	err  error
 }
 
-func (m missingPath) name() string { return m.path }
+func (m unreadable) name() string { return m.path }
 
-func (m missingPath) read(context.Context, *decoder) ([]*snapshot, error) { return nil, m.err }
+func (m unreadable) read(context.Context, *decoder) ([]*snapshot, error) { return nil, m.err }
 
 // groupFiles groups files by proxy. Files belong together if their paths differ only in the name of the page and the
 // extension, as do a.dump.json and a.clusters.txt, or a/config_dump.json and a/stats.

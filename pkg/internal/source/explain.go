@@ -19,7 +19,8 @@ import (
 // UnansweredError reports that a source did not deliver what was asked for in time.
 type UnansweredError struct{ error }
 
-func unanswered(format string, args ...any) error {
+// Unanswered returns an UnansweredError with a formatted text.
+func Unanswered(format string, args ...any) error {
 	return UnansweredError{fmt.Errorf(format, args...)}
 }
 
@@ -29,7 +30,7 @@ func (c *Client) Explain(ctx context.Context, err error) error {
 	var failed *xds.StreamError
 	switch {
 	case errors.Is(ctx.Err(), context.DeadlineExceeded):
-		return unanswered("%s: no answer in time", d.Target)
+		return Unanswered("%s: no answer in time", d.Target)
 	case errors.As(err, &failed):
 		cause, hints := explainClient(d, failed, c.Kind == diag.GRPC)
 		return explained(d.Target, failed, cause, hints)

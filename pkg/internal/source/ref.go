@@ -15,6 +15,8 @@ const (
 	XDS   Scheme = "xds://"   // a management server
 	Admin Scheme = "admin://" // the admin interface of an Envoy
 	CSDS  Scheme = "csds://"  // the client status service of a gRPC process
+
+	Kubernetes Scheme = "k8s://" // pods or objects in a cluster; package kube parses the rest
 )
 
 // Ref is a command-line argument that names running processes instead of a file.
@@ -39,6 +41,9 @@ func Parse(arg string) (Ref, bool) {
 	if isHTTP(arg) {
 		return Ref{Arg: arg, Scheme: Admin, Address: arg}, true
 	}
+	if IsKubernetes(arg) {
+		return Ref{Arg: arg, Scheme: Kubernetes, Address: arg}, true
+	}
 	for _, scheme := range []Scheme{XDS, Admin, CSDS} {
 		rest, ok := strings.CutPrefix(arg, string(scheme))
 		if !ok {
@@ -52,16 +57,24 @@ func Parse(arg string) (Ref, bool) {
 		} else if address == "unix:" {
 			address, names = rest, ""
 		}
-		s := Ref{Arg: arg, Scheme: scheme, Address: address}
-		for name := range strings.SplitSeq(names, ",") {
-			if name != "" && !slices.Contains(s.Names, name) {
-				s.Names = append(s.Names, name)
-			}
-		}
-		return s, true
+		return Ref{Arg: arg, Scheme: scheme, Address: address, Names: SplitNames(names)}, true
 	}
 	return Ref{}, false
 }
+
+// SplitNames returns the distinct names in a comma-separated list.
+func SplitNames(list string) []string {
+	var names []string
+	for name := range strings.SplitSeq(list, ",") {
+		if name != "" && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// IsKubernetes reports whether an argument or an address begins with k8s://.
+func IsKubernetes(arg string) bool { return strings.HasPrefix(arg, string(Kubernetes)) }
 
 // ParseOrAddress is like Parse, but also takes a bare address for an admin interface, unless a file has that name.
 func ParseOrAddress(arg string) (Ref, bool) {

@@ -81,7 +81,7 @@ func (s *Server) Outcome(what string, t *xds.Tracker, timeout time.Duration, err
 	if t.OnlyIgnored() {
 		instead = fmt.Sprintf(": received type %q instead", strings.TrimPrefix(t.IgnoredType, "type.googleapis.com/"))
 	}
-	return silences, unanswered("%s: no answer for %s within %s%s", what, missing, timeout, instead)
+	return silences, Unanswered("%s: no answer for %s within %s%s", what, missing, timeout, instead)
 }
 
 // failedNames is the error for names that the server answered with an error other than NotFound, and for unsupported names.
@@ -89,13 +89,13 @@ func failedNames(what string, t *xds.Tracker, names []string) error {
 	var errs []error
 	for _, name := range t.Names() {
 		if a := t.Answer(name); a != nil && a.Resource == nil && a.Error != nil && a.Error.Code != codes.NotFound {
-			errs = append(errs, unanswered("%s: the server returned an error for %q: %s: %s", what, name, a.Error.Code, a.Error.Message))
+			errs = append(errs, Unanswered("%s: the server returned an error for %q: %s: %s", what, name, a.Error.Code, a.Error.Message))
 		}
 	}
 	if asked := t.Names(); len(asked) < len(names) {
 		for _, name := range names {
 			if !slices.Contains(asked, name) {
-				errs = append(errs, unanswered("%s: %q was not requested", what, name))
+				errs = append(errs, Unanswered("%s: %q was not requested", what, name))
 			}
 		}
 	}

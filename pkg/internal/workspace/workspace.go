@@ -28,6 +28,8 @@ type Config struct {
 
 	// External loads the arguments that are not files to parse, such as live sources.
 	External map[string]func() (*eds.File, error)
+	// Documents has the content of arguments that are parsed like files, but come from elsewhere.
+	Documents map[string][]byte
 	// Progress, if set, is called when work on a number of files begins. step must be safe for concurrent use.
 	Progress func(total int) (step, done func())
 }
@@ -96,10 +98,10 @@ func (c *Config) Find(ctx context.Context, args []string) ([]*input.File, error)
 	var paths []string
 	var external []*input.File
 	for i, arg := range args {
-		if c.External[arg] == nil {
+		if c.External[arg] == nil && c.Documents[arg] == nil {
 			paths = append(paths, arg)
 		} else if slices.Index(args, arg) == i {
-			external = append(external, &input.File{Name: arg, Named: true})
+			external = append(external, input.InMemory(arg, c.Documents[arg]))
 		}
 	}
 	files, err := input.Find(ctx, paths, c.Input)
