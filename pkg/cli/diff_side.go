@@ -37,7 +37,9 @@ func loadSide(ctx context.Context, c workspace.Config, arg string) (side impact.
 	if err != nil {
 		return side, err
 	}
-	side.Live, _ = source.Parse(arg)
+	if side.Live, _ = source.Parse(arg); side.Live.Scheme == source.Kubernetes {
+		side.Live.Scheme, side.Live.Names = source.Admin, kubeRef(arg).Names
+	}
 	side.Inventory, err = ws.Inventory(ctx, []string{arg})
 	if err == nil && len(side.Assignments) == 0 && !slices.ContainsFunc(side.Proxies(), (*workspace.Proxy).HasRoutes) {
 		err = noneFound("diff", "1 path")

@@ -108,9 +108,6 @@ func (c *Config) Find(ctx context.Context, args []string) ([]*input.File, error)
 	return append(files, external...), err
 }
 
-// ReadFile reads a file that Find returned.
-func (*Config) ReadFile(ctx context.Context, f *input.File) ([]byte, error) { return f.Read(ctx) }
-
 // FindAll is like Find for one path, but ignores the include and exclude patterns.
 func (w *Workspace) FindAll(ctx context.Context, path string) ([]*input.File, error) {
 	return input.Find(ctx, []string{path}, input.Options{Tree: w.config.Input.Tree, MaxBytes: w.config.Input.MaxBytes})
