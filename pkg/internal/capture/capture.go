@@ -27,6 +27,7 @@ const (
 	Encoding    = "a byte order mark or UTF-16 encoding"
 	colours     = "colour codes"
 	progress    = "curl's progress meter"
+	verbose     = "the messages of curl -v"
 	fences      = "Markdown fences"
 	lineNumbers = "line numbers"
 )
@@ -50,6 +51,7 @@ func Clean(data []byte, maxBytes int64) (Result, error) {
 	r.update(withoutColours(r.Text), colours)
 	r.update(insideFences(r.Text), fences)
 	r.update(withoutProgress(r.Text), progress)
+	r.update(withoutLateMessages(r.Text), verbose)
 	r.blankSurroundings()
 	r.update(withoutLineNumbers(r.Text), lineNumbers)
 	return r, nil

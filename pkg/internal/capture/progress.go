@@ -29,3 +29,16 @@ func withoutProgress(text []byte) []byte {
 	}
 	return append(out, text[from:]...)
 }
+
+// lateMessage matches what curl -v prints once the response has begun.
+var lateMessage = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`(\* (Closing connection|shutting down connection|Connection #\d+ to host )[^\n]*|[{}] \[\d+ bytes data\]\r?)\n`)
+})
+
+// withoutLateMessages removes the messages of curl -v that can be inside the response.
+func withoutLateMessages(text []byte) []byte {
+	if !bytes.Contains(text[:min(len(text), maxSurroundings)], []byte("< HTTP/")) {
+		return text
+	}
+	return lateMessage().ReplaceAll(text, nil)
+}

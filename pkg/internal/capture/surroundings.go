@@ -27,7 +27,9 @@ var lineKinds = sync.OnceValue(func() []lineKind {
 	return []lineKind{
 		{progress, regexp.MustCompile(`^\s*(% Total +% Received|Dload +Upload)`)},
 		{headers, regexp.MustCompile(`^HTTP/[\d.]+ \d{3}`)},
-		{"the messages of curl -v", regexp.MustCompile(`^([*<>]( |$)|[{}] \[\d+ bytes data\])`)},
+		{verbose, regexp.MustCompile(`^[*<>]( |$)`)},
+		{"wget's messages", regexp.MustCompile(`^(--\d{4}-.*--  http|Resolving \S+ \(|Connecting to \S+[ .]|HTTP request sent|Length: (\d+ |unspecified)|` +
+			`Saving to: |writ(ing|ten) to stdout|- +\d+% \||\s+\d+K [. ]{10}|\d{4}-.* written to stdout)`)},
 		{"kubectl's messages", regexp.MustCompile(`^(Default(ed|ing) container |Use 'kubectl describe |Unable to use a TTY|Warning: |` +
 			`[IWE]\d{4} \d\d:\d\d|Forwarding from |Handling connection for |If you don't see a command prompt|pod "[^"]+" deleted|` +
 			`kubectl exec \[POD\])`)},
