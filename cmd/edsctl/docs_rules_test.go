@@ -6,6 +6,7 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"unicode/utf8"
@@ -119,7 +120,7 @@ func writeInput(t *testing.T, b *strings.Builder, title string, in lintInput) {
 		t.Fatal(err)
 	}
 	for _, e := range others {
-		if bytes.Contains(src, []byte("path: ./"+e.Name())) {
+		if bytes.Contains(src, []byte("path: ./"+e.Name())) || slices.Contains(in.pages, filepath.Join(in.folder, e.Name())) {
 			fmt.Fprintf(b, "\nBeside it `%s`:\n\n%s", e.Name(), shown(t, in.folder+"/"+e.Name()))
 		}
 	}

@@ -39,6 +39,7 @@ func (f finding) line(folder string) string {
 type lintInput struct {
 	folder, name string
 	flags, env   []string // from NAME.flags: command-line flags and NAME=value words
+	pages        []string // the dump or statistics beside a NAME-clusters.txt
 }
 
 func (in lintInput) path() string { return in.folder + "/" + in.name }
@@ -56,6 +57,12 @@ func inputsOf(t *testing.T, id string) (bad, good []lintInput) {
 		kind, _, _ := strings.Cut(strings.TrimSuffix(in.name, filepath.Ext(in.name)), "-")
 		if ext := filepath.Ext(in.name); ext == ".out" || ext == ".flags" || kind != "bad" && kind != "good" {
 			continue
+		}
+		if strings.Contains(in.name, "-stats.") || strings.Contains(in.name, "-dump.") {
+			continue
+		}
+		if strings.Contains(in.name, "-clusters.") {
+			in.pages, _ = filepath.Glob(folder + "/" + kind + "-[ds]*")
 		}
 		words, err := os.ReadFile(in.path() + ".flags")
 		if err != nil && !errors.Is(err, os.ErrNotExist) {
@@ -92,7 +99,7 @@ func (in lintInput) findings(t *testing.T) []finding {
 			return ""
 		},
 	}
-	cli.Main(t.Context(), env, append(append([]string{"validate", "--output", "json"}, in.flags...), in.path()))
+	cli.Main(t.Context(), env, slices.Concat([]string{"validate", "--output", "json", in.path()}, in.pages, in.flags))
 	var out struct{ Findings []finding }
 	if err := json.Unmarshal(stdout.Bytes(), &out); err != nil {
 		t.Fatalf("%s: %v\n%s%s", in.path(), err, stdout.Bytes(), stderr.Bytes())

@@ -54,7 +54,7 @@ type Result struct {
 	Changes []Change `json:"changes"`
 	// Traffic is what the changes do, by client; empty when nothing changed, or there is only one version.
 	Traffic []Traffic `json:"traffic"`
-	// Notes name what could not be compared, because the form of one input does not show it.
+	// Notes name what could not be compared, because the form of one input does not show it, and the state of a running proxy.
 	Notes []string `json:"notes,omitempty"`
 
 	compared *comparison // nil when one side does not exist
@@ -86,6 +86,13 @@ func Compare(p Pair) *Result {
 		out.Notes = notCompared(p)
 		out.Changes, out.compared = append(out.Changes, c.changes...), c
 		out.maskUndecoded(p)
+	}
+	for _, side := range []*eds.Resource{p.Old, p.New} {
+		if side != nil {
+			for _, state := range side.ProxyState() {
+				out.Notes = append(out.Notes, side.File+": "+state.Message)
+			}
+		}
 	}
 	return out
 }

@@ -28,6 +28,9 @@ type Config struct {
 	// Unchecked is set if Envoy is not given the part as written, so validation does not apply: it is in a config dump,
 	// in a Kubernetes object that a controller completes, or is merged into another bootstrap.
 	Unchecked bool
+	// Inactive is set if the entry only carries a problem that a running proxy reports, such as a rejected listener. Message
+	// then gives at most the type.
+	Inactive bool
 }
 
 // Listener is a static or dynamic listener.
@@ -65,7 +68,9 @@ func (f *File) Listeners() []Listener {
 				out = append(out, Listener{static, c.Entry.File, c.Entry.Bootstrap})
 			}
 		case *listenerv3.Listener:
-			out = append(out, Listener{m, c.Entry.File, c.Entry.Bootstrap})
+			if !c.Inactive {
+				out = append(out, Listener{m, c.Entry.File, c.Entry.Bootstrap})
+			}
 		}
 	}
 	return out
@@ -76,7 +81,7 @@ func (f *File) Listeners() []Listener {
 func (f *File) RouteConfigs() []RouteConfig {
 	var out []RouteConfig
 	for _, c := range f.Configs {
-		if m, ok := c.Message.(*routev3.RouteConfiguration); ok {
+		if m, ok := c.Message.(*routev3.RouteConfiguration); ok && !c.Inactive {
 			out = append(out, RouteConfig{m, c.Entry.File, c.Entry.Bootstrap})
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/envoyjson"
 )
 
@@ -19,7 +20,7 @@ var (
 
 // isDumpPart recognizes a section or an entry of a config dump that was cut out with jq or an editor.
 func isDumpPart(n document.Node) bool {
-	return envoyjson.Has(n, dumpEndpointLists...) || envoyjson.Has(n, "dynamic_active_clusters") || envoyjson.Has(envoyjson.Child(n, "endpoint_config"), "cluster_name") ||
+	return envoyjson.Has(n, dumpEndpointLists...) || envoyjson.Has(n, "dynamic_active_clusters", "dynamic_warming_clusters") || envoyjson.Has(envoyjson.Child(n, "endpoint_config"), "cluster_name") ||
 		envoyjson.Has(n, "last_updated") && hasKnownType(envoyjson.Child(n, "cluster"))
 }
 
@@ -59,6 +60,8 @@ func dumpEntries(elements []document.Node, key string, lists []string) []documen
 type dumpedCluster struct {
 	placement
 	loadAssignment document.Node // invalid if it has none
+	warming        bool          // this version is not in use yet
+	updating       bool          // a newer version is warming
 	hasEndpoints   bool          // the dump has an endpoint_config for it
 }
 
@@ -75,6 +78,12 @@ func (r *reader) configDump(root document.Node) {
 	for _, c := range clusters {
 		switch m := c.cluster.Message; {
 		case c.hasEndpoints:
+		case c.warming:
+			if c.loadAssignment.IsValid() {
+				m.LoadAssignment = r.assignment(c.loadAssignment, c.placement).Assignment
+			}
+			r.clusterAlone(c.cluster, c.placement)
+			r.file.Resources[len(r.file.Resources)-1].markWarming()
 		case c.loadAssignment.IsValid():
 			c.where = r.assignmentWire(0, "")
 			res := r.assignment(c.loadAssignment, c.placement)
@@ -87,11 +96,31 @@ func (r *reader) configDump(root document.Node) {
 	if boot == nil && len(clusters) == 0 && len(r.file.Resources) == before {
 		r.searchBelow(root)
 	}
-	whole := envoyjson.Has(root, "configs") && !envoyjson.Has(elements[0], "cluster")
-	if whole && r.named && !slices.ContainsFunc(r.file.Resources[before:], func(res *Resource) bool { return !res.Absent }) {
-		r.file.Resources = r.file.Resources[:before] // taken without include_eds, which no-assignment then points out
+	markUpdating(clusters, r.file.Resources[before:])
+	if envoyjson.Has(root, "configs") && !slices.ContainsFunc(elements, showsEndpoints) && slices.ContainsFunc(elements, isClustersSection) {
+		markWithoutEndpoints(r.file.Resources[before:])
 	}
 	boot.surround(r.file.Resources[before:])
+}
+
+func isClustersSection(n document.Node) bool { return envoyjson.Has(n, dumpClusterLists...) }
+
+// showsEndpoints recognizes the section that include_eds adds, which is empty while every cluster is warming.
+func showsEndpoints(n document.Node) bool {
+	return strings.HasSuffix(envoyjson.TextOf(n, "@type"), ".EndpointsConfigDump") || envoyjson.Has(n, dumpEndpointLists...) || envoyjson.Has(n, "endpoint_config")
+}
+
+// markUpdating marks the active clusters of which a newer version is warming.
+func markUpdating(clusters []*dumpedCluster, resources []*Resource) {
+	updating := map[*Cluster]bool{}
+	for _, c := range clusters {
+		updating[c.cluster] = c.updating
+	}
+	for _, res := range resources {
+		if updating[res.Cluster] {
+			res.addState(admindump.UpdateWarming, "an update of cluster %q is warming, and the previous version serves its requests", res.clusterName())
+		}
+	}
 }
 
 // dumpedClusters decodes one cluster per name, including those that only the dumped bootstrap lists.
@@ -100,8 +129,11 @@ func (r *reader) dumpedClusters(elements []document.Node, boot *Bootstrap) []*du
 	for _, entry := range dumpEntries(elements, "cluster", dumpClusterLists) {
 		nodes = append(nodes, envoyjson.Child(entry, "cluster"))
 	}
-	static := map[string]bool{}
+	static, warming := map[string]bool{}, map[document.Node]bool{}
 	for _, e := range elements {
+		for _, entry := range envoyjson.Items(envoyjson.Child(e, "dynamic_warming_clusters")) {
+			warming[envoyjson.Child(entry, "cluster")] = true
+		}
 		for _, entry := range envoyjson.Items(envoyjson.Child(e, "static_clusters")) {
 			static[envoyjson.TextOf(envoyjson.Child(entry, "cluster"), "name")] = true
 		}
@@ -110,14 +142,15 @@ func (r *reader) dumpedClusters(elements []document.Node, boot *Bootstrap) []*du
 		}
 	}
 	var clusters []*dumpedCluster
-	seen := map[string]bool{}
+	seen := map[string]*dumpedCluster{}
 	for _, n := range nodes {
 		name := envoyjson.TextOf(n, "name")
-		if seen[name] {
+		if active := seen[name]; active != nil {
+			active.updating = active.updating || warming[n]
 			continue
 		}
-		seen[name] = true
 		c := &dumpedCluster{placement: r.clusterPlace(ShapeConfigDump, len(clusters)), loadAssignment: envoyjson.Child(n, "load_assignment")}
+		seen[name], c.warming = c, warming[n]
 		c.cluster, _ = r.decodeCluster(n, c.placement)
 		c.cluster.Problems = nil // Envoy's own output
 		if boot != nil && static[name] {
@@ -132,8 +165,9 @@ func (r *reader) dumpedClusters(elements []document.Node, boot *Bootstrap) []*du
 func (r *reader) dumpedEndpoints(elements []document.Node, clusters []*dumpedCluster) {
 	waiting := map[string][]*dumpedCluster{}
 	for _, c := range clusters {
-		name := edsName(c.cluster.Message)
-		waiting[name] = append(waiting[name], c)
+		if name := edsName(c.cluster.Message); !c.warming {
+			waiting[name] = append(waiting[name], c)
+		}
 	}
 	for _, entry := range dumpEntries(elements, "endpoint_config", dumpEndpointLists) {
 		n := envoyjson.Child(entry, "endpoint_config")

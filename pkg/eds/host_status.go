@@ -84,6 +84,7 @@ func (r *reader) addHosts(status *adminv3.ClusterStatus, shape Shape) {
 	res := r.newResource(shape)
 	res.Assignment = hoststatus.Assignment(status, hoststatus.EffectiveHealth)
 	res.Name, res.Original, res.Hosts = res.Assignment.GetClusterName(), res.Assignment, status.GetHostStatuses()
+	res.status = status
 	r.add(res)
 }
 

@@ -1,5 +1,7 @@
 package eds
 
+import "github.com/edsctl/edsctl/pkg/internal/admindump"
+
 // Kind is what a Resource represents.
 type Kind uint8
 
@@ -13,6 +15,8 @@ const (
 	KindUnreadable
 	// KindEmpty is a readable file or response with neither an assignment nor a cluster.
 	KindEmpty
+	// KindWarming is a cluster that a running proxy does not use yet, so it has no hosts.
+	KindWarming
 )
 
 // Kind returns what the resource represents.
@@ -20,6 +24,8 @@ func (r *Resource) Kind() Kind {
 	switch {
 	case !r.Absent:
 		return KindAssignment
+	case hasRule(r.Problems, admindump.ClusterWarming):
+		return KindWarming
 	case r.Unreadable:
 		return KindUnreadable
 	case r.Cluster != nil:

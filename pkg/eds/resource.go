@@ -115,7 +115,8 @@ type Resource struct {
 	// Node is the assignment in its document; invalid for binary and text proto.
 	Node document.Node
 
-	text *textpb.Node // the assignment in text proto, nil elsewhere
+	text   *textpb.Node           // the assignment in text proto, nil elsewhere
+	status *adminv3.ClusterStatus // its cluster in /clusters, or nil
 }
 
 // Cluster is the Cluster around an assignment.

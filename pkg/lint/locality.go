@@ -10,6 +10,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
 )
 
 var localityRules = []string{
@@ -130,7 +131,7 @@ func missingWeights(c *Context, report func(diag.Problem)) {
 			}
 		}
 	}
-	if missing == 0 {
+	if missing == 0 || !c.Resource.Shows().Has(eds.ShowsPolicy) {
 		return
 	}
 	message := fmt.Sprintf("%d of %d localities have no load_balancing_weight: they get no traffic when locality weights are used", missing, all)

@@ -8,11 +8,14 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
 	lbenvoy "github.com/edsctl/edsctl/pkg/lb/envoy"
 )
 
+const rulePanicUnknown = "panic-threshold-unknown"
+
 var trafficRules = []string{
-	"draining-excluded", "endpoint-weight-ignored", "host-weight-sum-overflow", "locality-weight-sum-overflow", "no-usable-endpoint", "panic-ignores-health", "priority-without-health-source",
+	"draining-excluded", "endpoint-weight-ignored", "host-weight-sum-overflow", "locality-weight-sum-overflow", "no-usable-endpoint", "panic-ignores-health", rulePanicUnknown, "priority-without-health-source",
 }
 
 // traffic counts endpoints during the walk, for the rules about where requests go with the health in the file.
@@ -128,6 +131,10 @@ func (w *walk) panics(loads lbenvoy.Loads, cfg lbenvoy.LoadConfig) {
 		if of > 0 {
 			percent = 100 * usable / of
 		}
+		if w.c.Cluster == nil && !w.c.Resource.Shows().Has(eds.ShowsPolicy) {
+			w.report(problemf(rulePanicUnknown, nil, "only %d of the %d hosts of priority %d are usable; whether the others get traffic depends on the panic threshold, which /clusters does not show", usable, c.Hosts, p))
+			continue
+		}
 		w.report(diag.Problem{
 			Rule: "panic-ignores-health", Path: groupPath(firstOf(w.c.Resource.Assignment, uint32(p), unhealthy)),
 			Message: fmt.Sprintf("priority %d is in panic: %d%% of its endpoints are usable, the threshold is %d%%, so its %d UNHEALTHY or DRAINING endpoints get traffic too",
@@ -164,7 +171,7 @@ func (w *walk) unusable(loads lbenvoy.Loads, cfg lbenvoy.LoadConfig) {
 		usable += c.Healthy + c.Degraded
 	}
 	envoy := usable == 0 && cfg.PanicThreshold == 0 || w.hashWithoutWeights()
-	if !envoy && w.traffic.grpc > 0 {
+	if !envoy && (w.traffic.grpc > 0 || !w.c.Resource.Shows().Has(eds.ShowsPolicy)) {
 		return
 	}
 	p := diag.Problem{Rule: "no-usable-endpoint", Path: diag.Path{}.Field("endpoints")}
@@ -184,7 +191,7 @@ func (w *walk) unusable(loads lbenvoy.Loads, cfg lbenvoy.LoadConfig) {
 // hashWithoutWeights tells whether a hash policy weights localities of which none has a weight (thread_aware_lb_impl.cc).
 func (w *walk) hashWithoutWeights() bool {
 	hash := w.c.Policy(diag.Envoy).Find("ring_hash", "maglev")
-	if hash == nil || !hash.LocalityWeighted {
+	if hash == nil || !hash.LocalityWeighted || !w.c.Resource.Shows().Has(eds.ShowsPolicy) {
 		return false
 	}
 	for _, g := range w.c.Resource.Assignment.GetEndpoints() {

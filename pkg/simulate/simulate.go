@@ -30,6 +30,7 @@ func (s *run) simulate(r *eds.Resource) (*Result, error) {
 		return nil, err
 	}
 	s.judge()
+	s.noteShape(r)
 	s.result.noteForm(r, client)
 	s.whatIfNotes()
 	s.result.AddNotes(documentedNotes...)
@@ -42,7 +43,7 @@ func (s *run) simulate(r *eds.Resource) (*Result, error) {
 	case s.result.Verdict == string(diag.NotApplicable): // nothing to say about traffic
 	case len(r.UndecodedValues()) > 0:
 		s.refuseUndecoded(r.UndecodedValues()[0])
-	case !s.result.Accepted() && !o.Force:
+	case !s.result.Accepted() && !o.Force, r.Kind() == eds.KindWarming:
 		s.withoutShares()
 	case client == diag.GRPC:
 		s.grpc()
@@ -99,6 +100,10 @@ func (s *run) prepare(r *eds.Resource) error {
 		_, s.kind = describeCluster(clusterOf(changed), changed.Source)
 	}
 	s.resource, s.unreachable, s.failed = changed, what.unreachable, what.failed
+	if s.ignoresLocalityWeights() {
+		s.o = new(*s.o)
+		s.o.LocalityWeighted = new(false)
+	}
 	s.result = &Result{
 		Name: r.Name, File: r.File, Line: r.Span(nil).Start.Line, Client: s.client.String(), APIVersion: string(r.APIVersion),
 		Method: "analytic", Notes: []string{}, Drops: []Drop{}, Priorities: []Priority{}, Endpoints: []Endpoint{},
@@ -182,7 +187,6 @@ func asEDS(m *clusterv3.Cluster) *clusterv3.Cluster {
 
 // noteForm says what the form of the input leaves out, and how it was converted.
 func (r *Result) noteForm(resource *eds.Resource, client diag.Client) {
-	r.noteShape(resource)
 	if v := resource.APIVersion; v == eds.V2 || v == eds.V3Alpha {
 		r.note("api-upgraded", "the assignment uses API %s and was upgraded to v3 for the simulation", v)
 	}

@@ -187,12 +187,19 @@ func (c *composite) unknown(u *upstream) string {
 		return ""
 	case r == nil:
 		return "the cluster is not in the input; add its CDS file or use a config dump"
+	case r.Kind() == eds.KindWarming:
+		return ""
 	}
+	version := cmp.Or(c.o.EnvoyVersion, eds.NewestEnvoy)
 	switch name, kind := describeCluster(clusterOf(r), r.Source); {
 	case kind == kindNoEndpoints:
 		return fmt.Sprintf("a cluster of type %s finds its hosts at run time", name)
-	case kind == kindEDS && r.Absent:
+	case kind == kindEDS && r.Kind() != eds.KindAssignment:
 		return "its endpoints are not in the input; add its EDS file or use a config dump with include_eds"
+	case c.client == diag.Envoy && policyUnknown(r, version):
+		return unknownPolicy
+	case !r.Shows().Has(eds.ShowsPolicy) && new(eds.EnvoyPolicy(clusterOf(r), version)).Has("subset"):
+		return "its subsets depend on metadata, which /clusters does not show; use a config dump with include_eds"
 	}
 	return ""
 }

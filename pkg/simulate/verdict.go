@@ -9,9 +9,18 @@ import (
 	"github.com/edsctl/edsctl/pkg/lb/grpc"
 )
 
+const unknownPolicy = "it uses a third-party load balancing policy, which is not modelled"
+
 // judge asks for the client's verdict and writes it into the result.
 func (s *run) judge() {
 	s.result.Verdict = string(diag.Accept)
+	if s.resource.Kind() == eds.KindWarming {
+		return
+	}
+	if s.client == diag.Envoy && s.kind != kindNoEndpoints && policyUnknown(s.resource, s.version()) {
+		s.result.Verdict, s.result.Message = string(diag.NotApplicable), unknownPolicy
+		return
+	}
 	if s.kind == kindNoEndpoints {
 		s.result.Verdict = string(diag.NotApplicable)
 		s.result.Message = "a cluster of type " + s.result.Cluster.Type + " does not use an endpoint assignment"

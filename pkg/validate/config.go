@@ -86,7 +86,7 @@ func judgeConfig(config *eds.Config, clusters map[string]bool, o Options, emit f
 		add(p, i < len(r.Around))
 	}
 	slices.SortFunc(lost, comparePaths)
-	if config.Message != nil {
+	if config.Message != nil && !config.Inactive {
 		lint.Config(c, config.Message, clusters, func(p diag.Problem) {
 			if !follows(p.Path, lost) {
 				add(p, false)

@@ -5,14 +5,10 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"net"
 	"slices"
-	"strconv"
 	"strings"
 
 	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
-	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
-	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/admindump"
@@ -59,12 +55,10 @@ func ReadAdmin(ctx context.Context, d Dial, names []string) (*Admin, error) {
 // mergeAdmin combines the two pages: only the dump has locality weights and metadata, and only /clusters says why a host
 // is unhealthy.
 func mergeAdmin(get func(page string) ([]byte, error), names []string) (*Admin, error) {
-	var dump []byte
+	replies := map[string][]byte{}
 	pages, err := admindump.Read(func(page string) ([]byte, error) {
 		data, err := get(page)
-		if page == admindump.DumpPage {
-			dump = data
-		}
+		replies[page] = data
 		return data, err
 	}, "")
 	if err != nil {
@@ -79,28 +73,16 @@ func mergeAdmin(get func(page string) ([]byte, error), names []string) (*Admin, 
 		out.Warming = append(out.Warming, cluster.Name)
 	}
 	slices.Sort(out.Warming)
-	unused := map[string][]*adminv3.ClusterStatus{} // by assignment name, which clusters may share
-	for _, c := range pages.Hosts.GetClusterStatuses() {
-		name := cmp.Or(c.GetEdsServiceName(), c.GetName())
-		unused[name] = append(unused[name], c)
+	load := func(page string, shape eds.Shape) *eds.File {
+		return eds.NewLoader(eds.Options{Format: eds.JSON, Shape: shape}).Load("config_dump", replies[page], true)
 	}
-	loaded := eds.NewLoader(eds.Options{Format: eds.JSON, Shape: eds.ShapeConfigDump}).Load("config_dump", dump, true)
-	out.Dump = loaded
-	for _, r := range loaded.Resources {
-		if r.Kind() != eds.KindAssignment || !isEndpointsDump(r) {
+	out.Dump = load(admindump.DumpPage, eds.ShapeConfigDump)
+	out.Dump.AddPages(load(admindump.ClustersPage, eds.ShapeHostStatus), nil)
+	for _, r := range out.Dump.Resources {
+		if r.Kind() != eds.KindAssignment {
 			continue
 		}
-		a := AdminAssignment{Resource: r, WithEDSHealth: r, Cluster: r.Name, Hosts: map[string]string{}}
-		if same := unused[r.Name]; len(same) > 0 {
-			i := max(0, slices.IndexFunc(same, func(c *adminv3.ClusterStatus) bool {
-				return r.Cluster != nil && c.GetName() == r.Cluster.Message.GetName()
-			}))
-			a.merge(same[i])
-			unused[r.Name] = slices.Delete(same, i, i+1)
-		}
-		if r.Dumped != nil && r.Cluster != nil { // it may be the local cluster or a member of an aggregate cluster
-			r.Dumped.Assignments[a.Cluster] = a.Resource
-		}
+		a := newAdminAssignment(r)
 		if len(names) == 0 || slices.Contains(names, r.Name) || slices.Contains(names, a.Cluster) {
 			out.Assignments = append(out.Assignments, a)
 		}
@@ -108,39 +90,22 @@ func mergeAdmin(get func(page string) ([]byte, error), names []string) (*Admin, 
 	return out, nil
 }
 
-// isEndpointsDump tells an assignment of the endpoints dump from the load_assignment of a cluster in the same file.
-func isEndpointsDump(r *eds.Resource) bool {
-	return r.Cluster == nil || r.Cluster.Message.GetLoadAssignment() == nil
-}
-
-// merge takes the health of each host from /clusters.
-func (a *AdminAssignment) merge(c *adminv3.ClusterStatus) {
-	a.Cluster = c.GetName()
-	hosts := map[string]*adminv3.HostStatus{}
-	for _, host := range c.GetHostStatuses() {
-		key := addressKey(host.GetAddress())
-		hosts[key] = host
+func newAdminAssignment(r *eds.Resource) AdminAssignment {
+	a := AdminAssignment{Resource: r, WithEDSHealth: r, Cluster: r.Name, Hosts: map[string]string{}}
+	if r.Cluster != nil {
+		a.Cluster = r.Cluster.Message.GetName()
+	}
+	for _, host := range r.Hosts {
 		if flags := healthFlags(host.GetHealthStatus()); flags != "" {
-			a.Hosts[key] = flags
+			a.Hosts[hoststatus.Address(host.GetAddress())] = flags
 		}
 	}
-	a.WithEDSHealth = withHealth(a.Resource, hosts, hoststatus.EDSHealth)
-	a.Resource = withHealth(a.Resource, hosts, hoststatus.EffectiveHealth)
-	a.Resource.Hosts = c.GetHostStatuses()
-}
-
-func withHealth(r *eds.Resource, hosts map[string]*adminv3.HostStatus, health func(*adminv3.HostStatus) corev3.HealthStatus) *eds.Resource {
-	cla := proto.CloneOf(r.Assignment)
-	for _, group := range cla.GetEndpoints() {
-		for _, ep := range group.GetLbEndpoints() {
-			if host := hosts[addressKey(ep.GetEndpoint().GetAddress())]; host != nil {
-				ep.HealthStatus = cmp.Or(health(host), corev3.HealthStatus_HEALTHY)
-			}
-		}
+	if len(a.Hosts) > 0 {
+		a.WithEDSHealth = new(*r)
+		sent, _ := hoststatus.Merge(r.Assignment, r.Hosts, hoststatus.EDSHealth)
+		a.WithEDSHealth.Assignment, a.WithEDSHealth.Original = sent, sent
 	}
-	out := *r
-	out.Assignment, out.Original, out.CoarseHealth = cla, cla, false
-	return &out
+	return a
 }
 
 // healthFlags lists the flags that the proxy set on a host itself.
@@ -164,15 +129,4 @@ func healthFlags(h *adminv3.HostHealthStatus) string {
 		}
 	}
 	return strings.Join(out, ",")
-}
-
-// addressKey is an address in the form in which /clusters has it.
-func addressKey(a *corev3.Address) string {
-	if p := a.GetPipe(); p != nil {
-		return p.GetPath()
-	}
-	if internal := a.GetEnvoyInternalAddress(); internal != nil {
-		return "envoy://" + internal.GetServerListenerName() + "/" + internal.GetEndpointId()
-	}
-	return net.JoinHostPort(a.GetSocketAddress().GetAddress(), strconv.Itoa(int(a.GetSocketAddress().GetPortValue())))
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/edsctl/edsctl/pkg/internal/admindump"
+	"github.com/edsctl/edsctl/pkg/internal/hoststatus"
 )
 
 func readFile(t *testing.T, path string) []byte {
@@ -27,7 +28,7 @@ func hostLines(a *Admin) []string {
 	for _, x := range a.Assignments {
 		for _, g := range x.Resource.Assignment.GetEndpoints() {
 			for _, ep := range g.GetLbEndpoints() {
-				key := addressKey(ep.GetEndpoint().GetAddress())
+				key := hoststatus.Address(ep.GetEndpoint().GetAddress())
 				out = append(out, fmt.Sprintf("%s %s %s p%d %s w%d lw%d %s", x.Cluster, x.Resource.Name, key, g.GetPriority(), ep.GetHealthStatus(),
 					ep.GetLoadBalancingWeight().GetValue(), g.GetLoadBalancingWeight().GetValue(), x.Hosts[key]))
 			}

@@ -18,7 +18,7 @@ const (
 
 // PageGlobs match the usual names of saved pages that do not end in .json.
 func PageGlobs() []string {
-	return []string{"*dump", "*clusters", "*stats", "*metrics", "*.prom", "*{dump,clusters,stats,metrics}*.txt"}
+	return []string{"{config_dump,clusters,stats}", "*.{dump,config_dump,clusters,stats,metrics,prom}", "*{dump,clusters,stats,metrics}*.txt"}
 }
 
 // SavedPage is a file, by its index, with the page that it is named after.

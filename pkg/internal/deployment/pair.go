@@ -13,6 +13,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/admindump"
 )
 
 // pairAssignments gives each assignment without a cluster the EDS clusters that ask for it.
@@ -22,7 +23,7 @@ func (s *Set) pairAssignments(resources []*eds.Resource) {
 		switch {
 		case r.Cluster == nil && r.Kind() == eds.KindAssignment:
 			assignments = append(assignments, r)
-		case r.Cluster != nil && r.Kind() != eds.KindAssignment && r.NamedBy == nil && eds.ClusterType(r.Cluster.Message) == eds.TypeEDS:
+		case r.Cluster != nil && r.Kind() != eds.KindAssignment && r.Kind() != eds.KindWarming && r.NamedBy == nil && eds.ClusterType(r.Cluster.Message) == eds.TypeEDS:
 			clusters = append(clusters, r)
 		case r.NamedBy != nil && !r.Embedded:
 			referenced = append(referenced, r)
@@ -132,6 +133,10 @@ func (s *Set) leaveUnpaired(a *eds.Resource, format string, candidates []*eds.Re
 
 // attachCluster returns a copy of an assignment as the cluster of an entry receives it.
 func attachCluster(a, entry *eds.Resource) *eds.Resource {
+	if a.Reported() && len(entry.ProxyState()) > 0 { // the assignment supplies what a dump without include_eds lacks
+		entry = new(*entry)
+		entry.Around = slices.DeleteFunc(slices.Clone(entry.Around), func(p diag.Problem) bool { return p.Rule == admindump.DumpWithoutEndpoints })
+	}
 	out := *a
 	out.NamedBy, out.Cluster, out.Origin = entry, entry.Cluster, entry.Origin
 	out.Bootstrap, out.Dumped = entry.Bootstrap, cmp.Or(entry.Dumped, a.Dumped)

@@ -11,8 +11,10 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/admindump"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -23,6 +25,8 @@ type Snapshot struct {
 	Warming     []string    // clusters of an Envoy that wait for their first assignment
 	// Dump, if set, is an Envoy's config dump. File takes listeners, routes and clusters without endpoints from it.
 	Dump *eds.File
+	// Stats, if set, is an Envoy's /stats page, which File combines with the rest.
+	Stats []byte
 
 	named sync.Once // both sides of a diff may be the same snapshot
 }
@@ -190,13 +194,13 @@ func (s *Snapshot) File(name string) *eds.File {
 		}
 		if s.Dump != nil {
 			for _, c := range s.Dump.Configs {
-				c.Entry.File = name
+				c.Entry.File, c.Entry.Problems = name, withoutPositions(c.Entry.Problems)
 			}
 		}
 	})
 	add := func(r eds.Resource) {
 		// Positions would refer to the text of a reply, which the user does not see.
-		r.File, r.Node = name, document.Node{}
+		r.File, r.Node, r.Problems = name, document.Node{}, withoutPositions(r.Problems)
 		if r.Cluster != nil {
 			r.Cluster = &eds.Cluster{File: name, Message: r.Cluster.Message}
 		}
@@ -212,11 +216,23 @@ func (s *Snapshot) File(name string) *eds.File {
 	}
 	if s.Dump != nil {
 		for _, r := range s.Dump.Resources {
-			if r.Kind() == eds.KindCluster {
+			if r.Kind() == eds.KindCluster || r.Kind() == eds.KindWarming {
 				add(*r)
 			}
 		}
-		f.Configs = s.Dump.Configs
+		f.Configs = slices.Clip(s.Dump.Configs)
 	}
+	f.AddPages(nil, s.Stats)
 	return f
+}
+
+// withoutPositions removes the positions from the problems about a proxy's state.
+func withoutPositions(problems []diag.Problem) []diag.Problem {
+	problems = slices.Clone(problems)
+	for i, p := range problems {
+		if admindump.IsStateRule(p.Rule) {
+			problems[i].Span = diag.Span{}
+		}
+	}
+	return problems
 }

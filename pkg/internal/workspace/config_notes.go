@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/decode"
 	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/route"
@@ -23,7 +24,7 @@ func configNotes(f *File) []string {
 	var notes []string
 	noted := map[string]bool{}
 	for _, finding := range report.Findings {
-		if finding.Severity != diag.Error || noted[finding.File] {
+		if finding.Severity != diag.Error || admindump.IsStateRule(finding.Rule) || noted[finding.File] {
 			continue
 		}
 		noted[finding.File] = true

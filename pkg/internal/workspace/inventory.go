@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/deployment"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -26,7 +27,7 @@ type Inventory struct {
 
 // Inventory loads the files that the arguments name. The error joins the files that cannot be read; the result covers the rest.
 func (w *Workspace) Inventory(ctx context.Context, args []string) (*Inventory, error) {
-	inputs, err := w.Find(ctx, args)
+	inputs, err := w.findWithPages(ctx, args)
 	errs := []error{err}
 	inv := &Inventory{}
 	for _, f := range w.Load(ctx, inputs) {
@@ -54,14 +55,17 @@ func (inv *Inventory) add(f *File) error {
 	inv.addConfigs(f)
 	for _, c := range f.Configs {
 		inv.noteProblems(c.Entry, "config-path-not-found")
+		for _, p := range c.Entry.ProxyState() {
+			inv.Notes = append(inv.Notes, problemNote(c.Entry, p))
+		}
 	}
 	inv.Notes = append(inv.Notes, configNotes(f)...)
 	var errs []error
-	var withoutEndpoints []string
+	var withoutEndpoints, stateNotes []string
 	for _, r := range f.Used() {
 		switch {
 		case !f.Named && r.Unreadable && inv.noteProblems(r, "template-unrendered"):
-		case r.Kind() == eds.KindAssignment || r.Kind() == eds.KindCluster && simulate.WithoutEndpoints(r):
+		case r.Kind() == eds.KindAssignment || r.Kind() == eds.KindWarming || r.Kind() == eds.KindCluster && simulate.WithoutEndpoints(r):
 			if r.NamedBy != nil {
 				inv.noteProblems(r.NamedBy, "eds-path-not-found")
 			}
@@ -70,6 +74,9 @@ func (inv *Inventory) add(f *File) error {
 			errs = append(errs, AbsentError(r))
 		case r.Cluster != nil && !inv.noteProblems(r, "eds-path-not-found"):
 			withoutEndpoints = append(withoutEndpoints, r.Cluster.Message.GetName())
+			for _, p := range r.ProxyState() {
+				stateNotes = append(stateNotes, problemNote(r, p))
+			}
 		}
 	}
 	if n := len(withoutEndpoints); n > 0 {
@@ -79,7 +86,13 @@ func (inv *Inventory) add(f *File) error {
 		}
 		inv.Notes = append(inv.Notes, fmt.Sprintf("%s: the input has no endpoints for cluster %q%s", f.Name, withoutEndpoints[0], others))
 	}
+	slices.Sort(stateNotes)
+	inv.Notes = append(inv.Notes, slices.Compact(stateNotes)...)
 	return errors.Join(errs...)
+}
+
+func problemNote(r *eds.Resource, p diag.Problem) string {
+	return strings.TrimSuffix(fmt.Sprintf("%s: %s; %s", r.File, p.Message, p.Hint), "; ")
 }
 
 // noteProblems adds a note for each of a resource's problems with a rule, and reports whether there were any.
@@ -89,7 +102,7 @@ func (inv *Inventory) noteProblems(r *eds.Resource, rule string) (found bool) {
 			continue
 		}
 		found = true
-		note := strings.TrimSuffix(fmt.Sprintf("%s: %s; %s", r.File, p.Message, p.Hint), "; ")
+		note := problemNote(r, p)
 		if len(inv.Notes) == 0 || inv.Notes[len(inv.Notes)-1] != note {
 			inv.Notes = append(inv.Notes, note)
 		}

@@ -28,7 +28,7 @@ type Validation struct {
 // Validate checks the files that the arguments name. The error joins the failures to read a file; the result covers the rest.
 // If names are given, only those assignments or clusters are checked, and any unreadable text that might contain them.
 func (w *Workspace) Validate(ctx context.Context, args []string, names ...string) (*Validation, error) {
-	inputs, err := w.Find(ctx, args)
+	inputs, err := w.findWithPages(ctx, args)
 	errs := []error{err}
 	files := w.Load(ctx, inputs)
 	for _, f := range files {

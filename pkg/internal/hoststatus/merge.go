@@ -1,0 +1,111 @@
+package hoststatus
+
+import (
+	"cmp"
+	"net"
+	"net/netip"
+	"slices"
+	"strconv"
+
+	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/wrapperspb"
+)
+
+// Address returns an address as /clusters prints it.
+func Address(a *corev3.Address) string {
+	if p := a.GetPipe(); p != nil {
+		return p.GetPath()
+	}
+	if internal := a.GetEnvoyInternalAddress(); internal != nil {
+		return "envoy://" + internal.GetServerListenerName() + "/" + internal.GetEndpointId()
+	}
+	host := a.GetSocketAddress().GetAddress()
+	if ip, err := netip.ParseAddr(host); err == nil {
+		host = ip.String()
+	}
+	return withPort(host, a)
+}
+
+func withPort(host string, a *corev3.Address) string {
+	return net.JoinHostPort(host, strconv.Itoa(int(a.GetSocketAddress().GetPortValue())))
+}
+
+// Merge returns a copy of an assignment that has exactly the given hosts, with their health. A host keeps the locality, weight
+// and metadata of the endpoint with its address, or with the name that it was resolved from. same reports whether every host
+// had such an endpoint, and every endpoint with an IP address a host.
+func Merge(cla *endpointv3.ClusterLoadAssignment, hosts []*adminv3.HostStatus, health func(*adminv3.HostStatus) corev3.HealthStatus) (merged *endpointv3.ClusterLoadAssignment, same bool) {
+	byAddress, byName := map[string][]*adminv3.HostStatus{}, map[string][]*adminv3.HostStatus{}
+	for _, host := range hosts {
+		address, name := Address(host.GetAddress()), withPort(host.GetHostname(), host.GetAddress())
+		byAddress[address], byName[name] = append(byAddress[address], host), append(byName[name], host)
+	}
+	merged, same = proto.CloneOf(cla), true
+	placed := map[*adminv3.HostStatus]bool{}
+	for _, group := range merged.GetEndpoints() {
+		endpoints := group.GetLbEndpoints()
+		group.LbEndpoints = nil
+		for _, e := range endpoints {
+			address := e.GetEndpoint().GetAddress()
+			if copies := byAddress[Address(address)]; len(copies) > 0 {
+				// A static cluster can list an address several times, and each copy has its own health.
+				host := copies[max(0, slices.IndexFunc(copies, func(h *adminv3.HostStatus) bool { return !placed[h] }))]
+				e.HealthStatus, placed[host] = cmp.Or(health(host), corev3.HealthStatus_HEALTHY), true
+				group.LbEndpoints = append(group.LbEndpoints, e)
+				continue
+			}
+			if _, err := netip.ParseAddr(address.GetSocketAddress().GetAddress()); err == nil || address.GetSocketAddress() == nil {
+				same = false
+				continue
+			}
+			for _, host := range byName[withPort(cmp.Or(e.GetEndpoint().GetHostname(), address.GetSocketAddress().GetAddress()), address)] {
+				if !placed[host] {
+					resolved := lbEndpoint(host, health)
+					resolved.Metadata, placed[host] = e.GetMetadata(), true
+					group.LbEndpoints = append(group.LbEndpoints, resolved)
+				}
+			}
+		}
+	}
+	for _, host := range hosts {
+		if !placed[host] {
+			group := groupOf(merged, host)
+			group.LbEndpoints, same = append(group.LbEndpoints, lbEndpoint(host, health)), false
+		}
+	}
+	return merged, same
+}
+
+// groupOf finds or adds the group of a host's priority and locality.
+func groupOf(cla *endpointv3.ClusterLoadAssignment, host *adminv3.HostStatus) *endpointv3.LocalityLbEndpoints {
+	for _, g := range cla.GetEndpoints() {
+		if keyOf(g.GetPriority(), g.GetLocality()) == keyOf(host.GetPriority(), host.GetLocality()) {
+			return g
+		}
+	}
+	group := &endpointv3.LocalityLbEndpoints{Priority: host.GetPriority(), Locality: host.GetLocality()}
+	cla.Endpoints = append(cla.Endpoints, group)
+	return group
+}
+
+type groupKey struct {
+	priority              uint32
+	region, zone, subZone string
+}
+
+func keyOf(priority uint32, l *corev3.Locality) groupKey {
+	return groupKey{priority, l.GetRegion(), l.GetZone(), l.GetSubZone()}
+}
+
+func lbEndpoint(host *adminv3.HostStatus, health func(*adminv3.HostStatus) corev3.HealthStatus) *endpointv3.LbEndpoint {
+	e := &endpointv3.LbEndpoint{
+		HostIdentifier: &endpointv3.LbEndpoint_Endpoint{Endpoint: &endpointv3.Endpoint{Address: host.GetAddress(), Hostname: host.GetHostname()}},
+		HealthStatus:   health(host),
+	}
+	if host.GetWeight() > 0 {
+		e.LoadBalancingWeight = wrapperspb.UInt32(host.GetWeight())
+	}
+	return e
+}

@@ -1,0 +1,5 @@
+configs:
+- "@type": type.googleapis.com/envoy.admin.v3.ClustersConfigDump
+  dynamic_warming_clusters:
+  - cluster: {name: web, type: EDS, eds_cluster_config: {eds_config: {ads: {}}}}
+- "@type": type.googleapis.com/envoy.admin.v3.EndpointsConfigDump
