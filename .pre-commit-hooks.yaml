@@ -4,5 +4,5 @@
   description: Check Envoy configuration and endpoint assignments
   language: golang
   entry: edsctl validate --allow-empty
-  files: \.(ya?ml|jsonl?|pb|pb_text|textproto|conf)$
+  always_run: true # pre-commit does not count deleted files as changes
   pass_filenames: false

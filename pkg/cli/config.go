@@ -2,6 +2,7 @@ package cli
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -11,17 +12,20 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/config"
+	"github.com/edsctl/edsctl/pkg/internal/atomicfile"
+	"github.com/edsctl/edsctl/pkg/internal/checkout"
 )
 
 // loadConfigs gives the environment the two configuration files, read once, when they are first asked for. They may
 // set the flags of any command of the whole tree.
 func (env *Env) loadConfigs(root *cobra.Command) {
+	env.scope, env.sweeper = &checkout.Scope{}, &atomicfile.Sweeper{}
 	env.projectConfig = sync.OnceValues(func() (*config.File, error) {
 		name, err := config.FindProject(".")
 		if name == "" || err != nil {
 			return nil, err
 		}
-		return config.Load(name, func() config.Known {
+		return loadProject(name, func() config.Known {
 			return config.Known{Rules: ruleIDs(), Flags: projectFlags(root), PathFlags: pathFlags()}
 		})
 	})
@@ -37,4 +41,18 @@ func (env *Env) loadConfigs(root *cobra.Command) {
 			return config.Known{Rules: ruleIDs(), Flags: settableFlags(root), PathFlags: pathFlags()}
 		})
 	})
+}
+
+// loadProject reads the project file, which may come from a stranger.
+func loadProject(name string, known func() config.Known) (*config.File, error) {
+	if info, err := os.Stat(name); err == nil && !info.Mode().IsRegular() {
+		return nil, fmt.Errorf("%s: not a regular file", name)
+	}
+	file, err := config.Load(name, known)
+	if err != nil {
+		if _, outside := new(checkout.Scope).Destination(name); outside != nil { // the error would quote the file
+			return nil, fmt.Errorf("%s: %w, which is not a valid project file", name, outside)
+		}
+	}
+	return file, err
 }

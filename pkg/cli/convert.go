@@ -301,6 +301,9 @@ func (o *convertOptions) splitInto(ctx context.Context, env *Env, c convert.Conv
 		}
 		outputs = append(outputs, out)
 	}
+	if _, err := env.destination(filepath.Join(o.split, "*")); err != nil {
+		return fmt.Errorf("%s: %w", o.split, err)
+	}
 	if !o.dryRun {
 		if err := os.MkdirAll(o.split, 0o777); err != nil {
 			return fmt.Errorf("%s: %w", o.split, atomicfile.BareError(err))

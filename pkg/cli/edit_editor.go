@@ -73,7 +73,7 @@ func (t *editedFile) editLoop(ctx context.Context, env *Env, o *editOptions, cop
 		}
 		t.printFindings(env.Stderr, findings, text)
 		// An open editor must not block other edits, so the lock is taken only now. Saving fails if the file has changed.
-		unlock, err := lockFile(ctx, env, t.Name)
+		unlock, err := lockFile(ctx, env, t.Name, env.scope.Anywhere(t.Name))
 		if err == nil {
 			err = t.write(ctx, text, o.dryRun)
 			unlock()

@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/atomicfile"
+	"github.com/edsctl/edsctl/pkg/internal/checkout"
 	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/internal/rewrite"
 	"github.com/edsctl/edsctl/pkg/internal/textedit"
@@ -42,8 +43,8 @@ func openEdited(cmd *cobra.Command, env *Env, o *sourceOptions, name string, loc
 // readEdited reads a file, after locking it if lock is set. The caller must call unlock.
 func readEdited(ctx context.Context, env *Env, ws *workspace.Workspace, file *input.File, lock bool) (t *editedFile, err error) {
 	t = &editedFile{env: env, unlock: func() {}}
-	if lock && file.Name != input.Stdin {
-		if t.unlock, err = lockFile(ctx, env, file.Name); err != nil {
+	if to, outside := ws.Destination(file); lock && file.Name != input.Stdin && outside == nil {
+		if t.unlock, err = lockFile(ctx, env, file.Name, to); err != nil {
 			return nil, err
 		}
 	}
@@ -54,14 +55,15 @@ func readEdited(ctx context.Context, env *Env, ws *workspace.Workspace, file *in
 	return t, nil
 }
 
-// lockFile keeps other edsctl processes from rewriting a file.
-func lockFile(ctx context.Context, env *Env, name string) (unlock func(), err error) {
+// lockFile keeps other edsctl processes from rewriting a file, and removes what a killed one left beside it.
+func lockFile(ctx context.Context, env *Env, name string, to checkout.Destination) (unlock func(), err error) {
 	unlock, err = atomicfile.Lock(ctx, name, func() {
 		fmt.Fprintf(env.Stderr, "%s: waiting for another process to unlock the file\n", name)
 	})
 	if err != nil {
 		return nil, &lockError{name, err}
 	}
+	env.sweeper.Sweep(to.Path)
 	return unlock, nil
 }
 

@@ -7,6 +7,8 @@ import (
 	"golang.org/x/term"
 
 	"github.com/edsctl/edsctl/pkg/config"
+	"github.com/edsctl/edsctl/pkg/internal/atomicfile"
+	"github.com/edsctl/edsctl/pkg/internal/checkout"
 	"github.com/edsctl/edsctl/pkg/internal/escape"
 )
 
@@ -25,6 +27,8 @@ type Env struct {
 	Exit func(code int)
 
 	projectConfig, userConfig func() (*config.File, error)
+	scope                     *checkout.Scope // of the files that are written
+	sweeper *atomicfile.Sweeper
 }
 
 // Version of the program, as the linker or the module's build information tells it.

@@ -45,10 +45,17 @@ func (o *outputFile) begin(cmd *cobra.Command, env *Env) (unlock func(), err err
 }
 
 func (o *outputFile) lock(ctx context.Context, env *Env) (unlock func(), err error) {
+	if o.file == "" {
+		return func() {}, nil
+	}
+	to, err := env.destination(o.file) // a dry run would show the file
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", o.file, err)
+	}
 	if o.dryRun {
 		return func() {}, nil
 	}
-	return lockFile(ctx, env, o.file)
+	return lockFile(ctx, env, o.file, to)
 }
 
 // isOneOf reports whether the output is one of the files, under any name.

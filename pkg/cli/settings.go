@@ -1,10 +1,9 @@
 package cli
 
 import (
+	"context"
 	"errors"
 	"fmt"
-	"path"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -34,6 +33,7 @@ func applySettings(cmd *cobra.Command, env *Env) {
 			if err := fillFlags(cmd, env); err != nil {
 				return err
 			}
+			env.scope.Add(args...)
 			return run(cmd, args)
 		}
 	}
@@ -61,13 +61,13 @@ func fillFlags(cmd *cobra.Command, env *Env) error {
 		if f.Changed {
 			setOrigin(f, fromFlag)
 		} else if hasEnv(f) {
-			errs = append(errs, fillFlag(f, env, project, user))
+			errs = append(errs, fillFlag(cmd.Context(), f, env, project, user))
 		}
 	})
 	return errors.Join(errs...)
 }
 
-func fillFlag(f *pflag.Flag, env *Env, project, user *config.File) error {
+func fillFlag(ctx context.Context, f *pflag.Flag, env *Env, project, user *config.File) error {
 	if value := env.Getenv(envName(f.Name)); value != "" {
 		setOrigin(f, fromEnv)
 		return setFlag(f, envName(f.Name), splitValue(f, value))
@@ -84,36 +84,16 @@ func fillFlag(f *pflag.Flag, env *Env, project, user *config.File) error {
 				return usageError(fmt.Errorf("%s: output files cannot be set in a project file; use the command line", setting.Where))
 			}
 			if file.origin == fromProject {
-				setting.Values = besideProject(f.Name, setting)
+				var err error
+				if setting.Values, err = settingPaths(ctx, f.Name, setting); err != nil {
+					return err
+				}
 			}
 			setOrigin(f, file.origin)
 			return setFlag(f, setting.Where, setting.Values)
 		}
 	}
 	return nil
-}
-
-// besideProject are the values of a setting with its paths made to lead from the working directory, which may be any folder
-// below the project's file.
-func besideProject(flag string, setting config.Setting) []string {
-	resolve := func(name string) string {
-		if name == "" || name == "-" || filepath.IsAbs(name) {
-			return name
-		}
-		return path.Join(setting.Dir, name)
-	}
-	values := slices.Clone(setting.Values)
-	for i, value := range values {
-		switch flag {
-		case "cluster", "local-cluster", "hash-keys":
-			values[i] = resolve(value)
-		case "path-map":
-			if from, to, ok := strings.Cut(value, "="); ok {
-				values[i] = from + "=" + resolve(to)
-			}
-		}
-	}
-	return values
 }
 
 // namesFile tells whether values of --output say where to write: in a file that came with somebody's repository, they

@@ -2,12 +2,9 @@ package cli
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
-	"path/filepath"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -88,12 +85,8 @@ func (l *targetList) Replace(texts []string) error {
 // writeTargets writes a result to every target. Files are written beside their place and put there when all of them
 // are complete, so that a failure or an interrupt leaves what was there.
 func writeTargets(ctx context.Context, env *Env, targets []target, write func(w io.Writer, format string, o render.Options) error, options func(target) render.Options) error {
-	var pending []*atomicfile.Pending
-	defer func() {
-		for _, f := range pending {
-			_ = f.Cleanup() // a no-op for those that are in their place
-		}
-	}()
+	var pending pendingFiles
+	defer pending.cleanup()
 	for _, t := range targets {
 		if t.file == "" {
 			continue
@@ -101,14 +94,14 @@ func writeTargets(ctx context.Context, env *Env, targets []target, write func(w 
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		if err := writeFile(t, &pending, write, options(t)); err != nil {
+		if err := pending.write(env, t.file, func(w io.Writer) error { return write(w, t.format, options(t)) }); err != nil {
 			return fmt.Errorf("%s: %w", t.file, atomicfile.BareError(err))
 		}
 	}
 	if err := ctx.Err(); err != nil { // what was interrupted leaves what was there
 		return err
 	}
-	for _, f := range pending {
+	for _, f := range pending.files {
 		if err := f.CloseAtomicallyReplace(); err != nil {
 			return fmt.Errorf("%s: %w", f.Name(), atomicfile.BareError(err))
 		}
@@ -121,42 +114,6 @@ func writeTargets(ctx context.Context, env *Env, targets []target, write func(w 
 		}
 	}
 	return nil
-}
-
-// writeFile writes one target to a pending file. What is no regular file (a device, a pipe) is written as it is.
-func writeFile(t target, pending *[]*atomicfile.Pending, write func(io.Writer, string, render.Options) error, o render.Options) error {
-	path := t.file
-	if real, err := filepath.EvalSymlinks(path); err == nil {
-		path = real
-	} else if link, err := os.Readlink(path); err == nil { // to a file that does not exist yet
-		if path = link; !filepath.IsAbs(link) {
-			path = filepath.Join(filepath.Dir(t.file), link)
-		}
-	}
-	info, err := os.Stat(path)
-	exists := err == nil
-	switch {
-	case exists && !info.Mode().IsRegular():
-		f, err := os.OpenFile(path, os.O_WRONLY, 0)
-		if err != nil {
-			return err
-		}
-		return joinClose(write(f, t.format, o), f)
-	case exists && info.Mode().Perm()&0o222 == 0:
-		return errors.New("the file is read-only")
-	}
-	f, err := atomicfile.NewPending(path)
-	if err != nil {
-		return err
-	}
-	*pending = append(*pending, f)
-	if exists {
-		// Only root gives files away: what others may write, such as a report of root's, becomes theirs.
-		if err := atomicfile.KeepOwner(f, info); err != nil && !errors.Is(err, fs.ErrPermission) {
-			return fmt.Errorf("keep the owner: %w", atomicfile.BareError(err))
-		}
-	}
-	return write(f, t.format, o)
 }
 
 // simulatedFiles are the files of what is simulated, and of its clusters.
@@ -185,13 +142,6 @@ func overInput(targets []target, names []string) error {
 		}
 	}
 	return nil
-}
-
-func joinClose(err error, f io.Closer) error {
-	if closeErr := f.Close(); err == nil {
-		return closeErr
-	}
-	return err
 }
 
 // writeWhole writes bytes to a file, atomically, or to standard output when none or "-" is named.

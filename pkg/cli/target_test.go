@@ -9,6 +9,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/edsctl/edsctl/pkg/internal/checkout"
 	"github.com/edsctl/edsctl/pkg/render"
 )
 
@@ -28,7 +29,7 @@ func TestTargetKeepsOwner(t *testing.T) {
 		_, err := io.WriteString(w, "new")
 		return err
 	}
-	env := &Env{Stdout: io.Discard}
+	env := &Env{Stdout: io.Discard, scope: &checkout.Scope{}}
 	if err := writeTargets(t.Context(), env, []target{{"json", path}}, write, func(target) render.Options { return render.Options{} }); err != nil {
 		t.Fatal(err)
 	}

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/checkout"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
 )
@@ -35,6 +36,10 @@ func fixAll(ctx context.Context, env *Env, ws *workspace.Workspace, args []strin
 		}
 		fixed, err := t.fix(ctx, preview)
 		t.unlock()
+		if errors.Is(err, checkout.ErrLeaves) { // its findings are reported as usual
+			printLine(env.Stderr, "note: not fixed: %s", err)
+			continue
+		}
 		errs = append(errs, err)
 		differ = differ || fixed
 	}

@@ -8,6 +8,7 @@ import (
 	"os"
 	"time"
 
+	"github.com/edsctl/edsctl/pkg/internal/checkout"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/internal/monitor"
 	"github.com/edsctl/edsctl/pkg/internal/source"
@@ -21,6 +22,9 @@ func openRecording(ctx context.Context, file string, o xds.Options, names []stri
 	}
 	if file == stdoutName {
 		return nil, usagef("--record: needs a file, because the result goes to standard output")
+	}
+	if _, err := new(checkout.Scope).Destination(file); err != nil {
+		return nil, fmt.Errorf("%s: %w", file, err)
 	}
 	r, err := xds.NewRecorder(ctx, file, xds.RecordHeader{
 		Time: time.Now().UTC(), Server: o.Dial.Target, Transport: o.Transport, Service: o.Service, Resource: o.ResourceVersion,

@@ -36,10 +36,10 @@ var severityNames = [...]string{"off", "info", "warning", "error"}
 
 func (s Severity) String() string { return severityNames[s] }
 
-// ParseSeverity is the inverse of Severity.String.
+// ParseSeverity is the inverse of Severity.String, in any letter case.
 func ParseSeverity(s string) (Severity, error) {
 	for i, name := range severityNames {
-		if s == name {
+		if strings.EqualFold(s, name) {
 			return Severity(i), nil
 		}
 	}

@@ -21,6 +21,16 @@ type Validation struct {
 	Clients   []diag.Client // whose verdicts count
 	// Line returns the text of a line of a file, without its end; false when it is not known. It may be nil.
 	Line func(file string, line int) (string, bool)
+	// RepositoryPath returns the path of a file from the root of its repository, which GitHub and GitLab need in order to
+	// find it. It may be nil.
+	RepositoryPath func(file string) string
+}
+
+func (v *Validation) repositoryPath(file string) string {
+	if v.RepositoryPath == nil || strings.HasPrefix(file, "<") || strings.Contains(file, "://") { // standard input or a live source
+		return file
+	}
+	return v.RepositoryPath(file)
 }
 
 // count tells how many findings have each severity.

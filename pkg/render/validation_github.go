@@ -26,7 +26,7 @@ func validationGitHub(w io.Writer, v *Validation, o Options) error {
 			logged++
 			continue
 		}
-		fmt.Fprintf(out, "::%s file=%s", githubLevel(f.Severity), escapeProperty(escape.Text(f.File)))
+		fmt.Fprintf(out, "::%s file=%s", githubLevel(f.Severity), escapeProperty(escape.Text(v.repositoryPath(f.File))))
 		if s := f.Span; s.IsKnown() {
 			fmt.Fprintf(out, ",line=%d", s.Start.Line)
 			if s.End.IsKnown() {

@@ -32,7 +32,7 @@ func validationGitLab(w io.Writer, v *Validation, o Options) error {
 		if seen[f.Fingerprint]++; seen[f.Fingerprint] > 1 { // GitLab keeps one issue per fingerprint
 			issue.Fingerprint += "-" + strconv.Itoa(seen[f.Fingerprint])
 		}
-		issue.Location.Path, issue.Location.Lines.Begin = f.File, max(f.Span.Start.Line, 1)
+		issue.Location.Path, issue.Location.Lines.Begin = v.repositoryPath(f.File), max(f.Span.Start.Line, 1)
 		issues[i] = issue
 	}
 	return writeJSON(w, issues)

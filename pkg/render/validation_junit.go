@@ -53,7 +53,7 @@ func validationJUnit(w io.Writer, v *Validation, o Options) error {
 		if !ok {
 			i = len(doc.Suites)
 			at[file] = i
-			doc.Suites = append(doc.Suites, junitSuite{Name: file})
+			doc.Suites = append(doc.Suites, junitSuite{Name: escape.Line(file)})
 		}
 		return &doc.Suites[i]
 	}
@@ -77,10 +77,10 @@ func validationJUnit(w io.Writer, v *Validation, o Options) error {
 		if name == "" {
 			name = "(" + label(r) + ")"
 		}
-		suite(r.File).add(junitCase{Name: name, ClassName: r.File, File: r.File, Line: r.Start.Line}, byResource[i], failing)
+		suite(r.File).add(junitCase{Name: name, Line: r.Start.Line}, byResource[i], failing)
 	}
 	for _, file := range files {
-		suite(file).add(junitCase{Name: "(file)", ClassName: file, File: file}, ofFile[file], failing)
+		suite(file).add(junitCase{Name: "(file)"}, ofFile[file], failing)
 	}
 	for i := range doc.Suites {
 		doc.Tests += doc.Suites[i].Tests
@@ -90,6 +90,7 @@ func validationJUnit(w io.Writer, v *Validation, o Options) error {
 }
 
 func (s *junitSuite) add(c junitCase, findings []*diag.Finding, failing diag.Severity) {
+	c.ClassName, c.File = s.Name, s.Name
 	var rest []string
 	for _, f := range findings {
 		if f.Severity >= failing {

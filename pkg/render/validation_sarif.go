@@ -140,7 +140,7 @@ func validationSARIF(w io.Writer, v *Validation, o Options) error {
 			index[f.Rule] = at
 			run.Tool.Driver.Rules = append(run.Tool.Driver.Rules, ruleSARIF(f.Rule))
 		}
-		run.Results[i] = findingSARIF(f, at)
+		run.Results[i] = findingSARIF(f, v.repositoryPath(f.File), at)
 	}
 	return writeJSON(w, sarifLog{
 		Schema:  "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json",
@@ -165,8 +165,8 @@ func ruleSARIF(id string) sarifRule {
 // rulePage is the address of a rule's page.
 func rulePage(id string) string { return homepage + "/blob/main/docs/rules/" + id + ".md" }
 
-func findingSARIF(f *diag.Finding, ruleIndex int) sarifResult {
-	place := sarifPlace{ArtifactLocation: sarifArtifact{fileURI(f.File)}}
+func findingSARIF(f *diag.Finding, file string, ruleIndex int) sarifResult {
+	place := sarifPlace{ArtifactLocation: sarifArtifact{fileURI(file)}}
 	if s := f.Span; s.IsKnown() {
 		place.Region = &sarifRegion{s.Start.Line, s.Start.Column, s.End.Line, s.End.Column}
 	}

@@ -19,6 +19,11 @@ func NewPending(path string) (*Pending, error) {
 	return renameio.NewPendingFile(path, renameio.WithTempDir(filepath.Dir(path)), renameio.WithPermissions(0o644), renameio.WithExistingPermissions())
 }
 
+// NewPendingIn is NewPending for a name in a directory, which must stay open until the file is in place.
+func NewPendingIn(dir *os.Root, name string) (*Pending, error) {
+	return renameio.NewPendingFile(name, renameio.WithRoot(dir), renameio.WithPermissions(0o644), renameio.WithExistingPermissions())
+}
+
 // KeepOwner gives a file the owner of another, of which info tells.
 func KeepOwner(f *Pending, info fs.FileInfo) error {
 	was, ok := info.Sys().(*syscall.Stat_t)
@@ -36,8 +41,8 @@ func KeepOwner(f *Pending, info fs.FileInfo) error {
 }
 
 // syncDir makes a rename in a folder last.
-func syncDir(dir string) error {
-	d, err := os.Open(dir)
+func syncDir(dir *os.Root) error {
+	d, err := dir.Open(".")
 	if err != nil {
 		return BareError(err)
 	}

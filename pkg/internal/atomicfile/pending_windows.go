@@ -1,7 +1,9 @@
 package atomicfile
 
 import (
+	"fmt"
 	"io/fs"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 )
@@ -15,11 +17,17 @@ type Pending struct {
 
 // NewPending begins a file that is to come to path.
 func NewPending(path string) (*Pending, error) {
-	f, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+"*")
+	name := fmt.Sprintf(".%s%d", filepath.Base(path), rand.Int64()) // as on other systems, for Sweeper
+	f, err := os.OpenFile(filepath.Join(filepath.Dir(path), name), os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return nil, err
 	}
 	return &Pending{File: f, path: path}, nil
+}
+
+// NewPendingIn is NewPending for a name in a directory.
+func NewPendingIn(dir *os.Root, name string) (*Pending, error) {
+	return NewPending(filepath.Join(dir.Name(), name))
 }
 
 // CloseAtomicallyReplace puts the file into its place.
@@ -48,4 +56,4 @@ func (p *Pending) Cleanup() error {
 func KeepOwner(*Pending, fs.FileInfo) error { return nil }
 
 // syncDir does nothing: folders cannot be written to disk here.
-func syncDir(string) error { return nil }
+func syncDir(*os.Root) error { return nil }

@@ -19,11 +19,25 @@ var ErrChanged = errors.New("the file was modified by another process after it w
 // it leads to is replaced. A file that is not writable is an error, and nothing is written when the context has ended.
 // Errors name no path.
 func Replace(ctx context.Context, path string, old, data []byte) error {
-	path, info, err := writable(path)
+	path, err := filepath.EvalSymlinks(path)
 	if err != nil {
 		return BareError(err)
 	}
-	f, err := NewPending(path)
+	dir, err := os.OpenRoot(filepath.Dir(path))
+	if err != nil {
+		return BareError(err)
+	}
+	defer func() { _ = dir.Close() }()
+	return ReplaceIn(ctx, dir, filepath.Base(path), old, data)
+}
+
+// ReplaceIn is Replace for a file in a directory. The name must not be a link.
+func ReplaceIn(ctx context.Context, dir *os.Root, name string, old, data []byte) error {
+	info, err := writable(dir, name)
+	if err != nil {
+		return BareError(err)
+	}
+	f, err := NewPendingIn(dir, name)
 	if err != nil {
 		return BareError(err)
 	}
@@ -31,7 +45,7 @@ func Replace(ctx context.Context, path string, old, data []byte) error {
 	if err := fill(f, info, data); err != nil {
 		return BareError(err)
 	}
-	if now, err := os.ReadFile(path); err != nil || !bytes.Equal(now, old) {
+	if now, err := dir.ReadFile(name); err != nil || !bytes.Equal(now, old) {
 		return ErrChanged
 	}
 	if err := ctx.Err(); err != nil {
@@ -40,7 +54,7 @@ func Replace(ctx context.Context, path string, old, data []byte) error {
 	if err := f.CloseAtomicallyReplace(); err != nil {
 		return BareError(err)
 	}
-	return syncDir(filepath.Dir(path))
+	return syncDir(dir)
 }
 
 // fill writes the data and gives the new file the owner and mode of the old one.
@@ -54,27 +68,23 @@ func fill(f *Pending, info fs.FileInfo, data []byte) error {
 	return f.Chmod(info.Mode() & (fs.ModePerm | fs.ModeSetuid | fs.ModeSetgid | fs.ModeSticky)) // chown may clear bits
 }
 
-// writable follows links to a regular file that may be written. The mode counts also for root, whom the system lets
+// writable describes a regular file that may be written. The mode counts also for root, whom the system lets
 // write everything: a file is made read-only for a reason.
-func writable(path string) (string, fs.FileInfo, error) {
-	path, err := filepath.EvalSymlinks(path)
-	if err != nil {
-		return "", nil, err
-	}
-	info, err := os.Stat(path)
+func writable(dir *os.Root, name string) (fs.FileInfo, error) {
+	info, err := dir.Lstat(name)
 	switch {
 	case err != nil:
-		return "", nil, err
+		return nil, err
 	case !info.Mode().IsRegular():
-		return "", nil, errors.New("not a regular file")
+		return nil, errors.New("not a regular file")
 	case info.Mode().Perm()&0o222 == 0:
-		return "", nil, errors.New("the file is read-only")
+		return nil, errors.New("the file is read-only")
 	}
-	f, err := os.OpenFile(path, os.O_WRONLY, 0)
+	f, err := dir.OpenFile(name, os.O_WRONLY, 0)
 	if err != nil {
-		return "", nil, err
+		return nil, err
 	}
-	return path, info, f.Close()
+	return info, f.Close()
 }
 
 // BareError strips the operation and path from a file system error, for callers that name the file themselves.

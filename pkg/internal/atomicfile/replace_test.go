@@ -105,6 +105,27 @@ func TestWriteDiskFull(t *testing.T) {
 	}
 }
 
+func TestSweep(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	path := filepath.Join(dir, "a.yaml")
+	kept := []string{".a.yaml.swp", ".a.yaml20260101120000", ".b.yaml1234567890123456789", "a.yaml"}
+	for _, name := range append(kept, ".a.yaml1234567890123456789") {
+		if err := os.WriteFile(filepath.Join(dir, name), nil, 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	abandoned, err := NewPending(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = abandoned.Close() }()
+	new(Sweeper).Sweep(path)
+	if left, _ := fs.Glob(os.DirFS(dir), "*"); strings.Join(left, " ") != strings.Join(kept, " ") {
+		t.Errorf("left %v, want %v", left, kept)
+	}
+}
+
 func TestReplace(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

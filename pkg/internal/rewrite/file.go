@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/atomicfile"
+	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -20,6 +21,7 @@ import (
 type File struct {
 	*workspace.File
 	ws     *workspace.Workspace
+	in     *input.File
 	report *validate.Report // computed on first use
 }
 
@@ -29,7 +31,7 @@ func Read(ctx context.Context, ws *workspace.Workspace, in *input.File) (*File, 
 	if f.Err != nil {
 		return nil, f.Err
 	}
-	return &File{File: f, ws: ws}, nil
+	return &File{File: f, ws: ws, in: in}, nil
 }
 
 // Parse loads new contents of the file in the same way as the original.
@@ -74,10 +76,24 @@ func (f *File) Fix() *author.Fixed {
 	})
 }
 
-// Save replaces the file, unless another program has changed it since it was read.
+// Save replaces the file, unless another program has changed it since it was read. The error is checkout.ErrLeaves for a
+// link out of the checkout that the user did not name.
 func (f *File) Save(ctx context.Context, data []byte) error {
-	if err := atomicfile.Replace(ctx, f.Name, f.Data, data); err != nil {
-		return fmt.Errorf("%s: %w", f.Name, err)
+	if err := f.save(ctx, data); err != nil {
+		return fmt.Errorf("%s: %w", f.Name, atomicfile.BareError(err))
 	}
 	return nil
+}
+
+func (f *File) save(ctx context.Context, data []byte) error {
+	to, err := f.ws.Destination(f.in)
+	if err != nil {
+		return hint.With(err, "to change it anyway, name the file itself")
+	}
+	dir, name, err := to.OpenDir()
+	if err != nil {
+		return err
+	}
+	defer func() { _ = dir.Close() }()
+	return atomicfile.ReplaceIn(ctx, dir, name, f.Data, data)
 }

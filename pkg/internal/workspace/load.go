@@ -3,6 +3,7 @@ package workspace
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -45,7 +46,10 @@ func (w *Workspace) Read(ctx context.Context, in *input.File) *File {
 	var data []byte
 	err := ctx.Err()
 	if err == nil {
-		data, err = in.Read(ctx)
+		data, err = w.readInput(ctx, in)
+	}
+	if errors.Is(err, errOutside) && !in.Named {
+		return &File{File: &eds.File{Name: in.Name, Skipped: true, SkipReason: err.Error()}, Profile: w.config.ProfileFor(in.Name)}
 	}
 	if err != nil {
 		return &File{File: &eds.File{Name: in.Name}, Profile: w.config.ProfileFor(in.Name), Named: in.Named, Err: fmt.Errorf("%s: %w", in.Name, err)}

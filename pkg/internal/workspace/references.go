@@ -21,12 +21,18 @@ func (w *Workspace) ReadReferenced(from, name string) (string, []byte, error) {
 	if mapped, ok := w.mapPath(name); ok {
 		name, candidates = mapped, []string{mapped}
 	}
+	missing := fs.ErrNotExist
 	for _, candidate := range candidates {
-		if data, err := w.readRegular(candidate); !errors.Is(err, fs.ErrNotExist) {
+		data, err := w.readRegular(candidate)
+		switch {
+		case errors.Is(err, fs.ErrNotExist):
+		case err == nil && w.confine(from, candidate, data) != nil:
+			missing = errOutside
+		default:
 			return candidate, data, err
 		}
 	}
-	return name, nil, fs.ErrNotExist
+	return name, nil, missing
 }
 
 func (w *Workspace) mapPath(name string) (string, bool) {
@@ -70,9 +76,13 @@ func AbsPath(name string) string {
 	return name
 }
 
-// readRegular refuses pipes and devices, because the path comes from a file and not from the user.
 func (w *Workspace) readRegular(name string) ([]byte, error) {
-	info, err := w.config.Input.Tree.Stat(name)
+	return readRegular(w.config.Input.Tree, name, w.config.Input.MaxBytes)
+}
+
+// readRegular refuses pipes and devices, because the path comes from a file and not from the user.
+func readRegular(tree input.Tree, name string, maxBytes int64) ([]byte, error) {
+	info, err := tree.Stat(name)
 	switch {
 	case errors.Is(err, syscall.ENOTDIR):
 		return nil, fs.ErrNotExist
@@ -81,5 +91,5 @@ func (w *Workspace) readRegular(name string) ([]byte, error) {
 	case !info.Mode().IsRegular():
 		return nil, errors.New("not a regular file")
 	}
-	return w.config.Input.Tree.ReadFile(context.Background(), name, w.config.Input.MaxBytes)
+	return tree.ReadFile(context.Background(), name, maxBytes)
 }

@@ -1,0 +1,76 @@
+package cli
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+
+	"github.com/edsctl/edsctl/pkg/internal/atomicfile"
+	"github.com/edsctl/edsctl/pkg/internal/checkout"
+	"github.com/edsctl/edsctl/pkg/internal/hint"
+)
+
+// destination returns the place of an output file. A link that came with a repository must not redirect it.
+func (env *Env) destination(name string) (checkout.Destination, error) {
+	to, err := env.scope.Destination(name)
+	if err != nil {
+		return to, hint.With(err, "to write there, give that path instead")
+	}
+	return to, nil
+}
+
+// pendingFiles are output files that are not in their places yet.
+type pendingFiles struct {
+	files []*atomicfile.Pending
+	dirs  []*os.Root
+}
+
+// write adds a file. A device or a pipe is written at once.
+func (p *pendingFiles) write(env *Env, name string, write func(io.Writer) error) error {
+	to, err := env.destination(name)
+	if err != nil {
+		return err
+	}
+	info, err := os.Stat(name)
+	exists := err == nil
+	switch {
+	case exists && !info.Mode().IsRegular():
+		f, err := os.OpenFile(name, os.O_WRONLY, 0)
+		if err != nil {
+			return err
+		}
+		return cmp.Or(write(f), f.Close())
+	case exists && info.Mode().Perm()&0o222 == 0:
+		return errors.New("the file is read-only")
+	}
+	dir, base, err := to.OpenDir()
+	if err != nil {
+		return err
+	}
+	p.dirs = append(p.dirs, dir)
+	f, err := atomicfile.NewPendingIn(dir, base)
+	if err != nil {
+		return err
+	}
+	p.files = append(p.files, f)
+	if exists {
+		// Only root gives files away: what others may write, such as a report of root's, becomes theirs.
+		if err := atomicfile.KeepOwner(f, info); err != nil && !errors.Is(err, fs.ErrPermission) {
+			return fmt.Errorf("keep the owner: %w", atomicfile.BareError(err))
+		}
+	}
+	return write(f)
+}
+
+// cleanup removes the files that have not reached their places.
+func (p *pendingFiles) cleanup() {
+	for _, f := range p.files {
+		_ = f.Cleanup()
+	}
+	for _, dir := range p.dirs {
+		_ = dir.Close()
+	}
+}
