@@ -1,10 +1,13 @@
 package redact
 
 import (
+	"errors"
 	"strings"
 	"testing"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
@@ -28,6 +31,38 @@ func TestMessage(t *testing.T) {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 	if !proto.Equal(in, parse(text)) {
+		t.Error("the argument was modified")
+	}
+}
+
+func TestMessageNodeMetadata(t *testing.T) {
+	const text = `{"id": "token", "metadata": {"ZONE": "a", "API_TOKEN": "CANARY", "proxy": {"users": ["CANARY"], "header": "Bearer CANARY1", "tier": "b"}}}`
+	got, want := &corev3.Node{}, &corev3.Node{}
+	hidden := strings.NewReplacer("Bearer CANARY1", placeholder, "CANARY", placeholder).Replace(text)
+	if err := errors.Join(protojson.Unmarshal([]byte(text), got), protojson.Unmarshal([]byte(hidden), want)); err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(want, Message(got), protocmp.Transform()); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
+func TestInMessage(t *testing.T) {
+	route := &routev3.Route{}
+	err := protojson.Unmarshal([]byte(`{
+		"match": {"headers": [{"name": "cookie", "string_match": {"exact": "first"}}, {"name": "x-tier", "string_match": {"exact": "plain1"}}],
+			"query_parameters": [{"name": "api_key", "string_match": {"exact": "second"}}, {"name": "page", "string_match": {"exact": "plain2"}}]},
+		"request_headers_to_add": [{"header": {"key": "authorization", "value": "third"}}, {"header": {"key": "x-zone", "value": "plain3"}},
+			{"header": {"key": "x-upstream", "value": "Bearer fourth444444"}}]}`), route)
+	if err != nil {
+		t.Fatal(err)
+	}
+	before := proto.CloneOf(route)
+	const public = "cookie api_key authorization plain1 plain2 plain3"
+	if got := InMessage(route).Hide("first second third fourth444444 " + public); got != strings.Repeat(placeholder+" ", 4)+public {
+		t.Errorf("got %s", got)
+	}
+	if !proto.Equal(before, route) {
 		t.Error("the argument was modified")
 	}
 }

@@ -1,0 +1,74 @@
+package redact
+
+import (
+	"bytes"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// Text is searched by field names and not by the schema, because it matters most where the file does not fit the schema.
+
+var separators = strings.NewReplacer("_", "", "-", "", " ", "")
+
+// fold makes the spellings of a name equal.
+func fold(name string) string { return strings.ToLower(separators.Replace(name)) }
+
+// IsSecretHeader reports whether a header, query parameter or metadata key is likely to carry a credential.
+func IsSecretHeader(name string) bool {
+	name = strings.ToLower(name)
+	return name != ":authority" && (strings.HasSuffix(name, "-bin") || containsAny(name, credentialWords()...))
+}
+
+func credentialWords() []string {
+	return []string{"auth", "cookie", "credential", "jwt", "key", "pass", "pwd", "secret", "session", "signature", "token"}
+}
+
+func containsAny(s string, words ...string) bool {
+	return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(s, word) })
+}
+
+// mayHaveSecrets rules out most assignments without parsing them.
+func mayHaveSecrets(src []byte) bool {
+	lower := bytes.ToLower(src)
+	return slices.ContainsFunc(append(credentialWords(), "-bin", "://", "basic ", "bearer ", "extensions", "inline", "pkcs12", "users"),
+		func(word string) bool { return bytes.Contains(lower, []byte(word)) })
+}
+
+// holdsSecrets reports whether all text below a folded key is secret. These are the fields that Envoy marks as sensitive,
+// and inline data, whose purpose is unknown once the field around it is misspelt.
+func holdsSecrets(key string) bool {
+	switch key {
+	case "authusername", "callcredentials", "contextextensions", "credentials", "credentialsdatasource", "downstreamauthpasswords",
+		"downstreamauthusername", "genericsecret", "keys", "pkcs12", "privatekey", "privatekeyprovider", "secretdata", "users",
+		"webidentitytokendatasource":
+		return true
+	}
+	return strings.HasPrefix(key, "inline") || strings.HasSuffix(key, "password")
+}
+
+var secretSuffix = regexp.MustCompile(`(token|secret|passwd|pwd|passphrase|credential|authorization|cookie|signature|jwt|(api|access|secret|private|signing|encryption|auth|license|subscription)key)$`)
+
+// isSecret reports whether a string directly under a folded key is secret.
+func isSecret(key string) bool { return secretSuffix.MatchString(key) }
+
+// isLabel reports whether a folded key only says where a secret is, or what kind it is.
+func isLabel(key string) bool {
+	switch key {
+	case "@type", "typeurl", "name", "providername", "filename", "environmentvariable", "path", "cluster", "clustername", "appendaction":
+		return true
+	}
+	return false
+}
+
+// isHeaderValue reports whether a folded key holds the value of the header that its mapping names.
+func isHeaderValue(key string) bool {
+	return strings.Contains(key, "value") || strings.HasSuffix(key, "match")
+}
+
+var (
+	// obvious matches secrets by their own form, in its last group: a PEM key, an HTTP credential or a password in a URL.
+	obvious = regexp.MustCompile(`PRIVATE KEY-----((?:[\w\s+/=\\:,]|-\w)*)|(?i:\b(?:bearer|basic) +)([\w.~+/-]*[0-9A-Z_=.][\w.~+/=-]{5,})|://[^\s/:@]*:([^\s/@]+)@`)
+	// variable matches a value that is filled in later, by a template or by Envoy.
+	variable = regexp.MustCompile(`^(\w+ )?(\$\w+|\$\{\w+\}|\{\{[^{}]*\}\}|%[A-Z_]+(\([^()]*\))?%|@[A-Z_]+@|\[redacted\])$`)
+)

@@ -1,0 +1,197 @@
+package redact
+
+import (
+	"bytes"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/edsctl/edsctl/pkg/document"
+)
+
+// Text returns a file in UTF-8 with an asterisk for each character of its secrets, so that lines and columns stay valid.
+func Text(src []byte) []byte {
+	s := scan(document.ToUTF8(src))
+	if s.hidden == nil {
+		return s.src
+	}
+	out := make([]byte, 0, len(s.src))
+	for i := 0; i < len(s.src); {
+		r, size := utf8.DecodeRune(s.src[i:])
+		if s.hidden[i] && !unicode.IsSpace(r) {
+			out = append(out, '*')
+		} else {
+			out = append(out, s.src[i:i+size]...)
+		}
+		i += size
+	}
+	return out
+}
+
+// InText returns the secrets of files in YAML, JSON or text protobuf, which need not be well formed.
+func InText(files ...[]byte) Secrets {
+	var values []string
+	for _, src := range files {
+		values = append(values, scan(document.ToUTF8(src)).values...)
+	}
+	return newSecrets(values)
+}
+
+// scanner finds the secrets of one file.
+type scanner struct {
+	src     []byte
+	hidden  []bool // for each byte of src; nil if there are no secrets
+	values  []string
+	keys    map[string]keyKind
+	aliased map[document.Node]bool // anchors that were searched as secrets
+}
+
+// keyKind holds the answers for one key. A large file repeats few keys many times.
+type keyKind struct {
+	folded        string
+	holds, secret bool
+}
+
+func scan(src []byte) *scanner {
+	s := &scanner{src: src, keys: map[string]keyKind{}, aliased: map[document.Node]bool{}}
+	if !mayHaveSecrets(src) {
+		return s
+	}
+	docs, err := document.Parse(src, document.Limits{})
+	s.documents(docs, err, 0, len(src), 0)
+	s.findObvious()
+	return s
+}
+
+// documents searches the documents in a range of the file, and searches it line by line if they are incomplete.
+func (s *scanner) documents(docs []*document.Document, err error, start, end, depth int) {
+	structured := err == nil
+	for _, doc := range docs {
+		structured = structured && doc.Root.Kind() != document.Scalar
+		if doc.Root.Kind() != document.Scalar {
+			s.node(doc.Root, false, depth)
+		}
+	}
+	if !structured || depth == 0 && looksLikeTextProto(s.src) {
+		s.findUnparsed(start, end)
+	}
+}
+
+// maxEmbedding bounds the depth of files that are embedded as text in others.
+const maxEmbedding = 3
+
+func (s *scanner) node(n document.Node, secret bool, depth int) {
+	switch n.Kind() {
+	case document.Alias:
+		if secret && !s.aliased[n.Target()] {
+			s.aliased[n.Target()] = true
+			s.node(n.Target(), true, depth)
+		}
+	case document.Sequence:
+		for item := n.First(); item.IsValid(); item = item.Next() {
+			s.node(item, secret, depth)
+		}
+	case document.Mapping:
+		s.mapping(n, secret, depth)
+	case document.Scalar:
+		if text := n.TextBytes(); secret {
+			s.hideScalar(n)
+		} else if depth < maxEmbedding && bytes.ContainsAny(text, "\n{") && mayHaveSecrets(text) {
+			docs, err := n.Embedded(document.YAML, document.Limits{})
+			start, end := n.OuterOffsets()
+			s.documents(docs, err, start, end, depth+1)
+		}
+	}
+}
+
+func (s *scanner) kindOf(key document.Node) keyKind {
+	kind, ok := s.keys[string(key.TextBytes())]
+	if !ok {
+		folded := fold(key.Text())
+		kind = keyKind{folded, holdsSecrets(folded), isSecret(folded)}
+		s.keys[key.Text()] = kind
+	}
+	return kind
+}
+
+func (s *scanner) mapping(n document.Node, secret bool, depth int) {
+	var namedBy string // the key that names a secret header
+	isKubernetesSecret := false
+	for key := n.First(); key.IsValid(); key = key.Next().Next() {
+		switch folded := s.kindOf(key).folded; folded {
+		case "key", "name", "headername":
+			if IsSecretHeader(key.Next().Text()) {
+				namedBy = folded
+			}
+		case "kind":
+			isKubernetesSecret = key.Next().Text() == "Secret"
+		}
+	}
+	for key := n.First(); key.IsValid(); key = key.Next().Next() {
+		kind, value := s.kindOf(key), key.Next()
+		isScalar := value.Target().Kind() == document.Scalar
+		hide := secret || kind.holds || kind.secret && isScalar || isKubernetesSecret && kind.folded == "data"
+		switch {
+		case isLabel(kind.folded) && isScalar:
+			hide = false
+		case namedBy != "" && kind.folded != namedBy: // a header has no other string, so one under a misspelt key counts too
+			hide = hide || isHeaderValue(kind.folded) || namedBy == "key" && isScalar
+		}
+		if hide && isScalar && value.Text() == "" && value.Style() == document.Plain {
+			s.hideKey(key, kind)
+		}
+		s.node(value, hide, depth)
+	}
+}
+
+// hideKey handles a key without a value, which is how "{inline_string:x}" and "{x}" are read.
+func (s *scanner) hideKey(key document.Node, kind keyKind) {
+	start, end := key.OuterOffsets()
+	if colon := bytes.IndexByte(s.src[start:end], ':'); colon >= 0 {
+		s.hide(start+colon+1, end)
+	} else if !kind.holds && !kind.secret && strings.ContainsFunc(key.Text(), unicode.IsDigit) {
+		s.hide(start, end)
+	}
+}
+
+func (s *scanner) hideScalar(n document.Node) {
+	text := n.Text()
+	if text == "" || text == "true" || text == "false" || variable.MatchString(text) {
+		return
+	}
+	start, end := n.OuterOffsets()
+	if style := n.Style(); style == document.SingleQuoted || style == document.DoubleQuoted {
+		start, end = start+1, end-1
+	} else if style != document.Plain && (s.src[start] == '|' || s.src[start] == '>') {
+		start++
+	}
+	s.values = append(s.values, text)
+	s.hide(start, end)
+}
+
+// hide marks a range of the file as a secret.
+func (s *scanner) hide(start, end int) {
+	if start >= end || variable.Match(s.src[start:end]) {
+		return
+	}
+	if s.hidden == nil {
+		s.hidden = make([]bool, len(s.src))
+	}
+	for i := start; i < end; i++ {
+		s.hidden[i] = true
+	}
+	s.values = append(s.values, string(s.src[start:end]))
+}
+
+// findObvious hides the secrets that can be recognised anywhere, even in a comment.
+func (s *scanner) findObvious() {
+	lower := bytes.ToLower(s.src)
+	if !containsAny(string(lower), "private key", "bearer ", "basic ", "://") { // much faster than the expression
+		return
+	}
+	for _, m := range obvious.FindAllSubmatchIndex(s.src, -1) {
+		for group := 2; group < len(m); group += 2 {
+			s.hide(m[group], m[group+1])
+		}
+	}
+}

@@ -1,0 +1,127 @@
+package redact
+
+import (
+	"bytes"
+	"regexp"
+	"strings"
+	"testing"
+	"unicode/utf8"
+
+	"google.golang.org/protobuf/reflect/protoreflect"
+	"google.golang.org/protobuf/reflect/protoregistry"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/document"
+)
+
+// textCases mark with «» what must be hidden. Everything else must stay.
+func textCases() []string {
+	return []string{
+		"private_key: {inline_string: «s3cret»}",
+		"private_key: {inline_strng: '«s3cret»', filename: /a.pem}",
+		"private_key: {inline_string:«s3cret»}",
+		"private_key: {«s3cret»}",
+		"private_key: {filenam: }",
+		"privat_key: {inlineBytes: \"«czNjcmV0»\"}",
+		"private_key:\n  inline_string: |\n    «line one»\n    «liné two»\nsni: web",
+		"keys: [{a: «one»}, «two»]",
+		"anchors: [&k «s3cret», &o other]\npassword: *k\nb: *o",
+		"header: {value: «s3cret», key: X-Api-Key}",
+		"header: {key: authorization, valeu: «s3cret», append: true}",
+		"header: {key: x-zone, value: a}",
+		"header: {key: authorization, value: 'Bearer ${TOKEN}'}",
+		"headers: [{name: cookie, string_match: {exact: «a=b»}}, {name: ':authority', exact_match: web}]",
+		"{name: auth-service, type: STATIC, token_bucket: {max_tokens: 5}, hash_key: a}",
+		"metadata: {api_token: «s3cret», cookie: {ttl: 5s}}",
+		`{"private_key":{"inline_string":"«s3\"cret»"},"sni":"web"}`,
+		"data:\n  envoy.yaml: |\n    sni: web\n    password: {inline_string: «s3cret»}\n",
+		`data: {a.json: "{\"token\": «s3cret», \"sni\": 1}"}`,
+		"kind: Secret\ndata: {envoy.yaml: «YWJj»}",
+		"kind: ConfigMap\ndata: {token.txt: YWJj}",
+		"a: 1 # Bearer «abc123def», a basic example",
+		"uri: https://user:«s3cret»@example.com:443/a",
+		"a: |\n  -----BEGIN PRIVATE KEY-----\n  «MIIE+a/b=»\n  -----END PRIVATE KEY-----\n",
+
+		// These have no tree.
+		`{"token": "«s3cret»" "sni": "web"}`,
+		`{"token" "«s3cret»", "sni": "web"}`,
+		"token: \"«s3cret»\nsni: web",
+		"a: [\ninline_string: «|»\n  «one»\n«two»\nsni: web",
+		"a: [\npassword:\n  other: «s3cret»\nsni: web",
+		"a: [\npassword: «{a: b»}\nsni: web",
+		"a: [\n- value: «one»\n  key: authorization\n  value: «two»\n- key: x-zone\n  value: a",
+		"a: [\nvalue: a\nb: c\nname: cookie\nd: e\nexact: «one»\nvalue: f",
+		"name: \"a\"\nprivate_key { inline_string: \"«s3cret»\" }\nheader { key: \"authorization\" value: '«two»' }",
+		"data:\n  envoy.yaml: |\n    a: [\n    token: «s3cret»\nsni: web",
+	}
+}
+
+var marked = regexp.MustCompile(`«[^»]*»`)
+
+func unmarked(text string) string { return strings.NewReplacer("«", "", "»", "").Replace(text) }
+
+func TestText(t *testing.T) {
+	for _, text := range textCases() {
+		want := marked.ReplaceAllStringFunc(text, func(secret string) string {
+			return regexp.MustCompile(`\S`).ReplaceAllString(unmarked(secret), "*")
+		})
+		if got := string(Text([]byte(unmarked(text)))); got != want {
+			t.Errorf("got\n%s\nwant\n%s", got, want)
+		}
+	}
+}
+
+// TestTextCoversAnnotations fails when Envoy marks a field as sensitive whose name the search of text does not know.
+func TestTextCoversAnnotations(t *testing.T) {
+	// These names are too common on their own, so the field that holds their message counts.
+	holders := map[protoreflect.Name]string{"PrivateKeyProvider": "private_key_provider", "GenericSecret": "generic_secret"}
+	count := 0
+	for message := range protoregistry.GlobalTypes.RangeMessages {
+		fields := message.Descriptor().Fields()
+		for i := range fields.Len() {
+			fd := fields.Get(i)
+			if !isMarked(fd) {
+				continue
+			}
+			count++
+			name := fold(string(fd.Name()))
+			if !holdsSecrets(name) && !holdsSecrets(fold(holders[fd.Parent().Name()])) && (fd.Message() != nil || !isSecret(name)) {
+				t.Errorf("%s is not hidden", fd.FullName())
+			}
+		}
+	}
+	if count < 20 {
+		t.Errorf("found only %d sensitive fields", count)
+	}
+}
+
+func TestHide(t *testing.T) {
+	secrets := InText([]byte(`{a: {token: "Bearer abcdefg1\tabcdef2 lowercase\n"}, password: four, pwd: fives}`), []byte("token: fives-and-more"))
+	for text, want := range map[string]string{
+		`"Bearer abcdefg1\tabcdef2 lowercase\n"`: `"[redacted]"`,
+		`abcdefg1\011abcdef2 lowercase`:          `[redacted]\011abcdef2 lowercase`,
+		"four fives fives-and-more":              "four [redacted] [redacted]",
+	} {
+		if got := secrets.Hide(text); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+	p := diag.Problem{Rule: "unknown-field", Path: diag.Path{{Name: "fives"}}, Message: "fives", Hint: "fives"}
+	p.Envoy.Message, p.GRPC.Message = "fives", "fives"
+	secrets.HideProblem(&p)
+	if got := p.Path[0].Name + p.Message + p.Hint + p.Envoy.Message + p.GRPC.Message; got != strings.Repeat(placeholder, 5) {
+		t.Errorf("got %s", got)
+	}
+}
+
+func FuzzText(f *testing.F) {
+	for _, text := range textCases() {
+		f.Add([]byte(unmarked(text)))
+	}
+	f.Fuzz(func(t *testing.T, src []byte) {
+		got, want := Text(src), document.ToUTF8(src)
+		if utf8.RuneCount(got) != utf8.RuneCount(want) || bytes.Count(got, []byte("\n")) != bytes.Count(want, []byte("\n")) {
+			t.Errorf("%q became %q", want, got)
+		}
+	})
+}

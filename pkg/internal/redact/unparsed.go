@@ -1,0 +1,97 @@
+package redact
+
+import (
+	"bytes"
+	"regexp"
+)
+
+var (
+	// field matches a key in YAML, JSON or text protobuf, also inside a quoted string, up to the start of its value.
+	field = regexp.MustCompile(`([A-Za-z@][\w-]*)\\*["']?[ \t]*(?::[ \t]*|[{<])|([A-Za-z][\w-]*)\\*"[ \t]+\\*"`)
+	// quoted matches a complete string at the start of a text, and the delimiter that proves that it ends there.
+	quoted = regexp.MustCompile(`^(?:"((?:[^"\\\n]|\\.)*)"|'([^'\n]*)')[ \t]*(?:[,}\]>#\r\n]|[\w"]+ ?[:{]|$)`)
+	// word matches the start of a value that may name a header.
+	word = regexp.MustCompile(`^\\*["']?([\w:-]+)`)
+	// nextField matches a line that begins a field or ends a collection.
+	nextField = regexp.MustCompile(`^[-\s{]*(["']?[\w@.-]+["']?[ \t]*(:(\s|["{\[]|$)|\{)|[}\]#])`)
+	// textProtoBlock matches a message field without a colon. YAML reads it as part of a string.
+	textProtoBlock = regexp.MustCompile(`(?m)^[ \t]*\w+[ \t]*[{<]`)
+)
+
+func looksLikeTextProto(src []byte) bool { return textProtoBlock.Match(src) }
+
+// headerReach is the greatest distance, in fields, between the name of a header and its value.
+const headerReach = 2
+
+// findUnparsed hides the secrets in a range that has no tree. It hides too much rather than too little.
+func (s *scanner) findUnparsed(start, end int) {
+	type entry struct {
+		key        string
+		at, value  int
+		nearHeader bool
+	}
+	var entries []entry
+	for _, m := range field.FindAllSubmatchIndex(s.src[start:end], -1) {
+		e := entry{at: start + m[0], value: start + m[1]}
+		if m[2] < 0 { // a JSON key that lacks its colon
+			m[2], m[3], e.value = m[4], m[5], e.value-1
+		}
+		e.key = fold(string(s.src[start+m[2] : start+m[3]]))
+		entries = append(entries, e)
+	}
+	for i, e := range entries {
+		if e.key != "key" && e.key != "name" && e.key != "headername" {
+			continue
+		}
+		if m := word.FindSubmatch(s.src[e.value:end]); m != nil && IsSecretHeader(string(m[1])) {
+			for k := max(i-1, 0); k <= min(i+headerReach, len(entries)-1); k++ {
+				entries[k].nearHeader = true
+			}
+		}
+	}
+	covered := start
+	for _, e := range entries {
+		isValue := isHeaderValue(e.key) || e.key == "exact" || e.key == "prefix"
+		if e.value >= covered && (holdsSecrets(e.key) || isSecret(e.key) || e.nearHeader && isValue) {
+			covered = s.hideValue(e.at, e.value, end)
+		}
+	}
+}
+
+// hideValue hides the value that starts at an offset, for the key at another, and returns its end.
+func (s *scanner) hideValue(key, value, limit int) int {
+	text := s.src[value:limit]
+	if m := quoted.FindSubmatchIndex(text); m != nil {
+		start, end := value+max(m[2], m[4]), value+max(m[3], m[5])
+		s.hide(start, end)
+		return end
+	}
+	if s.src[value-1] == '{' || bytes.HasPrefix(text, []byte("{")) && !bytes.HasPrefix(text, []byte("{{")) {
+		if end := bytes.IndexByte(text, '}'); end >= 0 && !bytes.Contains(text[:end], []byte("inline")) {
+			s.hide(value, value+end)
+			return value + end
+		} else if end >= 0 {
+			return value // the inline field is hidden by its own name
+		}
+	}
+	// The value has the rest of the line, and the next lines unless they begin a field that is not indented below the key.
+	column := key - bytes.LastIndexByte(s.src[:key], '\n') - 1
+	end := value
+	for line := range bytes.Lines(text) {
+		indent := len(line) - len(bytes.TrimLeft(line, " \t"))
+		if end > value && indent <= column && nextField.Match(line) {
+			break
+		}
+		content := bytes.TrimSpace(line)
+		if len(content) > 0 {
+			from := end + bytes.Index(line, content)
+			skip := 0
+			if m := nextField.Find(line); end > value && bytes.Contains(m, []byte(":")) {
+				skip = len(bytes.TrimSpace(m)) // keep the key
+			}
+			s.hide(from+skip+len(content[skip:])-len(bytes.TrimLeft(content[skip:], ` "'`)), from+len(content))
+		}
+		end += len(line)
+	}
+	return end
+}
