@@ -28,7 +28,7 @@ type Env struct {
 
 	projectConfig, userConfig func() (*config.File, error)
 	scope                     *checkout.Scope // of the files that are written
-	sweeper *atomicfile.Sweeper
+	sweeper                   *atomicfile.Sweeper
 }
 
 // Version of the program, as the linker or the module's build information tells it.

@@ -145,7 +145,7 @@ func runValidate(ctx context.Context, env *Env, ws *workspace.Workspace, o *vali
 	checked, inputErr := ws.Validate(ctx, o.paths, names...)
 	result := &render.Validation{
 		Report: checked.Report, Files: checked.Files, Read: checked.Read, Skipped: len(checked.Skipped),
-		Clients: o.clients(), Line: checked.Lines.Line,
+		Clients: o.clients(), Line: checked.Lines.Line, RepositoryPath: env.scope.Relative,
 	}
 	switch {
 	case ctx.Err() != nil:

@@ -3,6 +3,7 @@ package workspace
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -24,7 +25,10 @@ func (w *Workspace) loadClusters(ctx context.Context) error {
 	loader := w.loader(Profile{Validation: validate.Options{EnvoyVersion: w.config.Profile.Validation.EnvoyVersion}})
 	w.clusters = map[string][]*eds.Resource{}
 	for _, file := range files {
-		data, err := file.Read(ctx)
+		data, err := w.readInput(ctx, file)
+		if errors.Is(err, errOutside) && !file.Named {
+			continue
+		}
 		if err != nil {
 			return fmt.Errorf("--cluster: %s: %w", file.Name, err)
 		}

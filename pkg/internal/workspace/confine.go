@@ -16,7 +16,7 @@ var errOutside = errors.New("it is outside the checkout and is not Envoy configu
 // confine returns errOutside if the file that was read under a name is outside the checkout of the file from, unless it
 // is evidently Envoy configuration. Everything that a workspace parses passes through here.
 func (w *Workspace) confine(from, name string, data []byte) error {
-	if name == input.Stdin {
+	if name == input.Stdin || w.config.Documents[name] != nil {
 		return nil
 	}
 	tree := w.config.Input.Tree

@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/checkout"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
@@ -45,6 +46,7 @@ type Profile struct {
 // Workspace reads files under one Config. It is safe for concurrent use.
 type Workspace struct {
 	config Config
+	scope  *checkout.Scope
 
 	clusters     map[string][]*eds.Resource // from Config.ClusterFile, by the name that they ask for
 	clusterFiles []eds.FollowedFile
@@ -79,7 +81,7 @@ func Open(ctx context.Context, c Config) (*Workspace, error) {
 	if c.Progress == nil {
 		c.Progress = func(int) (step, done func()) { return func() {}, func() {} }
 	}
-	w := &Workspace{config: c, loaders: map[loaderKey]*eds.Loader{}, commands: map[string][]command{}}
+	w := &Workspace{config: c, scope: &checkout.Scope{}, loaders: map[loaderKey]*eds.Loader{}, commands: map[string][]command{}}
 	if c.ClusterFile != "" {
 		if err := w.loadClusters(ctx); err != nil {
 			return nil, err
@@ -90,6 +92,7 @@ func Open(ctx context.Context, c Config) (*Workspace, error) {
 
 // Find lists the files that the arguments name. It can return both files and an error.
 func (w *Workspace) Find(ctx context.Context, args []string) ([]*input.File, error) {
+	w.scope.Add(args...)
 	return w.config.Find(ctx, args)
 }
 
@@ -110,6 +113,7 @@ func (c *Config) Find(ctx context.Context, args []string) ([]*input.File, error)
 
 // FindAll is like Find for one path, but ignores the include and exclude patterns.
 func (w *Workspace) FindAll(ctx context.Context, path string) ([]*input.File, error) {
+	w.scope.Add(path)
 	return input.Find(ctx, []string{path}, input.Options{Tree: w.config.Input.Tree, MaxBytes: w.config.Input.MaxBytes})
 }
 
