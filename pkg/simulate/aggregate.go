@@ -80,11 +80,16 @@ func (c *composite) sendToEnvoyAggregate(u *upstream, t Target) error {
 	if err != nil {
 		return err
 	}
-	if !t.TCP && len(own.Drops) > 0 {
-		drops, pass := composedDrops(u.resource.Assignment)
-		c.addDrops(u.name, drops, t.Share)
-		c.result.Dropped += t.Share * (1 - pass)
+	drop := func(drops []Drop, pass float64) {
+		c.addDrops(u.name, drops, via.Share)
+		c.result.Dropped += via.Share * (1 - pass)
 		via.Share *= pass
+	}
+	if rate := float64(min(own.MaintenancePercent, 100)) / 100; !t.TCP && rate > 0 {
+		drop([]Drop{{Category: "maintenance_mode", Configured: rate, Share: rate}}, 1-rate)
+	}
+	if !t.TCP && len(own.Drops) > 0 {
+		drop(composedDrops(u.resource.Assignment))
 	}
 	c.noteEnvoyMembers(u)
 	// Members that follow one with unknown endpoints cannot be placed.

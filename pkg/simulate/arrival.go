@@ -26,6 +26,9 @@ type arrival struct {
 // applyArrival adapts Envoy's input to the way in which requests reach the cluster.
 func (s *run) applyArrival(in *envoy.Input) {
 	in.Choice = s.arrival.choice
+	if s.arrival.TCP || s.arrival.aggregate != nil { // only the router checks it, and only for the cluster that the route names
+		in.MaintenancePercent = 0
+	}
 	switch {
 	case len(in.Drops) == 0:
 	case s.arrival.TCP:

@@ -2,6 +2,8 @@ package simulate
 
 import (
 	"cmp"
+	"strconv"
+	"strings"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
@@ -55,6 +57,14 @@ func envoyInput(cla *endpointv3.ClusterLoadAssignment, c envoyContext) envoy.Inp
 		DropLimitPercent:       runtimeInteger(c.runtime, "load_balancing_policy.drop_overload_limit"),
 		NodeLocality:           envoyLocality(c.nodeLocality),
 		Match:                  c.match,
+	}
+	if percent := runtimeInteger(c.runtime, "upstream.maintenance_mode."+c.cluster.GetName()); percent != nil {
+		in.MaintenancePercent = *percent
+	}
+	if s := config.Picker().SlowStart; s != nil && s.AggressionKey != "" {
+		if aggression, ok := runtimeDouble(c.runtime[s.AggressionKey]); ok {
+			in.Policy.SlowStart.Aggression = &aggression
+		}
 	}
 	if c.panicThreshold != nil {
 		in.HealthyPanicThreshold = c.panicThreshold
@@ -183,6 +193,14 @@ func envoyRuntime(runtime map[string]*structpb.Value) envoy.Runtime {
 		ForceLocalZoneMinSize: runtimeInteger(runtime, "upstream.zone_routing.force_local_zone.min_size"),
 		LevelByLevel:          off("enable_batch_aware_update") || off("coalesce_lb_rebuilds_on_batch_update"),
 	}
+}
+
+func runtimeDouble(v *structpb.Value) (float64, bool) {
+	if number, ok := v.GetKind().(*structpb.Value_NumberValue); ok {
+		return number.NumberValue, true
+	}
+	number, err := strconv.ParseFloat(strings.TrimSpace(v.GetStringValue()), 64)
+	return number, err == nil
 }
 
 // runtimeInteger is nil for what Envoy does not read as an integer.

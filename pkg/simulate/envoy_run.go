@@ -2,6 +2,7 @@ package simulate
 
 import (
 	"math/rand/v2"
+	"strings"
 	"time"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
@@ -16,7 +17,7 @@ import (
 func (s *run) envoyInput() (in envoy.Input, names resolved, err error) {
 	names = resolved{cla: s.assignment()}
 	if s.kind == kindStrictDNS {
-		if names, err = resolve(s.assignment(), s.o.Resolve); err != nil {
+		if names, err = resolve(s.assignment(), s.o.Resolve, lookupFamily(s.cluster())); err != nil {
 			return in, names, err
 		}
 	}
@@ -44,6 +45,7 @@ func (s *run) envoy() error {
 	if len(s.o.MetadataMatch) > 0 && in.Policy.Subset == nil && in.Policy.Inside == nil {
 		s.result.note("no-effect", "metadata_match has no effect because the cluster has no subsets")
 	}
+	s.noteUnmodelled(&config)
 	s.surroundingNotes(&in)
 	s.noteEnvoyContext(&in, &config)
 	s.applyAges(&in, names)
@@ -121,6 +123,9 @@ func (s *run) refuse(message string) {
 }
 
 func (s *run) dnsNotes(names resolved) {
+	if len(names.unused) > 0 {
+		s.result.note("dns_lookup_family", "dns_lookup_family is %s, so Envoy does not use %s", lookupFamily(s.cluster()), strings.Join(names.unused, ", "))
+	}
 	if s.kind == kindStrictDNS && names.unresolved() {
 		s.result.ask(diag.NeedsAddresses, "unresolved", "each host name is counted as one endpoint, but Envoy gives the full weight to every address it resolves to")
 	}
@@ -172,9 +177,10 @@ func (s *run) envoyContext() (envoyContext, error) {
 // taken for empty.
 func (s *run) localCluster() (cla *endpointv3.ClusterLoadAssignment, copies bool, err error) {
 	b := s.resource.Surroundings()
-	kind := kindEDS
+	kind, family := kindEDS, ""
 	for _, c := range b.Named(b.LocalClusterName) { // the last one counts
 		_, kind = describeCluster(c.Message, s.resource.Source)
+		family = lookupFamily(c.Message)
 	}
 	local := b.Assignments[b.LocalClusterName]
 	if local == nil {
@@ -183,7 +189,7 @@ func (s *run) localCluster() (cla *endpointv3.ClusterLoadAssignment, copies bool
 	}
 	names := resolved{cla: local.Assignment}
 	if kind == kindStrictDNS {
-		if names, err = resolve(local.Assignment, s.o.Resolve); err != nil {
+		if names, err = resolve(local.Assignment, s.o.Resolve, family); err != nil {
 			return nil, false, err
 		}
 		if names.unresolved() {

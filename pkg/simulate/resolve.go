@@ -4,12 +4,18 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
+	"slices"
 	"strconv"
+	"strings"
 
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+	commondnsv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/clusters/common/dns/v3"
+	dnsv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/clusters/dns/v3"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
@@ -20,11 +26,13 @@ type resolved struct {
 	// resolved.
 	origin [][]selector.Ref
 	name   [][]string
+	// unused are the addresses that the cluster's dns_lookup_family leaves out.
+	unused []string
 }
 
 // resolve replaces the endpoints of a STRICT_DNS cluster whose host name has addresses by one endpoint for each of them,
 // which has the full weight (strict_dns_cluster.cc). A host name without addresses stays one endpoint.
-func resolve(cla *endpointv3.ClusterLoadAssignment, addresses map[string][]string) (resolved, error) {
+func resolve(cla *endpointv3.ClusterLoadAssignment, addresses map[string][]string, family string) (resolved, error) {
 	if len(addresses) == 0 {
 		return resolved{cla: cla}, nil
 	}
@@ -44,10 +52,15 @@ func resolve(cla *endpointv3.ClusterLoadAssignment, addresses map[string][]strin
 				continue
 			}
 			seen := map[string]bool{} // a name has one host at an address
+			skipped := skippedFamily(family, ips)
 			for _, ip := range ips {
 				at, err := atAddress(e, name, ip)
 				if err != nil {
 					return resolved{}, err
+				}
+				if skipped(ip) {
+					out.unused = appendMissing(out.unused, ip)
+					continue
 				}
 				text := EnvoyAddress(at.GetEndpoint().GetAddress())
 				if seen[text] {
@@ -62,6 +75,28 @@ func resolve(cla *endpointv3.ClusterLoadAssignment, addresses map[string][]strin
 		out.origin, out.name = append(out.origin, origin), append(out.name, names)
 	}
 	return out, nil
+}
+
+// lookupFamily returns the name of a DNS cluster's dns_lookup_family.
+func lookupFamily(c *clusterv3.Cluster) string {
+	config, _, _ := eds.ClusterConfig(c, eds.NewestEnvoy)
+	if dns, ok := config.(*dnsv3.DnsCluster); ok {
+		return max(dns.GetDnsLookupFamily(), commondnsv3.DnsLookupFamily_AUTO).String() // UNSPECIFIED means AUTO
+	}
+	return c.GetDnsLookupFamily().String()
+}
+
+// skippedFamily returns a test for those of a host name's addresses that a dns_lookup_family leaves out.
+func skippedFamily(family string, addresses []string) func(address string) bool {
+	v6 := func(address string) bool { return strings.Count(address, ":") > 1 } // IPv4 may have a port
+	v4 := func(address string) bool { return !v6(address) }
+	switch {
+	case family == "V4_ONLY", family == "V4_PREFERRED" && slices.ContainsFunc(addresses, v4):
+		return v6
+	case family == "V6_ONLY", family == "AUTO" && slices.ContainsFunc(addresses, v6):
+		return v4
+	}
+	return func(string) bool { return false }
 }
 
 // unresolved tells whether a host name is left that is no address.

@@ -82,6 +82,7 @@ func readSlowStart[M slowStartMessage](p *Config, c M) {
 		return
 	}
 	s := &SlowStartConfig{WindowMillis: c.GetSlowStartWindow().AsDuration().Milliseconds(), Aggression: runtimeDouble(c.GetAggression())}
+	s.AggressionKey = c.GetAggression().GetRuntimeKey()
 	if w := c.GetMinWeightPercent(); w != nil {
 		s.MinWeightPercent = new(w.GetValue())
 	}

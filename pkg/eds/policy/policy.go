@@ -98,6 +98,7 @@ type ZoneAwareConfig struct {
 type SlowStartConfig struct {
 	WindowMillis     int64
 	Aggression       *float64 // nil when absent (1)
+	AggressionKey    string   // the runtime key that overrides Aggression
 	MinWeightPercent *float64 // nil when absent (10)
 }
 

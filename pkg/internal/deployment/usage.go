@@ -16,13 +16,15 @@ type Usage struct {
 	HighPriority bool
 	// RetriesOtherPriorities is set if a route has a retry_priority such as previous_priorities.
 	RetriesOtherPriorities bool
+	// Hashed is set if a route or TCP proxy has a hash_policy.
+	Hashed bool
 	// FailsOver is set for a member of an aggregate cluster that other members follow.
 	FailsOver bool
 }
 
 func (u Usage) union(v Usage) Usage {
 	return Usage{
-		HTTP: u.HTTP || v.HTTP, TCP: u.TCP || v.TCP, HighPriority: u.HighPriority || v.HighPriority,
+		HTTP: u.HTTP || v.HTTP, TCP: u.TCP || v.TCP, HighPriority: u.HighPriority || v.HighPriority, Hashed: u.Hashed || v.Hashed,
 		RetriesOtherPriorities: u.RetriesOtherPriorities || v.RetriesOtherPriorities, FailsOver: u.FailsOver || v.FailsOver,
 	}
 }
@@ -41,14 +43,18 @@ func usages(chains []*Chain, aggregates []*eds.Cluster) map[string]Usage {
 	all := map[string]Usage{}
 	add := func(name string, u Usage) { all[name] = all[name].union(u) }
 	for _, c := range chains {
-		add(c.TCP.GetCluster(), Usage{TCP: true})
+		tcp := Usage{TCP: true, Hashed: len(c.TCP.GetHashPolicy()) > 0}
+		add(c.TCP.GetCluster(), tcp)
 		for _, weighted := range c.TCP.GetWeightedClusters().GetClusters() {
-			add(weighted.GetName(), Usage{TCP: true})
+			add(weighted.GetName(), tcp)
 		}
 		for _, host := range c.Config.GetVirtualHosts() {
 			for _, r := range host.GetRoutes() {
 				action := r.GetRoute()
-				u := Usage{HTTP: true, HighPriority: action.GetPriority() == corev3.RoutingPriority_HIGH, RetriesOtherPriorities: RetriesOtherPriorities(host, action)}
+				u := Usage{
+					HTTP: true, HighPriority: action.GetPriority() == corev3.RoutingPriority_HIGH, Hashed: len(action.GetHashPolicy()) > 0,
+					RetriesOtherPriorities: RetriesOtherPriorities(host, action),
+				}
 				add(action.GetCluster(), u)
 				for _, weighted := range action.GetWeightedClusters().GetClusters() {
 					add(weighted.GetName(), u)

@@ -54,3 +54,17 @@ func ConfigType(config *anypb.Any) protoreflect.FullName {
 	}
 	return name
 }
+
+// UnmodelledFilters returns the configured names of the filters of class Shares.
+func UnmodelledFilters[F interface {
+	GetName() string
+	GetTypedConfig() *anypb.Any
+}](filters []F) []string {
+	var names []string
+	for _, f := range filters {
+		if Filter(f.GetName(), f.GetTypedConfig()) == Shares {
+			names = append(names, f.GetName())
+		}
+	}
+	return names
+}

@@ -23,7 +23,11 @@ func (in *Input) drops() (shares []DropShare, dropped float64, rejected string) 
 			limit = float64(float32(*in.DropLimitPercent) / float32(100))
 		}
 	}
-	pass := 1.0
+	if in.MaintenancePercent > 0 {
+		dropped = float64(min(in.MaintenancePercent, 100)) / 100
+		shares = append(shares, DropShare{Category: "maintenance_mode", Rate: dropped, Share: dropped})
+	}
+	pass := 1 - dropped
 	for _, d := range in.Drops {
 		rate, why := d.rate()
 		if why != "" && rejected == "" {

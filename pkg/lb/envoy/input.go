@@ -16,7 +16,9 @@ type Input struct {
 	// AsDocumented follows the API's documentation where Envoy does not: drop categories compose.
 	AsDocumented bool
 
-	Drops []Drop
+	// MaintenancePercent is the runtime key upstream.maintenance_mode.CLUSTER. It sheds requests before Drops do.
+	MaintenancePercent uint64
+	Drops              []Drop
 	// DropLimitPercent is the runtime key load_balancing_policy.drop_overload_limit; nil when not set.
 	DropLimitPercent *uint64
 

@@ -57,7 +57,7 @@ func (m *Model) explainDrops(s *steps) {
 		s.add("drop", "category %q drops %s of the %s that reach it: %s of all requests", d.Category, number(d.Rate), number(pass), number(d.Share))
 		pass *= 1 - d.Rate
 	}
-	if limit := m.in.DropLimitPercent; limit != nil && len(m.drops) == 1 {
+	if limit := m.in.DropLimitPercent; limit != nil && len(m.in.Drops) == 1 {
 		s.add("drop", "the runtime key load_balancing_policy.drop_overload_limit limits the rate to %d%%", *limit)
 	}
 	if m.rejected != "" {

@@ -1,0 +1,46 @@
+package simulate
+
+import (
+	"slices"
+	"strings"
+
+	overridev3 "github.com/envoyproxy/go-control-plane/envoy/extensions/load_balancing_policies/override_host/v3"
+
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/fieldclass"
+)
+
+// noteUnmodelled names the settings and filters of a cluster that can change Envoy's shares.
+func (s *run) noteUnmodelled(config *eds.PolicyConfig) {
+	c := s.cluster()
+	names := fieldclass.Unmodelled(c)
+	if i := slices.Index(names, "override_host_sources"); i >= 0 {
+		names = slices.Delete(names, i, i+1)
+		s.result.note("override_host", "override_host lets a request name its endpoint in %s; the shares are for requests that do not", strings.Join(s.overrideSources(), " or "))
+	}
+	s.noteLoadReports(config)
+	names = slices.Concat(names, fieldclass.UnmodelledFilters(c.GetFilters()), fieldclass.UnmodelledFilters(envoyapi.HTTPOptions(c).GetHttpFilters()))
+	if len(names) > 0 {
+		s.result.note("unmodelled", "these settings can change the shares and are not modelled: %s", strings.Join(names, ", "))
+	}
+}
+
+func (s *run) overrideSources() (sources []string) {
+	envoyapi.Walk(s.cluster().GetLoadBalancingPolicy(), nil, func(v envoyapi.Visit) bool {
+		switch source, ok := v.Message.(*overridev3.OverrideHost_OverrideHostSource); {
+		case ok && source.GetHeader() != "":
+			sources = append(sources, "the header "+source.GetHeader())
+		case ok:
+			sources = append(sources, "the metadata "+source.GetMetadata().GetKey())
+		}
+		return true
+	})
+	return sources
+}
+
+func (s *run) noteLoadReports(config *eds.PolicyConfig) {
+	if policy := config.Find("client_side_weighted_round_robin", "weighted_round_robin", "load_aware_locality"); policy != nil {
+		s.result.note("load-reports", "%s follows the load that endpoints report (ORCA); the shares assume that there are no load reports", policy.Name)
+	}
+}
