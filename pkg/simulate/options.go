@@ -55,6 +55,9 @@ type Options struct {
 	// Progress, if set, is called from time to time with the number of Requests simulated since the previous call.
 	Progress func(requests int64)
 
+	// Cache, if set, is shared by the simulations of routes with these options or copies of them.
+	Cache *Cache
+
 	// tables of one step of a sweep are used again by the next.
 	tables *envoy.Tables
 }

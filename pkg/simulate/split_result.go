@@ -73,7 +73,7 @@ func (c *composite) addCluster(u *upstream) error {
 	default:
 		for _, a := range u.arrivals {
 			var err error
-			if a.result, err = c.newRun(u, a).simulate(u.resource); err != nil {
+			if a.result, err = c.o.Cache.simulate(c.newRun(u, a), u.resource); err != nil {
 				return err
 			}
 			c.reject(u, a.result.Verdict, a.result.Message)

@@ -1,0 +1,71 @@
+package simulate
+
+import (
+	"reflect"
+	"slices"
+	"sync"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+)
+
+// Cache keeps the results of clusters from one route to the next, so that many routes to the same cluster build its hash
+// table once. The resources, and the functions in the options, must not change while it is in use. The zero value is
+// empty, and it is safe for concurrent use.
+type Cache struct {
+	mu      sync.Mutex
+	results map[*eds.Resource][]cachedResult
+}
+
+// maxCachedResults bounds the results of one cluster, of which a sweep would otherwise keep one for each step.
+const maxCachedResults = 16
+
+type cachedResult struct {
+	input  runInput
+	result *Result
+}
+
+// runInput is all that the result of a cluster depends on, besides its resource.
+type runInput struct {
+	options Options
+	checked bool
+	client  diag.Client
+	target  Target
+}
+
+// simulate returns the result of a run, from the cache if possible. c may be nil.
+func (c *Cache) simulate(s *run, r *eds.Resource) (*Result, error) {
+	if c == nil || s.arrival.aggregate != nil || s.o.Requests > 0 {
+		return s.simulate(r)
+	}
+	in := runInput{*s.o, s.o.Check != nil, s.client, s.arrival.Target}
+	in.options.Check, in.options.Getenv, in.options.Progress, in.options.Clusters, in.options.Cache = nil, nil, nil, nil, nil
+	in.target.Share, in.target.Why = 0, ""
+	c.mu.Lock()
+	known := c.results[r]
+	c.mu.Unlock()
+	if i := slices.IndexFunc(known, func(cached cachedResult) bool { return reflect.DeepEqual(cached.input, in) }); i >= 0 {
+		return known[i].result.forComposite(), nil
+	}
+	result, err := s.simulate(r)
+	if err != nil {
+		return nil, err
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.results == nil {
+		c.results = map[*eds.Resource][]cachedResult{}
+	}
+	c.results[r] = append([]cachedResult{{in, result.forComposite()}}, known[:min(len(known), maxCachedResults-1)]...)
+	return result, nil
+}
+
+// forComposite copies the parts of a result that a composite modifies. It leaves out the hash tables, which are large.
+func (r *Result) forComposite() *Result {
+	out := *r
+	out.pick, out.ring, out.Priorities = nil, nil, slices.Clone(r.Priorities)
+	for i := range out.Priorities {
+		out.Priorities[i].Localities = slices.Clone(out.Priorities[i].Localities)
+	}
+	return &out
+}
