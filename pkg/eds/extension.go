@@ -31,7 +31,7 @@ func envoyParser(suffix string) Format {
 
 // extension reports a file whose content is not what Envoy takes its extension for.
 func (r *reader) extension(content Format) {
-	if r.name == "<stdin>" && r.depth == 0 || len(r.file.Resources) == 0 {
+	if isStream(r.name) && r.depth == 0 || len(r.file.Resources) == 0 {
 		return
 	}
 	first := r.file.Resources[0]
@@ -140,4 +140,9 @@ func (r *reader) readFromFile(res *Resource) bool {
 		return true
 	}
 	return false
+}
+
+// isStream reports whether a name is standard input or a pipe of the shell, and so says nothing about the file that Envoy reads.
+func isStream(name string) bool {
+	return name == "<stdin>" || name == "/dev/stdin" || strings.HasPrefix(name, "/dev/fd/") || strings.HasPrefix(name, "/proc/self/fd/")
 }

@@ -78,7 +78,7 @@ func (r *reader) syntaxText(se *document.SyntaxError, format Format) string {
 	if r.rootMessage() == envoyapi.ResponseMessage && r.source("") != FromREST {
 		w.File = r.name
 	}
-	if r.named && r.depth == 0 && r.name != "<stdin>" && format == YAML && envoyParser(r.suffix) == JSON {
+	if r.named && r.depth == 0 && !isStream(r.name) && format == YAML && envoyParser(r.suffix) == JSON {
 		if _, err := document.ParseJSON(r.src, r.opts.Limits); err != nil { // what Envoy takes the file for
 			errors.As(err, &se)
 			format = JSON
