@@ -75,6 +75,7 @@ var flagGroups = []struct{ title, flags string }{
 	{"What-if flags", "fail set-health set-weight unreachable age lb-policy locality-weighted panic-threshold overprovisioning-factor as-documented compare sweep"},
 	{"Request flags", "route routes method request-header listener metadata-match hash-key hash-keys requests seed"},
 	{"Fleet flags", "fleet caller caller-file failures capacity rps"},
+	{"Gate flags", "base max-shift accept"},
 	{"Output flags", "output output-file quiet verbose show-all max-findings explain plot record"},
 	{"Input flags", "include input-format input-shape api-version path-map max-bytes"},
 	{"Proxy flags", "client envoy-version custom-type cluster cluster-origin source expect-name unknown-fields node-id node-cluster node-locality node-metadata local-cluster runtime resolve"},
