@@ -122,7 +122,7 @@ func (o *sourceOptions) readLive(cmd *cobra.Command, env *Env, args []string) {
 		default:
 			in.err = o.live.readClient(ctx, env, say, shown, in, args)
 		}
-		if in.err == nil && in.objects == nil && len(in.snapshot.Assignments) == 0 {
+		if in.err == nil && in.objects == nil && in.snapshot.IsEmpty() {
 			in.err = fmt.Errorf("%s: no assignment found", shown)
 		}
 		inputs[i] = in
@@ -213,7 +213,7 @@ func (o *liveOptions) readClient(ctx context.Context, env *Env, say *remarks, sh
 	defer cancel()
 	c := resolved.client
 	in.grpc, in.Names = c.Kind == diag.GRPC, c.Names
-	if in.snapshot, err = c.Read(ctx); err != nil {
+	if in.snapshot, err = c.ReadWithState(ctx); err != nil {
 		return c.Explain(ctx, err)
 	}
 	say.clientState(in.snapshot)

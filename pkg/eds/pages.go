@@ -98,6 +98,10 @@ func (f *File) addStats(stats admindump.Stats) {
 		}
 		r.takeStats(stats.Cluster(cmp.Or(name, r.clusterName())))
 	}
+	const preInitializing = 2 // followed by INITIALIZING
+	if server := stats.Of(admindump.GlobalScope); server["listener_manager.workers_started"].IsZero() || server["server.state"].Count() >= preInitializing {
+		f.addStateEntry(nil, "", diag.Problem{Rule: admindump.ListenerWarming, Message: "the proxy is still initializing, so none of its listeners serves requests"})
+	}
 	count := func(scope admindump.Scope, name, what string) {
 		if text := rejections(scope, what); text != "" {
 			f.addStateEntry(nil, name, diag.Problem{Rule: admindump.RejectionsCounted, Message: text})
@@ -115,7 +119,7 @@ func (f *File) addStats(stats admindump.Stats) {
 // takeStats adds what the statistics of a resource's cluster show: why it has no hosts, and rejected assignments.
 func (r *Resource) takeStats(stats admindump.Scope) {
 	usesEDS := r.Cluster != nil && ClusterType(r.Cluster.Message) == TypeEDS || r.Cluster == nil && stats["init_fetch_timeout"].Name != ""
-	hasHosts := anyEndpoint(r.Assignment, func(*endpointv3.LbEndpoint) bool { return true })
+	hasHosts := (r.CoarseHealth || r.status != nil) && anyEndpoint(r.Assignment, func(*endpointv3.LbEndpoint) bool { return true })
 	neverUpdated := stats["update_success"].IsZero() && stats["assignment_use_cached"].Count() == 0
 	switch {
 	case r.Kind() == KindWarming, hasHosts, hasRule(r.Problems, admindump.UpdateWarming): // both versions share the statistics

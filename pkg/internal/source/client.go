@@ -4,9 +4,11 @@ import (
 	"context"
 	"fmt"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -65,6 +67,28 @@ func (c *Client) Read(ctx context.Context) (*Snapshot, error) {
 	snapshot := FromAdmin(admin)
 	if len(c.Names) == 0 {
 		snapshot.Dump = admin.Dump
+	}
+	return snapshot, nil
+}
+
+// ReadWithState is Read for commands that treat an Envoy like its saved pages. The snapshot's File also has the warming
+// clusters that were asked for, and what the statistics show.
+func (c *Client) ReadWithState(ctx context.Context) (*Snapshot, error) {
+	if c.Kind == diag.GRPC {
+		return c.Read(ctx)
+	}
+	admin, err := xds.ReadAdmin(ctx, c.Dial, c.Names)
+	if err != nil {
+		return nil, err
+	}
+	snapshot := FromAdmin(admin)
+	if snapshot.Dump, snapshot.Warming = admin.Dump, nil; len(c.Names) > 0 {
+		snapshot.Dump = &eds.File{Resources: slices.DeleteFunc(admin.Dump.Resources, func(r *eds.Resource) bool {
+			return !slices.ContainsFunc(c.Names, func(name string) bool { return isWarming(r, name) })
+		})}
+	}
+	if snapshot.Stats, err = xds.GetAdmin(ctx, c.Dial, admindump.StatsPage); err != nil && !isRefusal(err) {
+		return nil, err
 	}
 	return snapshot, nil
 }

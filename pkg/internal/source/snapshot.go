@@ -156,10 +156,23 @@ func (s *Snapshot) Find(name string) *Held {
 	return &s.Assignments[i]
 }
 
-// Missing returns the names that are neither held nor rejected.
+// isWarming reports whether a resource is a warming cluster with this name, or one that asks for an assignment with it.
+func isWarming(r *eds.Resource, name string) bool {
+	return r.Kind() == eds.KindWarming && (r.Name == name || r.Cluster.Message.GetName() == name)
+}
+
+// IsEmpty reports whether the snapshot has no assignment, no warming cluster and no rejected or warming listener.
+func (s *Snapshot) IsEmpty() bool {
+	dump := cmp.Or(s.Dump, &eds.File{})
+	return len(s.Assignments) == 0 && !slices.ContainsFunc(dump.Configs, func(c *eds.Config) bool { return c.Inactive }) &&
+		!slices.ContainsFunc(dump.Resources, func(r *eds.Resource) bool { return r.Kind() == eds.KindWarming })
+}
+
+// Missing returns the names that are neither held, rejected nor warming in Dump.
 func (s *Snapshot) Missing(names []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {
-		return s.Find(name) != nil || slices.ContainsFunc(s.Rejections, func(r Rejection) bool { return r.Name == name })
+		return s.Find(name) != nil || slices.ContainsFunc(s.Rejections, func(r Rejection) bool { return r.Name == name }) ||
+			s.Dump != nil && slices.ContainsFunc(s.Dump.Resources, func(r *eds.Resource) bool { return isWarming(r, name) })
 	})
 }
 

@@ -4,9 +4,12 @@ import (
 	"slices"
 	"sync"
 
+	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
+
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/edscheck"
+	"github.com/edsctl/edsctl/pkg/internal/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/route"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -73,6 +76,9 @@ func (p *Proxy) SimulationOptions(base *simulate.Options) *simulate.Options {
 // Simulate follows one of the proxy's flows to the endpoints.
 func (p *Proxy) Simulate(flow *route.Flow, client diag.Client, o *simulate.Options) (*simulate.Result, error) {
 	split := flow.Split(client, route.Runtime(p.Bootstrap, o))
+	if note, warming := p.warming(flow); warming {
+		split = &simulate.Split{Name: split.Name, File: split.File, Line: split.Line, Route: split.Route, Unavailable: 1, TypedNotes: diag.Notes{note}}
+	}
 	rejection, undecoded := p.rejection(flow)
 	if rejection != nil && (undecoded || client == diag.Envoy && !o.Force) {
 		split.Verdict = rejection
@@ -82,6 +88,23 @@ func (p *Proxy) Simulate(flow *route.Flow, client diag.Client, o *simulate.Optio
 		result.Verdict, result.Message = string(rejection.Kind), rejection.Message
 	}
 	return result, err
+}
+
+// warming returns a note if the pages of a running proxy show that the listener of a flow serves no requests yet.
+func (p *Proxy) warming(flow *route.Flow) (diag.Note, bool) {
+	part := flow.Parts()[0]
+	listener, ok := part.Message.(*listenerv3.Listener)
+	if file := p.files[part.File]; ok && file != nil {
+		for _, c := range file.Configs {
+			if !c.Inactive || c.Entry.Name != "" && c.Entry.Name != listener.GetName() {
+				continue
+			}
+			if state := c.Entry.Problems[0]; state.Rule == admindump.ListenerWarming {
+				return diag.Note{Code: state.Rule, Text: state.Message}, true
+			}
+		}
+	}
+	return diag.Note{}, false
 }
 
 // rejection returns Envoy's verdict if it does not accept the bootstrap, listener or route configuration of a flow.
