@@ -68,7 +68,7 @@ var directions = []direction{
 	{"pkg/internal/route", []string{"pkg/diag", "pkg/eds", "pkg/internal/deployment", "pkg/internal/envoyapi", "pkg/internal/fieldclass", "pkg/lb/...", "pkg/simulate"}, "it matches messages and reads no files"},
 	{"pkg/internal/ringsize", nil, "both eds/policy and lb/grpc use it"},
 	{"pkg/internal/admindump", []string{"pkg/internal/hoststatus"}, "it splits replies without decoding resources"},
-	{"pkg/internal/drift", []string{"pkg/diag", "pkg/diff", "pkg/eds", "pkg/edscheck", "pkg/input", "pkg/internal/admindump", "pkg/internal/endpointslice", "pkg/internal/hoststatus", "pkg/internal/plaintext", "pkg/internal/source", "pkg/internal/workspace", "pkg/simulate", "pkg/validate", "pkg/xds"}, "a use case returns data; render presents it"},
+	{"pkg/internal/drift", []string{"pkg/diag", "pkg/diff", "pkg/eds", "pkg/edscheck", "pkg/input", "pkg/internal/admindump", "pkg/internal/endpointslice", "pkg/internal/envoyapi", "pkg/internal/hoststatus", "pkg/internal/redact", "pkg/internal/plaintext", "pkg/internal/source", "pkg/internal/workspace", "pkg/simulate", "pkg/validate", "pkg/xds"}, "a use case returns data; render presents it"},
 	{"pkg/internal/connfail", nil, "it reads error texts"},
 	{"pkg/internal/reload", []string{"pkg/diag", "pkg/eds", "pkg/input", "pkg/internal/workspace", "pkg/validate", "pkg/xds/serve"}, "a use case returns data; cli and render present it"},
 	{"pkg/internal/impact", []string{"pkg/diag", "pkg/diff", "pkg/eds", "pkg/internal/hoststatus", "pkg/internal/source", "pkg/internal/route", "pkg/internal/workspace", "pkg/lint", "pkg/simulate", "pkg/validate"}, "a use case returns data; cli and render present it"},

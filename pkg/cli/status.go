@@ -28,6 +28,7 @@ func newStatusCmd(env *Env) *cobra.Command {
 		Use:   "status SOURCE...",
 		Short: "Show which proxies have out-of-date endpoints",
 		Long: `Report each proxy as in sync, stale, rejected, disconnected or unreachable.
+In sync means connected, with everything that it asked for, and up to date.
 Then list the missing, extra and changed endpoints, grouped across proxies,
 with the share of traffic affected.
 
@@ -107,7 +108,7 @@ func statusExit(report *drift.Report) error {
 			return usageError(drift.ErrLockout)
 		case errors.Is(p.Err, drift.ErrTimeout), errors.As(p.Err, new(source.UnansweredError)):
 			errs = append(errs, errUnanswered(nil))
-		case p.Err != nil:
+		case p.Err != nil || p.State == drift.Unknown:
 			errs = append(errs, &codeError{code: exitFailure})
 		case p.State != drift.InSync:
 			errs = append(errs, errFindings())

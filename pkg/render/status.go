@@ -101,7 +101,7 @@ func (p *statusWriter) problem(problem *drift.Problem) {
 		case drift.ExtraCluster:
 			p.row("  extra", "the whole cluster")
 		case drift.Warming:
-			p.row("  warming", "waiting for an assignment")
+			p.row("  warming", "waiting for its assignment, DNS, health checks or secrets")
 		case drift.PendingRemoval:
 			p.row("  removed", c.Address+" is kept until it fails a health check (pending_dynamic_removal)")
 		case drift.Changed:

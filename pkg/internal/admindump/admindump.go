@@ -19,13 +19,19 @@ const (
 	ClustersPage = "/clusters?format=json"
 )
 
-// Dump holds the parts of a config dump that concern endpoints.
+// Dump holds the parts of a config dump that concern endpoints and the progress of updates.
 type Dump struct {
 	Bootstrap json.RawMessage
 	Started   string // when the bootstrap was loaded
 	// Static, Active and Warming are the clusters of the bootstrap, of CDS, and of CDS but not yet in use.
 	Static, Active, Warming []Entry
 	Endpoints               []Entry
+
+	CDS, LDS, RDS   Section
+	StaticListeners []ListenerState
+	Listeners       []Listener // of LDS
+	Routes          []Named    // of RDS
+	WarmingSecrets  []Named
 }
 
 // Entry is a cluster or an assignment with its update status.
@@ -33,9 +39,7 @@ type Entry struct {
 	Cluster     json.RawMessage `json:"cluster"`
 	Assignment  json.RawMessage `json:"endpoint_config"`
 	LastUpdated string          `json:"last_updated"`
-	ErrorState  *struct {
-		Details string `json:"details"`
-	} `json:"error_state"`
+	ErrorState  *ErrorState     `json:"error_state"`
 }
 
 // ErrNotDump is returned for text that is something other than a config dump, as opposed to a damaged one.
@@ -53,6 +57,11 @@ func Split(data []byte) (*Dump, error) {
 			Warming          []Entry         `json:"dynamic_warming_clusters"`
 			StaticEndpoints  []Entry         `json:"static_endpoint_configs"`
 			DynamicEndpoints []Entry         `json:"dynamic_endpoint_configs"`
+			Version          string          `json:"version_info"`
+			StaticListeners  []ListenerState `json:"static_listeners"`
+			Listeners        []Listener      `json:"dynamic_listeners"`
+			Routes           []Named         `json:"dynamic_route_configs"`
+			WarmingSecrets   []Named         `json:"dynamic_warming_secrets"`
 		} `json:"configs"`
 	}
 	if !bytes.HasPrefix(bytes.TrimSpace(data), []byte("{")) {
@@ -74,6 +83,15 @@ func Split(data []byte) (*Dump, error) {
 		if c.Assignment != nil {
 			out.Endpoints = append(out.Endpoints, c.Entry)
 		}
+		switch section := (Section{true, c.Version}); {
+		case strings.HasSuffix(c.Type, ".ClustersConfigDump") || len(c.Static)+len(c.Active)+len(c.Warming) > 0:
+			out.CDS = section
+		case strings.HasSuffix(c.Type, ".ListenersConfigDump"):
+			out.LDS, out.StaticListeners, out.Listeners = section, c.StaticListeners, c.Listeners
+		case strings.HasSuffix(c.Type, ".RoutesConfigDump"):
+			out.RDS, out.Routes = section, c.Routes
+		}
+		out.WarmingSecrets = append(out.WarmingSecrets, c.WarmingSecrets...)
 		out.Static = append(out.Static, c.Static...)
 		out.Active = append(out.Active, c.Active...)
 		out.Warming = append(out.Warming, c.Warming...)

@@ -31,7 +31,7 @@ const (
 )
 
 // quotedMessage matches the start of a message that Envoy prints as text protobuf or JSON.
-var quotedMessage = regexp.MustCompile(`\n|goo\.gle/debug|\[type\.googleapis\.com/|[\w:] \{|\w+: "`)
+var quotedMessage = regexp.MustCompile(`\n|goo\.gle/debug|\[type\.googleapis\.com/|[\w:] \{|\w:\{|\w+: "`)
 
 // Reason returns the details of an error_state as one line, without the configuration that Envoy quotes in them. Envoy does
 // not redact that, so it can hold private keys.

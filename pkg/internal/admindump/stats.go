@@ -123,7 +123,7 @@ func (s Stats) add(kind ScopeKind, scope, stat, name, value string) {
 	}
 	next := Stat{strings.Clone(name), strings.Clone(strings.Trim(value, `"`))}
 	// Several listeners can subscribe to one route configuration.
-	if old, ok := s[kind][scope][stat]; !ok || next.Count() > old.Count() {
+	if old, ok := s[kind][scope][stat]; !ok || kind != RouteScope || next.Count() > old.Count() {
 		s[kind][scope][stat] = next
 	}
 }

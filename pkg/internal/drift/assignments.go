@@ -61,8 +61,8 @@ func (s *snapshot) expectTarget(name string, t *target) (valid bool) {
 	}
 	s.expected[name] = t.endpoints
 	reason := t.rejection(s)
-	if known, rejected := s.rejected[name]; rejected {
-		s.rejected[name] = cmp.Or(known, reason)
+	if r := s.found.get(CodeRejected, clusterNamed(name)); r != nil {
+		r.Detail = cmp.Or(r.Detail, reason)
 	} else if reason != "" {
 		s.note("the expected assignment is not valid: "+reason, name)
 	}
@@ -93,7 +93,7 @@ func (a assignments) expect(_ context.Context, s *snapshot) error {
 				s.note("not in the reference, so not compared", c.name)
 			}
 		case c.isEDS() || !t.isStatic():
-			s.expectTarget(c.name, t)
+			s.current[c.name] = s.expectTarget(c.name, t) && c.kind == kindFileEDS
 		case c.viaCDS && eds.ClusterType(t.resource.Cluster.Message) == eds.TypeStatic: // a control plane may serve it over EDS
 			s.note(assumedEDS, c.name)
 			s.expectTarget(c.name, t)

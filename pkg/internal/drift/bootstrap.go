@@ -17,7 +17,9 @@ import (
 type bootstrap struct {
 	started        string
 	adsTransport   xds.Transport // empty without ADS
-	remoteCDS      bool          // clusters come from a server, not from a file
+	ads            *admindump.APISource
+	cds, lds       admindump.ConfigSource
+	statsMatcher   bool // some statistics may not exist
 	localCluster   string
 	runtime        []*structpb.Struct // the static layers
 	dynamicRuntime bool               // there are also disk or RTDS layers
@@ -27,11 +29,13 @@ func (s *snapshot) readBootstrap(data []byte) error {
 	var b struct {
 		Node    json.RawMessage
 		Dynamic struct {
-			ADS *struct {
-				Type string `json:"api_type"`
-			} `json:"ads_config"`
-			CDS map[string]any `json:"cds_config"`
+			ADS *admindump.APISource   `json:"ads_config"`
+			CDS admindump.ConfigSource `json:"cds_config"`
+			LDS admindump.ConfigSource `json:"lds_config"`
 		} `json:"dynamic_resources"`
+		Stats struct {
+			Matcher *struct{} `json:"stats_matcher"`
+		} `json:"stats_config"`
 		Manager struct {
 			Local string `json:"local_cluster_name"`
 		} `json:"cluster_manager"`
@@ -58,7 +62,7 @@ func (s *snapshot) readBootstrap(data []byte) error {
 			s.adsTransport = xds.Delta
 		}
 	}
-	s.remoteCDS = b.Dynamic.CDS["ads"] != nil || b.Dynamic.CDS["api_config_source"] != nil
+	s.ads, s.cds, s.lds, s.statsMatcher = b.Dynamic.ADS, b.Dynamic.CDS, b.Dynamic.LDS, b.Stats.Matcher != nil
 	s.localCluster = b.Manager.Local
 	for _, layer := range b.Runtime.Layers {
 		s.dynamicRuntime = s.dynamicRuntime || layer.Disk != nil || layer.RTDS != nil

@@ -63,8 +63,10 @@ func edsHolders(name string, holders []*snapshot) []*snapshot {
 // voters leaves out proxies that are known to miss updates of the cluster, unless all of them do.
 func voters(name string, proxies []*snapshot) []*snapshot {
 	trusted := slices.DeleteFunc(slices.Clone(proxies), func(s *snapshot) bool {
-		_, rejected := s.rejected[name]
-		return s.disconnected || rejected || s.cdsRejected && s.clusters[name] == nil
+		missesUpdates := func(of subject) bool {
+			return s.found.has(of, CodeDisconnected, CodeConnectionPending, CodeRejected, CodeFileUnparsable, CodeInitializing, CodeNotReceived, CodeExpired)
+		}
+		return missesUpdates(wholeProxy) || missesUpdates(clusterNamed(name)) || s.clusters[name] == nil && missesUpdates(allCDS)
 	})
 	if len(trusted) == 0 {
 		return proxies

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"google.golang.org/grpc/codes"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/source"
@@ -24,7 +25,8 @@ type ControlPlane struct {
 	Options      xds.Options
 	AllowLockout bool
 
-	targets memo[digest, *target]
+	targets  memo[digest, *target]
+	clusters memo[digest, *servedCluster]
 }
 
 // ErrLockout is returned instead of connecting to Kuma as a live proxy.
@@ -36,8 +38,8 @@ func (cp *ControlPlane) expect(ctx context.Context, s *snapshot) error {
 		return ErrLockout
 	}
 	services := s.subscriptions()
-	if s.remoteCDS {
-		if err := s.expectClusters(ctx, o, services); err != nil {
+	if s.cds.IsRemote() {
+		if err := cp.expectClusters(ctx, s, o, services); err != nil {
 			return serverError(ctx, o, err)
 		}
 	}
@@ -115,42 +117,62 @@ func (s *snapshot) subscriptions() map[string]string {
 	return services
 }
 
-// expectClusters asks CDS, and updates services to the EDS clusters that the proxy should have.
-func (s *snapshot) expectClusters(ctx context.Context, o xds.Options, services map[string]string) error {
+// expectClusters asks CDS for the clusters that the proxy should have.
+func (cp *ControlPlane) expectClusters(ctx context.Context, s *snapshot, o xds.Options, services map[string]string) error {
 	tracker, err := xds.Fetch(ctx, o, nil, func(ev *xds.Event) error {
 		if ev.Kind != xds.Received || !ev.IsCDS() {
 			return nil
 		}
-		if s.cdsRejected && ev.Version != "" && ev.Version == s.cdsVersion {
-			s.cdsRejected = false
+		if s.found.has(allCDS, CodeRejected) && ev.Version != "" && ev.Version == s.cdsVersion {
+			s.found.remove(CodeRejected, allCDS)
 			s.note(recovered, "CDS")
 		}
 		return xds.Stop(nil)
 	})
 	if failed, ok := errors.AsType[*xds.StreamError](err); ok && (failed.Code == codes.Unimplemented || failed.HTTP == http.StatusNotFound) {
-		s.note("the control plane does not serve CDS, so missing and extra clusters cannot be detected")
+		s.note("the control plane does not serve CDS, so only the endpoints of EDS clusters were compared")
 		return nil
 	}
 	if err != nil {
 		return err
 	}
+	cp.expectServed(s, tracker.Clusters(), services)
+	return nil
+}
+
+// expectServed records the clusters that the proxy should have, and updates services to those that use EDS.
+func (cp *ControlPlane) expectServed(s *snapshot, clusters []xds.Cluster, services map[string]string) {
 	offered := map[string]bool{}
-	for _, c := range tracker.Clusters() {
-		offered[c.Name] = c.IsEDS()
-		// CDS cannot replace a cluster of the bootstrap.
-		if own := s.clusters[c.Name]; c.IsEDS() && (own == nil || own.viaCDS) {
+	for _, c := range clusters {
+		offered[c.Name] = true
+		own := s.config(c.Name)
+		if s.clusters[c.Name] != nil && !own.viaCDS { // CDS cannot replace a cluster of the bootstrap
+			continue
+		}
+		if delete(services, c.Name); c.IsEDS() {
 			services[c.Name] = c.Service
 		}
+		if c.Message == nil || !s.selects(c.Name, cmp.Or(c.Service, c.Name)) {
+			continue
+		}
+		data, _ := proto.MarshalOptions{Deterministic: true}.Marshal(c.Message) // decoded messages always encode
+		served := cp.clusters.get(sha256.Sum256(data), func() *servedCluster { return newServedCluster(c.Message) })
+		if own != nil && own.definition != nil {
+			s.served[c.Name] = served
+		}
+		if own == nil || eds.ClusterType(c.Message) != eds.TypeEDS {
+			s.expected[c.Name] = served.inline
+		}
 	}
-	for name := range services {
-		if own := s.clusters[name]; own != nil && own.viaCDS && !offered[name] {
+	for name, own := range s.clusters {
+		// A dynamic forward proxy adds clusters of its own.
+		if own.viaCDS && !offered[name] && !strings.HasPrefix(name, "DFPCluster:") {
 			delete(services, name)
 			if s.selects(name, own.service) {
 				s.expected[name] = nil
 			}
 		}
 	}
-	return nil
 }
 
 func serverError(ctx context.Context, o xds.Options, err error) error {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/maphash"
+	"maps"
 	"slices"
 
 	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
@@ -49,9 +50,6 @@ func newDecoder(countRequests bool) *decoder {
 // decode fills in s.
 func (d *decoder) decode(s *snapshot, p *admindump.Pages) error {
 	dump := cmp.Or(p.Dump, &admindump.Dump{})
-	if p.Hosts == nil && len(dump.Endpoints) == 0 {
-		return errors.New("no endpoints found; save /config_dump?include_eds or /clusters")
-	}
 	s.started = dump.Started
 	if dump.Bootstrap != nil {
 		if err := s.readBootstrap(dump.Bootstrap); err != nil {
@@ -66,7 +64,10 @@ func (d *decoder) decode(s *snapshot, p *admindump.Pages) error {
 	if err != nil {
 		return err
 	}
-	statNames := map[string]string{}
+	usesEDS := func(c clusterConfig) bool { return c.isEDS() }
+	if p.Hosts == nil && len(dumped) == 0 && (!dump.CDS.Present || slices.ContainsFunc(slices.Collect(maps.Values(configs)), usesEDS)) {
+		return errors.New("no endpoints found; save /config_dump?include_eds or /clusters")
+	}
 	if p.Hosts != nil {
 		for _, status := range p.Hosts.GetClusterStatuses() {
 			config, ok := configs[status.GetName()]
@@ -74,7 +75,7 @@ func (d *decoder) decode(s *snapshot, p *admindump.Pages) error {
 				config = inferConfig(status, p.Hosts.HealthOnly)
 			}
 			c := d.fromHosts(config, dumped[config.service], status, p.Hosts.HealthOnly)
-			s.clusters[c.name], statNames[c.name] = c, status.GetObservabilityName()
+			s.clusters[c.name] = c
 			if d.countRequests {
 				s.countRequests(status)
 			}
@@ -86,11 +87,14 @@ func (d *decoder) decode(s *snapshot, p *admindump.Pages) error {
 		}
 	}
 	for name, config := range configs {
-		if cla := dumped[config.service]; cla != nil && s.clusters[name] == nil {
+		if cla := dumped[config.service]; s.clusters[name] == nil && (cla != nil || !config.isEDS()) {
 			s.clusters[name] = d.fromDump(config, cla)
 		}
 	}
-	s.readStats(p.Stats, statNames)
+	s.inspect(p)
+	if !d.countRequests {
+		s.created = nil // a large fleet has many
+	}
 	return nil
 }
 
@@ -108,9 +112,7 @@ func (d *decoder) decodeConfigs(s *snapshot, dump *admindump.Dump) (map[string]c
 		if shared == nil {
 			return nil, fmt.Errorf("cluster %d of the config dump is not valid", i+1)
 		}
-		if entry.ErrorState != nil {
-			s.rejected[shared.name] = entry.ErrorState.Details
-		}
+		s.recordedRejection(clusterNamed(shared.name), "dynamic_active_clusters", entry.ErrorState)
 		if i >= len(dump.Static)+len(dump.Active) {
 			s.warming[shared.name] = shared
 			continue
@@ -118,9 +120,7 @@ func (d *decoder) decodeConfigs(s *snapshot, dump *admindump.Dump) (map[string]c
 		config := *shared
 		config.viaCDS = i >= len(dump.Static)
 		configs[config.name] = config
-		if d.countRequests {
-			s.created[config.name] = entry.LastUpdated
-		}
+		s.created[config.name] = entry.LastUpdated
 	}
 	return configs, nil
 }
@@ -142,9 +142,7 @@ func (d *decoder) decodeAssignments(s *snapshot, dump *admindump.Dump) (map[stri
 			return nil, fmt.Errorf("endpoint_config %d of the config dump is not valid", i+1)
 		}
 		out[cla.GetClusterName()] = cla
-		if entry.ErrorState != nil {
-			s.rejected[cla.GetClusterName()] = entry.ErrorState.Details
-		}
+		s.recordedRejection(clusterNamed(cla.GetClusterName()), "dynamic_endpoint_configs", entry.ErrorState)
 	}
 	return out, nil
 }

@@ -1,4 +1,4 @@
-// Package drift finds the proxies of a fleet whose endpoints are out of date. It reads a snapshot of each proxy, compares
+// Package drift finds the proxies of a fleet whose configuration is out of date. It inspects the pages of each proxy, compares
 // it with a reference or with the other proxies, and groups equal differences.
 //
 // Most proxies hold the same clusters, so each distinct cluster is decoded, stored and compared only once.

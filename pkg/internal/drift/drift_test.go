@@ -53,6 +53,7 @@ func TestPeers(t *testing.T) {
 		return web(fakeHost{n: 1}, h)
 	}
 	cut := one.withStats("control_plane.connected_state: 0")
+	unanswered, noCDS := web().withStats("cluster.web.update_success: 0"), fakeEnvoy{stats: "cluster_manager.cds.update_success: 0"}
 	otherService := two
 	otherService.group = "other"
 	zoned := web(fakeHost{n: 1, zone: "a"}, fakeHost{n: 2, zone: "a"}, fakeHost{n: 3, zone: "b"}).with("static", fakeHost{n: 8, zone: "a"}, fakeHost{n: 9, zone: "b"})
@@ -73,6 +74,8 @@ func TestPeers(t *testing.T) {
 		{"static clusters", []fakeEnvoy{two.with("static", hosts(8)...), two.with("static", hosts(9)...), two}, "in_sync in_sync in_sync"},
 		{"pending removal", []fakeEnvoy{second(fakeHost{flag: "pending_dynamic_removal"})}, "stale | web [a] 50% pending_dynamic_removal .2"},
 		{"disconnected proxies do not vote", []fakeEnvoy{cut, cut, two}, "disconnected disconnected in_sync | web [a b] 50% missing .2"},
+		{"proxies without an assignment do not vote", []fakeEnvoy{unanswered, unanswered, one}, "stale stale in_sync | web [a b] 100% missing .1"},
+		{"proxies without CDS do not vote", []fakeEnvoy{noCDS, noCDS, one, one}, "stale stale in_sync in_sync | web [a b] 100% missing_cluster"},
 		{"stream of one cluster", []fakeEnvoy{one.withStats("cluster.web.control_plane.connected_state: 0")}, "disconnected"},
 		{"rejected", []fakeEnvoy{one.with("db:80").withStats("cluster.db_80.update_rejected: 2")}, "rejected"},
 		{"CDS rejected", []fakeEnvoy{one.withStats("cluster_manager.cds.update_rejected: 1")}, "rejected"},

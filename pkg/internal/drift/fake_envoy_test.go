@@ -28,6 +28,8 @@ type fakeEnvoy struct {
 	clusters  map[string][]fakeHost // all use EDS, except "static"
 }
 
+const clusterMetadata = `"metadata": {"filter_metadata": {"m": {"key": "CANARY"}}}`
+
 type fakeHost struct {
 	n, weight, requests     int // the address is 192.0.2.n:80
 	health, flag, zone, tag string
@@ -58,6 +60,7 @@ func (f fakeEnvoy) withStats(stats string) fakeEnvoy {
 
 func (f fakeEnvoy) pages(id string) map[string]string {
 	var clusters, assignments, statuses []string
+	static := ""
 	stats := "control_plane.connected_state: 1\n"
 	for _, name := range slices.Sorted(maps.Keys(f.clusters)) {
 		var groups, hosts []string
@@ -75,11 +78,16 @@ func (f fakeEnvoy) pages(id string) map[string]string {
 			hosts = append(hosts, fmt.Sprintf(`{%s, "locality": {"zone": %q}, "weight": %d, "health_status": {"eds_health_status": %q, %q: true}, "stats": [{"name": "rq_total", "value": "%d"}]}`,
 				address, h.zone, max(1, h.weight), cmp.Or(h.health, "HEALTHY"), h.flag, h.requests))
 		}
-		kind := `"type": "EDS", "eds_cluster_config": {"eds_config": {"ads": {}}}`
+		kind := `"type": "EDS", "eds_cluster_config": {"eds_config": {"ads": {}, "resource_api_version": "V3", "initial_fetch_timeout": "2s"}}`
 		if name == "static" {
 			kind = `"type": "STATIC"`
 		}
-		clusters = append(clusters, fmt.Sprintf(`{"cluster": {%s "name": %q, %s, "metadata": {"filter_metadata": {"m": {"key": "CANARY"}}}}}`, f.settings, name, kind))
+		definition := fmt.Sprintf(`{"cluster": {%s "name": %q, %s, %s}}`, f.settings, name, kind, clusterMetadata)
+		if name == "static" {
+			static = definition
+		} else {
+			clusters = append(clusters, definition)
+		}
 		assignments = append(assignments, fmt.Sprintf(`{"endpoint_config": {"cluster_name": %q, "endpoints": [%s]}}`, name, strings.Join(groups, ",")))
 		statuses = append(statuses, fmt.Sprintf(`{"name": %q, "added_via_api": %t, "host_statuses": [%s]}`, name, name != "static", strings.Join(hosts, ",")))
 		stats += "cluster." + name + ".update_rejected: 0\n"
@@ -88,8 +96,8 @@ func (f fakeEnvoy) pages(id string) map[string]string {
 		"/config_dump": fmt.Sprintf(`{"configs": [{"@type": "type.googleapis.com/envoy.admin.v3.BootstrapConfigDump", "last_updated": %q, "bootstrap": {%s
 			"node": {"id": %q, "cluster": %q, "locality": {"zone": "a"}, "metadata": {%q: "CANARY"}},
 			"dynamic_resources": {"cds_config": {"ads": {}}, "ads_config": {"api_type": "DELTA_GRPC"}}}},
-			{"dynamic_active_clusters": [%s]}, {"dynamic_endpoint_configs": [%s]}]}`,
-			f.started, f.bootstrap, id, f.group, f.metadata, strings.Join(clusters, ","), strings.Join(assignments, ",")),
+			{"version_info": "1", "static_clusters": [%s], "dynamic_active_clusters": [%s]}, {"dynamic_endpoint_configs": [%s]}]}`,
+			f.started, f.bootstrap, id, f.group, f.metadata, static, strings.Join(clusters, ","), strings.Join(assignments, ",")),
 		"/clusters": `{"cluster_statuses": [` + strings.Join(statuses, ",") + `]}`,
 		"/stats":    stats + f.stats,
 	}

@@ -5,9 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/source"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -22,7 +24,7 @@ func (c Live) read(ctx context.Context, d *decoder) ([]*snapshot, error) {
 	if c.Kind == diag.GRPC {
 		return c.readCSDS(ctx)
 	}
-	pages, err := c.Pages(ctx, statsPage)
+	pages, err := c.Pages(ctx, admindump.StatsPage)
 	if err != nil {
 		return nil, err
 	}
@@ -42,7 +44,7 @@ func (c Live) readCSDS(ctx context.Context) ([]*snapshot, error) {
 		if s == nil {
 			s = newSnapshot(c.Name, c.Names)
 			s.client, s.node, s.adsTransport = diag.GRPC, config.Node, xds.SotW
-			s.note("CSDS does not report whether a client is connected")
+			s.unchecked, s.limit = []Check{CheckConnection}, "CSDS does not report it"
 			byNode[config.Node.GetId()], out = s, append(out, s)
 		}
 		for _, r := range config.Resources {
@@ -62,7 +64,6 @@ func (c Live) readCSDS(ctx context.Context) ([]*snapshot, error) {
 
 func (s *snapshot) addClientResource(r xds.ClientResource) {
 	name := r.Name
-	_, isCluster := eds.ClusterVersionOfURL(r.TypeURL)
 	_, isAssignment := eds.VersionOfURL(r.TypeURL)
 	if isAssignment {
 		config := clusterConfig{name: name, service: name, kind: kindEDS}
@@ -76,7 +77,15 @@ func (s *snapshot) addClientResource(r xds.ClientResource) {
 			s.clusters[name] = &cluster{config, newEndpointSet(r.Resource.Assignment, eds.ShowsAll)}
 		}
 	}
-	if r.Status == "NACKED" && (isCluster || isAssignment) {
-		s.rejected[name] = cmp.Or(r.Error, "no reason given")
+	typeName := r.TypeURL[strings.LastIndex(r.TypeURL, ".")+1:]
+	kind := map[string]SubjectKind{"Listener": OfListener, "RouteConfiguration": OfRoutes}[typeName]
+	of, evidence := subject{cmp.Or(kind, OfCluster), name}, Evidence{pageCSDS, entry(typeName, r.Name) + ".client_status", r.Status}
+	switch r.Status {
+	case "NACKED":
+		s.found.add(CodeRejected, of, evidence).Detail = admindump.Reason(cmp.Or(r.Error, "no reason given"))
+	case "REQUESTED", "DOES_NOT_EXIST", "TIMEOUT":
+		s.found.add(CodeNotReceived, of, evidence)
+	case "RECEIVED_ERROR":
+		s.found.add(CodeNotReceived, of, evidence).Detail = admindump.Reason(r.Error)
 	}
 }

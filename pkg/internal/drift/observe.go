@@ -26,8 +26,6 @@ func (s *snapshot) countRequests(status *adminv3.ClusterStatus) {
 	}
 	if len(counts) > 0 {
 		s.requests[status.GetName()] = counts
-	} else {
-		delete(s.created, status.GetName())
 	}
 }
 

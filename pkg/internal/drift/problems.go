@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -14,6 +15,8 @@ import (
 type problemSet struct {
 	differences memo[comparison, []Change]
 	impacts     memo[impactKey, impact]
+	settings    memo[settingsComparison, settingsResult]
+	inline      memo[*eds.Cluster, *cluster]
 	byContent   memo[string, *Problem]
 	list        []*Problem
 }
@@ -25,12 +28,12 @@ type comparison struct {
 
 // add compares one proxy with what is expected of it, and returns the changes of the clusters that differ.
 func (ps *problemSet) add(s *snapshot) map[string][]Change {
-	names := slices.Collect(maps.Keys(s.expected))
+	names := slices.AppendSeq(slices.Collect(maps.Keys(s.expected)), maps.Keys(s.served))
 	for _, c := range s.candidates() {
 		names = append(names, c.name)
 	}
 	for name, c := range s.warming {
-		if c.isEDS() && s.selects(name, c.service) {
+		if s.selects(name, c.service) {
 			names = append(names, name)
 		}
 	}
@@ -38,6 +41,7 @@ func (ps *problemSet) add(s *snapshot) map[string][]Change {
 	stale := map[string][]Change{}
 	for _, name := range slices.Compact(names) {
 		changes, share := ps.compare(s, name)
+		changes = slices.Concat(changes, ps.compareSettings(s, name))
 		if s.warming[name] != nil {
 			changes = slices.Concat([]Change{{Kind: Warming}}, changes)
 		}
@@ -67,10 +71,16 @@ func (ps *problemSet) compare(s *snapshot, name string) ([]Change, *float64) {
 		return nil, new(1.0)
 	case actual == nil:
 		return []Change{{Kind: MissingCluster}}, new(1.0)
+	case !compared && actual.kind == kindOther:
+		return nil, nil
 	case !compared:
 		expected = actual.endpointSet // hosts pending removal show without a reference
 	case expected == nil:
 		return []Change{{Kind: ExtraCluster}}, nil
+	case actual.kind == kindOther: // its hosts are what DNS or a plugin made of the inline endpoints
+		actual = ps.inline.get(actual.definition, func() *cluster {
+			return &cluster{actual.clusterConfig, newEndpointSet(actual.definition.Message.GetLoadAssignment(), eds.ShowsAll)}
+		})
 	default:
 		s.noteLimits(name, actual.detail&expected.detail)
 	}
@@ -79,11 +89,26 @@ func (ps *problemSet) compare(s *snapshot, name string) ([]Change, *float64) {
 	if len(changes) == 0 {
 		return nil, nil
 	}
+	if actual.kind == kindOther && eds.ClusterType(actual.definition.Message) != eds.TypeStatic {
+		return changes, nil
+	}
 	result := ps.impacts.get(s.impactKey(c), func() impact { return s.impact(c) })
 	for _, note := range result.notes {
 		s.note(note, name)
 	}
 	return changes, result.share
+}
+
+func (ps *problemSet) compareSettings(s *snapshot, name string) []Change {
+	if s.served[name] == nil {
+		return nil
+	}
+	c := settingsComparison{s.config(name).definition, s.served[name]}
+	result := ps.settings.get(c, c.compare)
+	if len(result.skipped) > 0 {
+		s.note("settings with a third-party type or a TypedStruct were not compared: "+strings.Join(result.skipped, ", "), name)
+	}
+	return result.changes
 }
 
 func (s *snapshot) noteLimits(name string, d eds.Detail) {

@@ -72,7 +72,7 @@ func startControlPlane(t *testing.T, addresses ...string) (*ControlPlane, *sync.
 	server := serve.New(serve.Options{Log: func(ev serve.Event) { nodes.Store(ev.Client.NodeID, ev.Delta) }})
 	cla := eds.NewLoader(eds.Options{}).Load("web.yaml", []byte(assignmentYAML(addresses...)), true).Resources[0].Assignment
 	lis, err := net.Listen("tcp", "127.0.0.1:0")
-	if err := errors.Join(err, server.Set([]serve.Assignment{{Message: cla}})); err != nil {
+	if err := errors.Join(err, server.Set([]serve.Assignment{{Message: cla, Cluster: parseCluster(`{"name": "web", ` + clusterMetadata + "}")}})); err != nil {
 		t.Fatal(err)
 	}
 	var wg sync.WaitGroup

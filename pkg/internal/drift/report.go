@@ -9,7 +9,7 @@ const (
 	Disconnected State = "disconnected"
 	Rejected     State = "rejected"
 	Stale        State = "stale"
-	Unknown      State = "unknown" // it was read, but could not be compared with the reference
+	Unknown      State = "unknown" // it was read, but could not be compared, or it hides the evidence
 	InSync       State = "in_sync"
 )
 
@@ -30,6 +30,9 @@ type Proxy struct {
 	Reason   string `json:"reason,omitempty"`
 	Compared int    `json:"clusters_compared"`
 	Stale    int    `json:"clusters_stale"`
+	// Reasons and Unchecked are the data from which Reason is written. The first reason with a state decides State.
+	Reasons   []*Reason `json:"reasons,omitempty"`
+	Unchecked []Check   `json:"unchecked,omitempty"` // for lack of evidence
 	// Err is why the proxy or its reference could not be read. Reason includes it.
 	Err error `json:"-"`
 }

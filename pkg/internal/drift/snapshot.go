@@ -26,18 +26,19 @@ type snapshot struct {
 	clusters map[string]*cluster
 	warming  map[string]*clusterConfig
 
-	disconnected bool
-	rejected     map[string]string // the reason, if known, by the cluster whose update was rejected
-	cdsRejected  bool
-	cdsVersion   string // of the last accepted CDS update
+	found      reasons
+	unchecked  []Check
+	limit      string // why checks were skipped, if there is one cause
+	cdsVersion string // of the last accepted CDS update
 
 	taken    time.Time
 	requests map[string]map[string]uint64 // rq_total by cluster and address, without zeros
-	created  map[string]string            // when each cluster with requests was built
+	created  map[string]string            // when each cluster was built
 
 	// expected has an entry for each cluster that can be compared. A nil entry means that it should not exist.
 	expected map[string]*endpointSet
-	// current holds the clusters whose expected endpoints are a valid update that the control plane sends now.
+	served   map[string]*servedCluster // the settings that clusters from CDS should have
+	// current holds the clusters whose expected endpoints are a valid update that their source offers now.
 	current map[string]bool
 	notes   map[string][]string // the clusters, if any, to which each message applies
 }
@@ -45,7 +46,7 @@ type snapshot struct {
 func newSnapshot(source string, names []string) *snapshot {
 	return &snapshot{
 		source: source, names: names, taken: time.Now(),
-		clusters: map[string]*cluster{}, warming: map[string]*clusterConfig{}, rejected: map[string]string{},
+		clusters: map[string]*cluster{}, warming: map[string]*clusterConfig{}, found: reasons{}, served: map[string]*servedCluster{},
 		requests: map[string]map[string]uint64{}, created: map[string]string{},
 		expected: map[string]*endpointSet{}, current: map[string]bool{}, notes: map[string][]string{},
 	}
@@ -70,13 +71,21 @@ const (
 	kindUnknown clusterKind = iota // /clusters does not show the type
 	kindEDS
 	kindFileEDS
-	kindOther // static, DNS and so on: never drift
+	kindOther // static, DNS and so on: compared only with CDS
 )
 
 func (c *clusterConfig) isEDS() bool { return c.kind == kindEDS || c.kind == kindFileEDS }
 
 func (s *snapshot) selects(name, service string) bool {
 	return len(s.names) == 0 || slices.Contains(s.names, name) || slices.Contains(s.names, service)
+}
+
+// config returns the active version of a cluster, or else the warming one, or nil.
+func (s *snapshot) config(name string) *clusterConfig {
+	if c := s.clusters[name]; c != nil {
+		return &c.clusterConfig
+	}
+	return s.warming[name]
 }
 
 // has reports whether the proxy has a cluster or assignment of that name.

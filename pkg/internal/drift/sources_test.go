@@ -142,7 +142,7 @@ func TestRejectedResourceIsNotPrinted(t *testing.T) {
 	t.Parallel()
 	s := newSnapshot("client", nil)
 	s.addClientResource(xds.ClientResource{TypeURL: eds.AssignmentURL(eds.V3), Name: "web", Status: "NACKED", Error: `zero weight: endpoint:{key:"CANARY"}`})
-	if p := s.verdict(nil, false); p.State != Rejected || p.Reason != "rejected an update of web: zero weight: endpoint: ..." {
+	if p := s.verdict(nil, false); p.State != Rejected || p.Reason != "rejected an update of web: zero weight: ..." {
 		t.Errorf("got %+v", p)
 	}
 }

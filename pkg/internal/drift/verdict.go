@@ -3,7 +3,6 @@ package drift
 import (
 	"cmp"
 	"errors"
-	"maps"
 	"slices"
 	"strings"
 
@@ -15,86 +14,103 @@ func (s *snapshot) verdict(stale map[string][]Change, hasReference bool) *Proxy 
 	p := &Proxy{Source: s.source, NodeID: s.node.GetId(), Compared: len(s.expected), Stale: len(stale), Err: s.err}
 	if s.unreadable {
 		p.State, p.Reason = Unreachable, s.err.Error()
+		p.Reasons = []*Reason{{Code: CodeUnreachable, State: Unreachable, Detail: p.Reason}}
 		return p
 	}
-	var reasons, differing, holding []string
-	add := func(state State, reason string) { p.State, reasons = cmp.Or(p.State, state), append(reasons, reason) }
-	for name, changes := range stale {
-		if slices.ContainsFunc(changes, func(c Change) bool { return c.Kind != PendingRemoval }) {
-			differing = append(differing, name)
-		} else {
-			holding = append(holding, name)
-		}
-		if !hasReference && slices.ContainsFunc(changes, func(c Change) bool { return c.Field == fieldPlacement || c.Field == string(diff.LocalityWeight) }) {
-			s.note("some control planes give each zone its own priorities and locality weights; use --against xds://HOST:PORT to be sure", name)
+	for name := range s.served {
+		if _, counted := s.expected[name]; !counted {
+			p.Compared++
 		}
 	}
-	if s.disconnected {
-		add(Disconnected, "not connected to its control plane")
-	}
-	if reason := s.rejection(differing); reason != "" {
-		add(Rejected, reason)
-	}
-	if len(differing) > 0 {
-		add(Stale, "differs in "+listNames(differing))
-	}
-	if len(holding) > 0 {
-		add(Stale, "holds removed endpoints in "+listNames(holding))
-	}
+	s.addDifferences(stale, hasReference)
 	if p.Err == nil && p.Compared == 0 && hasReference {
 		p.Err = errors.New("no EDS cluster matches the reference")
 	}
 	if p.Err != nil {
-		add(Unknown, p.Err.Error())
+		s.found.add(CodeComparisonFailed, wholeProxy).Detail = p.Err.Error()
 	}
-	if p.State == "" && p.Compared == 0 {
-		add(InSync, "no EDS cluster to compare with another proxy")
+	p.Reasons = s.standingReasons(hasReference)
+	if len(p.Reasons) > 0 {
+		p.State = p.Reasons[0].State
 	}
-	p.State, p.Reason = cmp.Or(p.State, InSync), strings.Join(reasons, "; ")
+	if p.State = cmp.Or(p.State, InSync); p.State == InSync && p.Compared == 0 {
+		p.Reasons = append(p.Reasons, s.found.add(CodeNotCompared, wholeProxy))
+	}
+	clauses := describe(p.Reasons)
+	if p.Unchecked = slices.Sorted(slices.Values(s.unchecked)); len(p.Unchecked) > 0 {
+		clauses = append(clauses, describeUnchecked(p.Unchecked, s.limit))
+	}
+	p.Reason = strings.Join(clauses, "; ")
 	return p
 }
 
-// rejection describes the updates that the proxy rejected. Envoy only counts them, so a rejection stands until the
-// control plane confirms that the proxy holds the current assignment.
-func (s *snapshot) rejection(differing []string) string {
-	var unexplained, explained, past []string
-	for _, name := range slices.Sorted(maps.Keys(s.rejected)) {
-		service := name
-		if c := s.clusters[name]; c != nil {
-			service = c.service
-		}
-		switch {
-		case !s.selects(name, service):
-		case s.rejected[name] != "":
-			explained = append(explained, name)
-		case s.current[name] && !slices.Contains(differing, name):
-			past = append(past, name)
-		default:
-			unexplained = append(unexplained, name)
+func (s *snapshot) addDifferences(stale map[string][]Change, hasReference bool) {
+	for name, changes := range stale {
+		for _, c := range changes {
+			switch c.Kind {
+			case Warming: // the inspection has found it
+			case PendingRemoval:
+				s.found.add(CodePendingRemoval, clusterNamed(name), Evidence{pageClusters, name + "::" + c.Address + "::health_flags", string(c.Kind)})
+			default:
+				s.found.add(CodeDiffers, clusterNamed(name))
+			}
+			if !hasReference && (c.Field == fieldPlacement || c.Field == string(diff.LocalityWeight)) {
+				s.note("some control planes give each zone its own priorities and locality weights; use --against xds://HOST:PORT to be sure", name)
+			}
 		}
 	}
-	if s.cdsRejected {
-		unexplained = append(unexplained, "CDS")
-	}
-	switch {
-	case len(explained) > 0: // one invalid assignment fails the whole response, so the others need no mention
-		return "rejected an update of " + listNames(explained) + ": " + withoutResource(s.rejected[explained[0]])
-	case len(unexplained) > 0:
-		s.note("Envoy counts rejected updates since it started; its log has their time and reason")
-		return "rejected an update of " + listNames(unexplained)
-	case len(past) > 0:
-		s.note(recovered, past...)
-	}
-	return ""
 }
 
-// withoutResource removes the rejected message, which Envoy prints before or after the reason and gRPC after it.
-func withoutResource(reason string) string {
-	if i := strings.LastIndex(reason, "\n: "); i >= 0 {
-		reason = reason[i+len("\n: "):]
+// standingReasons returns the reasons that concern the selected clusters and that nothing has settled, most serious first.
+func (s *snapshot) standingReasons(hasReference bool) []*Reason {
+	var out []*Reason
+	for key, r := range s.found {
+		differs := s.found.has(key.subject, CodeDiffers)
+		// The reference confirms that the cluster holds the right endpoints, even if that is none.
+		confirmed := hasReference && key.kind == OfCluster && s.expected[key.name] != nil && !differs
+		failed := r.Code == CodeRejected || r.Code == CodeFileUnparsable
+		switch {
+		case !s.concerns(key):
+		case failed && r.Detail == "" && confirmed && s.current[key.name]:
+			// Envoy only counts failed updates, so one stands until the proxy is known to hold the current version.
+			s.note(recovered, key.name)
+		case r.Code == CodeExpired && confirmed:
+		case r.Code == CodeAssignmentUnknown && (confirmed || differs):
+		case r.Code == CodeNotReceived && s.found.has(key.subject, CodeRejected, CodeFileUnparsable):
+		default:
+			out = append(out, r)
+		}
 	}
-	if i := strings.IndexAny(reason, "\n{"); i >= 0 {
-		return strings.TrimSpace(reason[:i]) + " ..."
+	slices.SortFunc(out, func(a, b *Reason) int {
+		return cmp.Or(a.Code.rank()-b.Code.rank(), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Subject, b.Subject))
+	})
+	if slices.ContainsFunc(out, func(r *Reason) bool { return r.State == Rejected }) && !slices.ContainsFunc(out, func(r *Reason) bool { return r.State == Rejected && r.Detail != "" }) {
+		s.note("Envoy counts rejected updates since it started; its log has their time and reason")
 	}
-	return reason
+	return out
+}
+
+// concerns reports whether a reason can affect the selected clusters.
+func (s *snapshot) concerns(key reasonKey) bool {
+	switch {
+	case key.subject == wholeProxy || key.subject == allCDS:
+		return true
+	case key.kind != OfCluster:
+		return len(s.names) == 0
+	case s.config(key.name) != nil:
+		return s.selects(key.name, s.config(key.name).service)
+	}
+	return key.code == CodeDiffers || s.selects(key.name, key.name) // only selected clusters are compared
+}
+
+func describeUnchecked(checks []Check, cause string) string {
+	names := make([]string, len(checks))
+	for i, check := range checks {
+		names[i] = strings.ReplaceAll(string(check), "_", " ")
+	}
+	text := "not checked: " + strings.Join(names, ", ")
+	if cause != "" {
+		text += " (" + cause + ")"
+	}
+	return text
 }
