@@ -1,0 +1,206 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// situation is a state into which a real Envoy is put, with what it then does and what edsctl must say.
+type situation struct {
+	name   string
+	setUp  func(*rig)
+	serves bool   // all requests succeed; otherwise none does
+	state  string // of status
+	reason string // the code and subject of one of its reasons
+}
+
+func replace(text string, oldNew ...string) string {
+	return strings.NewReplacer(oldNew...).Replace(text)
+}
+
+func situations() []situation {
+	const (
+		expiring = rigAssignment + "policy: {endpoint_stale_after: 1s}\n"
+		fileEDS  = "name: web\ntype: EDS\neds_cluster_config: {eds_config: {path_config_source: {path: $DIR/eds.yaml}}}\n"
+		slowDNS  = `
+type: STRICT_DNS
+load_assignment: {cluster_name: web, endpoints: [{lb_endpoints: [{endpoint: {address: {socket_address: {address: web.test, port_value: 80}}}}]}]}
+typed_dns_resolver_config:
+  name: envoy.network.dns_resolver.cares
+  typed_config:
+    "@type": type.googleapis.com/envoy.extensions.network.dns_resolver.cares.v3.CaresDnsResolverConfig
+    resolvers: [{socket_address: {address: 127.0.0.1, port_value: $SILENT}}]
+    query_timeout_seconds: 600
+`
+		tls = `    transport_socket:
+      name: tls
+      typed_config: {"@type": type.googleapis.com/envoy.extensions.transport_sockets.tls.v3.UpstreamTlsContext}
+`
+	)
+	var (
+		edsFile     = "resources:\n- '@type': " + eds + "\n  " + replace(rigAssignment, "\n", "\n  ")
+		notAnIP     = replace(rigAssignment, "127.0.0.1", "web.test")
+		patient     = replace(rigCluster, "2s", "0s")
+		badListener = rigListener + "- filters: []\n" // two chains with the same match
+		badRoutes   = replace(rigRoutes, "['*']", "['*', '*']")
+		dotted      = func(text string) string { return replace(text, "web", "web.example.com.") }
+		other       = func(text string) string { return replace(text, "web", "other") }
+		twoHosts    = replace(rigAssignment, "}]}]", "}, {endpoint: {address: {socket_address: {address: 127.0.0.1, port_value: $FAILING}}}}]}]")
+	)
+	return []situation{
+		{name: "healthy", serves: true, state: "in_sync", reason: "not_compared", setUp: func(r *rig) { r.start() }},
+		{name: "healthy over delta", serves: true, state: "in_sync", setUp: func(r *rig) { r.configure("", "GRPC", "DELTA_GRPC").start() }},
+		{name: "healthy with Istio's stats_matcher", serves: true, state: "in_sync", setUp: func(r *rig) {
+			r.configure(istioStatsMatcher).serve(cds, patient, other(patient)).serve(eds, rigAssignment, "cluster_name: other").start()
+		}},
+		{name: "healthy without statistics", serves: true, state: "in_sync", setUp: func(r *rig) { r.configure(noStats).start() }},
+		{name: "healthy with an empty assignment", serves: true, state: "in_sync", setUp: func(r *rig) {
+			r.serve(cds, rigCluster, other(rigCluster)).serve(eds, rigAssignment, "cluster_name: other").start()
+		}},
+		{name: "healthy with an EDS file", serves: true, state: "in_sync", setUp: func(r *rig) { r.write("eds.yaml", edsFile).serve(cds, fileEDS).start() }},
+		{name: "healthy after a late assignment", serves: true, state: "in_sync", setUp: func(r *rig) {
+			r.serve(eds).start().serve(eds, rigAssignment).await("/clusters", "$BACKEND")
+		}},
+		{name: "healthy after an expiry", serves: true, state: "in_sync", setUp: func(r *rig) {
+			r.serve(eds, expiring).start().awaitCount("assignment_stale").serve(eds, rigAssignment).await("/clusters", "$BACKEND")
+		}},
+		{name: "healthy after a rejected listener", serves: true, state: "in_sync", setUp: func(r *rig) {
+			r.serve(lds, badListener).start().serve(lds, rigListener).await("/stats", "total_listeners_active: 1")
+		}},
+		{name: "healthy with an ejected host", serves: true, state: "in_sync", reason: "hosts_ejected web", setUp: func(r *rig) {
+			r.serve(cds, rigCluster+"outlier_detection: {consecutive_5xx: 1, max_ejection_percent: 50, base_ejection_time: 600s}").serve(eds, twoHosts).start().served(4)
+			r.await("/clusters", "failed_outlier_check")
+		}},
+
+		// Envoy alternates between waiting and trying again, so either reason may be given.
+		{name: "control plane stopped", serves: true, state: "disconnected", setUp: func(r *rig) { r.start().stopServer() }},
+		{name: "control plane stopped, Istio's stats_matcher", serves: true, state: "disconnected", setUp: func(r *rig) {
+			r.configure(istioStatsMatcher).start().stopServer()
+		}},
+		{name: "control plane stopped, no statistics", serves: true, state: "disconnected", setUp: func(r *rig) {
+			r.configure(noStats).start().stopServer()
+		}},
+		{name: "connection pending", state: "disconnected", reason: "connection_pending", setUp: func(r *rig) {
+			r.silent("tcp").configure(tls, "$XDS", "$SILENT").start()
+		}},
+		{name: "control plane hangs", state: "stale", reason: "not_received CDS", setUp: func(r *rig) { r.silent("tcp").configure("", "$XDS", "$SILENT").start() }},
+		{name: "still initializing", state: "stale", reason: "initializing", setUp: func(r *rig) { r.configure("", "2s", "0s").serve(cds).launch() }},
+
+		{name: "no clusters", state: "stale", reason: "not_received CDS", setUp: func(r *rig) { r.serve(cds).start() }},
+		{name: "no clusters, no statistics", state: "stale", reason: "not_received CDS", setUp: func(r *rig) { r.configure(noStats).serve(cds).start() }},
+		{name: "no listeners", state: "stale", reason: "not_received LDS", setUp: func(r *rig) { r.serve(lds).start() }},
+		{name: "no routes", state: "stale", reason: "not_received main", setUp: func(r *rig) { r.serve(rds).start() }},
+		{name: "no routes, Istio's stats_matcher", state: "stale", reason: "not_received main", setUp: func(r *rig) { r.configure(istioStatsMatcher).serve(rds).start() }},
+		{name: "no assignment", state: "stale", reason: "not_received web", setUp: func(r *rig) { r.serve(eds).start() }},
+		{name: "no assignment over delta", state: "stale", reason: "not_received web", setUp: func(r *rig) { r.configure("", "GRPC", "DELTA_GRPC").serve(eds).start() }},
+		{name: "no assignment, Istio's stats_matcher", state: "unknown", reason: "assignment_unknown web", setUp: func(r *rig) {
+			r.configure(istioStatsMatcher).serve(eds).start()
+		}},
+		{name: "assignment of another name", state: "stale", reason: "not_received web", setUp: func(r *rig) { r.serve(eds, other(rigAssignment)).start() }},
+		{name: "no assignment for a new service_name", state: "stale", reason: "not_received web", setUp: func(r *rig) {
+			r.start().serve(cds, replace(rigCluster, "{eds_config", "{service_name: v2, eds_config")).awaitCount("web.init_fetch_timeout")
+		}},
+		{name: "assignment expired", state: "stale", reason: "expired web", setUp: func(r *rig) { r.serve(eds, expiring).start().awaitCount("assignment_stale") }},
+
+		{name: "EDS cluster warming", state: "stale", reason: "warming web", setUp: func(r *rig) {
+			r.serve(cds, other(rigCluster)).serve(eds, other(rigAssignment)).start().serve(cds, other(rigCluster), patient).await("/stats", "warming_clusters: 1")
+		}},
+		{name: "DNS cluster warming", state: "stale", reason: "warming web", setUp: func(r *rig) {
+			r.silent("udp").serve(cds, "name: other").start().serve(cds, "name: web"+slowDNS).await("/stats", "warming_clusters: 1")
+		}},
+		{name: "listener warming", state: "stale", reason: "warming in", setUp: func(r *rig) {
+			r.serve(lds, replace(rigListener, "$LISTENER", "0", "name: in", "name: old")).start().serve(lds, replace(rigListener, "2s", "0s", "name: main", "name: next"))
+			r.await("/stats", "total_listeners_warming: 1")
+		}},
+
+		{name: "assignment rejected", state: "rejected", reason: "rejected web", setUp: func(r *rig) { r.serve(eds, notAnIP).start() }},
+		{name: "assignment rejected, name with a final dot", serves: true, state: "rejected", reason: "rejected web.example.com.", setUp: func(r *rig) {
+			r.serve(rds, dotted(rigRoutes)).serve(cds, dotted(rigCluster)).serve(eds, dotted(rigAssignment)).start()
+			r.serve(eds, dotted(notAnIP)).awaitCount("com.update_rejected")
+		}},
+		{name: "assignment rejected, Istio's stats_matcher", state: "unknown", reason: "assignment_unknown web", setUp: func(r *rig) {
+			r.configure(istioStatsMatcher).serve(eds, notAnIP).start()
+		}},
+		{name: "cluster rejected", state: "rejected", reason: "rejected CDS", setUp: func(r *rig) { r.serve(cds, "name: web\ntype: EDS").start() }},
+		{name: "listener rejected", state: "rejected", reason: "rejected in", setUp: func(r *rig) { r.serve(lds, badListener).start() }},
+		{name: "listener breaks a constraint", state: "rejected", setUp: func(r *rig) { r.serve(lds, replace(rigListener, "$LISTENER", "70000")).start() }},
+		{name: "routes rejected", state: "rejected", reason: "rejected main", setUp: func(r *rig) { r.serve(rds, badRoutes).start() }},
+		{name: "EDS file unparsable", serves: true, state: "rejected", reason: "file_unparsable web", setUp: func(r *rig) {
+			r.write("eds.yaml", edsFile).serve(cds, fileEDS).start().write("eds.yaml", "resources: [").awaitCount("web.update_failure")
+		}},
+	}
+}
+
+// TestBrokenEnvoys sends requests through each Envoy, and then runs status on it and on its saved pages.
+func TestBrokenEnvoys(t *testing.T) {
+	for _, s := range situations() {
+		t.Run(s.name, func(t *testing.T) {
+			t.Parallel()
+			r := newRig(t)
+			s.setUp(r)
+			const requests = 10
+			served := r.served(requests)
+			if s.serves && served != requests || !s.serves && served != 0 {
+				t.Errorf("%d of %d requests succeeded", served, requests)
+			}
+			sources := []string{r.admin()}
+			for _, format := range []string{"text", "json", "prometheus"} {
+				sources = append(sources, r.save(map[string]string{"dump.json": "/config_dump?include_eds", "clusters.txt": "/clusters", "stats.txt": "/stats?format=" + format}))
+			}
+			for _, source := range sources {
+				got := edsctl(t, "status", source, "-o", "json")
+				s.check(t, got)
+				if got.code == 0 && served < requests {
+					t.Errorf("status %s exits 0 although requests fail", source)
+				}
+			}
+			if s.state == "in_sync" {
+				edsctl(t, "status", r.admin(), "--against", r.expand("xds://127.0.0.1:$XDS"), "--plaintext").want(t, 0)
+			}
+			t.Log(edsctl(t, "status", r.admin()).stdout)
+		})
+	}
+}
+
+func TestOutdatedCluster(t *testing.T) {
+	t.Parallel()
+	inline := "name: db\nload_assignment:\n  " + replace(rigAssignment, "\n", "\n  ")
+	r := newRig(t).serve(cds, rigCluster, inline).start()
+	current := newRig(t)
+	current.vars["BACKEND"] = r.vars["BACKEND"]
+	status := func() result {
+		return edsctl(t, "status", r.admin(), "--against", current.expand("xds://127.0.0.1:$XDS"), "--plaintext")
+	}
+	current.serve(eds, rigAssignment).serve(cds, rigCluster, inline)
+	status().want(t, 0)
+	current.serve(cds, rigCluster+"lb_policy: RANDOM", replace(inline, "$BACKEND", "1"))
+	status().want(t, 1, "cluster.lb_policy is ROUND_ROBIN; expected RANDOM", "missing  127.0.0.1:1")
+}
+
+func (s situation) check(t *testing.T, got result) {
+	t.Helper()
+	code, ok := map[string]int{"in_sync": 0, "unknown": 3}[s.state]
+	if !ok {
+		code = 1
+	}
+	var report struct {
+		Proxies []struct {
+			State   string
+			Reasons []struct{ Code, Subject string }
+		}
+	}
+	if err := json.Unmarshal([]byte(got.stdout), &report); err != nil || len(report.Proxies) != 1 {
+		t.Fatalf("want a report on one proxy: %v\n%s%s", err, got.stdout, got.stderr)
+	}
+	reasons := []string{""}
+	for _, reason := range report.Proxies[0].Reasons {
+		reasons = append(reasons, strings.TrimSpace(reason.Code+" "+reason.Subject))
+	}
+	if got.code != code || report.Proxies[0].State != s.state || !slices.Contains(reasons, s.reason) {
+		t.Errorf("exit code %d; want %d, state %s and reason %q:\n%s", got.code, code, s.state, s.reason, got.stdout)
+	}
+}
