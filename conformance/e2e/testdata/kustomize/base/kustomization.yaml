@@ -1,0 +1,3 @@
+secretGenerator:
+- name: envoy
+  files: [envoy.yaml, eds.yaml]

@@ -1,0 +1,5 @@
+resources: [../base]
+secretGenerator:
+- name: envoy
+  behavior: merge
+  files: [eds.yaml]
