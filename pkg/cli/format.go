@@ -40,7 +40,7 @@ several files and directories.`,
 		},
 	}
 	flags := cmd.Flags()
-	o.inputOptions.bind(cmd)
+	o.bindPaths(cmd)
 	o.profile.bind(cmd, "input-format", "input-shape", "api-version")
 	flags.BoolVar(&o.check, "check", false, "list the files that would change; exit 1 if there are any")
 	flags.BoolVar(&o.diff, "diff", false, "show what would change")

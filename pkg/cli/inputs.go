@@ -13,18 +13,30 @@ import (
 
 // inputOptions are the flags that say which files are read; a profile says how each is read.
 type inputOptions struct {
-	include  []string
-	maxBytes int64
-	pathMap  []workspace.PathMapping
+	include   []string
+	maxBytes  int64
+	pathMap   []workspace.PathMapping
+	variables variableOptions
 }
 
 func (o *inputOptions) bind(cmd *cobra.Command) {
+	o.bindPaths(cmd)
+	o.variables.bind(cmd.Flags())
+}
+
+// bindPaths declares the flags of a command that takes its files exactly as they are.
+func (o *inputOptions) bindPaths(cmd *cobra.Command) {
 	listVar(cmd.Flags(), &o.include, "include", "GLOB", "also read matching files in directories (repeatable)", parseGlob)
-	o.bindFile(cmd)
+	o.bindReading(cmd)
 }
 
 // bindFile declares the flags of a command that reads one file.
 func (o *inputOptions) bindFile(cmd *cobra.Command) {
+	o.bindReading(cmd)
+	o.variables.bind(cmd.Flags())
+}
+
+func (o *inputOptions) bindReading(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	o.maxBytes = input.DefaultMaxBytes
 	flags.Var((*byteLimit)(&o.maxBytes), "max-bytes", "maximum size of a file, in bytes")

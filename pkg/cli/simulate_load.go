@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/internal/escape"
+	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -65,6 +66,9 @@ func (o *sourceOptions) loadInventory(cmd *cobra.Command, env *Env, args []strin
 	inv, err := ws.Inventory(cmd.Context(), args)
 	if err != nil && len(inv.Assignments) == 0 {
 		return nil, err
+	}
+	if len(inv.Templates) > 0 && len(inv.Assignments) == 0 && len(inv.Proxies()) == 0 {
+		return nil, hint.With(fmt.Errorf("%s: no assignment found outside templates", cmd.Name()), inv.Notes...)
 	}
 	o.gaps = inputGaps{append(o.gaps.notes, inv.Notes...), errors.Join(o.gaps.unreadable, err), append(o.gaps.skipped, inv.Skipped...)}
 	return inv, nil

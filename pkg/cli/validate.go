@@ -160,6 +160,9 @@ func runValidate(ctx context.Context, env *Env, ws *workspace.Workspace, o *vali
 	}
 	noteUnmatched(env, o.clusterFile, result.Resources)
 	o.listSkipped(env, checked.Skipped)
+	for _, note := range checked.Notes {
+		printLine(env.Stderr, "note: %s", note)
+	}
 	incomplete := inputErr
 	if !o.allowEmpty {
 		incomplete = errors.Join(inputErr, foundNone(result))
@@ -202,6 +205,9 @@ func foundNone(v *render.Validation) error {
 		if f := &v.Findings[i]; f.Severity == diag.Error && f.Rule != "no-assignment" {
 			return nil
 		}
+	}
+	if slices.ContainsFunc(v.Findings, func(f diag.Finding) bool { return f.Rule == "template-unrendered" }) {
+		return errors.New("validate: nothing could be checked, because the Envoy configuration is in templates that need rendering")
 	}
 	return noneFound("validate", counted(v.Files+v.Skipped, "file"))
 }

@@ -53,6 +53,7 @@ func (o *sourceOptions) flagConfig(env *Env) workspace.Config {
 	c := workspace.Config{
 		Input:       input.Options{Stdin: env.Stdin, Include: o.include, MaxBytes: o.maxBytes},
 		PathMap:     o.pathMap,
+		Variables:   o.variables.values(),
 		ReadOnly:    o.readOnly,
 		ClusterFile: o.clusterFile,
 		Profile:     o.resolve(env.clientGetenv()),

@@ -14,6 +14,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/admindump"
+	"github.com/edsctl/edsctl/pkg/internal/capture"
 	"github.com/edsctl/edsctl/pkg/internal/plaintext"
 )
 
@@ -100,7 +101,11 @@ func (v *saved) read(ctx context.Context, d *decoder) ([]*snapshot, error) {
 
 // addPage takes the statistics, or a page that it recognizes by its content.
 func addPage(p *admindump.Pages, data []byte, isStats bool) error {
-	text, err := plaintext.Decode(data)
+	cleaned, err := capture.Clean(data, input.DefaultMaxBytes)
+	if err != nil {
+		return err
+	}
+	text, err := plaintext.Decode(cleaned.Text)
 	if err != nil {
 		return err
 	}
@@ -112,7 +117,7 @@ func addPage(p *admindump.Pages, data []byte, isStats bool) error {
 	if strings.TrimSpace(text) == "" {
 		return errors.New("the file is empty")
 	}
-	if strings.HasPrefix(text, "configs:") { // as written by fetch --with-clusters
+	if strings.HasPrefix(strings.TrimLeft(text, "\n"), "configs:") { // as written by fetch --with-clusters
 		if data, err = yaml.YAMLToJSON(data); err != nil {
 			return err
 		}

@@ -83,7 +83,7 @@ func compile(pattern string) func() *regexp.Regexp {
 const maxLength = 512
 
 // Find returns the marks outside comments. Forms that also occur in ordinary text, such as $name, count only at the start of a
-// value or in an address.
+// value, in an address, or in a quoted string without a key, such as the value that a message quotes.
 func Find(src []byte) []Mark { return find(src, false) }
 
 // FindInTemplate is like Find for a text that is known to be a template, where every form counts.
@@ -169,7 +169,7 @@ func (s *scanner) match(at int, quoted bool) (Mark, bool) {
 		}
 		m := s.mark(at, at+len(found[0]), syntax.engine, strings.TrimSpace(string(found[1])), quoted)
 		m.Structural = m.Structural || syntax.engine == "Jinja"
-		return m, !syntax.ambiguous || s.isTemplate || m.startsValue || m.IsAddress()
+		return m, !syntax.ambiguous || s.isTemplate || m.startsValue || m.IsAddress() || quoted && m.Key == ""
 	}
 	if at == s.indent && s.isTemplate && unfinished().Match(text) {
 		return s.mark(at, len(s.line), "Go or Jinja", "", false), true

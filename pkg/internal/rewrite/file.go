@@ -27,7 +27,7 @@ type File struct {
 
 // Read loads a file. A caller that will save it should hold its atomicfile lock.
 func Read(ctx context.Context, ws *workspace.Workspace, in *input.File) (*File, error) {
-	f := ws.Read(ctx, in)
+	f := ws.Verbatim(ws.Read(ctx, in))
 	if f.Err != nil {
 		return nil, f.Err
 	}
@@ -35,7 +35,7 @@ func Read(ctx context.Context, ws *workspace.Workspace, in *input.File) (*File, 
 }
 
 // Parse loads new contents of the file in the same way as the original.
-func (f *File) Parse(data []byte) *eds.File { return f.ws.Parse(f.Name, data, f.Named).File }
+func (f *File) Parse(data []byte) *eds.File { return f.ws.ParseVerbatim(f.Name, data, f.Named).File }
 
 // Edit applies a verb to the assignments with the given names.
 func (f *File) Edit(names []string, verb author.Verb) (*author.Edited, error) {

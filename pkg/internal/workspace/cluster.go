@@ -12,6 +12,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
+	"github.com/edsctl/edsctl/pkg/internal/placeholder"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
@@ -32,8 +33,12 @@ func (w *Workspace) loadClusters(ctx context.Context) error {
 		if err != nil {
 			return fmt.Errorf("--cluster: %s: %w", file.Name, err)
 		}
+		data = w.prepare(file.Name, data)
 		w.clusterFiles = append(w.clusterFiles, eds.FollowedFile{Name: file.Name, Source: data})
 		loaded := loader.Load(file.Name, data, true)
+		if _, ok := placeholder.RenderedName(file.Name); ok {
+			ignoreExtension(loaded)
+		}
 		w.applyNodeOptions(loaded, data)
 		w.clusterFiles = append(w.clusterFiles, loaded.FollowedDocs...)
 		for _, r := range loaded.Used() {

@@ -19,8 +19,12 @@ type Inventory struct {
 	Deployments []*deployment.Deployment
 	// Notes name what is left out: referenced files that were not found, clusters without endpoints and templates.
 	Notes []string
+	// Files are all inputs.
+	Files []*File
 	// Skipped are the inputs without Envoy configuration.
 	Skipped []*File
+	// Templates are the inputs that are Unevaluated.
+	Templates []*File
 
 	configs map[string]*configFile // by the file that holds a bootstrap, listener or route configuration
 }
@@ -31,7 +35,7 @@ func (w *Workspace) Inventory(ctx context.Context, args []string) (*Inventory, e
 	errs := []error{err}
 	inv := &Inventory{}
 	for _, f := range w.Load(ctx, inputs) {
-		inv.Deployments = f.Deployments.Deployments
+		inv.Files, inv.Deployments = append(inv.Files, f), f.Deployments.Deployments
 		switch {
 		case f.Referenced:
 		case f.Skipped && len(f.Configs) == 0:
@@ -50,6 +54,12 @@ func (w *Workspace) Assignments(ctx context.Context, args []string) ([]Assignmen
 }
 
 func (inv *Inventory) add(f *File) error {
+	if note := f.limitation(); note != "" {
+		inv.Notes = append(inv.Notes, note)
+	}
+	if f.Unevaluated() {
+		inv.Templates = append(inv.Templates, f)
+	}
 	inv.Notes = append(inv.Notes, customTypeNotes(f)...)
 	f.Profile.Validation.CustomTypes = []string{"*"}
 	inv.addConfigs(f)
@@ -64,7 +74,7 @@ func (inv *Inventory) add(f *File) error {
 	var withoutEndpoints, stateNotes []string
 	for _, r := range f.Used() {
 		switch {
-		case !f.Named && r.Unreadable && inv.noteProblems(r, "template-unrendered"):
+		case !f.Named && r.Unreadable && (f.Unevaluated() || inv.noteProblems(r, ruleTemplate)):
 		case r.Kind() == eds.KindAssignment || r.Kind() == eds.KindWarming || r.Kind() == eds.KindCluster && simulate.WithoutEndpoints(r):
 			if r.NamedBy != nil {
 				inv.noteProblems(r.NamedBy, "eds-path-not-found")

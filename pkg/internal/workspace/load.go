@@ -16,6 +16,7 @@ import (
 // File is one input and the resources found in it and in the files that it references.
 type File struct {
 	*eds.File
+	// Data is the text that was parsed, which may be cleaned or filled in. See Workspace.Verbatim.
 	Data    []byte
 	Profile Profile
 	Named   bool  // the user named the file, as opposed to its directory
@@ -24,11 +25,23 @@ type File struct {
 	Referenced bool
 	// Deployments is set by Load, to the same value for all files.
 	Deployments *deployment.Set
+
+	original []byte    // as read
+	template *template // nil for most files
+	note     string    // about text that was ignored
 }
 
-// Parse loads the contents of one file.
-func (w *Workspace) Parse(name string, data []byte, named bool) *File {
-	f := &File{Data: data, Profile: w.config.ProfileFor(name), Named: named}
+// ParseVerbatim loads the contents of one file exactly as they are.
+func (w *Workspace) ParseVerbatim(name string, data []byte, named bool) *File {
+	return w.load(name, data, named, w.config.ProfileFor(name))
+}
+
+func (w *Workspace) failed(name string, named bool, err error) *File {
+	return &File{File: &eds.File{Name: name}, Profile: w.config.ProfileFor(name), Named: named, Err: fmt.Errorf("%s: %w", name, err)}
+}
+
+func (w *Workspace) load(name string, data []byte, named bool, profile Profile) *File {
+	f := &File{Data: data, Profile: profile, Named: named}
 	f.File = w.loader(f.Profile).Load(name, data, named)
 	w.applyNodeOptions(f.File, data)
 	f.Resources = w.attachClusters(f.Resources, f.Profile)
@@ -52,7 +65,7 @@ func (w *Workspace) Read(ctx context.Context, in *input.File) *File {
 		return &File{File: &eds.File{Name: in.Name, Skipped: true, SkipReason: err.Error()}, Profile: w.config.ProfileFor(in.Name)}
 	}
 	if err != nil {
-		return &File{File: &eds.File{Name: in.Name}, Profile: w.config.ProfileFor(in.Name), Named: in.Named, Err: fmt.Errorf("%s: %w", in.Name, err)}
+		return w.failed(in.Name, in.Named, err)
 	}
 	return w.Parse(in.Name, data, in.Named)
 }
@@ -65,7 +78,7 @@ func (w *Workspace) Load(ctx context.Context, inputs []*input.File) []*File {
 	parallel.For(len(inputs), 0, func(i int) {
 		f := w.Read(ctx, inputs[i])
 		if f.Skipped && len(f.Configs) == 0 { // most files of a repository: do not keep them in memory
-			f.Data, f.Docs, f.Embedded = nil, nil, nil
+			f.Data, f.original, f.Docs, f.Embedded = nil, nil, nil, nil
 		}
 		files[i] = f
 		step()
@@ -76,6 +89,7 @@ func (w *Workspace) Load(ctx context.Context, inputs []*input.File) []*File {
 
 // Link pairs the assignments of parsed files with their clusters. Load calls it.
 func Link(files []*File) {
+	preferOutputs(files)
 	markReferenced(files)
 	var roots []*eds.File
 	for _, f := range files {

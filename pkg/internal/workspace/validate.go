@@ -22,6 +22,7 @@ type Validation struct {
 	Files   int      // inputs that were checked
 	Skipped []*File  // inputs without Envoy configuration
 	Read    []string // every file that contributed, including referenced files
+	Notes   []string // about text that was ignored
 	Lines   *Lines
 }
 
@@ -35,22 +36,33 @@ func (w *Workspace) Validate(ctx context.Context, args []string, names ...string
 		if tooLarge, ok := errors.AsType[*input.TooLargeError](f.Err); ok {
 			f.Resources, f.Err = []*eds.Resource{tooLargeResource(f.Name, tooLarge)}, nil
 		}
-		if len(names) > 0 {
-			f.Configs = nil
-			f.Resources = slices.DeleteFunc(f.Resources, func(r *eds.Resource) bool {
-				return (r.Name != "" || !r.Unreadable) && !slices.ContainsFunc(names, (&Assignment{Resource: r}).HasName)
-			})
-		}
+		f.narrow(names)
 		f.Skipped = f.Skipped && !validate.ChecksConfig(f.File, f.Profile.Validation)
 		errs = append(errs, f.Err)
 	}
 	reports := make([]validate.Report, len(files))
 	parallel.For(len(files), 0, func(i int) {
-		if f := files[i]; ctx.Err() == nil && !f.Skipped && !f.Referenced {
+		switch f := files[i]; {
+		case ctx.Err() != nil || f.Skipped || f.Referenced:
+		case f.template != nil:
+			reports[i] = w.checkTemplate(f, names)
+		default:
 			reports[i] = w.check(f.File, f.Deployments)
+			w.escalate(&reports[i], nil) // for the files that it references
 		}
 	})
 	return w.merge(files, reports), errors.Join(errs...)
+}
+
+// narrow drops what Validate leaves out if it is given names.
+func (f *File) narrow(names []string) {
+	if len(names) == 0 {
+		return
+	}
+	f.Configs = nil
+	f.Resources = slices.DeleteFunc(f.Resources, func(r *eds.Resource) bool {
+		return (r.Name != "" || !r.Unreadable) && !slices.ContainsFunc(names, (&Assignment{Resource: r}).HasName)
+	})
 }
 
 // Report validates the assignments and clusters of one parsed file on its own.
@@ -62,9 +74,14 @@ func (w *Workspace) Report(f *eds.File) validate.Report {
 	return report
 }
 
-// check validates a linked file. The files that it is linked to reach the same client and so share its profile, but they have
-// their own rule levels.
+// check validates a linked file.
 func (w *Workspace) check(f *eds.File, set *deployment.Set) validate.Report {
+	return validate.RunFile(f, w.optionsFor(f, set))
+}
+
+// optionsFor returns the settings of a linked file. The files that it is linked to reach the same client and so share its
+// profile, but they have their own rule levels.
+func (w *Workspace) optionsFor(f *eds.File, set *deployment.Set) validate.Options {
 	linked := slices.Clone(f.Followed)
 	for _, r := range f.Resources {
 		if r.NamedBy != nil {
@@ -77,7 +94,7 @@ func (w *Workspace) check(f *eds.File, set *deployment.Set) validate.Report {
 	for _, name := range slices.Compact(linked) {
 		options.FileLevels[name] = w.config.ProfileFor(name).Validation.RuleLevels
 	}
-	return validate.RunFile(f, options)
+	return options
 }
 
 // suppress applies the ignore comments of the files and of those that they reference, once per file.
@@ -114,6 +131,9 @@ func (w *Workspace) merge(files []*File, reports []validate.Report) *Validation 
 			continue
 		}
 		out.Files++
+		if file.note != "" {
+			out.Notes = append(out.Notes, file.note)
+		}
 		if !file.Referenced {
 			checked = append(checked, file.File)
 		}
@@ -143,6 +163,7 @@ func (w *Workspace) merge(files []*File, reports []validate.Report) *Validation 
 	}
 	validate.Sort(out.Findings)
 	w.suppress(&out.Report, checked...)
+	w.restoreSources(out)
 	return out
 }
 

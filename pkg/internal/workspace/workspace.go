@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/checkout"
+	"github.com/edsctl/edsctl/pkg/internal/placeholder"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
@@ -22,6 +23,10 @@ type Config struct {
 	ClusterFile string // the file or directory given with --cluster
 	ReadOnly    bool   // the caller does not modify messages, so they may share parts
 	Node        Node
+	// Root, if set, is a directory in which referenced files are looked for first. It keeps the sides of a diff apart.
+	Root string
+	// Variables fill in placeholders. If the map is not nil, defaults such as ${PORT:-80} apply in every file.
+	Variables map[string]string
 
 	Profile Profile
 	// ProfileFor returns the profile of one file. If it is nil, Profile applies to all files.
@@ -50,6 +55,8 @@ type Workspace struct {
 
 	clusters     map[string][]*eds.Resource // from Config.ClusterFile, by the name that they ask for
 	clusterFiles []eds.FollowedFile
+
+	substitutions sync.Map // a substitution for each file whose text was changed, by name
 
 	mu       sync.Mutex
 	loaders  map[loaderKey]*eds.Loader // reused because a loader caches the schema
@@ -107,7 +114,9 @@ func (c *Config) Find(ctx context.Context, args []string) ([]*input.File, error)
 			external = append(external, input.InMemory(arg, c.Documents[arg]))
 		}
 	}
-	files, err := input.Find(ctx, paths, c.Input)
+	options := c.Input
+	options.Include = slices.Concat(options.Include, placeholder.SourceGlobs())
+	files, err := input.Find(ctx, paths, options)
 	return append(files, external...), err
 }
 
@@ -129,7 +138,7 @@ func (w *Workspace) loader(p Profile) *eds.Loader {
 			CustomTypes:   p.Validation.CustomTypes,
 			Limits:        document.Limits{MaxBytes: int(w.config.Input.MaxBytes)},
 			ShareMetadata: w.config.ReadOnly,
-			ReadFile:      w.ReadReferenced,
+			ReadFile:      w.readSubstituted,
 		})
 	}
 	return w.loaders[key]
