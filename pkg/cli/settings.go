@@ -33,7 +33,7 @@ func applySettings(cmd *cobra.Command, env *Env) {
 			if err := fillFlags(cmd, env); err != nil {
 				return err
 			}
-			env.scope.Add(args...)
+			env.scope.Add(append([]string{"."}, args...)...)
 			return run(cmd, args)
 		}
 	}

@@ -23,7 +23,9 @@ func openRecording(ctx context.Context, file string, o xds.Options, names []stri
 	if file == stdoutName {
 		return nil, usagef("--record: needs a file, because the result goes to standard output")
 	}
-	if _, err := new(checkout.Scope).Destination(file); err != nil {
+	var scope checkout.Scope
+	scope.Add(".")
+	if _, err := scope.Destination(file); err != nil {
 		return nil, fmt.Errorf("%s: %w", file, err)
 	}
 	r, err := xds.NewRecorder(ctx, file, xds.RecordHeader{

@@ -19,7 +19,7 @@ import (
 var ErrLeaves = errors.New("a symbolic link leads out of the checkout")
 
 // Scope finds the checkout of a file. That is the git work tree around it. Without git it is the directory in which the
-// user told edsctl to look, or else the working directory, or else the file's own directory.
+// user told edsctl to look, or else the file's own directory.
 //
 // The zero value is ready to use. A Scope is safe for concurrent use.
 type Scope struct {
@@ -75,9 +75,6 @@ func (s *Scope) Of(name string) string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	root := dir
-	if within(s.cwd, dir) {
-		root = s.cwd
-	}
 	for up := dir; ; up = filepath.Dir(up) {
 		if s.named[up] {
 			root = up

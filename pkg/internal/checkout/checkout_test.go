@@ -40,7 +40,7 @@ func TestOf(t *testing.T) {
 		{".", "plain", "plain/a/b/x", "plain"},
 		{".", "plain/*/b/x", "plain/a/b/x", "plain"},
 		{".", "current", "current/a/x", "plain"},
-		{"plain", "a/b", "a/x", "plain"},
+		{"plain", "a/b", "a/x", "plain/a"},
 		{"git", "a", "../plain/a/x", "plain/a"},
 	} {
 		t.Chdir(filepath.Join(top, tt.cwd))
