@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/checkout"
 	"github.com/edsctl/edsctl/pkg/internal/escape"
+	"github.com/edsctl/edsctl/pkg/internal/redact"
 	"github.com/edsctl/edsctl/pkg/internal/rewrite"
 	"github.com/edsctl/edsctl/pkg/internal/textedit"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
@@ -91,7 +92,9 @@ func (t *editedFile) write(ctx context.Context, data []byte, preview bool) error
 	return t.Save(ctx, data)
 }
 
+// printDiff prints a patch. Its secrets are masked, because it often ends up in a log.
 func printDiff(env *Env, name string, before, after []byte) error {
+	before, after = redact.Text(before), redact.Text(after)
 	_, err := io.WriteString(env.documentOutput(), textedit.UnifiedDiff(escape.Line(name), before, after))
 	return err
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/internal/escape"
+	"github.com/edsctl/edsctl/pkg/internal/redact"
 	"github.com/edsctl/edsctl/pkg/internal/source"
 	"github.com/edsctl/edsctl/pkg/render"
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -89,6 +90,9 @@ func commandWith(cmd *cobra.Command, names []string, a xds.Attempt) string {
 			}
 		case isList:
 			for _, v := range list.GetSlice() {
+				if key, _, _ := strings.Cut(v, "="); f.Name == "node-metadata" && redact.IsSecretHeader(key) {
+					v = key + "=..."
+				}
 				add(f.Name, v, false)
 			}
 		default:

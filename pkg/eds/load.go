@@ -102,6 +102,7 @@ func (l *Loader) Load(name string, src []byte, named bool) *File {
 	if l.opts.ReadFile != nil {
 		in.followFiles()
 	}
+	in.hideSecrets()
 	f := in.file
 	if len(f.Resources) > 0 {
 		return f

@@ -62,7 +62,7 @@ func judgeConfig(config *eds.Config, clusters map[string]bool, o Options, emit f
 	r := config.Entry
 	c, finder := newContext(r, o), eds.NewFinder(r)
 	build := newProxyBuild(c, config.Message, o)
-	var rules ruler
+	rules := ruler{config: config.Message}
 	var decisive decisiveProblems
 	add := func(p diag.Problem, around bool) {
 		if !build.keep(&p) {

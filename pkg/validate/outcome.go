@@ -3,8 +3,11 @@ package validate
 import (
 	"strings"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/redact"
 	"github.com/edsctl/edsctl/pkg/lint"
 )
 
@@ -12,6 +15,22 @@ import (
 type ruler struct {
 	context *lint.Context
 	facts   [len(diag.Clients)]*lint.Facts
+
+	config   proto.Message // the bootstrap, listener or routes that are judged; nil for a cluster or an assignment
+	searched proto.Message // the message whose secrets are known
+	secrets  redact.Secrets
+}
+
+// hideSecrets removes the keys and tokens of the judged message from a problem.
+func (u *ruler) hideSecrets(p *produced) {
+	m := u.config
+	if c := p.in.Cluster; m == nil && c != nil && c.Message != nil {
+		m = c.Message
+	}
+	if m != nil && m != u.searched {
+		u.searched, u.secrets = m, redact.InMessage(m)
+	}
+	u.secrets.HideProblem(&p.Problem)
 }
 
 // apply returns false for a problem that has no effect on any client, unless its rule is advice.
@@ -23,6 +42,7 @@ func (u *ruler) apply(p produced) (ruled, bool) {
 			u.facts[client] = c.Facts(client)
 		}
 	}
+	u.hideSecrets(&p)
 	r := ruled{produced: p, rule: lint.Lookup(p.Rule)}
 	if r.rule == nil {
 		panic("rule " + p.Rule + " is not in the registry") // a producer's mistake, found by its own tests

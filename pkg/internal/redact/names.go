@@ -40,8 +40,8 @@ func mayHaveSecrets(src []byte) bool {
 func holdsSecrets(key string) bool {
 	switch key {
 	case "authusername", "callcredentials", "contextextensions", "credentials", "credentialsdatasource", "downstreamauthpasswords",
-		"downstreamauthusername", "genericsecret", "keys", "pkcs12", "privatekey", "privatekeyprovider", "secretdata", "users",
-		"webidentitytokendatasource":
+		"downstreamauthusername", "genericsecret", "pkcs12", "privatekey", "privatekeyprovider", "secretdata", "sessionticketkeys",
+		"users", "webidentitytokendatasource":
 		return true
 	}
 	return strings.HasPrefix(key, "inline") || strings.HasSuffix(key, "password")
@@ -63,7 +63,8 @@ func isLabel(key string) bool {
 
 // isHeaderValue reports whether a folded key holds the value of the header that its mapping names.
 func isHeaderValue(key string) bool {
-	return strings.Contains(key, "value") || strings.HasSuffix(key, "match")
+	kind, isMatcher := strings.CutSuffix(key, "match")
+	return strings.Contains(key, "value") || isMatcher && slices.Contains([]string{"string", "exact", "prefix", "suffix", "contains", "regex", "saferegex"}, kind)
 }
 
 var (

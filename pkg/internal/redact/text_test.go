@@ -24,7 +24,9 @@ func textCases() []string {
 		"private_key: {filenam: }",
 		"privat_key: {inlineBytes: \"«czNjcmV0»\"}",
 		"private_key:\n  inline_string: |\n    «line one»\n    «liné two»\nsni: web",
-		"keys: [{a: «one»}, «two»]",
+		"session_ticket_keys: {keys: [{a: «one»}, «two»]}",
+		"subset_selectors: [{keys: [version]}]",
+		"{name: auth, match: {prefix: /auth}}",
 		"anchors: [&k «s3cret», &o other]\npassword: *k\nb: *o",
 		"header: {value: «s3cret», key: X-Api-Key}",
 		"header: {key: authorization, valeu: «s3cret», append: true}",
@@ -74,7 +76,7 @@ func TestText(t *testing.T) {
 // TestTextCoversAnnotations fails when Envoy marks a field as sensitive whose name the search of text does not know.
 func TestTextCoversAnnotations(t *testing.T) {
 	// These names are too common on their own, so the field that holds their message counts.
-	holders := map[protoreflect.Name]string{"PrivateKeyProvider": "private_key_provider", "GenericSecret": "generic_secret"}
+	holders := map[protoreflect.Name]string{"PrivateKeyProvider": "private_key_provider", "GenericSecret": "generic_secret", "TlsSessionTicketKeys": "session_ticket_keys"}
 	count := 0
 	for message := range protoregistry.GlobalTypes.RangeMessages {
 		fields := message.Descriptor().Fields()

@@ -1,6 +1,10 @@
 package workspace
 
-import "bytes"
+import (
+	"bytes"
+
+	"github.com/edsctl/edsctl/pkg/internal/redact"
+)
 
 // Lines looks up source lines by file and number. It resumes from the previous lookup, so looking up sorted findings scans
 // each file once. The zero value is ready to use.
@@ -8,6 +12,7 @@ type Lines struct {
 	sources map[string][]byte
 
 	file   string
+	masked []byte // the contents of file
 	number int    // of the first line in rest
 	rest   []byte // of file
 	text   string // of that line, which can be megabytes long and have thousands of findings
@@ -21,7 +26,10 @@ func (l *Lines) Add(name string, data []byte) {
 	l.sources[name] = data
 }
 
-// Line returns a line without its line ending. Lines are numbered from 1.
+// Source returns the contents of a file, secrets included, or nil.
+func (l *Lines) Source(file string) []byte { return l.sources[file] }
+
+// Line returns a line without its line ending and with its secrets masked. Lines are numbered from 1.
 func (l *Lines) Line(file string, number int) (string, bool) {
 	data, ok := l.sources[file]
 	if !ok || number < 1 {
@@ -30,8 +38,11 @@ func (l *Lines) Line(file string, number int) (string, bool) {
 	if file == l.file && number == l.number {
 		return l.text, true
 	}
-	if file != l.file || number < l.number {
-		l.file, l.number, l.rest = file, 1, data
+	if file != l.file {
+		l.file, l.masked, l.number = file, redact.Text(data), number+1
+	}
+	if number < l.number {
+		l.number, l.rest = 1, l.masked
 	}
 	for ; l.number < number; l.number++ {
 		_, l.rest, _ = bytes.Cut(l.rest, []byte("\n"))
