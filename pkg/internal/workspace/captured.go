@@ -32,10 +32,11 @@ func (w *Workspace) Parse(name string, data []byte, named bool) *File {
 func (w *Workspace) parseCaptured(name string, data []byte, cleaned capture.Result, named bool) *File {
 	f := w.parseText(name, cleaned.Text, named)
 	extension, removed := strings.ToLower(path.Ext(name)), strings.Join(cleaned.Removed, " and ")
-	if isYAML(extension) && removed == capture.Encoding || f.template != nil && f.template.isSource {
+	switch isSource := f.template != nil && f.template.isSource; {
+	case removed == capture.Encoding && (isYAML(extension) || isSource):
 		return f // Envoy converts YAML in the same way
-	}
-	switch {
+	case isSource:
+		return w.parseText(name, data, named) // its renderer would not clean it
 	case !loadedByEnvoy(f.File):
 	case slices.Contains([]string{".yaml", ".yml", ".json", ".pb", ".pb_text", ".conf"}, extension):
 		f = w.ParseVerbatim(name, data, true) // the cleaned text has shown that it is Envoy's
