@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -21,15 +20,12 @@ import (
 // saved is the files that were saved from one Envoy.
 type saved struct {
 	files []*input.File
-	words []string // the page that each file is named after
+	pages []admindump.Page // what each file is named after
 }
-
-// pageFile splits a file name around the name of an admin page.
-var pageFile = regexp.MustCompile(`^(.*?)(?:config[_-]?)?(dump|clusters|stats)([._-].*?)??(?:\.json|\.txt)?$`)
 
 // SavedProxies returns the proxies saved in files, directories and globs. A path without files counts as unreachable.
 func SavedProxies(ctx context.Context, paths []string, o input.Options) []Source {
-	o.Include = slices.Concat(o.Include, []string{"*.txt", "*dump", "*clusters", "*stats", "*dump-*", "clusters-*", "stats-*"})
+	o.Include = slices.Concat(o.Include, admindump.PageGlobs(), []string{"*.txt", "*dump", "*clusters", "*stats", "*dump-*", "clusters-*", "stats-*"})
 	var files []*input.File
 	var failed []Source
 	seen := map[string]bool{}
@@ -59,37 +55,33 @@ func (m unreadable) name() string { return m.path }
 
 func (m unreadable) read(context.Context, *decoder) ([]*snapshot, error) { return nil, m.err }
 
-// groupFiles groups files by proxy. Files belong together if their paths differ only in the name of the page and the
-// extension, as do a.dump.json and a.clusters.txt, or a/config_dump.json and a/stats.
+// groupFiles returns a source for each proxy.
 func groupFiles(files []*input.File) []Source {
+	names := make([]string, len(files))
+	for i, f := range files {
+		names[i] = f.Name
+	}
 	var sources []Source
-	byKey := map[[3]string]*saved{}
-	for _, f := range files {
-		dir, base := filepath.Split(f.Name)
-		m := pageFile.FindStringSubmatch(base)
-		if m == nil {
-			sources = append(sources, &saved{files: []*input.File{f}})
-			continue
+	for _, group := range admindump.Group(names) {
+		proxy := &saved{}
+		for _, file := range group {
+			proxy.files, proxy.pages = append(proxy.files, files[file.Index]), append(proxy.pages, file.Page)
 		}
-		key := [3]string{dir, m[1], m[3]}
-		proxy := byKey[key]
-		if proxy == nil || slices.Contains(proxy.words, m[2]) {
-			proxy = &saved{}
-			byKey[key], sources = proxy, append(sources, proxy)
-		}
-		proxy.files, proxy.words = append(proxy.files, f), append(proxy.words, m[2])
+		sources = append(sources, proxy)
 	}
 	return sources
 }
 
-func (v *saved) name() string { return v.files[max(0, slices.Index(v.words, "dump"))].Name }
+func (v *saved) name() string {
+	return v.files[max(0, slices.Index(v.pages, admindump.ConfigDump))].Name
+}
 
 func (v *saved) read(ctx context.Context, d *decoder) ([]*snapshot, error) {
 	p := &admindump.Pages{}
 	for i, f := range v.files {
 		data, err := f.Read(ctx)
 		if err == nil {
-			err = addPage(p, data, len(v.files) > 1 && v.words[i] == "stats")
+			err = addPage(p, data, len(v.files) > 1 && v.pages[i] == admindump.Statistics)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", filepath.Base(f.Name), err)

@@ -21,7 +21,8 @@ type File struct {
 	Profile Profile
 	Named   bool  // the user named the file, as opposed to its directory
 	Err     error // why the file could not be read; it then has no resources
-	// Referenced is set by Load if another input references this file. That input has the same resources with more context.
+	// Referenced is set by Load if another input references this file, or is a page of the same proxy. That input
+	// has the same resources with more context.
 	Referenced bool
 	// Deployments is set by Load, to the same value for all files.
 	Deployments *deployment.Set
@@ -29,6 +30,7 @@ type File struct {
 	original []byte    // as read
 	template *template // nil for most files
 	note     string    // about text that was ignored
+	stats    []byte    // the text of a /stats page, until Link has given it to its proxy
 }
 
 // ParseVerbatim loads the contents of one file exactly as they are.
@@ -42,6 +44,10 @@ func (w *Workspace) failed(name string, named bool, err error) *File {
 
 func (w *Workspace) load(name string, data []byte, named bool, profile Profile) *File {
 	f := &File{Data: data, Profile: profile, Named: named}
+	if isStats(name, data) {
+		f.File, f.stats = &eds.File{Name: name, Skipped: true, SkipReason: "statistics without a config dump or /clusters"}, append([]byte{}, data...)
+		return f
+	}
 	f.File = w.loader(f.Profile).Load(name, data, named)
 	w.applyNodeOptions(f.File, data)
 	f.Resources = w.attachClusters(f.Resources, f.Profile)
@@ -87,10 +93,11 @@ func (w *Workspace) Load(ctx context.Context, inputs []*input.File) []*File {
 	return files
 }
 
-// Link pairs the assignments of parsed files with their clusters. Load calls it.
+// Link combines the saved pages of each proxy, and pairs the assignments of parsed files with their clusters. Load calls it.
 func Link(files []*File) {
 	preferOutputs(files)
 	markReferenced(files)
+	combinePages(files)
 	var roots []*eds.File
 	for _, f := range files {
 		if !f.Referenced {

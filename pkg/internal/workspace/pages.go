@@ -1,11 +1,15 @@
 package workspace
 
 import (
+	"bytes"
 	"context"
+	"fmt"
 	"slices"
 
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/admindump"
+	"github.com/edsctl/edsctl/pkg/internal/hint"
 )
 
 // findWithPages is Find, but also takes the saved admin pages in directories.
@@ -14,4 +18,50 @@ func (w *Workspace) findWithPages(ctx context.Context, args []string) ([]*input.
 	c := w.config
 	c.Input.Include = slices.Concat(c.Input.Include, admindump.PageGlobs())
 	return c.Find(ctx, args)
+}
+
+// isStats reports whether a file is a saved /stats page, which is empty if the proxy's stats_matcher hides everything.
+func isStats(name string, data []byte) bool {
+	return admindump.MayBe(name, admindump.Statistics) && (admindump.IsStats(data) || len(bytes.TrimSpace(data)) == 0)
+}
+
+// combinePages merges the saved pages of each proxy into one of them, and marks the others as referenced.
+func combinePages(files []*File) {
+	names := make([]string, len(files))
+	for i, f := range files {
+		names[i] = f.Name
+	}
+	for _, group := range admindump.Group(names) {
+		var dump, hosts, stats *File
+		for _, page := range group {
+			switch f := files[page.Index]; {
+			case f.Referenced || f.Err != nil:
+			case f.stats != nil:
+				stats = f
+			case len(f.Resources) > 0 && !slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return !r.Shape.ListsHosts() || r.Unreadable }):
+				hosts = f
+			case isDump(f):
+				dump = f
+			}
+		}
+		if dump != nil && hosts != nil {
+			dump.AddPages(hosts.File, nil)
+			hosts.Referenced, dump.Skipped = true, dump.Skipped && len(dump.Resources) == 0
+		} else if hosts != nil {
+			dump = hosts
+		}
+		switch {
+		case stats != nil && dump != nil:
+			dump.AddPages(nil, stats.stats)
+			stats.Referenced, stats.Skipped, stats.stats = true, false, nil
+		case stats != nil && stats.Named:
+			stats.Skipped, stats.Err = false, hint.With(fmt.Errorf("%s: no config dump or /clusters page belongs to these statistics", stats.Name),
+				"name the pages of a proxy alike, such as a.dump.json, a.clusters.txt and a.stats.txt")
+		}
+	}
+}
+
+func isDump(f *File) bool {
+	return slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.Shape == eds.ShapeConfigDump }) ||
+		slices.ContainsFunc(f.Configs, func(c *eds.Config) bool { return c.Entry.Shape == eds.ShapeConfigDump })
 }
