@@ -167,7 +167,7 @@ func runValidate(ctx context.Context, env *Env, ws *workspace.Workspace, o *vali
 	if !o.allowEmpty {
 		incomplete = errors.Join(inputErr, foundNone(result))
 	}
-	if err := o.report(ctx, env, result, incomplete == nil); err != nil {
+	if err := o.report(ctx, env, result, checked.Lines, incomplete == nil); err != nil {
 		return errors.Join(inputErr, err)
 	}
 	return errors.Join(incomplete, failOn(result, o.failOn))
@@ -175,8 +175,8 @@ func runValidate(ctx context.Context, env *Env, ws *workspace.Workspace, o *vali
 
 // report applies the baseline and writes the outputs. An incomplete result is not written to files, where it would
 // later look complete.
-func (o *validateOptions) report(ctx context.Context, env *Env, result *render.Validation, complete bool) error {
-	if err := o.baseline.apply(ctx, env, result, complete, o.quiet); err != nil {
+func (o *validateOptions) report(ctx context.Context, env *Env, result *render.Validation, lines *workspace.Lines, complete bool) error {
+	if err := o.baseline.apply(ctx, env, result, lines.Source, complete, o.quiet); err != nil {
 		return err
 	}
 	targets := slices.DeleteFunc(slices.Clone(o.outputs), func(t target) bool { return t.file != "" && !complete })

@@ -24,12 +24,12 @@ func (o *baselineOptions) bind(cmd *cobra.Command) {
 }
 
 // apply removes known findings from the result. A new baseline is written only after a complete run.
-func (o *baselineOptions) apply(ctx context.Context, env *Env, result *render.Validation, complete, quiet bool) error {
+func (o *baselineOptions) apply(ctx context.Context, env *Env, result *render.Validation, source baseline.Source, complete, quiet bool) error {
 	var known *baseline.Baseline
 	var err error
 	switch {
 	case o.writeTo != "" && complete:
-		known = baseline.New(o.writeTo, result.Findings)
+		known = baseline.New(o.writeTo, result.Findings, source)
 		err = o.write(ctx, env, known)
 	case o.readFrom != "":
 		known, err = o.read(ctx)
@@ -37,7 +37,7 @@ func (o *baselineOptions) apply(ctx context.Context, env *Env, result *render.Va
 	if known == nil || err != nil {
 		return err
 	}
-	fresh, unused := known.Filter(result.Findings, result.Read)
+	fresh, unused := known.Filter(result.Findings, source, result.Read)
 	result.Baselined, result.Findings = len(result.Findings)-len(fresh), fresh
 	if unused > 0 && !quiet {
 		fmt.Fprintf(env.Stderr, "note: %s lists %s; update it with --write-baseline\n", o.readFrom, counted(unused, "fixed finding"))

@@ -39,15 +39,17 @@ type Entry struct {
 	Rule     string `json:"rule"`
 	Severity string `json:"severity"`
 	Path     string `json:"path,omitempty"`
+	// Subject distinguishes findings whose paths differ only in list indexes. An entry without one matches any subject.
+	Subject string `json:"subject,omitempty"`
 }
 
 // New returns a baseline of findings, to be stored in the named file.
-func New(name string, findings []diag.Finding) *Baseline {
+func New(name string, findings []diag.Finding, source Source) *Baseline {
 	b := &Baseline{Kind: kind, FormatVersion: formatVersion, dir: absolute(filepath.Dir(name))}
-	b.Findings = b.entries(findings)
+	b.Findings = b.entries(findings, source)
 	slices.SortFunc(b.Findings, func(x, y Entry) int {
 		return cmp.Or(cmp.Compare(x.File, y.File), cmp.Compare(x.Resource, y.Resource), cmp.Compare(x.Rule, y.Rule),
-			cmp.Compare(x.Path, y.Path), cmp.Compare(x.Severity, y.Severity))
+			cmp.Compare(x.Path, y.Path), cmp.Compare(x.Severity, y.Severity), cmp.Compare(x.Subject, y.Subject))
 	})
 	return b
 }
@@ -97,12 +99,12 @@ func (e Entry) withoutIndexes() Entry {
 
 // Filter returns the findings that the baseline does not cover, and the number of unused entries about the checked files.
 // Each entry covers one finding: at the same path if there is one, otherwise at another position of the same lists.
-func (b *Baseline) Filter(findings []diag.Finding, checked []string) (fresh []diag.Finding, unused int) {
+func (b *Baseline) Filter(findings []diag.Finding, source Source, checked []string) (fresh []diag.Finding, unused int) {
 	exact := map[Entry]int{}
 	for _, e := range b.Findings {
 		exact[e]++
 	}
-	entries, covered := b.entries(findings), make([]bool, len(findings))
+	entries, covered := b.entries(findings, source), make([]bool, len(findings))
 	for i, e := range entries {
 		covered[i] = take(exact, e)
 	}
@@ -129,19 +131,23 @@ func (b *Baseline) Filter(findings []diag.Finding, checked []string) (fresh []di
 
 func take(counts map[Entry]int, e Entry) bool {
 	if counts[e] == 0 {
+		e.Subject = ""
+	}
+	if counts[e] == 0 {
 		return false
 	}
 	counts[e]--
 	return true
 }
 
-func (b *Baseline) entries(findings []diag.Finding) []Entry {
+func (b *Baseline) entries(findings []diag.Finding, source Source) []Entry {
+	subjects := subjects(findings, source)
 	entries, file := make([]Entry, len(findings)), ""
 	for i, f := range findings {
 		if i == 0 || f.File != findings[i-1].File {
 			file = b.relative(f.File)
 		}
-		entries[i] = Entry{File: file, Resource: f.Resource, Rule: f.Rule, Severity: f.Severity.String(), Path: f.Path.String()}
+		entries[i] = Entry{File: file, Resource: f.Resource, Rule: f.Rule, Severity: f.Severity.String(), Path: f.Path.String(), Subject: subjects[i]}
 	}
 	return entries
 }

@@ -31,7 +31,7 @@ func zeroWeights(localities ...int) (findings []diag.Finding) {
 
 func TestMarshal(t *testing.T) {
 	t.Parallel()
-	got, err := baseline.New("repo/baseline.json", zeroWeights(1)).Marshal()
+	got, err := baseline.New("repo/baseline.json", zeroWeights(1), nil).Marshal()
 	if err != nil || string(got) != version1 {
 		t.Errorf("got %s, %v; want %s", got, err, version1)
 	}
@@ -54,7 +54,7 @@ func TestFilter(t *testing.T) {
 		{"fixed", checkedFile, nil, nil, 1},
 		{"not checked", "other.yaml", nil, nil, 0},
 	} {
-		fresh, unused := b.Filter(zeroWeights(tt.found...), []string{tt.checked})
+		fresh, unused := b.Filter(zeroWeights(tt.found...), nil, []string{tt.checked})
 		if diff := cmp.Diff(zeroWeights(tt.fresh...), fresh); diff != "" || unused != tt.unused {
 			t.Errorf("%s: %d unused, want %d; findings (-want +got):\n%s", tt.name, unused, tt.unused, diff)
 		}
