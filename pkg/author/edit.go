@@ -23,7 +23,7 @@ type Verb struct {
 	Optional bool
 }
 
-// Step is one pass of a verb. The messages say what changes, for the user; without any, nothing does.
+// Step is one pass of a verb. The messages tell the user what changes, and what was deliberately left alone.
 type Step func(cla *endpointv3.ClusterLoadAssignment) (*Outcome, error)
 
 // Outcome is what a step does to an assignment.
@@ -93,7 +93,13 @@ func (e *Edited) step(load Load, pick func(*eds.Resource) bool, step Step) (matc
 			return match, fmt.Errorf("%s: %w", r.Name, err)
 		}
 		match.some = true
-		if o == nil || o.changes.IsEmpty() {
+		if o == nil {
+			continue
+		}
+		if o.changes.IsEmpty() {
+			if len(o.Messages) > 0 {
+				e.note(r.Name, o.Messages)
+			}
 			continue
 		}
 		patches, err := o.changes.Patches(r.Node)

@@ -141,10 +141,29 @@ func SetHealth(s selector.Selector, status *corev3.HealthStatus) Verb {
 	})
 }
 
-// Drain is SetHealth DRAINING.
+// Drain sets the selected endpoints to DRAINING. It leaves those alone that are UNHEALTHY or TIMEOUT, because Undrain
+// would then send them traffic.
 func Drain(s selector.Selector) Verb {
-	status := corev3.HealthStatus_DRAINING
-	return SetHealth(s, &status)
+	return verbOf(func(d *draft) error {
+		refs, err := s.Select(d.old)
+		if err != nil {
+			return err
+		}
+		var remarks []string
+		for _, r := range refs {
+			e := d.old.Endpoints[r.Group].LbEndpoints[r.Index]
+			switch status := e.GetHealthStatus(); status {
+			case corev3.HealthStatus_UNHEALTHY, corev3.HealthStatus_TIMEOUT:
+				remarks = append(remarks, fmt.Sprintf("%s: left %s, so that undrain does not send it traffic", addressOf(e), status))
+				continue
+			case corev3.HealthStatus_DEGRADED:
+				remarks = append(remarks, addressOf(e)+": undrain will not restore DEGRADED; use set-health for that")
+			}
+			d.health(r, new(corev3.HealthStatus_DRAINING))
+		}
+		d.Messages = append(remarks, d.Messages...) // a long list may be cut off
+		return nil
+	})
 }
 
 // Undrain takes the health_status out of those selected endpoints that are DRAINING.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"time"
 
@@ -174,7 +175,12 @@ func runCreate(cmd *cobra.Command, env *Env, o *createOptions, args []string) er
 	if err != nil { // the target does not support it
 		return &codeError{exitFindings, fmt.Errorf("create: %w", err)}
 	}
-	return o.write(cmd.Context(), env, t.Format, data)
+	old, missing := os.Stat(o.file)
+	err = o.write(cmd.Context(), env, t.Format, data)
+	if err == nil && missing == nil && old.Mode().IsRegular() && !o.dryRun {
+		printLine(env.Stderr, "note: replaced the existing file %s", o.file)
+	}
+	return err
 }
 
 // report prints findings with their paths, because there is no file to point into yet. It fails if one is an error.

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -13,8 +12,9 @@ import (
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
+	"github.com/edsctl/edsctl/pkg/internal/rewrite"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
-	"github.com/edsctl/edsctl/pkg/selector"
+	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 type editOptions struct {
@@ -25,18 +25,21 @@ type editOptions struct {
 	prune        bool
 	dryRun       bool
 	allowInvalid bool
-	simulate     simulateOptions // for shift
+	simulate     simulateOptions // describes the client
 }
 
 func newEditCmd(env *Env) *cobra.Command {
 	var o editOptions
 	cmd := &cobra.Command{
-		Use:   "edit FILE [VERB ARG...]",
+		Use:   "edit PATH [VERB ARG...]",
 		Short: "Edit an assignment in place, keeping comments and layout",
 		Long: `Edit an assignment in a YAML or JSON file, including one inside a response,
 cluster, bootstrap or ConfigMap. Comments and layout are preserved. The file is
-replaced atomically, and only if the result is valid. With "-" as FILE, edit
-reads standard input and writes standard output.
+replaced atomically, and only if the result is valid. PATH is a file, a
+directory that contains it, or "-" for standard input and output.
+
+An edit that moves traffic prints the shares before and after. Its clusters are
+taken from the directory, or from the neighbouring files that reference the file.
 
 ` + editVerbsHelp() + `
 
@@ -49,7 +52,8 @@ errors, the editor reopens and shows them.`,
 		Example: `  edsctl edit envoy.yaml drain address=192.0.2.7
   edsctl edit envoy.yaml --name backend set-weight zone=a 3
   edsctl edit envoy.yaml add 192.0.2.9:8080,weight=2,zone=a,priority=1
-  edsctl edit eds.yaml shift zone=b 10% --cluster envoy.yaml
+  edsctl edit deploy/ --name backend shift zone=b 10%
+  edsctl edit envoy.yaml shift cluster=canary 5%
   edsctl edit envoy.yaml move zone=b priority=1 --dry-run
   edsctl edit envoy.yaml`,
 		GroupID:           groupAuthor,
@@ -63,14 +67,14 @@ errors, the editor reopens and shows them.`,
 	o.inputOptions.bindFile(cmd)
 	o.profile.bind(cmd)
 	bindNodeFlags(flags)
-	flags.StringVar(&o.name, "name", "", "edit the assignment or cluster with this name")
-	flags.BoolVar(&o.all, "all", false, "edit every assignment that the selector matches")
+	flags.StringVar(&o.name, "name", "", "edit the assignment, cluster or route with this name")
+	flags.BoolVar(&o.all, "all", false, "edit every assignment or route that the selector matches")
 	flags.BoolVar(&o.locality, "locality", false, "set-weight, scale-weights: change locality weights")
 	flags.BoolVar(&o.prune, "prune", false, "remove, move: delete localities that become empty")
 	flags.BoolVar(&o.dryRun, "dry-run", false, "show a diff instead of writing the file")
 	flags.BoolVar(&o.allowInvalid, "allow-invalid", false, "tolerate errors that the file already has")
 	flags.StringVar(&o.clusterFile, "cluster", "", "file with the cluster that uses the assignment")
-	o.bindShift(cmd)
+	o.bindClient(cmd)
 	noEnv(flags, "allow-invalid", "dry-run")
 	completeFlag(cmd, "name", completeNames(env))
 	return cmd
@@ -101,7 +105,7 @@ func checkEditArgs(_ *cobra.Command, args []string) error {
 // checkEditFlags refuses flags that a verb, or an edit without one, does not look at.
 func checkEditFlags(flags *pflag.FlagSet, verb []string) error {
 	if len(verb) == 0 {
-		return refuseFlags(flags, "has no effect without a verb", append([]string{"all", "name", "locality", "prune"}, shiftFlags...)...)
+		return refuseFlags(flags, "has no effect without a verb", append([]string{"all", "name", "locality", "prune"}, editClientFlags...)...)
 	}
 	var unused []string
 	for flag, verbs := range map[string][]string{"locality": {"set-weight", "scale-weights"}, "prune": {"remove", "move"}} {
@@ -109,8 +113,8 @@ func checkEditFlags(flags *pflag.FlagSet, verb []string) error {
 			unused = append(unused, flag)
 		}
 	}
-	if verb[0] != "shift" {
-		unused = append(unused, shiftFlags...)
+	if verb[0] == "rename" {
+		unused = append(unused, editClientFlags...)
 	}
 	slices.Sort(unused)
 	return refuseFlags(flags, "has no effect on "+verb[0], unused...)
@@ -139,87 +143,61 @@ func runEdit(cmd *cobra.Command, env *Env, o *editOptions, args []string) error 
 	if err := checkEditFlags(cmd.Flags(), args[1:]); err != nil {
 		return err
 	}
-	t, err := openEdited(cmd, env, &o.sourceOptions, args[0], len(args) > 1 && !o.dryRun)
+	ctx := cmd.Context()
+	ws, err := o.openWorkspace(cmd, env)
 	if err != nil {
 		return err
 	}
-	defer t.unlock()
+	scope, err := findEditScope(ctx, ws, args[0])
+	if err != nil {
+		return err
+	}
 	if len(args) == 1 {
-		return runEditor(cmd.Context(), env, o, t)
+		return runEditor(ctx, env, o, scope)
 	}
-	defer exitSoon(cmd.Context(), env)() // there is no editor to wait for
-	if args[1] == "shift" {
-		return o.runShift(cmd, t, args[2:])
+	defer exitSoon(ctx, env)() // there is no editor to wait for
+	if cluster, ok := weightedCluster(args[1:]); ok {
+		return o.runRouteShift(cmd, env, scope, cluster, args[3])
 	}
-	verb, err := parseVerb(o, args[1], args[2:])
-	if err != nil {
-		return usageError(fmt.Errorf("%s: %w", args[1], err))
-	}
-	return o.apply(cmd.Context(), t, verb)
-}
-
-// apply makes an edit of the selected assignments.
-func (o *editOptions) apply(ctx context.Context, t *editedFile, verb author.Verb) error {
-	verb.Optional = o.all
-	names, err := o.pick(t)
+	plan, err := o.planner(cmd, env, args[1], args[2:])
 	if err != nil {
 		return err
 	}
-	edited, err := t.Edit(names, verb)
-	if none := new(selector.NoMatchError); errors.As(err, &none) {
-		return usageError(fmt.Errorf("%s: %w", t.Name, err))
-	}
+	chosen, err := scope.withAssignment(o.name)
 	if err != nil {
-		return fmt.Errorf("%s: %w", t.Name, err)
-	}
-	return t.finish(ctx, edited, o)
-}
-
-// finish checks, shows and writes what came of an edit.
-func (t *editedFile) finish(ctx context.Context, e *author.Edited, o *editOptions) error {
-	if err := ctx.Err(); err != nil {
 		return err
 	}
-	if string(e.Data) == string(t.Data) {
-		printLine(t.env.Stderr, "%s: nothing to change", t.Name)
-		if t.isStdin() {
-			return t.write(ctx, t.Data, o.dryRun)
-		}
-		return nil
+	// A cluster in another file cannot follow a new name until this file is written.
+	files, err := o.open(ctx, env, scope, chosen, args[1] != "rename")
+	if err != nil {
+		return err
 	}
-	findings, ok := t.Review(e.File, o.allowInvalid)
-	t.printFindings(t.env.Stderr, findings, e.Data)
-	switch {
-	case !ok && o.allowInvalid:
-		return &codeError{exitFindings, fmt.Errorf("%s: nothing was written because the edit adds errors", t.Name)}
-	case !ok:
-		return &codeError{exitFindings, hint.With(fmt.Errorf("%s: nothing was written because the result has errors", t.Name),
-			"if the file already had these errors, use --allow-invalid")}
-	}
-	if o.dryRun && ctx.Err() == nil {
-		t.describe(e.Changes)
-	}
-	err := t.write(ctx, e.Data, o.dryRun)
-	if err == nil && !o.dryRun { // it is done now
-		t.describe(e.Changes)
-	}
-	return err
+	defer files.unlock()
+	return o.apply(ctx, files, plan)
 }
 
-// describedChanges is how many changes of an assignment are named one by one.
-const describedChanges = 20
-
-// describe says what changed.
-func (t *editedFile) describe(changes []author.Change) {
-	for _, c := range changes {
-		for i, m := range c.Messages {
-			if i == describedChanges && len(c.Messages) > i+1 {
-				printLine(t.env.Stderr, "%s: and %s more", c.Name, counted(len(c.Messages)-i, "change"))
-				break
-			}
-			printLine(t.env.Stderr, "%s: %s", c.Name, m)
-		}
+// planner returns the function that applies a verb to the assignments of a file.
+func (o *editOptions) planner(cmd *cobra.Command, env *Env, name string, args []string) (func(*editedFile) (*plannedEdit, error), error) {
+	o.simulate.sourceOptions = o.sourceOptions
+	shared, err := o.simulate.simulation(cmd, env)
+	if err != nil {
+		return nil, err
 	}
+	settings := func(a *workspace.Assignment) *simulate.Options { return o.simulate.optionsFor(a, shared) }
+	if name == "shift" {
+		return o.shiftPlanner(args, settings)
+	}
+	if _, err := parseVerb(o, name, args); err != nil {
+		return nil, usageError(fmt.Errorf("%s: %w", name, err))
+	}
+	return func(t *editedFile) (*plannedEdit, error) {
+		verb, _ := parseVerb(o, name, args) // for each file, because a verb keeps state between its steps
+		e, err := o.plan(t, verb)
+		if err == nil && name != "rename" && !e.isEmpty() {
+			e.traffic = func() ([]rewrite.Traffic, error) { return t.Traffic(e.Edited, settings) }
+		}
+		return e, err
+	}, nil
 }
 
 // pick chooses the assignments that are edited: the one with the name, all, or the only one.

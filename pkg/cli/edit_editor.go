@@ -20,7 +20,14 @@ import (
 const remark = "#~ "
 
 // runEditor opens a copy of the file in the user's editor until what is saved validates, or is given up.
-func runEditor(ctx context.Context, env *Env, o *editOptions, t *editedFile) error {
+func runEditor(ctx context.Context, env *Env, o *editOptions, scope *editScope) error {
+	if scope.isDirectory() {
+		return usagef("%s: a directory cannot be opened in an editor; give a file or a verb", scope.path)
+	}
+	t, err := readEdited(ctx, env, scope.ws, scope.inputs[0], false)
+	if err != nil {
+		return err
+	}
 	if t.isStdin() {
 		return usagef("edit: standard input cannot be opened in an editor")
 	}

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/spf13/cobra"
-
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/atomicfile"
@@ -23,22 +21,6 @@ type editedFile struct {
 	*rewrite.File
 	env    *Env
 	unlock func()
-}
-
-// openEdited reads the one file that an argument names. See readEdited.
-func openEdited(cmd *cobra.Command, env *Env, o *sourceOptions, name string, lock bool) (*editedFile, error) {
-	ws, err := o.openWorkspace(cmd, env)
-	if err != nil {
-		return nil, err
-	}
-	files, err := ws.FindAll(cmd.Context(), name)
-	if err != nil {
-		return nil, err
-	}
-	if len(files) != 1 || !files[0].Named {
-		return nil, usagef("%s: expected a single file", name)
-	}
-	return readEdited(cmd.Context(), env, ws, files[0], lock)
 }
 
 // readEdited reads a file, after locking it if lock is set. The caller must call unlock.

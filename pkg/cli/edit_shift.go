@@ -4,6 +4,9 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -11,49 +14,100 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/rewrite"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
 	"github.com/edsctl/edsctl/pkg/selector"
-	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// shiftFlags are the flags of simulate that describe the client, and so also apply to shift.
-var shiftFlags = []string{"lb-policy", "locality-weighted", "node-locality", "local-cluster", "metadata-match", "runtime", "resolve"}
+// editClientFlags are the flags of simulate that describe the client, and so apply to the shares of an edit.
+var editClientFlags = []string{"lb-policy", "locality-weighted", "node-locality", "local-cluster", "metadata-match", "runtime", "resolve"}
 
-func (o *editOptions) bindShift(cmd *cobra.Command) {
+func (o *editOptions) bindClient(cmd *cobra.Command) {
 	all := &cobra.Command{}
 	o.simulate.whatIfOptions.bind(all)
-	for _, name := range shiftFlags {
-		flag := all.Flags().Lookup(name)
-		flag.Usage = "shift: " + flag.Usage
-		cmd.Flags().AddFlag(flag)
+	for _, name := range editClientFlags {
+		cmd.Flags().AddFlag(all.Flags().Lookup(name))
 	}
 }
 
-func (o *editOptions) runShift(cmd *cobra.Command, t *editedFile, args []string) error {
+// shiftPlanner returns the function that shifts traffic between the endpoints of a file.
+func (o *editOptions) shiftPlanner(args []string, settings rewrite.Settings) (func(*editedFile) (*plannedEdit, error), error) {
 	selection, selectorErr := selector.Parse(args[0])
 	share, err := rewrite.ParseShare(args[1])
+	if err == nil && (share == 0 || share == 1) {
+		err = fmt.Errorf("a share of %s needs a weight of 0, which is not valid; use drain or remove", args[1])
+	}
 	if err := cmp.Or(selectorErr, err); err != nil {
+		return nil, usageError(fmt.Errorf("shift: %w", err))
+	}
+	return func(t *editedFile) (*plannedEdit, error) {
+		request := &rewrite.Shift{Selector: selection, Share: share, Settings: settings}
+		e, err := o.plan(t, t.ShiftVerb(request))
+		if err != nil {
+			return nil, shiftError(err, args[0], args[1])
+		}
+		e.traffic = func() ([]rewrite.Traffic, error) { return request.Outcomes, nil }
+		return e, nil
+	}, nil
+}
+
+func shiftError(err error, selection, share string) error {
+	if unreachable, ok := errors.AsType[*rewrite.UnreachableError](err); ok {
+		return &codeError{exitFindings, hint.With(fmt.Errorf("cannot give %s a share of %s: %w", selection, share, err), unreachable.Notes...)}
+	}
+	return err
+}
+
+// weightedCluster returns the NAME of "shift cluster=NAME", which selects a cluster of a route instead of endpoints.
+func weightedCluster(verb []string) (string, bool) {
+	name, ok := strings.CutPrefix(verb[1], "cluster=")
+	return name, ok && verb[0] == "shift" && !strings.Contains(name, ",")
+}
+
+// runRouteShift sets the weights of the routes that split their requests between a cluster and others.
+func (o *editOptions) runRouteShift(cmd *cobra.Command, env *Env, scope *editScope, cluster, percent string) error {
+	if err := refuseFlags(cmd.Flags(), "has no effect on the weights of a route", editClientFlags...); err != nil {
+		return err
+	}
+	share, err := rewrite.ParseShare(percent)
+	if err != nil {
 		return usageError(fmt.Errorf("shift: %w", err))
 	}
-	o.simulate.sourceOptions = o.sourceOptions
-	shared, err := o.simulate.simulation(cmd, t.env)
+	named := func(s rewrite.RouteSplit) bool {
+		return o.name == "" || slices.Contains(s.Names, o.name) || o.name == ":"+strconv.Itoa(s.Line)
+	}
+	chosen := scope.where(func(f *workspace.File) bool { return slices.ContainsFunc(rewrite.RouteSplits(f.File, cluster), named) })
+	if len(chosen) == 0 {
+		return o.noRouteError(scope.path, cluster)
+	}
+	files, err := o.open(cmd.Context(), env, scope, chosen, false)
 	if err != nil {
 		return err
 	}
-	request := &rewrite.Shift{Selector: selection, Share: share, Options: func(a *workspace.Assignment) *simulate.Options {
-		return o.simulate.optionsFor(a, shared)
-	}}
-	err = o.apply(cmd.Context(), t, t.ShiftVerb(request))
-	if unreachable, ok := errors.AsType[*rewrite.UnreachableError](err); ok {
-		return &codeError{exitFindings, hint.With(fmt.Errorf("cannot give %s a share of %s: %w", selection, args[1], err), unreachable.Notes...)}
-	}
-	if err != nil {
-		return err
-	}
-	for _, outcome := range request.Outcomes {
-		r := outcome.Result
-		printLine(t.env.Stderr, "%s: share of %s: %s -> %s (%s, %s)", r.Name, selection, rewrite.Percent(outcome.Before), rewrite.Percent(outcome.After), r.Client, r.Policy)
-		for _, note := range r.Notes {
-			printLine(t.env.Stderr, "note: %s", note)
+	defer files.unlock()
+	return o.apply(cmd.Context(), files, func(t *editedFile) (*plannedEdit, error) {
+		var routes []string
+		for _, s := range rewrite.RouteSplits(t.File.File.File, cluster) {
+			if named(s) {
+				routes = append(routes, strings.Join(append(slices.Clip(s.Names), ":"+strconv.Itoa(s.Line)), " "))
+			}
 		}
+		switch {
+		case len(routes) == 0:
+			return nil, o.noRouteError(t.Name, cluster)
+		case len(routes) > 1 && o.name == "" && !o.all:
+			return nil, hint.With(usagef("%s has %s with the weighted cluster %q; choose by a name or :LINE with --name, or use --all", t.Name, counted(len(routes), "route"), cluster),
+				"routes: "+someNames(routes))
+		}
+		edited, err := t.ShiftRoutes(cluster, share, named)
+		if err != nil {
+			return nil, shiftError(fmt.Errorf("%s: %w", t.Name, err), "cluster="+cluster, percent)
+		}
+		return &plannedEdit{Edited: edited, file: t}, nil
+	})
+}
+
+func (o *editOptions) noRouteError(path, cluster string) error {
+	route := "route"
+	if o.name != "" {
+		route = fmt.Sprintf("route in %q", o.name)
 	}
-	return nil
+	return usagef("%s: no %s has %q among its weighted_clusters", path, route, cluster)
 }

@@ -32,7 +32,7 @@ func editVerbs() []editVerb {
 		{"remove", "SELECTOR", "remove endpoints", 1, withSelector(func(o *editOptions, s selector.Selector) author.Verb { return author.Remove(s, o.prune) })},
 		{"set-weight", "SELECTOR WEIGHT|none", "set endpoint weights, or locality weights with --locality", 2, parseSetWeight},
 		{"scale-weights", "SELECTOR FACTOR", "multiply weights by a factor such as 2, 0.5, 150% or 2/3", 2, parseScaleWeights},
-		{"shift", "SELECTOR PERCENT", "find weights that give endpoints this share of the traffic", 2, nil}, // see runShift
+		{"shift", "SELECTOR PERCENT", "find weights that give endpoints, or cluster=NAME of a route, this share", 2, nil}, // see edit_shift.go
 		{"set-health", "SELECTOR STATUS|none", "set health_status", 2, parseSetHealth},
 		{"drain", "SELECTOR", "set health_status to DRAINING", 1, withSelector(func(_ *editOptions, s selector.Selector) author.Verb { return author.Drain(s) })},
 		{"undrain", "SELECTOR", "remove health_status where it is DRAINING", 1, withSelector(func(_ *editOptions, s selector.Selector) author.Verb { return author.Undrain(s) })},

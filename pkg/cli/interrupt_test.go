@@ -19,7 +19,7 @@ func TestInterruptedWrites(t *testing.T) {
 	for name, write := range map[string]func(ctx context.Context, t *editedFile) error{
 		"edit": func(ctx context.Context, t *editedFile) error {
 			e, err := t.Edit([]string{"a"}, author.Rename("b"))
-			return errors.Join(err, t.finish(ctx, e, &editOptions{allowInvalid: true}))
+			return errors.Join(err, (&plannedEdit{Edited: e, file: t}).write(ctx, false))
 		},
 		"edit, difference": func(ctx context.Context, t *editedFile) error { return t.write(ctx, []byte("x"), true) },
 		"fix": func(ctx context.Context, t *editedFile) error {
@@ -45,7 +45,15 @@ func TestInterruptedWrites(t *testing.T) {
 		env := &Env{Stdout: &stdout, Stderr: &stderr, Getenv: func(string) string { return "" }, UserConfigDir: func() (string, error) { return "", os.ErrNotExist }}
 		cmd := findSub(NewRoot(env), "edit")
 		cmd.SetContext(t.Context())
-		opened, err := openEdited(cmd, env, &sourceOptions{}, path, false)
+		ws, err := new(sourceOptions).openWorkspace(cmd, env)
+		if err != nil {
+			t.Fatal(err)
+		}
+		files, err := ws.FindAll(t.Context(), path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		opened, err := readEdited(t.Context(), env, ws, files[0], false)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -20,9 +20,13 @@ import (
 // File is a file as it was before the change.
 type File struct {
 	*workspace.File
-	ws     *workspace.Workspace
-	in     *input.File
-	report *validate.Report // computed on first use
+	// Neighbours are the files that supply the clusters of its assignments although the user did not name them.
+	Neighbours []string
+
+	ws         *workspace.Workspace
+	in         *input.File
+	report     *validate.Report // computed on first use
+	withRoutes bool             // the edit changes routes
 }
 
 // Read loads a file. A caller that will save it should hold its atomicfile lock.

@@ -10,12 +10,18 @@ import (
 )
 
 // Review decides whether new contents may be saved. If not, it returns the findings that prevent it; otherwise it
-// returns the new warnings. With allowInvalid, errors that the file already had are tolerated.
+// returns the new warnings. With allowInvalid, errors that the file already had are tolerated. Those
+// that its neighbours had always are.
 func (f *File) Review(after *eds.File, allowInvalid bool) (findings []diag.Finding, ok bool) {
-	report := f.ws.Report(after)
+	report := f.ws.Report(after, f.withRoutes)
 	errs := f.countErrors(&report)
-	if len(errs) > 0 && allowInvalid {
+	switch {
+	case len(errs) == 0:
+	case allowInvalid:
 		errs = errs.increasedSince(f.countErrors(f.originalReport()))
+	case len(f.Neighbours) > 0:
+		elsewhere := slices.DeleteFunc(slices.Clone(f.originalReport().Findings), func(x diag.Finding) bool { return x.File == f.Name })
+		errs = errs.increasedSince(f.countErrors(&validate.Report{Findings: elsewhere}))
 	}
 	if len(errs) > 0 {
 		return filter(&report, func(x diag.Finding) bool { return errs[key{x.Resource, x.Rule}] > 0 }), false
@@ -33,7 +39,7 @@ func (f *File) Review(after *eds.File, allowInvalid bool) (findings []diag.Findi
 
 func (f *File) originalReport() *validate.Report {
 	if f.report == nil {
-		f.report = new(f.ws.Report(f.Parse(f.Data)))
+		f.report = new(f.ws.Report(f.Parse(f.Data), f.withRoutes))
 	}
 	return f.report
 }

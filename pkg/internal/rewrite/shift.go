@@ -16,31 +16,27 @@ import (
 type Shift struct {
 	Selector selector.Selector
 	Share    float64
-	// Options returns the settings with which an assignment is simulated.
-	Options func(*workspace.Assignment) *simulate.Options
+	Settings Settings
 	// Outcomes is filled in as the verb runs.
-	Outcomes []ShiftOutcome
+	Outcomes []Traffic
 }
 
 // ShiftVerb returns the edit for s. The share must hold for every selected client and for every cluster that uses
 // the assignment.
 func (f *File) ShiftVerb(s *Shift) author.Verb {
-	linked := f.ws.Parse(f.Name, f.Data, f.Named)
-	workspace.Link([]*workspace.File{linked})
-	users := map[string][]*eds.Resource{}
-	for _, r := range linked.Used() {
-		name := r.Assignment.GetClusterName()
-		users[name] = append(users[name], r)
+	users := map[string][]*workspace.Assignment{}
+	for _, a := range f.assignments(f.Parse(f.Data)) {
+		name := a.Assignment.GetClusterName()
+		users[name] = append(users[name], a)
 	}
 	return author.Reweigh(func(cla *endpointv3.ClusterLoadAssignment) (*endpointv3.ClusterLoadAssignment, error) {
 		var simulators []simulator
-		for _, r := range users[cla.GetClusterName()] {
-			if !proto.Equal(r.Assignment, cla) {
+		for _, a := range users[cla.GetClusterName()] {
+			if !proto.Equal(a.Assignment, cla) {
 				continue
 			}
-			options := s.Options(&workspace.Assignment{Resource: r, Validation: f.Profile.Validation, Deployment: linked.Deployments.Of(r)})
 			for _, client := range f.Profile.Validation.Clients {
-				simulators = append(simulators, simulatorFor(r, client, options))
+				simulators = append(simulators, simulatorFor(a.Resource, client, s.Settings(a)))
 			}
 		}
 		if len(simulators) == 0 {

@@ -15,12 +15,6 @@ import (
 // simulator computes the traffic of an assignment under a fixed client and cluster.
 type simulator func(*endpointv3.ClusterLoadAssignment) (*simulate.Result, error)
 
-// ShiftOutcome is the effect of a solution on one client.
-type ShiftOutcome struct {
-	Before, After float64 // share of the selection
-	Result        *simulate.Result
-}
-
 // UnreachableError explains why no weights give the requested share.
 type UnreachableError struct {
 	Reason string
@@ -33,11 +27,8 @@ func (e *UnreachableError) Error() string { return e.Reason }
 func ParseShare(text string) (float64, error) {
 	number, hasSign := strings.CutSuffix(text, "%")
 	percent, err := strconv.ParseFloat(number, 64)
-	switch {
-	case !hasSign || err != nil || math.IsNaN(percent) || percent < 0 || percent > 100:
+	if !hasSign || err != nil || math.IsNaN(percent) || percent < 0 || percent > 100 {
 		return 0, fmt.Errorf("share %q must be a percentage, such as 10%%", text)
-	case percent == 0 || percent == 100:
-		return 0, fmt.Errorf("a share of %s needs a weight of 0, which is not valid; use drain or remove", text)
 	}
 	return percent / 100, nil
 }
@@ -51,7 +42,7 @@ func Percent(share float64) string { return fmt.Sprintf("%.4g%%", 100*share) }
 // Multiplying the weights of the selection by one factor keeps the proportions inside and outside it. The solver
 // estimates that factor, rounds the weights to small integers and checks them by simulation, so it needs no knowledge of
 // individual policies.
-func solveShift(cla *endpointv3.ClusterLoadAssignment, s selector.Selector, target float64, simulators ...simulator) (*endpointv3.ClusterLoadAssignment, []ShiftOutcome, error) {
+func solveShift(cla *endpointv3.ClusterLoadAssignment, s selector.Selector, target float64, simulators ...simulator) (*endpointv3.ClusterLoadAssignment, []Traffic, error) {
 	refs, err := s.Select(cla)
 	if err != nil {
 		return nil, nil, err
@@ -72,7 +63,7 @@ func solveShift(cla *endpointv3.ClusterLoadAssignment, s selector.Selector, targ
 	if err != nil {
 		return nil, nil, err
 	}
-	var outcomes []ShiftOutcome
+	var outcomes []Traffic
 	for _, p := range problems {
 		t, err := p.evaluate(found.assignment)
 		if err != nil {
@@ -82,7 +73,7 @@ func solveShift(cla *endpointv3.ClusterLoadAssignment, s selector.Selector, targ
 			return nil, nil, p.unreachable("the weights for %s do not work for %s, where the share would be %s",
 				describe(found.result), describe(p.before), Percent(t.share))
 		}
-		outcomes = append(outcomes, ShiftOutcome{Before: p.share(p.before), After: t.share, Result: t.result})
+		outcomes = append(outcomes, Traffic{[]Move{{Of: s.String(), Before: p.share(p.before), After: t.share}}, t.result})
 	}
 	return found.assignment, outcomes, nil
 }

@@ -40,7 +40,7 @@ func under(client diag.Client, policy string, localityWeighted bool) simulator {
 	}
 }
 
-func solve(t *testing.T, cla *endpointv3.ClusterLoadAssignment, selection string, share float64, simulators ...simulator) (*endpointv3.ClusterLoadAssignment, []ShiftOutcome, error) {
+func solve(t *testing.T, cla *endpointv3.ClusterLoadAssignment, selection string, share float64, simulators ...simulator) (*endpointv3.ClusterLoadAssignment, []Traffic, error) {
 	t.Helper()
 	s, err := selector.Parse(selection)
 	if err != nil {
@@ -146,7 +146,7 @@ func TestParseShare(t *testing.T) {
 	if got, err := ParseShare("12.5%"); got != 0.125 || err != nil {
 		t.Errorf("got %v, %v", got, err)
 	}
-	for _, text := range []string{"0.1", "0%", "100%", "101%", "-1%", "NaN%", "%"} {
+	for _, text := range []string{"0.1", "101%", "-1%", "NaN%", "%"} {
 		if _, err := ParseShare(text); err == nil {
 			t.Errorf("%s is accepted", text)
 		}

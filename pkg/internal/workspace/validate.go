@@ -65,10 +65,12 @@ func (f *File) narrow(names []string) {
 	})
 }
 
-// Report validates the assignments and clusters of one parsed file on its own.
-func (w *Workspace) Report(f *eds.File) validate.Report {
+// Report validates the assignments and clusters of one parsed file on its own, and its listeners and routes if asked.
+func (w *Workspace) Report(f *eds.File, withRoutes bool) validate.Report {
 	linked, set := *f, deployment.Link(f)
-	linked.Resources, linked.Configs = set.Resources(f), nil
+	if linked.Resources = set.Resources(f); !withRoutes {
+		linked.Configs = nil
+	}
 	report := w.check(&linked, set)
 	w.suppress(&report, f)
 	return report

@@ -1,0 +1,169 @@
+package cli
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/author"
+	"github.com/edsctl/edsctl/pkg/internal/hint"
+	"github.com/edsctl/edsctl/pkg/internal/rewrite"
+	"github.com/edsctl/edsctl/pkg/selector"
+)
+
+// plannedEdit is the new version of a file, before it is written.
+type plannedEdit struct {
+	*author.Edited
+	file *editedFile
+	// traffic returns the effect of the edit. It is nil if the changes say it all.
+	traffic func() ([]rewrite.Traffic, error)
+}
+
+func (e *plannedEdit) isEmpty() bool { return bytes.Equal(e.Data, e.file.Data) }
+
+// plan applies a verb to the selected assignments of a file.
+func (o *editOptions) plan(t *editedFile, verb author.Verb) (*plannedEdit, error) {
+	verb.Optional = o.all
+	names, err := o.pick(t)
+	if err != nil {
+		return nil, err
+	}
+	edited, err := t.Edit(names, verb)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", t.Name, err)
+	}
+	return &plannedEdit{Edited: edited, file: t}, nil
+}
+
+// apply plans an edit of each file, and writes the files if all results are valid. A selector must match in one of them.
+func (o *editOptions) apply(ctx context.Context, files editedFiles, plan func(*editedFile) (*plannedEdit, error)) error {
+	var edits []*plannedEdit
+	var noMatch error
+	for _, t := range files {
+		e, err := plan(t)
+		if _, ok := errors.AsType[*selector.NoMatchError](err); ok {
+			noMatch = usageError(err)
+			continue
+		}
+		if err == nil {
+			err = e.review(ctx, o.allowInvalid)
+		}
+		if err != nil {
+			return err
+		}
+		edits = append(edits, e)
+	}
+	if len(edits) == 0 {
+		return noMatch
+	}
+	for _, e := range edits {
+		if err := e.write(ctx, o.dryRun); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// review prints the new findings, and fails if they prevent the edit.
+func (e *plannedEdit) review(ctx context.Context, allowInvalid bool) error {
+	if ctx.Err() != nil || e.isEmpty() {
+		return ctx.Err()
+	}
+	t := e.file
+	findings, ok := t.Review(e.File, allowInvalid)
+	t.printFindings(t.env.Stderr, findings, e.Data)
+	switch {
+	case ok:
+		return nil
+	case allowInvalid:
+		return &codeError{exitFindings, fmt.Errorf("%s: nothing was written because the edit adds errors", t.Name)}
+	}
+	return &codeError{exitFindings, hint.With(fmt.Errorf("%s: nothing was written because the result has errors", t.Name),
+		"if the file already had these errors, use --allow-invalid")}
+}
+
+// write saves or previews the file, and says what changed.
+func (e *plannedEdit) write(ctx context.Context, dryRun bool) error {
+	t, lines := e.file, e.describe()
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	if !dryRun && (!e.isEmpty() || t.isStdin()) {
+		if err := t.write(ctx, e.Data, false); err != nil {
+			return err
+		}
+	}
+	for _, line := range lines {
+		printLine(t.env.Stderr, "%s", line)
+	}
+	if e.isEmpty() {
+		printLine(t.env.Stderr, "%s: nothing to change", t.Name)
+	}
+	if dryRun {
+		return t.write(ctx, e.Data, true)
+	}
+	return nil
+}
+
+// describedChanges is how many changes or shares of an assignment are named one by one.
+const describedChanges = 20
+
+// describe returns the lines that say what changes, how the traffic moves and what that result assumes.
+func (e *plannedEdit) describe() (lines []string) {
+	add := func(name, noun string, messages []string) {
+		if len(messages) > describedChanges+1 {
+			messages = append(slices.Clip(messages[:describedChanges]), fmt.Sprintf("and %s more", counted(len(messages)-describedChanges, noun)))
+		}
+		for _, m := range messages {
+			lines = append(lines, name+": "+m)
+		}
+	}
+	for _, c := range e.Changes {
+		add(c.Name, "change", c.Messages)
+	}
+	if e.traffic == nil {
+		return lines
+	}
+	traffic, err := e.traffic()
+	var notes []string
+	if err != nil {
+		notes = append(notes, "the effect on traffic is unknown: "+err.Error())
+	}
+	if len(traffic) > 0 && len(e.file.Neighbours) > 0 {
+		notes = append(notes, "the cluster settings are from "+strings.Join(e.file.Neighbours, ", "))
+	}
+	for _, t := range traffic {
+		if r := t.Result; !r.Accepted() {
+			notes = append(notes, fmt.Sprintf("the effect on traffic is unknown: %s does not accept %s", r.Client, r.Name))
+			continue
+		}
+		add(t.Result.Name, "share", describeMoves(t))
+		notes = append(notes, t.Result.Notes...)
+	}
+	seen := map[string]bool{}
+	for _, note := range notes {
+		if !seen[note] {
+			seen[note], lines = true, append(lines, "note: "+note)
+		}
+	}
+	return lines
+}
+
+func describeMoves(t rewrite.Traffic) (messages []string) {
+	r := t.Result
+	under := r.Client + ", " + r.Policy
+	if r.Cluster != nil && r.Cluster.Name != r.Name {
+		under += ", cluster " + r.Cluster.Name
+	}
+	for _, m := range t.Moves {
+		of, each := m.Of, ""
+		if m.Alike > 0 {
+			of, each = fmt.Sprintf("%s and %d more", m.Of, m.Alike), " each"
+		}
+		messages = append(messages, fmt.Sprintf("share of %s: %s -> %s%s (%s)", of, rewrite.Percent(m.Before), rewrite.Percent(m.After), each, under))
+	}
+	return messages
+}

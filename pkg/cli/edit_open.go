@@ -1,0 +1,142 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/hint"
+	"github.com/edsctl/edsctl/pkg/internal/workspace"
+)
+
+// editScope is what the path of an edit names.
+type editScope struct {
+	ws     *workspace.Workspace
+	path   string
+	inputs []*input.File
+	loaded []*workspace.File // the files of a directory, in the order of inputs; nil for a single file
+}
+
+func findEditScope(ctx context.Context, ws *workspace.Workspace, path string) (s *editScope, err error) {
+	s = &editScope{ws: ws, path: path}
+	if info, statErr := os.Stat(path); statErr == nil && info.IsDir() {
+		if s.inputs, err = ws.Find(ctx, []string{path}); err != nil {
+			return nil, err
+		}
+		s.loaded = ws.Load(ctx, s.inputs)
+		for _, f := range s.loaded {
+			if f.Err != nil {
+				return nil, f.Err
+			}
+		}
+		return s, nil
+	}
+	if s.inputs, err = ws.FindAll(ctx, path); err == nil && (len(s.inputs) != 1 || !s.inputs[0].Named) {
+		err = usagef("%s: expected a single file or a directory", path)
+	}
+	return s, err
+}
+
+func (s *editScope) isDirectory() bool { return s.loaded != nil }
+
+// where returns the files of a directory that pass a test, or the single file.
+func (s *editScope) where(test func(*workspace.File) bool) []*input.File {
+	if !s.isDirectory() {
+		return s.inputs
+	}
+	var chosen []*input.File
+	for i, f := range s.loaded {
+		if test(f) {
+			chosen = append(chosen, s.inputs[i])
+		}
+	}
+	return chosen
+}
+
+// withAssignment returns the files that hold the assignment with a name, or any assignment if the name is empty.
+func (s *editScope) withAssignment(name string) ([]*input.File, error) {
+	holds := map[string]bool{}
+	var names []string
+	for _, f := range s.loaded {
+		for _, r := range f.Resources {
+			if r.Kind() == eds.KindAssignment && r.Node.IsValid() && r.Shape != eds.ShapeConfigDump {
+				names = append(names, r.Name)
+				if name == "" || (&workspace.Assignment{Resource: r}).HasName(name) {
+					holds[workspace.AbsPath(r.File)] = true
+				}
+			}
+		}
+	}
+	chosen := s.where(func(f *workspace.File) bool { return holds[workspace.AbsPath(f.Name)] })
+	switch {
+	case len(chosen) > 0:
+		return chosen, nil
+	case len(names) > 0 && name != "":
+		return nil, noSuchName(name, names)
+	}
+	return nil, noneFound("edit", s.path)
+}
+
+// editedFiles are the files of one edit.
+type editedFiles []*editedFile
+
+func (files editedFiles) unlock() {
+	for _, t := range files {
+		t.unlock()
+	}
+}
+
+// open reads the chosen files of an edit. If linked is set, their assignments get the clusters that use them in other
+// files. The caller must unlock the result.
+func (o *editOptions) open(ctx context.Context, env *Env, s *editScope, chosen []*input.File, linked bool) (editedFiles, error) {
+	if len(chosen) > 1 && !o.all {
+		names, advice := make([]string, len(chosen)), "choose one of them, or use --name or --all"
+		for i, in := range chosen {
+			names[i] = in.Name
+		}
+		if o.name != "" {
+			advice = "choose one of them"
+		}
+		return nil, hint.With(usagef("%s: the edit applies to %s; %s", s.path, counted(len(chosen), "file"), advice), "files: "+someNames(names))
+	}
+	var files editedFiles
+	var opened []os.FileInfo
+	for _, in := range chosen {
+		if info, err := os.Stat(in.Name); err == nil {
+			if slices.ContainsFunc(opened, func(other os.FileInfo) bool { return os.SameFile(info, other) }) {
+				continue // a link to a file that is locked already
+			}
+			opened = append(opened, info)
+		}
+		t, err := o.openOne(ctx, env, s, in, linked)
+		if err != nil {
+			files.unlock()
+			return nil, err
+		}
+		files = append(files, t)
+	}
+	return files, nil
+}
+
+func (o *editOptions) openOne(ctx context.Context, env *Env, s *editScope, in *input.File, linked bool) (t *editedFile, err error) {
+	ws, others := s.ws, s.loaded
+	if _, err := ws.Destination(in); err != nil { // before any other file is written
+		return nil, fmt.Errorf("%s: %w", in.Name, err)
+	}
+	var sources []string
+	if linked {
+		if !s.isDirectory() {
+			others = ws.Neighbours(ctx, in.Name)
+		}
+		if ws, sources, err = ws.WithClustersFor(ctx, in.Name, others); err != nil {
+			return nil, err
+		}
+	}
+	if t, err = readEdited(ctx, env, ws, in, !o.dryRun); err == nil {
+		t.Neighbours = sources
+	}
+	return t, err
+}
