@@ -128,7 +128,7 @@ type servicePort struct {
 func targetPort(ports []servicePort, want string) (string, error) {
 	var available []string
 	for _, p := range ports {
-		if want == "" && len(ports) == 1 || want == p.Name || want == strconv.Itoa(p.Port) {
+		if want == "" && len(ports) == 1 || want != "" && want == p.Name || want == strconv.Itoa(p.Port) {
 			return p.TargetPort.String(), nil
 		}
 		available = append(available, strings.TrimSuffix(fmt.Sprintf("%d (%s)", p.Port, p.Name), " ()"))
