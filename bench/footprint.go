@@ -10,16 +10,16 @@ import (
 // smallBootstrap has one HTTP listener and one cluster.
 const smallBootstrap = "testdata/lint/route-cluster-unknown/good.yaml"
 
-// footprint measures what linking the whole Envoy API costs: the size of the binary and the time of a short run.
+// footprint measures what linking the whole Envoy API and client-go costs: the size of the binary and the time of a short run.
 func footprint(ctx context.Context, w *tabwriter.Writer, o options, p programs) (missed int, err error) {
-	if size := (row{name: "stripped binary, against 70 MB"}); o.wants(size.name) {
+	if size := (row{name: "stripped binary, against 90 MB"}); o.wants(size.name) {
 		info, err := os.Stat(p.edsctl)
 		if err != nil {
 			return 0, err
 		}
-		missed += size.print(w, "", float64(info.Size())/1e6, 70, "%.0f MB", 1)
+		missed += size.print(w, "", float64(info.Size())/1e6, 90, "%.0f MB", 1)
 	}
-	r := row{name: "small bootstrap, against envoy --mode validate", bar: 0.5}
+	r := row{name: "small bootstrap, against envoy --mode validate", bar: 0.7}
 	if !o.wants(r.name) {
 		return missed, nil
 	}
