@@ -1,6 +1,7 @@
 package kube_test
 
 import (
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"net"
@@ -77,8 +78,8 @@ func TestOtherCommands(t *testing.T) {
 	c.run("create a --endpoint 192.0.2.1:1 --context test", 2, "--context: requires --endpoint-slice k8s://")
 }
 
-func TestControlPlane(t *testing.T) {
-	c := newShop(t)
+// startServer starts a control plane that has one endpoint for cart.shop. It uses TLS unless config is nil.
+func startServer(t *testing.T, config *tls.Config) string {
 	const text = "{cluster_name: cart.shop, endpoints: [{lb_endpoints: [{endpoint: {address: {socket_address: {address: 192.0.2.1, port_value: 8080}}}}]}]}"
 	server := serve.New(serve.Options{})
 	lis, err := net.Listen("tcp", "127.0.0.1:0")
@@ -86,12 +87,30 @@ func TestControlPlane(t *testing.T) {
 	if err := errors.Join(err, server.Set([]serve.Assignment{{Message: assignment}})); err != nil {
 		t.Fatal(err)
 	}
+	if config != nil {
+		lis = tls.NewListener(lis, config)
+	}
 	var wg sync.WaitGroup
 	wg.Go(func() { _ = server.Serve(t.Context(), lis) })
 	t.Cleanup(wg.Wait)
+	return lis.Addr().String()
+}
+
+func TestControlPlaneWithTLS(t *testing.T) {
+	c := newShop(t)
+	c.add(pods, pod("cp-0", "cp", "", "Running", "True"))
+	c.add("/api/v1/namespaces/shop/services", "{metadata: {name: cp}, spec: {selector: {app: cp}, ports: [{port: 443, targetPort: 18000}]}}")
+	c.ports["cp-0:18000"] = startServer(t, c.tls) // its certificate is for example.com
+	fetch := "fetch cart.shop --server k8s://shop/service/cp --cacert " + c.caFile
+	c.run(fetch, 3, "not cp.shop.svc")
+	c.run(fetch+" --servername example.com", 0, "192.0.2.1")
+}
+
+func TestControlPlane(t *testing.T) {
+	c := newShop(t)
 	c.add(pods, pod("cp-0", "cp", "", "Running", "False"), pod("cp-1", "cp", "{ports: [{name: grpc, containerPort: 18000}]}", "Running", "True"))
 	c.add("/api/v1/namespaces/shop/services", "{metadata: {name: cp}, spec: {selector: {app: cp}, ports: [{name: xds, port: 80, targetPort: grpc}, {port: 81, targetPort: 1}]}}")
-	c.ports["cp-1:18000"] = lis.Addr().String()
+	c.ports["cp-1:18000"] = startServer(t, nil)
 	for _, address := range []string{"service/cp:80", "service/cp:xds", "cp-1:18000", "cp-1?port=grpc"} {
 		c.run("fetch cart.shop --plaintext --server k8s://shop/"+address, 0, "192.0.2.1")
 	}
@@ -177,7 +196,7 @@ func TestProjectFile(t *testing.T) {
 		"kubeconfig": "validate k8s://shop", "context": "simulate k8s://shop", "against": "status k8s://shop", "admin": "fetch", "server": "watch",
 	} {
 		writeFile(t, ".edsctl.yaml", "flags: {"+setting+": 'k8s://shop'}")
-		run(t, nil, args, 2, "cannot be set in a project file")
+		run(t, nil, args, 2, setting+`" cannot be set here`)
 	}
 }
 

@@ -3,6 +3,7 @@ package kube_test
 import (
 	"bytes"
 	"context"
+	"crypto/tls"
 	"encoding/base64"
 	"encoding/json"
 	"encoding/pem"
@@ -37,11 +38,12 @@ const token = "CANARY"
 
 // fakeCluster is an API server with pages of two objects. conformance/e2e runs the same situations on a real one.
 type fakeCluster struct {
-	t          *testing.T
-	objects    map[string][]unstructured.Unstructured // by the path of their collection
-	ports      map[string]string                      // loopback addresses by POD:PORT
-	intercept  func(http.ResponseWriter, *http.Request) bool
-	kubeconfig string
+	t                  *testing.T
+	objects            map[string][]unstructured.Unstructured // by the path of their collection
+	ports              map[string]string                      // loopback addresses by POD:PORT
+	intercept          func(http.ResponseWriter, *http.Request) bool
+	kubeconfig, caFile string
+	tls                *tls.Config
 }
 
 func newFakeCluster(t *testing.T) *fakeCluster {
@@ -52,6 +54,7 @@ func newFakeCluster(t *testing.T) *fakeCluster {
 	server.StartTLS()
 	t.Cleanup(server.Close)
 	ca := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})
+	c.tls, c.caFile = server.TLS, writeFile(t, filepath.Join(t.TempDir(), "ca.pem"), string(ca))
 	c.kubeconfig = writeFile(t, filepath.Join(t.TempDir(), ".kube", "config"), fmt.Sprintf(`
 current-context: test
 clusters: [{name: test, cluster: {server: %q, certificate-authority-data: %s}}]
