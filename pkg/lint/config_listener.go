@@ -64,6 +64,7 @@ func (k configCheck) listener(l *listenerv3.Listener, at diag.Path) {
 	if l.GetFilterChainMatcher() != nil {
 		return // it replaces filter_chain_match
 	}
+	k.inspectors(l, at)
 	first := map[string]int{}
 	for i, chain := range l.GetFilterChains() {
 		match, _ := proto.Marshal(chain.GetFilterChainMatch()) // it was decoded, so it encodes

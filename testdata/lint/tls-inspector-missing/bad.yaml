@@ -1,0 +1,13 @@
+static_resources:
+  clusters:
+  - name: backend
+  listeners:
+  - address: {socket_address: {address: 127.0.0.1, port_value: 8443}}
+    filter_chains:
+    - filter_chain_match: {server_names: [shop.example.com]}
+      filters:
+      - name: tcp
+        typed_config:
+          "@type": type.googleapis.com/envoy.extensions.filters.network.tcp_proxy.v3.TcpProxy
+          stat_prefix: shop
+          cluster: backend
