@@ -13,8 +13,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
-// Split is how a route divides its requests before load balancing. The shares of the targets, LocalReply, Unavailable
-// and Untraced add up to 1. The other fields are copied to the result.
+// Split is how a route divides its requests before load balancing. The shares of the targets, Drops, LocalReply,
+// Unavailable and Untraced add up to 1. The other fields are copied to the result.
 type Split struct {
 	Name, File string
 	Line       int
@@ -23,6 +23,7 @@ type Split struct {
 	Verdict *diag.Verdict
 
 	Targets                           []Target
+	Drops                             []Drop // by filters
 	LocalReply, Unavailable, Untraced float64
 
 	Notes      []string
@@ -112,6 +113,10 @@ func newComposite(split *Split, client diag.Client, o *Options, around *eds.Reso
 		cla: &endpointv3.ClusterLoadAssignment{}, advice: o.Advice,
 	}}
 	c.result.AddNotes(split.TypedNotes...)
+	c.addDrops("", split.Drops, 1)
+	for _, d := range split.Drops {
+		c.result.Dropped += d.Share
+	}
 	if c.set == nil {
 		c.set = staticClusters{around}
 	}

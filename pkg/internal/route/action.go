@@ -21,7 +21,12 @@ const weightedAction = "weighted clusters"
 // act applies a route's action to the requests that it takes.
 func (s *splitter) act(r *routev3.Route, index int, d draw) {
 	match := simulate.RouteMatch{Name: routeName(r, index), Match: describeMatch(r.GetMatch()), Share: d.share}
+	untraced := s.Untraced
 	switch {
+	case s.refusesUpgrade(r):
+		match.Action = "status 403"
+		s.LocalReply += d.share
+		s.note("upgrade_configs", "Envoy responds with 403, because upgrade_configs does not enable %s", s.request.upgrade)
 	case len(r.GetRouteSpecifiers()) > 0 && s.client == diag.Envoy:
 		match.Action = "route_specifiers"
 		s.untraced(d.share, "route %s has route_specifiers, which are not modelled", match.Name)
@@ -32,13 +37,16 @@ func (s *splitter) act(r *routev3.Route, index int, d draw) {
 		s.noRoute(d.share, fmt.Sprintf("route %s does not forward to a cluster", match.Name))
 	case r.GetRedirect() != nil:
 		match.Action = "redirect"
-		s.LocalReply += d.share
+		s.LocalReply += s.passFilters(d.share, destination{route: r})
 	case r.GetDirectResponse() != nil:
 		match.Action = fmt.Sprintf("direct response %d", r.GetDirectResponse().GetStatus())
-		s.LocalReply += d.share
+		s.LocalReply += s.passFilters(d.share, destination{route: r})
 	default:
 		match.Action = "handled by a filter"
-		s.untraced(d.share, "route %s leaves the request to a filter, which is not modelled", match.Name)
+		s.untraced(d.share, "route %s leaves the request to a filter (filter_action or non_forwarding_action), which is not modelled", match.Name)
+	}
+	if s.Untraced == untraced { // otherwise a note has named the setting
+		s.path = append(s.path, r)
 	}
 	s.Route.Matches = append(s.Route.Matches, match)
 }
@@ -47,7 +55,6 @@ func (s *splitter) act(r *routev3.Route, index int, d draw) {
 func (s *splitter) forward(r *routev3.Route, name string, d draw) string {
 	action := r.GetRoute()
 	target := simulate.Target{Cluster: action.GetCluster(), Share: d.share, Why: "route " + name}
-	target.Hash, target.HashNote = s.requestHash(r)
 	if s.client == diag.Envoy {
 		target.MetadataMatch = criteria(action.GetMetadataMatch())
 		target.HighPriority = action.GetPriority() == corev3.RoutingPriority_HIGH
@@ -55,31 +62,33 @@ func (s *splitter) forward(r *routev3.Route, name string, d draw) string {
 	}
 	switch {
 	case action.GetWeightedClusters() != nil:
-		s.forwardWeighted(action, target, d)
+		s.forwardWeighted(r, target, d)
 		return weightedAction
 	case action.GetClusterHeader() != "":
-		s.addTarget(target, action.GetClusterHeader())
+		s.forwardTo(target, action.GetClusterHeader(), destination{route: r})
 		return "cluster from header " + action.GetClusterHeader()
 	case action.GetCluster() != "":
-		s.addTarget(target, "")
+		s.forwardTo(target, "", destination{route: r})
 		return "cluster " + action.GetCluster()
 	}
 	plugin := cmp.Or(action.GetClusterSpecifierPlugin(), action.GetInlineClusterSpecifierPlugin().GetExtension().GetName())
-	s.untraced(d.share, "route %s gets its cluster from the plugin %s, which is not modelled", name, plugin)
+	s.untraced(d.share, "route %s gets its cluster from the cluster_specifier_plugin %s, which is not modelled", name, plugin)
 	return "cluster from plugin " + plugin
 }
 
-func (s *splitter) forwardWeighted(action *routev3.RouteAction, common simulate.Target, d draw) {
+func (s *splitter) forwardWeighted(r *routev3.Route, common simulate.Target, d draw) {
+	action := r.GetRoute()
 	config := action.GetWeightedClusters()
 	weights, total := s.weights(config)
 	if total == 0 {
 		s.untraced(d.share, "the weights of %s add up to 0", common.Why)
 		return
 	}
-	number := s.fixedNumber(config, common.Hash)
+	hash := s.requestHash(r, action.GetHashPolicy())
+	number := s.fixedNumber(config, hash.value)
 	if s.client == diag.Envoy && config.GetUseHashPolicy().GetValue() && number == nil {
-		s.note("use_hash_policy", "use_hash_policy picks the cluster by the request hash; the shares are averages over all hashes")
-		if common.HashNote != noHashPolicy && common.HashNote != nothingToHash {
+		s.noteStickyWeights(config)
+		if !hash.random {
 			d = anyNumber(d.share)
 		}
 	}
@@ -101,7 +110,7 @@ func (s *splitter) forwardWeighted(action *routev3.RouteAction, common simulate.
 		if s.client == diag.Envoy {
 			target.MetadataMatch = criteria(action.GetMetadataMatch(), c.GetMetadataMatch())
 		}
-		s.addTarget(target, c.GetClusterHeader())
+		s.forwardTo(target, c.GetClusterHeader(), destination{route: r, weighted: c})
 		low = high
 	}
 }
@@ -137,8 +146,8 @@ func (s *splitter) fixedNumber(config *routev3.WeightedCluster, hash *uint64) *u
 	return nil
 }
 
-// addTarget adds a cluster to the split. If header is set, the request names the cluster.
-func (s *splitter) addTarget(target simulate.Target, header string) {
+// forwardTo sends requests through the filters to a cluster. If header is set, the request names the cluster.
+func (s *splitter) forwardTo(target simulate.Target, header string, to destination) {
 	if header != "" {
 		if s.request == nil || s.request.isUnknown(header) {
 			s.untraced(target.Share, "the header %s names the cluster; run 'edsctl simulate --route HOST/PATH --request-header NAME=VALUE'", header)
@@ -146,17 +155,25 @@ func (s *splitter) addTarget(target simulate.Target, header string) {
 		}
 		values := s.request.values(header)
 		if len(values) == 0 || values[0] == "" {
-			s.Unavailable += target.Share
+			s.Unavailable += s.passFilters(target.Share, to)
 			s.ask(diag.NeedsHeaders, "cluster_header", "the request fails because it has no %s header to name the cluster", header)
 			return
 		}
 		target.Cluster = values[0]
 	}
+	to.cluster = target.Cluster
+	hash := s.clusterHash(to)
+	target.Hash, target.HashNote, target.Share = hash.value, hash.note, s.passFilters(target.Share, to)
+	s.addTarget(target)
+}
+
+func (s *splitter) addTarget(target simulate.Target) {
 	s.step("cluster %s gets %s (%s)", target.Cluster, percent(target.Share), target.Why)
 	s.Targets = append(s.Targets, target)
 }
 
-func (s *splitter) proxyTCP() {
+// proxyTCP splits the connections of a TCP proxy. followed is set if they are those of one request.
+func (s *splitter) proxyTCP(followed bool) {
 	proxy := s.chain.TCP
 	match := simulate.RouteMatch{Name: "tcp_proxy", Match: "all connections", Action: weightedAction, Share: 1}
 	if names := s.chain.Filters.GetFilterChainMatch().GetServerNames(); len(names) > 0 {
@@ -165,6 +182,8 @@ func (s *splitter) proxyTCP() {
 	target := simulate.Target{Cluster: proxy.GetCluster(), Share: 1, Why: "TCP proxy", TCP: true, MetadataMatch: criteria(proxy.GetMetadataMatch())}
 	if len(proxy.GetHashPolicy()) == 0 {
 		target.HashNote = "the TCP proxy has no hash_policy, so each connection gets a random hash"
+	} else if followed {
+		target.HashNote = unknownHash("the connection, through the TCP proxy's hash_policy").note
 	}
 	total := uint64(0)
 	for _, c := range proxy.GetWeightedClusters().GetClusters() {
@@ -173,14 +192,14 @@ func (s *splitter) proxyTCP() {
 	switch {
 	case proxy.GetCluster() != "":
 		match.Action = "cluster " + proxy.GetCluster()
-		s.addTarget(target, "")
+		s.addTarget(target)
 	case total == 0:
 		s.untraced(1, "the TCP proxy has no cluster with a weight")
 	default:
 		for _, c := range proxy.GetWeightedClusters().GetClusters() {
 			target.Cluster, target.Share = c.GetName(), float64(c.GetWeight())/float64(total)
 			target.Why, target.MetadataMatch = fmt.Sprintf("weight %d of %d", c.GetWeight(), total), criteria(proxy.GetMetadataMatch(), c.GetMetadataMatch())
-			s.addTarget(target, "")
+			s.addTarget(target)
 		}
 	}
 	s.Route.Matches = append(s.Route.Matches, match)

@@ -3,7 +3,6 @@ package route
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
@@ -19,6 +18,7 @@ type Flow struct {
 
 	chain   *chain
 	request *Request // nil unless a request is followed
+	entry   entry    // of the request
 	host    *routev3.VirtualHost
 	index   int   // of the route in host; -1 if host has a matcher tree
 	rivals  []int // see WithRivals
@@ -40,65 +40,6 @@ func Abbreviate(names []string) string {
 		return strings.Join(names, ", ")
 	}
 	return fmt.Sprintf("%s and %d more", strings.Join(names[:limit], ", "), len(names)-limit)
-}
-
-// Find returns the flow of a request, or nil if no listener has the given name, address or port. An empty listener
-// stands for the only one that can receive the request.
-func (t *Table) Find(r Request, listener string) (*Flow, error) {
-	host, port := splitPort(strings.ToLower(r.Host))
-	chains := keep(t.chains, func(c *chain) bool { return c.calledBy(listener) })
-	chains = prefer(chains, func(c *chain) bool { return port != "" && c.port() == port })
-	chains = prefer(chains, func(c *chain) bool { return c.Listener.GetApiListener() != nil && c.Name == r.Host })
-	best := map[string]int{}
-	for _, c := range chains {
-		name := c.ListenerName()
-		best[name] = max(best[name], c.serverNameRank(host))
-	}
-	chains = prefer(chains, func(c *chain) bool { return c.serverNameRank(host) == best[c.ListenerName()] })
-	chains = prefer(chains, func(c *chain) bool { return r.Scheme == "" || !c.isHTTP() || c.isTLS() == (r.Scheme == "https") })
-	chains = prefer(chains, func(c *chain) bool {
-		if c.Config == nil {
-			return c.isHTTP() || c.serverNameRank(host) > 0
-		}
-		return findHost(c.Config, c.receive(r, diag.Envoy), diag.Envoy) != nil
-	})
-	chains = prefer(chains, func(c *chain) bool { return c.isHTTP() || c.serverNameRank(host) > 0 })
-	switch len(chains) {
-	case 0:
-		return nil, nil
-	case 1:
-		return &Flow{Name: r.Host + r.Path, chain: chains[0], request: &r}, nil
-	}
-	return nil, fmt.Errorf("several listeners could receive the request: %s", Abbreviate(chainNames(chains)))
-}
-
-// serverNameRank is higher the more specifically the chain's server_names match a host. It is 0 for a chain without
-// server_names and -1 if none matches.
-func (c *chain) serverNameRank(host string) int {
-	names := c.Filters.GetFilterChainMatch().GetServerNames()
-	if len(names) == 0 {
-		return 0
-	}
-	rank := -1
-	for _, name := range names {
-		suffix, wildcard := strings.CutPrefix(strings.ToLower(name), "*")
-		if suffix == host || wildcard && strings.HasSuffix(host, suffix) {
-			rank = max(rank, len(suffix))
-		}
-	}
-	return rank
-}
-
-func keep(chains []*chain, test func(*chain) bool) []*chain {
-	return slices.DeleteFunc(slices.Clone(chains), func(c *chain) bool { return !test(c) })
-}
-
-// prefer narrows chains to those that pass a test, unless none does.
-func prefer(chains []*chain, test func(*chain) bool) []*chain {
-	if kept := keep(chains, test); len(kept) > 0 {
-		return kept
-	}
-	return chains
 }
 
 // Flows returns a flow for every route and TCP proxy of a listener, or of all listeners if the name is empty.

@@ -52,11 +52,15 @@ func (m *matcher) mismatch(match *routev3.RouteMatch) string {
 			return "cookie " + c.GetName()
 		}
 	}
-	if kind, _ := m.request.header("content-type"); match.GetGrpc() != nil && kind != "application/grpc" && !strings.HasPrefix(kind, "application/grpc+") {
+	if kind, _ := m.request.header("content-type"); match.GetGrpc() != nil && !isGRPC(kind) {
 		return "content-type"
 	}
 	m.undecided = append(m.undecided, connectionConditions(match)...)
 	return ""
+}
+
+func isGRPC(contentType string) bool {
+	return contentType == "application/grpc" || strings.HasPrefix(contentType, "application/grpc+")
 }
 
 // connectionConditions lists the conditions of a route that the request alone does not decide.
@@ -120,7 +124,7 @@ func templateRegex(template string) string {
 
 func (m *matcher) header(h *routev3.HeaderMatcher) bool {
 	if m.request.isUnknown(h.GetName()) {
-		return m.cannotDecide(fmt.Sprintf("the header %s, which Envoy sets or removes", h.GetName()))
+		return m.cannotDecide(fmt.Sprintf("the header %s, which Envoy sets or removes (%s)", h.GetName(), m.request.unknown[strings.ToLower(h.GetName())]))
 	}
 	value, present := m.request.header(h.GetName())
 	present = present || m.client == diag.Envoy && h.GetTreatMissingHeaderAsEmpty()

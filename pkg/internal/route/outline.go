@@ -15,6 +15,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
+	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // Node is a filter chain, a virtual host, a route or a TCP proxy, described for comparison with another version.
@@ -94,7 +95,7 @@ func (c *chain) hostNode(host *routev3.VirtualHost, runtime map[string]*structpb
 
 // node describes a route or a TCP proxy.
 func (f *Flow) node(runtime map[string]*structpb.Value) *Node {
-	split, settings := f.Split(diag.Envoy, runtime), Settings{}
+	split, settings := f.Split(diag.Envoy, runtime, &simulate.Options{}), Settings{}
 	n := &Node{Path: f.Name, Settings: settings, Flow: f}
 	for _, m := range split.Route.Matches {
 		if n.Selector = m.Match; len(split.Targets) == 0 {

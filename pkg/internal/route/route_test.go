@@ -47,7 +47,7 @@ func follow(t *testing.T, client diag.Client, manager, request string) *simulate
 	if err != nil {
 		t.Fatal(err)
 	}
-	return flow.Split(client, map[string]*structpb.Value{"set.a": structpb.NewNumberValue(60)})
+	return flow.Split(client, map[string]*structpb.Value{"set.a": structpb.NewNumberValue(60)}, &simulate.Options{})
 }
 
 func parse(t *testing.T, text string) Request {
@@ -81,6 +81,11 @@ func summary(s *simulate.Split) string {
 	add("local", s.LocalReply)
 	add("unavailable", s.Unavailable)
 	add("untraced", s.Untraced)
+	dropped := 0.0
+	for _, d := range s.Drops {
+		dropped += d.Share
+	}
+	add("dropped", dropped)
 	return strings.Join(parts, " ")
 }
 
@@ -205,34 +210,6 @@ func TestCredentialsInMatchersAreRedacted(t *testing.T) {
 	}
 }
 
-func TestFindListener(t *testing.T) {
-	chain := func(domain, fields string) string {
-		return `{` + httpFilters(`route_config: {virtual_hosts: [{domains: ["`+domain+`"]}]}`) + `, ` + fields + `}, `
-	}
-	listener := func(name string, port int, chains string) eds.Listener {
-		text := fmt.Sprintf(`{name: %s, address: {socket_address: {address: 0.0.0.0, port_value: %d}}, filter_chains: [%s]}`, name, port, chains)
-		return eds.Listener{Message: decode(t, text, &listenerv3.Listener{})}
-	}
-	table := NewTable(deployment.Chains([]eds.Listener{
-		listener("one", 80, chain("a*", "")), listener("two", 81, chain("ab*", "")),
-		listener("tls", 443, chain("*", `name: any, filter_chain_match: {server_names: ["*.org"]}`)+chain("*", `filter_chain_match: {server_names: [x.org]}`)),
-	}, nil, nil))
-	for _, c := range []struct{ request, listener, want string }{
-		{"ax", "", "one"}, {"abx:81", "", "two"}, {"abx", "81", "two"}, {"abx", "0.0.0.0:80", "one"},
-		{"x.org", "", "tls/1"}, {"y.org", "", "tls/any"}, {"x.org", "tls/any", "tls/any"},
-		{"abx", "", "several listeners could receive the request: one, two"},
-	} {
-		flow, err := table.Find(parse(t, c.request), c.listener)
-		got := fmt.Sprint(err)
-		if flow != nil {
-			got = flow.chain.Name
-		}
-		if got != c.want {
-			t.Errorf("%s on %q: got %s, want %s", c.request, c.listener, got, c.want)
-		}
-	}
-}
-
 func TestDrawAgreesWithCounting(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 0))
 	for range 30 {
@@ -279,7 +256,7 @@ func FuzzSplit(f *testing.F) {
 		}
 		for _, flow := range append(table.Flows(""), found) {
 			for _, client := range diag.Clients {
-				s := flow.Split(client, nil)
+				s := flow.Split(client, nil, &simulate.Options{})
 				sum := s.LocalReply + s.Unavailable + s.Untraced
 				for _, target := range s.Targets {
 					sum += target.Share

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -22,6 +23,10 @@ type splitter struct {
 	runtime map[string]*structpb.Value
 	request *received // nil unless a request is followed
 	host    *routev3.VirtualHost
+	options *simulate.Options
+
+	filters []string        // unmodelled ones that the requests passed
+	path    []proto.Message // the configuration that applied to them
 }
 
 const individualHeadersGuard = "envoy.reloadable_features.match_headers_individually"
@@ -39,10 +44,10 @@ func Runtime(b *eds.Bootstrap, o *simulate.Options) map[string]*structpb.Value {
 	return values
 }
 
-// Split divides the flow over its clusters.
-func (f *Flow) Split(client diag.Client, runtime map[string]*structpb.Value) *simulate.Split {
+// Split divides the flow over its clusters. It finds them in o.Clusters, which may be nil.
+func (f *Flow) Split(client diag.Client, runtime map[string]*structpb.Value, o *simulate.Options) *simulate.Split {
 	c := f.chain
-	s := &splitter{chain: c, client: client, host: f.host, Split: &simulate.Split{
+	s := &splitter{chain: c, client: client, host: f.host, options: o, Split: &simulate.Split{
 		Name: f.Name, File: f.File(),
 		Route: &simulate.Route{RouteConfig: c.Config.GetName(), VirtualHost: f.host.GetName(), Matches: []simulate.RouteMatch{}},
 	}}
@@ -58,15 +63,16 @@ func (f *Flow) Split(client diag.Client, runtime map[string]*structpb.Value) *si
 	if s.Verdict = c.verdict(client); s.Verdict != nil {
 		return s.Split
 	}
-	s.noteFilters()
-	if f.request != nil {
-		if host, _ := splitPort(strings.ToLower(f.request.Host)); c.serverNameRank(host) < 0 {
-			s.note("server-name", "the filter chain does not list %s in server_names; the shares assume a TLS server name that it does list", host)
-		}
+	if client == diag.Envoy && !s.admits(f.entry) {
+		return s.Split
+	}
+	s.passConnectionFilters()
+	if s.path = []proto.Message{c.HTTP, c.TCP}; f.request != nil {
+		s.path = append(s.path, c.Listener, c.Config)
 	}
 	switch {
 	case c.TCP != nil:
-		s.proxyTCP()
+		s.proxyTCP(f.request != nil)
 	case !c.isHTTP():
 		s.untraced(1, "listener %s has no HTTP connection manager or TCP proxy, and other proxies are not modelled", c.Name)
 	case c.HTTP.GetScopedRoutes() != nil:
@@ -82,7 +88,27 @@ func (f *Flow) Split(client diag.Client, runtime map[string]*structpb.Value) *si
 	default:
 		s.followRoute(f.index)
 	}
+	s.path = append(s.path, s.host)
+	s.noteUnmodelled()
 	return s.Split
+}
+
+// admits reports whether the request is followed into the filter chain.
+func (s *splitter) admits(e entry) bool {
+	name := s.chain.ListenerName()
+	switch {
+	case e.byMatcher:
+		s.Untraced = 1
+		s.ask(diag.NeedsListener, "filter_chain_matcher", "the filter_chain_matcher of listener %s is not modelled, but a chain such as %s can be followed by name", name, s.chain.Name)
+	case e.refusal != "":
+		s.Unavailable = 1
+		s.note("connection-closed", "listener %s closes the connection: %s", name, e.refusal)
+	default:
+		s.TypedNotes = slices.Clone(e.notes)
+		return true
+	}
+	s.Route.Listener, s.Route.RouteConfig = name, ""
+	return false
 }
 
 // verdict returns why the client does not use the chain, or nil if it does.
@@ -100,8 +126,8 @@ func (c *chain) verdict(client diag.Client) *diag.Verdict {
 }
 
 func (s *splitter) followRequest() {
-	if s.request.answer != "" {
-		s.reply(simulate.RouteMatch{Name: "path_with_escaped_slashes_action", Match: "escaped slash", Action: s.request.answer, Share: 1})
+	if answer := s.request.answer; answer != nil {
+		s.Route.Matches, s.LocalReply = append(s.Route.Matches, *answer), 1
 		return
 	}
 	config := s.chain.Config
@@ -120,10 +146,11 @@ func (s *splitter) followRequest() {
 	s.Route.VirtualHost = s.host.GetName()
 	s.step("host %s selects virtual host %s (domains: %s)", s.request.host, s.host.GetName(), Abbreviate(s.host.GetDomains()))
 	if scheme, _ := s.request.header("x-forwarded-proto"); s.client == diag.Envoy && scheme != "https" && s.host.GetRequireTls() != routev3.VirtualHost_NONE {
-		if s.host.GetRequireTls() == routev3.VirtualHost_EXTERNAL_ONLY {
+		if s.host.GetRequireTls() == routev3.VirtualHost_EXTERNAL_ONLY && !s.request.external {
 			s.note("require_tls", "require_tls is EXTERNAL_ONLY, and the request is assumed to be external")
 		}
-		s.reply(simulate.RouteMatch{Name: "require_tls", Match: "not HTTPS", Action: "redirect", Share: 1})
+		s.Route.Matches = append(s.Route.Matches, *reply("require_tls", "not HTTPS", "redirect"))
+		s.LocalReply = s.passFilters(1, destination{})
 		return
 	}
 	if s.hostIsModelled() {
@@ -143,7 +170,6 @@ func (s *splitter) hostIsModelled() bool {
 
 // matchRoutes tries the routes in order until they have taken all requests.
 func (s *splitter) matchRoutes() {
-	individually, set := eds.RuntimeFlag(s.runtime[individualHeadersGuard])
 	rest := anyNumber(1)
 	for i, r := range s.host.GetRoutes() {
 		label := fmt.Sprintf("%s (%s)", routeName(r, i), describeMatch(r.GetMatch()))
@@ -151,7 +177,7 @@ func (s *splitter) matchRoutes() {
 			s.step("%s: gRPC skips routes with %s", label, field)
 			continue
 		}
-		m := matcher{request: s.request, client: s.client, joinHeaders: s.client == diag.GRPC || set && !individually}
+		m := s.matcher()
 		if failed := m.mismatch(r.GetMatch()); failed != "" {
 			s.step("%s: the %s does not match", label, failed)
 			continue
@@ -169,6 +195,11 @@ func (s *splitter) matchRoutes() {
 		}
 	}
 	s.passOn(rest)
+}
+
+func (s *splitter) matcher() *matcher {
+	individually, set := eds.RuntimeFlag(s.runtime[individualHeadersGuard])
+	return &matcher{request: s.request, client: s.client, joinHeaders: s.client == diag.GRPC || set && !individually}
 }
 
 // passOn fails the requests that no route took.
@@ -230,13 +261,8 @@ const sharedNumberNote = "Envoy uses one random number per request for every run
 
 func differs(a, b float64) bool { return max(a-b, b-a) > 1e-9 }
 
-func (s *splitter) reply(match simulate.RouteMatch) {
-	s.Route.Matches = append(s.Route.Matches, match)
-	s.LocalReply += match.Share
-}
-
 func (s *splitter) noRoute(share float64, reason string) {
-	s.Unavailable += share
+	s.Unavailable += s.passFilters(share, destination{})
 	if s.client == diag.GRPC {
 		s.note("no-route", "%s; gRPC fails with UNAVAILABLE", reason)
 	} else {

@@ -6,9 +6,12 @@ package route
 import (
 	"cmp"
 	"fmt"
-	"strings"
+	"slices"
+
+	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"github.com/edsctl/edsctl/pkg/internal/deployment"
+	"github.com/edsctl/edsctl/pkg/internal/fieldclass"
 )
 
 // Table holds the routing of one proxy.
@@ -27,9 +30,21 @@ func NewTable(chains []*deployment.Chain) *Table {
 
 func (c *chain) isHTTP() bool { return c.HTTP != nil || c.Config != nil }
 
+func (c *chain) socketType() protoreflect.Name {
+	return fieldclass.ConfigType(c.Filters.GetTransportSocket().GetTypedConfig()).Name()
+}
+
 func (c *chain) isTLS() bool {
-	socket := c.Filters.GetTransportSocket().GetTypedConfig().GetTypeUrl()
-	return strings.HasSuffix(socket, ".DownstreamTlsContext") || strings.HasSuffix(socket, ".QuicDownstreamTransport")
+	return c.socketType() == "DownstreamTlsContext" || c.socketType() == "QuicDownstreamTransport"
+}
+
+// isPlain is not the opposite of isTLS, because other transport sockets may wrap TLS.
+func (c *chain) isPlain() bool {
+	return c.Filters.GetTransportSocket() == nil || c.socketType() == "RawBuffer"
+}
+
+func (c *chain) listensOn(port string) bool {
+	return slices.ContainsFunc(listenerPorts(c.Listener), func(own uint32) bool { return own != 0 && fmt.Sprint(own) == port })
 }
 
 // port is the port that clients connect to, or "" if there is none.
@@ -43,15 +58,13 @@ func (c *chain) port() string {
 
 // calledBy reports whether a value of --listener refers to the chain. The empty value refers to all.
 func (c *chain) calledBy(name string) bool {
-	return name == "" || name == c.Name || name == c.Listener.GetName() || name == c.Address() || name == c.port()
+	return name == "" || name == c.Name || name == c.Listener.GetName() || name == c.Address() || name == c.port() || c.listensOn(name)
 }
 
 // Listeners returns the names that select each filter chain.
-func (t *Table) Listeners() []string { return chainNames(t.chains) }
-
-func chainNames(chains []*chain) []string {
-	names := make([]string, len(chains))
-	for i, c := range chains {
+func (t *Table) Listeners() []string {
+	names := make([]string, len(t.chains))
+	for i, c := range t.chains {
 		names[i] = c.Name
 	}
 	return names

@@ -75,7 +75,7 @@ func (p *Proxy) SimulationOptions(base *simulate.Options) *simulate.Options {
 
 // Simulate follows one of the proxy's flows to the endpoints.
 func (p *Proxy) Simulate(flow *route.Flow, client diag.Client, o *simulate.Options) (*simulate.Result, error) {
-	split := flow.Split(client, route.Runtime(p.Bootstrap, o))
+	split := flow.Split(client, route.Runtime(p.Bootstrap, o), o)
 	if note, warming := p.warming(flow); warming {
 		split = &simulate.Split{Name: split.Name, File: split.File, Line: split.Line, Route: split.Route, Unavailable: 1, TypedNotes: diag.Notes{note}}
 	}
