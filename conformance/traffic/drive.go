@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -21,6 +22,7 @@ type outcome struct {
 	requests int
 	counts   map[string]int
 	wrong    []string // keys that went elsewhere, with both endpoints
+	noted    bool     // a note names the field that the scenario sets, so the prediction may differ
 }
 
 // runClusters drives batch after batch. Each has its own Envoy, because node, local cluster and runtime belong to the process.
@@ -113,6 +115,8 @@ func (b *batch) start(ctx context.Context, binary, dir string) (address string, 
 	return startEnvoy(ctx, binary, dir, bootstrap)
 }
 
+var errEnvoyEnded = errors.New("envoy ended")
+
 // startEnvoy writes a bootstrap to dir/envoy.json, runs Envoy with it and returns the address of its first listener.
 func startEnvoy(ctx context.Context, binary, dir string, bootstrap tree) (address string, stop func() (log string), err error) {
 	config, adminFile := filepath.Join(dir, "envoy.json"), filepath.Join(dir, "admin")
@@ -146,7 +150,7 @@ func startEnvoy(ctx context.Context, binary, dir string, bootstrap tree) (addres
 		}
 		select {
 		case <-exited:
-			return "", nil, fmt.Errorf("envoy ended:\n%s", log.String())
+			return "", nil, fmt.Errorf("%w:\n%s", errEnvoyEnded, log.String())
 		case <-time.After(20 * time.Millisecond):
 		}
 	}

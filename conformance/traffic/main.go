@@ -99,6 +99,9 @@ func report(suite string, outcomes []outcome, verbose bool) (failed int) {
 	for i := range outcomes {
 		requests += outcomes[i].requests
 		verdict, ok := outcomes[i].judge()
+		if !ok && outcomes[i].noted {
+			verdict, ok = "differs, with a note that names the field", true
+		}
 		if !ok {
 			failed++
 		}

@@ -3,6 +3,7 @@ package main
 import (
 	"bufio"
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
@@ -25,7 +26,8 @@ const localReply = "local reply"
 // routedScenario is a listener with its clusters, and the requests to send to it.
 type routedScenario struct {
 	name        string
-	proxy       tree // the typed_config of an HTTP connection manager or a TCP proxy
+	proxy       tree                // the typed_config of an HTTP connection manager or a TCP proxy
+	listener    func(port int) tree // fields that replace those of a listener with just the proxy; may be nil
 	clusters    []tree
 	runtime     tree
 	unreachable []string // gRPC only
@@ -34,6 +36,7 @@ type routedScenario struct {
 
 // probe is one kind of request.
 type probe struct {
+	scheme             string // may be empty for plain text
 	method, host, path string
 	headers            []string // "name: value"
 }
@@ -49,6 +52,9 @@ func routedBootstrap(scenarios []*routedScenario, port int) tree {
 			"name": s.name, "address": tree{"socket_address": tree{"address": fmt.Sprint("127.3.0.", i+1), "port_value": port}},
 			"filter_chains": []tree{{"filters": []tree{{"name": "proxy", "typed_config": s.proxy}}}},
 		})
+		if s.listener != nil {
+			maps.Copy(listeners[i], s.listener(port))
+		}
 		clusters = append(clusters, s.clusters...)
 		maps.Copy(runtime, s.runtime)
 	}
@@ -82,7 +88,7 @@ func runRouted(ctx context.Context, o options, scenarios []*routedScenario) (out
 		var wg sync.WaitGroup
 		for i, s := range chunk {
 			wg.Go(func() {
-				results[i], errs[i] = s.compare(ctx, o, "envoy", func(p probe, out *outcome) error {
+				results[i], errs[i] = s.compare(ctx, o, "envoy", port, func(p probe, out *outcome) error {
 					return p.send(fmt.Sprintf("127.3.0.%d:%d", i+1, port), s.isTCP(), out)
 				})
 			})
@@ -98,25 +104,21 @@ func runRouted(ctx context.Context, o options, scenarios []*routedScenario) (out
 }
 
 // compare predicts each probe with the simulate command, and has send count where it really goes.
-func (s *routedScenario) compare(ctx context.Context, o options, client string, send func(probe, *outcome) error) ([]outcome, error) {
+func (s *routedScenario) compare(ctx context.Context, o options, client string, port int, send func(probe, *outcome) error) ([]outcome, error) {
 	file := filepath.Join(o.dir, s.name+".json")
-	if err := writeJSON(file, routedBootstrap([]*routedScenario{s}, 10000)); err != nil {
+	if err := writeJSON(file, routedBootstrap([]*routedScenario{s}, port)); err != nil {
 		return nil, err
 	}
 	var outcomes []outcome
 	for _, p := range s.probes {
-		args := []string{"simulate", file, "--client", client, "--envoy-version", fmt.Sprint("1.", o.minor), "--route", p.host + p.path, "--method", p.method}
-		for _, h := range p.headers {
-			args = append(args, "--request-header", h)
-		}
+		var whatIf []string
 		for _, address := range s.unreachable {
-			args = append(args, "--unreachable", "address="+address)
+			whatIf = append(whatIf, "--unreachable", "address="+address)
 		}
-		var report struct{ Results []*simulate.Result }
-		if err := runEdsctl(ctx, &report, args...); err != nil {
+		expected, err := p.predict(ctx, o, file, client, whatIf...)
+		if err != nil {
 			return outcomes, err
 		}
-		expected := report.Results[0]
 		if !expected.Accepted() || expected.Untraced > 0 {
 			return outcomes, fmt.Errorf("%s %q: no prediction: %s %q", s.name, p, expected.Message, expected.Notes)
 		}
@@ -134,8 +136,22 @@ func (s *routedScenario) compare(ctx context.Context, o options, client string, 
 	return outcomes, nil
 }
 
+// predict asks the simulate command where the request goes.
+func (p probe) predict(ctx context.Context, o options, file, client string, flags ...string) (*simulate.Result, error) {
+	url := strings.TrimPrefix(p.scheme+"://", "://") + p.host + p.path
+	args := append([]string{"simulate", file, "--client", client, "--envoy-version", fmt.Sprint("1.", o.minor), "--route", url, "--method", p.method}, flags...)
+	for _, h := range p.headers {
+		args = append(args, "--request-header", h)
+	}
+	var report struct{ Results []*simulate.Result }
+	if err := runEdsctl(ctx, &report, args...); err != nil {
+		return nil, err
+	}
+	return report.Results[0], nil
+}
+
 func hasOneOutcome(r *simulate.Result) bool {
-	return r.Unavailable == 1 || r.LocalReply == 1 || slices.ContainsFunc(r.Endpoints, func(e simulate.Endpoint) bool { return e.Share == 1 })
+	return r.Unavailable == 1 || r.Dropped == 1 || r.LocalReply == 1 || slices.ContainsFunc(r.Endpoints, func(e simulate.Endpoint) bool { return e.Share == 1 })
 }
 
 // send repeats the request. A TCP proxy balances connections, so it gets a new one each time.
@@ -147,11 +163,16 @@ func (p probe) send(address string, tcp bool, out *outcome) error {
 		if err != nil {
 			return err
 		}
-		err = conn.SetDeadline(time.Now().Add(10 * time.Minute))
-		for r, closed := bufio.NewReader(conn), false; err == nil && !closed && sent < out.requests; sent++ {
+		if p.scheme == "https" {
+			conn = tls.Client(conn, &tls.Config{ServerName: p.host, InsecureSkipVerify: true}) //nolint:gosec // the suite made the certificate
+		}
+		for r, closed, first := bufio.NewReader(conn), false, sent; err == nil && !closed && sent < out.requests; sent++ {
+			if err = conn.SetDeadline(time.Now().Add(time.Minute)); err != nil {
+				break
+			}
 			var got string
 			got, closed, err = exchange(conn, r, request)
-			if closed = closed || tcp; err != nil && tcp && !os.IsTimeout(err) {
+			if closed = closed || tcp || strings.Contains(request, "\nupgrade:"); err != nil && sent == first && !os.IsTimeout(err) {
 				got, err = unavailable, nil // the proxy closed the connection
 			}
 			out.counts[got]++
@@ -174,9 +195,9 @@ func exchange(w io.Writer, r *bufio.Reader, request string) (got string, closed 
 	}
 	body, err := io.ReadAll(response.Body)
 	switch text, status := string(body), response.StatusCode; {
-	case status == http.StatusOK:
+	case response.Header.Get("x-endpoint") != "":
 		got = response.Header.Get("x-endpoint")
-	case strings.Contains(text, "drop overload"):
+	case strings.Contains(text, "drop overload") || text == "fault filter abort" || text == "maintenance mode":
 		got = dropped
 	case status == http.StatusNotFound || status == http.StatusServiceUnavailable && (text == "" || text == unavailable):
 		got = unavailable

@@ -22,6 +22,8 @@ var suites = []suite{
 	{name: "fleets", size: 20, needsEnvoy: true, run: runFleets},
 	{name: "grpc", size: 60, run: runGRPC},
 	{name: "routes", size: 120, needsEnvoy: true, run: runRoutes},
+	{name: "listeners", size: 150, needsEnvoy: true, run: runListeners},
+	{name: "fields", size: 2000, needsEnvoy: true, run: runFields}, // all of them
 	{name: "aggregates", size: 100, needsEnvoy: true, run: runAggregates},
 	{name: "grpc-routes", size: 30, run: runGRPCRoutes},
 	{name: "grpc-aggregates", size: 50, run: runGRPCAggregates},
