@@ -155,6 +155,9 @@ func readConversion(ctx context.Context, env *Env, o *convertOptions, args []str
 	for _, file := range files {
 		loaded := ws.Read(ctx, file)
 		errs = append(errs, loaded.Err)
+		if note := loaded.Limitation(); note != "" {
+			printLine(env.Stderr, "note: %s", note)
+		}
 		if loaded.Err != nil || loaded.Skipped {
 			continue
 		}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/endpointslice"
+	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
 )
 
@@ -36,9 +37,16 @@ func Files(ctx context.Context, ws *workspace.Workspace, paths []string) (Refere
 	}
 	workspace.Link(files)
 	var resources []*eds.Resource
+	var limitations []string
 	for _, f := range files {
+		if f.Err != nil {
+			return nil, f.Err
+		}
 		if f.Referenced {
 			continue
+		}
+		if f.Unevaluated() {
+			limitations = append(limitations, f.Limitation())
 		}
 		for _, r := range f.Used() {
 			if r.Unreadable {
@@ -57,5 +65,5 @@ func Files(ctx context.Context, ws *workspace.Workspace, paths []string) (Refere
 	case len(resources) > 0:
 		return newAssignments(resources)
 	}
-	return nil, fmt.Errorf("no assignment or EndpointSlice found in %s", listNames(paths))
+	return nil, hint.With(fmt.Errorf("no assignment or EndpointSlice found in %s", listNames(paths)), limitations...)
 }

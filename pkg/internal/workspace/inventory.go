@@ -54,7 +54,7 @@ func (w *Workspace) Assignments(ctx context.Context, args []string) ([]Assignmen
 }
 
 func (inv *Inventory) add(f *File) error {
-	if note := f.limitation(); note != "" {
+	if note := f.Limitation(); note != "" {
 		inv.Notes = append(inv.Notes, note)
 	}
 	if f.Unevaluated() {

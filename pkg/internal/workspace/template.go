@@ -194,8 +194,8 @@ func (t *template) recipe(name, command string) string {
 	return fmt.Sprintf("render it, and pipe the result to 'edsctl %s -'", command)
 }
 
-// limitation describes what a command that needs values lacks from a file, or returns "".
-func (f *File) limitation() string {
+// Limitation describes the text that was ignored in a file, or why the values of a template are missing. It is usually empty.
+func (f *File) Limitation() string {
 	switch t := f.template; {
 	case t == nil || f.note != "":
 		return f.note
