@@ -1,6 +1,7 @@
 package workspace
 
 import (
+	"bytes"
 	"fmt"
 	"path"
 	"slices"
@@ -37,6 +38,8 @@ func (w *Workspace) parseCaptured(name string, data []byte, cleaned capture.Resu
 		return f // Envoy converts YAML in the same way
 	case isSource:
 		return w.parseText(name, data, named) // its renderer would not clean it
+	case removed == capture.Encoding && bytes.HasPrefix(data, []byte("\ufeff")) && slices.ContainsFunc(f.Resources, isAuthored):
+		return w.parseText(name, data, named) // json-bom reports it, and --fix removes it
 	case !loadedByEnvoy(f.File):
 	case slices.Contains([]string{".yaml", ".yml", ".json", ".pb", ".pb_text", ".conf"}, extension):
 		f = w.ParseVerbatim(name, data, true) // the cleaned text has shown that it is Envoy's
@@ -52,6 +55,11 @@ func (w *Workspace) parseCaptured(name string, data []byte, cleaned capture.Resu
 	}
 	ignoreExtension(f.File)
 	return f
+}
+
+// isAuthored reports whether a resource is in a file that people maintain, as opposed to the output of a command.
+func isAuthored(r *eds.Resource) bool {
+	return !r.Embedded && r.Shape != eds.ShapeConfigDump && !r.Shape.ListsHosts()
 }
 
 func isYAML(extension string) bool { return extension == ".yaml" || extension == ".yml" }

@@ -103,6 +103,8 @@ func TestValidateTemplates(t *testing.T) {
 		{name: "a.yaml", text: secret("ConfigMap", "binaryData", plain), want: "accept"},
 		{name: "a.yaml", text: secret("Secret", "stringData", plain)},
 		{name: "a.yaml", text: "```\n" + plain + "```\n", want: "1:1 error syntax, reject"},
+		{name: "a.json", text: "\ufeff" + `{"cluster_name": "a", "endpoints": []}`, want: "1:1 error json-bom, reject"},
+		{name: "a.json", text: "\ufeff" + `{"apiVersion": "v1", "kind": "A", "data": {"a.yaml": ` + fmt.Sprintf("%q}}", plain), want: "accept"},
 		{name: "a.md", text: "```\n" + plain + "```\n", named: true, want: "accept"},
 	} {
 		path := writeTree(t, append([]string{tt.name, tt.text}, tt.beside...)...)
