@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -19,8 +20,12 @@ type fieldScenario struct {
 	name      string
 	field     string // or the filter's name
 	bootstrap tree
+	probes    []probe
 	tcp       bool
 }
+
+// fieldWorkers is the number of Envoys at a time. Each scenario spends most of its time waiting for one request.
+const fieldWorkers = 6
 
 // runFields requires each result to agree with Envoy or to have a note that names the field.
 func runFields(ctx context.Context, o options) (all []outcome, err error) {
@@ -33,15 +38,27 @@ func runFields(ctx context.Context, o options) (all []outcome, err error) {
 		return nil, err
 	}
 	scenarios = slices.DeleteFunc(scenarios, func(s fieldScenario) bool { return !strings.Contains(s.name, o.only) })
+	scenarios = scenarios[:min(o.size, len(scenarios))]
+	results, errs := make([][]outcome, len(scenarios)), make([]error, len(scenarios))
+	var wg sync.WaitGroup
+	for worker := range fieldWorkers {
+		wg.Go(func() {
+			for i := worker; i < len(scenarios); i += fieldWorkers {
+				results[i], errs[i] = scenarios[i].run(ctx, o, fmt.Sprint("127.3.0.", worker+1), port)
+			}
+		})
+	}
+	wg.Wait()
 	var agree, noted, refused int
-	for _, s := range scenarios[:min(o.size, len(scenarios))] {
-		outcomes, err := s.run(ctx, o, port)
+	var failures []error
+	for i, s := range scenarios {
+		outcomes, err := results[i], errs[i]
 		all = append(all, outcomes...)
 		switch {
 		case errors.Is(err, errEnvoyEnded):
 			refused++
 		case err != nil:
-			return all, fmt.Errorf("%s: %w", s.name, err)
+			failures = append(failures, fmt.Errorf("%s: %w", s.name, err))
 		case !slices.ContainsFunc(outcomes, func(out outcome) bool { return !out.agrees() }):
 			agree++
 		case !slices.ContainsFunc(outcomes, func(out outcome) bool { return !out.agrees() && !out.noted }):
@@ -49,7 +66,7 @@ func runFields(ctx context.Context, o options) (all []outcome, err error) {
 		}
 	}
 	fmt.Printf("traffic: fields: %d bootstraps agree, %d differ with a note that names the field; Envoy refused %d more\n", agree, noted, refused)
-	return all, nil
+	return all, errors.Join(failures...)
 }
 
 func (out *outcome) agrees() bool {
@@ -57,7 +74,8 @@ func (out *outcome) agrees() bool {
 	return ok
 }
 
-func (s *fieldScenario) run(ctx context.Context, o options, port int) ([]outcome, error) {
+func (s *fieldScenario) run(ctx context.Context, o options, address string, port int) ([]outcome, error) {
+	at(s.bootstrap, atListener+" address socket_address")["address"] = address
 	dir, err := filepath.Abs(filepath.Join(o.dir, "fields", s.name))
 	if err != nil {
 		return nil, err
@@ -70,12 +88,8 @@ func (s *fieldScenario) run(ctx context.Context, o options, port int) ([]outcome
 		return nil, err
 	}
 	defer stop()
-	probes := fieldProbes()
-	if s.tcp {
-		probes = probes[:1]
-	}
 	var outcomes []outcome
-	for _, p := range probes {
+	for _, p := range s.probes {
 		expected, err := p.predict(ctx, o, filepath.Join(dir, "envoy.json"), "envoy")
 		if err != nil {
 			return outcomes, err
@@ -85,7 +99,7 @@ func (s *fieldScenario) run(ctx context.Context, o options, port int) ([]outcome
 			out.requests = min(out.requests, 5)
 		}
 		out.noted = namesField(expected, s.field)
-		if err := p.send(fmt.Sprint("127.3.0.1:", port), s.tcp, &out); err != nil {
+		if err := p.send(fmt.Sprint(address, ":", port), s.tcp, &out); err != nil {
 			out.counts[err.Error()]++
 		}
 		outcomes = append(outcomes, out)
@@ -98,14 +112,17 @@ func namesField(r *simulate.Result, field string) bool {
 	return slices.Contains(strings.FieldsFunc(strings.Join(r.Notes, " "), func(c rune) bool { return strings.ContainsRune(" ,;:()", c) }), field)
 }
 
-// fieldProbes returns two requests for the main route, and one for each route that detects a change to the request.
-func fieldProbes() []probe {
+// fieldProbes returns the requests that a change at a path can affect: two for the main route, and one for each route that
+// detects a change to the request.
+func fieldProbes(path string) []probe {
 	get := func(host, path string, headers ...string) probe {
 		return probe{scheme: "http", method: "GET", host: host, path: path, headers: headers}
 	}
-	return []probe{
-		get("a.test", "/"),
-		get("a.test", "/api?x-a=1", "x-a: b", "cookie: x-a=1"),
+	main := []probe{get("a.test", "/"), get("a.test", "/api?x-a=1", "x-a: b", "cookie: x-a=1")}
+	if strings.HasPrefix(path, atCluster) || strings.HasPrefix(path, atRoute) {
+		return main
+	}
+	return append(main,
 		get("a.test", "//web/../detect;p"),
 		get("a.test", "/detect%2F"),
 		get("b.test.:80", "/detect"),
@@ -114,5 +131,5 @@ func fieldProbes() []probe {
 		get("a.test", "/x", "x-envoy-max-retries: 1", "x-forwarded-for: 10.0.0.1"),
 		get("a.test", "/x", "x-forwarded-proto: https"),
 		get("a.test", "/x", "connection: upgrade", "upgrade: websocket"),
-	}
+	)
 }

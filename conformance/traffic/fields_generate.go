@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -31,6 +32,10 @@ func fieldScenarios(g *generator, port int) (scenarios []fieldScenario, err erro
 		if s.prepare != nil {
 			s.prepare(base)
 		}
+		probes := fieldProbes(s.path)
+		if s.name == "tcp" {
+			probes = probes[:1]
+		}
 		fields := describe(base, s.path).Fields()
 		for i := range fields.Len() {
 			field := fields.Get(i)
@@ -38,7 +43,7 @@ func fieldScenarios(g *generator, port int) (scenarios []fieldScenario, err erro
 				continue
 			}
 			for n, bootstrap := range g.variants(base, s.path, field) {
-				scenarios = append(scenarios, fieldScenario{fmt.Sprintf("%s.%s.%d", s.name, field.Name(), n), string(field.Name()), bootstrap, s.name == "tcp"})
+				scenarios = append(scenarios, fieldScenario{fmt.Sprintf("%s.%s.%d", s.name, field.Name(), n), string(field.Name()), bootstrap, probes, s.name == "tcp"})
 			}
 		}
 	}
@@ -49,7 +54,7 @@ func fieldScenarios(g *generator, port int) (scenarios []fieldScenario, err erro
 				return nil, err
 			}
 			prependFilter(at(base, place[1]), place[2], "added-filter", tree{"@type": "type.googleapis.com/" + message})
-			scenarios = append(scenarios, fieldScenario{strings.TrimPrefix(message, "envoy.extensions."), "added-filter", base, false})
+			scenarios = append(scenarios, fieldScenario{strings.TrimPrefix(message, "envoy.extensions."), "added-filter", base, fieldProbes(atCluster), false})
 		}
 	}
 	return scenarios, nil
@@ -95,16 +100,17 @@ func (g *generator) variants(base tree, path string, field protoreflect.FieldDes
 	}
 	text, _ := json.Marshal(base) // it was read from JSON
 	seen := map[string]bool{"<nil>": true}
-	for try := 0; try < 100 && len(variants) < wanted; try++ {
+	for try := 0; try < 40 && len(variants) < wanted; try++ {
 		value := g.fieldValue(field, 0)
 		if seen[fmt.Sprint(value)] {
 			continue
 		}
 		seen[fmt.Sprint(value)] = true
-		var bootstrap tree
-		_ = json.Unmarshal(text, &bootstrap)
-		owner := at(bootstrap, path)
+		owner := maps.Clone(at(base, path))
 		if setField(owner, field, value); isValid(owner, field.ContainingMessage()) {
+			var bootstrap tree
+			_ = json.Unmarshal(text, &bootstrap)
+			setField(at(bootstrap, path), field, value)
 			variants = append(variants, bootstrap)
 		}
 	}
@@ -122,17 +128,12 @@ func setField(object tree, field protoreflect.FieldDescriptor, value any) {
 }
 
 func isValid(object tree, descriptor protoreflect.MessageDescriptor) bool {
-	fields := tree{}
-	for key, value := range object {
-		if key != "@type" {
-			fields[key] = value
-		}
-	}
+	delete(object, "@type")
 	kind, err := protoregistry.GlobalTypes.FindMessageByName(descriptor.FullName())
 	if err != nil {
 		return false
 	}
-	m, err := message(fields, kind.New().Interface())
+	m, err := message(object, kind.New().Interface())
 	return err == nil && m.(interface{ Validate() error }).Validate() == nil
 }
 
