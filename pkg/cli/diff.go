@@ -8,52 +8,77 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/gittree"
 	"github.com/edsctl/edsctl/pkg/internal/impact"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
 	"github.com/edsctl/edsctl/pkg/render"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
+// The values of --scope.
+const (
+	scopeAll         = "all"
+	scopeAssignments = "assignments"
+)
+
 type diffOptions struct {
 	sourceOptions
 	callerOptions
-	name    string
-	policy  string
-	outputs []target
+	gateOptions
+	name, policy, scope string
+	outputs             []target
+
+	base     string
+	revision *gittree.Tree // of base
 }
 
 func newDiffCmd(env *Env) *cobra.Command {
 	var o diffOptions
 	cmd := &cobra.Command{
-		Use:   "diff OLD NEW",
-		Short: "Compare two versions of assignments and show the effect on traffic",
-		Long: `Compare assignments, ignoring order: added, removed and moved endpoints,
-weights, health, metadata, localities and policy. Then show the traffic before
-and after, the fraction of hash keys that move, and any part of the update that
-Envoy will not apply. If both sides have routes, their order, domains, match
-conditions, clusters, weights and hash policies are compared too.
+		Use:   "diff {OLD NEW | --base REV [PATH...]}",
+		Short: "Compare two versions of a configuration and show the effect on traffic",
+		Long: `Report every difference in meaning between two versions of a configuration, in
+three groups: changes with a computed effect on traffic, changes that can affect
+requests but whose effect is not computed, and changes to logs, statistics and
+tracing. For the first group, show the traffic before and after, the fraction of
+hash keys that move, and any part of the update that Envoy will not apply.
 
-Assignments are matched by name, unless each side has only one. A side can be a
-file, a directory, "-", a recording from fetch or watch, a management server
-(xds://HOST:PORT/NAME), a running Envoy (admin://HOST:PORT/NAME) or a gRPC
-client (csds://HOST:PORT/NAME).
+With --base, the working tree is compared with the merge base of REV and HEAD.
+Otherwise a side can be a file, a directory, "-", a recording from fetch or
+watch, a management server (xds://HOST:PORT/NAME), a running Envoy
+(admin://HOST:PORT/NAME) or a gRPC client (csds://HOST:PORT/NAME).
 
-Exits 0 if the sides are the same and 1 if they differ.`,
+Exits 1 if there is a change of the first two groups. With --max-shift it exits
+1 only if more traffic than that moves, more requests fail, a client rejects the
+new side, something in use is removed, or an effect is not computed.`,
 		Example: `  edsctl diff old.yaml new.yaml
-  git show main:eds.yaml | edsctl diff - eds.yaml
-  edsctl diff --client all --output markdown old.yaml new.yaml
+  edsctl diff --base origin/main --max-shift 10%
+  edsctl diff --base HEAD --output markdown deploy
   edsctl diff --plaintext admin://127.0.0.1:9901/web xds://127.0.0.1:18000/web`,
 		GroupID: groupCheck,
-		Args: usage(func(_ *cobra.Command, args []string) error {
-			if len(args) != 2 {
-				return errors.New("needs two sides, OLD and NEW")
-			}
-			if args[0] == "-" && args[1] == "-" {
+		Args: usage(func(cmd *cobra.Command, args []string) error {
+			switch {
+			case cmd.Flags().Changed("base") && o.base == "":
+				return errors.New("--base needs a revision")
+			case o.base != "":
+			case len(args) != 2:
+				return errors.New("needs two sides, OLD and NEW, or --base REV")
+			case args[0] == "-" && args[1] == "-":
 				return errors.New("only one side can be standard input")
 			}
 			return nil
 		}),
+		PreRunE: func(cmd *cobra.Command, _ []string) error { // before the settings are read
+			if o.base == "" {
+				return nil
+			}
+			return o.openRevision(cmd, env)
+		},
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if o.revision != nil {
+				defer func() { _ = o.revision.Close() }() // it only reads
+			}
 			run, err := o.resolveRun(cmd, env, args)
 			if err != nil {
 				return err
@@ -61,6 +86,10 @@ Exits 0 if the sides are the same and 1 if they differ.`,
 			return runDiff(cmd.Context(), env, run)
 		},
 	}
+	cmd.Flags().StringVar(&o.base, "base", "", "compare the working tree with its merge base with the git revision `REV`")
+	noEnv(cmd.Flags(), "base")
+	enumVar(cmd, &o.scope, "scope", scopeAll, []string{scopeAll, scopeAssignments}, "what to compare; assignments includes their clusters and the routes' choice of cluster")
+	o.gateOptions.bind(cmd)
 	o.inputOptions.bind(cmd)
 	o.profile.bind(cmd, "input-format", "input-shape", "api-version", "client", "source", "cluster-origin", "envoy-version", "expect-name", "custom-type")
 	cmd.Flags().Lookup("client").Usage = "client to simulate"
@@ -80,17 +109,29 @@ Exits 0 if the sides are the same and 1 if they differ.`,
 // diffRun is a diff whose flags have been resolved.
 type diffRun struct {
 	*diffOptions
-	args   []string
-	config workspace.Config
-	shared *simulate.Options
-	render func(target) render.Options
+	sides      [2]diffSide
+	submodules []string
+	shared     *simulate.Options
+	render     func(target) render.Options
 }
 
 func (o *diffOptions) resolveRun(cmd *cobra.Command, env *Env, args []string) (*diffRun, error) {
-	r := &diffRun{diffOptions: o, args: withoutQueries(args), render: renderOptions(cmd, env)}
-	o.readLive(cmd, env, r.args)
-	var err error
-	if r.config, err = o.projectConfig(cmd, env); err != nil {
+	r := &diffRun{diffOptions: o, render: renderOptions(cmd, env)}
+	if err := o.addProjectAcceptances(cmd, env); err != nil {
+		return nil, err
+	}
+	if o.base == "" {
+		args = withoutQueries(args)
+		o.readLive(cmd, env, args)
+	}
+	c, err := o.projectConfig(cmd, env)
+	if err != nil {
+		return nil, err
+	}
+	c.Input.Tree = input.Disk(env.Stdin) // one for both sides, because a pipe can be read only once
+	if o.base == "" {
+		r.sides = pathSides(c, args)
+	} else if r.sides, r.submodules, err = r.revisionSides(cmd.Context(), c, args); err != nil {
 		return nil, err
 	}
 	r.shared, err = o.simulation(cmd, env)
@@ -103,7 +144,7 @@ func runDiff(ctx context.Context, env *Env, r *diffRun) error {
 		return err
 	}
 	all := slices.Concat(before.Assignments, after.Assignments)
-	if err := overInput(r.outputs, slices.Concat(simulatedFiles(all), r.args, []string{r.clusterFile, r.localCluster})); err != nil {
+	if err := overInput(r.outputs, r.inputs(before, after)); err != nil {
 		return err
 	}
 	if err := r.checkName(all); err != nil {
@@ -115,23 +156,41 @@ func runDiff(ctx context.Context, env *Env, r *diffRun) error {
 	progress := newProgress(env, "comparing")
 	report, err := impact.Compare(before, after, impact.Options{
 		Name: r.name, Profile: r.profile.resolve(env.clientGetenv()), Progress: progress.set, Routing: r.routeOptions(*r.shared, all),
+		AssignmentsOnly: r.scope == scopeAssignments, Submodules: r.submodules, OnlyRelatedNotes: r.revision != nil,
+		Shared:     func(name string) bool { return r.revision == nil || !r.revision.Tracks(name) },
 		Simulation: func(a *workspace.Assignment) *simulate.Options { return r.optionsFor(a, r.shared) },
 	})
 	progress.finish()
 	if err != nil {
 		return err
 	}
-	out := diffOutput(r.args[0], r.args[1], report)
+	out := diffOutput(r.sides[0].name, r.sides[1].name, report)
+	out.Gate = r.judge(env, report)
 	if err := writeTargets(ctx, env, r.outputs, out.Write, r.render); err != nil {
 		return err
 	}
-	if !out.Same() {
+	if out.Same() {
+		for _, note := range out.Notes() { // text output has none when nothing differs
+			_, _ = fmt.Fprintf(env.Stderr, "note: %s\n", note)
+		}
+	}
+	if out.Gate != nil && !out.Gate.Passed || out.Gate == nil && !out.Same() {
 		return errFindings()
 	}
-	for _, note := range out.Notes() { // text output stays empty when nothing differs
-		_, _ = fmt.Fprintf(env.Stderr, "note: %s\n", note)
-	}
 	return nil
+}
+
+// inputs returns the files that a report must not overwrite.
+func (r *diffRun) inputs(sides ...impact.Side) []string {
+	names := slices.Concat(r.sides[0].paths, r.sides[1].paths, []string{r.clusterFile, r.localCluster})
+	for _, side := range sides {
+		for _, f := range side.Files {
+			if !f.Skipped || len(f.Configs) > 0 {
+				names = append(append(names, f.Name), f.Followed...)
+			}
+		}
+	}
+	return names
 }
 
 // checkName fails if neither side has what --name asks for.
@@ -148,6 +207,9 @@ func (o *diffOptions) checkName(all []workspace.Assignment) error {
 
 func diffOutput(oldName, newName string, report *impact.Report) *render.Diff {
 	out := &render.Diff{Old: oldName, New: newName, InputNotes: report.Notes}
+	for _, r := range report.Other {
+		out.Other = append(out.Other, render.DiffAssignment{Result: r.Result})
+	}
 	for _, r := range report.Results {
 		a := render.DiffAssignment{Result: r.Result}
 		for _, f := range r.Findings {
@@ -171,6 +233,6 @@ func (o *diffOptions) simulation(cmd *cobra.Command, env *Env) (*simulate.Option
 			fmt.Fprintf(env.Stderr, "warning: --runtime %q has no effect unless a cluster or route names it as a runtime_key\n", r.key)
 		}
 	}
-	shared := &simulate.Options{Policy: o.policy, Advice: adviceFor(cmd)}
+	shared := &simulate.Options{Policy: o.policy, Advice: adviceFor(cmd), Cache: &simulate.Cache{}}
 	return shared, o.describeCaller(cmd.Context(), o.flagConfig(env), shared)
 }

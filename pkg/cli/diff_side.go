@@ -3,6 +3,8 @@ package cli
 import (
 	"context"
 	"errors"
+	"os"
+	"path/filepath"
 	"slices"
 	"sync"
 
@@ -11,13 +13,46 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
 )
 
+// diffSide says how to load one side.
+type diffSide struct {
+	name   string
+	paths  []string
+	config workspace.Config
+	whole  bool // see impact.Side
+}
+
+// pathSides returns the sides for two arguments. Each looks for referenced files in its own directory first.
+func pathSides(c workspace.Config, args []string) (sides [2]diffSide) {
+	var dirs [2]string
+	for i, arg := range args {
+		sides[i] = diffSide{name: arg, paths: []string{arg}, config: c}
+		if info, err := os.Stat(arg); err == nil && info.IsDir() {
+			sides[i].whole, dirs[i] = true, arg
+		} else if err == nil && info.Mode().IsRegular() {
+			dirs[i] = filepath.Dir(arg)
+		}
+	}
+	if dirs[0] == "" || dirs[1] == "" {
+		return sides
+	}
+	// The root of a side is where the two paths stop being alike: base and work for base/deploy and work/deploy.
+	for last := func(i int) string { return filepath.Base(workspace.AbsPath(dirs[i])) }; workspace.AbsPath(dirs[0]) != workspace.AbsPath(dirs[1]); {
+		if last(0) != last(1) {
+			sides[0].config.Root, sides[1].config.Root = dirs[0], dirs[1]
+			break
+		}
+		dirs = [2]string{filepath.Join(dirs[0], ".."), filepath.Join(dirs[1], "..")}
+	}
+	return sides
+}
+
 // loadSides loads both sides in parallel.
 func (r *diffRun) loadSides(ctx context.Context, env *Env) (before, after impact.Side, err error) {
 	var sides [2]impact.Side
 	var errs [2]error
 	var wg sync.WaitGroup
-	for i, arg := range r.args {
-		wg.Go(func() { sides[i], errs[i] = loadSide(ctx, r.config, arg) })
+	for i, side := range r.sides {
+		wg.Go(func() { sides[i], errs[i] = r.loadSide(ctx, side) })
 	}
 	wg.Wait()
 	for _, side := range sides {
@@ -28,21 +63,43 @@ func (r *diffRun) loadSides(ctx context.Context, env *Env) (before, after impact
 	if errs[0] != nil && errs[1] != nil && errs[0].Error() == errs[1].Error() {
 		errs[1] = nil // of a flag, which both sides read
 	}
-	return sides[0], sides[1], errors.Join(errs[:]...)
+	if err := errors.Join(errs[:]...); err != nil {
+		return before, after, err
+	}
+	// One side may be empty in a new or abandoned deployment, but a comparison of nothing with nothing proves nothing.
+	if empty := [2]bool{r.isEmpty(sides[0]), r.isEmpty(sides[1])}; empty[0] && empty[1] || (empty[0] || empty[1]) && !r.reviews() {
+		err = noneFound("diff", counted(max(len(r.sides[0].paths), len(r.sides[1].paths)), "path"))
+	}
+	return sides[0], sides[1], err
 }
 
-// loadSide loads one side. Unlike simulate, diff cannot skip an unreadable file: its assignments would appear as added or removed.
-func loadSide(ctx context.Context, c workspace.Config, arg string) (side impact.Side, err error) {
-	ws, err := workspace.Open(ctx, c)
-	if err != nil {
+func (r *diffRun) loadSide(ctx context.Context, s diffSide) (side impact.Side, err error) {
+	side.Whole, side.Tree = s.whole, s.config.Input.Tree
+	if side.Workspace, err = workspace.Open(ctx, s.config); err != nil {
 		return side, err
 	}
-	if side.Live, _ = source.Parse(arg); side.Live.Scheme == source.Kubernetes {
-		side.Live.Scheme, side.Live.Names = source.Admin, kubeRef(arg).Names
+	if side.Live, _ = source.Parse(s.name); side.Live.Scheme == source.Kubernetes {
+		side.Live.Scheme, side.Live.Names = source.Admin, kubeRef(s.name).Names
 	}
-	side.Inventory, err = ws.Inventory(ctx, []string{arg})
-	if err == nil && len(side.Assignments) == 0 && !slices.ContainsFunc(side.Proxies(), (*workspace.Proxy).HasRoutes) {
-		err = noneFound("diff", "1 path")
+	side.Inventory, err = side.Workspace.Inventory(ctx, s.paths)
+	if err != nil && (r.reviews() || r.scope == scopeAll && !slices.ContainsFunc(side.Files, func(f *workspace.File) bool { return !f.Unevaluated() })) {
+		// Text that Envoy would reject is a finding of the comparison. Only what could not be read is an error.
+		_, err = side.Workspace.Find(ctx, s.paths)
+		for _, f := range side.Files {
+			err = errors.Join(err, f.Err)
+		}
 	}
 	return side, err
+}
+
+// reviews reports whether the run judges a proposed change, and so has to give an answer for broken or deleted files too.
+func (r *diffRun) reviews() bool {
+	return (r.base != "" || r.maxShift.set) && r.scope == scopeAll && r.name == ""
+}
+
+func (r *diffRun) isEmpty(side impact.Side) bool {
+	if len(side.Assignments) > 0 || slices.ContainsFunc(side.Proxies(), (*workspace.Proxy).HasRoutes) {
+		return false
+	}
+	return r.scope != scopeAll || !side.HasConfiguration()
 }

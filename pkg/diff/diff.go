@@ -44,7 +44,24 @@ type Change struct {
 	New      string               `json:"new,omitempty"`
 	OldPath  string               `json:"old_path,omitempty"`
 	NewPath  string               `json:"new_path,omitempty"`
+
+	// Compare leaves the remaining fields empty. The diff command, which sees the whole configuration, sets them.
+	Effect Effect `json:"effect,omitempty"`
+	Text   string `json:"text,omitempty"` // describes a change that Old and New cannot
+	File   string `json:"file,omitempty"`
+	Line   int    `json:"line,omitempty"`
+	InOld  bool   `json:"in_old,omitempty"` // File and Line are those of the old side
 }
+
+// Effect says what is known about the effect of a change on requests.
+type Effect string
+
+// The effects.
+const (
+	Computed    Effect = "computed"     // the shares show it
+	NotComputed Effect = "not_computed" // it can affect requests in ways that the shares do not show
+	NoEffect    Effect = "none"         // it concerns only logs, statistics or tracing
+)
 
 // Result is the difference of one assignment.
 type Result struct {

@@ -135,7 +135,7 @@ func keptTraffic(client diag.Client, was, now *simulate.Result) Traffic {
 func distribution(r *simulate.Result) *simulate.Result {
 	return &simulate.Result{
 		Name: r.Name, Verdict: r.Verdict, Dropped: r.Dropped, Unavailable: r.Unavailable, LocalReply: r.LocalReply, Untraced: r.Untraced,
-		Clusters: r.Clusters, Priorities: r.Priorities, Endpoints: r.Endpoints,
+		Clusters: r.Clusters, Priorities: r.Priorities, Endpoints: r.Endpoints, ZoneAware: r.ZoneAware,
 	}
 }
 

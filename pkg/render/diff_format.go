@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/impact"
 )
 
 // Diff is what a run of diff found.
@@ -18,6 +19,10 @@ type Diff struct {
 	Assignments []DiffAssignment
 	// InputNotes name what the sides lack, such as a referenced file that was not found.
 	InputNotes []string
+	// Other has the changes that cannot affect requests. They do not count for Same.
+	Other []DiffAssignment
+	// Gate is the verdict of --max-shift, or nil.
+	Gate *impact.Verdict
 }
 
 // DiffAssignment is one assignment of a Diff, with what the update will not do.
@@ -45,7 +50,7 @@ func (d *Diff) Same() bool {
 }
 
 // DiffFormats names the formats of Diff.Write, the default first.
-func DiffFormats() []string { return []string{"text", "json", "markdown", "html"} }
+func DiffFormats() []string { return []string{"text", "json", "markdown", "html", "github"} }
 
 // Write writes the difference in one of DiffFormats.
 func (d *Diff) Write(w io.Writer, format string, o Options) error {
@@ -58,16 +63,18 @@ func (d *Diff) Write(w io.Writer, format string, o Options) error {
 		return diffMarkdown(w, d, o)
 	case "html":
 		return diffHTML(w, d, o)
+	case "github":
+		return diffGitHub(w, d, o)
 	}
 	return fmt.Errorf("unknown output format %q: must be one of %s", format, strings.Join(DiffFormats(), ", "))
 }
 
 // changeMark is the sign of a change, as in a diff.
 func changeMark(c *diff.Change) string {
-	switch c.Kind {
-	case diff.Added, diff.AssignmentAdded, diff.RouteAdded:
+	switch kind := string(c.Kind); {
+	case strings.HasSuffix(kind, "added"):
 		return "+"
-	case diff.Removed, diff.AssignmentRemoved, diff.RouteRemoved:
+	case strings.HasSuffix(kind, "removed"):
 		return "-"
 	}
 	return "~"
@@ -80,16 +87,11 @@ func changeSubject(c *diff.Change) string {
 		return c.Address
 	case c.Locality != nil:
 		return changePlace(c)
-	case c.Kind == diff.Cluster:
-		return "cluster"
-	case c.Kind == diff.Route, c.Kind == diff.RouteAdded, c.Kind == diff.RouteRemoved:
-		return "route"
-	case c.Kind == diff.Policy:
-		return "policy"
-	case c.Kind == diff.Bootstrap:
-		return "bootstrap"
+	case c.Kind == diff.Renamed, c.Kind == diff.Endpoint, c.Kind == diff.Locality:
+		return "assignment"
 	}
-	return "assignment"
+	subject, _, _ := strings.Cut(string(c.Kind), "_")
+	return subject
 }
 
 func changePlace(c *diff.Change) string {
@@ -101,24 +103,22 @@ func changePlace(c *diff.Change) string {
 
 // changeWords says what a change does.
 func changeWords(c *diff.Change) string {
-	what := string(c.Kind)
-	switch c.Kind {
-	case diff.Added, diff.Removed:
+	what := cmp.Or(c.Field, string(c.Kind))
+	switch _, event, _ := strings.Cut(string(c.Kind), "_"); {
+	case c.Text != "":
+		return c.Text
+	case c.Kind == diff.Added, c.Kind == diff.Removed:
 		return what + ": " + changePlace(c)
-	case diff.AssignmentAdded:
-		return "added"
-	case diff.AssignmentRemoved:
-		return "removed"
-	case diff.RouteAdded:
-		return "added: " + c.New
-	case diff.RouteRemoved:
-		return "removed: " + c.Old
-	case diff.Moved:
-		return fmt.Sprintf("moved: %s -> %s", c.Old, c.New)
-	case diff.Policy, diff.Endpoint, diff.Locality, diff.Cluster, diff.Bootstrap, diff.Route:
-		what = c.Field
-	case diff.LocalityWeight:
+	case c.Kind == diff.LocalityWeight:
 		what = "weight"
+	case changeSubject(c) == "assignment" && event != "", changeSubject(c) == "cluster" && event != "":
+		return event
+	case event != "":
+		return event + ": " + c.Old + c.New
+	case c.Kind == diff.Moved:
+		return fmt.Sprintf("moved: %s -> %s", c.Old, c.New)
+	case c.Address == "" && c.Locality == nil && c.Kind != diff.Policy: // the path is more precise than the field
+		what = cmp.Or(strings.ReplaceAll(cmp.Or(c.NewPath, c.OldPath), ".typed_config.", "."), what)
 	}
 	if c.Old == "" && c.New == "" {
 		return what + " changed"
@@ -151,19 +151,19 @@ func verdictShift(t *diff.Traffic) string {
 }
 
 // changeLine is a change in words.
-type changeLine struct{ mark, subject, words string }
+type changeLine struct{ mark, subject, words, place string }
 
 // changeLines describes changes. Long runs of the same change to different endpoints are folded unless showAll is set.
 func changeLines(changes []diff.Change, showAll bool) []changeLine {
 	lines := make([]changeLine, len(changes))
 	for i := range changes {
-		lines[i] = changeLine{changeMark(&changes[i]), changeSubject(&changes[i]), changeWords(&changes[i])}
+		lines[i] = changeLine{changeMark(&changes[i]), changeSubject(&changes[i]), changeWords(&changes[i]), location(changes[i].File, changes[i].Line, changes[i].InOld)}
 	}
 	if showAll {
 		return lines
 	}
 	return foldRuns(lines, func(a, b changeLine) bool { return a.words == b.words }, func(hidden []changeLine) changeLine {
-		return changeLine{hidden[0].mark, fmt.Sprintf("... %d more (--show-all)", len(hidden)), hidden[0].words}
+		return changeLine{hidden[0].mark, fmt.Sprintf("... %d more (--show-all)", len(hidden)), hidden[0].words, ""}
 	})
 }
 

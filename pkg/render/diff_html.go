@@ -3,39 +3,75 @@ package render
 import (
 	"fmt"
 	"io"
+	"math"
+	"slices"
+	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/htmlreport"
+	"github.com/edsctl/edsctl/pkg/internal/impact"
 )
 
-// diffHTML writes one section for each changed assignment and client.
+// diffHTML writes the verdict, a section for each changed subject and client, and one for each group of other changes.
 func diffHTML(w io.Writer, d *Diff, o Options) error {
-	page := htmlreport.Page{Title: "Traffic diff", Version: o.Version, ShowAll: o.ShowAll, Notes: d.Notes()}
-	changed := 0
-	for i := range d.Assignments {
-		a := &d.Assignments[i]
-		if a.Same() {
-			continue
-		}
-		changed++
+	groups := d.groups()
+	page := htmlreport.Page{
+		Title: "Traffic diff", Subtitle: fmt.Sprintf("%s → %s: %s", d.Old, d.New, groups.summary()),
+		Version: o.Version, ShowAll: o.ShowAll, Notes: d.Notes(),
+	}
+	if d.Gate != nil {
+		page.Sections = append(page.Sections, gateSection(d.Gate))
+	}
+	for _, a := range byLargestMove(groups.computed) {
 		if len(a.Traffic) == 0 {
-			page.Sections = append(page.Sections, changeSection(a))
+			page.Sections = append(page.Sections, changeSection(&a))
 		}
-		for j := range a.Traffic {
-			page.Sections = append(page.Sections, trafficSection(a, &a.Traffic[j]))
+		for i := range a.Traffic {
+			page.Sections = append(page.Sections, trafficSection(&a, &a.Traffic[i]))
 		}
 	}
-	page.Subtitle = fmt.Sprintf("%s → %s: %d changed, %d unchanged", d.Old, d.New, changed, len(d.Assignments)-changed)
+	if len(groups.notComputed) > 0 {
+		page.Sections = append(page.Sections, groupSection(notComputedHeading, groups.notComputed, true))
+	}
+	if len(groups.noEffect) > 0 {
+		page.Sections = append(page.Sections, groupSection(noEffectHeading, groups.noEffect, false))
+	}
 	return page.Write(w)
 }
 
+func gateSection(v *impact.Verdict) htmlreport.Section {
+	s := htmlreport.Section{Title: "Gate", Status: htmlreport.Cell{Text: gateHeadline(v), Alert: !v.Passed}}
+	reasons := grid{title: "Reasons", header: []string{"state", "place", "approval", "reason"}}
+	for i, r := range slices.Concat(v.Reasons, v.Accepted) {
+		state := "fails"
+		if i >= len(v.Reasons) {
+			state = "accepted"
+		}
+		reasons.rows = append(reasons.rows, []gridCell{
+			textCell(state), textCell(location(r.File, r.Line, r.InOld)), textCell("--accept " + r.Accept), textCell(reasonText(&r)),
+		})
+	}
+	s.Tables = htmlTables(reasons)
+	return s
+}
+
+func groupSection(heading string, group []DiffAssignment, alert bool) htmlreport.Section {
+	changes := grid{title: "Changes", header: []string{"name", "place", "subject", "change"}}
+	for _, a := range group {
+		for _, c := range changeLines(a.Changes, true) {
+			changes.rows = append(changes.rows, []gridCell{textCell(a.Name), textCell(c.place), textCell(c.subject), textCell(c.words)})
+		}
+	}
+	return htmlreport.Section{Title: heading, Status: htmlreport.Cell{Text: plural(len(changes.rows), "change"), Alert: alert}, Tables: htmlTables(changes)}
+}
+
 func changeSection(a *DiffAssignment) htmlreport.Section {
-	changes := grid{title: "Changes", header: []string{"subject", "change"}}
+	changes := grid{title: "Changes", header: []string{"subject", "place", "change"}}
 	for _, c := range changeLines(a.Changes, true) {
-		changes.rows = append(changes.rows, []gridCell{textCell(c.subject), textCell(c.words)})
+		changes.rows = append(changes.rows, []gridCell{textCell(c.subject), textCell(c.place), textCell(c.words)})
 	}
 	s := htmlreport.Section{Title: a.Name, Tables: htmlTables(changes)}
-	s.Status = htmlreport.Cell{Text: plural(len(a.Changes), "change"), Alert: len(a.Findings) > 0}
+	s.Status = htmlreport.Cell{Text: a.heading(), Alert: len(a.Findings) > 0}
 	for _, f := range a.Findings {
 		s.Problems = append(s.Problems, fmt.Sprintf("%s: %s [%s]", f.Severity, f.Message, f.Rule))
 	}
@@ -49,12 +85,9 @@ func trafficSection(a *DiffAssignment, t *diff.Traffic) htmlreport.Section {
 		s.Problems, s.Status.Alert = append(s.Problems, oneLine(verdict)), true
 	}
 	if t.Before != nil && t.After != nil {
-		s.Frames = []htmlreport.Frame{resultFrame("Before", t.Before), resultFrame("After", t.After)}
+		s.Frames = []htmlreport.Frame{comparedFrame(t)}
 		if status := resultStatus(t.After); status.Alert {
 			s.Status.Text, s.Status.Alert = s.Status.Text+", "+status.Text, true
-		}
-		if t.KeysMoved != nil {
-			s.Frames[1].Figures = append(s.Frames[1].Figures, shareFigure("Hash keys moved", *t.KeysMoved, "to another endpoint"))
 		}
 	}
 	shifts := grid{title: "Traffic", header: []string{"destination", "before", "after", "change"}}
@@ -64,4 +97,67 @@ func trafficSection(a *DiffAssignment, t *diff.Traffic) htmlreport.Section {
 	}
 	s.Tables = append(s.Tables, htmlTables(shifts)...)
 	return s
+}
+
+// comparedFrame shows the traffic before and after in one set of tiles and one diagram.
+func comparedFrame(t *diff.Traffic) htmlreport.Frame {
+	loss := func(label string, before, after float64, detail string) htmlreport.Figure {
+		f := lossFigure(label, after, detail)
+		if delta := after - before; math.Abs(delta) > 1e-12 {
+			f.Text, f.Detail = percent(before)+" → "+f.Text, signed(delta)+" points, "+detail
+		}
+		return f
+	}
+	f := htmlreport.Frame{Label: "Before and after", Figures: []htmlreport.Figure{
+		shareFigure("Requests that go elsewhere", movedTraffic(t), "share of all requests"),
+		loss("Dropped", t.Before.Dropped, t.After.Dropped, "shed by drop_overloads"),
+		loss("Unavailable", t.Before.Unavailable, t.After.Unavailable, "no endpoint is found"),
+		loss("To unhealthy endpoints", deadShare(t.Before), deadShare(t.After), "sent there by panic mode"),
+	}}
+	if t.KeysMoved != nil {
+		f.Figures = append(f.Figures, shareFigure("Hash keys moved", *t.KeysMoved, "to another endpoint"))
+	}
+	tree := resultTree(t.After)
+	tree.addBefore(resultTree(t.Before))
+	f.Flow = tree.diagram()
+	emphasiseMoves(f.Flow)
+	return f
+}
+
+// addBefore records the shares of an earlier version of the tree, and adds the nodes that only it has.
+func (n *flowNode) addBefore(old *flowNode) {
+	name := func(n *flowNode) string { // a change of state does not make it another node
+		return strings.TrimSuffix(strings.TrimSuffix(n.label, " (panic)"), " (unhealthy)")
+	}
+	n.before = &old.share
+	children := map[string]*flowNode{}
+	for _, child := range n.children {
+		children[name(child)] = child
+		child.addBefore(&flowNode{})
+	}
+	for _, child := range old.children {
+		if children[name(child)] == nil {
+			children[name(child)] = n.send(child.kind, child.label, 0)
+		}
+		children[name(child)].addBefore(child)
+	}
+}
+
+// emphasiseMoves marks the nodes whose share changes by at least half as much as that of any other in their column.
+func emphasiseMoves(root *htmlreport.Node) {
+	move := func(n *htmlreport.Node) float64 { return math.Abs(n.Share - *n.Before) }
+	for column := root.Children; len(column) > 0; {
+		largest := diff.Threshold
+		var next []*htmlreport.Node
+		for _, n := range column {
+			largest, next = max(largest, move(n)), append(next, n.Children...)
+		}
+		for _, n := range column {
+			if move(n) >= diff.Threshold {
+				n.ShareText = percent(*n.Before) + " → " + n.ShareText
+				n.Emphasis = move(n) >= largest/2
+			}
+		}
+		column = next
+	}
 }

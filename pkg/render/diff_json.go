@@ -4,6 +4,7 @@ import (
 	"io"
 
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/impact"
 )
 
 type jsonDiff struct {
@@ -11,13 +12,20 @@ type jsonDiff struct {
 	Old           string               `json:"old"`
 	New           string               `json:"new"`
 	Same          bool                 `json:"same"`
+	Gate          *impact.Verdict      `json:"gate,omitempty"`
 	Assignments   []jsonDiffAssignment `json:"assignments"`
+	OtherChanges  []jsonOtherChange    `json:"other_changes"`
 	Notes         []string             `json:"notes,omitempty"`
 }
 
 type jsonDiffAssignment struct {
 	*diff.Result
 	Findings []jsonDiffFinding `json:"findings"`
+}
+
+type jsonOtherChange struct {
+	Name string `json:"name"`
+	diff.Change
 }
 
 type jsonDiffFinding struct {
@@ -30,6 +38,12 @@ type jsonDiffFinding struct {
 // diffJSON writes the difference for machines: assignments without changes are left out.
 func diffJSON(w io.Writer, d *Diff) error {
 	doc := jsonDiff{FormatVersion: formatVersion, Old: d.Old, New: d.New, Same: d.Same(), Notes: d.Notes(), Assignments: []jsonDiffAssignment{}}
+	doc.Gate, doc.OtherChanges = d.Gate, []jsonOtherChange{}
+	for _, a := range d.Other {
+		for _, c := range a.Changes {
+			doc.OtherChanges = append(doc.OtherChanges, jsonOtherChange{a.Name, c})
+		}
+	}
 	for _, a := range d.Assignments {
 		if a.Same() {
 			continue

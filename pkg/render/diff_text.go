@@ -11,43 +11,93 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/escape"
+	"github.com/edsctl/edsctl/pkg/internal/impact"
 )
 
 // maxShifts bounds how many endpoints and localities the traffic of a text or markdown shows; JSON has all.
 const maxShifts = 20
 
-// diffText writes the changes and their effect for people; nothing when the sides are the same.
+// diffText writes the verdict of the gate, the changes and their effect for people. Without a gate it writes nothing if the
+// sides are the same.
 func diffText(w io.Writer, d *Diff, o Options) error {
-	if d.Same() {
-		return nil
+	groups := d.groups()
+	t := diffWriter{
+		simulationWriter: simulationWriter{Writer: bufio.NewWriter(w), palette: palette(o.Color), showAll: o.ShowAll},
+		notComputed:      len(groups.notComputed) > 0,
 	}
-	t := diffWriter{simulationWriter{Writer: bufio.NewWriter(w), palette: palette(o.Color), showAll: o.ShowAll}}
-	first := true
-	for i := range d.Assignments {
-		a := &d.Assignments[i]
-		if a.Same() {
-			continue
-		}
-		if !first {
-			t.printf("\n")
-		}
-		first = false
-		t.assignment(a)
+	if d.Gate != nil {
+		t.verdict(d.Gate)
 	}
-	for _, note := range d.Notes() {
-		t.wrapped("note: ", printable(note))
+	for i := range groups.computed {
+		t.assignment(&groups.computed[i])
+	}
+	t.group(notComputedHeading, groups.notComputed)
+	t.group(noEffectHeading, groups.noEffect)
+	if !d.Same() {
+		for _, note := range d.Notes() {
+			t.wrapped("note: ", printable(note))
+		}
 	}
 	return t.Flush()
 }
 
-type diffWriter struct{ simulationWriter }
+type diffWriter struct {
+	simulationWriter
+	notComputed bool // there are changes that the shares do not show
+	started     bool
+}
+
+// paragraph starts a part of the output with a heading.
+func (t *diffWriter) paragraph(heading string) {
+	if t.started {
+		t.printf("\n")
+	}
+	t.started = true
+	t.printf("%s\n", heading)
+}
+
+func (t *diffWriter) verdict(v *impact.Verdict) {
+	colour := red
+	if v.Passed {
+		colour = green
+	}
+	t.paragraph(t.paint(gateHeadline(v), colour))
+	reasons, rest := listedReasons(v, t.showAll)
+	for _, r := range reasons {
+		t.printf("  - %s%s\n    to approve it: --accept %s\n", printable(reasonText(&r)), t.place(location(r.File, r.Line, r.InOld)), r.Accept)
+	}
+	if rest != "" {
+		t.printf("  ... %s\n", rest)
+	}
+}
+
+func (t *diffWriter) place(place string) string {
+	if place == "" {
+		return ""
+	}
+	return "  " + t.paint("("+printable(place)+")", dim)
+}
+
+func (t *diffWriter) group(heading string, group []DiffAssignment) {
+	if len(group) > 0 {
+		t.paragraph(t.paint(heading+":", bold))
+	}
+	for _, a := range group {
+		t.printf("  %s\n", printable(a.Name))
+		t.changes("    ", a.Changes)
+	}
+}
+
+func (t *diffWriter) changes(indent string, changes []diff.Change) {
+	for _, c := range changeLines(changes, t.showAll) {
+		colour := map[string]string{"+": green, "-": red, "~": yellow}[c.mark]
+		t.printf("%s%s %s  %s%s\n", indent, t.paint(c.mark, colour), printable(c.subject), printable(c.words), t.place(c.place))
+	}
+}
 
 func (t *diffWriter) assignment(a *DiffAssignment) {
-	t.printf("%s  %s\n", t.paint(printable(a.Name), bold), plural(len(a.Changes), "change"))
-	for _, c := range changeLines(a.Changes, t.showAll) {
-		colour := map[string]string{"+": green, "-": red, "~": yellow}[c.mark]
-		t.printf("  %s %s  %s\n", t.paint(c.mark, colour), printable(c.subject), printable(c.words))
-	}
+	t.paragraph(t.paint(printable(a.Name), bold) + "  " + a.heading())
+	t.changes("  ", a.Changes)
 	for i := range a.Traffic {
 		t.traffic(&a.Traffic[i])
 	}
@@ -62,7 +112,11 @@ func (t *diffWriter) traffic(s *diff.Traffic) {
 		t.wrapped("  ", escape.Text(shift))
 	}
 	rows, omitted := shiftRows(s, t.showAll)
-	if len(rows) == 0 && s.Others.Count == 0 {
+	switch {
+	case len(rows) > 0 || s.Others.Count > 0:
+	case t.notComputed:
+		t.printf("  shares are unchanged, apart from changes whose effect is not computed (below)\n")
+	default:
 		t.printf("  shares are unchanged\n")
 	}
 	t.shifts(rows)

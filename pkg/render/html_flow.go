@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/internal/htmlreport"
@@ -21,6 +22,7 @@ type flowNode struct {
 	label    string
 	kind     string // in the plural, for the label of folded nodes; empty if the node is never folded
 	share    float64
+	before   *float64 // the share before a change, in a diff
 	tone     htmlreport.Tone
 	children []*flowNode
 	byLabel  map[[2]string]*flowNode
@@ -78,7 +80,9 @@ func (n *flowNode) unserved(dropped, unavailable, localReply, untraced float64) 
 // isDead reports whether an endpoint is known to be unable to serve.
 func isDead(e *simulate.Endpoint) bool { return e.Health == "UNHEALTHY" || e.Health == "TIMEOUT" }
 
-func resultFlow(r *simulate.Result) *htmlreport.Node {
+func resultFlow(r *simulate.Result) *htmlreport.Node { return resultTree(r).diagram() }
+
+func resultTree(r *simulate.Result) *flowNode {
 	type level struct {
 		cluster  string
 		priority uint32
@@ -106,7 +110,7 @@ func resultFlow(r *simulate.Result) *htmlreport.Node {
 			locality.send("endpoints", e.Address, e.Share)
 		}
 	}
-	return root.diagram()
+	return root
 }
 
 func sweepFlow(name string, p *simulate.SweepPoint) *htmlreport.Node {
@@ -134,7 +138,7 @@ func (n *flowNode) fold(rows int) *htmlreport.Node {
 	if limit := min(rows, flowBranches); len(branches) > limit {
 		branches = mergeSmallest(branches, limit-1)
 	}
-	out := &htmlreport.Node{Label: n.label, Share: n.share, ShareText: percent(n.share), Tone: n.tone}
+	out := &htmlreport.Node{Label: n.label, Share: n.share, Before: n.before, ShareText: percent(n.share), Tone: n.tone}
 	for _, c := range branches {
 		out.Children = append(out.Children, c.fold(max(1, rows/len(branches))))
 	}
@@ -146,11 +150,17 @@ func (n *flowNode) fold(rows int) *htmlreport.Node {
 	return out
 }
 
+// move is by how much the share changes in a diff.
+func (n *flowNode) move() float64 { return math.Abs(n.share - *cmp.Or(n.before, &n.share)) }
+
 // mergeSmallest keeps at most the given number of nodes, in their order, followed by one node for each kind of the rest.
 func mergeSmallest(nodes []*flowNode, keep int) []*flowNode {
-	ranked := slices.SortedStableFunc(slices.Values(nodes), func(a, b *flowNode) int { return cmp.Compare(b.share, a.share) })
+	ranked := slices.SortedStableFunc(slices.Values(nodes), func(a, b *flowNode) int {
+		return cmp.Or(cmp.Compare(b.move(), a.move()), cmp.Compare(b.share, a.share))
+	})
 	// There is no point in naming a few of many equally loaded endpoints.
-	for keep > 0 && len(ranked[keep].children) == 0 && ranked[keep].kind != "localities" && ranked[keep-1].share == ranked[keep].share {
+	for keep > 0 && len(ranked[keep].children) == 0 && ranked[keep].kind != "localities" &&
+		ranked[keep-1].share == ranked[keep].share && ranked[keep-1].move() == ranked[keep].move() {
 		keep--
 	}
 	var out []*flowNode
@@ -173,7 +183,9 @@ func mergeSmallest(nodes []*flowNode, keep int) []*flowNode {
 			merged.label = fmt.Sprintf("%d more %s", len(group), kind)
 		}
 		for _, n := range group {
-			merged.share += n.share
+			if merged.share += n.share; n.before != nil {
+				merged.before = new(*cmp.Or(merged.before, new(0.0)) + *n.before)
+			}
 		}
 		out = append(out, merged)
 	}

@@ -1,8 +1,10 @@
 package htmlreport
 
 import (
+	"cmp"
 	"fmt"
 	"math"
+	"unicode/utf8"
 
 	"github.com/edsctl/edsctl/pkg/internal/escape"
 )
@@ -12,6 +14,8 @@ type Node struct {
 	Label     string
 	Share     float64
 	ShareText string
+	Before    *float64 // the share before a change, if the diagram shows one
+	Emphasis  bool
 	Tone      Tone // inherited from the parent if empty
 	Children  []*Node
 }
@@ -50,11 +54,12 @@ type diagram struct {
 
 type box struct {
 	*Node
-	X, Y, Height float64
-	Middle       float64
-	Tone         Tone
-	ShortLabel   string
-	Ribbon       string // path from the parent
+	X, Y, Height          float64
+	Middle                float64
+	Tone                  Tone
+	ShortLabel            string
+	Ribbon                string  // path from the parent
+	BeforeY, BeforeHeight float64 // of the outline for the share before a change
 }
 
 func layoutFlow(root *Node) *diagram {
@@ -77,7 +82,7 @@ func (n *Node) span() float64 {
 	for _, child := range n.Children {
 		children += child.span()
 	}
-	return max(children, n.Share*fullHeight+nodeGap, rowHeight)
+	return max(children, max(n.Share, *cmp.Or(n.Before, new(0.0)))*fullHeight+nodeGap, rowHeight)
 }
 
 // place centres a node in the room that starts at top. Its ribbon leaves the parent at the height from.
@@ -92,7 +97,10 @@ func (d *diagram) place(n *Node, x, top, from float64, tone Tone) {
 	}
 	b := box{
 		Node: n, X: round(x), Y: round(min(y, middle-1)), Height: round(max(height, 2)), Middle: round(middle), Tone: tone,
-		ShortLabel: shorten(escape.Line(n.Label), int(room-2*nodeWidth)/charWidth-len(n.ShareText)),
+		ShortLabel: shorten(escape.Line(n.Label), int(room-2*nodeWidth)/charWidth-utf8.RuneCountInString(n.ShareText)),
+	}
+	if n.Before != nil && *n.Before != n.Share {
+		b.BeforeY, b.BeforeHeight = round(middle-*n.Before*fullHeight/2), round(*n.Before*fullHeight)
 	}
 	if x > 0 {
 		left := x - d.columnWidth + nodeWidth

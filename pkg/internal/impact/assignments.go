@@ -3,6 +3,7 @@ package impact
 import (
 	"errors"
 	"fmt"
+	"path"
 	"slices"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
@@ -18,9 +19,10 @@ import (
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
-// compareAssignments matches the assignments of two sides and compares each pair. An assignment without a cluster is given
-// that of its counterpart.
-func compareAssignments(before, after []workspace.Assignment, o Options) ([]Result, error) {
+// compareAssignments matches the assignments of the sides and compares each pair.
+func (c *comparison) compareAssignments() error {
+	before, after, notes := comparedAssignments(c.was.Side, c.now.Side, c.Name)
+	c.report.Notes = append(c.report.Notes, notes...)
 	known := map[*eds.Resource]*workspace.Assignment{}
 	resources := func(side []workspace.Assignment) (out []*eds.Resource) {
 		for i := range side {
@@ -28,54 +30,119 @@ func compareAssignments(before, after []workspace.Assignment, o Options) ([]Resu
 		}
 		return out
 	}
-	pairs := diff.Match(resources(before), resources(after))
-	results := make([]Result, len(pairs))
+	pairs := joinRenamed(diff.Match(resources(before), resources(after)))
 	for i, pair := range pairs {
-		o.Progress(float64(i) / float64(len(pairs)))
-		var err error
-		if results[i], err = comparePair(o, pair, known); err != nil {
-			return nil, fmt.Errorf("%s: %w", results[i].Name, err)
+		c.Progress(float64(i) / float64(len(pairs)))
+		r, err := c.compareAssignment(pair, known[pair.Old], known[pair.New])
+		if err != nil {
+			return fmt.Errorf("%s: %w", r.Name, err)
+		}
+		if c.add(r); r.Same() {
+			c.report.Results = append(c.report.Results, r) // for its notes, and to count it
+		} else {
+			c.clustersChanged = true
 		}
 	}
-	return results, nil
+	return nil
 }
 
-// comparePair compares two versions of one assignment and simulates both for each client.
-func comparePair(o Options, pair diff.Pair, known map[*eds.Resource]*workspace.Assignment) (Result, error) {
+// joinRenamed pairs a removed and an added assignment if they belong to clusters of one name in files of one name.
+func joinRenamed(pairs []diff.Pair) []diff.Pair {
+	keyOf := func(r *eds.Resource) [2]string {
+		return [2]string{r.Cluster.Message.GetName(), path.Base(r.Cluster.File)}
+	}
+	added := map[[2]string]*diff.Pair{}
+	for i, p := range pairs {
+		if p.Old == nil && p.New.Cluster != nil && !p.New.Cluster.FromFlag {
+			added[keyOf(p.New)] = &pairs[i]
+		}
+	}
+	return slices.DeleteFunc(pairs, func(p diff.Pair) bool { // the removed ones come last, so the pointers stay valid
+		if p.New != nil || p.Old.Cluster == nil {
+			return false
+		}
+		successor := added[keyOf(p.Old)]
+		if successor == nil || successor.Old != nil {
+			return false
+		}
+		successor.Old = p.Old
+		return true
+	})
+}
+
+// compareAssignment compares two versions of one assignment and simulates both for each client. A version without a
+// cluster is given that of the other.
+func (c *comparison) compareAssignment(pair diff.Pair, was, now *workspace.Assignment) (*Result, error) {
+	c.markSeen(pair)
 	source.AlignClusters(pair.Old, pair.New)
-	lendCluster(pair, o.Profile)
+	lendCluster(pair, c.Profile)
 	v := viewsOf(pair)
-	a := Result{Result: diff.Compare(v.sent)}
-	a.Notes = slices.Concat(a.Notes, v.notes, unclearHealth(pair, a.Result))
-	before, after := o.Simulation(known[pair.Old]), o.Simulation(known[pair.New])
-	if slices.Contains(o.Profile.Validation.Clients, diag.Envoy) {
-		if err := a.Surroundings(v.routed, after); err != nil {
-			return a, err
+	r := &Result{Result: diff.Compare(v.sent)}
+	r.Notes = slices.Concat(r.Notes, v.notes, unclearHealth(pair, r.Result))
+	before, after := c.Simulation(was), c.Simulation(now)
+	if slices.Contains(c.clients(), diag.Envoy) {
+		if err := r.Surroundings(v.routed, after); err != nil {
+			return r, err
 		}
 	}
-	shifted, err := aggregateChanges(pair, o.Profile.Validation.Clients, before, after)
+	shifted, err := aggregateChanges(pair, c.clients(), before, after)
 	if err != nil {
-		return a, err
+		return r, err
 	}
-	if a.Changes = append(a.Changes, shifted...); a.Same() {
-		return a, nil
+	r.Changes = c.completeChanges(r.Changes, v.sent)
+	for _, change := range shifted {
+		r.Changes = append(r.Changes, c.located(change, place{}, clusterPlace(pair.New)))
 	}
-	kept := false // by Envoy, whose rules about updates then say nothing
-	for _, client := range o.Profile.Validation.Clients {
-		if err := a.Impact(v.routed, client, before, after); err != nil {
-			return a, err
+	if pair.New == nil {
+		c.checkUnused(r, pair.Old)
+	}
+	if pair.Old == nil || pair.New == nil || !slices.ContainsFunc(r.Changes, func(ch diff.Change) bool { return ch.Effect != diff.NoEffect }) {
+		return r, nil
+	}
+	kept, err := c.addTraffic(r, v.routed, before, after)
+	if err != nil {
+		return r, err
+	}
+	if !kept && (pair.Old.Shows() & pair.New.Shows()).Has(eds.ShowsPolicy) {
+		r.Findings = updateFindings(v.sent, was.Validation, now.Validation)
+	}
+	if c.Name == "" && !c.AssignmentsOnly && slices.Contains(c.clients(), diag.Envoy) {
+		r.applySubsets(subsetUseOf(pair.Old, c.was.proxyOf[was.Deployment], before))
+	}
+	return r, nil
+}
+
+// addTraffic simulates a pair for each client, and reports whether Envoy keeps the old version.
+func (c *comparison) addTraffic(r *Result, pair diff.Pair, before, after *simulate.Options) (kept bool, err error) {
+	for _, client := range c.clients() {
+		if err := r.Impact(pair, client, before, after); err != nil {
+			return false, err
 		}
-		if client == diag.Envoy && len(a.Traffic) > 0 && a.Traffic[0].Kept {
-			kept = true
-			if t := &a.Traffic[0]; storesDrops(pair, after) {
+		t := &r.Traffic[len(r.Traffic)-1]
+		t.Notes = append(t.Notes, viewNote(pair.New.Surroundings(), t, after)...)
+		if client == diag.Envoy && t.Kept {
+			if kept = true; storesDrops(pair, after) {
 				t.Notes = append(t.Notes, "Envoy stores drop_overloads before it rejects the update, and applies them the next time the endpoints change")
 			}
 		}
 	}
-	if pair.Old != nil && pair.New != nil && !kept && (pair.Old.Shows() & pair.New.Shows()).Has(eds.ShowsPolicy) {
-		a.Findings = updateFindings(v.sent, known[pair.Old].Validation, known[pair.New].Validation)
+	return kept, nil
+}
+
+// applySubsets accounts for the fact that the shares of a cluster are those of requests without metadata.
+func (r *Result) applySubsets(use subsetUse) {
+	switch use {
+	case allRoutes: // the routes show the effect
+		r.Traffic = slices.DeleteFunc(r.Traffic, func(t diff.Traffic) bool { return t.Client == diag.Envoy.String() && accepted(&t) })
+	case subsetsUnknown:
+		for i := range r.Changes {
+			if change := &r.Changes[i]; change.Effect == diff.Computed {
+				change.Effect = diff.NotComputed
+			}
+		}
+		r.Notes = append(r.Notes, r.Name+": no route in the input says which subsets requests select; use --metadata-match KEY=VALUE")
+	case noSubsets, someRoutes:
 	}
-	return a, nil
 }
 
 // storesDrops tells whether an update that Envoy refuses changes what it drops: endpoints are looked at after the drops,
@@ -129,7 +196,7 @@ func aggregateChanges(p diff.Pair, clients []diag.Client, before, after *simulat
 		}
 		known := was.Accepted() && now.Accepted() && was.Untraced+now.Untraced == 0
 		if known && len(diff.Between(client, was, now).Clusters) > 0 {
-			return []diff.Change{{Kind: diff.Cluster, Field: "shares of its members"}}, nil
+			return []diff.Change{{Kind: diff.Cluster, Field: "shares of its members", Effect: diff.Computed}}, nil
 		}
 	}
 	return nil, nil

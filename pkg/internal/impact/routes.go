@@ -6,129 +6,232 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
+
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+	tcpv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/tcp_proxy/v3"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
-	"github.com/edsctl/edsctl/pkg/internal/pairing"
+	"github.com/edsctl/edsctl/pkg/internal/protodiff"
 	"github.com/edsctl/edsctl/pkg/internal/route"
-	"github.com/edsctl/edsctl/pkg/internal/workspace"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-const noShares = "the effect of some route changes depends on the requests, so no shares are shown for them; " +
-	"run 'edsctl simulate --route HOST/PATH' on both sides"
-
-// version is a filter chain on one side.
-type version struct {
-	*route.Outline
-	proxy   *workspace.Proxy
-	options *simulate.Options
+// node is a filter chain, virtual host, route or TCP proxy with its place. Its Node is nil on the side that lacks it.
+type node struct {
+	*route.Node
+	Message proto.Message // for a filter chain, its route configuration if it has one
+	at      place
+	tcp     *tcpv3.TcpProxy // of a filter chain
 }
 
-// compareRoutes returns a result for each filter chain, virtual host, route or TCP proxy that differs. It skips listeners whose
-// routes only one side has, because the other input may simply not include them, and names them in the notes.
-func compareRoutes(before, after []*workspace.Proxy, clients []diag.Client, o *simulate.Options) (results []*diff.Result, notes []string, err error) {
-	if len(before) == 0 || len(after) == 0 {
-		return nil, nil, nil
+func (ch *chain) node() node {
+	switch {
+	case ch == nil:
+		return node{}
+	case ch.config == nil:
+		return node{Node: &ch.Node, at: ch.routes, tcp: ch.tcp}
 	}
-	sides := [2][]version{versionsOf(before, o), versionsOf(after, o)}
-	var compared [2][]*version
-	var skipped []string
-	for i, side := range sides {
-		listeners, known := map[string]bool{}, map[string]bool{}
-		for _, v := range sides[1-i] {
-			listeners[v.Listener], known[v.Name] = true, known[v.Name] || v.Known
-		}
-		for _, v := range side {
-			switch hasRoutes, hasChain := known[v.Name]; {
-			case !v.Known:
-			case hasRoutes || !hasChain && listeners[v.Listener]:
-				compared[i] = append(compared[i], &v)
-			default:
-				skipped = append(skipped, v.Name)
-			}
-		}
-	}
-	if slices.Sort(skipped); len(skipped) > 0 {
-		notes = append(notes, "not compared, because only one side has their routes: "+route.Abbreviate(slices.Compact(skipped)))
-	}
-	missing := &version{Outline: &route.Outline{}}
-	for _, pair := range pairing.Match(compared[0], compared[1], func(v *version) pairing.Key { return pairing.Key{Name: v.Name, File: v.File} }) {
-		c := comparison{was: *cmp.Or(pair.Old, missing), now: *cmp.Or(pair.New, missing), clients: clients}
-		if err := c.compare(c.was.root(c.now), c.now.root(c.was)); err != nil {
-			return nil, nil, err
-		}
-		results = append(results, c.results...)
-	}
-	return results, notes, nil
+	return node{Node: &ch.Node, Message: ch.config, at: ch.routes}
 }
 
-func versionsOf(proxies []*workspace.Proxy, base *simulate.Options) (versions []version) {
-	for _, p := range proxies {
-		o := p.SimulationOptions(base)
-		for _, outline := range p.Routes().Outlines(route.Runtime(p.Bootstrap, o)) {
-			versions = append(versions, version{outline, p, o})
+// children returns the TCP proxy or the virtual hosts of a chain, or the routes of a virtual host.
+func (n node) children() (children []*node) {
+	switch m := n.Message.(type) {
+	case *routev3.RouteConfiguration:
+		hosts := n.Children[len(n.Children)-len(m.GetVirtualHosts()):]
+		for i, host := range m.GetVirtualHosts() {
+			children = append(children, &node{Node: hosts[i], Message: host, at: n.at.element("virtual_hosts", i)})
+		}
+	case *routev3.VirtualHost:
+		for i, r := range m.GetRoutes() {
+			children = append(children, &node{Node: n.Children[i], Message: r, at: n.at.element("routes", i)})
 		}
 	}
-	return versions
+	if n.tcp != nil {
+		n.at.path = n.at.path[:len(n.at.path)-1] // the filter's typed_config
+		children = append(children, &node{Node: n.Children[0], Message: n.tcp, at: n.at})
+	}
+	return children
 }
 
-// root returns the chain, with the settings of its listener if the other side has them too. It is nil for a missing chain.
-func (v version) root(other version) *route.Node {
-	if v.proxy == nil {
+func (n node) settings() route.Settings {
+	if n.Node == nil {
 		return nil
 	}
-	if other.Inherited != nil {
-		maps.Copy(v.Settings, v.Inherited)
-	}
-	return &v.Node
+	return n.Settings
 }
 
-// comparison collects the differences between two versions of a filter chain.
-type comparison struct {
-	was, now version
-	clients  []diag.Client
-	results  []*diff.Result
+// chainComparison collects the differences between two versions of a filter chain.
+type chainComparison struct {
+	*comparison
+	proxies proxyPair
+	// affected holds the unchanged routes whose traffic changes with their clusters, by destination.
+	affected map[string]*affectedRoutes
 }
 
-// compare adds the differences of two nodes and of their children. One of them may be nil.
-func (c *comparison) compare(was, now *route.Node) error {
-	either := cmp.Or(now, was)
-	r := &diff.Result{Name: either.Path, Traffic: []diff.Traffic{}}
-	if was != nil {
-		r.OldFile = c.was.File
+// compareChains compares the filters and the routes of a chain. One of its versions may be nil.
+func (c *comparison) compareChains(p proxyPair, was, now *chain, selectedByName bool) error {
+	cc := &chainComparison{comparison: c, proxies: p, affected: map[string]*affectedRoutes{}}
+	if was == nil || now == nil {
+		return cc.compare(was.node(), now.node())
 	}
-	if now != nil {
-		r.NewFile = c.now.File
+	r := newResult(now.Name, was.at.file, now.at.file)
+	inherited := changes(was.Inherited, now.Inherited)
+	if !c.AssignmentsOnly {
+		inherited = slices.DeleteFunc(inherited, func(change diff.Change) bool { return strings.HasPrefix(change.Field, "filter_chain_match") })
 	}
-	before, after := cmp.Or(was, &route.Node{}), cmp.Or(now, &route.Node{})
-	children := pairUp(before.Children, after.Children)
-	explained := false
+	var found []protodiff.Difference
+	if was.filters != nil && now.filters != nil {
+		found = c.differences(p, was.filters, now.filters, "HttpConnectionManager.route_config")
+		if was.tcp != nil && now.tcp != nil { // it is compared as a route
+			found = slices.DeleteFunc(found, func(d protodiff.Difference) bool {
+				return slices.ContainsFunc(d.Fields, func(f protoreflect.FieldDescriptor) bool { return f.Parent().Name() == "TcpProxy" })
+			})
+		}
+	}
+	r.Changes = c.merge(inherited, found, kindListener, was.at, now.at)
+	for i := range r.Changes {
+		if change := &r.Changes[i]; change.Field == "name" && !selectedByName {
+			change.Effect = diff.NoEffect
+		}
+	}
+	c.add(r)
+	if !was.Known || !now.Known {
+		return nil
+	}
+	return cc.compare(was.node(), now.node())
+}
+
+// merge combines the changes of settings that an outline describes with the differences in all other fields.
+func (c *comparison) merge(described []diff.Change, found []protodiff.Difference, kind diff.Kind, was, now place) []diff.Change {
+	for i := range described {
+		change, at := &described[i], now
+		change.Effect = cmp.Or(change.Effect, diff.NotComputed)
+		if j := slices.IndexFunc(found, func(d protodiff.Difference) bool { return d.Through(change.Field) }); j >= 0 {
+			at = now.join(found[j].NewPath)
+			found = slices.DeleteFunc(found, func(d protodiff.Difference) bool { return d.Through(change.Field) })
+		} else if field, _, _ := strings.Cut(change.Field, " "); field == "cluster" {
+			at = now.field("route")
+		}
+		*change = c.located(*change, was, at)
+	}
+	if c.AssignmentsOnly {
+		return described
+	}
+	for _, d := range found {
+		described = append(described, c.changeOf(kind, &d, was, now))
+	}
+	return described
+}
+
+// compare adds the differences of two nodes and of their children. One of them may be missing.
+func (c *chainComparison) compare(was, now node) error {
+	either := now
+	if now.Node == nil {
+		either = was
+	}
+	r := newResult(either.Path, was.at.file, now.at.file)
+	before, after := was.children(), now.children()
+	pairs := pairNodes(before, after)
+	// In the full comparison, reroute and checkDomains find where the requests of an added or removed node go.
+	rerouted := diff.Computed
+	if c.AssignmentsOnly {
+		rerouted = diff.NotComputed
+	}
 	switch {
+	case was.Node != nil && now.Node != nil:
+		described := append(changes(was.Settings, now.Settings), reordered(before, pairs)...)
+		for i := range described {
+			if slices.Contains([]string{"domains", "order", route.MatchSetting}, described[i].Field) {
+				described[i].Effect = rerouted
+			}
+		}
+		found := c.settingDifferences(was, now)
+		if either.Flow != nil {
+			var err error
+			if described, err = c.addTraffic(r, described, was, now, len(found) > 0); err != nil {
+				return fmt.Errorf("%s: %w", r.Name, err)
+			}
+		}
+		r.Changes = c.merge(described, found, diff.Route, was.at, now.at)
+		r.checkAnswer(was, now)
+		for i := range r.Changes {
+			if r.Changes[i].Field == "name" { // RDS asks for a name, but the listener then changes too
+				r.Changes[i].Effect = diff.NoEffect
+			}
+		}
 	case either.Flow == nil:
-		r.Changes = append(changes(before.Settings, after.Settings), reordered(before.Children, children)...)
-	case was == nil:
-		r.Changes = []diff.Change{{Kind: diff.RouteAdded, New: now.Selector}}
-	case now == nil:
-		r.Changes = []diff.Change{{Kind: diff.RouteRemoved, Old: was.Selector}}
+		for _, change := range changes(was.settings(), now.settings()) {
+			change.Effect = rerouted
+			r.Changes = append(r.Changes, c.located(change, was.at, now.at))
+		}
+	case was.Node == nil:
+		r.Changes = []diff.Change{c.located(diff.Change{Kind: diff.RouteAdded, New: now.Selector, Effect: rerouted}, was.at, now.at)}
 	default:
-		r.Changes = changes(was.Settings, now.Settings)
-		var err error
-		if explained, err = c.addTraffic(r, was, now); err != nil {
-			return fmt.Errorf("%s: %w", r.Name, err)
-		}
+		r.Changes = []diff.Change{c.located(diff.Change{Kind: diff.RouteRemoved, Old: was.Selector, Effect: rerouted}, was.at, now.at)}
 	}
-	if !r.Same() {
-		if c.results = append(c.results, r); !explained {
-			r.Notes = []string{noShares}
-		}
+	_, isHost := either.Message.(*routev3.VirtualHost)
+	both := was.Node != nil && now.Node != nil && !c.AssignmentsOnly
+	if both && either.Flow == nil && !isHost {
+		c.checkDomains(r, was, now, pairs)
 	}
-	for _, p := range children {
-		if err := c.compare(p.was, p.now); err != nil {
+	c.add(r)
+	for _, p := range pairs {
+		if err := c.compare(*cmp.Or(p.Old, &node{}), *cmp.Or(p.New, &node{})); err != nil {
 			return err
 		}
 	}
+	if both && isHost {
+		return c.reroute(before, after, pairs)
+	}
 	return nil
+}
+
+// settingDifferences compares what two nodes do to a request, apart from selecting it and choosing its cluster.
+func (c *chainComparison) settingDifferences(was, now node) []protodiff.Difference {
+	if was.Message == nil || now.Message == nil || proto.MessageName(was.Message) != proto.MessageName(now.Message) || proto.Equal(was.Message, now.Message) {
+		return nil
+	}
+	found := c.differences(c.proxies, withoutDestination(was.Message), withoutDestination(now.Message),
+		"RouteConfiguration.virtual_hosts", "VirtualHost.routes", "Route.match")
+	// If only one version forwards requests, the action of the other is a difference, and one is enough.
+	return slices.DeleteFunc(found, func(d protodiff.Difference) bool {
+		return d.Name() == "route" && slices.ContainsFunc(found, func(other protodiff.Difference) bool { return other.Through("direct_response", "redirect") })
+	})
+}
+
+// withoutDestination returns a route or TCP proxy without the fields whose effect the shares show. A weighted cluster
+// stays if it has other settings.
+func withoutDestination(m proto.Message) proto.Message {
+	switch m := m.(type) {
+	case *tcpv3.TcpProxy:
+		m = proto.CloneOf(m)
+		m.ClusterSpecifier, m.MetadataMatch = nil, nil
+		return m
+	case *routev3.Route:
+		m = proto.CloneOf(m)
+		action := m.GetRoute()
+		if action == nil {
+			return m
+		}
+		action.MetadataMatch = nil
+		if weighted := action.GetWeightedClusters(); weighted != nil {
+			weighted.TotalWeight = nil //nolint:staticcheck // Envoy ignores it
+			weighted.Clusters = slices.DeleteFunc(weighted.Clusters, func(c *routev3.WeightedCluster_ClusterWeight) bool {
+				c.Weight, c.MetadataMatch = nil, nil
+				return proto.Equal(c, &routev3.WeightedCluster_ClusterWeight{Name: c.GetName()})
+			})
+		}
+		if action.GetCluster() != "" || action.GetWeightedClusters() != nil && proto.Size(action.GetWeightedClusters()) == 0 {
+			action.ClusterSpecifier = nil
+		}
+		return m
+	}
+	return m
 }
 
 // changes lists the settings that differ. One that overlaps others is listed only if nothing else is.
@@ -155,8 +258,9 @@ func changes(was, now route.Settings) []diff.Change {
 	return distinct
 }
 
-// addTraffic simulates both versions of a route if that shows the effect of a change, and reports whether it shows all.
-func (c *comparison) addTraffic(r *diff.Result, was, now *route.Node) (complete bool, err error) {
+// addTraffic simulates both versions of a route if that shows the effect of a change, and returns the changes with the
+// effect set for those that it shows.
+func (c *chainComparison) addTraffic(r *Result, described []diff.Change, was, now node, otherSettings bool) ([]diff.Change, error) {
 	changed := func(field string) bool { return was.Settings[field] != now.Settings[field] }
 	before, after, widened := was.Flow, now.Flow, false
 	if changed(route.FractionSetting) && !changed(route.MatchSetting) {
@@ -164,26 +268,100 @@ func (c *comparison) addTraffic(r *diff.Result, was, now *route.Node) (complete 
 			before, after, widened = a, b, true
 		}
 	}
-	shown := 0
-	for _, change := range r.Changes {
-		if was.Settings[change.Field].Splits || now.Settings[change.Field].Splits || widened && change.Field == route.FractionSetting {
-			shown++
+	if otherSettings && !c.AssignmentsOnly { // they are listed in detail
+		described = slices.DeleteFunc(described, func(change diff.Change) bool { return now.Settings[change.Field].Overlaps })
+	}
+	shown := func(change diff.Change) bool {
+		return was.Settings[change.Field].Splits || now.Settings[change.Field].Splits || widened && change.Field == route.FractionSetting
+	}
+	if !slices.ContainsFunc(described, shown) {
+		return described, c.checkClusters(was, now)
+	}
+	var err error
+	r.Traffic, err = c.between(before, after)
+	for i := range described {
+		if shown(described[i]) && !c.losesTrack(r.Traffic) {
+			described[i].Effect = diff.Computed
 		}
 	}
-	if shown == 0 {
-		return false, nil
-	}
-	for _, client := range c.clients {
-		old, oldErr := c.was.simulate(before, client)
-		current, err := c.now.simulate(after, client)
-		if err := errors.Join(oldErr, err); err != nil {
-			return false, err
-		}
-		r.Traffic = append(r.Traffic, diff.Between(client, old, current))
-	}
-	return shown == len(r.Changes), nil
+	return described, err
 }
 
-func (v version) simulate(flow *route.Flow, client diag.Client) (*simulate.Result, error) {
-	return v.proxy.Simulate(flow, client, v.options)
+// between simulates a flow of each side for each client. If now is nil, the requests match no route.
+func (c *chainComparison) between(was, now *route.Flow) (traffic []diff.Traffic, err error) {
+	for _, client := range c.clients() {
+		before, oldErr := c.proxies.Old.routing.Simulate(was, client, c.proxies.Old.options)
+		after := &simulate.Result{Name: was.Name, Verdict: string(diag.Accept), Unavailable: 1}
+		if now != nil {
+			after, err = c.proxies.New.routing.Simulate(now, client, c.proxies.New.options)
+		}
+		if err := errors.Join(oldErr, err); err != nil {
+			return nil, err
+		}
+		t := diff.Between(client, before, after)
+		t.Notes = append(t.Notes, viewNote(c.proxies.New.Bootstrap, &t, c.proxies.New.options)...)
+		traffic = append(traffic, t)
+	}
+	return traffic, nil
+}
+
+// losesTrack reports whether requests now go where the input cannot tell whether they are served: to a cluster that may not
+// exist, or to one that is chosen in a way that is not modelled.
+func (c *chainComparison) losesTrack(traffic []diff.Traffic) bool {
+	return slices.ContainsFunc(traffic, func(t diff.Traffic) bool {
+		unattributed := t.After.Untraced
+		for _, cluster := range t.After.Clusters {
+			unattributed -= cluster.Untraced
+			isNew := !slices.ContainsFunc(t.Before.Clusters, func(old simulate.ClusterShare) bool { return old.Name == cluster.Name })
+			if isNew && cluster.Untraced > 0 && c.proxies.New.Assignment(cluster.Name) == nil {
+				return true
+			}
+		}
+		return unattributed > negligible
+	})
+}
+
+// affectedRoutes are unchanged routes with the same destination.
+type affectedRoutes struct {
+	result *Result // nil if their traffic does not change
+	count  int
+}
+
+// checkClusters reports a route with unchanged shares if a change in its clusters has an effect that the clusters' own
+// shares do not show: it selects a subset, or one of its clusters was added or removed.
+func (c *chainComparison) checkClusters(was, now node) error {
+	if c.AssignmentsOnly {
+		return nil
+	}
+	targets := now.Flow.Split(diag.Envoy, c.proxies.New.runtime, c.proxies.New.options).Targets
+	if !slices.ContainsFunc(targets, func(t simulate.Target) bool {
+		existed, exists := c.proxies.Old.Assignment(t.Cluster) != nil, c.proxies.New.Assignment(t.Cluster) != nil
+		return c.clustersChanged && len(t.MetadataMatch) > 0 || existed != exists && (c.whole() || c.proxies.Old.Complete() && c.proxies.New.Complete())
+	}) {
+		return nil
+	}
+	key := destination(now)
+	if known := c.affected[key]; known != nil {
+		if known.count++; known.result != nil {
+			known.result.Changes[0].Text = fmt.Sprintf("its clusters changed; the same applies to %d more", known.count-1)
+		}
+		return nil
+	}
+	c.affected[key] = &affectedRoutes{count: 1}
+	traffic, err := c.between(was.Flow, now.Flow)
+	if err != nil || !slices.ContainsFunc(traffic, differs) {
+		return err
+	}
+	change := diff.Change{Kind: diff.Route, Field: "clusters", Text: "its clusters changed", Effect: diff.Computed}
+	r := newResult(now.Path, was.at.file, now.at.file, c.located(change, was.at, now.at))
+	r.Traffic, c.affected[key].result = traffic, r
+	c.add(r)
+	return nil
+}
+
+// destination is equal for routes that divide their requests in the same way.
+func destination(n node) string {
+	splitting := maps.Clone(n.Settings)
+	maps.DeleteFunc(splitting, func(_ string, s route.Setting) bool { return !s.Splits })
+	return fmt.Sprint(splitting)
 }

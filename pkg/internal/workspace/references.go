@@ -17,7 +17,7 @@ type PathMapping struct{ From, To string }
 
 // ReadReferenced reads a file that the configuration in another file references, and returns the path at which it was found.
 func (w *Workspace) ReadReferenced(from, name string) (string, []byte, error) {
-	candidates := candidatePaths(from, name)
+	candidates := withinRoot(w.config.Root, from, name, candidatePaths(from, name))
 	if mapped, ok := w.mapPath(name); ok {
 		name, candidates = mapped, []string{mapped}
 	}
@@ -66,6 +66,32 @@ func candidatePaths(from, name string) []string {
 		paths[0], paths[1] = paths[1], paths[0]
 	}
 	return paths
+}
+
+// withinRoot puts the candidates inside a directory first, and adds the path's suffixes in each directory from that of the
+// referencing file up to it.
+func withinRoot(root, from, name string, candidates []string) []string {
+	if root == "" {
+		return candidates
+	}
+	inside := func(name string) bool {
+		rel, err := filepath.Rel(AbsPath(root), AbsPath(name))
+		return err == nil && filepath.IsLocal(rel)
+	}
+	var own, others []string
+	for _, candidate := range candidates {
+		if inside(candidate) && (path.IsAbs(name) || candidate != path.Clean(name)) {
+			own = append(own, candidate)
+		} else {
+			others = append(others, candidate)
+		}
+	}
+	for suffix, more := strings.TrimPrefix(path.Clean(filepath.ToSlash(name)), "/"), !strings.HasPrefix(name, "../"); more; _, suffix, more = strings.Cut(suffix, "/") {
+		for dir := path.Dir(from); inside(dir) && AbsPath(dir) != AbsPath(path.Join(dir, "..")); dir = path.Join(dir, "..") {
+			own = append(own, path.Join(dir, suffix))
+		}
+	}
+	return append(own, others...)
 }
 
 // AbsPath returns the spelling of a path by which two paths are compared.

@@ -1,0 +1,113 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/spf13/cobra"
+
+	"github.com/edsctl/edsctl/pkg/config"
+	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/gittree"
+	"github.com/edsctl/edsctl/pkg/internal/hint"
+	"github.com/edsctl/edsctl/pkg/internal/source"
+	"github.com/edsctl/edsctl/pkg/internal/workspace"
+)
+
+// revisionSides returns the base revision and the working tree as sides, and the submodules in them that were updated.
+func (r *diffRun) revisionSides(ctx context.Context, c workspace.Config, paths []string) (sides [2]diffSide, submodules []string, err error) {
+	if len(paths) == 0 {
+		paths = []string{r.revision.Root()}
+	}
+	renamedFrom, updated, err := r.revision.Changes(ctx)
+	if err != nil {
+		return sides, nil, err
+	}
+	excluded := c.Input.Exclude
+	c.Input.Exclude = func(name string) bool { return excluded(name) || !r.revision.Tracks(name) }
+	was, now := diffSide{name: r.base, config: c, whole: true}, diffSide{name: "working tree", config: c, whole: true}
+	was.config.Input.Tree = r.revision
+	for _, path := range paths {
+		if _, isLive := source.Parse(path); isLive || path == "-" {
+			return sides, nil, usagef("--base compares files of the checkout, not %s", source.RedactURL(path))
+		}
+		if !r.revision.Tracks(path) {
+			return sides, nil, hint.With(fmt.Errorf("%s: git has no version of it, because it is ignored, in a submodule or outside the checkout", path),
+				"to compare generated files, generate both versions and give their two directories")
+		}
+		old := path
+		if from, ok := renamedFrom[r.revision.Abs(path)]; ok {
+			old = r.revision.Rel(from)
+		}
+		inOld, inNew := names(ctx, was.config, old), names(ctx, now.config, path)
+		if inOld {
+			was.paths = append(was.paths, old)
+		}
+		if inNew || !inOld { // loading reports a path that neither side has
+			now.paths = append(now.paths, path)
+		}
+	}
+	for _, module := range updated {
+		inside := func(path string) bool {
+			return strings.HasPrefix(module+string(filepath.Separator), r.revision.Abs(path)+string(filepath.Separator))
+		}
+		if name := r.revision.Rel(module); slices.ContainsFunc(paths, inside) && !excluded(name) {
+			submodules = append(submodules, name)
+		}
+	}
+	if _, err := r.revision.Stat(c.ClusterFile); c.ClusterFile != "" && errors.Is(err, fs.ErrNotExist) {
+		was.config.ClusterFile = "" // the file is new
+	}
+	return [2]diffSide{was, now}, submodules, nil
+}
+
+// names reports whether a path or glob names anything on a side.
+func names(ctx context.Context, c workspace.Config, path string) bool {
+	if _, err := c.Input.Tree.Stat(path); err == nil {
+		return true
+	}
+	files, _ := c.Find(ctx, []string{path}) // an error only says that there are none
+	return len(files) > 0
+}
+
+// openRevision opens --base. The project's settings then come from that revision, so that a change cannot approve itself or
+// exclude its own files.
+func (o *diffOptions) openRevision(cmd *cobra.Command, env *Env) (err error) {
+	if o.revision, err = gittree.Open(cmd.Context(), o.base, input.Disk(env.Stdin)); err != nil {
+		return fmt.Errorf("--base: %w", err)
+	}
+	env.projectConfig = sync.OnceValues(func() (*config.File, error) { return projectAt(cmd, o.revision, o.base) })
+	return nil
+}
+
+// projectAt reads the project file that applies to the working directory in a revision. It returns nil if there is none.
+func projectAt(cmd *cobra.Command, tree *gittree.Tree, revision string) (*config.File, error) {
+	for dir := "."; ; dir = path.Join(dir, "..") {
+		for _, base := range []string{config.ProjectFile, ".edsctl.yml"} {
+			name := path.Join(dir, base)
+			if info, err := tree.Stat(name); err != nil || !info.Mode().IsRegular() {
+				continue
+			}
+			data, err := tree.ReadFile(cmd.Context(), name, input.DefaultMaxBytes)
+			if err != nil {
+				return nil, fmt.Errorf("%s in %s: %w", name, revision, err)
+			}
+			file, err := config.Parse(name, data, config.Known{Rules: ruleIDs(), Flags: projectFlags(cmd.Root()), PathFlags: pathFlags()})
+			if err != nil {
+				return nil, fmt.Errorf("in %s: %w", revision, err)
+			}
+			file.Dir = filepath.ToSlash(workspace.AbsPath(dir))
+			return file, nil
+		}
+		if abs := tree.Abs(dir); abs == filepath.Dir(abs) {
+			return nil, nil
+		}
+	}
+}

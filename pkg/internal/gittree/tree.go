@@ -1,0 +1,222 @@
+package gittree
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/edsctl/edsctl/pkg/input"
+)
+
+// The modes of git's tree entries, apart from those of regular files.
+const (
+	directoryMode = "040000"
+	linkMode      = "120000"
+	submoduleMode = "160000"
+)
+
+// maxLinks ends a loop of symbolic links.
+const maxLinks = 40
+
+// Tree is an input.Tree with the files of a commit in the place of those in the checkout.
+type Tree struct {
+	Commit string
+
+	root, cwd string
+	disk      input.Tree
+	blobs     *blobReader
+	entries   map[string]*entry // by absolute path
+	untracked map[string]bool   // ignored files and directories, and submodules, by absolute path
+}
+
+// entry is a file, link or directory of the commit. It implements fs.FileInfo.
+type entry struct {
+	name, id string
+	mode     fs.FileMode
+	size     int64
+	children []fs.DirEntry
+}
+
+func (e *entry) Name() string       { return e.name }
+func (e *entry) Size() int64        { return e.size }
+func (e *entry) Mode() fs.FileMode  { return e.mode }
+func (e *entry) ModTime() time.Time { return time.Time{} }
+func (e *entry) IsDir() bool        { return e.mode.IsDir() }
+func (e *entry) Sys() any           { return nil }
+
+func (t *Tree) list(ctx context.Context) error {
+	listing, err := t.git(ctx, "ls-tree", "-r", "-t", "-l", "-z", t.Commit)
+	if err != nil {
+		return err
+	}
+	t.entries, t.untracked = map[string]*entry{t.root: {name: filepath.Base(t.root), mode: fs.ModeDir}}, map[string]bool{}
+	for record := range strings.FieldsFuncSeq(listing, isNUL) {
+		head, name, _ := strings.Cut(record, "\t")
+		words, path := strings.Fields(head), t.inCheckout(name) // MODE TYPE ID SIZE
+		parent := t.entries[filepath.Dir(path)]
+		if len(words) != 4 || parent == nil {
+			return fmt.Errorf("git ls-tree: unexpected entry %q", record)
+		}
+		e := &entry{name: filepath.Base(path), id: words[2]}
+		switch words[0] {
+		case submoduleMode:
+			t.untracked[path] = true
+			continue
+		case directoryMode:
+			e.mode = fs.ModeDir
+		case linkMode:
+			e.mode = fs.ModeSymlink
+		}
+		e.size, _ = strconv.ParseInt(words[3], 10, 64) // a directory has "-"
+		t.entries[path], parent.children = e, append(parent.children, fs.FileInfoToDirEntry(e))
+	}
+	ignored, err := t.git(ctx, "ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory")
+	for name := range strings.FieldsFuncSeq(ignored, isNUL) {
+		t.untracked[t.inCheckout(name)] = true
+	}
+	return err
+}
+
+func isNUL(r rune) bool { return r == 0 }
+
+// Root returns the top directory of the checkout, relative to the working directory.
+func (t *Tree) Root() string { return t.Rel(t.root) }
+
+// Tracks reports whether git can have a version of a name: it is in the checkout, and neither ignored nor in a submodule.
+func (t *Tree) Tracks(name string) bool {
+	path, err := t.disk.RealPath(name)
+	if err != nil {
+		path, _ = t.resolve(name)
+	}
+	return t.tracks(path)
+}
+
+func (t *Tree) tracks(path string) bool {
+	if t.entries[path] != nil {
+		return true
+	}
+	for ; !t.untracked[path] && path != filepath.Dir(path); path = filepath.Dir(path) {
+		if path == t.root {
+			return true
+		}
+	}
+	return false
+}
+
+// resolve returns the absolute path of a name without links, whether or not the file exists.
+func (t *Tree) resolve(name string) (string, error) {
+	split := func(from, name string) (string, []string) {
+		if volume := filepath.VolumeName(name); filepath.IsAbs(name) {
+			from, name = volume+string(filepath.Separator), name[len(volume):]
+		}
+		return from, strings.Split(filepath.ToSlash(name), "/")
+	}
+	path, rest := split(t.cwd, name)
+	for links := 0; len(rest) > 0; {
+		next := filepath.Join(path, rest[0])
+		rest = rest[1:]
+		target, err := t.linkTarget(next)
+		if err != nil {
+			return next, err
+		}
+		if target == "" {
+			path = next
+			continue
+		}
+		if links++; links > maxLinks {
+			return next, errors.New("too many levels of symbolic links")
+		}
+		from, elements := split(path, target)
+		path, rest = from, append(elements, rest...)
+	}
+	return path, nil
+}
+
+// linkTarget returns "" if the path is not a link.
+func (t *Tree) linkTarget(path string) (string, error) {
+	switch e := t.entries[path]; {
+	case e != nil && e.mode == fs.ModeSymlink:
+		target, err := t.blobs.read(e.id)
+		return string(target), err
+	case t.tracks(path):
+		return "", nil
+	}
+	target, _ := os.Readlink(path) // it fails for anything but a link
+	return target, nil
+}
+
+// find returns the entry of a name. It returns only a path if the name is to be read from disk.
+func (t *Tree) find(name string) (path string, e *entry, err error) {
+	if name == input.Stdin {
+		return name, nil, nil
+	}
+	if path, err = t.resolve(name); err != nil {
+		return path, nil, err
+	}
+	if e = t.entries[path]; e == nil && t.tracks(path) {
+		return path, nil, fs.ErrNotExist
+	}
+	if e == nil && strings.HasPrefix(name, "/dev/") { // the link of a pipe names no file
+		return name, nil, nil
+	}
+	return path, e, nil
+}
+
+// Stat implements input.Tree.
+func (t *Tree) Stat(name string) (fs.FileInfo, error) {
+	path, e, err := t.find(name)
+	switch {
+	case err != nil:
+		return nil, err
+	case e == nil:
+		return t.disk.Stat(path)
+	}
+	return e, nil
+}
+
+// ReadDir implements input.Tree.
+func (t *Tree) ReadDir(name string) ([]fs.DirEntry, error) {
+	path, e, err := t.find(name)
+	switch {
+	case err != nil:
+		return nil, err
+	case e == nil:
+		return t.disk.ReadDir(path)
+	case !e.IsDir():
+		return nil, errors.New("not a directory")
+	}
+	return slices.SortedFunc(slices.Values(e.children), func(a, b fs.DirEntry) int { return cmp.Compare(a.Name(), b.Name()) }), nil
+}
+
+// ReadFile implements input.Tree.
+func (t *Tree) ReadFile(ctx context.Context, name string, maxBytes int64) ([]byte, error) {
+	path, e, err := t.find(name)
+	switch {
+	case err != nil:
+		return nil, err
+	case e == nil:
+		return t.disk.ReadFile(ctx, path, maxBytes)
+	case e.IsDir():
+		return nil, errors.New("is a directory")
+	case e.size > maxBytes:
+		return nil, &input.TooLargeError{Limit: maxBytes}
+	}
+	return t.blobs.read(e.id)
+}
+
+// RealPath implements input.Tree.
+func (t *Tree) RealPath(name string) (string, error) {
+	path, e, err := t.find(name)
+	if err == nil && e == nil {
+		return t.disk.RealPath(path)
+	}
+	return path, err
+}

@@ -1,0 +1,266 @@
+package impact
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"math"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// The kinds of reasons. A change whose effect is not computed has its field as the kind.
+const (
+	reasonShift    = "shift"
+	reasonFailures = "failures"
+	reasonRejected = "rejected"
+	reasonRemoved  = "removed"
+	reasonMissing  = "missing-file"
+	// anyNotComputed accepts every change whose effect is not computed.
+	anyNotComputed = "not-computed"
+)
+
+// negligible is the largest share that is taken for a rounding error.
+const negligible = 1e-9
+
+// Verdict says whether a change passes the gate.
+type Verdict struct {
+	Passed   bool    `json:"passed"`
+	MaxShift float64 `json:"max_shift"`
+	// LargestShift is the largest share of the traffic of a route or cluster that moves.
+	LargestShift float64  `json:"largest_shift"`
+	Reasons      []Reason `json:"reasons"`
+	Accepted     []Reason `json:"accepted"`
+}
+
+// Reason is why a change fails the gate.
+type Reason struct {
+	Kind    string `json:"kind"`
+	Subject string `json:"subject"`
+	Message string `json:"message"`
+	Accept  string `json:"accept"` // the argument of --accept that approves it
+	File    string `json:"file,omitempty"`
+	Line    int    `json:"line,omitempty"`
+	InOld   bool   `json:"in_old,omitempty"`
+	// Change is set if the reason is that the effect of this change is not computed.
+	Change *diff.Change `json:"change,omitempty"`
+}
+
+func newReason(kind, subject string, at diff.Change, message string) Reason {
+	kind, subject = word(strings.ReplaceAll(kind, " ", ".")), word(subject)
+	return Reason{Kind: kind, Subject: subject, Message: message, Accept: kind + ":" + subject, File: at.File, Line: at.Line, InOld: at.InOld}
+}
+
+var needsQuoting = regexp.MustCompile(`[^\pL\pN_./:@+-]`)
+
+// word returns a name in a form that needs no quoting in a shell or in YAML.
+func word(name string) string {
+	return needsQuoting.ReplaceAllString(strings.NewReplacer(" > ", "/", "[", ".", "]", "").Replace(name), "_")
+}
+
+func (r *Result) fail(kind string, at diff.Change, format string, args ...any) {
+	r.failFor(kind, r.Name, at, fmt.Sprintf(format, args...))
+}
+
+func (r *Result) failFor(kind, subject string, at diff.Change, message string) {
+	r.reasons = append(r.reasons, newReason(kind, subject, at, message))
+}
+
+// Acceptance approves some reasons in advance.
+type Acceptance struct {
+	Text    string
+	kind    string
+	subject *regexp.Regexp
+}
+
+// ParseAcceptance parses KIND or KIND:SUBJECT. A * in the subject matches any text.
+func ParseAcceptance(text string) (Acceptance, error) {
+	kind, subject, limited := strings.Cut(text, ":")
+	if kind == "" || kind != word(kind) || limited && subject == "" {
+		return Acceptance{}, fmt.Errorf("must have the form KIND or KIND:SUBJECT, where KIND is %s, %s, %s, %s, %s, %s or the name of a field",
+			reasonShift, reasonFailures, reasonRejected, reasonRemoved, reasonMissing, anyNotComputed)
+	}
+	parts := strings.Split(cmp.Or(subject, "*"), "*")
+	for i, part := range parts {
+		parts[i] = regexp.QuoteMeta(word(part))
+	}
+	return Acceptance{text, kind, regexp.MustCompile("^" + strings.Join(parts, ".*") + "$")}, nil
+}
+
+// Approves reports whether a reason is accepted. The name of a field also approves the fields inside it.
+func (a Acceptance) Approves(r Reason) bool {
+	ofField := r.Change != nil && (a.kind == anyNotComputed || strings.Contains("."+r.Kind+".", "."+a.kind+"."))
+	return (a.kind == r.Kind || ofField) && a.subject.MatchString(r.Subject)
+}
+
+// Gate decides whether the change may be merged. maxShift is a fraction.
+func (report *Report) Gate(maxShift float64, accepted []Acceptance) *Verdict {
+	v := &Verdict{MaxShift: maxShift, Reasons: []Reason{}, Accepted: []Reason{}}
+	var reasons, notComputed []Reason
+	for _, r := range report.Results {
+		reasons = append(reasons, r.reasons...)
+		for i := range r.Traffic {
+			t := &r.Traffic[i]
+			moved := r.movedShare(t)
+			v.LargestShift = max(v.LargestShift, moved)
+			reasons = append(reasons, r.trafficReasons(t, moved, maxShift)...)
+		}
+		for i, change := range r.Changes {
+			if change.Effect == diff.NotComputed {
+				notComputed = append(notComputed, r.notComputedReason(&r.Changes[i]))
+			}
+		}
+	}
+	order := []string{reasonRejected, reasonMissing, reasonRemoved, reasonFailures, reasonShift}
+	slices.SortStableFunc(reasons, func(a, b Reason) int { return slices.Index(order, a.Kind) - slices.Index(order, b.Kind) })
+	seen := map[string]bool{}
+	for _, reason := range append(reasons, notComputed...) {
+		list := &v.Reasons
+		if slices.ContainsFunc(accepted, func(a Acceptance) bool { return a.Approves(reason) }) {
+			list = &v.Accepted
+		}
+		if key := fmt.Sprint(list == &v.Accepted, reason.Accept, " ", reason.File); !seen[key] {
+			seen[key], *list = true, append(*list, reason)
+		}
+	}
+	v.Passed = len(v.Reasons) == 0
+	return v
+}
+
+// notComputedReason returns the reason for a change, with the outer two fields of its path as the argument of --accept.
+func (r *Result) notComputedReason(change *diff.Change) Reason {
+	field := cmp.Or(change.Field, string(change.Kind))
+	if change.Kind == kindListener {
+		field = strings.TrimPrefix(field, "filters.")
+	}
+	reason := newReason(field, r.Name, *change, r.Name+" has a change whose effect is not computed")
+	if names := strings.SplitN(field, ".", 3); len(names) == 3 && field == word(field) && change.Kind != kindFile {
+		reason.Accept = names[0] + "." + names[1] + ":" + reason.Subject
+	}
+	reason.Change = change
+	return reason
+}
+
+func (r *Result) trafficReasons(t *diff.Traffic, moved, maxShift float64) (reasons []Reason) {
+	at := r.Changes[max(0, slices.IndexFunc(r.Changes, func(c diff.Change) bool { return c.Effect == diff.Computed }))]
+	if !accepted(t) {
+		return []Reason{newReason(reasonRejected, cmp.Or(r.NewFile, r.Name), at, rejection(t.Client, t.NewVerdict, t.NewMessage))}
+	}
+	client := ""
+	if t.Client != diag.Envoy.String() {
+		client = " with gRPC"
+	}
+	before, after := failingShare(t.Before), failingShare(t.After)
+	if after > before+negligible {
+		reasons = append(reasons, newReason(reasonFailures, r.Name, at,
+			fmt.Sprintf("more requests of %s fail%s: %s -> %s", r.Name, client, percent(before), percent(after))))
+	}
+	if moved > maxShift+negligible && moved > after-before+negligible { // requests that only fail are reported once
+		reasons = append(reasons, newReason(reasonShift, r.Name, at,
+			fmt.Sprintf("%s of the traffic of %s moves%s; the limit is %s", percent(moved), r.Name, client, percent(maxShift))))
+	}
+	return reasons
+}
+
+func rejection(client, verdict, message string) string {
+	name := map[string]string{diag.Envoy.String(): "Envoy", diag.GRPC.String(): "gRPC"}[client]
+	action := cmp.Or(map[string]string{string(diag.Rejected): "rejects", string(diag.Ignored): "ignores"}[verdict], "may not accept")
+	first, _, _ := strings.Cut(message, "\n")
+	return strings.TrimSuffix(fmt.Sprintf("%s %s the new version: %s", name, action, first), ": ")
+}
+
+func percent(share float64) string { return strconv.FormatFloat(100*share, 'g', 4, 64) + "%" }
+
+// accepted reports whether the client uses the new version, or has no use for either.
+func accepted(t *diff.Traffic) bool {
+	return t.NewVerdict == string(diag.Accept) || t.NewVerdict == string(diag.NotApplicable)
+}
+
+// differs reports whether any request has another outcome.
+func differs(t diff.Traffic) bool {
+	return !accepted(&t) || len(t.Clusters)+len(t.Endpoints)+t.Others.Count > 0 || movedShare(&t) > negligible ||
+		math.Abs(failingShare(t.After)-failingShare(t.Before)) > negligible
+}
+
+// failingShare is the share of the requests that is dropped, finds no endpoint or goes to one that is known to be down.
+func failingShare(r *simulate.Result) float64 {
+	share := r.Dropped + r.Unavailable
+	for i := range r.Endpoints {
+		if e := &r.Endpoints[i]; e.Health == "UNHEALTHY" || e.Health == "TIMEOUT" {
+			share += e.Share
+		}
+	}
+	return share
+}
+
+// movedShare is the share of the traffic that moves. With a hash policy, settings can move keys without changing a share,
+// and replacing a host changes the shares of its neighbours on the ring, which does not count.
+func (r *Result) movedShare(t *diff.Traffic) float64 {
+	if t.KeysMoved == nil {
+		return movedShare(t)
+	}
+	balance := map[string]int{}
+	onlyHosts, anyHosts := true, false
+	for _, c := range r.Changes {
+		onlyHosts = onlyHosts && (c.Kind == diff.Added || c.Kind == diff.Removed || c.Effect != diff.Computed)
+		anyHosts = anyHosts || movesEndpoints(c) || c.Kind == diff.Weight || c.Kind == diff.Health || c.Kind == diff.LocalityWeight
+	}
+	if !anyHosts {
+		return max(movedShare(t), *t.KeysMoved)
+	}
+	for sign, side := range map[int]*simulate.Result{-1: t.Before, 1: t.After} {
+		for i := range side.Endpoints {
+			e := &side.Endpoints[i]
+			balance[fmt.Sprint(e.Priority, e.Locality, e.Weight, e.Health)] += sign
+		}
+	}
+	maps.DeleteFunc(balance, func(_ string, n int) bool { return n == 0 })
+	if onlyHosts && len(balance) == 0 {
+		return 0
+	}
+	return movedShare(t)
+}
+
+// movedShare is half the sum of the changes of all shares. The hosts that only one side has count as one destination for
+// each locality of a cluster, so that replacing a host moves nothing.
+func movedShare(t *diff.Traffic) float64 {
+	type destination struct {
+		cluster, address string
+		priority         uint32
+		locality         simulate.LocalityID
+	}
+	sides := map[destination]int{} // a bit for each side that has a host
+	for bit, side := range []*simulate.Result{t.Before, t.After} {
+		for i := range side.Endpoints {
+			sides[destination{cluster: side.Endpoints[i].Cluster, address: side.Endpoints[i].Address}] |= 1 << bit
+		}
+	}
+	deltas := map[destination]float64{}
+	untraced := t.After.Untraced - t.Before.Untraced
+	for bit, side := range []*simulate.Result{t.Before, t.After} {
+		sign := float64(2*bit - 1)
+		for i := range side.Endpoints {
+			e := &side.Endpoints[i]
+			to := destination{cluster: e.Cluster, address: e.Address}
+			if sides[to] != 0b11 {
+				to = destination{cluster: e.Cluster, priority: e.Priority, locality: e.Locality}
+			}
+			deltas[to] += sign * e.Share
+		}
+		for _, cluster := range side.Clusters {
+			deltas[destination{cluster: cluster.Name, address: "untraced"}] += sign * cluster.Untraced
+			untraced -= sign * cluster.Untraced
+		}
+	}
+	sum := math.Abs(t.Dropped.Delta) + math.Abs(t.Unavailable.Delta) + math.Abs(t.LocalReply.Delta) + math.Abs(untraced)
+	for _, delta := range deltas {
+		sum += math.Abs(delta)
+	}
+	return min(math.Round(sum/2*1e10)/1e10, 1) // rounding hides the order of the sum
+}

@@ -1,0 +1,264 @@
+package impact
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"math"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/envoyjson"
+	"github.com/edsctl/edsctl/pkg/internal/pairing"
+	"github.com/edsctl/edsctl/pkg/internal/workspace"
+)
+
+// The kinds of files that are compared only as text.
+const (
+	templateFile = "template"
+	meshFile     = "mesh-object"
+	xdsFile      = "unread-resource"
+)
+
+var (
+	meshObject = regexp.MustCompile(`apiVersion"?:\s*["']?((networking|security|extensions)\.istio\.io|gateway\.(networking\.k8s|envoyproxy)\.io)/`)
+	envoyType  = regexp.MustCompile(`type\.googleapis\.com/envoy\.`)
+)
+
+// text is a part of the input that can reach Envoy, but that was not decoded.
+type text struct {
+	kind   string // of the file, or the type of an Any
+	owner  string // the names of the mappings around an Any
+	file   string
+	line   int
+	data   []byte // of a whole file
+	digest string
+}
+
+// compareUnevaluated reports the changes in files that were not evaluated, and in each Any whose type is not known.
+func (c *comparison) compareUnevaluated(changed []filePair, reported map[string]bool) error {
+	var files, anys [2][]*text
+	for _, p := range changed {
+		for i, f := range []*workspace.File{p.Old, p.New} {
+			if f == nil || reported[f.Name] && !isConfiguration(f) {
+				continue
+			}
+			whole, err := []*side{c.was, c.now}[i].unevaluated(f)
+			if err != nil {
+				return fmt.Errorf("%s: %w", f.Name, err)
+			}
+			files[i], anys[i] = append(files[i], whole...), append(anys[i], unknownAnys(f)...)
+		}
+	}
+	keyOf := func(t *text) pairing.Key { return pairing.Key{Name: t.kind, Owner: t.owner, File: t.file} }
+	for _, p := range pairing.Match(files[0], files[1], keyOf) {
+		c.compareTexts(p.Old, p.New)
+	}
+	for _, p := range pairing.Match(anys[0], anys[1], keyOf) {
+		// One that only one side has is part of a change that has been reported, unless it is a resource of its own.
+		switch either := cmp.Or(p.New, p.Old); {
+		case p.Old != nil && p.New != nil && p.Old.kind == p.New.kind && p.Old.digest != p.New.digest:
+			change := diff.Change{Kind: kindFile, Field: either.kind, Effect: typeEffect(either.kind), File: either.file, Line: either.line}
+			c.add(newResult(cmp.Or(either.owner, either.file), p.Old.file, p.New.file, change))
+		case (p.Old == nil || p.New == nil) && isUnreadResource(either.kind):
+			c.compareTexts(p.Old, p.New)
+		}
+	}
+	for _, name := range c.Submodules {
+		c.add(newResult(name, name, name, diff.Change{
+			Kind: kindFile, Field: "submodule", Text: "the submodule changed, and its files are not compared", Effect: diff.NotComputed, File: name,
+		}))
+	}
+	return nil
+}
+
+// compareTexts compares two versions of a file, either of which may be nil.
+func (c *comparison) compareTexts(was, now *text) {
+	either := cmp.Or(now, was)
+	what := cmp.Or(map[string]string{templateFile: "a template", meshFile: "Istio or Gateway API objects"}[either.kind], "Envoy configuration")
+	change := diff.Change{Kind: kindFile, Field: either.kind, Effect: diff.NotComputed, File: either.file, Line: max(either.line, 1), InOld: now == nil}
+	r := newResult(either.file, cmp.Or(was, &text{}).file, cmp.Or(now, &text{}).file)
+	switch {
+	case was == nil:
+		change.Text = "added"
+	case now == nil:
+		change.Text = "removed"
+	case bytes.Equal(was.data, now.data) || was.content() == now.content():
+		return
+	default:
+		change.Text, change.Line = "changed", firstDifferentLine(was.data, now.data)
+	}
+	change.Text += ", with " + what + " that edsctl did not evaluate"
+	r.Changes = []diff.Change{change}
+	c.add(r)
+}
+
+// unevaluated returns a file if all or part of it can affect Envoy and was not evaluated.
+func (s Side) unevaluated(f *workspace.File) ([]*text, error) {
+	t := &text{file: f.Name, data: f.Data}
+	if t.data == nil && f.Skipped { // the workspace does not keep such files
+		var err error
+		if t.data, err = s.Tree.ReadFile(context.Background(), f.Name, math.MaxInt); err != nil {
+			return nil, err
+		}
+	}
+	switch {
+	case f.Unevaluated():
+		t.kind = templateFile
+	case !isConfiguration(f) && s.feedsTemplate(t):
+		t.kind = templateFile
+	case meshObject.Match(t.data):
+		t.kind = meshFile
+	case !isConfiguration(f) && envoyType.Match(t.data) && f.SkipReason != "written by edsctl":
+		t.kind = xdsFile
+	default:
+		return nil, nil
+	}
+	return []*text{t}, nil
+}
+
+var valuesReference = regexp.MustCompile(`\.Values((\.\w+)*)`)
+
+// feedsTemplate reports whether a file has the values of a Helm chart with Envoy templates. It then sets the digest to that
+// of the values which those templates name, so that a new image tag is not taken for a change to Envoy.
+func (s Side) feedsTemplate(values *text) bool {
+	if isValues, _ := path.Match("values*.y*ml", path.Base(values.file)); !isValues { // the pattern is valid
+		return false
+	}
+	docs, err := document.ParseYAML(values.data, document.Limits{})
+	var d digester
+	for _, template := range s.Templates {
+		if !strings.HasPrefix(template.Name, path.Join(path.Dir(values.file), "templates")+"/") {
+			continue
+		}
+		if err != nil || len(docs) == 0 {
+			return true
+		}
+		for _, match := range valuesReference.FindAllSubmatch(template.Data, -1) {
+			n := envoyjson.Descend(docs[0].Root, strings.FieldsFunc(string(match[1]), func(r rune) bool { return r == '.' })...)
+			values.digest += d.digest(n)
+		}
+	}
+	return values.digest != ""
+}
+
+// content is equal for two versions of a text that mean the same.
+func (t *text) content() string {
+	if t.digest != "" {
+		return t.digest
+	}
+	return textDigest(t.file, t.data)
+}
+
+// textDigest is equal for two versions of a file that differ only in line endings or, for YAML and JSON, in formatting.
+func textDigest(name string, data []byte) string {
+	if slices.Contains([]string{".yaml", ".yml", ".json"}, path.Ext(name)) && !bytes.Contains(data, []byte("{{")) && !bytes.Contains(data, []byte("#@")) {
+		if docs, err := document.ParseYAML(data, document.Limits{}); err == nil {
+			var d digester
+			var digests []string
+			for _, doc := range docs {
+				digests = append(digests, d.digest(doc.Root))
+			}
+			return strings.Join(digests, "")
+		}
+	}
+	return sum(string(bytes.ReplaceAll(data, []byte("\r\n"), []byte("\n"))))
+}
+
+func sum(text string) string {
+	digest := sha256.Sum256([]byte(text))
+	return string(digest[:])
+}
+
+// digester computes digests of YAML values that do not depend on the order of keys. It visits each node once, however many
+// aliases lead to it.
+type digester struct{ known map[document.Node]string }
+
+func (d *digester) digest(n document.Node) string {
+	n = n.Target()
+	if n.Kind() == document.Scalar {
+		return sum(n.Text())
+	}
+	if digest, ok := d.known[n]; ok {
+		return digest
+	}
+	if d.known == nil {
+		d.known = map[document.Node]string{}
+	}
+	d.known[n] = "" // ends a cycle
+	var parts []string
+	for child := n.First(); child.IsValid(); child = child.Next() {
+		part := d.digest(child)
+		if n.Kind() == document.Mapping {
+			child = child.Next()
+			part += d.digest(child)
+		}
+		parts = append(parts, part)
+	}
+	if n.Kind() == document.Mapping {
+		slices.Sort(parts)
+	}
+	d.known[n] = sum(fmt.Sprint(n.Kind(), parts))
+	return d.known[n]
+}
+
+// isUnreadResource reports whether a type is an xDS resource that the loader passes over.
+func isUnreadResource(name string) bool {
+	return slices.Contains([]string{"Secret", "Runtime", "ScopedRouteConfiguration", "TypedExtensionConfig", "VirtualHost"}, strings.TrimPrefix(path.Ext(name), "."))
+}
+
+// unknownAnys returns the values in a file, and in those that it references, of which the decoder keeps only the type.
+func unknownAnys(f *workspace.File) []*text {
+	var d digester
+	found := map[document.Node][]*text{} // below each node, which aliases may reach again
+	var visit func(n document.Node, file string) []*text
+	visit = func(n document.Node, file string) (below []*text) {
+		n = n.Target()
+		if known, ok := found[n]; ok || n.Kind() == document.Scalar {
+			return known
+		}
+		found[n] = nil
+		if url, _, ok := envoyjson.TypeURL(n); ok && envoyjson.IsMapping(n) {
+			_, err := envoyapi.Types.FindMessageByURL(url)
+			if name := envoyapi.MessageName(url); err != nil && !strings.HasPrefix(name, "envoy.api.v2.") || isUnreadResource(name) && !f.Skipped && !hasDump(f) {
+				found[n] = []*text{{kind: name, file: file, line: n.Span().Start.Line, digest: d.digest(n)}}
+				return found[n]
+			}
+		}
+		for child := n.First(); child.IsValid() && len(below) < maxUnknownAnys; child = child.Next() {
+			for _, t := range visit(child, file) {
+				own := *t
+				if name := envoyjson.TextOf(n, "name"); name != "" {
+					own.owner = strings.TrimSuffix(name+" > "+t.owner, " > ")
+				}
+				below = append(below, &own)
+			}
+		}
+		found[n] = below
+		return below
+	}
+	var texts []*text
+	for _, file := range append([]eds.FollowedFile{{Name: f.Name, Docs: slices.Concat(f.Docs, f.Embedded)}}, f.FollowedDocs...) {
+		for _, doc := range file.Docs {
+			if isConfiguration(f) {
+				texts = append(texts, visit(doc.Root, file.Name)...)
+			}
+		}
+	}
+	return texts
+}
+
+// maxUnknownAnys bounds what nested aliases can multiply.
+const maxUnknownAnys = 100_000
+
+func hasDump(f *workspace.File) bool {
+	return slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.Shape == eds.ShapeConfigDump })
+}

@@ -1,0 +1,164 @@
+package protodiff
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protoreflect"
+)
+
+// unordered reports whether the order of a list has no meaning. Any list that is not named here is taken to be ordered.
+func unordered(f protoreflect.FieldDescriptor) bool {
+	switch shortName(f) {
+	case "ClusterLoadAssignment.endpoints", "LocalityLbEndpoints.lb_endpoints",
+		"StaticResources.listeners", "StaticResources.clusters", "StaticResources.secrets", "Listener.filter_chains",
+		"RouteConfiguration.virtual_hosts", "VirtualHost.domains", "RouteMatch.headers", "RouteMatch.query_parameters",
+		"FilterChainMatch.server_names", "FilterChainMatch.prefix_ranges", "FilterChainMatch.source_prefix_ranges",
+		"FilterChainMatch.source_ports", "FilterChainMatch.application_protocols", "LbSubsetSelector.keys":
+		return true
+	}
+	return strings.HasSuffix(string(f.Name()), "_headers_to_remove")
+}
+
+func (c *comparison) lists(was, now protoreflect.List, at Difference) {
+	f := at.Fields[len(at.Fields)-1]
+	if f.Message() == nil {
+		if !slices.Equal(scalars(f, was), scalars(f, now)) {
+			c.report(protoreflect.ValueOfList(was), protoreflect.ValueOfList(now), at)
+		}
+		return
+	}
+	partners, removed := pairElements(was, now)
+	for _, i := range removed {
+		element := at
+		element.OldPath, element.Removed = at.OldPath.Index(i), true
+		element.Elements = append(slices.Clip(at.Elements), was.Get(i).Message().Interface())
+		c.report(was.Get(i), protoreflect.Value{}, element)
+	}
+	var kept []int
+	for j, i := range partners {
+		if i >= 0 {
+			if kept = append(kept, i); was.Get(i).Equal(now.Get(j)) {
+				continue
+			}
+		}
+		element := at
+		element.NewPath, element.Elements = at.NewPath.Index(j), append(slices.Clip(at.Elements), now.Get(j).Message().Interface())
+		if element.Added = i < 0; element.Added {
+			c.report(protoreflect.Value{}, now.Get(j), element)
+			continue
+		}
+		element.OldPath, element.Elements = at.OldPath.Index(i), append(element.Elements, was.Get(i).Message().Interface())
+		c.values(was.Get(i), now.Get(j), element)
+	}
+	if !unordered(f) && !slices.IsSorted(kept) {
+		at.Old, at.New = order(was, slices.Sorted(slices.Values(kept))), order(was, kept)
+		c.found = append(c.found, at)
+	}
+}
+
+func scalars(f protoreflect.FieldDescriptor, list protoreflect.List) []string {
+	values := make([]string, list.Len())
+	for i := range values {
+		values[i] = list.Get(i).String()
+	}
+	if unordered(f) {
+		slices.Sort(values)
+	}
+	return values
+}
+
+func order(list protoreflect.List, indexes []int) string {
+	names := make([]string, len(indexes))
+	for k, i := range indexes {
+		names[k] = cmp.Or(identity(list.Get(i).Message()), "#"+strconv.Itoa(i+1))
+	}
+	return shorten("in the order " + strings.Join(names, ", "))
+}
+
+// pairElements returns the old index of each new element, or -1, and the old indexes that are left over.
+func pairElements(was, now protoreflect.List) (partners, removed []int) {
+	partners = slices.Repeat([]int{-1}, now.Len())
+	start := 0
+	for ; start < min(was.Len(), now.Len()) && was.Get(start).Equal(now.Get(start)); start++ {
+		partners[start] = start
+	}
+	end := was.Len()
+	for j := now.Len() - 1; j >= start && end > start && was.Get(end-1).Equal(now.Get(j)); j-- {
+		end--
+		partners[j] = end
+	}
+	for i := start; i < end; i++ {
+		removed = append(removed, i)
+	}
+	pairBy := func(keyOf func(protoreflect.Value) string) {
+		waiting := map[string][]int{}
+		for j, i := range partners {
+			if i < 0 && len(removed) > 0 {
+				key := keyOf(now.Get(j))
+				waiting[key] = append(waiting[key], j)
+			}
+		}
+		removed = slices.DeleteFunc(removed, func(i int) bool {
+			key := keyOf(was.Get(i))
+			open := waiting[key]
+			if len(open) > 0 {
+				partners[open[0]], waiting[key] = i, open[1:]
+			}
+			return len(open) > 0
+		})
+	}
+	if len(removed) == 0 {
+		return partners, nil
+	}
+	// Elements with the same identity, or without one, are paired in their order, so equal ones must be paired first.
+	if ambiguous(was, removed) || ambiguous(now, unpaired(partners)) {
+		pairBy(func(v protoreflect.Value) string { return string(fingerprint(v)) })
+	}
+	pairBy(func(v protoreflect.Value) string { return identity(v.Message()) })
+	return partners, removed
+}
+
+func unpaired(partners []int) (indexes []int) {
+	for j, i := range partners {
+		if i < 0 {
+			indexes = append(indexes, j)
+		}
+	}
+	return indexes
+}
+
+func ambiguous(list protoreflect.List, indexes []int) bool {
+	seen := make(map[string]bool, len(indexes))
+	for _, i := range indexes {
+		seen[identity(list.Get(i).Message())] = true
+	}
+	return len(seen) < len(indexes)
+}
+
+// identity returns what distinguishes an element from the others in its list, or "" if nothing does.
+func identity(m protoreflect.Message) string {
+	switch m := m.Interface().(type) {
+	case *corev3.HeaderValueOption:
+		return m.GetHeader().GetKey()
+	case *endpointv3.LocalityLbEndpoints:
+		l := m.GetLocality()
+		return fmt.Sprintf("priority %d %q/%q/%q", m.GetPriority(), l.GetRegion(), l.GetZone(), l.GetSubZone())
+	case *endpointv3.LbEndpoint:
+		a := m.GetEndpoint().GetAddress()
+		return fmt.Sprint(m.GetEndpointName(), a.GetPipe().GetPath(), a.GetEnvoyInternalAddress().GetServerListenerName(),
+			a.GetSocketAddress().GetAddress(), ":", a.GetSocketAddress().GetPortValue())
+	case interface {
+		proto.Message
+		GetName() string
+	}:
+		return m.GetName()
+	}
+	return ""
+}

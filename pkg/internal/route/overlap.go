@@ -1,0 +1,154 @@
+package route
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+)
+
+// Handover says that requests which one route took may go to another one after a change.
+type Handover struct {
+	From int // index in the old routes
+	To   int // index in the new routes, or -1 if the requests may match none
+}
+
+// Handovers compares two versions of the routes of a virtual host. origins has, for each new route, the index of the old
+// route with the same conditions, or -1. The result errs towards listing a handover that no request makes.
+func Handovers(before, after []*routev3.Route, origins []int) (handovers []Handover) {
+	successors := slices.Repeat([]int{-1}, len(before))
+	for j, i := range origins {
+		if i >= 0 {
+			successors[i] = j
+		}
+	}
+	if len(before) == len(after) && !slices.Contains(origins, -1) && slices.IsSorted(origins) {
+		return nil
+	}
+	was, now := requestSets(before), requestSets(after)
+	for _, set := range slices.Concat(was, now) {
+		set.lastOld, set.lastNew = lastChance(was, set), lastChance(now, set)
+	}
+	for i, from := range was {
+		if from.lastOld < i {
+			continue // it takes no requests
+		}
+		for j, to := range now[:min(from.lastNew+1, len(now))] {
+			unchanged := successors[i] >= 0 && origins[j] >= 0 && (origins[j] == i || origins[j] < i == (j < successors[i]))
+			if !unchanged && to.lastOld >= i && to.lastNew >= j && from.overlaps(to) {
+				handovers = append(handovers, Handover{i, j})
+			}
+		}
+		if from.lastNew == len(now) && (successors[i] < 0 || !from.partial) {
+			handovers = append(handovers, Handover{i, -1})
+		}
+	}
+	return handovers
+}
+
+// requestSet is the requests that meet the conditions of a route.
+type requestSet struct {
+	path       *routev3.RouteMatch // only the conditions on the path
+	start      string              // what every matching path starts with
+	conditions []string            // the others, encoded
+	exact      map[string]string   // the required values of headers
+	partial    bool                // the route takes only a fraction of the set
+	// lastOld and lastNew are the indexes of the last routes that can get any of the requests.
+	lastOld, lastNew int
+}
+
+func requestSets(routes []*routev3.Route) []*requestSet {
+	sets := make([]*requestSet, len(routes))
+	for i, r := range routes {
+		match := proto.CloneOf(r.GetMatch())
+		if match == nil {
+			match = &routev3.RouteMatch{}
+		}
+		s := &requestSet{
+			path:  &routev3.RouteMatch{PathSpecifier: match.PathSpecifier, CaseSensitive: match.CaseSensitive},
+			exact: map[string]string{}, partial: match.GetRuntimeFraction() != nil,
+		}
+		if s.start = pathStart(match); match.GetSafeRegex() != nil {
+			if re, err := regexp.Compile(match.GetSafeRegex().GetRegex()); err == nil {
+				s.start, _ = re.LiteralPrefix()
+			}
+		}
+		for _, h := range match.GetHeaders() {
+			s.conditions = append(s.conditions, "header"+encode(h))
+			if p := headerPattern(h); p.GetExact() != "" && !p.GetIgnoreCase() && !h.GetInvertMatch() {
+				s.exact[strings.ToLower(h.GetName())] = p.GetExact()
+			}
+		}
+		for _, q := range match.GetQueryParameters() {
+			s.conditions = append(s.conditions, "query"+encode(q))
+		}
+		match.PathSpecifier, match.CaseSensitive, match.RuntimeFraction, match.Headers, match.QueryParameters = nil, nil, nil, nil, nil
+		if proto.Size(match) > 0 {
+			s.conditions = append(s.conditions, encode(match))
+		}
+		sets[i] = s
+	}
+	return sets
+}
+
+// lastChance returns the index of the first route that takes all of a set, or the number of routes if there is none.
+func lastChance(routes []*requestSet, set *requestSet) int {
+	if i := slices.IndexFunc(routes, func(r *requestSet) bool { return !r.partial && r.contains(set) }); i >= 0 {
+		return i
+	}
+	return len(routes)
+}
+
+// contains reports whether it is certain that every request of other is in s.
+func (s *requestSet) contains(other *requestSet) bool {
+	if !strings.HasPrefix(other.start, s.start) && s.start != "/" ||
+		slices.ContainsFunc(s.conditions, func(c string) bool { return !slices.Contains(other.conditions, c) }) {
+		return false
+	}
+	if other.path.GetConnectMatcher() != nil || proto.Equal(s.path, other.path) {
+		return proto.Equal(s.path, other.path)
+	}
+	if _, isPrefix := s.path.GetPathSpecifier().(*routev3.RouteMatch_Prefix); isPrefix {
+		return len(s.path.GetPrefix()) <= 1 && strings.HasPrefix("/", s.path.GetPrefix()) || strings.HasPrefix(other.start, s.path.GetPrefix())
+	}
+	return other.isOnePath() && s.matchesPath(other.start)
+}
+
+// overlaps reports whether a request can be in both sets.
+func (s *requestSet) overlaps(other *requestSet) bool {
+	for name, value := range s.exact {
+		if required, ok := other.exact[name]; ok && required != value {
+			return false
+		}
+	}
+	switch {
+	case (s.path.GetConnectMatcher() == nil) != (other.path.GetConnectMatcher() == nil):
+		return false
+	case s.isOnePath():
+		return other.matchesPath(s.start) || other.path.GetPathMatchPolicy() != nil
+	case other.isOnePath():
+		return other.overlaps(s)
+	}
+	return strings.HasPrefix(s.start, other.start) || strings.HasPrefix(other.start, s.start)
+}
+
+func (s *requestSet) isOnePath() bool { return s.path.GetPath() != "" && s.path.GetPath() == s.start }
+
+// matchesPath reports whether a path is certain to meet the conditions on the path.
+func (s *requestSet) matchesPath(path string) bool {
+	m := matcher{request: &received{path: path}, client: diag.Envoy}
+	return m.path(s.path) && len(m.undecided) == 0
+}
+
+// HostFor returns the virtual host that serves a domain, which may have a wildcard, or nil.
+func HostFor(config *routev3.RouteConfiguration, domain string) *routev3.VirtualHost {
+	if domain == "*" {
+		domain = "\x00" // a name that only "*" matches
+	}
+	hosts := &routev3.RouteConfiguration{VirtualHosts: config.GetVirtualHosts()}
+	return findHost(hosts, &received{headers: []Header{{":authority", domain}}}, diag.Envoy)
+}

@@ -1,0 +1,104 @@
+package render
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/diff"
+)
+
+// The headings of the changes that have no traffic table.
+const (
+	notComputedHeading = "Can affect requests, but the effect is not computed"
+	noEffectHeading    = "Cannot affect requests"
+)
+
+// diffGroups are the changes of a Diff by their effect. A subject can be in several groups.
+type diffGroups struct{ computed, notComputed, noEffect []DiffAssignment }
+
+func (d *Diff) groups() diffGroups {
+	g := diffGroups{noEffect: d.Other}
+	for _, a := range d.Assignments {
+		computed, rest := *a.Result, *a.Result
+		computed.Changes, rest.Changes, rest.Traffic = nil, nil, nil
+		for _, c := range a.Changes {
+			if c.Effect == diff.NotComputed {
+				rest.Changes = append(rest.Changes, c)
+			} else {
+				computed.Changes = append(computed.Changes, c)
+			}
+		}
+		if len(computed.Changes)+len(a.Findings) > 0 || slices.ContainsFunc(a.Traffic, showsEffect) {
+			g.computed = append(g.computed, DiffAssignment{&computed, a.Findings})
+		}
+		if len(rest.Changes) > 0 {
+			g.notComputed = append(g.notComputed, DiffAssignment{Result: &rest})
+		}
+	}
+	return g
+}
+
+func showsEffect(t diff.Traffic) bool {
+	return verdictShift(&t) != "" || movedTraffic(&t) > 0
+}
+
+func movedTraffic(t *diff.Traffic) float64 {
+	if t.Before == nil || t.After == nil {
+		return 0
+	}
+	return diff.MovedTraffic(t.Before, t.After)
+}
+
+func countChanges(group []DiffAssignment) (n int) {
+	for _, a := range group {
+		n += len(a.Changes)
+	}
+	return n
+}
+
+// summary counts the changes in each group.
+func (g diffGroups) summary() string {
+	var parts []string
+	add := func(group []DiffAssignment, what string) {
+		if n := countChanges(group); n > 0 {
+			parts = append(parts, plural(n, "change")+" "+what)
+		}
+	}
+	add(g.computed, "with a computed effect on traffic")
+	add(g.notComputed, "that can affect requests but whose effect is not computed")
+	add(g.noEffect, "that cannot affect requests")
+	return cmp.Or(strings.Join(parts, "; "), "No changes") + "."
+}
+
+// heading counts the changes of a subject.
+func (a *DiffAssignment) heading() string {
+	if len(a.Changes) == 0 {
+		return "the traffic changes"
+	}
+	return plural(len(a.Changes), "change")
+}
+
+func (a *DiffAssignment) largestMove() (moved float64) {
+	for i := range a.Traffic {
+		moved = max(moved, movedTraffic(&a.Traffic[i]))
+	}
+	return moved
+}
+
+// summary counts the changes of a subject and says how much traffic they move.
+func (a *DiffAssignment) summary() string {
+	if moved := a.largestMove(); moved > 0 {
+		return a.heading() + ", " + percent(moved) + " of the requests go elsewhere"
+	}
+	return a.heading()
+}
+
+// byLargestMove returns a group with the largest moves first.
+func byLargestMove(group []DiffAssignment) []DiffAssignment {
+	moves := map[*diff.Result]float64{}
+	for i := range group {
+		moves[group[i].Result] = group[i].largestMove()
+	}
+	return slices.SortedStableFunc(slices.Values(group), func(a, b DiffAssignment) int { return cmp.Compare(moves[b.Result], moves[a.Result]) })
+}
