@@ -23,11 +23,11 @@ type File struct {
 
 	tree     Tree
 	maxBytes int64
-	data     []byte // the content of a file from InMemory
+	data     *[]byte // the content of a file from InMemory; a pointer keeps File comparable
 }
 
 // InMemory returns a named input that has no file.
-func InMemory(name string, data []byte) *File { return &File{Name: name, Named: true, data: data} }
+func InMemory(name string, data []byte) *File { return &File{Name: name, Named: true, data: &data} }
 
 // TooLargeError tells that a file has more bytes than the limit; it was not read.
 type TooLargeError struct{ Limit int64 }
@@ -51,7 +51,7 @@ func ReadFile(ctx context.Context, name string, maxBytes int64) ([]byte, error) 
 // names the file), and the context's.
 func (f *File) Read(ctx context.Context) ([]byte, error) {
 	if f.data != nil {
-		return f.data, nil
+		return *f.data, nil
 	}
 	tree := f.tree
 	if tree == nil {
