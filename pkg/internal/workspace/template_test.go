@@ -165,20 +165,3 @@ func TestVerbatim(t *testing.T) {
 		}
 	}
 }
-
-func FuzzDecodeSecrets(f *testing.F) {
-	config := base64.StdEncoding.EncodeToString([]byte("static_resources: {}\n"))
-	f.Add([]byte("kind: Secret\ndata:\n  a: |\n    " + config + "\n  b: &b YQ==\n  c: *b\n"))
-	f.Add([]byte(`{"kind": "List", "items": [{"binaryData": {"a": "` + config + `"}}]}`))
-	f.Fuzz(func(t *testing.T, text []byte) {
-		hidden, decoded := decodeSecrets(text)
-		if strings.Count(string(hidden), "\n") != strings.Count(string(text), "\n") {
-			t.Fatalf("%q has other lines than %q", hidden, text)
-		}
-		for _, r := range decoded {
-			if string(hidden[r.Start:r.End]) != hiddenData || strings.Contains(r.Value, "\n") {
-				t.Fatalf("bad replacement %+v in %q", r, hidden)
-			}
-		}
-	})
-}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/placeholder"
+	"github.com/edsctl/edsctl/pkg/internal/secretdata"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
@@ -23,7 +24,9 @@ type substitution struct {
 func (w *Workspace) substitute(name string, text []byte, isSource bool) *placeholder.Filled {
 	var replacements []placeholder.Replacement
 	if isText(name, text) {
-		text, replacements = decodeSecrets(text)
+		text, replacements = secretdata.Decode(text, func(content []byte) bool {
+			return mentionsEnvoy(content) || bytes.Contains(content, []byte("cluster_name"))
+		})
 		if isSource || w.config.Variables != nil {
 			replacements = append(replacements, placeholder.Values(placeholder.FindInTemplate(text), w.config.Variables)...)
 			slices.SortFunc(replacements, func(a, b placeholder.Replacement) int { return cmp.Compare(a.Start, b.Start) })
@@ -72,7 +75,7 @@ func (w *Workspace) restoreSources(v *Validation) {
 func restorePositions(report *validate.Report, file string, filled *placeholder.Filled) {
 	for i := range report.Findings {
 		if f := &report.Findings[i]; f.File == file {
-			if r, ok := filled.Overlap(f.Span); ok && r.Text == hiddenData && len(f.Path) > 0 {
+			if r, ok := filled.Overlap(f.Span); ok && r.Text == secretdata.Hidden && len(f.Path) > 0 {
 				f.Message += " (at " + f.Path.String() + ")" // the source line cannot show the place
 			}
 			f.Span = filled.SourceSpan(f.Span)

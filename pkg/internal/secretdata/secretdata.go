@@ -1,4 +1,5 @@
-package workspace
+// Package secretdata decodes the base64 values of Kubernetes Secrets and ConfigMaps without showing them.
+package secretdata
 
 import (
 	"bytes"
@@ -14,12 +15,12 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/placeholder"
 )
 
-// hiddenData takes the place of base64 values in the source lines of findings.
-const hiddenData = `"[base64 data]"`
+// Hidden takes the place of base64 values in the source lines of findings.
+const Hidden = `"[base64 data]"`
 
-// decodeSecrets finds Envoy configuration in the base64 values of Secrets and ConfigMaps. If there is any, it returns the text
-// with all those values hidden, and the replacements that put the configuration there as plain strings.
-func decodeSecrets(text []byte) (hidden []byte, decoded []placeholder.Replacement) {
+// Decode finds the values whose content is wanted. If there are any, it returns the text with all base64 values hidden, and
+// the replacements that put the wanted ones there as plain strings. Lines keep their numbers.
+func Decode(text []byte, wanted func(content []byte) bool) (hidden []byte, decoded []placeholder.Replacement) {
 	if !bytes.Contains(text, []byte("kind")) || !bytes.Contains(text, []byte("Secret")) && !bytes.Contains(text, []byte("binaryData")) {
 		return text, nil
 	}
@@ -38,12 +39,12 @@ func decodeSecrets(text []byte) (hidden []byte, decoded []placeholder.Replacemen
 		}
 		hidden = append(hidden, text[copied:start]...)
 		at, counted = advance(at, hidden[counted:]), len(hidden)
-		if config, ok := decodeConfig(n.Text()); ok {
-			span := diag.Span{Start: at, End: diag.Position{Line: at.Line, Column: at.Column + len(hiddenData)}}
-			mark := placeholder.Mark{Start: len(hidden), End: len(hidden) + len(hiddenData), Span: span, Text: hiddenData}
-			decoded = append(decoded, placeholder.Replacement{Mark: mark, Value: config})
+		if content, ok := quotedContent(n.Text(), wanted); ok {
+			span := diag.Span{Start: at, End: diag.Position{Line: at.Line, Column: at.Column + len(Hidden)}}
+			mark := placeholder.Mark{Start: len(hidden), End: len(hidden) + len(Hidden), Span: span, Text: Hidden}
+			decoded = append(decoded, placeholder.Replacement{Mark: mark, Value: content})
 		}
-		hidden, copied = append(hidden, hiddenData+strings.Repeat("\n", bytes.Count(text[start:end], []byte("\n")))...), end
+		hidden, copied = append(hidden, Hidden+strings.Repeat("\n", bytes.Count(text[start:end], []byte("\n")))...), end
 	}
 	if len(decoded) == 0 {
 		return text, nil
@@ -77,10 +78,10 @@ func encodedValues(root document.Node) (values []document.Node) {
 	return values
 }
 
-// decodeConfig returns base64 data as a quoted string if it is Envoy configuration.
-func decodeConfig(encoded string) (string, bool) {
+// quotedContent returns base64 data as a quoted string if it is text and is wanted.
+func quotedContent(encoded string, wanted func([]byte) bool) (string, bool) {
 	data, err := base64.StdEncoding.DecodeString(strings.Join(strings.Fields(encoded), ""))
-	if err != nil || !utf8.Valid(data) || !mentionsEnvoy(data) && !bytes.Contains(data, []byte("cluster_name")) {
+	if err != nil || !utf8.Valid(data) || !wanted(data) {
 		return "", false
 	}
 	quoted, err := json.Marshal(string(data))
