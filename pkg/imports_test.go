@@ -81,7 +81,7 @@ var directions = []direction{
 	{"pkg/lb", nil, "mechanisms know neither protos nor clients"},
 	{"pkg/lb/envoy", []string{"pkg/lb"}, "a client's algorithms work on plain structs"},
 	{"pkg/lb/grpc", []string{"pkg/internal/ringsize", "pkg/lb"}, "a client's algorithms work on plain structs"},
-	{"pkg/lint", []string{"pkg/internal/envoyapi", "pkg/diag", "pkg/eds", "pkg/lb/...", "pkg/simulate", "pkg/internal/deployment", "pkg/internal/failover", "pkg/internal/fieldclass"}, "a check sees one resource; the pipeline around it is validate"},
+	{"pkg/lint", []string{"pkg/internal/admindump", "pkg/internal/envoyapi", "pkg/diag", "pkg/eds", "pkg/lb/...", "pkg/simulate", "pkg/internal/deployment", "pkg/internal/failover", "pkg/internal/fieldclass"}, "a check sees one resource; the pipeline around it is validate"},
 	{"pkg/render", []string{"pkg/author/convert", "pkg/config", "pkg/diag", "pkg/diff", "pkg/eds", "pkg/internal/drift", "pkg/internal/envoyapi", "pkg/internal/htmlreport", "pkg/internal/impact", "pkg/internal/redact", "pkg/lint", "pkg/simulate", "pkg/validate", "pkg/xds/..."}, "output decides nothing, so it needs no readers"},
 	{"pkg/selector", []string{"pkg/diag"}, "a selector works on plain values"},
 	{"pkg/simulate", []string{"pkg/internal/custombuild", "pkg/diag", "pkg/eds", "pkg/internal/failover", "pkg/internal/fieldclass", "pkg/lb/...", "pkg/selector", "pkg/internal/envoyapi"}, "whether a client accepts is told to it, so that lint may ask for shares"},

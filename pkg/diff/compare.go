@@ -27,12 +27,18 @@ func (c *comparison) compare(p Pair) {
 	if p.Old.Name != p.New.Name && p.Old.Shows().Has(eds.ShowsPlacement) == p.New.Shows().Has(eds.ShowsPlacement) {
 		c.add(Change{Kind: Renamed, Old: p.Old.Name, New: p.New.Name})
 	}
-	c.dumped = p.Old.Reported() != p.New.Reported() || structure(p.Old) != structure(p.New)
+	c.dumped = p.Old.Reported() != p.New.Reported() || structure(p.Old) != structure(p.New) || asConfigured(p.Old) != asConfigured(p.New)
 	c.coarse = !(p.Old.Shows() & p.New.Shows()).Has(eds.ShowsDraining)
 	c.policy(p.Old.Assignment.GetPolicy(), p.New.Assignment.GetPolicy())
 	c.cluster(p)
 	c.localities(p.Old.Assignment, p.New.Assignment)
 	c.endpoints(p)
+}
+
+// asConfigured reports whether a resource of a config dump has at most its cluster's load_assignment, whose defaults Envoy has not
+// spelled out. That is all that a dump without include_eds has.
+func asConfigured(r *eds.Resource) bool {
+	return r.Shape == eds.ShapeConfigDump && r.Cluster != nil && (r.Cluster.Message.GetLoadAssignment() != nil || r.Kind() == eds.KindCluster)
 }
 
 // place is a locality at a priority, which is how localities are told apart.

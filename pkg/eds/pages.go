@@ -84,6 +84,11 @@ func (r *Resource) takeHosts(hosts *Resource) {
 		}
 	}
 	r.Original, r.Alternative, r.Hosts, r.CoarseHealth = r.Assignment, nil, hosts.Hosts, false
+	r.endpointsKnown()
+}
+
+// endpointsKnown withdraws the problem of a dump without include_eds.
+func (r *Resource) endpointsKnown() {
 	r.Around = slices.DeleteFunc(slices.Clone(r.Around), func(p diag.Problem) bool { return p.Rule == admindump.DumpWithoutEndpoints })
 }
 
@@ -127,6 +132,7 @@ func (r *Resource) takeStats(stats admindump.Scope) {
 		r.markWarming()
 	case usesEDS && neverUpdated:
 		r.Absent, r.Node, r.Assignment.ClusterName = false, document.Node{}, r.Name
+		r.endpointsKnown()
 		r.addState(admindump.AssignmentNotHeld, "cluster %q has no hosts, because it has never accepted an assignment (update_success is 0)", r.clusterName())
 	case usesEDS && r.Kind() == KindAssignment && stats["assignment_stale"].Count() > 0:
 		r.addState(admindump.AssignmentNotHeld, "cluster %q has no hosts, and its assignment has expired through endpoint_stale_after (assignment_stale is %d)",

@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/admindump"
 )
 
 var assignmentRules = []string{
@@ -16,11 +17,13 @@ var assignmentRules = []string{
 	"weighted-priority-health",
 }
 
+func explainsEmptiness(p diag.Problem) bool { return p.Rule == admindump.AssignmentNotHeld }
+
 // assignmentChecks reports fields of the assignment itself and of its policy.
 func assignmentChecks(c *Context, report func(diag.Problem)) {
 	a := c.Resource.Assignment
 	root := diag.Path{}
-	if c.ClusterType() == eds.TypeEDS && c.EndpointsUsed() && isEmpty(c) {
+	if c.ClusterType() == eds.TypeEDS && c.EndpointsUsed() && isEmpty(c) && !slices.ContainsFunc(c.Resource.Problems, explainsEmptiness) {
 		report(diag.Problem{
 			Rule: "eds-no-endpoints", Path: root.Field("endpoints"), Message: "the assignment has no endpoints: Envoy removes all existing ones",
 		})

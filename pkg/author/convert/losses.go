@@ -25,8 +25,6 @@ func dropped(r *eds.Resource) []Loss {
 		removed := p.Rule == "disable-overprovisioning-removed" && r.APIVersion == eds.V3
 		if p.Span.IsKnown() && (removed || p.Rule == "merge-key" || p.Rule == "unknown-field" || p.Rule == "enum-name-unknown") {
 			out = append(out, Loss{Path: p.Path, Span: p.Span, Message: p.Message})
-		} else if p.Type != "" {
-			out = append(out, Loss{Path: p.Path, Span: p.Span, Message: fmt.Sprintf("the fields of the third-party type %q cannot be converted", p.Type)})
 		}
 	}
 	return out
