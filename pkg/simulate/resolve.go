@@ -2,6 +2,7 @@ package simulate
 
 import (
 	"fmt"
+	"maps"
 	"net"
 	"net/netip"
 	"slices"
@@ -33,6 +34,9 @@ type resolved struct {
 // resolve replaces the endpoints of a STRICT_DNS cluster whose host name has addresses by one endpoint for each of them,
 // which has the full weight (strict_dns_cluster.cc). A host name without addresses stays one endpoint.
 func resolve(cla *endpointv3.ClusterLoadAssignment, addresses map[string][]string, family string) (resolved, error) {
+	if family == "V4_ONLY" {
+		addresses = withIPv6Literals(cla, addresses)
+	}
 	if len(addresses) == 0 {
 		return resolved{cla: cla}, nil
 	}
@@ -75,6 +79,22 @@ func resolve(cla *endpointv3.ClusterLoadAssignment, addresses map[string][]strin
 		out.origin, out.name = append(out.origin, origin), append(out.name, names)
 	}
 	return out, nil
+}
+
+// withIPv6Literals adds each IPv6 address of an assignment as a name for itself, because V4_ONLY does not resolve those
+// either. V6_ONLY does accept an IPv4 address (observed on 1.40).
+func withIPv6Literals(cla *endpointv3.ClusterLoadAssignment, addresses map[string][]string) map[string][]string {
+	all := map[string][]string{}
+	for _, group := range cla.GetEndpoints() {
+		for _, e := range group.GetLbEndpoints() {
+			name := e.GetEndpoint().GetAddress().GetSocketAddress().GetAddress()
+			if ip, err := netip.ParseAddr(name); err == nil && ip.Is6() {
+				all[name] = []string{name}
+			}
+		}
+	}
+	maps.Copy(all, addresses)
+	return all
 }
 
 // lookupFamily returns the name of a DNS cluster's dns_lookup_family.

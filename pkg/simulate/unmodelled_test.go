@@ -84,3 +84,11 @@ func TestLookupFamily(t *testing.T) {
 		}
 	}
 }
+
+func TestV4OnlyDoesNotResolveAnIPv6Address(t *testing.T) {
+	t.Parallel()
+	r, err := FromResource(inCluster(t, `"type": "STRICT_DNS", "dns_lookup_family": "V4_ONLY"`, zones("a: 2001:db8::1")), diag.Envoy, nil)
+	if err != nil || r.Unavailable != 1 {
+		t.Errorf("got %+v and error %v, want no endpoint", r, err)
+	}
+}
