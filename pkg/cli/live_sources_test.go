@@ -144,7 +144,7 @@ func TestPresetHeaders(t *testing.T) {
 	t.Parallel()
 	seen := make(chan string, 1)
 	addr := serveHandler(t, func(w http.ResponseWriter, r *http.Request) {
-		seen <- r.Host + " " + r.Header.Get("Authorization")
+		seen <- r.Host + " " + r.Header.Get("Authorization") + "|" + r.Header.Get("X-Consul-Token")
 		fmt.Fprint(w, `{"resources": [`+liveAssignment+`]}`)
 	})
 	token, bootstrap := filepath.Join(t.TempDir(), "token"), filepath.Join(t.TempDir(), "envoy.yaml")
@@ -152,8 +152,8 @@ func TestPresetHeaders(t *testing.T) {
 		os.WriteFile(bootstrap, []byte("dynamic_resources: {cds_config: {api_config_source: {api_type: REST, cluster_names: [cp]}}}"), 0o600)); err != nil {
 		t.Fatal(err)
 	}
-	for preset, want := range map[string]string{"envoy": "cp Bearer t0ken", "kuma": addr + " t0ken"} {
-		_, stderr, code := runMain(t, "fetch", "a", "--server", "http://"+addr, "--bootstrap", bootstrap, "--as", preset, "--bearer-token-file", token)
+	for preset, want := range map[string]string{"envoy": "cp Bearer t0ken|", "kuma": addr + " t0ken|", "consul": addr + " |t0ken"} {
+		_, stderr, code := runMain(t, "fetch", "a", "--server", "http://"+addr, "--bootstrap", bootstrap, "--as", preset, "--transport", "rest", "--bearer-token-file", token)
 		if code != 0 {
 			t.Fatal(stderr)
 		}

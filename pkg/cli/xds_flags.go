@@ -245,7 +245,7 @@ func (f *xdsFlags) options(ctx context.Context, env *Env) (o xds.Options, notes 
 			return o, nil, err
 		}
 	}
-	o.Dial.RawToken = o.Dial.RawToken || preset.RawToken
+	o.Dial.RawToken, o.Dial.TokenHeader = o.Dial.RawToken || preset.RawToken, preset.TokenHeader
 	if f.as == "envoy" && o.Dial.Authority == "" && b.ServerCluster != "" {
 		host, _, _ := net.SplitHostPort(o.Dial.Target) // the certificate is still checked against the real host
 		o.Dial.Authority, o.Dial.ServerName = b.ServerCluster, cmp.Or(o.Dial.ServerName, host)

@@ -1,6 +1,7 @@
 package xds
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -44,6 +45,8 @@ type Dial struct {
 	Connect func(context.Context) (net.Conn, error)
 	// RawToken sends the content of TokenFile without the "Bearer " prefix.
 	RawToken bool
+	// TokenHeader, if set, is the header that carries the content of TokenFile instead of "authorization".
+	TokenHeader string
 	// TLS supplies the certificates that CACert, Cert and Key leave unset: inline, as files or as SDS files.
 	TLS *tlsv3.CommonTlsContext
 
@@ -166,7 +169,7 @@ func (d *Dial) headers(ctx context.Context) (metadata.MD, error) {
 		if !d.RawToken {
 			value = bearerPrefix + value
 		}
-		md.Set("authorization", value)
+		md.Set(cmp.Or(d.TokenHeader, "authorization"), value)
 	}
 	return md, nil
 }

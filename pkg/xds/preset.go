@@ -28,6 +28,8 @@ type Preset struct {
 	Client    diag.Client
 	NodeOnce  bool
 	RawToken  bool // the value for Dial.RawToken
+	// TokenHeader is the value for Dial.TokenHeader.
+	TokenHeader string
 }
 
 // Presets are the values of --as, in the order of help texts.
@@ -55,7 +57,7 @@ func Presets() []Preset {
 		istio("router", "an Istio gateway", nil),
 		istio("waypoint", "an Istio waypoint", nil),
 		grpc,
-		{Name: "consul", About: "a Consul proxy: --node-id is the proxy's service id", Service: ServiceADS, Transport: Delta},
+		{Name: "consul", About: "a Consul proxy: --node-id is the proxy's service id", Service: ServiceADS, Transport: Delta, RawToken: true, TokenHeader: "x-consul-token"},
 		{Name: "contour", About: "a Contour proxy", Service: ServiceEDS, NodeID: "contour", Cluster: "contour"},
 		{Name: "envoy-gateway", About: "an Envoy Gateway proxy: --node-cluster is <namespace>/<gateway>", Service: ServiceADS, Transport: Delta},
 		{Name: "kuma", About: "a Kuma data plane proxy: --node-id is <mesh>.<name>", Service: ServiceADS, Transport: Delta, RawToken: true},
