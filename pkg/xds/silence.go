@@ -2,6 +2,7 @@ package xds
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
@@ -81,13 +82,16 @@ func (t *Tracker) Explain(o Options, preset string) []Silence {
 	if t.fixed == nil && !t.hasCDS {
 		s := Silence{Asked: "all clusters", Came: t.came("CDS")}
 		s.Cause, s.Try = t.noClusters(o, preset)
+		s.Try = slices.DeleteFunc(s.Try, func(a Attempt) bool { return a == withoutNames })
 		return []Silence{s}
 	}
 	clusters := t.namedOtherwise()
 	var out []Silence
 	for _, name := range t.Unanswered() {
 		s := Silence{Name: name, Asked: t.asked(o) + clusters[name], Came: t.came("EDS")}
-		s.Cause, s.Try = t.noAssignment(o, preset, name)
+		if s.Cause, s.Try = t.noAssignment(o, preset, name); t.fixed == nil {
+			s.Try = slices.DeleteFunc(s.Try, func(a Attempt) bool { return a == withoutNames })
+		}
 		out = append(out, s)
 	}
 	return out
@@ -118,7 +122,7 @@ func (t *Tracker) came(what string) string {
 		n = t.CDSResponses
 	}
 	switch {
-	case t.OnlyIgnored():
+	case t.OnlyIgnored() || n == 0 && t.ignoredForEDS:
 		return fmt.Sprintf("%s of type %q, which was not requested", responses(t.Ignored), strings.TrimPrefix(t.IgnoredType, typePrefix))
 	case t.Responses == 0:
 		return "nothing"
@@ -150,6 +154,8 @@ func (t *Tracker) wrongType(want string) (string, []Attempt) {
 	}
 	return fmt.Sprintf("the server responds with a type other than %q, which a client ignores", strings.TrimPrefix(want, typePrefix)), try
 }
+
+const namesMustMatch = "an assignment's cluster_name must equal the cluster's service_name or, without one, its name"
 
 // noReply is the cause when a request was taken and not answered.
 const noReply = "the server accepted the request but did not respond in time"
@@ -214,7 +220,7 @@ func (t *Tracker) noAssignment(o Options, preset, name string) (string, []Attemp
 	adsMode := o.Transport == SotW && (kind == UnknownServer || kind == GoControlPlane || kind == Kuma)
 	ads := len(t.Methods) > 0 && strings.Contains(t.Methods[len(t.Methods)-1], "Aggregated")
 	switch c := t.clusters[name]; {
-	case t.OnlyIgnored():
+	case t.OnlyIgnored() || t.EDSResponses == 0 && t.ignoredForEDS:
 		return t.wrongType(AssignmentURL(o.ResourceVersion))
 	case t.refusedClusters != nil:
 		return "the client rejects the clusters, so it requests no assignments: " + withoutDump(t.refusedClusters), []Attempt{taken}
@@ -227,10 +233,14 @@ func (t *Tracker) noAssignment(o Options, preset, name string) (string, []Attemp
 	case t.fixed != nil && t.EDSResponses == 0:
 		return t.noNamedAssignment(o, preset, name, adsMode)
 	case t.EDSResponses == 0 && ads && adsMode:
-		return "the server sent clusters but no assignments: it may have just started, or it is a snapshot cache in ADS mode " +
-			"with an assignment that no cluster uses", []Attempt{byDelta, byEDS}
+		return "the server sent clusters but no assignments: it has none yet, or it is a snapshot cache in ADS mode, which withholds all of them " +
+			"if the cluster_name of one matches no cluster", []Attempt{byDelta, byEDS}
 	case t.EDSResponses == 0:
 		return "the server sent clusters but no assignments: it may not have the endpoints yet", []Attempt{longer}
+	case t.fixed == nil && len(t.Strangers) > 0:
+		return fmt.Sprintf("a cluster requests %q, but the server sent %s: %s", name, quoted(t.Strangers), namesMustMatch), nil
+	case t.fixed == nil:
+		return fmt.Sprintf("a cluster requests %q, but the server has no such assignment for this node: %s", name, namesMustMatch), nil
 	case t.EmptyEDS:
 		return fmt.Sprintf("the server does not have %q for this node", name), []Attempt{withoutNames}
 	}

@@ -30,6 +30,14 @@ func TestSilence(t *testing.T) {
 		}
 		return c
 	}
+	misnamed := func(t *testing.T) cache.Cache {
+		c := cache.NewSnapshotCache(false, cache.IDHash{}, nil)
+		snap, err := cache.NewSnapshot("1", map[resource.Type][]types.Resource{resource.ClusterType: {edsCluster("a", "")}, resource.EndpointType: {cla("b", "127.0.0.1")}})
+		if err != nil || c.SetSnapshot(t.Context(), "n1", snap) != nil {
+			t.Fatal(err)
+		}
+		return c
+	}
 	linear := func(*testing.T) cache.Cache {
 		return cache.NewLinearCache(resource.EndpointType, cache.WithInitialResources(map[string]types.Resource{"b": cla("b", "127.0.0.1")}))
 	}
@@ -65,6 +73,10 @@ func TestSilence(t *testing.T) {
 		},
 		{
 			name: "clusters without assignments", cache: onlyClusters, service: ServiceADS, cause: "sent clusters but no assignments", try: "--transport delta",
+		},
+		{
+			name: "a cluster whose assignment has another name", cache: misnamed, service: ServiceADS,
+			cause: `a cluster requests "a", but the server has no such assignment`, try: "[]",
 		},
 		{
 			name: "a node id that istiod cannot parse", cache: func(t *testing.T) cache.Cache { return snapshotCache(t, false) }, service: ServiceADS, names: []string{"a"},
@@ -143,5 +155,21 @@ func TestWrongType(t *testing.T) {
 				t.Errorf("explained as %+v, want %+v", got, tt)
 			}
 		})
+	}
+}
+
+func TestCausesAfterClusters(t *testing.T) {
+	t.Parallel()
+	for cause, response := range map[string]*Event{
+		"the server responds with a type other":           {Kind: Note, Ignored: true, TypeURL: AssignmentURL(V2)},
+		`a cluster requests "a", but the server sent "b"`: {Kind: Received, TypeURL: AssignmentURL(V3), Resources: []Resource{{Name: "b"}}},
+	} {
+		tr := NewTracker(nil)
+		tr.Add(&Event{Kind: Received, TypeURL: ClusterURL(V3), Clusters: []Cluster{{Name: "a", Service: "a"}}})
+		tr.Add(&Event{Kind: Sent, TypeURL: AssignmentURL(V3)})
+		tr.Add(response)
+		if got := tr.Explain(Options{}, ""); len(got) != 1 || !strings.HasPrefix(got[0].Cause, cause) || strings.Contains(fmt.Sprint(got[0].Try), "without names") {
+			t.Errorf("explained as %+v, want the cause %q", got, cause)
+		}
 	}
 }

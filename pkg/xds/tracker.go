@@ -31,6 +31,7 @@ type Tracker struct {
 
 	refusedClusters error // why the client takes none of the clusters of the newest CDS response
 	requestedEDS    bool
+	ignoredForEDS   bool // the last ignored response came after a request for assignments
 	perStream       map[int]int
 	strangers       map[string]bool
 }
@@ -64,6 +65,7 @@ func (t *Tracker) Add(ev *Event) {
 		if ev.Ignored {
 			t.Ignored++
 			t.IgnoredType = ev.TypeURL
+			t.ignoredForEDS = t.requestedEDS
 		}
 	case Closed:
 		t.LastClose = ev.Err
