@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"encoding/json"
+	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -179,6 +180,37 @@ func TestOutdatedCluster(t *testing.T) {
 	status().want(t, 0)
 	current.serve(cds, rigCluster+"lb_policy: RANDOM", replace(inline, "$BACKEND", "1"))
 	status().want(t, 1, "cluster.lb_policy is ROUND_ROBIN; expected RANDOM", "missing  127.0.0.1:1")
+}
+
+// TestNeverReceived checks that the empty assignment which Envoy dumps in place of a missing one is not taken for real.
+func TestNeverReceived(t *testing.T) {
+	t.Parallel()
+	r := newRig(t).serve(eds).start()
+	fetched := edsctl(t, "fetch", "--admin", r.admin())
+	if fetched.want(t, 0, `never accepted an assignment for "web"`); strings.Contains(fetched.stderr, "eds-no-endpoints") {
+		t.Errorf("fetch reports an empty assignment:\n%s", fetched.stderr)
+	}
+	watch := start(t, exec.Command(edsctlPath(t), "watch", "--admin", r.admin()))
+	watch.waitFor(t, "web  -  stalled")
+	r.serve(eds, rigAssignment)
+	watch.waitFor(t, "web  -  1 endpoint")
+}
+
+// TestServerFaults lets Envoy and watch suffer the same server.
+func TestServerFaults(t *testing.T) {
+	t.Parallel()
+	patient := replace(rigCluster, "2s", "0s")
+	r := newRig(t).serve(cds, patient+"circuit_breakers: {thresholds: [{priority: HIGH}, {}]}").configure("", "GRPC", "DELTA_GRPC").start()
+	watch := start(t, exec.Command(edsctlPath(t), "watch", "--server", r.expand("127.0.0.1:$XDS"), "--plaintext", "--node-id", "rig", "--transport", "delta", "-o", "ndjson"))
+	watch.waitFor(t, `"event":"update"`)
+
+	r.serve(cds, patient+"circuit_breakers: {thresholds: [{}, {priority: HIGH}]}").awaitCount("cluster_modified")
+	watch.waitFor(t, `"code":"reordered"`)
+	watch.waitFor(t, `"code":"warming"`)
+	r.await("/stats", "warming_clusters: 1")
+
+	r.serve(eds, rigAssignment+"policy: {endpoint_stale_after: 1s}").awaitCount("assignment_stale")
+	watch.waitFor(t, `"code":"stale_after"`)
 }
 
 func (s situation) check(t *testing.T, got result) {

@@ -111,7 +111,11 @@ func replayEvents(in io.Reader, out *watchOutput, until time.Time) (history moni
 		}
 		return nil
 	}, func(ev *xds.Event) error {
-		if out.err != nil || !until.IsZero() && ev.Time.After(until) {
+		if out.err != nil {
+			return xds.Stop(nil)
+		}
+		if !until.IsZero() && ev.Time.After(until) {
+			_, _ = out.watcher.Handle(&xds.Event{Kind: monitor.Tick, Time: until})
 			return xds.Stop(nil)
 		}
 		history.Add(ev)
@@ -119,7 +123,7 @@ func replayEvents(in io.Reader, out *watchOutput, until time.Time) (history moni
 		_, _ = out.watcher.Handle(ev) // a rejected response is no reason to stop reading
 		return nil
 	})
-	if err == nil && runs == 0 {
+	if out.watcher.Finish(); err == nil && runs == 0 {
 		err = errors.New("the recording is empty")
 	}
 	return history, begin, err

@@ -148,7 +148,8 @@ func (o *watchOptions) watchServer(ctx context.Context, env *Env, say *remarks, 
 		return err
 	}
 	var recordErr error
-	err = xds.Watch(ctx, sub.Options, sub.Names, func(ev *xds.Event) error {
+	subscribe := func(handle func(*xds.Event) error) error { return xds.Watch(ctx, sub.Options, sub.Names, handle) }
+	err = w.Follow(subscribe, func(ev *xds.Event) error {
 		recordErr = cmp.Or(recordErr, recorder.Record(ev))
 		say.event(ev)
 		sub.Proxy.Attach(ev)

@@ -31,7 +31,7 @@ func (o *watchOutput) write(ev monitor.Event) {
 		return
 	}
 	line := &render.WatchLine{
-		Event: string(ev.Kind), Time: ev.Time, Name: ev.Name, Version: ev.Version, Text: ev.Text, First: ev.First, Report: ev.Report, NotEDS: ev.NotEDS,
+		Event: string(ev.Kind), Code: string(ev.Code), Time: ev.Time, Name: ev.Name, Version: ev.Version, Text: ev.Text, First: ev.First, Report: ev.Report, NotEDS: ev.NotEDS,
 	}
 	if ev.Rejected {
 		line.Refused = o.watcher.Checker.Client.String()

@@ -4,11 +4,13 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/internal/escape"
+	"github.com/edsctl/edsctl/pkg/internal/monitor"
 	"github.com/edsctl/edsctl/pkg/internal/redact"
 	"github.com/edsctl/edsctl/pkg/internal/source"
 	"github.com/edsctl/edsctl/pkg/render"
@@ -39,6 +41,7 @@ func (r *remarks) notes(texts []string) {
 // event says what happened: notes always, the rest with -v.
 func (r *remarks) event(ev *xds.Event) {
 	switch {
+	case ev.Kind == monitor.Tick:
 	case ev.Kind == xds.Note && r.verbose == 0:
 		r.note(ev.Text)
 	case r.verbose > 0:
@@ -58,8 +61,24 @@ func (r *remarks) silence(s xds.Silence, names []string) {
 	fmt.Fprintf(r.w, "%s: requested %s; received %s\n", render.OneLine(name), render.OneLine(s.Asked), render.Printable(s.Came))
 	fmt.Fprintf(r.w, "  likely cause: %s\n", render.Printable(s.Cause))
 	for _, a := range s.Try {
+		if isCurrent(r.cmd, a) {
+			continue
+		}
 		fmt.Fprintf(r.w, "  try: %s\n", render.Printable(commandWith(r.cmd, names, a)))
 	}
+}
+
+// isCurrent reports whether an attempt would repeat the command.
+func isCurrent(cmd *cobra.Command, a xds.Attempt) bool {
+	f := cmd.Flags().Lookup(a.Flag)
+	if f == nil {
+		return false
+	}
+	if wanted, err := time.ParseDuration(a.Value); err == nil {
+		given, _ := time.ParseDuration(f.Value.String())
+		return given >= wanted
+	}
+	return f.Value.String() == a.Value
 }
 
 // commandWith is the command line as it was given, with another value of a flag, or without names. Values of headers are
@@ -143,6 +162,9 @@ func (r *remarks) noCluster(names ...string) {
 func (r *remarks) clientState(s *source.Snapshot) {
 	for _, name := range s.Warming {
 		r.note(fmt.Sprintf("cluster %q is warming: it is waiting for its first assignment", name))
+	}
+	for _, name := range s.NeverReceived() {
+		r.note(fmt.Sprintf("Envoy has never accepted an assignment for %q, and shows an empty one in its place", name))
 	}
 	for _, held := range s.Assignments {
 		for _, address := range held.PendingRemoval() {

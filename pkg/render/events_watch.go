@@ -15,10 +15,11 @@ import (
 // WatchFormats names the formats of Watch, the default first.
 func WatchFormats() []string { return []string{"table", "ndjson"} }
 
-// WatchLine is one line of a watch. Event is update, removed, error, expired, stalled, clusters, connecting, connected or
-// disconnected.
+// WatchLine is one line of a watch. Event is update, removed, error, expired, stalled, warning, clusters, connecting,
+// connected or disconnected.
 type WatchLine struct {
 	Event   string
+	Code    string // identifies a fault of the server
 	Time    time.Time
 	Name    string
 	Version string
@@ -159,6 +160,7 @@ func percentText(share float64) string { return fmt.Sprintf("%.3g%%", share*100)
 type watchJSON struct {
 	FormatVersion string            `json:"format_version"`
 	Event         string            `json:"event"`
+	Code          string            `json:"code,omitempty"`
 	Time          time.Time         `json:"time"`
 	Name          string            `json:"name,omitempty"`
 	Version       string            `json:"version_info,omitempty"`
@@ -189,7 +191,7 @@ type watchFinding struct {
 
 func (l *WatchLine) asJSON() watchJSON {
 	out := watchJSON{
-		FormatVersion: "1", Event: l.Event, Time: l.Time.UTC(), Name: l.Name, Version: l.Version, First: l.First, Refused: l.Refused, Message: l.Text, NotEDS: l.NotEDS,
+		FormatVersion: "1", Event: l.Event, Code: l.Code, Time: l.Time.UTC(), Name: l.Name, Version: l.Version, First: l.First, Refused: l.Refused, Message: l.Text, NotEDS: l.NotEDS,
 	}
 	if c := l.Change; c != nil {
 		out.Change = &changeJSON{c.Endpoints, append([]diff.Change{}, c.Changes...), c.Moved, c.Dropped, c.Unavailable, c.NoCluster}

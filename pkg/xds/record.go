@@ -51,6 +51,7 @@ type recordLine struct {
 	Delta   bool      `json:"delta,omitempty"`
 	Message string    `json:"message,omitempty"`
 	Text    string    `json:"text,omitempty"`
+	Ignored bool      `json:"ignored,omitempty"`
 }
 
 // headerBegin is how the line of a RecordHeader begins.
@@ -143,7 +144,7 @@ func (r *Recorder) Record(ev *Event) error {
 	}
 	l := recordLine{
 		Time: ev.Time.UTC(), Event: ev.Kind, Stream: ev.Stream, Method: ev.Method, TypeURL: ev.TypeURL, Version: ev.Version, Nonce: ev.Nonce,
-		Names: ev.Names, Dropped: ev.Dropped, Ack: ev.Ack, Text: ev.Text,
+		Names: ev.Names, Dropped: ev.Dropped, Ack: ev.Ack, Text: ev.Text, Ignored: ev.Ignored,
 	}
 	if ev.Err != nil {
 		l.Text = ev.Err.Error()

@@ -36,7 +36,7 @@ func (r *replayed) event(line []byte) (*Event, error) {
 	}
 	ev := &Event{
 		Kind: l.Event, Time: l.Time, Stream: l.Stream, Method: l.Method, TypeURL: l.TypeURL, Version: l.Version, Nonce: l.Nonce,
-		Names: l.Names, Dropped: l.Dropped, Ack: l.Ack, Text: l.Text, Retry: -1,
+		Names: l.Names, Dropped: l.Dropped, Ack: l.Ack, Text: l.Text, Retry: -1, Ignored: l.Event == Note && (l.Ignored || l.TypeURL != ""),
 	}
 	if l.Text != "" && (l.Event == Closed || l.Event == Sent) {
 		ev.Err, ev.Text = errors.New(l.Text), ""

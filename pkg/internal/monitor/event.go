@@ -22,15 +22,32 @@ const (
 	Failed          Kind = "error"
 	Expired         Kind = "expired"
 	Stalled         Kind = "stalled"
+	Warning         Kind = "warning"
 	ClustersChanged Kind = "clusters"
 	Connecting      Kind = "connecting"
 	Connected       Kind = "connected"
 	Disconnected    Kind = "disconnected"
 )
 
-// Event is a change in what the client holds, or in its connection.
+// Code identifies a fault of a server. The values appear in JSON output.
+type Code string
+
+// The codes.
+const (
+	CodeResendLoop    Code = "resend_loop"
+	CodeVersionReused Code = "version_reused"
+	CodeNonceReused   Code = "nonce_reused"
+	CodeReordered     Code = "reordered"
+	CodeWrongType     Code = "wrong_type"
+	CodeWrongName     Code = "wrong_name"
+	CodeWarming       Code = "warming"
+	CodeStaleAfter    Code = "stale_after"
+)
+
+// Event is a change in what the client holds or in its connection, or a fault of the server.
 type Event struct {
 	Kind    Kind
+	Code    Code // for Warning, and for Expired and Stalled if they have one of these causes
 	Time    time.Time
 	Name    string
 	Version string

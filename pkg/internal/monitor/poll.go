@@ -31,8 +31,12 @@ func (w *Watcher) Poll(ctx context.Context, read func(context.Context) (*source.
 			return ctx.Err()
 		case err == nil:
 			w.Names = resolve(current, requested)
-			events, previous = append(events, since(previous, current)), current
-			if missing := current.Missing(requested); n == 1 && len(missing) > 0 {
+			known := previous.NeverReceived()
+			missing := slices.DeleteFunc(current.NeverReceived(), func(name string) bool { return slices.Contains(known, name) })
+			if n == 1 {
+				missing = append(missing, current.Missing(requested)...)
+			}
+			if events, previous = append(events, since(previous, current)), current; len(missing) > 0 {
 				events = append(events, &xds.Event{Kind: xds.Stalled, Names: missing})
 			}
 		case n == 1:

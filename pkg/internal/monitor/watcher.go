@@ -8,6 +8,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/simulate/assertion"
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -25,6 +26,7 @@ type Watcher struct {
 
 	states   map[string]*state
 	clusters clusterSet
+	run      *run
 	seen     assertion.Scope // every accepted version, so that Until can wait for an endpoint to be removed
 	updates  int
 	polled   bool // the events come from a running client, which has accepted whatever it holds
@@ -50,16 +52,28 @@ func (w *Watcher) state(name string) *state {
 }
 
 // Resubscribe starts a new run of a recording. The assignments are kept, so that changes between runs show.
-func (w *Watcher) Resubscribe(names []string) { w.Names, w.clusters = names, clusterSet{} }
+func (w *Watcher) Resubscribe(names []string) {
+	w.Finish()
+	w.Names, w.clusters = names, clusterSet{}
+}
 
 // Handle takes one event. It reports whether the watch is done, and why the client would reject a response.
 func (w *Watcher) Handle(ev *xds.Event) (done bool, nack error) {
+	w.advance(ev.Time, false)
 	nack = w.Checker.Event(ev)
+	w.current().tracker.Add(ev)
 	switch ev.Kind {
+	case xds.Sent:
+		x := w.exchange(ev)
+		x.answer, x.answeredAt = ev.Ack, ev.Time
+	case xds.Note:
+		w.checkDelivery(ev)
 	case xds.Received:
 		w.received(ev)
+		w.checkServer(ev)
 		return w.exhausted() || w.untilHolds(), nack
 	case xds.Opened:
+		w.run.streaming = true
 		w.Emit(Event{Kind: Connecting, Time: ev.Time, Text: ev.Method})
 	case xds.Closed:
 		if !w.down {
@@ -69,13 +83,39 @@ func (w *Watcher) Handle(ev *xds.Event) (done bool, nack error) {
 	case xds.Expired:
 		w.emitEach(ev, Expired, ev.Names, "its TTL expired; Envoy keeps the endpoints")
 	case xds.Stalled:
-		text := "no assignment arrived in time; Envoy continues with the previous one, or without endpoints"
-		if w.polled {
-			text = "the client does not have it"
+		for _, name := range ev.Names {
+			w.emitEach(ev, Stalled, []string{name}, w.stallText(name))
 		}
-		w.emitEach(ev, Stalled, ev.Names, text)
 	}
 	return false, nil
+}
+
+// checkServer looks for faults that no single resource shows.
+func (w *Watcher) checkServer(ev *xds.Event) {
+	if w.polled {
+		return
+	}
+	w.checkHabits(ev)
+	if !ev.IsCDS() {
+		w.checkDelivery(ev)
+		w.stopWarming(ev)
+	} else if w.Checker.Client == diag.Envoy {
+		w.checkRebuilds(ev)
+	}
+}
+
+func (w *Watcher) holds(name string) bool {
+	return w.states[name] != nil && w.states[name].accepted != nil
+}
+
+func (w *Watcher) stallText(name string) string {
+	switch {
+	case w.polled:
+		return "the client does not have it"
+	case w.holds(name):
+		return "no assignment followed the change of its cluster in time; with ADS Envoy reuses the previous one, otherwise it has no endpoints"
+	}
+	return "no assignment arrived in time; the client has no endpoints for it"
 }
 
 func (w *Watcher) emitEach(ev *xds.Event, kind Kind, names []string, text string) {
@@ -130,11 +170,13 @@ func (w *Watcher) received(ev *xds.Event) {
 }
 
 func (w *Watcher) remove(ev *xds.Event) {
-	text := "the server says that it does not exist; Envoy keeps its endpoints"
-	if w.polled {
-		text = "the client no longer has it"
-	}
 	for _, name := range ev.Removed {
+		text := "the server says that it does not exist"
+		if w.polled {
+			text = "the client no longer has it"
+		} else if w.holds(name) {
+			text += "; Envoy keeps its endpoints"
+		}
 		// If its cluster is gone too, that has been reported, and there are no endpoints to keep.
 		if !w.clusters.reported || slices.Contains(w.clusters.subscriptions, name) {
 			w.emitEach(ev, Removed, []string{name}, text)
@@ -171,6 +213,9 @@ func (w *Watcher) update(ev *xds.Event, r *xds.Resource) {
 		s.rejected, change.Moved = r.Assignment, 0
 	} else {
 		w.seen.Add(w.Until, next.traffic)
+		if !w.polled && w.Checker.Client == diag.Envoy {
+			w.restartExpiry(ev, r)
+		}
 		same := s.accepted != nil && len(change.Changes) == 0
 		if s.accepted, s.rejected = next, nil; same {
 			return

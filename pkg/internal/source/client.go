@@ -68,6 +68,14 @@ func (c *Client) Read(ctx context.Context) (*Snapshot, error) {
 	if len(c.Names) == 0 {
 		snapshot.Dump = admin.Dump
 	}
+	if !slices.ContainsFunc(snapshot.Assignments, Held.isEmptyEDS) {
+		return snapshot, nil
+	}
+	stats, err := xds.GetAdmin(ctx, c.Dial, admindump.StatsPage)
+	if err != nil && !isRefusal(err) {
+		return nil, err
+	}
+	snapshot.markNeverReceived(admindump.ParseStats(stats))
 	return snapshot, nil
 }
 

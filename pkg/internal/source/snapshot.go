@@ -64,6 +64,32 @@ func (h *Held) PendingRemoval() []string {
 	})
 }
 
+func (h Held) isEmptyEDS() bool {
+	return !h.Inline && h.Assignment.Cluster != nil && len(h.Assignment.Assignment.GetEndpoints()) == 0
+}
+
+// markNeverReceived finds the assignments that Envoy dumps as empty although it never got them. They count as not asked
+// for, so that they are neither validated nor shown as updates.
+func (s *Snapshot) markNeverReceived(stats admindump.Stats) {
+	for i, held := range s.Assignments {
+		if held.isEmptyEDS() {
+			scope := stats.Cluster(cmp.Or(held.Assignment.Cluster.Message.GetAltStatName(), held.ClusterName()))
+			s.Assignments[i].Asked = !scope["update_success"].IsZero()
+		}
+	}
+}
+
+// NeverReceived returns the names of the assignments that an Envoy is known to have requested in vain.
+func (s *Snapshot) NeverReceived() []string {
+	var names []string
+	for _, held := range s.Assignments {
+		if held.Admin != nil && !held.Asked {
+			names = append(names, held.Name)
+		}
+	}
+	return names
+}
+
 func heldResource(version string, r *eds.Resource) xds.Resource {
 	return xds.Resource{Name: r.Name, Version: version, Asked: true, Assignment: r, Any: &anypb.Any{TypeUrl: xds.AssignmentURL(xds.V3)}}
 }

@@ -1,0 +1,128 @@
+package monitor
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protopath"
+	"google.golang.org/protobuf/reflect/protorange"
+	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"github.com/edsctl/edsctl/pkg/xds"
+)
+
+// checkRebuilds looks at the clusters that a CDS response makes Envoy build, and forgets those that it removes.
+func (w *Watcher) checkRebuilds(ev *xds.Event) {
+	r := w.current()
+	present := map[string]bool{}
+	for _, c := range ev.Clusters {
+		old, duplicate := r.clusters[c.Name], present[c.Name]
+		present[c.Name] = true
+		watched := len(w.Names) == 0 || slices.Contains(w.Names, c.Service)
+		if duplicate || !watched || c.Err != nil || c.Message == nil || slices.Contains(w.StaticClusters, c.Name) {
+			continue
+		}
+		r.clusters[c.Name] = c.Message
+		if old != nil && (proto.Equal(old, c.Message) || proto.Equal(withSortedExtensions(old), withSortedExtensions(c.Message))) {
+			continue
+		}
+		if fields := reorderedFields(old, c.Message); len(fields) > 0 && w.Checker.shows(cmp.Or(c.Service, c.Name)) {
+			w.warnOnce(ev, CodeReordered, c.Name, cmp.Or(c.Service, c.Name), fmt.Sprintf("the server changed only the order within %s of cluster %q; "+
+				"Envoy rebuilds the cluster and drains its connections", strings.Join(fields, ", "), c.Name))
+		}
+		w.awaitAssignment(ev, c, old != nil)
+	}
+	for name := range r.clusters {
+		if ev.IsDelta() && slices.Contains(ev.Removed, name) || !ev.IsDelta() && !present[name] {
+			delete(r.clusters, name)
+			delete(r.timers, timerKey{CodeWarming, name})
+		}
+	}
+}
+
+// awaitAssignment starts a timer for a new version of a cluster, if Envoy would wait for its assignment without a timeout.
+func (w *Watcher) awaitAssignment(ev *xds.Event, c xds.Cluster, changed bool) {
+	r, key := w.current(), timerKey{CodeWarming, c.Name}
+	delete(r.timers, key)
+	timeout := c.Message.GetEdsClusterConfig().GetEdsConfig().GetInitialFetchTimeout()
+	byName := len(w.Names) > 0
+	// With names, assignments do not wait for clusters, and only ADS keeps the two in order.
+	if !c.IsEDS() || timeout == nil || timeout.AsDuration() > 0 || !r.streaming || byName && (!changed || !strings.Contains(ev.Method, "Aggregated")) {
+		return
+	}
+	text := fmt.Sprintf("no assignment followed the new cluster %q, whose initial_fetch_timeout is 0s; Envoy has no such cluster until one does", c.Name)
+	if changed {
+		text = fmt.Sprintf("no assignment followed the change of cluster %q, whose initial_fetch_timeout is 0s; "+
+			"until one does, Envoy keeps the old settings and withholds its CDS ACK", c.Name)
+	}
+	if byName && !ev.IsDelta() {
+		text += " (Envoy would request it again; watch without names to see whether the server answers that)"
+	}
+	w.setTimer(key, timer{from: ev.Time, due: ev.Time.Add(grace), name: c.Service, fire: func(out Event) {
+		out.Kind, out.Version, out.Text = Stalled, ev.Version, text
+		w.Emit(out)
+	}})
+}
+
+// reorderedFields returns the fields that differ, if two versions of a cluster differ only in the order of their lists.
+func reorderedFields(old, next *clusterv3.Cluster) []string {
+	if old == nil || !proto.Equal(normalized(old, sortLists), normalized(next, sortLists)) {
+		return nil
+	}
+	old, next = withSortedExtensions(old), withSortedExtensions(next)
+	var fields []string
+	for field, value := range next.ProtoReflect().Range {
+		if !value.Equal(old.ProtoReflect().Get(field)) {
+			fields = append(fields, string(field.Name()))
+		}
+	}
+	return slices.Sorted(slices.Values(fields))
+}
+
+// withSortedExtensions returns a copy in which equal extensions have equal bytes. Envoy too compares their content.
+func withSortedExtensions(m *clusterv3.Cluster) *clusterv3.Cluster {
+	return normalized(m, func(protoreflect.Value) {})
+}
+
+// normalized returns a copy after calling visit for each of its values, innermost first. Each Any of a known type is
+// visited too, and encoded again deterministically.
+func normalized(m *clusterv3.Cluster, visit func(protoreflect.Value)) *clusterv3.Cluster {
+	m = proto.CloneOf(m)
+	_ = protorange.Options{}.Range(m.ProtoReflect(), nil, func(at protopath.Values) error {
+		visit(at.Index(-1).Value)
+		if step := at.Index(-1); step.Step.Kind() == protopath.AnyExpandStep {
+			packed := at.Index(-2).Value.Message()
+			data, _ := proto.MarshalOptions{Deterministic: true}.Marshal(step.Value.Message().Interface())
+			packed.Set(packed.Descriptor().Fields().ByName("value"), protoreflect.ValueOfBytes(data))
+		}
+		return nil
+	}) // the callback never fails
+	return m
+}
+
+func sortLists(value protoreflect.Value) {
+	list, ok := value.Interface().(protoreflect.List)
+	if !ok {
+		return
+	}
+	type item struct {
+		key   string
+		value protoreflect.Value
+	}
+	items := make([]item, list.Len())
+	for i := range items {
+		items[i] = item{list.Get(i).String(), list.Get(i)}
+		if m, ok := items[i].value.Interface().(protoreflect.Message); ok {
+			data, _ := proto.MarshalOptions{Deterministic: true}.Marshal(m.Interface())
+			items[i].key = string(data)
+		}
+	}
+	slices.SortFunc(items, func(a, b item) int { return strings.Compare(a.key, b.key) })
+	for i, item := range items {
+		list.Set(i, item.value)
+	}
+}
