@@ -18,6 +18,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/redact"
 )
 
 // secrets are the values by which a client shows who it is: those of headers, and tokens. A server, or a proxy before it,
@@ -42,11 +43,6 @@ const (
 	anywhere       = 6
 )
 
-// secretHeader are the names of headers by which somebody shows who he is.
-var secretHeader = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`(?i)auth|cookie|credential|key|pass|pwd|secret|session|signature|token|-bin$`)
-})
-
 // newSecrets knows what a Dial holds; a token becomes known when it is read.
 func newSecrets(d *Dial) *secrets {
 	s := &secrets{}
@@ -60,7 +56,7 @@ func newSecrets(d *Dial) *secrets {
 // addHeader takes the value of a header, and what stands in it: the part behind a scheme, user and password of Basic, the
 // values of cookies.
 func (s *secrets) addHeader(h Header) {
-	certain := secretHeader().MatchString(h.Name)
+	certain := redact.IsSecretHeader(h.Name)
 	s.take(certain, h.Value)
 	if strings.HasSuffix(h.Name, "-bin") { // travels in this form
 		s.take(certain, base64.StdEncoding.EncodeToString([]byte(h.Value)), base64.RawStdEncoding.EncodeToString([]byte(h.Value)))

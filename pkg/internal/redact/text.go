@@ -72,7 +72,7 @@ func (s *scanner) documents(docs []*document.Document, err error, start, end, de
 			s.node(doc.Root, false, depth)
 		}
 	}
-	if !structured || depth == 0 && looksLikeTextProto(s.src) {
+	if !structured || textProtoBlock.Match(s.src[start:end]) {
 		s.findUnparsed(start, end)
 	}
 }

@@ -54,6 +54,7 @@ func textCases() []string {
 		"a: [\n- value: «one»\n  key: authorization\n  value: «two»\n- key: x-zone\n  value: a",
 		"a: [\nvalue: a\nb: c\nname: cookie\nd: e\nexact: «one»\nvalue: f",
 		"name: \"a\"\nprivate_key { inline_string: \"«s3cret»\" }\nheader { key: \"authorization\" value: '«two»' }",
+		`{"details": "tls {\n  private_key {\n    inline_string: \"«s3\\\"cret»\"\n  }\n}\n: Proto constraint validation failed (A.B: c)"}`,
 		"data:\n  envoy.yaml: |\n    a: [\n    token: «s3cret»\nsni: web",
 	}
 }

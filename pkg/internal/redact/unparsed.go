@@ -10,6 +10,8 @@ var (
 	field = regexp.MustCompile(`([A-Za-z@][\w-]*)\\*["']?[ \t]*(?::[ \t]*|[{<])|([A-Za-z][\w-]*)\\*"[ \t]+\\*"`)
 	// quoted matches a complete string at the start of a text, and the delimiter that proves that it ends there.
 	quoted = regexp.MustCompile(`^(?:"((?:[^"\\\n]|\\.)*)"|'([^'\n]*)')[ \t]*(?:[,}\]>#\r\n]|[\w"]+ ?[:{]|$)`)
+	// escaped matches such a string inside another one.
+	escaped = regexp.MustCompile(`^\\"((?:[^"\\\n]|\\\\\\.|\\[^"\n])*)\\"`)
 	// word matches the start of a value that may name a header.
 	word = regexp.MustCompile(`^\\*["']?([\w:-]+)`)
 	// nextField matches a line that begins a field or ends a collection.
@@ -17,8 +19,6 @@ var (
 	// textProtoBlock matches a message field without a colon. YAML reads it as part of a string.
 	textProtoBlock = regexp.MustCompile(`(?m)^[ \t]*\w+[ \t]*[{<]`)
 )
-
-func looksLikeTextProto(src []byte) bool { return textProtoBlock.Match(src) }
 
 // headerReach is the greatest distance, in fields, between the name of a header and its value.
 const headerReach = 2
@@ -66,13 +66,17 @@ func (s *scanner) hideValue(key, value, limit int) int {
 		s.hide(start, end)
 		return end
 	}
-	if s.src[value-1] == '{' || bytes.HasPrefix(text, []byte("{")) && !bytes.HasPrefix(text, []byte("{{")) {
-		if end := bytes.IndexByte(text, '}'); end >= 0 && !bytes.Contains(text[:end], []byte("inline")) {
-			s.hide(value, value+end)
-			return value + end
-		} else if end >= 0 {
-			return value // the inline field is hidden by its own name
+	if m := escaped.FindSubmatchIndex(text); m != nil {
+		s.hide(value+m[2], value+m[3])
+		return value + m[1]
+	}
+	opensBlock := s.src[value-1] == '{' || bytes.HasPrefix(text, []byte("{")) && !bytes.HasPrefix(text, []byte("{{"))
+	if block, _, closed := bytes.Cut(text, []byte("}")); opensBlock && closed {
+		if bytes.Contains(block, []byte("inline")) { // that field is hidden by its own name
+			return value
 		}
+		s.hide(value, value+len(block))
+		return value + len(block)
 	}
 	// The value has the rest of the line, and the next lines unless they begin a field that is not indented below the key.
 	column := key - bytes.LastIndexByte(s.src[:key], '\n') - 1
@@ -82,15 +86,13 @@ func (s *scanner) hideValue(key, value, limit int) int {
 		if end > value && indent <= column && nextField.Match(line) {
 			break
 		}
-		content := bytes.TrimSpace(line)
-		if len(content) > 0 {
-			from := end + bytes.Index(line, content)
-			skip := 0
-			if m := nextField.Find(line); end > value && bytes.Contains(m, []byte(":")) {
-				skip = len(bytes.TrimSpace(m)) // keep the key
-			}
-			s.hide(from+skip+len(content[skip:])-len(bytes.TrimLeft(content[skip:], ` "'`)), from+len(content))
+		rest := line
+		if key := nextField.Find(line); end > value && bytes.Contains(key, []byte(":")) {
+			rest = line[len(bytes.TrimRight(key, " \t\r\n")):]
 		}
+		rest = bytes.TrimLeft(rest, " \t\"'")
+		start := end + len(line) - len(rest)
+		s.hide(start, start+len(bytes.TrimRight(rest, " \t\r\n")))
 		end += len(line)
 	}
 	return end

@@ -1,0 +1,142 @@
+package cli
+
+import (
+	"bytes"
+	"context"
+	"io"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/spf13/cobra"
+	"google.golang.org/grpc"
+)
+
+// canaryRuns are the arguments with which each command is run, in each of its formats, on each file of testdata/canary.
+// FILE is a copy of that file, OLD differs from it in its secrets and a port, and SERVER is a control plane that refuses
+// every stream. A command without runs reads no configuration.
+func canaryRuns() map[string][]string {
+	const client = " --server SERVER --plaintext -vv --node-metadata api_token=CANARY0123 --bootstrap FILE"
+	return map[string][]string{
+		"validate": {"FILE --client all --show-all", "FILE --fix --diff", "FILE --fix", "FILE --write-baseline OUT"},
+		"simulate": {"FILE", "FILE --explain --force", "FILE --routes", "FILE --route shop/"},
+		"diff":     {"OLD FILE", "FILE OLD --show-all"},
+		"edit":     {"FILE --all drain all --dry-run", "FILE --all set-weight all 3 --allow-invalid", "FILE add name:80"},
+		"format":   {"FILE --diff", "FILE --check"},
+		"convert":  {"FILE --to-shape response"},
+		"create":   {"web --endpoint-slice FILE"},
+		"fetch":    {"web" + client},
+		"watch":    {"web --for 50ms" + client},
+		"status":   {"FILE --against OLD"},
+		"serve":    {"FILE --listen 127.0.0.1:0"},
+		"replay":   {"FILE"},
+
+		"completion": nil, "rules": nil, "schema": nil, "version": nil,
+	}
+}
+
+// formatFlags returns the arguments that select each output format of a command.
+func formatFlags(cmd *cobra.Command) []string {
+	flags := []string{""}
+	for _, name := range []string{"output", "to-format"} {
+		if f := cmd.Flags().Lookup(name); f != nil {
+			for _, format := range f.Annotations[valuesAnnotation] {
+				flags = append(flags, "--"+name+"="+format)
+			}
+		}
+	}
+	return flags
+}
+
+// TestCanaries fails if any command shows a secret of its input in any format.
+func TestCanaries(t *testing.T) {
+	t.Parallel()
+	files, err := filepath.Glob("testdata/canary/*")
+	if err != nil || len(files) == 0 {
+		t.Fatalf("no input files: %v", err)
+	}
+	server, stop := serveStream(t, func(grpc.ServerStream) error { return io.ErrClosedPipe })
+	t.Cleanup(stop)
+	runs := canaryRuns()
+	for _, cmd := range NewRoot(&Env{}).Commands() {
+		lines, listed := runs[cmd.Name()]
+		if !listed && cmd.Runnable() {
+			t.Errorf("canaryRuns does not say how to run %s", cmd.Name())
+		}
+		delete(runs, cmd.Name())
+		for _, line := range lines {
+			formats := formatFlags(cmd)
+			t.Run(cmd.Name()+" "+line, func(t *testing.T) {
+				t.Parallel()
+				ran := false
+				for _, file := range files {
+					for _, format := range formats {
+						output, code := runOnCanary(t, file, strings.ReplaceAll(cmd.Name()+" "+line+" "+format, "SERVER", server))
+						ran = ran || code != exitUsage
+						if i := strings.Index(output, "CANARY"); i >= 0 {
+							t.Errorf("%s %s shows a secret: %s", file, format, output[max(0, i-200):min(len(output), i+50)])
+						}
+					}
+				}
+				if !ran {
+					t.Error("every run was a usage error")
+				}
+			})
+		}
+	}
+	if len(runs) > 0 {
+		t.Errorf("no such commands: %v", slices.Sorted(maps.Keys(runs)))
+	}
+}
+
+// runOnCanary returns all that a command line prints or writes to OUT.
+func runOnCanary(t *testing.T, file, line string) (output string, code int) {
+	t.Helper()
+	data, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := t.TempDir()
+	paths := map[string]string{"FILE": filepath.Join(dir, filepath.Base(file)), "OLD": filepath.Join(dir, "old"+filepath.Ext(file)), "OUT": filepath.Join(dir, "out")}
+	old := strings.NewReplacer("CANARY", "CANARYOLD", "8080", "8081").Replace(string(data))
+	for name, text := range map[string]string{"FILE": string(data), "OLD": old} {
+		if err := os.WriteFile(paths[name], []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	args := strings.Fields(line)
+	for i, arg := range args {
+		if path, ok := paths[arg]; ok {
+			args[i] = path
+		}
+	}
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	var out lockedBuffer
+	if args[0] == "serve" { // it runs until it is stopped, and reports on its files at the start
+		defer time.AfterFunc(200*time.Millisecond, cancel).Stop()
+	}
+	code = Main(ctx, Env{
+		Stdin: bytes.NewReader(nil), Stdout: &out, Stderr: &out,
+		Getenv: func(string) string { return "" }, UserConfigDir: func() (string, error) { return "", io.EOF },
+	}, args)
+	written, _ := os.ReadFile(paths["OUT"])
+	return out.text.String() + string(written), code
+}
+
+// lockedBuffer is a buffer to which several goroutines may write.
+type lockedBuffer struct {
+	mu   sync.Mutex
+	text strings.Builder
+}
+
+func (b *lockedBuffer) Write(p []byte) (int, error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.text.Write(p)
+}
