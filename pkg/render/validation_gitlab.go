@@ -1,8 +1,12 @@
 package render
 
 import (
+	"crypto/sha256"
+	"encoding/hex"
 	"io"
+	"path/filepath"
 	"strconv"
+	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 )
@@ -29,10 +33,14 @@ func validationGitLab(w io.Writer, v *Validation, o Options) error {
 	seen := map[string]int{}
 	for i, f := range findings {
 		issue := gitlabIssue{Description: messageWithHint(f), CheckName: f.Rule, Fingerprint: f.Fingerprint, Severity: gitlabSeverities[f.Severity]}
-		if seen[f.Fingerprint]++; seen[f.Fingerprint] > 1 { // GitLab keeps one issue per fingerprint
-			issue.Fingerprint += "-" + strconv.Itoa(seen[f.Fingerprint])
-		}
 		issue.Location.Path, issue.Location.Lines.Begin = v.repositoryPath(f.File), max(f.Span.Start.Line, 1)
+		if filepath.IsAbs(f.File) { // GitLab compares pipelines, whose checkouts are in different directories
+			sum := sha256.Sum256([]byte(strings.Join([]string{issue.Location.Path, f.Resource, f.Rule, f.Path.String(), ""}, "\x00")))
+			issue.Fingerprint = hex.EncodeToString(sum[:16])
+		}
+		if seen[issue.Fingerprint]++; seen[issue.Fingerprint] > 1 { // GitLab keeps one issue per fingerprint
+			issue.Fingerprint += "-" + strconv.Itoa(seen[issue.Fingerprint])
+		}
 		issues[i] = issue
 	}
 	return writeJSON(w, issues)
