@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
@@ -131,9 +130,6 @@ func (e *plannedEdit) describe() (lines []string) {
 	var notes []string
 	if err != nil {
 		notes = append(notes, "the effect on traffic is unknown: "+err.Error())
-	}
-	if len(traffic) > 0 && len(e.file.Neighbours) > 0 {
-		notes = append(notes, "the cluster settings are from "+strings.Join(e.file.Neighbours, ", "))
 	}
 	for _, t := range traffic {
 		if r := t.Result; !r.Accepted() {

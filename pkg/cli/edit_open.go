@@ -49,7 +49,7 @@ func (s *editScope) where(test func(*workspace.File) bool) []*input.File {
 	}
 	var chosen []*input.File
 	for i, f := range s.loaded {
-		if test(f) {
+		if test(s.ws.Verbatim(f)) {
 			chosen = append(chosen, s.inputs[i])
 		}
 	}
@@ -70,7 +70,7 @@ func (s *editScope) withAssignment(name string) ([]*input.File, error) {
 			}
 		}
 	}
-	chosen := s.where(func(f *workspace.File) bool { return holds[workspace.AbsPath(f.Name)] })
+	chosen := s.where(func(f *workspace.File) bool { return !f.Skipped && holds[workspace.AbsPath(f.Name)] })
 	switch {
 	case len(chosen) > 0:
 		return chosen, nil
@@ -126,17 +126,16 @@ func (o *editOptions) openOne(ctx context.Context, env *Env, s *editScope, in *i
 	if _, err := ws.Destination(in); err != nil { // before any other file is written
 		return nil, fmt.Errorf("%s: %w", in.Name, err)
 	}
-	var sources []string
 	if linked {
 		if !s.isDirectory() {
 			others = ws.Neighbours(ctx, in.Name)
 		}
-		if ws, sources, err = ws.WithClustersFor(ctx, in.Name, others); err != nil {
+		if ws, err = ws.WithClustersFor(ctx, in.Name, others); err != nil {
 			return nil, err
 		}
 	}
 	if t, err = readEdited(ctx, env, ws, in, !o.dryRun); err == nil {
-		t.Neighbours = sources
+		t.HasNeighbours = ws != s.ws
 	}
 	return t, err
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/internal/rewrite"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
@@ -89,7 +90,9 @@ func (o *editOptions) runRouteShift(cmd *cobra.Command, env *Env, scope *editSco
 				routes = append(routes, strings.Join(append(slices.Clip(s.Names), ":"+strconv.Itoa(s.Line)), " "))
 			}
 		}
-		switch {
+		switch unreadable := slices.IndexFunc(t.Resources, func(r *eds.Resource) bool { return r.Unreadable }); {
+		case len(routes) == 0 && unreadable >= 0:
+			return nil, workspace.AbsentError(t.Resources[unreadable])
 		case len(routes) == 0:
 			return nil, o.noRouteError(t.Name, cluster)
 		case len(routes) > 1 && o.name == "" && !o.all:

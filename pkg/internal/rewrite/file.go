@@ -20,8 +20,8 @@ import (
 // File is a file as it was before the change.
 type File struct {
 	*workspace.File
-	// Neighbours are the files that supply the clusters of its assignments although the user did not name them.
-	Neighbours []string
+	// HasNeighbours is set if files that the user did not name supply the clusters of its assignments.
+	HasNeighbours bool
 
 	ws         *workspace.Workspace
 	in         *input.File

@@ -19,7 +19,7 @@ func (f *File) Review(after *eds.File, allowInvalid bool) (findings []diag.Findi
 	case len(errs) == 0:
 	case allowInvalid:
 		errs = errs.increasedSince(f.countErrors(f.originalReport()))
-	case len(f.Neighbours) > 0:
+	case f.HasNeighbours:
 		elsewhere := slices.DeleteFunc(slices.Clone(f.originalReport().Findings), func(x diag.Finding) bool { return x.File == f.Name })
 		errs = errs.increasedSince(f.countErrors(&validate.Report{Findings: elsewhere}))
 	}

@@ -50,13 +50,12 @@ func (w *Workspace) Neighbours(ctx context.Context, name string) []*File {
 }
 
 // WithClustersFor returns a workspace that gives the assignments of a file the clusters and bootstraps that use them in
-// other files, as Config.ClusterFile would, and the names of those files. A ClusterFile that is set takes precedence.
-func (w *Workspace) WithClustersFor(ctx context.Context, name string, others []*File) (*Workspace, []string, error) {
+// other files, as Config.ClusterFile would. It returns w if there are none, or if a ClusterFile is set.
+func (w *Workspace) WithClustersFor(ctx context.Context, name string, others []*File) (*Workspace, error) {
 	if w.config.ClusterFile != "" {
-		return w, nil, nil
+		return w, nil
 	}
 	clusters, target := map[string][]*eds.Resource{}, AbsPath(name)
-	var sources []string
 	for _, f := range others {
 		for _, r := range f.Used() {
 			if f.Referenced || r.Cluster == nil || r.Cluster.Unreadable || AbsPath(r.File) != target {
@@ -67,18 +66,17 @@ func (w *Workspace) WithClustersFor(ctx context.Context, name string, others []*
 				source = r.Bootstrap.File
 			}
 			if r = cmp.Or(r.NamedBy, r); AbsPath(source) != target && !slices.ContainsFunc(clusters[r.Name], sameCluster(r)) {
-				clusters[r.Name], sources = append(clusters[r.Name], r), append(sources, source)
+				clusters[r.Name] = append(clusters[r.Name], r)
 			}
 		}
 	}
 	if len(clusters) == 0 {
-		return w, nil, nil
+		return w, nil
 	}
 	with, err := Open(ctx, w.config)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	with.scope, with.clusters = w.scope, clusters
-	slices.Sort(sources)
-	return with, slices.Compact(sources), nil
+	return with, nil
 }
