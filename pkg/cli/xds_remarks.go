@@ -3,6 +3,7 @@ package cli
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -161,7 +162,11 @@ func (r *remarks) noCluster(names ...string) {
 // clientState reports what the assignments of a running client do not show.
 func (r *remarks) clientState(s *source.Snapshot) {
 	for _, name := range s.Warming {
-		r.note(fmt.Sprintf("cluster %q is warming: it is waiting for its first assignment", name))
+		if slices.ContainsFunc(s.Assignments, func(h source.Held) bool { return h.ClusterName() == name }) {
+			r.note(fmt.Sprintf("an update of cluster %q is warming, and the previous version serves its requests", name))
+		} else {
+			r.note(fmt.Sprintf("cluster %q is warming: it is waiting for its first assignment, DNS response, health check or secret", name))
+		}
 	}
 	for _, name := range s.NeverReceived() {
 		r.note(fmt.Sprintf("Envoy has never accepted an assignment for %q, and shows an empty one in its place", name))

@@ -33,7 +33,7 @@ configs:
 	if want := []string{"a/static", "a/active", "a/rds"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
-	if slices.ContainsFunc(f.Configs, func(c *Config) bool { return !c.Unchecked }) {
+	if slices.ContainsFunc(f.Configs, func(c *Config) bool { return !c.Unchecked && !c.Inactive }) {
 		t.Error("a part of a dump is to be checked")
 	}
 }

@@ -11,7 +11,7 @@ func TestHintsOfUnread(t *testing.T) {
 	for _, tt := range []struct{ file, text, hint string }{
 		{"a.json", `{"xds_servers": [], "node": {"id": "a"}}`, "this is a gRPC bootstrap"},
 		{"a.json", `{"configs": [{"dynamic_active_clusters": [{"cluster": {"name": "a", "type": "EDS", "eds_cluster_config": {"eds_config": {"ads": {}}}}}]}]}`,
-			"to include EDS assignments"},
+			"save /config_dump?include_eds"},
 		{"a.yaml", "kind: EndpointSlice\napiVersion: discovery.k8s.io/v1\n", "convert it to an assignment"},
 		{"a.yaml", "name: a\n", ""},
 		{"a.yaml", "resources:\n- @type: a\n  cluster_name: b\n", "put it in quotes: an unquoted YAML value cannot start with @"},

@@ -29,7 +29,7 @@ var savedOutputs = []struct {
 	{"shared service name", "a.yaml", true, `configs:
 - dynamic_active_clusters: [{cluster: {name: x, eds_cluster_config: {service_name: a}}}, {cluster: {name: z, eds_cluster_config: {service_name: a}}}]
   dynamic_warming_clusters: [{cluster: {name: x, eds_cluster_config: {service_name: b}}}]
-- dynamic_endpoint_configs: [{endpoint_config: {CLA}}, {endpoint_config: {CLA}}]`, "a/config-dump/file in x, a/config-dump/file in z"},
+- dynamic_endpoint_configs: [{endpoint_config: {CLA}}, {endpoint_config: {CLA}}]`, "a/config-dump/file in x update-warming, a/config-dump/file in z"},
 	{"cluster of the dumped bootstrap", "a.yaml", false, "configs: [{bootstrap: {STATIC}}, {dynamic_endpoint_configs: [{endpoint_config: {CLA}}]}]", "a/config-dump/file, s/config-dump/file in s"},
 	{"Kuma", "a.yaml", false, "resources: [{name: a, resource: {CLUSTER}}, {name: a, resource: {CLA}}]", "a/delta-response/cds in a, a/delta-response/delta"},
 	{"stream", "a.json", false, strings.Repeat("{\n\"nonce\": \"1\",\n\"resources\": [{CLA}]\n}\n", 2), "a/response/sotw, a/response/sotw"},

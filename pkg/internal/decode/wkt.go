@@ -198,15 +198,11 @@ func (d *Decoder) anyMessage(v envoyjson.Value, _ protoreflect.MessageDescriptor
 		}
 		return
 	}
-	custom := d.checkCustomType(url, at)
-	if !custom && !d.CheckTypeURL(url, at) {
+	if !d.checkCustomType(url, at) && !d.CheckTypeURL(url, at) {
 		return
 	}
 	d.out = protowire.AppendTag(d.out, 1, protowire.BytesType)
 	d.out = protowire.AppendString(d.out, url)
-	if custom {
-		d.digestValue(v.Node)
-	}
 	mt, err := envoyapi.Types.FindMessageByURL(url)
 	if err != nil || strings.HasPrefix(string(mt.Descriptor().FullName()), "envoy.api.v2.") {
 		if name := envoyapi.MessageName(url); !d.AssignmentsOnly && envoyapi.IsContrib(name, d.EnvoyVersion) {
