@@ -1,0 +1,175 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
+	bootstrapv3 "github.com/envoyproxy/go-control-plane/envoy/config/bootstrap/v3"
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
+	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
+	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
+	"google.golang.org/grpc"
+	"google.golang.org/protobuf/encoding/protojson"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/anypb"
+)
+
+// resourceVersion replaces istiod's versions, which are timestamps.
+const resourceVersion = "1"
+
+// subscriber asks for resources as a sidecar does.
+type subscriber struct {
+	stream discoveryv3.AggregatedDiscoveryService_StreamAggregatedResourcesClient
+	node   *corev3.Node
+}
+
+// fetchConfig returns a node's outbound resources as a config dump. The stream stays open until the context ends.
+func fetchConfig(ctx context.Context, conn *grpc.ClientConn, node *corev3.Node, unknownEndpoints []string) ([]byte, error) {
+	stream, err := discoveryv3.NewAggregatedDiscoveryServiceClient(conn).StreamAggregatedResources(ctx)
+	if err != nil {
+		return nil, err
+	}
+	s := &subscriber{stream, node}
+	clusters, assignmentNames, err := s.clusters()
+	if err != nil {
+		return nil, err
+	}
+	assignments, err := s.assignments(slices.DeleteFunc(assignmentNames, func(name string) bool {
+		return slices.Contains(unknownEndpoints, name[strings.LastIndexByte(name, '|')+1:])
+	}))
+	if err != nil {
+		return nil, err
+	}
+	listeners, routeNames, err := s.listeners()
+	if err != nil {
+		return nil, err
+	}
+	routes, err := s.routes(routeNames)
+	if err != nil {
+		return nil, err
+	}
+	dump := &adminv3.ConfigDump{}
+	for _, section := range []proto.Message{bootstrap(node), clusters, assignments, listeners, routes} {
+		packed, err := anypb.New(section)
+		if err != nil {
+			return nil, err
+		}
+		dump.Configs = append(dump.Configs, packed)
+	}
+	return protojson.MarshalOptions{UseProtoNames: true}.Marshal(dump)
+}
+
+func bootstrap(node *corev3.Node) *adminv3.BootstrapConfigDump {
+	ads := &corev3.ConfigSource{ConfigSourceSpecifier: &corev3.ConfigSource_Ads{Ads: &corev3.AggregatedConfigSource{}}}
+	return &adminv3.BootstrapConfigDump{Bootstrap: &bootstrapv3.Bootstrap{
+		Node: node,
+		DynamicResources: &bootstrapv3.Bootstrap_DynamicResources{
+			CdsConfig: ads, LdsConfig: ads, AdsConfig: &corev3.ApiConfigSource{ApiType: corev3.ApiConfigSource_GRPC},
+		},
+	}}
+}
+
+// ask returns the resources of one type: those with the names, or all.
+func (s *subscriber) ask(message string, names []string) ([]*anypb.Any, error) {
+	typeURL := "type.googleapis.com/envoy.config." + message
+	if err := s.stream.Send(&discoveryv3.DiscoveryRequest{Node: s.node, TypeUrl: typeURL, ResourceNames: names}); err != nil {
+		return nil, fmt.Errorf("asking for %s: %w", message, err)
+	}
+	for {
+		response, err := s.stream.Recv()
+		if err != nil {
+			return nil, fmt.Errorf("waiting for %s: %w", message, err)
+		}
+		if response.GetTypeUrl() == typeURL {
+			return response.GetResources(), nil
+		}
+	}
+}
+
+// askByName does not ask if there are no names, because istiod would not answer.
+func (s *subscriber) askByName(message string, names []string) ([]*anypb.Any, error) {
+	slices.Sort(names)
+	if names = slices.DeleteFunc(slices.Compact(names), func(name string) bool { return name == "" }); len(names) == 0 {
+		return nil, nil
+	}
+	resources, err := s.ask(message, names)
+	// istiod answers in the order of a map. Each message starts with its name, so this order is stable.
+	slices.SortFunc(resources, func(a, b *anypb.Any) int { return slices.Compare(a.GetValue(), b.GetValue()) })
+	return resources, err
+}
+
+func (s *subscriber) clusters() (dump *adminv3.ClustersConfigDump, assignments []string, err error) {
+	resources, err := s.ask("cluster.v3.Cluster", nil)
+	dump = &adminv3.ClustersConfigDump{}
+	for _, resource := range resources {
+		var c clusterv3.Cluster
+		if err := resource.UnmarshalTo(&c); err != nil {
+			return nil, nil, err
+		}
+		if isInbound(c.GetName()) {
+			continue
+		}
+		assignments = append(assignments, c.GetEdsClusterConfig().GetServiceName())
+		dump.DynamicActiveClusters = append(dump.DynamicActiveClusters, &adminv3.ClustersConfigDump_DynamicCluster{VersionInfo: resourceVersion, Cluster: resource})
+	}
+	return dump, assignments, err
+}
+
+func (s *subscriber) assignments(names []string) (*adminv3.EndpointsConfigDump, error) {
+	resources, err := s.askByName("endpoint.v3.ClusterLoadAssignment", names)
+	dump := &adminv3.EndpointsConfigDump{}
+	for _, resource := range resources {
+		// The status says that the assignment is as it was received, whereas Envoy dumps one that it rebuilds from its hosts.
+		dump.DynamicEndpointConfigs = append(dump.DynamicEndpointConfigs, &adminv3.EndpointsConfigDump_DynamicEndpointConfig{
+			VersionInfo: resourceVersion, EndpointConfig: resource, ClientStatus: adminv3.ClientResourceStatus_ACKED,
+		})
+	}
+	return dump, err
+}
+
+func (s *subscriber) listeners() (dump *adminv3.ListenersConfigDump, routes []string, err error) {
+	resources, err := s.ask("listener.v3.Listener", nil)
+	dump = &adminv3.ListenersConfigDump{}
+	for _, resource := range resources {
+		var l listenerv3.Listener
+		if err := resource.UnmarshalTo(&l); err != nil {
+			return nil, nil, err
+		}
+		if l.GetTrafficDirection() == corev3.TrafficDirection_INBOUND {
+			continue
+		}
+		for _, chain := range append(l.GetFilterChains(), l.GetDefaultFilterChain()) {
+			for _, filter := range chain.GetFilters() {
+				var manager hcmv3.HttpConnectionManager
+				if filter.GetTypedConfig().UnmarshalTo(&manager) == nil {
+					routes = append(routes, manager.GetRds().GetRouteConfigName())
+				}
+			}
+		}
+		dump.DynamicListeners = append(dump.DynamicListeners, &adminv3.ListenersConfigDump_DynamicListener{
+			Name: l.GetName(), ActiveState: &adminv3.ListenersConfigDump_DynamicListenerState{VersionInfo: resourceVersion, Listener: resource},
+		})
+	}
+	slices.SortFunc(dump.DynamicListeners, func(a, b *adminv3.ListenersConfigDump_DynamicListener) int {
+		return strings.Compare(a.GetName(), b.GetName())
+	})
+	return dump, routes, err
+}
+
+func (s *subscriber) routes(names []string) (*adminv3.RoutesConfigDump, error) {
+	resources, err := s.askByName("route.v3.RouteConfiguration", names)
+	dump := &adminv3.RoutesConfigDump{}
+	for _, resource := range resources {
+		dump.DynamicRouteConfigs = append(dump.DynamicRouteConfigs, &adminv3.RoutesConfigDump_DynamicRouteConfig{VersionInfo: resourceVersion, RouteConfig: resource})
+	}
+	return dump, err
+}
+
+func isInbound(cluster string) bool {
+	return strings.HasPrefix(cluster, "inbound|") || strings.HasPrefix(cluster, "InboundPassthroughCluster")
+}

@@ -1,0 +1,290 @@
+package main
+
+// This is the only file that imports Istio, whose packages have no stable API.
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net"
+	"runtime/metrics"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials/insecure"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/kubernetes/fake"
+	"k8s.io/client-go/kubernetes/scheme"
+	k8stesting "k8s.io/client-go/testing"
+
+	"istio.io/istio/pilot/pkg/config/kube/crd"
+	"istio.io/istio/pilot/pkg/features"
+	"istio.io/istio/pilot/pkg/model"
+	"istio.io/istio/pilot/test/xds"
+	"istio.io/istio/pkg/config"
+	"istio.io/istio/pkg/config/constants"
+	"istio.io/istio/pkg/config/mesh"
+	"istio.io/istio/pkg/config/mesh/labelselector"
+	istioprotocol "istio.io/istio/pkg/config/protocol"
+	"istio.io/istio/pkg/config/schema/collections"
+	"istio.io/istio/pkg/config/schema/resource"
+	"istio.io/istio/pkg/env"
+	"istio.io/istio/pkg/kube"
+	"istio.io/istio/pkg/log"
+	"istio.io/istio/pkg/test"
+)
+
+// istioVersion is the release that go.mod pins by commit.
+const istioVersion = "1.31"
+
+// variables returns the Go type of each environment variable that istiod reads.
+func variables() map[string]string {
+	kinds := map[env.VarType]string{env.BOOL: "bool", env.INT: "int", env.FLOAT: "float64", env.DURATION: "time.Duration"}
+	types := map[string]string{}
+	for _, v := range env.VarDescriptions() {
+		types[v.Name] = cmp.Or(v.GoType, kinds[v.Type], "string")
+	}
+	return types
+}
+
+// translate starts istiod with the objects and asks it for each sidecar's resources.
+func translate(req *request, rep *reply) error {
+	if err := silenceLogs(); err != nil {
+		return err
+	}
+	features.ResolveHostnameGateways = false // it would send DNS queries
+	opts := serverOptions(req, rep)
+	return test.Wrap(func(t test.Failer) {
+		server := xds.NewFakeDiscoveryServer(t, opts)
+		settle(t, server)
+		for i, s := range req.Sidecars {
+			result, err := translateSidecar(server, fmt.Sprintf("edsctl-caller-%d", i), s, req.UnknownEndpoints)
+			if err != nil {
+				t.Fatal(err)
+			}
+			rep.Sidecars = append(rep.Sidecars, result)
+		}
+	})
+}
+
+func silenceLogs() error {
+	options := log.DefaultOptions()
+	options.OutputPaths = []string{"stderr"}
+	if err := log.Configure(options); err != nil {
+		return err
+	}
+	for _, scope := range log.Scopes() {
+		scope.SetOutputLevel(log.FatalLevel)
+	}
+	return nil
+}
+
+// serverOptions sorts the objects into istiod's stores, and records those that it cannot use in the reply.
+func serverOptions(req *request, rep *reply) xds.FakeOptions {
+	// Without a delay, istiod recomputes its state for every service that it discovers.
+	opts := xds.FakeOptions{MeshConfig: mesh.DefaultMeshConfig(), KubeClientBuilder: newKubeClient, DebounceTime: 5 * time.Millisecond}
+	if m, err := mesh.ApplyMeshConfigDefaults(req.Mesh); err != nil {
+		rep.MeshError = err.Error()
+	} else {
+		opts.MeshConfig = m
+	}
+	rep.RootNamespace = opts.MeshConfig.GetRootNamespace()
+	for i, o := range req.Objects {
+		if err := addObject(&opts, o); err != nil {
+			rep.Refused = append(rep.Refused, refusal{i, err.Error()})
+		}
+	}
+	applyDiscoverySelectors(&opts)
+	return opts
+}
+
+func addObject(opts *xds.FakeOptions, o object) error {
+	kind := schema.FromAPIVersionAndKind(o.APIVersion, o.Kind)
+	if !strings.HasSuffix(kind.Group, "istio.io") {
+		decoded, err := kube.IstioScheme.New(kind)
+		if err != nil {
+			return fmt.Errorf("unknown apiVersion %q", o.APIVersion)
+		}
+		if err := json.Unmarshal(o.Body, decoded); err != nil {
+			return err
+		}
+		opts.KubernetesObjects = append(opts.KubernetesObjects, decoded)
+		return nil
+	}
+	// Other kinds are left out on purpose: for a RequestAuthentication, istiod would download keys.
+	s, ok := collections.Pilot.FindByGroupVersionAliasesKind(resource.FromKubernetesGVK(&kind))
+	if !ok || kind.Group != "networking.istio.io" {
+		return fmt.Errorf("unknown apiVersion %q", o.APIVersion)
+	}
+	var generic crd.IstioKind
+	if err := json.Unmarshal(o.Body, &generic); err != nil {
+		return err
+	}
+	decodeSpec := decodeStrictly
+	if o.Admitted {
+		decodeSpec = crd.FromJSON
+	}
+	c, err := crd.ConvertObjectInternal(s, &generic, constants.DefaultClusterLocalDomain, decodeSpec)
+	if err != nil {
+		return err
+	}
+	if !o.Admitted {
+		if _, err := s.ValidateConfig(*c); err != nil {
+			return err
+		}
+	}
+	opts.Configs = append(opts.Configs, *c)
+	return nil
+}
+
+// decodeStrictly refuses unknown fields, as kubectl apply does.
+func decodeStrictly(s resource.Schema, text string) (config.Spec, error) {
+	spec, err := s.NewInstance()
+	if err != nil {
+		return nil, err
+	}
+	return spec, config.ApplyJSONStrict(spec, text)
+}
+
+// applyDiscoverySelectors removes the objects in namespaces that istiod does not watch. The in-process server would apply the
+// selectors only to Kubernetes' own kinds, and would also hide every namespace whose Namespace object is not in the request.
+func applyDiscoverySelectors(opts *xds.FakeOptions) {
+	selectors := opts.MeshConfig.GetDiscoverySelectors()
+	if len(selectors) == 0 {
+		return
+	}
+	opts.MeshConfig.DiscoverySelectors = nil
+	hidden := map[string]bool{}
+	for _, o := range opts.KubernetesObjects {
+		if ns, ok := o.(*corev1.Namespace); ok {
+			hidden[ns.Name] = true
+			for _, s := range selectors {
+				if selector, err := labelselector.LabelSelectorAsSelector(s); err == nil && selector.Matches(labels.Set(ns.Labels)) {
+					hidden[ns.Name] = false
+				}
+			}
+		}
+	}
+	opts.Configs = slices.DeleteFunc(opts.Configs, func(c config.Config) bool { return hidden[c.Namespace] })
+	opts.KubernetesObjects = slices.DeleteFunc(opts.KubernetesObjects, func(o runtime.Object) bool {
+		meta, ok := o.(metav1.Object)
+		return ok && hidden[meta.GetNamespace()]
+	})
+}
+
+// newKubeClient is kube.NewFakeClient with a plain store for Kubernetes' own kinds. The default store computes managed fields,
+// which takes milliseconds for each object.
+func newKubeClient(objects ...runtime.Object) kube.Client {
+	store := k8stesting.NewObjectTracker(scheme.Scheme, scheme.Codecs.UniversalDecoder())
+	var others []runtime.Object
+	for _, o := range objects {
+		if store.Add(o) != nil {
+			others = append(others, o)
+		}
+	}
+	client := kube.NewFakeClient(others...)
+	reactors := client.Kube().(*fake.Clientset).ReactionChain
+	reactors[len(reactors)-1] = &k8stesting.SimpleReactor{Verb: "*", Resource: "*", Reaction: k8stesting.ObjectReaction(store)}
+	return client
+}
+
+// settle waits for istiod's controllers, some of which finish after their caches report being synced. Elapsed time alone would
+// prove nothing on a busy machine, so it counts the intervals in which no update arrived and no other goroutine had work.
+func settle(t test.Failer, server *xds.FakeDiscoveryServer) {
+	const interval, quietIntervals, limit = 10 * time.Millisecond, 12, 5 * time.Minute // the controllers poll at least every 100 ms
+	busy := []metrics.Sample{{Name: "/sched/goroutines/runnable:goroutines"}, {Name: "/sched/goroutines/running:goroutines"}}
+	d, deadline := server.Discovery, time.Now().Add(limit)
+	for quiet, seen := 0, int64(-1); quiet < quietIntervals; {
+		if time.Now().After(deadline) {
+			t.Fatalf("istiod was still busy after %v", limit)
+		}
+		time.Sleep(interval)
+		metrics.Read(busy)
+		switch updates := d.InboundUpdates.Load(); {
+		case updates != seen || d.CommittedUpdates.Load() < updates:
+			quiet, seen = 0, updates
+		case busy[0].Value.Uint64()+busy[1].Value.Uint64() <= 1:
+			quiet++
+		}
+	}
+}
+
+func translateSidecar(server *xds.FakeDiscoveryServer, name string, s sidecar, unknownEndpoints []string) (translation, error) {
+	conn, err := grpc.NewClient("passthrough:///istiod",
+		grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithNoProxy(), grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(1<<30)),
+		grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) { return server.BufListener.DialContext(ctx) }))
+	if err != nil {
+		return translation{}, err
+	}
+	defer func() { _ = conn.Close() }()
+	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Minute)
+	defer cancel()
+	dump, err := fetchConfig(ctx, conn, newNode(name, s), unknownEndpoints)
+	if err != nil {
+		return translation{}, err
+	}
+	for _, c := range server.Discovery.AllClients() {
+		if proxy := c.Proxy(); proxy.ID == name+"."+s.Namespace {
+			result := describeScope(server.Env().Services(), proxy)
+			result.Config = dump
+			return result, nil
+		}
+	}
+	return translation{}, errors.New("istiod closed the sidecar's connection")
+}
+
+// newNode returns what an injected sidecar sends. No Pod has its name, so istiod takes the labels and the locality from here.
+func newNode(name string, s sidecar) *corev3.Node {
+	metadata := model.NodeMetadata{
+		Namespace: s.Namespace, Labels: s.Labels, NodeName: s.Node, InstanceIPs: []string{s.IP},
+		IstioVersion: istioVersion + ".0", ClusterID: constants.DefaultClusterName, InterceptionMode: model.InterceptionRedirect,
+	}
+	return &corev3.Node{
+		Id:       fmt.Sprintf("sidecar~%s~%s.%s~%[3]s.svc.%s", s.IP, name, s.Namespace, constants.DefaultClusterLocalDomain),
+		Cluster:  name + "." + s.Namespace,
+		Metadata: metadata.ToStruct(),
+		Locality: &corev3.Locality{Region: s.Locality.Region, Zone: s.Locality.Zone, SubZone: s.Locality.SubZone},
+	}
+}
+
+// describeScope reports which services and rules istiod chose for a sidecar.
+func describeScope(services []*model.Service, proxy *model.Proxy) translation {
+	proxy.RLock()
+	defer proxy.RUnlock()
+	var out translation
+	scope := proxy.SidecarScope
+	for _, svc := range services {
+		s := service{Host: string(svc.Hostname), Namespace: svc.Attributes.Namespace, Addresses: svc.GetAllAddressesForProxy(proxy)}
+		for _, port := range svc.Ports {
+			if port.Protocol != istioprotocol.UDP {
+				s.Ports = append(s.Ports, strconv.Itoa(port.Port))
+			}
+		}
+		if seen := scope.GetService(svc.Hostname); seen != nil && seen.Attributes.Namespace == s.Namespace {
+			s.Visible = true
+			for _, rule := range scope.DestinationRule(model.TrafficDirectionOutbound, proxy, svc.Hostname).GetFrom() {
+				s.Rules = append(s.Rules, rule.String())
+			}
+		}
+		out.Services = append(out.Services, s)
+	}
+	slices.SortStableFunc(out.Services, func(a, b service) int {
+		return cmp.Or(cmp.Compare(a.Host, b.Host), cmp.Compare(a.Namespace, b.Namespace))
+	})
+	for _, listener := range scope.EgressListeners {
+		for _, vs := range listener.VirtualServices() {
+			out.VirtualServices = append(out.VirtualServices, vs.NamespacedName().String())
+		}
+	}
+	return out
+}
