@@ -89,8 +89,8 @@ func (r *reader) configDump(root document.Node) {
 			res := r.assignment(c.loadAssignment, c.placement)
 			m.LoadAssignment = res.Assignment
 			r.add(res)
-		case m.GetEdsClusterConfig() != nil || m.GetClusterType() != nil:
-			r.clusterAlone(c.cluster, c.placement) // its endpoints may be in another file
+		default:
+			r.clusterAlone(c.cluster, c.placement) // its endpoints may be in another file, or be found at run time
 		}
 	}
 	if boot == nil && len(clusters) == 0 && len(r.file.Resources) == before {

@@ -14,6 +14,8 @@ type Deployment struct {
 	listeners []eds.Listener
 	routes    []eds.RouteConfig
 	dumped    bool
+	// cdsResponses counts the state-of-the-world CDS responses that were saved from a management server.
+	cdsResponses int
 
 	aggregates []*eds.Cluster
 	routing    routing
@@ -28,15 +30,20 @@ func (d *Deployment) Assignment(cluster string) *eds.Resource {
 	if r := d.clusters[cluster]; r != nil {
 		return r
 	}
-	if d.Complete() {
+	if d.bootstrapIsComplete() {
 		return d.Bootstrap.Assignments[cluster] // a live source lists only the clusters that were asked for
 	}
 	return onlyNearest(d.set.clusters, cluster, d.set.locate(d.File))
 }
 
-// Complete reports whether the input has every cluster of the proxy. d may be nil.
+// Complete reports whether the input has every cluster of the proxy. One CDS response counts, because a server has to list
+// every cluster in it. d may be nil.
 func (d *Deployment) Complete() bool {
-	return d != nil && d.Bootstrap != nil && (!d.Bootstrap.HasCDS || d.Bootstrap.CDSFile != "" || d.dumped)
+	return d != nil && (d.bootstrapIsComplete() || d.cdsResponses == 1)
+}
+
+func (d *Deployment) bootstrapIsComplete() bool {
+	return d.Bootstrap != nil && (!d.Bootstrap.HasCDS || d.Bootstrap.CDSFile != "" || d.dumped)
 }
 
 // Listeners returns the static and dynamic listeners.

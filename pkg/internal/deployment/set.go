@@ -112,6 +112,10 @@ func (s *Set) addFile(f *eds.File) {
 	for _, r := range f.Used() {
 		if r.Cluster != nil {
 			s.addCluster(cmp.Or(s.paired[r], r))
+			// Files that are written by hand have no type_url, and often hold only some of the clusters.
+			if r.Shape == eds.ShapeCDS && r.Response != nil && r.Response.TypeURL != "" && r.Cluster.Index == 0 {
+				s.deployment(r.Surroundings(), r.Cluster.File).cdsResponses++
+			}
 		}
 	}
 	for _, l := range f.Listeners() {
