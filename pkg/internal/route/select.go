@@ -36,6 +36,7 @@ func (t *Table) Find(r Request, listener string) (*Flow, error) {
 	entries = prefer(entries, func(e entry) bool { return e.chain.listensOn(port) })
 	entries = prefer(entries, func(e entry) bool { return port != "" && e.chain.port() == port })
 	entries = prefer(entries, func(e entry) bool { return e.chain.Listener.GetApiListener() != nil && e.chain.Name == r.Host })
+	entries = prefer(entries, func(e entry) bool { return !e.chain.isMonitoring() })
 	entries = prefer(entries, func(e entry) bool { return e.refusal == "" })
 	entries = prefer(entries, func(e entry) bool { return !isUDP(e.chain.Listener) })
 	entries = prefer(entries, func(e entry) bool {
