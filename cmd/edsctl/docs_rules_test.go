@@ -29,6 +29,9 @@ func TestDocsRules(t *testing.T) {
 	for _, rule := range lint.Rules() {
 		t.Run(rule.ID, func(t *testing.T) {
 			t.Parallel()
+			if rule.Needs == "istio" {
+				needCompanion(t)
+			}
 			golden(t, rulePages+"/"+rule.ID+".md", rulePage(t, &rule))
 			golden(t, ruleExamples+"/"+rule.ID+".md", examples(t, rule.ID, 1))
 		})

@@ -33,6 +33,9 @@ func TestDocsExamples(t *testing.T) {
 	for _, page := range pages {
 		t.Run(filepath.ToSlash(strings.TrimPrefix(page, "../../")), func(t *testing.T) {
 			t.Parallel()
+			if filepath.Base(page) == "istio.md" {
+				needCompanion(t)
+			}
 			runPage(t, page, bin)
 		})
 	}

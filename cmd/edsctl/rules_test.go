@@ -122,6 +122,9 @@ func TestRuleInputs(t *testing.T) {
 		}
 		t.Run(rule.ID, func(t *testing.T) {
 			t.Parallel()
+			if rule.Needs == "istio" {
+				needCompanion(t)
+			}
 			bad, good := inputsOf(t, rule.ID)
 			if len(bad) == 0 || len(good) == 0 {
 				t.Fatalf("%s needs a bad and a good input", lintInputs+"/"+rule.ID)

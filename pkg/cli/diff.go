@@ -95,6 +95,7 @@ new side, something in use is removed, or an effect is not computed.`,
 	cmd.Flags().Lookup("client").Usage = "client to simulate"
 	o.callerOptions.bind(cmd)
 	noProject(cmd.Flags(), "node-locality")
+	o.bindWorkload(cmd)
 	o.bindVerbose(cmd)
 	o.live.bind(cmd)
 	cmd.Flags().StringVar(&o.clusterFile, "cluster", "", "file with the clusters that use the assignments")
@@ -118,6 +119,9 @@ type diffRun struct {
 func (o *diffOptions) resolveRun(cmd *cobra.Command, env *Env, args []string) (*diffRun, error) {
 	r := &diffRun{diffOptions: o, render: renderOptions(cmd, env)}
 	if err := o.addProjectAcceptances(cmd, env); err != nil {
+		return nil, err
+	}
+	if err := o.resolveWorkload(cmd, false); err != nil {
 		return nil, err
 	}
 	if o.base == "" {
@@ -164,6 +168,7 @@ func runDiff(ctx context.Context, env *Env, r *diffRun) error {
 	if err != nil {
 		return err
 	}
+	report.Notes = append(report.Notes, r.meshNotes(before, after, report)...)
 	out := diffOutput(r.sides[0].name, r.sides[1].name, report)
 	out.Gate = r.judge(env, report)
 	if err := writeTargets(ctx, env, r.outputs, out.Write, r.render); err != nil {

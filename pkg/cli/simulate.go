@@ -57,6 +57,9 @@ selectors'). A partial --fail is spread evenly over the localities.
 --route follows a request from the listener through its route to the endpoints
 of all its clusters. --routes shows every route and TCP proxy.
 
+--workload has Kubernetes and Istio objects translated by istiod, and simulates
+the sidecar of that Pod or Deployment. It needs the program edsctl-istio.
+
 --fleet sums the traffic of all callers. --failures fails each zone, region,
 priority or endpoint in turn and ranks the outcomes.
 
@@ -69,6 +72,7 @@ exceeds --capacity.`,
   edsctl simulate --fail zone=a=50% --compare envoy.yaml
   edsctl simulate --sweep zone=a -o html=report.html envoy.yaml
   edsctl simulate --fleet --failures zone --rps 9000 --capacity 800 envoy.yaml
+  edsctl simulate --workload shop/web --route cart.shop:8080/ manifests/
   edsctl simulate --assert 'share("zone=a") <= 0.5' envoy.yaml`,
 		GroupID: groupCheck,
 		Args: func(cmd *cobra.Command, args []string) error {
@@ -78,6 +82,9 @@ exceeds --capacity.`,
 			return atLeastOne("path")(cmd, args)
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := o.resolveCallers(cmd); err != nil {
+				return err
+			}
 			args = o.live.expand(cmd, env, args)
 			o.readLive(cmd, env, slices.Concat(args, o.callerPaths()))
 			err := runSimulate(cmd, env, &o, args)
@@ -100,6 +107,7 @@ exceeds --capacity.`,
 	o.whatIfOptions.bind(cmd)
 	o.fleetOptions.bind(cmd)
 	o.routeOptions.bind(cmd)
+	o.bindWorkload(cmd)
 	flags.Int64Var(&o.requests, "requests", 0, "also simulate `N` requests")
 	flags.Uint64Var(&o.seed, "seed", 1, "random seed for --requests")
 	flags.Float64Var(&o.rps, "rps", 0, "total requests per second; shows rates next to shares")
@@ -165,10 +173,21 @@ func runSimulate(cmd *cobra.Command, env *Env, o *simulateOptions, args []string
 
 // loadSubjects reads the paths and returns what is to be simulated, together with the assignments involved.
 func (o *simulateOptions) loadSubjects(cmd *cobra.Command, env *Env, shared *simulate.Options, paths []string) ([]scenario.Subject, []workspace.Assignment, error) {
-	if o.usesRoutes() {
-		return o.loadRoutes(cmd, env, shared, paths)
+	inv, err := o.loadInventory(cmd, env, paths)
+	if err != nil {
+		return nil, nil, err
 	}
-	in, err := o.loadAssignments(cmd, env, o.name, paths)
+	if len(inv.Sidecars) > 0 { // other proxies in the input are not the caller
+		inv = inv.Sidecars[0].Inventory
+	}
+	return o.subjectsIn(cmd, inv, shared, paths)
+}
+
+func (o *simulateOptions) subjectsIn(cmd *cobra.Command, inv *workspace.Inventory, shared *simulate.Options, paths []string) ([]scenario.Subject, []workspace.Assignment, error) {
+	if o.usesRoutes() {
+		return o.routeSubjects(inv, shared)
+	}
+	in, err := named(cmd, inv.Assignments, o.name, paths)
 	var subjects []scenario.Subject
 	for i := range in {
 		for _, client := range in[i].Validation.Clients {

@@ -35,6 +35,11 @@ func (o *simulateOptions) check(args []string) error {
 	case len(o.callerFiles) > 0 && len(args) > 0:
 		return hint.With(usagef("--caller-file: cannot be combined with path arguments"), "pass clusters that all callers share with --cluster")
 	}
+	if o.usesRoutes() {
+		if _, err := o.request(); err != nil {
+			return err
+		}
+	}
 	if o.plot != "" {
 		_, err := plotFormat(o.plot)
 		return err

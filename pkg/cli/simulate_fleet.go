@@ -53,6 +53,9 @@ func (o *fleetOptions) callerPaths() []string {
 
 // loadFleets is like loadSubjects, but each subject sums over all callers.
 func (o *simulateOptions) loadFleets(cmd *cobra.Command, env *Env, shared *simulate.Options, paths []string) ([]scenario.Subject, []workspace.Assignment, error) {
+	if o.istio != nil {
+		return o.loadSidecarFleets(cmd, env, shared, paths)
+	}
 	files := o.callerFiles
 	if len(files) == 0 {
 		files = o.proxyFiles(cmd, env, paths)
@@ -110,8 +113,8 @@ func (o *simulateOptions) proxyFiles(cmd *cobra.Command, env *Env, paths []strin
 
 // loadViews builds fleets whose callers each have their own input.
 func (o *simulateOptions) loadViews(cmd *cobra.Command, env *Env, shared *simulate.Options, files []callerFile) ([]scenario.Subject, []workspace.Assignment, error) {
-	if scenario.Domain(o.failures) == scenario.Priority {
-		return nil, nil, hint.With(usagef("--failures priority: each caller has its own priorities"), "use --failures zone or --failures region")
+	if err := o.checkOwnPriorities(); err != nil {
+		return nil, nil, err
 	}
 	var all []workspace.Assignment
 	views := make([]fleet.View, len(files))
@@ -137,6 +140,14 @@ func (o *simulateOptions) loadViews(cmd *cobra.Command, env *Env, shared *simula
 		return nil, nil, hint.With(usagef("--fleet: %w", err), "pass one --caller LOCALITY=WEIGHT for each input")
 	}
 	return subjects, all, nil
+}
+
+// checkOwnPriorities refuses what has no meaning if each caller has its own priorities.
+func (o *simulateOptions) checkOwnPriorities() error {
+	if scenario.Domain(o.failures) == scenario.Priority {
+		return hint.With(usagef("--failures priority: each caller has its own priorities"), "use --failures zone or --failures region")
+	}
+	return nil
 }
 
 func knownLocalities(in []workspace.Assignment, subjects []scenario.Subject) fleet.Localities {

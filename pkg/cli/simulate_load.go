@@ -40,6 +40,14 @@ type inputGaps struct {
 	skipped    []*workspace.File
 }
 
+func (g *inputGaps) addNotes(notes ...string) {
+	for _, note := range notes {
+		if !slices.Contains(g.notes, note) {
+			g.notes = append(g.notes, note)
+		}
+	}
+}
+
 // report prints the notes and returns the errors of the files that could not be read.
 func (g *inputGaps) report(env *Env) error {
 	for _, note := range g.notes {
@@ -64,6 +72,9 @@ func (o *sourceOptions) loadInventory(cmd *cobra.Command, env *Env, args []strin
 		return nil, err
 	}
 	inv, err := ws.Inventory(cmd.Context(), args)
+	if o.istio == nil { // gateways have no part in a sidecar's requests
+		o.gaps.addNotes(inv.Mesh.Unevaluated.Notes(commandLine(cmd.Name(), args))...)
+	}
 	if err != nil && len(inv.Assignments) == 0 {
 		return nil, err
 	}

@@ -70,18 +70,14 @@ func (o *simulateOptions) request() (*route.Request, error) {
 	return &r, nil
 }
 
-// loadRoutes is loadSubjects for --route and --routes.
-func (o *simulateOptions) loadRoutes(cmd *cobra.Command, env *Env, shared *simulate.Options, paths []string) ([]scenario.Subject, []workspace.Assignment, error) {
+// routeSubjects is subjectsIn for --route and --routes.
+func (o *simulateOptions) routeSubjects(inv *workspace.Inventory, shared *simulate.Options) ([]scenario.Subject, []workspace.Assignment, error) {
 	request, err := o.request()
 	if err != nil {
 		return nil, nil, err
 	}
-	inv, err := o.loadInventory(cmd, env, paths)
-	if err != nil {
-		return nil, nil, err
-	}
 	if o.allRoutes && o.rps > 0 {
-		o.gaps.notes = append(o.gaps.notes, "each route is assumed to receive the whole --rps, and a host's load is not summed over routes")
+		o.gaps.addNotes("each route is assumed to receive the whole --rps, and a host's load is not summed over routes")
 	}
 	match := o.matchForAll(inv.Assignments)
 	var subjects []scenario.Subject
@@ -112,16 +108,17 @@ func (o *simulateOptions) loadRoutes(cmd *cobra.Command, env *Env, shared *simul
 	return nil, nil, hint.With(errors.New("the input has no routes or TCP proxies"), "pass a bootstrap with listeners, its LDS and RDS files, or a config dump")
 }
 
-func (o *routeOptions) flows(p *workspace.Proxy, request *route.Request) ([]*route.Flow, error) {
+func (o *simulateOptions) flows(p *workspace.Proxy, request *route.Request) ([]*route.Flow, error) {
 	if request == nil {
-		return p.Routes().Flows(o.listener), nil
+		return p.Flows(o.listener), nil
 	}
-	flow, err := p.Routes().Find(*request, o.listener)
+	flow, err := p.Find(*request, o.listener)
 	if err != nil {
 		return nil, hint.With(usagef("%s: %w", p.File, err), "choose one with --listener")
 	}
 	if flow == nil {
 		return nil, nil
 	}
+	o.gaps.addNotes(p.ExplainCatchAll(*request, flow)...)
 	return []*route.Flow{flow}, nil
 }

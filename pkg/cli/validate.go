@@ -84,6 +84,7 @@ Each finding has a line and column and says what the client will do. Exits 1 if 
 	o.bindVerbose(cmd)
 	noEnv(cmd.Flags(), "fix", "diff", "dry-run")
 	completeFlag(cmd, "expect-name", completeNames(env))
+	o.bindWorkload(cmd)
 	o.live.bindOnce(cmd)
 	return cmd
 }
@@ -115,6 +116,9 @@ func (o *validateOptions) complete(cmd *cobra.Command, env *Env, args []string) 
 		return nil, usagef("--name: cannot be combined with --fix")
 	case len(args) == 0:
 		args = []string{"."}
+	}
+	if err := o.resolveWorkload(cmd, true); err != nil {
+		return nil, err
 	}
 	o.paths, o.color, o.readOnly = o.live.expand(cmd, env, args), useColor(cmd, env, env.Stdout), !o.fix
 	if o.readLive(cmd, env, o.paths); o.fix && len(o.liveInputs) > 0 {
@@ -160,7 +164,7 @@ func runValidate(ctx context.Context, env *Env, ws *workspace.Workspace, o *vali
 	}
 	noteUnmatched(env, o.clusterFile, result.Resources)
 	o.listSkipped(env, checked.Skipped)
-	for _, note := range checked.Notes {
+	for _, note := range append(checked.Notes, checked.Mesh.Unevaluated.Notes(commandLine("validate", o.paths))...) {
 		printLine(env.Stderr, "note: %s", note)
 	}
 	incomplete := inputErr

@@ -17,6 +17,7 @@ import (
 type sourceOptions struct {
 	inputOptions
 	profile
+	workloadOptions
 	clusterFile string
 	readOnly    bool // see workspace.Config
 	verbose     int  // a count, as in the other commands that share EDSCTL_VERBOSE
@@ -65,6 +66,7 @@ func (o *sourceOptions) flagConfig(env *Env) workspace.Config {
 // projectConfig is flagConfig with the excludes, rule levels and per-path overrides of the configuration files.
 func (o *sourceOptions) projectConfig(cmd *cobra.Command, env *Env) (workspace.Config, error) {
 	c := o.flagConfig(env)
+	c.Istio = o.istio
 	c.Node.ID, _ = cmd.Flags().GetString("node-id") // empty for commands without these flags
 	c.Node.Cluster, _ = cmd.Flags().GetString("node-cluster")
 	project, err := env.projectConfig()

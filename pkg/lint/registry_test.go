@@ -22,7 +22,7 @@ func TestRegistryRows(t *testing.T) {
 		if !slices.Contains([]Producer{ByDecoder, ByPGV, ByCheck}, r.Producer) {
 			t.Errorf("%s: unknown producer %q", r.ID, r.Producer)
 		}
-		if !slices.Contains([]string{"cla", "cluster", "bootstrap", "source", "update"}, r.Needs) {
+		if !slices.Contains([]string{"cla", "cluster", "bootstrap", "source", "update", "istio"}, r.Needs) {
 			t.Errorf("%s: unknown needs %q", r.ID, r.Needs)
 		}
 		if Lookup(r.ID).ID != r.ID {
@@ -71,8 +71,8 @@ func TestEveryCheckRowHasOneProducer(t *testing.T) {
 		}
 	}
 	for _, r := range Rules() {
-		if r.Producer != ByCheck || notByChecks[r.ID] != "" || r.Needs == "update" {
-			continue // what needs two versions is made by diff and watch
+		if r.Producer != ByCheck || notByChecks[r.ID] != "" || r.Needs == "update" || r.Needs == "istio" {
+			continue // what needs two versions is made by diff and watch, and the rest by package istio
 		}
 		if producer[r.ID] != 1 {
 			t.Errorf("%s has %d producers, not 1", r.ID, producer[r.ID])

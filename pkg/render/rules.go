@@ -136,6 +136,7 @@ func NeedsInWords(needs string) string {
 		"cluster":   "the cluster around the assignment",
 		"bootstrap": "the bootstrap around the assignment",
 		"source":    "how the assignment arrives (--source), and under which name",
+		"istio":     "Kubernetes and Istio objects, with --workload",
 		"update":    "two versions of the assignment (diff, watch, replay)",
 	}
 	if text, ok := words[needs]; ok {

@@ -80,6 +80,11 @@ func (c *comparison) compareUnevaluated(changed []filePair, reported map[string]
 	return nil
 }
 
+// ChangesMeshObjects reports whether the result is about objects of Istio or of a gateway that were not evaluated.
+func (r *Result) ChangesMeshObjects() bool {
+	return slices.ContainsFunc(r.Changes, func(c diff.Change) bool { return c.Kind == kindFile && c.Field == meshFile })
+}
+
 // compareTexts compares two versions of a file, either of which may be nil.
 func (c *comparison) compareTexts(was, now *text) {
 	either := cmp.Or(now, was)
@@ -110,9 +115,14 @@ func (s Side) unevaluated(f *workspace.File) ([]*text, error) {
 			return nil, err
 		}
 	}
+	rest, translated := s.Workspace.Untranslated(f)
 	switch {
 	case f.Unevaluated():
 		t.kind = templateFile
+	case translated && rest == nil:
+		return nil, nil
+	case translated:
+		t.kind, t.data = meshFile, rest
 	case !isConfiguration(f) && s.feedsTemplate(t):
 		t.kind = templateFile
 	case meshObject.Match(t.data):

@@ -25,6 +25,9 @@ type Inventory struct {
 	Skipped []*File
 	// Templates are the inputs that are Unevaluated.
 	Templates []*File
+	// Sidecars are the callers that Config.Istio asks for. Their resources are also in the fields above.
+	Sidecars []Sidecar
+	Mesh     Mesh
 
 	configs map[string]*configFile // by the file that holds a bootstrap, listener or route configuration
 }
@@ -33,11 +36,15 @@ type Inventory struct {
 func (w *Workspace) Inventory(ctx context.Context, args []string) (*Inventory, error) {
 	inputs, err := w.findWithPages(ctx, args)
 	errs := []error{err}
-	inv := &Inventory{}
-	for _, f := range w.Load(ctx, inputs) {
+	files, mesh := w.loadWithMesh(ctx, inputs)
+	mesh.markInvalid(files)
+	inv := &Inventory{Mesh: mesh, Notes: slices.Clone(mesh.Notes)}
+	for _, f := range files {
 		inv.Files, inv.Deployments = append(inv.Files, f), f.Deployments.Deployments
 		switch {
 		case f.Referenced:
+		case f.sidecar != nil:
+			errs = append(errs, inv.addSidecar(f))
 		case f.Skipped && len(f.Configs) == 0:
 			inv.Skipped = append(inv.Skipped, f)
 		default:

@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/deployment"
+	"github.com/edsctl/edsctl/pkg/internal/istio"
 	"github.com/edsctl/edsctl/pkg/internal/parallel"
 )
 
@@ -30,7 +31,10 @@ type File struct {
 	original []byte    // as read
 	template *template // nil for most files
 	note     string    // about text that was ignored
-	stats    []byte    // the text of a /stats page, until Link has given it to its proxy
+
+	manifest *istio.Manifest // nil unless the file has Kubernetes objects that matter
+	sidecar  *istio.Sidecar  // set if the file is what istiod generated for it
+	stats    []byte          // the text of a /stats page, until Link has given it to its proxy
 }
 
 // ParseVerbatim loads the contents of one file exactly as they are.
@@ -73,23 +77,32 @@ func (w *Workspace) Read(ctx context.Context, in *input.File) *File {
 	if err != nil {
 		return w.failed(in.Name, in.Named, err)
 	}
+	if f := w.parseManifest(in.Name, data, in.Named); f != nil {
+		return f
+	}
 	return w.Parse(in.Name, data, in.Named)
 }
 
 // Load reads the inputs in parallel and links them to each other. The result is in the order of the inputs.
 func (w *Workspace) Load(ctx context.Context, inputs []*input.File) []*File {
+	files := w.readAll(ctx, inputs)
+	Link(files)
+	return files
+}
+
+func (w *Workspace) readAll(ctx context.Context, inputs []*input.File) []*File {
 	files := make([]*File, len(inputs))
 	step, done := w.config.Progress(len(inputs))
 	defer done()
 	parallel.For(len(inputs), 0, func(i int) {
 		f := w.Read(ctx, inputs[i])
+		w.scanManifest(f)
 		if f.Skipped && len(f.Configs) == 0 { // most files of a repository: do not keep them in memory
 			f.Data, f.original, f.Docs, f.Embedded = nil, nil, nil, nil
 		}
 		files[i] = f
 		step()
 	})
-	Link(files)
 	return files
 }
 

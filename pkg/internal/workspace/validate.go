@@ -24,6 +24,7 @@ type Validation struct {
 	Read    []string // every file that contributed, including referenced files
 	Notes   []string // about text that was ignored
 	Lines   *Lines
+	Mesh    Mesh
 }
 
 // Validate checks the files that the arguments name. The error joins the failures to read a file; the result covers the rest.
@@ -31,7 +32,11 @@ type Validation struct {
 func (w *Workspace) Validate(ctx context.Context, args []string, names ...string) (*Validation, error) {
 	inputs, err := w.findWithPages(ctx, args)
 	errs := []error{err}
-	files := w.Load(ctx, inputs)
+	files, mesh := w.loadWithMesh(ctx, inputs)
+	if mesh.err != nil {
+		return &Validation{Lines: &Lines{}}, errors.Join(err, mesh.err)
+	}
+	problems := mesh.check()
 	for _, f := range files {
 		if tooLarge, ok := errors.AsType[*input.TooLargeError](f.Err); ok {
 			f.Resources, f.Err = []*eds.Resource{tooLargeResource(f.Name, tooLarge)}, nil
@@ -44,6 +49,8 @@ func (w *Workspace) Validate(ctx context.Context, args []string, names ...string
 	parallel.For(len(files), 0, func(i int) {
 		switch f := files[i]; {
 		case ctx.Err() != nil || f.Skipped || f.Referenced:
+		case f.sidecar != nil:
+			reports[i] = f.checkGenerated()
 		case f.template != nil:
 			reports[i] = w.checkTemplate(f, names)
 		default:
@@ -51,7 +58,12 @@ func (w *Workspace) Validate(ctx context.Context, args []string, names ...string
 			w.escalate(&reports[i], nil) // for the files that it references
 		}
 	})
-	return w.merge(files, reports), errors.Join(errs...)
+	for i, f := range files {
+		f.addMeshFindings(&reports[i], problems)
+	}
+	out := w.merge(files, reports)
+	out.Mesh, out.Notes = mesh, slices.Concat(mesh.Notes, out.Notes)
+	return out, errors.Join(errs...)
 }
 
 // narrow drops what Validate leaves out if it is given names.
@@ -132,7 +144,9 @@ func (w *Workspace) merge(files []*File, reports []validate.Report) *Validation 
 			out.Skipped = append(out.Skipped, file)
 			continue
 		}
-		out.Files++
+		if file.sidecar == nil {
+			out.Files++
+		}
 		if file.note != "" {
 			out.Notes = append(out.Notes, file.note)
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/checkout"
+	"github.com/edsctl/edsctl/pkg/internal/istio"
 	"github.com/edsctl/edsctl/pkg/internal/placeholder"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -27,6 +28,8 @@ type Config struct {
 	Root string
 	// Variables fill in placeholders. If the map is not nil, defaults such as ${PORT:-80} apply in every file.
 	Variables map[string]string
+	// Istio, if set, makes Inventory and Validate add what istiod generates from the Kubernetes and Istio objects in the files.
+	Istio *istio.Options
 
 	Profile Profile
 	// ProfileFor returns the profile of one file. If it is nil, Profile applies to all files.

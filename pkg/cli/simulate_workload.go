@@ -1,0 +1,66 @@
+package cli
+
+import (
+	"github.com/spf13/cobra"
+
+	"github.com/edsctl/edsctl/pkg/internal/fleet"
+	"github.com/edsctl/edsctl/pkg/internal/hint"
+	"github.com/edsctl/edsctl/pkg/internal/scenario"
+	"github.com/edsctl/edsctl/pkg/internal/workspace"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// resolveCallers is resolveWorkload with one sidecar for each caller of a fleet.
+func (o *simulateOptions) resolveCallers(cmd *cobra.Command) error {
+	if o.workload != "" && len(o.callerFiles) > 0 {
+		return hint.With(usagef("--caller-file: cannot be combined with --workload"), "--fleet gives each zone's sidecar its own translation")
+	}
+	if err := o.resolveWorkload(cmd, o.wantsFleet()); err != nil || o.istio == nil {
+		return err
+	}
+	for _, c := range o.callers {
+		o.istio.Localities = append(o.istio.Localities, c.Locality)
+	}
+	return nil
+}
+
+// loadSidecarFleets is loadFleets for --workload. Each zone's sidecar has its own translation.
+func (o *simulateOptions) loadSidecarFleets(cmd *cobra.Command, env *Env, shared *simulate.Options, paths []string) ([]scenario.Subject, []workspace.Assignment, error) {
+	if err := o.checkOwnPriorities(); err != nil {
+		return nil, nil, err
+	}
+	inv, err := o.loadInventory(cmd, env, paths)
+	if err != nil {
+		return nil, nil, err
+	}
+	if len(inv.Sidecars) == 0 {
+		return nil, nil, usagef("--fleet: the input has no objects for --workload")
+	}
+	var views []fleet.View
+	var replicas []fleet.Caller
+	known := fleet.Localities{}
+	for _, s := range inv.Sidecars {
+		if s.Locality == (simulate.LocalityID{}) && len(inv.Sidecars) == 1 {
+			return nil, nil, hint.With(usagef("--fleet: the zones of the callers are unknown"), "pass --zones REGION/ZONE,... or add the Nodes to the input")
+		}
+		subjects, _, err := o.subjectsIn(cmd, s.Inventory, shared, paths)
+		if err != nil {
+			return nil, nil, err
+		}
+		views, known[s.Locality] = append(views, fleet.View{Locality: s.Locality, Subjects: subjects}), true
+		replicas = append(replicas, fleet.Caller{Locality: s.Locality, Weight: float64(s.Replicas)})
+	}
+	callers, err := o.resolvedCallers(known)
+	if err != nil {
+		return nil, nil, err
+	}
+	if len(callers) == 0 {
+		callers = replicas
+		o.gaps.addNotes("every caller is assumed to send the same number of requests (--caller LOCALITY=WEIGHT)")
+	}
+	subjects, err := fleet.FromViews(views, callers)
+	if err != nil {
+		return nil, nil, usagef("--fleet: %w", err)
+	}
+	return subjects, inv.Assignments, nil
+}

@@ -1,0 +1,167 @@
+package istio
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// This file finds the traffic policies and subsets whose clusters do not behave as written.
+
+// policyLevel is a trafficPolicy or one of its portLevelSettings.
+type policyLevel struct {
+	rule    *Object
+	node    document.Node
+	forPort bool // it replaces the less specific levels instead of overriding single fields
+}
+
+// policyLevels returns the policies that are written for a cluster, most specific first.
+func policyLevels(rules []*Object, d destination) []policyLevel {
+	var levels []policyLevel
+	add := func(rule *Object, policy document.Node) {
+		settings := items(child(policy, "portLevelSettings"))
+		if i := slices.IndexFunc(settings, func(s document.Node) bool { return text(s, "port", "number") == d.port }); i >= 0 {
+			levels = append(levels, policyLevel{rule, settings[i], true})
+		}
+		levels = append(levels, policyLevel{rule, policy, false})
+	}
+	if rule, subset := firstSubset(rules, d.subset); rule != nil {
+		add(rule, child(subset, "trafficPolicy"))
+	}
+	add(firstPolicy(rules))
+	return levels
+}
+
+// decidingLevel returns the index of the level that sets a field or that discards the levels below it, or -1.
+func decidingLevel(levels []policyLevel, key string) int {
+	return slices.IndexFunc(levels, func(l policyLevel) bool { return l.forPort || child(l.node, key).IsValid() })
+}
+
+func (c *checker) checkPolicies() {
+	rules := map[string][]*Object{}
+	for _, s := range c.sidecar.Services {
+		if s.Visible {
+			rules[s.Host] = c.rulesOf(s)
+		}
+	}
+	routed := c.routed()
+	for _, u := range routed {
+		levels := policyLevels(rules[u.host], u.destination)
+		dropped := c.checkPortLevel(u, levels)
+		owner, setting := c.cluster.mesh.source, lookUp(c.cluster.mesh.node, "localityLbSetting")
+		if i := decidingLevel(levels, "loadBalancer"); i >= 0 && child(levels[i].node, "loadBalancer", "localityLbSetting").IsValid() {
+			owner, setting = levels[i].rule, lookUp(child(levels[i].node, "loadBalancer"), "localityLbSetting")
+		}
+		switch {
+		case !setting.key.IsValid() || value(child(setting.value, "enabled")) == false:
+		case len(items(child(setting.value, "distribute"))) > 0:
+			c.checkDistribute(u, owner, child(setting.value, "distribute"))
+		case !dropped:
+			c.checkFailover(u, owner, setting)
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(c.clusters)) {
+		u := c.clusters[name]
+		if u.assignment == nil || len(u.assignment.GetEndpoints()) > 0 || slices.Contains(c.cluster.withoutPods, u.host) {
+			continue
+		}
+		if rule, subset := firstSubset(rules[u.host], u.subset); rule != nil {
+			c.reportEmptySubset(rule, subset, u.destination, slices.Contains(routed, u))
+		}
+	}
+}
+
+// checkPortLevel reports port-level settings that leave a cluster without the outlier detection of the policy around them.
+func (c *checker) checkPortLevel(u upstream, levels []policyLevel) (reported bool) {
+	i := decidingLevel(levels, "outlierDetection")
+	if i < 0 || u.cluster.GetOutlierDetection() != nil || child(levels[i].node, "outlierDetection").IsValid() {
+		return false
+	}
+	outer := levels[i+1:]
+	if j := decidingLevel(outer, "outlierDetection"); j < 0 || !child(outer[j].node, "outlierDetection").IsValid() {
+		return false
+	}
+	c.report(levels[i].rule.problem(rulePortDropsOutlier, diag.Warning, lookUp(levels[i].node, "port").key,
+		"these settings replace the whole trafficPolicy for port %s, so %s has neither outlier detection nor locality failover", u.port, u.destination).
+		withHint("repeat outlierDetection here"))
+	return true
+}
+
+// checkFailover reports locality settings for a cluster whose endpoints istiod left in one priority.
+func (c *checker) checkFailover(u upstream, owner *Object, setting field) {
+	groups := u.assignment.GetEndpoints()
+	if u.cluster.GetOutlierDetection() != nil || slices.ContainsFunc(groups, func(g *endpointv3.LocalityLbEndpoints) bool { return g.GetPriority() > 0 }) {
+		return
+	}
+	// Istio's default mesh settings enable locality load balancing too, so only more specific ones show an intention.
+	specific := child(setting.value, "failover").IsValid() || child(setting.value, "failoverPriority").IsValid()
+	if owner == c.cluster.mesh.source && (!specific || len(groups) < 2) {
+		return
+	}
+	c.report(owner.problem(ruleLocalityWithoutOutlier, diag.Warning, setting.key,
+		"localityLbSetting has no effect on %s, which has no outlierDetection: all localities get the same priority", u.destination).
+		withHint("add outlierDetection to the trafficPolicy of a DestinationRule for %s", u.host))
+}
+
+// checkDistribute reports the targets without endpoints in the entry that applies to the caller.
+func (c *checker) checkDistribute(u upstream, owner *Object, distribute document.Node) {
+	entries := items(distribute)
+	i := slices.IndexFunc(entries, func(entry document.Node) bool { return matchesLocality(text(entry, "from"), c.sidecar.Locality) })
+	if i < 0 {
+		return
+	}
+	targets := fields(child(entries[i], "to"))
+	populated, placed := map[string]bool{}, false
+	for _, g := range u.assignment.GetEndpoints() {
+		l := simulate.LocalityID{Region: g.GetLocality().GetRegion(), Zone: g.GetLocality().GetZone(), SubZone: g.GetLocality().GetSubZone()}
+		placed = placed || l != simulate.LocalityID{}
+		targeted := false
+		for _, target := range targets {
+			if matchesLocality(target.key.Text(), l) {
+				populated[target.key.Text()], targeted = true, true
+			}
+		}
+		if !targeted && len(g.GetLbEndpoints()) > 0 { // istiod would have removed them, so another setting is in force
+			return
+		}
+	}
+	for _, target := range targets {
+		switch pattern := target.key.Text(); {
+		case !placed || populated[pattern]: // if no endpoint has a locality, a note says what the input lacks
+		case len(populated) == 0:
+			c.report(owner.problem(ruleDistributeTargetEmpty, diag.Error, target.key,
+				"%s has no endpoint in %q or in any other target, so all requests from %s fail", u.destination, pattern, c.sidecar.Locality))
+		default:
+			c.report(owner.problem(ruleDistributeTargetEmpty, diag.Warning, target.key,
+				"%s has no endpoint in %q, so its %s%% go to the other targets", u.destination, pattern, target.value.Text()))
+		}
+	}
+}
+
+// matchesLocality matches a pattern such as "east/east-a/*".
+func matchesLocality(pattern string, l simulate.LocalityID) bool {
+	p := splitLocality(pattern)
+	matches := func(want, got string) bool { return want == "" || want == "*" || want == got }
+	return (p.Region == "*" || p.Region == l.Region) && matches(p.Zone, l.Zone) && matches(p.SubZone, l.SubZone)
+}
+
+func (c *checker) reportEmptySubset(rule *Object, subset document.Node, d destination, routed bool) {
+	var pairs []string
+	for _, f := range fields(child(subset, "labels")) {
+		pairs = append(pairs, f.key.Text()+"="+f.value.Text())
+	}
+	severity, effect := diag.Info, "no route uses it"
+	switch {
+	case routed && c.cluster.partial:
+		severity, effect = diag.Warning, "unless an unrendered template adds one, the requests that are routed to it fail"
+	case routed:
+		severity, effect = diag.Error, "the requests that are routed to it fail"
+	}
+	c.report(rule.problem(ruleSubsetEmpty, severity, child(subset, "name"), "%s has no ready endpoint with the labels {%s}; %s", d, strings.Join(pairs, ", "), effect))
+}

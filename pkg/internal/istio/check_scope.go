@@ -1,0 +1,271 @@
+package istio
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/document"
+)
+
+// This file finds the rules, and parts of rules, that istiod does not use for the caller.
+
+func (c *checker) checkDestinationRules() {
+	for _, rule := range c.istioObjects("DestinationRule") {
+		host := child(rule.spec(), "host")
+		visible, hidden := c.servicesFor(rule.qualify(host.Text()))
+		i := slices.IndexFunc(visible, func(s meshService) bool { return slices.Contains(s.Rules, rule.ref()) })
+		switch {
+		case i >= 0:
+			c.checkMerge(rule, visible[i])
+		case len(visible) == 0:
+			c.reportNoService(rule, host, hidden, "the rule has no effect")
+		default:
+			c.reportUnusedRule(rule, host, visible[0])
+		}
+	}
+}
+
+// rulesOf returns the DestinationRules that istiod merged for a service.
+func (c *checker) rulesOf(s meshService) []*Object {
+	var rules []*Object
+	for _, ref := range s.Rules {
+		if rule := c.object("DestinationRule", ref); rule != nil {
+			rules = append(rules, rule)
+		}
+	}
+	return rules
+}
+
+// firstPolicy returns the trafficPolicy that counts among merged rules.
+func firstPolicy(rules []*Object) (*Object, document.Node) {
+	for _, rule := range rules {
+		if policy := child(rule.spec(), "trafficPolicy"); policy.IsValid() {
+			return rule, policy
+		}
+	}
+	return nil, document.Node{}
+}
+
+// firstSubset returns the definition of a subset that counts among merged rules.
+func firstSubset(rules []*Object, name string) (*Object, document.Node) {
+	for _, rule := range rules {
+		for _, subset := range items(child(rule.spec(), "subsets")) {
+			if text(subset, "name") == name {
+				return rule, subset
+			}
+		}
+	}
+	return nil, document.Node{}
+}
+
+// checkMerge reports what is lost when istiod merges a rule with older ones for the same host.
+func (c *checker) checkMerge(rule *Object, s meshService) {
+	const advice = "merge the rules into one; of equally old rules, the first by name wins"
+	rules := c.rulesOf(s)
+	if winner, _ := firstPolicy(rules); winner != rule {
+		if own := lookUp(rule.spec(), "trafficPolicy"); own.key.IsValid() {
+			c.report(rule.problem(ruleShadowed, diag.Warning, own.key, "this trafficPolicy is ignored, because the older %s has one for the same host", winner.withPlace()).withHint(advice))
+		}
+	}
+	for _, subset := range items(child(rule.spec(), "subsets")) {
+		name := child(subset, "name")
+		if winner, _ := firstSubset(rules, name.Text()); winner != rule {
+			c.report(rule.problem(ruleShadowed, diag.Warning, name, "subset %q is ignored, because the older %s defines it too", name.Text(), winner.withPlace()).withHint(advice))
+		}
+	}
+}
+
+// reportUnusedRule explains why istiod does not apply a rule to a service that it names.
+func (c *checker) reportUnusedRule(rule *Object, host document.Node, s meshService) {
+	caller := c.sidecar.namespace
+	switch selector := lookUp(rule.spec(), "workloadSelector"); {
+	case selector.key.IsValid():
+		c.report(rule.problem(ruleNotVisible, diag.Info, selector.key, "the rule does not apply to the caller, which its workloadSelector does not select"))
+	case c.reportNotExported(rule):
+	case rule.Namespace != caller && rule.Namespace != s.Namespace && rule.Namespace != c.rootNamespace:
+		places := slices.Compact([]string{caller, s.Namespace, c.rootNamespace})
+		c.report(rule.problem(ruleNotVisible, diag.Warning, cmp.Or(child(rule.node, "metadata", "namespace"), host),
+			"the caller does not see this rule in namespace %s: istiod looks for rules about %s only in %s", rule.Namespace, s.Host, strings.Join(places, ", ")).
+			withHint("move the rule to namespace %s", s.Namespace))
+	case len(s.Rules) > 0:
+		c.report(rule.problem(ruleShadowed, diag.Warning, host, "the rule has no effect on the caller, because istiod uses only %s for %s", c.describe("DestinationRule", s.Rules[0]), s.Host))
+	default:
+		c.report(rule.problem(ruleNotVisible, diag.Warning, host, "istiod does not apply the rule to callers in namespace %s", caller).
+			withHint("check defaultDestinationRuleExportTo and discoverySelectors in the mesh settings"))
+	}
+}
+
+// reportNotExported reports an exportTo that leaves out the caller's namespace, and returns whether there is one.
+func (c *checker) reportNotExported(o *Object) bool {
+	caller, exportTo := c.sidecar.namespace, lookUp(o.spec(), "exportTo")
+	targets := texts(exportTo.value)
+	if len(targets) == 0 || slices.ContainsFunc(targets, func(to string) bool { return to == "*" || to == caller || to == "." && o.Namespace == caller }) {
+		return false
+	}
+	c.report(o.problem(ruleNotVisible, diag.Warning, exportTo.key, "the caller does not see this rule, because exportTo leaves out its namespace %s", caller))
+	return true
+}
+
+// describe names an object that istiod's output refers to.
+func (c *checker) describe(kind, ref string) string {
+	if o := c.object(kind, ref); o != nil {
+		return o.withPlace()
+	}
+	return fmt.Sprintf("the %s that it derives from Gateway API objects, %s", kind, ref)
+}
+
+// reportNoService reports a host that names no service that the caller can see.
+func (c *checker) reportNoService(o *Object, host document.Node, hidden []meshService, effect string) {
+	name := o.qualify(host.Text())
+	if len(hidden) > 0 {
+		c.report(o.problem(ruleNotVisible, diag.Info, host, "%s for the caller, from which a Sidecar or an exportTo hides %s", effect, name))
+		return
+	}
+	p := o.problem(ruleHostUnknown, diag.Warning, host, "no Service or ServiceEntry in the input has the host %s, so %s", name, effect)
+	label, _, _ := strings.Cut(name, ".")
+	if i := slices.IndexFunc(c.sidecar.Services, func(s meshService) bool {
+		return strings.HasPrefix(s.Host, label+".") && strings.HasSuffix(s.Host, serviceSuffix)
+	}); i >= 0 {
+		p = p.withHint("did you mean %s?", c.sidecar.Services[i].Host)
+	}
+	c.report(p)
+}
+
+func (c *checker) checkVirtualServices() {
+	used := map[string][]use{}
+	for _, u := range c.uses {
+		used[u.virtualService] = append(used[u.virtualService], u)
+	}
+	for _, vs := range c.istioObjects("VirtualService") {
+		hosts := items(child(vs.spec(), "hosts"))
+		switch uses := used[vs.ref()]; {
+		case len(hosts) == 0: // a delegate, which is checked with the one that refers to it
+		case len(uses) > 0:
+			c.checkDestinations(vs, uses)
+			c.checkRouteOrder(vs)
+			c.reportShadowedHosts(vs, hosts)
+		case c.reportNotExported(vs), c.reportShadowedHosts(vs, hosts):
+		default:
+			c.reportUnusedService(vs, hosts)
+		}
+	}
+}
+
+// reportShadowedHosts reports the hosts whose HTTP routes all come from other VirtualServices, and returns whether there are any.
+func (c *checker) reportShadowedHosts(vs *Object, hosts []document.Node) (found bool) {
+	if !child(vs.spec(), "http").IsValid() || !slices.Contains(c.sidecar.VirtualServices, vs.ref()) {
+		return false
+	}
+	for _, host := range hosts {
+		name, winner := vs.qualify(host.Text()), ""
+		for _, u := range c.uses {
+			if u.host == name && winner != vs.ref() {
+				winner = cmp.Or(u.virtualService, winner)
+			}
+		}
+		if winner != "" && winner != vs.ref() {
+			found = true
+			c.report(vs.problem(ruleShadowed, diag.Warning, host, "these routes are ignored for %s, because istiod uses only %s", name, c.describe("VirtualService", winner)).
+				withHint("put the routes into one VirtualService; sidecars do not merge them"))
+		}
+	}
+	return found
+}
+
+// reportUnusedService explains why a VirtualService that no other one shadows yields no route.
+func (c *checker) reportUnusedService(vs *Object, hosts []document.Node) {
+	var hidden []meshService
+	for _, host := range hosts {
+		visible, others := c.servicesFor(vs.qualify(host.Text()))
+		if hidden = append(hidden, others...); len(visible) == 0 {
+			continue
+		}
+		if slices.Contains(c.sidecar.VirtualServices, vs.ref()) {
+			c.report(vs.problem(ruleNotVisible, diag.Warning, host, "istiod generates none of these routes for the caller").
+				withHint("check that the ports of %s have the routes' protocol, and that their match conditions allow this caller", visible[0].Host))
+		} else {
+			c.report(vs.problem(ruleNotVisible, diag.Warning, host, "istiod does not apply these routes to callers in namespace %s", c.sidecar.namespace).
+				withHint("check the egress hosts of the caller's Sidecar, and defaultVirtualServiceExportTo in the mesh settings"))
+		}
+		return
+	}
+	c.reportNoService(vs, hosts[0], hidden, "the routes have no effect")
+}
+
+// checkRouteOrder reports the HTTP routes after one that takes every request. istiod does not generate them.
+func (c *checker) checkRouteOrder(vs *Object) {
+	routes := items(child(vs.spec(), "http"))
+	first := slices.IndexFunc(routes, func(route document.Node) bool {
+		matches := items(child(route, "match"))
+		return !child(route, "delegate").IsValid() && (len(matches) == 0 || slices.ContainsFunc(matches, func(m document.Node) bool {
+			return text(m, "uri", "prefix") == "/" && !slices.ContainsFunc(fields(m), func(f field) bool { return f.key.Text() != "uri" && f.key.Text() != "name" })
+		}))
+	})
+	if first >= 0 && first+1 < len(routes) {
+		c.report(vs.problem(ruleShadowed, diag.Warning, routes[first+1].First(), "this route and those after it are never used, because http[%d] takes every request", first).
+			withHint("put the route without conditions last"))
+	}
+}
+
+// checkDestinations reports the destinations for which istiod generated a route but no cluster.
+func (c *checker) checkDestinations(vs *Object, uses []use) {
+	owners := []*Object{vs}
+	for _, route := range items(child(vs.spec(), "http")) {
+		if delegate := c.object("VirtualService", cmp.Or(text(route, "delegate", "namespace"), vs.Namespace)+"/"+text(route, "delegate", "name")); delegate != nil {
+			owners = append(owners, delegate)
+		}
+	}
+	var missing []destination
+	for _, u := range uses {
+		for _, name := range u.clusters {
+			if d, ok := parseDestination(name); ok && c.clusters[name].cluster == nil && !slices.Contains(missing, d) {
+				missing = append(missing, d)
+			}
+		}
+	}
+	for _, d := range missing {
+		for _, owner := range owners {
+			for _, node := range owner.destinations(d) {
+				c.reportMissingCluster(owner, node, d)
+			}
+		}
+	}
+}
+
+// destinations returns the places where a VirtualService routes to a destination.
+func (o *Object) destinations(d destination) []document.Node {
+	var found []document.Node
+	for _, protocol := range []string{"http", "tls", "tcp"} {
+		for _, route := range items(child(o.spec(), protocol)) {
+			for _, target := range items(child(route, "route")) {
+				n := child(target, "destination")
+				if o.qualify(text(n, "host")) == d.host && text(n, "subset") == d.subset && cmp.Or(text(n, "port", "number"), d.port) == d.port {
+					found = append(found, n)
+				}
+			}
+		}
+	}
+	return found
+}
+
+func (c *checker) reportMissingCluster(vs *Object, node document.Node, d destination) {
+	const effect = "requests to this destination fail"
+	visible, hidden := c.servicesFor(d.host)
+	switch host := child(node, "host"); {
+	case len(visible) == 0 && len(hidden) > 0:
+		c.report(vs.problem(ruleHostUnknown, diag.Warning, host, "a Sidecar or an exportTo hides %s from the caller, so %s", d.host, effect))
+	case len(visible) == 0:
+		c.reportNoService(vs, host, nil, effect)
+	case c.clusters[destination{d.port, "", d.host}.name()].cluster == nil:
+		c.report(vs.problem(ruleHostUnknown, diag.Warning, cmp.Or(child(node, "port", "number"), host), "the caller has no cluster for port %s of %s, so %s", d.port, d.host, effect))
+	default:
+		if rule, subset := firstSubset(c.rulesOf(visible[0]), d.subset); rule != nil { // istiod leaves out a DNS cluster without endpoints
+			c.reportEmptySubset(rule, subset, d, true)
+			return
+		}
+		c.report(vs.problem(ruleSubsetUndefined, diag.Error, child(node, "subset"), "no DestinationRule that applies to the caller defines subset %q of %s, so %s", d.subset, d.host, effect))
+	}
+}

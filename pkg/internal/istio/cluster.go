@@ -1,0 +1,271 @@
+package istio
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/document"
+)
+
+// cluster holds the objects of a Kubernetes cluster to which all manifests have been applied.
+type cluster struct {
+	objects []typed // in the order of the input, followed by the assumed ones
+	byKey   map[objectKey]typed
+	mesh    meshSettings
+
+	// unknownEndpoints are the hosts of the Services about whose Pods the input says nothing.
+	unknownEndpoints []string
+	// withoutPods are the hosts of the Services that select nothing in the input, although it has other Pods of their namespace.
+	withoutPods []string
+
+	// partial is set if templates were left out, so that workloads may be missing.
+	partial bool
+
+	invalid []Problem
+	notes   []string
+}
+
+// typed is one of the types in kubernetes.go.
+type typed interface{ head() *header }
+
+type objectKey struct{ kind, namespace, name string }
+
+// meshSettings is the MeshConfig in the input. The zero value stands for Istio's defaults.
+type meshSettings struct {
+	source *Object
+	node   document.Node
+}
+
+// newTyped returns the value into which an object is decoded, or nil if its kind does not affect a sidecar's requests.
+func newTyped(o *Object) typed {
+	switch {
+	case o.is(groupCore, "Pod"):
+		return &pod{}
+	case o.is(groupCore, "Service"):
+		return &service{}
+	case o.is(groupCore, "Endpoints"):
+		return &legacyEndpoints{}
+	case o.is(groupCore, "Node", "Namespace"):
+		return &header{}
+	case o.is("discovery.k8s.io", "EndpointSlice"):
+		return &endpointSlice{}
+	case o.is("apps", "Deployment", "StatefulSet", "DaemonSet"), o.is("extensions", "Deployment"), o.is("argoproj.io", "Rollout"):
+		return &workload{}
+	case o.is("autoscaling", "HorizontalPodAutoscaler"):
+		return &autoscaler{}
+	case o.configuresSidecars():
+		return &opaque{}
+	}
+	return nil
+}
+
+// all returns the objects of one type.
+func all[T typed](c *cluster) []T {
+	var out []T
+	for _, o := range c.objects {
+		if t, ok := o.(T); ok {
+			out = append(out, t)
+		}
+	}
+	return out
+}
+
+// apply loads the manifests as kubectl apply -n namespace would: a file replaces a live object, and a later file an earlier one.
+func apply(manifests []*Manifest, namespace string) *cluster {
+	c := &cluster{byKey: map[objectKey]typed{}}
+	live := slices.DeleteFunc(slices.Clone(manifests), func(m *Manifest) bool { return !m.Live })
+	files := slices.DeleteFunc(slices.Clone(manifests), func(m *Manifest) bool { return m.Live })
+	var order []objectKey
+	var templates, kustomizations []string
+	redefined := map[objectKey]bool{}
+	for _, m := range slices.Concat(live, files) {
+		if m.broken != nil {
+			c.invalid = append(c.invalid, *m.broken)
+		}
+		if m.template {
+			templates = append(templates, m.File)
+		}
+		for _, o := range m.Objects {
+			if o.group() == groupKustomize && changesResources(o.node) {
+				kustomizations = append(kustomizations, m.File)
+			}
+			c.readMeshSettings(o)
+			t := c.decode(o, namespace)
+			if t == nil {
+				continue
+			}
+			key := objectKey{o.Kind, o.Namespace, o.Name}
+			if old := c.byKey[key]; old == nil {
+				order = append(order, key)
+			} else {
+				was := old.head().source
+				redefined[key] = redefined[key] || !was.manifest.Live && !reflect.DeepEqual(value(was.node), value(o.node))
+				inherit(t, old)
+			}
+			c.byKey[key] = t
+		}
+	}
+	var last []string
+	for _, key := range order {
+		if c.objects = append(c.objects, c.byKey[key]); redefined[key] {
+			last = append(last, c.byKey[key].head().source.withPlace())
+		}
+	}
+	c.noteList(last, "these objects are defined more than once, and the last definition is used: %s")
+	c.partial = len(templates) > 0
+	c.noteList(templates, "objects in unrendered templates are left out: %s; pass the output of helm template instead")
+	c.noteList(kustomizations, "Kustomize's changes are not applied: %s; pass the output of kustomize build instead")
+	return c
+}
+
+// changesResources reports whether a Kustomization does more than list files.
+func changesResources(kustomization document.Node) bool {
+	return slices.ContainsFunc(fields(kustomization), func(f field) bool {
+		key := f.key.Text()
+		return strings.HasPrefix(key, "patches") || slices.Contains([]string{"namespace", "namePrefix", "nameSuffix", "commonLabels", "labels", "replicas"}, key)
+	})
+}
+
+// decode returns an object with the defaults that the API server fills in. It returns nil for one that is left out.
+func (c *cluster) decode(o *Object, namespace string) typed {
+	t := newTyped(o)
+	if t == nil {
+		return nil
+	}
+	if o.Namespace = cmp.Or(o.Namespace, namespace); o.is(groupCore, "Node", "Namespace") {
+		o.Namespace = ""
+	}
+	if err := decode(o.node, t); err != nil || o.Name == "" {
+		c.refuse(o, cmp.Or(err, errors.New("metadata.name is missing")).Error())
+		return nil
+	}
+	h := t.head()
+	h.APIVersion, h.Kind, h.Metadata.Namespace, h.source = o.APIVersion, o.Kind, o.Namespace, o
+	delete(h.Metadata.Annotations, "kubectl.kubernetes.io/last-applied-configuration")
+	switch t := t.(type) {
+	case *workload:
+		if len(t.Spec.Template.Metadata.Labels) == 0 { // a patch, or a Rollout that refers to a Deployment
+			return nil
+		}
+	case *service:
+		if len(t.Spec.Ports) == 0 && t.Spec.ExternalName == "" && t.Spec.ClusterIP != "None" { // a patch
+			return nil
+		}
+		t.Spec.Type = cmp.Or(t.Spec.Type, "ClusterIP")
+		for i := range t.Spec.Ports {
+			p := &t.Spec.Ports[i]
+			p.Protocol, p.TargetPort = cmp.Or(p.Protocol, "TCP"), cmp.Or(p.TargetPort, targetPort{number: p.Port})
+		}
+	case *opaque:
+		if o.group() == groupGatewayAPI { // istiod reads only this version, and the older ones have the same fields
+			h.APIVersion = groupGatewayAPI + "/v1"
+		}
+	case *header:
+		if o.Kind == "Namespace" {
+			h.Metadata.Labels = withLabels(h.Metadata.Labels, labels{"kubernetes.io/metadata.name": o.Name})
+		}
+	}
+	return t
+}
+
+func withLabels(base, more labels) labels {
+	out := labels{}
+	maps.Copy(out, base)
+	maps.Copy(out, more)
+	return out
+}
+
+// inherit keeps what an update of an object does not change.
+func inherit(t, old typed) {
+	if created := old.head().Metadata.CreationTimestamp; !created.IsZero() {
+		t.head().Metadata.CreationTimestamp = created
+	}
+	switch t := t.(type) {
+	case *service:
+		was := old.(*service)
+		if t.Spec.ClusterIP == "" && t.Spec.ExternalName == "" {
+			t.Spec.ClusterIP, t.Spec.ClusterIPs = was.Spec.ClusterIP, was.Spec.ClusterIPs
+		}
+		t.edited = was.edited || !maps.Equal(t.Spec.Selector, was.Spec.Selector) || !slices.Equal(t.Spec.Ports, was.Spec.Ports)
+	case *pod:
+		if was := old.(*pod); t.Status.Phase == "" {
+			t.Status, t.Spec.NodeName = was.Status, cmp.Or(t.Spec.NodeName, was.Spec.NodeName)
+		}
+	case *header: // a Node's or Namespace's labels come from several writers
+		t.Metadata.Labels = withLabels(old.head().Metadata.Labels, t.Metadata.Labels)
+	}
+}
+
+// stampNewObjects makes the objects without a creation time the newest, which matters because the oldest rule for a host wins.
+func (c *cluster) stampNewObjects() {
+	newest := time.Unix(0, 0).UTC()
+	for _, o := range c.objects {
+		if created := o.head().Metadata.CreationTimestamp; created.After(newest) {
+			newest = created
+		}
+	}
+	for _, o := range c.objects {
+		if meta := &o.head().Metadata; meta.CreationTimestamp.IsZero() {
+			meta.CreationTimestamp = newest.Add(time.Second)
+		}
+	}
+}
+
+// readMeshSettings uses an object if it is an IstioOperator or istiod's ConfigMap, which is named istio or istio-REVISION.
+func (c *cluster) readMeshSettings(o *Object) {
+	node := child(o.spec(), "meshConfig")
+	switch embedded := child(o.node, "data", "mesh"); {
+	case o.is("install.istio.io", "IstioOperator") && node.IsValid():
+	case o.is(groupCore, "ConfigMap") && embedded.IsValid() && (o.Name == "istio" || strings.HasPrefix(o.Name, "istio-")):
+		docs, err := embedded.Embedded(document.YAML, document.Limits{})
+		if err != nil {
+			c.refuse(o, "data.mesh: "+err.Error())
+			return
+		}
+		if len(docs) > 0 {
+			node = docs[0].Root
+		}
+	default:
+		return
+	}
+	if old := c.mesh.source; old != nil && (old.Kind != o.Kind || old.Name != o.Name || !old.manifest.Live) {
+		c.note("the mesh settings of %s replace those of %s", o.withPlace(), old.withPlace())
+	}
+	c.mesh = meshSettings{o, node}
+}
+
+func (c *cluster) refuse(o *Object, reason string) {
+	c.invalid = append(c.invalid, o.problem(ruleObjectInvalid, diag.Error, lookUp(o.node, "kind").value, "%s is not valid and is left out: %s", o, reason))
+}
+
+func (c *cluster) add(t typed) {
+	h := t.head()
+	c.objects, c.byKey[objectKey{h.Kind, h.Metadata.Namespace, h.Metadata.Name}] = append(c.objects, t), t
+}
+
+func (c *cluster) note(format string, args ...any) {
+	c.notes = append(c.notes, fmt.Sprintf(format, args...))
+}
+
+// noteList adds a note about some things, unless there are none.
+func (c *cluster) noteList(names []string, format string) {
+	if len(names) > 0 {
+		c.note(format, abbreviate(names))
+	}
+}
+
+// abbreviate joins the first names of a list and counts the rest.
+func abbreviate(names []string) string {
+	const limit = 3
+	if len(names) <= limit+1 {
+		return strings.Join(names, ", ")
+	}
+	return fmt.Sprintf("%s and %d more", strings.Join(names[:limit], ", "), len(names)-limit)
+}

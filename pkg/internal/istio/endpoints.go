@@ -1,0 +1,172 @@
+package istio
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// publishEndpoints does the work of the EndpointSlice controller, because istiod finds a Service's Pods only through its slices.
+func (c *cluster) publishEndpoints() {
+	pods, index := c.podsByNamespace(), newPodIndex(all[*pod](c))
+	hasWorkloads := map[string]bool{}
+	for _, w := range all[*workload](c) {
+		hasWorkloads[w.Metadata.Namespace] = true
+	}
+	slicesOf := map[objectKey][]*endpointSlice{}
+	for _, slice := range all[*endpointSlice](c) {
+		key := objectKey{"Service", slice.Metadata.Namespace, slice.Metadata.Labels[labelServiceName]}
+		slicesOf[key] = append(slicesOf[key], slice)
+	}
+	var partlyKnown []string
+	for _, s := range all[*service](c) {
+		namespace := s.Metadata.Namespace
+		given := slicesOf[objectKey{"Service", namespace, s.Metadata.Name}]
+		if len(given) == 0 {
+			given = c.mirrorEndpoints(s)
+		}
+		if s.edited && len(s.Spec.Selector) > 0 {
+			for _, stale := range given {
+				stale.Endpoints = nil
+			}
+			given = nil
+		}
+		// Given slices already list the Pods that are not assumed.
+		selected := slices.DeleteFunc(index.find(namespace, s.Spec.Selector), func(p *pod) bool { return !p.running() || len(given) > 0 && p.source != nil })
+		c.addSlices(s, selected)
+		switch usable, missing := c.countEndpoints(given); {
+		case len(selected) > 0 || s.Spec.Type == "ExternalName" || c.selectsOthers(s):
+		case missing > 0 && usable > 0:
+			partlyKnown = append(partlyKnown, s.host())
+		case missing > 0, len(given) == 0 && (c.partial || len(s.Spec.Selector) == 0 || len(pods[namespace]) == 0 && !hasWorkloads[namespace]):
+			c.unknownEndpoints = append(c.unknownEndpoints, s.host())
+		case len(given) == 0:
+			c.withoutPods = append(c.withoutPods, s.host())
+		}
+	}
+	c.noteList(c.unknownEndpoints, "the endpoints of %s are unknown; add the Pods or their Deployments")
+	c.noteList(c.withoutPods, "nothing in the input matches the selector of %s")
+	c.noteList(partlyKnown, "istiod ignores the endpoints of %s whose Pods are not in the input")
+}
+
+// podIndex lists the Pods that have each label.
+type podIndex map[namespacedLabel][]*pod
+
+type namespacedLabel struct{ namespace, key, value string }
+
+func newPodIndex(pods []*pod) podIndex {
+	index := podIndex{}
+	for _, p := range pods {
+		for key, value := range p.Metadata.Labels {
+			label := namespacedLabel{p.Metadata.Namespace, key, value}
+			index[label] = append(index[label], p)
+		}
+	}
+	return index
+}
+
+// find returns the Pods that a Service's selector selects, in order. An empty selector selects none.
+func (x podIndex) find(namespace string, selector labels) []*pod {
+	for key, value := range selector { // any of its labels narrows the search
+		return slices.DeleteFunc(slices.Clone(x[namespacedLabel{namespace, key, value}]), func(p *pod) bool { return !p.Metadata.Labels.has(selector) })
+	}
+	return nil
+}
+
+// selectsOthers reports whether a Service without Pods selects a WorkloadEntry, or a workload that is scaled to zero.
+func (c *cluster) selectsOthers(s *service) bool {
+	return len(s.Spec.Selector) > 0 && slices.ContainsFunc(c.objects, func(o typed) bool {
+		h := o.head()
+		if h.Metadata.Namespace != s.Metadata.Namespace {
+			return false
+		}
+		if w, ok := o.(*workload); ok {
+			return w.Spec.Replicas != nil && *w.Spec.Replicas == 0 && w.Spec.Template.Metadata.Labels.has(s.Spec.Selector)
+		}
+		var own labels
+		return h.Kind == "WorkloadEntry" && decode(child(h.source.spec(), "labels"), &own) == nil && withLabels(own, h.Metadata.Labels).has(s.Spec.Selector)
+	})
+}
+
+// countEndpoints counts the endpoints that istiod can use, and those whose Pod is missing.
+func (c *cluster) countEndpoints(given []*endpointSlice) (usable, missing int) {
+	for _, slice := range given {
+		for _, e := range slice.Endpoints {
+			ref := e.TargetRef
+			if ref == nil || ref.Kind != "Pod" {
+				usable++
+				continue
+			}
+			if ref.Namespace == "" {
+				ref.Namespace = slice.Metadata.Namespace
+			}
+			if c.byKey[objectKey{"Pod", ref.Namespace, ref.Name}] != nil {
+				usable++
+			} else {
+				missing++
+			}
+		}
+	}
+	return usable, missing
+}
+
+// addSlices publishes Pods as endpoints of a Service. Pods share a slice if a named target port has the same number in them.
+func (c *cluster) addSlices(s *service, pods []*pod) {
+	var made []*endpointSlice
+	for _, p := range pods {
+		var ports []port
+		for _, sp := range s.Spec.Ports {
+			if sp.Port = sp.TargetPort.in(p); sp.Port != 0 {
+				ports = append(ports, sp.port)
+			}
+		}
+		family := addressType(p.Status.PodIP)
+		i := slices.IndexFunc(made, func(slice *endpointSlice) bool {
+			return slice.AddressType == family && slices.Equal(slice.Ports, ports)
+		})
+		if i < 0 {
+			i, made = len(made), append(made, c.addSlice(s, family, ports))
+		}
+		terminating := !p.Metadata.DeletionTimestamp.IsZero()
+		e := endpoint{Addresses: []string{p.Status.PodIP}, NodeName: p.Spec.NodeName, TargetRef: &reference{"Pod", p.Metadata.Name, p.Metadata.Namespace}}
+		e.Conditions.Ready = new(s.Spec.PublishNotReadyAddresses || p.ready() && !terminating)
+		e.Conditions.Serving, e.Conditions.Terminating = new(p.ready()), &terminating
+		made[i].Endpoints = append(made[i].Endpoints, e)
+	}
+}
+
+// mirrorEndpoints turns the v1 Endpoints of a Service, if the input has them, into slices.
+func (c *cluster) mirrorEndpoints(s *service) []*endpointSlice {
+	legacy, ok := c.byKey[objectKey{"Endpoints", s.Metadata.Namespace, s.Metadata.Name}].(*legacyEndpoints)
+	if !ok {
+		return nil
+	}
+	var made []*endpointSlice
+	for _, subset := range legacy.Subsets {
+		slice := c.addSlice(s, "IPv4", subset.Ports)
+		for i, address := range slices.Concat(subset.Addresses, subset.NotReadyAddresses) {
+			e := endpoint{Addresses: []string{address.IP}, TargetRef: address.TargetRef}
+			e.Conditions.Ready, e.Conditions.Terminating = new(i < len(subset.Addresses)), new(false)
+			slice.AddressType, slice.Endpoints = addressType(address.IP), append(slice.Endpoints, e)
+		}
+		made = append(made, slice)
+	}
+	return made
+}
+
+func (c *cluster) addSlice(s *service, addressType string, ports []port) *endpointSlice {
+	meta := metadata{
+		Name: fmt.Sprintf("%s-assumed-%d", s.Metadata.Name, len(c.objects)), Namespace: s.Metadata.Namespace,
+		Labels: labels{labelServiceName: s.Metadata.Name},
+	}
+	slice := &endpointSlice{header: header{APIVersion: "discovery.k8s.io/v1", Kind: "EndpointSlice", Metadata: meta}, AddressType: addressType, Ports: ports}
+	c.add(slice)
+	return slice
+}
+
+func addressType(ip string) string {
+	if strings.Contains(ip, ":") {
+		return "IPv6"
+	}
+	return "IPv4"
+}

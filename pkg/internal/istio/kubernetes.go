@@ -1,0 +1,264 @@
+package istio
+
+import (
+	"cmp"
+	"encoding/json"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// These types have the fields of Kubernetes' objects that decide where a request goes. Nothing else is passed to the companion.
+
+const (
+	labelRegion      = "topology.kubernetes.io/region"
+	labelZone        = "topology.kubernetes.io/zone"
+	labelSubZone     = "topology.istio.io/subzone"
+	labelLocality    = "topology.istio.io/locality"
+	labelOldLocality = "istio-locality"
+	labelServiceName = "kubernetes.io/service-name"
+)
+
+type labels map[string]string
+
+// has reports whether the labels include all of a selector's.
+func (l labels) has(selector labels) bool {
+	for key, want := range selector {
+		if got, ok := l[key]; !ok || got != want {
+			return false
+		}
+	}
+	return true
+}
+
+// topology returns the locality in the labels of a Node.
+func (l labels) topology() simulate.LocalityID {
+	return simulate.LocalityID{
+		Region:  cmp.Or(l[labelRegion], l["failure-domain.beta.kubernetes.io/region"]),
+		Zone:    cmp.Or(l[labelZone], l["failure-domain.beta.kubernetes.io/zone"]),
+		SubZone: l[labelSubZone],
+	}
+}
+
+func splitLocality(s string) simulate.LocalityID {
+	parts := append(strings.Split(s, "/"), "", "")
+	return simulate.LocalityID{Region: parts[0], Zone: parts[1], SubZone: parts[2]}
+}
+
+// header is the part that all objects have.
+type header struct {
+	APIVersion string   `json:"apiVersion"`
+	Kind       string   `json:"kind"`
+	Metadata   metadata `json:"metadata"`
+
+	source *Object // nil if the object is assumed
+}
+
+func (h *header) head() *header { return h }
+
+type metadata struct {
+	Name              string      `json:"name"`
+	Namespace         string      `json:"namespace,omitempty"`
+	Labels            labels      `json:"labels,omitempty"`
+	Annotations       labels      `json:"annotations,omitempty"`
+	CreationTimestamp time.Time   `json:"creationTimestamp,omitzero"`
+	DeletionTimestamp time.Time   `json:"deletionTimestamp,omitzero"`
+	OwnerReferences   []reference `json:"ownerReferences,omitempty"`
+}
+
+type reference struct {
+	Kind      string `json:"kind"`
+	Name      string `json:"name"`
+	Namespace string `json:"namespace,omitempty"`
+}
+
+// opaque is an object whose spec only istiod reads.
+type opaque struct {
+	header
+	Spec   json.RawMessage `json:"spec,omitempty"`
+	Status json.RawMessage `json:"status,omitempty"`
+}
+
+type pod struct {
+	header
+	Spec   podSpec `json:"spec"`
+	Status struct {
+		Phase  string `json:"phase,omitempty"`
+		PodIP  string `json:"podIP,omitempty"`
+		PodIPs []struct {
+			IP string `json:"ip"`
+		} `json:"podIPs,omitempty"`
+		Conditions []condition `json:"conditions,omitempty"`
+	} `json:"status"`
+
+	owner *workload // nil if it is not in the input
+}
+
+type podSpec struct {
+	NodeName       string      `json:"nodeName,omitempty"`
+	Hostname       string      `json:"hostname,omitempty"`
+	Subdomain      string      `json:"subdomain,omitempty"`
+	Containers     []container `json:"containers"`
+	InitContainers []container `json:"initContainers,omitempty"`
+}
+
+type container struct {
+	Name  string `json:"name"`
+	Image string `json:"image"`
+	Ports []struct {
+		Name          string `json:"name,omitempty"`
+		ContainerPort int32  `json:"containerPort"`
+	} `json:"ports,omitempty"`
+}
+
+type condition struct {
+	Type   string `json:"type"`
+	Status string `json:"status"`
+}
+
+func (p *pod) ready() bool { return slices.Contains(p.Status.Conditions, condition{"Ready", "True"}) }
+
+// running reports whether the Pod has an address and has not finished.
+func (p *pod) running() bool {
+	return p.Status.PodIP != "" && p.Status.Phase != "Succeeded" && p.Status.Phase != "Failed"
+}
+
+// workload is a Deployment, StatefulSet, DaemonSet or Argo Rollout.
+type workload struct {
+	header
+	Spec struct {
+		Replicas *int `json:"replicas"`
+		Selector struct {
+			MatchLabels labels `json:"matchLabels"`
+		} `json:"selector"`
+		Template struct {
+			Metadata metadata `json:"metadata"`
+			Spec     podSpec  `json:"spec"`
+		} `json:"template"`
+	} `json:"spec"`
+}
+
+// owns goes by the Pod's owner, and by the workload's selector if the Pod names none.
+func (w *workload) owns(p *pod) bool {
+	if p.Metadata.Namespace != w.Metadata.Namespace {
+		return false
+	}
+	if len(p.Metadata.OwnerReferences) == 0 {
+		return len(w.Spec.Selector.MatchLabels) > 0 && p.Metadata.Labels.has(w.Spec.Selector.MatchLabels)
+	}
+	owner := p.Metadata.OwnerReferences[0]
+	if owner.Kind == "ReplicaSet" { // named NAME-HASH
+		return owner.Name[:max(0, strings.LastIndexByte(owner.Name, '-'))] == w.Metadata.Name
+	}
+	return owner.Kind == w.Kind && owner.Name == w.Metadata.Name
+}
+
+type service struct {
+	header
+	Spec struct {
+		Type                     string        `json:"type"`
+		ClusterIP                string        `json:"clusterIP,omitempty"`
+		ClusterIPs               []string      `json:"clusterIPs,omitempty"`
+		ExternalIPs              []string      `json:"externalIPs,omitempty"`
+		ExternalName             string        `json:"externalName,omitempty"`
+		Selector                 labels        `json:"selector,omitempty"`
+		Ports                    []servicePort `json:"ports"`
+		PublishNotReadyAddresses bool          `json:"publishNotReadyAddresses,omitempty"`
+		InternalTrafficPolicy    string        `json:"internalTrafficPolicy,omitempty"`
+		TrafficDistribution      string        `json:"trafficDistribution,omitempty"`
+	} `json:"spec"`
+
+	// edited is set if a file changes the selector or the ports of a live Service, whose EndpointSlices are then out of date.
+	edited bool
+}
+
+func (s *service) host() string { return s.Metadata.Name + "." + s.Metadata.Namespace + serviceSuffix }
+
+const serviceSuffix = ".svc.cluster.local"
+
+type port struct {
+	Name        string `json:"name"`
+	Protocol    string `json:"protocol"`
+	AppProtocol string `json:"appProtocol,omitempty"`
+	Port        int32  `json:"port"`
+}
+
+type servicePort struct {
+	port
+	TargetPort targetPort `json:"targetPort"`
+}
+
+// targetPort is a number or the name of a container's port.
+type targetPort struct {
+	number int32
+	name   string
+}
+
+func (t *targetPort) UnmarshalJSON(data []byte) error {
+	if json.Unmarshal(data, &t.name) == nil {
+		return nil
+	}
+	return json.Unmarshal(data, &t.number)
+}
+
+func (t targetPort) MarshalJSON() ([]byte, error) {
+	if t.name != "" {
+		return json.Marshal(t.name)
+	}
+	return json.Marshal(t.number)
+}
+
+// in returns the number of the port in a Pod, or 0 if the Pod has no port with that name.
+func (t targetPort) in(p *pod) int32 {
+	for _, c := range slices.Concat(p.Spec.Containers, p.Spec.InitContainers) {
+		for _, candidate := range c.Ports {
+			if t.name != "" && candidate.Name == t.name {
+				return candidate.ContainerPort
+			}
+		}
+	}
+	return t.number
+}
+
+type endpointSlice struct {
+	header
+	AddressType string     `json:"addressType"`
+	Ports       []port     `json:"ports"`
+	Endpoints   []endpoint `json:"endpoints"`
+}
+
+type endpoint struct {
+	Addresses  []string `json:"addresses"`
+	Conditions struct {
+		Ready       *bool `json:"ready,omitempty"`
+		Serving     *bool `json:"serving,omitempty"`
+		Terminating *bool `json:"terminating,omitempty"`
+	} `json:"conditions"`
+	NodeName  string     `json:"nodeName,omitempty"`
+	TargetRef *reference `json:"targetRef,omitempty"`
+}
+
+// legacyEndpoints is a v1 Endpoints object.
+type legacyEndpoints struct {
+	header
+	Subsets []struct {
+		Addresses         []legacyAddress `json:"addresses"`
+		NotReadyAddresses []legacyAddress `json:"notReadyAddresses"`
+		Ports             []port          `json:"ports"`
+	} `json:"subsets"`
+}
+
+type legacyAddress struct {
+	IP        string     `json:"ip"`
+	TargetRef *reference `json:"targetRef"`
+}
+
+type autoscaler struct {
+	header
+	Spec struct {
+		ScaleTargetRef reference `json:"scaleTargetRef"`
+		MinReplicas    int       `json:"minReplicas"`
+	} `json:"spec"`
+}

@@ -1,0 +1,77 @@
+package istio
+
+import (
+	"fmt"
+	"net"
+	"net/netip"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/eds"
+)
+
+// Listener returns the name of the listener that receives the caller's connections to HOST[:PORT]. Like Envoy, it prefers the
+// one on the service's own address to the one on all addresses, and falls back to the one to which iptables redirects.
+func (s *Sidecar) Listener(listeners []eds.Listener, authority string, tls bool) string {
+	host, port := splitAuthority(authority, tls)
+	addresses := s.resolve(host).Addresses
+	if _, err := netip.ParseAddr(host); err == nil {
+		addresses = []string{host}
+	}
+	for _, address := range slices.Concat(addresses, []string{"0.0.0.0", "::"}) {
+		for _, l := range listeners {
+			if socket := l.Message.GetAddress().GetSocketAddress(); socket.GetAddress() == address && strconv.Itoa(int(socket.GetPortValue())) == port {
+				return l.Message.GetName()
+			}
+		}
+	}
+	return "virtualOutbound"
+}
+
+// ExplainCatchAll says why a request for HOST[:PORT] belongs to no service.
+func (s *Sidecar) ExplainCatchAll(authority string, tls bool) string {
+	host, port := splitAuthority(authority, tls)
+	switch svc := s.resolve(host); {
+	case svc.Host == "":
+		return fmt.Sprintf("no Service or ServiceEntry in the input is called %s in namespace %s", host, s.namespace)
+	case !svc.Visible:
+		return fmt.Sprintf("a Sidecar or an exportTo hides %s from the caller", svc.Host)
+	case !slices.Contains(svc.Ports, port):
+		return fmt.Sprintf("%s has no TCP port %s; its ports are %s", svc.Host, port, strings.Join(svc.Ports, ", "))
+	default:
+		return fmt.Sprintf("istiod generates no route for %s:%s, so the caller connects to the address that it resolves", svc.Host, port)
+	}
+}
+
+func splitAuthority(authority string, tls bool) (host, port string) {
+	host, port, err := net.SplitHostPort(strings.ToLower(authority))
+	if err != nil {
+		if host, port = strings.Trim(strings.ToLower(authority), "[]"), "80"; tls {
+			port = "443"
+		}
+	}
+	return host, port
+}
+
+// resolve returns the service that a name leads to in the caller's DNS search path, or the zero value.
+func (s *Sidecar) resolve(host string) meshService {
+	for _, name := range []string{host + "." + s.namespace + serviceSuffix, host + serviceSuffix, host + ".cluster.local", strings.TrimSuffix(host, ".")} {
+		if i := slices.IndexFunc(s.Services, func(svc meshService) bool { return svc.Host == name }); i >= 0 {
+			return s.Services[i]
+		}
+	}
+	return meshService{}
+}
+
+// IsSpare reports whether a virtual host, named HOST:PORT, is for a port that its service does not have. istiod adds one on port 80
+// for each VirtualService, in case its host is not a service.
+func (s *Sidecar) IsSpare(virtualHost string) bool {
+	host, found := strings.CutSuffix(virtualHost, ":80")
+	return found && slices.ContainsFunc(s.Services, func(svc meshService) bool { return svc.Host == host && !slices.Contains(svc.Ports, "80") })
+}
+
+// IsBuiltIn reports whether a cluster is one that every sidecar has for the traffic that belongs to no service.
+func IsBuiltIn(cluster string) bool {
+	return cluster == "PassthroughCluster" || cluster == "BlackHoleCluster"
+}

@@ -1,0 +1,96 @@
+package istio
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/document"
+)
+
+// The ids of this package's rules in pkg/lint/rules.tsv.
+const (
+	ruleDistributeTargetEmpty  = "istio-distribute-target-empty"
+	ruleHostUnknown            = "istio-host-unknown"
+	ruleLocalityWithoutOutlier = "istio-locality-without-outlier-detection"
+	ruleObjectInvalid          = "istio-object-invalid"
+	rulePortDropsOutlier       = "istio-port-drops-outlier-detection"
+	ruleNotVisible             = "istio-rule-not-visible"
+	ruleShadowed               = "istio-rule-shadowed"
+	ruleSubsetEmpty            = "istio-subset-empty"
+	ruleSubsetUndefined        = "istio-subset-undefined"
+)
+
+// Problem is a place in an object that does not do what it says.
+type Problem struct {
+	Rule     string
+	Severity diag.Severity
+	File     string
+	Span     diag.Span // unknown for a live object
+	Object   string    // such as "DestinationRule shop/cart"; empty for a syntax error
+	Path     diag.Path // of the field in the object
+	Message  string
+	Hint     string
+}
+
+// problem returns a problem at a node of the object.
+func (o *Object) problem(rule string, severity diag.Severity, at document.Node, format string, args ...any) Problem {
+	p := Problem{Rule: rule, Severity: severity, File: o.manifest.File, Object: o.String(), Path: pathTo(o.node, at), Message: fmt.Sprintf(format, args...)}
+	switch {
+	case !o.manifest.Live:
+		if p.Span = at.Span(); !at.IsValid() {
+			p.Span = o.node.First().Span()
+		}
+	case rule != ruleObjectInvalid: // that message already names the object
+		p.Message = o.String() + ": " + p.Message
+	}
+	return p
+}
+
+func (p Problem) withHint(format string, args ...any) Problem {
+	p.Hint = fmt.Sprintf(format, args...)
+	return p
+}
+
+// Finding returns the problem as validate reports it.
+func (p Problem) Finding() diag.Finding {
+	id := sha256.Sum256([]byte(strings.Join([]string{p.File, p.Object, p.Rule, p.Path.String()}, "\x00")))
+	return diag.Finding{
+		Rule: p.Rule, Severity: p.Severity, File: p.File, Span: p.Span, ResourceIndex: -1, Resource: p.Object, Path: p.Path,
+		Message: p.Message, Hint: p.Hint, Fingerprint: hex.EncodeToString(id[:16]),
+	}
+}
+
+// pathTo returns the path from a node to a key or value below it, or nil.
+func pathTo(from, to document.Node) diag.Path {
+	for _, f := range fields(from) {
+		if f.key == to || f.value == to {
+			return diag.Path{}.Field(f.key.Text())
+		}
+		if rest := pathTo(f.value, to); rest != nil {
+			return append(diag.Path{}.Field(f.key.Text()), rest...)
+		}
+	}
+	for i, item := range items(from) {
+		if rest := pathTo(item, to); item == to || rest != nil {
+			return append(diag.Path{}.Index(i), rest...)
+		}
+	}
+	return nil
+}
+
+// InvalidError returns the problems as errors, for the commands that do not report findings.
+func InvalidError(problems []Problem) error {
+	var errs []error
+	for _, p := range problems {
+		place := p.File
+		if p.Span.IsKnown() {
+			place += ":" + p.Span.Start.String()
+		}
+		errs = append(errs, fmt.Errorf("%s: %s", place, p.Message))
+	}
+	return errors.Join(errs...)
+}

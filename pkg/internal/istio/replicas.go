@@ -1,0 +1,225 @@
+package istio
+
+import (
+	"cmp"
+	"fmt"
+	"hash/fnv"
+	"maps"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// maxAssumed bounds the assumed Pods and Service addresses, so that they fit their address range.
+const maxAssumed = 30_000
+
+// addressPool hands out addresses from 198.18.0.0/15, which is reserved for benchmarks.
+type addressPool struct {
+	used  map[netip.Addr]bool
+	count int
+}
+
+func (c *cluster) newAddressPool() *addressPool {
+	pool := &addressPool{used: map[netip.Addr]bool{}}
+	reserve := func(s string) {
+		if address, err := netip.ParseAddr(s); err == nil {
+			pool.used[address] = true
+		}
+	}
+	for _, p := range all[*pod](c) {
+		reserve(p.Status.PodIP)
+	}
+	for _, s := range all[*service](c) {
+		reserve(s.Spec.ClusterIP)
+	}
+	return pool
+}
+
+// take returns a free address for an object. It is derived from the object's name, so that the two sides of a diff agree on it.
+func (a *addressPool) take(o *Object) (string, error) {
+	if a.count++; a.count > maxAssumed {
+		return "", fmt.Errorf("%s: more than %d Pods and Services would have to be assumed", o.withPlace(), maxAssumed)
+	}
+	hash := fnv.New32a()
+	_, _ = hash.Write([]byte(o.String()))
+	for n := hash.Sum32()<<5 + 1; ; n++ {
+		address := netip.AddrFrom4([4]byte{198, 18 + byte(n>>16&1), byte(n >> 8), byte(n)})
+		if !a.used[address] {
+			a.used[address] = true
+			return address.String(), nil
+		}
+	}
+}
+
+// schedule does the work of Kubernetes' controllers for the objects that have never been in a cluster: it creates the replicas
+// of workloads, spreads them over the zones, and gives Pods and Services their addresses.
+func (c *cluster) schedule(zones []simulate.LocalityID) error {
+	pool, pods := c.newAddressPool(), c.podsByNamespace()
+	for _, zone := range zones {
+		c.assumedNode(zone) // callers can be in a zone that gets no replica
+	}
+	var assumed []string
+	for _, p := range all[*pod](c) {
+		if p.Status.Phase != "" || p.Status.PodIP != "" {
+			continue
+		}
+		if err := start(p, p.source, pool); err != nil {
+			return err
+		}
+		if p.Spec.NodeName == "" {
+			p.Spec.NodeName = c.assumedNode(allowedZones(p.source.spec(), zones)[0])
+		}
+	}
+	for _, w := range all[*workload](c) {
+		hasPods := false
+		for _, p := range pods[w.Metadata.Namespace] {
+			if w.owns(p) {
+				p.owner, hasPods = w, true
+			}
+		}
+		if hasPods || w.source.manifest.Live {
+			continue
+		}
+		allowed := allowedZones(child(w.source.spec(), "template", "spec"), zones)
+		count := c.replicas(w, len(allowed))
+		for i := range count {
+			p := &pod{header: header{APIVersion: "v1", Kind: "Pod", Metadata: w.Spec.Template.Metadata}, Spec: w.Spec.Template.Spec, owner: w}
+			p.Metadata.Namespace, p.Metadata.Name = w.Metadata.Namespace, fmt.Sprintf("%s-assumed-%s-%d", w.Metadata.Name, strings.ToLower(w.Kind), i)
+			p.Spec.NodeName = c.assumedNode(allowed[i%len(allowed)])
+			if err := start(p, w.source, pool); err != nil {
+				return err
+			}
+			c.add(p)
+		}
+		if count > 0 {
+			assumed = append(assumed, fmt.Sprintf("%d of %s", count, w.source.ref()))
+		}
+	}
+	placement := "choose their zones with --zones REGION/ZONE,..."
+	if len(zones) > 0 {
+		placement = "they are spread evenly over " + localityList(zones)
+	}
+	if len(assumed) > 0 {
+		c.note("ready replicas with made-up addresses are assumed (%s); %s", abbreviate(assumed), placement)
+	}
+	for _, s := range all[*service](c) {
+		if s.Spec.ClusterIP == "" && s.Spec.Type != "ExternalName" {
+			var err error
+			if s.Spec.ClusterIP, err = pool.take(s.source); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// start makes a Pod ready, with an address that belongs to an object.
+func start(p *pod, o *Object, pool *addressPool) (err error) {
+	p.Status.Phase, p.Status.Conditions = "Running", []condition{{"Ready", "True"}}
+	p.Status.PodIP, err = pool.take(o)
+	return err
+}
+
+// replicas returns the number of Pods of a workload. A DaemonSet has one in each zone.
+func (c *cluster) replicas(w *workload, zones int) int {
+	if w.Kind == "DaemonSet" {
+		return zones
+	}
+	count := *cmp.Or(w.Spec.Replicas, new(1))
+	for _, a := range all[*autoscaler](c) {
+		if target := a.Spec.ScaleTargetRef; count > 0 && a.Metadata.Namespace == w.Metadata.Namespace && target.Kind == w.Kind && target.Name == w.Metadata.Name {
+			count = max(count, a.Spec.MinReplicas)
+		}
+	}
+	return count
+}
+
+// allowedZones returns the zones that a Pod's nodeSelector and required node affinity allow. If the Pod asks for zones that are
+// not among those given, it returns these. The result has at least one element, which may be the empty locality.
+func allowedZones(spec document.Node, zones []simulate.LocalityID) []simulate.LocalityID {
+	regions, names := requiredValues(spec, labelRegion), requiredValues(spec, labelZone)
+	allowed := slices.DeleteFunc(slices.Clone(zones), func(z simulate.LocalityID) bool {
+		return len(regions) > 0 && !slices.Contains(regions, z.Region) || len(names) > 0 && !slices.Contains(names, z.Zone)
+	})
+	if len(allowed) > 0 {
+		return allowed
+	}
+	if len(names) == 0 {
+		names = []string{""}
+	}
+	for _, name := range names {
+		allowed = append(allowed, simulate.LocalityID{Region: cmp.Or(regions...), Zone: name})
+	}
+	return allowed
+}
+
+// requiredValues returns the values that a Pod accepts for a label of its Node, or nil if it accepts any.
+func requiredValues(spec document.Node, label string) []string {
+	if want := text(spec, "nodeSelector", label); want != "" {
+		return []string{want}
+	}
+	var values []string
+	for _, term := range items(child(spec, "affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution", "nodeSelectorTerms")) {
+		expressions := items(child(term, "matchExpressions"))
+		i := slices.IndexFunc(expressions, func(e document.Node) bool { return text(e, "key") == label && text(e, "operator") == "In" })
+		if i < 0 { // the terms are alternatives
+			return nil
+		}
+		values = append(values, texts(child(expressions[i], "values"))...)
+	}
+	return values
+}
+
+// assumedNode returns the name of the one Node that holds all assumed Pods of a locality.
+func (c *cluster) assumedNode(l simulate.LocalityID) string {
+	name := "assumed." + strings.ReplaceAll(l.String(), "/", ".")
+	if c.byKey[objectKey{"Node", "", name}] == nil {
+		topology := labels{labelRegion: l.Region, labelZone: l.Zone, labelSubZone: l.SubZone}
+		c.add(&header{APIVersion: "v1", Kind: "Node", Metadata: metadata{Name: name, Labels: topology}})
+	}
+	return name
+}
+
+func (c *cluster) podsByNamespace() map[string][]*pod {
+	pods := map[string][]*pod{}
+	for _, p := range all[*pod](c) {
+		pods[p.Metadata.Namespace] = append(pods[p.Metadata.Namespace], p)
+	}
+	return pods
+}
+
+// localityOf returns the locality in which istiod places a Pod.
+func (c *cluster) localityOf(p *pod) simulate.LocalityID {
+	if label := cmp.Or(p.Metadata.Labels[labelLocality], p.Metadata.Labels[labelOldLocality]); label != "" {
+		return splitLocality(strings.ReplaceAll(label, ".", "/"))
+	}
+	if node := c.byKey[objectKey{"Node", "", p.Spec.NodeName}]; node != nil {
+		return node.head().Metadata.Labels.topology()
+	}
+	return simulate.LocalityID{}
+}
+
+// localities returns the distinct localities of the Nodes and Pods, in order.
+func (c *cluster) localities() []simulate.LocalityID {
+	found := map[simulate.LocalityID]bool{}
+	for _, o := range c.objects {
+		if p, ok := o.(*pod); ok {
+			found[c.localityOf(p)] = true
+		} else if o.head().Kind == "Node" {
+			found[o.head().Metadata.Labels.topology()] = true
+		}
+	}
+	delete(found, simulate.LocalityID{})
+	return slices.SortedFunc(maps.Keys(found), func(a, b simulate.LocalityID) int { return strings.Compare(a.String(), b.String()) })
+}
+
+func localityList(localities []simulate.LocalityID) string {
+	names := make([]string, len(localities))
+	for i, l := range localities {
+		names[i] = l.String()
+	}
+	return abbreviate(names)
+}

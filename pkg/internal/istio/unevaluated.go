@@ -1,0 +1,93 @@
+package istio
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/document"
+)
+
+// configuresSidecars reports whether an object is one of the rules that istiod translates for sidecars.
+func (o *Object) configuresSidecars() bool {
+	switch {
+	case o.is(groupIstio, "VirtualService"):
+		gateways := texts(child(o.spec(), "gateways"))
+		return len(gateways) == 0 || slices.Contains(gateways, "mesh")
+	case o.is(groupGatewayAPI, "HTTPRoute", "GRPCRoute"):
+		return slices.ContainsFunc(items(child(o.spec(), "parentRefs")), func(parent document.Node) bool {
+			return text(parent, "kind") == "Service" || text(parent, "kind") == "ServiceEntry"
+		})
+	}
+	return o.is(groupIstio, "DestinationRule", "ServiceEntry", "WorkloadEntry", "Sidecar", "EnvoyFilter")
+}
+
+// Untranslated returns the manifest's objects of Istio and of gateways that a translation for a sidecar does not cover, in JSON.
+// It returns nil if there are none.
+func (m *Manifest) Untranslated() (data []byte) {
+	var rest []any
+	for _, o := range m.Objects {
+		if group := o.group(); !o.configuresSidecars() && (strings.HasSuffix(group, ".istio.io") || group == groupGatewayAPI || group == groupEnvoyGateway) {
+			rest = append(rest, value(o.node))
+		}
+	}
+	if len(rest) > 0 {
+		data, _ = json.Marshal(rest) // value returns nothing that JSON cannot hold
+	}
+	return data
+}
+
+// Unevaluated lists the objects that configure Envoy but were not turned into xDS resources.
+type Unevaluated struct {
+	sidecars, istioGateways, gatewayAPI []*Object
+	templates                           []string
+}
+
+// FindUnevaluated returns the objects for gateways and, unless they were translated, those for sidecars.
+func FindUnevaluated(manifests []*Manifest, translated bool) Unevaluated {
+	var u Unevaluated
+	for _, m := range manifests {
+		if m.mentionsMeshAPI && !m.Complete() && !translated {
+			u.templates = append(u.templates, m.File)
+		}
+		for _, o := range m.Objects {
+			switch {
+			case o.configuresSidecars():
+				if !translated {
+					u.sidecars = append(u.sidecars, o)
+				}
+			case o.is(groupIstio, "Gateway", "VirtualService"):
+				u.istioGateways = append(u.istioGateways, o)
+			case o.group() == groupGatewayAPI, o.group() == groupEnvoyGateway:
+				u.gatewayAPI = append(u.gatewayAPI, o)
+			}
+		}
+	}
+	return u
+}
+
+// Notes name the objects and the commands that would check them. command is the running one with its arguments.
+func (u Unevaluated) Notes(command string) []string {
+	var notes []string
+	add := func(what string, objects []*Object, advice string) {
+		names := make([]string, len(objects))
+		for i, o := range objects {
+			names[i] = o.withPlace()
+		}
+		if len(names) > 0 {
+			notes = append(notes, fmt.Sprintf("%s were not checked: %s; %s", what, abbreviate(names), advice))
+		}
+	}
+	if len(u.sidecars) > 0 {
+		add("Istio objects", u.sidecars, fmt.Sprintf("run '%s --workload %s'", command, cmp.Or(u.sidecars[0].Namespace, "default")))
+	}
+	add("objects for Istio gateways", u.istioGateways, "pass the output of 'istioctl proxy-config all POD -o json' for the gateway")
+	add("Gateway API and Envoy Gateway objects", u.gatewayAPI, "pass a dump of the gateway from 'egctl config envoy-proxy all -n NAMESPACE POD' or "+
+		"'istioctl proxy-config all POD -o json', or its routes from 'egctl x translate --from gateway-api --to xds -f FILE'")
+	if len(u.templates) > 0 {
+		notes = append(notes, fmt.Sprintf("Istio or gateway objects in templates or invalid YAML were not checked: %s; pass the rendered objects with --workload NAMESPACE", abbreviate(u.templates)))
+	}
+	return notes
+}
