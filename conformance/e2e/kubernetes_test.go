@@ -101,7 +101,7 @@ func TestKubernetes(t *testing.T) {
 		for _, source := range []string{"k8s://shop?selector=app=web", "k8s://shop/deployment/web", "k8s://shop/web-0 k8s://shop/web-1"} {
 			c.edsctl(t, "reader", "status --against k8s://shop "+source).want(t, 1, "1 in sync", "1 stale", "k8s://shop/web-1", "192.0.2.2:8080")
 		}
-		c.edsctl(t, "admin", "status k8s:// --against k8s://").want(t, 1, "1 in sync", `no proxy was found in "cart-1", "cart-2"`)
+		c.edsctl(t, "admin", "status k8s:// --against k8s://").want(t, 1, "1 in sync", `without a proxy: "cart-1", "cart-2"`)
 		c.edsctl(t, "reader", "status k8s://shop/web-0 --against k8s://shop/service/cart").want(t, 0, "1 in sync")
 		c.edsctl(t, "reader", "status k8s://shop/web-0:1").want(t, 3, "connection refused")
 		c.edsctl(t, "reader", "simulate k8s://shop/web-0 --route cart.shop:8080/").want(t, 0, "192.0.2.2:8080", "50.00%")

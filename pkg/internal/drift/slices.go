@@ -89,6 +89,9 @@ func (all services) expect(_ context.Context, s *snapshot) error {
 			s.note("not compared, because the service has no port with the name that the cluster ends in", c.name)
 		default:
 			s.expected[c.name] = ports.closestPort(c)
+			if svc.usesPort(port) && len(c.endpoints) > 0 && !c.usesPort(port) {
+				s.note("the name and the endpoints have different ports of the service's pods; the port of the endpoints is assumed to be right", c.name)
+			}
 		}
 	}
 	return nil
@@ -108,7 +111,7 @@ func (all services) find(name string) (svc service, port string) {
 		if parts[0] != "outbound" || parts[2] != "" {
 			return nil, "" // a subset selects by pod labels, which slices do not have
 		}
-		name = parts[3]
+		name, port = parts[3], parts[1]
 	}
 	switch parts := strings.Split(name, "/"); {
 	case len(parts) == 4 && parts[0] == "service" && portNumber.MatchString(parts[3]): // Envoy Gateway: service/NAMESPACE/SERVICE/PORT
@@ -127,9 +130,9 @@ func (all services) find(name string) (svc service, port string) {
 	name, _, _ = strings.Cut(name, ":")
 	switch parts := strings.Split(strings.ReplaceAll(name, "_", "."), "."); { // DNS, or Kuma's SERVICE_NAMESPACE_svc_PORT
 	case len(parts) == 1:
-		return only(all[name]), ""
+		return only(all[name]), port
 	case len(parts) == 2 || parts[2] == "svc":
-		return all.lookup(parts[0], parts[1]), ""
+		return all.lookup(parts[0], parts[1]), port
 	}
 	return nil, ""
 }
@@ -145,6 +148,14 @@ func (svc service) named(port string) service {
 	svc = maps.Clone(svc)
 	maps.DeleteFunc(svc, func(p servicePort, _ *endpointSet) bool { return p.name != port })
 	return svc
+}
+
+func (svc service) usesPort(port string) bool {
+	return slices.ContainsFunc(slices.Collect(maps.Values(svc)), func(set *endpointSet) bool { return set.usesPort(port) })
+}
+
+func (set *endpointSet) usesPort(port string) bool {
+	return slices.ContainsFunc(set.endpoints, func(e endpoint) bool { return strings.HasSuffix(e.address, ":"+port) })
 }
 
 // lookup falls back to slices without a namespace, as in a manifest that has not been applied.

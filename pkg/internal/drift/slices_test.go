@@ -1,6 +1,8 @@
 package drift
 
 import (
+	"slices"
+	"strings"
 	"testing"
 )
 
@@ -35,6 +37,18 @@ func TestSliceNames(t *testing.T) {
 		fleet := startFleet(t, fakeEnvoy{clusters: map[string][]fakeHost{name: hosts(1)}})
 		if got := run(t, fleet, o).Proxies[0].State; got != want {
 			t.Errorf("%s: got %s, want %s", name, got, want)
+		}
+	}
+}
+
+// A service may map its port 90 to the pods' port 80, so the endpoints are not known to be wrong.
+func TestAmbiguousPortNumber(t *testing.T) {
+	t.Parallel()
+	for name, want := range map[string]bool{"outbound|90||web.shop.svc": true, "service/shop/web/90": true, "service/shop/web/80": false, "service/shop/web/1": false} {
+		report := run(t, startFleet(t, fakeEnvoy{clusters: map[string][]fakeHost{name: hosts(1)}}), against(t, twoPorts))
+		noted := slices.ContainsFunc(report.Notes, func(n *Note) bool { return strings.Contains(n.Message, "different ports") })
+		if noted != want || report.Proxies[0].State != InSync {
+			t.Errorf("%s: %s, noted: %t", name, report.Proxies[0].State, noted)
 		}
 	}
 }

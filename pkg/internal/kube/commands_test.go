@@ -50,12 +50,12 @@ func TestStatus(t *testing.T) {
 	for _, source := range []string{"k8s://shop?selector=app=web", "k8s://shop/deployment/web", "k8s://shop/svc/web", "k8s://shop/web-2 k8s://shop/deploy/web"} {
 		c.run("status --against k8s://shop "+source, 1, "2 in sync", "1 stale", "k8s://shop/web-2", "192.0.2.2:8080", `not running: "web-3"`, "!db")
 	}
-	c.run("status k8s://shop -o json", 1, `"message": "skipped pods: no proxy was found in \"db\""`)
+	c.run("status k8s://shop -o json", 1, `"message": "skipped pods without a proxy: \"db\""`)
 	c.run("status k8s://shop/web-1 k8s://shop/web-2:7000 k8s://shop/db --against k8s://shop/cart", 0, "3 in sync")
 	c.run("status k8s://shop/web-1 k8s://shop/gone --against k8s://shop", 3, "1 in sync", `get pods: "gone" not found`)
 	c.run("status k8s://shop/web-1:1", 3, "forward port 1: connection refused")
 	c.run("status k8s://shop/web-3", 3, `not running: "web-3"`)
-	c.run("status k8s://shop/web-1:other", 3, `no port named "other"`)
+	c.run("status k8s://shop/web-1:other", 3, `without a port named "other"`)
 	c.run("status k8s://shop?selector=app=none", 3, "no pods found")
 	c.run("status k8s://shop/service/external", 3, `"external" has no selector`)
 	c.run("status k8s://shop/web-1 --against k8s://shop/none", 3, "k8s://shop/none: no EndpointSlice found")

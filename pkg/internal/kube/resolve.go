@@ -26,9 +26,9 @@ func (c *Cluster) Proxies(ctx context.Context, ref Ref, template source.Client) 
 	if err != nil {
 		return nil, nil, err
 	}
-	port, lack := (*pod).adminPort, "no proxy"
+	port, lack := (*pod).adminPort, "a proxy"
 	if ref.Port != "" {
-		port, lack = func(p *pod) int { return p.port(ref.Port) }, fmt.Sprintf("no port named %q", ref.Port)
+		port, lack = func(p *pod) int { return p.port(ref.Port) }, fmt.Sprintf("a port named %q", ref.Port)
 	} else if !slices.ContainsFunc(pods, func(p *pod) bool { return p.adminPort() != 0 }) {
 		// Many programs have a port of this name, so it counts only where no Envoy was recognized.
 		port = func(p *pod) int { return p.port("admin") }
@@ -49,19 +49,16 @@ func (c *Cluster) Proxies(ctx context.Context, ref Ref, template source.Client) 
 		}
 	}
 	if len(lacking) > 0 {
-		notes = append(notes, fmt.Sprintf("%s was found in %s", lack, escape.QuotedNames(lacking)))
+		notes = append(notes, fmt.Sprintf("skipped pods without %s: %s", lack, escape.QuotedNames(lacking)))
 	}
 	if len(stopped) > 0 {
-		notes = append(notes, "not running: "+escape.QuotedNames(stopped))
+		notes = append(notes, "skipped pods that are not running: "+escape.QuotedNames(stopped))
 	}
 	if len(clients) == 0 {
 		if len(lacking) > 0 && ref.Port == "" {
 			notes = append(notes, "name the admin port with ?port=PORT")
 		}
-		return nil, nil, errors.New(strings.Join(notes, "; "))
-	}
-	for i := range notes {
-		notes[i] = "skipped pods: " + notes[i]
+		return nil, nil, errors.New("no running proxy found; " + strings.Join(notes, "; "))
 	}
 	return clients, notes, nil
 }
