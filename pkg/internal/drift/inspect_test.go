@@ -226,12 +226,17 @@ func TestReasonsAsTextAndData(t *testing.T) {
 func TestNamesLimitReasons(t *testing.T) {
 	t.Parallel()
 	pages := envoyPages{healthyDump, healthyClusters, healthyStats}.
-		stat("cluster.web.assignment_stale: 1", "http.in.rds.main.update_rejected: 1", "cluster_manager.cds.update_rejected: 1", "control_plane.connected_state: 0")
-	for name, want := range map[string]string{"web": "disconnected disconnected rejected:CDS expired:web", "db": "disconnected disconnected rejected:CDS"} {
-		s := pages.snapshot(t)
-		s.names = []string{name}
-		if got := summarize(s.verdict(nil, false)); got != want {
-			t.Errorf("--name %s: got %s, want %s", name, got, want)
+		stat("cluster.web.assignment_stale: 1", "http.in.rds.main.update_rejected: 1")
+	for _, tt := range []struct{ name, stat, want string }{
+		{"web", "", "stale rejected:main expired:web"},
+		{"db", "", "in_sync rejected:main"},
+		{"db", "cluster_manager.cds.update_rejected: 1", "rejected rejected:main rejected:CDS"},
+		{"db", "control_plane.connected_state: 0", "disconnected disconnected rejected:main"},
+	} {
+		s := pages.stat(tt.stat).snapshot(t)
+		s.names = []string{tt.name}
+		if got := summarize(s.verdict(nil, false)); got != tt.want {
+			t.Errorf("--name %s: got %s, want %s", tt.name, got, tt.want)
 		}
 	}
 }
@@ -272,6 +277,17 @@ func TestClientResourceStatus(t *testing.T) {
 		s.addClientResource(xds.ClientResource{TypeURL: "type.googleapis.com/envoy.config.listener.v3.Listener", Name: "web", Status: status})
 		if got := s.verdict(nil, false).Reason; got != want {
 			t.Errorf("%s: got %q, want %q", status, got, want)
+		}
+	}
+}
+
+func TestClientWithoutAssignment(t *testing.T) {
+	t.Parallel()
+	for status, want := range map[string]string{"UNKNOWN": "stale warming:web", "REQUESTED": "stale not_received:web", "NACKED": "rejected rejected:web"} {
+		s := newSnapshot("client", nil)
+		s.addClientResource(xds.ClientResource{TypeURL: xds.AssignmentURL(xds.V3), Name: "web", Status: status})
+		if got := summarize(s.verdict(new(problemSet).add(s), false)); got != want {
+			t.Errorf("%s: got %s, want %s", status, got, want)
 		}
 	}
 }

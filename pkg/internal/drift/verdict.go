@@ -30,8 +30,8 @@ func (s *snapshot) verdict(stale map[string][]Change, hasReference bool) *Proxy 
 		s.found.add(CodeComparisonFailed, wholeProxy).Detail = p.Err.Error()
 	}
 	p.Reasons = s.standingReasons(hasReference)
-	if len(p.Reasons) > 0 {
-		p.State = p.Reasons[0].State
+	for _, r := range p.Reasons {
+		p.State = cmp.Or(p.State, r.State)
 	}
 	if p.State = cmp.Or(p.State, InSync); p.State == InSync && p.Compared == 0 {
 		p.Reasons = append(p.Reasons, s.found.add(CodeNotCompared, wholeProxy))
@@ -48,7 +48,10 @@ func (s *snapshot) addDifferences(stale map[string][]Change, hasReference bool) 
 	for name, changes := range stale {
 		for _, c := range changes {
 			switch c.Kind {
-			case Warming: // the inspection has found it
+			case Warming:
+				if of := clusterNamed(name); !s.found.has(of, CodeNotReceived, CodeRejected) { // gRPC does not call it warming
+					s.found.add(CodeWarming, of)
+				}
 			case PendingRemoval:
 				s.found.add(CodePendingRemoval, clusterNamed(name), Evidence{pageClusters, name + "::" + c.Address + "::health_flags", string(c.Kind)})
 			default:
@@ -78,13 +81,18 @@ func (s *snapshot) standingReasons(hasReference bool) []*Reason {
 		case r.Code == CodeAssignmentUnknown && (confirmed || differs):
 		case r.Code == CodeNotReceived && s.found.has(key.subject, CodeRejected, CodeFileUnparsable):
 		default:
+			// Listeners, routes and secrets may have nothing to do with the selected clusters.
+			if len(s.names) > 0 && key.kind != OfCluster && key.subject != wholeProxy && key.subject != allCDS {
+				r.State = ""
+			}
 			out = append(out, r)
 		}
 	}
 	slices.SortFunc(out, func(a, b *Reason) int {
 		return cmp.Or(a.Code.rank()-b.Code.rank(), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Subject, b.Subject))
 	})
-	if slices.ContainsFunc(out, func(r *Reason) bool { return r.State == Rejected }) && !slices.ContainsFunc(out, func(r *Reason) bool { return r.State == Rejected && r.Detail != "" }) {
+	rejections := slices.DeleteFunc(slices.Clone(out), func(r *Reason) bool { return r.State != Rejected })
+	if len(rejections) > 0 && !slices.ContainsFunc(rejections, func(r *Reason) bool { return r.Detail != "" }) {
 		s.note("Envoy counts rejected updates since it started; its log has their time and reason")
 	}
 	return out
@@ -93,10 +101,8 @@ func (s *snapshot) standingReasons(hasReference bool) []*Reason {
 // concerns reports whether a reason can affect the selected clusters.
 func (s *snapshot) concerns(key reasonKey) bool {
 	switch {
-	case key.subject == wholeProxy || key.subject == allCDS:
-		return true
 	case key.kind != OfCluster:
-		return len(s.names) == 0
+		return true
 	case s.config(key.name) != nil:
 		return s.selects(key.name, s.config(key.name).service)
 	}
