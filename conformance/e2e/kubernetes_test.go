@@ -127,7 +127,8 @@ func TestKubernetes(t *testing.T) {
 		eventually(t, "the definition", func() bool { return strings.Contains(c.get(t, rules), "DestinationRuleList") })
 		c.create(t, rules, "{apiVersion: networking.istio.io/v1beta1, kind: DestinationRule, metadata: {name: cart}, spec: {host: cart}}")
 		for _, source := range []string{"k8s://shop?objects", "k8s://?objects"} {
-			c.edsctl(t, "viewer", "validate "+cartAssignment(t, 1)+" "+source).want(t, 1, "istio-system/istio does not exist")
+			// Without --workload, validate only names the objects, so this needs no Istio.
+			c.edsctl(t, "viewer", "validate "+source).want(t, 3, "DestinationRule shop/cart", "istio-system/istio does not exist")
 		}
 	})
 
