@@ -54,7 +54,7 @@ func TestLiveSourcesPrintNoSecrets(t *testing.T) {
 	pages := map[string]string{
 		"/v3/discovery:clusters":  `{"resources": [` + secretCluster + `]}`,
 		"/v3/discovery:endpoints": `{"resources": [` + liveAssignment + `]}`,
-		"/prefix/clusters":        `{"cluster_statuses": [{"name": "a"}]}`,
+		"/prefix/clusters":        `{"cluster_statuses": [{"name": "a", "host_statuses": [{"address": {"socket_address": {"address": "192.0.2.1", "port_value": 80}}}]}]}`,
 		"/prefix/config_dump": `{"configs": [
 			{"@type": "type.googleapis.com/envoy.admin.v3.BootstrapConfigDump",
 				"bootstrap": {"node": ` + secretNode + `, "layered_runtime": {"layers": [{"name": "l", "static_layer": {"key": "CANARY"}}]}}},

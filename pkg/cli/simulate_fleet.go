@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/pkg/internal/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/fleet"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/internal/scenario"
@@ -25,7 +26,7 @@ type fleetOptions struct {
 // callerFile is the input of the callers in one locality.
 type callerFile struct {
 	locality simulate.LocalityID
-	path     string
+	paths    []string
 }
 
 func (o *fleetOptions) bind(cmd *cobra.Command) {
@@ -34,7 +35,7 @@ func (o *fleetOptions) bind(cmd *cobra.Command) {
 	listVar(flags, &o.callers, "caller", "LOCALITY=WEIGHT", "relative request rate of the callers in a locality; implies --fleet (repeatable)", fleet.ParseCaller)
 	listVar(flags, &o.callerFiles, "caller-file", "LOCALITY=PATH", "input of the callers in a locality; implies --fleet (repeatable)", func(s string) (callerFile, error) {
 		locality, path, err := splitPair(s, "LOCALITY=PATH")
-		return callerFile{fleet.ParseLocality(locality), source.WithoutQuery(path)}, err
+		return callerFile{fleet.ParseLocality(locality), []string{source.WithoutQuery(path)}}, err
 	})
 	noEnv(flags, "caller-file") // it takes the place of the arguments
 }
@@ -46,7 +47,7 @@ func (o *fleetOptions) wantsFleet() bool {
 func (o *fleetOptions) callerPaths() []string {
 	var paths []string
 	for _, f := range o.callerFiles {
-		paths = append(paths, f.path)
+		paths = append(paths, f.paths...)
 	}
 	return paths
 }
@@ -84,18 +85,27 @@ func (o *simulateOptions) proxyFiles(cmd *cobra.Command, env *Env, paths []strin
 	if err != nil { // like the errors below, reported when the paths are loaded together
 		return nil
 	}
+	config.Input.Include = slices.Concat(config.Input.Include, admindump.PageGlobs())
 	inputs, err := config.Find(cmd.Context(), paths)
 	if err != nil || len(inputs) < 2 {
 		return nil
 	}
-	var files []callerFile
+	var names []string
 	for _, input := range inputs {
 		path := input.Name
 		if info, err := os.Stat(path); o.liveInputs[path] == nil && (err != nil || !info.Mode().IsRegular()) { // a pipe can be read only once
 			return nil
 		}
+		names = append(names, path)
+	}
+	var files []callerFile
+	for _, group := range admindump.Group(names) {
+		var pages []string
+		for _, page := range group {
+			pages = append(pages, names[page.Index])
+		}
 		probe := o.sourceOptions // a copy, so that notes about the input are not collected twice
-		in, err := probe.loadAssignments(cmd, env, "", []string{path})
+		in, err := probe.loadAssignments(cmd, env, "", pages)
 		if err != nil {
 			return nil
 		}
@@ -103,7 +113,7 @@ func (o *simulateOptions) proxyFiles(cmd *cobra.Command, env *Env, paths []strin
 		if !ok {
 			return nil
 		}
-		files = append(files, callerFile{locality, path})
+		files = append(files, callerFile{locality, pages})
 	}
 	if !slices.ContainsFunc(files, func(f callerFile) bool { return f.locality != files[0].locality }) {
 		return nil
@@ -119,7 +129,7 @@ func (o *simulateOptions) loadViews(cmd *cobra.Command, env *Env, shared *simula
 	var all []workspace.Assignment
 	views := make([]fleet.View, len(files))
 	for i, f := range files {
-		subjects, in, err := o.loadSubjects(cmd, env, shared, []string{f.path})
+		subjects, in, err := o.loadSubjects(cmd, env, shared, f.paths)
 		if err != nil {
 			return nil, nil, err
 		}

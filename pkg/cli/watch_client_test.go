@@ -56,7 +56,15 @@ func (p *adminPoll) configDump() string {
 func (p *adminPoll) clusterStatus() string {
 	var out []string
 	for service, name := range p.clusters {
-		out = append(out, fmt.Sprintf(`{"name": %q, "eds_service_name": %q}`, name, service))
+		var hosts []string
+		for _, cla := range p.held {
+			for _, e := range cla.GetEndpoints()[0].GetLbEndpoints() {
+				if socket := e.GetEndpoint().GetAddress().GetSocketAddress(); cla.GetClusterName() == service {
+					hosts = append(hosts, fmt.Sprintf(`{"address": {"socket_address": {"address": %q, "port_value": %d}}}`, socket.GetAddress(), socket.GetPortValue()))
+				}
+			}
+		}
+		out = append(out, fmt.Sprintf(`{"name": %q, "eds_service_name": %q, "host_statuses": [%s]}`, name, service, strings.Join(hosts, ",")))
 	}
 	return `{"cluster_statuses": [` + strings.Join(out, ",") + `]}`
 }

@@ -73,6 +73,10 @@ func mergeAdmin(get func(page string) ([]byte, error), names []string) (*Admin, 
 		out.Warming = append(out.Warming, cluster.Name)
 	}
 	slices.Sort(out.Warming)
+	users := map[string]string{} // of each assignment, for a dump that lacks its cluster
+	for _, c := range pages.Hosts.GetClusterStatuses() {
+		users[c.GetEdsServiceName()] = c.GetName()
+	}
 	load := func(page string, shape eds.Shape) *eds.File {
 		return eds.NewLoader(eds.Options{Format: eds.JSON, Shape: shape}).Load("config_dump", replies[page], true)
 	}
@@ -83,6 +87,9 @@ func mergeAdmin(get func(page string) ([]byte, error), names []string) (*Admin, 
 			continue
 		}
 		a := newAdminAssignment(r)
+		if r.Cluster == nil {
+			a.Cluster = cmp.Or(users[r.Name], r.Name)
+		}
 		if len(names) == 0 || slices.Contains(names, r.Name) || slices.Contains(names, a.Cluster) {
 			out.Assignments = append(out.Assignments, a)
 		}
@@ -91,7 +98,7 @@ func mergeAdmin(get func(page string) ([]byte, error), names []string) (*Admin, 
 }
 
 func newAdminAssignment(r *eds.Resource) AdminAssignment {
-	a := AdminAssignment{Resource: r, WithEDSHealth: r, Cluster: r.Name, Hosts: map[string]string{}}
+	a := AdminAssignment{Resource: r, WithEDSHealth: r, Hosts: map[string]string{}}
 	if r.Cluster != nil {
 		a.Cluster = r.Cluster.Message.GetName()
 	}
