@@ -1,0 +1,78 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+)
+
+const meshRowName = "one route in a mesh of 200 services and 2,000 pods, against one service"
+
+// meshRows prepares the row for --workload. It builds the companion program only if the row is wanted, because that takes minutes.
+func meshRows(ctx context.Context, o options, p programs) ([]row, error) {
+	if !o.wants(meshRowName) {
+		return nil, nil
+	}
+	companion, err := filepath.Abs(filepath.Join(filepath.Dir(p.edsctl), "edsctl-istio"))
+	if err != nil {
+		return nil, err
+	}
+	if out, err := exec.CommandContext(ctx, "go", "-C", "cmd/edsctl-istio", "build", "-ldflags", "-s -w", "-o", companion, ".").CombinedOutput(); err != nil {
+		return nil, fmt.Errorf("build edsctl-istio: %w\n%s", err, out)
+	}
+	var commands []command
+	for _, services := range []int{200, 1} {
+		name := filepath.Join(o.dir, fmt.Sprintf("mesh-%d.yaml", services))
+		if err := os.WriteFile(name, mesh(services), 0o600); err != nil {
+			return nil, err
+		}
+		commands = append(commands, command{
+			p.edsctl, "simulate", name, "--workload", "shop", "--node-locality", "east/zone-0", "--route", "service-0:8080/",
+			"--assert", `share("zone=zone-0") > 0.99`,
+		})
+	}
+	return []row{{name: meshRowName, edsctl: commands[0], baseline: commands[1], bar: 3}}, nil
+}
+
+// mesh returns services with ten Pods in three zones, and a DestinationRule each.
+func mesh(services int) []byte {
+	const node = `---
+apiVersion: v1
+kind: Node
+metadata: {name: node-%d, labels: {topology.kubernetes.io/region: east, topology.kubernetes.io/zone: zone-%[1]d}}
+`
+	const service = `---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata: {name: service-%d, namespace: shop}
+spec:
+  host: service-%[1]d
+  trafficPolicy: {outlierDetection: {consecutive5xxErrors: 5}}
+---
+apiVersion: v1
+kind: Service
+metadata: {name: service-%[1]d, namespace: shop}
+spec: {clusterIP: 10.96.0.%[2]d, selector: {app: service-%[1]d}, ports: [{name: http, port: 8080}]}
+`
+	const pod = `---
+apiVersion: v1
+kind: Pod
+metadata: {name: service-%d-%d, namespace: shop, labels: {app: service-%[1]d, security.istio.io/tlsMode: istio}}
+spec: {nodeName: node-%[3]d, containers: [{name: app, image: app}]}
+status: {phase: Running, podIP: 10.1.%[1]d.%[2]d, conditions: [{type: Ready, status: "True"}]}
+`
+	var b bytes.Buffer
+	for zone := range 3 {
+		fmt.Fprintf(&b, node, zone)
+	}
+	for i := range services {
+		fmt.Fprintf(&b, service, i, i+1)
+		for j := range 10 {
+			fmt.Fprintf(&b, pod, i, j+1, j%3)
+		}
+	}
+	return b.Bytes()
+}
