@@ -1,14 +1,31 @@
 version: 2
 project_name: edsctl
 builds:
-  - main: ./cmd/edsctl
+  - id: edsctl
+    main: ./cmd/edsctl
     env: [CGO_ENABLED=0]
     flags: [-trimpath]
     tags: [grpcnotrace]
     ldflags: ["-s -w -X main.version={{ .Version }}"]
     targets: [linux_amd64, linux_arm64, darwin_amd64, darwin_arm64, windows_amd64]
+  - id: edsctl-istio
+    dir: cmd/edsctl-istio
+    binary: edsctl-istio
+    env: [CGO_ENABLED=0]
+    flags: [-trimpath]
+    tags: [grpcnotrace]
+    ldflags: ["-s -w -X main.version={{ .Version }}"]
+    # Each target takes about 11 CPU minutes.
+    targets: [linux_amd64, linux_arm64, darwin_arm64]
 archives:
-  - formats: [tar.gz]
+  - id: edsctl-istio
+    ids: [edsctl-istio]
+    name_template: "edsctl-istio_{{ .Version }}_{{ .Os }}_{{ .Arch }}"
+    formats: [tar.gz]
+    files: [LICENSE, NOTICE]
+  - id: edsctl
+    ids: [edsctl]
+    formats: [tar.gz]
     format_overrides:
       - {goos: windows, formats: [zip]}
     files:
@@ -19,7 +36,21 @@ archives:
       - {src: bin/completions/*, dst: completions, strip_parent: true}
       - {src: docs/man/*, dst: man, strip_parent: true}
 nfpms:
-  - formats: [deb]
+  - id: edsctl-istio
+    ids: [edsctl-istio]
+    package_name: edsctl-istio
+    formats: [deb]
+    description: Translate Istio objects for edsctl
+    maintainer: The edsctl maintainers
+    license: Apache-2.0
+    section: net
+    recommends: [edsctl]
+    contents:
+      - {src: LICENSE, dst: /usr/share/doc/edsctl-istio/copyright}
+      - {src: NOTICE, dst: /usr/share/doc/edsctl-istio/NOTICE}
+  - id: edsctl
+    ids: [edsctl]
+    formats: [deb]
     description: Validate, simulate, fetch and edit Envoy endpoint assignments
     maintainer: The edsctl maintainers
     license: Apache-2.0

@@ -14,7 +14,7 @@ RACE ?= ./pkg/cli ./pkg/diff ./pkg/document ./pkg/edscheck ./pkg/input ./pkg/val
 # The packages whose tests must kill 85% of the mutants.
 MUTATE ?= pkg/diff pkg/lb/grpc $(addprefix pkg/internal/,drift fleet redact route scenario workspace)
 
-.PHONY: build test test-browser check lint lint-scripts dist test-dist docs generate fuzz mutate bench conformance conformance-yaml e2e e2e-istio
+.PHONY: build build-istio test test-istio test-browser check lint lint-scripts dist test-dist docs generate fuzz mutate bench conformance conformance-yaml e2e e2e-istio
 
 # The Envoy API takes minutes to compile, so all targets use the same settings and share the build cache.
 # grpcnotrace leaves out gRPC's tracing pages. Debug information would add a quarter to the compile time.
@@ -24,10 +24,19 @@ export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -tags=grpcnotrace -gcflag
 build:
 	$(GO) build -ldflags '-s -w -X main.version=$(VERSION)' -o bin/edsctl ./cmd/edsctl
 
+# The companion program for --workload. Istio takes about 11 CPU minutes to compile.
+build-istio:
+	$(GO) -C cmd/edsctl-istio build -ldflags '-s -w -X main.version=$(VERSION)' -o ../../bin/edsctl-istio .
+
 # The tests compare their counts with these files. Those on third-party files may be skipped, so theirs are not printed.
 test:
 	$(GO) test -shuffle=on ./...
 	@cat $(filter-out %realworld.golden,$(wildcard testdata/vectors/*.golden))
+
+# The companion's own tests, and those of edsctl that are skipped without it. go vet would first analyse all of Istio.
+test-istio: build-istio
+	$(GO) -C cmd/edsctl-istio test -vet=off .
+	PATH='$(CURDIR)/bin':"$$PATH" $(GO) test -count=1 -run '^Test(Scripts|RuleInputs|DocsRules)$$/^istio|^TestDocsExamples$$/docs/istio' ./cmd/edsctl
 
 # The HTML reports in headless Chromium. Needs chromium and chromedriver.
 test-browser: build
@@ -58,8 +67,9 @@ dist: build
 test-dist: dist
 	.ci/test-dist
 
+# The pages about Istio are rewritten only after make build-istio.
 docs:
-	UPDATE=1 $(GO) test -count=1 -run '^TestDocs' ./pkg/... ./cmd/...
+	PATH='$(CURDIR)/bin':"$$PATH" UPDATE=1 $(GO) test -count=1 -run '^TestDocs' ./pkg/... ./cmd/...
 
 generate:
 	$(GO) -C tools run ./protogen ../pkg/api/proto ..
@@ -96,6 +106,6 @@ e2e: build
 	conformance/e2e/install
 	EDSCTL_ENVOY=$(CURDIR)/.conformance/$(ENVOY_VERSION)/bin/envoy $(GO) test -count=1 -tags grpcnotrace,e2e $(E2EFLAGS) ./conformance/e2e
 
-# istiod in the test's process: a module of its own, which takes about 15 minutes to build for the first time.
+# istiod in the test's process: a module of its own, which shares its build with edsctl-istio.
 e2e-istio:
-	cd conformance/istio && $(GO) test -count=1 -v .
+	cd conformance/istio && $(GO) test -vet=off -count=1 -v .

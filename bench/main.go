@@ -13,6 +13,7 @@ import (
 	"os/signal"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"text/tabwriter"
 )
 
@@ -79,9 +80,13 @@ func run(ctx context.Context, o options) (missed int, err error) {
 	if err != nil {
 		return 0, fmt.Errorf("generate the inputs: %w", err)
 	}
+	mesh, err := meshRows(ctx, o, programs)
+	if err != nil {
+		return 0, err
+	}
 	w := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "WHAT\tEDSCTL\tBASELINE\tRATIO\tBAR\t")
-	for _, r := range append(rows(o, programs, in), trafficRows(o, programs)...) {
+	for _, r := range slices.Concat(rows(o, programs, in), trafficRows(o, programs), mesh) {
 		if !o.wants(r.name) {
 			continue
 		}

@@ -26,7 +26,7 @@ func meshRows(ctx context.Context, o options, p programs) ([]row, error) {
 	var commands []command
 	for _, services := range []int{200, 1} {
 		name := filepath.Join(o.dir, fmt.Sprintf("mesh-%d.yaml", services))
-		if err := os.WriteFile(name, mesh(services), 0o600); err != nil {
+		if err := os.WriteFile(name, meshObjects(services), 0o600); err != nil {
 			return nil, err
 		}
 		commands = append(commands, command{
@@ -37,8 +37,8 @@ func meshRows(ctx context.Context, o options, p programs) ([]row, error) {
 	return []row{{name: meshRowName, edsctl: commands[0], baseline: commands[1], bar: 3}}, nil
 }
 
-// mesh returns services with ten Pods in three zones, and a DestinationRule each.
-func mesh(services int) []byte {
+// meshObjects returns services with ten Pods in three zones, and a DestinationRule each.
+func meshObjects(services int) []byte {
 	const node = `---
 apiVersion: v1
 kind: Node

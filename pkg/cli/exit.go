@@ -7,6 +7,7 @@ import (
 	"io"
 
 	"github.com/edsctl/edsctl/pkg/internal/hint"
+	"github.com/edsctl/edsctl/pkg/internal/istio"
 	"github.com/edsctl/edsctl/pkg/internal/source"
 	"github.com/edsctl/edsctl/pkg/render"
 )
@@ -96,6 +97,8 @@ func codeOf(err error) int {
 		return coded.code
 	case errors.As(err, new(source.UnansweredError)):
 		return exitUnanswered
+	case errors.As(err, new(istio.OptionError)):
+		return exitUsage
 	case errors.Is(err, context.Canceled):
 		return exitInterrupted
 	default:
