@@ -83,7 +83,7 @@ func (s Stats) Cluster(name string) Scope {
 // trimScopeName removes the dots that Envoy drops, and the delimiter that Istio appends but leaves out of labels.
 func trimScopeName(name string) string { return strings.TrimSuffix(strings.Trim(name, "."), ";") }
 
-var statsStart = regexp.MustCompile(`^\s*(\{\s*"stats"\s*:|# (TYPE|HELP) |envoy_\w+[{ ]|[a-z_]+\.\S+: (\d+|"[^"\n]*")\r?(\n|$))`)
+var statsStart = regexp.MustCompile(`^\s*(\{\s*"stats"\s*:|# (TYPE|HELP) |envoy_\w+[{ ]|[a-z_]+\.\S+: (\d+|"[^"\n]*")[ \t\r]*(\n|$))`)
 
 // IsStats reports whether data begins like a /stats page in any format.
 func IsStats(data []byte) bool { return statsStart.Match(data[:min(len(data), 4096)]) }
