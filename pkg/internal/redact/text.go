@@ -2,6 +2,7 @@ package redact
 
 import (
 	"bytes"
+	"errors"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -58,6 +59,9 @@ func scan(src []byte) *scanner {
 		return s
 	}
 	docs, err := document.Parse(src, document.Limits{})
+	if len(docs) > 0 && len(docs[0].Outer()) != len(src) { // binary data that was taken for UTF-16 once more
+		docs, err = nil, errors.ErrUnsupported
+	}
 	s.documents(docs, err, 0, len(src), 0)
 	s.findObvious()
 	return s
