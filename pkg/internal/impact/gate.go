@@ -53,7 +53,7 @@ type Reason struct {
 }
 
 func newReason(kind, subject string, at diff.Change, message string) Reason {
-	kind, subject = word(strings.ReplaceAll(kind, " ", ".")), word(subject)
+	kind, subject = word(strings.NewReplacer(" ", ".", ":", "_").Replace(kind)), word(subject)
 	return Reason{Kind: kind, Subject: subject, Message: message, Accept: kind + ":" + subject, File: at.File, Line: at.Line, InOld: at.InOld}
 }
 
@@ -140,7 +140,7 @@ func (r *Result) notComputedReason(change *diff.Change) Reason {
 		field = strings.TrimPrefix(field, "filters.")
 	}
 	reason := newReason(field, r.Name, *change, r.Name+" has a change whose effect is not computed")
-	if names := strings.SplitN(field, ".", 3); len(names) == 3 && field == word(field) && change.Kind != kindFile {
+	if names := strings.SplitN(field, ".", 3); len(names) == 3 && field == reason.Kind && change.Kind != kindFile {
 		reason.Accept = names[0] + "." + names[1] + ":" + reason.Subject
 	}
 	reason.Change = change

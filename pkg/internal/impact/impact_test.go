@@ -1,0 +1,281 @@
+package impact
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/workspace"
+	"github.com/edsctl/edsctl/pkg/simulate"
+	"github.com/edsctl/edsctl/pkg/validate"
+)
+
+type files map[string]string
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func bootstrapText(t *testing.T) string {
+	data, err := os.ReadFile("testdata/envoy.yaml")
+	must(t, err)
+	return string(data)
+}
+
+// compareFiles compares two directories with the given files.
+func compareFiles(t *testing.T, before, after files) *Report {
+	t.Helper()
+	profile := workspace.Profile{Validation: validate.Options{Clients: []diag.Client{diag.Envoy}}}
+	var sides []Side
+	for _, content := range []files{before, after} {
+		dir := t.TempDir()
+		for name, text := range content {
+			must(t, os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o700))
+			must(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600))
+		}
+		ws, err := workspace.Open(t.Context(), workspace.Config{Profile: profile, Root: dir})
+		must(t, err)
+		inv, _ := ws.Inventory(t.Context(), []string{dir}) // a broken file is a finding
+		sides = append(sides, Side{Inventory: inv, Workspace: ws, Tree: input.Disk(nil), Whole: true})
+	}
+	report, err := Compare(sides[0], sides[1], Options{
+		Profile: profile, Routing: &simulate.Options{}, Progress: func(float64) {}, Shared: func(string) bool { return true },
+		Simulation: func(a *workspace.Assignment) *simulate.Options { return a.SimulationOptions(nil) },
+	})
+	must(t, err)
+	return report
+}
+
+func changesOf(results []*Result) (all []diff.Change) {
+	for _, r := range results {
+		all = append(all, r.Changes...)
+	}
+	return all
+}
+
+// outcome lists the reasons of the gate at a limit of 10%, with files by their base name, or says why there are none.
+func outcome(report *Report) string {
+	v := report.Gate(0.1, nil)
+	var words []string
+	for _, r := range v.Reasons {
+		if kind, subject, _ := strings.Cut(r.Accept, ":"); filepath.Ext(subject) != "" && subject == word(r.File) {
+			r.Accept = kind + ":" + filepath.Base(subject)
+		}
+		words = append(words, r.Accept)
+	}
+	switch {
+	case v.LargestShift > 0:
+		words = append(words, "moves "+percent(v.LargestShift))
+	case !v.Passed:
+	case len(changesOf(report.Results)) > 0:
+		return "passes"
+	case len(report.Other) > 0:
+		return "no effect"
+	default:
+		return "same"
+	}
+	return strings.Join(words, ", ")
+}
+
+func TestGate(t *testing.T) {
+	t.Parallel()
+	const (
+		filterType = `"@type": type.googleapis.com/envoy.extensions.filters.http.`
+		newCluster = "- {name: extra, load_assignment: {cluster_name: extra, endpoints: [{lb_endpoints: [{endpoint: {address: {pipe: {path: /a}}}}]}]}}"
+		tcpChain   = `filters: [{name: tcp, typed_config: {"@type": type.googleapis.com/envoy.extensions.filters.network.tcp_proxy.v3.TcpProxy, stat_prefix: t, cluster: stable}}]`
+	)
+	base := bootstrapText(t)
+	for _, c := range []struct {
+		name, old, new, want string
+		reverse              string // the outcome of undoing the change, if that is tested
+	}{
+		{"comment", "# first", "# changed", "same", ""},
+		{"order of domains", `shop.example, "*.shop.example"`, `"*.shop.example", shop.example`, "same", ""},
+		{"nested runtime key", "upstream.healthy_panic_threshold: 50", "upstream: {healthy_panic_threshold: 50}", "same", ""},
+		{"statistics", "stat_prefix: web", "stat_prefix: edge", "no effect", ""},
+		{"admin", "9901", "9902", "no effect", ""},
+		{"route name", "name: api", "name: rest", "no effect", ""},
+		{"listener name", "- name: web", "- name: edge", "no effect", ""},
+		{"cluster statistics", "connect_timeout: 2s", "connect_timeout: 2s\n    alt_stat_name: c", "no effect", ""},
+		{"observing filter", "# filter", "- {name: s, typed_config: {" + filterType + "grpc_stats.v3.FilterConfig}}", "no effect", "no effect"},
+		{"filter", "# filter", "- {name: c, typed_config: {" + filterType + "cors.v3.Cors}}", "http_filters:web", "http_filters:web"},
+		{"filter setting", "max_request_bytes: 10", "max_request_bytes: 1", "http_filters.max_request_bytes:web", ""},
+		{"port", "port_value: 443", "port_value: 444", "address.socket_address:tls", ""},
+		{"timeout", "timeout: 1s", "timeout: 2s", "route.timeout:web/shop/admin", ""},
+		{"cluster setting", "connect_timeout: 2s", "connect_timeout: 3s", "connect_timeout:canary", ""},
+		{"cluster without endpoints", "name: remote,", "name: remote, lb_policy: MAGLEV,", "lb_policy:remote", ""},
+		{"runtime key", "upstream.healthy", "upstream.maintenance_mode.stable: 100, upstream.healthy", "runtime.key.upstream.maintenance_mode.stable:bootstrap", ""},
+		{"modelled runtime key", "threshold: 50", "threshold: 40", "passes", ""},
+		{"weights at the limit", "weight: 80}, {name: canary, weight: 20", "weight: 70}, {name: canary, weight: 30", "moves 10%", ""},
+		{"weights above the limit", "weight: 80}, {name: canary, weight: 20", "weight: 69}, {name: canary, weight: 31", "shift:web/shop/api, moves 11%", ""},
+		{"replaced host", "192.0.2.2", "192.0.2.22", "passes", ""},
+		{"replaced host on a ring", "192.0.2.8", "192.0.2.88", "passes", ""},
+		{"replaced host in a subset", "192.0.2.6", "192.0.2.66", "passes", ""},
+		{"locality weight", "load_balancing_weight: 3", "load_balancing_weight: 1", "shift:stable, moves 25%", ""},
+		{"last host down", "health_status: HEALTHY", "health_status: UNHEALTHY", "failures:canary", "passes"},
+		{"emptied subset", "{metadata: {filter_metadata: {envoy.lb: {version: v2", "{metadata: {filter_metadata: {envoy.lb: {version: v3", "failures:web/shop/v2, moves 100%", ""},
+		{"other metadata", "envoy.lb: {version: v1}", "envoy.lb: {version: v1}, envoy.transport_socket_match: {tls: true}", "metadata:versions", ""},
+		{"name of an inline assignment", "cluster_name: stable", "cluster_name: other", "passes", ""},
+		{"unused cluster", "# cluster", newCluster, "passes", "passes"},
+		{"route for other requests", "# first", "- {name: added, match: {prefix: /new}, route: {cluster: canary}}", "passes", "failures:web/shop/added, moves 100%"},
+		{"fallback route", "# last", "- {name: added, match: {prefix: /}, route: {cluster: canary}}", "passes", "failures:web/shop/added, moves 100%"},
+		{"unreachable route", "# last", "- {name: added, match: {prefix: /api/x}, route: {cluster: canary}}", "passes", "passes"},
+		{"shadowing route", "# first", "- {name: added, match: {path: /api/x}, route: {cluster: canary}}", "shift:web/shop/added, moves 80%", "shift:web/shop/api, moves 80%"},
+		{
+			"error in front", "# first", "- {name: added, match: {path: /v2}, direct_response: {status: 503}}",
+			"failures:web/shop/added, shift:web/shop/added, direct_response:web/shop/added, moves 100%", "passes",
+		},
+		{
+			"small canary", "# first", "- {name: added, match: {path: /v2, runtime_fraction: {default_value: {numerator: 5}}}, route: {cluster: canary}}",
+			"moves 5%", "moves 5%",
+		},
+		{"narrower match", "match: {prefix: /api}", "match: {prefix: /api/v1}", "failures:web/shop/api, moves 100%", "passes"},
+		{"new host", "# host", "- {name: added, domains: [new.example], routes: [{match: {prefix: /}, route: {cluster: canary}}]}", "passes", "failures:web"},
+		{"host within a wildcard", "# host", "- {name: added, domains: [a.shop.example], routes: [{match: {prefix: /}, route: {cluster: canary}}]}", "domains:web", "domains:web"},
+		{"listener", "# listener", "- {name: added, address: {socket_address: {address: 0.0.0.0, port_value: 81}}, filter_chains: [{" + tcpChain + "}]}", "passes", "removed:added"},
+		{"listener on a used port", "# listener", "- {name: added, address: {socket_address: {address: 127.0.0.1, port_value: 80}}, filter_chains: [{" + tcpChain + "}]}", "listener_added:added", ""},
+		{"chain for another name", "# chain", "- {filter_chain_match: {server_names: [new.example]}, " + tcpChain + "}", "passes", "removed:tls/0"},
+		{"chain within a wildcard", "# chain", "- {filter_chain_match: {server_names: [a.db.example]}, " + tcpChain + "}", "filter_chains:tls/0", ""},
+		{"TCP proxy", "tcp, cluster: sticky", "tcp, cluster: canary", "shift:tls, moves 100%", ""},
+		{"unknown field in a bootstrap", "node: {id", "nodes: 1\nnode: {id", "rejected:envoy.yaml", "same"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			before, after := files{"envoy.yaml": base}, files{"envoy.yaml": strings.Replace(base, c.old, c.new, 1)}
+			if after["envoy.yaml"] == base {
+				t.Fatalf("the bootstrap has no %q", c.old)
+			}
+			if got := outcome(compareFiles(t, before, after)); got != c.want {
+				t.Errorf("got %q, want %q", got, c.want)
+			}
+			if c.reverse == "" {
+				return
+			}
+			if got := outcome(compareFiles(t, after, before)); got != c.reverse {
+				t.Errorf("undone: got %q, want %q", got, c.reverse)
+			}
+		})
+	}
+}
+
+func TestFiles(t *testing.T) {
+	t.Parallel()
+	withFilter := func(config string) string {
+		return strings.Replace(bootstrapText(t), "# filter", `- {name: f, typed_config: {"@type": type.googleapis.com/`+config+"}}", 1)
+	}
+	const (
+		edsCluster = "node: {id: a, cluster: b}\nstatic_resources: {clusters: [{name: a, type: EDS, eds_cluster_config: {eds_config: {path_config_source: {path: /etc/xds/eds.yaml}}}}]}"
+		assignment = `resources: [{"@type": type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment, cluster_name: a, endpoints: [{lb_endpoints: [{endpoint: {address: {pipe: {path: /a}}}}]}]}]`
+		template   = "static_resources:\n  clusters:\n  {{- range .Values.envoy.clusters }}\n  - name: {{ . }}\n  {{- end }}\n"
+	)
+	lua := withFilter("envoy.extensions.filters.http.lua.v3.Lua, default_source_code: {filename: /etc/envoy/f.lua}")
+	chart := func(values string) files {
+		return files{"Chart.yaml": "name: c", "templates/envoy.yaml": template, "values.yaml": values}
+	}
+	for _, c := range []struct {
+		name          string
+		before, after files
+		want          string
+	}{
+		{"script", files{"e.yaml": lua, "f.lua": "a"}, files{"e.yaml": lua, "f.lua": "b"}, "referenced-file:f.lua"},
+		{"line endings", files{"e.yaml": lua, "f.lua": "a\n"}, files{"e.yaml": lua, "f.lua": "a\r\n"}, "same"},
+		{"deleted script", files{"e.yaml": lua, "f.lua": "a"}, files{"e.yaml": lua}, "missing-file:f.lua"},
+		{"deleted EDS file", files{"p/e.yaml": edsCluster, "xds/eds.yaml": assignment}, files{"p/e.yaml": edsCluster}, "missing-file:e.yaml, removed:a"},
+		{"renamed bootstrap", files{"a.yaml": lua}, files{"b/c.yaml": lua}, "same"},
+		{"new bootstrap", files{"a.yaml": edsCluster}, files{"a.yaml": edsCluster, "b.yaml": lua}, "passes"},
+		{"deleted assignment", files{"a.yaml": assignment}, files{}, "removed:a"},
+		{"third-party type", files{"e.yaml": withFilter("acme.Auth, deny: false")}, files{"e.yaml": withFilter("acme.Auth, deny: true")}, "acme.Auth:web/http/f"},
+		{"third-party key order", files{"e.yaml": withFilter("acme.Auth, a: 1, b: 2")}, files{"e.yaml": withFilter("acme.Auth, b: 2, a: 1")}, "same"},
+		{"template", files{"e.yaml": template}, files{"e.yaml": template + "admin: {}\n"}, "template:e.yaml"},
+		{"unchanged template", files{"e.yaml": template}, files{"e.yaml": template}, "same"},
+		{"values of a template", chart("envoy: {clusters: [a]}"), chart("envoy: {clusters: [b]}"), "template:values.yaml"},
+		{"other values", chart("envoy: {clusters: [a]}\ntag: 1"), chart("envoy: {clusters: [a]}\ntag: 2"), "same"},
+		{
+			"Istio object", files{"v.yaml": "apiVersion: networking.istio.io/v1\nkind: VirtualService\nspec: {hosts: [a]}"},
+			files{"v.yaml": "apiVersion: networking.istio.io/v1\nkind: VirtualService\nspec: {hosts: [b]}"}, "mesh-object:v.yaml",
+		},
+		{"unrelated file", files{"v.yaml": "a: 1"}, files{"v.yaml": "a: 2"}, "same"},
+	} {
+		if got := outcome(compareFiles(t, c.before, c.after)); got != c.want {
+			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
+		}
+	}
+	misspelt := compareFiles(t, files{"a.yaml": assignment}, files{"a.yaml": strings.Replace(assignment, "{endpoint:", "{health_staus: 1, endpoint:", 1)})
+	if len(misspelt.Notes) != 1 || !strings.Contains(misspelt.Notes[0], "a.yaml:1: Envoy ignores this field") {
+		t.Errorf("notes for a misspelt field: %q", misspelt.Notes)
+	}
+}
+
+func TestChangesHaveLinesAndNoSecrets(t *testing.T) {
+	t.Parallel()
+	base := bootstrapText(t)
+	changed := strings.NewReplacer("CANARY", "CANARY2", "timeout: 1s", "timeout: 2s", "192.0.2.3", "192.0.2.33", "connect_timeout: 2s", "connect_timeout: 3s").Replace(base)
+	report := compareFiles(t, files{"envoy.yaml": base}, files{"envoy.yaml": changed})
+	var got []string
+	for _, c := range changesOf(report.Results) {
+		got = append(got, fmt.Sprintln(c.Kind, c.Field, c.Line, c.InOld, c.Effect))
+	}
+	want := []string{
+		"removed  58 true computed\n", "added  58 false computed\n", "cluster connect_timeout 60 false not_computed\n",
+		"route request_headers_to_add.header.value 25 false not_computed\n", "route route.timeout 28 false not_computed\n",
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	data, err := json.Marshal([]any{report, report.Gate(0, nil)})
+	if must(t, err); strings.Contains(string(data), "CANARY") {
+		t.Errorf("a secret is shown: %s", data)
+	}
+}
+
+func TestAcceptance(t *testing.T) {
+	t.Parallel()
+	base := bootstrapText(t)
+	changed := strings.NewReplacer("timeout: 1s", "timeout: 2s", "load_balancing_weight: 3", "load_balancing_weight: 1").Replace(base)
+	report := compareFiles(t, files{"envoy.yaml": base}, files{"envoy.yaml": changed})
+	for text, want := range map[string]string{
+		"shift": "route.timeout", "shift:stable": "route.timeout", "shift:st*": "route.timeout", "shift:st": "shift route.timeout",
+		"timeout": "shift", "route.timeout:web > shop > admin": "shift", "not-computed": "shift", "time": "shift route.timeout",
+		"timeout:web/shop/api": "shift route.timeout", "failures": "shift route.timeout",
+	} {
+		a, err := ParseAcceptance(text)
+		must(t, err)
+		var kinds []string
+		for _, r := range report.Gate(0.1, []Acceptance{a}).Reasons {
+			kinds = append(kinds, r.Kind)
+		}
+		if got := strings.Join(kinds, " "); got != want {
+			t.Errorf("--accept %s leaves %q, want %q", text, got, want)
+		}
+	}
+	for _, text := range []string{"", ":a", "shift:", "a b"} {
+		if _, err := ParseAcceptance(text); err == nil {
+			t.Errorf("%q is accepted", text)
+		}
+	}
+}
+
+// FuzzAcceptance checks that the printed argument approves its reason, whatever the names are.
+func FuzzAcceptance(f *testing.F) {
+	f.Add("route.timeout", "web > shop > routes[0]")
+	f.Add("runtime key a:b", "outbound|80||a.b")
+	f.Fuzz(func(t *testing.T, field, name string) {
+		if field == "" || word(name) == "" || word(field) == "" {
+			t.Skip()
+		}
+		reason := newResult(name, "", "").notComputedReason(&diff.Change{Field: field})
+		if a, err := ParseAcceptance(reason.Accept); err != nil || !a.Approves(reason) {
+			t.Errorf("%q does not approve %+v: %v", reason.Accept, reason, err)
+		}
+	})
+}

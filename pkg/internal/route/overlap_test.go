@@ -1,0 +1,80 @@
+package route
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+	"google.golang.org/protobuf/encoding/prototext"
+)
+
+func TestHandovers(t *testing.T) {
+	const (
+		all, api, admin, other = `prefix: "/"`, `prefix: "/api"`, `prefix: "/api/admin"`, `prefix: "/other"`
+		one, regex             = `path: "/api/1"`, `safe_regex { regex: "/api/[0-9]+" }`
+		half                   = ` runtime_fraction { default_value { numerator: 50 } }`
+		blue                   = ` headers { name: "x" string_match { exact: "blue" } }`
+		green                  = ` headers { name: "X" string_match { exact: "green" } }`
+	)
+	routes := func(matches []string) (out []*routev3.Route) {
+		for _, text := range matches {
+			r := &routev3.Route{Match: &routev3.RouteMatch{}}
+			if err := prototext.Unmarshal([]byte(text), r.Match); err != nil {
+				t.Fatal(err)
+			}
+			out = append(out, r)
+		}
+		return out
+	}
+	for _, c := range []struct {
+		before, after []string
+		want          string
+	}{
+		{[]string{api, all}, []string{api, all}, "[]"},
+		{[]string{api}, []string{other, api}, "[]"},
+		{[]string{api}, []string{api, admin, all}, "[]"},
+		{[]string{api, all}, []string{admin, api, all}, "[{0 0}]"},
+		{[]string{admin, api, all}, []string{api, all}, "[{0 0}]"},
+		{[]string{admin, api}, []string{api, admin}, "[{0 0}]"},
+		{[]string{api, other}, []string{other, api}, "[]"},
+		{[]string{api, admin}, []string{api}, "[]"},
+		{[]string{api}, []string{admin}, "[{0 0} {0 -1}]"},
+		{[]string{admin, other}, []string{all, admin, other}, "[{0 0} {1 0}]"},
+		{[]string{api + half, all}, []string{other, api + half, all}, "[{1 0}]"},
+		{[]string{api + half}, []string{other, api + half}, "[]"},
+		{[]string{api + half}, []string{other}, "[{0 -1}]"},
+		{[]string{api}, []string{api + half}, "[{0 0} {0 -1}]"},
+		{[]string{api + blue}, []string{api + green, api + blue}, "[]"},
+		{[]string{api + blue}, []string{all + blue}, "[{0 0}]"},
+		{[]string{api}, []string{api + blue}, "[{0 0} {0 -1}]"},
+		{[]string{api}, []string{api + ` query_parameters { name: "q" }`}, "[{0 0} {0 -1}]"},
+		{[]string{api}, []string{api + " grpc {}"}, "[{0 0} {0 -1}]"},
+		{[]string{one}, []string{regex}, "[{0 0}]"},
+		{[]string{`path: "/api/x"`}, []string{regex}, "[{0 -1}]"},
+		{[]string{regex}, []string{one, other}, "[{0 0} {0 -1}]"},
+		{[]string{regex}, []string{api}, "[{0 0}]"},
+		{[]string{`safe_regex { regex: ".*x" }`}, []string{all}, "[{0 0}]"},
+		{[]string{api + " case_sensitive {}"}, []string{api}, "[{0 0} {0 -1}]"},
+		{[]string{"connect_matcher {}"}, []string{all}, "[{0 -1}]"},
+	} {
+		origins := make([]int, len(c.after))
+		for j, match := range c.after {
+			origins[j] = slices.Index(c.before, match)
+		}
+		if got := fmt.Sprint(Handovers(routes(c.before), routes(c.after), origins)); got != c.want {
+			t.Errorf("%q to %q: got %s, want %s", c.before, c.after, got, c.want)
+		}
+	}
+}
+
+func TestHostFor(t *testing.T) {
+	config := &routev3.RouteConfiguration{VhostHeader: "x-host", VirtualHosts: []*routev3.VirtualHost{
+		{Name: "exact", Domains: []string{"a.example"}}, {Name: "wildcard", Domains: []string{"*.example"}},
+	}}
+	for domain, want := range map[string]string{"A.example": "exact", "b.example": "wildcard", "*.b.example": "wildcard", "*": "", "a.test": ""} {
+		if got := HostFor(config, domain).GetName(); got != want {
+			t.Errorf("%s: got %q, want %q", domain, got, want)
+		}
+	}
+}
