@@ -11,10 +11,18 @@ func trafficRows(o options, p programs) []row {
 		// diff exits with 1 when the sides differ.
 		return command{"sh", "-c", `"$0" diff "$1-old.yaml" "$1-new.yaml"; test $? = 1`, p.edsctl, filepath.Join(o.dir, policy)}
 	}
+	inRepository := func(args ...string) command {
+		return append(command{"sh", "-c", `edsctl=$(realpath "$0") && cd "$1" && shift && exec "$edsctl" "$@"`, p.edsctl, filepath.Join(o.dir, "repository")}, args...)
+	}
 	return []row{
 		{name: "--failures zone on 10,000 endpoints in 30 zones, against simulate", edsctl: simulate("--failures", "zone"), baseline: simulate(), bar: 5},
 		{name: "--fleet on 10,000 endpoints in 30 zones, against simulate", edsctl: simulate("--fleet"), baseline: simulate(), bar: 5},
 		{name: "--failures endpoint on 10,000 endpoints in 30 zones, against simulate", edsctl: simulate("--failures", "endpoint"), baseline: simulate(), bar: 20},
 		{name: "diff of 2,000 ring_hash clusters with 20 changed, against round_robin", edsctl: diff("RING_HASH"), baseline: diff("ROUND_ROBIN"), bar: 3},
+		{name: "diff of 300 routes to 20 maglev clusters, against round_robin", edsctl: diff("routes-MAGLEV"), baseline: diff("routes-ROUND_ROBIN"), bar: 3},
+		{
+			name:   "diff --base with one changed file among 2,000, against validate",
+			edsctl: inRepository("diff", "--base", "HEAD", "--max-shift", "10%"), baseline: inRepository("validate", "."), bar: 2.5,
+		},
 	}
 }
