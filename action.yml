@@ -1,5 +1,5 @@
-name: edsctl validate
-description: Check Envoy configuration and endpoint assignments, and annotate the findings
+name: edsctl
+description: Check Envoy configuration and endpoint assignments, and gate the changes of a pull request
 inputs:
   paths:
     description: Files, directories or globs to check, one per line
@@ -7,23 +7,71 @@ inputs:
   args:
     description: Further flags of edsctl validate, separated by white space
     default: ""
+  base:
+    description: A git revision, such as origin/main. If set, edsctl diff compares with it and writes the job summary. It needs fetch-depth 0.
+    default: ""
+  max-shift:
+    description: The largest share of a route's or cluster's traffic that may move.
+    default: 10%
+  diff-args:
+    description: Further flags of edsctl diff, such as --accept, separated by white space
+    default: ""
 runs:
   using: composite
   steps:
-    - uses: actions/setup-go@v5
+    # A branch or tag can move, so the cache is keyed by the sources of the revision.
+    - name: Identify the revision
+      id: revision
+      shell: bash
+      run: |
+        cd "$GITHUB_ACTION_PATH"
+        digest=$(find go.mod go.sum cmd pkg -type f | LC_ALL=C sort | xargs git hash-object --no-filters | git hash-object --stdin)
+        echo "digest=$digest" >> "$GITHUB_OUTPUT"
+    - uses: actions/cache/restore@v5
+      id: cache
+      with:
+        path: ${{ runner.temp }}/edsctl
+        key: edsctl-${{ runner.os }}-${{ runner.arch }}-${{ steps.revision.outputs.digest }}
+    - uses: actions/setup-go@v6
+      if: steps.cache.outputs.cache-hit != 'true'
       with:
         go-version-file: ${{ github.action_path }}/go.mod
         cache: false
     - name: Build edsctl
+      if: steps.cache.outputs.cache-hit != 'true'
       shell: bash
-      run: go -C "$GITHUB_ACTION_PATH" build -o "$RUNNER_TEMP/edsctl/" ./cmd/edsctl
+      run: CGO_ENABLED=0 go -C "$GITHUB_ACTION_PATH" build -tags grpcnotrace -ldflags '-s -w' -o "$RUNNER_TEMP/edsctl/" ./cmd/edsctl
+    # Saved now, because actions/cache would not save it after a failed check.
+    - uses: actions/cache/save@v5
+      if: steps.cache.outputs.cache-hit != 'true'
+      with:
+        path: ${{ runner.temp }}/edsctl
+        key: ${{ steps.cache.outputs.cache-primary-key }}
     - name: Validate
+      id: validate
       shell: bash
       env:
         INPUT_PATHS: ${{ inputs.paths }}
         INPUT_ARGS: ${{ inputs.args }}
       run: |
-        set -f # edsctl expands globs itself
-        args=($INPUT_ARGS)
-        IFS=$'\n'
-        "$RUNNER_TEMP/edsctl/edsctl" validate --output github "${args[@]}" -- $INPUT_PATHS
+        read -r -d '' -a args <<< "$INPUT_ARGS" || true
+        IFS=$'\n' read -r -d '' -a paths <<< "$INPUT_PATHS" || true
+        "$RUNNER_TEMP/edsctl/edsctl" validate --output github "${args[@]}" -- "${paths[@]}"
+    - name: Compare with the base
+      if: ${{ !cancelled() && inputs.base != '' && steps.validate.outcome != 'skipped' }}
+      shell: bash
+      env:
+        INPUT_PATHS: ${{ inputs.paths }}
+        INPUT_ARGS: ${{ inputs.diff-args }}
+        INPUT_BASE: ${{ inputs.base }}
+        INPUT_MAX_SHIFT: ${{ inputs.max-shift }}
+      run: |
+        read -r -d '' -a args <<< "$INPUT_ARGS" || true
+        IFS=$'\n' read -r -d '' -a paths <<< "$INPUT_PATHS" || true
+        summary="$RUNNER_TEMP/edsctl-diff.md"
+        : > "$summary"
+        status=0
+        "$RUNNER_TEMP/edsctl/edsctl" diff --base "$INPUT_BASE" --max-shift "$INPUT_MAX_SHIFT" \
+          --output github --output "markdown=$summary" "${args[@]}" -- "${paths[@]}" || status=$?
+        cat "$summary" >> "$GITHUB_STEP_SUMMARY"
+        exit "$status"
