@@ -99,7 +99,8 @@ type shown struct {
 // exact returns the number after checking that a percentage on the screen is that number, rounded.
 func (b browser) exact(s shown) float64 {
 	b.t.Helper()
-	if text, ok := strings.CutSuffix(s.Text, "%"); ok {
+	versions := strings.Split(s.Text, " → ") // a diff shows the old share first
+	if text, ok := strings.CutSuffix(versions[len(versions)-1], "%"); ok {
 		if percent, err := strconv.ParseFloat(text, 64); err != nil || math.Abs(percent-100*s.Value) > 0.00501 {
 			b.t.Errorf("%v is shown as %q", s.Value, s.Text)
 		}
@@ -202,14 +203,19 @@ func testDiff(t *testing.T, b browser) {
 	changed := writeInput(t, strings.Replace(string(old), "UNHEALTHY", "HEALTHY", 1))
 	traffic := b.report("diff", "--name", "checkout", shop, changed).Assignments[0].Traffic[0]
 	b.screenshot("diff")
-	after := b.labelled()
-	b.click(".switch button")
-	before, rows, deltas := b.labelled(), b.texts(b.cells("Traffic", "destination", "td")), b.column("Traffic", "change")
+	after, before := b.labelled(), b.column("Traffic", "before")
+	rows, deltas := b.texts(b.cells("Traffic", "destination", "td")), b.column("Traffic", "change")
 	if len(traffic.Endpoints) == 0 {
 		t.Fatal("the change moves no traffic")
 	}
 	for _, e := range traffic.Endpoints {
-		equal(t, e.Address, diff.Shift{Before: before[e.Address], After: after[e.Address], Delta: deltas[slices.Index(rows, e.Address)]}, e.Shift)
+		row := slices.Index(rows, e.Address)
+		equal(t, e.Address, diff.Shift{Before: before[row], After: after[e.Address], Delta: deltas[row]}, e.Shift)
+	}
+	largest := traffic.Endpoints[0]
+	want := fmt.Sprintf("%s %.2f%% → %.2f%%", largest.Address, 100*largest.Before, 100*largest.After)
+	if emphasised := b.texts(".flow .moved text"); !slices.Contains(emphasised, want) {
+		t.Errorf("the diagram emphasises %q, but not %q", emphasised, want)
 	}
 }
 

@@ -106,7 +106,7 @@ func parseResolve(s string) (keyValue, error) {
 func (o *simulateOptions) simulation(cmd *cobra.Command, env *Env) (*simulate.Options, error) {
 	out := &simulate.Options{
 		Policy: o.policy, AsDocumented: o.asDocumented, Force: o.force, Getenv: env.clientGetenv(), Advice: adviceFor(cmd),
-		HashKeys: o.hashKeys, Requests: o.requests, Seed: o.seed, RPS: o.rps, Explain: o.explain,
+		HashKeys: o.hashKeys, Requests: o.requests, Seed: o.seed, RPS: o.rps, Explain: o.explain, Cache: &simulate.Cache{},
 	}
 	for _, changes := range [][]simulate.Change{o.setHealth, o.setWeight, o.fail, o.unreachable, o.age} {
 		out.Changes = append(out.Changes, changes...)

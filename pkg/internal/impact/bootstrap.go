@@ -49,6 +49,11 @@ func (c *comparison) compareBootstraps(p proxyPair) {
 	c.add(r)
 }
 
+// bootstrapRemoved reports whether a whole proxy is gone, which is one reason to fail the gate and not one for each part.
+func (c *comparison) bootstrapRemoved(p proxyPair) bool {
+	return p.New == nil && c.was.bootstrapOf(p.Old) != nil && c.whole() && !c.AssignmentsOnly && c.Name == "" && slices.Contains(c.clients(), diag.Envoy)
+}
+
 // alignSecrets redacts both messages if only one is from a config dump, in which Envoy has hidden the secrets.
 func (c *comparison) alignSecrets(p proxyPair, before, after proto.Message) (was, now proto.Message) {
 	if c.was.dumped(p.Old) == c.now.dumped(p.New) || !redact.Applied(before) && !redact.Applied(after) {

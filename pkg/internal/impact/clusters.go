@@ -98,7 +98,9 @@ func (c *comparison) checkUnused(r *Result, removed *eds.Resource) {
 		if i := slices.IndexFunc(c.proxies, func(p proxyPair) bool {
 			return p.Old != nil && slices.ContainsFunc(p.Old.clusters, func(own *eds.Resource) bool { return idOf(own) == id })
 		}); i >= 0 {
-			successor = c.proxies[i].New
+			if successor = c.proxies[i].New; c.bootstrapRemoved(c.proxies[i]) {
+				return
+			}
 		}
 	}
 	if successor == nil || successor.mayUse(removed.Cluster.Message.GetName()) {

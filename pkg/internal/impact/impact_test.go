@@ -193,6 +193,8 @@ func TestFiles(t *testing.T) {
 		{"deleted EDS file", files{"p/e.yaml": edsCluster, "xds/eds.yaml": assignment}, files{"p/e.yaml": edsCluster}, "missing-file:e.yaml, removed:a"},
 		{"renamed bootstrap", files{"a.yaml": lua}, files{"b/c.yaml": lua}, "same"},
 		{"new bootstrap", files{"a.yaml": edsCluster}, files{"a.yaml": edsCluster, "b.yaml": lua}, "passes"},
+		{"deleted bootstrap", files{"a.yaml": edsCluster, "b.yaml": lua}, files{"a.yaml": edsCluster}, "removed:b.yaml"},
+		{"renamed cluster", files{"a.yaml": lua}, files{"a.yaml": strings.ReplaceAll(lua, "stable", "main")}, "passes"},
 		{"deleted assignment", files{"a.yaml": assignment}, files{}, "removed:a"},
 		{"third-party type", files{"e.yaml": withFilter("acme.Auth, deny: false")}, files{"e.yaml": withFilter("acme.Auth, deny: true")}, "acme.Auth:web/http/f"},
 		{"third-party key order", files{"e.yaml": withFilter("acme.Auth, a: 1, b: 2")}, files{"e.yaml": withFilter("acme.Auth, b: 2, a: 1")}, "same"},

@@ -91,7 +91,7 @@ func (c *comparison) compareProxies() error {
 			case pair.Old == nil && c.wouldShow(c.was, p.Old, before, either, c.now.dumped(p.New)):
 				c.addListener(either, before)
 			case pair.New == nil && c.wouldShow(c.now, p.New, after, either, c.was.dumped(p.Old)):
-				c.removeListener(either)
+				c.removeListener(either, !c.bootstrapRemoved(p))
 			case !c.AssignmentsOnly || len(before) > 0 && len(after) > 0:
 				skipped = append(skipped, either.name)
 			}
@@ -145,14 +145,16 @@ func (c *comparison) addListener(l *listener, existing []*listener) {
 	c.add(newResult(l.name, "", l.at.file, c.located(change, place{}, l.at)))
 }
 
-func (c *comparison) removeListener(l *listener) {
+func (c *comparison) removeListener(l *listener, isReason bool) {
 	change, what := diff.Change{Kind: kindListenerRemoved, Old: cmp.Or(l.address(), l.name), Effect: diff.Computed}, "listener"
 	if l.message == nil {
 		what = "route configuration"
 		change.Kind, change.Old = diff.RouteRemoved, what
 	}
 	r := newResult(l.name, l.at.file, "", c.located(change, l.at, place{}))
-	r.fail(reasonRemoved, r.Changes[0], "%s %s is removed", what, l.name)
+	if isReason {
+		r.fail(reasonRemoved, r.Changes[0], "%s %s is removed", what, l.name)
+	}
 	c.add(r)
 }
 
