@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/gittree"
 	"github.com/edsctl/edsctl/pkg/internal/impact"
+	"github.com/edsctl/edsctl/pkg/internal/istio"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
 	"github.com/edsctl/edsctl/pkg/render"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -121,7 +122,7 @@ func (o *diffOptions) resolveRun(cmd *cobra.Command, env *Env, args []string) (*
 	if err := o.addProjectAcceptances(cmd, env); err != nil {
 		return nil, err
 	}
-	if err := o.resolveWorkload(cmd, false); err != nil {
+	if err := o.resolveWorkload(cmd, istio.AllZones); err != nil {
 		return nil, err
 	}
 	if o.base == "" {
@@ -138,14 +139,20 @@ func (o *diffOptions) resolveRun(cmd *cobra.Command, env *Env, args []string) (*
 	} else if r.sides, r.submodules, err = r.revisionSides(cmd.Context(), c, args); err != nil {
 		return nil, err
 	}
-	r.shared, err = o.simulation(cmd, env)
-	return r, err
+	if r.shared, err = o.simulation(cmd, env); err != nil {
+		return nil, err
+	}
+	o.omitNodeLocality(r.shared)
+	return r, nil
 }
 
 func runDiff(ctx context.Context, env *Env, r *diffRun) error {
 	before, after, err := r.loadSides(ctx, env)
 	if err != nil {
 		return err
+	}
+	for _, s := range slices.Concat(before.Sidecars, after.Sidecars) {
+		s.RemoveIncidental(s.Files[0].File)
 	}
 	all := slices.Concat(before.Assignments, after.Assignments)
 	if err := overInput(r.outputs, r.inputs(before, after)); err != nil {

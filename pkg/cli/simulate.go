@@ -138,6 +138,7 @@ func runSimulate(cmd *cobra.Command, env *Env, o *simulateOptions, args []string
 	if err != nil {
 		return err
 	}
+	o.omitNodeLocality(options)
 	if o.compare && !scenario.HasWhatIfs(options) {
 		return hint.With(usagef("--compare: there is nothing to compare"), "add a what-if, such as --fail zone=a")
 	}

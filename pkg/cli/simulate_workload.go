@@ -5,6 +5,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/fleet"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
+	"github.com/edsctl/edsctl/pkg/internal/istio"
 	"github.com/edsctl/edsctl/pkg/internal/scenario"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -15,7 +16,11 @@ func (o *simulateOptions) resolveCallers(cmd *cobra.Command) error {
 	if o.workload != "" && len(o.callerFiles) > 0 {
 		return hint.With(usagef("--caller-file: cannot be combined with --workload"), "--fleet gives each zone's sidecar its own translation")
 	}
-	if err := o.resolveWorkload(cmd, o.wantsFleet()); err != nil || o.istio == nil {
+	callers := istio.FirstReplica
+	if o.wantsFleet() {
+		callers = istio.AllReplicas
+	}
+	if err := o.resolveWorkload(cmd, callers); err != nil || o.istio == nil {
 		return err
 	}
 	for _, c := range o.callers {

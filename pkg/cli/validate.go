@@ -11,6 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
+	"github.com/edsctl/edsctl/pkg/internal/istio"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
 	"github.com/edsctl/edsctl/pkg/render"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -117,7 +118,7 @@ func (o *validateOptions) complete(cmd *cobra.Command, env *Env, args []string) 
 	case len(args) == 0:
 		args = []string{"."}
 	}
-	if err := o.resolveWorkload(cmd, true); err != nil {
+	if err := o.resolveWorkload(cmd, istio.PossibleReplicas); err != nil {
 		return nil, err
 	}
 	o.paths, o.color, o.readOnly = o.live.expand(cmd, env, args), useColor(cmd, env, env.Stdout), !o.fix

@@ -2,8 +2,8 @@ package cli
 
 import (
 	"errors"
-	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -48,8 +48,8 @@ func parseZones(s string) ([]simulate.LocalityID, error) {
 	return zones, nil
 }
 
-// resolveWorkload checks the flags and finds the companion program. everyZone asks for a sidecar in each of the workload's zones.
-func (o *sourceOptions) resolveWorkload(cmd *cobra.Command, everyZone bool) error {
+// resolveWorkload checks the flags and finds the companion program.
+func (o *sourceOptions) resolveWorkload(cmd *cobra.Command, callers istio.Callers) error {
 	flags := cmd.Flags()
 	if o.workload == "" {
 		return refuseFlags(flags, "needs --workload", "zones", "istiod-env")
@@ -65,12 +65,19 @@ func (o *sourceOptions) resolveWorkload(cmd *cobra.Command, everyZone bool) erro
 	if err != nil {
 		return err
 	}
-	o.istio = &istio.Options{Companion: companion, Workload: workload, EveryZone: everyZone, Zones: slices.Concat(o.zones...), Env: o.istiodEnv}
+	o.istio = &istio.Options{Companion: companion, Workload: workload, Callers: callers, Zones: slices.Concat(o.zones...), Env: o.istiodEnv}
 	if locality, _ := flags.GetString("node-locality"); locality != "" {
 		o.istio.Localities = []simulate.LocalityID{fleet.ParseLocality(locality)}
 	}
 	o.live.connectionFlags = slices.DeleteFunc(o.live.connectionFlags, func(name string) bool { return name == "node-locality" })
 	return nil
+}
+
+// omitNodeLocality leaves --node-locality to the translation, which has applied it and put it in the sidecar's bootstrap.
+func (o *workloadOptions) omitNodeLocality(options *simulate.Options) {
+	if o.istio != nil {
+		options.NodeLocality = nil
+	}
 }
 
 // meshNotes describe the translation of both sides, and name the objects that were not translated. For --base, those are named only
@@ -88,8 +95,15 @@ func (r *diffRun) meshNotes(before, after impact.Side, report *impact.Report) []
 
 // commandLine returns a command with its paths, for advice about another flag.
 func commandLine(command string, paths []string) string {
-	if len(paths) > 3 || slices.ContainsFunc(paths, func(p string) bool { return p != source.RedactURL(p) || strings.ContainsAny(p, " '?*") }) {
+	if len(paths) > 3 {
 		paths = []string{"PATH..."}
 	}
-	return fmt.Sprintf("edsctl %s %s", command, strings.Join(paths, " "))
+	words := []string{"edsctl", command}
+	for _, path := range paths {
+		if path = source.RedactURL(path); strings.ContainsAny(path, " '?*&") {
+			path = strconv.Quote(path)
+		}
+		words = append(words, path)
+	}
+	return strings.Join(words, " ")
 }

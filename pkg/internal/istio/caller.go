@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -115,13 +116,15 @@ func (c *cluster) sidecars(o *Options) ([]*Sidecar, error) {
 	switch {
 	case len(o.Localities) > 0:
 		placed = moveTo(resolveZones(o.Localities, known), placed)
-	case o.EveryZone && nowhere && len(known) > 0:
+	case len(known) > 0 && nowhere && o.Callers == PossibleReplicas:
+		placed = moveTo(c.withDistributeSources(known), placed)
+	case len(known) > 0 && (o.Callers == AllZones || nowhere && o.Callers == AllReplicas):
 		placed = moveTo(known, placed)
 	case nowhere:
 		if placed = moveTo([]simulate.LocalityID{{}}, placed); len(known) > 0 {
 			c.note("the caller is in no zone, so no endpoint counts as local; choose a zone with --node-locality")
 		}
-	case !o.EveryZone && len(placed) > 1:
+	case o.Callers == FirstReplica && len(placed) > 1:
 		c.note("the caller is the replica of %s in %s; other replicas may differ (--node-locality, or simulate --fleet)", o.Workload, placed[0].Locality)
 		placed = placed[:1]
 	}
@@ -145,6 +148,33 @@ func moveTo(localities []simulate.LocalityID, replicas []*Sidecar) []*Sidecar {
 		}
 	}
 	return out
+}
+
+// withDistributeSources adds the zones from which a DestinationRule or the mesh settings distribute requests.
+func (c *cluster) withDistributeSources(zones []simulate.LocalityID) []simulate.LocalityID {
+	var visit func(n document.Node)
+	visit = func(n document.Node) {
+		for _, entry := range items(child(n, "distribute")) {
+			from := text(entry, "from")
+			l := splitLocality(strings.TrimSuffix(from, "/*"))
+			if !strings.Contains(l.String(), "*") && !slices.ContainsFunc(zones, func(z simulate.LocalityID) bool { return matchesLocality(from, z) }) {
+				zones = append(zones, l)
+			}
+		}
+		for _, f := range fields(n) {
+			visit(f.value)
+		}
+		for _, item := range items(n) {
+			visit(item)
+		}
+	}
+	visit(c.mesh.node)
+	for _, o := range all[*opaque](c) {
+		if o.Kind == "DestinationRule" {
+			visit(o.source.spec())
+		}
+	}
+	return zones
 }
 
 // nodeMatters reports whether two callers in one zone can be sent different endpoints.

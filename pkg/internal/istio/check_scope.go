@@ -67,13 +67,13 @@ func (c *checker) checkMerge(rule *Object, s meshService) {
 	rules := c.rulesOf(s)
 	if winner, _ := firstPolicy(rules); winner != rule {
 		if own := lookUp(rule.spec(), "trafficPolicy"); own.key.IsValid() {
-			c.report(rule.problem(ruleShadowed, diag.Warning, own.key, "this trafficPolicy is ignored, because the older %s has one for the same host", winner.withPlace()).withHint(advice))
+			c.report(rule.problem(ruleShadowed, diag.Warning, own.key, "this trafficPolicy is ignored, because the older %s has one for the same host", winner.seenFrom(rule)).withHint(advice))
 		}
 	}
 	for _, subset := range items(child(rule.spec(), "subsets")) {
 		name := child(subset, "name")
 		if winner, _ := firstSubset(rules, name.Text()); winner != rule {
-			c.report(rule.problem(ruleShadowed, diag.Warning, name, "subset %q is ignored, because the older %s defines it too", name.Text(), winner.withPlace()).withHint(advice))
+			c.report(rule.problem(ruleShadowed, diag.Warning, name, "subset %q is ignored, because the older %s defines it too", name.Text(), winner.seenFrom(rule)).withHint(advice))
 		}
 	}
 }
@@ -91,7 +91,7 @@ func (c *checker) reportUnusedRule(rule *Object, host document.Node, s meshServi
 			"the caller does not see this rule in namespace %s: istiod looks for rules about %s only in %s", rule.Namespace, s.Host, strings.Join(places, ", ")).
 			withHint("move the rule to namespace %s", s.Namespace))
 	case len(s.Rules) > 0:
-		c.report(rule.problem(ruleShadowed, diag.Warning, host, "the rule has no effect on the caller, because istiod uses only %s for %s", c.describe("DestinationRule", s.Rules[0]), s.Host))
+		c.report(rule.problem(ruleShadowed, diag.Warning, host, "the rule has no effect on the caller, because istiod uses only %s for %s", c.describeRival(rule, s.Rules[0]), s.Host))
 	default:
 		c.report(rule.problem(ruleNotVisible, diag.Warning, host, "istiod does not apply the rule to callers in namespace %s", caller).
 			withHint("check defaultDestinationRuleExportTo and discoverySelectors in the mesh settings"))
@@ -109,12 +109,12 @@ func (c *checker) reportNotExported(o *Object) bool {
 	return true
 }
 
-// describe names an object that istiod's output refers to.
-func (c *checker) describe(kind, ref string) string {
-	if o := c.object(kind, ref); o != nil {
-		return o.withPlace()
+// describeRival names the object that istiod uses in place of another of the same kind.
+func (c *checker) describeRival(loser *Object, ref string) string {
+	if o := c.object(loser.Kind, ref); o != nil {
+		return o.seenFrom(loser)
 	}
-	return fmt.Sprintf("the %s that it derives from Gateway API objects, %s", kind, ref)
+	return fmt.Sprintf("the %s that it derives from Gateway API objects, %s", loser.Kind, ref)
 }
 
 // reportNoService reports a host that names no service that the caller can see.
@@ -168,7 +168,7 @@ func (c *checker) reportShadowedHosts(vs *Object, hosts []document.Node) (found 
 		}
 		if winner != "" && winner != vs.ref() {
 			found = true
-			c.report(vs.problem(ruleShadowed, diag.Warning, host, "these routes are ignored for %s, because istiod uses only %s", name, c.describe("VirtualService", winner)).
+			c.report(vs.problem(ruleShadowed, diag.Warning, host, "these routes are ignored for %s, because istiod uses only %s", name, c.describeRival(vs, winner)).
 				withHint("put the routes into one VirtualService; sidecars do not merge them"))
 		}
 	}

@@ -77,6 +77,14 @@ func (o *Object) withPlace() string {
 	return fmt.Sprintf("%s (%s:%d)", o, o.manifest.File, o.node.Span().Start.Line)
 }
 
+// seenFrom is withPlace for a message about another object, which may be in the same file.
+func (o *Object) seenFrom(other *Object) string {
+	if o.manifest == other.manifest && !o.manifest.Live {
+		return fmt.Sprintf("%s (line %d)", o, o.node.Span().Start.Line)
+	}
+	return o.withPlace()
+}
+
 func (o *Object) spec() document.Node { return child(o.node, "spec") }
 
 // MentionsMeshAPI reports whether a text may have objects of Istio, Gateway API or Envoy Gateway. It is much faster than Scan.

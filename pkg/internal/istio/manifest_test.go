@@ -69,7 +69,7 @@ func FuzzTranslate(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text string) {
 		if m := Scan("a.yaml", []byte(text), document.Limits{}); m != nil {
 			m.Untranslated()
-			_, _ = Translate(t.Context(), []*Manifest{m}, &Options{Companion: new(recorder).run, Workload: Workload{"shop", "cart"}, EveryZone: true})
+			_, _ = Translate(t.Context(), []*Manifest{m}, &Options{Companion: new(recorder).run, Workload: Workload{"shop", "cart"}, Callers: PossibleReplicas})
 		}
 	})
 }

@@ -100,7 +100,7 @@ func (c *cluster) schedule(zones []simulate.LocalityID) error {
 	}
 	placement := "choose their zones with --zones REGION/ZONE,..."
 	if len(zones) > 0 {
-		placement = "they are spread evenly over " + localityList(zones)
+		placement = "each workload's replicas take these zones in turn: " + localityList(zones)
 	}
 	if len(assumed) > 0 {
 		c.note("ready replicas with made-up addresses are assumed (%s); %s", abbreviate(assumed), placement)

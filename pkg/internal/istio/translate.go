@@ -18,13 +18,26 @@ type Options struct {
 	Workload  Workload
 	// Localities, if set, replace those of the workload's Pods. Each gets one sidecar.
 	Localities []simulate.LocalityID
-	// EveryZone asks for a sidecar in each zone of the workload, or in each zone of the input if the workload's are unknown.
-	EveryZone bool
+	Callers    Callers
 	// Zones hold the assumed replicas. The default is the zones of the Nodes and Pods in the input.
 	Zones []simulate.LocalityID
 	// Env has NAME=VALUE settings of istiod's feature variables.
 	Env []string
 }
+
+// Callers says in which zones sidecars are placed if Options.Localities does not.
+type Callers int
+
+const (
+	// FirstReplica is one sidecar in the zone of the workload's first Pod.
+	FirstReplica Callers = iota
+	// AllReplicas is a sidecar in each zone of the workload's Pods or, if these are unknown, in each zone of the input.
+	AllReplicas
+	// PossibleReplicas is like AllReplicas, but a workload without a zone is also placed in those that distribute settings name.
+	PossibleReplicas
+	// AllZones is a sidecar in each zone of the input, so that the sidecars stay the same when the workload is scaled.
+	AllZones
+)
 
 // Translation is what istiod makes of a set of objects.
 type Translation struct {
@@ -103,6 +116,9 @@ func Translate(ctx context.Context, manifests []*Manifest, o *Options) (*Transla
 		s.Name = fmt.Sprintf("Istio %s sidecar of %s", rep.Istio, o.Workload)
 		if s.Locality != (simulate.LocalityID{}) {
 			s.Name += " in " + s.Locality.String()
+		}
+		if slices.ContainsFunc(sidecars[:i], func(other *Sidecar) bool { return other.Name == s.Name }) {
+			s.Name += fmt.Sprintf(" (%d)", i+1)
 		}
 		s.namespace, s.Config, s.scope = o.Workload.Namespace, rep.Sidecars[i].Config, rep.Sidecars[i].scope
 	}

@@ -194,11 +194,17 @@ func TestSidecars(t *testing.T) {
 		want    string
 	}{
 		{"first replica", Options{Workload: Workload{Name: "cart"}}, []string{cartDeployment}, "1.31 sidecar of shop/cart in east/a: 2"},
-		{"each zone", Options{Workload: Workload{Name: "cart"}, EveryZone: true}, []string{cartDeployment}, "1.31 sidecar of shop/cart in east/a: 2, 1.31 sidecar of shop/cart in east/b: 1"},
+		{"each zone", Options{Workload: Workload{Name: "cart"}, Callers: AllReplicas}, []string{cartDeployment}, "1.31 sidecar of shop/cart in east/a: 2, 1.31 sidecar of shop/cart in east/b: 1"},
 		{"Pod", Options{Workload: Workload{Name: "cart-1"}}, []string{livePod, node}, "1.31 sidecar of shop/cart-1 in west/w: 1"},
 		{"bare zone", Options{Workload: Workload{Name: "cart-1"}, Localities: zones("b")}, []string{livePod, node}, "1.31 sidecar of shop/cart-1 in east/b: 1"},
+		{"all zones", Options{Workload: Workload{Name: "cart-1"}, Callers: AllZones}, []string{livePod}, "1.31 sidecar of shop/cart-1 in east/a: 1, 1.31 sidecar of shop/cart-1 in east/b: 1"},
+		{
+			"zones that only a rule names", Options{Callers: PossibleReplicas},
+			[]string{strings.Replace(rule, "host: cart", `trafficPolicy: {loadBalancer: {localityLbSetting: {distribute: [{from: east/*}, {from: east/c/*}, {from: "*"}]}}}`, 1)},
+			"1.31 sidecar of shop in east/a: 1, 1.31 sidecar of shop in east/b: 1, 1.31 sidecar of shop in east/c: 1",
+		},
 		{"generic", Options{}, []string{rule}, "1.31 sidecar of shop: 1"},
-		{"generic in each zone", Options{EveryZone: true}, []string{rule}, "1.31 sidecar of shop in east/a: 1, 1.31 sidecar of shop in east/b: 1"},
+		{"generic in each zone", Options{Callers: AllReplicas}, []string{rule}, "1.31 sidecar of shop in east/a: 1, 1.31 sidecar of shop in east/b: 1"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			tt.options.Zones = zones("east/a", "east/b")

@@ -83,6 +83,9 @@ func (p *Proxy) Simulate(flow *route.Flow, client diag.Client, o *simulate.Optio
 	if rejection != nil && (undecoded || client == diag.Envoy && !o.Force) {
 		split.Verdict = rejection
 	}
+	if p.Bootstrap == nil && p.Complete() && slices.ContainsFunc(split.Targets, func(t simulate.Target) bool { return p.Assignment(t.Cluster) == nil }) {
+		split.TypedNotes.Add(diag.Note{Code: "no-bootstrap", Text: "the bootstrap is not in the input, and is assumed not to define the clusters that the CDS response lacks"})
+	}
 	result, err := simulate.FromSplit(split, client, o)
 	if err == nil && rejection != nil && client == diag.Envoy {
 		result.Verdict, result.Message = string(rejection.Kind), rejection.Message
