@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -32,8 +33,12 @@ type mutant struct {
 // findMutants asks gremlins for the mutants of one package.
 func (p project) findMutants(ctx context.Context, dir string) ([]*mutant, error) {
 	path := filepath.Join(p.work, "mutants.json")
+	env, err := p.withoutTests(ctx, dir)
+	if err != nil {
+		return nil, err
+	}
 	args := append(strings.Fields(*gremlins), "unleash", "--dry-run", "--output", path, "./"+dir)
-	if err := p.command(ctx, args...); err != nil {
+	if err := p.command(ctx, env, args...); err != nil {
 		return nil, err
 	}
 	data, err := os.ReadFile(path)
@@ -65,10 +70,29 @@ func (p project) findMutants(ctx context.Context, dir string) ([]*mutant, error)
 	return mutants, os.Remove(path)
 }
 
-// command runs a program in the root, and returns its output in the error if it fails.
-func (p project) command(ctx context.Context, args ...string) error {
+// withoutTests returns an environment in which a package has no test files. Even in a dry run, gremlins would link and run
+// the tests to measure their coverage, which is not needed here.
+func (p project) withoutTests(ctx context.Context, dir string) ([]string, error) {
+	files, err := filepath.Glob(filepath.Join(p.root, dir, "*_test.go"))
+	if err != nil {
+		return nil, err
+	}
+	removed := map[string]string{}
+	for _, file := range files {
+		removed[file] = ""
+	}
+	flags, err := exec.CommandContext(ctx, "go", "env", "GOFLAGS").Output()
+	if err != nil {
+		return nil, fmt.Errorf("go env: %w", err)
+	}
+	return []string{fmt.Sprintf("GOFLAGS=%s '-overlay=%s'", bytes.TrimSpace(flags), p.overlayFile())}, p.saveOverlay(removed)
+}
+
+// command runs a program in the root, with additions to the environment, and returns its output in the error if it fails.
+func (p project) command(ctx context.Context, env []string, args ...string) error {
 	cmd := exec.CommandContext(ctx, args[0], args[1:]...)
 	cmd.Dir = p.root
+	cmd.Env = append(cmd.Environ(), env...)
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("%s: %w\n%s", strings.Join(args, " "), err, out)
 	}

@@ -71,6 +71,11 @@ func (p project) writeOverlay(ctx context.Context, dirs []string, mutants []*mut
 			return err
 		}
 	}
+	return p.saveOverlay(replace)
+}
+
+// saveOverlay writes the overlay file. An empty replacement removes a file.
+func (p project) saveOverlay(replace map[string]string) error {
 	data, err := json.Marshal(struct{ Replace map[string]string }{replace})
 	if err != nil {
 		return err

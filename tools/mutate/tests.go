@@ -25,13 +25,32 @@ type test struct {
 func (p project) enabledFile() string { return filepath.Join(p.work, "enabled") }
 func (p project) traceFile() string   { return filepath.Join(p.work, "trace") }
 
-// packageTest returns the run of all tests of a package, or nothing if it has none.
-func (p project) packageTest(ctx context.Context, dir string) ([]test, error) {
-	return p.prepare(ctx, dir, []string{"."})
+// packageTests returns a run for each test of a package.
+func (p project) packageTests(ctx context.Context, dir string) ([]test, error) {
+	binary, err := p.build(ctx, dir)
+	if err != nil {
+		return nil, err
+	}
+	if _, err := os.Stat(binary); errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	names, err := exec.CommandContext(ctx, binary, "-test.list", "^(Test|Fuzz|Example)").Output()
+	if err != nil {
+		return nil, fmt.Errorf("%s: listing the tests: %w", dir, err)
+	}
+	var patterns []string
+	for name := range strings.FieldsSeq(string(names)) {
+		patterns = append(patterns, "^"+name+"$")
+	}
+	return p.trace(ctx, binary, dir, patterns)
 }
 
-// scriptTests returns a run for each script, the quickest first.
+// scriptTests returns a run for each script.
 func (p project) scriptTests(ctx context.Context) ([]test, error) {
+	const dir = "cmd/edsctl"
+	if *maxScripts == 0 {
+		return nil, nil
+	}
 	files, err := filepath.Glob(filepath.Join(p.root, "testdata", "script", "*.txtar"))
 	if err != nil {
 		return nil, err
@@ -40,20 +59,21 @@ func (p project) scriptTests(ctx context.Context) ([]test, error) {
 	for _, file := range files {
 		patterns = append(patterns, "^TestScripts$/^"+strings.TrimSuffix(filepath.Base(file), ".txtar")+"$")
 	}
-	tests, err := p.prepare(ctx, "cmd/edsctl", patterns)
-	slices.SortFunc(tests, func(a, b test) int { return cmp.Compare(a.duration, b.duration) })
-	return tests, err
-}
-
-// prepare builds a package's test binary and runs each pattern without a mutation.
-func (p project) prepare(ctx context.Context, dir string, patterns []string) ([]test, error) {
-	binary := filepath.Join(p.work, filepath.Base(dir)+".test")
-	if err := p.command(ctx, "go", "test", "-c", "-vet=off", "-ldflags=-s -w", "-overlay", p.overlayFile(), "-o", binary, "./"+dir); err != nil {
+	binary, err := p.build(ctx, dir)
+	if err != nil {
 		return nil, err
 	}
-	if _, err := os.Stat(binary); errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	}
+	return p.trace(ctx, binary, dir, patterns)
+}
+
+// build returns the path of a package's test binary, which does not exist if the package has no tests.
+func (p project) build(ctx context.Context, dir string) (string, error) {
+	binary := filepath.Join(p.work, filepath.Base(dir)+".test")
+	return binary, p.command(ctx, nil, "go", "test", "-c", "-vet=off", "-ldflags=-s -w", "-overlay", p.overlayFile(), "-o", binary, "./"+dir)
+}
+
+// trace runs each pattern without a mutation, and returns the quickest first.
+func (p project) trace(ctx context.Context, binary, dir string, patterns []string) ([]test, error) {
 	var tests []test
 	for _, pattern := range patterns {
 		t := test{binary: binary, dir: filepath.Join(p.root, dir), pattern: pattern, affectedBy: map[int]bool{}}
@@ -78,6 +98,7 @@ func (p project) prepare(ctx context.Context, dir string, patterns []string) ([]
 		}
 		tests = append(tests, t)
 	}
+	slices.SortFunc(tests, func(a, b test) int { return cmp.Compare(a.duration, b.duration) })
 	return tests, nil
 }
 
