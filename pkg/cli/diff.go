@@ -8,7 +8,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/gittree"
 	"github.com/edsctl/edsctl/pkg/internal/impact"
 	"github.com/edsctl/edsctl/pkg/internal/istio"
@@ -133,7 +132,6 @@ func (o *diffOptions) resolveRun(cmd *cobra.Command, env *Env, args []string) (*
 	if err != nil {
 		return nil, err
 	}
-	c.Input.Tree = input.Disk(env.Stdin) // one for both sides, because a pipe can be read only once
 	if o.base == "" {
 		r.sides = pathSides(c, args)
 	} else if r.sides, r.submodules, err = r.revisionSides(cmd.Context(), c, args); err != nil {

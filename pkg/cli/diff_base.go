@@ -26,7 +26,7 @@ func (r *diffRun) revisionSides(ctx context.Context, c workspace.Config, paths [
 	if len(paths) == 0 {
 		paths = []string{r.revision.Root()}
 	}
-	renamedFrom, updated, err := r.revision.Changes(ctx)
+	renamedFrom, updated, err := r.revision.Changes(ctx, slices.ContainsFunc(paths, r.isNew))
 	if err != nil {
 		return sides, nil, err
 	}
@@ -62,10 +62,16 @@ func (r *diffRun) revisionSides(ctx context.Context, c workspace.Config, paths [
 			submodules = append(submodules, name)
 		}
 	}
-	if _, err := r.revision.Stat(c.ClusterFile); c.ClusterFile != "" && errors.Is(err, fs.ErrNotExist) {
-		was.config.ClusterFile = "" // the file is new
+	if c.ClusterFile != "" && r.isNew(c.ClusterFile) {
+		was.config.ClusterFile = ""
 	}
 	return [2]diffSide{was, now}, submodules, nil
+}
+
+// isNew reports whether the base revision lacks a path.
+func (r *diffRun) isNew(path string) bool {
+	_, err := r.revision.Stat(path)
+	return errors.Is(err, fs.ErrNotExist)
 }
 
 // names reports whether a path or glob names anything on a side.

@@ -26,7 +26,8 @@ type sourceOptions struct {
 	live       liveOptions
 	liveInputs map[string]*liveInput // by argument; filled by readLive
 
-	gaps inputGaps // filled while loading
+	disk input.Tree // shared by all workspaces of a run, because a pipe can be read only once
+	gaps inputGaps  // filled while loading
 }
 
 // bindNodeFlags declares the flags that override a bootstrap's node. xdsFlags includes them.
@@ -51,8 +52,11 @@ func (o *sourceOptions) listSkipped(env *Env, skipped []*workspace.File) {
 
 // flagConfig returns the workspace configuration that the flags alone describe.
 func (o *sourceOptions) flagConfig(env *Env) workspace.Config {
+	if o.disk == nil {
+		o.disk = input.Disk(env.Stdin)
+	}
 	c := workspace.Config{
-		Input:       input.Options{Stdin: env.Stdin, Include: o.include, MaxBytes: o.maxBytes},
+		Input:       input.Options{Stdin: env.Stdin, Tree: o.disk, Include: o.include, MaxBytes: o.maxBytes},
 		PathMap:     o.pathMap,
 		Variables:   o.variables.values(),
 		ReadOnly:    o.readOnly,

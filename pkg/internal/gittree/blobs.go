@@ -2,10 +2,13 @@ package gittree
 
 import (
 	"bufio"
+	"cmp"
 	"fmt"
 	"io"
 	"os/exec"
 	"sync"
+
+	"github.com/edsctl/edsctl/pkg/input"
 )
 
 // blobReader reads files through one "git cat-file --batch", because a process for each would be too slow.
@@ -28,7 +31,7 @@ func startBlobReader(cmd *exec.Cmd) (*blobReader, error) {
 	return &blobReader{cmd: cmd, requests: requests, replies: bufio.NewReaderSize(replies, 64<<10)}, cmd.Start()
 }
 
-func (b *blobReader) read(id string) ([]byte, error) {
+func (b *blobReader) read(id string, maxBytes int64) ([]byte, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if _, err := fmt.Fprintln(b.requests, id); err != nil {
@@ -38,9 +41,13 @@ func (b *blobReader) read(id string) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("git cat-file: %w", err)
 	}
-	var size int
+	var size int64
 	if _, err := fmt.Sscanf(header, id+" blob %d", &size); err != nil {
 		return nil, fmt.Errorf("git does not have the object %s", id)
+	}
+	if size > maxBytes {
+		_, err := io.CopyN(io.Discard, b.replies, size+1)
+		return nil, cmp.Or[error](err, &input.TooLargeError{Limit: maxBytes})
 	}
 	data := make([]byte, size+1) // a line break follows the content
 	if _, err := io.ReadFull(b.replies, data); err != nil {

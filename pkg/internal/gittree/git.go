@@ -72,9 +72,13 @@ func (t *Tree) mergeBase(ctx context.Context, revision string) (string, error) {
 }
 
 // Changes returns the old name of each file that was renamed since the revision, by its new name, and the submodules that
-// now point to another commit. All names are absolute.
-func (t *Tree) Changes(ctx context.Context) (renamedFrom map[string]string, submodules []string, err error) {
-	out, err := t.git(ctx, "diff-index", "-z", "--find-renames", "--ignore-submodules=dirty", t.Commit, "--")
+// now point to another commit. All names are absolute. Finding renames reads every deleted file, so it is optional.
+func (t *Tree) Changes(ctx context.Context, findRenames bool) (renamedFrom map[string]string, submodules []string, err error) {
+	renames := "--no-renames"
+	if findRenames {
+		renames = "--find-renames"
+	}
+	out, err := t.git(ctx, "diff-index", "-z", renames, "--ignore-submodules=dirty", t.Commit, "--")
 	if err != nil {
 		return nil, nil, err
 	}

@@ -9,7 +9,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -41,31 +40,39 @@ type Tree struct {
 type entry struct {
 	name, id string
 	mode     fs.FileMode
-	size     int64
+	tree     *Tree
 	children []fs.DirEntry
 }
 
 func (e *entry) Name() string       { return e.name }
-func (e *entry) Size() int64        { return e.size }
 func (e *entry) Mode() fs.FileMode  { return e.mode }
 func (e *entry) ModTime() time.Time { return time.Time{} }
 func (e *entry) IsDir() bool        { return e.mode.IsDir() }
 func (e *entry) Sys() any           { return nil }
 
+// Size reads the file. Listing the sizes in advance would make a partial clone download every file.
+func (e *entry) Size() int64 {
+	if e.IsDir() {
+		return 0
+	}
+	data, _ := e.tree.blobs.read(e.id, input.DefaultMaxBytes) // ReadFile reports the error
+	return int64(len(data))
+}
+
 func (t *Tree) list(ctx context.Context) error {
-	listing, err := t.git(ctx, "ls-tree", "-r", "-t", "-l", "-z", t.Commit)
+	listing, err := t.git(ctx, "ls-tree", "-r", "-t", "-z", t.Commit)
 	if err != nil {
 		return err
 	}
 	t.entries, t.untracked = map[string]*entry{t.root: {name: filepath.Base(t.root), mode: fs.ModeDir}}, map[string]bool{}
 	for record := range strings.FieldsFuncSeq(listing, isNUL) {
 		head, name, _ := strings.Cut(record, "\t")
-		words, path := strings.Fields(head), t.inCheckout(name) // MODE TYPE ID SIZE
+		words, path := strings.Fields(head), t.inCheckout(name) // MODE TYPE ID
 		parent := t.entries[filepath.Dir(path)]
-		if len(words) != 4 || parent == nil {
+		if len(words) != 3 || parent == nil {
 			return fmt.Errorf("git ls-tree: unexpected entry %q", record)
 		}
-		e := &entry{name: filepath.Base(path), id: words[2]}
+		e := &entry{name: filepath.Base(path), id: words[2], tree: t}
 		switch words[0] {
 		case submoduleMode:
 			t.untracked[path] = true
@@ -75,7 +82,6 @@ func (t *Tree) list(ctx context.Context) error {
 		case linkMode:
 			e.mode = fs.ModeSymlink
 		}
-		e.size, _ = strconv.ParseInt(words[3], 10, 64) // a directory has "-"
 		t.entries[path], parent.children = e, append(parent.children, fs.FileInfoToDirEntry(e))
 	}
 	ignored, err := t.git(ctx, "ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory")
@@ -144,7 +150,7 @@ func (t *Tree) resolve(name string) (string, error) {
 func (t *Tree) linkTarget(path string) (string, error) {
 	switch e := t.entries[path]; {
 	case e != nil && e.mode == fs.ModeSymlink:
-		target, err := t.blobs.read(e.id)
+		target, err := t.blobs.read(e.id, input.DefaultMaxBytes)
 		return string(target), err
 	case t.tracks(path):
 		return "", nil
@@ -206,10 +212,8 @@ func (t *Tree) ReadFile(ctx context.Context, name string, maxBytes int64) ([]byt
 		return t.disk.ReadFile(ctx, path, maxBytes)
 	case e.IsDir():
 		return nil, errors.New("is a directory")
-	case e.size > maxBytes:
-		return nil, &input.TooLargeError{Limit: maxBytes}
 	}
-	return t.blobs.read(e.id)
+	return t.blobs.read(e.id, maxBytes)
 }
 
 // RealPath implements input.Tree.

@@ -39,11 +39,20 @@ func (c *comparison) compareAssignments() error {
 		}
 		if c.add(r); r.Same() {
 			c.report.Results = append(c.report.Results, r) // for its notes, and to count it
-		} else {
-			c.clustersChanged = true
+			continue
 		}
+		c.clustersChanged = true
+		c.was.markChanged(known[pair.Old])
+		c.now.markChanged(known[pair.New])
 	}
 	return nil
+}
+
+// markChanged records that an assignment, which may be nil, differs.
+func (s *side) markChanged(a *workspace.Assignment) {
+	if a != nil && s.proxyOf[a.Deployment] != nil {
+		s.proxyOf[a.Deployment].changed = true
+	}
 }
 
 // joinRenamed pairs a removed and an added assignment if they belong to clusters of one name in files of one name.

@@ -7,11 +7,13 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/pairing"
+	"github.com/edsctl/edsctl/pkg/internal/redact"
 	"github.com/edsctl/edsctl/pkg/internal/route"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -191,6 +193,13 @@ func (c *comparison) rejections(f *workspace.File) (found []rejectedResource) {
 	options := f.Profile.Validation
 	options.Deployments = f.Deployments
 	report := validate.RunFile(f.File, options)
+	secrets := sync.OnceValue(func() redact.Secrets { // a message can quote the value that it is about
+		texts := [][]byte{f.Data}
+		for _, followed := range f.FollowedDocs {
+			texts = append(texts, followed.Source)
+		}
+		return redact.InText(texts...)
+	})
 	for i, resource := range report.Resources {
 		for _, client := range c.clients() {
 			verdict := resource.Verdicts[client]
@@ -203,7 +212,7 @@ func (c *comparison) rejections(f *workspace.File) (found []rejectedResource) {
 				finding := report.Findings[j]
 				message, change.File, change.Line = finding.Message, finding.File, cmp.Or(finding.Span.Start.Line, change.Line)
 			}
-			change.Text = rejection(client.String(), string(verdict.Kind), message)
+			change.Text = rejection(client.String(), string(verdict.Kind), secrets().Hide(message))
 			found = append(found, rejectedResource{change, cause{client.String(), resource.Name, verdict.Rule}})
 		}
 	}

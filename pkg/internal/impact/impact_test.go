@@ -201,6 +201,10 @@ func TestFiles(t *testing.T) {
 		{"template", files{"e.yaml": template}, files{"e.yaml": template + "admin: {}\n"}, "template:e.yaml"},
 		{"unchanged template", files{"e.yaml": template}, files{"e.yaml": template}, "same"},
 		{"values of a template", chart("envoy: {clusters: [a]}"), chart("envoy: {clusters: [b]}"), "template:values.yaml"},
+		{
+			"values outside the chart", files{"c/Chart.yaml": "name: c", "c/templates/e.yaml": template, "prod-values.yaml": "envoy: {clusters: [a]}"},
+			files{"c/Chart.yaml": "name: c", "c/templates/e.yaml": template, "prod-values.yaml": "envoy: {clusters: []}"}, "template:prod-values.yaml",
+		},
 		{"other values", chart("envoy: {clusters: [a]}\ntag: 1"), chart("envoy: {clusters: [a]}\ntag: 2"), "same"},
 		{
 			"Istio object", files{"v.yaml": "apiVersion: networking.istio.io/v1\nkind: VirtualService\nspec: {hosts: [a]}"},

@@ -76,6 +76,9 @@ func (l *listener) address() string {
 func (c *comparison) compareProxies() error {
 	var skipped []string
 	for _, p := range c.proxies {
+		if c.untouched(p) {
+			continue
+		}
 		if !c.AssignmentsOnly {
 			c.compareBootstraps(p)
 		}

@@ -24,7 +24,8 @@ import (
 // side is a Side with indexes.
 type side struct {
 	Side
-	places   map[proto.Message]place // of the bootstraps, listeners and route configurations
+	places   map[proto.Message]place    // of the bootstraps, listeners and route configurations
+	files    map[string]*workspace.File // the roots, by name
 	proxies  []*proxy
 	proxyOf  map[*deployment.Deployment]*proxy
 	clusters []*eds.Resource // one for each cluster in the files
@@ -37,13 +38,15 @@ type proxy struct {
 	options  *simulate.Options
 	runtime  map[string]*structpb.Value
 	clusters []*eds.Resource
+	changed  bool                     // one of its assignments or clusters differs
 	splits   func() []*simulate.Split // Envoy's, one for each route
 	texts    func() map[string]bool   // see mentionedTexts
 }
 
 func newSide(in Side, routing *simulate.Options) *side {
-	s := &side{Side: in, places: map[proto.Message]place{}, proxyOf: map[*deployment.Deployment]*proxy{}}
+	s := &side{Side: in, files: map[string]*workspace.File{}, places: map[proto.Message]place{}, proxyOf: map[*deployment.Deployment]*proxy{}}
 	for _, f := range s.roots() {
+		s.files[f.Name] = f
 		for _, c := range f.Configs {
 			s.addConfig(c)
 		}
@@ -123,6 +126,31 @@ func (c *comparison) pairProxies() {
 		}
 		return key
 	})
+}
+
+// untouched reports whether a pair of proxies is certain to be the same, as most in a repository are. Each must be described
+// completely by one file and those that it references.
+func (c *comparison) untouched(p proxyPair) bool {
+	was, now := c.was.ownFile(p.Old), c.now.ownFile(p.New)
+	return was != nil && now != nil && !p.Old.changed && !p.New.changed && sameText(was, now)
+}
+
+// ownFile returns the file that holds or references all the routing of a proxy, and no other proxy. It may return nil.
+func (s *side) ownFile(p *proxy) *workspace.File {
+	if p == nil || !p.Complete() {
+		return nil
+	}
+	f := s.files[p.File]
+	if f == nil || len(f.Data) == 0 || len(f.Bootstraps()) != 1 || hasDump(f) {
+		return nil
+	}
+	elsewhere := func(name string) bool { return name != f.Name && !slices.Contains(f.Followed, name) }
+	for _, ch := range p.Chains() {
+		if slices.ContainsFunc(ch.Parts, func(part deployment.Part) bool { return elsewhere(part.File) }) {
+			return nil
+		}
+	}
+	return f
 }
 
 func (p *proxy) splitRoutes() (splits []*simulate.Split) {

@@ -137,24 +137,27 @@ func (s Side) unevaluated(f *workspace.File) ([]*text, error) {
 
 var valuesReference = regexp.MustCompile(`\.Values((\.\w+)*)`)
 
-// feedsTemplate reports whether a file has the values of a Helm chart with Envoy templates. It then sets the digest to that
+// feedsTemplate reports whether a file has values for a Helm chart with Envoy templates. It then sets the digest to that
 // of the values which those templates name, so that a new image tag is not taken for a change to Envoy.
 func (s Side) feedsTemplate(values *text) bool {
-	if isValues, _ := path.Match("values*.y*ml", path.Base(values.file)); !isValues { // the pattern is valid
+	if isValues, _ := path.Match("*values*.y*ml", path.Base(values.file)); !isValues { // the pattern is valid
 		return false
 	}
 	docs, err := document.ParseYAML(values.data, document.Limits{})
+	_, noChart := s.Tree.Stat(path.Join(path.Dir(values.file), "Chart.yaml")) // then it may be given to any chart
 	var d digester
 	for _, template := range s.Templates {
-		if !strings.HasPrefix(template.Name, path.Join(path.Dir(values.file), "templates")+"/") {
-			continue
-		}
-		if err != nil || len(docs) == 0 {
+		own := strings.HasPrefix(template.Name, path.Join(path.Dir(values.file), "templates")+"/")
+		if own && err != nil {
 			return true
+		} else if len(docs) == 0 || !own && noChart == nil {
+			continue
 		}
 		for _, match := range valuesReference.FindAllSubmatch(template.Data, -1) {
 			n := envoyjson.Descend(docs[0].Root, strings.FieldsFunc(string(match[1]), func(r rune) bool { return r == '.' })...)
-			values.digest += d.digest(n)
+			if n.IsValid() {
+				values.digest += string(match[1]) + d.digest(n)
+			}
 		}
 	}
 	return values.digest != ""
