@@ -21,8 +21,9 @@ type outcome struct {
 	expected *simulate.Result
 	requests int
 	counts   map[string]int
-	wrong    []string // keys that went elsewhere, with both endpoints
-	noted    bool     // a note names the field that the scenario sets, so the prediction may differ
+	wrong    []string      // keys that went elsewhere, with both endpoints
+	attempts *attemptTally // set if the outcome is judged instead of the shares
+	noted    bool          // a note names the field that the scenario sets, so the prediction may differ
 }
 
 // runClusters drives batch after batch. Each has its own Envoy, because node, local cluster and runtime belong to the process.

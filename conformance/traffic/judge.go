@@ -15,6 +15,9 @@ const leastP = 1e-6
 
 // judge compares counts with shares, and for hash policies key by key.
 func (out *outcome) judge() (verdict string, ok bool) {
+	if out.attempts != nil {
+		return out.judgeAttempts()
+	}
 	if out.scenario.hash {
 		if len(out.wrong) > 0 {
 			return fmt.Sprintf("%d of %d keys: %s", len(out.wrong), out.requests, strings.Join(out.wrong[:min(3, len(out.wrong))], "; ")), false

@@ -30,7 +30,7 @@ type routedScenario struct {
 	listener    func(port int) tree // fields that replace those of a listener with just the proxy; may be nil
 	clusters    []tree
 	runtime     tree
-	unreachable []string // gRPC only
+	unreachable []string // addresses that refuse connections
 	probes      []probe
 }
 

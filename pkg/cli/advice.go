@@ -23,6 +23,7 @@ func adviceFor(cmd *cobra.Command) diag.Advice {
 		diag.NeedsLocalCluster: "--local-cluster FILE",
 		diag.NeedsLocality:     "--node-locality REGION/ZONE",
 		diag.NeedsMetadata:     "--metadata-match KEY=VALUE",
+		diag.NeedsRoute:        "--route HOST/PATH",
 		diag.NeedsRuntime:      "--runtime KEY=VALUE",
 		diag.NeedsZones:        "--node-locality and --local-cluster",
 	}

@@ -48,7 +48,7 @@ func (o *whatIfOptions) bind(cmd *cobra.Command) {
 	listVar(flags, &o.setHealth, "set-health", "SELECTOR=STATUS", "set the health_status of endpoints (repeatable)", simulate.ParseSetHealth)
 	listVar(flags, &o.setWeight, "set-weight", "SELECTOR=WEIGHT", "set the load_balancing_weight of endpoints (repeatable)", simulate.ParseSetWeight)
 	listVar(flags, &o.fail, "fail", "SELECTOR[=N|P%]", "mark endpoints, or N or P% of them, as unhealthy (repeatable)", simulate.ParseFail)
-	listVar(flags, &o.unreachable, "unreachable", "SELECTOR", "endpoints that gRPC cannot connect to (repeatable)", simulate.ParseUnreachable)
+	listVar(flags, &o.unreachable, "unreachable", "SELECTOR", "endpoints that refuse connections; shows detection and retries (repeatable)", simulate.ParseUnreachable)
 	listVar(flags, &o.age, "age", "SELECTOR=DURATION", "time since endpoints became healthy, for slow start (repeatable)", simulate.ParseAge)
 	flags.Float64Var(&o.panicThreshold, "panic-threshold", 50, "override healthy_panic_threshold (percent); 0 disables panic mode")
 	flags.Uint32Var(&o.overprovisioningFactor, "overprovisioning-factor", 140, "override overprovisioning_factor (percent)")

@@ -30,6 +30,7 @@ const (
 	NeedsLocalCluster Input = "local cluster"
 	NeedsLocality     Input = "node locality"
 	NeedsMetadata     Input = "metadata match"
+	NeedsRoute        Input = "route"
 	NeedsRuntime      Input = "runtime"
 	NeedsZones        Input = "node locality and local cluster"
 )

@@ -17,9 +17,10 @@ func simulationCSV(w io.Writer, s *Simulation, _ Options) error {
 	if slices.ContainsFunc(s.Results, func(r *simulate.Result) bool { return len(r.Failures) > 0 }) {
 		return failuresCSV(w, s.Results)
 	}
-	sampled, rated, clustered := false, false, false
+	var sampled, rated, clustered, retried bool
 	for _, r := range s.Results {
 		sampled = sampled || r.Sample != nil
+		retried = retried || r.Outcome != nil
 		rated = rated || r.RPS > 0
 		clustered = clustered || len(r.Clusters) > 0
 	}
@@ -37,6 +38,9 @@ func simulationCSV(w io.Writer, s *Simulation, _ Options) error {
 	header = append(header, "why")
 	if clustered {
 		header = append(header, "cluster")
+	}
+	if retried {
+		header = append(header, "unreachable", "attempts")
 	}
 	_ = out.Write(header) // the writer keeps the error
 	for i, r := range s.Results {
@@ -61,6 +65,9 @@ func simulationCSV(w io.Writer, s *Simulation, _ Options) error {
 			if clustered {
 				row = append(row, e.Cluster)
 			}
+			if retried {
+				row = append(row, strconv.FormatBool(e.Unreachable), number(e.Attempts))
+			}
 			_ = out.Write(escape.CSVRow(row))
 		}
 	}
@@ -70,7 +77,7 @@ func simulationCSV(w io.Writer, s *Simulation, _ Options) error {
 
 // failuresCSV writes one row per failure.
 func failuresCSV(w io.Writer, results []*simulate.Result) error {
-	rows := [][]string{{"name", "file", "client", "failure", "failed", "lost", "to_dead", "untraced", "hottest", "hottest_share", "hottest_rate", "overloaded", "equivalent"}}
+	rows := [][]string{{"name", "file", "client", "failure", "failed", "lost", "to_dead", "untraced", "hottest", "hottest_share", "hottest_rate", "overloaded", "equivalent", "fail_reported", "fail_unreported"}}
 	for _, r := range results {
 		for _, f := range r.Failures {
 			h := cmp.Or(f.Hottest, &simulate.HostLoad{})
@@ -82,7 +89,7 @@ func failuresCSV(w io.Writer, results []*simulate.Result) error {
 				overloaded = strconv.Itoa(f.Overloaded)
 			}
 			rows = append(rows, escape.CSVRow([]string{r.Name, r.File, r.Client, f.Name, strconv.Itoa(f.Failed), number(f.Lost), number(f.ToDead),
-				number(f.Untraced), h.Address, number(h.Share), rate, overloaded, strings.Join(f.Equivalent, " ")}))
+				number(f.Untraced), h.Address, number(h.Share), rate, overloaded, strings.Join(f.Equivalent, " "), number(f.FailReported), number(f.FailUnreported)}))
 		}
 	}
 	return csv.NewWriter(w).WriteAll(rows)

@@ -28,7 +28,7 @@ func fromAggregate(r *eds.Resource, client diag.Client, o *Options) (*Result, er
 	c.clusters[name] = &upstream{name: name, resource: r}
 	typeName, _ := describeCluster(clusterOf(r), r.Source)
 	c.result.Cluster, c.result.APIVersion = &Cluster{Name: name, Type: typeName}, string(r.APIVersion)
-	return c.simulate([]Target{{Cluster: name, Share: 1}})
+	return c.simulate([]Target{{Cluster: name, Share: 1, direct: true}})
 }
 
 // addMembers looks up the members of an aggregate cluster. Only gRPC descends into nested aggregates.
@@ -65,8 +65,8 @@ func (c *composite) checkAggregate(u *upstream) *clusterv3.Cluster {
 }
 
 // envoyInputOf returns the hosts and settings of a cluster after the what-ifs.
-func (c *composite) envoyInputOf(u *upstream) (envoy.Input, error) {
-	s := c.newRun(u, &arrival{})
+func (c *composite) envoyInputOf(u *upstream, t Target) (envoy.Input, error) {
+	s := c.newRun(u, &arrival{Target: t})
 	if err := s.prepare(u.resource); err != nil {
 		return envoy.Input{}, err
 	}
@@ -76,7 +76,7 @@ func (c *composite) envoyInputOf(u *upstream) (envoy.Input, error) {
 
 func (c *composite) sendToEnvoyAggregate(u *upstream, t Target) error {
 	via := arrival{Target: t, aggregate: c.checkAggregate(u)}
-	own, err := c.envoyInputOf(u)
+	own, err := c.envoyInputOf(u, t)
 	if err != nil {
 		return err
 	}
@@ -100,7 +100,7 @@ func (c *composite) sendToEnvoyAggregate(u *upstream, t Target) error {
 	inputs := make([]envoy.Input, len(known))
 	for i, m := range known {
 		if c.hasAssignment(m) {
-			if inputs[i], err = c.envoyInputOf(m); err != nil {
+			if inputs[i], err = c.envoyInputOf(m, t); err != nil {
 				return err
 			}
 		}
@@ -120,6 +120,9 @@ func (c *composite) sendToEnvoyAggregate(u *upstream, t Target) error {
 		c.result.Unavailable += via.Share
 		c.result.note("aggregate-empty", "no member of aggregate cluster %s has a host, so every request fails with \"no healthy upstream\"", u.name)
 	default:
+		if via.retriedByAggregate, err = c.retryAcrossMembers(u, &via, inputs, levels, &loads); err != nil {
+			return err
+		}
 		c.sendToLevels(u, via, levels, &loads)
 	}
 	addIdleMembers(u.members, via, idle)

@@ -45,6 +45,10 @@ type Failure struct {
 	Lost     float64 `json:"lost"`               // fraction of requests that find no endpoint
 	ToDead   float64 `json:"to_dead"`            // fraction sent to failed or unhealthy endpoints, as in panic mode
 	Untraced float64 `json:"untraced,omitempty"` // see Result.Untraced
+	// FailReported and FailUnreported are the Outcome.Failed if the client is told of the failure, and if it has only its
+	// own detection.
+	FailReported   float64 `json:"fail_reported"`
+	FailUnreported float64 `json:"fail_unreported"`
 
 	Hottest    *HostLoad `json:"hottest"`    // the busiest survivor; nil if none receives requests
 	Overloaded int       `json:"overloaded"` // number of survivors above Capacity.RPS

@@ -17,6 +17,8 @@ type arrival struct {
 	// choice is what Envoy's aggregate cluster picked, and loads are its loads for the member's priorities.
 	choice *envoy.Choice
 	loads  map[int]Percents
+	// retriedByAggregate is set if the aggregate cluster accounts for all attempts.
+	retriedByAggregate bool
 
 	requests int64 // its part of Options.Requests
 	seed     uint64

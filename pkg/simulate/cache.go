@@ -41,6 +41,9 @@ func (c *Cache) simulate(s *run, r *eds.Resource) (*Result, error) {
 	in := runInput{*s.o, s.o.Check != nil, s.client, s.arrival.Target}
 	in.options.Check, in.options.Getenv, in.options.Progress, in.options.Clusters, in.options.Cache = nil, nil, nil, nil, nil
 	in.target.Share, in.target.Why = 0, ""
+	if !s.o.wantsOutcome() {
+		in.target.Retry = RetryPolicy{}
+	}
 	c.mu.Lock()
 	known := c.results[r]
 	c.mu.Unlock()

@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/retry"
 	"github.com/edsctl/edsctl/pkg/lb/envoy"
 )
 
@@ -23,7 +24,9 @@ func (s *run) envoyInput() (in envoy.Input, names resolved, err error) {
 	}
 	s.dnsNotes(names)
 	context, err := s.envoyContext()
-	return envoyInput(names.cla, context), names, err
+	in = envoyInput(names.cla, context)
+	s.detect(&in, names)
+	return in, names, err
 }
 
 // envoy runs Envoy's model.
@@ -64,6 +67,7 @@ func (s *run) envoy() error {
 		// Observed: factor 1, two UNHEALTHY in priority 0, two of three healthy in priority 1, where all requests went.
 		s.result.note("dns-order", "every priority has an availability of 0, but not all are in panic; in a STRICT_DNS cluster the loads then depend on the order of DNS responses and cannot be predicted")
 	}
+	s.model, s.availability = model, retry.Loads{Healthy: e.Loads.HealthyAvailability, Degraded: e.Loads.DegradedAvailability}
 	s.showAggregateLoads(&in, e)
 	s.result.fillEnvoy(names.cla, &in, e)
 	s.explainAges(&in)

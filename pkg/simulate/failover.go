@@ -32,30 +32,40 @@ func (s *run) failoverNotes() {
 	for _, b := range s.closedBreakers(runtime) {
 		r.note("circuit-breaker", "%s; the shares show where the traffic would go without it", b)
 	}
-	// An aggregate cluster has its own note about such members.
-	if len(s.failed) > 0 && len(r.Priorities) > 1 && s.arrival.aggregate == nil && failover.Unmonitored(s.cluster()) {
-		r.note("unmonitored", "the cluster has no health checks or outlier detection, so the failover shown here happens only if health_status is changed")
+	if len(s.failed) > 0 && s.knowsCluster() {
+		s.noteUndetectedFailure(runtime)
 	}
-	if len(s.failed) == 0 || s.cluster().GetOutlierDetection() == nil {
-		return
-	}
+}
+
+// noteUndetectedFailure says if the cluster's own checks would not mark the failed hosts unhealthy.
+func (s *run) noteUndetectedFailure(runtime map[string]*structpb.Value) {
+	r, c := s.result, s.cluster()
 	isFailed := make(map[selector.Ref]bool, len(s.failed))
 	for _, ref := range s.failed {
 		isFailed[ref] = true
 	}
-	hosts, failed := 0, 0
+	hosts, unchecked := 0, 0
 	for i := range r.Endpoints {
 		if e := &r.Endpoints[i]; e.Class != ClassDuplicate {
-			if hosts++; isFailed[selector.Ref{Group: e.Group, Index: e.Index}] {
-				failed++
+			_, definition := r.Definition(e)
+			if hosts++; isFailed[selector.Ref{Group: e.Group, Index: e.Index}] && !failover.Checked(c, definition.GetEndpoint()) {
+				unchecked++
 			}
 		}
 	}
-	if ejection, ok := failover.EjectionLimit(s.cluster(), hosts, runtime); ok && failed > ejection.Limit {
-		outcome := ", so the failover shown here will not happen: failed hosts keep receiving requests"
-		if s.kind == kindEDS {
-			outcome = ", so the failover shown here happens only once the control plane reports the failed hosts"
-		}
-		r.note("ejection-limit", "%s%s", ejection, outcome)
+	outcome := ", so the failover shown here will not happen: failed hosts keep receiving requests"
+	if s.kind == kindEDS {
+		outcome = ", so the failover shown here happens only once the control plane reports the failed hosts"
+	}
+	_, ejects := failover.OutlierTrigger(c, unchecked, hosts, runtime)
+	switch limit := failover.MaxEjections(c, hosts, runtime); {
+	case unchecked == 0:
+	case s.arrival.aggregate != nil && failover.Unmonitored(c): // the aggregate cluster has its own note
+	case c.GetOutlierDetection() == nil:
+		r.note("unmonitored", "%s%s", s.whyUnmonitored(), outcome)
+	case !ejects:
+		r.note("unmonitored", "%s%s", neverEjects, outcome)
+	case unchecked > limit.Limit:
+		r.note("ejection-limit", "%s%s", limit, outcome)
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 // The codes of the notes that this package looks for again.
 const (
+	codeOutcome        = "outcome" // an assumption of the outcome, which is stated once for all clusters
 	codeRPCsFail       = "rpcs-fail"
 	codeSelectsNothing = "selects-nothing"
 )

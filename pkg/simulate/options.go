@@ -52,6 +52,8 @@ type Options struct {
 	Seed     uint64
 	RPS      float64
 	Explain  bool
+	// Outcome asks for Result.Outcome. An Unreachable change implies it.
+	Outcome bool
 	// Progress, if set, is called from time to time with the number of Requests simulated since the previous call.
 	Progress func(requests int64)
 
@@ -75,7 +77,7 @@ const (
 	SetHealth   ChangeKind = iota
 	SetWeight              // load_balancing_weight
 	Fail                   // UNHEALTHY
-	Unreachable            // no connection succeeds (gRPC)
+	Unreachable            // no connection succeeds
 	SetAge                 // time since the endpoint became healthy, for slow start (Envoy)
 )
 

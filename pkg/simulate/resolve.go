@@ -155,6 +155,14 @@ func atAddress(e *endpointv3.LbEndpoint, name, address string) (*endpointv3.LbEn
 	return out, nil
 }
 
+// originOf returns the place in the file of an endpoint of cla.
+func (d resolved) originOf(at selector.Ref) selector.Ref {
+	if d.origin == nil {
+		return at
+	}
+	return d.origin[at.Group][at.Index]
+}
+
 // restore gives the endpoints of a result the places that they have in the file.
 func (d resolved) restore(r *Result) {
 	if d.origin == nil {

@@ -52,6 +52,7 @@ type Result struct {
 	Sample *Run    `json:"sample,omitempty"`
 	Steps  []Step  `json:"steps,omitempty"`
 
+	Outcome  *Outcome  `json:"outcome,omitempty"`
 	Fleet    *Fleet    `json:"fleet,omitempty"`
 	Failures []Failure `json:"failures,omitzero"` // worst first
 	Capacity *Capacity `json:"capacity,omitempty"`
@@ -207,6 +208,10 @@ type Endpoint struct {
 	Weight uint32  `json:"weight"`
 	Share  float64 `json:"share"`
 	Rate   float64 `json:"rate,omitempty"`
+	// Attempts is the mean number of attempts that the endpoint gets per request, including retries. It and Unreachable are
+	// set if the result has an Outcome.
+	Attempts    float64 `json:"attempts,omitempty"`
+	Unreachable bool    `json:"unreachable,omitempty"`
 	*Sampled
 	Why string `json:"why"`
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/retry"
 	"github.com/edsctl/edsctl/pkg/lb/envoy"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
@@ -53,6 +54,7 @@ func (s *run) simulate(r *eds.Resource) (*Result, error) {
 		}
 	}
 	s.applyRequestHash()
+	s.addOutcome()
 	s.result.bound()
 	s.result.applyRates(o.RPS)
 	return s.result, nil
@@ -69,6 +71,11 @@ type run struct {
 	failed      []selector.Ref // by what-ifs
 	kind        clusterKind
 	result      *Result
+
+	// Envoy's state, for the outcome.
+	model        *envoy.Model
+	availability retry.Loads
+	detection    Detection
 }
 
 // cluster of the resource; nil when none is at hand.
@@ -198,9 +205,6 @@ func (r *Result) noteForm(resource *eds.Resource, client diag.Client) {
 // whatIfNotes names the what-ifs that do nothing: what selects nothing here, and what the client does not know.
 func (s *run) whatIfNotes() {
 	s.result.noteMissed()
-	if s.client == diag.Envoy && len(s.unreachable) > 0 {
-		s.result.note("no-effect", "--unreachable affects only gRPC, because Envoy balances by health status; use --fail for Envoy")
-	}
 	if s.client == diag.GRPC && (s.o.PanicThreshold != nil || s.o.OverprovisioningFactor != nil || s.o.LocalityWeighted != nil || s.o.NodeLocality != nil || s.o.LocalCluster != nil || len(s.o.Runtime) > 0 || len(s.o.MetadataMatch) > 0) {
 		s.result.note("no-effect", "options for Envoy's settings (panic, overprovisioning, locality weights, zones, subsets, runtime) have no effect on gRPC")
 	}

@@ -45,6 +45,11 @@ type Target struct {
 	TCP bool
 	// HighPriority selects the circuit breakers of routing priority HIGH.
 	HighPriority bool
+	// Retry applies to Envoy. RandomHash is set if there is no hash policy, so that each attempt gets a new hash.
+	Retry      RetryPolicy
+	RandomHash bool
+
+	direct bool // there is no route
 }
 
 // ClusterSet finds the clusters that routes and aggregate clusters refer to.
@@ -102,6 +107,7 @@ type upstream struct {
 	members  []*upstream   // of an aggregate cluster
 	changes  []Change      // its part of the what-ifs
 	arrivals []*arrival
+	attempts []float64 // by endpoint, of the requests that an aggregate cluster retries
 }
 
 func newComposite(split *Split, client diag.Client, o *Options, around *eds.Resource) *composite {
@@ -113,6 +119,9 @@ func newComposite(split *Split, client diag.Client, o *Options, around *eds.Reso
 		cla: &endpointv3.ClusterLoadAssignment{}, advice: o.Advice,
 	}}
 	c.result.AddNotes(split.TypedNotes...)
+	if o.wantsOutcome() {
+		c.result.Outcome = &Outcome{Detection: []Detection{}}
+	}
 	c.addDrops("", split.Drops, 1)
 	for _, d := range split.Drops {
 		c.result.Dropped += d.Share
@@ -255,6 +264,7 @@ func (c *composite) divideChanges() error {
 func (c *composite) newRun(u *upstream, a *arrival) *run {
 	o := *c.o
 	o.Changes, o.Requests, o.Seed, o.RPS, o.tables = u.changes, a.requests, a.seed, 0, nil
+	o.Outcome = c.result.Outcome != nil
 	if a.MetadataMatch != nil {
 		o.MetadataMatch = maps.Clone(a.MetadataMatch)
 		maps.Copy(o.MetadataMatch, c.o.MetadataMatch) // like dynamic metadata, it overrides the route's
@@ -276,7 +286,7 @@ func (c *composite) reject(u *upstream, verdict, message string) {
 func (c *composite) withoutShares() *Result {
 	r := c.result
 	r.Drops, r.Priorities, r.Endpoints, r.Clusters, r.Keys, r.Sample = []Drop{}, []Priority{}, []Endpoint{}, nil, nil, nil
-	r.Dropped, r.LocalReply, r.Untraced, r.Unavailable = 0, 0, 0, 1
+	r.Dropped, r.LocalReply, r.Untraced, r.Unavailable, r.Outcome = 0, 0, 0, 1, nil
 	if r.Verdict == string(diag.NotApplicable) {
 		r.Unavailable = 0
 	}

@@ -122,8 +122,20 @@ func (c *composite) addDetails(u *upstream, a *arrival) {
 		r.Sample.Unavailable += part.Sample.Unavailable
 	}
 	for _, note := range part.TypedNotes() {
-		if a.Share > 0 || note.Code != codeRPCsFail {
+		switch {
+		case a.Share == 0 && (note.Code == codeRPCsFail || note.Code == codeOutcome):
+		case note.Code == codeOutcome:
+			r.AddNotes(note)
+		default:
 			r.AddNotes(note.About(clusterSubject(u.name)))
+		}
+	}
+	if part.Outcome != nil && (a.Share > 0 || a.retriedByAggregate) {
+		for _, d := range part.Outcome.Detection {
+			if d.Cluster = u.name; a.Share > 0 {
+				d.Requests /= a.Share
+			}
+			r.Outcome.addDetection(d)
 		}
 	}
 	if a.Share == 0 {
@@ -198,12 +210,18 @@ func (c *composite) addEndpoints(u *upstream) {
 			e.Why = "its cluster receives no requests"
 		}
 		e.Cluster, e.Group, e.Share = u.name, e.Group+len(r.cla.Endpoints), 0
+		if e.Attempts = 0; u.attempts != nil {
+			e.Attempts = u.attempts[i]
+		}
 		largest, requests := 0.0, int64(0)
 		for _, a := range u.arrivals {
 			part := &a.result.Endpoints[i]
 			share := a.Share * part.Share
 			if e.Share += share; share > largest {
 				largest, e.Why = share, part.Why
+			}
+			if !a.retriedByAggregate {
+				e.Attempts += a.Share * part.Attempts
 			}
 			if part.Sampled != nil {
 				requests += part.Requests
@@ -247,6 +265,7 @@ func (c *composite) finish() {
 		r.addSamples(c.requests)
 	}
 	r.bound()
+	r.sumOutcome()
 	r.applyRates(c.o.RPS)
 }
 

@@ -155,13 +155,15 @@ func TestRequestHashSelectsOneEndpoint(t *testing.T) {
 
 func TestFailoverNotes(t *testing.T) {
 	for fields, want := range map[string]string{
-		"outlier_detection: {}":                                                                      "can eject none of the 3 hosts",
-		"outlier_detection: {always_eject_one_host: true}":                                           "can eject at most 1 of the 3 hosts",
-		"outlier_detection: {max_ejection_percent: 66}":                                              "can eject at most 1 of the 3 hosts",
-		"outlier_detection: {max_ejection_percent: 67}":                                              "",
-		"outlier_detection: {}, health_checks: [{}]":                                                 "",
-		"circuit_breakers: {thresholds: [{max_requests: 0}]}":                                        "max_requests is 0",
-		"circuit_breakers: {thresholds: [{}, {max_requests: 0}, {priority: HIGH, max_requests: 0}]}": "",
+		"outlier_detection: {}":                               "can eject none of the 3 hosts",
+		"outlier_detection: {always_eject_one_host: true}":    "can eject at most 1 of the 3 hosts",
+		"outlier_detection: {max_ejection_percent: 66}":       "can eject at most 1 of the 3 hosts",
+		"outlier_detection: {max_ejection_percent: 67}":       "",
+		"outlier_detection: {}, health_checks: [{}]":          "",
+		"circuit_breakers: {thresholds: [{max_requests: 0}]}": "max_requests is 0",
+		"health_checks: [{}], circuit_breakers: {thresholds: [{}, {max_requests: 0}, {priority: HIGH, max_requests: 0}]}": "",
+		"outlier_detection: {max_ejection_percent: 100, enforcing_consecutive_5xx: 0}":                                    "no enforced rule",
+		"type: STATIC": "no health checks or outlier detection, so the failover shown here will not happen",
 	} {
 		r, err := FromResource(firstCluster(t, memberYAML("a", "HHH", fields, "")), diag.Envoy, &Options{Changes: []Change{{Kind: Fail, Count: new(2)}}})
 		if err != nil {

@@ -53,6 +53,14 @@ func (s *Sum) Add(r *Result, fraction float64) {
 		t.Sample.LocalReply += r.Sample.LocalReply
 		t.Sample.Untraced += r.Sample.Untraced
 	}
+	if r.Outcome != nil && t.Outcome != nil {
+		t.Outcome.Success += fraction * r.Outcome.Success
+		t.Outcome.Failed += fraction * r.Outcome.Failed
+		t.Outcome.AttemptsPerRequest += fraction * r.Outcome.AttemptsPerRequest
+		for _, d := range r.Outcome.Detection {
+			t.Outcome.addDetection(d)
+		}
+	}
 	s.addGroups(r, fraction)
 	s.addEndpoints(r, fraction)
 }
@@ -65,7 +73,10 @@ func (s *Sum) start(r *Result) {
 	t.Keys, t.Sample, t.Steps, t.pick, t.ring = nil, nil, nil, nil, nil
 	t.Missed, t.Endpoints = slices.Clone(r.Missed), slices.Clone(r.Endpoints)
 	for i := range t.Endpoints {
-		t.Endpoints[i].Share = 0
+		t.Endpoints[i].Share, t.Endpoints[i].Attempts = 0, 0
+	}
+	if r.Outcome != nil {
+		t.Outcome = &Outcome{Detection: []Detection{}}
 	}
 	t.cla = &endpointv3.ClusterLoadAssignment{ClusterName: r.cla.GetClusterName(), Endpoints: slices.Clone(r.cla.GetEndpoints())}
 	if r.Route != nil {
@@ -129,6 +140,7 @@ func (s *Sum) addEndpoints(r *Result, fraction float64) {
 	for i, position := range s.positions(r) {
 		e, sum := &r.Endpoints[i], &s.total.Endpoints[position]
 		sum.Share += fraction * e.Share
+		sum.Attempts += fraction * e.Attempts
 		if e.Sampled != nil {
 			s.requests[position] += e.Requests
 		}
@@ -168,7 +180,7 @@ func (s *Sum) positions(r *Result) []int {
 			continue
 		}
 		group, endpoint := r.Definition(&e)
-		e.Share, e.Group, e.Index = 0, len(t.cla.Endpoints), 0
+		e.Share, e.Attempts, e.Group, e.Index = 0, 0, len(t.cla.Endpoints), 0
 		t.cla.Endpoints = append(t.cla.Endpoints, &endpointv3.LocalityLbEndpoints{
 			Locality: group.GetLocality(), Metadata: group.GetMetadata(), Priority: group.GetPriority(), LbEndpoints: []*endpointv3.LbEndpoint{endpoint},
 		})
@@ -198,6 +210,9 @@ func (s *Sum) Result() *Result {
 		t.addSamples(s.requests)
 	}
 	t.bound()
+	if o := t.Outcome; o != nil && o.Failed == 0 {
+		o.Success = max(1-t.LocalReply-t.Untraced, 0) // without the rounding errors of the sum
+	}
 	t.applyRates(t.RPS)
 	return t
 }

@@ -33,16 +33,21 @@ type Ejection struct {
 // EjectionLimit returns the limit for a cluster with the given number of hosts over all priorities. ok is false unless
 // outlier detection is the only way in which Envoy itself notices a dead host.
 func EjectionLimit(c *clusterv3.Cluster, hosts int, runtime map[string]*structpb.Value) (e Ejection, ok bool) {
-	config := c.GetOutlierDetection()
-	if config == nil || len(c.GetHealthChecks()) > 0 || hosts == 0 {
+	if c.GetOutlierDetection() == nil || len(c.GetHealthChecks()) > 0 || hosts == 0 {
 		return Ejection{}, false
 	}
+	return MaxEjections(c, hosts, runtime), true
+}
+
+// MaxEjections is EjectionLimit for a cluster that may have health checks too.
+func MaxEjections(c *clusterv3.Cluster, hosts int, runtime map[string]*structpb.Value) (e Ejection) {
+	config := c.GetOutlierDetection()
 	percent := setting(cmp.Or(config.GetMaxEjectionPercent(), wrapperspb.UInt32(10)), runtime["outlier_detection.max_ejection_percent"])
 	e = Ejection{Limit: hosts * int(min(percent, 100)) / 100, Hosts: hosts, Percent: percent}
 	if config.GetAlwaysEjectOneHost().GetValue() {
 		e.Limit = max(e.Limit, 1)
 	}
-	return e, true
+	return e
 }
 
 func (e Ejection) String() string {

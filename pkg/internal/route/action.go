@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/deployment"
+	"github.com/edsctl/edsctl/pkg/internal/retry"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -164,6 +165,9 @@ func (s *splitter) forwardTo(target simulate.Target, header string, to destinati
 	to.cluster = target.Cluster
 	hash := s.clusterHash(to)
 	target.Hash, target.HashNote, target.Share = hash.value, hash.note, s.passFilters(target.Share, to)
+	if s.client == diag.Envoy {
+		target.Retry, target.RandomHash = s.retryPolicy(to), hash.absent
+	}
 	s.addTarget(target)
 }
 
@@ -180,7 +184,8 @@ func (s *splitter) proxyTCP(followed bool) {
 		match.Match = "server name " + Abbreviate(names)
 	}
 	target := simulate.Target{Cluster: proxy.GetCluster(), Share: 1, Why: "TCP proxy", TCP: true, MetadataMatch: criteria(proxy.GetMetadataMatch())}
-	if len(proxy.GetHashPolicy()) == 0 {
+	target.Retry = retry.Attempts(uint64(proxy.GetMaxConnectAttempts().GetValue()))
+	if target.RandomHash = len(proxy.GetHashPolicy()) == 0; target.RandomHash {
 		target.HashNote = "the TCP proxy has no hash_policy, so each connection gets a random hash"
 	} else if followed {
 		target.HashNote = unknownHash("the connection, through the TCP proxy's hash_policy").note

@@ -23,6 +23,7 @@ type hash struct {
 	value  *uint64
 	note   string // why there is no single value
 	random bool   // no policy applies, so the request's random number is used
+	absent bool   // there is no hash policy
 }
 
 func unknownHash(source string) hash {
@@ -84,7 +85,7 @@ func (s *splitter) noteStickyWeights(config *routev3.WeightedCluster) {
 func (s *splitter) requestHash(r *routev3.Route, configs []*routev3.RouteAction_HashPolicy) hash {
 	switch {
 	case len(configs) == 0:
-		return hash{note: "the route has no hash_policy, so each request gets a random hash", random: true}
+		return hash{note: "the route has no hash_policy, so each request gets a random hash", random: true, absent: true}
 	case s.request == nil:
 		return hash{}
 	case s.client == diag.GRPC:

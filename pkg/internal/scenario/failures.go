@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -24,17 +25,7 @@ func (p *Plan) analyzeFailures(s Subject, base *simulate.Result, progress func(f
 	var mu sync.Mutex
 	done := 0
 	parallel.For(len(faults), failureWorkers, func(i int) {
-		options := sharesOnly(s.Options)
-		options.Changes = append(slices.Clone(options.Changes), simulate.Change{Kind: simulate.Fail, Selector: faults[i].selector})
-		r, err := s.Simulate(options)
-		switch {
-		case err != nil:
-			errs[i] = err
-		case len(r.Endpoints) == 0:
-			errs[i] = errors.New("cannot simulate the failure of " + faults[i].selector.String() + ": " + r.Message)
-		default:
-			outcomes[i], notes[i] = faults[i].outcome(r, p.Capacity), r.TypedNotes()
-		}
+		outcomes[i], notes[i], errs[i] = faults[i].analyze(s, p.Capacity)
 		mu.Lock()
 		defer mu.Unlock()
 		done++
@@ -48,7 +39,11 @@ func (p *Plan) analyzeFailures(s Subject, base *simulate.Result, progress func(f
 	seen := base.TypedNotes()
 	for i := range faults {
 		for _, note := range notes[i] {
-			if seen.Add(note) {
+			switch {
+			case !seen.Add(note):
+			case strings.HasPrefix(note.Code, "outcome"): // these hold for any failure
+				base.AddNotes(note)
+			default:
 				base.AddNotes(note.About(fmt.Sprintf("if %s fails", faults[i].selector)))
 			}
 		}
@@ -57,6 +52,28 @@ func (p *Plan) analyzeFailures(s Subject, base *simulate.Result, progress func(f
 		base.AddNotes(p.failureNotes(base)...)
 	}
 	return nil
+}
+
+// analyze simulates the fault twice: reported to the client, and left to the client's own detection.
+func (f *fault) analyze(s Subject, capacity float64) (simulate.Failure, diag.Notes, error) {
+	var results []*simulate.Result
+	var notes diag.Notes
+	for _, kind := range []simulate.ChangeKind{simulate.Fail, simulate.Unreachable} {
+		options := sharesOnly(s.Options)
+		options.Outcome, options.Changes = true, append(slices.Clone(options.Changes), simulate.Change{Kind: kind, Selector: f.selector})
+		r, err := s.Simulate(options)
+		if err != nil {
+			return simulate.Failure{}, nil, err
+		}
+		if len(r.Endpoints) == 0 || r.Outcome == nil {
+			return simulate.Failure{}, nil, errors.New("cannot simulate the failure of " + f.selector.String() + ": " + r.Message)
+		}
+		results, notes = append(results, r), append(notes, r.TypedNotes()...)
+	}
+	out := f.outcome(results[0], capacity)
+	out.FailReported, out.FailUnreported = results[0].Outcome.Failed, results[1].Outcome.Failed
+	// FailUnreported shows what these notes warn of.
+	return out, slices.DeleteFunc(notes, func(n diag.Note) bool { return n.Code == "unmonitored" }), nil
 }
 
 // outcome summarizes the result of a simulation with the fault.
@@ -78,7 +95,8 @@ func (f *fault) outcome(r *simulate.Result, capacity float64) simulate.Failure {
 	return out
 }
 
-// worstFirst orders failures by the requests that fail, then by the load of the hottest survivor.
+// worstFirst orders failures by the requests that fail, then by the load of the hottest survivor, then by the requests
+// that fail if the failure is not reported.
 func worstFirst(a, b simulate.Failure) int {
 	failing := func(f simulate.Failure) float64 { return math.Round((f.Lost + f.ToDead) / tolerance) }
 	hottest := func(f simulate.Failure) float64 {
@@ -87,16 +105,17 @@ func worstFirst(a, b simulate.Failure) int {
 		}
 		return math.Round(f.Hottest.Share / tolerance)
 	}
-	return cmp.Or(cmp.Compare(failing(b), failing(a)), cmp.Compare(hottest(b), hottest(a)))
+	return cmp.Or(cmp.Compare(failing(b), failing(a)), cmp.Compare(hottest(b), hottest(a)),
+		cmp.Compare(math.Round(b.FailUnreported/tolerance), math.Round(a.FailUnreported/tolerance)))
 }
 
 func (p *Plan) failureNotes(r *simulate.Result) diag.Notes {
-	notes := diag.Notes{{Code: "failures", Text: "failure analysis assumes that the client already sees the failed endpoints as unhealthy"}}
+	notes := diag.Notes{{Code: "failures", Text: "failure analysis assumes that the client already sees the failed endpoints as unhealthy, except under \"fail if unreported\""}}
 	if r.Fleet != nil && (p.Failures == Zone || p.Failures == Region) {
 		notes.Add(diag.Note{Code: "failures", Text: fmt.Sprintf("callers in a failed %s are assumed to keep sending requests", p.Failures)})
 	}
-	if p.Capacity > 0 && slices.ContainsFunc(r.Failures, func(f simulate.Failure) bool { return f.Lost+f.ToDead > 0 }) {
-		notes.Add(diag.Note{Code: "capacity", Text: "--capacity checks only surviving hosts; to fail on lost requests too, add --assert 'failures.all(f, f.lost + f.to_dead == 0.0)'"})
+	if p.Capacity > 0 && p.MaxFailed == nil && slices.ContainsFunc(r.Failures, func(f simulate.Failure) bool { return worstCase(f) > 0 }) {
+		notes.Add(diag.Note{Code: "capacity", Text: "--capacity checks only surviving hosts; to limit failed requests too, add --max-failed PERCENT"})
 	}
 	return notes
 }

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -8,7 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate/assertion"
 )
 
-// Violation is a false assertion or an overloaded host.
+// Violation is a false assertion, an overloaded host or too many failed requests.
 type Violation struct {
 	Result  *simulate.Result
 	Message string
@@ -20,7 +21,7 @@ func (v Violation) String() string {
 	return fmt.Sprintf("%s (%s): %s", v.Result.Name, v.Result.Client, v.Message)
 }
 
-// Violations checks every result that has shares against the assertions and against its capacity.
+// Violations checks every result that has shares against the assertions and the limits of the plan.
 func (o *Outcome) Violations(assertions []*assertion.Assertion) ([]Violation, error) {
 	var scope assertion.Scope
 	for _, r := range o.Results {
@@ -43,13 +44,15 @@ func (o *Outcome) Violations(assertions []*assertion.Assertion) ([]Violation, er
 		if details := overloads(r); len(details) > 0 {
 			out = append(out, Violation{r, fmt.Sprintf("a host exceeds the capacity of %g requests/s", r.Capacity.RPS), details})
 		}
+		if details := excessFailures(r, o.maxFailed); len(details) > 0 {
+			out = append(out, Violation{r, fmt.Sprintf("more than %.6g%% of requests fail", 100**o.maxFailed), details})
+		}
 	}
 	return out, nil
 }
 
 // overloads describes the first few situations in which a host is above its capacity.
 func overloads(r *simulate.Result) []string {
-	const limit = 5
 	var lines []string
 	add := func(when string, h *simulate.HostLoad) {
 		lines = append(lines, fmt.Sprintf("%s, %s receives %.6g requests/s", when, h.Address, h.Rate))
@@ -62,6 +65,36 @@ func overloads(r *simulate.Result) []string {
 			add("if "+f.Name+" fails", f.Hottest)
 		}
 	}
+	return firstFew(lines)
+}
+
+// worstCase returns the share of requests that fail, whether or not the client is told of the failure.
+func worstCase(f simulate.Failure) float64 { return max(f.FailReported, f.FailUnreported) }
+
+// excessFailures describes the worst few situations in which more requests fail than a limit, which may be nil.
+func excessFailures(r *simulate.Result, limit *float64) []string {
+	if limit == nil || r.Outcome == nil {
+		return nil
+	}
+	var lines []string
+	add := func(when string, failed float64) {
+		if failed > *limit+tolerance {
+			lines = append(lines, fmt.Sprintf("%s, %.4g%% of requests fail", when, 100*failed))
+		}
+	}
+	add("as simulated", r.Outcome.Failed)
+	for _, f := range slices.SortedStableFunc(slices.Values(r.Failures), func(a, b simulate.Failure) int { return cmp.Compare(worstCase(b), worstCase(a)) }) {
+		when := "if " + f.Name + " fails"
+		if f.FailUnreported > f.FailReported+tolerance {
+			when += " and is not reported"
+		}
+		add(when, worstCase(f))
+	}
+	return firstFew(lines)
+}
+
+func firstFew(lines []string) []string {
+	const limit = 5
 	if len(lines) > limit {
 		return slices.Concat(lines[:limit], []string{fmt.Sprintf("and %d more", len(lines)-limit)})
 	}

@@ -11,8 +11,10 @@ type level struct {
 	priority uint32
 }
 
-// isDown reports whether the assignment says that an endpoint cannot serve. A DRAINING endpoint still can.
-func isDown(e *simulate.Endpoint) bool { return e.Health == "UNHEALTHY" || e.Health == "TIMEOUT" }
+// isDown reports whether the assignment or a what-if says that an endpoint cannot serve. A DRAINING endpoint still can.
+func isDown(e *simulate.Endpoint) bool {
+	return e.Unreachable || e.Health == "UNHEALTHY" || e.Health == "TIMEOUT"
+}
 
 // Hottest returns the live host with the most traffic, or nil if none has any.
 func Hottest(r *simulate.Result) *simulate.HostLoad {
@@ -20,7 +22,8 @@ func Hottest(r *simulate.Result) *simulate.HostLoad {
 	return hottest
 }
 
-// hostLoads finds the hottest host that is not dead, and counts those above a capacity (0 for no limit).
+// hostLoads finds the hottest host that is not dead, and counts those above a capacity (0 for no limit). If
+// endpoints are unreachable, the loads include retries.
 func hostLoads(r *simulate.Result, dead func(*simulate.Endpoint) bool, capacity float64) (hottest *simulate.HostLoad, overloaded int) {
 	active := map[level]bool{}
 	for _, p := range r.Priorities {
@@ -28,17 +31,21 @@ func hostLoads(r *simulate.Result, dead func(*simulate.Endpoint) bool, capacity 
 	}
 	shares := make(map[string]float64, len(r.Endpoints))
 	var top simulate.HostLoad
-	total := 0.0
+	total, retried := 0.0, r.Outcome != nil && len(r.Outcome.Detection) > 0
 	for i := range r.Endpoints {
 		e := &r.Endpoints[i]
+		load := e.Share
+		if retried {
+			load = e.Attempts
+		}
 		// Idle hosts count towards the mean unless they are standing by in an unused priority.
-		serving := e.Share > 0 || e.Class == simulate.ClassHealthy && active[level{e.Cluster, e.Priority}]
+		serving := load > 0 || e.Class == simulate.ClassHealthy && active[level{e.Cluster, e.Priority}]
 		if !serving || dead(e) {
 			continue
 		}
-		share := shares[e.Address] + e.Share
+		share := shares[e.Address] + load
 		shares[e.Address] = share
-		total += e.Share
+		total += load
 		if share > top.Share*(1+tolerance) {
 			top.Address, top.Share = e.Address, share
 		}

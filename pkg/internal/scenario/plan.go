@@ -17,6 +17,8 @@ type Plan struct {
 	Sweep    *selector.Selector // fail 0 to 100% of these endpoints
 	Failures Domain             // fail each of these in turn; empty for none
 	Capacity float64            // requests per second that one host can serve; 0 for no limit
+	// MaxFailed, if set, is the share of requests that may fail, as simulated and after each of the Failures.
+	MaxFailed *float64
 	// Progress, if set, receives an estimate of the fraction of the work that is done.
 	Progress func(done float64)
 }
@@ -29,13 +31,14 @@ type Outcome struct {
 	// NotSwept are the results that have no sweep because they have no shares.
 	NotSwept []*simulate.Result
 
+	maxFailed *float64
 	sweepMiss error // why the sweep selected nothing in the first subject where it did not
 }
 
 // Run simulates the subjects. A selector may match nothing in some of them, but it is an error if it matches nothing
 // in all of them.
 func (p *Plan) Run(ctx context.Context, subjects []Subject) (*Outcome, error) {
-	out := &Outcome{Results: []*simulate.Result{}}
+	out := &Outcome{Results: []*simulate.Result{}, maxFailed: p.MaxFailed}
 	for i, s := range subjects {
 		progress := func(done float64) {
 			if p.Progress != nil {
@@ -57,6 +60,12 @@ func (p *Plan) Run(ctx context.Context, subjects []Subject) (*Outcome, error) {
 	traced := func(r *simulate.Result) bool { return len(r.Endpoints) > 0 || r.Untraced == 0 }
 	if p.Capacity > 0 && !slices.ContainsFunc(out.Results, traced) {
 		return nil, errors.New("--capacity: no request can be traced to an endpoint; run without --capacity to see why")
+	}
+	decided := func(r *simulate.Result) bool {
+		return r.Untraced < 1-tolerance && r.Verdict != string(diag.NotApplicable)
+	}
+	if p.MaxFailed != nil && !slices.ContainsFunc(out.Results, decided) {
+		return nil, errors.New("--max-failed: no request can be traced to an endpoint; run without --max-failed to see why")
 	}
 	if out.sweepMiss != nil && len(out.Sweeps) == 0 && !slices.ContainsFunc(out.NotSwept, Rejected) {
 		return nil, out.sweepMiss
@@ -84,6 +93,7 @@ func (p *Plan) simulate(s Subject, out *Outcome, progress func(float64)) error {
 		done += float64(n)
 		progress(done / requests)
 	}
+	s.Options.Outcome = s.Options.Outcome || p.MaxFailed != nil
 	if p.Compare {
 		requests *= 2
 		before, err := s.Simulate(withoutWhatIfs(s.Options))
@@ -110,6 +120,9 @@ func (p *Plan) simulate(s Subject, out *Outcome, progress func(float64)) error {
 		if result.Untraced > 0 {
 			result.AddNotes(diag.Note{Code: "capacity", Text: "--capacity does not count the requests that are not traced to an endpoint"})
 		}
+	}
+	if p.MaxFailed != nil && result.Untraced > 0 {
+		result.AddNotes(diag.Note{Code: "max-failed", Text: "--max-failed does not count the requests that are not traced to an endpoint"})
 	}
 	if p.Failures == "" {
 		return nil

@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"maps"
+	"reflect"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -12,6 +13,7 @@ import (
 func (o *Outcome) RuntimeKeyMatters(subjects []Subject, key string) (bool, error) {
 	for i, s := range subjects {
 		options := sharesOnly(s.Options)
+		options.Outcome = o.Results[i].Outcome != nil
 		options.Runtime = maps.Clone(options.Runtime)
 		delete(options.Runtime, key)
 		without, err := s.Simulate(options)
@@ -28,6 +30,6 @@ func (o *Outcome) RuntimeKeyMatters(subjects []Subject, key string) (bool, error
 func sameTraffic(a, b *simulate.Result) bool {
 	return a.Verdict == b.Verdict && a.Panic == b.Panic && a.ZoneAware == b.ZoneAware &&
 		a.Dropped == b.Dropped && a.Unavailable == b.Unavailable && a.LocalReply == b.LocalReply &&
-		slices.Equal(a.Clusters, b.Clusters) &&
+		slices.Equal(a.Clusters, b.Clusters) && reflect.DeepEqual(a.Outcome, b.Outcome) &&
 		slices.EqualFunc(a.Endpoints, b.Endpoints, func(x, y simulate.Endpoint) bool { return x.Share == y.Share })
 }

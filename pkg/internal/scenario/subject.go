@@ -55,12 +55,11 @@ func ValidateOnce(o *simulate.Options) *simulate.Options {
 	return &out
 }
 
-// Rebase returns base with the settings that a Plan varies between runs taken from o. It lets a subject that consists
-// of other subjects pass a run on to each of them.
-func Rebase(o, base *simulate.Options) *simulate.Options {
-	out := *base
-	out.Changes, out.Optional, out.Runtime = o.Changes, o.Optional, o.Runtime
-	out.Policy, out.PanicThreshold, out.OverprovisioningFactor, out.LocalityWeighted = o.Policy, o.PanicThreshold, o.OverprovisioningFactor, o.LocalityWeighted
-	out.HashKeys, out.Requests, out.Explain, out.Progress = o.HashKeys, o.Requests, o.Explain, o.Progress
+// Rebase returns o with the settings that come from a caller's own input taken from caller. It lets a subject that
+// consists of other subjects pass a run, with all its what-ifs, on to each of them.
+func Rebase(o, caller *simulate.Options) *simulate.Options {
+	out := *o
+	out.Check, out.EnvoyVersion, out.Getenv, out.Clusters = caller.Check, caller.EnvoyVersion, caller.Getenv, caller.Clusters
+	out.NodeLocality, out.LocalCluster, out.MetadataMatch = caller.NodeLocality, caller.LocalCluster, caller.MetadataMatch
 	return &out
 }

@@ -55,7 +55,7 @@ func (a *Assertion) String() string { return a.text }
 func fieldNames() []string {
 	return []string{"name", "file", "line", "client", "cluster", "api_version", "policy", "verdict", "message", "method", "notes",
 		"dropped", "drops", "unavailable", "panic", "zone_aware", "subset", "priorities", "endpoints", "keys", "rps", "sample", "steps",
-		"route", "clusters", "local_reply", "untraced", "fleet", "failures", "capacity"}
+		"route", "clusters", "local_reply", "untraced", "fleet", "failures", "capacity", "outcome"}
 }
 
 // Outcome is what an assertion came to.
@@ -108,6 +108,8 @@ func (a *Assertion) evaluate(env *cel.Env, fields map[string]any) (Outcome, erro
 		}
 	}
 	switch {
+	case err != nil && fields["outcome"] == nil && a.uses("outcome"):
+		return Outcome{}, errors.New("outcome is available only with --unreachable or --max-failed")
 	case err != nil && strings.Contains(err.Error(), "no such overload"):
 		return Outcome{}, fmt.Errorf("%w (numbers in a result are doubles: write 2.0 instead of 2)", err)
 	case err != nil:

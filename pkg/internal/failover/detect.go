@@ -1,0 +1,82 @@
+package failover
+
+import (
+	"cmp"
+	"time"
+
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+	"google.golang.org/protobuf/types/known/structpb"
+	"google.golang.org/protobuf/types/known/wrapperspb"
+
+	"github.com/edsctl/edsctl/pkg/eds"
+)
+
+// Checked reports whether an active health check fails when the endpoint's host refuses connections.
+func Checked(c *clusterv3.Cluster, e *endpointv3.Endpoint) bool {
+	config := e.GetHealthCheckConfig()
+	elsewhere := config.GetAddress() != nil && config.GetAddress().GetSocketAddress().GetAddress() != e.GetAddress().GetSocketAddress().GetAddress()
+	return len(c.GetHealthChecks()) > 0 && !config.GetDisableActiveHealthCheck() && !elsewhere
+}
+
+// CheckDelay returns the longest time that a cluster's health check takes to notice refused connections, without jitter.
+func CheckDelay(c *clusterv3.Cluster) time.Duration {
+	check := c.GetHealthChecks()[0]
+	pending := cmp.Or(check.GetUnhealthyEdgeInterval(), check.GetUnhealthyInterval(), check.GetInterval()).AsDuration()
+	return check.GetInterval().AsDuration() + time.Duration(max(check.GetUnhealthyThreshold().GetValue(), 1)-1)*pending
+}
+
+// Trigger is the rule by which outlier detection ejects a host that refuses connections.
+type Trigger struct {
+	Name string // "consecutive_5xx"
+	// Failures is the mean number of attempts before a rule that counts consecutive errors ejects a host.
+	Failures float64
+	// A statistical rule needs Volume attempts for each host within an interval, and ejects after Delay on average.
+	Volume uint64
+	Delay  time.Duration
+}
+
+// OutlierTrigger returns the rule that ejects the dead hosts among those that receive requests, if there is one.
+func OutlierTrigger(c *clusterv3.Cluster, dead, serving int, runtime map[string]*structpb.Value) (t Trigger, ok bool) {
+	config := c.GetOutlierDetection()
+	if config == nil {
+		return t, false
+	}
+	get := func(name string, value *wrapperspb.UInt32Value, otherwise uint32) uint64 {
+		return setting(cmp.Or(value, wrapperspb.UInt32(otherwise)), runtime["outlier_detection."+name])
+	}
+	// An ejection that is enforced only sometimes takes that many times as long.
+	tries := func(enforcing uint64) float64 { return 100 / float64(min(enforcing, 100)) }
+	consecutive := func(name string, count, enforcing *wrapperspb.UInt32Value, enforcingDefault uint32) {
+		n, percent := get(name, count, 5), get("enforcing_"+name, enforcing, enforcingDefault)
+		if failures := float64(n) * tries(percent); n > 0 && percent > 0 && (!ok || failures < t.Failures) {
+			t, ok = Trigger{Name: name, Failures: failures}, true
+		}
+	}
+	var bySuccess, byFailure uint64
+	if config.GetSplitExternalLocalOriginErrors() {
+		consecutive("consecutive_local_origin_failure", config.GetConsecutiveLocalOriginFailure(), config.GetEnforcingConsecutiveLocalOriginFailure(), 100)
+		bySuccess = get("enforcing_local_origin_success_rate", config.GetEnforcingLocalOriginSuccessRate(), 100)
+		byFailure = get("enforcing_failure_percentage_local_origin", config.GetEnforcingFailurePercentageLocalOrigin(), 0)
+	} else {
+		consecutive("consecutive_5xx", config.GetConsecutive_5Xx(), config.GetEnforcingConsecutive_5Xx(), 100)
+		consecutive("consecutive_gateway_failure", config.GetConsecutiveGatewayFailure(), config.GetEnforcingConsecutiveGatewayFailure(), 0)
+		bySuccess = get("enforcing_success_rate", config.GetEnforcingSuccessRate(), 100)
+		byFailure = get("enforcing_failure_percentage", config.GetEnforcingFailurePercentage(), 0)
+	}
+	interval := cmp.Or(config.GetInterval().AsDuration(), 10*time.Second)
+	if ms, set := eds.RuntimeInteger(runtime["outlier_detection.interval_ms"]); set {
+		interval = time.Duration(ms) * time.Millisecond
+	}
+	statistical := func(name string, enforcing uint64, minimumHosts *wrapperspb.UInt32Value, volume uint64) {
+		if !ok && enforcing > 0 && uint64(serving) >= get(name+"_minimum_hosts", minimumHosts, 5) {
+			t, ok = Trigger{Name: name, Volume: max(volume, 1), Delay: time.Duration(float64(interval) * tries(enforcing))}, true
+		}
+	}
+	statistical("failure_percentage", byFailure, config.GetFailurePercentageMinimumHosts(), get("failure_percentage_request_volume", config.GetFailurePercentageRequestVolume(), 50))
+	// A success rate of 0 is more than k standard deviations below the mean only if live > k² × dead.
+	if k := float64(get("success_rate_stdev_factor", config.GetSuccessRateStdevFactor(), 1900)) / 1000; float64(serving-dead) > k*k*float64(dead) {
+		statistical("success_rate", bySuccess, config.GetSuccessRateMinimumHosts(), get("success_rate_request_volume", config.GetSuccessRateRequestVolume(), 100))
+	}
+	return t, ok
+}

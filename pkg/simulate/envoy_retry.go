@@ -1,0 +1,161 @@
+package simulate
+
+import (
+	"math"
+	"slices"
+	"strings"
+
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	"google.golang.org/protobuf/types/known/wrapperspb"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/retry"
+	"github.com/edsctl/edsctl/pkg/lb/envoy"
+)
+
+// RetryPolicy is what Envoy does with a request when a host refuses the connection. The zero value does not retry.
+type RetryPolicy = retry.Policy
+
+// addRetries adds the retries to the attempts of the endpoints.
+func (s *run) addRetries() {
+	r, a := s.result, &s.arrival
+	policy := a.Retry
+	if a.Cluster == "" || a.direct {
+		policy = ownRetryPolicy(s.cluster(), a.aggregate)
+	}
+	if !slices.ContainsFunc(r.Endpoints, func(e Endpoint) bool { return e.Share > 0 && e.refuses() }) {
+		s.noteRetryLimits(&RetryPolicy{})
+		return
+	}
+	s.noteRetryLimits(&policy)
+	if r.Policy == string(envoy.LeastRequest) {
+		r.note(codeOutcome, "under load, least_request sends more than this to hosts that refuse connections, because they have no active requests")
+	}
+	switch {
+	case policy.Inactive != "":
+		r.note(codeOutcome, "refused connections are not retried: %s", policy.Inactive)
+	case policy.Retries == 0 && (a.Cluster == "" || a.direct):
+		r.ask(diag.NeedsRoute, codeOutcome, "the outcome is without retries, because those depend on the route")
+	}
+	if policy.Retries == 0 || a.retriedByAggregate {
+		return
+	}
+	hosts, attempts := retryHosts(r.Endpoints), make([]float64, len(r.Endpoints))
+	if r.pick != nil && policy.UpdateFrequency > 0 {
+		r.note(codeOutcome, "previous_priorities has no effect under ring_hash and maglev")
+	}
+	if r.pick != nil && !a.RandomHash {
+		s.retryWithHash(&policy, hosts, attempts)
+		for i := range attempts {
+			r.Endpoints[i].Attempts += (1 - r.Dropped) * attempts[i]
+		}
+		return
+	}
+	b := &retry.Balancer{Hosts: hosts, Pools: func(l *retry.Loads) []retry.Pool {
+		if l == nil {
+			l = &retry.Loads{}
+		}
+		return []retry.Pool{{Weight: 1, Shares: s.model.SharesAt(l.Healthy, l.Degraded)}}
+	}}
+	if r.pick == nil {
+		b.Availability = s.availability
+	}
+	for i, n := range r.retryIndependently(&policy, b, r.Policy) {
+		r.Endpoints[i].Attempts = (1 - r.Dropped) * n
+	}
+}
+
+// ownRetryPolicy returns the policy for requests without a route: that of the aggregate cluster, or else the cluster's.
+func ownRetryPolicy(cluster, aggregate *clusterv3.Cluster) RetryPolicy {
+	if aggregate != nil {
+		cluster = aggregate
+	}
+	config := envoyapi.HTTPOptions(cluster).GetRetryPolicy()
+	if len(config.GetRetriableRequestHeaders()) > 0 {
+		return RetryPolicy{}
+	}
+	return retry.Read(config, retry.Request{})
+}
+
+func retryHosts(endpoints []Endpoint) []retry.Host {
+	hosts := make([]retry.Host, len(endpoints))
+	for i := range endpoints {
+		hosts[i] = retry.Host{Dead: endpoints[i].refuses(), Priority: int(endpoints[i].Priority)}
+	}
+	return hosts
+}
+
+// retryWithHash adds the retries of requests that keep their hash from one attempt to the next.
+func (s *run) retryWithHash(policy *RetryPolicy, hosts []retry.Host, attempts []float64) {
+	if hash := s.arrival.Hash; hash != nil {
+		selection := func(n uint32) int { return s.model.PickRetry(*hash, n, func(int) bool { return true }) }
+		policy.FollowHash(hosts, selection, 1, attempts)
+		return
+	}
+	s.result.note(codeOutcome, "the outcome assumes that requests carry varying values of what hash_policy reads, so a retry has the same hash")
+	for selection, share := range s.model.Selections(uint32(policy.Reselections), func(i int) bool { return hosts[i].Dead }) {
+		policy.FollowHash(hosts, selection, share, attempts)
+	}
+}
+
+// retryIndependently returns the attempts by host, and notes what they assume. balancing names the load balancing policies.
+func (r *Result) retryIndependently(policy *RetryPolicy, b *retry.Balancer, balancing string) []float64 {
+	if balancing != string(envoy.Random) {
+		r.note(codeOutcome, "each attempt is assumed to pick its host independently, as under concurrent load")
+	}
+	attempts, exact := policy.Independent(b)
+	if !exact {
+		r.note(codeOutcome, "the outcome is an estimate, because retries can take too many different paths")
+	}
+	return attempts
+}
+
+// noteRetryLimits names the settings that can change the outcome and are not modelled.
+func (s *run) noteRetryLimits(policy *RetryPolicy) {
+	if s.detection.Unreachable == 0 && policy.Retries == 0 {
+		return
+	}
+	names := slices.Clone(policy.Unmodelled)
+	priority := corev3.RoutingPriority_DEFAULT
+	if s.arrival.HighPriority {
+		priority = corev3.RoutingPriority_HIGH
+	}
+	for _, c := range []*clusterv3.Cluster{s.arrival.aggregate, s.cluster()} {
+		names = appendMissing(names, breakerNames(c, priority, policy.Retries > 0 && !s.arrival.TCP)...)
+	}
+	if s.detection.Unreachable > 0 && len(s.cluster().GetOutlierDetection().GetMonitors()) > 0 {
+		names = append(names, "outlier_detection.monitors")
+	}
+	if _, set := s.runtime()["upstream.use_retry"]; set && policy.Retries > 0 {
+		names = append(names, "upstream.use_retry")
+	}
+	if len(names) > 0 {
+		s.result.note("outcome-unmodelled", "these settings can change the outcome and are not modelled: %s", strings.Join(names, ", "))
+	}
+}
+
+// breakerNames returns the circuit breakers that a cluster sets. Istio sets them to the maximum to turn them off.
+func breakerNames(c *clusterv3.Cluster, priority corev3.RoutingPriority, retries bool) (names []string) {
+	thresholds := c.GetCircuitBreakers().GetThresholds()
+	i := slices.IndexFunc(thresholds, func(t *clusterv3.CircuitBreakers_Thresholds) bool { return t.GetPriority() == priority })
+	if i < 0 {
+		return nil
+	}
+	t := thresholds[i]
+	add := func(name string, limit *wrapperspb.UInt32Value) {
+		if limit != nil && limit.GetValue() != math.MaxUint32 {
+			names = append(names, "the circuit breaker "+name)
+		}
+	}
+	add("max_connections", t.GetMaxConnections())
+	add("max_pending_requests", t.GetMaxPendingRequests())
+	add("max_requests", t.GetMaxRequests())
+	if retries && t.GetRetryBudget() != nil {
+		names = append(names, "retry_budget")
+	} else if retries {
+		add("max_retries", t.GetMaxRetries())
+	}
+	return names
+}
