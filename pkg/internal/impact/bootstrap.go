@@ -33,6 +33,8 @@ func (c *comparison) compareBootstraps(p proxyPair) {
 			change := c.changeOf(diff.Bootstrap, &d, was, now)
 			if p.New.Complete() && (d.Through("node") && d.Through("locality") || d.Through("local_cluster_name")) {
 				change.Effect = diff.Computed
+			} else if d.Through("node") && c.was.dumped(p.Old) && c.now.dumped(p.New) { // they show what each node was sent
+				change.Effect = diff.NoEffect
 			}
 			r.Changes = append(r.Changes, change)
 		}

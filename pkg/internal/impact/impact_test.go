@@ -179,6 +179,9 @@ func TestFiles(t *testing.T) {
 		template   = "static_resources:\n  clusters:\n  {{- range .Values.envoy.clusters }}\n  - name: {{ . }}\n  {{- end }}\n"
 	)
 	lua := withFilter("envoy.extensions.filters.http.lua.v3.Lua, default_source_code: {filename: /etc/envoy/f.lua}")
+	dump := func(id string) files {
+		return files{"d.json": `{"configs": [{"@type": "type.googleapis.com/envoy.admin.v3.BootstrapConfigDump", "bootstrap": {"node": {"id": "` + id + `"}}}]}`}
+	}
 	chart := func(values string) files {
 		return files{"Chart.yaml": "name: c", "templates/envoy.yaml": template, "values.yaml": values}
 	}
@@ -210,6 +213,8 @@ func TestFiles(t *testing.T) {
 			"Istio object", files{"v.yaml": "apiVersion: networking.istio.io/v1\nkind: VirtualService\nspec: {hosts: [a]}"},
 			files{"v.yaml": "apiVersion: networking.istio.io/v1\nkind: VirtualService\nspec: {hosts: [b]}"}, "mesh-object:v.yaml",
 		},
+		{"node", files{"e.yaml": lua}, files{"e.yaml": strings.Replace(lua, "id: proxy", "id: other", 1)}, "node.id:bootstrap"},
+		{"dumps of two nodes", dump("a"), dump("b"), "no effect"},
 		{"unrelated file", files{"v.yaml": "a: 1"}, files{"v.yaml": "a: 2"}, "same"},
 	} {
 		if got := outcome(compareFiles(t, c.before, c.after)); got != c.want {
