@@ -136,7 +136,15 @@ func changesResources(kustomization document.Node) bool {
 // decode returns an object with the defaults that the API server fills in. It returns nil for one that is left out.
 func (c *cluster) decode(o *Object, namespace string) typed {
 	t := newTyped(o)
-	if t == nil {
+	switch {
+	case t != nil:
+	case o.APIVersion == "" || o.Kind == "":
+		c.refuse(o, "it needs an apiVersion and a kind")
+		return nil
+	case o.group() == groupIstio && !o.is(groupIstio, "VirtualService", "Gateway", "WorkloadGroup", "ProxyConfig"):
+		c.refuse(o, fmt.Sprintf("%s has no kind %q", groupIstio, o.Kind))
+		return nil
+	default:
 		return nil
 	}
 	if o.Namespace = cmp.Or(o.Namespace, namespace); o.is(groupCore, "Node", "Namespace") {

@@ -67,7 +67,7 @@ func (o *Object) is(group string, kinds ...string) bool {
 // ref returns NAMESPACE/NAME.
 func (o *Object) ref() string { return strings.TrimPrefix(o.Namespace+"/"+o.Name, "/") }
 
-func (o *Object) String() string { return o.Kind + " " + o.ref() }
+func (o *Object) String() string { return cmp.Or(o.Kind, "object") + " " + o.ref() }
 
 // withPlace is String with the file and line.
 func (o *Object) withPlace() string {
@@ -133,7 +133,8 @@ func (m *Manifest) add(n document.Node, apiVersion, kind string) {
 	apiVersion, kind = cmp.Or(text(n, "apiVersion"), apiVersion), cmp.Or(text(n, "kind"), kind)
 	itemKind, isList := strings.CutSuffix(kind, "List")
 	switch {
-	case apiVersion == "" || kind == "":
+	case apiVersion == "" && kind == "":
+	case (apiVersion == "" || kind == "") && (text(n, "metadata", "name") == "" || !child(n, "spec").IsValid()): // such as a Chart.yaml
 	case isList:
 		for _, item := range items(child(n, "items")) {
 			m.add(item, apiVersion, itemKind)

@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
+	"sync"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
@@ -141,8 +143,13 @@ func (w *Workspace) Untranslated(f *File) (text []byte, ok bool) {
 // addSidecar adds a generated file. What it lacks is stated by the translation's notes.
 func (inv *Inventory) addSidecar(f *File) error {
 	own := &Inventory{Files: []*File{f}}
+	if len(f.Configs) == 0 {
+		return fmt.Errorf("%s: the output of edsctl-istio cannot be read; it may exceed --max-bytes", f.Name)
+	}
 	err := own.add(f)
 	own.Notes = nil
+	// A flow needs only the verdicts on its listener and routes, and judging every cluster takes long in a large mesh.
+	own.configs[f.Name].report = sync.OnceValue(func() validate.Report { return validate.RunFile(&eds.File{Configs: f.Configs}, f.Profile.Validation) })
 	own.Assignments = slices.DeleteFunc(own.Assignments, func(a Assignment) bool { return istio.IsBuiltIn(a.Name) })
 	for _, d := range f.Deployments.Deployments {
 		if slices.Contains(f.Bootstraps(), d.Bootstrap) {
