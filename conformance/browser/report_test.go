@@ -153,7 +153,7 @@ func testFleet(t *testing.T, b browser) {
 	equal(t, "cross-zone", b.labelled()["Cross-zone"], r.Fleet.CrossZone)
 	equal(t, "shares", b.column("Endpoints", "share"), shares(r))
 	equal(t, "failures", b.texts(b.cells("Failures", "failure", "td")), each(r.Failures, func(f simulate.Failure) string { return f.Name }))
-	equal(t, "to dead", b.column("Failures", "to dead"), each(r.Failures, func(f simulate.Failure) float64 { return f.ToDead }))
+	equal(t, "to dead", b.column("Failures", "to dead hosts"), each(r.Failures, func(f simulate.Failure) float64 { return f.ToDead }))
 	equal(t, "hottest", b.column("Failures", "requests/s"), each(r.Failures, func(f simulate.Failure) float64 { return f.Hottest.Rate }))
 	sources := b.texts(b.cells("Traffic between", "from", "td"))
 	for _, flow := range r.Fleet.Matrix {

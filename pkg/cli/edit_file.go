@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/rewrite"
 	"github.com/edsctl/edsctl/pkg/internal/textedit"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
+	"github.com/edsctl/edsctl/pkg/render"
 )
 
 // editedFile is a file that edit, format or validate --fix is working on.
@@ -85,15 +86,7 @@ func printDiff(env *Env, name string, before, after []byte) error {
 func (t *editedFile) printFindings(w io.Writer, findings []diag.Finding, data []byte) {
 	var lines workspace.Lines
 	lines.Add(t.Name, data)
-	for _, f := range findings {
-		printLine(w, "%s:%s: %s: %s [%s]", f.File, f.Span.Start, f.Severity, f.Message, f.Rule)
-		if line, ok := lines.Line(f.File, f.Span.Start.Line); ok {
-			fmt.Fprintf(w, "  %d | %s\n", f.Span.Start.Line, line)
-		}
-		if f.Hint != "" {
-			printLine(w, "  hint: %s", f.Hint)
-		}
-	}
+	_ = render.Findings(w, findings, lines.Line, render.Options{Width: t.env.width(w)}) // as for any other message
 }
 
 // printLine prints exactly one line, even if the arguments contain line breaks.

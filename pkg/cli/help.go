@@ -131,6 +131,7 @@ write files have no variable.
 	b.WriteString(`
 Also read:
   NO_COLOR, CLICOLOR, CLICOLOR_FORCE, TERM    with --color auto
+  COLUMNS                                     the width of tables and snippets
   XDG_CONFIG_HOME                             the user's configuration folder (Linux)
   GRPC_XDS_BOOTSTRAP, GRPC_EXPERIMENTAL_*     as gRPC reads them`)
 	return b.String()

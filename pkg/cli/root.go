@@ -130,6 +130,9 @@ func newRoot(env *Env) *cobra.Command {
 		Short: "Validate, simulate, fetch and edit Envoy endpoint assignments",
 		Long: `edsctl tells you what Envoy and gRPC will do with endpoint assignments (ClusterLoadAssignment, EDS): whether they accept
 them, and where the traffic goes. It does not need either to be installed.`,
+		Example: `  edsctl validate deploy/
+  edsctl diff --base origin/main --max-shift 10%
+  edsctl simulate --fail zone=a --compare envoy.yaml`,
 		Args: unknownCommand,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if version {
@@ -147,7 +150,7 @@ them, and where the traffic goes. It does not need either to be installed.`,
 	root.CompletionOptions.DisableDefaultCmd = true
 	root.PersistentFlags().SortFlags = true
 	addColorFlag(root)
-	root.PersistentFlags().BoolP("help", "h", false, "show help")
+	root.PersistentFlags().BoolP("help", "h", false, "show help; -h is the short version")
 	root.Flags().BoolVar(&version, "version", false, "print the version")
 	noEnv(root.Flags(), "version")
 	root.SetHelpFunc(printHelp)

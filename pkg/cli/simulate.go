@@ -43,11 +43,12 @@ type simulateOptions struct {
 func newSimulateCmd(env *Env) *cobra.Command {
 	var o simulateOptions
 	cmd := &cobra.Command{
-		Use:   "simulate PATH...",
+		Use:   "simulate [PATH...]",
 		Short: "Compute how much traffic each endpoint gets, and why",
 		Long: `Compute the share of requests that each priority, locality and endpoint
 receives, and the share that is dropped or finds no endpoint. Shares are exact
-long-run averages; --requests also runs the client's own pick algorithms.
+long-run averages; --requests also runs the client's own pick algorithms. Without
+a path, it reads the current directory.
 
 Load balancing settings come from the assignment's cluster or from --cluster.
 Flags override them. The what-if flags --set-health, --set-weight, --fail and
@@ -66,22 +67,19 @@ priority or endpoint in turn and ranks the outcomes.
 Exits 1 if the client rejects an assignment, an assertion is false, or a host
 exceeds --capacity.`,
 		Example: `  edsctl simulate envoy.yaml
-  edsctl simulate --client all --name backend envoy.yaml
+  edsctl simulate --fail zone=a=50% --compare envoy.yaml
   edsctl simulate --route example.com/api --request-header x-user=7 envoy.yaml
   edsctl simulate admin://127.0.0.1:9901/backend
-  edsctl simulate --fail zone=a=50% --compare envoy.yaml
+  edsctl simulate --client all --name backend envoy.yaml
   edsctl simulate --sweep zone=a -o html=report.html envoy.yaml
   edsctl simulate --fleet --failures zone --rps 9000 --capacity 800 envoy.yaml
   edsctl simulate --workload shop/web --route cart.shop:8080/ manifests/
   edsctl simulate --assert 'share("zone=a") <= 0.5' envoy.yaml`,
 		GroupID: groupCheck,
-		Args: func(cmd *cobra.Command, args []string) error {
-			if len(o.callerFiles) > 0 {
-				return nil
-			}
-			return atLeastOne("path")(cmd, args)
-		},
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if len(args) == 0 && len(o.callerFiles) == 0 {
+				args = []string{"."}
+			}
 			if err := o.resolveCallers(cmd); err != nil {
 				return err
 			}
@@ -240,7 +238,7 @@ func renderOptions(cmd *cobra.Command, env *Env) func(target) render.Options {
 	return func(t target) render.Options {
 		return render.Options{
 			Color: t.file == "" && useColor(cmd, env, env.Stdout), Terminal: t.file == "" && isTerminal(env.Stdout),
-			Version: env.Version.Number, ShowAll: showAll,
+			Version: env.Version.Number, ShowAll: showAll, Width: env.widthOf(t),
 		}
 	}
 }

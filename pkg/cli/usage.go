@@ -10,7 +10,11 @@ import (
 )
 
 // printHelp prints a command's description and usage. Main reports write errors.
-func printHelp(cmd *cobra.Command, _ []string) {
+func printHelp(cmd *cobra.Command, args []string) {
+	if wantsBriefHelp(cmd, args) {
+		_, _ = io.WriteString(cmd.OutOrStdout(), briefHelp(cmd))
+		return
+	}
 	fmt.Fprintln(cmd.OutOrStdout(), wrapDescription(cmp.Or(cmd.Long, cmd.Short)))
 	if cmd.Runnable() {
 		fmt.Fprint(cmd.OutOrStdout(), "\n", cmd.UsageString())

@@ -186,7 +186,7 @@ func (o *validateOptions) report(ctx context.Context, env *Env, result *render.V
 	}
 	targets := slices.DeleteFunc(slices.Clone(o.outputs), func(t target) bool { return t.file != "" && !complete })
 	err := writeTargets(ctx, env, targets, result.Write, func(t target) render.Options {
-		return render.Options{Color: t.file == "" && o.color, Version: env.Version.Number, FailOn: o.failOn, ShowAll: o.showAll, Quiet: o.quiet}
+		return render.Options{Color: t.file == "" && o.color, Version: env.Version.Number, FailOn: o.failOn, ShowAll: o.showAll, Quiet: o.quiet, Width: env.widthOf(t)}
 	})
 	if err != nil {
 		return err

@@ -22,7 +22,7 @@ const maxShifts = 20
 func diffText(w io.Writer, d *Diff, o Options) error {
 	groups := d.groups()
 	t := diffWriter{
-		simulationWriter: simulationWriter{Writer: bufio.NewWriter(w), palette: palette(o.Color), showAll: o.ShowAll},
+		simulationWriter: simulationWriter{Writer: bufio.NewWriter(w), palette: palette(o.Color), showAll: o.ShowAll, width: o.Width},
 		notComputed:      len(groups.notComputed) > 0,
 	}
 	if d.Gate != nil {
@@ -126,8 +126,8 @@ func (t *diffWriter) traffic(s *diff.Traffic) {
 	t.notes(s.Notes)
 }
 
-// shiftNameWidth leaves room for the three columns of numbers within the page.
-const shiftNameWidth = 42
+// shiftFiguresWidth is the room that the indent and the three columns of numbers need.
+const shiftFiguresWidth = 29
 
 func (t *diffWriter) shifts(rows []shiftRow) {
 	if len(rows) == 0 {
@@ -135,16 +135,23 @@ func (t *diffWriter) shifts(rows []shiftRow) {
 	}
 	out := plainTable("  ", "")
 	out.SetColumnConfigs([]table.ColumnConfig{
-		{Number: 1, WidthMax: shiftNameWidth, WidthMaxEnforcer: text.WrapHard},
 		{Number: 2, Align: text.AlignRight, AlignHeader: text.AlignRight},
 		{Number: 3, Align: text.AlignRight, AlignHeader: text.AlignRight},
 		{Number: 4, Align: text.AlignRight, AlignHeader: text.AlignRight},
 	})
 	out.AppendHeader(table.Row{"", "before", "after", "change"})
-	for _, r := range rows {
-		out.AppendRow(table.Row{printable(r.name), percent(r.Before), percent(r.After), signed(r.Delta)})
+	above := make([]string, 1+len(rows))
+	for i, r := range rows {
+		var name string
+		above[1+i], name = t.rowName(printable(r.name), t.tableWidth()-shiftFiguresWidth)
+		out.AppendRow(table.Row{name, percent(r.Before), percent(r.After), signed(r.Delta)})
 	}
-	t.render(out)
+	for i, line := range tableLines(out) {
+		if above[i] != "" {
+			t.printf("  %s\n", above[i])
+		}
+		t.printf("%s\n", line)
+	}
 }
 
 // signed is a difference of shares in percentage points: two decimals, more for one that is smaller.

@@ -5,10 +5,6 @@ import (
 	"fmt"
 	"math"
 	"strconv"
-	"strings"
-
-	"github.com/jedib0t/go-pretty/v6/table"
-	"github.com/jedib0t/go-pretty/v6/text"
 
 	"github.com/edsctl/edsctl/pkg/internal/htmlreport"
 )
@@ -75,44 +71,6 @@ func (g grid) truncated(showAll bool) grid {
 		g.rows, g.footer = g.rows[:maxGridRows], fmt.Sprintf("... %d more (--show-all)", len(g.rows)-maxGridRows)
 	}
 	return g
-}
-
-func (t *simulationWriter) grid(g grid) {
-	out := plainTable("", "  ")
-	var header table.Row
-	var configs []table.ColumnConfig
-	for i, title := range g.header {
-		header = append(header, printable(title))
-		if g.isNumeric(i) {
-			configs = append(configs, table.ColumnConfig{Number: i + 1, Align: text.AlignRight, AlignHeader: text.AlignRight})
-		}
-	}
-	out.AppendHeader(header)
-	out.SetColumnConfigs(configs)
-	for _, cells := range g.rows {
-		row := make(table.Row, len(cells))
-		for i, c := range cells {
-			row[i] = printable(c.text)
-			if c.alert {
-				row[i] = t.paint(printable(c.text), red)
-			}
-		}
-		out.AppendRow(row)
-	}
-	if g.title != "" {
-		t.printf("\n%s\n", t.paint(printable(g.title), bold))
-	}
-	t.render(out)
-	if g.footer != "" {
-		t.printf("%s\n", g.footer)
-	}
-}
-
-// render writes a table without trailing spaces.
-func (t *simulationWriter) render(out table.Writer) {
-	for line := range strings.SplitSeq(out.Render(), "\n") {
-		t.printf("%s\n", strings.TrimRight(line, " "))
-	}
 }
 
 func markdownGrid(b *bufio.Writer, g grid) {

@@ -46,6 +46,7 @@ type Options struct {
 	Color bool
 	// Terminal: the output is a terminal, which shows bars and charts.
 	Terminal bool
+	Width    int    // in columns; 0 if it is not known, as in a pipe
 	ShowAll  bool   // do not fold repeated rows
 	Quiet    bool   // show only findings that fail the run
 	Version  string // of edsctl, for formats that name the tool

@@ -15,7 +15,7 @@ const maxMatrixColumns = 6
 func analysisGrids(r *simulate.Result, named, showAll bool) []grid {
 	var grids []grid
 	if r.Fleet != nil {
-		if len(destinations(r.Fleet)) <= maxMatrixColumns {
+		if len(destinations(r.Fleet)) <= maxMatrixColumns && matrixGrid(r.Fleet).fits(pageWidth) {
 			grids = append(grids, callerGrid(r.Fleet), matrixGrid(r.Fleet))
 		} else {
 			grids = append(grids, callerGrid(r.Fleet), zoneFlowGrid(r.Fleet).truncated(showAll))
@@ -80,7 +80,7 @@ func zoneFlowGrid(f *simulate.Fleet) grid {
 }
 
 func failureGrid(r *simulate.Result) grid {
-	g := grid{title: "Failures, worst first", header: []string{"failure", "lost", "to dead", "hottest survivor", "share"}}
+	g := grid{title: "Failures, worst first", header: []string{"failure", "lost", "to dead hosts", "hottest survivor", "share"}}
 	if r.RPS > 0 {
 		g.header[4] = "requests/s"
 	}

@@ -13,13 +13,14 @@ import (
 // simulationMarkdown writes a heading and a table for each assignment, for reports and pull requests.
 func simulationMarkdown(w io.Writer, s *Simulation, o Options) error {
 	b := bufio.NewWriter(w)
+	s, shared := s.withNotesOnce(o.ShowAll)
 	for i, columns := range s.columnGroups() {
 		if i > 0 {
 			fmt.Fprintln(b)
 		}
 		markdownGroup(b, columns, s.Before != nil, o.ShowAll)
 	}
-	for _, note := range s.Notes {
+	for _, note := range append(shared, s.Notes...) {
 		fmt.Fprintf(b, "\n> %s\n", escapeMarkdown(note))
 	}
 	return b.Flush()

@@ -36,7 +36,7 @@ func verdictSentence(client, verdict, object, message string) string {
 	default:
 		format = "%s crashes on %s"
 	}
-	return joinNonEmpty(": ", fmt.Sprintf(format, clientTitle(client), object), message)
+	return joinNonEmpty(": ", fmt.Sprintf(format, clientTitle(client), object), clientMessage(message))
 }
 
 // headline names the policy of a result, or says why the client does not use the configuration.

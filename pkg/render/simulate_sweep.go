@@ -49,7 +49,7 @@ func (s *Sweeps) Write(w io.Writer, format string, o Options) error {
 	case "csv":
 		return s.csv(w)
 	case "markdown":
-		return s.markdown(w)
+		return s.markdown(w, o)
 	case "html":
 		return s.html(w, o)
 	}
@@ -119,7 +119,8 @@ func shadedRanges(s *simulate.Sweep) [][2]float64 {
 
 // table writes a chart in characters and the points below it.
 func (s *Sweeps) table(w io.Writer, o Options) error {
-	t := simulationWriter{Writer: bufio.NewWriter(w), palette: palette(o.Color)}
+	t := simulationWriter{Writer: bufio.NewWriter(w), palette: palette(o.Color), width: o.Width}
+	s, shared := s.withNotesOnce(o.ShowAll)
 	for i, sweep := range s.Sweeps {
 		if i > 0 {
 			t.printf("\n")
@@ -143,6 +144,7 @@ func (s *Sweeps) table(w io.Writer, o Options) error {
 		t.title(r)
 		t.head(r, nil)
 	}
+	t.sharedNotes(shared)
 	return t.Flush()
 }
 
@@ -268,8 +270,9 @@ func (s *Sweeps) csv(w io.Writer) error {
 	return out.Error()
 }
 
-func (s *Sweeps) markdown(w io.Writer) error {
+func (s *Sweeps) markdown(w io.Writer, o Options) error {
 	b := bufio.NewWriter(w)
+	s, shared := s.withNotesOnce(o.ShowAll)
 	for i, sweep := range s.Sweeps {
 		if i > 0 {
 			fmt.Fprintln(b)
@@ -283,6 +286,9 @@ func (s *Sweeps) markdown(w io.Writer) error {
 	for _, r := range s.Rejected {
 		fmt.Fprintf(b, "\n### %s\n\n", escapeMarkdown(r.Name))
 		markdownHead(b, r, nil)
+	}
+	for _, note := range shared {
+		fmt.Fprintf(b, "\n> %s\n", escapeMarkdown(note))
 	}
 	return b.Flush()
 }

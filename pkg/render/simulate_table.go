@@ -8,24 +8,17 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/jedib0t/go-pretty/v6/table"
-	"github.com/jedib0t/go-pretty/v6/text"
-
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// Widths of the table, which fits 80 columns: names that do not fit are broken.
-const (
-	pageWidth      = 80
-	leastNameWidth = 20
-	barWidth       = 10
-)
+const barWidth = 10
 
 // simulationTable writes for people: what holds for the assignment, then its shares by priority and locality.
 func simulationTable(w io.Writer, s *Simulation, o Options) error {
-	t := simulationWriter{Writer: bufio.NewWriter(w), palette: palette(o.Color), bars: o.Terminal, showAll: o.ShowAll}
+	t := simulationWriter{Writer: bufio.NewWriter(w), palette: palette(o.Color), bars: o.Terminal, showAll: o.ShowAll, width: o.Width}
+	s, shared := s.withNotesOnce(o.ShowAll)
 	groups, hidden := s.columnGroups(), 0
 	if !o.ShowAll {
 		groups, hidden = foldNotApplicable(groups)
@@ -39,6 +32,7 @@ func simulationTable(w io.Writer, s *Simulation, o Options) error {
 	if hidden > 0 {
 		t.printf("\n%s\n", t.paint(plural(hidden, "more cluster")+" without an assignment to simulate; use --show-all to list", dim))
 	}
+	t.sharedNotes(shared)
 	return t.Flush()
 }
 
@@ -61,6 +55,7 @@ type simulationWriter struct {
 	*bufio.Writer // keeps the first error until Flush
 	palette
 	bars, showAll bool
+	width         int // as in Options
 }
 
 func (t *simulationWriter) printf(format string, args ...any) { fmt.Fprintf(t.Writer, format, args...) }
@@ -138,96 +133,59 @@ func (t *simulationWriter) notes(notes []string) {
 	}
 }
 
-// hanging writes a text within the page and indents its later lines further.
-func (t *simulationWriter) hanging(indent, s, color string) {
-	if text.StringWidth(indent+s) > pageWidth {
-		s = text.WrapSoft(s, pageWidth-len(indent)-2)
-	}
-	prefix := indent
-	for line := range strings.SplitSeq(s, "\n") {
-		if line = strings.TrimRight(line, " "); color != "" {
-			line = t.paint(line, color)
-		}
-		t.printf("%s%s\n", prefix, line)
-		prefix = indent + "  "
-	}
-}
-
-// wrapped writes a text within the page, its later lines under the first.
-func (t *simulationWriter) wrapped(prefix, s string) {
-	indent := strings.Repeat(" ", len(prefix))
-	for i, line := range strings.Split(text.WrapSoft(s, pageWidth-len(prefix)), "\n") {
-		if i > 0 {
-			prefix = indent
-		}
-		t.printf("%s%s\n", prefix, strings.TrimRight(line, " "))
-	}
-}
-
-// plainTable is a table without lines; left and right stand beside each cell.
-func plainTable(left, right string) table.Writer {
-	out := table.NewWriter()
-	style := table.StyleDefault
-	style.Options = table.OptionsNoBordersAndSeparators
-	style.Box.PaddingLeft, style.Box.PaddingRight = left, right
-	style.Format.Header = text.FormatDefault
-	out.SetStyle(style)
-	return out
-}
-
-// table writes the tree. One column of shares leaves room for bars; rates and samples are those of the last column.
+// table writes the tree. A row ends in the reason why it gets no requests, or in a bar if there is room for one.
 func (t *simulationWriter) table(columns []column, rows []shareRow, compared bool) {
-	out := plainTable("", "  ")
-	header := table.Row{}
-	for _, title := range shareHeader(columns, compared) {
-		header = append(header, title)
-	}
+	header := shareHeader(columns, compared)
 	header[0] = "endpoint"
-	last := columns[len(columns)-1].result
-	bars := t.bars && len(columns) == 1 && last.RPS == 0 && last.Sample == nil
-	cells := make([]table.Row, len(rows))
-	room := pageWidth
+	cells, widths := make([][]string, len(rows)), make([]int, len(header))
 	for i, row := range rows {
-		cells[i] = t.cells(columns, row, compared, bars)
+		cells[i] = t.cells(columns, row, compared)
 	}
-	for i := 1; i < len(header); i++ {
-		width := text.StringWidthWithoutEscSequences(fmt.Sprint(header[i]))
-		for _, c := range cells {
-			width = max(width, text.StringWidthWithoutEscSequences(fmt.Sprint(c[i])))
+	for _, row := range append(cells, header) {
+		for i := 1; i < len(row); i++ {
+			widths[i] = max(widths[i], displayWidth(row[i]))
 		}
-		room -= width + 2
 	}
-	if bars {
-		room -= barWidth + 2
-	}
+	room := t.tableWidth() - totalWidth(widths)
+	above := make([]string, len(rows))
+	widths[0] = len(header[0])
 	for i, row := range rows {
-		name := wrapName(printable(row.name), 2*row.depth, max(room-2, leastNameWidth))
+		name := strings.Repeat("  ", row.depth) + printable(row.name)
 		if row.depth == 0 {
 			name = t.paint(name, bold)
 		}
-		cells[i][0] = name
-		out.AppendRow(cells[i])
+		above[i], cells[i][0] = t.rowName(name, room)
+		widths[0] = max(widths[0], displayWidth(cells[i][0]))
 	}
-	out.AppendHeader(header)
-	configs := make([]table.ColumnConfig, 0, len(header)+1)
-	for i := range header {
-		c := table.ColumnConfig{Number: i + 1, Align: text.AlignRight, AlignHeader: text.AlignRight}
-		if i < 2 {
-			c.Align, c.AlignHeader = text.AlignLeft, text.AlignLeft
+	spare := room - widths[0] - columnGap
+	last := columns[len(columns)-1].result
+	bars := t.bars && len(columns) == 1 && last.RPS == 0 && last.Sample == nil && spare >= barWidth
+	t.printf("%s\n", alignedRow(header, widths))
+	for i, row := range rows {
+		end, below := "", ""
+		switch {
+		case row.reason != "" && (len(row.reason) <= spare || t.width == 0 && spare < -columnGap): // or is too wide anyway
+			end = t.paint(row.reason, dim)
+		case row.reason != "" && !strings.EqualFold(row.reason, row.health):
+			below = strings.Repeat("  ", row.depth+1) + t.paint(row.reason, dim)
+		case bars:
+			end = t.paint(bar(row.shares[0], barWidth), cyan)
 		}
-		configs = append(configs, c)
+		t.printf("%s\n", joinNonEmpty("\n", above[i], joinNonEmpty("  ", alignedRow(cells[i], widths), end), below))
 	}
-	if bars {
-		configs = append(configs, table.ColumnConfig{Number: len(header) + 1, Align: text.AlignLeft})
-	}
-	out.SetColumnConfigs(configs)
-	t.render(out)
 }
 
-// wrapName breaks a name that is wider than the column, each line indented by its depth in the tree.
-func wrapName(name string, indent, width int) string {
-	prefix := strings.Repeat(" ", indent)
-	return prefix + strings.ReplaceAll(text.WrapHard(name, width-indent), "\n", "\n"+prefix)
+// alignedRow pads the cells of a row of the tree: the name and the health on the right, the numbers on the left.
+func alignedRow(cells []string, widths []int) string {
+	padded := make([]string, len(cells))
+	for i, cell := range cells {
+		if padding := strings.Repeat(" ", widths[i]-displayWidth(cell)); i < 2 {
+			padded[i] = cell + padding
+		} else {
+			padded[i] = padding + cell
+		}
+	}
+	return strings.TrimRight(strings.Join(padded, "  "), " ")
 }
 
 // shareHeader are the titles of the columns of a row; the first is empty.
@@ -288,16 +246,13 @@ func sampledCell(e *simulate.Endpoint, narrow bool) string {
 }
 
 // cells are those of a row but for its name.
-func (t *simulationWriter) cells(columns []column, row shareRow, compared, bars bool) table.Row {
-	cells := table.Row{"", row.health, row.weight}
+func (t *simulationWriter) cells(columns []column, row shareRow, compared bool) []string {
+	cells := []string{"", row.health, row.weight}
 	for i, cell := range shareCells(columns, row, compared) {
 		if i < len(row.shares) && row.shares[i] == 0 {
 			cell = t.paint(cell, dim)
 		}
 		cells = append(cells, cell)
-	}
-	if bars {
-		cells = append(cells, t.paint(bar(row.shares[0], barWidth), cyan))
 	}
 	return cells
 }

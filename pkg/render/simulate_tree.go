@@ -22,6 +22,7 @@ type shareRow struct {
 	health string
 	weight string
 	shares []float64 // by column
+	reason string    // why an endpoint gets no requests
 	// endpoint of the first column that has it; nil above the endpoints.
 	endpoint *simulate.Endpoint
 }
@@ -54,13 +55,17 @@ const foldedHint = "Identical endpoints are folded; --show-all lists them."
 
 // foldedTree is tree with long runs of identical endpoints folded, unless showAll is set.
 func foldedTree(columns []column, compared, showAll bool) (rows []shareRow, folded bool) {
-	rows = tree(columns, compared)
+	if rows = tree(columns, compared); compared {
+		addIdleReasons(rows, columns[1:])
+	} else {
+		addIdleReasons(rows, columns)
+	}
 	if showAll {
 		return rows, false
 	}
 	rows = foldRuns(rows, func(a, b shareRow) bool {
 		return a.endpoint != nil && b.endpoint != nil && a.endpoint.Sampled == nil &&
-			a.health == b.health && a.weight == b.weight && slices.Equal(a.shares, b.shares)
+			a.health == b.health && a.weight == b.weight && a.reason == b.reason && slices.Equal(a.shares, b.shares)
 	}, func(hidden []shareRow) shareRow {
 		row := hidden[0]
 		row.name, folded = fmt.Sprintf("... %d more, each", len(hidden)), true

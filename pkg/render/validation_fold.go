@@ -50,7 +50,7 @@ func (g *findingGroup) repeats(f *diag.Finding) bool {
 }
 
 // foldedLine writes the line that stands for the folded findings of a group.
-func (t *textWriter) foldedLine(folded []*diag.Finding) {
+func (t *textWriter) foldedLine(folded []*diag.Finding, advice string) {
 	if len(folded) == 0 {
 		return
 	}
@@ -58,6 +58,6 @@ func (t *textWriter) foldedLine(folded []*diag.Finding) {
 	if first.Span.IsKnown() {
 		from = ", starting at line " + strconv.Itoa(first.Span.Start.Line)
 	}
-	t.printf("%s: %s of this kind%s (--show-all) %s\n", t.paint(printable(first.File), bold),
-		plural(len(folded), "more "+first.Severity.String()), from, t.paint("["+first.Rule+"]", dim))
+	t.printf("%s: %s of this kind%s%s %s\n", t.paint(printable(first.File), bold),
+		plural(len(folded), "more "+first.Severity.String()), from, advice, t.paint("["+first.Rule+"]", dim))
 }

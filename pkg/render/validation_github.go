@@ -60,11 +60,7 @@ func details(f *diag.Finding) string {
 	lines := []string{f.Message}
 	for _, client := range diag.Clients {
 		if o := f.Clients[client]; o.Effect != diag.None {
-			line := client.String() + ": " + o.Effect.String()
-			if o.Message != "" {
-				line += ": " + o.Message
-			}
-			lines = append(lines, line)
+			lines = append(lines, client.String()+": "+outcomeWords(o))
 		}
 	}
 	if f.Hint != "" {

@@ -214,16 +214,16 @@ func TestMarkedLine(t *testing.T) {
 		{"bad UTF-8", "a\xff: x", span(1, 5, 1, 6), "a\uFFFD: x", "    ^"},
 		{
 			"long line", long, span(1, 301, 1, 304),
-			"…" + strings.Repeat("a", 40) + "BAD" + strings.Repeat("b", 77) + "…", strings.Repeat(" ", 41) + "^^^",
+			"…BAD…", " ^^^",
 		},
 		{
 			"long span", strings.Repeat("a", 500), span(1, 1, 1, 501),
-			strings.Repeat("a", 120) + "…", strings.Repeat("^", 120),
+			strings.Repeat("a", 119) + "…", strings.Repeat("^", 119),
 		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			text, marks := markedLine(lineRunes(tt.line), tt.span)
+			text, marks := markedLine(lineRunes(tt.line), tt.span, snippetWidth)
 			if text != tt.text || marks != tt.marks {
 				t.Errorf("got\n%s\n%s\nwant\n%s\n%s", text, marks, tt.text, tt.marks)
 			}

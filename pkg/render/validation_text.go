@@ -15,7 +15,7 @@ import (
 // validationText writes for people: each finding with its source line, then what the clients do with the assignments
 // that they do not take, then a summary.
 func validationText(w io.Writer, v *Validation, o Options) error {
-	t := textWriter{Writer: bufio.NewWriter(w), palette: palette(o.Color), v: v}
+	t := textWriter{Writer: bufio.NewWriter(w), palette: palette(o.Color), v: v, width: o.Width}
 	findings, otherClients := v.forReview(o)
 	var folded map[*diag.Finding][]*diag.Finding
 	folds := !o.ShowAll && v.Files > 0 // commands that report on no files have no --show-all
@@ -24,7 +24,7 @@ func validationText(w io.Writer, v *Validation, o Options) error {
 	}
 	for _, f := range findings {
 		t.finding(f)
-		t.foldedLine(folded[f])
+		t.foldedLine(folded[f], " (--show-all)")
 	}
 	t.verdicts(o.Quiet, folds)
 	if !o.Quiet {
@@ -33,10 +33,28 @@ func validationText(w io.Writer, v *Validation, o Options) error {
 	return t.Flush()
 }
 
+// Findings writes the findings of a command that has no report, such as an edit, and folds repeated ones. line is as in
+// Validation.
+func Findings(w io.Writer, findings []diag.Finding, line func(file string, line int) (string, bool), o Options) error {
+	t := textWriter{Writer: bufio.NewWriter(w), palette: palette(o.Color), v: &Validation{Line: line}, width: o.Width, brief: true}
+	all := make([]*diag.Finding, len(findings))
+	for i := range findings {
+		all[i] = &findings[i]
+	}
+	shown, folded := fold(all)
+	for _, f := range shown {
+		t.finding(f)
+		t.foldedLine(folded[f], "")
+	}
+	return t.Flush()
+}
+
 type textWriter struct {
 	*bufio.Writer // keeps the first error until Flush
 	palette
-	v *Validation
+	v     *Validation
+	width int  // as in Options
+	brief bool // leave out what the clients do
 
 	last      string // the source line that was shown last: one of megabytes can have thousands of findings
 	lastRunes []rune
@@ -53,14 +71,10 @@ func (t *textWriter) finding(f *diag.Finding) {
 	}
 	for _, client := range diag.Clients {
 		outcome := f.Clients[client]
-		if outcome.Effect == diag.None {
+		if outcome.Effect == diag.None || t.brief {
 			continue
 		}
-		text := outcome.Effect.String()
-		if outcome.Message != "" {
-			text += ": " + t.indented(outcome.Message)
-		}
-		t.printf("%s%s %s\n", indent, t.paint(client.String()+":", bold), text)
+		t.printf("%s%s %s\n", indent, t.paint(client.String()+":", bold), t.indented(outcomeWords(outcome)))
 	}
 	if f.Hint != "" {
 		t.printf("%s%s %s\n", indent, t.paint("hint:", bold, green), t.indented(f.Hint))
@@ -99,7 +113,11 @@ func (t *textWriter) snippet(f *diag.Finding) string {
 	if line != t.last {
 		t.last, t.lastRunes = line, lineRunes(line)
 	}
-	text, marks := markedLine(t.lastRunes, f.Span)
+	width := snippetWidth
+	if t.width > 0 {
+		width = t.width - len(indent+number+" | ")
+	}
+	text, marks := markedLine(t.lastRunes, f.Span, width)
 	t.printf("  %s %s%s\n", t.paint(number, blue), bar, strings.TrimRight(" "+text, " "))
 	t.printf("  %s %s %s\n", strings.Repeat(" ", len(number)), bar, t.paint(marks, bold, green))
 	return indent
@@ -128,7 +146,7 @@ func (t *textWriter) verdicts(quiet, folds bool) {
 			}
 			t.printf("%s: %s: %s", t.paint(place(printable(r.File), r.Start), bold), label(r), t.verdictText(client, verdict))
 			if verdict.Message != "" && !shown[key(i, verdict.Rule)] {
-				t.printf("\n  %s", t.indented(verdict.Message))
+				t.printf("\n  %s", t.indented(clientMessage(verdict.Message)))
 			}
 			t.printf("\n")
 		}
@@ -189,7 +207,11 @@ func (t *textWriter) summary(otherClients int) {
 		t.printf(", %d in the baseline", v.Baselined)
 	}
 	if otherClients > 0 {
-		t.printf("; %d more for other clients (--client all)", otherClients)
+		other := diag.GRPC
+		if v.Clients[0] == diag.GRPC {
+			other = diag.Envoy
+		}
+		t.printf("; %s about %s not shown (use --client all)", plural(otherClients, "finding"), clientTitle(other.String()))
 	}
 	t.printf("\n")
 }

@@ -1,0 +1,124 @@
+package render
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// noted is a part of the output that has notes. Consecutive parts with the same name and place are shown together.
+type noted struct {
+	name, place string
+	notes       diag.Notes // with the advice in their text
+}
+
+// repeatedNote is a note together with everything that it is about.
+type repeatedNote struct {
+	text        string
+	first, last int // parts
+	subjects    []string
+	isSubject   map[string]bool
+	qualified   bool // about a part of a result, such as one of a route's clusters
+}
+
+// notesOnce states each note once: with its part if only that one has it, and otherwise among the shared notes.
+func notesOnce(parts []noted, showAll bool) (own [][]string, shared []string) {
+	var order []*repeatedNote
+	byText := map[string]*repeatedNote{}
+	for i, part := range parts {
+		for _, n := range part.notes {
+			r := byText[n.Text]
+			if r == nil {
+				r = &repeatedNote{text: n.Text, first: i, isSubject: map[string]bool{}}
+				byText[n.Text], order = r, append(order, r)
+			}
+			subject := cmp.Or(n.Subject, part.name)
+			if n.Subject != "" && len(parts) > 1 && !strings.HasPrefix(n.Subject, "cluster ") {
+				subject = n.Subject + " of " + part.name
+			}
+			if !r.isSubject[subject] {
+				r.isSubject[subject], r.subjects = true, append(r.subjects, subject)
+			}
+			r.last, r.qualified = i, r.qualified || n.Subject != ""
+		}
+	}
+	own = make([][]string, len(parts))
+	for _, r := range order {
+		switch first, last := parts[r.first], parts[r.last]; {
+		case first.name != last.name || first.place != last.place:
+			shared = append(shared, r.listed(showAll))
+		case len(r.subjects) > 1:
+			own[r.first] = append(own[r.first], r.listed(showAll))
+		case r.qualified:
+			own[r.first] = append(own[r.first], strings.TrimSuffix(r.subjects[0], " of "+first.name)+": "+r.text)
+		default:
+			own[r.first] = append(own[r.first], r.text)
+		}
+	}
+	return own, shared
+}
+
+// listed returns the note followed by its subjects.
+func (r *repeatedNote) listed(showAll bool) string {
+	const maxSubjects = 5
+	subjects, more := r.subjects, ""
+	if !showAll && len(subjects) > maxSubjects {
+		subjects, more = subjects[:maxSubjects], fmt.Sprintf("; %d more", len(subjects)-maxSubjects)
+	}
+	return fmt.Sprintf("%s (%s%s)", r.text, strings.Join(subjects, "; "), more)
+}
+
+// withNotesOnce returns a copy of the simulation for people, and the notes that several results share.
+func (s *Simulation) withNotesOnce(showAll bool) (*Simulation, []string) {
+	parts := make([]noted, len(s.Results))
+	for i, r := range s.Results {
+		parts[i] = noted{name: cmp.Or(r.Name, "(no name)"), place: where(r)}
+		for j, n := range r.TypedNotes() {
+			if text, ok := strings.CutPrefix(r.Notes[j], n.Subject+": "); ok && n.Subject != "" {
+				parts[i].notes = append(parts[i].notes, diag.Note{Subject: n.Subject, Text: text})
+			} else {
+				parts[i].notes = append(parts[i].notes, diag.Note{Text: r.Notes[j]})
+			}
+		}
+	}
+	own, shared := notesOnce(parts, showAll)
+	out := *s
+	out.Results = slices.Clone(s.Results)
+	for i, r := range s.Results {
+		out.Results[i] = new(*r)
+		out.Results[i].Notes = own[i]
+	}
+	return &out, shared
+}
+
+// withNotesOnce is like that of a Simulation.
+func (s *Sweeps) withNotesOnce(showAll bool) (*Sweeps, []string) {
+	parts := make([]noted, len(s.Sweeps))
+	for i, sweep := range s.Sweeps {
+		parts[i] = noted{name: sweep.Name, place: sweep.File}
+		for _, text := range sweep.Notes {
+			parts[i].notes = append(parts[i].notes, diag.Note{Text: text})
+		}
+	}
+	own, shared := notesOnce(parts, showAll)
+	out := *s
+	out.Sweeps = make([]*simulate.Sweep, len(s.Sweeps))
+	for i, sweep := range s.Sweeps {
+		out.Sweeps[i] = new(*sweep)
+		out.Sweeps[i].Notes = own[i]
+	}
+	return &out, shared
+}
+
+func (t *simulationWriter) sharedNotes(notes []string) {
+	if len(notes) > 0 {
+		t.printf("\n")
+	}
+	for _, note := range notes {
+		t.wrapped("note: ", printable(note))
+	}
+}
