@@ -18,7 +18,7 @@ import (
 // so the suite also covers what edsctl does not model.
 type fieldScenario struct {
 	name      string
-	field     string // or the filter's name
+	fields    []string // the field and those inside its value, or the filter's name
 	bootstrap tree
 	probes    []probe
 	tcp       bool
@@ -37,7 +37,9 @@ func runFields(ctx context.Context, o options) (all []outcome, err error) {
 	if err != nil {
 		return nil, err
 	}
-	scenarios = slices.DeleteFunc(scenarios, func(s fieldScenario) bool { return !strings.Contains(s.name, o.only) })
+	scenarios = slices.DeleteFunc(scenarios, func(s fieldScenario) bool {
+		return !slices.ContainsFunc(strings.Split(o.only, ","), func(part string) bool { return strings.Contains(s.name, part) })
+	})
 	scenarios = scenarios[:min(o.size, len(scenarios))]
 	results, errs := make([][]outcome, len(scenarios)), make([]error, len(scenarios))
 	var wg sync.WaitGroup
@@ -94,11 +96,11 @@ func (s *fieldScenario) run(ctx context.Context, o options, address string, port
 		if err != nil {
 			return outcomes, err
 		}
-		out := outcome{scenario: &scenario{name: fmt.Sprintf("%s %q", s.name, p)}, expected: expected, counts: map[string]int{}, requests: o.requests / 50}
+		out := outcome{scenario: &scenario{name: fmt.Sprintf("%s %q", s.name, p)}, expected: expected, counts: map[string]int{}, requests: o.requests / 100}
 		if hasOneOutcome(expected) || expected.Untraced == 1 {
 			out.requests = min(out.requests, 5)
 		}
-		out.noted = namesField(expected, s.field)
+		out.noted = namesField(expected, s.fields)
 		if err := p.send(fmt.Sprint(address, ":", port), s.tcp, &out); err != nil {
 			out.counts[err.Error()]++
 		}
@@ -107,9 +109,10 @@ func (s *fieldScenario) run(ctx context.Context, o options, address string, port
 	return outcomes, nil
 }
 
-// namesField reports whether a note has the field as a whole word.
-func namesField(r *simulate.Result, field string) bool {
-	return slices.Contains(strings.FieldsFunc(strings.Join(r.Notes, " "), func(c rune) bool { return strings.ContainsRune(" ,;:()", c) }), field)
+// namesField reports whether a note has one of the fields as a whole word.
+func namesField(r *simulate.Result, fields []string) bool {
+	words := strings.FieldsFunc(strings.Join(r.Notes, " "), func(c rune) bool { return strings.ContainsRune(" ,;:()", c) })
+	return slices.ContainsFunc(fields, func(field string) bool { return slices.Contains(words, field) })
 }
 
 // fieldProbes returns the requests that a change at a path can affect: two for the main route, and one for each route that

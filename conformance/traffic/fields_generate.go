@@ -43,7 +43,8 @@ func fieldScenarios(g *generator, port int) (scenarios []fieldScenario, err erro
 				continue
 			}
 			for n, bootstrap := range g.variants(base, s.path, field) {
-				scenarios = append(scenarios, fieldScenario{fmt.Sprintf("%s.%s.%d", s.name, field.Name(), n), string(field.Name()), bootstrap, probes, s.name == "tcp"})
+				names := append(innerFields(at(bootstrap, s.path)[string(field.Name())]), string(field.Name()))
+				scenarios = append(scenarios, fieldScenario{fmt.Sprintf("%s.%s.%d", s.name, field.Name(), n), names, bootstrap, probes, s.name == "tcp"})
 			}
 		}
 	}
@@ -54,10 +55,21 @@ func fieldScenarios(g *generator, port int) (scenarios []fieldScenario, err erro
 				return nil, err
 			}
 			prependFilter(at(base, place[1]), place[2], "added-filter", tree{"@type": "type.googleapis.com/" + message})
-			scenarios = append(scenarios, fieldScenario{strings.TrimPrefix(message, "envoy.extensions."), "added-filter", base, fieldProbes(atCluster), false})
+			scenarios = append(scenarios, fieldScenario{strings.TrimPrefix(message, "envoy.extensions."), []string{"added-filter"}, base, fieldProbes(atCluster), false})
 		}
 	}
 	return scenarios, nil
+}
+
+// innerFields returns the fields that are set in a message, except those whose names are ordinary words.
+func innerFields(value any) (names []string) {
+	object, _ := value.(tree)
+	for name := range object {
+		if strings.Contains(name, "_") {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 // filterTypes lists the first message of each filter's package. It leaves out the filters that ask a cloud for credentials,
@@ -195,9 +207,22 @@ func (g *generator) messageValue(message protoreflect.MessageDescriptor, depth i
 	for i := range message.Fields().Len() {
 		if field := message.Fields().Get(i); g.chance(density) {
 			if value := g.fieldValue(field, depth+1); value != nil {
-				setField(object, field, value)
+				setField(object, field, workable(field, value))
 			}
 		}
 	}
 	return object
+}
+
+// workable replaces a value that meets the API's constraints, but with which no request or response could be recognized.
+func workable(field protoreflect.FieldDescriptor, value any) any {
+	switch name := field.Name(); {
+	case name == "key" && value == "/api": // not a header name
+		return "x-a"
+	case name == "keepalive_probes" && value == 251, name == "max_headers_count" && value == 1: // beyond the kernel, or the backends' response
+		return 30
+	case name == "response_body":
+		return "fault filter abort"
+	}
+	return value
 }

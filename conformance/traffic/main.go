@@ -41,7 +41,7 @@ func main() {
 	flag.IntVar(&o.requests, "requests", 20_000, "requests of a scenario")
 	flag.IntVar(&o.keys, "keys", 5_000, "keys of a scenario with a hash policy")
 	flag.IntVar(&o.grpcRequests, "grpc-requests", 4_000, "RPCs of a scenario for grpc-go")
-	flag.StringVar(&o.only, "only", "", "run the scenarios whose name has this in it")
+	flag.StringVar(&o.only, "only", "", "run the scenarios whose name has this in it; the fields suite takes a list with commas")
 	flag.BoolVar(&o.verbose, "v", false, "print every scenario")
 	flag.StringVar(&o.suites, "suites", "", "suites to run, as NAME[=SCENARIOS],... (default: all)")
 	flag.Parse()

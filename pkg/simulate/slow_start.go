@@ -45,7 +45,7 @@ func (s *run) applyAges(in *envoy.Input, names resolved) {
 	case aged:
 		s.result.note("slow-start", "slow start lasts %s; endpoints without --age are assumed to be older than that", window)
 	default:
-		s.result.ask(diag.NeedsAges, "slow-start", "slow start: these shares apply once every endpoint has been healthy for %s; newer endpoints get less", window)
+		s.result.ask(diag.NeedsAges, "slow-start", "slow start: these shares apply once every endpoint has been healthy for %s (slow_start_window); newer endpoints get less", window)
 	}
 }
 

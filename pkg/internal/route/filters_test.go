@@ -41,6 +41,8 @@ func TestHeadersBeforeRouting(t *testing.T) {
 		{underscore + "DROP_HEADER}", "x_u", "h x_u=1", "a=100"},
 		{underscore + "REJECT_REQUEST}", "x_u", "h x_u=1", "local=100"},
 		{underscore + "REJECT_REQUEST}", "x-u", "h x-u=a_b", "seen=100"},
+		{"common_http_protocol_options: {max_headers_count: 2}", "x", "h x=1", "seen=100"},
+		{"common_http_protocol_options: {max_headers_count: 2}", "x", "h x=1 y=1", "local=100"},
 		{"", caller, "h " + caller + "=c", "seen=100"},
 		{edge, caller, "h " + caller + "=c", "a=100"},
 		{"", "x-envoy-retry-on", "h x-envoy-retry-on=5xx", "a=100"},

@@ -19,16 +19,20 @@ func (r *received) remove(names ...string) {
 	r.headers = slices.DeleteFunc(r.headers, func(h Header) bool { return slices.Contains(names, h[0]) })
 }
 
-// checkUnderscores applies headers_with_underscores_action.
-func (c *chain) checkUnderscores(r *received) {
+// checkHeaders applies headers_with_underscores_action and max_headers_count.
+func (c *chain) checkHeaders(r *received) {
+	options := c.HTTP.GetCommonHttpProtocolOptions()
 	underscored := func(h Header) bool { return strings.Contains(h[0], "_") }
-	switch c.HTTP.GetCommonHttpProtocolOptions().GetHeadersWithUnderscoresAction() {
+	switch options.GetHeadersWithUnderscoresAction() {
 	case corev3.HttpProtocolOptions_DROP_HEADER:
 		r.headers = slices.DeleteFunc(r.headers, underscored)
 	case corev3.HttpProtocolOptions_REJECT_REQUEST:
 		if slices.ContainsFunc(r.headers, underscored) {
 			r.answer = reply("headers_with_underscores_action", "underscore in a header name", "status 400")
 		}
+	}
+	if limit := options.GetMaxHeadersCount(); limit != nil && len(r.headers)+1 > int(limit.GetValue()) { // with the host
+		r.answer = reply("max_headers_count", "too many headers", "status 431")
 	}
 }
 

@@ -118,7 +118,7 @@ func (c *chain) receive(r Request, client diag.Client) *received {
 	if out.path, answer = normalizePath(path, c.HTTP); answer != "" {
 		out.answer = reply("path_with_escaped_slashes_action", "escaped slash", answer)
 	}
-	c.checkUnderscores(out)
+	c.checkHeaders(out)
 	c.readUpgrade(out, r.Method)
 	c.removeInternalHeaders(out)
 
