@@ -20,6 +20,7 @@ func (s *run) noteUnmodelled(config *eds.PolicyConfig) {
 		s.result.note("override_host", "override_host lets a request name its endpoint in %s; the shares are for requests that do not", strings.Join(s.overrideSources(), " or "))
 	}
 	s.noteLoadReports(config)
+	s.noteMissingHostnames(config.Picker().Hash)
 	names = slices.Concat(names, fieldclass.UnmodelledFilters(c.GetFilters()), fieldclass.UnmodelledFilters(envoyapi.HTTPOptions(c).GetHttpFilters()))
 	if len(names) > 0 {
 		s.result.note("unmodelled", "these settings can change the shares and are not modelled: %s", strings.Join(names, ", "))
@@ -37,6 +38,24 @@ func (s *run) overrideSources() (sources []string) {
 		return true
 	})
 	return sources
+}
+
+// noteMissingHostnames gives the cause of the hash ties between endpoints that are hashed by an empty hostname.
+func (s *run) noteMissingHostnames(hash *eds.HashConfig) {
+	if hash == nil || !hash.UseHostname || s.kind == kindStrictDNS {
+		return
+	}
+	unnamed := 0
+	for _, group := range s.assignment().GetEndpoints() {
+		for _, e := range group.GetLbEndpoints() {
+			if e.GetEndpoint().GetHostname() == "" && hashKey(e.GetMetadata()) == "" {
+				unnamed++
+			}
+		}
+	}
+	if unnamed > 1 {
+		s.result.note("hash-tie", "use_hostname_for_hashing gives the same hash key to the %d endpoints without a hostname", unnamed)
+	}
 }
 
 func (s *run) noteLoadReports(config *eds.PolicyConfig) {

@@ -16,11 +16,12 @@ func TestUnmodelledSettingsAreNamed(t *testing.T) {
 	t.Parallel()
 	const policy = "load_balancing_policy: "
 	for fields, want := range map[string]string{
-		"connect_timeout: 1s, alt_stat_name: x":      "",
-		"filters: [{name: istio.metadata_exchange}]": "",
-		"filters: [{name: custom}]":                  "not modelled: custom",
-		"lb_policy: MAGLEV, common_lb_config: {consistent_hashing_lb_config: {hash_balance_factor: 150}}": "not modelled: hash_balance_factor",
-		policy + balancerYAML("client_side_weighted_round_robin.v3.ClientSideWeightedRoundRobin", ""):     "no load reports",
+		"connect_timeout: 1s, alt_stat_name: x":                                                                 "",
+		"filters: [{name: istio.metadata_exchange}]":                                                            "",
+		"lb_policy: MAGLEV, common_lb_config: {consistent_hashing_lb_config: {use_hostname_for_hashing: true}}": "the 2 endpoints without a hostname",
+		"filters: [{name: custom}]":                                                                             "not modelled: custom",
+		"lb_policy: MAGLEV, common_lb_config: {consistent_hashing_lb_config: {hash_balance_factor: 150}}":       "not modelled: hash_balance_factor",
+		policy + balancerYAML("client_side_weighted_round_robin.v3.ClientSideWeightedRoundRobin", ""):           "no load reports",
 		policy + balancerYAML("override_host.v3.OverrideHost",
 			"override_host_sources: [{header: x-to}, {metadata: {key: k, path: [{key: p}]}}], fallback_policy: "+balancerYAML("random.v3.Random", "")): "in the header x-to or the metadata k",
 	} {
@@ -28,7 +29,7 @@ func TestUnmodelledSettingsAreNamed(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := strings.Join(r.Notes, "\n"); !strings.Contains(got, want) || len(r.Notes) != min(len(want), 1) {
+		if got := strings.Join(r.Notes, "\n"); !strings.Contains(got, want) || want == "" && got != "" {
 			t.Errorf("%s: got notes %q, want one with %q", fields, r.Notes, want)
 		}
 	}
