@@ -96,6 +96,7 @@ typed_dns_resolver_config:
 		{name: "no listeners", state: "stale", reason: "not_received LDS", setUp: func(r *rig) { r.serve(lds).start() }},
 		{name: "no routes", state: "stale", reason: "not_received main", setUp: func(r *rig) { r.serve(rds).start() }},
 		{name: "no routes, Istio's stats_matcher", state: "stale", reason: "not_received main", setUp: func(r *rig) { r.configure(istioStatsMatcher).serve(rds).start() }},
+		{name: "route to a missing cluster", state: "stale", reason: "cluster_missing other", setUp: func(r *rig) { r.serve(rds, other(rigRoutes)).start() }},
 		{name: "no assignment", state: "stale", reason: "not_received web", setUp: func(r *rig) { r.serve(eds).start() }},
 		{name: "no assignment over delta", state: "stale", reason: "not_received web", setUp: func(r *rig) { r.configure("", "GRPC", "DELTA_GRPC").serve(eds).start() }},
 		{name: "no assignment, Istio's stats_matcher", state: "unknown", reason: "assignment_unknown web", setUp: func(r *rig) {

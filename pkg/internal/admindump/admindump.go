@@ -27,11 +27,12 @@ type Dump struct {
 	Static, Active, Warming []Entry
 	Endpoints               []Entry
 
-	CDS, LDS, RDS   Section
-	StaticListeners []ListenerState
-	Listeners       []Listener // of LDS
-	Routes          []Named    // of RDS
-	WarmingSecrets  []Named
+	CDS, LDS, RDS, ECDS Section
+	StaticListeners     []ListenerState
+	Listeners           []Listener // of LDS
+	Routes              []Named    // of RDS
+	Filters             []string   // the names of those that ECDS has configured
+	WarmingSecrets      []Named
 }
 
 // Entry is a cluster or an assignment with its update status.
@@ -62,12 +63,15 @@ func Split(data []byte) (*Dump, error) {
 			Listeners        []Listener      `json:"dynamic_listeners"`
 			Routes           []Named         `json:"dynamic_route_configs"`
 			WarmingSecrets   []Named         `json:"dynamic_warming_secrets"`
+			Filters          []struct {
+				Filter struct{ Name string } `json:"ecds_filter"`
+			} `json:"ecds_filters"`
 		} `json:"configs"`
 	}
 	if !bytes.HasPrefix(bytes.TrimSpace(data), []byte("{")) {
 		return nil, fmt.Errorf("%w: expected a JSON object", ErrNotDump)
 	}
-	if err := json.Unmarshal(data, &dump); err != nil {
+	if err := json.Unmarshal(withProtoNames(data), &dump); err != nil {
 		return nil, JSONError(err)
 	}
 	if dump.Configs == nil {
@@ -90,6 +94,11 @@ func Split(data []byte) (*Dump, error) {
 			out.LDS, out.StaticListeners, out.Listeners = section, c.StaticListeners, c.Listeners
 		case strings.HasSuffix(c.Type, ".RoutesConfigDump"):
 			out.RDS, out.Routes = section, c.Routes
+		case strings.HasSuffix(c.Type, ".EcdsConfigDump"):
+			out.ECDS = section
+			for _, f := range c.Filters {
+				out.Filters = append(out.Filters, f.Filter.Name)
+			}
 		}
 		out.WarmingSecrets = append(out.WarmingSecrets, c.WarmingSecrets...)
 		out.Static = append(out.Static, c.Static...)

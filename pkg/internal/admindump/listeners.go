@@ -31,40 +31,9 @@ type ListenerState struct {
 
 // Named is a route configuration or a secret with its update status.
 type Named struct {
-	Name   string `json:"name"`
-	Config struct {
-		Name string `json:"name"`
-	} `json:"route_config"`
+	Name       string      `json:"name"`
+	Config     RouteConfig `json:"route_config"`
 	ErrorState *ErrorState `json:"error_state"`
-}
-
-// RouteSubscription is a route configuration that a listener requests through RDS.
-type RouteSubscription struct {
-	Name   string       `json:"route_config_name"`
-	Source ConfigSource `json:"config_source"`
-}
-
-// RouteSubscriptions returns what the listener's connection managers request.
-func (l ListenerState) RouteSubscriptions() []RouteSubscription {
-	type chain struct {
-		Filters []struct {
-			Config struct{ RDS RouteSubscription } `json:"typed_config"`
-		}
-	}
-	var listener struct {
-		Chains  []chain `json:"filter_chains"`
-		Default chain   `json:"default_filter_chain"`
-	}
-	_ = json.Unmarshal(l.Listener, &listener) // a third-party filter may give "rds" another meaning
-	var out []RouteSubscription
-	for _, c := range append(listener.Chains, listener.Default) {
-		for _, f := range c.Filters {
-			if f.Config.RDS.Name != "" {
-				out = append(out, f.Config.RDS)
-			}
-		}
-	}
-	return out
 }
 
 // ConfigSource says where a subscription gets its resources. It is the zero value if there is no subscription.

@@ -48,6 +48,7 @@ const (
 	ClusterScope ScopeKind = "cluster"
 	RouteScope   ScopeKind = "rds"
 	SecretScope  ScopeKind = "sds"
+	FilterScope  ScopeKind = "extension_config_discovery"
 )
 
 // Stats holds the scopes of a /stats page by kind and name.
@@ -135,19 +136,22 @@ func (s Stats) addDotted(name, value string) {
 	}
 	scope := strings.TrimSuffix(strings.TrimSuffix(name, statNames[i]), ".")
 	first, rest, _ := strings.Cut(scope, ".")
-	_, route, isRoute := strings.Cut(scope, ".rds.")
+	_, route, isRoute := strings.Cut(strings.Replace(scope, ".scoped_rds.", ".rds.", 1), ".rds.")
 	switch kind := ScopeKind(scope); {
 	case kind == GlobalScope, kind == CDSScope, kind == LDSScope:
 		s.add(kind, "", statNames[i], name, value)
 	case first == string(ClusterScope), first == string(SecretScope):
 		s.add(ScopeKind(first), trimScopeName(rest), statNames[i], name, value)
+	case first == string(FilterScope):
+		_, filter, _ := strings.Cut(rest, ".") // after the kind of filter
+		s.add(FilterScope, filter, statNames[i], name, value)
 	case first == "http" && isRoute:
 		s.add(RouteScope, route, statNames[i], name, value)
 	}
 }
 
 // scopeLabel matches Envoy's and Istio's labels for the name of a scope.
-var scopeLabel = regexp.MustCompile(`[{,](?:envoy_cluster_name|cluster_name|envoy_rds_route_config|envoy_xds_resource_name)="([^"]*)"`)
+var scopeLabel = regexp.MustCompile(`[{,](?:envoy_cluster_name|cluster_name|envoy_rds_route_config|envoy_scoped_rds_config|envoy_xds_resource_name)="([^"]*)"`)
 
 func (s Stats) addPrometheus(line string) {
 	end := strings.IndexAny(line, "{ ")
@@ -170,7 +174,7 @@ func (s Stats) addPrometheus(line string) {
 		kind   ScopeKind
 	}{
 		{"", GlobalScope}, {"cluster_manager_cds", CDSScope}, {"listener_manager_lds", LDSScope},
-		{"cluster", ClusterScope}, {"http_rds", RouteScope}, {"sds", SecretScope},
+		{"cluster", ClusterScope}, {"http_rds", RouteScope}, {"http_scoped_rds", RouteScope}, {"sds", SecretScope},
 	} {
 		if rest, ok := strings.CutPrefix(scope+"_", known.prefix+"_"); ok {
 			if known.kind == GlobalScope || known.kind == CDSScope || known.kind == LDSScope {

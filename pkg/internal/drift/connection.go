@@ -112,7 +112,7 @@ func (in *inspection) connection(of subject, to *server, scope admindump.Scope) 
 	case idle > 0 && idle == len(to.clusters):
 		in.found.add(code, of, evidence...)
 	case len(gauge) > 0:
-	case in.hidden:
+	case in.hidden && (len(in.hosts) > 0 || len(to.clusters) == 0): // otherwise /clusters, which was not saved, may show it
 		in.found.add(CodeConnectionUnknown, wholeProxy, Evidence{pageDump, "bootstrap.stats_config.stats_matcher", ""})
 	default:
 		in.skip(CheckConnection)

@@ -64,7 +64,7 @@ func edsHolders(name string, holders []*snapshot) []*snapshot {
 func voters(name string, proxies []*snapshot) []*snapshot {
 	trusted := slices.DeleteFunc(slices.Clone(proxies), func(s *snapshot) bool {
 		missesUpdates := func(of subject) bool {
-			return s.found.has(of, CodeDisconnected, CodeConnectionPending, CodeRejected, CodeFileUnparsable, CodeInitializing, CodeNotReceived, CodeExpired)
+			return s.found.has(of, CodeDisconnected, CodeConnectionPending, CodeRejected, CodeFileUnparsable, CodeInitializing, CodeNotReceived, CodeExpired, CodeClusterMissing)
 		}
 		return missesUpdates(wholeProxy) || missesUpdates(clusterNamed(name)) || s.clusters[name] == nil && missesUpdates(allCDS)
 	})

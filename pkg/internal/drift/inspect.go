@@ -14,9 +14,10 @@ import (
 // has received and accepted what it asked for.
 type inspection struct {
 	*snapshot
-	dump  *admindump.Dump // never nil
-	stats admindump.Stats
-	hosts map[string]*adminv3.ClusterStatus
+	dump      *admindump.Dump // never nil
+	stats     admindump.Stats
+	hosts     map[string]*adminv3.ClusterStatus
+	listeners []admindump.References
 	// hidden is set if the proxy withholds statistics, as opposed to the user not having saved them.
 	hidden bool
 }
@@ -26,6 +27,7 @@ func (s *snapshot) inspect(p *admindump.Pages) {
 		snapshot: s, dump: cmp.Or(p.Dump, &admindump.Dump{}), stats: admindump.ParseStats(p.Stats),
 		hosts: map[string]*adminv3.ClusterStatus{}, hidden: s.statsMatcher && p.Stats != nil,
 	}
+	in.listeners = activeListeners(in.dump)
 	if p.Hosts != nil {
 		for _, status := range p.Hosts.GetClusterStatuses() {
 			in.hosts[status.GetName()] = status
@@ -34,6 +36,8 @@ func (s *snapshot) inspect(p *admindump.Pages) {
 	switch {
 	case p.Stats == nil:
 		s.limit = "no /stats"
+	case in.hidden && p.Hosts == nil:
+		s.limit = "stats_matcher, no /clusters"
 	case in.hidden:
 		s.limit = "stats_matcher"
 	case p.Dump == nil:
@@ -46,6 +50,8 @@ func (s *snapshot) inspect(p *admindump.Pages) {
 	in.listenerUpdates()
 	in.routeUpdates()
 	in.secretUpdates()
+	in.filterUpdates()
+	in.missingClusters()
 	for _, c := range s.clusters {
 		in.assignmentUpdates(c)
 		in.ejections(c.name)
@@ -56,11 +62,16 @@ func (s *snapshot) inspect(p *admindump.Pages) {
 }
 
 func (in *inspection) clusterStats(name string) admindump.Scope {
+	return in.stats.Cluster(in.statName(name))
+}
+
+// statName returns the name that a cluster has in statistics.
+func (in *inspection) statName(name string) string {
 	statName := in.hosts[name].GetObservabilityName()
 	if c := in.config(name); statName == "" && c != nil && c.definition != nil {
 		statName = c.definition.Message.GetAltStatName()
 	}
-	return in.stats.Cluster(cmp.Or(statName, name))
+	return cmp.Or(statName, name)
 }
 
 // startUp looks for a proxy, clusters or listeners that are not yet in service.

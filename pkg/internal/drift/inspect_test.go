@@ -106,6 +106,19 @@ func TestInspection(t *testing.T) {
 	withHost := healthy.edit("web::added", "web::192.0.2.1:80::health_flags::healthy\nweb::added")
 	rest := healthy.edit(cdsByADS, `"cds_config": `+restServer)
 	timedOut := healthy.stat("cluster.web.init_fetch_timeout: 1")
+	to := func(p envoyPages, action string) envoyPages {
+		return p.edit(`{"name": "main"}`, `{"name": "main", "virtual_hosts": [{"routes": [{"redirect": {}}, {"route": `+action+`}]}]}`)
+	}
+	withFilter := func(filter string) envoyPages { return healthy.edit(`"filters": [`, `"filters": [`+filter+`, `) }
+	lost := to(healthy, `{"cluster": "db"}`)
+	aggregate := func(members string) envoyPages {
+		return lost.edit(`"static_clusters": [`, `"static_clusters": [{"cluster": {"name": "db", "cluster_type": {"name": "a", "typed_config":
+			{"@type": "type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig", "clusters": `+members+`}}}}, `)
+	}
+	ecds := withFilter(`{"typed_config": {"http_filters": [{"name": "auth", "config_discovery": {}}]}}`)
+	ecdsDump := func(filters string) envoyPages {
+		return ecds.edit(`"configs": [`, `"configs": [{"@type": "/envoy.admin.v3.EcdsConfigDump", "ecds_filters": [`+filters+`]}, `)
+	}
 	const limited = " ?missing_updates ?rejected_updates"
 	for _, tt := range []struct {
 		name  string
@@ -127,6 +140,8 @@ func TestInspection(t *testing.T) {
 		{"pending", healthy.stat("cluster.xds-grpc.upstream_rq_active: 0", "cluster.xds-grpc.upstream_rq_pending_active: 1"), "disconnected connection_pending"},
 		{"no stream to the host", allHidden.edit("rq_active::1", "rq_active::0"), "disconnected disconnected" + limited},
 		{"the host may be gone", allHidden.edit("rq_active::1", "rq_active::0", "STATIC", "STRICT_DNS"), "unknown connection_unknown" + limited},
+		{"hidden, and no /clusters", envoyPages{allHidden.dump, "", "\n"}, "in_sync ?connection" + limited},
+		{"google_grpc, and no /clusters", envoyPages{istio.dump, "", istio.stats}.edit("envoy_grpc", "google_grpc"), "unknown connection_unknown" + limited},
 		{"google_grpc", istio.edit("envoy_grpc", "google_grpc"), "unknown connection_unknown" + limited},
 		{"failover", healthy.edit(`"grpc_services": [`, `"grpc_services": [{"envoy_grpc": {"cluster_name": "own"}}, `).stat("cluster.own.upstream_rq_active: 0"), "in_sync"},
 		{"own CDS stream", healthy.edit(cdsByADS, `"cds_config": `+ownServer).stat("cluster.own.upstream_rq_active: 0"), "disconnected disconnected:CDS"},
@@ -156,6 +171,31 @@ func TestInspection(t *testing.T) {
 		{"no routes section", istio.edit("RoutesConfigDump", "x"), "in_sync" + limited},
 		{"no secret", healthy.stat("sds.cert.update_success: 0"), "stale not_received:cert"},
 		{"no secret in the dump", healthy.edit(`"static_clusters"`, `"dynamic_warming_secrets": [{"name": "a:b"}], "static_clusters"`).stat("sds.a_b.update_success: 0"), "stale not_received:a:b"},
+
+		{"no scoped routes", healthy.stat("http.in.scoped_rds.scopes.update_success: 0"), "stale not_received:scopes"},
+		{"no LEDS endpoints", healthy.stat("cluster.web.leds.update_success: 0"), "stale not_received:web"},
+		{"filter received", ecdsDump(`{"ecds_filter": {"name": "auth"}}`), "in_sync"},
+		{"no filter in the dump", ecdsDump(`{"ecds_filter": {"name": "other"}}`), "stale not_received:auth"},
+		{"no filter", ecds.stat("extension_config_discovery.http_filter.auth.update_success: 0"), "stale not_received:auth"},
+		{"nothing about the filter", ecds, "in_sync ?missing_updates"},
+		{"optional filter", withFilter(`{"name": "auth", "config_discovery": {"apply_default_config_without_warming": true}}`), "in_sync"},
+		{"filter rejected", healthy.stat("extension_config_discovery.http_filter.a.b.update_rejected: 1"), "rejected rejected:a.b"},
+
+		{"route to a cluster", to(healthy, `{"cluster": "web"}`), "in_sync"},
+		{"route to a missing cluster", lost, "stale cluster_missing:db"},
+		{"weighted clusters", to(healthy, `{"weighted_clusters": {"clusters": [{"name": "web", "weight": 1}, {"name": "a", "weight": 0}, {"name": "b"}, {"name": "c", "weight": 1}]}}`), "stale cluster_missing:c"},
+		{"inline route", withFilter(`{"typed_config": {"route_config": {"virtual_hosts": [{"routes": [{"route": {"cluster": "db"}}]}]}}}`), "stale cluster_missing:db"},
+		{"TCP proxy", withFilter(`{"typed_config": {"@type": "/v3.TcpProxy", "cluster": "db"}}`), "stale cluster_missing:db"},
+		{"cluster of another filter", withFilter(`{"typed_config": {"@type": "/acme.Filter", "cluster": "db"}}`), "in_sync"},
+		{"TCP proxy on demand", withFilter(`{"typed_config": {"@type": "/v3.TcpProxy", "cluster": "db", "on_demand": {}}}`), "in_sync"},
+		{"route on demand", lost.edit(`{"rds"`, `{"http_filters": [{"typed_config": {"@type": "/v3.OnDemand"}}], "rds"`), "in_sync"},
+		{"routes of a draining listener", lost.edit(active, `"draining_state"`), "in_sync"},
+		{"route without CDS", lost.stat("cluster_manager.cds.update_success: 0"), "stale not_received:CDS"},
+		{"route without a clusters section", lost.edit("ClustersConfigDump", "x", "static_clusters", "y", "dynamic_active_clusters", "z"), "in_sync"},
+		{"aggregate with a member", aggregate(`["a", "web"]`), "in_sync"},
+		{"aggregate without members", aggregate(`["a", "b"]`), "stale cluster_missing:a cluster_missing:b"},
+		{"camelCase", lost.edit("last_updated", "lastUpdated", "dynamic_active_clusters", "dynamicActiveClusters", "dynamic_listeners", "dynamicListeners",
+			"virtual_hosts", "virtualHosts", "eds_cluster_config", "edsClusterConfig", "active_state", "activeState"), "stale cluster_missing:db"},
 
 		{"no assignment", timedOut.stat("cluster.web.update_success: 0"), "stale not_received:web"},
 		{"no assignment, no dump", noDump.stat("cluster.web.update_success: 0"), "stale not_received:web"},

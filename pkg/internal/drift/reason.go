@@ -43,6 +43,7 @@ const (
 	OfListener SubjectKind = "listener"
 	OfRoutes   SubjectKind = "route_configuration"
 	OfSecret   SubjectKind = "secret"
+	OfFilter   SubjectKind = "filter"
 )
 
 // Code identifies a Reason. The values appear in JSON output.
@@ -59,6 +60,7 @@ const (
 	CodeNotReceived       Code = "not_received"
 	CodeExpired           Code = "expired"
 	CodeWarming           Code = "warming"
+	CodeClusterMissing    Code = "cluster_missing"
 	CodeDiffers           Code = "differs"
 	CodePendingRemoval    Code = "pending_removal"
 	CodeComparisonFailed  Code = "comparison_failed"
@@ -86,6 +88,7 @@ var meanings = []meaning{
 	{CodeNotReceived, Stale, "has received nothing for %s"},
 	{CodeExpired, Stale, "dropped the endpoints of %s after endpoint_stale_after"},
 	{CodeWarming, Stale, "still warming %s"},
+	{CodeClusterMissing, Stale, "routes to %s, but has no such cluster"},
 	{CodeDiffers, Stale, "differs in %s"},
 	{CodePendingRemoval, Stale, "holds removed endpoints in %s"},
 	{CodeComparisonFailed, Unknown, ""},

@@ -100,14 +100,8 @@ func (s *snapshot) recordedRejection(of subject, list string, state *admindump.E
 
 func (in *inspection) routeUpdates() {
 	sources := map[string]admindump.ConfigSource{}
-	listeners := slices.Clone(in.dump.StaticListeners)
-	for _, l := range in.dump.Listeners {
-		if l.Active != nil {
-			listeners = append(listeners, *l.Active)
-		}
-	}
-	for _, l := range listeners {
-		for _, route := range l.RouteSubscriptions() {
+	for _, l := range in.listeners {
+		for _, route := range l.Routes {
 			sources[route.Name] = route.Source
 		}
 	}
@@ -159,6 +153,7 @@ func (in *inspection) assignmentUpdates(c *cluster) {
 		return
 	}
 	in.failedUpdates(of, scope, c.kind == kindFileEDS)
+	in.subscription(of, in.stats.Cluster(in.statName(c.name)+".leds"), false)
 	if scope[updateRejected].Name == "" || c.definition == nil && scope[updateFailure].Count() > 0 { // it may come from a file
 		in.skip(CheckRejections)
 	}

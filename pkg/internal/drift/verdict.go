@@ -78,6 +78,7 @@ func (s *snapshot) standingReasons(hasReference bool) []*Reason {
 			// Envoy only counts failed updates, so one stands until the proxy is known to hold the current version.
 			s.note(recovered, key.name)
 		case r.Code == CodeExpired && confirmed:
+		case r.Code == CodeClusterMissing && differs:
 		case r.Code == CodeAssignmentUnknown && (confirmed || differs):
 		case r.Code == CodeNotReceived && s.found.has(key.subject, CodeRejected, CodeFileUnparsable):
 		default:

@@ -1,0 +1,111 @@
+package admindump
+
+import (
+	"encoding/json"
+	"strings"
+)
+
+// References are the other resources that a listener needs.
+type References struct {
+	Routes   []RouteSubscription
+	Clusters []string // of inline routes and TCP proxies
+	Filters  []string // whose configuration comes from ECDS
+	OnDemand bool     // the listener can request a cluster when it is first used
+}
+
+// RouteSubscription is a route configuration that a listener requests through RDS.
+type RouteSubscription struct {
+	Name   string       `json:"route_config_name"`
+	Source ConfigSource `json:"config_source"`
+}
+
+// RouteConfig is a route configuration, reduced to its destinations.
+type RouteConfig struct {
+	Name  string `json:"name"`
+	Hosts []struct {
+		Routes []struct{ Route destination }
+	} `json:"virtual_hosts"`
+}
+
+// Clusters returns the clusters that the routes send requests to.
+func (c RouteConfig) Clusters() []string {
+	var out []string
+	for _, host := range c.Hosts {
+		for _, r := range host.Routes {
+			out = append(out, r.Route.clusters()...)
+		}
+	}
+	return out
+}
+
+// destination is the part that a route's action and a TCP proxy have in common.
+type destination struct {
+	Cluster  string
+	Weighted struct {
+		Clusters []struct {
+			Name   string
+			Weight json.Number
+		}
+	} `json:"weighted_clusters"`
+}
+
+func (d destination) clusters() []string {
+	var out []string
+	if d.Cluster != "" {
+		out = append(out, d.Cluster)
+	}
+	for _, c := range d.Weighted.Clusters {
+		if c.Name != "" && c.Weight != "" && c.Weight != "0" {
+			out = append(out, c.Name)
+		}
+	}
+	return out
+}
+
+// filter is a network or HTTP filter.
+type filter struct {
+	Name      string
+	Discovery *struct {
+		Optional bool `json:"apply_default_config_without_warming"`
+	} `json:"config_discovery"`
+	Config struct {
+		destination
+		Type     string `json:"@type"`
+		RDS      RouteSubscription
+		Routes   RouteConfig `json:"route_config"`
+		Filters  []filter    `json:"http_filters"`
+		OnDemand *struct{}   `json:"on_demand"`
+	} `json:"typed_config"`
+}
+
+// References returns what the listener's filters refer to.
+func (l ListenerState) References() References {
+	type chain struct{ Filters []filter }
+	var listener struct {
+		Chains  []chain `json:"filter_chains"`
+		Default chain   `json:"default_filter_chain"`
+	}
+	_ = json.Unmarshal(l.Listener, &listener) // a third-party filter may give these fields other types
+	var out References
+	for _, c := range append(listener.Chains, listener.Default) {
+		out.add(c.Filters)
+	}
+	return out
+}
+
+func (r *References) add(filters []filter) {
+	for _, f := range filters {
+		if f.Discovery != nil && !f.Discovery.Optional {
+			r.Filters = append(r.Filters, f.Name)
+		}
+		if f.Config.RDS.Name != "" {
+			r.Routes = append(r.Routes, f.Config.RDS)
+		}
+		if strings.HasSuffix(f.Config.Type, ".TcpProxy") {
+			r.Clusters = append(r.Clusters, f.Config.clusters()...)
+		}
+		r.Clusters = append(r.Clusters, f.Config.Routes.Clusters()...)
+		r.OnDemand = r.OnDemand || f.Config.OnDemand != nil || strings.HasSuffix(f.Config.Type, ".OnDemand")
+		r.add(f.Config.Filters)
+	}
+}
