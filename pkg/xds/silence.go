@@ -146,6 +146,9 @@ func (t *Tracker) wrongType(want string) (string, []Attempt) {
 	if t.IgnoredType == "" {
 		return fmt.Sprintf("the response has no type_url, so a client ignores it; expected %q", strings.TrimPrefix(want, typePrefix)), nil
 	}
+	if !strings.HasPrefix(t.IgnoredType, typePrefix) {
+		return fmt.Sprintf("the response's type_url does not start with %q, so a client ignores it", typePrefix), nil
+	}
 	var try []Attempt
 	for _, v := range ResourceVersions {
 		if AssignmentURL(v) == t.IgnoredType {

@@ -140,6 +140,7 @@ func TestWrongType(t *testing.T) {
 	tests := []struct{ typeURL, came, cause, try string }{
 		{"type.googleapis.com/foo.Bar", `1 response of type "foo.Bar", which was not requested`, `the server responds with a type other than "envoy.config.endpoint.v3.ClusterLoadAssignment"`, "[]"},
 		{AssignmentURL(V2), `1 response of type "envoy.api.v2.ClusterLoadAssignment"`, "the server responds with a type other", "[--resource-version v2]"},
+		{"envoy.config.endpoint.v3.ClusterLoadAssignment", "1 response of type", `the response's type_url does not start with "type.googleapis.com/"`, "[]"},
 		{"", `1 response of type ""`, "the response has no type_url", "[]"},
 	}
 	for _, tt := range tests {

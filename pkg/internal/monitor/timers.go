@@ -212,7 +212,13 @@ func (w *Watcher) suspect(ev *xds.Event, code Code, cause string) {
 // checkDelivery looks for responses with the wrong type or the wrong names.
 func (w *Watcher) checkDelivery(ev *xds.Event) {
 	if ev.Ignored && !w.current().requested(ev.TypeURL) {
-		w.suspect(ev, CodeWrongType, fmt.Sprintf("the server responded with the type_url %q, which a client ignores", strings.TrimPrefix(ev.TypeURL, "type.googleapis.com/")))
+		const prefix = "type.googleapis.com/"
+		name, prefixed := strings.CutPrefix(ev.TypeURL, prefix)
+		cause := fmt.Sprintf("the server responded with the type_url %q, which a client ignores", name)
+		if !prefixed && name != "" {
+			cause += fmt.Sprintf(" because it does not start with %q", prefix)
+		}
+		w.suspect(ev, CodeWrongType, cause)
 	}
 	var others []string
 	for _, r := range ev.Resources {
