@@ -183,6 +183,21 @@ func TestOutdatedCluster(t *testing.T) {
 	status().want(t, 1, "cluster.lb_policy is ROUND_ROBIN; expected RANDOM", "missing  127.0.0.1:1")
 }
 
+// TestCountedRejections checks that the control plane settles what Envoy only counts.
+func TestCountedRejections(t *testing.T) {
+	t.Parallel()
+	r := newRig(t).start()
+	status := func() result {
+		return edsctl(t, "status", r.admin(), "--against", r.expand("xds://127.0.0.1:$XDS"), "--plaintext")
+	}
+	r.serve(rds, replace(rigRoutes, "['*']", "['*', '*']")).awaitCount("main.update_rejected")
+	status().want(t, 1, "rejected an update of route configuration main")
+	r.serve(rds, replace(rigRoutes, "['*']", "['*', example.com]")).await("/config_dump", "example.com")
+	status().want(t, 0)
+	r.serve(lds, replace(rigListener, "$LISTENER", "70000")).awaitCount("lds.update_rejected")
+	status().want(t, 1, "rejected an update of listener in")
+}
+
 // TestNeverReceived checks that the empty assignment which Envoy dumps in place of a missing one is not taken for real.
 func TestNeverReceived(t *testing.T) {
 	t.Parallel()

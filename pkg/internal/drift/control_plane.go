@@ -37,6 +37,7 @@ func (cp *ControlPlane) expect(ctx context.Context, s *snapshot) error {
 	if source.IsKuma("", o.Node) && !cp.AllowLockout {
 		return ErrLockout
 	}
+	defer s.settleRejections(ctx, o) // last, because a server may never answer
 	services := s.subscriptions()
 	if s.cds.IsRemote() {
 		if err := cp.expectClusters(ctx, s, o, services); err != nil {

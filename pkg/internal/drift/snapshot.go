@@ -30,6 +30,8 @@ type snapshot struct {
 	unchecked  []Check
 	limit      string // why checks were skipped, if there is one cause
 	cdsVersion string // of the last accepted CDS update
+	// routeVersions has the last accepted version of each route configuration that comes over ADS.
+	routeVersions map[string]string
 
 	taken    time.Time
 	requests map[string]map[string]uint64 // rq_total by cluster and address, without zeros
@@ -47,7 +49,7 @@ func newSnapshot(source string, names []string) *snapshot {
 	return &snapshot{
 		source: source, names: names, taken: time.Now(),
 		clusters: map[string]*cluster{}, warming: map[string]*clusterConfig{}, found: reasons{}, served: map[string]*servedCluster{},
-		requests: map[string]map[string]uint64{}, created: map[string]string{},
+		requests: map[string]map[string]uint64{}, created: map[string]string{}, routeVersions: map[string]string{},
 		expected: map[string]*endpointSet{}, current: map[string]bool{}, notes: map[string][]string{},
 	}
 }

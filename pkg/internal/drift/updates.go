@@ -102,7 +102,9 @@ func (in *inspection) routeUpdates() {
 	sources := map[string]admindump.ConfigSource{}
 	for _, l := range in.listeners {
 		for _, route := range l.Routes {
-			sources[route.Name] = route.Source
+			if sources[route.Name] = route.Source; route.Source.ADS != nil {
+				in.routeVersions[route.Name] = in.stats[admindump.RouteScope][route.Name]["version_text"].Value
+			}
 		}
 	}
 	shown := false
