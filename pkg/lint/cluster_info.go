@@ -13,6 +13,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
 )
 
 // byInfo checks the settings that Envoy reads before the policy: protocols, thresholds and the addresses that connections
@@ -56,7 +57,9 @@ func (b *build) transportSockets() *refusal {
 func (b *build) protocolOptions() *refusal {
 	at := inCluster("typed_extension_protocol_options")
 	for _, name := range slices.Sorted(maps.Keys(b.m.GetTypedExtensionProtocolOptions())) {
-		if !strings.HasPrefix(name, "envoy.") {
+		// Options of a third-party type come with their own name. Whether the build has them is any-type-unknown's concern.
+		typ := envoyapi.MessageName(b.m.GetTypedExtensionProtocolOptions()[name].GetTypeUrl())
+		if !strings.HasPrefix(name, "envoy.") && (typ == "" || !envoyapi.IsThirdParty(typ, b.c.EnvoyVersion)) {
 			return &refusal{at.Key(name), fmt.Sprintf("Envoy has no options for %q", name),
 				fmt.Sprintf("Didn't find a registered network or http filter or protocol options implementation for name: '%s'", name)}
 		}
