@@ -25,6 +25,7 @@ func canaryRuns() map[string][]string {
 	return map[string][]string{
 		"validate": {"FILE --client all --show-all", "FILE --fix --diff", "FILE --fix", "FILE --write-baseline OUT"},
 		"simulate": {"FILE", "FILE --explain --force", "FILE --routes", "FILE --route shop/"},
+		"why":      {"FILE --show-all", "FILE --route shop/", "FILE --endpoint all"},
 		"diff":     {"OLD FILE", "FILE OLD --show-all"},
 		"edit":     {"FILE --all drain all --dry-run", "FILE --all set-weight all 3 --allow-invalid", "FILE add name:80"},
 		"format":   {"FILE --diff", "FILE --check"},

@@ -63,8 +63,9 @@ func (o *liveOptions) bindOnce(cmd *cobra.Command) {
 type liveInput struct {
 	source.Ref // zero for a recording
 	snapshot   *source.Snapshot
-	objects    []byte // a Kubernetes List, in place of a snapshot
-	grpc       bool   // the source is a gRPC client, or was asked as one
+	client     *source.Client // set if the source is a running Envoy or gRPC process
+	objects    []byte         // a Kubernetes List, in place of a snapshot
+	grpc       bool           // the source is a gRPC client, or was asked as one
 	notes      bytes.Buffer
 	err        error
 }
@@ -212,7 +213,7 @@ func (o *liveOptions) readClient(ctx context.Context, env *Env, say *remarks, sh
 	ctx, cancel := context.WithTimeout(ctx, o.timeout)
 	defer cancel()
 	c := resolved.client
-	in.grpc, in.Names = c.Kind == diag.GRPC, c.Names
+	in.client, in.grpc, in.Names = c, c.Kind == diag.GRPC, c.Names
 	if in.snapshot, err = c.ReadWithState(ctx); err != nil {
 		return c.Explain(ctx, err)
 	}

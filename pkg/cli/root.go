@@ -86,6 +86,7 @@ func endsItself(root *cobra.Command, args []string) bool {
 var constructors = []func(*Env) *cobra.Command{
 	newValidateCmd,
 	newSimulateCmd,
+	newWhyCmd,
 	newDiffCmd,
 	newFetchCmd,
 	newWatchCmd,

@@ -22,14 +22,18 @@ type routeOptions struct {
 }
 
 func (o *routeOptions) bind(cmd *cobra.Command) {
+	o.bindRequest(cmd)
+	cmd.Flags().BoolVar(&o.allRoutes, "routes", false, "simulate every route and TCP proxy")
+	cmd.Flags().StringVar(&o.listener, "listener", "", "`NAME`, address or port of the listener for --route or --routes")
+}
+
+func (o *routeOptions) bindRequest(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.StringVar(&o.route, "route", "", "follow a request for `HOST/PATH` from the listener to the endpoints")
 	flags.StringVar(&o.method, "method", "GET", "HTTP `METHOD` of the --route request")
 	// Headers are parsed later, because the error for a flag's value would print it, and it may be a credential.
 	listVar(flags, &o.requestHeaders, "request-header", "NAME=VALUE", "header of the --route request (repeatable)", func(s string) (string, error) { return s, nil })
 	hasCommas(flags, "request-header")
-	flags.BoolVar(&o.allRoutes, "routes", false, "simulate every route and TCP proxy")
-	flags.StringVar(&o.listener, "listener", "", "`NAME`, address or port of the listener for --route or --routes")
 }
 
 // usesRoutes reports whether any of the flags is set.
@@ -53,6 +57,10 @@ func (o *simulateOptions) request() (*route.Request, error) {
 	case o.allRoutes:
 		return nil, nil
 	}
+	return o.parseRequest()
+}
+
+func (o *routeOptions) parseRequest() (*route.Request, error) {
 	r, err := route.ParseRequest(o.route)
 	if err != nil {
 		return nil, usagef("--route: %w", err)

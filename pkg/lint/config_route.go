@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/route"
 )
 
 // routeCheck checks one route configuration.
@@ -30,9 +31,10 @@ func (k configCheck) routeConfig(rc *routev3.RouteConfiguration, v envoyapi.Visi
 	domains := map[string]string{}
 	for i, host := range rc.GetVirtualHosts() {
 		at := v.Path.Field("virtual_hosts").Index(i)
-		for j, route := range host.GetRoutes() {
-			r.action(route.GetRoute(), at.Field("routes").Index(j).Field("route"))
+		for j, entry := range host.GetRoutes() {
+			r.action(entry.GetRoute(), at.Field("routes").Index(j).Field("route"))
 		}
+		k.shadowedRoutes(host, at)
 		for j, domain := range host.GetDomains() {
 			domain = strings.ToLower(domain)
 			if owner, taken := domains[domain]; taken {
@@ -45,6 +47,17 @@ func (k configCheck) routeConfig(rc *routev3.RouteConfiguration, v envoyapi.Visi
 			}
 			domains[domain] = host.GetName()
 		}
+	}
+}
+
+const ruleRouteShadowed = "route-shadowed"
+
+func (k configCheck) shadowedRoutes(host *routev3.VirtualHost, at diag.Path) {
+	if k.c.Resource.Unreadable { // a condition may be missing from a match
+		return
+	}
+	for _, s := range route.Shadowed(host.GetRoutes()) {
+		k.warn(problemf(ruleRouteShadowed, at.Field("routes").Index(s.Index).Field("match"), "%s", s))
 	}
 }
 

@@ -26,6 +26,7 @@ type decoder struct {
 	countRequests             bool
 	clusterLoader, dumpLoader *eds.Loader
 	seed                      maphash.Seed
+	loaded                    *loadedResources // nil unless the caller has decoded the pages too
 
 	configs     memo[digest, *clusterConfig]
 	assignments memo[digest, *endpointv3.ClusterLoadAssignment]
@@ -65,7 +66,7 @@ func (d *decoder) decode(s *snapshot, p *admindump.Pages) error {
 		return err
 	}
 	usesEDS := func(c clusterConfig) bool { return c.isEDS() }
-	if p.Hosts == nil && len(dumped) == 0 && (!dump.CDS.Present || slices.ContainsFunc(slices.Collect(maps.Values(configs)), usesEDS)) {
+	if d.loaded == nil && p.Hosts == nil && len(dumped) == 0 && (!dump.CDS.Present || slices.ContainsFunc(slices.Collect(maps.Values(configs)), usesEDS)) {
 		return errors.New("no endpoints found; save /config_dump?include_eds or /clusters")
 	}
 	if p.Hosts != nil {
@@ -102,6 +103,9 @@ func (d *decoder) decodeConfigs(s *snapshot, dump *admindump.Dump) (map[string]c
 	configs := map[string]clusterConfig{}
 	for i, entry := range slices.Concat(dump.Static, dump.Active, dump.Warming) {
 		shared := d.configs.get(sha256.Sum256(entry.Cluster), func() *clusterConfig {
+			if c := d.loaded.cluster(entry.Cluster); c != nil {
+				return newConfig(c)
+			}
 			for _, r := range d.clusterLoader.Load("config_dump", entry.Cluster, true).Resources {
 				if r.Cluster != nil && r.Cluster.Message.GetName() != "" {
 					return newConfig(&eds.Cluster{Message: r.Cluster.Message})
@@ -129,6 +133,9 @@ func (d *decoder) decodeAssignments(s *snapshot, dump *admindump.Dump) (map[stri
 	out := map[string]*endpointv3.ClusterLoadAssignment{}
 	for i, entry := range dump.Endpoints {
 		cla := d.assignments.get(sha256.Sum256(entry.Assignment), func() *endpointv3.ClusterLoadAssignment {
+			if cla := d.loaded.assignment(entry.Assignment); cla != nil {
+				return cla
+			}
 			section := fmt.Appendf(nil, `{"dynamic_endpoint_configs": [{"endpoint_config": %s}]}`, entry.Assignment)
 			for _, r := range d.dumpLoader.Load("config_dump", section, true).Resources {
 				// A newer or custom Envoy may report fields and types that edsctl does not know.

@@ -64,7 +64,7 @@ func (o *Options) observe(ctx context.Context, sources []Source, first [][]*snap
 		}
 	})
 	observations := slices.Concat(bySource...)
-	flagDeviations(observations)
+	FlagDeviations(observations)
 	return observations
 }
 
@@ -130,9 +130,9 @@ func requestsBetween(before, after *snapshot, c *cluster) (counts map[string]uin
 // falseAlarmRate bounds the chance that a run flags any endpoint although all predictions are right.
 const falseAlarmRate = 0.001
 
-// flagDeviations applies the Chernoff bound: n random requests stray as far as observed with a probability of at most
+// FlagDeviations applies the Chernoff bound: n random requests stray as far as observed with a probability of at most
 // 2 exp(-n KL(observed, predicted)). Unlike a normal approximation, this also holds for few requests and tiny shares.
-func flagDeviations(observations []*Observation) {
+func FlagDeviations(observations []*Observation) {
 	tests := 0
 	for _, o := range observations {
 		tests += len(o.Endpoints)

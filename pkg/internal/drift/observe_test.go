@@ -61,7 +61,7 @@ func TestRandomTrafficIsNotFlagged(t *testing.T) {
 		}
 		report.Observations = append(report.Observations, o)
 	}
-	if flagDeviations(report.Observations); report.Deviations() != 0 {
+	if FlagDeviations(report.Observations); report.Deviations() != 0 {
 		t.Errorf("flagged %d endpoints, want none", report.Deviations())
 	}
 }

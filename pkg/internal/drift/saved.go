@@ -1,6 +1,7 @@
 package drift
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -91,6 +92,16 @@ func (v *saved) read(ctx context.Context, d *decoder) ([]*snapshot, error) {
 	return []*snapshot{s}, d.decode(s, p)
 }
 
+// splitDump also accepts YAML, as written by fetch --with-clusters.
+func splitDump(data []byte) (_ *admindump.Dump, err error) {
+	if bytes.HasPrefix(bytes.TrimLeft(data, "\n"), []byte("configs:")) {
+		if data, err = yaml.YAMLToJSON(data); err != nil {
+			return nil, err
+		}
+	}
+	return admindump.Split(data)
+}
+
 // addPage takes the statistics, or a page that it recognizes by its content.
 func addPage(p *admindump.Pages, data []byte, isStats bool) error {
 	cleaned, err := capture.Clean(data, input.DefaultMaxBytes)
@@ -109,12 +120,7 @@ func addPage(p *admindump.Pages, data []byte, isStats bool) error {
 	if strings.TrimSpace(text) == "" {
 		return errors.New("the file is empty")
 	}
-	if strings.HasPrefix(strings.TrimLeft(text, "\n"), "configs:") { // as written by fetch --with-clusters
-		if data, err = yaml.YAMLToJSON(data); err != nil {
-			return err
-		}
-	}
-	if dump, err := admindump.Split(data); !errors.Is(err, admindump.ErrNotDump) {
+	if dump, err := splitDump(data); !errors.Is(err, admindump.ErrNotDump) {
 		p.Dump = dump
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/deployment"
+	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // Flow is traffic that can be split over clusters: one kind of request to a listener, everything that one route matches,
@@ -32,6 +33,15 @@ func (f *Flow) File() string { return f.chain.Parts[len(f.chain.Parts)-1].File }
 
 // Known reports whether the flow is a TCP proxy or has routes that are in the input.
 func (f *Flow) Known() bool { return f.chain.TCP != nil || f.chain.Config != nil }
+
+// RouteConfigName returns the name under which the flow's listener asks RDS for its routes, or "".
+func (f *Flow) RouteConfigName() string { return f.chain.HTTP.GetRds().GetRouteConfigName() }
+
+// DirectStatus returns the status of a match whose action is a direct response, or 0.
+func DirectStatus(m simulate.RouteMatch) (status int) {
+	_, _ = fmt.Sscanf(m.Action, "direct response %d", &status)
+	return status
+}
 
 // Abbreviate joins the first names of a list and counts the rest.
 func Abbreviate(names []string) string {

@@ -2,6 +2,7 @@ package workspace
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"path"
 	"slices"
@@ -24,6 +25,9 @@ func (w *Workspace) Parse(name string, data []byte, named bool) *File {
 		f = w.parseText(name, data, named)
 	default:
 		f = w.parseCaptured(name, data, cleaned, named)
+	}
+	if mayBeLog(f) {
+		f = cmp.Or(w.parseLog(name, capture.Unpack(data, w.config.Input.MaxBytes)), f)
 	}
 	f.original = data
 	return f

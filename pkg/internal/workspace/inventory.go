@@ -35,8 +35,12 @@ type Inventory struct {
 // Inventory loads the files that the arguments name. The error joins the files that cannot be read; the result covers the rest.
 func (w *Workspace) Inventory(ctx context.Context, args []string) (*Inventory, error) {
 	inputs, err := w.findWithPages(ctx, args)
-	errs := []error{err}
-	files, mesh := w.loadWithMesh(ctx, inputs)
+	inv, readErr := newInventory(w.loadWithMesh(ctx, inputs))
+	return inv, errors.Join(err, readErr)
+}
+
+func newInventory(files []*File, mesh Mesh) (*Inventory, error) {
+	var errs []error
 	mesh.markInvalid(files)
 	inv := &Inventory{Mesh: mesh, Notes: slices.Clone(mesh.Notes)}
 	for _, f := range files {

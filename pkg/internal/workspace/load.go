@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/deployment"
+	"github.com/edsctl/edsctl/pkg/internal/envoylog"
 	"github.com/edsctl/edsctl/pkg/internal/istio"
 	"github.com/edsctl/edsctl/pkg/internal/parallel"
 )
@@ -27,6 +28,10 @@ type File struct {
 	Referenced bool
 	// Deployments is set by Load, to the same value for all files.
 	Deployments *deployment.Set
+	// Pages is set by Load for the file that stands for the saved admin pages of a proxy.
+	Pages *Pages
+	// Log is set if the file is a log. Its resources are then those that the log prints.
+	Log *envoylog.Log
 
 	original []byte    // as read
 	template *template // nil for most files

@@ -2,6 +2,7 @@ package workspace
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -11,6 +12,25 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
 )
+
+// Pages are the saved admin pages of one proxy. A missing page is the zero Page.
+type Pages struct{ Dump, Hosts, Stats Page }
+
+// Page is the name and the text of a file.
+type Page struct {
+	Name string
+	Data []byte
+}
+
+func pageOf(f *File) Page {
+	switch {
+	case f == nil:
+		return Page{}
+	case f.stats != nil:
+		return Page{f.Name, f.stats}
+	}
+	return Page{f.Name, f.Data}
+}
 
 // findWithPages is Find, but also takes the saved admin pages in directories.
 func (w *Workspace) findWithPages(ctx context.Context, args []string) ([]*input.File, error) {
@@ -35,7 +55,7 @@ func combinePages(files []*File) {
 		var dump, hosts, stats *File
 		for _, page := range group {
 			switch f := files[page.Index]; {
-			case f.Referenced || f.Err != nil:
+			case f.Referenced || f.Err != nil || f.Log != nil:
 			case f.stats != nil:
 				stats = f
 			case len(f.Resources) > 0 && !slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return !r.Shape.ListsHosts() || r.Unreadable }):
@@ -43,6 +63,9 @@ func combinePages(files []*File) {
 			case isDump(f):
 				dump = f
 			}
+		}
+		if main := cmp.Or(dump, hosts); main != nil {
+			main.Pages = &Pages{pageOf(dump), pageOf(hosts), pageOf(stats)}
 		}
 		if dump != nil && hosts != nil {
 			dump.AddPages(hosts.File, nil)

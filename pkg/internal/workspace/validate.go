@@ -31,11 +31,29 @@ type Validation struct {
 // If names are given, only those assignments or clusters are checked, and any unreadable text that might contain them.
 func (w *Workspace) Validate(ctx context.Context, args []string, names ...string) (*Validation, error) {
 	inputs, err := w.findWithPages(ctx, args)
-	errs := []error{err}
 	files, mesh := w.loadWithMesh(ctx, inputs)
+	checked, readErr := w.validate(ctx, files, mesh, names)
+	return checked, errors.Join(err, readErr)
+}
+
+// Examine is both Validate and Inventory, from one reading of the files. Text that cannot be decoded is a finding, not an error.
+// The inventory is nil if the translation of a mesh failed.
+func (w *Workspace) Examine(ctx context.Context, args []string) (*Inventory, *Validation, error) {
+	inputs, err := w.findWithPages(ctx, args)
+	files, mesh := w.loadWithMesh(ctx, inputs)
+	checked, readErr := w.validate(ctx, files, mesh, nil)
 	if mesh.err != nil {
-		return &Validation{Lines: &Lines{}}, errors.Join(err, mesh.err)
+		return nil, checked, errors.Join(err, readErr)
 	}
+	inv, _ := newInventory(files, mesh) // the validation has the same errors
+	return inv, checked, errors.Join(err, readErr)
+}
+
+func (w *Workspace) validate(ctx context.Context, files []*File, mesh Mesh, names []string) (*Validation, error) {
+	if mesh.err != nil {
+		return &Validation{Lines: &Lines{}}, mesh.err
+	}
+	var errs []error
 	problems := mesh.check()
 	for _, f := range files {
 		if tooLarge, ok := errors.AsType[*input.TooLargeError](f.Err); ok {

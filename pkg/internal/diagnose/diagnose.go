@@ -1,0 +1,265 @@
+// Package diagnose says why requests fail, why configuration is not applied, or why a host gets the share that it does. It
+// decides none of that itself: it joins the findings of validate, the reasons of status, the results of simulations and the
+// events in logs, and orders them along the chain from the control plane to the host.
+package diagnose
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/drift"
+	"github.com/edsctl/edsctl/pkg/internal/route"
+	"github.com/edsctl/edsctl/pkg/internal/source"
+	"github.com/edsctl/edsctl/pkg/internal/workspace"
+	"github.com/edsctl/edsctl/pkg/selector"
+)
+
+// Question narrows a diagnosis. The zero value asks about everything, for Envoy.
+type Question struct {
+	Request   *route.Request
+	Listener  string // that receives Request
+	Name      string // of a cluster or assignment
+	Endpoints *selector.Selector
+
+	Client diag.Client
+	Advice diag.Advice
+	// Live has the inputs that are running clients, by name. Timeout limits the reading of their state.
+	Live    map[string]*source.Client
+	Timeout time.Duration
+}
+
+func (q *Question) narrowed() bool { return q.Request != nil || q.Name != "" || q.Endpoints != nil }
+
+// QuestionError reports a question that does not fit the input.
+type QuestionError struct{ error }
+
+func (e QuestionError) Unwrap() error { return e.error }
+
+// ErrNothingFound is returned if the input has neither configuration nor logs.
+var ErrNothingFound = errors.New("no Envoy configuration, admin page or log found")
+
+type diagnosis struct {
+	Question
+	*Report
+	inv     *workspace.Inventory
+	proxies map[string]*proxy // the running ones, by the name of their input
+	causes  map[causeKey]*Cause
+
+	findings findingIndex
+	examined map[string]bool // the names of the clusters and assignments that the question leads to
+	path     requestPath
+	selected bool // a host matches Endpoints
+}
+
+// causeKey identifies the state of one resource of one proxy.
+type causeKey struct {
+	proxy   string
+	code    Code
+	kind    drift.SubjectKind
+	subject string
+}
+
+// Run diagnoses the inputs that the arguments name. If some cannot be read, it returns both a report and an error.
+func Run(ctx context.Context, ws *workspace.Workspace, args []string, q Question) (*Report, error) {
+	inv, checked, inputErr := ws.Examine(ctx, args)
+	if inv == nil {
+		return nil, inputErr
+	}
+	d := &diagnosis{
+		Question: q, Report: &Report{Causes: []*Cause{}, Unchecked: []Gap{}, Notes: []string{}}, inv: inv,
+		proxies: map[string]*proxy{}, causes: map[causeKey]*Cause{}, examined: map[string]bool{},
+	}
+	d.readProxies(ctx)
+	inputErr = errors.Join(inputErr, d.indexFindings(checked))
+	if err := d.followTraffic(); err != nil {
+		return nil, errors.Join(inputErr, err)
+	}
+	d.addFindings()
+	d.addLogs()
+	if d.Checked == (Checked{}) && len(d.Causes) == 0 && len(d.Unchecked) == 0 {
+		return nil, cmp.Or(inputErr, ErrNothingFound)
+	}
+	for _, f := range inv.Files {
+		if note := f.Limitation(); note != "" && f.Log == nil {
+			d.note(note)
+		}
+	}
+	for _, note := range slices.Concat(inv.Mesh.Notes, inv.Mesh.Unevaluated.Notes("edsctl why PATH...")) {
+		d.note(note)
+	}
+	d.narrow()
+	d.raiseRoots()
+	d.sortAndMerge()
+	d.addGeneralGaps()
+	return d.Report, errors.Join(inputErr, ctx.Err())
+}
+
+// add records a cause, and returns it or an equal one that was recorded before.
+func (d *diagnosis) add(c Cause) *Cause {
+	key := causeKey{c.proxy, c.Code, c.kind, c.Subject}
+	if known := d.causes[key]; known != nil && known.Message == c.Message {
+		known.absorb(&c)
+		return known
+	}
+	d.causes[key], d.Causes = &c, append(d.Causes, &c)
+	return &c
+}
+
+func (c *Cause) absorb(other *Cause) {
+	c.raise(other.Effect)
+	for _, e := range other.Evidence {
+		if len(c.Evidence) < maxEvidence && !slices.Contains(c.Evidence, e) {
+			c.Evidence = append(c.Evidence, e)
+		}
+	}
+}
+
+// maxEvidence bounds the evidence of one cause, which could otherwise list every host or route.
+const maxEvidence = 20
+
+// find returns the cause about a resource that has the first of the codes, or nil.
+func (d *diagnosis) find(proxy string, kind drift.SubjectKind, subject string, codes ...Code) *Cause {
+	for _, code := range codes {
+		if c := d.causes[causeKey{proxy, code, kind, subject}]; c != nil {
+			return c
+		}
+	}
+	return nil
+}
+
+func (d *diagnosis) gap(what, command string) {
+	if g := (Gap{what, command}); !slices.Contains(d.Unchecked, g) {
+		d.Unchecked = append(d.Unchecked, g)
+	}
+}
+
+func (d *diagnosis) note(text string) {
+	if !slices.Contains(d.Notes, text) {
+		d.Notes = append(d.Notes, text)
+	}
+}
+
+// narrow removes the causes that the question does not lead to.
+func (d *diagnosis) narrow() {
+	before := len(d.Causes)
+	d.Causes = slices.DeleteFunc(d.Causes, func(c *Cause) bool { return !d.concerns(c) })
+	if n := before - len(d.Causes); n > 0 {
+		d.note(fmt.Sprintf("%s about other resources left out; ask without --route, --name and --endpoint to see all", counted(n, "cause")))
+	}
+}
+
+func (d *diagnosis) concerns(c *Cause) bool {
+	if !d.narrowed() || d.Request == nil && d.Name == "" && !d.selected {
+		return true
+	}
+	switch c.kind {
+	case drift.OfCluster:
+		return d.examined[c.Subject] || d.Request != nil && !d.path.followed
+	case drift.OfListener, drift.OfRoutes: // one that was not applied may be what the request lacks
+		return d.Request != nil && (!d.path.routed || slices.Contains(d.path.resources, c.Subject))
+	case drift.OfSecret: // the pages do not show who waits for it
+		return d.Request != nil || slices.ContainsFunc(d.Causes, func(o *Cause) bool { return o != nil && o.Code == warming && d.examined[o.Subject] })
+	}
+	return true
+}
+
+// raiseRoots makes a cause as severe as its consequences, so that it is listed before them.
+func (d *diagnosis) raiseRoots() {
+	for _, c := range d.Causes {
+		if c.Code == clusterMissing {
+			d.raiseAll(c, func(root *Cause) bool { return root.Subject == "CDS" && root.kind == drift.OfType })
+		}
+		if c.Code == initializing || c.Code == warming && c.kind == drift.OfListener {
+			d.raiseAll(c, func(root *Cause) bool {
+				return root.Code == notReceived && (root.kind != drift.OfCluster || c.Code == initializing)
+			})
+		}
+	}
+	for _, c := range d.Causes {
+		if c.Effect == Failing && (c.stage == atDelivery || c.stage == atWarming) {
+			d.raiseAll(c, func(root *Cause) bool { return root.Code == disconnected })
+		}
+	}
+}
+
+func (d *diagnosis) raiseAll(consequence *Cause, isRoot func(*Cause) bool) {
+	for _, root := range d.Causes {
+		if root.Effect == NotApplied && (root.proxy == consequence.proxy || root.proxy == "") && isRoot(root) {
+			root.raise(consequence.Effect)
+		}
+	}
+}
+
+// sortAndMerge orders the causes, and lists one that several proxies or routes share only once.
+func (d *diagnosis) sortAndMerge() {
+	slices.SortStableFunc(d.Causes, func(a, b *Cause) int { return cmp.Or(a.Effect.rank()-b.Effect.rank(), int(a.stage-b.stage)) })
+	first := map[string]*Cause{}
+	d.Causes = slices.DeleteFunc(d.Causes, func(c *Cause) bool {
+		if known := first[c.Message]; known != nil {
+			known.absorb(c)
+			return true
+		}
+		first[c.Message], c.Evidence = c, c.Evidence[:min(len(c.Evidence), maxEvidence)]
+		return false
+	})
+}
+
+// The commands that collect evidence. ADMIN is the address of the admin interface.
+const (
+	askProxy      = "edsctl why admin://ADMIN"
+	saveDump      = "curl -s 'ADMIN/config_dump?include_eds' >dump.json"
+	saveHosts     = "curl -s ADMIN/clusters >clusters.txt"
+	saveStats     = "curl -s ADMIN/stats >stats.txt"
+	saveLog       = "kubectl logs POD -c CONTAINER >envoy.log"
+	saveAccessLog = "kubectl logs POD -c CONTAINER >access.log"
+)
+
+// addGeneralGaps names the kinds of input that are missing, unless there is an answer without them.
+func (d *diagnosis) addGeneralGaps() {
+	if d.Failed() || d.selected {
+		return
+	}
+	if len(d.proxies) == 0 {
+		d.gap("what a running proxy holds, and the health of its hosts", askProxy)
+	}
+	if len(d.Traffic) == 0 && d.Client == diag.Envoy {
+		d.gap("the responses to real requests, which an access log shows", saveAccessLog)
+	}
+}
+
+func (d *diagnosis) clientName() string {
+	if d.Client == diag.GRPC {
+		return "gRPC"
+	}
+	return "Envoy"
+}
+
+func counted(n int, noun string) string {
+	if n != 1 {
+		noun += "s"
+	}
+	return fmt.Sprintf("%d %s", n, noun)
+}
+
+func percent(share float64) string {
+	if share > 0 && share < 0.0001 {
+		return "less than 0.01%"
+	}
+	return strings.TrimSuffix(strings.TrimRight(strconv.FormatFloat(100*share, 'f', 2, 64), "0"), ".") + "%"
+}
+
+// abbreviate joins the first names of a list and counts the rest.
+func abbreviate(names []string) string {
+	const shown = 3
+	if len(names) <= shown {
+		return strings.Join(names, ", ")
+	}
+	return fmt.Sprintf("%s and %d more", strings.Join(names[:shown], ", "), len(names)-shown)
+}

@@ -1,0 +1,195 @@
+package diagnose
+
+import (
+	"fmt"
+	"slices"
+
+	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/hoststatus"
+	"github.com/edsctl/edsctl/pkg/selector"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// host is an endpoint in a result, with its place in the assignment and its entry in /clusters, if any.
+type host struct {
+	*simulate.Endpoint
+	ref    selector.Ref
+	status *adminv3.HostStatus
+}
+
+func hostsOf(result *simulate.Result, cluster string, r *eds.Resource) []host {
+	statuses := map[string]*adminv3.HostStatus{}
+	for _, status := range r.Hosts {
+		statuses[simulate.EnvoyAddress(status.GetAddress())] = status
+	}
+	var hosts []host
+	offset := 0 // the result numbers the groups of all its clusters consecutively
+	for i := range result.Endpoints {
+		e := &result.Endpoints[i]
+		if e.Cluster != cluster {
+			continue
+		}
+		if len(hosts) == 0 {
+			offset = e.Group - slices.IndexFunc(r.Assignment.GetEndpoints(), func(g *endpointv3.LocalityLbEndpoints) bool { return len(g.GetLbEndpoints()) > 0 })
+		}
+		hosts = append(hosts, host{e, selector.Ref{Group: e.Group - offset, Index: e.Index}, statuses[e.Address]})
+	}
+	return hosts
+}
+
+func (h host) groupPath() diag.Path { return diag.Path{}.Field("endpoints").Index(h.ref.Group) }
+func (h host) path() diag.Path      { return h.groupPath().Field("lb_endpoints").Index(h.ref.Index) }
+
+// explanation is a fact that several hosts can share.
+type explanation struct {
+	code    Code
+	because string
+	fix     string
+}
+
+// health explains why a host is not healthy. The flag is empty unless the proxy set one itself.
+func (p *part) health(h host) (x explanation, flag string) {
+	const fixCheck = "make the host pass the cluster's health_checks; an event_logger there records why they fail"
+	s := h.status.GetHealthStatus()
+	switch {
+	case s.GetPendingActiveHc():
+		return explanation{healthCheckFailed, "the first active health check has not finished", "wait for the check, or shorten its timeout"}, "pending_active_hc"
+	case s.GetActiveHcTimeout() && s.GetFailedActiveHealthCheck():
+		return explanation{healthCheckFailed, "the active health check timed out", fixCheck}, "failed_active_hc/active_hc_timeout"
+	case s.GetExcludedViaImmediateHcFail():
+		return explanation{healthCheckFailed, "a response asked to fail the health check at once", fixCheck}, "excluded_via_immediate_hc_fail"
+	case s.GetFailedActiveHealthCheck():
+		return explanation{healthCheckFailed, "the active health check failed", fixCheck}, "failed_active_hc"
+	case s.GetFailedOutlierCheck():
+		return explanation{ejected, "outlier detection has ejected the host after errors", "stop the host's errors, or relax outlier_detection; an ejection ends by itself"}, "failed_outlier_check"
+	case s.GetFailedActiveDegradedCheck():
+		return explanation{healthCheckFailed, "the health check reports the host as degraded", "make the host stop sending x-envoy-degraded"}, "degraded_active_hc"
+	case s.GetFailedDegradedOutlierDetection():
+		return explanation{ejected, "outlier detection has marked the host as degraded", "make the host stop sending x-envoy-degraded"}, "degraded_outlier_detection"
+	case h.status == nil && !p.resource.Shows().Has(eds.ShowsHealth):
+		return explanation{healthStatus, "the proxy reports " + h.Health + ", from the assignment, a health check or outlier detection", "pass /clusters too, whose health flags say which"}, ""
+	}
+	return explanation{healthStatus, "the assignment's health_status is " + h.Health, "restore the host, and have the source of the assignment mark it HEALTHY"}, ""
+}
+
+func (w *walk) healthEvidence(p *part, h host, flag string) Evidence {
+	if flag == "" {
+		return p.place(h.path().Field("health_status"), h.Address+" health_status", h.Health)
+	}
+	return w.hostEvidence(p, h.Address, "health_flags", flag)
+}
+
+// hostEvidence returns a line of /clusters.
+func (w *walk) hostEvidence(p *part, address, key, value string) Evidence {
+	e := Evidence{File: p.resource.File, Name: p.Name + "::" + address + "::" + key, Value: value}
+	if state := w.proxies[p.proxy]; state != nil {
+		e.File = state.fileOf("/clusters")
+	}
+	return e
+}
+
+func (h host) isImpaired() bool {
+	return h.Class == simulate.ClassUnhealthy || h.Class == simulate.ClassExcluded || h.Class == simulate.ClassDegraded
+}
+
+// hostGroup is the hosts that share an explanation.
+type hostGroup struct {
+	explanation
+	addresses []string
+	share     float64
+	evidence  []Evidence
+}
+
+type hostGroups []*hostGroup
+
+// add calls evidence only for the first hosts of a group, because finding a line takes time.
+func (groups *hostGroups) add(x explanation, address string, share float64, evidence func() []Evidence) {
+	i := slices.IndexFunc(*groups, func(g *hostGroup) bool { return g.explanation == x })
+	if i < 0 {
+		i, *groups = len(*groups), append(*groups, &hostGroup{explanation: x})
+	}
+	g := (*groups)[i]
+	if g.addresses, g.share = append(g.addresses, address), g.share+share; len(g.addresses) > maxEvidence {
+		return
+	}
+	for _, e := range evidence() {
+		if !slices.Contains(g.evidence, e) {
+			g.evidence = append(g.evidence, e)
+		}
+	}
+}
+
+// subject returns the hosts with a verb in the right number.
+func (g *hostGroup) subject(cluster, singular, plural string) string {
+	if len(g.addresses) == 1 {
+		return fmt.Sprintf("%s in cluster %q %s", g.addresses[0], cluster, singular)
+	}
+	return fmt.Sprintf("%s in cluster %q %s", abbreviate(g.addresses), cluster, plural)
+}
+
+// explainHealth adds the hosts that are not healthy, and the load that leaves their priority.
+func (w *walk) explainHealth(p *part) {
+	var groups hostGroups
+	for _, h := range p.hosts {
+		if h.isImpaired() {
+			x, flag := p.health(h)
+			groups.add(x, h.Address, h.Share, func() []Evidence { return []Evidence{w.healthEvidence(p, h, flag)} })
+		}
+	}
+	for _, g := range groups {
+		w.add(p.cause(g.code, Warning, atHost, g.subject(p.Name, "is", "are")+" not healthy: "+g.because, g.fix, g.evidence...))
+	}
+	first := slices.IndexFunc(p.priorities, func(priority *simulate.Priority) bool { return priority.Hosts > 0 })
+	spilled := 0.0
+	for _, priority := range p.priorities[first+1:] {
+		spilled += priority.Share
+	}
+	if spilled > 0 && len(groups) > 0 {
+		w.add(p.cause(spillover, Warning, atShare,
+			fmt.Sprintf("%s of the requests to cluster %q go to lower priorities, because priority %d has too few healthy hosts", percent(spilled/p.Share), p.Name, p.priorities[first].Priority),
+			"restore the hosts, or raise policy.overprovisioning_factor if the healthy ones can take more", p.priorityEvidence()...))
+	}
+}
+
+// addFailingHosts adds what only /clusters shows: hosts that count as healthy although nothing sent to them has succeeded, and
+// hosts that the control plane has removed.
+func (w *walk) addFailingHosts(p *part) {
+	var failing, removed hostGroups
+	for _, status := range p.resource.Hosts {
+		count := func(name string) uint64 {
+			for _, stat := range status.GetStats() {
+				if stat.GetName() == name {
+					return stat.GetValue()
+				}
+			}
+			return 0
+		}
+		add := func(groups *hostGroups, x explanation, key, value string) {
+			address := simulate.EnvoyAddress(status.GetAddress())
+			groups.add(x, address, 0, func() []Evidence { return []Evidence{w.hostEvidence(p, address, key, value)} })
+		}
+		switch {
+		case hoststatus.EffectiveHealth(status) > corev3.HealthStatus_HEALTHY:
+		case status.GetHealthStatus().GetPendingDynamicRemoval():
+			add(&removed, explanation{pendingRemoval, "", "set ignore_health_on_host_removal in the cluster"}, "health_flags", "pending_dynamic_removal")
+		case count("rq_success") > 0 || count("rq_active") > 0:
+		case count("cx_connect_fail") > 0 && count("cx_connect_fail") >= count("cx_total"):
+			add(&failing, explanation{hostFailing, "every connection has failed", "check the address, port and TLS settings, and that the host is listening; health_checks or outlier_detection would take it out of service"},
+				"cx_connect_fail", fmt.Sprintf("%d of %d", count("cx_connect_fail"), max(count("cx_total"), count("cx_connect_fail"))))
+		case count("rq_error") > 0 && count("rq_error") >= count("rq_total"):
+			add(&failing, explanation{hostFailing, "every request has failed", "read the host's own log, and check that it expects the cluster's protocol and TLS settings"},
+				"rq_error", fmt.Sprintf("%d of %d", count("rq_error"), max(count("rq_total"), count("rq_error"))))
+		}
+	}
+	for _, g := range failing {
+		w.add(p.cause(g.code, p.failure(), atHost, g.subject(p.Name, "counts", "count")+" as healthy, but "+g.because, g.fix, g.evidence...))
+	}
+	for _, g := range removed {
+		w.add(p.cause(g.code, NotApplied, atHost, g.subject(p.Name, "was", "were")+" removed by the control plane, but a host stays in use while it passes health checks", g.fix, g.evidence...))
+	}
+}

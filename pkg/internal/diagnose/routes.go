@@ -1,0 +1,247 @@
+package diagnose
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/deployment"
+	"github.com/edsctl/edsctl/pkg/internal/drift"
+	"github.com/edsctl/edsctl/pkg/internal/hint"
+	"github.com/edsctl/edsctl/pkg/internal/istio"
+	"github.com/edsctl/edsctl/pkg/internal/route"
+	"github.com/edsctl/edsctl/pkg/internal/workspace"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// requestPath is how far the request of the question got.
+type requestPath struct {
+	followed  bool     // to a listener
+	routed    bool     // to a route
+	resources []string // the names of its listener and route configuration
+}
+
+// followTraffic examines the routes and clusters that the question leads to.
+func (d *diagnosis) followTraffic() error {
+	inv := d.inv
+	if len(inv.Sidecars) > 0 {
+		inv = inv.Sidecars[0].Inventory
+	}
+	w := &walk{diagnosis: d, reached: map[*eds.Resource]bool{}, routesKnown: map[*deployment.Deployment]bool{}, endpointsMissing: map[string]bool{}}
+	follow := w.followRoutes
+	if d.Request != nil {
+		follow = w.followRequest
+	}
+	for _, p := range inv.Proxies() {
+		if err := follow(p); err != nil {
+			return err
+		}
+	}
+	if d.Request == nil {
+		if err := w.examineUnrouted(inv.Assignments); err != nil {
+			return err
+		}
+	} else if !d.path.followed {
+		if err := d.explainNoListener(); err != nil {
+			return err
+		}
+	}
+	w.summarize()
+	return w.checkQuestion(inv.Assignments)
+}
+
+// options returns those of a simulation without verdicts, which validation has already given.
+func (d *diagnosis) options(o *simulate.Options) *simulate.Options {
+	o.Advice, o.Force, o.Check = d.Advice, true, func(*eds.Resource) (verdicts [len(diag.Clients)]diag.Verdict) {
+		for i := range verdicts {
+			verdicts[i].Kind = diag.Accept
+		}
+		return verdicts
+	}
+	return o
+}
+
+// followRoutes examines each cluster that a route leads to, once for each subset that the routes select.
+func (w *walk) followRoutes(p *workspace.Proxy) error {
+	o := w.options(p.SimulationOptions(nil))
+	runtime, seen := route.Runtime(p.Bootstrap, o), map[string]bool{}
+	flows := p.Flows("")
+	w.routesKnown[p.Deployment] = len(flows) > 0
+	for _, flow := range flows {
+		w.Checked.Routes++
+		split := flow.Split(w.Client, runtime, o)
+		if split.Untraced > 0 || !flow.Known() {
+			w.routesKnown[p.Deployment] = false
+		}
+		if !flow.Known() && !w.narrowed() {
+			w.missingRoutes(p, flow)
+		}
+		for _, t := range split.Targets {
+			key := fmt.Sprint(t.Cluster, t.MetadataMatch, t.TCP)
+			if t.Share == 0 || seen[key] || istio.IsBuiltIn(t.Cluster) {
+				continue
+			}
+			seen[key], t.Share, t.Hash = true, 1, nil
+			from := origin{proxy: w.runningProxy(p.File), flow: flow, routed: true, filtered: hasNote(split.TypedNotes, "filters")}
+			if err := w.examineTarget(t, o, from); err != nil {
+				return err
+			}
+		}
+	}
+	w.addShadowedRoutes(p)
+	return nil
+}
+
+func hasNote(notes diag.Notes, code string) bool {
+	return slices.ContainsFunc(notes, func(n diag.Note) bool { return n.Code == code })
+}
+
+// missingRoutes accounts for a listener whose route configuration is not in the input.
+func (w *walk) missingRoutes(p *workspace.Proxy, flow *route.Flow) {
+	name := flow.RouteConfigName()
+	if name == "" {
+		return
+	}
+	if c := w.find(w.runningProxy(p.File), drift.OfRoutes, name, rejected, notReceived); c != nil {
+		c.raise(Failing)
+	} else {
+		w.gap(fmt.Sprintf("route configuration %q, which is not in the input", name), saveDump)
+	}
+}
+
+// addShadowedRoutes covers running proxies, whose routes validate does not check.
+func (w *walk) addShadowedRoutes(p *workspace.Proxy) {
+	if w.proxies[p.File] == nil {
+		return
+	}
+	seen := map[string]bool{}
+	for _, chain := range p.Chains() {
+		name := chain.Config.GetName()
+		if seen[name] && name != "" {
+			continue
+		}
+		seen[name] = true
+		for _, host := range chain.Config.GetVirtualHosts() {
+			for _, s := range route.Shadowed(host.GetRoutes()) {
+				w.add(Cause{
+					Code: routeShadowed, Effect: Warning, Subject: name, kind: drift.OfRoutes, stage: atRoute, proxy: p.File,
+					Message: fmt.Sprintf("in virtual host %q, %s", host.GetName(), s), Fix: fixOf(string(routeShadowed)),
+					Evidence: []Evidence{{File: p.File, Name: fmt.Sprintf("%s > %s > routes[%d]", cmp.Or(name, chain.Name), host.GetName(), s.Index)}},
+				})
+			}
+		}
+	}
+}
+
+// followRequest examines the way of the question's request through one proxy.
+func (w *walk) followRequest(p *workspace.Proxy) error {
+	flow, err := p.Find(*w.Request, w.Listener)
+	if err != nil {
+		return hint.With(QuestionError{fmt.Errorf("%s: %w", p.File, err)}, "choose one with --listener")
+	}
+	if flow == nil {
+		return nil
+	}
+	w.Checked.Routes++
+	o := w.options(p.SimulationOptions(nil))
+	split := flow.Split(w.Client, route.Runtime(p.Bootstrap, o), o)
+	w.path.followed, w.path.routed = true, w.path.routed || len(split.Route.Matches) > 0
+	for _, part := range flow.Parts() {
+		if m, ok := part.Message.(interface{ GetName() string }); ok {
+			w.path.resources = append(w.path.resources, m.GetName())
+		}
+	}
+	for _, note := range p.ExplainCatchAll(*w.Request, flow) {
+		w.note(note)
+	}
+	if !flow.Known() && flow.RouteConfigName() != "" {
+		w.missingRoutes(p, flow)
+		return nil
+	}
+	from := origin{proxy: w.runningProxy(p.File), flow: flow, routed: true, filtered: hasNote(split.TypedNotes, "filters")}
+	w.explainSplit(split, from)
+	w.addShadowedRoutes(p)
+	for _, t := range split.Targets {
+		w.examined[t.Cluster] = true
+	}
+	return w.examineSplit(split, o, from)
+}
+
+// explainSplit adds the causes for requests that reach no cluster.
+func (w *walk) explainSplit(split *simulate.Split, from origin) {
+	add := func(code Code, effect Effect, message, fix string) {
+		where := Evidence{File: split.File, Line: split.Line, Name: "listener " + cmp.Or(split.Route.Listener, "-")}
+		if split.Route.VirtualHost != "" {
+			where.Name += " > " + split.Route.VirtualHost
+		}
+		w.add(Cause{Code: code, Effect: effect, stage: atRoute, proxy: from.proxy, Message: message, Fix: fix, Evidence: []Evidence{where}})
+	}
+	if v := split.Verdict; v != nil {
+		add(requestRefused, NotApplied, fmt.Sprintf("%s does not use this route: %s", w.clientName(), v.Message), "remove what the client does not support")
+	}
+	explained := false
+	for _, n := range split.TypedNotes {
+		switch {
+		case split.Unavailable == 0:
+			continue
+		case n.Code == "no-route":
+			add(noRoute, Failing, n.Text, "add the host, with its port if the client sends one, to the domains of a virtual host, and give that a route for the path")
+		case n.Code == "connection-closed", n.Code == "cluster_header", n.Code == "upgrade_configs":
+			add(requestRefused, Failing, n.Format(w.Advice), "change the request, or the setting that refuses it")
+		default:
+			continue
+		}
+		explained = true
+	}
+	if split.Unavailable > 0 && !explained {
+		add(requestRefused, Failing, percent(split.Unavailable)+" of the requests fail before they reach a cluster", "run 'edsctl simulate --explain' with the same request to see each step")
+	}
+	for _, drop := range split.Drops {
+		if drop.Share > 0 {
+			add(dropped, Failing, fmt.Sprintf("%s of the requests are dropped by %s", percent(drop.Share), drop.Category), "remove that setting, or lower its percentage")
+		}
+	}
+	if split.LocalReply == 0 {
+		return
+	}
+	for _, m := range split.Route.Matches {
+		if status := route.DirectStatus(m); status >= 400 {
+			add(localReply, Failing, fmt.Sprintf("the request matches %s (%s), to which the proxy itself responds with %d", m.Name, m.Match, status), "put a route for the request before that one")
+			return
+		}
+	}
+	w.note(fmt.Sprintf("the proxy answers %s of these requests itself, with a redirect or a direct response", percent(split.LocalReply)))
+}
+
+// explainNoListener accounts for a request that no listener in the input receives.
+func (d *diagnosis) explainNoListener() error {
+	var listeners []string
+	for _, p := range d.inv.Proxies() {
+		listeners = append(listeners, p.Routes().Listeners()...)
+	}
+	shown := false
+	for _, f := range d.inv.Files {
+		if p := d.proxies[f.Name]; p != nil && p.ShowsListeners {
+			shown = true
+			d.add(Cause{
+				Code: noListener, Effect: Failing, stage: atRoute, proxy: p.Name,
+				Message:  "the proxy has no active listener for this request",
+				Evidence: []Evidence{{File: p.Name, Name: "active listeners", Value: cmp.Or(route.Abbreviate(listeners), "none")}},
+				Fix:      "add a listener for the port, or name an existing one with --listener",
+			})
+		}
+	}
+	switch {
+	case shown:
+	case d.Listener != "" && len(listeners) > 0:
+		return QuestionError{fmt.Errorf("--listener: unknown listener %q; available listeners: %s", d.Listener, route.Abbreviate(listeners))}
+	case len(d.findings.Findings) > 0 || d.hasLogs():
+		d.gap("the way of the request, because the input has no listener for it", saveDump)
+	default:
+		return hint.With(errors.New("--route: the input has no listener for the request"), "pass a bootstrap with listeners, its LDS and RDS files, or a config dump")
+	}
+	return nil
+}

@@ -1,0 +1,135 @@
+package diagnose
+
+import (
+	"cmp"
+	"fmt"
+	"reflect"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// explainShares adds the setting that decides the share of each host in the question.
+func (w *walk) explainShares(p *part) {
+	refs := w.matching(p.Name, p.resource)
+	if len(refs) == 0 {
+		return
+	}
+	w.selected = true
+	if !p.routed {
+		w.add(p.cause(clusterUnused, Share, atRoute, fmt.Sprintf("no route or TCP proxy sends requests to cluster %q", p.Name),
+			"add a route to the cluster, or give it a weight above 0", p.place(nil, "cluster", p.Name)))
+	}
+	var groups hostGroups
+	for _, h := range p.hosts {
+		if refs[h.ref] {
+			x, evidence := w.explainShare(p, h)
+			groups.add(x, h.Address, h.Share, evidence)
+		}
+	}
+	slices.SortStableFunc(groups, func(a, b *hostGroup) int {
+		return cmp.Compare(a.share/float64(len(a.addresses)), b.share/float64(len(b.addresses)))
+	})
+	whole := "the cluster's requests"
+	switch {
+	case w.Request != nil:
+		whole = "the route's requests"
+	case p.Aggregate != "":
+		whole = fmt.Sprintf("the requests to %q", p.Aggregate)
+	case len(p.match) > 0:
+		whole = "the requests with " + describeMatch(p.match)
+	}
+	for _, g := range groups {
+		share := "none"
+		if g.share > 0 {
+			share = percent(g.share)
+		}
+		verb := "together get"
+		if g.share == 0 {
+			verb = "get"
+		}
+		w.add(p.cause(g.code, Share, atShare, fmt.Sprintf("%s %s of %s, because %s", g.subject(p.Name, "gets", verb), share, whole, g.because), g.fix, g.evidence...))
+	}
+}
+
+// explainShare finds the first step of load balancing that sets a host apart from the others.
+func (w *walk) explainShare(p *part, h host) (explanation, func() []Evidence) {
+	at := func(path diag.Path, name string, value any) func() []Evidence {
+		return func() []Evidence {
+			evidence := []Evidence{p.place(path, name, fmt.Sprint(value))}
+			if h.Share > 0 {
+				evidence = append(evidence, Evidence{Name: h.Address, Value: percent(h.Share) + ": " + h.Why})
+			}
+			return evidence
+		}
+	}
+	priority, locality := p.placeOf(h)
+	zones := p.result.ZoneAware
+	switch {
+	case h.Class == simulate.ClassDuplicate || h.Class == simulate.ClassIgnored || priority == nil:
+	case h.isImpaired() && h.Share == 0:
+		x, flag := p.health(h)
+		return x, func() []Evidence { return []Evidence{w.healthEvidence(p, h, flag)} }
+	case p.Share == 0 && p.Aggregate != "":
+		return explanation{standbyPriority, fmt.Sprintf("earlier members of aggregate cluster %q are healthy enough to take all the load", p.Aggregate),
+			"use weighted_clusters in the route to share the load between clusters"}, at(nil, "cluster", p.Why)
+	case p.Share == 0:
+		return explanation{clusterUnused, "the route gives the cluster no share", "raise the cluster's weight in the route"}, at(nil, "cluster", p.Why)
+	case h.Share == 0 && p.excludesBySubset(h):
+		return explanation{outsideSubset, "the host's envoy.lb metadata is not in the subset that is selected", "change the route's metadata_match, or the host's metadata"},
+			at(h.path().Field("metadata"), "subset", describeMatch(p.result.Subset.Match))
+	case h.Share == 0 && priority.Share+priority.Unavailable == 0 && h.Priority > 0:
+		return explanation{standbyPriority, fmt.Sprintf("priority %d is a standby, and the higher priorities are healthy enough to take all the load", h.Priority),
+				"give the localities the same priority to share the load; in Istio, localityLbSetting assigns the priorities"},
+			func() []Evidence {
+				return append([]Evidence{p.place(h.groupPath().Field("priority"), "priority of "+h.Locality.String(), fmt.Sprint(h.Priority))}, p.priorityEvidence()...)
+			}
+	case priority.Panic && h.Share > 0:
+		return explanation{panicMode, fmt.Sprintf("priority %d is in panic and ignores health", h.Priority), "restore the hosts, or lower common_lb_config.healthy_panic_threshold"}, p.priorityEvidence
+	case h.Priority == 0 && (zones.Mode == "direct" || zones.Mode == "residual"):
+		return explanation{zoneAware, "zone-aware routing prefers the proxy's own zone", "change common_lb_config.zone_aware_lb_config; a routing_enabled of 0 turns it off"},
+			at(h.groupPath().Field("locality"), "zone-aware routing", zones.Reason)
+	case locality != nil && len(priority.Localities) > 1 && slices.ContainsFunc(priority.Localities, func(l simulate.Locality) bool { return l.EffectiveWeight > 0 }):
+		return explanation{localityWeight, fmt.Sprintf("locality %s has weight %d and %d of %d hosts healthy, and the locality is chosen before the host", h.Locality, locality.Weight, locality.Healthy, locality.Hosts),
+			"change the locality's load_balancing_weight"}, at(h.groupPath().Field("load_balancing_weight"), "weight of "+h.Locality.String(), locality.Weight)
+	case h.Share == 0:
+	case priority.Share < p.Share-p.Dropped-p.Unavailable-1e-9:
+		return explanation{spillover, fmt.Sprintf("the load is divided between priorities by their health, and priority %d has %s", h.Priority, percent(priority.Share/p.Share)),
+			"restore the hosts of the highest priority, or change policy.overprovisioning_factor"}, p.priorityEvidence
+	case p.Policy == "ring_hash" || p.Policy == "maglev":
+		return explanation{hashShare, p.Policy + " divides requests by their hash, and a frequent key goes to one host", "hash on a value that varies more, or enlarge the ring or table"}, at(h.path(), "policy", p.Policy)
+	case slices.ContainsFunc(p.hosts, func(o host) bool { return o.Share > 0 && o.Weight != h.Weight && o.Share != h.Share }):
+		return explanation{hostWeight, fmt.Sprintf("%s follows the weights of the hosts, and this weight is %d", p.Policy, h.Weight), "change the endpoint's load_balancing_weight"},
+			at(h.path().Field("load_balancing_weight"), "weight", h.Weight)
+	default:
+		return explanation{evenShare, p.Policy + " treats the usable hosts alike", "nothing, unless real traffic differs: pass an access log to compare"}, at(nil, "policy", p.Policy)
+	}
+	return explanation{neverChosen, "of this: " + h.Why, "run 'edsctl simulate --explain' to see each step"}, at(h.path(), h.Address, h.Class)
+}
+
+func (p *part) placeOf(h host) (*simulate.Priority, *simulate.Locality) {
+	for _, priority := range p.priorities {
+		if priority.Priority != h.Priority {
+			continue
+		}
+		if i := slices.IndexFunc(priority.Localities, func(l simulate.Locality) bool { return l.LocalityID == h.Locality }); i >= 0 {
+			return priority, &priority.Localities[i]
+		}
+		return priority, nil
+	}
+	return nil, nil
+}
+
+func (p *part) excludesBySubset(h host) bool {
+	if p.result.Subset == nil || p.result.Subset.Hosts == len(p.hosts) {
+		return false
+	}
+	own := p.resource.Assignment.GetEndpoints()[h.ref.Group].GetLbEndpoints()[h.ref.Index].GetMetadata().GetFilterMetadata()["envoy.lb"].AsMap()
+	for key, value := range p.result.Subset.Match {
+		if !reflect.DeepEqual(own[key], value) {
+			return true
+		}
+	}
+	return p.result.Subset.Hosts == 0
+}

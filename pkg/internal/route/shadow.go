@@ -1,0 +1,39 @@
+package route
+
+import (
+	"fmt"
+	"slices"
+
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+)
+
+// Shadow is a route that Envoy never chooses, because an earlier one takes all of its requests.
+type Shadow struct {
+	Index, By int
+	routes    []*routev3.Route
+}
+
+func (s Shadow) String() string {
+	label := func(i int) string {
+		return fmt.Sprintf("%s (%s)", routeName(s.routes[i], i), describeMatch(s.routes[i].GetMatch()))
+	}
+	return fmt.Sprintf("route %s is never chosen, because the earlier route %s matches all of its requests", label(s.Index), label(s.By))
+}
+
+// Shadowed returns the routes of a virtual host that are certain to be hidden by one earlier route.
+func Shadowed(routes []*routev3.Route) []Shadow {
+	if len(routes) < 2 {
+		return nil
+	}
+	var out []Shadow
+	sets := requestSets(routes)
+	for i, set := range sets {
+		hides := func(earlier *requestSet) bool {
+			return !earlier.partial && earlier.contains(set) && earlier.path.GetPathSpecifier() != nil
+		}
+		if by := slices.IndexFunc(sets[:i], hides); by >= 0 && set.path.GetPathSpecifier() != nil {
+			out = append(out, Shadow{i, by, routes})
+		}
+	}
+	return out
+}

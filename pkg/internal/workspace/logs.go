@@ -1,0 +1,65 @@
+package workspace
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/admindump"
+	"github.com/edsctl/edsctl/pkg/internal/envoylog"
+)
+
+// mayBeLog reports whether a named file that was parsed as configuration has none, and is not meant to.
+func mayBeLog(f *File) bool {
+	isConfig := func(r *eds.Resource) bool { return r.Kind() != eds.KindUnreadable && r.Kind() != eds.KindEmpty }
+	return f.Named && f.Err == nil && f.stats == nil && len(f.Configs) == 0 && !isYAML(strings.ToLower(path.Ext(f.Name))) && !slices.ContainsFunc(f.Resources, isConfig)
+}
+
+// parseLog loads the rejections in a log and the resources that it prints. It returns nil if the text is not a log. The file's
+// Data has only those resources, on their own lines, so that no other part of the log can be shown.
+func (w *Workspace) parseLog(name string, text []byte) *File {
+	log := envoylog.Parse(text)
+	if log == nil {
+		return nil
+	}
+	f := &File{File: &eds.File{Name: name}, Data: []byte{}, Profile: w.config.ProfileFor(name), Named: true, Log: log}
+	shapes := map[string]eds.Shape{"Cluster": eds.ShapeCluster, "ClusterLoadAssignment": eds.ShapeAssignment, "Bootstrap": eds.ShapeBootstrap}
+	line := 1
+	for _, r := range log.Resources {
+		profile := f.Profile
+		if profile.Format, profile.Shape = eds.TextProto, shapes[r.Type]; profile.Shape == "" {
+			continue
+		}
+		loaded := w.loader(profile).Load(name, []byte(strings.Repeat("\n", r.Line-1)+r.Text), true)
+		if slices.ContainsFunc(loaded.Resources, func(r *eds.Resource) bool { return r.Unreadable }) { // cut off, or redacted by Envoy
+			continue
+		}
+		ignoreExtension(loaded)
+		f.Resources = append(f.Resources, loaded.Resources...)
+		f.Data = append(f.Data, strings.Repeat("\n", r.Line-line)+r.Text...)
+		line = r.Line + strings.Count(r.Text, "\n")
+	}
+	for _, e := range log.Events {
+		if (e.Kind == envoylog.Rejected || e.Kind == envoylog.StartFailed) && e.Recovered == 0 {
+			f.Configs = append(f.Configs, loggedRejection(name, e))
+		}
+	}
+	if len(f.Configs) < len(log.Events) || len(log.Events) == 0 {
+		f.note = name + " is a log, of which only rejections are checked here; 'edsctl why' reads all of it"
+	}
+	return f
+}
+
+func loggedRejection(file string, e *envoylog.Event) *eds.Config {
+	empty, at := &endpointv3.ClusterLoadAssignment{}, diag.Position{Line: e.Line, Column: 1}
+	p := diag.Problem{Rule: admindump.UpdateRejected, Span: diag.Span{Start: at, End: at}, Message: fmt.Sprintf("the log records a rejection: %s", admindump.Reason(e.Detail))}
+	return &eds.Config{Inactive: true, Entry: &eds.Resource{
+		File: file, Name: e.Type, APIVersion: eds.V3, Shape: eds.ShapeConfigDump, Source: eds.FromSotW, Origin: eds.OriginCDS,
+		Absent: true, Assignment: empty, Original: empty, Problems: []diag.Problem{p},
+	}}
+}

@@ -1,0 +1,156 @@
+package render
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+	"text/tabwriter"
+
+	"github.com/edsctl/edsctl/pkg/internal/diagnose"
+)
+
+// How many items of each list are shown by default.
+const (
+	whyCausesPerCode = 3
+	whyEvidence      = 4
+	whyRows          = 20
+	whyNotes         = 8
+)
+
+type whyWriter struct {
+	bytes.Buffer
+	Options
+}
+
+// Why writes the report of the why command as "json" or as text.
+func Why(w io.Writer, format string, r *diagnose.Report, o Options) error {
+	if format == "json" {
+		return writeJSON(w, struct {
+			FormatVersion string `json:"format_version"`
+			*diagnose.Report
+		}{formatVersion, r})
+	}
+	p := &whyWriter{Options: o}
+	p.causes(r.Causes)
+	if err := p.traffic(r.Traffic); err != nil {
+		return err
+	}
+	p.summary(r)
+	for _, g := range firstOf(p, r.Unchecked, whyNotes) {
+		p.line("not checked: %s", oneLine(g.What))
+		if g.Command != "" {
+			p.line("  collect it with: %s", oneLine(g.Command))
+		}
+	}
+	for _, note := range firstOf(p, r.Notes, whyNotes) {
+		p.line("note: %s", oneLine(note))
+	}
+	if n := max(0, len(r.Unchecked)-whyNotes) + max(0, len(r.Notes)-whyNotes); n > 0 && !o.ShowAll {
+		p.line("... and %d more (--show-all)", n)
+	}
+	_, err := p.WriteTo(w)
+	return err
+}
+
+func (p *whyWriter) line(format string, args ...any) { fmt.Fprintf(&p.Buffer, format+"\n", args...) }
+
+func firstOf[T any](p *whyWriter, items []T, limit int) []T {
+	if p.ShowAll {
+		return items
+	}
+	return items[:min(len(items), limit)]
+}
+
+func (p *whyWriter) causes(causes []*diagnose.Cause) {
+	type kind struct {
+		diagnose.Code
+		diagnose.Effect
+	}
+	total, seen := map[kind]int{}, map[kind]int{}
+	for _, c := range causes {
+		total[kind{c.Code, c.Effect}]++
+	}
+	for _, c := range causes {
+		k := kind{c.Code, c.Effect}
+		switch seen[k]++; {
+		case p.ShowAll || seen[k] <= whyCausesPerCode || total[k] == whyCausesPerCode+1:
+			p.cause(c)
+		case seen[k] == whyCausesPerCode+1:
+			p.line("... and %d more of [%s] (--show-all)\n", total[k]-whyCausesPerCode, c.Code)
+		}
+	}
+}
+
+func (p *whyWriter) cause(c *diagnose.Cause) {
+	colours := palette(p.Color)
+	colour := map[diagnose.Effect]string{diagnose.Failing: red, diagnose.NotApplied: red, diagnose.Share: cyan, diagnose.Warning: yellow}[c.Effect]
+	label := strings.ReplaceAll(string(c.Effect), "_", " ")
+	p.line("%s: %s %s", colours.paint(label, bold, colour), oneLine(c.Message), colours.paint("["+string(c.Code)+"]", dim))
+	shown := firstOf(p, c.Evidence, whyEvidence)
+	for _, e := range shown {
+		if e.Line > 0 {
+			e.File += fmt.Sprintf(":%d", e.Line)
+		}
+		p.line("  evidence: %s", oneLine(strings.Join(slices.DeleteFunc([]string{e.File, e.Name, e.Value}, func(s string) bool { return s == "" }), ": ")))
+	}
+	if len(shown) < len(c.Evidence) {
+		p.line("  ... and more (--show-all)")
+	}
+	p.line("  %s %s\n", colours.paint("fix:", green), oneLine(c.Fix))
+}
+
+func (p *whyWriter) traffic(rows []*diagnose.Traffic) error {
+	if len(rows) == 0 {
+		return nil
+	}
+	table := tabwriter.NewWriter(p, 0, 0, 2, ' ', 0)
+	_, _ = fmt.Fprintln(table, tabbed("cluster", "host", "requests", "share", "predicted", "flags"))
+	shown := firstOf(p, rows, whyRows)
+	for _, t := range shown {
+		observed, predicted := "-", "-"
+		if t.Host != "" {
+			observed = fmt.Sprintf("%.1f%%", 100*t.Observed)
+		}
+		if t.Predicted != nil {
+			predicted = fmt.Sprintf("%.1f%%", 100**t.Predicted)
+		}
+		var flags []string
+		for _, flag := range slices.Sorted(maps.Keys(t.Flags)) {
+			flags = append(flags, fmt.Sprint(flag, " ", t.Flags[flag]))
+		}
+		_, _ = fmt.Fprintln(table, tabbed(cmp.Or(t.Cluster, "-"), cmp.Or(t.Host, "-"), fmt.Sprint(t.Requests), observed, predicted, cmp.Or(strings.Join(flags, ", "), "-")))
+	}
+	err := table.Flush()
+	if len(shown) < len(rows) {
+		p.line("... and %d more hosts (--show-all)", len(rows)-len(shown))
+	}
+	p.line("")
+	return err
+}
+
+func (p *whyWriter) summary(r *diagnose.Report) {
+	var checked []string
+	for _, count := range []struct {
+		n    int
+		noun string
+	}{{r.Checked.Routes, "route"}, {r.Checked.Clusters, "cluster"}, {r.Checked.Hosts, "host"}, {r.Checked.Logs, "log"}} {
+		if count.n > 0 {
+			checked = append(checked, plural(count.n, count.noun))
+		}
+	}
+	switch n := r.Checked.Proxies; {
+	case n == 1:
+		checked = append(checked, "the state of the proxy")
+	case n > 1:
+		checked = append(checked, fmt.Sprintf("the state of %d proxies", n))
+	}
+	found := plural(len(r.Causes), "cause")
+	if len(r.Causes) == 0 {
+		found = "no cause"
+	}
+	p.line("%s found in %s", found, cmp.Or(strings.Join(checked, ", "), "the input"))
+}
