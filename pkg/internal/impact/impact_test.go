@@ -227,6 +227,17 @@ func TestFiles(t *testing.T) {
 	}
 }
 
+func TestEditedRouteWithoutNameIsPaired(t *testing.T) {
+	t.Parallel()
+	withRoute := func(prefix string) files {
+		return files{"e.yaml": strings.Replace(bootstrapText(t), "# last", "- {match: {prefix: "+prefix+"}, route: {cluster: canary}}", 1)}
+	}
+	got := changesOf(compareFiles(t, withRoute("/docs/a"), withRoute("/docs")).Results)
+	if len(got) != 1 || got[0].Field != "match" || got[0].New != "prefix /docs" || got[0].Effect != diff.Computed {
+		t.Errorf("got %+v, want one change of the match", got)
+	}
+}
+
 func TestChangesHaveLinesAndNoSecrets(t *testing.T) {
 	t.Parallel()
 	base := bootstrapText(t)

@@ -53,7 +53,13 @@ func pairNodes(before, after []*node) []nodePair {
 		func(n *node) string { return fmt.Sprint(n.Name, n.Settings) }, // names can repeat
 		func(n *node) string { return n.Name },
 		func(n *node) string { return fmt.Sprint(n.Settings) },
-		func(n *node) string { return cmp.Or(n.Settings[route.MatchSetting].Text, n.Selector) })
+		func(n *node) string { return cmp.Or(n.Settings[route.MatchSetting].Text, n.Selector) },
+		func(n *node) string { // a route without a name whose conditions were edited
+			if n.Flow == nil || n.Name != "" {
+				return ""
+			}
+			return destination(*n)
+		})
 }
 
 // reordered reports the stretch in which the routes of both sides have a different order. That of virtual hosts has no effect.

@@ -73,7 +73,7 @@ func requestSets(routes []*routev3.Route) []*requestSet {
 			exact: map[string]string{}, partial: match.GetRuntimeFraction() != nil,
 		}
 		if s.start = pathStart(match); match.GetSafeRegex() != nil {
-			if re, err := regexp.Compile(match.GetSafeRegex().GetRegex()); err == nil {
+			if re, err := regexp.Compile(strings.TrimPrefix(match.GetSafeRegex().GetRegex(), "^")); err == nil {
 				s.start, _ = re.LiteralPrefix()
 			}
 		}

@@ -53,6 +53,7 @@ func TestHandovers(t *testing.T) {
 		{[]string{one}, []string{regex}, "[{0 0}]"},
 		{[]string{`path: "/api/x"`}, []string{regex}, "[{0 -1}]"},
 		{[]string{regex}, []string{one, other}, "[{0 0} {0 -1}]"},
+		{[]string{other}, []string{`safe_regex { regex: "^/api/(a|b)+.*" }`, other}, "[]"},
 		{[]string{regex}, []string{api}, "[{0 0}]"},
 		{[]string{`safe_regex { regex: ".*x" }`}, []string{all}, "[{0 0}]"},
 		{[]string{api + " case_sensitive {}"}, []string{api}, "[{0 0} {0 -1}]"},
