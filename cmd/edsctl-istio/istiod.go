@@ -13,16 +13,19 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
 	corev1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/kubernetes/fake"
 	"k8s.io/client-go/kubernetes/scheme"
 	k8stesting "k8s.io/client-go/testing"
@@ -63,9 +66,11 @@ func translate(req *request, rep *reply) error {
 		return err
 	}
 	features.ResolveHostnameGateways = false // it would send DNS queries
-	opts := serverOptions(req, rep)
+	opts, late := serverOptions(req, rep), &lateSlices{}
+	opts.KubernetesObjects, opts.KubeClientModifier = late.holdBack(opts.KubernetesObjects), late.attach
 	return test.Wrap(func(t test.Failer) {
 		server := xds.NewFakeDiscoveryServer(t, opts)
+		late.deliver()
 		settle(t, server)
 		for i, s := range req.Sidecars {
 			result, err := translateSidecar(server, fmt.Sprintf("edsctl-caller-%d", i), s, req.UnknownEndpoints)
@@ -196,6 +201,50 @@ func newKubeClient(objects ...runtime.Object) kube.Client {
 	reactors := client.Kube().(*fake.Clientset).ReactionChain
 	reactors[len(reactors)-1] = &k8stesting.SimpleReactor{Verb: "*", Resource: "*", Reaction: k8stesting.ObjectReaction(store)}
 	return client
+}
+
+// lateSlices delivers the EndpointSlices after istiod has seen all Services, as in a running cluster. At start-up the two arrive in
+// any order, and istiod keeps the terminating endpoints of a slice that comes before its Service.
+type lateSlices struct {
+	slices []runtime.Object
+
+	mu       sync.Mutex
+	watchers []*watch.FakeWatcher
+}
+
+// holdBack takes the slices and returns the other objects.
+func (l *lateSlices) holdBack(objects []runtime.Object) (others []runtime.Object) {
+	for _, o := range objects {
+		if _, ok := o.(*discoveryv1.EndpointSlice); ok {
+			l.slices = append(l.slices, o)
+		} else {
+			others = append(others, o)
+		}
+	}
+	return others
+}
+
+func (l *lateSlices) attach(client kube.Client) {
+	clientset := client.Kube().(*fake.Clientset)
+	counter := clientset.WatchReactionChain[0] // Istio's own, which has to see every watch
+	clientset.PrependWatchReactor("endpointslices", func(action k8stesting.Action) (bool, watch.Interface, error) {
+		watcher := watch.NewFakeWithChanSize(len(l.slices), false)
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		l.watchers = append(l.watchers, watcher)
+		_, _, err := counter.React(action)
+		return true, watcher, err
+	})
+}
+
+func (l *lateSlices) deliver() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, watcher := range l.watchers {
+		for _, slice := range l.slices {
+			watcher.Add(slice.DeepCopyObject())
+		}
+	}
 }
 
 // settle waits for istiod's controllers, some of which finish after their caches report being synced. Elapsed time alone would
