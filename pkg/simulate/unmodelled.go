@@ -59,6 +59,9 @@ func (s *run) noteMissingHostnames(hash *eds.HashConfig) {
 }
 
 func (s *run) noteLoadReports(config *eds.PolicyConfig) {
+	if name := config.Picker().Name; name == "ring_hash" || name == "maglev" {
+		return // a hash policy overrides load_aware_locality
+	}
 	if policy := config.Find("client_side_weighted_round_robin", "weighted_round_robin", "load_aware_locality"); policy != nil {
 		s.result.note("load-reports", "%s follows the load that endpoints report (ORCA); the shares assume that there are no load reports", policy.Name)
 	}
