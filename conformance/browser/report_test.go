@@ -28,7 +28,7 @@ func TestReports(t *testing.T) {
 	session := startBrowser(t)
 	for name, test := range map[string]func(*testing.T, browser){
 		"fleet": testFleet, "compare": testCompare, "sweep": testSweep, "diff": testDiff, "themes": testThemes,
-		"many endpoints": testManyEndpoints, "many clusters": testManyClusters, "names": testNames,
+		"many endpoints": testManyEndpoints, "many clusters": testManyClusters, "many routes": testManyRoutes, "phone": testPhone, "names": testNames,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, browser{t, session}) })
 	}
@@ -278,6 +278,63 @@ func testManyClusters(t *testing.T, b browser) {
 	b.checkDiagram(doc.Results[2])
 	b.press("#find", "service-299")
 	equal(t, "filtered", b.texts("h2"), []string{doc.Results[299].Name})
+}
+
+// manyRoutes returns a route configuration whose last route has no cluster, and the clusters of the others.
+func manyRoutes(n int) string {
+	var s strings.Builder
+	s.WriteString(`static_resources:
+  clusters:
+  - name: web
+    load_assignment: {cluster_name: web, endpoints: [{lb_endpoints: [{endpoint: {address: {socket_address: {address: 192.0.2.1, port_value: 80}}}}]}]}
+  - name: empty
+    load_assignment: {cluster_name: empty}
+  listeners:
+  - name: main
+    address: {socket_address: {address: 127.0.0.1, port_value: 8080}}
+    filter_chains:
+    - filters:
+      - name: http
+        typed_config:
+          "@type": type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager
+          stat_prefix: http
+          route_config:
+            virtual_hosts:
+            - name: shop
+              domains: ["*"]
+              routes:
+`)
+	for i := range n - 1 {
+		fmt.Fprintf(&s, "              - {match: {prefix: /r%d/}, route: {cluster: web}}\n", i)
+	}
+	return s.String() + "              - {match: {prefix: /last}, route: {cluster: empty}}\n"
+}
+
+func testManyRoutes(t *testing.T, b browser) {
+	b.report("simulate", writeInput(t, manyRoutes(500)), "--routes")
+	b.screenshot("many-routes")
+	equal(t, "lead", b.texts(".lead p"), []string{"main > shop > routes[499]: 100.00% of requests reach no endpoint", "Results with problems: 1 of 500"})
+	equal(t, "first row", b.texts(".overview tbody tr:first-child td"), []string{"main > shop > routes[499]", "prefix /last", "empty", "100.00% unavailable"})
+	equal(t, "sections", b.texts("h2"), []string{"main > shop > routes[499]", "499 routes to web"})
+	b.press(".overview input", "/r321/")
+	b.click(".overview tr:not([hidden]) a")
+	equal(t, "opened", b.texts("[open] h2"), []string{"499 routes to web"})
+}
+
+func testPhone(t *testing.T, b browser) {
+	emulate := func(command string, params object) {
+		b.call(http.MethodPost, "/goog/cdp/execute", object{"cmd": "Emulation." + command, "params": params}, nil)
+	}
+	emulate("setDeviceMetricsOverride", object{"width": 375, "height": 800, "deviceScaleFactor": 1, "mobile": false})
+	defer emulate("clearDeviceMetricsOverride", object{})
+	for _, args := range [][]string{{"--route", "shop.example/", "--fleet", "--failures", "zone"}, {"--name", "checkout", "--sweep", "all"}} {
+		b.report(append([]string{"simulate", shop}, args...)...)
+		equal(t, "elements that scroll sideways", evaluate[int](b,
+			`[...document.querySelectorAll("html, .scroll")].filter((e) => e.scrollWidth > e.clientWidth).length`), 0)
+		if len(b.texts(".tree li")) == 0 {
+			t.Error("the flow is not shown")
+		}
+	}
 }
 
 func testNames(t *testing.T, b browser) {

@@ -21,6 +21,9 @@ func diffHTML(w io.Writer, d *Diff, o Options) error {
 	}
 	if d.Gate != nil {
 		page.Sections = append(page.Sections, gateSection(d.Gate))
+		if page.Lead = (htmlreport.Lead{Text: gateHeadline(d.Gate), Alert: !d.Gate.Passed}); len(d.Gate.Reasons) > 0 {
+			page.Lead.Detail = reasonText(&d.Gate.Reasons[0])
+		}
 	}
 	for _, a := range byLargestMove(groups.computed) {
 		if len(a.Traffic) == 0 {
@@ -35,6 +38,13 @@ func diffHTML(w io.Writer, d *Diff, o Options) error {
 	}
 	if len(groups.noEffect) > 0 {
 		page.Sections = append(page.Sections, groupSection(noEffectHeading, groups.noEffect, false))
+	}
+	if at := slices.IndexFunc(page.Sections, func(s htmlreport.Section) bool { return s.Status.Alert }); d.Gate == nil && at >= 0 {
+		worst := page.Sections[at]
+		page.Lead = htmlreport.Lead{Text: worst.Title + ": " + worst.Status.Text, Alert: true}
+		if len(worst.Problems) > 0 {
+			page.Lead.Detail = worst.Problems[0]
+		}
 	}
 	return page.Write(w)
 }

@@ -7,30 +7,48 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/htmlreport"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-func simulationHTML(w io.Writer, s *Simulation, o Options) error {
-	page := htmlreport.Page{Title: "Traffic simulation", Version: o.Version, ShowAll: o.ShowAll, Notes: s.Notes}
-	endpoints := 0
-	for i, r := range s.Results {
-		var before *simulate.Result
-		if s.Before != nil {
-			before = s.Before[i]
-		}
-		page.Sections = append(page.Sections, resultSection(r, before))
-		endpoints += len(r.Endpoints)
+// A page has sections with about maxPageRows table rows in all, which is 5 MB. A diagram counts as diagramRows.
+const maxPageRows, diagramRows = 15_000, 30
+
+func simulationHTML(w io.Writer, all *Simulation, o Options) error {
+	s, shared := all.withNotesOnce(o.ShowAll)
+	groups := groupResults(s)
+	page := htmlreport.Page{
+		Title: "Traffic simulation", Subtitle: plural(len(s.Results), "result"), Version: o.Version, ShowAll: o.ShowAll,
+		Lead: simulationLead(all, groups), Notes: slices.Concat(s.Notes, shared),
 	}
-	page.Subtitle = plural(len(s.Results), "result") + ", " + plural(endpoints, "endpoint")
+	many, rows, omitted := len(s.Results) > htmlreport.OpenSections, 0, 0
+	for i, g := range groups {
+		if many && rows > maxPageRows && !o.ShowAll {
+			omitted += len(g.members)
+			continue
+		}
+		section := g.section()
+		g.id = "section-" + strconv.Itoa(i)
+		section.ID, rows = g.id, rows+diagramRows*len(section.Frames)+len(section.Facts)/4
+		for _, t := range section.Tables {
+			rows += len(t.Rows)
+		}
+		page.Sections = append(page.Sections, section)
+	}
+	if many {
+		page.Overview = overview(groups)
+	}
+	if omitted > 0 {
+		page.Notes = append(page.Notes, fmt.Sprintf("to keep this page small, it has no details for the last %s of the overview; "+
+			"select one with --name or --route, or use --show-all", plural(omitted, "result")))
+	}
 	return page.Write(w)
 }
 
 // resultSection describes a result. before may be nil.
 func resultSection(r, before *simulate.Result) htmlreport.Section {
 	s := htmlreport.Section{
-		Title: cmp.Or(r.Name, "(no name)"), Subtitle: joinNonEmpty(" · ", clientTitle(r.Client), r.Policy, where(r)),
+		Title: cmp.Or(r.Name, "(no name)"), Subtitle: joinNonEmpty(" · ", routeMatch(r), clientTitle(r.Client), r.Policy, where(r)),
 		Status: resultStatus(r), Notes: r.Notes,
 	}
 	if !r.Accepted() {
@@ -49,40 +67,6 @@ func resultSection(r, before *simulate.Result) htmlreport.Section {
 		s.Facts = append(s.Facts, f.text)
 	}
 	return s
-}
-
-func deadShare(r *simulate.Result) float64 {
-	share := 0.0
-	for i := range r.Endpoints {
-		if isDead(&r.Endpoints[i]) {
-			share += r.Endpoints[i].Share
-		}
-	}
-	return share
-}
-
-// resultStatus names the most serious problem of a result, or its size if it has none.
-func resultStatus(r *simulate.Result) htmlreport.Cell {
-	alert := func(text string) htmlreport.Cell { return htmlreport.Cell{Text: text, Alert: true} }
-	switch dead := deadShare(r); {
-	case r.Verdict == string(diag.NotApplicable):
-		return htmlreport.Cell{Text: "not simulated"}
-	case !r.Accepted():
-		return alert("verdict: " + r.Verdict)
-	case r.Unavailable > 0:
-		return alert(percent(r.Unavailable) + " unavailable")
-	case dead > 0:
-		return alert(percent(dead) + " to unhealthy endpoints")
-	case r.Capacity != nil && r.Capacity.Overloaded > 0:
-		return alert(plural(r.Capacity.Overloaded, "host") + " overloaded")
-	case slices.ContainsFunc(r.Failures, func(f simulate.Failure) bool { return f.Lost+f.ToDead > 0 }):
-		return alert("one failure can lose requests")
-	case slices.ContainsFunc(r.Failures, func(f simulate.Failure) bool { return f.Overloaded > 0 }):
-		return alert("one failure can overload a host")
-	case r.Dropped > 0:
-		return alert(percent(r.Dropped) + " dropped")
-	}
-	return htmlreport.Cell{Text: plural(len(r.Endpoints), "endpoint")}
 }
 
 func shareFigure(label string, share float64, detail string) htmlreport.Figure {
@@ -105,6 +89,9 @@ func resultFrame(label string, r *simulate.Result) htmlreport.Frame {
 		lossFigure("Unavailable", r.Unavailable, "share that finds no endpoint"),
 		lossFigure("To unhealthy endpoints", deadShare(r), "share sent there by panic mode"),
 	}}
+	if o := r.Outcome; o != nil {
+		f.Figures = slices.Insert(f.Figures, 0, lossFigure("Failed", o.Failed, fmt.Sprintf("with %.2f attempts per request", o.AttemptsPerRequest)))
+	}
 	if r.Fleet != nil {
 		f.Figures = append(f.Figures, shareFigure("Cross-zone", r.Fleet.CrossZone, "over all callers"))
 		if h := r.Fleet.Hottest; h != nil {

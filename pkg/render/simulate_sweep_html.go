@@ -3,6 +3,7 @@ package render
 import (
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/edsctl/edsctl/pkg/internal/htmlreport"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -17,14 +18,39 @@ const (
 
 func (s *Sweeps) html(w io.Writer, o Options) error {
 	page := htmlreport.Page{Title: "Failure sweep", Subtitle: "Where requests go as the selected endpoints fail", Version: o.Version, ShowAll: o.ShowAll}
-	page.Notes = s.Notes
+	s, shared := s.withNotesOnce(o.ShowAll)
+	page.Notes = slices.Concat(s.Notes, shared)
 	for _, sweep := range s.Sweeps {
 		page.Sections = append(page.Sections, sweepSection(sweep, max(maxFrames/len(s.Sweeps), minFrames)))
 	}
 	for _, r := range s.Rejected {
 		page.Sections = append(page.Sections, resultSection(r, nil))
 	}
+	page.Lead = sweepLead(s)
 	return page.Write(w)
+}
+
+// sweepLead names a rejected assignment, or else the sweep that panics or loses requests with the fewest failures.
+func sweepLead(s *Sweeps) (lead htmlreport.Lead) {
+	for _, r := range s.Rejected {
+		if p := worstProblem(r); p.severity > 0 {
+			return htmlreport.Lead{Text: r.Name + ": " + p.details, Alert: true}
+		}
+	}
+	var first *simulate.SweepPoint
+	for _, sweep := range s.Sweeps {
+		at := slices.IndexFunc(sweep.Points, func(p simulate.SweepPoint) bool { return len(p.Panic) > 0 || p.Unavailable > 0 })
+		if at < 0 || first != nil && first.Percent <= sweep.Points[at].Percent {
+			continue
+		}
+		first = &sweep.Points[at]
+		effect := "panic mode ignores health"
+		if first.Unavailable > 0 {
+			effect = percent(first.Unavailable) + " of requests reach no endpoint"
+		}
+		lead = htmlreport.Lead{Text: fmt.Sprintf("%s: with %d of %s failed, %s", sweep.Name, first.Failed, plural(sweep.Selected, "selected endpoint"), effect), Alert: true}
+	}
+	return lead
 }
 
 func sweepSection(s *simulate.Sweep, frames int) htmlreport.Section {

@@ -55,6 +55,7 @@ func (s *run) simulate(r *eds.Resource) (*Result, error) {
 	}
 	s.applyRequestHash()
 	s.addOutcome()
+	s.dropIdleNotes()
 	s.result.bound()
 	s.result.applyRates(o.RPS)
 	return s.result, nil

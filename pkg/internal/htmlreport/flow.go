@@ -57,6 +57,7 @@ type box struct {
 	X, Y, Height          float64
 	Middle                float64
 	Tone                  Tone
+	Depth, Percent        int // for the list that replaces the diagram on a narrow screen
 	ShortLabel            string
 	Ribbon                string  // path from the parent
 	BeforeY, BeforeHeight float64 // of the outline for the share before a change
@@ -97,6 +98,7 @@ func (d *diagram) place(n *Node, x, top, from float64, tone Tone) {
 	}
 	b := box{
 		Node: n, X: round(x), Y: round(min(y, middle-1)), Height: round(max(height, 2)), Middle: round(middle), Tone: tone,
+		Depth: int(math.Round(x / d.columnWidth)), Percent: int(math.Round(100 * n.Share)),
 		ShortLabel: shorten(escape.Line(n.Label), int(room-2*nodeWidth)/charWidth-utf8.RuneCountInString(n.ShareText)),
 	}
 	if n.Before != nil && *n.Before != n.Share {

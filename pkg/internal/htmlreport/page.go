@@ -18,13 +18,22 @@ import (
 type Page struct {
 	Title, Subtitle string
 	Version         string // of edsctl
+	Lead            Lead
 	Notes           []string
+	Overview        *Table // may be nil
 	Sections        []Section
 	ShowAll         bool // start with all sections open and all rows visible
 }
 
+// Lead is the most important fact of a page. It may be empty.
+type Lead struct {
+	Text, Detail string
+	Alert        bool
+}
+
 // Section is the part of a page about one cluster or route.
 type Section struct {
+	ID              string // for Cell.Link
 	Title, Subtitle string
 	Status          Cell // visible while the section is collapsed
 	Problems        []string
@@ -70,13 +79,14 @@ type Cell struct {
 	Text  string
 	Value *float64
 	Alert bool
-	Bar   int // length of a bar behind the text, in percent
+	Bar   int    // length of a bar behind the text, in percent
+	Link  string // ID of a section
 }
 
-const (
-	openSections = 3  // pages with more sections start collapsed
-	visibleRows  = 25 // longer tables start folded
-)
+// OpenSections is the number of sections that can be seen at a glance. A page with more starts with them collapsed.
+const OpenSections = 3
+
+const visibleRows = 25 // longer tables start folded
 
 var (
 	//go:embed page.html
@@ -91,7 +101,7 @@ var (
 func (p *Page) OrderedSections() []Section {
 	var first, rest []Section
 	for _, s := range p.Sections {
-		if s.Status.Alert && len(p.Sections) > openSections {
+		if s.Status.Alert && len(p.Sections) > OpenSections {
 			first = append(first, s)
 		} else {
 			rest = append(rest, s)
@@ -110,7 +120,7 @@ func (p *Page) Write(w io.Writer) error {
 		"lastIndex":    func(frames []Frame) int { return len(frames) - 1 },
 		"visibleRows":  func() int { return visibleRows },
 		"showAll":      func() bool { return p.ShowAll },
-		"manySections": func() bool { return len(p.Sections) > openSections },
+		"manySections": func() bool { return len(p.Sections) > OpenSections },
 	}).Parse(pageSource)
 	if err != nil {
 		return err

@@ -26,6 +26,16 @@ function setUpTable(section) {
   const limit = Number(section.dataset.limit);
   const rows = [...body.rows];
 
+  /**
+   * Gives cells the headings that they show on a narrow screen. A name in the first cell needs none.
+   * @param {HTMLTableRowElement} row
+   */
+  function labelCells(row) {
+    for (const [i, cell] of [...row.cells].entries()) {
+      if (i > 0 || cell.dataset.value) cell.dataset.label = headings[i].textContent;
+    }
+  }
+
   function update() {
     const expanded = more.ariaExpanded === "true";
     let found = 0;
@@ -33,6 +43,7 @@ function setUpTable(section) {
       const match = !filter.value || matches([...row.cells].map((cell) => cell.textContent).join(" "), filter.value);
       if (match) found++;
       row.hidden = !match || (!expanded && found > limit);
+      if (!row.hidden) labelCells(row);
     }
     more.hidden = found <= limit;
     more.textContent = expanded ? "Show fewer" : `Show all ${found} rows`;
@@ -94,6 +105,14 @@ function setUpFrames(section) {
 const sections = /** @type {HTMLElement[]} */ ([...document.querySelectorAll(".section")]);
 sections.forEach(setUpFrames);
 document.querySelectorAll(".table").forEach(setUpTable);
+
+document.querySelector(".overview")?.addEventListener("click", (event) => {
+  const link = /** @type {HTMLElement} */ (event.target).closest("a");
+  if (!link) return;
+  const section = /** @type {HTMLDetailsElement} */ (document.querySelector(link.hash));
+  section.hidden = false;
+  section.open = true;
+});
 
 document.getElementById("find")?.addEventListener("input", (event) => {
   const query = /** @type {HTMLInputElement} */ (event.target).value;

@@ -1,0 +1,156 @@
+package render
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/internal/htmlreport"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// resultGroup is one section of a report: a result, or routes whose requests all go the same way.
+type resultGroup struct {
+	members []*simulate.Result
+	before  *simulate.Result // of the first member; may be nil
+	problem problem
+	id      string // of the section; empty if the page has no room for it
+}
+
+// groupResults returns the groups with the worst first. Routes are merged only if there are many.
+func groupResults(s *Simulation) []*resultGroup {
+	var groups []*resultGroup
+	byKey := map[string]*resultGroup{}
+	for i, r := range s.Results {
+		g := &resultGroup{members: []*simulate.Result{r}}
+		if s.Before != nil {
+			g.before = s.Before[i]
+		}
+		if r.Route != nil && len(s.Results) > htmlreport.OpenSections {
+			key := trafficKey(r) + trafficKey(g.before)
+			if same := byKey[key]; same != nil && sameEndpoints(same.members[0], r) && sameEndpoints(same.before, g.before) {
+				same.members = append(same.members, r)
+				continue
+			}
+			byKey[key] = g
+		}
+		g.problem = worstProblem(r)
+		groups = append(groups, g)
+	}
+	slices.SortStableFunc(groups, func(a, b *resultGroup) int { return cmp.Compare(b.problem.severity, a.problem.severity) })
+	return groups
+}
+
+// trafficKey describes a result apart from its route. The endpoints, which may be very many, only add a checksum.
+func trafficKey(r *simulate.Result) string {
+	if r == nil {
+		return ""
+	}
+	rest, checksum := *r, 0.0
+	rest.Name, rest.Line, rest.Route, rest.Endpoints = "", 0, nil, nil
+	for i := range r.Endpoints {
+		checksum += float64(i) * r.Endpoints[i].Share
+	}
+	data, err := json.Marshal(&rest)
+	if err != nil {
+		return r.Name
+	}
+	return fmt.Sprint(string(data), destination(r), checksum)
+}
+
+func sameEndpoints(a, b *simulate.Result) bool {
+	return a == nil || slices.Equal(a.Endpoints, b.Endpoints)
+}
+
+// destination says where a route sends its requests.
+func destination(r *simulate.Result) string {
+	var parts []string
+	for _, c := range r.Clusters {
+		if c.Share < 1 {
+			parts = append(parts, c.Name+" "+percent(c.Share))
+		} else {
+			parts = append(parts, c.Name)
+		}
+	}
+	if r.Route != nil && (len(parts) == 0 || r.LocalReply > 0) {
+		for _, m := range r.Route.Matches {
+			parts = append(parts, m.Action)
+		}
+	}
+	const maxParts = 5
+	if len(parts) > maxParts+1 {
+		parts = append(parts[:maxParts], fmt.Sprintf("%d more", len(parts)-maxParts))
+	}
+	return strings.Join(parts, ", ")
+}
+
+func routeMatch(r *simulate.Result) string {
+	var matches []string
+	for _, m := range cmp.Or(r.Route, &simulate.Route{}).Matches {
+		matches = append(matches, m.Match)
+	}
+	return joinNonEmpty("; ", matches...)
+}
+
+func (g *resultGroup) section() htmlreport.Section {
+	r := g.members[0]
+	if len(g.members) == 1 {
+		return resultSection(r, g.before)
+	}
+	name := fmt.Sprintf("%d routes to %s", len(g.members), cmp.Or(destination(r), "no cluster"))
+	merged := func(r *simulate.Result) *simulate.Result {
+		if r != nil {
+			r = new(*r)
+			r.Name, r.Route = name, &simulate.Route{}
+		}
+		return r
+	}
+	return resultSection(merged(r), merged(g.before))
+}
+
+// overview has one row for each result, with a link to its section.
+func overview(groups []*resultGroup) *htmlreport.Table {
+	type row struct {
+		*simulate.Result
+		group *resultGroup
+	}
+	var rows []row
+	for _, g := range groups {
+		for _, r := range g.members {
+			rows = append(rows, row{r, g})
+		}
+	}
+	g := grid{title: "Overview, worst first"}
+	column := columnsOf(&g, rows)
+	name := func(r *row) gridCell { return textCell(cmp.Or(r.Name, "(no name)")) }
+	if slices.ContainsFunc(rows, func(r row) bool { return r.Route != nil }) {
+		column("route", name)
+		column("match", func(r *row) gridCell { return textCell(routeMatch(r.Result)) })
+		column("destination", func(r *row) gridCell { return textCell(destination(r.Result)) })
+	} else {
+		column("cluster", name)
+		column("policy", func(r *row) gridCell { return textCell(r.Policy) })
+		column("healthy", func(r *row) gridCell { return healthyCell(r.Result) })
+	}
+	if slices.ContainsFunc(rows, func(r row) bool { return r.Client != rows[0].Client }) {
+		column("client", func(r *row) gridCell { return textCell(clientTitle(r.Client)) })
+	}
+	column("status", func(r *row) gridCell { return textCell(r.group.problem.status).alertIf(r.group.problem.severity > 0) })
+	table := htmlTables(g)[0]
+	for i, r := range rows {
+		table.Rows[i][0].Link = r.group.id
+	}
+	return &table
+}
+
+func healthyCell(r *simulate.Result) gridCell {
+	healthy := 0
+	for i := range r.Endpoints {
+		if r.Endpoints[i].Class == simulate.ClassHealthy {
+			healthy++
+		}
+	}
+	return numberCell(fmt.Sprintf("%d of %d", healthy, len(r.Endpoints)), float64(healthy)/float64(max(len(r.Endpoints), 1)))
+}

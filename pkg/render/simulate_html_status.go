@@ -1,0 +1,124 @@
+package render
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/htmlreport"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// The kinds of problem, least severe first. The share of requests that a problem affects ranks it within its kind.
+const (
+	mayFailUnreported = 2 * (iota + 1)
+	mayOverload
+	mayFail
+	drops
+	overloads
+	fails
+	refused
+)
+
+// problem is the worst fact about a result.
+type problem struct {
+	severity        float64 // 0 if there is none
+	status, details string
+}
+
+func worstProblem(r *simulate.Result) problem {
+	dead := deadShare(r)
+	switch {
+	case r.Verdict == string(diag.NotApplicable):
+		return problem{status: "not simulated"}
+	case !r.Accepted():
+		return problem{refused, "verdict: " + r.Verdict, oneLine(headline(r))}
+	case r.Outcome != nil && r.Outcome.Failed > r.Dropped+r.Unavailable+1e-12:
+		failed := percent(r.Outcome.Failed)
+		return problem{fails + r.Outcome.Failed, failed + " fail", failed + " of requests fail"}
+	case r.Unavailable > 0 && r.Unavailable >= dead:
+		return problem{fails + r.Unavailable + dead, percent(r.Unavailable) + " unavailable", percent(r.Unavailable) + " of requests reach no endpoint"}
+	case dead > 0:
+		return problem{fails + r.Unavailable + dead, percent(dead) + " to unhealthy endpoints", percent(dead) + " of requests go to unhealthy endpoints"}
+	case r.Capacity != nil && r.Capacity.Overloaded > 0:
+		hosts := plural(r.Capacity.Overloaded, "host")
+		return problem{overloads, hosts + " overloaded", fmt.Sprintf("%s above the capacity of %g requests/s", hosts, r.Capacity.RPS)}
+	}
+	worst := worstFailure(r.Failures)
+	switch {
+	case r.Dropped > 0:
+		return problem{drops + r.Dropped, percent(r.Dropped) + " dropped", percent(r.Dropped) + " of requests are dropped"}
+	case worst.severity > 0:
+		return worst
+	case r.Untraced > 0:
+		return problem{status: percent(r.Untraced) + " not traced"}
+	case len(r.Endpoints) == 0 && r.LocalReply > 0:
+		return problem{status: "answered by the proxy"}
+	}
+	return problem{status: plural(len(r.Endpoints), "endpoint")}
+}
+
+func worstFailure(failures []simulate.Failure) (worst problem) {
+	for _, f := range failures {
+		var p problem
+		if lost := f.Lost + f.ToDead; lost > 0 {
+			p = problem{mayFail + lost, "one failure can lose requests", fmt.Sprintf("if %s fails, %s of requests fail", f.Name, percent(lost))}
+		} else if f.Overloaded > 0 {
+			p = problem{mayOverload, "one failure can overload a host", fmt.Sprintf("if %s fails, it overloads %s", f.Name, plural(f.Overloaded, "host"))}
+		} else if f.FailUnreported > 0 {
+			p = problem{mayFailUnreported + f.FailUnreported, "an unreported failure can lose requests",
+				fmt.Sprintf("if %s fails and only the client can detect it, %s of requests fail", f.Name, percent(f.FailUnreported))}
+		}
+		if p.severity > worst.severity {
+			worst = p
+		}
+	}
+	return worst
+}
+
+func deadShare(r *simulate.Result) float64 {
+	share := 0.0
+	for i := range r.Endpoints {
+		if isDead(&r.Endpoints[i]) {
+			share += r.Endpoints[i].Share
+		}
+	}
+	return share
+}
+
+func (p problem) cell() htmlreport.Cell {
+	return htmlreport.Cell{Text: p.status, Alert: p.severity > 0}
+}
+
+// resultStatus names the most serious problem of a result, or its size if it has none.
+func resultStatus(r *simulate.Result) htmlreport.Cell { return worstProblem(r).cell() }
+
+// simulationLead is the first statement of a report. groups are sorted with the worst first.
+func simulationLead(s *Simulation, groups []*resultGroup) htmlreport.Lead {
+	problems := 0
+	for _, g := range groups {
+		if g.problem.severity > 0 {
+			problems += len(g.members)
+		}
+	}
+	untraced := func(r *simulate.Result) bool { return r.Untraced > 0 || !r.Accepted() }
+	switch {
+	case problems > 0:
+		worst := groups[0]
+		lead := htmlreport.Lead{Text: cmp.Or(worst.members[0].Name, "(no name)") + ": " + worst.problem.details, Alert: true}
+		if len(s.Results) > 1 {
+			lead.Detail = fmt.Sprintf("Results with problems: %d of %d", problems, len(s.Results))
+		} else if failure := worstFailure(s.Results[0].Failures); failure.severity > 0 && failure != worst.problem {
+			lead.Detail = "Also, " + failure.details + "."
+		}
+		return lead
+	case len(s.Notes) > 0 || len(s.Results) == 0: // such as a false assertion or an unreadable file, which then come first
+		return htmlreport.Lead{}
+	case slices.ContainsFunc(s.Results, untraced):
+		return htmlreport.Lead{Text: "Some requests could not be followed to an endpoint", Detail: "No problem was found with the others."}
+	case slices.ContainsFunc(s.Results, func(r *simulate.Result) bool { return len(r.Notes) > 0 }):
+		return htmlreport.Lead{Text: "The shares show no lost requests", Detail: "Read the notes for what the shares assume and leave out."}
+	}
+	return htmlreport.Lead{Text: "No requests are dropped, unavailable or sent to unhealthy endpoints"}
+}
