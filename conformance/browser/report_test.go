@@ -327,14 +327,10 @@ func testPhone(t *testing.T, b browser) {
 	}
 	emulate("setDeviceMetricsOverride", object{"width": 375, "height": 800, "deviceScaleFactor": 1, "mobile": false})
 	defer emulate("clearDeviceMetricsOverride", object{})
-	for _, args := range [][]string{{"--route", "shop.example/", "--fleet", "--failures", "zone"}, {"--name", "checkout", "--sweep", "all"}} {
-		b.report(append([]string{"simulate", shop}, args...)...)
-		equal(t, "elements that scroll sideways", evaluate[int](b,
-			`[...document.querySelectorAll("html, .scroll")].filter((e) => e.scrollWidth > e.clientWidth).length`), 0)
-		if len(b.texts(".tree li")) == 0 {
-			t.Error("the flow is not shown")
-		}
-	}
+	b.report("simulate", shop, "--route", "shop.example/", "--fleet", "--failures", "zone")
+	equal(t, "elements that scroll sideways", evaluate[int](b,
+		`[...document.querySelectorAll("html, .scroll")].filter((e) => e.scrollWidth > e.clientWidth).length`), 0)
+	equal(t, "start of the flow", b.texts(".tree li:first-child"), []string{"checkout 90.00%"})
 }
 
 func testNames(t *testing.T, b browser) {

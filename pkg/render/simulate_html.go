@@ -58,7 +58,7 @@ func resultSection(r, before *simulate.Result) htmlreport.Section {
 		s.Frames = append(s.Frames, resultFrame("Before", before))
 	}
 	s.Frames = append(s.Frames, resultFrame("After", r))
-	grids := []grid{failureGrid(r)}
+	grids := []grid{failureGrid(r), attemptGrid(r)}
 	if r.Fleet != nil {
 		grids = append(grids, callerGrid(r.Fleet), matrixGrid(r.Fleet))
 	}

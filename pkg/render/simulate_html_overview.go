@@ -43,17 +43,27 @@ func groupResults(s *Simulation) []*resultGroup {
 	return groups
 }
 
+// withoutRoute returns a copy of a result without the parts that name its route.
+func withoutRoute(r *simulate.Result) *simulate.Result {
+	r = new(*r)
+	r.Name, r.Line, r.Route, r.Clusters = "", 0, &simulate.Route{}, slices.Clone(r.Clusters)
+	for i := range r.Clusters {
+		r.Clusters[i].Why = ""
+	}
+	return r
+}
+
 // trafficKey describes a result apart from its route. The endpoints, which may be very many, only add a checksum.
 func trafficKey(r *simulate.Result) string {
 	if r == nil {
 		return ""
 	}
-	rest, checksum := *r, 0.0
-	rest.Name, rest.Line, rest.Route, rest.Endpoints = "", 0, nil, nil
+	rest, checksum := withoutRoute(r), 0.0
+	rest.Endpoints = nil
 	for i := range r.Endpoints {
 		checksum += float64(i) * r.Endpoints[i].Share
 	}
-	data, err := json.Marshal(&rest)
+	data, err := json.Marshal(rest)
 	if err != nil {
 		return r.Name
 	}
@@ -102,8 +112,8 @@ func (g *resultGroup) section() htmlreport.Section {
 	name := fmt.Sprintf("%d routes to %s", len(g.members), cmp.Or(destination(r), "no cluster"))
 	merged := func(r *simulate.Result) *simulate.Result {
 		if r != nil {
-			r = new(*r)
-			r.Name, r.Route = name, &simulate.Route{}
+			r = withoutRoute(r)
+			r.Name = name
 		}
 		return r
 	}
