@@ -95,7 +95,7 @@ var meanings = []meaning{
 	{CodeConnectionUnknown, Unknown, "stats_matcher hides whether it is connected"},
 	{CodeAssignmentUnknown, Unknown, "has no endpoints in %s, and stats_matcher hides whether an assignment arrived"},
 	{CodeHostsEjected, "", "has ejected hosts in %s"},
-	{CodeRejectedEarlier, "", "rejected an earlier update of %s, but the dump shows no error now"},
+	{CodeRejectedEarlier, "", "rejected an update of %s, probably an earlier one; --against the control plane checks that"},
 	{CodeNotCompared, "", "compared with nothing"},
 }
 

@@ -48,8 +48,8 @@ func (s *snapshot) settleListeners(ctx context.Context, o xds.Options, counted [
 			return
 		}
 		if err := l.Validate(); err != nil { // its text has no values
-			s.found.remove(CodeRejectedEarlier, allLDS)
 			s.found.add(CodeRejected, subject{OfListener, l.GetName()}, counted...).Detail = err.Error()
 		}
 	}
+	s.found.remove(CodeRejectedEarlier, allLDS)
 }

@@ -54,7 +54,7 @@ func TestControlPlaneSettlesRejections(t *testing.T) {
 		{"no versions", routes, rds(""), "rejected rejected:main"},
 		{"no answer for routes", versioned, lds("http"), "rejected rejected:main"},
 		{"routes from a file", versioned.edit(`"config_source": {"ads": {}}`, `"config_source": {"path": "x"}`), rds("2"), "rejected rejected:main"},
-		{"valid listeners", listeners, lds("http"), "in_sync rejected_earlier:LDS"},
+		{"valid listeners", listeners, lds("http"), "in_sync"},
 		{"invalid listener", listeners, lds(""), "rejected rejected:in"},
 		{"nothing counted", healthy, lds(""), "in_sync"},
 		{"listeners from a file", listeners.edit(`"lds_config": {"ads": {}}`, `"lds_config": {"path": "x"}`), lds(""), "in_sync rejected_earlier:LDS"},
