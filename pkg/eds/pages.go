@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
@@ -101,7 +103,11 @@ func (f *File) addStats(stats admindump.Stats) {
 		if r.Cluster != nil {
 			name = cmp.Or(name, r.Cluster.Message.GetAltStatName())
 		}
-		r.takeStats(stats.Cluster(cmp.Or(name, r.clusterName())))
+		name = cmp.Or(name, r.clusterName())
+		r.takeStats(stats.Cluster(name))
+		if stats.Cluster(name + ".leds")["update_success"].IsZero() {
+			r.addState(admindump.ResourceNotReceived, "cluster %q has never accepted the endpoints that it requested through LEDS", r.clusterName())
+		}
 	}
 	const preInitializing = 2 // followed by INITIALIZING
 	if server := stats.Of(admindump.GlobalScope); server["listener_manager.workers_started"].IsZero() || server["server.state"].Count() >= preInitializing {
@@ -116,8 +122,23 @@ func (f *File) addStats(stats admindump.Stats) {
 	if !slices.ContainsFunc(f.Configs, func(c *Config) bool { return hasRule(c.Entry.Problems, admindump.UpdateRejected) }) {
 		count(stats.Of(admindump.LDSScope), "LDS", "its listeners")
 	}
-	for _, name := range stats.Names(admindump.RouteScope) {
-		count(stats[admindump.RouteScope][name], name, fmt.Sprintf("route configuration %q", name))
+	for _, of := range []struct {
+		kind         admindump.ScopeKind
+		message      proto.Message
+		what, effect string
+	}{
+		{admindump.RouteScope, &routev3.RouteConfiguration{}, "route configuration", "requests that need it fail"},
+		{admindump.FilterScope, nil, "the configuration of filter", "the filter fails every request unless it has a default_config"},
+	} {
+		for _, name := range stats.Names(of.kind) {
+			scope, what := stats[of.kind][name], fmt.Sprintf("%s %q", of.what, name)
+			if scope["update_success"].IsZero() {
+				f.addStateEntry(of.message, name, diag.Problem{
+					Rule: admindump.ResourceNotReceived, Message: fmt.Sprintf("the proxy has never accepted %s, so %s", what, of.effect),
+				})
+			}
+			count(scope, name, what)
+		}
 	}
 }
 

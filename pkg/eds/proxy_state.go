@@ -99,10 +99,17 @@ func markWithoutEndpoints(resources []*Resource) {
 	}
 }
 
-// recordState adds the rejection or the warming listener that an entry of a config dump records.
+// recordState adds the rejection, the warming listener or the missing secrets that an entry of a config dump records.
 func (f configFinder) recordState(entry document.Node) {
 	if state := envoyjson.Child(entry, "error_state"); envoyjson.IsMapping(state) && (f.running || envoyjson.Has(state, "failed_configuration")) {
 		f.recordRejection(entry, state)
+	}
+	for _, secret := range envoyjson.Items(envoyjson.Child(entry, "dynamic_warming_secrets")) {
+		name := envoyjson.TextOf(secret, "name")
+		f.file.addStateEntry(nil, name, diag.Problem{
+			Rule: admindump.ResourceNotReceived, Span: nameSpan(secret),
+			Message: fmt.Sprintf("the proxy has not received secret %q, so TLS connections that need it fail", name),
+		})
 	}
 	listener := envoyjson.Descend(entry, "warming_state", "listener")
 	if !listener.IsValid() {

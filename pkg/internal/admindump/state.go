@@ -14,6 +14,7 @@ const (
 	ListenerWarming      = "listener-warming"
 	PagesDisagree        = "pages-disagree"
 	RejectionsCounted    = "rejections-counted"
+	ResourceNotReceived  = "resource-not-received"
 	UpdateRejected       = "update-rejected"
 	UpdateWarming        = "update-warming"
 )
@@ -21,7 +22,8 @@ const (
 // IsStateRule reports whether a rule is one of those above.
 func IsStateRule(rule string) bool {
 	return slices.Contains([]string{
-		AssignmentNotHeld, ClusterWarming, DumpWithoutEndpoints, ListenerWarming, PagesDisagree, RejectionsCounted, UpdateRejected, UpdateWarming,
+		AssignmentNotHeld, ClusterWarming, DumpWithoutEndpoints, ListenerWarming, PagesDisagree, RejectionsCounted, ResourceNotReceived,
+		UpdateRejected, UpdateWarming,
 	}, rule)
 }
 

@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -93,16 +94,19 @@ func (p *Proxy) Simulate(flow *route.Flow, client diag.Client, o *simulate.Optio
 	return result, err
 }
 
-// warming returns a note if the pages of a running proxy show that the listener of a flow serves no requests yet.
+// warming returns a note if the pages of a running proxy show that the listener of a flow is warming or lacks its routes.
 func (p *Proxy) warming(flow *route.Flow) (diag.Note, bool) {
 	part := flow.Parts()[0]
 	listener, ok := part.Message.(*listenerv3.Listener)
 	if file := p.files[part.File]; ok && file != nil {
 		for _, c := range file.Configs {
-			if !c.Inactive || c.Entry.Name != "" && c.Entry.Name != listener.GetName() {
+			if !c.Inactive {
 				continue
 			}
-			if state := c.Entry.Problems[0]; state.Rule == admindump.ListenerWarming {
+			_, isRoutes := c.Message.(*routev3.RouteConfiguration)
+			switch state, name := c.Entry.Problems[0], c.Entry.Name; {
+			case state.Rule == admindump.ListenerWarming && (name == "" || name == listener.GetName()),
+				state.Rule == admindump.ResourceNotReceived && isRoutes && !flow.Known() && name == flow.Subscription():
 				return diag.Note{Code: state.Rule, Text: state.Message}, true
 			}
 		}
