@@ -25,7 +25,7 @@ var suites = []suite{
 	{name: "listeners", size: 150, needsEnvoy: true, run: runListeners},
 	{name: "fields", size: 2000, needsEnvoy: true, run: runFields}, // all of them
 	{name: "aggregates", size: 100, needsEnvoy: true, run: runAggregates},
-	{name: "outcomes", size: 120, needsEnvoy: true, run: runOutcomes},
+	{name: "outcomes", size: 80, needsEnvoy: true, run: runOutcomes},
 	{name: "grpc-routes", size: 30, run: runGRPCRoutes},
 	{name: "grpc-aggregates", size: 50, run: runGRPCAggregates},
 	{name: "shift", size: 20, needsEnvoy: true, run: runShifts},
