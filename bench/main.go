@@ -103,6 +103,9 @@ func run(ctx context.Context, o options) (missed int, err error) {
 		if r.memoryBar > 0 {
 			missed += r.print(w, ", peak memory", a.bytes/(1<<20), b.bytes/(1<<20), "%.0f MiB", r.memoryBar)
 		}
+		if r.maxMB > 0 {
+			missed += r.print(w, ", peak memory against a limit", a.bytes/1e6, r.maxMB, "%.0f MB", 1)
+		}
 	}
 	for _, measure := range []func() (int, error){
 		func() (int, error) { return footprint(ctx, w, o, programs) },
@@ -124,6 +127,7 @@ type row struct {
 	name             string
 	edsctl, baseline command
 	bar, memoryBar   float64 // the largest ratios that pass; no memoryBar: memory is not looked at
+	maxMB            float64 // the peak memory that passes; 0 for any
 }
 
 func rows(o options, p programs, in inputs) []row {
@@ -133,12 +137,12 @@ func rows(o options, p programs, in inputs) []row {
 	}
 	validate := func(path string) command { return command{p.edsctl, "validate", "--color", "never", path} }
 	return []row{
-		{"100,000 endpoints in YAML, against yaml/v4's Node", validate(in.yaml), command{p.baseline, "yaml", in.yaml}, 0.6, 1.6},
-		{"100,000 endpoints in JSON, against protojson", validate(in.json), command{p.baseline, "json", in.json}, 1.3, 0},
-		{"100,000 endpoints in a bootstrap, against envoy --mode validate", validate(in.bootstrap), envoy, 0.5, 0},
-		{"10,000 files of 1 to 4 KB, against reading and parsing them", validate(in.files), command{p.baseline, "files", in.files}, 1.6, 0},
-		{"20,000 clusters in separate files, against 2,000", validate(filepath.Join(o.dir, "deployment-20000")), validate(filepath.Join(o.dir, "deployment-2000")), 12, 12},
-		{"edit of one endpoint in 100,000, against parsing the file twice", command{p.edsctl, "edit", in.edited, "scale-weights", "address=10.0.200.7", "2"}, command{p.baseline, "yaml-twice", in.yaml}, 1.3, 0},
+		{"100,000 endpoints in YAML, against yaml/v4's Node", validate(in.yaml), command{p.baseline, "yaml", in.yaml}, 0.6, 1.6, 0},
+		{"100,000 endpoints in JSON, against protojson", validate(in.json), command{p.baseline, "json", in.json}, 1.3, 0, 0},
+		{"100,000 endpoints in a bootstrap, against envoy --mode validate", validate(in.bootstrap), envoy, 0.5, 0, 0},
+		{"10,000 files of 1 to 4 KB, against reading and parsing them", validate(in.files), command{p.baseline, "files", in.files}, 1.6, 0, 0},
+		{"20,000 clusters in separate files, against 2,000", validate(filepath.Join(o.dir, "deployment-20000")), validate(filepath.Join(o.dir, "deployment-2000")), 12, 12, 0},
+		{"edit of one endpoint in 100,000, against parsing the file twice", command{p.edsctl, "edit", in.edited, "scale-weights", "address=10.0.200.7", "2"}, command{p.baseline, "yaml-twice", in.yaml}, 1.3, 0, 0},
 	}
 }
 

@@ -45,9 +45,8 @@ func writeRepository(dir string) error {
 	return proxy(1000, 15)
 }
 
-// writeProxy writes a bootstrap whose routes each split between two of its clusters, giving weight percent to the second.
-func writeProxy(w io.Writer, policy string, routes, clusters, weight int) {
-	_, _ = fmt.Fprint(w, `static_resources:
+// listenerBeforeRoutes is the start of a bootstrap, up to the list of routes.
+const listenerBeforeRoutes = `static_resources:
   listeners:
   - name: web
     address: {socket_address: {address: 0.0.0.0, port_value: 8080}}
@@ -63,7 +62,11 @@ func writeProxy(w io.Writer, policy string, routes, clusters, weight int) {
             - name: all
               domains: ["*"]
               routes:
-`)
+`
+
+// writeProxy writes a bootstrap whose routes each split between two of its clusters, giving weight percent to the second.
+func writeProxy(w io.Writer, policy string, routes, clusters, weight int) {
+	_, _ = fmt.Fprint(w, listenerBeforeRoutes)
 	for i := range routes {
 		_, _ = fmt.Fprintf(w, `              - match: {prefix: /s%d/}
                 route:

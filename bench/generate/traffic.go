@@ -9,7 +9,7 @@ import (
 
 // writeTraffic writes the inputs for the simulate and diff rows.
 func writeTraffic(dir string) error {
-	errs := []error{write(filepath.Join(dir, "fleet.yaml"), writeFleet), writeGate(dir)}
+	errs := []error{write(filepath.Join(dir, "fleet.yaml"), writeFleet), writeGate(dir), writeScale(dir)}
 	for _, policy := range []string{"ROUND_ROBIN", "RING_HASH"} {
 		errs = append(errs,
 			write(filepath.Join(dir, policy+"-old.yaml"), func(w io.Writer) { writePolicyClusters(w, policy, 0) }),
