@@ -30,7 +30,7 @@ type exitCode struct {
 func exitCodes() []exitCode {
 	return []exitCode{
 		{exitOK, "success"},
-		{exitFindings, "a check failed: findings at or above --fail-on, a false assertion, a rejected assignment, an overloaded host, a difference or drift, or a refused edit or conversion"},
+		{exitFindings, "a check failed: findings at or above --fail-on, a false assertion, a rejected assignment, an overloaded host, too many failed requests, a difference or drift, or a refused edit or conversion"},
 		{exitUsage, "invalid command line, environment variable or configuration file"},
 		{exitFailure, "the command could not run: unreadable input, no assignment found or no connection"},
 		{exitUnanswered, "timed out; any partial result was printed"},

@@ -75,7 +75,7 @@ var flagGroups = []struct{ title, flags string }{
 	{"What-if flags", "fail set-health set-weight unreachable age lb-policy locality-weighted panic-threshold overprovisioning-factor as-documented compare sweep"},
 	{"Request flags", "route routes method request-header listener metadata-match hash-key hash-keys requests seed"},
 	{"Istio flags", "workload zones istiod-env"},
-	{"Fleet flags", "fleet caller caller-file failures capacity rps"},
+	{"Fleet flags", "fleet caller caller-file failures capacity max-failed rps"},
 	{"Gate flags", "base max-shift accept"},
 	{"Output flags", "output output-file quiet verbose show-all max-findings explain plot record"},
 	{"Input flags", "include input-format input-shape api-version path-map var env-file max-bytes"},

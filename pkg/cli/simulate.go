@@ -37,6 +37,7 @@ type simulateOptions struct {
 	plot         string
 	failures     string
 	capacity     float64
+	maxFailed    string
 	assertions   []string
 }
 
@@ -55,6 +56,9 @@ Flags override them. The what-if flags --set-health, --set-weight, --fail and
 --unreachable are applied in that order and take a selector (see 'edsctl help
 selectors'). A partial --fail is spread evenly over the localities.
 
+--fail tells the client that endpoints are unhealthy. --unreachable only makes
+them refuse connections, and shows what the client detects and retries.
+
 --route follows a request from the listener through its route to the endpoints
 of all its clusters. --routes shows every route and TCP proxy.
 
@@ -64,8 +68,8 @@ the sidecar of that Pod or Deployment. It needs the program edsctl-istio.
 --fleet sums the traffic of all callers. --failures fails each zone, region,
 priority or endpoint in turn and ranks the outcomes.
 
-Exits 1 if the client rejects an assignment, an assertion is false, or a host
-exceeds --capacity.`,
+Exits 1 if the client rejects an assignment, an assertion is false, a host
+exceeds --capacity, or more requests fail than --max-failed allows.`,
 		Example: `  edsctl simulate envoy.yaml
   edsctl simulate --fail zone=a=50% --compare envoy.yaml
   edsctl simulate --route example.com/api --request-header x-user=7 envoy.yaml
@@ -73,6 +77,7 @@ exceeds --capacity.`,
   edsctl simulate --client all --name backend envoy.yaml
   edsctl simulate --sweep zone=a -o html=report.html envoy.yaml
   edsctl simulate --fleet --failures zone --rps 9000 --capacity 800 envoy.yaml
+  edsctl simulate --route example.com/ --unreachable zone=a envoy.yaml
   edsctl simulate --workload shop/web --route cart.shop:8080/ manifests/
   edsctl simulate --assert 'share("zone=a") <= 0.5' envoy.yaml`,
 		GroupID: groupCheck,
@@ -118,6 +123,7 @@ exceeds --capacity.`,
 	noEnv(flags, "plot")
 	enumVar(cmd, &o.failures, "failures", "", scenario.Domains(), "fail each of these in turn and rank the outcomes")
 	flags.Float64Var(&o.capacity, "capacity", 0, "exit 1 if a host gets more than `RPS` requests per second (needs --rps)")
+	flags.StringVar(&o.maxFailed, "max-failed", "", "exit 1 if more than `PERCENT` of requests fail, now or after any of --failures")
 	listVar(flags, &o.assertions, "assert", "EXPR", "CEL expression that must be true for each result (repeatable)", verbatim)
 	hasCommas(flags, "assert")
 	o.live.bindOnce(cmd)
@@ -155,7 +161,9 @@ func runSimulate(cmd *cobra.Command, env *Env, o *simulateOptions, args []string
 		return err
 	}
 	outcome, err := o.runPlan(cmd, env, subjects)
-	if err != nil {
+	if errors.Is(err, scenario.ErrLimit) {
+		return err
+	} else if err != nil {
 		return usageError(err)
 	}
 	violations, err := outcome.Violations(assertions)
@@ -203,6 +211,7 @@ func (o *simulateOptions) runPlan(cmd *cobra.Command, env *Env, subjects []scena
 	progress := newProgress(env, "simulating")
 	defer progress.finish()
 	plan := scenario.Plan{Compare: o.compare, Failures: scenario.Domain(o.failures), Capacity: o.capacity, Progress: progress.set}
+	plan.MaxFailed, _ = o.failedLimit() // check has reported any error
 	if o.sweep != "" {
 		s, err := selector.Parse(o.sweep)
 		if err != nil {

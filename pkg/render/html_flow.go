@@ -78,7 +78,9 @@ func (n *flowNode) unserved(dropped, unavailable, localReply, untraced float64) 
 }
 
 // isDead reports whether an endpoint is known to be unable to serve.
-func isDead(e *simulate.Endpoint) bool { return e.Health == "UNHEALTHY" || e.Health == "TIMEOUT" }
+func isDead(e *simulate.Endpoint) bool {
+	return e.Unreachable || e.Health == "UNHEALTHY" || e.Health == "TIMEOUT"
+}
 
 func resultFlow(r *simulate.Result) *htmlreport.Node { return resultTree(r).diagram() }
 

@@ -11,9 +11,9 @@ import (
 // maxMatrixColumns is the number of zones that fit side by side. With more, the flows are listed instead.
 const maxMatrixColumns = 6
 
-// analysisGrids returns the tables of --fleet and --failures for text and Markdown.
+// analysisGrids returns the tables of --unreachable, --fleet and --failures for text and Markdown.
 func analysisGrids(r *simulate.Result, named, showAll bool) []grid {
-	var grids []grid
+	grids := []grid{attemptGrid(r).truncated(showAll)}
 	if r.Fleet != nil {
 		if len(destinations(r.Fleet)) <= maxMatrixColumns && matrixGrid(r.Fleet).fits(pageWidth) {
 			grids = append(grids, callerGrid(r.Fleet), matrixGrid(r.Fleet))
@@ -91,6 +91,7 @@ func failureGrid(r *simulate.Result) grid {
 	if untraced {
 		g.header = append(g.header, "untraced")
 	}
+	g.header = append(g.header, "fail if unreported")
 	for _, f := range r.Failures {
 		name := f.Name
 		if len(f.Equivalent) > 0 {
@@ -111,7 +112,7 @@ func failureGrid(r *simulate.Result) grid {
 		if untraced {
 			row = append(row, shareCell(f.Untraced))
 		}
-		g.rows = append(g.rows, row)
+		g.rows = append(g.rows, append(row, shareCell(f.FailUnreported).alertIf(f.FailUnreported > 0)))
 	}
 	return g
 }

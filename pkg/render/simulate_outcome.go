@@ -64,7 +64,7 @@ func attemptGrid(r *simulate.Result) grid {
 		column("cluster", func(e endpoint) gridCell { return textCell(e.Cluster) })
 	}
 	column("connections", func(e endpoint) gridCell {
-		if e.Unreachable || isDead(e) {
+		if isDead(e) {
 			return textCell("refused").alertIf(true)
 		}
 		return textCell("accepted")

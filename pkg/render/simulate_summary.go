@@ -101,6 +101,7 @@ func factsOf(r, before *simulate.Result) facts {
 	for _, line := range priorityLines(r.Priorities) {
 		f.add("", "%s", line)
 	}
+	f.addOutcome(r)
 	f.addLoad(r, before)
 	if s := r.Sample; s != nil {
 		f.add("", "%d simulated requests (seed %d): %d dropped, %d unavailable", s.Requests, s.Seed, s.Dropped, s.Unavailable)

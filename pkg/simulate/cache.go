@@ -11,10 +11,12 @@ import (
 
 // Cache keeps the results of clusters from one route to the next, so that many routes to the same cluster build its hash
 // table once. The resources, and the functions in the options, must not change while it is in use. The zero value is
-// empty, and it is safe for concurrent use.
+// empty, and it is safe for concurrent use. Results that come from one cache may share their Endpoints.
 type Cache struct {
 	mu      sync.Mutex
 	results map[*eds.Resource][]cachedResult
+	// endpoints has the latest list of a route, by its first cluster.
+	endpoints map[string][]Endpoint
 }
 
 // maxCachedResults bounds the results of one cluster, of which a sweep would otherwise keep one for each step.
@@ -61,6 +63,23 @@ func (c *Cache) simulate(s *run, r *eds.Resource) (*Result, error) {
 	}
 	c.results[r] = append([]cachedResult{{in, result.forComposite()}}, known[:min(len(known), maxCachedResults-1)]...)
 	return result, nil
+}
+
+// shareEndpoints replaces the endpoints of a route's result with an equal list that another result has. c may be nil.
+func (c *Cache) shareEndpoints(r *Result) {
+	if c == nil || len(r.Endpoints) == 0 {
+		return
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.endpoints == nil {
+		c.endpoints = map[string][]Endpoint{}
+	}
+	if cluster := r.Endpoints[0].Cluster; slices.Equal(c.endpoints[cluster], r.Endpoints) {
+		r.Endpoints = c.endpoints[cluster]
+	} else {
+		c.endpoints[cluster] = r.Endpoints
+	}
 }
 
 // forComposite copies the parts of a result that a composite modifies. It leaves out the hash tables, which are large.

@@ -1,6 +1,7 @@
 package simulate
 
 import (
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -37,7 +38,7 @@ func (s *run) addRetries() {
 	case policy.Inactive != "":
 		r.note(codeOutcome, "refused connections are not retried: %s", policy.Inactive)
 	case policy.Retries == 0 && (a.Cluster == "" || a.direct):
-		r.ask(diag.NeedsRoute, codeOutcome, "the outcome is without retries, because those depend on the route")
+		r.ask(diag.NeedsRoute, codeOutcome, "retries are not included, because they depend on the route")
 	}
 	if policy.Retries == 0 || a.retriedByAggregate {
 		return
@@ -61,10 +62,30 @@ func (s *run) addRetries() {
 	}}
 	if r.pick == nil {
 		b.Availability = s.availability
+	} else {
+		b.Pools = func(*retry.Loads) []retry.Pool { return poolsByPriority(hosts, s.model.SharesAt(nil, nil)) }
 	}
 	for i, n := range r.retryIndependently(&policy, b, r.Policy) {
 		r.Endpoints[i].Attempts = (1 - r.Dropped) * n
 	}
+}
+
+// poolsByPriority divides the shares of a hash policy, whose reselections stay in the priority that the hash picked.
+func poolsByPriority(hosts []retry.Host, shares []float64) (pools []retry.Pool) {
+	totals := map[int]float64{}
+	for i, h := range hosts {
+		totals[h.Priority] += shares[i]
+	}
+	for _, priority := range slices.Sorted(maps.Keys(totals)) {
+		pool := retry.Pool{Weight: totals[priority], Shares: make([]float64, len(hosts))}
+		for i, h := range hosts {
+			if h.Priority == priority && shares[i] > 0 {
+				pool.Shares[i] = shares[i] / pool.Weight
+			}
+		}
+		pools = append(pools, pool)
+	}
+	return pools
 }
 
 // ownRetryPolicy returns the policy for requests without a route: that of the aggregate cluster, or else the cluster's.

@@ -51,15 +51,24 @@ func clusterSubject(name string) string { return "cluster " + name }
 // mergeCommonNotes replaces a note that every cluster has with one that names none of them.
 func (r *Result) mergeCommonNotes() {
 	notes := r.TypedNotes()
+	subjects := make(map[string]bool, len(r.Clusters))
+	for _, c := range r.Clusters {
+		subjects[clusterSubject(c.Name)] = true
+	}
+	common := func(n diag.Note) diag.Note {
+		n.Subject = "all clusters"
+		return n
+	}
+	clusters := map[diag.Note]int{}
+	for _, n := range notes {
+		if subjects[n.Subject] {
+			clusters[common(n)]++
+		}
+	}
 	r.Notes = []string{}
 	for _, n := range notes {
-		lacks := func(c ClusterShare) bool {
-			other := n
-			other.Subject = clusterSubject(c.Name)
-			return !slices.Contains(notes, other)
-		}
-		if n.Subject != "" && len(r.Clusters) > 1 && !slices.ContainsFunc(r.Clusters, lacks) {
-			n.Subject = "all clusters"
+		if n.Subject != "" && len(r.Clusters) > 1 && clusters[common(n)] == len(r.Clusters) {
+			n = common(n)
 		}
 		r.AddNotes(n)
 	}

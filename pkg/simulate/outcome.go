@@ -61,7 +61,7 @@ func (s *run) addOutcome() {
 	for i := range r.Endpoints {
 		e := &r.Endpoints[i]
 		e.Attempts, e.Unreachable = e.Share, s.isUnreachable(r.Definition(e))
-		if e.Share > 0 && !e.Unreachable && e.markedDown() {
+		if e.Share > 0 && !e.Unreachable && e.markedDown() && len(s.failed) == 0 {
 			r.note(codeOutcome, "endpoints that are marked unhealthy are assumed to refuse connections")
 		}
 	}
@@ -92,9 +92,10 @@ func (r *Result) sumOutcome() {
 	}
 }
 
-// addDetection records the detection in a cluster. Of several entries for one cluster, the least complete is kept.
+// addDetection records the detection in a cluster. Of several entries for one cluster, that with the most detected hosts is
+// kept, because the others are of callers that send them fewer requests.
 func (o *Outcome) addDetection(d Detection) {
-	if known := findOrAppend(&o.Detection, d, func(other Detection) bool { return other.Cluster == d.Cluster }); d.Detected < known.Detected {
+	if known := findOrAppend(&o.Detection, d, func(other Detection) bool { return other.Cluster == d.Cluster }); d.Detected > known.Detected {
 		*known = d
 	}
 }

@@ -60,8 +60,9 @@ type Result struct {
 	// Missed are the changes that select no endpoint (Options.Optional), in their order.
 	Missed []Missed `json:"-"`
 
-	notes  diag.Notes // behind Notes
-	advice diag.Advice
+	notes   diag.Notes // behind Notes
+	advice  diag.Advice
+	routing *routing // see Rerun
 
 	// cla is what was simulated, with the what-ifs in it; Group and Index of the endpoints are places in it.
 	cla *endpointv3.ClusterLoadAssignment

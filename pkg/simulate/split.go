@@ -163,6 +163,8 @@ func (c *composite) simulate(targets []Target) (*Result, error) {
 		return c.withoutShares(), nil
 	}
 	c.finish()
+	c.keepRouting(targets)
+	c.o.Cache.shareEndpoints(c.result)
 	return c.result, nil
 }
 

@@ -205,6 +205,7 @@ func (p *Priority) scale(factor float64) {
 func (c *composite) addEndpoints(u *upstream) {
 	r := c.result
 	busiest := slices.MaxFunc(u.arrivals, func(a, b *arrival) int { return cmp.Compare(a.Share, b.Share) })
+	r.Endpoints = slices.Grow(r.Endpoints, len(busiest.result.Endpoints))
 	for i, e := range busiest.result.Endpoints {
 		if e.Share > 0 && busiest.Share == 0 {
 			e.Why = "its cluster receives no requests"

@@ -70,7 +70,7 @@ func (s *Sum) start(r *Result) {
 	t := *r
 	t.Dropped, t.Unavailable, t.LocalReply, t.Untraced = 0, 0, 0, 0
 	t.Notes, t.Drops, t.Priorities, t.Clusters = []string{}, []Drop{}, []Priority{}, nil
-	t.Keys, t.Sample, t.Steps, t.pick, t.ring = nil, nil, nil, nil, nil
+	t.Keys, t.Sample, t.Steps, t.pick, t.ring, t.routing = nil, nil, nil, nil, nil, nil
 	t.Missed, t.Endpoints = slices.Clone(r.Missed), slices.Clone(r.Endpoints)
 	for i := range t.Endpoints {
 		t.Endpoints[i].Share, t.Endpoints[i].Attempts = 0, 0
@@ -150,7 +150,7 @@ func (s *Sum) addEndpoints(r *Result, fraction float64) {
 		if sum.Priority != e.Priority {
 			sum.Priority, s.reprioritized = min(sum.Priority, e.Priority), true
 		}
-		if sum.Class != e.Class {
+		if sum.Class != e.Class && !e.Unreachable { // each caller detects those by itself
 			s.total.note("callers-differ", "the callers disagree about the health of some endpoints; the first caller's view is shown")
 		}
 	}

@@ -65,7 +65,7 @@ func (known Localities) Add(r *eds.Resource) {
 
 // AddRelated adds the localities of a subject's local cluster and, for an aggregate cluster, those of its members.
 func (known Localities) AddRelated(s scenario.Subject) {
-	known.addAssignment(localCluster(s))
+	known.addAssignment(s.LocalCluster())
 	if s.Resource == nil || !simulate.WithoutEndpoints(s.Resource) {
 		return
 	}
@@ -105,7 +105,7 @@ func (known Localities) Resolve(l simulate.LocalityID) (simulate.LocalityID, err
 
 // NodeLocality returns the locality of the proxy that a resource, which may be nil, belongs to.
 func NodeLocality(r *eds.Resource) (simulate.LocalityID, bool) {
-	b := bootstrapOf(r)
+	b := scenario.Subject{Resource: r}.Bootstrap()
 	if b == nil {
 		return simulate.LocalityID{}, false
 	}
@@ -113,28 +113,10 @@ func NodeLocality(r *eds.Resource) (simulate.LocalityID, bool) {
 	return id, id != simulate.LocalityID{}
 }
 
-func bootstrapOf(r *eds.Resource) *eds.Bootstrap {
-	if r == nil {
-		return nil
-	}
-	return r.Surroundings()
-}
-
-// localCluster returns the assignment of a subject's local cluster, or nil if it is unknown.
-func localCluster(s scenario.Subject) *endpointv3.ClusterLoadAssignment {
-	if s.Options.LocalCluster != nil {
-		return s.Options.LocalCluster
-	}
-	if b := bootstrapOf(s.Resource); b != nil && b.LocalClusterName != "" && b.Assignments[b.LocalClusterName] != nil {
-		return b.Assignments[b.LocalClusterName].Assignment
-	}
-	return nil
-}
-
 // localCallers counts the proxies per locality as zone-aware routing does: the healthy hosts in priority 0.
 func localCallers(s scenario.Subject) []Caller {
 	var callers []Caller
-	for _, group := range localCluster(s).GetEndpoints() {
+	for _, group := range s.LocalCluster().GetEndpoints() {
 		hosts := 0
 		for _, e := range group.GetLbEndpoints() {
 			if health := e.GetHealthStatus(); health == corev3.HealthStatus_UNKNOWN || health == corev3.HealthStatus_HEALTHY {
@@ -156,10 +138,10 @@ func localCallers(s scenario.Subject) []Caller {
 
 // lacksLocalCluster reports whether the configuration asks for zone-aware routing but the local cluster is unknown.
 func lacksLocalCluster(s scenario.Subject) bool {
-	if s.Client != diag.Envoy || s.Resource == nil || localCluster(s) != nil {
+	if s.Client != diag.Envoy || s.Resource == nil || s.LocalCluster() != nil {
 		return false
 	}
-	if b := bootstrapOf(s.Resource); b != nil {
+	if b := s.Bootstrap(); b != nil {
 		return b.LocalClusterName != ""
 	}
 	if s.Resource.Cluster == nil {

@@ -11,8 +11,8 @@ type Host struct {
 	Priority int
 }
 
-// Pool is a set of hosts within which one attempt makes all its selections. A cluster is one pool, and an aggregate
-// cluster has one for each priority.
+// Pool is a set of hosts within which one attempt makes all its selections. An aggregate cluster or a hash policy
+// has one for each priority, and any other cluster is a single pool.
 type Pool struct {
 	Weight float64   // the probability that an attempt uses this pool
 	Shares []float64 // by host; what they lack of 1 finds no host

@@ -33,6 +33,11 @@ func Domains() []string {
 type fault struct {
 	selector   selector.Selector
 	equivalent []string
+	member     *simulate.Endpoint // one of the endpoints that fail
+	model      *fault             // an earlier fault that does the same damage, if one is known
+
+	damage damage
+	notes  diag.Notes
 }
 
 // faults lists the members of the domain in a result, in the order of its endpoints.
@@ -48,13 +53,7 @@ func (d Domain) faults(r *simulate.Result) []fault {
 }
 
 func localityFaults(r *simulate.Result, d Domain) []fault {
-	place := func(group *endpointv3.LocalityLbEndpoints) simulate.LocalityID {
-		id := simulate.LocalityID{Region: group.GetLocality().GetRegion()}
-		if d == Zone {
-			id.Zone = group.GetLocality().GetZone()
-		}
-		return id
-	}
+	place := func(group *endpointv3.LocalityLbEndpoints) simulate.LocalityID { return d.place(localityOf(group)) }
 	var faults []fault
 	seen := map[simulate.LocalityID]bool{}
 	for i := range r.Endpoints {
@@ -68,7 +67,7 @@ func localityFaults(r *simulate.Result, d Domain) []fault {
 		if d == Zone {
 			name = strings.TrimPrefix(id.Region+"/", "/") + cmp.Or(id.Zone, "(unset)")
 		}
-		faults = append(faults, fault{selector: selector.Func(string(d)+" "+name, func(g *endpointv3.LocalityLbEndpoints, _ *endpointv3.LbEndpoint) bool {
+		faults = append(faults, fault{member: &r.Endpoints[i], selector: selector.Func(string(d)+" "+name, func(g *endpointv3.LocalityLbEndpoints, _ *endpointv3.LbEndpoint) bool {
 			return place(g) == id
 		})})
 	}
@@ -102,7 +101,7 @@ func priorityFaults(r *simulate.Result) []fault {
 			hosts := map[host]bool{}
 			members[key] = hosts
 			name := strings.TrimSpace(fmt.Sprintf("%s priority %d", e.Cluster, e.Priority))
-			faults = append(faults, fault{selector: selector.Func(name, func(g *endpointv3.LocalityLbEndpoints, e *endpointv3.LbEndpoint) bool {
+			faults = append(faults, fault{member: e, selector: selector.Func(name, func(g *endpointv3.LocalityLbEndpoints, e *endpointv3.LbEndpoint) bool {
 				return hosts[hostOf(g, e)]
 			})})
 		}
@@ -114,11 +113,26 @@ func priorityFaults(r *simulate.Result) []fault {
 // endpointClass is everything about an endpoint that a symmetric policy can see.
 type endpointClass struct {
 	level
-	locality    simulate.LocalityID
-	health, why string // why covers slow start
-	labels      string
-	weight      uint32
-	share       float64
+	locality             simulate.LocalityID
+	health, why          string // why covers slow start
+	labels               string
+	weight               uint32
+	share                float64
+	unreachable, checked bool
+}
+
+// classOf returns the class of an endpoint, without its locality.
+func classOf(r *simulate.Result, e *simulate.Endpoint) endpointClass {
+	_, definition := r.Definition(e)
+	check := definition.GetEndpoint().GetHealthCheckConfig()
+	class := endpointClass{
+		level: level{e.Cluster, e.Priority}, health: e.Class, why: e.Why, weight: e.Weight, share: e.Share,
+		unreachable: e.Unreachable, checked: !check.GetDisableActiveHealthCheck() && check.GetAddress() == nil,
+	}
+	if labels := definition.GetMetadata().GetFilterMetadata()["envoy.lb"]; labels != nil && (r.Subset != nil || len(r.Clusters) > 0) {
+		class.labels = fmt.Sprintf("%#v", labels.AsMap())
+	}
+	return class
 }
 
 // endpointFaults returns one fault for each class of interchangeable endpoints.
@@ -139,12 +153,9 @@ func endpointFaults(r *simulate.Result) []fault {
 		}
 		seen[h] = true
 		if symmetric && listed[h] == 1 {
-			class := endpointClass{level: level{e.Cluster, e.Priority}, health: e.Class, why: e.Why, weight: e.Weight, share: e.Share}
+			class := classOf(r, e)
 			if localitiesMatter {
 				class.locality = e.Locality
-			}
-			if r.Subset != nil || len(r.Clusters) > 0 {
-				class.labels = fmt.Sprintf("%#v", definition.GetMetadata().GetFilterMetadata()["envoy.lb"].AsMap())
 			}
 			if first, ok := classes[class]; ok {
 				faults[first].equivalent = append(faults[first].equivalent, name)
@@ -152,7 +163,7 @@ func endpointFaults(r *simulate.Result) []fault {
 			}
 			classes[class] = len(faults)
 		}
-		faults = append(faults, fault{selector: selector.Func(name, func(g *endpointv3.LocalityLbEndpoints, e *endpointv3.LbEndpoint) bool {
+		faults = append(faults, fault{member: e, selector: selector.Func(name, func(g *endpointv3.LocalityLbEndpoints, e *endpointv3.LbEndpoint) bool {
 			return hostOf(g, e) == h
 		})})
 	}

@@ -2,7 +2,7 @@ package scenario
 
 import (
 	"cmp"
-	"errors"
+	"context"
 	"fmt"
 	"math"
 	"slices"
@@ -17,100 +17,150 @@ import (
 // failureWorkers bounds memory, since each worker holds a complete result.
 const failureWorkers = 4
 
-// analyzeFailures fails each member of the plan's domain in turn and adds the ranked outcomes to base.
-func (p *Plan) analyzeFailures(s Subject, base *simulate.Result, progress func(float64)) error {
-	faults := p.Failures.faults(base)
-	outcomes := make([]simulate.Failure, len(faults))
-	notes, errs := make([]diag.Notes, len(faults)), make([]error, len(faults))
-	var mu sync.Mutex
-	done := 0
-	parallel.For(len(faults), failureWorkers, func(i int) {
-		outcomes[i], notes[i], errs[i] = faults[i].analyze(s, p.Capacity)
-		mu.Lock()
-		defer mu.Unlock()
-		done++
-		progress(float64(done) / float64(len(faults)))
-	})
-	if err := cmp.Or(errs...); err != nil {
-		return err
+// analysis fails each member of a domain in turn.
+type analysis struct {
+	*Plan
+	subject   Subject
+	base      *simulate.Result
+	meter     meter
+	faults    []fault
+	partition *partition // nil if each fault needs a simulation of the whole subject
+}
+
+func (p *Plan) newAnalysis(s Subject, base *simulate.Result) *analysis {
+	a := &analysis{Plan: p, subject: s, base: base, meter: meterFor(base, p.Capacity), faults: p.Failures.faults(base)}
+	if base.CanRerun() && (p.Failures == Endpoint || p.Failures == Priority) {
+		a.partition = newPartition(base)
 	}
-	slices.SortStableFunc(outcomes, worstFirst)
-	base.Failures = outcomes
-	seen := base.TypedNotes()
-	for i := range faults {
-		for _, note := range notes[i] {
-			switch {
-			case !seen.Add(note):
-			case strings.HasPrefix(note.Code, "outcome"): // these hold for any failure
-				base.AddNotes(note)
-			default:
-				base.AddNotes(note.About(fmt.Sprintf("if %s fails", faults[i].selector)))
-			}
+	p.Failures.findModels(a.faults, s, base)
+	return a
+}
+
+// cost estimates the work, as the number of endpoints in all the failures that have to be simulated.
+func (a *analysis) cost() (total float64) {
+	for i := range a.faults {
+		switch f := &a.faults[i]; {
+		case f.model != nil:
+		case a.partition != nil:
+			total += float64(a.partition.partOf[f.member.Cluster].endpoints)
+		case a.base.Fleet != nil:
+			total += float64(len(a.base.Endpoints) * len(a.base.Fleet.Callers))
+		default:
+			total += float64(len(a.base.Endpoints))
 		}
 	}
-	if len(faults) > 0 {
-		base.AddNotes(p.failureNotes(base)...)
+	return total
+}
+
+// run adds the ranked failures to the base result.
+func (a *analysis) run(ctx context.Context, progress func(float64)) error {
+	if a.partition != nil {
+		if err := a.partition.measure(a.base, a.meter); err != nil {
+			return err
+		}
 	}
+	places := make(map[string]simulate.LocalityID, len(a.base.Endpoints))
+	for i := range a.base.Endpoints {
+		places[a.base.Endpoints[i].Address] = a.Failures.place(a.base.Endpoints[i].Locality)
+	}
+	// The hottest host of a model stays the same host only if it is in neither of the two places.
+	fitsModel := func(f *fault) bool {
+		at := places[f.model.damage.top.Address]
+		return at != a.Failures.place(f.member.Locality) && at != a.Failures.place(f.model.member.Locality)
+	}
+	var mu sync.Mutex
+	done, errs := 0.0, make([]error, len(a.faults))
+	for _, modelled := range []bool{false, true} {
+		parallel.For(len(a.faults), failureWorkers, func(i int) {
+			switch f := &a.faults[i]; {
+			case modelled != (f.model != nil):
+				return
+			case modelled && (f.model.damage.top.Share == 0 || fitsModel(f)):
+				f.damage = f.model.damage
+			default:
+				errs[i] = a.simulateFault(ctx, f)
+			}
+			mu.Lock()
+			defer mu.Unlock()
+			done++
+			progress(done / float64(len(a.faults)))
+		})
+		if err := cmp.Or(errs...); err != nil {
+			return err
+		}
+	}
+	a.base.Failures = make([]simulate.Failure, len(a.faults))
+	for i := range a.faults {
+		f, row := &a.faults[i], &a.base.Failures[i]
+		*row = f.damage.failure(a.base)
+		row.Name, row.Equivalent = f.selector.String(), f.equivalent
+	}
+	slices.SortStableFunc(a.base.Failures, worstFirst)
+	a.addNotes()
 	return nil
 }
 
-// analyze simulates the fault twice: reported to the client, and left to the client's own detection.
-func (f *fault) analyze(s Subject, capacity float64) (simulate.Failure, diag.Notes, error) {
-	var results []*simulate.Result
-	var notes diag.Notes
-	for _, kind := range []simulate.ChangeKind{simulate.Fail, simulate.Unreachable} {
-		options := sharesOnly(s.Options)
-		options.Outcome, options.Changes = true, append(slices.Clone(options.Changes), simulate.Change{Kind: kind, Selector: f.selector})
-		r, err := s.Simulate(options)
-		if err != nil {
-			return simulate.Failure{}, nil, err
-		}
-		if len(r.Endpoints) == 0 || r.Outcome == nil {
-			return simulate.Failure{}, nil, errors.New("cannot simulate the failure of " + f.selector.String() + ": " + r.Message)
-		}
-		results, notes = append(results, r), append(notes, r.TypedNotes()...)
+// simulateFault fills in the damage and the notes of a fault.
+func (a *analysis) simulateFault(ctx context.Context, f *fault) (err error) {
+	if err := ctx.Err(); err != nil {
+		return err
 	}
-	out := f.outcome(results[0], capacity)
-	out.FailReported, out.FailUnreported = results[0].Outcome.Failed, results[1].Outcome.Failed
-	// FailUnreported shows what these notes warn of.
-	return out, slices.DeleteFunc(notes, func(n diag.Note) bool { return n.Code == "unmonitored" }), nil
+	if a.partition == nil {
+		f.damage, f.notes, err = a.meter.simulateFault(f, func(c simulate.Change) (*simulate.Result, error) {
+			options := sharesOnly(a.subject.Options)
+			options.Outcome, options.Changes = true, append(slices.Clone(options.Changes), c)
+			return a.subject.Simulate(options)
+		})
+		return err
+	}
+	part := a.partition.partOf[f.member.Cluster]
+	d, notes, err := a.meter.simulateFault(f, func(c simulate.Change) (*simulate.Result, error) { return a.base.Rerun(part.clusters, c) })
+	f.damage = part.before.plus(d).plus(part.after)
+	f.notes = slices.DeleteFunc(notes, func(n diag.Note) bool { return !aboutOutcome(n) && slices.Contains(part.notes, n) })
+	return err
 }
 
-// outcome summarizes the result of a simulation with the fault.
-func (f *fault) outcome(r *simulate.Result, capacity float64) simulate.Failure {
-	out := simulate.Failure{Name: f.selector.String(), Equivalent: f.equivalent, Lost: r.Unavailable, Untraced: r.Untraced}
-	failed := func(e *simulate.Endpoint) bool { return f.selector.Match(r.Definition(e)) }
-	dead := func(e *simulate.Endpoint) bool { return isDown(e) || failed(e) }
-	for i := range r.Endpoints {
-		e := &r.Endpoints[i]
-		if !dead(e) {
-			continue
-		}
-		out.ToDead = min(out.ToDead+e.Share, 1)
-		if e.Class != simulate.ClassDuplicate && failed(e) {
-			out.Failed++
+func aboutOutcome(n diag.Note) bool { return strings.HasPrefix(n.Code, "outcome") }
+
+// addNotes adds each new note once, for the first fault and cluster that it applies to.
+func (a *analysis) addNotes() {
+	seen := map[string]bool{}
+	for _, note := range a.base.TypedNotes() {
+		seen[note.Text] = true
+	}
+	for i := range a.faults {
+		for _, note := range a.faults[i].notes {
+			switch {
+			case seen[note.Text]:
+			case aboutOutcome(note): // it holds for any failure
+				note.Subject = ""
+				a.base.AddNotes(note)
+			default:
+				a.base.AddNotes(note.About(fmt.Sprintf("if %s fails", a.faults[i].selector)))
+			}
+			seen[note.Text] = true
 		}
 	}
-	out.Hottest, out.Overloaded = hostLoads(r, dead, capacity)
-	return out
+	if len(a.faults) > 0 {
+		a.base.AddNotes(a.failureNotes(a.base)...)
+	}
 }
 
 // worstFirst orders failures by the requests that fail, then by the load of the hottest survivor, then by the requests
 // that fail if the failure is not reported.
 func worstFirst(a, b simulate.Failure) int {
-	failing := func(f simulate.Failure) float64 { return math.Round((f.Lost + f.ToDead) / tolerance) }
-	hottest := func(f simulate.Failure) float64 {
-		if f.Hottest == nil {
-			return 0
+	rank := func(f simulate.Failure) []float64 {
+		keys := []float64{f.Lost + f.ToDead, cmp.Or(f.Hottest, &simulate.HostLoad{}).Share, f.FailUnreported}
+		for i := range keys {
+			keys[i] = math.Round(keys[i] / tolerance)
 		}
-		return math.Round(f.Hottest.Share / tolerance)
+		return keys
 	}
-	return cmp.Or(cmp.Compare(failing(b), failing(a)), cmp.Compare(hottest(b), hottest(a)),
-		cmp.Compare(math.Round(b.FailUnreported/tolerance), math.Round(a.FailUnreported/tolerance)))
+	return slices.Compare(rank(b), rank(a))
 }
 
 func (p *Plan) failureNotes(r *simulate.Result) diag.Notes {
-	notes := diag.Notes{{Code: "failures", Text: "failure analysis assumes that the client already sees the failed endpoints as unhealthy, except under \"fail if unreported\""}}
+	notes := diag.Notes{{Code: "failures", Text: `failure analysis assumes that the client already sees the failed endpoints as unhealthy, except under "fail if unreported"`}}
 	if r.Fleet != nil && (p.Failures == Zone || p.Failures == Region) {
 		notes.Add(diag.Note{Code: "failures", Text: fmt.Sprintf("callers in a failed %s are assumed to keep sending requests", p.Failures)})
 	}

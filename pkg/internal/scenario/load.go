@@ -18,24 +18,38 @@ func isDown(e *simulate.Endpoint) bool {
 
 // Hottest returns the live host with the most traffic, or nil if none has any.
 func Hottest(r *simulate.Result) *simulate.HostLoad {
-	hottest, _ := hostLoads(r, isDown, 0)
-	return hottest
+	return meterFor(r, 0).loads(r, isDown).hottest(r.RPS)
 }
 
-// hostLoads finds the hottest host that is not dead, and counts those above a capacity (0 for no limit). If
-// endpoints are unreachable, the loads include retries.
-func hostLoads(r *simulate.Result, dead func(*simulate.Endpoint) bool, capacity float64) (hottest *simulate.HostLoad, overloaded int) {
+// meter measures the loads of hosts.
+type meter struct {
+	capacity float64 // requests per second; 0 for no limit
+	retries  bool    // count every attempt
+}
+
+// meterFor returns the meter for a result and its failures. Retries count if endpoints are unreachable.
+func meterFor(r *simulate.Result, capacity float64) meter {
+	return meter{capacity, r.Outcome != nil && len(r.Outcome.Detection) > 0}
+}
+
+// loads summarizes the traffic of live hosts.
+type loads struct {
+	top               simulate.HostLoad
+	total             float64
+	hosts, overloaded int
+}
+
+func (m meter) loads(r *simulate.Result, dead func(*simulate.Endpoint) bool) loads {
 	active := map[level]bool{}
 	for _, p := range r.Priorities {
 		active[level{p.Cluster, p.Priority}] = p.Share > 0
 	}
 	shares := make(map[string]float64, len(r.Endpoints))
-	var top simulate.HostLoad
-	total, retried := 0.0, r.Outcome != nil && len(r.Outcome.Detection) > 0
+	var out loads
 	for i := range r.Endpoints {
 		e := &r.Endpoints[i]
 		load := e.Share
-		if retried {
+		if m.retries {
 			load = e.Attempts
 		}
 		// Idle hosts count towards the mean unless they are standing by in an unused priority.
@@ -45,19 +59,37 @@ func hostLoads(r *simulate.Result, dead func(*simulate.Endpoint) bool, capacity 
 		}
 		share := shares[e.Address] + load
 		shares[e.Address] = share
-		total += load
-		if share > top.Share*(1+tolerance) {
-			top.Address, top.Share = e.Address, share
-		}
-	}
-	if top.Share == 0 {
-		return nil, 0
+		out.total += load
+		out.top = hotter(out.top, simulate.HostLoad{Address: e.Address, Share: share})
 	}
 	for _, share := range shares {
-		if capacity > 0 && share*r.RPS > capacity*(1+tolerance) {
-			overloaded++
+		if m.capacity > 0 && share*r.RPS > m.capacity*(1+tolerance) {
+			out.overloaded++
 		}
 	}
-	top.Rate, top.RelativeToMean = top.Share*r.RPS, top.Share*float64(len(shares))/total
-	return &top, overloaded
+	out.hosts = len(shares)
+	return out
+}
+
+// hotter returns the host with the larger share, or the first if they tie.
+func hotter(first, second simulate.HostLoad) simulate.HostLoad {
+	if second.Share > first.Share*(1+tolerance) {
+		return second
+	}
+	return first
+}
+
+// plus adds the loads of other hosts.
+func (l loads) plus(other loads) loads {
+	return loads{hotter(l.top, other.top), l.total + other.total, l.hosts + other.hosts, l.overloaded + other.overloaded}
+}
+
+// hottest returns the host with the most traffic, or nil if none has any.
+func (l loads) hottest(rps float64) *simulate.HostLoad {
+	top := l.top
+	if top.Share == 0 {
+		return nil
+	}
+	top.Rate, top.RelativeToMean = top.Share*rps, top.Share*float64(l.hosts)/l.total
+	return &top
 }

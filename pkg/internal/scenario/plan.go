@@ -39,20 +39,9 @@ type Outcome struct {
 // in all of them.
 func (p *Plan) Run(ctx context.Context, subjects []Subject) (*Outcome, error) {
 	out := &Outcome{Results: []*simulate.Result{}, maxFailed: p.MaxFailed}
-	for i, s := range subjects {
-		progress := func(done float64) {
-			if p.Progress != nil {
-				p.Progress((float64(i) + min(done, 1)) / float64(len(subjects)))
-			}
-		}
-		run := p.simulate
-		if p.Sweep != nil {
-			run = p.sweep
-		}
-		if err := run(s.prepared(ctx), out, progress); err != nil {
-			return nil, fmt.Errorf("%s: %w", s.Name, err)
-		}
-		progress(1)
+	analyses, err := p.simulateAll(ctx, subjects, out)
+	if err != nil {
+		return nil, err
 	}
 	if err := unmatchedChanges(out.Results); err != nil {
 		return nil, err
@@ -70,7 +59,51 @@ func (p *Plan) Run(ctx context.Context, subjects []Subject) (*Outcome, error) {
 	if out.sweepMiss != nil && len(out.Sweeps) == 0 && !slices.ContainsFunc(out.NotSwept, Rejected) {
 		return nil, out.sweepMiss
 	}
+	for i, a := range analyses {
+		if err := a.run(ctx, p.progressOf(i, len(analyses))); err != nil {
+			return nil, fmt.Errorf("%s: %w", a.subject.Name, err)
+		}
+	}
 	return out, nil
+}
+
+// progressOf returns a function that reports the progress within one of several equal steps.
+func (p *Plan) progressOf(step, steps int) func(float64) {
+	return func(done float64) {
+		if p.Progress != nil {
+			p.Progress((float64(step) + min(done, 1)) / float64(steps))
+		}
+	}
+}
+
+// simulateAll computes the results and prepares their failure analyses, so that the limits apply before those start.
+func (p *Plan) simulateAll(ctx context.Context, subjects []Subject, out *Outcome) (analyses []*analysis, err error) {
+	routes, rows, cost := 0, 0, 0.0
+	for i, s := range subjects {
+		s = s.prepared(ctx)
+		run, progress := p.simulate, p.progressOf(i, len(subjects))
+		if p.Sweep != nil {
+			run = p.sweep
+		} else if p.Failures != "" {
+			progress = func(float64) {} // the analyses take most of the time
+		}
+		if err := run(&s, out, progress); err != nil {
+			return nil, fmt.Errorf("%s: %w", s.Name, err)
+		}
+		progress(1)
+		result := out.Results[i]
+		if result.Route != nil {
+			routes, rows = routes+1, rows+len(result.Endpoints)
+		}
+		if err := checkRouteRows(routes, rows); err != nil {
+			return nil, err
+		}
+		if p.Failures != "" && p.Sweep == nil && hasShares(result) {
+			a := p.newAnalysis(s, result)
+			analyses, cost = append(analyses, a), cost+a.cost()
+		}
+	}
+	return analyses, checkFailureCost(p.Failures, cost)
 }
 
 // prepared returns a copy of the subject that tolerates unmatched selectors and stops when ctx is done.
@@ -87,7 +120,7 @@ func (s Subject) prepared(ctx context.Context) Subject {
 	return s
 }
 
-func (p *Plan) simulate(s Subject, out *Outcome, progress func(float64)) error {
+func (p *Plan) simulate(s *Subject, out *Outcome, progress func(float64)) error {
 	requests, done := float64(s.Options.Requests), 0.0
 	s.Options.Progress = func(n int64) {
 		done += float64(n)
@@ -115,8 +148,8 @@ func (p *Plan) simulate(s Subject, out *Outcome, progress func(float64)) error {
 		result.AddNotes(diag.Note{Code: "one-zone", Text: "host loads assume that all requests come from this proxy's zone; --fleet sums over all callers"})
 	}
 	if p.Capacity > 0 {
-		result.Capacity = &simulate.Capacity{RPS: p.Capacity}
-		result.Capacity.Hottest, result.Capacity.Overloaded = hostLoads(result, isDown, p.Capacity)
+		loads := meterFor(result, p.Capacity).loads(result, isDown)
+		result.Capacity = &simulate.Capacity{RPS: p.Capacity, Hottest: loads.hottest(result.RPS), Overloaded: loads.overloaded}
 		if result.Untraced > 0 {
 			result.AddNotes(diag.Note{Code: "capacity", Text: "--capacity does not count the requests that are not traced to an endpoint"})
 		}
@@ -124,13 +157,10 @@ func (p *Plan) simulate(s Subject, out *Outcome, progress func(float64)) error {
 	if p.MaxFailed != nil && result.Untraced > 0 {
 		result.AddNotes(diag.Note{Code: "max-failed", Text: "--max-failed does not count the requests that are not traced to an endpoint"})
 	}
-	if p.Failures == "" {
-		return nil
-	}
-	return p.analyzeFailures(s, result, progress)
+	return nil
 }
 
-func (p *Plan) sweep(s Subject, out *Outcome, progress func(float64)) error {
+func (p *Plan) sweep(s *Subject, out *Outcome, progress func(float64)) error {
 	const longestSweep = 102 // the state before, then one run per percent
 	runs := 0.0
 	sweep, first, err := simulate.RunSweepFunc(func(o *simulate.Options) (*simulate.Result, error) {

@@ -5,6 +5,8 @@ package scenario
 import (
 	"sync"
 
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -27,6 +29,25 @@ func FromResource(r *eds.Resource, client diag.Client, o *simulate.Options) Subj
 		Name: r.Name, Client: client, Resource: r, Options: o,
 		Simulate: func(o *simulate.Options) (*simulate.Result, error) { return simulate.FromResource(r, client, o) },
 	}
+}
+
+// Bootstrap returns the bootstrap of the subject's proxy, or nil.
+func (s Subject) Bootstrap() *eds.Bootstrap {
+	if s.Resource == nil {
+		return nil
+	}
+	return s.Resource.Surroundings()
+}
+
+// LocalCluster returns the assignment of the subject's local cluster, or nil if it is unknown.
+func (s Subject) LocalCluster() *endpointv3.ClusterLoadAssignment {
+	if s.Options.LocalCluster != nil {
+		return s.Options.LocalCluster
+	}
+	if b := s.Bootstrap(); b != nil && b.LocalClusterName != "" && b.Assignments[b.LocalClusterName] != nil {
+		return b.Assignments[b.LocalClusterName].Assignment
+	}
+	return nil
 }
 
 // ValidateOnce returns a copy of the options that validates each resource only once. It is meant for a series of runs
