@@ -175,7 +175,7 @@ func runDiff(ctx context.Context, env *Env, r *diffRun) error {
 	}
 	report.Notes = append(report.Notes, r.meshNotes(before, after, report)...)
 	out := diffOutput(r.sides[0].name, r.sides[1].name, report)
-	out.Gate = r.judge(env, report)
+	out.Gate, out.RepositoryPath = r.judge(env, report), env.scope.Relative
 	if err := writeTargets(ctx, env, r.outputs, out.Write, r.render); err != nil {
 		return err
 	}

@@ -26,7 +26,7 @@ func (r *diffRun) revisionSides(ctx context.Context, c workspace.Config, paths [
 	if len(paths) == 0 {
 		paths = []string{r.revision.Root()}
 	}
-	renamedFrom, updated, err := r.revision.Changes(ctx, slices.ContainsFunc(paths, r.isNew))
+	changes, err := r.revision.Changes(ctx, slices.ContainsFunc(paths, r.isNew))
 	if err != nil {
 		return sides, nil, err
 	}
@@ -34,7 +34,7 @@ func (r *diffRun) revisionSides(ctx context.Context, c workspace.Config, paths [
 	c.Input.Exclude = func(name string) bool { return excluded(name) || !r.revision.Tracks(name) }
 	was, now := diffSide{name: r.base, config: c, whole: true}, diffSide{name: "working tree", config: c, whole: true}
 	was.config.Input.Tree = r.revision
-	for _, path := range paths {
+	for _, path := range slices.Concat(paths, r.hiddenDirectories(paths, changes.Files, c.Input.Exclude)) {
 		if _, isLive := source.Parse(path); isLive || path == "-" {
 			return sides, nil, usagef("--base compares files of the checkout, not %s", source.RedactURL(path))
 		}
@@ -43,7 +43,7 @@ func (r *diffRun) revisionSides(ctx context.Context, c workspace.Config, paths [
 				"to compare generated files, generate both versions and give their two directories")
 		}
 		old := path
-		if from, ok := renamedFrom[r.revision.Abs(path)]; ok {
+		if from, ok := changes.RenamedFrom[r.revision.Abs(path)]; ok {
 			old = r.revision.Rel(from)
 		}
 		inOld, inNew := names(ctx, was.config, old), names(ctx, now.config, path)
@@ -54,7 +54,7 @@ func (r *diffRun) revisionSides(ctx context.Context, c workspace.Config, paths [
 			now.paths = append(now.paths, path)
 		}
 	}
-	for _, module := range updated {
+	for _, module := range changes.Submodules {
 		inside := func(path string) bool {
 			return strings.HasPrefix(module+string(filepath.Separator), r.revision.Abs(path)+string(filepath.Separator))
 		}
@@ -66,6 +66,31 @@ func (r *diffRun) revisionSides(ctx context.Context, c workspace.Config, paths [
 		was.config.ClusterFile = ""
 	}
 	return [2]diffSide{was, now}, submodules, nil
+}
+
+// hiddenDirectories returns the directories such as .docker below the paths that have a changed file. The search for
+// files skips them, so their changes would pass unseen.
+func (r *diffRun) hiddenDirectories(paths, changed []string, excluded func(string) bool) (dirs []string) {
+	roots := map[string]bool{}
+	for _, path := range paths {
+		roots[r.revision.Abs(path)] = true
+	}
+	for _, file := range changed {
+		var hidden []string
+		for dir := filepath.Dir(file); dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+			if roots[dir] {
+				dirs = append(dirs, hidden...)
+				break
+			}
+			if name := r.revision.Rel(dir); excluded(name) {
+				break
+			} else if strings.HasPrefix(filepath.Base(dir), ".") {
+				hidden = append(hidden, name)
+			}
+		}
+	}
+	slices.Sort(dirs)
+	return slices.Compact(dirs)
 }
 
 // isNew reports whether the base revision lacks a path.

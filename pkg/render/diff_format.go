@@ -23,6 +23,8 @@ type Diff struct {
 	Other []DiffAssignment
 	// Gate is the verdict of --max-shift, or nil.
 	Gate *impact.Verdict
+	// RepositoryPath is as in Validation.
+	RepositoryPath func(file string) string
 }
 
 // DiffAssignment is one assignment of a Diff, with what the update will not do.

@@ -68,7 +68,7 @@ func diffGitHub(w io.Writer, d *Diff, o Options) error {
 			properties = fmt.Sprintf("line=%d,%s", at.Line, properties)
 		}
 		if at.File != "" {
-			properties = "file=" + escapeProperty(escape.Text(at.File)) + "," + properties
+			properties = "file=" + escapeProperty(escape.Text(inRepository(d.RepositoryPath, at.File))) + "," + properties
 		}
 		_, _ = fmt.Fprintf(out, "::%s %s::%s\n", level, properties, escapeData(escape.Text(message)))
 	}

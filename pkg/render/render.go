@@ -26,11 +26,13 @@ type Validation struct {
 	RepositoryPath func(file string) string
 }
 
-func (v *Validation) repositoryPath(file string) string {
-	if v.RepositoryPath == nil || strings.HasPrefix(file, "<") || strings.Contains(file, "://") { // standard input or a live source
+func (v *Validation) repositoryPath(file string) string { return inRepository(v.RepositoryPath, file) }
+
+func inRepository(repositoryPath func(string) string, file string) string {
+	if repositoryPath == nil || strings.HasPrefix(file, "<") || strings.Contains(file, "://") { // standard input or a live source
 		return file
 	}
-	return v.RepositoryPath(file)
+	return repositoryPath(file)
 }
 
 // count tells how many findings have each severity.

@@ -71,29 +71,37 @@ func (t *Tree) mergeBase(ctx context.Context, revision string) (string, error) {
 	return base, nil
 }
 
-// Changes returns the old name of each file that was renamed since the revision, by its new name, and the submodules that
-// now point to another commit. All names are absolute. Finding renames reads every deleted file, so it is optional.
-func (t *Tree) Changes(ctx context.Context, findRenames bool) (renamedFrom map[string]string, submodules []string, err error) {
+// Changes is what differs between the revision and the tracked files of the checkout. All names are absolute.
+type Changes struct {
+	Files       []string          // may include files that were only touched
+	RenamedFrom map[string]string // the old name of each renamed file, by its new name
+	Submodules  []string          // those that now point to another commit
+}
+
+// Changes compares the revision with the checkout. Finding renames reads every deleted file, so it is optional.
+func (t *Tree) Changes(ctx context.Context, findRenames bool) (Changes, error) {
 	renames := "--no-renames"
 	if findRenames {
 		renames = "--find-renames"
 	}
 	out, err := t.git(ctx, "diff-index", "-z", renames, "--ignore-submodules=dirty", t.Commit, "--")
 	if err != nil {
-		return nil, nil, err
+		return Changes{}, err
 	}
-	renamedFrom = map[string]string{}
+	c := Changes{RenamedFrom: map[string]string{}}
 	// A record is ":OLDMODE NEWMODE OLDID NEWID STATUS" and a name, or two names for a rename.
 	for fields := strings.Split(out, "\x00"); len(fields) > 2; fields = fields[2:] {
+		c.Files = append(c.Files, t.inCheckout(fields[1]))
 		switch words := strings.Fields(fields[0]); {
 		case strings.HasPrefix(words[len(words)-1], "R"):
-			renamedFrom[t.inCheckout(fields[2])] = t.inCheckout(fields[1])
+			c.RenamedFrom[t.inCheckout(fields[2])] = t.inCheckout(fields[1])
+			c.Files = append(c.Files, t.inCheckout(fields[2]))
 			fields = fields[1:]
 		case words[0] == ":"+submoduleMode:
-			submodules = append(submodules, t.inCheckout(fields[1]))
+			c.Submodules = append(c.Submodules, t.inCheckout(fields[1]))
 		}
 	}
-	return renamedFrom, submodules, nil
+	return c, nil
 }
 
 func (t *Tree) inCheckout(name string) string { return filepath.Join(t.root, filepath.FromSlash(name)) }

@@ -108,6 +108,8 @@ func (c *comparison) compareAssignment(pair diff.Pair, was, now *workspace.Assig
 	if pair.Old == nil || pair.New == nil || !slices.ContainsFunc(r.Changes, func(ch diff.Change) bool { return ch.Effect != diff.NoEffect }) {
 		return r, nil
 	}
+	r.checkPorts(v.sent)
+	r.checkLabels(v.sent)
 	kept, err := c.addTraffic(r, v.routed, before, after)
 	if err != nil {
 		return r, err

@@ -2,6 +2,7 @@ package impact
 
 import (
 	"cmp"
+	"path"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diff"
@@ -82,12 +83,23 @@ func (c *comparison) clusterChanges(p diff.Pair, hasEndpoints bool) (changes []d
 		if len(d.Fields) > 0 {
 			change.Field = string(d.Fields[0].Name())
 		}
-		if hasEndpoints && change.Effect == diff.NotComputed && balances(&d) {
+		if hasEndpoints && change.Effect == diff.NotComputed && (balances(&d) || renamesEDSFile(&d, p)) {
 			change.Effect = diff.Computed
 		}
 		changes = append(changes, change)
 	}
 	return changes
+}
+
+// renamesEDSFile reports whether a difference only gives the EDS file another name in the same directory, and both files
+// were read. Another directory may not exist in the proxy, even if the file was found by the end of its path.
+func renamesEDSFile(d *protodiff.Difference, p diff.Pair) bool {
+	directory := func(r *eds.Resource) string {
+		config := r.Cluster.Message.GetEdsClusterConfig().GetEdsConfig()
+		return path.Dir(cmp.Or(config.GetPathConfigSource().GetPath(), config.GetPath())) //nolint:staticcheck // deprecated, and in use
+	}
+	return d.Through("eds_config") && d.Through("path") && !d.Through("watched_directory") &&
+		p.Old.Followed && p.New.Followed && directory(p.Old) == directory(p.New)
 }
 
 // checkUnused fails the gate for a removed cluster or assignment, unless the new side shows that nothing uses it.

@@ -3,15 +3,20 @@ package impact
 import (
 	"bytes"
 	"cmp"
+	"errors"
 	"fmt"
 	"path"
+	"regexp/syntax"
 	"slices"
 	"strings"
 	"sync"
 
+	matcherv3 "github.com/envoyproxy/go-control-plane/envoy/type/matcher/v3"
+
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/pairing"
 	"github.com/edsctl/edsctl/pkg/internal/redact"
 	"github.com/edsctl/edsctl/pkg/internal/route"
@@ -98,11 +103,14 @@ func (c *comparison) sharedFiles(p filePair) (names []string) {
 }
 
 // problemsOf returns the problems that the loader found in a file, which may be nil, and in those that it references.
-func problemsOf(f *workspace.File) (problems []fileProblem) {
+func (s *side) problemsOf(f *workspace.File) (problems []fileProblem) {
 	if f == nil {
 		return nil
 	}
 	resources := slices.Clone(f.Resources)
+	for _, name := range append([]string{f.Name}, f.Followed...) {
+		resources = append(resources, s.pairedByName[name]...)
+	}
 	for _, config := range f.Configs {
 		resources = append(resources, config.Entry)
 	}
@@ -130,10 +138,10 @@ func (c *comparison) checkNewVersion(p filePair) {
 	r := newResult(p.New.Name, "", p.New.Name)
 	rejected := c.addRejections(r, p)
 	known := map[string]int{}
-	for _, problem := range problemsOf(p.Old) {
+	for _, problem := range c.was.problemsOf(p.Old) {
 		known[problem.Message]++
 	}
-	for _, problem := range problemsOf(p.New) {
+	for _, problem := range c.now.problemsOf(p.New) {
 		if known[problem.Message]--; known[problem.Message] >= 0 {
 			continue
 		}
@@ -215,6 +223,35 @@ func (c *comparison) rejections(f *workspace.File) (found []rejectedResource) {
 			change.Text = rejection(client.String(), string(verdict.Kind), secrets().Hide(message))
 			found = append(found, rejectedResource{change, cause{client.String(), resource.Name, verdict.Rule}})
 		}
+	}
+	return append(found, c.invalidExpressions(f)...)
+}
+
+// invalidExpressions returns the regular expressions in a file that Envoy cannot compile, which validation does not check.
+// Go has the syntax of RE2, except for \C.
+func (c *comparison) invalidExpressions(f *workspace.File) (found []rejectedResource) {
+	if !slices.Contains(c.clients(), diag.Envoy) || hasDump(f) {
+		return nil
+	}
+	envoy := diag.Envoy.String()
+	for _, config := range f.Configs {
+		if config.Message == nil {
+			continue
+		}
+		envoyapi.Walk(config.Message, nil, func(v envoyapi.Visit) bool {
+			matcher, _ := v.Message.(*matcherv3.RegexMatcher)
+			if matcher == nil {
+				return true
+			}
+			_, err := syntax.Parse(strings.ReplaceAll(matcher.GetRegex(), `\C`, `\D`), syntax.Perl)
+			if invalid, ok := errors.AsType[*syntax.Error](err); ok { // the expression is not shown, because it can be a secret
+				text := rejection(envoy, string(diag.Rejected), "invalid regular expression: "+invalid.Code.String())
+				change := diff.Change{Kind: kindFile, Field: reasonRejected, Effect: diff.Computed, Text: text}
+				change = c.located(change, place{}, configPlace(config).join(v.Path))
+				found = append(found, rejectedResource{change, cause{envoy, matcher.GetRegex(), "regex"}})
+			}
+			return false
+		})
 	}
 	return found
 }

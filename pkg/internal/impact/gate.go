@@ -19,6 +19,7 @@ const (
 	reasonRejected = "rejected"
 	reasonRemoved  = "removed"
 	reasonMissing  = "missing-file"
+	reasonPort     = "port_value"
 	// anyNotComputed accepts every change whose effect is not computed.
 	anyNotComputed = "not-computed"
 )
@@ -114,7 +115,7 @@ func (report *Report) Gate(maxShift float64, accepted []Acceptance) *Verdict {
 			}
 		}
 	}
-	order := []string{reasonRejected, reasonMissing, reasonRemoved, reasonFailures, reasonShift}
+	order := []string{reasonRejected, reasonMissing, reasonRemoved, reasonFailures, reasonPort, reasonShift}
 	slices.SortStableFunc(reasons, func(a, b Reason) int { return slices.Index(order, a.Kind) - slices.Index(order, b.Kind) })
 	seen := map[string]bool{}
 	for _, reason := range append(reasons, notComputed...) {
@@ -147,6 +148,9 @@ func (r *Result) notComputedReason(change *diff.Change) Reason {
 func (r *Result) trafficReasons(t *diff.Traffic, moved, maxShift float64) (reasons []Reason) {
 	at := r.Changes[max(0, slices.IndexFunc(r.Changes, func(c diff.Change) bool { return c.Effect == diff.Computed }))]
 	if !accepted(t) {
+		if i := slices.IndexFunc(r.Changes, func(c diff.Change) bool { return !c.InOld }); at.InOld && i >= 0 {
+			at = r.Changes[i]
+		}
 		return []Reason{newReason(reasonRejected, cmp.Or(r.NewFile, r.Name), at, rejection(t.Client, t.NewVerdict, t.NewMessage))}
 	}
 	client := ""
@@ -154,6 +158,9 @@ func (r *Result) trafficReasons(t *diff.Traffic, moved, maxShift float64) (reaso
 		client = " with gRPC"
 	}
 	before, after := failingShare(t.Before), failingShare(t.After)
+	if after <= before+negligible { // a host that is marked as down may have served the requests that now reach none
+		before, after = unsentShare(t.Before), unsentShare(t.After)
+	}
 	if after > before+negligible {
 		reasons = append(reasons, newReason(reasonFailures, r.Name, at,
 			fmt.Sprintf("more requests of %s fail%s: %s -> %s", r.Name, client, percent(before), percent(after))))

@@ -121,6 +121,12 @@ func TestGate(t *testing.T) {
 		{"replaced host", "192.0.2.2", "192.0.2.22", "passes", ""},
 		{"replaced host on a ring", "192.0.2.8", "192.0.2.88", "passes", ""},
 		{"replaced host in a subset", "192.0.2.6", "192.0.2.66", "passes", ""},
+		{"port of one host", "192.0.2.2, port_value: 80", "192.0.2.2, port_value: 81", "passes", ""},
+		{"port of all hosts", "192.0.2.4, port_value: 80", "192.0.2.4, port_value: 81", "port_value:canary", ""},
+		{"replaced host with another port", "192.0.2.4, port_value: 80", "192.0.2.44, port_value: 81", "passes", ""},
+		{"last host draining", "health_status: HEALTHY", "health_status: DRAINING", "failures:canary", "passes"},
+		{"invalid regular expression", "# last", `- {match: {safe_regex: {regex: "/x(?!y)"}}, route: {cluster: canary}}`, "rejected:envoy.yaml", ""},
+		{"valid regular expression", "# last", `- {match: {safe_regex: {regex: '/x(\d|\C)'}}, route: {cluster: canary}}`, "passes", ""},
 		{"locality weight", "load_balancing_weight: 3", "load_balancing_weight: 1", "shift:stable, moves 25%", ""},
 		{"last host down", "health_status: HEALTHY", "health_status: UNHEALTHY", "failures:canary", "passes"},
 		{"emptied subset", "{metadata: {filter_metadata: {envoy.lb: {version: v2", "{metadata: {filter_metadata: {envoy.lb: {version: v3", "failures:web/shop/v2, moves 100%", ""},
@@ -185,6 +191,14 @@ func TestFiles(t *testing.T) {
 	chart := func(values string) files {
 		return files{"Chart.yaml": "name: c", "templates/envoy.yaml": template, "values.yaml": values}
 	}
+	const endpoint = "{endpoint: {address: {pipe: {path: /a}}}}"
+	with := func(setting string) files {
+		return files{"a.yaml": strings.Replace(assignment, "{endpoint:", "{"+setting+", endpoint:", 1)}
+	}
+	labelled := func(label string) files { return with("metadata: {filter_metadata: {envoy.lb: {" + label + "}}}") }
+	deployed := func(named, actual string) files {
+		return files{"e.yaml": strings.Replace(edsCluster, "xds/eds.yaml", named, 1), actual: assignment}
+	}
 	for _, c := range []struct {
 		name          string
 		before, after files
@@ -194,6 +208,14 @@ func TestFiles(t *testing.T) {
 		{"line endings", files{"e.yaml": lua, "f.lua": "a\n"}, files{"e.yaml": lua, "f.lua": "a\r\n"}, "same"},
 		{"deleted script", files{"e.yaml": lua, "f.lua": "a"}, files{"e.yaml": lua}, "missing-file:f.lua"},
 		{"deleted EDS file", files{"p/e.yaml": edsCluster, "xds/eds.yaml": assignment}, files{"p/e.yaml": edsCluster}, "missing-file:e.yaml, removed:a"},
+		{"EDS file renamed alone", deployed("xds/a.yaml", "a.yaml"), deployed("xds/a.yaml", "b.yaml"), "missing-file:e.yaml"},
+		{"EDS file renamed with its path", deployed("xds/a.yaml", "a.yaml"), deployed("xds/b.yaml", "b.yaml"), "passes"},
+		{"EDS path in another directory", deployed("xds/a.yaml", "a.yaml"), deployed("sdx/a.yaml", "a.yaml"), "eds_cluster_config:a"},
+		{"EDS file that was never found", deployed("xds/a.yaml", "b.yaml"), deployed("xds/a.yaml", "c.yaml"), "same"},
+		{"last unhealthy host removed", with("health_status: UNHEALTHY"), files{"a.yaml": strings.Replace(assignment, endpoint, "", 1)}, "failures:a, moves 100%"},
+		{"label gone without a cluster", labelled("version: v1"), labelled("version: v2"), "removed:a"},
+		{"label added without a cluster", labelled("version: v1"), labelled("version: v1, stage: a"), "passes"},
+		{"hash key", labelled("hash_key: a"), labelled("hash_key: b"), "passes"},
 		{"renamed bootstrap", files{"a.yaml": lua}, files{"b/c.yaml": lua}, "same"},
 		{"new bootstrap", files{"a.yaml": edsCluster}, files{"a.yaml": edsCluster, "b.yaml": lua}, "passes"},
 		{"deleted bootstrap", files{"a.yaml": edsCluster, "b.yaml": lua}, files{"a.yaml": edsCluster}, "removed:b.yaml"},
@@ -224,6 +246,18 @@ func TestFiles(t *testing.T) {
 	misspelt := compareFiles(t, files{"a.yaml": assignment}, files{"a.yaml": strings.Replace(assignment, "{endpoint:", "{health_staus: 1, endpoint:", 1)})
 	if len(misspelt.Notes) != 1 || !strings.Contains(misspelt.Notes[0], "a.yaml:1: Envoy ignores this field") {
 		t.Errorf("notes for a misspelt field: %q", misspelt.Notes)
+	}
+}
+
+func TestNewRouteToUnknownCluster(t *testing.T) {
+	t.Parallel()
+	base := bootstrapText(t)
+	for cluster, want := range map[string]bool{"canary": false, "remote": false, "cannery": true} {
+		added := strings.Replace(base, "# last", "- {match: {prefix: /new}, route: {cluster: "+cluster+"}}", 1)
+		notes := compareFiles(t, files{"e.yaml": base}, files{"e.yaml": added}).Notes
+		if got := strings.Contains(strings.Join(notes, "\n"), `unknown cluster "`+cluster+`"`); got != want {
+			t.Errorf("notes for a route to %s: %q", cluster, notes)
+		}
 	}
 }
 

@@ -36,6 +36,9 @@ func (c *comparison) compareReferences(p filePair, reported map[string]bool) {
 		r := newResult(newName, oldName, newName)
 		if errors.Is(err, fs.ErrNotExist) {
 			change.Text, change.Effect, change.File, change.InOld = "removed, but "+p.New.Name+" refers to it", diff.Computed, oldName, true
+			if oldName == p.Old.Name {
+				change.Text = "missing the key " + path.Base(name) + ", to which the configuration refers"
+			}
 			r.Name, r.NewFile = oldName, ""
 			r.fail(reasonMissing, change, "%s is %s", oldName, change.Text)
 		} else if newName == p.New.Name {

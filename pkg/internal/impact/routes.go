@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/protodiff"
 	"github.com/edsctl/edsctl/pkg/internal/route"
@@ -168,6 +169,7 @@ func (c *chainComparison) compare(was, now node) error {
 		}
 	case was.Node == nil:
 		r.Changes = []diff.Change{c.located(diff.Change{Kind: diff.RouteAdded, New: now.Selector, Effect: rerouted}, was.at, now.at)}
+		c.noteUnknownClusters(r, now)
 	default:
 		r.Changes = []diff.Change{c.located(diff.Change{Kind: diff.RouteRemoved, Old: was.Selector, Effect: rerouted}, was.at, now.at)}
 	}
@@ -186,6 +188,20 @@ func (c *chainComparison) compare(was, now node) error {
 		return c.reroute(before, after, pairs)
 	}
 	return nil
+}
+
+// noteUnknownClusters names the clusters of a new route that do not exist. The gate passes if the route takes no existing
+// traffic, but it will not work.
+func (c *chainComparison) noteUnknownClusters(r *Result, added node) {
+	p := c.proxies.New
+	if !p.Complete() {
+		return
+	}
+	for _, t := range added.Flow.Split(diag.Envoy, p.runtime, p.options).Targets {
+		if t.Cluster != "" && p.Assignment(t.Cluster) == nil {
+			c.note(fmt.Sprintf("%s: the new route sends requests to the unknown cluster %q", r.Name, t.Cluster))
+		}
+	}
 }
 
 // settingDifferences compares what two nodes do to a request, apart from selecting it and choosing its cluster.

@@ -21,11 +21,14 @@ func differs(t diff.Traffic) bool {
 		math.Abs(failingShare(t.After)-failingShare(t.Before)) > negligible
 }
 
-// failingShare is the share of the requests that is dropped, finds no endpoint or goes to one that is known to be down.
+// unsentShare is the share of the requests that is dropped or finds no endpoint.
+func unsentShare(r *simulate.Result) float64 { return r.Dropped + r.Unavailable }
+
+// failingShare is the share of the requests that is not sent, or goes to an endpoint that is down or being shut down.
 func failingShare(r *simulate.Result) float64 {
-	share := r.Dropped + r.Unavailable
+	share := unsentShare(r)
 	for i := range r.Endpoints {
-		if e := &r.Endpoints[i]; e.Health == "UNHEALTHY" || e.Health == "TIMEOUT" {
+		if e := &r.Endpoints[i]; e.Health == "UNHEALTHY" || e.Health == "TIMEOUT" || e.Health == "DRAINING" {
 			share += e.Share
 		}
 	}

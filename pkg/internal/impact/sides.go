@@ -29,6 +29,9 @@ type side struct {
 	proxies  []*proxy
 	proxyOf  map[*deployment.Deployment]*proxy
 	clusters []*eds.Resource // one for each cluster in the files
+	// pairedByName has the clusters whose EDS file is missing and that were given an assignment from another file, by the
+	// file of the cluster. They are no longer among the resources of that file.
+	pairedByName map[string][]*eds.Resource
 }
 
 // proxy is a deployment with a bootstrap, listeners or routes.
@@ -67,9 +70,13 @@ func newSide(in Side, routing *simulate.Options) *side {
 		s.proxies, s.proxyOf[d] = append(s.proxies, p), p
 	}
 	seen := map[clusterID]bool{}
+	s.pairedByName = map[string][]*eds.Resource{}
 	for _, f := range s.roots() {
 		for _, r := range f.Used() {
 			if r.Cluster != nil && !r.Cluster.FromFlag && !seen[idOf(r)] {
+				if entry := r.NamedBy; entry != nil && slices.ContainsFunc(entry.Problems, isMissingEDSFile) {
+					s.pairedByName[entry.File] = append(s.pairedByName[entry.File], entry)
+				}
 				seen[idOf(r)], s.clusters = true, append(s.clusters, r)
 				if p := s.proxyOf[f.Deployments.Of(r)]; p != nil {
 					p.clusters = append(p.clusters, r)
@@ -85,10 +92,19 @@ func (s *side) roots() []*workspace.File {
 	return slices.DeleteFunc(slices.Clone(s.Files), func(f *workspace.File) bool { return f.Referenced })
 }
 
-func (s *side) addConfig(c *eds.Config) {
+func isMissingEDSFile(p diag.Problem) bool { return p.Rule == "eds-path-not-found" }
+
+func configPlace(c *eds.Config) place {
 	at := place{file: c.Entry.File, resource: c.Entry}
+	if _, ok := c.Message.(*bootstrapv3.Bootstrap); ok {
+		return at.field("bootstrap")
+	}
+	return at
+}
+
+func (s *side) addConfig(c *eds.Config) {
+	at := configPlace(c)
 	if b, ok := c.Message.(*bootstrapv3.Bootstrap); ok {
-		at = at.field("bootstrap")
 		for i, l := range b.GetStaticResources().GetListeners() {
 			s.places[l] = at.element("static_resources.listeners", i)
 		}

@@ -1,0 +1,75 @@
+package impact
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/eds"
+)
+
+// checkPorts fails the gate if an assignment keeps hosts but none of its ports. That is not a replacement of hosts, and
+// nothing shows that they listen on the new port.
+func (r *Result) checkPorts(p diff.Pair) {
+	oldHosts, oldPorts := socketsOf(p.Old)
+	hosts, ports := socketsOf(p.New)
+	added := slices.IndexFunc(r.Changes, func(c diff.Change) bool { return c.Kind == diff.Added })
+	if added >= 0 && overlap(oldHosts, hosts) && !overlap(oldPorts, ports) {
+		r.fail(reasonPort, r.Changes[added], "every endpoint of %s gets another port", r.Name)
+	}
+}
+
+func socketsOf(r *eds.Resource) (hosts map[string]bool, ports map[uint32]bool) {
+	hosts, ports = map[string]bool{}, map[uint32]bool{}
+	for _, group := range r.Assignment.GetEndpoints() {
+		for _, e := range group.GetLbEndpoints() {
+			if socket := e.GetEndpoint().GetAddress().GetSocketAddress(); socket.GetPortValue() != 0 {
+				hosts[socket.GetAddress()], ports[socket.GetPortValue()] = true, true
+			}
+		}
+	}
+	return hosts, ports
+}
+
+func overlap[K comparable](a, b map[K]bool) bool {
+	for key := range a {
+		if b[key] {
+			return true
+		}
+	}
+	return false
+}
+
+// checkLabels fails the gate if a label for subsets is gone from an assignment whose cluster is not in the input. The
+// shares are then those of a cluster without subsets, and do not show that one is empty.
+func (r *Result) checkLabels(p diff.Pair) {
+	if p.New.Cluster != nil {
+		return
+	}
+	was, now := labelsOf(p.Old), labelsOf(p.New)
+	for _, key := range slices.Sorted(maps.Keys(was)) {
+		for value := range was[key] {
+			if !now[key][value] {
+				r.fail(reasonRemoved, r.Changes[0], "a value of the label %s is gone from %s, and the input does not show whether a route selects it", key, r.Name)
+				return
+			}
+		}
+	}
+}
+
+// labelsOf returns the values of each key that can select a subset.
+func labelsOf(r *eds.Resource) map[string]map[string]bool {
+	labels := map[string]map[string]bool{}
+	for _, group := range r.Assignment.GetEndpoints() {
+		for _, e := range group.GetLbEndpoints() {
+			for key, value := range e.GetMetadata().GetFilterMetadata()["envoy.lb"].GetFields() {
+				if labels[key] == nil {
+					labels[key] = map[string]bool{}
+				}
+				labels[key][value.String()] = true
+			}
+		}
+	}
+	delete(labels, "hash_key")
+	return labels
+}
