@@ -151,6 +151,9 @@ func (t *simulationWriter) table(columns []column, rows []shareRow, compared boo
 	widths[0] = len(header[0])
 	for i, row := range rows {
 		name := strings.Repeat("  ", row.depth) + printable(row.name)
+		if row.endpoint == nil && displayWidth(name) > room {
+			name = withoutRepeatedRegion(name)
+		}
 		if row.depth == 0 {
 			name = t.paint(name, bold)
 		}

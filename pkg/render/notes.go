@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -99,10 +100,7 @@ func (s *Simulation) withNotesOnce(showAll bool) (*Simulation, []string) {
 func (s *Sweeps) withNotesOnce(showAll bool) (*Sweeps, []string) {
 	parts := make([]noted, len(s.Sweeps))
 	for i, sweep := range s.Sweeps {
-		parts[i] = noted{name: sweep.Name, place: sweep.File}
-		for _, text := range sweep.Notes {
-			parts[i].notes = append(parts[i].notes, diag.Note{Text: text})
-		}
+		parts[i] = noted{name: sweep.Name, place: sweep.File, notes: plainNotes(sweep.Notes)}
 	}
 	own, shared := notesOnce(parts, showAll)
 	out := *s
@@ -112,6 +110,39 @@ func (s *Sweeps) withNotesOnce(showAll bool) (*Sweeps, []string) {
 		out.Sweeps[i].Notes = own[i]
 	}
 	return &out, shared
+}
+
+// withNotesOnce returns a copy of the diff in which the notes that several subjects share are among InputNotes.
+func (d *Diff) withNotesOnce(showAll bool) *Diff {
+	out := *d
+	out.Assignments = slices.Clone(d.Assignments)
+	var parts []noted
+	var traffic []*diff.Traffic
+	for i := range out.Assignments {
+		if one := (Diff{Assignments: d.Assignments[i : i+1]}); len(one.groups().computed) == 0 {
+			continue // its traffic is not shown
+		}
+		a := &out.Assignments[i]
+		a.Result = new(*a.Result)
+		a.Traffic = slices.Clone(a.Traffic)
+		for j := range a.Traffic {
+			parts, traffic = append(parts, noted{name: a.Name, notes: plainNotes(a.Traffic[j].Notes)}), append(traffic, &a.Traffic[j])
+		}
+	}
+	own, shared := notesOnce(parts, showAll)
+	for i, t := range traffic {
+		t.Notes = own[i]
+	}
+	out.InputNotes = slices.Concat(d.InputNotes, shared)
+	return &out
+}
+
+func plainNotes(texts []string) diag.Notes {
+	notes := make(diag.Notes, len(texts))
+	for i, text := range texts {
+		notes[i].Text = text
+	}
+	return notes
 }
 
 func (t *simulationWriter) sharedNotes(notes []string) {
