@@ -278,6 +278,8 @@ func testManyClusters(t *testing.T, b browser) {
 	b.checkDiagram(doc.Results[2])
 	b.press("#find", "service-299")
 	equal(t, "filtered", b.texts("h2"), []string{doc.Results[299].Name})
+	b.click(".overview tr:first-child a")
+	equal(t, "opened from the overview", b.texts("[open] h2"), []string{doc.Results[0].Name})
 }
 
 // manyRoutes returns a route configuration whose last route has no cluster, and the clusters of the others.
@@ -318,7 +320,7 @@ func testManyRoutes(t *testing.T, b browser) {
 	equal(t, "sections", b.texts("h2"), []string{"main > shop > routes[499]", "499 routes to web"})
 	b.press(".overview input", "/r321/")
 	b.click(".overview tr:not([hidden]) a")
-	equal(t, "opened", b.texts("[open] h2"), []string{"499 routes to web"})
+	equal(t, "target", b.texts(":target h2"), []string{"499 routes to web"})
 }
 
 func testPhone(t *testing.T, b browser) {

@@ -14,6 +14,7 @@ import (
 
 // diffHTML writes the verdict, a section for each changed subject and client, and one for each group of other changes.
 func diffHTML(w io.Writer, d *Diff, o Options) error {
+	d = d.withNotesOnce(o.ShowAll)
 	groups := d.groups()
 	page := htmlreport.Page{
 		Title: "Traffic diff", Subtitle: fmt.Sprintf("%s → %s: %s", d.Old, d.New, groups.summary()),

@@ -24,6 +24,7 @@ const openSections = 3
 
 // diffMarkdown writes a comment for a pull request: a summary, then the details in collapsible sections.
 func diffMarkdown(w io.Writer, d *Diff, o Options) error {
+	d = d.withNotesOnce(o.ShowAll)
 	m, groups := markdownDiff{showAll: o.ShowAll}, d.groups()
 	head := "### edsctl diff\n\n"
 	if d.Gate != nil {

@@ -20,6 +20,7 @@ const maxShifts = 20
 // diffText writes the verdict of the gate, the changes and their effect for people. Without a gate it writes nothing if the
 // sides are the same.
 func diffText(w io.Writer, d *Diff, o Options) error {
+	d = d.withNotesOnce(o.ShowAll)
 	groups := d.groups()
 	t := diffWriter{
 		simulationWriter: simulationWriter{Writer: bufio.NewWriter(w), palette: palette(o.Color), showAll: o.ShowAll, width: o.Width},

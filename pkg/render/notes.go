@@ -114,6 +114,9 @@ func (s *Sweeps) withNotesOnce(showAll bool) (*Sweeps, []string) {
 
 // withNotesOnce returns a copy of the diff in which the notes that several subjects share are among InputNotes.
 func (d *Diff) withNotesOnce(showAll bool) *Diff {
+	if d.Same() { // text output then has no final notes
+		return d
+	}
 	out := *d
 	out.Assignments = slices.Clone(d.Assignments)
 	var parts []noted
