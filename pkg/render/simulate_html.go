@@ -87,7 +87,7 @@ func resultFrame(label string, r *simulate.Result) htmlreport.Frame {
 	f := htmlreport.Frame{Label: label, Flow: resultFlow(r), Figures: []htmlreport.Figure{
 		lossFigure("Dropped", r.Dropped, "share shed by drop_overloads"),
 		lossFigure("Unavailable", r.Unavailable, "share that finds no endpoint"),
-		lossFigure("To unhealthy endpoints", deadShare(r), "share sent there by panic mode"),
+		lossFigure("To unhealthy endpoints", deadShare(r), "share sent there by panic mode or for lack of detection"),
 	}}
 	if o := r.Outcome; o != nil {
 		f.Figures = slices.Insert(f.Figures, 0, lossFigure("Failed", o.Failed, fmt.Sprintf("with %.2f attempts per request", o.AttemptsPerRequest)))

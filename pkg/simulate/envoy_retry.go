@@ -1,6 +1,7 @@
 package simulate
 
 import (
+	"cmp"
 	"maps"
 	"math"
 	"slices"
@@ -143,8 +144,24 @@ func (s *run) noteRetryLimits(policy *RetryPolicy) {
 	if s.arrival.HighPriority {
 		priority = corev3.RoutingPriority_HIGH
 	}
-	for _, c := range []*clusterv3.Cluster{s.arrival.aggregate, s.cluster()} {
-		names = appendMissing(names, breakerNames(c, priority, policy.Retries > 0 && !s.arrival.TCP)...)
+	add := func(name string, limit *wrapperspb.UInt32Value) {
+		if limit != nil && limit.GetValue() != math.MaxUint32 { // Istio uses the maximum to turn a breaker off
+			names = append(names, "the circuit breaker "+name)
+		}
+	}
+	own := thresholds(s.cluster(), priority)
+	add("max_connections", own.GetMaxConnections())
+	add("max_pending_requests", own.GetMaxPendingRequests())
+	add("max_requests", own.GetMaxRequests())
+	// Retries count against the cluster that the route names.
+	switch routed := thresholds(cmp.Or(s.arrival.aggregate, s.cluster()), priority); {
+	case policy.Retries == 0 || s.arrival.TCP:
+	case routed.GetRetryBudget() != nil:
+		names = append(names, "retry_budget")
+	case routed.GetMaxRetries() == nil:
+		s.result.note(codeOutcome, "the default limit of 3 concurrent retries per cluster (max_retries) is assumed not to be reached")
+	default:
+		add("max_retries", routed.GetMaxRetries())
 	}
 	if s.detection.Unreachable > 0 && len(s.cluster().GetOutlierDetection().GetMonitors()) > 0 {
 		names = append(names, "outlier_detection.monitors")
@@ -157,26 +174,12 @@ func (s *run) noteRetryLimits(policy *RetryPolicy) {
 	}
 }
 
-// breakerNames returns the circuit breakers that a cluster sets. Istio sets them to the maximum to turn them off.
-func breakerNames(c *clusterv3.Cluster, priority corev3.RoutingPriority, retries bool) (names []string) {
-	thresholds := c.GetCircuitBreakers().GetThresholds()
-	i := slices.IndexFunc(thresholds, func(t *clusterv3.CircuitBreakers_Thresholds) bool { return t.GetPriority() == priority })
-	if i < 0 {
-		return nil
-	}
-	t := thresholds[i]
-	add := func(name string, limit *wrapperspb.UInt32Value) {
-		if limit != nil && limit.GetValue() != math.MaxUint32 {
-			names = append(names, "the circuit breaker "+name)
+// thresholds returns the circuit breakers of a routing priority, or nil.
+func thresholds(c *clusterv3.Cluster, priority corev3.RoutingPriority) *clusterv3.CircuitBreakers_Thresholds {
+	for _, t := range c.GetCircuitBreakers().GetThresholds() {
+		if t.GetPriority() == priority {
+			return t
 		}
 	}
-	add("max_connections", t.GetMaxConnections())
-	add("max_pending_requests", t.GetMaxPendingRequests())
-	add("max_requests", t.GetMaxRequests())
-	if retries && t.GetRetryBudget() != nil {
-		names = append(names, "retry_budget")
-	} else if retries {
-		add("max_retries", t.GetMaxRetries())
-	}
-	return names
+	return nil
 }

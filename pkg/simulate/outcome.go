@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+
+	"github.com/edsctl/edsctl/pkg/internal/failover"
 )
 
 // Outcome is what becomes of requests when the unreachable and the unhealthy endpoints refuse connections, after the
@@ -67,9 +69,20 @@ func (s *run) addOutcome() {
 	}
 	if s.model != nil {
 		s.explainDetection()
-		s.addRetries()
+		if s.overflows() {
+			for i := range r.Endpoints {
+				r.Endpoints[i].Attempts = 0
+			}
+		} else {
+			s.addRetries()
+		}
 	}
 	r.sumOutcome()
+}
+
+// overflows reports whether a circuit breaker of zero rejects every request.
+func (s *run) overflows() bool {
+	return slices.ContainsFunc(s.closedBreakers(s.runtime()), func(b failover.Breaker) bool { return b.HTTP || s.arrival.TCP })
 }
 
 // sumOutcome derives the totals of the outcome, if there is one, from the endpoints.
