@@ -249,6 +249,32 @@ func TestFiles(t *testing.T) {
 	}
 }
 
+func TestFractionWithErrorResponse(t *testing.T) {
+	t.Parallel()
+	const forward, refuse, answer = "route: {cluster: canary}", "direct_response: {status: 503}", "direct_response: {status: 200}"
+	for _, c := range []struct {
+		action, fallback string
+		from, to         int
+		want             string
+	}{
+		{refuse, forward, 0, 5, "failures:web/shop/part, moves 5%"},
+		{refuse, forward, 5, 0, "moves 5%"},
+		{forward, refuse, 100, 95, "failures:web/shop/part, moves 5%"},
+		{forward, refuse, 95, 100, "moves 5%"},
+		{answer, forward, 0, 5, "moves 5%"},
+		{forward, answer, 100, 95, "moves 5%"},
+	} {
+		with := func(percent int) files {
+			routes := fmt.Sprintf("- {name: part, match: {prefix: /x, runtime_fraction: {default_value: {numerator: %d}}}, %s}\n%14s- {match: {prefix: /}, %s}",
+				percent, c.action, "", c.fallback)
+			return files{"e.yaml": strings.Replace(bootstrapText(t), "# last", routes, 1)}
+		}
+		if got := outcome(compareFiles(t, with(c.from), with(c.to))); got != c.want {
+			t.Errorf("%+v: got %q", c, got)
+		}
+	}
+}
+
 func TestNewRouteToUnknownCluster(t *testing.T) {
 	t.Parallel()
 	base := bootstrapText(t)

@@ -56,6 +56,10 @@ func routesOf(nodes []*node) []*routev3.Route {
 
 func answersWithError(n *node) bool {
 	r, _ := n.Message.(*routev3.Route)
+	return isErrorResponse(r)
+}
+
+func isErrorResponse(r *routev3.Route) bool {
 	return r.GetDirectResponse().GetStatus() >= http.StatusBadRequest
 }
 
@@ -63,6 +67,14 @@ func answersWithError(n *node) bool {
 func (r *Result) checkAnswer(was, now node) {
 	if answersWithError(&now) && !answersWithError(&was) && !r.Same() {
 		r.fail(reasonFailures, r.Changes[0], "%s answers with an error where requests were served before", r.Name)
+		return
+	}
+	// A runtime fraction can give more requests to a route with an error, or leave more to one that follows.
+	m, _ := now.Message.(*routev3.Route)
+	mayBeError := isErrorResponse(m) || m.GetRoute() != nil && slices.ContainsFunc(now.later, isErrorResponse)
+	if mayBeError && was.Settings[route.FractionSetting] != now.Settings[route.FractionSetting] && !r.Same() &&
+		slices.ContainsFunc(r.Traffic, func(t diff.Traffic) bool { return t.LocalReply.Delta > negligible }) {
+		r.fail(reasonFailures, r.Changes[0], "more requests that match %s are answered with an error", r.Name)
 	}
 }
 

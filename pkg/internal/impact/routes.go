@@ -23,7 +23,8 @@ type node struct {
 	*route.Node
 	Message proto.Message // for a filter chain, its route configuration if it has one
 	at      place
-	tcp     *tcpv3.TcpProxy // of a filter chain
+	tcp     *tcpv3.TcpProxy  // of a filter chain
+	later   []*routev3.Route // for a route, those after it
 }
 
 func (ch *chain) node() node {
@@ -46,7 +47,7 @@ func (n node) children() (children []*node) {
 		}
 	case *routev3.VirtualHost:
 		for i, r := range m.GetRoutes() {
-			children = append(children, &node{Node: n.Children[i], Message: r, at: n.at.element("routes", i)})
+			children = append(children, &node{Node: n.Children[i], Message: r, at: n.at.element("routes", i), later: m.GetRoutes()[i+1:]})
 		}
 	}
 	if n.tcp != nil {
