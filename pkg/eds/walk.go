@@ -14,6 +14,9 @@ import (
 // maxEmbedding is how many texts inside texts are looked into.
 const maxEmbedding = 3
 
+// listForObject is protobuf's error for a list in place of a message.
+const listForObject = "unexpected character: '['; expected '{'"
+
 // documents reads the documents of a text. broken: it goes on with something that is none.
 func (r *reader) documents(docs []*document.Document, broken bool) (first Shape) {
 	r.file.Docs = append(r.file.Docs, docs...)
@@ -24,6 +27,11 @@ func (r *reader) documents(docs []*document.Document, broken bool) (first Shape)
 			first = r.laterShape(docs)
 		}
 		if r.isEDSFile || r.named && r.depth == 0 || first != own { // it is meant as an Envoy file
+			r.noMapping(docs)
+		}
+	} else if envoyjson.IsSequence(docs[0].Root) {
+		if later := r.laterShape(docs); later != noShape { // Envoy stops at the list
+			first = later
 			r.noMapping(docs)
 		}
 	}
@@ -127,7 +135,7 @@ func (r *reader) tail(p diag.Problem) {
 
 func isScalarRoot(n document.Node) bool { return n.Target().Kind() == document.Scalar }
 
-// noMapping reports a file that is empty or a bare scalar.
+// noMapping reports a file that is empty or starts with a bare scalar or a list.
 func (r *reader) noMapping(docs []*document.Document) {
 	isJSON := len(docs) > 0 && docs[0].Format == document.JSON || r.suffix != "" && envoyParser(r.suffix) == JSON
 	p := diag.Problem{Rule: "yaml-document", Message: "the document is not a mapping"}
@@ -147,6 +155,8 @@ func (r *reader) noMapping(docs []*document.Document) {
 	}
 	if isJSON {
 		text = w.ParseErrorText(jsonErrorText(w.Root, "", cmp.Or(notAnObject(r.src), "unexpected EOF")))
+	} else if len(docs) > 0 && envoyjson.IsSequence(docs[0].Root) {
+		text = w.ParseErrorText(jsonErrorText(w.Root, "", listForObject))
 	}
 	p.Envoy = diag.Override{Stage: "00b-syntax", Message: text}
 	r.broken(p)
@@ -191,7 +201,7 @@ func (r *reader) listedBootstrap(list document.Node) {
 		}
 		p := diag.Problem{Rule: "yaml-document", Span: list.Span(), Message: "a bootstrap must be a mapping, not a list"}
 		w := decode.Location{Root: envoyapi.BootstrapMessage}
-		p.Envoy = diag.Override{Stage: "00b-syntax", Message: w.ParseErrorText(jsonErrorText(w.Root, "", "unexpected character: '['; expected '{'"))}
+		p.Envoy = diag.Override{Stage: "00b-syntax", Message: w.ParseErrorText(jsonErrorText(w.Root, "", listForObject))}
 		r.around = append(r.around[:len(r.around):len(r.around)], p)
 		return
 	}
