@@ -45,7 +45,7 @@ var directions = []direction{
 	{"pkg/cli", []string{"pkg/..."}, ""},
 	{"pkg/config", []string{"pkg/diag", "pkg/document"}, "settings are data; cli gives them a meaning"},
 	{"pkg/diag", nil, "the vocabulary of all others knows none of them"},
-	{"pkg/diff", []string{"pkg/diag", "pkg/eds", "pkg/selector", "pkg/simulate"}, "a difference is one of resources and their shares, not of findings"},
+	{"pkg/diff", []string{"pkg/diag", "pkg/eds", "pkg/internal/redact", "pkg/selector", "pkg/simulate"}, "a difference is one of resources and their shares, not of findings"},
 	{"pkg/document", []string{"pkg/diag"}, "a tree knows nothing of the API"},
 	{"pkg/eds", []string{"pkg/internal/redact", "pkg/internal/admindump", "pkg/internal/hoststatus", "pkg/api/...", "pkg/diag", "pkg/document", "pkg/eds/policy", "pkg/internal/decode", "pkg/internal/envoyapi", "pkg/internal/envoyjson", "pkg/internal/textpb", "pkg/internal/placeholder"}, "resources are read without judging them"},
 	{"pkg/eds/policy", []string{"pkg/diag", "pkg/document", "pkg/internal/decode", "pkg/internal/envoyapi", "pkg/internal/ringsize"}, "a policy depends on the cluster message alone"},

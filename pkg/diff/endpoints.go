@@ -13,6 +13,7 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/redact"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -244,7 +245,8 @@ func metadataText(m *corev3.Metadata) string {
 	if m == nil {
 		return ""
 	}
-	return jsonText(m)
+	text := jsonText(m)
+	return redact.InText([]byte(text)).Hide(text)
 }
 
 // jsonText is a message on one line; compact, since protojson's spaces vary from build to build.

@@ -68,8 +68,10 @@ func isHeaderValue(key string) bool {
 }
 
 var (
-	// obvious matches secrets by their own form, in its last group: a PEM key, an HTTP credential or a password in a URL.
-	obvious = regexp.MustCompile(`PRIVATE KEY-----((?:[\w\s+/=\\:,]|-\w)*)|(?i:\b(?:bearer|basic) +)([\w.~+/-]*[0-9A-Z_=.][\w.~+/=-]{5,})|://[^\s/:@]*:([^\s/@]+)@`)
+	// obvious matches secrets by their own form, in its last group: a PEM key, an HTTP credential, or a password or
+	// token in a URL.
+	obvious = regexp.MustCompile(`PRIVATE KEY-----((?:[\w\s+/=\\:,]|-\w)*)|(?i:\b(?:bearer|basic) +)([\w.~+/-]*[0-9A-Z_=.][\w.~+/=-]{5,})|://[^\s/:@]*:([^\s/@]+)@` +
+		`|(?i:[?&][\w-]*(?:token|secret|password|signature|(?:api|access)[_-]?key)=)([\w.~+/=%-]+)`)
 	// variable matches a value that is filled in later, by a template or by Envoy.
 	variable = regexp.MustCompile(`^(\w+ )?(\$\w+|\$\{\w+\}|\{\{[^{}]*\}\}|%[A-Z_]+(\([^()]*\))?%|@[A-Z_]+@|\[redacted\])$`)
 )

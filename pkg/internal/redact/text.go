@@ -190,7 +190,7 @@ func (s *scanner) hide(start, end int) {
 // findObvious hides the secrets that can be recognised anywhere, even in a comment.
 func (s *scanner) findObvious() {
 	lower := bytes.ToLower(s.src)
-	if !containsAny(string(lower), "private key", "bearer ", "basic ", "://") { // much faster than the expression
+	if !containsAny(string(lower), "private key", "bearer ", "basic ", "://", "token=", "secret=", "password=", "signature=", "key=") { // much faster than the expression
 		return
 	}
 	for _, m := range obvious.FindAllSubmatchIndex(s.src, -1) {

@@ -41,6 +41,12 @@ func textCases() []string {
 		"kind: Secret\ndata: {envoy.yaml: «YWJj»}",
 		"kind: ConfigMap\ndata: {token.txt: YWJj}",
 		"a: 1 # Bearer «abc123def», a basic example",
+		"path: /health?full=1&Access_Token=«s3cret»&hash_key=a",
+		"path: '/a?api-key=«s3%20cret»'",
+		"path: /a?secret=«s3cret»",
+		"path: /a?password=«s3cret»",
+		"path: /a?X-Amz-Signature=«s3cret»",
+		"path: /a?token=${TOKEN}",
 		"uri: https://user:«s3cret»@example.com:443/a",
 		"a: |\n  -----BEGIN PRIVATE KEY-----\n  «MIIE+a/b=»\n  -----END PRIVATE KEY-----\n",
 
