@@ -59,6 +59,7 @@ type use struct {
 	host           string // that it serves; empty for TCP
 	virtualService string // NAMESPACE/NAME of the one that it comes from, if any
 	clusters       []string
+	mirrors        []string
 }
 
 // Check returns the problems of the objects. files holds each sidecar's Config, loaded. A problem that several sidecars have is
@@ -112,7 +113,10 @@ func (c *checker) readUses(f *eds.File) {
 			}
 			name, _, _ := strings.Cut(host.GetName(), ":")
 			for _, route := range host.GetRoutes() {
-				u := use{name, virtualServiceOf(route.GetMetadata()), []string{route.GetRoute().GetCluster()}}
+				u := use{host: name, virtualService: virtualServiceOf(route.GetMetadata()), clusters: []string{route.GetRoute().GetCluster()}}
+				for _, mirror := range route.GetRoute().GetRequestMirrorPolicies() {
+					u.mirrors = append(u.mirrors, mirror.GetCluster())
+				}
 				for _, weighted := range route.GetRoute().GetWeightedClusters().GetClusters() {
 					u.clusters = append(u.clusters, weighted.GetName())
 				}

@@ -220,7 +220,7 @@ func (c *checker) checkDestinations(vs *Object, uses []use) {
 	}
 	var missing []destination
 	for _, u := range uses {
-		for _, name := range u.clusters {
+		for _, name := range slices.Concat(u.clusters, u.mirrors) {
 			if d, ok := parseDestination(name); ok && c.clusters[name].cluster == nil && !slices.Contains(missing, d) {
 				missing = append(missing, d)
 			}
@@ -235,20 +235,20 @@ func (c *checker) checkDestinations(vs *Object, uses []use) {
 	}
 }
 
-// destinations returns the places where a VirtualService routes to a destination.
+// destinations returns the places where a VirtualService routes or mirrors to a destination.
 func (o *Object) destinations(d destination) []document.Node {
-	var found []document.Node
+	var nodes []document.Node
 	for _, protocol := range []string{"http", "tls", "tcp"} {
 		for _, route := range items(child(o.spec(), protocol)) {
-			for _, target := range items(child(route, "route")) {
-				n := child(target, "destination")
-				if o.qualify(text(n, "host")) == d.host && text(n, "subset") == d.subset && cmp.Or(text(n, "port", "number"), d.port) == d.port {
-					found = append(found, n)
-				}
+			for _, target := range slices.Concat(items(child(route, "route")), items(child(route, "mirrors"))) {
+				nodes = append(nodes, child(target, "destination"))
 			}
+			nodes = append(nodes, child(route, "mirror"))
 		}
 	}
-	return found
+	return slices.DeleteFunc(nodes, func(n document.Node) bool {
+		return !n.IsValid() || o.qualify(text(n, "host")) != d.host || text(n, "subset") != d.subset || cmp.Or(text(n, "port", "number"), d.port) != d.port
+	})
 }
 
 func (c *checker) reportMissingCluster(vs *Object, node document.Node, d destination) {
