@@ -54,6 +54,7 @@ var (
 			{engine: "Jinja", pattern: re(`\{%[-+]?\s*(\w.*?)%\}|\{#.*?#\}`)},
 			{engine: Go, pattern: re(`\{\{-?\s*((?:[.$]|/\*|(?:range|if|else|with|end|include|template|define|toYaml|tpl|printf|index|default|required)\b).*?)-?\}\}`)},
 			{engine: "Mustache or Jinja", pattern: re(`\{\{-?\s*([{&#/^>!]?\s*["'(\w].*?)-?\}\}`)},
+			{engine: "Go, with a missing value", pattern: re(`<no value>()`)},
 			{engine: "ERB", pattern: re(`<%[=-]?\s(.*?)-?%>`)},
 			{engine: "shell or Terraform", pattern: re(`\$\{ ?([\w.:?-](?:\$\{[^}]*\}|[^}])*)\}`)},
 			{engine: "Terraform", pattern: re(`%\{~? *((?:if|else|for|end)[^}]*)\}`)},
@@ -71,6 +72,8 @@ var (
 	expansion  = compile(`^(\w+)(:?[-=?])(.*)$`)
 	keyBefore  = compile(`(["']?)([\w@.-]+)["']?(?::[ \t]+|["']:)([^,{]*)$`)
 	keyAfter   = compile(`^[\w.-]*["']?:(\s|$)`)
+	// bracedName matches Python's {name} and the #{NAME}# of release pipelines, which YAML reads as a mapping and a comment.
+	bracedName = compile(`^#?\{([A-Za-z_][\w.]*)\}#?`)
 	// bareWord matches a word in capitals where an address, port or file belongs, as replaced by sed.
 	bareWord = compile(`\b(?:address|port_value|hostname|sni|path|filename)["']?: *["']?([_%<]*([A-Z][A-Z\d_]*[A-Z\d])[_%>]*)(?:["',}\s]|$)`)
 )
@@ -104,7 +107,7 @@ func find(src []byte, isTemplate bool) []Mark {
 
 func mayHaveMark(line []byte) bool {
 	return bytes.IndexByte(line, '$') >= 0 || bytes.IndexByte(line, '%') >= 0 || bytes.Contains(line, []byte("{{")) ||
-		bytes.Count(line, []byte("@")) > bytes.Count(line, []byte("@type"))
+		bytes.Contains(line, []byte("<no value>")) || bytes.Count(line, []byte("@")) > bytes.Count(line, []byte("@type"))
 }
 
 // scanner finds the marks of one line after another.
@@ -132,6 +135,10 @@ func (s *scanner) scan(line []byte, marks []Mark) []Mark {
 			quote = 0
 		case quote == 0 && (c == '"' || c == '\'') && (i == 0 || strings.IndexByte(" \t:[{,", line[i-1]) >= 0):
 			quote = c
+		case s.isTemplate && quote == 0 && bytes.HasSuffix(line[:i], []byte(": ")) && bracedName().Match(line[i:]):
+			m := bracedName().FindSubmatch(line[i:])
+			marks = append(marks, s.mark(i, i+len(m[0]), "names in braces", string(m[1]), false))
+			i += len(m[0]) - 1
 		case c == '#' && quote == 0 && (i == 0 || line[i-1] == ' ' || line[i-1] == '\t'):
 			return s.comment(i, marks)
 		case startsMark(line[i:]):
@@ -154,7 +161,7 @@ func startsMark(text []byte) bool {
 		return false
 	}
 	switch string(text[:2]) {
-	case "{{", "{%", "{#", "<%", "%{", "(@":
+	case "{{", "{%", "{#", "<%", "<n", "%{", "(@":
 		return true
 	}
 	return text[0] == '$' || text[0] == '@' && !bytes.HasPrefix(text, []byte(`@type"`))
