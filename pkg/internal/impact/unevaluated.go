@@ -108,6 +108,9 @@ func (c *comparison) compareTexts(was, now *text) {
 
 // unevaluated returns a file if all or part of it can affect Envoy and was not evaluated.
 func (s Side) unevaluated(f *workspace.File) ([]*text, error) {
+	if f.SkipReason == workspace.SkippedProgram {
+		return nil, nil
+	}
 	t := &text{file: f.Name, data: f.Data}
 	if t.data == nil && f.Skipped { // the workspace does not keep such files
 		var err error

@@ -16,6 +16,9 @@ import (
 
 // Parse loads the contents of one file, after cleaning captured output and filling in placeholders.
 func (w *Workspace) Parse(name string, data []byte, named bool) *File {
+	if !named && isGenerator(name) {
+		return w.parseGenerator(name, data)
+	}
 	cleaned, err := capture.Clean(data, w.config.Input.MaxBytes)
 	var f *File
 	switch {

@@ -79,6 +79,9 @@ func (w *Workspace) Read(ctx context.Context, in *input.File) *File {
 	if errors.Is(err, errOutside) && !in.Named {
 		return &File{File: &eds.File{Name: in.Name, Skipped: true, SkipReason: err.Error()}, Profile: w.config.ProfileFor(in.Name)}
 	}
+	if err != nil && !in.Named && isGenerator(in.Name) { // such as a large installer, which must not fail the run
+		return w.parseGenerator(in.Name, nil)
+	}
 	if err != nil {
 		return w.failed(in.Name, in.Named, err)
 	}

@@ -21,6 +21,7 @@ type template struct {
 	// isSource is set if the name, place or language of the file shows that it is a template. In other files, a placeholder is
 	// what a failed rendering leaves behind.
 	isSource    bool
+	isGenerator bool // a program that writes the configuration; see generatorGlobs
 	unevaluated bool
 	marks       []placeholder.Mark // those that remain in File.Data
 	chart       string             // the directory of its Helm chart
@@ -184,6 +185,8 @@ func (t *template) recipe(name, command string) string {
 	first, _ := t.firstMark()
 	needsEngine := func(m placeholder.Mark) bool { return !m.IsImport() && (m.Structural || m.Name == "") }
 	switch {
+	case t.isGenerator:
+		return fmt.Sprintf("pipe the configuration that it generates to 'edsctl %s -'", command)
 	case t.chart != "" && strings.HasPrefix(first.Text, "{{"):
 		return fmt.Sprintf("run 'helm template %s | edsctl %s -'", t.chart, command)
 	case first.Name != "" && !slices.ContainsFunc(t.marks, needsEngine):

@@ -18,6 +18,9 @@ import (
 // checkTemplate validates as much of a template as does not depend on its placeholders. See Validate for names.
 func (w *Workspace) checkTemplate(f *File, names []string) validate.Report {
 	t := f.template
+	if t.isGenerator {
+		return validate.Report{Findings: templateNotice(f, "was not checked", t.recipe(f.Name, "validate"))}
+	}
 	if !t.unevaluated && !t.hasOutput {
 		report := w.check(f.File, f.Deployments)
 		if w.config.Variables == nil {

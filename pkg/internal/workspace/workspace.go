@@ -118,7 +118,7 @@ func (c *Config) Find(ctx context.Context, args []string) ([]*input.File, error)
 		}
 	}
 	options := c.Input
-	options.Include = slices.Concat(options.Include, placeholder.SourceGlobs())
+	options.Include = slices.Concat(options.Include, placeholder.SourceGlobs(), generatorGlobs())
 	files, err := input.Find(ctx, paths, options)
 	return append(files, external...), err
 }
