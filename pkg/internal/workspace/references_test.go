@@ -96,3 +96,16 @@ func TestFileOutsideTheCheckoutMustBeEnvoys(t *testing.T) {
 		}
 	}
 }
+
+func TestNeighboursSupplyTheBootstrap(t *testing.T) {
+	t.Parallel()
+	dir := writeTree(t, append(fileBased()[:2], "xds/cds.yaml", response("{"+clusterType+", name: web, load_assignment: {cluster_name: web}}"))...)
+	name, ws := dir+"/xds/cds.yaml", openWith(t, Config{})
+	with, err := ws.WithClustersFor(t.Context(), name, ws.Neighbours(t.Context(), name))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, err := with.Assignments(t.Context(), []string{name}); err != nil || len(got) != 1 || got[0].Bootstrap == nil {
+		t.Errorf("got %+v, %v", got, err)
+	}
+}

@@ -37,7 +37,8 @@ func TestWarmingListenerServesNothing(t *testing.T) {
 		return fmt.Sprintf("{name: %s, %s: {listener: {\"@type\": type.googleapis.com/envoy.config.listener.v3.Listener, %s}}}", name, state, strings.Replace(listener, "name: in", "name: "+name, 1))
 	}
 	dump := func(entries ...string) string {
-		data, err := yaml.YAMLToJSON([]byte(`{configs: [{"@type": type.googleapis.com/envoy.admin.v3.ListenersConfigDump, dynamic_listeners: [` + strings.Join(entries, ", ") + `]}]}`))
+		data, err := yaml.YAMLToJSON([]byte(`{configs: [{"@type": type.googleapis.com/envoy.admin.v3.BootstrapConfigDump, bootstrap: {}},
+  {"@type": type.googleapis.com/envoy.admin.v3.ListenersConfigDump, dynamic_listeners: [` + strings.Join(entries, ", ") + `]}]}`))
 		if err != nil {
 			t.Fatal(err)
 		}
