@@ -131,6 +131,9 @@ func TestMaxFailed(t *testing.T) {
 	expectLines(t, gate(0, Zone, checked), "web (envoy): more than 0% of requests fail", "if zone r/c fails, 57.14% of requests fail")
 	expectLines(t, gate(4.0/7, Zone, ""))
 	expectLines(t, gate(0, "", ""))
+	half := parsed(t, simulate.ParseFail, "zone=c=50%")
+	expectLines(t, gate(0, "", "", half...), "web (envoy): more than 0% of requests fail", "if the simulated failure is not reported, 28.57% of requests fail")
+	expectLines(t, gate(0, "", checked, half...))
 	expectLines(t, gate(0.1, "", "", parsed(t, simulate.ParseUnreachable, "zone=a")...), "web (envoy): more than 10% of requests fail", "as simulated, 14.29% of requests fail")
 }
 

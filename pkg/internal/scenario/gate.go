@@ -5,6 +5,10 @@ import (
 	"fmt"
 	"slices"
 
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/simulate/assertion"
 )
@@ -44,7 +48,7 @@ func (o *Outcome) Violations(assertions []*assertion.Assertion) ([]Violation, er
 		if details := overloads(r); len(details) > 0 {
 			out = append(out, Violation{r, fmt.Sprintf("a host exceeds the capacity of %g requests/s", r.Capacity.RPS), details})
 		}
-		if details := excessFailures(r, o.maxFailed); len(details) > 0 {
+		if details := excessFailures(r, o.unreported[r], o.maxFailed); len(details) > 0 {
 			out = append(out, Violation{r, fmt.Sprintf("more than %.6g%% of requests fail", 100**o.maxFailed), details})
 		}
 	}
@@ -71,8 +75,34 @@ func overloads(r *simulate.Result) []string {
 // worstCase returns the share of requests that fail, whether or not the client is told of the failure.
 func worstCase(f simulate.Failure) float64 { return max(f.FailReported, f.FailUnreported) }
 
+// failUnreported returns the share of requests that fail if the endpoints of the Fail changes behind a result only refuse
+// connections. It is 0 if there are no such changes.
+func failUnreported(s *Subject, r *simulate.Result) (float64, error) {
+	options := sharesOnly(s.Options)
+	options.Changes = slices.DeleteFunc(slices.Clone(options.Changes), func(c simulate.Change) bool { return c.Kind == simulate.Fail })
+	if len(options.Changes) == len(s.Options.Changes) || r.Outcome == nil {
+		return 0, nil
+	}
+	down := map[host]bool{}
+	for i := range r.Endpoints {
+		if e := &r.Endpoints[i]; isDown(e) {
+			down[hostOf(r.Definition(e))] = true
+		}
+	}
+	failed := selector.Func("failed", func(g *endpointv3.LocalityLbEndpoints, e *endpointv3.LbEndpoint) bool { return down[hostOf(g, e)] })
+	options.Changes = append(options.Changes, simulate.Change{Kind: simulate.Unreachable, Selector: failed})
+	unreported, err := s.Simulate(options)
+	if err != nil || unreported.Outcome == nil {
+		return 0, err
+	}
+	if unreported.Outcome.Failed > r.Outcome.Failed+tolerance {
+		r.AddNotes(diag.Note{Code: "max-failed", Text: fmt.Sprintf("if the failure is not reported, %.4g%% of requests fail", 100*unreported.Outcome.Failed)})
+	}
+	return unreported.Outcome.Failed, nil
+}
+
 // excessFailures describes the worst few situations in which more requests fail than a limit, which may be nil.
-func excessFailures(r *simulate.Result, limit *float64) []string {
+func excessFailures(r *simulate.Result, unreported float64, limit *float64) []string {
 	if limit == nil || r.Outcome == nil {
 		return nil
 	}
@@ -82,7 +112,11 @@ func excessFailures(r *simulate.Result, limit *float64) []string {
 			lines = append(lines, fmt.Sprintf("%s, %.4g%% of requests fail", when, 100*failed))
 		}
 	}
-	add("as simulated", r.Outcome.Failed)
+	if unreported > r.Outcome.Failed+tolerance {
+		add("if the simulated failure is not reported", unreported)
+	} else {
+		add("as simulated", r.Outcome.Failed)
+	}
 	for _, f := range slices.SortedStableFunc(slices.Values(r.Failures), func(a, b simulate.Failure) int { return cmp.Compare(worstCase(b), worstCase(a)) }) {
 		when := "if " + f.Name + " fails"
 		if f.FailUnreported > f.FailReported+tolerance {

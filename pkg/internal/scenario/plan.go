@@ -32,13 +32,15 @@ type Outcome struct {
 	NotSwept []*simulate.Result
 
 	maxFailed *float64
-	sweepMiss error // why the sweep selected nothing in the first subject where it did not
+	// unreported has the share of requests that fail if the client is not told of the Fail changes.
+	unreported map[*simulate.Result]float64
+	sweepMiss  error // why the sweep selected nothing in the first subject where it did not
 }
 
 // Run simulates the subjects. A selector may match nothing in some of them, but it is an error if it matches nothing
 // in all of them.
 func (p *Plan) Run(ctx context.Context, subjects []Subject) (*Outcome, error) {
-	out := &Outcome{Results: []*simulate.Result{}, maxFailed: p.MaxFailed}
+	out := &Outcome{Results: []*simulate.Result{}, maxFailed: p.MaxFailed, unreported: map[*simulate.Result]float64{}}
 	analyses, err := p.simulateAll(ctx, subjects, out)
 	if err != nil {
 		return nil, err
@@ -157,7 +159,10 @@ func (p *Plan) simulate(s *Subject, out *Outcome, progress func(float64)) error 
 	if p.MaxFailed != nil && result.Untraced > 0 {
 		result.AddNotes(diag.Note{Code: "max-failed", Text: "--max-failed does not count the requests that are not traced to an endpoint"})
 	}
-	return nil
+	if p.MaxFailed != nil {
+		out.unreported[result], err = failUnreported(s, result)
+	}
+	return err
 }
 
 func (p *Plan) sweep(s *Subject, out *Outcome, progress func(float64)) error {
