@@ -142,7 +142,8 @@ func (x *envoyExplainer) why(s *envoy.EndpointShare) string {
 		return x.served(s, p, load)
 	case x.e.Subset.Single:
 		return "not the endpoint chosen for its subset (single_host_per_subset)"
-	case x.e.Subset.Used && load > 0 && s.Class != envoy.ClassUnhealthy:
+	case x.e.Subset.Used && load > 0 && s.Class != envoy.ClassUnhealthy,
+		x.e.Subset.Used && s.Class == envoy.ClassHealthy && p.HealthyAvailability == 0: // the subset has no healthy host in this priority
 		return "not in the selected subset"
 	case s.Excluded:
 		return "excluded from load balancing and from the health percentage"
