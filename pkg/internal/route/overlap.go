@@ -1,6 +1,7 @@
 package route
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -112,10 +113,35 @@ func (s *requestSet) contains(other *requestSet) bool {
 	if other.path.GetConnectMatcher() != nil || proto.Equal(s.path, other.path) {
 		return proto.Equal(s.path, other.path)
 	}
-	if _, isPrefix := s.path.GetPathSpecifier().(*routev3.RouteMatch_Prefix); isPrefix {
-		return len(s.path.GetPrefix()) <= 1 && strings.HasPrefix("/", s.path.GetPrefix()) || strings.HasPrefix(other.start, s.path.GetPrefix())
+	start, ignoresCase := other.start, s.ignoresCase()
+	if ignoresCase {
+		start = strings.ToLower(cmp.Or(other.path.GetPrefix(), other.path.GetPath(), other.path.GetPathSeparatedPrefix(), start))
+	}
+	startsWith := func(prefix string) bool {
+		if ignoresCase {
+			prefix = strings.ToLower(prefix)
+		}
+		return prefix == "/" || strings.HasPrefix(start, prefix)
+	}
+	switch p := s.path.GetPathSpecifier().(type) {
+	case *routev3.RouteMatch_Prefix:
+		return startsWith(p.Prefix)
+	case *routev3.RouteMatch_PathSeparatedPrefix:
+		if startsWith(p.PathSeparatedPrefix + "/") {
+			return true
+		}
+	case *routev3.RouteMatch_SafeRegex:
+		// A regular expression does not see the query.
+		if expr := strings.TrimSuffix(strings.TrimPrefix(p.SafeRegex.GetRegex(), "^"), "$"); expr == regexp.QuoteMeta(s.start)+".*" && !strings.Contains(s.start, "?") {
+			return startsWith(s.start)
+		}
 	}
 	return other.isOnePath() && s.matchesPath(other.start)
+}
+
+// ignoresCase reports whether case_sensitive is false and applies, which it does not to a regular expression.
+func (s *requestSet) ignoresCase() bool {
+	return s.path.GetCaseSensitive() != nil && !s.path.GetCaseSensitive().GetValue() && s.path.GetSafeRegex() == nil
 }
 
 // overlaps reports whether a request can be in both sets.
