@@ -126,7 +126,8 @@ func classOf(r *simulate.Result, e *simulate.Endpoint) endpointClass {
 	_, definition := r.Definition(e)
 	check := definition.GetEndpoint().GetHealthCheckConfig()
 	class := endpointClass{
-		level: level{e.Cluster, e.Priority}, health: e.Class, why: e.Why, weight: e.Weight, share: e.Share,
+		why:   strings.Replace(e.Why, "locality "+e.Locality.String(), "locality", 1),
+		level: level{e.Cluster, e.Priority}, health: e.Class, weight: e.Weight, share: e.Share,
 		unreachable: e.Unreachable, checked: !check.GetDisableActiveHealthCheck() && check.GetAddress() == nil,
 	}
 	if labels := definition.GetMetadata().GetFilterMetadata()["envoy.lb"]; labels != nil && (r.Subset != nil || len(r.Clusters) > 0) {
