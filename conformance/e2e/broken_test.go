@@ -17,6 +17,7 @@ type situation struct {
 	serves bool   // all requests succeed; otherwise none does
 	state  string // of status
 	reason string // the code and subject of one of its reasons
+	cause  string // the code and subject of the first cause that why gives; empty if it must give none
 }
 
 func replace(text string, oldNew ...string) string {
@@ -72,72 +73,72 @@ typed_dns_resolver_config:
 		{name: "healthy after a rejected listener", serves: true, state: "in_sync", setUp: func(r *rig) {
 			r.serve(lds, badListener).start().serve(lds, rigListener).await("/stats", "total_listeners_active: 1")
 		}},
-		{name: "healthy with an ejected host", serves: true, state: "in_sync", reason: "hosts_ejected web", setUp: func(r *rig) {
+		{name: "healthy with an ejected host", serves: true, state: "in_sync", reason: "hosts_ejected web", cause: "ejected web", setUp: func(r *rig) {
 			r.serve(cds, rigCluster+"outlier_detection: {consecutive_5xx: 1, max_ejection_percent: 50, base_ejection_time: 600s}").serve(eds, twoHosts).start().served(4)
 			r.await("/clusters", "failed_outlier_check")
 		}},
 
 		// Envoy alternates between waiting and trying again, so either reason may be given.
-		{name: "control plane stopped", serves: true, state: "disconnected", setUp: func(r *rig) { r.start().stopServer() }},
-		{name: "control plane stopped, Istio's stats_matcher", serves: true, state: "disconnected", setUp: func(r *rig) {
+		{name: "control plane stopped", serves: true, state: "disconnected", cause: "disconnected", setUp: func(r *rig) { r.start().stopServer() }},
+		{name: "control plane stopped, Istio's stats_matcher", serves: true, state: "disconnected", cause: "disconnected", setUp: func(r *rig) {
 			r.configure(istioStatsMatcher).start().stopServer()
 		}},
-		{name: "control plane stopped, no statistics", serves: true, state: "disconnected", setUp: func(r *rig) {
+		{name: "control plane stopped, no statistics", serves: true, state: "disconnected", cause: "disconnected", setUp: func(r *rig) {
 			r.configure(noStats).start().stopServer()
 		}},
-		{name: "connection pending", state: "disconnected", reason: "connection_pending", setUp: func(r *rig) {
+		{name: "connection pending", state: "disconnected", reason: "connection_pending", cause: "disconnected", setUp: func(r *rig) {
 			r.silent("tcp").configure(tls, "$XDS", "$SILENT").start()
 		}},
-		{name: "control plane hangs", state: "stale", reason: "not_received CDS", setUp: func(r *rig) { r.silent("tcp").configure("", "$XDS", "$SILENT").start() }},
-		{name: "still initializing", state: "stale", reason: "initializing", setUp: func(r *rig) { r.configure("", "2s", "0s").serve(cds).launch() }},
+		{name: "control plane hangs", state: "stale", reason: "not_received CDS", cause: "not-received CDS", setUp: func(r *rig) { r.silent("tcp").configure("", "$XDS", "$SILENT").start() }},
+		{name: "still initializing", state: "stale", reason: "initializing", cause: "not-received CDS", setUp: func(r *rig) { r.configure("", "2s", "0s").serve(cds).launch() }},
 
-		{name: "no clusters", state: "stale", reason: "not_received CDS", setUp: func(r *rig) { r.serve(cds).start() }},
-		{name: "no clusters, no statistics", state: "stale", reason: "not_received CDS", setUp: func(r *rig) { r.configure(noStats).serve(cds).start() }},
-		{name: "no listeners", state: "stale", reason: "not_received LDS", setUp: func(r *rig) { r.serve(lds).start() }},
-		{name: "no routes", state: "stale", reason: "not_received main", setUp: func(r *rig) { r.serve(rds).start() }},
-		{name: "no routes, Istio's stats_matcher", state: "stale", reason: "not_received main", setUp: func(r *rig) { r.configure(istioStatsMatcher).serve(rds).start() }},
-		{name: "route to a missing cluster", state: "stale", reason: "cluster_missing other", setUp: func(r *rig) { r.serve(rds, other(rigRoutes)).start() }},
-		{name: "no assignment", state: "stale", reason: "not_received web", setUp: func(r *rig) { r.serve(eds).start() }},
-		{name: "no assignment over delta", state: "stale", reason: "not_received web", setUp: func(r *rig) { r.configure("", "GRPC", "DELTA_GRPC").serve(eds).start() }},
-		{name: "no assignment, Istio's stats_matcher", state: "unknown", reason: "assignment_unknown web", setUp: func(r *rig) {
+		{name: "no clusters", state: "stale", reason: "not_received CDS", cause: "not-received CDS", setUp: func(r *rig) { r.serve(cds).start() }},
+		{name: "no clusters, no statistics", state: "stale", reason: "not_received CDS", cause: "not-received CDS", setUp: func(r *rig) { r.configure(noStats).serve(cds).start() }},
+		{name: "no listeners", state: "stale", reason: "not_received LDS", cause: "not-received LDS", setUp: func(r *rig) { r.serve(lds).start() }},
+		{name: "no routes", state: "stale", reason: "not_received main", cause: "not-received main", setUp: func(r *rig) { r.serve(rds).start() }},
+		{name: "no routes, Istio's stats_matcher", state: "stale", reason: "not_received main", cause: "not-received main", setUp: func(r *rig) { r.configure(istioStatsMatcher).serve(rds).start() }},
+		{name: "route to a missing cluster", state: "stale", reason: "cluster_missing other", cause: "cluster-missing other", setUp: func(r *rig) { r.serve(rds, other(rigRoutes)).start() }},
+		{name: "no assignment", state: "stale", reason: "not_received web", cause: "not-received web", setUp: func(r *rig) { r.serve(eds).start() }},
+		{name: "no assignment over delta", state: "stale", reason: "not_received web", cause: "not-received web", setUp: func(r *rig) { r.configure("", "GRPC", "DELTA_GRPC").serve(eds).start() }},
+		{name: "no assignment, Istio's stats_matcher", state: "unknown", reason: "assignment_unknown web", cause: "no-hosts web", setUp: func(r *rig) {
 			r.configure(istioStatsMatcher).serve(eds).start()
 		}},
-		{name: "assignment of another name", state: "stale", reason: "not_received web", setUp: func(r *rig) { r.serve(eds, other(rigAssignment)).start() }},
-		{name: "no assignment for a new service_name", state: "stale", reason: "not_received web", setUp: func(r *rig) {
+		{name: "assignment of another name", state: "stale", reason: "not_received web", cause: "not-received web", setUp: func(r *rig) { r.serve(eds, other(rigAssignment)).start() }},
+		{name: "no assignment for a new service_name", state: "stale", reason: "not_received web", cause: "not-received web", setUp: func(r *rig) {
 			r.start().serve(cds, replace(rigCluster, "{eds_config", "{service_name: v2, eds_config")).awaitCount("web.init_fetch_timeout")
 		}},
-		{name: "assignment expired", state: "stale", reason: "expired web", setUp: func(r *rig) { r.serve(eds, expiring).start().awaitCount("assignment_stale") }},
+		{name: "assignment expired", state: "stale", reason: "expired web", cause: "expired web", setUp: func(r *rig) { r.serve(eds, expiring).start().awaitCount("assignment_stale") }},
 
-		{name: "EDS cluster warming", state: "stale", reason: "warming web", setUp: func(r *rig) {
+		{name: "EDS cluster warming", state: "stale", reason: "warming web", cause: "warming web", setUp: func(r *rig) {
 			r.serve(cds, other(rigCluster)).serve(eds, other(rigAssignment)).start().serve(cds, other(rigCluster), patient).await("/stats", "warming_clusters: 1")
 		}},
-		{name: "DNS cluster warming", state: "stale", reason: "warming web", setUp: func(r *rig) {
+		{name: "DNS cluster warming", state: "stale", reason: "warming web", cause: "warming web", setUp: func(r *rig) {
 			r.silent("udp").serve(cds, "name: other").start().serve(cds, "name: web"+slowDNS).await("/stats", "warming_clusters: 1")
 		}},
-		{name: "listener warming", state: "stale", reason: "warming in", setUp: func(r *rig) {
+		{name: "listener warming", state: "stale", reason: "warming in", cause: "not-received next", setUp: func(r *rig) {
 			r.serve(lds, replace(rigListener, "$LISTENER", "0", "name: in", "name: old")).start().serve(lds, replace(rigListener, "2s", "0s", "name: main", "name: next"))
 			r.await("/stats", "total_listeners_warming: 1")
 		}},
 
-		{name: "assignment rejected", state: "rejected", reason: "rejected web", setUp: func(r *rig) { r.serve(eds, notAnIP).start() }},
-		{name: "assignment rejected, name with a final dot", serves: true, state: "rejected", reason: "rejected web.example.com.", setUp: func(r *rig) {
+		{name: "assignment rejected", state: "rejected", reason: "rejected web", cause: "rejected web", setUp: func(r *rig) { r.serve(eds, notAnIP).start() }},
+		{name: "assignment rejected, name with a final dot", serves: true, state: "rejected", reason: "rejected web.example.com.", cause: "rejected web.example.com.", setUp: func(r *rig) {
 			r.serve(rds, dotted(rigRoutes)).serve(cds, dotted(rigCluster)).serve(eds, dotted(rigAssignment)).start()
 			r.serve(eds, dotted(notAnIP)).awaitCount("com.update_rejected")
 		}},
-		{name: "assignment rejected, Istio's stats_matcher", state: "unknown", reason: "assignment_unknown web", setUp: func(r *rig) {
+		{name: "assignment rejected, Istio's stats_matcher", state: "unknown", reason: "assignment_unknown web", cause: "no-hosts web", setUp: func(r *rig) {
 			r.configure(istioStatsMatcher).serve(eds, notAnIP).start()
 		}},
-		{name: "cluster rejected", state: "rejected", reason: "rejected CDS", setUp: func(r *rig) { r.serve(cds, "name: web\ntype: EDS").start() }},
-		{name: "listener rejected", state: "rejected", reason: "rejected in", setUp: func(r *rig) { r.serve(lds, badListener).start() }},
-		{name: "listener breaks a constraint", state: "rejected", setUp: func(r *rig) { r.serve(lds, replace(rigListener, "$LISTENER", "70000")).start() }},
-		{name: "routes rejected", state: "rejected", reason: "rejected main", setUp: func(r *rig) { r.serve(rds, badRoutes).start() }},
-		{name: "EDS file unparsable", serves: true, state: "rejected", reason: "file_unparsable web", setUp: func(r *rig) {
+		{name: "cluster rejected", state: "rejected", reason: "rejected CDS", cause: "rejected CDS", setUp: func(r *rig) { r.serve(cds, "name: web\ntype: EDS").start() }},
+		{name: "listener rejected", state: "rejected", reason: "rejected in", cause: "rejected in", setUp: func(r *rig) { r.serve(lds, badListener).start() }},
+		{name: "listener breaks a constraint", state: "rejected", cause: "rejected LDS", setUp: func(r *rig) { r.serve(lds, replace(rigListener, "$LISTENER", "70000")).start() }},
+		{name: "routes rejected", state: "rejected", reason: "rejected main", cause: "rejected main", setUp: func(r *rig) { r.serve(rds, badRoutes).start() }},
+		{name: "EDS file unparsable", serves: true, state: "rejected", reason: "file_unparsable web", cause: "rejected web", setUp: func(r *rig) {
 			r.write("eds.yaml", edsFile).serve(cds, fileEDS).start().write("eds.yaml", "resources: [").awaitCount("web.update_failure")
 		}},
 	}
 }
 
-// TestBrokenEnvoys sends requests through each Envoy, and then runs status on it and on its saved pages.
+// TestBrokenEnvoys sends requests through each Envoy, and then runs status and why on it and on its saved pages.
 func TestBrokenEnvoys(t *testing.T) {
 	for _, s := range situations() {
 		t.Run(s.name, func(t *testing.T) {
@@ -156,6 +157,7 @@ func TestBrokenEnvoys(t *testing.T) {
 			for _, source := range sources {
 				got := edsctl(t, "status", source, "-o", "json")
 				s.check(t, got)
+				s.checkWhy(t, edsctl(t, "why", source, "-o", "json"))
 				if got.code == 0 && served < requests {
 					t.Errorf("status %s exits 0 although requests fail", source)
 				}
@@ -227,6 +229,28 @@ func TestServerFaults(t *testing.T) {
 
 	r.serve(eds, rigAssignment+"policy: {endpoint_stale_after: 1s}").awaitCount("assignment_stale")
 	watch.waitFor(t, `"code":"stale_after"`)
+}
+
+func (s situation) checkWhy(t *testing.T, got result) {
+	t.Helper()
+	var report struct {
+		Causes []struct{ Code, Subject, Effect string }
+	}
+	if err := json.Unmarshal([]byte(got.stdout), &report); err != nil {
+		t.Fatalf("want a report: %v\n%s%s", err, got.stdout, got.stderr)
+	}
+	first, fails := "", false
+	if len(report.Causes) > 0 {
+		c := report.Causes[0]
+		first, fails = strings.TrimSpace(c.Code+" "+c.Subject), c.Effect == "requests_fail"
+	}
+	code := 1
+	if s.state == "in_sync" {
+		code = 0
+	}
+	if got.code != code || first != s.cause || fails == s.serves {
+		t.Errorf("why exits %d; want %d, first cause %q and failing requests %t:\n%s", got.code, code, s.cause, !s.serves, got.stdout)
+	}
 }
 
 func (s situation) check(t *testing.T, got result) {

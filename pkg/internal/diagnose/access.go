@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/drift"
 	"github.com/edsctl/edsctl/pkg/internal/envoylog"
+	"github.com/edsctl/edsctl/pkg/internal/istio"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -57,7 +58,7 @@ func (d *diagnosis) addAccessLogs(all []loggedRequests) {
 	for _, name := range slices.Sorted(maps.Keys(byDestination)) {
 		requests := byDestination[name]
 		d.addFailedRequests(requests)
-		if o := d.observe(name, requests, clusters[requests[0].cluster]); len(o.Endpoints) > 1 {
+		if o := d.observe(name, requests, clusters[requests[0].cluster]); len(o.Endpoints) > 1 && !istio.IsBuiltIn(name) {
 			observations = append(observations, o)
 		}
 	}

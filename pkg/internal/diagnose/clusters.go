@@ -308,7 +308,7 @@ func (w *walk) explainEmpty(p *part) {
 	}
 	switch {
 	case state == nil:
-	case kind == eds.TypeStrictDNS || kind == eds.TypeLogicalDNS:
+	case usesDNS(r):
 		c.Message = fmt.Sprintf("cluster %q has no hosts, because DNS has returned no address for it", p.Name)
 		c.Fix = "check that the name resolves where the proxy runs, and that dns_lookup_family allows its addresses"
 	case kind == "" && r.Shape.ListsHosts():

@@ -149,13 +149,15 @@ func (d *diagnosis) note(text string) {
 // narrow removes the causes that the question does not lead to.
 func (d *diagnosis) narrow() {
 	before := len(d.Causes)
-	d.Causes = slices.DeleteFunc(d.Causes, func(c *Cause) bool { return !d.concerns(c) })
+	waits := slices.ContainsFunc(d.Causes, func(c *Cause) bool { return c.Code == warming && d.examined[c.Subject] })
+	d.Causes = slices.DeleteFunc(d.Causes, func(c *Cause) bool { return !d.concerns(c, waits) })
 	if n := before - len(d.Causes); n > 0 {
 		d.note(fmt.Sprintf("%s about other resources left out; ask without --route, --name and --endpoint to see all", counted(n, "cause")))
 	}
 }
 
-func (d *diagnosis) concerns(c *Cause) bool {
+// concerns reports whether the question leads to a cause. waits is set if one of its clusters is warming.
+func (d *diagnosis) concerns(c *Cause, waits bool) bool {
 	if !d.narrowed() || d.Request == nil && d.Name == "" && !d.selected {
 		return true
 	}
@@ -165,7 +167,7 @@ func (d *diagnosis) concerns(c *Cause) bool {
 	case drift.OfListener, drift.OfRoutes: // one that was not applied may be what the request lacks
 		return d.Request != nil && (!d.path.routed || slices.Contains(d.path.resources, c.Subject))
 	case drift.OfSecret: // the pages do not show who waits for it
-		return d.Request != nil || slices.ContainsFunc(d.Causes, func(o *Cause) bool { return o != nil && o.Code == warming && d.examined[o.Subject] })
+		return d.Request != nil || waits
 	}
 	return true
 }

@@ -83,7 +83,7 @@ func (d *diagnosis) effectOf(f *diag.Finding) Effect {
 		"leds-list-collection", "leds-over-sotw-ads":
 		return NotApplied
 	case "priority-without-health-source", "zone-aware-inactive":
-		if running && !d.selected {
+		if running && (!d.selected || f.ResourceIndex < 0 || d.findings.Resources[f.ResourceIndex].Cluster == nil) {
 			return ""
 		}
 		return Warning
@@ -102,8 +102,7 @@ func (d *diagnosis) effectOf(f *diag.Finding) Effect {
 func (d *diagnosis) addFindings() {
 	for i := range d.findings.Findings {
 		f := &d.findings.Findings[i]
-		switch f.Rule {
-		case "eds-path-not-found", "config-path-not-found":
+		if f.Rule == "eds-path-not-found" || f.Rule == "config-path-not-found" {
 			d.gap(f.Message, "edsctl why --path-map FROM=TO ...")
 			continue
 		}
@@ -113,11 +112,18 @@ func (d *diagnosis) addFindings() {
 		}
 		c := Cause{
 			Code: Code(f.Rule), Effect: effect, Subject: f.Resource, Message: f.Message, Fix: cmp.Or(f.Hint, fixOf(f.Rule)), stage: atSetting,
-			Evidence: []Evidence{{File: f.File, Line: f.Span.Start.Line, Name: f.Path.String()}},
+			Evidence: []Evidence{{File: f.File, Line: f.Span.Start.Line}},
+		}
+		if !f.Span.IsKnown() {
+			c.Evidence[0].Name = f.Path.String()
 		}
 		outcome := f.Clients[d.Client]
-		if outcome.Effect >= diag.Reject {
-			c.Message = fmt.Sprintf("%s %s this configuration: %s", d.clientVersion(), map[diag.Effect]string{diag.Reject: "rejects", diag.Crash: "crashes on"}[outcome.Effect], f.Message)
+		if f.Severity == diag.Error && effect == NotApplied {
+			verb := cmp.Or(map[diag.Effect]string{diag.Reject: "rejects", diag.Crash: "crashes on"}[outcome.Effect], "does not fully apply")
+			c.Message = fmt.Sprintf("%s %s this configuration: %s", d.clientVersion(), verb, f.Message)
+			if !d.hasLogs() {
+				d.note("another version or a custom build may differ from " + d.clientVersion() + "; its own log settles that")
+			}
 		}
 		if effect != Warning {
 			c.stage = atRejection
@@ -129,6 +135,8 @@ func (d *diagnosis) addFindings() {
 			case outcome.Effect >= diag.Reject && r.Source == eds.FromCDS: // it may fail the whole update
 			case r.Kind == "" && r.Name != "":
 				c.kind = drift.OfCluster
+			case effect == Warning && d.narrowed() && (d.Request == nil || d.path.routed): // about listeners and routes that work
+				continue
 			}
 		}
 		d.add(c)

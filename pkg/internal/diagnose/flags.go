@@ -41,6 +41,9 @@ func meaningOf(flag string, requests []loggedRequests) flagMeaning {
 	case "URX":
 		return flagMeaning{Failing, "every retry or connection attempt failed", "read the host's own log"}
 	case "NR":
+		if !all(func(r loggedRequests) bool { return r.Status != 503 }) { // before NC was introduced
+			return flagMeaning{Failing, "no route matched or, with status 503, the route's cluster did not exist", askAdmin + " with --route HOST/PATH"}
+		}
 		return flagMeaning{Failing, "no route or filter chain matched", askAdmin + " with --route HOST/PATH"}
 	case "NC":
 		return flagMeaning{Failing, "the route's cluster did not exist", "define the cluster; in Istio, the route's subset needs a DestinationRule"}
@@ -57,7 +60,7 @@ func meaningOf(flag string, requests []loggedRequests) flagMeaning {
 	case "RL", "RLSE":
 		return flagMeaning{Failing, "a rate limit refused them, or its service failed", "raise the limit, or check the rate limit service"}
 	case "UAEX":
-		return flagMeaning{Failing, "external authorization denied them", "read the log of the authorization service"}
+		return flagMeaning{Failing, "external authorization denied them, or its service failed", "check that the authorization service is reachable, and read its log"}
 	case "OM":
 		return flagMeaning{Failing, "the overload manager refused them", "give the proxy more resources, or raise the thresholds of overload_manager"}
 	case "SI", "UMSDR", "DT":

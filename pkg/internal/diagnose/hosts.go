@@ -126,10 +126,11 @@ func (groups *hostGroups) add(x explanation, address string, share float64, evid
 
 // subject returns the hosts with a verb in the right number.
 func (g *hostGroup) subject(cluster, singular, plural string) string {
+	verb := plural
 	if len(g.addresses) == 1 {
-		return fmt.Sprintf("%s in cluster %q %s", g.addresses[0], cluster, singular)
+		verb = singular
 	}
-	return fmt.Sprintf("%s in cluster %q %s", abbreviate(g.addresses), cluster, plural)
+	return fmt.Sprintf("%s in cluster %q %s", abbreviate(g.addresses), cluster, verb)
 }
 
 // explainHealth adds the hosts that are not healthy, and the load that leaves their priority.

@@ -77,6 +77,8 @@ func (d *diagnosis) addEvent(file string, e *envoylog.Event) {
 		c.Evidence = append(c.Evidence, Evidence{File: file, Line: e.Recovered, Value: "an accepted update"})
 	case d.contradicted(&c):
 		c.Effect, c.Message = Warning, c.Message+"; its admin pages no longer show that"
+	case e.Kind == envoylog.Closed:
+		c.Message += "; the log shows no update after that"
 	}
 	d.add(c)
 }

@@ -91,7 +91,9 @@ func (w *walk) followRoutes(p *workspace.Proxy) error {
 			}
 		}
 	}
-	w.addShadowedRoutes(p)
+	if w.proxies[p.File] != nil && !w.narrowed() { // validate does not check the routes of a running proxy
+		w.addShadowedRoutes(p, nil)
+	}
 	return nil
 }
 
@@ -112,24 +114,24 @@ func (w *walk) missingRoutes(p *workspace.Proxy, flow *route.Flow) {
 	}
 }
 
-// addShadowedRoutes covers running proxies, whose routes validate does not check.
-func (w *walk) addShadowedRoutes(p *workspace.Proxy) {
-	if w.proxies[p.File] == nil {
-		return
-	}
+// addShadowedRoutes adds the routes that are never chosen. If taken is not nil, it adds only those that its route hides.
+func (w *walk) addShadowedRoutes(p *workspace.Proxy, taken *simulate.Route) {
 	seen := map[string]bool{}
 	for _, chain := range p.Chains() {
 		name := chain.Config.GetName()
-		if seen[name] && name != "" {
+		if seen[name] && name != "" || taken != nil && name != taken.RouteConfig {
 			continue
 		}
 		seen[name] = true
 		for _, host := range chain.Config.GetVirtualHosts() {
 			for _, s := range route.Shadowed(host.GetRoutes()) {
+				if taken != nil && (host.GetName() != taken.VirtualHost || !s.Took(taken)) {
+					continue
+				}
 				w.add(Cause{
-					Code: routeShadowed, Effect: Warning, Subject: name, kind: drift.OfRoutes, stage: atRoute, proxy: p.File,
+					Code: routeShadowed, Effect: Warning, Subject: name, stage: atRoute,
 					Message: fmt.Sprintf("in virtual host %q, %s", host.GetName(), s), Fix: fixOf(string(routeShadowed)),
-					Evidence: []Evidence{{File: p.File, Name: fmt.Sprintf("%s > %s > routes[%d]", cmp.Or(name, chain.Name), host.GetName(), s.Index)}},
+					Evidence: []Evidence{{File: chain.Parts[len(chain.Parts)-1].File, Name: fmt.Sprintf("%s > %s > routes[%d]", cmp.Or(name, chain.Name), host.GetName(), s.Index)}},
 				})
 			}
 		}
@@ -163,7 +165,7 @@ func (w *walk) followRequest(p *workspace.Proxy) error {
 	}
 	from := origin{proxy: w.runningProxy(p.File), flow: flow, routed: true, filtered: hasNote(split.TypedNotes, "filters")}
 	w.explainSplit(split, from)
-	w.addShadowedRoutes(p)
+	w.addShadowedRoutes(p, split.Route)
 	for _, t := range split.Targets {
 		w.examined[t.Cluster] = true
 	}

@@ -22,9 +22,10 @@ func (w *walk) explainShares(p *part) {
 			"add a route to the cluster, or give it a weight above 0", p.place(nil, "cluster", p.Name)))
 	}
 	var groups hostGroups
+	weighted := p.followsWeights()
 	for _, h := range p.hosts {
 		if refs[h.ref] {
-			x, evidence := w.explainShare(p, h)
+			x, evidence := w.explainShare(p, h, weighted)
 			groups.add(x, h.Address, h.Share, evidence)
 		}
 	}
@@ -41,20 +42,16 @@ func (w *walk) explainShares(p *part) {
 		whole = "the requests with " + describeMatch(p.match)
 	}
 	for _, g := range groups {
-		share := "none"
+		share, verb := "none", "get"
 		if g.share > 0 {
-			share = percent(g.share)
-		}
-		verb := "together get"
-		if g.share == 0 {
-			verb = "get"
+			share, verb = percent(g.share), "together get"
 		}
 		w.add(p.cause(g.code, Share, atShare, fmt.Sprintf("%s %s of %s, because %s", g.subject(p.Name, "gets", verb), share, whole, g.because), g.fix, g.evidence...))
 	}
 }
 
 // explainShare finds the first step of load balancing that sets a host apart from the others.
-func (w *walk) explainShare(p *part, h host) (explanation, func() []Evidence) {
+func (w *walk) explainShare(p *part, h host, weighted bool) (explanation, func() []Evidence) {
 	at := func(path diag.Path, name string, value any) func() []Evidence {
 		return func() []Evidence {
 			evidence := []Evidence{p.place(path, name, fmt.Sprint(value))}
@@ -99,13 +96,21 @@ func (w *walk) explainShare(p *part, h host) (explanation, func() []Evidence) {
 			"restore the hosts of the highest priority, or change policy.overprovisioning_factor"}, p.priorityEvidence
 	case p.Policy == "ring_hash" || p.Policy == "maglev":
 		return explanation{hashShare, p.Policy + " divides requests by their hash, and a frequent key goes to one host", "hash on a value that varies more, or enlarge the ring or table"}, at(h.path(), "policy", p.Policy)
-	case slices.ContainsFunc(p.hosts, func(o host) bool { return o.Share > 0 && o.Weight != h.Weight && o.Share != h.Share }):
+	case weighted:
 		return explanation{hostWeight, fmt.Sprintf("%s follows the weights of the hosts, and this weight is %d", p.Policy, h.Weight), "change the endpoint's load_balancing_weight"},
 			at(h.path().Field("load_balancing_weight"), "weight", h.Weight)
 	default:
 		return explanation{evenShare, p.Policy + " treats the usable hosts alike", "nothing, unless real traffic differs: pass an access log to compare"}, at(nil, "policy", p.Policy)
 	}
-	return explanation{neverChosen, "of this: " + h.Why, "run 'edsctl simulate --explain' to see each step"}, at(h.path(), h.Address, h.Class)
+	return explanation{neverChosen, "the load balancer passes over the host: " + h.Why, "run 'edsctl simulate --explain' to see each step"}, at(h.path(), h.Address, h.Class)
+}
+
+// followsWeights reports whether hosts with different weights get different shares.
+func (p *part) followsWeights() bool {
+	first := slices.IndexFunc(p.hosts, func(h host) bool { return h.Share > 0 })
+	return first >= 0 && slices.ContainsFunc(p.hosts, func(h host) bool {
+		return h.Share > 0 && h.Weight != p.hosts[first].Weight && h.Share != p.hosts[first].Share
+	})
 }
 
 func (p *part) placeOf(h host) (*simulate.Priority, *simulate.Locality) {

@@ -83,7 +83,7 @@ func describeSubject(kind drift.SubjectKind, name string) string {
 const (
 	fixConnection = "check that the control plane is running, and the address, TLS settings and HTTP/2 options of the cluster that leads to it"
 	fixRejected   = "correct the resource where it is generated, and send it again"
-	fixNotServed  = "make the control plane serve it to this node's id and cluster, under exactly the name that the proxy asks for"
+	fixNotServed  = "make the control plane serve what the proxy asks for, under exactly that name, to this node's id and cluster"
 )
 
 // addReason adds the cause behind a reason of status.
@@ -130,7 +130,12 @@ func (d *diagnosis) addReason(p *proxy, r *drift.Reason) {
 	d.add(c)
 }
 
-const fixWarming = "deliver what it waits for; a control plane has to send the assignment or routes again after each update of a cluster or listener"
+const fixWarming = "deliver what it waits for, or set an initial_fetch_timeout other than 0; a control plane has to send the assignment again after each update of a cluster"
+
+// usesDNS reports whether a cluster resolves host names.
+func usesDNS(r *eds.Resource) bool {
+	return r.Cluster != nil && slices.Contains([]string{eds.TypeStrictDNS, eds.TypeLogicalDNS}, eds.ClusterType(r.Cluster.Message))
+}
 
 func (d *diagnosis) describeRejection(c *Cause, r *drift.Reason) {
 	subject := describeSubject(r.Kind, r.Subject)
@@ -174,6 +179,9 @@ func (d *diagnosis) addRecordedState(p *proxy, inspected bool) {
 	for _, r := range p.Resources {
 		for _, problem := range r.ProxyState() {
 			d.addStateProblem(p, drift.OfCluster, clusterName(r), problem)
+		}
+		if c := d.find(p.Name, drift.OfCluster, clusterName(r), warming); c != nil && usesDNS(r) {
+			c.Fix = "check that the proxy's DNS resolver answers, or set wait_for_warm_on_init to false"
 		}
 	}
 	for _, config := range p.Configs {

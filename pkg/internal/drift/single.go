@@ -56,7 +56,7 @@ func InspectLive(ctx context.Context, c *source.Client, timeout time.Duration, l
 	if snapshots[0].unreadable {
 		return nil, snapshots[0].err
 	}
-	return inspectionOf(c.Kind == diag.Envoy, snapshots...), nil
+	return inspectionOf(c.Kind == diag.Envoy && len(c.Names) == 0, snapshots...), nil
 }
 
 func inspectionOf(showsListeners bool, snapshots ...*snapshot) *Inspection {

@@ -84,6 +84,11 @@ func isEvent(text string) bool {
 
 var threadSuffix = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`\s+thread=\d+\s*$`) })
 
+// nestedError matches the words between the fields in the path of a failed constraint.
+var nestedError = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`: (?:\[")?embedded message failed validation(?:"\])? \| caused by \w+ValidationError`)
+})
+
 func (r *reader) addEntry(e *entry) {
 	r.entries++
 	first, _, _ := strings.Cut(e.text, "\n")
@@ -114,6 +119,7 @@ func (r *reader) addEntry(e *entry) {
 	if event.Kind != Rejected && event.Kind != StartFailed {
 		event.Detail, _, _ = strings.Cut(event.Detail, "\n")
 	}
+	event.Detail = nestedError().ReplaceAllString(event.Detail, "")
 	key := eventKey{event.Kind, event.Type, strconv.Itoa(event.Status) + event.Detail}
 	if r.events[key] == nil {
 		r.events[key], r.Events = &event, append(r.Events, &event)

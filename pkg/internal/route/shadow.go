@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+
+	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // Shadow is a route that Envoy never chooses, because an earlier one takes all of its requests.
@@ -18,6 +20,11 @@ func (s Shadow) String() string {
 		return fmt.Sprintf("%s (%s)", routeName(s.routes[i], i), describeMatch(s.routes[i].GetMatch()))
 	}
 	return fmt.Sprintf("route %s is never chosen, because the earlier route %s matches all of its requests", label(s.Index), label(s.By))
+}
+
+// Took reports whether the earlier route is one of those that took a request.
+func (s Shadow) Took(r *simulate.Route) bool {
+	return slices.ContainsFunc(r.Matches, func(m simulate.RouteMatch) bool { return m.Name == routeName(s.routes[s.By], s.By) })
 }
 
 // Shadowed returns the routes of a virtual host that are certain to be hidden by one earlier route.

@@ -1,7 +1,9 @@
 package workspace
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -29,7 +31,7 @@ func (w *Workspace) parseLog(name string, text []byte) *File {
 	}
 	f := &File{File: &eds.File{Name: name}, Data: []byte{}, Profile: w.config.ProfileFor(name), Named: true, Log: log}
 	shapes := map[string]eds.Shape{"Cluster": eds.ShapeCluster, "ClusterLoadAssignment": eds.ShapeAssignment, "Bootstrap": eds.ShapeBootstrap}
-	line := 1
+	lines := map[int]string{}
 	for _, r := range log.Resources {
 		profile := f.Profile
 		if profile.Format, profile.Shape = eds.TextProto, shapes[r.Type]; profile.Shape == "" {
@@ -41,13 +43,19 @@ func (w *Workspace) parseLog(name string, text []byte) *File {
 		}
 		ignoreExtension(loaded)
 		f.Resources = append(f.Resources, loaded.Resources...)
-		f.Data = append(f.Data, strings.Repeat("\n", r.Line-line)+r.Text...)
-		line = r.Line + strings.Count(r.Text, "\n")
+		for i, line := range strings.Split(r.Text, "\n") {
+			lines[r.Line+i] = strings.TrimRight(line, " ")
+		}
 	}
 	for _, e := range log.Events {
 		if (e.Kind == envoylog.Rejected || e.Kind == envoylog.StartFailed) && e.Recovered == 0 {
 			f.Configs = append(f.Configs, loggedRejection(name, e))
+			lines[e.Line] = cmp.Or(lines[e.Line], "# not shown, because a log may hold secrets")
 		}
+	}
+	previous := 1
+	for _, number := range slices.Sorted(maps.Keys(lines)) {
+		f.Data, previous = append(f.Data, strings.Repeat("\n", number-previous)+lines[number]...), number
 	}
 	if len(f.Configs) < len(log.Events) || len(log.Events) == 0 {
 		f.note = name + " is a log, of which only rejections are checked here; 'edsctl why' reads all of it"
