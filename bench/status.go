@@ -21,7 +21,7 @@ const (
 
 // statusAgainstBare gives each proxy its own node, timestamps and counters. Every tenth proxy has ten stale clusters.
 func statusAgainstBare(ctx context.Context, w *tabwriter.Writer, o options, p programs) (int, error) {
-	current, stale := adminPages(0), adminPages(10)
+	current, stale := adminPages(statusClusters, 0), adminPages(statusClusters, 10)
 	edsctl := command{"sh", "-c", `"$@" | grep -q '180 in sync, 20 stale'`, "sh", p.edsctl, "status", "--timeout", "5m"}
 	bare := command{p.baseline, "admin"}
 	for i := range statusProxies {
@@ -45,11 +45,11 @@ func statusAgainstBare(ctx context.Context, w *tabwriter.Writer, o options, p pr
 
 // adminPages returns an Envoy's pages by path, with "#" for a number that differs between proxies. Each cluster has three
 // endpoints, except that the stale ones have two.
-func adminPages(staleClusters int) map[string]string {
+func adminPages(clusterCount, staleClusters int) map[string]string {
 	const prefix = `"@type": "type.googleapis.com/envoy.`
 	var clusters, assignments, statuses []string
 	stats := []string{"control_plane.connected_state: 1"}
-	for c := range statusClusters {
+	for c := range clusterCount {
 		var endpoints, hosts []string
 		for e := range 3 {
 			if e == 2 && c < staleClusters {

@@ -8,7 +8,7 @@ import (
 
 const (
 	whyRow      = "why on a config dump of 30 MB, against validate"
-	whyClusters = 14000
+	whyClusters = 18000
 )
 
 func whyRows(o options, p programs) ([]row, error) {

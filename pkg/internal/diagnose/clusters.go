@@ -295,14 +295,15 @@ func (w *walk) explainEmpty(p *part) {
 		c.raise(effect)
 		return
 	}
-	if !p.routed && !w.narrowed() {
+	state := w.proxies[p.proxy]
+	if idle := state != nil && state.ShowsListeners && !state.listens; (idle || !p.routed) && !w.narrowed() {
 		w.emptyUnused = append(w.emptyUnused, p.Name)
 		return
 	}
 	c := p.cause(noHosts, effect, atCluster, fmt.Sprintf("cluster %q has no hosts, because its assignment lists none", p.Name),
 		"add endpoints; in Kubernetes, check that the Service's selector and port, and the labels of any subset, match ready pods",
 		append([]Evidence{p.place(nil, "hosts", "0")}, p.evidence()...)...)
-	kind, state := "", w.proxies[p.proxy]
+	kind := ""
 	if r.Cluster != nil {
 		kind = eds.ClusterType(r.Cluster.Message)
 	}

@@ -175,7 +175,8 @@ func (d *diagnosis) concerns(c *Cause, waits bool) bool {
 // raiseRoots makes a cause as severe as its consequences, so that it is listed before them.
 func (d *diagnosis) raiseRoots() {
 	for _, c := range d.Causes {
-		if c.Code == clusterMissing {
+		// Envoy asks for listeners after clusters, so if both are missing, the control plane has sent nothing.
+		if c.Code == clusterMissing || c.Code == notReceived && c.kind == drift.OfType && c.Subject == "LDS" {
 			d.raiseAll(c, func(root *Cause) bool { return root.Subject == "CDS" && root.kind == drift.OfType })
 		}
 		if c.Code == initializing || c.Code == warming && c.kind == drift.OfListener {

@@ -22,6 +22,7 @@ type proxy struct {
 	*workspace.File
 	*drift.Inspection // empty if the pages could not be inspected
 	live              bool
+	listens           bool // it has an active listener
 }
 
 // fileOf returns the input that holds an admin page, such as "/stats".
@@ -35,7 +36,7 @@ func (p *proxy) fileOf(page string) string {
 // readProxies adds the causes that the state of each running proxy shows.
 func (d *diagnosis) readProxies(ctx context.Context) {
 	for _, f := range d.inv.Files {
-		p := &proxy{File: f, live: d.Live[f.Name] != nil}
+		p := &proxy{File: f, live: d.Live[f.Name] != nil, listens: len(f.Listeners()) > 0}
 		var err error
 		switch {
 		case f.Err != nil:
@@ -106,7 +107,7 @@ func (d *diagnosis) addReason(p *proxy, r *drift.Reason) {
 	case drift.CodeRejected, drift.CodeFileUnparsable:
 		d.describeRejection(&c, r)
 	case drift.CodeNotReceived:
-		describeNotReceived(&c, r.Detail)
+		d.describeNotReceived(&c, r.Detail)
 	case drift.CodeExpired:
 		c.Code, c.stage = expired, atDelivery
 		c.Message = subject + " has no hosts, because its assignment was not renewed within endpoint_stale_after"
@@ -157,14 +158,14 @@ func (d *diagnosis) describeRejection(c *Cause, r *drift.Reason) {
 	c.Fix = "pass the proxy's log too, which has the time and the reason; then " + fixRejected
 }
 
-func describeNotReceived(c *Cause, detail string) {
+func (d *diagnosis) describeNotReceived(c *Cause, detail string) {
 	subject := describeSubject(c.kind, c.Subject)
 	c.Code, c.stage, c.Fix = notReceived, atDelivery, fixNotServed
 	switch c.Message = "the proxy has never received " + subject; {
 	case c.kind == drift.OfCluster:
 		c.Message = subject + " has no hosts, because its assignment has never arrived"
 		c.Fix = "make the control plane serve this node an assignment whose cluster_name is the cluster's service_name or, without one, its name"
-	case c.kind == drift.OfRoutes:
+	case (c.kind == drift.OfSecret || c.kind == drift.OfFilter) && !d.narrowed(): // the pages do not show which requests need it
 		c.Effect = Failing
 	case c.kind == drift.OfType:
 		c.Fix = "make the control plane serve them to this node's id and cluster"
@@ -200,7 +201,7 @@ func (d *diagnosis) addRecordedState(p *proxy, inspected bool) {
 			d.addStateProblem(p, kind, config.Entry.Name, problem)
 		}
 	}
-	if p.ShowsListeners && len(p.Listeners()) == 0 {
+	if p.ShowsListeners && !p.listens {
 		for _, c := range d.Causes {
 			if c.proxy == p.Name && (c.kind == drift.OfListener || c.kind == drift.OfType && c.Subject == "LDS") {
 				c.raise(Failing)
@@ -233,7 +234,7 @@ func (d *diagnosis) addStateProblem(p *proxy, kind drift.SubjectKind, name strin
 			c.Effect = Failing
 		}
 		same = d.find(p.Name, kind, name, rejected)
-	case admindump.AssignmentNotHeld:
+	case admindump.AssignmentNotHeld, admindump.ResourceNotReceived:
 		c.Code, c.stage, c.Fix = notReceived, atDelivery, fixNotServed
 		same = d.find(p.Name, kind, name, rejected, notReceived, expired)
 	case admindump.DumpWithoutEndpoints:
