@@ -43,22 +43,33 @@ func (d *diagnosis) addAccessLogs(all []loggedRequests) {
 		}
 	}
 	byDestination := map[string][]loggedRequests{}
+	unattributed := 0
 	for _, r := range all {
 		if r.cluster == "" && len(owners[r.Host]) == 1 {
 			r.cluster = owners[r.Host][0]
 		}
-		if d.asksAboutLogged(r) {
+		switch {
+		case r.cluster == "" && len(clusters) > 0 && d.narrowed():
+			unattributed += r.Count
+		case d.asksAboutLogged(r):
 			byDestination[r.destination()] = append(byDestination[r.destination()], r)
 		}
 	}
-	if len(byDestination) == 0 {
+	if unattributed > 0 {
+		d.gap(counted(unattributed, "logged request")+" whose cluster is not known; add %UPSTREAM_CLUSTER% to the log format, or ask without narrowing", "")
+	} else if len(byDestination) == 0 {
 		d.note("the access log has no request that the question is about")
 	}
 	var observations []*drift.Observation
 	for _, name := range slices.Sorted(maps.Keys(byDestination)) {
 		requests := byDestination[name]
 		d.addFailedRequests(requests)
-		if o := d.observe(name, requests, clusters[requests[0].cluster]); len(o.Endpoints) > 1 && !istio.IsBuiltIn(name) {
+		a := clusters[requests[0].cluster]
+		o := d.observe(name, requests, a)
+		if a == nil && len(clusters) > 0 {
+			o.Untested = "they belong to no single cluster of the configuration"
+		}
+		if len(o.Endpoints) > 1 && !istio.IsBuiltIn(name) {
 			observations = append(observations, o)
 		}
 	}
@@ -214,7 +225,7 @@ func (d *diagnosis) explainObservation(o *drift.Observation, configured bool) {
 		c := Cause{
 			Code: unevenLoad, Effect: Warning, Subject: o.Cluster, stage: atResponse, Evidence: evidence,
 			Message: fmt.Sprintf("the logged requests to %q differ from %s by more than sampling error", o.Cluster, expected),
-			Fix:     "pass the proxy's config dump too, since weights, priorities, localities or hashing may explain it",
+			Fix:     "pass the proxy's config dump too, since several clusters, weights, priorities, localities or hashing may explain it",
 		}
 		if configured {
 			c.Fix = "check whether hosts or their health changed while the log was written, and whether it is the log of this proxy alone"

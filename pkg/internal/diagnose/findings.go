@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -138,6 +139,9 @@ func (d *diagnosis) addFindings() {
 			case effect == Warning && d.narrowed() && (d.Request == nil || d.path.routed): // about listeners and routes that work
 				continue
 			}
+		}
+		if name := strconv.Quote(f.Resource); c.kind == drift.OfCluster && !strings.Contains(c.Message, name) {
+			c.Message = "for " + name + ", " + c.Message
 		}
 		d.add(c)
 	}

@@ -1,6 +1,7 @@
 package diagnose
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -75,12 +76,35 @@ func (d *diagnosis) addEvent(file string, e *envoylog.Event) {
 	case e.Recovered > 0:
 		c.Effect, c.Message = Warning, c.Message+"; it accepted a later update"
 		c.Evidence = append(c.Evidence, Evidence{File: file, Line: e.Recovered, Value: "an accepted update"})
+	case d.addToState(&c, reason):
+		return
 	case d.contradicted(&c):
 		c.Effect, c.Message = Warning, c.Message+"; its admin pages no longer show that"
 	case e.Kind == envoylog.Closed:
 		c.Message += "; the log shows no update after that"
 	}
 	d.add(c)
+}
+
+// addToState gives an event to the causes that show the same in the pages of the only proxy, and reports whether there are any.
+func (d *diagnosis) addToState(event *Cause, reason string) (found bool) {
+	types := map[drift.SubjectKind]string{drift.OfCluster: "EDS", drift.OfListener: "LDS", drift.OfRoutes: "RDS", drift.OfSecret: "SDS"}
+	for _, c := range d.Causes {
+		if len(d.proxies) != 1 || c.proxy == "" || c.Code != event.Code || c.Code != disconnected && cmp.Or(types[c.kind], c.Subject) != event.Subject {
+			continue
+		}
+		evidence := event.Evidence[0]
+		switch {
+		case c.Code == disconnected:
+			c.Fix, evidence.Value = event.Fix, event.Message
+		case c.stage == atCountedRejection:
+			c.stage, c.Fix, c.Message = atRejection, fixRejected, c.Message+"; its log gives the reason: "+reason
+		case c.Code == rejected && !strings.Contains(reason, c.Message[strings.LastIndex(c.Message, ": ")+1:]):
+			continue // another rejection
+		}
+		c.Evidence, found = append(c.Evidence, evidence), true
+	}
+	return found
 }
 
 // contradicted reports whether the admin pages, which show the present, have no trace of an event in a log.

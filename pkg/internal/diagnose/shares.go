@@ -75,7 +75,7 @@ func (w *walk) explainShare(p *part, h host, weighted bool) (explanation, func()
 		return explanation{clusterUnused, "the route gives the cluster no share", "raise the cluster's weight in the route"}, at(nil, "cluster", p.Why)
 	case h.Share == 0 && p.excludesBySubset(h):
 		return explanation{outsideSubset, "the host's envoy.lb metadata is not in the subset that is selected", "change the route's metadata_match, or the host's metadata"},
-			at(h.path().Field("metadata"), "subset", describeMatch(p.result.Subset.Match))
+			at(h.path().Field("metadata"), "subset", p.result.Subset.Reason)
 	case h.Share == 0 && priority.Share+priority.Unavailable == 0 && h.Priority > 0:
 		return explanation{standbyPriority, fmt.Sprintf("priority %d is a standby, and the higher priorities are healthy enough to take all the load", h.Priority),
 				"give the localities the same priority to share the load; in Istio, localityLbSetting assigns the priorities"},

@@ -89,12 +89,17 @@ var nestedError = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`: (?:\[")?embedded message failed validation(?:"\])? \| caused by \w+ValidationError`)
 })
 
+// harmless matches the warnings of an ordinary start, and those that another entry repeats.
+var harmless = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`no configured limit to the number of allowed active|[Dd]eprecated|internal_address_config is not configured|caught (?:ENVOY_)?SIG(?:TERM|INT)|cluster '.*' config rejected`)
+})
+
 func (r *reader) addEntry(e *entry) {
 	r.entries++
 	first, _, _ := strings.Cut(e.text, "\n")
 	p, m := findEvent(first)
 	if p == nil {
-		if e.serious {
+		if e.serious && !harmless().MatchString(first) {
 			r.Unknown = append(r.Unknown, e.line)
 		}
 		return
