@@ -39,6 +39,28 @@ func TestActionsAndTheirNotes(t *testing.T) {
 	}
 }
 
+func TestConditionsAtTheirLimits(t *testing.T) {
+	t.Parallel()
+	const yes, no, span = "a=100", "unavailable=100", "headers: [{name: x, range_match: {start: 5, end: 10}}]"
+	for _, c := range []struct{ match, request, envoy, grpc string }{
+		{span, "h x=4", no, no},
+		{span, "h x=5", yes, yes},
+		{span, "h x=9", yes, yes},
+		{span, "h x=five", no, no},
+		{"headers: [{name: x, present_match: true}]", "h x=", yes, no},
+		{"headers: [{name: x, present_match: true}]", "h x=1", yes, yes},
+		{`headers: [{name: x, exact_match: ""}]`, "h x=1", yes, no},
+		{"query_parameters: [{name: q}]", "h/?q", yes, no},
+		{"query_parameters: [{name: q}]", "h/?r", no, no},
+	} {
+		for client, want := range map[diag.Client]string{diag.Envoy: c.envoy, diag.GRPC: c.grpc} {
+			if got := summary(follow(t, client, anyHost(`{match: {prefix: /, `+c.match+`}, route: {cluster: a}}`), c.request)); got != want {
+				t.Errorf("%s: %s with %s: got %s, want %s", client, c.request, c.match, got, want)
+			}
+		}
+	}
+}
+
 func TestNoRouteNamesTheFailure(t *testing.T) {
 	t.Parallel()
 	for client, want := range map[diag.Client]string{diag.Envoy: "Envoy responds with 404", diag.GRPC: "gRPC fails with UNAVAILABLE"} {

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -64,16 +65,38 @@ func TestHottest(t *testing.T) {
 		Endpoints: []simulate.Endpoint{
 			{Address: "single", Share: 0.25},
 			{Address: "twice", Share: 0.125}, {Address: "twice", Share: 0.125 + 1e-12},
-			{Address: "idle", Class: simulate.ClassHealthy},
+			{Address: "idle", Class: simulate.ClassHealthy}, {Address: "also idle", Class: simulate.ClassHealthy},
 			{Address: "draining", Health: "DRAINING"},
 			{Address: "standby", Class: simulate.ClassHealthy, Priority: 1},
 			{Address: "dead", Health: "TIMEOUT", Share: 0.5},
 		},
 	}
-	// The first of two equal hosts wins, and the mean is over single, twice and idle.
+	// The first of two equal hosts wins, and the mean is over single, twice and the idle ones.
 	h := Hottest(r)
-	if got, want := fmt.Sprintf("%s %g %g %.3f", h.Address, h.Share, h.Rate, h.RelativeToMean), "single 0.25 25 1.500"; got != want {
+	if got, want := fmt.Sprintf("%s %g %g %.3f", h.Address, h.Share, h.Rate, h.RelativeToMean), "single 0.25 25 2.000"; got != want {
 		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestLoadsIncludeRetriesOnlyIfEndpointsAreUnreachable(t *testing.T) {
+	t.Parallel()
+	for want, outcome := range map[float64]*simulate.Outcome{0.5: {}, 0.75: {Detection: []simulate.Detection{{Unreachable: 1}}}} {
+		if got := Hottest(&simulate.Result{Outcome: outcome, Endpoints: []simulate.Endpoint{{Share: 0.5, Attempts: 0.75}}}).Share; got != want {
+			t.Errorf("got %v, want %v", got, want)
+		}
+	}
+}
+
+func TestFailureAnalysisStatesItsAssumption(t *testing.T) {
+	t.Parallel()
+	for want, s := range map[bool]Subject{true: twoZones(simulate.Options{}), false: subjectWith(simulate.Options{})} {
+		notes := runPlan(t, Plan{Failures: Zone}, s).Results[0].TypedNotes()
+		has := func(code string) bool {
+			return slices.ContainsFunc(notes, func(n diag.Note) bool { return n.Code == code })
+		}
+		if has("failures") != want || has("unmonitored") {
+			t.Errorf("with endpoints = %t: got the notes %v", want, notes)
+		}
 	}
 }
 
