@@ -12,8 +12,12 @@ func Unpack(data []byte, maxBytes int64) []byte {
 	if bytes.HasPrefix(data, []byte("\x1f\x8b\x08")) {
 		data, _ = gunzip(data, maxBytes)
 	}
-	if data = bytes.TrimPrefix(document.ToUTF8(data), []byte("\ufeff")); isBinary(data) {
+	data = bytes.TrimPrefix(document.ToUTF8(data), []byte("\ufeff"))
+	if data = bytes.ReplaceAll(data, []byte{0}, nil); isBinary(data) { // rotation by truncating leaves NUL bytes
 		return nil
+	}
+	if !bytes.Contains(data, []byte("\n")) {
+		return bytes.ReplaceAll(data, []byte("\r"), []byte("\n"))
 	}
 	return data
 }
