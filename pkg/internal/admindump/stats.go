@@ -16,6 +16,7 @@ var statNames = []string{
 	"update_success", "update_rejected", "update_failure", "update_empty", "update_time", "init_fetch_timeout", "version_text",
 	"control_plane.connected_state", "assignment_stale", "assignment_use_cached", "warming_state", "outlier_detection.ejections_active",
 	"upstream_rq_active", "upstream_rq_pending_active", "upstream_cx_active", "upstream_cx_connect_fail",
+	"upstream_rq_pending_overflow", "upstream_rq_active_overflow",
 	"server.state", "listener_manager.workers_started", "listener_manager.total_listeners_warming", "cluster_manager.warming_clusters",
 }
 

@@ -216,6 +216,7 @@ func (w *walk) visit(p *part) {
 		w.Checked.Clusters++
 		w.Checked.Hosts += countHosts(r.Assignment)
 		w.addFailingHosts(p)
+		w.addOverflows(p)
 	}
 }
 

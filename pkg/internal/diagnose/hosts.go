@@ -5,12 +5,10 @@ import (
 	"slices"
 
 	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
-	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/hoststatus"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -154,43 +152,5 @@ func (w *walk) explainHealth(p *part) {
 		w.add(p.cause(spillover, Warning, atShare,
 			fmt.Sprintf("%s of the requests to cluster %q go to lower priorities, because priority %d has too few healthy hosts", percent(spilled/p.Share), p.Name, p.priorities[first].Priority),
 			"restore the hosts, or raise policy.overprovisioning_factor if the healthy ones can take more", p.priorityEvidence()...))
-	}
-}
-
-// addFailingHosts adds what only /clusters shows: hosts that count as healthy although nothing sent to them has succeeded, and
-// hosts that the control plane has removed.
-func (w *walk) addFailingHosts(p *part) {
-	var failing, removed hostGroups
-	for _, status := range p.resource.Hosts {
-		count := func(name string) uint64 {
-			for _, stat := range status.GetStats() {
-				if stat.GetName() == name {
-					return stat.GetValue()
-				}
-			}
-			return 0
-		}
-		add := func(groups *hostGroups, x explanation, key, value string) {
-			address := simulate.EnvoyAddress(status.GetAddress())
-			groups.add(x, address, 0, func() []Evidence { return []Evidence{w.hostEvidence(p, address, key, value)} })
-		}
-		switch {
-		case hoststatus.EffectiveHealth(status) > corev3.HealthStatus_HEALTHY:
-		case status.GetHealthStatus().GetPendingDynamicRemoval():
-			add(&removed, explanation{pendingRemoval, "", "set ignore_health_on_host_removal in the cluster"}, "health_flags", "pending_dynamic_removal")
-		case count("rq_success") > 0 || count("rq_active") > 0:
-		case count("cx_connect_fail") > 0 && count("cx_connect_fail") >= count("cx_total"):
-			add(&failing, explanation{hostFailing, "every connection has failed", "check the address, port and TLS settings, and that the host is listening; health_checks or outlier_detection would take it out of service"},
-				"cx_connect_fail", fmt.Sprintf("%d of %d", count("cx_connect_fail"), max(count("cx_total"), count("cx_connect_fail"))))
-		case count("rq_error") > 0 && count("rq_error") >= count("rq_total"):
-			add(&failing, explanation{hostFailing, "every request has failed", "read the host's own log, and check that it expects the cluster's protocol and TLS settings"},
-				"rq_error", fmt.Sprintf("%d of %d", count("rq_error"), max(count("rq_total"), count("rq_error"))))
-		}
-	}
-	for _, g := range failing {
-		w.add(p.cause(g.code, p.failure(), atHost, g.subject(p.Name, "counts", "count")+" as healthy, but "+g.because, g.fix, g.evidence...))
-	}
-	for _, g := range removed {
-		w.add(p.cause(g.code, NotApplied, atHost, g.subject(p.Name, "was", "were")+" removed by the control plane, but a host stays in use while it passes health checks", g.fix, g.evidence...))
 	}
 }

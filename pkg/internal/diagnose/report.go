@@ -140,6 +140,8 @@ const (
 	healthStatus      Code = "health-status"
 	pendingRemoval    Code = "pending-removal"
 	hostFailing       Code = "host-failing"
+	hostErrors        Code = "host-errors"
+	overflow          Code = "overflow"
 	endpointAbsent    Code = "endpoint-absent"
 	standbyPriority   Code = "standby-priority"
 	outsideSubset     Code = "subset"

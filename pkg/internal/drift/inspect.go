@@ -44,6 +44,7 @@ func (s *snapshot) inspect(p *admindump.Pages) {
 		s.limit = "no /config_dump"
 	}
 	s.cdsVersion = cmp.Or(in.stats.Of(admindump.CDSScope)["version_text"].Value, in.dump.CDS.Version)
+	in.countOverflows()
 	in.connections()
 	in.startUp()
 	in.clusterUpdates()

@@ -20,6 +20,8 @@ type Inspection struct {
 	Reasons        []*Reason
 	Unchecked      []Check
 	ShowsListeners bool // the pages list the listeners, even if there are none
+	// Overflows has, by cluster, the counters of requests that a circuit breaker refused, without those that are 0.
+	Overflows map[string][]admindump.Stat
 }
 
 // ShowsDelivery reports whether the reasons would say so if the assignment of a cluster without hosts had never arrived.
@@ -60,11 +62,28 @@ func InspectLive(ctx context.Context, c *source.Client, timeout time.Duration, l
 }
 
 func inspectionOf(showsListeners bool, snapshots ...*snapshot) *Inspection {
-	out := &Inspection{Unchecked: slices.Sorted(slices.Values(snapshots[0].unchecked)), ShowsListeners: showsListeners}
+	out := &Inspection{Unchecked: slices.Sorted(slices.Values(snapshots[0].unchecked)), ShowsListeners: showsListeners, Overflows: snapshots[0].overflows}
 	for _, s := range snapshots {
 		out.Reasons = append(out.Reasons, s.standingReasons(false)...)
 	}
 	return out
+}
+
+func (in *inspection) countOverflows() {
+	in.overflows = map[string][]admindump.Stat{}
+	count := func(cluster string) {
+		scope := in.clusterStats(cluster)
+		counters := []admindump.Stat{scope["upstream_rq_pending_overflow"], scope["upstream_rq_active_overflow"]}
+		if counters = slices.DeleteFunc(counters, func(s admindump.Stat) bool { return s.Count() == 0 }); len(counters) > 0 {
+			in.overflows[cluster] = counters
+		}
+	}
+	for name := range in.clusters {
+		count(name)
+	}
+	for name := range in.hosts {
+		count(name)
+	}
 }
 
 // loadedResources are the clusters and assignments that need not be decoded again, by name.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/admindump"
 )
 
 // snapshot is what one proxy held when it was read, and what it should have held.
@@ -36,6 +37,8 @@ type snapshot struct {
 	taken    time.Time
 	requests map[string]map[string]uint64 // rq_total by cluster and address, without zeros
 	created  map[string]string            // when each cluster was built
+
+	overflows map[string][]admindump.Stat // see Inspection
 
 	// expected has an entry for each cluster that can be compared. A nil entry means that it should not exist.
 	expected map[string]*endpointSet
