@@ -7,36 +7,10 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// idleReasons shortens the explanations in Endpoint.Why. The first phrase that an explanation contains decides.
-var idleReasons = [...]struct{ phrase, short string }{
-	{"duplicate address", "duplicate address"},
-	{"subset", "not in the subset"},
-	{"excluded from", "excluded"},
-	{"unhealthy, and", "unhealthy"},
-	{"load for degraded", "degraded"},
-	{"use degraded", "degraded"},
-	{"has no load", "unused priority"},
-	{"receives all RPCs", "unused priority"},
-	{"fail_traffic_on_panic", "fails in panic"},
-	{"locality receives no", "unused locality"},
-	{"locality has no weight", "no locality weight"},
-	{"localities without a weight", "no locality weight"},
-	{"entry on the ring", "not on the ring"},
-	{"entry in the table", "not in the table"},
-	{"unreachable", "unreachable"},
-	{"pick_first", "not picked first"},
-	{"no RPC is sent", "no RPC is sent"},
-}
-
 // idleReason says in a few words why an endpoint gets no requests.
 func idleReason(r *simulate.Result, e *simulate.Endpoint) string {
-	for _, reason := range idleReasons {
-		if strings.Contains(e.Why, reason.phrase) {
-			return reason.short
-		}
-	}
-	if strings.Contains(e.Why, "HEALTHY and UNKNOWN") { // the only states that gRPC uses
-		return strings.ToLower(e.Health)
+	if e.IdleReason != "" {
+		return e.IdleReason
 	}
 	sent, dropped := 1.0, r.Dropped
 	if at := slices.IndexFunc(r.Clusters, func(c simulate.ClusterShare) bool { return c.Name == e.Cluster }); at >= 0 {

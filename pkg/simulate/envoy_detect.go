@@ -139,7 +139,7 @@ func (s *run) explainDetection() {
 		case e.Share > 0:
 			e.Why = "unreachable and detected, but still in use; " + e.Why
 		default:
-			e.Why = "unreachable and detected"
+			e.Why, e.IdleReason = "unreachable and detected", "unreachable"
 		}
 	}
 }

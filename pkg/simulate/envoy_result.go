@@ -25,7 +25,8 @@ func (r *Result) fillEnvoy(cla *endpointv3.ClusterLoadAssignment, in *envoy.Inpu
 	r.Endpoints = make([]Endpoint, len(e.Endpoints))
 	for i := range e.Endpoints {
 		r.Endpoints[i] = envoyEndpoint(cla, &e.Endpoints[i])
-		r.Endpoints[i].Why = why.text(&e.Endpoints[i])
+		text := why.text(&e.Endpoints[i])
+		r.Endpoints[i].Why, r.Endpoints[i].IdleReason = text.why, text.idle
 	}
 }
 

@@ -21,8 +21,11 @@ type envoyExplainer struct {
 	group  int // that the rest is about
 	byName bool
 	found  map[envoy.Class]*list
-	texts  map[whyKey]string
+	texts  map[whyKey]explanation
 }
+
+// explanation holds an endpoint's Why and IdleReason.
+type explanation struct{ why, idle string }
 
 // whyKey is what tells the words for endpoints of one group apart.
 type whyKey struct {
@@ -69,7 +72,7 @@ func (x *envoyExplainer) enter(s *envoy.EndpointShare) {
 		return
 	}
 	x.group, x.byName = s.Group, x.named[s.Priority]
-	x.found, x.texts = map[envoy.Class]*list{}, map[whyKey]string{}
+	x.found, x.texts = map[envoy.Class]*list{}, map[whyKey]explanation{}
 }
 
 // list is the list that an endpoint of the group is chosen from.
@@ -110,20 +113,20 @@ func (x *envoyExplainer) byLocality(priority int) bool {
 	return priority == 0 && x.zoned
 }
 
-func (x *envoyExplainer) text(s *envoy.EndpointShare) string {
+func (x *envoyExplainer) text(s *envoy.EndpointShare) explanation {
 	x.enter(s)
 	key := whyKey{s.Later > s.Share/2, s.Class, s.Excluded, s.Duplicate, s.Share > 0, s.Weight}
 	text, ok := x.texts[key]
 	if !ok {
-		text = x.why(s)
+		text.why, text.idle = x.why(s)
 		x.texts[key] = text
 	}
 	return text
 }
 
-func (x *envoyExplainer) why(s *envoy.EndpointShare) string {
+func (x *envoyExplainer) why(s *envoy.EndpointShare) (why, idle string) {
 	if s.Duplicate {
-		return "duplicate address; Envoy uses only the first occurrence"
+		return "duplicate address; Envoy uses only the first occurrence", "duplicate address"
 	}
 	p := &x.e.Priorities[s.Priority]
 	load := p.HealthyLoad
@@ -135,54 +138,57 @@ func (x *envoyExplainer) why(s *envoy.EndpointShare) string {
 	}
 	switch {
 	case s.Share > 0 && x.e.Subset.Single:
-		return "the endpoint chosen for its subset (single_host_per_subset)"
+		return "the endpoint chosen for its subset (single_host_per_subset)", ""
 	case s.Later > s.Share/2:
-		return "receives the requests that the subset cannot serve: " + strings.Join(x.e.Subset.Later, ", ")
+		return "receives the requests that the subset cannot serve: " + strings.Join(x.e.Subset.Later, ", "), ""
 	case s.Share > 0:
-		return x.served(s, p, load)
+		return x.served(s, p, load), ""
 	case x.e.Subset.Single:
-		return "not the endpoint chosen for its subset (single_host_per_subset)"
+		return "not the endpoint chosen for its subset (single_host_per_subset)", "not in the subset"
 	case x.e.Subset.Used && load > 0 && s.Class != envoy.ClassUnhealthy,
 		x.e.Subset.Used && s.Class == envoy.ClassHealthy && p.HealthyAvailability == 0: // the subset has no healthy host in this priority
-		return "not in the selected subset"
+		return "not in the selected subset", "not in the subset"
 	case s.Excluded:
-		return "excluded from load balancing and from the health percentage"
+		return "excluded from load balancing and from the health percentage", "excluded"
 	case s.Class == envoy.ClassUnhealthy && !p.Panic:
-		return "unhealthy, and its priority is not in panic"
+		return "unhealthy, and its priority is not in panic", "unhealthy"
 	case load == 0:
-		return fmt.Sprintf("priority %d has no load for %s endpoints", s.Priority, s.Class)
+		if idle = "unused priority"; s.Class == envoy.ClassDegraded {
+			idle = "degraded"
+		}
+		return fmt.Sprintf("priority %d has no load for %s endpoints", s.Priority, s.Class), idle
 	case s.Class == envoy.ClassDegraded && !p.Panic && hashes(x.in):
-		return "hash policies do not use degraded endpoints"
+		return "hash policies do not use degraded endpoints", "degraded"
 	case hashes(x.in):
 		return x.unhashed(s, p)
 	case p.Panic && x.in.Policy.ZoneAware.FailTrafficOnPanic:
-		return "its priority is in panic and fail_traffic_on_panic is set"
+		return "its priority is in panic and fail_traffic_on_panic is set", "fails in panic"
 	case len(x.e.Subset.Later) > 0:
-		return "not in the selected subset or its fallbacks"
+		return "not in the selected subset or its fallbacks", "not in the subset"
 	case x.byName:
-		return "its locality receives no requests"
+		return "its locality receives no requests", "unused locality"
 	default:
-		return "never chosen"
+		return "never chosen", ""
 	}
 }
 
 // unhashed says why an endpoint that could be used is not on the ring or in the table.
-func (x *envoyExplainer) unhashed(s *envoy.EndpointShare, p *envoy.Priority) string {
-	what := "entry on the ring"
+func (x *envoyExplainer) unhashed(s *envoy.EndpointShare, p *envoy.Priority) (why, idle string) {
+	what, idle := "entry on the ring", "not on the ring"
 	if x.in.Policy.Name == envoy.Maglev {
-		what = "entry in the table"
+		what, idle = "entry in the table", "not in the table"
 	}
 	if x.in.Policy.LocalityWeighted {
 		for i := range p.Localities {
 			if l := &p.Localities[i]; l.Locality == s.Locality && l.Weight == 0 {
-				return "no " + what + ": its locality has no weight"
+				return "no " + what + ": its locality has no weight", "no locality weight"
 			}
 		}
 	}
 	if p.Share == 0 {
-		return "no endpoint has an " + what
+		return "no endpoint has an " + what, idle
 	}
-	return "no " + what + ", which is too small to hold every endpoint"
+	return "no " + what + ", which is too small to hold every endpoint", idle
 }
 
 func hashes(in *envoy.Input) bool {

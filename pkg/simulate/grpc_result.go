@@ -3,6 +3,7 @@ package simulate
 import (
 	"fmt"
 	"strconv"
+	"strings"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
@@ -96,10 +97,21 @@ func grpcEndpoints(cla *endpointv3.ClusterLoadAssignment, a *grpc.Assignment, g 
 				Address: e.Addresses[0].Text, Hostname: proto.GetEndpoint().GetHostname(), Path: endpointPath(i, j),
 				Priority: l.Priority, Locality: id, Health: proto.GetHealthStatus().String(), Class: grpcClass(l, e),
 				Weight: max(e.Weight, 1), Share: g.Endpoints[i][j], Why: explain.why(i, j), Group: i, Index: j,
+				IdleReason: grpcIdleReason(g.Reasons[i][j], proto),
 			})
 		}
 	}
 	return out
+}
+
+func grpcIdleReason(reason grpc.Reason, e *endpointv3.LbEndpoint) string {
+	if reason == grpc.Health {
+		return strings.ToLower(e.GetHealthStatus().String())
+	}
+	return [...]string{
+		grpc.LocalityWeight: "no locality weight", grpc.InactivePriority: "unused priority", grpc.Unreachable: "unreachable",
+		grpc.NoRingEntry: "not on the ring", grpc.NotFirst: "not picked first", grpc.PolicyFails: "no RPC is sent",
+	}[reason]
 }
 
 func grpcClass(l *grpc.Locality, e *grpc.Endpoint) string {

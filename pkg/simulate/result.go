@@ -215,6 +215,8 @@ type Endpoint struct {
 	Unreachable bool    `json:"unreachable,omitempty"`
 	*Sampled
 	Why string `json:"why"`
+	// IdleReason is Why in a few words, if the load balancer has a reason to pass over the endpoint.
+	IdleReason string `json:"-"`
 
 	// Group and Index are the endpoint's place: endpoints[Group].lb_endpoints[Index].
 	Group int `json:"-"`
