@@ -10,7 +10,7 @@ FUZZTIME ?= 30s
 ENVOY_VERSION ?= 1.40.2
 # The packages that run goroutines or share state between them. RACE=./... tests all, which takes minutes longer.
 RACE ?= ./pkg/cli ./pkg/diff ./pkg/document ./pkg/edscheck ./pkg/input ./pkg/validate ./pkg/xds/... \
-	$(addprefix ./pkg/internal/,atomicfile decode drift hoststatus monitor reload scenario workspace)
+	$(addprefix ./pkg/internal/,atomicfile decode drift gittree hoststatus impact kube monitor reload scenario source workspace)
 # The packages whose tests must kill 85% of the mutants.
 MUTATE ?= pkg/diff pkg/lb/grpc $(addprefix pkg/internal/,drift fleet redact route scenario workspace)
 
