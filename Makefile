@@ -33,9 +33,10 @@ test:
 	$(GO) test -shuffle=on ./...
 	@cat $(filter-out %realworld.golden,$(wildcard testdata/vectors/*.golden))
 
-# The companion's own tests, and those of edsctl that are skipped without it. go vet would first analyse all of Istio.
+# The companion's own tests, and those of edsctl that are skipped without it. go vet and staticcheck would first analyse all of Istio.
 test-istio: build-istio
 	$(GO) -C cmd/edsctl-istio test -vet=off .
+	cd cmd/edsctl-istio && $(GOLANGCI_LINT) run --enable-only errcheck,ineffassign,unused
 	PATH='$(CURDIR)/bin':"$$PATH" $(GO) test -count=1 -run '^Test(Scripts|RuleInputs|DocsRules)$$/^istio|^TestDocsExamples$$/docs/istio' ./cmd/edsctl
 
 # The HTML reports in headless Chromium. Needs chromium and chromedriver.
@@ -54,6 +55,7 @@ lint:
 	$(GO) vet ./...
 	$(GOLANGCI_LINT) run --new-from-rev 236459d
 	$(GOLANGCI_LINT) run --enable-only staticcheck,unused
+	cd tools && $(GOLANGCI_LINT) run --new-from-rev 236459d
 
 lint-scripts:
 	.ci/lint-scripts
