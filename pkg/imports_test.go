@@ -71,7 +71,7 @@ var directions = []direction{
 	{"pkg/input", nil, "finding bytes needs no idea of what is in them"},
 	{"pkg/internal/failover", []string{"pkg/eds"}, "both lint and simulate use it"},
 	{"pkg/internal/retry", []string{"pkg/internal/envoyapi"}, "it is given the shares of one pick, whatever policy made them"},
-	{"pkg/internal/route", []string{"pkg/internal/retry", "pkg/diag", "pkg/eds", "pkg/internal/deployment", "pkg/internal/envoyapi", "pkg/internal/fieldclass", "pkg/lb/...", "pkg/simulate"}, "it matches messages and reads no files"},
+	{"pkg/internal/route", []string{"pkg/internal/redact", "pkg/internal/retry", "pkg/diag", "pkg/eds", "pkg/internal/deployment", "pkg/internal/envoyapi", "pkg/internal/fieldclass", "pkg/lb/...", "pkg/simulate"}, "it matches messages and reads no files"},
 	{"pkg/internal/ringsize", nil, "both eds/policy and lb/grpc use it"},
 	{"pkg/internal/admindump", []string{"pkg/internal/hoststatus"}, "it splits replies without decoding resources"},
 	{"pkg/internal/drift", []string{"pkg/diag", "pkg/diff", "pkg/eds", "pkg/edscheck", "pkg/input", "pkg/internal/admindump", "pkg/internal/endpointslice", "pkg/internal/envoyapi", "pkg/internal/hoststatus", "pkg/internal/redact", "pkg/internal/plaintext", "pkg/internal/source", "pkg/internal/workspace", "pkg/simulate", "pkg/validate", "pkg/xds", "pkg/internal/capture"}, "a use case returns data; render presents it"},

@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/author/convert"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/atomicfile"
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
 )
@@ -168,7 +169,7 @@ func readConversion(ctx context.Context, env *Env, o *convertOptions, args []str
 		return nil, err
 	}
 	if len(in) == 0 {
-		return nil, noneFound("convert", counted(len(files), "file"))
+		return nil, noneFound("convert", escape.Count(len(files), "file"))
 	}
 	return in, nil
 }

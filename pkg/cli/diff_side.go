@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/internal/impact"
 	"github.com/edsctl/edsctl/pkg/internal/source"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
@@ -68,7 +69,7 @@ func (r *diffRun) loadSides(ctx context.Context, env *Env) (before, after impact
 	}
 	// One side may be empty in a new or abandoned deployment, but a comparison of nothing with nothing proves nothing.
 	if empty := [2]bool{r.isEmpty(sides[0]), r.isEmpty(sides[1])}; empty[0] && empty[1] || (empty[0] || empty[1]) && !r.reviews() {
-		err = noneFound("diff", counted(max(len(r.sides[0].paths), len(r.sides[1].paths)), "path"))
+		err = noneFound("diff", escape.Count(max(len(r.sides[0].paths), len(r.sides[1].paths)), "path"))
 	}
 	return sides[0], sides[1], err
 }

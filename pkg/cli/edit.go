@@ -11,6 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/internal/rewrite"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
@@ -232,7 +233,7 @@ func (o *editOptions) pick(t *editedFile) ([]string, error) {
 	case len(chosen) == 0:
 		return nil, noSuchName(o.name, names)
 	case len(distinct) > 1 && o.name == "" && !o.all:
-		return nil, hint.With(usagef("%s contains %s; choose one with --name, or use --all", t.Name, counted(len(names), "assignment")), "available names: "+someNames(names))
+		return nil, hint.With(usagef("%s contains %s; choose one with --name, or use --all", t.Name, escape.Count(len(names), "assignment")), "available names: "+someNames(names))
 	}
 	return chosen, nil
 }

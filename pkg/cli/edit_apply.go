@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/author"
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/internal/rewrite"
 	"github.com/edsctl/edsctl/pkg/selector"
@@ -114,7 +115,7 @@ const describedChanges = 20
 func (e *plannedEdit) describe() (lines []string) {
 	add := func(name, noun string, messages []string) {
 		if len(messages) > describedChanges+1 {
-			messages = append(slices.Clip(messages[:describedChanges]), fmt.Sprintf("and %s more", counted(len(messages)-describedChanges, noun)))
+			messages = append(slices.Clip(messages[:describedChanges]), fmt.Sprintf("and %s more", escape.Count(len(messages)-describedChanges, noun)))
 		}
 		for _, m := range messages {
 			lines = append(lines, name+": "+m)

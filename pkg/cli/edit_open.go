@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
 )
@@ -100,7 +101,7 @@ func (o *editOptions) open(ctx context.Context, env *Env, s *editScope, chosen [
 		if o.name != "" {
 			advice = "choose one of them"
 		}
-		return nil, hint.With(usagef("%s: the edit applies to %s; %s", s.path, counted(len(chosen), "file"), advice), "files: "+someNames(names))
+		return nil, hint.With(usagef("%s: the edit applies to %s; %s", s.path, escape.Count(len(chosen), "file"), advice), "files: "+someNames(names))
 	}
 	var files editedFiles
 	var opened []os.FileInfo

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/internal/rewrite"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
@@ -96,7 +97,7 @@ func (o *editOptions) runRouteShift(cmd *cobra.Command, env *Env, scope *editSco
 		case len(routes) == 0:
 			return nil, o.noRouteError(t.Name, cluster)
 		case len(routes) > 1 && o.name == "" && !o.all:
-			return nil, hint.With(usagef("%s has %s with the weighted cluster %q; choose by a name or :LINE with --name, or use --all", t.Name, counted(len(routes), "route"), cluster),
+			return nil, hint.With(usagef("%s has %s with the weighted cluster %q; choose by a name or :LINE with --name, or use --all", t.Name, escape.Count(len(routes), "route"), cluster),
 				"routes: "+someNames(routes))
 		}
 		edited, err := t.ShiftRoutes(cluster, share, named)

@@ -85,7 +85,7 @@ func runFormat(cmd *cobra.Command, env *Env, o *formatOptions, args []string) er
 	if err := errors.Join(errs...); err != nil || found {
 		return err
 	}
-	return noneFound("format", counted(len(files), "file"))
+	return noneFound("format", escape.Count(len(files), "file"))
 }
 
 func (t *editedFile) hasAssignment() bool {

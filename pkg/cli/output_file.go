@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/atomicfile"
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 )
 
 // outputFile holds the flags of a command whose -o names a file.
@@ -97,7 +98,7 @@ func (o *outputFile) write(ctx context.Context, env *Env, format eds.Format, dat
 		}
 	}
 	if format == eds.Binary && !bytes.Equal(old, data) {
-		printLine(env.Stdout, "%s: would write %s", o.file, counted(len(data), "byte"))
+		printLine(env.Stdout, "%s: would write %s", o.file, escape.Count(len(data), "byte"))
 		return nil
 	}
 	return printDiff(env, o.file, old, data)

@@ -97,7 +97,7 @@ func (o *sourceOptions) loadAssignments(cmd *cobra.Command, env *Env, name strin
 // named keeps the assignments with a name; all when it is empty.
 func named(cmd *cobra.Command, all []workspace.Assignment, name string, args []string) ([]workspace.Assignment, error) {
 	if len(all) == 0 {
-		return nil, noneFound(cmd.Name(), counted(len(args), "path"))
+		return nil, noneFound(cmd.Name(), escape.Count(len(args), "path"))
 	}
 	if name == "" {
 		return all, nil

@@ -16,6 +16,7 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/internal/fleet"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
@@ -242,7 +243,7 @@ func (o *callerOptions) describeCaller(ctx context.Context, c workspace.Config, 
 		return fmt.Errorf("--local-cluster: %w", err)
 	}
 	if len(resources) != 1 {
-		return fmt.Errorf("--local-cluster: %s contains %s; expected one", o.localCluster, counted(len(resources), "assignment"))
+		return fmt.Errorf("--local-cluster: %s contains %s; expected one", o.localCluster, escape.Count(len(resources), "assignment"))
 	}
 	out.LocalCluster = resources[0].Assignment
 	return nil

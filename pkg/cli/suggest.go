@@ -19,11 +19,3 @@ func didYouMean(word string, candidates []string, prefix string) []string {
 	}
 	return nil
 }
-
-// counted is "1 file", "2 files".
-func counted(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
-}

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/internal/istio"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
@@ -193,7 +194,7 @@ func (o *validateOptions) report(ctx context.Context, env *Env, result *render.V
 	}
 	for _, omitted := range result.Omitted {
 		fmt.Fprintf(env.Stderr, "note: %q: omitted %s of %s; --max-findings 0 lists all\n",
-			omitted.File, counted(len(omitted.Lines), "finding"), omitted.Rule)
+			omitted.File, escape.Count(len(omitted.Lines), "finding"), omitted.Rule)
 	}
 	return nil
 }
@@ -214,7 +215,7 @@ func foundNone(v *render.Validation) error {
 	if slices.ContainsFunc(v.Findings, func(f diag.Finding) bool { return f.Rule == "template-unrendered" }) {
 		return errors.New("validate: nothing could be checked, because the Envoy configuration is in templates that need rendering")
 	}
-	return noneFound("validate", counted(v.Files+v.Skipped, "file"))
+	return noneFound("validate", escape.Count(v.Files+v.Skipped, "file"))
 }
 
 // noneFound tells that a command found no assignment, and what that is.

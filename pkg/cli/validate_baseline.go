@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/baseline"
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/render"
 )
@@ -40,7 +41,7 @@ func (o *baselineOptions) apply(ctx context.Context, env *Env, result *render.Va
 	fresh, unused := known.Filter(result.Findings, source, result.Read)
 	result.Baselined, result.Findings = len(result.Findings)-len(fresh), fresh
 	if unused > 0 && !quiet {
-		fmt.Fprintf(env.Stderr, "note: %s lists %s; update it with --write-baseline\n", o.readFrom, counted(unused, "fixed finding"))
+		fmt.Fprintf(env.Stderr, "note: %s lists %s; update it with --write-baseline\n", o.readFrom, escape.Count(unused, "fixed finding"))
 	}
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/internal/hint"
 	"github.com/edsctl/edsctl/pkg/internal/monitor"
 	"github.com/edsctl/edsctl/pkg/internal/source"
@@ -106,7 +107,7 @@ func runWatch(cmd *cobra.Command, env *Env, o *watchOptions, names []string) err
 	case !errors.Is(context.Cause(ctx), errWatchTimeout):
 		return nil // --for or Ctrl-C
 	case until == nil:
-		return errUnanswered(fmt.Errorf("watch: fewer than %s within %s", counted(o.maxUpdates, "update"), o.timeout))
+		return errUnanswered(fmt.Errorf("watch: fewer than %s within %s", escape.Count(o.maxUpdates, "update"), o.timeout))
 	}
 	if unmet := w.Unmet(); unmet != nil {
 		return errUnanswered(fmt.Errorf("watch: --until did not hold within %s: %w", o.timeout, unmet))

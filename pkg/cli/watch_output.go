@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/internal/monitor"
 	"github.com/edsctl/edsctl/pkg/lint"
 	"github.com/edsctl/edsctl/pkg/render"
@@ -37,7 +38,7 @@ func (o *watchOutput) write(ev monitor.Event) {
 		line.Refused = o.watcher.Checker.Client.String()
 	}
 	if ev.Kind == monitor.ClustersChanged {
-		line.Text = counted(ev.Clusters, "cluster") + ", " + counted(ev.Subscriptions, "EDS name")
+		line.Text = escape.Count(ev.Clusters, "cluster") + ", " + escape.Count(ev.Subscriptions, "EDS name")
 	}
 	if c := ev.Change; c != nil {
 		line.Change = &render.Change{Endpoints: c.Endpoints, Changes: c.Changes, Moved: c.Moved, Dropped: c.Dropped, Unavailable: c.Unavailable, NoCluster: c.NoCluster}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/diagnose"
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/internal/istio"
 	"github.com/edsctl/edsctl/pkg/internal/source"
 	"github.com/edsctl/edsctl/pkg/render"
@@ -90,7 +91,7 @@ func runWhy(cmd *cobra.Command, env *Env, o *whyOptions, args []string) error {
 	case errors.As(err, new(diagnose.QuestionError)):
 		return usageError(err)
 	case errors.Is(err, diagnose.ErrNothingFound):
-		return fmt.Errorf("why: %w in %s", err, counted(len(args), "source"))
+		return fmt.Errorf("why: %w in %s", err, escape.Count(len(args), "source"))
 	case report == nil:
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/internal/impact"
 )
 
@@ -173,10 +174,10 @@ func changeLines(changes []diff.Change, showAll bool) []changeLine {
 func shiftRemarks(t *diff.Traffic, omitted int) []string {
 	var lines []string
 	if omitted > 0 {
-		lines = append(lines, plural(omitted, "more row")+" not shown (--show-all)")
+		lines = append(lines, escape.Count(omitted, "more row")+" not shown (--show-all)")
 	}
 	if t.Others.Count > 0 {
-		lines = append(lines, fmt.Sprintf("%s changed by under 0.005 points each (total %s)", plural(t.Others.Count, "other endpoint"), signed(t.Others.Delta)))
+		lines = append(lines, fmt.Sprintf("%s changed by under 0.005 points each (total %s)", escape.Count(t.Others.Count, "other endpoint"), signed(t.Others.Delta)))
 	}
 	if t.KeysMoved != nil {
 		lines = append(lines, percent(*t.KeysMoved)+" of the hash keys move to another endpoint")

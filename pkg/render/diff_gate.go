@@ -19,10 +19,10 @@ func gateHeadline(v *impact.Verdict) string {
 	limit := strconv.FormatFloat(100*v.MaxShift, 'g', 6, 64) + "%"
 	text := fmt.Sprintf("PASS: the largest shift is %s (limit %s)", percent(v.LargestShift), limit)
 	if !v.Passed {
-		text = "FAIL: " + plural(len(v.Reasons), "reason")
+		text = "FAIL: " + escape.Count(len(v.Reasons), "reason")
 	}
 	if len(v.Accepted) > 0 {
-		text += ", " + plural(len(v.Accepted), "reason") + " accepted"
+		text += ", " + escape.Count(len(v.Accepted), "reason") + " accepted"
 	}
 	return text
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 )
 
 // The headings of the changes that have no traffic table.
@@ -62,7 +63,7 @@ func (g diffGroups) summary() string {
 	var parts []string
 	add := func(group []DiffAssignment, what string) {
 		if n := countChanges(group); n > 0 {
-			parts = append(parts, plural(n, "change")+" "+what)
+			parts = append(parts, escape.Count(n, "change")+" "+what)
 		}
 	}
 	add(g.computed, "with a computed effect on traffic")
@@ -76,7 +77,7 @@ func (a *DiffAssignment) heading() string {
 	if len(a.Changes) == 0 {
 		return "the traffic changes"
 	}
-	return plural(len(a.Changes), "change")
+	return escape.Count(len(a.Changes), "change")
 }
 
 func (a *DiffAssignment) largestMove() (moved float64) {

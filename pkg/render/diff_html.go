@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/internal/htmlreport"
 	"github.com/edsctl/edsctl/pkg/internal/impact"
 )
@@ -73,7 +74,7 @@ func groupSection(heading string, group []DiffAssignment, alert bool) htmlreport
 			changes.rows = append(changes.rows, []gridCell{textCell(a.Name), textCell(c.place), textCell(c.subject), textCell(c.words)})
 		}
 	}
-	return htmlreport.Section{Title: heading, Status: htmlreport.Cell{Text: plural(len(changes.rows), "change"), Alert: alert}, Tables: htmlTables(changes)}
+	return htmlreport.Section{Title: heading, Status: htmlreport.Cell{Text: escape.Count(len(changes.rows), "change"), Alert: alert}, Tables: htmlTables(changes)}
 }
 
 func changeSection(a *DiffAssignment) htmlreport.Section {

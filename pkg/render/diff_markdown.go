@@ -56,7 +56,7 @@ func (m markdownDiff) fit(blocks []string, room int, unit string) string {
 	var b strings.Builder
 	for i, block := range blocks {
 		if b.Len()+len(block) > room {
-			return b.String() + "\n" + plural(len(blocks)-i, "more "+unit) + " not shown (--show-all).\n"
+			return b.String() + "\n" + escape.Count(len(blocks)-i, "more "+unit) + " not shown (--show-all).\n"
 		}
 		b.WriteString(block)
 	}
@@ -108,7 +108,7 @@ func (m markdownDiff) list(heading string, group []DiffAssignment, open bool, ro
 	if len(lines) == 0 {
 		return ""
 	}
-	return collapsible(heading+": "+plural(countChanges(group), "change"), open, m.fit(lines, room, "change"))
+	return collapsible(heading+": "+escape.Count(countChanges(group), "change"), open, m.fit(lines, room, "change"))
 }
 
 func (c changeLine) markdown(prefix string) string {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/internal/redact"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -55,7 +56,7 @@ func eventText(ev *xds.Event) string {
 	case xds.Sent:
 		return sentText(ev, kind)
 	case xds.Received:
-		text := fmt.Sprintf("received %s version %q nonce %q: %s", kind, ev.Version, ev.Nonce, plural(len(ev.Resources), "resource"))
+		text := fmt.Sprintf("received %s version %q nonce %q: %s", kind, ev.Version, ev.Nonce, escape.Count(len(ev.Resources), "resource"))
 		if len(ev.Removed) > 0 {
 			text += fmt.Sprintf(", %d removed", len(ev.Removed))
 		}

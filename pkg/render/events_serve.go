@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/xds/serve"
 )
 
@@ -66,7 +67,7 @@ func ServeChange(w io.Writer, format string, s *ServeState, o Options) error {
 		if s.TLS {
 			how = "TLS"
 		}
-		fmt.Fprintf(&b, "serving %s on %s (%s)\n", plural(len(s.Served), "assignment"), s.Address, how)
+		fmt.Fprintf(&b, "serving %s on %s (%s)\n", escape.Count(len(s.Served), "assignment"), s.Address, how)
 	}
 	for _, part := range []struct {
 		what  string
@@ -166,7 +167,7 @@ func serveText(ev *serve.Event, p palette) string {
 		}
 		return fmt.Sprintf("%s %s %s: %s", who, ev.Kind, kind, oneLine(strings.Join(parts, "; ")))
 	case serve.Pushed:
-		text := fmt.Sprintf("%s pushed %s version %q: %s", who, kind, shortVersion(ev.Version), plural(len(ev.Names), "resource"))
+		text := fmt.Sprintf("%s pushed %s version %q: %s", who, kind, shortVersion(ev.Version), escape.Count(len(ev.Names), "resource"))
 		if len(ev.Removed) > 0 {
 			text += fmt.Sprintf(", %d removed", len(ev.Removed))
 		}

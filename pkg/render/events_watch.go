@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
@@ -111,7 +112,7 @@ func (l *WatchLine) text(p palette) string {
 	var parts []string
 	whole := l.First || c.IsEmpty() // there is nothing to compare with
 	if whole {
-		parts = append(parts, plural(c.Endpoints, "endpoint"))
+		parts = append(parts, escape.Count(c.Endpoints, "endpoint"))
 	}
 	for _, words := range c.words() {
 		parts = append(parts, oneLine(words))

@@ -97,11 +97,3 @@ func place(file string, p diag.Position) string {
 	}
 	return fmt.Sprintf("%s:%d:%d", file, p.Line, p.Column)
 }
-
-// plural is "1 file", "2 files".
-func plural(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
-}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/internal/htmlreport"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -18,7 +19,7 @@ func simulationHTML(w io.Writer, all *Simulation, o Options) error {
 	s, shared := all.withNotesOnce(o.ShowAll)
 	groups := groupResults(s)
 	page := htmlreport.Page{
-		Title: "Traffic simulation", Subtitle: plural(len(s.Results), "result"), Version: o.Version, ShowAll: o.ShowAll,
+		Title: "Traffic simulation", Subtitle: escape.Count(len(s.Results), "result"), Version: o.Version, ShowAll: o.ShowAll,
 		Lead: simulationLead(all, groups), Notes: slices.Concat(s.Notes, shared),
 	}
 	many, rows, omitted := len(s.Results) > htmlreport.OpenSections, 0, 0
@@ -40,7 +41,7 @@ func simulationHTML(w io.Writer, all *Simulation, o Options) error {
 	}
 	if omitted > 0 {
 		page.Notes = append(page.Notes, fmt.Sprintf("to keep this page small, it has no details for the last %s of the overview; "+
-			"select one with --name or --route, or use --show-all", plural(omitted, "result")))
+			"select one with --name or --route, or use --show-all", escape.Count(omitted, "result")))
 	}
 	return page.Write(w)
 }

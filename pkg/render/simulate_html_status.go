@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/internal/htmlreport"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -42,7 +43,7 @@ func worstProblem(r *simulate.Result) problem {
 	case dead > 0:
 		return problem{fails + r.Unavailable + dead, percent(dead) + " to unhealthy endpoints", percent(dead) + " of requests go to unhealthy endpoints"}
 	case r.Capacity != nil && r.Capacity.Overloaded > 0:
-		hosts := plural(r.Capacity.Overloaded, "host")
+		hosts := escape.Count(r.Capacity.Overloaded, "host")
 		return problem{overloads, hosts + " overloaded", fmt.Sprintf("%s above the capacity of %g requests/s", hosts, r.Capacity.RPS)}
 	}
 	worst := worstFailure(r.Failures)
@@ -56,7 +57,7 @@ func worstProblem(r *simulate.Result) problem {
 	case len(r.Endpoints) == 0 && r.LocalReply > 0:
 		return problem{status: "answered by the proxy"}
 	}
-	return problem{status: plural(len(r.Endpoints), "endpoint")}
+	return problem{status: escape.Count(len(r.Endpoints), "endpoint")}
 }
 
 func worstFailure(failures []simulate.Failure) (worst problem) {
@@ -65,7 +66,7 @@ func worstFailure(failures []simulate.Failure) (worst problem) {
 		if lost := f.Lost + f.ToDead; lost > 0 {
 			p = problem{mayFail + lost, "one failure can lose requests", fmt.Sprintf("if %s fails, %s of requests fail", f.Name, percent(lost))}
 		} else if f.Overloaded > 0 {
-			p = problem{mayOverload, "one failure can overload a host", fmt.Sprintf("if %s fails, it overloads %s", f.Name, plural(f.Overloaded, "host"))}
+			p = problem{mayOverload, "one failure can overload a host", fmt.Sprintf("if %s fails, it overloads %s", f.Name, escape.Count(f.Overloaded, "host"))}
 		} else if f.FailUnreported > 0 {
 			p = problem{mayFailUnreported + f.FailUnreported, "an unreported failure can lose requests",
 				fmt.Sprintf("if %s fails and only the client can detect it, %s of requests fail", f.Name, percent(f.FailUnreported))}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -17,7 +18,7 @@ func (f *facts) addOutcome(r *simulate.Result) {
 		return
 	}
 	for _, d := range o.Detection {
-		color, text := "", fmt.Sprintf("%d of %s detected", d.Detected, plural(d.Unreachable, "unreachable host"))
+		color, text := "", fmt.Sprintf("%d of %s detected", d.Detected, escape.Count(d.Unreachable, "unreachable host"))
 		if d.Detected > 0 {
 			text += " by " + d.By + " after about " + detectionTime(d, r)
 		}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -47,9 +48,9 @@ func headline(r *simulate.Result) string {
 	case !r.Accepted():
 		return verdictSentence(r.Client, r.Verdict, "this assignment", r.Message)
 	case r.Route != nil:
-		return clientTitle(r.Client) + " routes to " + plural(len(r.Clusters), "cluster")
+		return clientTitle(r.Client) + " routes to " + escape.Count(len(r.Clusters), "cluster")
 	case len(r.Clusters) > 0:
-		return clientTitle(r.Client) + " aggregates " + plural(len(r.Clusters), "cluster")
+		return clientTitle(r.Client) + " aggregates " + escape.Count(len(r.Clusters), "cluster")
 	}
 	return joinNonEmpty(": ", clientTitle(r.Client)+" uses "+cmp.Or(r.Policy, "no policy"), r.Message)
 }
@@ -96,7 +97,7 @@ func factsOf(r, before *simulate.Result) facts {
 		f.add("", "zone-aware routing (%s): %s", r.ZoneAware.Mode, r.ZoneAware.Reason)
 	}
 	if r.Subset != nil {
-		f.add("", "subset: %s, %s", r.Subset.Kind, joinNonEmpty(": ", plural(r.Subset.Hosts, "endpoint"), r.Subset.Reason))
+		f.add("", "subset: %s, %s", r.Subset.Kind, joinNonEmpty(": ", escape.Count(r.Subset.Hosts, "endpoint"), r.Subset.Reason))
 	}
 	for _, line := range priorityLines(r.Priorities) {
 		f.add("", "%s", line)
@@ -159,7 +160,7 @@ func (f *facts) addLoad(r, before *simulate.Result) {
 		f.add("", "hottest host: %s, %s%s, %.2f times the mean", hottest.Address, percent(hottest.Share), rate(hottest.Rate, r.RPS), hottest.RelativeToMean)
 	}
 	if c := r.Capacity; c != nil && c.Overloaded > 0 {
-		f.add(red, "%s above the capacity of %g requests/s", plural(c.Overloaded, "host"), c.RPS)
+		f.add(red, "%s above the capacity of %g requests/s", escape.Count(c.Overloaded, "host"), c.RPS)
 	}
 }
 

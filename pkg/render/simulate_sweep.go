@@ -125,7 +125,7 @@ func (s *Sweeps) table(w io.Writer, o Options) error {
 		if i > 0 {
 			t.printf("\n")
 		}
-		t.printf("%s  %s, failing %s (%s)\n\n", t.paint(printable(sweep.Name), bold), sweep.Client, printable(sweep.Selector), plural(sweep.Selected, "endpoint"))
+		t.printf("%s  %s, failing %s (%s)\n\n", t.paint(printable(sweep.Name), bold), sweep.Client, printable(sweep.Selector), escape.Count(sweep.Selected, "endpoint"))
 		t.printf("%s\n\n", t.chart(sweep, o.Color))
 		for _, r := range panicRanges(sweep) {
 			failed := fmt.Sprintf("%.4g%%", r[0])

@@ -5,6 +5,7 @@ import (
 	"io"
 	"slices"
 
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/internal/htmlreport"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -48,7 +49,7 @@ func sweepLead(s *Sweeps) (lead htmlreport.Lead) {
 		if first.Unavailable > 0 {
 			effect = percent(first.Unavailable) + " of requests reach no endpoint"
 		}
-		lead = htmlreport.Lead{Text: fmt.Sprintf("%s: with %d of %s failed, %s", sweep.Name, first.Failed, plural(sweep.Selected, "selected endpoint"), effect), Alert: true}
+		lead = htmlreport.Lead{Text: fmt.Sprintf("%s: with %d of %s failed, %s", sweep.Name, first.Failed, escape.Count(sweep.Selected, "selected endpoint"), effect), Alert: true}
 	}
 	return lead
 }
@@ -67,7 +68,7 @@ func sweepSection(s *simulate.Sweep, frames int) htmlreport.Section {
 	for i := range frames {
 		p := &s.Points[i*(len(s.Points)-1)/max(frames-1, 1)]
 		frame := htmlreport.Frame{
-			Label: fmt.Sprintf("%d of %s failed (%.1f%%)", p.Failed, plural(s.Selected, "endpoint"), p.Percent), Percent: p.Percent,
+			Label: fmt.Sprintf("%d of %s failed (%.1f%%)", p.Failed, escape.Count(s.Selected, "endpoint"), p.Percent), Percent: p.Percent,
 			Flow: sweepFlow(s.Name, p),
 			Figures: []htmlreport.Figure{
 				shareFigure("To the selected endpoints", p.Selection, ""), lossFigure("Dropped", p.Dropped, ""),

@@ -30,7 +30,7 @@ func simulationTable(w io.Writer, s *Simulation, o Options) error {
 		t.group(columns, s.Before != nil)
 	}
 	if hidden > 0 {
-		t.printf("\n%s\n", t.paint(plural(hidden, "more cluster")+" without an assignment to simulate; use --show-all to list", dim))
+		t.printf("\n%s\n", t.paint(escape.Count(hidden, "more cluster")+" without an assignment to simulate; use --show-all to list", dim))
 	}
 	t.sharedNotes(shared)
 	return t.Flush()

@@ -4,6 +4,7 @@ import (
 	"strconv"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 )
 
 // Text output shows this many findings of one rule in one file, and this many of those with the same message.
@@ -59,5 +60,5 @@ func (t *textWriter) foldedLine(folded []*diag.Finding, advice string) {
 		from = ", starting at line " + strconv.Itoa(first.Span.Start.Line)
 	}
 	t.printf("%s: %s of this kind%s%s %s\n", t.paint(printable(first.File), bold),
-		plural(len(folded), "more "+first.Severity.String()), from, advice, t.paint("["+first.Rule+"]", dim))
+		escape.Count(len(folded), "more "+first.Severity.String()), from, advice, t.paint("["+first.Rule+"]", dim))
 }

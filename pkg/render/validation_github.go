@@ -40,7 +40,7 @@ func validationGitHub(w io.Writer, v *Validation, o Options) error {
 		fmt.Fprintf(out, ",title=%s::%s\n", escapeProperty(f.Rule), escapeData(escape.Text(details(f))))
 	}
 	if logged > 0 {
-		fmt.Fprintf(out, "%s only in this log: GitHub shows %d annotations of each level per step\n", plural(logged, "finding"), maxAnnotations)
+		fmt.Fprintf(out, "%s only in this log: GitHub shows %d annotations of each level per step\n", escape.Count(logged, "finding"), maxAnnotations)
 	}
 	if logged+otherClients > 0 {
 		fmt.Fprint(out, v.plainSummary(otherClients))

@@ -23,7 +23,7 @@ func validationMarkdown(w io.Writer, v *Validation, o Options) error {
 	for i, f := range findings {
 		row := fmt.Sprintf("| %s | %s | %s | `%s` |\n", f.Severity, escape.Markdown(place(f.File, f.Span.Start)), escape.Markdown(messageWithHint(f)), f.Rule)
 		if b.Len()+len(row) > maxMarkdownBytes && !o.ShowAll {
-			fmt.Fprintf(&b, "\n%s not shown (`--show-all`).\n", plural(len(findings)-i, "more finding"))
+			fmt.Fprintf(&b, "\n%s not shown (`--show-all`).\n", escape.Count(len(findings)-i, "more finding"))
 			break
 		}
 		b.WriteString(row)

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/lint"
 )
 
@@ -129,7 +130,7 @@ func validationSARIF(w io.Writer, v *Validation, o Options) error {
 	}
 	counts := v.count()
 	if omitted := counts[diag.Error] + counts[diag.Warning] + counts[diag.Info] - len(findings); omitted > 0 {
-		message := sarifText{plural(omitted, "finding") + " omitted to limit the size of this report"}
+		message := sarifText{escape.Count(omitted, "finding") + " omitted to limit the size of this report"}
 		run.Invocations = []sarifInvocation{{true, []sarifNotification{{"warning", message}}}}
 	}
 	index := map[string]int{}

@@ -152,7 +152,7 @@ func (t *textWriter) verdicts(quiet, folds bool) {
 		}
 	}
 	if folded > 0 {
-		t.printf("%s of the same kinds (--show-all)\n", plural(folded, "more verdict"))
+		t.printf("%s of the same kinds (--show-all)\n", escape.Count(folded, "more verdict"))
 	}
 }
 
@@ -183,14 +183,14 @@ func label(r *validate.Resource) string {
 func (t *textWriter) summary(otherClients int) {
 	v := t.v
 	if v.Files+v.Skipped > 0 { // none: the assignments came from a control plane
-		t.printf("%s", plural(v.Files, "file"))
+		t.printf("%s", escape.Count(v.Files, "file"))
 		if v.Skipped > 0 {
 			t.printf(" (and %d skipped)", v.Skipped)
 		}
 		t.printf(", ")
 	}
 	assignments := v.countResources()
-	t.printf("%s", plural(assignments, "assignment"))
+	t.printf("%s", escape.Count(assignments, "assignment"))
 	if others := len(v.Resources) - assignments; others > 0 && assignments > 0 { // clusters and files, which have verdicts too
 		t.printf(" (and %d checked without an assignment)", others)
 	}
@@ -199,7 +199,7 @@ func (t *textWriter) summary(otherClients int) {
 	}
 	counts := v.count()
 	counts[diag.Info] -= otherClients
-	t.printf("; %s, %s, %s", plural(counts[diag.Error], "error"), plural(counts[diag.Warning], "warning"), plural(counts[diag.Info], "info"))
+	t.printf("; %s, %s, %s", escape.Count(counts[diag.Error], "error"), escape.Count(counts[diag.Warning], "warning"), escape.Count(counts[diag.Info], "info"))
 	if v.Ignored > 0 {
 		t.printf(", %d ignored", v.Ignored)
 	}
@@ -211,7 +211,7 @@ func (t *textWriter) summary(otherClients int) {
 		if v.Clients[0] == diag.GRPC {
 			other = diag.Envoy
 		}
-		t.printf("; %s about %s not shown (use --client all)", plural(otherClients, "finding"), clientTitle(other.String()))
+		t.printf("; %s about %s not shown (use --client all)", escape.Count(otherClients, "finding"), clientTitle(other.String()))
 	}
 	t.printf("\n")
 }

@@ -11,6 +11,7 @@ import (
 	"text/tabwriter"
 
 	"github.com/edsctl/edsctl/pkg/internal/diagnose"
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 )
 
 // How many items of each list are shown by default.
@@ -139,7 +140,7 @@ func (p *whyWriter) summary(r *diagnose.Report) {
 		noun string
 	}{{r.Checked.Routes, "route"}, {r.Checked.Clusters, "cluster"}, {r.Checked.Hosts, "host"}, {r.Checked.Logs, "log"}} {
 		if count.n > 0 {
-			checked = append(checked, plural(count.n, count.noun))
+			checked = append(checked, escape.Count(count.n, count.noun))
 		}
 	}
 	switch n := r.Checked.Proxies; {
@@ -148,7 +149,7 @@ func (p *whyWriter) summary(r *diagnose.Report) {
 	case n > 1:
 		checked = append(checked, fmt.Sprintf("the state of %d proxies", n))
 	}
-	found := plural(len(r.Causes), "cause")
+	found := escape.Count(len(r.Causes), "cause")
 	if len(r.Causes) == 0 {
 		found = "no cause"
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/drift"
 	"github.com/edsctl/edsctl/pkg/internal/envoylog"
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/internal/istio"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -56,7 +57,7 @@ func (d *diagnosis) addAccessLogs(all []loggedRequests) {
 		}
 	}
 	if unattributed > 0 {
-		d.gap(counted(unattributed, "logged request")+" whose cluster is not known; add %UPSTREAM_CLUSTER% to the log format, or ask without narrowing", "")
+		d.gap(escape.Count(unattributed, "logged request")+" whose cluster is not known; add %UPSTREAM_CLUSTER% to the log format, or ask without narrowing", "")
 	} else if len(byDestination) == 0 {
 		d.note("the access log has no request that the question is about")
 	}
@@ -120,9 +121,9 @@ func (d *diagnosis) addFailedRequests(requests []loggedRequests) {
 		if flag == "" {
 			c.Code, what = backendError, "a 5xx status and no flag"
 		}
-		c.Message = fmt.Sprintf("%d of %s%s ended with %s: %s", count(flag), counted(total, "logged request"), to, what, meaning.text)
+		c.Message = fmt.Sprintf("%d of %s%s ended with %s: %s", count(flag), escape.Count(total, "logged request"), to, what, meaning.text)
 		for _, r := range slices.SortedStableFunc(slices.Values(byFlag[flag]), func(a, b loggedRequests) int { return b.Count - a.Count }) {
-			value := fmt.Sprintf("%s with status %d", counted(r.Count, "request"), r.Status)
+			value := fmt.Sprintf("%s with status %d", escape.Count(r.Count, "request"), r.Status)
 			if detail := cmp.Or(r.Failure, r.Details); detail != "" {
 				value += ", " + admindump.Reason(detail)
 			}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/drift"
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/internal/route"
 	"github.com/edsctl/edsctl/pkg/internal/source"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
@@ -152,7 +153,7 @@ func (d *diagnosis) narrow() {
 	waits := slices.ContainsFunc(d.Causes, func(c *Cause) bool { return c.Code == warming && d.examined[c.Subject] })
 	d.Causes = slices.DeleteFunc(d.Causes, func(c *Cause) bool { return !d.concerns(c, waits) })
 	if n := before - len(d.Causes); n > 0 {
-		d.note(fmt.Sprintf("%s about other resources left out; ask without --route, --name and --endpoint to see all", counted(n, "cause")))
+		d.note(fmt.Sprintf("%s about other resources left out; ask without --route, --name and --endpoint to see all", escape.Count(n, "cause")))
 	}
 }
 
@@ -242,13 +243,6 @@ func (d *diagnosis) clientName() string {
 		return "gRPC"
 	}
 	return "Envoy"
-}
-
-func counted(n int, noun string) string {
-	if n != 1 {
-		noun += "s"
-	}
-	return fmt.Sprintf("%d %s", n, noun)
 }
 
 func percent(share float64) string {

@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/drift"
 	"github.com/edsctl/edsctl/pkg/internal/envoylog"
+	"github.com/edsctl/edsctl/pkg/internal/escape"
 	"github.com/edsctl/edsctl/pkg/internal/workspace"
 )
 
@@ -27,7 +28,7 @@ func (d *diagnosis) addLogs() {
 			d.addEvent(f.Name, e)
 		}
 		if n := len(f.Log.Unknown); n > 0 {
-			d.gap(fmt.Sprintf("%s at warning level or above that edsctl does not know, the first at %s:%d", counted(n, "message"), f.Name, f.Log.Unknown[0]), "")
+			d.gap(fmt.Sprintf("%s at warning level or above that edsctl does not know, the first at %s:%d", escape.Count(n, "message"), f.Name, f.Log.Unknown[0]), "")
 		}
 		for _, r := range f.Log.Requests {
 			requests = append(requests, loggedRequests{r, f.Name, r.Cluster})

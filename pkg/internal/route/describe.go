@@ -2,12 +2,13 @@ package route
 
 import (
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	matcherv3 "github.com/envoyproxy/go-control-plane/envoy/type/matcher/v3"
+
+	"github.com/edsctl/edsctl/pkg/internal/redact"
 )
 
 // describeMatch lists the conditions of a route: `prefix /api, header x-canary is "1"`.
@@ -67,7 +68,7 @@ func describePath(match *routev3.RouteMatch) string {
 // describeTest describes the test of a header, query parameter or cookie.
 func describeTest(name string, pattern *matcherv3.StringMatcher, present bool) string {
 	quote := strconv.Quote
-	if looksSecret(name) {
+	if redact.IsSecretHeader(name) {
 		quote = func(string) string { return "[redacted]" }
 	}
 	switch p := pattern.GetMatchPattern().(type) {
@@ -88,12 +89,6 @@ func describeTest(name string, pattern *matcherv3.StringMatcher, present bool) s
 		return "is present"
 	}
 	return "is absent"
-}
-
-func looksSecret(name string) bool {
-	name = strings.ToLower(name)
-	return name != ":authority" && slices.ContainsFunc([]string{"auth", "token", "secret", "key", "password", "session", "cookie"},
-		func(word string) bool { return strings.Contains(name, word) })
 }
 
 func percent(share float64) string { return strconv.FormatFloat(100*share, 'g', 6, 64) + "%" }
