@@ -22,7 +22,7 @@ import (
 
 var configRules = []string{
 	"config-constraint", "config-source-invalid", "filter-order", "listener-invalid", "route-cluster-unknown", "route-invalid",
-	"secret-unknown", ruleTLSInspectorMissing, "typed-config-missing",
+	ruleRouteShadowed, "secret-unknown", ruleTLSInspectorMissing, "typed-config-missing",
 }
 
 // stageListeners is where Envoy creates listeners and extensions, after all static clusters.
