@@ -167,7 +167,7 @@ func TestLocalityOverHash(t *testing.T) {
 			if got, want := sharesText(r), sharesText(plain); got != want || r.Unavailable == 0 {
 				t.Errorf("%s%s: shares %q, want %q", around, hash, got, want)
 			}
-			if got, want := fmt.Sprint(r.Keys, r.Policy), fmt.Sprint(plain.Keys, plain.Policy); got != want || len(r.Notes) != len(plain.Notes)+1 {
+			if got, want := fmt.Sprint(r.Keys, r.Policy), fmt.Sprint(plain.Keys, plain.Policy); got != want || len(r.Notes) != len(plain.Notes)+strings.Count(around, ">") {
 				t.Errorf("%s%s: keys and policy %s, want %s; notes %q", around, hash, got, want, r.Notes)
 			}
 		}
