@@ -129,6 +129,7 @@ var exceptions = map[string]string{
 	"duplicate-endpoint-static":   "gRPC refuses a STATIC cluster before its endpoints",
 	"eds-ads-not-configured":      "a CDS response comes without its bootstrap",
 	"grpc-typed-metadata-invalid": "needs environment variables of gRPC",
+	"update-rejected":             "comes from the dump or log of a running proxy: see conformance/e2e",
 
 	"config-constraint":     outsideClusters,
 	"config-file-invalid":   outsideClusters,
