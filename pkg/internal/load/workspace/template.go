@@ -194,10 +194,13 @@ func (t *template) firstMark() (placeholder.Mark, bool) {
 func (t *template) recipe(name, command string) string {
 	first, _ := t.firstMark()
 	needsEngine := func(m placeholder.Mark) bool { return !m.IsImport() && (m.Structural || m.Name == "") }
+	isHelm := t.chart != "" && strings.HasPrefix(first.Text, "{{")
 	switch {
 	case t.isGenerator:
 		return fmt.Sprintf("pipe the configuration that it generates to 'edsctl %s -'", command)
-	case t.chart != "" && strings.HasPrefix(first.Text, "{{"):
+	case isHelm && command == "validate":
+		return fmt.Sprintf("add --render 'helm template %s'", t.chart)
+	case isHelm: // not every command has --render
 		return fmt.Sprintf("run 'helm template %s | edsctl %s -'", t.chart, command)
 	case first.Name != "" && !slices.ContainsFunc(t.marks, needsEngine):
 		return fmt.Sprintf("fill in the values with --var %s=VALUE or --env-file FILE", first.Name)
