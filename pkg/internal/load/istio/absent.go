@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 )
@@ -54,58 +53,6 @@ func (c *Comparison) unsubstitutedChanges() []Unreflected {
 }
 
 const hasVariables = "it has unsubstituted variables"
-
-// installsInto returns the namespace into which an object of Flux or Argo CD installs a chart, or "".
-func (o *Object) installsInto() string {
-	switch {
-	case o.Is("helm.toolkit.fluxcd.io", "HelmRelease"):
-		return cmp.Or(k8s.Text(o.spec(), "targetNamespace"), o.Namespace)
-	case o.Is("argoproj.io", "Application") && k8s.Text(o.spec(), "source", "chart") != "":
-		return k8s.Text(o.spec(), "destination", "namespace")
-	}
-	return ""
-}
-
-// operatorGroups are the API groups of common operators that name Services after a custom resource. Other custom resources, such
-// as a Certificate or a ServiceMonitor, often have the name of a Service too, but are no sign that it exists.
-var operatorGroups = []string{
-	"acid.zalan.do", "clickhouse.altinity.com", "database.arangodb.com", "dragonflydb.io", "flagger.app",
-	"grafana.integreatly.org", "jaegertracing.io", "k8s.elastic.co", "k8s.keycloak.org", "k8s.mariadb.com", "kafka.strimzi.io",
-	"mongodbcommunity.mongodb.com", "opentelemetry.io", "percona.com", "postgres-operator.crunchydata.com",
-	"postgresql.cnpg.io", "rabbitmq.com", "redis.opstreelabs.in", "serving.knative.dev", "serving.kserve.io",
-}
-
-// hasOperator reports whether an operator may create Services for an object.
-func (o *Object) hasOperator() bool {
-	return slices.ContainsFunc(operatorGroups, func(group string) bool { return strings.HasSuffix("."+o.Group, "."+group) })
-}
-
-// definedElsewhere returns why a Service that the input lacks may well exist, or "" if its name looks like a mistake.
-func (c *cluster) definedElsewhere(host string) string {
-	short, isLocal := strings.CutSuffix(host, serviceSuffix)
-	name, namespace, _ := strings.Cut(short, ".")
-	services := all[*service](c)
-	var neighbours []string
-	for _, s := range services {
-		if s.source != nil && s.Metadata.Namespace == namespace {
-			neighbours = append(neighbours, s.Metadata.Name)
-		}
-	}
-	_, isMisspelled := diag.Nearest(name, neighbours)
-	owner := slices.IndexFunc(c.operated, func(o *Object) bool {
-		return cmp.Or(o.Namespace, namespace) == namespace && strings.HasPrefix(name+"-", o.Name+"-")
-	})
-	switch {
-	case !isLocal, isMisspelled, slices.ContainsFunc(services, func(s *service) bool { return s.Metadata.Name == name }):
-	case owner >= 0:
-		return fmt.Sprintf("the operator of %s may create it", c.operated[owner])
-	case c.hasCharts[namespace]:
-		return fmt.Sprintf("a Helm chart in namespace %s may create it", namespace)
-	case len(neighbours) == 0:
-		return "the input has no Services of namespace " + namespace
-	}
-	return ""
-}
 
 // unknownRoutes returns, by its conditions, each route's destinations if the translation lacks one of their Services.
 // The other routes have an empty text.

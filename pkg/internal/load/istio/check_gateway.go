@@ -21,34 +21,47 @@ func (c *cluster) explain(o *Object, k statusCondition) Problem {
 			at = k8s.Child(listener, "name")
 		}
 	}
+	if k.Reason == "InvalidParameters" {
+		at = cmp.Or(k8s.Child(o.spec(), "infrastructure", "parametersRef", "name"), at)
+	}
+	var target document.Node // the reference that the condition is about
 	for _, parent := range k8s.Items(k8s.Child(o.spec(), "parentRefs")) {
 		if k8s.Text(parent, "name") == k.Parent && k.Type == "Accepted" {
 			at = k8s.Child(parent, "name")
+			target = parent
 		}
 	}
-	var backend document.Node
 	for _, ref := range slices.Backward(o.backends()) {
 		name := k8s.Child(ref, "name")
 		namespace := cmp.Or(k8s.Text(ref, "namespace"), o.Namespace)
 		for _, form := range []string{"(%s.%s.", "backendRef %s/%s ", "(%[1]s)"} {
 			if k.Type == "ResolvedRefs" && strings.Contains(k.Message, fmt.Sprintf(form, name.Text(), namespace)) {
 				at = name
-				backend = ref
+				target = ref
 			}
 		}
 	}
 	p := o.problem(ruleGatewayCondition, diag.Error, at, "istiod reports %s: %s", k.Reason, oneLine(k.Message))
+	lacksService := k.Reason == "BackendNotFound" || strings.HasPrefix(k.Message, "parent service")
 	elsewhere := ""
-	if backend.IsValid() && c.hasCharts[cmp.Or(k8s.Text(backend, "namespace"), o.Namespace)] {
-		elsewhere = c.definedElsewhere(o.hostOf(backend))
+	if lacksService && target.IsValid() {
+		elsewhere = c.definedElsewhere(o.hostOf(target))
 	}
+	hostnames := strings.Join(k8s.Texts(k8s.Child(o.spec(), "hostnames")), " ")
 	switch namespace := c.byKey[objectKey{"Namespace", "", o.Namespace}]; {
-	case k.Reason == "BackendNotFound" && elsewhere != "":
+	case variable.MatchString(k.Message), k.Reason == "NoMatchingListenerHostname" && variable.MatchString(hostnames):
 		p.Severity = diag.Info
-		p.Message += "; " + elsewhere
-	case k.Reason == "BackendNotFound", strings.HasPrefix(k.Message, "parent service"):
+		p.Message += "; this was not checked with the values of the variables"
+		p.Hint = "use --render with a command that substitutes them"
+	case elsewhere != "":
+		p.Severity = diag.Info
+		p.Message += "; not checked, because " + elsewhere
+	case lacksService:
 		p.Severity = diag.Warning
 		p.Hint = "correct the name, or add the Service to the input if it is defined elsewhere"
+	case k.Reason == "InvalidParameters" && strings.HasSuffix(k.Message, "does not exist"):
+		p.Severity = diag.Warning
+		p.Hint = "correct the name, or add the ConfigMap to the input if it is defined elsewhere"
 	case k.Reason == "NotAllowedByListeners" && namespace != nil && namespace.head().source == nil &&
 		slices.ContainsFunc(c.audiences[o].gateways, selectsNamespaces):
 		p.Severity = diag.Warning

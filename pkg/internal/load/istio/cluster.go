@@ -24,10 +24,11 @@ type cluster struct {
 	policies  []*Object
 
 	kustomized    map[string]string // the namespace by file; see kustomizedNamespaces
-	hasCharts     map[string]bool   // by namespace; see installsInto
-	operated      []*Object         // see hasOperator
-	guessed       []string          // the namespaces that objects got because the rules look for them there
-	unsubstituted []*Object         // left out because of their variables
+	releases      []Release
+	configMaps    map[objectKey]bool // those of the input, which istiod is not given
+	operated      []*Object          // see hasOperator
+	guessed       []string           // the namespaces that objects got because the rules look for them there
+	unsubstituted []*Object          // left out because of their variables
 
 	rules     ruleIndex // including those for other controllers
 	declared  []*Object // the values of rules, in the order of the input
@@ -42,6 +43,8 @@ type cluster struct {
 
 	// partial is set if templates were left out, so that workloads may be missing.
 	partial bool
+	// serviceTemplate is the first of those templates that has a Service.
+	serviceTemplate string
 
 	invalid []Problem
 	notes   diag.Notes
@@ -127,7 +130,7 @@ func inOrderOfApplication(manifests []*Manifest) []*Object {
 func apply(manifests []*Manifest, namespace string, kustomized map[string]string) *cluster {
 	c := &cluster{
 		namespace: namespace, kustomized: kustomized,
-		byKey: map[objectKey]typed{}, rules: ruleIndex{}, audiences: map[*Object]audience{}, hasCharts: map[string]bool{},
+		byKey: map[objectKey]typed{}, rules: ruleIndex{}, audiences: map[*Object]audience{}, configMaps: map[objectKey]bool{},
 	}
 	var order []objectKey
 	var templates, kustomizations []string
@@ -139,16 +142,20 @@ func apply(manifests []*Manifest, namespace string, kustomized map[string]string
 		if m.template {
 			templates = append(templates, m.File)
 		}
+		if m.hidesService {
+			c.serviceTemplate = cmp.Or(c.serviceTemplate, m.File)
+		}
 	}
 	for _, o := range inOrderOfApplication(manifests) {
 		if o.Group == groupKustomize && c.changesResources(o) {
 			kustomizations = append(kustomizations, o.manifest.File)
 		}
-		if target := o.installsInto(); target != "" {
-			c.hasCharts[target] = true
-		}
+		c.releases = append(c.releases, o.releases(namespace)...)
 		if o.hasOperator() {
 			c.operated = append(c.operated, o)
+		}
+		if o.Is(groupCore, "ConfigMap") {
+			c.configMaps[objectKey{o.Kind, cmp.Or(o.Namespace, namespace), o.Name}] = true
 		}
 		if o.isPolicy() {
 			o.Namespace = cmp.Or(o.Namespace, namespace)

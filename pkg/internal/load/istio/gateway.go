@@ -50,6 +50,7 @@ func (c *cluster) completeGateways() error {
 		}
 		c.addCertificates(o, o.spec())
 		if o.Kind == "Gateway" {
+			c.addParameters(o)
 			if err := c.deployGateway(o, pool); err != nil {
 				return err
 			}
@@ -71,6 +72,16 @@ func (c *cluster) addCertificates(o *Object, n document.Node) {
 			}
 		}
 	})
+}
+
+// addParameters adds an empty object for the ConfigMap that customizes a Gateway's deployment, if the input has it. A cluster
+// is not asked for its ConfigMaps, so that of a live Gateway is assumed.
+func (c *cluster) addParameters(gateway *Object) {
+	name := k8s.Text(gateway.spec(), "infrastructure", "parametersRef", "name")
+	key := objectKey{"ConfigMap", gateway.Namespace, name}
+	if name != "" && c.byKey[key] == nil && (c.configMaps[key] || gateway.manifest.Live) {
+		c.add(&header{APIVersion: "v1", Kind: key.kind, Metadata: metadata{Name: key.name, Namespace: key.namespace}})
+	}
 }
 
 // walk visits every field below a node.

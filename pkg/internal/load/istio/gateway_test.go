@@ -126,8 +126,8 @@ func TestConditionPlaces(t *testing.T) {
 	_, translation := translateFor(t, edge(), manifest(t, "a.yaml", apiGateway, httpRoute))
 	c := translation.cluster
 	for want, k := range map[string]statusCondition{
-		"warning spec.rules[0].backendRefs[0].name": {Type: "ResolvedRefs", Reason: "BackendNotFound", Message: "backend(cart.shop.svc.cluster.local) not found"},
-		"error spec.parentRefs[0].name":             {Type: "Accepted", Reason: "NotAllowedByListeners", Parent: "edge"},
+		"info spec.rules[0].backendRefs[0].name": {Type: "ResolvedRefs", Reason: "BackendNotFound", Message: "backend(cart.shop.svc.cluster.local) not found"},
+		"error spec.parentRefs[0].name":          {Type: "Accepted", Reason: "NotAllowedByListeners", Parent: "edge"},
 	} {
 		if p := c.explain(c.object("HTTPRoute", "shop/cart"), k); fmt.Sprint(p.Severity, " ", p.Path) != want {
 			t.Errorf("%s: got %s at %s, want %s", k.Reason, p.Severity, p.Path, want)

@@ -62,8 +62,9 @@ type bundle struct {
 	sources  []k8s.ID // from which its replacements copy values; only the kind and name, either of which may be empty
 	flag     string   // that its program needs in order to render it
 
-	isComponent bool // its patches apply to the kustomizations that include it
-	remoteProxy bool // it depends on a chart from elsewhere that is named after a proxy or mesh
+	kustomization string // the path of that file
+	isComponent   bool   // its patches apply to the kustomizations that include it
+	remoteProxy   bool   // it depends on a chart from elsewhere that is named after a proxy or mesh
 }
 
 // role says what a file is to its bundle.

@@ -27,7 +27,8 @@ func (c *Catalog) readKustomization(b *bundle) bool {
 	if i < 0 {
 		return false
 	}
-	k := root(c.read(resolve(b.dir, names[i])))
+	b.kustomization = resolve(b.dir, names[i])
+	k := root(c.read(b.kustomization))
 	b.isComponent = k8s.Text(k, "kind") == "Component"
 	b.sources = c.replacementSources(b.dir, k)
 	add := func(r role, nodes ...document.Node) {

@@ -15,8 +15,10 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
+	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -89,18 +91,23 @@ func (w *Workspace) scanManifest(f *File) {
 func (w *Workspace) loadWithMesh(ctx context.Context, inputs []*input.File) ([]*File, Mesh) {
 	files := w.readAll(ctx, inputs)
 	var manifests []*istio.Manifest
+	var releases []istio.Release
 	for _, f := range files {
 		if f.manifest != nil {
 			manifests = append(manifests, f.manifest)
 		}
+		releases = append(releases, f.releases...)
 	}
+	manifests, leftOut := w.withoutUnrendered(manifests)
 	mesh := Mesh{compared: w.config.Compared}
 	switch {
 	case w.config.Istio == nil:
 	case !istio.HasObjects(manifests):
 		mesh.Notes = istio.ExplainNoObjects(manifests)
 	default:
-		mesh.Translation, mesh.err = istio.Translate(ctx, manifests, w.config.Istio)
+		options := *w.config.Istio
+		options.Releases = releases
+		mesh.Translation, mesh.err = istio.Translate(ctx, manifests, &options)
 		if mesh.err != nil {
 			files = append(files, &File{File: &eds.File{Name: "edsctl-istio"}, Err: mesh.err})
 			break
@@ -114,8 +121,31 @@ func (w *Workspace) loadWithMesh(ctx context.Context, inputs []*input.File) ([]*
 	if w.config.Istio == nil || mesh.Translation != nil {
 		mesh.Unevaluated = istio.FindUnevaluated(manifests, mesh.Translation)
 	}
+	mesh.Notes = slices.Concat(mesh.Notes, leftOut)
 	Link(files)
 	return files, mesh
+}
+
+// withoutUnrendered leaves out the Kustomize components and overlays that no rendering uses. They refer to objects that are
+// now only in the renderings. A comparison keeps them, because it has to see their changes and reports nothing else.
+func (w *Workspace) withoutUnrendered(manifests []*istio.Manifest) ([]*istio.Manifest, diag.Notes) {
+	if w.config.Istio == nil || w.config.Compared {
+		return manifests, nil
+	}
+	var names []string
+	for _, m := range manifests {
+		if !rendering.IsName(m.File) {
+			names = append(names, m.File)
+		}
+	}
+	unrendered := w.config.Renderings.Unrendered(names)
+	if len(unrendered) == 0 {
+		return manifests, nil
+	}
+	text := "Kustomize components and overlays that no rendering uses were not checked: " + phrase.List(unrendered, phrase.Few) +
+		"; add --render 'kustomize build DIR' for each overlay"
+	manifests = slices.DeleteFunc(manifests, func(m *istio.Manifest) bool { return slices.Contains(unrendered, m.File) })
+	return manifests, diag.Notes{{Code: "objects-unchecked", Text: text}}
 }
 
 func (w *Workspace) parseSidecar(s *istio.Sidecar) *File {
