@@ -51,17 +51,18 @@ func (p project) writeOverlay(ctx context.Context, dirs []string, mutants []*mut
 	}
 	for _, pkg := range loaded {
 		for _, file := range pkg.Syntax {
-			r := rewriter{pkg: pkg, sites: sites}
-			if ast.Inspect(file, r.visit); len(r.edits) == 0 {
-				continue
-			}
-			r.replace(file.Name.End(), 0, switchImport)
 			path := pkg.Fset.File(file.Pos()).Name()
 			source, err := os.ReadFile(path)
 			if err != nil {
 				return err
 			}
-			sources[path] = r.apply(string(source))
+			r := rewriter{pkg: pkg, source: string(source), sites: sites}
+			ast.Inspect(file, r.visit)
+			if len(r.edits) == 0 {
+				continue
+			}
+			r.replace(file.Name.End(), 0, switchImport)
+			sources[path] = r.apply()
 		}
 	}
 	replace := map[string]string{}
@@ -97,9 +98,10 @@ type edit struct {
 
 // rewriter collects the edits of one file.
 type rewriter struct {
-	pkg   *packages.Package
-	sites map[site]*mutant
-	edits []edit
+	pkg    *packages.Package
+	source string
+	sites  map[site]*mutant
+	edits  []edit
 }
 
 func (r *rewriter) mutantAt(pos token.Pos, boundary bool) *mutant {
@@ -109,6 +111,11 @@ func (r *rewriter) mutantAt(pos token.Pos, boundary bool) *mutant {
 
 func (r *rewriter) replace(pos token.Pos, length int, text string) {
 	r.edits = append(r.edits, edit{r.pkg.Fset.Position(pos).Offset, length, text})
+}
+
+// text returns the source of an expression. types.ExprString would abbreviate literals.
+func (r *rewriter) text(e ast.Expr) string {
+	return r.source[r.pkg.Fset.Position(e.Pos()).Offset:r.pkg.Fset.Position(e.End()).Offset]
 }
 
 // wrap makes an expression the last argument of a call.
@@ -127,7 +134,7 @@ func (r *rewriter) visit(node ast.Node) bool {
 		}
 	case *ast.IncDecStmt:
 		if m := r.mutantAt(n.TokPos, false); m != nil {
-			r.replace(n.TokPos, 2, fmt.Sprintf(" %c= mutantswitch.One(%d, %s)", n.Tok.String()[0], m.id, types.ExprString(n.X)))
+			r.replace(n.TokPos, 2, fmt.Sprintf(" %c= mutantswitch.One(%d, %s)", n.Tok.String()[0], m.id, r.text(n.X)))
 		}
 	case *ast.UnaryExpr:
 		m, function := r.mutantAt(n.OpPos, false), "Sign"
@@ -189,13 +196,14 @@ func (r *rewriter) isString(e ast.Expr) bool {
 
 // apply makes the edits from the end, so that offsets stay valid. At one offset, insertions precede a replacement, and
 // those of outer expressions come first.
-func (r *rewriter) apply(source string) string {
+func (r *rewriter) apply() string {
 	slices.SortStableFunc(r.edits, func(a, b edit) int {
 		if a.offset == b.offset {
 			return a.length - b.length
 		}
 		return a.offset - b.offset
 	})
+	source := r.source
 	for _, e := range slices.Backward(r.edits) {
 		source = source[:e.offset] + e.text + source[e.offset+e.length:]
 	}
