@@ -37,7 +37,7 @@ test:
 
 # The companion's own tests, and those of edsctl that are skipped without it. go vet and staticcheck would first analyse all of Istio.
 test-istio: build-istio
-	$(GO) -C cmd/edsctl-istio test -vet=off .
+	$(GO) -C cmd/edsctl-istio test -vet=off ./...
 	cd cmd/edsctl-istio && $(GOLANGCI_LINT) run --enable-only errcheck,ineffassign,unused
 	PATH='$(CURDIR)/bin':"$$PATH" $(GO) test -count=1 -run '^Test(Scripts|RuleInputs|DocsRules)$$/^istio|^TestDocsExamples$$/docs/guide/istio' ./cmd/edsctl
 
@@ -121,6 +121,6 @@ e2e: build
 	conformance/e2e/install
 	EDSCTL_ENVOY=$(CURDIR)/.conformance/$(ENVOY_VERSION)/bin/envoy $(GO) test -count=1 -tags grpcnotrace,e2e $(E2EFLAGS) ./conformance/e2e
 
-# istiod in the test's process: a module of its own, which shares its build with edsctl-istio.
+# edsctl as a client of istiod, which runs in the test's process.
 e2e-istio:
-	cd conformance/istio && $(GO) test -vet=off -count=1 -v .
+	$(GO) -C cmd/edsctl-istio test -vet=off -count=1 -v ./e2e

@@ -15,13 +15,13 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
-	"istio.io/istio/pilot/pkg/config/kube/gateway"
 	"istio.io/istio/pilot/pkg/model"
 	"istio.io/istio/pilot/pkg/status"
-	"istio.io/istio/pilot/test/xds"
 	"istio.io/istio/pkg/config"
 	"istio.io/istio/pkg/config/schema/collections"
 	"istio.io/istio/pkg/test"
+
+	"github.com/edsctl/edsctl/cmd/edsctl-istio/internal/istiod"
 )
 
 const gatewayAPIGroup = "gateway.networking.k8s.io"
@@ -83,7 +83,7 @@ func (s *statusStore) UpdateStatus(c config.Config) (string, error) {
 }
 
 // readConditions returns istiod's complaints about the Gateway API objects.
-func readConditions(t test.Failer, server *xds.FakeDiscoveryServer, objects []object) ([]condition, error) {
+func readConditions(t test.Failer, server *istiod.Server, objects []object) ([]condition, error) {
 	isGatewayAPI := func(o object) bool { return strings.HasPrefix(o.APIVersion, gatewayAPIGroup+"/") }
 	if !slices.ContainsFunc(objects, isGatewayAPI) {
 		return nil, nil
@@ -91,8 +91,8 @@ func readConditions(t test.Failer, server *xds.FakeDiscoveryServer, objects []ob
 	store := &statusStore{}
 	manager := status.NewManager(store)
 	manager.Start(test.NewStop(t))
-	server.Env().GatewayAPIController.(*gateway.Controller).SetStatusWrite(true, manager)
-	settle(t, server)
+	server.Gateways.SetStatusWrite(true, manager)
+	server.Settle()
 	var found []condition
 	for i, o := range objects {
 		var meta metav1.PartialObjectMetadata
@@ -132,7 +132,9 @@ func complaints(index int, written any) ([]condition, error) {
 		for _, c := range p.Conditions {
 			bad := metav1.ConditionFalse
 			switch c.Type {
-			case "Accepted", "ResolvedRefs":
+			case "Accepted":
+				c.Message = sortClauses(c.Message)
+			case "ResolvedRefs":
 			case "Conflicted":
 				bad = metav1.ConditionTrue
 			default: // Programmed, for example, waits for an address
@@ -144,4 +146,11 @@ func complaints(index int, written any) ([]condition, error) {
 		}
 	}
 	return found, nil
+}
+
+// sortClauses makes a message repeatable. istiod joins the complaints of a Gateway's listeners in random order.
+func sortClauses(message string) string {
+	clauses := strings.Split(message, "; ")
+	slices.Sort(clauses)
+	return strings.Join(clauses, "; ")
 }

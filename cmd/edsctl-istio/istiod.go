@@ -6,11 +6,9 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"runtime/metrics"
 	"slices"
 	"strings"
 	"sync"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
@@ -23,23 +21,22 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 	k8stesting "k8s.io/client-go/testing"
 
+	meshconfig "istio.io/api/mesh/v1alpha1"
 	"istio.io/istio/pilot/pkg/config/kube/crd"
 	"istio.io/istio/pilot/pkg/features"
-	"istio.io/istio/pilot/test/xds"
 	"istio.io/istio/pkg/config"
 	"istio.io/istio/pkg/config/constants"
 	"istio.io/istio/pkg/config/mesh"
 	"istio.io/istio/pkg/config/mesh/labelselector"
 	"istio.io/istio/pkg/config/schema/collections"
 	"istio.io/istio/pkg/config/schema/gatewayapi"
-	"istio.io/istio/pkg/config/schema/gvk"
-	"istio.io/istio/pkg/config/schema/gvr"
 	"istio.io/istio/pkg/config/schema/resource"
 	"istio.io/istio/pkg/env"
 	"istio.io/istio/pkg/kube"
-	"istio.io/istio/pkg/kube/kclient/clienttest"
 	"istio.io/istio/pkg/log"
 	"istio.io/istio/pkg/test"
+
+	"github.com/edsctl/edsctl/cmd/edsctl-istio/internal/istiod"
 )
 
 // istioVersion is the release that go.mod pins by commit.
@@ -62,17 +59,14 @@ func translate(req *request, rep *reply) error {
 	}
 	features.ResolveHostnameGateways = false // it would send DNS queries
 	clear(gatewayapi.MinimumCRDVersions)     // the in-process CRDs have no version, so istiod would ignore GRPCRoutes and others
-	opts := serverOptions(req, rep)
+	objects := sortObjects(req, rep)
 	late := &lateSlices{}
-	opts.KubernetesObjects = late.holdBack(opts.KubernetesObjects)
+	client := newKubeClient(late.holdBack(objects.kubernetes))
+	late.attach(client)
 	return test.Wrap(func(t test.Failer) {
-		opts.KubeClientModifier = func(client kube.Client) {
-			late.attach(client)
-			clienttest.MakeCRD(t, client, gvr.ListenerSet)
-		}
-		server := xds.NewFakeDiscoveryServer(t, opts)
+		server := istiod.Start(t, istiod.Options{Mesh: objects.mesh, Configs: objects.configs, Client: client})
 		late.deliver()
-		settle(t, server)
+		server.Settle()
 		var err error
 		rep.Sidecars, err = translateSidecars(server, req)
 		if err != nil {
@@ -97,34 +91,32 @@ func silenceLogs() error {
 	return nil
 }
 
-// serverOptions sorts the objects into istiod's stores, and records those that it cannot use in the reply.
-func serverOptions(req *request, rep *reply) xds.FakeOptions {
-	// Without a delay, istiod recomputes its state for every service that it discovers.
-	opts := xds.FakeOptions{MeshConfig: mesh.DefaultMeshConfig(), KubeClientBuilder: newKubeClient, DebounceTime: 5 * time.Millisecond}
+// stores hold the objects of a request, sorted by where istiod reads them.
+type stores struct {
+	mesh       *meshconfig.MeshConfig
+	configs    []config.Config
+	kubernetes []runtime.Object
+}
+
+// sortObjects decodes the objects, and records those that istiod cannot use in the reply.
+func sortObjects(req *request, rep *reply) *stores {
+	st := &stores{mesh: mesh.DefaultMeshConfig()}
 	if m, err := mesh.ApplyMeshConfigDefaults(req.Mesh); err != nil {
 		rep.MeshError = err.Error()
 	} else {
-		opts.MeshConfig = m
+		st.mesh = m
 	}
-	rep.RootNamespace = opts.MeshConfig.GetRootNamespace()
+	rep.RootNamespace = st.mesh.GetRootNamespace()
 	for i, o := range req.Objects {
-		if err := addObject(&opts, o); err != nil {
+		if err := st.add(o); err != nil {
 			rep.Refused = append(rep.Refused, refusal{i, err.Error()})
 		}
 	}
-	applyDiscoverySelectors(&opts)
-	opts.Configs = append(opts.Configs, idleRule())
-	return opts
+	st.applyDiscoverySelectors()
+	return st
 }
 
-// idleRule returns a rule that applies to nothing. The in-process server needs some update to start its Gateway API controller,
-// and waits for that controller before it sends its own.
-func idleRule() config.Config {
-	spec, _ := crd.FromJSON(collections.DestinationRule, `{"host": "edsctl.invalid", "exportTo": ["."]}`) // it is valid
-	return config.Config{Meta: config.Meta{GroupVersionKind: gvk.DestinationRule, Namespace: "edsctl.invalid", Name: "idle"}, Spec: spec}
-}
-
-func addObject(opts *xds.FakeOptions, o object) error {
+func (st *stores) add(o object) error {
 	kind := schema.FromAPIVersionAndKind(o.APIVersion, o.Kind)
 	if !strings.HasSuffix(kind.Group, "istio.io") {
 		decoded, err := kube.IstioScheme.New(kind)
@@ -141,7 +133,7 @@ func addObject(opts *xds.FakeOptions, o object) error {
 		if err := addCertificate(decoded); err != nil {
 			return err
 		}
-		opts.KubernetesObjects = append(opts.KubernetesObjects, decoded)
+		st.kubernetes = append(st.kubernetes, decoded)
 		return nil
 	}
 	// Other kinds are left out on purpose: for a RequestAuthentication, istiod would download keys.
@@ -166,7 +158,7 @@ func addObject(opts *xds.FakeOptions, o object) error {
 			return err
 		}
 	}
-	opts.Configs = append(opts.Configs, *c)
+	st.configs = append(st.configs, *c)
 	return nil
 }
 
@@ -181,14 +173,14 @@ func decodeStrictly(s resource.Schema, text string) (config.Spec, error) {
 
 // applyDiscoverySelectors removes the objects in namespaces that istiod does not watch. The in-process server would apply the
 // selectors only to Kubernetes' own kinds, and would also hide every namespace whose Namespace object is not in the request.
-func applyDiscoverySelectors(opts *xds.FakeOptions) {
-	selectors := opts.MeshConfig.GetDiscoverySelectors()
+func (st *stores) applyDiscoverySelectors() {
+	selectors := st.mesh.GetDiscoverySelectors()
 	if len(selectors) == 0 {
 		return
 	}
-	opts.MeshConfig.DiscoverySelectors = nil
+	st.mesh.DiscoverySelectors = nil
 	hidden := map[string]bool{}
-	for _, o := range opts.KubernetesObjects {
+	for _, o := range st.kubernetes {
 		if ns, ok := o.(*corev1.Namespace); ok {
 			hidden[ns.Name] = true
 			for _, s := range selectors {
@@ -198,8 +190,8 @@ func applyDiscoverySelectors(opts *xds.FakeOptions) {
 			}
 		}
 	}
-	opts.Configs = slices.DeleteFunc(opts.Configs, func(c config.Config) bool { return hidden[c.Namespace] })
-	opts.KubernetesObjects = slices.DeleteFunc(opts.KubernetesObjects, func(o runtime.Object) bool {
+	st.configs = slices.DeleteFunc(st.configs, func(c config.Config) bool { return hidden[c.Namespace] })
+	st.kubernetes = slices.DeleteFunc(st.kubernetes, func(o runtime.Object) bool {
 		meta, ok := o.(metav1.Object)
 		return ok && hidden[meta.GetNamespace()]
 	})
@@ -207,7 +199,7 @@ func applyDiscoverySelectors(opts *xds.FakeOptions) {
 
 // newKubeClient is kube.NewFakeClient with a plain store for Kubernetes' own kinds. The default store computes managed fields,
 // which takes milliseconds for each object.
-func newKubeClient(objects ...runtime.Object) kube.Client {
+func newKubeClient(objects []runtime.Object) kube.Client {
 	store := k8stesting.NewObjectTracker(scheme.Scheme, scheme.Codecs.UniversalDecoder())
 	var others []runtime.Object
 	for _, o := range objects {
@@ -261,27 +253,6 @@ func (l *lateSlices) deliver() {
 	for _, watcher := range l.watchers {
 		for _, slice := range l.slices {
 			watcher.Add(slice.DeepCopyObject())
-		}
-	}
-}
-
-// settle waits for istiod's controllers, some of which finish after their caches report being synced. Elapsed time alone would
-// prove nothing on a busy machine, so it counts the intervals in which no update arrived and no other goroutine had work.
-func settle(t test.Failer, server *xds.FakeDiscoveryServer) {
-	const interval, quietIntervals, limit = 10 * time.Millisecond, 12, 5 * time.Minute // the controllers poll at least every 100 ms
-	busy := []metrics.Sample{{Name: "/sched/goroutines/runnable:goroutines"}, {Name: "/sched/goroutines/running:goroutines"}}
-	d, deadline := server.Discovery, time.Now().Add(limit)
-	for quiet, seen := 0, int64(-1); quiet < quietIntervals; {
-		if time.Now().After(deadline) {
-			t.Fatalf("istiod was still busy after %v", limit)
-		}
-		time.Sleep(interval)
-		metrics.Read(busy)
-		switch updates := d.InboundUpdates.Load(); {
-		case updates != seen || d.CommittedUpdates.Load() < updates:
-			quiet, seen = 0, updates
-		case busy[0].Value.Uint64()+busy[1].Value.Uint64() <= 1:
-			quiet++
 		}
 	}
 }

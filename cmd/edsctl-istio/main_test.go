@@ -121,6 +121,23 @@ func TestConditions(t *testing.T) {
 	}
 }
 
+func TestConditionOfSeveralListeners(t *testing.T) {
+	const api = gatewayAPIGroup + "/v1"
+	var listeners, want []string
+	for _, name := range []string{"a", "b", "c", "d"} {
+		listeners = append(listeners, fmt.Sprintf(`{"name": %q, "hostname": "%[1]s.example", "protocol": "HTTP", "port": 80}`, name))
+		want = append(want, fmt.Sprintf(`no hostnames matched parent hostname "%s.example"`, name))
+	}
+	slices.Reverse(listeners)
+	rep := mustTranslate(t, request{Objects: []object{
+		newObject(api, "Gateway", "shop", "edge", `"spec": {"gatewayClassName": "istio", "listeners": [`+strings.Join(listeners, ",")+`]}`),
+		newObject(api, "GRPCRoute", "shop", "cart", `"spec": {"parentRefs": [{"name": "edge"}], "hostnames": ["other.example"]}`),
+	}})
+	if got := rep.Conditions; len(got) != 1 || got[0].Message != strings.Join(want, "; ") {
+		t.Errorf("got the conditions %+v", got)
+	}
+}
+
 func TestDiscoverySelectors(t *testing.T) {
 	rep := mustTranslate(t, request{
 		Mesh: "discoverySelectors: [{matchLabels: {mesh: 'on'}}]",
@@ -171,7 +188,7 @@ func TestIstioVersion(t *testing.T) {
 }
 
 func TestNoCloudDetection(t *testing.T) {
-	for _, pkg := range strings.Fields(goList(t, "-deps", ".")) {
+	for _, pkg := range strings.Fields(goList(t, "-deps", "-test", "./...")) {
 		if pkg == "istio.io/istio/pkg/bootstrap/platform" || strings.HasPrefix(pkg, "cloud.google.com/") {
 			t.Errorf("%s is linked, and can probe metadata servers", pkg)
 		}
@@ -180,13 +197,11 @@ func TestNoCloudDetection(t *testing.T) {
 
 // The modules share a build cache only for dependencies of the same version, which saves minutes.
 func TestSharedVersions(t *testing.T) {
-	large := regexp.MustCompile(`(?m)^\t(istio\.io/istio|k8s\.io/client-go|google\.golang\.org/(?:grpc|protobuf)|github\.com/envoyproxy/go-control-plane/envoy) (\S+)`)
+	large := regexp.MustCompile(`(?m)^\t(k8s\.io/client-go|google\.golang\.org/(?:grpc|protobuf)|github\.com/envoyproxy/go-control-plane/envoy) (\S+)`)
 	own := readFile(t, "go.mod")
-	for _, other := range []string{"../../go.mod", "../../conformance/istio/go.mod"} {
-		for _, match := range large.FindAllStringSubmatch(readFile(t, other), -1) {
-			if !strings.Contains(own, match[0]) {
-				t.Errorf("%s has %s %s, but this module has another version", other, match[1], match[2])
-			}
+	for _, match := range large.FindAllStringSubmatch(readFile(t, "../../go.mod"), -1) {
+		if !strings.Contains(own, match[0]) {
+			t.Errorf("edsctl has %s %s, but this module has another version", match[1], match[2])
 		}
 	}
 }

@@ -17,16 +17,19 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
+	"google.golang.org/grpc/test/bufconn"
 
 	"istio.io/istio/pilot/pkg/model"
-	"istio.io/istio/pilot/test/xds"
 	"istio.io/istio/pkg/config/constants"
 	istioprotocol "istio.io/istio/pkg/config/protocol"
+
+	"github.com/edsctl/edsctl/cmd/edsctl-istio/internal/istiod"
 )
 
 // translator collects the translations of a request.
 type translator struct {
-	server   *xds.FakeDiscoveryServer
+	server   *istiod.Server
+	listener *bufconn.Listener
 	req      *request
 	out      []translation
 	byDigest map[string]int
@@ -34,8 +37,10 @@ type translator struct {
 
 // translateSidecars asks istiod about each caller's first zone before the others. Two callers that get the same rules and
 // resources in one zone do so in all, which saves most of the connections.
-func translateSidecars(server *xds.FakeDiscoveryServer, req *request) ([]translation, error) {
+func translateSidecars(server *istiod.Server, req *request) ([]translation, error) {
 	t := &translator{server: server, req: req, out: make([]translation, len(req.Sidecars)), byDigest: map[string]int{}}
+	t.listener = bufconn.Listen(1 << 20)
+	server.Serve(t.listener)
 	var firsts, others []int
 	for i := range req.Sidecars {
 		if t.firstOf(i) == i {
@@ -89,7 +94,7 @@ func (t *translator) ask(indexes []int) error {
 		errs := make([]error, len(batch))
 		var group sync.WaitGroup
 		for k, i := range batch {
-			group.Go(func() { answers[k], errs[k] = connect(t.server, t.req, i) })
+			group.Go(func() { answers[k], errs[k] = t.connect(i) })
 		}
 		group.Wait()
 		if err := errors.Join(errs...); err != nil {
@@ -122,24 +127,24 @@ type answer struct {
 	digest    string // of both
 }
 
-func connect(server *xds.FakeDiscoveryServer, req *request, index int) (answer, error) {
+func (t *translator) connect(index int) (answer, error) {
 	conn, err := grpc.NewClient("passthrough:///istiod",
 		grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithNoProxy(), grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(1<<30)),
-		grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) { return server.BufListener.DialContext(ctx) }))
+		grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) { return t.listener.DialContext(ctx) }))
 	if err != nil {
 		return answer{}, err
 	}
 	defer func() { _ = conn.Close() }()
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Minute)
 	defer cancel()
-	node := newNode(fmt.Sprintf("edsctl-caller-%d", index), req.Sidecars[index])
-	got, err := fetchConfig(ctx, conn, node, req.UnknownEndpoints)
+	node := newNode(fmt.Sprintf("edsctl-caller-%d", index), t.req.Sidecars[index])
+	got, err := fetchConfig(ctx, conn, node, t.req.UnknownEndpoints)
 	if err != nil {
 		return answer{}, err
 	}
-	for _, c := range server.Discovery.Clients() {
+	for _, c := range t.server.Clients() {
 		if proxy := c.Proxy(); proxy.ID == node.GetCluster() {
-			scope := describeScope(server.Env().Services(), proxy)
+			scope := describeScope(t.server.Env.Services(), proxy)
 			text, _ := json.Marshal(scope) // it has only strings, numbers and booleans
 			digest, err := got.digest()
 			return answer{got, scope, digest + string(text)}, err

@@ -1,6 +1,5 @@
-// Package istio runs edsctl as a client of istiod, which runs in the test's process. It is a module of its own, since
-// istiod brings hundreds of modules along: make e2e-istio.
-package istio
+// Package e2e runs edsctl as a client of istiod, which runs in the test's process: make e2e-istio.
+package e2e
 
 import (
 	"bufio"
@@ -15,9 +14,16 @@ import (
 	"strings"
 	"testing"
 
-	"istio.io/istio/pilot/test/xds"
+	"istio.io/istio/pilot/pkg/config/kube/crd"
+	"istio.io/istio/pilot/pkg/networking/grpcgen"
+	typeurl "istio.io/istio/pilot/pkg/xds/v3"
+	"istio.io/istio/pkg/config/mesh"
+	"istio.io/istio/pkg/kube"
 	discoveryv1 "k8s.io/api/discovery/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+
+	"github.com/edsctl/edsctl/cmd/edsctl-istio/internal/istiod"
 )
 
 const configs = `
@@ -72,7 +78,7 @@ func TestMain(m *testing.M) {
 	}
 	edsctl = filepath.Join(dir, "edsctl")
 	build := exec.Command("go", "build", "-o", edsctl, "./cmd/edsctl")
-	build.Dir = "../.."
+	build.Dir = "../../.."
 	build.Stderr = os.Stderr
 	code := 1
 	if err := build.Run(); err == nil {
@@ -100,14 +106,33 @@ func run(t *testing.T, stdin string, args ...string) result {
 	return result{out.String(), errs.String(), cmd.ProcessState.ExitCode()}
 }
 
-// istiod starts and returns its address.
-func istiod(t *testing.T) (*xds.FakeDiscoveryServer, string) {
+// startIstiod returns the API server that istiod watches, and istiod's address.
+func startIstiod(t *testing.T) (kube.Client, string) {
 	t.Helper()
-	s := xds.NewFakeDiscoveryServer(t, xds.FakeOptions{
-		ConfigString: configs, KubernetesObjectString: kubernetes,
-		ListenerBuilder: func() (net.Listener, error) { return net.Listen("tcp", "127.0.0.1:0") },
-	})
-	return s, s.Listener.Addr().String()
+	entries, _, err := crd.ParseInputs(configs)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var objects []runtime.Object
+	for document := range strings.SplitSeq(kubernetes, "---") {
+		object, _, err := kube.IstioCodec.UniversalDeserializer().Decode([]byte(document), nil, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		objects = append(objects, object)
+	}
+	client := kube.NewFakeClient(objects...)
+	server := istiod.Start(t, istiod.Options{Mesh: mesh.DefaultMeshConfig(), Configs: entries, Client: client})
+	server.Settle()
+
+	// istiod generates other clusters for gRPC clients.
+	server.Generators["grpc/"+typeurl.ClusterType] = &grpcgen.GrpcConfigGenerator{}
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	server.Serve(listener)
+	return client, listener.Addr().String()
 }
 
 const (
@@ -115,31 +140,31 @@ const (
 	reviews = "outbound|9080||reviews.default.svc.cluster.local"
 )
 
-// table is what fetch -o table prints, without the versions: name, priority, locality, address, health, weight.
+// table is what fetch -o table prints, without the versions: name, priority, locality, address, health, weight, locality weight.
 func table(t *testing.T, out string) []string {
 	t.Helper()
 	var rows []string
 	lines := strings.Split(strings.TrimSpace(out), "\n")
 	for _, line := range lines[1:] {
 		cells := strings.Fields(line)
-		if len(cells) < 6 {
+		if len(cells) < 7 {
 			t.Fatalf("row %q", line)
 		}
-		rows = append(rows, strings.Join(append(cells[:1], cells[len(cells)-5:]...), " "))
+		rows = append(rows, strings.Join(append(cells[:1], cells[len(cells)-6:]...), " "))
 	}
 	return rows
 }
 
 var allEndpoints = []string{
-	shop + " 0 eu/a 10.0.0.1:80 UNKNOWN 3",
-	shop + " 0 eu/b 10.0.0.2:80 UNKNOWN 1",
-	reviews + " 0 - 10.1.0.1:9080 HEALTHY 1",
-	reviews + " 0 - 10.1.0.2:9080 HEALTHY 1",
+	shop + " 0 eu/a 10.0.0.1:80 UNKNOWN 3 3",
+	shop + " 0 eu/b 10.0.0.2:80 UNKNOWN 1 1",
+	reviews + " 0 - 10.1.0.1:9080 HEALTHY 1 2",
+	reviews + " 0 - 10.1.0.2:9080 HEALTHY 1 2",
 }
 
 // TestFetchAll asks without names, as each kind of proxy.
 func TestFetchAll(t *testing.T) {
-	_, addr := istiod(t)
+	_, addr := startIstiod(t)
 	tests := []struct {
 		name  string
 		args  []string
@@ -191,7 +216,7 @@ func TestFetchAll(t *testing.T) {
 
 // TestFetchNames asks for names, as a gRPC client too, and as proxies that istiod does not understand.
 func TestFetchNames(t *testing.T) {
-	_, addr := istiod(t)
+	_, addr := startIstiod(t)
 	tests := []struct {
 		name           string
 		args           []string
@@ -219,7 +244,7 @@ func TestFetchNames(t *testing.T) {
 
 // TestPipes hands what istiod serves to the other commands.
 func TestPipes(t *testing.T) {
-	_, addr := istiod(t)
+	_, addr := startIstiod(t)
 	fetched := run(t, "", "fetch", shop, "--server", addr, "--plaintext", "--as", "istio-sidecar")
 	r := run(t, fetched.stdout, "simulate", "-", "--assert", `share("zone=a") == 0.75`)
 	if r.code != 0 {
@@ -240,7 +265,7 @@ func TestPipes(t *testing.T) {
 func TestWatch(t *testing.T) {
 	for _, transport := range []string{"sotw", "delta"} {
 		t.Run(transport, func(t *testing.T) {
-			s, addr := istiod(t)
+			client, addr := startIstiod(t)
 			cmd := exec.CommandContext(t.Context(), edsctl, "watch", reviews, "--server", addr, "--plaintext", "--as", "istio-sidecar",
 				"--transport", transport, "-o", "ndjson", "--until", "size(endpoints) == 1", "--for", "30s")
 			cmd.Stderr = os.Stderr
@@ -265,7 +290,7 @@ func TestWatch(t *testing.T) {
 					t.Fatal(err)
 				}
 				if last.Event == "update" && last.Change.Endpoints == 2 {
-					setReviews(t, s, "10.1.0.1")
+					setReviews(t, client, "10.1.0.1")
 				}
 			}
 			if err := cmd.Wait(); err != nil {
@@ -279,9 +304,9 @@ func TestWatch(t *testing.T) {
 }
 
 // setReviews sets the addresses of the EndpointSlice.
-func setReviews(t *testing.T, s *xds.FakeDiscoveryServer, addresses ...string) {
+func setReviews(t *testing.T, client kube.Client, addresses ...string) {
 	t.Helper()
-	slices := s.KubeClient().Kube().DiscoveryV1().EndpointSlices("default")
+	slices := client.Kube().DiscoveryV1().EndpointSlices("default")
 	slice, err := slices.Get(t.Context(), "reviews-1", metav1.GetOptions{})
 	if err != nil {
 		t.Fatal(err)
