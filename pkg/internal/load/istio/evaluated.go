@@ -176,7 +176,7 @@ type Unreflected struct {
 // UnreflectedChanges returns those between two translations.
 func (c *Comparison) UnreflectedChanges() []Unreflected {
 	return slices.Concat(c.overridden(), c.injectionChanges(), c.hiddenChanges(), c.podlessChanges(),
-		c.unsubstitutedChanges(), c.movedRules(), c.droppedNamespaces())
+		c.unsubstitutedChanges(), c.movedRules(), c.droppedNamespaces(), c.policyChanges())
 }
 
 // Refusals returns the objects that cannot be applied on the new side: those that are new or have changed, and the others.
@@ -196,6 +196,18 @@ func (c *Comparison) Refusals() (fresh, known []Problem) {
 		}
 	}
 	return fresh, known
+}
+
+// RelevantConditions returns istiod's complaints about the new side that are new or concern a changed object. They say why a
+// route is lost, or why a change has no effect.
+func (c *Comparison) RelevantConditions() []Problem {
+	if c.before == nil || c.after == nil {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(c.after.conditions), func(p Problem) bool {
+		isSame := func(old Problem) bool { return old.Object == p.Object && old.Message == p.Message }
+		return c.changes[p.source.key()] == nil && slices.ContainsFunc(c.before.conditions, isSame)
+	})
 }
 
 // injectionChanges returns the labels and annotations that changed whether Pods get a proxy, or with which settings.

@@ -9,6 +9,7 @@ func (u Unevaluated) Join(other Unevaluated) Unevaluated {
 		orphans:   slices.Concat(u.orphans, other.orphans),
 		foreign:   map[string][]*Object{},
 		templates: slices.Concat(u.templates, other.templates),
+		joined:    true,
 	}
 	for _, part := range []Unevaluated{u, other} {
 		for controller, objects := range part.foreign {

@@ -17,6 +17,7 @@ type Unevaluated struct {
 	orphans   []*Object            // routes whose Gateway is not in the input
 	foreign   map[string][]*Object // by controller
 	templates []string
+	joined    bool // the objects come from several translations
 }
 
 // FindUnevaluated returns the objects that a translation, which may be nil, does not cover.
@@ -79,7 +80,11 @@ func (u Unevaluated) Notes(command string) diag.Notes {
 		flag = "--workload " + u.firstCaller()
 	}
 	add("Istio objects", u.istio, fmt.Sprintf("run '%s %s'", command, flag))
-	add("routes whose Gateway is not in the input", u.orphans, "add the Gateway's manifest, or pass a dump of its proxy")
+	advice := "add the Gateway's manifest, or pass a dump of its proxy"
+	if u.joined {
+		advice = "each rendering is translated on its own, so print the Gateway and its routes with one command"
+	}
+	add("routes whose Gateway is not in the input", u.orphans, advice)
 	for _, controller := range slices.Sorted(maps.Keys(u.foreign)) {
 		add("objects for "+controller, u.foreign[controller], dumpAdvice(controller))
 	}

@@ -3,6 +3,7 @@ package impact
 import (
 	"cmp"
 	"encoding/json"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -53,6 +54,7 @@ func Compare(before, after Side, o Options) (*Report, error) {
 			if err != nil {
 				return nil, err
 			}
+			found.dropSideEffects()
 			found.Results = withoutRoutine(p, found.Results)
 			merged.add(p, found)
 		}
@@ -69,7 +71,8 @@ func Compare(before, after Side, o Options) (*Report, error) {
 	return report, nil
 }
 
-// compareObjects is compareSides with the objects that cannot be applied. One that was invalid before is only noted.
+// compareObjects is compareSides with the objects that cannot be applied. One that was invalid before is only noted, as are
+// the conditions that explain a result.
 func compareObjects(before, after Side, o Options, mesh *istio.Comparison) (*Report, error) {
 	report, err := compareSides(before, after, o, mesh)
 	if err != nil {
@@ -82,7 +85,7 @@ func compareObjects(before, after Side, o Options, mesh *istio.Comparison) (*Rep
 		r.fail(reasonRejected, change, "%s", p.Message)
 		report.Results = append(report.Results, r)
 	}
-	for _, p := range known {
+	for _, p := range slices.Concat(known, mesh.RelevantConditions()) {
 		report.Notes.Add(diag.Note{Code: p.Rule, File: p.File, At: p.Span.Start, Text: p.Message})
 	}
 	return report, nil
@@ -111,6 +114,33 @@ func withoutRoutine(p *istio.Pair, results []*Result) []*Result {
 			keepsRoutes := c.Field == "domains" && (p.IsNewName(c.Old) || p.ServesAlike(c.Old))
 			return c.Effect == diff.NotComputed &&
 				(keepsRoutes || c.Kind == kindListenerAdded && c.Field == "" && p.IsNewListener(r.Name))
+		})
+		return r.Same()
+	})
+}
+
+// podIdentity matches the name that istiod expects in the certificates of a Service's Pods. A translation gives them no account.
+var podIdentity = regexp.MustCompile(`^\{exact: "spiffe://[^"]*/sa/"\}$`)
+
+// dropSideEffects drops the settings that only follow from a gateway's first or last route, or a Service's first or last Pod.
+func (report *Report) dropSideEffects() {
+	hasNoRoutes := map[string]bool{} // the virtual hosts that have none on one side
+	for _, r := range report.Other {
+		for _, c := range r.Changes {
+			if c.Field == "name" && strings.Contains(c.Old+c.New, "blackhole:") {
+				hasNoRoutes[r.Name] = true
+			}
+		}
+	}
+	report.Results = slices.DeleteFunc(report.Results, func(r *Result) bool {
+		if r.Same() {
+			return false
+		}
+		r.Changes = slices.DeleteFunc(r.Changes, func(c diff.Change) bool {
+			if strings.Contains(c.OldPath+c.NewPath, ".match_subject_alt_names[") {
+				return podIdentity.MatchString(c.Old + c.New) // and the other side is unset
+			}
+			return hasNoRoutes[r.Name] && c.Field == "include_request_attempt_count"
 		})
 		return r.Same()
 	})

@@ -15,6 +15,7 @@ import (
 const (
 	checkLoads    = "your proxies accept this configuration; edsctl validate gives the details"
 	checkCapacity = "the hosts that gain traffic can serve it"
+	checkKeys     = checkCapacity + ", and that sessions and caches survive the move of their hash keys"
 )
 
 // judgeTraffic returns the largest shift of the possible locality modes and the reasons of each, those of that shift first.
@@ -73,6 +74,9 @@ func (r *Result) trafficReasons(t *diff.Traffic, moved float64, maxShift *float6
 	case maxShift == nil:
 		if r.destinations != "" {
 			shift.Message += ": " + r.destinations
+		}
+		if t.KeysMoved != nil && !r.unhashed {
+			return append(reasons, shift.forReview(checkKeys))
 		}
 		return append(reasons, shift.forReview(checkCapacity))
 	case tooLarge:
