@@ -41,7 +41,11 @@ func (c *cluster) explain(o *Object, k statusCondition) Problem {
 			}
 		}
 	}
-	p := o.problem(ruleGatewayCondition, diag.Error, at, "istiod reports %s: %s", k.Reason, oneLine(k.Message))
+	parts := strings.Split(oneLine(k.Message), "; ")
+	if k.Parent != "" && k.Type == "Accepted" { // there is a part for each listener, in random order
+		slices.Sort(parts)
+	}
+	p := o.problem(ruleGatewayCondition, diag.Error, at, "istiod reports %s: %s", k.Reason, strings.Join(slices.Compact(parts), "; "))
 	lacksService := k.Reason == "BackendNotFound" || strings.HasPrefix(k.Message, "parent service")
 	elsewhere := ""
 	if lacksService && target.IsValid() {

@@ -168,3 +168,12 @@ func TestProgramsAreNotManifests(t *testing.T) {
 		}
 	}
 }
+
+func TestConditionOfSeveralListeners(t *testing.T) {
+	_, translation := translateFor(t, edge(), manifest(t, "a.yaml", apiGateway, httpRoute))
+	c := translation.cluster
+	k := statusCondition{Type: "Accepted", Reason: "NotAllowedByListeners", Parent: "edge", Message: "b; a; b"}
+	if got, want := c.explain(c.object("HTTPRoute", "shop/cart"), k).Message, "istiod reports NotAllowedByListeners: a; b"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
