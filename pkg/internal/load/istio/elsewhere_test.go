@@ -117,6 +117,8 @@ func TestFindReleases(t *testing.T) {
 	}{
 		{"main.tf", terraform, []string{"istio-system/monitoring", "data/", "/vault"}},
 		{"up.sh", script, []string{"metrics/vmks", "shop/", "/db"}},
+		{"up.bash", strings.ReplaceAll(script, "\n", "\r\n"), []string{"metrics/vmks", "shop/", "/db"}},
+		{"crlf.tf", strings.ReplaceAll(terraform, "\n", "\r\n"), []string{"istio-system/monitoring", "data/", "/vault"}},
 		{"README.md", script, nil},
 		{"helmfile.yaml", "releases: [{name: db, namespace: data}]", []string{"data/db"}},
 		{"a/kube-prom-values.yml", "", []string{"/kube-prom"}},

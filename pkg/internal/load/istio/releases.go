@@ -106,7 +106,8 @@ func terraformReleases(file, text string) []Release {
 
 func scriptReleases(file, text string) []Release {
 	var found []Release
-	for _, command := range helmCommand().FindAllString(strings.ReplaceAll(text, "\\\n", " "), -1) {
+	joined := strings.NewReplacer("\\\n", " ", "\\\r\n", " ").Replace(text)
+	for _, command := range helmCommand().FindAllString(joined, -1) {
 		found = append(found, Release{firstGroup(helmName(), command), firstGroup(helmNamespace(), command), file})
 	}
 	return found
