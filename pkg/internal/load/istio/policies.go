@@ -85,7 +85,8 @@ func (c *Comparison) policyChanges() []Unreflected {
 		}
 		for _, policy := range c.after.cluster.policies {
 			if effect := policyEffect(policy, was, now, c.after.cluster.rootNamespace()); effect != "" {
-				text := fmt.Sprintf("%s changes %s %s, and security policies are not translated", now.source, effect, policy.withPlace())
+				text := fmt.Sprintf("%s changes %s %s, and security policies are not translated",
+					now.source, effect, policy.withPlace())
 				out = append(out, Unreflected{now.source.place(now.source.Node, false), text})
 				break
 			}

@@ -9,12 +9,12 @@ func (outputs Outputs) Unrendered(files []string) []string {
 		return nil
 	}
 	catalog := outputs[0].uses.catalog
-	isUsed := func(b *bundle) bool { return !b.isChart() && outputs.Use(b.kustomization) }
+	isUsedBase := func(b *bundle) bool { return !b.isChart() && !b.isComponent && outputs.Use(b.kustomization) }
 	var dependent, whole []*bundle
 	for _, b := range catalog.all() {
 		switch {
 		case b.isChart():
-		case b.isComponent, slices.ContainsFunc(withIncluded(b), func(inner *bundle) bool { return !inner.isComponent && isUsed(inner) }):
+		case b.isComponent, slices.ContainsFunc(withIncluded(b), isUsedBase):
 			dependent = append(dependent, b)
 		default:
 			whole = append(whole, b)
