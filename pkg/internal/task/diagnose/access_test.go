@@ -46,6 +46,32 @@ func TestLoggedShares(t *testing.T) {
 			name: "cluster in an extra column", files: shared.withLog(sentTo(1, 200, " web"), sentTo(2, 200, " web")), cluster: "web",
 			causes: []string{"warning uneven-load web"},
 		},
+		{
+			name: "drops reach no host", files: toWeb(dropping("50", heavy, host(2))).withLog(weighted), notes: []string{"!sampling"},
+			causes: []string{"requests_fail dropped web"},
+		},
+		{
+			name: "no host is usable now", notes: []string{"the configuration has no usable host"},
+			files:  toWeb(cluster("web", noPanic, object(hosts(host(1, unhealthy), host(2, unhealthy))))).withLog(even),
+			causes: []string{"requests_fail no-usable-host web"},
+		},
+		{
+			name: "one host", notes: []string{"!not tested"},
+			files: toWeb(cluster("web", "lb_policy: MAGLEV", object(hosts(host(1))))).withLog(sentTo(1, 9, "")),
+		},
+		{
+			name: "no request reached a host", files: web.withLog(logged(0, 9, "503 UO")), notes: []string{"!sampling"},
+			causes: []string{"requests_fail response-flag web"},
+		},
+		{
+			name: "a name, and only a log without clusters", files: logOf(endedAt("192.0.2.1:80", 9, "503 UF")), cluster: "web",
+			causes: []string{"requests_fail response-flag shop"},
+		},
+		{name: "a host, and only a log", files: logOf(even), endpoint: "address=192.0.2.1"},
+		{
+			name: "the worst host first", files: logOf(endedAt("192.0.2.1:80", 4, "503 UF"), endedAt("192.0.2.2:80", 5, "503 UF")),
+			causes: []string{"requests_fail response-flag shop | 192.0.2.2:80=5 requests with status 503\na.log:1: 192.0.2.1:80=4"},
+		},
 		{name: "another cluster", files: web.withLog(logged(0, 1, "503 UF - api")), cluster: "web", notes: []string{"no request that the question"}},
 		{name: "another route", files: web.withLog(logged(0, 1, "503 UF - api")), route: "shop/", notes: []string{"no request that the question"}},
 		{name: "this route", files: web.withLog(logged(0, 1, "503 UF")), route: "shop/", causes: []string{"requests_fail response-flag web"}},
@@ -99,7 +125,7 @@ func TestCancelledRequests(t *testing.T) {
 	cancelled := func(n int) string { return sentTo(1, 100-n, "") + endedAt(first, n, "0 DC") }
 	var r rig
 	none := counters{}
-	atFirst := givenUp.plus(count("1: rq_total=1; 2: rq_total=-1"))
+	refusedStream := count("in: d_rq_total=1 d_rq_rx_reset=1")
 	runScenarios(t, []scenario{
 		{name: "a few logged", files: logOf(cancelled(4))},
 		{name: "many logged", files: logOf(cancelled(24)), causes: []string{"warning response-flag shop | 24 of 100 | lose interest"}},
@@ -116,12 +142,30 @@ func TestCancelledRequests(t *testing.T) {
 			name: "refused streams logged", files: logOf(sentTo(1, 90, ""), endedAt("-", 10, "0 DR")),
 			causes: []string{"requests_fail response-flag shop | refused its headers"},
 		},
-		r.observed("refused streams", none, among(10, count("in: d_rq_total=1 d_rq_rx_reset=1")), "requests_fail unexplained in | 10 of 100"),
+		r.observed("refused streams", none, among(10, refusedStream), "requests_fail unexplained in | 10 of 100"),
 		r.observed("a request arrives as streams close", streaming.times(9), good.times(30).plus(count("in: d_rq_total=1 d_rq_rx_reset=5 d_rq_active=-4"))),
-		r.observed("a few", none, among(4, atFirst)),
-		r.observed("many", none, among(24, atFirst), "warning no-response web | gave up 24 of 100 | lose interest"),
-		r.observed("a quarter", none, among(25, atFirst), "requests_fail no-response web | 25 of 100"),
+		r.observed("a few", none, among(4, cancelledAtFirst)),
+		r.observed("many", none, among(24, cancelledAtFirst), "warning no-response web | gave up 24 of 100 | lose interest"),
+		r.observed("just enough for a warning", none, among(5, cancelledAtFirst), "warning no-response web | gave up 5 of 100"),
+		r.observed("half of a host's", none, good.times(50).plus(givenUp.times(3), goodAtSecond.times(3)),
+			"requests_fail no-response web | 3 of 56 | "+second),
+		r.observed("less than half of a host's", none, good.times(50).plus(givenUp.times(3), goodAtSecond.times(4)),
+			"warning no-response web | gave up 3 of 57"),
+		r.observed("errors do not make a host silent", none, among(30, erring).plus(cancelledAtFirst.times(10)),
+			"requests_fail host-failing web | 30 of 110", "warning no-response web | gave up 10 of 110"),
+		r.observed("two refused streams", none, among(2, refusedStream)),
+		r.observed("three refused streams", none, among(3, refusedStream), "warning unexplained in | 3 of 100"),
+		r.observed("two of four streams", none, good.plus(refusedStream).times(2), "requests_fail unexplained in | 2 of 4"),
+		r.observed("new requests as streams are cancelled", none, good.plus(count("in: d_rq_rx_reset=1"), waiting).times(10)),
+		withOther.observed("new requests beside those given up elsewhere", none, among(10, waiting).plus(givenUp.ofOther().times(30)),
+			"requests_fail no-response other | 30 of 30"),
+		r.lifetime("saved pages", among(10, cancelledAtFirst), "warning no-response web | 10 of 100").withNotes("counters are totals"),
+		{
+			name: "streams reset by clients logged", files: logOf(sentTo(1, 90, ""), endedAt(first, 10, "0 DR")),
+			causes: []string{"warning response-flag shop | 10 of 100 | lose interest"},
+		},
+		r.observed("a quarter", none, among(25, cancelledAtFirst), "requests_fail no-response web | 25 of 100"),
 		r.observed("a silent host", none, among(10, givenUp), "requests_fail no-response web | 10 of 100 | "+second),
-		r.observed("not added to failures", none, among(4, atFirst).plus(erring.times(3)), "warning host-errors web | 3 of 103"),
+		r.observed("not added to failures", none, among(4, cancelledAtFirst).plus(erring.times(3)), "warning host-errors web | 3 of 103"),
 	})
 }

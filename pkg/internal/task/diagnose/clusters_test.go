@@ -95,6 +95,15 @@ func TestClusters(t *testing.T) {
 			causes: []string{"requests_fail no-hosts | give a member", "warning no-hosts a"},
 		},
 		{
+			name: "the same by its name", files: toWeb(aggregate("web", "a"), emptyCluster("a")), cluster: "web",
+			causes: []string{"requests_fail no-hosts | give a member", "warning no-hosts a"},
+		},
+		{name: "Istio's black hole", files: bootstrap("", web, emptyCluster("BlackHoleCluster"))},
+		{
+			name: "the black hole by its name", files: toWeb(web, emptyCluster("BlackHoleCluster")), cluster: "BlackHoleCluster",
+			causes: []string{"warning no-hosts BlackHoleCluster"},
+		},
+		{
 			name: "hosts found at run time", cluster: "web", gaps: []string{"finds at run time: kubectl logs -n shop web-1 >"},
 			files:     toWeb("{name: web, type: ORIGINAL_DST, lb_policy: CLUSTER_PROVIDED}"),
 			container: "-n shop web-1",
@@ -104,6 +113,26 @@ func TestClusters(t *testing.T) {
 			files: toWeb(clusterOf("xds", host(1)), "{name: web, type: EDS, eds_cluster_config: {eds_config: "+restSource("xds")+"}}").
 				plus(node),
 		},
+	})
+}
+
+// A cluster is judged by the share of its own requests that fail, however few of the route's it gets.
+func TestClusterInASplit(t *testing.T) {
+	tenth := func(name, web string, causes ...string) scenario {
+		return scenario{name: name, files: proxy(routes(splitTo("web", 10)), clusterOf("a", host(9)), web), route: "shop/", causes: causes}
+	}
+	spilling := cluster("web", "", zone("a", hosts(host(1), host(3, unhealthy))), zone("b", "priority: 1", hosts(host(2))))
+	const keepalive = "upstream_connection_options: {tcp_keepalive: {keepalive_time: 60000}}"
+	runScenarios(t, []scenario{
+		tenth("panic", clusterOf("web", host(1), host(2, unhealthy), host(3, unhealthy), host(4, unhealthy)),
+			"requests_fail panic web | 75% of its requests"),
+		tenth("no usable host", cluster("web", noPanic, object(hosts(host(1, unhealthy)))),
+			"requests_fail no-usable-host web | 100% of the requests to | health_status is UNHEALTHY; it gets 10%"),
+		tenth("drops", dropping("30", host(1)), "requests_fail dropped web | drops 30%"),
+		tenth("spillover", spilling, "warning health-status web", "warning spillover web | 30% of"),
+		tenth("share of a lower priority", spilling, "share spillover web | gets 3% | priority 1 has 30%").aboutHost("address=192.0.2.2"),
+		tenth("keepalive", cluster("web", keepalive, object(hosts(host(1)))), "requests_fail socket-option web"),
+		{name: "missing, with a weight of 0", files: proxy(routes(splitTo("gone", 0)), clusterOf("a", host(9))), route: "shop/"},
 	})
 }
 
@@ -125,6 +154,18 @@ func TestHosts(t *testing.T) {
 		flagged("/degraded_active_hc", failedCheck+"degraded"),
 		flagged("/failed_outlier_check", "warning ejected web | has ejected"),
 		flagged("/failed_eds_health", "warning health-status web | health_status is UNHEALTHY"),
+		flagged("/pending_dynamic_removal", "not_applied pending-removal web | ignore_health_on_host_removal"),
+		flagged("/failed_active_hc/pending_dynamic_removal", failedCheck+"check failed"),
+		{
+			name:   "nothing spills from a priority without hosts",
+			files:  toWeb(cluster("web", "", zone("a"), zone("b", "priority: 1", hosts(host(1), host(2), host(3, unhealthy))))),
+			causes: []string{"warning health-status web | 192.0.2.3:80"},
+		},
+		{
+			name:   "a priority without hosts is no evidence",
+			files:  toWeb(cluster("web", "", zone("a"), zone("b", "priority: 1", hosts(host(1, unhealthy))))),
+			causes: []string{"requests_fail panic web | priority 1= | !priority 0="},
+		},
 		{
 			name: "hosts are grouped by their state",
 			files: toWeb(clusterOf("web", host(1), host(2), host(3),
@@ -152,7 +193,8 @@ func TestEvidenceIsBounded(t *testing.T) {
 	for n := 1; n <= 25; n++ {
 		endpoints = append(endpoints, host(n, unhealthy), host(100+n))
 	}
-	s := scenario{files: toWeb(clusterOf("web", endpoints...))}
+	config := toWeb(clusterOf("web", endpoints...))["envoy.yaml"]
+	s := scenario{files: files{"a.yaml": config, "b.yaml": config}}
 	report, err := s.ask(t)
 	must(t, err)
 	if len(report.Causes) != 1 {

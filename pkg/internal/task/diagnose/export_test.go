@@ -6,12 +6,12 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/read/hoststatus"
 )
 
-// ObservationOf returns two readings, two seconds apart, of the pages "stats.txt" and "clusters.txt".
+// ObservationOf returns two readings, about two seconds apart, of the pages "stats.txt" and "clusters.txt".
 func ObservationOf(before, after map[string]string) (*Observation, error) {
 	var readings []reading
 	for i, pages := range []map[string]string{before, after} {
 		r := newReading([]byte(pages["stats.txt"]))
-		r.taken = time.Unix(int64(2*i), 0)
+		r.taken = time.UnixMilli(int64(2004 * i))
 		if text := pages["clusters.txt"]; text != "" {
 			hosts, err := hoststatus.Parse([]byte(text))
 			if err != nil {

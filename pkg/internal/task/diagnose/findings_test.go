@@ -43,6 +43,11 @@ func TestFindings(t *testing.T) {
 			files:  toWeb(cluster("web", "circuit_breakers: {thresholds: [{max_requests: 0}]}", object(hosts(host(1))))),
 			causes: []string{`requests_fail circuit-breaker-zero web | "web" | !rejects`},
 		},
+		{
+			name: "a rejected cluster fails its whole update", cluster: "web", causes: []string{"not_applied endpoint-not-ip a"},
+			files: files{"cds.yaml": "resources: " + list(
+				withType("config.cluster.v3.Cluster", web), withType("config.cluster.v3.Cluster", clusterOf("a", namedHost)))},
+		},
 		{name: "warning", files: toWeb(web, unusedWeights), causes: []string{"warning locality-weight-ignored a"}},
 		{name: "warning about another cluster", files: toWeb(web, unusedWeights), cluster: "web", notes: []string{"1 cause about other"}},
 		{
@@ -88,6 +93,10 @@ func TestDoubts(t *testing.T) {
 		{
 			name: "cluster without a name", files: bootstrap("", "{load_assignment: "+assignment("web", object(hosts(host(1))))+"}"),
 			causes: []string{"possible cluster-constraint web | excerpt"}, gaps: []string{excerpt},
+		},
+		{
+			name: "a cluster without a name beside others", causes: []string{"requests_fail cluster-constraint web | !excerpt"},
+			files: bootstrap("", clusterOf("a", host(2)), "{load_assignment: "+assignment("web", object(hosts(host(1))))+"}"),
 		},
 		{
 			name: "misspelt field", files: toWeb(cluster("web", "conect_timeout: 1s", object(hosts(host(1))))),

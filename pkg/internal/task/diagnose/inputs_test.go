@@ -56,6 +56,20 @@ func clusterOf(name string, endpoints ...string) string {
 	return cluster(name, "", object(hosts(endpoints...)))
 }
 
+func dropPolicy(percent string) string {
+	return "policy: {drop_overloads: [{category: lb, drop_percentage: {numerator: " + percent + "}}]}"
+}
+
+// withPolicy adds a field to the assignment of a static cluster.
+func withPolicy(cluster, policy string) string {
+	return strings.Replace(cluster, "cluster_name:", policy+", cluster_name:", 1)
+}
+
+// dropping returns the cluster "web", which drops a percentage of its requests.
+func dropping(percent string, endpoints ...string) string {
+	return withPolicy(clusterOf("web", endpoints...), dropPolicy(percent))
+}
+
 func emptyCluster(name string) string { return cluster(name, "") }
 
 func aggregate(name string, members ...string) string {
@@ -65,6 +79,12 @@ func aggregate(name string, members ...string) string {
 
 func routeTo(prefix, cluster string, fields ...string) string {
 	return object("match: {prefix: "+prefix+"}", "route: "+object(append(fields, "cluster: "+cluster)...))
+}
+
+// splitTo returns a route that sends a percentage of all requests to a cluster, and the rest to "a".
+func splitTo(cluster string, percent int) string {
+	const format = "{match: {prefix: /}, route: {weighted_clusters: {clusters: [{name: a, weight: %d}, {name: %s, weight: %d}]}}}"
+	return fmt.Sprintf(format, 100-percent, cluster, percent)
 }
 
 // routes returns a route configuration for the host "shop". Like one from RDS, it may name clusters that do not exist.

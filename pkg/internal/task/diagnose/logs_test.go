@@ -131,6 +131,14 @@ func TestLoggedEvents(t *testing.T) {
 			causes: []string{`requests_fail not-received LDS | lacks "greeter" | has not sent it`},
 		},
 		{
+			name: "gRPC closes its stream", notes: []string{"ended without an error"},
+			files: logOf(grpcEntry(0, "ADS stream closed: rpc error: code = Canceled desc = context canceled")),
+		},
+		{
+			name: "gRPC loses its stream", causes: []string{"not_applied disconnected | status 14"},
+			files: logOf(grpcEntry(0, "ADS stream closed: rpc error: code = Unavailable desc = connection refused")),
+		},
+		{
 			name: "gRPC long ago", files: logOf(grpcEntry(0, lacks+"refused"), grpcEntry(301, "ADS stream closed: EOF")),
 			causes: []string{"possible not-received LDS | : refused"}, gaps: []string{"csds://"},
 		},
@@ -167,6 +175,9 @@ func TestHostEvents(t *testing.T) {
 			causes: []string{"requests_fail response-flag web | may be that the DNS query", "possible dns-failed a.test | Timeout"},
 		},
 		{name: "long ago", files: logOf(noHost, entry(301, "Deprecated")), causes: []string{"warning no-usable-host web"}},
+		{name: "still ejected", files: logOf(entry(0, ejected)), causes: []string{`warning ejected web | in cluster "web"` + "\n | !was returned"}},
+		{name: "a file does not show the present", files: toWeb(clusterOf("web", host(1))).withLog(noHost), causes: []string{"requests_fail no-usable-host web"}},
+		rig{}.lifetime("the pages of a proxy do", good, "warning no-usable-host web").withLog(noHost),
 		{name: "unnamed", files: logOf(entry(0, "no healthy host")), causes: []string{"possible no-usable-host"}, gaps: []string{"which cluster"}},
 		{name: "another cluster", files: logOf(noHost), cluster: "api"},
 		{name: "no records", files: logOf(entry(0, "dns resolution without records for a.test")), causes: []string{"warning dns-failed a.test | family"}},

@@ -30,6 +30,8 @@ func TestWholeRoutes(t *testing.T) {
 			name: "all of another route", files: proxy(routes(split("api", "", ""), routeTo("/", "api")), web, empty),
 			causes: []string{"requests_fail no-hosts api | !it gets"},
 		},
+		rig{routes: []string{split("api", "", "")}, eds: []string{"api"}}.
+			lifetime("an assignment that has not arrived", neverSent("cluster.api"), "requests_fail not-received api | it gets 10%"),
 		{
 			name: "placeholder", files: proxy(routes(split("invalid-backend-cluster", "", "")), web),
 			causes: []string{"requests_fail cluster-missing invalid-backend-cluster | Envoy Gateway writes | 10% | backendRefs | !define"},

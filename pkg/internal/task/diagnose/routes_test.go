@@ -1,6 +1,7 @@
 package diagnose_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/edsctl/edsctl/pkg/internal/task/diagnose"
@@ -84,6 +85,12 @@ func TestRoutes(t *testing.T) {
 		{name: "failing listener", files: twoListeners, route: "shop/", listener: "b", causes: []string{"requests_fail no-hosts api"}},
 		{name: "unknown listener", files: twoListeners, route: "shop/", listener: "c", err: `unknown listener "c"`, usage: true},
 		{name: "no listener", files: bootstrap("", web), route: "shop/", err: "no listener for the request"},
+		{name: "no listener to name", files: bootstrap("", web), route: "shop/", listener: "a", err: "no listener for the request"},
+		{
+			name: "no filter chain", route: "shop/", causes: []string{"requests_fail request-refused | filter chain | !before they reach"},
+			files: bootstrap(strings.Replace(listener("in", 80, routes(routeTo("/", "web"))),
+				"{filters:", "{filter_chain_match: {destination_port: 443}, filters:", 1), web),
+		},
 		{
 			name: "page without listeners", files: hostsPage("healthy"), route: "shop/",
 			gaps: append(hostsPageGaps, "the input shows no listener"),
@@ -140,6 +147,19 @@ func TestFilters(t *testing.T) {
 				clusterOf("web", host(1)), emptyCluster("auth")),
 			causes: []string{"possible no-hosts auth"},
 		},
+		{
+			name: "the stricter of two filters", causes: []string{`requests_fail no-hosts auth | filter "f" | refuses requests`},
+			files: through(strings.Replace(filter("ext_authz.v3.ExtAuthz", service("auth"), "failure_mode_allow: true"), "name: f", "name: g", 1) +
+				", " + filter("ext_authz.v3.ExtAuthz", service("auth"))),
+		},
+		{
+			name: "a cluster that the filter does not call", causes: []string{"requests_fail no-hosts web | !calls the cluster"},
+			files: bootstrap(listener("in", 80, routes(routeTo("/", "web")), filter("ext_authz.v3.ExtAuthz", service("auth"))),
+				emptyCluster("web"), clusterOf("auth", host(1))),
+		},
+		rig{eds: []string{"auth"}, filters: []string{filter("ext_authz.v3.ExtAuthz", service("auth"))}}.
+			lifetime("a service whose assignment has not arrived", neverSent("cluster.auth"),
+				"requests_fail not-received auth | refuses requests if that fails | filter=in > f"),
 		{name: "rate limit that fails open", files: limit(), causes: []string{"warning no-hosts auth"}, gaps: unsure},
 		{name: "rate limit that fails closed", files: limit("failure_mode_deny: true"), causes: []string{"possible no-hosts auth"}},
 	})

@@ -9,18 +9,26 @@ import (
 // withType adds a type to an object that another function has written.
 func withType(name, object string) string { return typed(name, object[1:len(object)-1]) }
 
+// clustersDump returns the section of a config dump that has the clusters.
+func clustersDump(active, warming []string) string {
+	entries := func(clusters []string) string {
+		var out []string
+		for _, c := range clusters {
+			out = append(out, "{cluster: "+withType("config.cluster.v3.Cluster", c)+"}")
+		}
+		return list(out...)
+	}
+	return typed("admin.v3.ClustersConfigDump", "static_clusters: "+entries(active), "dynamic_warming_clusters: "+entries(warming))
+}
+
 // pages returns the config dump and the statistics of a connected proxy. listener may be empty.
 func pages(listener string, clusters ...string) files {
 	var listeners []string
 	if listener != "" {
 		listeners = append(listeners, "{listener: "+withType("config.listener.v3.Listener", listener)+"}")
 	}
-	for i, c := range clusters {
-		clusters[i] = "{cluster: " + withType("config.cluster.v3.Cluster", c) + "}"
-	}
 	dump := "configs: " + list(
-		typed("admin.v3.ClustersConfigDump", "static_clusters: "+list(clusters...)),
-		typed("admin.v3.ListenersConfigDump", "static_listeners: "+list(listeners...)))
+		clustersDump(clusters, nil), typed("admin.v3.ListenersConfigDump", "static_listeners: "+list(listeners...)))
 	return files{"config_dump.yaml": dump, "stats.txt": "control_plane.connected_state: 1\nserver.live: 1\nserver.state: 0\n"}
 }
 
@@ -48,6 +56,17 @@ func TestRunningProxy(t *testing.T) {
 			name: "shadowed route", files: pages(in(routeTo("/", "web"), routeTo("/a", "web")), web), gaps: gaps,
 			causes: []string{"warning route-shadowed main | routes[1]"},
 		},
+		{
+			name: "routes come before hosts", gaps: gaps,
+			files:  pages(in(routeTo("/", "web"), routeTo("/a", "web")), clusterOf("web", host(1), host(2, unhealthy))),
+			causes: []string{"warning route-shadowed main", "warning health-status web"},
+		},
+		{
+			name: "a standby that nothing can activate", endpoint: "zone=b", gaps: gaps,
+			files:  pages(direct, cluster("web", "", zone("a", hosts(host(1))), zone("b", "priority: 1", hosts(host(2))))),
+			causes: []string{"share standby-priority web", "warning priority-without-health-source web"},
+		},
+		{name: "a dump without endpoints", files: pages(direct, edsCluster("web")), gaps: []string{"statistics are missing", "ADMIN/clusters", "the endpoints of web"}},
 		{name: "a setting without effect is no cause", files: pages(direct, unusedWeights), gaps: gaps},
 		{
 			name: "unless the question is about shares", files: pages(direct, unusedWeights), endpoint: "zone=a", gaps: gaps,

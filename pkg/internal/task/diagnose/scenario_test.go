@@ -13,6 +13,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
+	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/diagnose"
 	"github.com/edsctl/edsctl/pkg/selector"
@@ -32,6 +33,7 @@ type scenario struct {
 	clients                            []diag.Client // Envoy by default
 	versionKnown                       bool
 	container                          string
+	mesh                               *istio.Options
 
 	// causes have the form "EFFECT CODE SUBJECT | TEXT | ...". Each text is a part of the message, evidence or fix; one that
 	// begins with "!" must be absent.
@@ -66,7 +68,7 @@ func (s *scenario) ask(t *testing.T) (*diagnose.Report, error) {
 		must(t, err)
 		q.Endpoints = &endpoints
 	}
-	config := workspace.Config{ReadOnly: true}
+	config := workspace.Config{ReadOnly: true, Istio: s.mesh}
 	config.Profile.Validation.Clients = []diag.Client{diag.Envoy}
 	if s.clients != nil {
 		config.Profile.Validation.Clients = s.clients

@@ -73,6 +73,40 @@ func TestShares(t *testing.T) {
 			causes: []string{"share locality-weight web | gets none | weight 0", "warning locality-weight-missing web"},
 		},
 		{
+			name: "the first locality", files: localities(weight("1")), endpoint: first,
+			causes: []string{"share locality-weight web | gets 90% | weight 9"},
+		},
+		{
+			name: "the weight of the only locality decides nothing", endpoint: first,
+			files:  toWeb(cluster("web", "common_lb_config: {locality_weighted_lb_config: {}}", zone("a", weight("9"), hosts(host(1), host(2))))),
+			causes: []string{"share even-share web | gets 50%"},
+		},
+		{
+			name: "nor does that of an unhealthy host", endpoint: second,
+			files:  toWeb(clusterOf("web", host(1, unhealthy, weight("5")), host(2), host(3))),
+			causes: []string{"share even-share web | gets 50%"},
+		},
+		{
+			name: "groups are ordered by the share of one host", endpoint: all,
+			files:  toWeb(clusterOf("web", host(1, weight("1")), host(2, weight("2")), host(3, weight("1")), host(4, weight("1")))),
+			causes: []string{"share host-weight web | weight is 1", "share host-weight web | weight is 2"},
+		},
+		{
+			name: "drops are no spillover", files: toWeb(dropping("20", host(1), host(2))), endpoint: first,
+			causes: []string{"requests_fail dropped web", "share even-share web | gets 40%"},
+		},
+		{
+			name: "after a locality without hosts", endpoint: second,
+			files:  toWeb(cluster("web", "", zone("a"), zone("b", hosts(host(1, weight("3")), host(2))))),
+			causes: []string{"share host-weight web | gets 25%"},
+		},
+		{
+			name: "a route that selects no subset", endpoint: first,
+			files: toWeb(cluster("web", "lb_subset_config: {subset_selectors: [{keys: [version]}]}",
+				object(hosts(host(1, "metadata: {filter_metadata: {envoy.lb: {version: v1}}}"))))),
+			causes: []string{"requests_fail subset web | no metadata_match", "share subset web | gets none | !192.0.2.1:80=0%"},
+		},
+		{
 			name: "ring hash", files: toWeb(cluster("web", "lb_policy: RING_HASH", pair)), endpoint: first,
 			causes: []string{"share hash web | policy=ring_hash"},
 		},

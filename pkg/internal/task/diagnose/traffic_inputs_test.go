@@ -81,7 +81,25 @@ var (
 	streaming   = waiting.plus(count("in: d_rq_completed=1; web: u_rq_completed=1"))
 	retried     = good.plus(count("web: u_rq_pending_failure_eject=1 u_rq_retry=1 u_rq_retry_success=1;" +
 		"2: cx_total=1 cx_connect_fail=1 rq_error=1"))
+
+	goodAtSecond     = good.plus(count("1: rq_total=-1 rq_success=-1; 2: rq_total=1 rq_success=1"))
+	cancelledAtFirst = givenUp.plus(count("1: rq_total=1; 2: rq_total=-1"))
+	cutOff           = good.plus(count("in: d_rq_tx_reset=1 d_rq_rx_reset=1; web: u_cx_destroy_remote_with_active_rq=1"))
+	denied           = local4xx.plus(count("in: rbac.denied=1"))
 )
+
+// ofOther moves the counters of "web" and of its second host to the cluster "other".
+func (c counters) ofOther() counters {
+	rename := strings.NewReplacer("cluster.web.", "cluster.other.", "web::192.0.2.2:", "other::192.0.2.9:")
+	out := count("cluster.other: u_cx_http1_total=1")
+	for name, n := range c {
+		out[rename.Replace(name)] = n
+	}
+	return out
+}
+
+// withOther routes the prefix /o to the cluster "other", which has one host.
+var withOther = rig{clusters: []string{clusterOf("other", host(9))}, routes: []string{routeTo("/o", "other"), routeTo("/", "web")}}
 
 const reached = "web: u_rq_total=1; 2: rq_total=1 rq_error=1"
 
@@ -130,6 +148,22 @@ type rig struct {
 	settings string // of "web"
 	clusters []string
 	flags    map[int]string
+
+	listeners []string // from lds; if not nil, they replace the listener "in"
+	eds       []string // the names of EDS clusters without hosts
+	warming   []string // clusters
+	secrets   []string // the names of those that have not arrived
+	complete  bool     // the dump has a bootstrap, so a cluster that it lacks does not exist
+}
+
+// lds returns the entry of a listener in a config dump. state is "active" or "warming".
+func lds(state, listener string, fields ...string) string {
+	name, _, _ := strings.Cut(listener[1:], ",")
+	return object(append(fields, name, state+"_state: {listener: "+withType("config.listener.v3.Listener", listener)+"}")...)
+}
+
+func edsCluster(name string, fields ...string) string {
+	return object(append([]string{"name: " + name, "type: EDS", "eds_cluster_config: {eds_config: {ads: {}}}"}, fields...)...)
 }
 
 func (r rig) pages(c counters) files {
@@ -140,12 +174,31 @@ func (r rig) pages(c counters) files {
 	if !slices.ContainsFunc(clusters, func(c string) bool { return strings.HasPrefix(c, "{name: web,") }) {
 		clusters = append(clusters, cluster("web", r.settings, object(hosts(host(1), host(2)))))
 	}
-	all := pages(listener("in", 80, routes(r.routes...), r.filters...), clusters...)
-	dump, err := yaml.YAMLToJSON([]byte(all["config_dump.yaml"]))
+	if r.listeners == nil {
+		r.listeners = []string{lds("active", listener("in", 80, routes(r.routes...), r.filters...))}
+	}
+	all := c.saved(r.flags)
+	for _, name := range r.eds {
+		clusters = append(clusters, edsCluster(name))
+		all["clusters.txt"] += name + "::added_via_api::true\n"
+	}
+	var secrets []string
+	for _, name := range r.secrets {
+		secrets = append(secrets, "{name: "+name+", version_info: uninitialized}")
+	}
+	sections := []string{
+		clustersDump(clusters, r.warming),
+		typed("admin.v3.ListenersConfigDump", "dynamic_listeners: "+list(r.listeners...)),
+		typed("admin.v3.SecretsConfigDump", "dynamic_warming_secrets: "+list(secrets...)),
+	}
+	if r.complete {
+		const ads = "dynamic_resources: {ads_config: {api_type: GRPC}}"
+		sections = append(sections, typed("admin.v3.BootstrapConfigDump", "bootstrap: "+object(node, ads)))
+	}
+	dump, err := yaml.YAMLToJSON([]byte("configs: " + list(sections...)))
 	if err != nil {
 		panic(err)
 	}
-	all = c.saved(r.flags)
 	all["config_dump.json"] = string(dump)
 	return all
 }
@@ -169,6 +222,46 @@ func (s scenario) withGaps(gaps ...string) scenario {
 
 func (s scenario) withNotes(notes ...string) scenario {
 	s.notes = notes
+	return s
+}
+
+// hiding leaves out the lines of /stats and /clusters that have any of the parts.
+func (s scenario) hiding(parts ...string) scenario {
+	hide := func(all files) files {
+		all = maps.Clone(all)
+		for _, name := range []string{"stats.txt", "clusters.txt"} {
+			if text, ok := all[name]; ok {
+				all[name] = strings.Join(slices.DeleteFunc(strings.SplitAfter(text, "\n"), func(line string) bool {
+					return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(line, part) })
+				}), "")
+			}
+		}
+		return all
+	}
+	s.files = hide(s.files)
+	s.before = hide(s.before)
+	return s
+}
+
+// statsOnly returns the scenario of a saved /stats page after some requests.
+func statsOnly(name string, requests counters, causes ...string) scenario {
+	page := quiet.plus(requests, count("cluster_manager: warming_clusters=0")).saved(nil)["stats.txt"]
+	return scenario{name: name, files: files{"stats.txt": page}, causes: causes, gaps: []string{"ADMIN/config_dump", "ADMIN/clusters"}}
+}
+
+func (s scenario) withLog(lines ...string) scenario {
+	s.files = s.files.withLog(lines...)
+	return s
+}
+
+func (s scenario) withFile(name, text string) scenario {
+	s.files = maps.Clone(s.files)
+	s.files[name] = text
+	return s
+}
+
+func (s scenario) aboutHost(selector string) scenario {
+	s.endpoint = selector
 	return s
 }
 

@@ -14,7 +14,7 @@ func TestThePresentCounts(t *testing.T) {
 	var r rig
 	none := counters{}
 	runScenarios(t, []scenario{
-		r.observed("all is well", none, among(50, notFound)).withNotes("handled 100 requests in the last 2 s, and none failed"),
+		r.observed("all is well", none, among(50, notFound)).withNotes("the proxy handled 100 requests in the last 2 s, and none failed"),
 		r.observed("idle", good, none).withGaps("finished no request in the last 2 s"),
 		r.observed("at the threshold", none, among(5, erring),
 			`requests_fail host-failing web | 5 of 100 requests to cluster "web" failed in the last 2 s, because 192.0.2.2:80 answered | `+
@@ -68,9 +68,7 @@ func TestReasons(t *testing.T) {
 		"500 after a retry": {
 			erring.plus(count("web: u_rq_pending_failure_eject=1 u_rq_retry=1")), byHost + "answered with a 5xx",
 		},
-		"cut off": {
-			good.plus(count("in: d_rq_tx_reset=1 d_rq_rx_reset=1; web: u_cx_destroy_remote_with_active_rq=1")), byHost + "a host closed",
-		},
+		"cut off": {cutOff, byHost + "a host closed"},
 		"gRPC status": {
 			count("in: d_rq_total=1 d_rq_completed=1; web: u_rq_completed=1 u_cx_http2_total=1;" + reached), byHost + "192.0.2.2:80 answered",
 		},
@@ -184,6 +182,19 @@ func TestRequestsThatWait(t *testing.T) {
 		r.observed("one among many", waiting, good.times(100)),
 		r.observed("they have only just arrived", counters{}, among(9, waiting)),
 		r.observed("streams", streaming.times(50), good.times(30)),
+		r.observed("the host finishes others", waiting.times(10), among(2, erring), "warning host-errors web | 2 of 100"),
+		withOther.observed("streams beside a silent cluster", streaming.times(10).plus(waiting.ofOther().times(10)), good.times(30),
+			"possible no-response other | and 10 to").withGaps("will get a response"),
+		r.observed("streams of a cluster without statistics", streaming.times(50), good.times(30)).hiding("cluster."),
+		r.observed("the same beside cancelled requests", streaming.times(50), good.times(30).plus(cancelledAtFirst.times(2))).
+			hiding("cluster."),
+
+		// Without statistics, it takes a host that has answered before, and three more requests that wait.
+		r.observed("they pile up on a host", goodAtSecond.plus(waiting), waiting.times(3), "possible no-response web | and 4 to").
+			hiding("cluster.", "http.").withGaps("will get a response"),
+		r.observed("too few pile up", goodAtSecond.plus(waiting), waiting.times(2)).
+			hiding("cluster.", "http.").withGaps("finished no request"),
+		r.observed("TCP connections pile up", waiting, waiting.times(3)).hiding("cluster.", "http.").withGaps("finished no request"),
 	})
 }
 
@@ -199,11 +210,15 @@ func TestPredictionsMeetTraffic(t *testing.T) {
 		second := strings.Replace(host(2), "endpoint: {", "endpoint: {"+endpoint, 1)
 		return rig{flags: map[int]string{2: failedCheck}, clusters: []string{cluster("web", check(kind), object(hosts(host(1), second)))}}
 	}
-	drops := rig{clusters: []string{strings.Replace(clusterOf("web", host(1), host(2)), "cluster_name: web",
-		"cluster_name: web, policy: {drop_overloads: [{category: lb, drop_percentage: {numerator: 30}}]}", 1)}}
+	drops := rig{clusters: []string{dropping("30", host(1), host(2))}}
+	served := "cluster_name: web\nendpoints: " + list(object(hosts(host(1), host(2)))) + "\n" + dropPolicy("30")
+	failedChecks := func(all, unheard int) counters {
+		return count(fmt.Sprintf("web: health_check.failure=%d health_check.network_failure=%d", all, unheard))
+	}
 	none := counters{}
 	runScenarios(t, []scenario{
 		panics.observed("panic hurts", none, among(50, refused), "requests_fail panic web | 50 of 100 requests | 2 s: cluster | !but none"),
+		panics.observed("panic hurts in two ways", none, among(20, refused).plus(erring.times(30)), "requests_fail panic web | 50 of 130"),
 		panics.observed("panic works", none, good.times(20), "warning panic web | but none of its 20 requests"),
 		panics.observed("too few to tell", none, good.times(19), "requests_fail panic web | (path /ready, Host web, on port 80) failed\n | !secret"),
 		panics.lifetime("it may have just begun", good.times(1000), "requests_fail panic web"),
@@ -221,6 +236,19 @@ func TestPredictionsMeetTraffic(t *testing.T) {
 		oneDown("grpc_health_check: {service_name: cart}", "health_check_config: {hostname: own}, ").
 			lifetime("gRPC check", count("web: health_check.failure=4 health_check.network_failure=0"),
 				`warning health-check-failed web | service "cart", authority own, on port 80) | answered, but`),
+		rig{clusters: []string{dropping("0", host(1), host(2))}}.lifetime("a drop of 0%", none),
+		rig{clusters: append(drops.clusters, clusterOf("a", host(9))), routes: []string{splitTo("web", 0)}}.
+			lifetime("drops of a cluster that gets no requests", none).about("shop/", ""),
+		rig{}.observed("a drop in a file that is not in effect", none, good.times(100), "warning dropped web | eds.yaml | but none of its 100").
+			withFile("eds.yaml", served),
+		rig{}.observed("a drop in a file that is in effect", none, among(30, dropped),
+			"requests_fail dropped web | 30 of 100", "requests_fail dropped web | eds.yaml | !but none").withFile("eds.yaml", served),
+		oneDown("tcp_health_check: {}", "health_check_config: {address: {socket_address: {address: 192.0.2.7, port_value: 81}}}, ").
+			lifetime("another address", none, "warning health-check-failed web | (TCP on port 81 of 192.0.2.7)"),
+		oneDown("http_health_check: {path: /}", "").observed("the host has begun to answer", failedChecks(9, 9), good.plus(failedChecks(2, 0)),
+			"warning health-check-failed web | answered, but | clusters.txt:0: web::192.0.2.2:80::health_flags"),
+		oneDown("http_health_check: {path: /}", "").observed("no check in the window", failedChecks(9, 9), good,
+			"warning health-check-failed web | did not answer"),
 		oneDown("tcp_health_check: {}", "").
 			lifetime("TCP check", count("web: health_check.failure=4 health_check.network_failure=1"),
 				"warning health-check-failed web | (TCP on port 80) | 1 of the cluster's 4"),
@@ -237,31 +265,32 @@ func TestWhoseFailuresCount(t *testing.T) {
 		return count("cluster.other: membership_total=1 u_cx_http1_total=1 u_rq_total=0").
 			plus(count("cluster.other: u_rq_completed=1 u_rq_5xx=1 u_rq_503=1 u_rq_pending_failure_eject=1; other::192.0.2.9:80::: cx_connect_fail=1").times(n))
 	}
-	withOther := []string{clusterOf("other", host(9))}
 	authz := func(more string) rig {
 		service := "grpc_service: {envoy_grpc: {cluster_name: other}}" + more
-		return rig{clusters: withOther, filters: []string{filter("ext_authz.v3.ExtAuthz", service)}}
+		return rig{clusters: withOther.clusters, filters: []string{filter("ext_authz.v3.ExtAuthz", service)}}
 	}
-	two := rig{clusters: withOther, routes: []string{routeTo("/o", "other"), routeTo("/", "web")}}
 	oneSmallCluster := good.times(1000).plus(other(10), local5xx.times(10))
-	denied := among(30, local4xx.plus(count("in: rbac.denied=1")))
 	none := counters{}
 	runScenarios(t, []scenario{
-		rig{clusters: withOther}.observed("a mirror", none, good.times(50).plus(other(50)), "warning host-errors other"),
-		rig{clusters: withOther}.observed("a route that is not shown", none, other(50).plus(local5xx.times(50)), "requests_fail host-failing other"),
-		rig{clusters: withOther}.observed("a mirror beside aborts", none, other(50).plus(local5xx.times(50), count("in: fault.aborts_injected=50")),
+		rig{clusters: withOther.clusters}.observed("a mirror", none, good.times(50).plus(other(50)), "warning host-errors other"),
+		rig{clusters: withOther.clusters}.observed("a route that is not shown", none, other(50).plus(local5xx.times(50)), "requests_fail host-failing other"),
+		rig{clusters: withOther.clusters}.observed("a mirror beside aborts", none, other(50).plus(local5xx.times(50), count("in: fault.aborts_injected=50")),
 			"requests_fail dropped in", "warning host-errors other"),
+		rig{clusters: withOther.clusters}.observed("clients see half of its failures", none, other(50).plus(local5xx.times(25)),
+			"requests_fail host-failing other"),
+		rig{clusters: withOther.clusters}.observed("clients see fewer", none, other(50).plus(local5xx.times(24)),
+			"requests_fail unexplained in | 24 of 24", "warning host-errors other"),
 		authz("").observed("a filter that fails closed", none, other(50).plus(local4xx.times(50), count("in: ext_authz.error=50")),
 			"requests_fail host-failing other | ext_authz.error=+50"),
 		authz(", failure_mode_allow: true").observed("one that fails open", none, good.times(50).plus(other(50)), "warning host-errors other").
 			withGaps("these filters"),
-		two.observed("a small cluster", none, oneSmallCluster, "requests_fail host-failing other | 10 of 10"),
-		two.observed("another name", none, oneSmallCluster).about("", "web").withNotes("handled 1000 requests to these clusters"),
-		two.observed("another route", none, oneSmallCluster).about("shop/", ""),
-		two.observed("its route", none, oneSmallCluster, "requests_fail host-failing other").about("shop/o", ""),
-		two.observed("its listener", none, denied, "requests_fail access-denied in").about("shop/", ""),
-		two.observed("not the cluster's fault", none, denied).about("", "web"),
-		two.observed("the routes of others", none, among(30, local4xx.plus(count("in: no_route=1")))).about("shop/", ""),
+		withOther.observed("a small cluster", none, oneSmallCluster, "requests_fail host-failing other | 10 of 10"),
+		withOther.observed("another name", none, oneSmallCluster).about("", "web").withNotes("handled 1000 requests to these clusters"),
+		withOther.observed("another route", none, oneSmallCluster).about("shop/", ""),
+		withOther.observed("its route", none, oneSmallCluster, "requests_fail host-failing other").about("shop/o", ""),
+		withOther.observed("its listener", none, among(30, denied), "requests_fail access-denied in").about("shop/", ""),
+		withOther.observed("not the cluster's fault", none, among(30, denied)).about("", "web"),
+		withOther.observed("the routes of others", none, among(30, local4xx.plus(count("in: no_route=1")))).about("shop/", ""),
 		rig{clusters: []string{aggregate("all", "web")}, routes: []string{routeTo("/", "all")}}.observed("an aggregate cluster", none,
 			local5xx.plus(count("cluster.all: u_rq_completed=1 u_rq_5xx=1 u_rq_503=1; web: u_rq_pending_failure_eject=1; 2: cx_connect_fail=1")).times(30),
 			"requests_fail host-failing all | 30 of 30 | no connection to 192.0.2.2:80"),
@@ -308,6 +337,18 @@ func TestHiddenStatistics(t *testing.T) {
 		istio("retries hide it", among(30, retried), series(200, "-", 100), "warning host-errors "+name+" | 30 requests | 192.0.2.2:80"),
 		istio("flags", among(30, refused), series(200, "-", 90)+series(503, "UF,URX", 10), fails+" | 10 of 100 | no connection to 192.0.2.2:80 could"),
 		istio("no flag", among(30, erring), series(404, "-", 70)+series(500, "-", 30), fails+" | 30 of 100 | 5xx status"),
+		istio("two flags of one reason", good.times(94), series(200, "-", 94)+series(503, "UC", 3)+series(503, "UR", 3),
+			fails+" | 6 of 100 | with status 503 and flags UC=+3"),
+		istio("a service without a cluster", counters{}, strings.ReplaceAll(series(503, "UH", 7), "web", "api"),
+			`requests_fail no-usable-host api.shop.svc.cluster.local | 7 of 7 requests to service "api.shop`),
+		istio("counted by the cluster too", counters{},
+			series(503, "UH", 7)+count("cluster." + name + ": u_rq_completed=7 u_rq_5xx=7 u_cx_none_healthy=7").saved(nil)["stats.txt"],
+			"requests_fail no-usable-host "+name+" | 7 of 7"),
+		istio("only denials are counted", good.times(30), "http.in.rbac.denied: 0\n").withGaps("reach no host"),
+		plain("errors and refusals", among(10, refused).plus(erring.times(20)),
+			"requests_fail host-failing web | 20 of 120 | answered", "requests_fail host-failing web | 10 of 120 | no connection"),
+		plain("cancelled requests are no errors", among(10, refused).plus(givenUp.times(10)),
+			"requests_fail host-failing web | 10 of 110 | no connection"),
 		istio("no host", counters{}, series(503, "UH", 7), "requests_fail no-usable-host "+name+" | 7 of 7"),
 		istio("unknown flag", counters{}, series(503, "LR", 7), "requests_fail unexplained "+name),
 		istio("a route's 502", counters{}, series(502, "-", 7), fails+" | or a route"),
