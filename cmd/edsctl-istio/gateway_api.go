@@ -132,9 +132,7 @@ func complaints(index int, written any) ([]condition, error) {
 		for _, c := range p.Conditions {
 			bad := metav1.ConditionFalse
 			switch c.Type {
-			case "Accepted":
-				c.Message = sortClauses(c.Message)
-			case "ResolvedRefs":
+			case "Accepted", "ResolvedRefs":
 			case "Conflicted":
 				bad = metav1.ConditionTrue
 			default: // Programmed, for example, waits for an address
@@ -146,11 +144,4 @@ func complaints(index int, written any) ([]condition, error) {
 		}
 	}
 	return found, nil
-}
-
-// sortClauses makes a message repeatable. istiod joins the complaints of a Gateway's listeners in random order.
-func sortClauses(message string) string {
-	clauses := strings.Split(message, "; ")
-	slices.Sort(clauses)
-	return strings.Join(clauses, "; ")
 }

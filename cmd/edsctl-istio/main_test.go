@@ -121,23 +121,6 @@ func TestConditions(t *testing.T) {
 	}
 }
 
-func TestConditionOfSeveralListeners(t *testing.T) {
-	const api = gatewayAPIGroup + "/v1"
-	var listeners, want []string
-	for _, name := range []string{"a", "b", "c", "d"} {
-		listeners = append(listeners, fmt.Sprintf(`{"name": %q, "hostname": "%[1]s.example", "protocol": "HTTP", "port": 80}`, name))
-		want = append(want, fmt.Sprintf(`no hostnames matched parent hostname "%s.example"`, name))
-	}
-	slices.Reverse(listeners)
-	rep := mustTranslate(t, request{Objects: []object{
-		newObject(api, "Gateway", "shop", "edge", `"spec": {"gatewayClassName": "istio", "listeners": [`+strings.Join(listeners, ",")+`]}`),
-		newObject(api, "GRPCRoute", "shop", "cart", `"spec": {"parentRefs": [{"name": "edge"}], "hostnames": ["other.example"]}`),
-	}})
-	if got := rep.Conditions; len(got) != 1 || got[0].Message != strings.Join(want, "; ") {
-		t.Errorf("got the conditions %+v", got)
-	}
-}
-
 func TestDiscoverySelectors(t *testing.T) {
 	rep := mustTranslate(t, request{
 		Mesh: "discoverySelectors: [{matchLabels: {mesh: 'on'}}]",
