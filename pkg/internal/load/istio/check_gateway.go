@@ -47,19 +47,16 @@ func (c *cluster) explain(o *Object, k statusCondition) Problem {
 	}
 	p := o.problem(ruleGatewayCondition, diag.Error, at, "istiod reports %s: %s", k.Reason, strings.Join(slices.Compact(parts), "; "))
 	lacksService := k.Reason == "BackendNotFound" || strings.HasPrefix(k.Message, "parent service")
-	elsewhere := ""
-	if lacksService && target.IsValid() {
-		elsewhere = c.definedElsewhere(o.hostOf(target))
-	}
 	hostnames := strings.Join(k8s.Texts(k8s.Child(o.spec(), "hostnames")), " ")
 	switch namespace := c.byKey[objectKey{"Namespace", "", o.Namespace}]; {
 	case variable.MatchString(k.Message), k.Reason == "NoMatchingListenerHostname" && variable.MatchString(hostnames):
 		p.Severity = diag.Info
 		p.Message += "; this was not checked with the values of the variables"
 		p.Hint = "use --render with a command that substitutes them"
-	case elsewhere != "":
+	case lacksService && target.IsValid() && !c.isMistaken(o.hostOf(target)):
 		p.Severity = diag.Info
-		p.Message += "; not checked, because " + elsewhere
+		p.Message += "; it is not in the input and was not checked"
+		p.Hint = "this is a mistake unless a chart, an operator or other files define it"
 	case lacksService:
 		p.Severity = diag.Warning
 		p.Hint = "correct the name, or add the Service to the input if it is defined elsewhere"

@@ -126,9 +126,9 @@ func (c *checker) reportNoService(o *Object, host document.Node, hidden []meshSe
 		c.report(o.problem(ruleNotVisible, diag.Info, host, "%s for the caller, from which a Sidecar or an exportTo hides %s", effect, name))
 		return
 	}
-	if why := c.cluster.definedElsewhere(strings.TrimSuffix(name, ".")); why != "" {
-		c.report(o.problem(ruleHostUnknown, diag.Info, host, "%s is not in the input and was not checked; %s", name, why).
-			withHint("if it does not exist, %s", effect))
+	if !c.cluster.isMistaken(strings.TrimSuffix(name, ".")) {
+		c.report(o.problem(ruleHostUnknown, diag.Info, host, "%s is not in the input and was not checked", name).
+			withHint("unless a chart, an operator or other files define it, %s", effect))
 		return
 	}
 	p := o.problem(ruleHostUnknown, diag.Warning, host, "no Service or ServiceEntry in the input has the host %s, so %s", name, effect)

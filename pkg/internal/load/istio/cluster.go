@@ -23,10 +23,8 @@ type cluster struct {
 	namespace string // of the objects that name none
 	policies  []*Object
 
-	kustomized    map[string]string // the namespace by file; see kustomizedNamespaces
-	releases      []Release
+	kustomized    map[string]string  // the namespace by file; see kustomizedNamespaces
 	configMaps    map[objectKey]bool // those of the input, which istiod is not given
-	operated      []*Object          // see hasOperator
 	guessed       []string           // the namespaces that objects got because the rules look for them there
 	unsubstituted []*Object          // left out because of their variables
 
@@ -43,8 +41,8 @@ type cluster struct {
 
 	// partial is set if templates were left out, so that workloads may be missing.
 	partial bool
-	// serviceTemplate is the first of those templates that has a Service.
-	serviceTemplate string
+	// selfContained is set if the input has nothing but plain manifests.
+	selfContained bool
 
 	invalid []Problem
 	notes   diag.Notes
@@ -142,17 +140,10 @@ func apply(manifests []*Manifest, namespace string, kustomized map[string]string
 		if m.template {
 			templates = append(templates, m.File)
 		}
-		if m.hidesService {
-			c.serviceTemplate = cmp.Or(c.serviceTemplate, m.File)
-		}
 	}
 	for _, o := range inOrderOfApplication(manifests) {
 		if o.Group == groupKustomize && c.changesResources(o) {
 			kustomizations = append(kustomizations, o.manifest.File)
-		}
-		c.releases = append(c.releases, o.releases(namespace)...)
-		if o.hasOperator() {
-			c.operated = append(c.operated, o)
 		}
 		if o.Is(groupCore, "ConfigMap") {
 			c.configMaps[objectKey{o.Kind, cmp.Or(o.Namespace, namespace), o.Name}] = true

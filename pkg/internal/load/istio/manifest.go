@@ -38,7 +38,6 @@ type Manifest struct {
 	broken   *Problem // the syntax error that ended the reading
 	// mentionsMeshAPI is set if the objects that could not be read may be Istio's or a gateway's.
 	mentionsMeshAPI bool
-	hidesService    bool // a Service is among the objects that are left out of a template
 }
 
 // Complete reports whether all of the file could be read.
@@ -82,8 +81,6 @@ func MentionsMeshAPI(data []byte) bool {
 // apiVersionKey matches a text that is meant as a manifest, even if it cannot be parsed.
 var apiVersionKey = regexp.MustCompile(`(?m)^[\s{-]*"?apiVersion"?\s*:`)
 
-var serviceKind = lazyRegexp(`(?m)^kind: *["']?Service["']?\s*$`)
-
 // Scan returns the objects in a YAML or JSON text, including the items of Lists, or nil if the text is not a manifest.
 func Scan(file string, data []byte, limits document.Limits) *Manifest {
 	data = document.ToUTF8(data)
@@ -105,10 +102,6 @@ func Scan(file string, data []byte, limits document.Limits) *Manifest {
 		if !m.template {
 			m.broken = &Problem{Rule: ruleObjectInvalid, Severity: diag.Error, File: file, Span: syntax.Span, Message: syntax.Message}
 		}
-	}
-	if m.template {
-		read := slices.DeleteFunc(slices.Clone(m.Objects), func(o *Object) bool { return !o.Is(groupCore, "Service") })
-		m.hidesService = len(serviceKind().FindAll(data, -1)) > len(read)
 	}
 	if len(m.Objects) == 0 && !m.template && m.broken == nil {
 		return nil

@@ -32,7 +32,7 @@ func (p *Pair) OutsideClusters() []string {
 	return slices.DeleteFunc(slices.Compact(names), func(name string) bool {
 		d, ok := parseDestination(name)
 		exists := p.was.digests[origin{place: name}] != ""
-		return !ok || exists || p.New.translation.cluster.definedElsewhere(d.host) == ""
+		return !ok || exists || p.New.translation.cluster.isMistaken(d.host)
 	})
 }
 

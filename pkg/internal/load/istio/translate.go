@@ -30,8 +30,8 @@ type Options struct {
 	Zones []simulate.LocalityID
 	// Env has NAME=VALUE settings of istiod's feature variables.
 	Env []string
-	// Releases are those that the files other than the manifests show.
-	Releases []Release
+	// OnlyManifests says that the input has no other files, such as scripts or Helm values, and is not one of several parts.
+	OnlyManifests bool
 }
 
 // defaultNamespace is that of the objects that name none, unless something suggests another.
@@ -140,7 +140,7 @@ func ExplainNoObjects(manifests []*Manifest) diag.Notes {
 // namespaces of the manifests' objects.
 func Translate(ctx context.Context, manifests []*Manifest, o *Options) (*Translation, error) {
 	c := o.apply(manifests)
-	c.releases = append(c.releases, o.Releases...)
+	c.selfContained = o.OnlyManifests && arePlain(manifests)
 	zones := c.localities()
 	if len(o.Zones) > 0 {
 		zones = resolveZones(o.Zones, zones)

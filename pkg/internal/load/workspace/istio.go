@@ -91,12 +91,10 @@ func (w *Workspace) scanManifest(f *File) {
 func (w *Workspace) loadWithMesh(ctx context.Context, inputs []*input.File) ([]*File, Mesh) {
 	files := w.readAll(ctx, inputs)
 	var manifests []*istio.Manifest
-	var releases []istio.Release
 	for _, f := range files {
 		if f.manifest != nil {
 			manifests = append(manifests, f.manifest)
 		}
-		releases = append(releases, f.releases...)
 	}
 	manifests, leftOut := w.withoutUnrendered(manifests)
 	mesh := Mesh{compared: w.config.Compared}
@@ -106,7 +104,7 @@ func (w *Workspace) loadWithMesh(ctx context.Context, inputs []*input.File) ([]*
 		mesh.Notes = istio.ExplainNoObjects(manifests)
 	default:
 		options := *w.config.Istio
-		options.Releases = releases
+		options.OnlyManifests = len(manifests) == len(files) && len(w.config.Renderings) == 0
 		mesh.Translation, mesh.err = istio.Translate(ctx, manifests, &options)
 		if mesh.err != nil {
 			files = append(files, &File{File: &eds.File{Name: "edsctl-istio"}, Err: mesh.err})

@@ -41,7 +41,6 @@ type File struct {
 	notes    diag.Notes // about text that was ignored
 
 	manifest *istio.Manifest // nil unless the file has Kubernetes objects that matter
-	releases []istio.Release // that a file which is no manifest shows
 	sidecar  *istio.Sidecar  // set if the file is what istiod generated for it
 	stats    []byte          // the text of a /stats page, until Link has given it to its proxy
 }
@@ -125,9 +124,6 @@ func (w *Workspace) readAll(ctx context.Context, inputs []*input.File) []*File {
 	parallel.For(len(inputs), 0, func(i int) {
 		f := w.Read(ctx, inputs[i])
 		w.scanManifest(f)
-		if w.config.Istio != nil {
-			f.releases = istio.FindReleases(f.Name, f.Data)
-		}
 		if f.Skipped && len(f.Configs) == 0 { // most files of a repository: do not keep them in memory
 			f.Data, f.original, f.Docs, f.Embedded = nil, nil, nil, nil
 		}

@@ -31,15 +31,17 @@ func shopOptions() *istio.Options {
 	return &istio.Options{Companion: istiodReply(""), Workloads: []istio.Workload{{Namespace: "shop"}}}
 }
 
-func TestTerraformExplainsAMissingService(t *testing.T) {
-	enterRepository(t, map[string]string{
-		"rule.yaml": "{apiVersion: networking.istio.io/v1, kind: DestinationRule, metadata: {name: a}, spec: {host: grafana}}",
-		"main.tf":   "resource \"helm_release\" \"a\" {\n  namespace = \"shop\"\n}\n",
-	})
-	mesh := loadRepository(t, Config{Istio: shopOptions()})
-	problems := mesh.check()
-	if len(problems) != 1 || !strings.HasSuffix(problems[0].Message, "a Helm chart in namespace shop may create it") {
-		t.Errorf("got %+v", problems)
+func TestOtherFilesMayCreateAService(t *testing.T) {
+	const objects = `{apiVersion: v1, kind: List, items: [
+  {apiVersion: networking.istio.io/v1, kind: DestinationRule, metadata: {name: a}, spec: {host: grafana}},
+  {apiVersion: v1, kind: Service, metadata: {name: cart}, spec: {selector: {app: cart}, ports: [{port: 80}]}},
+  {apiVersion: apps/v1, kind: Deployment, metadata: {name: cart}, spec: {template: {metadata: {labels: {app: cart}}}}}]}`
+	for other, want := range map[string]string{"README.md": "warning", "main.tf": "info", "values.yaml": "info"} {
+		enterRepository(t, map[string]string{"a.yaml": objects, other: "a: b"})
+		mesh := loadRepository(t, Config{Istio: shopOptions()})
+		if problems := mesh.check(); len(problems) != 1 || problems[0].Severity.String() != want {
+			t.Errorf("beside %s: got %+v, want %s", other, problems, want)
+		}
 	}
 }
 
