@@ -23,6 +23,26 @@ type Endpoint struct {
 	Deviates  bool    `json:"deviates"` // by more than sampling error
 }
 
+// Balancer is how a cluster chooses hosts.
+type Balancer struct {
+	Policy  string
+	Hashes  bool
+	Subsets bool
+}
+
+// Limits returns why requests cannot be tested against the predicted shares, or else what that test assumes. Both may be empty.
+func (b Balancer) Limits() (untested, assumption string) {
+	switch {
+	case b.Subsets:
+		return "the shares of subsets depend on the metadata of the requests", ""
+	case b.Hashes:
+		return "the shares of " + b.Policy + " depend on the hash keys of the requests", ""
+	case b.Policy != "round_robin" && b.Policy != "random":
+		return "", "the prediction for " + b.Policy + " assumes that all hosts are equally fast"
+	}
+	return "", ""
+}
+
 // falseAlarmRate bounds the chance that a run flags any endpoint although all predictions are right.
 const falseAlarmRate = 0.001
 

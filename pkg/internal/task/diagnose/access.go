@@ -140,11 +140,14 @@ func (d *diagnosis) observe(name string, requests []loggedRequests, a *workspace
 // predict returns each host's share of the requests that reach any, or why the shares cannot be compared with those in a log.
 func (d *diagnosis) predict(a *workspace.Assignment, logged []string) (shares map[string]float64, untested string) {
 	result, err := simulate.FromResource(a.Resource, d.Client, d.options(a.SimulationOptions(nil)))
-	switch {
-	case err != nil:
+	if err != nil {
 		return nil, err.Error()
-	case result.Subset != nil:
-		return nil, "the shares of subsets depend on the metadata of the requests"
+	}
+	balancer := observation.Balancer{Policy: result.Policy, Hashes: result.HasPick(), Subsets: result.Subset != nil}
+	untested, assumption := balancer.Limits()
+	switch {
+	case balancer.Subsets:
+		return nil, untested
 	case result.Dropped+result.Unavailable >= 1:
 		return nil, "the configuration has no usable host"
 	}
@@ -160,10 +163,8 @@ func (d *diagnosis) predict(a *workspace.Assignment, logged []string) (shares ma
 			return nil, fmt.Sprintf("the configuration does not have the logged host %s, so the two are from different times or proxies", address)
 		}
 	}
-	if result.HasPick() {
-		untested = "the shares of " + result.Policy + " depend on the hash keys of the requests"
-	} else if result.Policy != "round_robin" && result.Policy != "random" {
-		d.note("the prediction for " + result.Policy + " assumes that all hosts are equally fast")
+	if assumption != "" {
+		d.note(assumption)
 	}
 	return shares, untested
 }

@@ -39,6 +39,7 @@ func TestLoggedShares(t *testing.T) {
 		},
 		{name: "another host", files: web.withLog(even, sentTo(3, 1, " web")), notes: []string{"does not have the logged host 192.0.2.3:80"}},
 		{name: "hashed", files: balanced("MAGLEV").withLog(even), notes: []string{"depend on the hash keys"}},
+		{name: "subsets", files: subsets("v1").withLog(even), notes: []string{"depend on the metadata"}},
 		{name: "least request", files: balanced("LEAST_REQUEST").withLog(weighted), notes: []string{"equally fast"}},
 		{name: "hosts of two clusters", files: shared.withLog(weighted), notes: []string{"no single cluster"}},
 		{name: "the same, narrowed", files: shared.withLog(weighted), cluster: "web", gaps: []string{"400 logged requests whose cluster is not known"}},

@@ -61,6 +61,7 @@ func (r loggedRequests) mainFlag() string {
 // meaningOf returns the meaning of a response flag, or of a 5xx status without one.
 func meaningOf(flag string, requests []loggedRequests) flagMeaning {
 	const askAdmin = "run 'edsctl why' on the proxy's admin interface or config dump"
+	const followRoute = askAdmin + " with --route HOST/PATH"
 	detailed := reasonOfDetails(requests[0].Details)
 	if detailed != nil && every(requests, func(r loggedRequests) bool { return reasonOfDetails(r.Details) == detailed }) {
 		return flagMeaning{detailed.text, detailed.fix}
@@ -72,7 +73,7 @@ func meaningOf(flag string, requests []loggedRequests) flagMeaning {
 		}
 	case "":
 		if every(requests, func(r loggedRequests) bool { return r.Details == "via_upstream" }) {
-			return flagMeaning{"the host sent that status itself", "read the host's own log"}
+			return flagMeaning{"the host sent that status itself", fixByHostLog}
 		}
 		return flagMeaning{"the host, a filter or a direct response sent that status", "read the host's own log; %RESPONSE_CODE_DETAILS% in the log format says which it was"}
 	case refusedWithoutFlag:
@@ -84,23 +85,23 @@ func meaningOf(flag string, requests []loggedRequests) flagMeaning {
 		}
 		return flagMeaning{"Envoy refused them itself", "change the request, or the filter or limit that the evidence names"}
 	case "UH":
-		return flagMeaning{"the cluster had no healthy host", askAdmin + " to see whether its hosts are missing or unhealthy"}
+		return flagMeaning{noHealthyHost.text, askAdmin + " to see whether its hosts are missing or unhealthy"}
 	case "UF":
 		if every(requests, func(r loggedRequests) bool { return strings.Contains(r.Failure+r.Details, "TLS") }) {
-			return flagMeaning{"the TLS handshake with the host failed", "check that both sides expect TLS, and their certificates and server name"}
+			return flagMeaning{"the TLS handshake with the host failed", fixHandshake}
 		}
 		return flagMeaning{"the connection to the host failed", "check that the host listens on that address and port, that the network allows it, and that both sides agree on TLS"}
 	case "UC":
-		return flagMeaning{"the host closed the connection", "check that the host expects this protocol and TLS, and keeps idle connections longer than the cluster's idle_timeout"}
+		return flagMeaning{"the host closed the connection", hostReset.fix}
 	case "UR":
-		return flagMeaning{"the host reset the stream", "read the host's own log"}
+		return flagMeaning{"the host reset the stream", fixByHostLog}
 	case "URX":
-		return flagMeaning{"every retry or connection attempt failed", "read the host's own log"}
+		return flagMeaning{"every retry or connection attempt failed", fixByHostLog}
 	case "NR":
 		if slices.ContainsFunc(requests, func(r loggedRequests) bool { return r.Status == 503 }) { // before NC was introduced
-			return flagMeaning{"no route matched or, with status 503, the route's cluster did not exist", askAdmin + " with --route HOST/PATH"}
+			return flagMeaning{"no route matched or, with status 503, the route's cluster did not exist", followRoute}
 		}
-		return flagMeaning{"no route or filter chain matched", askAdmin + " with --route HOST/PATH"}
+		return flagMeaning{"no route or filter chain matched", followRoute}
 	case "DF":
 		return flagMeaning{"DNS resolution failed", "check that the name resolves where the proxy runs"}
 	case "RL", "RLSE":

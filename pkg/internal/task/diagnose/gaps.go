@@ -34,6 +34,10 @@ func (d *diagnosis) gap(what, command string) {
 	}
 }
 
+func (d *diagnosis) gapForEndpoints(clusters ...string) {
+	d.gap("the endpoints of "+phrase.List(clusters, phrase.Few)+", which are not in the input", saveDump)
+}
+
 // addGeneralGaps names what would settle the possible causes, and the kinds of input that are missing if there is no answer.
 func (d *diagnosis) addGeneralGaps() {
 	for _, c := range d.Causes {

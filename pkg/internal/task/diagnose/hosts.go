@@ -56,6 +56,7 @@ type explanation struct {
 // health explains why a host is not healthy. The flag is empty unless the proxy set one itself.
 func (p *part) health(h host) (x explanation, flag string) {
 	const fixCheck = "make the host pass the cluster's health_checks; an event_logger there records why they fail"
+	const fixDegraded = "make the host stop sending x-envoy-degraded"
 	s := h.status.GetHealthStatus()
 	switch {
 	case s.GetPendingActiveHc():
@@ -69,9 +70,9 @@ func (p *part) health(h host) (x explanation, flag string) {
 	case s.GetFailedOutlierCheck():
 		return explanation{ejected, "outlier detection has ejected the host after errors", "stop the host's errors, or relax outlier_detection; an ejection ends by itself"}, "failed_outlier_check"
 	case s.GetFailedActiveDegradedCheck():
-		return explanation{healthCheckFailed, "the health check reports the host as degraded", "make the host stop sending x-envoy-degraded"}, "degraded_active_hc"
+		return explanation{healthCheckFailed, "the health check reports the host as degraded", fixDegraded}, "degraded_active_hc"
 	case s.GetFailedDegradedOutlierDetection():
-		return explanation{ejected, "outlier detection has marked the host as degraded", "make the host stop sending x-envoy-degraded"}, "degraded_outlier_detection"
+		return explanation{ejected, "outlier detection has marked the host as degraded", fixDegraded}, "degraded_outlier_detection"
 	case h.status == nil && !p.resource.Shows().Has(eds.ShowsHealth):
 		return explanation{healthStatus, "the proxy reports " + h.Health + ", from the assignment, a health check or outlier detection", "pass /clusters too, whose health flags say which"}, ""
 	}

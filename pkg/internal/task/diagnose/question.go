@@ -111,7 +111,7 @@ func (w *walk) explainUnknownName(all []workspace.Assignment) error {
 	}
 	for _, f := range w.inv.Files {
 		if slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.Name == w.Name || clusterName(r) == w.Name }) {
-			w.gap("the endpoints of "+w.Name+", which are not in the input", saveDump)
+			w.gapForEndpoints(w.Name)
 			return nil
 		}
 	}

@@ -32,13 +32,22 @@ type reason struct {
 const (
 	fixHostConnection = "check the address, port and TLS settings, and that the host is listening; " +
 		"health_checks or outlier_detection would take it out of service"
-	fixHostErrors   = "read the host's own log, and check that it expects the cluster's protocol and TLS settings"
+	fixByHostLog    = "read the host's own log"
+	fixHostErrors   = fixByHostLog + ", and check that it expects the cluster's protocol and TLS settings"
 	fixOverflow     = "raise circuit_breakers; in Istio, the connectionPool of the DestinationRule"
 	fixSilentHost   = "find out what the host waits for; a route timeout and outlier_detection would limit the harm"
 	fixRateLimit    = "raise the limit, or have the clients send less"
 	fixOverload     = "give the proxy more resources, or raise the thresholds of overload_manager"
 	fixLongResponse = "raise the route's timeout, which covers the whole response; a stream needs timeout: 0s"
 	fixByLog        = "pass an access log too, whose response flags and %RESPONSE_CODE_DETAILS% say why"
+	fixHandshake    = "check that both sides expect TLS, and their certificates and server name"
+	fixRBAC         = "allow them in its policies; in Istio, in an AuthorizationPolicy"
+)
+
+// The texts that an HTTP filter and a network filter share.
+const (
+	deniedByRBAC  = "an RBAC filter denied them"
+	overRateLimit = "a rate limit refused them"
 )
 
 // The statistics from which totals are derived. Those of clusters come first.
@@ -138,7 +147,7 @@ var (
 		fix: "remove policy.drop_overloads from the assignment if it is still there; " + dropsNeedEndpointChange,
 	}
 	hostAnswered = &reason{
-		explained: inPanic, code: hostFailing, text: "HOST answered with a 5xx status", fix: "read the host's own log",
+		explained: inPanic, code: hostFailing, text: "HOST answered with a 5xx status", fix: fixByHostLog,
 		blame: hostCounts.errors, hostStat: hostErrorCount,
 	}
 	serviceAnswered = &reason{
@@ -186,7 +195,7 @@ var reasons = []*reason{
 		scope: ofCluster, flags: "UF", status: 503, explained: inPanic,
 		stats: []string{"ssl.connection_error", "ssl.fail_verify_error", "ssl.fail_verify_san", "ssl.fail_verify_cert_hash"},
 		code:  hostFailing, text: "the TLS handshake with HOST failed",
-		fix:   "check that both sides expect TLS, and their certificates and server name",
+		fix:   fixHandshake,
 		blame: hostCounts.unconnected, hostStat: hostRefusals,
 	},
 	{
@@ -224,7 +233,7 @@ var reasons = []*reason{
 	},
 	{
 		scope: ofManager, stats: []string{"rbac.denied"}, detail: "rbac_access_denied", status: 403,
-		code: accessDenied, text: "an RBAC filter denied them", fix: "allow them in its policies; in Istio, in an AuthorizationPolicy",
+		code: accessDenied, text: deniedByRBAC, fix: fixRBAC,
 	},
 	keysUnavailable, tokenDenied,
 	{
@@ -278,7 +287,7 @@ var reasons = []*reason{
 	directError,
 	{
 		scope: ofFilter, stats: []string{"http_local_rate_limit.enforced"}, flags: "RL RLSE", status: 429,
-		code: rateLimited, text: "a rate limit refused them", fix: fixRateLimit,
+		code: rateLimited, text: overRateLimit, fix: fixRateLimit,
 	},
 
 	{
@@ -304,10 +313,10 @@ var reasons = []*reason{
 		scope: ofFilter, stats: []string{"limited_connections"},
 		code: overloaded, text: "a connection limit refused them", fix: "raise max_connections of the filter",
 	},
-	{scope: ofFilter, stats: []string{"rate_limited"}, code: rateLimited, text: "a rate limit refused them", fix: fixRateLimit},
+	{scope: ofFilter, stats: []string{"rate_limited"}, code: rateLimited, text: overRateLimit, fix: fixRateLimit},
 	{
 		scope: ofFilter, stats: []string{"rbac.denied"},
-		code: accessDenied, text: "an RBAC filter denied them", fix: "allow them in its policies; in Istio, in an AuthorizationPolicy",
+		code: accessDenied, text: deniedByRBAC, fix: fixRBAC,
 	},
 }
 

@@ -245,6 +245,6 @@ func (w *walk) summarize() {
 	}
 	if len(w.endpointsMissing) > 0 {
 		w.Unchecked = slices.DeleteFunc(w.Unchecked, func(g Gap) bool { return g.What == endpointsNotDumped })
-		w.gap("the endpoints of "+phrase.List(slices.Sorted(maps.Keys(w.endpointsMissing)), phrase.Few)+", which are not in the input", saveDump)
+		w.gapForEndpoints(slices.Sorted(maps.Keys(w.endpointsMissing))...)
 	}
 }

@@ -86,17 +86,17 @@ func observeCluster(before, after *snapshot, c *cluster) *observation.Cluster {
 	for _, note := range result.Notes {
 		before.note(note, c.name)
 	}
+	balancer := observation.Balancer{Policy: result.Policy, Hashes: result.HasPick(), Subsets: result.Subset != nil}
+	untested, assumption := balancer.Limits()
 	switch {
 	case reset:
 		out.Untested = "counters were reset; requests are counted from the reset"
 	case before.clusters[c.name] != c:
 		out.Untested = "the cluster, its endpoints or their health changed between the samples"
-	case result.HasPick():
-		out.Untested = "the shares of " + result.Policy + " depend on the hash keys of the requests"
-	case result.Subset != nil:
-		out.Untested = "the shares of subsets depend on the metadata of the requests"
-	case result.Policy != "round_robin" && result.Policy != "random":
-		before.note("the prediction for "+result.Policy+" assumes that all endpoints are equally fast", c.name)
+	case untested != "":
+		out.Untested = untested
+	case assumption != "":
+		before.note(assumption, c.name)
 	}
 	shares := sharesByAddress(result)
 	for _, address := range slices.Sorted(maps.Keys(shares)) {
