@@ -59,7 +59,10 @@ func TestCallersInAMesh(t *testing.T) {
 	runScenarios(t, []scenario{
 		{name: "every caller", files: rule, mesh: istiod(emptyCluster("bank"), shop), causes: []string{"requests_fail no-hosts bank"}},
 		{name: "the caller that knows the host", files: rule, mesh: istiod(emptyCluster("bank"), shop), route: "shop/"},
-		{name: "no caller knows it", files: rule, mesh: istiod(bank, shop), route: "other/", causes: []string{"requests_fail no-route | bank | !of shop"}},
+		{
+			name: "no caller knows it", files: rule, mesh: istiod(bank, shop), route: "other/",
+			causes: []string{"requests_fail no-route | bank | !of shop"},
+		},
 		{
 			name: "sidecars are Envoys", files: rule, mesh: istiod(clusterOf("bank", host(1, unhealthy)), shop), clients: diag.Clients[:],
 			causes: []string{"requests_fail panic bank | !with Envoy"},
@@ -69,7 +72,10 @@ func TestCallersInAMesh(t *testing.T) {
 			name: "an invalid object", files: rule, mesh: istiod(bank, shop, "refused: [{index: OBJECT, message: bad}]"),
 			causes: []string{"not_applied istio-object-invalid Sidecar shop/a"},
 		},
-		{name: "a refused route", files: route, mesh: istiod(bank, shop, condition("RefNotPermitted")), causes: []string{"requests_fail" + refusedRoute}},
+		{
+			name: "a refused route", files: route, mesh: istiod(bank, shop, condition("RefNotPermitted")),
+			causes: []string{"requests_fail" + refusedRoute},
+		},
 		{
 			name: "its Service may be elsewhere", files: route, mesh: istiod(bank, shop, condition("BackendNotFound")),
 			causes: []string{"warning" + refusedRoute},

@@ -175,8 +175,14 @@ func TestHostEvents(t *testing.T) {
 			causes: []string{"requests_fail response-flag web | may be that the DNS query", "possible dns-failed a.test | Timeout"},
 		},
 		{name: "long ago", files: logOf(noHost, entry(301, "Deprecated")), causes: []string{"warning no-usable-host web"}},
-		{name: "still ejected", files: logOf(entry(0, ejected)), causes: []string{`warning ejected web | in cluster "web"` + "\n | !was returned"}},
-		{name: "a file does not show the present", files: toWeb(clusterOf("web", host(1))).withLog(noHost), causes: []string{"requests_fail no-usable-host web"}},
+		{
+			name: "still ejected", files: logOf(entry(0, ejected)),
+			causes: []string{`warning ejected web | in cluster "web"` + "\n | !was returned"},
+		},
+		{
+			name: "a file does not show the present", files: toWeb(clusterOf("web", host(1))).withLog(noHost),
+			causes: []string{"requests_fail no-usable-host web"},
+		},
 		rig{}.lifetime("the pages of a proxy do", good, "warning no-usable-host web").withLog(noHost),
 		{name: "unnamed", files: logOf(entry(0, "no healthy host")), causes: []string{"possible no-usable-host"}, gaps: []string{"which cluster"}},
 		{name: "another cluster", files: logOf(noHost), cluster: "api"},

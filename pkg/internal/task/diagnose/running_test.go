@@ -66,7 +66,10 @@ func TestRunningProxy(t *testing.T) {
 			files:  pages(direct, cluster("web", "", zone("a", hosts(host(1))), zone("b", "priority: 1", hosts(host(2))))),
 			causes: []string{"share standby-priority web", "warning priority-without-health-source web"},
 		},
-		{name: "a dump without endpoints", files: pages(direct, edsCluster("web")), gaps: []string{"statistics are missing", "ADMIN/clusters", "the endpoints of web"}},
+		{
+			name: "a dump without endpoints", files: pages(direct, edsCluster("web")),
+			gaps: []string{"statistics are missing", "ADMIN/clusters", "the endpoints of web"},
+		},
 		{name: "a setting without effect is no cause", files: pages(direct, unusedWeights), gaps: gaps},
 		{
 			name: "unless the question is about shares", files: pages(direct, unusedWeights), endpoint: "zone=a", gaps: gaps,

@@ -273,9 +273,11 @@ func TestWhoseFailuresCount(t *testing.T) {
 	none := counters{}
 	runScenarios(t, []scenario{
 		rig{clusters: withOther.clusters}.observed("a mirror", none, good.times(50).plus(other(50)), "warning host-errors other"),
-		rig{clusters: withOther.clusters}.observed("a route that is not shown", none, other(50).plus(local5xx.times(50)), "requests_fail host-failing other"),
-		rig{clusters: withOther.clusters}.observed("a mirror beside aborts", none, other(50).plus(local5xx.times(50), count("in: fault.aborts_injected=50")),
-			"requests_fail dropped in", "warning host-errors other"),
+		rig{clusters: withOther.clusters}.
+			observed("a route that is not shown", none, other(50).plus(local5xx.times(50)), "requests_fail host-failing other"),
+		rig{clusters: withOther.clusters}.
+			observed("a mirror beside aborts", none, other(50).plus(local5xx.times(50), count("in: fault.aborts_injected=50")),
+				"requests_fail dropped in", "warning host-errors other"),
 		rig{clusters: withOther.clusters}.observed("clients see half of its failures", none, other(50).plus(local5xx.times(25)),
 			"requests_fail host-failing other"),
 		rig{clusters: withOther.clusters}.observed("clients see fewer", none, other(50).plus(local5xx.times(24)),
