@@ -92,8 +92,8 @@ generate:
 fuzz:
 	@GO='$(GO)' sh .ci/fuzz $(FUZZTIME)
 
-mutate:
-	$(GO) -C tools run ./mutate -gremlins '$(GREMLINS)' .. $(MUTATE)
+mutate: build-istio
+	PATH='$(CURDIR)/bin':"$$PATH" $(GO) -C tools run ./mutate -gremlins '$(GREMLINS)' .. $(MUTATE)
 
 bench:
 	$(GO) run ./bench $(BENCHFLAGS)

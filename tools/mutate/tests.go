@@ -20,13 +20,14 @@ type test struct {
 	binary, dir, pattern string
 	duration             time.Duration
 	affectedBy           map[int]bool // the mutants that change a value during the run
+	lastKill             *mutant
 }
 
 func (p project) enabledFile() string { return filepath.Join(p.work, "enabled") }
 func (p project) traceFile() string   { return filepath.Join(p.work, "trace") }
 
 // packageTests returns a run for each test of a package.
-func (p project) packageTests(ctx context.Context, dir string) ([]test, error) {
+func (p project) packageTests(ctx context.Context, dir string) ([]*test, error) {
 	binary, err := p.build(ctx, dir)
 	if err != nil {
 		return nil, err
@@ -46,7 +47,7 @@ func (p project) packageTests(ctx context.Context, dir string) ([]test, error) {
 }
 
 // scriptTests returns a run for each script.
-func (p project) scriptTests(ctx context.Context) ([]test, error) {
+func (p project) scriptTests(ctx context.Context) ([]*test, error) {
 	const dir = "cmd/edsctl"
 	if *maxScripts == 0 {
 		return nil, nil
@@ -73,10 +74,10 @@ func (p project) build(ctx context.Context, dir string) (string, error) {
 }
 
 // trace runs each pattern without a mutation, and returns the quickest first.
-func (p project) trace(ctx context.Context, binary, dir string, patterns []string) ([]test, error) {
-	var tests []test
+func (p project) trace(ctx context.Context, binary, dir string, patterns []string) ([]*test, error) {
+	var tests []*test
 	for _, pattern := range patterns {
-		t := test{binary: binary, dir: filepath.Join(p.root, dir), pattern: pattern, affectedBy: map[int]bool{}}
+		t := &test{binary: binary, dir: filepath.Join(p.root, dir), pattern: pattern, affectedBy: map[int]bool{}}
 		if err := errors.Join(p.enable(0), os.WriteFile(p.traceFile(), nil, 0o600)); err != nil {
 			return nil, err
 		}
@@ -98,7 +99,7 @@ func (p project) trace(ctx context.Context, binary, dir string, patterns []strin
 		}
 		tests = append(tests, t)
 	}
-	slices.SortFunc(tests, func(a, b test) int { return cmp.Compare(a.duration, b.duration) })
+	slices.SortFunc(tests, func(a, b *test) int { return cmp.Compare(a.duration, b.duration) })
 	return tests, nil
 }
 
@@ -107,19 +108,32 @@ func (p project) enable(id int) error {
 }
 
 // affectedTests returns up to limit tests that could notice a mutant.
-func affectedTests(tests []test, m *mutant, limit int) []test {
-	affected := slices.DeleteFunc(slices.Clone(tests), func(t test) bool { return !t.affectedBy[m.id] })
+func affectedTests(tests []*test, m *mutant, limit int) []*test {
+	affected := slices.DeleteFunc(slices.Clone(tests), func(t *test) bool { return !t.affectedBy[m.id] })
+	slices.SortStableFunc(affected, byPromise(m))
 	return affected[:min(limit, len(affected))]
 }
 
+// byPromise puts the tests first that have killed a mutant in the same file, beginning with the nearest.
+func byPromise(m *mutant) func(a, b *test) int {
+	nearness := func(t *test) int {
+		if t.lastKill == nil || t.lastKill.file != m.file {
+			return 0
+		}
+		return t.lastKill.id // mutants are tried in the order of their positions
+	}
+	return func(a, b *test) int { return cmp.Compare(nearness(b), nearness(a)) }
+}
+
 // kills reports whether one of the tests fails, or does not end, with a mutant.
-func (p project) kills(ctx context.Context, tests []test, m *mutant) (bool, error) {
+func (p project) kills(ctx context.Context, tests []*test, m *mutant) (bool, error) {
 	if err := p.enable(m.id); err != nil {
 		return false, err
 	}
 	for _, t := range tests {
 		_, err := t.run(ctx, 15*time.Second+5*t.duration)
 		if _, failed := errors.AsType[*exec.ExitError](err); failed {
+			t.lastKill = m
 			return true, ctx.Err()
 		} else if err != nil {
 			return false, err
@@ -128,7 +142,7 @@ func (p project) kills(ctx context.Context, tests []test, m *mutant) (bool, erro
 	return false, nil
 }
 
-func (t test) run(ctx context.Context, timeout time.Duration) ([]byte, error) {
+func (t *test) run(ctx context.Context, timeout time.Duration) ([]byte, error) {
 	cmd := exec.CommandContext(ctx, t.binary, "-test.run", t.pattern, "-test.failfast", "-test.timeout", timeout.String())
 	cmd.Dir = t.dir
 	cmd.WaitDelay = time.Second
