@@ -2,6 +2,7 @@ package impact
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -46,6 +47,37 @@ func TestConfigMaps(t *testing.T) {
 		{"backup key in front", a, configMap("name: a", entry("old.yaml", base), entry("e.yaml", stricter)), usesA, changed},
 	} {
 		if got := outcome(compareFiles(t, files{"k.yaml": c.before, "p.yaml": usesA}, files{"k.yaml": c.after, "p.yaml": c.pods})); got != c.want {
+			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
+		}
+	}
+}
+
+func TestSuccessorsOfConfigMapKeys(t *testing.T) {
+	t.Parallel()
+	with := func(name, key string) string { return configMapWith(name, files{key: tcpProxyWith()["e.yaml"]}) }
+	oneLine := func(key string) string {
+		return "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata:\n  " + key + ": '" + strings.TrimSpace(tcpProxyWith()["e.yaml"]) + "'"
+	}
+	for _, c := range []struct {
+		name, before, after string
+		want                []string
+	}{
+		{
+			"ConfigMaps renamed", with("a", "e.yaml") + with("b", "f.yaml"), with("c", "e.yaml") + with("d", "f.yaml"),
+			[]string{"e.yaml of ConfigMap a is now e.yaml of ConfigMap c", "f.yaml of ConfigMap b is now f.yaml of ConfigMap d"},
+		},
+		{
+			"keys renamed", with("a", "e.yaml") + with("b", "e.yaml"), with("a", "f.yaml") + with("b", "f.yaml"),
+			[]string{"e.yaml of ConfigMap a is now f.yaml of ConfigMap a", "e.yaml of ConfigMap b is now f.yaml of ConfigMap b"},
+		},
+		{"key on one line", oneLine("e.yaml"), oneLine("f.yaml"), []string{"e.yaml of ConfigMap a is now f.yaml of ConfigMap a"}},
+	} {
+		var got []string
+		for _, change := range changesOf(compareFiles(t, files{"k.yaml": c.before}, files{"k.yaml": c.after}).Results) {
+			move, _, _ := strings.Cut(change.Text, ",")
+			got = append(got, move)
+		}
+		if !slices.Equal(got, c.want) {
 			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
 		}
 	}

@@ -9,13 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
-	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
-	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
-	"github.com/edsctl/edsctl/pkg/simulate"
-	"github.com/edsctl/edsctl/pkg/validate"
 )
 
 type files map[string]string
@@ -31,30 +26,6 @@ func bootstrapText(t *testing.T) string {
 	data, err := os.ReadFile("testdata/envoy.yaml")
 	must(t, err)
 	return string(data)
-}
-
-// compareFiles compares two directories with the given files.
-func compareFiles(t *testing.T, before, after files) *Report {
-	t.Helper()
-	profile := workspace.Profile{Validation: validate.Options{Clients: []diag.Client{diag.Envoy}}}
-	var sides []Side
-	for _, content := range []files{before, after} {
-		dir := t.TempDir()
-		for name, text := range content {
-			must(t, os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o700))
-			must(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600))
-		}
-		ws, err := workspace.Open(t.Context(), workspace.Config{Profile: profile, Root: dir, Compared: true})
-		must(t, err)
-		inv, _ := ws.Inventory(t.Context(), []string{dir}) // a broken file is a finding
-		sides = append(sides, Side{Inventory: inv, Workspace: ws, Tree: input.Disk(nil), Whole: true})
-	}
-	report, err := Compare(sides[0], sides[1], Options{
-		Profile: profile, Routing: &simulate.Options{}, Progress: func(float64) {}, Shared: func(string) bool { return true },
-		Simulation: func(a *workspace.Assignment) *simulate.Options { return a.SimulationOptions(nil) },
-	})
-	must(t, err)
-	return report
 }
 
 func changesOf(results []*Result) (all []diff.Change) {

@@ -1,0 +1,51 @@
+package impact
+
+import "testing"
+
+func regexRoute(expression string) string {
+	return "\n            {match: {safe_regex: {regex: '" + expression + "'}}, route: {cluster: web}}, "
+}
+
+func TestProblemsThatTheOldVersionHad(t *testing.T) {
+	t.Parallel()
+	with := func(routes, more string) files {
+		f := proxyWith(routes+to("/", "cluster: web, timeout: 1s"), cluster("web", "", group("", "1")))
+		f["e.yaml"] += more
+		return f
+	}
+	large := with(regexRoute("/x{100}"), "")
+	misspelt := with("", "nodes: {}\n")
+	for _, c := range []struct {
+		name          string
+		before, after files
+		want          Level
+	}{
+		{"large expression stays", large, large.edited("1s", "2s"), Pass},
+		{"second large expression", large, with(regexRoute("/x{100}")+regexRoute("/y{100}"), ""), Review},
+		{"rejected file gets a comment", misspelt, with("", "nodes: {} # unused\n"), Pass},
+		{"rejected file is edited", misspelt, misspelt.edited("1s", "2s"), Review},
+		{"one rejection replaces another", with(regexRoute("/x(?!y)"), ""), misspelt, Fail},
+	} {
+		v := compareFiles(t, c.before, c.after).Gate(Policy{Mode: Harm})
+		if v.Level != c.want {
+			t.Errorf("%s: got %s, want %s: %+v", c.name, v.Level, c.want, v.Reasons)
+		}
+	}
+}
+
+func TestOnlyNewUnknownFieldsAreNoted(t *testing.T) {
+	t.Parallel()
+	const typo = " health_staus: DRAINING"
+	web := func(hosts ...string) files { return edsFile(assignmentOf("web", group(zoneA, hosts...))) }
+	const note = "Envoy ignores this field"
+	checkNote(t, "same field", compareFiles(t, web("1"+typo), web("1"+typo, "2")), note, false)
+	checkNote(t, "copied field", compareFiles(t, web("1"+typo), web("1"+typo, "2"+typo)), note, true)
+}
+
+func TestRejectionIsAtItsCause(t *testing.T) {
+	t.Parallel()
+	before := rdsFile("east", "west")
+	after := before.edited(`west, virtual_hosts: [{name: all, domains: ["*"], routes: [`,
+		`west, virtual_hosts: [{name: all, domains: ["*"], routes: [`+regexRoute("/x(?!y)"))
+	checkLine(t, "invalid expression", reasonOf(t, compareFiles(t, before, after), reasonRejected), "(?!y)")
+}
