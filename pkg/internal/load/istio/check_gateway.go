@@ -60,6 +60,7 @@ func (c *cluster) explain(o *Object, k statusCondition) Problem {
 	case lacksService:
 		p.Severity = diag.Warning
 		p.Hint = "correct the name, or add the Service to the input if it is defined elsewhere"
+		p = p.restingOn(c.separated(o, o.hostOf(target))...)
 	case k.Reason == "InvalidParameters" && strings.HasSuffix(k.Message, "does not exist"):
 		p.Severity = diag.Warning
 		p.Hint = "correct the name, or add the ConfigMap to the input if it is defined elsewhere"
@@ -68,6 +69,11 @@ func (c *cluster) explain(o *Object, k statusCondition) Problem {
 		p.Severity = diag.Warning
 		p.Hint = fmt.Sprintf("the listener selects namespaces by their labels; add Namespace %s to the input", o.Namespace)
 	}
+	isForbidden := k.Reason == "NotAllowedByListeners" || k.Reason == "RefNotPermitted"
+	if isForbidden && p.Severity > diag.Info && strings.Contains(k.Message, fmt.Sprintf("namespace %q", o.Namespace)) {
+		p = p.restingOn(o)
+	}
+	p.detaches = k.Type == "Accepted" && o.isRoute()
 	return p
 }
 
@@ -120,18 +126,26 @@ func (c *cluster) misnamedGateways() []Problem {
 	var problems []Problem
 	for _, o := range c.declared {
 		for _, missing := range c.audiences[o].missing {
-			var names []string
+			var meant []*Object
 			for _, gateway := range c.gateways() {
 				_, similar := diag.Nearest(missing.name, []string{gateway.Name})
 				if gateway.key().kind == missing.kind && (gateway.Name == missing.name || similar && gateway.Namespace == missing.namespace) {
-					names = append(names, gateway.Ref())
+					meant = append(meant, gateway)
 				}
 			}
-			if len(names) > 0 {
-				problems = append(problems, o.problem(ruleNotVisible, diag.Warning, missing.at,
-					"the input has no Gateway %s/%s, so no gateway gets the routes through this reference", missing.namespace, missing.name).
-					withHint("did you mean %s?", names[0]))
+			if len(meant) == 0 {
+				continue
 			}
+			p := o.problem(ruleNotVisible, diag.Warning, missing.at,
+				"the input has no Gateway %s/%s, so no gateway gets the routes through this reference", missing.namespace, missing.name).
+				withHint("did you mean %s?", meant[0].Ref())
+			if meant[0].Name == missing.name { // only the namespace differs
+				if missing.namespace == o.Namespace {
+					meant = append(meant, o)
+				}
+				p = p.restingOn(meant...)
+			}
+			problems = append(problems, p)
 		}
 	}
 	return problems

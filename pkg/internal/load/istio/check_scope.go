@@ -69,15 +69,30 @@ func (c *checker) checkMerge(rule *Object, s meshService) {
 	rules := c.rulesOf(s)
 	if winner, _ := firstPolicy(rules); winner != rule {
 		if own := k8s.LookUp(rule.spec(), "trafficPolicy"); own.Key.IsValid() {
-			c.report(rule.problem(ruleShadowed, diag.Warning, own.Key, "this trafficPolicy is ignored, because the older %s has one for the same host", winner.seenFrom(rule)).withHint(advice))
+			p := rule.problem(ruleShadowed, diag.Warning, own.Key,
+				"this trafficPolicy is ignored, because the older %s has one for the same host", winner.seenFrom(rule))
+			c.reportConflict(p.withHint(advice), winner)
 		}
 	}
 	for _, subset := range k8s.Items(k8s.Child(rule.spec(), "subsets")) {
 		name := k8s.Child(subset, "name")
 		if winner, _ := firstSubset(rules, name.Text()); winner != rule {
-			c.report(rule.problem(ruleShadowed, diag.Warning, name, "subset %q is ignored, because the older %s defines it too", name.Text(), winner.seenFrom(rule)).withHint(advice))
+			p := rule.problem(ruleShadowed, diag.Warning, name,
+				"subset %q is ignored, because the older %s defines it too", name.Text(), winner.seenFrom(rule))
+			c.reportConflict(p.withHint(advice), winner)
 		}
 	}
+}
+
+// reportConflict reports that other rules take the place of one. If they are never applied with it, it was merely not checked.
+func (c *checker) reportConflict(p Problem, winners ...*Object) {
+	isRival := func(winner *Object) bool { return winner == nil || !c.alternatives(p.File, winner.manifest.File) }
+	if c.alternatives != nil && len(winners) > 0 && !slices.ContainsFunc(winners, isRival) {
+		p.Severity = diag.Info
+		p.Message = fmt.Sprintf("this was not checked, because %s of another Kustomize overlay takes its place", winners[0].withPlace())
+		p.Hint = "use --render 'kustomize build DIR' for each overlay"
+	}
+	c.report(p)
 }
 
 // reportUnusedRule explains why istiod does not apply a rule to a service that it names.
@@ -91,9 +106,11 @@ func (c *checker) reportUnusedRule(rule *Object, host document.Node, s meshServi
 		places := slices.Compact([]string{caller, s.Namespace, c.rootNamespace})
 		c.report(rule.problem(ruleNotVisible, diag.Warning, cmp.Or(k8s.Child(rule.Node, "metadata", "namespace"), host),
 			"the caller does not see this rule in namespace %s: istiod looks for rules about %s only in %s", rule.Namespace, s.Host, strings.Join(places, ", ")).
-			withHint("move the rule to namespace %s", s.Namespace))
+			withHint("move the rule to namespace %s", s.Namespace).restingOn(rule))
 	case len(s.Rules) > 0:
-		c.report(rule.problem(ruleShadowed, diag.Warning, host, "the rule has no effect on the caller, because istiod uses only %s for %s", c.describeRival(rule, s.Rules[0]), s.Host))
+		p := rule.problem(ruleShadowed, diag.Warning, host,
+			"the rule has no effect on the caller, because istiod uses only %s for %s", c.describeRival(rule, s.Rules[0]), s.Host)
+		c.reportConflict(p, c.rulesOf(s)...)
 	default:
 		c.report(rule.problem(ruleNotVisible, diag.Warning, host, "istiod does not apply the rule to callers in namespace %s", caller).
 			withHint("check defaultDestinationRuleExportTo and discoverySelectors in the mesh settings"))
@@ -138,7 +155,7 @@ func (c *checker) reportNoService(o *Object, host document.Node, hidden []meshSe
 	}); i >= 0 {
 		p = p.withHint("did you mean %s?", c.sidecar.Services[i].Host)
 	}
-	c.report(p)
+	c.report(p.restingOn(c.cluster.separated(o, name)...))
 }
 
 func (c *checker) checkVirtualServices() {
@@ -170,15 +187,18 @@ func (c *checker) reportShadowedHosts(vs *Object, hosts []document.Node) (found 
 	}
 	for _, host := range hosts {
 		name, winner := vs.qualify(host.Text()), ""
+		var sources []*Object
 		for _, u := range c.uses {
 			if u.host == name && winner != vs.Ref() {
 				winner = cmp.Or(u.virtualService, winner)
+				sources = append(sources, u.sources...)
 			}
 		}
 		if winner != "" && winner != vs.Ref() {
 			found = true
-			c.report(vs.problem(ruleShadowed, diag.Warning, host, "these routes are ignored for %s, because istiod uses only %s", name, c.describeRival(vs, winner)).
-				withHint("put the routes into one VirtualService; sidecars do not merge them"))
+			p := vs.problem(ruleShadowed, diag.Warning, host,
+				"these routes are ignored for %s, because istiod uses only %s", name, c.describeRival(vs, winner))
+			c.reportConflict(p.withHint("put the routes into one VirtualService; sidecars do not merge them"), sources...)
 		}
 	}
 	return found

@@ -133,6 +133,7 @@ func apply(manifests []*Manifest, namespace string, kustomized map[string]string
 	var order []objectKey
 	var templates, kustomizations []string
 	redefined := map[objectKey]bool{}
+	var overridden []string // the files of the definitions that differ from the next one
 	for _, m := range manifests {
 		if m.broken != nil {
 			c.invalid = append(c.invalid, *m.broken)
@@ -162,7 +163,10 @@ func apply(manifests []*Manifest, namespace string, kustomized map[string]string
 			order = append(order, key)
 		} else {
 			was := old.head().source
-			redefined[key] = redefined[key] || !was.manifest.Live && !reflect.DeepEqual(k8s.Value(was.Node), k8s.Value(o.Node))
+			if !was.manifest.Live && !reflect.DeepEqual(k8s.Value(was.Node), k8s.Value(o.Node)) {
+				redefined[key] = true
+				overridden = append(overridden, was.manifest.File)
+			}
 			inherit(t, old)
 		}
 		c.byKey[key] = t
@@ -180,6 +184,8 @@ func apply(manifests []*Manifest, namespace string, kustomized map[string]string
 	c.chooseMeshSettings(inOrderOfApplication(manifests))
 	c.keepIstioRules()
 	c.noteList(last, "these objects are defined more than once, and the last definition is used: %s")
+	slices.Sort(overridden)
+	c.noteList(slices.Compact(overridden), "the overridden definitions in %s were not checked; pass a file last to check it")
 	c.partial = c.partial || len(templates) > 0
 	c.noteList(templates, "objects in unrendered templates are left out: %s; use --render 'helm template CHART'")
 	c.noteList(kustomizations, "Kustomize's changes are not applied: %s; use --render 'kustomize build DIR'")

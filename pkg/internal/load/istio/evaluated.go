@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 )
@@ -107,7 +108,7 @@ func (t *Translation) find(d Definition) (*Object, string) {
 	case len(a.foreign) > 0:
 		return nil, "it is for " + a.foreign[0]
 	case len(a.missing) > 0:
-		return nil, fmt.Sprintf("its Gateway %s/%s is not in the input", a.missing[0].namespace, a.missing[0].name)
+		return nil, t.explainMissing(a.missing[0].objectKey)
 	case slices.Contains(c.unsubstituted, used):
 		return nil, hasVariables
 	case c.byKey[used.key()] == nil:
@@ -117,6 +118,17 @@ func (t *Translation) find(d Definition) (*Object, string) {
 		return nil, "it is for other callers, which --all-workloads compares"
 	}
 	return used, ""
+}
+
+// explainMissing says why the translation lacks a route's Gateway.
+func (t *Translation) explainMissing(key objectKey) string {
+	gateway := fmt.Sprintf("its Gateway %s/%s", key.namespace, key.name)
+	for _, other := range t.Siblings {
+		if o := other.cluster.rules[key]; o != nil {
+			return fmt.Sprintf("%s is in %s, and each rendering is translated on its own", gateway, o.manifest.File)
+		}
+	}
+	return gateway + " is not in the input"
 }
 
 // hiddenParts returns a text that stands for the parts of an object that reach none of the translation's outbound configurations.
@@ -176,7 +188,7 @@ type Unreflected struct {
 // UnreflectedChanges returns those between two translations.
 func (c *Comparison) UnreflectedChanges() []Unreflected {
 	return slices.Concat(c.overridden(), c.injectionChanges(), c.hiddenChanges(), c.podlessChanges(),
-		c.unsubstitutedChanges(), c.movedRules(), c.droppedNamespaces(), c.policyChanges())
+		c.unsubstitutedChanges(), c.movedRules(), c.displacedGateways(), c.droppedNamespaces(), c.policyChanges())
 }
 
 // Refusals returns the objects that cannot be applied on the new side: those that are new or have changed, and the others.
@@ -205,8 +217,28 @@ func (c *Comparison) RelevantConditions() []Problem {
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(c.after.conditions), func(p Problem) bool {
-		isSame := func(old Problem) bool { return old.Object == p.Object && old.Message == p.Message }
-		return c.changes[p.source.key()] == nil && slices.ContainsFunc(c.before.conditions, isSame)
+		return c.changes[p.source.key()] == nil && !c.isNewCondition(p)
+	})
+}
+
+func (c *Comparison) isNewCondition(p Problem) bool {
+	return !slices.ContainsFunc(c.before.conditions, func(old Problem) bool {
+		return old.Object == p.Object && old.Message == p.Message
+	})
+}
+
+// Detaches reports whether one of the RelevantConditions newly refuses a route, which a proxy then loses.
+func (c *Comparison) Detaches(p Problem) bool {
+	if !p.detaches || p.Severity < diag.Error || !c.isNewCondition(p) {
+		return false
+	}
+	return slices.ContainsFunc(c.Pairs, func(pair *Pair) bool {
+		for part := range pair.was.digests {
+			if part.owner == p.source.key() && pair.now.digests[part] == "" {
+				return true
+			}
+		}
+		return false
 	})
 }
 

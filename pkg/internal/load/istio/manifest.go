@@ -47,6 +47,7 @@ func (m *Manifest) Complete() bool { return !m.template && m.broken == nil }
 type Object struct {
 	k8s.Object
 	manifest *Manifest
+	guessed  bool // neither the object, a Kustomization nor the user gives its namespace
 }
 
 // withPlace is String with the file and line.
@@ -100,7 +101,8 @@ func Scan(file string, data []byte, limits document.Limits) *Manifest {
 	if syntax, ok := errors.AsType[*document.SyntaxError](err); ok && apiVersionKey.Match(data) {
 		m.template = placeholders || variable.Match(lineAt(data, syntax.Span.Start.Line))
 		if !m.template {
-			m.broken = &Problem{Rule: ruleObjectInvalid, Severity: diag.Error, File: file, Span: syntax.Span, Message: syntax.Message}
+			message := "YAML syntax error: " + syntax.Message
+			m.broken = &Problem{Rule: ruleObjectInvalid, Severity: diag.Error, File: file, Span: syntax.Span, Message: message}
 		}
 	}
 	if len(m.Objects) == 0 && !m.template && m.broken == nil {
@@ -131,7 +133,7 @@ func isProgram(file string, data []byte) bool {
 func (m *Manifest) add(doc *document.Document) {
 	for _, o := range k8s.Objects(doc) {
 		if o.APIVersion != "" && o.Kind != "" || o.Name != "" && k8s.Child(o.Node, "spec").IsValid() {
-			m.Objects = append(m.Objects, &Object{o, m})
+			m.Objects = append(m.Objects, &Object{Object: o, manifest: m})
 		}
 	}
 }

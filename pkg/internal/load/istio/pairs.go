@@ -21,7 +21,7 @@ func pairSidecars(before, after []*Sidecar) []*Pair {
 	}
 	for _, now := range after {
 		for _, w := range slices.Concat(now.Callers, now.covered) {
-			switch was := now.counterpart(w, before); {
+			switch was := now.counterpart(w, after, before); {
 			case was == nil:
 			case slices.Contains(now.Callers, w) || slices.Contains(was.Callers, w):
 				add(was, now, w)
@@ -35,20 +35,24 @@ func pairSidecars(before, after []*Sidecar) []*Pair {
 	}
 	for _, was := range before {
 		if !slices.ContainsFunc(pairs, func(p *Pair) bool { return p.Old == was }) {
-			add(was, was.counterpart(was.Callers[0], after), was.Callers...)
+			add(was, was.counterpart(was.Callers[0], before, after), was.Callers...)
 		}
 	}
 	return pairs
 }
 
 // counterpart returns the proxy that one of the sidecar's callers has on the other side, if possible in the same zone.
-func (s *Sidecar) counterpart(w Workload, others []*Sidecar) *Sidecar {
+func (s *Sidecar) counterpart(w Workload, own, others []*Sidecar) *Sidecar {
 	candidates := slices.DeleteFunc(slices.Clone(others), func(other *Sidecar) bool {
 		return !slices.Contains(other.Callers, w) && !slices.Contains(other.covered, w)
 	})
-	if len(candidates) == 0 && s.IsGateway() { // a Gateway was renamed
+	if w.Gateway && (hasBothKinds(own, w) || hasBothKinds(others, w)) {
+		key := objectKey{kindAPIGateway, w.Namespace, w.Name}
+		candidates = slices.DeleteFunc(candidates, func(other *Sidecar) bool { return other.serves(key) != s.serves(key) })
+	}
+	if len(candidates) == 0 && s.IsGateway() { // a Gateway was renamed, or is assumed to be in another namespace
 		candidates = slices.DeleteFunc(slices.Clone(others), func(other *Sidecar) bool {
-			return !other.IsGateway() || other.caller.namespace != s.caller.namespace || !maps.Equal(other.labels, s.labels)
+			return !other.IsGateway() || !s.caller.mayShareNamespace(other.caller) || !maps.Equal(other.labels, s.labels)
 		})
 	}
 	for _, exact := range []bool{true, false} {
@@ -59,6 +63,21 @@ func (s *Sidecar) counterpart(w Workload, others []*Sidecar) *Sidecar {
 		}
 	}
 	return cmp.Or(candidates...)
+}
+
+// hasBothKinds reports whether a name is that of both an Istio Gateway and a Gateway API Gateway.
+func hasBothKinds(proxies []*Sidecar, w Workload) bool {
+	has := func(kind string) bool {
+		return slices.ContainsFunc(proxies, func(s *Sidecar) bool { return s.serves(objectKey{kind, w.Namespace, w.Name}) })
+	}
+	return has("Gateway") && has(kindAPIGateway)
+}
+
+// mayShareNamespace reports whether two gateways are in one namespace, or that of both is only a guess.
+func (p *caller) mayShareNamespace(other *caller) bool {
+	isGuessed := func(gateway *Object) bool { return gateway.guessed && gateway.Group == groupGatewayAPI }
+	return p.namespace == other.namespace ||
+		slices.ContainsFunc(p.gateways, isGuessed) && slices.ContainsFunc(other.gateways, isGuessed)
 }
 
 // CallersOf returns the sorted names of the callers of some pairs. A name includes the zone if the caller has other pairs too.

@@ -37,8 +37,9 @@ type Problem struct {
 	Message  string
 	Hint     string
 
-	source  *Object
-	cluster string // whose requests it affects, if there is only one
+	source   *Object
+	cluster  string // whose requests it affects, if there is only one
+	detaches bool   // it says that a parent does not accept a route
 }
 
 // problem returns a problem at a node of the object.

@@ -32,6 +32,8 @@ type Options struct {
 	Env []string
 	// OnlyManifests says that the input has no other files, such as scripts or Helm values, and is not one of several parts.
 	OnlyManifests bool
+	// Alternatives, if set, reports whether two files are never applied together.
+	Alternatives func(a, b string) bool
 }
 
 // defaultNamespace is that of the objects that name none, unless something suggests another.
@@ -51,19 +53,25 @@ func (o *Options) apply(manifests []*Manifest) *cluster {
 		return apply(manifests, o.Workloads[0].Namespace, kustomized)
 	}
 	objects := inOrderOfApplication(manifests)
+	for _, object := range objects {
+		object.guessed = object.Namespace == ""
+	}
 	sought := soughtNamespaces(objects)
 	expected := agreed(slices.Concat(slices.Collect(maps.Values(sought))...))
+	rest := cmp.Or(expected, defaultNamespace)
 	var guessed []string
 	switch expected {
 	case defaultNamespace:
 	case "":
-		guessed = placeDirectories(objects, sought, kustomized)
+		guessed = placeDirectories(objects, existing(objects, sought), rest, kustomized)
 	default:
 		guessed = []string{expected}
 	}
-	c := apply(manifests, cmp.Or(expected, defaultNamespace), kustomized)
-	c.guessed = guessed
-	c.noteList(guessed, "objects without a namespace are put in %s, where the rules look for their Services; "+
+	guessed = append(guessed, placeDirectories(objects, soughtGateways(objects, sought, rest), rest, kustomized)...)
+	slices.Sort(guessed)
+	c := apply(manifests, rest, kustomized)
+	c.guessed = slices.Compact(guessed)
+	c.noteList(c.guessed, "objects without a namespace are put in %s, where the rules look for them; "+
 		"add --workload NAMESPACE for another")
 	return c
 }
@@ -92,6 +100,8 @@ type Translation struct {
 	Notes diag.Notes
 	// Invalid explains the objects and files that were left out.
 	Invalid []Problem
+	// Siblings are the translations of all parts of the input, such as its renderings.
+	Siblings []*Translation
 
 	cluster       *cluster
 	rootNamespace string
@@ -101,6 +111,7 @@ type Translation struct {
 	conditions             []Problem
 	all                    bool // see Options.All
 	several                bool
+	alternatives           func(a, b string) bool // see Options.Alternatives
 }
 
 // Sidecar is a sidecar or gateway with the resources that istiod sends to it.
@@ -173,6 +184,7 @@ func Translate(ctx context.Context, manifests []*Manifest, o *Options) (*Transla
 		return nil, err
 	}
 	t := &Translation{cluster: c, rootNamespace: rep.RootNamespace, all: o.All, several: o.Several(), callers: callers}
+	t.alternatives = o.Alternatives
 	if err := t.readComplaints(req, rep); err != nil {
 		return nil, err
 	}
@@ -309,7 +321,13 @@ func (c *cluster) describeIstiod(rep *reply) string {
 // oneLine flattens the lists of errors that Istio's validation returns.
 func oneLine(message string) string {
 	if _, list, found := strings.Cut(message, "occurred:\n\t* "); found {
-		message = strings.ReplaceAll(list, "\n\t* ", "; ")
+		var distinct []string
+		for item := range strings.SplitSeq(strings.TrimSpace(list), "\n\t* ") {
+			if !slices.Contains(distinct, item) {
+				distinct = append(distinct, item)
+			}
+		}
+		message = strings.Join(distinct, "; ")
 	}
 	return strings.Join(strings.Fields(message), " ")
 }

@@ -80,11 +80,13 @@ func (u Unevaluated) Notes(command string) diag.Notes {
 		flag = "--workload " + u.firstCaller()
 	}
 	add("Istio objects", u.istio, fmt.Sprintf("run '%s %s'", command, flag))
+	orphans := "routes whose Gateway is not in the input"
 	advice := "add the Gateway's manifest, or pass a dump of its proxy"
 	if u.joined {
+		orphans = "routes whose Gateway is in another rendering or not in the input"
 		advice = "each rendering is translated on its own, so print the Gateway and its routes with one command"
 	}
-	add("routes whose Gateway is not in the input", u.orphans, advice)
+	add(orphans, u.orphans, advice)
 	for _, controller := range slices.Sorted(maps.Keys(u.foreign)) {
 		add("objects for "+controller, u.foreign[controller], dumpAdvice(controller))
 	}

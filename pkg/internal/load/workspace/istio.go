@@ -105,6 +105,7 @@ func (w *Workspace) loadWithMesh(ctx context.Context, inputs []*input.File) ([]*
 	default:
 		options := *w.config.Istio
 		options.OnlyManifests = len(manifests) == len(files) && len(w.config.Renderings) == 0
+		options.Alternatives = w.catalogOf(files).Alternatives
 		mesh.Translation, mesh.err = istio.Translate(ctx, manifests, &options)
 		if mesh.err != nil {
 			files = append(files, &File{File: &eds.File{Name: "edsctl-istio"}, Err: mesh.err})
@@ -122,6 +123,15 @@ func (w *Workspace) loadWithMesh(ctx context.Context, inputs []*input.File) ([]*
 	mesh.Notes = slices.Concat(mesh.Notes, leftOut)
 	Link(files)
 	return files, mesh
+}
+
+// catalogOf returns the charts and kustomizations among some files.
+func (w *Workspace) catalogOf(files []*File) *rendering.Catalog {
+	names := make([]string, len(files))
+	for i, f := range files {
+		names[i] = f.Name
+	}
+	return rendering.NewCatalog(w.config.Input.Tree, "", func() []string { return names })
 }
 
 // withoutUnrendered leaves out the Kustomize components and overlays that no rendering uses. They refer to objects that are

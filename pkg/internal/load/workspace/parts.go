@@ -34,7 +34,16 @@ func (w *Workspace) loadParts(ctx context.Context, args []string) ([]*part, erro
 			parts = append(parts, p)
 		}
 	}
-	if slices.ContainsFunc(parts, func(p *part) bool { return p.mesh.Translation != nil }) {
+	var translations []*istio.Translation
+	for _, p := range parts {
+		if p.mesh.Translation != nil {
+			translations = append(translations, p.mesh.Translation)
+		}
+	}
+	for _, t := range translations {
+		t.Siblings = translations
+	}
+	if len(translations) > 0 {
 		for _, p := range parts {
 			p.excuseTranslation()
 		}

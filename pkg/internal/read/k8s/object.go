@@ -23,7 +23,7 @@ func (id ID) Is(group string, kinds ...string) bool {
 func (id ID) Ref() string { return strings.TrimPrefix(id.Namespace+"/"+id.Name, "/") }
 
 // String returns a label such as "Service shop/cart".
-func (id ID) String() string { return cmp.Or(id.Kind, "object") + " " + id.Ref() }
+func (id ID) String() string { return strings.TrimSpace(cmp.Or(id.Kind, "object") + " " + id.Ref()) }
 
 // Object is a Kubernetes object in a file.
 type Object struct {

@@ -71,8 +71,8 @@ func Compare(before, after Side, o Options) (*Report, error) {
 	return report, nil
 }
 
-// compareObjects is compareSides with the objects that cannot be applied. One that was invalid before is only noted, as are
-// the conditions that explain a result.
+// compareObjects is compareSides with the objects that cannot be applied and the routes that are no longer accepted. An object
+// that was invalid before is only noted, as are the other conditions that explain a result.
 func compareObjects(before, after Side, o Options, mesh *istio.Comparison) (*Report, error) {
 	report, err := compareSides(before, after, o, mesh)
 	if err != nil {
@@ -85,7 +85,19 @@ func compareObjects(before, after Side, o Options, mesh *istio.Comparison) (*Rep
 		r.fail(reasonRejected, change, "%s", p.Message)
 		report.Results = append(report.Results, r)
 	}
-	for _, p := range slices.Concat(known, mesh.RelevantConditions()) {
+	for _, p := range mesh.RelevantConditions() {
+		if !mesh.Detaches(p) {
+			known = append(known, p)
+			continue
+		}
+		change := diff.Change{
+			Kind: kindFile, Field: reasonRejected, Effect: diff.Computed, Text: p.Message, File: p.File, Line: p.Span.Start.Line,
+		}
+		r := newResult(p.Object, "", p.File, change)
+		r.fail(reasonFailures, change, "%s is no longer accepted, so its requests lose their route: %s", p.Object, p.Message)
+		report.Results = append(report.Results, r)
+	}
+	for _, p := range known {
 		report.Notes.Add(diag.Note{Code: p.Rule, File: p.File, At: p.Span.Start, Text: p.Message})
 	}
 	return report, nil

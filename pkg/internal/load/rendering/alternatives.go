@@ -1,0 +1,27 @@
+package rendering
+
+import "slices"
+
+// Alternatives reports whether two files belong to different overlays of one base, and no kustomization uses both.
+func (c *Catalog) Alternatives(a, b string) bool {
+	first, second := c.buildsWith(a), c.buildsWith(b)
+	if slices.ContainsFunc(first, func(build *bundle) bool { return slices.Contains(second, build) }) {
+		return false
+	}
+	used := withIncluded(second...)
+	return slices.ContainsFunc(withIncluded(first...), func(base *bundle) bool {
+		return !base.isComponent && slices.Contains(used, base)
+	})
+}
+
+// buildsWith returns the kustomizations that use a file, directly or through others.
+func (c *Catalog) buildsWith(name string) []*bundle {
+	paths := c.spellings(name)
+	has := func(b *bundle) bool {
+		_, found := b.files[paths[len(paths)-1]]
+		return found
+	}
+	return slices.DeleteFunc(slices.Clone(c.all()), func(b *bundle) bool {
+		return b.isChart() || !slices.ContainsFunc(withIncluded(b), has)
+	})
+}
