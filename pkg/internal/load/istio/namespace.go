@@ -138,6 +138,10 @@ func (p Problem) restingOn(objects ...*Object) Problem {
 func (c *cluster) separated(rule *Object, host string) []*Object {
 	short, isLocal := strings.CutSuffix(host, serviceSuffix)
 	name, namespace, _ := strings.Cut(short, ".")
+	isOccupied := slices.Contains(c.namespaces(func(typed) bool { return true }), namespace)
+	if !isOccupied && c.byKey[objectKey{"Namespace", "", namespace}] == nil { // probably a typing error, whatever the guess
+		return nil
+	}
 	var objects []*Object
 	for _, s := range all[*service](c) {
 		if isLocal && s.source != nil && s.Metadata.Name == name {
