@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"os/exec"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -61,7 +62,8 @@ func live(ctx context.Context, w *tabwriter.Writer, o options, p programs) (miss
 }
 
 const (
-	fetchRow  = "fetch of 10,000 assignments of 10 endpoints, against a stream read, unmarshal and ValidateAll"
+	fetchRow  = "fetch --validate off of 10,000 assignments of 10 endpoints, against reading the stream and unmarshalling"
+	rulesRow  = "the same fetch with its rules, against --validate off"
 	stormRow  = "watch of 1,000 updates a second for 10 s, time behind at the end"
 	memoryRow = "watch of a million updates, memory above that after 100,000"
 	pushRow   = "serve of an update to 200 clients, against bare go-control-plane"
@@ -141,11 +143,19 @@ func fetchAgainstBare(ctx context.Context, w *tabwriter.Writer, o options, p pro
 	defer stop()
 	fetch := append(command{p.edsctl, "fetch", "--server", addr, "--plaintext", "--service", "eds", "-o", "pb"}, names...)
 	bare := append(command{p.baseline, "stream", addr}, names...)
-	a, b, err := compare(ctx, 2*o.runs, fetch, bare)
-	if err != nil {
-		return 0, err
+	unchecked := slices.Concat(fetch, command{"--validate", "off"}) // the baseline runs no rules either
+	missed := 0
+	for _, r := range []row{
+		{name: fetchRow, edsctl: unchecked, baseline: bare, bar: 1.3},
+		{name: rulesRow, edsctl: fetch, baseline: unchecked, bar: 2},
+	} {
+		a, b, err := compare(ctx, 2*o.runs, r.edsctl, r.baseline)
+		if err != nil {
+			return 0, err
+		}
+		missed += r.print(w, "", a.seconds, b.seconds, "%.4g s", r.bar)
 	}
-	return row{name: fetchRow}.print(w, "", a.seconds, b.seconds, "%.4g s", 1.3), nil
+	return missed, nil
 }
 
 // updates sends one assignment again and again, each time with another weight.

@@ -110,9 +110,6 @@ func stream(addr string, names []string) error {
 		if err := any.UnmarshalTo(m); err != nil {
 			return err
 		}
-		if err := m.ValidateAll(); err != nil {
-			return err
-		}
 	}
 	return nil
 }
