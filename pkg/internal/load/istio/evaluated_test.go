@@ -1,0 +1,128 @@
+package istio
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestWhyAChangeIsUnseen(t *testing.T) {
+	const (
+		nowhere = "shows in no translation"
+		hidden  = "what inbound requests or other callers get"
+		grant   = `{apiVersion: gateway.networking.k8s.io/v1beta1, kind: ReferenceGrant, metadata: {name: g}, spec: {to: [{kind: Service}]}}`
+		reply   = "directResponse: {status: 404}"
+	)
+	withMetadata := func(object, fields string) string {
+		return replacedOnce(t, object, "metadata: {", "metadata: {"+fields+", ")
+	}
+	ruleWith := func(fields string) string { return replacedOnce(t, rule, "host: cart", "host: cart, "+fields) }
+	filter := func(context, fields string) string {
+		return "{apiVersion: networking.istio.io/v1alpha3, kind: EnvoyFilter, metadata: {name: f}, spec: {" + fields +
+			"configPatches: [{match: {context: " + context + "}}]}}"
+	}
+	selecting := func(role string) string { return "workloadSelector: {labels: {istio: " + role + "}}, " }
+	from := func(namespace string) string {
+		return virtualServiceYAML("cart", "hosts: [cart], http: [{match: [{sourceNamespace: "+namespace+"}], "+reply+"}]")
+	}
+	meshRoute := replacedOnce(t, httpRoute, "{name: edge}", "{kind: Service, name: cart}")
+	for _, tt := range []struct {
+		name, was, now       string
+		gateway, used, shown bool
+		want                 string
+	}{
+		{name: "moved", was: rule, now: rule},
+		{name: "mesh settings", was: meshWithTimeout, now: replacedOnce(t, meshWithTimeout, "1s", "2s"), shown: true},
+		{name: "new rule without effect", now: rule, want: nowhere},
+		{name: "new grant", now: grant},
+		{name: "removed grant", was: grant, want: nowhere},
+		{name: "edit of a used rule", was: rule, now: ruleWith("subsets: []"), used: true},
+		{name: "edit of an unused rule", was: rule, now: ruleWith("subsets: []"), want: nowhere},
+		{name: "edit for other callers", was: rule, now: ruleWith("exportTo: [.]"), used: true, want: nowhere},
+		{name: "label", was: rule, now: withMetadata(rule, "labels: {team: a}")},
+		{name: "empty labels", was: rule, now: withMetadata(rule, "labels: {}")},
+		{name: "Istio's label", was: rule, now: withMetadata(rule, "labels: {istio.io/rev: canary}"), want: nowhere},
+		{name: "annotation", was: rule, now: withMetadata(rule, "annotations: {team: a}"), want: nowhere},
+		{name: "label of a route", was: meshRoute, now: withMetadata(meshRoute, "labels: {team: a}"), want: nowhere},
+		{name: "outbound patch", now: filter("SIDECAR_OUTBOUND", ""), shown: true},
+		{name: "inbound patch", now: filter("SIDECAR_INBOUND", ""), shown: true, want: hidden},
+		{name: "gateway patch", now: filter("GATEWAY", ""), gateway: true, shown: true},
+		{name: "patch of all proxies", now: filter("ANY", ""), gateway: true, shown: true, want: hidden},
+		{name: "patch of this gateway", now: filter("ANY", selecting("ingressgateway")), gateway: true, shown: true},
+		{name: "patch of another gateway", now: filter("ANY", selecting("egressgateway")), gateway: true, shown: true, want: hidden},
+		{name: "route for the caller", now: from("shop"), shown: true},
+		{name: "route for another namespace", now: from("bank"), shown: true, want: hidden},
+		{name: "route for sidecars", now: from("shop"), gateway: true, shown: true, want: "it is for other callers"},
+		{name: "delegate", now: virtualServiceYAML("inner", "http: [{"+reply+"}]"), gateway: true, shown: true},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			var o Options
+			if tt.gateway {
+				o = edge()
+			}
+			side := func(object string) (*Translation, Definition) {
+				objects := []string{cartService, cartDeployment, classicGateway}
+				var d Definition
+				if object != "" {
+					objects = append(objects, object)
+					d = Definition{manifest(t, "a.yaml", object).Objects[0].Object, "a.yaml"}
+				}
+				_, translation := translateFor(t, o, manifest(t, "a.yaml", objects...))
+				return translation, d
+			}
+			before, was := side(tt.was)
+			after, now := side(tt.now)
+			c := &Comparison{before: before, after: after}
+			c.findChanges()
+			for _, ch := range c.changes {
+				ch.used = tt.used
+				ch.shown = tt.shown
+			}
+			if got := c.Unseen(was, now); !strings.Contains(got, tt.want) || tt.want == "" && got != "" {
+				t.Errorf("got %q, want %q", got, tt.want)
+			}
+		})
+	}
+}
+
+func TestFreshAndKnownRefusals(t *testing.T) {
+	misspelt := func(name string) string {
+		return "{apiVersion: networking.istio.io/v1, kind: VirtualServise, metadata: {name: " + name + "}}"
+	}
+	names := func(problems []Problem) []string {
+		var out []string
+		for _, p := range problems {
+			out = append(out, p.source.Name)
+		}
+		return out
+	}
+	c := compared(t, []string{cartService, misspelt("old")}, []string{cartService, misspelt("old"), misspelt("new")})
+	if fresh, known := c.Refusals(); !slices.Equal(names(fresh), []string{"new"}) || !slices.Equal(names(known), []string{"old"}) {
+		t.Errorf("got the fresh %q and the known %q", names(fresh), names(known))
+	}
+	c.before = nil
+	if fresh, known := c.Refusals(); len(fresh) != 2 || len(known) != 0 {
+		t.Errorf("without an old side, got the fresh %q and the known %q", names(fresh), names(known))
+	}
+}
+
+func TestLabelsThatChangeInjection(t *testing.T) {
+	namespace := func(label string) []string {
+		return []string{"{apiVersion: v1, kind: Namespace, metadata: {name: shop, labels: {" + label + "}}}"}
+	}
+	for label, want := range map[string]int{"istio-injection: enabled": 1, "istio.io/rev: canary": 1, "team: a": 0} {
+		if got := compared(t, namespace(""), namespace(label)).injectionChanges(); len(got) != want {
+			t.Errorf("%s: got %+v, want %d changes", label, got, want)
+		}
+	}
+}
+
+func TestEditsOfOverriddenDefinitions(t *testing.T) {
+	for replicas, want := range map[string]int{"replicas: 0": 1, "replicas: 4": 0} {
+		edited := replacedOnce(t, cartDeployment, "replicas: 3", replicas)
+		c := compared(t, []string{cartDeployment, cartDeployment}, []string{edited, cartDeployment})
+		if got := c.overridden(); len(got) != want {
+			t.Errorf("%s: got %+v, want %d changes", replicas, got, want)
+		}
+	}
+}
