@@ -36,5 +36,5 @@ func TestRenderingRecipes(t *testing.T) {
 			result{stdout: string(output), code: validate.ProcessState.ExitCode()}.want(t, tt.code, tt.want)
 		})
 	}
-	edsctl(t, "validate", "testdata/chart").want(t, 3, "helm template testdata/chart | edsctl validate -")
+	edsctl(t, "validate", "testdata/chart").want(t, 3, "add --render 'helm template testdata/chart'")
 }
