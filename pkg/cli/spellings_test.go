@@ -324,6 +324,8 @@ func TestOutputsAreAlike(t *testing.T) {
 				args = []string{cmd.Name()}
 			case "replay":
 				args = []string{"replay", recording}
+			case "why": // it prints how long it watched, which varies on a busy machine
+				args = []string{"why", "admin://" + s.admin, "--observe=0"}
 			case "serve": // it does not end, and writes its file with the code of watch
 				if err := f.Value.Set("log" + extension); err != nil {
 					t.Errorf("serve -o log%s: %v", extension, err)
