@@ -29,7 +29,11 @@ func TestEveryChangedFieldIsReported(t *testing.T) {
 	// These can change without a change of meaning: Envoy ignores total_weight and the names of static layers, and an empty
 	// message equals a missing one for the others.
 	meaningless := regexp.MustCompile(`\.total_weight$|layers\[\d\]\.name$|^cluster_manager$|load_assignment\.policy$`)
-	for seed := range uint64(250) {
+	seeds := uint64(250)
+	if testing.Short() { // the race detector makes each comparison about ten times slower
+		seeds = 25
+	}
+	for seed := range seeds {
 		changed, path := fieldchange.Changer{
 			Rand:  rand.New(rand.NewPCG(seed, 0)),
 			Allow: func(string, protoreflect.FieldDescriptor) bool { return true },
