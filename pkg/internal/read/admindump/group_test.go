@@ -25,23 +25,67 @@ func TestGroup(t *testing.T) {
 	}
 }
 
-func TestReason(t *testing.T) {
+func TestMayBe(t *testing.T) {
 	t.Parallel()
-	const key = "private_key {\n  inline_string: \"SECRET\"\n}\n"
-	const constraint = "Proto constraint validation failed (TlsError.Version: value must be defined)"
-	for details, want := range map[string]string{
-		"route: unknown cluster 'v2'":                     "route: unknown cluster 'v2'",
-		"duplicate listener\n":                            "duplicate listener",
-		"goo.gle/debugstr   \n" + key + ": " + constraint: constraint,
-		constraint + ": " + key:                           constraint,
-		"Unable to unpack as Tls: " + key:                 "Unable to unpack as Tls: ...",
-		`Unable to parse JSON as proto: {"key":"SECRET"}`: "Unable to parse JSON as ...",
-		`bad value inline_string: "SECRET"`:               "bad value ...",
-		"":                                                "no reason is given",
-		strings.Repeat("x", maxReason+1):                  strings.Repeat("x", maxReason) + "...",
+	for path, want := range map[string]Page{
+		"a/config_dump.json":  ConfigDump,
+		"clusters_a.txt.gz":   HostList,
+		"stats-api.dump.json": ConfigDump | Statistics,
+		"stats/dumpster.json": 0,
 	} {
-		if got := Reason(details); got != want {
-			t.Errorf("%q: got %q, want %q", details, got, want)
+		for _, page := range []Page{ConfigDump, HostList, Statistics} {
+			if got := MayBe(path, page); got != (want&page != 0) {
+				t.Errorf("%s as page %d: got %t", path, page, got)
+			}
+		}
+	}
+}
+
+func TestNamedApart(t *testing.T) {
+	t.Parallel()
+	for _, tt := range []struct {
+		a, b string
+		want bool
+	}{
+		{"a.dump.json", "b.stats.txt", true},
+		{"dump-1.json", "stats-2.txt", true},
+		{"a/dump.json", "b/stats.txt", true},
+		{"a.dump.json", "./a.stats.txt", false},
+		{"stats-api.dump.json", "stats-api.stats.txt", false},
+		{"a.dump.json", "stats.txt", false},
+		{"a/envoy.json", "b/stats.txt", false},
+	} {
+		if NamedApart(tt.a, tt.b) != tt.want || NamedApart(tt.b, tt.a) != tt.want {
+			t.Errorf("%s and %s: want %t in either order", tt.a, tt.b, tt.want)
+		}
+	}
+}
+
+func TestJoinLoneStats(t *testing.T) {
+	t.Parallel()
+	for text, want := range map[string]string{ // as in TestGroup; the .txt files hold statistics
+		"envoy.json counters.txt":                          "[[{0 0} {1 4}]]",
+		"counters.txt envoy.json":                          "[[{1 0} {0 4}]]",
+		"a.clusters.json a.dump.json stats.txt":            "[[{0 2} {1 1} {2 4}]]",
+		"a.dump.json a.stats.txt b.dump.json counters.txt": "[[{0 1} {1 4}] [{2 1} {3 4}]]",
+		"a.dump.json b.stats.txt":                          "[[{0 1}] [{1 4}]]",
+		"a.dump.json b.dump.json counters.txt":             "[[{0 1}] [{1 1}] [{2 0}]]",
+		"one.txt two.txt":                                  "[[{0 0}] [{1 0}]]",
+		"one.json two.json":                                "[[{0 0}] [{1 0}]]",
+	} {
+		paths := strings.Fields(text)
+		isStats := func(i int) bool { return strings.HasSuffix(paths[i], ".txt") }
+		if got := fmt.Sprint(JoinLoneStats(paths, Group(paths), isStats)); got != want {
+			t.Errorf("%s: got %s, want %s", text, got, want)
+		}
+	}
+}
+
+func TestMainPage(t *testing.T) {
+	t.Parallel()
+	for paths, want := range map[string]int{"a.stats.txt a.dump.json": 1, "a.stats.txt a.clusters.txt": 0} {
+		if got := MainPage(Group(strings.Fields(paths))[0]); got.Index != want {
+			t.Errorf("%s: got file %d, want %d", paths, got.Index, want)
 		}
 	}
 }

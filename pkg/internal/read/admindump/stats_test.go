@@ -50,6 +50,19 @@ envoy_sds_update_success{envoy_xds_resource_name="cert"} 5`,
 	}
 }
 
+func TestRoutesOfSeveralListenersKeepTheHighestCount(t *testing.T) {
+	t.Parallel()
+	for page, want := range map[string]Stat{
+		"http.a.rds.main.update_success: 1\nhttp.b.rds.main.update_success: 2": {"http.b.rds.main.update_success", "2"},
+		"http.a.rds.main.update_success: 2\nhttp.b.rds.main.update_success: 1": {"http.a.rds.main.update_success", "2"},
+		"http.a.rds.main.update_success: 2\nhttp.b.rds.main.update_success: 2": {"http.a.rds.main.update_success", "2"},
+	} {
+		if got := ParseStats([]byte(page))[RouteScope]["main"]["update_success"]; got != want {
+			t.Errorf("%q: got %v, want %v", page, got, want)
+		}
+	}
+}
+
 func TestIsNotStats(t *testing.T) {
 	t.Parallel()
 	for _, page := range []string{"", "cluster_name: web", `{"configs": []}`, "web::192.0.2.1:80::cx_active::0", "web.a::observability_name::web.a"} {

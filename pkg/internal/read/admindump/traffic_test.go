@@ -62,6 +62,22 @@ envoy_connection_limit_limited_connections{envoy_connection_limit_prefix="mine"}
 	}
 }
 
+func TestRepeatedLineIsNotAdded(t *testing.T) {
+	t.Parallel()
+	page := lines("http.in.downstream_rq_5xx: 4", "http.in.downstream_rq_5xx: 5")
+	if got := ParseTraffic([]byte(page), trafficNames)[ManagerScope]["in"]["downstream_rq_5xx"]; got.Count() != 5 {
+		t.Errorf("got %v, want the later reading, 5", got)
+	}
+}
+
+func TestManagerNamedLikeAFilter(t *testing.T) {
+	t.Parallel()
+	stats := ParseTraffic([]byte("http.rbac.edge.downstream_rq_5xx: 4"), trafficNames)
+	if stats[ManagerScope]["rbac.edge"]["downstream_rq_5xx"].Count() != 4 {
+		t.Errorf("got %v, want 4 for the stat_prefix rbac.edge", stats)
+	}
+}
+
 const (
 	dottedSeries = "istiocustom.istio_requests_total.reporter.source.source_app.a.destination_service.web.shop.svc." +
 		"destination_service_name.web.response_code.503.grpc_response_status.response_flags.UF,URX.connection_security_policy.none"
