@@ -101,8 +101,19 @@ func (s *Sent) hide(text string, onlyCertain bool) string {
 		case len(v) >= shortestInWord:
 			text = strings.ReplaceAll(text, v, sentPlaceholder)
 		default:
-			text = regexp.MustCompile(`(^|[^\pL\pN_])`+regexp.QuoteMeta(v)+`\b`).ReplaceAllString(text, "${1}"+sentPlaceholder)
+			text = wholeWord(v).ReplaceAllString(text, "${1}"+sentPlaceholder)
 		}
 	}
 	return text
+}
+
+var endsInWordChar = regexp.MustCompile(`\w$`)
+
+// wholeWord returns a pattern for a value that is not part of a longer word. Group 1 is the character before it.
+func wholeWord(value string) *regexp.Regexp {
+	pattern := `(^|[^\pL\pN_])` + regexp.QuoteMeta(value)
+	if endsInWordChar.MatchString(value) { // after any other character, \b would demand that a word follows
+		pattern += `\b`
+	}
+	return regexp.MustCompile(pattern)
 }
