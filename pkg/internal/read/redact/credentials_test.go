@@ -63,6 +63,33 @@ func TestDeepNestingIsCutOff(t *testing.T) {
 	}
 }
 
+// Nesting counts towards the limit whether or not it passes through an Any.
+func TestDeepListsAreCutOff(t *testing.T) {
+	const messagesPerList = 2 // a Value and its ListValue
+	for lists, wantKept := range map[int]bool{maxDepth / messagesPerList: true, maxDepth/messagesPerList + 1: false} {
+		value := structpb.NewStringValue("innermost")
+		for range lists {
+			value = structpb.NewListValue(&structpb.ListValue{Values: []*structpb.Value{value}})
+		}
+		if kept := strings.Contains(Message(value).String(), "innermost"); kept != wantKept {
+			t.Errorf("%d lists: kept = %t", lists, kept)
+		}
+	}
+}
+
+func TestInMessageReachesTheDepthLimit(t *testing.T) {
+	packed, err := anypb.New(&corev3.HeaderValue{Key: "authorization", Value: "s3cret"})
+	for i := 1; i < maxDepth && err == nil; i++ {
+		packed, err = anypb.New(packed)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := InMessage(packed).Hide("authorization s3cret"); got != "authorization [redacted]" {
+		t.Errorf("got %s", got)
+	}
+}
+
 // A message may quote only a part of a secret. Parts that could be ordinary words stay.
 func TestHideParts(t *testing.T) {
 	for part, hidden := range map[string]bool{

@@ -2,6 +2,8 @@ package redact
 
 import (
 	"encoding/json"
+	"errors"
+	"io"
 	"strings"
 	"testing"
 
@@ -39,6 +41,14 @@ func proseCases() []string {
 		"'x-api-key', '«opensesame»'\n':path', '/'",
 		"sent x-api-key: «abc123def», authorization: Token «abc123def» and cookie: «a=b; c=d» to it",
 		"host=db password=«opensesame» sslmode=require",
+		"Bearer «abc123» is long enough, Bearer abc12 is not",
+		"x-api-key: «abc123» is long enough, x-api-key: abc12 is not",
+		"Incorrect configuration: «production-k3yAbcd9%zz». Couldn't find valid command at position 19",
+		`password: "«one»" was sent with Bearer «abc123def» and password: "«two»"`,
+		`password: "«Bearer abc123def and more»" sni: "web"`,
+		`password: '«say "friend" twice»' sni: 'web'`,
+		`sni: "web" password: "«cut off»`,
+		`{"log":"{\"message\":\"password: \\\"«cut off»\",\"level\":\"warning\"}"}`,
 
 		"a basic example, Basic authentication, Bearer tokens, the bearer expired, cluster basic 10.0.0.1:8080",
 		`Bearer realm="shop", Basic realm=shop, Bearer TOKEN, Bearer $TOKEN, Bearer %REQ(x-token)%, Bearer ***`,
@@ -65,6 +75,23 @@ func TestProse(t *testing.T) {
 		if json.Valid([]byte(unmarked(text))) && !json.Valid([]byte(want)) {
 			t.Errorf("%s is no longer JSON", want)
 		}
+	}
+}
+
+func TestWriter(t *testing.T) {
+	const message = "refused Bearer abc123\n"
+	var out strings.Builder
+	n, err := Writer{Raw: &out}.Write([]byte(message))
+	if n != len(message) || err != nil || out.String() != "refused Bearer [redacted]\n" {
+		t.Errorf("wrote %q and returned %d, %v", out.String(), n, err)
+	}
+
+	_, closed := io.Pipe()
+	if err := closed.Close(); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := (Writer{Raw: closed}).Write([]byte(message)); !errors.Is(err, io.ErrClosedPipe) {
+		t.Errorf("a write to a closed pipe returned %v", err)
 	}
 }
 

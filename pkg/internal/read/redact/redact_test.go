@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/testing/protocmp"
 )
 
@@ -64,5 +65,34 @@ func TestInMessage(t *testing.T) {
 	}
 	if !proto.Equal(before, route) {
 		t.Error("the argument was modified")
+	}
+}
+
+func TestMayBeSecret(t *testing.T) {
+	tests := []struct {
+		message proto.Message
+		field   protoreflect.Name
+		text    string
+		want    bool
+	}{
+		{&routev3.HeaderMatcher{}, "exact_match", "a", true},
+		{&routev3.HeaderMatcher{}, "name", "authorization", false},
+		{&corev3.QueryParameter{}, "value", "a", true},
+		{&corev3.QueryParameter{}, "key", "token", false},
+		{&corev3.DataSource{}, "inline_string", "a", true},
+		{&corev3.DataSource{}, "filename", "/etc/key.pem", false},
+		{&corev3.GrpcService_GoogleGrpc_CallCredentials{}, "access_token", "a", true},
+		{&corev3.HttpUri{}, "uri", "https://example.com/keys", false},
+		{&corev3.HttpUri{}, "uri", "https://ann@example.com/keys", true},
+		{&corev3.HttpUri{}, "uri", "https://example.com/keys?code=a", true},
+		{&clusterv3.Cluster{}, "alt_stat_name", "web", false},
+		{&clusterv3.Cluster{}, "alt_stat_name", "two\nlines", true},
+		{&clusterv3.Cluster{}, "alt_stat_name", "Bearer abc123def", true},
+	}
+	for _, tt := range tests {
+		fd := tt.message.ProtoReflect().Descriptor().Fields().ByName(tt.field)
+		if got := MayBeSecret(fd, tt.text); got != tt.want {
+			t.Errorf("%s = %q: got %t", fd.FullName(), tt.text, got)
+		}
 	}
 }

@@ -2,6 +2,7 @@ package redact
 
 import (
 	"bytes"
+	"slices"
 	"strings"
 	"testing"
 
@@ -36,6 +37,60 @@ func TestSourceSearchesParts(t *testing.T) {
 		}
 		if !bytes.Equal(s.Masked(0, len(src)), want) {
 			t.Errorf("%s: the whole text differs", name)
+		}
+	}
+}
+
+// A caller may cut a line anywhere, also inside a secret.
+func TestSourceMasksAnyRange(t *testing.T) {
+	const (
+		text = "{token: s3cret, sni: web, password: 'one two'}"
+		want = "{token: ******, sni: web, password: '*** ***'}"
+	)
+	s := NewSource([]byte(text), nil)
+	for end := range len(text) + 1 {
+		for start := range end + 1 {
+			if got := string(s.Masked(start, end)); got != want[start:end] {
+				t.Errorf("%d to %d: got %q, want %q", start, end, got, want[start:end])
+			}
+		}
+	}
+}
+
+// Printing many findings of a large file must not search it again for each line.
+func TestSourceSearchesNeighbouringLinesOnce(t *testing.T) {
+	const line = "- {token: s3cret, sni: web}\n"
+	src := []byte(strings.Repeat(line, 2*searchSize/len(line)))
+	docs, err := document.ParseYAML(src, document.Limits{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := NewSource(src, docs)
+	s.Masked(0, len(line))
+	searched := s.searched
+	for start := 0; start+len(line) <= searchSize; start += len(line) {
+		if got := string(s.Masked(start, start+len(line))); got != "- {token: ******, sni: web}\n" {
+			t.Fatalf("at %d: got %q", start, got)
+		}
+		if s.searched != searched {
+			t.Fatalf("at %d: searched %v after %v", start, s.searched, searched)
+		}
+	}
+}
+
+func TestMerged(t *testing.T) {
+	tests := []struct {
+		name        string
+		spans, want []span
+	}{
+		{"apart and out of order", []span{{5, 7}, {1, 4}}, []span{{1, 4}, {5, 7}}},
+		{"touching", []span{{1, 4}, {4, 7}}, []span{{1, 7}}},
+		{"overlapping", []span{{3, 7}, {1, 4}}, []span{{1, 7}}},
+		{"nested", []span{{1, 7}, {2, 3}}, []span{{1, 7}}},
+	}
+	for _, tt := range tests {
+		if got := merged(tt.spans); !slices.Equal(got, tt.want) {
+			t.Errorf("%s: got %v, want %v", tt.name, got, tt.want)
 		}
 	}
 }

@@ -50,8 +50,16 @@ func textCases() []string {
 		"path: /a?token=${TOKEN}",
 		"uri: https://user:«s3cret»@example.com:443/a",
 		"a: |\n  -----BEGIN PRIVATE KEY-----\n  «MIIE+a/b=»\n  -----END PRIVATE KEY-----\n",
+		"password: >\n  «line one»\n  «line two»\nsni: web",
+		"password: «one»\nsni: web # Bearer «abc123def»\ntoken: «two»",
+		"value: «s3cret»\nname: x-token",
+		"details: ' password=«opensesame» was refused'",
+		"a: |\n  b: |\n    c: |\n      token: «s3cret»\n      sni: web\n",
 
 		// These have no tree.
+		"a: [\npassword: «open: sesame»\nsni: web",
+		"a: [\npassword: «{token: b»}, sni: web",
+		`a: ["{\"password\": \"«my token: b»\", \"sni\": \"web\"}"`,
 		`{"token": "«s3cret»" "sni": "web"}`,
 		`{"token" "«s3cret»", "sni": "web"}`,
 		"token: \"«s3cret»\nsni: web",
