@@ -29,6 +29,9 @@ func (c *comparison) compareBootstraps(p proxyPair) {
 		if c.was.dumped(p.Old) || c.now.dumped(p.New) { // Envoy describes its build in the node
 			skip = append(skip, "Node.user_agent_name", "Node.user_agent_build_version", "Node.extensions")
 		}
+		if hasOnlyStaticLayers(before) && hasOnlyStaticLayers(after) { // only the resulting values matter
+			skip = append(skip, "LayeredRuntime.layers")
+		}
 		old, current := c.alignSecrets(p, before, after)
 		for _, d := range protodiff.Compare(comparableBootstrap(old), comparableBootstrap(current), skip...) {
 			change := c.changeOf(diff.Bootstrap, &d, was, now)
@@ -99,13 +102,13 @@ func withContainers(m proto.Message, names ...protoreflect.Name) proto.Message {
 	return out.Interface()
 }
 
-// comparableBootstrap leaves out the runtime layers if all are static, because only the resulting values then matter.
 func comparableBootstrap(m proto.Message) proto.Message {
-	b := withContainers(m, "static_resources", "dynamic_resources", "cluster_manager", "node").(*bootstrapv3.Bootstrap)
-	if !slices.ContainsFunc(b.GetLayeredRuntime().GetLayers(), func(l *bootstrapv3.RuntimeLayer) bool { return l.GetStaticLayer() == nil }) {
-		b.LayeredRuntime = &bootstrapv3.LayeredRuntime{}
-	}
-	return b
+	return withContainers(m, "static_resources", "dynamic_resources", "cluster_manager", "node", "layered_runtime")
+}
+
+func hasOnlyStaticLayers(b *bootstrapv3.Bootstrap) bool {
+	isDynamic := func(l *bootstrapv3.RuntimeLayer) bool { return l.GetStaticLayer() == nil }
+	return !slices.ContainsFunc(b.GetLayeredRuntime().GetLayers(), isDynamic)
 }
 
 // runtimeChanges compares the values of the runtime keys, which can be spelled in several ways and override each other.
