@@ -190,7 +190,12 @@ func newTraffic(client diag.Client, was, now *simulate.Result) Traffic {
 			t.Notes = append(t.Notes, note)
 		}
 	}
-	if was.Policy != now.Policy {
+	// A rejected version balances nothing, and its policy may only be the default in place of a misspelt name.
+	switch rejected := string(diag.Rejected); {
+	case now.Verdict == rejected && was.Accepted():
+		t.Policy = cmp.Or(was.Policy, now.Policy)
+	case was.Verdict == rejected && now.Accepted(): // Policy is the new one already
+	case was.Policy != now.Policy:
 		t.OldPolicy = was.Policy
 	}
 	return t

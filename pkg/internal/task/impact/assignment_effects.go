@@ -58,7 +58,7 @@ func withPolicy(cla *endpointv3.ClusterLoadAssignment) proto.Message {
 func withUndecoded(detailed, coarse []diff.Change) []diff.Change {
 	for i := range detailed {
 		for _, change := range coarse {
-			if change.Kind == diff.Cluster && change.Field == detailed[i].Field && (change.Old == "(invalid)" || change.New == "(invalid)") {
+			if change.Kind == diff.Cluster && change.Field == detailed[i].Field && (change.Old == invalidValue || change.New == invalidValue) {
 				detailed[i].Old, detailed[i].New = change.Old, change.New
 			}
 		}
@@ -136,10 +136,12 @@ func placesOf(c *diff.Change, p diff.Pair) (was, now place) {
 	case diff.Removed:
 		now = place{}
 	case diff.Cluster:
+		was = clusterPlace(p.Old).field(c.Field)
 		now = clusterPlace(p.New).field(c.Field)
 	case diff.Weight, diff.LocalityWeight:
 		now = now.field("load_balancing_weight")
 	case diff.Health:
+		was = was.field("health_status")
 		now = now.field("health_status")
 	case diff.Metadata:
 		now = now.field("metadata")

@@ -41,8 +41,15 @@ func clusterPlace(r *eds.Resource) place {
 	return place{cmp.Or(r.Cluster.File, r.File), r, diag.Path{}.Field("cluster")}
 }
 
-// located returns a change with its file and line: those on the new side if it has a place there.
+// located returns a change with its file and line: those on the new side if it has a place there. It also marks
+// the values that are not what the file says.
 func (c *comparison) located(change diff.Change, was, now place) diff.Change {
+	if change.Old != "" && c.hasUnknownEnum(was) {
+		change.Old = invalidValue
+	}
+	if change.New != "" && c.hasUnknownEnum(now) {
+		change.New = invalidValue
+	}
 	change.InOld = now.resource == nil
 	if change.InOld {
 		now = was
@@ -50,11 +57,30 @@ func (c *comparison) located(change diff.Change, was, now place) diff.Change {
 	if now.resource == nil {
 		return change
 	}
-	if c.finders[now.resource] == nil {
-		c.finders[now.resource] = eds.NewFinder(now.resource)
-	}
-	change.File, change.Line = now.file, c.finders[now.resource].Span(now.path).Start.Line
+	change.File = now.file
+	change.Line = c.spanOf(now).Start.Line
 	return change
+}
+
+func (c *comparison) spanOf(at place) diag.Span {
+	if c.finders[at.resource] == nil {
+		c.finders[at.resource] = eds.NewFinder(at.resource)
+	}
+	return c.finders[at.resource].Span(at.path)
+}
+
+// invalidValue is shown for a value that could not be decoded, as diff.Compare does.
+const invalidValue = "(invalid)"
+
+// hasUnknownEnum reports whether the value at a place is a name that its enum lacks. The message then holds the default.
+func (c *comparison) hasUnknownEnum(at place) bool {
+	r := at.resource
+	if r == nil {
+		return false
+	}
+	isHere := func(p diag.Problem) bool { return p.Rule == "enum-name-unknown" && p.Span == c.spanOf(at) }
+	return slices.ContainsFunc(r.Problems, isHere) || slices.ContainsFunc(r.Around, isHere) ||
+		r.Cluster != nil && slices.ContainsFunc(r.Cluster.Problems, isHere)
 }
 
 // changeOf describes a difference between two messages at the given places.
