@@ -43,6 +43,9 @@ type Manifest struct {
 // Complete reports whether all of the file could be read.
 func (m *Manifest) Complete() bool { return !m.template && m.broken == nil }
 
+// DropRules removes the objects of Istio and Gateway API that a translation would use.
+func (m *Manifest) DropRules() { m.Objects = slices.DeleteFunc(m.Objects, (*Object).isRule) }
+
 // Object is a Kubernetes object in a manifest. Translate fills in a namespace that the manifest leaves to kubectl.
 type Object struct {
 	k8s.Object

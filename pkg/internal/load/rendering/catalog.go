@@ -74,6 +74,7 @@ const (
 	roleInstruction role = iota // it means something only to the renderer
 	roleResource                // objects that are deployed much as they are
 	roleContent                 // it becomes a key of a ConfigMap or Secret
+	rolePatch                   // parts of objects, which are merged into those of other files
 )
 
 func (b *bundle) isChart() bool { return b.name != "" }

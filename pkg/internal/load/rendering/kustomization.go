@@ -44,7 +44,8 @@ func (c *Catalog) readKustomization(b *bundle) bool {
 		}
 		add(roleInstruction, append(items(generator, "envs"), k8s.Child(generator, "env"))...)
 	}
-	add(roleInstruction, items(k, "patches", "patchesStrategicMerge", "patchesJson6902", "replacements", "configurations", "crds")...)
+	add(rolePatch, items(k, "patches", "patchesStrategicMerge")...)
+	add(roleInstruction, items(k, "patchesJson6902", "replacements", "configurations", "crds")...)
 	add(roleInstruction, k8s.Child(k, "openapi"))
 	for _, plugin := range items(k, "generators", "transformers", "validators") {
 		settings := root(c.read(resolve(b.dir, plugin.Text())))

@@ -15,10 +15,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
-	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
-	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -96,7 +94,8 @@ func (w *Workspace) loadWithMesh(ctx context.Context, inputs []*input.File) ([]*
 			manifests = append(manifests, f.manifest)
 		}
 	}
-	manifests, leftOut := w.withoutUnrendered(manifests)
+	manifests, leftOut := w.withoutUnrendered(manifests, files)
+	leftOut = append(leftOut, w.emptyPatches(manifests, files)...)
 	mesh := Mesh{compared: w.config.Compared}
 	switch {
 	case w.config.Istio == nil:
@@ -123,37 +122,6 @@ func (w *Workspace) loadWithMesh(ctx context.Context, inputs []*input.File) ([]*
 	mesh.Notes = slices.Concat(mesh.Notes, leftOut)
 	Link(files)
 	return files, mesh
-}
-
-// catalogOf returns the charts and kustomizations among some files.
-func (w *Workspace) catalogOf(files []*File) *rendering.Catalog {
-	names := make([]string, len(files))
-	for i, f := range files {
-		names[i] = f.Name
-	}
-	return rendering.NewCatalog(w.config.Input.Tree, "", func() []string { return names })
-}
-
-// withoutUnrendered leaves out the Kustomize components and overlays that no rendering uses. They refer to objects that are
-// now only in the renderings. A comparison keeps them, because it has to see their changes and reports nothing else.
-func (w *Workspace) withoutUnrendered(manifests []*istio.Manifest) ([]*istio.Manifest, diag.Notes) {
-	if w.config.Istio == nil || w.config.Compared {
-		return manifests, nil
-	}
-	var names []string
-	for _, m := range manifests {
-		if !rendering.IsName(m.File) {
-			names = append(names, m.File)
-		}
-	}
-	unrendered := w.config.Renderings.Unrendered(names)
-	if len(unrendered) == 0 {
-		return manifests, nil
-	}
-	text := "Kustomize components and overlays that no rendering uses were not checked: " + phrase.List(unrendered, phrase.Few) +
-		"; add --render 'kustomize build DIR' for each overlay"
-	manifests = slices.DeleteFunc(manifests, func(m *istio.Manifest) bool { return slices.Contains(unrendered, m.File) })
-	return manifests, diag.Notes{{Code: "objects-unchecked", Text: text}}
 }
 
 func (w *Workspace) parseSidecar(s *istio.Sidecar) *File {
