@@ -36,8 +36,15 @@ func (s *splitter) abortRate(fault *faultv3.HTTPFault, cluster string) (rate flo
 		key = "fault.http." + r.values(callerClusterHeader)[0] + ".abort.abort_percent"
 	}
 	s.path = append(s.path, fault)
-	if !decided || abort.GetHeaderAbort() != nil || len(fieldclass.Unmodelled(fault)) > 0 || s.runtime["fault.http.max_active_faults"] != nil {
+	if !decided || abort.GetHeaderAbort() != nil {
 		return 0, false
+	}
+	if len(fieldclass.Unmodelled(fault)) > 0 || s.runtime["fault.http.max_active_faults"] != nil {
+		s.abortsUncertain = true
+		return 0, false
+	}
+	if fault.GetAbortPercentRuntime() != "" && s.runtime[key] == nil {
+		s.abortsUncertain = true
 	}
 	return readFraction(&corev3.RuntimeFractionalPercent{DefaultValue: abort.GetPercentage(), RuntimeKey: key}, s.runtime).value(), true
 }

@@ -56,7 +56,10 @@ func (s *splitter) passFilters(share float64, to destination) float64 {
 			fault, readable := config.(*faultv3.HTTPFault)
 			var rate float64
 			rate, known = s.abortRate(fault, to.cluster)
-			known = known && (readable || f.GetConfigType() == nil && config == nil)
+			if !readable && (f.GetConfigType() != nil || config != nil) {
+				known = false
+				s.abortsUncertain = true
+			}
 			share -= s.drop(f.GetName(), rate, share)
 		case "cors":
 			known = !s.request.isPreflight()

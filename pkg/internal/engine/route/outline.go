@@ -27,6 +27,12 @@ type Node struct {
 	Settings Settings
 	Flow     *Flow // set for a route or TCP proxy
 	Children []*Node
+
+	// Aborted is the share of a route's requests that fault filters abort whatever their headers are.
+	Aborted float64
+	// AbortsUncertain is set if that share depends on a setting that is not modelled or not in the input, such as the
+	// value of a runtime key that the filter names.
+	AbortsUncertain bool
 }
 
 // Outline is the Node of a filter chain.
@@ -86,8 +92,12 @@ func (c *chain) hostNode(host *routev3.VirtualHost, runtime map[string]*structpb
 
 // node describes a route or a TCP proxy.
 func (f *Flow) node(runtime map[string]*structpb.Value) *Node {
-	split, settings := f.Split(diag.Envoy, runtime, &simulate.Options{}), Settings{}
-	n := &Node{Path: f.Name, Settings: settings, Flow: f}
+	split := f.split(diag.Envoy, runtime, &simulate.Options{})
+	settings := Settings{}
+	n := &Node{Path: f.Name, Settings: settings, Flow: f, AbortsUncertain: split.abortsUncertain}
+	for _, drop := range split.Drops {
+		n.Aborted += drop.Share
+	}
 	for _, m := range split.Route.Matches {
 		n.Selector = m.Match
 		if len(split.Targets) == 0 {

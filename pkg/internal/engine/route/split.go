@@ -28,6 +28,8 @@ type splitter struct {
 
 	filters []string        // unmodelled ones that the requests passed
 	path    []proto.Message // the configuration that applied to them
+
+	abortsUncertain bool // see Node.AbortsUncertain
 }
 
 const individualHeadersGuard = "envoy.reloadable_features.match_headers_individually"
@@ -47,6 +49,10 @@ func Runtime(b *eds.Bootstrap, o *simulate.Options) map[string]*structpb.Value {
 
 // Split divides the flow over its clusters. It finds them in o.Clusters, which may be nil.
 func (f *Flow) Split(client diag.Client, runtime map[string]*structpb.Value, o *simulate.Options) *simulate.Split {
+	return f.split(client, runtime, o).Split
+}
+
+func (f *Flow) split(client diag.Client, runtime map[string]*structpb.Value, o *simulate.Options) *splitter {
 	c := f.chain
 	s := &splitter{chain: c, client: client, host: f.host, options: o, Split: &simulate.Split{
 		Name: f.Name, File: f.File(),
@@ -65,10 +71,10 @@ func (f *Flow) Split(client diag.Client, runtime map[string]*structpb.Value, o *
 		}
 	}
 	if s.Verdict = c.verdict(client); s.Verdict != nil {
-		return s.Split
+		return s
 	}
 	if client == diag.Envoy && !s.admits(f.entry) {
-		return s.Split
+		return s
 	}
 	s.passConnectionFilters()
 	if s.path = []proto.Message{c.HTTP, c.TCP}; f.request != nil {
@@ -94,7 +100,7 @@ func (f *Flow) Split(client diag.Client, runtime map[string]*structpb.Value, o *
 	}
 	s.path = append(s.path, s.host)
 	s.noteUnmodelled()
-	return s.Split
+	return s
 }
 
 // admits reports whether the request is followed into the filter chain.

@@ -158,6 +158,9 @@ func (c *chainComparison) compareVersions(r *Result, was, now node, order []diff
 	r.Changes = append(r.Changes, settings...)
 	r.checkAnswer(was, now)
 	c.checkRouteAffinity(r, was, now)
+	if err := c.checkAborts(r, was, now); err != nil {
+		return fmt.Errorf("%s: %w", r.Name, err)
+	}
 	r.ignoreName() // RDS asks for a name, but the listener then changes too
 	return nil
 }
