@@ -43,6 +43,7 @@ func (c *Cache) simulate(s *run, r *eds.Resource) (*Result, error) {
 	}
 	in := runInput{*s.o, s.o.Check != nil, s.client, s.arrival.Target, s.rate}
 	in.options.Check, in.options.Getenv, in.options.Progress, in.options.Clusters, in.options.Cache = nil, nil, nil, nil, nil
+	in.options.MayBeElsewhere = nil
 	in.target.Share, in.target.Why = 0, ""
 	if !s.o.wantsOutcome() {
 		in.target.Retry = RetryPolicy{}

@@ -47,6 +47,9 @@ type Options struct {
 	// Clusters finds the members of aggregate clusters and the targets of routes. If it is nil, members are looked up in
 	// the bootstrap around the aggregate cluster.
 	Clusters ClusterSet
+	// MayBeElsewhere, if set, reports whether a cluster that a complete ClusterSet lacks may still exist, because the set was
+	// generated from only some of the services. Requests to such a cluster are untraced.
+	MayBeElsewhere func(cluster string) bool
 
 	HashKeys []string
 	Requests int64 // seeded requests; 0 is none

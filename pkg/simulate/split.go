@@ -204,7 +204,13 @@ func (c *composite) send(t Target) error {
 }
 
 // missing reports whether the client is known not to have the cluster.
-func (c *composite) missing(u *upstream) bool { return u.resource == nil && c.set.Complete() }
+func (c *composite) missing(u *upstream) bool {
+	return u.resource == nil && c.set.Complete() && !c.mayBeElsewhere(u)
+}
+
+func (c *composite) mayBeElsewhere(u *upstream) bool {
+	return c.o.MayBeElsewhere != nil && c.o.MayBeElsewhere(u.name)
+}
 
 // unknown returns why the endpoints of a cluster that may exist are not known, or "".
 func (c *composite) unknown(u *upstream) string {
@@ -212,6 +218,8 @@ func (c *composite) unknown(u *upstream) string {
 	switch {
 	case c.missing(u) || r.IsAggregate():
 		return ""
+	case r == nil && c.mayBeElsewhere(u):
+		return "its Service is not in the input; requests to it fail unless a chart, an operator or other files define it"
 	case r == nil:
 		return "the cluster is not in the input; add its CDS file or use a config dump"
 	case r.Kind() == eds.KindWarming:

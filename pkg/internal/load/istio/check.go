@@ -216,18 +216,18 @@ func (o *Object) qualify(host string) string {
 }
 
 // servicesFor returns the services that a host name, which may start with a wildcard, refers to.
-func (c *checker) servicesFor(host string) (visible, hidden []meshService) {
+func (s *Sidecar) servicesFor(host string) (visible, hidden []meshService) {
 	covers := func(pattern, name string) bool {
 		suffix, wildcard := strings.CutPrefix(pattern, "*")
 		return pattern == name || wildcard && strings.HasSuffix(name, suffix)
 	}
-	for _, s := range c.sidecar.Services {
+	for _, service := range s.Services {
 		switch {
-		case !covers(host, s.Host) && !covers(s.Host, host):
-		case s.Visible:
-			visible = append(visible, s)
+		case !covers(host, service.Host) && !covers(service.Host, host):
+		case service.Visible:
+			visible = append(visible, service)
 		default:
-			hidden = append(hidden, s)
+			hidden = append(hidden, service)
 		}
 	}
 	return visible, hidden

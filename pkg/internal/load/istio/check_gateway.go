@@ -102,7 +102,7 @@ func (o *Object) backendsFor(d destination) []document.Node {
 func (c *checker) checkBackends() {
 	for _, u := range c.uses {
 		for _, d := range c.missingClusters(u) {
-			visible, hidden := c.servicesFor(d.host)
+			visible, hidden := c.sidecar.servicesFor(d.host)
 			for _, route := range u.sources {
 				for _, ref := range route.backendsFor(d) {
 					switch {

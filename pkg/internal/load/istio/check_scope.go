@@ -16,7 +16,7 @@ import (
 func (c *checker) checkDestinationRules() {
 	for _, rule := range c.cluster.rulesOfKind("DestinationRule") {
 		host := k8s.Child(rule.spec(), "host")
-		visible, hidden := c.servicesFor(rule.qualify(host.Text()))
+		visible, hidden := c.sidecar.servicesFor(rule.qualify(host.Text()))
 		i := slices.IndexFunc(visible, func(s meshService) bool { return slices.Contains(s.Rules, rule.Ref()) })
 		switch {
 		case i >= 0:
@@ -222,7 +222,7 @@ func (c *checker) reportUnusedService(vs *Object, hosts []document.Node) {
 	}
 	var hidden []meshService
 	for _, host := range hosts {
-		visible, others := c.servicesFor(strings.TrimSuffix(vs.qualify(host.Text()), "."))
+		visible, others := c.sidecar.servicesFor(strings.TrimSuffix(vs.qualify(host.Text()), "."))
 		hidden = append(hidden, others...)
 		if len(visible) == 0 {
 			continue
@@ -297,7 +297,7 @@ func (o *Object) destinations(d destination) []document.Node {
 
 func (c *checker) reportMissingCluster(vs *Object, node document.Node, d destination) {
 	const effect = "requests to this destination fail"
-	visible, hidden := c.servicesFor(d.host)
+	visible, hidden := c.sidecar.servicesFor(d.host)
 	switch host := k8s.Child(node, "host"); {
 	case len(visible) == 0 && len(hidden) > 0:
 		c.report(vs.problem(ruleHostUnknown, diag.Warning, host, "a Sidecar or an exportTo hides %s from the caller, so %s", d.host, effect))

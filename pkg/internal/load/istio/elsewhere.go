@@ -11,10 +11,31 @@ import (
 // This file decides whether a host that the input lacks is a mistake. Its absence alone is no evidence, because charts,
 // operators and other repositories create many of the Services that routes lead to.
 
+// MayBeElsewhere reports whether the proxy lacks a cluster only because its Service is not in the input. Check reports the
+// routes to such a cluster as not checked.
+func (s *Sidecar) MayBeElsewhere(cluster string) bool {
+	d, ok := parseDestination(cluster)
+	visible, hidden := s.servicesFor(d.host)
+	if !ok || len(visible)+len(hidden) > 0 {
+		return false
+	}
+	c := s.translation.cluster
+	restsOnGuess := func(rule *Object) bool {
+		return rule.leadsTo(d) && slices.ContainsFunc(c.separated(rule, d.host), func(o *Object) bool { return o.guessed })
+	}
+	return !c.isMistaken(strings.TrimSuffix(d.host, ".")) || slices.ContainsFunc(c.declared, restsOnGuess)
+}
+
+// splitServiceHost returns the parts of a host that is the full name of a Service.
+func splitServiceHost(host string) (name, namespace string, ok bool) {
+	short, ok := strings.CutSuffix(host, serviceSuffix)
+	name, namespace, _ = strings.Cut(short, ".")
+	return name, namespace, ok
+}
+
 // isMistaken reports whether the input shows that a host which it lacks does not exist.
 func (c *cluster) isMistaken(host string) bool {
-	short, isLocal := strings.CutSuffix(host, serviceSuffix)
-	name, namespace, _ := strings.Cut(short, ".")
+	name, namespace, isLocal := splitServiceHost(host)
 	if !isLocal {
 		return c.isMistakenDomain(host)
 	}

@@ -136,8 +136,7 @@ func (p Problem) restingOn(objects ...*Object) Problem {
 
 // separated returns the objects whose namespaces keep a rule from finding a Service of the input under a host.
 func (c *cluster) separated(rule *Object, host string) []*Object {
-	short, isLocal := strings.CutSuffix(host, serviceSuffix)
-	name, namespace, _ := strings.Cut(short, ".")
+	name, namespace, isLocal := splitServiceHost(host)
 	isOccupied := slices.Contains(c.namespaces(func(typed) bool { return true }), namespace)
 	if !isOccupied && c.byKey[objectKey{"Namespace", "", namespace}] == nil { // probably a typing error, whatever the guess
 		return nil

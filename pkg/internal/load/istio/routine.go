@@ -74,7 +74,7 @@ func (p *Pair) IsIdle(cluster string) bool {
 	return !slices.ContainsFunc(t.cluster.declared, func(o *Object) bool {
 		a := t.cluster.audiences[o]
 		isCompared := t.all && len(a.missing)+len(a.foreign) == 0
-		return !isCompared && len(o.destinations(d))+len(o.backendsFor(d)) > 0
+		return !isCompared && o.leadsTo(d)
 	})
 }
 

@@ -137,8 +137,13 @@ func (o *Object) proxiesTo(clusters []string) bool {
 	hasRoutes := o.Is(groupGatewayAPI, "TCPRoute", "TLSRoute") || k8s.Child(o.spec(), "tcp").IsValid() || k8s.Child(o.spec(), "tls").IsValid()
 	return hasRoutes && slices.ContainsFunc(clusters, func(name string) bool {
 		d, ok := parseDestination(name)
-		return ok && len(o.destinations(d))+len(o.backendsFor(d)) > 0
+		return ok && o.leadsTo(d)
 	})
+}
+
+// leadsTo reports whether a VirtualService or a route of Gateway API names a destination.
+func (o *Object) leadsTo(d destination) bool {
+	return len(o.destinations(d))+len(o.backendsFor(d)) > 0
 }
 
 // withDelegates returns a VirtualService and those to which it delegates.

@@ -73,6 +73,9 @@ func (p *Proxy) HasRoutes() bool {
 func (p *Proxy) SimulationOptions(base *simulate.Options) *simulate.Options {
 	o := edscheck.SimulationOptions(&eds.Resource{Source: p.Validation.Source}, p.Validation, base)
 	o.Clusters = p.Deployment
+	if s := p.sidecar(); s != nil {
+		o.MayBeElsewhere = s.MayBeElsewhere
+	}
 	return o
 }
 

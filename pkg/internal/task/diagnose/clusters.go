@@ -21,6 +21,7 @@ type part struct {
 	origin
 	result     *simulate.Result
 	resource   *eds.Resource // nil if the cluster is not in the input
+	elsewhere  bool          // it is not, but its Service may be defined outside the input
 	priorities []*simulate.Priority
 	hosts      []host
 	stats      counts         // of a running proxy
@@ -68,6 +69,8 @@ func (w *walk) examine(p *part) {
 	w.visit(p)
 	r := p.resource
 	switch {
+	case p.elsewhere:
+		w.elsewhere = append(w.elsewhere, p.Name)
 	case p.Untraced > 0 && (r == nil || !simulate.WithoutEndpoints(r) || r.Kind() != eds.KindCluster):
 		if c := w.find(p.proxy, admindump.OfCluster, p.Name, notReceived); c != nil {
 			c.raise(p.failure())

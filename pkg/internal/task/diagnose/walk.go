@@ -26,6 +26,7 @@ type walk struct {
 	routesKnown      map[*deployment.Deployment]bool // a cluster that no route leads to gets no requests
 	endpointsMissing map[string]bool                 // by cluster
 	emptyUnused      []string
+	elsewhere        []string // clusters whose Services may be defined outside the input
 }
 
 // origin is where the requests of a simulation come from.
@@ -176,6 +177,7 @@ func (w *walk) examineSplit(split *simulate.Split, o *simulate.Options, from ori
 	before := len(w.Causes)
 	for _, share := range result.Clusters {
 		p := &part{ClusterShare: share, origin: from, result: result, resource: o.Clusters.Assignment(share.Name)}
+		p.elsewhere = p.resource == nil && o.MayBeElsewhere != nil && o.MayBeElsewhere(share.Name)
 		if w.Name != "" && w.Name == share.Aggregate || w.asksAbout(share.Name, p.resource) {
 			p.collect(split)
 			w.examine(p)
@@ -242,6 +244,11 @@ func (w *walk) visit(p *part) {
 func (w *walk) summarize() {
 	if len(w.emptyUnused) > 0 && len(w.inv.Sidecars) == 0 { // in a mesh, another caller may have a route
 		w.note("no route leads to these clusters without hosts: " + phrase.List(w.emptyUnused, phrase.Few))
+	}
+	if len(w.elsewhere) > 0 {
+		slices.Sort(w.elsewhere)
+		w.gap("requests to "+phrase.List(slices.Compact(w.elsewhere), phrase.Few)+
+			", which fail unless a Service outside the input provides the cluster", "")
 	}
 	if len(w.endpointsMissing) > 0 {
 		w.Unchecked = slices.DeleteFunc(w.Unchecked, func(g Gap) bool { return g.What == endpointsNotDumped })

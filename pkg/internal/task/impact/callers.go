@@ -56,6 +56,7 @@ func Compare(before, after Side, o Options) (*Report, error) {
 			}
 			found.dropSideEffects()
 			found.Results = withoutRoutine(p, found.Results)
+			found.noteOutside(p)
 			merged.add(p, found)
 		}
 	}
@@ -129,6 +130,20 @@ func withoutRoutine(p *istio.Pair, results []*Result) []*Result {
 		})
 		return r.Same()
 	})
+}
+
+// noteOutside says where the traffic of a change counts a Service as missing although it may be defined elsewhere.
+func (report *Report) noteOutside(p *istio.Pair) {
+	for _, r := range report.Results {
+		for _, t := range r.Traffic {
+			for _, c := range t.Clusters {
+				if p.Old.MayBeElsewhere(c.Name) && p.New.MayBeElsewhere(c.Name) {
+					text := "requests to " + c.Name + " count as failing, but its Service may be defined outside the input; if so, add it"
+					report.Notes.Add(diag.Note{Code: "cluster-missing", Text: text})
+				}
+			}
+		}
+	}
 }
 
 // podIdentity matches the name that istiod expects in the certificates of a Service's Pods. A translation gives them no account.
