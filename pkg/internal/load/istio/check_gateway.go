@@ -109,10 +109,10 @@ func (c *checker) checkBackends() {
 					case len(visible) > 0:
 						c.report(route.problem(ruleHostUnknown, diag.Warning, k8s.Child(ref, "port"),
 							"%s has no port %s, so requests to this backend fail", d.host, d.port).
-							withHint("its ports are %s", strings.Join(visible[0].Ports, ", ")))
+							withHint("its ports are %s", strings.Join(visible[0].Ports, ", ")).about(d))
 					case len(hidden) > 0:
 						c.report(route.problem(ruleHostUnknown, diag.Warning, k8s.Child(ref, "name"),
-							"a Sidecar or an exportTo hides %s from the caller, so requests to this backend fail", d.host))
+							"a Sidecar or an exportTo hides %s from the caller, so requests to this backend fail", d.host).about(d))
 					}
 				}
 			}

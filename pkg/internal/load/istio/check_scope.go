@@ -23,7 +23,7 @@ func (c *checker) checkDestinationRules() {
 			c.used[rule] = true
 			c.checkMerge(rule, visible[i])
 		case len(visible) == 0:
-			c.explainUnused(func() { c.reportNoService(rule, host, hidden, "the rule has no effect") })
+			c.explainUnused(func() { c.report(c.noService(rule, host, hidden, "the rule has no effect")) })
 		default:
 			c.explainUnused(func() { c.reportUnusedRule(rule, host, visible[0]) })
 		}
@@ -136,17 +136,15 @@ func (c *checker) describeRival(loser *Object, ref string) string {
 	return fmt.Sprintf("the %s that it derives from Gateway API objects, %s", loser.Kind, ref)
 }
 
-// reportNoService reports a host that names no service that the caller can see.
-func (c *checker) reportNoService(o *Object, host document.Node, hidden []meshService, effect string) {
+// noService returns the problem of a host that names no service that the caller can see.
+func (c *checker) noService(o *Object, host document.Node, hidden []meshService, effect string) Problem {
 	name := o.qualify(host.Text())
 	if len(hidden) > 0 {
-		c.report(o.problem(ruleNotVisible, diag.Info, host, "%s for the caller, from which a Sidecar or an exportTo hides %s", effect, name))
-		return
+		return o.problem(ruleNotVisible, diag.Info, host, "%s for the caller, from which a Sidecar or an exportTo hides %s", effect, name)
 	}
 	if !c.cluster.isMistaken(strings.TrimSuffix(name, ".")) {
-		c.report(o.problem(ruleHostUnknown, diag.Info, host, "%s is not in the input and was not checked", name).
-			withHint("unless a chart, an operator or other files define it, %s", effect))
-		return
+		return o.problem(ruleHostUnknown, diag.Info, host, "%s is not in the input and was not checked", name).
+			withHint("unless a chart, an operator or other files define it, %s", effect)
 	}
 	p := o.problem(ruleHostUnknown, diag.Warning, host, "no Service or ServiceEntry in the input has the host %s, so %s", name, effect)
 	label, _, _ := strings.Cut(name, ".")
@@ -155,7 +153,7 @@ func (c *checker) reportNoService(o *Object, host document.Node, hidden []meshSe
 	}); i >= 0 {
 		p = p.withHint("did you mean %s?", c.sidecar.Services[i].Host)
 	}
-	c.report(p.restingOn(c.cluster.separated(o, name)...))
+	return p.restingOn(c.cluster.separated(o, name)...)
 }
 
 func (c *checker) checkVirtualServices() {
@@ -236,7 +234,7 @@ func (c *checker) reportUnusedService(vs *Object, hosts []document.Node) {
 		}
 		return
 	}
-	c.reportNoService(vs, hosts[0], hidden, "the routes have no effect")
+	c.report(c.noService(vs, hosts[0], hidden, "the routes have no effect"))
 }
 
 // checkRouteOrder reports the HTTP routes after one that takes every request. istiod does not generate them.
@@ -300,12 +298,12 @@ func (c *checker) reportMissingCluster(vs *Object, node document.Node, d destina
 	visible, hidden := c.sidecar.servicesFor(d.host)
 	switch host := k8s.Child(node, "host"); {
 	case len(visible) == 0 && len(hidden) > 0:
-		c.report(vs.problem(ruleHostUnknown, diag.Warning, host, "a Sidecar or an exportTo hides %s from the caller, so %s", d.host, effect))
+		c.report(vs.problem(ruleHostUnknown, diag.Warning, host, "a Sidecar or an exportTo hides %s from the caller, so %s", d.host, effect).about(d))
 	case len(visible) == 0:
-		c.reportNoService(vs, host, nil, effect)
+		c.report(c.noService(vs, host, nil, effect).about(d))
 	case c.clusters[destination{d.port, "", d.host}.name()].cluster == nil:
 		c.report(vs.problem(ruleHostUnknown, diag.Warning, cmp.Or(k8s.Child(node, "port", "number"), host),
-			"the caller has no cluster for port %s of %s, so %s", d.port, d.host, effect))
+			"the caller has no cluster for port %s of %s, so %s", d.port, d.host, effect).about(d))
 	default:
 		if rule, subset := firstSubset(c.rulesOf(visible[0]), d.subset); rule != nil { // istiod leaves out a DNS cluster without endpoints
 			c.reportEmptySubset(rule, subset, d, true)

@@ -81,7 +81,7 @@ func compareObjects(before, after Side, o Options, mesh *istio.Comparison) (*Rep
 	}
 	fresh, known := mesh.Refusals()
 	for _, p := range fresh {
-		change := diff.Change{Kind: kindFile, Field: reasonRejected, Effect: diff.Computed, Text: p.Message, File: p.File, Line: p.Span.Start.Line}
+		change := refusal(p)
 		r := newResult(p.File, "", p.File, change)
 		r.fail(reasonRejected, change, "%s", p.Message)
 		report.Results = append(report.Results, r)
@@ -91,9 +91,7 @@ func compareObjects(before, after Side, o Options, mesh *istio.Comparison) (*Rep
 			known = append(known, p)
 			continue
 		}
-		change := diff.Change{
-			Kind: kindFile, Field: reasonRejected, Effect: diff.Computed, Text: p.Message, File: p.File, Line: p.Span.Start.Line,
-		}
+		change := refusal(p)
 		r := newResult(p.Object, "", p.File, change)
 		r.fail(reasonFailures, change, "%s is no longer accepted, so its requests lose their route: %s", p.Object, p.Message)
 		report.Results = append(report.Results, r)
@@ -102,6 +100,10 @@ func compareObjects(before, after Side, o Options, mesh *istio.Comparison) (*Rep
 		report.Notes.Add(diag.Note{Code: p.Rule, File: p.File, At: p.Span.Start, Text: p.Message})
 	}
 	return report, nil
+}
+
+func refusal(p istio.Problem) diff.Change {
+	return diff.Change{Kind: kindFile, Field: reasonRejected, Effect: diff.Computed, Text: p.Message, File: p.File, Line: p.Span.Start.Line}
 }
 
 // withoutRoutine drops the doubts that the names and listeners of a new Service or replica take requests from the catch-all routes,
