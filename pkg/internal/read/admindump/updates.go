@@ -127,6 +127,9 @@ func (in *inspection) routeUpdates() {
 	shown := false
 	for name, scope := range in.stats[RouteScope] {
 		shown = in.subscription(Subject{OfRoutes, name}, scope, sources[name].IsFile()) || shown
+		if _, used := sources[name]; used && scope[updateRejected].Name == "" {
+			in.skip(CheckRejections)
+		}
 	}
 	for _, route := range in.dump.Routes {
 		name := route.Config.Name

@@ -157,6 +157,7 @@ func TestRDSUpdates(t *testing.T) {
 	listener := servingListener(rds("main", adsSource))
 	testStates(t, updateChecks, []stateCase{
 		{name: "accepted", dump: dumpOf(boot, listener), stats: counters(scope, "1", "0")},
+		{name: "rejections hidden", dump: dumpOf(boot, listener), stats: scope + ".update_success: 1", unchecked: rejectionsCheck},
 		{name: "no page shows routes", dump: dumpOf(boot, listener), unchecked: updateChecks},
 		{
 			name: "in the dump", dump: dumpOf(boot, listener, dynamicRoutes(object(routesTo("main", "web")))),
