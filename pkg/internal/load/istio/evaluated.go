@@ -60,7 +60,7 @@ func (c *Comparison) Unseen(was, now Definition) string {
 	return ""
 }
 
-// onlyRelabels reports whether one of Istio's rules differs only in labels by which Istio selects nothing.
+// onlyRelabels reports whether one of Istio's rules differs only in its API version, or in labels by which Istio selects nothing.
 func (ch *change) onlyRelabels() bool {
 	if ch.old == nil || ch.new == nil || ch.new.Group != groupIstio || ch.new.Is(groupIstio, "WorkloadEntry", "ServiceEntry") {
 		return false
@@ -71,7 +71,8 @@ func (ch *change) onlyRelabels() bool {
 		return own
 	}
 	isElsewhere := func(d k8s.Difference) bool {
-		return len(d.Path) < 2 || d.Path[0].Name != "metadata" || d.Path[1].Name != "labels"
+		isLabel := len(d.Path) >= 2 && d.Path[0].Name == "metadata" && d.Path[1].Name == "labels"
+		return !isLabel && d.Path[0].Name != "apiVersion"
 	}
 	return maps.Equal(istioLabels(ch.old), istioLabels(ch.new)) && !slices.ContainsFunc(differences(ch.old, ch.new), isElsewhere)
 }

@@ -40,6 +40,7 @@ func TestWhyAChangeIsUnseen(t *testing.T) {
 		{name: "edit of an unused rule", was: rule, now: ruleWith("subsets: []"), want: nowhere},
 		{name: "edit for other callers", was: rule, now: ruleWith("exportTo: [.]"), used: true, want: nowhere},
 		{name: "label", was: rule, now: withMetadata(rule, "labels: {team: a}")},
+		{name: "API version", was: rule, now: replacedOnce(t, rule, "istio.io/v1", "istio.io/v1beta1")},
 		{name: "empty labels", was: rule, now: withMetadata(rule, "labels: {}")},
 		{name: "Istio's label", was: rule, now: withMetadata(rule, "labels: {istio.io/rev: canary}"), want: nowhere},
 		{name: "annotation", was: rule, now: withMetadata(rule, "annotations: {team: a}"), want: nowhere},
