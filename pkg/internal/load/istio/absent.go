@@ -93,7 +93,7 @@ func (t *Translation) hasService(host string) bool {
 }
 
 // changesUnknownRoute reports whether a route to a Service that is not in the input was removed, or still leads to such a
-// Service in another way. Its requests fail in both translations, although they may succeed today.
+// Service in another way. Neither translation shows what becomes of its requests.
 func (c *Comparison) changesUnknownRoute(was, now *Object) bool {
 	after := c.after.unknownRoutes(now)
 	for conditions, targets := range c.before.unknownRoutes(was) {

@@ -46,6 +46,30 @@ func TestIsMistaken(t *testing.T) {
 	}
 }
 
+func TestClustersThatMayBeElsewhere(t *testing.T) {
+	toBlog := virtualServiceYAML("a", "hosts: [a.example.com], http: [{route: [{destination: {host: cart.blog"+serviceSuffix+"}}]}]")
+	blog := "{apiVersion: v1, kind: Namespace, metadata: {name: blog}}"
+	for _, tt := range []struct {
+		cluster string
+		guessed bool // the namespace of Service cart
+		want    bool
+	}{
+		{"outbound|80||grafana.shop" + serviceSuffix, false, true},
+		{"outbound|80||crat.shop" + serviceSuffix, false, false},
+		{"outbound|81||db.example.com", false, false}, // the proxy has the host, but not this port
+		{"outbound|80||cart.blog" + serviceSuffix, false, false},
+		{"outbound|80||cart.blog" + serviceSuffix, true, true},
+		{"grafana", false, false},
+	} {
+		_, translation := translateFor(t, Options{Workloads: inShop("")}, manifest(t, "a.yaml", cartService, toBlog, blog))
+		all[*service](translation.cluster)[0].source.guessed = tt.guessed
+		s := &Sidecar{translation: translation, scope: scope{Services: []meshService{{Host: "*.example.com"}}}}
+		if got := s.MayBeElsewhere(tt.cluster); got != tt.want {
+			t.Errorf("%+v: got %t", tt, got)
+		}
+	}
+}
+
 func TestSelfContainedInput(t *testing.T) {
 	object := func(apiVersion string) string {
 		return "{apiVersion: " + apiVersion + ", kind: A, metadata: {name: a}}"

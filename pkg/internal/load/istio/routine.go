@@ -25,14 +25,44 @@ func (p *Pair) ServesAlike(domain string) bool {
 	return p.was.served[domain] != "" && p.was.served[domain] == p.now.served[domain]
 }
 
-// OutsideClusters returns the clusters that the old side already routes to, and whose Services are probably defined elsewhere.
-func (p *Pair) OutsideClusters() []string {
-	names := slices.Concat(slices.Collect(maps.Values(p.was.leadsTo))...)
+// OutsideClusters returns the clusters whose Services are probably defined elsewhere and serve requests: those that the old side
+// already routes to, and those that replace them. Unseen reports such a replacement.
+func (c *Comparison) OutsideClusters(p *Pair) []string {
+	before := slices.Concat(slices.Collect(maps.Values(p.was.leadsTo))...)
+	names := slices.Concat(before, slices.Concat(slices.Collect(maps.Values(p.now.leadsTo))...))
 	slices.Sort(names)
 	return slices.DeleteFunc(slices.Compact(names), func(name string) bool {
-		d, ok := parseDestination(name)
 		exists := p.was.digests[origin{place: name}] != ""
-		return !ok || exists || p.New.translation.cluster.isMistaken(d.host)
+		return exists || !p.MayBeElsewhere(name) || !slices.Contains(before, name) && !c.replacesUnknown(name)
+	})
+}
+
+// MayBeElsewhere reports whether both sides lack a cluster only because its Service is not in the input.
+func (p *Pair) MayBeElsewhere(cluster string) bool {
+	return p.Old.MayBeElsewhere(cluster) && p.New.MayBeElsewhere(cluster)
+}
+
+// replacesUnknown reports whether a cluster is named by a rule in which a route to a Service outside the input changed.
+// The rule may have moved to another namespace.
+func (c *Comparison) replacesUnknown(cluster string) bool {
+	d, _ := parseDestination(cluster)
+	changes := slices.Collect(maps.Values(c.changes))
+	return slices.ContainsFunc(changes, func(now *change) bool {
+		return now.new != nil && now.new.leadsTo(d) && slices.ContainsFunc(changes, func(was *change) bool {
+			isSame := was.old != nil && was.old.Kind == now.new.Kind && was.old.Name == now.new.Name
+			return isSame && c.changesUnknownRoute(was.old, was.new)
+		})
+	})
+}
+
+// MovesToSharedListener reports whether the requests of a Service's own listener now take the one that all HTTP Services share on
+// that port. That happens when a port whose protocol was detected is declared as HTTP.
+func (p *Pair) MovesToSharedListener(name string) bool {
+	address, port, _ := strings.Cut(name, "_")
+	return !p.New.IsGateway() && slices.ContainsFunc(p.New.Services, func(s meshService) bool {
+		host := s.Host + ":" + port
+		hasRoutes := len(p.was.leadsTo[host]) > 0 && len(p.now.leadsTo[host]) > 0
+		return hasRoutes && address != "0.0.0.0" && slices.Contains(s.Addresses, address)
 	})
 }
 

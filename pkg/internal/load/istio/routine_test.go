@@ -48,6 +48,30 @@ func TestNamesAndListenersOfNewServices(t *testing.T) {
 	}
 }
 
+func TestListenerThatMovesToTheSharedOne(t *testing.T) {
+	const host = "cart.shop" + serviceSuffix
+	routed := func(ports ...string) *origins {
+		o := &origins{leadsTo: map[string][]string{}}
+		for _, port := range ports {
+			o.leadsTo[host+":"+port] = []string{destination{port, "", host}.name()}
+		}
+		return o
+	}
+	services := []meshService{{Host: host, Addresses: []string{"192.0.2.1", "0.0.0.0"}}}
+	p := &Pair{New: &Sidecar{caller: &caller{}, scope: scope{Services: services}}, was: routed("80", "81"), now: routed("80", "82")}
+	for name, want := range map[string]bool{
+		"192.0.2.1_80": true,
+		"192.0.2.1_81": false, // it is no longer HTTP
+		"192.0.2.1_82": false, // it was declared as TCP
+		"192.0.2.2_80": false,
+		"0.0.0.0_80":   false,
+	} {
+		if got := p.MovesToSharedListener(name); got != want {
+			t.Errorf("%s: got %t", name, got)
+		}
+	}
+}
+
 func TestListenersOfScaledWorkloads(t *testing.T) {
 	scaled := func(replicas string) []string {
 		return []string{replacedOnce(t, cartDeployment, "replicas: 3", replicas)}

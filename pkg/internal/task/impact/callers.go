@@ -48,15 +48,17 @@ func Compare(before, after Side, o Options) (*Report, error) {
 		case p.Old == nil || p.New == nil:
 			merged.add(p, gatewayResults(p))
 		case p.Differs() || i == 0: // the first also gives the results for what stays the same
-			was := Side{Inventory: inventories[p.Old], Workspace: before.Workspace, Tree: before.Tree, Whole: true}
-			now := Side{Inventory: inventories[p.New], Workspace: after.Workspace, Tree: after.Tree, Whole: true}
+			outside := mesh.OutsideClusters(p)
+			was := Side{Inventory: inventories[p.Old], Workspace: before.Workspace, Tree: before.Tree, Whole: true, outside: outside}
+			now := Side{Inventory: inventories[p.New], Workspace: after.Workspace, Tree: after.Tree, Whole: true, outside: outside}
 			found, err := compareSides(was, now, own, mesh)
 			if err != nil {
 				return nil, err
 			}
 			found.dropSideEffects()
-			found.Results = withoutRoutine(p, found.Results)
-			found.noteOutside(p)
+			found.Results = withoutRoutine(p, found.Results, outside)
+			found.reviewMovedListeners(p)
+			found.noteOutside(p, outside)
 			merged.add(p, found)
 		}
 	}
@@ -108,8 +110,7 @@ func refusal(p istio.Problem) diff.Change {
 
 // withoutRoutine drops the doubts that the names and listeners of a new Service or replica take requests from the catch-all routes,
 // those about another route to a Service outside the input, and the traffic of clusters that get none.
-func withoutRoutine(p *istio.Pair, results []*Result) []*Result {
-	outside := p.OutsideClusters()
+func withoutRoutine(p *istio.Pair, results []*Result, outside []string) []*Result {
 	return slices.DeleteFunc(results, func(r *Result) bool {
 		if r.Same() {
 			return false
@@ -134,12 +135,24 @@ func withoutRoutine(p *istio.Pair, results []*Result) []*Result {
 	})
 }
 
-// noteOutside says where the traffic of a change counts a Service as missing although it may be defined elsewhere.
-func (report *Report) noteOutside(p *istio.Pair) {
+// reviewMovedListeners lowers the removal of a listener to a review if another one now serves its Service.
+func (report *Report) reviewMovedListeners(p *istio.Pair) {
+	for _, r := range report.Results {
+		for i, reason := range r.reasons {
+			if reason.Kind == reasonRemoved && p.MovesToSharedListener(r.Name) {
+				reason.Message += ", because its port is now declared as HTTP"
+				r.reasons[i] = reason.forReview("the clients send only plain HTTP to this port, with the Service's name as the host")
+			}
+		}
+	}
+}
+
+// noteOutside says where a change sends requests to a Service that counts as missing, although it may be defined elsewhere.
+func (report *Report) noteOutside(p *istio.Pair, outside []string) {
 	for _, r := range report.Results {
 		for _, t := range r.Traffic {
 			for _, c := range t.Clusters {
-				if p.Old.MayBeElsewhere(c.Name) && p.New.MayBeElsewhere(c.Name) {
+				if p.MayBeElsewhere(c.Name) && !slices.Contains(outside, c.Name) {
 					text := "requests to " + c.Name + " count as failing, but its Service may be defined outside the input; if so, add it"
 					report.Notes.Add(diag.Note{Code: "cluster-missing", Text: text})
 				}

@@ -24,6 +24,8 @@ type Side struct {
 	// Whole is set for a directory or a revision. If both sides are whole, what one lacks was added or removed. Otherwise
 	// the input may just not include it.
 	Whole bool
+
+	outside []string // the clusters that a translation lacks, but that are assumed to exist
 }
 
 // HasConfiguration reports whether the side has anything for Envoy, even if it is empty, broken or not evaluated.

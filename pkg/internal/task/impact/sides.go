@@ -64,7 +64,7 @@ func newSide(in Side, routing *simulate.Options) *side {
 		p := &proxy{Deployment: d, routing: routed[d]}
 		if p.routing != nil {
 			p.options = p.routing.SimulationOptions(routing)
-			p.options.MayBeElsewhere = nil // the change may have removed or misspelt the Service; see noteOutside
+			p.options.MayBeElsewhere = func(cluster string) bool { return slices.Contains(in.outside, cluster) }
 			p.runtime = route.Runtime(p.Bootstrap, p.options)
 		} else if s.bootstrapOf(p) == nil {
 			continue
