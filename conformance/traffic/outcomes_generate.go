@@ -98,9 +98,12 @@ func (g *generator) deadCluster(s *deadScenario, policy string) string {
 		}
 		groups = append(groups, tree{"priority": priority, "lb_endpoints": endpoints})
 	}
+	// By default an ejection can take a second to reach the workers, which would outlast the warm-up.
+	common := tree{"update_merge_window": "0s"}
 	if g.chance(30) {
-		cluster["common_lb_config"] = tree{"healthy_panic_threshold": tree{"value": pick(g, 0, 20, 80)}}
+		common["healthy_panic_threshold"] = tree{"value": pick(g, 0, 20, 80)}
 	}
+	cluster["common_lb_config"] = common
 	assignment := tree{"endpoints": groups}
 	if g.chance(10) {
 		assignment["policy"] = dropPolicy(20)
