@@ -43,6 +43,7 @@ type cluster struct {
 	partial bool
 	// selfContained is set if the input has nothing but plain manifests.
 	selfContained bool
+	compared      bool // see Options.Compared
 
 	invalid []Problem
 	notes   diag.Notes

@@ -8,7 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 )
 
-// This file decides whether a host that the input lacks is a mistake. Its absence alone is no evidence, because charts,
+// This file decides whether a host or workload that the input lacks is a mistake. Its absence alone is no evidence, because charts,
 // operators and other repositories create many of the Services that routes lead to.
 
 // MayBeElsewhere reports whether the proxy lacks a cluster only because its Service is not in the input. Check reports the
@@ -47,6 +47,24 @@ func (c *cluster) isMistaken(host string) bool {
 	}
 	return slices.ContainsFunc(all[*workload](c), func(w *workload) bool { // whose Service was forgotten
 		return w.Metadata.Name == name && w.Metadata.Namespace == namespace
+	})
+}
+
+// maySelectElsewhere reports whether a Service that selects none of the Pods in its namespace is probably meant for others, such
+// as a chart's. A comparison does not assume that, because the change may have removed its workload.
+func (c *cluster) maySelectElsewhere(s *service, pods []*pod) bool {
+	if c.compared || c.selfContained || s.source == nil || s.source.manifest.Live {
+		return false
+	}
+	return !slices.ContainsFunc(pods, func(p *pod) bool {
+		for _, value := range p.Metadata.Labels {
+			for _, wanted := range s.Spec.Selector {
+				if isTypo(wanted, value) || value == s.Metadata.Name {
+					return true
+				}
+			}
+		}
+		return p.source != nil && p.source.manifest.Live || p.owner != nil && p.owner.Metadata.Name == s.Metadata.Name
 	})
 }
 

@@ -1,6 +1,7 @@
 package istio
 
 import (
+	"slices"
 	"strings"
 	"testing"
 )
@@ -66,6 +67,32 @@ func TestClustersThatMayBeElsewhere(t *testing.T) {
 		s := &Sidecar{translation: translation, scope: scope{Services: []meshService{{Host: "*.example.com"}}}}
 		if got := s.MayBeElsewhere(tt.cluster); got != tt.want {
 			t.Errorf("%+v: got %t", tt, got)
+		}
+	}
+}
+
+func TestServicesWhosePodsMayBeElsewhere(t *testing.T) {
+	deployment := func(name, label string) string {
+		return "{apiVersion: apps/v1, kind: Deployment, metadata: {name: " + name + "}, spec: {template: {metadata: {labels: {" + label + "}}}}}"
+	}
+	other := deployment("till", "app: till")
+	for _, tt := range []struct {
+		name, selector, workload string
+		options                  Options
+		want                     bool
+	}{
+		{name: "nothing resembles it", selector: "app: cart", workload: other, want: true},
+		{name: "only manifests", selector: "app: cart", workload: other, options: Options{OnlyManifests: true}},
+		{name: "comparison", selector: "app: cart", workload: other, options: Options{Compared: true}},
+		{name: "misspelt value", selector: "app: tlil", workload: other},
+		{name: "other key", selector: "name: till", workload: other},
+		{name: "label with its name", selector: "app: basket", workload: deployment("till", "app: cart")},
+		{name: "workload with its name", selector: "app: basket", workload: deployment("cart", "app: till")},
+	} {
+		svc := replacedOnce(t, cartService, "app: cart", tt.selector)
+		_, translation := translateFor(t, tt.options, manifest(t, "a.yaml", svc, tt.workload))
+		if got := slices.Contains(translation.cluster.unknownEndpoints, "cart.shop"+serviceSuffix); got != tt.want {
+			t.Errorf("%s: got %t", tt.name, got)
 		}
 	}
 }

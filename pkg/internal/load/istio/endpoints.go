@@ -39,7 +39,8 @@ func (c *cluster) publishEndpoints() {
 		case len(selected) > 0 || s.Spec.Type == "ExternalName" || c.selectsOthers(s):
 		case missing > 0 && usable > 0:
 			partlyKnown = append(partlyKnown, s.host())
-		case missing > 0, len(given) == 0 && (c.partial || len(s.Spec.Selector) == 0 || len(pods[namespace]) == 0 && !hasWorkloads[namespace]):
+		case missing > 0, len(given) == 0 && (c.partial || len(s.Spec.Selector) == 0 || len(pods[namespace]) == 0 && !hasWorkloads[namespace]),
+			len(given) == 0 && c.maySelectElsewhere(s, pods[namespace]):
 			c.unknownEndpoints = append(c.unknownEndpoints, s.host())
 		case len(given) == 0:
 			c.withoutPods = append(c.withoutPods, s.host())

@@ -58,7 +58,7 @@ func TestNotesAboutMissingEndpoints(t *testing.T) {
 		{"a WorkloadEntry", []string{cartService, other, entry("cart")}, ""},
 		{"another WorkloadEntry", []string{cartService, other, entry("till")}, unmatched},
 	} {
-		_, translation := translateFor(t, Options{}, manifest(t, "a.yaml", tt.objects...))
+		_, translation := translateFor(t, Options{OnlyManifests: true}, manifest(t, "a.yaml", tt.objects...))
 		notes := notesJoined(translation.cluster)
 		for _, note := range []string{unknown, unmatched, partly} {
 			if strings.Contains(notes, note) != (note == tt.want) {

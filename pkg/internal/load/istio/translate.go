@@ -32,6 +32,8 @@ type Options struct {
 	Env []string
 	// OnlyManifests says that the input has no other files, such as scripts or Helm values, and is not one of several parts.
 	OnlyManifests bool
+	// Compared is set for a side of a comparison.
+	Compared bool
 	// Alternatives, if set, reports whether two files are never applied together.
 	Alternatives func(a, b string) bool
 }
@@ -152,6 +154,7 @@ func ExplainNoObjects(manifests []*Manifest) diag.Notes {
 func Translate(ctx context.Context, manifests []*Manifest, o *Options) (*Translation, error) {
 	c := o.apply(manifests)
 	c.selfContained = o.OnlyManifests && arePlain(manifests)
+	c.compared = o.Compared
 	zones := c.localities()
 	if len(o.Zones) > 0 {
 		zones = resolveZones(o.Zones, zones)

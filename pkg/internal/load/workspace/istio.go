@@ -104,6 +104,7 @@ func (w *Workspace) loadWithMesh(ctx context.Context, inputs []*input.File) ([]*
 	default:
 		options := *w.config.Istio
 		options.OnlyManifests = len(manifests) == len(files) && len(w.config.Renderings) == 0
+		options.Compared = w.config.Compared
 		options.Alternatives = w.catalogOf(files).Alternatives
 		mesh.Translation, mesh.err = istio.Translate(ctx, manifests, &options)
 		if mesh.err != nil {
