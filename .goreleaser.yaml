@@ -15,7 +15,7 @@ builds:
     flags: [-trimpath]
     tags: [grpcnotrace]
     ldflags: ["-s -w -X main.version={{ .Version }}"]
-    # Each target takes about 11 CPU minutes.
+    # Each target takes several minutes.
     targets: [linux_amd64, linux_arm64, darwin_arm64]
 archives:
   - id: edsctl-istio

@@ -26,7 +26,7 @@ export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -tags=grpcnotrace -gcflag
 build:
 	$(GO) build -ldflags '-s -w -X main.version=$(VERSION)' -o bin/edsctl ./cmd/edsctl
 
-# The companion program for --workload. Istio takes about 11 CPU minutes to compile.
+# The companion program for --workload. Istio takes several minutes to compile.
 build-istio:
 	$(GO) -C cmd/edsctl-istio build -ldflags '-s -w -X main.version=$(VERSION)' -o ../../bin/edsctl-istio .
 
