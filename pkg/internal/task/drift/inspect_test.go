@@ -35,6 +35,7 @@ listener_manager.lds.update_rejected: 0
 cluster.web.update_success: 1
 cluster.web.update_rejected: 0
 http.in.rds.main.update_success: 1
+http.in.rds.main.update_rejected: 0
 `
 )
 
