@@ -58,21 +58,28 @@ const hasVariables = "it has unsubstituted variables"
 // The other routes have an empty text.
 func (t *Translation) unknownRoutes(o *Object) map[string]string {
 	routes := map[string]string{}
-	if o == nil || !o.hasRoutes() {
-		return routes
-	}
-	for _, route := range slices.Concat(o.routes(), k8s.Items(k8s.Child(o.spec(), "rules"))) {
-		conditions := fmt.Sprint(k8s.Value(cmp.Or(k8s.Child(route, "match"), k8s.Child(route, "matches"))))
-		if _, shadowed := routes[conditions]; shadowed {
-			continue
-		}
+	for conditions, targets := range o.targetsByConditions() {
 		routes[conditions] = ""
-		targets := cmp.Or(k8s.Child(route, "route"), k8s.Child(route, "backendRefs"))
 		if slices.ContainsFunc(k8s.Items(targets), func(target document.Node) bool { return !t.hasService(o.hostOf(target)) }) {
 			routes[conditions] = fmt.Sprint(k8s.Value(targets))
 		}
 	}
 	return routes
+}
+
+// targetsByConditions returns the list of destinations or backends of each route. o may be nil.
+func (o *Object) targetsByConditions() map[string]document.Node {
+	if o == nil || !o.hasRoutes() {
+		return nil
+	}
+	targets := map[string]document.Node{}
+	for _, route := range slices.Concat(o.routes(), k8s.Items(k8s.Child(o.spec(), "rules"))) {
+		conditions := fmt.Sprint(k8s.Value(cmp.Or(k8s.Child(route, "match"), k8s.Child(route, "matches"))))
+		if _, shadowed := targets[conditions]; !shadowed {
+			targets[conditions] = cmp.Or(k8s.Child(route, "route"), k8s.Child(route, "backendRefs"))
+		}
+	}
+	return targets
 }
 
 // hostOf returns the host of a VirtualService's destination or of a backendRef.

@@ -6,6 +6,9 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 )
 
 // This file recognizes the differences that come with routine changes and take no traffic from anything else.
@@ -42,27 +45,48 @@ func (p *Pair) MayBeElsewhere(cluster string) bool {
 	return p.Old.MayBeElsewhere(cluster) && p.New.MayBeElsewhere(cluster)
 }
 
-// replacesUnknown reports whether a cluster is named by a rule in which a route to a Service outside the input changed.
-// The rule may have moved to another namespace.
-func (c *Comparison) replacesUnknown(cluster string) bool {
+// replacesUnknown reports whether the changed routes to a cluster's host all led only to Services outside the input before.
+func (c *Comparison) replacesUnknown(cluster string) (found bool) {
 	d, _ := parseDestination(cluster)
-	changes := slices.Collect(maps.Values(c.changes))
-	return slices.ContainsFunc(changes, func(now *change) bool {
-		return now.new != nil && now.new.leadsTo(d) && slices.ContainsFunc(changes, func(was *change) bool {
-			isSame := was.old != nil && was.old.Kind == now.new.Kind && was.old.Name == now.new.Name
-			return isSame && c.changesUnknownRoute(was.old, was.new)
-		})
-	})
+	for _, ch := range c.changes {
+		for conditions, targets := range ch.new.targetsByConditions() {
+			if !slices.ContainsFunc(k8s.Items(targets), func(target document.Node) bool { return ch.new.hostOf(target) == d.host }) {
+				continue
+			}
+			was := c.predecessor(ch)
+			before := k8s.Items(was.targetsByConditions()[conditions])
+			isKnown := func(target document.Node) bool { return c.before.hasService(was.hostOf(target)) }
+			if len(before) == 0 || slices.ContainsFunc(before, isKnown) {
+				return false
+			}
+			found = true
+		}
+	}
+	return found
 }
 
-// MovesToSharedListener reports whether the requests of a Service's own listener now take the one that all HTTP Services share on
-// that port. That happens when a port whose protocol was detected is declared as HTTP.
+// predecessor returns the old version of an object, which may have been in another namespace, or nil.
+func (c *Comparison) predecessor(ch *change) *Object {
+	if ch.old != nil {
+		return ch.old
+	}
+	for _, key := range slices.SortedFunc(maps.Keys(c.changes), objectKey.compare) {
+		if other := c.changes[key]; other.new == nil && other.old.Kind == ch.new.Kind && other.old.Name == ch.new.Name {
+			return other.old
+		}
+	}
+	return nil
+}
+
+// MovesToSharedListener reports whether the requests of a Service's own listener now take the same routes in the one that all
+// HTTP Services share on that port. That happens when a port whose protocol was detected is declared as HTTP.
 func (p *Pair) MovesToSharedListener(name string) bool {
 	address, port, _ := strings.Cut(name, "_")
 	return !p.New.IsGateway() && slices.ContainsFunc(p.New.Services, func(s meshService) bool {
-		host := s.Host + ":" + port
-		hasRoutes := len(p.was.leadsTo[host]) > 0 && len(p.now.leadsTo[host]) > 0
-		return hasRoutes && address != "0.0.0.0" && slices.Contains(s.Addresses, address)
+		host := origin{place: s.Host + ":" + port}
+		was, now := p.was.digests[host], p.now.digests[host]
+		keepsRoutes := now != "" && (was == now || was == now+now) // both listeners may have had them
+		return keepsRoutes && address != "0.0.0.0" && slices.Contains(s.Addresses, address)
 	})
 }
 

@@ -1,6 +1,7 @@
 package istio
 
 import (
+	"strings"
 	"testing"
 )
 
@@ -48,21 +49,55 @@ func TestNamesAndListenersOfNewServices(t *testing.T) {
 	}
 }
 
+func TestHostsThatReplaceUnknownOnes(t *testing.T) {
+	to := func(hosts ...string) string {
+		return "route: [{destination: {host: " + strings.Join(hosts, "}}, {destination: {host: ") + "}}]"
+	}
+	const boards = "match: [{uri: {prefix: /boards}}], "
+	for _, tt := range []struct {
+		name          string
+		before, after []string
+		want          bool
+	}{
+		{"replaced", []string{to("grafana")}, []string{to("kibana")}, true},
+		{"not named", []string{to("grafana")}, []string{to("loki")}, false},
+		{"in place of a known host", []string{to("cart")}, []string{to("kibana")}, false},
+		{"beside a known host", []string{to("cart", "grafana")}, []string{to("cart", "kibana")}, false},
+		{"in a new route", []string{to("grafana")}, []string{boards + to("kibana"), to("grafana")}, false},
+		{"in another route too", []string{boards + to("grafana"), to("cart")}, []string{boards + to("kibana"), to("kibana")}, false},
+	} {
+		objects := func(routes []string) []string {
+			return []string{cartService, virtualServiceYAML("cart", "hosts: [cart], http: [{"+strings.Join(routes, "}, {")+"}]")}
+		}
+		c := compared(t, objects(tt.before), objects(tt.after))
+		c.before.Sidecars[0].Services = []meshService{{Host: "cart.shop" + serviceSuffix}}
+		if got := c.replacesUnknown("outbound|80||kibana.shop" + serviceSuffix); got != tt.want {
+			t.Errorf("%s: got %t", tt.name, got)
+		}
+	}
+}
+
 func TestListenerThatMovesToTheSharedOne(t *testing.T) {
 	const host = "cart.shop" + serviceSuffix
-	routed := func(ports ...string) *origins {
-		o := &origins{leadsTo: map[string][]string{}}
-		for _, port := range ports {
-			o.leadsTo[host+":"+port] = []string{destination{port, "", host}.name()}
+	routed := func(byPort map[string]string) *origins {
+		o := &origins{digests: map[origin]string{}}
+		for port, digest := range byPort {
+			o.digests[origin{place: host + ":" + port}] = digest
 		}
 		return o
 	}
 	services := []meshService{{Host: host, Addresses: []string{"192.0.2.1", "0.0.0.0"}}}
-	p := &Pair{New: &Sidecar{caller: &caller{}, scope: scope{Services: services}}, was: routed("80", "81"), now: routed("80", "82")}
+	p := &Pair{
+		New: &Sidecar{caller: &caller{}, scope: scope{Services: services}},
+		was: routed(map[string]string{"80": "a", "81": "a", "83": "a", "84": "aa"}),
+		now: routed(map[string]string{"80": "a", "82": "a", "83": "b", "84": "a"}),
+	}
 	for name, want := range map[string]bool{
 		"192.0.2.1_80": true,
 		"192.0.2.1_81": false, // it is no longer HTTP
 		"192.0.2.1_82": false, // it was declared as TCP
+		"192.0.2.1_83": false, // its routes changed too
+		"192.0.2.1_84": true,
 		"192.0.2.2_80": false,
 		"0.0.0.0_80":   false,
 	} {
