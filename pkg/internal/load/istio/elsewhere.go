@@ -41,7 +41,9 @@ func (c *cluster) isMistaken(host string) bool {
 	}
 	for _, s := range all[*service](c) {
 		isNeighbour := s.source != nil && s.Metadata.Namespace == namespace
-		if s.Metadata.Name == name || isNeighbour && (c.showsAllBeside(s) || isTypo(name, s.Metadata.Name)) {
+		// Kustomize's namePrefix renames a Service, but not the hosts in Istio's rules.
+		isMeant := isTypo(name, s.Metadata.Name) || strings.HasSuffix(s.Metadata.Name, "-"+name)
+		if s.Metadata.Name == name || isNeighbour && (isMeant || c.showsAllBeside(s)) {
 			return true
 		}
 	}

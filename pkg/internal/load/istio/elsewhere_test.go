@@ -26,6 +26,8 @@ func TestIsMistaken(t *testing.T) {
 		{"auth-srvce.shop" + serviceSuffix, true, true},
 		{"auth-srvc.shop" + serviceSuffix, false, true},
 		{"user-service.shop" + serviceSuffix, false, true},
+		{"service.shop" + serviceSuffix, true, true},
+		{"auth.shop" + serviceSuffix, false, true},
 		{"cart.shpo" + serviceSuffix, true, true},
 		{"search.shop" + serviceSuffix, true, true},
 		{"search.metrics" + serviceSuffix, false, false},
