@@ -215,12 +215,14 @@ func (o *Object) qualify(host string) string {
 	return host + "." + o.Namespace + serviceSuffix
 }
 
+// covers reports whether a host name, which may start with a wildcard, includes another.
+func covers(pattern, name string) bool {
+	suffix, wildcard := strings.CutPrefix(pattern, "*")
+	return pattern == name || wildcard && strings.HasSuffix(name, suffix)
+}
+
 // servicesFor returns the services that a host name, which may start with a wildcard, refers to.
 func (s *Sidecar) servicesFor(host string) (visible, hidden []meshService) {
-	covers := func(pattern, name string) bool {
-		suffix, wildcard := strings.CutPrefix(pattern, "*")
-		return pattern == name || wildcard && strings.HasSuffix(name, suffix)
-	}
 	for _, service := range s.Services {
 		switch {
 		case !covers(host, service.Host) && !covers(service.Host, host):

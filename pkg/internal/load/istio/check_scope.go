@@ -309,6 +309,12 @@ func (c *checker) reportMissingCluster(vs *Object, node document.Node, d destina
 			c.reportEmptySubset(rule, subset, d, true)
 			return
 		}
+		if patch := c.cluster.patchOfSubset(d); patch != nil {
+			p := vs.problem(ruleSubsetUndefined, diag.Info, k8s.Child(node, "subset"),
+				"subset %q of %s was not checked, because Kustomize patches %s", d.subset, d.host, patch.withPlace())
+			c.report(p.withHint("use --render 'kustomize build DIR'").about(d))
+			return
+		}
 		c.report(vs.problem(ruleSubsetUndefined, diag.Error, k8s.Child(node, "subset"),
 			"no DestinationRule that applies to the caller defines subset %q of %s, so %s", d.subset, d.host, effect).about(d))
 	}

@@ -27,6 +27,7 @@ type cluster struct {
 	configMaps    map[objectKey]bool // those of the input, which istiod is not given
 	guessed       []string           // the namespaces that objects got because the rules look for them there
 	unsubstituted []*Object          // left out because of their variables
+	patches       []*Object          // left out because Kustomize has to merge them
 
 	rules     ruleIndex // including those for other controllers
 	declared  []*Object // the values of rules, in the order of the input
@@ -156,6 +157,10 @@ func apply(manifests []*Manifest, namespace string, kustomized map[string]string
 		}
 		t := c.decode(o, namespace)
 		if t == nil {
+			continue
+		}
+		if o.skipped {
+			c.patches = append(c.patches, o)
 			continue
 		}
 		c.definitions = append(c.definitions, t)
@@ -308,6 +313,10 @@ func (c *cluster) refuse(o *Object, reason string) {
 	if o.needsVariables(reason) {
 		c.unsubstituted = append(c.unsubstituted, o)
 		c.partial = true
+		return
+	}
+	if o.manifest.Patch || o.isRule() && c.isPatched(o) { // a patch may complete its base
+		c.patches = append(c.patches, o)
 		return
 	}
 	p := o.problem(ruleObjectInvalid, diag.Error, k8s.Child(o.Node, "kind"), "%s is not valid and is left out: %s", o, reason)

@@ -11,15 +11,18 @@ import (
 // This file decides whether a host or workload that the input lacks is a mistake. Its absence alone is no evidence, because charts,
 // operators and other repositories create many of the Services that routes lead to.
 
-// MayBeElsewhere reports whether the proxy lacks a cluster only because its Service is not in the input. Check reports the
-// routes to such a cluster as not checked.
+// MayBeElsewhere reports whether the proxy lacks a cluster only because its Service is not in the input, or because a
+// Kustomize patch is left out. Check reports the routes to such a cluster as not checked.
 func (s *Sidecar) MayBeElsewhere(cluster string) bool {
 	d, ok := parseDestination(cluster)
 	visible, hidden := s.servicesFor(d.host)
-	if !ok || len(visible)+len(hidden) > 0 {
+	if !ok || len(visible) == 0 && len(hidden) > 0 {
 		return false
 	}
 	c := s.translation.cluster
+	if len(visible) > 0 {
+		return c.patchOfSubset(d) != nil
+	}
 	restsOnGuess := func(rule *Object) bool {
 		return rule.leadsTo(d) && slices.ContainsFunc(c.separated(rule, d.host), func(o *Object) bool { return o.guessed })
 	}

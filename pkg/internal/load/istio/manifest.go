@@ -33,6 +33,8 @@ type Manifest struct {
 	Objects []*Object
 	// Live is set if the objects were just read from a cluster.
 	Live bool
+	// Patch is set if the objects are Kustomize patches, which need not be valid by themselves.
+	Patch bool
 
 	template bool     // the file has placeholders, and its objects that have one are left out
 	broken   *Problem // the syntax error that ended the reading
@@ -43,14 +45,12 @@ type Manifest struct {
 // Complete reports whether all of the file could be read.
 func (m *Manifest) Complete() bool { return !m.template && m.broken == nil }
 
-// DropRules removes the objects of Istio and Gateway API that a translation would use.
-func (m *Manifest) DropRules() { m.Objects = slices.DeleteFunc(m.Objects, (*Object).isRule) }
-
 // Object is a Kubernetes object in a manifest. Translate fills in a namespace that the manifest leaves to kubectl.
 type Object struct {
 	k8s.Object
 	manifest *Manifest
 	guessed  bool // neither the object, a Kustomization nor the user gives its namespace
+	skipped  bool // see skipPatches
 }
 
 // withPlace is String with the file and line.

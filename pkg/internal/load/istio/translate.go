@@ -152,6 +152,21 @@ func ExplainNoObjects(manifests []*Manifest) diag.Notes {
 // Translate applies the manifests to an imaginary cluster and returns what istiod sends to the callers there. It fills in the
 // namespaces of the manifests' objects.
 func Translate(ctx context.Context, manifests []*Manifest, o *Options) (*Translation, error) {
+	written := map[*Object]string{}
+	for _, object := range inOrderOfApplication(manifests) {
+		written[object] = object.Namespace
+	}
+	t, err := translateOnce(ctx, manifests, o)
+	if err != nil || !t.cluster.skipPatches() {
+		return t, err
+	}
+	for object, namespace := range written {
+		object.Namespace = namespace
+	}
+	return translateOnce(ctx, manifests, o)
+}
+
+func translateOnce(ctx context.Context, manifests []*Manifest, o *Options) (*Translation, error) {
 	c := o.apply(manifests)
 	c.selfContained = o.OnlyManifests && arePlain(manifests)
 	c.compared = o.Compared
@@ -195,6 +210,7 @@ func Translate(ctx context.Context, manifests []*Manifest, o *Options) (*Transla
 		return nil, err
 	}
 	c.noteVariables()
+	c.notePatches()
 	t.Notes = append(diag.Notes{{Code: noteCode, Text: c.describeIstiod(rep)}}, c.notes...)
 	t.Invalid = c.invalid
 	return t, nil

@@ -95,7 +95,7 @@ func (w *Workspace) loadWithMesh(ctx context.Context, inputs []*input.File) ([]*
 		}
 	}
 	manifests, leftOut := w.withoutUnrendered(manifests, files)
-	leftOut = append(leftOut, w.emptyPatches(manifests, files)...)
+	w.markPatches(manifests, files)
 	mesh := Mesh{compared: w.config.Compared}
 	switch {
 	case w.config.Istio == nil:

@@ -10,7 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 )
 
-// This file keeps the files that Kustomize does not deploy as they are out of a translation.
+// This file finds the files that Kustomize does not deploy as they are.
 
 // catalogOf returns the charts and kustomizations among some files.
 func (w *Workspace) catalogOf(files []*File) *rendering.Catalog {
@@ -46,30 +46,16 @@ func (w *Workspace) withoutUnrendered(manifests []*istio.Manifest, files []*File
 	)
 }
 
-// emptyPatches removes the objects from Kustomize's patches, where they are incomplete and would replace the whole ones.
-// A comparison loses only the rules: it reports each change to a rule that is not translated, but sees a change to a
-// Service or workload only in the translation.
-func (w *Workspace) emptyPatches(manifests []*istio.Manifest, files []*File) diag.Notes {
-	if w.config.Istio == nil {
-		return nil
+// markPatches marks Kustomize's patches, so that an incomplete one is not an error. A comparison takes them for whole objects,
+// because it must not pass what it leaves out.
+func (w *Workspace) markPatches(manifests []*istio.Manifest, files []*File) {
+	if w.config.Istio == nil || w.config.Compared {
+		return
 	}
 	patches := w.catalogOf(files).Patches(fileNames(manifests))
-	var emptied []string
 	for _, m := range manifests {
-		if !slices.Contains(patches, m.File) {
-			continue
-		}
-		before := len(m.Objects)
-		if w.config.Compared {
-			m.DropRules()
-		} else {
-			m.Objects = nil
-		}
-		if len(m.Objects) < before {
-			emptied = append(emptied, m.File)
-		}
+		m.Patch = slices.Contains(patches, m.File)
 	}
-	return noteUnchecked("Kustomize patches", emptied, "use --render 'kustomize build DIR'")
 }
 
 // fileNames returns the names of the manifests that are not renderings.
