@@ -87,7 +87,8 @@ type pod struct {
 		Conditions []condition `json:"conditions,omitempty"`
 	} `json:"status"`
 
-	owner *workload // nil if it is not in the input
+	owner   *workload // nil if it is not in the input
+	started bool      // its status is assumed
 }
 
 type podSpec struct {
@@ -119,6 +120,11 @@ func (p *pod) running() bool {
 	return p.Status.PodIP != "" && p.Status.Phase != "Succeeded" && p.Status.Phase != "Failed"
 }
 
+// isHook reports whether the Pod is the manifest of a Helm hook, such as a chart's test, which runs once and serves nothing.
+func (p *pod) isHook() bool {
+	return p.Metadata.Annotations["helm.sh/hook"] != "" && p.Status.Phase == "" && p.Status.PodIP == ""
+}
+
 // workload is a Deployment, StatefulSet, DaemonSet or Argo Rollout.
 type workload struct {
 	header
@@ -136,13 +142,14 @@ type workload struct {
 	} `json:"spec"`
 }
 
-// owns goes by the Pod's owner, and by the workload's selector if the Pod names none.
+// owns goes by the Pod's owner, and by the workload's selector if the Pod names none. A Pod that has neither an owner nor a
+// status of its own was written by hand, and runs beside the replicas.
 func (w *workload) owns(p *pod) bool {
 	if p.Metadata.Namespace != w.Metadata.Namespace {
 		return false
 	}
 	if len(p.Metadata.OwnerReferences) == 0 {
-		return len(w.Spec.Selector.MatchLabels) > 0 && p.Metadata.Labels.has(w.Spec.Selector.MatchLabels)
+		return !p.started && len(w.Spec.Selector.MatchLabels) > 0 && p.Metadata.Labels.has(w.Spec.Selector.MatchLabels)
 	}
 	owner := p.Metadata.OwnerReferences[0]
 	if owner.Kind == "ReplicaSet" { // named NAME-HASH

@@ -74,11 +74,14 @@ func (c *cluster) schedule(zones []simulate.LocalityID) error {
 		if p.Status.Phase != "" || p.Status.PodIP != "" {
 			continue
 		}
-		if err := start(p, p.source, pool); err != nil {
-			return err
-		}
 		if p.Spec.NodeName == "" {
 			p.Spec.NodeName = c.assumedNode(allowedZones(p.source.spec(), zones)[0])
+		}
+		if p.isHook() {
+			continue
+		}
+		if err := start(p, p.source, pool); err != nil {
+			return err
 		}
 	}
 	for _, w := range all[*workload](c) {
@@ -147,6 +150,7 @@ func (c *cluster) resolveWorkloadRefs() {
 
 // start makes a Pod ready, with an address that belongs to an object.
 func start(p *pod, o *Object, pool *addressPool) (err error) {
+	p.started = true
 	p.Status.Phase, p.Status.Conditions = "Running", []condition{{"Ready", "True"}}
 	p.Status.PodIP, err = pool.take(o)
 	return err
@@ -215,10 +219,13 @@ func (c *cluster) assumedNode(l simulate.LocalityID) string {
 	return name
 }
 
+// podsByNamespace leaves out hooks, which say nothing about the Pods that serve.
 func (c *cluster) podsByNamespace() map[string][]*pod {
 	pods := map[string][]*pod{}
 	for _, p := range all[*pod](c) {
-		pods[p.Metadata.Namespace] = append(pods[p.Metadata.Namespace], p)
+		if !p.isHook() {
+			pods[p.Metadata.Namespace] = append(pods[p.Metadata.Namespace], p)
+		}
 	}
 	return pods
 }
