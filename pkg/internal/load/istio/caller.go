@@ -156,14 +156,14 @@ func (c *cluster) noteUncovered(w *caller) {
 	if ns := c.byKey[objectKey{"Namespace", "", w.Namespace}]; ns != nil {
 		namespace = ns.head().Metadata.Labels
 	}
-	const dataplane, inject = "istio.io/dataplane-mode", "sidecar.istio.io/inject"
 	switch {
 	case w.gateway && len(w.gateways) == 0:
 		c.note("%s is a gateway, but no Gateway of Istio in the input selects it, so it has no listener; waypoints are not covered", w)
 	case w.gateway:
-	case cmp.Or(own[dataplane], namespace[dataplane]) == "ambient":
+	case cmp.Or(own[labelDataplane], namespace[labelDataplane]) == "ambient":
 		c.note("%s is in ambient mode, which is not covered; the result is that of a sidecar", w)
-	case own[inject] == "false", len(pods) > 0 && pods[0].Metadata.Annotations[inject] == "false", namespace["istio-injection"] == "disabled",
+	case own[labelInject] == "false", len(pods) > 0 && pods[0].Metadata.Annotations[labelInject] == "false",
+		namespace["istio-injection"] == "disabled",
 		len(pods) > 0 && pods[0].source != nil && pods[0].source.manifest.Live && proxyImage(pods[0]) == "":
 		c.note("%s has no sidecar, so Istio's rules do not apply to its requests; the result assumes that it has one", w)
 	}

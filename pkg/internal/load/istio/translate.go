@@ -189,6 +189,7 @@ func translateOnce(ctx context.Context, manifests []*Manifest, o *Options) (*Tra
 	if err != nil {
 		return nil, errors.Join(err, InvalidError(c.invalid)) // the workload may be among them
 	}
+	c.labelInjected() // after the callers have their labels, which must not depend on whether they have replicas
 	var sidecars []*Sidecar
 	known := c.localities()
 	byNode := c.nodeMatters()

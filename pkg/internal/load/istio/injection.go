@@ -1,0 +1,49 @@
+package istio
+
+import "cmp"
+
+const (
+	labelDataplane = "istio.io/dataplane-mode"
+	labelInject    = "sidecar.istio.io/inject"
+	labelTLSMode   = "security.istio.io/tlsMode"
+)
+
+// labelInjected gives assumed Pods the label by which istiod knows that they have a sidecar. An AUTO_PASSTHROUGH gateway gets
+// no other endpoints. A comparison goes without the label, or it would report each change of injection again for every cluster.
+func (c *cluster) labelInjected() {
+	if c.compared {
+		return
+	}
+	for namespace, pods := range c.podsByNamespace() {
+		var inherited labels
+		if o := c.byKey[objectKey{"Namespace", "", namespace}]; o != nil {
+			inherited = o.head().Metadata.Labels
+		}
+		if c.refusesSidecars(namespace) || runWithoutSidecars(pods) {
+			continue
+		}
+		for _, p := range pods {
+			own := p.Metadata.Labels
+			refuses := cmp.Or(own[labelInject], p.Metadata.Annotations[labelInject]) == "false"
+			isAmbient := cmp.Or(own[labelDataplane], inherited[labelDataplane]) == "ambient"
+			if p.started && !refuses && !isAmbient {
+				p.Metadata.Labels = withLabels(labels{labelTLSMode: "istio"}, own)
+			}
+		}
+	}
+}
+
+// runWithoutSidecars reports whether some of the Pods are real, and none of those was injected.
+func runWithoutSidecars(pods []*pod) bool {
+	hasReal := false
+	for _, p := range pods {
+		if p.started {
+			continue
+		}
+		if p.Metadata.Labels[labelTLSMode] != "" {
+			return false
+		}
+		hasReal = true
+	}
+	return hasReal
+}
