@@ -219,7 +219,7 @@ func (c *composite) unknown(u *upstream) string {
 	case c.missing(u) || r.IsAggregate():
 		return ""
 	case r == nil && c.mayBeElsewhere(u):
-		return "its Service is not in the input; requests to it fail unless a chart, an operator or other files define it"
+		return "its Service or subset is not in the input; requests to it fail unless a chart, a patch or other files define it"
 	case r == nil:
 		return "the cluster is not in the input; add its CDS file or use a config dump"
 	case r.Kind() == eds.KindWarming:

@@ -248,7 +248,7 @@ func (w *walk) summarize() {
 	if len(w.elsewhere) > 0 {
 		slices.Sort(w.elsewhere)
 		w.gap("requests to "+phrase.List(slices.Compact(w.elsewhere), phrase.Few)+
-			", which fail unless a Service outside the input provides the cluster", "")
+			", which fail unless a chart, a patch or other files define the Service or subset", "")
 	}
 	if len(w.endpointsMissing) > 0 {
 		w.Unchecked = slices.DeleteFunc(w.Unchecked, func(g Gap) bool { return g.What == endpointsNotDumped })
