@@ -163,7 +163,7 @@ func (c *cluster) noteUncovered(w *caller) {
 	case cmp.Or(own[labelDataplane], namespace[labelDataplane]) == "ambient":
 		c.note("%s is in ambient mode, which is not covered; the result is that of a sidecar", w)
 	case own[labelInject] == "false", len(pods) > 0 && pods[0].Metadata.Annotations[labelInject] == "false",
-		namespace["istio-injection"] == "disabled",
+		c.refusesSidecars(w.Namespace),
 		len(pods) > 0 && pods[0].source != nil && pods[0].source.manifest.Live && proxyImage(pods[0]) == "":
 		c.note("%s has no sidecar, so Istio's rules do not apply to its requests; the result assumes that it has one", w)
 	}

@@ -1,6 +1,7 @@
 package istio
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -61,16 +62,18 @@ func (c *cluster) maySelectElsewhere(s *service, pods []*pod) bool {
 	if c.compared || c.selfContained || s.source == nil || s.source.manifest.Live {
 		return false
 	}
-	return !slices.ContainsFunc(pods, func(p *pod) bool {
-		for _, value := range p.Metadata.Labels {
-			for _, wanted := range s.Spec.Selector {
-				if isTypo(wanted, value) || value == s.Metadata.Name {
-					return true
-				}
-			}
+	return !slices.ContainsFunc(pods, func(p *pod) bool { return p.source != nil && p.source.manifest.Live || s.resembles(p) })
+}
+
+// resembles reports whether a Pod is named after a Service, or has a label value like one in its selector.
+func (s *service) resembles(p *pod) bool {
+	wanted := slices.Collect(maps.Values(s.Spec.Selector))
+	for _, value := range p.Metadata.Labels {
+		if value == s.Metadata.Name || slices.ContainsFunc(wanted, func(w string) bool { return isTypo(w, value) }) {
+			return true
 		}
-		return p.source != nil && p.source.manifest.Live || p.owner != nil && p.owner.Metadata.Name == s.Metadata.Name
-	})
+	}
+	return p.owner != nil && p.owner.Metadata.Name == s.Metadata.Name
 }
 
 // showsAllBeside reports whether the input evidently has all Services of a Service's namespace. Add-ons share Istio's own.
