@@ -189,7 +189,8 @@ type Unreflected struct {
 // UnreflectedChanges returns those between two translations.
 func (c *Comparison) UnreflectedChanges() []Unreflected {
 	return slices.Concat(c.overridden(), c.injectionChanges(), c.hiddenChanges(), c.podlessChanges(),
-		c.unsubstitutedChanges(), c.movedRules(), c.displacedGateways(), c.droppedNamespaces(), c.policyChanges(), c.abandonedPorts())
+		c.unsubstitutedChanges(), c.movedRules(), c.displacedGateways(), c.droppedNamespaces(), c.policyChanges(), c.abandonedPorts(),
+		c.failingAdoptions())
 }
 
 // Refusals returns the objects that cannot be applied on the new side: those that are new or have changed, and the others.

@@ -22,6 +22,7 @@ type origins struct {
 	routing []byte              // the encoded listeners and routes
 	leadsTo map[string][]string // the places after each domain, virtual host or listener
 	served  map[string]string   // a digest of the virtual hosts that a gateway has for each domain, without their names
+	empty   []string            // the clusters whose assignments have no endpoints
 }
 
 func digestOf(m proto.Message) string {
@@ -84,6 +85,9 @@ func (c *cluster) originsOf(s *Sidecar, f *eds.File) *origins {
 		d, _ := parseDestination(name)
 		o.add(name, r.Cluster.Message, byHost[d.host]...)
 		o.add(name, r.Assignment, byHost[d.host]...)
+		if r.Kind() == eds.KindAssignment && len(r.Assignment.GetEndpoints()) == 0 {
+			o.empty = append(o.empty, name)
+		}
 		for _, group := range r.Assignment.GetEndpoints() {
 			for _, e := range group.GetLbEndpoints() {
 				o.add(name, e, byAddress[e.GetEndpoint().GetAddress().GetSocketAddress().GetAddress()])

@@ -31,8 +31,8 @@ func (p *Pair) ServesAlike(domain string) bool {
 // OutsideClusters returns the clusters whose Services are probably defined elsewhere and serve requests: those that the old side
 // already routes to, and those that replace them. Unseen reports such a replacement.
 func (c *Comparison) OutsideClusters(p *Pair) []string {
-	before := slices.Concat(slices.Collect(maps.Values(p.was.leadsTo))...)
-	names := slices.Concat(before, slices.Concat(slices.Collect(maps.Values(p.now.leadsTo))...))
+	before := p.was.targets()
+	names := slices.Concat(before, p.now.targets())
 	slices.Sort(names)
 	return slices.DeleteFunc(slices.Compact(names), func(name string) bool {
 		exists := p.was.digests[origin{place: name}] != ""
