@@ -27,6 +27,7 @@ type Node struct {
 	Settings Settings
 	Flow     *Flow // set for a route or TCP proxy
 	Children []*Node
+	CatchAll bool // set for a route whose only condition is the prefix /
 
 	// Aborted is the share of a route's requests that fault filters abort whatever their headers are.
 	Aborted float64
@@ -50,9 +51,22 @@ type Settings map[string]Setting
 type Setting struct {
 	Text  string // for display
 	Value string // for comparison, if Text leaves something out
-	// Splits is set if the setting divides the requests of a route, so that the route's shares show its effect.
-	Splits bool
+	Kind  SettingKind
 }
+
+// SettingKind says what a setting decides.
+type SettingKind int
+
+// The kinds of settings.
+const (
+	Condition     SettingKind = iota // which requests the node takes
+	LocalAction                      // what a route without clusters does
+	ClusterTarget                    // the share of a cluster
+	SubsetTarget                     // the share of a subset of a cluster
+)
+
+// Splits reports whether such a setting divides the requests of a route, so that the route's shares show its effect.
+func (k SettingKind) Splits() bool { return k != Condition }
 
 // The settings that decide which requests a route takes.
 const (
@@ -101,18 +115,20 @@ func (f *Flow) node(runtime map[string]*structpb.Value) *Node {
 	for _, m := range split.Route.Matches {
 		n.Selector = m.Match
 		if len(split.Targets) == 0 {
-			settings["action"] = Setting{Text: m.Action, Splits: true}
+			settings["action"] = Setting{Text: m.Action, Kind: LocalAction}
 		}
 	}
 	for _, t := range split.Targets {
 		name, weight := "cluster "+t.Cluster, "all requests"
+		kind := ClusterTarget
 		if match, err := json.Marshal(t.MetadataMatch); err == nil && len(t.MetadataMatch) > 0 {
 			name += " " + string(match)
+			kind = SubsetTarget
 		}
 		if split.Route.Matches[0].Action == weightedAction {
 			weight = t.Why
 		}
-		settings[name] = Setting{Text: strings.TrimPrefix(settings[name].Text+" and "+weight, " and "), Splits: true}
+		settings[name] = Setting{Text: strings.TrimPrefix(settings[name].Text+" and "+weight, " and "), Kind: kind}
 	}
 	if f.host == nil {
 		return n
@@ -120,6 +136,7 @@ func (f *Flow) node(runtime map[string]*structpb.Value) *Node {
 	r := f.host.GetRoutes()[f.index]
 	match := conditions(r)
 	n.Name, n.Selector = r.GetName(), describeMatch(r.GetMatch())
+	n.CatchAll = isCatchAll(r.GetMatch())
 	settings[MatchSetting] = Setting{Text: describeMatch(match), Value: encode(match)}
 	if config := r.GetMatch().GetRuntimeFraction(); config != nil {
 		settings[FractionSetting] = Setting{Text: phrase.ExactPercent(readFraction(config, runtime).value())}
@@ -128,6 +145,11 @@ func (f *Flow) node(runtime map[string]*structpb.Value) *Node {
 		}
 	}
 	return n
+}
+
+func isCatchAll(match *routev3.RouteMatch) bool {
+	bare := &routev3.RouteMatch{PathSpecifier: &routev3.RouteMatch_Prefix{Prefix: "/"}, CaseSensitive: match.GetCaseSensitive()}
+	return proto.Equal(match, bare)
 }
 
 // fieldText returns the value of a field on one line, or "" if it is not set.

@@ -40,17 +40,17 @@ func TestOutlines(t *testing.T) {
 			{name: canary, match: {prefix: /, runtime_fraction: {default_value: {numerator: 5}, runtime_key: k}},
 				route: {cluster: a, metadata_match: {filter_metadata: {envoy.lb: {v: 2}}}}},
 			{match: {path: /old}, redirect: {path_redirect: /new}}]}]}`)+"}"))
-	share := func(text string) Setting { return Setting{Text: text, Splits: true} }
+	share := func(text string) Setting { return Setting{Text: text, Kind: ClusterTarget} }
 	proxy := &Node{Path: "tcp", Selector: "all connections", Settings: Settings{"cluster a": share("weight 3 of 4"), "cluster b": share("weight 1 of 4")}}
 	canary := &Node{Path: "web > v > canary", Name: "canary", Selector: "prefix /, runtime_fraction", Settings: Settings{
 		MatchSetting:        {Text: "prefix /", Value: `{"prefix":"/"}`},
 		FractionSetting:     {Text: "5%"},
 		"runtime_key":       {Text: `"k"`},
-		`cluster a {"v":2}`: share("all requests"),
+		`cluster a {"v":2}`: {Text: "all requests", Kind: SubsetTarget},
 	}}
 	redirect := &Node{Path: "web > v > routes[1]", Selector: "path /old", Settings: Settings{
 		MatchSetting: {Text: "path /old", Value: `{"path":"/old"}`},
-		"action":     share("redirect"),
+		"action":     {Text: "redirect", Kind: LocalAction},
 	}}
 	host := &Node{
 		Path: "web > v", Name: "v", Selector: "a, b", Children: []*Node{canary, redirect},

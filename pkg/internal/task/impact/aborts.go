@@ -1,7 +1,6 @@
 package impact
 
 import (
-	"fmt"
 	"slices"
 
 	bootstrapv3 "github.com/envoyproxy/go-control-plane/envoy/config/bootstrap/v3"
@@ -36,7 +35,7 @@ func (c *chainComparison) checkAborts(r *Result, was, now node) error {
 	r.Changes = append(r.Changes, c.located(change, was.at, now.at))
 	r.Traffic = traffic
 	if proto.Equal(was.Message, now.Message) { // one edit further up can reach every route of the chain
-		r.edit = fmt.Sprintf("aborts of %s in %p", change.New, now.Flow.Parts()[0].Message)
+		r.edit = edit{kind: editAborts, in: now.Flow.Parts()[0].Message, name: change.New}
 	}
 	return nil
 }

@@ -1,7 +1,6 @@
 package impact
 
 import (
-	"fmt"
 	"slices"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
@@ -84,7 +83,7 @@ func (c *chainComparison) checkRouteAffinity(r *Result, was, now node) {
 
 // affinityReason is the failure for a change that ends the session affinity of a cluster. Its kind is the changed field.
 func (r *Result) affinityReason(change *diff.Change, d *deployment.Deployment, cluster string) Reason {
-	reason := r.notComputedReason(change).causedBy(fmt.Sprintf("affinity of %s in %p", cluster, d))
+	reason := r.notComputedReason(change).causedBy(edit{kind: editAffinity, in: d, name: cluster})
 	reason.Level = Fail
 	reason.Message = r.Name + " loses session affinity"
 	reason.Check = ""

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -123,8 +122,7 @@ func withoutRoutine(p *istio.Pair, results []*Result, outside []string) []*Resul
 			r.reasons = nil
 		}
 		r.reasons = slices.DeleteFunc(r.reasons, func(reason Reason) bool {
-			isNamed := func(cluster string) bool { return strings.Contains(reason.Message, strconv.Quote(cluster)) }
-			return reason.Kind == reasonUnknown && slices.ContainsFunc(outside, isNamed)
+			return reason.Kind == reasonUnknown && slices.Contains(outside, reason.cluster)
 		})
 		r.Changes = slices.DeleteFunc(r.Changes, func(c diff.Change) bool {
 			keepsRoutes := c.Field == "domains" && (p.IsNewName(c.Old) || p.ServesAlike(c.Old))

@@ -90,6 +90,12 @@ func (s *side) missingServices(p *proxy) map[string]place {
 	return missing
 }
 
+func (r *Result) unknownClusterReason(cluster string, at diff.Change, message string) Reason {
+	reason := newReason(reasonUnknown, r.Name, at, message)
+	reason.cluster = cluster
+	return reason
+}
+
 // reviewServices reports the settings that begin to name a cluster which never existed. Depending on the extension, Envoy
 // then refuses to start, fails requests or only loses data.
 func (c *comparison) reviewServices(p proxyPair) {
@@ -110,7 +116,7 @@ func (c *comparison) reviewServices(p proxyPair) {
 		change = c.located(change, place{}, missing[name])
 		r := newResult(name, "", change.File, change)
 		r.explained = true
-		r.advise(reasonUnknown, change, change.Text, "its name is right; Envoy may not start without it")
+		r.addReason(r.unknownClusterReason(name, change, change.Text).asAdvice("its name is right; Envoy may not start without it"))
 		c.add(r)
 	}
 }

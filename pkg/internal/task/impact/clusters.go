@@ -182,8 +182,3 @@ func (r *Result) checkRename(p diff.Pair, successor *proxy) {
 		r.addReason(newReason(reasonRemoved, r.Name, r.Changes[i], message).causedBy(successor.removalOf(name)))
 	}
 }
-
-// removalOf names the edit that removes a cluster from a proxy.
-func (p *proxy) removalOf(cluster string) string {
-	return fmt.Sprintf("removal of %s from %p", cluster, p)
-}

@@ -25,9 +25,9 @@ func withoutRepeats(reasons []Reason) (kept []Reason) {
 
 // byEdit groups the reasons that one edit causes, and otherwise those with one approval. It keeps their order.
 func byEdit(reasons []Reason) (groups [][]Reason) {
-	positions := map[string]int{}
+	positions := map[edit]int{}
 	for _, r := range reasons {
-		key := cmp.Or(r.edit, r.Accept+" "+r.File)
+		key := cmp.Or(r.edit, edit{name: r.Accept + " " + r.File})
 		if _, seen := positions[key]; !seen {
 			positions[key] = len(groups)
 			groups = append(groups, nil)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 )
 
 // negligible is the largest share that is taken for a rounding error.
@@ -49,9 +50,11 @@ type circumstances struct {
 	alias string // see Reason.alias
 	// edit is set if the change of a route's destination is one edit with all that follows from it. wholeEdit extends that
 	// to every change of the result.
-	edit      string
+	edit      edit
 	wholeEdit bool
-	unhashed  bool // no request has a hash key, whatever the load balancer
+	// settings has the kinds of a route's settings, by the Field of their changes.
+	settings map[string]route.SettingKind
+	unhashed bool // no request has a hash key, whatever the load balancer
 	// takenFrom names another route if the traffic is only those of its requests that this route takes.
 	takenFrom    string
 	destinations string // see destinationChange
@@ -121,11 +124,11 @@ func (r *Result) notComputedReason(change *diff.Change) Reason {
 	if change.Limit == diff.Lowered {
 		message = r.Name + " gets a lower limit"
 	}
-	reason := newReason(field, r.Name, *change, message).forReview(checkFor(change))
+	reason := newReason(field, r.Name, *change, message).forReview(r.checkFor(change))
 	if names := strings.SplitN(field, ".", 3); len(names) == 3 && field == reason.Kind && change.Kind != kindFile {
 		reason.Accept = names[0] + "." + names[1] + ":" + reason.Subject
 	}
-	if r.wholeEdit || changesDestination(change) {
+	if r.wholeEdit || r.changesDestination(change) {
 		reason.edit = r.edit
 	}
 	reason.Change = change
@@ -133,9 +136,9 @@ func (r *Result) notComputedReason(change *diff.Change) Reason {
 }
 
 // changesDestination reports whether a change gives a route another cluster or another kind of action.
-func changesDestination(c *diff.Change) bool {
-	first, _, _ := strings.Cut(c.Field, " ")
-	return c.Kind == diff.Route && slices.Contains([]string{"cluster", "action", "route", "redirect", "direct_response"}, first)
+func (r *Result) changesDestination(c *diff.Change) bool {
+	isActionField := slices.Contains([]string{"cluster", "route", "redirect", "direct_response"}, c.Field)
+	return c.Kind == diff.Route && (isActionField || r.settings[c.Field].Splits())
 }
 
 func trueFirst(a, b bool) int {

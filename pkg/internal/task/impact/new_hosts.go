@@ -143,9 +143,6 @@ func (r *Result) adviseOnHost(kind string, h *hostChange, message, check string)
 	r.addReason(newReason(kind, r.Name, h.change, message).asAdvice(check).causedBy(r.hostsEdit()))
 }
 
-// hostsEdit names the edit that adds and removes the hosts of a result.
-func (r *Result) hostsEdit() string { return fmt.Sprintf("hosts of %p", r) }
-
 // firstOddHost returns a new host with a value of a trait that no old host had, or that takes the place of another value.
 // usual lists the values that it is compared with.
 func firstOddHost(old []host, added, removed []hostChange, trait func(host) string) (odd *hostChange, usual string) {

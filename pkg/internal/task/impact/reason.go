@@ -92,8 +92,9 @@ type Reason struct {
 	// Related are further reasons that the same edit causes. Accept approves them too.
 	Related []Reason `json:"related,omitempty"`
 
-	alias string // for a Subject with an index, a name that stays the same when its neighbours change
-	edit  string // equal for the reasons of one edit, or empty
+	alias   string // for a Subject with an index, a name that stays the same when its neighbours change
+	edit    edit   // equal for the reasons of one edit
+	cluster string // the cluster that a reasonUnknown is about
 	// advisory marks a kind of review that --max-shift alone did not report when it was released. Only Strict stops for it.
 	advisory bool
 }
@@ -121,8 +122,8 @@ func (r Reason) asAdvice(check string) Reason {
 	return r.forReview(check)
 }
 
-func (r Reason) causedBy(edit string) Reason {
-	r.edit = edit
+func (r Reason) causedBy(cause edit) Reason {
+	r.edit = cause
 	return r
 }
 

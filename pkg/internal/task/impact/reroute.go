@@ -76,7 +76,7 @@ func routesOf(nodes []*node) []*routev3.Route {
 func actionOf(n *node) string {
 	var names []string
 	for name, setting := range n.Settings {
-		if setting.Splits && name != "action" {
+		if setting.Kind == route.ClusterTarget || setting.Kind == route.SubsetTarget {
 			names = append(names, name)
 		}
 	}
@@ -100,7 +100,7 @@ func forwards(n *node) bool {
 // isNotFoundPage reports whether a route only does what Envoy does for requests without a route.
 func isNotFoundPage(n *node) bool {
 	r, _ := n.Message.(*routev3.Route)
-	return r.GetDirectResponse().GetStatus() == http.StatusNotFound && n.Selector == "prefix /"
+	return r.GetDirectResponse().GetStatus() == http.StatusNotFound && n.CatchAll
 }
 
 const checkUnblocked = "these requests are meant to reach the hosts"
@@ -112,7 +112,7 @@ func (c *chainComparison) unblock(was, now node) *Result {
 	change := c.located(diff.Change{Kind: diff.Route, Field: "rerouted", Text: text, Effect: diff.Computed}, was.at, now.at)
 	r.Changes = []diff.Change{change}
 	reason := newReason(reasonUnblocked, r.Name, change, r.Name+" "+text).asAdvice(checkUnblocked)
-	r.addReason(reason.causedBy(fmt.Sprintf("end of %p", was.Node)))
+	r.addReason(reason.causedBy(edit{kind: editRefusalEnded, in: was.Node}))
 	return r
 }
 

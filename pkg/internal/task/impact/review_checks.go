@@ -33,14 +33,14 @@ var checks = []struct{ words, check string }{
 }
 
 // checkFor completes the words "check that" for a change whose effect is not computed.
-func checkFor(c *diff.Change) string {
+func (r *Result) checkFor(c *diff.Change) string {
 	name := string(c.Kind) + ":" + c.Field
 	for _, row := range checks {
 		if slices.ContainsFunc(strings.Fields(row.words), func(w string) bool { return strings.Contains(name, w) }) {
 			return row.check
 		}
 	}
-	if changesDestination(c) || c.Address != "" {
+	if r.changesDestination(c) || c.Address != "" {
 		return "the new destination exists and can serve the requests"
 	}
 	return "the clients and hosts work with this change"

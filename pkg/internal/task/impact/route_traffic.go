@@ -26,7 +26,7 @@ func (c *chainComparison) addTraffic(r *Result, was, now node) error {
 		}
 	}
 	shown := func(change diff.Change) bool {
-		return was.Settings[change.Field].Splits || now.Settings[change.Field].Splits || widened && change.Field == route.FractionSetting
+		return r.settings[change.Field].Splits() || widened && change.Field == route.FractionSetting
 	}
 	if !slices.ContainsFunc(r.Changes, shown) {
 		return c.checkClusters(was, now)
@@ -198,6 +198,6 @@ func (c *chainComparison) checkClusters(was, now node) error {
 // destination is equal for routes that divide their requests in the same way.
 func destination(n node) string {
 	splitting := maps.Clone(n.Settings)
-	maps.DeleteFunc(splitting, func(_ string, s route.Setting) bool { return !s.Splits })
+	maps.DeleteFunc(splitting, func(_ string, s route.Setting) bool { return !s.Kind.Splits() })
 	return fmt.Sprint(splitting)
 }

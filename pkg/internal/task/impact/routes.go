@@ -83,7 +83,7 @@ func (n node) newResult(oldFile, newFile string) *Result {
 	r := newResult(n.Path, oldFile, newFile)
 	r.alias = n.alias
 	if n.Flow != nil {
-		r.edit = fmt.Sprintf("destination of %p", n.Node)
+		r.edit = edit{kind: editDestination, in: n.Node}
 	}
 	return r
 }
@@ -131,6 +131,7 @@ func (c *comparison) compareChains(p proxyPair, was, now *chain, selectedByName 
 
 // compareVersions fills in the result for a node that both sides have. order is the change in the order of its routes, if any.
 func (c *chainComparison) compareVersions(r *Result, was, now node, order []diff.Change) error {
+	r.settings = settingKinds(was.Settings, now.Settings)
 	described := append(changes(was.Settings, now.Settings), order...)
 	settings := c.changesOf(diff.Route, c.settingDifferences(was, now), was.at, now.at)
 	if len(described)+len(settings) == 0 {
@@ -144,7 +145,7 @@ func (c *chainComparison) compareVersions(r *Result, was, now node, order []diff
 		at := now.at
 		if change.Field == "domains" {
 			at = at.field("domains")
-		} else if strings.HasPrefix(change.Field, "cluster ") {
+		} else if kind := r.settings[change.Field]; kind == route.ClusterTarget || kind == route.SubsetTarget {
 			at = at.field("route")
 		}
 		described[i] = c.located(change, was.at, at)
@@ -242,7 +243,7 @@ func (c *chainComparison) reviewUnknownClusters(r *Result, added node) {
 		if t.Cluster != "" && p.Assignment(t.Cluster) == nil {
 			message := fmt.Sprintf("%s: the new route sends requests to the unknown cluster %q", r.Name, t.Cluster)
 			c.note("cluster-missing", message)
-			r.addReason(newReason(reasonUnknown, r.Name, r.Changes[0], message).asAdvice("its name is right").causedBy(r.edit))
+			r.addReason(r.unknownClusterReason(t.Cluster, r.Changes[0], message).asAdvice("its name is right").causedBy(r.edit))
 		}
 	}
 }
@@ -288,6 +289,17 @@ func withoutDestination(m proto.Message) proto.Message {
 		return m
 	}
 	return m
+}
+
+// settingKinds returns the kind of each setting that either version has.
+func settingKinds(was, now route.Settings) map[string]route.SettingKind {
+	kinds := map[string]route.SettingKind{}
+	for _, settings := range []route.Settings{was, now} {
+		for name, setting := range settings {
+			kinds[name] = setting.Kind
+		}
+	}
+	return kinds
 }
 
 // changes lists the settings that differ.

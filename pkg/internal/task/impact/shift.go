@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -49,7 +50,7 @@ func (r *Result) movedShare(t *diff.Traffic) float64 {
 		return r.movedKeys(t, m.total())
 	case slices.ContainsFunc(t.After.Clusters, hashes): // the shares of a route stand in for the keys that move
 		return m.total()
-	case slices.ContainsFunc(r.Changes, reweights):
+	case slices.ContainsFunc(r.Changes, r.reweights):
 		return m.withoutAdditions().total()
 	}
 	return m.concentrated()
@@ -60,8 +61,8 @@ func hashes(c simulate.ClusterShare) bool {
 }
 
 // reweights reports whether a change divides the traffic of a cluster differently between its hosts, localities or subsets.
-func reweights(c diff.Change) bool {
-	selectsSubset := c.Kind == diff.Route && strings.HasSuffix(c.Field, "}")
+func (r *Result) reweights(c diff.Change) bool {
+	selectsSubset := c.Kind == diff.Route && r.settings[c.Field] == route.SubsetTarget
 	return c.Kind == diff.Weight || c.Kind == diff.LocalityWeight || selectsSubset
 }
 
@@ -72,7 +73,7 @@ func (r *Result) movedKeys(t *diff.Traffic, shares float64) float64 {
 	case onlyReplacesHosts(r.Changes, t):
 		return 0
 	case slices.ContainsFunc(r.Changes, func(c diff.Change) bool {
-		return c.Kind == diff.Removed || c.Kind == diff.Moved || c.Kind == diff.Health || reweights(c)
+		return c.Kind == diff.Removed || c.Kind == diff.Moved || c.Kind == diff.Health || r.reweights(c)
 	}):
 		return shares
 	}
