@@ -11,10 +11,10 @@ ENVOY_VERSION ?= 1.40.2
 # The packages that run goroutines or share state between them. RACE=./... tests all, which takes minutes longer.
 RACE ?= ./pkg/cli ./pkg/diff ./pkg/document ./pkg/edscheck ./pkg/input ./pkg/validate ./pkg/xds/... \
 	$(addprefix ./pkg/internal/,base/atomicfile base/parallel read/decode read/gittree read/hoststatus load/kube load/rendering) \
-	$(addprefix ./pkg/internal/,load/source load/workspace task/diagnose task/drift task/impact task/monitor task/reload task/scenario)
+	$(addprefix ./pkg/internal/,load/source load/workspace task/diagnose load/drift task/impact task/monitor task/reload task/scenario)
 # The packages whose tests must kill 85% of the mutants.
 MUTATE ?= pkg/diff pkg/lb/grpc \
-	$(addprefix pkg/internal/,task/diagnose task/drift task/fleet task/impact load/istio read/admindump read/redact engine/route task/scenario load/workspace)
+	$(addprefix pkg/internal/,task/diagnose load/drift task/fleet task/impact load/istio read/admindump read/redact engine/route task/scenario load/workspace)
 
 .PHONY: build build-istio test test-istio test-browser check lint lint-scripts man dist-files dist test-dist docs generate fuzz mutate bench conformance conformance-yaml e2e e2e-istio
 

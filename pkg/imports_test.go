@@ -26,7 +26,7 @@ var bans = []struct {
 }{
 	{"github.com/spf13/cobra", []string{"pkg/cli"}, "a library without commands can be tested without them"},
 	{"github.com/spf13/pflag", []string{"pkg/cli"}, "options are structs below the commands"},
-	{"google.golang.org/grpc/...", []string{"pkg/internal/task/drift", "pkg/xds/...", "pkg/api/...", "pkg/cli", "pkg/internal/task/monitor", "pkg/internal/load/source"}, "everything but the wire works offline"},
+	{"google.golang.org/grpc/...", []string{"pkg/internal/load/drift", "pkg/xds/...", "pkg/api/...", "pkg/cli", "pkg/internal/task/monitor", "pkg/internal/load/source"}, "everything but the wire works offline"},
 	{"github.com/envoyproxy/go-control-plane/pkg/...", []string{"pkg/xds/serve", "pkg/edscheck"}, "only these work with snapshots"},
 	{"go.yaml.in/yaml/...", []string{"pkg/document"}, "Envoy's YAML is not Go's: one package knows the difference"},
 	{"gopkg.in/yaml...", nil, "superseded"},

@@ -62,11 +62,11 @@ func TestCheckImport(t *testing.T) {
 		pkg, imported string
 		allowed       bool
 	}{
-		{"pkg/cli", "pkg/internal/task/drift", true},
+		{"pkg/cli", "pkg/internal/task/monitor", true},
 		{"pkg/lint", "pkg/internal/engine/route", true},
 		{"pkg/eds/policy", "pkg/lint", false},
 		{"pkg/internal/load/workspace", "pkg/render", false},
-		{"pkg/internal/task/impact", "pkg/internal/task/drift", false},
+		{"pkg/internal/task/impact", "pkg/internal/task/monitor", false},
 		{"pkg/cli", "pkg/internal/stray", false},
 	} {
 		if err := checkImport(c.pkg, c.imported); (err == nil) != c.allowed {

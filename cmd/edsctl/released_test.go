@@ -171,8 +171,8 @@ func TestReleasedJSONTags(t *testing.T) {
 	for output, patterns := range map[string]string{
 		"events": "render/events_*.go", "validate": "render/validation_*.go", "diff": "render/diff_*.go",
 		"recording": "xds/record*.go", "version": "cli/version.go",
-		"status":   "internal/task/drift/report*.go internal/model/observation/*.go",
-		"reason":   "internal/task/drift/reason*.go internal/read/admindump/fact.go",
+		"status":   "internal/load/drift/report*.go internal/model/observation/*.go",
+		"reason":   "internal/load/drift/reason*.go internal/read/admindump/fact.go",
 		"baseline": "internal/engine/baseline/*.go",
 		"why":      "internal/task/diagnose/report*.go", "gate": "internal/task/impact/gate*.go internal/task/impact/reason.go",
 	} {

@@ -26,7 +26,7 @@ var codeTables = []struct{ title, intro, dir, block string }{
 	{
 		title: "status",
 		intro: "The reasons for [the state of a proxy](diagnosis.md#the-state-of-a-proxy), each with that state and its evidence.",
-		dir:   "pkg/internal/task/drift",
+		dir:   "pkg/internal/load/drift",
 		block: "The codes.",
 	},
 	{

@@ -23,7 +23,7 @@ var jsonDocuments = []struct{ title, dir, typeName string }{
 	{"simulate --sweep", "pkg/render", "jsonSweeps"},
 	{"diff", "pkg/render", "jsonDiff"},
 	{"why", "pkg/internal/task/diagnose", "Report"},
-	{"status", "pkg/internal/task/drift", "Report"},
+	{"status", "pkg/internal/load/drift", "Report"},
 	{"watch and replay", "pkg/render", "watchJSON"},
 	{"serve: loaded files", "pkg/render", "serveStateJSON"},
 	{"serve: clients", "pkg/render", "serveEventJSON"},

@@ -7,8 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/pkg/internal/load/drift"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
-	"github.com/edsctl/edsctl/pkg/internal/task/drift"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 

@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/load/drift"
 	"github.com/edsctl/edsctl/pkg/internal/model/observation"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
-	"github.com/edsctl/edsctl/pkg/internal/task/drift"
 )
 
 // How many items of each list are shown by default.
