@@ -1,0 +1,127 @@
+// Package hostload compares two simulations of one cluster or subset: how much more each host has to serve, and whether
+// more requests fail.
+package hostload
+
+import (
+	"math"
+	"net"
+	"net/netip"
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// DefaultLimit is the highest factor of routine changes, such as draining one of two hosts.
+const DefaultLimit = 2.0
+
+// Load is what a change does to one host. Shares are of the requests that its cluster or subset serves, after drops.
+type Load struct {
+	Address string `json:"address"`
+	// Factor is After divided by Usual.
+	Factor float64 `json:"factor"`
+	Before float64 `json:"before"`
+	After  float64 `json:"after"`
+	// Usual is the larger of Before and the former average of the serving hosts in the host's locality, or in its cluster
+	// if that locality had no traffic.
+	Usual float64 `json:"usual"`
+
+	name string // Address, without the port if that is not needed to identify the host
+}
+
+// Exceeds reports whether the factor is above a limit. Exactly the limit is allowed.
+func (l Load) Exceeds(limit float64) bool { return l.Factor > limit }
+
+// Highest returns the load with the highest factor. ok is false if there are no factors; see Factors.
+func Highest(before, after *simulate.Result) (highest Load, ok bool) {
+	loads := Factors(before, after)
+	for _, l := range loads {
+		if l.Factor > highest.Factor {
+			highest = l
+		}
+	}
+	return highest, len(loads) > 0
+}
+
+// Factors returns the load of each host that serves requests afterwards, in document order. There are none if either
+// version serves nothing, or sends requests to a DNS name, which stands for an unknown number of hosts.
+func Factors(before, after *simulate.Result) []Load {
+	was, now := servingHosts(before), servingHosts(after)
+	if len(was) == 0 || len(now) == 0 {
+		return nil
+	}
+	former := make(map[string]float64, len(was))
+	sums := map[locality]float64{}
+	counts := map[locality]int{}
+	for _, h := range was {
+		former[h.address] = h.share
+		sums[h.locality] += h.share
+		counts[h.locality]++
+	}
+	portsOnMachine := make(map[string]int, len(now))
+	for _, h := range now {
+		portsOnMachine[h.machine]++
+	}
+	loads := make([]Load, len(now))
+	for i, h := range now {
+		average := 1 / float64(len(was))
+		if n := counts[h.locality]; n > 0 {
+			average = sums[h.locality] / float64(n)
+		}
+		l := Load{Address: h.address, Before: former[h.address], After: h.share, name: h.address}
+		l.Usual = max(l.Before, average)
+		l.Factor = math.Round(l.After/l.Usual*1e4) / 1e4 // a Maglev table cannot divide its slots exactly
+		if portsOnMachine[h.machine] == 1 {
+			l.name = h.machine
+		}
+		loads[i] = l
+	}
+	return loads
+}
+
+// locality includes the priority, because a standby that takes a trickle says nothing about the hosts that it backs up.
+type locality struct {
+	priority uint32
+	id       simulate.LocalityID
+}
+
+type host struct {
+	address, machine string
+	locality         locality
+	share            float64
+}
+
+// servingHosts returns the hosts that get requests, with shares that add up to 1, or nil if any of them is a DNS name.
+func servingHosts(r *simulate.Result) (hosts []host) {
+	positions := make(map[string]int, len(r.Endpoints))
+	total := 0.0
+	for i := range r.Endpoints {
+		e := &r.Endpoints[i]
+		if e.Share <= 0 {
+			continue
+		}
+		machine, isDNSName := machineOf(e.Address)
+		if isDNSName {
+			return nil
+		}
+		if _, seen := positions[e.Address]; !seen { // a STATIC cluster keeps copies of an address
+			positions[e.Address] = len(hosts)
+			hosts = append(hosts, host{address: e.Address, machine: machine, locality: locality{e.Priority, e.Locality}})
+		}
+		hosts[positions[e.Address]].share += e.Share
+		total += e.Share
+	}
+	for i := range hosts {
+		hosts[i].share /= total
+	}
+	return hosts
+}
+
+// machineOf returns an address without its port. Pipes and internal addresses have none.
+func machineOf(address string) (machine string, isDNSName bool) {
+	machine, _, err := net.SplitHostPort(address)
+	if err != nil || strings.ContainsAny(address, "/@") {
+		return address, false
+	}
+	_, err = netip.ParseAddr(machine)
+	return machine, err != nil
+}
