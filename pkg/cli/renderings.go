@@ -29,18 +29,12 @@ func (o *renderingOptions) bindRender(cmd *cobra.Command) {
 	noEnv(cmd.Flags(), "render") // a repository must not choose a program to run
 }
 
-func (o *renderingOptions) nameCommands() error {
-	if err := rendering.AssignNames(o.commands); err != nil {
-		return usagef("--render: %w", err)
-	}
-	return nil
-}
-
 // addRenderings runs the commands in the working directory, and adds the names of their outputs to those of the other inputs.
 func (o *inputOptions) addRenderings(ctx context.Context, names []string) ([]string, error) {
-	if err := o.nameCommands(); err != nil || len(o.commands) == 0 {
-		return names, err
+	if len(o.commands) == 0 {
+		return names, nil
 	}
+	rendering.AssignNames(o.commands)
 	o.rendered = o.siteIn("").Run(ctx, o.commands)
 	return slices.Concat(names, o.rendered.Names()), o.rendered.Err()
 }
@@ -129,9 +123,7 @@ func (r *diffRun) renderRevisions(ctx context.Context, sides *[2]diffSide) error
 }
 
 func (r *diffRun) renderSides(ctx context.Context, sides *[2]diffSide, sites [2]rendering.Site) error {
-	if err := r.nameCommands(); err != nil {
-		return err
-	}
+	rendering.AssignNames(r.commands)
 	outputs, err := rendering.RunBoth(ctx, r.commands, sites)
 	for i := range sides {
 		sides[i].paths = append(sides[i].paths, outputs[i].Names()...)

@@ -16,6 +16,8 @@ import (
 // or the connections of a TCP proxy.
 type Flow struct {
 	Name string
+	// OtherRoutes, if set, says why the proxy may have routes that the input lacks. Requests without a route are then untraced.
+	OtherRoutes string
 
 	chain   *chain
 	request *Request // nil unless a request is followed

@@ -26,6 +26,8 @@ type splitter struct {
 	host    *routev3.VirtualHost
 	options *simulate.Options
 
+	otherRoutes string // see Flow.OtherRoutes
+
 	filters []string        // unmodelled ones that the requests passed
 	path    []proto.Message // the configuration that applied to them
 
@@ -54,7 +56,7 @@ func (f *Flow) Split(client diag.Client, runtime map[string]*structpb.Value, o *
 
 func (f *Flow) split(client diag.Client, runtime map[string]*structpb.Value, o *simulate.Options) *splitter {
 	c := f.chain
-	s := &splitter{chain: c, client: client, host: f.host, options: o, Split: &simulate.Split{
+	s := &splitter{chain: c, client: client, host: f.host, options: o, otherRoutes: f.OtherRoutes, Split: &simulate.Split{
 		Name: f.Name, File: f.File(),
 		Route: &simulate.Route{RouteConfig: c.Config.GetName(), VirtualHost: f.host.GetName(), Matches: []simulate.RouteMatch{}},
 	}}
@@ -272,6 +274,10 @@ const sharedNumberNote = "Envoy uses one random number per request for every run
 func differs(a, b float64) bool { return max(a-b, b-a) > 1e-9 }
 
 func (s *splitter) noRoute(share float64, reason string) {
+	if s.otherRoutes != "" {
+		s.untraced(share, "%s, but %s", reason, s.otherRoutes)
+		return
+	}
 	s.Unavailable += s.passFilters(share, destination{})
 	if s.client == diag.GRPC {
 		s.note("no-route", "%s; gRPC fails with UNAVAILABLE", reason)

@@ -3,6 +3,7 @@
 package rendering
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -23,6 +24,8 @@ func IsName(name string) bool { return strings.HasPrefix(name, scheme) }
 type Command struct {
 	Name  string // empty until AssignNames, if the user gave none
 	Words []string
+	// Environment is the name that the user gave. Several commands may share it.
+	Environment string
 }
 
 var namePrefix = regexp.MustCompile(`^\s*(\w[\w.-]*)=`)
@@ -32,6 +35,7 @@ func Parse(text string) (Command, error) {
 	var c Command
 	if match := namePrefix.FindStringSubmatch(text); match != nil {
 		c.Name = match[1]
+		c.Environment = match[1]
 		text = text[len(match[0]):]
 	}
 	parser := &shellwords.Parser{}
@@ -48,28 +52,25 @@ func Parse(text string) (Command, error) {
 	return c, nil
 }
 
-// AssignNames names the commands that have no name after their programs: helm, helm-2 and so on.
-func AssignNames(commands []Command) error {
+// AssignNames makes the names of the commands distinct. A command without a name gets that of its program, and a name that is
+// taken gets a number: helm, helm-2 and so on.
+func AssignNames(commands []Command) {
 	taken := map[string]bool{}
-	for _, c := range commands {
-		if c.Name != "" && taken[c.Name] {
-			return fmt.Errorf("two commands are named %q", c.Name)
+	var rest []*Command
+	for i, c := range commands {
+		if c.Name == "" || taken[c.Name] {
+			rest = append(rest, &commands[i])
 		}
 		taken[c.Name] = true
 	}
-	for i := range commands {
-		c := &commands[i]
-		if c.Name != "" {
-			continue
-		}
-		program := strings.TrimSuffix(filepath.Base(c.Words[0]), filepath.Ext(c.Words[0]))
-		c.Name = program
+	for _, c := range rest {
+		base := cmp.Or(c.Name, strings.TrimSuffix(filepath.Base(c.Words[0]), filepath.Ext(c.Words[0])))
+		c.Name = base
 		for n := 2; taken[c.Name]; n++ {
-			c.Name = fmt.Sprintf("%s-%d", program, n)
+			c.Name = fmt.Sprintf("%s-%d", base, n)
 		}
 		taken[c.Name] = true
 	}
-	return nil
 }
 
 // paths returns the words that may be paths, and their parts, as in --values=a.yaml,b.yaml and the script of sh -c.

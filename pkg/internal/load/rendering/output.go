@@ -15,6 +15,8 @@ import (
 type Output struct {
 	Name string // as an input, such as render://prod
 	Data []byte
+	// Environment is the name that the user gave to the command, if any.
+	Environment string
 	// Absent is set if Data is empty because this version cannot be rendered. Excused is the reason, unless that is just
 	// that the version lacks the chart or kustomization.
 	Absent  bool

@@ -39,9 +39,21 @@ func FuzzParse(f *testing.F) {
 }
 
 func TestAssignNames(t *testing.T) {
-	commands := []Command{{Words: []string{"/bin/helm"}}, {Name: "helm-2", Words: []string{"a"}}, {Words: []string{"helm"}}}
-	if err := AssignNames(commands); err != nil || commands[0].Name != "helm" || commands[2].Name != "helm-3" {
-		t.Errorf("got %q, %v", commands, err)
+	var commands []Command
+	for _, text := range []string{"/bin/helm", "helm-2=a", "helm", "prod=a", "prod=b"} {
+		c, err := Parse(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		commands = append(commands, c)
+	}
+	AssignNames(commands)
+	got := ""
+	for _, c := range commands {
+		got += c.Name + ":" + c.Environment + " "
+	}
+	if want := "helm: helm-2:helm-2 helm-3: prod:prod prod-2:prod "; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 

@@ -40,7 +40,7 @@ type Site struct {
 func (s Site) Run(ctx context.Context, commands []Command) Outputs {
 	outputs := make(Outputs, len(commands))
 	for i, c := range commands {
-		out := &Output{Name: scheme + c.Name}
+		out := &Output{Name: scheme + c.Name, Environment: c.Environment}
 		data, err := s.run(ctx, c.Words, Timeout)
 		if err != nil {
 			out.err = &Error{out.Name, err}

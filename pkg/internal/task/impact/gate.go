@@ -60,6 +60,8 @@ type circumstances struct {
 	destinations string // see destinationChange
 	// reviewedShift is set if a shift of any size needs review instead of failing.
 	reviewedShift *shiftReview
+	// doubt is set if the result rests on a guess, and so cannot fail the gate. It completes the words "check that".
+	doubt string
 }
 
 // shiftReview has the words for such a shift.
@@ -107,6 +109,10 @@ func (r *Result) judge(maxShift *float64) (largest float64, reasons []Reason) {
 		}
 	}
 	for i, reason := range reasons {
+		if r.doubt != "" && reason.Level == Fail {
+			reason = reason.forReview(r.doubt)
+			reasons[i] = reason
+		}
 		if r.alias != "" && reason.Subject == word(r.Name) {
 			reasons[i] = reason.withAlias(r.alias)
 		}
