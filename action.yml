@@ -13,8 +13,11 @@ inputs:
   gate:
     description: harm fails the step only for a FAIL, and strict for a REVIEW too. harm is recommended.
     default: ""
+  max-load:
+    description: The highest factor by which the load of a host may rise. 2 is recommended.
+    default: ""
   max-shift:
-    description: The largest share of a route's or cluster's traffic that may move. The default is 10% unless gate is set.
+    description: The largest share of a route's or cluster's traffic that may move. The default is 10% unless gate or max-load is set.
     default: ""
   render:
     description: Commands whose output is checked and compared, one [NAME=]COMMAND per line
@@ -100,6 +103,7 @@ runs:
         for command in "${commands[@]}"; do args+=(--render "$command"); done
         "$RUNNER_TEMP/edsctl/edsctl" validate --output github "${args[@]}" -- "${paths[@]}"
     - name: Compare with the base
+      id: diff
       if: ${{ !cancelled() && inputs.base != '' && steps.validate.outcome != 'skipped' }}
       shell: bash
       env:
@@ -107,6 +111,7 @@ runs:
         INPUT_ARGS: ${{ inputs.diff-args }}
         INPUT_BASE: ${{ inputs.base }}
         INPUT_GATE: ${{ inputs.gate }}
+        INPUT_MAX_LOAD: ${{ inputs.max-load }}
         INPUT_MAX_SHIFT: ${{ inputs.max-shift }}
         INPUT_RENDER: ${{ inputs.render }}
       run: |
@@ -114,8 +119,8 @@ runs:
         IFS=$'\n' read -r -d '' -a paths <<< "$INPUT_PATHS" || true
         IFS=$'\n' read -r -d '' -a commands <<< "$INPUT_RENDER" || true
         for command in "${commands[@]}"; do args+=(--render "$command"); done
-        gate=(--max-shift "${INPUT_MAX_SHIFT:-10%}")
-        if [[ -n $INPUT_GATE ]]; then gate=(--gate "$INPUT_GATE" ${INPUT_MAX_SHIFT:+--max-shift "$INPUT_MAX_SHIFT"}); fi
+        gate=(${INPUT_GATE:+--gate "$INPUT_GATE"} ${INPUT_MAX_LOAD:+--max-load "$INPUT_MAX_LOAD"} ${INPUT_MAX_SHIFT:+--max-shift "$INPUT_MAX_SHIFT"})
+        if [[ -z ${gate[*]:-} ]]; then gate=(--max-shift 10%); fi
         summary="$RUNNER_TEMP/edsctl-diff.md"
         : > "$summary"
         status=0

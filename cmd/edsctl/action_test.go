@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -62,6 +63,33 @@ func TestActionNeedsCompanion(t *testing.T) {
 		}
 		if got, err := os.ReadFile(output); err != nil || strings.TrimSpace(string(got)) != "needed="+tt.want {
 			t.Errorf("%q with %q: got %q, %v", tt.variable, tt.project, got, err)
+		}
+	}
+}
+
+func TestActionPassesTheLimits(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("echo stands in for edsctl")
+	}
+	t.Parallel()
+	script := actionScript(t, "diff")
+	dir := t.TempDir()
+	program := filepath.Join(dir, "edsctl", "edsctl")
+	if err := errors.Join(os.Mkdir(filepath.Dir(program), 0o700), os.Symlink("/bin/echo", program)); err != nil {
+		t.Fatal(err)
+	}
+	for inputs, want := range map[string]string{
+		"":                                    "--max-shift 10%",
+		"INPUT_GATE=strict":                   "--gate strict",
+		"INPUT_MAX_LOAD=2":                    "--max-load 2",
+		"INPUT_GATE=harm INPUT_MAX_LOAD=1.5":  "--gate harm --max-load 1.5",
+		"INPUT_MAX_SHIFT=5% INPUT_MAX_LOAD=2": "--max-load 2 --max-shift 5%",
+	} {
+		cmd := exec.CommandContext(t.Context(), "bash", "-eo", "pipefail", "-c", script)
+		cmd.Env = append(strings.Fields(inputs), "PATH="+os.Getenv("PATH"), "RUNNER_TEMP="+dir, "INPUT_BASE=main",
+			"GITHUB_STEP_SUMMARY="+filepath.Join(dir, "summary"))
+		if out, err := cmd.CombinedOutput(); err != nil || !strings.HasPrefix(string(out), "diff --base main "+want+" --output") {
+			t.Errorf("%q: got %q, %v; want %q", inputs, out, err, want)
 		}
 	}
 }

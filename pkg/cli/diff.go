@@ -55,7 +55,7 @@ Exits 1 if there is a change of the first two groups. With --gate it gives a
 verdict instead: FAIL for known harm, REVIEW for a change that could matter and
 that edsctl cannot judge, and otherwise PASS. --gate harm exits 1 only for FAIL.`,
 		Example: `  edsctl diff old.yaml new.yaml
-  edsctl diff --base origin/main --gate harm --max-shift 10%
+  edsctl diff --base origin/main --gate harm --max-load 2
   edsctl diff --base HEAD --output markdown deploy
   edsctl diff --plaintext admin://127.0.0.1:9901/web xds://127.0.0.1:18000/web`,
 		GroupID: groupCheck,

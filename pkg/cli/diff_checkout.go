@@ -31,7 +31,7 @@ func (r *diffRun) describeCheckout(ctx context.Context, c workspace.Config, path
 		}
 		return false
 	}
-	checkout := &impact.Checkout{Gated: r.gated(), KeepTemplates: r.mode == ""}
+	checkout := &impact.Checkout{Gated: r.gated(), KeepTemplates: r.gateMode() == impact.LimitOnly}
 	checkout.InScope = func(name string) bool {
 		path := r.revision.Abs(name)
 		return !excluded(path) && slices.ContainsFunc(paths, func(arg string) bool { return r.overlaps(arg, path) })

@@ -14,6 +14,7 @@ import (
 type gateOptions struct {
 	mode     string
 	maxShift percentFlag
+	maxLoad  loadFlag
 	accepted []impact.Acceptance
 	explicit []impact.Acceptance // those of accepted that are on the command line
 }
@@ -22,16 +23,25 @@ func (o *gateOptions) bind(cmd *cobra.Command) {
 	modes := []string{string(impact.Harm), string(impact.Strict)}
 	enumVar(cmd, &o.mode, "gate", "", modes, "give a verdict; harm exits 1 only for FAIL, and strict for REVIEW too")
 	cmd.Flags().Var(&o.maxShift, "max-shift", "give a verdict, which is FAIL if more than this share of any route's or cluster's traffic moves")
+	cmd.Flags().Var(&o.maxLoad, "max-load", "give a verdict, which is FAIL if a host gets more than this many times its usual load")
 	listVar(cmd.Flags(), &o.accepted, "accept", "KIND[:SUBJECT]", "approve a reason for a FAIL or REVIEW (repeatable)", impact.ParseAcceptance)
 }
 
 // gated reports whether a verdict is asked for.
-func (o *gateOptions) gated() bool { return o.mode != "" || o.maxShift.set }
+func (o *gateOptions) gated() bool { return o.mode != "" || o.maxShift.set || o.maxLoad.set }
+
+// gateMode returns the value of --gate, or what the limits imply.
+func (o *gateOptions) gateMode() impact.Mode {
+	if o.mode == "" && o.maxLoad.set && !o.maxShift.set {
+		return impact.Harm
+	}
+	return impact.Mode(o.mode)
+}
 
 // addProjectAcceptances adds what the project accepts permanently to what the flag or its variable accepts for this run.
 func (o *gateOptions) addProjectAcceptances(cmd *cobra.Command, env *Env) error {
 	if !o.gated() {
-		return refuseFlags(cmd.Flags(), "needs --gate or --max-shift", "accept")
+		return refuseFlags(cmd.Flags(), "needs --gate, --max-load or --max-shift", "accept")
 	}
 	if !isExplicit(cmd.Flags().Lookup("accept")) {
 		return nil
@@ -57,9 +67,12 @@ func (o *gateOptions) judge(env *Env, report *impact.Report) *impact.Verdict {
 	if !o.gated() {
 		return nil
 	}
-	policy := impact.Policy{Mode: impact.Mode(o.mode), Accepted: o.accepted}
+	policy := impact.Policy{Mode: o.gateMode(), Accepted: o.accepted}
 	if o.maxShift.set {
 		policy.MaxShift = &o.maxShift.fraction
+	}
+	if o.maxLoad.set {
+		policy.MaxLoad = &o.maxLoad.factor
 	}
 	v := report.Gate(policy)
 	for _, a := range o.explicit {

@@ -17,7 +17,7 @@ var everydayFlags = map[string]string{
 	"validate": "client envoy-version fail-on fix baseline workload output quiet",
 	"simulate": "name route fail unreachable compare failures max-failed output",
 	"why":      "name route endpoint output",
-	"diff":     "base max-shift accept name client output",
+	"diff":     "base max-load max-shift accept name client output",
 	"fetch":    "server bootstrap admin as plaintext with-clusters output",
 	"watch":    "server bootstrap admin plaintext until record output",
 	"status":   "against name observe plaintext output",

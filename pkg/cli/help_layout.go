@@ -74,7 +74,7 @@ var flagGroups = []struct{ title, flags string }{
 	{"Request flags", "route routes method request-header listener metadata-match hash-key hash-keys requests seed"},
 	{"Istio flags", "workload all-workloads zones istiod-env"},
 	{"Fleet flags", "fleet caller caller-file failures capacity max-failed rps"},
-	{"Gate flags", "base max-shift accept"},
+	{"Gate flags", "base max-load max-shift accept"},
 	{"Output flags", "output output-file quiet verbose show-all max-findings explain plot record"},
 	{"Input flags", "include input-format input-shape api-version path-map var env-file max-bytes"},
 	{"Proxy flags", "client envoy-version custom-type cluster cluster-origin source expect-name unknown-fields node-id node-cluster node-locality node-metadata local-cluster runtime resolve"},

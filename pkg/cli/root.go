@@ -133,7 +133,7 @@ func newRoot(env *Env) *cobra.Command {
 		Short: "Validate, simulate, fetch and edit Envoy endpoint assignments",
 		Long: `edsctl tells you what Envoy and gRPC will do with endpoint assignments (ClusterLoadAssignment, EDS): whether they accept
 them, and where the traffic goes. It does not need either to be installed.`,
-		Example: `  edsctl diff --base origin/main --max-shift 10%
+		Example: `  edsctl diff --base origin/main --gate harm --max-load 2
   edsctl simulate --fail zone=a --compare envoy.yaml
   edsctl why k8s://shop/web-7d9f`,
 		Args: unknownCommand,

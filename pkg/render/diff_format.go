@@ -24,7 +24,7 @@ type Diff struct {
 	InputNotes []string
 	// Other has the changes that cannot affect requests. They do not count for Same.
 	Other []DiffAssignment
-	// Gate is the verdict of --gate or --max-shift, or nil.
+	// Gate is the verdict of --gate, --max-load or --max-shift, or nil.
 	Gate *impact.Verdict
 	// RepositoryPath is as in Validation.
 	RepositoryPath func(file string) string

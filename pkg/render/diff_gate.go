@@ -2,6 +2,7 @@ package render
 
 import (
 	"bufio"
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -11,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
 )
 
@@ -33,6 +35,8 @@ func gateHeadline(v *impact.Verdict) string {
 	}
 	var text string
 	switch {
+	case v.Level == impact.Pass && v.MaxLoad != nil && v.MaxShift == nil && v.HighestLoad != nil:
+		text = fmt.Sprintf("PASS: the highest load factor is %s (limit %g)", v.HighestLoad.FactorText(*v.MaxLoad), *v.MaxLoad)
 	case v.Level == impact.Pass:
 		text = "PASS: the largest shift is " + phrase.PercentColumn(v.LargestShift)
 		if v.MaxShift != nil {
@@ -52,6 +56,15 @@ func gateHeadline(v *impact.Verdict) string {
 		text += ", " + escape.Count(len(v.Accepted), "reason") + " accepted"
 	}
 	return text
+}
+
+// loadSentence names the host whose load rises most, unless a listed reason does. It is empty if no load rises.
+func loadSentence(v *impact.Verdict) string {
+	load := v.HighestLoad
+	if load == nil || !load.Exceeds(1) || slices.ContainsFunc(v.Reasons, func(r impact.Reason) bool { return r.Load != nil && *r.Load == *load }) {
+		return ""
+	}
+	return load.Sentence(*cmp.Or(v.MaxLoad, new(hostload.DefaultLimit)))
 }
 
 var levelColours = map[impact.Level]style{impact.Pass: green, impact.Review: yellow, impact.Fail: red}
@@ -183,6 +196,9 @@ func diffGitHub(w io.Writer, d *Diff, o Options) error {
 	}
 	if d.Gate != nil {
 		_, _ = fmt.Fprintln(out, gateHeadline(d.Gate))
+		if sentence := loadSentence(d.Gate); sentence != "" {
+			_, _ = fmt.Fprintln(out, "highest load:", escape.Line(sentence))
+		}
 		for _, r := range d.Gate.Reasons {
 			at := diff.Change{File: r.File, Line: r.Line, InOld: r.InOld}
 			message := fullReasonText(&r, "\n", o.ShowAll) + "\nTo approve it: --accept " + r.Accept

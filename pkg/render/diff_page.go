@@ -53,7 +53,7 @@ type diffParts struct {
 // reasons has one block for each reason of the gate. Text leaves out those that were accepted.
 func (p diffParts) reasons(v *impact.Verdict) (page blocks) {
 	if p.medium == inHTML {
-		return blocks{reasonGrid(v)}
+		return blocks{reasonGrid(v), highestLoad(v)}
 	}
 	reasons, rest := listedReasons(v, p.showAll)
 	for _, r := range reasons {
@@ -84,7 +84,15 @@ func (p diffParts) reasons(v *impact.Verdict) (page blocks) {
 			page.add(paragraph{marker: "- Accepted: ", text: plain(strings.Join(texts, "; "))})
 		}
 	}
-	return page
+	return append(page, highestLoad(v)...)
+}
+
+func highestLoad(v *impact.Verdict) blocks {
+	sentence := loadSentence(v)
+	if sentence == "" {
+		return nil
+	}
+	return blocks{paragraph{prefix: "  ", marker: "- ", text: plain("highest load: " + sentence), wrap: wrapOnTerminal}}
 }
 
 func reasonGrid(v *impact.Verdict) grid {

@@ -7,19 +7,22 @@ import (
 	"strconv"
 )
 
-// Describe returns a sentence such as "192.0.2.41 gets 5.7 times the load of its neighbours (17% -> 94%)". The factor has
-// enough digits to show that it is above the limit, if it is.
+// Describe returns a sentence such as "192.0.2.41 gets 5.7 times the load of its neighbours (17% -> 94%)".
 func (l Load) Describe(limit float64) string {
 	what := "its load"
 	if l.Before < l.Usual*(1-negligible) {
 		what = "the load of its neighbours"
 	}
+	return fmt.Sprintf("%s gets %s times %s (%s -> %s)", cmp.Or(l.name, l.Address), l.FactorText(limit), what, percent(l.Usual), percent(l.After))
+}
+
+// FactorText returns the factor with one decimal, or with as many as it takes to show on which side of a limit it is.
+func (l Load) FactorText(limit float64) string {
 	digits := 1
-	for digits < 4 && roundedTo(l.Factor, digits) > limit != l.Exceeds(limit) {
+	for digits < 4 && (Load{Factor: roundedTo(l.Factor, digits)}).Exceeds(limit) != l.Exceeds(limit) {
 		digits++
 	}
-	return fmt.Sprintf("%s gets %.*f times %s (%s -> %s)",
-		cmp.Or(l.name, l.Address), digits, roundedTo(l.Factor, digits), what, percent(l.Usual), percent(l.After))
+	return strconv.FormatFloat(roundedTo(l.Factor, digits), 'f', digits, 64)
 }
 
 // Allowance returns the lowest limit with one decimal that the load does not exceed.

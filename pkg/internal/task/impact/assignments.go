@@ -3,6 +3,7 @@ package impact
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"path"
 	"slices"
 
@@ -127,6 +128,7 @@ func (c *comparison) compareAssignment(pair diff.Pair, was, now *workspace.Assig
 	r.checkLabels(v.sent)
 	c.reviewHosts(r, v.sent)
 	r.reviewStandby(v.sent)
+	r.reviewUnmarked(v.sent)
 	r.checkAffinity(pair, was.Deployment, now.Deployment)
 	kept, err := c.addTraffic(r, v.routed, before, after)
 	if err != nil {
@@ -136,13 +138,59 @@ func (c *comparison) compareAssignment(pair diff.Pair, was, now *workspace.Assig
 	if lacksShares(r.Traffic) {
 		r.markNotComputed()
 	}
-	if !kept && (pair.Old.Shows() & pair.New.Shows()).Has(eds.ShowsPolicy) {
+	inPlace := !kept && (pair.Old.Shows() & pair.New.Shows()).Has(eds.ShowsPolicy) && r.updatedInPlace(pair)
+	if inPlace {
 		r.Findings = validate.Update(v.sent.Old, v.sent.New, was.Validation, now.Validation)
 	}
+	u := update{views: v, proxies: proxyPair{Old: c.was.proxyOf[was.Deployment], New: c.now.proxyOf[now.Deployment]}, before: before, after: after, inPlace: inPlace}
 	if c.Name == "" && !c.AssignmentsOnly && slices.Contains(c.clients(), diag.Envoy) {
-		r.applySubsets(subsetUseOf(pair.Old, c.was.proxyOf[was.Deployment], before))
+		u.subsets = subsetUseOf(pair.Old, u.proxies.Old, before)
+		r.applySubsets(u.subsets)
 	}
-	return r, nil
+	return r, c.judgeHosts(r, u)
+}
+
+// update is a pair of assignments with what is known about how requests reach them.
+type update struct {
+	views
+	proxies       proxyPair // either may be nil
+	before, after *simulate.Options
+	subsets       subsetUse
+	inPlace       bool // Envoy accepts the new version and applies it to its existing hosts
+}
+
+// judgeHosts adds the load of the hosts, and what happens before Envoy reaches the final state.
+func (c *comparison) judgeHosts(r *Result, u update) error {
+	var subsets map[string]map[string]any
+	if u.subsets == someRoutes || u.subsets == allRoutes {
+		subsets = u.proxies.New.selectedSubsets(u.routed.New)
+		selectedBefore := u.proxies.Old.selectedSubsets(u.routed.Old)
+		maps.DeleteFunc(subsets, func(name string, _ map[string]any) bool { return selectedBefore[name] == nil })
+	}
+	groups, err := hostGroups(r, u.routed, subsets, u.before, u.after)
+	if err != nil {
+		return err
+	}
+	if u.subsets == subsetsUnknown { // the shares may be those of no real request
+		groups = nil
+	}
+	r.hasFactors = c.addLoads(r, groups)
+	kept := r.keptHosts(u.sent.Old)
+	running := diff.Pair{Old: u.routed.Old, New: withHosts(u.routed.New, kept)}
+	if p, name := u.proxies.New, clusterOf(running.New).GetName(); p != nil {
+		p.lacksFactors[name] = !r.hasFactors
+		if len(kept) > 0 {
+			p.running[name] = running.New
+		}
+	}
+	if !u.inPlace {
+		return nil
+	}
+	r.reviewUpdate(kept)
+	if err := c.reviewWarmUp(r, u.sent, running.New, groups); err != nil {
+		return err
+	}
+	return r.showKeptHosts(running, kept, u.before, u.after)
 }
 
 // addTraffic simulates a pair for each client, and reports whether Envoy keeps the old version.

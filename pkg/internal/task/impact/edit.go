@@ -16,6 +16,7 @@ const (
 	editAborts                           // fault filters abort another share of a listener's requests
 	editAffinity                         // a cluster loses session affinity
 	editHosts                            // hosts are added or removed
+	editShares                           // the hosts of a cluster get other shares
 	editRemoval                          // a cluster is removed or renamed
 )
 

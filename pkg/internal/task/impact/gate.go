@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 )
 
@@ -30,8 +31,12 @@ func (m Mode) stopsFor(r Reason) bool {
 type Policy struct {
 	Mode     Mode
 	MaxShift *float64 // a fraction; if it is nil, every shift needs review
+	// MaxLoad limits the load factor of hosts. Unless MaxShift is set too, moves that the factors describe are then no shifts.
+	MaxLoad  *float64
 	Accepted []Acceptance
 }
+
+func (p Policy) loadLimit() float64 { return *cmp.Or(p.MaxLoad, new(hostload.DefaultLimit)) }
 
 // Verdict says whether a change passes the gate.
 type Verdict struct {
@@ -39,6 +44,9 @@ type Verdict struct {
 	Passed   bool     `json:"passed"` // no reason stops the change
 	Mode     Mode     `json:"mode,omitempty"`
 	MaxShift *float64 `json:"max_shift,omitempty"`
+	MaxLoad  *float64 `json:"max_load,omitempty"`
+	// HighestLoad is the host with the highest load factor. It is missing if no host has a factor.
+	HighestLoad *HostLoad `json:"highest_load,omitempty"`
 	// LargestShift is the largest share of the traffic of a route or cluster that moves.
 	LargestShift float64  `json:"largest_shift"`
 	Reasons      []Reason `json:"reasons"`
@@ -55,6 +63,9 @@ type circumstances struct {
 	// settings has the kinds of a route's settings, by the Field of their changes.
 	settings map[string]route.SettingKind
 	unhashed bool // no request has a hash key, whatever the load balancer
+	// hasFactors is set if load factors describe every move among the hosts of a cluster or subset.
+	hasFactors bool
+	settled    []diff.Traffic // see settledTraffic
 	// takenFrom names another route if the traffic is only those of its requests that this route takes.
 	takenFrom    string
 	destinations string // see destinationChange
@@ -69,11 +80,15 @@ type shiftReview struct{ cause, check string }
 
 // Gate decides whether the change may be merged.
 func (report *Report) Gate(p Policy) *Verdict {
-	v := &Verdict{Level: Pass, Mode: p.Mode, MaxShift: p.MaxShift, Reasons: []Reason{}, Accepted: []Reason{}}
+	v := &Verdict{Level: Pass, Mode: p.Mode, MaxShift: p.MaxShift, MaxLoad: p.MaxLoad, Reasons: []Reason{}, Accepted: []Reason{}}
 	var reasons []Reason
 	for _, r := range report.Results {
-		moved, own := r.judge(p.MaxShift)
+		moved, own := r.judge(p)
 		v.LargestShift = max(v.LargestShift, moved)
+		load, own := r.judgeLoad(own, p)
+		if load != nil && (v.HighestLoad == nil || load.Factor > v.HighestLoad.Factor) {
+			v.HighestLoad = load
+		}
 		reasons = append(reasons, own...)
 	}
 	for i, reason := range reasons {
@@ -96,10 +111,13 @@ func (report *Report) Gate(p Policy) *Verdict {
 }
 
 // judge returns the largest shift of a result and all of its reasons.
-func (r *Result) judge(maxShift *float64) (largest float64, reasons []Reason) {
+func (r *Result) judge(p Policy) (largest float64, reasons []Reason) {
 	reasons = slices.Clone(r.reasons)
-	for i := range r.Traffic {
-		moved, own := r.judgeTraffic(&r.Traffic[i], maxShift)
+	if p.MaxLoad == nil { // their return is judged as a shift
+		reasons = slices.DeleteFunc(reasons, func(reason Reason) bool { return reason.Kind == reasonUnmarked })
+	}
+	for i := range r.settledTraffic() {
+		moved, own := r.judgeTraffic(&r.settledTraffic()[i], p)
 		largest = max(largest, moved)
 		reasons = append(reasons, own...)
 	}
@@ -161,7 +179,7 @@ func isBlocking(r Reason) bool { return r.Blocking }
 
 // bySeverity orders reasons, the most serious first.
 func bySeverity(a, b Reason) int {
-	kinds := []string{reasonShift, reasonPort, reasonFailures, reasonRemoved, reasonMissing, reasonRejected}
+	kinds := []string{reasonShift, reasonLoad, reasonPort, reasonFailures, reasonRemoved, reasonMissing, reasonRejected}
 	return cmp.Or(
 		trueFirst(a.Level == Fail, b.Level == Fail),
 		trueFirst(a.Change == nil, b.Change == nil),

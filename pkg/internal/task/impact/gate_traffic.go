@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 )
 
 // What to check for the reviews that the traffic shows.
@@ -19,13 +20,18 @@ const (
 )
 
 // judgeTraffic returns the largest shift of the possible locality modes and the reasons of each, those of that shift first.
-func (r *Result) judgeTraffic(traffic *diff.Traffic, maxShift *float64) (largest float64, reasons []Reason) {
+func (r *Result) judgeTraffic(traffic *diff.Traffic, p Policy) (largest float64, reasons []Reason) {
 	for _, t := range traffic.Modes() {
-		moved := max(0, r.movedShare(t)+min(0, t.Unavailable.Delta)) // requests that found no endpoint before lose nothing
-		own := r.trafficReasons(t, moved, maxShift)
+		recovered := max(0, -t.Unavailable.Delta) // requests that found no endpoint before lose nothing
+		moved := max(0, r.movedShare(t)-recovered)
+		counted := moved
+		if p.MaxLoad != nil && p.MaxShift == nil && r.hasFactors && !r.movesKeys(t) {
+			counted = min(moved, movesOf(t).betweenRegions()-recovered)
+		}
+		own := r.trafficReasons(t, counted, p.MaxShift)
 		if t == traffic.LocalityWeighted {
 			for i := range own {
-				own[i].Message = "if the cluster is locality-weighted, " + own[i].Message
+				own[i].Message = ifLocalityWeighted + own[i].Message
 			}
 		}
 		if moved > largest+negligible {
@@ -38,25 +44,26 @@ func (r *Result) judgeTraffic(traffic *diff.Traffic, maxShift *float64) (largest
 	return largest, reasons
 }
 
+func (r *Result) firstComputedChange() diff.Change {
+	return r.Changes[max(0, slices.IndexFunc(r.Changes, func(c diff.Change) bool { return c.Effect == diff.Computed }))]
+}
+
 func (r *Result) trafficReasons(t *diff.Traffic, moved float64, maxShift *float64) (reasons []Reason) {
-	at := r.Changes[max(0, slices.IndexFunc(r.Changes, func(c diff.Change) bool { return c.Effect == diff.Computed }))]
+	at := r.firstComputedChange()
 	if !accepted(t) {
 		return r.rejectionReasons(t, at)
 	}
-	client := ""
+	client := r.whenSettled()
 	if t.Client != diag.Envoy.String() {
 		client = " with gRPC"
 	}
-	before, after := failingShare(t.Before), failingShare(t.After)
-	if after <= before+negligible { // a host that is marked as down may have served the requests that now reach none
-		before, after = unsentShare(t.Before), unsentShare(t.After)
-	}
-	if after > before+negligible {
+	failures := hostload.CompareFailures(t.Before, t.After)
+	if failures.Rise() {
 		message := fmt.Sprintf("more requests of %s fail%s: %s -> %s",
-			r.Name, client, phrase.Percent(before), phrase.Percent(after))
+			r.Name, client, phrase.Percent(failures.Before), phrase.Percent(failures.After))
 		reasons = append(reasons, newReason(reasonFailures, r.Name, at, message).causedBy(r.edit))
 	}
-	if moved <= max(0, after-before)+negligible { // requests that only fail are reported once
+	if moved <= max(0, failures.After-failures.Before)+negligible { // requests that only fail are reported once
 		return reasons
 	}
 	message := fmt.Sprintf("%s of the traffic of %s moves%s", phrase.Percent(moved), r.Name, client)

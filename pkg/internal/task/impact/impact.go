@@ -91,9 +91,10 @@ const (
 // comparison collects the differences between two sides.
 type comparison struct {
 	Options
-	was, now *side
-	mesh     *istio.Comparison
-	report   Report
+	was, now   *side
+	mesh       *istio.Comparison
+	report     Report
+	translated bool // a side comes from Istio objects
 
 	proxies         []proxyPair
 	clustersChanged bool
@@ -107,6 +108,7 @@ func compareSides(before, after Side, o Options, mesh *istio.Comparison) (*Repor
 		Options: o, mesh: mesh, was: newSide(before, o.Routing), now: newSide(after, o.Routing),
 		clustersSeen: map[clusterID]bool{}, finders: map[*eds.Resource]*eds.Finder{},
 	}
+	c.translated = len(mesh.Pairs)+len(before.Sidecars)+len(after.Sidecars) > 0
 	c.report.Notes = mergeNotes(before.Notes, after.Notes)
 	c.findRenames()
 	c.pairProxies()

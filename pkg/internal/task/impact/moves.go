@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -61,7 +62,7 @@ func movesOf(t *diff.Traffic) moves {
 		h.now = &t.After.Endpoints[i]
 		h.after += h.now.Share
 	}
-	m.joinReplacements()
+	m.join(localityOf, func(h *hostMove) bool { return h.now == nil })
 	return m
 }
 
@@ -81,21 +82,26 @@ func movedElsewhere(t *diff.Traffic) float64 {
 	return sum
 }
 
-// joinReplacements gives each new host the past of one removed host of its locality, the busiest to the busiest.
-func (m *moves) joinReplacements() {
+// joinSuccessors also lets a new host take the place of a drained one, and of one in another zone of its region.
+func (m *moves) joinSuccessors() {
+	m.join(regionOf, func(h *hostMove) bool { return h.now == nil || hostload.IsDown(h.now.Health) && h.after == 0 })
+}
+
+// join gives each new host the past of one host that has left its pool, the busiest to the busiest.
+func (m *moves) join(poolOf func(*simulate.Endpoint) pool, hasLeft func(*hostMove) bool) {
 	removed := map[pool][]*hostMove{}
 	added := map[pool][]*hostMove{}
 	for i := range m.hosts {
 		switch h := &m.hosts[i]; {
-		case h.now == nil && h.before > 0:
-			removed[localityOf(h.was)] = append(removed[localityOf(h.was)], h)
+		case h.before > 0 && hasLeft(h):
+			removed[poolOf(h.was)] = append(removed[poolOf(h.was)], h)
 		case h.was == nil && h.after > 0:
-			added[localityOf(h.now)] = append(added[localityOf(h.now)], h)
+			added[poolOf(h.now)] = append(added[poolOf(h.now)], h)
 		}
 	}
 	busiestFirst := func(a, b *hostMove) int { return cmp.Compare(b.before+b.after, a.before+a.after) }
-	for locality, old := range removed {
-		successors := added[locality]
+	for key, old := range removed {
+		successors := added[key]
 		slices.SortStableFunc(old, busiestFirst)
 		slices.SortStableFunc(successors, busiestFirst)
 		for i, h := range successors[:min(len(successors), len(old))] {
@@ -155,23 +161,50 @@ func (m moves) concentrated() float64 {
 		gained -= m.hosts[i].after
 	}
 	emptied := 0.0
-	pools := map[pool]float64{}
 	for _, h := range m.hosts {
 		if h.after == 0 {
 			emptied += h.before
 		}
+	}
+	return rounded(max(gained, emptied, m.between(priorityOf)))
+}
+
+// between is the share that moves from one pool to another.
+func (m moves) between(poolOf func(*simulate.Endpoint) pool) float64 {
+	deltas := map[pool]float64{}
+	for _, h := range m.hosts {
 		if h.was != nil {
-			pools[priorityOf(h.was)] -= h.before
+			deltas[poolOf(h.was)] -= h.before
 		}
 		if h.now != nil {
-			pools[priorityOf(h.now)] += h.after
+			deltas[poolOf(h.now)] += h.after
 		}
 	}
-	betweenPools := m.elsewhere
-	for _, delta := range pools {
-		betweenPools += math.Abs(delta)
+	sum := m.elsewhere
+	for _, delta := range deltas {
+		sum += math.Abs(delta)
 	}
-	return rounded(max(gained, emptied, betweenPools/2))
+	return rounded(sum / 2)
+}
+
+// betweenRegions is the share that moves to another cluster, priority or region. A host counts for its former priority, so
+// that promoting a standby is such a move. Like a new host, a host that returns from being drained takes its part from all
+// regions, which does not count.
+func (m moves) betweenRegions() float64 {
+	m.hosts = slices.Clone(m.hosts)
+	for i, h := range m.hosts {
+		if h.was != nil && h.now != nil {
+			m.hosts[i].now = new(*h.now)
+			m.hosts[i].now.Priority = h.was.Priority
+		}
+	}
+	moved := m.between(regionOf)
+	for i, h := range m.hosts {
+		if h.was != nil && h.before == 0 && hostload.IsDown(h.was.Health) {
+			m.hosts[i].was = nil
+		}
+	}
+	return min(moved, max(m.withoutAdditions().between(regionOf), m.between(priorityOf)))
 }
 
 // withoutAdditions returns the shares as they would be if the other hosts of each priority kept what the additions take.

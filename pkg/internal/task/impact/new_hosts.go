@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -232,7 +233,7 @@ func (r *Result) reviewStandby(p diff.Pair) {
 func usablePriorities(r *eds.Resource) (priorities []uint32) {
 	for _, group := range r.Assignment.GetEndpoints() {
 		usable := slices.ContainsFunc(group.GetLbEndpoints(), func(e *endpointv3.LbEndpoint) bool {
-			return !isDown(e.GetHealthStatus().String())
+			return !hostload.IsDown(e.GetHealthStatus().String())
 		})
 		if usable && !slices.Contains(priorities, group.GetPriority()) {
 			priorities = append(priorities, group.GetPriority())

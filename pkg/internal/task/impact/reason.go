@@ -15,6 +15,9 @@ const (
 	// FAIL if more than `--max-shift` of a route's or cluster's traffic moves. REVIEW without that flag, or if a new,
 	// narrower route sends some requests of another route elsewhere.
 	reasonShift = "shift"
+	// FAIL if a host's load factor is above `--max-load`. Without that flag, an advisory REVIEW if it is above 2 and no
+	// shift is reported.
+	reasonLoad = "load"
 	// FAIL: more requests are dropped, find no route or healthy endpoint, or get a direct response with an error.
 	reasonFailures = "failures"
 	// FAIL if a client newly rejects the configuration. REVIEW if it rejected the old version too.
@@ -48,6 +51,17 @@ const (
 	// Advisory REVIEW: a new host's port, health-check port or transport label differs from the old hosts', or only it has
 	// a loopback address.
 	reasonEndpoint = "new-host"
+	// Advisory REVIEW: Envoy keeps sending requests to a removed host that passes its health checks.
+	reasonKept = "removed-host-kept"
+	// Advisory REVIEW: only `drop_overloads` changes, which a running Envoy does not apply.
+	reasonDropAlone = "drop-overload-alone-not-propagated"
+	// Advisory REVIEW: a running Envoy does not apply a change to an existing endpoint.
+	reasonBlindSpot = "in-place-update-blind-spots"
+	// Advisory REVIEW: requests fail, or a host's load more than doubles, while new hosts await their first health check or
+	// begin their slow start.
+	reasonWarmUp = "warm-up"
+	// Advisory REVIEW with `--max-load`: a host is no longer marked UNHEALTHY or TIMEOUT.
+	reasonUnmarked = "unhealthy-mark"
 	// Advisory REVIEW: a DNS name changes.
 	reasonDNSName = "dns-name"
 	// Advisory REVIEW: a host comes from another cluster.
@@ -89,6 +103,8 @@ type Reason struct {
 	InOld    bool   `json:"in_old,omitempty"`
 	// Change is set if the reason is that the effect of this change is not computed.
 	Change *diff.Change `json:"change,omitempty"`
+	// Load is set if the reason is, or includes, the load of a host.
+	Load *HostLoad `json:"load,omitempty"`
 	// Related are further reasons that the same edit causes. Accept approves them too.
 	Related []Reason `json:"related,omitempty"`
 

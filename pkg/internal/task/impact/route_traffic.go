@@ -33,6 +33,9 @@ func (c *chainComparison) addTraffic(r *Result, was, now node) error {
 	}
 	var err error
 	r.Traffic, err = c.between(before, after)
+	if err != nil {
+		return err
+	}
 	for i, change := range r.Changes {
 		if shown(change) && !c.losesTrack(r.Traffic) {
 			r.Changes[i].Effect = diff.Computed
@@ -41,7 +44,18 @@ func (c *chainComparison) addTraffic(r *Result, was, now node) error {
 	r.destinations = destinationChange(&was, &now)
 	c.reviewRename(r)
 	r.reviewUpstreams(c.proxies.Old.Deployment, c.proxies.New.Deployment)
-	return err
+	r.hasFactors = c.hasFactors(r)
+	return c.showKeptHosts(r, after)
+}
+
+// hasFactors reports whether the load factors of a route's clusters describe all moves within them.
+func (c *chainComparison) hasFactors(r *Result) bool {
+	for _, t := range r.Traffic {
+		if slices.ContainsFunc(t.After.Clusters, func(s simulate.ClusterShare) bool { return c.proxies.New.lacksFactors[s.Name] }) {
+			return false
+		}
+	}
+	return !slices.ContainsFunc(r.Changes, r.reweights)
 }
 
 // between simulates a flow of each side for each client. If now is nil, the requests match no route.
@@ -190,9 +204,10 @@ func (c *chainComparison) checkClusters(was, now node) error {
 	if i := slices.IndexFunc(targets, func(t simulate.Target) bool { return c.proxies.New.Assignment(t.Cluster) == nil }); i >= 0 {
 		r.edit = c.proxies.New.removalOf(targets[i].Cluster)
 	}
+	r.hasFactors = c.hasFactors(r)
 	c.affected[key].result = r
 	c.add(r)
-	return nil
+	return c.showKeptHosts(r, now.Flow)
 }
 
 // destination is equal for routes that divide their requests in the same way.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -21,30 +22,15 @@ func accepted(t *diff.Traffic) bool {
 // differs reports whether any request has another outcome.
 func differs(t diff.Traffic) bool {
 	return !accepted(&t) || len(t.Clusters)+len(t.Endpoints)+t.Others.Count > 0 || movesOf(&t).total() > negligible ||
-		math.Abs(failingShare(t.After)-failingShare(t.Before)) > negligible
-}
-
-// unsentShare is the share of the requests that is dropped or finds no endpoint.
-func unsentShare(r *simulate.Result) float64 { return r.Dropped + r.Unavailable }
-
-func isDown(health string) bool {
-	return health == "UNHEALTHY" || health == "TIMEOUT" || health == "DRAINING"
-}
-
-// failingShare is the share of the requests that is not sent, or goes to an endpoint that is down or being shut down.
-func failingShare(r *simulate.Result) float64 {
-	share := unsentShare(r)
-	for i := range r.Endpoints {
-		if e := &r.Endpoints[i]; isDown(e.Health) {
-			share += e.Share
-		}
-	}
-	return share
+		math.Abs(hostload.FailingShare(t.After)-hostload.FailingShare(t.Before)) > negligible
 }
 
 // movedShare is the share of the traffic that counts as a shift.
 func (r *Result) movedShare(t *diff.Traffic) float64 {
 	m := movesOf(t)
+	if r.hasFactors && !r.movesKeys(t) && noLoadRises(t) {
+		m.joinSuccessors()
+	}
 	switch {
 	case t.KeysMoved != nil && (onlyReplacesHosts(r.Changes, t) || !r.unhashed):
 		return r.movedKeys(t, m.total())
@@ -54,6 +40,16 @@ func (r *Result) movedShare(t *diff.Traffic) float64 {
 		return m.withoutAdditions().total()
 	}
 	return m.concentrated()
+}
+
+// movesKeys reports whether a request's host depends on its hash key, so that a move ends sessions and empties caches.
+func (r *Result) movesKeys(t *diff.Traffic) bool {
+	return t.KeysMoved != nil && !r.unhashed || slices.ContainsFunc(t.After.Clusters, hashes)
+}
+
+func noLoadRises(t *diff.Traffic) bool {
+	load, ok := hostload.Highest(t.Before, t.After)
+	return ok && !load.Exceeds(1)
 }
 
 func hashes(c simulate.ClusterShare) bool {

@@ -46,6 +46,9 @@ type proxy struct {
 	changed  bool                     // one of its assignments or clusters differs
 	splits   func() []*simulate.Split // Envoy's, one for each route
 	texts    func() map[string]bool   // see mentionedTexts
+	// lacksFactors is true for the changed clusters whose hosts have no load factors.
+	lacksFactors map[string]bool
+	running      map[string]*eds.Resource // the assignments from which Envoy keeps removed hosts, with those hosts, by cluster
 }
 
 func newSide(in Side, routing *simulate.Options) *side {
@@ -61,7 +64,7 @@ func newSide(in Side, routing *simulate.Options) *side {
 		routed[p.Deployment] = p
 	}
 	for _, d := range in.Deployments {
-		p := &proxy{Deployment: d, routing: routed[d]}
+		p := &proxy{Deployment: d, routing: routed[d], lacksFactors: map[string]bool{}, running: map[string]*eds.Resource{}}
 		if p.routing != nil {
 			p.options = p.routing.SimulationOptions(routing)
 			p.options.MayBeElsewhere = func(cluster string) bool { return slices.Contains(in.outside, cluster) }

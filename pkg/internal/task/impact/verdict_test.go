@@ -10,8 +10,9 @@ import (
 
 // judged summarizes the verdict at a limit of 10%. Related reasons follow a plus sign, and an exclamation mark means that a
 // review stops the change with --max-shift alone.
-func judged(report *Report) string {
-	v := report.Gate(limitedTo(0.1))
+func judged(report *Report) string { return summarized(report.Gate(limitedTo(0.1))) }
+
+func summarized(v *Verdict) string {
 	words := []string{string(v.Level)}
 	if v.Level == Review && !v.Passed {
 		words[0] += "!"
@@ -126,10 +127,12 @@ func TestVerdictsOnHosts(t *testing.T) {
 		{"scale up a weighted zone", zones(1, 1, "3", "4"), zones(1, 1, "3", "4", "5", "6"), "pass"},
 		{"weights that count hosts", zones(2, 2, "3", "4"), zones(2, 4, "3", "4", "5", "6"), "pass"},
 		{"new hosts do not hide weights", zones(1, 1, "3", "4"), zones(1, 6, "3", "4", "5", "6"), "fail shift 25%"},
-		{"new hosts do not hide draining", four, web("1"+draining, "2", "3", "4", "5"), "fail shift 25%"},
+		{"a new host in place of a drained one", four, web("1"+draining, "2", "3", "4", "5"), "pass"},
+		{"new hosts do not hide draining", four, web("1"+draining, "2"+draining, "3", "4", "5"), "fail shift 50%"},
 		{"four to one", four, web("1"), "fail shift 75%"},
 		{"four to a new one", four, web("5"), "fail shift 75%"},
-		{"another zone", web("1"), with("", group(zoneB, "2")), "fail shift 100%"},
+		{"another zone", web("1"), with("", group(zoneB, "2")), "pass"},
+		{"another region", web("1"), with("", group("locality: {region: far}", "2")), "fail shift 100%"},
 		{"dead host replaced", web("1", "2 health_status: UNHEALTHY", "3", "4"), web("1", "5", "3", "4"), "pass"},
 		{"one port", four, web("1", "2", "3", "4:81"), "review new-host"},
 		{"loopback host", four, web("1", "2", "3", "4", "127.0.0.1"), "review new-host"},

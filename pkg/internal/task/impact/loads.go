@@ -1,0 +1,209 @@
+package impact
+
+import (
+	"fmt"
+	"maps"
+	"net/netip"
+	"slices"
+	"strings"
+
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
+	"github.com/edsctl/edsctl/pkg/internal/load/istio"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// HostLoad is the highest load factor in a cluster or subset.
+type HostLoad struct {
+	Cluster string `json:"cluster"`
+	Subset  string `json:"subset,omitempty"` // such as "version=v2"
+	Client  string `json:"client"`
+	// LocalityWeighted is set if the cluster is not in the input, and the figures assume that it uses locality weights.
+	LocalityWeighted bool `json:"locality_weighted,omitempty"`
+	hostload.Load
+}
+
+// Sentence describes the load, with enough digits to compare it with a limit.
+func (l *HostLoad) Sentence(limit float64) string {
+	text := "in " + subsetOf(l.Cluster, l.Subset) + ", " + l.Describe(limit)
+	if l.Client != diag.Envoy.String() {
+		text += " with gRPC"
+	}
+	if l.LocalityWeighted {
+		return ifLocalityWeighted + text
+	}
+	return text
+}
+
+const ifLocalityWeighted = "if the cluster is locality-weighted, "
+
+func subsetOf(cluster, subset string) string {
+	if subset == "" {
+		return cluster
+	}
+	return "subset " + subset + " of " + cluster
+}
+
+// hostGroup is a whole cluster or one of its subsets, with the traffic of one client.
+type hostGroup struct {
+	subset  string
+	traffic *diff.Traffic
+	options *simulate.Options // of the new version
+}
+
+// hostGroups returns the cluster, if requests reach it without metadata, and the subsets that the routes of both sides
+// select.
+func hostGroups(r *Result, p diff.Pair, subsets map[string]map[string]any, before, after *simulate.Options) ([]hostGroup, error) {
+	var groups []hostGroup
+	for i := range r.Traffic {
+		groups = append(groups, hostGroup{traffic: &r.Traffic[i], options: after})
+	}
+	for _, name := range slices.Sorted(maps.Keys(subsets)) {
+		oldOptions, options := *before, *after
+		oldOptions.MetadataMatch = subsets[name]
+		options.MetadataMatch = subsets[name]
+		was, err := simulate.FromResource(p.Old, diag.Envoy, &oldOptions)
+		if err != nil {
+			return nil, err
+		}
+		now, err := simulate.FromResource(p.New, diag.Envoy, &options)
+		if err != nil {
+			return nil, err
+		}
+		t := &diff.Traffic{Client: diag.Envoy.String(), NewVerdict: now.Verdict, Before: was, After: now}
+		groups = append(groups, hostGroup{name, t, &options})
+	}
+	return groups, nil
+}
+
+// selectedSubsets returns the metadata with which routes send requests to a cluster of a proxy, which may be nil, by a name
+// such as "version=v2".
+func (p *proxy) selectedSubsets(r *eds.Resource) map[string]map[string]any {
+	subsets := map[string]map[string]any{}
+	if p == nil || !r.HasSubsets() {
+		return subsets
+	}
+	for _, split := range p.splits() {
+		for _, t := range split.Targets {
+			if t.Cluster != clusterOf(r).GetName() || len(t.MetadataMatch) == 0 || t.Share == 0 {
+				continue
+			}
+			var pairs []string
+			for _, key := range slices.Sorted(maps.Keys(t.MetadataMatch)) {
+				pairs = append(pairs, fmt.Sprint(key, "=", t.MetadataMatch[key]))
+			}
+			subsets[strings.Join(pairs, ",")] = t.MetadataMatch
+		}
+	}
+	return subsets
+}
+
+// addLoads records the highest load factor of the groups, and reports whether factors describe every move within them.
+func (c *comparison) addLoads(r *Result, groups []hostGroup) (complete bool) {
+	complete = len(groups) > 0
+	var highest *HostLoad
+	for _, g := range groups {
+		for _, t := range g.traffic.Modes() {
+			load, ok := c.highestLoad(t.Before, t.After)
+			if !ok || len(t.After.Clusters) > 0 { // each member of an aggregate cluster has its own result
+				complete = false
+				continue
+			}
+			if was, now := t.Before.Subset, t.After.Subset; was != nil && now != nil && was.Kind != now.Kind {
+				complete = false // requests start or stop falling back to the hosts of other subsets
+			}
+			if highest == nil || load.Factor > highest.Factor {
+				highest = &HostLoad{r.Name, g.subset, t.Client, t != g.traffic, load}
+			}
+		}
+	}
+	if highest != nil {
+		reason := newReason(reasonLoad, r.Name, r.changeOfHost(highest.Address), "")
+		reason.Load = highest
+		r.addReason(reason) // the policy decides whether it stays one
+	}
+	return complete
+}
+
+// highestLoad is hostload.Highest, without a result for Pods whose number a translation has assumed.
+func (c *comparison) highestLoad(before, after *simulate.Result) (load hostload.Load, ok bool) {
+	if c.hasAssumedPods(before) || c.hasAssumedPods(after) {
+		return load, false
+	}
+	return hostload.Highest(before, after)
+}
+
+func (c *comparison) hasAssumedPods(r *simulate.Result) bool {
+	return c.translated && slices.ContainsFunc(r.Endpoints, func(e simulate.Endpoint) bool {
+		address, err := netip.ParseAddrPort(e.Address)
+		return err == nil && istio.IsAssumedAddress(address.Addr())
+	})
+}
+
+// changeOfHost returns the change of a host, or else the first change whose effect is computed.
+func (r *Result) changeOfHost(address string) diff.Change {
+	if i := slices.IndexFunc(r.Changes, func(c diff.Change) bool { return c.Address == address }); i >= 0 {
+		return r.Changes[i]
+	}
+	return r.firstComputedChange()
+}
+
+// judgeLoad applies a policy to the reason for the highest load of a result, if it has one.
+func (r *Result) judgeLoad(reasons []Reason, p Policy) (highest *HostLoad, judged []Reason) {
+	i := slices.IndexFunc(reasons, func(reason Reason) bool { return reason.Kind == reasonLoad })
+	if i < 0 {
+		return nil, reasons
+	}
+	load := reasons[i]
+	reasons = slices.Delete(reasons, i, i+1)
+	limit := p.loadLimit()
+	if !load.Load.Exceeds(limit) {
+		return load.Load, reasons
+	}
+	load.Message = load.Load.Sentence(limit) + r.whenSettled()
+	shift := slices.IndexFunc(reasons, func(reason Reason) bool { return reason.Kind == reasonShift })
+	switch {
+	case p.MaxLoad != nil:
+		load.Message += fmt.Sprintf("; the limit is %g", limit)
+		load.edit = edit{kind: editShares, in: r}
+		if shift >= 0 {
+			reasons[shift].edit = load.edit
+		}
+	case shift >= 0: // a released approval of the shift must remain enough
+		reasons[shift].Message += "; " + load.Load.Describe(limit)
+		reasons[shift].Load = load.Load
+		return load.Load, reasons
+	default:
+		load = load.asAdvice("that host can serve it")
+	}
+	return load.Load, append(reasons, load)
+}
+
+// reviewUnmarked reports the hosts that lose the mark UNHEALTHY. The mark is often lost by accident, and its loss lowers the
+// load of all other hosts.
+func (r *Result) reviewUnmarked(p diff.Pair) {
+	var addresses []string
+	var first diff.Change
+	for _, change := range r.Changes {
+		if change.Kind != diff.Health {
+			continue
+		}
+		was, now := hostAt(p.Old, change.OldPath).GetHealthStatus(), hostAt(p.New, change.NewPath).GetHealthStatus()
+		if was == corev3.HealthStatus_DRAINING || !hostload.IsDown(was.String()) || hostload.IsDown(now.String()) {
+			continue
+		}
+		if len(addresses) == 0 {
+			first = change
+		}
+		addresses = append(addresses, change.Address)
+	}
+	if len(addresses) > 0 {
+		message := fmt.Sprintf("%s no longer marks %s as unhealthy", r.Name, phrase.List(addresses, phrase.Few))
+		r.advise(reasonUnmarked, first, message, "each of these hosts has recovered")
+	}
+}
