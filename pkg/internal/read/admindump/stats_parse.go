@@ -113,14 +113,18 @@ func (s Stats) add(kind ScopeKind, scope, stat, name, value string) {
 	s[kind][scope][stat] = next
 }
 
-// withoutFilterPrefix removes the optional prefix that an authorization filter puts before the name of a counter.
+// filterCounters tell the counters of a filter from those of a cluster such as "outbound|80||ratelimit.ratelimit.svc".
+var filterCounters = []string{"denied", "error", "failure_mode_allowed", "over_limit"}
+
+// withoutFilterPrefix removes the optional prefix that an authorization or rate limit filter puts before the name of a counter.
 func withoutFilterPrefix(name string) string {
-	for _, filter := range []string{".rbac.", ".ext_authz."} {
+	for _, owned := range [...][2]string{{"http.", ".rbac."}, {"http.", ".ext_authz."}, {"cluster.", ".ratelimit."}} {
+		owner, filter := owned[0], owned[1]
 		i := strings.LastIndex(name, filter)
-		if i <= len("http") || !strings.HasPrefix(name, "http.") {
+		if i < len(owner) || !strings.HasPrefix(name, owner) {
 			continue
 		}
-		if _, counter, ok := strings.Cut(name[i+len(filter):], "."); ok && !strings.Contains(counter, ".") {
+		if _, counter, ok := strings.Cut(name[i+len(filter):], "."); ok && slices.Contains(filterCounters, counter) {
 			return name[:i] + filter + counter
 		}
 	}

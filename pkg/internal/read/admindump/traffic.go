@@ -7,20 +7,25 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"google.golang.org/genproto/googleapis/rpc/code"
 )
 
 // MeshScope holds the series of istio_requests_total. A scope is named after the destination service, or is MeshInbound for the
-// requests that the workload receives. The names within it are read by MeshOutcome.
+// requests that the workload receives. The names within it are read by ParseMeshSeries.
 const MeshScope ScopeKind = "istio"
 
 // MeshInbound is the scope of the requests that a sidecar passes to its own workload.
 const MeshInbound = "inbound"
 
-const meshRequests = "istio_requests_total"
+const (
+	meshRequests     = "istio_requests_total"
+	prefixedCounters = `(rbac|ext_authz|ratelimit)\.[^.]+\.(denied|error|failure_mode_allowed|over_limit)`
+)
 
 // TrafficPage requests what ParseTraffic needs for the same names.
 func TrafficPage(names []string) string {
-	return statsPage(slices.Concat(names, []string{`(rbac|ext_authz)\.[^.]+\.(denied|error|failure_mode_allowed)`, meshRequests + ".*"}))
+	return statsPage(slices.Concat(names, []string{prefixedCounters, meshRequests + ".*"}))
 }
 
 var (
@@ -59,27 +64,38 @@ var (
 	meshFlags    = meshLabel("response_flags", `([A-Z][A-Z,]*)`)
 )
 
-// grpcServerErrors are the gRPC statuses that correspond to a 5xx.
-var grpcServerErrors = []string{"2", "4", "12", "13", "14", "15"}
-
 func (s Stats) addMeshSeries(name, value string) {
 	status := labelOf(meshStatus, name)
 	if status == "" {
 		return
 	}
-	if status == "200" && slices.Contains(grpcServerErrors, labelOf(meshGRPC, name)) {
-		status = "500"
-	}
 	service := cmp.Or(labelOf(meshService, name), "unknown")
 	if labelOf(meshReporter, name) == "destination" {
 		service = MeshInbound
 	}
-	s.add(MeshScope, service, status+" "+cmp.Or(labelOf(meshFlags, name), "-"), name, value)
+	outcome := []string{status, cmp.Or(labelOf(meshGRPC, name), "0"), cmp.Or(labelOf(meshFlags, name), "-")}
+	s.add(MeshScope, service, strings.Join(outcome, " "), name, value)
 }
 
-// MeshOutcome returns the status and the response flags that a name in a MeshScope stands for.
-func MeshOutcome(name string) (status int, flags []string) {
-	var joined string
-	_, _ = fmt.Sscan(name, &status, &joined) // addMeshSeries has written it
-	return status, strings.FieldsFunc(joined, func(r rune) bool { return r == ',' || r == '-' })
+// MeshSeries is how the requests that a series counts have ended.
+type MeshSeries struct {
+	Status int
+	GRPC   code.Code
+	Flags  []string
+}
+
+// ParseMeshSeries reads a name in a MeshScope.
+func ParseMeshSeries(name string) (s MeshSeries) {
+	var flags string
+	_, _ = fmt.Sscan(name, &s.Status, &s.GRPC, &flags) // addMeshSeries has written it
+	s.Flags = strings.FieldsFunc(flags, func(r rune) bool { return r == ',' || r == '-' })
+	return s
+}
+
+func (s MeshSeries) String() string {
+	status := fmt.Sprint(s.Status)
+	if s.GRPC != code.Code_OK {
+		status += ", gRPC status " + s.GRPC.String()
+	}
+	return fmt.Sprintf("%s with status %s and flags %s", meshRequests, status, cmp.Or(strings.Join(s.Flags, ","), "-"))
 }

@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"slices"
 	"testing"
+
+	"google.golang.org/genproto/googleapis/rpc/code"
 )
 
 var trafficNames = []string{
@@ -90,21 +92,23 @@ func TestMeshSeries(t *testing.T) {
 	for _, tt := range []struct {
 		page, service string
 		status        int
+		grpc          code.Code
 		flags         []string
 	}{
-		{dottedSeries + ": 7", "web.shop.svc", 503, []string{"UF", "URX"}},
-		{dottedSeries + ": 3\n" + dottedSeries + "2: 4", "web.shop.svc", 503, []string{"UF", "URX"}},
-		{wasmSeries + ": 7", "web.shop.svc", 503, []string{"UF", "URX"}},
-		{labels + `reporter="source",response_code="200",grpc_response_status="14",response_flags="-"} 7`, "web.shop.svc", 500, nil},
-		{labels + `reporter="destination",response_code="200",grpc_response_status="5",response_flags="-"} 7`, MeshInbound, 200, nil},
+		{dottedSeries + ": 7", "web.shop.svc", 503, 0, []string{"UF", "URX"}},
+		{dottedSeries + ": 3\n" + dottedSeries + "2: 4", "web.shop.svc", 503, 0, []string{"UF", "URX"}},
+		{wasmSeries + ": 7", "web.shop.svc", 503, 0, []string{"UF", "URX"}},
+		{labels + `reporter="source",response_code="200",grpc_response_status="14",response_flags="-"} 7`, "web.shop.svc", 200, 14, nil},
+		{labels + `reporter="destination",response_code="200",grpc_response_status="5",response_flags="-"} 7`, MeshInbound, 200, 5, nil},
 	} {
 		scope := ParseTraffic([]byte(tt.page), nil)[MeshScope][tt.service]
 		if len(scope) != 1 {
 			t.Errorf("%s: got %v, want one outcome", tt.page, scope)
 		}
 		for outcome, stat := range scope {
-			if status, flags := MeshOutcome(outcome); status != tt.status || !slices.Equal(flags, tt.flags) || stat.Count() != 7 {
-				t.Errorf("%s: got %d, %q and %v", tt.page, status, flags, stat)
+			got := ParseMeshSeries(outcome)
+			if got.Status != tt.status || got.GRPC != tt.grpc || !slices.Equal(got.Flags, tt.flags) || stat.Count() != 7 {
+				t.Errorf("%s: got %v and %v", tt.page, got, stat)
 			}
 		}
 	}
@@ -134,7 +138,7 @@ func FuzzParseTraffic(f *testing.F) {
 	f.Fuzz(func(t *testing.T, page string) {
 		for _, scope := range ParseTraffic([]byte(page), trafficNames)[MeshScope] {
 			for outcome := range scope {
-				if status, _ := MeshOutcome(outcome); status < 0 {
+				if status := ParseMeshSeries(outcome).Status; status < 0 {
 					t.Errorf("%q has the status %d", outcome, status)
 				}
 			}

@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"google.golang.org/genproto/googleapis/rpc/code"
 )
 
 // Outcome is what an access log says about a request. Fields that it lacks are empty.
@@ -14,12 +16,13 @@ type Outcome struct {
 	Authority, Cluster, Host string
 	// Extra is a word after the default format. It may be a secret, and is of use only if it is the name of a cluster.
 	Extra   string
-	Status  int    // 0 for TCP, and if there was no response
-	TCP     bool   // it is a connection, and not an HTTP request
-	NoHost  bool   // the log has a field for the host, and shows that none was tried
-	Flags   string // separated by commas
-	Details string // RESPONSE_CODE_DETAILS
-	Failure string // UPSTREAM_TRANSPORT_FAILURE_REASON
+	Status  int       // 0 for TCP, and if there was no response
+	GRPC    code.Code // OK if there is none
+	TCP     bool      // it is a connection, and not an HTTP request
+	NoHost  bool      // the log has a field for the host, and shows that none was tried
+	Flags   string    // their short names, separated by commas
+	Details string    // RESPONSE_CODE_DETAILS
+	Failure string    // UPSTREAM_TRANSPORT_FAILURE_REASON
 }
 
 // Requests counts the requests with one outcome. Their times are those at which they ended.
@@ -80,6 +83,7 @@ func (o *Outcome) normalize() {
 			*field = ""
 		}
 	}
+	o.Flags = shortFlags(o.Flags)
 	o.Cluster = strings.TrimSuffix(o.Cluster, ";") // Istio's delimiter in alt_stat_name
 	o.Authority = o.Authority[strings.LastIndexByte(o.Authority, '@')+1:]
 	o.Host = strings.TrimPrefix(o.Host, "tcp://")
@@ -88,7 +92,7 @@ func (o *Outcome) normalize() {
 func (r *reader) newOutcome(at Place, o Outcome) *Requests {
 	if len(r.Requests) >= maxDistinct {
 		r.Merged.add(at.Line)
-		o = Outcome{Status: o.Status, TCP: o.TCP, Flags: o.Flags}
+		o = Outcome{Status: o.Status, GRPC: o.GRPC, TCP: o.TCP, Flags: o.Flags}
 		if known := r.requests[o]; known != nil {
 			return known
 		}

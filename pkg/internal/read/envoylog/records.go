@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/tidwall/gjson"
+	"google.golang.org/genproto/googleapis/rpc/code"
 )
 
 // record has the fields of a JSON object that matter in any kind of log.
@@ -13,6 +14,8 @@ type record struct {
 	hasFlags, hasStatus bool
 	protocol            string
 	milliseconds        int64
+	grpcStatus          string
+	isPlainHTTP         bool // the method or the protocol is not that of gRPC
 
 	time, level  string
 	message      gjson.Result // of an entry, or a whole line that a collector has wrapped
@@ -24,7 +27,7 @@ func parseRecord(object gjson.Result) (r record) {
 	var buffer [40]byte
 	object.ForEach(func(key, value gjson.Result) bool {
 		switch string(appendKey(buffer[:0], key.Str)) {
-		case "responseflags":
+		case "responseflags", "responseflagslong":
 			r.Flags = value.Str
 			r.hasFlags = true
 		case "responsecode":
@@ -32,6 +35,8 @@ func parseRecord(object gjson.Result) (r record) {
 			r.hasStatus = true
 		case "responsecodedetails":
 			r.Details = value.Str
+		case "grpcstatus", "grpcstatusnumber", "grpcresponsestatus":
+			r.grpcStatus = value.String()
 		case "authority":
 			r.Authority = value.Str
 		case "upstreamcluster":
@@ -42,6 +47,7 @@ func parseRecord(object gjson.Result) (r record) {
 			r.Failure = value.Str
 		case "protocol", "method":
 			r.protocol = cmp.Or(r.protocol, strings.Trim(value.Str, "-"))
+			r.isPlainHTTP = r.isPlainHTTP || value.Str == "GET" || strings.HasPrefix(value.Str, "HTTP/1")
 		case "duration":
 			r.milliseconds = value.Int()
 		case "starttime":
@@ -62,6 +68,19 @@ func parseRecord(object gjson.Result) (r record) {
 		return true
 	})
 	return r
+}
+
+// grpcCode returns the gRPC status of a request. Older versions of Envoy derive one from the status of any response, and
+// log Unknown for a plain 200.
+func (r *record) grpcCode() code.Code {
+	if r.Status != 200 || r.grpcStatus == "" || r.grpcStatus == "-" || r.grpcStatus == "OK" {
+		return code.Code_OK
+	}
+	status := statusOf(r.grpcStatus)
+	if status < 0 || status > int(code.Code_UNAUTHENTICATED) || status == int(code.Code_UNKNOWN) && r.isPlainHTTP {
+		return code.Code_OK
+	}
+	return code.Code(status)
 }
 
 // appendKey keeps only the letters of a key, in lower case, so that all its spellings are equal.
@@ -101,6 +120,7 @@ func (r *reader) readRecord(at Place, line string, depth int) (isRecord, underst
 	switch {
 	case fields.hasFlags || fields.hasStatus && fields.Cluster+fields.Host != "":
 		fields.TCP = fields.Status == 0 && fields.protocol == "" && fields.Authority == ""
+		fields.GRPC = fields.grpcCode()
 		r.addRequest(at, fields.milliseconds, fields.Outcome)
 	case fields.isHostEvent && r.addHostEvent(at, value):
 	case strings.Contains(line[:start], rejectedInKuma):

@@ -22,7 +22,25 @@ type loggedRequests struct {
 	*envoylog.Requests
 	file    string
 	cluster string // from the log, or else from the configuration; may be empty
+
+	flag   string // the main response flag
+	fate   fate
+	reason *reason // nil if they were answered
 }
+
+func judgeLogged(file string, r *envoylog.Requests) loggedRequests {
+	o := outcome{
+		status: r.Status, grpc: r.GRPC, flags: strings.FieldsFunc(r.Flags, func(c rune) bool { return c == ',' }),
+		details: r.Details, failure: r.Failure, tcp: r.TCP, noHost: r.NoHost,
+	}
+	judged := loggedRequests{Requests: r, file: file, cluster: r.Cluster, flag: o.mainFlag()}
+	judged.fate, judged.reason = o.judge()
+	return judged
+}
+
+func (r loggedRequests) failed() bool  { return r.fate == hasFailed || r.givenUp() }
+func (r loggedRequests) givenUp() bool { return r.fate == wasCancelled }
+func (r loggedRequests) unclear() bool { return r.fate == mayHaveFailed }
 
 func (r loggedRequests) destination() string { return cmp.Or(r.cluster, r.Authority) }
 

@@ -109,7 +109,9 @@ func only(requests []loggedRequests, keep func(loggedRequests) bool) []loggedReq
 // addFailedRequests judges the requests to each destination. Those that no route took count among all requests, because anybody
 // can send one request for a host of their own.
 func (d *diagnosis) addFailedRequests(byDestination map[string][]loggedRequests) {
-	isUnrouted := func(r loggedRequests) bool { return r.cluster == "" && r.Host == "" && r.hasFlag("NR", "DPE") }
+	isUnrouted := func(r loggedRequests) bool {
+		return r.cluster == "" && r.Host == "" && (r.flag == "NR" || r.flag == "DPE")
+	}
 	var all, unrouted []loggedRequests
 	for _, name := range slices.Sorted(maps.Keys(byDestination)) {
 		requests := byDestination[name]
@@ -135,31 +137,24 @@ func (d *diagnosis) judgeDestination(name string, requests []loggedRequests) {
 		givenUp := only(requests, loggedRequests.givenUp)
 		inAll := cancellations{sumOf(givenUp, func(r loggedRequests) int64 { return int64(r.Count) }), int64(end.all)}
 		if inAll.areMany() || end.cancellations(requests).areMany() {
-			c := describeFailures(name, givenUp[0].mainFlag(), givenUp, end)
+			c := describeFailures(name, givenUp, end)
 			c.Effect = Warning
 			c.Fix = fixCancelled
 			d.add(c)
 		}
 	}
 	d.addFailures(name, failed, end)
-	if unclear := only(requests, loggedRequests.mayBeRefused); len(unclear) > 0 {
-		c := describeFailures(name, refusedWithoutFlag, unclear, end)
+	if unclear := only(requests, loggedRequests.unclear); len(unclear) > 0 {
+		c := describeFailures(name, unclear, end)
 		c.Effect = weaker(c.Effect, Possible)
 		d.add(c)
 	}
 }
 
-// addFailures adds a cause for each response flag. If the failures together are too many, the most frequent flag is to blame.
+// addFailures adds a cause for each reason. If the failures together are too many, the most frequent reason is to blame.
 func (d *diagnosis) addFailures(destination string, failed []loggedRequests, end logEnd) {
-	byFlag := map[string][]loggedRequests{}
-	for _, r := range failed {
-		byFlag[r.mainFlag()] = append(byFlag[r.mainFlag()], r)
-	}
-	flags := slices.SortedFunc(maps.Keys(byFlag), func(a, b string) int {
-		return cmp.Or(end.count(byFlag[b])-end.count(byFlag[a]), cmp.Compare(a, b))
-	})
-	for i, flag := range flags {
-		c := describeFailures(destination, flag, byFlag[flag], end)
+	for i, group := range byReason(failed, end) {
+		c := describeFailures(destination, group, end)
 		if i == 0 {
 			c.Effect = end.effectOf(failed)
 		}
@@ -167,18 +162,45 @@ func (d *diagnosis) addFailures(destination string, failed []loggedRequests, end
 	}
 }
 
-func describeFailures(destination, flag string, failed []loggedRequests, end logEnd) Cause {
-	meaning := meaningOf(flag, failed)
-	c := Cause{Code: responseFlag, Effect: end.effectOf(failed), Subject: destination, Fix: meaning.fix, stage: atResponse, flag: flag}
-	what := "the flag " + flag
-	switch flag {
-	case "":
-		c.Code = backendError
-		what = "a 5xx status and no flag"
-	case refusedWithoutFlag:
-		c.Code = requestRefused
-		what = "a 4xx status and no flag"
+// byReason groups failures by their flag and reason, the most frequent at the end of the log first.
+func byReason(failed []loggedRequests, end logEnd) [][]loggedRequests {
+	var groups [][]loggedRequests
+	for _, r := range failed {
+		i := slices.IndexFunc(groups, func(g []loggedRequests) bool { return g[0].flag == r.flag && g[0].reason == r.reason })
+		if i < 0 {
+			i = len(groups)
+			groups = append(groups, nil)
+		}
+		groups[i] = append(groups[i], r)
 	}
+	slices.SortStableFunc(groups, func(a, b []loggedRequests) int {
+		return cmp.Or(end.count(b)-end.count(a), cmp.Compare(a[0].flag, b[0].flag))
+	})
+	return groups
+}
+
+// symptom returns the code of the cause for some failures, and what their lines show.
+func (r loggedRequests) symptom() (Code, string) {
+	switch {
+	case r.flag != "":
+		return responseFlag, "the flag " + r.flag
+	case r.reason == grpcFailed:
+		return backendError, "a gRPC error and no flag"
+	case r.Status >= 500:
+		return backendError, "a 5xx status and no flag"
+	case r.Status >= 400:
+		return requestRefused, "a 4xx status and no flag"
+	case r.Status == 0:
+		return backendError, "no response and no flag"
+	}
+	return requestRefused, "a reply of Envoy and no flag"
+}
+
+// describeFailures returns the cause for failures that have one reason.
+func describeFailures(destination string, failed []loggedRequests, end logEnd) Cause {
+	code, what := failed[0].symptom()
+	meaning := failed[0].reason.about("the host")
+	c := Cause{Code: code, Effect: end.effectOf(failed), Subject: destination, Fix: failed[0].reason.fix, stage: atResponse, flag: failed[0].flag}
 	var period envoylog.Period
 	count := 0
 	slices.SortStableFunc(failed, func(a, b loggedRequests) int { return b.Count - a.Count })
@@ -195,15 +217,15 @@ func describeFailures(destination, flag string, failed []loggedRequests, end log
 	ofAll := fmt.Sprintf("%d of %s", count, escape.Count(end.all, "logged request"))
 	switch latest, later := end.count(failed), end.since(failed); {
 	case later > 0:
-		c.Message = fmt.Sprintf("%s%s ended with %s%s, and none of the last %d: %s", ofAll, to, what, during(period), later, meaning.text)
+		c.Message = fmt.Sprintf("%s%s ended with %s%s, and none of the last %d: %s", ofAll, to, what, during(period), later, meaning)
 	case end.requests == end.all:
-		c.Message = fmt.Sprintf("%s%s ended with %s%s: %s", ofAll, to, what, during(period), meaning.text)
+		c.Message = fmt.Sprintf("%s%s ended with %s%s: %s", ofAll, to, what, during(period), meaning)
 	case latest > 0:
 		c.Message = fmt.Sprintf("%d of the last %s%s ended with %s: %s; in all, %s did%s",
-			latest, escape.Count(end.requests, "request"), to, what, meaning.text, ofAll, during(period))
+			latest, escape.Count(end.requests, "request"), to, what, meaning, ofAll, during(period))
 	default:
 		c.Message = fmt.Sprintf("%s%s ended with %s%s: %s; the last %s of the log have no request%s",
-			ofAll, to, what, during(period), meaning.text, recentMinutes(), to)
+			ofAll, to, what, during(period), meaning, recentMinutes(), to)
 	}
 	return c
 }
@@ -214,6 +236,9 @@ func (r loggedRequests) evidence(destination string) Evidence {
 		e.Name = r.destination()
 	}
 	e.Value = fmt.Sprintf("%s with status %d", escape.Count(r.Count, "request"), r.Status)
+	if r.GRPC != 0 {
+		e.Value += " and gRPC status " + r.GRPC.String()
+	}
 	if detail := cmp.Or(r.Failure, r.Details); detail != "" {
 		e.Value += ", " + admindump.Reason(detail)
 	}

@@ -6,13 +6,6 @@ import "math"
 // effect requests_fail.
 const failingPercent = 5
 
-// requestFailed is the one definition of a failed request: it got a 5xx, was reset or ended without a response (status 0), or
-// Envoy refused it, as for lack of a route, a rate limit or an authorization. A 4xx from a backend or from a route's
-// direct_response is an answer, not a refusal. Requests that their clients gave up count only if isStalled says so.
-func requestFailed(status int, reset, refused bool) bool {
-	return status >= 500 || status == 0 || reset || refused
-}
-
 // cancellations counts the requests that clients gave up before a response began, among all that ended.
 type cancellations struct{ n, total int64 }
 

@@ -55,7 +55,7 @@ func (a *accounts) openCluster(names ...string) *ledger {
 // addCountedCluster accounts for a cluster by its statistics. Statuses are counted once for each request, by the cluster that
 // the route names. The reasons are counted for each attempt, by the cluster that has the host.
 func (a *accounts) addCountedCluster(own counts, names []string) {
-	responds := own.now(completed, serverErrors) > 0
+	responds := own.now(completed, serverErrors, limitErrors) > 0
 	if !responds && a.proxy.isMember[names[0]] {
 		return
 	}
@@ -100,9 +100,10 @@ func (a *accounts) addCountedCluster(own counts, names []string) {
 	if c.now(http2Count) > 0 && own.of(serverErrors, retries) == 0 {
 		l.recordDerived(hostErred, hostErrors)
 	}
-	givenUp := max(0, min(balance-max(0, c.change(activeAttempts)), front.givenUp))
+	uncharged := a.recordUncharged(l, own)
+	givenUp := max(0, min(balance-c.of(durationReached)-max(0, c.change(activeAttempts)), front.givenUp))
 	l.record(connectFailed, c.of(tcpUnconnected), a.evidence(c, tcpUnconnected)...)
-	l.total = max(own.of(completed)+c.of(tcpUnconnected), l.failed()) + givenUp
+	l.total = max(own.of(completed)+c.of(tcpUnconnected)+uncharged, l.failed()) + givenUp
 	l.recordGivenUp(givenUp, a.evidence(front.counts, resetByClient)...)
 	l.hidden = own.of(retrySuccesses)
 }
@@ -119,7 +120,7 @@ func (a *accounts) attribute(l *ledger, own counts, cutOff int64) (left int64) {
 	}
 	unconnected := l.stats.of(unconnectable)
 	for _, r := range reasons {
-		if r.scope != ofCluster {
+		if r.scope != ofCluster || r.uncharged {
 			continue
 		}
 		n := l.stats.of(r.stats...)
@@ -140,6 +141,22 @@ func (a *accounts) attribute(l *ledger, own counts, cutOff int64) (left int64) {
 		}
 	}
 	return left
+}
+
+// recordUncharged records the failures whose status the cluster does not count, and returns their number.
+func (a *accounts) recordUncharged(l *ledger, own counts) (total int64) {
+	for _, r := range reasons {
+		if !r.uncharged {
+			continue
+		}
+		n := l.stats.of(r.stats...) - l.stats.of(r.less)
+		if r.interrupts { // it ends one attempt
+			n -= own.of(retries)
+		}
+		l.record(r, n, a.evidence(l.stats, r.stats...)...)
+		total += max(0, n)
+	}
+	return total
 }
 
 // countWithoutStatuses accounts for the cluster of a TCP proxy, and for one of which the page has only some lines.
@@ -215,30 +232,23 @@ func (a *accounts) addService(service string, clusters []string) {
 	}
 	c := a.scope(admindump.MeshScope, service)
 	var givenUp entry
-	for _, outcome := range slices.Sorted(maps.Keys(c[0].to)) {
-		status, flags := admindump.MeshOutcome(outcome)
-		r, n := reasonOfFlags(flags), c.of(outcome)
+	for _, name := range slices.Sorted(maps.Keys(c[0].to)) {
+		series, n := admindump.ParseMeshSeries(name), c.of(name)
 		l.total += n
-		if !requestFailed(status, false, r != nil && r != clientGaveUp) {
-			continue
-		}
+		fate, r := outcome{status: series.Status, grpc: series.GRPC, flags: series.Flags}.judge()
+		evidence := Evidence{File: a.proxy.fileOf("/stats"), Name: series.String(), Value: a.rise(n)}
 		switch {
-		case r != nil:
-		case status < 500 || len(flags) > 0 && !slices.Equal(flags, []string{"URX"}):
-			r = unknownReason
-		case sumOf(l.hosts, hostCounts.errors) > 0:
-			r = hostAnswered
-		default:
-			r = serviceAnswered
-		}
-		name := fmt.Sprintf("istio_requests_total with status %d and flags %s", status, outcome[strings.IndexByte(outcome, ' ')+1:])
-		evidence := Evidence{File: a.proxy.fileOf("/stats"), Name: name, Value: a.rise(n)}
-		if r == clientGaveUp && status == 0 && n > 0 {
+		case fate == wasAnswered || n == 0:
+		case fate == wasCancelled:
 			givenUp.n += n
 			givenUp.evidence = append(givenUp.evidence, evidence)
-			continue
+		case r != unknownSender:
+			l.record(r, n, evidence)
+		case sumOf(l.hosts, hostCounts.errors) > 0:
+			l.record(hostAnswered, n, evidence)
+		default:
+			l.record(serviceAnswered, n, evidence)
 		}
-		l.record(r, n, evidence)
 	}
 	l.recordGivenUp(givenUp.n, givenUp.evidence...)
 	if l.failed() == 0 {

@@ -30,7 +30,7 @@ func (d *diagnosis) addLogs() {
 		d.gapForLines(f.Name, f.Log.Unread, "line", "in a format that edsctl does not read")
 		d.gapForLines(f.Name, f.Log.Merged, "line", "without their hosts and reasons, because too many differ")
 		for _, r := range f.Log.Requests {
-			requests = append(requests, loggedRequests{r, f.Name, r.Cluster})
+			requests = append(requests, judgeLogged(f.Name, r))
 		}
 	}
 	d.addAccessLogs(requests)

@@ -35,7 +35,7 @@ func TestAccessLogFailures(t *testing.T) {
 	runScenarios(t, []scenario{
 		one("404 - via_upstream"), one("404 - direct_response"), one("404 -"), one("200 DI"), one("200 DC"), one("101 UC"),
 		one("200 UF via_upstream"), one("409 URX via_upstream"),
-		one("500 - via_upstream", "requests_fail backend-error web | the host sent that status itself"),
+		one("500 - via_upstream", "requests_fail backend-error web | the host answered with a 5xx"),
 		one("500 DI", "requests_fail backend-error web | a filter or a direct response"),
 		one("403 - rbac_access_denied", "requests_fail request-refused web | an RBAC filter denied | rbac_access_denied"),
 		one("401 - jwt_authn_access_denied{Jwks_remote_fetch_is_failed}", "requests_fail request-refused web | could not fetch the keys"),
@@ -47,10 +47,11 @@ func TestAccessLogFailures(t *testing.T) {
 		one("400 - missing_host_header", "requests_fail request-refused web | Envoy refused them"),
 		one("200 UH", fails+" | no healthy host"), one("200 UC", fails+" | closed the connection"), one("0 DC", fails+" | gave up"),
 		one("429 RL", fails+" | rate limit"), one("503 URX,UF", fails+" | the flag UF"), one("503 URX", fails+" | every retry"),
-		one("503 UF TLS_error", fails+" | TLS handshake"), one("503 NR", fails+" | did not exist"), one("404 NR", fails+" | filter chain"),
+		one("503 UF TLS_error", fails+" | TLS handshake"), one("503 NR", fails+" | did not have"), one("404 NR", fails+" | no route matched"),
+		one("503 UpstreamRetryLimitExceeded,UpstreamConnectionFailure", fails+" | the flag UF"),
 		one("504 UT", fails+" | the host did not respond | per_try_timeout"), one("503 XY", fails+" | no advice"),
 		{name: "TCP", files: logOf(`{"response_flags":"-","upstream_cluster":"web"}`)},
-		{name: "TCP fails", files: logOf(`{"response_flags":"UF","upstream_cluster":"web"}`), causes: []string{fails + " | UF: the"}},
+		{name: "TCP fails", files: logOf(`{"response_flags":"UF","upstream_cluster":"web"}`), causes: []string{fails + " | UF: no connection"}},
 		{name: "5%", files: logOf(logged(0, 95, ok), logged(0, 5, "503 UF")), causes: []string{fails + " | 5 of 100 | at 2026-01-05 10:00:00"}},
 		{name: "4%", files: logOf(logged(0, 96, ok), logged(0, 4, "503 UF")), causes: []string{warns}},
 		{

@@ -193,7 +193,7 @@ func (w *walk) explainSplit(split *simulate.Split, from origin) {
 	for _, m := range split.Route.Matches {
 		if status := route.DirectStatus(m); status >= 400 {
 			effect := Warning
-			if requestFailed(status, false, false) {
+			if fate, _ := (outcome{status: status}).judge(); fate == hasFailed {
 				effect = Failing
 			}
 			add(localReply, effect, fmt.Sprintf("the request matches %s (%s), to which the proxy itself responds with %d", m.Name, m.Match, status), "put a route for the request before that one")

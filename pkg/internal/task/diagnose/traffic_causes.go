@@ -117,7 +117,7 @@ func (a *auditor) explainsListener(c *Cause, e *entry) bool {
 
 func (a *auditor) newCause(l *ledger, e *entry, effect Effect, hosts string) *Cause {
 	c := &Cause{
-		Code: e.code, Effect: effect, Subject: l.subject, Message: strings.Replace(e.text, "HOST", hosts, 1), Fix: e.fix,
+		Code: e.code, Effect: effect, Subject: l.subject, Message: e.about(hosts), Fix: e.fix,
 		kind: l.kind, stage: atResponse, proxy: a.proxy.Name,
 	}
 	switch {
@@ -125,8 +125,8 @@ func (a *auditor) newCause(l *ledger, e *entry, effect Effect, hosts string) *Ca
 		c.Message = "they had no original destination, from which the cluster takes its host"
 		c.Fix = "redirect the connections to a listener with the original_dst listener filter, or set use_http_header in the cluster"
 	case e.reason == timedOut && l.stats.shows(completed) && l.stats.of(serverErrors) == 0:
-		c.Message = "the response of " + hosts + " began, but did not end within the timeout"
-		c.Fix = fixLongResponse
+		c.Message = responseCut.about(hosts)
+		c.Fix = responseCut.fix
 	case e.blame != nil && l.stats.of(chosenInPanic) > 0 && l.stats.now(healthyHosts) < l.stats.now(totalHosts):
 		c.Message += "; the cluster or a subset of it was in panic, in which unhealthy hosts get requests too"
 		c.Evidence = a.evidence(l.stats, chosenInPanic)

@@ -352,7 +352,7 @@ func TestHiddenStatistics(t *testing.T) {
 		plain("cancelled requests are no errors", among(10, refused).plus(givenUp.times(10)),
 			"requests_fail host-failing web | 10 of 110 | no connection"),
 		istio("no host", counters{}, series(503, "UH", 7), "requests_fail no-usable-host "+name+" | 7 of 7"),
-		istio("unknown flag", counters{}, series(503, "LR", 7), "requests_fail unexplained "+name),
+		istio("unknown flag", counters{}, series(503, "XY", 7), "requests_fail unexplained "+name),
 		istio("a route's 502", counters{}, series(502, "-", 7), fails+" | or a route"),
 		istio("a few denials", good.times(99), series(200, "-", 99)+"http.in.rbac.denied: 1\n", "warning access-denied in | 1 of 100"),
 		istio("denied connections", good.times(10), series(200, "-", 10)+"tcp.rbac.denied: 10\n", "requests_fail access-denied | 10 of 20"),

@@ -1,0 +1,85 @@
+package diagnose
+
+import (
+	"slices"
+	"sync"
+
+	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
+)
+
+// The statistics from which totals are derived. Those of clusters come first.
+const (
+	completed       = "upstream_rq_completed" // requests with a final status, which may be Envoy's own
+	externalCount   = "external." + completed // never those of a mirror or a filter
+	serverErrors    = "upstream_rq_5xx"
+	attempts        = "upstream_rq_total" // those that got a connection
+	activeAttempts  = "upstream_rq_active"
+	cancelled       = "upstream_rq_cancelled"
+	retries         = "upstream_rq_retry"
+	retrySuccesses  = "upstream_rq_retry_success"
+	retriesRefused  = "upstream_rq_retry_overflow"
+	noneHealthy     = "upstream_cx_none_healthy"
+	unconnectable   = "upstream_rq_pending_failure_eject"
+	tcpUnconnected  = "upstream_cx_connect_attempts_exceeded"
+	tcpOverflow     = "upstream_cx_overflow" // with HTTP, the request only waits
+	http1Count      = "upstream_cx_http1_total"
+	http2Count      = "upstream_cx_http2_total"
+	http3Count      = "upstream_cx_http3_total"
+	chosenInPanic   = "lb_healthy_panic"
+	activeSubsets   = "lb_subsets_active"
+	totalHosts      = "membership_total"
+	healthyHosts    = "membership_healthy"
+	checksFailed    = "health_check.failure"
+	checksUnheard   = "health_check.network_failure"
+	overLimit       = "ratelimit.over_limit"
+	limitErrors     = "ratelimit.error"
+	durationReached = "upstream_rq_max_duration_reached"
+	authzDenied     = "ext_authz.denied"
+	received        = "downstream_rq_total"
+	answered        = "downstream_rq_completed" // counted when the response begins
+	open            = "downstream_rq_active"
+	answered4xx     = "downstream_rq_4xx"
+	answered5xx     = "downstream_rq_5xx"
+	resetByClient   = "downstream_rq_rx_reset"
+	resetByProxy    = "downstream_rq_tx_reset"
+	limitConsulted  = "http_local_rate_limit.enabled"
+	connectionCount = "downstream_cx_total"
+)
+
+var (
+	overflows = []string{"upstream_rq_pending_overflow", "upstream_rq_active_overflow"}
+	// outcomes count what became of each try of a request. Each ends in a status or a retry, unless it is open or was given up.
+	outcomes = append([]string{
+		attempts, unconnectable, cancelled, overLimit, authzDenied, noneHealthy, admindump.MaintenanceRefused,
+	}, overflows...)
+	statusCounters = map[int]string{500: "upstream_rq_500", 502: "upstream_rq_502", 503: "upstream_rq_503", 504: "upstream_rq_504"}
+)
+
+const (
+	ofCluster  = admindump.ClusterScope
+	ofManager  = admindump.ManagerScope
+	ofListener = admindump.ListenerScope
+	ofFilter   = admindump.OtherScope
+)
+
+// trafficStats returns the names of all statistics that the accounting reads.
+var trafficStats = sync.OnceValue(func() []string {
+	names := []string{
+		completed, externalCount, serverErrors, attempts, activeAttempts, cancelled, retries, retrySuccesses, retriesRefused,
+		tcpUnconnected, tcpOverflow, http1Count, http2Count, http3Count, chosenInPanic, activeSubsets, totalHosts, healthyHosts,
+		checksFailed, checksUnheard, received, answered, open, answered4xx, answered5xx, resetByClient, resetByProxy, connectionCount,
+		limitConsulted,
+		"http_local_rate_limit.rate_limited", // so that it is not taken for the counter of the network filter
+	}
+	for _, name := range statusCounters {
+		names = append(names, name)
+	}
+	for _, r := range reasons {
+		names = append(names, r.stats...)
+		if r.less != "" {
+			names = append(names, r.less)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+})
