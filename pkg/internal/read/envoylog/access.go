@@ -30,6 +30,8 @@ type Requests struct {
 	Outcome
 	Period
 	Count int
+	// Source names the pod or container, if the log merges several.
+	Source string
 	// Latest counts those in the Recent part of the log by second, oldest first. Requests without a time count as the newest.
 	Latest []Second
 
@@ -38,13 +40,12 @@ type Requests struct {
 
 // Second is the number of requests that ended in one second.
 type Second struct {
-	Age   int64 // in seconds before the last request of the log
+	Age   int64 // in seconds before the last request of its source
 	Count int
 }
 
 type requestIndex struct {
 	requests map[Outcome]*Requests
-	extras   map[string]bool
 	end      time.Time // of the last request
 }
 
@@ -132,7 +133,7 @@ func (q *Requests) forget(end time.Time) {
 }
 
 func (r *reader) concludeRequests() {
-	for _, q := range r.Requests {
+	for _, q := range r.requests {
 		q.forget(r.end)
 		for i := range q.Latest {
 			q.Latest[i].Age += r.end.Unix()

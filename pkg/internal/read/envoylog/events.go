@@ -42,6 +42,9 @@ type Event struct {
 	Detail  string // the reason, without the configuration that it quotes
 	Status  int    // the gRPC status of a closed stream, or the HTTP status of a health check; -1 if it is not known
 
+	// Source names the pod or container, if the log merges several.
+	Source string
+
 	Period
 	Count int
 	// Recovered is an entry after Last that shows the opposite, such as an accepted update.
@@ -189,6 +192,7 @@ func (r *reader) addEvent(at Place, event Event) {
 		known = &event
 		r.events[key] = known
 		r.Events = append(r.Events, known)
+		r.ownEvents = append(r.ownEvents, known)
 	}
 	if event.Detail != "" {
 		known.Detail = event.Detail
@@ -228,7 +232,7 @@ func (r *reader) dateEvents(request time.Time) {
 func (r *reader) concludeEvents() {
 	newestFirst := r.entries.Last.Line < r.entries.First.Line
 	isOld := func(t, end time.Time) bool { return !t.IsZero() && end.Sub(t) > Recent }
-	for _, e := range r.Events {
+	for _, e := range r.ownEvents {
 		recovery, ok := r.recoveries[e.subject()]
 		later := e.Last.before(recovery)
 		if newestFirst && recovery.Time.Equal(e.Last.Time) {

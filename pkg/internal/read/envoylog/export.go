@@ -8,6 +8,9 @@ import (
 	"io"
 )
 
+// lokiLabels is the key of the record that the splitter makes of the labels of a stream in Loki's output.
+const lokiLabels = "lokilabels"
+
 // jsonSplitter finds the records in the exports of CloudWatch, Loki and Grafana, and in indented JSON.
 type jsonSplitter struct {
 	src     io.Reader
@@ -89,6 +92,13 @@ func (s *jsonSplitter) member() error {
 		return s.value(true)
 	case "data", "result":
 		return s.value(false)
+	case "stream":
+		var labels json.RawMessage
+		err := s.decoder.Decode(&labels)
+		if err == nil && bytes.HasPrefix(labels, []byte("{")) {
+			s.add(s.line, fmt.Sprintf("{%q:%s}", lokiLabels, labels))
+		}
+		return err
 	}
 	return s.decoder.Decode(new(json.RawMessage))
 }

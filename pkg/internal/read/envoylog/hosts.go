@@ -33,7 +33,7 @@ func (r *reader) addHostEvent(at Place, record gjson.Result) bool {
 		event.Name = net.JoinHostPort(socket.Get("address").Str, socket.Get("port_value").String())
 	}
 	if record.Get("add_healthy_event.first_check").Bool() || record.Get("health_check_failure_event.first_check").Bool() {
-		r.HealthChecked[strings.Clone(event.Cluster)] = false
+		r.healthChecked[strings.Clone(event.Cluster)] = false
 	}
 	failure := record.Get("eject_unhealthy_event")
 	if !failure.Exists() {
@@ -53,14 +53,18 @@ func (r *reader) addHostEvent(at Place, record gjson.Result) bool {
 // concludeHealthChecks finds the clusters that have a host whose last logged check passed.
 func (r *reader) concludeHealthChecks() {
 	failing := map[subject]bool{}
-	for _, e := range r.Events {
+	for _, e := range r.ownEvents {
 		if e.Kind == CheckFailed && e.Recovered.Line == 0 {
 			failing[e.subject()] = true
 		}
 	}
 	for s := range r.recoveries {
-		if _, logged := r.HealthChecked[s.of]; logged && s.kind == CheckFailed && !failing[s] {
-			r.HealthChecked[s.of] = true
+		if _, logged := r.healthChecked[s.of]; logged && s.kind == CheckFailed && !failing[s] {
+			r.healthChecked[s.of] = true
 		}
+	}
+	for cluster, passes := range r.healthChecked {
+		passesElsewhere, known := r.HealthChecked[cluster]
+		r.HealthChecked[cluster] = passes && (passesElsewhere || !known)
 	}
 }

@@ -43,6 +43,9 @@ func (r *reader) readLine(at Place, line string, depth int) {
 		r.continueEvent("")
 		return
 	}
+	if depth == 0 {
+		r.switchTo(labelOf(line), at.Line)
+	}
 	isRecord, understood := r.readRecord(at, trimmed, depth)
 	if understood {
 		return

@@ -43,24 +43,20 @@ const maxDistinct = 50_000
 
 type reader struct {
 	Log
-	eventIndex
-	requestIndex
+	*source // of the current line
+	sources map[string]*source
+	inOrder []*source
 	printed map[string]bool // the texts of Resources
+	extras  map[string]bool // the values of Outcome.Extra
 
-	open    *entry // the last entry, which further lines may continue
-	partial string // the start of a line that Docker has split
-	dated   time.Time
-	known   int // the number of lines that were understood
-	lines   int // the number of lines that are not empty
+	known int // the number of lines that were understood
+	lines int // the number of lines that are not empty
 }
 
 func newReader() *reader {
-	return &reader{
-		Log:          Log{HealthChecked: map[string]bool{}},
-		eventIndex:   newEventIndex(),
-		requestIndex: requestIndex{requests: map[Outcome]*Requests{}, extras: map[string]bool{}},
-		printed:      map[string]bool{},
-	}
+	r := &reader{Log: Log{HealthChecked: map[string]bool{}}, sources: map[string]*source{}, printed: map[string]bool{}, extras: map[string]bool{}}
+	r.source = r.sourceNamed("")
+	return r
 }
 
 // Detect reports whether a file that starts with head is evidently a log, and not configuration with a few messages around it.
@@ -80,8 +76,7 @@ func Read(src io.Reader) (*Log, error) {
 	if r.known == 0 && len(r.Events) == 0 {
 		return nil, nil
 	}
-	r.concludeEvents()
-	r.concludeRequests()
+	r.conclude()
 	return &r.Log, nil
 }
 
@@ -94,6 +89,6 @@ func (r *reader) readAll(src io.Reader, limit int64) error {
 	if limit >= 0 {
 		text = io.LimitReader(text, limit)
 	}
-	defer r.closeEntry()
+	defer r.eachSource(r.closeEntry)
 	return splitRecords(text, func(number int, record string) { r.readLine(Place{Line: number}, record, 0) })
 }

@@ -21,12 +21,16 @@ type record struct {
 	message      gjson.Result // of an entry, or a whole line that a collector has wrapped
 	isHostEvent  bool
 	isFromDocker bool
+	isLokiStream bool // it has only the labels of the lines that follow
+	origin       origin
 }
 
 func parseRecord(object gjson.Result) (r record) {
 	var buffer [40]byte
 	object.ForEach(func(key, value gjson.Result) bool {
-		switch string(appendKey(buffer[:0], key.Str)) {
+		name := appendKey(buffer[:0], key.Str)
+		r.origin.read(name, value)
+		switch string(name) {
 		case "responseflags", "responseflagslong":
 			r.Flags = value.Str
 			r.hasFlags = true
@@ -60,8 +64,11 @@ func parseRecord(object gjson.Result) (r record) {
 			if !r.message.Exists() && value.Type != gjson.Number {
 				r.message = value
 			}
+		case lokiLabels:
+			r.origin.read([]byte("stream"), value)
+			r.isLokiStream = true
 		case "stream":
-			r.isFromDocker = true
+			r.isFromDocker = value.Type == gjson.String
 		case "healthcheckertype", "upstreamurl":
 			r.isHostEvent = true
 		}
@@ -116,6 +123,12 @@ func (r *reader) readRecord(at Place, line string, depth int) (isRecord, underst
 		return true, true
 	}
 	fields := parseRecord(value)
+	if depth == 0 && start == 0 { // the outermost label counts
+		r.switchTo(fields.origin.String(), at.Line)
+	}
+	if fields.isLokiStream {
+		return true, true
+	}
 	at = at.orTime(findTime(line[:start])).orTime(recordTime(fields.time))
 	switch {
 	case fields.hasFlags || fields.hasStatus && fields.Cluster+fields.Host != "":
