@@ -51,7 +51,8 @@ A SOURCE is a running proxy (HOST:PORT, admin://, csds:// or k8s://), its saved
 plane (xds://) or configuration files. The default is the current directory.
 
 A running Envoy is read twice, and judged by the requests in between. Requests
-fail if 5% of those of a listener or cluster get a 5xx, a reset or a refusal.
+fail if 5% of those of a listener or cluster, or nearly all of those of a host,
+get a 5xx, a reset or a refusal, and they are too many to be chance.
 
 Exits 1 if requests fail or configuration is not being applied, even if that is
 only possible.`,
@@ -113,7 +114,7 @@ func (o *whyOptions) complete(cmd *cobra.Command, env *Env, args []string) error
 		}
 		q.Live[name] = in.Client
 	}
-	q.Observed = o.observe(cmd)
+	q.Observed = o.observe(cmd, env)
 	q.Container = o.firstContainer(q.Live)
 	o.question = q
 	o.render = renderOptions(cmd, env)

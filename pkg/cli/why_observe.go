@@ -18,7 +18,7 @@ func (o *whyOptions) bindObserve(cmd *cobra.Command) {
 }
 
 // observe reads the counters of the Envoys that have answered. Only a window that the user has not chosen may be extended.
-func (o *whyOptions) observe(cmd *cobra.Command) map[string]*diagnose.Observation {
+func (o *whyOptions) observe(cmd *cobra.Command, env *Env) map[string]*diagnose.Observation {
 	envoys := map[string]*source.Client{}
 	for name, in := range o.liveInputs {
 		if in.err == nil && in.Client != nil && in.Client.Kind == diag.Envoy {
@@ -26,5 +26,9 @@ func (o *whyOptions) observe(cmd *cobra.Command) map[string]*diagnose.Observatio
 		}
 	}
 	observer := diagnose.Observer{Window: o.window, Extend: !cmd.Flags().Changed("observe"), Timeout: o.live.timeout}
+	if progress := newProgress(env, "waiting for more requests"); progress.terminal {
+		defer progress.finish()
+		observer.Progress = progress.set
+	}
 	return observer.Observe(cmd.Context(), envoys)
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/read/capture"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoylog"
@@ -57,6 +58,26 @@ func (w *Workspace) streamLog(ctx context.Context, in *input.File) *File {
 		return w.loadLog(in.Name, log)
 	}
 	return nil
+}
+
+// UnreadLogs returns the logs in the directories and globs among the arguments, which only a name of their own would load.
+func (w *Workspace) UnreadLogs(ctx context.Context, args []string) []string {
+	config := w.config
+	config.Input.Include = slices.Concat(config.Input.Include, []string{"*log*", "*.{txt,out,ndjson,gz}", "{envoy,istio-proxy}"})
+	files, _ := config.Find(ctx, args) // loading has reported the errors
+	const headSize = 16 << 10
+	sniffer := &input.Scanner{HeadSize: headSize, Accepts: envoylog.Detect, Scan: func(io.Reader, int64) (any, error) { return true, nil }}
+	names := make([]string, len(files))
+	parallel.For(len(files), 0, func(i int) {
+		in := files[i]
+		if in.Named || isYAML(strings.ToLower(path.Ext(in.Name))) || w.scope.InRepository(in.Name) && !w.isInside(in.Name, in.Name) {
+			return
+		}
+		if isLog, _ := in.Scan(ctx, sniffer); isLog != nil { // a file that cannot be read is not known to be a log
+			names[i] = in.Name
+		}
+	})
+	return slices.DeleteFunc(names, func(name string) bool { return name == "" })
 }
 
 type countingReader struct {

@@ -36,8 +36,23 @@ type Trigger struct {
 	Delay  time.Duration
 }
 
+// Failure is a kind of error, as outlier detection tells them apart.
+type Failure int
+
+// The kinds of errors.
+const (
+	LocalOrigin  Failure = iota // no connection, a reset or a timeout
+	GatewayError                // the host answers 502, 503 or 504
+	ServerError                 // it answers with another 5xx
+)
+
 // OutlierTrigger returns the rule that ejects the dead hosts among those that receive requests, if there is one.
 func OutlierTrigger(c *clusterv3.Cluster, dead, serving int, runtime map[string]*structpb.Value) (t Trigger, ok bool) {
+	return OutlierTriggerFor(LocalOrigin, c, dead, serving, runtime)
+}
+
+// OutlierTriggerFor is OutlierTrigger for hosts that fail every request in a given way.
+func OutlierTriggerFor(failure Failure, c *clusterv3.Cluster, dead, serving int, runtime map[string]*structpb.Value) (t Trigger, ok bool) {
 	config := c.GetOutlierDetection()
 	if config == nil {
 		return t, false
@@ -54,13 +69,15 @@ func OutlierTrigger(c *clusterv3.Cluster, dead, serving int, runtime map[string]
 		}
 	}
 	var bySuccess, byFailure uint64
-	if config.GetSplitExternalLocalOriginErrors() {
+	if failure == LocalOrigin && config.GetSplitExternalLocalOriginErrors() {
 		consecutive("consecutive_local_origin_failure", config.GetConsecutiveLocalOriginFailure(), config.GetEnforcingConsecutiveLocalOriginFailure(), 100)
 		bySuccess = get("enforcing_local_origin_success_rate", config.GetEnforcingLocalOriginSuccessRate(), 100)
 		byFailure = get("enforcing_failure_percentage_local_origin", config.GetEnforcingFailurePercentageLocalOrigin(), 0)
 	} else {
 		consecutive("consecutive_5xx", config.GetConsecutive_5Xx(), config.GetEnforcingConsecutive_5Xx(), 100)
-		consecutive("consecutive_gateway_failure", config.GetConsecutiveGatewayFailure(), config.GetEnforcingConsecutiveGatewayFailure(), 0)
+		if failure != ServerError {
+			consecutive("consecutive_gateway_failure", config.GetConsecutiveGatewayFailure(), config.GetEnforcingConsecutiveGatewayFailure(), 0)
+		}
 		bySuccess = get("enforcing_success_rate", config.GetEnforcingSuccessRate(), 100)
 		byFailure = get("enforcing_failure_percentage", config.GetEnforcingFailurePercentage(), 0)
 	}

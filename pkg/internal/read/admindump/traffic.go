@@ -15,17 +15,25 @@ import (
 // requests that the workload receives. The names within it are read by ParseMeshSeries.
 const MeshScope ScopeKind = "istio"
 
+// MeshTCPScope is like MeshScope for the connections that have ended. Their series have no status.
+const MeshTCPScope ScopeKind = "istio_tcp"
+
+// CertificateScope holds the times at which the certificates of listeners expire, in Unix seconds, by listener and certificate.
+const CertificateScope ScopeKind = "certificate"
+
 // MeshInbound is the scope of the requests that a sidecar passes to its own workload.
 const MeshInbound = "inbound"
 
 const (
 	meshRequests     = "istio_requests_total"
+	meshConnections  = "istio_tcp_connections_closed_total"
+	expirationTime   = "expiration_unix_time_seconds"
 	prefixedCounters = `(rbac|ext_authz|ratelimit)\.[^.]+\.(denied|error|failure_mode_allowed|over_limit)`
 )
 
 // TrafficPage requests what ParseTraffic needs for the same names.
 func TrafficPage(names []string) string {
-	return statsPage(slices.Concat(names, []string{prefixedCounters, meshRequests + ".*"}))
+	return statsPage(slices.Concat(names, []string{prefixedCounters, expirationTime, meshRequests + ".*", meshConnections + ".*"}))
 }
 
 var (
@@ -38,9 +46,14 @@ var (
 func ParseTraffic(data []byte, names []string) Stats {
 	p := newStatsParser(append(slices.Clone(names), membershipTotal))
 	for name, value := range statLines(data) {
-		if strings.Contains(name, meshRequests) {
-			p.addMeshSeries(name, value)
-		} else {
+		switch {
+		case strings.Contains(name, meshRequests):
+			p.addMeshSeries(MeshScope, labelOf(meshStatus, name), name, value)
+		case strings.Contains(name, meshConnections):
+			p.addMeshSeries(MeshTCPScope, "0", name, value)
+		case strings.Contains(name, expirationTime):
+			p.addCertificate(name, value)
+		default:
 			p.read(name, value)
 		}
 	}
@@ -49,6 +62,19 @@ func ParseTraffic(data []byte, names []string) Stats {
 	})
 	maps.DeleteFunc(p.Stats[ListenerScope], func(name string, _ Scope) bool { return listenerPart.MatchString(name) })
 	return p.Stats
+}
+
+var (
+	dottedCertificate = regexp.MustCompile(`^listener\.(.+?)\.ssl\.certificate\.(.+)\.` + expirationTime + `$`)
+	certificateLabel  = labelPattern(`envoy_tls_certificate`)
+)
+
+func (s Stats) addCertificate(name, value string) {
+	if m := dottedCertificate.FindStringSubmatch(name); m != nil {
+		s.add(CertificateScope, m[1], m[2], name, value)
+	} else if listener := labelOf(listenerLabel, name); listener != "" {
+		s.add(CertificateScope, listener, labelOf(certificateLabel, name), name, value)
+	}
 }
 
 // meshLabel matches a label as Prometheus shows it, and in the two forms that versions of Istio give it in the name of a statistic.
@@ -64,8 +90,7 @@ var (
 	meshFlags    = meshLabel("response_flags", `([A-Z][A-Z,]*)`)
 )
 
-func (s Stats) addMeshSeries(name, value string) {
-	status := labelOf(meshStatus, name)
+func (s Stats) addMeshSeries(kind ScopeKind, status, name, value string) {
 	if status == "" {
 		return
 	}
@@ -74,7 +99,7 @@ func (s Stats) addMeshSeries(name, value string) {
 		service = MeshInbound
 	}
 	outcome := []string{status, cmp.Or(labelOf(meshGRPC, name), "0"), cmp.Or(labelOf(meshFlags, name), "-")}
-	s.add(MeshScope, service, strings.Join(outcome, " "), name, value)
+	s.add(kind, service, strings.Join(outcome, " "), name, value)
 }
 
 // MeshSeries is how the requests that a series counts have ended.

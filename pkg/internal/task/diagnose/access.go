@@ -38,7 +38,7 @@ func judgeLogged(file string, r *envoylog.Requests) loggedRequests {
 	return judged
 }
 
-func (r loggedRequests) failed() bool  { return r.fate == hasFailed || r.givenUp() }
+func (r loggedRequests) failed() bool  { return r.fate == hasFailed }
 func (r loggedRequests) givenUp() bool { return r.fate == wasCancelled }
 func (r loggedRequests) unclear() bool { return r.fate == mayHaveFailed }
 
@@ -82,7 +82,7 @@ func (d *diagnosis) addAccessLogs(all []loggedRequests) {
 	} else if len(byDestination) == 0 {
 		d.note("the access log has no request that the question is about")
 	}
-	d.addFailedRequests(byDestination)
+	d.addFailedRequests(byDestination, clusters)
 	var observations []*observation.Cluster
 	for _, name := range slices.Sorted(maps.Keys(byDestination)) {
 		requests := byDestination[name]

@@ -1,246 +1,161 @@
 package diagnose
 
 import (
-	"cmp"
-	"fmt"
 	"maps"
-	"math"
 	"slices"
 
-	"github.com/edsctl/edsctl/pkg/internal/base/escape"
-	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
-	"github.com/edsctl/edsctl/pkg/internal/read/envoylog"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
-// The end of a log has at least this many seconds and requests, as far as its recent part does.
-const (
-	endSeconds  = 2
-	endRequests = 100
-)
-
-// logEnd is the part of the access logs by which some requests are judged.
-type logEnd struct {
-	byAge    map[int64]int // the requests of each recent second
-	age      int64         // of its oldest second
-	requests int
-	all      int // in the whole logs
-}
-
-func endOf(requests []loggedRequests) logEnd {
-	end := logEnd{byAge: map[int64]int{}}
-	for _, r := range requests {
-		end.all += r.Count
-		for _, s := range r.Latest {
-			end.byAge[s.Age] += s.Count
-		}
+// addFailedRequests adds the causes for the failures in access logs. In a merged log, the proxies are judged together, and then
+// each by itself, since the others may outweigh its failures.
+func (d *diagnosis) addFailedRequests(byDestination map[string][]loggedRequests, clusters map[string]*workspace.Assignment) {
+	var all []loggedRequests
+	for _, name := range slices.Sorted(maps.Keys(byDestination)) {
+		all = append(all, byDestination[name]...)
 	}
-	ages := slices.Sorted(maps.Keys(end.byAge))
-	for _, age := range ages {
-		if end.requests >= endRequests && age > ages[0]+endSeconds {
-			break
-		}
-		end.age = age
-		end.requests += end.byAge[age]
+	causes := d.judgeLog(all, clusters, 0)
+	failing := map[string]bool{}
+	for _, c := range causes {
+		failing[c.Subject] = failing[c.Subject] || c.Effect != Warning
 	}
-	return end
-}
-
-// count returns how many of some requests are in the end.
-func (end logEnd) count(requests []loggedRequests) (n int) {
-	for _, r := range requests {
-		for _, s := range r.Latest {
-			if s.Age <= end.age {
-				n += s.Count
+	bySource := groupBy(all, func(r loggedRequests) string { return r.Source })
+	delete(bySource, "")
+	replaced := map[[2]string]bool{}
+	for _, source := range slices.Sorted(maps.Keys(bySource)) {
+		for _, c := range d.judgeLog(bySource[source], clusters, (len(bySource)-1)*len(byDestination)) {
+			if c.Effect != Warning && !failing[c.Subject] {
+				c.Message = "in " + source + ", " + c.Message
+				replaced[[2]string{c.Subject, c.flag}] = true
+				d.add(c)
 			}
 		}
 	}
-	return n
-}
-
-// since returns the number of requests after the last of some failures, if they are too many to have succeeded by chance.
-func (end logEnd) since(failed []loggedRequests) (later int) {
-	last := int64(math.MaxInt64)
-	for _, r := range failed {
-		if len(r.Latest) > 0 {
-			last = min(last, r.Latest[len(r.Latest)-1].Age)
-		}
-	}
-	for age, n := range end.byAge {
-		if age < last {
-			later += n
-		}
-	}
-	const chance = 0.001
-	share := float64(end.count(failed)) / float64(end.requests)
-	if share > 0 && math.Pow(1-share, float64(later)) > chance {
-		return 0
-	}
-	return later
-}
-
-func (end logEnd) effectOf(failed []loggedRequests) Effect {
-	if end.since(failed) > 0 {
-		return Warning
-	}
-	return effectOfFailures(uint64(end.count(failed)), uint64(end.requests))
-}
-
-// isStalled reports whether the requests that clients gave up in the end are failures.
-func (end logEnd) isStalled(requests []loggedRequests) bool {
-	byHost := map[string][]loggedRequests{}
-	for _, r := range requests {
-		byHost[r.Host] = append(byHost[r.Host], r)
-	}
-	var hosts []cancellations
-	for _, toHost := range byHost {
-		hosts = append(hosts, end.cancellations(toHost))
-	}
-	return end.cancellations(requests).isStalled(hosts...)
-}
-
-func (end logEnd) cancellations(requests []loggedRequests) cancellations {
-	return cancellations{int64(end.count(only(requests, loggedRequests.givenUp))), int64(end.count(requests))}
-}
-
-func only(requests []loggedRequests, keep func(loggedRequests) bool) []loggedRequests {
-	return slices.DeleteFunc(slices.Clone(requests), func(r loggedRequests) bool { return !keep(r) })
-}
-
-// addFailedRequests judges the requests to each destination. Those that no route took count among all requests, because anybody
-// can send one request for a host of their own.
-func (d *diagnosis) addFailedRequests(byDestination map[string][]loggedRequests) {
-	isUnrouted := func(r loggedRequests) bool {
-		return r.cluster == "" && r.Host == "" && (r.flag == "NR" || r.flag == "DPE")
-	}
-	var all, unrouted []loggedRequests
-	for _, name := range slices.Sorted(maps.Keys(byDestination)) {
-		requests := byDestination[name]
-		all = append(all, requests...)
-		if every(requests, isUnrouted) {
-			unrouted = append(unrouted, requests...)
-		} else {
-			d.judgeDestination(name, requests)
-		}
-	}
-	name := ""
-	if len(byDestination) == 1 {
-		name = all[0].destination()
-	}
-	d.addFailures(name, unrouted, endOf(all))
-}
-
-func (d *diagnosis) judgeDestination(name string, requests []loggedRequests) {
-	end := endOf(requests)
-	failed := only(requests, loggedRequests.failed)
-	if !end.isStalled(requests) {
-		failed = slices.DeleteFunc(failed, loggedRequests.givenUp)
-		givenUp := only(requests, loggedRequests.givenUp)
-		inAll := cancellations{sumOf(givenUp, func(r loggedRequests) int64 { return int64(r.Count) }), int64(end.all)}
-		if inAll.areMany() || end.cancellations(requests).areMany() {
-			c := describeFailures(name, givenUp, end)
-			c.Effect = Warning
-			c.Fix = fixCancelled
+	for _, c := range causes {
+		if !replaced[[2]string{c.Subject, c.flag}] {
 			d.add(c)
 		}
 	}
-	d.addFailures(name, failed, end)
-	if unclear := only(requests, loggedRequests.unclear); len(unclear) > 0 {
-		c := describeFailures(name, unclear, end)
-		c.Effect = weaker(c.Effect, Possible)
-		d.add(c)
-	}
 }
 
-// addFailures adds a cause for each reason. If the failures together are too many, the most frequent reason is to blame.
-func (d *diagnosis) addFailures(destination string, failed []loggedRequests, end logEnd) {
-	for i, group := range byReason(failed, end) {
-		c := describeFailures(destination, group, end)
+// logJudge judges the requests of one proxy.
+type logJudge struct {
+	*diagnosis
+	clusters map[string]*workspace.Assignment
+	rule     evidenceRule
+	// refusals is the weight of all refusals that may be deliberate. They count among all requests, as those of a listener do,
+	// because anybody can send a request for a host of their own.
+	refusals weight
+}
+
+// destination is the requests to one cluster or authority.
+type destination struct {
+	name     string
+	requests []loggedRequests
+	end      logEnd
+	stalled  bool // the requests that clients gave up are failures
+}
+
+func (to destination) isFault(r loggedRequests) bool {
+	return r.failed() && !r.reason.deliberate || r.givenUp() && to.stalled
+}
+
+func isRefusal(r loggedRequests) bool { return r.reason != nil && r.reason.deliberate }
+
+// judgeLog returns the causes for some requests. further is the number of samples of other proxies.
+func (d *diagnosis) judgeLog(all []loggedRequests, clusters map[string]*workspace.Assignment, further int) []Cause {
+	isUnrouted := func(r loggedRequests) bool {
+		return r.cluster == "" && r.Host == "" && (r.flag == "NR" || r.flag == "DPE")
+	}
+	byDestination := groupBy(all, loggedRequests.destination)
+	unrouted := destination{end: endOf(all, endRequests)}
+	var destinations []destination
+	var samples []sample
+	for _, name := range slices.Sorted(maps.Keys(byDestination)) {
+		requests := byDestination[name]
+		if len(byDestination) > 1 && every(requests, isUnrouted) {
+			unrouted.requests = append(unrouted.requests, requests...)
+			continue
+		}
+		to := destination{name: name, requests: requests, end: endOf(requests, endRequests)}
+		to.stalled = to.end.isStalled(requests)
+		now, _ := to.end.samples(only(requests, to.isFault))
+		destinations = append(destinations, to)
+		samples = append(samples, now)
+	}
+	j := &logJudge{diagnosis: d, clusters: clusters, rule: newEvidenceRule(samples, further)}
+	j.refusals = j.rule.weighRefusals(unrouted.end.samples(only(all, isRefusal)))
+	var causes []Cause
+	for _, to := range append(destinations, unrouted) {
+		causes = append(causes, j.causesOf(to)...)
+	}
+	return causes
+}
+
+func (j *logJudge) causesOf(to destination) (causes []Cause) {
+	givenUp := only(to.requests, loggedRequests.givenUp)
+	if now, earlier := to.end.samples(givenUp); !to.stalled && (now.reaches(failingPercent) || now.plus(earlier).reaches(failingPercent)) {
+		c := describeFailures(to.name, givenUp, to.end, minor)
+		c.Fix = fixCancelled
+		causes = append(causes, c)
+	}
+	faults := only(to.requests, to.isFault)
+	for i, group := range byReason(faults, to.end) {
+		weighed := group
+		if i == 0 { // if the failures are too many only together, the most frequent reason is to blame
+			weighed = faults
+		}
+		causes = append(causes, j.faultCause(to, group, j.rule.weigh(to.end.samples(weighed))))
+	}
+	refusals := only(to.requests, isRefusal)
+	for i, group := range byReason(refusals, to.end) {
+		weighed := group
 		if i == 0 {
-			c.Effect = end.effectOf(failed)
+			weighed = refusals
 		}
-		d.add(c)
+		causes = append(causes, describeFailures(to.name, group, to.end, j.weighRefusals(to.end.samples(weighed))))
 	}
+	if unclear := only(to.requests, func(r loggedRequests) bool { return r.unclear() && !isRefusal(r) }); len(unclear) > 0 {
+		causes = append(causes, describeFailures(to.name, unclear, to.end, j.rule.weigh(to.end.samples(unclear))))
+	}
+	return causes
 }
 
-// byReason groups failures by their flag and reason, the most frequent at the end of the log first.
-func byReason(failed []loggedRequests, end logEnd) [][]loggedRequests {
-	var groups [][]loggedRequests
-	for _, r := range failed {
-		i := slices.IndexFunc(groups, func(g []loggedRequests) bool { return g[0].flag == r.flag && g[0].reason == r.reason })
-		if i < 0 {
-			i = len(groups)
-			groups = append(groups, nil)
-		}
-		groups[i] = append(groups[i], r)
-	}
-	slices.SortStableFunc(groups, func(a, b []loggedRequests) int {
-		return cmp.Or(end.count(b)-end.count(a), cmp.Compare(a[0].flag, b[0].flag))
-	})
-	return groups
-}
-
-// symptom returns the code of the cause for some failures, and what their lines show.
-func (r loggedRequests) symptom() (Code, string) {
+// weighRefusals returns the weight of the refusals of one destination.
+func (j *logJudge) weighRefusals(now, earlier sample) weight {
 	switch {
-	case r.flag != "":
-		return responseFlag, "the flag " + r.flag
-	case r.reason == grpcFailed:
-		return backendError, "a gRPC error and no flag"
-	case r.Status >= 500:
-		return backendError, "a 5xx status and no flag"
-	case r.Status >= 400:
-		return requestRefused, "a 4xx status and no flag"
-	case r.Status == 0:
-		return backendError, "no response and no flag"
+	case j.rule.refusalsRose(now, earlier):
+		return outage
+	case now.reaches(failingPercent):
+		return j.refusals
 	}
-	return requestRefused, "a reply of Envoy and no flag"
+	return minor
 }
 
-// describeFailures returns the cause for failures that have one reason.
-func describeFailures(destination string, failed []loggedRequests, end logEnd) Cause {
-	code, what := failed[0].symptom()
-	meaning := failed[0].reason.about("the host")
-	c := Cause{Code: code, Effect: end.effectOf(failed), Subject: destination, Fix: failed[0].reason.fix, stage: atResponse, flag: failed[0].flag}
-	var period envoylog.Period
-	count := 0
-	slices.SortStableFunc(failed, func(a, b loggedRequests) int { return b.Count - a.Count })
-	for _, r := range failed {
-		count += r.Count
-		period.Extend(r.First)
-		period.Extend(r.Last)
-		c.Evidence = append(c.Evidence, r.evidence(destination))
+// faultCause returns the cause for the failures of one reason, with what their hosts and their cluster add.
+func (j *logJudge) faultCause(to destination, failed []loggedRequests, w weight) Cause {
+	r, blamed := failed[0].reason, byHost(failed)
+	q := &inquiry{diagnosis: j.diagnosis, rule: j.rule, reason: r, assignment: j.clusters[failed[0].cluster]}
+	q.failure = failureOf(r, failed[0].Status >= 502 && failed[0].Status <= 504)
+	hosts := byHost(to.requests)
+	for _, address := range slices.Sorted(maps.Keys(hosts)) {
+		toHost := hosts[address]
+		faults := only(toHost, to.isFault)
+		if blamed[address] != nil {
+			if !to.end.stillGets(toHost) {
+				continue
+			}
+			own := endOf(toHost, endOfHost)
+			latest, _ := own.samples(faults)
+			if j.rule.isDead(latest) && several*int64(own.count(blamed[address])) >= latest.failed { // it is a main reason
+				w = outage
+			}
+		}
+		q.hosts = append(q.hosts, hostLoad{sample{int64(to.end.count(faults)), int64(to.end.count(toHost))}, address, blamed[address] != nil})
 	}
-	to := ""
-	if destination != "" {
-		to = fmt.Sprintf(" to %q", destination)
-	}
-	ofAll := fmt.Sprintf("%d of %s", count, escape.Count(end.all, "logged request"))
-	switch latest, later := end.count(failed), end.since(failed); {
-	case later > 0:
-		c.Message = fmt.Sprintf("%s%s ended with %s%s, and none of the last %d: %s", ofAll, to, what, during(period), later, meaning)
-	case end.requests == end.all:
-		c.Message = fmt.Sprintf("%s%s ended with %s%s: %s", ofAll, to, what, during(period), meaning)
-	case latest > 0:
-		c.Message = fmt.Sprintf("%d of the last %s%s ended with %s: %s; in all, %s did%s",
-			latest, escape.Count(end.requests, "request"), to, what, meaning, ofAll, during(period))
-	default:
-		c.Message = fmt.Sprintf("%s%s ended with %s%s: %s; the last %s of the log have no request%s",
-			ofAll, to, what, during(period), meaning, recentMinutes(), to)
+	c := describeFailures(to.name, failed, to.end, w)
+	if w == outage && (r.blame != nil || r == unknownSender) {
+		q.complete(&c)
 	}
 	return c
-}
-
-func (r loggedRequests) evidence(destination string) Evidence {
-	e := Evidence{File: r.file, Line: r.First.Line, Name: r.Host}
-	if r.destination() != destination {
-		e.Name = r.destination()
-	}
-	e.Value = fmt.Sprintf("%s with status %d", escape.Count(r.Count, "request"), r.Status)
-	if r.GRPC != 0 {
-		e.Value += " and gRPC status " + r.GRPC.String()
-	}
-	if detail := cmp.Or(r.Failure, r.Details); detail != "" {
-		e.Value += ", " + admindump.Reason(detail)
-	}
-	return e
 }

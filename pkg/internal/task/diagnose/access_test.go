@@ -110,7 +110,8 @@ func endedAt(host string, n int, outcome string) string {
 func TestLoggedRepliesOfEnvoy(t *testing.T) {
 	const unclear = " request-refused shop | no host was tried | RESPONSE_CODE_DETAILS"
 	runScenarios(t, []scenario{
-		{name: "many", files: logOf(sentTo(1, 95, ""), endedAt("-", 5, "403 -")), causes: []string{"possible" + unclear}},
+		{name: "many", files: logOf(sentTo(1, 95, ""), endedAt("-", 5, "413 -")), causes: []string{"possible" + unclear}},
+		{name: "some denials", files: logOf(sentTo(1, 80, ""), endedAt("-", 20, "403 -")), causes: []string{"warning" + unclear}},
 		{name: "few", files: logOf(sentTo(1, 96, ""), endedAt("-", 4, "413 -")), causes: []string{"warning" + unclear}},
 		{name: "from a host", files: logOf(endedAt("192.0.2.1:80", 5, "403 -"))},
 		{name: "only a route sends it", files: logOf(endedAt("-", 5, "404 -"))},
@@ -148,15 +149,15 @@ func TestCancelledRequests(t *testing.T) {
 		r.observed("a few", none, among(4, cancelledAtFirst)),
 		r.observed("many", none, among(24, cancelledAtFirst), "warning no-response web | gave up 24 of 100 | lose interest"),
 		r.observed("just enough for a warning", none, among(5, cancelledAtFirst), "warning no-response web | gave up 5 of 100"),
-		r.observed("half of a host's", none, good.times(50).plus(givenUp.times(3), goodAtSecond.times(3)),
-			"requests_fail no-response web | 3 of 56 | "+second),
+		r.observed("half of a host's", none, good.times(50).plus(givenUp.times(5), goodAtSecond.times(5)),
+			"requests_fail no-response web | 5 of 60 | "+second),
 		r.observed("less than half of a host's", none, good.times(50).plus(givenUp.times(3), goodAtSecond.times(4)),
 			"warning no-response web | gave up 3 of 57"),
 		r.observed("errors do not make a host silent", none, among(30, erring).plus(cancelledAtFirst.times(10)),
 			"requests_fail host-failing web | 30 of 110", "warning no-response web | gave up 10 of 110"),
 		r.observed("two refused streams", none, among(2, refusedStream)),
 		r.observed("three refused streams", none, among(3, refusedStream), "warning unexplained in | 3 of 100"),
-		r.observed("two of four streams", none, good.plus(refusedStream).times(2), "requests_fail unexplained in | 2 of 4"),
+		r.observed("two of four streams", none, good.plus(refusedStream).times(2), "warning unexplained in | 2 of 4"),
 		r.observed("new requests as streams are cancelled", none, good.plus(count("in: d_rq_rx_reset=1"), waiting).times(10)),
 		withOther.observed("new requests beside those given up elsewhere", none, among(10, waiting).plus(givenUp.ofOther().times(30)),
 			"requests_fail no-response other | 30 of 30"),
@@ -167,6 +168,6 @@ func TestCancelledRequests(t *testing.T) {
 		},
 		r.observed("a quarter", none, among(25, cancelledAtFirst), "requests_fail no-response web | 25 of 100"),
 		r.observed("a silent host", none, among(10, givenUp), "requests_fail no-response web | 10 of 100 | "+second),
-		r.observed("not added to failures", none, among(4, cancelledAtFirst).plus(erring.times(3)), "warning host-errors web | 3 of 103"),
+		r.observed("not added to failures", none, among(4, cancelledAtFirst).plus(erring.times(3), sometimes), "warning host-errors web | 3 of 103"),
 	})
 }

@@ -33,7 +33,7 @@ func (d *diagnosis) meshEffect(f *diag.Finding) Effect {
 	switch {
 	case f.Severity < diag.Warning:
 		return ""
-	case f.Rule == "istio-gateway-condition":
+	case plays(f.Rule, gatewayCondition):
 		failed := slices.ContainsFunc(d.Causes, func(c *Cause) bool { return c.Effect == Failing })
 		if f.Severity == diag.Error && (failed || !d.narrowed()) {
 			return Failing
@@ -41,7 +41,7 @@ func (d *diagnosis) meshEffect(f *diag.Finding) Effect {
 		return Warning
 	case f.Severity == diag.Warning:
 		return Warning
-	case f.Rule == "istio-object-invalid":
+	case plays(f.Rule, invalidObject):
 		return NotApplied
 	}
 	return Failing

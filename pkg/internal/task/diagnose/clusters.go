@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
@@ -108,6 +109,9 @@ func (w *walk) explainEmpty(p *part) {
 	}
 	if c := w.find(p.proxy, admindump.OfCluster, p.Name, warming, rejected, notReceived, expired); c != nil {
 		c.raise(effect)
+		if c.Code == warming && usesDNS(r) && !strings.Contains(c.Message, "dns_lookup_family") { // several routes may lead here
+			c.Message += "; it looks up " + lookupOf(r.Cluster.Message).String()
+		}
 		return
 	}
 	state := w.proxies[p.proxy]
@@ -125,8 +129,9 @@ func (w *walk) explainEmpty(p *part) {
 	switch {
 	case state == nil:
 	case usesDNS(r):
-		c.Message = fmt.Sprintf("cluster %q has no hosts, because DNS has returned no address for it", p.Name)
-		c.Fix = "check that the name resolves where the proxy runs, and that dns_lookup_family allows its addresses"
+		lookup := lookupOf(r.Cluster.Message)
+		c.Message = fmt.Sprintf("cluster %q has no hosts, because DNS has returned no address for %s", p.Name, lookup)
+		c.Fix = lookup.fix()
 	case kind == "" && (r.Shape.ListsHosts() || r.Shape == eds.ShapeConfigDump):
 		c.Message = fmt.Sprintf("cluster %q has no hosts, so requests to it fail unless it is an aggregate or ORIGINAL_DST cluster", p.Name)
 		if w.Name == "" {
@@ -135,6 +140,10 @@ func (w *walk) explainEmpty(p *part) {
 	case kind != eds.TypeStatic && !state.ShowsDelivery(p.Name):
 		c.Message = fmt.Sprintf("cluster %q has no hosts: its assignment is empty, was rejected or has never arrived", p.Name)
 		w.gap("whether the assignments of clusters without hosts have arrived", saveLog)
+	}
+	if state != nil && c.Effect != Warning && !w.narrowed() && !state.narrowed && state.isUnused(p.Name) {
+		c.Effect = Warning
+		c.Message += "; it has never had a request"
 	}
 	w.add(c)
 }

@@ -8,8 +8,10 @@ import (
 	"time"
 
 	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
+	"github.com/edsctl/edsctl/pkg/internal/read/hoststatus"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -17,11 +19,16 @@ import (
 type reading struct {
 	stats admindump.Stats
 	hosts map[string]map[string]admindump.Scope // by cluster and address
-	taken time.Time
+	// sidelined has the hosts that are not healthy, by cluster and address.
+	sidelined map[[2]string]bool
+	taken     time.Time
 }
 
 func newReading(stats []byte) reading {
-	return reading{stats: admindump.ParseTraffic(stats, trafficStats()), hosts: map[string]map[string]admindump.Scope{}}
+	return reading{
+		stats: admindump.ParseTraffic(stats, trafficStats()),
+		hosts: map[string]map[string]admindump.Scope{}, sidelined: map[[2]string]bool{},
+	}
 }
 
 func (r *reading) addHosts(cluster string, statuses []*adminv3.HostStatus) {
@@ -34,8 +41,12 @@ func (r *reading) addHosts(cluster string, statuses []*adminv3.HostStatus) {
 		for _, stat := range status.GetStats() {
 			scope[stat.GetName()] = admindump.Stat{Name: stat.GetName(), Value: strconv.FormatUint(stat.GetValue(), 10)}
 		}
+		address := simulate.EnvoyAddress(status.GetAddress())
 		if len(scope) > 0 {
-			r.hosts[cluster][simulate.EnvoyAddress(status.GetAddress())] = scope
+			r.hosts[cluster][address] = scope
+		}
+		if health := hoststatus.EffectiveHealth(status); health > corev3.HealthStatus_HEALTHY && health != corev3.HealthStatus_DEGRADED {
+			r.sidelined[[2]string{cluster, address}] = true
 		}
 	}
 }
@@ -57,6 +68,8 @@ type period struct {
 	// Set by front.
 	all      *front
 	troubled []string // the connection managers at which requests were given up or reset
+
+	serving *bool // set by isServing
 }
 
 func (p *period) seconds() float64 {
@@ -85,13 +98,15 @@ func (p *period) scope(kind admindump.ScopeKind, name string) counts {
 type hostCounts struct {
 	counts
 	cluster, address string
+	inService        bool // at the end of the period
 }
 
 func (p *period) hostsOf(clusters ...string) []hostCounts {
 	var hosts []hostCounts
 	for _, cluster := range clusters {
 		for _, address := range slices.Sorted(maps.Keys(p.to.hosts[cluster])) {
-			hosts = append(hosts, hostCounts{counts{{p.from.hosts[cluster][address], p.to.hosts[cluster][address]}}, cluster, address})
+			own := counts{{p.from.hosts[cluster][address], p.to.hosts[cluster][address]}}
+			hosts = append(hosts, hostCounts{own, cluster, address, !p.to.sidelined[[2]string{cluster, address}]})
 		}
 	}
 	return hosts
@@ -202,7 +217,14 @@ func (h hostCounts) ignored() int64 {
 	return h.unanswered()
 }
 
-const several = 3
+// attempts returns the failures among all attempts on the host. Those that clients gave up count only for that reason.
+func (h hostCounts) attempts(r *reason) sample {
+	s := sample{h.errors() + h.unconnected(), h.ended() + h.unconnected()}
+	if r == clientGaveUp {
+		s.failed += h.unanswered()
+	}
+	return s
+}
 
 // held returns the open requests of a host that has had some for the whole period and has finished none.
 func (h hostCounts) held() int64 {

@@ -66,8 +66,9 @@ func Run(ctx context.Context, ws *workspace.Workspace, args []string, q Question
 	d.applyDoubts()
 	d.addLogs()
 	if d.Checked == (Checked{}) && len(d.Causes) == 0 && len(d.Unchecked) == 0 {
-		return nil, cmp.Or(inputErr, d.nothingFound())
+		return nil, cmp.Or(inputErr, d.nothingFound(ws.UnreadLogs(ctx, args)))
 	}
+	d.gapForLogs(ws.UnreadLogs(ctx, args))
 	for _, f := range inv.Files {
 		if f.Log == nil {
 			d.addNotes(f.Limitations()...)

@@ -35,7 +35,7 @@ func (d *diagnosis) applyDoubts() {
 		if c.proxy != "" || !c.Effect.atLeast(NotApplied) || len(c.Evidence) == 0 {
 			continue
 		}
-		aboutAPI := slices.Contains(apiRules, c.Code)
+		aboutAPI := plays(string(c.Code), ofNewAPI)
 		if x := doubts[c.Evidence[0].File]; x.wholeFile || x.condition != "" && aboutAPI {
 			c.Effect, c.Message, c.gap = Possible, c.Message+" (may not apply if "+x.condition+")", x.Gap
 		} else if c.verdict && !d.VersionKnown && !d.hasLogs() {
@@ -48,28 +48,22 @@ func (d *diagnosis) doubtFrom(f *diag.Finding, file *workspace.File) doubt {
 	switch {
 	case d.Client == diag.Envoy && !d.VersionKnown && f.RemovedAPI:
 		what := fmt.Sprintf("what an older Envoy does with %s, which uses an API that %s no longer has; pass the proxy's log or admin address, or its --envoy-version", f.File, d.clientVersion())
-		return doubt{"the proxy is older", Gap{what, askProxy}, f.Rule == "unknown-field"}
+		return doubt{"the proxy is older", Gap{what, askProxy}, plays(f.Rule, losesField)}
 	case file.Named && !file.Referenced && file.Log == nil && suggestsExcerpt(f, file):
 		return doubt{"the file is an excerpt", Gap{"the rest of the configuration, because " + f.File + " looks like an excerpt", saveDump}, true}
 	}
 	return doubt{}
 }
 
-// apiRules are the rules whose findings may not apply to an earlier version of Envoy.
-var apiRules = []Code{
-	"v2-type", "transport-api-version-v2", "disable-overprovisioning-removed",
-	"unknown-field", "any-type-unknown", "typed-config-missing",
-}
-
 // suggestsExcerpt reports whether a finding is about something that people leave out when they copy a part of a file.
 func suggestsExcerpt(f *diag.Finding, file *workspace.File) bool {
-	switch f.Rule {
-	case "cla-cluster-name-empty":
+	switch {
+	case plays(f.Rule, unnamedAssignment):
 		return every(file.Resources, func(r *eds.Resource) bool { return r.Shape == eds.ShapeAssignment || r.Shape == eds.ShapeList })
-	case "cluster-constraint":
+	case plays(f.Rule, clusterConstraint):
 		unnamed := func(r *eds.Resource) bool { return r.Cluster == nil || clusterName(r) == "" }
 		return f.Path.String() == "cluster.name" && every(file.Resources, unnamed)
-	case "route-cluster-unknown":
+	case plays(f.Rule, unknownCluster):
 		return every(file.Resources, func(r *eds.Resource) bool { return r.Cluster == nil })
 	}
 	return false

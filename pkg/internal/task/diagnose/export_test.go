@@ -1,29 +1,50 @@
 package diagnose
 
 import (
+	"errors"
+	"maps"
+	"slices"
 	"time"
 
+	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/read/hoststatus"
 )
 
+// RuleIDs returns the rules of validate that the package names.
+func RuleIDs() []string { return slices.Sorted(maps.Keys(ruleRoles)) }
+
+func readingOf(pages map[string]string, taken time.Duration) (reading, error) {
+	r := newReading([]byte(pages["stats.txt"]))
+	r.taken = time.Date(2026, 1, 5, 10, 0, 0, 0, time.UTC).Add(taken)
+	if pages["clusters.txt"] == "" {
+		return r, nil
+	}
+	hosts, err := hoststatus.Parse([]byte(pages["clusters.txt"]))
+	if err != nil {
+		return r, err
+	}
+	for _, cluster := range hosts.GetClusterStatuses() {
+		r.addHosts(cluster.GetName(), cluster.GetHostStatuses())
+	}
+	return r, nil
+}
+
 // ObservationOf returns two readings, about two seconds apart, of the pages "stats.txt" and "clusters.txt".
 func ObservationOf(before, after map[string]string) (*Observation, error) {
-	var readings []reading
-	for i, pages := range []map[string]string{before, after} {
-		r := newReading([]byte(pages["stats.txt"]))
-		r.taken = time.UnixMilli(int64(2004 * i))
-		if text := pages["clusters.txt"]; text != "" {
-			hosts, err := hoststatus.Parse([]byte(text))
-			if err != nil {
-				return nil, err
-			}
-			for _, cluster := range hosts.GetClusterStatuses() {
-				r.addHosts(cluster.GetName(), cluster.GetHostStatuses())
-			}
-		}
-		readings = append(readings, r)
+	first, firstErr := readingOf(before, 0)
+	last, lastErr := readingOf(after, 2004*time.Millisecond)
+	return &Observation{first: first, last: last}, errors.Join(firstErr, lastErr)
+}
+
+// Replay observes a proxy without waiting. pagesAt returns its pages after some windows of two seconds.
+func Replay(pagesAt func(windows int) map[string]string) (*Observation, error) {
+	o := Observer{Window: 2 * time.Second, Extend: true}
+	x := &Observation{}
+	x.first, x.err = readingOf(pagesAt(0), 0)
+	for round := 0; o.continues(x, &admindump.State{}, round); round++ {
+		x.last, x.err = readingOf(pagesAt(round+1), time.Duration(round+1)*o.Window)
 	}
-	return &Observation{first: readings[0], last: readings[1]}, nil
+	return x, x.err
 }
 
 // Windows returns how many times the given length lies between the readings.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -23,6 +22,7 @@ type findingIndex struct {
 	losesTraffic   map[resourceKey]bool // a finding says that the client drops something
 	unknownCluster map[string]bool      // files that are rejected for a route to a missing cluster
 	unreadable     map[string]bool      // files that are errors of the input
+	assignments    map[resourceKey]*eds.Resource
 }
 
 type resourceKey struct{ file, name string }
@@ -30,7 +30,12 @@ type resourceKey struct{ file, name string }
 // indexFindings returns an error for each file that could not be read. What a user pastes is often cut or abridged, so a
 // syntax error counts as a cause only in a file that was found or referenced.
 func (d *diagnosis) indexFindings(v *workspace.Validation) error {
-	x := findingIndex{v, map[resourceKey]bool{}, map[resourceKey]bool{}, map[string]bool{}, map[string]bool{}}
+	x := findingIndex{
+		v, map[resourceKey]bool{}, map[resourceKey]bool{}, map[string]bool{}, map[string]bool{}, map[resourceKey]*eds.Resource{},
+	}
+	for _, a := range d.inv.Assignments {
+		x.assignments[resourceKey{a.Resource.File, a.Name}] = a.Resource
+	}
 	named := map[string]bool{}
 	for _, f := range d.inv.Files {
 		named[f.Name] = f.Named && !f.Referenced && f.Log == nil
@@ -44,7 +49,7 @@ func (d *diagnosis) indexFindings(v *workspace.Validation) error {
 	for _, f := range v.Findings {
 		effect := f.Clients[d.Client].Effect
 		switch {
-		case f.Rule == "limit-exceeded", named[f.File] && slices.Contains([]string{"syntax", "yaml-document", "template-unrendered"}, f.Rule):
+		case plays(f.Rule, overLimitOfInput), named[f.File] && plays(f.Rule, mayBeCutOff):
 			if !x.unreadable[f.File] {
 				place := f.File
 				if f.Span.IsKnown() {
@@ -53,10 +58,10 @@ func (d *diagnosis) indexFindings(v *workspace.Validation) error {
 				errs = append(errs, hint.With(fmt.Errorf("%s: %s", place, f.Message), cmp.Or(f.Hint, "if Envoy is given this file as it is, it cannot read it either")))
 			}
 			x.unreadable[f.File] = true
-		case f.Rule == "template-unrendered":
+		case plays(f.Rule, unrendered):
 			x.unreadable[f.File] = true
 			d.gap(f.File+", which is a template", "")
-		case f.Rule == "route-cluster-unknown" && effect >= diag.Reject:
+		case plays(f.Rule, unknownCluster) && effect >= diag.Reject:
 			x.unknownCluster[f.File] = true
 		case effect == diag.Drop:
 			x.losesTraffic[resourceKey{f.File, f.Resource}] = true
@@ -73,34 +78,24 @@ func (d *diagnosis) effectOf(f *diag.Finding) Effect {
 	if isMeshFinding(f) {
 		return d.meshEffect(f)
 	}
-	switch f.Rule {
-	case "no-assignment", "no-usable-endpoint", "panic-ignores-health", "eds-no-endpoints", "stale-after-removes":
-		return "" // the simulation and the state of the proxy show what comes of these
-	case "route-cluster-unknown":
-		if effect < diag.Reject {
-			return ""
-		}
-	case "circuit-breaker-zero":
+	askedAbout := d.selected || d.Name != "" && plays(f.Rule, ignoresWeights)
+	switch {
+	case plays(f.Rule, simulated), plays(f.Rule, unknownCluster) && effect < diag.Reject:
+		return ""
+	case plays(f.Rule, stopsRequests), plays(f.Rule, stopsGRPCCalls) && effect >= diag.Reject:
 		return Failing
-	case "grpc-listener-filters":
-		if effect >= diag.Reject {
-			return Failing
-		}
-	case "eds-empty-update", "file-eds-pb-garbage", "file-eds-wrong-shape", "resource-name-not-watched", "sotw-wrapper-empty-name",
-		"leds-list-collection", "leds-over-sotw-ads":
+	case plays(f.Rule, losesUpdate):
 		return NotApplied
-	case "priority-without-health-source", "zone-aware-inactive":
+	case plays(f.Rule, idlesHosts):
 		if running && (!d.selected || f.ResourceIndex < 0 || d.findings.Resources[f.ResourceIndex].Cluster == nil) {
 			return ""
 		}
 		return Warning
-	}
-	switch {
-	case admindump.IsStateRule(f.Rule), running && (effect >= diag.Reject || !d.selected):
+	case admindump.IsStateRule(f.Rule), running && (effect >= diag.Reject || !askedAbout):
 		return ""
 	case f.Severity == diag.Error:
 		return NotApplied
-	case f.Severity == diag.Warning && (effect >= diag.Ignore || effect == diag.None && !running):
+	case f.Severity == diag.Warning && (effect >= diag.Rewrite || effect == diag.None && !running):
 		return Warning
 	}
 	return ""
@@ -110,7 +105,7 @@ func (d *diagnosis) addFindings() {
 	d.addPolicyGaps()
 	for i := range d.findings.Findings {
 		f := &d.findings.Findings[i]
-		if f.Rule == "eds-path-not-found" || f.Rule == "config-path-not-found" {
+		if plays(f.Rule, unfollowedPath) {
 			d.gap(f.Message, "edsctl why --path-map FROM=TO ...")
 			continue
 		}
@@ -119,17 +114,14 @@ func (d *diagnosis) addFindings() {
 			continue
 		}
 		c := Cause{
-			Code: Code(f.Rule), Effect: effect, Subject: f.Resource, Message: f.Message, Fix: cmp.Or(f.Hint, fixOf(f.Rule)), stage: atSetting,
+			Code: Code(f.Rule), Effect: effect, Subject: f.Resource, Message: f.Message, Fix: d.fixFor(f), stage: atSetting,
 			Evidence: []Evidence{{File: f.File, Line: f.Span.Start.Line}},
-		}
-		if f.Rule == "any-type-unknown" && f.RemovedAPI {
-			c.Fix = "use the v3 type of the extension"
 		}
 		if !f.Span.IsKnown() {
 			c.Evidence[0].Name = f.Path.String()
 		}
 		outcome := f.Clients[d.Client]
-		if f.Severity == diag.Error && (effect == NotApplied || f.Rule == "grpc-listener-filters") {
+		if f.Severity == diag.Error && (effect == NotApplied || plays(f.Rule, stopsGRPCCalls)) {
 			verb := cmp.Or(map[diag.Effect]string{diag.Reject: "rejects", diag.Crash: "crashes on"}[outcome.Effect], "does not fully apply")
 			c.Message = fmt.Sprintf("%s %s this configuration: %s", d.clientVersion(), verb, f.Message)
 			c.verdict = true
@@ -153,6 +145,18 @@ func (d *diagnosis) addFindings() {
 		}
 		d.add(c)
 	}
+}
+
+// fixFor returns the advice for a finding, with what else the configuration needs for that to work.
+func (d *diagnosis) fixFor(f *diag.Finding) string {
+	if plays(f.Rule, ofUnknownType) && f.RemovedAPI {
+		return "use the v3 type of the extension"
+	}
+	whole := ""
+	if r := d.findings.assignments[resourceKey{f.File, f.Resource}]; r != nil && plays(f.Rule, ofLocalityWeights) && d.Client == diag.Envoy {
+		whole = fixLocalityWeights(r)
+	}
+	return cmp.Or(whole, f.Hint, fixOf(f.Rule))
 }
 
 // fixOf returns the advice from the explanation of a rule.

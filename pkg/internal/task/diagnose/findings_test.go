@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/task/diagnose"
+	"github.com/edsctl/edsctl/pkg/lint"
 )
 
 // namedHost is an endpoint that only a DNS cluster accepts.
@@ -59,6 +61,46 @@ func TestFindings(t *testing.T) {
 			name: "file that is not in the input", gaps: []string{"the endpoints of web", "--path-map"},
 			files: toWeb("{name: web, type: EDS, eds_cluster_config: {eds_config: {path_config_source: {path: ./gone.yaml}}}}").
 				plus(node),
+		},
+	})
+}
+
+func TestNamedRulesExist(t *testing.T) {
+	ids := diagnose.RuleIDs()
+	if len(ids) == 0 {
+		t.Fatal("no rule is named")
+	}
+	for _, id := range ids {
+		if lint.Lookup(id) == nil {
+			t.Errorf("validate has no rule %q", id)
+		}
+	}
+}
+
+func TestAdviceForWeights(t *testing.T) {
+	const zones, weighted = "a different zone", "set common_lb_config.locality_weighted_lb_config"
+	const byLocality = "common_lb_config: {locality_weighted_lb_config: {}}"
+	split := func(settings, first, second string) string {
+		return cluster("web", settings,
+			object(first+"load_balancing_weight: 30", hosts(host(1))), object(second+"load_balancing_weight: 70", hosts(host(2))))
+	}
+	const a, b, empty = "locality: {zone: a}, ", "locality: {zone: b}, ", "locality: {}, "
+	running := pages(listener("in", 80, routes(routeTo("/", "web"))), split("", a, b))
+	runScenarios(t, []scenario{
+		{
+			name: "no localities", files: toWeb(split("", "", "")),
+			causes: []string{"warning locality-weight-without-locality web | " + zones + " | " + weighted},
+		},
+		{name: "equal localities", files: toWeb(split(byLocality, empty, empty)), causes: []string{"warning locality-duplicate web | " + zones + " | !" + weighted}},
+		{name: "not weighted", files: toWeb(split("", a, b)), causes: []string{"warning locality-weight-ignored web | !" + zones + " | " + weighted}},
+		{
+			name: "zone-aware", files: toWeb(split("common_lb_config: {zone_aware_lb_config: {}}", a, b)),
+			causes: []string{"warning locality-weight-ignored web | replace common_lb_config.zone_aware_lb_config", "warning zone-aware-inactive web"},
+		},
+		{name: "all is set", files: toWeb(split(byLocality, a, b))},
+		{
+			name: "the cluster of a running proxy", files: running, cluster: "web", gaps: []string{"ADMIN/clusters"},
+			causes: []string{"warning locality-weight-ignored web | " + weighted},
 		},
 	})
 }

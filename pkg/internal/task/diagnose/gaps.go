@@ -38,6 +38,17 @@ func (d *diagnosis) gapForEndpoints(clusters ...string) {
 	d.gap("the endpoints of "+phrase.List(clusters, phrase.Few)+", which are not in the input", saveDump)
 }
 
+// gapForLogs names the logs in the input's directories. They are not read unasked, because they may be old or of other proxies.
+func (d *diagnosis) gapForLogs(logs []string) {
+	if len(logs) > 0 {
+		d.gap("logs in a directory, which are read only if they are named: "+phrase.List(logs, phrase.Many), readLogs(logs))
+	}
+}
+
+func readLogs(logs []string) string {
+	return "edsctl why " + strings.Join(logs[:min(len(logs), phrase.Many)], " ")
+}
+
 // addGeneralGaps names what would settle the possible causes, and the kinds of input that are missing if there is no answer.
 func (d *diagnosis) addGeneralGaps() {
 	for _, c := range d.Causes {

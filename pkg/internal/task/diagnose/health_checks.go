@@ -49,6 +49,11 @@ func (p *part) checkedPort(h host) string {
 	return fmt.Sprintf("port %d", port)
 }
 
+// noCheckHasFailed reports whether the cluster has begun health checks, and counts no failure.
+func (p *part) noCheckHasFailed() bool {
+	return p.stats.shows(checksBegun) && p.stats.now(checksFailed) == 0
+}
+
 // checkOutcome says whether the hosts answer the checks that fail. The cluster counts those of all its hosts together.
 func (p *part) checkOutcome() string {
 	failed, unheard := p.stats.of(checksFailed), p.stats.of(checksUnheard)

@@ -86,6 +86,10 @@ func (d *diagnosis) describeHostEvent(f *workspace.File, e *envoylog.Event) (c C
 		end = "it was returned"
 	case envoylog.Unresolved, envoylog.NoRecords:
 		describeLookup(&c, e)
+		if lookup, found := d.lookupFor(e.Name); found {
+			c.Message += "; its cluster has dns_lookup_family " + lookup.family
+			c.Fix = lookup.fix()
+		}
 		end = "it was answered"
 	case envoylog.NoHealthyHost:
 		describeNoHealthyHost(&c, e)

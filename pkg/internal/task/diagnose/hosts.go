@@ -59,8 +59,12 @@ func (p *part) health(h host) (x explanation, flag string) {
 	const fixDegraded = "make the host stop sending x-envoy-degraded"
 	s := h.status.GetHealthStatus()
 	switch {
-	case s.GetPendingActiveHc():
-		return explanation{healthCheckFailed, "the first active health check has not finished", "wait for the check, or shorten its timeout"}, "pending_active_hc"
+	case s.GetPendingActiveHc(), s.GetFailedActiveHealthCheck() && p.noCheckHasFailed():
+		flag = "failed_active_hc" // as every new host has it, unless ignore_new_hosts_until_first_hc is set
+		if s.GetPendingActiveHc() {
+			flag = "pending_active_hc"
+		}
+		return explanation{healthCheckFailed, "the first active health check has not finished", "wait for the check, or shorten its timeout"}, flag
 	case s.GetActiveHcTimeout() && s.GetFailedActiveHealthCheck():
 		return explanation{healthCheckFailed, p.describeCheck(h) + " timed out", fixCheck}, "failed_active_hc/active_hc_timeout"
 	case s.GetExcludedViaImmediateHcFail():

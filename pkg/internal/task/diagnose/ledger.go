@@ -28,6 +28,13 @@ type ledger struct {
 	claimed  int64  // the failures that listeners have counted too
 	// cancelled are the requests that clients gave up while the hosts were responding to others. They are no failures.
 	cancelled entry
+	inMesh    bool                // it has the series of istio_requests_total
+	expired   *expiredCertificate // of a listener
+
+	// Set by weigh.
+	weight   weight  // the greatest of its entries
+	audience int64   // the requests among which its refusals count
+	earlier  *ledger // the same before the window; empty if there is none
 }
 
 // entry is the failures that have one reason.
@@ -37,6 +44,7 @@ type entry struct {
 	evidence []Evidence
 	of       *entry // in a listener's ledger, the cluster's entry that explains them
 	limit    Effect // the most that they mean for clients
+	weight   weight
 	cause    *Cause
 }
 
@@ -67,11 +75,11 @@ func (l *ledger) recordDerived(r *reason, n int64, evidence ...Evidence) {
 
 // recordGivenUp records the requests that clients gave up, which the total must include.
 func (l *ledger) recordGivenUp(n int64, evidence ...Evidence) {
-	var hosts []cancellations
+	var hosts []sample
 	for _, h := range l.hosts {
-		hosts = append(hosts, cancellations{h.unanswered(), h.ended()})
+		hosts = append(hosts, sample{h.unanswered(), h.ended()})
 	}
-	if (cancellations{n, l.total}).isStalled(hosts...) {
+	if isStalled(sample{n, l.total}, hosts) {
 		l.recordDerived(clientGaveUp, n, evidence...)
 		return
 	}
@@ -85,18 +93,6 @@ func (l *ledger) largest() *entry {
 		return nil
 	}
 	return slices.MaxFunc(l.entries, func(a, b *entry) int { return cmp.Compare(a.n, b.n) })
-}
-
-func (l *ledger) effectOf(failed int64) Effect {
-	return effectOfFailures(uint64(max(0, failed)), uint64(max(0, l.total)))
-}
-
-// judge returns the effect of an entry. If the failures reach the threshold only together, the main reason stands for them.
-func (l *ledger) judge(e *entry) Effect {
-	if e == l.largest() {
-		return l.effectOf(l.failed())
-	}
-	return l.effectOf(e.n)
 }
 
 // take removes up to n from a supply, and returns how much that was.
@@ -113,8 +109,20 @@ type accounts struct {
 	entrances map[string]entrance // of the connection managers
 	clusters  []*ledger
 	listeners []*ledger
+	rule      evidenceRule
 
 	bySubject map[[2]string]*ledger // set by ledgerLike
+}
+
+// accountsOf returns the accounts of a period and, if that is a window, those of the time before.
+func accountsOf(p *proxy, in *period) (present, past *accounts) {
+	if in.kind == window {
+		past = newAccounts(p, &period{kind: history, to: in.from})
+		past.weigh(nil)
+	}
+	present = newAccounts(p, in)
+	present.weigh(past)
+	return present, past
 }
 
 func newAccounts(p *proxy, in *period) *accounts {
@@ -134,6 +142,17 @@ func (a *accounts) evidence(c counts, names ...string) []Evidence {
 			if n := c[i : i+1].of(name); n > 0 {
 				out = append(out, Evidence{File: a.proxy.fileOf("/stats"), Name: scope.to[name].Name, Value: a.rise(n)})
 			}
+		}
+	}
+	return out
+}
+
+// totals returns those of the counters that have risen since the proxy started.
+func (a *accounts) totals(c counts, names ...string) []Evidence {
+	var out []Evidence
+	for _, name := range names {
+		if stat := c[0].to[name]; stat.Count() > 0 {
+			out = append(out, Evidence{File: a.proxy.fileOf("/stats"), Name: stat.Name, Value: stat.Value})
 		}
 	}
 	return out

@@ -41,6 +41,9 @@ func (a *accounts) addClusters() {
 			a.addService(service, byService[service])
 		}
 	}
+	for _, l := range a.clusters {
+		a.recordQueued(l)
+	}
 	a.limitEffects()
 }
 
@@ -167,7 +170,7 @@ func (a *accounts) countWithoutStatuses(l *ledger) {
 	}
 	if c.shows(tcpUnconnected) {
 		l.unit = "connection"
-		l.record(breakerOpen, c.of(tcpOverflow), a.evidence(c, tcpOverflow)...)
+		l.record(breakerOpen, c.of(connectionOverflow), a.evidence(c, connectionOverflow)...)
 		l.record(connectFailed, c.of(tcpUnconnected), a.evidence(c, tcpUnconnected)...)
 		l.hidden = min(c.of(unconnectable)-c.of(tcpUnconnected), c.of(attempts))
 		l.total = l.failed() + c.of(attempts)
@@ -219,10 +222,14 @@ func meshService(cluster string) string {
 	return parts[3]
 }
 
+// hasSubset reports whether the name of one of Istio's clusters has a subset.
+func hasSubset(cluster string) bool { return !strings.Contains(cluster, "||") }
+
 // addService accounts for the requests that istio_requests_total counts for a service, which has the given clusters.
 func (a *accounts) addService(service string, clusters []string) {
 	l := a.openCluster(append(clusters, service)...)
 	l.clusters = clusters
+	l.inMesh = true
 	if len(clusters) != 1 {
 		l.subject = service
 		l.target = fmt.Sprintf("service %q", service)

@@ -189,10 +189,15 @@ func (a *accounts) addListeners() {
 	for _, name := range names {
 		own := a.scope(ofListener, name)
 		l := a.openListener(name, entrances[name].listener, "connection")
+		l.expired = a.expiredCertificate(name)
 		for _, r := range reasons {
-			if c := map[admindump.ScopeKind]counts{ofListener: own, ofFilter: filters[name]}[r.scope]; r.status == 0 {
+			c := map[admindump.ScopeKind]counts{ofListener: own, ofFilter: filters[name]}[r.scope]
+			if r.status == 0 && (r != clientHandshake || l.expired == nil) {
 				l.record(r, c.of(r.stats...), a.evidence(c, r.stats...)...)
 			}
+		}
+		if l.expired != nil {
+			a.recordExpired(l, own)
 		}
 		// A refused connection costs a client one request, and one that is accepted may carry many.
 		l.total = max(own.of(connectionCount), own.of(answered)+l.failed())

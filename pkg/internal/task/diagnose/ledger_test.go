@@ -76,7 +76,7 @@ func TestMixedFailuresOfListeners(t *testing.T) {
 			among(30, good.plus(count("in: d_rq_5xx=1 rs_too_large=1"))).plus(notFound.times(30)), "requests_fail local-reply in | 30 of 130"),
 		r.observed("refusals with a 4xx explain no 5xx", none,
 			among(10, denied).plus(local5xx.times(35), count("in: fault.aborts_injected=15")),
-			"requests_fail dropped in | 15 of 135", "requests_fail access-denied in | 10 of 135", "requests_fail unexplained in | 20 of 135"),
+			"requests_fail dropped in | 15 of 135", "requests_fail unexplained in | 20 of 135", "warning access-denied in | 10 of 135"),
 		r.observed("half of the tokens had no keys", none, tokens(15), "requests_fail access-denied in | could not fetch the keys"),
 		r.observed("fewer had none", none, tokens(14), "requests_fail access-denied in | not accepted"),
 		r.observed("a cluster's failure is claimed once", none, among(30, erring).plus(fromOut.times(20)),
@@ -107,8 +107,8 @@ func TestIncompletePages(t *testing.T) {
 			hiding(totals...),
 		r.observed("no statuses, and errors that were retried", none, among(10, erring).plus(retriedError.times(4)), byHost+"10 of").
 			hiding(totals...),
-		r.observed("no totals of the listener", none, among(10, erring).plus(denied.times(20)),
-			"requests_fail access-denied in | 20 of 120", byHost+"10 of 100").hiding("downstream_rq_total", "downstream_rq_completed"),
+		r.observed("no totals of the listener", none, among(10, erring).plus(denied.times(40)),
+			"requests_fail access-denied in | 40 of 140", byHost+"10 of 100").hiding("downstream_rq_total", "downstream_rq_completed"),
 		r.observed("no totals of the hosts", none, among(10, refused).plus(erring.times(20)),
 			byHost+"20 of 120 | answered", byHost+"10 of 120 | no connection").hiding("cluster.", "http.", "rq_total"),
 

@@ -63,6 +63,9 @@ func evidenceOf(file string, e *envoylog.Event) Evidence {
 	if e.Count > 1 {
 		value = fmt.Sprintf("the last of %d such messages%s", e.Count, during(e.Period))
 	}
+	if e.Source != "" {
+		value = strings.TrimSpace("in " + e.Source + " " + value)
+	}
 	return Evidence{File: file, Line: e.Last.Line, Value: value}
 }
 
@@ -91,11 +94,11 @@ func (d *diagnosis) addEvents(f *workspace.File, state []*Cause) {
 func joinRejections(events []*envoylog.Event) (repeated, unusable map[*envoylog.Event]bool) {
 	repeated = map[*envoylog.Event]bool{}
 	unusable = map[*envoylog.Event]bool{}
-	latest := map[string]*envoylog.Event{} // by type
+	latest := map[string]*envoylog.Event{} // by source and type
 	for _, e := range events {
-		switch rejection := latest[e.Type]; {
+		switch rejection := latest[e.Source+e.Type]; {
 		case e.Kind == envoylog.Rejected && e.GRPC:
-			latest[e.Type] = e
+			latest[e.Source+e.Type] = e
 		case e.Kind == envoylog.Unusable && e.Detail != "" && rejection != nil && strings.Contains(rejection.Detail, e.Detail):
 			repeated[e] = true
 			unusable[rejection] = e.Recovered.Line == 0 && rejection.Recovered.Line == 0
@@ -173,7 +176,7 @@ func (d *diagnosis) addEvent(c Cause, e *envoylog.Event, state []*Cause) {
 		c.Evidence = append(c.Evidence, Evidence{File: c.Evidence[0].File, Line: e.Recovered.Line, Value: "it was over" + at(e.Recovered)})
 	case d.addToState(&c, state):
 		return
-	case d.contradicted(&c, state):
+	case e.Source == "" && d.contradicted(&c, state): // the pages may be those of another pod
 		c.Effect = Warning
 		c.Message += "; its admin pages no longer show that"
 	case e.Old && (e.Kind == envoylog.Closed || e.Kind == envoylog.Crashed): // a client logs each failed attempt to connect

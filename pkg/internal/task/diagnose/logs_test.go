@@ -70,7 +70,7 @@ func TestAccessLogFailures(t *testing.T) {
 			name: "an outage that is over", files: logOf(logged(0, 40, "503 UF"), logged(1, 30, ok)),
 			causes: []string{warns + " | 40 of 70 | none of the last 30"},
 		},
-		{name: "too few since", files: logOf(logged(0, 2, "503 UF"), logged(1, 5, ok)), causes: []string{fails + " | !none"}},
+		{name: "too few since", files: logOf(logged(0, 3, "503 UF"), logged(1, 5, ok)), causes: []string{fails + " | !none"}},
 		{
 			name: "an hour earlier", files: logOf(logged(0, 1, "503 UF"), logged(3600, 1, ok)),
 			causes: []string{warns + " | none of the last 1"},

@@ -3,24 +3,31 @@ package diagnose
 import (
 	"context"
 	"maps"
+	"math"
 	"slices"
 	"time"
 
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 )
 
 // Observer reads the counters of running Envoys.
 type Observer struct {
 	Window time.Duration // between two readings; with 0 there is only one
-	// Extend lets the window grow to a few times its length while it has few requests, or some that get no response.
+	// Extend lets the window grow to several times its length while its requests settle nothing.
 	Extend  bool
 	Timeout time.Duration // of one reading
+	// Progress, unless it is nil, is told which part of the longest window has passed whenever the window is extended.
+	Progress func(done float64)
 }
 
 const (
-	maxWindows = 4
+	// The window grows to thinWindows times its length for lack of requests, and to maxWindows times for a cluster that has failed.
+	thinWindows = 4
+	maxWindows  = 10
 	// enoughRequests is the number of which one is failingPercent.
 	enoughRequests = 100 / failingPercent
 )
@@ -40,7 +47,10 @@ func (o Observer) Observe(ctx context.Context, clients map[string]*source.Client
 	pending := slices.Sorted(maps.Keys(clients))
 	for round := 0; len(pending) > 0; round++ {
 		parallel.For(len(pending), source.MaxConnections, func(i int) { o.advance(ctx, clients[pending[i]], all[pending[i]], round) })
-		pending = slices.DeleteFunc(pending, func(name string) bool { return !o.continues(all[name], round) })
+		pending = slices.DeleteFunc(pending, func(name string) bool { return !o.continues(all[name], clients[name].State(), round) })
+		if len(pending) > 0 && round > 0 && o.Progress != nil {
+			o.Progress(float64(round) / maxWindows)
+		}
 	}
 	return all
 }
@@ -71,28 +81,57 @@ func (o Observer) advance(ctx context.Context, c *source.Client, x *Observation,
 	}
 }
 
-func (o Observer) continues(x *Observation, round int) bool {
+func (o Observer) continues(x *Observation, state *admindump.State, round int) bool {
 	switch {
 	case x.err != nil || o.Window == 0:
 		return false
 	case round == 0:
 		return true
-	case !o.Extend || round == maxWindows:
+	case !o.Extend:
 		return false
 	}
-	p := &period{kind: window, from: x.first, to: x.last}
-	var finished int64
-	for cluster := range p.to.hosts {
-		hosts := p.hostsOf(cluster)
-		if p.held(hosts, p.scope(ofCluster, p.to.stats.ScopeName(ofCluster, cluster))) > 0 {
-			return true
-		}
-		if !p.isProbeTarget(cluster) {
-			finished += sumOf(hosts, hostCounts.ended)
+	passed := max(round, int(x.last.taken.Sub(x.first.taken)/o.Window)) // reading a large proxy may take longer than a window
+	unconfigured := &proxy{File: &workspace.File{File: &eds.File{}}, State: *state, wiring: newWiring()}
+	present, _ := accountsOf(unconfigured, &period{kind: window, from: x.first, to: x.last})
+	return passed < present.windowsNeeded()
+}
+
+// windowsNeeded returns for how many windows in all a proxy should be observed, given what the present one shows.
+func (a *accounts) windowsNeeded() int {
+	serving := slices.DeleteFunc(slices.Concat(a.clusters, a.listeners), func(l *ledger) bool { return l.limit == Warning })
+	finished := a.front().of(answered)
+	finished = max(finished, sumOf(serving, func(l *ledger) int64 { return sumOf(l.hosts, hostCounts.ended) }))
+	needed := 1
+	if finished > 0 && finished < enoughRequests {
+		needed = thinWindows
+	}
+	for _, l := range serving {
+		switch {
+		case l.weight == outage:
+		case l.kind == "" && every(slices.Concat(l.entries, l.earlier.entries), func(e *entry) bool { return e.of != nil }): // clusters decide
+		case l.stats.shows(healthyHosts) && l.stats.now(totalHosts) == 0 && l.earlier.stats.now(noneHealthy) > 0: // it cannot work
+		case a.mayBeDown(l), l.total == 0 && finished == 0 && l.earlier.faults().failed > 0:
+			return maxWindows
+		case l.weight == inconclusive, a.held(l.hosts, l.stats) > 0:
+			needed = thinWindows
 		}
 	}
-	finished = max(finished, p.front().of(answered))
-	return finished > 0 && finished < enoughRequests
+	return needed
+}
+
+// mayBeDown reports whether a cluster or one of its hosts has mostly failed, and the window has too few requests to tell
+// whether it still does.
+func (a *accounts) mayBeDown(l *ledger) bool {
+	now, earlier := sample{l.failed(), l.total}, sample{l.earlier.failed(), l.earlier.total}
+	recovered := now.failed == 0 && math.Pow(1-earlier.rate(), float64(now.total)) < falseAlarmRate
+	if l.total < enoughRequests && (now.mostlyFailed() || (earlier.mostlyFailed() || l.earlier.weight == outage) && !recovered) {
+		return true
+	}
+	return l.total < max(enoughRequests, int64(several*len(l.hosts))) && slices.ContainsFunc(l.hosts, func(h hostCounts) bool {
+		failed := h.now(hostErrorCount) >= max(several, h.now(hostSuccesses))
+		gone := h.now(hostRefusals) >= several && h.now(hostConnected) == 0 && h.now(hostSuccesses) > 0
+		return h.inService && h.of(hostSuccesses) == 0 && (failed || gone)
+	})
 }
 
 // held returns the requests that the hosts of a cluster have left without a response for the whole period.

@@ -3,10 +3,8 @@ package diagnose
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
-	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -17,7 +15,10 @@ import (
 )
 
 // nothingFound returns the error for an input in which nothing was checked.
-func (d *diagnosis) nothingFound() error {
+func (d *diagnosis) nothingFound(unreadLogs []string) error {
+	if len(unreadLogs) > 0 {
+		return hint.With(errors.New("why: the input has only logs, which are read only if they are named"), "run '"+readLogs(unreadLogs)+"'")
+	}
 	notes := d.inv.Mesh.Unevaluated.Notes("edsctl why PATH...").Format(d.Advice)
 	if len(notes) == 0 {
 		return ErrNothingFound
@@ -60,11 +61,15 @@ func (w *walk) pointToIdleHosts() {
 func idleHosts(r *eds.Resource) (idle []string) {
 	var requests uint64
 	for _, h := range r.Hosts {
-		used := slices.IndexFunc(h.GetStats(), func(m *adminv3.SimpleMetric) bool { return m.GetName() == "rq_total" })
-		if used < 0 {
+		counted := map[string]uint64{}
+		for _, stat := range h.GetStats() {
+			counted[stat.GetName()] = stat.GetValue()
+		}
+		n, shown := counted[hostRequests]
+		if !shown {
 			continue
 		}
-		n := h.GetStats()[used].GetValue()
+		n += counted[hostRefusals] + counted[hostPending] // rq_total lacks the requests that got no connection
 		requests += n
 		address := simulate.EnvoyAddress(h.GetAddress())
 		if n == 0 && hoststatus.EffectiveHealth(h) <= corev3.HealthStatus_HEALTHY && strings.Contains(address, ":") {

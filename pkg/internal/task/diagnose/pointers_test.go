@@ -17,6 +17,10 @@ func TestPointers(t *testing.T) {
 	const rule = "{apiVersion: networking.istio.io/v1, kind: DestinationRule, metadata: {name: a}, spec: {host: a}}"
 	runScenarios(t, []scenario{
 		{name: "idle host", files: counted(10, "healthy"), gaps: hostsPageGaps, notes: []string{"--endpoint address=192.0.2.2:80"}},
+		{
+			name: "a host that refuses", gaps: hostsPageGaps, notes: []string{"!--endpoint"}, causes: []string{"requests_fail host-failing web"},
+			files: files{"clusters.txt": good.plus(refused).times(10).plus(count("2: rq_total=0")).saved(nil)["clusters.txt"]},
+		},
 		{name: "few requests", files: counted(9, "healthy"), gaps: hostsPageGaps, notes: []string{"!--endpoint"}},
 		{
 			name: "unhealthy host", files: counted(10, "/failed_active_hc"), gaps: hostsPageGaps, notes: []string{"!--endpoint"},

@@ -37,19 +37,18 @@ type reason struct {
 func (r *reason) about(hosts string) string { return strings.Replace(r.text, "HOST", hosts, 1) }
 
 const (
-	fixHostConnection = "check the address, port and TLS settings, and that the host is listening; " +
-		"health_checks or outlier_detection would take it out of service"
-	fixByHostLog  = "read the host's own log"
-	fixHostErrors = fixByHostLog + ", and check that it expects the cluster's protocol and TLS settings"
-	fixOverflow   = "raise circuit_breakers; in Istio, the connectionPool of the DestinationRule"
-	fixSilentHost = "find out what the host waits for; a route timeout and outlier_detection would limit the harm"
-	fixRateLimit  = "raise the limit, or have the clients send less"
-	fixOverload   = "give the proxy more resources, or raise the thresholds of overload_manager"
-	fixRefusal    = "change the request, or the filter or limit that the evidence names"
-	fixByDetails  = "%RESPONSE_CODE_DETAILS% in the log format says which it was"
-	fixByLog      = "pass an access log too, whose response flags and %RESPONSE_CODE_DETAILS% say why"
-	fixHandshake  = "check that both sides expect TLS, and their certificates and server name"
-	fixRBAC       = "allow them in its policies; in Istio, in an AuthorizationPolicy"
+	fixHostConnection = "check the address, port and TLS settings, and that the host is listening"
+	fixByHostLog      = "read the host's own log"
+	fixHostErrors     = fixByHostLog + ", and check that it expects the cluster's protocol and TLS settings"
+	fixOverflow       = "raise circuit_breakers; in Istio, the connectionPool of the DestinationRule"
+	fixSilentHost     = "find out what the host waits for"
+	fixRateLimit      = "raise the limit, or have the clients send less"
+	fixOverload       = "give the proxy more resources, or raise the thresholds of overload_manager"
+	fixRefusal        = "change the request, or the filter or limit that the evidence names"
+	fixByDetails      = "%RESPONSE_CODE_DETAILS% in the log format says which it was"
+	fixByLog          = "pass an access log too, whose response flags and %RESPONSE_CODE_DETAILS% say why"
+	fixHandshake      = "check that both sides expect TLS, and their certificates and server name"
+	fixRBAC           = "allow them in its policies; in Istio, in an AuthorizationPolicy"
 )
 
 // The texts that several reasons share.
@@ -94,7 +93,7 @@ var (
 	}
 	hostReset = &reason{
 		scope: ofCluster, flags: "UC UR", status: 503, interrupts: true, explained: inPanic,
-		stats: []string{"upstream_cx_destroy_remote_with_active_rq", "upstream_rq_rx_reset"},
+		stats: []string{closedByHost, "upstream_rq_rx_reset"},
 		code:  hostFailing, text: "HOST closed the connection or reset the stream",
 		fix:   "check that the host expects this protocol and TLS, and keeps idle connections longer than the cluster's idle_timeout",
 		blame: hostCounts.errors, hostStat: hostErrorCount,
@@ -143,6 +142,10 @@ var (
 		fix: "give the route a cluster in place of its direct_response; " +
 			"Envoy Gateway writes one for a rule without ready endpoints or with an invalid reference or policy",
 		details: "direct_response",
+	}
+	queuedTooLong = &reason{
+		code: overflow, text: "they waited in the queue behind max_connections until their time was up, and never reached a host",
+		fix: fixConnectionLimit + "; or find out why the hosts take so long to free a connection",
 	}
 	responseCut = &reason{
 		explained: inPanic, code: hostFailing, text: "the response of HOST began, but did not end within the timeout",

@@ -64,6 +64,7 @@ type Measurement struct {
 
 	ledger *ledger
 	period *period
+	tooFew bool // they may be chance
 	joined bool // the cause was known without the counters
 }
 
@@ -200,9 +201,9 @@ const (
 	hostFailing Code = "host-failing"
 	// The same, but only as a warning.
 	hostErrors Code = "host-errors"
-	// A circuit breaker refuses requests.
+	// A circuit breaker refuses requests, or they time out in its queue.
 	overflow Code = "overflow"
-	// Requests wait for a response that does not come.
+	// Requests or connections wait for a response that does not come.
 	noResponse Code = "no-response"
 	// A rate limit refuses requests.
 	rateLimited Code = "rate-limited"
@@ -210,6 +211,8 @@ const (
 	accessDenied Code = "access-denied"
 	// The overload manager or a limit on connections refuses requests.
 	overloaded Code = "overloaded"
+	// The certificate of a listener has expired.
+	certificateExpired Code = "certificate-expired"
 	// Requests fail, and no statistic says why.
 	unexplained Code = "unexplained"
 	// No host matches the selector.

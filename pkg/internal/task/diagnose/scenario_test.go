@@ -28,6 +28,8 @@ type scenario struct {
 	files files
 	// before has the "stats.txt" and "clusters.txt" of two seconds earlier, if the proxy was read twice.
 	before files
+	// observed replaces that, and is of the proxy whose only page is "stats.txt".
+	observed *diagnose.Observation
 
 	route, listener, cluster, endpoint string
 	clients                            []diag.Client // Envoy by default
@@ -56,6 +58,9 @@ func (s *scenario) ask(t *testing.T) (*diagnose.Report, error) {
 		observation, err := diagnose.ObservationOf(s.before, s.files)
 		must(t, err)
 		q.Observed = map[string]*diagnose.Observation{"config_dump.json": observation}
+	}
+	if s.observed != nil {
+		q.Observed = map[string]*diagnose.Observation{"stats.txt": s.observed}
 	}
 	if s.route != "" {
 		request, err := route.ParseRequest(s.route)

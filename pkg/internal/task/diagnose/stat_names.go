@@ -9,45 +9,63 @@ import (
 
 // The statistics from which totals are derived. Those of clusters come first.
 const (
-	completed       = "upstream_rq_completed" // requests with a final status, which may be Envoy's own
-	externalCount   = "external." + completed // never those of a mirror or a filter
-	serverErrors    = "upstream_rq_5xx"
-	attempts        = "upstream_rq_total" // those that got a connection
-	activeAttempts  = "upstream_rq_active"
-	cancelled       = "upstream_rq_cancelled"
-	retries         = "upstream_rq_retry"
-	retrySuccesses  = "upstream_rq_retry_success"
-	retriesRefused  = "upstream_rq_retry_overflow"
-	noneHealthy     = "upstream_cx_none_healthy"
-	unconnectable   = "upstream_rq_pending_failure_eject"
-	tcpUnconnected  = "upstream_cx_connect_attempts_exceeded"
-	tcpOverflow     = "upstream_cx_overflow" // with HTTP, the request only waits
-	http1Count      = "upstream_cx_http1_total"
-	http2Count      = "upstream_cx_http2_total"
-	http3Count      = "upstream_cx_http3_total"
-	chosenInPanic   = "lb_healthy_panic"
-	activeSubsets   = "lb_subsets_active"
-	totalHosts      = "membership_total"
-	healthyHosts    = "membership_healthy"
-	checksFailed    = "health_check.failure"
-	checksUnheard   = "health_check.network_failure"
-	overLimit       = "ratelimit.over_limit"
-	limitErrors     = "ratelimit.error"
-	durationReached = "upstream_rq_max_duration_reached"
-	authzDenied     = "ext_authz.denied"
-	received        = "downstream_rq_total"
-	answered        = "downstream_rq_completed" // counted when the response begins
-	open            = "downstream_rq_active"
-	answered4xx     = "downstream_rq_4xx"
-	answered5xx     = "downstream_rq_5xx"
-	resetByClient   = "downstream_rq_rx_reset"
-	resetByProxy    = "downstream_rq_tx_reset"
-	limitConsulted  = "http_local_rate_limit.enabled"
-	connectionCount = "downstream_cx_total"
+	completed          = "upstream_rq_completed" // requests with a final status, which may be Envoy's own
+	externalCount      = "external." + completed // never those of a mirror or a filter
+	serverErrors       = "upstream_rq_5xx"
+	attempts           = "upstream_rq_total" // those that got a connection
+	activeAttempts     = "upstream_rq_active"
+	cancelled          = "upstream_rq_cancelled"
+	retries            = "upstream_rq_retry"
+	retrySuccesses     = "upstream_rq_retry_success"
+	retriesRefused     = "upstream_rq_retry_overflow"
+	noneHealthy        = "upstream_cx_none_healthy"
+	unconnectable      = "upstream_rq_pending_failure_eject"
+	tcpUnconnected     = "upstream_cx_connect_attempts_exceeded"
+	connectionOverflow = "upstream_cx_overflow" // with HTTP, the request only waits
+	http1Count         = "upstream_cx_http1_total"
+	http2Count         = "upstream_cx_http2_total"
+	http3Count         = "upstream_cx_http3_total"
+	chosenInPanic      = "lb_healthy_panic"
+	activeSubsets      = "lb_subsets_active"
+	totalHosts         = "membership_total"
+	healthyHosts       = "membership_healthy"
+	checksFailed       = "health_check.failure"
+	checksUnheard      = "health_check.network_failure"
+	overLimit          = "ratelimit.over_limit"
+	limitErrors        = "ratelimit.error"
+	durationReached    = "upstream_rq_max_duration_reached"
+	authzDenied        = "ext_authz.denied"
+	received           = "downstream_rq_total"
+	answered           = "downstream_rq_completed" // counted when the response begins
+	open               = "downstream_rq_active"
+	answered4xx        = "downstream_rq_4xx"
+	answered5xx        = "downstream_rq_5xx"
+	resetByClient      = "downstream_rq_rx_reset"
+	resetByProxy       = "downstream_rq_tx_reset"
+	limitConsulted     = "http_local_rate_limit.enabled"
+	connectionCount    = "downstream_cx_total"
+)
+
+// The statistics that show what lies behind a failure.
+const (
+	pendingOverflow   = "upstream_rq_pending_overflow"
+	activeOverflow    = "upstream_rq_active_overflow"
+	ejectionsActive   = "outlier_detection.ejections_active"
+	ejectionsDetected = "outlier_detection.ejections_detected_consecutive_5xx"
+	ejectionsEnforced = "outlier_detection.ejections_enforced_total"
+	ejectionsRefused  = "outlier_detection.ejections_overflow"
+	checksBegun       = "health_check.attempt"
+	bytesSent         = "upstream_cx_tx_bytes_total"
+	bytesReceived     = "upstream_cx_rx_bytes_total"
+	closedByHost      = "upstream_cx_destroy_remote_with_active_rq" // for a TCP proxy: a reset, or the host closed after the client
+	closedLast        = "upstream_cx_destroy_local_with_active_rq"  // for a TCP proxy: the client closed after the host
+	handshakes        = "ssl.handshake"
+	uptime            = "server.uptime"
+	daysUntilExpiry   = "server.days_until_first_cert_expiring"
 )
 
 var (
-	overflows = []string{"upstream_rq_pending_overflow", "upstream_rq_active_overflow"}
+	overflows = []string{pendingOverflow, activeOverflow}
 	// outcomes count what became of each try of a request. Each ends in a status or a retry, unless it is open or was given up.
 	outcomes = append([]string{
 		attempts, unconnectable, cancelled, overLimit, authzDenied, noneHealthy, admindump.MaintenanceRefused,
@@ -66,9 +84,10 @@ const (
 var trafficStats = sync.OnceValue(func() []string {
 	names := []string{
 		completed, externalCount, serverErrors, attempts, activeAttempts, cancelled, retries, retrySuccesses, retriesRefused,
-		tcpUnconnected, tcpOverflow, http1Count, http2Count, http3Count, chosenInPanic, activeSubsets, totalHosts, healthyHosts,
+		tcpUnconnected, connectionOverflow, http1Count, http2Count, http3Count, chosenInPanic, activeSubsets, totalHosts, healthyHosts,
 		checksFailed, checksUnheard, received, answered, open, answered4xx, answered5xx, resetByClient, resetByProxy, connectionCount,
-		limitConsulted,
+		limitConsulted, ejectionsActive, ejectionsDetected, ejectionsEnforced, ejectionsRefused, checksBegun, bytesSent, bytesReceived,
+		closedLast, handshakes, uptime, daysUntilExpiry,
 		"http_local_rate_limit.rate_limited", // so that it is not taken for the counter of the network filter
 	}
 	for _, name := range statusCounters {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 )
 
@@ -41,6 +42,13 @@ func (d *diagnosis) addTraffic() (err error) {
 			p.addChains(configured.Chains())
 		}
 	}
+	assignments := map[string]map[string]*workspace.Assignment{}
+	for i, a := range d.inv.Assignments {
+		if assignments[a.File] == nil {
+			assignments[a.File] = map[string]*workspace.Assignment{}
+		}
+		assignments[a.File][clusterName(a.Resource)] = &d.inv.Assignments[i]
+	}
 	for _, f := range d.inv.Files {
 		p := d.proxies[f.Name]
 		if p == nil {
@@ -50,11 +58,12 @@ func (d *diagnosis) addTraffic() (err error) {
 			err = errors.Join(err, fmt.Errorf("%s: reading its counters: %w", p.Name, x.err))
 		}
 		d.addClusterStats(p)
-		present := &auditor{diagnosis: d, accounts: newAccounts(p, p.period)}
+		now, before := accountsOf(p, p.period)
+		present := &auditor{diagnosis: d, accounts: now, assignments: assignments[p.Name]}
 		present.audit()
 		present.summarize()
-		if p.period.kind == window {
-			past := &auditor{diagnosis: d, accounts: newAccounts(p, &period{kind: history, to: p.period.from}), present: present.accounts}
+		if before != nil {
+			past := &auditor{diagnosis: d, accounts: before, present: now}
 			past.audit()
 		}
 	}
@@ -65,7 +74,8 @@ func (d *diagnosis) addTraffic() (err error) {
 type auditor struct {
 	*diagnosis
 	*accounts
-	present *accounts // if the period is history
+	present     *accounts                        // if the period is history
+	assignments map[string]*workspace.Assignment // of the proxy, by cluster
 }
 
 func (a *auditor) audit() {
@@ -82,10 +92,12 @@ func (a *auditor) audit() {
 		a.addHidden(l)
 		a.addHeld(l)
 		a.addCancelled(l)
+		a.addSilentHosts(l)
 	}
 	for _, l := range a.listeners {
 		if a.asksAboutListener(l) {
 			a.addEntries(l)
+			a.addExpired(l)
 		}
 	}
 }
@@ -132,7 +144,7 @@ func (a *auditor) addEntries(l *ledger) {
 		return
 	}
 	for _, e := range l.entries {
-		effect := l.judge(e)
+		effect := e.weight.effect()
 		switch {
 		case e.of != nil:
 			if e.of.cause != nil {
@@ -158,7 +170,7 @@ func (a *auditor) addEntries(l *ledger) {
 
 // matters reports whether the failures of a ledger are worth a cause. A few are not if they are past or reach no client.
 func (a *auditor) matters(l *ledger) bool {
-	many := l.effectOf(l.failed()) == Failing
+	many := l.weight == outage
 	switch {
 	case l.failed() == 0:
 		return false
@@ -194,21 +206,20 @@ func (a *auditor) isOver(l *ledger, e *entry) bool {
 	blamed := l.blamed(e.blame)
 	return len(blamed) > 0 && every(blamed, func(h hostCounts) bool {
 		connected := e.hostStat == hostRefusals && h.now(hostActive) > 0
-		return connected || a.proxy.isOutOfService(h) && l.stats.now(chosenInPanic) == 0
+		return connected || !h.inService && l.stats.now(chosenInPanic) == 0
 	})
 }
 
 // stillFails returns what gauges say about a failure that is too recent to weigh in the totals of a lifetime.
 func (a *auditor) stillFails(l *ledger, e *entry) Effect {
 	unreachable := func(h hostCounts) bool {
-		return h.now(hostConnected) == 0 && 2*h.of(hostRefusals) > h.of(hostConnections)
+		connections := sample{h.of(hostRefusals), h.of(hostConnections)}
+		return h.inService && h.now(hostConnected) == 0 && connections.mostlyFailed() && a.rule.convinces(connections)
 	}
 	switch {
 	case e.reason == noHealthyHost && l.stats.shows(healthyHosts) && l.stats.now(healthyHosts) == 0 && !a.proxy.findsHostsLate(l.subject):
 		return Failing
-	case e.hostStat == hostRefusals && slices.ContainsFunc(l.blamed(e.blame), func(h hostCounts) bool {
-		return unreachable(h) && !a.proxy.isOutOfService(h)
-	}):
+	case e.hostStat == hostRefusals && slices.ContainsFunc(l.blamed(e.blame), unreachable):
 		return Possible
 	}
 	return Warning
@@ -226,9 +237,12 @@ func (a *auditor) summarize() {
 	serving := slices.DeleteFunc(slices.Clone(a.clusters), func(l *ledger) bool {
 		return l.limit == Warning || a.narrowed() && !a.examined[l.subject]
 	})
-	total := func(l *ledger) int64 { return l.total }
-	requests := sumOf(serving, total)
-	failed := sumOf(serving, (*ledger).failed)
+	ended := map[string]int64{}
+	for _, l := range serving {
+		ended[l.unit] += l.total
+	}
+	requests, connections := ended["request"], ended["connection"]
+	failed := sumOf(serving, (*ledger).failed) + sumOf(serving, (*ledger).closedSilently)
 	if !a.narrowed() && !a.proxy.narrowed {
 		requests = max(requests, a.front().of(answered))
 		failed += sumOf(a.listeners, (*ledger).failed)
@@ -241,8 +255,15 @@ func (a *auditor) summarize() {
 		which = " to these clusters"
 	}
 	blind := !a.showsManagers() && len(a.to.stats[admindump.MeshScope]) == 0
+	if a.kind != window || failed > 0 {
+		return
+	}
+	if connections > 0 {
+		a.note(fmt.Sprintf("%s passed %s%s to a host %s; its counters do not show whether each was answered",
+			who, escape.Count(int(connections), "connection"), which, a.period))
+	}
 	switch {
-	case a.kind != window || failed > 0:
+	case requests == 0 && connections > 0:
 	case requests == 0:
 		what := fmt.Sprintf("what clients receive, because %s finished no request%s %s", who, which, a.period)
 		a.idle = append(a.idle, Gap{what, observeLonger})
@@ -271,6 +292,9 @@ func (d *diagnosis) leadWithMeasurements() {
 		}
 		c.Message = fmt.Sprintf("%d of %s to %s failed %s%s%s",
 			m.Failed, escape.Count(int(m.Total), m.ledger.unit), m.ledger.target, m.period, link, c.Message)
+		if m.tooFew && c.Effect == Warning && !m.joined {
+			c.Message += tooFewRequests
+		}
 	}
 	if slices.ContainsFunc(d.Causes, func(c *Cause) bool { return c.counted }) {
 		d.Notes = slices.Insert(d.Notes, 0, "counters are totals since the host was added or the proxy started, so a failure that they "+

@@ -29,12 +29,12 @@ func nameHosts(hosts []hostCounts) string {
 	return cmp.Or(phrase.List(addresses, phrase.Few), "a host")
 }
 
-func (a *auditor) hostEvidence(hosts []hostCounts, stats ...string) []Evidence {
+func (a *accounts) hostEvidence(hosts []hostCounts, stats ...string) []Evidence {
 	var out []Evidence
 	for _, h := range hosts[:min(len(hosts), maxEvidence)] {
 		for _, stat := range stats {
 			value := a.rise(h.of(stat))
-			if stat == hostActive || stat == hostPending {
+			if stat == hostActive || stat == hostPending || stat == hostConnected {
 				value = fmt.Sprint(h.now(stat))
 			}
 			if strings.TrimPrefix(value, "+") != "0" {
@@ -65,6 +65,13 @@ func (a *auditor) addEntry(l *ledger, e *entry, effect Effect) {
 	}
 	e.cause = c
 	c.absorb(&Cause{Effect: effect, Evidence: evidence})
+	switch {
+	case joined:
+	case e.waitsForResponse() && a.queuesRequests(l):
+		a.mentionQueue(c, l)
+	case e.weight == outage || e == l.largest():
+		a.lookPastHosts(c, l, e.reason, blamed)
+	}
 	if e.reason == noHealthyHost && !joined && l.stats.shows(healthyHosts) {
 		stat := l.stats[0].to[healthyHosts]
 		c.Evidence = append(c.Evidence, Evidence{File: a.proxy.fileOf("/stats"), Name: stat.Name, Value: stat.Value})
@@ -73,6 +80,7 @@ func (a *auditor) addEntry(l *ledger, e *entry, effect Effect) {
 	switch {
 	case c.Measured == nil:
 		c.Measured = &Measurement{Failed: e.n, Total: l.total, Seconds: a.seconds(), ledger: l, period: a.period, joined: joined}
+		c.Measured.tooFew = e.weight == inconclusive && l.weight != outage
 	case c.Measured.ledger == l:
 		c.Measured.Failed += e.n
 	}
@@ -86,9 +94,11 @@ func (a *auditor) explanation(l *ledger, e *entry) *Cause {
 			found = append(found, c)
 		}
 	}
-	for _, c := range a.Causes {
-		if l.kind == "" && c.proxy == a.proxy.Name && a.explainsListener(c, e) {
-			found = append(found, c)
+	if l.kind == "" && (e.explained != nil || e.reason == authzFailed) {
+		for _, c := range a.Causes {
+			if c.proxy == a.proxy.Name && a.explainsListener(c, e) {
+				found = append(found, c)
+			}
 		}
 	}
 	if len(found) != 1 {
@@ -124,6 +134,8 @@ func (a *auditor) newCause(l *ledger, e *entry, effect Effect, hosts string) *Ca
 	case e.reason == noHealthyHost && a.proxy.findsHostsLate(l.subject):
 		c.Message = "they had no original destination, from which the cluster takes its host"
 		c.Fix = "redirect the connections to a listener with the original_dst listener filter, or set use_http_header in the cluster"
+	case e.reason == breakerOpen:
+		c.Fix = fixForBreaker(l)
 	case e.reason == timedOut && l.stats.shows(completed) && l.stats.of(serverErrors) == 0:
 		c.Message = responseCut.about(hosts)
 		c.Fix = responseCut.fix
@@ -133,7 +145,7 @@ func (a *auditor) newCause(l *ledger, e *entry, effect Effect, hosts string) *Ca
 	}
 	switch {
 	case effect != Possible:
-	case l.judge(e) == Warning:
+	case e.weight != outage:
 		c.Message += "; most attempts to connect have failed and none is open, so it may have just gone down"
 		c.gap = Gap{"whether requests fail now", askProxy}
 	case l.partial && a.proxy.retried[l.subject]:
@@ -159,19 +171,25 @@ func (a *auditor) addHidden(l *ledger) {
 	if len(blamed) == 0 && len(reported) > 0 {
 		return
 	}
-	a.add(Cause{
+	c := Cause{
 		Code: hostErrors, Effect: Warning, Subject: l.subject, kind: l.kind, stage: atResponse, proxy: a.proxy.Name,
 		counted: a.kind == lifetime,
 		Message: fmt.Sprintf("%s to %s failed on %s %s, and succeeded on a retry",
 			escape.Count(int(l.hidden), l.unit), l.target, nameHosts(blamed), a.period),
 		Evidence: slices.Concat(a.hostEvidence(blamed, hostRefusals, hostErrorCount), a.evidence(l.stats, retrySuccesses)),
-		Fix:      "repair or remove the host; health_checks or outlier_detection would take it out of service",
-	})
+		Fix:      "repair or remove the host",
+	}
+	r := hostAnswered
+	if sumOf(blamed, hostCounts.unconnected) > sumOf(blamed, hostCounts.errors) {
+		r = connectFailed
+	}
+	a.lookPastHosts(&c, l, r, blamed)
+	a.add(c)
 }
 
 // addCancelled warns if clients give up many requests although the hosts respond.
 func (a *auditor) addCancelled(l *ledger) {
-	if a.kind == history || l.limit == Warning || !(cancellations{l.cancelled.n, l.total}).areMany() {
+	if a.kind == history || l.limit == Warning || !(sample{l.cancelled.n, l.total}).reaches(failingPercent) {
 		return
 	}
 	a.add(Cause{
@@ -185,19 +203,23 @@ func (a *auditor) addCancelled(l *ledger) {
 
 // addHeld adds the requests that wait for a host which responds to none. They have not failed yet, and a long poll looks the same.
 func (a *auditor) addHeld(l *ledger) {
-	if a.kind != window || l.unit != "request" || l.effectOf(l.failed()) == Failing {
+	if a.kind != window || l.unit != "request" || l.weight == outage {
 		return
 	}
 	n := a.held(l.hosts, l.stats)
-	if l.limit == Warning || effectOfFailures(uint64(n), uint64(n+l.total)) != Failing {
+	if l.limit == Warning || !(sample{n, n + l.total}).reaches(failingPercent) {
 		return
 	}
 	blamed := l.blamed(hostCounts.held)
-	a.add(Cause{
+	c := Cause{
 		Code: noResponse, Effect: Possible, Subject: l.subject, kind: l.kind, stage: atResponse, proxy: a.proxy.Name,
 		Message: fmt.Sprintf("%s finished no request %s, and %d to %s still wait for a response",
 			nameHosts(blamed), a.period, n, l.target),
 		Evidence: a.hostEvidence(blamed, hostActive, hostPending), Fix: fixSilentHost,
 		gap: Gap{"whether the requests that wait will get a response", observeLonger},
-	})
+	}
+	if a.queuesRequests(l) {
+		a.mentionQueue(&c, l)
+	}
+	a.add(c)
 }

@@ -88,6 +88,9 @@ var (
 	denied           = local4xx.plus(count("in: rbac.denied=1"))
 )
 
+// sometimes is for a second host that fails only some requests: 40 of the good ones go to it.
+var sometimes = goodAtSecond.plus(good.times(-1)).times(40)
+
 // ofOther moves the counters of "web" and of its second host to the cluster "other".
 func (c counters) ofOther() counters {
 	rename := strings.NewReplacer("cluster.web.", "cluster.other.", "web::192.0.2.2:", "other::192.0.2.9:")

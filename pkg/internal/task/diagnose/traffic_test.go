@@ -16,15 +16,15 @@ func TestThePresentCounts(t *testing.T) {
 	runScenarios(t, []scenario{
 		r.observed("all is well", none, among(50, notFound)).withNotes("the proxy handled 100 requests in the last 2 s, and none failed"),
 		r.observed("idle", good, none).withGaps("finished no request in the last 2 s"),
-		r.observed("at the threshold", none, among(5, erring),
+		r.observed("at the threshold", none, among(5, erring).plus(sometimes),
 			`requests_fail host-failing web | 5 of 100 requests to cluster "web" failed in the last 2 s, because 192.0.2.2:80 answered | `+
 				"web::192.0.2.2:80::rq_error=+5 | upstream_rq_5xx=+5").withNotes("!none failed", "!counters are totals"),
-		r.observed("below it", none, among(4, erring), "warning host-errors web | 4 of 100"),
-		r.observed("two reasons reach it together", none, among(3, erring).plus(refused.times(2), good.times(-2)),
+		r.observed("below it", none, among(4, erring).plus(sometimes), "warning host-errors web | 4 of 100"),
+		r.observed("two reasons reach it together", none, among(3, erring).plus(refused.times(2), good.times(-2), sometimes),
 			"requests_fail host-failing web | 3 of 100 | 5xx", "warning host-errors web | 2 of 100 | no connection"),
 		r.observed("a listener and a cluster reach it together", none,
-			among(3, erring).plus(local4xx.times(2), good.times(-2), count("in: no_route=2")),
-			"requests_fail host-failing web | 3 of 98", "warning no-route in | 2 of 100"),
+			among(3, erring).plus(local5xx.times(2), good.times(-2), count("in: no_cluster=2"), sometimes),
+			"requests_fail host-failing web | 3 of 98", "warning cluster-missing in | 2 of 100"),
 		r.observed("the larger comes first", none, among(10, refused).plus(erring.times(30)),
 			"requests_fail host-failing web | 30 of 130", "requests_fail host-failing web | 10 of 130"),
 		r.observed("it has just begun", good.times(100000), among(94, refused), "requests_fail host-failing web | 94 of 100"),
@@ -140,13 +140,13 @@ func TestReasons(t *testing.T) {
 			count("web: u_cx_http1_total=-1 u_rq_total=9 u_cx_destroy_remote_with_active_rq=9; in: d_rq_total=9 d_rq_completed=9 d_rq_tx_reset=9"),
 			"requests_fail unexplained in").before0(),
 		r.observed("a rate limit of an unknown listener", none,
-			good.times(100).plus(count("http.other: d_rq_total=0; mine.http_local_rate_limit: enabled=20 enforced=2")),
-			"requests_fail rate-limited | 2 of 20 requests to the proxy"),
+			good.times(100).plus(count("http.other: d_rq_total=0; mine.http_local_rate_limit: enabled=20 enforced=4")),
+			"requests_fail rate-limited | 4 of 20 requests to the proxy"),
 		rig{filters: []string{filter("local_ratelimit.v3.LocalRateLimit", "stat_prefix: mine")}}.observed("of a known one", none,
 			among(9, local4xx).plus(count("http.other: d_rq_total=0; mine.http_local_rate_limit: enabled=100 enforced=9")),
 			"requests_fail rate-limited in | 9 of 100 requests to listener"),
 		r.observed("TCP proxy", none, count("web: u_cx_http1_total=-1 u_rq_total=6 u_cx_connect_attempts_exceeded=3 u_cx_overflow=1; 2: cx_connect_fail=3"),
-			"requests_fail host-failing web | 3 of 10 connections | 192.0.2.2:80", "requests_fail overflow web | 1 of 10").before0(),
+			"requests_fail host-failing web | 3 of 10 connections | 192.0.2.2:80", "warning overflow web | 1 of 10 | max_connections").before0(),
 	))
 }
 

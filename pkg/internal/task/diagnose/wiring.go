@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
-	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	"google.golang.org/protobuf/types/known/anypb"
 
@@ -16,8 +14,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
-	"github.com/edsctl/edsctl/pkg/internal/read/hoststatus"
-	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // wiring is what the configuration of a running proxy adds to its counters. All of it may be unknown.
@@ -219,14 +215,4 @@ func (p *proxy) knowsSettings(cluster string) bool {
 // findsHostsLate reports whether a cluster makes a host for each destination, so that the number of its hosts says nothing.
 func (p *proxy) findsHostsLate(cluster string) bool {
 	return p.knowsSettings(cluster) && eds.ClusterType(p.resource(cluster).Cluster.Message) == eds.TypeOriginalDst
-}
-
-// isOutOfService reports whether a host counts as unhealthy.
-func (p *proxy) isOutOfService(h hostCounts) bool {
-	r := p.resource(h.cluster)
-	return r != nil && slices.ContainsFunc(r.Hosts, func(status *adminv3.HostStatus) bool {
-		health := hoststatus.EffectiveHealth(status)
-		unhealthy := health > corev3.HealthStatus_HEALTHY && health != corev3.HealthStatus_DEGRADED
-		return unhealthy && simulate.EnvoyAddress(status.GetAddress()) == h.address
-	})
 }

@@ -1,0 +1,71 @@
+package diagnose
+
+import (
+	"fmt"
+	"slices"
+
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
+	dnsv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/clusters/dns/v3"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+)
+
+// lookup is what a DNS cluster asks its resolver for.
+type lookup struct {
+	names  []string
+	family string
+}
+
+func lookupOf(c *clusterv3.Cluster) lookup {
+	l := lookup{family: c.GetDnsLookupFamily().String()}
+	config, _ := envoyapi.Unpack(c.GetClusterType().GetTypedConfig()) // validation reports one that is invalid
+	if dns, ok := config.(*dnsv3.DnsCluster); ok {
+		l.family = "AUTO"
+		if dns.GetDnsLookupFamily() != 0 {
+			l.family = dns.GetDnsLookupFamily().String()
+		}
+	}
+	for _, group := range c.GetLoadAssignment().GetEndpoints() {
+		for _, e := range group.GetLbEndpoints() {
+			name := e.GetEndpoint().GetAddress().GetSocketAddress().GetAddress()
+			if name != "" && !slices.Contains(l.names, name) {
+				l.names = append(l.names, name)
+			}
+		}
+	}
+	return l
+}
+
+func (l lookup) String() string {
+	names := "its name"
+	if len(l.names) > 0 {
+		names = phrase.QuotedList(l.names, phrase.Few)
+	}
+	return fmt.Sprintf("%s with dns_lookup_family %s", names, l.family)
+}
+
+// fix advises another family only if the cluster excludes one.
+func (l lookup) fix() string {
+	const check = "check that the name resolves where the proxy runs"
+	switch l.family {
+	case "V4_ONLY":
+		return check + "; if it has only IPv6 addresses, set dns_lookup_family: V4_PREFERRED"
+	case "V6_ONLY":
+		return check + "; if it has only IPv4 addresses, set dns_lookup_family: AUTO"
+	}
+	return check
+}
+
+// lookupFor returns the lookup of a name by the first cluster in the input that has it.
+func (d *diagnosis) lookupFor(name string) (l lookup, found bool) {
+	for _, a := range d.inv.Assignments {
+		if !usesDNS(a.Resource) {
+			continue
+		}
+		if l = lookupOf(a.Cluster.Message); slices.Contains(l.names, name) {
+			return l, true
+		}
+	}
+	return lookup{}, false
+}

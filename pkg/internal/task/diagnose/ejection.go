@@ -1,0 +1,121 @@
+package diagnose
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/model/failover"
+)
+
+// explainNoEjection adds to a cause why outlier detection leaves a number of failing hosts in service, and how to change that.
+func (q *inquiry) explainNoEjection(c *Cause, failing int) {
+	because, steps := q.countedObstacle()
+	if q.settings() != nil {
+		because, steps = q.configuredObstacle(failing)
+	}
+	if because == "" {
+		return
+	}
+	subject, object := "it is", "it"
+	if failing > 1 {
+		subject, object = "they are", "them"
+	}
+	c.Message += "; " + subject + " not ejected, because " + because
+	c.Fix += "; to take " + object + " out of service, " + joinSteps(steps)
+	if q.stats != nil {
+		c.Evidence = append(c.Evidence, q.evidence(ejectionsRefused, ejectionsDetected, ejectionsEnforced)...)
+	}
+}
+
+// joinSteps lists changes that are all needed.
+func joinSteps(steps []string) string {
+	last := len(steps) - 1
+	if last < 1 {
+		return strings.Join(steps, "")
+	}
+	return strings.Join(steps[:last], ", ") + ", and " + steps[last]
+}
+
+// countedObstacle is configuredObstacle for a cluster whose settings are not in the input.
+func (q *inquiry) countedObstacle() (because string, steps []string) {
+	switch {
+	case q.stats.now(ejectionsRefused) > 0:
+		return "outlier detection has reached max_ejection_percent", []string{"raise max_ejection_percent"}
+	case q.stats.now(ejectionsDetected) > 0 && q.stats.now(ejectionsEnforced) == 0:
+		return "outlier detection finds the errors, but is not enforced", []string{"set enforcing_consecutive_5xx: 100"}
+	}
+	return "", nil
+}
+
+// configuredObstacle returns the first thing that keeps the hosts from being ejected, and all the changes that it takes.
+func (q *inquiry) configuredObstacle(failing int) (because string, steps []string) {
+	var obstacles []string
+	add := func(obstacle, step string) {
+		obstacles = append(obstacles, obstacle)
+		steps = append(steps, step)
+	}
+	cluster, runtime := q.settings(), q.assignment.Surroundings().Runtime()
+	hosts := max(countHosts(q.assignment.Assignment), len(q.hosts))
+	trigger, enforced := failover.OutlierTriggerFor(q.failure, cluster, failing, len(q.hosts), runtime)
+	switch {
+	case cluster.GetOutlierDetection() == nil && len(cluster.GetHealthChecks()) > 0:
+		add("the cluster has no outlier_detection, and its health check has not noticed", "add outlier_detection")
+	case cluster.GetOutlierDetection() == nil:
+		add("the cluster has no outlier_detection", "add outlier_detection")
+	case !enforced || trigger.Volume > 0:
+		add(q.unenforcedRule(failing, trigger))
+	}
+	if q.reason == clientGaveUp {
+		add("outlier detection does not count requests that clients give up", "give the route a timeout below that of the clients")
+	}
+	needed := min(hosts, q.ejected()+failing)
+	if limit := failover.MaxEjections(cluster, hosts, runtime); needed > limit.Limit {
+		add(limit.String(), fmt.Sprintf("set max_ejection_percent to at least %d", (100*needed+hosts-1)/hosts))
+	}
+	if 2*needed > hosts && cluster.GetCommonLbConfig().GetHealthyPanicThreshold() == nil && len(steps) > 0 {
+		steps = append(steps, "set common_lb_config.healthy_panic_threshold to 0, since Envoy uses ejected hosts in panic")
+	}
+	switch ejections := q.stats.now(ejectionsEnforced); {
+	case len(obstacles) > 0:
+	case ejections > int64(q.ejected()):
+		add("each ejection ends after a time; the cluster has had "+escape.Count(int(ejections), "ejection"), "raise base_ejection_time")
+	default:
+		add(fmt.Sprintf("outlier detection waits for %.0f errors in a row", trigger.Failures), "lower "+trigger.Name)
+	}
+	return obstacles[0], steps
+}
+
+// unenforcedRule names the setting that turns off ejection for consecutive errors. trigger is a statistical rule, or zero.
+func (q *inquiry) unenforcedRule(failing int, trigger failover.Trigger) (obstacle, step string) {
+	config := q.settings().GetOutlierDetection()
+	field, count := "consecutive_5xx", config.GetConsecutive_5Xx()
+	if q.failure == failover.LocalOrigin && config.GetSplitExternalLocalOriginErrors() {
+		field, count = "consecutive_local_origin_failure", config.GetConsecutiveLocalOriginFailure()
+	}
+	obstacle, step = "enforcing_"+field+" is 0", "set enforcing_"+field+": 100"
+	if count != nil && count.GetValue() == 0 {
+		obstacle, step = field+" is 0", "set "+field+": 5 and enforcing_"+field+": 100"
+	}
+	other, ok := failover.OutlierTriggerFor(failover.GatewayError, q.settings(), failing, len(q.hosts), q.assignment.Surroundings().Runtime())
+	switch {
+	case ok && other.Volume == 0 && q.failure == failover.LocalOrigin:
+		return obstacle + ", and with split_external_local_origin_errors, " + other.Name + " does not count this error", step
+	case ok && other.Volume == 0:
+		return obstacle + ", and " + other.Name + " counts only 502, 503 and 504", step
+	case trigger.Volume > 0:
+		return fmt.Sprintf("%s, and %s needs %d requests to each host in an interval", obstacle, trigger.Name, trigger.Volume), step
+	}
+	return "outlier detection is not enforced: " + obstacle, step
+}
+
+// ejected returns the number of the cluster's hosts that are ejected now.
+func (q *inquiry) ejected() int {
+	n := 0
+	for _, h := range q.assignment.Hosts {
+		if h.GetHealthStatus().GetFailedOutlierCheck() {
+			n++
+		}
+	}
+	return max(n, int(q.stats.now(ejectionsActive)))
+}

@@ -1,0 +1,78 @@
+package diagnose
+
+// role is how a diagnosis treats the findings of a rule. Those of any other rule are causes according to their severity.
+type role uint32
+
+const (
+	overLimitOfInput  role = 1 << iota // the file was not read
+	mayBeCutOff                        // in a file that was named, it is an error of the input
+	unrendered                         // the file is a template
+	unfollowedPath                     // a file that the configuration names is not in the input
+	simulated                          // the simulation and the state of the proxy show what comes of it
+	unknownCluster                     // a route names a cluster that is not defined
+	stopsRequests                      // although the configuration is accepted
+	stopsGRPCCalls                     // if gRPC rejects it
+	losesUpdate                        // the proxy accepts an update, but does not apply it
+	idlesHosts                         // it is only a hint for validate, but explains a share
+	ignoresWeights                     // it answers why weights have no effect
+	ofLocalityWeights                  // its fix is one of several that make the weights of localities count
+	ofNewAPI                           // it may not apply to an earlier version of Envoy
+	losesField                         // a part of the file is not read
+	ofUnknownType                      // an extension has a type that Envoy does not know
+	unnamedAssignment                  // as in an excerpt
+	clusterConstraint                  // it may be about the name, which an excerpt lacks
+	gatewayCondition                   // a controller would report it in the status of a Gateway API object
+	invalidObject                      // Kubernetes or istiod does not take the object
+)
+
+// ruleRoles has every rule of validate that a diagnosis names.
+var ruleRoles = map[string]role{
+	"limit-exceeded":        overLimitOfInput,
+	"syntax":                mayBeCutOff,
+	"yaml-document":         mayBeCutOff,
+	"template-unrendered":   mayBeCutOff | unrendered,
+	"eds-path-not-found":    unfollowedPath,
+	"config-path-not-found": unfollowedPath,
+
+	"no-assignment":        simulated,
+	"no-usable-endpoint":   simulated,
+	"panic-ignores-health": simulated,
+	"eds-no-endpoints":     simulated,
+	"stale-after-removes":  simulated,
+
+	"route-cluster-unknown": unknownCluster,
+	"circuit-breaker-zero":  stopsRequests,
+	"grpc-listener-filters": stopsGRPCCalls,
+
+	"eds-empty-update":          losesUpdate,
+	"file-eds-pb-garbage":       losesUpdate,
+	"file-eds-wrong-shape":      losesUpdate,
+	"resource-name-not-watched": losesUpdate,
+	"sotw-wrapper-empty-name":   losesUpdate,
+	"leds-list-collection":      losesUpdate,
+	"leds-over-sotw-ads":        losesUpdate,
+
+	"priority-without-health-source":   idlesHosts,
+	"zone-aware-inactive":              idlesHosts,
+	"endpoint-weight-ignored":          ignoresWeights,
+	"locality-duplicate":               ignoresWeights | ofLocalityWeights,
+	"locality-weight-ignored":          ignoresWeights | ofLocalityWeights,
+	"locality-weight-missing":          ignoresWeights | ofLocalityWeights,
+	"locality-weight-without-locality": ignoresWeights | ofLocalityWeights,
+	"subset-locality-weights":          ignoresWeights,
+
+	"v2-type":                          ofNewAPI,
+	"transport-api-version-v2":         ofNewAPI,
+	"disable-overprovisioning-removed": ofNewAPI,
+	"typed-config-missing":             ofNewAPI,
+	"unknown-field":                    ofNewAPI | losesField,
+	"any-type-unknown":                 ofNewAPI | ofUnknownType,
+	"cla-cluster-name-empty":           unnamedAssignment,
+	"cluster-constraint":               clusterConstraint,
+
+	"istio-gateway-condition": gatewayCondition,
+	"istio-object-invalid":    invalidObject,
+}
+
+// plays reports whether a rule has a role.
+func plays(rule string, r role) bool { return ruleRoles[rule]&r != 0 }
