@@ -23,7 +23,8 @@ import (
 
 var configRules = []string{
 	"config-constraint", "config-source-invalid", "filter-order", ruleFormatInvalid, ruleGRPCListenerFilters, ruleHeaderProtected, "listener-invalid",
-	ruleRegexInvalid, ruleRegexTooLarge, "route-cluster-unknown", "route-invalid", ruleRouteShadowed, "secret-unknown", ruleTLSInspectorMissing, "typed-config-missing",
+	rulePerFilterUnused, ruleRegexInvalid, ruleRegexTooLarge, "route-cluster-unknown", "route-invalid", ruleRouteShadowed, "secret-unknown",
+	ruleTLSInspectorMissing, "typed-config-missing",
 }
 
 // stageListeners is where Envoy creates listeners and extensions, after all static clusters.
@@ -142,12 +143,14 @@ func (k configCheck) walk(m proto.Message, at diag.Path) {
 			filterOrder(k, "network", m.GetFilters(), v.Path.Field("filters"))
 		case *hcmv3.HttpConnectionManager:
 			filterOrder(k, "http", m.GetHttpFilters(), v.Path.Field("http_filters"))
+			k.perFilterConfigs(m.GetRouteConfig(), v.Path.Field("route_config"), m)
 		case *hcmv3.Rds:
 			k.subscription(m.GetConfigSource(), v.Path.Field("config_source"), &routev3.RouteConfiguration{})
 		case *tlsv3.SdsSecretConfig:
 			k.secret(m, v)
 		case *routev3.RouteConfiguration:
 			k.routeConfig(m, v)
+			k.perFilterConfigs(m, v.Path, k.managersOf(m)...)
 		case *tcpv3.TcpProxy:
 			k.tcpProxy(m, v.Path)
 		}

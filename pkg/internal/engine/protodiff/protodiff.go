@@ -55,7 +55,19 @@ func (d *Difference) Through(names ...string) bool {
 // Compare returns the differences between two messages of one type. It leaves out the fields in skip, which have the
 // form "Message.field".
 func Compare(before, after proto.Message, skip ...string) []Difference {
-	c := comparison{skip: skip}
+	return Options{Skip: skip}.Compare(before, after)
+}
+
+// Options say what a comparison leaves out, and what it knows about the surroundings of the messages.
+type Options struct {
+	Skip []string // as for Compare
+	// CORSFilter is set if an entry of typed_per_filter_config with this key does the same as the deprecated field cors.
+	CORSFilter string
+}
+
+// Compare returns the differences between two messages of one type.
+func (o Options) Compare(before, after proto.Message) []Difference {
+	c := comparison{Options: o}
 	c.messages(before.ProtoReflect(), after.ProtoReflect(), Difference{})
 	return c.found
 }
@@ -64,7 +76,7 @@ func Compare(before, after proto.Message, skip ...string) []Difference {
 const maxDepth = 200
 
 type comparison struct {
-	skip  []string
+	Options
 	found []Difference
 }
 
@@ -81,11 +93,12 @@ func (d Difference) enter(f protoreflect.FieldDescriptor) Difference {
 }
 
 func (c *comparison) messages(was, now protoreflect.Message, at Difference) {
+	was, now = c.respelt(was.Interface(), now.Interface()).ProtoReflect(), c.respelt(now.Interface(), was.Interface()).ProtoReflect()
 	fields := was.Descriptor().Fields()
 	for i := range fields.Len() {
 		f := fields.Get(i)
 		had, has := was.Has(f), now.Has(f)
-		if !had && !has || slices.Contains(c.skip, shortName(f)) {
+		if !had && !has || slices.Contains(c.Skip, shortName(f)) {
 			continue
 		}
 		old, current := was.Get(f), now.Get(f)

@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/pairing"
 	"github.com/edsctl/edsctl/pkg/internal/engine/protodiff"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 )
 
@@ -75,6 +76,7 @@ func (c *comparison) compareClusters() error {
 			source.AlignClusters(p.Old, p.New)
 			r.Changes = c.clusterChanges(diff.Pair(p), false)
 			r.checkAffinity(diff.Pair(p), c.was.deploymentOf(p.Old), c.now.deploymentOf(p.New))
+			c.checkServiceName(r, diff.Pair(p))
 		case !c.whole() && c.was.hasDump() != c.now.hasDump(): // a dump also has the clusters from a management server
 			continue
 		case p.Old == nil:
@@ -167,6 +169,26 @@ func (c *comparison) checkUnused(r *Result, removed *eds.Resource) {
 		message := r.Name + " is removed, but requests may still be sent to it"
 		r.addReason(newReason(reasonRemoved, r.Name, r.Changes[0], message).forReview("nothing outside the input uses it"))
 	}
+}
+
+// checkServiceName fails the gate if a cluster asks for another assignment than before, while the input still has the old
+// assignment and lacks the new one.
+func (c *comparison) checkServiceName(r *Result, p diff.Pair) {
+	wanted := func(r *eds.Resource) string {
+		return cmp.Or(clusterOf(r).GetEdsClusterConfig().GetServiceName(), clusterOf(r).GetName())
+	}
+	has := func(name string) bool {
+		return slices.ContainsFunc(c.now.Assignments, func(a workspace.Assignment) bool {
+			return a.Kind() == eds.KindAssignment && a.Name == name && !a.Source.InLoadAssignment()
+		})
+	}
+	was, now := wanted(p.Old), wanted(p.New)
+	i := slices.IndexFunc(r.Changes, func(c diff.Change) bool { return c.NewPath == "eds_cluster_config.service_name" })
+	if i < 0 || lacksEDS(p.Old) || lacksEDS(p.New) || p.Old.Kind() != eds.KindAssignment || !has(was) || has(now) {
+		return
+	}
+	r.Changes[i].Effect = diff.Computed
+	r.fail(reasonFailures, r.Changes[i], "%s loses its endpoints, because the input has an assignment named %q and none named %q", r.Name, was, now)
 }
 
 // checkRename judges the new name of a cluster by the use that its proxy, which may be nil, has for the old one.

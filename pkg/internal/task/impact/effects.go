@@ -50,13 +50,13 @@ func (r *Result) ignoreName() {
 	}
 }
 
-// spellsOutDefault reports whether a difference is between the API versions V3 and AUTO, which means V3, or between a
-// STATIC cluster and one without a type.
+// spellsOutDefault reports whether a difference is between a default and no value. That includes the API versions V3 and
+// AUTO, and a STATIC cluster and one without a type.
 func spellsOutDefault(d *protodiff.Difference) bool {
 	if len(d.Fields) == 1 && d.Fields[0].FullName() == "envoy.config.cluster.v3.Cluster.type" {
 		return d.Old+d.New == "STATIC"
 	}
-	return d.Through("resource_api_version", "transport_api_version") && d.Old != "V2" && d.New != "V2"
+	return d.SpellsOutDefault() || d.Through("resource_api_version", "transport_api_version") && d.Old != "V2" && d.New != "V2"
 }
 
 func classOf(fields []protoreflect.FieldDescriptor) fieldclass.Class {

@@ -33,7 +33,8 @@ type chain struct {
 	filters    *listenerv3.FilterChain // nil for an API listener or a route configuration
 	config     *routev3.RouteConfiguration
 	tcp        *tcpv3.TcpProxy
-	at, routes place // of the filter chain, and of its route configuration or TCP proxy
+	corsFilter string // see corsFilterOf
+	at, routes place  // of the filter chain, and of its route configuration or TCP proxy
 	isDefault  bool
 	alias      string // its name, with a server name in place of an index if possible
 }
@@ -52,6 +53,7 @@ func (s *side) listenersOf(p *proxy) (listeners []*listener) {
 		}
 		l := listeners[len(listeners)-1]
 		ch := &chain{Outline: o, filters: linked.Filters, config: linked.Config, tcp: linked.TCP, at: l.at, routes: l.at.field("api_listener.api_listener.route_config")}
+		ch.corsFilter = corsFilterOf(linked.HTTP)
 		if ch.filters != nil {
 			ch.at, ch.isDefault = l.at.field("default_filter_chain"), true
 			if i := slices.Index(message.GetFilterChains(), ch.filters); i >= 0 {
@@ -221,11 +223,15 @@ func (c *comparison) compareListeners(p proxyPair, was, now *listener) (skipped 
 
 // differences compares two parts of a pair of proxies.
 func (c *comparison) differences(p proxyPair, was, now proto.Message, skip ...string) []protodiff.Difference {
+	return c.differencesWith(protodiff.Options{Skip: skip}, p, was, now)
+}
+
+func (c *comparison) differencesWith(o protodiff.Options, p proxyPair, was, now proto.Message) []protodiff.Difference {
 	if proto.Equal(was, now) {
 		return nil
 	}
 	was, now = c.alignSecrets(p, was, now)
-	return protodiff.Compare(was, now, skip...)
+	return o.Compare(was, now)
 }
 
 func pairChains(before, after []*chain) []pairing.Pair[chain] {

@@ -26,6 +26,8 @@ type node struct {
 	alias   string           // its path, with as few indexes as possible
 	tcp     *tcpv3.TcpProxy  // of a filter chain
 	later   []*routev3.Route // for a route, those after it
+	// corsFilter is the key of typed_per_filter_config that does the same as the field cors here, or "".
+	corsFilter string
 }
 
 func (ch *chain) node() node {
@@ -35,7 +37,7 @@ func (ch *chain) node() node {
 	case ch.config == nil:
 		return node{Node: &ch.Node, at: ch.routes, alias: ch.alias, tcp: ch.tcp}
 	}
-	return node{Node: &ch.Node, Message: ch.config, at: ch.routes, alias: ch.alias}
+	return node{Node: &ch.Node, Message: ch.config, at: ch.routes, alias: ch.alias, corsFilter: ch.corsFilter}
 }
 
 // children returns the TCP proxy or the virtual hosts of a chain, or the routes of a virtual host.
@@ -44,11 +46,15 @@ func (n node) children() (children []*node) {
 	case *routev3.RouteConfiguration:
 		hosts := n.Children[len(n.Children)-len(m.GetVirtualHosts()):]
 		for i, host := range m.GetVirtualHosts() {
-			children = append(children, &node{Node: hosts[i], Message: host, at: n.at.element("virtual_hosts", i)})
+			child := &node{Node: hosts[i], Message: host, at: n.at.element("virtual_hosts", i)}
+			if !mixesCORS(m, host, n.corsFilter) {
+				child.corsFilter = n.corsFilter
+			}
+			children = append(children, child)
 		}
 	case *routev3.VirtualHost:
 		for i, r := range m.GetRoutes() {
-			children = append(children, &node{Node: n.Children[i], Message: r, at: n.at.element("routes", i), later: m.GetRoutes()[i+1:]})
+			children = append(children, &node{Node: n.Children[i], Message: r, at: n.at.element("routes", i), later: m.GetRoutes()[i+1:], corsFilter: n.corsFilter})
 		}
 	}
 	if n.tcp != nil {
@@ -253,8 +259,11 @@ func (c *chainComparison) settingDifferences(was, now node) []protodiff.Differen
 	if was.Message == nil || now.Message == nil || proto.MessageName(was.Message) != proto.MessageName(now.Message) || proto.Equal(was.Message, now.Message) {
 		return nil
 	}
-	found := c.differences(c.proxies, withoutDestination(was.Message), withoutDestination(now.Message),
-		"RouteConfiguration.virtual_hosts", "VirtualHost.domains", "VirtualHost.routes", "Route.match")
+	o := protodiff.Options{Skip: []string{"RouteConfiguration.virtual_hosts", "VirtualHost.domains", "VirtualHost.routes", "Route.match"}}
+	if was.corsFilter == now.corsFilter {
+		o.CORSFilter = now.corsFilter
+	}
+	found := c.differencesWith(o, c.proxies, withoutDestination(was.Message), withoutDestination(now.Message))
 	// If only one version forwards requests, the action of the other is a difference, and one is enough.
 	return slices.DeleteFunc(found, func(d protodiff.Difference) bool {
 		return d.Name() == "route" && slices.ContainsFunc(found, func(other protodiff.Difference) bool { return other.Through("direct_response", "redirect") })

@@ -1,0 +1,82 @@
+package impact
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+
+	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/engine/route"
+)
+
+// checkDomains reports the domains that another virtual host serves afterwards, or none.
+func (c *chainComparison) checkDomains(r *Result, was, now node, hosts []nodePair) {
+	before, _ := was.Message.(*routev3.RouteConfiguration)
+	after, _ := now.Message.(*routev3.RouteConfiguration)
+	if before == nil || after == nil {
+		return
+	}
+	pairOf := map[*routev3.VirtualHost]nodePair{}
+	var domains []string
+	for _, p := range hosts {
+		unchanged := p.Old != nil && p.New != nil && p.Old.Selector == p.New.Selector
+		for _, n := range []*node{p.Old, p.New} {
+			if n != nil {
+				host := n.Message.(*routev3.VirtualHost)
+				pairOf[host] = p
+				if !unchanged {
+					domains = append(domains, host.GetDomains()...)
+				}
+			}
+		}
+	}
+	slices.Sort(domains)
+	for _, domain := range slices.Compact(domains) {
+		from, to := pairOf[route.HostFor(before, domain)], pairOf[route.HostFor(after, domain)]
+		if from.Old == nil || from == to {
+			continue
+		}
+		change := diff.Change{Kind: diff.Route, Field: "domains", Old: domain, Effect: diff.Computed}
+		switch {
+		case !servesRequests(from.Old):
+			isListed := slices.Contains(from.Old.Message.(*routev3.VirtualHost).GetDomains(), domain)
+			if !isListed || to.New == nil || !servesRequests(to.New) {
+				continue
+			}
+			change.Text = fmt.Sprintf("virtual host %s refused the requests for %s, and %s serves them", from.Old.Name, domain, to.New.Name)
+			change = c.located(change, place{}, to.New.at.field("domains"))
+			r.advise(reasonUnblocked, change, change.Text, checkUnblocked)
+		case to.New == nil:
+			change.Text = "no virtual host matches " + domain + " any more"
+			change = c.located(change, from.Old.at.field("domains"), place{})
+			r.fail(reasonFailures, change, "requests for %s no longer match a virtual host of %s", domain, r.Name)
+		case refusesInstead(from.Old, to.New):
+			change.Text = fmt.Sprintf("requests for %s go from virtual host %s to %s, which answers with an error", domain, from.Old.Name, to.New.Name)
+			change = c.located(change, from.Old.at.field("domains"), cmp.Or(from.New, &node{}).at.field("domains"))
+			r.fail(reasonFailures, change, "%s", change.Text)
+		default:
+			change.Effect, change.Text = diff.NotComputed, fmt.Sprintf("requests for %s go from virtual host %s to %s", domain, from.Old.Name, to.New.Name)
+			change = c.located(change, place{}, to.New.at.field("domains"))
+		}
+		r.Changes = append(r.Changes, change)
+	}
+}
+
+func servesRequests(host *node) bool {
+	routes := host.children()
+	return host.Message.(*routev3.VirtualHost).GetMatcher() != nil || slices.ContainsFunc(routes, func(n *node) bool { return !answersWithError(n) })
+}
+
+// refusesInstead reports whether a virtual host answers with errors what another one served. A catch-all host that forwards
+// nothing often has a page for health checks beside its error.
+func refusesInstead(from, to *node) bool {
+	routes := to.children()
+	if !servesRequests(to) {
+		return true
+	}
+	redirects := func(n *node) bool { return n.Message.(*routev3.Route).GetRedirect() != nil }
+	return slices.ContainsFunc(from.children(), forwards) && slices.ContainsFunc(routes, answersWithError) &&
+		!slices.ContainsFunc(routes, forwards) && !slices.ContainsFunc(routes, redirects)
+}
