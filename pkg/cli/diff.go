@@ -200,7 +200,8 @@ func runDiff(ctx context.Context, env *Env, r *diffRun) error {
 	if passes {
 		out.InputNotes = append(out.InputNotes, report.UncheckedNotes().Format(r.shared.Advice)...)
 	}
-	if err := writeTargets(ctx, env, r.outputs, out.Write, r.render); err != nil {
+	write := diffWithOrigins(out, before.Workspace.Renderings(), after.Workspace.Renderings())
+	if err := writeTargets(ctx, env, r.outputs, write, r.render); err != nil {
 		return err
 	}
 	if out.Same() {

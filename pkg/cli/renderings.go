@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
 	"github.com/edsctl/edsctl/pkg/internal/task/diagnose"
 )
 
@@ -29,13 +30,18 @@ func (o *renderingOptions) bindRender(cmd *cobra.Command) {
 	noEnv(cmd.Flags(), "render") // a repository must not choose a program to run
 }
 
-// addRenderings runs the commands in the working directory, and adds the names of their outputs to those of the other inputs.
+// addRenderings runs the commands in a copy of the checkout, and adds the names of their outputs to those of the other inputs.
 func (o *inputOptions) addRenderings(ctx context.Context, names []string) ([]string, error) {
 	if len(o.commands) == 0 {
 		return names, nil
 	}
 	rendering.AssignNames(o.commands)
-	o.rendered = o.siteIn("").Run(ctx, o.commands)
+	defer delayExit(ctx)()
+	var err error
+	root := new(checkout.Scope).Of("any file") // of the working directory
+	if o.rendered, err = o.siteIn("").RunInCopy(ctx, o.commands, root); err != nil {
+		return nil, fmt.Errorf("--render: %w", err)
+	}
 	return slices.Concat(names, o.rendered.Names()), o.rendered.Err()
 }
 
@@ -91,6 +97,7 @@ func (r *diffRun) argumentSides(ctx context.Context, c workspace.Config, args []
 
 // renderRevisions runs the commands in a temporary copy of each side.
 func (r *diffRun) renderRevisions(ctx context.Context, sides *[2]diffSide) error {
+	defer delayExit(ctx)()
 	temp, err := os.MkdirTemp("", "edsctl-render-")
 	if err != nil {
 		return fmt.Errorf("--render: %w", err)

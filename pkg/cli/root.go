@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +9,7 @@ import (
 	"os"
 	"slices"
 	"strconv"
+	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -31,6 +33,7 @@ func Main(ctx context.Context, env Env, args []string) int {
 	if env.Interruptible != nil {
 		ctx = env.Interruptible(ctx)
 	}
+	ctx = context.WithValue(ctx, cleanupsKey{}, &sync.RWMutex{})
 	polite := endsItself(root, args)
 	if !polite {
 		defer exitSoon(ctx, &env)()
@@ -67,9 +70,30 @@ func (c *checkedWriter) Write(b []byte) (int, error) {
 func exitSoon(ctx context.Context, env *Env) (stop func() bool) {
 	return context.AfterFunc(ctx, func() {
 		if env.Exit != nil {
-			time.AfterFunc(interruptGrace, func() { env.Exit(exitInterrupted) })
+			time.AfterFunc(interruptGrace, func() {
+				cleanups := cleanupsOf(ctx)
+				cleanups.Lock()
+				defer cleanups.Unlock()
+				env.Exit(exitInterrupted)
+			})
 		}
 	})
+}
+
+type cleanupsKey struct{}
+
+// cleanupsOf returns the lock that is held for reading while a run has temporary files.
+func cleanupsOf(ctx context.Context) *sync.RWMutex {
+	cleanups, _ := ctx.Value(cleanupsKey{}).(*sync.RWMutex) // a program that executes NewRoot itself has none
+	return cmp.Or(cleanups, &sync.RWMutex{})
+}
+
+// delayExit keeps an interrupt from ending the process until done is called, so that temporary files can be removed. A
+// second interrupt still ends it.
+func delayExit(ctx context.Context) (done func()) {
+	cleanups := cleanupsOf(ctx)
+	cleanups.RLock()
+	return cleanups.RUnlock
 }
 
 // interruptGrace is how long a run may go on after an interrupt.

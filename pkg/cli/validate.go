@@ -227,7 +227,7 @@ func (o *validateOptions) report(ctx context.Context, env *Env, result *render.V
 	}
 	checked.NamePlaces(&result.Report) // after the baseline, because the names of generated objects change
 	targets := slices.DeleteFunc(slices.Clone(o.outputs), func(t target) bool { return t.file != "" && !complete })
-	err := writeTargets(ctx, env, targets, result.Write, func(t target) render.Options {
+	err := writeTargets(ctx, env, targets, withOrigins(result, o.rendered), func(t target) render.Options {
 		return render.Options{
 			Color: t.file == "" && o.color, Width: env.widthOf(t), Version: env.Version.Number,
 			FailOn: o.failOn, ShowAll: o.showAll, Quiet: o.quiet, Verbose: o.verbose > 0,

@@ -33,8 +33,11 @@ func gateHeadline(v *impact.Verdict) string {
 			toReview++
 		}
 	}
+	unread := "nothing was compared (" + escape.Count(v.UnreadFiles, "changed file") + " not read)"
 	var text string
 	switch {
+	case v.Level == impact.Pass && v.UnreadFiles > 0:
+		text = "PASS: " + unread
 	case v.Level == impact.Pass && v.MaxLoad != nil && v.MaxShift == nil && v.HighestLoad != nil:
 		text = fmt.Sprintf("PASS: the highest load factor is %s (limit %g)", v.HighestLoad.FactorText(*v.MaxLoad), *v.MaxLoad)
 	case v.Level == impact.Pass:
@@ -54,6 +57,9 @@ func gateHeadline(v *impact.Verdict) string {
 	}
 	if len(v.Accepted) > 0 {
 		text += ", " + escape.Count(len(v.Accepted), "reason") + " accepted"
+	}
+	if v.Level != impact.Pass && v.UnreadFiles > 0 {
+		text += "; " + unread
 	}
 	return text
 }

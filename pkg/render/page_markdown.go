@@ -166,5 +166,5 @@ func (c collapsible) markdown() string {
 	if c.open {
 		tag = "<details open>"
 	}
-	return fmt.Sprintf("%s<summary>%s</summary>\n\n%s\n</details>\n", tag, html.EscapeString(printable(c.title)), c.body)
+	return fmt.Sprintf("%s<summary>%s</summary>\n\n%s\n</details>\n", tag, escape.Mentions(html.EscapeString(printable(c.title))), c.body)
 }

@@ -95,7 +95,18 @@ var markdown = strings.NewReplacer(
 )
 
 // Markdown escapes s for a Markdown paragraph or table cell.
-func Markdown(s string) string { return markdown.Replace(Text(s)) }
+func Markdown(s string) string { return Mentions(markdown.Replace(Text(s))) }
+
+var mention = regexp.MustCompile(`(^|[^A-Za-z0-9])@([A-Za-z0-9\\])`)
+
+// Mentions puts a zero-width space into each @name of Markdown or HTML, so that a comment notifies nobody. A backslash
+// does not prevent that.
+func Mentions(s string) string {
+	if !strings.Contains(s, "@") {
+		return s
+	}
+	return mention.ReplaceAllString(s, "$1@&#8203;$2")
+}
 
 // JSONWriter writes the controls that JSON encoders leave in strings as \u escapes, which keeps every value the same.
 // A write must not end in the middle of a character.

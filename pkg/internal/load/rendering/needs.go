@@ -24,12 +24,14 @@ type Need struct {
 type Advisor struct {
 	catalog  *Catalog
 	relevant func(text []byte) bool
-	own      map[*bundle]bool // whether its own files are relevant
+	own      map[*bundle]bool            // whether its own files are relevant
+	tops     map[*bundle][]*bundle       // see topsOf
+	keys     map[*bundle]map[string]bool // see knownKeys
 }
 
 // NewAdvisor returns an advisor that considers only the charts and kustomizations that have a relevant file.
 func NewAdvisor(c *Catalog, relevant func(text []byte) bool) *Advisor {
-	return &Advisor{catalog: c, relevant: relevant, own: map[*bundle]bool{}}
+	return &Advisor{catalog: c, relevant: relevant, own: map[*bundle]bool{}, tops: map[*bundle][]*bundle{}, keys: map[*bundle]map[string]bool{}}
 }
 
 // Needs returns what a file is part of. understood says that its content was evaluated without a renderer.
@@ -99,6 +101,13 @@ func (a *Advisor) need(b *bundle, tops []*bundle) Need {
 
 // topsOf returns the outermost bundles through which a bundle can change something relevant.
 func (a *Advisor) topsOf(b *bundle) []*bundle {
+	if _, known := a.tops[b]; !known {
+		a.tops[b] = a.findTops(b)
+	}
+	return a.tops[b]
+}
+
+func (a *Advisor) findTops(b *bundle) []*bundle {
 	if !b.isChart() && !b.isComponent && !a.matters(b) { // unlike helpers, patches reach only what the kustomization includes
 		return nil
 	}
@@ -147,6 +156,8 @@ func (a *Advisor) chartForValues(path string) *bundle {
 		charts = []*bundle{home}
 	}
 	keys := k8s.Fields(root(a.catalog.read(path)))
+	name := a.relative(path)
+	namedAsValues := isValuesFile(name)
 	var best *bundle
 	bestScore := -1
 	for _, b := range charts {
@@ -154,11 +165,11 @@ func (a *Advisor) chartForValues(path string) *bundle {
 			continue
 		}
 		known := a.knownKeys(b, keys)
-		if !isValuesFile(a.relative(path)) && (known == 0 || known < len(keys)) {
+		if !namedAsValues && (known == 0 || known < len(keys)) {
 			continue
 		}
 		score := known
-		if strings.Contains(a.relative(path), b.name) {
+		if strings.Contains(name, b.name) {
 			score += len(keys)
 		}
 		if score > bestScore {
@@ -167,7 +178,7 @@ func (a *Advisor) chartForValues(path string) *bundle {
 		}
 	}
 	for _, other := range charts {
-		if best != nil && a.isNamedAfter(path, other, best) && a.knownKeys(other, keys) > a.knownKeys(best, keys) {
+		if best != nil && a.knownKeys(other, keys) > a.knownKeys(best, keys) && a.isNamedAfter(path, other, best) {
 			best = other // which may have nothing to do with proxies
 		}
 	}
@@ -192,12 +203,16 @@ func (a *Advisor) isNamedAfter(path string, chart, rival *bundle) bool {
 
 // knownKeys counts the keys that a chart has defaults for, or that name its subcharts.
 func (a *Advisor) knownKeys(chart *bundle, fields []k8s.Field) (n int) {
-	known := map[string]bool{}
-	for _, f := range k8s.Fields(root(a.catalog.read(resolve(chart.dir, defaultValues)))) {
-		known[f.Key.Text()] = true
-	}
-	for _, inner := range chart.includes {
-		known[inner.name] = true
+	known := a.keys[chart]
+	if known == nil {
+		known = map[string]bool{}
+		for _, f := range k8s.Fields(root(a.catalog.read(resolve(chart.dir, defaultValues)))) {
+			known[f.Key.Text()] = true
+		}
+		for _, inner := range chart.includes {
+			known[inner.name] = true
+		}
+		a.keys[chart] = known
 	}
 	for _, f := range fields {
 		if known[f.Key.Text()] {

@@ -22,15 +22,22 @@ type Output struct {
 	Absent  bool
 	Excused *Error
 
-	err   *Error
-	uses  *usage
-	parse sync.Once
-	docs  []*document.Document
+	err       *Error
+	uses      *usage
+	parse     sync.Once
+	docs      []*document.Document
+	syntaxErr error
 }
 
 func (o *Output) documents() []*document.Document {
-	o.parse.Do(func() { o.docs, _ = k8s.Parse(o.Data, document.Limits{}) }) // the loader reports a syntax error
+	o.parse.Do(func() { o.docs, o.syntaxErr = k8s.Parse(o.Data, document.Limits{}) })
 	return o.docs
+}
+
+// SyntaxError returns why the output is not valid YAML, or nil.
+func (o *Output) SyntaxError() error {
+	o.documents()
+	return o.syntaxErr
 }
 
 // charts returns the names of the top-level charts in Helm's comments.

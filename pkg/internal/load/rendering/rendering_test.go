@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/edsctl/edsctl/pkg/input"
 )
 
 func TestParse(t *testing.T) {
@@ -70,7 +72,7 @@ func TestLimits(t *testing.T) {
 		if _, err := exec.LookPath(tt.words[0]); err != nil {
 			t.Skip(err)
 		}
-		_, err := Site{MaxBytes: 100}.run(t.Context(), tt.words, tt.timeout)
+		_, err := Site{MaxBytes: 100, Catalog: NewCatalog(input.Disk(nil), t.TempDir(), nil)}.run(t.Context(), Command{Words: tt.words}, tt.timeout)
 		if err == nil || !strings.Contains(err.Error(), tt.want) {
 			t.Errorf("%q: got %v, want %q", tt.words, err, tt.want)
 		}

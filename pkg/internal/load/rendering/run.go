@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
+	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 )
 
 // Timeout is how long a command may run. It allows for downloading the dependencies of a chart.
@@ -41,12 +42,15 @@ func (s Site) Run(ctx context.Context, commands []Command) Outputs {
 	outputs := make(Outputs, len(commands))
 	for i, c := range commands {
 		out := &Output{Name: scheme + c.Name, Environment: c.Environment}
-		data, err := s.run(ctx, c.Words, Timeout)
+		data, err := s.run(ctx, c, Timeout)
 		if err != nil {
 			out.err = &Error{out.Name, err}
 		}
-		out.Data = data
+		out.Data = withoutProgress(c.Words[0], data)
 		out.uses = s.Catalog.usedBy(c, out.charts())
+		if err == nil && len(bytes.TrimSpace(out.Data)) == 0 { // whatever it did with its files, they were not rendered
+			out.uses = &usage{catalog: s.Catalog}
+		}
 		outputs[i] = out
 	}
 	return outputs
@@ -86,16 +90,17 @@ func (e *Error) Error() string { return e.Name + ": " + e.Err.Error() }
 
 func (e *Error) Unwrap() error { return e.Err }
 
-func (s Site) run(parent context.Context, words []string, timeout time.Duration) ([]byte, error) {
+func (s Site) run(parent context.Context, c Command, timeout time.Duration) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(parent, timeout)
 	defer cancel()
-	words = s.relocate(words)
+	words := s.relocate(c.Words)
 	stdout := &limitedBuffer{limit: s.MaxBytes, onFull: cancel}
 	stderr := &limitedBuffer{limit: maxMessageBytes, onFull: func() {}}
 	cmd := exec.CommandContext(ctx, words[0], words[1:]...)
 	cmd.Dir = s.Dir
 	cmd.Stdout, cmd.Stderr = stdout, stderr
 	cmd.WaitDelay = time.Second // a child of the program may keep the pipes open
+	endWithChildren(cmd)
 	err := cmd.Run()
 	switch {
 	case parent.Err() != nil:
@@ -109,7 +114,28 @@ func (s Site) run(parent context.Context, words []string, timeout time.Duration)
 	case errors.Is(err, exec.ErrNotFound):
 		return nil, fmt.Errorf("%s is not installed or not in PATH", words[0])
 	}
-	return nil, failure(words[0], err, stderr.data.String())
+	return nil, failure(words[0], err, s.redacted(c, stderr.data.Bytes()))
+}
+
+// redacted returns a command's message without secrets. A renderer may quote any part of its arguments or files, also
+// without the key that shows it to be secret.
+func (s Site) redacted(c Command, message []byte) string {
+	var sources [][]byte
+	for _, word := range c.Words {
+		for setting := range strings.SplitSeq(strings.TrimPrefix(word, "--set="), ",") {
+			if path, value, found := strings.Cut(setting, "="); found { // as in --set db.password=VALUE
+				sources = append(sources, fmt.Appendf(nil, "%q: %q", path[strings.LastIndex(path, ".")+1:], value))
+			}
+		}
+	}
+	for path := range s.Catalog.usedBy(c, nil).files {
+		sources = append(sources, s.Catalog.read(path))
+	}
+	text := redact.Prose(redact.InText(sources...).Hide(string(message)))
+	if s.Copy != "" {
+		text = strings.ReplaceAll(text, s.Copy, s.Roots[0])
+	}
+	return string(redact.Text([]byte(text)))
 }
 
 // relocate makes absolute paths lead into the copy.

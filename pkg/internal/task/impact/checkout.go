@@ -51,11 +51,15 @@ func (c *comparison) reviewCheckout(reported map[string]bool) (others []string) 
 	}
 	before := rendering.NewAdvisor(c.Checkout.Catalogs[0], configuresProxy)
 	after := rendering.NewAdvisor(c.Checkout.Catalogs[1], configuresProxy)
+	c.needsRendering = map[string]bool{}
+	c.advisors = [2]*rendering.Advisor{before, after}
 	evaluated := c.evaluatedFiles()
 	var found []*unrendered
+	byPath := map[string]*unrendered{}
 	for _, name := range c.Checkout.Changed {
 		if c.now.Workspace.Uses(name) {
 			c.noteUnusedTemplate(name)
+			c.report.readFiles++
 			continue
 		}
 		understood := evaluated[workspace.AbsPath(name)] || reported[name]
@@ -71,19 +75,23 @@ func (c *comparison) reviewCheckout(reported map[string]bool) (others []string) 
 		at, differs := c.changeIn(name)
 		switch {
 		case !differs:
+			c.report.readFiles++
 			continue
 		case len(needs) == 0:
 			others = append(others, name)
 		case c.Checkout.Gated && !c.Checkout.KeepTemplates:
 			reported[name] = true
 		}
+		c.needsRendering[name] = len(needs) > 0
+		if !understood {
+			c.unread = append(c.unread, name)
+		}
 		for _, need := range needs {
-			i := slices.IndexFunc(found, func(u *unrendered) bool { return u.Path == need.Path })
-			if i < 0 {
-				i = len(found)
-				found = append(found, &unrendered{Need: need, first: at})
+			if byPath[need.Path] == nil {
+				byPath[need.Path] = &unrendered{Need: need, first: at}
+				found = append(found, byPath[need.Path])
 			}
-			found[i].files = append(found[i].files, name)
+			byPath[need.Path].files = append(byPath[need.Path].files, name)
 		}
 	}
 	for _, u := range found {
@@ -139,6 +147,10 @@ func (c *comparison) reportUnrendered(u *unrendered) {
 		how = strings.Join(arguments, " ")
 	}
 	message := fmt.Sprintf("the %s %s changed, and no rendering uses it", u.Kind, u.Path)
+	if len(arguments) == 0 {
+		message = fmt.Sprintf("the %s %s changed, and no rendering shows the effect", u.Kind, u.Path)
+		how = "a --render command that applies these values to their chart"
+	}
 	if !c.Checkout.Gated {
 		c.note(codeNotCompared, message+"; add "+how)
 		return

@@ -22,19 +22,23 @@ type mount struct {
 
 func (m mount) String() string { return fmt.Sprintf("%s of %s", m.key, m.ID) }
 
-func mountsOf(f *workspace.File) (mounts []mount) {
+func mountsOf(f *workspace.File) []mount {
+	return slices.DeleteFunc(keysOf(f), func(m mount) bool {
+		return !slices.ContainsFunc(f.Embedded, func(inner *document.Document) bool { return m.covers(inner.Root.Span().Start.Line) })
+	})
+}
+
+// keysOf returns all keys of the ConfigMaps and Secrets of a file that embeds Envoy configuration.
+func keysOf(f *workspace.File) (keys []mount) {
 	if len(f.Embedded) == 0 {
 		return nil
 	}
 	for _, o := range k8s.Objects(f.Docs...) {
 		for _, entry := range slices.Concat(k8s.Fields(k8s.Child(o.Node, "data")), k8s.Fields(k8s.Child(o.Node, "stringData"))) {
-			m := mount{o.ID, entry.Key.Text(), f.Name, entry.Key.Span().Start.Line, entry.Value.Span().End.Line}
-			if slices.ContainsFunc(f.Embedded, func(inner *document.Document) bool { return m.covers(inner.Root.Span().Start.Line) }) {
-				mounts = append(mounts, m)
-			}
+			keys = append(keys, mount{o.ID, entry.Key.Text(), f.Name, entry.Key.Span().Start.Line, entry.Value.Span().End.Line})
 		}
 	}
-	return mounts
+	return keys
 }
 
 func (m mount) covers(line int) bool { return m.first <= line && line <= m.last }

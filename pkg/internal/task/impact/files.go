@@ -54,7 +54,9 @@ func (c *comparison) compareFiles() error {
 	if err != nil {
 		return err
 	}
+	others = c.reviewValues(others)
 	c.noteUnread(others, compared)
+	c.countFiles(changed, compared)
 	if err := c.compareMounts(); err != nil {
 		return err
 	}
@@ -63,6 +65,7 @@ func (c *comparison) compareFiles() error {
 		if p.New != nil && isConfiguration(p.New) {
 			c.checkNewVersion(p)
 		}
+		c.reviewUnparsed(p)
 	}
 	return nil
 }

@@ -45,12 +45,14 @@ type Verdict struct {
 	Mode     Mode     `json:"mode,omitempty"`
 	MaxShift *float64 `json:"max_shift,omitempty"`
 	MaxLoad  *float64 `json:"max_load,omitempty"`
+	// LargestShift is the largest share of the traffic of a route or cluster that moves.
+	LargestShift float64 `json:"largest_shift"`
 	// HighestLoad is the host with the highest load factor. It is missing if no host has a factor.
 	HighestLoad *HostLoad `json:"highest_load,omitempty"`
-	// LargestShift is the largest share of the traffic of a route or cluster that moves.
-	LargestShift float64  `json:"largest_shift"`
-	Reasons      []Reason `json:"reasons"`
-	Accepted     []Reason `json:"accepted"`
+	// UnreadFiles is the number of changed files if none of them was read, so that nothing was compared.
+	UnreadFiles int      `json:"unread_files,omitempty"`
+	Reasons     []Reason `json:"reasons"`
+	Accepted    []Reason `json:"accepted"`
 }
 
 // circumstances are what the gate needs to know about a Result besides its changes and its traffic.
@@ -81,6 +83,9 @@ type shiftReview struct{ cause, check string }
 // Gate decides whether the change may be merged.
 func (report *Report) Gate(p Policy) *Verdict {
 	v := &Verdict{Level: Pass, Mode: p.Mode, MaxShift: p.MaxShift, MaxLoad: p.MaxLoad, Reasons: []Reason{}, Accepted: []Reason{}}
+	if report.comparedNothing() {
+		v.UnreadFiles = report.unreadFiles
+	}
 	var reasons []Reason
 	for _, r := range report.Results {
 		moved, own := r.judge(p)

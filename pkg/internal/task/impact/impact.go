@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
+	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -65,6 +66,8 @@ type Report struct {
 	Notes diag.Notes // name what the sides lack
 
 	changed []filePair
+	// readFiles and unreadFiles count the changed files.
+	readFiles, unreadFiles int
 }
 
 // Result is the comparison of one assignment, cluster, listener, route, bootstrap or file.
@@ -101,6 +104,11 @@ type comparison struct {
 	clustersSeen    map[clusterID]bool // compared or reported with an assignment
 	finders         map[*eds.Resource]*eds.Finder
 	owners          map[string][]string // the old assignments of each address; see otherOwner
+
+	// These are set if there is a Checkout.
+	advisors       [2]*rendering.Advisor
+	needsRendering map[string]bool // the changed files that belong to a chart or kustomization without a rendering
+	unread         []string        // the changed files that were not read as configuration
 }
 
 func compareSides(before, after Side, o Options, mesh *istio.Comparison) (*Report, error) {

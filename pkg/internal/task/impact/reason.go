@@ -44,8 +44,10 @@ const (
 	kindMount = "mount"
 	// REVIEW: a new regular expression may exceed Envoy's limit.
 	reasonRegex = "regex-too-large"
-	// Advisory REVIEW: a change to a chart or kustomization shows only in a rendering, and there is none.
+	// Advisory REVIEW: a change to a chart, its values or a kustomization shows only in a rendering, and there is none.
 	reasonUnrendered = "unrendered"
+	// Advisory REVIEW: a configuration or rendering changed, and one of its versions cannot be parsed.
+	reasonUnparsed = "unparsed"
 	// Advisory REVIEW: the old side cannot be rendered.
 	reasonBaseUnrendered = "base-unrendered"
 	// Advisory REVIEW: a new host's port, health-check port or transport label differs from the old hosts', or only it has

@@ -26,11 +26,14 @@ func (c *comparison) compareReferences(p filePair, reported map[string]bool) {
 		names = slices.DeleteFunc(names, func(name string) bool { return !slices.Contains(before, name) })
 	}
 	for _, name := range names {
-		if c.was.hasReadKey(p.Old, name) && keyText(p.New, name) != "" {
+		if hasReadKey(p.Old, name) && keyText(p.New, name) != "" {
 			continue
 		}
 		oldName, before, oldErr := c.was.readReferenced(p.Old, name)
 		newName, after, err := c.now.readReferenced(p.New, name)
+		if err == nil && oldName != p.Old.Name && c.was.hasRead(oldName) && c.now.hasRead(newName) {
+			continue
+		}
 		if oldErr != nil || slices.Contains(p.Old.Followed, oldName) || reported[oldName+name] || err == nil && textDigest(oldName, before) == textDigest(newName, after) {
 			continue
 		}
@@ -62,6 +65,14 @@ func (s *side) readReferenced(from *workspace.File, name string) (found string, 
 	return s.Workspace.ReadReferenced(from.Name, name)
 }
 
+// hasRead reports whether a side has decoded listeners, routes, clusters or assignments from a file.
+func (s *side) hasRead(name string) bool {
+	return slices.ContainsFunc(s.Files, func(f *workspace.File) bool {
+		decoded := len(f.Configs) > 0 || slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return !r.Absent || r.Cluster != nil })
+		return f.Name == name && isConfiguration(f) && decoded
+	})
+}
+
 // keyText returns the value of the key that is mounted under a name, among the ConfigMaps and Secrets of a file.
 func keyText(f *workspace.File, name string) string {
 	for _, o := range k8s.Objects(f.Docs...) {
@@ -73,12 +84,12 @@ func keyText(f *workspace.File, name string) string {
 }
 
 // hasReadKey reports whether the loader found resources in the key that is mounted under a name.
-func (s *side) hasReadKey(f *workspace.File, name string) bool {
+func hasReadKey(f *workspace.File, name string) bool {
 	entries := slices.DeleteFunc(slices.Clone(f.Resources), func(r *eds.Resource) bool { return r.Absent && r.Cluster == nil })
 	for _, config := range f.Configs {
 		entries = append(entries, config.Entry)
 	}
-	return slices.ContainsFunc(s.mounts[f.Name], func(m mount) bool {
+	return slices.ContainsFunc(keysOf(f), func(m mount) bool {
 		inKey := func(r *eds.Resource) bool {
 			return r.File == f.Name && m.covers(r.Start().Line) ||
 				r.Cluster != nil && r.Cluster.File == f.Name && m.covers(r.Cluster.Node.Span().Start.Line)

@@ -54,6 +54,7 @@ func compareParts(before, after Side, o Options) (*Report, error) {
 		all.Other = append(all.Other, report.Other...)
 		all.Notes = append(all.Notes, report.Notes...)
 		all.changed = append(all.changed, report.changed...)
+		all.readFiles += report.readFiles
 	}
 	return all, nil
 }

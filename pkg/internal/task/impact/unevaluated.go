@@ -84,12 +84,10 @@ func (c *comparison) compareUnevaluated(changed []filePair, reported map[string]
 
 // sameUnevaluated reports whether a file without Envoy configuration has kept its text, as most in a repository have.
 func (c *comparison) sameUnevaluated(p filePair) bool {
-	if p.Old == nil || p.New == nil || isConfiguration(p.Old) || isConfiguration(p.New) || p.Old.Name != p.New.Name {
+	if p.Old == nil || p.New == nil || isConfiguration(p.Old) || isConfiguration(p.New) {
 		return false
 	}
-	before, oldErr := c.was.text(p.Old)
-	after, err := c.now.text(p.New)
-	return oldErr == nil && err == nil && bytes.Equal(before, after)
+	return p.Old.Name == p.New.Name && c.sameFile(p)
 }
 
 // ChangesMeshObjects reports whether the result is about objects of Istio or of a gateway that were not evaluated.

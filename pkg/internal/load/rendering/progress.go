@@ -1,0 +1,30 @@
+package rendering
+
+import (
+	"bytes"
+	"path/filepath"
+	"regexp"
+	"strings"
+)
+
+// firstContent matches the first line that helm's messages cannot be: a separator, a comment, an item, JSON or a key in
+// lower case.
+var firstContent = regexp.MustCompile(`(?m)^(---|#|[{\[]| *- | *["']?[a-z@][\w@-]*["']?:\s)`)
+
+var startsWithLetter = regexp.MustCompile(`^[\s.]*[A-Za-z]`)
+
+// withoutProgress blanks what helm prints before its first document while it updates dependencies or pulls a chart. The
+// lines stay, so that positions are those of the real output.
+func withoutProgress(program string, output []byte) []byte {
+	start := len(output)
+	if at := firstContent.FindIndex(output); at != nil {
+		start = at[0]
+	}
+	progress, manifests := output[:start], output[start:]
+	fromHelm := bytes.HasPrefix(manifests, []byte("---")) || bytes.HasPrefix(manifests, []byte("apiVersion:")) ||
+		bytes.HasPrefix(manifests, []byte("# Source: ")) || strings.TrimSuffix(filepath.Base(program), ".exe") == "helm"
+	if !fromHelm || !startsWithLetter.Match(progress) { // a byte order mark or a directive belongs to the document
+		return output
+	}
+	return append(bytes.Repeat([]byte("\n"), bytes.Count(progress, []byte("\n"))), manifests...)
+}
