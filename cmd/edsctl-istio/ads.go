@@ -11,6 +11,7 @@ import (
 	bootstrapv3 "github.com/envoyproxy/go-control-plane/envoy/config/bootstrap/v3"
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
@@ -42,9 +43,7 @@ func fetchConfig(ctx context.Context, conn *grpc.ClientConn, node *corev3.Node, 
 	if err != nil {
 		return nil, err
 	}
-	assignments, err := s.assignments(slices.DeleteFunc(assignmentNames, func(name string) bool {
-		return slices.Contains(unknownEndpoints, name[strings.LastIndexByte(name, '|')+1:])
-	}))
+	assignments, err := s.assignments(assignmentNames, unknownEndpoints)
 	if err != nil {
 		return nil, err
 	}
@@ -165,10 +164,19 @@ func (s *subscriber) clusters() (dump *adminv3.ClustersConfigDump, assignments [
 	return dump, assignments, err
 }
 
-func (s *subscriber) assignments(names []string) (*adminv3.EndpointsConfigDump, error) {
+// assignments leaves out the empty ones of the hosts whose endpoints are unknown.
+func (s *subscriber) assignments(names, unknownEndpoints []string) (*adminv3.EndpointsConfigDump, error) {
 	resources, err := s.askByName("endpoint.v3.ClusterLoadAssignment", names)
 	dump := &adminv3.EndpointsConfigDump{}
 	for _, resource := range resources {
+		var a endpointv3.ClusterLoadAssignment
+		if err := resource.UnmarshalTo(&a); err != nil {
+			return nil, err
+		}
+		name := a.GetClusterName()
+		if len(a.GetEndpoints()) == 0 && slices.Contains(unknownEndpoints, name[strings.LastIndexByte(name, '|')+1:]) {
+			continue
+		}
 		// The status says that the assignment is as it was received, whereas Envoy dumps one that it rebuilds from its hosts.
 		dump.DynamicEndpointConfigs = append(dump.DynamicEndpointConfigs, &adminv3.EndpointsConfigDump_DynamicEndpointConfig{
 			VersionInfo: resourceVersion, EndpointConfig: resource, ClientStatus: adminv3.ClientResourceStatus_ACKED,

@@ -6,6 +6,7 @@ import (
 	"crypto/x509"
 	"encoding/json"
 	"encoding/pem"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -25,6 +26,15 @@ import (
 )
 
 const gatewayAPIGroup = "gateway.networking.k8s.io"
+
+// claim gives an object to this istiod's revision, which has no name. istiod writes no status for an object whose own label, or
+// else that of its Namespace, names another revision.
+func claim(o metav1.Object) {
+	labels := map[string]string{}
+	maps.Copy(labels, o.GetLabels())
+	labels["istio.io/rev"] = ""
+	o.SetLabels(labels)
+}
 
 // addCertificate fills a Secret or ConfigMap, because istiod drops a listener whose certificate it cannot parse.
 func addCertificate(o runtime.Object) error {

@@ -116,7 +116,12 @@ func sortObjects(req *request, rep *reply) *stores {
 	return st
 }
 
-func (st *stores) add(o object) error {
+func (st *stores) add(o object) (err error) {
+	defer func() {
+		if recover() != nil { // Istio's validation relies on the API server to refuse null items
+			err = errors.New("istiod cannot validate it; a list may have an empty item")
+		}
+	}()
 	kind := schema.FromAPIVersionAndKind(o.APIVersion, o.Kind)
 	if !strings.HasSuffix(kind.Group, "istio.io") {
 		decoded, err := kube.IstioScheme.New(kind)
@@ -132,6 +137,9 @@ func (st *stores) add(o object) error {
 		}
 		if err := addCertificate(decoded); err != nil {
 			return err
+		}
+		if meta, ok := decoded.(metav1.Object); ok && kind.Group == gatewayAPIGroup {
+			claim(meta)
 		}
 		st.kubernetes = append(st.kubernetes, decoded)
 		return nil

@@ -11,7 +11,7 @@ type request struct {
 	Mesh     string    `json:"mesh"` // a MeshConfig in YAML; empty for Istio's defaults
 	Objects  []object  `json:"objects"`
 	Sidecars []sidecar `json:"sidecars"`
-	// UnknownEndpoints are the hosts whose assignments are left out, because an empty one would mean that they have no endpoints.
+	// UnknownEndpoints are the hosts whose assignments are left out if they are empty, because a cluster may have more Pods.
 	UnknownEndpoints []string `json:"unknownEndpoints"`
 	// Merge asks for translation.SameAs.
 	Merge bool `json:"merge"`

@@ -33,24 +33,45 @@ type translator struct {
 	req      *request
 	out      []translation
 	byDigest map[string]int
+	services []*model.Service // in a fixed order
+	firsts   []int            // for each proxy, the first of its caller
 }
 
 // translateSidecars asks istiod about each caller's first zone before the others. Two callers that get the same rules and
-// resources in one zone do so in all, which saves most of the connections.
+// resources in one zone do so in all, which saves most of the connections. So does asking once for callers with the same inputs.
 func translateSidecars(server *istiod.Server, req *request) ([]translation, error) {
 	t := &translator{server: server, req: req, out: make([]translation, len(req.Sidecars)), byDigest: map[string]int{}}
 	t.listener = bufconn.Listen(1 << 20)
 	server.Serve(t.listener)
+	t.services = slices.SortedFunc(slices.Values(server.Env.Services()), func(a, b *model.Service) int {
+		return cmp.Or(cmp.Compare(a.Hostname, b.Hostname), cmp.Compare(a.Attributes.Namespace, b.Attributes.Namespace),
+			a.CreationTime.Compare(b.CreationTime))
+	})
 	var firsts, others []int
-	for i := range req.Sidecars {
-		if t.firstOf(i) == i {
-			firsts = append(firsts, i)
-		} else {
+	alike := map[int]int{}
+	byInputs := map[string]int{}
+	for i, s := range req.Sidecars {
+		t.firsts = append(t.firsts, i)
+		if first := slices.IndexFunc(req.Sidecars[:i], s.sameCaller); first >= 0 {
+			t.firsts[i] = first
 			others = append(others, i)
+			continue
 		}
+		if req.Merge && !s.Gateway {
+			inputs := t.inputsOf(s)
+			if same, ok := byInputs[inputs]; ok {
+				alike[i] = same
+				continue
+			}
+			byInputs[inputs] = i
+		}
+		firsts = append(firsts, i)
 	}
 	if err := t.ask(firsts); err != nil {
 		return nil, err
+	}
+	for i, same := range alike {
+		t.out[i].SameAs = cmp.Or(t.out[same].SameAs, &same)
 	}
 	if err := t.ask(slices.DeleteFunc(slices.Clone(others), func(i int) bool { return t.twinOf(i) >= 0 })); err != nil {
 		return nil, err
@@ -68,16 +89,9 @@ func (s sidecar) sameCaller(other sidecar) bool {
 	return !s.Gateway && !other.Gateway && s.Namespace == other.Namespace && maps.Equal(s.Labels, other.Labels)
 }
 
-func (t *translator) firstOf(i int) int {
-	if first := slices.IndexFunc(t.req.Sidecars, t.req.Sidecars[i].sameCaller); first >= 0 {
-		return first
-	}
-	return i
-}
-
 // twinOf returns an earlier proxy in the same place whose caller is known to be treated alike, or -1.
 func (t *translator) twinOf(i int) int {
-	same := t.out[t.firstOf(i)].SameAs
+	same := t.out[t.firsts[i]].SameAs
 	if same == nil {
 		return -1
 	}
@@ -144,7 +158,7 @@ func (t *translator) connect(index int) (answer, error) {
 	}
 	for _, c := range t.server.Clients() {
 		if proxy := c.Proxy(); proxy.ID == node.GetCluster() {
-			scope := describeScope(t.server.Env.Services(), proxy)
+			scope := describeScope(t.services, proxy)
 			text, _ := json.Marshal(scope) // it has only strings, numbers and booleans
 			digest, err := got.digest()
 			return answer{got, scope, digest + string(text)}, err
@@ -196,9 +210,6 @@ func describeScope(services []*model.Service, proxy *model.Proxy) translation {
 		}
 		out.Services = append(out.Services, s)
 	}
-	slices.SortStableFunc(out.Services, func(a, b service) int {
-		return cmp.Or(cmp.Compare(a.Host, b.Host), cmp.Compare(a.Namespace, b.Namespace))
-	})
 	if proxy.Type == model.Router {
 		out.TargetPorts = map[int]uint32{}
 		for _, target := range slices.Backward(proxy.ServiceTargets) { // istiod uses the first
