@@ -13,11 +13,12 @@ import (
 const (
 	meshRowName    = "one route in a mesh of 200 services and 2,000 pods, against one service"
 	callersRowName = "validate --all-workloads, 20 namespaces with 200 services, against one workload"
+	growthRowName  = "validate --all-workloads, 100 namespaces with 1,000 services, against 10 with 100"
 )
 
 // meshRows prepares the rows for Istio. It builds the companion program only if one is wanted, because that takes minutes.
 func meshRows(ctx context.Context, o options, p programs) ([]row, error) {
-	if !o.wants(meshRowName) && !o.wants(callersRowName) {
+	if !o.wants(meshRowName) && !o.wants(callersRowName) && !o.wants(growthRowName) {
 		return nil, nil
 	}
 	companion, err := filepath.Abs(filepath.Join(filepath.Dir(p.edsctl), "edsctl-istio"))
@@ -38,18 +39,23 @@ func meshRows(ctx context.Context, o options, p programs) ([]row, error) {
 			"--assert", `share("zone=zone-0") > 0.99`,
 		})
 	}
-	name := filepath.Join(o.dir, "mesh-namespaces.yaml")
-	if err := os.WriteFile(name, namespaceObjects(20, 10), 0o600); err != nil {
-		return nil, err
+	validate := map[int]command{} // by the number of namespaces
+	for _, namespaces := range []int{10, 20, 100} {
+		name := filepath.Join(o.dir, fmt.Sprintf("mesh-namespaces-%d.yaml", namespaces))
+		if err := os.WriteFile(name, namespaceObjects(namespaces, 10), 0o600); err != nil {
+			return nil, err
+		}
+		validate[namespaces] = command{p.edsctl, "validate", name, "--zones", "east/a,east/b,east/c"}
 	}
-	validate := command{p.edsctl, "validate", name, "--zones", "east/a,east/b,east/c"}
+	all := command{"--all-workloads"}
 	return []row{
 		{name: meshRowName, edsctl: commands[0], baseline: commands[1], bar: 3},
 		{
 			name: callersRowName, bar: 5,
-			edsctl:   slices.Concat(validate, command{"--all-workloads"}),
-			baseline: slices.Concat(validate, command{"--workload", "team-0/service-0"}),
+			edsctl:   slices.Concat(validate[20], all),
+			baseline: slices.Concat(validate[20], command{"--workload", "team-0/service-0"}),
 		},
+		{name: growthRowName, edsctl: slices.Concat(validate[100], all), baseline: slices.Concat(validate[10], all), bar: 15},
 	}, nil
 }
 

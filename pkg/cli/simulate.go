@@ -193,7 +193,7 @@ func (o *simulateOptions) loadSubjects(cmd *cobra.Command, env *Env, shared *sim
 		return nil, nil, err
 	}
 	if len(inv.Sidecars) > 0 { // other proxies in the input are not the caller
-		inv = inv.Sidecars[0].Inventory
+		inv = workspace.JoinSidecars(inv.FirstCallers())
 	}
 	return o.subjectsIn(cmd, inv, shared, paths)
 }

@@ -45,6 +45,9 @@ func (o *simulateOptions) loadSidecarFleets(cmd *cobra.Command, env *Env, shared
 	if len(inv.Sidecars) == 0 {
 		return nil, nil, usagef("--fleet: the input has no objects for --workload")
 	}
+	if len(inv.FirstCallers()) > 1 {
+		return nil, nil, hint.With(usagef("--fleet: the renderings are several environments"), "pass the --render commands of one")
+	}
 	var views []fleet.View
 	var replicas []fleet.Caller
 	known := fleet.Localities{}

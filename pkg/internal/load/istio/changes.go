@@ -21,6 +21,9 @@ type Comparison struct {
 	changes       map[objectKey]*change
 }
 
+// Comparisons has a comparison for each environment.
+type Comparisons []*Comparison
+
 // Pair is a proxy before and after a change. The side that lacks it is nil.
 type Pair struct {
 	Old, New *Sidecar
@@ -31,6 +34,9 @@ type Pair struct {
 	fallback *change
 	differs  bool
 	was, now *origins
+	// added and removed are the ports of Services that only one side has.
+	added, removed []servicePortName
+	changedCluster *cluster // see withChangedTemplates
 }
 
 // change is an object whose effective definition differs. The side that lacks it is nil.
@@ -52,9 +58,19 @@ func Compare(before, after *Translation, files map[*Sidecar]*eds.File) *Comparis
 	}
 	for _, p := range c.Pairs {
 		c.trace(p, parts[p.Old], parts[p.New])
+		if p.New != nil {
+			p.changedCluster = c.withChangedTemplates()
+		}
+		if p.hasBoth() {
+			p.added = portsOnlyIn(p.New, p.Old)
+			p.removed = portsOnlyIn(p.Old, p.New)
+		}
 	}
 	return c
 }
+
+// HasBoth reports whether both sides have a translation.
+func (c *Comparison) HasBoth() bool { return c.before != nil && c.after != nil }
 
 func (t *Translation) sidecars() []*Sidecar {
 	if t == nil {
@@ -193,24 +209,36 @@ type Place struct {
 // Cause returns the changed field that a difference in a cluster, listener or route comes from. names are those of the resource
 // and of the ones around it, outermost first.
 func (p *Pair) Cause(names ...string) (Place, bool) {
+	ch := p.cause(names)
+	if ch == nil || ch.either().manifest.Live {
+		return Place{}, false
+	}
+	return ch.place(""), true
+}
+
+// place returns the line of the first difference with a word in its path, or else that of the object.
+func (ch *change) place(word string) Place {
+	if ch.old != nil && ch.new != nil {
+		for _, d := range differences(ch.old, ch.new) {
+			switch {
+			case !strings.Contains(d.Path.String(), word):
+			case d.New.IsValid():
+				return ch.new.place(d.New, false)
+			default:
+				return ch.old.place(d.Old, true)
+			}
+		}
+	}
+	return ch.either().place(ch.either().Node, ch.new == nil)
+}
+
+func (p *Pair) cause(names []string) *change {
 	var ch *change
 	for _, name := range slices.Backward(names) {
 		listener, _, _ := strings.Cut(name, "/") // of a filter chain
 		ch = cmp.Or(ch, p.causes[name], p.causes[listener])
 	}
-	ch = cmp.Or(ch, p.fallback)
-	if ch == nil || ch.either().manifest.Live {
-		return Place{}, false
-	}
-	o, at := ch.either(), ch.either().Node
-	if ch.old != nil && ch.new != nil {
-		at = differences(ch.old, ch.new)[0].New
-		if !at.IsValid() {
-			o = ch.old
-			at = differences(ch.old, ch.new)[0].Old
-		}
-	}
-	return o.place(at, o == ch.old), true
+	return cmp.Or(ch, p.fallback)
 }
 
 func (o *Object) place(at document.Node, inOld bool) Place {

@@ -64,7 +64,7 @@ func (t *Translation) Check(files []*eds.File) []Problem {
 	var found findings
 	t.hostClusters = map[string][]string{}
 	t.affected = map[string][]string{}
-	for _, p := range slices.Concat(t.Invalid, t.conditions, t.cluster.misnamedGateways()) {
+	for _, p := range slices.Concat(t.Invalid, t.conditions, t.cluster.misnamedGateways(), t.unexposedPorts()) {
 		found.add(p, nil)
 	}
 	used := map[*Object]bool{}
@@ -74,6 +74,7 @@ func (t *Translation) Check(files []*eds.File) []Problem {
 		c.readClusters(files[i])
 		c.checkDestinationRules()
 		c.checkVirtualServices()
+		c.checkRouteOrder()
 		c.checkBackends()
 		c.checkPolicies()
 		for _, p := range c.problems {

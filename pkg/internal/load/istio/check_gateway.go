@@ -46,35 +46,50 @@ func (c *cluster) explain(o *Object, k statusCondition) Problem {
 		slices.Sort(parts)
 	}
 	p := o.problem(ruleGatewayCondition, diag.Error, at, "istiod reports %s: %s", k.Reason, strings.Join(slices.Compact(parts), "; "))
-	lacksService := k.Reason == "BackendNotFound" || strings.HasPrefix(k.Message, "parent service")
-	hostnames := strings.Join(k8s.Texts(k8s.Child(o.spec(), "hostnames")), " ")
+	p = c.qualifyCondition(p, k, target)
+	p.detaches = k.Type == "Accepted" && o.isRoute()
+	return p
+}
+
+// qualifyCondition lowers a condition that objects outside the translation could resolve. target is the reference that it is about.
+func (c *cluster) qualifyCondition(p Problem, k statusCondition, target document.Node) Problem {
+	o := p.source
+	gateways := c.audiences[o].gateways
 	switch namespace := c.byKey[objectKey{"Namespace", "", o.Namespace}]; {
-	case variable.MatchString(k.Message), k.Reason == "NoMatchingListenerHostname" && variable.MatchString(hostnames):
-		p.Severity = diag.Info
-		p.Message += "; this was not checked with the values of the variables"
-		p.Hint = "use --render with a command that substitutes them"
-	case lacksService && target.IsValid() && !c.isMistaken(o.hostOf(target)):
-		p.Severity = diag.Info
-		p.Message += "; it is not in the input and was not checked"
-		p.Hint = "this is a mistake unless a chart, an operator or other files define it"
-	case lacksService:
+	case k.Reason == "BackendNotFound" || strings.HasPrefix(k.Message, "parent service"):
 		p.Severity = diag.Warning
 		p.Hint = "correct the name, or add the Service to the input if it is defined elsewhere"
-		p = p.restingOn(c.separated(o, o.hostOf(target))...)
+		if d := c.doubtAboutHost(o.hostOf(target)); d != nil && target.IsValid() {
+			p.Severity = diag.Info
+			p.Message += "; it is not in the input and was not checked"
+			p.Hint = d.hint(c.suggestHost(o.hostOf(target)))
+		}
 	case k.Reason == "InvalidParameters" && strings.HasSuffix(k.Message, "does not exist"):
 		p.Severity = diag.Warning
 		p.Hint = "correct the name, or add the ConfigMap to the input if it is defined elsewhere"
 	case k.Reason == "NotAllowedByListeners" && namespace != nil && namespace.head().source == nil &&
-		slices.ContainsFunc(c.audiences[o].gateways, selectsNamespaces):
+		slices.ContainsFunc(gateways, selectsNamespaces):
 		p.Severity = diag.Warning
 		p.Hint = fmt.Sprintf("the listener selects namespaces by their labels; add Namespace %s to the input", o.Namespace)
 	}
-	isForbidden := k.Reason == "NotAllowedByListeners" || k.Reason == "RefNotPermitted"
-	if isForbidden && p.Severity > diag.Info && strings.Contains(k.Message, fmt.Sprintf("namespace %q", o.Namespace)) {
-		p = p.restingOn(o)
+	if k.Reason == "NotAllowedByListeners" || k.Reason == "RefNotPermitted" {
+		if o.guessed {
+			p = p.restingOn(o.namespaceDoubt())
+		}
+		p = p.restingOn(c.unreadDoubt("", "ReferenceGrant")).restingOn(doubtOf(c.rulesOfKind("ReferenceGrant")...))
 	}
-	p.detaches = k.Type == "Accepted" && o.isRoute()
-	return p
+	if k.Type == "Accepted" {
+		p = p.restingOn(doubtOf(gateways...))
+	}
+	return p.restingOn(o.doubt)
+}
+
+// hostOf returns the host of a backendRef or parentRef.
+func (o *Object) hostOf(ref document.Node) string {
+	if k8s.Text(ref, "kind") == "Hostname" {
+		return k8s.Text(ref, "name")
+	}
+	return k8s.Text(ref, "name") + "." + cmp.Or(k8s.Text(ref, "namespace"), o.Namespace) + serviceSuffix
 }
 
 // backends returns the backendRefs of a Gateway API route, including those of its mirrors.
@@ -103,16 +118,17 @@ func (c *checker) checkBackends() {
 	for _, u := range c.uses {
 		for _, d := range c.missingClusters(u) {
 			visible, hidden := c.sidecar.servicesFor(d.host)
+			doubt := c.sidecar.doubtAbout(d, c.cluster)
 			for _, route := range u.sources {
 				for _, ref := range route.backendsFor(d) {
 					switch {
 					case len(visible) > 0:
 						c.report(route.problem(ruleHostUnknown, diag.Warning, k8s.Child(ref, "port"),
 							"%s has no port %s, so requests to this backend fail", d.host, d.port).
-							withHint("its ports are %s", strings.Join(visible[0].Ports, ", ")).about(d))
+							withHint("its ports are %s", strings.Join(visible[0].Ports, ", ")).about(d).restingOn(doubt))
 					case len(hidden) > 0:
 						c.report(route.problem(ruleHostUnknown, diag.Warning, k8s.Child(ref, "name"),
-							"a Sidecar or an exportTo hides %s from the caller, so requests to this backend fail", d.host).about(d))
+							"a Sidecar or an exportTo hides %s from the caller, so requests to this backend fail", d.host).about(d).restingOn(doubt))
 					}
 				}
 			}
@@ -136,17 +152,53 @@ func (c *cluster) misnamedGateways() []Problem {
 			if len(meant) == 0 {
 				continue
 			}
-			p := o.problem(ruleNotVisible, diag.Warning, missing.at,
-				"the input has no Gateway %s/%s, so no gateway gets the routes through this reference", missing.namespace, missing.name).
-				withHint("did you mean %s?", meant[0].Ref())
-			if meant[0].Name == missing.name { // only the namespace differs
-				if missing.namespace == o.Namespace {
-					meant = append(meant, o)
-				}
-				p = p.restingOn(meant...)
-			}
-			problems = append(problems, p)
+			problems = append(problems, o.problem(ruleNotVisible, diag.Info, missing.at,
+				"Gateway %s/%s is not in the input, so the routes were not checked for it", missing.namespace, missing.name).
+				withHint("did you mean %s? Otherwise, add its manifest", meant[0].Ref()))
 		}
 	}
 	return problems
+}
+
+// unexposedPorts reports the ports of Gateways to which none of the Services in front of their proxies leads.
+func (t *Translation) unexposedPorts() []Problem {
+	var problems []Problem
+	for _, gateway := range t.cluster.gateways() {
+		services, ports := t.exposure(gateway)
+		for _, server := range slices.Concat(k8s.Items(k8s.Child(gateway.spec(), "servers")), k8s.Items(k8s.Child(gateway.spec(), "listeners"))) {
+			number := cmp.Or(k8s.Child(server, "port", "number"), k8s.Child(server, "port"))
+			if len(services) == 0 || ports[number.Text()] || number.Text() == "0" { // port 0 stands for a Unix socket
+				continue
+			}
+			problems = append(problems, gateway.problem(rulePortNotExposed, diag.Warning, number,
+				"%s has no port that leads to port %s, so no request reaches it through the Service", services[0].seenFrom(gateway), number.Text()).
+				withHint("add the port to the Service, or use one of its ports").restingOn(doubtOf(append(services, gateway)...)))
+		}
+	}
+	return problems
+}
+
+// exposure returns the Services of the input that select a Gateway's proxies, and their ports and target ports.
+func (t *Translation) exposure(gateway *Object) (services []*Object, ports map[string]bool) {
+	ports = map[string]bool{}
+	selector, _ := t.cluster.selectorOf(gateway)
+	for _, proxy := range t.callers {
+		if !slices.Contains(proxy.gateways, gateway) {
+			continue
+		}
+		for _, s := range all[*service](t.cluster) {
+			selectsProxy := s.Metadata.Namespace == proxy.namespace && proxy.labels.has(s.Spec.Selector)
+			if s.source == nil || len(s.Spec.Selector) == 0 || !selectsProxy && (len(selector) == 0 || !s.Spec.Selector.has(selector)) {
+				continue
+			}
+			if s.Spec.Selector.has(selector) || !proxy.assumed { // the other labels of an assumed proxy are a guess
+				services = append(services, s.source)
+			}
+			for _, p := range s.Spec.Ports {
+				ports[fmt.Sprint(p.Port)] = true
+				ports[fmt.Sprint(cmp.Or(p.TargetPort.number, proxy.namedPorts()[p.TargetPort.name]))] = true
+			}
+		}
+	}
+	return services, ports
 }

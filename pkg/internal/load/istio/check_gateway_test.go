@@ -44,7 +44,7 @@ func TestOnlyTheBackendWithAWrongPortIsReported(t *testing.T) {
 }
 
 func TestReferencesToAMisnamedGateway(t *testing.T) {
-	meant := []string{"warning istio-rule-not-visible spec.gateways[0]: ...did you mean shop/edge?"}
+	meant := []string{"info istio-rule-not-visible spec.gateways[0]: ...did you mean shop/edge?"}
 	for _, tt := range []struct {
 		name, gateway, reference string
 		want                     []string

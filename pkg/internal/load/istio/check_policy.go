@@ -69,7 +69,9 @@ func (c *checker) checkPolicies() {
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.clusters)) {
 		u := c.clusters[name]
-		if u.assignment == nil || len(u.assignment.GetEndpoints()) > 0 || slices.Contains(c.cluster.withoutPods, u.host) {
+		// The translation has no assignment for an EDS cluster whose emptiness is only a guess.
+		mayBeEmpty := u.cluster.GetEdsClusterConfig() != nil && !c.cluster.podless[u.host]
+		if len(u.assignment.GetEndpoints()) > 0 || u.assignment == nil && !mayBeEmpty {
 			continue
 		}
 		if rule, subset := firstSubset(rules[u.host], u.subset); rule != nil {
@@ -137,7 +139,8 @@ func (c *checker) checkDistribute(u upstream, owner *Object, distribute document
 		case !placed || populated[pattern]: // if no endpoint has a locality, a note says what the input lacks
 		case len(populated) == 0:
 			c.report(owner.problem(ruleDistributeTargetEmpty, diag.Error, target.Key,
-				"%s has no endpoint in %q or in any other target, so all requests from %s fail", u.destination, pattern, c.sidecar.Locality).about(u.destination))
+				"%s has no endpoint in %q or in any other target, so all requests from %s fail", u.destination, pattern, c.sidecar.Locality).
+				about(u.destination).restingOn(c.cluster.doubtAboutEndpoints(u.host)))
 		default:
 			c.report(owner.problem(ruleDistributeTargetEmpty, diag.Warning, target.Key,
 				"%s has no endpoint in %q, so its %s%% go to the other targets", u.destination, pattern, target.Value.Text()))
@@ -158,18 +161,17 @@ func (c *checker) reportEmptySubset(rule *Object, subset document.Node, d destin
 		pairs = append(pairs, f.Key.Text()+"="+f.Value.Text())
 	}
 	severity, effect := diag.Info, "no route uses it"
-	services := c.cluster.rulesOfKind("VirtualService")
+	services := c.cluster.routesTo[d.host]
 	user := slices.IndexFunc(services, func(vs *Object) bool { return len(vs.destinations(d)) > 0 })
 	switch {
-	case routed && c.cluster.partial:
-		severity, effect = diag.Warning, "unless an unrendered template adds one, the requests that are routed to it fail"
 	case routed:
 		severity, effect = diag.Error, "the requests that are routed to it fail"
 	case user >= 0:
 		severity, effect = diag.Warning, "the requests that "+services[user].seenFrom(rule)+" routes or mirrors to it fail"
-	case c.cluster.partial:
+	case len(c.cluster.unread) > 0:
 		effect = "no route outside the unrendered templates uses it"
 	}
 	c.report(rule.problem(ruleSubsetEmpty, severity, k8s.Child(subset, "name"),
-		"%s has no ready endpoint with the labels {%s}; %s", d, strings.Join(pairs, ", "), effect).about(d))
+		"%s has no ready endpoint with the labels {%s}; %s", d, strings.Join(pairs, ", "), effect).
+		about(d).restingOn(c.cluster.doubtAboutEndpoints(d.host)))
 }

@@ -92,7 +92,7 @@ func (c *checker) reportConflict(p Problem, winners ...*Object) {
 		p.Message = fmt.Sprintf("this was not checked, because %s of another Kustomize overlay takes its place", winners[0].withPlace())
 		p.Hint = "use --render 'kustomize build DIR' for each overlay"
 	}
-	c.report(p)
+	c.report(p.restingOn(doubtOf(append(winners, p.source)...)))
 }
 
 // reportUnusedRule explains why istiod does not apply a rule to a service that it names.
@@ -106,7 +106,7 @@ func (c *checker) reportUnusedRule(rule *Object, host document.Node, s meshServi
 		places := slices.Compact([]string{caller, s.Namespace, c.rootNamespace})
 		c.report(rule.problem(ruleNotVisible, diag.Warning, cmp.Or(k8s.Child(rule.Node, "metadata", "namespace"), host),
 			"the caller does not see this rule in namespace %s: istiod looks for rules about %s only in %s", rule.Namespace, s.Host, strings.Join(places, ", ")).
-			withHint("move the rule to namespace %s", s.Namespace).restingOn(rule))
+			withHint("move the rule to namespace %s", s.Namespace).restingOn(c.cluster.doubtAboutRules(s.Host)))
 	case len(s.Rules) > 0:
 		p := rule.problem(ruleShadowed, diag.Warning, host,
 			"the rule has no effect on the caller, because istiod uses only %s for %s", c.describeRival(rule, s.Rules[0]), s.Host)
@@ -142,18 +142,13 @@ func (c *checker) noService(o *Object, host document.Node, hidden []meshService,
 	if len(hidden) > 0 {
 		return o.problem(ruleNotVisible, diag.Info, host, "%s for the caller, from which a Sidecar or an exportTo hides %s", effect, name)
 	}
-	if !c.cluster.isMistaken(strings.TrimSuffix(name, ".")) {
+	suggestion := c.cluster.suggestHost(name)
+	if d := cmp.Or(o.doubt, c.cluster.doubtAboutHost(strings.TrimSuffix(name, "."))); d != nil {
 		return o.problem(ruleHostUnknown, diag.Info, host, "%s is not in the input and was not checked", name).
-			withHint("unless a chart, an operator or other files define it, %s", effect)
+			withHint("%s", d.hint(suggestion))
 	}
-	p := o.problem(ruleHostUnknown, diag.Warning, host, "no Service or ServiceEntry in the input has the host %s, so %s", name, effect)
-	label, _, _ := strings.Cut(name, ".")
-	if i := slices.IndexFunc(c.sidecar.Services, func(s meshService) bool {
-		return strings.HasPrefix(s.Host, label+".") && strings.HasSuffix(s.Host, serviceSuffix)
-	}); i >= 0 {
-		p = p.withHint("did you mean %s?", c.sidecar.Services[i].Host)
-	}
-	return p.restingOn(c.cluster.separated(o, name)...)
+	return o.problem(ruleHostUnknown, diag.Warning, host, "no Service or ServiceEntry in the input has the host %s, so %s", name, effect).
+		withHint("%s", suggestion)
 }
 
 func (c *checker) checkVirtualServices() {
@@ -169,7 +164,6 @@ func (c *checker) checkVirtualServices() {
 		case len(uses) > 0:
 			c.used[vs] = true
 			c.checkDestinations(vs, uses)
-			c.checkRouteOrder(vs)
 			c.reportShadowedHosts(vs, hosts)
 		case len(hosts) == 0 || !c.cluster.isFor(vs, c.sidecar): // a delegate that nothing refers to, or one for other callers
 		default:
@@ -215,7 +209,8 @@ func (c *checker) reportUnusedService(vs *Object, hosts []document.Node) {
 	}
 	if c.sidecar.IsGateway() {
 		c.report(vs.problem(ruleNotVisible, diag.Warning, hosts[0], "istiod generates none of these routes for %s", c.sidecar.Callers[0]).
-			withHint("check that a server of the Gateway has this host, admits namespace %s and has the routes' protocol", vs.Namespace))
+			withHint("check that a server of the Gateway has this host, admits namespace %s and has the routes' protocol", vs.Namespace).
+			restingOn(doubtOf(append(slices.Clone(c.sidecar.caller.gateways), vs)...)))
 		return
 	}
 	var hidden []meshService
@@ -235,22 +230,6 @@ func (c *checker) reportUnusedService(vs *Object, hosts []document.Node) {
 		return
 	}
 	c.report(c.noService(vs, hosts[0], hidden, "the routes have no effect"))
-}
-
-// checkRouteOrder reports the HTTP routes after one that takes every request. istiod does not generate them.
-func (c *checker) checkRouteOrder(vs *Object) {
-	routes := k8s.Items(k8s.Child(vs.spec(), "http"))
-	first := slices.IndexFunc(routes, func(route document.Node) bool {
-		matches := k8s.Items(k8s.Child(route, "match"))
-		return !k8s.Child(route, "delegate").IsValid() && (len(matches) == 0 || slices.ContainsFunc(matches, func(m document.Node) bool {
-			narrows := func(f k8s.Field) bool { return f.Key.Text() != "uri" && f.Key.Text() != "name" }
-			return k8s.Text(m, "uri", "prefix") == "/" && !slices.ContainsFunc(k8s.Fields(m), narrows)
-		}))
-	})
-	if first >= 0 && first+1 < len(routes) {
-		c.report(vs.problem(ruleShadowed, diag.Warning, routes[first+1].First(), "this route and those after it are never used, because http[%d] takes every request", first).
-			withHint("put the route without conditions last"))
-	}
 }
 
 // checkDestinations reports the destinations for which istiod generated a route but no cluster.
@@ -296,26 +275,22 @@ func (o *Object) destinations(d destination) []document.Node {
 func (c *checker) reportMissingCluster(vs *Object, node document.Node, d destination) {
 	const effect = "requests to this destination fail"
 	visible, hidden := c.sidecar.servicesFor(d.host)
+	var p Problem
 	switch host := k8s.Child(node, "host"); {
 	case len(visible) == 0 && len(hidden) > 0:
-		c.report(vs.problem(ruleHostUnknown, diag.Warning, host, "a Sidecar or an exportTo hides %s from the caller, so %s", d.host, effect).about(d))
+		p = vs.problem(ruleHostUnknown, diag.Warning, host, "a Sidecar or an exportTo hides %s from the caller, so %s", d.host, effect)
 	case len(visible) == 0:
-		c.report(c.noService(vs, host, nil, effect).about(d))
+		p = c.noService(vs, host, nil, effect)
 	case c.clusters[destination{d.port, "", d.host}.name()].cluster == nil:
-		c.report(vs.problem(ruleHostUnknown, diag.Warning, cmp.Or(k8s.Child(node, "port", "number"), host),
-			"the caller has no cluster for port %s of %s, so %s", d.port, d.host, effect).about(d))
+		p = vs.problem(ruleHostUnknown, diag.Warning, cmp.Or(k8s.Child(node, "port", "number"), host),
+			"the caller has no cluster for port %s of %s, so %s", d.port, d.host, effect)
 	default:
 		if rule, subset := firstSubset(c.rulesOf(visible[0]), d.subset); rule != nil { // istiod leaves out a DNS cluster without endpoints
 			c.reportEmptySubset(rule, subset, d, true)
 			return
 		}
-		if patch := c.cluster.patchOfSubset(d); patch != nil {
-			p := vs.problem(ruleSubsetUndefined, diag.Info, k8s.Child(node, "subset"),
-				"subset %q of %s was not checked, because Kustomize patches %s", d.subset, d.host, patch.withPlace())
-			c.report(p.withHint("use --render 'kustomize build DIR'").about(d))
-			return
-		}
-		c.report(vs.problem(ruleSubsetUndefined, diag.Error, k8s.Child(node, "subset"),
-			"no DestinationRule that applies to the caller defines subset %q of %s, so %s", d.subset, d.host, effect).about(d))
+		p = vs.problem(ruleSubsetUndefined, diag.Error, k8s.Child(node, "subset"),
+			"no DestinationRule that applies to the caller defines subset %q of %s, so %s", d.subset, d.host, effect)
 	}
+	c.report(p.about(d).restingOn(c.sidecar.doubtAbout(d, c.cluster)))
 }

@@ -1,6 +1,10 @@
 package istio
 
-import "testing"
+import (
+	"testing"
+
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+)
 
 func TestWhyADestinationRuleIsUnused(t *testing.T) {
 	const (
@@ -79,23 +83,35 @@ func TestSidecarsUseOneVirtualServiceForAHost(t *testing.T) {
 	expectProblems(t, c.unused, "warning istio-rule-shadowed spec.hosts[0]: ...uses only VirtualService shop/a")
 }
 
-func TestRoutesAfterACatchAll(t *testing.T) {
-	second := []string{"warning istio-rule-shadowed spec.http[1]...because http[0] takes every request"}
+func TestRoutesThatAreNeverChosen(t *testing.T) {
+	const api, v2 = "{match: [{uri: {prefix: /api}}]}", "{match: [{uri: {prefix: /api/v2}}]}"
+	second := []string{"warning route-shadowed spec.http[1]...the earlier route spec.http[0] matches all of its requests"}
 	for _, tt := range []struct {
-		routes string
-		want   []string
+		routes    string
+		generated []string // the prefixes of istiod's routes
+		want      []string
 	}{
-		{"{name: a}, {name: b}", second},
-		{"{match: [{uri: {prefix: /}}]}, {name: b}", second},
-		{"{match: [{name: all, uri: {prefix: /}}]}, {name: b}", second},
-		{"{match: [{uri: {prefix: /}, port: 80}]}, {name: b}", nil},
-		{"{match: [{uri: {prefix: /api}}]}, {name: b}", nil},
-		{"{match: [{uri: {exact: /}}]}, {match: [{port: 80}]}", nil},
-		{"{delegate: {name: a}}, {name: b}", nil},
+		{"{name: a}, {name: b}", []string{"/"}, second},
+		{"{match: [{uri: {prefix: /}}]}, " + api, []string{"/"}, second},
+		{api + ", " + v2, []string{"/api", "/api/v2"}, second},
+		{v2 + ", " + api, []string{"/api/v2", "/api"}, nil},
+		{v2 + ", " + api, []string{"/api/v2", "/api", "/api/v2", "/api"}, nil}, // for two Gateways
+		{"{match: [{uri: {prefix: /api}}, {uri: {prefix: /api/v2}}]}", []string{"/api", "/api/v2"}, nil},
+		{"{match: [{sourceLabels: {app: web}}]}, {name: b}", []string{"/"}, nil},
+		{"{match: [{uri: {prefix: /api}, port: 80}]}, " + v2, []string{"/api", "/api/v2"}, nil},
+		{"{match: [{uri: {prefix: /api}}], delegate: {name: inner}}, " + v2, []string{"/api", "/api/v2"},
+			[]string{"warning route-shadowed spec.http[1]...spec.http[0] of VirtualService shop/inner"}},
 	} {
 		t.Run(tt.routes, func(t *testing.T) {
-			c := checkerOver(t, "shop", cartInScope(), networkingRule("VirtualService", "shop/cart", "http: ["+tt.routes+"]"))
-			c.checkRouteOrder(c.cluster.object("VirtualService", "shop/cart"))
+			c := checkerOver(t, "shop", cartInScope(), networkingRule("VirtualService", "shop/cart", "http: ["+tt.routes+"]"),
+				networkingRule("VirtualService", "shop/inner", "http: [{name: a}]"))
+			host := &routev3.VirtualHost{}
+			for _, prefix := range tt.generated {
+				u := routeUse(host, &routev3.Route{Match: &routev3.RouteMatch{PathSpecifier: &routev3.RouteMatch_Prefix{Prefix: prefix}}})
+				u.sources = []*Object{c.cluster.object("VirtualService", "shop/cart")}
+				c.uses = append(c.uses, u)
+			}
+			c.checkRouteOrder()
 			expectProblems(t, c.problems, tt.want...)
 		})
 	}

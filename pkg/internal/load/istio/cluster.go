@@ -5,12 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"reflect"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 )
@@ -23,28 +23,24 @@ type cluster struct {
 	namespace string // of the objects that name none
 	policies  []*Object
 
-	kustomized    map[string]string  // the namespace by file; see kustomizedNamespaces
-	configMaps    map[objectKey]bool // those of the input, which istiod is not given
-	guessed       []string           // the namespaces that objects got because the rules look for them there
-	unsubstituted []*Object          // left out because of their variables
-	patches       []*Object          // left out because Kustomize has to merge them
+	ingresses  []*Object          // of any class
+	configMaps map[objectKey]bool // those of the input, which istiod is not given
+	// definitions holds the objects of the input that can affect traffic, including those that are replaced or left out.
+	definitions []*Object
+	unread      []*Manifest // the templates and invalid files
 
 	rules     ruleIndex // including those for other controllers
 	declared  []*Object // the values of rules, in the order of the input
 	audiences map[*Object]audience
-	// definitions holds every object that was decoded, including those that a later one replaces.
-	definitions []typed
+	routesTo  map[string][]*Object // the declared routes by the hosts of their destinations
+	matches   map[*Object][]*writtenMatch
 
-	// unknownEndpoints are the hosts of the Services about whose Pods the input says nothing.
+	// unknownEndpoints are the hosts whose clusters may have endpoints even if the translation gives them none.
 	unknownEndpoints []string
-	// withoutPods are the hosts of the Services that select nothing in the input, although it has other Pods of their namespace.
-	withoutPods []string
-
-	// partial is set if templates were left out, so that workloads may be missing.
-	partial bool
+	// podless has the hosts of the Services that select nothing in the input.
+	podless map[string]bool
 	// selfContained is set if the input has nothing but plain manifests.
 	selfContained bool
-	compared      bool // see Options.Compared
 
 	invalid []Problem
 	notes   diag.Notes
@@ -127,75 +123,117 @@ func inOrderOfApplication(manifests []*Manifest) []*Object {
 }
 
 // apply loads the manifests as kubectl apply -n namespace would: a file replaces a live object, and a later file an earlier one.
-func apply(manifests []*Manifest, namespace string, kustomized map[string]string) *cluster {
+func apply(manifests []*Manifest, namespace string) *cluster {
 	c := &cluster{
-		namespace: namespace, kustomized: kustomized,
-		byKey: map[objectKey]typed{}, rules: ruleIndex{}, audiences: map[*Object]audience{}, configMaps: map[objectKey]bool{},
+		namespace: namespace, byKey: map[objectKey]typed{}, rules: ruleIndex{}, audiences: map[*Object]audience{},
+		configMaps: map[objectKey]bool{}, routesTo: map[string][]*Object{}, matches: map[*Object][]*writtenMatch{}, podless: map[string]bool{},
 	}
 	var order []objectKey
-	var templates, kustomizations []string
-	redefined := map[objectKey]bool{}
-	var overridden []string // the files of the definitions that differ from the next one
-	for _, m := range manifests {
-		if m.broken != nil {
-			c.invalid = append(c.invalid, *m.broken)
-		}
-		if m.template {
-			templates = append(templates, m.File)
-		}
-	}
+	var applied []*Object
+	versions := map[objectKey][]*Object{}
 	for _, o := range inOrderOfApplication(manifests) {
-		if o.Group == groupKustomize && c.changesResources(o) {
-			kustomizations = append(kustomizations, o.manifest.File)
+		if !c.admit(o) {
+			continue
 		}
-		if o.Is(groupCore, "ConfigMap") {
-			c.configMaps[objectKey{o.Kind, cmp.Or(o.Namespace, namespace), o.Name}] = true
-		}
-		if o.isPolicy() {
-			o.Namespace = cmp.Or(o.Namespace, namespace)
-			c.policies = append(c.policies, o)
-		}
-		t := c.decode(o, namespace)
+		applied = append(applied, o)
+		t := c.decode(o)
 		if t == nil {
 			continue
 		}
-		if o.skipped {
-			c.patches = append(c.patches, o)
-			continue
-		}
-		c.definitions = append(c.definitions, t)
 		key := o.key()
 		if old := c.byKey[key]; old == nil {
 			order = append(order, key)
 		} else {
-			was := old.head().source
-			if !was.manifest.Live && !reflect.DeepEqual(k8s.Value(was.Node), k8s.Value(o.Node)) {
-				redefined[key] = true
-				overridden = append(overridden, was.manifest.File)
-			}
 			inherit(t, old)
 		}
+		o.doubt = o.unrenderedDoubt()
+		versions[key] = append(versions[key], o)
 		c.byKey[key] = t
 		if o.isRule() {
 			c.rules[key] = o
 		}
 	}
-	var last []string
+	var replaced []string
 	for _, key := range order {
 		c.objects = append(c.objects, c.byKey[key])
-		if redefined[key] {
-			last = append(last, c.byKey[key].head().source.withPlace())
+		used := c.byKey[key].head().source
+		doubtRedefinitions(versions[key])
+		differs := func(o *Object) bool { return o != used && !o.manifest.Live && len(differences(o, used)) > 0 }
+		if slices.ContainsFunc(versions[key], differs) {
+			replaced = append(replaced, used.withPlace())
 		}
 	}
-	c.chooseMeshSettings(inOrderOfApplication(manifests))
+	c.chooseMeshSettings(applied)
 	c.keepIstioRules()
-	c.noteList(last, "these objects are defined more than once, and the last definition is used: %s")
-	slices.Sort(overridden)
-	c.noteList(slices.Compact(overridden), "the overridden definitions in %s were not checked; pass a file last to check it")
-	c.partial = c.partial || len(templates) > 0
-	c.noteList(templates, "objects in unrendered templates are left out: %s; use --render 'helm template CHART'")
-	c.noteList(kustomizations, "Kustomize's changes are not applied: %s; use --render 'kustomize build DIR'")
+	c.indexRoutes()
+	c.noteList(replaced, "these objects are defined more than once, and the last definition is used: %s; pass another file last to check it")
+	c.recordUnread(manifests)
 	return c
+}
+
+// admit gives an object its namespace and records it. It reports whether the object is applied as it is written.
+func (c *cluster) admit(o *Object) bool {
+	o.Namespace = cmp.Or(o.Namespace, c.namespace)
+	if o.Is(groupCore, "Node", "Namespace") || o.Kind == "GatewayClass" {
+		o.Namespace = ""
+		o.guessed = false
+	}
+	matters := newTyped(o) != nil || o.isPolicy() || o.isGenerator() || o.Kind == "IstioOperator" || IsMeshConfigMap(o.Object)
+	if matters {
+		c.definitions = append(c.definitions, o)
+	}
+	if o.manifest.Unused {
+		return false
+	}
+	if o.manifest.Kustomize.Patch {
+		o.leaveOut(o.kustomizeDoubt(specFields))
+		return false
+	}
+	switch {
+	case o.Is(groupCore, "ConfigMap"):
+		c.configMaps[o.key()] = true
+	case o.isPolicy():
+		c.policies = append(c.policies, o)
+	case o.Kind == "Ingress":
+		c.ingresses = append(c.ingresses, o)
+	}
+	if o.isGenerator() {
+		o.leaveOut(o.generatorDoubt())
+	}
+	return true
+}
+
+func (o *Object) leaveOut(why *doubt) {
+	o.doubt = why
+	o.leftOut = true
+}
+
+// recordUnread records the files that cannot be read completely, and names those that a renderer has to change first.
+func (c *cluster) recordUnread(manifests []*Manifest) {
+	var templates, commands []string
+	for _, m := range manifests {
+		if m.Unused {
+			continue
+		}
+		if !m.Complete() {
+			c.unread = append(c.unread, m)
+		}
+		if m.broken != nil {
+			broken := *m.broken
+			broken.manifest = m
+			c.invalid = append(c.invalid, broken)
+		}
+		if m.template {
+			templates = append(templates, m.File)
+		}
+		for _, edit := range m.Kustomize.Edits {
+			if command := "'" + edit.Command + "'"; !slices.Contains(commands, command) {
+				commands = append(commands, command)
+			}
+		}
+	}
+	c.noteList(templates, "objects in unrendered templates are left out: %s; use --render 'helm template CHART'")
+	c.noteList(commands, "Kustomize's patches and other changes are not applied; use --render with %s")
 }
 
 // keepIstioRules leaves out the Gateways of other controllers, and the routes that none of Istio's proxies gets.
@@ -216,7 +254,7 @@ func (c *cluster) remove(t typed) {
 }
 
 // decode returns an object with the defaults that the API server fills in. It returns nil for one that is left out.
-func (c *cluster) decode(o *Object, namespace string) typed {
+func (c *cluster) decode(o *Object) typed {
 	t := newTyped(o)
 	switch {
 	case t != nil:
@@ -228,10 +266,6 @@ func (c *cluster) decode(o *Object, namespace string) typed {
 		return nil
 	default:
 		return nil
-	}
-	o.Namespace = cmp.Or(o.Namespace, namespace)
-	if o.Is(groupCore, "Node", "Namespace") || o.Kind == "GatewayClass" {
-		o.Namespace = ""
 	}
 	if err := k8s.Decode(o.Node, t); err != nil || o.Name == "" {
 		c.refuse(o, cmp.Or(err, errors.New("metadata.name is missing")).Error())
@@ -255,9 +289,14 @@ func (c *cluster) decode(o *Object, namespace string) typed {
 			p.Protocol, p.TargetPort = cmp.Or(p.Protocol, "TCP"), cmp.Or(p.TargetPort, targetPort{number: p.Port})
 		}
 	case *opaque:
-		if o.Group == groupGatewayAPI {
-			t.applyDefaults()
+		if o.Group != groupGatewayAPI {
+			break
 		}
+		if at, reason := o.incompletePart(); reason != "" {
+			c.refuseAt(o, at, reason)
+			return nil
+		}
+		t.applyDefaults()
 	case *header:
 		if o.Kind == "Namespace" {
 			h.Metadata.Labels = withLabels(h.Metadata.Labels, labels{"kubernetes.io/metadata.name": o.Name})
@@ -307,20 +346,28 @@ func (c *cluster) stampNewObjects() {
 			meta.CreationTimestamp = newest.Add(time.Second)
 		}
 	}
+	// istiod orders other rules of equal age by name, but ServiceEntries for one host at random.
+	entries := c.rulesOfKind("ServiceEntry")
+	slices.SortFunc(entries, func(a, b *Object) int {
+		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Namespace, b.Namespace))
+	})
+	for i, entry := range entries {
+		meta := &c.byKey[entry.key()].head().Metadata
+		meta.CreationTimestamp = meta.CreationTimestamp.Add(time.Duration(i) * time.Microsecond)
+	}
 }
 
-func (c *cluster) refuse(o *Object, reason string) {
+func (c *cluster) refuse(o *Object, reason string) { c.refuseAt(o, k8s.Child(o.Node, "kind"), reason) }
+
+// refuseAt reports an invalid object, unless a renderer may yet make it valid.
+func (c *cluster) refuseAt(o *Object, at document.Node, reason string) {
 	if o.needsVariables(reason) {
-		c.unsubstituted = append(c.unsubstituted, o)
-		c.partial = true
-		return
+		o.leaveOut(o.variablesDoubt())
+	} else if d := o.kustomizeDoubt(specFields); d != nil {
+		o.leaveOut(d)
+	} else {
+		c.invalid = append(c.invalid, o.problem(ruleObjectInvalid, diag.Error, at, "%s is not valid and is left out: %s", o, reason))
 	}
-	if o.manifest.Patch || o.isRule() && c.isPatched(o) { // a patch may complete its base
-		c.patches = append(c.patches, o)
-		return
-	}
-	p := o.problem(ruleObjectInvalid, diag.Error, k8s.Child(o.Node, "kind"), "%s is not valid and is left out: %s", o, reason)
-	c.invalid = append(c.invalid, p)
 }
 
 func (c *cluster) add(t typed) {

@@ -14,7 +14,7 @@ func TestServicesWithoutPorts(t *testing.T) {
 		"{type: ExternalName, externalName: cart.example.com}": 1,
 	} {
 		m := manifest(t, "a.yaml", "{apiVersion: v1, kind: Service, metadata: {name: cart}, spec: "+spec+"}")
-		if got := len(all[*service](apply([]*Manifest{m}, "shop", nil))); got != want {
+		if got := len(all[*service](apply([]*Manifest{m}, "shop"))); got != want {
 			t.Errorf("%s: got %d Services, want %d", spec, got, want)
 		}
 	}
@@ -22,7 +22,7 @@ func TestServicesWithoutPorts(t *testing.T) {
 
 func TestNamespacesAreLabelledWithTheirName(t *testing.T) {
 	m := manifest(t, "a.yaml", "{apiVersion: v1, kind: Namespace, metadata: {name: shop}}", node)
-	c := apply([]*Manifest{m}, "shop", nil)
+	c := apply([]*Manifest{m}, "shop")
 	for i, want := range []string{"shop", ""} {
 		if h := c.objects[i].head(); h.Metadata.Labels["kubernetes.io/metadata.name"] != want {
 			t.Errorf("the %s has the labels %v, want the name %q", h.Kind, h.Metadata.Labels, want)
@@ -38,26 +38,17 @@ func TestApplyKeepsAssignedAddresses(t *testing.T) {
 		"type: ExternalName, externalName: cart.example.com,": "",
 	} {
 		file := manifest(t, "a.yaml", replacedOnce(t, cartService, "selector:", fields+" selector:"))
-		if got := all[*service](apply([]*Manifest{live, file}, "shop", nil))[0].Spec.ClusterIP; got != want {
+		if got := all[*service](apply([]*Manifest{live, file}, "shop"))[0].Spec.ClusterIP; got != want {
 			t.Errorf("with %q, the Service has the address %q, want %q", fields, got, want)
 		}
 	}
 	file := manifest(t, "a.yaml", "{apiVersion: v1, kind: Pod, metadata: {name: cart-1, labels: {app: till}}}")
-	p := all[*pod](apply([]*Manifest{live, file}, "shop", nil))[0]
+	p := all[*pod](apply([]*Manifest{live, file}, "shop"))[0]
 	if p.Status.PodIP != "192.0.2.1" || p.Spec.NodeName != "n1" || p.Metadata.Labels["app"] != "till" {
 		t.Errorf("got %+v, want the file's labels with the live address and Node", p)
 	}
 }
 
-func TestNoteAboutUnappliedKustomization(t *testing.T) {
-	for fields, want := range map[string]bool{"resources: [a.yaml]": false, "resources: [a.yaml], namePrefix: dev-": true} {
-		k := manifest(t, "kustomization.yaml", "{apiVersion: kustomize.config.k8s.io/v1beta1, kind: Kustomization, "+fields+"}")
-		notes := notesJoined(apply([]*Manifest{k, manifest(t, "a.yaml", cartService)}, "shop", nil))
-		if strings.Contains(notes, "Kustomize's changes are not applied: kustomization.yaml") != want {
-			t.Errorf("%s: got the notes %q", fields, notes)
-		}
-	}
-}
 
 func TestWhichManifestsHaveObjects(t *testing.T) {
 	for text, want := range map[string]bool{

@@ -48,6 +48,9 @@ func (p program) run(ctx context.Context, command string, env []string, stdin []
 	out, err := cmd.Output()
 	if err != nil {
 		reason, _, _ := strings.Cut(strings.TrimSpace(stderr.String()), "\n")
+		if strings.HasPrefix(reason, "panic: ") {
+			return nil, fmt.Errorf("%s: %w: %s", p, errCrash, reason)
+		}
 		return nil, cmp.Or(ctx.Err(), fmt.Errorf("%s: %s", p, cmp.Or(reason, err.Error())))
 	}
 	return out, nil

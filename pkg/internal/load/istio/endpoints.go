@@ -9,17 +9,13 @@ import (
 
 // publishEndpoints does the work of the EndpointSlice controller, because istiod finds a Service's Pods only through its slices.
 func (c *cluster) publishEndpoints() {
-	pods, index := c.podsByNamespace(), newPodIndex(all[*pod](c))
-	hasWorkloads := map[string]bool{}
-	for _, w := range all[*workload](c) {
-		hasWorkloads[w.Metadata.Namespace] = true
-	}
+	index := newPodIndex(all[*pod](c))
 	slicesOf := map[objectKey][]*endpointSlice{}
 	for _, slice := range all[*endpointSlice](c) {
 		key := objectKey{"Service", slice.Metadata.Namespace, slice.Metadata.Labels[k8s.ServiceLabel]}
 		slicesOf[key] = append(slicesOf[key], slice)
 	}
-	var partlyKnown []string
+	var unknown, unmatched, partlyKnown []string
 	for _, s := range all[*service](c) {
 		namespace := s.Metadata.Namespace
 		given := slicesOf[objectKey{"Service", namespace, s.Metadata.Name}]
@@ -39,16 +35,33 @@ func (c *cluster) publishEndpoints() {
 		case len(selected) > 0 || s.Spec.Type == "ExternalName" || c.selectsOthers(s):
 		case missing > 0 && usable > 0:
 			partlyKnown = append(partlyKnown, s.host())
-		case missing > 0, len(given) == 0 && (c.partial || len(s.Spec.Selector) == 0 || len(pods[namespace]) == 0 && !hasWorkloads[namespace]),
-			len(given) == 0 && c.maySelectElsewhere(s, pods[namespace]):
-			c.unknownEndpoints = append(c.unknownEndpoints, s.host())
+		case missing > 0, len(given) == 0 && !c.showsPodsOf(s):
+			c.podless[s.host()] = true
+			unknown = append(unknown, s.host())
 		case len(given) == 0:
-			c.withoutPods = append(c.withoutPods, s.host())
+			c.podless[s.host()] = true
+			unmatched = append(unmatched, s.host())
+		}
+		if c.doubtAboutEndpoints(s.host()) != nil {
+			c.unknownEndpoints = append(c.unknownEndpoints, s.host())
 		}
 	}
-	c.noteList(c.unknownEndpoints, "the endpoints of %s are unknown; add the Pods or their Deployments")
-	c.noteList(c.withoutPods, "nothing in the input matches the selector of %s")
+	c.unknownEndpoints = append(c.unknownEndpoints, unknown...)
+	c.noteList(unknown, "the endpoints of %s are unknown; add the Pods or their Deployments")
+	c.noteList(unmatched, "nothing in the input matches the selector of %s")
 	c.noteList(partlyKnown, "istiod ignores the endpoints of %s whose Pods are not in the input")
+}
+
+// showsPodsOf reports whether the input has the Pods that a Service is meant for, although it selects none: those of a cluster,
+// or a workload with its name. Otherwise a chart or an operator may run them.
+func (c *cluster) showsPodsOf(s *service) bool {
+	return len(s.Spec.Selector) > 0 && slices.ContainsFunc(c.objects, func(t typed) bool {
+		o := t.head().source
+		if p, ok := t.(*pod); o == nil || ok && p.isHook() {
+			return false
+		}
+		return o.Namespace == s.Metadata.Namespace && o.hasPods() && (o.manifest.Live || s.isNamedAfter(o))
+	})
 }
 
 // podIndex lists the Pods that have each label.

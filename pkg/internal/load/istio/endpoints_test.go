@@ -56,7 +56,8 @@ func TestNotesAboutMissingEndpoints(t *testing.T) {
 		{"scaled to zero", []string{cartService, stopped}, ""},
 		{"no selector", []string{replacedOnce(t, cartService, "selector: {app: cart}, ", ""), stopped}, unknown},
 		{"a WorkloadEntry", []string{cartService, other, entry("cart")}, ""},
-		{"another WorkloadEntry", []string{cartService, other, entry("till")}, unmatched},
+		{"another WorkloadEntry", []string{cartService, other, entry("till")}, unknown},
+		{"a workload with its name", []string{cartService, replacedOnce(t, other, "name: till", "name: cart")}, unmatched},
 	} {
 		_, translation := translateFor(t, Options{OnlyManifests: true}, manifest(t, "a.yaml", tt.objects...))
 		notes := notesJoined(translation.cluster)
@@ -131,7 +132,7 @@ func TestPodsThatADeploymentOwns(t *testing.T) {
 		{selector, "{kind: StatefulSet, name: cart}", false},
 	} {
 		owned := replacedOnce(t, livePod, "name: cart-1,", "name: cart-1, ownerReferences: ["+tt.owner+"],")
-		c := apply([]*Manifest{manifest(t, "a.yaml", replacedOnce(t, cartDeployment, selector, tt.selector), owned)}, "shop", nil)
+		c := apply([]*Manifest{manifest(t, "a.yaml", replacedOnce(t, cartDeployment, selector, tt.selector), owned)}, "shop")
 		if got := all[*workload](c)[0].owns(all[*pod](c)[0]); got != tt.want {
 			t.Errorf("%+v: got %t", tt, got)
 		}
@@ -208,7 +209,7 @@ func TestAssumedAddressesAreFreeHosts(t *testing.T) {
 		}
 	}
 	preferred := take((&cluster{}).newAddressPool(), "cart")
-	c := apply([]*Manifest{manifest(t, "a.yaml", replacedOnce(t, livePod, "192.0.2.1", preferred))}, "shop", nil)
+	c := apply([]*Manifest{manifest(t, "a.yaml", replacedOnce(t, livePod, "192.0.2.1", preferred))}, "shop")
 	if got := take(c.newAddressPool(), "cart"); got == preferred {
 		t.Errorf("got %s, which a Pod has", got)
 	}

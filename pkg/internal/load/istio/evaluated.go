@@ -20,8 +20,29 @@ type Definition struct {
 	File string
 }
 
-// Unseen returns why the translations do not show what a change to an object does, or "" if they do.
-func (c *Comparison) Unseen(was, now Definition) string {
+// Translated reports whether either side of any comparison has a translation.
+func (all Comparisons) Translated() bool {
+	return slices.ContainsFunc(all, func(c *Comparison) bool { return c.before != nil || c.after != nil })
+}
+
+// Unseen returns why no environment shows what a change to an object does, or "" if one does.
+func (all Comparisons) Unseen(was, now Definition) string {
+	why := untranslated
+	for _, c := range all {
+		own := c.unseen(was, now)
+		if own == "" {
+			return ""
+		}
+		if why == untranslated { // the environment may just lack the rendering
+			why = own
+		}
+	}
+	return why
+}
+
+const untranslated = "it is not translated"
+
+func (c *Comparison) unseen(was, now Definition) string {
 	var objects [2]*Object
 	var hidden [2]string
 	for i, side := range []struct {
@@ -41,8 +62,8 @@ func (c *Comparison) Unseen(was, now Definition) string {
 	if hidden[0] != hidden[1] {
 		return "it changes what inbound requests or other callers get"
 	}
-	if c.changesUnknownRoute(objects[0], objects[1]) {
-		return "it routes to a Service that is not in the input"
+	if c.relabelsUnknownSubset(objects[0], objects[1]) {
+		return "the Pods of its subsets are not in the input"
 	}
 	for _, o := range objects {
 		if o == nil {
@@ -79,28 +100,22 @@ func (ch *change) onlyRelabels() bool {
 
 // find returns the object that the translation used for a definition, or why there is none that all its proxies were asked about.
 func (t *Translation) find(d Definition) (*Object, string) {
-	const untranslated = "it is not translated"
 	if t == nil {
 		return nil, untranslated
 	}
 	c := t.cluster
-	o := &Object{Object: d.Object}
-	if o.Kind != "GatewayClass" {
-		o.Namespace = cmp.Or(o.Namespace, c.kustomized[cleanPath(d.File)], c.namespace)
-	}
-	used := c.rules[o.key()]
-	for _, settings := range c.mesh.sources() {
-		if settings.Kind == o.Kind && settings.Name == o.Name {
-			used = settings
-		}
-	}
-	switch {
-	case used == nil || used.Group != o.Group:
+	i := slices.IndexFunc(c.definitions, func(o *Object) bool {
+		return o.Name == d.Name && o.manifest.File == d.File && o.Span().Start == d.Span().Start
+	})
+	if i < 0 {
 		return nil, untranslated
-	case len(k8s.Compare(used.Node, o.Node)) > 0:
-		return nil, "the translation uses another definition, " + used.withPlace()
-	case !used.isRule():
-		return used, ""
+	}
+	if why := c.whyLeftOut(c.definitions[i]); why != "" {
+		return nil, why
+	}
+	used := c.rules[c.definitions[i].key()]
+	if used == nil { // mesh settings
+		return c.definitions[i], ""
 	}
 	a := c.audiences[used]
 	isDelegate := used.Kind == "VirtualService" && !k8s.Child(used.spec(), "hosts").IsValid()
@@ -109,9 +124,7 @@ func (t *Translation) find(d Definition) (*Object, string) {
 	case len(a.foreign) > 0:
 		return nil, "it is for " + a.foreign[0]
 	case len(a.missing) > 0:
-		return nil, t.explainMissing(a.missing[0].objectKey)
-	case slices.Contains(c.unsubstituted, used):
-		return nil, hasVariables
+		return nil, fmt.Sprintf("its Gateway %s/%s is not in the input", a.missing[0].namespace, a.missing[0].name)
 	case c.byKey[used.key()] == nil:
 		return nil, "it is not valid"
 	case slices.ContainsFunc(a.gateways, func(gateway *Object) bool { return !t.serves(gateway) }),
@@ -121,15 +134,15 @@ func (t *Translation) find(d Definition) (*Object, string) {
 	return used, ""
 }
 
-// explainMissing says why the translation lacks a route's Gateway.
-func (t *Translation) explainMissing(key objectKey) string {
-	gateway := fmt.Sprintf("its Gateway %s/%s", key.namespace, key.name)
-	for _, other := range t.Siblings {
-		if o := other.cluster.rules[key]; o != nil {
-			return fmt.Sprintf("%s is in %s, and each rendering is translated on its own", gateway, o.manifest.File)
-		}
+// relabelsUnknownSubset reports whether a subset gets other labels, and the input lacks the Pods that they select.
+func (c *Comparison) relabelsUnknownSubset(was, now *Object) bool {
+	if was == nil || now == nil || !c.after.cluster.podless[now.qualify(k8s.Text(now.spec(), "host"))] {
+		return false
 	}
-	return gateway + " is not in the input"
+	return slices.ContainsFunc(k8s.Items(k8s.Child(now.spec(), "subsets")), func(subset document.Node) bool {
+		rule, old := firstSubset([]*Object{was}, k8s.Text(subset, "name"))
+		return rule != nil && !maps.Equal(labelsAt(old, "labels"), labelsAt(subset, "labels"))
+	})
 }
 
 // hiddenParts returns a text that stands for the parts of an object that reach none of the translation's outbound configurations.
@@ -180,32 +193,18 @@ func (o *Object) isSameForAll() bool {
 	return same
 }
 
-// Unreflected is a change to a Service, workload or Namespace whose effect the translations do not have.
-type Unreflected struct {
-	Place
-	Text string
-}
-
-// UnreflectedChanges returns those between two translations.
-func (c *Comparison) UnreflectedChanges() []Unreflected {
-	return slices.Concat(c.overridden(), c.injectionChanges(), c.hiddenChanges(), c.podlessChanges(),
-		c.unsubstitutedChanges(), c.movedRules(), c.displacedGateways(), c.droppedNamespaces(), c.policyChanges(), c.abandonedPorts(),
-		c.failingAdoptions())
-}
-
-// Refusals returns the objects that cannot be applied on the new side: those that are new or have changed, and the others.
+// Refusals returns the objects and files that cannot be applied on the new side: those that are new or have changed, and the others.
 func (c *Comparison) Refusals() (fresh, known []Problem) {
 	if c.after == nil {
 		return nil, nil
 	}
 	for _, p := range c.after.Invalid {
-		switch {
-		case p.source == nil: // a file that cannot be read is an error
-		case c.before != nil && slices.ContainsFunc(c.before.Invalid, func(old Problem) bool {
+		isSame := func(old Problem) bool {
 			return old.source != nil && len(k8s.Compare(old.source.Node, p.source.Node)) == 0
-		}):
+		}
+		if p.source == nil && c.wasUnread(p.manifest) || p.source != nil && c.before != nil && slices.ContainsFunc(c.before.Invalid, isSame) {
 			known = append(known, p)
-		default:
+		} else {
 			fresh = append(fresh, p)
 		}
 	}
@@ -242,60 +241,4 @@ func (c *Comparison) Detaches(p Problem) bool {
 		}
 		return false
 	})
-}
-
-// injectionChanges returns the labels and annotations that changed whether Pods get a proxy, or with which settings.
-func (c *Comparison) injectionChanges() []Unreflected {
-	var out []Unreflected
-	for _, key := range slices.SortedFunc(maps.Keys(c.changes), objectKey.compare) {
-		ch := c.changes[key]
-		if ch.old == nil || ch.new == nil || ch.new.isRule() || ch.new.manifest.Live {
-			continue
-		}
-		for _, d := range differences(ch.old, ch.new) {
-			name := d.Path[len(d.Path)-1].Name
-			prefix, _, _ := strings.Cut(name, "/")
-			if !slices.Contains([]string{"istio-injection", "istio.io", "sidecar.istio.io", "traffic.sidecar.istio.io", "proxy.istio.io"}, prefix) ||
-				isResourceSetting(name) {
-				continue
-			}
-			text := fmt.Sprintf("%s: %s changed, and the injection of proxies is not translated", ch.new, name)
-			out = append(out, Unreflected{ch.new.place(cmp.Or(d.New, ch.new.Node), false), text})
-		}
-	}
-	return out
-}
-
-// isResourceSetting reports whether an annotation sets only a sidecar's CPU, memory, logs or statistics.
-func isResourceSetting(name string) bool {
-	return slices.ContainsFunc([]string{"/proxyCPU", "/proxyMemory", "Level", "/stats"}, func(part string) bool { return strings.Contains(name, part) })
-}
-
-// overridden returns the changes to endpoints in definitions that a later one replaces.
-func (c *Comparison) overridden() []Unreflected {
-	known := map[string]bool{}
-	for _, d := range c.before.cluster.definitions {
-		known[describeEndpoints(d)] = true
-	}
-	var out []Unreflected
-	for _, d := range c.after.cluster.definitions {
-		o := d.head().source
-		used := c.after.cluster.byKey[o.key()]
-		if text := describeEndpoints(d); text != "" && !known[text] && used != nil && text != describeEndpoints(used) {
-			text = fmt.Sprintf("%s changed, but the translation uses another definition, %s", o, used.head().source.withPlace())
-			out = append(out, Unreflected{o.place(o.Node, false), text})
-		}
-	}
-	return out
-}
-
-// describeEndpoints returns a text that stands for what a Service or workload says about endpoints, or "" for other objects.
-func describeEndpoints(t typed) string {
-	switch t := t.(type) {
-	case *service:
-		return fmt.Sprint(t.source, t.Spec.Selector, t.Spec.Ports, t.Spec.ExternalName)
-	case *workload:
-		return fmt.Sprint(t.source, t.Spec.Selector, t.Spec.Replicas != nil && *t.Spec.Replicas == 0)
-	}
-	return ""
 }

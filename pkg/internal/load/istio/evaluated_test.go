@@ -66,7 +66,7 @@ func TestWhyAChangeIsUnseen(t *testing.T) {
 				var d Definition
 				if object != "" {
 					objects = append(objects, object)
-					d = Definition{manifest(t, "a.yaml", object).Objects[0].Object, "a.yaml"}
+					d = Definition{manifest(t, "a.yaml", objects...).Objects[3].Object, "a.yaml"}
 				}
 				_, translation := translateFor(t, o, manifest(t, "a.yaml", objects...))
 				return translation, d
@@ -79,7 +79,7 @@ func TestWhyAChangeIsUnseen(t *testing.T) {
 				ch.used = tt.used
 				ch.shown = tt.shown
 			}
-			if got := c.Unseen(was, now); !strings.Contains(got, tt.want) || tt.want == "" && got != "" {
+			if got := c.unseen(was, now); !strings.Contains(got, tt.want) || tt.want == "" && got != "" {
 				t.Errorf("got %q, want %q", got, tt.want)
 			}
 		})
@@ -104,26 +104,5 @@ func TestFreshAndKnownRefusals(t *testing.T) {
 	c.before = nil
 	if fresh, known := c.Refusals(); len(fresh) != 2 || len(known) != 0 {
 		t.Errorf("without an old side, got the fresh %q and the known %q", names(fresh), names(known))
-	}
-}
-
-func TestLabelsThatChangeInjection(t *testing.T) {
-	namespace := func(label string) []string {
-		return []string{"{apiVersion: v1, kind: Namespace, metadata: {name: shop, labels: {" + label + "}}}"}
-	}
-	for label, want := range map[string]int{"istio-injection: enabled": 1, "istio.io/rev: canary": 1, "team: a": 0} {
-		if got := compared(t, namespace(""), namespace(label)).injectionChanges(); len(got) != want {
-			t.Errorf("%s: got %+v, want %d changes", label, got, want)
-		}
-	}
-}
-
-func TestEditsOfOverriddenDefinitions(t *testing.T) {
-	for replicas, want := range map[string]int{"replicas: 0": 1, "replicas: 4": 0} {
-		edited := replacedOnce(t, cartDeployment, "replicas: 3", replicas)
-		c := compared(t, []string{cartDeployment, cartDeployment}, []string{edited, cartDeployment})
-		if got := c.overridden(); len(got) != want {
-			t.Errorf("%s: got %+v, want %d changes", replicas, got, want)
-		}
 	}
 }

@@ -142,11 +142,20 @@ func (o *opaque) applyDefaults() {
 	}
 	o.Status = nil
 	var spec map[string]any
-	if o.Kind != "HTTPRoute" || json.Unmarshal(o.Spec, &spec) != nil || spec == nil {
+	if json.Unmarshal(o.Spec, &spec) != nil || spec == nil {
 		return
 	}
-	setDefault(spec, "rules", []any{map[string]any{}})
-	for _, rule := range mappings(spec["rules"]) {
+	for _, listener := range mappings(spec["listeners"]) {
+		if tls, ok := listener["tls"].(map[string]any); ok {
+			setDefault(tls, "mode", "Terminate")
+		}
+	}
+	var rules []map[string]any
+	if o.Kind == "HTTPRoute" {
+		setDefault(spec, "rules", []any{map[string]any{}})
+		rules = mappings(spec["rules"])
+	}
+	for _, rule := range rules {
 		setDefault(rule, "matches", []any{map[string]any{}})
 		for _, match := range mappings(rule["matches"]) {
 			setDefault(match, "path", map[string]any{"type": "PathPrefix", "value": "/"})

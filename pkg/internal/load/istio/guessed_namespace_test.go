@@ -25,28 +25,19 @@ func TestGatewaysGoWhereRoutesLook(t *testing.T) {
 		name, gateway string
 		routes        []string
 		want          string
-		warnings      int
 	}{
-		{"parentRef", apiGateway, []string{first}, "infra", 0},
-		{"the route's own", apiGateway, []string{routeThrough("a", "shop", "")}, "shop", 0},
-		{"VirtualService", classicGateway, []string{service}, "infra", 0},
-		{"other kind", classicGateway, []string{first}, "default", 0},
-		{"disagreement", apiGateway, []string{infra, first, routeThrough("b", "shop", "")}, "default", 0},
-		{"a route in default", apiGateway, []string{infra, first, routeThrough("b", "", "")}, "default", 0},
-		{"typing error", apiGateway, []string{infra, first, routeThrough("b", "shop", "infar")}, "infra", 0},
-		{"stated", strings.Replace(apiGateway, "name: edge}", "name: edge, namespace: web}", 1), []string{first}, "web", 1},
+		{"parentRef", apiGateway, []string{first}, "infra"},
+		{"the route's own", apiGateway, []string{routeThrough("a", "shop", "")}, "shop"},
+		{"VirtualService", classicGateway, []string{service}, "infra"},
+		{"other kind", classicGateway, []string{first}, "default"},
+		{"disagreement", apiGateway, []string{infra, first, routeThrough("b", "shop", "")}, "default"},
+		{"stated", strings.Replace(apiGateway, "name: edge}", "name: edge, namespace: web}", 1), []string{first}, "web"},
 	} {
 		gateway := manifest(t, "gateway/a.yaml", tt.gateway)
 		other := manifest(t, "other/a.yaml", cartService)
-		_, translation := translateFor(t, Options{All: true}, gateway, other, manifest(t, "routes/a.yaml", tt.routes...))
-		warnings := 0
-		for _, p := range translation.cluster.misnamedGateways() {
-			if p.Severity > diag.Info {
-				warnings++
-			}
-		}
-		if got := gateway.Objects[0].Namespace; got != tt.want || warnings != tt.warnings {
-			t.Errorf("%s: the Gateway is in %s with %d warnings, want %s with %d", tt.name, got, warnings, tt.want, tt.warnings)
+		translateFor(t, Options{All: true}, gateway, other, manifest(t, "routes/a.yaml", tt.routes...))
+		if got := gateway.Objects[0].Namespace; got != tt.want {
+			t.Errorf("%s: the Gateway is in %s, want %s", tt.name, got, tt.want)
 		}
 		if got := other.Objects[0].Namespace; got != defaultNamespace {
 			t.Errorf("%s: an unrelated Service is in %s", tt.name, got)
@@ -66,20 +57,6 @@ func TestConditionsThatRestOnAGuess(t *testing.T) {
 	}
 }
 
-func TestGatewayInAnotherRendering(t *testing.T) {
-	routes := manifest(t, "routes.yaml", httpRoute)
-	_, own := translateFor(t, Options{}, routes)
-	_, other := translateFor(t, Options{}, manifest(t, "chart", apiGateway))
-	route := Definition{routes.Objects[0].Object, routes.File}
-	if _, why := own.find(route); why != "its Gateway shop/edge is not in the input" {
-		t.Errorf("alone: got %q", why)
-	}
-	own.Siblings = []*Translation{own, other}
-	if _, why := own.find(route); why != "its Gateway shop/edge is in chart, and each rendering is translated on its own" {
-		t.Errorf("beside a rendering: got %q", why)
-	}
-}
-
 func TestWordsForWhatIsLeftOut(t *testing.T) {
 	broken := Scan("a.yaml", []byte("apiVersion: v1\n- kind: Service\n"), document.Limits{})
 	nameless := manifest(t, "a.yaml", `{apiVersion: install.istio.io/v1alpha1, kind: IstioOperator}`)
@@ -89,7 +66,7 @@ func TestWordsForWhatIsLeftOut(t *testing.T) {
 		broken.broken.Message:                                        "YAML syntax error: end of map not found",
 		nameless.Objects[0].withPlace():                              "IstioOperator (a.yaml:1)",
 		oneLine("3 errors occurred:\n\t* a\n\t* b\n\t* a\n\n") + ".": "a; b.",
-		strings.Join(twice.Notes.Format(nil), "\n"):                  "the overridden definitions in a.yaml were not checked",
+		strings.Join(twice.Notes.Format(nil), "\n"):                  "the last definition is used: DestinationRule shop/cart (b.yaml:1)",
 	} {
 		if !strings.Contains(got, want) {
 			t.Errorf("got %q, want %q", got, want)

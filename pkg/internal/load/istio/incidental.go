@@ -1,6 +1,7 @@
 package istio
 
 import (
+	"net/netip"
 	"slices"
 	"strings"
 
@@ -45,6 +46,11 @@ func (s *Sidecar) RemoveIncidental(f *eds.File) {
 		}
 		for _, group := range r.Assignment.GetEndpoints() {
 			for _, e := range group.GetLbEndpoints() {
+				address, _ := netip.ParseAddr(e.GetEndpoint().GetAddress().GetSocketAddress().GetAddress()) // a name is not assumed
+				if IsAssumedAddress(address) {
+					// A change of injection has a reason of its own, which every cluster would repeat.
+					delete(e.GetMetadata().GetFilterMetadata(), "envoy.transport_socket_match")
+				}
 				e.Metadata = without("workload", e.GetMetadata())
 			}
 		}

@@ -9,11 +9,8 @@ const (
 )
 
 // labelInjected gives assumed Pods the label by which istiod knows that they have a sidecar. An AUTO_PASSTHROUGH gateway gets
-// no other endpoints. A comparison goes without the label, or it would report each change of injection again for every cluster.
+// no other endpoints.
 func (c *cluster) labelInjected() {
-	if c.compared {
-		return
-	}
 	for namespace, pods := range c.podsByNamespace() {
 		var inherited labels
 		if o := c.byKey[objectKey{"Namespace", "", namespace}]; o != nil {

@@ -6,13 +6,6 @@ import (
 	"testing"
 )
 
-func TestComparedPodsGetNoTLSMode(t *testing.T) {
-	_, translation := translateFor(t, Options{Compared: true}, manifest(t, "a.yaml", cartDeployment))
-	if got := all[*pod](translation.cluster)[0].Metadata.Labels[labelTLSMode]; got != "" {
-		t.Errorf("got the mode %q, want none", got)
-	}
-}
-
 func TestTLSModeOfAssumedPods(t *testing.T) {
 	one := replacedOnce(t, cartDeployment, "replicas: 3", "replicas: 1")
 	with := func(metadata string) string { return replacedOnce(t, one, "labels: {app: cart}", metadata) }

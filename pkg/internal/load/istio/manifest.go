@@ -14,6 +14,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 )
 
@@ -33,13 +34,65 @@ type Manifest struct {
 	Objects []*Object
 	// Live is set if the objects were just read from a cluster.
 	Live bool
-	// Patch is set if the objects are Kustomize patches, which need not be valid by themselves.
-	Patch bool
+	// Chosen is set if the user named the file or its command, so that it is meant to override earlier definitions.
+	Chosen bool
+	// Unused is set if the file is not deployed with the renderings. Its objects are only compared.
+	Unused    bool
+	Kustomize rendering.Treatment
 
 	template bool     // the file has placeholders, and its objects that have one are left out
 	broken   *Problem // the syntax error that ended the reading
+	unread   []byte   // the text of a template or broken file
+	kinds    []string // those in unread
 	// mentionsMeshAPI is set if the objects that could not be read may be Istio's or a gateway's.
 	mentionsMeshAPI bool
+}
+
+// Clone returns a copy that a translation can fill in.
+func (m *Manifest) Clone() *Manifest {
+	clone := *m
+	clone.Objects = make([]*Object, len(m.Objects))
+	for i, o := range m.Objects {
+		clone.Objects[i] = &Object{Object: o.Object, manifest: &clone}
+	}
+	return &clone
+}
+
+// mayHave reports whether the text that could not be read may have an object of one of some kinds.
+func (m *Manifest) mayHave(kinds ...string) bool {
+	return slices.ContainsFunc(m.kinds, func(kind string) bool { return kind == "{{" || slices.Contains(kinds, kind) })
+}
+
+// HidesObjects reports whether a template or invalid file may have objects that affect traffic.
+func (m *Manifest) HidesObjects() bool {
+	return !m.Complete() && (m.mentionsMeshAPI || m.mayHave(append(podKinds(), "Service", "Namespace")...))
+}
+
+// Conflict reports whether two manifests, either of which may be nil, define the same Service, workload or rule differently.
+func Conflict(a, b *Manifest) bool {
+	if a == nil || b == nil {
+		return false
+	}
+	defined := map[k8s.ID]*Object{}
+	for _, o := range a.Objects {
+		defined[o.ID] = o
+	}
+	return slices.ContainsFunc(b.Objects, func(o *Object) bool {
+		other := defined[o.ID]
+		return other != nil && (o.isRule() || o.isService() || o.hasPods() && o.Kind != "Pod") && len(k8s.Compare(o.spec(), other.spec())) > 0
+	})
+}
+
+// FluxTargets returns the namespaces into which Flux applies directories. An empty one leaves the choice to the files.
+func FluxTargets(manifests []*Manifest) map[string][]string {
+	targets := map[string][]string{}
+	for _, o := range inOrderOfApplication(manifests) {
+		if o.Is("kustomize.toolkit.fluxcd.io", "Kustomization") {
+			directory := path.Join(".", k8s.Text(o.spec(), "path"))
+			targets[directory] = append(targets[directory], k8s.Text(o.spec(), "targetNamespace"))
+		}
+	}
+	return targets
 }
 
 // Complete reports whether all of the file could be read.
@@ -50,7 +103,9 @@ type Object struct {
 	k8s.Object
 	manifest *Manifest
 	guessed  bool // neither the object, a Kustomization nor the user gives its namespace
-	skipped  bool // see skipPatches
+	// doubt is set if a cluster may have the object in another form, and leftOut if it is not translated for that reason.
+	doubt   *doubt
+	leftOut bool
 }
 
 // withPlace is String with the file and line.
@@ -85,6 +140,9 @@ func MentionsMeshAPI(data []byte) bool {
 // apiVersionKey matches a text that is meant as a manifest, even if it cannot be parsed.
 var apiVersionKey = regexp.MustCompile(`(?m)^[\s{-]*"?apiVersion"?\s*:`)
 
+// kindKey matches the kind of an object in a text that cannot be parsed, or the start of a placeholder for it.
+var kindKey = regexp.MustCompile(`(?m)(?:^(?:- )?|[{,]\s*)"?kind"?:\s*["']?(\w+|\{\{)`)
+
 // Scan returns the objects in a YAML or JSON text, including the items of Lists, or nil if the text is not a manifest.
 func Scan(file string, data []byte, limits document.Limits) *Manifest {
 	data = document.ToUTF8(data)
@@ -108,8 +166,14 @@ func Scan(file string, data []byte, limits document.Limits) *Manifest {
 			m.broken = &Problem{Rule: ruleObjectInvalid, Severity: diag.Error, File: file, Span: syntax.Span, Message: message}
 		}
 	}
-	if len(m.Objects) == 0 && !m.template && m.broken == nil {
+	if len(m.Objects) == 0 && m.Complete() {
 		return nil
+	}
+	if !m.Complete() {
+		m.unread = data
+		for _, match := range kindKey.FindAllSubmatch(data, -1) {
+			m.kinds = append(m.kinds, string(match[1]))
+		}
 	}
 	return m
 }

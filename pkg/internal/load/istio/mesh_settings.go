@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 )
 
@@ -94,10 +95,17 @@ func (c *cluster) lastOf(candidates []meshSettings, revision string) meshSetting
 		}
 	}
 	o := chosen.source()
+	var replaced []string
 	for _, m := range candidates {
 		if other := m.source(); other != o && (other.Kind != o.Kind || other.Name != o.Name || !other.manifest.Live) {
-			c.note("the mesh settings of %s replace those of %s", o.withPlace(), other.withPlace())
+			replaced = append(replaced, other.withPlace())
 		}
+	}
+	if len(replaced) > 0 {
+		c.note("the mesh settings of %s replace those of %s", o.withPlace(), phrase.List(replaced, phrase.Few))
+	}
+	if len(replaced) > 0 && !o.manifest.Chosen {
+		o.doubt = &doubt{"the mesh settings are defined more than once", nameFileLast}
 	}
 	return chosen
 }

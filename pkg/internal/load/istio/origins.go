@@ -2,6 +2,7 @@ package istio
 
 import (
 	"crypto/sha256"
+	"maps"
 	"slices"
 
 	"google.golang.org/protobuf/proto"
@@ -22,7 +23,17 @@ type origins struct {
 	routing []byte              // the encoded listeners and routes
 	leadsTo map[string][]string // the places after each domain, virtual host or listener
 	served  map[string]string   // a digest of the virtual hosts that a gateway has for each domain, without their names
-	empty   []string            // the clusters whose assignments have no endpoints
+	// hasEndpoints has an entry for each cluster whose endpoints are known.
+	hasEndpoints map[string]bool
+}
+
+func (o *origins) has(place string) bool { return o.digests[origin{place: place}] != "" }
+
+// targets returns the distinct places that something leads to, in order. The clusters that routes name are among them.
+func (o *origins) targets() []string {
+	names := slices.Concat(slices.Collect(maps.Values(o.leadsTo))...)
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
 func digestOf(m proto.Message) string {
@@ -42,7 +53,7 @@ func (o *origins) add(place string, m proto.Message, owners ...*Object) {
 }
 
 func (c *cluster) originsOf(s *Sidecar, f *eds.File) *origins {
-	o := &origins{digests: map[origin]string{}, leadsTo: map[string][]string{}, served: map[string]string{}}
+	o := &origins{digests: map[origin]string{}, leadsTo: map[string][]string{}, served: map[string]string{}, hasEndpoints: map[string]bool{}}
 	for _, u := range c.usesIn(s, f) {
 		o.add(u.place, u.message, u.sources...)
 		if o.leadsTo[u.place] == nil {
@@ -85,8 +96,8 @@ func (c *cluster) originsOf(s *Sidecar, f *eds.File) *origins {
 		d, _ := parseDestination(name)
 		o.add(name, r.Cluster.Message, byHost[d.host]...)
 		o.add(name, r.Assignment, byHost[d.host]...)
-		if r.Kind() == eds.KindAssignment && len(r.Assignment.GetEndpoints()) == 0 {
-			o.empty = append(o.empty, name)
+		if r.Kind() == eds.KindAssignment {
+			o.hasEndpoints[name] = len(r.Assignment.GetEndpoints()) > 0
 		}
 		for _, group := range r.Assignment.GetEndpoints() {
 			for _, e := range group.GetLbEndpoints() {

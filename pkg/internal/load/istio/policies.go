@@ -2,8 +2,6 @@ package istio
 
 import (
 	"cmp"
-	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -74,46 +72,11 @@ func (r receiver) isSubjectTo(policy *Object, rootNamespace string) bool {
 	return (policy.Namespace == r.namespace || policy.Namespace == rootNamespace) && r.labels.has(labelsAt(policy.spec(), "selector", "matchLabels"))
 }
 
-// policyChanges returns the changes to workloads after which an unchanged security policy treats them differently.
-func (c *Comparison) policyChanges() []Unreflected {
-	var out []Unreflected
-	for _, key := range slices.SortedFunc(maps.Keys(c.changes), objectKey.compare) {
-		was, hadPods := c.before.cluster.byKey[key].(*workload)
-		now, hasPods := c.after.cluster.byKey[key].(*workload)
-		if !hadPods || !hasPods || now.source.manifest.Live {
-			continue
-		}
-		for _, policy := range c.after.cluster.policies {
-			if effect := policyEffect(policy, was, now, c.after.cluster.rootNamespace()); effect != "" {
-				text := fmt.Sprintf("%s changes %s %s, and security policies are not translated",
-					now.source, effect, policy.withPlace())
-				out = append(out, Unreflected{now.source.place(now.source.Node, false), text})
-				break
-			}
-		}
-	}
-	return out
-}
-
-// policyEffect says what changed in a workload that matters to a policy, or returns "".
-func policyEffect(policy *Object, was, now *workload, rootNamespace string) string {
-	selects := func(w *workload) bool {
-		return receiver{namespace: w.Metadata.Namespace, labels: w.Spec.Template.Metadata.Labels}.isSubjectTo(policy, rootNamespace)
-	}
-	switch {
-	case selects(was) != selects(now):
-		return "a label in the selector of"
-	case !slices.Equal(policy.sourcesMatching(was), policy.sourcesMatching(now)):
-		return "its service account, which matters to"
-	}
-	return ""
-}
-
 // sourcesMatching returns the principals and service accounts in a policy that stand for a workload.
-func (o *Object) sourcesMatching(w *workload) []document.Node {
-	spec := k8s.Child(w.source.Node, "spec", "template", "spec")
+func (o *Object) sourcesMatching(w *Object) []document.Node {
+	spec := k8s.Child(w.pod(), "spec")
 	account := cmp.Or(k8s.Text(spec, "serviceAccountName"), k8s.Text(spec, "serviceAccount"), "default")
-	namespace := w.Metadata.Namespace
+	namespace := w.Namespace
 	identity := "/ns/" + namespace + "/sa/" + account
 	var found []document.Node
 	walk(k8s.Child(o.spec(), "rules"), func(f k8s.Field) {

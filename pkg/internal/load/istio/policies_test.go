@@ -11,6 +11,7 @@ func compared(t *testing.T, before, after []string) *Comparison {
 	c := &Comparison{}
 	_, c.before = translateFor(t, Options{}, manifest(t, "a.yaml", before...))
 	_, c.after = translateFor(t, Options{}, manifest(t, "a.yaml", after...))
+	c.before.Sidecars[0].Services = cartInScope().Services
 	c.findChanges()
 	return c
 }
@@ -38,7 +39,7 @@ func TestWorkloadChangesThatPoliciesSee(t *testing.T) {
 		{from("namespaces: [default]"), withAccount, ""},
 	} {
 		policy := "{apiVersion: security.istio.io/v1, kind: AuthorizationPolicy, metadata: {name: a}, spec: {" + tt.spec + "}}"
-		got := compared(t, []string{cartDeployment, policy}, []string{tt.after, policy}).UnreflectedChanges()
+		got := compared(t, []string{cartDeployment, policy}, []string{tt.after, policy}).UnreflectedChanges(nil)
 		if (len(got) == 1) != (tt.want != "") || len(got) > 0 && !strings.Contains(got[0].Text, tt.want) {
 			t.Errorf("%s: got %+v, want %q", tt.spec, got, tt.want)
 		}
@@ -66,13 +67,20 @@ func TestRelevantConditions(t *testing.T) {
 	}
 }
 
-func TestAdviceForRoutesInARendering(t *testing.T) {
-	a := manifest(t, "a.yaml", httpRoute)
-	_, translation := translateFor(t, Options{}, a)
-	own := FindUnevaluated([]*Manifest{a}, translation)
-	for want, u := range map[string]Unevaluated{"add the Gateway's manifest": own, "with one command": own.Join(Unevaluated{})} {
-		if notes := u.Notes("edsctl validate"); len(notes) != 1 || !strings.Contains(notes[0].Text, want) {
-			t.Errorf("got %+v, want %q", notes, want)
+func TestPoliciesThatAGatewayIsSubjectTo(t *testing.T) {
+	gateway := receiver{namespace: "infra", isGateway: true}
+	for _, tt := range []struct {
+		kind, namespace string
+		want            bool
+	}{
+		{"AuthorizationPolicy", "infra", true},
+		{"AuthorizationPolicy", "istio-system", true},
+		{"AuthorizationPolicy", "shop", false},
+		{"PeerAuthentication", "infra", false},
+	} {
+		policy := "{apiVersion: security.istio.io/v1, kind: " + tt.kind + ", metadata: {name: a, namespace: " + tt.namespace + "}}"
+		if got := gateway.isSubjectTo(manifest(t, "a.yaml", policy).Objects[0], "istio-system"); got != tt.want {
+			t.Errorf("%s in %s: got %t", tt.kind, tt.namespace, got)
 		}
 	}
 }

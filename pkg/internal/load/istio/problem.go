@@ -20,6 +20,8 @@ const (
 	ruleLocalityWithoutOutlier = "istio-locality-without-outlier-detection"
 	ruleObjectInvalid          = "istio-object-invalid"
 	rulePortDropsOutlier       = "istio-port-drops-outlier-detection"
+	rulePortNotExposed         = "istio-port-not-exposed"
+	ruleRouteShadowed          = "route-shadowed"
 	ruleNotVisible             = "istio-rule-not-visible"
 	ruleShadowed               = "istio-rule-shadowed"
 	ruleSubsetEmpty            = "istio-subset-empty"
@@ -38,8 +40,9 @@ type Problem struct {
 	Hint     string
 
 	source   *Object
-	cluster  string // whose requests it affects, if there is only one
-	detaches bool   // it says that a parent does not accept a route
+	manifest *Manifest // of a syntax error
+	cluster  string    // whose requests it affects, if there is only one
+	detaches bool      // it says that a parent does not accept a route
 }
 
 // problem returns a problem at a node of the object.

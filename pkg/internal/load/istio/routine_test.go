@@ -1,9 +1,6 @@
 package istio
 
-import (
-	"strings"
-	"testing"
-)
+import "testing"
 
 func TestDomainsServedAlike(t *testing.T) {
 	p := &Pair{
@@ -28,6 +25,7 @@ func TestNamesAndListenersOfNewServices(t *testing.T) {
 			{Host: "example.com", Ports: []string{"443"}},
 		}}},
 	}
+	p.added = portsOnlyIn(p.New, p.Old)
 	for name, want := range map[string]bool{
 		"192.0.2.1_80":   false,
 		"192.0.2.1_81":   true,
@@ -45,34 +43,6 @@ func TestNamesAndListenersOfNewServices(t *testing.T) {
 	for name, want := range map[string]bool{"cart.shop": false, "till.shop": true, "192.0.2.2": true, "example.com": false} {
 		if got := p.IsNewName(name); got != want {
 			t.Errorf("IsNewName(%s) = %t", name, got)
-		}
-	}
-}
-
-func TestHostsThatReplaceUnknownOnes(t *testing.T) {
-	to := func(hosts ...string) string {
-		return "route: [{destination: {host: " + strings.Join(hosts, "}}, {destination: {host: ") + "}}]"
-	}
-	const boards = "match: [{uri: {prefix: /boards}}], "
-	for _, tt := range []struct {
-		name          string
-		before, after []string
-		want          bool
-	}{
-		{"replaced", []string{to("grafana")}, []string{to("kibana")}, true},
-		{"not named", []string{to("grafana")}, []string{to("loki")}, false},
-		{"in place of a known host", []string{to("cart")}, []string{to("kibana")}, false},
-		{"beside a known host", []string{to("cart", "grafana")}, []string{to("cart", "kibana")}, false},
-		{"in a new route", []string{to("grafana")}, []string{boards + to("kibana"), to("grafana")}, false},
-		{"in another route too", []string{boards + to("grafana"), to("cart")}, []string{boards + to("kibana"), to("kibana")}, false},
-	} {
-		objects := func(routes []string) []string {
-			return []string{cartService, virtualServiceYAML("cart", "hosts: [cart], http: [{"+strings.Join(routes, "}, {")+"}]")}
-		}
-		c := compared(t, objects(tt.before), objects(tt.after))
-		c.before.Sidecars[0].Services = []meshService{{Host: "cart.shop" + serviceSuffix}}
-		if got := c.replacesUnknown("outbound|80||kibana.shop" + serviceSuffix); got != tt.want {
-			t.Errorf("%s: got %t", tt.name, got)
 		}
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -32,8 +31,8 @@ type Options struct {
 	Env []string
 	// OnlyManifests says that the input has no other files, such as scripts or Helm values, and is not one of several parts.
 	OnlyManifests bool
-	// Compared is set for a side of a comparison.
-	Compared bool
+	// Environment, if set, is added to the names of the sidecars.
+	Environment string
 	// Alternatives, if set, reports whether two files are never applied together.
 	Alternatives func(a, b string) bool
 }
@@ -44,37 +43,21 @@ const defaultNamespace = "default"
 // apply loads the manifests into the namespaces of their Kustomizations, and the rest into that of the first workload or else
 // into the one that the rules expect. A workload in a namespace that no Kustomization has overrides them.
 func (o *Options) apply(manifests []*Manifest) *cluster {
-	kustomized := kustomizedNamespaces(manifests)
-	if len(o.Workloads) > 0 && !slices.Contains(slices.Collect(maps.Values(kustomized)), o.Workloads[0].Namespace) {
-		kustomized = nil
+	objects := inOrderOfApplication(manifests)
+	hasWorkload := func(m *Manifest) bool {
+		return len(o.Workloads) == 0 || m.Kustomize.Namespace == o.Workloads[0].Namespace
 	}
-	for _, object := range inOrderOfApplication(manifests) {
-		object.Namespace = cmp.Or(object.Namespace, kustomized[cleanPath(object.manifest.File)])
+	if slices.ContainsFunc(manifests, hasWorkload) {
+		for _, object := range objects {
+			object.Namespace = cmp.Or(object.Namespace, object.manifest.Kustomize.Namespace)
+		}
 	}
 	if len(o.Workloads) > 0 {
-		return apply(manifests, o.Workloads[0].Namespace, kustomized)
+		return apply(manifests, o.Workloads[0].Namespace)
 	}
-	objects := inOrderOfApplication(manifests)
-	for _, object := range objects {
-		object.guessed = object.Namespace == ""
-	}
-	sought := soughtNamespaces(objects)
-	expected := agreed(slices.Concat(slices.Collect(maps.Values(sought))...))
-	rest := cmp.Or(expected, defaultNamespace)
-	var guessed []string
-	switch expected {
-	case defaultNamespace:
-	case "":
-		guessed = placeDirectories(objects, existing(objects, sought), rest, kustomized)
-	default:
-		guessed = []string{expected}
-	}
-	guessed = append(guessed, placeDirectories(objects, soughtGateways(objects, sought, rest), rest, kustomized)...)
-	slices.Sort(guessed)
-	c := apply(manifests, rest, kustomized)
-	c.guessed = slices.Compact(guessed)
-	c.noteList(c.guessed, "objects without a namespace are put in %s, where the rules look for them; "+
-		"add --workload NAMESPACE for another")
+	rest, guessed := guessNamespaces(objects)
+	c := apply(manifests, rest)
+	c.noteList(guessed, "objects without a namespace are put in %s, where the rules look for them; add --workload NAMESPACE for another")
 	return c
 }
 
@@ -102,8 +85,6 @@ type Translation struct {
 	Notes diag.Notes
 	// Invalid explains the objects and files that were left out.
 	Invalid []Problem
-	// Siblings are the translations of all parts of the input, such as its renderings.
-	Siblings []*Translation
 
 	cluster       *cluster
 	rootNamespace string
@@ -137,39 +118,23 @@ type Sidecar struct {
 // HasObjects reports whether the manifests have anything to translate, or may have if they could be read.
 func HasObjects(manifests []*Manifest) bool {
 	return slices.ContainsFunc(manifests, func(m *Manifest) bool {
-		return m.broken != nil || slices.ContainsFunc(m.Objects, func(o *Object) bool { return newTyped(o) != nil })
+		return !m.Unused && (m.broken != nil || slices.ContainsFunc(m.Objects, func(o *Object) bool { return newTyped(o) != nil }))
 	})
 }
 
-// NoObjects is the text of the first note of ExplainNoObjects.
-const NoObjects = "nothing is translated, because the input has no Services, workloads or Istio objects"
-
 // ExplainNoObjects returns the notes for manifests that have nothing to translate.
 func ExplainNoObjects(manifests []*Manifest) diag.Notes {
-	return append(diag.Notes{{Code: noteCode, Text: NoObjects}}, apply(manifests, "", nil).notes...)
+	const text = "nothing is translated, because the input has no Services, workloads or Istio objects"
+	c := apply(manifests, defaultNamespace)
+	c.noteLeftOut()
+	return append(diag.Notes{{Code: noteCode, Text: text}}, c.notes...)
 }
 
 // Translate applies the manifests to an imaginary cluster and returns what istiod sends to the callers there. It fills in the
 // namespaces of the manifests' objects.
 func Translate(ctx context.Context, manifests []*Manifest, o *Options) (*Translation, error) {
-	written := map[*Object]string{}
-	for _, object := range inOrderOfApplication(manifests) {
-		written[object] = object.Namespace
-	}
-	t, err := translateOnce(ctx, manifests, o)
-	if err != nil || !t.cluster.skipPatches() {
-		return t, err
-	}
-	for object, namespace := range written {
-		object.Namespace = namespace
-	}
-	return translateOnce(ctx, manifests, o)
-}
-
-func translateOnce(ctx context.Context, manifests []*Manifest, o *Options) (*Translation, error) {
 	c := o.apply(manifests)
 	c.selfContained = o.OnlyManifests && arePlain(manifests)
-	c.compared = o.Compared
 	zones := c.localities()
 	if len(o.Zones) > 0 {
 		zones = resolveZones(o.Zones, zones)
@@ -198,7 +163,7 @@ func translateOnce(ctx context.Context, manifests []*Manifest, o *Options) (*Tra
 	}
 	req := c.request(sidecars)
 	req.Merge = o.Merge
-	rep, err := o.Companion.translate(ctx, req, o.Env)
+	rep, err := c.translateSafely(ctx, req, o)
 	if err != nil {
 		return nil, err
 	}
@@ -207,11 +172,10 @@ func translateOnce(ctx context.Context, manifests []*Manifest, o *Options) (*Tra
 	if err := t.readComplaints(req, rep); err != nil {
 		return nil, err
 	}
-	if err := t.readSidecars(sidecars, rep); err != nil {
+	if err := t.readSidecars(sidecars, rep, o.Environment); err != nil {
 		return nil, err
 	}
-	c.noteVariables()
-	c.notePatches()
+	c.noteLeftOut()
 	t.Notes = append(diag.Notes{{Code: noteCode, Text: c.describeIstiod(rep)}}, c.notes...)
 	t.Invalid = c.invalid
 	return t, nil
@@ -253,7 +217,7 @@ func (t *Translation) isForOtherGateways(o *Object) bool {
 }
 
 // readSidecars gives the proxies their names and resources, and merges those that istiod treats alike.
-func (t *Translation) readSidecars(sidecars []*Sidecar, rep *reply) error {
+func (t *Translation) readSidecars(sidecars []*Sidecar, rep *reply, environment string) error {
 	for i, s := range sidecars {
 		if same := rep.Sidecars[i].SameAs; same != nil {
 			if *same < 0 || *same >= i {
@@ -270,6 +234,9 @@ func (t *Translation) readSidecars(sidecars []*Sidecar, rep *reply) error {
 		}
 		if s.Locality != (simulate.LocalityID{}) {
 			s.Name += " in " + s.Locality.String()
+		}
+		if environment != "" {
+			s.Name += " (" + environment + ")"
 		}
 		if slices.ContainsFunc(t.Sidecars, func(other *Sidecar) bool { return other.Name == s.Name }) {
 			s.Name += fmt.Sprintf(" (%d)", i+1)

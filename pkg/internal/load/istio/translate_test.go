@@ -251,8 +251,8 @@ func TestObjectsWithoutAValidKind(t *testing.T) {
 	_, translation := translateFor(t, Options{}, manifest(t, "a.yaml",
 		strings.Replace(rule, "kind: DestinationRule,", "", 1), strings.Replace(rule, "DestinationRule", "DestinatonRule", 1),
 		`{apiVersion: v2, name: chart}`, `{apiVersion: networking.istio.io/v1, kind: Gateway, metadata: {name: edge}}`))
-	want := `a.yaml:1:2: object cart is not valid and is left out: it needs an apiVersion and a kind
-a.yaml:3:44: DestinatonRule cart is not valid and is left out: networking.istio.io has no kind "DestinatonRule"`
+	want := `a.yaml:1:2: object shop/cart is not valid and is left out: it needs an apiVersion and a kind
+a.yaml:3:44: DestinatonRule shop/cart is not valid and is left out: networking.istio.io has no kind "DestinatonRule"`
 	if got := fmt.Sprint(InvalidError(translation.Invalid)); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}

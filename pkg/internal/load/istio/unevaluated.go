@@ -17,12 +17,28 @@ type Unevaluated struct {
 	orphans   []*Object            // routes whose Gateway is not in the input
 	foreign   map[string][]*Object // by controller
 	templates []string
-	joined    bool // the objects come from several translations
+}
+
+// Join returns the objects of both lists.
+func (u Unevaluated) Join(other Unevaluated) Unevaluated {
+	all := Unevaluated{
+		istio:     slices.Concat(u.istio, other.istio),
+		orphans:   slices.Concat(u.orphans, other.orphans),
+		foreign:   map[string][]*Object{},
+		templates: slices.Concat(u.templates, other.templates),
+	}
+	for _, part := range []Unevaluated{u, other} {
+		for controller, objects := range part.foreign {
+			all.foreign[controller] = append(all.foreign[controller], objects...)
+		}
+	}
+	return all
 }
 
 // FindUnevaluated returns the objects that a translation, which may be nil, does not cover.
 func FindUnevaluated(manifests []*Manifest, t *Translation) Unevaluated {
 	u := Unevaluated{foreign: map[string][]*Object{}}
+	manifests = slices.DeleteFunc(slices.Clone(manifests), func(m *Manifest) bool { return m.Unused || m.Kustomize.Patch })
 	rules := indexRules(manifests)
 	for _, m := range manifests {
 		if m.mentionsMeshAPI && !m.Complete() && t == nil {
@@ -41,7 +57,7 @@ func FindUnevaluated(manifests []*Manifest, t *Translation) Unevaluated {
 			}
 			unserved := func(gateway *Object) bool { return !t.serves(gateway) }
 			switch {
-			case t == nil && (a.hasIstio() || o.Group == groupIstio), slices.ContainsFunc(a.gateways, unserved):
+			case t == nil && (a.hasIstio() || o.Group == groupIstio), !o.leftOut && slices.ContainsFunc(a.gateways, unserved):
 				u.istio = append(u.istio, o)
 			case len(a.missing) > 0:
 				u.orphans = append(u.orphans, o)
@@ -67,9 +83,13 @@ func (u Unevaluated) Notes(command string) diag.Notes {
 	const code = "objects-unchecked"
 	var notes diag.Notes
 	add := func(what string, objects []*Object, advice string) {
-		names := make([]string, len(objects))
-		for i, o := range objects {
-			names[i] = o.withPlace()
+		var names []string
+		listed := map[string]bool{} // several environments have the plain files
+		for _, o := range objects {
+			if name := o.withPlace(); !listed[name] {
+				listed[name] = true
+				names = append(names, name)
+			}
 		}
 		if len(names) > 0 {
 			notes = append(notes, diag.Note{Code: code, Text: fmt.Sprintf("%s were not checked: %s; %s", what, phrase.List(names, phrase.Few), advice)})
@@ -80,13 +100,7 @@ func (u Unevaluated) Notes(command string) diag.Notes {
 		flag = "--workload " + u.firstCaller()
 	}
 	add("Istio objects", u.istio, fmt.Sprintf("run '%s %s'", command, flag))
-	orphans := "routes whose Gateway is not in the input"
-	advice := "add the Gateway's manifest, or pass a dump of its proxy"
-	if u.joined {
-		orphans = "routes whose Gateway is in another rendering or not in the input"
-		advice = "each rendering is translated on its own, so print the Gateway and its routes with one command"
-	}
-	add(orphans, u.orphans, advice)
+	add("routes whose Gateway is not in the input", u.orphans, "add the Gateway's manifest, or pass a dump of its proxy")
 	for _, controller := range slices.Sorted(maps.Keys(u.foreign)) {
 		add("objects for "+controller, u.foreign[controller], dumpAdvice(controller))
 	}

@@ -12,6 +12,7 @@ import (
 	tcpv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/tcp_proxy/v3"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 )
@@ -24,9 +25,10 @@ type use struct {
 	clusters       []string
 	mirrors        []string
 
-	message proto.Message
-	domains []string
-	place   string // the name of its virtual host or listener
+	virtualHost *routev3.VirtualHost // nil for TCP
+	message     proto.Message
+	domains     []string
+	place       string // the name of its virtual host or listener
 }
 
 // isFor reports whether a rule is written for a proxy.
@@ -81,6 +83,7 @@ func (c *cluster) usesIn(s *Sidecar, f *eds.File) []use {
 
 func routeUse(host *routev3.VirtualHost, route *routev3.Route) use {
 	u := use{virtualService: virtualServiceOf(route.GetMetadata()), message: route, place: host.GetName(), domains: host.GetDomains()}
+	u.virtualHost = host
 	u.host, _, _ = strings.Cut(host.GetName(), ":")
 	u.clusters = []string{route.GetRoute().GetCluster()}
 	for _, mirror := range route.GetRoute().GetRequestMirrorPolicies() {
@@ -150,10 +153,15 @@ func (o *Object) leadsTo(d destination) bool {
 func (c *cluster) withDelegates(vs *Object) []*Object {
 	owners := []*Object{vs}
 	for _, route := range k8s.Items(k8s.Child(vs.spec(), "http")) {
-		namespace := cmp.Or(k8s.Text(route, "delegate", "namespace"), vs.Namespace)
-		if delegate := c.object("VirtualService", namespace+"/"+k8s.Text(route, "delegate", "name")); delegate != nil {
+		if delegate := c.delegateOf(vs, route); delegate != nil {
 			owners = append(owners, delegate)
 		}
 	}
 	return owners
+}
+
+// delegateOf returns the VirtualService to which a route delegates, or nil.
+func (c *cluster) delegateOf(vs *Object, route document.Node) *Object {
+	namespace := cmp.Or(k8s.Text(route, "delegate", "namespace"), vs.Namespace)
+	return c.object("VirtualService", namespace+"/"+k8s.Text(route, "delegate", "name"))
 }

@@ -63,8 +63,10 @@ type bundle struct {
 	flag     string   // that its program needs in order to render it
 
 	kustomization string // the path of that file
-	isComponent   bool   // its patches apply to the kustomizations that include it
-	remoteProxy   bool   // it depends on a chart from elsewhere that is named after a proxy or mesh
+	namespace     string
+	edits         []Edit
+	isComponent   bool // its patches apply to the kustomizations that include it
+	remoteProxy   bool // it depends on a chart from elsewhere that is named after a proxy or mesh
 }
 
 // role says what a file is to its bundle.

@@ -2,6 +2,7 @@ package rendering
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"path/filepath"
 	"reflect"
@@ -30,7 +31,9 @@ func (c *Catalog) readKustomization(b *bundle) bool {
 	b.kustomization = resolve(b.dir, names[i])
 	k := root(c.read(b.kustomization))
 	b.isComponent = k8s.Text(k, "kind") == "Component"
+	b.namespace = k8s.Text(k, "namespace")
 	b.sources = c.replacementSources(b.dir, k)
+	b.edits = c.edits(b.dir, k)
 	add := func(r role, nodes ...document.Node) {
 		for _, n := range nodes {
 			c.include(b, cmp.Or(n.Text(), k8s.Text(n, "path")), r)
@@ -62,16 +65,60 @@ func (c *Catalog) readKustomization(b *bundle) bool {
 	return true
 }
 
-func (c *Catalog) replacementSources(dir string, kustomization document.Node) (ids []k8s.ID) {
+// replacements returns those of a kustomization, and those in the files that it names.
+func (c *Catalog) replacements(dir string, kustomization document.Node) (all []document.Node) {
 	for _, entry := range items(kustomization, "replacements", "vars") {
 		file := root(c.read(resolve(dir, k8s.Text(entry, "path"))))
-		for _, n := range append(k8s.Items(file), file, entry) {
-			if source := cmp.Or(k8s.Child(n, "source"), k8s.Child(n, "objref")); source.IsValid() {
-				ids = append(ids, k8s.ID{Kind: k8s.Text(source, "kind"), Name: k8s.Text(source, "name")})
-			}
+		all = append(append(all, k8s.Items(file)...), file, entry)
+	}
+	return all
+}
+
+func (c *Catalog) replacementSources(dir string, kustomization document.Node) (ids []k8s.ID) {
+	for _, n := range c.replacements(dir, kustomization) {
+		if source := cmp.Or(k8s.Child(n, "source"), k8s.Child(n, "objref")); source.IsValid() {
+			ids = append(ids, selectedBy(source))
 		}
 	}
 	return ids
+}
+
+func selectedBy(selector document.Node) k8s.ID {
+	return k8s.ID{Kind: k8s.Text(selector, "kind"), Name: k8s.Text(selector, "name")}
+}
+
+// edits returns the changes that a kustomization makes to objects, except for their images and namespace.
+func (c *Catalog) edits(dir string, k document.Node) (edits []Edit) {
+	for _, patch := range items(k, "patches", "patchesStrategicMerge", "patchesJson6902") {
+		inline := cmp.Or(k8s.Text(patch, "patch"), patch.Text())
+		text := cmp.Or(string(c.read(resolve(dir, cmp.Or(k8s.Text(patch, "path"), inline)))), inline)
+		if target := k8s.Child(patch, "target"); target.IsValid() {
+			edits = append(edits, Edit{Text: text, target: selectedBy(target)})
+			continue
+		}
+		docs, _ := k8s.Parse([]byte(text), document.Limits{}) // the renderer reports a syntax error
+		for _, o := range k8s.Objects(docs...) {
+			edits = append(edits, Edit{Text: fmt.Sprint(k8s.Value(o.Node)), target: k8s.ID{Kind: o.Kind, Name: o.Name}})
+		}
+	}
+	for _, replacement := range c.replacements(dir, k) {
+		for _, target := range items(replacement, "targets") {
+			paths := k8s.Texts(k8s.Child(target, "fieldPaths"))
+			edits = append(edits, Edit{Text: strings.Join(paths, " "), target: selectedBy(k8s.Child(target, "select"))})
+		}
+	}
+	for _, entry := range items(k, "replicas") {
+		edits = append(edits, Edit{Text: "replicas", target: selectedBy(entry)})
+	}
+	for _, f := range k8s.Fields(k) {
+		fields := map[string]string{
+			"namePrefix": "name", "nameSuffix": "name", "commonLabels": "labels", "labels": "labels", "transformers": "spec labels",
+		}
+		if text := fields[f.Key.Text()]; text != "" {
+			edits = append(edits, Edit{Text: text})
+		}
+	}
+	return edits
 }
 
 // items returns the items of the lists under some keys.

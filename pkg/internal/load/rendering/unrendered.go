@@ -2,8 +2,8 @@ package rendering
 
 import "slices"
 
-// Unrendered returns those of some files that mean nothing apart from a rendering that none of the commands makes. They belong
-// to a Kustomize component, or to an overlay of which a command uses a part, such as the base.
+// Unrendered returns the files that belong to a Kustomize component or overlay which no command renders, although a command
+// renders its base. With --render 'kustomize build prod', these are the files of the overlay staging.
 func (outputs Outputs) Unrendered(files []string) []string {
 	if len(outputs) == 0 || len(files) == 0 {
 		return nil
@@ -31,7 +31,7 @@ func (outputs Outputs) Unrendered(files []string) []string {
 	})
 }
 
-// Unlisted returns those of some files that lie in or below the directory of a rendered kustomization, but that no
+// Unlisted returns the files that lie in or below the directory of a rendered kustomization, but that no
 // kustomization lists. The innermost chart or kustomization around a file decides.
 func (outputs Outputs) Unlisted(files []string) []string {
 	if len(outputs) == 0 || len(files) == 0 {
@@ -52,23 +52,5 @@ func (outputs Outputs) Unlisted(files []string) []string {
 			}
 		}
 		return home == nil || home.isChart() || !outputs.Use(home.kustomization) || !catalog.isFile(path)
-	})
-}
-
-// Patches returns those of some files that kustomizations list as patches and as nothing else.
-func (c *Catalog) Patches(files []string) []string {
-	onlyPatch := map[string]bool{}
-	for _, b := range withIncluded(c.all()...) {
-		for path, r := range b.files {
-			soFar, seen := onlyPatch[path]
-			onlyPatch[path] = r == rolePatch && (soFar || !seen)
-		}
-	}
-	if len(onlyPatch) == 0 {
-		return nil
-	}
-	return slices.DeleteFunc(slices.Clone(files), func(name string) bool {
-		paths := c.spellings(name)
-		return !onlyPatch[paths[len(paths)-1]]
 	})
 }

@@ -44,7 +44,6 @@ func (w *Workspace) Inventory(ctx context.Context, args []string) (*Inventory, e
 
 func (w *Workspace) newInventory(files []*File, mesh Mesh) (*Inventory, error) {
 	var errs []error
-	mesh.markInvalid(files)
 	inv := &Inventory{Mesh: mesh, Notes: slices.Concat(mesh.Notes, emptyRenderings(files)), omitConfigNotes: w.config.OmitConfigNotes}
 	for _, f := range files {
 		inv.Files, inv.Deployments = append(inv.Files, f), f.Deployments.Deployments

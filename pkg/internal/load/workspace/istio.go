@@ -2,7 +2,6 @@ package workspace
 
 import (
 	"bytes"
-	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -13,8 +12,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/input"
-	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
@@ -24,16 +21,15 @@ import (
 
 // Mesh describes the Kubernetes and Istio objects of a set of files.
 type Mesh struct {
-	// Translation is nil without Config.Istio, and if there are no objects or their translation failed.
-	Translation *istio.Translation
+	// Environments is empty without Config.Istio.
+	Environments []*Environment
 	// Unevaluated lists the objects that configure Envoy but were not translated.
 	Unevaluated istio.Unevaluated
 	// Notes state the Istio version and the assumptions of the translation.
 	Notes diag.Notes
 
-	compared  bool    // a comparison reports the objects that are not valid
-	generated []*File // one for each sidecar
-	err       error   // of the translation
+	compared bool  // a comparison reports the objects and files that are not valid
+	err      error // of a translation
 }
 
 // Sidecar is a caller in a mesh, with only the resources that istiod sends to it.
@@ -85,46 +81,6 @@ func (w *Workspace) scanManifest(f *File) {
 	}
 }
 
-// loadWithMesh is like Load, but adds a file for each sidecar that Config.Istio asks for, or one with the error that prevents it.
-func (w *Workspace) loadWithMesh(ctx context.Context, inputs []*input.File) ([]*File, Mesh) {
-	files := w.readAll(ctx, inputs)
-	var manifests []*istio.Manifest
-	for _, f := range files {
-		if f.manifest != nil {
-			manifests = append(manifests, f.manifest)
-		}
-	}
-	manifests, leftOut := w.withoutUnrendered(manifests, files)
-	w.markPatches(manifests, files)
-	mesh := Mesh{compared: w.config.Compared}
-	switch {
-	case w.config.Istio == nil:
-	case !istio.HasObjects(manifests):
-		mesh.Notes = istio.ExplainNoObjects(manifests)
-	default:
-		options := *w.config.Istio
-		options.OnlyManifests = len(manifests) == len(files) && len(w.config.Renderings) == 0
-		options.Compared = w.config.Compared
-		options.Alternatives = w.catalogOf(files).Alternatives
-		mesh.Translation, mesh.err = istio.Translate(ctx, manifests, &options)
-		if mesh.err != nil {
-			files = append(files, &File{File: &eds.File{Name: "edsctl-istio"}, Err: mesh.err})
-			break
-		}
-		sidecars := mesh.Translation.Sidecars
-		mesh.generated = make([]*File, len(sidecars))
-		parallel.For(len(sidecars), 0, func(i int) { mesh.generated[i] = w.parseSidecar(sidecars[i]) })
-		files = append(files, mesh.generated...)
-		mesh.Notes = mesh.Translation.Notes
-	}
-	if w.config.Istio == nil || mesh.Translation != nil {
-		mesh.Unevaluated = istio.FindUnevaluated(manifests, mesh.Translation)
-	}
-	mesh.Notes = slices.Concat(mesh.Notes, leftOut)
-	Link(files)
-	return files, mesh
-}
-
 func (w *Workspace) parseSidecar(s *istio.Sidecar) *File {
 	options := w.config.Profile.Validation
 	options.Clients, options.Source, options.Origin, options.ExpectName = []diag.Client{diag.Envoy}, "", "", ""
@@ -150,9 +106,9 @@ func (w *Workspace) parseSidecar(s *istio.Sidecar) *File {
 // IsTranslation reports whether istiod generated the file.
 func (f *File) IsTranslation() bool { return f.sidecar != nil }
 
-// PartlyTranslated reports whether a file is a template or is invalid, so that the translation has only some of its objects.
+// PartlyTranslated reports whether a file is a template or is invalid, so that the translation may lack some of its objects.
 func (w *Workspace) PartlyTranslated(f *File) bool {
-	return w.config.Istio != nil && f.manifest != nil && !f.manifest.Complete()
+	return w.config.Istio != nil && f.manifest != nil && f.manifest.HidesObjects()
 }
 
 // addSidecar adds a generated file. What it lacks is stated by the translation's notes.
@@ -177,22 +133,32 @@ func (inv *Inventory) addSidecar(f *File) error {
 	return err
 }
 
-// WithoutSidecars returns an inventory without what istiod generated.
-func (inv *Inventory) WithoutSidecars() *Inventory {
+// Without returns an inventory without what istiod generated for some sidecars.
+func (inv *Inventory) Without(sidecars []*istio.Sidecar) *Inventory {
 	generated := map[string]bool{}
 	deployments := map[*deployment.Deployment]bool{}
 	for _, s := range inv.Sidecars {
+		if !slices.Contains(sidecars, s.Sidecar) {
+			continue
+		}
 		generated[s.Name] = true
 		for _, d := range s.Deployments {
 			deployments[d] = true
 		}
 	}
 	rest := *inv
-	rest.Sidecars = nil
-	rest.Files = slices.DeleteFunc(slices.Clone(inv.Files), func(f *File) bool { return f.sidecar != nil })
+	rest.Sidecars = slices.DeleteFunc(slices.Clone(inv.Sidecars), func(s Sidecar) bool { return generated[s.Name] })
+	rest.Files = slices.DeleteFunc(slices.Clone(inv.Files), func(f *File) bool { return f.sidecar != nil && generated[f.Name] })
 	rest.Assignments = slices.DeleteFunc(slices.Clone(inv.Assignments), func(a Assignment) bool { return generated[a.File] })
 	rest.Deployments = slices.DeleteFunc(slices.Clone(inv.Deployments), func(d *deployment.Deployment) bool { return deployments[d] })
 	return &rest
+}
+
+// FirstCallers returns the first sidecar of each environment.
+func (inv *Inventory) FirstCallers() []Sidecar {
+	return slices.DeleteFunc(slices.Clone(inv.Sidecars), func(s Sidecar) bool {
+		return !slices.ContainsFunc(inv.Mesh.Environments, func(e *Environment) bool { return len(e.generated) > 0 && e.generated[0].sidecar == s.Sidecar })
+	})
 }
 
 // JoinSidecars returns an inventory with only the resources of some sidecars.
@@ -220,31 +186,24 @@ func (s Sidecar) Serves(r route.Request, listener string) bool {
 	})
 }
 
-// markInvalid makes the objects that were left out of the translation errors of their files.
+// markInvalid makes the objects that were left out of a translation errors of their files.
 func (m *Mesh) markInvalid(files []*File) {
-	if m.Translation == nil {
-		return
+	byFile := map[string][]istio.Problem{}
+	for _, e := range m.Environments {
+		if e.Translation == nil || m.compared {
+			continue
+		}
+		for _, p := range e.Translation.Invalid {
+			if !slices.ContainsFunc(byFile[p.File], func(other istio.Problem) bool { return other.Message == p.Message }) {
+				byFile[p.File] = append(byFile[p.File], p)
+			}
+		}
 	}
 	for _, f := range files {
-		own := slices.DeleteFunc(slices.Clone(m.Translation.Invalid), func(p istio.Problem) bool {
-			return p.File != f.Name || m.compared && p.Object != ""
-		})
-		if len(own) > 0 {
+		if own := byFile[f.Name]; len(own) > 0 {
 			f.Err = errors.Join(f.Err, istio.InvalidError(own))
 		}
 	}
-}
-
-// check returns the problems of the objects.
-func (m *Mesh) check() []istio.Problem {
-	if m.Translation == nil {
-		return nil
-	}
-	var generated []*eds.File
-	for _, f := range m.generated {
-		generated = append(generated, f.File)
-	}
-	return m.Translation.Check(generated)
 }
 
 // addMeshFindings adds the problems of the objects in a file to its report.
@@ -274,15 +233,17 @@ func (f *File) checkGenerated() validate.Report {
 
 // Find returns the flow of a request, or nil if there is no such listener. If none is named for a sidecar, the request takes the one
 // for the address of its host.
-func (p *Proxy) Find(r route.Request, listener string) (*route.Flow, error) {
-	if listener != "" {
-		return p.Routes().Find(r, listener)
+func (p *Proxy) Find(r route.Request, listener string) (flow *route.Flow, err error) {
+	if listener == "" {
+		if listener, err = p.sidecarListener(r); err != nil {
+			return nil, err
+		}
 	}
-	listener, err := p.sidecarListener(r)
-	if err != nil {
-		return nil, err
+	flow, err = p.Routes().Find(r, listener)
+	if s := p.sidecar(); s != nil && flow != nil {
+		flow.OtherRoutes = s.OtherRoutes(r.Host)
 	}
-	return p.Routes().Find(r, listener)
+	return flow, err
 }
 
 // sidecarListener returns the name of the listener that receives a request, or "" if the proxy is not Istio's.
@@ -325,6 +286,23 @@ func (p *Proxy) isCatchAll(flow *route.Flow) bool {
 	host := split.Route.VirtualHost
 	isSpare := p.sidecar() != nil && p.sidecar().IsSpare(host)
 	return host == "block_all" || isSpare || len(split.Targets) == 1 && istio.IsBuiltIn(split.Targets[0].Cluster)
+}
+
+// IsTranslation reports whether istiod generated the proxy's configuration.
+func (p *Proxy) IsTranslation() bool { return p.sidecar() != nil }
+
+// explainUntraced adds to the split of a request why a translation lacks its clusters or their endpoints.
+func (p *Proxy) explainUntraced(split *simulate.Split) {
+	s := p.sidecar()
+	if s == nil || split.Route.Request == "" {
+		return
+	}
+	for _, t := range split.Targets {
+		r := p.Assignment(t.Cluster)
+		if text := s.ExplainUntraced(t.Cluster, r != nil); text != "" && (r == nil || r.Kind() == eds.KindCluster) {
+			split.TypedNotes.Add(diag.Note{Code: "istio-translation", Text: text})
+		}
+	}
 }
 
 func (p *Proxy) sidecar() *istio.Sidecar {

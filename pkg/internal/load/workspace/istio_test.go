@@ -86,7 +86,7 @@ func TestSidecarInventory(t *testing.T) {
 				t.Fatalf("got the assignments %+v and %d proxies", a, len(in.Proxies()))
 			}
 		}
-		if w.PartlyTranslated(inv.Files[0]) || inv.Mesh.Translation == nil {
+		if w.PartlyTranslated(inv.Files[0]) || inv.Mesh.Environments[0].Translation == nil {
 			t.Error("the file was not translated completely")
 		}
 	}
@@ -155,7 +155,7 @@ func TestMeshFailures(t *testing.T) {
 func TestObjectsThatAreNotTranslated(t *testing.T) {
 	w, args := openMesh(t, meshObjects, nil, nil)
 	inv, _ := w.Inventory(t.Context(), args) // a named file without assignments is an error
-	if ok := inv.Mesh.Translation != nil; ok || len(inv.Mesh.Unevaluated.Notes("")) != 1 {
+	if ok := len(inv.Mesh.Environments) > 0; ok || len(inv.Mesh.Unevaluated.Notes("")) != 1 {
 		t.Errorf("without a workload: got %t and %q", ok, inv.Mesh.Unevaluated.Notes("").Format(nil))
 	}
 	const template = "apiVersion: v1\nkind: Service\nmetadata: {name: '{{ .Name }}'}\n"

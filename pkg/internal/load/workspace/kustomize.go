@@ -21,51 +21,31 @@ func (w *Workspace) catalogOf(files []*File) *rendering.Catalog {
 	return rendering.NewCatalog(w.config.Input.Tree, "", func() []string { return names })
 }
 
-// withoutUnrendered leaves out the Kustomize components and overlays that no rendering uses, and the files that a rendered
-// kustomization does not list and the user did not name. They refer to objects that are now only in the renderings.
-// A comparison keeps them, because it has to see their changes and reports nothing else.
-func (w *Workspace) withoutUnrendered(manifests []*istio.Manifest, files []*File) ([]*istio.Manifest, diag.Notes) {
-	if w.config.Istio == nil || w.config.Compared {
-		return manifests, nil
-	}
-	var found []string
+// markKustomized records in the manifests what Kustomize does with them. It marks as unused the components and overlays that no
+// rendering uses, and the files that a rendered kustomization does not list, unless the user named these. It returns notes on both.
+func (w *Workspace) markKustomized(files []*File, catalog *rendering.Catalog) diag.Notes {
+	var all, found []string
 	for _, f := range files {
-		if f.manifest != nil && f.Rendering == nil && !f.Named {
+		if f.manifest == nil || f.Rendering != nil {
+			continue
+		}
+		all = append(all, f.Name)
+		if !f.Named {
 			found = append(found, f.Name)
 		}
 	}
-	unrendered := w.config.Renderings.Unrendered(fileNames(manifests))
+	treatments := catalog.Treatments(all, istio.FluxTargets(manifestsOf(files)))
+	unrendered := w.config.Renderings.Unrendered(all)
 	unlisted := w.config.Renderings.Unlisted(found)
-	manifests = slices.DeleteFunc(manifests, func(m *istio.Manifest) bool {
-		return slices.Contains(unrendered, m.File) || slices.Contains(unlisted, m.File)
-	})
-	return manifests, slices.Concat(
+	for _, m := range manifestsOf(files) {
+		m.Kustomize = treatments[m.File]
+		m.Unused = slices.Contains(unrendered, m.File) || slices.Contains(unlisted, m.File)
+	}
+	return slices.Concat(
 		noteUnchecked("Kustomize components and overlays that no rendering uses", unrendered,
 			"add --render 'kustomize build DIR' for each overlay"),
 		noteUnchecked("objects in files that no Kustomization lists", unlisted, "name a file to check it"),
 	)
-}
-
-// markPatches marks Kustomize's patches, so that an incomplete one is not an error. A comparison takes them for whole objects,
-// because it must not pass what it leaves out.
-func (w *Workspace) markPatches(manifests []*istio.Manifest, files []*File) {
-	if w.config.Istio == nil || w.config.Compared {
-		return
-	}
-	patches := w.catalogOf(files).Patches(fileNames(manifests))
-	for _, m := range manifests {
-		m.Patch = slices.Contains(patches, m.File)
-	}
-}
-
-// fileNames returns the names of the manifests that are not renderings.
-func fileNames(manifests []*istio.Manifest) (names []string) {
-	for _, m := range manifests {
-		if !rendering.IsName(m.File) {
-			names = append(names, m.File)
-		}
-	}
-	return names
 }
 
 // noteUnchecked returns a note about some files, unless there are none.

@@ -31,19 +31,6 @@ func shopOptions() *istio.Options {
 	return &istio.Options{Companion: istiodReply(""), Workloads: []istio.Workload{{Namespace: "shop"}}}
 }
 
-func TestOtherFilesMayCreateAService(t *testing.T) {
-	const objects = `{apiVersion: v1, kind: List, items: [
-  {apiVersion: networking.istio.io/v1, kind: DestinationRule, metadata: {name: a}, spec: {host: grafana}},
-  {apiVersion: v1, kind: Service, metadata: {name: cart}, spec: {selector: {app: cart}, ports: [{port: 80}]}},
-  {apiVersion: apps/v1, kind: Deployment, metadata: {name: cart}, spec: {template: {metadata: {labels: {app: cart}}}}}]}`
-	for other, want := range map[string]string{"README.md": "warning", "main.tf": "info", "values.yaml": "info"} {
-		enterRepository(t, map[string]string{"a.yaml": objects, other: "a: b"})
-		mesh := loadRepository(t, Config{Istio: shopOptions()})
-		if problems := mesh.check(); len(problems) != 1 || problems[0].Severity.String() != want {
-			t.Errorf("beside %s: got %+v, want %s", other, problems, want)
-		}
-	}
-}
 
 func loadRepository(t *testing.T, c Config) Mesh {
 	t.Helper()
@@ -75,15 +62,8 @@ func TestUnrenderedKustomizations(t *testing.T) {
 	enterRepository(t, files)
 	site := rendering.Site{Catalog: rendering.NewCatalog(input.Disk(nil), "", nil), MaxBytes: 100}
 	outputs := site.Run(t.Context(), []rendering.Command{{Name: "prod", Words: []string{"echo", "prod"}}})
-	for _, tt := range []struct {
-		compared bool
-		checked  []string
-		note     string
-	}{
-		{false, []string{"blog", "blog-only"}, "dev-only/rule.yaml, dev/rule.yaml, unmentioned/rule.yaml"},
-		{true, []string{"blog", "blog-only", "dev", "dev-only", "unmentioned"}, ""},
-	} {
-		mesh := loadRepository(t, Config{Istio: shopOptions(), Renderings: outputs, Compared: tt.compared})
+	for _, compared := range []bool{false, true} {
+		mesh := loadRepository(t, Config{Istio: shopOptions(), Renderings: outputs, Compared: compared})
 		var checked []string
 		for _, p := range mesh.check() {
 			checked = append(checked, filepath.Dir(p.File))
@@ -92,8 +72,8 @@ func TestUnrenderedKustomizations(t *testing.T) {
 		notes := strings.Join(mesh.Notes.Format(nil), "\n")
 		_, list, _ := strings.Cut(notes, "no rendering uses were not checked: ")
 		list, _, _ = strings.Cut(list, ";")
-		if !slices.Equal(checked, tt.checked) || list != tt.note {
-			t.Errorf("compared = %t: checked %q with the notes\n%s", tt.compared, checked, notes)
+		if !slices.Equal(checked, []string{"blog", "blog-only"}) || list != "dev-only/rule.yaml, dev/rule.yaml, unmentioned/rule.yaml" {
+			t.Errorf("compared = %t: checked %q with the notes\n%s", compared, checked, notes)
 		}
 	}
 }

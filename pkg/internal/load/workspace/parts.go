@@ -4,94 +4,49 @@ import (
 	"context"
 	"errors"
 	"maps"
-	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/input"
-	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
-// part is a group of inputs that are linked and translated together: one rendering, or all other inputs.
+// part is a group of inputs that are linked together: one rendering, or all other inputs.
 type part struct {
 	rendering string // the name of that input
 	files     []*File
-	mesh      Mesh
+	mesh      Mesh // of all parts; only the first has it
 }
 
-// loadParts loads the inputs that the arguments name. The first part has those that are no renderings, even if there are none.
+// loadParts loads the inputs that the arguments name. The first part has those that are no renderings, even if there are none,
+// and a file for each sidecar that Config.Istio asks for.
 func (w *Workspace) loadParts(ctx context.Context, args []string) ([]*part, error) {
 	inputs, err := w.findWithPages(ctx, args)
-	isRendering := func(in *input.File) bool { return w.config.Renderings.Named(in.Name) != nil }
-	direct := &part{}
-	direct.files, direct.mesh = w.loadWithMesh(ctx, slices.DeleteFunc(slices.Clone(inputs), isRendering))
+	files := w.readAll(ctx, inputs)
+	direct := &part{mesh: w.translate(ctx, files, args)}
 	parts := []*part{direct}
-	for _, in := range inputs {
-		if isRendering(in) {
-			p := &part{rendering: in.Name}
-			p.files, p.mesh = w.loadWithMesh(ctx, []*input.File{in})
-			parts = append(parts, p)
+	for _, f := range files {
+		if f.Rendering != nil {
+			parts = append(parts, &part{rendering: f.Name, files: []*File{f}})
+		} else {
+			direct.files = append(direct.files, f)
 		}
 	}
-	var translations []*istio.Translation
+	direct.files = append(direct.files, direct.mesh.generatedFiles()...)
 	for _, p := range parts {
-		if p.mesh.Translation != nil {
-			translations = append(translations, p.mesh.Translation)
-		}
-	}
-	for _, t := range translations {
-		t.Siblings = translations
-	}
-	if len(translations) > 0 {
-		for _, p := range parts {
-			p.excuseTranslation()
-		}
+		Link(p.files)
 	}
 	return parts, err
 }
 
-// excuseTranslation is for a part that need not have the workload or any objects, because another part has them.
-func (p *part) excuseTranslation() {
-	switch {
-	case errors.As(p.mesh.err, new(istio.OptionError)):
-		p.files = slices.DeleteFunc(p.files, func(f *File) bool { return errors.Is(f.Err, p.mesh.err) })
-		note := diag.Note{Code: "objects-unchecked", File: p.rendering, Text: "its objects were not translated: " + p.mesh.err.Error()}
-		if p.rendering == "" {
-			note.Text = "the objects outside the renderings were not translated: " + p.mesh.err.Error()
-		}
-		p.mesh = Mesh{Notes: diag.Notes{note}}
-	case p.mesh.err == nil && p.mesh.Translation == nil && !slices.ContainsFunc(p.files, func(f *File) bool { return f.manifest != nil }):
-		p.mesh.Notes = nil
-	case p.mesh.err == nil && p.mesh.Translation == nil && p.rendering == "":
-		p.mesh.Notes = slices.DeleteFunc(p.mesh.Notes, func(n diag.Note) bool { return n.Text == istio.NoObjects })
-	}
-}
-
-// joinMeshes returns a mesh with the notes and errors of all parts.
-func joinMeshes(parts []*part) Mesh {
-	if len(parts) == 1 {
-		return parts[0].mesh
-	}
-	var all Mesh
-	for _, p := range parts {
-		for _, note := range p.mesh.Notes {
-			all.Notes.Add(note)
-		}
-		all.Unevaluated = all.Unevaluated.Join(p.mesh.Unevaluated)
-		if all.err == nil {
-			all.err = p.mesh.err
-		}
-	}
-	return all
-}
-
 // inventoryOf returns the inventory of all parts.
 func (w *Workspace) inventoryOf(parts []*part) (*Inventory, error) {
+	for _, p := range parts {
+		parts[0].mesh.markInvalid(p.files)
+	}
 	if len(parts) == 1 {
 		return w.newInventory(parts[0].files, parts[0].mesh)
 	}
-	all := &Inventory{Mesh: joinMeshes(parts), Parts: map[string]*Inventory{}, configs: map[string]*configFile{}}
+	all := &Inventory{Mesh: parts[0].mesh, Parts: map[string]*Inventory{}, configs: map[string]*configFile{}}
 	var errs []error
 	for _, p := range parts {
 		inv, err := w.newInventory(p.files, p.mesh)

@@ -87,6 +87,7 @@ func (p *Proxy) Simulate(flow *route.Flow, client diag.Client, o *simulate.Optio
 	} else if client == diag.Envoy {
 		p.failWithoutResources(flow, split)
 	}
+	p.explainUntraced(split)
 	rejection, undecoded := p.rejection(flow)
 	if rejection != nil && (undecoded || client == diag.Envoy && !o.Force) {
 		split.Verdict = rejection

@@ -10,7 +10,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
-	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -42,7 +41,7 @@ func (w *Workspace) Validate(ctx context.Context, args []string, names ...string
 func (w *Workspace) Examine(ctx context.Context, args []string) (*Inventory, *Validation, error) {
 	parts, err := w.loadParts(ctx, args)
 	checked, readErr := w.validate(ctx, parts, nil)
-	if joinMeshes(parts).err != nil {
+	if parts[0].mesh.err != nil {
 		return nil, checked, errors.Join(err, readErr)
 	}
 	inv, _ := w.inventoryOf(parts) // the validation has the same errors
@@ -50,16 +49,15 @@ func (w *Workspace) Examine(ctx context.Context, args []string) (*Inventory, *Va
 }
 
 func (w *Workspace) validate(ctx context.Context, parts []*part, names []string) (*Validation, error) {
-	mesh := joinMeshes(parts)
+	mesh := parts[0].mesh
 	if mesh.err != nil {
 		return &Validation{Lines: &Lines{}}, mesh.err
 	}
 	var errs []error
 	var files []*File
-	var problems []istio.Problem
+	problems := mesh.check()
 	for _, p := range parts {
 		files = append(files, p.files...)
-		problems = append(problems, p.mesh.check()...)
 	}
 	for _, f := range files {
 		if tooLarge, ok := errors.AsType[*input.TooLargeError](f.Err); ok {

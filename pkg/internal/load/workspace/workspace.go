@@ -43,7 +43,7 @@ type Config struct {
 	External map[string]func() (*eds.File, error)
 	// Documents has the content of arguments that are parsed like files, but come from elsewhere.
 	Documents map[string][]byte
-	// Renderings are further such arguments. Each is a deployment of its own, and the files that it uses are left out.
+	// Renderings are further such arguments. Each is a deployment of its own or part of a mesh, and the files that it uses are left out.
 	Renderings rendering.Outputs
 	// OtherRenderings are those of the other side of a comparison. Their files are left out too, so that both read the same.
 	OtherRenderings rendering.Outputs

@@ -47,7 +47,10 @@ func (d *diagnosis) meshEffect(f *diag.Finding) Effect {
 	return Failing
 }
 
-func isMeshFinding(f *diag.Finding) bool { return strings.HasPrefix(f.Rule, "istio-") }
+// isMeshFinding reports whether a finding is about a Kubernetes or Istio object, which is not one of Envoy's resources.
+func isMeshFinding(f *diag.Finding) bool {
+	return strings.HasPrefix(f.Rule, "istio-") || f.Rule == string(routeShadowed) && f.ResourceIndex < 0
+}
 
 func (d *diagnosis) wasExamined(cluster string) bool { return d.examined[cluster] }
 

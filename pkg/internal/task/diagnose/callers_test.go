@@ -50,7 +50,7 @@ func TestCallersInAMesh(t *testing.T) {
 	route := files{"mesh.yaml": "{apiVersion: gateway.networking.k8s.io/v1, kind: HTTPRoute, metadata: {name: a, namespace: shop}, " +
 		"spec: {parentRefs: [{group: '', kind: Service, name: web}], rules: [{backendRefs: [{name: cart, port: 80}]}]}}\n---\n" + service}
 	unknownHost := files{"mesh.yaml": "{apiVersion: networking.istio.io/v1, kind: DestinationRule, metadata: {name: a, namespace: shop}, " +
-		"spec: {host: webb}}\n---\n" + service}
+		"spec: {host: web.shop}}\n---\n" + service}
 	bank, shop := clusterOf("bank", host(1)), clusterOf("shop", host(2))
 	condition := func(reason string) string {
 		return "conditions: [{index: OBJECT, type: ResolvedRefs, reason: " + reason + ", message: bad}]"

@@ -141,7 +141,9 @@ func (w *walk) followRequest(p *workspace.Proxy) error {
 	shares := w.newRouteShares()
 	w.explainSplit(split, from)
 	w.explainAborts(split, from)
-	w.addShadowedRoutes(p, split.Route)
+	if !p.IsTranslation() { // its objects have the finding
+		w.addShadowedRoutes(p, split.Route)
+	}
 	for _, t := range split.Targets {
 		w.examined[t.Cluster] = true
 		w.explainMaintenance(t, o.Clusters.Assignment(t.Cluster), from)

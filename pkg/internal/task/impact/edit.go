@@ -18,6 +18,7 @@ const (
 	editHosts                            // hosts are added or removed
 	editShares                           // the hosts of a cluster get other shares
 	editRemoval                          // a cluster is removed or renamed
+	editChart                            // the templates of a chart change
 )
 
 // hostsEdit is the edit that adds and removes the hosts of a result.

@@ -26,7 +26,7 @@ type Side struct {
 	// the input may just not include it.
 	Whole bool
 
-	outside []string // the clusters that a translation lacks, but that are assumed to exist
+	outside []string // the clusters that a translation lacks, but that may exist
 }
 
 // HasConfiguration reports whether the side has anything for Envoy, even if it is empty, broken or not evaluated.
@@ -55,6 +55,8 @@ type Options struct {
 	Submodules []string
 	// Checkout is set if the sides are a revision and the working tree.
 	Checkout *Checkout
+
+	meshes istio.Comparisons // of the whole input, of which the sides may be one part
 }
 
 // Report is the outcome of a comparison.
@@ -95,7 +97,6 @@ const (
 type comparison struct {
 	Options
 	was, now   *side
-	mesh       *istio.Comparison
 	report     Report
 	translated bool // a side comes from Istio objects
 
@@ -111,12 +112,12 @@ type comparison struct {
 	unread         []string        // the changed files that were not read as configuration
 }
 
-func compareSides(before, after Side, o Options, mesh *istio.Comparison) (*Report, error) {
+func compareSides(before, after Side, o Options) (*Report, error) {
 	c := &comparison{
-		Options: o, mesh: mesh, was: newSide(before, o.Routing), now: newSide(after, o.Routing),
+		Options: o, was: newSide(before, o.Routing), now: newSide(after, o.Routing),
 		clustersSeen: map[clusterID]bool{}, finders: map[*eds.Resource]*eds.Finder{},
 	}
-	c.translated = len(mesh.Pairs)+len(before.Sidecars)+len(after.Sidecars) > 0
+	c.translated = o.meshes.Translated()
 	c.report.Notes = mergeNotes(before.Notes, after.Notes)
 	c.findRenames()
 	c.pairProxies()

@@ -13,7 +13,8 @@ import (
 
 // meshAPI matches a text with objects or settings of a mesh, or with objects from which a controller generates routes.
 var meshAPI = regexp.MustCompile(`apiVersion"?:\s*["']?((networking|security|extensions|install)\.istio\.io|` +
-	`gateway\.(networking\.k8s|envoyproxy)\.io|flagger\.app|serving\.knative\.dev)/|\bmeshConfig"?:|(?m:^ +mesh: [|>])`)
+	`gateway\.(networking\.k8s|envoyproxy)\.io|flagger\.app|serving\.knative\.dev)/|\bmeshConfig"?:|(?m:^ +mesh: [|>])|` +
+	`ingress(\.class|ClassName)["']?:\s*["']?istio`)
 
 // meshContent is what a file has for a mesh or a gateway.
 type meshContent struct {
@@ -58,7 +59,7 @@ func readMesh(file string, data []byte) (content meshContent, ok bool) {
 }
 
 func isMeshObject(o k8s.Object) bool {
-	return meshAPI.MatchString("apiVersion: "+o.APIVersion) || istio.IsMeshConfigMap(o)
+	return meshAPI.MatchString("apiVersion: "+o.APIVersion) || istio.IsMeshConfigMap(o) || istio.IsIngress(o)
 }
 
 // search finds the objects inside a value. Those in strings count only if the value is deployed, which a workflow is not.

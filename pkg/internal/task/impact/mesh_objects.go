@@ -33,10 +33,9 @@ type meshChange struct {
 // compareMeshObjects reports each object whose change was not evaluated.
 func (c *comparison) compareMeshObjects(before, after []*meshObject) {
 	for _, change := range meshChanges(before, after) {
-		translated := c.was.Mesh.Translation != nil || c.now.Mesh.Translation != nil
 		r := change.result()
-		if translated && !change.isNested() {
-			why := c.mesh.Unseen(change.Old.definition(), change.New.definition())
+		if c.meshes.Translated() && !change.isNested() {
+			why := c.meshes.Unseen(change.Old.definition(), change.New.definition())
 			if why == "" {
 				continue
 			}
@@ -44,6 +43,26 @@ func (c *comparison) compareMeshObjects(before, after []*meshObject) {
 		}
 		c.add(r)
 	}
+}
+
+// foldCharts gives the unevaluated templates of a chart one reason. If the chart has a reason to be rendered, that is enough.
+func (report *Report) foldCharts(checkout *Checkout) {
+	unrendered := map[string]bool{}
+	for _, r := range report.Results {
+		if !r.Same() && r.Changes[0].Field == reasonUnrendered && checkout != nil && !checkout.KeepTemplates {
+			unrendered[r.Name] = true
+		}
+	}
+	report.Results = slices.DeleteFunc(report.Results, func(r *Result) bool {
+		before, _, isTemplate := strings.Cut("./"+r.Name, "/templates/")
+		if !isTemplate || !r.ChangesMeshObjects() || rendering.IsName(r.Name) {
+			return false
+		}
+		chart := path.Clean(before)
+		r.edit = edit{kind: editChart, name: chart}
+		r.wholeEdit = true
+		return unrendered[chart]
+	})
 }
 
 func (m meshChange) isNested() bool {

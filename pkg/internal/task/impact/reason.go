@@ -31,7 +31,7 @@ const (
 	reasonPort = "port_value"
 	// REVIEW: a template changed and was not evaluated.
 	templateFile = "template"
-	// REVIEW: an Istio or Gateway API object changed, and no translation shows the effect.
+	// REVIEW: an Istio, Gateway API or Ingress object, a Service or a workload changed, and no translation shows the effect.
 	meshFile = "mesh-object"
 	// REVIEW: another file with Envoy's type URLs changed, and was compared only as text.
 	xdsFile = "unread-resource"

@@ -36,6 +36,7 @@ func compareParts(before, after Side, o Options) (*Report, error) {
 	if !slices.Equal(before.Workspace.Renderings().Names(), names) {
 		return Compare(before, after, o)
 	}
+	o.meshes = compareMeshes(before, after)
 	all, err := Compare(before.narrowed(before.Parts[""]), after.narrowed(after.Parts[""]), o)
 	if err != nil {
 		return nil, err

@@ -1,0 +1,202 @@
+package istio
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
+)
+
+// This file finds the objects that a cluster may have in another form than the translation. A result that rests on one is a guess.
+
+// doubt says why a result is a guess, and what would make it a fact.
+type doubt struct{ cause, advice string }
+
+func (d *doubt) String() string { return d.cause + "; " + d.advice }
+
+// hint returns the advice about a missing host, after a suggestion that may be empty.
+func (d *doubt) hint(suggestion string) string {
+	text := d.advice
+	if d.cause != notInInput {
+		text = d.String()
+	}
+	return strings.TrimPrefix(suggestion+" Otherwise, "+text, " Otherwise, ")
+}
+
+const notInInput = "its Service is not in the input"
+
+// restingOn makes a problem informational if there is a doubt.
+func (p Problem) restingOn(d *doubt) Problem {
+	if d != nil && p.Severity > diag.Info {
+		p.Severity = diag.Info
+		p.Message += "; this is not certain, because " + d.cause
+		p.Hint = d.advice
+	}
+	return p
+}
+
+// variable matches what envsubst, Flux, Kustomize and Helm replace before an object is applied.
+var variable = regexp.MustCompile(`\$\{\w+[^}\s]*\}|\$\([\w.-]+\)|\$[A-Z][A-Z0-9_]+|\{\{`)
+
+const (
+	substituteVariables = "use --render with a command that substitutes them"
+	nameFileLast        = "pass the file that you mean as the last argument"
+)
+
+func (o *Object) variablesDoubt() *doubt {
+	return &doubt{o.withPlace() + " has unsubstituted variables", substituteVariables}
+}
+
+// needsVariables reports whether an object was probably refused only because its variables have no values yet.
+func (o *Object) needsVariables(reason string) bool {
+	found := variable.MatchString(reason) || variable.MatchString(o.Ref())
+	walk(o.spec(), func(f k8s.Field) { // the error for a number or an enum does not always quote the value
+		text := f.Value.Text()
+		found = found || strings.HasPrefix(text, "{{") || strings.HasPrefix(text, "${") && variable.FindString(text) == text
+	})
+	return found && !o.manifest.Live
+}
+
+// kustomizeDoubt returns the doubt about a patch, or about an object whose edited text matches a pattern.
+func (o *Object) kustomizeDoubt(fields *regexp.Regexp) *doubt {
+	treatment := o.manifest.Kustomize
+	if treatment.Patch {
+		return &doubt{o.withPlace() + " is a Kustomize patch", "use --render '" + treatment.Command + "'"}
+	}
+	for _, edit := range treatment.Edits {
+		if edit.Selects(o.ID) && fields.MatchString(edit.Text) {
+			return &doubt{"Kustomize changes " + o.withPlace(), "use --render '" + edit.Command + "'"}
+		}
+	}
+	return nil
+}
+
+// The words by which the text of a Kustomize edit refers to the fields that decide where requests go.
+var (
+	specFields    = regexp.MustCompile(`spec|\$patch`)
+	hostFields    = regexp.MustCompile(`host`)
+	podFields     = regexp.MustCompile(`labels|selector|ports|\$patch`)
+	stoppedFields = regexp.MustCompile(podFields.String() + `|replicas`)
+)
+
+// unrenderedDoubt returns the doubt about a valid object that Kustomize or a substitution changes before it is applied.
+func (o *Object) unrenderedDoubt() *doubt {
+	fields := podFields
+	switch {
+	case o.manifest.Live:
+		return nil
+	case o.Kind != "EnvoyFilter" && variable.MatchString(o.selections()): // filters have scripts and format strings
+		return o.variablesDoubt()
+	case o.isRule():
+		fields = specFields
+	case o.isStopped():
+		fields = stoppedFields
+	}
+	return o.kustomizeDoubt(fields)
+}
+
+// isGenerator reports whether a controller derives routes from an object.
+func (o *Object) isGenerator() bool {
+	return o.Is("flagger.app", "Canary") || o.Is("serving.knative.dev", "Service", "Route", "DomainMapping") || IsIngress(o.Object)
+}
+
+// IsIngress reports whether an object is an Ingress of Istio's class.
+func IsIngress(o k8s.Object) bool {
+	class := k8s.Text(o.Node, "spec", "ingressClassName") + k8s.Text(o.Node, "metadata", "annotations", "kubernetes.io/ingress.class")
+	return o.Kind == "Ingress" && strings.HasPrefix(class, "istio")
+}
+
+func (o *Object) generatorDoubt() *doubt {
+	advice := "pass the objects that it generates, as k8s://" + o.Namespace + "?objects has them"
+	if o.Kind == "Ingress" {
+		advice = "pass the gateway's config dump"
+	}
+	return &doubt{"the routes of " + o.withPlace() + " are generated, and were not translated", advice}
+}
+
+// doubtRedefinitions marks the definitions of an object if they differ and only the order of a directory chooses among them.
+func doubtRedefinitions(definitions []*Object) {
+	used := definitions[len(definitions)-1]
+	isRival := func(o *Object) bool {
+		return o.manifest != used.manifest && !o.manifest.Live && o.selections() != used.selections()
+	}
+	if len(definitions) == 1 || used.manifest.Chosen || !slices.ContainsFunc(definitions, isRival) {
+		return
+	}
+	var files []string
+	for _, o := range definitions {
+		files = append(files, o.manifest.File)
+	}
+	d := &doubt{
+		fmt.Sprintf("%s is defined more than once, in %s", used, phrase.List(slices.Compact(files), phrase.Few)),
+		nameFileLast,
+	}
+	for _, o := range definitions {
+		o.doubt = d
+	}
+}
+
+func (o *Object) namespaceDoubt() *doubt {
+	cause := fmt.Sprintf("%s %s names no namespace, and is only assumed to be in %s", o.Kind, o.Name, o.Namespace)
+	return &doubt{cause, "set its namespace or add --workload NAMESPACE"}
+}
+
+// doubtOf returns the first doubt about some objects, any of which may be nil.
+func doubtOf(objects ...*Object) *doubt {
+	for _, o := range objects {
+		if o != nil && o.doubt != nil {
+			return o.doubt
+		}
+	}
+	return nil
+}
+
+// doubtOfNamespaces returns a doubt if objects are in different namespaces, and that of one of them is a guess.
+func doubtOfNamespaces(objects ...*Object) *doubt {
+	guessed := slices.IndexFunc(objects, func(o *Object) bool { return o.guessed })
+	if guessed < 0 || !slices.ContainsFunc(objects, func(o *Object) bool { return o.Namespace != objects[guessed].Namespace }) {
+		return nil
+	}
+	return objects[guessed].namespaceDoubt()
+}
+
+// unreadDoubt returns the doubt about the first template or invalid file that has one of some kinds and mentions a word.
+func (c *cluster) unreadDoubt(word string, kinds ...string) *doubt {
+	for _, m := range c.unread {
+		switch {
+		case !m.mayHave(kinds...) || !strings.Contains(m.File, word) && !bytes.Contains(m.unread, []byte(word)):
+		case m.template:
+			return &doubt{"the template " + m.File + " is not rendered", "use --render 'helm template CHART'"}
+		default:
+			return &doubt{m.File + " cannot be read", "correct its syntax"}
+		}
+	}
+	return nil
+}
+
+// noteLeftOut names the objects that are left out because of a doubt.
+func (c *cluster) noteLeftOut() {
+	var variables, generators, patched []string
+	var advice string
+	for _, o := range c.definitions {
+		switch {
+		case !o.leftOut || o.manifest.Kustomize.Patch:
+		case o.isGenerator():
+			generators = append(generators, o.withPlace())
+			advice = cmp.Or(advice, o.doubt.advice)
+		case o.doubt.advice == substituteVariables:
+			variables = append(variables, o.withPlace())
+		default:
+			patched = append(patched, o.withPlace())
+		}
+	}
+	c.noteList(variables, "objects with unsubstituted variables are left out: %s; "+substituteVariables)
+	c.noteList(patched, "objects that are not valid before Kustomize changes them are left out: %s")
+	c.noteList(generators, "the routes that are generated from these objects are not translated: %s; "+advice)
+}

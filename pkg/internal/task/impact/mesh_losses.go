@@ -1,0 +1,81 @@
+package impact
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/load/istio"
+)
+
+// This file reports what a caller loses as Services and Pods, instead of as the listeners and clusters that istiod makes of them.
+
+// resourceNames returns the names of what a result is about, outermost first.
+func (r *Result) resourceNames() []string {
+	names := strings.Split(r.Name, " > ")
+	if !r.Same() && r.Changes[0].Field == "domains" {
+		names = append(names, r.Changes[0].Old)
+	}
+	return names
+}
+
+// foldRemovals gives a removed Service or port one reason, with the routes that lead to it as related reasons.
+func (report *Report) foldRemovals(p *istio.Pair) {
+	removalOf := func(loss *istio.Loss) edit { return edit{kind: editRemoval, name: loss.Cluster} }
+	reported := map[string]bool{}
+	report.Results = slices.DeleteFunc(report.Results, func(r *Result) bool {
+		if r.Same() {
+			return false
+		}
+		names := r.resourceNames()
+		loss := p.Removal(names[len(names)-1])
+		switch {
+		case loss == nil && len(names) > 1 && p.Removal(names[1]) != nil: // a route of its virtual host
+			return true
+		case loss == nil:
+			if cause := p.Removal(r.edit.name); r.edit.kind == editRemoval && cause != nil {
+				r.edit = removalOf(cause)
+				r.doubt = cause.Check
+			}
+			return false
+		case r.Name != loss.Cluster || reported[r.Name]:
+			return true
+		}
+		reported[r.Name] = true
+		r.replaceReasons(reasonRemoved, loss)
+		r.reasons[0] = r.reasons[0].causedBy(removalOf(loss)).withAlias(loss.Service)
+		return false
+	})
+}
+
+// replaceReasons makes a loss the only reason of a result.
+func (r *Result) replaceReasons(kind string, loss *istio.Loss) {
+	reason := newReason(kind, r.Name, r.Changes[0], loss.Message)
+	if loss.Check != "" {
+		reason = reason.forReview(loss.Check)
+	}
+	r.reasons = []Reason{reason}
+	r.explained = true
+}
+
+// explainLostEndpoints corrects the results of clusters whose endpoints only the old side knows, which look like removed clusters.
+func (report *Report) explainLostEndpoints(p *istio.Pair) {
+	for _, r := range report.Results {
+		loss, ok := p.LosesTrack(r.Name)
+		if !ok || r.Same() || r.Changes[0].Kind != diff.AssignmentRemoved {
+			continue
+		}
+		r.Changes[0] = diff.Change{Kind: diff.Cluster, Field: "endpoints", Text: "no endpoints are left in the input", Effect: diff.Computed}
+		r.reasons = nil
+		if loss != nil && !p.IsIdle(r.Name) {
+			r.replaceReasons(reasonFailures, loss)
+			r.reasons[0].edit = edit{kind: editHosts, name: loss.Service}
+		}
+	}
+	for _, loss := range p.Unserved() {
+		change := diff.Change{Kind: kindClusterRemoved, Text: "not defined by its Service", Effect: diff.Computed}
+		r := newResult(loss.Cluster, p.Old.Name, p.New.Name, change)
+		r.replaceReasons(reasonFailures, &loss)
+		report.Results = append(report.Results, r)
+	}
+}
