@@ -49,7 +49,6 @@ func TestApplyKeepsAssignedAddresses(t *testing.T) {
 	}
 }
 
-
 func TestWhichManifestsHaveObjects(t *testing.T) {
 	for text, want := range map[string]bool{
 		cartService:               true,

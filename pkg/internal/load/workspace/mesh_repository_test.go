@@ -31,7 +31,6 @@ func shopOptions() *istio.Options {
 	return &istio.Options{Companion: istiodReply(""), Workloads: []istio.Workload{{Namespace: "shop"}}}
 }
 
-
 func loadRepository(t *testing.T, c Config) Mesh {
 	t.Helper()
 	parts, err := openWith(t, c).loadParts(t.Context(), []string{"."})
