@@ -41,6 +41,7 @@ var cleanTests = []struct{ name, in, want, removed string }{
 	{"progress in a number", meter + firstRow + strings.Replace(dump, "12", "1"+firstRow+"2"+lastRow, 1), "\n\n" + dump, "curl's progress meter"},
 	{"headers", "HTTP/1.1 200 OK\r\ncontent-type: text/plain\r\n\r\na: b\n", "\n\n\na: b\n", "HTTP headers"},
 	{"curl -v", "*   Trying ::1\n> GET / HTTP/1.1\n>\n< HTTP/1.1 200 OK\n{ [9 bytes data]\n" + strings.Replace(dump, "12", "12* Closing connection 0\n", 1), "\n\n\n\n" + dump, "the messages of curl -v"},
+	{"angle brackets of text protobuf", "a: <\nb: <\n>\n>\n* Closing connection 0\n", "a: <\nb: <\n>\n>\n", "the messages of curl -v"},
 	{"wget", "Connecting to a:1 (192.0.2.1:1)\nwriting to stdout\n" + dump + "-    100% |****|  812  0:00:00 ETA\nwritten to stdout\n", "\n\n" + dump, "wget's messages"},
 	{"kubectl", "Defaulted container \"a\" out of: a, b\n" + hosts + "pod \"x\" deleted\n", "\n" + hosts, "kubectl's messages"},
 	{"prompts", "me@host:~/x$ curl \\\n  localhost\n" + dump + "me@host:~/x$ ", "\n\n" + dump, "a shell prompt"},

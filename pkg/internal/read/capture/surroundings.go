@@ -103,7 +103,7 @@ func (r *Result) outputEnd(body []byte) int {
 		}
 		if len(line) > 0 {
 			kind := kindOf(line)
-			if kind == "" {
+			if kind == "" || line[0] == '>' { // curl prints its request before the output; here it closes text protobuf
 				break
 			}
 			r.note(kind)
