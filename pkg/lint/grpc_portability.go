@@ -4,19 +4,24 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
+	"strings"
 
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+	wrrlocalityv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/load_balancing_policies/wrr_locality/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
-// The implementations that reject something. conformance/e2e confirms each kind of finding against both.
+// The implementations that reject something. conformance/e2e confirms the findings against C-core and grpc-js.
 const (
-	cCoreRejects = "gRPC C-core rejects"
-	jsRejects    = "grpc-js rejects"
-	bothReject   = "gRPC C-core and grpc-js reject"
+	cCoreRejects    = "gRPC C-core rejects"
+	jsRejects       = "grpc-js rejects"
+	javaAndJSReject = "grpc-java and grpc-js reject"
+	allReject       = "gRPC C-core, grpc-java and grpc-js reject"
 )
 
 // grpcPortability reports what grpc-go accepts and other gRPC implementations reject.
@@ -24,11 +29,17 @@ func grpcPortability(c *Context, report func(diag.Problem)) {
 	if !slices.Contains(c.Clients, diag.GRPC) {
 		return
 	}
-	if c.Cluster != nil && !slices.Contains([]string{eds.TypeEDS, eds.TypeStatic}, eds.ClusterType(c.Cluster.Message)) {
-		return // a DNS cluster's assignment is not read as an EDS resource
-	}
 	warn := func(at diag.Path, who, what string) {
 		report(diag.Problem{Rule: "grpc-not-portable", Path: at, Message: who + " " + what + ", although grpc-go accepts it"})
+	}
+	if c.Cluster != nil && c.Cluster.Message != nil {
+		policy := c.Policy(diag.GRPC)
+		if p := policy.Find("least_request"); p != nil && len(policy.Refusals) == 0 && !cCoreFindsPolicy(c.Cluster.Message.GetLoadBalancingPolicy()) {
+			warn(p.Path, cCoreRejects, "least_request unless another policy follows it in load_balancing_policy")
+		}
+	}
+	if c.Cluster != nil && !slices.Contains([]string{eds.TypeEDS, eds.TypeStatic}, eds.ClusterType(c.Cluster.Message)) {
+		return // a DNS cluster's assignment is not read as an EDS resource
 	}
 	for i, drop := range c.Resource.Assignment.GetPolicy().GetDropOverloads() {
 		if drop.GetCategory() == "" || drop.GetDropPercentage() == nil {
@@ -50,6 +61,23 @@ func grpcPortability(c *Context, report func(diag.Problem)) {
 	}
 }
 
+// cCoreFindsPolicy reports whether a list has a policy for C-core, which passes over least_request.
+func cCoreFindsPolicy(list *clusterv3.LoadBalancingPolicy) bool {
+	for _, item := range list.GetPolicies() {
+		config := item.GetTypedExtensionConfig().GetTypedConfig()
+		switch strings.TrimPrefix(string(config.MessageName()), envoyapi.PolicyPackage) {
+		case "wrr_locality.v3.WrrLocality":
+			var wrapper wrrlocalityv3.WrrLocality
+			return config.UnmarshalTo(&wrapper) == nil && cCoreFindsPolicy(wrapper.GetEndpointPickingPolicy())
+		case "round_robin.v3.RoundRobin", "ring_hash.v3.RingHash", "pick_first.v3.PickFirst",
+			"client_side_weighted_round_robin.v3.ClientSideWeightedRoundRobin",
+			"xds.type.v3.TypedStruct", "udpa.type.v1.TypedStruct": // the application may have registered a custom policy
+			return true
+		}
+	}
+	return false
+}
+
 func lacksWeight(g *endpointv3.LocalityLbEndpoints) bool {
 	return g.GetLoadBalancingWeight().GetValue() == 0
 }
@@ -59,8 +87,13 @@ func unportableAddress(group *endpointv3.LocalityLbEndpoints, ep *endpointv3.LbE
 	if _, err := netip.ParseAddr(socket.GetAddress()); err != nil {
 		// C-core skips other endpoints before it reads their addresses.
 		read := []corev3.HealthStatus{corev3.HealthStatus_UNKNOWN, corev3.HealthStatus_HEALTHY, corev3.HealthStatus_DRAINING}
-		if who = jsRejects; !lacksWeight(group) && slices.Contains(read, ep.GetHealthStatus()) {
-			who = bothReject
+		switch {
+		case lacksWeight(group):
+			who = jsRejects
+		case slices.Contains(read, ep.GetHealthStatus()):
+			who = allReject
+		default:
+			who = javaAndJSReject
 		}
 		return who, "an endpoint without an IP address"
 	}

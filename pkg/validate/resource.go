@@ -186,6 +186,9 @@ func produce(c *lint.Context, build *proxyBuild, emit func(produced)) {
 // bootstrap when there is one.
 func aboutSurroundingsOnly(c *lint.Context, e lint.Entry) bool {
 	return !slices.ContainsFunc(e.Rules, func(id string) bool {
+		if id == "grpc-not-portable" { // it needs no cluster, but also checks the policy of one
+			return c.Cluster == nil
+		}
 		switch lint.Lookup(id).Needs {
 		case "source":
 			return false
