@@ -95,11 +95,13 @@ type changer struct {
 	likes    map[likeKey]document.Node
 	moves    map[string]diag.Path // elements that move, with the list they move to
 	comments []span               // of the document, when they were looked for
+	depths   []int                // of each patch; see setDepth
 }
 
 // mappingChange collects what happens to the keys of one mapping.
 type mappingChange struct {
 	node, like document.Node
+	depth      int // the length of its path
 	removed    []Entry
 	added      *literal.Value
 	filled     map[document.Node]*literal.Value // keys whose value is null so far
@@ -124,18 +126,42 @@ func (c *Changes) Patches(root document.Node) ([]document.Patch, error) {
 		if err := ch.list(l); err != nil {
 			return nil, err
 		}
+		ch.setDepth(len(l.path))
 	}
 	for _, s := range c.sets {
 		if err := ch.set(s); err != nil {
 			return nil, err
 		}
+		ch.setDepth(len(s.path))
 	}
 	for i := 0; i < len(ch.mappings); i++ { // by index: a mapping that collapses changes the one around it
 		if err := ch.flush(ch.mappings[i]); err != nil {
 			return nil, err
 		}
+		ch.setDepth(ch.mappings[i].depth)
 	}
-	return distinct(ch.patches), nil
+	return distinct(ch.deepestFirst()), nil
+}
+
+// setDepth records the depth of the collection that the latest patches change.
+func (c *changer) setDepth(depth int) {
+	for len(c.depths) < len(c.patches) {
+		c.depths = append(c.depths, depth)
+	}
+	c.depths = c.depths[:len(c.patches)]
+}
+
+// deepestFirst orders the patches. Nested collections can end at the same offset, and the inner one must be extended first.
+func (c *changer) deepestFirst() []document.Patch {
+	ordered := make([]document.Patch, 0, len(c.patches))
+	for depth := slices.Max(append(c.depths, 0)); depth >= 0; depth-- {
+		for i, p := range c.patches {
+			if c.depths[i] == depth {
+				ordered = append(ordered, p)
+			}
+		}
+	}
+	return ordered
 }
 
 // Apply applies patches to a text. Identical patches count once.
@@ -197,16 +223,16 @@ func (c *changer) set(s fieldSet) error {
 		case !ok && value == nil, ok && value == nil && isNull(pr.Value) && !last:
 			return nil
 		case !ok:
-			c.mapping(n, like).add(step.Name, nest(path[i+1:], value))
+			c.mapping(n, like, i).add(step, nest(path[i+1:], value))
 			return nil
 		case isNull(pr.Value) && value != nil:
-			c.mapping(n, like).fill(pr, nest(path[i+1:], value))
+			c.mapping(n, like, i).fill(pr, nest(path[i+1:], value))
 			return nil
 		case last && value == nil:
-			m := c.mapping(n, like)
+			m := c.mapping(n, like, i)
 			m.remove(pr)
 			if s.collapse && outer.IsValid() {
-				m.collapse, m.outer, m.entry = true, c.mapping(outer, document.Node{}), entry
+				m.collapse, m.outer, m.entry = true, c.mapping(outer, document.Node{}, i-1), entry
 			}
 			return nil
 		case last:
@@ -252,23 +278,26 @@ func (c *changer) sibling(list document.Node, items []document.Node, rest diag.P
 func nest(path diag.Path, value *literal.Value) *literal.Value {
 	for i := len(path) - 1; i >= 0; i-- {
 		outer := literal.Map()
+		outer.Verbatim = path[i].IsKey
 		outer.Put(path[i].Name, value)
 		value = outer
 	}
 	return value
 }
 
-func (c *changer) mapping(n, like document.Node) *mappingChange {
+func (c *changer) mapping(n, like document.Node, depth int) *mappingChange {
 	m := c.byNode[n]
 	if m == nil {
-		m = &mappingChange{node: n, like: like, added: literal.Map(), filled: map[document.Node]*literal.Value{}}
+		m = &mappingChange{node: n, like: like, depth: depth, added: literal.Map(), filled: map[document.Node]*literal.Value{}}
 		c.byNode[n] = m
 		c.mappings = append(c.mappings, m)
 	}
 	return m
 }
 
-func (m *mappingChange) add(key string, v *literal.Value) {
+func (m *mappingChange) add(step diag.Step, v *literal.Value) {
+	key := step.Name
+	m.added.Verbatim = step.IsKey
 	if i := slices.Index(m.added.Keys, key); i >= 0 {
 		m.added.Items[i].Merge(v)
 		return
@@ -296,7 +325,7 @@ func (c *changer) flush(m *mappingChange) error {
 	if m.collapse && len(m.removed) == len(Entries(m.node)) && len(m.added.Keys) == 0 {
 		o := m.outer
 		removed := o.removed
-		*o = mappingChange{node: o.node, removed: append(removed, m.entry), added: literal.Map()}
+		*o = mappingChange{node: o.node, depth: o.depth, removed: append(removed, m.entry), added: literal.Map()}
 		c.mappings = append(c.mappings, o)
 		return nil
 	}
@@ -325,7 +354,9 @@ func (c *changer) flush(m *mappingChange) error {
 		return nil
 	}
 	for _, pr := range m.removed {
-		if err := c.removeFromBlock(m.node, pr); err != nil {
+		if line, _, inDash := c.keyPlace(pr.Key); len(m.added.Keys) > 0 && !inDash { // the mapping does not become empty
+			c.removeLines(line, c.endOfLines(pr.Value))
+		} else if err := c.removeFromBlock(m.node, pr); err != nil {
 			return err
 		}
 	}

@@ -72,12 +72,28 @@ func (p *patcher) addToFlow(n document.Node, texts func(f flowStyle, base int) [
 		return
 	}
 	last := elements[len(elements)-1]
-	between := f.between
-	if f.multi {
-		base = p.elementIndent(elements[0].start)
-		between = "," + p.eol + strings.Repeat(" ", base)
-	}
+	between, base := p.flowSeparator(n, f)
 	p.replace(last.end, last.end, between+joinTexts(texts(f, base), between))
+}
+
+// replaceLastInFlow puts elements in the place of the last element of a flow collection.
+func (p *patcher) replaceLastInFlow(n document.Node, texts func(f flowStyle, base int) []flowText) {
+	elements := elementsOf(n)
+	last := elements[len(elements)-1]
+	f, _ := p.flowStyleOf(n)
+	between, base := p.flowSeparator(n, f)
+	p.replace(last.start, last.end, joinTexts(texts(f, base), between))
+}
+
+// flowSeparator returns the text between new elements of a flow collection that is not empty, and their indentation.
+func (p *patcher) flowSeparator(n document.Node, f flowStyle) (between string, base int) {
+	if !f.multi {
+		start, _ := n.Offsets()
+		return f.between, p.indentAt(start)
+	}
+	first, _ := n.First().FullOffsets()
+	base = p.elementIndent(first)
+	return "," + p.eol + strings.Repeat(" ", base), base
 }
 
 // elementIndent is the indentation of new elements: that of the first, unless something stands before it on its line.

@@ -109,6 +109,13 @@ func (p *patcher) changeFlow(n document.Node, ch flowChange) {
 		p.changeFlowLines(n, lines, ch)
 		return
 	}
+	if last := len(elementsOf(n)) - 1; ch.remove != nil && ch.texts != nil && ch.remove(last) {
+		// The new elements take the place of the last, so that the commas around it stay right.
+		remove := ch.remove
+		ch.remove = func(i int) bool { return i < last && remove(i) }
+		p.replaceLastInFlow(n, ch.texts)
+		ch.texts = nil
+	}
 	if ch.remove != nil {
 		before := len(p.patches)
 		p.removeFromFlow(n, ch.remove)
