@@ -13,6 +13,8 @@ import (
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/types/known/wrapperspb"
+
+	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 )
 
 // DNS asks name servers for endpoints.
@@ -105,7 +107,7 @@ func (d *DNS) Hosts(ctx context.Context, target string) ([]*EndpointSpec, error)
 }
 
 func specOf(address, hostname string) (*EndpointSpec, error) {
-	a, err := parseAddress(address)
+	a, err := hostlist.ParseAddress(address)
 	if err != nil {
 		return nil, err
 	}

@@ -27,7 +27,8 @@ type Verb struct {
 // Step is one pass of a verb. The messages tell the user what changes, and what was deliberately left alone.
 type Step func(cla *endpointv3.ClusterLoadAssignment) (*Outcome, error)
 
-// Outcome is what a step does to an assignment.
+// Outcome is what a step does to an assignment. In a step of another package, Want may add, remove and move endpoints and
+// localities, or else change their weight, health, hostname and filter_metadata.
 type Outcome struct {
 	Want     *endpointv3.ClusterLoadAssignment
 	Messages []string
@@ -96,6 +97,11 @@ func (e *Edited) step(load Load, pick func(*eds.Resource) bool, step Step) (matc
 		match.some = true
 		if o == nil {
 			continue
+		}
+		if o.changes.IsEmpty() && o.Want != nil {
+			if o.changes, err = deriveChanges(r.Assignment, o.Want); err != nil {
+				return match, fmt.Errorf("%s: %w", r.Name, err)
+			}
 		}
 		if o.changes.IsEmpty() {
 			if len(o.Messages) > 0 {

@@ -2,16 +2,15 @@ package author
 
 import (
 	"fmt"
-	"strconv"
 	"strings"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/engine/literal"
 	"github.com/edsctl/edsctl/pkg/internal/engine/textedit"
+	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
@@ -45,38 +44,12 @@ func ParsePlace(text string) (Place, error) {
 
 // set takes one key of a place; known is false for others.
 func (p *Place) set(key, value string) (known bool, err error) {
-	switch key {
-	case "region":
-		p.Region = &value
-	case "zone":
-		p.Zone = &value
-	case "sub_zone":
-		p.SubZone = &value
-	case "locality":
-		if strings.Count(value, "/") > 2 {
-			return true, fmt.Errorf("locality %q must have the form region/zone/sub_zone", value)
-		}
-		l := canonical.ParseLocality(value)
-		p.Region, p.Zone, p.SubZone = &l.Region, &l.Zone, &l.SubZone
-	case "priority":
-		n, err := strconv.ParseUint(value, 10, 32)
-		if err != nil {
-			return true, fmt.Errorf("priority %q must be a whole number (0 is the highest)", value)
-		}
-		priority := uint32(n)
-		p.Priority = &priority
-	default:
-		return false, nil
-	}
-	return true, nil
+	return (*hostlist.Place)(p).Set(key, value)
 }
 
 // matches tells whether a group is at the place, as far as that is said.
 func (p Place) matches(g *endpointv3.LocalityLbEndpoints) bool {
-	l := g.GetLocality()
-	same := func(want *string, got string) bool { return want == nil || *want == got }
-	return same(p.Region, l.GetRegion()) && same(p.Zone, l.GetZone()) && same(p.SubZone, l.GetSubZone()) &&
-		(p.Priority == nil || *p.Priority == g.GetPriority())
+	return (*hostlist.Place)(&p).Matches(g)
 }
 
 // spot is a place that is said in full.

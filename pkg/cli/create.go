@@ -2,10 +2,8 @@ package cli
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"time"
 
@@ -26,11 +24,10 @@ import (
 type createOptions struct {
 	writeOptions
 	profile
+	listOptions
 	endpoints       []*author.EndpointSpec
 	tables, slices  []string
 	hosts, services []string
-	slice           author.SliceOptions
-	kube            *kubeFlags
 	maxBytes        int64
 	dnsServer       string
 	timeout         time.Duration
@@ -54,10 +51,14 @@ Sources can be combined. With --endpoint-slice, NAME defaults to the service.
 An endpoint is HOST:PORT, [IPv6]:PORT or unix:PATH, optionally followed by
 ",KEY=VALUE" pairs. The keys are weight, health, hostname, region, zone,
 sub_zone, locality, priority, locality_weight and metadata.NAMESPACE.KEY.
-The columns of a CSV file are address, port and the same keys.
+The columns of a CSV file are address, port and the same keys. Plain lines of IP
+or IP:PORT need no header.
+
+A file that -o replaces keeps its shape, unless you pass --to-shape.
 
 If the result has errors, nothing is written and the exit code is 1.`,
 		Example: `  edsctl create backend --endpoint 10.0.0.1:80,weight=2,zone=a
+  edsctl create backend --csv ips.txt --port 8080 -o eds.yaml
   edsctl create backend --endpoint 10.0.0.1:80,zone=a,locality_weight=80 \
     --endpoint 10.0.1.1:80,zone=b,locality_weight=20
   edsctl create backend --csv endpoints.csv --to-shape bootstrap -o envoy.yaml
@@ -75,14 +76,11 @@ If the result has errors, nothing is written and the exit code is 1.`,
 	fs := cmd.Flags()
 	asIs := func(s string) (string, error) { return s, nil }
 	listVar(fs, &o.endpoints, "endpoint", "ADDRESS[,KEY=VALUE]...", "add an endpoint (repeatable)", author.ParseEndpoint)
-	listVar(fs, &o.tables, "csv", "FILE", "CSV or TSV file of endpoints, - for standard input (repeatable)", asIs)
+	listVar(fs, &o.tables, "csv", "FILE", "CSV file or lines of IP[:PORT], - for standard input (repeatable)", asIs)
 	listVar(fs, &o.slices, "endpoint-slice", "FILE", "EndpointSlices or Endpoints: a file, - for standard input, or k8s://NAMESPACE/service/NAME (repeatable)", asIs)
-	o.kube = bindKubeFlags(fs)
+	o.listOptions.bind(cmd, "", "slices and DNS")
 	o.maxBytes = input.DefaultMaxBytes
 	fs.Var((*byteLimit)(&o.maxBytes), "max-bytes", "maximum size of an input file, in bytes")
-	fs.StringVar(&o.slice.Service, "service", "", "use the slices of this service: NAME or NAMESPACE/NAME")
-	fs.StringVar(&o.slice.Port, "port", "", "use this port of the slices, by name or number")
-	enumVar(cmd, &o.slice.AddressType, "address-type", "", []string{"ipv4", "ipv6", "fqdn", "all"}, "address type to use from slices and DNS")
 	listVar(fs, &o.hosts, "dns", "HOST:PORT", "add a host's A and AAAA records (repeatable)", func(s string) (string, error) { return s, author.CheckHostPort(s) })
 	listVar(fs, &o.services, "srv", "NAME", "add the targets of a name's SRV records (repeatable)", asIs)
 	fs.StringVar(&o.dnsServer, "dns-server", "", "DNS server as HOST:PORT (default: the system's)")
@@ -103,7 +101,10 @@ func (o *createOptions) checkSources(flags *pflag.FlagSet) error {
 	dns := len(o.hosts)+len(o.services) > 0
 	var errs []error
 	if len(o.slices) == 0 {
-		errs = append(errs, refuseFlags(flags, "requires --endpoint-slice", "service", "port"))
+		errs = append(errs, refuseFlags(flags, "requires --endpoint-slice", "service"))
+	}
+	if len(o.slices)+len(o.tables) == 0 {
+		errs = append(errs, refuseFlags(flags, "requires --csv or --endpoint-slice", "port"))
 	}
 	if len(o.slices) == 0 && !dns {
 		errs = append(errs, refuseFlags(flags, "requires --endpoint-slice, --dns or --srv", "address-type"))
@@ -158,6 +159,10 @@ func runCreate(cmd *cobra.Command, env *Env, o *createOptions, args []string) er
 	if err != nil {
 		return usageError(fmt.Errorf("create: %w", err))
 	}
+	replaced, err := o.keepShape(cmd)
+	if err != nil {
+		return err
+	}
 	t := convert.Target{Format: o.formatOf(eds.YAML), Shape: eds.Shape(o.shape), Version: eds.APIVersion(o.version)}
 	made, losses, err := convert.InVersion(assignment, t.Version)
 	if err != nil {
@@ -178,10 +183,9 @@ func runCreate(cmd *cobra.Command, env *Env, o *createOptions, args []string) er
 	if err != nil { // the target does not support it
 		return &codeError{exitFindings, fmt.Errorf("create: %w", err)}
 	}
-	old, missing := os.Stat(o.file)
 	err = o.write(cmd.Context(), env, t.Format, data)
-	if err == nil && missing == nil && old.Mode().IsRegular() && !o.dryRun {
-		printLine(env.Stderr, "note: replaced the existing file %s", o.file)
+	if err == nil && replaced != nil && !o.dryRun {
+		o.reportReplaced(env, replaced, c.Name)
 	}
 	return err
 }
@@ -202,99 +206,6 @@ func (o *createOptions) report(env *Env, assignment *endpointv3.ClusterLoadAssig
 	}
 	if failed && !o.allowInvalid {
 		return &codeError{exitFindings, hint.With(errors.New("create: nothing was written because the result has errors"), "use --allow-invalid to write it anyway")}
-	}
-	return nil
-}
-
-// gather collects the endpoints of all sources, in the order of the flags' kinds.
-func (o *createOptions) gather(cmd *cobra.Command, env *Env, c *author.Creation) error {
-	c.Endpoints = o.endpoints
-	o.origins = map[*endpointv3.LbEndpoint]string{}
-	for _, name := range o.tables {
-		data, err := readNamed(cmd.Context(), env, name, o.maxBytes)
-		if err != nil {
-			return err
-		}
-		table, err := author.ParseTable(data)
-		if err != nil {
-			return fmt.Errorf("%s: %w", name, err)
-		}
-		for _, note := range table.Notes {
-			printLine(env.Stderr, "note: %s: %s", name, note)
-		}
-		for i, spec := range table.Endpoints {
-			o.origins[spec.Endpoint] = fmt.Sprintf("%s:%d", name, table.Lines[i])
-		}
-		c.Endpoints = append(c.Endpoints, table.Endpoints...)
-	}
-	if err := o.gatherSlices(cmd, env, c); err != nil {
-		return err
-	}
-	return o.gatherDNS(cmd.Context(), c)
-}
-
-func (o *createOptions) gatherSlices(cmd *cobra.Command, env *Env, c *author.Creation) error {
-	if len(o.slices) == 0 {
-		return nil
-	}
-	var texts []author.SliceText
-	for _, name := range o.slices {
-		data, err := o.readSlices(cmd.Context(), env, name)
-		if err != nil {
-			return err
-		}
-		texts = append(texts, author.SliceText{Name: name, Data: data})
-	}
-	found, err := author.ReadSlices(texts, o.slice)
-	if err != nil {
-		return hint.With(err, sliceHint(err)...)
-	}
-	for _, note := range found.Notes {
-		printLine(env.Stderr, "note: %s", note)
-	}
-	if c.Name == "" {
-		c.Name = found.Service
-	}
-	c.Endpoints = append(c.Endpoints, found.Endpoints...)
-	return nil
-}
-
-func (o *createOptions) readSlices(ctx context.Context, env *Env, name string) ([]byte, error) {
-	if source.IsKubernetes(name) {
-		return o.kube.session(env).EndpointSlices(ctx, name)
-	}
-	return readNamed(ctx, env, name, o.maxBytes)
-}
-
-// sliceHint names the flag that makes a choice.
-func sliceHint(err error) []string {
-	var choice *author.ChoiceError
-	if !errors.As(err, &choice) {
-		return nil
-	}
-	return []string{fmt.Sprintf("choose one with --%s", choice.What)}
-}
-
-func (o *createOptions) gatherDNS(ctx context.Context, c *author.Creation) error {
-	if len(o.hosts) == 0 && len(o.services) == 0 {
-		return nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, o.timeout)
-	defer cancel()
-	dns := author.NewDNS(o.dnsServer, o.slice.AddressType)
-	for _, host := range o.hosts {
-		found, err := dns.Hosts(ctx, host)
-		if err != nil {
-			return fmt.Errorf("create: %w", err)
-		}
-		c.Endpoints = append(c.Endpoints, found...)
-	}
-	for _, name := range o.services {
-		found, err := dns.Services(ctx, name)
-		if err != nil {
-			return fmt.Errorf("create: %w", err)
-		}
-		c.Endpoints = append(c.Endpoints, found...)
 	}
 	return nil
 }

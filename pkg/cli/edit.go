@@ -27,6 +27,8 @@ type editOptions struct {
 	prune        bool
 	dryRun       bool
 	allowInvalid bool
+	isSync       bool
+	sync         syncOptions
 	simulate     simulateOptions // describes the client
 }
 
@@ -49,16 +51,24 @@ See 'edsctl help selectors' for SELECTOR. PLACE is a comma-separated list of
 priority=N, region=R, zone=Z, sub_zone=S or locality=R/Z/S. FIELD is
 overprovisioning_factor, endpoint_stale_after or weighted_priority_health.
 
+LIST is a file or "-" with lines of IP or IP:PORT, CSV as for 'edsctl create', or
+EndpointSlices; or k8s://NAMESPACE/service/NAME. Hosts that stay keep whatever the
+list has no column for. sync refuses an empty list, and a result in which more
+requests fail or a host's load more than doubles. If the cluster has active
+health checks, one run drains the unlisted hosts and the next removes them.
+
 Without a verb, the file opens in $VISUAL or $EDITOR. If you save it with
 errors, the editor reopens and shows them.`,
-		Example: `  edsctl edit envoy.yaml drain 192.0.2.7:8080
-  edsctl edit envoy.yaml remove 192.0.2.7:8080
-  edsctl edit envoy.yaml set-drop throttle=10%
-  edsctl edit envoy.yaml --name backend set-weight zone=a 3
+		Example: `  edsctl edit envoy.yaml drain 192.0.2.7:8080 192.0.2.8:8080
   edsctl edit envoy.yaml add 192.0.2.9:8080,weight=2,zone=a,priority=1
-  edsctl edit deploy/ --name backend shift zone=b 10%
-  edsctl edit envoy.yaml shift cluster=canary 5%
+  edsctl edit envoy.yaml remove 192.0.2.7:8080
+  edsctl edit envoy.yaml sync hosts.csv
+  edsctl edit envoy.yaml --name backend set-weight zone=a 3
+  edsctl edit deploy/ shift zone=b 10%
   edsctl edit envoy.yaml move zone=b priority=1 --dry-run
+  edsctl edit envoy.yaml set-drop throttle=10%
+  edsctl edit envoy.yaml shift cluster=canary 5%
+  terraform output -json web_ips | jq -r '.[]' | edsctl edit eds.yaml sync -
   edsctl edit envoy.yaml`,
 		GroupID:           groupAuthor,
 		Args:              usage(checkEditArgs),
@@ -74,11 +84,12 @@ errors, the editor reopens and shows them.`,
 	flags.StringVar(&o.name, "name", "", "edit the assignment, cluster or route with this name")
 	flags.BoolVar(&o.all, "all", false, "edit every assignment or route that the selector matches")
 	flags.BoolVar(&o.locality, "locality", false, "set-weight, scale-weights: change locality weights")
-	flags.BoolVar(&o.prune, "prune", false, "remove, move: delete localities that become empty")
+	flags.BoolVar(&o.prune, "prune", false, "remove, move, sync: delete localities that become empty")
 	flags.BoolVar(&o.dryRun, "dry-run", false, "show a diff instead of writing the file")
 	flags.BoolVar(&o.allowInvalid, "allow-invalid", false, "tolerate errors that the file already has")
 	flags.StringVar(&o.clusterFile, "cluster", "", "file with the cluster that uses the assignment")
 	o.bindClient(cmd)
+	o.sync.bind(cmd)
 	noEnv(flags, "allow-invalid", "dry-run")
 	completeFlag(cmd, "name", completeNames(env))
 	return cmd
@@ -122,13 +133,16 @@ func suggestVerb(args, verbs []string) []string {
 // checkEditFlags refuses flags that a verb, or an edit without one, does not look at.
 func checkEditFlags(flags *pflag.FlagSet, verb []string) error {
 	if len(verb) == 0 {
-		return refuseFlags(flags, "has no effect without a verb", append([]string{"all", "name", "locality", "prune"}, editClientFlags...)...)
+		return refuseFlags(flags, "has no effect without a verb", slices.Concat([]string{"all", "name", "locality", "prune"}, editClientFlags, syncFlags)...)
 	}
 	if verb[0] == "shift" && isOnCommandLine(flags.Lookup("locality")) {
 		return hint.With(usagef("--locality: has no effect on shift"), suggestAny("", []string{"--locality-weighted"})...)
 	}
+	if verb[0] == "add" && isOnCommandLine(flags.Lookup("port")) {
+		return hint.With(usagef("--port: has no effect on add"), suggestAny("", []string{"add HOST:PORT"})...)
+	}
 	var unused []string
-	for flag, verbs := range map[string][]string{"locality": {"set-weight", "scale-weights"}, "prune": {"remove", "move"}} {
+	for flag, verbs := range map[string][]string{"locality": {"set-weight", "scale-weights"}, "prune": {"remove", "move", "sync"}} {
 		if !slices.Contains(verbs, verb[0]) {
 			unused = append(unused, flag)
 		}
@@ -136,13 +150,16 @@ func checkEditFlags(flags *pflag.FlagSet, verb []string) error {
 	if verb[0] == "rename" {
 		unused = append(unused, editClientFlags...)
 	}
+	if verb[0] != "sync" {
+		unused = append(unused, syncFlags...)
+	}
 	slices.Sort(unused)
 	return refuseFlags(flags, "has no effect on "+verb[0], unused...)
 }
 
 func completeEdit(_ *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
 	switch {
-	case len(args) == 0:
+	case len(args) == 0, len(args) == 2 && args[1] == "sync":
 		return nil, cobra.ShellCompDirectiveDefault
 	case len(args) > 1:
 		return nil, cobra.ShellCompDirectiveNoFileComp
@@ -163,6 +180,13 @@ func runEdit(cmd *cobra.Command, env *Env, o *editOptions, args []string) error 
 	if err := checkEditFlags(cmd.Flags(), args[1:]); err != nil {
 		return err
 	}
+	o.isSync = len(args) > 1 && args[1] == "sync"
+	if o.isSync {
+		if err := checkSyncArgs(cmd.Flags(), args[0], args[2]); err != nil {
+			return err
+		}
+		o.all = false // a default from the environment or a configuration file
+	}
 	ctx := cmd.Context()
 	ws, err := o.openWorkspace(cmd, env)
 	if err != nil {
@@ -176,36 +200,60 @@ func runEdit(cmd *cobra.Command, env *Env, o *editOptions, args []string) error 
 		return runEditor(ctx, env, o, scope)
 	}
 	defer exitSoon(ctx, env)() // there is no editor to wait for
+	if err := scope.checkUnparsed(env, o.all); err != nil {
+		return err
+	}
 	if cluster, ok := weightedCluster(args[1:]); ok {
 		return o.runRouteShift(cmd, env, scope, cluster, args[3])
 	}
-	plan, err := o.planner(cmd, env, args[1], args[2:])
+	return o.runVerb(cmd, env, scope, args[1], args[2:])
+}
+
+// runVerb applies a verb to the assignments that the flags and its selectors choose.
+func (o *editOptions) runVerb(cmd *cobra.Command, env *Env, scope *editScope, verb string, args []string) error {
+	plan, err := o.planner(cmd, env, verb, args)
 	if err != nil {
 		return err
+	}
+	selectors, err := parseSelectors(selectorArgs(verb, args))
+	if err != nil {
+		return usageError(err)
 	}
 	chosen, err := scope.withAssignment(o.name)
 	if err != nil {
 		return err
 	}
+	chosen, err = o.narrowFiles(scope, chosen, selectors)
+	if err != nil {
+		return err
+	}
 	// A cluster in another file cannot follow a new name until this file is written.
-	files, err := o.open(ctx, env, scope, chosen, args[1] != "rename")
+	files, err := o.open(cmd.Context(), env, scope, chosen, verb != "rename")
 	if err != nil {
 		return err
 	}
 	defer files.unlock()
-	return o.apply(ctx, files, plan)
+	if err := o.locateIn(files, selectors); err != nil {
+		return err
+	}
+	return o.apply(cmd.Context(), files, plan)
 }
 
-// planner returns the function that applies a verb to the assignments of a file.
-func (o *editOptions) planner(cmd *cobra.Command, env *Env, name string, args []string) (func(*editedFile) (*plannedEdit, error), error) {
+// planner applies a verb to the assignments of a file.
+type planner func(*editedFile) (*plannedEdit, error)
+
+func (o *editOptions) planner(cmd *cobra.Command, env *Env, name string, args []string) (planner, error) {
 	o.simulate.sourceOptions = o.sourceOptions
 	shared, err := o.simulate.simulation(cmd, env)
 	if err != nil {
 		return nil, err
 	}
 	settings := func(a *workspace.Assignment) *simulate.Options { return o.simulate.optionsFor(a, shared) }
-	if name == "shift" {
+	switch name {
+	case "shift":
 		return o.shiftPlanner(args, settings)
+	case "sync":
+		return o.syncPlanner(cmd, env, args[0], settings)
 	}
 	if _, err := parseVerb(o, name, args); err != nil {
 		return nil, usageError(fmt.Errorf("%s: %w", name, err))
@@ -215,6 +263,9 @@ func (o *editOptions) planner(cmd *cobra.Command, env *Env, name string, args []
 		e, err := o.plan(t, verb)
 		if err == nil && name != "rename" && !e.isEmpty() {
 			e.traffic = func() ([]rewrite.Traffic, error) { return t.Traffic(e.Edited, settings) }
+		}
+		if err == nil && name == "add" {
+			e.remarks = addRemarks(t, e.Edited)
 		}
 		return e, err
 	}, nil
@@ -252,9 +303,17 @@ func (o *editOptions) pick(t *editedFile) ([]string, error) {
 	case len(chosen) == 0:
 		return nil, noSuchName(o.name, names)
 	case len(distinct) > 1 && o.name == "" && !o.all:
-		return nil, hint.With(usagef("%s contains %s; choose one with --name, or use --all", t.Name, escape.Count(len(names), "assignment")), "available names: "+someNames(names))
+		return nil, hint.With(usagef("%s contains %s; choose one with --name%s", t.Name, escape.Count(len(names), "assignment"), o.orAll(", or use --all")), "available names: "+someNames(names))
 	}
 	return chosen, nil
+}
+
+// orAll returns the advice to use --all, unless the verb cannot.
+func (o *editOptions) orAll(advice string) string {
+	if o.isSync {
+		return ""
+	}
+	return advice
 }
 
 // someNames sorts the names that an error offers and abbreviates a long list.

@@ -2,13 +2,16 @@ package cli
 
 import (
 	"fmt"
+	"slices"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
+	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/lint"
 )
 
@@ -39,8 +42,8 @@ func neutralFactor(cla *endpointv3.ClusterLoadAssignment) string {
 
 // warnUnapplied prints the parts of an edit that a running Envoy does not apply. Each hint follows the last finding
 // that it is for, and is not wrapped, so that a command in it can be copied.
-func (t *editedFile) warnUnapplied(after *eds.File) {
-	all := t.Unapplied(after)
+func (t *editedFile) warnUnapplied(after *eds.File, drainsFirst bool) {
+	all := slices.DeleteFunc(t.Unapplied(after), func(u rewrite.Unapplied) bool { return drainsFirst && u.Rule == "removed-host-kept" })
 	for i, u := range all {
 		if i == describedChanges {
 			printLine(t.env.Stderr, "and %s", escape.Count(len(all)-i, "more finding"))
@@ -52,4 +55,14 @@ func (t *editedFile) warnUnapplied(after *eds.File) {
 			printLine(t.env.Stderr, "hint: %s", remedy(&u.Finding, u.Assignment.Assignment))
 		}
 	}
+}
+
+// addRemarks warns about the endpoints that add gave a weight far from their neighbours'.
+func addRemarks(t *editedFile, edited *author.Edited) (remarks []rewrite.Remark) {
+	for _, odd := range t.OddWeights(edited) {
+		remarks = append(remarks, rewrite.Remark{IsWarning: true, Text: fmt.Sprintf(
+			"%s: %s has weight %d, but its neighbours have %s; for an equal load, give it weight=%d (set-weight %s %[5]d)",
+			odd.Assignment, odd.Address, odd.Weight, odd.Neighbours, odd.Usual, shellQuoted(odd.Address))})
+	}
+	return remarks
 }

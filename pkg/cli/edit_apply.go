@@ -22,7 +22,9 @@ type plannedEdit struct {
 	file *editedFile
 	// traffic returns the effect of the edit. It is nil if the changes say it all.
 	traffic func() ([]rewrite.Traffic, error)
-	hint    string // printed after the effect
+	remarks []rewrite.Remark // printed after the effect
+	// drainsFirst is set if the edit removes only hosts that Envoy no longer uses, so that it is harmless if Envoy keeps them.
+	drainsFirst bool
 }
 
 func (e *plannedEdit) isEmpty() bool { return bytes.Equal(e.Data, e.file.Data) }
@@ -42,7 +44,7 @@ func (o *editOptions) plan(t *editedFile, verb author.Verb) (*plannedEdit, error
 }
 
 // apply plans an edit of each file, and writes the files if all results are valid. A selector must match in one of them.
-func (o *editOptions) apply(ctx context.Context, files editedFiles, plan func(*editedFile) (*plannedEdit, error)) error {
+func (o *editOptions) apply(ctx context.Context, files editedFiles, plan planner) error {
 	var edits []*plannedEdit
 	var noMatch error
 	for _, t := range files {
@@ -116,10 +118,14 @@ func (e *plannedEdit) report(ctx context.Context, description []string, dryRun b
 	if e.isEmpty() {
 		printLine(t.env.Stderr, "%s: nothing to change", t.Name)
 	} else {
-		t.warnUnapplied(e.File)
+		t.warnUnapplied(e.File, e.drainsFirst)
 	}
-	if e.hint != "" {
-		printLine(t.env.Stderr, "hint: %s", e.hint)
+	for _, r := range e.remarks {
+		level := "note"
+		if r.IsWarning {
+			level = "warning"
+		}
+		printLine(t.env.Stderr, "%s: %s", level, r.Text)
 	}
 	if dryRun || t.isStdin() {
 		return t.write(ctx, e.Data, dryRun)

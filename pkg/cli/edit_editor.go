@@ -88,7 +88,7 @@ func (t *editedFile) editLoop(ctx context.Context, env *Env, o *editOptions, cop
 			unlock()
 		}
 		if err == nil {
-			t.warnUnapplied(edited)
+			t.warnUnapplied(edited, false)
 		}
 		return err != nil, err
 	}

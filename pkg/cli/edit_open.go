@@ -96,7 +96,7 @@ func (files editedFiles) unlock() {
 // files. The caller must unlock the result.
 func (o *editOptions) open(ctx context.Context, env *Env, s *editScope, chosen []*input.File, linked bool) (editedFiles, error) {
 	if len(chosen) > 1 && !o.all {
-		names, advice := make([]string, len(chosen)), "choose one of them, or use --name or --all"
+		names, advice := make([]string, len(chosen)), "choose one of them, or use --name"+o.orAll(" or --all")
 		for i, in := range chosen {
 			names[i] = in.Name
 		}

@@ -30,7 +30,7 @@ func (o *editOptions) bindClient(cmd *cobra.Command) {
 }
 
 // shiftPlanner returns the function that shifts traffic between the endpoints of a file.
-func (o *editOptions) shiftPlanner(args []string, settings rewrite.Settings) (func(*editedFile) (*plannedEdit, error), error) {
+func (o *editOptions) shiftPlanner(args []string, settings rewrite.Settings) (planner, error) {
 	selection, selectorErr := selector.Parse(args[0])
 	share, err := rewrite.ParseShare(args[1])
 	if err == nil && (share == 0 || share == 1) {
@@ -46,16 +46,19 @@ func (o *editOptions) shiftPlanner(args []string, settings rewrite.Settings) (fu
 			return nil, shiftError(err, args[0], args[1])
 		}
 		e.traffic = func() ([]rewrite.Traffic, error) { return request.Outcomes, nil }
-		if request.MissesIfWeighted() {
-			e.hint = "to get this share in a locality-weighted cluster, repeat the command with --locality-weighted"
-		}
 		return e, nil
 	}, nil
 }
 
+const localityModeHint = "say whether the cluster uses locality weights with --locality-weighted or --locality-weighted=false, or give it with --cluster FILE"
+
 func shiftError(err error, selection, share string) error {
 	if unreachable, ok := errors.AsType[*rewrite.UnreachableError](err); ok {
-		return &codeError{exitFindings, hint.With(fmt.Errorf("cannot give %s a share of %s: %w", selection, share, err), unreachable.Notes...)}
+		hints := unreachable.Notes
+		if unreachable.DependsOnMode {
+			hints = []string{localityModeHint}
+		}
+		return &codeError{exitFindings, hint.With(fmt.Errorf("cannot give %s a share of %s: %w", selection, share, err), hints...)}
 	}
 	return err
 }

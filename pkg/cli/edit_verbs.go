@@ -30,13 +30,14 @@ func (v editVerb) check(args []string) error {
 func editVerbs() []editVerb {
 	return []editVerb{
 		{"add", "HOST:PORT[,weight=W,zone=Z,priority=P,...]...", "add endpoints", -1, parseAdd},
-		{"remove", "SELECTOR", "remove endpoints", 1, withSelector(func(o *editOptions, s selector.Selector) author.Verb { return author.Remove(s, o.prune) })},
+		{"remove", "SELECTOR...", "remove endpoints", -1, withSelectors(func(o *editOptions, s selector.Selector) author.Verb { return author.Remove(s, o.prune) })},
+		{"sync", "LIST", "add and remove endpoints to match a list of hosts", 1, nil}, // see edit_sync.go
 		{"set-weight", "SELECTOR WEIGHT|none", "set endpoint weights, or locality weights with --locality", 2, parseSetWeight},
 		{"scale-weights", "SELECTOR FACTOR", "multiply weights by a factor such as 2, 0.5, 150% or 2/3", 2, parseScaleWeights},
 		{"shift", "SELECTOR PERCENT", "find weights that give endpoints, or cluster=NAME of a route, this share", 2, nil}, // see edit_shift.go
 		{"set-health", "SELECTOR STATUS|none", "set health_status", 2, parseSetHealth},
-		{"drain", "SELECTOR", "set health_status to DRAINING", 1, withSelector(func(_ *editOptions, s selector.Selector) author.Verb { return author.Drain(s) })},
-		{"undrain", "SELECTOR", "remove health_status where it is DRAINING", 1, withSelector(func(_ *editOptions, s selector.Selector) author.Verb { return author.Undrain(s) })},
+		{"drain", "SELECTOR...", "set health_status to DRAINING", -1, withSelectors(func(_ *editOptions, s selector.Selector) author.Verb { return author.Drain(s) })},
+		{"undrain", "SELECTOR...", "remove health_status where it is DRAINING", -1, withSelectors(func(_ *editOptions, s selector.Selector) author.Verb { return author.Undrain(s) })},
 		{"move", "SELECTOR PLACE", "move endpoints to another priority or locality", 2, parseMove},
 		{"set-drop", "CATEGORY=PERCENT|none...", "change drop_overloads", -1, parseSetDrop},
 		{"set-policy", "FIELD=VALUE|none...", "change a field of the policy", -1, parseSetPolicy},
@@ -63,13 +64,27 @@ func parseVerb(o *editOptions, name string, args []string) (author.Verb, error) 
 	return author.Verb{}, errors.New("unknown verb") // checked with the arguments
 }
 
-func withSelector(verb func(*editOptions, selector.Selector) author.Verb) func(*editOptions, []string) (author.Verb, error) {
+// selectorArgs returns those arguments of a verb that are selectors.
+func selectorArgs(name string, args []string) []string {
+	for _, v := range editVerbs() {
+		switch {
+		case v.name != name:
+		case v.args == "SELECTOR...":
+			return args
+		case strings.HasPrefix(v.args, "SELECTOR "):
+			return args[:1]
+		}
+	}
+	return nil
+}
+
+func withSelectors(verb func(*editOptions, selector.Selector) author.Verb) func(*editOptions, []string) (author.Verb, error) {
 	return func(o *editOptions, args []string) (author.Verb, error) {
-		s, err := selector.Parse(args[0])
+		selectors, err := parseSelectors(args)
 		if err != nil {
 			return author.Verb{}, err
 		}
-		return verb(o, s), nil
+		return selectors.Verb(func(s selector.Selector) author.Verb { return verb(o, s) }), nil
 	}
 }
 

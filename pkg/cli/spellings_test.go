@@ -235,7 +235,7 @@ func selectorUses(t *testing.T, file string) []selectorUse {
 		})
 	}
 	for _, v := range editVerbs() {
-		if words := strings.Fields(v.args); words[0] == selectorWord {
+		if words := strings.Fields(v.args); strings.TrimSuffix(words[0], "...") == selectorWord {
 			use := selectorUse{before: []string{"edit", file, v.name}, after: []string{"--dry-run"}}
 			for _, word := range words[1:] {
 				use.after = append(use.after, value(word))
@@ -362,7 +362,7 @@ func TestLikelyGuesses(t *testing.T) {
 	for line, want := range map[string]string{
 		"init":                         "'edsctl create'",
 		"explain web.yaml":             "'edsctl why'",
-		"drain web.yaml --name web":    "'edsctl edit FILE drain SELECTOR'",
+		"drain web.yaml --name web":    "'edsctl edit FILE drain SELECTOR...'",
 		"validate --json":              "'-o json'",
 		"watch --json":                 "'-o json'",
 		"convert --json":               "'--to-format json'",

@@ -58,7 +58,7 @@ var flagGuesses = map[string][]string{
 	"to":     {"--to-format", "--to-shape", "--to-api-version"},
 	"down":   {"--fail SELECTOR", "--unreachable SELECTOR"},
 	"port": {
-		"serve --listen HOST:PORT", "edit add HOST:PORT", "--listener PORT",
+		"serve --listen HOST:PORT", "--listener PORT",
 		"fetch xds://HOST:PORT", "fetch admin://HOST:PORT", "watch xds://HOST:PORT", "watch admin://HOST:PORT",
 		"validate xds://HOST:PORT", "validate admin://HOST:PORT", "diff admin://HOST:PORT", "why HOST:PORT", "status HOST:PORT",
 	},

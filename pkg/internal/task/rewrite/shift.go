@@ -1,13 +1,14 @@
 package rewrite
 
 import (
+	"errors"
+	"slices"
+
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
-	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -21,37 +22,23 @@ type Shift struct {
 	Outcomes []Traffic
 }
 
-// MissesIfWeighted reports whether the weights were chosen for a default cluster, and a locality-weighted one would give
-// the selection another share.
-func (s *Shift) MissesIfWeighted() bool {
-	for i, t := range s.Outcomes {
-		if t.Mode == WeightedMode && differ(t.Moves[0].After, s.Outcomes[i-1].Moves[0].After) {
-			return true
-		}
-	}
-	return false
-}
-
 // ShiftVerb returns the edit for s. The share must hold for every selected client and for every cluster that uses
-// the assignment.
+// the assignment. If the cluster is unknown, it must hold with and without locality weighting.
 func (f *File) ShiftVerb(s *Shift) author.Verb {
-	users := map[string][]*workspace.Assignment{}
-	for _, a := range f.assignments(f.Parse(f.Data)) {
-		name := a.Assignment.GetClusterName()
-		users[name] = append(users[name], a)
-	}
+	linked := f.assignments(f.Parse(f.Data))
 	return author.Reweigh(func(cla *endpointv3.ClusterLoadAssignment) (*endpointv3.ClusterLoadAssignment, error) {
 		var simulators []simulator
-		weighted := map[int]simulator{} // by index in simulators, where the locality mode is unknown
-		for _, a := range users[cla.GetClusterName()] {
-			if !proto.Equal(a.Assignment, cla) {
-				continue
-			}
+		var modes []string // of each simulator, as in Traffic.Mode
+		for _, a := range usersOf(cla, linked) {
 			for _, client := range f.Profile.Validation.Clients {
-				if simulate.LocalityModeUnknown(a.Resource, client, s.Settings(a)) {
-					weighted[len(simulators)] = simulatorFor(a.Resource, client, s.Settings(a).WithLocalityWeights())
+				options := s.Settings(a)
+				simulators = append(simulators, simulatorFor(a.Resource, client, options))
+				if !simulate.LocalityModeUnknown(a.Resource, client, options) {
+					modes = append(modes, "")
+					continue
 				}
-				simulators = append(simulators, simulatorFor(a.Resource, client, s.Settings(a)))
+				simulators = append(simulators, simulatorFor(a.Resource, client, options.WithLocalityWeights()))
+				modes = append(modes, DefaultMode, WeightedMode)
 			}
 		}
 		if len(simulators) == 0 {
@@ -59,20 +46,45 @@ func (f *File) ShiftVerb(s *Shift) author.Verb {
 		}
 		shifted, outcomes, err := solveShift(cla, s.Selector, s.Share, simulators...)
 		if err != nil {
-			return nil, err
+			return nil, s.explainModes(err, cla, simulators, modes)
 		}
 		for i, outcome := range outcomes {
-			modes := []Traffic{outcome}
-			if weighted[i] != nil {
-				modes, err = withWeightedMode(outcome, s.Selector, cla, shifted, weighted[i])
-				if err != nil {
-					return nil, err
-				}
+			outcome.Mode = modes[i]
+			if modes[i] == WeightedMode && sameMove(outcome.Moves[0], outcomes[i-1].Moves[0]) {
+				outcome.Mode = bothModes
+				s.Outcomes = s.Outcomes[:len(s.Outcomes)-1]
 			}
-			s.Outcomes = append(s.Outcomes, modes...)
+			s.Outcomes = append(s.Outcomes, outcome)
 		}
 		return shifted, nil
 	})
+}
+
+// explainModes returns a better error if the share could be met were the locality mode known.
+func (s *Shift) explainModes(err error, cla *endpointv3.ClusterLoadAssignment, simulators []simulator, modes []string) error {
+	if _, ok := errors.AsType[*UnreachableError](err); !ok || !slices.Contains(modes, WeightedMode) {
+		return err
+	}
+	solveWithout := func(mode string) error {
+		var rest []simulator
+		for i, run := range simulators {
+			if modes[i] != mode {
+				rest = append(rest, run)
+			}
+		}
+		_, _, err := solveShift(cla, s.Selector, s.Share, rest...)
+		return err
+	}
+	reason := "no weights give this share both with and without locality weighting, unless they change the proportions among the other endpoints"
+	switch flat, weighted := solveWithout(WeightedMode), solveWithout(DefaultMode); {
+	case flat != nil && weighted != nil:
+		return flat
+	case flat != nil:
+		reason = "if the cluster ignores locality weights: " + flat.Error()
+	case weighted != nil:
+		reason = "if the cluster uses locality weights: " + weighted.Error()
+	}
+	return &UnreachableError{Reason: reason, DependsOnMode: true}
 }
 
 func simulatorFor(r *eds.Resource, client diag.Client, options *simulate.Options) simulator {

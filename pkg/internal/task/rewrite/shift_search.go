@@ -20,6 +20,8 @@ type shiftProblem struct {
 	target   float64
 	simulate simulator
 	before   *simulate.Result
+	// endpointWeights, if set, is the original with the endpoint weights to use. Only locality weights are then chosen.
+	endpointWeights *endpointv3.ClusterLoadAssignment
 }
 
 // trial is a simulated choice of weights.
@@ -55,7 +57,13 @@ func (p *shiftProblem) solve() (*trial, error) {
 		return nil, p.unreachable("%s does not accept the assignment: %s", p.before.Client, p.before.Message)
 	}
 	current := &trial{assignment: p.original, result: p.before, share: p.share(p.before)}
-	if p.miss(current) < 1e-9 || p.before.HasPick() && p.miss(current) <= p.tolerance() {
+	if p.endpointWeights != nil {
+		var err error
+		if current, err = p.evaluate(p.endpointWeights); err != nil {
+			return nil, err
+		}
+	}
+	if p.accepts(current) && (p.miss(current) < 1e-9 || p.before.HasPick() && p.miss(current) <= p.tolerance()) {
 		return current, nil
 	}
 	pools := p.pools(p.before)
@@ -70,7 +78,7 @@ func (p *shiftProblem) solve() (*trial, error) {
 	if err != nil {
 		return nil, err
 	}
-	if closest == nil || p.miss(closest) > p.miss(current)-1e-12 {
+	if closest == nil || p.miss(closest) > p.miss(current)-1e-12 && (p.accepts(current) || !p.accepts(closest)) {
 		closest = current
 	}
 	if !p.accepts(closest) {

@@ -1,6 +1,8 @@
 package rewrite
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -18,6 +20,8 @@ type simulator func(*endpointv3.ClusterLoadAssignment) (*simulate.Result, error)
 type UnreachableError struct {
 	Reason string
 	Notes  []string // what the simulation assumed
+	// DependsOnMode is set if the share could be met, were it known whether the cluster uses locality weights.
+	DependsOnMode bool
 }
 
 func (e *UnreachableError) Error() string { return e.Reason }
@@ -47,7 +51,7 @@ func solveShift(cla *endpointv3.ClusterLoadAssignment, s selector.Selector, targ
 		p.target = target
 		problems[i] = p
 	}
-	found, err := problems[0].solve()
+	found, err := solveAll(problems)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -66,6 +70,33 @@ func solveShift(cla *endpointv3.ClusterLoadAssignment, s selector.Selector, targ
 	return found.assignment, outcomes, nil
 }
 
+// solveAll chooses the endpoint weights for a simulator that ignores locality weights, if there is one. The locality
+// weights are then still free to meet the target under a simulator that uses them.
+func solveAll(problems []*shiftProblem) (*trial, error) {
+	var flat, weighted *shiftProblem
+	for _, p := range problems {
+		byLocality, err := p.usesLocalityWeights()
+		if err != nil {
+			return nil, err
+		}
+		if byLocality {
+			weighted = cmp.Or(weighted, p)
+		} else {
+			flat = cmp.Or(flat, p)
+		}
+	}
+	found, err := cmp.Or(flat, weighted).solve()
+	if err != nil || flat == nil || weighted == nil {
+		return found, err
+	}
+	weighted.endpointWeights = found.assignment
+	both, err := weighted.solve()
+	if _, ok := errors.AsType[*UnreachableError](err); ok {
+		return found, nil // solveShift says what these weights do under the other simulator
+	}
+	return both, err
+}
+
 func newShiftProblem(cla *endpointv3.ClusterLoadAssignment, s selector.Selector, run simulator) (*shiftProblem, error) {
 	refs, err := s.Select(cla)
 	if err != nil {
@@ -77,26 +108,6 @@ func newShiftProblem(cla *endpointv3.ClusterLoadAssignment, s selector.Selector,
 	}
 	p.before, err = run(cla)
 	return p, err
-}
-
-// withWeightedMode returns the outcome of a shift, followed by its outcome under locality weights if that differs.
-func withWeightedMode(
-	t Traffic, s selector.Selector, cla, shifted *endpointv3.ClusterLoadAssignment, weighted simulator,
-) ([]Traffic, error) {
-	p, err := newShiftProblem(cla, s, weighted)
-	if err != nil {
-		return nil, err
-	}
-	after, err := weighted(shifted)
-	if err != nil {
-		return nil, err
-	}
-	move := Move{Of: s.String(), Before: p.share(p.before), After: p.share(after)}
-	if sameMove(move, t.Moves[0]) {
-		return []Traffic{t}, nil
-	}
-	t.Mode = DefaultMode
-	return []Traffic{t, {Moves: []Move{move}, Result: after, Mode: WeightedMode}}, nil
 }
 
 func describe(r *simulate.Result) string {

@@ -96,6 +96,28 @@ func TestSolve(t *testing.T) {
 	}
 }
 
+func TestSolveInBothLocalityModes(t *testing.T) {
+	for _, tt := range []struct {
+		name, endpoints, selection string
+		simulators                 []simulator
+		want                       string
+	}{
+		{"whole locality", twoZones, "zone=b", []simulator{flat, weighted}, "9[6 3] 1[0]"},
+		{"gRPC first", twoZones, "zone=b", []simulator{grpc, flat}, "9[6 3] 1[0]"},
+		{"only locality weights are off", "zone=a,weight=9 zone=b", "zone=b", []simulator{flat, weighted}, "9[9] 1[0]"},
+		{"part of a locality", "zone=a zone=a zone=b zone=b", "address=10.0.0.1", []simulator{flat, weighted}, "2[0 3] 3[3 3]"},
+	} {
+		got, outcomes, err := solve(t, build(t, tt.endpoints), tt.selection, 0.1, tt.simulators...)
+		if err != nil {
+			t.Errorf("%s: %v", tt.name, err)
+			continue
+		}
+		if weightsOf(got) != tt.want || differ(outcomes[0].Moves[0].After, 0.1) || differ(outcomes[1].Moves[0].After, 0.1) {
+			t.Errorf("%s: got %s with %v and %v, want %s", tt.name, weightsOf(got), outcomes[0].Moves, outcomes[1].Moves, tt.want)
+		}
+	}
+}
+
 func TestSolveUnreachable(t *testing.T) {
 	for _, tt := range []struct {
 		endpoints, selection string
@@ -107,7 +129,7 @@ func TestSolveUnreachable(t *testing.T) {
 		{"zone=a zone=a,health=unhealthy zone=b,priority=1 zone=c,priority=1", "zone=b", []simulator{flat}, "between 0% and 30%"},
 		{twoZones, "zone=b", []simulator{under(diag.Envoy, "random", false)}, "no valid weights change this share"},
 		{twoZones, "address=10.0.0.1", []simulator{grpc}, "also change the proportions"},
-		{twoZones, "zone=b", []simulator{flat, grpc}, "do not work for grpc"},
+		{twoZones, "address=10.0.0.2", []simulator{flat, weighted}, "do not work for envoy"},
 	} {
 		_, _, err := solve(t, build(t, tt.endpoints), tt.selection, 0.4, tt.simulators...)
 		if _, ok := errors.AsType[*UnreachableError](err); !ok || !strings.Contains(err.Error(), tt.want) {

@@ -17,7 +17,7 @@ import (
 // endpoint competes only within its locality, so the locality's weight must grow with the weights in it. Priorities in
 // which the selection gets no traffic are left alone. ok is false if the weights do not fit in 32 bits.
 func (p *shiftProblem) reweigh(factor float64, byLocality bool) (cla *endpointv3.ClusterLoadAssignment, ok bool) {
-	cla = proto.CloneOf(p.original)
+	cla = proto.CloneOf(cmp.Or(p.endpointWeights, p.original))
 	shares, affected := make([]sides, len(cla.GetEndpoints())), map[uint32]bool{}
 	for _, e := range p.before.Endpoints {
 		shares[e.Group][p.side(refOf(e))] += e.Share
@@ -41,7 +41,7 @@ func (p *shiftProblem) reweigh(factor float64, byLocality bool) (cla *endpointv3
 			byPriority[priority] = append(byPriority[priority], endpoints...)
 			continue
 		}
-		if !scale(endpoints) {
+		if p.endpointWeights == nil && !scale(endpoints) {
 			return nil, false
 		}
 		if group.GetLoadBalancingWeight().GetValue() > 0 { // a locality without a weight gets no traffic, and must not start to

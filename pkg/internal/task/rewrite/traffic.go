@@ -28,6 +28,7 @@ type Traffic struct {
 const (
 	DefaultMode  = "locality weights ignored"
 	WeightedMode = "locality-weighted"
+	bothModes    = "locality-weighted or not"
 )
 
 // Move is a share of all requests before and after an edit.

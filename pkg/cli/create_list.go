@@ -1,0 +1,61 @@
+package cli
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+
+	"github.com/edsctl/edsctl/pkg/author"
+	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/load/source"
+	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
+	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
+)
+
+// listOptions are the flags with which create and sync read a list of hosts.
+type listOptions struct {
+	slice author.SliceOptions
+	kube  *kubeFlags
+}
+
+// bind declares the flags. Their descriptions start with prefix, and typedSources have addresses of several types.
+func (o *listOptions) bind(cmd *cobra.Command, prefix, typedSources string) {
+	fs := cmd.Flags()
+	o.kube = bindKubeFlags(fs)
+	fs.StringVar(&o.slice.Service, "service", "", prefix+"use the slices of this service: NAME or NAMESPACE/NAME")
+	fs.StringVar(&o.slice.Port, "port", "", prefix+"port for addresses without one; for EndpointSlices, the name or number of the port to use")
+	enumVar(cmd, &o.slice.AddressType, "address-type", "", []string{"ipv4", "ipv6", "fqdn", "all"}, prefix+"address type to use from "+typedSources)
+}
+
+// readSource returns the contents of a file, standard input or a k8s:// source.
+func (o *listOptions) readSource(ctx context.Context, env *Env, name string, maxBytes int64) ([]byte, error) {
+	if source.IsKubernetes(name) {
+		return o.kube.session(env).EndpointSlices(ctx, name)
+	}
+	return readNamed(ctx, env, name, maxBytes)
+}
+
+// readList reads a list in any of its formats, and prints its notes.
+func (o *listOptions) readList(ctx context.Context, env *Env, name string, maxBytes int64) (list *hostlist.List, isSlices bool, err error) {
+	data, err := o.readSource(ctx, env, name, maxBytes)
+	if err != nil {
+		return nil, false, err
+	}
+	list, isSlices, err = rewrite.ReadList(listName(name), data, o.slice)
+	if err != nil {
+		return nil, false, hint.With(err, sliceHint(err)...)
+	}
+	for _, note := range list.Notes {
+		printLine(env.Stderr, "note: %s: %s", listName(name), note)
+	}
+	return list, isSlices, nil
+}
+
+// listName is how messages name a list.
+func listName(name string) string {
+	if name == "-" {
+		return input.Stdin
+	}
+	return name
+}

@@ -1,0 +1,103 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
+	"github.com/edsctl/edsctl/pkg/selector"
+)
+
+func parseSelectors(args []string) (rewrite.Selectors, error) {
+	var all rewrite.Selectors
+	for _, arg := range args {
+		s, err := selector.Parse(arg)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, s)
+	}
+	return all, nil
+}
+
+// candidates returns the assignments of a file that --name allows.
+func (o *editOptions) candidates(f *workspace.File) []*eds.Resource {
+	return slices.DeleteFunc(slices.Clone(f.Resources), func(r *eds.Resource) bool {
+		return r.Absent || r.Followed || o.name != "" && !(&workspace.Assignment{Resource: r}).HasName(o.name)
+	})
+}
+
+// locate fails if a selector matches nothing. If each matches in only one assignment, the edit needs no --name, because
+// --all then means the same.
+func (o *editOptions) locate(selectors rewrite.Selectors, assignments []*eds.Resource) ([]*eds.Resource, error) {
+	matched, isUnique, err := selectors.Locate(assignments)
+	if err != nil {
+		return nil, usageError(err)
+	}
+	o.all = o.all || isUnique
+	return matched, nil
+}
+
+// narrowFiles returns the files of a directory in which a selector matches.
+func (o *editOptions) narrowFiles(s *editScope, chosen []*input.File, selectors rewrite.Selectors) ([]*input.File, error) {
+	if len(chosen) < 2 || len(selectors) == 0 || o.all {
+		return chosen, nil
+	}
+	isChosen := map[*input.File]bool{}
+	for _, in := range chosen {
+		isChosen[in] = true
+	}
+	var assignments []*eds.Resource
+	for i, f := range s.loaded {
+		if isChosen[s.inputs[i]] {
+			assignments = append(assignments, o.candidates(f)...)
+		}
+	}
+	matched, err := o.locate(selectors, assignments)
+	if err != nil {
+		return nil, err
+	}
+	hasMatch := map[string]bool{}
+	for _, r := range matched {
+		hasMatch[r.File] = true
+	}
+	return slices.DeleteFunc(chosen, func(in *input.File) bool { return !hasMatch[in.Name] }), nil
+}
+
+// locateIn is locate for the files that are being edited.
+func (o *editOptions) locateIn(files editedFiles, selectors rewrite.Selectors) error {
+	var assignments []*eds.Resource
+	for _, t := range files {
+		assignments = append(assignments, o.candidates(t.File.File)...)
+	}
+	isUnreadable := func(r *eds.Resource) bool { return r.Unreadable }
+	if len(selectors) == 0 || len(selectors) == 1 && (len(assignments) < 2 || slices.ContainsFunc(assignments, isUnreadable)) {
+		return nil // the verb reports a selector that matches nothing
+	}
+	_, err := o.locate(selectors, assignments)
+	return err
+}
+
+// checkUnparsed names the files of a directory that look like Envoy's but cannot be parsed, since they may hold endpoints
+// that the edit is meant for. They are an error with --all, which changes all files or none.
+func (s *editScope) checkUnparsed(env *Env, all bool) error {
+	var errs []error
+	for _, f := range s.loaded {
+		i := slices.IndexFunc(f.Resources, func(r *eds.Resource) bool { return r.Unreadable && r.Absent && r.File == f.Name })
+		if f.Skipped || i < 0 {
+			continue
+		}
+		cause := workspace.AbsentError(f.Resources[i])
+		if all {
+			errs = append(errs, hint.With(fmt.Errorf("%w; nothing was written", cause), "correct the file, or name the others one by one"))
+		} else {
+			printLine(env.Stderr, "warning: skipped a file that cannot be parsed: %v", cause)
+		}
+	}
+	return errors.Join(errs...)
+}

@@ -1,0 +1,98 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
+	"github.com/edsctl/edsctl/pkg/internal/load/source"
+	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
+)
+
+// syncFlags are the flags of edit that only sync uses.
+var syncFlags = []string{"max-load", "port", "service", "address-type", "kubeconfig", "context"}
+
+type syncOptions struct {
+	listOptions
+	maxLoad loadFlag
+}
+
+func (o *syncOptions) bind(cmd *cobra.Command) {
+	o.listOptions.bind(cmd, "sync: ", "EndpointSlices")
+	cmd.Flags().Var(&o.maxLoad, "max-load", "sync: refuse to multiply a host's load by more (default 2)")
+}
+
+// syncPlanner reads the list, before any file is locked, and returns the function that applies it to a file.
+func (o *editOptions) syncPlanner(cmd *cobra.Command, env *Env, name string, settings rewrite.Settings) (planner, error) {
+	if !source.IsKubernetes(name) {
+		if err := refuseFlags(cmd.Flags(), "requires a k8s:// source", "kubeconfig", "context"); err != nil {
+			return nil, err
+		}
+	}
+	list, isSlices, err := o.sync.readList(cmd.Context(), env, name, o.maxBytes)
+	if err != nil {
+		return nil, err
+	}
+	if !isSlices {
+		if err := refuseFlags(cmd.Flags(), "requires a list of EndpointSlices", "service", "address-type"); err != nil {
+			return nil, err
+		}
+	}
+	name = listName(name)
+	if len(list.Hosts) == 0 {
+		empty := fmt.Errorf("%s: nothing was written because the list has no hosts", name)
+		return nil, &codeError{exitFindings, hint.With(empty, "check the command that produces the list; to remove every host, use 'remove all'")}
+	}
+	limit := hostload.DefaultLimit
+	if o.sync.maxLoad.set {
+		limit = o.sync.maxLoad.factor
+	}
+	return func(t *editedFile) (*plannedEdit, error) {
+		request := &rewrite.Sync{List: list, ListName: name, MaxLoad: limit, Prune: o.prune, Settings: settings}
+		e, err := o.plan(t, t.SyncVerb(request))
+		if err != nil {
+			return nil, syncError(err)
+		}
+		e.remarks = request.Remarks
+		e.drainsFirst = true
+		if !e.isEmpty() {
+			e.traffic = func() ([]rewrite.Traffic, error) { return t.Traffic(e.Edited, settings) }
+		}
+		return e, nil
+	}, nil
+}
+
+// checkSyncArgs refuses a command line of sync that cannot work.
+func checkSyncArgs(flags *pflag.FlagSet, path, list string) error {
+	if path == "-" && list == "-" {
+		return usagef("sync: the file and the list cannot both be standard input")
+	}
+	return refuseFlags(flags, "cannot be used with sync, because a list describes one assignment; use --name", "all")
+}
+
+func syncError(err error) error {
+	if unfit, ok := errors.AsType[*rewrite.ListError](err); ok {
+		return unfit // it names the list, where the mistake is
+	}
+	refused, ok := errors.AsType[*rewrite.RefusedError](err)
+	if !ok {
+		return err
+	}
+	var hints []string
+	if refused.Allowance > 0 {
+		hints = append(hints, fmt.Sprintf("if the list is complete, allow the change with --max-load %g", refused.Allowance))
+	} else {
+		hints = append(hints, "if the list is right, make the change with remove, drain or set-health")
+	}
+	if refused.Subset {
+		hints = append(hints, "every subset is checked; to check only one, use --metadata-match KEY=VALUE")
+	}
+	if refused.DependsOnMode {
+		hints = append(hints, localityModeHint)
+	}
+	return &codeError{exitFindings, hint.With(fmt.Errorf("%w; nothing was written", err), hints...)}
+}

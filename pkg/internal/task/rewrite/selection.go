@@ -1,0 +1,83 @@
+package rewrite
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+
+	"github.com/edsctl/edsctl/pkg/author"
+	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/selector"
+)
+
+// Selectors are the selectors of one edit. It applies to the endpoints that any of them matches.
+type Selectors []selector.Selector
+
+// Verb returns the edit that newVerb makes for the union of the selectors.
+func (all Selectors) Verb(newVerb func(selector.Selector) author.Verb) author.Verb {
+	if len(all) == 1 {
+		return newVerb(all[0])
+	}
+	var texts []string
+	for _, s := range all {
+		texts = append(texts, s.String())
+	}
+	type member struct {
+		group    *endpointv3.LocalityLbEndpoints
+		endpoint *endpointv3.LbEndpoint
+	}
+	selected := map[member]bool{}
+	verb := newVerb(selector.Func(strings.Join(texts, " "), func(g *endpointv3.LocalityLbEndpoints, e *endpointv3.LbEndpoint) bool {
+		return selected[member{g, e}]
+	}))
+	first := verb.Steps[0]
+	verb.Steps[0] = func(cla *endpointv3.ClusterLoadAssignment) (*author.Outcome, error) {
+		for _, s := range all {
+			refs, _ := s.Select(cla) // Locate has reported a selector that matches nowhere
+			for _, r := range refs {
+				group := cla.GetEndpoints()[r.Group]
+				selected[member{group, group.GetLbEndpoints()[r.Index]}] = true
+			}
+		}
+		return first(cla)
+	}
+	return verb
+}
+
+// Locate returns the assignments in which a selector matches, and whether each selector matches in only one of them.
+// A selector that matches in none is an error.
+func (all Selectors) Locate(assignments []*eds.Resource) (matched []*eds.Resource, isUnique bool, err error) {
+	isUnique = true
+	for _, s := range all {
+		in := map[document.Node]bool{} // clusters can share an assignment
+		for _, r := range assignments {
+			if _, noMatch := s.Select(r.Assignment); noMatch == nil {
+				in[r.Node] = true
+				matched = append(matched, r)
+			}
+		}
+		if len(in) == 0 && len(assignments) > 0 {
+			return nil, false, noMatchError(s, assignments)
+		}
+		isUnique = isUnique && len(in) == 1
+	}
+	return matched, isUnique, nil
+}
+
+// noMatchError names the nearest values among the endpoints of all the assignments.
+func noMatchError(s selector.Selector, assignments []*eds.Resource) error {
+	first := assignments[0]
+	if !slices.ContainsFunc(assignments, func(r *eds.Resource) bool { return r.Node != first.Node }) {
+		_, err := s.Select(first.Assignment)
+		return fmt.Errorf("%s: %s: %w", first.File, first.Name, err)
+	}
+	joined := &endpointv3.ClusterLoadAssignment{}
+	for _, r := range assignments {
+		joined.Endpoints = append(joined.Endpoints, selector.InCluster(r.Assignment, r.Assignment.GetClusterName()).GetEndpoints()...)
+	}
+	_, err := s.Select(joined)
+	return err
+}

@@ -1,0 +1,116 @@
+package rewrite
+
+import (
+	"fmt"
+	"reflect"
+
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/structpb"
+
+	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
+)
+
+// The metadata with which sync remembers, from one run to the next, that a host is leaving.
+const (
+	markNamespace = "edsctl"
+	leavingKey    = "leaving"
+	drainedKey    = "drained_from" // the former health; absent unless sync itself drained the host
+)
+
+func markOf(e *endpointv3.LbEndpoint) map[string]*structpb.Value {
+	return e.GetMetadata().GetFilterMetadata()[markNamespace].GetFields()
+}
+
+func isLeaving(e *endpointv3.LbEndpoint) bool { return markOf(e)[leavingKey].GetBoolValue() }
+
+func markedAsLeaving(e *endpointv3.LbEndpoint) *endpointv3.LbEndpoint {
+	if isLeaving(e) {
+		return e
+	}
+	e = proto.CloneOf(e)
+	setMetadata(e, markNamespace, leavingKey, structpb.NewBoolValue(true))
+	return e
+}
+
+func drained(e *endpointv3.LbEndpoint) *endpointv3.LbEndpoint {
+	e = proto.CloneOf(markedAsLeaving(e))
+	setMetadata(e, markNamespace, drainedKey, structpb.NewStringValue(e.GetHealthStatus().String()))
+	e.HealthStatus = corev3.HealthStatus_DRAINING
+	return e
+}
+
+// restored undoes what sync did to a host that was leaving.
+func restored(e *endpointv3.LbEndpoint) *endpointv3.LbEndpoint {
+	if !isLeaving(e) {
+		return e
+	}
+	e = proto.CloneOf(e)
+	mark := markOf(e)
+	former, wasDrained := corev3.HealthStatus_value[mark[drainedKey].GetStringValue()]
+	if wasDrained && e.GetHealthStatus() == corev3.HealthStatus_DRAINING {
+		e.HealthStatus = corev3.HealthStatus(former)
+	}
+	delete(mark, leavingKey)
+	delete(mark, drainedKey)
+	if len(mark) == 0 {
+		delete(e.Metadata.FilterMetadata, markNamespace)
+	}
+	if proto.Size(e.Metadata) == 0 {
+		e.Metadata = nil
+	}
+	return e
+}
+
+func setMetadata(e *endpointv3.LbEndpoint, namespace, key string, value *structpb.Value) {
+	fields := &structpb.Struct{Fields: map[string]*structpb.Value{key: value}}
+	if e.Metadata == nil {
+		e.Metadata = &corev3.Metadata{}
+	}
+	if existing := e.Metadata.GetFilterMetadata()[namespace]; existing != nil {
+		delete(existing.Fields, key)
+		proto.Merge(existing, fields)
+		return
+	}
+	proto.Merge(e.Metadata, &corev3.Metadata{FilterMetadata: map[string]*structpb.Struct{namespace: fields}})
+}
+
+// updated returns an endpoint with the values that the list gives it, or e itself if it has them already.
+func updated(e *endpointv3.LbEndpoint, listed *hostlist.Host) *endpointv3.LbEndpoint {
+	out, want := e, listed.Endpoint
+	editable := func() *endpointv3.LbEndpoint {
+		if out == e {
+			out = proto.CloneOf(e)
+		}
+		return out
+	}
+	if want.GetLoadBalancingWeight() != nil && weightOf(want) != weightOf(e) {
+		editable().LoadBalancingWeight = want.GetLoadBalancingWeight()
+	}
+	if listed.HasHealth && !sameHealth(want.GetHealthStatus(), e.GetHealthStatus()) {
+		editable().HealthStatus = want.GetHealthStatus()
+	}
+	if name := want.GetEndpoint().GetHostname(); name != "" && name != e.GetEndpoint().GetHostname() {
+		editable().GetEndpoint().Hostname = name
+	}
+	for namespace, values := range want.GetMetadata().GetFilterMetadata() {
+		for key, value := range values.GetFields() {
+			// A list has only text, so "true" must not replace the boolean that a subset matches on.
+			old := e.GetMetadata().GetFilterMetadata()[namespace].GetFields()[key]
+			if old == nil || fmt.Sprint(old.AsInterface()) != value.GetStringValue() {
+				setMetadata(editable(), namespace, key, value)
+			}
+		}
+	}
+	return out
+}
+
+// sameHealth takes UNKNOWN for HEALTHY, as clients do.
+func sameHealth(a, b corev3.HealthStatus) bool {
+	return a == b || a <= corev3.HealthStatus_HEALTHY && b <= corev3.HealthStatus_HEALTHY
+}
+
+func sameEntry(a, b *hostlist.Host) bool {
+	return proto.Equal(a.Endpoint, b.Endpoint) && reflect.DeepEqual(a.Place, b.Place) && reflect.DeepEqual(a.LocalityWeight, b.LocalityWeight)
+}

@@ -1,0 +1,134 @@
+package rewrite
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+)
+
+// describe lists the changes of this run. Removals come first, because a long list is cut off.
+func (p *syncPlan) describe() []string {
+	var removed, leaving, added, changed []string
+	for _, h := range p.hosts {
+		switch {
+		case h.next == h.old && h.to == h.from:
+		case h.next == nil:
+			removed = append(removed, fmt.Sprintf("%s: removed (%s)", h.address, describeGroup(p.groups[h.from])))
+		case h.old == nil:
+			added = append(added, p.describeAdded(h))
+		case h.listed == nil && isDown(h.next):
+			leaving = append(leaving, fmt.Sprintf("%s: leaving; health_status %s -> DRAINING", h.address, h.old.GetHealthStatus()))
+		case h.listed == nil:
+			leaving = append(leaving, h.address+": leaving, but still in service")
+		default:
+			for _, change := range p.describeUpdate(h) {
+				changed = append(changed, h.address+": "+change)
+			}
+		}
+	}
+	for g, group := range p.old.GetEndpoints() {
+		if p.groups[g] != group {
+			was, now := group.GetLoadBalancingWeight().GetValue(), p.groups[g].GetLoadBalancingWeight().GetValue()
+			changed = append(changed, describeGroup(group)+": "+describeWeights(was, now))
+		}
+	}
+	for _, g := range p.pruned() {
+		changed = append(changed, describeGroup(p.groups[g])+": removed because it is now empty")
+	}
+	return slices.Concat(removed, leaving, added, changed)
+}
+
+func (p *syncPlan) describeAdded(h *syncedHost) string {
+	details := describeGroup(p.groups[h.to])
+	if h.to >= len(p.old.GetEndpoints()) {
+		details = "new: " + details
+	}
+	if weightOf(h.next) > 1 {
+		details += fmt.Sprintf(", weight %d", weightOf(h.next))
+	}
+	if !sameHealth(h.next.GetHealthStatus(), 0) {
+		details += ", " + h.next.GetHealthStatus().String()
+	}
+	return fmt.Sprintf("%s: added (%s)", h.address, details)
+}
+
+func (p *syncPlan) describeUpdate(h *syncedHost) (changes []string) {
+	if isLeaving(h.old) {
+		changes = append(changes, "listed again, so it stays")
+	}
+	if was, now := h.old.GetHealthStatus(), h.next.GetHealthStatus(); was != now {
+		changes = append(changes, fmt.Sprintf("health_status %s -> %s", was, now))
+	}
+	if was, now := h.old.GetLoadBalancingWeight().GetValue(), h.next.GetLoadBalancingWeight().GetValue(); was != now {
+		changes = append(changes, describeWeights(was, now))
+	}
+	if was, now := h.old.GetEndpoint().GetHostname(), h.next.GetEndpoint().GetHostname(); was != now {
+		changes = append(changes, fmt.Sprintf("hostname %q -> %q", was, now))
+	}
+	if !proto.Equal(restored(h.old).GetMetadata(), h.next.GetMetadata()) {
+		changes = append(changes, "metadata changed")
+	}
+	if h.from != h.to {
+		changes = append(changes, fmt.Sprintf("moved (%s -> %s)", describeGroup(p.groups[h.from]), describeGroup(p.groups[h.to])))
+	}
+	return changes
+}
+
+// describeWeights takes 0 for an absent weight.
+func describeWeights(was, now uint32) string {
+	before := "none"
+	if was > 0 {
+		before = strconv.FormatUint(uint64(was), 10)
+	}
+	return fmt.Sprintf("load_balancing_weight %s -> %d", before, now)
+}
+
+// remarks say what the next run will do, and what this run could not take care of.
+func (p *syncPlan) remarks(checks healthChecks) []Remark {
+	var waiting, draining []string
+	var removedInService, replaced, undisturbed int
+	for _, h := range p.hosts {
+		switch {
+		case h.old == nil:
+		case h.next == nil:
+			if !isDown(h.old) {
+				removedInService++
+			}
+		case h.listed == nil && isDown(h.next):
+			draining = append(draining, h.address)
+		case h.listed == nil:
+			waiting = append(waiting, h.address)
+			undisturbed++
+		case isDown(h.next):
+		case p.changesLocality(h):
+			replaced++
+		default:
+			undisturbed++
+		}
+	}
+	const named = 3
+	if checks.delayNew && replaced > undisturbed {
+		p.advise(true, "Envoy replaces a host whose locality changes, so %s will get no traffic until the first health check",
+			escape.Count(replaced, "host"))
+	}
+	if checks.unknown && removedInService > 0 {
+		p.advise(false, "if the cluster has active health checks, Envoy keeps using removed hosts; with --cluster FILE, sync drains them first")
+	}
+	if len(draining) > 0 {
+		p.advise(false, "the next run will remove %s; Envoy keeps using a host that passes its health checks unless it is drained first",
+			phrase.List(draining, named))
+	}
+	if len(waiting) > 0 {
+		action := "remove"
+		if checks.keepsRemoved {
+			action = "drain"
+		}
+		p.advise(false, "the next run will %s %s; new hosts get no traffic before their first health check", action, phrase.List(waiting, named))
+	}
+	return p.advice
+}
