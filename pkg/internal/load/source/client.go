@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/read/hoststatus"
@@ -21,7 +22,8 @@ type Client struct {
 	// Container has the arguments by which kubectl names the client's container, if it runs in a pod.
 	Container []string
 
-	state *admindump.State // as of ReadWithState
+	state  *admindump.State // as of ReadWithState
+	dumped []*eds.Resource  // likewise, with their text
 }
 
 // Read returns what the client holds now. Explain makes its errors fit for people.
@@ -84,6 +86,7 @@ func (c *Client) ReadWithState(ctx context.Context) (*Snapshot, error) {
 	}
 	admin.Dump.AddPages(nil, stats)
 	c.state = admin.Dump.State()
+	c.dumped = admin.Dump.Resources
 	snapshot := FromAdmin(admin)
 	snapshot.Dump = admin.Dump
 	snapshot.Warming = nil
@@ -96,6 +99,16 @@ func (c *Client) ReadWithState(ctx context.Context) (*Snapshot, error) {
 
 // State returns the facts that the last ReadWithState found, or none before it.
 func (c *Client) State() *admindump.State { return cmp.Or(c.state, &admindump.State{}) }
+
+// DumpedCluster returns a cluster with its text as the last ReadWithState found it, or nil.
+func (c *Client) DumpedCluster(name string) *eds.Cluster {
+	for _, r := range c.dumped {
+		if r.Cluster != nil && r.Cluster.Message.GetName() == name {
+			return r.Cluster
+		}
+	}
+	return nil
+}
 
 // Pages returns an Envoy's admin pages with their clusters still encoded, so that a caller that reads many proxies can
 // decode equal clusters once. Its errors fit a table row.

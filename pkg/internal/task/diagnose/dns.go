@@ -1,14 +1,16 @@
 package diagnose
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
-	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	dnsv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/clusters/dns/v3"
 
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 )
 
 // lookup is what a DNS cluster asks its resolver for.
@@ -17,7 +19,11 @@ type lookup struct {
 	family string
 }
 
-func lookupOf(c *clusterv3.Cluster) lookup {
+func (d *diagnosis) lookupOf(cluster *eds.Cluster) lookup {
+	if live := d.Live[cluster.File]; live != nil {
+		cluster = cmp.Or(live.DumpedCluster(cluster.Message.GetName()), cluster)
+	}
+	c := cluster.Message
 	l := lookup{family: c.GetDnsLookupFamily().String()}
 	config, _ := envoyapi.Unpack(c.GetClusterType().GetTypedConfig()) // validation reports one that is invalid
 	if dns, ok := config.(*dnsv3.DnsCluster); ok {
@@ -26,15 +32,31 @@ func lookupOf(c *clusterv3.Cluster) lookup {
 			l.family = dns.GetDnsLookupFamily().String()
 		}
 	}
-	for _, group := range c.GetLoadAssignment().GetEndpoints() {
-		for _, e := range group.GetLbEndpoints() {
-			name := e.GetEndpoint().GetAddress().GetSocketAddress().GetAddress()
-			if name != "" && !slices.Contains(l.names, name) {
-				l.names = append(l.names, name)
-			}
+	for _, name := range configuredAddresses(cluster) {
+		if name != "" && !slices.Contains(l.names, name) {
+			l.names = append(l.names, name)
 		}
 	}
 	return l
+}
+
+// configuredAddresses returns the addresses in a cluster's load_assignment. In a config dump only the text has them, because the
+// loader takes the hosts from the section of endpoints.
+func configuredAddresses(cluster *eds.Cluster) (addresses []string) {
+	if !cluster.Node.IsValid() {
+		for _, group := range cluster.Message.GetLoadAssignment().GetEndpoints() {
+			for _, e := range group.GetLbEndpoints() {
+				addresses = append(addresses, e.GetEndpoint().GetAddress().GetSocketAddress().GetAddress())
+			}
+		}
+		return addresses
+	}
+	for _, group := range envoyjson.Items(envoyjson.Descend(cluster.Node, "load_assignment", "endpoints")) {
+		for _, e := range envoyjson.Items(envoyjson.Child(group, "lb_endpoints")) {
+			addresses = append(addresses, envoyjson.TextOf(envoyjson.Descend(e, "endpoint", "address", "socket_address"), "address"))
+		}
+	}
+	return addresses
 }
 
 func (l lookup) String() string {
@@ -63,7 +85,7 @@ func (d *diagnosis) lookupFor(name string) (l lookup, found bool) {
 		if !usesDNS(a.Resource) {
 			continue
 		}
-		if l = lookupOf(a.Cluster.Message); slices.Contains(l.names, name) {
+		if l = d.lookupOf(a.Cluster); slices.Contains(l.names, name) {
 			return l, true
 		}
 	}

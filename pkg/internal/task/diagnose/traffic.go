@@ -256,6 +256,7 @@ func (a *auditor) summarize() {
 	}
 	blind := !a.showsManagers() && len(a.to.stats[admindump.MeshScope]) == 0
 	if a.kind != window || failed > 0 {
+		a.sawResponses = a.sawResponses || a.kind == window && !blind
 		return
 	}
 	if connections > 0 {
