@@ -32,12 +32,12 @@ func whyRows(o options, p programs) (rows []row, err error) {
 	return rows, err
 }
 
-// failingStats returns the /stats page of a proxy that cannot connect for half of the requests to each of its clusters.
+// failingStats returns the /stats page of a proxy on which 60% of the requests to each cluster fail, in four ways.
 func failingStats(clusters int) string {
 	counters := []string{
-		"membership_healthy: 2", "membership_total: 2", "upstream_cx_connect_fail: 50", "upstream_cx_http1_total: 51",
-		"upstream_rq_503: 50", "upstream_rq_5xx: 50", "upstream_rq_completed: 100", "upstream_rq_pending_failure_eject: 50",
-		"upstream_rq_total: 50",
+		"membership_healthy: 2", "membership_total: 2", "upstream_cx_http1_total: 40", "upstream_cx_none_healthy: 15",
+		"upstream_rq_500: 15", "upstream_rq_503: 30", "upstream_rq_504: 15", "upstream_rq_5xx: 60", "upstream_rq_completed: 100",
+		"upstream_rq_pending_failure_eject: 15", "upstream_rq_timeout: 15", "upstream_rq_total: 70",
 	}
 	var page strings.Builder
 	for i := range clusters {
@@ -45,7 +45,7 @@ func failingStats(clusters int) string {
 			fmt.Fprintf(&page, "cluster.service-%d.%s\n", i, counter)
 		}
 	}
-	fmt.Fprintf(&page, "http.in.downstream_rq_5xx: %d\n", 50*clusters)
+	fmt.Fprintf(&page, "http.in.downstream_rq_5xx: %d\n", 60*clusters)
 	fmt.Fprintf(&page, "http.in.downstream_rq_completed: %[1]d\nhttp.in.downstream_rq_total: %[1]d\n", 100*clusters)
 	return page.String()
 }

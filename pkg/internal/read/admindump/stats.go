@@ -31,6 +31,9 @@ type Stat struct{ Name, Value string }
 
 // Count returns the value, or 0 if there is no number.
 func (s Stat) Count() uint64 {
+	if s.Value == "" { // most are absent, and an error is slow to make
+		return 0
+	}
 	n, _ := strconv.ParseFloat(s.Value, 64) // Prometheus allows 1.0 and 1e+06
 	return uint64(max(n, 0))
 }

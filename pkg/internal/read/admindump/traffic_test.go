@@ -114,6 +114,19 @@ func TestMeshSeries(t *testing.T) {
 	}
 }
 
+func TestCertificates(t *testing.T) {
+	t.Parallel()
+	for _, page := range []string{
+		"listener.0.0.0.0_443.ssl.certificate.shop.example.expiration_unix_time_seconds: 9",
+		`envoy_listener_ssl_certificate_expiration_unix_time_seconds{envoy_tls_certificate="shop.example",envoy_listener_address="0.0.0.0_443"} 9`,
+	} {
+		got := ParseTraffic([]byte(page+"\ncluster.a.ssl.certificate.b.expiration_unix_time_seconds: 1"), nil)[CertificateScope]
+		if len(got) != 1 || got["0.0.0.0_443"]["shop.example"].Count() != 9 {
+			t.Errorf("%s: got %v", page, got)
+		}
+	}
+}
+
 func TestTrafficPageSelects(t *testing.T) {
 	t.Parallel()
 	page, err := url.Parse(TrafficPage(trafficNames))
@@ -135,6 +148,7 @@ func FuzzParseTraffic(f *testing.F) {
 	f.Add(dottedSeries + ": 7")
 	f.Add(`envoy_cluster_upstream_rq_xx{envoy_response_code_class="5",envoy_cluster_name="db"} 1`)
 	f.Add("http.in.rbac.first.denied: 3")
+	f.Add("listener.a.ssl.certificate.b.expiration_unix_time_seconds: 9")
 	f.Fuzz(func(t *testing.T, page string) {
 		for _, scope := range ParseTraffic([]byte(page), trafficNames)[MeshScope] {
 			for outcome := range scope {

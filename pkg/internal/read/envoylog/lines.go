@@ -44,7 +44,7 @@ func (r *reader) readLine(at Place, line string, depth int) {
 		return
 	}
 	if depth == 0 {
-		r.switchTo(labelOf(line), at.Line)
+		r.findSource(line, at.Line)
 	}
 	isRecord, understood := r.readRecord(at, trimmed, depth)
 	if understood {

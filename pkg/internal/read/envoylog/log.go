@@ -43,11 +43,12 @@ const maxDistinct = 50_000
 
 type reader struct {
 	Log
-	*source // of the current line
-	sources map[string]*source
-	inOrder []*source
-	printed map[string]bool // the texts of Resources
-	extras  map[string]bool // the values of Outcome.Extra
+	*source    // of the current line
+	sources    map[string]*source
+	inOrder    []*source
+	unlabelled *source         // that of the lines without a label, which a heading may name
+	printed    map[string]bool // the texts of Resources
+	extras     map[string]bool // the values of Outcome.Extra
 
 	known int // the number of lines that were understood
 	lines int // the number of lines that are not empty
@@ -56,6 +57,7 @@ type reader struct {
 func newReader() *reader {
 	r := &reader{Log: Log{HealthChecked: map[string]bool{}}, sources: map[string]*source{}, printed: map[string]bool{}, extras: map[string]bool{}}
 	r.source = r.sourceNamed("")
+	r.unlabelled = r.source
 	return r
 }
 

@@ -226,7 +226,7 @@ func FuzzRead(f *testing.F) {
 	for _, seed := range []string{
 		envoyRequest, istioRequest, warn + rejectedAs + "goo.gle/debugonly\nname: \"a\"\n: " + constraint, warn + rejectedAs + constraint + ": a {\n}",
 		fmt.Sprintf(`{"level":"warn","msg":%q}`, rejectedAs+"a: \"b\"\n: "+constraint), warn + "gRPC config stream closed: 14, x",
-		checkFailed, ejection, goRejection, javaRejection,
+		checkFailed, ejection, goRejection, javaRejection, "==> a <==\n[pod/b/c] " + envoyRequest + "\nd | " + goRejection,
 	} {
 		f.Add([]byte(seed))
 	}

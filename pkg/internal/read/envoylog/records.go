@@ -127,6 +127,7 @@ func (r *reader) readRecord(at Place, line string, depth int) (isRecord, underst
 		r.switchTo(fields.origin.String(), at.Line)
 	}
 	if fields.isLokiStream {
+		r.unlabelled = r.source
 		return true, true
 	}
 	at = at.orTime(findTime(line[:start])).orTime(recordTime(fields.time))

@@ -27,7 +27,19 @@ type source struct {
 // maxSources bounds the memory for a log in which every line seems to have another label.
 const maxSources = 1000
 
-// switchTo makes the following lines those of a source. Lines without a label belong to the source before them.
+// findSource switches to the source of a line. A line that has neither a label nor the start of an entry continues the one before it.
+func (r *reader) findSource(line string, number int) {
+	label := labelOf(line)
+	if label == "" && strings.IndexByte("[{2", line[0]) >= 0 {
+		r.source = r.unlabelled
+	}
+	r.switchTo(label, number)
+	if strings.HasPrefix(line, "==> ") {
+		r.unlabelled = r.source
+	}
+}
+
+// switchTo makes a source the current one, unless the name is empty.
 func (r *reader) switchTo(name string, line int) {
 	if name == "" || name == r.name {
 		return
@@ -60,7 +72,9 @@ func (r *reader) eachSource(do func()) {
 
 // conclude completes the events and requests, and names their sources if there are several.
 func (r *reader) conclude() {
-	active := slices.DeleteFunc(slices.Clone(r.inOrder), func(s *source) bool { return s.name == "" })
+	active := slices.DeleteFunc(slices.Clone(r.inOrder), func(s *source) bool { // such as the container of an application
+		return s.entries.First.Line == 0 && len(s.ownEvents) == 0 && len(s.requests) == 0
+	})
 	r.eachSource(func() {
 		r.concludeEvents()
 		r.concludeRequests()

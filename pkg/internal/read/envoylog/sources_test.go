@@ -38,6 +38,14 @@ func TestSources(t *testing.T) {
 	}
 }
 
+func TestLineThatLooksLabelled(t *testing.T) {
+	t.Parallel()
+	log, err := Read(strings.NewReader(warn + "Caught Abort\ntotal | 3\n" + info + "starting main dispatch loop\n"))
+	if err != nil || len(log.Events) != 1 || log.Events[0].Recovered.Line != 3 || log.Events[0].Source != "" {
+		t.Errorf("got %+v and the error %v, want one crash that is over", log, err)
+	}
+}
+
 func TestInterleavedEntries(t *testing.T) {
 	t.Parallel()
 	text := "a | " + warn + rejectedAs + "first\nb | " + info + "other\na | second\n"

@@ -152,6 +152,9 @@ func (d *diagnosis) fixFor(f *diag.Finding) string {
 	if plays(f.Rule, ofUnknownType) && f.RemovedAPI {
 		return "use the v3 type of the extension"
 	}
+	if plays(f.Rule, ofEndpointWeights) && d.Client == diag.Envoy {
+		return "use the policy ROUND_ROBIN or LEAST_REQUEST, which follow the weights, or remove them"
+	}
 	whole := ""
 	if r := d.findings.assignments[resourceKey{f.File, f.Resource}]; r != nil && plays(f.Rule, ofLocalityWeights) && d.Client == diag.Envoy {
 		whole = fixLocalityWeights(r)

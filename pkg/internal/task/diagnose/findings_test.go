@@ -97,6 +97,18 @@ func TestAdviceForWeights(t *testing.T) {
 			name: "zone-aware", files: toWeb(split("common_lb_config: {zone_aware_lb_config: {}}", a, b)),
 			causes: []string{"warning locality-weight-ignored web | replace common_lb_config.zone_aware_lb_config", "warning zone-aware-inactive web"},
 		},
+		{
+			name: "weights of endpoints", causes: []string{"warning endpoint-weight-ignored web | ROUND_ROBIN"},
+			files: toWeb(cluster("web", "lb_policy: RANDOM", object(hosts(host(1, "load_balancing_weight: 3"), host(2))))),
+		},
+		{
+			name: "an assignment in a file of its own", causes: []string{"warning locality-weight-without-locality web | " + zones + " | " + weighted},
+			files: files{
+				"envoy.yaml": toWeb("{name: web, type: EDS, eds_cluster_config: {eds_config: {path_config_source: {path: ./eds.yaml}}}}").plus(node)["envoy.yaml"],
+				"eds.yaml": response("web",
+					object("load_balancing_weight: 30", hosts(host(1))), object("load_balancing_weight: 70", hosts(host(2))))["eds.yaml"],
+			},
+		},
 		{name: "all is set", files: toWeb(split(byLocality, a, b))},
 		{
 			name: "the cluster of a running proxy", files: running, cluster: "web", gaps: []string{"ADMIN/clusters"},

@@ -3,8 +3,10 @@ package diagnose
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
+	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 )
 
@@ -52,6 +54,14 @@ func (p *part) checkedPort(h host) string {
 // noCheckHasFailed reports whether the cluster has begun health checks, and counts no failure.
 func (p *part) noCheckHasFailed() bool {
 	return p.stats.shows(checksBegun) && p.stats.now(checksFailed) == 0
+}
+
+// mayAwaitFirstCheck reports whether a host that counts as failing may be new: it has had no connection, and a check is under
+// way. Failures within an observed window rule that out.
+func (p *part) mayAwaitFirstCheck(h host) bool {
+	used := slices.ContainsFunc(h.status.GetStats(), func(s *adminv3.SimpleMetric) bool { return s.GetValue() > 0 })
+	failsNow := p.stats.of(checksFailed) > 0 && p.stats.of(checksFailed) < p.stats.now(checksFailed)
+	return !used && !failsNow && p.stats.shows(checksPassed) && p.stats.now(checksBegun) > p.stats.now(checksPassed, checksFailed)
 }
 
 // checkOutcome says whether the hosts answer the checks that fail. The cluster counts those of all its hosts together.

@@ -69,6 +69,8 @@ func (p *part) health(h host) (x explanation, flag string) {
 		return explanation{healthCheckFailed, p.describeCheck(h) + " timed out", fixCheck}, "failed_active_hc/active_hc_timeout"
 	case s.GetExcludedViaImmediateHcFail():
 		return explanation{healthCheckFailed, "a response asked to fail the health check at once", fixCheck}, "excluded_via_immediate_hc_fail"
+	case s.GetFailedActiveHealthCheck() && p.mayAwaitFirstCheck(h):
+		return explanation{healthCheckFailed, p.describeCheck(h) + " has failed, or the first has not finished yet", fixCheck}, "failed_active_hc"
 	case s.GetFailedActiveHealthCheck():
 		return explanation{healthCheckFailed, p.describeCheck(h) + " failed" + p.checkOutcome(), fixCheck}, "failed_active_hc"
 	case s.GetFailedOutlierCheck():

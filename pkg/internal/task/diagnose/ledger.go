@@ -110,6 +110,7 @@ type accounts struct {
 	clusters  []*ledger
 	listeners []*ledger
 	rule      evidenceRule
+	unclaimed []*ledger // the clusters from the first that has failures which no listener has claimed
 
 	bySubject map[[2]string]*ledger // set by ledgerLike
 }

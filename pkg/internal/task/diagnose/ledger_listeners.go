@@ -102,6 +102,7 @@ func (a *accounts) addManagers() {
 			cmp.Compare(entrances[x].breadth(), entrances[y].breadth()),
 			cmp.Compare(a.scope(ofManager, x).of(directError.stats...), a.scope(ofManager, y).of(directError.stats...)))
 	})
+	a.unclaimed = a.clusters
 	limited := a.assignFilters(names, entrances)
 	a.addStrayFilters(limited[""], "request", limited[""].of(limitConsulted))
 	for _, name := range names {
@@ -164,7 +165,10 @@ func (a *accounts) unansweredAt(f front, e entrance) int64 {
 
 // claim explains failures of a listener by those of the clusters that it reaches.
 func (a *accounts) claim(l *ledger, e entrance, left *int64) {
-	for _, cluster := range a.clusters {
+	for len(a.unclaimed) > 0 && a.unclaimed[0].claimed == a.unclaimed[0].failed() {
+		a.unclaimed = a.unclaimed[1:]
+	}
+	for _, cluster := range a.unclaimed {
 		if *left == 0 {
 			return
 		}

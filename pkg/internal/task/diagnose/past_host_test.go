@@ -60,6 +60,8 @@ func TestQueueBehindMaxConnections(t *testing.T) {
 		r.observed("another threshold", none, overflowing.times(9), "requests_fail overflow web | raise max_requests"),
 		r.observed("connections fail", none, among(30, timingOut).plus(refused.plus(count(waited)).times(9)),
 			"requests_fail host-failing web | !max_connections", "requests_fail host-failing web | !max_connections"),
+		r.observed("each try times out", none, among(30, ends(504, reached+"; web: u_rq_per_try_timeout=1; 2: rq_timeout=1")),
+			"requests_fail host-failing web | raise per_try_timeout"),
 		r.observed("they only wait", none, good.plus(count(waited)).times(50)),
 	})
 }
@@ -85,6 +87,8 @@ func TestFirstHealthCheck(t *testing.T) {
 	r := rig{settings: tcpCheck, flags: map[int]string{2: "/failed_active_hc"}}
 	runScenarios(t, []scenario{
 		r.lifetime("pending", count("web: health_check.attempt=2 health_check.failure=0"), "warning health-check-failed web | has not finished"),
+		r.observed("others failed earlier", count("web: health_check.attempt=9 health_check.failure=3 health_check.success=5"), good,
+			"warning health-check-failed web | or the first has not finished"),
 		r.lifetime("failed", count("web: health_check.attempt=2 health_check.failure=1"), "warning health-check-failed web | !has not finished"),
 	})
 }

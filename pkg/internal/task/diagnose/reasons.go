@@ -86,7 +86,7 @@ var (
 	}
 	timedOut = &reason{
 		scope: ofCluster, flags: "UT", status: 504, interrupts: true, explained: inPanic,
-		stats: []string{"upstream_rq_timeout", "upstream_rq_per_try_timeout", "upstream_rq_per_try_idle_timeout"},
+		stats: []string{"upstream_rq_timeout", tryTimeouts, "upstream_rq_per_try_idle_timeout"},
 		code:  hostFailing, text: "HOST did not respond within the timeout",
 		fix:   "raise the route's timeout or per_try_timeout, or make the host faster",
 		blame: hostCounts.timeouts, hostStat: hostTimeouts,

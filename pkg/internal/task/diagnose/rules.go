@@ -16,6 +16,7 @@ const (
 	idlesHosts                         // it is only a hint for validate, but explains a share
 	ignoresWeights                     // it answers why weights have no effect
 	ofLocalityWeights                  // its fix is one of several that make the weights of localities count
+	ofEndpointWeights                  // the policy does not use them
 	ofNewAPI                           // it may not apply to an earlier version of Envoy
 	losesField                         // a part of the file is not read
 	ofUnknownType                      // an extension has a type that Envoy does not know
@@ -54,7 +55,7 @@ var ruleRoles = map[string]role{
 
 	"priority-without-health-source":   idlesHosts,
 	"zone-aware-inactive":              idlesHosts,
-	"endpoint-weight-ignored":          ignoresWeights,
+	"endpoint-weight-ignored":          ignoresWeights | ofEndpointWeights,
 	"locality-duplicate":               ignoresWeights | ofLocalityWeights,
 	"locality-weight-ignored":          ignoresWeights | ofLocalityWeights,
 	"locality-weight-missing":          ignoresWeights | ofLocalityWeights,

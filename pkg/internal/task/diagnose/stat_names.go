@@ -50,6 +50,8 @@ const (
 const (
 	pendingOverflow   = "upstream_rq_pending_overflow"
 	activeOverflow    = "upstream_rq_active_overflow"
+	tryTimeouts       = "upstream_rq_per_try_timeout"
+	checksPassed      = "health_check.success"
 	ejectionsActive   = "outlier_detection.ejections_active"
 	ejectionsDetected = "outlier_detection.ejections_detected_consecutive_5xx"
 	ejectionsEnforced = "outlier_detection.ejections_enforced_total"
@@ -87,7 +89,7 @@ var trafficStats = sync.OnceValue(func() []string {
 		tcpUnconnected, connectionOverflow, http1Count, http2Count, http3Count, chosenInPanic, activeSubsets, totalHosts, healthyHosts,
 		checksFailed, checksUnheard, received, answered, open, answered4xx, answered5xx, resetByClient, resetByProxy, connectionCount,
 		limitConsulted, ejectionsActive, ejectionsDetected, ejectionsEnforced, ejectionsRefused, checksBegun, bytesSent, bytesReceived,
-		closedLast, handshakes, uptime, daysUntilExpiry,
+		checksPassed, closedLast, handshakes, uptime, daysUntilExpiry,
 		"http_local_rate_limit.rate_limited", // so that it is not taken for the counter of the network filter
 	}
 	for _, name := range statusCounters {

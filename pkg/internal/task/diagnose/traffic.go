@@ -76,6 +76,8 @@ type auditor struct {
 	*accounts
 	present     *accounts                        // if the period is history
 	assignments map[string]*workspace.Assignment // of the proxy, by cluster
+	// beforeClusters has the causes that may explain the failures of a listener, once the clusters have been audited.
+	beforeClusters []*Cause
 }
 
 func (a *auditor) audit() {
@@ -94,6 +96,10 @@ func (a *auditor) audit() {
 		a.addCancelled(l)
 		a.addSilentHosts(l)
 	}
+	a.beforeClusters = slices.DeleteFunc(slices.Clone(a.Causes), func(c *Cause) bool {
+		ofRoutedCluster := c.kind == admindump.OfCluster && c.Code != clusterMissing && !a.proxy.uses[c.Subject].called
+		return c.proxy != a.proxy.Name || ofRoutedCluster
+	})
 	for _, l := range a.listeners {
 		if a.asksAboutListener(l) {
 			a.addEntries(l)

@@ -94,11 +94,9 @@ func (a *auditor) explanation(l *ledger, e *entry) *Cause {
 			found = append(found, c)
 		}
 	}
-	if l.kind == "" && (e.explained != nil || e.reason == authzFailed) {
-		for _, c := range a.Causes {
-			if c.proxy == a.proxy.Name && a.explainsListener(c, e) {
-				found = append(found, c)
-			}
+	for _, c := range a.beforeClusters {
+		if l.kind == "" && a.explainsListener(c, e) {
+			found = append(found, c)
 		}
 	}
 	if len(found) != 1 {
@@ -136,6 +134,8 @@ func (a *auditor) newCause(l *ledger, e *entry, effect Effect, hosts string) *Ca
 		c.Fix = "redirect the connections to a listener with the original_dst listener filter, or set use_http_header in the cluster"
 	case e.reason == breakerOpen:
 		c.Fix = fixForBreaker(l)
+	case e.reason == timedOut && 2*l.stats.of(tryTimeouts) > l.stats.of(timedOut.stats...):
+		c.Fix = "raise per_try_timeout in the route's retry_policy, or make the host faster"
 	case e.reason == timedOut && l.stats.shows(completed) && l.stats.of(serverErrors) == 0:
 		c.Message = responseCut.about(hosts)
 		c.Fix = responseCut.fix
