@@ -160,7 +160,7 @@ func transcript(ctx context.Context, envoy, dir string) (string, error) {
 		return true
 	}
 	origin := []string{"https://shop.example"}
-	if !send(http.MethodGet, "/a/../b", http.Header{"X-Added": {"client"}, "Origin": origin}) {
+	if !send(http.MethodGet, "/a/../b", http.Header{"X-Added": {"client"}, "X-Forwarded-Proto": {"https"}, "Origin": origin}) {
 		return "no connection", nil
 	}
 	send(http.MethodOptions, "/", http.Header{"Origin": origin, "Access-Control-Request-Method": {"GET"}})

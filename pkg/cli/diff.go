@@ -53,7 +53,9 @@ watch, a management server (xds://HOST:PORT/NAME), a running Envoy
 
 Exits 1 if there is a change of the first two groups. With --gate it gives a
 verdict instead: FAIL for known harm, REVIEW for a change that could matter and
-that edsctl cannot judge, and otherwise PASS. --gate harm exits 1 only for FAIL.`,
+that edsctl cannot judge, and otherwise PASS. --gate harm exits 1 only for FAIL.
+Add --max-load 2 to pass drains and replacements, and to fail a change that more
+than doubles the load of a host.`,
 		Example: `  edsctl diff old.yaml new.yaml
   edsctl diff --base origin/main --gate harm --max-load 2
   edsctl diff --base HEAD --output markdown deploy

@@ -62,6 +62,7 @@ func judgeConfig(config *eds.Config, clusters map[string]bool, o Options, emit f
 	o.Source, o.Origin, o.Cluster = "", "", nil // they describe assignments
 	r := config.Entry
 	c, finder := newContext(r, o), eds.NewFinder(r)
+	c.Deployment = o.Deployments.OfConfig(config)
 	build := newProxyBuild(c, config.Message, o)
 	rules := ruler{config: config.Message}
 	var decisive decisiveProblems

@@ -42,6 +42,13 @@ func TestMarkdown(t *testing.T) {
 	}
 }
 
+func TestMentions(t *testing.T) {
+	t.Parallel()
+	if got, want := escape.Markdown("@all, _@team/a, me@example.com, @"), `@&#8203;all, \_@&#8203;team/a, me@example.com, @`; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestJSONWriter(t *testing.T) {
 	t.Parallel()
 	var b strings.Builder

@@ -91,6 +91,14 @@ func (s *Set) Of(r *eds.Resource) *Deployment {
 	return s.groups[s.groupOf(r.Surroundings(), r.Cluster.File)]
 }
 
+// OfConfig returns the deployment of a bootstrap, listener or route configuration, or nil. s may be nil.
+func (s *Set) OfConfig(c *eds.Config) *Deployment {
+	if s == nil {
+		return nil
+	}
+	return s.groups[s.groupOf(c.Entry.Bootstrap, c.Entry.File)]
+}
+
 // BuildOf returns what is known about the Envoy that receives a resource, a listener or a route configuration. listed are the
 // user's patterns of custom types. s may be nil.
 func (s *Set) BuildOf(r *eds.Resource, listed []string) custombuild.Build {

@@ -59,7 +59,6 @@ func (c *comparison) reviewCheckout(reported map[string]bool) (others []string) 
 	for _, name := range c.Checkout.Changed {
 		if c.now.Workspace.Uses(name) {
 			c.noteUnusedTemplate(name)
-			c.report.readFiles++
 			continue
 		}
 		understood := evaluated[workspace.AbsPath(name)] || reported[name]

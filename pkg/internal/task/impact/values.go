@@ -53,6 +53,11 @@ func (c *comparison) countFiles(changed []filePair, compared map[string]bool) {
 			c.report.unreadFiles++
 		}
 	}
+	for _, out := range c.now.Workspace.Renderings() {
+		if len(bytes.TrimSpace(out.Data)) > 0 { // it may depend on files that no argument names
+			c.report.readFiles++
+		}
+	}
 	for _, name := range c.unread {
 		if !compared[workspace.AbsPath(name)] || c.needsRendering[name] {
 			c.report.unreadFiles++
