@@ -43,8 +43,10 @@ func remedies() []remedy {
 		slow      = hostList(taking(500 * time.Millisecond))
 		cluster   = func(in *incident) *string { return &in.cluster }
 		route     = func(in *incident) *string { return &in.route }
-		detection = func(fields string) string { return "outlier_detection: {base_ejection_time: 600s, consecutive_5xx: 2, " + fields + "}\n" }
-		breaker   = func(threshold string) string { return "circuit_breakers: {thresholds: [{" + threshold + "}]}\n" }
+		detection = func(fields string) string {
+			return "outlier_detection: {base_ejection_time: 600s, consecutive_5xx: 2, " + fields + "}\n"
+		}
+		breaker = func(threshold string) string { return "circuit_breakers: {thresholds: [{" + threshold + "}]}\n" }
 	)
 	return []remedy{
 		{

@@ -37,7 +37,7 @@ func (r *reader) readLine(at Place, line string, depth int) {
 	if strings.IndexByte(line, 0x1b) >= 0 {
 		line = lines().colour.ReplaceAllString(line, "")
 	}
-	line = strings.TrimRight(line, "\r\n")
+	line = strings.ReplaceAll(strings.TrimRight(line, "\r\n"), "\u00a0", " ") // as a web page or a chat keeps spaces
 	trimmed := strings.TrimSpace(line)
 	if trimmed == "" || trimmed[0] == '#' {
 		r.continueEvent("")

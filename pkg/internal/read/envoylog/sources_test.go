@@ -10,7 +10,7 @@ func TestSources(t *testing.T) {
 	t.Parallel()
 	const failed, started = warn + "error initializing config 'a.yaml': bad", info + "starting main dispatch loop"
 	for want, format := range map[string]string{
-		"web-1":           "%s  | %s",
+		"web-1":           "%s\u00a0 | %s",
 		"web-1/envoy":     "[pod/%s/envoy] %s",
 		"web-1 envoy":     "Jan  5 10:00:00 %s envoy[12]: %s",
 		"web-1 gateway":   "2026-01-05T10:00:00+0000 %s gateway[12]: %s",

@@ -1,0 +1,80 @@
+package diagnose
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
+)
+
+// summarize says what the period shows if nothing in it failed.
+func (a *auditor) summarize() {
+	serving := slices.DeleteFunc(slices.Clone(a.clusters), func(l *ledger) bool {
+		return l.limit == Warning || a.narrowed() && !a.examined[l.subject]
+	})
+	ended := map[string]int64{}
+	for _, l := range serving {
+		ended[l.unit] += l.total
+	}
+	requests, connections := ended["request"], ended["connection"]
+	failed := sumOf(serving, (*ledger).failed) + sumOf(serving, (*ledger).closedSilently)
+	if !a.narrowed() && !a.proxy.narrowed {
+		requests = max(requests, a.front().of(answered))
+		failed += sumOf(a.listeners, (*ledger).failed)
+	}
+	who, which := "the proxy", ""
+	if len(a.proxies) > 1 {
+		who = a.proxy.Name
+	}
+	if a.narrowed() || a.proxy.narrowed {
+		which = " to these clusters"
+	}
+	blind := !a.showsManagers() && len(a.to.stats[admindump.MeshScope]) == 0
+	if a.kind != window || failed > 0 {
+		a.sawResponses = a.sawResponses || a.kind == window && !blind
+		return
+	}
+	if connections > 0 {
+		a.note(fmt.Sprintf("%s passed %s%s to a host %s; its counters do not show whether each was answered",
+			who, escape.Count(int(connections), "connection"), which, a.period))
+	}
+	switch {
+	case requests == 0 && connections > 0:
+	case requests == 0:
+		what := fmt.Sprintf("what clients receive, because %s finished no request%s %s", who, which, a.period)
+		a.idle = append(a.idle, Gap{what, observeLonger})
+	case blind:
+		a.idle = append(a.idle, Gap{"the requests that reach no host, because " + who + " hides the statistics of its listeners", saveAccessLog})
+		a.note(fmt.Sprintf("none of the %d requests that reached a host of %s failed %s", requests, who, a.period))
+	default:
+		a.sawResponses = true
+		a.note(fmt.Sprintf("%s handled %s%s %s, and none failed", who, escape.Count(int(requests), "request"), which, a.period))
+	}
+}
+
+// leadWithMeasurements puts the count of failures before the message of each cause that has one.
+func (d *diagnosis) leadWithMeasurements() {
+	for _, c := range d.Causes {
+		m := c.Measured
+		if m == nil {
+			continue
+		}
+		if c.Code == hostFailing && c.Effect == Warning {
+			c.Code = hostErrors
+		}
+		link := ", because "
+		if m.joined {
+			link = ": "
+		}
+		c.Message = fmt.Sprintf("%d of %s to %s failed %s%s%s",
+			m.Failed, escape.Count(int(m.Total), m.ledger.unit), m.ledger.target, m.period, link, c.Message)
+		if m.tooFew && c.Effect == Warning && !m.joined {
+			c.Message += tooFewRequests
+		}
+	}
+	if slices.ContainsFunc(d.Causes, func(c *Cause) bool { return c.counted }) {
+		d.Notes = slices.Insert(d.Notes, 0, "counters are totals since the host was added or the proxy started, so a failure that they "+
+			"show may be over, and one that has just begun looks small; 'edsctl why' on the running proxy shows the present")
+	}
+}
