@@ -54,10 +54,10 @@ func TestSyncReplacesEveryHost(t *testing.T) {
 		runs          int
 	}{
 		{"no checks", "", 1},
-		{"no checks, no panic", syncNoPanic, 1},
+		{"no checks or panic", syncNoPanic, 1},
 		{"checks", syncChecks, 3},
-		{"checks, no panic", syncChecks + syncNoPanic, 3},
-		{"checks that removal ignores, no panic", syncChecks + syncNoPanic + syncForgets, 2},
+		{"checks without panic", syncChecks + syncNoPanic, 3},
+		{"checks that removal ignores", syncChecks + syncNoPanic + syncForgets, 2},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			old, replacements := startSyncHosts(t), startSyncHosts(t)

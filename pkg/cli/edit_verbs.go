@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
@@ -36,7 +37,7 @@ func editVerbs() []editVerb {
 		{"scale-weights", "SELECTOR FACTOR", "multiply weights by a factor such as 2, 0.5, 150% or 2/3", 2, parseScaleWeights},
 		{"shift", "SELECTOR PERCENT", "find weights that give endpoints, or cluster=NAME of a route, this share", 2, nil}, // see edit_shift.go
 		{"set-health", "SELECTOR STATUS|none", "set health_status", 2, parseSetHealth},
-		{"drain", "SELECTOR...", "set health_status to DRAINING", -1, withSelectors(func(_ *editOptions, s selector.Selector) author.Verb { return author.Drain(s) })},
+		{"drain", "SELECTOR...", "set health_status to DRAINING", -1, withSelectors(func(_ *editOptions, s selector.Selector) author.Verb { return rewrite.Drain(s) })},
 		{"undrain", "SELECTOR...", "remove health_status where it is DRAINING", -1, withSelectors(func(_ *editOptions, s selector.Selector) author.Verb { return author.Undrain(s) })},
 		{"move", "SELECTOR PLACE", "move endpoints to another priority or locality", 2, parseMove},
 		{"set-drop", "CATEGORY=PERCENT|none...", "change drop_overloads", -1, parseSetDrop},

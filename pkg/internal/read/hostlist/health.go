@@ -13,16 +13,21 @@ type healthState struct {
 	words  []string // folded
 }
 
+// onlyRunning is the rank of the states of a machine that is switched on, which say nothing about its service.
+const onlyRunning = 0
+
 // healthStates runs from the best state to the worst. Besides Envoy's own names, it has those of Consul, load balancers and
 // virtual machines.
 var healthStates = []healthState{
+	onlyRunning: {corev3.HealthStatus_UNKNOWN, []string{"running", "active", "online", "enabled"}},
 	{corev3.HealthStatus_UNKNOWN, []string{"unknown"}},
-	{corev3.HealthStatus_HEALTHY, []string{"healthy", "passing", "up", "ready", "running"}},
+	{corev3.HealthStatus_HEALTHY, []string{"healthy", "passing", "up", "ready", "ok", "inservice"}},
 	{corev3.HealthStatus_DEGRADED, []string{"degraded", "warning"}},
 	{corev3.HealthStatus_DRAINING, []string{"draining", "drain", "drained", "terminating"}},
 	{corev3.HealthStatus_TIMEOUT, []string{"timeout"}},
 	{corev3.HealthStatus_UNHEALTHY, []string{
-		"unhealthy", "critical", "maintenance", "down", "notready", "pending", "stopping", "stopped", "shuttingdown", "terminated",
+		"unhealthy", "critical", "maintenance", "down", "notready", "outofservice", "failed",
+		"pending", "stopping", "stopped", "shuttingdown", "terminated", "inactive", "offline", "disabled",
 	}},
 }
 
@@ -37,14 +42,35 @@ func (h *Host) addHealth(word string) error {
 	rank := healthRank(word)
 	if rank < 0 {
 		var names []string
-		for _, s := range healthStates {
+		for _, s := range healthStates[onlyRunning+1:] {
 			names = append(names, s.status.String())
 		}
 		return fmt.Errorf("unknown health status %q; must be one of %s", word, strings.Join(names, ", "))
 	}
-	if !h.HasHealth || rank > healthRank(h.Endpoint.GetHealthStatus().String()) {
+	if !h.HasHealth || rank > h.healthRank {
 		h.Endpoint.HealthStatus = healthStates[rank].status
+		h.healthRank = rank
 	}
 	h.HasHealth = true
 	return nil
+}
+
+// SetHealth gives the host a health that does not come from a column.
+func (h *Host) SetHealth(status corev3.HealthStatus) {
+	h.Endpoint.HealthStatus = status
+	h.healthRank = healthRank(status.String())
+	h.HasHealth = true
+}
+
+// Overrides reports whether the list's health replaces the health that an endpoint has. UNKNOWN equals HEALTHY, as it does
+// for clients. A machine that is merely running is no longer UNHEALTHY, but may still be drained.
+func (h *Host) Overrides(current corev3.HealthStatus) bool {
+	listed := h.Endpoint.GetHealthStatus()
+	switch {
+	case !h.HasHealth:
+		return false
+	case h.healthRank == onlyRunning:
+		return current == corev3.HealthStatus_UNHEALTHY
+	}
+	return listed != current && max(listed, current) > corev3.HealthStatus_HEALTHY
 }

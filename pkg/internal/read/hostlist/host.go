@@ -21,6 +21,8 @@ type Host struct {
 	HasHealth      bool // tells a health of UNKNOWN from none
 	NeedsPort      bool // the address has no port until SetPort is called
 	Line           int  // 0 if the source has no lines
+
+	healthRank int // index in healthStates
 }
 
 // Keys lists the properties that Set accepts.

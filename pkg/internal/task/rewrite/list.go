@@ -32,7 +32,9 @@ func readSliceList(name string, data []byte, options author.SliceOptions) (*host
 	}
 	list := &hostlist.List{Notes: found.Notes}
 	for _, spec := range found.Endpoints {
-		list.Hosts = append(list.Hosts, &hostlist.Host{Endpoint: spec.Endpoint, Place: hostlist.Place(spec.Place), HasHealth: true})
+		host := &hostlist.Host{Endpoint: spec.Endpoint, Place: hostlist.Place(spec.Place)}
+		host.SetHealth(spec.Endpoint.GetHealthStatus())
+		list.Hosts = append(list.Hosts, host)
 	}
 	return list, nil
 }

@@ -33,16 +33,17 @@ func (all Selectors) Verb(newVerb func(selector.Selector) author.Verb) author.Ve
 	verb := newVerb(selector.Func(strings.Join(texts, " "), func(g *endpointv3.LocalityLbEndpoints, e *endpointv3.LbEndpoint) bool {
 		return selected[member{g, e}]
 	}))
-	first := verb.Steps[0]
-	verb.Steps[0] = func(cla *endpointv3.ClusterLoadAssignment) (*author.Outcome, error) {
-		for _, s := range all {
-			refs, _ := s.Select(cla) // Locate has reported a selector that matches nowhere
-			for _, r := range refs {
-				group := cla.GetEndpoints()[r.Group]
-				selected[member{group, group.GetLbEndpoints()[r.Index]}] = true
+	for i, step := range verb.Steps {
+		verb.Steps[i] = func(cla *endpointv3.ClusterLoadAssignment) (*author.Outcome, error) {
+			for _, s := range all {
+				refs, _ := s.Select(cla) // Locate has reported a selector that matches nowhere
+				for _, r := range refs {
+					group := cla.GetEndpoints()[r.Group]
+					selected[member{group, group.GetLbEndpoints()[r.Index]}] = true
+				}
 			}
+			return step(cla)
 		}
-		return first(cla)
 	}
 	return verb
 }

@@ -9,7 +9,9 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/structpb"
 
+	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
+	"github.com/edsctl/edsctl/pkg/selector"
 )
 
 // The metadata with which sync remembers, from one run to the next, that a host is leaving.
@@ -63,6 +65,28 @@ func restored(e *endpointv3.LbEndpoint) *endpointv3.LbEndpoint {
 	return e
 }
 
+// Drain is author.Drain, but also takes over the drains that sync made, so that sync no longer undoes them.
+func Drain(s selector.Selector) author.Verb {
+	verb := author.Drain(s)
+	verb.Steps = append(verb.Steps, func(cla *endpointv3.ClusterLoadAssignment) (*author.Outcome, error) {
+		refs, _ := s.Select(cla) // a selector of a health status may no longer match
+		outcome := &author.Outcome{}
+		for _, r := range refs {
+			if markOf(cla.Endpoints[r.Group].LbEndpoints[r.Index])[drainedKey] == nil {
+				continue
+			}
+			if outcome.Want == nil {
+				outcome.Want = proto.CloneOf(cla)
+			}
+			e := outcome.Want.Endpoints[r.Group].LbEndpoints[r.Index]
+			delete(markOf(e), drainedKey)
+			outcome.Messages = append(outcome.Messages, addressOf(e)+": now stays DRAINING if sync finds it listed again")
+		}
+		return outcome, nil
+	})
+	return verb
+}
+
 func setMetadata(e *endpointv3.LbEndpoint, namespace, key string, value *structpb.Value) {
 	fields := &structpb.Struct{Fields: map[string]*structpb.Value{key: value}}
 	if e.Metadata == nil {
@@ -88,7 +112,7 @@ func updated(e *endpointv3.LbEndpoint, listed *hostlist.Host) *endpointv3.LbEndp
 	if want.GetLoadBalancingWeight() != nil && weightOf(want) != weightOf(e) {
 		editable().LoadBalancingWeight = want.GetLoadBalancingWeight()
 	}
-	if listed.HasHealth && !sameHealth(want.GetHealthStatus(), e.GetHealthStatus()) {
+	if listed.Overrides(e.GetHealthStatus()) {
 		editable().HealthStatus = want.GetHealthStatus()
 	}
 	if name := want.GetEndpoint().GetHostname(); name != "" && name != e.GetEndpoint().GetHostname() {
@@ -104,11 +128,6 @@ func updated(e *endpointv3.LbEndpoint, listed *hostlist.Host) *endpointv3.LbEndp
 		}
 	}
 	return out
-}
-
-// sameHealth takes UNKNOWN for HEALTHY, as clients do.
-func sameHealth(a, b corev3.HealthStatus) bool {
-	return a == b || a <= corev3.HealthStatus_HEALTHY && b <= corev3.HealthStatus_HEALTHY
 }
 
 func sameEntry(a, b *hostlist.Host) bool {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
@@ -115,20 +116,30 @@ func (p *syncPlan) schedule(checks healthChecks) {
 	}
 	tooFew := func(serving int) bool { return arriving > 0 && 2*serving < present }
 	for _, h := range p.hosts {
-		if h.listed != nil || isDown(h.old) {
-			continue
-		}
-		waits := tooFew(remaining)
-		if isLeaving(h.old) { // it goes first, or a list that changes on every run would keep it for ever
-			waits = tooFew(remaining + newlyLeaving)
-		}
 		switch {
-		case waits:
-			h.next = markedAsLeaving(h.old)
-		case checks.keepsRemoved && !h.old.GetEndpoint().GetHealthCheckConfig().GetDisableActiveHealthCheck():
-			h.next = drained(h.old)
+		case h.listed != nil:
+		case isLeaving(h.old): // it goes first, or a list that changes on every run would keep it for ever
+			h.next = nextOnLeaving(h.old, checks, tooFew(remaining+newlyLeaving))
+		default:
+			h.next = nextOnLeaving(h.old, checks, tooFew(remaining))
 		}
 	}
+}
+
+// nextOnLeaving returns what becomes of an unlisted endpoint in this run, or nil if it is removed.
+func nextOnLeaving(e *endpointv3.LbEndpoint, checks healthChecks, isNeeded bool) *endpointv3.LbEndpoint {
+	isKept := checks.keepsRemoved && !e.GetEndpoint().GetHealthCheckConfig().GetDisableActiveHealthCheck()
+	switch {
+	case isKept && e.GetHealthStatus() == corev3.HealthStatus_DRAINING && !isLeaving(e):
+		return markedAsLeaving(e) // so that a list which omits the host just once does not undo the user's drain
+	case isDown(e):
+		return nil
+	case isNeeded:
+		return markedAsLeaving(e)
+	case isKept:
+		return drained(e)
+	}
+	return nil
 }
 
 // changesLocality reports whether Envoy replaces the host by a new one. It applies a change of priority in place.

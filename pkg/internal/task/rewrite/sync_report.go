@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
@@ -21,6 +22,8 @@ func (p *syncPlan) describe() []string {
 			removed = append(removed, fmt.Sprintf("%s: removed (%s)", h.address, describeGroup(p.groups[h.from])))
 		case h.old == nil:
 			added = append(added, p.describeAdded(h))
+		case h.listed == nil && isDown(h.old):
+			leaving = append(leaving, h.address+": leaving, and already DRAINING")
 		case h.listed == nil && isDown(h.next):
 			leaving = append(leaving, fmt.Sprintf("%s: leaving; health_status %s -> DRAINING", h.address, h.old.GetHealthStatus()))
 		case h.listed == nil:
@@ -51,7 +54,7 @@ func (p *syncPlan) describeAdded(h *syncedHost) string {
 	if weightOf(h.next) > 1 {
 		details += fmt.Sprintf(", weight %d", weightOf(h.next))
 	}
-	if !sameHealth(h.next.GetHealthStatus(), 0) {
+	if h.next.GetHealthStatus() > corev3.HealthStatus_HEALTHY {
 		details += ", " + h.next.GetHealthStatus().String()
 	}
 	return fmt.Sprintf("%s: added (%s)", h.address, details)

@@ -125,7 +125,12 @@ func TestSync(t *testing.T) {
 		{"replace all", "1 2", checkedCluster, []run{{"@3 @4", "1~ 2~ 3 4"}, {"@3 @4", "1=DRAINING~ 2=DRAINING~ 3 4"}, {"@3 @4", "3 4"}}},
 		{"replace all on every run", "1", checkedCluster, []run{{"@2", "1~ 2"}, {"@3", "1=DRAINING~ 2~ 3"}, {"@4", "2=DRAINING~ 3~ 4"}}},
 		{"removal ignores health", "1 2", forgetful, []run{{"@3 @4", "1~ 2~ 3 4"}, {"@3 @4", "3 4"}}},
-		{"hosts that are down go at once", "1 2,health=draining 3,health=unhealthy", checkedCluster, []run{{"@1", "1"}}},
+		{"hosts that are down", "1 2,health=draining 3,health=unhealthy", checkedCluster, []run{
+			{"@1", "1 2=DRAINING~"}, {"@1 @2", "1 2=DRAINING"}, {"@1", "1 2=DRAINING~"}, {"@1", "1"},
+		}},
+		{"running machines", "1,health=draining 2,health=unhealthy 3 4", "", []run{
+			{"ip,state @1,running @2,running @3,stopped @4,running", "1=DRAINING 2 3=UNHEALTHY 4"},
+		}},
 		{"listed again", "1 2 3,health=degraded 4,health=draining 5", checkedCluster, []run{
 			{"@1 @4 @5", "1 2=DRAINING~ 3=DRAINING~ 4=DRAINING 5"},
 			{"@1 @2 @3 @4 @5", "1 2 3=DEGRADED 4=DRAINING 5"},
