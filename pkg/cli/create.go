@@ -58,7 +58,7 @@ A file that -o replaces keeps its shape, unless you pass --to-shape.
 
 If the result has errors, nothing is written and the exit code is 1.`,
 		Example: `  edsctl create backend --endpoint 10.0.0.1:80,weight=2,zone=a
-  edsctl create backend --csv ips.txt --port 8080 -o eds.yaml
+  edsctl create web --csv ips.txt --port 80 --to-shape response -o eds.yaml
   edsctl create backend --endpoint 10.0.0.1:80,zone=a,locality_weight=80 \
     --endpoint 10.0.1.1:80,zone=b,locality_weight=20
   edsctl create backend --csv endpoints.csv --to-shape bootstrap -o envoy.yaml

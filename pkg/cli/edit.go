@@ -53,22 +53,23 @@ overprovisioning_factor, endpoint_stale_after or weighted_priority_health.
 
 LIST is a file or "-" with lines of IP or IP:PORT, CSV as for 'edsctl create', or
 EndpointSlices; or k8s://NAMESPACE/service/NAME. Hosts that stay keep whatever the
-list has no column for. sync refuses an empty list, and a result in which more
+list has no column for, and new hosts get their neighbours' weight. sync refuses an empty list, and a result in which more
 requests fail or a host's load more than doubles. If the cluster has active
 health checks, one run drains the unlisted hosts and the next removes them.
 
 Without a verb, the file opens in $VISUAL or $EDITOR. If you save it with
 errors, the editor reopens and shows them.`,
-		Example: `  edsctl edit envoy.yaml drain 192.0.2.7:8080 192.0.2.8:8080
-  edsctl edit envoy.yaml add 192.0.2.9:8080,weight=2,zone=a,priority=1
-  edsctl edit envoy.yaml remove 192.0.2.7:8080
-  edsctl edit envoy.yaml sync hosts.csv
+		Example: `  edsctl edit eds.yaml drain 192.0.2.7:8080 192.0.2.8:8080
+  edsctl edit eds.yaml undrain zone=a
+  edsctl edit eds.yaml add 192.0.2.9:8080,weight=2,zone=a,priority=1
+  edsctl edit eds.yaml remove 192.0.2.7:8080
+  jq -r '.[]' ips.json | edsctl edit eds.yaml sync - --cluster envoy.yaml
   edsctl edit envoy.yaml --name backend set-weight zone=a 3
   edsctl edit deploy/ shift zone=b 10%
-  edsctl edit envoy.yaml move zone=b priority=1 --dry-run
-  edsctl edit envoy.yaml set-drop throttle=10%
+  edsctl edit eds.yaml move zone=b priority=1 --dry-run
+  edsctl edit eds.yaml sync hosts.csv
+  edsctl edit eds.yaml set-drop throttle=10%
   edsctl edit envoy.yaml shift cluster=canary 5%
-  terraform output -json web_ips | jq -r '.[]' | edsctl edit eds.yaml sync -
   edsctl edit envoy.yaml`,
 		GroupID:           groupAuthor,
 		Args:              usage(checkEditArgs),

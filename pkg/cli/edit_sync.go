@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
@@ -83,9 +84,15 @@ func syncError(err error) error {
 		return err
 	}
 	var hints []string
-	if refused.Allowance > 0 {
+	if refused.Unlisted > 0 {
+		hints = append(hints, fmt.Sprintf("the list lacks %d of the %s", refused.Unlisted, escape.Count(refused.Hosts, "host")))
+	}
+	switch {
+	case refused.CutShort:
+		hints = append(hints, "if the list is complete, end it with a line break")
+	case refused.Allowance > 0:
 		hints = append(hints, fmt.Sprintf("if the list is complete, allow the change with --max-load %g", refused.Allowance))
-	} else {
+	default:
 		hints = append(hints, "if the list is right, make the change with remove, drain or set-health")
 	}
 	if refused.Subset {

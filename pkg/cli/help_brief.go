@@ -25,7 +25,7 @@ var everydayFlags = map[string]string{
 	"serve":    "listen client cert key output",
 	"create":   "endpoint csv port endpoint-slice dns to-shape output-file",
 	"convert":  "to-format to-shape to-api-version split output-file",
-	"edit":     "name all locality port max-load dry-run",
+	"edit":     "name all locality cluster port max-load dry-run",
 	"format":   "write check diff",
 	"schema":   "strict api-version output-file",
 	"rules":    "output",

@@ -18,6 +18,8 @@ type List struct {
 	Hosts     []*Host
 	Notes     []string // about rows and columns that were ignored
 	HasHeader bool
+	// OpenEnd is the last word of a plain list if nothing follows it, not even a line break. It may have been cut short.
+	OpenEnd string
 }
 
 // Parse reads a table if the text has a header with an address column, and otherwise plain addresses. Errors name the line.
@@ -74,20 +76,24 @@ func parsePlain(text string) (*List, error) {
 				return nil, hint.With(h.Errorf("found an IP address and a host name on one line"), headerHint)
 			}
 			list.Hosts = append(list.Hosts, h)
+			list.OpenEnd = ""
+			if strings.HasSuffix(line, word) {
+				list.OpenEnd = word
+			}
 		}
 	}
 	return list, nil
 }
 
-const headerHint = `a table needs a header with an "address" column, separated by commas, semicolons or tabs`
+const headerHint = `a list with several columns needs a header, such as "address,port,zone", and commas, semicolons or tabs between them`
 
 func notAnAddress(word string, line int, text string) error {
 	const longest = 60
 	err := fmt.Errorf(`line %d: expected a header with an "address" column, or IP or IP:PORT; found %.*q`, line, longest, word)
 	if start := strings.TrimSpace(text); strings.HasPrefix(start, "[") || strings.HasPrefix(start, "{") {
-		return hint.With(err, "to turn a JSON array into lines, use jq -r '.[]'")
+		return hint.With(err, "extract the addresses with jq; for an array of them, use jq -r '.[]'")
 	}
-	return err
+	return hint.With(err, headerHint)
 }
 
 // sameKind reports whether both hosts are IP addresses or neither is. A mixed line is a row of a table, as in /etc/hosts.

@@ -1,6 +1,7 @@
 package rewrite
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
@@ -80,11 +81,19 @@ func (f *File) planSync(s *Sync, cla *endpointv3.ClusterLoadAssignment, users []
 	if err != nil {
 		return nil, &ListError{s.ListName, err}
 	}
+	if whole := p.cutShort(s.List.OpenEnd); whole != "" {
+		reason := fmt.Sprintf("%s ends in %q without a line break, which looks like the beginning of %s", s.ListName, s.List.OpenEnd, whole)
+		return nil, &RefusedError{Reason: reason, CutShort: true}
+	}
 	p.prune = s.Prune
 	checks := healthChecksOf(users, f.Profile.Validation.Clients)
 	p.schedule(checks)
 	if p.isNewChange() {
-		if err := f.judge(s, users, p.accepted(), p.final()); err != nil {
+		err := f.judge(s, users, p.accepted(), p.final())
+		if refused, ok := errors.AsType[*RefusedError](err); ok {
+			refused.Unlisted, refused.Hosts = p.countUnlisted()
+		}
+		if err != nil {
 			return nil, err
 		}
 	}

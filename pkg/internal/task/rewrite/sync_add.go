@@ -56,10 +56,10 @@ type hostModel struct {
 
 func (p *syncPlan) modelFor(g int, staying map[*endpointv3.LbEndpoint]bool) *hostModel {
 	others := neighboursOf(p.groups[g], p.groups, func(*endpointv3.LbEndpoint) bool { return true })
+	m := &hostModel{group: describeGroup(p.groups[g]), weights: others.weights()}
 	if rest := slices.DeleteFunc(slices.Clone(others), func(e *endpointv3.LbEndpoint) bool { return !staying[e] }); len(rest) > 0 {
 		others = rest
 	}
-	m := &hostModel{group: describeGroup(p.groups[g]), weights: others.weights()}
 	if len(others) == 0 {
 		return m
 	}
@@ -94,8 +94,8 @@ func (p *syncPlan) complete(listed *endpointv3.LbEndpoint, m *hostModel) *endpoi
 			e.LoadBalancingWeight = wrapperspb.UInt32(m.weights.usual)
 		}
 		if m.weights.lowest != m.weights.highest {
-			p.advise(false, "new hosts (%s) get weight %d, the most common among neighbours with %s; a weight column overrides it",
-				m.group, m.weights.usual, m.weights)
+			p.advise(false, "the weights in (%s) range from %s, so new hosts get the most common, %d; to choose, give the list a weight column",
+				m.group, m.weights, m.weights.usual)
 		}
 	}
 	for _, label := range m.labels {

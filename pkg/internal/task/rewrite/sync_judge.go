@@ -21,6 +21,10 @@ type RefusedError struct {
 	Reason string
 	// Allowance is the lowest limit on the load that would allow the change, or 0 if none would.
 	Allowance float64
+	// Unlisted of the assignment's Hosts are not in the list.
+	Unlisted, Hosts int
+	// CutShort is set if the list seems to end in the middle of an address.
+	CutShort bool
 	// Subset is set if the reason concerns the requests that select a subset.
 	Subset bool
 	// DependsOnMode is set if the reason holds in only one locality mode, and the cluster's mode is unknown.
@@ -28,6 +32,36 @@ type RefusedError struct {
 }
 
 func (e *RefusedError) Error() string { return e.Reason }
+
+// cutShort returns an unlisted host whose address begins with the last word of the list, if that word names a new host.
+func (p *syncPlan) cutShort(lastWord string) string {
+	if lastWord == "" {
+		return ""
+	}
+	names := func(h *syncedHost) bool { return h.address == lastWord || strings.HasPrefix(h.address, lastWord+":") }
+	if !slices.ContainsFunc(p.hosts, func(h *syncedHost) bool { return h.old == nil && names(h) }) {
+		return ""
+	}
+	for _, h := range p.hosts {
+		if h.listed == nil && !names(h) && strings.HasPrefix(h.address, lastWord) {
+			return h.address
+		}
+	}
+	return ""
+}
+
+// countUnlisted counts among the hosts that no earlier run has marked as leaving.
+func (p *syncPlan) countUnlisted() (unlisted, hosts int) {
+	for _, h := range p.hosts {
+		if h.old != nil && !isLeaving(h.old) {
+			hosts++
+			if h.listed == nil {
+				unlisted++
+			}
+		}
+	}
+	return unlisted, hosts
+}
 
 // viewpoint is a class of requests whose traffic is judged.
 type viewpoint struct {

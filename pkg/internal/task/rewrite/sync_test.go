@@ -96,7 +96,11 @@ func TestSync(t *testing.T) {
 		runs                 []run
 	}{
 		{"shared weight", "1,weight=27 2,weight=27", "", []run{{"@3 @1", "1*27 3*27"}}},
-		{"weight of those that stay", "1,weight=3 2,weight=2 3,weight=2", "", []run{{"@1 @4", "1*3 4*3"}}},
+		{"most common weight", "1,weight=3 2,weight=2 3,weight=2", "", []run{{"@1 @4", "1*3 4*2"}}},
+		{"no common weight", "1,weight=3 2", "", []run{{"@1 @4", "1*3 4"}}},
+		{"cut short", "1 2 34", "", []run{
+			{"@1 @2 @3", "looks like the beginning of 10.0.0.34:80"}, {"@1 @2 @34:8", "the beginning of"}, {"@1 @2 @3 ", "1 2 3"},
+		}},
 		{"weight of those that go", "1,weight=5", "", []run{{"@2", "2*5"}}},
 		{"columns win", "1,weight=2,health=draining 2,weight=2", "", []run{{"ip,weight,status @1,3,passing @2,,passing", "1*3=HEALTHY 2*2"}}},
 		{"zones", "1,zone=a 2,zone=a 3,zone=b", "", []run{
