@@ -37,15 +37,9 @@ func (o *Object) key() objectKey {
 // audience holds the proxies that a rule is for.
 type audience struct {
 	sidecars bool
-	gateways []*Object // Istio's, of either kind
-	missing  []missingGateway
-	foreign  []string // the other controllers
-}
-
-// missingGateway is a reference to a Gateway that is not in the input.
-type missingGateway struct {
-	objectKey
-	at document.Node
+	gateways []*Object   // Istio's, of either kind
+	missing  []objectKey // the Gateways that are not in the input
+	foreign  []string    // the other controllers
 }
 
 func (a audience) hasIstio() bool { return a.sidecars || len(a.gateways) > 0 }
@@ -90,7 +84,7 @@ func (x ruleIndex) audienceOf(o *Object) audience {
 			if name.Text() == "mesh" {
 				a.sidecars = true
 			} else {
-				x.addReference(&a, o.gatewayKey(name.Text()), name)
+				x.addReference(&a, o.gatewayKey(name.Text()))
 			}
 		}
 	case o.Is(groupGatewayAPI, "ListenerSet"):
@@ -108,8 +102,7 @@ func (x ruleIndex) audienceOf(o *Object) audience {
 }
 
 func (x ruleIndex) addParent(a *audience, o *Object, parent document.Node) {
-	name := k8s.Child(parent, "name")
-	key := objectKey{kindAPIGateway, cmp.Or(k8s.Text(parent, "namespace"), o.Namespace), name.Text()}
+	key := objectKey{kindAPIGateway, cmp.Or(k8s.Text(parent, "namespace"), o.Namespace), k8s.Text(parent, "name")}
 	switch kind := k8s.Text(parent, "kind"); {
 	case kind == "Service" || kind == "ServiceEntry":
 		a.sidecars = true
@@ -117,18 +110,18 @@ func (x ruleIndex) addParent(a *audience, o *Object, parent document.Node) {
 		set := x[objectKey{kind, key.namespace, key.name}]
 		x.addParent(a, set, k8s.Child(set.spec(), "parentRef"))
 	case kind == "" || kind == "Gateway":
-		x.addReference(a, key, name)
+		x.addReference(a, key)
 	default:
 		key.kind = kind
-		a.missing = append(a.missing, missingGateway{key, name})
+		a.missing = append(a.missing, key)
 	}
 }
 
-func (x ruleIndex) addReference(a *audience, key objectKey, at document.Node) {
+func (x ruleIndex) addReference(a *audience, key objectKey) {
 	if gateway := x[key]; gateway != nil {
 		x.addGateway(a, gateway)
 	} else {
-		a.missing = append(a.missing, missingGateway{key, at})
+		a.missing = append(a.missing, key)
 	}
 }
 

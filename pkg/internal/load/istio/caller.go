@@ -126,7 +126,7 @@ func (c *cluster) withDistributeSources(zones []simulate.LocalityID) []simulate.
 	c.mesh.walk(visit)
 	for _, o := range all[*opaque](c) {
 		if o.Kind == "DestinationRule" {
-			walk(o.source.spec(), visit)
+			k8s.Walk(o.source.spec(), visit)
 		}
 	}
 	return zones

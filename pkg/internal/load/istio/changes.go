@@ -43,7 +43,6 @@ type Pair struct {
 type change struct {
 	old, new *Object
 	shown    bool // a translation differs because of it
-	used     bool // a translation has something that comes from it
 }
 
 // Compare pairs the proxies of two translations. files holds the loaded Config of each, from which nothing has been removed.
@@ -135,9 +134,6 @@ func (o *Object) leavesNoTrace() bool {
 func (c *Comparison) trace(p *Pair, was, now *origins) {
 	var differing []origin
 	for _, o := range slices.AppendSeq(slices.Collect(maps.Keys(was.digests)), maps.Keys(now.digests)) {
-		if ch := c.changes[o.owner]; ch != nil {
-			ch.used = true
-		}
 		if was.digests[o] != now.digests[o] {
 			differing = append(differing, o)
 		}

@@ -95,7 +95,7 @@ func (o *Object) hostOf(ref document.Node) string {
 // backends returns the backendRefs of a Gateway API route, including those of its mirrors.
 func (o *Object) backends() []document.Node {
 	var refs []document.Node
-	walk(k8s.Child(o.spec(), "rules"), func(f k8s.Field) {
+	k8s.Walk(k8s.Child(o.spec(), "rules"), func(f k8s.Field) {
 		switch f.Key.Text() {
 		case "backendRefs":
 			refs = append(refs, k8s.Items(f.Value)...)
@@ -136,30 +136,6 @@ func (c *checker) checkBackends() {
 	}
 }
 
-// misnamedGateways reports the references to a Gateway that the input has under a similar name or in another namespace.
-// Other missing Gateways may be defined elsewhere, and a note names their routes.
-func (c *cluster) misnamedGateways() []Problem {
-	var problems []Problem
-	for _, o := range c.declared {
-		for _, missing := range c.audiences[o].missing {
-			var meant []*Object
-			for _, gateway := range c.gateways() {
-				_, similar := diag.Nearest(missing.name, []string{gateway.Name})
-				if gateway.key().kind == missing.kind && (gateway.Name == missing.name || similar && gateway.Namespace == missing.namespace) {
-					meant = append(meant, gateway)
-				}
-			}
-			if len(meant) == 0 {
-				continue
-			}
-			problems = append(problems, o.problem(ruleNotVisible, diag.Info, missing.at,
-				"Gateway %s/%s is not in the input, so the routes were not checked for it", missing.namespace, missing.name).
-				withHint("did you mean %s? Otherwise, add its manifest", meant[0].Ref()))
-		}
-	}
-	return problems
-}
-
 // unexposedPorts reports the ports of Gateways to which none of the Services in front of their proxies leads.
 func (t *Translation) unexposedPorts() []Problem {
 	var problems []Problem
@@ -187,16 +163,16 @@ func (t *Translation) exposure(gateway *Object) (services []*Object, ports map[s
 			continue
 		}
 		for _, s := range all[*service](t.cluster) {
-			selectsProxy := s.Metadata.Namespace == proxy.namespace && proxy.labels.has(s.Spec.Selector)
-			if s.source == nil || len(s.Spec.Selector) == 0 || !selectsProxy && (len(selector) == 0 || !s.Spec.Selector.has(selector)) {
+			selectsProxy := s.Metadata.Namespace == proxy.namespace && proxy.labels.Has(s.Spec.Selector)
+			if s.source == nil || len(s.Spec.Selector) == 0 || !selectsProxy && (len(selector) == 0 || !s.Spec.Selector.Has(selector)) {
 				continue
 			}
-			if s.Spec.Selector.has(selector) || !proxy.assumed { // the other labels of an assumed proxy are a guess
+			if s.Spec.Selector.Has(selector) || !proxy.assumed { // the other labels of an assumed proxy are a guess
 				services = append(services, s.source)
 			}
 			for _, p := range s.Spec.Ports {
 				ports[fmt.Sprint(p.Port)] = true
-				ports[fmt.Sprint(cmp.Or(p.TargetPort.number, proxy.namedPorts()[p.TargetPort.name]))] = true
+				ports[fmt.Sprint(cmp.Or(p.TargetPort.Number, proxy.namedPorts()[p.TargetPort.Name]))] = true
 			}
 		}
 	}

@@ -42,24 +42,3 @@ func TestOnlyTheBackendWithAWrongPortIsReported(t *testing.T) {
 	c.checkBackends()
 	expectProblems(t, c.problems, "warning istio-host-unknown spec.rules[0].backendRefs[2].port: ...no port 81...its ports are 80")
 }
-
-func TestReferencesToAMisnamedGateway(t *testing.T) {
-	meant := []string{"info istio-rule-not-visible spec.gateways[0]: ...did you mean shop/edge?"}
-	for _, tt := range []struct {
-		name, gateway, reference string
-		want                     []string
-	}{
-		{"correct", classicGateway, "edge", nil},
-		{"correct, in its own namespace", classicGateway, "./edge", nil},
-		{"misspelled", classicGateway, "edges", meant},
-		{"wrong namespace", classicGateway, "infra/edge", meant},
-		{"a similar name in another namespace", classicGateway, "infra/edges", nil},
-		{"another name", classicGateway, "internal", nil},
-		{"the other kind of Gateway", apiGateway, "edges", nil},
-	} {
-		t.Run(tt.name, func(t *testing.T) {
-			routes := networkingRule("VirtualService", "shop/cart", "hosts: [cart], gateways: ["+tt.reference+"]")
-			expectProblems(t, checkerOver(t, "shop", scope{}, tt.gateway, routes).cluster.misnamedGateways(), tt.want...)
-		})
-	}
-}

@@ -85,7 +85,7 @@ func (c *checker) reportShadowed(hidden, by *writtenMatch, taken use) {
 		by.callers != "" && by.callers != hidden.callers {
 		return
 	}
-	earlier := pathTo(by.owner.Node, by.route).String()
+	earlier := k8s.PathTo(by.owner.Node, by.route).String()
 	if by.owner != hidden.owner {
 		earlier += " of " + by.owner.seenFrom(hidden.owner)
 	}

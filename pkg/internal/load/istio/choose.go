@@ -210,17 +210,17 @@ func (c *cluster) traits() func(*caller) string {
 		o := rule.source
 		switch o.Kind {
 		case "DestinationRule":
-			walk(o.spec(), addKeys)
-			selectors = append(selectors, selector{o.Namespace, labelsAt(o.spec(), "workloadSelector", "matchLabels")})
+			k8s.Walk(o.spec(), addKeys)
+			selectors = append(selectors, selector{o.Namespace, k8s.LabelsAt(o.spec(), "workloadSelector", "matchLabels")})
 		case "Sidecar", "EnvoyFilter":
-			s := selector{o.Namespace, labelsAt(o.spec(), "workloadSelector", "labels")}
+			s := selector{o.Namespace, k8s.LabelsAt(o.spec(), "workloadSelector", "labels")}
 			if o.Namespace == c.rootNamespace() {
 				s.namespace = ""
 			}
 			selectors = append(selectors, s)
 		case "VirtualService":
 			for _, match := range o.matches() {
-				selectors = append(selectors, selector{k8s.Text(match, "sourceNamespace"), labelsAt(match, "sourceLabels")})
+				selectors = append(selectors, selector{k8s.Text(match, "sourceNamespace"), k8s.LabelsAt(match, "sourceLabels")})
 			}
 		}
 	}
@@ -229,7 +229,7 @@ func (c *cluster) traits() func(*caller) string {
 	return func(p *caller) string {
 		traits := []any{p.namespace}
 		for i, s := range selectors {
-			if cmp.Or(s.namespace, p.namespace) == p.namespace && p.labels.has(s.labels) {
+			if cmp.Or(s.namespace, p.namespace) == p.namespace && p.labels.Has(s.labels) {
 				traits = append(traits, i)
 			}
 		}

@@ -2,8 +2,8 @@ package istio
 
 import (
 	"bytes"
-	"cmp"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -41,24 +41,18 @@ func (p Problem) restingOn(d *doubt) Problem {
 	return p
 }
 
-// variable matches what envsubst, Flux, Kustomize and Helm replace before an object is applied.
-var variable = regexp.MustCompile(`\$\{\w+[^}\s]*\}|\$\([\w.-]+\)|\$[A-Z][A-Z0-9_]+|\{\{`)
-
-const (
-	substituteVariables = "use --render with a command that substitutes them"
-	nameFileLast        = "pass the file that you mean as the last argument"
-)
+const nameFileLast = "pass the file that you mean as the last argument"
 
 func (o *Object) variablesDoubt() *doubt {
-	return &doubt{o.withPlace() + " has unsubstituted variables", substituteVariables}
+	return &doubt{o.withPlace() + " has unsubstituted variables", "use --render with a command that substitutes them"}
 }
 
 // needsVariables reports whether an object was probably refused only because its variables have no values yet.
 func (o *Object) needsVariables(reason string) bool {
-	found := variable.MatchString(reason) || variable.MatchString(o.Ref())
-	walk(o.spec(), func(f k8s.Field) { // the error for a number or an enum does not always quote the value
+	found := k8s.HasVariable(reason) || k8s.HasVariable(o.Ref())
+	k8s.Walk(o.spec(), func(f k8s.Field) { // the error for a number or an enum does not always quote the value
 		text := f.Value.Text()
-		found = found || strings.HasPrefix(text, "{{") || strings.HasPrefix(text, "${") && variable.FindString(text) == text
+		found = found || strings.HasPrefix(text, "{{") || strings.HasPrefix(text, "${") && strings.HasSuffix(text, "}")
 	})
 	return found && !o.manifest.Live
 }
@@ -91,11 +85,11 @@ func (o *Object) unrenderedDoubt() *doubt {
 	switch {
 	case o.manifest.Live:
 		return nil
-	case o.Kind != "EnvoyFilter" && variable.MatchString(o.selections()): // filters have scripts and format strings
+	case o.Kind != "EnvoyFilter" && k8s.HasVariable(o.selections()): // filters have scripts and format strings
 		return o.variablesDoubt()
 	case o.isRule():
 		fields = specFields
-	case o.isStopped():
+	case o.IsStopped():
 		fields = stoppedFields
 	}
 	return o.kustomizeDoubt(fields)
@@ -113,11 +107,11 @@ func IsIngress(o k8s.Object) bool {
 }
 
 func (o *Object) generatorDoubt() *doubt {
-	advice := "pass the objects that it generates, as k8s://" + o.Namespace + "?objects has them"
+	advice := "add the generated objects, for example with 'k8s://?objects'"
 	if o.Kind == "Ingress" {
 		advice = "pass the gateway's config dump"
 	}
-	return &doubt{"the routes of " + o.withPlace() + " are generated, and were not translated", advice}
+	return &doubt{"a controller generates routes from " + o.withPlace(), advice}
 }
 
 // doubtRedefinitions marks the definitions of an object if they differ and only the order of a directory chooses among them.
@@ -170,8 +164,8 @@ func doubtOfNamespaces(objects ...*Object) *doubt {
 func (c *cluster) unreadDoubt(word string, kinds ...string) *doubt {
 	for _, m := range c.unread {
 		switch {
-		case !m.mayHave(kinds...) || !strings.Contains(m.File, word) && !bytes.Contains(m.unread, []byte(word)):
-		case m.template:
+		case !m.MayHide(kinds...) || !strings.Contains(m.File, word) && !bytes.Contains(m.unread, []byte(word)):
+		case m.Template:
 			return &doubt{"the template " + m.File + " is not rendered", "use --render 'helm template CHART'"}
 		default:
 			return &doubt{m.File + " cannot be read", "correct its syntax"}
@@ -180,23 +174,15 @@ func (c *cluster) unreadDoubt(word string, kinds ...string) *doubt {
 	return nil
 }
 
-// noteLeftOut names the objects that are left out because of a doubt.
+// noteLeftOut names the objects that are left out because of a doubt, except for patches, which have a note of their own.
 func (c *cluster) noteLeftOut() {
-	var variables, generators, patched []string
-	var advice string
+	causes := map[string][]string{} // by their advice
 	for _, o := range c.definitions {
-		switch {
-		case !o.leftOut || o.manifest.Kustomize.Patch:
-		case o.isGenerator():
-			generators = append(generators, o.withPlace())
-			advice = cmp.Or(advice, o.doubt.advice)
-		case o.doubt.advice == substituteVariables:
-			variables = append(variables, o.withPlace())
-		default:
-			patched = append(patched, o.withPlace())
+		if o.leftOut && !o.manifest.Kustomize.Patch {
+			causes[o.doubt.advice] = append(causes[o.doubt.advice], o.doubt.cause)
 		}
 	}
-	c.noteList(variables, "objects with unsubstituted variables are left out: %s; "+substituteVariables)
-	c.noteList(patched, "objects that are not valid before Kustomize changes them are left out: %s")
-	c.noteList(generators, "the routes that are generated from these objects are not translated: %s; "+advice)
+	for _, advice := range slices.Sorted(maps.Keys(causes)) {
+		c.note("not translated: %s; %s", phrase.List(causes[advice], phrase.Few), advice)
+	}
 }

@@ -60,7 +60,7 @@ func (c *cluster) showsPodsOf(s *service) bool {
 		if p, ok := t.(*pod); o == nil || ok && p.isHook() {
 			return false
 		}
-		return o.Namespace == s.Metadata.Namespace && o.hasPods() && (o.manifest.Live || s.isNamedAfter(o))
+		return o.Namespace == s.Metadata.Namespace && o.HasPods() && (o.manifest.Live || s.isNamedAfter(o))
 	})
 }
 
@@ -83,24 +83,17 @@ func newPodIndex(pods []*pod) podIndex {
 // find returns the Pods that a Service's selector selects, in order. An empty selector selects none.
 func (x podIndex) find(namespace string, selector labels) []*pod {
 	for key, value := range selector { // any of its labels narrows the search
-		return slices.DeleteFunc(slices.Clone(x[namespacedLabel{namespace, key, value}]), func(p *pod) bool { return !p.Metadata.Labels.has(selector) })
+		return slices.DeleteFunc(slices.Clone(x[namespacedLabel{namespace, key, value}]), func(p *pod) bool { return !p.Metadata.Labels.Has(selector) })
 	}
 	return nil
 }
 
 // selectsOthers reports whether a Service without Pods selects a WorkloadEntry, or a workload that is scaled to zero.
 func (c *cluster) selectsOthers(s *service) bool {
-	return len(s.Spec.Selector) > 0 && slices.ContainsFunc(c.objects, func(o typed) bool {
-		h := o.head()
-		if h.Metadata.Namespace != s.Metadata.Namespace {
-			return false
-		}
-		if w, ok := o.(*workload); ok {
-			return w.Spec.Replicas != nil && *w.Spec.Replicas == 0 && w.Spec.Template.Metadata.Labels.has(s.Spec.Selector)
-		}
-		var own labels
-		return h.Kind == "WorkloadEntry" && k8s.Decode(k8s.Child(h.source.spec(), "labels"), &own) == nil &&
-			withLabels(own, h.Metadata.Labels).has(s.Spec.Selector)
+	return len(s.Spec.Selector) > 0 && slices.ContainsFunc(c.objects, func(t typed) bool {
+		o := t.head().source
+		return o != nil && o.Namespace == s.Metadata.Namespace && (o.IsStopped() && s.selects(o) ||
+			o.Kind == "WorkloadEntry" && k8s.LabelsAt(o.spec(), "labels").With(t.head().Metadata.Labels).Has(s.Spec.Selector))
 	})
 }
 
@@ -132,7 +125,7 @@ func (c *cluster) addSlices(s *service, pods []*pod) {
 	for _, p := range pods {
 		var ports []k8s.EndpointPort
 		for _, sp := range s.Spec.Ports {
-			sp.Port = sp.TargetPort.in(p)
+			sp.Port = sp.TargetPort.In(&p.Spec)
 			if sp.Port != 0 {
 				ports = append(ports, sp.EndpointPort)
 			}

@@ -3,9 +3,7 @@ package istio
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
-	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
@@ -25,11 +23,12 @@ func (all Comparisons) Translated() bool {
 	return slices.ContainsFunc(all, func(c *Comparison) bool { return c.before != nil || c.after != nil })
 }
 
-// Unseen returns why no environment shows what a change to an object does, or "" if one does.
-func (all Comparisons) Unseen(was, now Definition) string {
+// Unseen returns why no environment shows what a change to an object does, or "" if one does. If the changed fields are
+// harmless, it is enough that the object is translated.
+func (all Comparisons) Unseen(was, now Definition, harmless bool) string {
 	why := untranslated
 	for _, c := range all {
-		own := c.unseen(was, now)
+		own := c.unseen(was, now, harmless)
 		if own == "" {
 			return ""
 		}
@@ -42,7 +41,7 @@ func (all Comparisons) Unseen(was, now Definition) string {
 
 const untranslated = "it is not translated"
 
-func (c *Comparison) unseen(was, now Definition) string {
+func (c *Comparison) unseen(was, now Definition, harmless bool) string {
 	var objects [2]*Object
 	var hidden [2]string
 	for i, side := range []struct {
@@ -62,40 +61,12 @@ func (c *Comparison) unseen(was, now Definition) string {
 	if hidden[0] != hidden[1] {
 		return "it changes what inbound requests or other callers get"
 	}
-	if c.relabelsUnknownSubset(objects[0], objects[1]) {
-		return "the Pods of its subsets are not in the input"
-	}
 	for _, o := range objects {
-		if o == nil {
-			continue
-		}
-		switch ch := c.changes[o.key()]; {
-		case ch == nil, ch.shown: // without a change, it has only moved
-		case ch.onlyRelabels():
-		case ch.old == nil && o.Kind == "ReferenceGrant": // it takes nothing away
-		case ch.used && ch.old != nil && ch.new != nil && ch.old.isSameForAll() && ch.new.isSameForAll():
-		default:
+		if o != nil && !harmless && c.changes[o.key()] != nil && !c.changes[o.key()].shown { // without a change, it has only moved
 			return "the change shows in no translation"
 		}
 	}
 	return ""
-}
-
-// onlyRelabels reports whether one of Istio's rules differs only in its API version, or in labels by which Istio selects nothing.
-func (ch *change) onlyRelabels() bool {
-	if ch.old == nil || ch.new == nil || ch.new.Group != groupIstio || ch.new.Is(groupIstio, "WorkloadEntry", "ServiceEntry") {
-		return false
-	}
-	istioLabels := func(o *Object) labels {
-		own := labelsAt(o.Node, "metadata", "labels")
-		maps.DeleteFunc(own, func(name, _ string) bool { return !strings.Contains(name, "istio") })
-		return own
-	}
-	isElsewhere := func(d k8s.Difference) bool {
-		isLabel := len(d.Path) >= 2 && d.Path[0].Name == "metadata" && d.Path[1].Name == "labels"
-		return !isLabel && d.Path[0].Name != "apiVersion"
-	}
-	return maps.Equal(istioLabels(ch.old), istioLabels(ch.new)) && !slices.ContainsFunc(differences(ch.old, ch.new), isElsewhere)
 }
 
 // find returns the object that the translation used for a definition, or why there is none that all its proxies were asked about.
@@ -134,17 +105,6 @@ func (t *Translation) find(d Definition) (*Object, string) {
 	return used, ""
 }
 
-// relabelsUnknownSubset reports whether a subset gets other labels, and the input lacks the Pods that they select.
-func (c *Comparison) relabelsUnknownSubset(was, now *Object) bool {
-	if was == nil || now == nil || !c.after.cluster.podless[now.qualify(k8s.Text(now.spec(), "host"))] {
-		return false
-	}
-	return slices.ContainsFunc(k8s.Items(k8s.Child(now.spec(), "subsets")), func(subset document.Node) bool {
-		rule, old := firstSubset([]*Object{was}, k8s.Text(subset, "name"))
-		return rule != nil && !maps.Equal(labelsAt(old, "labels"), labelsAt(subset, "labels"))
-	})
-}
-
 // hiddenParts returns a text that stands for the parts of an object that reach none of the translation's outbound configurations.
 func (t *Translation) hiddenParts(o *Object) string {
 	var parts []document.Node
@@ -152,12 +112,12 @@ func (t *Translation) hiddenParts(o *Object) string {
 	case "Sidecar":
 		parts = []document.Node{k8s.Child(o.spec(), "ingress"), k8s.Child(o.spec(), "inboundConnectionPool")}
 	case "EnvoyFilter":
-		selector := labelsAt(o.spec(), "workloadSelector", "labels")
+		selector := k8s.LabelsAt(o.spec(), "workloadSelector", "labels")
 		parts = slices.DeleteFunc(k8s.Items(k8s.Child(o.spec(), "configPatches")), func(patch document.Node) bool {
 			context := k8s.Text(patch, "match", "context")
 			return slices.ContainsFunc(t.Sidecars, func(s *Sidecar) bool {
 				if s.IsGateway() {
-					return context == "GATEWAY" || len(selector) > 0 && s.labels.has(selector)
+					return context == "GATEWAY" || len(selector) > 0 && s.labels.Has(selector)
 				}
 				return context == "SIDECAR_OUTBOUND"
 			})
@@ -179,18 +139,8 @@ func (t *Translation) hiddenParts(o *Object) string {
 // hasSource reports whether one of the callers meets a route's conditions on its source.
 func (t *Translation) hasSource(match document.Node) bool {
 	return slices.ContainsFunc(t.callers, func(p *caller) bool {
-		return cmp.Or(k8s.Text(match, "sourceNamespace"), p.namespace) == p.namespace && p.labels.has(labelsAt(match, "sourceLabels"))
+		return cmp.Or(k8s.Text(match, "sourceNamespace"), p.namespace) == p.namespace && p.labels.Has(k8s.LabelsAt(match, "sourceLabels"))
 	})
-}
-
-// isSameForAll reports whether a rule is one that means the same to every caller that uses it. A change to it that one caller
-// does not see is then no change.
-func (o *Object) isSameForAll() bool {
-	same := o.hasRoutes() || o.Kind == "DestinationRule"
-	walk(o.spec(), func(f k8s.Field) {
-		same = same && !slices.Contains([]string{"exportTo", "workloadSelector", "localityLbSetting", "zoneAwareLbSetting"}, f.Key.Text())
-	})
-	return same
 }
 
 // Refusals returns the objects and files that cannot be applied on the new side: those that are new or have changed, and the others.

@@ -25,26 +25,18 @@ func TestWhyAChangeIsUnseen(t *testing.T) {
 	from := func(namespace string) string {
 		return virtualServiceYAML("cart", "hosts: [cart], http: [{match: [{sourceNamespace: "+namespace+"}], "+reply+"}]")
 	}
-	meshRoute := replacedOnce(t, httpRoute, "{name: edge}", "{kind: Service, name: cart}")
 	for _, tt := range []struct {
-		name, was, now       string
-		gateway, used, shown bool
-		want                 string
+		name, was, now           string
+		gateway, harmless, shown bool
+		want                     string
 	}{
 		{name: "moved", was: rule, now: rule},
 		{name: "mesh settings", was: meshWithTimeout, now: replacedOnce(t, meshWithTimeout, "1s", "2s"), shown: true},
 		{name: "new rule without effect", now: rule, want: nowhere},
-		{name: "new grant", now: grant},
+		{name: "new grant", now: grant, want: nowhere},
 		{name: "removed grant", was: grant, want: nowhere},
-		{name: "edit of a used rule", was: rule, now: ruleWith("subsets: []"), used: true},
 		{name: "edit of an unused rule", was: rule, now: ruleWith("subsets: []"), want: nowhere},
-		{name: "edit for other callers", was: rule, now: ruleWith("exportTo: [.]"), used: true, want: nowhere},
-		{name: "label", was: rule, now: withMetadata(rule, "labels: {team: a}")},
-		{name: "API version", was: rule, now: replacedOnce(t, rule, "istio.io/v1", "istio.io/v1beta1")},
-		{name: "empty labels", was: rule, now: withMetadata(rule, "labels: {}")},
-		{name: "Istio's label", was: rule, now: withMetadata(rule, "labels: {istio.io/rev: canary}"), want: nowhere},
-		{name: "annotation", was: rule, now: withMetadata(rule, "annotations: {team: a}"), want: nowhere},
-		{name: "label of a route", was: meshRoute, now: withMetadata(meshRoute, "labels: {team: a}"), want: nowhere},
+		{name: "label", was: rule, now: withMetadata(rule, "labels: {team: a}"), harmless: true},
 		{name: "outbound patch", now: filter("SIDECAR_OUTBOUND", ""), shown: true},
 		{name: "inbound patch", now: filter("SIDECAR_INBOUND", ""), shown: true, want: hidden},
 		{name: "gateway patch", now: filter("GATEWAY", ""), gateway: true, shown: true},
@@ -76,10 +68,9 @@ func TestWhyAChangeIsUnseen(t *testing.T) {
 			c := &Comparison{before: before, after: after}
 			c.findChanges()
 			for _, ch := range c.changes {
-				ch.used = tt.used
 				ch.shown = tt.shown
 			}
-			if got := c.unseen(was, now); !strings.Contains(got, tt.want) || tt.want == "" && got != "" {
+			if got := c.unseen(was, now, tt.harmless); !strings.Contains(got, tt.want) || tt.want == "" && got != "" {
 				t.Errorf("got %q, want %q", got, tt.want)
 			}
 		})

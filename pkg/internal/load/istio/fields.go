@@ -38,59 +38,26 @@ func trafficFields() []trafficField {
 			"internalTrafficPolicy", "trafficDistribution")},
 		{"its type, by which it is reached from outside the cluster", "type", nothing, closesService},
 		{"a label that selects its Pods", "labels", visibleService, changesSelectedLabel},
-		{"whether it has replicas", "replicas", visibleService, func(_ *Comparison, was, now *Object) bool { return was.isStopped() != now.isStopped() }},
+		{"whether it has replicas", "replicas", visibleService, func(_ *Comparison, was, now *Object) bool { return was.IsStopped() != now.IsStopped() }},
 		{"its container ports", "ports", visibleService, func(_ *Comparison, was, now *Object) bool {
-			return !slices.Equal(was.containerPorts(), now.containerPorts())
+			return !slices.Equal(was.ContainerPorts(), now.ContainerPorts())
 		}},
 		{"a container port that its Service still targets", "ports", nothing, abandonsPort},
 		{"the injection or the settings of its proxies", "istio", nothing, changesInjection},
 		{"a label in the selector of a security policy", "labels", nothing, changesPolicySelection},
-		{"its service account, which a security policy names", "serviceAccount", nothing, changesPolicySource},
+		{"its service account, which an AuthorizationPolicy may name", "serviceAccount", nothing, changesIdentity},
 	}
 }
-
-func podKinds() []string { return []string{"Pod", "Deployment", "StatefulSet", "DaemonSet", "Rollout"} }
-
-func (o *Object) hasPods() bool { return slices.Contains(podKinds(), o.Kind) }
 
 func (o *Object) isService() bool { return o.Is(groupCore, "Service") }
-
-// pod returns a Pod, or the template of a workload's Pods.
-func (o *Object) pod() document.Node {
-	if o.Kind == "Pod" {
-		return o.Node
-	}
-	return k8s.Child(o.spec(), "template")
-}
-
-func (o *Object) podLabels() labels { return labelsAt(o.pod(), "metadata", "labels") }
-
-func (o *Object) isStopped() bool { return k8s.Text(o.spec(), "replicas") == "0" }
-
-// containerPort is a port that a container declares.
-type containerPort struct{ name, number string }
-
-func (o *Object) containerPorts() []containerPort {
-	var ports []containerPort
-	spec := k8s.Child(o.pod(), "spec")
-	for _, c := range slices.Concat(k8s.Items(k8s.Child(spec, "containers")), k8s.Items(k8s.Child(spec, "initContainers"))) {
-		if k8s.Text(c, "name") == "istio-proxy" { // it listens where istiod tells it to
-			continue
-		}
-		for _, p := range k8s.Items(k8s.Child(c, "ports")) {
-			ports = append(ports, containerPort{k8s.Text(p, "name"), k8s.Text(p, "containerPort")})
-		}
-	}
-	return ports
-}
 
 // selections returns a text that is equal for two definitions of an object which lead requests to the same Pods.
 func (o *Object) selections() string {
 	switch {
-	case o.hasPods():
-		return fmt.Sprint(o.podLabels(), o.isStopped())
+	case o.HasPods():
+		return fmt.Sprint(o.PodLabels(), o.IsStopped())
 	case o.isService():
-		return fmt.Sprint(labelsAt(o.spec(), "selector"), k8s.Value(k8s.Child(o.spec(), "ports")))
+		return fmt.Sprint(k8s.LabelsAt(o.spec(), "selector"), k8s.Value(k8s.Child(o.spec(), "ports")))
 	}
 	return fmt.Sprint(k8s.Value(o.spec()))
 }
@@ -103,19 +70,9 @@ func inService(fields ...string) func(*Comparison, *Object, *Object) bool {
 	}
 }
 
-// targetPorts returns the target of each of a Service's ports.
-func (o *Object) targetPorts() map[string]string {
-	targets := map[string]string{}
-	for _, p := range k8s.Items(k8s.Child(o.spec(), "ports")) {
-		number := k8s.Text(p, "port")
-		targets[number] = cmp.Or(k8s.Text(p, "targetPort"), number)
-	}
-	return targets
-}
-
 func movesTargetPort(_ *Comparison, was, now *Object) bool {
-	after := now.targetPorts()
-	for number, target := range was.targetPorts() {
+	after := now.TargetPorts()
+	for number, target := range was.TargetPorts() {
 		if cmp.Or(after[number], target) != target {
 			return true
 		}
@@ -131,19 +88,19 @@ func closesService(_ *Comparison, was, now *Object) bool {
 }
 
 func changesSelectedLabel(c *Comparison, was, now *Object) bool {
-	before, after := was.podLabels(), now.podLabels()
+	before, after := was.PodLabels(), now.PodLabels()
 	if maps.Equal(before, after) {
 		return false
 	}
 	return slices.ContainsFunc(c.after.cluster.definitions, func(o *Object) bool {
 		var selectors []labels
 		if o.isService() {
-			selectors = append(selectors, labelsAt(o.spec(), "selector"))
+			selectors = append(selectors, k8s.LabelsAt(o.spec(), "selector"))
 		}
 		for _, subset := range k8s.Items(k8s.Child(o.spec(), "subsets")) {
-			selectors = append(selectors, labelsAt(subset, "labels"))
+			selectors = append(selectors, k8s.LabelsAt(subset, "labels"))
 		}
-		return slices.ContainsFunc(selectors, func(selector labels) bool { return before.has(selector) != after.has(selector) })
+		return slices.ContainsFunc(selectors, func(selector labels) bool { return before.Has(selector) != after.Has(selector) })
 	})
 }
 
@@ -151,16 +108,16 @@ func changesSelectedLabel(c *Comparison, was, now *Object) bool {
 // publishes a numeric target port whether or not a container declares it.
 func abandonsPort(c *Comparison, was, now *Object) bool {
 	declares := func(o *Object, number string) bool {
-		return slices.ContainsFunc(o.containerPorts(), func(p containerPort) bool { return p.number == number })
+		return slices.ContainsFunc(o.ContainerPorts(), func(p k8s.ContainerPort) bool { return p.Number == number })
 	}
-	if len(now.containerPorts()) == 0 || now.isStopped() {
+	if len(now.ContainerPorts()) == 0 || now.IsStopped() {
 		return false
 	}
 	for _, s := range all[*service](c.after.cluster) {
 		if s.source == nil || s.Metadata.Namespace != now.Namespace || !s.selects(now) {
 			continue
 		}
-		for _, number := range s.source.targetPorts() {
+		for _, number := range s.source.TargetPorts() {
 			declared := func(old *Object) bool {
 				return old.Namespace == now.Namespace && s.selects(old) && declares(old, number)
 			}
@@ -177,9 +134,9 @@ func abandonsPort(c *Comparison, was, now *Object) bool {
 func changesInjection(_ *Comparison, was, now *Object) bool {
 	settings := func(o *Object) labels {
 		found := labels{}
-		for _, n := range []document.Node{o.Node, o.pod()} {
-			maps.Copy(found, labelsAt(n, "metadata", "labels"))
-			maps.Copy(found, labelsAt(n, "metadata", "annotations"))
+		for _, n := range []document.Node{o.Node, o.Pod()} {
+			maps.Copy(found, k8s.LabelsAt(n, "metadata", "labels"))
+			maps.Copy(found, k8s.LabelsAt(n, "metadata", "annotations"))
 		}
 		maps.DeleteFunc(found, func(name, _ string) bool {
 			prefix, _, _ := strings.Cut(name, "/")
@@ -193,16 +150,16 @@ func changesInjection(_ *Comparison, was, now *Object) bool {
 }
 
 func changesPolicySelection(c *Comparison, was, now *Object) bool {
-	return was.hasPods() && now.hasPods() && slices.ContainsFunc(c.after.cluster.policies, func(policy *Object) bool {
+	return was.HasPods() && now.HasPods() && slices.ContainsFunc(c.after.cluster.policies, func(policy *Object) bool {
 		selects := func(o *Object) bool {
-			return receiver{namespace: o.Namespace, labels: o.podLabels()}.isSubjectTo(policy, c.after.cluster.rootNamespace())
+			return receiver{namespace: o.Namespace, labels: o.PodLabels()}.isSubjectTo(policy, c.after.cluster.rootNamespace())
 		}
 		return selects(was) != selects(now)
 	})
 }
 
-func changesPolicySource(c *Comparison, was, now *Object) bool {
-	return was.hasPods() && now.hasPods() && slices.ContainsFunc(c.after.cluster.policies, func(policy *Object) bool {
-		return !slices.Equal(policy.sourcesMatching(was), policy.sourcesMatching(now))
-	})
+func changesIdentity(c *Comparison, was, now *Object) bool {
+	isAuthorization := func(policy *Object) bool { return policy.Kind == "AuthorizationPolicy" }
+	return was.HasPods() && now.HasPods() && was.ServiceAccount() != now.ServiceAccount() &&
+		slices.ContainsFunc(c.after.cluster.policies, isAuthorization)
 }

@@ -45,7 +45,7 @@ func TestChangesToFieldsThatAffectTraffic(t *testing.T) {
 	} {
 		c := compared(t, tt.before, tt.after)
 		c.before.Sidecars[0].Services[0].Visible = !tt.hidden
-		got := c.UnreflectedChanges(nil)
+		got := c.UnreflectedChanges()
 		if (len(got) == 1) != (tt.want != "") || len(got) > 0 && (tt.want == "" || !strings.Contains(got[0].Text, tt.want)) {
 			t.Errorf("%s: got %+v, want %q", tt.name, got, tt.want)
 		}
@@ -78,7 +78,7 @@ func TestAbandonedPorts(t *testing.T) {
 		{"a gateway's proxy", []string{svc, proxy(cartDeployment)}, []string{svc, proxy(moved)}, ""},
 	} {
 		var texts []string
-		for _, change := range compared(t, tt.before, tt.after).UnreflectedChanges(nil) {
+		for _, change := range compared(t, tt.before, tt.after).UnreflectedChanges() {
 			texts = append(texts, change.Text)
 		}
 		expected := ""

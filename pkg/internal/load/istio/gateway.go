@@ -3,7 +3,6 @@ package istio
 import (
 	"bytes"
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -61,7 +60,7 @@ func (c *cluster) completeGateways() error {
 
 // addCertificates adds an empty object for each reference to a certificate below n. Those in the input are never read.
 func (c *cluster) addCertificates(o *Object, n document.Node) {
-	walk(n, func(f k8s.Field) {
+	k8s.Walk(n, func(f k8s.Field) {
 		if key := f.Key.Text(); key != "certificateRefs" && key != "caCertificateRefs" {
 			return
 		}
@@ -81,17 +80,6 @@ func (c *cluster) addParameters(gateway *Object) {
 	key := objectKey{"ConfigMap", gateway.Namespace, name}
 	if name != "" && c.byKey[key] == nil && (c.configMaps[key] || gateway.manifest.Live) {
 		c.add(&header{APIVersion: "v1", Kind: key.kind, Metadata: metadata{Name: key.name, Namespace: key.namespace}})
-	}
-}
-
-// walk visits every field below a node.
-func walk(n document.Node, visit func(k8s.Field)) {
-	for _, f := range k8s.Fields(n) {
-		visit(f)
-		walk(f.Value, visit)
-	}
-	for _, item := range k8s.Items(n) {
-		walk(item, visit)
 	}
 }
 
@@ -119,10 +107,10 @@ func (c *cluster) deployGateway(gateway *Object, pool *addressPool) (err error) 
 		}
 		for _, listener := range k8s.Items(k8s.Child(owner.spec(), "listeners")) {
 			var number uint16
-			known := func(p servicePort) bool { return p.Port == number }
+			known := func(p k8s.ServicePort) bool { return p.Port == number }
 			if k8s.Decode(k8s.Child(listener, "port"), &number) == nil && !slices.ContainsFunc(s.Spec.Ports, known) {
 				port := k8s.EndpointPort{Name: fmt.Sprintf("tcp-%d", number), Port: number, Protocol: "TCP"}
-				s.Spec.Ports = append(s.Spec.Ports, servicePort{port, targetPort{number: number}})
+				s.Spec.Ports = append(s.Spec.Ports, k8s.ServicePort{EndpointPort: port, TargetPort: k8s.TargetPort{Number: number}})
 			}
 		}
 	}
@@ -134,72 +122,10 @@ func (c *cluster) routesMention(word string) bool {
 	return slices.ContainsFunc(all[*opaque](c), func(o *opaque) bool { return o.Kind != "Gateway" && bytes.Contains(o.Spec, []byte(word)) })
 }
 
-// applyDefaults fills in the defaults of Gateway API's CRDs that istiod relies on.
-func (o *opaque) applyDefaults() {
-	o.APIVersion = groupGatewayAPI + "/v1" // istiod reads one version of each kind, and the others have the same fields
-	if o.Kind == "ReferenceGrant" {
-		o.APIVersion = groupGatewayAPI + "/v1beta1"
-	}
-	o.Status = nil
-	var spec map[string]any
-	if json.Unmarshal(o.Spec, &spec) != nil || spec == nil {
-		return
-	}
-	for _, listener := range mappings(spec["listeners"]) {
-		if tls, ok := listener["tls"].(map[string]any); ok {
-			setDefault(tls, "mode", "Terminate")
-		}
-	}
-	var rules []map[string]any
-	if o.Kind == "HTTPRoute" {
-		setDefault(spec, "rules", []any{map[string]any{}})
-		rules = mappings(spec["rules"])
-	}
-	for _, rule := range rules {
-		setDefault(rule, "matches", []any{map[string]any{}})
-		for _, match := range mappings(rule["matches"]) {
-			setDefault(match, "path", map[string]any{"type": "PathPrefix", "value": "/"})
-		}
-		for _, filter := range mappings(rule["filters"]) {
-			if redirect, ok := filter["requestRedirect"].(map[string]any); ok {
-				setDefault(redirect, "statusCode", 302)
-			}
-		}
-	}
-	o.Spec, _ = json.Marshal(spec) // it was JSON before
-}
-
-func setDefault(m map[string]any, key string, value any) {
-	if m[key] == nil {
-		m[key] = value
-	}
-}
-
-// mappings returns the items of a list that are mappings.
-func mappings(list any) []map[string]any {
-	items, _ := list.([]any)
-	var out []map[string]any
-	for _, item := range items {
-		if m, ok := item.(map[string]any); ok {
-			out = append(out, m)
-		}
-	}
-	return out
-}
-
-// labelsAt returns the labels in a mapping. Istio's validation reports other values.
-func labelsAt(n document.Node, path ...string) labels {
-	out := labels{}
-	for _, f := range k8s.Fields(k8s.Child(n, path...)) {
-		out[f.Key.Text()] = f.Value.Text()
-	}
-	return out
-}
-
 // selectorOf returns the labels of a Gateway's Pods, and their namespace if it is fixed.
 func (c *cluster) selectorOf(gateway *Object) (selector labels, namespace string) {
 	if gateway.Group == groupIstio {
-		return labelsAt(gateway.spec(), "selector"), ""
+		return k8s.LabelsAt(gateway.spec(), "selector"), ""
 	}
 	key := gatewayService(gateway)
 	return c.byKey[key].(*service).Spec.Selector, key.namespace
@@ -209,7 +135,7 @@ func (c *cluster) selectorOf(gateway *Object) (selector labels, namespace string
 func (c *cluster) gatewaysOf(p *caller) []*Object {
 	return slices.DeleteFunc(c.gateways(), func(gateway *Object) bool {
 		selector, namespace := c.selectorOf(gateway)
-		return len(selector) == 0 && !p.gateway || !p.labels.has(selector) || cmp.Or(namespace, p.namespace) != p.namespace
+		return len(selector) == 0 && !p.gateway || !p.labels.Has(selector) || cmp.Or(namespace, p.namespace) != p.namespace
 	})
 }
 
@@ -225,20 +151,20 @@ func (c *cluster) proxyOf(gateway *Object, workloads []*caller) *caller {
 	}
 	selector, namespace := c.selectorOf(gateway)
 	proxy := &caller{Workload: name, gateway: true, assumed: true, namespace: cmp.Or(namespace, c.rootNamespace())}
-	proxy.labels = withLabels(labelsAt(gateway.spec(), "infrastructure", "labels"), selector)
+	proxy.labels = k8s.LabelsAt(gateway.spec(), "infrastructure", "labels").With(selector)
 	if gateway.Group == groupIstio {
 		if len(selector) == 0 {
 			selector = labels{"istio": "ingressgateway"}
 		}
 		for _, role := range []string{"ingressgateway", "egressgateway"} {
-			if standard := (labels{"istio": role, "app": "istio-" + role}); standard.has(selector) {
+			if standard := (labels{"istio": role, "app": "istio-" + role}); standard.Has(selector) {
 				proxy.labels = standard
 			}
 		}
 		services := all[*service](c)
-		if i := slices.IndexFunc(services, func(s *service) bool { return s.Spec.Selector.has(selector) }); i >= 0 {
+		if i := slices.IndexFunc(services, func(s *service) bool { return s.Spec.Selector.Has(selector) }); i >= 0 {
 			proxy.namespace = services[i].Metadata.Namespace
-			proxy.labels = withLabels(proxy.labels, services[i].Spec.Selector)
+			proxy.labels = proxy.labels.With(services[i].Spec.Selector)
 		}
 	}
 	proxy.gateways = c.gatewaysOf(proxy)
@@ -306,7 +232,7 @@ func (c *cluster) noteGateways(callers []*caller) {
 			assumed = append(assumed, fmt.Sprintf("%s (in namespace %s)", p.Workload, p.namespace))
 		}
 		for _, gateway := range p.gateways {
-			walk(gateway.spec(), func(f k8s.Field) {
+			k8s.Walk(gateway.spec(), func(f k8s.Field) {
 				hasTLS = hasTLS || f.Key.Text() == "certificateRefs" || f.Key.Text() == "credentialName"
 			})
 		}

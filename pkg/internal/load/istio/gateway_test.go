@@ -83,7 +83,7 @@ func TestOtherControllers(t *testing.T) {
 	}
 	m := manifest(t, "a.yaml", objects...)
 	r, translation := translateFor(t, Options{All: true}, m)
-	notes := FindUnevaluated([]*Manifest{m}, translation).Notes("edsctl validate .").Format(nil)
+	notes := findUnevaluated([]*Manifest{m}, translation).Notes("edsctl validate .").Format(nil)
 	if len(r.request.Objects) > 0 || len(notes) != 1 || !strings.Contains(notes[0], "HTTPRoute default/cart") || !strings.Contains(notes[0], "egctl config") {
 		t.Errorf("sent %d objects, with the notes %q", len(r.request.Objects), notes)
 	}
@@ -176,4 +176,9 @@ func TestConditionOfSeveralListeners(t *testing.T) {
 	if got, want := c.explain(c.object("HTTPRoute", "shop/cart"), k).Message, "istiod reports NotAllowedByListeners: a; b"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
+}
+
+func findUnevaluated(manifests []*Manifest, t *Translation) (u Unevaluated) {
+	u.Add(manifests, t)
+	return u
 }

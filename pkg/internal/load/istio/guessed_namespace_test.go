@@ -63,7 +63,7 @@ func TestWordsForWhatIsLeftOut(t *testing.T) {
 	changed := strings.Replace(rule, "host: cart", "host: web", 1)
 	_, twice := translateFor(t, Options{}, manifest(t, "a.yaml", rule), manifest(t, "b.yaml", changed))
 	for got, want := range map[string]string{
-		broken.broken.Message:                                        "YAML syntax error: end of map not found",
+		apply([]*Manifest{broken}, "").invalid[0].Message:            "YAML syntax error: end of map not found",
 		nameless.Objects[0].withPlace():                              "IstioOperator (a.yaml:1)",
 		oneLine("3 errors occurred:\n\t* a\n\t* b\n\t* a\n\n") + ".": "a; b.",
 		strings.Join(twice.Notes.Format(nil), "\n"):                  "the last definition is used: DestinationRule shop/cart (b.yaml:1)",

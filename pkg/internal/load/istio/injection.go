@@ -16,7 +16,7 @@ func (c *cluster) labelInjected() {
 		if o := c.byKey[objectKey{"Namespace", "", namespace}]; o != nil {
 			inherited = o.head().Metadata.Labels
 		}
-		if c.refusesSidecars(namespace) || runWithoutSidecars(pods) {
+		if c.refusesSidecars(namespace) {
 			continue
 		}
 		for _, p := range pods {
@@ -24,23 +24,8 @@ func (c *cluster) labelInjected() {
 			refuses := cmp.Or(own[labelInject], p.Metadata.Annotations[labelInject]) == "false"
 			isAmbient := cmp.Or(own[labelDataplane], inherited[labelDataplane]) == "ambient"
 			if p.started && !refuses && !isAmbient {
-				p.Metadata.Labels = withLabels(labels{labelTLSMode: "istio"}, own)
+				p.Metadata.Labels = labels{labelTLSMode: "istio"}.With(own)
 			}
 		}
 	}
-}
-
-// runWithoutSidecars reports whether some of the Pods are real, and none of those was injected.
-func runWithoutSidecars(pods []*pod) bool {
-	hasReal := false
-	for _, p := range pods {
-		if p.started {
-			continue
-		}
-		if p.Metadata.Labels[labelTLSMode] != "" {
-			return false
-		}
-		hasReal = true
-	}
-	return hasReal
 }

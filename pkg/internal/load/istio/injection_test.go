@@ -12,8 +12,6 @@ func TestTLSModeOfAssumedPods(t *testing.T) {
 	namespace := func(label string) string {
 		return "{apiVersion: v1, kind: Namespace, metadata: {name: shop, labels: {" + label + "}}}"
 	}
-	neighbour := replacedOnce(t, livePod, "app: cart", "app: till")
-	injected := replacedOnce(t, livePod, "app: cart", "security.istio.io/tlsMode: istio")
 	for _, tt := range []struct {
 		name    string
 		objects []string
@@ -26,8 +24,6 @@ func TestTLSModeOfAssumedPods(t *testing.T) {
 		{"off by annotation", []string{with(`labels: {app: cart}, annotations: {sidecar.istio.io/inject: "false"}`)}, ""},
 		{"off in the namespace", []string{one, namespace("istio-injection: disabled")}, ""},
 		{"ambient", []string{one, namespace("istio.io/dataplane-mode: ambient")}, ""},
-		{"beside Pods without sidecars", []string{one, neighbour}, ","},
-		{"beside an injected Pod", []string{one, neighbour, replacedOnce(t, injected, "cart-1", "other")}, ",istio,istio"},
 	} {
 		r, _ := translateFor(t, Options{}, manifest(t, "a.yaml", tt.objects...))
 		var modes []string

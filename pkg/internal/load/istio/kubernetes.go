@@ -21,20 +21,10 @@ const (
 	labelOldLocality = "istio-locality"
 )
 
-type labels map[string]string
-
-// has reports whether the labels include all of a selector's.
-func (l labels) has(selector labels) bool {
-	for key, want := range selector {
-		if got, ok := l[key]; !ok || got != want {
-			return false
-		}
-	}
-	return true
-}
+type labels = k8s.Labels
 
 // topology returns the locality in the labels of a Node.
-func (l labels) topology() simulate.LocalityID {
+func topology(l labels) simulate.LocalityID {
 	return simulate.LocalityID{
 		Region:  cmp.Or(l[labelRegion], l["failure-domain.beta.kubernetes.io/region"]),
 		Zone:    cmp.Or(l[labelZone], l["failure-domain.beta.kubernetes.io/zone"]),
@@ -77,7 +67,7 @@ type opaque struct {
 
 type pod struct {
 	header
-	Spec   podSpec `json:"spec"`
+	Spec   k8s.PodSpec `json:"spec"`
 	Status struct {
 		Phase  string `json:"phase,omitempty"`
 		PodIP  string `json:"podIP,omitempty"`
@@ -89,23 +79,6 @@ type pod struct {
 
 	owner   *workload // nil if it is not in the input
 	started bool      // its status is assumed
-}
-
-type podSpec struct {
-	NodeName       string      `json:"nodeName,omitempty"`
-	Hostname       string      `json:"hostname,omitempty"`
-	Subdomain      string      `json:"subdomain,omitempty"`
-	Containers     []container `json:"containers"`
-	InitContainers []container `json:"initContainers,omitempty"`
-}
-
-type container struct {
-	Name  string `json:"name"`
-	Image string `json:"image"`
-	Ports []struct {
-		Name          string `json:"name,omitempty"`
-		ContainerPort uint16 `json:"containerPort"`
-	} `json:"ports,omitempty"`
 }
 
 type condition struct {
@@ -136,8 +109,8 @@ type workload struct {
 			MatchLabels labels `json:"matchLabels"`
 		} `json:"selector"`
 		Template struct {
-			Metadata metadata `json:"metadata"`
-			Spec     podSpec  `json:"spec"`
+			Metadata metadata    `json:"metadata"`
+			Spec     k8s.PodSpec `json:"spec"`
 		} `json:"template"`
 	} `json:"spec"`
 }
@@ -149,7 +122,7 @@ func (w *workload) owns(p *pod) bool {
 		return false
 	}
 	if len(p.Metadata.OwnerReferences) == 0 {
-		return !p.started && len(w.Spec.Selector.MatchLabels) > 0 && p.Metadata.Labels.has(w.Spec.Selector.MatchLabels)
+		return !p.started && len(w.Spec.Selector.MatchLabels) > 0 && p.Metadata.Labels.Has(w.Spec.Selector.MatchLabels)
 	}
 	owner := p.Metadata.OwnerReferences[0]
 	if owner.Kind == "ReplicaSet" { // named NAME-HASH
@@ -161,16 +134,16 @@ func (w *workload) owns(p *pod) bool {
 type service struct {
 	header
 	Spec struct {
-		Type                     string        `json:"type"`
-		ClusterIP                string        `json:"clusterIP,omitempty"`
-		ClusterIPs               []string      `json:"clusterIPs,omitempty"`
-		ExternalIPs              []string      `json:"externalIPs,omitempty"`
-		ExternalName             string        `json:"externalName,omitempty"`
-		Selector                 labels        `json:"selector,omitempty"`
-		Ports                    []servicePort `json:"ports"`
-		PublishNotReadyAddresses bool          `json:"publishNotReadyAddresses,omitempty"`
-		InternalTrafficPolicy    string        `json:"internalTrafficPolicy,omitempty"`
-		TrafficDistribution      string        `json:"trafficDistribution,omitempty"`
+		Type                     string            `json:"type"`
+		ClusterIP                string            `json:"clusterIP,omitempty"`
+		ClusterIPs               []string          `json:"clusterIPs,omitempty"`
+		ExternalIPs              []string          `json:"externalIPs,omitempty"`
+		ExternalName             string            `json:"externalName,omitempty"`
+		Selector                 labels            `json:"selector,omitempty"`
+		Ports                    []k8s.ServicePort `json:"ports"`
+		PublishNotReadyAddresses bool              `json:"publishNotReadyAddresses,omitempty"`
+		InternalTrafficPolicy    string            `json:"internalTrafficPolicy,omitempty"`
+		TrafficDistribution      string            `json:"trafficDistribution,omitempty"`
 	} `json:"spec"`
 
 	// edited is set if a file changes the selector or the ports of a live Service, whose EndpointSlices are then out of date.
@@ -180,43 +153,6 @@ type service struct {
 func (s *service) host() string { return s.Metadata.Name + "." + s.Metadata.Namespace + serviceSuffix }
 
 const serviceSuffix = ".svc.cluster.local"
-
-type servicePort struct {
-	k8s.EndpointPort
-	TargetPort targetPort `json:"targetPort"`
-}
-
-// targetPort is a number or the name of a container's port.
-type targetPort struct {
-	number uint16
-	name   string
-}
-
-func (t *targetPort) UnmarshalJSON(data []byte) error {
-	if json.Unmarshal(data, &t.name) == nil {
-		return nil
-	}
-	return json.Unmarshal(data, &t.number)
-}
-
-func (t targetPort) MarshalJSON() ([]byte, error) {
-	if t.name != "" {
-		return json.Marshal(t.name)
-	}
-	return json.Marshal(t.number)
-}
-
-// in returns the number of the port in a Pod, or 0 if the Pod has no port with that name.
-func (t targetPort) in(p *pod) uint16 {
-	for _, c := range slices.Concat(p.Spec.Containers, p.Spec.InitContainers) {
-		for _, candidate := range c.Ports {
-			if t.name != "" && candidate.Name == t.name {
-				return candidate.ContainerPort
-			}
-		}
-	}
-	return t.number
-}
 
 type endpointSlice struct {
 	header

@@ -39,7 +39,7 @@ func (p *Pair) Removal(name string) *Loss {
 	if c.serviceFor(gone.Host) == nil {
 		d.port = gone.Ports[0]
 		loss.Message = fmt.Sprintf("%s is removed", was.source)
-		user = cmp.Or(append(slices.Clone(c.routesTo[gone.Host]), c.ingressTo(gone.Host))...)
+		user = cmp.Or(c.routesTo[gone.Host]...)
 	}
 	loss.Cluster = d.name()
 	if user == nil {
@@ -55,21 +55,9 @@ func (p *Pair) Removal(name string) *Loss {
 func (c *cluster) userOf(d destination) *Object {
 	for _, o := range c.routesTo[d.host] {
 		found := len(o.backendsFor(d)) > 0
-		walk(o.spec(), func(f k8s.Field) {
+		k8s.Walk(o.spec(), func(f k8s.Field) {
 			found = found || o.qualify(k8s.Text(f.Value, "host")) == d.host && k8s.Text(f.Value, "port", "number") == d.port
 		})
-		if found {
-			return o
-		}
-	}
-	return nil
-}
-
-// ingressTo returns an Ingress of any class that has a Service as a backend, or nil.
-func (c *cluster) ingressTo(host string) *Object {
-	for _, o := range c.ingresses {
-		found := false
-		walk(o.spec(), func(f k8s.Field) { found = found || o.qualify(k8s.Text(f.Value, "service", "name")) == host })
 		if found {
 			return o
 		}

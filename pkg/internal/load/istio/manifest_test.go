@@ -43,7 +43,7 @@ func TestScan(t *testing.T) {
 
 func TestRouteWithoutItsGateway(t *testing.T) {
 	m := manifest(t, "a.yaml", rule, `{apiVersion: networking.istio.io/v1, kind: VirtualService, metadata: {name: edge}, spec: {gateways: [edge]}}`)
-	if notes := FindUnevaluated([]*Manifest{m}, &Translation{}).Notes("edsctl validate .").Format(nil); len(notes) != 1 || !strings.Contains(notes[0], "VirtualService edge (a.yaml:3)") {
+	if notes := findUnevaluated([]*Manifest{m}, &Translation{}).Notes("edsctl validate .").Format(nil); len(notes) != 1 || !strings.Contains(notes[0], "VirtualService edge (a.yaml:3)") {
 		t.Errorf("got %q", notes)
 	}
 }

@@ -138,7 +138,7 @@ func (m meshSettings) lookUp(key string) (*Object, k8s.Field) {
 
 func (m meshSettings) walk(visit func(k8s.Field)) {
 	for _, layer := range m {
-		walk(layer.node, visit)
+		k8s.Walk(layer.node, visit)
 	}
 }
 

@@ -139,7 +139,7 @@ func (c *cluster) doubtAboutService(host string) *doubt {
 		return o.Kind == "Canary" && nearby && strings.HasPrefix(name, k8s.Text(o.spec(), "targetRef", "name"))
 	}
 	routes := c.routesTo[host]
-	if len(routes) > 0 && !slices.ContainsFunc(routes, func(o *Object) bool { return o.doubt == nil }) {
+	if len(routes) > 0 && !slices.ContainsFunc(routes, func(o *Object) bool { return o.doubt == nil || o.Kind == "Ingress" }) {
 		return routes[0].doubt
 	}
 	if c.serviceFor(host) == nil {
@@ -157,7 +157,7 @@ func (c *cluster) doubtAboutRules(host string) *doubt {
 		}
 		written := k8s.Text(o.spec(), "host")
 		label, _, _ := strings.Cut(written, ".")
-		return label == name || covers(written, host) || variable.MatchString(label) || written == "" && c.rules[o.key()] == nil
+		return label == name || covers(written, host) || k8s.HasVariable(label) || written == "" && c.rules[o.key()] == nil
 	}
 	return cmp.Or(c.doubtAmong(host, applies), c.unreadDoubt(name, "DestinationRule"), c.doubtAboutService(host))
 }
@@ -169,9 +169,9 @@ func (c *cluster) doubtAboutEndpoints(host string) *doubt {
 		return c.doubtAboutRules(host)
 	}
 	mayHavePods := func(o *Object, nearby bool) bool {
-		return nearby && o.hasPods() && (s.selects(o) || s.isNamedAfter(o) || variable.MatchString(o.selections()))
+		return nearby && o.HasPods() && (s.selects(o) || s.isNamedAfter(o) || k8s.HasVariable(o.selections()))
 	}
-	return cmp.Or(c.doubtAboutRules(host), c.doubtAmong(host, mayHavePods), c.unreadDoubt(s.Metadata.Name, podKinds()...))
+	return cmp.Or(c.doubtAboutRules(host), c.doubtAmong(host, mayHavePods), c.unreadDoubt(s.Metadata.Name, k8s.PodKinds()...))
 }
 
 // doubtAmong returns the doubt about the first definition that matters to a host. An object whose namespace differs from the
@@ -201,13 +201,13 @@ func (c *cluster) doubtAmong(host string, matters func(o *Object, nearby bool) b
 
 // selects reports whether a Service's selector matches the Pods of a workload, in whichever namespace.
 func (s *service) selects(o *Object) bool {
-	return len(s.Spec.Selector) > 0 && o.podLabels().has(s.Spec.Selector)
+	return len(s.Spec.Selector) > 0 && o.PodLabels().Has(s.Spec.Selector)
 }
 
 // isNamedAfter reports whether a workload has the name of a Service, or a label with it. If the Service does not select the
 // workload, that lacks a label.
 func (s *service) isNamedAfter(o *Object) bool {
-	return o.Name == s.Metadata.Name || slices.Contains(slices.Collect(maps.Values(o.podLabels())), s.Metadata.Name)
+	return o.Name == s.Metadata.Name || slices.Contains(slices.Collect(maps.Values(o.PodLabels())), s.Metadata.Name)
 }
 
 // OtherRoutes says why a gateway may have routes for HOST[:PORT] that its translation lacks, or returns "".
@@ -231,7 +231,7 @@ func (s *Sidecar) doubtAboutRoutes(host string, c *cluster) *doubt {
 			return o.doubt
 		}
 		for _, gateway := range s.caller.gateways {
-			isMeant := func(ref missingGateway) bool { return ref.name == gateway.Name }
+			isMeant := func(ref objectKey) bool { return ref.name == gateway.Name }
 			if slices.ContainsFunc(c.audiences[o].missing, isMeant) && (o.guessed || gateway.guessed) {
 				return cmp.Or(doubtOfNamespaces(o, gateway), gateway.namespaceDoubt())
 			}
@@ -253,26 +253,25 @@ func (o *Object) mayServe(host string) bool {
 		return o.Kind != "Canary" // which is then only for sidecars
 	}
 	return o.kustomizeDoubt(hostFields) != nil ||
-		slices.ContainsFunc(hosts, func(pattern string) bool { return covers(pattern, host) || variable.MatchString(pattern) })
+		slices.ContainsFunc(hosts, func(pattern string) bool { return covers(pattern, host) || k8s.HasVariable(pattern) })
 }
 
 // indexRoutes fills in routesTo.
-func (c *cluster) indexRoutes() {
-	for _, o := range c.declared {
-		if !o.hasRoutes() {
+func (c *cluster) indexRoutes(objects []*Object) {
+	for _, o := range objects {
+		if o.Kind != "Ingress" && (!o.hasRoutes() || c.rules[o.key()] != o) {
 			continue
 		}
-		var hosts []string
+		hosts := map[string]bool{}
 		for _, ref := range o.backends() {
-			hosts = append(hosts, o.hostOf(ref))
+			hosts[o.hostOf(ref)] = true
 		}
-		walk(o.spec(), func(f k8s.Field) {
-			if f.Key.Text() == "destination" || f.Key.Text() == "mirror" {
-				hosts = append(hosts, o.qualify(k8s.Text(f.Value, "host")))
+		k8s.Walk(o.spec(), func(f k8s.Field) {
+			if slices.Contains([]string{"destination", "mirror", "service"}, f.Key.Text()) {
+				hosts[o.qualify(cmp.Or(k8s.Text(f.Value, "host"), k8s.Text(f.Value, "name")))] = true
 			}
 		})
-		slices.Sort(hosts)
-		for _, host := range slices.Compact(hosts) {
+		for host := range hosts {
 			c.routesTo[host] = append(c.routesTo[host], o)
 		}
 	}

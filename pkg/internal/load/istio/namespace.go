@@ -31,26 +31,22 @@ func guessNamespaces(objects []*Object) (rest string, guessed []string) {
 			directories[o.key()] = append(directories[o.key()], o.directory())
 		}
 	}
-	services, gateways := map[string][]string{}, map[string][]string{} // the namespaces that are sought, by directory
+	sought := map[string]map[string][]string{"Service": {}, "Gateway": {}, kindAPIGateway: {}} // the namespaces, by kind and directory
 	for _, o := range objects {
 		for _, ref := range o.references() {
-			sought := gateways
-			if ref.kind == "Service" {
-				sought = services
-			}
-			if ref.namespace == "" || directories[ref] != nil {
-				continue
-			}
 			for _, directory := range directories[objectKey{ref.kind, "", ref.name}] {
-				sought[directory] = append(sought[directory], ref.namespace)
+				if ref.namespace != "" && directories[ref] == nil {
+					sought[ref.kind][directory] = append(sought[ref.kind][directory], ref.namespace)
+				}
 			}
 		}
 	}
-	rest = cmp.Or(agreed(slices.Concat(slices.Collect(maps.Values(services))...)), defaultNamespace)
+	rest = cmp.Or(agreed(slices.Concat(slices.Collect(maps.Values(sought["Service"]))...)), defaultNamespace)
 	placed := map[string]bool{}
 	for _, o := range objects {
 		if o.guessed {
-			o.Namespace = cmp.Or(agreed(services[o.directory()]), agreed(gateways[o.directory()]), rest)
+			at := o.directory()
+			o.Namespace = cmp.Or(agreed(sought["Service"][at]), agreed(sought["Gateway"][at]), agreed(sought[kindAPIGateway][at]), rest)
 			placed[o.Namespace] = true
 		}
 	}
@@ -63,11 +59,8 @@ func (o *Object) references() []objectKey {
 	if !o.isRule() {
 		return nil
 	}
-	var refs []objectKey
-	for _, gateway := range (ruleIndex{}).audienceOf(o).missing { // an empty index lacks every Gateway
-		refs = append(refs, gateway.objectKey)
-	}
-	walk(o.spec(), func(f k8s.Field) {
+	refs := (ruleIndex{}).audienceOf(o).missing // an empty index lacks every Gateway
+	k8s.Walk(o.spec(), func(f k8s.Field) {
 		if o.Group != groupIstio || f.Key.Text() != "host" {
 			return
 		}

@@ -1,9 +1,7 @@
 package istio
 
 import (
-	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
@@ -69,41 +67,5 @@ func (r receiver) isSubjectTo(policy *Object, rootNamespace string) bool {
 			return slices.Contains(r.targets, objectKey{k8s.Text(ref, "kind"), policy.Namespace, k8s.Text(ref, "name")})
 		})
 	}
-	return (policy.Namespace == r.namespace || policy.Namespace == rootNamespace) && r.labels.has(labelsAt(policy.spec(), "selector", "matchLabels"))
-}
-
-// sourcesMatching returns the principals and service accounts in a policy that stand for a workload.
-func (o *Object) sourcesMatching(w *Object) []document.Node {
-	spec := k8s.Child(w.pod(), "spec")
-	account := cmp.Or(k8s.Text(spec, "serviceAccountName"), k8s.Text(spec, "serviceAccount"), "default")
-	namespace := w.Namespace
-	identity := "/ns/" + namespace + "/sa/" + account
-	var found []document.Node
-	walk(k8s.Child(o.spec(), "rules"), func(f k8s.Field) {
-		for _, item := range k8s.Items(f.Value) {
-			var matches bool
-			switch text := item.Text(); f.Key.Text() {
-			case "principals", "notPrincipals", "values", "notValues":
-				matches = matchesIdentity(text, identity)
-			case "serviceAccounts", "notServiceAccounts":
-				matches = text == namespace+"/"+account || text == account && o.Namespace == namespace
-			}
-			if matches {
-				found = append(found, item)
-			}
-		}
-	})
-	return found
-}
-
-// matchesIdentity reports whether a principal, which may start or end with *, covers /ns/NAMESPACE/sa/NAME in any trust domain.
-func matchesIdentity(principal, identity string) bool {
-	if suffix, ok := strings.CutPrefix(principal, "*"); ok {
-		return strings.HasSuffix(identity, suffix)
-	}
-	_, path, _ := strings.Cut(principal, "/")
-	if prefix, ok := strings.CutSuffix(path, "*"); ok {
-		return strings.HasPrefix(identity, "/"+prefix)
-	}
-	return identity == "/"+path
+	return (policy.Namespace == r.namespace || policy.Namespace == rootNamespace) && r.labels.Has(k8s.LabelsAt(policy.spec(), "selector", "matchLabels"))
 }

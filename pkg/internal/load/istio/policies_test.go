@@ -29,17 +29,9 @@ func TestWorkloadChangesThatPoliciesSee(t *testing.T) {
 		{"selector: {matchLabels: {app: cart}}", relabelled, ""},
 		{from("principals: [cluster.local/ns/shop/sa/default]"), withAccount, account},
 		{from("principals: [cluster.local/ns/shop/sa/default]"), relabelled, ""},
-		{from("principals: [cluster.local/ns/other/sa/default]"), withAccount, ""},
-		{from("notPrincipals: [cluster.local/ns/shop/sa/cart-*]"), withAccount, account},
-		{from("principals: [cluster.local/ns/shop/*]"), withAccount, ""},
-		{from(`principals: ["*/sa/cart-v2"]`), withAccount, account},
-		{from(`principals: ["*"]`), withAccount, ""},
-		{from("serviceAccounts: [shop/cart-v2]"), withAccount, account},
-		{from("serviceAccounts: [default]"), withAccount, account},
-		{from("namespaces: [default]"), withAccount, ""},
 	} {
 		policy := "{apiVersion: security.istio.io/v1, kind: AuthorizationPolicy, metadata: {name: a}, spec: {" + tt.spec + "}}"
-		got := compared(t, []string{cartDeployment, policy}, []string{tt.after, policy}).UnreflectedChanges(nil)
+		got := compared(t, []string{cartDeployment, policy}, []string{tt.after, policy}).UnreflectedChanges()
 		if (len(got) == 1) != (tt.want != "") || len(got) > 0 && !strings.Contains(got[0].Text, tt.want) {
 			t.Errorf("%s: got %+v, want %q", tt.spec, got, tt.want)
 		}

@@ -47,7 +47,7 @@ type Problem struct {
 
 // problem returns a problem at a node of the object.
 func (o *Object) problem(rule string, severity diag.Severity, at document.Node, format string, args ...any) Problem {
-	p := Problem{Rule: rule, Severity: severity, File: o.manifest.File, Object: o.String(), Path: pathTo(o.Node, at), Message: fmt.Sprintf(format, args...)}
+	p := Problem{Rule: rule, Severity: severity, File: o.manifest.File, Object: o.String(), Path: k8s.PathTo(o.Node, at), Message: fmt.Sprintf(format, args...)}
 	p.source = o
 	switch {
 	case !o.manifest.Live:
@@ -78,24 +78,6 @@ func (p Problem) Finding() diag.Finding {
 		Rule: p.Rule, Severity: p.Severity, File: p.File, Span: p.Span, ResourceIndex: -1, Resource: p.Object, Path: p.Path,
 		Message: p.Message, Hint: p.Hint, Fingerprint: hex.EncodeToString(id[:16]),
 	}
-}
-
-// pathTo returns the path from a node to a key or value below it, or nil.
-func pathTo(from, to document.Node) diag.Path {
-	for _, f := range k8s.Fields(from) {
-		if f.Key == to || f.Value == to {
-			return diag.Path{}.Field(f.Key.Text())
-		}
-		if rest := pathTo(f.Value, to); rest != nil {
-			return append(diag.Path{}.Field(f.Key.Text()), rest...)
-		}
-	}
-	for i, item := range k8s.Items(from) {
-		if rest := pathTo(item, to); item == to || rest != nil {
-			return append(diag.Path{}.Index(i), rest...)
-		}
-	}
-	return nil
 }
 
 // InvalidError returns the problems as errors, for the commands that do not report findings.

@@ -173,7 +173,7 @@ func (c *cluster) replicas(w *workload, zones int) int {
 // allowedZones returns the zones that a Pod's nodeSelector and required node affinity allow. If the Pod asks for zones that are
 // not among those given, it returns these. The result has at least one element, which may be the empty locality.
 func allowedZones(spec document.Node, zones []simulate.LocalityID) []simulate.LocalityID {
-	regions, names := requiredValues(spec, labelRegion), requiredValues(spec, labelZone)
+	regions, names := k8s.RequiredNodeValues(spec, labelRegion), k8s.RequiredNodeValues(spec, labelZone)
 	allowed := slices.DeleteFunc(slices.Clone(zones), func(z simulate.LocalityID) bool {
 		return len(regions) > 0 && !slices.Contains(regions, z.Region) || len(names) > 0 && !slices.Contains(names, z.Zone)
 	})
@@ -187,26 +187,6 @@ func allowedZones(spec document.Node, zones []simulate.LocalityID) []simulate.Lo
 		allowed = append(allowed, simulate.LocalityID{Region: cmp.Or(regions...), Zone: name})
 	}
 	return allowed
-}
-
-// requiredValues returns the values that a Pod accepts for a label of its Node, or nil if it accepts any.
-func requiredValues(spec document.Node, label string) []string {
-	if want := k8s.Text(spec, "nodeSelector", label); want != "" {
-		return []string{want}
-	}
-	var values []string
-	required := k8s.Child(spec, "affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution")
-	for _, term := range k8s.Items(k8s.Child(required, "nodeSelectorTerms")) {
-		expressions := k8s.Items(k8s.Child(term, "matchExpressions"))
-		i := slices.IndexFunc(expressions, func(e document.Node) bool {
-			return k8s.Text(e, "key") == label && k8s.Text(e, "operator") == "In"
-		})
-		if i < 0 { // the terms are alternatives
-			return nil
-		}
-		values = append(values, k8s.Texts(k8s.Child(expressions[i], "values"))...)
-	}
-	return values
 }
 
 // assumedNode returns the name of the one Node that holds all assumed Pods of a locality.
@@ -236,7 +216,7 @@ func (c *cluster) localityOf(p *pod) simulate.LocalityID {
 		return splitLocality(strings.ReplaceAll(label, ".", "/"))
 	}
 	if node := c.byKey[objectKey{"Node", "", p.Spec.NodeName}]; node != nil {
-		return node.head().Metadata.Labels.topology()
+		return topology(node.head().Metadata.Labels)
 	}
 	return simulate.LocalityID{}
 }
@@ -248,7 +228,7 @@ func (c *cluster) localities() []simulate.LocalityID {
 		if p, ok := o.(*pod); ok {
 			found[c.localityOf(p)] = true
 		} else if o.head().Kind == "Node" {
-			found[o.head().Metadata.Labels.topology()] = true
+			found[topology(o.head().Metadata.Labels)] = true
 		}
 	}
 	delete(found, simulate.LocalityID{})

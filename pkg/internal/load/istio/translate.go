@@ -118,7 +118,7 @@ type Sidecar struct {
 // HasObjects reports whether the manifests have anything to translate, or may have if they could be read.
 func HasObjects(manifests []*Manifest) bool {
 	return slices.ContainsFunc(manifests, func(m *Manifest) bool {
-		return !m.Unused && (m.broken != nil || slices.ContainsFunc(m.Objects, func(o *Object) bool { return newTyped(o) != nil }))
+		return !m.Unused && (m.Invalid != nil || slices.ContainsFunc(m.Objects, func(o *Object) bool { return newTyped(o) != nil }))
 	})
 }
 

@@ -19,29 +19,15 @@ type Unevaluated struct {
 	templates []string
 }
 
-// Join returns the objects of both lists.
-func (u Unevaluated) Join(other Unevaluated) Unevaluated {
-	all := Unevaluated{
-		istio:     slices.Concat(u.istio, other.istio),
-		orphans:   slices.Concat(u.orphans, other.orphans),
-		foreign:   map[string][]*Object{},
-		templates: slices.Concat(u.templates, other.templates),
+// Add adds the objects that a translation, which may be nil, does not cover.
+func (u *Unevaluated) Add(manifests []*Manifest, t *Translation) {
+	if u.foreign == nil {
+		u.foreign = map[string][]*Object{}
 	}
-	for _, part := range []Unevaluated{u, other} {
-		for controller, objects := range part.foreign {
-			all.foreign[controller] = append(all.foreign[controller], objects...)
-		}
-	}
-	return all
-}
-
-// FindUnevaluated returns the objects that a translation, which may be nil, does not cover.
-func FindUnevaluated(manifests []*Manifest, t *Translation) Unevaluated {
-	u := Unevaluated{foreign: map[string][]*Object{}}
 	manifests = slices.DeleteFunc(slices.Clone(manifests), func(m *Manifest) bool { return m.Unused || m.Kustomize.Patch })
 	rules := indexRules(manifests)
 	for _, m := range manifests {
-		if m.mentionsMeshAPI && !m.Complete() && t == nil {
+		if t == nil && MentionsMeshAPI(m.unread) {
 			u.templates = append(u.templates, m.File)
 		}
 		for _, o := range m.Objects {
@@ -64,7 +50,6 @@ func FindUnevaluated(manifests []*Manifest, t *Translation) Unevaluated {
 			}
 		}
 	}
-	return u
 }
 
 const envoyGatewayController = "gateway.envoyproxy.io/gatewayclass-controller"

@@ -16,8 +16,8 @@ type Unreflected struct {
 	Text string
 }
 
-// UnreflectedChanges returns those between two translations. A definition that is left out may count in another of all.
-func (c *Comparison) UnreflectedChanges(all Comparisons) []Unreflected {
+// UnreflectedChanges returns those between two translations.
+func (c *Comparison) UnreflectedChanges() []Unreflected {
 	var edits []*change
 	for _, key := range slices.SortedFunc(maps.Keys(c.changes), objectKey.compare) {
 		edits = append(edits, c.changes[key])
@@ -31,7 +31,7 @@ func (c *Comparison) UnreflectedChanges(all Comparisons) []Unreflected {
 		if text := ch.describeMove(); text != "" {
 			out = append(out, Unreflected{p.New.place(p.New.Node, false), text})
 		}
-		if c.whyLeftOut(ch) != "" && (p.Old == nil || p.New == nil || len(differences(p.Old, p.New)) > 0) && !all.apply(p.New) {
+		if c.whyLeftOut(ch) != "" && (p.Old == nil || p.New == nil || len(differences(p.Old, p.New)) > 0) {
 			edits = append(edits, ch)
 		}
 	}
@@ -41,15 +41,6 @@ func (c *Comparison) UnreflectedChanges(all Comparisons) []Unreflected {
 		}
 	}
 	return out
-}
-
-// apply reports whether the new side of some environment uses a definition, which may be nil.
-func (all Comparisons) apply(o *Object) bool {
-	return len(all) > 1 && o != nil && slices.ContainsFunc(all, func(c *Comparison) bool {
-		return c.HasBoth() && slices.ContainsFunc(c.after.cluster.definitions, func(own *Object) bool {
-			return own.Node == o.Node && c.after.cluster.whyLeftOut(own) == ""
-		})
-	})
 }
 
 func (o *Object) statedNamespace() string { return k8s.Text(o.Node, "metadata", "namespace") }
@@ -74,7 +65,7 @@ func (ch *change) describeMove() string {
 // describeUnreflected names the first changed field that affects traffic in a way that the translations do not show.
 func (c *Comparison) describeUnreflected(ch *change) (text, path string) {
 	o := ch.either()
-	if o.manifest.Live || !o.isService() && !o.hasPods() && !o.Is(groupCore, "Namespace") {
+	if o.manifest.Live || !o.isService() && !o.HasPods() && !o.Is(groupCore, "Namespace") {
 		return "", ""
 	}
 	for _, field := range trafficFields() {
@@ -104,7 +95,7 @@ func (c *Comparison) lacks(needed evidence, ch *change) string {
 	}
 	for _, s := range all[*service](c.before.cluster) {
 		isOwn := s.source == ch.old
-		if !isOwn && (s.source == nil || !ch.old.hasPods() || !s.selects(ch.old)) {
+		if !isOwn && (s.source == nil || !ch.old.HasPods() || !s.selects(ch.old)) {
 			continue
 		}
 		switch d := doubtOfNamespaces(s.source, ch.old); {

@@ -2,7 +2,6 @@ package rendering
 
 import (
 	"cmp"
-	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -42,10 +41,10 @@ func (e Edit) Selects(o k8s.ID) bool {
 // build has the treatment of each file in one top-level kustomization, by its absolute path.
 type build map[string]Treatment
 
-// Treatments returns the treatment of each of some files. targets has the namespaces into which a tool such as Flux applies
-// directories.
-func (c *Catalog) Treatments(files []string, targets map[string][]string) map[string]Treatment {
-	builds := c.builds(targets)
+// Treatments returns the treatment of each of some files. Flux's Kustomizations among the objects of the input
+// can give a directory its namespace.
+func (c *Catalog) Treatments(files []string, objects []k8s.Object) map[string]Treatment {
+	builds := c.builds(objects)
 	namespaces := map[string][]string{}
 	for _, b := range builds {
 		for path, t := range b {
@@ -78,11 +77,14 @@ func (c *Catalog) Treatments(files []string, targets map[string][]string) map[st
 	return treatments
 }
 
-// builds returns a build for each kustomization that no other includes, and for each target namespace.
-func (c *Catalog) builds(targets map[string][]string) []build {
+// builds returns a build for each kustomization that no other includes, and for each that Flux applies.
+func (c *Catalog) builds(objects []k8s.Object) []build {
 	applied := map[*bundle][]string{}
-	for _, dir := range slices.Sorted(maps.Keys(targets)) {
-		applied[c.at(dir)] = append(applied[c.at(dir)], targets[dir]...)
+	for _, o := range objects {
+		if o.Is("kustomize.toolkit.fluxcd.io", "Kustomization") {
+			b := c.at("./" + k8s.Text(o.Node, "spec", "path"))
+			applied[b] = append(applied[b], k8s.Text(o.Node, "spec", "targetNamespace"))
+		}
 	}
 	included := map[*bundle]bool{}
 	for _, b := range withIncluded(c.all()...) {

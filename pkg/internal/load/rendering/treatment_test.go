@@ -12,7 +12,7 @@ import (
 )
 
 // treatmentOfApp returns the treatment of base/app.yaml, given the text of the kustomization in each directory.
-func treatmentOfApp(t *testing.T, kustomizations map[string]string, targets map[string][]string) Treatment {
+func treatmentOfApp(t *testing.T, kustomizations map[string]string, flux string) Treatment {
 	t.Helper()
 	t.Chdir(t.TempDir())
 	files := map[string]string{"base/app.yaml": "", "prod/patch.yaml": "{kind: Service, metadata: {name: cart}, spec: {ports: []}}"}
@@ -27,7 +27,7 @@ func treatmentOfApp(t *testing.T, kustomizations map[string]string, targets map[
 			t.Fatal(err)
 		}
 	}
-	return NewCatalog(input.Disk(nil), "", nil).Treatments([]string{"base/app.yaml"}, targets)["base/app.yaml"]
+	return NewCatalog(input.Disk(nil), "", nil).Treatments([]string{"base/app.yaml"}, []k8s.Object{k8s.ObjectOf(root([]byte(flux)))})["base/app.yaml"]
 }
 
 func TestNamespacesOfFiles(t *testing.T) {
@@ -36,18 +36,19 @@ func TestNamespacesOfFiles(t *testing.T) {
 	for _, tt := range []struct {
 		name           string
 		kustomizations dirs
-		targets        map[string][]string
+		flux           string
 		want           string
 	}{
-		{"own", dirs{"base": base + "\nnamespace: a"}, nil, "a"},
-		{"outermost", dirs{"base": base + "\nnamespace: a", "prod": "resources: [../base]\nnamespace: b"}, nil, "b"},
-		{"inherited", dirs{"base": base + "\nnamespace: a", ".": "resources: [base]"}, nil, "a"},
-		{"component", dirs{"base": base + "\nkind: Component", ".": "components: [base]\nnamespace: a"}, nil, "a"},
-		{"overlays disagree", dirs{"base": base, "dev": "resources: [../base]\nnamespace: a", "prod": "resources: [../base]\nnamespace: b"}, nil, ""},
-		{"cycle", dirs{".": "resources: [base]\nnamespace: a", "base": "resources: [app.yaml, .]"}, nil, "a"},
-		{"target", dirs{"base": base + "\nnamespace: a"}, map[string][]string{"base": {"b"}}, "b"},
+		{"own", dirs{"base": base + "\nnamespace: a"}, "", "a"},
+		{"outermost", dirs{"base": base + "\nnamespace: a", "prod": "resources: [../base]\nnamespace: b"}, "", "b"},
+		{"inherited", dirs{"base": base + "\nnamespace: a", ".": "resources: [base]"}, "", "a"},
+		{"component", dirs{"base": base + "\nkind: Component", ".": "components: [base]\nnamespace: a"}, "", "a"},
+		{"overlays disagree", dirs{"base": base, "dev": "resources: [../base]\nnamespace: a", "prod": "resources: [../base]\nnamespace: b"}, "", ""},
+		{"cycle", dirs{".": "resources: [base]\nnamespace: a", "base": "resources: [app.yaml, .]"}, "", "a"},
+		{"target", dirs{"base": base + "\nnamespace: a"},
+			"{apiVersion: kustomize.toolkit.fluxcd.io/v1, kind: Kustomization, spec: {path: ./base, targetNamespace: b}}", "b"},
 	} {
-		if got := treatmentOfApp(t, tt.kustomizations, tt.targets).Namespace; got != tt.want {
+		if got := treatmentOfApp(t, tt.kustomizations, tt.flux).Namespace; got != tt.want {
 			t.Errorf("%s: got %q, want %q", tt.name, got, tt.want)
 		}
 	}
@@ -65,7 +66,7 @@ func TestEditsOfAService(t *testing.T) {
 		"replacements: [{targets: [{select: {name: cart}, fieldPaths: [spec.type]}]}]": "spec.type",
 		"commonLabels: {a: b}": "labels",
 	} {
-		treatment := treatmentOfApp(t, map[string]string{"base": "resources: [app.yaml]", "prod": "resources: [../base]\n" + overlay}, nil)
+		treatment := treatmentOfApp(t, map[string]string{"base": "resources: [app.yaml]", "prod": "resources: [../base]\n" + overlay}, "")
 		edits := slices.DeleteFunc(treatment.Edits, func(e Edit) bool { return !e.Selects(k8s.ID{Kind: "Service", Name: "cart"}) })
 		if (len(edits) > 0) != (want != "") || want != "" && (!strings.Contains(edits[0].Text, want) || edits[0].Command != "kustomize build prod") {
 			t.Errorf("%s: got %+v, want %q", overlay, edits, want)

@@ -27,11 +27,10 @@ type Environment struct {
 	// Incomplete is set if one of its renderings could not be made, which only the old side of a comparison tolerates.
 	Incomplete bool
 
-	outputs     rendering.Outputs
-	generated   []*File // one for each sidecar
-	notes       diag.Notes
-	unevaluated istio.Unevaluated
-	err         error
+	outputs   rendering.Outputs
+	generated []*File // one for each sidecar
+	notes     diag.Notes
+	err       error
 }
 
 // Sidecars returns the callers of the environment.
@@ -117,7 +116,9 @@ func nameEnvironments(all []*Environment) {
 // translate returns the mesh of some files. Its environments are translated one after the other, because each takes much memory.
 func (w *Workspace) translate(ctx context.Context, files []*File, args []string) Mesh {
 	if w.config.Istio == nil {
-		return Mesh{Unevaluated: istio.FindUnevaluated(manifestsOf(files), nil)}
+		var mesh Mesh
+		mesh.Unevaluated.Add(manifestsOf(files), nil)
+		return mesh
 	}
 	mesh := Mesh{Environments: w.environments(), compared: w.config.Compared}
 	options := *w.config.Istio
@@ -127,7 +128,11 @@ func (w *Workspace) translate(ctx context.Context, files []*File, args []string)
 	leftOut := w.markKustomized(files, catalog)
 	for _, e := range mesh.Environments {
 		options.Environment = e.Name
-		w.translateEnvironment(ctx, e, inOrderOfPrecedence(files, args, e.outputs), &options)
+		manifests := inOrderOfPrecedence(files, args, e.outputs)
+		w.translateEnvironment(ctx, e, manifests, &options)
+		if e.Translation != nil {
+			mesh.Unevaluated.Add(manifests, e.Translation)
+		}
 	}
 	translated := slices.ContainsFunc(mesh.Environments, func(e *Environment) bool { return e.Translation != nil })
 	for _, e := range mesh.Environments {
@@ -138,7 +143,6 @@ func (w *Workspace) translate(ctx context.Context, files []*File, args []string)
 		for _, note := range e.notes {
 			mesh.Notes.Add(note)
 		}
-		mesh.Unevaluated = mesh.Unevaluated.Join(e.unevaluated)
 		mesh.err = cmp.Or(mesh.err, e.err)
 	}
 	mesh.Notes = append(mesh.Notes, leftOut...)
@@ -158,7 +162,6 @@ func (w *Workspace) translateEnvironment(ctx context.Context, e *Environment, ma
 	e.generated = make([]*File, len(sidecars))
 	parallel.For(len(sidecars), 0, func(i int) { e.generated[i] = w.parseSidecar(sidecars[i]) })
 	e.notes = e.Translation.Notes
-	e.unevaluated = istio.FindUnevaluated(manifests, e.Translation)
 }
 
 func manifestsOf(files []*File) []*istio.Manifest {

@@ -6,8 +6,8 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
-	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
+	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 )
 
 // This file finds the files that Kustomize does not deploy as they are.
@@ -25,16 +25,18 @@ func (w *Workspace) catalogOf(files []*File) *rendering.Catalog {
 // rendering uses, and the files that a rendered kustomization does not list, unless the user named these. It returns notes on both.
 func (w *Workspace) markKustomized(files []*File, catalog *rendering.Catalog) diag.Notes {
 	var all, found []string
+	var objects []k8s.Object
 	for _, f := range files {
 		if f.manifest == nil || f.Rendering != nil {
 			continue
 		}
 		all = append(all, f.Name)
+		objects = append(objects, f.manifest.Contents.Objects...)
 		if !f.Named {
 			found = append(found, f.Name)
 		}
 	}
-	treatments := catalog.Treatments(all, istio.FluxTargets(manifestsOf(files)))
+	treatments := catalog.Treatments(all, objects)
 	unrendered := w.config.Renderings.Unrendered(all)
 	unlisted := w.config.Renderings.Unlisted(found)
 	for _, m := range manifestsOf(files) {

@@ -76,3 +76,21 @@ func encode(n document.Node) string {
 	data, _ := json.Marshal(Value(n)) // Value returns nothing that JSON cannot hold
 	return string(data)
 }
+
+// PathTo returns the path from a node to a key or value below it, or nil.
+func PathTo(from, to document.Node) diag.Path {
+	for _, f := range Fields(from) {
+		if f.Key == to || f.Value == to {
+			return diag.Path{}.Field(f.Key.Text())
+		}
+		if rest := PathTo(f.Value, to); rest != nil {
+			return append(diag.Path{}.Field(f.Key.Text()), rest...)
+		}
+	}
+	for i, item := range Items(from) {
+		if rest := PathTo(item, to); item == to || rest != nil {
+			return append(diag.Path{}.Index(i), rest...)
+		}
+	}
+	return nil
+}

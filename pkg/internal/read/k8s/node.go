@@ -148,3 +148,14 @@ func repeatedKey(n document.Node) document.Node {
 	}
 	return document.Node{}
 }
+
+// Walk visits every field below a node.
+func Walk(n document.Node, visit func(Field)) {
+	for _, f := range Fields(n) {
+		visit(f)
+		Walk(f.Value, visit)
+	}
+	for _, item := range Items(n) {
+		Walk(item, visit)
+	}
+}

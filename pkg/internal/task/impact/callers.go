@@ -63,7 +63,7 @@ func Compare(before, after Side, o Options) (*Report, error) {
 			merged.add(p, found)
 		}
 		merged.nameCallers(mesh, e.Name)
-		for _, changed := range mesh.UnreflectedChanges(o.meshes) {
+		for _, changed := range mesh.UnreflectedChanges() {
 			change := diff.Change{Kind: kindFile, Field: meshFile, Effect: diff.NotComputed, Text: changed.Text}
 			r := newResult(changed.File, "", changed.File, change)
 			r.moveTo(changed.Place)

@@ -47,7 +47,7 @@ func TestGateOnGatewayChanges(t *testing.T) {
 		{"detached", base, cart + closed + route, Fail, "lose their route: istiod reports NotAllowedByListeners"},
 		{"deleted-route", base, cart + gateway, Fail, "fail: 0% -> 100%"},
 		{"never-attached", cart + closed, cart + closed + route, Review, "not computed"},
-		{"second-parent", base, cart + gateway + secondParent, Pass, ""},
+		{"second-parent", base, cart + gateway + secondParent, Review, "not computed"},
 		{"other-guess", cart + unplaced + route, cart + unplaced + misdirected, Review, "not computed"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

@@ -31,7 +31,7 @@ func readMesh(file string, data []byte) (content meshContent, ok bool) {
 	}
 	objects := k8s.Objects(docs...)
 	if len(objects) > 0 && bytes.Contains(data, []byte("{{")) {
-		if m := istio.Scan(file, data, document.Limits{}); m != nil && !m.Complete() {
+		if m := k8s.Scan(data, document.Limits{}); m != nil && !m.Complete() {
 			return content, false
 		}
 	}

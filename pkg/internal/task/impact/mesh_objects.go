@@ -35,7 +35,7 @@ func (c *comparison) compareMeshObjects(before, after []*meshObject) {
 	for _, change := range meshChanges(before, after) {
 		r := change.result()
 		if c.meshes.Translated() && !change.isNested() {
-			why := c.meshes.Unseen(change.Old.definition(), change.New.definition())
+			why := c.meshes.Unseen(change.Old.definition(), change.New.definition(), change.isHarmless())
 			if why == "" {
 				continue
 			}
@@ -119,6 +119,19 @@ func (o *meshObject) isBookkeeping(d k8s.Difference) bool {
 		return slices.Contains([]string{"kubectl.kubernetes.io", "argocd.argoproj.io", "checksum"}, path.Dir(name(2)))
 	}
 	return slices.Contains([]string{"resourceVersion", "uid", "generation", "managedFields"}, name(1))
+}
+
+// isHarmless reports whether an object differs only in fields that istiod does not act on: its API version, and labels that are
+// not Istio's own. The labels of entries are selected, and those of a Gateway API Gateway go to its Pods.
+func (m meshChange) isHarmless() bool {
+	if m.Old == nil || m.New == nil {
+		return false
+	}
+	usesLabels := strings.HasSuffix(m.New.Kind, "Entry") || m.New.Is("gateway.networking.k8s.io", "Gateway")
+	return !slices.ContainsFunc(m.fields, func(d k8s.Difference) bool {
+		isLabel := len(d.Path) >= 2 && d.Path[0].Name == "metadata" && d.Path[1].Name == "labels"
+		return d.Path[0].Name != "apiVersion" && (!isLabel || usesLabels || strings.Contains(d.Path.String(), "istio"))
+	})
 }
 
 func (m meshChange) result() *Result {
