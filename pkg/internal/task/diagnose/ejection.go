@@ -44,6 +44,9 @@ func (q *inquiry) countedObstacle() (because string, steps []string) {
 		return "outlier detection has reached max_ejection_percent", []string{"raise max_ejection_percent"}
 	case q.stats.now(ejectionsDetected) > 0 && q.stats.now(ejectionsEnforced) == 0:
 		return "outlier detection finds the errors, but is not enforced", []string{"set enforcing_consecutive_5xx: 100"}
+	case len(q.hosts) > 0 && q.stats.shows(chosenInPanic) && q.stats.now(chosenInPanic) == 0 && !q.stats.shows(ejectionsActive):
+		// The page lists even the counters that are 0.
+		return "the cluster has no outlier_detection", []string{"add outlier_detection with a max_ejection_percent that allows it"}
 	}
 	return "", nil
 }

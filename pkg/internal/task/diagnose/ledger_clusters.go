@@ -14,7 +14,7 @@ func (a *accounts) addClusters() {
 	var unlisted []string
 	for _, name := range a.proxy.clusterNames(a.to) {
 		scope := a.to.stats.ScopeName(ofCluster, a.proxy.StatName(name))
-		if a.scope(ofCluster, scope).shows(append([]string{completed, serverErrors}, outcomes...)...) {
+		if a.scope(ofCluster, scope).shows(append([]string{completed, serverErrors, limitErrors}, outcomes...)...) {
 			byScope[scope] = append(byScope[scope], name)
 		} else {
 			unlisted = append(unlisted, name)

@@ -148,7 +148,12 @@ func failureOf(r *reason, gateway bool) failover.Failure {
 
 // lookPastHosts completes a cause that blames some hosts, the worst first.
 func (a *auditor) lookPastHosts(c *Cause, l *ledger, r *reason, blamed []hostCounts) {
-	if a.kind == history || len(blamed) == 0 || l.limit == Warning {
+	if a.kind == history || r.blame == nil || l.limit == Warning {
+		return
+	}
+	if len(blamed) == 0 { // without /clusters, only the counters of outlier detection say more
+		q := &inquiry{stats: l.stats, evidence: func(stats ...string) []Evidence { return a.totals(l.stats, stats...) }}
+		q.explainNoEjection(c, 1)
 		return
 	}
 	cluster := blamed[0].cluster

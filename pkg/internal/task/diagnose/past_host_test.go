@@ -21,6 +21,8 @@ func TestWhyAHostIsNotEjected(t *testing.T) {
 		delete(s.files, "config_dump.json")
 		return s.withGaps("statistics are missing", "config_dump")
 	}
+	absent := counted("", "has no outlier_detection")
+	absent = absent.withFile("stats.txt", absent.files["stats.txt"]+"cluster.web.lb_healthy_panic: 0\n")
 	runScenarios(t, []scenario{
 		with("", refused, "has no outlier_detection\n | add outlier_detection, and set max_ejection_percent to at least 50"),
 		with(tcpCheck, erring, "its health check has not noticed | !health_checks"),
@@ -37,6 +39,9 @@ func TestWhyAHostIsNotEjected(t *testing.T) {
 		rig{}.observed("all hosts fail", counters{}, erring.plus(ends(500, "web: u_rq_total=1; 1: rq_total=1 rq_error=1")).times(9), fails+"!eject"),
 		rig{}.observed("behind retries", counters{}, among(50, retried), "warning host-errors web | has no outlier_detection"),
 		counted("ejections_overflow=3", "has reached max_ejection_percent | ejections_overflow=3"),
+		statsOnly("statistics alone", among(50, erring).plus(count("web: outlier_detection.ejections_overflow=3")), fails+"max_ejection_percent"),
+		counted("ejections_active=0", "!eject"),
+		absent,
 		counted("ejections_detected_consecutive_5xx=9", "is not enforced"),
 		{
 			name: "a log beside the configuration", causes: []string{"requests_fail response-flag web | has no outlier_detection"},
