@@ -13,6 +13,9 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/read/plaintext"
 )
 
+// MarkNamespace is the metadata namespace in which edit sync marks the endpoints that have left the list. No proxy reads it.
+const MarkNamespace = "edsctl"
+
 // List is a parsed list of hosts.
 type List struct {
 	Hosts     []*Host

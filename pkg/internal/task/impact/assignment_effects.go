@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/engine/protodiff"
+	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -115,6 +116,7 @@ func otherMetadata(r *eds.Resource, endpointPath string) *corev3.Metadata {
 	other := &corev3.Metadata{}
 	proto.Merge(other, hostAt(r, endpointPath).GetMetadata())
 	delete(other.FilterMetadata, "envoy.lb")
+	delete(other.FilterMetadata, hostlist.MarkNamespace)
 	return other
 }
 

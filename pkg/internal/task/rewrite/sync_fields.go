@@ -16,7 +16,7 @@ import (
 
 // The metadata with which sync remembers, from one run to the next, that a host is leaving.
 const (
-	markNamespace = "edsctl"
+	markNamespace = hostlist.MarkNamespace
 	leavingKey    = "leaving"
 	drainedKey    = "drained_from" // the former health; absent unless sync itself drained the host
 )
