@@ -26,7 +26,7 @@ type update struct {
 func newUpdate(seed uint64, index int) *update {
 	rng := rand.New(rand.NewPCG(seed, uint64(index)))
 	sometimes := func() bool { return rng.IntN(4) == 0 }
-	u := &update{checked: index%2 == 1, noPanic: sometimes(), slowStart: rng.IntN(6) == 0, weighted: sometimes()}
+	u := &update{checked: index%2 == 1, noPanic: rng.IntN(2) == 0, slowStart: rng.IntN(6) == 0, weighted: sometimes()}
 	u.removesAtOnce = u.checked && rng.IntN(2) == 0
 	u.excludesNew = u.checked && sometimes()
 	lastID := 0
@@ -50,13 +50,16 @@ func newUpdate(seed uint64, index int) *update {
 	return u
 }
 
-// edit applies one kind of edit to one host, or to a random number of them.
+// edit applies one kind of edit to one host, to some or to all.
 func (u *update) edit(rng *rand.Rand, newHost func(zone string, priority int) host) {
 	kinds := []string{"add", "add", "remove", "remove", "replace", "replace", "drain", "drain and add", "weigh", "fail", "restore", "move", "demote", "drop"}
 	kind := kinds[rng.IntN(len(kinds))]
 	count := 1
-	if rng.IntN(2) == 0 {
+	switch rng.IntN(4) {
+	case 0:
 		count += rng.IntN(max(len(u.after), 1))
+	case 1:
+		count = len(u.after)
 	}
 	u.edits = append(u.edits, fmt.Sprint(kind, " ", count))
 	for i := range min(count, len(u.after)) { // the first host may be marked as down

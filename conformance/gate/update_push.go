@@ -96,10 +96,7 @@ func push(ctx context.Context, envoy, dir string, u *update, f *fleet) (out push
 		return out, err
 	}
 	defer p.Stop()
-	if u.slowStart {
-		p.Pause(2 * slowStartWindow)
-	}
-	if out.before, err = p.count(ctx, countedRequests); err != nil {
+	if out.before, err = p.countSettled(ctx, u); err != nil {
 		return out, err
 	}
 	if err := os.Rename(filepath.Join(dir, "next.json"), filepath.Join(dir, "eds.json")); err != nil {
@@ -120,11 +117,19 @@ func push(ctx context.Context, envoy, dir string, u *update, f *fleet) (out push
 		return out, err
 	}
 	p.Pause(handOver)
+	out.after, err = p.countSettled(ctx, u)
+	return out, err
+}
+
+// countSettled counts the requests after any slow start. A host gets its full weight only once it has been picked again.
+func (p *proxy) countSettled(ctx context.Context, u *update) (counts, error) {
 	if u.slowStart {
 		p.Pause(2 * slowStartWindow)
+		if _, err := p.count(ctx, countedRequests); err != nil {
+			return nil, err
+		}
 	}
-	out.after, err = p.count(ctx, countedRequests)
-	return out, err
+	return p.count(ctx, countedRequests)
 }
 
 // isSettled reports whether the page /clusters shows that the health checks agree with the state of every host.
