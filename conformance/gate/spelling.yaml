@@ -23,6 +23,12 @@ static_resources:
                 # header
               routes:
               - {match: {prefix: /dead}, route: {cluster: dead}}
+              - match: {prefix: /limited}
+                route: {cluster: web}
+                typed_per_filter_config: {collect: {"@type": type.googleapis.com/envoy.config.route.v3.FilterConfig, config: {}}}
+              - match: {prefix: /buffered}
+                route: {cluster: web}
+                typed_per_filter_config: {buffer: {"@type": type.googleapis.com/envoy.config.route.v3.FilterConfig, config: {}}}
               - match: {prefix: /}
                 route:
                   cluster: web
@@ -33,6 +39,14 @@ static_resources:
                 # route
           http_filters:
           - {name: cors, typed_config: {"@type": type.googleapis.com/envoy.extensions.filters.http.cors.v3.Cors}}
+          - name: buffer
+            disabled: true
+            typed_config: {"@type": type.googleapis.com/envoy.extensions.filters.http.buffer.v3.Buffer, max_request_bytes: 4000000}
+          - name: collect
+            disabled: true
+            typed_config:
+              "@type": type.googleapis.com/envoy.extensions.filters.http.lua.v3.Lua
+              default_source_code: {inline_string: "function envoy_on_request(r) r:body() end"}
           - name: lua
             typed_config:
               "@type": type.googleapis.com/envoy.extensions.filters.http.lua.v3.Lua

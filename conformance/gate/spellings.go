@@ -5,6 +5,7 @@ import (
 	_ "embed"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"net"
 	"net/http"
@@ -52,6 +53,8 @@ func equivalences() []equivalence {
 		byDefault("manager", "normalize_path", "false", "true"),
 		byDefault("manager", "use_remote_address", "false", "true"),
 		byDefault("listener", "bind_to_port", "true", "false"),
+		byDefault("listener", "per_connection_buffer_limit_bytes", "1048576", "1200000"),
+		byDefault("cluster", "per_connection_buffer_limit_bytes", "1048576", "1200000"),
 		byDefault("outlier", "consecutive_5xx", "5", "4"),
 		byDefault("outlier", "enforcing_consecutive_5xx", "100", "0"),
 		byDefault("outlier", "max_ejection_percent", "10", "15"),
@@ -81,6 +84,7 @@ func (s spelling) bootstrap(port int) string {
 
 // echo answers with what it received, and fails the requests for /fail.
 func echo(w http.ResponseWriter, r *http.Request) {
+	_, _ = io.Copy(io.Discard, r.Body) // the transcript shows a lost request
 	if r.URL.Path == "/fail" {
 		w.WriteHeader(http.StatusInternalServerError)
 	}
@@ -168,6 +172,12 @@ func transcript(ctx context.Context, envoy, dir string) (string, error) {
 	for _, bytes := range []int{59<<10 + 512, 60<<10 + 512} {
 		send(http.MethodGet, "/", http.Header{"X-Large": {strings.Repeat("x", bytes)}})
 	}
+	for _, size := range []int{1_040_000, 1_150_000} {
+		_, _ = fmt.Fprintln(&out, p.upload(ctx, "/buffered", size), p.page(ctx, "/stats?filter=web.upstream_flow_control_backed_up_total"))
+	}
+	for _, size := range []int{1_040_000, 1_150_000} {
+		_, _ = fmt.Fprintln(&out, p.upload(ctx, "/limited", size))
+	}
 	for _, rounds := range []int{4, 1} { // of round robin over the dead hosts
 		for range rounds * deadHosts {
 			if _, _, err := get(ctx, p.client, http.MethodGet, "http://shop.example/dead", nil); err != nil { //nolint:bodyclose // get closes it
@@ -175,7 +185,17 @@ func transcript(ctx context.Context, envoy, dir string) (string, error) {
 			}
 		}
 		p.Pause(time.Second) // the main thread ejects them
-		out.WriteString(p.page(ctx, "/stats?filter=dead.outlier_detection.ejections_active|web.upstream_rq_total"))
+		out.WriteString(p.page(ctx, "/stats?filter=dead.outlier_detection.ejections_active|web.upstream_rq_retry$"))
 	}
 	return out.String(), nil
+}
+
+// upload reports whether a request with a body of some size succeeds. Envoy may close the connection before it is sent.
+func (p *proxy) upload(ctx context.Context, path string, size int) bool {
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://shop.example"+path, strings.NewReader(strings.Repeat("x", size)))
+	if err != nil {
+		return false
+	}
+	response, err := p.client.Do(request)
+	return err == nil && response.Body.Close() == nil && response.StatusCode == http.StatusOK
 }

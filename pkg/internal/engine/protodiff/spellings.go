@@ -17,6 +17,7 @@ import (
 
 // defaults has the value that Envoy gives to a wrapper field which is not set.
 var defaults = map[string]any{
+	"Cluster.per_connection_buffer_limit_bytes":    uint32(1 << 20),
 	"HeaderValueOption.append":                     true,
 	"HttpConnectionManager.add_user_agent":         false,
 	"HttpConnectionManager.generate_request_id":    true,
@@ -24,6 +25,7 @@ var defaults = map[string]any{
 	"HttpConnectionManager.normalize_path":         false,
 	"HttpConnectionManager.use_remote_address":     false,
 	"Listener.bind_to_port":                        true,
+	"Listener.per_connection_buffer_limit_bytes":   uint32(1 << 20),
 	"OutlierDetection.consecutive_5xx":             uint32(5),
 	"OutlierDetection.enforcing_consecutive_5xx":   uint32(100),
 	"OutlierDetection.max_ejection_percent":        uint32(10),

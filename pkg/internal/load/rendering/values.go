@@ -1,6 +1,7 @@
 package rendering
 
 import (
+	"bytes"
 	"cmp"
 	"maps"
 	"path/filepath"
@@ -21,9 +22,10 @@ type values struct {
 }
 
 // ValuesNeed returns what has to be rendered to see the effect of a change to a Flux HelmRelease, an Argo CD Application or
-// a file below values/. ok is false for other files, and for changes that are unlikely to reach a proxy. The advisors are
-// those of the old and the new version. shown reports whether a rendering shows the values of an object or of the file.
-func ValuesNeed(before, after *Advisor, name string, shown func(k8s.ID) bool) (need Need, ok bool) {
+// a file below values/, and the changed key that makes it necessary. The key is empty for other files, and for changes that
+// are unlikely to reach a proxy. The advisors are those of the old and the new version.
+// shown reports whether a rendering shows the values of an object or of the file.
+func ValuesNeed(before, after *Advisor, name string, shown func(k8s.ID) bool) (need Need, key string) {
 	was, now := before.valuesIn(name), after.valuesIn(name)
 	for _, v := range slices.Concat(now, was) {
 		if shown(v.owner) {
@@ -37,12 +39,34 @@ func ValuesNeed(before, after *Advisor, name string, shown func(k8s.ID) bool) (n
 				}
 				chart := cmp.Or(after.chartOf(v, d), before.chartOf(v, d))
 				if chart != nil || after.namesRouting(part, d) {
-					return after.valuesNeed(name, v, chart), true
+					return after.valuesNeed(name, v, chart), cmp.Or(strings.Join(keysTo(part, d), "."), "values")
 				}
 			}
 		}
 	}
-	return need, false
+	return need, ""
+}
+
+// ValuesMiss reports whether a file below values/ changes only images, and keys that the charts in some directories never
+// mention. Needs guesses a chart for such a file from its name alone.
+func ValuesMiss(before, after *Advisor, name string, dirs []string) bool {
+	was, now := valuesOf(before.valuesIn(name), k8s.ID{}), valuesOf(after.valuesIn(name), k8s.ID{})
+	if was.parts == nil || now.parts == nil {
+		return false
+	}
+	return !slices.ContainsFunc(k8s.Compare(was.parts[""], now.parts[""]), func(d k8s.Difference) bool {
+		mentions := func(dir string) bool { return after.mentions(dir, d.Path[0].Name) }
+		return !isImage("", d) && (len(d.Path) == 0 || d.Path[0].Name == "global" || slices.ContainsFunc(dirs, mentions))
+	})
+}
+
+// mentions reports whether a word is in any file of the chart in a directory, or of its subcharts.
+func (a *Advisor) mentions(dir, word string) bool {
+	chart := a.catalog.load(resolve(a.catalog.cwd, dir))
+	return chart == nil || slices.ContainsFunc(withIncluded(chart), func(b *bundle) bool {
+		has := func(path string) bool { return bytes.Contains(a.catalog.read(path), []byte(word)) }
+		return slices.ContainsFunc(slices.Collect(maps.Keys(b.files)), has)
+	})
 }
 
 func valuesOf(all []values, owner k8s.ID) values {
@@ -55,7 +79,7 @@ func valuesOf(all []values, owner k8s.ID) values {
 func (a *Advisor) valuesNeed(name string, v values, chart *bundle) Need {
 	need := Need{Kind: "values file", Path: name}
 	if v.owner.Kind != "" {
-		need.Kind = v.owner.Kind + " in"
+		need.Kind = v.owner.Kind
 	}
 	if chart != nil {
 		need.Dirs = []string{a.relative(chart.dir)}

@@ -41,6 +41,7 @@ type unrendered struct {
 	rendering.Need
 	first diff.Change // the place of the first
 	files []string
+	key   string // set for values without a command: the changed key that needs the rendering
 }
 
 // reviewCheckout reports the changed charts and kustomizations that no rendering uses. It adds their files to reported,
@@ -66,6 +67,9 @@ func (c *comparison) reviewCheckout(reported map[string]bool) (others []string) 
 		if len(needs) == 0 {
 			needs = before.Needs(name, understood)
 		}
+		needs = slices.DeleteFunc(needs, func(n rendering.Need) bool {
+			return n.Path == name && rendering.ValuesMiss(before, after, name, n.Dirs)
+		})
 		inScope := c.Checkout.InScope(name)
 		needs = slices.DeleteFunc(needs, func(n rendering.Need) bool { return !inScope && !slices.ContainsFunc(n.Dirs, c.Checkout.InScope) })
 		if len(needs) == 0 && (understood || !inScope) {
@@ -146,8 +150,8 @@ func (c *comparison) reportUnrendered(u *unrendered) {
 		how = strings.Join(arguments, " ")
 	}
 	message := fmt.Sprintf("the %s %s changed, and no rendering uses it", u.Kind, u.Path)
-	if len(arguments) == 0 {
-		message = fmt.Sprintf("the %s %s changed, and no rendering shows the effect", u.Kind, u.Path)
+	if u.key != "" {
+		message = fmt.Sprintf("the %s %s changes %s, and no rendering shows the effect", u.Kind, u.Path, u.key)
 		how = "a --render command that applies these values to their chart"
 	}
 	if !c.Checkout.Gated {

@@ -153,11 +153,14 @@ func TestUpdateOfARunningEnvoy(t *testing.T) {
 		{"new hosts are excluded", three(excluding), webOf(excluding, "1", "5", "6"), "review warm-up x1"},
 		{"panic reaches drained hosts", three(healthCheck), webOf(healthCheck, "1"+drained, "2"+drained, "3"+drained, "4", "5", "6"), "pass x1"},
 		{"panic reaches a dead host", webOf(healthCheck, "1", "2", "3"+unhealthy), webOf(healthCheck, "1", "2", "3"+unhealthy, "4", "5", "6"), "review warm-up x0.4"},
+		{"another zone", three(atOnce + noPanic), three(atOnce+noPanic).edited("zone: a", "zone: b"), "pass x1"},
 		{"slow start of most", three(slowStart), webOf(slowStart, "1", "5", "6"), "review warm-up x1"},
 		{"slow start of one", three(slowStart), webOf(slowStart, "1", "2", "6"), "pass x1"},
 	})
-	const note = "75% of the requests go to hosts that have not passed a health check"
+	const note = "sends them 75% of the requests"
 	checkNote(t, "scale-up", compareFiles(t, webOf(healthCheck, "1"), webOf(healthCheck, "1", "2", "3", "4")), note, true)
+	blueGreen := compareFiles(t, webOf(healthCheck, "1"), webOf(healthCheck, "1"+drained, "2"))
+	checkNote(t, "all drained", blueGreen, "the drained hosts still get 50%", true)
 	checkNote(t, "one more", compareFiles(t, three(healthCheck), webOf(healthCheck, "1", "2", "3", "4")), "health check", false)
 }
 

@@ -31,12 +31,12 @@ func (c *comparison) reviewValues(others []string) []string {
 		}
 		// Kustomize prints a HelmRelease as it is, which shows nothing of its chart.
 		shown := func(id k8s.ID) bool { return used && (id.Kind == "" || !outputs.Contain(id)) }
-		need, ok := rendering.ValuesNeed(c.advisors[0], c.advisors[1], name, shown)
-		if !ok || !c.Checkout.InScope(name) && !slices.ContainsFunc(need.Dirs, c.Checkout.InScope) {
+		need, key := rendering.ValuesNeed(c.advisors[0], c.advisors[1], name, shown)
+		if key == "" || !c.Checkout.InScope(name) && !slices.ContainsFunc(need.Dirs, c.Checkout.InScope) {
 			continue
 		}
 		at, _ := c.changeIn(name)
-		c.reportUnrendered(&unrendered{Need: need, first: at, files: []string{name}})
+		c.reportUnrendered(&unrendered{Need: need, first: at, files: []string{name}, key: key})
 		others = slices.DeleteFunc(others, func(other string) bool { return other == name })
 	}
 	return others

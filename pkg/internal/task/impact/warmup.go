@@ -53,16 +53,15 @@ func warmUps(p diff.Pair, envoyVersion int) (states []warmUp) {
 	return states
 }
 
-// newHosts returns the hosts that Envoy creates, except for those that are marked as down. An address in another locality
-// is a new host.
+// newHosts returns the added hosts, except for those that are marked as down. A host that moves to another locality keeps the
+// result of its health checks.
 func newHosts(p diff.Pair) []host {
-	localities := map[string]simulate.LocalityID{}
-	for _, h := range slices.Backward(hostsOf(p.Old)) { // the first copy counts
-		localities[addressOf(h.LbEndpoint)] = simulate.LocalityOf(h.group.GetLocality())
+	existed := map[string]bool{}
+	for _, h := range hostsOf(p.Old) {
+		existed[addressOf(h.LbEndpoint)] = true
 	}
 	return slices.DeleteFunc(hostsOf(p.New), func(h host) bool {
-		former, existed := localities[addressOf(h.LbEndpoint)]
-		return existed && former == simulate.LocalityOf(h.group.GetLocality()) || hostload.IsDown(h.GetHealthStatus().String())
+		return existed[addressOf(h.LbEndpoint)] || hostload.IsDown(h.GetHealthStatus().String())
 	})
 }
 
@@ -90,7 +89,7 @@ func (c *comparison) reviewWarmUp(r *Result, p diff.Pair, running *eds.Resource,
 			if !during.Accepted() {
 				continue
 			}
-			unproven := state.restoreHealth(g.traffic.Before, during)
+			unproven, drained := state.restoreHealth(g.traffic.Before, during)
 			where := "in " + subsetOf(r.Name, g.subset) + ", "
 			if harm := c.transientHarm(g.traffic, during); harm != "" {
 				at := r.Changes[max(0, slices.IndexFunc(r.Changes, func(c diff.Change) bool { return c.Kind == diff.Added }))]
@@ -99,8 +98,7 @@ func (c *comparison) reviewWarmUp(r *Result, p diff.Pair, running *eds.Resource,
 				return nil
 			}
 			if unproven > negligible {
-				notes = append(notes, fmt.Sprintf("%s%s of the requests go to hosts that have not passed a health check yet, because too few others "+
-					"are healthy; they fail if the new hosts are not ready when the update arrives", where, phrase.Percent(unproven)))
+				notes = append(notes, where+panicNote(unproven, drained))
 			}
 		}
 	}
@@ -109,22 +107,34 @@ func (c *comparison) reviewWarmUp(r *Result, p diff.Pair, running *eds.Resource,
 }
 
 // restoreHealth assumes that the unchecked hosts answer, and so do those that this update begins to drain. It returns the
-// share that Envoy sends to the unchecked hosts in panic.
-func (w warmUp) restoreHealth(before, during *simulate.Result) (share float64) {
+// shares that Envoy sends to both in panic.
+func (w warmUp) restoreHealth(before, during *simulate.Result) (unchecked, drained float64) {
 	wasUp := map[string]bool{}
 	for _, e := range before.Endpoints {
 		wasUp[e.Address] = !hostload.IsDown(e.Health)
 	}
 	for i := range during.Endpoints {
 		e := &during.Endpoints[i]
-		if w.unchecked[e.Address] {
-			share += e.Share
+		switch {
+		case w.unchecked[e.Address]:
+			unchecked += e.Share
+		case wasUp[e.Address] && e.Health == corev3.HealthStatus_DRAINING.String():
+			drained += e.Share
+		default:
+			continue
 		}
-		if w.unchecked[e.Address] || wasUp[e.Address] && e.Health == corev3.HealthStatus_DRAINING.String() {
-			e.Health = corev3.HealthStatus_HEALTHY.String()
-		}
+		e.Health = corev3.HealthStatus_HEALTHY.String()
 	}
-	return share
+	return unchecked, drained
+}
+
+func panicNote(unchecked, drained float64) string {
+	text := fmt.Sprintf("Envoy is in panic until the new hosts pass their first health check, and sends them %s of the requests, "+
+		"which fail if they are not ready", phrase.Percent(unchecked))
+	if drained > negligible {
+		text += "; the drained hosts still get " + phrase.Percent(drained) + ", so keep them running until then"
+	}
+	return text
 }
 
 // transientHarm describes how a passing state is worse than both the old and the final one, or returns "".
