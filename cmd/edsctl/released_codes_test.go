@@ -16,7 +16,7 @@ func TestReleasedCodes(t *testing.T) {
 	var lines []string
 	for command, dirs := range map[string][]string{
 		"why":    {"internal/task/diagnose"},
-		"status": {"internal/load/drift", "internal/read/admindump"},
+		"status": {"internal/load/drift", "internal/read/admindump", "internal/read/delivery"},
 		"diff":   {"diff", "internal/task/impact"},
 	} {
 		for _, dir := range dirs {

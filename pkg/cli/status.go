@@ -71,13 +71,12 @@ compared, and 4 if one timed out.`,
 	listVar(fs, &o.run.Names, "name", "NAME", "only this cluster or assignment (repeatable)", asText)
 	fs.DurationVar(&o.run.Observe, "observe", 0, "count requests for this long and compare with the prediction")
 	fs.IntVar(&o.run.Concurrency, "concurrency", 8, "number of proxies to read at a time")
-	fs.BoolVar(&o.allowLockout, "allow-lockout", false, "ask Kuma as each proxy, although that can lock the proxy out")
+	allowLockoutVar(fs, &o.allowLockout)
 	fs.Bool("show-all", false, "do not shorten long lists")
 	timeoutVar(cmd, &o.run.Timeout, "time limit for each proxy and each query of the control plane")
 	limitFlag(fs, "observe", "a duration like 10s", func() bool { return o.run.Observe >= 0 })
 	limitFlag(fs, "concurrency", "a number, at least 1", func() bool { return o.run.Concurrency > 0 })
-	noProject(fs, "against", "allow-lockout")
-	noEnv(fs, "allow-lockout")
+	noProject(fs, "against")
 	textOrJSONVar(cmd, &o.outputs, "table")
 	return cmd
 }
@@ -91,6 +90,7 @@ func (o *statusOptions) complete(cmd *cobra.Command, env *Env, args []string) (e
 		return err
 	}
 	o.render = renderOptions(cmd, env)
+	o.run.Settle = drift.DefaultSettle
 	o.run.Reference, err = o.reference(cmd, env)
 	if err != nil {
 		return err

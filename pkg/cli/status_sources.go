@@ -9,7 +9,6 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/load/drift"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
-	"github.com/edsctl/edsctl/pkg/xds"
 )
 
 // reference returns what --against names, or nil.
@@ -21,7 +20,8 @@ func (o *statusOptions) reference(cmd *cobra.Command, env *Env) (drift.Reference
 	for _, s := range sources {
 		switch {
 		case s.Kind == source.ControlPlane && len(sources) == 1:
-			return o.controlPlane(cmd.Context(), env, s.Ref)
+			o.run.Names = append(o.run.Names, s.Names...)
+			return o.controlPlane(cmd.Context(), env, "--against", s.Ref, o.allowLockout)
 		case s.Kind == source.ControlPlane, s.Kind == source.Running:
 			return nil, usagef("--against %s: expected either one xds://HOST:PORT or files", source.RedactURL(s.Arg))
 		}
@@ -53,25 +53,6 @@ func (o *statusOptions) reference(cmd *cobra.Command, env *Env) (drift.Reference
 		return nil, err
 	}
 	return drift.Files(cmd.Context(), ws, o.against)
-}
-
-func (o *statusOptions) controlPlane(ctx context.Context, env *Env, ref source.Ref) (drift.Reference, error) {
-	flags, err := o.forServer("--against", ref)
-	if err != nil {
-		return nil, err
-	}
-	options, _, err := flags.options(ctx, env)
-	if err != nil {
-		return nil, err
-	}
-	if source.IsKuma(o.as, options.Node) && !o.allowLockout {
-		return nil, usageError(drift.ErrLockout)
-	}
-	if options.Transport == xds.SotW && !flags.flags.Changed("transport") {
-		options.Transport = "" // that of each proxy
-	}
-	o.run.Names = append(o.run.Names, ref.Names...)
-	return &drift.ControlPlane{Options: options, AllowLockout: o.allowLockout}, nil
 }
 
 // resolveProxies sets proxies to the live ones in the order of the arguments, followed by the saved ones.

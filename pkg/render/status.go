@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/load/drift"
 	"github.com/edsctl/edsctl/pkg/internal/model/observation"
+	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 )
 
@@ -39,6 +40,7 @@ func Status(w io.Writer, format string, r *drift.Report, o Options) error {
 	p := &statusPage{showAll: o.ShowAll, report: r}
 	p.proxies()
 	listSome(p, r.Problems, "problems", p.problem)
+	p.explanations()
 	deviating := func(o *observation.Cluster) bool { return slices.ContainsFunc(o.Endpoints, deviates) }
 	listSome(p, flaggedFirst(r.Observations, deviating), "observed clusters", p.observation)
 	p.add(gap{})
@@ -102,6 +104,49 @@ func (p *statusPage) problem(problem *drift.Problem) {
 	}
 	p.prose("", title)
 	p.add(g, gap{})
+}
+
+// explained is the proxies and resources that share a reason for a missing update.
+type explained struct {
+	*delivery.Explanation
+	subjects, proxies []string
+}
+
+// explanations says why updates have not arrived, once for each reason.
+func (p *statusPage) explanations() {
+	var all []*explained
+	byReason := map[delivery.Explanation]*explained{}
+	for _, proxy := range p.report.Proxies {
+		for _, r := range proxy.Reasons {
+			if r.Explanation == nil {
+				continue
+			}
+			x := byReason[*r.Explanation]
+			if x == nil {
+				x = &explained{Explanation: r.Explanation}
+				byReason[*r.Explanation] = x
+				all = append(all, x)
+			}
+			x.proxies = append(x.proxies, proxy.Source)
+			if r.Subject != "" {
+				x.subjects = append(x.subjects, r.Subject)
+			}
+		}
+	}
+	listSome(p, all, "reasons", p.explanation)
+}
+
+func (p *statusPage) explanation(x *explained) {
+	title := "reason"
+	if len(x.subjects) > 0 {
+		title += " for " + p.names(slices.Compact(slices.Sorted(slices.Values(x.subjects))))
+	}
+	if len(p.report.Proxies) > 1 {
+		title += " on " + p.names(slices.Compact(x.proxies))
+	}
+	p.prose("", title+": "+oneLine(x.Message))
+	p.prose("  ", "fix: "+oneLine(x.Fix))
+	p.add(gap{})
 }
 
 func differenceWords(c drift.Change) (kind, detail string) {

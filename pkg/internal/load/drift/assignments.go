@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
@@ -38,19 +39,31 @@ func asUpdate(cla *endpointv3.ClusterLoadAssignment) *eds.Resource {
 	}
 }
 
-// rejection returns why the proxy would reject the assignment as an EDS update, or "" if it would not.
-func (t *target) rejection(s *snapshot) string {
-	return t.rejections.get(clientVersion{s.client, s.envoyVersion()}, func() string {
-		options := validate.Options{Clients: []diag.Client{s.client}, EnvoyVersion: s.envoyVersion()}
-		report := validate.Run([]*eds.Resource{asUpdate(t.resource.Assignment)}, options)
-		verdict := report.Resources[0].Verdicts[s.client]
-		for _, f := range report.Findings {
-			if verdict.Kind == diag.Rejected && f.Rule == verdict.Rule {
-				return fmt.Sprintf("%s [%s]", f.Message, f.Rule)
-			}
+func (s *snapshot) clientVersion() clientVersion { return clientVersion{s.client, s.envoyVersion()} }
+
+// rejectionOf returns why the proxy would reject a resource, or "" if it would not.
+func (s *snapshot) rejectionOf(r *eds.Resource) string {
+	options := validate.Options{Clients: []diag.Client{s.client}, EnvoyVersion: s.envoyVersion(), CustomTypes: []string{"*"}}
+	report := validate.Run([]*eds.Resource{r}, options)
+	verdict := report.Resources[0].Verdicts[s.client]
+	for _, f := range report.Findings {
+		if verdict.Kind == diag.Rejected && f.Rule == verdict.Rule {
+			return fmt.Sprintf("%s [%s]", f.Message, f.Rule)
 		}
-		return ""
-	})
+	}
+	return ""
+}
+
+// checkTarget records and returns why the proxy would reject the assignment of a cluster, or "" if it would not.
+func (s *snapshot) checkTarget(name string, t *target) string {
+	reason := t.rejections.get(s.clientVersion(), func() string { return s.rejectionOf(asUpdate(t.resource.Assignment)) })
+	if reason == "" && s.watchedFile(clusterNamed(name)) != "" && s.found.has(clusterNamed(name), CodeRejected, CodeFileUnparsable) {
+		reason = s.rejectionOf(t.resource) // the proxy reads the file's own text
+	}
+	if reason != "" {
+		s.offer.invalid[name] = reason
+	}
+	return reason
 }
 
 // expectTarget records what the named cluster should hold, and reports whether that is a valid update.
@@ -60,8 +73,9 @@ func (s *snapshot) expectTarget(name string, t *target) (valid bool) {
 		return false
 	}
 	s.expected[name] = t.endpoints
-	reason := t.rejection(s)
-	if r := s.found.get(CodeRejected, clusterNamed(name)); r != nil {
+	s.noteFile(name, t)
+	reason := s.checkTarget(name, t)
+	if r := cmp.Or(s.found.get(CodeRejected, clusterNamed(name)), s.found.get(CodeFileUnparsable, clusterNamed(name))); r != nil {
 		r.Detail = cmp.Or(r.Detail, reason)
 	} else if reason != "" {
 		s.note("the expected assignment is not valid: "+reason, name)
@@ -69,20 +83,30 @@ func (s *snapshot) expectTarget(name string, t *target) (valid bool) {
 	return reason == ""
 }
 
+// noteFile records the file, if any, that has the assignment of a cluster.
+func (s *snapshot) noteFile(name string, t *target) {
+	if !s.offer.isServer && t.resource.File != "" {
+		s.offer.files[clusterNamed(name)] = t.resource.File
+	}
+}
+
 // assignments is a reference with the same targets, by name, for all proxies.
 type assignments map[string]*target
 
-func newAssignments(resources []*eds.Resource) (Reference, error) {
+// newAssignments leaves out the names that are defined in different ways, and returns an error for each.
+func newAssignments(resources []*eds.Resource) (_ assignments, conflicts map[string]error) {
 	out := assignments{}
+	conflicts = map[string]error{}
 	for _, r := range resources {
 		switch other := out[r.Name]; {
 		case other == nil:
 			out[r.Name] = newTarget(r)
-		case !proto.Equal(other.resource.Assignment, r.Assignment):
-			return nil, fmt.Errorf("assignment %q is defined differently in %s and %s", r.Name, other.resource.File, r.File)
+		case conflicts[r.Name] == nil && !proto.Equal(other.resource.Assignment, r.Assignment):
+			conflicts[r.Name] = fmt.Errorf("assignment %q is defined differently in %s and %s", r.Name, other.resource.File, r.File)
 		}
 	}
-	return out, nil
+	maps.DeleteFunc(out, func(name string, _ *target) bool { return conflicts[name] != nil })
+	return out, conflicts
 }
 
 func (a assignments) expect(_ context.Context, s *snapshot) error {
@@ -93,7 +117,7 @@ func (a assignments) expect(_ context.Context, s *snapshot) error {
 				s.note("not in the reference, so not compared", c.name)
 			}
 		case c.isEDS() || !t.isStatic():
-			s.current[c.name] = s.expectTarget(c.name, t) && c.kind == kindFileEDS
+			s.current[c.name] = s.expectTarget(c.name, t)
 		case c.viaCDS && eds.ClusterType(t.resource.Cluster.Message) == eds.TypeStatic: // a control plane may serve it over EDS
 			s.note(assumedEDS, c.name)
 			s.expectTarget(c.name, t)
@@ -109,6 +133,7 @@ func (a assignments) expect(_ context.Context, s *snapshot) error {
 	for name, t := range a {
 		if s.selects(name, name) && !t.isStatic() && !s.has(name) {
 			s.expected[name] = t.endpoints
+			s.noteFile(name, t)
 		}
 	}
 	return nil

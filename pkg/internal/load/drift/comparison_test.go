@@ -135,7 +135,8 @@ func TestNotesStateLimitsAndAssumptions(t *testing.T) {
 		{"other name", dumpWith("", one), strings.Replace(one, "web", "db", 1), []string{"web: not in the reference"}},
 		{"invalid reference", dumpWith("", one), strings.Replace(one, "192.0.2.1", "db.example", 1), []string{"the expected assignment is not valid"}},
 		{"LEDS", dumpWith("", one), webAssignment("", `{"leds_cluster_locality_config": {}}`), []string{"come from LEDS"}},
-		{"counted rejection", dumpWith("", one).stat("cluster.web.update_rejected: 1"), one, []string{"Envoy counts rejected updates"}},
+		{"counted rejection", dumpWith("", one).stat("cluster.web.update_rejected: 1"), one, []string{recovered}},
+		{"counted rejection of another cluster", dumpWith("", one).stat("cluster.web.update_rejected: 1"), strings.Replace(one, "web", "db", 1), []string{"Envoy counts rejected updates", "web: not in the reference"}},
 	} {
 		t.Run(tt.name, func(t *testing.T) { checkNotes(t, comparePages(t, tt.pages, tt.reference), tt.notes...) })
 	}

@@ -14,8 +14,8 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
+	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -23,6 +23,7 @@ import (
 type ControlPlane struct {
 	// Options says how to ask. Its node is used for proxies whose own is unknown. Without a transport, the proxy's is used.
 	Options      xds.Options
+	Preset       string // the value of --as
 	AllowLockout bool
 
 	targets  memo[digest, *target]
@@ -38,42 +39,26 @@ func (cp *ControlPlane) expect(ctx context.Context, s *snapshot) error {
 	if source.IsKuma("", o.Node) && !cp.AllowLockout {
 		return ErrLockout
 	}
+	s.offer.isServer = true
+	s.isDelta = o.Transport == xds.Delta
 	defer cp.askForRouting(ctx, s, o) // last, because a server may never answer
 	services := s.subscriptions()
 	if s.cds.IsRemote() {
-		if err := cp.expectClusters(ctx, s, o, services); err != nil {
+		if err := cp.askForClusters(ctx, s, o, services); err != nil {
 			return serverError(ctx, o, err)
 		}
 	}
 	if len(services) == 0 {
 		return nil
 	}
-	names := slices.Compact(slices.Sorted(maps.Values(services)))
-	tracker, err := xds.Fetch(ctx, o, names, func(*xds.Event) error { return nil })
-	var unanswered []string
-	for name, service := range services {
-		own := s.clusters[name]
-		switch answer := tracker.Answer(service); {
-		case !s.selects(name, service):
-		case answer != nil && answer.Resource != nil && answer.Resource.Assignment != nil:
-			s.current[name] = s.expectTarget(name, cp.target(answer.Resource))
-		case own == nil:
-			s.expected[name] = &endpointSet{}
-		case tracker.EDSResponses > 0 && (len(own.endpoints) == 0 || own.kind == kindUnknown):
-			s.note("not compared, because the control plane sent no assignment", name)
-		case answer != nil && answer.Removed:
-			s.expected[name] = &endpointSet{detail: eds.ShowsAll}
-		default:
-			unanswered = append(unanswered, service)
-		}
+	return cp.expectAssignments(ctx, s, o, services)
+}
+
+// noteResponse records a response that is too large for the proxy.
+func (s *snapshot) noteResponse(ev *xds.Event) {
+	if limit := s.link.MessageLimit; ev.Kind == xds.Received && limit > 0 && proto.Size(ev.Message) > limit {
+		s.offer.fault = delivery.TooLarge(proto.Size(ev.Message), limit)
 	}
-	if err != nil && ctx.Err() == nil {
-		return serverError(ctx, o, err)
-	}
-	if len(unanswered) > 0 {
-		return fmt.Errorf("the control plane sent no assignment for %s", listNames(unanswered))
-	}
-	return nil
 }
 
 func (cp *ControlPlane) optionsFor(s *snapshot) xds.Options {
@@ -98,14 +83,16 @@ func (cp *ControlPlane) target(r *xds.Resource) *target {
 // selected, because go-control-plane in ADS mode does not answer a request that leaves any out.
 func (s *snapshot) subscriptions() map[string]string {
 	services := map[string]string{}
+	// A proxy that asks no server can only be compared by the assignments in its files.
+	asksServer := s.cds.IsRemote() || slices.ContainsFunc(slices.Collect(maps.Values(s.clusters)), func(c *cluster) bool { return c.kind == kindEDS })
 	for _, c := range s.clusters {
 		switch {
 		case c.kind == kindOther, c.kind != kindEDS && !s.selects(c.name, c.service):
-		case c.kind == kindFileEDS:
+		case c.kind == kindFileEDS && asksServer:
 			s.note("not compared, because the endpoints come from a file", c.name)
 		case strings.HasPrefix(c.service, "xdstp:"):
 			s.note("not compared, because xdstp names are not supported", c.name)
-		case c.kind == kindEDS || c.viaCDS:
+		case c.isEDS() || c.viaCDS:
 			services[c.name] = c.service
 		default:
 			s.note(assumedStatic, c.name)
@@ -119,15 +106,16 @@ func (s *snapshot) subscriptions() map[string]string {
 	return services
 }
 
-// expectClusters asks CDS for the clusters that the proxy should have.
-func (cp *ControlPlane) expectClusters(ctx context.Context, s *snapshot, o xds.Options, services map[string]string) error {
+// askForClusters asks CDS for the clusters that the proxy should have.
+func (cp *ControlPlane) askForClusters(ctx context.Context, s *snapshot, o xds.Options, services map[string]string) error {
 	tracker, err := xds.Fetch(ctx, o, nil, func(ev *xds.Event) error {
 		if ev.Kind != xds.Received || !ev.IsCDS() {
 			return nil
 		}
-		if s.found.has(allCDS, CodeRejected) && ev.Version != "" && ev.Version == s.cdsVersion {
-			s.found.remove(CodeRejected, allCDS)
-			s.note(recovered, "CDS")
+		s.noteResponse(ev)
+		s.offer.versions[allCDS] = ev.Version
+		if r := s.found.get(CodeRejected, allCDS); r != nil {
+			r.Detail = cmp.Or(r.Detail, firstRefusal(ev.Clusters))
 		}
 		return xds.Stop(nil)
 	})
@@ -136,43 +124,50 @@ func (cp *ControlPlane) expectClusters(ctx context.Context, s *snapshot, o xds.O
 		return nil
 	}
 	if err != nil {
+		if silences := tracker.Explain(o, cp.Preset); ctx.Err() != nil && len(silences) > 0 {
+			s.offer.unanswered = delivery.UnknownNode(silences[0].Cause)
+			s.offer.absent[wholeProxy] = s.offer.unanswered
+		}
 		return err
 	}
+	s.offer.isIstiod = tracker.Kind(cp.Preset) == xds.Istiod
 	cp.expectServed(s, tracker.Clusters(), services)
 	return nil
 }
 
+// firstRefusal returns why Envoy refuses a cluster before it validates it, such as for a repeated name, or "".
+func firstRefusal(clusters []xds.Cluster) string {
+	for _, c := range clusters {
+		if c.Err != nil {
+			return fmt.Sprintf("cluster %q: %s", c.Name, c.Err)
+		}
+	}
+	return ""
+}
+
 // expectServed records the clusters that the proxy should have, and updates services to those that use EDS.
 func (cp *ControlPlane) expectServed(s *snapshot, clusters []xds.Cluster, services map[string]string) {
+	var served []*servedCluster
 	offered := map[string]bool{}
 	for _, c := range clusters {
 		offered[c.Name] = true
-		own := s.config(c.Name)
-		if s.clusters[c.Name] != nil && !own.viaCDS { // CDS cannot replace a cluster of the bootstrap
-			continue
+		if !s.isStatic(c.Name) {
+			delete(services, c.Name)
+			if c.IsEDS() {
+				services[c.Name] = c.Service
+			}
 		}
-		if delete(services, c.Name); c.IsEDS() {
-			services[c.Name] = c.Service
-		}
-		if c.Message == nil || !s.selects(c.Name, cmp.Or(c.Service, c.Name)) {
+		if c.Message == nil {
+			s.partlyCompared[allCDS] = true
 			continue
 		}
 		data, _ := proto.MarshalOptions{Deterministic: true}.Marshal(c.Message) // decoded messages always encode
-		served := cp.clusters.get(sha256.Sum256(data), func() *servedCluster { return newServedCluster(c.Message) })
-		if own != nil && own.definition != nil {
-			s.served[c.Name] = served
-		}
-		if own == nil || eds.ClusterType(c.Message) != eds.TypeEDS {
-			s.expected[c.Name] = served.inline
-		}
+		served = append(served, cp.clusters.get(sha256.Sum256(data), func() *servedCluster { return newServedCluster(c.Message) }))
 	}
+	s.expectClusters(served)
 	for name, own := range s.clusters {
-		// A dynamic forward proxy adds clusters of its own.
-		if own.viaCDS && !offered[name] && !strings.HasPrefix(name, "DFPCluster:") {
+		if own.viaCDS && !offered[name] {
 			delete(services, name)
-			if s.selects(name, own.service) {
-				s.expected[name] = nil
-			}
 		}
 	}
 }

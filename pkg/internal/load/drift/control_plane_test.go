@@ -68,7 +68,8 @@ func TestControlPlaneWithoutTheAssignment(t *testing.T) {
 		{"the proxy has endpoints", emptyADS{}, withHost, "unknown comparison_failed", "", "the control plane sent no assignment for web"},
 		{"the proxy lacks the cluster", emptyADS{}, envoyPages{healthyDump, "", healthyStats}.edit("dynamic_active_clusters", "x"), "stale differs:web", "", ""},
 		{"the current CDS version is applied", emptyADS{}, rejectedCDS, "in_sync", "CDS: " + recovered, ""},
-		{"an older CDS version is applied", emptyADS{}, rejectedCDS.edit(`"c1"`, `"c0"`), "rejected rejected:CDS", "", ""},
+		{"the same clusters under an older version", emptyADS{}, rejectedCDS.edit(`"c1"`, `"c0"`), "in_sync", "CDS: " + recovered, ""},
+		{"other clusters under an older version", emptyADS{}, rejectedCDS.edit(`"c1"`, `"c0"`, `"type": "EDS"`, `"type": "EDS", "connect_timeout": "9s"`), "rejected rejected:CDS differs:web", "", ""},
 		{"no CDS", emptyADS{cdsError: codes.Unimplemented}, withHost, "unknown comparison_failed", "does not serve CDS", "sent no assignment for web"},
 		{"CDS fails", emptyADS{cdsError: codes.PermissionDenied}, empty, "unknown comparison_failed", "", "control plane: "},
 		{"EDS fails", emptyADS{edsError: codes.PermissionDenied}, empty, "unknown comparison_failed", "", "control plane: "},
@@ -89,7 +90,7 @@ func TestControlPlaneWithoutTheAssignment(t *testing.T) {
 			cp := &ControlPlane{Options: xds.Options{Service: xds.ServiceAuto, Dial: xds.Dial{Target: lis.Addr().String(), Plaintext: true}}}
 			s := tt.pages.snapshot(t)
 			s.err = cp.expect(ctx, s)
-			state, notes := summarize(s.verdict(new(problemSet).add(s), true)), fmt.Sprint(s.noteMessages())
+			state, notes := summarize(s.verdict(new(problemSet).add(s), true)), notesOf(s)
 			if state != tt.state || !strings.Contains(notes, tt.note) || (s.err == nil) != (tt.err == "") || !strings.Contains(fmt.Sprint(s.err), tt.err) {
 				t.Errorf("got %s with the notes %s and the error %v", state, notes, s.err)
 			}
@@ -138,4 +139,12 @@ func TestSubscriptions(t *testing.T) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 	checkNotes(t, &Report{Notes: groupNotes([]*snapshot{s})}, "bootstrap: "+assumedStatic, "come from a file", "xdstp names")
+}
+
+func notesOf(s *snapshot) string {
+	var messages []string
+	for _, n := range s.sortedNotes() {
+		messages = append(messages, n.Message)
+	}
+	return fmt.Sprint(messages)
 }

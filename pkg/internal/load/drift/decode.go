@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -97,6 +98,7 @@ func (d *decoder) decode(s *snapshot, p *admindump.Pages) error {
 	d.decodeRoutes(s, dump)
 	s.takeState(admindump.Inspect(p))
 	s.noteDrops()
+	s.noteDraining()
 	if !d.countRequests {
 		s.created = nil // a large fleet has many
 	}
@@ -163,11 +165,17 @@ func newConfig(definition *eds.Cluster) *clusterConfig {
 	c := &clusterConfig{name: m.GetName(), service: m.GetName(), kind: kindOther, definition: definition}
 	if eds.ClusterType(m) == eds.TypeEDS {
 		c.kind, c.service = kindEDS, cmp.Or(m.GetEdsClusterConfig().GetServiceName(), c.name)
-		if source := m.GetEdsClusterConfig().GetEdsConfig(); source.GetPathConfigSource() != nil || source.GetPath() != "" { //nolint:staticcheck // deprecated, but in use
+		if m.GetEdsClusterConfig().GetEdsConfig().GetPathConfigSource() != nil || edsFile(m) != "" {
 			c.kind = kindFileEDS
 		}
 	}
 	return c
+}
+
+// edsFile returns the file from which a cluster reads its assignment, or "".
+func edsFile(m *clusterv3.Cluster) string {
+	source := m.GetEdsClusterConfig().GetEdsConfig()
+	return cmp.Or(source.GetPathConfigSource().GetPath(), source.GetPath()) //nolint:staticcheck // deprecated, but in use
 }
 
 // inferConfig describes a cluster of which only /clusters is known. Filtered output lacks added_via_api.

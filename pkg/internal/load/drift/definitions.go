@@ -2,39 +2,60 @@ package drift
 
 import (
 	"context"
+	"slices"
 
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 )
 
-// definitions adds the EDS clusters and route configurations in files to a reference. An entry is nil if the files disagree.
+// definitions adds the clusters and route configurations in files to a reference. An entry is nil if the files disagree.
 type definitions struct {
 	Reference
-	clusters map[string]*servedCluster
+	clusters map[string]*servedCluster // those that use EDS
 	routes   map[string]*routeConfig
+	cdsFiles map[string][]*servedCluster // all clusters of each file that a proxy can read as its CDS
+	files    map[subject]string
 }
 
-func withDefinitions(r Reference, files []*workspace.File) Reference {
-	d := &definitions{r, map[string]*servedCluster{}, map[string]*routeConfig{}}
+func withDefinitions(r Reference, files []*workspace.File) *definitions {
+	d := &definitions{r, map[string]*servedCluster{}, map[string]*routeConfig{}, map[string][]*servedCluster{}, map[subject]string{}}
 	for _, f := range files {
 		if f.Referenced {
 			continue
 		}
 		for _, resource := range f.Used() {
-			if c := resource.Cluster; c != nil && !c.FromFlag && eds.ClusterType(c.Message) == eds.TypeEDS {
-				define(d.clusters, c.Message.GetName(), newServedCluster(c.Message), func(s *servedCluster) proto.Message { return s.message })
+			if c := resource.Cluster; c != nil && !c.FromFlag {
+				d.addCluster(c, resource.Origin)
 			}
 		}
 		for _, c := range f.Configs {
 			if m, ok := c.Message.(*routev3.RouteConfiguration); ok && !c.Inactive {
 				define(d.routes, m.GetName(), newRouteConfig(m, true), func(r *routeConfig) proto.Message { return r.message() })
+				d.files[routesNamed(m.GetName())] = c.Entry.File
 			}
 		}
 	}
 	return d
+}
+
+func (d *definitions) addCluster(c *eds.Cluster, origin eds.Origin) {
+	served := newServedCluster(c.Message)
+	if eds.ClusterType(c.Message) == eds.TypeEDS {
+		define(d.clusters, c.Message.GetName(), served, func(s *servedCluster) proto.Message { return s.message })
+		d.files[clusterNamed(c.Message.GetName())] = c.File
+	}
+	if origin == eds.OriginCDS && isInResponse(c) {
+		d.cdsFiles[c.File] = append(d.cdsFiles[c.File], served)
+	}
+}
+
+// isInResponse reports whether a cluster's document is a DiscoveryResponse, which is the only form that Envoy reads as CDS.
+func isInResponse(c *eds.Cluster) bool {
+	return c.Node.IsValid() && envoyjson.Has(c.Node.Document().Root, "resources")
 }
 
 func define[T any](all map[string]*T, name string, value *T, message func(*T) proto.Message) {
@@ -44,15 +65,40 @@ func define[T any](all map[string]*T, name string, value *T, message func(*T) pr
 	all[name] = value
 }
 
+// cdsFileOf returns the name of the only CDS file that shares a cluster with a proxy that reads its clusters from a file, or "".
+func (d *definitions) cdsFileOf(s *snapshot) string {
+	isHeld := func(c *servedCluster) bool {
+		own := s.config(c.message.GetName())
+		return own != nil && own.viaCDS
+	}
+	var names []string
+	for name, clusters := range d.cdsFiles {
+		if s.cds.IsFile() && slices.ContainsFunc(clusters, isHeld) {
+			names = append(names, name)
+		}
+	}
+	if len(names) != 1 {
+		return ""
+	}
+	return names[0]
+}
+
 func (d *definitions) expect(ctx context.Context, s *snapshot) error {
 	for _, c := range s.candidates() {
 		// A server that reads the same files may give the cluster another source of endpoints.
 		if served := d.clusters[c.name]; served != nil && c.definition != nil && newConfig(&eds.Cluster{Message: served.message}).kind == c.kind {
 			s.served[c.name] = served
+			s.offer.files[clusterNamed(c.name)] = d.files[clusterNamed(c.name)]
 		}
 	}
 	for name := range s.routes {
 		s.expectRoutes(name, d.routes[name])
+		s.offer.files[routesNamed(name)] = d.files[routesNamed(name)]
 	}
-	return d.Reference.expect(ctx, s)
+	err := d.Reference.expect(ctx, s)
+	if file := d.cdsFileOf(s); file != "" {
+		s.expectClusters(d.cdsFiles[file])
+		s.offer.files[allCDS] = file
+	}
+	return err
 }

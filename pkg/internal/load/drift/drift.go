@@ -17,13 +17,13 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
 )
 
-// Source is where proxies are read from: a Live or the result of SavedProxies.
+// Source is where proxies are read from: a Live, or the result of SavedProxies or SavedPages.
 type Source interface {
 	name() string
 	read(context.Context, *decoder) ([]*snapshot, error)
 }
 
-// Reference says what proxies should hold: a *ControlPlane, or the result of Files.
+// Reference says what proxies should hold: a *ControlPlane, or the result of Files or SharedFiles.
 type Reference interface {
 	// expect fills in s.expected. After an error, that may still cover some clusters.
 	expect(ctx context.Context, s *snapshot) error
@@ -31,9 +31,11 @@ type Reference interface {
 
 // Options configure Run.
 type Options struct {
-	Reference   Reference     // nil compares the proxies with each other
-	Names       []string      // clusters or assignments to look at; empty for all
-	Observe     time.Duration // how long to count the requests of live Envoys; 0 for not at all
+	Reference Reference     // nil compares the proxies with each other
+	Names     []string      // clusters or assignments to look at; empty for all
+	Observe   time.Duration // how long to count the requests of live Envoys; 0 for not at all
+	// Settle is how long a live proxy may take to catch up with the reference; 0 reads it only once.
+	Settle      time.Duration
 	Concurrency int
 	Timeout     time.Duration // for each reading of a proxy, and for each query of the reference
 	Step        func()        // if set, called concurrently after each reading of a source
@@ -48,11 +50,11 @@ func Run(ctx context.Context, sources []Source, o Options) (*Report, error) {
 	bySource := make([][]*snapshot, len(sources))
 	parallel.For(len(sources), o.Concurrency, func(i int) {
 		defer o.Step()
-		bySource[i] = o.read(ctx, sources[i], d)
-		for _, s := range bySource[i] {
-			if o.Reference != nil && !s.unreadable {
-				s.err = o.withTimeout(ctx, func(ctx context.Context) error { return o.Reference.expect(ctx, s) })
-			}
+		bySource[i] = o.compare(ctx, sources[i], d)
+	})
+	parallel.For(len(sources), o.Concurrency, func(i int) {
+		if _, isLive := sources[i].(Live); isLive && o.Reference != nil && o.Settle > 0 {
+			bySource[i] = o.settle(ctx, sources[i], bySource[i], d)
 		}
 	})
 	snapshots := slices.Concat(bySource...)
@@ -74,6 +76,18 @@ func Run(ctx context.Context, sources []Source, o Options) (*Report, error) {
 	}
 	report.Problems, report.Notes = problems.sorted(), groupNotes(snapshots)
 	return report, ctx.Err()
+}
+
+// compare reads a source and asks the reference what it should hold.
+func (o *Options) compare(ctx context.Context, source Source, d *decoder) []*snapshot {
+	snapshots := o.read(ctx, source, d)
+	for _, s := range snapshots {
+		if o.Reference != nil && !s.unreadable {
+			s.err = o.withTimeout(ctx, func(ctx context.Context) error { return o.Reference.expect(ctx, s) })
+			s.compared = time.Now()
+		}
+	}
+	return snapshots
 }
 
 func (o *Options) read(ctx context.Context, source Source, d *decoder) []*snapshot {
@@ -127,12 +141,12 @@ func checkNames(snapshots []*snapshot) error {
 func groupNotes(snapshots []*snapshot) []*Note {
 	notes, byMessage := []*Note{}, map[string]*Note{}
 	for _, s := range snapshots {
-		for _, message := range s.noteMessages() {
-			if byMessage[message] == nil {
-				byMessage[message] = &Note{Message: message}
-				notes = append(notes, byMessage[message])
+		for _, n := range s.sortedNotes() {
+			if byMessage[n.Message] == nil {
+				byMessage[n.Message] = n
+				notes = append(notes, n)
 			}
-			byMessage[message].Proxies = append(byMessage[message].Proxies, s.source)
+			byMessage[n.Message].Proxies = append(byMessage[n.Message].Proxies, s.source)
 		}
 	}
 	return notes

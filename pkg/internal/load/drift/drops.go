@@ -7,7 +7,7 @@ const dropsUnconfirmed = "Envoy applies a new drop rate only once an endpoint ch
 func (s *snapshot) noteDrops() {
 	for name, c := range s.clusters {
 		if len(c.policy.GetDropOverloads()) > 0 && s.selects(name, c.service) {
-			s.note(dropsUnconfirmed, name)
+			s.remark(dropsUnconfirmed, name)
 		}
 	}
 }

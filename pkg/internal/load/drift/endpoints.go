@@ -33,6 +33,11 @@ type endpoint struct {
 	pendingRemoval    bool
 }
 
+// isLeaving reports whether the host was drained before it was removed, so that it does no harm while Envoy keeps it.
+func (e endpoint) isLeaving() bool {
+	return e.pendingRemoval && e.health == corev3.HealthStatus_DRAINING
+}
+
 type place struct {
 	priority uint32
 	simulate.LocalityID

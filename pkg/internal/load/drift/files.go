@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
@@ -63,9 +65,9 @@ func Files(ctx context.Context, ws *workspace.Workspace, paths []string) (Refere
 	case len(endpointSlices) > 0:
 		return newServices(endpointSlices)
 	case len(resources) > 0:
-		reference, err := newAssignments(resources)
-		if err != nil {
-			return nil, err
+		reference, conflicts := newAssignments(resources)
+		if len(conflicts) > 0 {
+			return nil, conflicts[slices.Min(slices.Collect(maps.Keys(conflicts)))]
 		}
 		return withDefinitions(reference, files), nil
 	}

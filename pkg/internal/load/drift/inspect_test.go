@@ -293,8 +293,8 @@ func TestReferenceSettlesDoubts(t *testing.T) {
 	}{
 		{pages.stat("cluster.web.assignment_stale: 1"), "in_sync", "stale expired:web differs:web"},
 		{hidden, "in_sync", "stale differs:web"},
-		{unparsable, "in_sync", "rejected file_unparsable:web differs:web"},
-		{pages.stat("cluster.web.update_rejected: 1"), "rejected rejected:web", "rejected rejected:web differs:web"}, // only its server can say
+		{unparsable, "in_sync", "stale differs:web"},
+		{pages.stat("cluster.web.update_rejected: 1"), "in_sync", "stale differs:web"}, // the reference is valid
 	} {
 		for text, want := range map[string]string{"cluster_name: web\nendpoints: []": tt.empty, assignmentYAML("192.0.2.1"): tt.oneHost} {
 			s := tt.pages.snapshot(t)

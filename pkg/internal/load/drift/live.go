@@ -75,5 +75,6 @@ func (s *snapshot) addClientResource(r xds.ClientResource) {
 	if config.definition != nil {
 		config.name = config.definition.Message.GetName()
 	}
+	s.versions[clusterNamed(config.name)] = r.Version
 	s.clusters[config.name] = &cluster{config, newEndpointSet(r.Resource.Assignment, eds.ShowsAll)}
 }

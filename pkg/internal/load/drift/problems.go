@@ -27,8 +27,8 @@ type comparison struct {
 	expected *endpointSet
 }
 
-// add compares one proxy with what is expected of it, and returns the changes of the clusters that differ.
-func (ps *problemSet) add(s *snapshot) map[string][]Change {
+// comparedClusters returns the names of the clusters that may differ, sorted.
+func (s *snapshot) comparedClusters() []string {
 	names := slices.AppendSeq(slices.Collect(maps.Keys(s.expected)), maps.Keys(s.served))
 	for _, c := range s.candidates() {
 		names = append(names, c.name)
@@ -39,13 +39,29 @@ func (ps *problemSet) add(s *snapshot) map[string][]Change {
 		}
 	}
 	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// changesOf returns all standing changes of one cluster and, if known, the share of its traffic that they affect.
+func (ps *problemSet) changesOf(s *snapshot, name string) ([]Change, *float64) {
+	changes, share := ps.compare(s, name)
+	changes = slices.Concat(changes, ps.compareSettings(s, name))
+	if s.warming[name] != nil {
+		changes = slices.Concat([]Change{{Kind: Warming}}, changes)
+	}
+	standing := s.standing(clusterNamed(name), changes)
+	if len(standing) < len(changes) {
+		s.note(caughtUp, name)
+		share = nil
+	}
+	return standing, share
+}
+
+// add compares one proxy with what is expected of it, and returns the changes of the clusters that differ.
+func (ps *problemSet) add(s *snapshot) map[string][]Change {
 	stale := map[string][]Change{}
-	for _, name := range slices.Compact(names) {
-		changes, share := ps.compare(s, name)
-		changes = slices.Concat(changes, ps.compareSettings(s, name))
-		if s.warming[name] != nil {
-			changes = slices.Concat([]Change{{Kind: Warming}}, changes)
-		}
+	for _, name := range s.comparedClusters() {
+		changes, share := ps.changesOf(s, name)
 		if len(changes) == 0 {
 			continue
 		}
@@ -96,7 +112,7 @@ func (ps *problemSet) compare(s *snapshot, name string) ([]Change, *float64) {
 	}
 	result := ps.impacts.get(s.impactKey(c), func() impact { return s.impact(c) })
 	for _, note := range result.notes {
-		s.note(note, name)
+		s.remark(note, name)
 	}
 	return changes, result.share
 }
@@ -108,6 +124,7 @@ func (ps *problemSet) compareSettings(s *snapshot, name string) []Change {
 	c := settingsComparison{s.config(name).definition, s.served[name]}
 	result := ps.settings.get(c, c.compare)
 	if len(result.skipped) > 0 {
+		s.partlyCompared[allCDS] = true
 		s.note("settings with a third-party type or a TypedStruct were not compared: "+strings.Join(result.skipped, ", "), name)
 	}
 	return result.changes
@@ -148,7 +165,7 @@ func (c comparison) changes() []Change {
 		out = append(out, next)
 	}
 	for _, e := range c.actual.endpoints {
-		if e.pendingRemoval {
+		if e.pendingRemoval && !e.isLeaving() {
 			out = append(out, Change{Kind: PendingRemoval, Address: e.address})
 		}
 	}

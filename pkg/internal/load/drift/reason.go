@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
+	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 )
 
 // Reason is one fact behind a verdict.
@@ -17,6 +18,16 @@ type Reason struct {
 	Subject  string                `json:"subject,omitempty"`
 	Detail   string                `json:"detail,omitempty"` // the text of an error
 	Evidence []admindump.Evidence  `json:"evidence,omitempty"`
+	// HeldVersion and SourceVersion are the versions of a subject that differs from a control plane, where they are known.
+	HeldVersion   string `json:"held_version,omitempty"`
+	SourceVersion string `json:"source_version,omitempty"`
+	File          string `json:"file,omitempty"` // that defines the subject
+	// Explanation says why an update has not arrived.
+	Explanation *delivery.Explanation `json:"explanation,omitempty"`
+
+	Changes []Change `json:"-"` // of a subject that differs
+	// Follows is the subject of the rejected, missing or warming update that accounts for a difference.
+	Follows *admindump.Subject `json:"-"`
 }
 
 // Code identifies a Reason. The values appear in JSON output.
@@ -52,7 +63,7 @@ const (
 	CodeClusterMissing Code = "cluster_missing"
 	// Stale: it holds other endpoints, cluster settings or routes than it should.
 	CodeDiffers Code = "differs"
-	// Stale: a host is in `pending_dynamic_removal`.
+	// Stale: a host is in `pending_dynamic_removal`, and is not draining.
 	CodePendingRemoval Code = "pending_removal"
 	// Unknown: the control plane did not answer for it, none of its clusters is in the reference, or the second sample
 	// failed.
@@ -67,6 +78,8 @@ const (
 	// Any state: LDS counts a rejection and a success, and no listener has an `error_state`. Envoy sets none for a
 	// violated constraint of the API, so use `--against` the control plane to settle it.
 	CodeRejectedEarlier Code = "rejected_earlier"
+	// Any state: the control plane keeps closing the connection, probably because of the proxy's keepalive pings.
+	CodeStreamsReset Code = "streams_reset"
 	// In sync: there was no reference, and no other proxy with the same EDS clusters.
 	CodeNotCompared Code = "not_compared"
 )
@@ -97,6 +110,7 @@ var meanings = []meaning{
 	{CodeAssignmentUnknown, Unknown, "has no endpoints in %s, and stats_matcher hides whether an assignment arrived"},
 	{CodeHostsEjected, "", "has ejected hosts in %s"},
 	{CodeRejectedEarlier, "", "rejected an update of %s, probably an earlier one; --against the control plane checks that"},
+	{CodeStreamsReset, "", "keeps losing its connection"},
 	{CodeNotCompared, "", "compared with nothing"},
 }
 
@@ -116,6 +130,10 @@ var (
 )
 
 func clusterNamed(name string) subject { return subject{admindump.OfCluster, name} }
+
+func routesNamed(name string) subject { return subject{admindump.OfRoutes, name} }
+
+func (s subject) exported() *admindump.Subject { return &admindump.Subject{Kind: s.kind, Name: s.name} }
 
 type reasonKey struct {
 	code Code
@@ -151,6 +169,7 @@ func (s *snapshot) addFacts(facts []*admindump.Fact) {
 	for _, fact := range facts {
 		r := s.found.add(Code(fact.Code.Names().Reason), subject{fact.Kind, fact.Name}, fact.Evidence...)
 		r.Detail = cmp.Or(r.Detail, fact.Detail)
+		r.Explanation = cmp.Or(r.Explanation, fact.Why)
 	}
 }
 
@@ -159,8 +178,20 @@ func (s *snapshot) takeState(state *admindump.State) {
 	s.addFacts(state.Facts)
 	s.unchecked = state.Unchecked
 	s.limit = state.Limit
-	s.cdsVersion = state.CDSVersion
-	s.routeVersions = state.RouteVersions
+	s.link = state.Link
+	s.routeFiles = state.RouteFiles
+	s.versions[allCDS] = state.CDSVersion
+	for name, version := range state.RouteVersions {
+		s.versions[routesNamed(name)] = version
+	}
+	for name := range s.clusters {
+		if version := state.AssignmentVersion(name); version != "" {
+			s.versions[clusterNamed(name)] = version
+		}
+	}
+	for name := range s.warming {
+		s.neverAssigned[name] = state.NeverAssigned(name)
+	}
 }
 
 // describe returns one clause for each run of reasons with the same code and kind of subject.

@@ -88,7 +88,7 @@ func TestAgainstControlPlane(t *testing.T) {
 	current := web(hosts(1, 2)...).with("static")
 	fleet := startFleet(t, current.withStats(rejected), web(hosts(1)...).withStats(rejected), current.with("old"), fakeEnvoy{})
 	checkReport(t, run(t, fleet, Options{Reference: cp}),
-		"in_sync rejected stale stale | web [d] 100% missing_cluster | web [b] 50% missing .2 | old [c] extra_cluster")
+		"in_sync stale stale stale | web [d] 100% missing_cluster | web [b] 50% missing .2 | old [c] extra_cluster")
 	checkReport(t, run(t, fleet[1:3], Options{Reference: cp, Names: []string{"old"}}), "unknown stale | old [c] extra_cluster")
 	for _, source := range fleet {
 		if delta, _ := nodes.Load(source.name()); delta != true {

@@ -3,13 +3,13 @@ package drift
 import (
 	"context"
 	"crypto/sha256"
-	"maps"
 	"slices"
 
 	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
+	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -24,14 +24,31 @@ func (cp *ControlPlane) askForRouting(ctx context.Context, s *snapshot, o xds.Op
 	if counted := s.found.get(CodeRejectedEarlier, allLDS); counted != nil && s.lds.ADS != nil {
 		s.settleListeners(ctx, o, counted.Evidence)
 	}
+	if s.found.has(allLDS, CodeNotReceived) && s.lds.ADS != nil {
+		s.askForListeners(ctx, o)
+	}
 	cp.expectServedRoutes(ctx, s, o)
 }
 
-// expectServedRoutes asks for the route configurations that the proxy gets over ADS. One that it holds in the current version is
-// no longer rejected.
+// askForListeners finds out whether a new stream gets the listeners that the proxy never received.
+func (s *snapshot) askForListeners(ctx context.Context, o xds.Options) {
+	ctx, cancel := context.WithTimeout(ctx, lastChance)
+	defer cancel()
+	if response, err := xds.FirstResponse(ctx, o, listenerURL, nil); err == nil {
+		s.offer.versions[allLDS] = response.GetVersionInfo()
+	}
+}
+
+// expectServedRoutes asks for the route configurations that the proxy gets over ADS.
 func (cp *ControlPlane) expectServedRoutes(ctx context.Context, s *snapshot, o xds.Options) {
-	names := slices.Sorted(maps.Keys(s.routeVersions))
-	isRejected := func(name string) bool { return s.found.has(subject{admindump.OfRoutes, name}, CodeRejected) }
+	var names []string
+	for of := range s.versions {
+		if of.kind == admindump.OfRoutes {
+			names = append(names, of.name)
+		}
+	}
+	slices.Sort(names)
+	isRejected := func(name string) bool { return s.found.has(routesNamed(name), CodeRejected) }
 	if len(names) == 0 || len(s.names) > 0 && !slices.ContainsFunc(names, isRejected) {
 		return
 	}
@@ -40,6 +57,7 @@ func (cp *ControlPlane) expectServedRoutes(ctx context.Context, s *snapshot, o x
 	for _, resource := range response.GetResources() {
 		m := &routev3.RouteConfiguration{}
 		if resource.UnmarshalTo(m) == nil {
+			s.offer.versions[routesNamed(m.GetName())] = response.GetVersionInfo()
 			s.expectRoutes(m.GetName(), cp.routes.get(sha256.Sum256(resource.GetValue()), func() *routeConfig { return newRouteConfig(m, true) }))
 		}
 	}
@@ -47,9 +65,8 @@ func (cp *ControlPlane) expectServedRoutes(ctx context.Context, s *snapshot, o x
 		if len(s.names) == 0 && s.routes[name] != nil && s.expectedRoutes[name] == nil {
 			s.note("not compared, because the control plane sent no route configuration", name)
 		}
-		if err == nil && isRejected(name) && response.GetVersionInfo() != "" && response.GetVersionInfo() == s.routeVersions[name] {
-			s.found.remove(CodeRejected, subject{admindump.OfRoutes, name})
-			s.note(recovered, name)
+		if _, isSent := s.offer.versions[routesNamed(name)]; err == nil && !isSent {
+			s.offer.absent[routesNamed(name)] = delivery.NoResource("route configuration", name)
 		}
 	}
 }

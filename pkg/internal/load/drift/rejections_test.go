@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	"google.golang.org/grpc"
 	"google.golang.org/protobuf/types/known/anypb"
@@ -34,7 +35,11 @@ func TestControlPlaneSettlesRejections(t *testing.T) {
 	versioned := routes.stat(`http.in.rds.main.version_text: "2"`)
 	listeners := healthy.stat("listener_manager.lds.update_rejected: 1")
 	rds := func(version string) *discoveryv3.DiscoveryResponse {
-		return &discoveryv3.DiscoveryResponse{TypeUrl: routesURL, VersionInfo: version}
+		m, err := anypb.New(&routev3.RouteConfiguration{Name: "main"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return &discoveryv3.DiscoveryResponse{TypeUrl: routesURL, VersionInfo: version, Resources: []*anypb.Any{m}}
 	}
 	lds := func(filter string) *discoveryv3.DiscoveryResponse {
 		l, err := anypb.New(&listenerv3.Listener{Name: "in", FilterChains: []*listenerv3.FilterChain{{Filters: []*listenerv3.Filter{{Name: filter}}}}})
@@ -71,7 +76,7 @@ func TestControlPlaneSettlesRejections(t *testing.T) {
 			defer server.Stop()
 			s := tt.pages.snapshot(t)
 			new(ControlPlane).askForRouting(t.Context(), s, xds.Options{Dial: xds.Dial{Target: lis.Addr().String(), Plaintext: true}})
-			if got := summarize(s.verdict(nil, false)); got != tt.want {
+			if got := summarize(s.verdict(new(problemSet).add(s), false)); got != tt.want {
 				t.Errorf("got %s, want %s", got, tt.want)
 			}
 		})

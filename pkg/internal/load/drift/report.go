@@ -3,6 +3,7 @@ package drift
 import (
 	"github.com/edsctl/edsctl/pkg/internal/model/observation"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
+	"strings"
 )
 
 // State summarizes one proxy.
@@ -95,10 +96,21 @@ type Change struct {
 	Expected string     `json:"expected,omitempty"`
 }
 
+// settingPrefix begins the Field of a change of a cluster's own settings.
+const settingPrefix = "cluster."
+
+// isOfCluster reports whether CDS has to deliver the change.
+func (c Change) isOfCluster() bool {
+	return c.Kind == MissingCluster || c.Kind == ExtraCluster || strings.HasPrefix(c.Field, settingPrefix)
+}
+
+func (c Change) isOfEndpoints() bool { return !c.isOfCluster() }
+
 // Note states an assumption or a limit of the comparison.
 type Note struct {
-	Message string   `json:"message"`
-	Proxies []string `json:"proxies"`
+	Message  string   `json:"message"`
+	Proxies  []string `json:"proxies"`
+	IsRemark bool     `json:"-"` // it says nothing about what was compared
 }
 
 // Deviations counts the endpoints whose observed share is flagged.

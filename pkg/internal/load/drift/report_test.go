@@ -81,7 +81,7 @@ func TestPredictionForObservedRequests(t *testing.T) {
 		if want := []string{"60 0.60 0.75", "40 0.40 0.25", "0 0.00 0.00"}; !slices.Equal(got, want) {
 			t.Errorf("%s: got %q, want %q", policy, got, want)
 		}
-		if messages := fmt.Sprint(before.noteMessages()); strings.Contains(messages, "equally fast") != noted {
+		if messages := notesOf(before); strings.Contains(messages, "equally fast") != noted {
 			t.Errorf("%s: got the notes %s", policy, messages)
 		}
 	}

@@ -105,24 +105,31 @@ func routeField(d protodiff.Difference) string {
 	return "virtual_hosts[" + host.GetName() + "]" + rest
 }
 
+// routeChanges returns the standing changes of one route configuration.
+func (ps *problemSet) routeChanges(s *snapshot, name string) []Change {
+	c := routeComparison{s.routes[name], s.expectedRoutes[name]}
+	result := ps.routes.get(c, c.compare)
+	switch {
+	case result.undecoded:
+		s.note("not compared, because the route configuration cannot be read", name)
+		delete(s.expectedRoutes, name)
+	case result.skipped:
+		s.partlyCompared[routesNamed(name)] = true
+		s.note("the settings of filters were not compared, because some have a third-party type or a TypedStruct", name)
+	}
+	return s.standing(routesNamed(name), result.changes)
+}
+
 // compareRoutes records the route configurations of a proxy that differ from those expected of it.
 func (ps *problemSet) compareRoutes(s *snapshot) {
 	for _, name := range slices.Sorted(maps.Keys(s.expectedRoutes)) {
-		c := routeComparison{s.routes[name], s.expectedRoutes[name]}
-		result := ps.routes.get(c, c.compare)
-		switch {
-		case result.undecoded:
-			s.note("not compared, because the route configuration cannot be read", name)
-			delete(s.expectedRoutes, name)
-		case result.skipped:
-			s.note("the settings of filters were not compared, because some have a third-party type or a TypedStruct", name)
-		}
-		if len(result.changes) == 0 {
+		changes := ps.routeChanges(s, name)
+		if len(changes) == 0 {
 			continue
 		}
-		s.found.add(CodeDiffers, subject{admindump.OfRoutes, name})
-		p := ps.byContent.get(fmt.Sprintf("routes %q%q", name, result.changes), func() *Problem {
-			ps.list = append(ps.list, &Problem{RouteConfig: name, Changes: result.changes})
+		s.found.add(CodeDiffers, routesNamed(name)).Changes = changes
+		p := ps.byContent.get(fmt.Sprintf("routes %q%q", name, changes), func() *Problem {
+			ps.list = append(ps.list, &Problem{RouteConfig: name, Changes: changes})
 			return ps.list[len(ps.list)-1]
 		})
 		p.Proxies = append(p.Proxies, s.source)

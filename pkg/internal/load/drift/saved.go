@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/read/capture"
 	"github.com/edsctl/edsctl/pkg/internal/read/plaintext"
@@ -96,6 +97,21 @@ func (v *saved) read(ctx context.Context, d *decoder) ([]*snapshot, error) {
 	}
 	s := newSnapshot(v.name(), nil)
 	return []*snapshot{s}, d.decode(s, p)
+}
+
+// SavedPages returns the proxy whose pages a workspace has loaded.
+func SavedPages(pages *workspace.Pages) Source {
+	v := &saved{}
+	add := func(kind admindump.Page, page workspace.Page) {
+		if page.Name != "" {
+			v.pages = append(v.pages, admindump.SavedPage{Index: len(v.files), Page: kind})
+			v.files = append(v.files, input.InMemory(page.Name, page.Data))
+		}
+	}
+	add(admindump.ConfigDump, pages.Dump)
+	add(admindump.HostList, pages.Hosts)
+	add(admindump.Statistics, pages.Stats)
+	return v
 }
 
 // splitDump also accepts YAML, as written by fetch --with-clusters.

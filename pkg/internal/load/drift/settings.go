@@ -1,6 +1,8 @@
 package drift
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -14,18 +16,70 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 )
 
 // servedCluster is a cluster that the control plane sends through CDS.
 type servedCluster struct {
-	message  *clusterv3.Cluster // redacted, like the dump
-	inline   *endpointSet       // its load_assignment
-	original *eds.Cluster       // set if it is what a proxy holds
+	message    *clusterv3.Cluster // redacted, like the dump
+	inline     *endpointSet       // its load_assignment
+	original   *eds.Cluster       // set if it is what a proxy holds
+	sent       *clusterv3.Cluster // with its secrets
+	rejections memo[clientVersion, string]
 }
 
 func newServedCluster(m *clusterv3.Cluster) *servedCluster {
-	return &servedCluster{message: redact.Message(m), inline: newEndpointSet(m.GetLoadAssignment(), eds.ShowsAll)}
+	return &servedCluster{message: redact.Message(m), sent: m, inline: newEndpointSet(m.GetLoadAssignment(), eds.ShowsAll)}
+}
+
+// isStatic reports whether a cluster is in the bootstrap, where CDS cannot replace it.
+func (s *snapshot) isStatic(name string) bool {
+	return s.clusters[name] != nil && !s.clusters[name].viaCDS
+}
+
+// expectClusters records all the clusters that the proxy should have from CDS.
+func (s *snapshot) expectClusters(clusters []*servedCluster) {
+	s.hasAllClusters = true
+	offered := map[string]bool{}
+	for _, served := range clusters {
+		name := served.message.GetName()
+		offered[name] = true
+		if s.isStatic(name) {
+			continue
+		}
+		s.checkCluster(served)
+		if !s.selects(name, cmp.Or(served.message.GetEdsClusterConfig().GetServiceName(), name)) {
+			continue
+		}
+		own := s.config(name)
+		if own != nil && own.definition != nil {
+			s.served[name] = served
+		} else if own != nil {
+			s.partlyCompared[allCDS] = true
+		}
+		if own == nil && s.expected[name] == nil || eds.ClusterType(served.message) != eds.TypeEDS {
+			s.expected[name] = served.inline
+		}
+	}
+	for name, own := range s.clusters {
+		// A dynamic forward proxy adds clusters of its own.
+		if own.viaCDS && !offered[name] && !strings.HasPrefix(name, "DFPCluster:") && s.selects(name, own.service) {
+			s.expected[name] = nil
+		}
+	}
+}
+
+// checkCluster looks for the reason of a counted rejection of CDS in one of its clusters.
+func (s *snapshot) checkCluster(c *servedCluster) {
+	r := s.found.get(CodeRejected, allCDS)
+	if r == nil || r.Detail != "" {
+		return
+	}
+	reason := c.rejections.get(s.clientVersion(), func() string { return s.rejectionOf(source.ClusterResource(c.sent, 0)) })
+	if reason != "" {
+		r.Detail = fmt.Sprintf("cluster %q: %s", c.message.GetName(), reason)
+	}
 }
 
 type settingsComparison struct {
@@ -53,7 +107,7 @@ func (c settingsComparison) compare() settingsResult {
 		if slices.Contains(opaque, change.Field) {
 			out.skipped = append(out.skipped, change.Field)
 		} else {
-			out.changes = append(out.changes, Change{Kind: Changed, Field: "cluster." + change.Field, Actual: change.New, Expected: change.Old})
+			out.changes = append(out.changes, Change{Kind: Changed, Field: settingPrefix + change.Field, Actual: change.New, Expected: change.Old})
 		}
 	}
 	return out

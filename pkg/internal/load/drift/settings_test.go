@@ -58,7 +58,7 @@ func TestAgainstServedClusters(t *testing.T) {
 			report.Problems = problems.sorted()
 			checkReport(t, report, tt.want)
 			if noted := len(s.notes) > 0; report.Proxies[0].Compared != 1 || tt.want == "in_sync" && noted != tt.thirdParty {
-				t.Errorf("compared %d clusters, with the notes %q", report.Proxies[0].Compared, s.noteMessages())
+				t.Errorf("compared %d clusters, with the notes %q", report.Proxies[0].Compared, notesOf(s))
 			}
 		})
 	}

@@ -28,14 +28,18 @@ type snapshot struct {
 	warming  map[string]*clusterConfig
 	routes   map[string]*routeConfig // from RDS
 
-	found      reasons
-	unchecked  []admindump.Check
-	limit      string // why checks were skipped, if there is one cause
-	cdsVersion string // of the last accepted CDS update
-	// routeVersions has the last accepted version of each route configuration that comes over ADS.
-	routeVersions map[string]string
+	found     reasons
+	unchecked []admindump.Check
+	limit     string // why checks were skipped, if there is one cause
+	link      admindump.Link
+	isDelta   bool
+	// versions has the last accepted version of CDS, of each cluster's assignment, and of the route configurations from ADS.
+	versions      map[subject]string
+	neverAssigned map[string]bool   // the warming clusters that are known to have had no assignment
+	routeFiles    map[string]string // by route configuration, the file that it comes from
 
 	taken    time.Time
+	compared time.Time                    // when the reference had answered
 	requests map[string]map[string]uint64 // rq_total by cluster and address, without zeros
 	created  map[string]string            // when each cluster was built
 
@@ -44,8 +48,17 @@ type snapshot struct {
 	served         map[string]*servedCluster // the settings that clusters from CDS should have
 	expectedRoutes map[string]*routeConfig
 	// current holds the clusters whose expected endpoints are a valid update that their source offers now.
-	current map[string]bool
+	current        map[string]bool
+	offer          offer
+	hasAllClusters bool // the source lists all that the proxy should have from CDS
+	partlyCompared map[subject]bool
+
+	caughtUp       map[difference]bool // a later reading did not show it
+	stillRejecting map[subject]bool    // a later reading counted more rejections
+	rejectedOther  map[subject]bool    // it rejected an update, but not the one that it lacks
+
 	notes   map[string][]string // the clusters, if any, to which each message applies
+	remarks map[string]bool     // the notes that do not limit the comparison
 }
 
 func newSnapshot(source string, names []string) *snapshot {
@@ -54,7 +67,9 @@ func newSnapshot(source string, names []string) *snapshot {
 		clusters: map[string]*cluster{}, warming: map[string]*clusterConfig{}, found: reasons{}, served: map[string]*servedCluster{},
 		routes: map[string]*routeConfig{}, expectedRoutes: map[string]*routeConfig{},
 		requests: map[string]map[string]uint64{}, created: map[string]string{},
-		expected: map[string]*endpointSet{}, current: map[string]bool{}, notes: map[string][]string{},
+		expected: map[string]*endpointSet{}, current: map[string]bool{}, notes: map[string][]string{}, remarks: map[string]bool{},
+		versions: map[subject]string{}, neverAssigned: map[string]bool{}, offer: newOffer(), partlyCompared: map[subject]bool{},
+		caughtUp: map[difference]bool{}, stillRejecting: map[subject]bool{}, rejectedOther: map[subject]bool{},
 	}
 }
 
@@ -135,14 +150,38 @@ func (s *snapshot) note(message string, clusters ...string) {
 	s.notes[message] = append(s.notes[message], clusters...)
 }
 
-func (s *snapshot) noteMessages() []string {
-	messages := slices.Sorted(maps.Keys(s.notes))
-	for i, message := range messages {
+// remark adds a note that says nothing about the comparison, such as an assumption of the traffic shares.
+func (s *snapshot) remark(message string, clusters ...string) {
+	s.note(message, clusters...)
+	s.remarks[message] = true
+}
+
+// sortedNotes returns the notes without their proxies.
+func (s *snapshot) sortedNotes() []*Note {
+	var notes []*Note
+	for _, message := range slices.Sorted(maps.Keys(s.notes)) {
+		n := &Note{Message: message, IsRemark: s.remarks[message]}
 		if clusters := s.notes[message]; len(clusters) > 0 {
-			messages[i] = listNames(clusters) + ": " + message
+			n.Message = listNames(clusters) + ": " + message
+		}
+		notes = append(notes, n)
+	}
+	return notes
+}
+
+// noteDraining names the removed hosts that Envoy keeps for their health checks, but sends no requests to.
+func (s *snapshot) noteDraining() {
+	for _, c := range s.candidates() {
+		var addresses []string
+		for _, e := range c.endpoints {
+			if e.isLeaving() {
+				addresses = append(addresses, e.address)
+			}
+		}
+		if len(addresses) > 0 {
+			s.remark("Envoy keeps these removed hosts until they fail a health check, but they are draining: "+listNames(addresses), c.name)
 		}
 	}
-	return messages
 }
 
 // listNames sorts names and abbreviates a long list.
@@ -155,5 +194,6 @@ const (
 	assumedEDS    = "assumed to use EDS, because the cluster type is not shown"
 	assumedStatic = "assumed to be static and not compared, because the cluster type is not shown"
 	noMajority    = "no majority, so the version listed first is taken as current; use --against to be sure"
+	caughtUp      = "the proxy took an update while it was being compared"
 	recovered     = "an earlier update was rejected, but the current one is applied"
 )

@@ -32,7 +32,7 @@ type impactKey struct {
 }
 
 func (s *snapshot) impactKey(c comparison) impactKey {
-	return impactKey{c, clientVersion{s.client, s.envoyVersion()}, placeOf(0, s.node.GetLocality()), s.clusters[s.localCluster], fmt.Sprint(s.runtime, s.dynamicRuntime)}
+	return impactKey{c, s.clientVersion(), placeOf(0, s.node.GetLocality()), s.clusters[s.localCluster], fmt.Sprint(s.runtime, s.dynamicRuntime)}
 }
 
 func (s *snapshot) impact(c comparison) impact {

@@ -10,6 +10,9 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 )
 
+// ErrNothingCompared is Proxy.Err if the proxy and the reference have nothing in common.
+var ErrNothingCompared = errors.New("no EDS cluster matches the reference")
+
 // verdict summarizes a proxy, given the changes of its clusters that differ.
 func (s *snapshot) verdict(stale map[string][]Change, hasReference bool) *Proxy {
 	p := &Proxy{Source: s.source, NodeID: s.node.GetId(), Compared: len(s.expected), Stale: len(stale), Aspects: s.aspects(), Err: s.err}
@@ -24,14 +27,16 @@ func (s *snapshot) verdict(stale map[string][]Change, hasReference bool) *Proxy 
 		}
 	}
 	s.addDifferences(stale, hasReference)
-	if p.Err == nil && p.Compared == 0 && hasReference {
-		p.Err = errors.New("no EDS cluster matches the reference")
+	if p.Err == nil && p.Compared == 0 && len(s.expectedRoutes) == 0 && hasReference {
+		p.Err = ErrNothingCompared
 	}
 	if p.Err != nil {
 		s.found.add(CodeComparisonFailed, wholeProxy).Detail = p.Err.Error()
 	}
+	s.dropPastRejections()
 	p.Reasons = s.standingReasons(hasReference)
 	for _, r := range p.Reasons {
+		s.explain(r)
 		p.State = cmp.Or(p.State, r.State)
 	}
 	p.State = cmp.Or(p.State, InSync)
@@ -74,7 +79,8 @@ func (s *snapshot) addDifferences(stale map[string][]Change, hasReference bool) 
 					Page: "/clusters", Name: name + "::" + c.Address + "::health_flags", Value: string(c.Kind),
 				})
 			default:
-				s.found.add(CodeDiffers, clusterNamed(name))
+				r := s.found.add(CodeDiffers, clusterNamed(name))
+				r.Changes = append(r.Changes, c)
 			}
 			if !hasReference && (c.Field == fieldPlacement || c.Field == string(diff.LocalityWeight)) {
 				s.note("some control planes give each zone its own priorities and locality weights; use --against xds://HOST:PORT to be sure", name)
@@ -90,12 +96,8 @@ func (s *snapshot) standingReasons(hasReference bool) []*Reason {
 		differs := s.found.has(key.subject, CodeDiffers)
 		// The reference confirms that the cluster holds the right endpoints, even if that is none.
 		confirmed := hasReference && key.kind == admindump.OfCluster && s.expected[key.name] != nil && !differs
-		failed := r.Code == CodeRejected || r.Code == CodeFileUnparsable
 		switch {
 		case !s.concerns(key):
-		case failed && r.Detail == "" && confirmed && s.current[key.name]:
-			// Envoy only counts failed updates, so one stands until the proxy is known to hold the current version.
-			s.note(recovered, key.name)
 		case r.Code == CodeExpired && confirmed:
 		case r.Code == CodeClusterMissing && differs:
 		case r.Code == CodeAssignmentUnknown && (confirmed || differs):
@@ -113,7 +115,7 @@ func (s *snapshot) standingReasons(hasReference bool) []*Reason {
 	})
 	rejections := slices.DeleteFunc(slices.Clone(out), func(r *Reason) bool { return r.State != Rejected })
 	if len(rejections) > 0 && !slices.ContainsFunc(rejections, func(r *Reason) bool { return r.Detail != "" }) {
-		s.note("Envoy counts rejected updates since it started; its log has their time and reason")
+		s.remark("Envoy counts rejected updates since it started; its log has their time and reason")
 	}
 	return out
 }

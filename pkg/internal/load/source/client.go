@@ -27,7 +27,12 @@ type Client struct {
 }
 
 // Read returns what the client holds now. Explain makes its errors fit for people.
-func (c *Client) Read(ctx context.Context) (*Snapshot, error) {
+func (c *Client) Read(ctx context.Context) (*Snapshot, error) { return c.read(ctx, false) }
+
+// Poll is Read for a watch. The snapshot of an Envoy always has a State.
+func (c *Client) Poll(ctx context.Context) (*Snapshot, error) { return c.read(ctx, true) }
+
+func (c *Client) read(ctx context.Context, needsState bool) (*Snapshot, error) {
 	if c.Kind == diag.GRPC {
 		configs, err := xds.ReadCSDS(ctx, c.Dial)
 		return FromCSDS(configs, c.Names), err
@@ -40,7 +45,7 @@ func (c *Client) Read(ctx context.Context) (*Snapshot, error) {
 	if len(c.Names) == 0 {
 		snapshot.Dump = admin.Dump
 	}
-	if !slices.ContainsFunc(snapshot.Assignments, Held.isEmptyEDS) {
+	if !needsState && !slices.ContainsFunc(snapshot.Assignments, Held.isEmptyEDS) {
 		return snapshot, nil
 	}
 	admin.Replies[admindump.StatsPage], err = c.stats(ctx)
@@ -51,7 +56,8 @@ func (c *Client) Read(ctx context.Context) (*Snapshot, error) {
 	if err != nil {
 		return nil, err
 	}
-	snapshot.markNeverReceived(admindump.Inspect(pages))
+	snapshot.State = admindump.Inspect(pages)
+	snapshot.markNeverReceived(snapshot.State)
 	return snapshot, nil
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
+	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -17,6 +18,7 @@ import (
 // InspectCSDS returns the facts in the resources that a gRPC process reports, and what such a report cannot show.
 func InspectCSDS(resources ...xds.ClientResource) *admindump.State {
 	state := &admindump.State{Unchecked: []admindump.Check{admindump.CheckConnection}, Limit: "CSDS does not report it"}
+	state.Link = admindump.Link{HasKeepalive: true, MessageLimit: admindump.GRPCMessageLimit}
 	kinds := map[string]admindump.SubjectKind{"Listener": admindump.OfListener, "RouteConfiguration": admindump.OfRoutes}
 	for _, r := range resources {
 		typeName := r.TypeURL[strings.LastIndex(r.TypeURL, ".")+1:]
@@ -39,6 +41,9 @@ func InspectCSDS(resources ...xds.ClientResource) *admindump.State {
 			continue
 		}
 		fact.Unusable = !r.Held
+		if fact.Code == admindump.NotReceived && typeName != "ClusterLoadAssignment" {
+			fact.Why = delivery.NoResource(strings.ReplaceAll(string(of.Kind), "_", " "), r.Name)
+		}
 	}
 	return state
 }

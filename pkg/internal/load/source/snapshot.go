@@ -2,18 +2,19 @@ package source
 
 import (
 	"cmp"
-	"maps"
 	"slices"
-	"strings"
 	"sync"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -25,6 +26,8 @@ type Snapshot struct {
 	Warming     []string    // clusters of an Envoy that wait for their first assignment
 	// Dump, if set, is an Envoy's pages, combined like saved ones. The assignments are among its resources.
 	Dump *eds.File
+	// State, if set, is what an Envoy's pages say about its subscriptions.
+	State *admindump.State
 
 	named sync.Once // both sides of a diff may be the same snapshot
 }
@@ -52,14 +55,20 @@ func (h *Held) ClusterName() string {
 	return ""
 }
 
-// PendingRemoval returns the addresses that EDS has removed but that Envoy still uses, sorted.
+// PendingRemoval returns the addresses that EDS has removed but that Envoy still uses, sorted. It does not use those
+// that were draining.
 func (h *Held) PendingRemoval() []string {
 	if h.Admin == nil {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(h.Admin.Hosts)), func(address string) bool {
-		return !strings.Contains(h.Admin.Hosts[address], "pending_dynamic_removal")
-	})
+	var addresses []string
+	for _, host := range h.Admin.Resource.Hosts {
+		if health := host.GetHealthStatus(); health.GetPendingDynamicRemoval() && health.GetEdsHealthStatus() != corev3.HealthStatus_DRAINING {
+			addresses = append(addresses, canonical.Address(host.GetAddress()))
+		}
+	}
+	slices.Sort(addresses)
+	return addresses
 }
 
 func (h Held) isEmptyEDS() bool {
@@ -287,4 +296,13 @@ func withoutPositions(problems []diag.Problem) []diag.Problem {
 		}
 	}
 	return problems
+}
+
+// ClusterResource returns the resource for a cluster of a CDS response and its inline assignment, if any.
+func ClusterResource(m *clusterv3.Cluster, index int) *eds.Resource {
+	assignment := cmp.Or(m.GetLoadAssignment(), &endpointv3.ClusterLoadAssignment{})
+	return &eds.Resource{
+		Name: m.GetName(), APIVersion: eds.V3, Shape: eds.ShapeCDS, Source: eds.FromCDS, Origin: eds.OriginCDS,
+		Assignment: assignment, Original: assignment, Absent: m.GetLoadAssignment() == nil, Cluster: &eds.Cluster{Message: m, Index: index},
+	}
 }

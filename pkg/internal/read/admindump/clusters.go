@@ -30,6 +30,7 @@ type ClusterSettings struct {
 	HealthChecks  []struct{} `json:"health_checks"`
 	Socket        *struct{}  `json:"transport_socket"`
 	SocketMatches []struct{} `json:"transport_socket_matches"`
+	keepalives
 }
 
 // ReadCluster reads a cluster of a config dump. It leaves out what has the wrong type.
@@ -51,6 +52,7 @@ type cluster struct {
 	static          bool // it is in the bootstrap
 	active, warming bool // both are set during an update
 	lastUpdated     string
+	warmingSince    string
 	hosts           hostCount
 }
 
@@ -142,6 +144,9 @@ func (in *inspection) addDumpedClusters() {
 			in.clusters[c.Name] = c
 		}
 		c.warming = i >= active
+		if c.warming {
+			c.warmingSince = e.LastUpdated
+		}
 		if c.AltStatName != "" {
 			in.statNames[c.Name] = c.AltStatName
 		}

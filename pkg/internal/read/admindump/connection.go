@@ -43,6 +43,11 @@ func (in *inspection) connections() {
 	in.connection(wholeProxy, ads, in.stats.Of(GlobalScope))
 	in.connection(allCDS, serverOf(in.boot.Dynamic.CDS.API), in.stats.Of(CDSScope))
 	in.connection(allLDS, serverOf(in.boot.Dynamic.LDS.API), in.stats.Of(LDSScope))
+	for _, l := range in.listeners {
+		for _, route := range l.Routes {
+			in.addServer(serverOf(route.Source.API))
+		}
+	}
 	for name, scope := range in.stats[RouteScope] {
 		in.connection(Subject{OfRoutes, name}, nil, scope)
 	}
@@ -51,13 +56,19 @@ func (in *inspection) connections() {
 	}
 }
 
+// addServer records the clusters of a management server, which may be nil.
+func (in *inspection) addServer(to *server) {
+	if to == nil {
+		return
+	}
+	for _, name := range to.clusters {
+		in.servers[name] = true
+	}
+}
+
 // connection checks one subscription. to is nil if it is not known to have a server of its own.
 func (in *inspection) connection(of Subject, to *server, scope Scope) {
-	if to != nil {
-		for _, name := range to.clusters {
-			in.servers[name] = true
-		}
-	}
+	in.addServer(to)
 	gauge := statEvidence(scope, connectedState)
 	if scope[connectedState].IsZero() {
 		in.Add(Disconnected, of, gauge...)

@@ -58,6 +58,8 @@ func (in *inspection) describe(f *Fact) string {
 			return fmt.Sprintf("the proxy is still warming a version of %s, which is not in use yet", f.Subject)
 		}
 		return fmt.Sprintf("an update of %s is warming, and the previous version serves its requests", f.Subject)
+	case StreamsReset:
+		return "the proxy keeps losing its connection to the control plane"
 	case ClusterMissing:
 		return fmt.Sprintf("a route leads to %s, which the proxy does not have", f.Subject)
 	}

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+
+	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 )
 
 // SubjectKind says what a fact is about.
@@ -66,8 +68,9 @@ type Fact struct {
 	Message  string // the fact as a sentence
 	Detail   string // the proxy's own text of an error
 	Evidence []Evidence
-	Unusable bool // a gRPC client has no valid version of the subject
-	Line     int  // in the config dump, if the loader has found the subject there
+	Why      *delivery.Explanation // if the pages show it
+	Unusable bool                  // a gRPC client has no valid version of the subject
+	Line     int                   // in the config dump, if the loader has found the subject there
 }
 
 // Code identifies a kind of fact.
@@ -95,6 +98,7 @@ const (
 	AssignmentUnknown
 	HostsEjected
 	RejectedEarlier // counted, but the dump would record it if it still applied
+	StreamsReset    // the proxy is connected, but the server keeps closing its connection
 )
 
 // Names are what the commands call a fact. All of them are released.
@@ -125,6 +129,7 @@ var names = map[Code]Names{
 	AssignmentUnknown:    {"", "assignment_unknown", ""},
 	HostsEjected:         {"", "hosts_ejected", ""},
 	RejectedEarlier:      {RejectionsCounted, "rejected_earlier", ""},
+	StreamsReset:         {"", "streams_reset", "streams-reset"},
 }
 
 // Names returns what the commands call facts with this code.
@@ -143,9 +148,11 @@ type State struct {
 	ShowsListeners bool    // the pages list the listeners, even if there are none
 	Overrides      Stat    // above 0 if /runtime_modify has set a value, such as maintenance mode
 
+	Link       Link
 	CDSVersion string // of the last accepted update
 	// RouteVersions has the last accepted version of each route configuration that comes over ADS.
 	RouteVersions map[string]string
+	RouteFiles    map[string]string // by route configuration, the file that it comes from
 
 	stats     Stats
 	statNames map[string]string // of the clusters that have another name in statistics
@@ -197,6 +204,14 @@ func (s *State) skip(check Check) {
 
 // ClusterStats returns the statistics of the cluster with this name.
 func (s *State) ClusterStats(name string) Scope { return s.stats.Cluster(s.StatName(name)) }
+
+// AssignmentVersion returns the version of the last EDS update that a cluster accepted, or "" if that is not shown.
+func (s *State) AssignmentVersion(cluster string) string {
+	return s.ClusterStats(cluster)["version_text"].Value
+}
+
+// NeverAssigned reports whether the statistics show that a cluster has never accepted an assignment.
+func (s *State) NeverAssigned(cluster string) bool { return neverUpdated(s.ClusterStats(cluster)) }
 
 // StatName returns the name of a cluster in statistics.
 func (s *State) StatName(cluster string) string { return cmp.Or(s.statNames[cluster], cluster) }

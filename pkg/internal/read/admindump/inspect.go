@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
+
+	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 )
 
 // inspection is one run of Inspect.
@@ -26,7 +28,7 @@ func Inspect(p *Pages) *State {
 	in := &inspection{
 		State: &State{
 			stats: ParseStats(p.Stats, membershipTotal), statNames: map[string]string{}, RouteVersions: map[string]string{},
-			servers: map[string]bool{},
+			RouteFiles: map[string]string{}, servers: map[string]bool{},
 		},
 		dump: cmp.Or(p.Dump, &Dump{}), hosts: map[string]*adminv3.ClusterStatus{}, clusters: map[string]*cluster{},
 	}
@@ -44,6 +46,8 @@ func Inspect(p *Pages) *State {
 	in.CDSVersion = cmp.Or(in.stats.Of(CDSScope)["version_text"].Value, in.dump.CDS.Version)
 	in.collectClusters()
 	in.connections()
+	in.readLink()
+	in.explainLostStreams()
 	in.startUp()
 	in.clusterUpdates()
 	in.listenerUpdates()
@@ -120,7 +124,10 @@ func (in *inspection) warmingClusters() (found bool) {
 		dumped := Evidence{pageDump, entry("dynamic_warming_clusters", name), ""}
 		switch {
 		case c.warming && c.active:
-			in.Add(WarmingUpdate, clusterNamed(name), dumped)
+			fact := in.Add(WarmingUpdate, clusterNamed(name), dumped)
+			if c.isEDS() && c.EDS.Source.IsRemote() && predates(scope[updateTime], c.warmingSince) {
+				fact.Why = delivery.NotResent()
+			}
 		case c.warming:
 			in.Add(WarmingCluster, clusterNamed(name), dumped)
 		case scope[gauge].Count() == 0:

@@ -66,10 +66,10 @@ type Subscriptions struct {
 
 // ConfigSource says where a subscription gets its resources. It is the zero value if there is no subscription.
 type ConfigSource struct {
-	ADS  *struct{}  `json:"ads"`
-	API  *APISource `json:"api_config_source"`
-	File *struct{}  `json:"path_config_source"`
-	Path string     `json:"path"`
+	ADS  *struct{}              `json:"ads"`
+	API  *APISource             `json:"api_config_source"`
+	File *struct{ Path string } `json:"path_config_source"`
+	Path string                 `json:"path"`
 }
 
 // IsRemote reports whether the resources come from a server.
@@ -78,13 +78,17 @@ func (c ConfigSource) IsRemote() bool { return c.ADS != nil || c.API != nil }
 // IsFile reports whether the resources come from a file.
 func (c ConfigSource) IsFile() bool { return c.File != nil || c.Path != "" }
 
+// FilePath returns the file that the resources come from, or "".
+func (c ConfigSource) FilePath() string {
+	if c.File != nil {
+		return c.File.Path
+	}
+	return c.Path
+}
+
 // APISource is a management server.
 type APISource struct {
-	Type     string   `json:"api_type"`
-	REST     []string `json:"cluster_names"`
-	Services []struct {
-		Envoy struct {
-			Cluster string `json:"cluster_name"`
-		} `json:"envoy_grpc"`
-	} `json:"grpc_services"`
+	Type     string        `json:"api_type"`
+	REST     []string      `json:"cluster_names"`
+	Services []GRPCService `json:"grpc_services"`
 }

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"time"
+
+	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 )
 
 // The statistics of a subscription.
@@ -119,6 +121,9 @@ func (in *inspection) routeUpdates() {
 	for _, l := range in.listeners {
 		for _, route := range l.Routes {
 			sources[route.Name] = route.Source
+			if route.Source.IsFile() {
+				in.RouteFiles[route.Name] = route.Source.FilePath()
+			}
 			if route.Source.ADS != nil {
 				in.RouteVersions[route.Name] = in.stats[RouteScope][route.Name]["version_text"].Value
 			}
@@ -211,7 +216,7 @@ func (in *inspection) explainEmpty(c *cluster, scope Scope) {
 		in.Add(Expired, of, statEvidence(scope, stale)...)
 	case in.rebuiltWithoutAssignment(c, scope):
 		evidence := Evidence{pageDump, entry("dynamic_active_clusters", c.Name) + ".last_updated", c.lastUpdated}
-		in.Add(NoAssignment, of, append(statEvidence(scope, fetchTimeout, updateTime), evidence)...)
+		in.Add(NoAssignment, of, append(statEvidence(scope, fetchTimeout, updateTime), evidence)...).Why = delivery.NotResent()
 	case successes > 0:
 	case in.hidden && timesOut:
 		in.Add(AssignmentUnknown, of, Evidence{pageDump, "bootstrap.stats_config.stats_matcher", ""})
@@ -226,10 +231,15 @@ func (in *inspection) rebuiltWithoutAssignment(c *cluster, scope Scope) bool {
 	if scope[fetchTimeout].Count() <= scope[cachedAssignment].Count() {
 		return false
 	}
-	built, err := time.Parse(time.RFC3339, c.lastUpdated)
-	if err != nil || scope[updateTime].Name == "" {
+	if _, err := time.Parse(time.RFC3339, c.lastUpdated); err != nil || scope[updateTime].Name == "" {
 		in.skip(CheckDelivery)
 		return false
 	}
-	return int64(scope[updateTime].Count()) < built.UnixMilli()
+	return predates(scope[updateTime], c.lastUpdated)
+}
+
+// predates reports whether a statistic shows a time, in milliseconds, before a timestamp of the config dump.
+func predates(stat Stat, timestamp string) bool {
+	t, err := time.Parse(time.RFC3339, timestamp)
+	return err == nil && stat.Name != "" && int64(stat.Count()) < t.UnixMilli()
 }

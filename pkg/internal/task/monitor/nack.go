@@ -1,16 +1,13 @@
 package monitor
 
 import (
-	"cmp"
 	"errors"
 	"slices"
 	"strings"
 
-	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
-	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
-
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -79,7 +76,7 @@ func (c *Checker) checkClusters(ev *xds.Event) error {
 	var all []checked
 	for i, cluster := range ev.Clusters {
 		if cluster.Message != nil && cluster.Err == nil {
-			all = append(all, checked{resource: clusterResource(cluster.Message, i), index: i})
+			all = append(all, checked{resource: source.ClusterResource(cluster.Message, i), index: i})
 		}
 	}
 	c.validate(all)
@@ -96,13 +93,4 @@ func (c *Checker) checkClusters(ev *xds.Event) error {
 		cluster.Err = errors.New(strings.TrimPrefix(full, "Error adding/updating cluster(s) "+cluster.Name+": "))
 	}
 	return nil
-}
-
-// clusterResource returns the resource for a cluster of a CDS response and its inline assignment, if any.
-func clusterResource(m *clusterv3.Cluster, index int) *eds.Resource {
-	assignment := cmp.Or(m.GetLoadAssignment(), &endpointv3.ClusterLoadAssignment{})
-	return &eds.Resource{
-		Name: m.GetName(), APIVersion: eds.V3, Shape: eds.ShapeCDS, Source: eds.FromCDS, Origin: eds.OriginCDS,
-		Assignment: assignment, Original: assignment, Absent: m.GetLoadAssignment() == nil, Cluster: &eds.Cluster{Message: m, Index: index},
-	}
 }

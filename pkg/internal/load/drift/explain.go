@@ -1,0 +1,164 @@
+package drift
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
+	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
+)
+
+// offer is what a comparison has learned about the source of a proxy's resources.
+type offer struct {
+	isServer, isIstiod bool
+	// versions has an entry for each subject that a server has sent. That of a cluster is the version of its assignment.
+	versions map[subject]string
+	files    map[subject]string                // the file that defines each subject
+	absent   map[subject]*delivery.Explanation // why a server has not sent a subject
+	invalid  map[string]string                 // by cluster, why the proxy would reject the assignment
+	// unanswered says why the comparison failed, if the server was reached.
+	unanswered         *delivery.Explanation
+	unansweredClusters []string // those that the proxy has endpoints for, and the server sent none
+	// fault keeps every update from the proxy, such as a response that is too large.
+	fault *delivery.Explanation
+}
+
+func newOffer() offer {
+	return offer{
+		versions: map[subject]string{}, files: map[subject]string{}, absent: map[subject]*delivery.Explanation{},
+		invalid: map[string]string{},
+	}
+}
+
+// explain adds to a reason what the source shows about it.
+func (s *snapshot) explain(r *Reason) {
+	of := subject{r.Kind, r.Subject}
+	switch r.Code {
+	case CodeDiffers:
+		through := s.subscriptionOf(of, r.Changes)
+		r.File = cmp.Or(s.offer.files[through], s.offer.files[of])
+		if s.offer.isServer {
+			r.HeldVersion = s.versions[through]
+			r.SourceVersion = s.offer.versions[through]
+		}
+		r.Explanation = s.explainDifference(of, through, r)
+	case CodeNotReceived, CodeWarming:
+		r.Explanation = cmp.Or(s.offer.fault, r.Explanation, s.explainAbsence(of, r.Code))
+	case CodeRejected:
+		r.File = s.offer.files[of]
+		r.Explanation = s.explainRejection(of, r)
+	case CodeDisconnected, CodeConnectionPending:
+		r.Explanation = cmp.Or(r.Explanation, s.offer.fault)
+	case CodeComparisonFailed:
+		r.Explanation = s.offer.unanswered
+	}
+}
+
+// subscriptionOf returns the subject whose version covers some changes. That is CDS for all but the endpoints from EDS.
+func (s *snapshot) subscriptionOf(of subject, changes []Change) subject {
+	c := s.clusters[of.name]
+	if of.kind == admindump.OfCluster && (c == nil || c.kind == kindOther || slices.ContainsFunc(changes, Change.isOfCluster)) {
+		return allCDS
+	}
+	return of
+}
+
+// explainDifference returns nil if there is no source, or another reason about the subject says why it differs.
+func (s *snapshot) explainDifference(of, through subject, r *Reason) *delivery.Explanation {
+	switch {
+	case !s.offer.isServer && r.File == "":
+		return nil
+	case s.found.has(through, CodeRejected, CodeFileUnparsable, CodeNotReceived):
+		r.Follows = through.exported()
+		return nil
+	case s.found.has(of, CodeNotReceived, CodeWarming):
+		r.Follows = of.exported()
+		return nil
+	case s.offer.fault != nil:
+		return s.offer.fault
+	case s.isCutOff(through) && s.watchedFile(through) == "":
+		return delivery.Disconnected()
+	}
+	why := s.explainMissedUpdate(through, r)
+	if s.rejectedOther[through] {
+		why.Message += "; it has also rejected an update since it started, and its log says which"
+	}
+	return why
+}
+
+// explainMissedUpdate is for a difference of a proxy that shows no fault of its own.
+func (s *snapshot) explainMissedUpdate(through subject, r *Reason) *delivery.Explanation {
+	isExtra := func(c Change) bool { return c.Kind == ExtraCluster }
+	warming := slices.DeleteFunc(slices.Sorted(maps.Keys(s.warming)), func(name string) bool { return !s.found.has(clusterNamed(name), CodeWarming) })
+	switch {
+	case !s.offer.isServer:
+		return delivery.NotDeployed(s.watchedFile(through))
+	case s.watchedFile(through) != "":
+		return delivery.ReadsFile(s.watchedFile(through))
+	case through == allCDS && len(warming) > 0:
+		return delivery.ClustersPaused(warming[0])
+	case s.isDelta && slices.ContainsFunc(r.Changes, isExtra):
+		return delivery.RemovalNotSent()
+	case r.HeldVersion != "" && r.HeldVersion == r.SourceVersion && !s.offer.isIstiod:
+		return delivery.VersionReused(r.HeldVersion)
+	}
+	return delivery.NoPush(r.HeldVersion, r.SourceVersion, s.link.HasKeepalive)
+}
+
+// explainAbsence is for a resource that the proxy waits for, or has stopped waiting for.
+func (s *snapshot) explainAbsence(of subject, code Code) *delivery.Explanation {
+	version, isSent := s.offer.versions[of]
+	switch {
+	case s.isCutOff(of), s.watchedFile(of) != "":
+		return nil
+	case s.offer.absent[of] != nil:
+		return s.offer.absent[of]
+	case code == CodeWarming && (of.kind != admindump.OfCluster || !s.neverAssigned[of.name]): // it waits for something else
+		return nil
+	case isSent:
+		return delivery.RequestIgnored(version)
+	}
+	return s.offer.absent[wholeProxy]
+}
+
+func (s *snapshot) explainRejection(of subject, r *Reason) *delivery.Explanation {
+	if invalid := s.invalidSibling(of); invalid != "" && r.Detail == "" {
+		return delivery.ResponseRejected(invalid, s.offer.invalid[invalid])
+	}
+	return r.Explanation
+}
+
+// invalidSibling returns a cluster whose invalid assignment comes in the same responses as that of a subject, or "".
+func (s *snapshot) invalidSibling(of subject) string {
+	isRemote := func(name string) bool { return s.config(name) != nil && s.config(name).kind != kindFileEDS }
+	if of.kind != admindump.OfCluster || !isRemote(of.name) {
+		return ""
+	}
+	for _, name := range slices.Sorted(maps.Keys(s.offer.invalid)) {
+		if name != of.name && isRemote(name) && s.found.has(clusterNamed(name), CodeRejected) {
+			return name
+		}
+	}
+	return ""
+}
+
+// isCutOff reports whether the subscription of a subject has no stream.
+func (s *snapshot) isCutOff(of subject) bool {
+	return s.found.has(wholeProxy, CodeDisconnected, CodeConnectionPending) || s.found.has(of, CodeDisconnected, CodeConnectionPending)
+}
+
+// watchedFile returns the file from which the proxy reads a subject, or "".
+func (s *snapshot) watchedFile(of subject) string {
+	switch c := s.config(of.name); {
+	case of == allCDS:
+		return s.cds.FilePath()
+	case of == allLDS:
+		return s.lds.FilePath()
+	case of.kind == admindump.OfRoutes:
+		return s.routeFiles[of.name]
+	case of.kind == admindump.OfCluster && c != nil && c.definition != nil:
+		return edsFile(c.definition.Message)
+	}
+	return ""
+}

@@ -1,0 +1,219 @@
+package drift
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
+)
+
+const (
+	// DefaultSettle is long enough for a server to push an update, and for Envoy to reconnect.
+	DefaultSettle = 2 * time.Second
+	// readingsPerSettle spreads the readings of a proxy, so that a host which comes and goes is seen both ways.
+	readingsPerSettle = 10
+	maxComparisons    = 3
+	loopingRejections = 5
+)
+
+// passing are the reasons that a healthy proxy has for a moment while it takes an update or reconnects.
+var passing = []Code{CodeDisconnected, CodeConnectionPending, CodeNotReceived, CodeWarming, CodeClusterMissing}
+
+// difference is one change of a cluster or route configuration.
+type difference struct {
+	subject
+	Change
+}
+
+// settle reads a live proxy again until it has caught up with its source, because an update may be on its way. A proxy that
+// takes updates and still differs may have passed what the source had, so the source is asked again too.
+func (o *Options) settle(ctx context.Context, source Source, snapshots []*snapshot, d *decoder) []*snapshot {
+	var earlier map[string]*doubts
+	for n := 1; ; n++ {
+		pending := map[string]*doubts{}
+		for _, s := range snapshots {
+			if x := newDoubts(s, earlier[s.source]); !x.isEmpty() {
+				pending[s.source] = x
+			}
+		}
+		o.await(ctx, source, pending, snapshots[0].compared.Add(o.Settle), d)
+		if n == maxComparisons || !slices.ContainsFunc(slices.Collect(maps.Values(pending)), (*doubts).mayBeOutdated) {
+			return snapshots
+		}
+		again := o.compare(ctx, source, d)
+		if again[0].unreadable {
+			return snapshots
+		}
+		snapshots = again
+		earlier = pending
+	}
+}
+
+// await reads a source at least once more, and until the deadline or until no doubt is pending.
+func (o *Options) await(ctx context.Context, source Source, pending map[string]*doubts, deadline time.Time, d *decoder) {
+	for first := true; len(pending) > 0 && (first || time.Now().Before(deadline)); first = false {
+		if !sleep(ctx, min(time.Until(deadline), o.Settle/readingsPerSettle)) {
+			return
+		}
+		for _, later := range o.read(ctx, source, d) {
+			x := pending[later.source]
+			if x == nil || later.unreadable {
+				continue
+			}
+			x.compareWith(later)
+			if x.isEmpty() {
+				delete(pending, later.source)
+			}
+		}
+	}
+}
+
+// doubts are the faults of a snapshot that a later reading may not show.
+type doubts struct {
+	snapshot    *snapshot
+	earlier     *doubts // those of the previous comparison, or nil
+	problems    problemSet
+	differences []difference
+	reasons     []reasonKey
+	rejections  []reasonKey // counted; a later reading shows whether they go on
+	updated     bool        // a later reading has other versions
+}
+
+func newDoubts(s *snapshot, earlier *doubts) *doubts {
+	x := &doubts{snapshot: s, earlier: earlier}
+	if s.unreadable {
+		return x
+	}
+	x.differences = x.problems.differencesOf(s)
+	for key, r := range s.found {
+		switch {
+		case slices.Contains(passing, key.code):
+			x.reasons = append(x.reasons, key)
+		case key.code == CodeRejected && rejectionCount(r) > 0:
+			x.rejections = append(x.rejections, key)
+		}
+	}
+	return x
+}
+
+func (x *doubts) isEmpty() bool {
+	return len(x.differences)+len(x.reasons)+len(x.rejections)+len(x.snapshot.offer.unansweredClusters) == 0
+}
+
+// mayBeOutdated reports whether the remaining differences may be due to a server that has changed since it was asked.
+func (x *doubts) mayBeOutdated() bool {
+	return x.updated && x.snapshot.offer.isServer && len(x.differences) > 0
+}
+
+// keepOnly dismisses the differences that are not among others.
+func (x *doubts) keepOnly(others []difference) {
+	remaining := map[difference]bool{}
+	for _, d := range others {
+		remaining[d] = true
+	}
+	x.differences = slices.DeleteFunc(x.differences, func(d difference) bool {
+		if !remaining[d] {
+			x.snapshot.caughtUp[d] = true
+		}
+		return !remaining[d]
+	})
+}
+
+// compareWith dismisses the faults that a later reading does not show.
+func (x *doubts) compareWith(later *snapshot) {
+	s := x.snapshot
+	x.updated = x.updated || !maps.Equal(s.versions, later.versions)
+	if x.updated && x.earlier != nil { // both sides keep changing, so only a lasting difference counts
+		x.keepOnly(x.earlier.differences)
+	}
+	later.expectLike(s)
+	// A change of settings may not show their values, so only another definition tells that the cluster has moved on.
+	x.keepOnly(slices.DeleteFunc(x.problems.differencesOf(later), func(d difference) bool {
+		before, after := s.config(d.name), later.config(d.name)
+		return d.Kind == Changed && d.isOfCluster() && before != nil && after != nil && before.definition != after.definition
+	}))
+	for name := range s.warming {
+		if later.warming[name] == nil {
+			s.caughtUp[difference{clusterNamed(name), Change{Kind: Warming}}] = true
+		}
+	}
+	isHeld := func(name string) bool { return later.config(name) != nil }
+	if names := s.offer.unansweredClusters; len(names) > 0 && !slices.ContainsFunc(names, isHeld) { // they were being removed
+		s.offer.unansweredClusters = nil
+		s.err = nil
+	}
+	x.reasons = slices.DeleteFunc(x.reasons, func(key reasonKey) bool {
+		if later.found[key] == nil {
+			delete(s.found, key)
+		}
+		return later.found[key] == nil
+	})
+	x.rejections = slices.DeleteFunc(x.rejections, func(key reasonKey) bool { return !s.countRejections(key, later) })
+}
+
+// countRejections records whether a proxy goes on rejecting updates of a subject, and reports that.
+func (s *snapshot) countRejections(key reasonKey, later *snapshot) bool {
+	before := rejectionCount(s.found[key])
+	now := rejectionCount(later.found[key])
+	if now <= before {
+		return false
+	}
+	s.stillRejecting[key.subject] = true
+	if now-before >= loopingRejections {
+		s.found[key].Explanation = delivery.RejectionLoop(now-before, later.taken.Sub(s.taken))
+	}
+	return true
+}
+
+// rejectionCount returns the counter behind a rejection, or 0 if there is none.
+func rejectionCount(r *Reason) uint64 {
+	if r == nil || len(r.Evidence) == 0 {
+		return 0
+	}
+	n, _ := strconv.ParseUint(r.Evidence[0].Value, 10, 64)
+	return n
+}
+
+// expectLike gives a later reading of a proxy the expectations of an earlier one, as far as it can be compared with them.
+func (s *snapshot) expectLike(earlier *snapshot) {
+	s.expected = earlier.expected
+	for name, served := range earlier.served {
+		if c := s.config(name); c != nil && c.definition != nil {
+			s.served[name] = served
+		}
+	}
+	for name, routes := range earlier.expectedRoutes {
+		s.expectRoutes(name, routes)
+	}
+}
+
+// differencesOf compares a proxy with what is expected of it, without recording the result.
+func (ps *problemSet) differencesOf(s *snapshot) []difference {
+	var all []difference
+	add := func(of subject, changes []Change) {
+		for _, c := range changes {
+			if c.Kind != Warming { // that is among the reasons
+				all = append(all, difference{of, c})
+			}
+		}
+	}
+	for _, name := range s.comparedClusters() {
+		changes, _ := ps.changesOf(s, name)
+		add(clusterNamed(name), changes)
+	}
+	for name := range s.expectedRoutes {
+		add(routesNamed(name), ps.routeChanges(s, name))
+	}
+	return all
+}
+
+// standing returns the changes of a subject that the proxy has not caught up with.
+func (s *snapshot) standing(of subject, changes []Change) []Change {
+	if len(s.caughtUp) == 0 {
+		return changes
+	}
+	return slices.DeleteFunc(slices.Clone(changes), func(c Change) bool { return s.caughtUp[difference{of, c}] })
+}

@@ -1,0 +1,239 @@
+// Package delivery words the reasons why an update does not reach a proxy, so that every command gives the same one.
+package delivery
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+)
+
+// Explanation says why a proxy lacks an update, and what to change.
+type Explanation struct {
+	Code    Code   `json:"code"`
+	Message string `json:"message"`
+	Fix     string `json:"fix"`
+}
+
+// Code identifies an Explanation. The values appear in JSON output.
+type Code string
+
+// The codes. docs/reference/codes.md is made of these comments.
+const (
+	// The proxy and the server have the same version with other content. This is not said of istiod, which reuses
+	// versions by design.
+	CodeVersionReused Code = "version_reused"
+	// The proxy is connected, but a new stream gets another version or other content.
+	CodeNoPush Code = "no_push"
+	// The proxy never received a resource that a new stream gets.
+	CodeRequestIgnored Code = "request_ignored"
+	// CDS changed the cluster after its last assignment.
+	CodeNotResent Code = "not_resent"
+	// The proxy uses delta xDS, and holds a cluster that the server lacks.
+	CodeRemovalNotSent Code = "removal_not_sent"
+	// A file differs from what the proxy holds.
+	CodeNotDeployed Code = "not_deployed"
+	// The server closed three or more connections, on average within ten minutes or 30 pings, and the proxy pings more
+	// often than every five minutes.
+	CodePingsRefused Code = "pings_refused"
+	// A subscription has no stream, and the circuit breaker of the server's cluster has overflowed.
+	CodeStreamLimit Code = "stream_limit"
+	// A response is larger than the proxy accepts.
+	CodeTooLarge Code = "too_large"
+	// The server does not send the resource to a new stream either, or a gRPC client lacks a listener, route or cluster.
+	CodeNotServed Code = "not_served"
+	// The server answers no request for assignments by name, and has one that no cluster uses.
+	CodeWithheld Code = "withheld"
+	// The server does not answer the proxy's node at all.
+	CodeUnknownNode Code = "unknown_node"
+	// The resource is valid, but came in one response with an invalid one.
+	CodeResponseRejected Code = "response_rejected"
+	// The number of rejections rose by five or more while the proxy was read.
+	CodeRejectionLoop Code = "rejection_loop"
+	// The proxy is not connected, or withholds its CDS request while a cluster is warming.
+	CodeNotListening Code = "not_listening"
+)
+
+// VersionReused is for equal versions with different content.
+func VersionReused(version string) *Explanation {
+	return &Explanation{
+		CodeVersionReused,
+		fmt.Sprintf("both have version %q, so the server probably reused its version, or its replicas count versions separately", version),
+		"give every change a new version, and the same one on all replicas, such as a hash of the content",
+	}
+}
+
+// NoPush is for a connected proxy whose version is not the server's. An empty version is unknown.
+func NoPush(held, served string, hasKeepalive bool) *Explanation {
+	x := &Explanation{
+		Code:    CodeNoPush,
+		Message: fmt.Sprintf("the proxy has version %q and the server %q, so the proxy's stream gets no pushes", held, served),
+		Fix:     "make the server push each change to every open stream, on all its replicas",
+	}
+	switch {
+	case held == "" || served == "":
+		x.Message = "their versions cannot be compared; probably the server reused its version, or the proxy's stream gets no pushes"
+		x.Fix = "give every change a new version, and push it to every open stream"
+	case held == served:
+		x.Message = fmt.Sprintf("both have version %q, which istiod reuses by design, so the proxy's stream probably gets no pushes", held)
+	}
+	if !hasKeepalive {
+		x.Message += "; without a keepalive, it may be half open"
+		x.Fix += "; set connection_keepalive in the HTTP/2 options of the cluster that leads to the server"
+	}
+	return x
+}
+
+// RequestIgnored is for a resource that the proxy never received, although a new stream gets it under this version.
+func RequestIgnored(version string) *Explanation {
+	return &Explanation{
+		CodeRequestIgnored,
+		fmt.Sprintf("the name is right, since a new stream gets it with version %q; the server probably ignored "+
+			"the proxy's changed subscription, or took the version as up to date", version),
+		"make the server answer every request that adds resource names, also if the version is unchanged",
+	}
+}
+
+// NotResent is for a cluster that was changed after its last assignment.
+func NotResent() *Explanation {
+	return &Explanation{
+		CodeNotResent,
+		"CDS changed the cluster, and no assignment followed",
+		"make the server send the assignment again after each change of its cluster, such as by changing the EDS version too",
+	}
+}
+
+// RemovalNotSent is for a cluster that a delta client still holds.
+func RemovalNotSent() *Explanation {
+	return &Explanation{
+		CodeRemovalNotSent,
+		"with delta xDS a cluster stays until it is removed, and the removal was not sent",
+		"list deleted clusters in removed_resources, also those that a reconnecting proxy names in initial_resource_versions",
+	}
+}
+
+// NotDeployed is for a file that differs from the proxy. path is the file that the proxy watches, or "" if it asks a server.
+func NotDeployed(path string) *Explanation {
+	if path == "" {
+		return &Explanation{
+			CodeNotDeployed,
+			"probably the file was not deployed, or the control plane has not pushed it",
+			"deploy the file; to see what the control plane sends, pass xds://HOST:PORT in its place",
+		}
+	}
+	return &Explanation{
+		CodeNotDeployed,
+		"probably the file was not deployed, or was edited in place; Envoy reloads only a file that is moved into place",
+		fmt.Sprintf("write a new file beside %s and rename it; for a Kubernetes volume, set watched_directory", path),
+	}
+}
+
+// ReadsFile is for a proxy that differs from a server which it does not ask.
+func ReadsFile(path string) *Explanation {
+	return &Explanation{
+		CodeNotDeployed,
+		fmt.Sprintf("the proxy does not ask this server, but reads %s", path),
+		"replace that file by renaming a new one, or make the cluster's eds_config name the server",
+	}
+}
+
+// PingsRefused is for connections that the server keeps closing while the proxy pings at this interval.
+func PingsRefused(interval time.Duration) *Explanation {
+	return &Explanation{
+		CodePingsRefused,
+		fmt.Sprintf("the server probably refuses the keepalive pings that the proxy sends every %s (too_many_pings)", interval),
+		"raise connection_keepalive.interval to 5 minutes, which gRPC servers allow by default, or lower the server's keepalive enforcement (MinTime)",
+	}
+}
+
+// StreamLimit is for subscriptions that the circuit breaker of the server's cluster refuses.
+func StreamLimit(cluster string) *Explanation {
+	return &Explanation{
+		CodeStreamLimit,
+		fmt.Sprintf("the circuit breaker of cluster %q overflows, which leaves no stream for some subscriptions", cluster),
+		fmt.Sprintf("raise max_requests and max_pending_requests in the circuit_breakers of cluster %q, or use ADS, which needs one stream", cluster),
+	}
+}
+
+// TooLarge is for a response that exceeds the client's limit.
+func TooLarge(size, limit int) *Explanation {
+	return &Explanation{
+		CodeTooLarge,
+		fmt.Sprintf("the server's response has %d bytes, which exceeds the proxy's message size limit of %d", size, limit),
+		"raise the limit (grpc.max_receive_message_length in the channel_args of google_grpc, max_receive_message_length in envoy_grpc), or send less",
+	}
+}
+
+// NoAssignment is for an assignment that the server lacks. unused are those that it has and no cluster asks for.
+func NoAssignment(name string, unused []string) *Explanation {
+	x := &Explanation{
+		CodeNotServed,
+		fmt.Sprintf("the server sends no assignment named %q to this node", name),
+		"make the assignment's cluster_name equal the cluster's service_name or, without one, its name",
+	}
+	if len(unused) > 0 {
+		x.Message += ", but has " + phrase.QuotedList(unused, phrase.Few)
+	}
+	return x
+}
+
+// NoResource is for a listener, route configuration or cluster that the server has not sent.
+func NoResource(kind, name string) *Explanation {
+	return &Explanation{
+		CodeNotServed,
+		fmt.Sprintf("the server has sent no %s named %q to this node", kind, name),
+		fmt.Sprintf("make the control plane serve the %s under exactly that name, or correct what refers to it", kind),
+	}
+}
+
+// Withheld is for a server that answers no request by name while it has assignments that no cluster uses.
+func Withheld(unused []string) *Explanation {
+	return &Explanation{
+		CodeWithheld,
+		fmt.Sprintf("the server has %s, which no cluster asks for, and a snapshot cache in ADS mode then withholds all assignments",
+			phrase.QuotedList(unused, phrase.Few)),
+		"remove or rename that assignment; in go-control-plane, Snapshot.Consistent finds this",
+	}
+}
+
+// Unanswered is for assignments that do not come, if the server does not show what it has. cause is the likely one.
+func Unanswered(cause string) *Explanation {
+	return &Explanation{CodeNotServed, cause, "make the control plane serve this node an assignment for each EDS cluster, and no others"}
+}
+
+// UnknownNode is for a server that does not answer the proxy's node. cause says how such a server chooses what to send.
+func UnknownNode(cause string) *Explanation {
+	return &Explanation{CodeUnknownNode, cause, "store the configuration under the node id or cluster that is in the proxy's bootstrap"}
+}
+
+// ResponseRejected is for a valid resource that came with an invalid one.
+func ResponseRejected(invalid, reason string) *Explanation {
+	return &Explanation{
+		CodeResponseRejected,
+		fmt.Sprintf("it came in one response with the assignment of cluster %q, which is not valid: %s", invalid, reason),
+		"correct that assignment, and send the response again",
+	}
+}
+
+// RejectionLoop is for rejections that keep being counted.
+func RejectionLoop(rejections uint64, during time.Duration) *Explanation {
+	return &Explanation{
+		CodeRejectionLoop,
+		fmt.Sprintf("the server sends it again after every NACK, in a loop (%d rejections in %s)", rejections, during.Round(100*time.Millisecond)),
+		"correct the resource, and make the server wait for a new version after a NACK",
+	}
+}
+
+// Disconnected is for a difference of a proxy that has no stream.
+func Disconnected() *Explanation {
+	return &Explanation{CodeNotListening, "the proxy is not connected, so it cannot get the update", "restore the connection to the control plane"}
+}
+
+// ClustersPaused is for a change of clusters that has to wait for a warming one.
+func ClustersPaused(warming string) *Explanation {
+	return &Explanation{
+		CodeNotListening,
+		fmt.Sprintf("Envoy asks for no more changes of clusters while cluster %q is warming", warming),
+		"deliver what that cluster waits for",
+	}
+}
