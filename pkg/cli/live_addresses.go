@@ -3,10 +3,12 @@ package cli
 import (
 	"context"
 	"fmt"
+	"io"
 	"net"
 	"os"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -32,6 +34,24 @@ func (o *sourceOptions) readBareAddresses(cmd *cobra.Command, env *Env, bare []*
 		o.readLive(cmd, env, group)
 		known = append(known, bare[0].Name)
 	}
+}
+
+// probeServers reads the control planes that come before a bare address, which may then be one of their endpoints, and returns
+// their names. It does not wait long, because a server may answer only the proxy's node, which is not known yet.
+func (o *sourceOptions) probeServers(cmd *cobra.Command, env *Env, servers []*source.Source) (names []string) {
+	ctx, cancel := context.WithTimeout(cmd.Context(), 2*time.Second)
+	defer cancel()
+	for _, s := range servers {
+		if _, err := o.live.controlPlane(ctx, env, string(source.XDS), s.Ref, false); err != nil { // such as a lockout
+			continue
+		}
+		in := &liveInput{Source: s}
+		if o.read(ctx, env, &remarks{cmd: cmd, w: io.Discard}, in) == nil {
+			o.liveInputs[s.Name] = in
+			names = append(names, s.Name)
+		}
+	}
+	return names
 }
 
 // readableAssignments ignores errors, which the command reports when it loads the same inputs.

@@ -27,6 +27,9 @@ type liveOptions struct {
 	connectionFlags []string // those without effect on files
 	wantsState      bool     // a client without assignments is no error if it says why
 	bareAddresses   bool     // see source.Resolver
+	// With holdsServers, control planes are not read, but collected in heldServers.
+	holdsServers bool
+	heldServers  []*source.Source
 }
 
 // bind declares the connection flags, except those to skip and those that the command already has.
@@ -88,12 +91,18 @@ func (o *sourceOptions) readSources(cmd *cobra.Command, env *Env, args, singles 
 			fmt.Fprintf(env.Stderr, "note: %s\n", err)
 		}
 	}
-	var bare, others []*source.Source
+	var bare, others, leading []*source.Source
 	var otherNames []string
 	for _, s := range sources {
-		if s.Bare {
+		switch {
+		case s.Bare:
 			bare = append(bare, s)
-		} else {
+		case s.Kind == source.ControlPlane && o.live.holdsServers:
+			o.live.heldServers = append(o.live.heldServers, s)
+			if len(bare) == 0 {
+				leading = append(leading, s)
+			}
+		default:
 			others = append(others, s)
 			otherNames = append(otherNames, s.Name)
 		}
@@ -101,7 +110,7 @@ func (o *sourceOptions) readSources(cmd *cobra.Command, env *Env, args, singles 
 	o.liveInputs = map[string]*liveInput{}
 	o.readLive(cmd, env, others)
 	if len(bare) > 0 {
-		o.readBareAddresses(cmd, env, bare, otherNames)
+		o.readBareAddresses(cmd, env, bare, append(otherNames, o.probeServers(cmd, env, leading)...))
 	}
 	return names
 }

@@ -26,6 +26,7 @@ type whyOptions struct {
 	sourceOptions
 	routeOptions
 	name, endpoint string
+	allowLockout   bool
 	window         time.Duration
 	outputs        []target
 
@@ -49,6 +50,8 @@ be checked, print the command that collects the evidence.
 A SOURCE is a running proxy (HOST:PORT, admin://, csds:// or k8s://), its saved
 /config_dump, /clusters and /stats pages, its log or access log, a control
 plane (xds://) or configuration files. The default is the current directory.
+A proxy is compared with the control plane, which is asked as the proxy's node,
+and with the files that define its resources.
 
 A running Envoy is read twice, and judged by the requests in between. Requests
 fail if 5% of those of a listener or cluster, or nearly all of those of a host,
@@ -57,6 +60,7 @@ get a 5xx, a reset or a refusal, and they are too many to be chance.
 Exits 1 if requests fail or configuration is not being applied, even if that is
 only possible.`,
 		Example: `  edsctl why 127.0.0.1:9901
+  edsctl why 127.0.0.1:9901 xds://127.0.0.1:18000 --plaintext
   edsctl why k8s://shop/web-7d9f --route cart.shop:8080/
   edsctl why dump.json clusters.txt --endpoint 192.0.2.9:8080
   kubectl logs web-7d9f -c istio-proxy | edsctl why -`,
@@ -85,6 +89,7 @@ only possible.`,
 	bindNodeFlags(flags)
 	o.bindWorkload(cmd)
 	o.live.bindOnce(cmd)
+	allowLockoutVar(flags, &o.allowLockout)
 	o.live.bareAddresses = true
 	o.live.wantsState = true
 	return cmd
@@ -106,7 +111,10 @@ func (o *whyOptions) complete(cmd *cobra.Command, env *Env, args []string) error
 		return err
 	}
 	o.readOnly = true
-	o.names = o.readSources(cmd, env, args, nil)
+	q.Sources, err = o.readInputs(cmd, env, args)
+	if err != nil {
+		return err
+	}
 	q.Live = map[string]*source.Client{}
 	for name, in := range o.liveInputs {
 		if in.Bare && exitCodeOf(in.Err) == exitUsage {
@@ -137,6 +145,7 @@ func runWhy(ctx context.Context, env *Env, o *whyOptions) error {
 	case report == nil:
 		return err
 	}
+	o.addServerGaps(report)
 	o.nameEvidence(report)
 	write := func(w io.Writer, format string, options render.Options) error {
 		return render.Why(w, format, report, options)

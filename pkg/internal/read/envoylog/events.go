@@ -23,6 +23,7 @@ const (
 	Unresolved    // a DNS query failed
 	NoRecords     // a DNS name has no address of one family
 	NoHealthyHost // for a request or a connection
+	Unwatched     // a response of a type that Envoy has no subscription for
 
 	// These end events of the kinds above.
 	accepted
@@ -55,6 +56,12 @@ type Event struct {
 	delta       bool      // a later update need not contain the rejected resource
 	nextRequest time.Time // the first in the access log after Last
 	waiting     bool      // for that request
+}
+
+// IsFlood reports whether the event is repeated too often to be the odd response that crosses an unsubscription.
+func (e *Event) IsFlood() bool {
+	const many = 20
+	return e.Count >= many && e.Last.Time.Sub(e.First.Time).Abs() <= time.Duration(e.Count)*time.Second
 }
 
 // subject is what an entry must be about to end an event.

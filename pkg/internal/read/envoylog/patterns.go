@@ -35,6 +35,7 @@ var patterns = sync.OnceValue(func() []pattern {
 		envoy(TimedOut, "initial fetch", `initial fetch time(?:d )?out for (?P<type>\S+)`),
 		envoy(Closed, "config stream", `gRPC config stream (?:to \S+ )?closed(?: since \S+ ago)?: (?P<status>\d+),? ?(?P<detail>)`),
 		envoy(Closed, "establish new", `(?P<detail>)Unable to establish new (?:grpc config )?stream`),
+		envoy(Unwatched, "unwatched type", `Ignoring unwatched type URL (?P<type>\S+)`),
 		envoy(StartFailed, "initializing config", `error initializing config(?:uration)? (?:'[^']*':|-) ?(?P<detail>)`),
 		envoy(StartFailed, "error `", "(?:^|\\] )error `(?P<detail>)"),
 		envoy(Crashed, "Caught", `Caught (?P<detail>)(?:Segmentation fault|Abort|Bus error|Floating point|Illegal instruction)`),

@@ -22,9 +22,10 @@ var ErrNothingFound = errors.New("no Envoy configuration, admin page or log foun
 type diagnosis struct {
 	Question
 	*Report
-	inv     *workspace.Inventory
-	proxies map[string]*proxy // the running ones, by the name of their input
-	causes  map[causeKey]*Cause
+	inv         *workspace.Inventory
+	proxies     map[string]*proxy // the running ones, by the name of their input
+	causes      map[causeKey]*Cause
+	comparisons map[string][]*comparison // by the name of the proxy
 
 	findings    findingIndex
 	examined    map[string]bool // the names of the clusters and assignments that the question leads to
@@ -56,7 +57,8 @@ func Run(ctx context.Context, ws *workspace.Workspace, args []string, q Question
 		proxies: map[string]*proxy{}, causes: map[causeKey]*Cause{}, examined: map[string]bool{}, filters: map[string]bool{},
 	}
 	inputErr = d.adoptStats(inputErr)
-	d.readProxies()
+	d.compareSources(ctx)
+	inputErr = errors.Join(inputErr, d.readProxies())
 	inputErr = errors.Join(inputErr, d.indexFindings(checked))
 	if err := d.followTraffic(); err != nil {
 		return nil, errors.Join(inputErr, err)
@@ -76,6 +78,7 @@ func Run(ctx context.Context, ws *workspace.Workspace, args []string, q Question
 	}
 	d.addNotes(inv.Mesh.Notes...)
 	d.addNotes(inv.Mesh.Unevaluated.Notes("edsctl why PATH...")...)
+	d.linkUpdates()
 	d.narrow()
 	d.raiseRoots()
 	d.sortAndMerge()
@@ -162,14 +165,14 @@ func (d *diagnosis) raiseAll(consequence *Cause, isRoot func(*Cause) bool) {
 func (d *diagnosis) sortAndMerge() {
 	slices.SortStableFunc(d.Causes, func(a, b *Cause) int {
 		return cmp.Or(
-			a.Effect.rank()-b.Effect.rank(),
+			a.rank()-b.rank(),
 			int(min(a.stage, atRoute)-min(b.stage, atRoute)),
 			cmp.Compare(b.weight(), a.weight()),
 			int(a.stage-b.stage))
 	})
 	first := map[string]*Cause{}
 	d.Causes = slices.DeleteFunc(d.Causes, func(c *Cause) bool {
-		key := c.Message
+		key := cmp.Or(c.group, c.Message)
 		if m := c.Measured; m != nil && !m.joined {
 			key = fmt.Sprint(key, m.ledger.target, m.period.kind, c.Effect)
 		}
@@ -183,10 +186,14 @@ func (d *diagnosis) sortAndMerge() {
 		if sum, m := known.Measured, c.Measured; sum != nil && m != nil && sum.period.kind == m.period.kind {
 			sum.Failed += m.Failed
 			sum.Total += m.Total
+			sum.severalTargets = sum.severalTargets || sum.ledger.target != m.ledger.target
 		}
 		return true
 	})
 }
+
+// rank orders the causes by their effect, or by that of the failures which they explain.
+func (c *Cause) rank() int { return stronger(c.Effect, cmp.Or(c.explains, Warning)).rank() }
 
 // weight orders the causes from the routes on: what has failed comes before what would.
 func (c *Cause) weight() int64 {

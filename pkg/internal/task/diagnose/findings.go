@@ -123,6 +123,9 @@ func (d *diagnosis) addFindings() {
 		outcome := f.Clients[d.Client]
 		if f.Severity == diag.Error && (effect == NotApplied || plays(f.Rule, stopsGRPCCalls)) {
 			verb := cmp.Or(map[diag.Effect]string{diag.Reject: "rejects", diag.Crash: "crashes on"}[outcome.Effect], "does not fully apply")
+			if len(d.proxies) > 0 && outcome.Effect == diag.Reject { // the file may never have been deployed
+				verb = "would reject"
+			}
 			c.Message = fmt.Sprintf("%s %s this configuration: %s", d.clientVersion(), verb, f.Message)
 			c.verdict = true
 		}

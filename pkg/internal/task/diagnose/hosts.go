@@ -79,6 +79,8 @@ func (p *part) health(h host) (x explanation, flag string) {
 		return explanation{healthCheckFailed, "the health check reports the host as degraded", fixDegraded}, "degraded_active_hc"
 	case s.GetFailedDegradedOutlierDetection():
 		return explanation{ejected, "outlier detection has marked the host as degraded", fixDegraded}, "degraded_outlier_detection"
+	case s.GetPendingDynamicRemoval() && s.GetEdsHealthStatus() == corev3.HealthStatus_DRAINING:
+		return explanation{pendingRemoval, "the host was drained and removed", "add hosts to the assignment"}, "pending_dynamic_removal"
 	case h.status == nil && !p.resource.Shows().Has(eds.ShowsHealth):
 		return explanation{healthStatus, "the proxy reports " + h.Health + ", from the assignment, a health check or outlier detection", "pass /clusters too, whose health flags say which"}, ""
 	}
@@ -196,7 +198,9 @@ func (w *walk) addRemovedHosts(p *part) {
 func (w *walk) explainHealth(p *part, named bool) {
 	groups := w.impairedHosts(p)
 	for _, g := range groups {
-		if !named {
+		if g.code == pendingRemoval {
+			w.note(g.subject(p.Name, "was", "were") + " drained and removed; Envoy keeps such a host until it fails a health check")
+		} else if !named {
 			w.add(p.cause(g.code, Warning, atHost, g.subject(p.Name, "is", "are")+" not healthy: "+g.because, g.fix, g.evidence...))
 		}
 	}

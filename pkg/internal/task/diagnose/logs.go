@@ -138,6 +138,11 @@ func describeEvent(e *envoylog.Event) (c Cause, ok bool) {
 		if e.Detail != "" {
 			c.Message += ": " + e.Detail
 		}
+	case envoylog.Unwatched:
+		c.Code, c.stage, c.Effect = resendLoop, atDelivery, Warning
+		c.Message = fmt.Sprintf("the control plane keeps sending %s in a loop, although the proxy asks for none (Ignoring unwatched type URL)", subject)
+		c.Fix = "make the server take an empty resource_names, after one with names, as the end of the subscription, and not answer an ACK with the same version"
+		return c, e.IsFlood()
 	case envoylog.StartFailed:
 		c.Code, c.stage, c.Effect = startFailed, atStartUp, Failing
 		c.Message = "Envoy did not start: " + c.reason
@@ -210,6 +215,7 @@ func (d *diagnosis) addToState(event *Cause, state []*Cause) (found bool) {
 		case c.Code == disconnected:
 			c.Fix = event.Fix
 			evidence.Value = event.Message
+		case c.validated:
 		case c.stage == atCountedRejection:
 			c.stage = atRejection
 			c.Fix = fixRejected
@@ -261,6 +267,8 @@ func fixForStream(e *envoylog.Event) string {
 		return "make the control plane serve the discovery service and API version that the bootstrap asks for"
 	case e.Status == denied || e.Status == unauthenticated:
 		return "check the proxy's token or client certificate"
+	case has("too_many_pings", "ENHANCE_YOUR_CALM"):
+		return "the server refuses the keepalive pings: send them less often, or lower the server's keepalive enforcement (MinTime)"
 	case e.Status == exhausted:
 		return "raise the limit on messages or streams that the error names"
 	case has("TLS", "x509", "CERTIFICATE", "handshake"):

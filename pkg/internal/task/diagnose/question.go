@@ -32,6 +32,7 @@ type Question struct {
 	Live map[string]*source.Client
 	// Observed has the counters of those that are Envoys.
 	Observed map[string]*Observation
+	Sources  Sources
 	// Container names a proxy's container in a kubectl command; it may be empty.
 	Container string
 }
@@ -127,8 +128,9 @@ func (w *walk) explainUnknownName(all []workspace.Assignment) error {
 	return QuestionError{err}
 }
 
-// narrow removes the causes that the question does not lead to.
+// narrow removes the causes that have passed without harm, and those that the question does not lead to.
 func (d *diagnosis) narrow() {
+	d.Causes = slices.DeleteFunc(d.Causes, func(c *Cause) bool { return c.passed && c.Measured == nil })
 	before := len(d.Causes)
 	waits := slices.ContainsFunc(d.Causes, func(c *Cause) bool { return c.Code == warming && d.examined[c.Subject] })
 	d.Causes = slices.DeleteFunc(d.Causes, func(c *Cause) bool { return !d.concerns(c, waits) })

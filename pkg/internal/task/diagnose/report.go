@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
+	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 )
 
 // Report is the outcome of Run, in the JSON form of the why command.
@@ -43,6 +44,8 @@ type Cause struct {
 	// Because has the codes of the causes that the message names as the reasons for this one.
 	Because  []Code       `json:"because,omitempty"`
 	Measured *Measurement `json:"measured,omitempty"`
+	// Explanation identifies the reason that the message gives for an update that has not arrived.
+	Explanation delivery.Code `json:"explanation,omitempty"`
 
 	kind  admindump.SubjectKind
 	stage stage
@@ -53,6 +56,13 @@ type Cause struct {
 	counted bool   // it rests on counters, which do not show when something happened
 	verdict bool   // it says what one version of the client does with a file
 	gap     Gap    // what would settle a possible cause
+
+	group       string              // causes with the same group are one, whatever their messages
+	stale       []admindump.Subject // the resources that it keeps from being up to date
+	explains    Effect              // the most severe effect of the causes about those resources
+	passed      bool                // a later reading of the proxy did not show it
+	validated   bool                // the reason for the rejection was found in the source
+	invalidFile string              // the file in which it was found
 }
 
 // Measurement counts the requests or connections of a listener or cluster that failed for a cause.
@@ -62,10 +72,11 @@ type Measurement struct {
 	// Seconds is the length of the window. It is 0 for totals since the proxy started.
 	Seconds float64 `json:"seconds,omitempty"`
 
-	ledger *ledger
-	period *period
-	tooFew bool // they may be chance
-	joined bool // the cause was known without the counters
+	ledger         *ledger
+	period         *period
+	tooFew         bool // they may be chance
+	joined         bool // the cause was known without the counters
+	severalTargets bool // it is the sum for several ledgers
 }
 
 // Evidence is a place in the input, with the statistic, health flag or setting that is there.
@@ -148,6 +159,12 @@ const (
 	crashed Code = "crashed"
 	// The proxy is not connected to its control plane.
 	disconnected Code = "disconnected"
+	// The control plane keeps closing the connection, probably because of the proxy's keepalive pings.
+	streamsReset Code = "streams-reset"
+	// The proxy holds other endpoints, clusters or routes than its control plane sends or a file defines.
+	differs Code = "differs"
+	// The log shows a server that keeps sending a type of resource that the proxy does not ask for.
+	resendLoop Code = "resend-loop"
 	// The proxy rejected an update, or could not parse its file.
 	rejected Code = "rejected"
 	// A resource that the proxy asked for never arrived.

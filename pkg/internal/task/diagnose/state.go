@@ -2,10 +2,11 @@ package diagnose
 
 import (
 	"cmp"
-	"fmt"
+	"errors"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/load/drift"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
@@ -20,6 +21,9 @@ type proxy struct {
 	live     bool
 	narrowed bool // only some of its clusters were read
 	listens  bool // it has an active listener
+
+	verdict map[reasonKey]*drift.Reason // of the comparison with its source; nil if there was none
+	shared  sharedFaults
 }
 
 // fileOf returns the input that holds an admin page, such as "/stats".
@@ -30,8 +34,9 @@ func (p *proxy) fileOf(page string) string {
 	return cmp.Or(map[string]string{"/stats": p.Pages.Stats.Name, "/clusters": p.Pages.Hosts.Name}[page], p.Name)
 }
 
-// readProxies adds the causes that the state of each running proxy shows.
-func (d *diagnosis) readProxies() {
+// readProxies adds the causes that the state of each running proxy shows, and its differences from its sources. It returns an
+// error for each server that could not be asked.
+func (d *diagnosis) readProxies() (err error) {
 	for _, f := range d.inv.Files {
 		live := d.Live[f.Name]
 		status := savedClientStatus(f)
@@ -58,15 +63,19 @@ func (d *diagnosis) readProxies() {
 		}
 		d.proxies[f.Name] = p
 		d.Checked.Proxies++
+		p.takeVerdict(d.comparisons[f.Name])
+		p.findSharedFaults()
 		for _, fact := range p.Facts {
 			if live == nil || selects(live.Names, f, fact.Subject) {
 				d.addFact(p, fact)
 			}
 		}
+		err = errors.Join(err, d.addComparisons(p))
 		d.examineCountedClusters(p)
 		d.completeState(p)
 		d.addStateGaps(p)
 	}
+	return err
 }
 
 // savedClientStatus returns the state in the saved CSDS response of a gRPC process, or nil for any other file.
@@ -91,27 +100,38 @@ func selects(names []string, f *workspace.File, of admindump.Subject) bool {
 		slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return clusterName(r) == of.Name })
 }
 
-const (
-	fixConnection = "check that the control plane is running, and the address, TLS settings and HTTP/2 options of the cluster that leads to it"
-	fixRejected   = "correct the resource where it is generated, and send it again"
-	fixNotServed  = "make the control plane serve what the proxy asks for, under exactly that name, to this node's id and cluster"
-)
+// evidenceOf places the evidence of a fact in the inputs.
+func (p *proxy) evidenceOf(evidence []admindump.Evidence) []Evidence {
+	var out []Evidence
+	for _, e := range evidence {
+		out = append(out, Evidence{File: p.fileOf(e.Page), Name: e.Name, Value: e.Value})
+	}
+	return out
+}
+
+func (p *proxy) hasListener(name string) bool {
+	return slices.ContainsFunc(p.Listeners(), func(l eds.Listener) bool { return l.Message.GetName() == name })
+}
 
 // addFact adds the cause, note or gap for a fact about a proxy.
 func (d *diagnosis) addFact(p *proxy, f *admindump.Fact) {
-	c := Cause{
-		Code: Code(f.Code.Names().Cause), Effect: NotApplied, Subject: f.Name, Message: f.Message, kind: f.Kind, proxy: p.Name,
+	if p.isHistory(f) {
+		return
 	}
-	for _, e := range f.Evidence {
-		c.Evidence = append(c.Evidence, Evidence{File: p.fileOf(e.Page), Name: e.Name, Value: e.Value})
+	c := Cause{
+		Code: Code(f.Code.Names().Cause), Effect: NotApplied, Subject: f.Name, Message: f.Message, Evidence: p.evidenceOf(f.Evidence),
+		kind: f.Kind, proxy: p.Name, passed: p.hasPassed(f),
 	}
 	if f.Line > 0 && !p.live {
 		c.Evidence = append(c.Evidence, Evidence{File: p.Name, Line: f.Line})
 	}
 	switch c.Code {
 	case disconnected:
+		p.describeDisconnection(&c, f)
+	case streamsReset:
 		c.stage = atConnection
-		c.Fix = fixConnection
+		c.Effect = Warning
+		c.explain(f.Why)
 	case rejected:
 		if f.Code == admindump.RejectionCounted && p.rejection(f.Subject) != f {
 			return
@@ -121,7 +141,7 @@ func (d *diagnosis) addFact(p *proxy, f *admindump.Fact) {
 		if p.rejection(f.Subject) != nil { // that is why
 			return
 		}
-		d.describeNotReceived(&c, f)
+		d.describeNotReceived(p, &c, f)
 	case expired:
 		c.stage = atDelivery
 		c.Message = f.Subject.String() + " has no hosts, because its assignment was not renewed within endpoint_stale_after"
@@ -141,11 +161,12 @@ func (d *diagnosis) addFact(p *proxy, f *admindump.Fact) {
 		if f.Code == admindump.WarmingListener {
 			c.Effect = Failing
 		}
+		c.explain(p.explanationOf(f))
 	default:
 		d.addRemark(f)
 		return
 	}
-	if f.Unusable {
+	if f.Unusable && c.Code != notReceived {
 		c.Effect = Failing
 		c.Message += "; it has no valid version, so the calls that need it fail"
 	}
@@ -162,63 +183,11 @@ func (d *diagnosis) addRemark(f *admindump.Fact) {
 	}
 }
 
-// rejection returns the most informative fact about a failed update of a subject, or nil.
-func (p *proxy) rejection(of admindump.Subject) *admindump.Fact {
-	return p.Find(of, admindump.Rejected, admindump.RejectionCounted, admindump.FileUnparsable)
-}
-
 const fixWarming = "deliver what it waits for, or set an initial_fetch_timeout other than 0; a control plane has to send the assignment again after each update of a cluster"
 
 // usesDNS reports whether a cluster resolves host names.
 func usesDNS(r *eds.Resource) bool {
 	return r.Cluster != nil && slices.Contains([]string{eds.TypeStrictDNS, eds.TypeLogicalDNS}, eds.ClusterType(r.Cluster.Message))
-}
-
-func (p *proxy) describeRejection(c *Cause, f *admindump.Fact) {
-	subject := f.Subject.String()
-	if f.Code == admindump.Rejected {
-		c.stage = atRejection
-		c.Fix = fixRejected
-		c.reason = f.Detail
-		c.Message = fmt.Sprintf("the proxy rejected %s: %s", subject, f.Detail)
-		held := func(l eds.Listener) bool { return l.Message.GetName() == f.Name }
-		if f.Kind == admindump.OfListener && p.ShowsListeners && !slices.ContainsFunc(p.Listeners(), held) {
-			c.Effect = Failing
-		}
-		return
-	}
-	if f.Kind == admindump.OfCluster {
-		subject = "the assignment of " + subject
-	}
-	c.stage = atCountedRejection
-	c.gap = Gap{"whether a later update has replaced the rejected one", "edsctl status HOST:PORT --against xds://SERVER:PORT"}
-	if f.Code == admindump.FileUnparsable {
-		c.Message = "the proxy could not parse the file with " + subject + " at least once since it started"
-		c.Fix = "run 'edsctl validate' on the file, and replace it by renaming a complete one"
-		return
-	}
-	c.Message = "the proxy has rejected an update of " + subject + " since it started, and may not have the current version"
-	c.Fix = "pass the proxy's log too, which has the time and the reason; then " + fixRejected
-}
-
-func (d *diagnosis) describeNotReceived(c *Cause, f *admindump.Fact) {
-	c.stage = atDelivery
-	c.Fix = fixNotServed
-	c.Message = "the proxy has never received " + f.Subject.String()
-	switch {
-	case f.Code == admindump.NoLEDSEndpoints:
-		c.Message = f.Message
-	case f.Kind == admindump.OfCluster:
-		c.Message = f.Subject.String() + " has no hosts, because its assignment has never arrived"
-		c.Fix = "make the control plane serve this node an assignment whose cluster_name is the cluster's service_name or, without one, its name"
-	case (f.Kind == admindump.OfSecret || f.Kind == admindump.OfFilter) && !d.narrowed(): // the pages do not show which requests need it
-		c.Effect = Failing
-	case f.Kind == admindump.OfType:
-		c.Fix = "make the control plane serve them to this node's id and cluster"
-	}
-	if f.Detail != "" {
-		c.Message += ": " + f.Detail
-	}
 }
 
 // completeState adds the limits of a proxy's pages, and what its configuration says about the causes in its state.

@@ -82,6 +82,9 @@ type auditor struct {
 
 func (a *auditor) audit() {
 	for _, l := range a.clusters {
+		if a.proxy.hidesServer(l.subject) {
+			continue
+		}
 		// The name of a service or an aggregate cluster stands for its clusters.
 		a.examined[l.subject] = a.examined[l.subject] || slices.ContainsFunc(l.clusters, func(name string) bool { return a.examined[name] })
 		doubted := a.doubtPredictions(l)

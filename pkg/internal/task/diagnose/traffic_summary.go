@@ -67,8 +67,12 @@ func (d *diagnosis) leadWithMeasurements() {
 		if m.joined {
 			link = ": "
 		}
+		target := m.ledger.target
+		if m.severalTargets {
+			target = "these clusters"
+		}
 		c.Message = fmt.Sprintf("%d of %s to %s failed %s%s%s",
-			m.Failed, escape.Count(int(m.Total), m.ledger.unit), m.ledger.target, m.period, link, c.Message)
+			m.Failed, escape.Count(int(m.Total), m.ledger.unit), target, m.period, link, c.Message)
 		if m.tooFew && c.Effect == Warning && !m.joined {
 			c.Message += tooFewRequests
 		}

@@ -240,9 +240,10 @@ func TestPredictionsMeetTraffic(t *testing.T) {
 		rig{clusters: append(drops.clusters, clusterOf("a", host(9))), routes: []string{splitTo("web", 0)}}.
 			lifetime("drops of a cluster that gets no requests", none).about("shop/", ""),
 		rig{}.observed("a drop in a file that is not in effect", none, good.times(100), "warning dropped web | eds.yaml | but none of its 100").
-			withFile("eds.yaml", served),
+			withFile("eds.yaml", served).withGaps("what the files define"),
 		rig{}.observed("a drop in a file that is in effect", none, among(30, dropped),
-			"requests_fail dropped web | 30 of 100", "requests_fail dropped web | eds.yaml | !but none").withFile("eds.yaml", served),
+			"requests_fail dropped web | 30 of 100", "requests_fail dropped web | eds.yaml | !but none").
+			withFile("eds.yaml", served).withGaps("what the files define"),
 		oneDown("tcp_health_check: {}", "health_check_config: {address: {socket_address: {address: 192.0.2.7, port_value: 81}}}, ").
 			lifetime("another address", none, "warning health-check-failed web | (TCP on port 81 of 192.0.2.7)"),
 		oneDown("http_health_check: {path: /}", "").observed("the host has begun to answer", failedChecks(9, 9), good.plus(failedChecks(2, 0)),
@@ -324,7 +325,7 @@ func TestHiddenStatistics(t *testing.T) {
 	}
 	runScenarios(t, []scenario{
 		{
-			name: "the control plane serves no client", causes: []string{"warning host-errors xds-grpc"},
+			name:  "the control plane is no backend",
 			files: files{"stats.txt": count("cluster.xds-grpc: u_rq_completed=9 u_rq_5xx=9 u_rq_pending_failure_eject=9").saved(nil)["stats.txt"]},
 			gaps:  []string{"statistics are missing", "config_dump", "ADMIN/clusters"},
 		},

@@ -1,0 +1,182 @@
+package diagnose
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/load/drift"
+	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
+)
+
+// addDifference adds a difference as a cause, or as evidence to the cause that accounts for it.
+func (d *diagnosis) addDifference(p *proxy, c *comparison, r *drift.Reason) {
+	of := keyOf(r).Subject
+	origin := cmp.Or(r.File, c.source)
+	name := origin
+	if c.isServer && len(d.Sources.Servers) == 1 {
+		name = "its control plane"
+	}
+	text := describeDifference(of, r.Changes, name)
+	if r.Follows != nil {
+		if root := d.find(p.Name, r.Follows.Kind, r.Follows.Name, rejected, notReceived, warming); root != nil {
+			if root.Code != notReceived {
+				root.Evidence = slices.Insert(root.Evidence, 0, Evidence{File: origin, Value: text})
+			}
+			root.stale = append(root.stale, of)
+			return
+		}
+	}
+	if known := d.find(p.Name, r.Kind, r.Subject, differs); known != nil && !c.isServer { // a server has shown the same
+		return
+	}
+	cause := Cause{
+		Code: differs, Effect: NotApplied, Subject: r.Subject, Message: text, Fix: "deliver the update again",
+		kind: r.Kind, stage: atDelivery, proxy: p.Name, stale: []admindump.Subject{of},
+	}
+	cause.explain(r.Explanation)
+	if c.isServer {
+		cause.Evidence = []Evidence{
+			{File: p.fileOf("/stats"), Name: "version", Value: cmp.Or(r.HeldVersion, "not shown")},
+			{File: origin, Name: "version", Value: cmp.Or(r.SourceVersion, "none")},
+		}
+	} else {
+		cause.Evidence = []Evidence{{File: origin}, {File: p.Name}}
+	}
+	for _, problem := range c.Problems {
+		if t := problem.Traffic; t != nil && t.Max > 0 && r.Kind == admindump.OfCluster && problem.Cluster == r.Subject {
+			cause.Evidence = append(cause.Evidence, Evidence{Name: "share of the cluster's traffic that is affected", Value: phrase.Percent(t.Max)})
+		}
+	}
+	d.add(cause)
+}
+
+// describeDifference says how a proxy differs from a source, which has this name in a sentence.
+func describeDifference(of admindump.Subject, changes []drift.Change, source string) string {
+	var extra, missing, changed, clauses []string
+	for _, c := range changes {
+		switch c.Kind {
+		case drift.MissingCluster:
+			return fmt.Sprintf("the proxy lacks %s, which %s has", of, source)
+		case drift.ExtraCluster:
+			return fmt.Sprintf("the proxy still holds %s, which %s no longer has", of, source)
+		case drift.Extra:
+			extra = append(extra, c.Address)
+		case drift.Missing:
+			missing = append(missing, c.Address)
+		default:
+			changed = append(changed, describeChange(c, source))
+		}
+	}
+	if len(extra) > 0 {
+		clauses = append(clauses, fmt.Sprintf("still holds %s, which %s no longer lists", phrase.List(extra, phrase.Few), source))
+	}
+	if len(missing) > 0 {
+		clause := "lacks " + phrase.List(missing, phrase.Few)
+		if len(extra) == 0 {
+			clause += ", which " + source + " lists"
+		}
+		clauses = append(clauses, clause)
+	}
+	if len(changed) > 0 {
+		clauses = append(clauses, changed[0])
+	}
+	if len(changed) > 1 {
+		clauses = append(clauses, "has "+escape.Count(len(changed)-1, "more difference")+", which 'edsctl status --against' lists")
+	}
+	return fmt.Sprintf("in %s, the proxy %s", of, strings.Join(clauses, ", and "))
+}
+
+func describeChange(c drift.Change, source string) string {
+	field := c.Field
+	if owner := c.Address + c.Locality; owner != "" {
+		field += " of " + owner
+	}
+	if c.Actual == c.Expected { // the values are not shown
+		return fmt.Sprintf("differs from %s in %s", source, field)
+	}
+	return fmt.Sprintf("has %s for %s, where %s has %s", cmp.Or(c.Actual, "nothing"), field, source, cmp.Or(c.Expected, "nothing"))
+}
+
+// linkUpdates relates the causes about updates to the others: a missing update is listed before the failures that it explains,
+// and the finding in a file is part of the rejection that it led to.
+func (d *diagnosis) linkUpdates() {
+	type place struct {
+		proxy string
+		admindump.Subject
+	}
+	worst := map[place]Effect{}
+	rejectedFiles := map[string]string{}
+	for _, c := range d.Causes {
+		at := place{c.proxy, admindump.Subject{Kind: c.kind, Name: c.Subject}}
+		if c.kind != admindump.OfCluster || c.Code == clusterMissing { // any route may have led to it
+			worst[place{proxy: c.proxy}] = stronger(c.Effect, cmp.Or(worst[place{proxy: c.proxy}], Warning))
+		}
+		worst[at] = stronger(c.Effect, cmp.Or(worst[at], Warning))
+		if c.Code == rejected && c.invalidFile != "" {
+			rejectedFiles[c.invalidFile] = c.group
+		}
+		d.suggestComparison(c)
+	}
+	for _, c := range d.Causes {
+		for _, of := range c.stale {
+			at := place{c.proxy, of}
+			if of.Kind == admindump.OfRoutes {
+				at = place{proxy: c.proxy}
+			}
+			c.explains = stronger(cmp.Or(c.explains, Warning), cmp.Or(worst[at], Warning))
+		}
+		if c.verdict && rejectedFiles[c.Evidence[0].File] != "" {
+			c.group = rejectedFiles[c.Evidence[0].File]
+			c.stage = atCountedRejection // after the rejection, which takes its evidence
+		}
+	}
+}
+
+// suggestComparison names the command that shows whether a host from EDS, which refuses connections, is still meant to be there.
+func (d *diagnosis) suggestComparison(c *Cause) {
+	p := d.proxies[c.proxy]
+	isRefusal := func(e Evidence) bool { return strings.HasSuffix(e.Name, "::"+hostRefusals) }
+	if p == nil || p.verdict != nil || len(d.Sources.Servers) > 0 || !slices.ContainsFunc(c.Evidence, isRefusal) {
+		return
+	}
+	if p.knowsSettings(c.Subject) && eds.ClusterType(p.resource(c.Subject).Cluster.Message) == eds.TypeEDS {
+		d.gap("whether the source of the assignment still lists the host that refuses connections", p.compareCommand(c.Subject))
+	}
+}
+
+// compareCommand returns the command that compares the proxy with the source of a cluster's assignment.
+func (p *proxy) compareCommand(cluster string) string {
+	proxy := "admin://ADMIN"
+	if p.live {
+		proxy = p.Name
+	}
+	if p.readsFile(cluster) {
+		return "edsctl why " + proxy + " FILE"
+	}
+	return "edsctl why " + proxy + " xds://SERVER:PORT"
+}
+
+// readsFile reports whether a cluster is known to take its assignment from a file.
+func (p *proxy) readsFile(cluster string) bool {
+	if !p.knowsSettings(cluster) {
+		return false
+	}
+	source := p.resource(cluster).Cluster.Message.GetEdsClusterConfig().GetEdsConfig()
+	return source.GetPathConfigSource() != nil || source.GetPath() != "" //nolint:staticcheck // deprecated, but in use
+}
+
+// hidesServer reports whether the failures of a cluster are left out, because it only leads to the control plane. A stream ends
+// with every reconnection, so they matter only if the proxy is disconnected for no known reason.
+func (p *proxy) hidesServer(cluster string) bool {
+	if !p.IsControlPlane(cluster) || p.uses[cluster].known || slices.Contains(p.Unchecked, admindump.CheckConnection) {
+		return false
+	}
+	return !slices.ContainsFunc(p.Facts, func(f *admindump.Fact) bool {
+		return Code(f.Code.Names().Cause) == disconnected && p.explanationOf(f) == nil && !p.hasPassed(f)
+	})
+}

@@ -1,0 +1,171 @@
+package diagnose
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/load/drift"
+	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
+	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
+)
+
+const (
+	fixConnection = "check that the control plane is running, and the address, TLS settings and HTTP/2 options of the cluster that leads to it"
+	fixRejected   = "correct the resource where it is generated, and send it again"
+	fixNotServed  = "make the control plane serve what the proxy asks for, under exactly that name, to this node's id and cluster"
+)
+
+// sharedFaults has the clusters that one fault of a stream or response affects, so that it is one cause.
+type sharedFaults struct{ disconnected, rejected []string }
+
+func (p *proxy) findSharedFaults() {
+	for _, f := range p.Facts {
+		switch {
+		case f.Kind != admindump.OfCluster:
+		case Code(f.Code.Names().Cause) == disconnected:
+			p.shared.disconnected = append(p.shared.disconnected, f.Name)
+		case p.isInSharedResponse(f):
+			p.shared.rejected = append(p.shared.rejected, f.Name)
+		}
+	}
+}
+
+// isInSharedResponse reports whether a fact is a rejection of assignments from a server, which Envoy counts for every cluster
+// of the response.
+func (p *proxy) isInSharedResponse(f *admindump.Fact) bool {
+	return f.Code == admindump.RejectionCounted && f.Kind == admindump.OfCluster && !p.readsFile(f.Name) && !p.isHistory(f)
+}
+
+func nameClusters(names []string) string {
+	if len(names) == 1 {
+		return fmt.Sprintf("cluster %q", names[0])
+	}
+	return "clusters " + phrase.QuotedList(names, phrase.Few)
+}
+
+// rejection returns the most informative fact about a failed update of a subject, or nil if there is none that still applies.
+func (p *proxy) rejection(of admindump.Subject) *admindump.Fact {
+	f := p.Find(of, admindump.Rejected, admindump.RejectionCounted, admindump.FileUnparsable)
+	if f == nil || p.isHistory(f) {
+		return nil
+	}
+	return f
+}
+
+// disconnection returns the fact that the subscription of a subject has no stream, or nil.
+func (p *proxy) disconnection(of admindump.Subject) *admindump.Fact {
+	codes := []admindump.Code{admindump.Disconnected, admindump.ConnectionPending}
+	f := cmp.Or(p.Find(of, codes...), p.Find(admindump.Subject{}, codes...))
+	if f == nil || p.hasPassed(f) {
+		return nil
+	}
+	return f
+}
+
+func (p *proxy) describeDisconnection(c *Cause, f *admindump.Fact) {
+	c.stage = atConnection
+	c.Fix = fixConnection
+	if f.Kind == admindump.OfCluster && len(p.shared.disconnected) > 1 {
+		c.Message = "the proxy has no stream to its control plane for " + nameClusters(p.shared.disconnected) + ", so they get no updates"
+	}
+	c.explain(p.explanationOf(f))
+}
+
+func (p *proxy) describeRejection(c *Cause, f *admindump.Fact) {
+	if f.Code != admindump.Rejected {
+		p.describeCountedRejection(c, f)
+		return
+	}
+	c.stage = atRejection
+	c.Fix = fixRejected
+	c.reason = f.Detail
+	c.Message = fmt.Sprintf("the proxy rejected %s: %s", f.Subject, f.Detail)
+	if f.Kind == admindump.OfListener && p.ShowsListeners && !p.hasListener(f.Name) {
+		c.Effect = Failing
+	}
+}
+
+// describeCountedRejection takes the reason, which Envoy does not record, from the comparison with the source.
+func (p *proxy) describeCountedRejection(c *Cause, f *admindump.Fact) {
+	subject := f.Subject.String()
+	c.group = fmt.Sprint(p.Name, rejected, subject)
+	if f.Kind == admindump.OfCluster {
+		subject = "the assignment of " + subject
+	}
+	var others []string
+	if p.isInSharedResponse(f) {
+		c.group = fmt.Sprint(p.Name, rejected)
+		others = p.shared.rejected
+	}
+	r := cmp.Or(p.reasonFor(f), &drift.Reason{})
+	c.stage = atCountedRejection
+	switch {
+	case r.Detail != "":
+		c.stage = atRejection
+		c.validated = true
+		c.invalidFile = r.File
+		c.Message = fmt.Sprintf("the proxy rejected %s: %s", subject, r.Detail)
+		c.Fix = fixRejected
+		if len(others) > 1 {
+			others = slices.DeleteFunc(slices.Clone(others), func(name string) bool { return name == f.Name })
+			c.Message += "; the response was also for " + nameClusters(others)
+		}
+	case r.Explanation != nil:
+		c.Message = "the proxy rejected an update of " + subject
+	case f.Code == admindump.FileUnparsable:
+		c.Message = "the proxy could not parse the file with " + subject + " at least once since it started"
+		c.Fix = "run 'edsctl validate' on the file, and replace it by renaming a complete one"
+	default:
+		if len(others) > 1 {
+			subject = "the assignments of " + nameClusters(others)
+		}
+		c.Message = "the proxy has rejected an update of " + subject + " since it started, and may not have the current version"
+		c.Fix = "pass the proxy's log too, which has the time and the reason; then " + fixRejected
+	}
+	c.explain(r.Explanation)
+	if p.verdict == nil {
+		c.gap = Gap{"whether a later update has replaced the rejected one", p.compareCommand(f.Name)}
+	}
+}
+
+func (d *diagnosis) describeNotReceived(p *proxy, c *Cause, f *admindump.Fact) {
+	c.stage = atDelivery
+	c.Fix = fixNotServed
+	c.Message = "the proxy has never received " + f.Subject.String()
+	why := p.explanationOf(f)
+	switch {
+	case f.Code == admindump.NoLEDSEndpoints:
+		c.Message = f.Message
+	case f.Why != nil && f.Why.Code == delivery.CodeNotServed:
+		c.Message = "the gRPC client lacks " + f.Subject.String()
+	case f.Why != nil && f.Why.Code == delivery.CodeNotResent:
+		c.Message = f.Subject.String() + " has no hosts"
+	case f.Kind == admindump.OfCluster:
+		c.Message = f.Subject.String() + " has no hosts, because its assignment has never arrived"
+		c.Fix = "deliver an assignment whose cluster_name is the cluster's service_name or, without one, its name"
+		if p.verdict == nil {
+			c.Fix = fmt.Sprintf("run '%s', which shows whether the source lacks an assignment with the cluster's service_name "+
+				"or has not delivered it", p.compareCommand(f.Name))
+		}
+	case (f.Kind == admindump.OfSecret || f.Kind == admindump.OfFilter) && !d.narrowed(): // the pages do not show which requests need it
+		c.Effect = Failing
+	case f.Kind == admindump.OfType:
+		c.Fix = "make the control plane serve them to this node's id and cluster"
+	}
+	if f.Detail != "" {
+		c.Message += ": " + f.Detail
+	}
+	if f.Unusable {
+		c.Effect = Failing
+		c.Message += ", so the calls that need it fail"
+	}
+	if p.disconnection(f.Subject) != nil && !p.readsFile(f.Name) {
+		c.Fix = "restore the stream to the control plane"
+	}
+	if why != nil && (why.Code == delivery.CodeWithheld || why.Code == delivery.CodeUnknownNode) { // it is the same for all resources
+		c.group = fmt.Sprint(p.Name, why.Code)
+	}
+	c.explain(why)
+}
