@@ -113,6 +113,7 @@ func (o *fetchOptions) fetchFromServer(ctx context.Context, env *Env, say *remar
 		return err
 	}
 	var recordErr error
+	waited := o.showWait(env, say)
 	tracker, fetchErr := xds.Fetch(ctx, sub.Options, sub.Names, func(ev *xds.Event) error {
 		if recordErr = recorder.Record(ev); recordErr != nil {
 			return xds.Stop(nil)
@@ -121,6 +122,7 @@ func (o *fetchOptions) fetchFromServer(ctx context.Context, env *Env, say *remar
 		sub.Proxy.Attach(ev)
 		return check.Event(ev)
 	})
+	waited()
 	if err := errors.Join(recordErr, recorder.Close(), say.cmd.Context().Err()); err != nil {
 		return err
 	}
@@ -134,6 +136,15 @@ func (o *fetchOptions) fetchFromServer(ctx context.Context, env *Env, say *remar
 		say.silence(s, sub.Names)
 	}
 	return errors.Join(err, failed)
+}
+
+// showWait shows progress until its result is called. With -v, the log of messages is the progress.
+func (o *fetchOptions) showWait(env *Env, say *remarks) (done func()) {
+	if o.verbose > 0 {
+		return func() {}
+	}
+	say.progress = newProgress(env, "waiting for the server")
+	return say.progress.countdown(o.timeout)
 }
 
 func (o *fetchOptions) print(env *Env, say *remarks, s *source.Snapshot) error {

@@ -134,7 +134,7 @@ func (o *watchOptions) limit(ctx context.Context) (context.Context, context.Canc
 func (o *watchOptions) watchClient(ctx context.Context, env *Env, say *remarks, w *monitor.Watcher, c *source.Client) error {
 	w.Names = c.Names // a k8s:// address may add some
 	w.Checker = o.newChecker(env, &xds.Options{Dial: c.Dial, Client: c.Kind})
-	if err := w.Poll(ctx, c.Read, cmp.Or(o.refresh, xds.DefaultRefreshDelay), say.event); err != nil {
+	if err := w.Poll(ctx, c.Poll, cmp.Or(o.refresh, xds.DefaultRefreshDelay), say.event); err != nil {
 		return c.Explain(ctx, err)
 	}
 	return nil
@@ -146,6 +146,8 @@ func (o *watchOptions) watchServer(ctx context.Context, env *Env, say *remarks, 
 		return err
 	}
 	sub.Reconnect = true
+	w.Preset = sub.Preset
+	w.Transport = sub.Transport
 	w.Checker, w.Names, w.StaticClusters = o.newChecker(env, &sub.Options), sub.Names, sub.StaticClusters
 	recorder, err := openRecording(ctx, o.record, sub.Options, sub.Names)
 	if err != nil {

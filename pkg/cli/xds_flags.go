@@ -66,7 +66,7 @@ func (f *xdsFlags) bind(cmd *cobra.Command) {
 	fs := cmd.Flags()
 	f.flags, f.kube = fs, bindKubeFlags(fs)
 	fs.StringVar(&f.server, "server", "", "management server: HOST:PORT, a URL, unix:PATH or k8s://NAMESPACE/service/NAME:PORT")
-	fs.StringVar(&f.bootstrap, "bootstrap", "", "Envoy or gRPC bootstrap that supplies the server, node and credentials (default: $GRPC_XDS_BOOTSTRAP)")
+	fs.StringVar(&f.bootstrap, "bootstrap", "", "Envoy or gRPC bootstrap that supplies the server, node, credentials, keepalive and size limit (default: $GRPC_XDS_BOOTSTRAP)")
 	var presets []string
 	for _, p := range xds.Presets() {
 		presets = append(presets, p.Name)
@@ -337,6 +337,12 @@ func (f *xdsFlags) dial(b *xds.Bootstrap, env *Env) (xds.Dial, error) {
 		Headers: append(append([]xds.Header(nil), b.Headers...), f.headers...), TokenFile: b.TokenFile, Insecure: f.insecure,
 		MaxMsgSize: f.maxMsgSize, ConnectTimeout: f.connectTimeout, Keepalive: f.keepalive, UserAgent: "edsctl/" + env.Version.Number,
 		ReadFile: newFlagFiles(maxCredentials).read, TLS: b.TLS, RawToken: b.RawToken,
+	}
+	if b.MaxMsgSize > 0 && !f.flags.Changed("max-msg-size") {
+		d.MaxMsgSize = b.MaxMsgSize
+	}
+	if b.Keepalive > 0 && !f.flags.Changed("keepalive") {
+		d.Keepalive = b.Keepalive
 	}
 	for _, name := range []string{"HTTPS_PROXY", "https_proxy", "HTTP_PROXY", "http_proxy"} {
 		d.Secrets = append(d.Secrets, proxySecrets(env.Getenv(name))...)

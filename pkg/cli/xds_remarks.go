@@ -20,10 +20,11 @@ import (
 
 // remarks are what a run says about itself on standard error.
 type remarks struct {
-	cmd     *cobra.Command
-	w       io.Writer
-	verbose int
-	options render.Options
+	cmd      *cobra.Command
+	w        io.Writer
+	verbose  int
+	options  render.Options
+	progress *progress // may be nil; a note clears its bar
 }
 
 func newRemarks(env *Env, cmd *cobra.Command, verbose int) *remarks {
@@ -31,7 +32,12 @@ func newRemarks(env *Env, cmd *cobra.Command, verbose int) *remarks {
 }
 
 // note says something that the user should know, in one line.
-func (r *remarks) note(text string) { fmt.Fprintf(r.w, "note: %s\n", render.OneLine(text)) }
+func (r *remarks) note(text string) {
+	if r.progress != nil {
+		r.progress.finish()
+	}
+	fmt.Fprintf(r.w, "note: %s\n", render.OneLine(text))
+}
 
 func (r *remarks) notes(texts []string) {
 	for _, text := range texts {

@@ -8,15 +8,18 @@ import (
 	"net"
 	"slices"
 	"strings"
+	"time"
 
 	bootstrapv3 "github.com/envoyproxy/go-control-plane/envoy/config/bootstrap/v3"
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	credentialv3 "github.com/envoyproxy/go-control-plane/envoy/config/grpc_credential/v3"
 	tlsv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/transport_sockets/tls/v3"
+	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 )
 
 // Bootstrap is what an xDS client needs from a bootstrap file: its identity, the server and the credentials.
@@ -49,6 +52,9 @@ type Bootstrap struct {
 	ServerCluster string
 	// Version is V2 if only an Envoy that speaks v2 can read the server's cluster, and otherwise empty.
 	Version Version
+	// Keepalive and MaxMsgSize are the values for the Dial fields of the same names, or 0 if the client sets none.
+	Keepalive  time.Duration
+	MaxMsgSize int
 }
 
 func (b *Bootstrap) notef(format string, args ...any) {
@@ -142,8 +148,25 @@ func (b *Bootstrap) readSource(source *corev3.ApiConfigSource) {
 	}
 	b.ServerCluster = cmp.Or(service.GetEnvoyGrpc().GetClusterName(), firstOf(source.GetClusterNames()))
 	b.Authority = service.GetEnvoyGrpc().GetAuthority()
+	b.readLimits(service)
 	if google := service.GetGoogleGrpc(); google != nil {
 		b.readGoogleGRPC(google)
+	}
+}
+
+// readLimits takes the message size limit and the keepalive of a service, with the reader of config dumps.
+func (b *Bootstrap) readLimits(service *corev3.GrpcService) {
+	limits := &corev3.GrpcService{} // without the credentials, whose types may be unknown
+	if google := service.GetGoogleGrpc(); google != nil {
+		limits.TargetSpecifier = &corev3.GrpcService_GoogleGrpc_{GoogleGrpc: &corev3.GrpcService_GoogleGrpc{ChannelArgs: google.GetChannelArgs()}}
+	} else {
+		limits.TargetSpecifier = service.GetTargetSpecifier()
+	}
+	var dumped admindump.GRPCService
+	data, err := protojson.MarshalOptions{UseProtoNames: true}.Marshal(limits)
+	if err == nil && json.Unmarshal(data, &dumped) == nil {
+		b.MaxMsgSize = dumped.MessageLimit()
+		b.Keepalive = dumped.PingInterval()
 	}
 }
 
@@ -181,6 +204,9 @@ func isTokenFile(c *credentialv3.FileBasedMetadataConfig) bool {
 // readServerCluster takes the address and TLS settings of the management server's cluster. untyped is the same cluster,
 // for the v2 fields hosts and tls_context, which older releases of Consul write.
 func (b *Bootstrap) readServerCluster(c *clusterv3.Cluster, untyped map[string]any, secrets []*tlsv3.Secret) {
+	if data, err := json.Marshal(untyped); err == nil {
+		b.Keepalive = admindump.ReadCluster(data).PingInterval()
+	}
 	address := firstOf(firstOf(c.GetLoadAssignment().GetEndpoints()).GetLbEndpoints()).GetEndpoint().GetAddress()
 	if hosts, _ := untyped["hosts"].([]any); address == nil {
 		if address = new(corev3.Address); decodeUntyped(firstOf(hosts), address) {

@@ -117,7 +117,37 @@ dynamic_resources:
         - from_plugin:
             typed_config: {"@type": type.googleapis.com/envoy.config.grpc_credential.v3.FileBasedMetadataConfig, secret_data: {filename: token}}
 `,
-			want: Bootstrap{Target: "cp:1", Service: ServiceADS, TokenFile: "token", RawToken: true},
+			want: Bootstrap{Target: "cp:1", Service: ServiceADS, TokenFile: "token", RawToken: true, MaxMsgSize: 4 << 20},
+		},
+		{
+			name: "the limits of google_grpc",
+			text: `
+dynamic_resources:
+  ads_config:
+    grpc_services:
+    - google_grpc:
+        target_uri: cp:1
+        channel_args: {args: {grpc.max_receive_message_length: {int_value: -1}, grpc.keepalive_time_ms: {int_value: 20000}}}
+`,
+			want: Bootstrap{Target: "cp:1", Service: ServiceADS, Plaintext: true, Keepalive: 20 * time.Second},
+		},
+		{
+			name: "the limits of envoy_grpc",
+			text: `
+dynamic_resources: {ads_config: {grpc_services: [{envoy_grpc: {cluster_name: xds, max_receive_message_length: 1000}}]}}
+static_resources:
+  clusters:
+  - name: xds
+    typedExtensionProtocolOptions:
+      envoy.extensions.upstreams.http.v3.HttpProtocolOptions:
+        "@type": type.googleapis.com/envoy.extensions.upstreams.http.v3.HttpProtocolOptions
+        explicitHttpConfig: {http2ProtocolOptions: {connectionKeepalive: {interval: 30s, timeout: 5s}}}
+    load_assignment: {endpoints: [{lb_endpoints: [{endpoint: {address: {socket_address: {address: cp, port_value: 1}}}}]}]}
+`,
+			want: Bootstrap{
+				Target: "cp:1", Service: ServiceADS, Plaintext: true, ServerCluster: "xds", StaticClusters: []string{"xds"},
+				Keepalive: 30 * time.Second, MaxMsgSize: 1000,
+			},
 		},
 		{name: "no server_uri", text: `{"xds_servers":[{}]}`, err: "`server_uri` field in server config cannot be empty"},
 		{name: "no servers", text: `{"xds_servers":[]}`, err: "required field `xds_servers` not found"},

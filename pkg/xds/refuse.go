@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 )
 
@@ -114,7 +115,7 @@ func refuseGRPC(r *response) error {
 
 // maxSizeGRPC is the largest message that grpc-go's xDS client takes: it leaves gRPC's default as it is
 // (internal/xds/clients/grpctransport).
-const maxSizeGRPC = 4 << 20
+const maxSizeGRPC = admindump.GRPCMessageLimit
 
 // tooLargeGRPC is grpc-go's error about a message that is too large. It ends the stream, asks anew and meets it again.
 func tooLargeGRPC(r *response) error {

@@ -292,6 +292,8 @@ func ExplainClose(err *StreamError, o Options) (cause string, hints []string) {
 		return cause, nil
 	case has("already an active stream from this node"):
 		return "Kuma allows one stream per node id, and this id is in use", []string{"read the running proxy with 'edsctl fetch --admin' instead"}
+	case has("too_many_pings"):
+		return "the server refuses keepalive pings at this interval", []string{"raise the interval in the bootstrap or --keepalive, or lower the server's keepalive enforcement (MinTime)"}
 	case err.Code == codes.Unimplemented:
 		return "the server does not have this service", otherService(err.Method, o)
 	case err.Code == codes.Unauthenticated:
@@ -299,7 +301,7 @@ func ExplainClose(err *StreamError, o Options) (cause string, hints []string) {
 	case err.Code == codes.PermissionDenied:
 		return "the server rejects these credentials for this node", []string{"check that the credentials match the node id"}
 	case err.Code == codes.ResourceExhausted && has("larger than"):
-		return "the response is larger than the limit", []string{"raise it with --max-msg-size"}
+		return "the response is larger than the limit", []string{"raise it with --max-msg-size; a limit from the bootstrap stops the proxy too"}
 	case err.Code == codes.InvalidArgument && (has("service node") || has("node information")):
 		c, _ := istiodCause(o.Node.GetId())
 		return c, []string{"use --as istio-sidecar or give --node-id"}

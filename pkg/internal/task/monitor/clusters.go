@@ -1,6 +1,8 @@
 package monitor
 
 import (
+	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -15,12 +17,14 @@ type clusterSet struct {
 	service       map[string]string // by cluster name; empty for a cluster without EDS
 	subscriptions []string          // the distinct service names, sorted
 	version       string            // last reported
+	stream        int               // of the last response
 	reported      bool
 }
 
 // apply takes a CDS response and reports whether it changed anything. A rejected cluster stays as it was.
 func (s *clusterSet) apply(ev *xds.Event, static []string) (changed bool) {
 	before := s.service
+	s.stream = ev.Stream
 	s.service = map[string]string{}
 	if ev.IsDelta() {
 		maps.Copy(s.service, before)
@@ -44,6 +48,7 @@ func (s *clusterSet) apply(ev *xds.Event, static []string) (changed bool) {
 // followClusters reports a CDS response, unless it repeats the previous one.
 func (w *Watcher) followClusters(ev *xds.Event) {
 	s := &w.clusters
+	before := *s
 	changed := s.apply(ev, w.StaticClusters)
 	maps.DeleteFunc(w.states, func(name string, _ *state) bool {
 		_, subscribed := slices.BinarySearch(s.subscriptions, name)
@@ -66,6 +71,30 @@ func (w *Watcher) followClusters(ev *xds.Event) {
 		}
 	}
 	w.Emit(out)
+	w.reportRemovedClusters(ev, before)
+	if len(before.service) > 0 && len(s.service) == 0 && before.stream != ev.Stream && w.current().streaming {
+		w.warnOnce(ev, CodeEmptied, fmt.Sprint(ev.Stream), "", "the server removed all clusters right after the reconnection; "+
+			"it probably answers before it has loaded its configuration, and should wait until it has")
+	}
+}
+
+// followNamedClusters reports the removal of clusters whose assignments were subscribed by name.
+func (w *Watcher) followNamedClusters(ev *xds.Event) {
+	before := w.clusters
+	w.clusters.apply(ev, w.StaticClusters)
+	w.reportRemovedClusters(ev, before)
+}
+
+// reportRemovedClusters names the clusters that a response has removed, as far as they are watched.
+func (w *Watcher) reportRemovedClusters(ev *xds.Event, before clusterSet) {
+	for _, name := range slices.Sorted(maps.Keys(before.service)) {
+		service := before.service[name]
+		_, remains := w.clusters.service[name]
+		isWatched := len(w.Names) == 0 || slices.Contains(w.Names, service)
+		if !remains && isWatched && w.Checker.shows(cmp.Or(service, name)) {
+			w.Emit(Event{Kind: Removed, Time: ev.Time, Name: name, Version: ev.Version, Text: "the server has removed this cluster"})
+		}
+	}
 }
 
 // refreshClusters applies late or changed clusters to assignments that were subscribed by name. The server has no reason to

@@ -34,7 +34,8 @@ type Code string
 
 // The codes. docs/reference/codes.md is made of these comments.
 const (
-	// The server sends nothing new five times in a row, each within half a second of the ACK or NACK.
+	// The server sends nothing new of any type five times in a row, each within half a second of the ACK or NACK. If the
+	// versions are new and do not follow at once, it takes 30 times, because resources of other types may have changed.
 	CodeResendLoop Code = "resend_loop"
 	// It gives other content one of a resource's last eight versions. This is not reported for istiod, which does so by
 	// design.
@@ -52,12 +53,22 @@ const (
 	CodeWarming Code = "warming"
 	// It lets `endpoint_stale_after` pass without sending the assignment again. The event is `expired`. Not for gRPC.
 	CodeStaleAfter Code = "stale_after"
+	// It answers no request of the node.
+	CodeNoResponse Code = "no_response"
+	// Its first response after a reconnection removes all endpoints of an assignment, or all clusters.
+	CodeEmptied Code = "emptied"
+	// A watched Envoy has rejected an update. The event is `error`.
+	CodeProxyRejected Code = "proxy_rejected"
+	// A watched Envoy has lost its stream to the server.
+	CodeProxyDisconnected Code = "proxy_disconnected"
+	// It has one again. The event is `connected`.
+	CodeProxyConnected Code = "proxy_connected"
 )
 
 // Event is a change in what the client holds or in its connection, or a fault of the server.
 type Event struct {
 	Kind    Kind
-	Code    Code // for Warning, and for Expired and Stalled if they have one of these causes
+	Code    Code // for Warning, and for other kinds if they have one of these causes
 	Time    time.Time
 	Name    string
 	Version string
@@ -92,6 +103,15 @@ type version struct {
 	traffic  *simulate.Result // nil if it cannot be simulated
 }
 
+func (v *version) endpoints() (n int) {
+	for _, r := range append([]*eds.Resource{v.resource}, v.members...) {
+		for _, group := range r.Assignment.GetEndpoints() {
+			n += len(group.GetLbEndpoints())
+		}
+	}
+	return n
+}
+
 // clusterIndex finds the members of an aggregate cluster.
 type clusterIndex map[string]*eds.Resource
 
@@ -120,12 +140,7 @@ func (c *Checker) simulate(r *eds.Resource) *version {
 
 // compare describes the step from one version to the next. before is nil for the first version.
 func compare(before, after *version, o validate.Options) *Change {
-	change := &Change{NoCluster: after.resource.Cluster == nil}
-	for _, r := range append([]*eds.Resource{after.resource}, after.members...) {
-		for _, group := range r.Assignment.GetEndpoints() {
-			change.Endpoints += len(group.GetLbEndpoints())
-		}
-	}
+	change := &Change{NoCluster: after.resource.Cluster == nil, Endpoints: after.endpoints()}
 	if after.traffic != nil {
 		change.Dropped, change.Unavailable = after.traffic.Dropped, after.traffic.Unavailable
 	}

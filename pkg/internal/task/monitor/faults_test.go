@@ -3,14 +3,17 @@ package monitor
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	_ "github.com/envoyproxy/go-control-plane/envoy/extensions/transport_sockets/tls/v3"
+	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	"google.golang.org/protobuf/types/known/anypb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -24,6 +27,7 @@ type session struct {
 	w      *Watcher
 	now    time.Time
 	sent   int
+	stream int
 	events []Event
 	// These change the next responses.
 	version, nonce string
@@ -34,6 +38,7 @@ const (
 	patientCluster = "name: web\ntype: EDS\neds_cluster_config: {eds_config: {ads: {}, initial_fetch_timeout: 0s}}\n"
 	plainCluster   = "name: web\ntype: EDS\neds_cluster_config: {eds_config: {ads: {}}}\n"
 	oneHost        = "cluster_name: web\nendpoints: {lb_endpoints: {endpoint: {address: {socket_address: {address: 192.0.2.1, port_value: 80}}}}}\n"
+	noHost         = "cluster_name: web"
 	shortLived     = oneHost + "policy: {endpoint_stale_after: 2s}"
 )
 
@@ -48,6 +53,7 @@ func (s *session) handle(ev *xds.Event) *session {
 		_, _ = s.w.Handle(&xds.Event{Kind: xds.Opened, Time: s.now})
 	}
 	ev.Time, ev.Method = s.now, "/StreamAggregatedResources"
+	ev.Stream = s.stream
 	_, _ = s.w.Handle(ev)
 	return s
 }
@@ -98,6 +104,16 @@ func (s *session) repeat(n int, gap time.Duration) *session {
 	return s
 }
 
+func (s *session) request(node string) *session {
+	return s.handle(&xds.Event{Kind: xds.Sent, TypeURL: xds.ClusterURL(xds.V3), Request: &discoveryv3.DiscoveryRequest{Node: &corev3.Node{Id: node}}})
+}
+
+func (s *session) reconnect() *session {
+	s.handle(&xds.Event{Kind: xds.Closed})
+	s.stream++
+	return s.handle(&xds.Event{Kind: xds.Opened})
+}
+
 func (s *session) ignore(typeURL string) *session {
 	return s.handle(&xds.Event{Kind: xds.Note, Ignored: true, TypeURL: typeURL})
 }
@@ -117,7 +133,25 @@ func TestFaults(t *testing.T) {
 		want string // CODE@TIME of each fault
 		text string // a part of the last one
 	}{
-		{"loop", func(s *session) { s.cds(plainCluster).repeat(20, loopGap) }, "resend_loop@3s", "every ACK of EDS"},
+		{"loop", func(s *session) { s.version = "1"; s.cds(plainCluster).repeat(20, loopGap) }, "resend_loop@3s", "every ACK of EDS"},
+		{"storm", func(s *session) { s.cds(plainCluster).repeat(40, 100*time.Millisecond) }, "resend_loop@3.1s", "new versions of EDS with the same content"},
+		{"ten changes of listeners", func(s *session) { s.cds(plainCluster).repeat(11, 200*time.Millisecond) }, "", ""},
+		{"changes of other assignments", func(s *session) { s.w.Names = []string{"web"}; s.repeat(40, 100*time.Millisecond) }, "", ""},
+		{"one version for all types", func(s *session) {
+			for range 20 {
+				s.cds(plainCluster).eds(oneHost).cds(plainCluster).eds(otherHost)
+			}
+		}, "", ""},
+
+		{"unknown node", func(s *session) { s.request("edge-2").wait(time.Hour) }, "no_response@5s", `nothing for node id "edge-2"`},
+		{"slow server", func(s *session) { s.request("edge-1").wait(grace - 1).cds(plainCluster).wait(time.Hour) }, "", ""},
+		{"no connection", func(s *session) { s.request("edge-1").reconnect().wait(time.Hour) }, "", ""},
+		{"up to date after a reconnection", func(s *session) { s.cds(plainCluster).eds(oneHost).reconnect().request("edge-1").wait(time.Hour) }, "", ""},
+
+		{"emptied after a reconnection", func(s *session) { s.cds(plainCluster).eds(oneHost).reconnect().eds(noHost) }, "emptied@0s", `emptied "web"`},
+		{"no clusters after a reconnection", func(s *session) { s.cds(plainCluster).reconnect().cds() }, "emptied@0s", "all clusters"},
+		{"scaled to zero", func(s *session) { s.cds(plainCluster).eds(oneHost).reconnect().eds(oneHost).eds(noHost) }, "", ""},
+
 		{"loop of NACKs", func(s *session) { s.ack = xds.NACK; s.cds(plainCluster).repeat(6, 0) }, "resend_loop@0s", "every NACK"},
 		{"a few repeats", func(s *session) { s.cds(plainCluster).repeat(5, 0).eds(otherHost).repeat(5, 0) }, "", ""},
 		{"periodic refresh", func(s *session) { s.cds(plainCluster).repeat(20, loopGap+1) }, "", ""},
@@ -186,6 +220,24 @@ func TestFaults(t *testing.T) {
 				t.Errorf("got %q with the text %q; want %q with %q", got, text, tt.want, tt.text)
 			}
 		})
+	}
+}
+
+func TestRemovedClustersAreNamed(t *testing.T) {
+	t.Parallel()
+	for _, tt := range []struct{ names, want []string }{{nil, []string{"db", "web"}}, {[]string{"web"}, []string{"web"}}} {
+		s := newSession(t)
+		s.w.Names = tt.names
+		s.cds(plainCluster, "name: db", "name: kept").eds(oneHost).cds("name: kept").cds("name: kept")
+		var got []string
+		for _, ev := range s.events {
+			if ev.Kind == Removed {
+				got = append(got, ev.Name)
+			}
+		}
+		if !slices.Equal(got, tt.want) {
+			t.Errorf("watching %v: got %v, want %v", tt.names, got, tt.want)
+		}
 	}
 }
 

@@ -13,10 +13,13 @@ import (
 )
 
 // A server is in a loop if it sends loopLength responses in a row that change nothing, each within loopGap of the answer
-// to the previous one. A periodic refresh is slower.
+// to the previous one. A periodic refresh is slower. Many servers have one version for all resources, so a new version may be
+// due to one that is not watched. Unless such responses follow within echoGap, it takes stormLength of them.
 const (
-	loopLength = 5
-	loopGap    = 500 * time.Millisecond
+	loopLength  = 5
+	stormLength = 30
+	loopGap     = 500 * time.Millisecond
+	echoGap     = 20 * time.Millisecond
 )
 
 // remembered is how many nonces of a type, and versions of a resource, are kept to detect their reuse.
@@ -32,7 +35,9 @@ type exchange struct {
 
 	answer     xds.Ack // of the last request, if no response has followed it
 	answeredAt time.Time
-	repeats    int
+	version    string // of the last response
+	repeats    int    // responses in a row that changed nothing
+	echoes     int    // those at their end that nothing but the answer accounts for
 	loopBegan  time.Time
 }
 
@@ -73,20 +78,46 @@ func (w *Watcher) checkHabits(ev *xds.Event) {
 	}
 	x.nonces = appendBounded(x.nonces, ev.Nonce)
 
-	answer := x.answer
+	w.checkLoop(ev, x, service, changed)
+}
+
+// checkLoop warns about responses that keep coming although nothing changes.
+func (w *Watcher) checkLoop(ev *xds.Event, x *exchange, service string, changed bool) {
+	answer, gap, isNewVersion := x.answer, ev.Time.Sub(x.answeredAt), ev.Version != x.version
 	x.answer = xds.NoAck
+	x.version = ev.Version
+	if changed { // it accounts for the responses of other types too
+		for _, other := range w.current().exchanges {
+			other.restart(ev.Time)
+		}
+		return
+	}
 	onlyHeartbeats := len(ev.Resources) > 0 && !slices.ContainsFunc(ev.Resources, func(r xds.Resource) bool { return !r.Heartbeat })
-	if changed || onlyHeartbeats || answer == xds.NoAck || ev.Time.Sub(x.answeredAt) > loopGap {
-		x.repeats = 0
-		x.loopBegan = ev.Time
+	if onlyHeartbeats || answer == xds.NoAck || gap > loopGap {
+		x.restart(ev.Time)
 		return
 	}
 	x.repeats++
-	if x.repeats == loopLength {
-		word := strings.ToUpper(string(answer))
-		w.warnOnce(ev, CodeResendLoop, service+word, "", fmt.Sprintf("the server answers every %s of %s by sending the same content again (%d times in %s); "+
-			"a client processes and answers each one, without end", word, service, loopLength, ev.Time.Sub(x.loopBegan).Round(time.Millisecond)))
+	x.echoes++
+	if isNewVersion && gap > echoGap {
+		x.echoes = 0
 	}
+	word := strings.ToUpper(string(answer))
+	elapsed := ev.Time.Sub(x.loopBegan).Round(time.Millisecond)
+	switch {
+	case x.echoes == loopLength:
+		w.warnOnce(ev, CodeResendLoop, service+word, "", fmt.Sprintf("the server answers every %s of %s by sending the same content again (%d times in %s); "+
+			"a client processes and answers each one, without end", word, service, x.repeats, elapsed))
+	case x.repeats == stormLength && len(w.Names) == 0: // otherwise other assignments may have changed
+		w.warnOnce(ev, CodeResendLoop, service+word, "", fmt.Sprintf("the server keeps sending new versions of %s with the same content (%d in %s); "+
+			"a client processes each one, so change the version only when the content changes", service, x.repeats, elapsed))
+	}
+}
+
+func (x *exchange) restart(now time.Time) {
+	x.repeats = 0
+	x.echoes = 0
+	x.loopBegan = now
 }
 
 // record takes a response. It reports whether anything changed, and a resource whose version had other content before.

@@ -51,6 +51,9 @@ func (w *Watcher) Poll(ctx context.Context, read func(context.Context) (*source.
 				return nil
 			}
 		}
+		if err == nil && current.State != nil {
+			w.followState(current.State, time.Now())
+		}
 		select {
 		case <-ctx.Done():
 			return ctx.Err()

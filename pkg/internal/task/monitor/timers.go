@@ -9,6 +9,7 @@ import (
 	"time"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
@@ -30,6 +31,7 @@ type run struct {
 	tracker   *xds.Tracker
 	exchanges map[string]*exchange // by type URL
 	clusters  map[string]*clusterv3.Cluster
+	node      *corev3.Node // of the requests
 	streaming bool
 	warned    map[timerKey]bool
 	timers    map[timerKey]timer

@@ -23,10 +23,13 @@ type Watcher struct {
 	Until          []*assertion.Assertion // the watch is done when these hold for every assignment
 	MaxUpdates     int                    // the watch is done after this many updates; 0 for no limit
 	Replayed       bool                   // the events come from a recording, which does not say whether a reconnect followed
+	Preset         string                 // the value of --as
+	Transport      xds.Transport          // empty if it is not known
 
 	states   map[string]*state
 	clusters clusterSet
 	run      *run
+	proxy    proxyState
 	seen     assertion.Scope // every accepted version, so that Until can wait for an endpoint to be removed
 	updates  int
 	polled   bool // the events come from a running client, which has accepted whatever it holds
@@ -39,6 +42,7 @@ type state struct {
 	rejected *eds.Resource // the latest version, if the client rejected it
 	broken   *string       // the bytes of the latest version, if they could not be decoded
 	reported bool
+	stream   int // on which the accepted version came
 }
 
 func (w *Watcher) state(name string) *state {
@@ -66,6 +70,7 @@ func (w *Watcher) Handle(ev *xds.Event) (done bool, nack error) {
 	case xds.Sent:
 		x := w.exchange(ev)
 		x.answer, x.answeredAt = ev.Ack, ev.Time
+		w.awaitResponse(ev)
 	case xds.Note:
 		w.checkDelivery(ev)
 	case xds.Received:
@@ -76,6 +81,7 @@ func (w *Watcher) Handle(ev *xds.Event) (done bool, nack error) {
 		w.run.streaming = true
 		w.Emit(Event{Kind: Connecting, Time: ev.Time, Text: ev.Method})
 	case xds.Closed:
+		delete(w.run.timers, timerKey{CodeNoResponse, ""})
 		if !w.down {
 			w.down = true
 			w.Emit(Event{Kind: Disconnected, Time: ev.Time, Text: w.closeText(ev)})
@@ -115,7 +121,7 @@ func (w *Watcher) stallText(name string) string {
 	case w.holds(name):
 		return "no assignment followed the change of its cluster in time; with ADS Envoy reuses the previous one, otherwise it has no endpoints"
 	}
-	return "no assignment arrived in time; the client has no endpoints for it"
+	return "no assignment arrived in time; the client has no endpoints for it" + w.likelyCause(name)
 }
 
 func (w *Watcher) emitEach(ev *xds.Event, kind Kind, names []string, text string) {
@@ -141,6 +147,7 @@ func (w *Watcher) exhausted() bool { return w.MaxUpdates > 0 && w.updates >= w.M
 
 func (w *Watcher) received(ev *xds.Event) {
 	if ev.IsCDS() && len(w.Names) > 0 {
+		w.followNamedClusters(ev)
 		w.refreshClusters(ev)
 		return
 	}
@@ -209,6 +216,9 @@ func (w *Watcher) update(ev *xds.Event, r *xds.Resource) {
 	}
 	next := w.Checker.simulate(r.Assignment)
 	change := compare(s.accepted, next, w.Checker.Options)
+	if !rejected {
+		defer w.checkEmptied(ev, r.Name, s.accepted, next) // after the update itself
+	}
 	if rejected {
 		s.rejected, change.Moved = r.Assignment, 0
 	} else {
