@@ -4,19 +4,26 @@ package e2e
 
 import (
 	"fmt"
+	"io"
 	"os/exec"
 	"strconv"
 	"testing"
 )
 
-func TestJavaControlPlane(t *testing.T) {
-	port := freePort(t)
+// startJavaControlPlane returns the server and its standard input, which takes the port of its endpoint.
+func startJavaControlPlane(t *testing.T, port int) (*process, io.Writer) {
+	t.Helper()
 	cmd := exec.Command("java", "-XX:TieredStopAtLevel=1", "-cp", installed(t, ".conformance/peers/java")+"/*", "testdata/java/ControlPlane.java", strconv.Itoa(port))
 	stdin, err := cmd.StdinPipe()
 	if err != nil {
 		t.Fatal(err)
 	}
-	server := start(t, cmd)
+	return start(t, cmd), stdin
+}
+
+func TestJavaControlPlane(t *testing.T) {
+	port := freePort(t)
+	server, stdin := startJavaControlPlane(t, port)
 	for i, transport := range []string{"sotw", "delta"} {
 		args := func(args ...string) []string {
 			return append(args, "--server", loopback(port), "--plaintext", "--node-id", "proxy", "--transport", transport, "--cluster-wait", "10s")
@@ -36,4 +43,23 @@ func TestJavaControlPlane(t *testing.T) {
 	}
 	edsctl(t, "fetch", "wbe", "--server", loopback(port), "--plaintext", "--node-id", "proxy", "--transport", "delta", "--timeout", "2s").
 		want(t, 4, `likely cause: the server has no assignment named "wbe"`)
+}
+
+func TestJavaControlPlaneGetsNoCause(t *testing.T) {
+	r := newRig(t).configure("", "id: rig", "id: proxy", "  lds_config: {ads: {}, initial_fetch_timeout: 2s}\n", "")
+	p := &plane{rig: r, port: freePort(t)}
+	p.vars["XDS"] = strconv.Itoa(p.port)
+	server, stdin := startJavaControlPlane(t, p.port)
+	serve := func(step int) { _, _ = fmt.Fprintln(stdin, 8000+step) } // a server that has ended fails the comparisons
+	serve(0)
+	server.waitFor(t, "serving 8000")
+	p.start().await("/clusters", "192.0.2.1:8000")
+	watch := p.watch("--node-id", "proxy")
+	watch.waitFor(t, `"event":"update"`)
+	p.repeat(serve)
+	for range 3 {
+		p.why().want(t, 0, "no cause found")
+		p.status().want(t, 0, "1 in sync")
+	}
+	wantNoFault(t, watch)
 }
