@@ -30,6 +30,12 @@ var codeTables = []struct{ title, intro, dir, block string }{
 		block: "The codes.",
 	},
 	{
+		title: "Missing updates",
+		intro: "The `explanation` that `why` and `status` give for [an update that did not arrive](../guide/control-planes.md#my-update-did-not-arrive).",
+		dir:   "pkg/internal/read/delivery",
+		block: "The codes.",
+	},
+	{
 		title: "watch and replay",
 		intro: "Faults of a [control plane](../guide/control-planes.md#watch-and-record). Something counts as missing after five\n" +
 			"seconds, or after one if the watch ends. A warning appears once in a run.",
