@@ -19,6 +19,7 @@ type Outcome struct {
 	Status  int       // 0 for TCP, and if there was no response
 	GRPC    code.Code // OK if there is none
 	TCP     bool      // it is a connection, and not an HTTP request
+	Silent  bool      // the client of a connection sent something, and got nothing
 	NoHost  bool      // the log has a field for the host, and shows that none was tried
 	Flags   string    // their short names, separated by commas
 	Details string    // RESPONSE_CODE_DETAILS
@@ -176,8 +177,9 @@ func parseTextRequest(line string) (o Outcome, milliseconds int64, ok bool) {
 	}
 	o.Status = int(code)
 	o.TCP = protocol == "-"
-	istio, duration, rest := cutNumbers(rest)
-	milliseconds, _ = strconv.ParseInt(duration, 10, 64) // 0 if the line was cut
+	istio, numbers, rest := cutNumbers(rest)
+	milliseconds, _ = strconv.ParseInt(numbers.duration, 10, 64) // 0 if the line was cut
+	o.Silent = o.TCP && numbers.silent()
 	if details, failure, ok := strings.Cut(istio, `"`); ok && details != "" {
 		o.Details, _, _ = strings.Cut(details, " ")
 		o.Failure, _, _ = strings.Cut(failure, `"`)
@@ -198,12 +200,17 @@ func areFlags(s string) bool {
 	})
 }
 
+// amounts are the bytes that the proxy received from the client and sent to it, and the milliseconds that a request took.
+type amounts struct{ received, sent, duration string }
+
+func (a amounts) silent() bool { return a.sent == "0" && a.received != "0" && a.received != "" }
+
 // cutNumbers cuts a line around the bytes received and sent, the duration and the service time, which a quoted field follows.
-func cutNumbers(s string) (before, duration, after string) {
+func cutNumbers(s string) (before string, _ amounts, after string) {
 	for offset := 0; ; offset += len(` "`) {
 		i := strings.Index(s[offset:], ` "`)
 		if i < 0 {
-			return "", "", ""
+			return "", amounts{}, ""
 		}
 		offset += i
 		before = s[:offset]
@@ -218,7 +225,7 @@ func cutNumbers(s string) (before, duration, after string) {
 			before = before[:max(space, 0)]
 		}
 		if found == len(numbers) && numbers[1] != "-" {
-			return before, numbers[1], s[offset+len(` "`):]
+			return before, amounts{numbers[3], numbers[2], numbers[1]}, s[offset+len(` "`):]
 		}
 	}
 }

@@ -14,6 +14,7 @@ type record struct {
 	hasFlags, hasStatus bool
 	protocol            string
 	milliseconds        int64
+	bytes               amounts
 	grpcStatus          string
 	isPlainHTTP         bool // the method or the protocol is not that of gRPC
 
@@ -52,6 +53,10 @@ func parseRecord(object gjson.Result) (r record) {
 		case "protocol", "method":
 			r.protocol = cmp.Or(r.protocol, strings.Trim(value.Str, "-"))
 			r.isPlainHTTP = r.isPlainHTTP || value.Str == "GET" || strings.HasPrefix(value.Str, "HTTP/1")
+		case "bytesreceived":
+			r.bytes.received = value.String()
+		case "bytessent":
+			r.bytes.sent = value.String()
 		case "duration":
 			r.milliseconds = value.Int()
 		case "starttime":
@@ -134,6 +139,7 @@ func (r *reader) readRecord(at Place, line string, depth int) (isRecord, underst
 	switch {
 	case fields.hasFlags || fields.hasStatus && fields.Cluster+fields.Host != "":
 		fields.TCP = fields.Status == 0 && fields.protocol == "" && fields.Authority == ""
+		fields.Silent = fields.TCP && fields.bytes.silent()
 		fields.GRPC = fields.grpcCode()
 		r.addRequest(at, fields.milliseconds, fields.Outcome)
 	case fields.isHostEvent && r.addHostEvent(at, value):

@@ -31,7 +31,7 @@ type loggedRequests struct {
 func judgeLogged(file string, r *envoylog.Requests) loggedRequests {
 	o := outcome{
 		status: r.Status, grpc: r.GRPC, flags: strings.FieldsFunc(r.Flags, func(c rune) bool { return c == ',' }),
-		details: r.Details, failure: r.Failure, tcp: r.TCP, noHost: r.NoHost,
+		details: r.Details, failure: r.Failure, tcp: r.TCP, noHost: r.NoHost, silent: r.Silent,
 	}
 	judged := loggedRequests{Requests: r, file: file, cluster: r.Cluster, flag: o.mainFlag()}
 	judged.fate, judged.reason = o.judge()
@@ -91,6 +91,9 @@ func (d *diagnosis) addAccessLogs(all []loggedRequests) {
 		if a == nil && len(clusters) > 0 {
 			o.Untested = "they belong to no single cluster of the configuration"
 		}
+		if !useSameHosts(requests) {
+			o.Untested = "they are from proxies that use different hosts"
+		}
 		if len(o.Endpoints) > 1 && !istio.IsBuiltIn(name) {
 			observations = append(observations, o)
 		}
@@ -99,6 +102,12 @@ func (d *diagnosis) addAccessLogs(all []loggedRequests) {
 	for _, o := range observations {
 		d.explainObservation(o, clusters[byDestination[o.Cluster][0].cluster] != nil)
 	}
+}
+
+// useSameHosts reports whether every proxy of a merged log has sent requests to all the hosts.
+func useSameHosts(requests []loggedRequests) bool {
+	hosts := len(byHost(requests))
+	return every(slices.Collect(maps.Values(bySource(requests))), func(own []loggedRequests) bool { return len(byHost(own)) == hosts })
 }
 
 func (d *diagnosis) asksAboutLogged(r loggedRequests) bool {

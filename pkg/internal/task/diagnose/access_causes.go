@@ -30,6 +30,8 @@ func byReason(failed []loggedRequests, end logEnd) [][]loggedRequests {
 // symptom returns the code of the cause for some failures, and what their lines show.
 func (r loggedRequests) symptom() (Code, string) {
 	switch {
+	case r.reason == sentNothing:
+		return noResponse, "no byte for the client"
 	case r.flag != "":
 		return responseFlag, "the flag " + r.flag
 	case r.reason == grpcFailed:

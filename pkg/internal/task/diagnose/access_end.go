@@ -128,6 +128,13 @@ func groupBy(requests []loggedRequests, key func(loggedRequests) string) map[str
 	return groups
 }
 
+// bySource groups the requests of a merged log by their pod or container. It returns none for any other log.
+func bySource(requests []loggedRequests) map[string][]loggedRequests {
+	sources := groupBy(requests, func(r loggedRequests) string { return r.Source })
+	delete(sources, "")
+	return sources
+}
+
 // byHost leaves out the requests that reached no host.
 func byHost(requests []loggedRequests) map[string][]loggedRequests {
 	hosts := groupBy(requests, func(r loggedRequests) string { return r.Host })

@@ -1,38 +1,42 @@
 package diagnose
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
-// addFailedRequests adds the causes for the failures in access logs. In a merged log, the proxies are judged together, and then
-// each by itself, since the others may outweigh its failures.
+// addFailedRequests adds the causes for the failures in access logs. The proxies of a merged log are judged each by itself and
+// together, and are named if a destination fails for only some.
 func (d *diagnosis) addFailedRequests(byDestination map[string][]loggedRequests, clusters map[string]*workspace.Assignment) {
 	var all []loggedRequests
 	for _, name := range slices.Sorted(maps.Keys(byDestination)) {
 		all = append(all, byDestination[name]...)
 	}
-	causes := d.judgeLog(all, clusters, 0)
-	failing := map[string]bool{}
-	for _, c := range causes {
-		failing[c.Subject] = failing[c.Subject] || c.Effect != Warning
-	}
-	bySource := groupBy(all, func(r loggedRequests) string { return r.Source })
-	delete(bySource, "")
-	replaced := map[[2]string]bool{}
-	for _, source := range slices.Sorted(maps.Keys(bySource)) {
-		for _, c := range d.judgeLog(bySource[source], clusters, (len(bySource)-1)*len(byDestination)) {
-			if c.Effect != Warning && !failing[c.Subject] {
+	type symptom struct{ destination, flag string }
+	ofSources := map[symptom][]Cause{}
+	sources := bySource(all)
+	for _, source := range slices.Sorted(maps.Keys(sources)) {
+		for _, c := range d.judgeLog(sources[source], clusters, (len(sources)-1)*len(byDestination)) {
+			if c.Effect != Warning {
 				c.Message = "in " + source + ", " + c.Message
-				replaced[[2]string{c.Subject, c.flag}] = true
-				d.add(c)
+				ofSources[symptom{c.Subject, c.flag}] = append(ofSources[symptom{c.Subject, c.flag}], c)
 			}
 		}
 	}
-	for _, c := range causes {
-		if !replaced[[2]string{c.Subject, c.flag}] {
+	for _, c := range d.judgeLog(all, clusters, 0) {
+		key := symptom{c.Subject, c.flag}
+		if n := len(ofSources[key]); n == 0 || c.Effect != Warning && n >= len(bySource(byDestination[c.Subject])) {
+			delete(ofSources, key)
+			d.add(c)
+		}
+	}
+	for _, key := range slices.SortedFunc(maps.Keys(ofSources), func(a, b symptom) int {
+		return cmp.Or(cmp.Compare(a.destination, b.destination), cmp.Compare(a.flag, b.flag))
+	}) {
+		for _, c := range ofSources[key] {
 			d.add(c)
 		}
 	}
@@ -115,8 +119,14 @@ func (j *logJudge) causesOf(to destination) (causes []Cause) {
 		}
 		causes = append(causes, describeFailures(to.name, group, to.end, j.weighRefusals(to.end.samples(weighed))))
 	}
-	if unclear := only(to.requests, func(r loggedRequests) bool { return r.unclear() && !isRefusal(r) }); len(unclear) > 0 {
-		causes = append(causes, describeFailures(to.name, unclear, to.end, j.rule.weigh(to.end.samples(unclear))))
+	for _, group := range byReason(only(to.requests, func(r loggedRequests) bool { return r.unclear() && !isRefusal(r) }), to.end) {
+		w := j.rule.weigh(to.end.samples(group))
+		switch {
+		case group[0].reason != sentNothing:
+			causes = append(causes, describeFailures(to.name, group, to.end, w))
+		case w == outage: // a log does not show who closed first, which would tell it from a protocol without answers
+			causes = append(causes, describeFailures(to.name, group, to.end, minor))
+		}
 	}
 	return causes
 }
@@ -141,17 +151,20 @@ func (j *logJudge) faultCause(to destination, failed []loggedRequests, w weight)
 	for _, address := range slices.Sorted(maps.Keys(hosts)) {
 		toHost := hosts[address]
 		faults := only(toHost, to.isFault)
-		if blamed[address] != nil {
+		h := hostLoad{sample: sample{int64(to.end.count(faults)), int64(to.end.count(toHost))}, address: address, blamed: blamed[address] != nil}
+		if h.blamed {
 			if !to.end.stillGets(toHost) {
 				continue
 			}
 			own := endOf(toHost, endOfHost)
-			latest, _ := own.samples(faults)
-			if j.rule.isDead(latest) && several*int64(own.count(blamed[address])) >= latest.failed { // it is a main reason
-				w = outage
-			}
+			latest, earlier := own.samples(faults)
+			isMainReason := several*int64(own.count(blamed[address])) >= latest.failed
+			h.dead = isMainReason && j.rule.isDead(latest, latest.plus(earlier))
 		}
-		q.hosts = append(q.hosts, hostLoad{sample{int64(to.end.count(faults)), int64(to.end.count(toHost))}, address, blamed[address] != nil})
+		if h.dead {
+			w = outage
+		}
+		q.hosts = append(q.hosts, h)
 	}
 	c := describeFailures(to.name, failed, to.end, w)
 	if w == outage && (r.blame != nil || r == unknownSender) {

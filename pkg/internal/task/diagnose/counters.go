@@ -217,6 +217,12 @@ func (h hostCounts) ignored() int64 {
 	return h.unanswered()
 }
 
+// sinceStart returns the counters of the host since it was added.
+func (h hostCounts) sinceStart() hostCounts {
+	h.counts = counts{{to: h.counts[0].to}}
+	return h
+}
+
 // attempts returns the failures among all attempts on the host. Those that clients gave up count only for that reason.
 func (h hostCounts) attempts(r *reason) sample {
 	s := sample{h.errors() + h.unconnected(), h.ended() + h.unconnected()}

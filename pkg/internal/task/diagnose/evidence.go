@@ -134,9 +134,13 @@ func (r evidenceRule) refusalsRose(now, earlier sample) bool {
 	return now.reaches(failingPercent) && r.exceeds(now, 2*earlier.rate())
 }
 
-// isDead reports whether a host fails nearly all of its requests.
-func (r evidenceRule) isDead(host sample) bool {
-	return host.failed >= several && host.reaches(nearlyAll) && r.exceeds(host, backgroundRate)
+// isDead reports whether a host fails nearly all of its latest requests. If these are few, it must have done so over a longer
+// time, which includes them.
+func (r evidenceRule) isDead(latest, longer sample) bool {
+	convinces := func(s sample) bool {
+		return s.failed >= several && s.reaches(nearlyAll) && r.exceeds(s, backgroundRate)
+	}
+	return convinces(latest) || latest.reaches(nearlyAll) && convinces(longer)
 }
 
 const nearlyAll = 90 // percent

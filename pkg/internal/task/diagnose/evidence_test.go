@@ -49,6 +49,7 @@ func TestHostThatFailsNearlyAll(t *testing.T) {
 		rig{}.observed("refuses", none, busy.plus(refused.times(4)), "requests_fail host-failing web | 4 of 304 | "+dead),
 		rig{}.observed("hangs", none, busy.plus(givenUp.times(4)), "requests_fail no-response web | "+dead),
 		rig{}.observed("twice", none, busy.plus(erring.times(2)), "warning host-errors web"),
+		rig{}.observed("once, and always before", erring.times(6), busy.plus(erring), "requests_fail host-failing web | 1 of 301 | not ejected"),
 		rig{}.observed("answers a fifth", none, busy.plus(erring.times(8), goodAtSecond.times(2)), "warning host-errors web"),
 		rig{}.observed("retries hide most", none, busy.plus(retried.times(9), refused), "warning host-errors web | 1 of 310"),
 		rig{flags: map[int]string{2: "/failed_outlier_check"}}.observed("it has been ejected", none, busy.plus(refused.times(5)),
@@ -136,6 +137,11 @@ func TestMergedLogs(t *testing.T) {
 			name: "another outweighs it", files: logOf(in("a", logged(0, 9, "503 UH")), in("b", logged(0, 500, "200 -"))),
 			causes: []string{"requests_fail response-flag web | in a/envoy, 9 of 9"},
 		},
+		{
+			name: "one of two fails", files: logOf(in("a", logged(0, 90, "503 UH")), in("b", logged(0, 90, "200 -"))),
+			causes: []string{"requests_fail response-flag web | in a/envoy, 90 of 90"},
+		},
+		{name: "each has its own hosts", files: logOf(in("a", sentTo(1, 300, "")), in("b", sentTo(2, 100, ""))), notes: []string{"different hosts"}},
 		{
 			name: "all fail", files: logOf(in("a", logged(0, 9, "503 UH")), in("b", logged(0, 9, "503 UH"))),
 			causes: []string{"requests_fail response-flag web | 18 of 18"},

@@ -20,8 +20,9 @@ type findingIndex struct {
 	*workspace.Validation
 	rejected       map[resourceKey]bool
 	losesTraffic   map[resourceKey]bool // a finding says that the client drops something
-	unknownCluster map[string]bool      // files that are rejected for a route to a missing cluster
-	unreadable     map[string]bool      // files that are errors of the input
+	ignoresWeights map[resourceKey]bool
+	unknownCluster map[string]bool // files that are rejected for a route to a missing cluster
+	unreadable     map[string]bool // files that are errors of the input
 	assignments    map[resourceKey]*eds.Resource
 }
 
@@ -31,7 +32,8 @@ type resourceKey struct{ file, name string }
 // syntax error counts as a cause only in a file that was found or referenced.
 func (d *diagnosis) indexFindings(v *workspace.Validation) error {
 	x := findingIndex{
-		v, map[resourceKey]bool{}, map[resourceKey]bool{}, map[string]bool{}, map[string]bool{}, map[resourceKey]*eds.Resource{},
+		Validation: v, rejected: map[resourceKey]bool{}, losesTraffic: map[resourceKey]bool{}, ignoresWeights: map[resourceKey]bool{},
+		unknownCluster: map[string]bool{}, unreadable: map[string]bool{}, assignments: map[resourceKey]*eds.Resource{},
 	}
 	for _, a := range d.inv.Assignments {
 		x.assignments[resourceKey{a.Resource.File, a.Name}] = a.Resource
@@ -66,6 +68,9 @@ func (d *diagnosis) indexFindings(v *workspace.Validation) error {
 		case effect == diag.Drop:
 			x.losesTraffic[resourceKey{f.File, f.Resource}] = true
 		}
+		if plays(f.Rule, ignoresWeights) && f.Severity == diag.Warning {
+			x.ignoresWeights[resourceKey{f.File, f.Resource}] = true
+		}
 	}
 	d.findings = x
 	return errors.Join(errs...)
@@ -78,7 +83,7 @@ func (d *diagnosis) effectOf(f *diag.Finding) Effect {
 	if isMeshFinding(f) {
 		return d.meshEffect(f)
 	}
-	askedAbout := d.selected || d.Name != "" && plays(f.Rule, ignoresWeights)
+	askedAbout := d.selected || plays(f.Rule, ignoresWeights) && (d.Name != "" || d.hasWrittenWeights(f))
 	switch {
 	case plays(f.Rule, simulated), plays(f.Rule, unknownCluster) && effect < diag.Reject:
 		return ""
@@ -99,6 +104,13 @@ func (d *diagnosis) effectOf(f *diag.Finding) Effect {
 		return Warning
 	}
 	return ""
+}
+
+// hasWrittenWeights reports whether a finding is about a cluster that lists its own hosts. Unlike a control plane, a person who
+// writes weights means them.
+func (d *diagnosis) hasWrittenWeights(f *diag.Finding) bool {
+	r := d.findings.assignments[resourceKey{f.File, f.Resource}]
+	return r != nil && r.Cluster != nil && eds.ClusterType(r.Cluster.Message) != eds.TypeEDS && meshService(clusterName(r)) == ""
 }
 
 func (d *diagnosis) addFindings() {

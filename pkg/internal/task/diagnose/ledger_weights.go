@@ -79,7 +79,7 @@ func (l *ledger) failuresOfDeadHosts(rule evidenceRule, e *entry) int64 {
 	}
 	var ofDead, ofOthers int64
 	for _, h := range l.hosts {
-		if h.inService && rule.isDead(h.attempts(e.reason)) {
+		if h.inService && rule.isDead(h.attempts(e.reason), h.sinceStart().attempts(e.reason)) {
 			ofDead += e.blame(h)
 		} else {
 			ofOthers += e.blame(h)

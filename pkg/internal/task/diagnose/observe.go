@@ -127,10 +127,14 @@ func (a *accounts) mayBeDown(l *ledger) bool {
 	if l.total < enoughRequests && (now.mostlyFailed() || (earlier.mostlyFailed() || l.earlier.weight == outage) && !recovered) {
 		return true
 	}
-	return l.total < max(enoughRequests, int64(several*len(l.hosts))) && slices.ContainsFunc(l.hosts, func(h hostCounts) bool {
-		failed := h.now(hostErrorCount) >= max(several, h.now(hostSuccesses))
-		gone := h.now(hostRefusals) >= several && h.now(hostConnected) == 0 && h.now(hostSuccesses) > 0
-		return h.inService && h.of(hostSuccesses) == 0 && (failed || gone)
+	isQuiet := l.total < max(enoughRequests, int64(several*len(l.hosts)))
+	return slices.ContainsFunc(l.hosts, func(h hostCounts) bool {
+		latest, all := h.attempts(nil), h.sinceStart().attempts(nil)
+		if !h.inService || latest.total >= several || latest.failed < latest.total {
+			return false
+		}
+		gone := h.now(hostRefusals) >= several && h.now(hostConnected) == 0
+		return latest.failed > 0 || all.failed >= several && all.mostlyFailed() || gone && isQuiet
 	})
 }
 

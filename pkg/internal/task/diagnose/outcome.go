@@ -17,6 +17,7 @@ type outcome struct {
 	failure string // UPSTREAM_TRANSPORT_FAILURE_REASON
 	tcp     bool
 	noHost  bool // no host was tried
+	silent  bool // the client of a connection sent something, and got nothing
 }
 
 // fate is what an outcome means for the client.
@@ -73,6 +74,8 @@ func (o outcome) judgeConnection(r *reason) (fate, *reason) {
 		return hasFailed, noFilterChain
 	case r != nil && !r.interrupts:
 		return hasFailed, r
+	case o.silent:
+		return mayHaveFailed, sentNothing
 	}
 	return wasAnswered, nil
 }

@@ -46,6 +46,7 @@ func TestSourcesAgree(t *testing.T) {
 			504, 0, "UMSDR", "upstream_max_stream_duration_reached", local5xx.plus(count("web: u_rq_max_duration_reached=1;" + byHost)),
 			"longer than max_stream_duration",
 		},
+		{504, 0, "DT", "max_duration_timeout", local5xx.plus(count("in: d_rq_max_duration_reached=1")), "longer than max_stream_duration"},
 		{503, 0, "LR", "upstream_reset_before_response_started", nil, "reset its connection"},
 		{503, 0, "DF", "dns_resolution_failure", nil, "could not be resolved"},
 		{503, 0, "LH", "health_check_failed", nil, "health check filter"},

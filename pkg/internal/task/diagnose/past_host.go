@@ -19,6 +19,7 @@ type hostLoad struct {
 	sample
 	address string
 	blamed  bool
+	dead    bool // also by earlier requests, if these are few
 }
 
 // inquiry looks for what lies behind the failures of some hosts of one cluster. Counters and logs both start one.
@@ -46,7 +47,7 @@ func (q *inquiry) settings() *clusterv3.Cluster {
 
 // complete adds to a cause why its hosts fail or stay in service, if they fail far more than the others.
 func (q *inquiry) complete(c *Cause) {
-	failing := slices.DeleteFunc(slices.Clone(q.hosts), func(h hostLoad) bool { return !h.blamed || !q.rule.convinces(h.sample) })
+	failing := slices.DeleteFunc(slices.Clone(q.hosts), func(h hostLoad) bool { return !h.blamed || !h.dead && !q.rule.convinces(h.sample) })
 	if len(failing) == 0 {
 		return
 	}
@@ -168,7 +169,8 @@ func (a *auditor) lookPastHosts(c *Cause, l *ledger, r *reason, blamed []hostCou
 	}
 	for _, h := range l.hosts {
 		if h.cluster == cluster && h.inService {
-			q.hosts = append(q.hosts, hostLoad{h.attempts(r), h.address, isBlamed[h.address]})
+			dead := a.rule.isDead(h.attempts(r), h.sinceStart().attempts(r))
+			q.hosts = append(q.hosts, hostLoad{h.attempts(r), h.address, isBlamed[h.address], dead})
 		}
 	}
 	q.complete(c)

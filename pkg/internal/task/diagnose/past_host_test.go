@@ -105,6 +105,7 @@ func TestHostsOfATCPProxy(t *testing.T) {
 		return rig{}.observed(name, earlier, count(connection+counted).times(20), causes...).withNotes("!none failed")
 	}
 	const hostFirst, clientFirst = "u_cx_destroy_local_with_active_rq=1", "u_cx_destroy_remote_with_active_rq=1"
+	const line = `[2026-01-05T10:00:00.000Z] "- - -" 0 - %d %d 1 - "-" "-" "-" "-" "192.0.2.1:80"` + "\n"
 	const sent = " u_cx_tx_bytes_total=9"
 	none := counters{}
 	runScenarios(t, []scenario{
@@ -112,6 +113,12 @@ func TestHostsOfATCPProxy(t *testing.T) {
 		tcp("hosts used to answer", count("web: u_cx_rx_bytes_total=9"), clientFirst+sent, "possible no-response web"),
 		tcp("a protocol without answers", none, clientFirst+sent, "warning no-response web | normal only"),
 		tcp("probes", none, clientFirst).withNotes("passed 20 connections", "!none failed"),
+		{name: "logged", files: logOf(strings.Repeat(fmt.Sprintf(line, 9, 0), 9)), causes: []string{"warning no-response | 9 of 9 | sent nothing"}},
+		{name: "logged probes and answers", files: logOf(strings.Repeat(fmt.Sprintf(line, 0, 0)+fmt.Sprintf(line, 9, 9), 9))},
+		{
+			name: "logged as JSON", causes: []string{"warning no-response db"},
+			files: logOf(strings.Repeat(`{"response_flags":"-","upstream_cluster":"db","bytes_received":9,"bytes_sent":0}`+"\n", 9)),
+		},
 		tcp("hosts answer", none, hostFirst+sent+" u_cx_rx_bytes_total=9"),
 	})
 }
@@ -130,7 +137,7 @@ func TestExpiredCertificate(t *testing.T) {
 		return s.withFile("config_dump.json", dump)
 	}
 	runScenarios(t, []scenario{
-		r.observed("clients close", expired, count(socket+"d_cx_total=20"), "requests_fail"+cause+" | 20 of 20"),
+		r.observed("clients close", expired.plus(count(socket+"d_cx_total=50")), count(socket+"d_cx_total=20"), "requests_fail"+cause+" | 20 of 20"),
 		r.observed("clients send an alert", expired, count(socket+"d_cx_total=20 ssl.connection_error=10 ssl.handshake=10"), "requests_fail"+cause),
 		r.observed("clients do not verify", expired, good.plus(count(socket+"d_cx_total=20 ssl.handshake=20")), "warning"+cause),
 		r.observed("idle", expired, none, "possible"+cause),

@@ -70,8 +70,12 @@ var reasons = []*reason{
 	},
 	{
 		scope: ofManager, stats: []string{authzDenied}, less: "downstream_rq_3xx", flags: "UAEX", status: 403, // a redirect to log in
-		deliberate: true, code: accessDenied, text: "the authorization service denied them",
-		fix: "read the log of that service; the flag UAEX can also mean that it was not reachable",
+		details: "ext_authz_denied", deliberate: true,
+		code: accessDenied, text: "the authorization service denied them", fix: "read the log of that service",
+	},
+	{
+		flags: "UAEX", deliberate: true, code: accessDenied, text: "the authorization service denied them, or the call to it failed",
+		fix: "check that the service is reachable, and read its log; " + fixByDetails,
 	},
 	authzFailed,
 	{
@@ -114,9 +118,14 @@ var reasons = []*reason{
 		code:    requestRefused, text: "the client did not send them in time", fix: "raise request_timeout or request_headers_timeout",
 	},
 	{
-		scope: ofManager, stats: []string{"downstream_rq_idle_timeout", "downstream_rq_max_duration_reached"}, flags: "SI DT",
-		interrupts: true, code: noResponse, text: "they were idle or open for too long",
-		fix: "make the host respond sooner, or raise stream_idle_timeout, the route's idle_timeout or max_stream_duration",
+		scope: ofManager, stats: []string{"downstream_rq_idle_timeout"}, flags: "SI", interrupts: true,
+		code: noResponse, text: "they were idle for too long",
+		fix: "make the host respond sooner, or raise the route's idle_timeout or the connection manager's stream_idle_timeout",
+	},
+	{
+		scope: ofManager, stats: []string{"downstream_rq_max_duration_reached"}, flags: "DT", interrupts: true,
+		code: noResponse, text: "they were open for longer than max_stream_duration",
+		fix: "raise max_stream_duration of the route or the connection manager, or make the host respond sooner",
 	},
 	{
 		flags: "IH", code: requestRefused, text: "they had an x-envoy header with an invalid value",

@@ -201,6 +201,10 @@ var (
 	deniedByFilter = &reason{code: accessDenied, deliberate: true, text: "a filter denied them", fix: fixRefusal}
 	perhapsRefused = &reason{code: requestRefused, text: noHostTried, fix: fixByDetails}
 	perhapsDenied  = &reason{code: accessDenied, deliberate: true, text: noHostTried, fix: fixByDetails}
+	sentNothing    = &reason{
+		code: noResponse, text: "HOST sent nothing, which is normal only for a protocol without answers",
+		fix: "check that a server listens behind the port, and expects the clients' protocol, TLS and any PROXY header",
+	}
 	unknownOutcome = &reason{
 		code: unexplained, text: "they ended in a way for which edsctl has no advice",
 		fix: "look up the flag and the details in Envoy's documentation of access logs",

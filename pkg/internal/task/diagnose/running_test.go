@@ -1,6 +1,7 @@
 package diagnose_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/edsctl/edsctl/pkg/internal/task/diagnose"
@@ -70,10 +71,17 @@ func TestRunningProxy(t *testing.T) {
 			name: "a dump without endpoints", files: pages(direct, edsCluster("web")),
 			gaps: []string{"statistics are missing", "ADMIN/clusters", "the endpoints of web"},
 		},
-		{name: "a setting without effect is no cause", files: pages(direct, unusedWeights), gaps: gaps},
 		{
-			name: "unless the question is about shares", files: pages(direct, unusedWeights), endpoint: "zone=a", gaps: gaps,
-			causes: []string{"share even-share web | gets 50%", "warning locality-weight-ignored web"},
+			name: "weights without effect", files: pages(direct, unusedWeights), gaps: gaps,
+			causes: []string{"warning locality-weight-ignored web"},
+		},
+		{
+			name: "are no cause if a control plane wrote them", gaps: gaps,
+			files: pages(in(routeTo("/", `"outbound|80||web"`)), strings.ReplaceAll(unusedWeights, "web", `"outbound|80||web"`)),
+		},
+		{
+			name: "the question is about shares", files: pages(direct, unusedWeights), endpoint: "zone=a", gaps: gaps,
+			causes: []string{"share even-share web | gets 50% | follow the warning", "warning locality-weight-ignored web"},
 		},
 	})
 }

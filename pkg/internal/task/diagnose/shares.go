@@ -104,6 +104,9 @@ func (w *walk) explainShare(p *part, h host, weighted bool) (explanation, func()
 	case weighted:
 		return explanation{hostWeight, fmt.Sprintf("%s follows the weights of the hosts, and this weight is %d", p.Policy, h.Weight), "change the endpoint's load_balancing_weight"},
 			at(h.path().Field("load_balancing_weight"), "weight", h.Weight)
+	case w.findings.ignoresWeights[resourceKey{p.resource.File, p.resource.Name}]:
+		return explanation{evenShare, p.Policy + " treats the usable hosts alike, although the assignment has weights",
+			"follow the warning about the weights, if they are meant to count"}, at(nil, "policy", p.Policy)
 	default:
 		return explanation{evenShare, p.Policy + " treats the usable hosts alike", "nothing, unless real traffic differs: pass an access log to compare"}, at(nil, "policy", p.Policy)
 	}

@@ -34,7 +34,7 @@ func (a *auditor) addSilentHosts(l *ledger) {
 			n, escape.Count(int(l.total), l.unit), l.target, a.period, nameHosts(l.blamed(hostCounts.ended))),
 		Evidence: slices.Concat([]Evidence{{File: a.proxy.fileOf("/stats"), Name: l.stats[0].to[bytesReceived].Name, Value: a.rise(0)}},
 			a.evidence(l.stats, bytesSent, closedLast, closedByHost)),
-		Fix: "check that a server listens behind the port, and expects the clients' protocol, TLS and any PROXY header",
+		Fix: sentNothing.fix,
 	}
 	// A protocol such as syslog has no answers. Its hosts have never sent anything, and its clients close first.
 	expectsAnswers := l.stats.now(bytesReceived) > 0 || 2*l.stats.of(closedLast) > n

@@ -56,7 +56,7 @@ func (a *auditor) addEntry(l *ledger, e *entry, effect Effect) {
 	joined := c != nil
 	if a.kind == history {
 		now := cmp.Or(a.present.ledgerLike(l), &ledger{})
-		if joined || slices.ContainsFunc(now.entries, func(x *entry) bool { return x.reason == e.reason }) {
+		if joined || e.code == certificateExpired || slices.ContainsFunc(now.entries, func(x *entry) bool { return x.reason == e.reason }) {
 			return
 		}
 	}
@@ -66,7 +66,11 @@ func (a *auditor) addEntry(l *ledger, e *entry, effect Effect) {
 	e.cause = c
 	c.absorb(&Cause{Effect: effect, Evidence: evidence})
 	switch {
+	case joined && e.reason == authzFailed && c.stage == atResponse:
+		c.Message += "; it is the authorization service, and clients are refused if their call to it fails"
 	case joined:
+	case l.limit == Warning && !a.proxy.IsControlPlane(l.subject):
+		c.Message += "; clients do not notice, as with a mirror or a filter that fails open"
 	case e.waitsForResponse() && a.queuesRequests(l):
 		a.mentionQueue(c, l)
 	case e.weight == outage || e == l.largest():

@@ -20,7 +20,9 @@ func (a *auditor) summarize() {
 	requests, connections := ended["request"], ended["connection"]
 	failed := sumOf(serving, (*ledger).failed) + sumOf(serving, (*ledger).closedSilently)
 	if !a.narrowed() && !a.proxy.narrowed {
-		requests = max(requests, a.front().of(answered))
+		if a.front().shows(answered) { // the clusters also count the calls of filters
+			requests = a.front().of(answered)
+		}
 		failed += sumOf(a.listeners, (*ledger).failed)
 	}
 	who, which := "the proxy", ""
