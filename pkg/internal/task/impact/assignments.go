@@ -142,7 +142,8 @@ func (c *comparison) compareAssignment(pair diff.Pair, was, now *workspace.Assig
 	if inPlace {
 		r.Findings = validate.Update(v.sent.Old, v.sent.New, was.Validation, now.Validation)
 	}
-	u := update{views: v, proxies: proxyPair{Old: c.was.proxyOf[was.Deployment], New: c.now.proxyOf[now.Deployment]}, before: before, after: after, inPlace: inPlace}
+	proxies := proxyPair{Old: c.was.proxyOf[was.Deployment], New: c.now.proxyOf[now.Deployment]}
+	u := update{views: v, proxies: proxies, before: before, after: after, inPlace: inPlace}
 	if c.Name == "" && !c.AssignmentsOnly && slices.Contains(c.clients(), diag.Envoy) {
 		u.subsets = subsetUseOf(pair.Old, u.proxies.Old, before)
 		r.applySubsets(u.subsets)

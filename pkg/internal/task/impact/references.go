@@ -31,10 +31,10 @@ func (c *comparison) compareReferences(p filePair, reported map[string]bool) {
 		}
 		oldName, before, oldErr := c.was.readReferenced(p.Old, name)
 		newName, after, err := c.now.readReferenced(p.New, name)
-		if err == nil && oldName != p.Old.Name && c.was.hasRead(oldName) && c.now.hasRead(newName) {
+		if oldErr != nil || slices.Contains(p.Old.Followed, oldName) || reported[oldName+name] || err == nil && textDigest(oldName, before) == textDigest(newName, after) {
 			continue
 		}
-		if oldErr != nil || slices.Contains(p.Old.Followed, oldName) || reported[oldName+name] || err == nil && textDigest(oldName, before) == textDigest(newName, after) {
+		if err == nil && oldName != p.Old.Name && c.was.hasRead(oldName) && c.now.hasRead(newName) {
 			continue
 		}
 		reported[oldName+name], reported[oldName], reported[newName] = true, true, true

@@ -116,22 +116,32 @@ func (r *Result) showKeptHosts(running diff.Pair, kept []host, before, after *si
 		return err
 	}
 	t := again.Traffic[0]
+	if !accepted(&t) { // the reason for review still says that the hosts are kept
+		return nil
+	}
 	t.Notes = r.Traffic[i].Notes
-	addresses := addressesOf(kept)
-	for _, e := range t.After.Endpoints { // the comparison takes them for removed
-		row := slices.IndexFunc(t.Endpoints, func(s diff.EndpointShift) bool { return s.Address == e.Address })
-		if row < 0 || !slices.Contains(addresses, e.Address) {
-			continue
-		}
-		t.Endpoints[row].After += e.Share
-		t.Endpoints[row].Delta += e.Share
+	for _, mode := range t.Modes() {
+		addKeptShares(mode, len(kept))
+	}
+	r.showRunning(i, t)
+	return nil
+}
+
+// addKeptShares corrects the rows of the kept hosts, which the comparison takes for removed. They are the last endpoints.
+func addKeptShares(t *diff.Traffic, kept int) {
+	shares := map[string]float64{}
+	for _, e := range t.After.Endpoints[max(0, len(t.After.Endpoints)-kept):] {
+		shares[e.Address] = e.Share
+	}
+	for i := range t.Endpoints {
+		row := &t.Endpoints[i]
+		row.After += shares[row.Address]
+		row.Delta += shares[row.Address]
 		if t.Others.Count > 0 {
-			t.Others.Delta -= e.Share
+			t.Others.Delta -= shares[row.Address]
 		}
 	}
 	slices.SortStableFunc(t.Endpoints, func(a, b diff.EndpointShift) int { return cmp.Compare(math.Abs(b.Delta), math.Abs(a.Delta)) })
-	r.showRunning(i, t)
-	return nil
 }
 
 // showRunning shows other traffic than the gate judges, because removed hosts are kept only until they stop.

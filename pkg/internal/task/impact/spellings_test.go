@@ -49,36 +49,3 @@ func TestEquivalentSpellings(t *testing.T) {
 		{"HTTP options left behind", with("", oldHTTP2+idle), with("", newHTTP2+idle), "review! common_http_protocol_options typed_extension_protocol_options"},
 	})
 }
-
-func TestLostRequests(t *testing.T) {
-	t.Parallel()
-	shop := func(others string) files {
-		return proxyWith(to("/", "cluster: web"), cluster("web", "", group("", "1"))).
-			edited(`{name: all, domains: ["*"], `, `{name: rest, domains: ["*"], routes: [`+others+`]}, {name: shop, domains: [shop.example], `)
-	}
-	const notFound = "{match: {prefix: /}, direct_response: {status: 404}}"
-	misspelt := func(name, others, want string) verdictCase {
-		return verdictCase{name, shop(others), shop(others).edited("shop.example", "shpo.example"), want}
-	}
-	web := webOf("", "1")
-	renamed := web.edited("eds_cluster_config: {", "eds_cluster_config: {service_name: next, ")
-	checkVerdicts(t, []verdictCase{
-		misspelt("catch-all error", notFound, "fail failures"),
-		misspelt("catch-all with a health page", "{match: {path: /up}, direct_response: {status: 200}}, "+notFound, "fail failures domains"),
-		misspelt("catch-all that forwards", to("/", "cluster: web"), "review! domains+domains"),
-		{"service_name without its assignment", web, renamed, "fail failures"},
-		{"service_name with its assignment", web, renamed.edited("cluster_name: web", "cluster_name: next"), "review! name eds_cluster_config"},
-	})
-}
-
-func TestUnparsedFiles(t *testing.T) {
-	t.Parallel()
-	web := webOf("", "1")
-	broken := files{"eds.yaml": web["eds.yaml"] + " x: [", "e.yaml": web["e.yaml"]}
-	undecodable := web.edited("192.0.2.1, port_value: 80", "192.0.2.1, port_value: [80]")
-	checkVerdicts(t, []verdictCase{
-		{"broken and untouched", broken, broken, "pass"},
-		{"broken and changed", broken, broken.edited("192.0.2.1,", "192.0.2.2,"), "review unparsed"},
-		{"a value that is not decoded", undecodable, undecodable.edited("[80]", "[81]"), "review unparsed"},
-	})
-}

@@ -28,7 +28,9 @@ type warmUp struct {
 // warmUps returns the states that the new hosts of a pair pass through.
 func warmUps(p diff.Pair, envoyVersion int) (states []warmUp) {
 	cluster := clusterOf(p.New)
-	if cluster == nil {
+	config := eds.EnvoyPolicy(cluster, cmp.Or(envoyVersion, eds.NewestEnvoy))
+	startsSlowly := config.Picker().SlowStart != nil
+	if !startsSlowly && len(cluster.GetHealthChecks()) == 0 {
 		return nil
 	}
 	added, unchecked := map[string]bool{}, map[string]bool{}
@@ -46,7 +48,7 @@ func warmUps(p diff.Pair, envoyVersion int) (states []warmUp) {
 		change := simulate.Change{Kind: simulate.SetHealth, Health: like, Selector: selectAddresses(unchecked)}
 		states = append(states, warmUp{"until its new hosts pass their first health check", change, unchecked})
 	}
-	if config := eds.EnvoyPolicy(cluster, cmp.Or(envoyVersion, eds.NewestEnvoy)); len(added) > 0 && config.Picker().SlowStart != nil {
+	if startsSlowly && len(added) > 0 {
 		change := simulate.Change{Kind: simulate.SetAge, Selector: selectAddresses(added)}
 		states = append(states, warmUp{when: "when the slow start of its new hosts begins", change: change})
 	}

@@ -1,0 +1,41 @@
+package impact
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestUnparsedFiles(t *testing.T) {
+	t.Parallel()
+	web := webOf("", "1")
+	broken := files{"eds.yaml": web["eds.yaml"] + " x: [", "e.yaml": web["e.yaml"]}
+	undecodable := web.edited("192.0.2.1, port_value: 80", "192.0.2.1, port_value: [80]")
+	checkVerdicts(t, []verdictCase{
+		{"broken and untouched", broken, broken, "pass"},
+		{"broken and changed", broken, broken.edited("192.0.2.1,", "192.0.2.2,"), "review unparsed"},
+		{"a value that is not decoded", undecodable, undecodable.edited("[80]", "[81]"), "review unparsed"},
+	})
+}
+
+func TestReadKeysAreNoReferencedFiles(t *testing.T) {
+	t.Parallel()
+	source := func(name string) string { return "{path_config_source: {path: /etc/envoy/" + name + "}}" }
+	const manager = `"@type": type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager`
+	keys := files{
+		"envoy.yaml": "node: {id: a, cluster: a}\ndynamic_resources: {lds_config: " + source("lds.yaml") + "}\n",
+		"lds.yaml": response("listener.v3.Listener", "{name: in, address: {socket_address: {address: 0.0.0.0, port_value: 80}}, filter_chains: "+
+			"[{filters: [{name: http, typed_config: {"+manager+", stat_prefix: old, rds: {route_config_name: main, config_source: "+source("rds.yaml")+"}}}]}]}"),
+		"rds.yaml": response("route.v3.RouteConfiguration",
+			`{name: main, virtual_hosts: [{name: old, domains: ["*"], routes: [{match: {prefix: /}, direct_response: {status: 200}}]}]}`),
+	}
+	text := "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: envoy}\ndata:\n"
+	for key, value := range keys {
+		text += "  " + key + ": |\n    " + strings.ReplaceAll(value, "\n", "\n    ") + "\n"
+	}
+	before := files{"map.yaml": text}
+	report := compareFiles(t, before, before.edited(": old", ": new"))
+	checkVerdict(t, "new names", report, "pass")
+	if len(report.Other) != 2 {
+		t.Errorf("got %d changes without an effect, want one in each key", len(report.Other))
+	}
+}
