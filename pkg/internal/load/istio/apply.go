@@ -84,7 +84,7 @@ func (c *cluster) admit(o *Object) bool {
 	if o.manifest.Unused {
 		return false
 	}
-	if o.manifest.Kustomize.Patch {
+	if o.manifest.Treatment.Patch {
 		o.leaveOut(o.kustomizeDoubt(specFields))
 		return false
 	}
@@ -123,7 +123,7 @@ func (c *cluster) recordUnread(manifests []*Manifest) {
 		if m.Template {
 			templates = append(templates, m.File)
 		}
-		for _, edit := range m.Kustomize.Edits {
+		for _, edit := range m.Treatment.Edits {
 			if command := "'" + edit.Command + "'"; !slices.Contains(commands, command) {
 				commands = append(commands, command)
 			}

@@ -64,7 +64,7 @@ func (t *Translation) Check(files []*eds.File) []Problem {
 	var found findings
 	t.hostClusters = map[string][]string{}
 	t.affected = map[string][]string{}
-	for _, p := range slices.Concat(t.Invalid, t.conditions, t.unexposedPorts()) {
+	for _, p := range slices.Concat(t.Invalid, t.conditions, t.cluster.unmatched, t.unexposedPorts()) {
 		found.add(p, nil)
 	}
 	used := map[*Object]bool{}

@@ -73,9 +73,7 @@ func (c *cluster) qualifyCondition(p Problem, k statusCondition, target document
 		p.Hint = fmt.Sprintf("the listener selects namespaces by their labels; add Namespace %s to the input", o.Namespace)
 	}
 	if k.Reason == "NotAllowedByListeners" || k.Reason == "RefNotPermitted" {
-		if o.guessed {
-			p = p.restingOn(o.namespaceDoubt())
-		}
+		p = p.restingOn(doubtOfNamespaces(o, o))
 		p = p.restingOn(c.unreadDoubt("", "ReferenceGrant")).restingOn(doubtOf(c.rulesOfKind("ReferenceGrant")...))
 	}
 	if k.Type == "Accepted" {

@@ -96,7 +96,10 @@ func (c *checker) reportShadowed(hidden, by *writtenMatch, taken use) {
 		c.report(p.withHint("put the more specific route first"))
 		return
 	}
-	c.reportConflict(p.withHint("put both routes into one object; between objects, the older one comes first"), by.root)
+	if !k8s.Child(by.root.Node, "metadata", "creationTimestamp").IsValid() {
+		p = p.restingOn(&doubt{"the older object comes first, and their ages are unknown", "put the routes into one object, or remove one"})
+	}
+	c.reportConflict(p, by.root)
 }
 
 // ruleNamed returns the rule of a Gateway API route that a generated route is named after, or nil if several objects have the name.

@@ -89,7 +89,7 @@ func (c *checker) reportConflict(p Problem, winners ...*Object) {
 	isRival := func(winner *Object) bool { return winner == nil || !c.alternatives(p.File, winner.manifest.File) }
 	if c.alternatives != nil && len(winners) > 0 && !slices.ContainsFunc(winners, isRival) {
 		p.Severity = diag.Info
-		p.Message = fmt.Sprintf("this was not checked, because %s of another Kustomize overlay takes its place", winners[0].withPlace())
+		p.Message = fmt.Sprintf("this was not checked, because %s takes its place, although no Kustomization lists both", winners[0].withPlace())
 		p.Hint = "use --render 'kustomize build DIR' for each overlay"
 	}
 	c.report(p.restingOn(doubtOf(append(winners, p.source)...)))
@@ -106,7 +106,7 @@ func (c *checker) reportUnusedRule(rule *Object, host document.Node, s meshServi
 		places := slices.Compact([]string{caller, s.Namespace, c.rootNamespace})
 		c.report(rule.problem(ruleNotVisible, diag.Warning, cmp.Or(k8s.Child(rule.Node, "metadata", "namespace"), host),
 			"the caller does not see this rule in namespace %s: istiod looks for rules about %s only in %s", rule.Namespace, s.Host, strings.Join(places, ", ")).
-			withHint("move the rule to namespace %s", s.Namespace).restingOn(c.cluster.doubtAboutRules(s.Host)))
+			withHint("move the rule to namespace %s", s.Namespace).restingOn(c.cluster.doubtAboutRules(s.Host, "")))
 	case len(s.Rules) > 0:
 		p := rule.problem(ruleShadowed, diag.Warning, host,
 			"the rule has no effect on the caller, because istiod uses only %s for %s", c.describeRival(rule, s.Rules[0]), s.Host)

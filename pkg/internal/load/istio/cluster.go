@@ -40,8 +40,9 @@ type cluster struct {
 	// selfContained is set if the input has nothing but plain manifests.
 	selfContained bool
 
-	invalid []Problem
-	notes   diag.Notes
+	invalid   []Problem
+	unmatched []Problem // the Services that miss the Pods which they are meant for
+	notes     diag.Notes
 }
 
 // typed is one of the types in kubernetes.go.

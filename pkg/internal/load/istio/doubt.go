@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"maps"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -59,7 +60,7 @@ func (o *Object) needsVariables(reason string) bool {
 
 // kustomizeDoubt returns the doubt about a patch, or about an object whose edited text matches a pattern.
 func (o *Object) kustomizeDoubt(fields *regexp.Regexp) *doubt {
-	treatment := o.manifest.Kustomize
+	treatment := o.manifest.Treatment
 	if treatment.Patch {
 		return &doubt{o.withPlace() + " is a Kustomize patch", "use --render '" + treatment.Command + "'"}
 	}
@@ -136,11 +137,6 @@ func doubtRedefinitions(definitions []*Object) {
 	}
 }
 
-func (o *Object) namespaceDoubt() *doubt {
-	cause := fmt.Sprintf("%s %s names no namespace, and is only assumed to be in %s", o.Kind, o.Name, o.Namespace)
-	return &doubt{cause, "set its namespace or add --workload NAMESPACE"}
-}
-
 // doubtOf returns the first doubt about some objects, any of which may be nil.
 func doubtOf(objects ...*Object) *doubt {
 	for _, o := range objects {
@@ -151,13 +147,24 @@ func doubtOf(objects ...*Object) *doubt {
 	return nil
 }
 
-// doubtOfNamespaces returns a doubt if objects are in different namespaces, and that of one of them is a guess.
-func doubtOfNamespaces(objects ...*Object) *doubt {
-	guessed := slices.IndexFunc(objects, func(o *Object) bool { return o.guessed })
-	if guessed < 0 || !slices.ContainsFunc(objects, func(o *Object) bool { return o.Namespace != objects[guessed].Namespace }) {
+// doubtOfNamespaces returns a doubt if the namespace of either object is a guess.
+func doubtOfNamespaces(a, b *Object) *doubt {
+	if !a.guessed {
+		a = b
+	}
+	if !a.guessed {
 		return nil
 	}
-	return objects[guessed].namespaceDoubt()
+	cause := fmt.Sprintf("%s %s names no namespace, and is only assumed to be in %s", a.Kind, a.Name, a.Namespace)
+	return &doubt{cause, "set its namespace or add --workload NAMESPACE"}
+}
+
+func (m *Manifest) renderAdvice() string {
+	chart, _, inChart := strings.Cut("./"+m.File, "/templates/")
+	if !inChart {
+		return "use --render with the command that renders it"
+	}
+	return "use --render 'helm template " + path.Clean(chart) + "'"
 }
 
 // unreadDoubt returns the doubt about the first template or invalid file that has one of some kinds and mentions a word.
@@ -166,7 +173,7 @@ func (c *cluster) unreadDoubt(word string, kinds ...string) *doubt {
 		switch {
 		case !m.MayHide(kinds...) || !strings.Contains(m.File, word) && !bytes.Contains(m.unread, []byte(word)):
 		case m.Template:
-			return &doubt{"the template " + m.File + " is not rendered", "use --render 'helm template CHART'"}
+			return &doubt{"the template " + m.File + " is not rendered", m.renderAdvice()}
 		default:
 			return &doubt{m.File + " cannot be read", "correct its syntax"}
 		}
@@ -178,7 +185,7 @@ func (c *cluster) unreadDoubt(word string, kinds ...string) *doubt {
 func (c *cluster) noteLeftOut() {
 	causes := map[string][]string{} // by their advice
 	for _, o := range c.definitions {
-		if o.leftOut && !o.manifest.Kustomize.Patch {
+		if o.leftOut && !o.manifest.Treatment.Patch {
 			causes[o.doubt.advice] = append(causes[o.doubt.advice], o.doubt.cause)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 )
 
@@ -38,9 +39,12 @@ func (c *cluster) publishEndpoints() {
 		case missing > 0, len(given) == 0 && !c.showsPodsOf(s):
 			c.podless[s.host()] = true
 			unknown = append(unknown, s.host())
-		case len(given) == 0:
+		case len(given) == 0 && s.source != nil:
 			c.podless[s.host()] = true
 			unmatched = append(unmatched, s.host())
+			p := s.source.problem(ruleSelectorUnmatched, diag.Warning, k8s.LookUp(s.source.spec(), "selector").Key,
+				"no Pod has all of these labels, so requests to %s fail", s.source)
+			c.unmatched = append(c.unmatched, p.restingOn(c.doubtAboutEndpoints(s.host())))
 		}
 		if c.doubtAboutEndpoints(s.host()) != nil {
 			c.unknownEndpoints = append(c.unknownEndpoints, s.host())

@@ -28,7 +28,7 @@ func notesJoined(c *cluster) string {
 func TestNotesAboutMissingEndpoints(t *testing.T) {
 	const (
 		unknown   = "are unknown"
-		unmatched = "nothing in the input matches"
+		unmatched = "no Pod has all of these labels"
 		partly    = "istiod ignores the endpoints"
 		present   = "{addresses: [192.0.2.1], targetRef: {kind: Pod, name: cart-1}}"
 		absent    = "{addresses: [192.0.2.2], targetRef: {kind: Pod, name: cart-2}}"
@@ -61,6 +61,9 @@ func TestNotesAboutMissingEndpoints(t *testing.T) {
 	} {
 		_, translation := translateFor(t, Options{OnlyManifests: true}, manifest(t, "a.yaml", tt.objects...))
 		notes := notesJoined(translation.cluster)
+		for _, p := range translation.cluster.unmatched {
+			notes += p.Message
+		}
 		for _, note := range []string{unknown, unmatched, partly} {
 			if strings.Contains(notes, note) != (note == tt.want) {
 				t.Errorf("%s: got the notes %q, want %q", tt.name, notes, tt.want)

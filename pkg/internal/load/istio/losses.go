@@ -47,7 +47,7 @@ func (p *Pair) Removal(name string) *Loss {
 		return loss
 	}
 	loss.Message += fmt.Sprintf(", but %s still leads to it", user.withPlace())
-	loss.Check = c.doubtAboutService(gone.Host).asCheck()
+	loss.Check = cmp.Or(c.doubtAboutService(gone.Host), c.unreadDoubt("", "Service")).asCheck()
 	return loss
 }
 
@@ -95,9 +95,8 @@ func (p *Pair) LosesTrack(cluster string) (loss *Loss, ok bool) {
 func (p *Pair) Untraced() (before, after []string) {
 	before = slices.DeleteFunc(p.was.targets(), func(name string) bool { return p.was.has(name) || !p.Old.MayBeElsewhere(name) })
 	after = slices.DeleteFunc(p.now.targets(), func(name string) bool {
-		d, _ := parseDestination(name)
-		if p.Removal(name) != nil {
-			return p.changedCluster.doubtAboutService(d.host) == nil
+		if loss := p.Removal(name); loss != nil {
+			return loss.Check == ""
 		}
 		return p.now.has(name) || !p.New.MayBeElsewhere(name)
 	})

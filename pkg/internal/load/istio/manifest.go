@@ -34,7 +34,7 @@ type Manifest struct {
 	Chosen bool
 	// Unused is set if the file is not deployed with the renderings. Its objects are only compared.
 	Unused    bool
-	Kustomize rendering.Treatment
+	Treatment rendering.Treatment
 
 	unread []byte // the text of a template or invalid file
 }
@@ -52,21 +52,6 @@ func (m *Manifest) Clone() *Manifest {
 // HidesObjects reports whether a template or invalid file may have objects that affect traffic.
 func (m *Manifest) HidesObjects() bool {
 	return MentionsMeshAPI(m.unread) || m.MayHide(append(k8s.PodKinds(), "Service", "Namespace", "Ingress")...)
-}
-
-// Conflict reports whether two manifests, either of which may be nil, define the same Service, workload or rule differently.
-func Conflict(a, b *Manifest) bool {
-	if a == nil || b == nil {
-		return false
-	}
-	defined := map[k8s.ID]*Object{}
-	for _, o := range a.Objects {
-		defined[o.ID] = o
-	}
-	return slices.ContainsFunc(b.Objects, func(o *Object) bool {
-		other := defined[o.ID]
-		return other != nil && (o.isRule() || o.isService() || o.HasPods() && o.Kind != "Pod") && len(k8s.Compare(o.spec(), other.spec())) > 0
-	})
 }
 
 // Object is a Kubernetes object in a manifest. Translate fills in a namespace that the manifest leaves to kubectl.

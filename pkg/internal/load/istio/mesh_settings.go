@@ -147,7 +147,7 @@ func (m meshSettings) text() string {
 	var merged any
 	for _, layer := range m {
 		if layer.node.IsValid() {
-			merged = overlay(merged, k8s.Value(layer.node))
+			merged = k8s.Merge(merged, k8s.Value(layer.node))
 		}
 	}
 	if merged == nil {
@@ -155,17 +155,4 @@ func (m meshSettings) text() string {
 	}
 	data, _ := json.Marshal(merged) // Value returns nothing that JSON cannot hold
 	return string(data)
-}
-
-// overlay merges mappings key by key. Any other value replaces the one below it.
-func overlay(below, above any) any {
-	base, baseIsMapping := below.(map[string]any)
-	more, moreIsMapping := above.(map[string]any)
-	if !baseIsMapping || !moreIsMapping {
-		return above
-	}
-	for key, value := range more {
-		base[key] = overlay(base[key], value)
-	}
-	return base
 }

@@ -50,9 +50,9 @@ func (s *Sidecar) doubtAbout(d destination, c *cluster) *doubt {
 	case !slices.Contains(visible[0].Ports, d.port):
 		return c.doubtAboutService(d.host)
 	case len(visible[0].Rules) == 0:
-		return cmp.Or(c.doubtAboutRules(d.host), c.unreadDoubt("", "DestinationRule"))
+		return cmp.Or(c.doubtAboutRules(d.host, d.subset), c.unreadDoubt("", "DestinationRule"))
 	}
-	return c.doubtAboutRules(d.host)
+	return c.doubtAboutRules(d.host, d.subset)
 }
 
 // doubtAboutHost returns why a host that no object defines may exist, or nil. Charts, operators and other repositories create
@@ -113,7 +113,9 @@ func (c *cluster) suggestHost(host string) string {
 	name, namespace, _ := splitServiceHost(host)
 	var neighbours []string
 	for _, s := range all[*service](c) {
-		if s.Metadata.Name == name {
+		// Kustomize's namePrefix and a Helm release rename a Service, but not the hosts in Istio's rules.
+		isRenamed := s.Metadata.Namespace == namespace && strings.Contains("-"+s.Metadata.Name+"-", "-"+name+"-")
+		if s.Metadata.Name == name || isRenamed {
 			return fmt.Sprintf("did you mean %s?", s.host())
 		}
 		if s.Metadata.Namespace == namespace {
@@ -143,16 +145,20 @@ func (c *cluster) doubtAboutService(host string) *doubt {
 		return routes[0].doubt
 	}
 	if c.serviceFor(host) == nil {
-		return cmp.Or(c.doubtAmong(host, defines), c.unreadDoubt("", "Service"))
+		return cmp.Or(c.doubtAmong(host, defines), c.unreadDoubt(name, "Service"))
 	}
 	return c.doubtAmong(host, defines)
 }
 
-// doubtAboutRules is doubtAboutService with the DestinationRules of the host, which define its subsets.
-func (c *cluster) doubtAboutRules(host string) *doubt {
+// doubtAboutRules is doubtAboutService with the DestinationRules of the host, which define its subsets. If a subset is
+// given, only the redefinitions that have it count.
+func (c *cluster) doubtAboutRules(host, subset string) *doubt {
 	name, _, _ := splitServiceHost(host)
 	applies := func(o *Object, _ bool) bool {
 		if o.Kind != "DestinationRule" {
+			return false
+		}
+		if definer, _ := firstSubset([]*Object{o}, subset); subset != "" && definer == nil && o.unrenderedDoubt() == nil && !o.leftOut {
 			return false
 		}
 		written := k8s.Text(o.spec(), "host")
@@ -166,12 +172,12 @@ func (c *cluster) doubtAboutRules(host string) *doubt {
 func (c *cluster) doubtAboutEndpoints(host string) *doubt {
 	s := c.serviceFor(host)
 	if s == nil {
-		return c.doubtAboutRules(host)
+		return c.doubtAboutRules(host, "")
 	}
 	mayHavePods := func(o *Object, nearby bool) bool {
 		return nearby && o.HasPods() && (s.selects(o) || s.isNamedAfter(o) || k8s.HasVariable(o.selections()))
 	}
-	return cmp.Or(c.doubtAboutRules(host), c.doubtAmong(host, mayHavePods), c.unreadDoubt(s.Metadata.Name, k8s.PodKinds()...))
+	return cmp.Or(c.doubtAboutRules(host, ""), c.doubtAmong(host, mayHavePods), c.unreadDoubt(s.Metadata.Name, k8s.PodKinds()...))
 }
 
 // doubtAmong returns the doubt about the first definition that matters to a host. An object whose namespace differs from the
@@ -188,12 +194,8 @@ func (c *cluster) doubtAmong(host string, matters func(o *Object, nearby bool) b
 		displaced := isLocal && o.Namespace != namespace && (o.guessed || anchor.guessed)
 		switch {
 		case o.doubt == nil && !displaced, o.manifest.Unused, !matters(o, displaced || o.Namespace == namespace):
-		case o.doubt != nil:
-			return o.doubt
-		case o.guessed:
-			return o.namespaceDoubt()
 		default:
-			return anchor.namespaceDoubt()
+			return cmp.Or(o.doubt, doubtOfNamespaces(o, anchor))
 		}
 	}
 	return nil
@@ -232,8 +234,8 @@ func (s *Sidecar) doubtAboutRoutes(host string, c *cluster) *doubt {
 		}
 		for _, gateway := range s.caller.gateways {
 			isMeant := func(ref objectKey) bool { return ref.name == gateway.Name }
-			if slices.ContainsFunc(c.audiences[o].missing, isMeant) && (o.guessed || gateway.guessed) {
-				return cmp.Or(doubtOfNamespaces(o, gateway), gateway.namespaceDoubt())
+			if d := doubtOfNamespaces(o, gateway); d != nil && slices.ContainsFunc(c.audiences[o].missing, isMeant) {
+				return d
 			}
 		}
 	}

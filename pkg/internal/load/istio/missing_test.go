@@ -54,7 +54,7 @@ func TestDoubtsAboutAService(t *testing.T) {
 	chosen := other(cartDeployment, "labels: {app: cart}", "labels: {app: cart, v: b}")
 	chosen.Chosen = true
 	patch := other(rule, "host: cart", "host: cart, subsets: []")
-	patch.Kustomize = rendering.Treatment{Patch: true, Command: "kustomize build prod"}
+	patch.Treatment = rendering.Treatment{Patch: true, Command: "kustomize build prod"}
 	unused := other(rule, "host: cart", "host: cart, subsets: []")
 	unused.Unused = true
 	for _, tt := range []struct {
@@ -75,7 +75,7 @@ func TestDoubtsAboutAService(t *testing.T) {
 	} {
 		_, translation := translateFor(t, Options{}, manifest(t, "a.yaml", cartService, cartDeployment, rule), tt.second)
 		c := translation.cluster
-		for i, d := range []*doubt{c.doubtAboutService(host), c.doubtAboutRules(host), c.doubtAboutEndpoints(host)} {
+		for i, d := range []*doubt{c.doubtAboutService(host), c.doubtAboutRules(host, ""), c.doubtAboutEndpoints(host)} {
 			want := []string{tt.port, tt.subset, tt.podsAre}[i]
 			if (d == nil) != (want == "") || d != nil && !strings.HasPrefix(d.advice, want) {
 				t.Errorf("%s: doubt %d is %v, want %q", tt.name, i, d, want)

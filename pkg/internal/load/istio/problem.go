@@ -23,6 +23,7 @@ const (
 	rulePortNotExposed         = "istio-port-not-exposed"
 	ruleRouteShadowed          = "route-shadowed"
 	ruleNotVisible             = "istio-rule-not-visible"
+	ruleSelectorUnmatched      = "istio-selector-unmatched"
 	ruleShadowed               = "istio-rule-shadowed"
 	ruleSubsetEmpty            = "istio-subset-empty"
 	ruleSubsetUndefined        = "istio-subset-undefined"

@@ -40,16 +40,16 @@ type Options struct {
 // defaultNamespace is that of the objects that name none, unless something suggests another.
 const defaultNamespace = "default"
 
-// apply loads the manifests into the namespaces of their Kustomizations, and the rest into that of the first workload or else
-// into the one that the rules expect. A workload in a namespace that no Kustomization has overrides them.
+// apply loads the manifests into the namespaces that Kustomize or helm gives them, and the rest into that of the first workload
+// or else into the one that the rules expect. A workload in a namespace that would have no object gets them all.
 func (o *Options) apply(manifests []*Manifest) *cluster {
 	objects := inOrderOfApplication(manifests)
-	hasWorkload := func(m *Manifest) bool {
-		return len(o.Workloads) == 0 || m.Kustomize.Namespace == o.Workloads[0].Namespace
+	isBesideWorkload := func(object *Object) bool {
+		return len(o.Workloads) == 0 || cmp.Or(object.Namespace, object.manifest.Treatment.Namespace) == o.Workloads[0].Namespace
 	}
-	if slices.ContainsFunc(manifests, hasWorkload) {
+	if slices.ContainsFunc(objects, isBesideWorkload) {
 		for _, object := range objects {
-			object.Namespace = cmp.Or(object.Namespace, object.manifest.Kustomize.Namespace)
+			object.Namespace = cmp.Or(object.Namespace, object.manifest.Treatment.Namespace)
 		}
 	}
 	if len(o.Workloads) > 0 {

@@ -24,7 +24,7 @@ func (u *Unevaluated) Add(manifests []*Manifest, t *Translation) {
 	if u.foreign == nil {
 		u.foreign = map[string][]*Object{}
 	}
-	manifests = slices.DeleteFunc(slices.Clone(manifests), func(m *Manifest) bool { return m.Unused || m.Kustomize.Patch })
+	manifests = slices.DeleteFunc(slices.Clone(manifests), func(m *Manifest) bool { return m.Unused || m.Treatment.Patch })
 	rules := indexRules(manifests)
 	for _, m := range manifests {
 		if t == nil && MentionsMeshAPI(m.unread) {

@@ -99,7 +99,7 @@ func (c *Comparison) lacks(needed evidence, ch *change) string {
 			continue
 		}
 		switch d := doubtOfNamespaces(s.source, ch.old); {
-		case d != nil:
+		case s.Metadata.Namespace != ch.old.Namespace && d != nil:
 			return d.cause
 		case s.Metadata.Namespace != ch.old.Namespace:
 		case !c.before.isVisible(s.host()) && c.after.all:

@@ -1,10 +1,17 @@
 package rendering
 
-import "slices"
+import (
+	"path/filepath"
+	"slices"
+)
 
-// Alternatives reports whether two files belong to different overlays of one base, and no kustomization uses both.
+// Alternatives reports whether two files belong to different overlays of one base, and no kustomization uses both. It also
+// reports whether one of them lies beside a kustomization that does not list it.
 func (c *Catalog) Alternatives(a, b string) bool {
 	first, second := c.buildsWith(a), c.buildsWith(b)
+	if len(first) == 0 && c.isBesideKustomization(a) || len(second) == 0 && c.isBesideKustomization(b) {
+		return true
+	}
 	if slices.ContainsFunc(first, func(build *bundle) bool { return slices.Contains(second, build) }) {
 		return false
 	}
@@ -12,6 +19,11 @@ func (c *Catalog) Alternatives(a, b string) bool {
 	return slices.ContainsFunc(withIncluded(first...), func(base *bundle) bool {
 		return !base.isComponent && slices.Contains(used, base)
 	})
+}
+
+func (c *Catalog) isBesideKustomization(name string) bool {
+	b := c.load(filepath.Dir(resolve(c.cwd, name)))
+	return !IsName(name) && b != nil && slices.Contains(c.all(), b) && !b.isChart()
 }
 
 // buildsWith returns the kustomizations that use a file, directly or through others.

@@ -73,6 +73,24 @@ func AssignNames(commands []Command) {
 	}
 }
 
+// namespace returns the value of helm's --namespace, or "".
+func (c Command) namespace() (namespace string) {
+	if strings.TrimSuffix(filepath.Base(c.Words[0]), ".exe") != "helm" {
+		return ""
+	}
+	for i, word := range c.Words {
+		flag, value, hasValue := strings.Cut(word, "=")
+		if flag != "-n" && flag != "--namespace" {
+			continue
+		}
+		namespace = value
+		if !hasValue && i+1 < len(c.Words) {
+			namespace = c.Words[i+1]
+		}
+	}
+	return namespace
+}
+
 // paths returns the words that may be paths, and their parts, as in --values=a.yaml,b.yaml and the script of sh -c.
 func (c Command) paths() []string {
 	words := c.Words

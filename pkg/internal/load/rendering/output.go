@@ -17,6 +17,8 @@ type Output struct {
 	Data []byte
 	// Environment is the name that the user gave to the command, if any.
 	Environment string
+	// Namespace is the one that helm was given, into which it installs the objects that name none.
+	Namespace string
 	// Absent is set if Data is empty because this version cannot be rendered. Excused is the reason, unless that is just
 	// that the version lacks the chart or kustomization.
 	Absent  bool

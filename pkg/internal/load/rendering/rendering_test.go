@@ -86,3 +86,13 @@ func TestRelocate(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestNamespaceOfACommand(t *testing.T) {
+	for text, want := range map[string]string{
+		"helm template a b -n shop": "shop", "/bin/helm --namespace=shop template a": "shop", "helm template a -n": "", "head -n 3 a": "",
+	} {
+		if got := (Command{Words: strings.Fields(text)}).namespace(); got != want {
+			t.Errorf("%s: got %q", text, got)
+		}
+	}
+}

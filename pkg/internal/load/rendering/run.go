@@ -41,7 +41,7 @@ type Site struct {
 func (s Site) Run(ctx context.Context, commands []Command) Outputs {
 	outputs := make(Outputs, len(commands))
 	for i, c := range commands {
-		out := &Output{Name: scheme + c.Name, Environment: c.Environment}
+		out := &Output{Name: scheme + c.Name, Environment: c.Environment, Namespace: c.namespace()}
 		data, err := s.run(ctx, c, Timeout)
 		if err != nil {
 			out.err = &Error{out.Name, err}

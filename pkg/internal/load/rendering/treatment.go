@@ -9,7 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 )
 
-// Treatment is what the kustomizations do with a file before it is applied.
+// Treatment is what the kustomizations do with a file before it is applied. A rendering has at most a Namespace.
 type Treatment struct {
 	// Namespace is empty if no kustomization sets one, or if overlays disagree.
 	Namespace string

@@ -10,10 +10,12 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
+	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 )
 
 // This file decides which objects are translated together.
@@ -95,8 +97,31 @@ func (w *Workspace) exclusions() func(a, b *rendering.Output) bool {
 			return a.Environment != b.Environment
 		}
 		other := w.config.OtherRenderings
-		return istio.Conflict(scan(a), scan(b)) || istio.Conflict(scan(other.Named(a.Name)), scan(other.Named(b.Name)))
+		return conflict(scan(a), scan(b)) || conflict(scan(other.Named(a.Name)), scan(other.Named(b.Name)))
 	}
+}
+
+// conflict reports whether two manifests, either of which may be nil, define the same Service, workload or rule differently.
+func conflict(a, b *istio.Manifest) bool {
+	if a == nil || b == nil {
+		return false
+	}
+	idOf := func(m *istio.Manifest, o *istio.Object) k8s.ID {
+		id := o.ID
+		id.Namespace = cmp.Or(id.Namespace, m.Treatment.Namespace)
+		return id
+	}
+	specs := map[k8s.ID]document.Node{}
+	for _, o := range a.Objects {
+		isRule := o.Group == "networking.istio.io" || o.Group == "gateway.networking.k8s.io"
+		if isRule || o.Is("", "Service") || o.HasPods() && o.Kind != "Pod" { // a Pod in a chart is usually its test
+			specs[idOf(a, o)] = k8s.Child(o.Node, "spec")
+		}
+	}
+	return slices.ContainsFunc(b.Objects, func(o *istio.Object) bool {
+		spec, defined := specs[idOf(b, o)]
+		return defined && len(k8s.Compare(spec, k8s.Child(o.Node, "spec"))) > 0
+	})
 }
 
 // nameEnvironments names each of several environments after the renderings that not all of them have.

@@ -62,6 +62,9 @@ func (w *Workspace) scan(name string, data []byte) *istio.Manifest {
 	if m != nil {
 		m.Live = w.config.Documents[name] != nil
 	}
+	if out := w.config.Renderings.Named(name); m != nil && out != nil {
+		m.Treatment.Namespace = out.Namespace
+	}
 	return m
 }
 

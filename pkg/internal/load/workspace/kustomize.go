@@ -40,7 +40,9 @@ func (w *Workspace) markKustomized(files []*File, catalog *rendering.Catalog) di
 	unrendered := w.config.Renderings.Unrendered(all)
 	unlisted := w.config.Renderings.Unlisted(found)
 	for _, m := range manifestsOf(files) {
-		m.Kustomize = treatments[m.File]
+		if !rendering.IsName(m.File) {
+			m.Treatment = treatments[m.File]
+		}
 		m.Unused = slices.Contains(unrendered, m.File) || slices.Contains(unlisted, m.File)
 	}
 	return slices.Concat(

@@ -44,4 +44,7 @@ func TestAlternativeOverlays(t *testing.T) {
 			t.Errorf("%s and %s: got %t", tt.a, tt.b, got)
 		}
 	}
+	if !w.catalogOf(files).Alternatives("prod/rule.yaml", "prod/unlisted.yaml") {
+		t.Error("a file that its kustomization does not list counts as deployed")
+	}
 }

@@ -94,3 +94,16 @@ func PathTo(from, to document.Node) diag.Path {
 	}
 	return nil
 }
+
+// Merge merges two results of Value, mappings key by key. Any other value replaces the one below it.
+func Merge(below, above any) any {
+	base, baseIsMapping := below.(map[string]any)
+	more, moreIsMapping := above.(map[string]any)
+	if !baseIsMapping || !moreIsMapping {
+		return above
+	}
+	for key, value := range more {
+		base[key] = Merge(base[key], value)
+	}
+	return base
+}

@@ -111,7 +111,7 @@ func compareCaller(p *istio.Pair, was, now Side, o Options) (*Report, error) {
 	found.explainLostEndpoints(p)
 	for _, name := range now.outside {
 		if text := p.New.ExplainUntraced(name, false); text != "" && !slices.Contains(was.outside, name) {
-			found.Notes.Add(diag.Note{Code: "cluster-missing", Text: text})
+			found.noteUntraced(name, text)
 		}
 	}
 	return found, nil

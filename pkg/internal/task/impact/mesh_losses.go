@@ -4,8 +4,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
+	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // This file reports what a caller loses as Services and Pods, instead of as the listeners and clusters that istiod makes of them.
@@ -77,5 +79,18 @@ func (report *Report) explainLostEndpoints(p *istio.Pair) {
 		r := newResult(loss.Cluster, p.Old.Name, p.New.Name, change)
 		r.replaceReasons(reasonFailures, &loss)
 		report.Results = append(report.Results, r)
+	}
+}
+
+// noteUntraced says why requests to a cluster are not traced, both in a note and in the reason for a route that now leads there.
+func (report *Report) noteUntraced(cluster, text string) {
+	report.Notes.Add(diag.Note{Code: "cluster-missing", Text: text})
+	leadsThere := func(t diff.Traffic) bool {
+		return slices.ContainsFunc(t.After.Clusters, func(c simulate.ClusterShare) bool { return c.Name == cluster })
+	}
+	for _, r := range report.Results {
+		if r.destinations != "" && slices.ContainsFunc(r.Traffic, leadsThere) {
+			r.destinations = text
+		}
 	}
 }
