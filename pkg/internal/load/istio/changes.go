@@ -64,6 +64,10 @@ func Compare(before, after *Translation, files map[*Sidecar]*eds.File) *Comparis
 			p.added = portsOnlyIn(p.New, p.Old)
 			p.removed = portsOnlyIn(p.Old, p.New)
 		}
+		for i, cluster := range p.RemovedClusters() { // the Service is the cause, even if its rules changed too
+			name, namespace, _ := splitServiceHost(p.removed[i].Host)
+			p.causes[cluster] = cmp.Or(c.changes[objectKey{"Service", namespace, name}], p.causes[cluster])
+		}
 	}
 	return c
 }

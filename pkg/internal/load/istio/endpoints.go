@@ -166,7 +166,7 @@ func (c *cluster) mirrorEndpoints(s *service) []*endpointSlice {
 }
 
 func (c *cluster) addSlice(s *service, body k8s.SliceBody) *endpointSlice {
-	meta := metadata{
+	meta := k8s.Metadata{
 		Name: fmt.Sprintf("%s-assumed-%d", s.Metadata.Name, len(c.objects)), Namespace: s.Metadata.Namespace,
 		Labels: labels{k8s.ServiceLabel: s.Metadata.Name},
 	}

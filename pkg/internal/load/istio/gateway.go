@@ -44,7 +44,7 @@ func (c *cluster) completeGateways() error {
 			continue
 		}
 		if c.byKey[objectKey{"Namespace", "", o.Namespace}] == nil {
-			meta := metadata{Name: o.Namespace, Labels: labels{"kubernetes.io/metadata.name": o.Namespace}}
+			meta := k8s.Metadata{Name: o.Namespace, Labels: labels{"kubernetes.io/metadata.name": o.Namespace}}
 			c.add(&header{APIVersion: "v1", Kind: "Namespace", Metadata: meta})
 		}
 		c.addCertificates(o, o.spec())
@@ -67,7 +67,7 @@ func (c *cluster) addCertificates(o *Object, n document.Node) {
 		for _, ref := range k8s.Items(f.Value) {
 			key := objectKey{cmp.Or(k8s.Text(ref, "kind"), "Secret"), cmp.Or(k8s.Text(ref, "namespace"), o.Namespace), k8s.Text(ref, "name")}
 			if c.byKey[key] == nil && key.name != "" && (key.kind == "Secret" || key.kind == "ConfigMap") {
-				c.add(&header{APIVersion: "v1", Kind: key.kind, Metadata: metadata{Name: key.name, Namespace: key.namespace}})
+				c.add(&header{APIVersion: "v1", Kind: key.kind, Metadata: k8s.Metadata{Name: key.name, Namespace: key.namespace}})
 			}
 		}
 	})
@@ -79,7 +79,7 @@ func (c *cluster) addParameters(gateway *Object) {
 	name := k8s.Text(gateway.spec(), "infrastructure", "parametersRef", "name")
 	key := objectKey{"ConfigMap", gateway.Namespace, name}
 	if name != "" && c.byKey[key] == nil && (c.configMaps[key] || gateway.manifest.Live) {
-		c.add(&header{APIVersion: "v1", Kind: key.kind, Metadata: metadata{Name: key.name, Namespace: key.namespace}})
+		c.add(&header{APIVersion: "v1", Kind: key.kind, Metadata: k8s.Metadata{Name: key.name, Namespace: key.namespace}})
 	}
 }
 
@@ -88,7 +88,7 @@ func (c *cluster) deployGateway(gateway *Object, pool *addressPool) (err error) 
 	key := gatewayService(gateway)
 	s, exists := c.byKey[key].(*service)
 	if !exists {
-		s = &service{header: header{APIVersion: "v1", Kind: "Service", Metadata: metadata{Name: key.name, Namespace: key.namespace}}}
+		s = &service{header: header{APIVersion: "v1", Kind: "Service", Metadata: k8s.Metadata{Name: key.name, Namespace: key.namespace}}}
 		s.Spec.Type = "ClusterIP"
 		s.Spec.Selector = labels{labelGatewayName: gateway.Name}
 		s.Spec.ClusterIP, err = pool.take(gateway)

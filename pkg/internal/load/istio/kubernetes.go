@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -39,24 +38,14 @@ func splitLocality(s string) simulate.LocalityID {
 
 // header is the part that all objects have.
 type header struct {
-	APIVersion string   `json:"apiVersion"`
-	Kind       string   `json:"kind"`
-	Metadata   metadata `json:"metadata"`
+	APIVersion string       `json:"apiVersion"`
+	Kind       string       `json:"kind"`
+	Metadata   k8s.Metadata `json:"metadata"`
 
 	source *Object // nil if the object is assumed
 }
 
 func (h *header) head() *header { return h }
-
-type metadata struct {
-	Name              string          `json:"name"`
-	Namespace         string          `json:"namespace,omitempty"`
-	Labels            labels          `json:"labels,omitempty"`
-	Annotations       labels          `json:"annotations,omitempty"`
-	CreationTimestamp time.Time       `json:"creationTimestamp,omitzero"`
-	DeletionTimestamp time.Time       `json:"deletionTimestamp,omitzero"`
-	OwnerReferences   []k8s.Reference `json:"ownerReferences,omitempty"`
-}
 
 // opaque is an object whose spec only istiod reads.
 type opaque struct {
@@ -109,8 +98,8 @@ type workload struct {
 			MatchLabels labels `json:"matchLabels"`
 		} `json:"selector"`
 		Template struct {
-			Metadata metadata    `json:"metadata"`
-			Spec     k8s.PodSpec `json:"spec"`
+			Metadata k8s.Metadata `json:"metadata"`
+			Spec     k8s.PodSpec  `json:"spec"`
 		} `json:"template"`
 	} `json:"spec"`
 }

@@ -22,6 +22,14 @@ type Loss struct {
 	Check string
 }
 
+// RemovedClusters returns a cluster name for each port of a Service that only the old side has.
+func (p *Pair) RemovedClusters() (names []string) {
+	for _, gone := range p.removed {
+		names = append(names, destination{port: gone.port, host: gone.Host}.name())
+	}
+	return names
+}
+
 // Removal returns the removed Service or port that a listener, virtual host, domain or cluster belongs to, or nil.
 func (p *Pair) Removal(name string) *Loss {
 	i := slices.IndexFunc(p.removed, func(port servicePortName) bool { return port.owns(name, !p.Old.IsGateway()) })

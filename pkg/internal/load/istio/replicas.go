@@ -194,7 +194,7 @@ func (c *cluster) assumedNode(l simulate.LocalityID) string {
 	name := "assumed." + strings.ReplaceAll(l.String(), "/", ".")
 	if c.byKey[objectKey{"Node", "", name}] == nil {
 		topology := labels{labelRegion: l.Region, labelZone: l.Zone, labelSubZone: l.SubZone}
-		c.add(&header{APIVersion: "v1", Kind: "Node", Metadata: metadata{Name: name, Labels: topology}})
+		c.add(&header{APIVersion: "v1", Kind: "Node", Metadata: k8s.Metadata{Name: name, Labels: topology}})
 	}
 	return name
 }

@@ -102,10 +102,10 @@ func (c *Comparison) lacks(needed evidence, ch *change) string {
 		case s.Metadata.Namespace != ch.old.Namespace && d != nil:
 			return d.cause
 		case s.Metadata.Namespace != ch.old.Namespace:
-		case !c.before.isVisible(s.host()) && c.after.all:
-			return "a Sidecar or an exportTo hides " + s.host() + " from the callers"
+		case len(c.Pairs) > 0 && !slices.ContainsFunc(c.Pairs, (*Pair).hasBoth):
+			return "no caller is on both sides"
 		case !c.before.isVisible(s.host()):
-			return "a Sidecar or an exportTo hides " + s.host() + " from the callers; --all-workloads compares the others"
+			return "a Sidecar or an exportTo hides " + s.host() + " from the callers that were compared"
 		case needed == knownPods && c.before.cluster.podless[s.host()] && c.after.cluster.podless[s.host()]:
 			return "its Pods are not in the input"
 		}

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
@@ -30,6 +31,17 @@ type Object struct {
 	ID
 	APIVersion string
 	Node       document.Node
+}
+
+// Metadata has the parts of an object's metadata that controllers act on.
+type Metadata struct {
+	Name              string      `json:"name"`
+	Namespace         string      `json:"namespace,omitempty"`
+	Labels            Labels      `json:"labels,omitempty"`
+	Annotations       Labels      `json:"annotations,omitempty"`
+	CreationTimestamp time.Time   `json:"creationTimestamp,omitzero"`
+	DeletionTimestamp time.Time   `json:"deletionTimestamp,omitzero"`
+	OwnerReferences   []Reference `json:"ownerReferences,omitempty"`
 }
 
 // Span returns the object's place in its file.

@@ -24,30 +24,27 @@ func (r *Result) resourceNames() []string {
 // foldRemovals gives a removed Service or port one reason, with the routes that lead to it as related reasons.
 func (report *Report) foldRemovals(p *istio.Pair) {
 	removalOf := func(loss *istio.Loss) edit { return edit{kind: editRemoval, name: loss.Cluster} }
-	reported := map[string]bool{}
 	report.Results = slices.DeleteFunc(report.Results, func(r *Result) bool {
-		if r.Same() {
-			return false
+		if loss := p.Removal(r.edit.name); r.edit.kind == editRemoval && loss != nil {
+			r.edit = removalOf(loss)
+			r.doubt = loss.Check
 		}
 		names := r.resourceNames()
-		loss := p.Removal(names[len(names)-1])
-		switch {
-		case loss == nil && len(names) > 1 && p.Removal(names[1]) != nil: // a route of its virtual host
-			return true
-		case loss == nil:
-			if cause := p.Removal(r.edit.name); r.edit.kind == editRemoval && cause != nil {
-				r.edit = removalOf(cause)
-				r.doubt = cause.Check
-			}
-			return false
-		case r.Name != loss.Cluster || reported[r.Name]:
-			return true
+		isItsRoute := len(names) > 1 && p.Removal(names[1]) != nil
+		return !r.Same() && (isItsRoute || p.Removal(names[len(names)-1]) != nil)
+	})
+	reported := map[string]bool{}
+	for _, cluster := range p.RemovedClusters() {
+		loss := p.Removal(cluster)
+		if loss == nil || reported[loss.Cluster] {
+			continue
 		}
-		reported[r.Name] = true
+		reported[loss.Cluster] = true
+		r := newResult(loss.Cluster, p.Old.Name, "", diff.Change{Kind: kindClusterRemoved, Old: loss.Cluster, Effect: diff.Computed})
 		r.replaceReasons(reasonRemoved, loss)
 		r.reasons[0] = r.reasons[0].causedBy(removalOf(loss)).withAlias(loss.Service)
-		return false
-	})
+		report.Results = append(report.Results, r)
+	}
 }
 
 // replaceReasons makes a loss the only reason of a result.

@@ -98,7 +98,7 @@ func (r *Result) ChangesMeshObjects() bool {
 // compareTexts compares two versions of a file, either of which may be nil.
 func (c *comparison) compareTexts(was, now *text) {
 	either := cmp.Or(now, was)
-	what := cmp.Or(map[string]string{templateFile: "a template", meshFile: "Istio or Gateway API objects"}[either.kind], "Envoy configuration")
+	what := cmp.Or(map[string]string{templateFile: "a template", meshFile: "Kubernetes objects"}[either.kind], "Envoy configuration")
 	change := diff.Change{Kind: kindFile, Field: either.kind, Effect: diff.NotComputed, File: either.file, Line: max(either.line, 1), InOld: now == nil}
 	r := newResult(either.file, cmp.Or(was, &text{}).file, cmp.Or(now, &text{}).file)
 	switch {
