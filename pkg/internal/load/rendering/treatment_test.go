@@ -73,3 +73,15 @@ func TestEditsOfAService(t *testing.T) {
 		}
 	}
 }
+
+func FuzzKustomization(f *testing.F) {
+	f.Add("resources: [../base, .]\npatches: [{path: patch.yaml}, {patch: a, target: {name: '('}}]\nreplacements: [{targets: [{}]}]")
+	f.Fuzz(func(t *testing.T, overlay string) {
+		treatment := treatmentOfApp(t, map[string]string{"base": "resources: [app.yaml]", "prod": overlay}, "")
+		for _, edit := range treatment.Edits {
+			if edit.Command == "" {
+				t.Errorf("%q gives an edit without a command", overlay)
+			}
+		}
+	})
+}
