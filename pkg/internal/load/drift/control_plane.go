@@ -63,7 +63,7 @@ func (s *snapshot) noteResponse(ev *xds.Event) {
 
 func (cp *ControlPlane) optionsFor(s *snapshot) xds.Options {
 	o := cp.Options
-	o.Transport, o.Client, o.ClusterWait = cmp.Or(o.Transport, s.adsTransport, xds.SotW), s.client, 0
+	o.Transport, o.Client, o.ClusterWait = cmp.Or(o.Transport, s.adsTransport, s.transport()), s.client, 0
 	if s.adsTransport != "" && o.Service == xds.ServiceAuto && (o.Transport == xds.SotW || o.Transport == xds.Delta) {
 		o.Service = xds.ServiceADS
 	}
@@ -73,6 +73,17 @@ func (cp *ControlPlane) optionsFor(s *snapshot) xds.Options {
 		s.note(fmt.Sprintf("the proxy's node is unknown, so the control plane was asked as %q (--node-id)", o.Node.GetId()))
 	}
 	return o
+}
+
+// transport returns that of a proxy without ADS.
+func (s *snapshot) transport() xds.Transport {
+	switch {
+	case s.link.Polls != nil:
+		return xds.REST
+	case s.link.IsDelta:
+		return xds.Delta
+	}
+	return xds.SotW
 }
 
 func (cp *ControlPlane) target(r *xds.Resource) *target {

@@ -50,6 +50,8 @@ func (s *snapshot) explain(r *Reason) {
 		r.Explanation = s.explainRejection(of, r)
 	case CodeDisconnected, CodeConnectionPending:
 		r.Explanation = cmp.Or(r.Explanation, s.offer.fault)
+	case CodeAlternates:
+		r.Explanation = delivery.ReplicasDisagree()
 	case CodeComparisonFailed:
 		r.Explanation = s.offer.unanswered
 	}
@@ -90,18 +92,25 @@ func (s *snapshot) explainDifference(of, through subject, r *Reason) *delivery.E
 // explainMissedUpdate is for a difference of a proxy that shows no fault of its own.
 func (s *snapshot) explainMissedUpdate(through subject, r *Reason) *delivery.Explanation {
 	isExtra := func(c Change) bool { return c.Kind == ExtraCluster }
+	polls := s.link.Polls
 	warming := slices.DeleteFunc(slices.Sorted(maps.Keys(s.warming)), func(name string) bool { return !s.found.has(clusterNamed(name), CodeWarming) })
 	switch {
 	case !s.offer.isServer:
 		return delivery.NotDeployed(s.watchedFile(through))
 	case s.watchedFile(through) != "":
 		return delivery.ReadsFile(s.watchedFile(through))
+	case polls != nil && polls.TimedOut > 0:
+		return delivery.PollsTimeOut(polls.TimedOut, polls.Timeout)
+	case polls != nil && !s.sawPoll && (r.HeldVersion == "" || r.HeldVersion != r.SourceVersion):
+		return delivery.NotPolled(polls.Delay)
 	case through == allCDS && len(warming) > 0:
 		return delivery.ClustersPaused(warming[0])
 	case s.isDelta && slices.ContainsFunc(r.Changes, isExtra):
 		return delivery.RemovalNotSent()
 	case r.HeldVersion != "" && r.HeldVersion == r.SourceVersion && !s.offer.isIstiod:
 		return delivery.VersionReused(r.HeldVersion)
+	case polls != nil:
+		return delivery.PollsMissIt()
 	}
 	return delivery.NoPush(r.HeldVersion, r.SourceVersion, s.link.HasKeepalive)
 }
@@ -116,6 +125,10 @@ func (s *snapshot) explainAbsence(of subject, code Code) *delivery.Explanation {
 		return s.offer.absent[of]
 	case code == CodeWarming && (of.kind != admindump.OfCluster || !s.neverAssigned[of.name]): // it waits for something else
 		return nil
+	case isSent && s.link.Polls != nil && s.link.Polls.TimedOut > 0:
+		return delivery.PollsTimeOut(s.link.Polls.TimedOut, s.link.Polls.Timeout)
+	case isSent && s.link.Polls != nil:
+		return delivery.PollsMissIt()
 	case isSent:
 		return delivery.RequestIgnored(version)
 	}

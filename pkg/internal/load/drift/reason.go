@@ -63,6 +63,8 @@ const (
 	CodeClusterMissing Code = "cluster_missing"
 	// Stale: it holds other endpoints, cluster settings or routes than it should.
 	CodeDiffers Code = "differs"
+	// Stale: with REST, a cluster returns to earlier endpoints within a few polls.
+	CodeAlternates Code = "alternates"
 	// Stale: a host is in `pending_dynamic_removal`, and is not draining.
 	CodePendingRemoval Code = "pending_removal"
 	// Unknown: the control plane did not answer for it, none of its clusters is in the reference, or the second sample
@@ -104,6 +106,7 @@ var meanings = []meaning{
 	{CodeWarming, Stale, "still warming %s"},
 	{CodeClusterMissing, Stale, "routes to %s, but has no such cluster"},
 	{CodeDiffers, Stale, "differs in %s"},
+	{CodeAlternates, Stale, "goes back and forth between different endpoints in %s"},
 	{CodePendingRemoval, Stale, "holds removed endpoints in %s"},
 	{CodeComparisonFailed, Unknown, ""},
 	{CodeConnectionUnknown, Unknown, "stats_matcher hides whether it is connected"},

@@ -104,7 +104,7 @@ func (s *snapshot) unansweredError(clusters []string, services map[string]string
 
 // listIfSlow returns nil if ctx ends first, or the server lists nothing. It calls stop once more waiting is pointless.
 func listIfSlow(ctx context.Context, stop func(), o xds.Options, names []string) listing {
-	if !sleep(ctx, listAfter) || o.Service == xds.ServiceEDS {
+	if !sleep(ctx, listAfter) || o.Service == xds.ServiceEDS || o.Transport == xds.REST {
 		return nil
 	}
 	response, err := xds.FirstResponse(ctx, o, xds.AssignmentURL(xds.V3), nil)

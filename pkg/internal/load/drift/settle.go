@@ -15,6 +15,7 @@ const (
 	DefaultSettle = 2 * time.Second
 	// readingsPerSettle spreads the readings of a proxy, so that a host which comes and goes is seen both ways.
 	readingsPerSettle = 10
+	maxPollWait       = 30 * time.Second
 	maxComparisons    = 3
 	loopingRejections = 5
 )
@@ -39,7 +40,7 @@ func (o *Options) settle(ctx context.Context, source Source, snapshots []*snapsh
 				pending[s.source] = x
 			}
 		}
-		o.await(ctx, source, pending, snapshots[0].compared.Add(o.Settle), d)
+		o.await(ctx, source, pending, o.deadline(snapshots[0]), d)
 		if n == maxComparisons || !slices.ContainsFunc(slices.Collect(maps.Values(pending)), (*doubts).mayBeOutdated) {
 			return snapshots
 		}
@@ -50,6 +51,16 @@ func (o *Options) settle(ctx context.Context, source Source, snapshots []*snapsh
 		snapshots = again
 		earlier = pending
 	}
+}
+
+// deadline returns when a proxy should have caught up. One that uses REST has until after its next poll, if that is soon.
+func (o *Options) deadline(s *snapshot) time.Time {
+	polls := s.link.Polls
+	if polls == nil || polls.Period() > maxPollWait {
+		return s.compared.Add(o.Settle)
+	}
+	s.sawPoll = true
+	return s.compared.Add(max(o.Settle, polls.Period(), s.alternationWindow()))
 }
 
 // await reads a source at least once more, and until the deadline or until no doubt is pending.
@@ -75,6 +86,7 @@ func (o *Options) await(ctx context.Context, source Source, pending map[string]*
 type doubts struct {
 	snapshot    *snapshot
 	earlier     *doubts // those of the previous comparison, or nil
+	history     hostHistory
 	problems    problemSet
 	differences []difference
 	reasons     []reasonKey
@@ -88,6 +100,7 @@ func newDoubts(s *snapshot, earlier *doubts) *doubts {
 		return x
 	}
 	x.differences = x.problems.differencesOf(s)
+	x.history = newHostHistory(s)
 	for key, r := range s.found {
 		switch {
 		case slices.Contains(passing, key.code):
@@ -100,7 +113,7 @@ func newDoubts(s *snapshot, earlier *doubts) *doubts {
 }
 
 func (x *doubts) isEmpty() bool {
-	return len(x.differences)+len(x.reasons)+len(x.rejections)+len(x.snapshot.offer.unansweredClusters) == 0
+	return len(x.history)+len(x.differences)+len(x.reasons)+len(x.rejections)+len(x.snapshot.offer.unansweredClusters) == 0
 }
 
 // mayBeOutdated reports whether the remaining differences may be due to a server that has changed since it was asked.
@@ -129,6 +142,7 @@ func (x *doubts) compareWith(later *snapshot) {
 	if x.updated && x.earlier != nil { // both sides keep changing, so only a lasting difference counts
 		x.keepOnly(x.earlier.differences)
 	}
+	x.history.add(s, later)
 	later.expectLike(s)
 	// A change of settings may not show their values, so only another definition tells that the cluster has moved on.
 	x.keepOnly(slices.DeleteFunc(x.problems.differencesOf(later), func(d difference) bool {

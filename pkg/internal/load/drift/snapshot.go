@@ -53,6 +53,7 @@ type snapshot struct {
 	hasAllClusters bool // the source lists all that the proxy should have from CDS
 	partlyCompared map[subject]bool
 
+	sawPoll        bool                // it was read again for long enough to include a REST poll
 	caughtUp       map[difference]bool // a later reading did not show it
 	stillRejecting map[subject]bool    // a later reading counted more rejections
 	rejectedOther  map[subject]bool    // it rejected an update, but not the one that it lacks

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
@@ -17,7 +18,19 @@ const GRPCMessageLimit = 4 << 20
 type Link struct {
 	HasKeepalive bool // of HTTP/2 or TCP; also set if the pages do not show the connection's settings
 	MessageLimit int  // in bytes; 0 for none
+	IsDelta      bool
+	Polls        *Polls // nil unless the proxy uses REST
 }
+
+// Polls describes a REST subscription.
+type Polls struct {
+	Delay    time.Duration // Envoy adds a random time of up to the same length
+	Timeout  time.Duration
+	TimedOut uint64 // since the proxy started
+}
+
+// Period returns the longest time from one response to the next.
+func (p *Polls) Period() time.Duration { return 2*p.Delay + p.Timeout }
 
 // The arguments of a google_grpc channel.
 const (
@@ -99,7 +112,16 @@ func (in *inspection) readLink() {
 		}
 	}
 	in.Link.HasKeepalive = true
-	if api == nil || len(api.Services) == 0 {
+	if api == nil {
+		return
+	}
+	in.Link.IsDelta = strings.Contains(api.Type, "DELTA")
+	if len(api.REST) > 0 {
+		delay, _ := time.ParseDuration(api.Delay)
+		timeout, _ := time.ParseDuration(api.Timeout)
+		in.Link.Polls = &Polls{delay, cmp.Or(timeout, time.Second), in.ClusterStats(api.REST[0])[requestTimeouts].Count()}
+	}
+	if len(api.Services) == 0 {
 		return
 	}
 	service := api.Services[0]
@@ -113,6 +135,8 @@ func (in *inspection) readLink() {
 
 const (
 	closedByServer  = "upstream_cx_destroy_remote_with_active_rq"
+	goAways         = "upstream_cx_close_notify"
+	requestTimeouts = "upstream_rq_timeout"
 	activeOverflow  = "upstream_rq_active_overflow"
 	pendingOverflow = "upstream_rq_pending_overflow"
 	uptime          = "server.uptime"
@@ -127,7 +151,7 @@ func (in *inspection) explainLostStreams() {
 			in.explainDisconnections(delivery.StreamLimit(name), statEvidence(scope, activeOverflow, pendingOverflow, activeStreams))
 		case c != nil && in.refusesPings(scope, c.PingInterval()):
 			why := delivery.PingsRefused(c.PingInterval())
-			evidence := slices.Concat(statEvidence(scope, closedByServer), statEvidence(in.stats.Of(GlobalScope), uptime))
+			evidence := slices.Concat(statEvidence(scope, closedByServer, goAways), statEvidence(in.stats.Of(GlobalScope), uptime))
 			if !in.explainDisconnections(why, evidence) {
 				in.Add(StreamsReset, wholeProxy, evidence...).Why = why
 			}
@@ -146,7 +170,7 @@ func (in *inspection) isOutOfStreams(scope Scope) bool {
 // three pings that are less than five minutes apart. Connections that last much longer end for other reasons, such as restarts.
 func (in *inspection) refusesPings(scope Scope, interval time.Duration) bool {
 	const allowed, strikes, slack = 5 * time.Minute, 3, 30
-	resets := scope[closedByServer].Count()
+	resets := max(scope[closedByServer].Count(), scope[goAways].Count()) // some servers end the streams first
 	if interval <= 0 || interval >= allowed || resets < strikes {
 		return false
 	}

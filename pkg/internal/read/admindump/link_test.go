@@ -3,6 +3,7 @@ package admindump
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 )
@@ -46,6 +47,19 @@ func TestLink(t *testing.T) {
 	}
 }
 
+func TestPolls(t *testing.T) {
+	t.Parallel()
+	dump, err := Split([]byte(`{"configs": [{"@type": "x/envoy.admin.v3.ClustersConfigDump", "static_clusters": [{"cluster": {"name": "web", "type": "EDS",
+		"eds_cluster_config": {"eds_config": {"api_config_source": {"api_type": "REST", "cluster_names": ["xds"], "refresh_delay": "5s"}}}}}]}]}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := Inspect(&Pages{Dump: dump, Stats: []byte("cluster.xds.upstream_rq_timeout: 3")}).Link.Polls
+	if want := (Polls{5 * time.Second, time.Second, 3}); got == nil || *got != want {
+		t.Errorf("got %+v, want %+v", got, want)
+	}
+}
+
 func TestLostStreams(t *testing.T) {
 	t.Parallel()
 	resets := func(n, uptime, streams int) string {
@@ -59,6 +73,7 @@ func TestLostStreams(t *testing.T) {
 	}{
 		{"every few pings", pingsEvery("30s"), resets(3, 360, 1), StreamsReset, delivery.CodePingsRefused},
 		{"between two streams", pingsEvery("30s"), resets(3, 360, 0), Disconnected, delivery.CodePingsRefused},
+		{"streams that end before the GOAWAY", pingsEvery("30s"), resets(0, 360, 1) + "cluster.xds.upstream_cx_close_notify: 3", StreamsReset, delivery.CodePingsRefused},
 		{"two resets", pingsEvery("30s"), resets(2, 240, 1), 0, ""},
 		{"restarts over a week", pingsEvery("30s"), resets(9, 600_000, 1), 0, ""},
 		{"connections end before the second ping", pingsEvery("30s"), resets(30, 300, 1), 0, ""},

@@ -90,5 +90,7 @@ func (c ConfigSource) FilePath() string {
 type APISource struct {
 	Type     string        `json:"api_type"`
 	REST     []string      `json:"cluster_names"`
+	Delay    string        `json:"refresh_delay"`
+	Timeout  string        `json:"request_timeout"`
 	Services []GRPCService `json:"grpc_services"`
 }

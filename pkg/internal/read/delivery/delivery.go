@@ -50,6 +50,12 @@ const (
 	CodeResponseRejected Code = "response_rejected"
 	// The number of rejections rose by five or more while the proxy was read.
 	CodeRejectionLoop Code = "rejection_loop"
+	// The proxy uses REST, and its polls have timed out.
+	CodePollsTimeOut Code = "polls_time_out"
+	// The proxy uses REST, and its next poll may be more than 30 seconds away, or the pages were saved.
+	CodeNotPolled Code = "not_polled"
+	// The proxy uses REST, and its polls get different assignments in turn.
+	CodeReplicasDisagree Code = "replicas_disagree"
 	// The proxy is not connected, or withholds its CDS request while a cluster is warming.
 	CodeNotListening Code = "not_listening"
 )
@@ -82,6 +88,42 @@ func NoPush(held, served string, hasKeepalive bool) *Explanation {
 		x.Fix += "; set connection_keepalive in the HTTP/2 options of the cluster that leads to the server"
 	}
 	return x
+}
+
+// PollsTimeOut is for a REST subscription whose requests have timed out.
+func PollsTimeOut(count uint64, timeout time.Duration) *Explanation {
+	return &Explanation{
+		CodePollsTimeOut,
+		fmt.Sprintf("the server is probably too slow, since %d of the proxy's polls have exceeded its request_timeout of %s", count, timeout),
+		"raise request_timeout in the api_config_source, or make the server faster",
+	}
+}
+
+// NotPolled is for a REST subscription that was not seen to poll.
+func NotPolled(delay time.Duration) *Explanation {
+	return &Explanation{
+		CodeNotPolled,
+		fmt.Sprintf("the proxy polls only every %s to %s, and probably has not asked since the change", delay, 2*delay),
+		"wait for the next poll, or lower refresh_delay",
+	}
+}
+
+// PollsMissIt is for a REST subscription whose polls do not get what the server sends to edsctl.
+func PollsMissIt() *Explanation {
+	return &Explanation{
+		CodeNoPush,
+		"its polls do not get the update, so they probably fail, reach another replica, or are answered with 304",
+		"compare the replicas, and read the server's log for the proxy's requests",
+	}
+}
+
+// ReplicasDisagree is for a REST subscription that goes back and forth between two assignments.
+func ReplicasDisagree() *Explanation {
+	return &Explanation{
+		CodeReplicasDisagree,
+		"its polls probably reach replicas of the server that disagree",
+		"make all replicas serve the same assignment, or remove the one that is out of date",
+	}
 }
 
 // RequestIgnored is for a resource that the proxy never received, although a new stream gets it under this version.
@@ -123,8 +165,8 @@ func NotDeployed(path string) *Explanation {
 	}
 	return &Explanation{
 		CodeNotDeployed,
-		"probably the file was not deployed, or was edited in place; Envoy reloads only a file that is moved into place",
-		fmt.Sprintf("write a new file beside %s and rename it; for a Kubernetes volume, set watched_directory", path),
+		"probably the file was not deployed, was edited in place, or is in a Kubernetes volume; Envoy reloads only a file that is moved into place",
+		fmt.Sprintf("write a new file beside %s and rename it; for a Kubernetes volume, set watched_directory to its mount point", path),
 	}
 }
 

@@ -19,7 +19,7 @@ func (d *diagnosis) hasLogs() bool {
 
 func (d *diagnosis) addLogs() {
 	var requests []loggedRequests
-	state := slices.DeleteFunc(slices.Clone(d.Causes), func(c *Cause) bool { return c.proxy == "" })
+	state := slices.DeleteFunc(slices.Clone(d.Causes), func(c *Cause) bool { return c.proxy == "" || c.passed })
 	for _, f := range d.inv.Files {
 		if f.Log == nil {
 			continue
@@ -267,7 +267,7 @@ func fixForStream(e *envoylog.Event) string {
 		return "make the control plane serve the discovery service and API version that the bootstrap asks for"
 	case e.Status == denied || e.Status == unauthenticated:
 		return "check the proxy's token or client certificate"
-	case has("too_many_pings", "ENHANCE_YOUR_CALM"):
+	case has("too_many_pings", "Too many pings", "ENHANCE_YOUR_CALM"):
 		return "the server refuses the keepalive pings: send them less often, or lower the server's keepalive enforcement (MinTime)"
 	case e.Status == exhausted:
 		return "raise the limit on messages or streams that the error names"

@@ -48,7 +48,8 @@ func (a *accounts) hostEvidence(hosts []hostCounts, stats ...string) []Evidence 
 // addEntry adds the failures of one reason to the cause that explains them, or as a cause of their own.
 func (a *auditor) addEntry(l *ledger, e *entry, effect Effect) {
 	blamed := l.blamed(e.blame)
-	if len(blamed) == 0 && len(l.hosts) == 1 && e.blame != nil { // a response that is cut off counts as the host's success
+	// A response that is cut off counts as the host's success. A refusal that no host has counted was that of a removed one.
+	if len(blamed) == 0 && len(l.hosts) == 1 && e.blame != nil && e.hostStat != hostRefusals {
 		blamed = l.hosts
 	}
 	evidence := slices.Concat(a.hostEvidence(blamed, e.hostStat), e.evidence)

@@ -204,6 +204,13 @@ func (d *diagnosis) addReason(p *proxy, c *comparison, r *drift.Reason) error {
 				Message: fmt.Sprintf("the proxy rejected %s: %s", keyOf(r).Subject, r.Detail), Fix: fixRejected, Evidence: p.evidenceOf(r.Evidence),
 			})
 		}
+	case drift.CodeAlternates:
+		cause := Cause{
+			Code: differs, Effect: NotApplied, Subject: r.Subject, kind: r.Kind, stage: atDelivery, proxy: p.Name, stale: []admindump.Subject{keyOf(r).Subject},
+			Message: keyOf(r).String() + " goes back and forth between different endpoints", Evidence: []Evidence{{File: p.Name, Value: r.Detail}},
+		}
+		cause.explain(r.Explanation)
+		d.add(cause)
 	case drift.CodeComparisonFailed:
 		return d.addFailedComparison(p, c, r)
 	}

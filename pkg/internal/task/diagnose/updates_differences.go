@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/load/drift"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
+	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 )
 
 // addDifference adds a difference as a cause, or as evidence to the cause that accounts for it.
@@ -39,6 +40,9 @@ func (d *diagnosis) addDifference(p *proxy, c *comparison, r *drift.Reason) {
 		kind: r.Kind, stage: atDelivery, proxy: p.Name, stale: []admindump.Subject{of},
 	}
 	cause.explain(r.Explanation)
+	if cause.Explanation == delivery.CodeNotPolled {
+		cause.Effect = Possible
+	}
 	if c.isServer {
 		cause.Evidence = []Evidence{
 			{File: p.fileOf("/stats"), Name: "version", Value: cmp.Or(r.HeldVersion, "not shown")},
@@ -110,7 +114,7 @@ func (d *diagnosis) linkUpdates() {
 		admindump.Subject
 	}
 	worst := map[place]Effect{}
-	rejectedFiles := map[string]string{}
+	rejections := map[string][]*Cause{} // by the file that has the reason
 	for _, c := range d.Causes {
 		at := place{c.proxy, admindump.Subject{Kind: c.kind, Name: c.Subject}}
 		if c.kind != admindump.OfCluster || c.Code == clusterMissing { // any route may have led to it
@@ -118,7 +122,7 @@ func (d *diagnosis) linkUpdates() {
 		}
 		worst[at] = stronger(c.Effect, cmp.Or(worst[at], Warning))
 		if c.Code == rejected && c.invalidFile != "" {
-			rejectedFiles[c.invalidFile] = c.group
+			rejections[c.invalidFile] = append(rejections[c.invalidFile], c)
 		}
 		d.suggestComparison(c)
 	}
@@ -130,9 +134,15 @@ func (d *diagnosis) linkUpdates() {
 			}
 			c.explains = stronger(cmp.Or(c.explains, Warning), cmp.Or(worst[at], Warning))
 		}
-		if c.verdict && rejectedFiles[c.Evidence[0].File] != "" {
-			c.group = rejectedFiles[c.Evidence[0].File]
+		if !c.verdict {
+			continue
+		}
+		for _, rejection := range rejections[c.Evidence[0].File] {
+			c.group = rejection.group
 			c.stage = atCountedRejection // after the rejection, which takes its evidence
+			if rejection.Explanation == "" {
+				rejection.Fix = c.Fix
+			}
 		}
 	}
 }
@@ -173,7 +183,10 @@ func (p *proxy) readsFile(cluster string) bool {
 // hidesServer reports whether the failures of a cluster are left out, because it only leads to the control plane. A stream ends
 // with every reconnection, so they matter only if the proxy is disconnected for no known reason.
 func (p *proxy) hidesServer(cluster string) bool {
-	if !p.IsControlPlane(cluster) || p.uses[cluster].known || slices.Contains(p.Unchecked, admindump.CheckConnection) {
+	if !p.IsControlPlane(cluster) || p.uses[cluster].known {
+		return false
+	}
+	if slices.Contains(p.Unchecked, admindump.CheckConnection) && p.verdict == nil {
 		return false
 	}
 	return !slices.ContainsFunc(p.Facts, func(f *admindump.Fact) bool {

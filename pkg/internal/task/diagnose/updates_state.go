@@ -106,6 +106,9 @@ func (p *proxy) describeCountedRejection(c *Cause, f *admindump.Fact) {
 		c.stage = atRejection
 		c.validated = true
 		c.invalidFile = r.File
+		if p.readsFile(f.Name) { // several clusters may read it
+			c.group = fmt.Sprint(p.Name, rejected, r.File, r.Detail)
+		}
 		c.Message = fmt.Sprintf("the proxy rejected %s: %s", subject, r.Detail)
 		c.Fix = fixRejected
 		if len(others) > 1 {
@@ -125,7 +128,7 @@ func (p *proxy) describeCountedRejection(c *Cause, f *admindump.Fact) {
 		c.Fix = "pass the proxy's log too, which has the time and the reason; then " + fixRejected
 	}
 	c.explain(r.Explanation)
-	if p.verdict == nil {
+	if r.Detail == "" && r.Explanation == nil && (p.verdict == nil || p.readsFile(f.Name)) {
 		c.gap = Gap{"whether a later update has replaced the rejected one", p.compareCommand(f.Name)}
 	}
 }
