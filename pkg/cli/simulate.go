@@ -256,10 +256,11 @@ func (o *simulateOptions) write(cmd *cobra.Command, env *Env, outcome *scenario.
 // renderOptions returns the options for each target. Only a terminal gets colour and bars.
 func renderOptions(cmd *cobra.Command, env *Env) func(target) render.Options {
 	showAll, _ := cmd.Flags().GetBool("show-all") // false for commands without the flag
+	verbose, _ := cmd.Flags().GetCount("verbose")
 	return func(t target) render.Options {
 		return render.Options{
 			Color: t.file == "" && useColor(cmd, env, env.Stdout), Terminal: t.file == "" && isTerminal(env.Stdout),
-			Version: env.Version.Number, ShowAll: showAll, Width: env.widthOf(t),
+			Version: env.Version.Number, ShowAll: showAll, Verbose: verbose > 0, Width: env.widthOf(t),
 		}
 	}
 }

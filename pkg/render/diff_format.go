@@ -9,8 +9,6 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
-	"github.com/edsctl/edsctl/pkg/internal/base/escape"
-	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
 )
@@ -172,72 +170,6 @@ func changeLines(changes []diff.Change, showAll bool) []changeLine {
 	return foldRuns(lines, func(a, b changeLine) bool { return a.words == b.words }, func(hidden []changeLine) changeLine {
 		return changeLine{hidden[0].mark, fmt.Sprintf("... %d more (--show-all)", len(hidden)), hidden[0].words, ""}
 	})
-}
-
-// shiftRemarks returns the lines below a traffic table from which some rows were omitted.
-func shiftRemarks(t *diff.Traffic, omitted int) []string {
-	var lines []string
-	if omitted > 0 {
-		lines = append(lines, escape.Count(omitted, "more row")+" not shown (--show-all)")
-	}
-	if t.Others.Count > 0 {
-		lines = append(lines, fmt.Sprintf("%s changed by under 0.005 points each (total %s)", escape.Count(t.Others.Count, "other endpoint"), signed(t.Others.Delta)))
-	}
-	if t.KeysMoved != nil {
-		lines = append(lines, phrase.PercentColumn(*t.KeysMoved)+" of the hash keys move to another endpoint")
-	}
-	return lines
-}
-
-// policies are the policy, or that before and after.
-func policies(t *diff.Traffic) string {
-	if t.OldPolicy == "" {
-		return cmp.Or(t.Policy, "policy unknown")
-	}
-	return t.OldPolicy + " -> " + t.Policy
-}
-
-// shiftRow is one line of the traffic table.
-type shiftRow struct {
-	name string
-	diff.Shift
-}
-
-// shiftRows are the lines of the traffic table, the sums first.
-func shiftRows(t *diff.Traffic, showAll bool) (rows []shiftRow, omitted int) {
-	add := func(name string, s diff.Shift) { rows = append(rows, shiftRow{name, s}) }
-	if t.Dropped.Before != 0 || t.Dropped.After != 0 {
-		add("dropped", t.Dropped)
-	}
-	if t.Unavailable.Before != 0 || t.Unavailable.After != 0 {
-		add("unavailable", t.Unavailable)
-	}
-	if t.LocalReply.Delta != 0 {
-		add("local reply", t.LocalReply)
-	}
-	if t.Untraced.Delta != 0 {
-		add("untraced", t.Untraced)
-	}
-	for _, c := range t.Clusters {
-		add("cluster "+c.Name, c.Shift)
-	}
-	for _, p := range t.Priorities {
-		add(fmt.Sprintf("priority %d", p.Priority), p.Shift)
-	}
-	for i, l := range t.Localities {
-		if i == maxShifts && !showAll {
-			omitted = len(t.Localities) - i
-			break
-		}
-		add(fmt.Sprintf("P%d %s", l.Priority, l.LocalityID), l.Shift)
-	}
-	for i, e := range t.Endpoints {
-		if i == maxShifts && !showAll {
-			return rows, omitted + len(t.Endpoints) - i
-		}
-		add(e.Address, e.Shift)
-	}
-	return rows, omitted
 }
 
 // Notes returns the distinct notes about what could not be compared.

@@ -22,7 +22,7 @@ func diffMarkdown(w io.Writer, d *Diff, o Options) error {
 	d = d.withNotesOnce(o.ShowAll)
 	groups := d.groups()
 	m := markdownWriter{o.ShowAll}
-	parts := diffParts{medium: inMarkdown, showAll: o.ShowAll}
+	parts := diffParts{medium: inMarkdown, showAll: o.ShowAll, verbose: o.Verbose}
 	title := heading{title: "edsctl diff"}
 	reasons := ""
 	if d.Gate != nil {

@@ -1,9 +1,7 @@
 package render
 
 import (
-	"fmt"
 	"io"
-	"math"
 	"slices"
 	"strings"
 
@@ -11,15 +9,12 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
 )
 
-// maxShifts bounds how many endpoints and localities the traffic of a text or markdown shows; JSON has all.
-const maxShifts = 20
-
 // diffText writes the verdict of the gate, the changes and their effect for people. Without a gate it writes nothing if the
 // sides are the same.
 func diffText(w io.Writer, d *Diff, o Options) error {
 	d = d.withNotesOnce(o.ShowAll)
 	groups := d.groups()
-	parts := diffParts{medium: inText, showAll: o.ShowAll, notComputed: len(groups.notComputed) > 0}
+	parts := diffParts{medium: inText, showAll: o.ShowAll, verbose: o.Verbose, notComputed: len(groups.notComputed) > 0}
 	var page blocks
 	if d.Gate != nil {
 		page.add(paragraph{text: painted(gateHeadline(d.Gate), levelColours[d.Gate.Level])}, parts.reasons(d.Gate))
@@ -47,6 +42,7 @@ func diffText(w io.Writer, d *Diff, o Options) error {
 type diffParts struct {
 	medium
 	showAll     bool
+	verbose     bool
 	notComputed bool // there are changes that the shares do not show
 }
 
@@ -173,68 +169,4 @@ func findingBlocks(findings []DiffFinding) (page blocks) {
 		}
 	}
 	return page
-}
-
-// traffic describes how one client's requests move.
-func (p diffParts) traffic(t *diff.Traffic) blocks {
-	var page blocks
-	if t.LocalityWeighted == nil {
-		page = p.shifts(t, "")
-	} else {
-		page = append(p.shifts(t, "locality weights ignored"), p.shifts(t.LocalityWeighted, "locality-weighted")...)
-	}
-	return append(page, notes{texts: t.Notes, indent: "  ", wrap: wrapAlways})
-}
-
-// shifts is the table of one client. mode names the locality mode if both are shown.
-func (p diffParts) shifts(t *diff.Traffic, mode string) (page blocks) {
-	client := t.Client + ", " + policies(t)
-	title := "Traffic"
-	if mode != "" {
-		client += ", " + mode
-		title += ", " + mode
-	}
-	shifts := grid{header: []string{"", "before", "after", "change"}, indent: "  ", overflow: namesAbove}
-	switch p.medium {
-	case inText:
-		page.add(gap{}, line("", "traffic (%s)", client))
-	case inMarkdown:
-		shifts.header[0] = client
-	case inHTML:
-		shifts.title = title
-		shifts.header[0] = "destination"
-	}
-	if verdict := verdictShift(t); verdict != "" {
-		page.add(paragraph{prefix: "  ", text: plain(verdict), wrap: wrapAlways, multiline: true, problem: true})
-	}
-	rows, omitted := shiftRows(t, p.showAll)
-	for _, r := range rows {
-		cells := []gridCell{textCell(r.name), shareCell(r.Before), shareCell(r.After), changeCell(r.Delta)}
-		shifts.rows = append(shifts.rows, cells)
-	}
-	switch {
-	case len(rows) > 0:
-		page.add(shifts)
-	case t.Others.Count > 0 || p.medium != inText:
-	case p.notComputed:
-		page.add(line("  ", "shares are unchanged, apart from changes whose effect is not computed (below)"))
-	default:
-		page.add(line("  ", "shares are unchanged"))
-	}
-	for _, remark := range shiftRemarks(t, omitted) {
-		page.add(line("  ", "%s", remark))
-	}
-	return page
-}
-
-// signed is a difference of shares in percentage points: two decimals, more for one that is smaller.
-func signed(delta float64) string {
-	switch abs := math.Abs(delta); {
-	case abs < 1e-12:
-		return "0"
-	case abs < 0.00005:
-		return fmt.Sprintf("%+.2g", delta*100)
-	default:
-		return fmt.Sprintf("%+.2f", delta*100)
-	}
 }

@@ -52,7 +52,7 @@ type Options struct {
 	Width    int    // in columns; 0 if it is not known, as in a pipe
 	ShowAll  bool   // do not fold repeated rows
 	Quiet    bool   // show only findings that fail the run
-	Verbose  bool   // show the whole message of a client
+	Verbose  bool   // show the whole message of a client, every host and every note
 	Version  string // of edsctl, for formats that name the tool
 	FailOn   string // the value of --fail-on, for formats that tell failures
 }
