@@ -58,7 +58,7 @@ func (s *snapshot) rejectionOf(r *eds.Resource) string {
 func (s *snapshot) checkTarget(name string, t *target) string {
 	reason := t.rejections.get(s.clientVersion(), func() string { return s.rejectionOf(asUpdate(t.resource.Assignment)) })
 	if reason == "" && s.watchedFile(clusterNamed(name)) != "" && s.found.has(clusterNamed(name), CodeRejected, CodeFileUnparsable) {
-		reason = s.rejectionOf(t.resource) // the proxy reads the file's own text
+		reason = s.rejectionOf(new(*t.resource)) // the proxy reads the file's own text
 	}
 	if reason != "" {
 		s.offer.invalid[name] = reason

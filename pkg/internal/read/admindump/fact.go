@@ -98,7 +98,7 @@ const (
 	AssignmentUnknown
 	HostsEjected
 	RejectedEarlier // counted, but the dump would record it if it still applied
-	StreamsReset    // the proxy is connected, but the server keeps closing its connection
+	StreamsReset    // the server keeps closing the connection
 )
 
 // Names are what the commands call a fact. All of them are released.

@@ -152,9 +152,8 @@ func (in *inspection) explainLostStreams() {
 		case c != nil && in.refusesPings(scope, c.PingInterval()):
 			why := delivery.PingsRefused(c.PingInterval())
 			evidence := slices.Concat(statEvidence(scope, closedByServer, goAways), statEvidence(in.stats.Of(GlobalScope), uptime))
-			if !in.explainDisconnections(why, evidence) {
-				in.Add(StreamsReset, wholeProxy, evidence...).Why = why
-			}
+			in.explainDisconnections(why, evidence)
+			in.Add(StreamsReset, wholeProxy, evidence...).Why = why
 		}
 	}
 }
@@ -182,14 +181,12 @@ func (in *inspection) refusesPings(scope Scope, interval time.Duration) bool {
 	return lifetime >= 2*interval && lifetime <= max(slack*interval, 2*allowed)
 }
 
-// explainDisconnections gives a reason to the subscriptions without a stream, and reports whether there are any.
-func (in *inspection) explainDisconnections(why *delivery.Explanation, evidence []Evidence) (found bool) {
+// explainDisconnections gives a reason to the subscriptions without a stream.
+func (in *inspection) explainDisconnections(why *delivery.Explanation, evidence []Evidence) {
 	for _, f := range in.Facts {
 		if (f.Code == Disconnected || f.Code == ConnectionPending) && f.Why == nil {
 			f.Why = why
 			f.Evidence = slices.Concat(evidence, f.Evidence)
-			found = true
 		}
 	}
-	return found
 }

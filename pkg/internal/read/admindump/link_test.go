@@ -87,7 +87,7 @@ func TestLostStreams(t *testing.T) {
 			var fact Code
 			var got delivery.Code
 			for _, f := range inspectLink(t, xdsService, tt.settings, tt.stats).Facts {
-				if f.Why != nil {
+				if f.Why != nil && got == "" {
 					fact = f.Code
 					got = f.Why.Code
 				}

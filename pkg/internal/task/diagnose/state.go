@@ -129,6 +129,9 @@ func (d *diagnosis) addFact(p *proxy, f *admindump.Fact) {
 	case disconnected:
 		p.describeDisconnection(&c, f)
 	case streamsReset:
+		if p.disconnection(admindump.Subject{}) != nil { // it has the same reason
+			return
+		}
 		c.stage = atConnection
 		c.Effect = Warning
 		c.explain(f.Why)
