@@ -129,6 +129,8 @@ func (s *snapshot) explainAbsence(of subject, code Code) *delivery.Explanation {
 		return delivery.PollsTimeOut(s.link.Polls.TimedOut, s.link.Polls.Timeout)
 	case isSent && s.link.Polls != nil:
 		return delivery.PollsMissIt()
+	case isSent && s.hasOwnStream(of):
+		return delivery.PartialRequestIgnored(version)
 	case isSent:
 		return delivery.RequestIgnored(version)
 	}
@@ -154,6 +156,17 @@ func (s *snapshot) invalidSibling(of subject) string {
 		}
 	}
 	return ""
+}
+
+// hasOwnStream reports whether a cluster requests its assignment apart from those of the other clusters that a server sends.
+func (s *snapshot) hasOwnStream(of subject) bool {
+	c := s.config(of.name)
+	if of.kind != admindump.OfCluster || c == nil || c.definition == nil {
+		return false
+	}
+	isOther := func(sent subject) bool { return sent.kind == admindump.OfCluster && sent != of }
+	return c.definition.Message.GetEdsClusterConfig().GetEdsConfig().GetApiConfigSource() != nil &&
+		slices.ContainsFunc(slices.Collect(maps.Keys(s.offer.versions)), isOther)
 }
 
 // isCutOff reports whether the subscription of a subject has no stream.

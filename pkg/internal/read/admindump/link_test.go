@@ -98,3 +98,15 @@ func TestLostStreams(t *testing.T) {
 		})
 	}
 }
+
+func TestRoutesOfWarmingListener(t *testing.T) {
+	t.Parallel()
+	dump, err := Split([]byte(`{"configs": [{"@type": "x/envoy.admin.v3.ListenersConfigDump", "dynamic_listeners": [{"name": "in", "warming_state":
+		{"listener": {"filter_chains": [{"filters": [{"typed_config": {"rds": {"route_config_name": "next", "config_source": {"ads": {}}}}}]}]}}}]}]}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, requested := Inspect(&Pages{Dump: dump}).RouteVersions["next"]; !requested {
+		t.Error("the route configuration that the listener waits for is not among those from ADS")
+	}
+}

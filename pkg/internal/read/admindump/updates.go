@@ -116,16 +116,28 @@ func (in *inspection) recordedRejection(of Subject, list string, state *ErrorSta
 	}
 }
 
+// addRouteSource records where a route configuration comes from.
+func (in *inspection) addRouteSource(route RouteSubscription) {
+	switch {
+	case route.Source.IsFile():
+		in.RouteFiles[route.Name] = route.Source.FilePath()
+	case route.Source.ADS != nil:
+		in.RouteVersions[route.Name] = in.stats[RouteScope][route.Name]["version_text"].Value
+	}
+}
+
 func (in *inspection) routeUpdates() {
 	sources := map[string]ConfigSource{}
 	for _, l := range in.listeners {
 		for _, route := range l.Routes {
 			sources[route.Name] = route.Source
-			if route.Source.IsFile() {
-				in.RouteFiles[route.Name] = route.Source.FilePath()
-			}
-			if route.Source.ADS != nil {
-				in.RouteVersions[route.Name] = in.stats[RouteScope][route.Name]["version_text"].Value
+			in.addRouteSource(route)
+		}
+	}
+	for _, l := range in.dump.Listeners {
+		if l.Warming != nil {
+			for _, route := range l.Warming.References().Routes {
+				in.addRouteSource(route)
 			}
 		}
 	}

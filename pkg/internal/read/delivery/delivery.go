@@ -136,6 +136,16 @@ func RequestIgnored(version string) *Explanation {
 	}
 }
 
+// PartialRequestIgnored is RequestIgnored for an assignment that the proxy requests on a stream of its own.
+func PartialRequestIgnored(version string) *Explanation {
+	return &Explanation{
+		CodeRequestIgnored,
+		fmt.Sprintf("the name is right, since a request for all assignments gets it with version %q; the proxy asks for it alone, "+
+			"so the server is probably a snapshot cache in ADS mode, or took the version as up to date", version),
+		"turn off the cache's ADS mode, or make the clusters use ADS",
+	}
+}
+
 // NotResent is for a cluster that was changed after its last assignment.
 func NotResent() *Explanation {
 	return &Explanation{
