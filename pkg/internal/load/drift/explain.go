@@ -129,7 +129,7 @@ func (s *snapshot) explainAbsence(of subject, code Code) *delivery.Explanation {
 		return delivery.PollsTimeOut(s.link.Polls.TimedOut, s.link.Polls.Timeout)
 	case isSent && s.link.Polls != nil:
 		return delivery.PollsMissIt()
-	case isSent && s.hasOwnStream(of):
+	case isSent && of.kind == admindump.OfCluster && s.splitsAssignments():
 		return delivery.PartialRequestIgnored(version)
 	case isSent:
 		return delivery.RequestIgnored(version)
@@ -158,15 +158,17 @@ func (s *snapshot) invalidSibling(of subject) string {
 	return ""
 }
 
-// hasOwnStream reports whether a cluster requests its assignment apart from those of the other clusters that a server sends.
-func (s *snapshot) hasOwnStream(of subject) bool {
-	c := s.config(of.name)
-	if of.kind != admindump.OfCluster || c == nil || c.definition == nil {
-		return false
+// splitsAssignments reports whether the proxy requests its assignments on several streams, while edsctl asks for all on one.
+func (s *snapshot) splitsAssignments() bool {
+	clusters := 0
+	hasOwnStream := false
+	for _, c := range s.clusters {
+		if c.kind == kindEDS && c.definition != nil {
+			clusters++
+			hasOwnStream = hasOwnStream || c.definition.Message.GetEdsClusterConfig().GetEdsConfig().GetApiConfigSource() != nil
+		}
 	}
-	isOther := func(sent subject) bool { return sent.kind == admindump.OfCluster && sent != of }
-	return c.definition.Message.GetEdsClusterConfig().GetEdsConfig().GetApiConfigSource() != nil &&
-		slices.ContainsFunc(slices.Collect(maps.Keys(s.offer.versions)), isOther)
+	return clusters > 1 && hasOwnStream
 }
 
 // isCutOff reports whether the subscription of a subject has no stream.

@@ -136,13 +136,13 @@ func RequestIgnored(version string) *Explanation {
 	}
 }
 
-// PartialRequestIgnored is RequestIgnored for an assignment that the proxy requests on a stream of its own.
+// PartialRequestIgnored is RequestIgnored for a proxy that requests its assignments on several streams.
 func PartialRequestIgnored(version string) *Explanation {
 	return &Explanation{
 		CodeRequestIgnored,
-		fmt.Sprintf("the name is right, since a request for all assignments gets it with version %q; the proxy asks for it alone, "+
+		fmt.Sprintf("the name is right, since a request for all assignments gets it with version %q; the proxy asks on several streams, "+
 			"so the server is probably a snapshot cache in ADS mode, or took the version as up to date", version),
-		"turn off the cache's ADS mode, or make the clusters use ADS",
+		"turn off the cache's ADS mode, or make all clusters use ADS",
 	}
 }
 
