@@ -5,9 +5,12 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/selector"
@@ -100,4 +103,63 @@ func (s *editScope) checkUnparsed(env *Env, all bool) error {
 		}
 	}
 	return errors.Join(errs...)
+}
+
+// pick chooses the assignments that are edited: the one with the name, all, or the only one.
+func (o *editOptions) pick(t *editedFile) ([]string, error) {
+	var names, chosen []string
+	var first error
+	var elsewhere string
+	distinct := map[document.Node]bool{} // several clusters can share an assignment
+	for _, r := range t.Resources {
+		switch {
+		case r.Absent:
+			if first == nil {
+				first = workspace.AbsentError(r)
+			}
+			continue
+		case r.Followed:
+			elsewhere = r.File
+			continue
+		}
+		names = append(names, r.Name)
+		if o.name == "" || (&workspace.Assignment{Resource: r}).HasName(o.name) {
+			chosen, distinct[r.Node] = append(chosen, r.Name), true
+		}
+	}
+	switch {
+	case len(names) == 0 && elsewhere != "":
+		return nil, hint.With(fmt.Errorf("%s: the file itself contains no assignment", t.Name), fmt.Sprintf("edit %s with --cluster %s", elsewhere, t.Name))
+	case len(names) == 0 && first != nil:
+		return nil, first
+	case len(names) == 0:
+		return nil, fmt.Errorf("%s: the file itself contains no assignment", t.Name)
+	case len(chosen) == 0:
+		return nil, noSuchName(o.name, names)
+	case len(distinct) > 1 && o.name == "" && !o.all:
+		return nil, hint.With(usagef("%s contains %s; choose one with --name%s", t.Name, escape.Count(len(names), "assignment"), o.orAll(", or use --all")), "available names: "+someNames(names))
+	}
+	return chosen, nil
+}
+
+// orAll returns the advice to use --all, unless the verb cannot.
+func (o *editOptions) orAll(advice string) string {
+	if o.isSync {
+		return ""
+	}
+	return advice
+}
+
+// someNames sorts the names that an error offers and abbreviates a long list.
+func someNames(names []string) string {
+	return phrase.List(slices.Compact(slices.Sorted(slices.Values(names))), phrase.Many)
+}
+
+// noSuchName is the error of a --name that fits none of the names.
+func noSuchName(name string, names []string) error {
+	hints := didYouMean(name, names, "")
+	if hints == nil {
+		hints = []string{"available names: " + someNames(names)}
+	}
+	return hint.With(fmt.Errorf("--name: no assignment is called %q", name), hints...)
 }
