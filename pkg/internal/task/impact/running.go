@@ -106,7 +106,7 @@ func withoutValidation(o *simulate.Options) *simulate.Options {
 
 // showKeptHosts replaces Envoy's traffic with that of the running version, which still has the kept hosts.
 func (r *Result) showKeptHosts(running diff.Pair, kept []host, before, after *simulate.Options) error {
-	i := slices.IndexFunc(r.Traffic, func(t diff.Traffic) bool { return t.Client == diag.Envoy.String() })
+	i := slices.IndexFunc(r.Traffic, func(t diff.Traffic) bool { return t.Client == diag.Envoy.String() && accepted(&t) })
 	if i < 0 || len(kept) == 0 {
 		return nil
 	}
@@ -161,8 +161,11 @@ func (r *Result) settledTraffic() []diff.Traffic {
 
 // whenSettled completes a sentence about the settled traffic.
 func (r *Result) whenSettled() string {
-	if r.settled != nil {
+	switch {
+	case r.settled != nil:
 		return " once the removed hosts stop"
+	case slices.ContainsFunc(r.Findings, func(f diag.Finding) bool { return f.Rule == lint.DropAloneRule }):
+		return " once Envoy applies the change"
 	}
 	return ""
 }

@@ -79,7 +79,7 @@ func (c *comparison) reviewWarmUp(r *Result, p diff.Pair, running *eds.Resource,
 	var notes []string
 	for _, state := range warmUps(p, c.Profile.Validation.EnvoyVersion) {
 		for _, g := range groups {
-			if g.traffic.Client != diag.Envoy.String() {
+			if g.traffic.Client != diag.Envoy.String() || !accepted(g.traffic) {
 				continue
 			}
 			options := withoutValidation(g.options)
