@@ -29,9 +29,7 @@ func (report *Report) foldRemovals(p *istio.Pair) {
 			r.edit = removalOf(loss)
 			r.doubt = loss.Check
 		}
-		names := r.resourceNames()
-		isItsRoute := len(names) > 1 && p.Removal(names[1]) != nil
-		return !r.Same() && (isItsRoute || p.Removal(names[len(names)-1]) != nil)
+		return !r.Same() && r.followsFromRemoval(p)
 	})
 	reported := map[string]bool{}
 	for _, cluster := range p.RemovedClusters() {
@@ -45,6 +43,18 @@ func (report *Report) foldRemovals(p *istio.Pair) {
 		r.reasons[0] = r.reasons[0].causedBy(removalOf(loss)).withAlias(loss.Service)
 		report.Results = append(report.Results, r)
 	}
+}
+
+// followsFromRemoval reports whether a result is about the cluster, listener, virtual host or domains of a removed Service.
+func (r *Result) followsFromRemoval(p *istio.Pair) bool {
+	names := r.resourceNames()
+	switch {
+	case r.Changes[0].Field == "domains" && p.Removal(r.Changes[0].Old) != nil:
+		return true
+	case len(names) > 1:
+		return p.Removal(names[1]) != nil // the name of a route says nothing about its host
+	}
+	return r.Changes[0].Kind != kindListener && p.Removal(r.Name) != nil // a listener that stays has other Services too
 }
 
 // replaceReasons makes a loss the only reason of a result.
