@@ -131,7 +131,7 @@ func TestReleasedJSON(t *testing.T) {
 		"outcome":      "simulate ../deployment/old.yaml --route shop/ --unreachable zone=a -o json",
 		"status-pages": "status ../proxy -o json",
 		"why":          "why ../proxy/edge.dump.json ../proxy/edge.stats.txt --client envoy -o json",
-		"why-log":      "why ../deployment/old.yaml ../access.log --client envoy -o json",
+		"why-log":      "why ../deployment/old.yaml ../access-long.log --client envoy -o json",
 	} {
 		out, code := runInReleasedProject(t, strings.Fields(args)...)
 		lines = append(lines, fmt.Sprintf("%s exits %d", name, code))

@@ -163,7 +163,7 @@ func TestWatchLines(t *testing.T) {
 			},
 			want: []string{
 				"-  1  2 clusters, 2 EDS names", "a  1  2 endpoints", "b  1  1 endpoint", "-  2  3 clusters, 3 EDS names", "c  2  3 endpoints",
-				"-  3  1 cluster, 1 EDS name",
+				"-  3  1 cluster, 1 EDS name", "a  3  removed: the server has removed this cluster", "b  3  removed: the server has removed this cluster",
 			},
 		},
 		{
@@ -173,7 +173,7 @@ func TestWatchLines(t *testing.T) {
 				{`^eds b,a nonce=$`, sotw(eds, "1", "2", withEndpoints("a", 3, 1), withEndpoints("b", 1, 1))},
 				{`^eds .*nonce=2$`, sotw(cds, "2", "3", overADS("a"))},
 			},
-			want: []string{"-  1  2 clusters, 2 EDS names", "a  1  3 endpoints", "b  1  1 endpoint", "-  2  1 cluster, 1 EDS name"},
+			want: []string{"-  1  2 clusters, 2 EDS names", "a  1  3 endpoints", "b  1  1 endpoint", "-  2  1 cluster, 1 EDS name", "b  2  removed: the server has removed this cluster"},
 		},
 		{
 			name: "one more cluster in the same version", args: []string{"--max-updates", "2"},
@@ -196,7 +196,8 @@ func TestWatchLines(t *testing.T) {
 				{`^eds [+]a `, delta(eds, "3", "5", nil, withEndpoints("a", 2, 1))},
 			},
 			want: []string{
-				"-  1  2 clusters, 2 EDS names", "a  1  2 endpoints", "b  1  1 endpoint", "-  2  1 cluster, 1 EDS name", "-  3  1 cluster, 1 EDS name",
+				"-  1  2 clusters, 2 EDS names", "a  1  2 endpoints", "b  1  1 endpoint", "-  2  1 cluster, 1 EDS name",
+				"a  2  removed: the server has removed this cluster", "-  3  1 cluster, 1 EDS name", "b  3  removed: the server has removed this cluster",
 				"a  3  2 endpoints",
 			},
 		},
