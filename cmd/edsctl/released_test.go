@@ -132,7 +132,10 @@ func TestReleasedJSON(t *testing.T) {
 		"status-pages": "status ../proxy -o json",
 		"why":          "why ../proxy/edge.dump.json ../proxy/edge.stats.txt --client envoy -o json",
 		"why-log":      "why ../deployment/old.yaml ../access-long.log --client envoy -o json",
+		// Only the short log gets a note, so the two runs together have the pinned fields.
+		"why-log/short": "why ../deployment/old.yaml ../access.log --client envoy -o json",
 	} {
+		name, _, _ = strings.Cut(name, "/")
 		out, code := runInReleasedProject(t, strings.Fields(args)...)
 		lines = append(lines, fmt.Sprintf("%s exits %d", name, code))
 		for dec := json.NewDecoder(bytes.NewReader(out)); dec.More(); {
