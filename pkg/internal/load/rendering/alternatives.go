@@ -29,10 +29,7 @@ func (c *Catalog) isBesideKustomization(name string) bool {
 // buildsWith returns the kustomizations that use a file, directly or through others.
 func (c *Catalog) buildsWith(name string) []*bundle {
 	paths := c.spellings(name)
-	has := func(b *bundle) bool {
-		_, found := b.files[paths[len(paths)-1]]
-		return found
-	}
+	has := func(b *bundle) bool { return b.has(paths[len(paths)-1]) }
 	return slices.DeleteFunc(slices.Clone(c.all()), func(b *bundle) bool {
 		return b.isChart() || !slices.ContainsFunc(withIncluded(b), has)
 	})

@@ -63,6 +63,7 @@ type bundle struct {
 	flag     string   // that its program needs in order to render it
 
 	kustomization string // the path of that file
+	syntaxErr     *document.SyntaxError
 	namespace     string
 	edits         []Edit
 	isComponent   bool // its patches apply to the kustomizations that include it
@@ -81,6 +82,11 @@ const (
 
 func (b *bundle) isChart() bool { return b.name != "" }
 
+func (b *bundle) has(path string) bool {
+	_, found := b.files[path]
+	return found
+}
+
 // withIncluded returns the bundles and all that they include, each once.
 func withIncluded(bundles ...*bundle) []*bundle {
 	all := slices.Clone(bundles)
@@ -98,6 +104,11 @@ func withIncluded(bundles ...*bundle) []*bundle {
 func (c *Catalog) at(argument string) *bundle { return c.load(c.argument(argument)) }
 
 func (c *Catalog) argument(name string) string { return resolve(c.dir, name) }
+
+func (c *Catalog) relative(path string) string {
+	rel, _ := filepath.Rel(c.cwd, path) // both are absolute
+	return filepath.ToSlash(rel)
+}
 
 func (c *Catalog) load(dir string) *bundle {
 	dir, err := c.tree.RealPath(dir)

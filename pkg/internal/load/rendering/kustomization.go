@@ -2,6 +2,7 @@ package rendering
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"path/filepath"
@@ -17,6 +18,9 @@ func kustomizationFiles() []string {
 	return []string{"kustomization.yaml", "kustomization.yml", "Kustomization"}
 }
 
+// resourceKeys returns the keys under which a kustomization lists its objects and the kustomizations that it includes.
+func resourceKeys() []string { return []string{"resources", "bases", "components"} }
+
 func isKustomization(path string) bool {
 	return slices.Contains(kustomizationFiles(), filepath.Base(path))
 }
@@ -29,7 +33,13 @@ func (c *Catalog) readKustomization(b *bundle) bool {
 		return false
 	}
 	b.kustomization = resolve(b.dir, names[i])
-	k := root(c.read(b.kustomization))
+	data := c.read(b.kustomization)
+	if _, err := k8s.Parse(data, document.Limits{}); errors.As(err, &b.syntaxErr) {
+		c.includeMentioned(b, string(document.ToUTF8(data)))
+		c.include(b, names[i], roleInstruction)
+		return true
+	}
+	k := root(data)
 	b.isComponent = k8s.Text(k, "kind") == "Component"
 	b.namespace = k8s.Text(k, "namespace")
 	b.sources = c.replacementSources(b.dir, k)
@@ -39,7 +49,7 @@ func (c *Catalog) readKustomization(b *bundle) bool {
 			c.include(b, cmp.Or(n.Text(), k8s.Text(n, "path")), r)
 		}
 	}
-	add(roleResource, items(k, "resources", "bases", "components")...)
+	add(roleResource, items(k, resourceKeys()...)...)
 	for _, generator := range items(k, "configMapGenerator", "secretGenerator") {
 		for _, file := range items(generator, "files") {
 			source := file.Text() // [KEY=]PATH

@@ -236,10 +236,7 @@ func (a *Advisor) command(b *bundle) string {
 	return strings.Join(words, " ")
 }
 
-func (a *Advisor) relative(path string) string {
-	rel, _ := filepath.Rel(a.catalog.cwd, path) // both are absolute
-	return filepath.ToSlash(rel)
-}
+func (a *Advisor) relative(path string) string { return a.catalog.relative(path) }
 
 func quote(path string) string {
 	if strings.ContainsAny(path, " ()&;|<>") {

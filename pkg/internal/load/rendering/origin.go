@@ -35,8 +35,7 @@ func (outputs Outputs) Origin(place string, line int) (file string, at int, ok b
 	if best < 0 {
 		return "", 0, false
 	}
-	file, _ = filepath.Rel(o.uses.catalog.cwd, file) // both are absolute
-	return filepath.ToSlash(file), at, true
+	return o.uses.catalog.relative(file), at, true
 }
 
 // sourcesOf returns the file of a template such as /shop/templates/proxy.yaml. If there is none, it returns all used files,

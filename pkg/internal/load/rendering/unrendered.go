@@ -23,10 +23,7 @@ func (outputs Outputs) Unrendered(files []string) []string {
 	whole = withIncluded(whole...)
 	return slices.DeleteFunc(slices.Clone(files), func(name string) bool {
 		path := resolve(catalog.cwd, name)
-		has := func(b *bundle) bool {
-			_, found := b.files[path]
-			return found
-		}
+		has := func(b *bundle) bool { return b.has(path) }
 		return outputs.Use(name) || !slices.ContainsFunc(dependent, has) || slices.ContainsFunc(whole, has)
 	})
 }
@@ -44,7 +41,7 @@ func (outputs Outputs) Unlisted(files []string) []string {
 		path := paths[len(paths)-1]
 		var home *bundle
 		for _, b := range bundles {
-			if _, listed := b.files[path]; listed {
+			if b.has(path) {
 				return true
 			}
 			if isWithin(b.dir, path) && (home == nil || isWithin(home.dir, b.dir)) {

@@ -22,7 +22,8 @@ func (w *Workspace) catalogOf(files []*File) *rendering.Catalog {
 }
 
 // markKustomized records in the manifests what Kustomize does with them. It marks as unused the components and overlays that no
-// rendering uses, and the files that a rendered kustomization does not list, unless the user named these. It returns notes on both.
+// rendering uses, and the files that a rendered kustomization does not list, unless the user named these. It returns notes on
+// both, and on the kustomizations that cannot be parsed.
 func (w *Workspace) markKustomized(files []*File, catalog *rendering.Catalog) diag.Notes {
 	var all, found []string
 	var objects []k8s.Object
@@ -39,17 +40,34 @@ func (w *Workspace) markKustomized(files []*File, catalog *rendering.Catalog) di
 	treatments := catalog.Treatments(all, objects)
 	unrendered := w.config.Renderings.Unrendered(all)
 	unlisted := w.config.Renderings.Unlisted(found)
+	var translated []string
 	for _, m := range manifestsOf(files) {
-		if !rendering.IsName(m.File) {
-			m.Treatment = treatments[m.File]
+		if rendering.IsName(m.File) {
+			continue
 		}
+		m.Treatment = treatments[m.File]
 		m.Unused = slices.Contains(unrendered, m.File) || slices.Contains(unlisted, m.File)
+		if !m.Unused && len(m.Objects) > 0 {
+			translated = append(translated, m.File)
+		}
 	}
 	return slices.Concat(
+		noteUnparsable(catalog.Unparsable(translated)),
 		noteUnchecked("Kustomize components and overlays that no rendering uses", unrendered,
 			"add --render 'kustomize build DIR' for each overlay"),
 		noteUnchecked("objects in files that no Kustomization lists", unlisted, "name a file to check it"),
 	)
+}
+
+// noteUnparsable returns a note for each kustomization whose effect on the translated objects is unknown.
+func noteUnparsable(kustomizations []rendering.Unparsable) (notes diag.Notes) {
+	for _, k := range kustomizations {
+		text := fmt.Sprintf("%s:%s: YAML syntax error: %s; its namespace and patches are not applied to %s; "+
+			"correct it or, if it is a template, use --render",
+			k.File, k.Err.Span.Start, k.Err.Message, phrase.List(k.Affected, phrase.Few))
+		notes = append(notes, diag.Note{Code: "objects-unchecked", Text: text})
+	}
+	return notes
 }
 
 // noteUnchecked returns a note about some files, unless there are none.
