@@ -198,7 +198,7 @@ func (t *template) recipe(name, command string) string {
 	switch {
 	case t.isGenerator:
 		return fmt.Sprintf("pipe the configuration that it generates to 'edsctl %s -'", command)
-	case isHelm && command == "validate":
+	case isHelm && (command == "validate" || command == "why"):
 		return fmt.Sprintf("add --render 'helm template %s'", t.chart)
 	case isHelm: // not every command has --render
 		return fmt.Sprintf("run 'helm template %s | edsctl %s -'", t.chart, command)
@@ -209,6 +209,9 @@ func (t *template) recipe(name, command string) string {
 	}
 	return fmt.Sprintf("render it, and pipe the result to 'edsctl %s -'", command)
 }
+
+// Recipe says how to give a command the rendered form of a file that is Unevaluated.
+func (f *File) Recipe(command string) string { return f.template.recipe(f.Name, command) }
 
 // Limitations describe the text that was ignored in a file, or why the values of a template are missing.
 func (f *File) Limitations() diag.Notes {

@@ -67,7 +67,7 @@ func Run(ctx context.Context, ws *workspace.Workspace, args []string, q Question
 	d.addFindings()
 	d.applyDoubts()
 	d.addLogs()
-	if d.Checked == (Checked{}) && len(d.Causes) == 0 && len(d.Unchecked) == 0 {
+	if d.Checked == (Checked{}) && len(d.Causes) == 0 && (len(d.Unchecked) == 0 || len(inv.Templates) > 0) {
 		return nil, cmp.Or(inputErr, d.nothingFound(ws.UnreadLogs(ctx, args)))
 	}
 	d.gapForLogs(ws.UnreadLogs(ctx, args))

@@ -3,6 +3,8 @@ package diagnose
 import (
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
@@ -19,11 +21,27 @@ func (d *diagnosis) nothingFound(unreadLogs []string) error {
 	if len(unreadLogs) > 0 {
 		return hint.With(errors.New("why: the input has only logs, which are read only if they are named"), "run '"+readLogs(unreadLogs)+"'")
 	}
-	notes := d.inv.Mesh.Unevaluated.Notes("edsctl why PATH...").Format(d.Advice)
+	notes := slices.Concat(d.inv.Mesh.Notes, d.inv.Mesh.Unevaluated.Notes("edsctl why PATH...")).Format(d.Advice)
+	if len(d.inv.Templates) > 0 {
+		err := errors.New("why: nothing could be checked, because the Envoy configuration is in templates that need rendering")
+		return hint.With(err, append(d.renderAdvice(), notes...)...)
+	}
 	if len(notes) == 0 {
 		return ErrNothingFound
 	}
 	return hint.With(errors.New("why: the input has no Envoy configuration"), notes...)
+}
+
+// renderAdvice says how to render the templates. The templates of one chart share their advice.
+func (d *diagnosis) renderAdvice() (advice []string) {
+	var seen []string
+	for _, f := range d.inv.Templates {
+		if recipe := f.Recipe("why"); !slices.Contains(seen, recipe) {
+			seen = append(seen, recipe)
+			advice = append(advice, f.Name+": "+recipe)
+		}
+	}
+	return advice
 }
 
 // addUnreachedClusters accounts for the EDS clusters in files that have neither their endpoints nor a route to them.
@@ -81,4 +99,18 @@ func idleHosts(r *eds.Resource) (idle []string) {
 		return nil
 	}
 	return idle
+}
+
+// explainUntraced takes over the missing endpoints that a translation accounts for, such as those of a workload in a template.
+// The files can supply these, so no config dump is needed.
+func (w *walk) explainUntraced() {
+	for _, cluster := range slices.Sorted(maps.Keys(w.endpointsMissing)) {
+		for _, caller := range w.callers() {
+			if text := caller.ExplainUntraced(cluster, true); text != "" {
+				w.gap(text, "")
+				delete(w.endpointsMissing, cluster)
+				break
+			}
+		}
+	}
 }

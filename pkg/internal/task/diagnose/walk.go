@@ -250,6 +250,7 @@ func (w *walk) summarize() {
 		w.gap("requests to "+phrase.List(slices.Compact(w.elsewhere), phrase.Few)+
 			", which fail unless a chart, a patch or other files define the Service or subset", "")
 	}
+	w.explainUntraced()
 	if len(w.endpointsMissing) > 0 {
 		w.Unchecked = slices.DeleteFunc(w.Unchecked, func(g Gap) bool { return g.What == endpointsNotDumped })
 		w.gapForEndpoints(slices.Sorted(maps.Keys(w.endpointsMissing))...)
