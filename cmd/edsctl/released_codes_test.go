@@ -5,6 +5,7 @@ import (
 	"go/parser"
 	"go/token"
 	"go/types"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -25,7 +26,27 @@ func TestReleasedCodes(t *testing.T) {
 			}
 		}
 	}
-	checkPinned(t, "codes.txt", lines)
+	checkPinned(t, "codes.txt", append(lines, documentedCodes(t)...))
+}
+
+// documentedCodes lists the rows of the generated page of codes, as SECTION: CODE. They include the gate's kinds, which have no type.
+func documentedCodes(t *testing.T) []string {
+	t.Helper()
+	page, err := os.ReadFile("../../docs/reference/codes.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var codes []string
+	section := ""
+	for line := range strings.Lines(string(page)) {
+		if title, ok := strings.CutPrefix(line, "## "); ok {
+			section = strings.TrimSpace(title)
+		} else if row, ok := strings.CutPrefix(line, "| `"); ok {
+			code, _, _ := strings.Cut(row, "`")
+			codes = append(codes, section+": "+code)
+		}
+	}
+	return codes
 }
 
 // typedStringConstants lists the string constants of a package that have a declared type, as TYPE "VALUE".

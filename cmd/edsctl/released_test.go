@@ -174,6 +174,7 @@ func TestReleasedJSONTags(t *testing.T) {
 	for output, patterns := range map[string]string{
 		"events": "render/events_*.go", "validate": "render/validation_*.go", "diff": "render/diff_*.go",
 		"recording": "xds/record*.go", "version": "cli/version.go",
+		"simulate": "render/simulate_*.go", "rules": "render/rules.go",
 		"status":   "internal/load/drift/report*.go internal/model/observation/*.go",
 		"reason":   "internal/load/drift/reason*.go internal/read/admindump/fact.go",
 		"baseline": "internal/engine/baseline/*.go",
