@@ -6,7 +6,7 @@ builds:
     env: [CGO_ENABLED=0]
     flags: [-trimpath]
     tags: [grpcnotrace]
-    ldflags: ["-s -w -X main.version={{ .Version }}"]
+    ldflags: ["-s -w -X main.version={{ .Version }} -X main.commit={{ .FullCommit }}"]
     targets: [linux_amd64, linux_arm64, darwin_amd64, darwin_arm64, windows_amd64]
   - id: edsctl-istio
     dir: cmd/edsctl-istio
@@ -14,7 +14,7 @@ builds:
     env: [CGO_ENABLED=0]
     flags: [-trimpath]
     tags: [grpcnotrace]
-    ldflags: ["-s -w -X main.version={{ .Version }}"]
+    ldflags: ["-s -w -X main.version={{ .Version }} -X main.commit={{ .FullCommit }}"]
     # Each target takes several minutes.
     targets: [linux_amd64, linux_arm64, darwin_arm64]
 archives:
@@ -64,5 +64,8 @@ nfpms:
       - {src: bin/completions/edsctl.fish, dst: /usr/share/fish/vendor_completions.d/edsctl.fish}
 checksum:
   name_template: checksums.txt
+snapshot:
+  version_template: "{{ .Env.VERSION }}" # from the Makefile, so that no tag is needed
+# goreleaser only builds. .github/workflows/release.yml attaches the packages to a draft.
 release:
   disable: true

@@ -4,7 +4,11 @@ GO ?= go
 GOLANGCI_LINT ?= $(GO) run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
 GORELEASER ?= $(GO) run github.com/goreleaser/goreleaser/v2@v2.17.0
 GREMLINS ?= $(GO) run github.com/go-gremlins/gremlins/cmd/gremlins@v0.6.0
-VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo devel)
+ACTIONLINT ?= $(GO) run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
+GOVULNCHECK ?= $(GO) run golang.org/x/vuln/cmd/govulncheck@v1.10.0
+VERSION ?= $(shell sed -n 's/^var version = "\(.*\)"$$/\1/p' cmd/edsctl/version.go)
+COMMIT ?= $(shell git rev-parse HEAD 2>/dev/null)
+LINKFLAGS = -s -w -X main.version=$(VERSION) -X main.commit=$(COMMIT)
 FUZZTIME ?= 30s
 # The release of Envoy that make conformance installs and runs.
 ENVOY_VERSION ?= 1.40.2
@@ -17,6 +21,7 @@ MUTATE ?= pkg/diff pkg/lb/grpc \
 	$(addprefix pkg/internal/,task/diagnose load/drift task/fleet task/impact load/istio read/admindump read/redact engine/route task/scenario load/workspace)
 
 .PHONY: build build-istio test test-istio test-browser check lint lint-scripts man dist-files dist test-dist docs generate fuzz mutate bench conformance conformance-yaml e2e e2e-istio
+.PHONY: lint-workflows check-tidy check-vulns release-notes
 
 # The Envoy API takes minutes to compile, so all targets use the same settings and share the build cache.
 # grpcnotrace leaves out gRPC's tracing pages. Debug information would add a quarter to the compile time.
@@ -24,11 +29,11 @@ export CGO_ENABLED = 0
 export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -tags=grpcnotrace -gcflags=all=-dwarf=false
 
 build:
-	$(GO) build -ldflags '-s -w -X main.version=$(VERSION)' -o bin/edsctl ./cmd/edsctl
+	$(GO) build -ldflags '$(LINKFLAGS)' -o bin/edsctl ./cmd/edsctl
 
 # The companion program for --workload. Istio takes several minutes to compile.
 build-istio:
-	$(GO) -C cmd/edsctl-istio build -ldflags '-s -w -X main.version=$(VERSION)' -o ../../bin/edsctl-istio .
+	$(GO) -C cmd/edsctl-istio build -ldflags '$(LINKFLAGS)' -o ../../bin/edsctl-istio .
 
 # The tests compare their counts with these files. Those on third-party files may be skipped, so theirs are not printed.
 test:
@@ -62,9 +67,20 @@ lint:
 lint-scripts:
 	.ci/lint-scripts
 
+lint-workflows:
+	$(ACTIONLINT)
+
+check-tidy:
+	for module in $$(git ls-files '*go.mod'); do $(GO) -C "$$(dirname $$module)" mod tidy -diff || exit 1; done
+
+# The two programs that are released. Needs access to Go's vulnerability database.
+check-vulns:
+	$(GOVULNCHECK) ./cmd/edsctl
+	cd cmd/edsctl-istio && $(GOVULNCHECK) .
+
 man:
 	rm -rf bin/man
-	SOURCE_DATE_EPOCH=$${SOURCE_DATE_EPOCH:-$$(git log -1 --format=%ct)} $(GO) run -ldflags '-s -w' ./internal/manpages bin/man
+	SOURCE_DATE_EPOCH=$${SOURCE_DATE_EPOCH:-$$(git log -1 --format=%ct)} $(GO) run -ldflags '$(LINKFLAGS)' ./internal/manpages bin/man
 
 # What the packages hold besides the programs.
 dist-files: build man
@@ -72,14 +88,20 @@ dist-files: build man
 	for shell in bash zsh fish; do bin/edsctl completion $$shell >bin/completions/edsctl.$$shell || exit 1; done
 	bin/edsctl completion powershell >bin/completions/edsctl.ps1
 
+# One platform at a time, because go build already uses every core and Istio needs much memory.
 dist: dist-files
-	$(GORELEASER) release --snapshot --clean
+	VERSION=$(VERSION) $(GORELEASER) release --snapshot --clean --parallelism 1
 
 # Builds only this machine's packages, because each other platform would compile Envoy's API and Istio again.
 test-dist: dist-files
 	sed "s/targets: .*/targets: [$$($(GO) env GOHOSTOS)_$$($(GO) env GOHOSTARCH)]/" .goreleaser.yaml >bin/goreleaser.yaml
-	$(GORELEASER) release --snapshot --clean --config bin/goreleaser.yaml
+	VERSION=$(VERSION) $(GORELEASER) release --snapshot --clean --config bin/goreleaser.yaml
 	.ci/test-dist
+
+# Prints the top section of the changelog, unless TAG is for another version.
+release-notes:
+	@test "$$TAG" = 'v$(VERSION)' || { echo "the tag is '$$TAG', but must be v$(VERSION) to match cmd/edsctl/version.go" >&2; exit 1; }
+	@awk '/^## / { section++; next } section == 1' CHANGELOG.md
 
 # The pages about Istio are rewritten only after make build-istio.
 docs:

@@ -11,9 +11,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/cli"
 )
 
-// version is set by the linker; without it the build information tells.
-var version string
-
 func main() { os.Exit(run(os.Stdout, os.Stderr)) }
 
 func run(stdout, stderr io.Writer) int {
@@ -22,7 +19,7 @@ func run(stdout, stderr io.Writer) int {
 	}
 	return cli.Main(context.Background(), cli.Env{
 		Stdin: os.Stdin, Stdout: stdout, Stderr: stderr, Getenv: os.Getenv, UserConfigDir: os.UserConfigDir,
-		Version: cli.BuildVersion(version), Interruptible: interruptible, Exit: os.Exit,
+		Version: buildVersion(), Interruptible: interruptible, Exit: os.Exit,
 	}, os.Args[1:])
 }
 

@@ -10,6 +10,9 @@ import (
 	"github.com/edsctl/edsctl/pkg/cli"
 )
 
+// version is set by the linker.
+var version = "devel"
+
 func main() {
 	if len(os.Args) != 2 {
 		log.Fatal("usage: manpages FOLDER")
@@ -25,5 +28,5 @@ func write(dir string) error {
 	}
 	root := cli.NewRoot(&cli.Env{Getenv: func(string) string { return "" }})
 	root.DisableAutoGenTag = true
-	return doc.GenManTree(root, &doc.GenManHeader{Section: "1", Source: "edsctl", Manual: "edsctl manual"}, dir)
+	return doc.GenManTree(root, &doc.GenManHeader{Section: "1", Source: "edsctl " + version, Manual: "edsctl manual"}, dir)
 }

@@ -57,7 +57,11 @@ func printVersion(w io.Writer, format string, v Version) error {
 			GRPC          string   `json:"grpc"`
 		}{"1", v.Number, v.Commit, v.Date, runtime.Version(), runtime.GOOS + "/" + runtime.GOARCH, envoyVersions(), grpcVersion})
 	}
-	_, err := fmt.Fprintf(w, "edsctl %s (Envoy 1.%d to 1.%d, grpc-go %s)\n", v.Number, envoyapi.OldestEnvoy, envoyapi.NewestEnvoy, grpcVersion)
+	commit := ""
+	if v.Commit != "" {
+		commit = fmt.Sprintf("commit %.8s, ", v.Commit)
+	}
+	_, err := fmt.Fprintf(w, "edsctl %s (%sEnvoy 1.%d to 1.%d, grpc-go %s)\n", v.Number, commit, envoyapi.OldestEnvoy, envoyapi.NewestEnvoy, grpcVersion)
 	return err
 }
 
