@@ -28,6 +28,14 @@ func respond(status int) http.HandlerFunc {
 	}
 }
 
+// grpcStatus answers a gRPC call with headers only.
+func grpcStatus(code string) http.HandlerFunc {
+	return func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("content-type", "application/grpc")
+		w.Header().Set("grpc-status", code)
+	}
+}
+
 // fromBackend marks the responses that are not refusals by Envoy.
 const fromBackend = "x-answered"
 
@@ -84,6 +92,7 @@ func (r *rig) dead() *rig {
 // clients send requests through the rig's listener, and count what they receive.
 type clients struct {
 	url          string
+	grpc         bool
 	http         *http.Client
 	sent, failed atomic.Int64
 }
@@ -100,18 +109,24 @@ func (r *rig) clients(timeout time.Duration, reconnect bool) *clients {
 	return &clients{url: r.expand("http://127.0.0.1:$LISTENER/"), http: &http.Client{Timeout: timeout, Transport: transport}}
 }
 
-// succeeds sends one request. It fails by a 5xx, a reset or a refusal by Envoy.
+// succeeds sends one request. It fails by a 5xx, a reset, a refusal by Envoy or the gRPC status UNAVAILABLE.
 func (c *clients) succeeds(ctx context.Context) bool {
 	// Go repeats a GET that fails on a connection which it has used before, and that would hide the failure.
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, c.url, nil)
 	if err != nil {
 		return false
 	}
+	if c.grpc {
+		req.Header.Set("content-type", "application/grpc")
+	}
 	resp, err := c.http.Do(req)
 	if err != nil {
 		return false
 	}
 	defer func() { _ = resp.Body.Close() }()
+	if resp.Header.Get("grpc-status") == "14" {
+		return false
+	}
 	_, err = io.Copy(io.Discard, resp.Body)
 	return err == nil && (resp.StatusCode < 400 || resp.StatusCode < 500 && resp.Header.Get(fromBackend) != "")
 }

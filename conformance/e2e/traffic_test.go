@@ -33,6 +33,7 @@ type incident struct {
 
 	giveUp    time.Duration // the timeout of the clients, if it is short
 	reconnect bool          // they use each connection once
+	grpc      bool          // they make gRPC calls, over HTTP/1.1
 
 	withFile bool // why also gets the assignment that was sent, since the dump shows only the drops that apply
 
@@ -121,6 +122,16 @@ func incidents() []incident {
 		{name: "errors are over", before: broken, hosts: good, cause: "host-errors", says: "failed earlier"},
 		{name: "resets are over", before: closing, hosts: good, cause: "host-errors", says: "failed earlier"},
 		{name: "rare errors", before: oneIn(2), hosts: hostList(oneIn(100)), cause: "host-errors", says: "answered with a 5xx"},
+
+		{name: "gRPC's NOT_FOUND", hosts: hostList(grpcStatus("0"), grpcStatus("5")), grpc: true},
+		{
+			name: "gRPC's UNAVAILABLE", hosts: hostList(grpcStatus("0"), grpcStatus("14")), grpc: true,
+			cause: "host-failing", says: "$H1 answered with an error",
+		},
+		{
+			name: "gRPC's UNAVAILABLE after retries", hosts: hostList(grpcStatus("14")), grpc: true,
+			route: replace(replace(retry, "5xx", "unavailable"), "10", "2"), cause: "host-failing", says: "$H0 answered with an error",
+		},
 
 		{name: "dead host", hosts: hostList(nil), cause: "host-failing", says: "no connection to 127.0.0.1:$H0"},
 		{
@@ -316,6 +327,7 @@ func (in *incident) start(r *rig) *clients {
 		begin()
 	}
 	c := r.clients(cmp.Or(in.giveUp, patience), in.reconnect)
+	c.grpc = in.grpc
 	if in.await != "" {
 		c.burst(r.t.Context(), 20)
 		r.await("/clusters", in.await)

@@ -98,16 +98,28 @@ func (a *accounts) addCountedCluster(own counts, names []string) {
 	default:
 		l.recordDerived(unknownReason, left, a.evidence(own, serverErrors)...)
 	}
-	// An error status of gRPC comes with HTTP status 200, so only the host counts it.
-	if c.now(http2Count) > 0 && own.of(serverErrors, retries) == 0 {
-		l.recordDerived(hostErred, hostErrors)
-	}
+	l.recordDerived(hostErred, a.errorsWithStatus200(l, own, hostErrors-left))
 	uncharged := a.recordUncharged(l, own)
 	givenUp := max(0, min(balance-c.of(durationReached)-max(0, c.change(activeAttempts)), front.givenUp))
 	l.record(connectFailed, c.of(tcpUnconnected), a.evidence(c, tcpUnconnected)...)
 	l.total = max(own.of(completed)+c.of(tcpUnconnected)+uncharged, l.failed()) + givenUp
 	l.recordGivenUp(givenUp, a.evidence(front.counts, resetByClient)...)
 	l.hidden = own.of(retrySuccesses)
+}
+
+// errorsWithStatus200 returns the errors of hosts that no 5xx or retry accounts for, or 0 if the surplus may come from reading
+// /stats and /clusters at different times. Only hosts count an error status of gRPC, whichever version of HTTP carries it.
+func (a *accounts) errorsWithStatus200(l *ledger, own counts, surplus int64) int64 {
+	isStray := surplus < several && negligible(surplus, own.of(completed)) && l.stats.now(http2Count) == 0
+	switch {
+	case isStray:
+		return 0
+	case own.of(serverErrors, retries) == 0:
+		return surplus
+	case a.kind != window, 4*surplus < own.of(serverErrors, retrySuccesses), negligible(surplus, own.of(retries)):
+		return 0
+	}
+	return surplus
 }
 
 // attribute records the reasons for a cluster's 5xx statuses and for responses that were cut off, and returns how many have none.

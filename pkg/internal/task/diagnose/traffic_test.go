@@ -50,6 +50,26 @@ func TestThePresentCounts(t *testing.T) {
 	})
 }
 
+func TestErrorsOfGRPC(t *testing.T) {
+	var r rig
+	none := counters{}
+	unavailable := count("in: d_rq_total=1 d_rq_completed=1; web: u_rq_completed=1;" + reached)
+	firstTry := count("web: u_rq_retry=1;" + reached)
+	hidden := good.plus(firstTry, count("web: u_rq_retry_success=1"))
+	const fails = "requests_fail host-failing web | 30 of 100 | 192.0.2.2:80 answered with an error"
+	runScenarios(t, []scenario{
+		r.observed("over HTTP/1.1", none, among(30, unavailable), fails).withNotes("!none failed"),
+		r.observed("the only two calls", none, unavailable.times(2), "requests_fail host-failing web | 2 of 2"),
+		r.lifetime("on saved pages", among(30, unavailable), fails),
+		r.observed("after a retry", none, among(30, unavailable.plus(firstTry)), fails),
+		r.observed("beside a 5xx", none, among(30, unavailable).plus(erring, good.times(-1)), fails, "warning host-errors web | 1 of 100"),
+		r.observed("the hosts were read later", none, among(60, hidden).plus(count("2: rq_total=12 rq_error=12")),
+			"warning host-errors web | succeeded on a retry"),
+		r.lifetime("the hosts were saved much later", among(10, hidden).plus(count("2: rq_total=50 rq_error=50")),
+			"warning host-errors web | succeeded on a retry"),
+	})
+}
+
 func TestReasons(t *testing.T) {
 	var scenarios []scenario
 	const byHost, byListener = "requests_fail host-failing web | 30 of 100 | ", " in | 30 of 100 requests to listener \"in\""
