@@ -72,6 +72,20 @@ stats_config:
 	noStats = "stats_config: {stats_matcher: {reject_all: true}}\n"
 )
 
+// chainToWeb completes a listener in a bootstrap, and routes all requests to the cluster web.
+const chainToWeb = `
+    filter_chains:
+    - filters:
+      - name: http
+        typed_config:
+          "@type": type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager
+          stat_prefix: in
+          route_config:
+            validate_clusters: false
+            virtual_hosts: [{name: all, domains: ["*"], routes: [{match: {prefix: /}, route: {cluster: web}}]}]
+          http_filters:
+          - {name: router, typed_config: {"@type": type.googleapis.com/envoy.extensions.filters.http.router.v3.Router}}`
+
 // The types of resources.
 const (
 	lds = resource.ListenerType

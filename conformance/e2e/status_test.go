@@ -32,18 +32,7 @@ bootstrap_extensions:
 layered_runtime: {layers: [{name: admin, admin_layer: {}}]}
 static_resources:
   listeners:
-  - address: {socket_address: {address: 127.0.0.1, port_value: %d}}
-    filter_chains:
-    - filters:
-      - name: http
-        typed_config:
-          "@type": type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager
-          stat_prefix: in
-          route_config:
-            validate_clusters: false
-            virtual_hosts: [{name: all, domains: ["*"], routes: [{match: {prefix: /}, route: {cluster: web}}]}]
-          http_filters:
-          - {name: router, typed_config: {"@type": type.googleapis.com/envoy.extensions.filters.http.router.v3.Router}}
+  - address: {socket_address: {address: 127.0.0.1, port_value: %d}}` + chainToWeb + `
   clusters:
   - name: xds
     http2_protocol_options: {}

@@ -24,16 +24,7 @@ node: {id: sync, cluster: sync}
 admin: {address: {socket_address: {address: 127.0.0.1, port_value: $ADMIN}}}
 static_resources:
   listeners:
-  - address: {socket_address: {address: 127.0.0.1, port_value: $LISTENER}}
-    filter_chains:
-    - filters:
-      - name: http
-        typed_config:
-          "@type": type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager
-          stat_prefix: in
-          route_config: {virtual_hosts: [{name: all, domains: ["*"], routes: [{match: {prefix: /}, route: {cluster: web}}]}]}
-          http_filters:
-          - {name: router, typed_config: {"@type": type.googleapis.com/envoy.extensions.filters.http.router.v3.Router}}
+  - address: {socket_address: {address: 127.0.0.1, port_value: $LISTENER}}` + chainToWeb + `
   clusters:
   - name: web
     type: EDS

@@ -4,11 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
+
+	"github.com/edsctl/edsctl/pkg/internal/read/gittree"
 )
 
 // How much a mirror copies of the files that no command is known to use.
@@ -92,46 +93,46 @@ func (m *mirror) copies(path string, info fs.FileInfo) bool {
 // build fills the mirror level by level, so that the limits are not spent on one deep directory such as node_modules.
 func (m *mirror) build(ctx context.Context) error {
 	for dirs := []string{m.top}; len(dirs) > 0 && ctx.Err() == nil; dirs = dirs[1:] {
-		entries, _ := os.ReadDir(dirs[0]) // the renderer reports what it cannot read
-		for _, entry := range entries {
-			path := filepath.Join(dirs[0], entry.Name())
-			info, err := entry.Info()
-			switch {
-			case err != nil || path == m.copy:
-			case !m.copies(path, info):
-				_ = os.Symlink(path, m.place(path)) // Windows may not allow it, and few commands need these files
-			case info.IsDir():
-				dirs = append(dirs, path)
-				if err := os.Mkdir(m.place(path), 0o700); err != nil {
-					return err
-				}
-			default:
-				if err := copyFile(path, m.place(path), info); err != nil {
-					return err
-				}
-			}
+		inner, err := m.fill(dirs[0])
+		if err != nil {
+			return err
 		}
+		dirs = append(dirs, inner...)
 	}
 	return ctx.Err()
 }
 
-func copyFile(from, to string, info fs.FileInfo) error {
-	if info.Mode()&fs.ModeSymlink != 0 {
-		target, err := os.Readlink(from)
-		if err != nil {
-			return err
+// fill copies or links the entries of a directory, and returns the directories among them that have yet to be filled. It skips
+// what cannot be read, which the renderer reports if it matters.
+func (m *mirror) fill(dir string) (inner []string, err error) {
+	to, err := os.OpenRoot(m.place(dir))
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = to.Close() }() // each file is closed when it is written
+	entries, _ := os.ReadDir(dir)
+	for _, entry := range entries {
+		path := filepath.Join(dir, entry.Name())
+		info, err := entry.Info()
+		switch {
+		case err != nil || path == m.copy:
+		case !m.copies(path, info):
+			_ = os.Symlink(path, m.place(path)) // Windows may not allow it, and few commands need these files
+		case info.IsDir():
+			inner = append(inner, path)
+			if err := to.Mkdir(entry.Name(), 0o700); err != nil {
+				return nil, err
+			}
+		default:
+			if err := gittree.CopyFile(to, entry.Name(), path, info); err != nil && !failedToOpen(path, err) {
+				return nil, err
+			}
 		}
-		return os.Symlink(target, to)
 	}
-	source, err := os.Open(from)
-	if err != nil {
-		return nil //nolint:nilerr // the renderer reports what it cannot read
-	}
-	defer func() { _ = source.Close() }() // it is only read
-	file, err := os.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_EXCL, info.Mode().Perm())
-	if err != nil {
-		return err
-	}
-	_, err = io.Copy(file, source)
-	return errors.Join(err, file.Close())
+	return inner, nil
+}
+
+func failedToOpen(path string, err error) bool {
+	failure, ok := errors.AsType[*fs.PathError](err)
+	return ok && failure.Op == "open" && failure.Path == path
 }

@@ -95,7 +95,7 @@ func (t *Tree) copyPaths(ctx context.Context, dir string, names []string) error 
 			return ctx.Err()
 		}
 		name, _ := filepath.Rel(t.root, path) // both are absolute
-		return errors.Join(ctx.Err(), copyFile(to, name, path))
+		return errors.Join(ctx.Err(), copyOnce(to, name, path))
 	}
 	for _, name := range names {
 		if err := filepath.WalkDir(t.inCheckout(name), visit); err != nil {
@@ -105,7 +105,8 @@ func (t *Tree) copyPaths(ctx context.Context, dir string, names []string) error 
 	return nil
 }
 
-func copyFile(to *os.Root, name, from string) error {
+// copyOnce copies a file and makes its directories, unless the copy exists.
+func copyOnce(to *os.Root, name, from string) error {
 	if _, err := to.Lstat(name); err == nil { // git lists a file with a conflict several times
 		return nil
 	}
@@ -116,6 +117,11 @@ func copyFile(to *os.Root, name, from string) error {
 	if err := to.MkdirAll(filepath.Dir(name), 0o700); err != nil {
 		return err
 	}
+	return CopyFile(to, name, from, info)
+}
+
+// CopyFile copies a regular file with its permissions, or a link as a link, and skips anything else. info describes from.
+func CopyFile(to *os.Root, name, from string, info fs.FileInfo) error {
 	if info.Mode()&fs.ModeSymlink != 0 {
 		target, err := os.Readlink(from)
 		if err != nil {
