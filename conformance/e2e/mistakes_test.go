@@ -69,7 +69,7 @@ var mistakes = map[string]func(*testing.T, *plane){
 		watch := start(t, exec.Command(edsctlPath(t), "watch", "admin://"+p.admin()))
 		watch.waitFor(t, "1 endpoint")
 		p.assign("web", "web.invalid").assign("cart", "127.0.0.8").push(eds).awaitCount("cluster.web.update_rejected")
-		p.wantReason("[endpoint-not-ip]", "after every NACK, in a loop", `the response was also for cluster "cart"`)
+		p.wantReason("endpoint-not-ip", "after every NACK, in a loop", `the response was also for cluster "cart"`)
 		watch.waitFor(t, `the proxy keeps rejecting updates of the assignments of 2 clusters`)
 		p.assign("web", "127.0.0.1").push(eds).await("/clusters", "127.0.0.8")
 		p.why().want(t, 0, "no cause found", "an earlier update was rejected")
@@ -221,9 +221,10 @@ func TestFilesEditedInPlace(t *testing.T) {
 		return out
 	}
 	why().want(t, 0, "no cause found", "agrees with")
+	edsctl(t, "why", r.admin(), "--observe", "100ms").want(t, 0, "collect it with: edsctl why --observe 30s admin://"+r.admin())
 
 	r.write("eds.yaml", fmt.Sprintf(assignments, "web.invalid")).awaitCount("cluster.web.update_rejected")
-	why().want(t, 1, "1 cause found", "the proxy rejected", "[endpoint-not-ip]")
+	why().want(t, 1, "1 cause found", "the proxy rejected", "cluster [rejected]", "rule: endpoint-not-ip")
 
 	for name, text := range map[string]string{"cds.yaml": clusters, "eds.yaml": assignments} {
 		r.must(os.WriteFile(filepath.Join(r.vars["DIR"], name), []byte(r.expand(fmt.Sprintf(text, "127.0.0.2"))), 0o600))

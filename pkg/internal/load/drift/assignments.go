@@ -5,13 +5,16 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
+	"strings"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/lint"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
@@ -52,6 +55,17 @@ func (s *snapshot) rejectionOf(r *eds.Resource) string {
 		}
 	}
 	return ""
+}
+
+var ruleTag = regexp.MustCompile(` \[([a-z0-9-]+)\]$`)
+
+// SplitRule separates the detail of a rejection from the rule that rejectionOf appends. A proxy's own message has no rule.
+func SplitRule(detail string) (text, rule string) {
+	match := ruleTag.FindStringSubmatch(detail)
+	if match == nil || lint.Explanation(match[1]) == "" {
+		return detail, ""
+	}
+	return strings.TrimSuffix(detail, match[0]), match[1]
 }
 
 // checkTarget records and returns why the proxy would reject the assignment of a cluster, or "" if it would not.

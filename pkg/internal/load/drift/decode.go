@@ -165,11 +165,16 @@ func newConfig(definition *eds.Cluster) *clusterConfig {
 	c := &clusterConfig{name: m.GetName(), service: m.GetName(), kind: kindOther, definition: definition}
 	if eds.ClusterType(m) == eds.TypeEDS {
 		c.kind, c.service = kindEDS, cmp.Or(m.GetEdsClusterConfig().GetServiceName(), c.name)
-		if m.GetEdsClusterConfig().GetEdsConfig().GetPathConfigSource() != nil || edsFile(m) != "" {
+		if ReadsFile(m) {
 			c.kind = kindFileEDS
 		}
 	}
 	return c
+}
+
+// ReadsFile reports whether a cluster takes its assignment from a file.
+func ReadsFile(m *clusterv3.Cluster) bool {
+	return m.GetEdsClusterConfig().GetEdsConfig().GetPathConfigSource() != nil || edsFile(m) != ""
 }
 
 // edsFile returns the file from which a cluster reads its assignment, or "".

@@ -139,7 +139,8 @@ func (s *snapshot) explainAbsence(of subject, code Code) *delivery.Explanation {
 
 func (s *snapshot) explainRejection(of subject, r *Reason) *delivery.Explanation {
 	if invalid := s.invalidSibling(of); invalid != "" && r.Detail == "" {
-		return delivery.ResponseRejected(invalid, s.offer.invalid[invalid])
+		reason, _ := SplitRule(s.offer.invalid[invalid])
+		return delivery.ResponseRejected(invalid, reason)
 	}
 	return r.Explanation
 }

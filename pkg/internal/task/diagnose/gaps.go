@@ -12,8 +12,8 @@ import (
 
 // The commands that collect evidence. ADMIN is the address of the admin interface.
 const (
-	askProxy      = "edsctl why admin://ADMIN"
-	observeLonger = "edsctl why --observe 30s admin://ADMIN"
+	askProxy      = "edsctl why " + anyProxy
+	observeLonger = "edsctl why --observe 30s " + anyProxy
 	saveDump      = "curl -s 'ADMIN/config_dump?include_eds' >dump.json"
 	saveHosts     = "curl -s ADMIN/clusters >clusters.txt"
 	saveStats     = "curl -s ADMIN/stats >stats.txt"
@@ -21,6 +21,7 @@ const (
 	saveLog       = "kubectl logs " + anyContainer + " >envoy.log"
 	saveAccessLog = "kubectl logs " + anyContainer + " >access.log"
 	anyContainer  = "POD -c CONTAINER"
+	anyProxy      = "admin://ADMIN"
 )
 
 const runtimeNotShown = "runtime values that were set while the proxy ran, such as through /runtime_modify"
@@ -32,6 +33,20 @@ func (d *diagnosis) gap(what, command string) {
 	if g := (Gap{what, command}); !slices.Contains(d.Unchecked, g) {
 		d.Unchecked = append(d.Unchecked, g)
 	}
+}
+
+// addressed puts the address of a proxy into a command, if the proxy was read live. The proxy may be nil.
+func (p *proxy) addressed(command string) string {
+	if p == nil || !p.live {
+		return command
+	}
+	if strings.Contains(command, anyProxy) {
+		return strings.Replace(command, anyProxy, p.Name, 1)
+	}
+	if p.plainAddress != "" {
+		return strings.Replace(command, "ADMIN/", p.plainAddress+"/", 1)
+	}
+	return command
 }
 
 func (d *diagnosis) gapForEndpoints(clusters ...string) {
@@ -53,7 +68,7 @@ func readLogs(logs []string) string {
 func (d *diagnosis) addGeneralGaps() {
 	for _, c := range d.Causes {
 		if c.gap != (Gap{}) {
-			d.gap(c.gap.What, c.gap.Command)
+			d.gap(c.gap.What, d.proxies[c.proxy].addressed(c.gap.Command))
 		}
 	}
 	if d.Failed() || d.selected {
@@ -92,7 +107,7 @@ func (d *diagnosis) addStateGaps(p *proxy) {
 		d.gap(strings.Join(what, ", ")+", for which the statistics are missing", saveLog)
 	}
 	if p.Overrides.Count() > 0 {
-		d.gap(runtimeNotShown, showRuntime)
+		d.gap(runtimeNotShown, p.addressed(showRuntime))
 	}
 	if !p.live && p.Pages.Dump.Name == "" {
 		d.gap("listeners, routes and the settings of clusters", saveDump)

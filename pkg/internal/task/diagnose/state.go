@@ -22,6 +22,8 @@ type proxy struct {
 	narrowed bool // only some of its clusters were read
 	listens  bool // it has an active listener
 
+	plainAddress string // of its admin interface, if curl needs nothing else to reach it
+
 	verdict map[reasonKey]*drift.Reason // of the comparison with its source; nil if there was none
 	shared  sharedFaults
 }
@@ -45,6 +47,9 @@ func (d *diagnosis) readProxies() (err error) {
 		}
 		p := &proxy{File: f, live: live != nil || status != nil, listens: len(f.Listeners()) > 0, wiring: newWiring()}
 		p.narrowed = live != nil && len(live.Names) > 0
+		if live != nil && live.Dial.Plaintext && f.Name == "admin://"+live.Dial.Target {
+			p.plainAddress = live.Dial.Target
+		}
 		p.readCounters(d.Observed[f.Name])
 		switch {
 		case status != nil:

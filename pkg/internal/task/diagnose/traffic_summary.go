@@ -45,7 +45,7 @@ func (a *auditor) summarize() {
 	case requests == 0 && connections > 0:
 	case requests == 0:
 		what := fmt.Sprintf("what clients receive, because %s finished no request%s %s", who, which, a.period)
-		a.idle = append(a.idle, Gap{what, observeLonger})
+		a.idle = append(a.idle, Gap{what, a.proxy.addressed(observeLonger)})
 	case blind:
 		a.idle = append(a.idle, Gap{"the requests that reach no host, because " + who + " hides the statistics of its listeners", saveAccessLog})
 		a.note(fmt.Sprintf("none of the %d requests that reached a host of %s failed %s", requests, who, a.period))

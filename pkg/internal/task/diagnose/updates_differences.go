@@ -161,23 +161,15 @@ func (d *diagnosis) suggestComparison(c *Cause) {
 
 // compareCommand returns the command that compares the proxy with the source of a cluster's assignment.
 func (p *proxy) compareCommand(cluster string) string {
-	proxy := "admin://ADMIN"
-	if p.live {
-		proxy = p.Name
-	}
 	if p.readsFile(cluster) {
-		return "edsctl why " + proxy + " FILE"
+		return p.addressed(askProxy) + " FILE"
 	}
-	return "edsctl why " + proxy + " xds://SERVER:PORT"
+	return p.addressed(askProxy) + " xds://SERVER:PORT"
 }
 
 // readsFile reports whether a cluster is known to take its assignment from a file.
 func (p *proxy) readsFile(cluster string) bool {
-	if !p.knowsSettings(cluster) {
-		return false
-	}
-	source := p.resource(cluster).Cluster.Message.GetEdsClusterConfig().GetEdsConfig()
-	return source.GetPathConfigSource() != nil || source.GetPath() != "" //nolint:staticcheck // deprecated, but in use
+	return p.knowsSettings(cluster) && drift.ReadsFile(p.resource(cluster).Cluster.Message)
 }
 
 // hidesServer reports whether the failures of a cluster are left out, because it only leads to the control plane. A stream ends

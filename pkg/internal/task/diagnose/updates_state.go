@@ -109,7 +109,11 @@ func (p *proxy) describeCountedRejection(c *Cause, f *admindump.Fact) {
 		if p.readsFile(f.Name) { // several clusters may read it
 			c.group = fmt.Sprint(p.Name, rejected, r.File, r.Detail)
 		}
-		c.Message = fmt.Sprintf("the proxy rejected %s: %s", subject, r.Detail)
+		detail, rule := drift.SplitRule(r.Detail)
+		c.Message = fmt.Sprintf("the proxy rejected %s: %s", subject, detail)
+		if rule != "" {
+			c.Evidence = append(c.Evidence, Evidence{Name: "rule", Value: rule})
+		}
 		c.Fix = fixRejected
 		if len(others) > 1 {
 			others = slices.DeleteFunc(slices.Clone(others), func(name string) bool { return name == f.Name })

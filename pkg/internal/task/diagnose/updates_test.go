@@ -82,7 +82,7 @@ func TestProxyBesideItsFiles(t *testing.T) {
 		{
 			name:   "and its reason",
 			files:  subscriber(ads, webRejected, dbRejected).beside("web.yaml", "web", "web.example").beside("db.yaml", "db", "192.0.2.2"),
-			causes: []string{`not_applied rejected web | [endpoint-not-ip] | also for cluster "db" | web.yaml:2`},
+			causes: []string{`not_applied rejected web | rule=endpoint-not-ip | ![endpoint-not-ip] | also for cluster "db" | web.yaml:2`},
 		},
 		{
 			name: "two rejected files", files: subscriber(file, webRejected, dbRejected),
