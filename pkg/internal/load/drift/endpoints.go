@@ -157,13 +157,18 @@ func canonicalPolicy(p *endpointv3.ClusterLoadAssignment_Policy) *endpointv3.Clu
 		OverprovisioningFactor: wrapperspb.UInt32(cmp.Or(p.GetOverprovisioningFactor().GetValue(), defaultOverprovisioning)),
 	}
 	for _, drop := range p.GetDropOverloads() {
-		rate := float64(drop.GetDropPercentage().GetNumerator()) / denominators[drop.GetDropPercentage().GetDenominator()]
-		if parts := math.Round(min(rate, 1) * 1e4); parts > 0 {
+		if parts := dropParts(drop); parts > 0 {
 			out.DropOverloads = append(out.DropOverloads, &endpointv3.ClusterLoadAssignment_Policy_DropOverload{
 				Category:       "drop",
-				DropPercentage: &typev3.FractionalPercent{Numerator: uint32(parts), Denominator: typev3.FractionalPercent_TEN_THOUSAND},
+				DropPercentage: &typev3.FractionalPercent{Numerator: parts, Denominator: typev3.FractionalPercent_TEN_THOUSAND},
 			})
 		}
 	}
 	return out
+}
+
+// dropParts returns the rate of a drop in parts per ten thousand.
+func dropParts(drop *endpointv3.ClusterLoadAssignment_Policy_DropOverload) uint32 {
+	rate := float64(drop.GetDropPercentage().GetNumerator()) / denominators[drop.GetDropPercentage().GetDenominator()]
+	return uint32(math.Round(min(rate, 1) * 1e4))
 }

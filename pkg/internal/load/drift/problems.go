@@ -101,6 +101,7 @@ func (ps *problemSet) compare(s *snapshot, name string) ([]Change, *float64) {
 		})
 	default:
 		s.noteLimits(name, actual.detail&expected.detail)
+		expected = s.withDropLimit(expected, actual)
 	}
 	c := comparison{actual, expected}
 	changes := ps.differences.get(c, c.changes)
