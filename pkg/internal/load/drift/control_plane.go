@@ -75,7 +75,7 @@ func (cp *ControlPlane) optionsFor(s *snapshot) xds.Options {
 	return o
 }
 
-// transport returns that of a proxy without ADS.
+// transport returns the transport of a proxy without ADS.
 func (s *snapshot) transport() xds.Transport {
 	switch {
 	case s.link.Polls != nil:

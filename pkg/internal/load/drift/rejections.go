@@ -18,8 +18,8 @@ const (
 	routesURL   = "type.googleapis.com/envoy.config.route.v3.RouteConfiguration"
 )
 
-// askForRouting asks the control plane for routes, and whether rejections of listeners that Envoy has only counted still apply.
-// Without an answer they stay as they are.
+// askForRouting asks the control plane for routes. It asks for listeners only if the proxy has counted a rejection of them or has
+// never received them. Without an answer, these reasons stay as they are.
 func (cp *ControlPlane) askForRouting(ctx context.Context, s *snapshot, o xds.Options) {
 	if counted := s.found.get(CodeRejectedEarlier, allLDS); counted != nil && s.lds.ADS != nil {
 		s.settleListeners(ctx, o, counted.Evidence)

@@ -9,7 +9,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 )
 
-// Treatment is what the kustomizations do with a file before it is applied. A rendering has at most a Namespace.
+// Treatment is what the kustomizations do with a file before it is applied. For the output of a renderer, only
+// Namespace can be set.
 type Treatment struct {
 	// Namespace is empty if no kustomization sets one, or if overlays disagree.
 	Namespace string

@@ -16,7 +16,7 @@ type expiredCertificate struct {
 	undated  bool // the pages do not show when they were saved, so it may have expired only since
 }
 
-// expiredCertificate returns the first such certificate of a listener, or nil.
+// expiredCertificate returns the first expired certificate of a listener, or nil.
 func (a *accounts) expiredCertificate(listener string) *expiredCertificate {
 	certificates := a.to.stats[admindump.CertificateScope][listener]
 	for _, name := range slices.Sorted(maps.Keys(certificates)) {

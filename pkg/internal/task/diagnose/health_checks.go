@@ -51,7 +51,7 @@ func (p *part) checkedPort(h host) string {
 	return fmt.Sprintf("port %d", port)
 }
 
-// noCheckHasFailed reports whether the cluster has begun health checks, and counts no failure.
+// noCheckHasFailed reports whether the cluster has statistics of health checks, and they count no failure.
 func (p *part) noCheckHasFailed() bool {
 	return p.stats.shows(checksBegun) && p.stats.now(checksFailed) == 0
 }

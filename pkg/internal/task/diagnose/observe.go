@@ -28,7 +28,7 @@ const (
 	// The window grows to thinWindows times its length for lack of requests, and to maxWindows times for a cluster that has failed.
 	thinWindows = 4
 	maxWindows  = 10
-	// enoughRequests is the number of which one is failingPercent.
+	// enoughRequests is the number of requests among which a single failure reaches failingPercent.
 	enoughRequests = 100 / failingPercent
 )
 

@@ -37,7 +37,7 @@ type inquiry struct {
 	evidence   func(stats ...string) []Evidence
 }
 
-// settings returns those of the cluster, or nil.
+// settings returns the configuration of the cluster, or nil if it is not in the input.
 func (q *inquiry) settings() *clusterv3.Cluster {
 	if q.assignment == nil || q.assignment.Cluster == nil {
 		return nil
@@ -147,7 +147,7 @@ func failureOf(r *reason, gateway bool) failover.Failure {
 	return failover.ServerError
 }
 
-// lookPastHosts completes a cause that blames some hosts, the worst first.
+// lookPastHosts completes a cause that blames some hosts, which are sorted with the worst first.
 func (a *auditor) lookPastHosts(c *Cause, l *ledger, r *reason, blamed []hostCounts) {
 	if a.kind == history || r.blame == nil || l.limit == Warning {
 		return
