@@ -39,7 +39,7 @@ func newDiffCmd(env *Env) *cobra.Command {
 	var o diffOptions
 	cmd := &cobra.Command{
 		Use:   "diff {OLD NEW | --base REV [PATH...]}",
-		Short: "Compare two versions of a configuration and show the effect on traffic",
+		Short: "Compare two versions of a configuration, and their traffic",
 		Long: `Report every difference in meaning between two versions of a configuration, in
 three groups: changes with a computed effect on traffic, changes that can affect
 requests but whose effect is not computed, and changes to logs, statistics and

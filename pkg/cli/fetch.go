@@ -165,7 +165,7 @@ func printAssignments(env *Env, format string, s *source.Snapshot) error {
 			list = append(list, a)
 		}
 	}
-	return render.Assignments(env.documentOutput(), format, list, render.Options{})
+	return render.Assignments(env.documentOutput(), format, list, render.Options{Width: env.width(env.Stdout)})
 }
 
 func printConfigDump(env *Env, say *remarks, format string, s *source.Snapshot) error {

@@ -1,36 +1,16 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 )
 
-// screenHeight is the number of lines that -h may print.
-const screenHeight = 24
-
-// everydayFlags are the flags that -h lists for each command.
-var everydayFlags = map[string]string{
-	"validate": "client envoy-version fail-on fix baseline workload output quiet",
-	"simulate": "name route fail unreachable compare failures max-failed output",
-	"why":      "name route endpoint output",
-	"diff":     "base max-load max-shift accept name client output",
-	"fetch":    "server bootstrap admin as plaintext with-clusters output",
-	"watch":    "server bootstrap admin plaintext until record output",
-	"status":   "against name observe plaintext output",
-	"replay":   "at name validate output",
-	"serve":    "listen client cert key output",
-	"create":   "endpoint csv port endpoint-slice dns to-shape output-file",
-	"convert":  "to-format to-shape to-api-version split output-file",
-	"edit":     "name all locality cluster port max-load dry-run",
-	"format":   "write check diff",
-	"schema":   "strict api-version output-file",
-	"rules":    "output",
-	"version":  "output",
-}
+// The number of lines that -h may print: one screen, or a little more if it also lists commands or verbs.
+const screenHeight, heightWithList = 24, 30
 
 // wantsBriefHelp reports whether the command line asked for help with -h. The help command passes no arguments.
 func wantsBriefHelp(cmd *cobra.Command, args []string) bool {
@@ -38,12 +18,16 @@ func wantsBriefHelp(cmd *cobra.Command, args []string) bool {
 	return len(args) > 0 && cmd.Runnable() && cmd.Flags().Changed("help") && !slices.ContainsFunc(args, isLong)
 }
 
-// briefHelp fits one screen: the everyday flags or the commands, and as many examples as there is room for.
+// briefHelp has the everyday flags or the commands, and as many examples as there is room for.
 func briefHelp(cmd *cobra.Command) string {
-	head, tail := wrapDescription(cmd.Short)+"\n\nUsage: "+cmd.UseLine()+"\n", briefFlags(cmd)
-	if !cmd.HasParent() {
-		head, tail = wrapDescription(cmd.Short)+"\n\nUsage: "+cmd.Name()+" COMMAND [flags]\n", briefCommands(cmd)
+	usage, tail, height := cmd.UseLine(), briefFlags(cmd), screenHeight
+	switch {
+	case !cmd.HasParent():
+		usage, tail, height = cmd.Name()+" COMMAND [flags]", briefCommands(cmd), heightWithList
+	case cmd.Name() == "edit":
+		tail, height = briefVerbs()+tail, heightWithList
 	}
+	head := wrapDescription(cmd.Short) + "\n\nUsage: " + usage + "\n"
 	tail += fmt.Sprintf("\nRun '%s --help' for the full help.\n", cmd.CommandPath())
 	examples, pending := "", "\nExamples:\n"
 	for line := range strings.Lines(wrapExamples(cmd.Example)) {
@@ -52,7 +36,7 @@ func briefHelp(cmd *cobra.Command) string {
 		if strings.HasSuffix(line, `\`) || strings.HasSuffix(line, "|") {
 			continue
 		}
-		if strings.Count(head+examples+pending+tail, "\n") > screenHeight {
+		if strings.Count(head+examples+pending+tail, "\n") > height {
 			break
 		}
 		examples, pending = examples+pending, ""
@@ -60,50 +44,64 @@ func briefHelp(cmd *cobra.Command) string {
 	return head + examples + tail
 }
 
-// briefFlags lists the everyday flags with the first clause of their descriptions.
 func briefFlags(cmd *cobra.Command) string {
-	var flags []*pflag.Flag
-	var names []string
-	width := 0
-	for name := range strings.FieldsSeq(everydayFlags[cmd.Name()]) {
+	var rows [][2]string
+	for _, brief := range everydayFlags(cmd.Name()) {
+		name, _, _ := strings.Cut(brief.usage, " ")
 		f := cmd.Flags().Lookup(name)
 		if f == nil {
 			continue
 		}
-		value, _ := pflag.UnquoteUsage(f)
-		name = strings.TrimSpace("--" + name + " " + value)
+		usage := "--" + brief.usage
 		if f.Shorthand != "" {
-			name = "-" + f.Shorthand + ", " + name
+			usage = "-" + f.Shorthand + ", " + usage
 		}
-		flags, names, width = append(flags, f), append(names, name), max(width, len(name))
+		values := strings.Join(f.Annotations[valuesAnnotation], ", ")
+		rows = append(rows, [2]string{usage, strings.ReplaceAll(brief.description, "VALUES", values)})
 	}
-	if len(flags) == 0 {
-		return ""
-	}
-	var b strings.Builder
-	b.WriteString("\nEveryday flags:\n")
-	for i, f := range flags {
-		_, usage := pflag.UnquoteUsage(f)
-		for _, separator := range []string{" (", "; ", ": ", ", "} {
-			if width+4+len(usage) > helpWidth {
-				usage, _, _ = strings.Cut(usage, separator)
-			}
-		}
-		fmt.Fprintf(&b, "  %-*s  %s\n", width, names[i], wrapAt(usage, width+4))
-	}
-	return b.String()
+	return briefList("Everyday flags", rows)
 }
 
+// briefCommands lists the commands in the order in which a new user needs them.
 func briefCommands(root *cobra.Command) string {
-	var b strings.Builder
-	for _, group := range append(slices.Clone(root.Groups()), &cobra.Group{Title: "Other commands:"}) {
-		var names []string
-		for _, sub := range root.Commands() {
-			if sub.GroupID == group.ID && sub.IsAvailableCommand() {
-				names = append(names, sub.Name())
-			}
+	order := strings.Fields("validate simulate diff why fetch watch status replay serve edit create convert format schema rules")
+	rank := func(cmd *cobra.Command) uint { return uint(slices.Index(order, cmd.Name())) } // the others come last
+	var rows [][2]string
+	for _, sub := range slices.SortedStableFunc(slices.Values(root.Commands()), func(a, b *cobra.Command) int { return cmp.Compare(rank(a), rank(b)) }) {
+		if sub.IsAvailableCommand() {
+			rows = append(rows, [2]string{sub.Name(), sub.Short})
 		}
-		fmt.Fprintf(&b, "\n%s\n  %s\n", group.Title, strings.Join(names, ", "))
+	}
+	return briefList("Commands", rows)
+}
+
+// briefVerbs lists the verbs of edit with their arguments, in two columns.
+func briefVerbs() string {
+	var usages []string
+	for _, v := range editVerbs() {
+		usages = append(usages, v.name+" "+strings.Replace(v.args, ",zone=Z,priority=P,...", ",zone=Z", 1))
+	}
+	rows := make([][2]string, (len(usages)+1)/2)
+	for i, usage := range usages {
+		rows[i%len(rows)][i/len(rows)] = usage
+	}
+	return briefList("Verbs", rows) + `SELECTOR is HOST:PORT, zone=Z, all, ... (see 'edsctl help selectors').
+LIST is a file or - with lines of IP[:PORT], CSV or EndpointSlices.
+`
+}
+
+func briefList(title string, rows [][2]string) string {
+	if len(rows) == 0 {
+		return ""
+	}
+	width := 0
+	for _, row := range rows {
+		width = max(width, len(row[0]))
+	}
+	var b strings.Builder
+	b.WriteString("\n" + title + ":\n")
+	for _, row := range rows {
+		b.WriteString(strings.TrimRight(fmt.Sprintf("  %-*s  %s", width, row[0], row[1]), " ") + "\n")
 	}
 	return b.String()
 }

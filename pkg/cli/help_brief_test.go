@@ -13,7 +13,11 @@ func TestBriefHelpFitsOneScreen(t *testing.T) {
 			continue
 		}
 		help := briefHelp(cmd)
-		if n := strings.Count(help, "\n"); n > screenHeight {
+		height := screenHeight
+		if cmd == root || cmd.Name() == "edit" {
+			height = heightWithList
+		}
+		if n := strings.Count(help, "\n"); n > height {
 			t.Errorf("%s -h has %d lines", cmd.Name(), n)
 		}
 		for line := range strings.SplitSeq(help, "\n") {
@@ -24,8 +28,47 @@ func TestBriefHelpFitsOneScreen(t *testing.T) {
 		if first, _, _ := strings.Cut(wrapExamples(cmd.Example), "\n"); !strings.Contains(help, first) {
 			t.Errorf("%s -h lacks its first example:\n%s", cmd.Name(), help)
 		}
-		if cmd.HasParent() && cmd.HasAvailableLocalFlags() && everydayFlags[cmd.Name()] == "" {
+		if cmd.HasParent() && cmd.HasAvailableLocalFlags() && everydayFlags(cmd.Name()) == nil {
 			t.Errorf("%s has no everyday flags", cmd.Name())
+		}
+	}
+}
+
+func TestBriefFlagsMatchTheRealOnes(t *testing.T) {
+	t.Parallel()
+	for _, cmd := range NewRoot(&Env{}).Commands() {
+		for _, brief := range everydayFlags(cmd.Name()) {
+			name, _, takesValue := strings.Cut(brief.usage, " ")
+			switch f := cmd.Flags().Lookup(name); {
+			case f == nil:
+				t.Errorf("%s has no --%s", cmd.Name(), name)
+			case takesValue != (f.NoOptDefVal == ""):
+				t.Errorf("%s -h is wrong about the value of --%s", cmd.Name(), name)
+			case strings.Contains(brief.description, "VALUES") && len(f.Annotations[valuesAnnotation]) == 0:
+				t.Errorf("%s --%s declares no values", cmd.Name(), name)
+			}
+		}
+	}
+}
+
+func TestBriefHelpListsCommandsAndVerbs(t *testing.T) {
+	t.Parallel()
+	root := NewRoot(&Env{})
+	help := briefHelp(root)
+	for _, cmd := range root.Commands() {
+		if cmd.IsAvailableCommand() && !strings.Contains(help, "  "+cmd.Short+"\n") {
+			t.Errorf("-h does not describe %s", cmd.Name())
+		}
+	}
+	for _, name := range []string{"validate", "simulate", "fetch", "edit"} {
+		if !strings.Contains(help, "\n  edsctl "+name+" ") {
+			t.Errorf("-h has no example of %s", name)
+		}
+	}
+	help = briefHelp(findSub(root, "edit"))
+	for _, v := range editVerbs() {
+		if !strings.Contains(help, "  "+v.name+" ") {
+			t.Errorf("edit -h lacks %s", v.name)
 		}
 	}
 }

@@ -157,9 +157,10 @@ func newRoot(env *Env) *cobra.Command {
 		Short: "Validate, simulate, fetch and edit Envoy endpoint assignments",
 		Long: `edsctl tells you what Envoy and gRPC will do with endpoint assignments (ClusterLoadAssignment, EDS): whether they accept
 them, and where the traffic goes. It does not need either to be installed.`,
-		Example: `  edsctl diff --base origin/main --gate harm --max-load 2
-  edsctl simulate --fail zone=a --compare envoy.yaml
-  edsctl why k8s://shop/web-7d9f`,
+		Example: `  edsctl validate envoy.yaml
+  edsctl simulate envoy.yaml --fail zone=a --compare
+  edsctl fetch xds://127.0.0.1:18000 --plaintext -o table
+  edsctl edit eds.yaml drain 192.0.2.7:8080`,
 		Args: unknownCommand,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if version {

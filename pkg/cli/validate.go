@@ -91,7 +91,7 @@ Each finding has a line and column and says what the client will do. Exits 1 if 
 	cmd.Flags().BoolVar(&o.showAll, "show-all", false, "show repeated findings and those for other clients")
 	cmd.Flags().BoolVarP(&o.quiet, "quiet", "q", false, "print only findings that fail the run")
 	o.bindVerbose(cmd)
-	cmd.Flags().Lookup("verbose").Usage = "list skipped files, and show Envoy's messages in full"
+	cmd.Flags().Lookup("verbose").Usage = "list skipped files, Envoy's whole messages, and findings that depend on a missing cluster"
 	noEnv(cmd.Flags(), "fix", "diff", "dry-run", "stdin-filename")
 	completeFlag(cmd, "expect-name", completeNames(env))
 	o.bindWorkload(cmd)

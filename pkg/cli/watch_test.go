@@ -205,7 +205,8 @@ func TestWatchLines(t *testing.T) {
 			name: "what is refused is told once", args: []string{"a", "bad", "--max-updates", "7"}, steps: refused,
 			want: []string{
 				"a  1  1 endpoint", "bad  1  1 endpoint" + refusal, "a  2  +10.0.0.1:80; 50% of the traffic moves", "a  3  -10.0.0.1:80; 50% of the traffic moves",
-				"bad  3  1 endpoint" + refusal, "bad  4  2 endpoints", "bad  5  +other.example:80; -10.0.0.0:80, -10.0.0.1:80" + refusal,
+				"bad  3  1 endpoint" + refusal, "bad  4  2 endpoints", "bad  5  3 changes" + refusal,
+				"            +other.example:80", "            -10.0.0.0:80", "            -10.0.0.1:80",
 			},
 		},
 		{

@@ -38,7 +38,7 @@ func bindNodeFlags(flags *pflag.FlagSet) {
 }
 
 func (o *sourceOptions) bindVerbose(cmd *cobra.Command) {
-	cmd.Flags().CountVarP(&o.verbose, "verbose", "v", "list skipped files with the reason")
+	cmd.Flags().CountVarP(&o.verbose, "verbose", "v", "list every host, and the files that were used or skipped")
 }
 
 func (o *sourceOptions) listSkipped(env *Env, skipped []*workspace.File) {

@@ -4,65 +4,117 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 )
 
-// maxShifts bounds how many endpoints and localities the traffic of a text or markdown shows; JSON has all.
-const maxShifts = 20
+const weightedColumn = "if locality-weighted"
 
 // traffic describes how one client's requests move.
 func (p diffParts) traffic(t *diff.Traffic) blocks {
-	var page blocks
-	if t.LocalityWeighted == nil {
-		page = p.shifts(t, "")
-	} else {
-		page = append(p.shifts(t, "locality weights ignored"), p.shifts(t.LocalityWeighted, "locality-weighted")...)
-	}
-	return append(page, notes{texts: t.Notes, indent: "  ", wrap: wrapAlways})
+	return blocks{gap{}, p.shareTables(t, ""), notes{texts: t.Notes, indent: "  ", wrap: wrapAlways}}
 }
 
-// shifts is the table of one client. mode names the locality mode if both are shown.
-func (p diffParts) shifts(t *diff.Traffic, mode string) (page blocks) {
-	client := t.Client + ", " + policies(t)
-	title := "Traffic"
-	if mode != "" {
-		client += ", " + mode
-		title += ", " + mode
+// shareTables shows both locality modes, if the cluster is unknown and they differ. detail is added to the title.
+func (p diffParts) shareTables(t *diff.Traffic, detail string) blocks {
+	if t.LocalityWeighted == nil {
+		return p.shareTable(t, detail, shiftRows(t))
 	}
-	shifts := grid{header: []string{"", "before", "after", "change"}, indent: "  ", overflow: namesAbove}
-	switch p.medium {
-	case inText:
-		page.add(gap{}, line("", "traffic (%s)", client))
-	case inMarkdown:
-		shifts.header[0] = client
-	case inHTML:
-		shifts.title = title
-		shifts.header[0] = "destination"
+	if rows, ok := rowsOfBothModes(t); ok && p.medium != inHTML {
+		return p.shareTable(t, detail, rows)
 	}
-	if verdict := verdictShift(t); verdict != "" {
+	flat, weighted := *t, t.LocalityWeighted
+	flat.LocalityWeighted = nil
+	return blocks{
+		p.shareTable(&flat, joinNonEmpty(", ", detail, "locality weights ignored"), shiftRows(&flat)),
+		gap{},
+		p.shareTable(weighted, joinNonEmpty(", ", detail, "locality-weighted"), shiftRows(weighted)),
+	}
+}
+
+func (p diffParts) shareTable(t *diff.Traffic, detail string, rows []shiftRow) (page blocks) {
+	const longestInHeader = 36 // a longer title would widen the table
+	omitted := 0
+	if !p.showAll && !p.verbose {
+		rows, omitted = limitRows(mergeEqualHosts(rows))
+	}
+	table := shiftGrid(rows, t.LocalityWeighted != nil)
+	client := joinNonEmpty(", ", t.Client, policies(t), detail)
+	verdict := verdictShift(t)
+	switch title := "traffic (" + client + ")"; {
+	case p.medium == inMarkdown:
+		table.header[0] = client
+	case p.medium == inHTML:
+		table.title = joinNonEmpty(", ", "Traffic", detail)
+		table.header[0] = "destination"
+	case verdict != "" || len(rows) == 0 || len(title) > longestInHeader:
+		page.add(paragraph{text: plain(title), hang: 2, wrap: wrapOnTerminal})
+	default:
+		table.header[0] = title
+	}
+	if verdict != "" {
 		page.add(paragraph{prefix: "  ", text: plain(verdict), wrap: wrapAlways, multiline: true, problem: true})
-	}
-	rows, omitted := shiftRows(t, p.showAll || p.verbose)
-	for _, r := range rows {
-		cells := []gridCell{textCell(r.name), shareCell(r.Before), shareCell(r.After), changeCell(r.Delta)}
-		shifts.rows = append(shifts.rows, cells)
 	}
 	switch {
 	case len(rows) > 0:
-		page.add(shifts)
+		page.add(table)
 	case t.Others.Count > 0 || p.medium != inText:
 	case p.notComputed:
 		page.add(line("  ", "shares are unchanged, apart from changes whose effect is not computed (below)"))
 	default:
 		page.add(line("  ", "shares are unchanged"))
 	}
-	for _, remark := range shiftRemarks(t, omitted) {
-		page.add(line("  ", "%s", remark))
+	for _, remark := range remarksBelow(t, omitted) {
+		page.add(paragraph{prefix: "  ", text: plain(remark), wrap: wrapOnTerminal})
 	}
 	return page
+}
+
+func shiftGrid(rows []shiftRow, bothModes bool) grid {
+	g := grid{overflow: namesAbove}
+	column := columnsOf(&g, rows)
+	column("", func(r *shiftRow) gridCell {
+		c := textCell(equalHostsName(r.name, r.more))
+		c.indented = true
+		c.isZone = r.kind == localityShift
+		return c
+	})
+	column("before", func(r *shiftRow) gridCell { return shareCell(r.Before) })
+	column("after", func(r *shiftRow) gridCell { return shareCell(r.After) })
+	column("change", func(r *shiftRow) gridCell {
+		c := changeCell(r.Delta)
+		c.style = r.colour()
+		return c
+	})
+	if bothModes {
+		column(weightedColumn, func(r *shiftRow) gridCell {
+			if math.Abs(r.weighted.Delta) < roundingError {
+				return figureCell("stays " + phrase.PercentColumn(r.weighted.After))
+			}
+			return figureCell(beforeAndAfter(r.weighted))
+		})
+	}
+	return g
+}
+
+// colour is red if more requests are lost, and otherwise tells a gain from a loss of traffic.
+func (r *shiftRow) colour() style {
+	switch {
+	case math.Abs(r.Delta) < roundingError:
+		return dim
+	case r.kind == lossShift && r.Delta > 0:
+		return bold | red
+	case r.Delta > 0:
+		return cyan
+	}
+	return yellow
+}
+
+func beforeAndAfter(s diff.Shift) string {
+	return fmt.Sprintf("%s -> %s", phrase.PercentColumn(s.Before), phrase.PercentColumn(s.After))
 }
 
 // signed is a difference of shares in percentage points: two decimals, more for one that is smaller.
@@ -77,12 +129,24 @@ func signed(delta float64) string {
 	}
 }
 
-// shiftRemarks returns the lines below a traffic table from which some rows were omitted.
-func shiftRemarks(t *diff.Traffic, omitted int) []string {
-	var lines []string
+// remarksBelow returns the lines below a traffic table from which some rows were omitted.
+func remarksBelow(t *diff.Traffic, omitted int) (lines []string) {
 	if omitted > 0 {
-		lines = append(lines, escape.Count(omitted, "more row")+" not shown (--show-all)")
+		lines = append(lines, escape.Count(omitted, "more row")+" not shown (-v)")
 	}
+	lines = append(lines, shiftRemarks(t)...)
+	if t.LocalityWeighted == nil {
+		return lines
+	}
+	for _, remark := range shiftRemarks(t.LocalityWeighted) {
+		if !slices.Contains(lines, remark) {
+			lines = append(lines, weightedColumn+", "+remark)
+		}
+	}
+	return lines
+}
+
+func shiftRemarks(t *diff.Traffic) (lines []string) {
 	if t.Others.Count > 0 {
 		lines = append(lines, fmt.Sprintf("%s changed by under 0.005 points each (total %s)", escape.Count(t.Others.Count, "other endpoint"), signed(t.Others.Delta)))
 	}
@@ -98,47 +162,4 @@ func policies(t *diff.Traffic) string {
 		return cmp.Or(t.Policy, "policy unknown")
 	}
 	return t.OldPolicy + " -> " + t.Policy
-}
-
-// shiftRow is one line of the traffic table.
-type shiftRow struct {
-	name string
-	diff.Shift
-}
-
-// shiftRows are the lines of the traffic table, the sums first.
-func shiftRows(t *diff.Traffic, showAll bool) (rows []shiftRow, omitted int) {
-	add := func(name string, s diff.Shift) { rows = append(rows, shiftRow{name, s}) }
-	if t.Dropped.Before != 0 || t.Dropped.After != 0 {
-		add("dropped", t.Dropped)
-	}
-	if t.Unavailable.Before != 0 || t.Unavailable.After != 0 {
-		add("unavailable", t.Unavailable)
-	}
-	if t.LocalReply.Delta != 0 {
-		add("local reply", t.LocalReply)
-	}
-	if t.Untraced.Delta != 0 {
-		add("untraced", t.Untraced)
-	}
-	for _, c := range t.Clusters {
-		add("cluster "+c.Name, c.Shift)
-	}
-	for _, p := range t.Priorities {
-		add(fmt.Sprintf("priority %d", p.Priority), p.Shift)
-	}
-	for i, l := range t.Localities {
-		if i == maxShifts && !showAll {
-			omitted = len(t.Localities) - i
-			break
-		}
-		add(fmt.Sprintf("P%d %s", l.Priority, l.LocalityID), l.Shift)
-	}
-	for i, e := range t.Endpoints {
-		if i == maxShifts && !showAll {
-			return rows, omitted + len(t.Endpoints) - i
-		}
-		add(e.Address, e.Shift)
-	}
-	return rows, omitted
 }

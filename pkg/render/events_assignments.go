@@ -1,21 +1,16 @@
 package render
 
 import (
-	"cmp"
 	"fmt"
 	"io"
-	"slices"
-	"strconv"
 	"strings"
 
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
-	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/edsctl/edsctl/pkg/author/convert"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 )
 
@@ -115,77 +110,6 @@ func assignmentsProto(w io.Writer, format eds.Format, list []Assignment) error {
 	}
 	_, err = w.Write(data)
 	return err
-}
-
-func assignmentsTable(w io.Writer, list []Assignment, o Options) error {
-	live := len(list) > 0 && list[0].Hosts != nil
-	var rows []assignmentRow
-	var drops blocks
-	for i := range list {
-		a := &list[i]
-		rows = append(rows, a.rows()...)
-		if text := canonical.Drops(a.Resource.Assignment.GetPolicy()); text != "" {
-			drops.add(line("", "%s: drop_overloads: %s", a.Name, text))
-		}
-	}
-	g := grid{overflow: wrapLastColumn}
-	addColumn := columnsOf(&g, rows)
-	column := func(title string, text func(*assignmentRow) string) {
-		addColumn(title, func(r *assignmentRow) gridCell { return textCell(cmp.Or(text(r), "-")) })
-	}
-	column("NAME", func(r *assignmentRow) string { return r.of.Name })
-	if live {
-		column("CLUSTER", func(r *assignmentRow) string { return r.of.Cluster })
-	} else {
-		column("VERSION", func(r *assignmentRow) string { return shortVersion(r.of.Version) })
-	}
-	column("PRIORITY", func(r *assignmentRow) string { return r.priority })
-	column("LOCALITY", func(r *assignmentRow) string { return r.locality })
-	column("ADDRESS", func(r *assignmentRow) string { return r.address })
-	column("HEALTH", func(r *assignmentRow) string { return r.health })
-	column("WEIGHT", func(r *assignmentRow) string { return r.weight })
-	if slices.ContainsFunc(rows, func(r assignmentRow) bool { return r.localityWeight != "" }) {
-		column("LOCALITY-WEIGHT", func(r *assignmentRow) string { return r.localityWeight })
-	}
-	if live {
-		column("STATE", func(r *assignmentRow) string { return r.of.Hosts[r.address] })
-	}
-	return writeText(w, o, blocks{g, gap{}, drops})
-}
-
-// assignmentRow is an endpoint in the table. Unset values are empty.
-type assignmentRow struct {
-	of                                 *Assignment
-	priority, locality, localityWeight string
-	address, health, weight            string
-}
-
-func (a *Assignment) rows() []assignmentRow {
-	var rows []assignmentRow
-	for _, group := range a.Resource.Assignment.GetEndpoints() {
-		for _, ep := range group.GetLbEndpoints() {
-			rows = append(rows, assignmentRow{
-				of:             a,
-				priority:       strconv.Itoa(int(group.GetPriority())),
-				locality:       canonical.Locality(group.GetLocality()),
-				localityWeight: optionalWeight(group.GetLoadBalancingWeight()),
-				address:        canonical.Address(ep.GetEndpoint().GetAddress()),
-				health:         ep.GetHealthStatus().String(),
-				weight:         optionalWeight(ep.GetLoadBalancingWeight()),
-			})
-		}
-	}
-	if len(rows) == 0 {
-		return []assignmentRow{{of: a, address: "no endpoints"}}
-	}
-	return rows
-}
-
-func optionalWeight(w *wrapperspb.UInt32Value) string {
-	if w == nil {
-		return ""
-	}
-	return strconv.FormatUint(uint64(w.GetValue()), 10)
 }
 
 // shortVersion cuts versions that are hashes, of which the beginning is enough, and any that are very long: istiod's begin

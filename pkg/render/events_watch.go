@@ -50,11 +50,11 @@ type Change struct {
 // IsEmpty tells whether nothing changed.
 func (c *Change) IsEmpty() bool { return len(c.Changes) == 0 }
 
-// maxWatchItems is how many changes of each kind a line names.
-const maxWatchItems = 4
+// maxWatchItems is how many changes of each kind an update names.
+const maxWatchItems = 10
 
-// words are the changes in short: what came, what went, and what is another.
-func (c *Change) words() []string {
+// lines describes each change: the endpoints that came, those that went, and the rest.
+func (c *Change) lines(p palette) (lines []string) {
 	var added, removed, changed []string
 	for _, d := range c.Changes {
 		what := strings.ReplaceAll(string(d.Kind), "_", " ")
@@ -68,25 +68,31 @@ func (c *Change) words() []string {
 		}
 		switch {
 		case d.Kind == diff.Added:
-			added = append(added, "+"+d.Address)
+			added = append(added, d.Address)
 		case d.Kind == diff.Removed:
-			removed = append(removed, "-"+d.Address)
+			removed = append(removed, d.Address)
 		case d.Old == "" && d.New == "":
-			changed = append(changed, "~"+what)
+			changed = append(changed, what)
 		default:
-			changed = append(changed, fmt.Sprintf("~%s %s -> %s", what, cmp.Or(d.Old, "(unset)"), cmp.Or(d.New, "(unset)")))
+			changed = append(changed, fmt.Sprintf("%s %s -> %s", what, cmp.Or(d.Old, "(unset)"), cmp.Or(d.New, "(unset)")))
 		}
 	}
-	var out []string
-	for _, items := range [][]string{added, removed, changed} {
-		if len(items) > 0 {
-			out = append(out, phrase.List(items, maxWatchItems))
+	add := func(mark, verb string, items []string) {
+		shown := shownOf(len(items), maxWatchItems, false)
+		for _, item := range items[:shown] {
+			lines = append(lines, p.paint(mark, markColours[mark])+oneLine(item))
+		}
+		if shown < len(items) {
+			lines = append(lines, fmt.Sprintf("... and %d more %s", len(items)-shown, verb))
 		}
 	}
-	return out
+	add("+", "added", added)
+	add("-", "removed", removed)
+	add("~", "changed", changed)
+	return lines
 }
 
-// Watch writes one line.
+// Watch writes one event. In a table, the changes of an update follow its effect, unless there is just one.
 func Watch(w io.Writer, format string, l *WatchLine, o Options) error {
 	l = redact.Report(l)
 	if format == "ndjson" {
@@ -110,6 +116,11 @@ func Watch(w io.Writer, format string, l *WatchLine, o Options) error {
 		head = spaces(len(timeLayout + "  "))
 	}
 	t.wrapped(head, text, 0, o.Width)
+	if l.Change != nil && len(l.Change.Changes) > 1 {
+		for _, change := range l.Change.lines(p) {
+			t.wrapped(spaces(len(timeLayout+"  ")), change, 1, o.Width)
+		}
+	}
 	return t.out.Flush()
 }
 
@@ -131,8 +142,10 @@ func (l *WatchLine) text(p palette) string {
 	if whole {
 		parts = append(parts, escape.Count(c.Endpoints, "endpoint"))
 	}
-	for _, words := range c.words() {
-		parts = append(parts, oneLine(words))
+	if n := len(c.Changes); n > 1 {
+		parts = append(parts, escape.Count(n, "change"))
+	} else {
+		parts = append(parts, c.lines(p)...)
 	}
 	switch {
 	case l.Refused != "":

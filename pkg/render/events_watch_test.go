@@ -32,7 +32,23 @@ func TestWatchNamesTheLocalityThatChanged(t *testing.T) {
 	locality := simulate.LocalityID{Region: "eu", Zone: "a"}
 	change := Change{Changes: []diff.Change{{Kind: diff.LocalityWeight, Locality: &locality, Old: "80", New: "20"}}}
 	want := []string{"~eu/a locality weight 80 -> 20"}
-	if got := change.words(); !slices.Equal(got, want) {
+	if got := change.lines(false); !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestWatchGivesEachChangeALine(t *testing.T) {
+	t.Parallel()
+	change := &Change{Moved: 0.5, Changes: []diff.Change{
+		{Kind: diff.Removed, Address: "192.0.2.1:80"}, {Kind: diff.Added, Address: "192.0.2.2:80"}, {Kind: diff.Added, Address: "192.0.2.3:80"},
+	}}
+	const want = `00:00:00.000  web  2  3 changes; 50% of the traffic moves
+              +192.0.2.2:80
+              +192.0.2.3:80
+              -192.0.2.1:80
+`
+	var got strings.Builder
+	if err := Watch(&got, "table", &WatchLine{Event: "update", Name: "web", Version: "2", Change: change}, Options{}); err != nil || got.String() != want {
+		t.Errorf("got %q, %v; want %q", got.String(), err, want)
 	}
 }

@@ -38,3 +38,11 @@ func foldRuns[T any](rows []T, identical func(a, b T) bool, summary func(hidden 
 	}
 	return out
 }
+
+// equalHostsName names the row of a host, which may also stand for more hosts with the same figures.
+func equalHostsName(address string, more int) string {
+	if more == 0 {
+		return address
+	}
+	return fmt.Sprintf("%s and %d more, each", address, more)
+}

@@ -46,12 +46,13 @@ type rowEnd struct {
 
 type gridCell struct {
 	span
-	value   *float64 // the number that the text shows
-	depth   uint8    // in a tree
-	numeric bool
-	isShare bool
-	isZone  bool // its region may be left out to save room
-	alert   bool
+	value    *float64 // the number that the text shows
+	depth    uint8    // in a tree
+	indented bool     // in text, below the title in the header
+	numeric  bool
+	isShare  bool
+	isZone   bool // its region may be left out to save room
+	alert    bool
 }
 
 func textCell(s string) gridCell { return gridCell{span: span{text: s}} }

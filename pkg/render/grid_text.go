@@ -53,10 +53,17 @@ func (t *textWriter) cell(c gridCell) string {
 	if c.alert {
 		c.style = red
 	}
-	return spaces(2*int(c.depth)) + t.span(c.span)
+	return spaces(c.indent()) + t.span(c.span)
 }
 
-func (c gridCell) width() int { return 2*int(c.depth) + textwrap.Width(printable(c.text)) }
+func (c gridCell) indent() int {
+	if c.indented {
+		return 2
+	}
+	return 2 * int(c.depth)
+}
+
+func (c gridCell) width() int { return c.indent() + textwrap.Width(printable(c.text)) }
 
 // padded returns the cells of a row, each filled to its width and followed by the gap.
 func (t *textTable) padded(row []gridCell) string {

@@ -13,6 +13,7 @@ import (
 // noted is a part of the output that has notes. Consecutive parts with the same name and place are shown together.
 type noted struct {
 	name, place string
+	file        string // of the assignment or route
 	notes       []partNote
 }
 
@@ -82,12 +83,15 @@ func (r *repeatedNote) listed(showAll bool) string {
 }
 
 // withNotesOnce returns a copy of the simulation for people, and the notes that several results share.
-func (s *Simulation) withNotesOnce(showAll bool) (*Simulation, []string) {
+func (s *Simulation) withNotesOnce(o Options) (*Simulation, []string) {
 	parts := make([]noted, len(s.Results))
 	for i, r := range s.Results {
-		parts[i] = noted{name: cmp.Or(r.Name, "(no name)"), place: where(r), notes: resultNotes(r)}
+		parts[i] = noted{name: cmp.Or(r.Name, "(no name)"), place: where(r), file: r.File, notes: resultNotes(r)}
 	}
-	own, shared := notesOnce(parts, showAll)
+	if !o.Verbose {
+		omitExpectedSources(parts)
+	}
+	own, shared := notesOnce(parts, o.ShowAll)
 	out := *s
 	out.Results = slices.Clone(s.Results)
 	for i, r := range s.Results {
@@ -98,12 +102,15 @@ func (s *Simulation) withNotesOnce(showAll bool) (*Simulation, []string) {
 }
 
 // withNotesOnce is like that of a Simulation.
-func (s *Sweeps) withNotesOnce(showAll bool) (*Sweeps, []string) {
+func (s *Sweeps) withNotesOnce(o Options) (*Sweeps, []string) {
 	parts := make([]noted, len(s.Sweeps))
 	for i, sweep := range s.Sweeps {
-		parts[i] = noted{name: sweep.Name, place: sweep.File, notes: plainNotes(sweep.Notes)}
+		parts[i] = noted{name: sweep.Name, place: sweep.File, file: sweep.File, notes: plainNotes(sweep.Notes)}
 	}
-	own, shared := notesOnce(parts, showAll)
+	if !o.Verbose {
+		omitExpectedSources(parts)
+	}
+	own, shared := notesOnce(parts, o.ShowAll)
 	out := *s
 	out.Sweeps = make([]*simulate.Sweep, len(s.Sweeps))
 	for i, sweep := range s.Sweeps {

@@ -44,7 +44,7 @@ func callerGrid(f *simulate.Fleet) grid {
 		g.header = append(g.header, "input")
 	}
 	for _, c := range f.Callers {
-		row := []gridCell{textCell(c.Locality.String()), shareCell(c.Share), shareCell(c.CrossZone), textCell(c.ZoneAware.Mode)}
+		row := []gridCell{textCell(c.Locality.String()), shareCell(c.Share), shareCell(c.CrossZone), textCell(zoneModeWords(c.ZoneAware.Mode))}
 		if ownFiles {
 			row = append(row, textCell(c.File))
 		}
@@ -98,7 +98,7 @@ func failureGrid(r *simulate.Result) grid {
 	if untraced {
 		g.header = append(g.header, "untraced")
 	}
-	g.header = append(g.header, "fail if unreported")
+	g.header = append(g.header, "fail if not marked down")
 	for _, f := range r.Failures {
 		name := f.Name
 		if len(f.Equivalent) > 0 {

@@ -15,12 +15,16 @@ import (
 // A page has sections with about maxPageRows table rows in all, which is 5 MB. A diagram counts as diagramRows.
 const maxPageRows, diagramRows = 15_000, 30
 
-func simulationHTML(w io.Writer, all *Simulation, o Options) error {
-	s, shared := all.withNotesOnce(o.ShowAll)
+func simulationHTML(w io.Writer, s *Simulation, o Options) error {
+	s, shared := s.withNotesOnce(o)
 	groups := groupResults(s)
 	page := htmlreport.Page{
 		Title: "Traffic simulation", Subtitle: escape.Count(len(s.Results), "result"), Version: o.Version, ShowAll: o.ShowAll,
-		Lead: simulationLead(all, groups), Notes: slices.Concat(s.Notes, shared),
+		Lead: simulationLead(s, groups, shared), Notes: slices.Clone(s.Notes),
+		Assumptions: htmlreport.Assumptions{Texts: shared, Open: slices.ContainsFunc(s.Results, needsItsNotes)},
+	}
+	if len(s.Results) > 0 {
+		page.Lead = underWhatIfs(page.Lead, s.Results[0].WhatIfs)
 	}
 	many, rows, omitted := len(s.Results) > htmlreport.OpenSections, 0, 0
 	for i, g := range groups {
@@ -46,11 +50,16 @@ func simulationHTML(w io.Writer, all *Simulation, o Options) error {
 	return page.Write(w)
 }
 
+// needsItsNotes reports whether some requests reach no endpoint, or cannot be followed. Only the notes may say why.
+func needsItsNotes(r *simulate.Result) bool {
+	return !r.Accepted() || r.Unavailable > 0 || r.Untraced > 0
+}
+
 // resultSection describes a result. before may be nil.
 func resultSection(r, before *simulate.Result) htmlreport.Section {
 	s := htmlreport.Section{
 		Title: cmp.Or(r.Name, "(no name)"), Subtitle: joinNonEmpty(" · ", routeMatch(r), clientTitle(r.Client), r.Policy, where(r)),
-		Status: resultStatus(r),
+		Status: resultStatus(r), Assumptions: htmlreport.Assumptions{Open: needsItsNotes(r)},
 	}
 	if before != nil {
 		s.Frames = append(s.Frames, resultFrame("Before", before))

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
@@ -67,13 +68,13 @@ func worstFailure(failures []simulate.Failure) (worst problem) {
 		if lost := f.Lost + f.ToDead; lost > 0 {
 			p = problem{mayFail + lost, "one failure can lose requests", fmt.Sprintf("if %s fails, %s of requests fail", f.Name, phrase.PercentColumn(lost))}
 			if f.FailUnreported > lost+1e-12 {
-				p.details += ", or " + phrase.PercentColumn(f.FailUnreported) + " if only the client can detect it"
+				p.details += ", or " + phrase.PercentColumn(f.FailUnreported) + " if its hosts are not marked down"
 			}
 		} else if f.Overloaded > 0 {
 			p = problem{mayOverload, "one failure can overload a host", fmt.Sprintf("if %s fails, it overloads %s", f.Name, escape.Count(f.Overloaded, "host"))}
 		} else if f.FailUnreported > 0 {
-			p = problem{mayFailUnreported + f.FailUnreported, "an unreported failure can lose requests",
-				fmt.Sprintf("if %s fails and only the client can detect it, %s of requests fail", f.Name, phrase.PercentColumn(f.FailUnreported))}
+			p = problem{mayFailUnreported + f.FailUnreported, "a failure can lose requests until hosts are marked down",
+				fmt.Sprintf("if %s fails and its hosts are not marked down, %s of requests fail", f.Name, phrase.PercentColumn(f.FailUnreported))}
 		}
 		if p.severity > worst.severity {
 			worst = p
@@ -100,7 +101,7 @@ func (p problem) cell() htmlreport.Cell {
 func resultStatus(r *simulate.Result) htmlreport.Cell { return worstProblem(r).cell() }
 
 // simulationLead is the first statement of a report. groups are sorted with the worst first.
-func simulationLead(s *Simulation, groups []*resultGroup) htmlreport.Lead {
+func simulationLead(s *Simulation, groups []*resultGroup, sharedNotes []string) htmlreport.Lead {
 	problems := 0
 	for _, g := range groups {
 		if g.problem.severity > 0 {
@@ -122,8 +123,17 @@ func simulationLead(s *Simulation, groups []*resultGroup) htmlreport.Lead {
 		return htmlreport.Lead{}
 	case slices.ContainsFunc(s.Results, untraced):
 		return htmlreport.Lead{Text: "Some requests could not be followed to an endpoint", Detail: "No problem was found with the others."}
-	case slices.ContainsFunc(s.Results, func(r *simulate.Result) bool { return len(r.Notes) > 0 }):
-		return htmlreport.Lead{Text: "The shares show no lost requests", Detail: "Read the notes for what the shares assume and leave out."}
+	case len(sharedNotes) > 0 || slices.ContainsFunc(s.Results, func(r *simulate.Result) bool { return len(r.Notes) > 0 }):
+		return htmlreport.Lead{Text: "The shares show no lost requests", Detail: "They rest on the assumptions and limits listed below."}
 	}
 	return htmlreport.Lead{Text: "No requests are dropped, unavailable or sent to unhealthy endpoints"}
+}
+
+// underWhatIfs starts a lead with the what-ifs, so that nobody takes their result for the present state.
+func underWhatIfs(lead htmlreport.Lead, whatIfs []string) htmlreport.Lead {
+	if len(whatIfs) == 0 {
+		return lead
+	}
+	lead.WhatIf = "What if " + strings.Join(whatIfs, " ") + "?"
+	return lead
 }

@@ -14,22 +14,22 @@ import (
 )
 
 func simulationTable(w io.Writer, s *Simulation, o Options) error {
-	return writeText(w, o, s.page(inText, o.ShowAll))
+	return writeText(w, o, s.page(inText, o))
 }
 
 func simulationMarkdown(w io.Writer, s *Simulation, o Options) error {
-	return writeMarkdown(w, o, s.page(inMarkdown, o.ShowAll))
+	return writeMarkdown(w, o, s.page(inMarkdown, o))
 }
 
 // page describes each assignment in turn. HTML has a section for each result instead; see resultSection.
-func (s *Simulation) page(m medium, showAll bool) (page blocks) {
-	s, shared := s.withNotesOnce(showAll)
+func (s *Simulation) page(m medium, o Options) (page blocks) {
+	s, shared := s.withNotesOnce(o)
 	groups, hidden := s.columnGroups(), 0
-	if m == inText && !showAll {
+	if m == inText && !o.ShowAll {
 		groups, hidden = foldNotApplicable(groups)
 	}
 	for _, columns := range groups {
-		page.add(groupBlocks(m, columns, s.Before != nil, showAll))
+		page.add(groupBlocks(m, columns, s.Before != nil, o.ShowAll || o.Verbose))
 	}
 	if hidden > 0 {
 		text := escape.Count(hidden, "more cluster") + " without an assignment to simulate; use --show-all to list"

@@ -98,7 +98,7 @@ func factsOf(r, before *simulate.Result) facts {
 		f.add(yellow, "every priority is in panic mode, so health is ignored")
 	}
 	if r.ZoneAware.Mode != "off" && r.ZoneAware.Mode != "" {
-		f.add(unstyled, "zone-aware routing (%s): %s", r.ZoneAware.Mode, r.ZoneAware.Reason)
+		f.add(unstyled, "zone-aware routing (%s): %s", zoneModeWords(r.ZoneAware.Mode), r.ZoneAware.Reason)
 	}
 	if r.Subset != nil {
 		f.add(unstyled, "subset: %s, %s", r.Subset.Kind, joinNonEmpty(": ", escape.Count(r.Subset.Hosts, "endpoint"), r.Subset.Reason))
@@ -112,6 +112,17 @@ func factsOf(r, before *simulate.Result) facts {
 		f.add(unstyled, "%d simulated requests (seed %d): %d dropped, %d unavailable", s.Requests, s.Seed, s.Dropped, s.Unavailable)
 	}
 	return f
+}
+
+// zoneModeWords replaces Envoy's names for the modes of zone-aware routing.
+func zoneModeWords(mode string) string {
+	switch mode {
+	case "direct":
+		return "stays local"
+	case "residual":
+		return "spills over"
+	}
+	return mode
 }
 
 func whatIfLine(whatIfs []string) string { return "what if: " + strings.Join(whatIfs, " ") }

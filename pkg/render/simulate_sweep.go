@@ -121,7 +121,7 @@ func shadedRanges(s *simulate.Sweep) [][2]float64 {
 
 // page describes each sweep in turn, with a chart in characters.
 func (s *Sweeps) page(m medium, o Options) (page blocks) {
-	s, shared := s.withNotesOnce(o.ShowAll)
+	s, shared := s.withNotesOnce(o)
 	for _, sweep := range s.Sweeps {
 		selected := escape.Count(sweep.Selected, "endpoint")
 		detail := fmt.Sprintf("%s, failing %s (%s)", sweep.Client, sweep.Selector, selected)

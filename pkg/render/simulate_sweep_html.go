@@ -20,8 +20,9 @@ const (
 
 func (s *Sweeps) html(w io.Writer, o Options) error {
 	page := htmlreport.Page{Title: "Failure sweep", Subtitle: "Where requests go as the selected endpoints fail", Version: o.Version, ShowAll: o.ShowAll}
-	s, shared := s.withNotesOnce(o.ShowAll)
-	page.Notes = slices.Concat(s.Notes, shared)
+	s, shared := s.withNotesOnce(o)
+	page.Notes = s.Notes
+	page.Assumptions.Texts = shared
 	for _, sweep := range s.Sweeps {
 		page.Sections = append(page.Sections, sweepSection(sweep, max(maxFrames/len(s.Sweeps), minFrames)))
 	}
@@ -29,6 +30,9 @@ func (s *Sweeps) html(w io.Writer, o Options) error {
 		page.Sections = append(page.Sections, resultSection(r, nil))
 	}
 	page.Lead = sweepLead(s)
+	if len(s.Sweeps) > 0 {
+		page.Lead = underWhatIfs(page.Lead, s.Sweeps[0].WhatIfs)
+	}
 	return page.Write(w)
 }
 

@@ -10,7 +10,7 @@ import (
 
 // shareBlocks is the tree of shares. In text a row ends in the reason why it gets no requests, or in a bar.
 func shareBlocks(columns []column, compared, showAll bool) blocks {
-	rows, folded := foldedTree(columns, compared, showAll)
+	rows := foldedTree(columns, compared, showAll)
 	if len(rows) == 0 {
 		return nil
 	}
@@ -23,11 +23,7 @@ func shareBlocks(columns []column, compared, showAll bool) blocks {
 			g.ends[i].bar = row.shares[0]
 		}
 	}
-	page := blocks{gap{}, g}
-	if folded {
-		page.add(paragraph{text: painted(foldedHint, dim)})
-	}
-	return page
+	return blocks{gap{}, g}
 }
 
 func addShareColumns(add func(string, func(*shareRow) gridCell), columns []column, compared bool) {

@@ -56,27 +56,34 @@ func tree(columns []column, compared bool) []shareRow {
 	return append(rows, unservedRows(columns, unservedOutside)...)
 }
 
-const foldedHint = "Identical endpoints are folded; --show-all lists them."
+// foldedTree is tree with one row for each run of identical endpoints, unless showAll is set.
+func foldedTree(columns []column, compared, showAll bool) (folded []shareRow) {
+	const shortestRun = 3 // naming the second of two hosts costs only a line
+	rows := tree(columns, compared)
+	if compared {
+		columns = columns[1:]
+	}
+	addIdleReasons(rows, columns)
+	for len(rows) > 0 {
+		n := 1
+		for !showAll && n < len(rows) && rows[0].isLike(&rows[n]) {
+			n++
+		}
+		if n < shortestRun {
+			n = 1
+		}
+		row := rows[0]
+		row.name = equalHostsName(row.name, n-1)
+		folded = append(folded, row)
+		rows = rows[n:]
+	}
+	return folded
+}
 
-// foldedTree is tree with long runs of identical endpoints folded, unless showAll is set.
-func foldedTree(columns []column, compared, showAll bool) (rows []shareRow, folded bool) {
-	if rows = tree(columns, compared); compared {
-		addIdleReasons(rows, columns[1:])
-	} else {
-		addIdleReasons(rows, columns)
-	}
-	if showAll {
-		return rows, false
-	}
-	rows = foldRuns(rows, func(a, b shareRow) bool {
-		return a.endpoint != nil && b.endpoint != nil && a.endpoint.Sampled == nil &&
-			a.health == b.health && a.weight == b.weight && a.reason == b.reason && slices.Equal(a.shares, b.shares)
-	}, func(hidden []shareRow) shareRow {
-		row := hidden[0]
-		row.name, folded = fmt.Sprintf("... %d more, each", len(hidden)), true
-		return row
-	})
-	return rows, folded
+// isLike reports whether two rows are endpoints that differ only in their addresses.
+func (row *shareRow) isLike(other *shareRow) bool {
+	return row.endpoint != nil && other.endpoint != nil && row.endpoint.Sampled == nil &&
+		row.health == other.health && row.weight == other.weight && row.reason == other.reason && slices.Equal(row.shares, other.shares)
 }
 
 func clusterRows(columns []column, name string, endpoints []*simulate.Endpoint) []shareRow {

@@ -43,7 +43,7 @@ func validationGitHub(w io.Writer, v *Validation, o Options) error {
 		fmt.Fprintf(out, "%s only in this log: GitHub shows %d annotations of each level per step\n", escape.Count(logged, "finding"), maxAnnotations)
 	}
 	if logged+otherClients > 0 {
-		_, _ = fmt.Fprintln(out, v.summary(otherClients))
+		_, _ = fmt.Fprintln(out, v.summary(omissions{otherClients: otherClients, namesOthers: true}))
 	}
 	return out.Flush()
 }

@@ -27,7 +27,8 @@ func TestFindingsShown(t *testing.T) {
 		warnings     int
 		want         map[string]int // occurrences in the output
 	}{
-		{"folded", "text", Options{}, 20, map[string]int{"AGAIN": 3, "17 more warnings of this kind, starting at line 4": 1, "20 warnings.": 1, "OTHER": 0, "--client all": 1}},
+		{"folded", "text", Options{}, 20, map[string]int{"AGAIN": 3, "17 more warnings of this kind, starting at line 4": 1, "20 warnings.": 1, "OTHER": 0, "--client all": 0}},
+		{"verbose", "text", Options{Verbose: true}, 0, map[string]int{"OTHER": 0, "--client all": 1}},
 		{"all", "text", Options{ShowAll: true}, 20, map[string]int{"AGAIN": 20, "OTHER": 1}},
 		{"failing info", "text", Options{FailOn: "info"}, 0, map[string]int{"OTHER": 1}},
 		{"quiet", "text", Options{Quiet: true}, 20, map[string]int{"LAST": 1, "\n": 1}},

@@ -7,10 +7,10 @@ import (
 
 // validationMarkdown writes a pull request comment or a job summary: the totals, then the findings with errors first.
 func validationMarkdown(w io.Writer, v *Validation, o Options) error {
-	findings, otherClients := v.forReview(o)
+	findings, omitted := v.forPeople(o)
 	sortBySeverity(findings)
 	var b strings.Builder
-	b.WriteString(markdownWriter{}.render(heading{title: "edsctl validate"}, paragraph{text: v.summary(otherClients)}))
+	b.WriteString(markdownWriter{}.render(heading{title: "edsctl validate"}, paragraph{text: v.summary(omitted)}))
 	if len(findings) > 0 {
 		g := grid{header: []string{"Severity", "Location", "Finding", "Rule"}}
 		b.WriteString("\n" + g.markdownHeader())

@@ -34,6 +34,41 @@ func (v *Validation) forReview(o Options) (shown []*diag.Finding, otherClients i
 	return causesFirst(shown), otherClients
 }
 
+// omissions counts the findings that a report leaves out.
+type omissions struct {
+	otherClients int                 // infos
+	conditional  [diag.Error + 1]int // by severity; see dependsOnCluster
+	namesOthers  bool                // the summary says how to see those about other clients
+}
+
+// forPeople is forReview without the findings that the missing cluster may well refute, unless they fail the run.
+func (v *Validation) forPeople(o Options) ([]*diag.Finding, omissions) {
+	shown, otherClients := v.forReview(o)
+	omitted := omissions{otherClients: otherClients, namesOthers: o.Verbose}
+	if o.Verbose || o.ShowAll {
+		return shown, omitted
+	}
+	failing := o.failing()
+	shown = slices.DeleteFunc(shown, func(f *diag.Finding) bool {
+		omit := f.Severity < failing && v.dependsOnCluster(f)
+		if omit {
+			omitted.conditional[f.Severity]++
+		}
+		return omit
+	})
+	return shown, omitted
+}
+
+// conditionalRules are those whose findings a setting of the cluster refutes, with their usual severity. A higher one means
+// that the user asked for the finding.
+var conditionalRules = map[string]diag.Severity{"priority-without-health-source": diag.Info, "canary": diag.Warning}
+
+// dependsOnCluster reports whether a finding holds only unless the cluster, which was not given, defines something.
+func (v *Validation) dependsOnCluster(f *diag.Finding) bool {
+	usual, ok := conditionalRules[f.Rule]
+	return ok && f.Severity <= usual && f.ResourceIndex >= 0 && f.ResourceIndex < len(v.Resources) && v.Resources[f.ResourceIndex].Cluster == nil
+}
+
 // concernsOtherClient considers only infos: a higher severity means that a rule level or a per-path client asked for the finding.
 func (v *Validation) concernsOtherClient(f *diag.Finding) bool {
 	concerns := func(c diag.Client) bool {

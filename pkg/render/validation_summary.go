@@ -9,11 +9,10 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 )
 
-// summary ends a report: what was checked, what was found, and what the selected clients do. otherClients is the number
-// of findings that are hidden because they concern only the other client.
-func (v *Validation) summary(otherClients int) spans {
+// summary ends a report: what was checked, what was found, and what the selected clients do.
+func (v *Validation) summary(omitted omissions) spans {
 	counts := v.count()
-	counts[diag.Info] -= otherClients
+	counts[diag.Info] -= omitted.otherClients + omitted.conditional[diag.Info]
 	text := plain(v.checked() + ": " + v.found(counts) + ".")
 	for _, client := range v.Clients {
 		text = append(text, v.tally(client, counts[diag.Error] > 0)...)
@@ -21,12 +20,15 @@ func (v *Validation) summary(otherClients int) spans {
 	if n := v.countFixable(); n > 0 {
 		text = append(text, span{text: " --fix can repair " + escape.Count(n, "finding") + "."})
 	}
-	if otherClients > 0 {
+	if n := omitted.conditional[diag.Warning]; n > 0 {
+		text = append(text, span{text: " -v shows " + escape.Count(n, "warning") + " that the missing cluster may refute."})
+	}
+	if omitted.otherClients > 0 && omitted.namesOthers {
 		other := diag.GRPC
 		if v.Clients[0] == diag.GRPC {
 			other = diag.Envoy
 		}
-		hidden := escape.Count(otherClients, "finding") + " about " + clientTitle(other.String())
+		hidden := escape.Count(omitted.otherClients, "finding") + " about " + clientTitle(other.String())
 		text = append(text, span{text: " --client all shows " + hidden + "."})
 	}
 	return text

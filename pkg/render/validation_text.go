@@ -15,7 +15,7 @@ import (
 // that they do not take, then a summary.
 func validationText(w io.Writer, v *Validation, o Options) error {
 	t := findingWriter{textWriter: newTextWriter(w, o), v: v}
-	findings, otherClients := v.forReview(o)
+	findings, omitted := v.forPeople(o)
 	var folded map[*diag.Finding][]*diag.Finding
 	folds := !o.ShowAll && v.Files > 0 // commands that report on no files have no --show-all
 	if !o.ShowAll && !o.Verbose {
@@ -30,7 +30,7 @@ func validationText(w io.Writer, v *Validation, o Options) error {
 	}
 	t.verdicts(o.Quiet, folds)
 	if !o.Quiet {
-		t.paragraph(paragraph{text: v.summary(otherClients), wrap: wrapOnTerminal})
+		t.paragraph(paragraph{text: v.summary(omitted), wrap: wrapOnTerminal})
 	}
 	return t.out.Flush()
 }

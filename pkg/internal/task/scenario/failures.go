@@ -160,7 +160,7 @@ func worstFirst(a, b simulate.Failure) int {
 }
 
 func (p *Plan) failureNotes(r *simulate.Result) diag.Notes {
-	notes := diag.Notes{{Code: "failures", Text: `failure analysis assumes that the client already sees the failed endpoints as unhealthy, except under "fail if unreported"`}}
+	notes := diag.Notes{{Code: "failures", Text: `failure analysis assumes that the client already sees the failed endpoints as unhealthy, except under "fail if not marked down"`}}
 	if r.Fleet != nil && (p.Failures == Zone || p.Failures == Region) {
 		notes.Add(diag.Note{Code: "failures", Text: fmt.Sprintf("callers in a failed %s are assumed to keep sending requests", p.Failures)})
 	}

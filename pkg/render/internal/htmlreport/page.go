@@ -19,7 +19,8 @@ type Page struct {
 	Title, Subtitle string
 	Version         string // of edsctl
 	Lead            Lead
-	Notes           []string
+	Notes           []string // always visible
+	Assumptions     Assumptions
 	Overview        *Table // may be nil
 	Sections        []Section
 	ShowAll         bool // start with all sections open and all rows visible
@@ -27,8 +28,15 @@ type Page struct {
 
 // Lead is the most important fact of a page. It may be empty.
 type Lead struct {
+	WhatIf       string // the question that Text answers
 	Text, Detail string
 	Alert        bool
+}
+
+// Assumptions are the notes on a result. They are folded away unless Open is set.
+type Assumptions struct {
+	Texts []string
+	Open  bool
 }
 
 // Section is the part of a page about one cluster or route.
@@ -39,11 +47,11 @@ type Section struct {
 	Problems        []string
 	// Frames are alternative states, of which one is visible at a time. With a Chart the reader chooses with a slider,
 	// starting at the first frame; otherwise with buttons, starting at the last.
-	Frames []Frame
-	Chart  *Chart
-	Notes  []string
-	Tables []Table
-	Facts  []string
+	Frames      []Frame
+	Chart       *Chart
+	Assumptions Assumptions
+	Tables      []Table
+	Facts       []string
 }
 
 // Frame is one state of the traffic.

@@ -1,0 +1,148 @@
+package cli
+
+// briefFlag is a line of -h. usage is the flag's name and a word for its value. In the description, VALUES stands for the
+// values that the flag accepts.
+type briefFlag struct{ usage, description string }
+
+// everydayFlags returns the flags that -h lists for a command: those that its ordinary runs and its hints need.
+func everydayFlags(command string) []briefFlag {
+	var (
+		output     = briefFlag{"output FORMAT", "VALUES"}
+		outputFile = briefFlag{"output-file FILE", "write to this file instead of standard output"}
+		client     = briefFlag{"client CLIENT", "check for this client: VALUES"}
+		cluster    = briefFlag{"cluster FILE", "read the assignment's cluster from this file"}
+		route      = briefFlag{"route HOST/PATH", "follow a request from the listener to the hosts"}
+		server     = briefFlag{"server HOST:PORT", "ask this control plane"}
+		bootstrap  = briefFlag{"bootstrap FILE", "take the server and the node from this bootstrap"}
+		nodeID     = briefFlag{"node-id ID", "ask as the proxy with this node id"}
+		preset     = briefFlag{"as PRESET", "act as a kind of client, such as grpc or istio-sidecar"}
+		plaintext  = briefFlag{"plaintext", "connect without TLS"}
+	)
+	return map[string][]briefFlag{
+		"validate": {
+			client,
+			cluster,
+			{"envoy-version X.Y", "check for Envoy VALUES"},
+			{"fail-on SEVERITY", "exit 1 at this level: VALUES"},
+			{"fix", "apply the safe fixes"},
+			{"baseline FILE", "ignore the findings recorded in this file"},
+			{"workload NS/NAME", "translate Istio objects for this sidecar"},
+			output,
+			{"quiet", "print only the findings that fail the run"},
+			{"verbose", "also print skipped files and doubtful findings"},
+		},
+		"simulate": {
+			{"name NAME", "simulate only this assignment or cluster"},
+			cluster,
+			route,
+			{"fail SELECTOR[=P%]", "mark these hosts, or P% of them, as unhealthy"},
+			{"unreachable SELECTOR", "make these hosts refuse connections"},
+			{"compare", "show the shares before and after the what-ifs"},
+			{"sweep SELECTOR", "fail 0 to 100% of these hosts, step by step"},
+			{"failures KIND", "fail each in turn: VALUES"},
+			{"rps N", "show rates for N requests per second"},
+			{"max-failed PERCENT", "exit 1 if more requests than this fail"},
+			output,
+			{"verbose", "list every host and the files that were used"},
+		},
+		"why": {
+			{"name NAME", "ask only about this cluster or assignment"},
+			route,
+			{"endpoint SELECTOR", "explain the share of these hosts"},
+			{"observe DURATION", "count a running Envoy's requests for this long"},
+			plaintext,
+			output,
+		},
+		"diff": {
+			{"base REV", "compare the working tree with its merge base with REV"},
+			{"gate harm|strict", "exit 1 for FAIL (harm), or for REVIEW too (strict)"},
+			{"max-load FACTOR", "fail if a host gets over FACTOR times its usual load"},
+			{"max-shift PERCENT", "fail if more of a route's or cluster's traffic moves"},
+			{"accept REASON", "approve a reason for a FAIL or REVIEW"},
+			{"name NAME", "compare only this assignment or cluster"},
+			cluster,
+			client,
+			output,
+			{"verbose", "list every host and the files that were used"},
+		},
+		"fetch": {
+			server,
+			bootstrap,
+			nodeID,
+			preset,
+			plaintext,
+			{"with-clusters", "print a config dump that has the clusters too"},
+			{"timeout DURATION", "wait this long for the responses"},
+			output,
+		},
+		"watch": {
+			server,
+			bootstrap,
+			nodeID,
+			preset,
+			plaintext,
+			{"until EXPR", "stop when this CEL expression holds"},
+			{"record FILE", "append every message to this file, for replay"},
+			output,
+		},
+		"status": {
+			{"against SOURCE", "compare with xds://HOST:PORT, k8s://NAMESPACE or files"},
+			{"name NAME", "check only this cluster or assignment"},
+			{"observe DURATION", "count requests and compare them with the prediction"},
+			nodeID,
+			plaintext,
+			output,
+		},
+		"replay": {
+			{"at TIME", "ignore the events after this time (RFC 3339)"},
+			{"name NAME", "show only this assignment"},
+			{"validate on|off", "whether to validate the assignments"},
+			output,
+		},
+		"serve": {
+			{"listen ADDRESS", "listen on HOST:PORT or unix:PATH"},
+			{"cluster FILE", "serve the clusters of this file too"},
+			client,
+			{"cert FILE", "use TLS with this certificate"},
+			{"key FILE", "read the certificate's private key from this file"},
+			output,
+		},
+		"create": {
+			{"endpoint SPEC", "add an endpoint, as HOST:PORT[,weight=W,zone=Z,...]"},
+			{"csv FILE", "add the endpoints in CSV or lines of IP[:PORT]"},
+			{"port PORT", "use this port for addresses without one"},
+			{"endpoint-slice FILE", "add the endpoints of Kubernetes EndpointSlices"},
+			{"dns HOST:PORT", "add a host's A and AAAA records"},
+			{"to-shape SHAPE", "write an assignment, response, cluster, bootstrap, ..."},
+			outputFile,
+		},
+		"convert": {
+			{"to-format FORMAT", "VALUES"},
+			{"to-shape SHAPE", "write an assignment, response, cluster, ..."},
+			{"to-api-version VERSION", "VALUES"},
+			{"split DIR", "write one file per assignment into this directory"},
+			outputFile,
+		},
+		"edit": {
+			{"name NAME", "edit only this assignment, cluster or route"},
+			{"all", "edit every assignment or route that the selector matches"},
+			cluster,
+			{"locality", "set or scale the weights of localities, not of hosts"},
+			{"port PORT", "sync: use this port for addresses without one"},
+			{"max-load FACTOR", "sync: allow a host this many times its load (default 2)"},
+			{"dry-run", "show a diff instead of writing the file"},
+		},
+		"format": {
+			{"write", "rewrite the files in place"},
+			{"check", "list the files that would change; exit 1 if there are any"},
+			{"diff", "show what would change"},
+		},
+		"schema": {
+			{"strict", "reject unknown fields even where Envoy ignores them"},
+			{"api-version VERSION", "VALUES"},
+			outputFile,
+		},
+		"rules":   {output},
+		"version": {output},
+	}[command]
+}

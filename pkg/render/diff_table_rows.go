@@ -1,0 +1,151 @@
+package render
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// maxShifts bounds how many rows of endpoints and of localities text and Markdown show; JSON has all.
+const maxShifts = 20
+
+// shiftKind is what a row of the traffic table is about, in the order of the table.
+type shiftKind uint8
+
+const (
+	lossShift shiftKind = iota
+	destinationShift
+	priorityShift
+	localityShift
+	hostShift
+)
+
+// shiftRow is one line of the traffic table.
+type shiftRow struct {
+	kind shiftKind
+	name string
+	diff.Shift
+	weighted diff.Shift // if the table has both locality modes
+	more     int        // further hosts with the same figures
+}
+
+func priorityName(priority uint32) string { return fmt.Sprintf("priority %d", priority) }
+
+func localityName(priority uint32, id simulate.LocalityID) string {
+	return fmt.Sprintf("P%d %s", priority, id)
+}
+
+// shiftRows are the lines of the traffic table, the sums first.
+func shiftRows(t *diff.Traffic) (rows []shiftRow) {
+	add := func(kind shiftKind, name string, s diff.Shift) {
+		rows = append(rows, shiftRow{kind: kind, name: name, Shift: s})
+	}
+	if t.Dropped.Before != 0 || t.Dropped.After != 0 {
+		add(lossShift, "dropped", t.Dropped)
+	}
+	if t.Unavailable.Before != 0 || t.Unavailable.After != 0 {
+		add(lossShift, "unavailable", t.Unavailable)
+	}
+	if t.LocalReply.Delta != 0 {
+		add(destinationShift, "local reply", t.LocalReply)
+	}
+	if t.Untraced.Delta != 0 {
+		add(destinationShift, "untraced", t.Untraced)
+	}
+	for _, c := range t.Clusters {
+		add(destinationShift, "cluster "+c.Name, c.Shift)
+	}
+	for _, p := range t.Priorities {
+		add(priorityShift, priorityName(p.Priority), p.Shift)
+	}
+	for _, l := range t.Localities {
+		add(localityShift, localityName(l.Priority, l.LocalityID), l.Shift)
+	}
+	for _, e := range t.Endpoints {
+		add(hostShift, e.Address, e.Shift)
+	}
+	return rows
+}
+
+// rowsOfBothModes has a row for everything that moves in either locality mode. It fails if the modes cannot share a table.
+func rowsOfBothModes(t *diff.Traffic) (rows []shiftRow, ok bool) {
+	flat, flatOK := shiftsByName(t)
+	weighted, weightedOK := shiftsByName(t.LocalityWeighted)
+	if !flatOK || !weightedOK {
+		return nil, false
+	}
+	seen := map[string]bool{}
+	for _, row := range slices.Concat(shiftRows(t), shiftRows(t.LocalityWeighted)) {
+		if !seen[row.name] {
+			seen[row.name] = true
+			rows = append(rows, shiftRow{kind: row.kind, name: row.name, Shift: flat[row.name], weighted: weighted[row.name]})
+		}
+	}
+	slices.SortStableFunc(rows, func(a, b shiftRow) int { return cmp.Compare(a.kind, b.kind) })
+	return rows, true
+}
+
+// shiftsByName returns the figures of every possible row of one cluster, including those that do not move. It fails if a
+// version is not accepted or has an address twice.
+func shiftsByName(t *diff.Traffic) (shifts map[string]diff.Shift, ok bool) {
+	shifts = map[string]diff.Shift{"dropped": t.Dropped, "unavailable": t.Unavailable}
+	collect := func(r *simulate.Result, before, after float64) bool {
+		if r == nil || !r.Accepted() || len(r.Clusters) > 0 {
+			return false
+		}
+		add := func(name string, share float64) {
+			s := shifts[name]
+			s.Before += before * share
+			s.After += after * share
+			s.Delta = s.After - s.Before
+			shifts[name] = s
+		}
+		for _, p := range r.Priorities {
+			add(priorityName(p.Priority), p.Share)
+			for _, l := range p.Localities {
+				add(localityName(p.Priority, l.LocalityID), l.Share)
+			}
+		}
+		addresses := map[string]bool{}
+		for i := range r.Endpoints {
+			addresses[r.Endpoints[i].Address] = true
+			add(r.Endpoints[i].Address, r.Endpoints[i].Share)
+		}
+		return len(addresses) == len(r.Endpoints)
+	}
+	return shifts, collect(t.Before, 1, 0) && collect(t.After, 0, 1)
+}
+
+// mergeEqualHosts keeps the first of the hosts whose figures print alike, and counts the others in its row.
+func mergeEqualHosts(rows []shiftRow) (merged []shiftRow) {
+	positions := map[[3]string]int{}
+	for _, row := range rows {
+		if row.kind == hostShift {
+			figures := [...]string{beforeAndAfter(row.Shift), signed(row.Delta), beforeAndAfter(row.weighted)}
+			if at, ok := positions[figures]; ok {
+				merged[at].more++
+				continue
+			}
+			positions[figures] = len(merged)
+		}
+		merged = append(merged, row)
+	}
+	return merged
+}
+
+// limitRows keeps the first localities and hosts.
+func limitRows(rows []shiftRow) (kept []shiftRow, omitted int) {
+	counts := map[shiftKind]int{}
+	for _, row := range rows {
+		counts[row.kind]++
+		if row.kind < localityShift || counts[row.kind] <= maxShifts {
+			kept = append(kept, row)
+		} else {
+			omitted += 1 + row.more
+		}
+	}
+	return kept, omitted
+}

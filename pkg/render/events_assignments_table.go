@@ -1,0 +1,156 @@
+package render
+
+import (
+	"cmp"
+	"io"
+	"slices"
+	"strconv"
+
+	"google.golang.org/protobuf/types/known/wrapperspb"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
+)
+
+// assignmentColumn is a column of the table of endpoints.
+type assignmentColumn struct {
+	title string
+	label string // precedes the value in a heading
+	text  func(*assignmentRow) string
+}
+
+// The first columns describe the assignment, and the next ones a locality. They become headings if the table is too wide.
+const ofAssignment, ofLocality = 2, 4
+
+func assignmentColumns(rows []assignmentRow) []assignmentColumn {
+	columns := []assignmentColumn{
+		{"NAME", "", func(r *assignmentRow) string { return r.of.Name }},
+		{"VERSION", "version", func(r *assignmentRow) string { return shortVersion(r.of.Version) }},
+		{"PRIORITY", "priority", func(r *assignmentRow) string { return r.priority }},
+		{"LOCALITY", "locality", func(r *assignmentRow) string { return r.locality }},
+		{"ADDRESS", "", func(r *assignmentRow) string { return r.address }},
+		{"HEALTH", "", func(r *assignmentRow) string { return r.health }},
+		{"WEIGHT", "", func(r *assignmentRow) string { return r.weight }},
+	}
+	if slices.ContainsFunc(rows, func(r assignmentRow) bool { return r.localityWeight != "" }) {
+		columns = append(columns, assignmentColumn{"LOCALITY-WEIGHT", "", func(r *assignmentRow) string { return r.localityWeight }})
+	}
+	if len(rows) > 0 && rows[0].of.Hosts != nil {
+		columns[1] = assignmentColumn{"CLUSTER", "cluster", func(r *assignmentRow) string { return r.of.Cluster }}
+		columns = append(columns, assignmentColumn{stateTitle, "", func(r *assignmentRow) string { return r.of.Hosts[r.address] }})
+	}
+	return columns
+}
+
+const stateTitle = "STATE"
+
+func assignmentsTable(w io.Writer, list []Assignment, o Options) error {
+	var rows []assignmentRow
+	var drops blocks
+	for i := range list {
+		a := &list[i]
+		rows = append(rows, a.rows()...)
+		if text := canonical.Drops(a.Resource.Assignment.GetPolicy()); text != "" {
+			drops.add(paragraph{text: plain(a.Name + ": drop_overloads: " + text), hang: 2, wrap: wrapOnTerminal})
+		}
+	}
+	columns := assignmentColumns(rows)
+	table := assignmentGrid(rows, columns)
+	if o.Width == 0 || leastWidth(&table) <= o.Width { // in a pipe, every row has every column
+		return writeText(w, o, table, gap{}, drops)
+	}
+	moved := ofAssignment
+	if rest := assignmentGrid(rows, columns[moved:]); len(groupIndent)+leastWidth(&rest) > o.Width {
+		moved = ofLocality
+	}
+	return writeText(w, o, groupedAssignments(rows, columns, moved), gap{}, drops)
+}
+
+func assignmentGrid(rows []assignmentRow, columns []assignmentColumn) grid {
+	g := grid{overflow: wrapLastColumn}
+	addColumn := columnsOf(&g, rows)
+	for _, c := range columns {
+		addColumn(c.title, func(r *assignmentRow) gridCell { return textCell(cmp.Or(c.text(r), "-")) })
+	}
+	return g
+}
+
+// leastWidth is the width of a table of endpoints whose states, which are sentences, are wrapped.
+func leastWidth(g *grid) int {
+	const wrappedState = 20
+	widths := g.naturalWidths()
+	if last := len(widths) - 1; g.header[last] == stateTitle {
+		widths[last] = min(widths[last], wrappedState)
+	}
+	return g.totalWidth(widths)
+}
+
+const groupIndent = "  "
+
+// groupedAssignments moves the first columns into a heading above the rows that share them.
+func groupedAssignments(rows []assignmentRow, columns []assignmentColumn, moved int) blocks {
+	table := assignmentGrid(rows, columns[moved:])
+	table.indent = groupIndent
+	table.minWidths = table.naturalWidths()
+	cells := table.rows
+	table.rows = nil
+	page := blocks{table}
+	table.hideHeader = true
+	heading := func(r *assignmentRow, of []assignmentColumn) (text string) {
+		for _, c := range of {
+			if value := c.text(r); value != "" {
+				text = joinNonEmpty(", ", text, joinNonEmpty(" ", c.label, value))
+			}
+		}
+		return text
+	}
+	for start, end := 0, 0; start < len(rows); start = end {
+		first := &rows[start]
+		for end < len(rows) && rows[end].of == first.of && heading(&rows[end], columns[:moved]) == heading(first, columns[:moved]) {
+			end++
+		}
+		if start == 0 || rows[start-1].of != first.of {
+			page.add(paragraph{text: spans{strong(heading(first, columns[:ofAssignment]))}, wrap: wrapOnTerminal})
+		}
+		if locality := heading(first, columns[ofAssignment:moved]); locality != "" {
+			page.add(paragraph{prefix: " ", text: plain(locality), wrap: wrapOnTerminal})
+		}
+		table.rows = cells[start:end]
+		page.add(table)
+	}
+	return page
+}
+
+// assignmentRow is an endpoint in the table. Unset values are empty.
+type assignmentRow struct {
+	of                                 *Assignment
+	priority, locality, localityWeight string
+	address, health, weight            string
+}
+
+func (a *Assignment) rows() []assignmentRow {
+	var rows []assignmentRow
+	for _, group := range a.Resource.Assignment.GetEndpoints() {
+		for _, ep := range group.GetLbEndpoints() {
+			rows = append(rows, assignmentRow{
+				of:             a,
+				priority:       strconv.Itoa(int(group.GetPriority())),
+				locality:       canonical.Locality(group.GetLocality()),
+				localityWeight: optionalWeight(group.GetLoadBalancingWeight()),
+				address:        canonical.Address(ep.GetEndpoint().GetAddress()),
+				health:         ep.GetHealthStatus().String(),
+				weight:         optionalWeight(ep.GetLoadBalancingWeight()),
+			})
+		}
+	}
+	if len(rows) == 0 {
+		return []assignmentRow{{of: a, address: "no endpoints"}}
+	}
+	return rows
+}
+
+func optionalWeight(w *wrapperspb.UInt32Value) string {
+	if w == nil {
+		return ""
+	}
+	return strconv.FormatUint(uint64(w.GetValue()), 10)
+}

@@ -1,0 +1,48 @@
+package render
+
+import (
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// sourceNote matches the notes of a simulation that only say from which file it took the cluster or the node. Sweeps and
+// diffs keep just the text of their notes.
+var sourceNote = regexp.MustCompile(`^using (cluster ".*"|the node and runtime) from (.+)$`)
+
+// omitExpectedSources removes the notes about the files that were used, unless the choice could surprise: the file is in
+// another part of the tree than the assignment, or the same assignment is also shown with another file.
+func omitExpectedSources(parts []noted) {
+	type choice struct{ name, place, subject, what string }
+	choiceIn := func(part *noted, n partNote) (c choice, file string) {
+		match := sourceNote.FindStringSubmatch(n.text)
+		if match == nil {
+			return c, ""
+		}
+		return choice{part.name, part.place, n.subject, match[1]}, match[2]
+	}
+	chosen := map[choice]string{}
+	varies := map[choice]bool{}
+	for i := range parts {
+		for _, n := range parts[i].notes {
+			if c, file := choiceIn(&parts[i], n); file != "" {
+				varies[c] = varies[c] || chosen[c] != "" && chosen[c] != file
+				chosen[c] = file
+			}
+		}
+	}
+	for i := range parts {
+		part := &parts[i]
+		part.notes = slices.DeleteFunc(part.notes, func(n partNote) bool {
+			c, file := choiceIn(part, n)
+			return file != "" && !varies[c] && (isAtOrAbove(file, part.file) || isAtOrAbove(part.file, file))
+		})
+	}
+}
+
+// isAtOrAbove reports whether a file is in the directory of another file, or in one that contains that directory.
+func isAtOrAbove(file, other string) bool {
+	way, err := filepath.Rel(filepath.Dir(file), filepath.Dir(other))
+	return err == nil && !strings.HasPrefix(way, "..")
+}
