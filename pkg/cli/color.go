@@ -35,3 +35,6 @@ func useColor(cmd *cobra.Command, env *Env, stream any) bool {
 	}
 	return isTerminal(stream) && env.Getenv("TERM") != "dumb" && env.Getenv("CLICOLOR") != "0"
 }
+
+// colors is useColor for code that has no command at hand.
+func (e *Env) colors(stream any) bool { return e.root != nil && useColor(e.root, e, stream) }

@@ -12,7 +12,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
-	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -88,6 +87,7 @@ errors, the editor reopens and shows them.`,
 	flags.StringVar(&o.clusterFile, "cluster", "", "file with the cluster that uses the assignment")
 	o.bindClient(cmd)
 	o.sync.bind(cmd)
+	flags.CountVarP(&o.verbose, "verbose", "v", "list every change and host, and the files that were used")
 	noEnv(flags, "allow-invalid", "dry-run")
 	completeFlag(cmd, "name", completeNames(env))
 	return cmd
@@ -259,8 +259,8 @@ func (o *editOptions) planner(cmd *cobra.Command, env *Env, name string, args []
 	return func(t *editedFile) (*plannedEdit, error) {
 		verb, _ := parseVerb(o, name, args) // for each file, because a verb keeps state between its steps
 		e, err := o.plan(t, verb)
-		if err == nil && name != "rename" && !e.isEmpty() {
-			e.traffic = func() ([]rewrite.Traffic, error) { return t.Traffic(e.Edited, settings) }
+		if err == nil && name != "rename" {
+			e.settings = settings
 		}
 		if err == nil && name == "add" {
 			e.remarks = addRemarks(t, e.Edited)

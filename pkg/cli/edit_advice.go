@@ -2,7 +2,6 @@ package cli
 
 import (
 	"fmt"
-	"slices"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
@@ -10,15 +9,17 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
-	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/lint"
 )
 
 // remedy says what makes a running Envoy apply an update, with a command if there is one. cla is the new assignment.
 func remedy(f *diag.Finding, cla *endpointv3.ClusterLoadAssignment) string {
+	if f.Rule != lint.DropAloneRule || f.File == input.Stdin {
+		return f.Hint
+	}
 	factor := neutralFactor(cla)
-	if f.Rule != lint.DropAloneRule || f.File == input.Stdin || factor == "" {
+	if factor == "" {
 		return f.Hint
 	}
 	return fmt.Sprintf("to apply it without moving traffic, run: edsctl edit %s --name %s scale-weights all %s",
@@ -40,21 +41,18 @@ func neutralFactor(cla *endpointv3.ClusterLoadAssignment) string {
 	return factor
 }
 
-// warnUnapplied prints the parts of an edit that a running Envoy does not apply. Each hint follows the last finding
-// that it is for, and is not wrapped, so that a command in it can be copied.
-func (t *editedFile) warnUnapplied(after *eds.File, drainsFirst bool) {
-	all := slices.DeleteFunc(t.Unapplied(after), func(u rewrite.Unapplied) bool { return drainsFirst && u.Rule == "removed-host-kept" })
-	for i, u := range all {
-		if i == describedChanges {
-			printLine(t.env.Stderr, "and %s", escape.Count(len(all)-i, "more finding"))
-			return
+// unapplied returns the parts of an edit that a running Envoy does not apply, with their remedies as hints.
+func (t *editedFile) unapplied(after *eds.File, drainsFirst bool) (findings []diag.Finding) {
+	for _, u := range t.Unapplied(after) {
+		if drainsFirst && u.Rule == "removed-host-kept" {
+			continue
 		}
-		printLine(t.env.Stderr, "%s: %s: %s [%s]", u.Severity, u.Resource, u.Message, u.Rule)
-		isLast := i+1 == min(len(all), describedChanges) || all[i+1].Hint != u.Hint || all[i+1].Resource != u.Resource
-		if isLast && u.Hint != "" {
-			printLine(t.env.Stderr, "hint: %s", remedy(&u.Finding, u.Assignment.Assignment))
+		if u.Hint != "" {
+			u.Hint = remedy(&u.Finding, u.Assignment.Assignment)
 		}
+		findings = append(findings, u.Finding)
 	}
+	return findings
 }
 
 // addRemarks warns about the endpoints that add gave a weight far from their neighbours'.

@@ -5,13 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
-	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
-	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
@@ -20,9 +17,10 @@ import (
 type plannedEdit struct {
 	*author.Edited
 	file *editedFile
-	// traffic returns the effect of the edit. It is nil if the changes say it all.
-	traffic func() ([]rewrite.Traffic, error)
-	remarks []rewrite.Remark // printed after the effect
+	// settings are those with which the effect on traffic is computed. They are nil if the changes say it all.
+	settings rewrite.Settings
+	shares   []rewrite.Traffic // that a shift has reached
+	remarks  []rewrite.Remark  // printed after the effect
 	// drainsFirst is set if the edit removes only hosts that Envoy no longer uses, so that it is harmless if Envoy keeps them.
 	drainsFirst bool
 }
@@ -64,12 +62,12 @@ func (o *editOptions) apply(ctx context.Context, files editedFiles, plan planner
 	if len(edits) == 0 {
 		return noMatch
 	}
-	return writeEdits(ctx, edits, o.dryRun)
+	return writeEdits(ctx, edits, o.dryRun, o.verbose > 0)
 }
 
 // writeEdits saves all files or none, or previews them, and says what changed.
-func writeEdits(ctx context.Context, edits []*plannedEdit, dryRun bool) error {
-	descriptions := make([][]string, len(edits))
+func writeEdits(ctx context.Context, edits []*plannedEdit, dryRun, verbose bool) error {
+	descriptions := make([]*rewrite.Report, len(edits))
 	var versions []rewrite.Version
 	for i, e := range edits {
 		descriptions[i] = e.describe() // first, because it can take long, and an interrupt must leave the old files
@@ -84,7 +82,7 @@ func writeEdits(ctx context.Context, edits []*plannedEdit, dryRun bool) error {
 		return err
 	}
 	for i, e := range edits {
-		if err := e.report(ctx, descriptions[i], dryRun); err != nil {
+		if err := e.report(ctx, descriptions[i], dryRun, verbose); err != nil {
 			return err
 		}
 	}
@@ -110,90 +108,36 @@ func (e *plannedEdit) review(ctx context.Context, allowInvalid bool) error {
 }
 
 // report says what changed, and prints the result or its diff if it is not saved in a file.
-func (e *plannedEdit) report(ctx context.Context, description []string, dryRun bool) error {
+func (e *plannedEdit) report(ctx context.Context, description *rewrite.Report, dryRun, verbose bool) error {
 	t := e.file
-	for _, line := range description {
-		printLine(t.env.Stderr, "%s", line)
-	}
 	if e.isEmpty() {
 		printLine(t.env.Stderr, "%s: nothing to change", t.Name)
-	} else {
-		t.warnUnapplied(e.File, e.drainsFirst)
 	}
-	for _, r := range e.remarks {
-		level := "note"
-		if r.IsWarning {
-			level = "warning"
-		}
-		printLine(t.env.Stderr, "%s: %s", level, r.Text)
-	}
+	t.printReport(description, verbose)
 	if dryRun || t.isStdin() {
 		return t.write(ctx, e.Data, dryRun)
 	}
 	return nil
 }
 
-// describedChanges is how many changes or shares of an assignment are named one by one.
-const describedChanges = 20
-
-// describe returns the lines that say what changes, how the traffic moves and what that result assumes.
-func (e *plannedEdit) describe() (lines []string) {
-	add := func(name, noun string, messages []string) {
-		if len(messages) > describedChanges+1 {
-			messages = append(slices.Clip(messages[:describedChanges]), fmt.Sprintf("and %s more", escape.Count(len(messages)-describedChanges, noun)))
-		}
-		for _, m := range messages {
-			lines = append(lines, name+": "+m)
-		}
-	}
+// describe says what changes, how the traffic moves and what that result assumes.
+func (e *plannedEdit) describe() *rewrite.Report {
+	t := e.file
+	r := &rewrite.Report{File: t.Name, Remarks: e.remarks}
 	for _, c := range e.Changes {
-		add(c.Name, "change", c.Messages)
+		r.Changes = append(r.Changes, rewrite.Changes{Name: c.Name, Messages: c.Messages})
 	}
-	if e.traffic == nil {
-		return lines
+	r.AddShares(e.shares)
+	if e.isEmpty() {
+		return r
 	}
-	traffic, err := e.traffic()
-	var notes []string
-	if err != nil {
-		notes = append(notes, "the effect on traffic is unknown: "+err.Error())
+	r.Unapplied = t.unapplied(e.File, e.drainsFirst)
+	if e.settings == nil {
+		return r
 	}
-	for _, t := range traffic {
-		if r := t.Result; !r.Accepted() {
-			notes = append(notes, fmt.Sprintf("the effect on traffic is unknown: %s does not accept %s", r.Client, r.Name))
-			continue
-		}
-		add(t.Result.Name, "share", describeMoves(t))
-		if t.Mode != rewrite.WeightedMode { // which repeats them
-			notes = append(notes, t.Result.Notes...)
-		}
+	var err error
+	if r.Effects, err = t.Effects(e.Edited, e.settings); err != nil {
+		r.Notes = append(r.Notes, "the effect on traffic is unknown: "+err.Error())
 	}
-	seen := map[string]bool{}
-	for _, note := range notes {
-		if !seen[note] {
-			seen[note], lines = true, append(lines, "note: "+note)
-		}
-	}
-	return lines
-}
-
-func describeMoves(t rewrite.Traffic) (messages []string) {
-	r := t.Result
-	under := r.Client + ", " + r.Policy
-	if r.Cluster != nil && r.Cluster.Name != r.Name {
-		under += ", cluster " + r.Cluster.Name
-	}
-	if t.Mode != "" {
-		under += ", " + t.Mode
-	}
-	if len(t.Moves) == 0 {
-		return []string{"no traffic moves (" + under + ")"}
-	}
-	for _, m := range t.Moves {
-		of, each := m.Of, ""
-		if m.Alike > 0 {
-			of, each = fmt.Sprintf("%s and %d more", m.Of, m.Alike), " each"
-		}
-		messages = append(messages, fmt.Sprintf("share of %s: %s -> %s%s (%s)", of, phrase.Percent(m.Before), phrase.Percent(m.After), each, under))
-	}
-	return messages
+	return r
 }

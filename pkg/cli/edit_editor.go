@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 )
 
 // remark begins the lines that edit puts at the top of the copy in the editor and takes out again.
@@ -88,7 +89,7 @@ func (t *editedFile) editLoop(ctx context.Context, env *Env, o *editOptions, cop
 			unlock()
 		}
 		if err == nil {
-			t.warnUnapplied(edited, false)
+			t.printReport(&rewrite.Report{Unapplied: t.unapplied(edited, false)}, o.verbose > 0)
 		}
 		return err != nil, err
 	}

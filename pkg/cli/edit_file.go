@@ -78,8 +78,19 @@ func (t *editedFile) write(ctx context.Context, data []byte, preview bool) error
 // printDiff prints a patch. Its secrets are masked, because it often ends up in a log.
 func printDiff(env *Env, name string, before, after []byte) error {
 	before, after = redact.Text(before), redact.Text(after)
-	_, err := io.WriteString(env.documentOutput(), textedit.UnifiedDiff(escape.Line(name), before, after))
+	out, patch := env.documentOutput(), textedit.UnifiedDiff(escape.Line(name), before, after)
+	if env.colors(env.Stdout) {
+		out, patch = env.Stdout, render.ColorPatch(patch)
+	}
+	_, err := io.WriteString(out, patch)
 	return err
+}
+
+// printReport prints to standard error, because standard output may carry the edited file or its patch.
+func (t *editedFile) printReport(r *rewrite.Report, verbose bool) {
+	env := t.env
+	options := render.Options{Color: env.colors(env.Stderr), Width: env.width(env.Stderr), Verbose: verbose}
+	_ = render.Edit(env.rawStderr(), r, options) // as for any other message
 }
 
 // printFindings prints findings in the new contents of the file, each with its source line.

@@ -45,7 +45,8 @@ func (o *editOptions) shiftPlanner(args []string, settings rewrite.Settings) (pl
 		if err != nil {
 			return nil, shiftError(err, args[0], args[1])
 		}
-		e.traffic = func() ([]rewrite.Traffic, error) { return request.Outcomes, nil }
+		e.shares = request.Outcomes
+		e.settings = settings
 		return e, nil
 	}, nil
 }

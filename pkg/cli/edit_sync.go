@@ -60,9 +60,7 @@ func (o *editOptions) syncPlanner(cmd *cobra.Command, env *Env, name string, set
 		}
 		e.remarks = request.Remarks
 		e.drainsFirst = true
-		if !e.isEmpty() {
-			e.traffic = func() ([]rewrite.Traffic, error) { return t.Traffic(e.Edited, settings) }
-		}
+		e.settings = settings
 		return e, nil
 	}, nil
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 
+	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
 	"github.com/edsctl/edsctl/pkg/config"
@@ -28,6 +29,7 @@ type Env struct {
 	Exit func(code int)
 
 	projectConfig, userConfig func() (*config.File, error)
+	root                      *cobra.Command  // has the flag --color
 	scope                     *checkout.Scope // of the files that are written
 	sweeper                   *atomicfile.Sweeper
 }

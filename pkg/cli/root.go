@@ -178,6 +178,7 @@ them, and where the traffic goes. It does not need either to be installed.`,
 	root.CompletionOptions.DisableDefaultCmd = true
 	root.PersistentFlags().SortFlags = true
 	addColorFlag(root)
+	env.root = root
 	root.PersistentFlags().BoolP("help", "h", false, "show help; -h is the short version")
 	root.Flags().BoolVar(&version, "version", false, "print the version")
 	noEnv(root.Flags(), "version")

@@ -1,0 +1,46 @@
+package rewrite
+
+import (
+	"fmt"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+)
+
+// Report is what edit tells the user about one file.
+type Report struct {
+	File    string
+	Changes []Changes
+	Effects []Effect
+	Notes   []string // besides those of the effects
+	// Unapplied are the parts of the edit that a running Envoy does not apply.
+	Unapplied []diag.Finding
+	Remarks   []Remark
+}
+
+// Changes describes the edit of one assignment or route.
+type Changes struct {
+	Name     string
+	Messages []string
+}
+
+// AddShares puts the shares that a shift has reached before the changes that it took.
+func (r *Report) AddShares(outcomes []Traffic) {
+	var shares []Changes
+	for _, t := range outcomes {
+		result, move := t.Result, t.Moves[0]
+		under := result.Client + ", " + result.Policy
+		if result.Cluster != nil && result.Cluster.Name != result.Name {
+			under += ", cluster " + result.Cluster.Name
+		}
+		if t.Mode != "" {
+			under += ", " + t.Mode
+		}
+		message := fmt.Sprintf("share of %s: %s -> %s (%s)", move.Of, phrase.Percent(move.Before), phrase.Percent(move.After), under)
+		shares = append(shares, Changes{result.Name, []string{message}})
+		if t.Mode != WeightedMode { // which repeats them
+			r.Notes = append(r.Notes, result.Notes...)
+		}
+	}
+	r.Changes = append(shares, r.Changes...)
+}
