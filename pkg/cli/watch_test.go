@@ -271,8 +271,8 @@ func TestReplayLikeWatch(t *testing.T) {
 		t.Fatalf("watch ends with %d: %s", code, stderr)
 	}
 	replayed, stderr, code := runMain(t, "replay", recording, "-o", "table")
-	if diff := cmp.Diff(untimed(watched), untimed(replayed)); diff != "" || code != 0 || len(untimed(replayed)) != 5 {
-		t.Errorf("exit code %d, %s(-watch +replay):\n%s", code, stderr, diff)
+	if diff := cmp.Diff(untimed(watched), untimed(replayed)); diff != "" || code != 0 || len(untimed(replayed)) != 7 {
+		t.Errorf("exit code %d, %s(-watch +replay):\n%s\nreplayed:\n%s", code, stderr, diff, replayed)
 	}
 	given, stderr, code := runMain(t, "replay", recording, "-o", "yaml")
 	if code != 0 || strings.Count(given, "cluster_name:") != 2 || strings.Count(given, "address: 10.") != 3 {
