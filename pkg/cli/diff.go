@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -203,11 +204,16 @@ func runDiff(ctx context.Context, env *Env, r *diffRun) error {
 		out.InputNotes = append(out.InputNotes, report.UncheckedNotes().Format(r.shared.Advice)...)
 	}
 	write := diffWithOrigins(out, before.Workspace.Renderings(), after.Workspace.Renderings())
-	if err := writeTargets(ctx, env, r.outputs, write, r.render); err != nil {
+	brief := out
+	if r.verbose == 0 {
+		brief = new(*out)
+		brief.InputNotes = report.RelevantNotes(out.Gate, passes).Format(r.shared.Advice)
+	}
+	if err := writeTargets(ctx, env, r.outputs, forPeople(brief, write), r.render); err != nil {
 		return err
 	}
 	if out.Same() {
-		for _, note := range out.Notes() { // text output has none when nothing differs
+		for _, note := range brief.Notes() { // text output has none when nothing differs
 			_, _ = fmt.Fprintf(env.Stderr, "note: %s\n", note)
 		}
 	}
@@ -215,6 +221,16 @@ func runDiff(ctx context.Context, env *Env, r *diffRun) error {
 		return errFindings()
 	}
 	return nil
+}
+
+// forPeople writes text and Markdown from a diff with fewer notes, and leaves the other formats to write.
+func forPeople(brief *render.Diff, write func(io.Writer, string, render.Options) error) func(io.Writer, string, render.Options) error {
+	return func(w io.Writer, format string, o render.Options) error {
+		if format == "text" || format == "markdown" {
+			return brief.Write(w, format, o)
+		}
+		return write(w, format, o)
+	}
 }
 
 // inputs returns the files that a report must not overwrite.

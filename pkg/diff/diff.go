@@ -52,6 +52,8 @@ type Change struct {
 	File   string `json:"file,omitempty"`
 	Line   int    `json:"line,omitempty"`
 	InOld  bool   `json:"in_old,omitempty"` // File and Line are those of the old side
+	// Summary describes the change for people, if it can say more than the other fields. It may have several lines.
+	Summary string `json:"-"`
 }
 
 // Effect says what is known about the effect of a change on requests.

@@ -43,7 +43,8 @@ type Traffic struct {
 	// and its mode matters; the other fields are then those of Envoy's default, which ignores the weights.
 	LocalityWeighted *Traffic `json:"locality_weighted,omitempty"`
 
-	// Before and After hold the complete distributions, including what does not move. Only their shares and verdicts are set.
+	// Before and After hold the complete distributions, including what does not move. Only their shares, their verdicts
+	// and the notes that name the files they used are set.
 	Before, After *simulate.Result `json:"-"`
 }
 
@@ -161,10 +162,16 @@ func keptTraffic(client diag.Client, was, now *simulate.Result) Traffic {
 
 // distribution copies the shares out of a result, so that its hash rings and tables can be freed.
 func distribution(r *simulate.Result) *simulate.Result {
-	return &simulate.Result{
+	shares := &simulate.Result{
 		Name: r.Name, Verdict: r.Verdict, Dropped: r.Dropped, Unavailable: r.Unavailable, LocalReply: r.LocalReply, Untraced: r.Untraced,
 		Clusters: r.Clusters, Priorities: r.Priorities, Endpoints: r.Endpoints, ZoneAware: r.ZoneAware,
 	}
+	for _, note := range r.TypedNotes() {
+		if note.Code == "cluster-source" || note.Code == "node-source" {
+			shares.AddNotes(note)
+		}
+	}
+	return shares
 }
 
 // changedAddresses are the endpoints that a change names.

@@ -156,19 +156,28 @@ func verdictShift(t *diff.Traffic) string {
 }
 
 // changeLine is a change in words.
-type changeLine struct{ mark, subject, words, place string }
+type changeLine struct {
+	mark, subject, words, place string
+	script                      []string // the changed lines of a script
+}
 
 // changeLines describes changes. Long runs of the same change to different endpoints are folded unless showAll is set.
-func changeLines(changes []diff.Change, showAll bool) []changeLine {
+func (p diffParts) changeLines(changes []diff.Change) []changeLine {
 	lines := make([]changeLine, len(changes))
 	for i := range changes {
-		lines[i] = changeLine{changeMark(&changes[i]), changeSubject(&changes[i]), changeWords(&changes[i]), location(changes[i].File, changes[i].Line, changes[i].InOld)}
+		c := &changes[i]
+		lines[i] = changeLine{mark: changeMark(c), subject: changeSubject(c), words: changeWords(c), place: location(c.File, c.Line, c.InOld)}
+		if p.gated && c.Summary != "" { // -v must not show less than the brief report
+			summary := strings.Split(c.Summary, "\n")
+			lines[i].words = summary[0]
+			lines[i].script = summary[1:]
+		}
 	}
-	if showAll {
+	if p.showAll {
 		return lines
 	}
 	return foldRuns(lines, func(a, b changeLine) bool { return a.words == b.words }, func(hidden []changeLine) changeLine {
-		return changeLine{hidden[0].mark, fmt.Sprintf("... %d more (--show-all)", len(hidden)), hidden[0].words, ""}
+		return changeLine{mark: hidden[0].mark, subject: fmt.Sprintf("... %d more (--show-all)", len(hidden)), words: hidden[0].words}
 	})
 }
 

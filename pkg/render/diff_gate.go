@@ -33,13 +33,15 @@ func gateHeadline(v *impact.Verdict) string {
 			toReview++
 		}
 	}
-	unread := "nothing was compared (" + escape.Count(v.UnreadFiles, "changed file") + " not read)"
+	unread := nothingCompared(v)
 	var text string
 	switch {
 	case v.Level == impact.Pass && v.UnreadFiles > 0:
 		text = "PASS: " + unread
 	case v.Level == impact.Pass && v.MaxLoad != nil && v.MaxShift == nil && v.HighestLoad != nil:
 		text = fmt.Sprintf("PASS: the highest load factor is %s (limit %g)", v.HighestLoad.FactorText(*v.MaxLoad), *v.MaxLoad)
+	case v.Level == impact.Pass && v.LargestShift < diff.Threshold:
+		text = "PASS: nothing is left to review"
 	case v.Level == impact.Pass:
 		text = "PASS: the largest shift is " + phrase.PercentColumn(v.LargestShift)
 		if v.MaxShift != nil {
@@ -62,6 +64,10 @@ func gateHeadline(v *impact.Verdict) string {
 		text += "; " + unread
 	}
 	return text
+}
+
+func nothingCompared(v *impact.Verdict) string {
+	return "nothing was compared (" + escape.Count(v.UnreadFiles, "changed file") + " not read)"
 }
 
 // loadSentence names the host whose load rises most, unless a listed reason does. It is empty if no load rises.

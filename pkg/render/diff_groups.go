@@ -69,7 +69,7 @@ func (g diffGroups) summary() string {
 			parts = append(parts, escape.Count(n, "change")+" "+what)
 		}
 	}
-	add(g.computed, "with a computed effect on traffic")
+	add(g.computed, "whose effect on traffic is shown")
 	add(g.notComputed, "that can affect requests but whose effect is not computed")
 	add(g.noEffect, "that cannot affect requests")
 	return cmp.Or(strings.Join(parts, "; "), "No changes") + "."

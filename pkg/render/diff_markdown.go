@@ -19,10 +19,17 @@ const openSections = 3
 
 // diffMarkdown writes a comment for a pull request: a summary, then the details in collapsible sections.
 func diffMarkdown(w io.Writer, d *Diff, o Options) error {
+	if !o.Verbose {
+		d = d.withoutSourceNotes()
+	}
+	if d.Gate != nil && !o.Verbose {
+		_, err := io.WriteString(w, briefMarkdown(d, o))
+		return err
+	}
 	d = d.withNotesOnce(o.ShowAll)
 	groups := d.groups()
 	m := markdownWriter{o.ShowAll}
-	parts := diffParts{medium: inMarkdown, showAll: o.ShowAll, verbose: o.Verbose}
+	parts := diffParts{medium: inMarkdown, showAll: o.ShowAll, verbose: o.Verbose, gated: d.Gate != nil}
 	title := heading{title: "edsctl diff"}
 	reasons := ""
 	if d.Gate != nil {

@@ -12,9 +12,15 @@ import (
 // diffText writes the verdict of the gate, the changes and their effect for people. Without a gate it writes nothing if the
 // sides are the same.
 func diffText(w io.Writer, d *Diff, o Options) error {
+	if !o.Verbose {
+		d = d.withoutSourceNotes()
+	}
+	if d.Gate != nil && !o.Verbose {
+		return writeText(w, o, briefText(d, o))
+	}
 	d = d.withNotesOnce(o.ShowAll)
 	groups := d.groups()
-	parts := diffParts{medium: inText, showAll: o.ShowAll, verbose: o.Verbose, notComputed: len(groups.notComputed) > 0}
+	parts := diffParts{medium: inText, showAll: o.ShowAll, verbose: o.Verbose, gated: d.Gate != nil, notComputed: len(groups.notComputed) > 0}
 	var page blocks
 	if d.Gate != nil {
 		page.add(paragraph{text: painted(gateHeadline(d.Gate), levelColours[d.Gate.Level])}, parts.reasons(d.Gate))
@@ -43,6 +49,7 @@ type diffParts struct {
 	medium
 	showAll     bool
 	verbose     bool
+	gated       bool // the changes are described by their summaries
 	notComputed bool // there are changes that the shares do not show
 }
 
@@ -106,7 +113,7 @@ func reasonGrid(v *impact.Verdict) grid {
 
 // changes has one block for each change of a subject.
 func (p diffParts) changes(indent string, changes []diff.Change) (page blocks) {
-	lines := changeLines(changes, p.showAll)
+	lines := p.changeLines(changes)
 	if p.medium == inHTML {
 		g := grid{title: "Changes", header: []string{"subject", "place", "change"}}
 		for _, c := range lines {
@@ -127,7 +134,7 @@ func (p diffParts) group(group []DiffAssignment) (page blocks) {
 		if p.medium == inText {
 			page.add(line("  ", "%s", a.Name))
 		}
-		for _, c := range changeLines(a.Changes, p.showAll) {
+		for _, c := range p.changeLines(a.Changes) {
 			switch p.medium {
 			case inText:
 				page.add(c.paragraph("    ", ""))
@@ -147,7 +154,7 @@ func (p diffParts) group(group []DiffAssignment) (page blocks) {
 var markColours = map[string]style{"+": green, "-": red, "~": yellow}
 
 // paragraph describes a change, after the name of its owner unless that is empty.
-func (c changeLine) paragraph(indent, owner string) paragraph {
+func (c changeLine) paragraph(indent, owner string) blocks {
 	text := spans{
 		{c.mark, markColours[c.mark], asCode}, {text: " "},
 		{text: c.subject, markup: asSubject}, {text: c.words}, placeSpan(c.place),
@@ -155,7 +162,11 @@ func (c changeLine) paragraph(indent, owner string) paragraph {
 	if owner != "" {
 		text = slices.Insert(text, 2, strong(owner), span{text: " "})
 	}
-	return paragraph{prefix: indent, marker: "- ", text: text}
+	item := blocks{paragraph{prefix: indent, marker: "- ", text: text}}
+	for _, line := range c.script {
+		item.add(paragraph{prefix: indent + "    ", marker: "  - ", text: scriptLine(line)})
+	}
+	return item
 }
 
 // findingBlocks has one block for each finding.

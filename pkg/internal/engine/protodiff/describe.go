@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/types/known/durationpb"
 	"google.golang.org/protobuf/types/known/structpb"
 
+	"github.com/edsctl/edsctl/pkg/internal/engine/textedit"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 )
 
@@ -86,13 +87,16 @@ func shorten(text string) string {
 type describer struct {
 	strings.Builder
 	holder protoreflect.FieldDescriptor // the field around the value for which redact.HoldsPlainPatterns is true, or nil
+	// scope is set to write a value in full and to hide only its secrets. lines then collects the lines of its scripts.
+	scope *redact.Scope
+	lines []textedit.Line
 }
 
 func (w *describer) value(f protoreflect.FieldDescriptor, v protoreflect.Value) {
-	if w.Len() > 4*maxWidth { // the rest is cut off anyway
+	if w.scope == nil && w.Len() > 4*maxWidth { // the rest is cut off anyway
 		return
 	}
-	if redact.IsSensitive(f) {
+	if w.scope == nil && redact.IsSensitive(f) || w.scope != nil && w.scope.IsSecret() {
 		w.WriteString(redact.Placeholder)
 		return
 	}
@@ -121,9 +125,12 @@ func (w *describer) value(f protoreflect.FieldDescriptor, v protoreflect.Value) 
 	case []byte:
 		w.WriteString(redact.Placeholder)
 	case string:
-		if value != "" && redact.MayBeSecret(cmp.Or(w.holder, f), value) {
+		switch {
+		case w.scope != nil:
+			w.wholeString(cmp.Or(w.holder, f), value)
+		case value != "" && redact.MayBeSecret(cmp.Or(w.holder, f), value):
 			w.WriteString(redact.Placeholder)
-		} else {
+		default:
 			w.WriteString(strconv.Quote(value))
 		}
 	default:
@@ -147,7 +154,11 @@ func (w *describer) entries(f protoreflect.FieldDescriptor, m protoreflect.Map) 
 	for i, key := range keys {
 		w.separate(i)
 		w.WriteString(key.String() + ": ")
-		w.value(f, m.Get(key))
+		if w.scope != nil {
+			w.within(w.scope.Entry(f, m, key.String()), f, m.Get(key))
+		} else {
+			w.value(f, m.Get(key))
+		}
 	}
 	w.WriteByte('}')
 }
@@ -177,7 +188,11 @@ func (w *describer) message(m protoreflect.Message) {
 		if f := fields.Get(i); m.Has(f) {
 			w.separate(written)
 			w.WriteString(string(f.Name()) + ": ")
-			w.value(f, m.Get(f))
+			if w.scope != nil {
+				w.within(w.scope.Field(m, f), f, m.Get(f))
+			} else {
+				w.value(f, m.Get(f))
+			}
 			written++
 		}
 	}

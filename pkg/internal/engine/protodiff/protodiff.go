@@ -34,6 +34,8 @@ type Difference struct {
 	Elements []proto.Message
 	// Added and Removed are set if the value is an element of a list or map that only one side has.
 	Added, Removed bool
+
+	holders [][2]protoreflect.Message // the old and the new message that has each of the Fields
 }
 
 // Name returns the names of the fields, joined by dots.
@@ -94,6 +96,7 @@ func (d Difference) enter(f protoreflect.FieldDescriptor) Difference {
 
 func (c *comparison) messages(was, now protoreflect.Message, at Difference) {
 	was, now = c.respelt(was.Interface(), now.Interface()).ProtoReflect(), c.respelt(now.Interface(), was.Interface()).ProtoReflect()
+	at.holders = append(slices.Clip(at.holders), [2]protoreflect.Message{was, now})
 	fields := was.Descriptor().Fields()
 	for i := range fields.Len() {
 		f := fields.Get(i)

@@ -16,7 +16,10 @@ func fold(name string) string { return strings.ToLower(separators.Replace(name))
 // IsSecretHeader reports whether a header, query parameter or metadata key is likely to carry a credential.
 func IsSecretHeader(name string) bool {
 	name = strings.ToLower(name)
-	return name != ":authority" && (strings.HasSuffix(name, "-bin") || containsAny(name, credentialWords()...))
+	if name == ":authority" || strings.HasPrefix(name, "access-control-") {
+		return false
+	}
+	return strings.HasSuffix(name, "-bin") || containsAny(name, credentialWords()...)
 }
 
 func credentialWords() []string {

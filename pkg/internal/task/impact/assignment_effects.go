@@ -149,7 +149,7 @@ func placesOf(c *diff.Change, p diff.Pair) (was, now place) {
 		now = now.field("metadata")
 	case diff.Bootstrap:
 		if b := p.New.Bootstrap; b != nil {
-			now = place{b.File, p.New, diag.Path{}.Field("bootstrap")}
+			now = place{file: b.File, resource: p.New, path: diag.Path{}.Field("bootstrap")}
 		}
 	}
 	return was, now

@@ -117,6 +117,7 @@ func (c *comparison) compareAssignment(pair diff.Pair, was, now *workspace.Assig
 	for _, change := range shifted {
 		r.Changes = append(r.Changes, c.located(change, place{}, clusterPlace(pair.New)))
 	}
+	r.describeExistence(pair)
 	if pair.New == nil {
 		c.checkUnused(r, pair.Old)
 	}

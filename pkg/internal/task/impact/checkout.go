@@ -163,6 +163,7 @@ func (c *comparison) reportUnrendered(u *unrendered) {
 	r := newResult(u.Path, "", change.File, change)
 	r.explained = true
 	r.advise(reasonUnrendered, change, message, "it renders what you intend, or compare that with "+how)
+	r.reasons[0].Display.Advice = "to compare it, add " + how
 	c.add(r)
 }
 

@@ -53,6 +53,8 @@ type Verdict struct {
 	UnreadFiles int      `json:"unread_files,omitempty"`
 	Reasons     []Reason `json:"reasons"`
 	Accepted    []Reason `json:"accepted"`
+	// Subjects has all that changed, for people.
+	Subjects []Subject `json:"-"`
 }
 
 // circumstances are what the gate needs to know about a Result besides its changes and its traffic.
@@ -75,6 +77,7 @@ type circumstances struct {
 	reviewedShift *shiftReview
 	// doubt is set if the result rests on a guess, and so cannot fail the gate. It completes the words "check that".
 	doubt string
+	wording
 }
 
 // shiftReview has the words for such a shift.
@@ -87,14 +90,16 @@ func (report *Report) Gate(p Policy) *Verdict {
 		v.UnreadFiles = report.unreadFiles
 	}
 	var reasons []Reason
-	for _, r := range report.Results {
+	for i, r := range report.Results {
 		moved, own := r.judge(p)
 		v.LargestShift = max(v.LargestShift, moved)
 		load, own := r.judgeLoad(own, p)
 		if load != nil && (v.HighestLoad == nil || load.Factor > v.HighestLoad.Factor) {
 			v.HighestLoad = load
 		}
-		reasons = append(reasons, own...)
+		for _, reason := range own {
+			reasons = append(reasons, r.displayed(reason, i))
+		}
 	}
 	for i, reason := range reasons {
 		reasons[i].Blocking = p.Mode.stopsFor(reason)
@@ -112,6 +117,7 @@ func (report *Report) Gate(p Policy) *Verdict {
 		v.Level = v.Reasons[0].Level
 	}
 	v.Passed = !slices.ContainsFunc(v.Reasons, isBlocking)
+	v.Subjects = report.subjects(v)
 	return v
 }
 
@@ -133,7 +139,7 @@ func (r *Result) judge(p Policy) (largest float64, reasons []Reason) {
 	}
 	for i, reason := range reasons {
 		if r.doubt != "" && reason.Level == Fail {
-			reason = reason.forReview(r.doubt)
+			reason = reason.forReview(r.doubt).withCheckShown()
 			reasons[i] = reason
 		}
 		if r.alias != "" && reason.Subject == word(r.Name) {

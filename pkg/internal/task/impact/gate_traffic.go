@@ -32,6 +32,7 @@ func (r *Result) judgeTraffic(traffic *diff.Traffic, p Policy) (largest float64,
 		if t == traffic.LocalityWeighted {
 			for i := range own {
 				own[i].Message = ifLocalityWeighted + own[i].Message
+				own[i].Display = Display{}
 			}
 		}
 		if moved > largest+negligible {
@@ -61,7 +62,9 @@ func (r *Result) trafficReasons(t *diff.Traffic, moved float64, maxShift *float6
 	if failures.Rise() {
 		message := fmt.Sprintf("more requests of %s fail%s: %s -> %s",
 			r.Name, client, phrase.Percent(failures.Before), phrase.Percent(failures.After))
-		reasons = append(reasons, newReason(reasonFailures, r.Name, at, message).causedBy(r.edit))
+		failing := newReason(reasonFailures, r.Name, at, message).causedBy(r.edit)
+		failing.Display.Text = r.unmatched
+		reasons = append(reasons, failing)
 	}
 	if moved <= max(0, failures.After-failures.Before)+negligible { // requests that only fail are reported once
 		return reasons
@@ -73,6 +76,9 @@ func (r *Result) trafficReasons(t *diff.Traffic, moved float64, maxShift *float6
 	}
 	shift := newReason(reasonShift, r.Name, at, message).causedBy(r.edit)
 	tooLarge := maxShift != nil && moved > *maxShift+negligible
+	if moved > 1-negligible { // "100%" would read as all traffic, but means the requests that the route takes
+		shift.Display = r.takeoverDisplay(client)
+	}
 	switch {
 	case r.reviewedShift != nil:
 		shift.Message = fmt.Sprintf("%s (a shift of %s%s)", r.reviewedShift.cause, phrase.Percent(moved), client)
@@ -88,6 +94,9 @@ func (r *Result) trafficReasons(t *diff.Traffic, moved float64, maxShift *float6
 		return append(reasons, shift.forReview(checkCapacity))
 	case tooLarge:
 		shift.Message += "; the limit is " + phrase.ExactPercent(*maxShift)
+		if shift.Display.Text != "" {
+			shift.Display.Text += "; all of them move, and the limit is " + phrase.ExactPercent(*maxShift)
+		}
 		return append(reasons, shift)
 	}
 	return reasons

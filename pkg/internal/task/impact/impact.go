@@ -133,6 +133,7 @@ func compareSides(before, after Side, o Options) (*Report, error) {
 			return nil, err
 		}
 	}
+	c.hideSecretSummaries()
 	return &c.report, nil
 }
 
@@ -180,6 +181,8 @@ func (c *comparison) add(r *Result) {
 		c.report.Results = append(c.report.Results, r)
 	}
 	if len(other) > 0 {
-		c.report.Other = append(c.report.Other, newResult(r.Name, r.OldFile, r.NewFile, other...))
+		harmless := newResult(r.Name, r.OldFile, r.NewFile, other...)
+		harmless.label = r.label
+		c.report.Other = append(c.report.Other, harmless)
 	}
 }

@@ -61,7 +61,7 @@ func (r *Result) followsFromRemoval(p *istio.Pair) bool {
 func (r *Result) replaceReasons(kind string, loss *istio.Loss) {
 	reason := newReason(kind, r.Name, r.Changes[0], loss.Message)
 	if loss.Check != "" {
-		reason = reason.forReview(loss.Check)
+		reason = reason.forReview(loss.Check).withCheckShown()
 	}
 	r.reasons = []Reason{reason}
 	r.explained = true

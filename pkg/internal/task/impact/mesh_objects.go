@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"fmt"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/internal/base/pairing"
+	"github.com/edsctl/edsctl/pkg/internal/engine/protodiff"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
@@ -160,10 +162,30 @@ func (m meshChange) result() *Result {
 			} else {
 				add(m.Old, d.Old, ": "+describeField(d, secrets))
 			}
+			r.Changes[len(r.Changes)-1].Summary = either.String() + ": " + summarizeField(d, secrets)
 		}
 	}
 	return r
 }
+
+// summarizeField is like describeField, but keeps all that changed.
+func summarizeField(d k8s.Difference, secrets redact.Secrets) string {
+	before, after := protodiff.AroundChange(flowText(d.Old, secrets), flowText(d.New, secrets))
+	last := d.Path[len(d.Path)-1].Name
+	switch {
+	case !d.Old.IsValid() && last == "":
+		return fmt.Sprintf("%s added: %s", d.Path, after)
+	case !d.New.IsValid() && last == "":
+		return fmt.Sprintf("%s removed: %s", d.Path, before)
+	case before != after:
+		return fmt.Sprintf("%s: %s -> %s", d.Path, before, after)
+	case luaField.MatchString(d.Path.String()):
+		return summarizeScript(d.Path.String()+" changed", d.Old.Text(), d.New.Text())
+	}
+	return d.Path.String() + " changed"
+}
+
+var luaField = regexp.MustCompile(`(?i)(inline_?code|source_?code\.inline_?string)$`)
 
 func describeField(d k8s.Difference, secrets redact.Secrets) string {
 	const limit = 100

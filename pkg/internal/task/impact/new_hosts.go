@@ -96,7 +96,7 @@ var traits = []struct {
 	name, check string
 	of          func(host) string
 }{
-	{"port", "it listens on that port", host.port},
+	{portTrait, "it listens on that port", host.port},
 	{"kind of address", "every proxy reaches the service at that address", host.network},
 	{"health-check port", "it answers health checks on that port", host.healthCheckPort},
 	{"transport label", "the transport socket that it now gets, with or without TLS, suits it", host.transportLabel},
@@ -123,25 +123,28 @@ func (c *comparison) reviewHosts(r *Result, p diff.Pair) {
 		return
 	}
 	old := hostsOf(p.Old)
+	allPortsChange := slices.ContainsFunc(r.reasons, func(reason Reason) bool { return reason.Kind == reasonPort })
 	for _, trait := range traits {
 		if odd, usual := firstOddHost(old, added, removed, trait.of); odd != nil {
 			message := fmt.Sprintf("the new host %s of %s has another %s than the old ones: %s -> %s",
 				odd.change.Address, r.Name, trait.name, usual, cmp.Or(trait.of(odd.host), "(unset)"))
-			r.adviseOnHost(reasonEndpoint, odd, message, trait.check)
+			reason := r.adviceOnHost(reasonEndpoint, odd, message, trait.check)
+			reason.Display.Implied = allPortsChange && trait.name == portTrait
+			r.addReason(reason)
 		}
 	}
 	r.reviewDNSNames(old, added, removed)
 	for _, h := range added {
 		if owner := c.otherOwner(h.change.Address, p); owner != "" {
 			message := fmt.Sprintf("%s gets the host %s, which belonged to %s", r.Name, h.change.Address, owner)
-			r.adviseOnHost(reasonTaken, &h, message, "it runs the service that the cluster's requests are meant for")
+			r.addReason(r.adviceOnHost(reasonTaken, &h, message, "it runs the service that the cluster's requests are meant for"))
 			break
 		}
 	}
 }
 
-func (r *Result) adviseOnHost(kind string, h *hostChange, message, check string) {
-	r.addReason(newReason(kind, r.Name, h.change, message).asAdvice(check).causedBy(r.hostsEdit()))
+func (r *Result) adviceOnHost(kind string, h *hostChange, message, check string) Reason {
+	return newReason(kind, r.Name, h.change, message).asAdvice(check).causedBy(r.hostsEdit())
 }
 
 // firstOddHost returns a new host with a value of a trait that no old host had, or that takes the place of another value.
@@ -191,7 +194,7 @@ func (r *Result) reviewDNSNames(old []host, added, removed []hostChange) {
 	for _, h := range added {
 		if name := h.socket().GetAddress(); !known[strings.ToLower(name)] && (h.hasDNSName() || former.hasDNSName()) {
 			message := fmt.Sprintf("a DNS name of %s changes: %s -> %s", r.Name, former.change.Address, h.change.Address)
-			r.adviseOnHost(reasonDNSName, &h, message, "the proxies resolve it to the intended service")
+			r.addReason(r.adviceOnHost(reasonDNSName, &h, message, "the proxies resolve it to the intended service"))
 			return
 		}
 	}
@@ -241,3 +244,5 @@ func usablePriorities(r *eds.Resource) (priorities []uint32) {
 	}
 	return priorities
 }
+
+const portTrait = "port"

@@ -123,6 +123,9 @@ func (c *comparison) addRejections(r *Result, p filePair, report validate.Report
 		if known {
 			reason = reason.forReview(checkLoads)
 		}
+		if now.rule == ruleSyntax && p.Old != nil && now.File == p.New.Name {
+			reason.Display.Unparsed = p.Old.Name
+		}
 		r.Changes = append(r.Changes, now.Change)
 		r.addReason(reason)
 	}

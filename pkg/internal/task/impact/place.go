@@ -16,6 +16,7 @@ type place struct {
 	file     string
 	resource *eds.Resource
 	path     diag.Path
+	requests string // the requests that a route or virtual host matches, for people
 }
 
 func (p place) join(path diag.Path) place {
@@ -38,7 +39,7 @@ func clusterPlace(r *eds.Resource) place {
 	if r == nil || r.Cluster == nil {
 		return place{}
 	}
-	return place{cmp.Or(r.Cluster.File, r.File), r, diag.Path{}.Field("cluster")}
+	return place{file: cmp.Or(r.Cluster.File, r.File), resource: r, path: diag.Path{}.Field("cluster")}
 }
 
 // located returns a change with its file and line: those on the new side if it has a place there. It also marks
@@ -49,6 +50,9 @@ func (c *comparison) located(change diff.Change, was, now place) diff.Change {
 	}
 	if change.New != "" && c.hasUnknownEnum(now) {
 		change.New = invalidValue
+	}
+	if change.Old == invalidValue || change.New == invalidValue {
+		change.Summary = ""
 	}
 	change.InOld = now.resource == nil
 	if change.InOld {
@@ -87,7 +91,10 @@ func (c *comparison) hasUnknownEnum(at place) bool {
 func (c *comparison) changeOf(kind diff.Kind, d *protodiff.Difference, was, now place) diff.Change {
 	change := diff.Change{
 		Kind: kind, Field: cmp.Or(d.Name(), "unknown fields"), Old: d.Old, New: d.New,
-		OldPath: d.OldPath.String(), NewPath: d.NewPath.String(), Effect: effectOf(d), Limit: limitOf(d),
+		OldPath: d.OldPath.String(), NewPath: d.NewPath.String(), Effect: effectOf(d), Limit: limitOf(d), Summary: d.Summary(),
+	}
+	if filter := d.DisabledFilter(); filter != "" && now.requests != "" {
+		change.Summary = filter + " is off for " + now.requests
 	}
 	if d.Removed {
 		change.NewPath, now = "", place{}

@@ -109,6 +109,7 @@ type Reason struct {
 	Load *HostLoad `json:"load,omitempty"`
 	// Related are further reasons that the same edit causes. Accept approves them too.
 	Related []Reason `json:"related,omitempty"`
+	Display Display  `json:"-"`
 
 	alias   string // for a Subject with an index, a name that stays the same when its neighbours change
 	edit    edit   // equal for the reasons of one edit

@@ -52,6 +52,9 @@ func (c *comparison) compareReferences(p filePair, reported map[string]bool) {
 		} else {
 			change.Line = firstDifferentLine(before, after)
 		}
+		if err == nil && path.Ext(name) == ".lua" { // other files may be keys
+			change.Summary = summarizeScript(change.Text, string(before), string(after))
+		}
 		r.Changes = []diff.Change{change}
 		c.add(r)
 	}

@@ -48,6 +48,7 @@ func (c *chainComparison) reroute(before, after []*node, pairs []nodePair) error
 			if err != nil {
 				return err
 			}
+			r.describeHandover(was, now, pairs)
 			isNarrower := h.To >= 0 && origins[h.To] < 0 && !h.All && slices.Contains(origins, h.From)
 			if isNarrower && destination(*was) != destination(*now) {
 				r.reviewedShift = &shiftReview{
@@ -186,6 +187,7 @@ func (c *chainComparison) handOver(was, now node) (*Result, error) {
 		if other.Old != "" || other.New != "" {
 			other.Text += ": " + cmp.Or(other.Old, "(unset)") + " -> " + cmp.Or(other.New, "(unset)")
 		}
+		other.Summary = forTakenRequests(other.Summary, &was)
 		r.Changes = append(r.Changes, other)
 	}
 	r.checkAnswer(was, now)

@@ -24,6 +24,8 @@ type node struct {
 	Message proto.Message // for a filter chain, its route configuration if it has one
 	at      place
 	alias   string           // its path, with as few indexes as possible
+	label   string           // its path for people, which shows the match of a route without a name
+	parent  string           // the label of the node that contains it
 	tcp     *tcpv3.TcpProxy  // of a filter chain
 	later   []*routev3.Route // for a route, those after it
 	// corsFilter is the key of typed_per_filter_config that does the same as the field cors here, or "".
@@ -35,9 +37,9 @@ func (ch *chain) node() node {
 	case ch == nil:
 		return node{}
 	case ch.config == nil:
-		return node{Node: &ch.Node, at: ch.routes, alias: ch.alias, tcp: ch.tcp}
+		return node{Node: &ch.Node, at: ch.routes, alias: ch.alias, label: ch.alias, tcp: ch.tcp}
 	}
-	return node{Node: &ch.Node, Message: ch.config, at: ch.routes, alias: ch.alias, corsFilter: ch.corsFilter}
+	return node{Node: &ch.Node, Message: ch.config, at: ch.routes, alias: ch.alias, label: ch.alias, corsFilter: ch.corsFilter}
 }
 
 // children returns the TCP proxy or the virtual hosts of a chain, or the routes of a virtual host.
@@ -72,6 +74,7 @@ func (n node) nameChildren(children []*node) {
 	uses := map[string]int{}
 	for _, child := range children {
 		child.alias = n.alias + strings.TrimPrefix(child.Path, n.Path)
+		child.setLabel(n)
 		if _, isRoute := child.Message.(*routev3.Route); isRoute && child.Name == "" {
 			uses[name(child)]++
 		}
@@ -88,6 +91,7 @@ func (n node) nameChildren(children []*node) {
 func (n node) newResult(oldFile, newFile string) *Result {
 	r := newResult(n.Path, oldFile, newFile)
 	r.alias = n.alias
+	r.label = n.label
 	if n.Flow != nil {
 		r.edit = edit{kind: editDestination, in: n.Node}
 	}
@@ -217,9 +221,13 @@ func (c *chainComparison) compare(was, now node) error {
 		}
 	case was.Node == nil:
 		r.Changes = []diff.Change{c.located(diff.Change{Kind: diff.RouteAdded, New: now.Selector, Effect: rerouted}, was.at, now.at)}
+		r.Changes[0].Summary = now.asNewRoute() + now.otherSettings()
+		r.label = now.parent
 		c.reviewUnknownClusters(r, now)
 	default:
 		r.Changes = []diff.Change{c.located(diff.Change{Kind: diff.RouteRemoved, Old: was.Selector, Effect: rerouted}, was.at, now.at)}
+		r.Changes[0].Summary = "route " + was.requests() + " to " + actionOf(&was) + " removed"
+		r.label = was.parent
 	}
 	_, isHost := either.Message.(*routev3.VirtualHost)
 	both := was.Node != nil && now.Node != nil && !c.AssignmentsOnly

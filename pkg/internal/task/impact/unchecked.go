@@ -22,6 +22,18 @@ import (
 // UncheckedNotes names the new or changed extensions and unmodelled settings. Envoy can refuse them for reasons that validation
 // does not know, such as a log that cannot be opened, so a comparison that otherwise finds no harm must mention them.
 func (report *Report) UncheckedNotes() diag.Notes {
+	names := report.uncheckedNames(true)
+	if names == "" {
+		return nil
+	}
+	text := "Envoy may still reject the new settings of " + names + ", because edsctl checks only part of them; run 'envoy --mode validate'"
+	return diag.Notes{{Code: codeUnchecked, Text: text}}
+}
+
+const codeUnchecked = "settings-unchecked"
+
+// uncheckedNames lists the new or changed extensions and settings, with or without the plain ones.
+func (report *Report) uncheckedNames(withPlain bool) string {
 	before, after := map[extension]bool{}, map[extension]bool{}
 	for _, p := range report.changed {
 		collectExtensions(p.Old, before)
@@ -29,20 +41,29 @@ func (report *Report) UncheckedNotes() diag.Notes {
 	}
 	names := map[string]bool{}
 	for e := range after {
-		if !before[e] {
+		if !before[e] && (withPlain || !e.plain) {
 			names[e.name] = true
 		}
 	}
-	if len(names) == 0 {
-		return nil
-	}
-	text := "Envoy may still reject the new settings of " + phrase.List(slices.Sorted(maps.Keys(names)), phrase.Many) +
-		", because edsctl checks only part of them; run 'envoy --mode validate'"
-	return diag.Notes{{Code: "settings-unchecked", Text: text}}
+	return phrase.List(slices.Sorted(maps.Keys(names)), phrase.Many)
 }
 
 // extension is the name of a type or field and its encoded settings.
-type extension struct{ name, settings string }
+type extension struct {
+	name, settings string
+	plain          bool // see isPlain
+}
+
+// isPlain reports whether Envoy only stores a group of settings, so that the constraints of the API are all that can fail.
+func isPlain(m proto.Message) bool {
+	plain := slices.Contains([]protoreflect.Name{"CorsPolicy", "RetryPolicy", "MaxStreamDuration"}, proto.MessageName(m).Name())
+	envoyapi.Walk(m, nil, func(v envoyapi.Visit) bool {
+		name := proto.MessageName(v.Message).Name()
+		plain = plain && !v.Packed && !slices.Contains([]protoreflect.Name{"Any", "RegexMatcher", "RetryBackOff", "RetryHostPredicate", "RetryPriority"}, name)
+		return plain
+	})
+	return plain
+}
 
 // collectExtensions adds those of a file, which may be nil.
 func collectExtensions(f *workspace.File, found map[extension]bool) {
@@ -72,7 +93,7 @@ func collectExtensions(f *workspace.File, found map[extension]bool) {
 			name = name.Parent().Parent()
 		}
 		if settings, _ := (proto.MarshalOptions{Deterministic: true}).Marshal(v.Message); len(settings) > 0 { // it was decoded, so it can be encoded
-			found[extension{string(name.Name()), string(settings)}] = true
+			found[extension{string(name.Name()), string(settings), isPlain(v.Message)}] = true
 		}
 		return false
 	}

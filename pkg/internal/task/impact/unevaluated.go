@@ -112,6 +112,9 @@ func (c *comparison) compareTexts(was, now *text) {
 		change.Text, change.Line = "changed", firstDifferentLine(was.data, now.data)
 	}
 	change.Text += ", with " + what + " that edsctl did not evaluate"
+	if was != nil && now != nil {
+		change.Summary = summarizeFile(change.Text, was.data, now.data)
+	}
 	r.Changes = []diff.Change{change}
 	c.add(r)
 }

@@ -1,0 +1,110 @@
+package redact
+
+import (
+	"regexp"
+	"strings"
+
+	"google.golang.org/protobuf/reflect/protoreflect"
+	"google.golang.org/protobuf/types/known/structpb"
+)
+
+// Scope says what is secret at one place in a message, for output that must show as much as it safely can. The zero value is
+// the scope of a whole message.
+type Scope struct {
+	secret bool
+	// readable is set where inline data is a script, a log format or the body of a response, and not a key.
+	readable bool
+}
+
+// IsSecret reports whether nothing in the scope may be shown.
+func (s Scope) IsSecret() bool { return s.secret }
+
+// Field returns the scope of a field of m.
+func (s Scope) Field(m protoreflect.Message, fd protoreflect.FieldDescriptor) Scope {
+	name := fold(string(fd.Name()))
+	s.readable = s.readable || name == "textformatsource" || name == "body" || fd.ParentFile().Package().Parent().Name() == "lua"
+	switch {
+	case s.secret:
+	case fd.Parent().Name() == "HeaderValue":
+		s.secret = name != "key" && namesSecret(m)
+	case IsSensitive(fd):
+		s.secret = true
+	case strings.HasPrefix(name, "inline"):
+		s.secret = !s.readable
+	default:
+		isText := fd.Kind() == protoreflect.StringKind
+		s.secret = holdsSecrets(name) || isText && (isSecret(name) || name == "accesskeyid") || isHeaderValue(name) && namesSecret(m)
+	}
+	return s
+}
+
+// namesSecret reports whether a message describes a header or parameter that is likely to carry a credential.
+func namesSecret(m protoreflect.Message) bool {
+	for fd, v := range m.Range {
+		if name, isText := v.Interface().(string); isText && isHeaderName(fold(string(fd.Name()))) && IsSecretHeader(name) {
+			return true
+		}
+	}
+	return false
+}
+
+// Entry returns the scope of one entry of a map.
+func (s Scope) Entry(fd protoreflect.FieldDescriptor, entries protoreflect.Map, key string) Scope {
+	isStruct := fd.Parent().FullName() == "google.protobuf.Struct"
+	if !isStruct && fd.MapValue().Message() != nil { // the key names a filter or a provider
+		return s
+	}
+	s.secret = s.secret || !isHeaderName(fold(key)) && IsSecretHeader(key) || holdsSecrets(fold(key))
+	if isStruct && isHeaderValue(fold(key)) {
+		for other, v := range entries.Range {
+			name, _ := v.Message().Interface().(*structpb.Value)
+			s.secret = s.secret || isHeaderName(fold(other.String())) && IsSecretHeader(name.GetStringValue())
+		}
+	}
+	return s
+}
+
+// Text returns the text of a field without its secrets.
+func (s Scope) Text(fd protoreflect.FieldDescriptor, text string) string {
+	switch {
+	case s.secret:
+		return Placeholder
+	case !IsSensitive(fd) && !MayBeSecret(fd, text):
+		return text
+	}
+	return Script(text)
+}
+
+// Script returns code or free-form text without what looks like a credential: the quoted values in a line that mentions a
+// key or token, and long runs of letters and digits.
+func Script(text string) string {
+	lines := strings.Split(Prose(text), "\n")
+	for i, line := range lines {
+		if containsAny(strings.ToLower(line), credentialWords()...) {
+			line = hideLiterals(line)
+		}
+		lines[i] = generatedWord.ReplaceAllStringFunc(line, func(word string) string {
+			if lettersAndDigits.MatchString(word) {
+				return Placeholder
+			}
+			return word
+		})
+	}
+	return strings.Join(lines, "\n")
+}
+
+var (
+	generatedWord = regexp.MustCompile(`[A-Za-z\d]{12,}`)
+	// literal matches a quoted string, with what marks it as the name of a header or of a JSON field.
+	literal = regexp.MustCompile(`(:(?:get|add|replace|remove)\(\s*)?("(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|\[\[.*\]\])(:\s*)?`)
+)
+
+// hideLiterals hides the quoted values in a line of a script or of embedded settings.
+func hideLiterals(line string) string {
+	return literal.ReplaceAllStringFunc(line, func(text string) string {
+		if parts := literal.FindStringSubmatch(text); parts[1] != "" || parts[3] != "" {
+			return text
+		}
+		return Placeholder
+	})
+}

@@ -1,0 +1,210 @@
+package impact
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/lint"
+)
+
+// Display is how a reason reads in text and Markdown. No verdict depends on it.
+type Display struct {
+	// Text is the message with readable names. For a reason with a Change it says what is lost, or is empty.
+	Text string
+	// About is the part of Text that names the subject.
+	About string
+	// Advice says what to do or to check, if the reader could not tell that from Text.
+	Advice string
+	// Unjudged is set if the reason says only that something changed, and nothing about the consequences.
+	Unjudged bool
+	// Implied is set if the reason adds nothing to the one that it is folded under.
+	Implied bool
+	// Unparsed is the old name of a file that can no longer be parsed. Its contents only seem to be removed.
+	Unparsed string
+	// Subject is an index into Verdict.Subjects.
+	Subject int
+
+	wholeEdit bool // Text also describes the addition or removal of the route
+}
+
+// Subject is an assignment, cluster, listener, route or file, as people are told of it.
+type Subject struct {
+	Label  string
+	Result *diff.Result
+	// Changes are those that no reason describes.
+	Changes []diff.Change
+	// Edit is equal for the subjects of one edit, such as a new route and the requests that it takes.
+	Edit int
+	// Rerouted is set if the traffic is only those requests that one route takes from another.
+	Rerouted bool
+	// HasReason is set if a reason of the verdict is about the subject, even an accepted one.
+	HasReason bool
+}
+
+// withCheckShown marks a check that says more than the kind of the reason, such as the guess on which the reason rests.
+func (r Reason) withCheckShown() Reason {
+	r.Display.Advice = "check that " + r.Check
+	return r
+}
+
+// displayed completes the Display of a reason of the i-th result.
+func (r *Result) displayed(reason Reason, i int) Reason {
+	d := &reason.Display
+	label := cmp.Or(r.label, r.Name)
+	d.Subject = i
+	d.About = cmp.Or(d.About, label)
+	if reason.Change != nil {
+		d.Text = lossOf(reason.Change)
+		d.Unjudged = d.Text == ""
+		return reason
+	}
+	d.wholeEdit = d.Text != "" && r.addsOrRemoves
+	d.Text = cmp.Or(d.Text, strings.ReplaceAll(reason.Message, r.Name, label))
+	switch reason.Kind {
+	case reasonUnrendered, reasonUnparsed, reasonBaseUnrendered:
+		d.Unjudged = true
+	case reasonKept:
+		d.Advice = "mark it DRAINING in this change and remove it in the next, or set ignore_health_on_host_removal"
+	case reasonWarmUp:
+		d.Advice = "to avoid that, add the new hosts first and take the old ones out in a later change"
+	case reasonDropAlone, reasonBlindSpot:
+		return reason.withCheckShown()
+	}
+	return reason
+}
+
+// lossOf says which protection a change takes from its subject, or is "".
+func lossOf(c *diff.Change) string {
+	field := c.Field[strings.LastIndex(c.Field, ".")+1:]
+	removed := c.Old != "" && c.New == ""
+	switch {
+	case removed && field == "retry_policy":
+		return "loses its retry policy"
+	case removed && strings.HasSuffix(field, "timeout"):
+		return "loses its timeout"
+	case c.Limit == diff.Lowered:
+		return "gets a lower limit"
+	}
+	return ""
+}
+
+// withRelated returns the reasons and, after each, those that are folded under it.
+func withRelated(reasons []Reason) (all []Reason) {
+	for _, r := range reasons {
+		all = append(append(all, r), r.Related...)
+	}
+	return all
+}
+
+// subjects returns one Subject for each result, and then for each result without an effect.
+func (report *Report) subjects(v *Verdict) []Subject {
+	reasons := map[int][]Reason{}
+	described := map[edit]bool{}
+	for _, reason := range withRelated(slices.Concat(v.Reasons, v.Accepted)) {
+		i := reason.Display.Subject
+		reasons[i] = append(reasons[i], reason)
+		if reason.Display.wholeEdit {
+			described[report.Results[i].edit] = true
+		}
+	}
+	var subjects []Subject
+	edits := map[edit]int{}
+	for i, r := range slices.Concat(report.Results, report.Other) {
+		key := cmp.Or(r.edit, edit{name: r.Name + " " + r.NewFile})
+		if _, seen := edits[key]; !seen || i >= len(report.Results) {
+			edits[key] = i
+		}
+		changes := slices.DeleteFunc(slices.Clone(r.Changes), func(c diff.Change) bool {
+			return needsReview(c) && !r.explained ||
+				described[r.edit] && (c.Kind == diff.RouteAdded || c.Kind == diff.RouteRemoved) ||
+				slices.ContainsFunc(reasons[i], func(reason Reason) bool { return r.describes(&reason, &c) })
+		})
+		subjects = append(subjects, Subject{
+			Label: cmp.Or(r.label, r.Name), Result: r.Result, Changes: r.joinDestinations(changes),
+			Edit: edits[key], Rerouted: r.rerouted, HasReason: len(reasons[i]) > 0,
+		})
+	}
+	return subjects
+}
+
+// describes reports whether the text of a reason says all that a change of its result does.
+func (r *Result) describes(reason *Reason, c *diff.Change) bool {
+	switch {
+	case reason.Change != nil:
+		return false
+	case reason.Kind == reasonDNSName:
+		return len(r.Changes) == 2 && (c.Kind == diff.Added || c.Kind == diff.Removed)
+	case c.Kind == kindFile && len(r.Changes) == 1:
+		return true
+	case reason.Kind == reasonFailures && c.Field == "domains" && c.Effect == diff.Computed && reason.Line == c.Line:
+		return true
+	case c.Field == "rerouted":
+		return reason.Kind == reasonShift || reason.Kind == reasonUnblocked || r.unmatched != ""
+	}
+	return reason.Kind == reasonRemoved && len(r.Changes) == 1 && c.Address == ""
+}
+
+// joinDestinations makes one change of the two that give all requests of a route to another cluster.
+func (r *Result) joinDestinations(changes []diff.Change) []diff.Change {
+	isTarget := func(c diff.Change) bool { return c.Kind == diff.Route && r.settings[c.Field].Splits() }
+	targets := slices.DeleteFunc(slices.Clone(changes), func(c diff.Change) bool { return !isTarget(c) })
+	if len(targets) != 2 || r.destinations == "" || slices.ContainsFunc(targets, func(c diff.Change) bool { return c.Old != "" && c.New != "" }) {
+		return changes
+	}
+	joined := diff.Change{Kind: diff.Route, Effect: diff.Computed, Summary: r.destinations, File: targets[1].File, Line: targets[1].Line, InOld: targets[1].InOld}
+	return slices.Insert(slices.DeleteFunc(changes, isTarget), 0, joined)
+}
+
+// Approvals returns the arguments of --accept that approve some of the verdict's reasons and those folded under them. That
+// is just their kind, if it approves no others.
+func (v *Verdict) Approvals(reasons []Reason) (arguments []string) {
+	own := map[string]bool{}
+	for _, r := range reasons {
+		if !own[r.Accept] {
+			own[r.Accept] = true
+			arguments = append(arguments, r.Accept)
+		}
+	}
+	if len(arguments) < 2 {
+		return arguments
+	}
+	kind, _, _ := strings.Cut(arguments[0], ":")
+	wide, err := ParseAcceptance(kind)
+	if err != nil || slices.ContainsFunc(withRelated(reasons), func(r Reason) bool { return !wide.Approves(r) }) ||
+		slices.ContainsFunc(withRelated(v.Reasons), func(r Reason) bool { return !own[r.Accept] && wide.Approves(r) }) {
+		return arguments
+	}
+	return []string{kind}
+}
+
+// RelevantNotes returns the notes that could change the result, without those that a reason or change repeats. The verdict
+// may be nil. passes says whether the command succeeds.
+func (report *Report) RelevantNotes(v *Verdict, passes bool) diag.Notes {
+	rejected, said := map[string]bool{}, map[string]bool{}
+	for _, r := range report.Results {
+		for _, c := range r.Changes {
+			rejected[c.File] = rejected[c.File] || c.Kind == kindFile && c.Field == reasonRejected
+		}
+	}
+	v = cmp.Or(v, &Verdict{})
+	refused := false
+	for _, r := range withRelated(v.Reasons) {
+		said[r.Message] = true
+		rejected[r.File] = rejected[r.File] || r.Kind == reasonRejected
+		refused = refused || r.Kind == reasonRejected
+	}
+	notes := slices.DeleteFunc(slices.Clone(report.Notes), func(n diag.Note) bool {
+		isFinding := n.At.IsKnown() && lint.Lookup(n.Code) != nil
+		return said[n.Text] || isFinding && rejected[n.File] || n.Code == "files-unread" && v.Level == Fail
+	})
+	if !passes || refused {
+		return notes
+	}
+	if names := report.uncheckedNames(false); names != "" {
+		notes.Add(diag.Note{Code: codeUnchecked, Text: "Envoy may still reject the new settings of " + names + "; run 'envoy --mode validate'"})
+	}
+	return notes
+}

@@ -1,0 +1,156 @@
+package render
+
+import (
+	"cmp"
+	"reflect"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact"
+)
+
+// maxTables bounds how many subjects have a table in the gate's report.
+const maxTables = 3
+
+func largestMoveOf(s *impact.Subject) float64 {
+	return (&DiffAssignment{Result: s.Result}).largestMove()
+}
+
+// hasTable reports whether the shares of a client say more than the entries do. They do not if nothing or everything moves.
+func hasTable(s *impact.Subject, t *diff.Traffic) bool {
+	return (s.HasReason || !s.Rerouted) && slices.ContainsFunc(t.Modes(), func(mode *diff.Traffic) bool {
+		moved := movedTraffic(mode)
+		return moved > roundingError && moved < 1-roundingError || moved <= roundingError && mode.KeysMoved != nil && *mode.KeysMoved > 0
+	})
+}
+
+// effects returns the tables of the largest moves with the warnings that no reason states, and the notes of the whole report.
+func (b brief) effects(d *Diff) (page blocks, remarks []string) {
+	remarks = slices.Clone(d.InputNotes)
+	kinds := map[string]bool{}
+	for _, r := range slices.Concat(b.Reasons, b.Accepted) {
+		for _, each := range slices.Concat(r.Related, []impact.Reason{r}) {
+			kinds[each.Kind] = true
+		}
+	}
+	var parts []noted
+	var moving []*impact.Subject
+	for i, a := range d.Assignments[:min(len(d.Assignments), len(b.Subjects))] { // the subjects start with these
+		s := new(b.Subjects[i])
+		s.Result = a.Result
+		tabled := slices.ContainsFunc(a.Traffic, func(t diff.Traffic) bool { return hasTable(s, &t) })
+		if tabled {
+			moving = append(moving, s)
+		}
+		if tabled || !s.Rerouted { // the notes of rerouted requests explain their table
+			remarks = append(remarks, a.Notes...)
+		}
+		for _, t := range a.Traffic {
+			texts := t.Notes
+			if !tabled && s.Rerouted {
+				texts = nil
+			}
+			if !hasTable(s, &t) {
+				texts = slices.Concat(verdictNotes(&t), texts)
+			}
+			parts = append(parts, noted{name: s.Label, notes: plainNotes(texts)})
+		}
+		page = append(page, findingBlocks(slices.DeleteFunc(slices.Clone(a.Findings), func(f DiffFinding) bool { return kinds[f.Rule] }))...)
+	}
+	page.add(b.tables(moving))
+	remarks = append(remarks, sharedNotes(parts, b.showAll)...)
+	slices.Sort(remarks)
+	return page, slices.Compact(remarks)
+}
+
+// tables shows the largest moves. Subjects of one name with equal figures, such as a cluster in two environments, share a table.
+func (b brief) tables(moving []*impact.Subject) (page blocks) {
+	slices.SortStableFunc(moving, func(x, y *impact.Subject) int { return cmp.Compare(largestMoveOf(y), largestMoveOf(x)) })
+	var captions []string
+	var tables []blocks
+	hidden := 0
+	for _, s := range moving {
+		if len(tables) == maxTables && !b.showAll {
+			hidden++
+			continue
+		}
+		var table blocks
+		for _, t := range s.Result.Traffic {
+			if t.Notes = nil; hasTable(s, &t) {
+				table.add(b.traffic(&t))
+			}
+		}
+		name := s.Label + forCallers(s)
+		if i := slices.Index(captions, name); i >= 0 && reflect.DeepEqual(tables[i], table) {
+			continue
+		} else if i >= 0 {
+			name += " in " + withoutHash(cmp.Or(s.Result.NewFile, s.Result.OldFile))
+		}
+		captions = append(captions, name)
+		tables = append(tables, table)
+	}
+	for i, table := range tables {
+		if len(tables) > 1 || len(b.consequences.list)+len(b.others.list)+len(b.approved.list) > 1 {
+			page.add(caption(captions[i]))
+		}
+		page.add(table)
+	}
+	if hidden > 0 {
+		page.add(gap{}, paragraph{text: plain(andMore(hidden, "tables"))})
+	}
+	return page
+}
+
+// verdictNotes says what a client does with the two versions, where no reason does.
+func verdictNotes(t *diff.Traffic) []string {
+	switch accept := string(diag.Accept); {
+	case t.Kept:
+		return []string{verdictSentence(t.Client, t.NewVerdict, "the update and keeps the old version", "")}
+	case t.NewVerdict == string(diag.NotApplicable):
+		return []string{verdictSentence(t.Client, t.NewVerdict, "the new version", t.NewMessage)}
+	case t.NewVerdict == accept && t.OldVerdict != accept:
+		return []string{verdictSentence(t.Client, t.OldVerdict, "the old version", "") + ", but accepts the new one"}
+	}
+	return nil
+}
+
+// sharedNotes states each note once. It names the subjects of a note unless all have it.
+func sharedNotes(parts []noted, showAll bool) (texts []string) {
+	all := map[string]bool{}
+	subjects := map[string][]string{}
+	for _, part := range parts {
+		all[part.name] = true
+		for _, n := range part.notes {
+			subjects[n.text] = append(subjects[n.text], part.name)
+		}
+	}
+	for text, names := range subjects {
+		if slices.Sort(names); len(slices.Compact(slices.Clone(names))) < len(all) {
+			text += " (" + listOf(names, showAll) + ")"
+		}
+		texts = append(texts, text)
+	}
+	return texts
+}
+
+// withoutSourceNotes returns a copy of the diff without the notes that name the files of clusters and nodes. They stay if
+// only one version of an assignment takes its cluster from another file, because that can surprise.
+func (d *Diff) withoutSourceNotes() *Diff {
+	out := *d
+	out.Assignments = slices.Clone(d.Assignments)
+	for i := range out.Assignments {
+		a := &out.Assignments[i]
+		a.Result = new(*a.Result)
+		a.Traffic = slices.Clone(a.Traffic)
+		for j := range a.Traffic {
+			t := &a.Traffic[j]
+			if t.Before == nil || t.After == nil || len(t.Clusters) == 0 && (len(t.Before.Notes) == 0) != (len(t.After.Notes) == 0) {
+				continue
+			}
+			sources := slices.Concat(t.Before.Notes, t.After.Notes)
+			t.Notes = slices.DeleteFunc(slices.Clone(t.Notes), func(note string) bool { return slices.Contains(sources, note) })
+		}
+	}
+	return &out
+}
