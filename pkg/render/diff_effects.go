@@ -37,6 +37,9 @@ func (b brief) effects(d *Diff) (page blocks, remarks []string) {
 	var parts []noted
 	var moving []*impact.Subject
 	for i, a := range d.Assignments[:min(len(d.Assignments), len(b.Subjects))] { // the subjects start with these
+		if b.Subjects[i].Untouched {
+			continue
+		}
 		s := new(b.Subjects[i])
 		s.Result = a.Result
 		tabled := slices.ContainsFunc(a.Traffic, func(t diff.Traffic) bool { return hasTable(s, &t) })

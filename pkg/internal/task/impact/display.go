@@ -40,6 +40,8 @@ type Subject struct {
 	Edit int
 	// Rerouted is set if the traffic is only those requests that one route takes from another.
 	Rerouted bool
+	// Untouched is set if both sides have the subject in the same, unchanged file. Its notes then say nothing about the change.
+	Untouched bool
 	// HasReason is set if a reason of the verdict is about the subject, even an accepted one.
 	HasReason bool
 }
@@ -110,6 +112,15 @@ func (report *Report) subjects(v *Verdict) []Subject {
 			described[report.Results[i].edit] = true
 		}
 	}
+	changed := map[string]bool{}
+	for _, p := range report.changed {
+		if p.New != nil {
+			changed[p.New.Name] = true
+			for _, name := range p.New.Followed {
+				changed[name] = true
+			}
+		}
+	}
 	var subjects []Subject
 	edits := map[edit]int{}
 	for i, r := range slices.Concat(report.Results, report.Other) {
@@ -125,6 +136,7 @@ func (report *Report) subjects(v *Verdict) []Subject {
 		subjects = append(subjects, Subject{
 			Label: cmp.Or(r.label, r.Name), Result: r.Result, Changes: r.joinDestinations(changes),
 			Edit: edits[key], Rerouted: r.rerouted, HasReason: len(reasons[i]) > 0,
+			Untouched: r.Same() && r.OldFile == r.NewFile && !changed[r.NewFile],
 		})
 	}
 	return subjects
