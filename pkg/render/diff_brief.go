@@ -44,9 +44,9 @@ func briefMarkdown(d *Diff, o Options) string {
 	head := m.render(heading{title: "edsctl diff", detail: b.headline()})
 	body := m.fit(slices.Concat(b.sections(), effects), maxMarkdownBytes-len(head)-len(tail), "item")
 	if len(effects) == 0 { // the notes continue the list
-		return joinNonEmpty("\n", head, body+tail)
+		return head + body + tail
 	}
-	return joinNonEmpty("\n", head, body, tail)
+	return joinNonEmpty("\n", head+body, tail)
 }
 
 type brief struct {
