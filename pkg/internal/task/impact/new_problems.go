@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -63,7 +65,7 @@ func (c *comparison) checkNewVersion(p filePair) {
 		}
 		change := diff.Change{Kind: kindFile, Field: reasonMissing, Text: problem.Message, Effect: diff.Computed, File: problem.file, Line: problem.Span.Start.Line}
 		switch problem.Rule {
-		case "unknown-field":
+		case ruleUnknownField:
 			if !rejected {
 				c.note(problem.Rule, fmt.Sprintf("%s:%d: Envoy ignores this field: %s", change.File, change.Line, problem.Message))
 			}
@@ -109,7 +111,9 @@ func (c *comparison) addRejections(r *Result, p filePair, report validate.Report
 			hidden := slices.ContainsFunc(old.Findings, func(f diag.Finding) bool { return f.Rule == now.rule })
 			return was.client == now.client && (was.rule == now.rule || hidden)
 		})
-		if same && !touched || failed[key] || shown[key] && known {
+		// What changes below an unknown field is not decoded, so no result shows it.
+		unseen := now.rule == ruleUnknownField && same && configDigest(p.Old) != configDigest(p.New)
+		if same && !touched && !unseen || failed[key] || shown[key] && known {
 			continue
 		}
 		shown[key] = true
@@ -130,6 +134,22 @@ func (c *comparison) addRejections(r *Result, p filePair, report validate.Report
 		r.addReason(reason)
 	}
 	return true
+}
+
+const ruleUnknownField = "unknown-field"
+
+// configDigest is equal for two versions of a file whose Envoy configuration differs only in formatting.
+func configDigest(f *workspace.File) string {
+	docs := f.Embedded
+	if len(docs) == 0 {
+		docs = f.Docs
+	}
+	var d envoyjson.Digester
+	var digests []string
+	for _, doc := range docs {
+		digests = append(digests, d.Digest(doc.Root))
+	}
+	return strings.Join(digests, "")
 }
 
 type rejectedResource struct {

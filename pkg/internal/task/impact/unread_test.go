@@ -10,10 +10,13 @@ func TestUnparsedFiles(t *testing.T) {
 	web := webOf("", "1")
 	broken := files{"eds.yaml": web["eds.yaml"] + " x: [", "e.yaml": web["e.yaml"]}
 	undecodable := web.edited("192.0.2.1, port_value: 80", "192.0.2.1, port_value: [80]")
+	misspelt := files{"envoy.yaml": "static_resources: {cluster: [{name: web}]}"}
 	checkVerdicts(t, []verdictCase{
 		{"broken and untouched", broken, broken, "pass"},
 		{"broken and changed", broken, broken.edited("192.0.2.1,", "192.0.2.2,"), "review unparsed"},
 		{"a value that is not decoded", undecodable, undecodable.edited("[80]", "[81]"), "review unparsed"},
+		{"a change below an unknown field", misspelt, misspelt.edited("web", "api"), "review rejected"},
+		{"a comment beside an unknown field", misspelt, misspelt.edited("]}", "]} # web"), "pass"},
 	})
 }
 
