@@ -42,8 +42,11 @@ func (f Failure) Explain() (code Code, cause, hint string) {
 	}
 	// The second is how gRPC ends an attempt that takes too long.
 	silent := has(NoAnswer, "use of closed network connection", "context deadline exceeded", "i/o timeout", "TLS handshake timeout")
+	// Windows has its own words for these errors, and so has Wine.
+	refused := has("connection refused", "actively refused it", "Connection refused")
+	reset := has("connection reset", "broken pipe", "forcibly closed by the remote host", "Connection reset")
 	// net/http describes a reply differently if it arrives before the request has been written.
-	closed := has(InPreface, "connection reset", "broken pipe") || f.REST && (f.Text == "EOF" || has("server closed idle connection"))
+	closed := reset || has(InPreface) || f.REST && (f.Text == "EOF" || has("server closed idle connection"))
 	unsolicited := has("readLoopPeekFailLocked") && !closed && !has("tls: ")
 	useTLS := "remove --plaintext"
 	if f.REST {
@@ -77,7 +80,7 @@ func (f Failure) Explain() (code Code, cause, hint string) {
 		return Other, "the connection timed out: check the address and any firewall", ""
 	case silent:
 		return TimedOut, "", ""
-	case has("connection refused", "no such file or directory"): // a forwarded port is refused after the connection is made
+	case refused || has("no such file or directory"): // a forwarded port is refused after the connection is made
 		return Other, "nothing is listening at that address", ""
 	case closed && f.Plaintext:
 		return NeedsTLS, "the server closed the connection immediately: it may require TLS", useTLS

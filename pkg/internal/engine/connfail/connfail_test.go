@@ -2,6 +2,22 @@ package connfail
 
 import "testing"
 
+func TestWindowsErrorsHaveTheSameCauses(t *testing.T) {
+	t.Parallel()
+	for windows, unix := range map[string]string{
+		"connectex: No connection could be made because the target machine actively refused it.": "connect: connection refused",
+		"connectex: Connection refused.":                                          "connect: connection refused",
+		"wsarecv: An existing connection was forcibly closed by the remote host.": "read: connection reset by peer",
+		"wsarecv: Connection reset by peer.":                                      "read: connection reset by peer",
+	} {
+		_, got, _ := Failure{Text: windows}.Explain()
+		_, want, _ := Failure{Text: unix}.Explain()
+		if got == "" || got != want {
+			t.Errorf("%s: the cause is %q, want %q", windows, got, want)
+		}
+	}
+}
+
 func TestCodes(t *testing.T) {
 	t.Parallel()
 	for failure, want := range map[Failure]Code{
