@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,11 +10,13 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
+	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 )
@@ -117,21 +120,45 @@ func copyDiffers(path string, data []byte) bool {
 	return err != nil || !bytes.Equal(withoutRemarks(saved), data)
 }
 
-// openEditor runs the user's editor on a file, through a shell as git does: $EDITOR may hold arguments.
+// openEditor runs the user's editor on a file.
 func openEditor(ctx context.Context, env *Env, path string) error {
-	editor := env.Getenv("VISUAL")
-	if editor == "" {
-		editor = env.Getenv("EDITOR")
+	editor := cmp.Or(env.Getenv("VISUAL"), env.Getenv("EDITOR"), defaultEditor(runtime.GOOS))
+	words, err := editorCommand(editor, path, runtime.GOOS)
+	if err == nil {
+		cmd := exec.CommandContext(ctx, words[0], words[1:]...)
+		cmd.Stdin = env.Stdin
+		cmd.Stdout = env.Stdout
+		cmd.Stderr, _ = unfiltered(env.Stderr).(io.Writer)
+		err = cmd.Run()
 	}
-	if editor == "" {
-		editor = "vi"
-	}
-	cmd := exec.CommandContext(ctx, "sh", "-c", editor+` "$@"`, editor, path)
-	cmd.Stdin = env.Stdin
-	cmd.Stdout = env.Stdout
-	cmd.Stderr, _ = unfiltered(env.Stderr).(io.Writer)
-	if err := cmd.Run(); err != nil {
+	if err != nil {
 		return hint.With(fmt.Errorf("edit: the editor %q failed: %w", editor, err), "set VISUAL or EDITOR")
 	}
 	return nil
+}
+
+func defaultEditor(goos string) string {
+	if goos == "windows" {
+		return "notepad"
+	}
+	return "vi"
+}
+
+// editorCommand returns the program and arguments that open path. The editor may include arguments, so it runs in a shell as
+// it does for git, except on Windows, which has no sh.
+func editorCommand(editor, path, goos string) ([]string, error) {
+	if goos != "windows" {
+		return []string{"sh", "-c", editor + ` "$@"`, editor, path}, nil
+	}
+	if _, err := exec.LookPath(editor); err == nil { // an unquoted path, which may have spaces
+		return []string{editor, path}, nil
+	}
+	words, err := cmdline.Split(editor, goos)
+	if err != nil {
+		return nil, err
+	}
+	if len(words) == 0 {
+		return nil, errors.New("it names no program")
+	}
+	return append(words, path), nil
 }

@@ -8,10 +8,11 @@ import (
 	"fmt"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 
-	"github.com/mattn/go-shellwords"
+	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 )
 
 // scheme starts the name under which the output of a command is an input.
@@ -38,14 +39,11 @@ func Parse(text string) (Command, error) {
 		c.Environment = match[1]
 		text = text[len(match[0]):]
 	}
-	parser := &shellwords.Parser{}
-	words, err := parser.Parse(text)
-	switch {
-	case err != nil:
-		return c, errors.New("a quote is not closed, or a parenthesis is not quoted")
-	case parser.Position >= 0:
-		return c, errors.New("the command runs without a shell; put pipes and redirections in a script, or in sh -c '...'")
-	case len(words) == 0 || words[0] == "":
+	words, err := cmdline.Split(text, runtime.GOOS)
+	if err != nil {
+		return c, err
+	}
+	if len(words) == 0 || words[0] == "" {
 		return c, errors.New("must have the form [NAME=]COMMAND")
 	}
 	c.Words = words

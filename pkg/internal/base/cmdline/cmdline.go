@@ -1,0 +1,32 @@
+// Package cmdline splits the command lines that users give edsctl to run.
+package cmdline
+
+import (
+	"errors"
+	"strings"
+
+	"github.com/mattn/go-shellwords"
+)
+
+// Split returns the program and its arguments. Quotes work as in a shell, but nothing is expanded. If goos is
+// "windows", where backslashes separate the parts of a path, a backslash escapes only a double quote.
+func Split(line, goos string) ([]string, error) {
+	const hiddenBackslash = "\x00" // no argument can contain it
+	if goos == "windows" {
+		line = strings.NewReplacer(`\"`, `\"`, `\`, hiddenBackslash).Replace(line)
+	}
+	parser := &shellwords.Parser{}
+	words, err := parser.Parse(line)
+	switch {
+	case err != nil:
+		return nil, errors.New("a quote is not closed, or a parenthesis is not quoted")
+	case parser.Position >= 0:
+		return nil, errors.New("the command runs without a shell; put pipes and redirections in a script, or in sh -c '...'")
+	}
+	if goos == "windows" {
+		for i, word := range words {
+			words[i] = strings.ReplaceAll(word, hiddenBackslash, `\`)
+		}
+	}
+	return words, nil
+}
