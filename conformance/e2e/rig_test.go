@@ -72,19 +72,15 @@ stats_config:
 	noStats = "stats_config: {stats_matcher: {reject_all: true}}\n"
 )
 
-// chainToWeb completes a listener in a bootstrap, and routes all requests to the cluster web.
-const chainToWeb = `
-    filter_chains:
-    - filters:
-      - name: http
-        typed_config:
-          "@type": type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager
-          stat_prefix: in
-          route_config:
-            validate_clusters: false
-            virtual_hosts: [{name: all, domains: ["*"], routes: [{match: {prefix: /}, route: {cluster: web}}]}]
-          http_filters:
-          - {name: router, typed_config: {"@type": type.googleapis.com/envoy.extensions.filters.http.router.v3.Router}}`
+// staticListener returns rigListener with its routes inline, as an item of the listeners of a bootstrap.
+func staticListener(port string) string {
+	indent := func(text string, depth int) string {
+		return strings.ReplaceAll(text, "\n", "\n"+strings.Repeat(" ", depth))
+	}
+	routes := "route_config:" + indent("\nvalidate_clusters: false\n"+rigRoutes, 8)
+	listener := replace(rigListener, "rds: {route_config_name: main, config_source: {ads: {}, initial_fetch_timeout: 2s}}", routes)
+	return "\n  -" + indent(replace(listener, "$LISTENER", port), 4)
+}
 
 // The types of resources.
 const (

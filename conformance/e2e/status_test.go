@@ -20,7 +20,7 @@ import (
 )
 
 // fleetBootstrap takes the node id and the ports of the admin interface, the listener and the control plane.
-const fleetBootstrap = `
+var fleetBootstrap = `
 node: {id: %s, cluster: fleet}
 admin: {address: {socket_address: {address: 127.0.0.1, port_value: %d}}}
 dynamic_resources:
@@ -31,8 +31,7 @@ bootstrap_extensions:
   typed_config: {"@type": type.googleapis.com/envoy.extensions.bootstrap.internal_listener.v3.InternalListener}
 layered_runtime: {layers: [{name: admin, admin_layer: {}}]}
 static_resources:
-  listeners:
-  - address: {socket_address: {address: 127.0.0.1, port_value: %d}}` + chainToWeb + `
+  listeners:` + staticListener("%d") + `
   clusters:
   - name: xds
     http2_protocol_options: {}

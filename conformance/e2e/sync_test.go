@@ -19,12 +19,11 @@ import (
 )
 
 // syncBootstrap takes further fields of the cluster.
-const syncBootstrap = `
+var syncBootstrap = `
 node: {id: sync, cluster: sync}
 admin: {address: {socket_address: {address: 127.0.0.1, port_value: $ADMIN}}}
 static_resources:
-  listeners:
-  - address: {socket_address: {address: 127.0.0.1, port_value: $LISTENER}}` + chainToWeb + `
+  listeners:` + staticListener("$LISTENER") + `
   clusters:
   - name: web
     type: EDS
