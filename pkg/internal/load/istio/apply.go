@@ -120,7 +120,8 @@ func (c *cluster) recordUnread(manifests []*Manifest) {
 			p.Message = "YAML syntax error: " + m.Invalid.Message
 			c.invalid = append(c.invalid, p)
 		}
-		if m.Template {
+		// A templated kustomization has no objects, and is named elsewhere if it may change some.
+		if m.Template && (m.HidesObjects() || !m.MayHide("Kustomization")) {
 			templates = append(templates, m.File)
 		}
 		for _, edit := range m.Treatment.Edits {
