@@ -37,11 +37,11 @@ func (b *balancer) explainLocalities(s *steps) {
 	}
 	switch {
 	case z.Forced:
-		s.add("zone-aware", "direct: force_local_zone keeps all requests in the local zone")
+		s.add("zone-aware", "stays local: force_local_zone keeps all requests in the local zone")
 	case z.Mode == ZoneDirect:
-		s.add("zone-aware", "direct: the local zone has enough endpoints, so all requests stay there")
+		s.add("zone-aware", "stays local: the local zone has enough endpoints, so all requests stay there")
 	default:
-		s.add("zone-aware", "residual: %d of 10000 requests stay in the local zone; the rest go to zones with spare capacity (cumulative %v)", z.LocalPercent, z.ResidualCapacity)
+		s.add("zone-aware", "spills over: %d of 10000 requests stay in the local zone; the rest go to zones with spare capacity (cumulative %v)", z.LocalPercent, z.ResidualCapacity)
 	}
 	if z.EnabledPercent < 100 {
 		s.add("zone-aware", "routing_enabled: only %d%% of the requests are routed by zone", z.EnabledPercent)
