@@ -101,7 +101,7 @@ func TestRenderHelm(t *testing.T) {
 
 	r.run("git", "rm", "-rq", "shop").want(t, 0)
 	r.commit()
-	r.gate(prod).want(t, 0, "REVIEW", "--accept removed:render://prod")
+	r.gate(prod).want(t, 0, "REVIEW", "render://prod", "is removed")
 
 	r.run(edsctlPath(t), "validate", "--render", "helm template proxy --set hosts={db.example.com}").
 		want(t, 1, "render://helm/proxy/templates/config.yaml (ConfigMap release-name):", "[endpoint-not-ip]")
@@ -123,5 +123,5 @@ func TestRenderKustomize(t *testing.T) {
 	r.write("prod/eds.yaml", strings.Replace(string(assignment), "port_value: 80", "port_value: 81", 1))
 	r.write("prod/kustomization.yaml", "{resources: [../base], secretGenerator: [{name: envoy, behavior: merge, files: [eds.yaml]}]}")
 	r.commit()
-	r.gate(prod).want(t, 1, "FAIL", "port_value:backend", "render://prod (Secret envoy-")
+	r.gate(prod).want(t, 1, "FAIL", "port_value:backend", "render://prod (Secret envoy)")
 }

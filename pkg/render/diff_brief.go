@@ -16,7 +16,7 @@ const (
 	maxOtherChanges = 10
 	maxUnder        = 6    // lines below an entry
 	maxScriptLines  = 20   // changed lines of a script
-	maxEntryLength  = 2000 // characters
+	maxEntryLength  = 1000 // characters
 )
 
 // briefText is the gate's report without -v: the verdict, the consequences, what edsctl cannot judge, and the rest.

@@ -67,35 +67,36 @@ func (b brief) effects(d *Diff) (page blocks, remarks []string) {
 	return page, slices.Compact(remarks)
 }
 
-// tables shows the largest moves. Subjects of one name with equal figures, such as a cluster in two environments, share a table.
+// tables shows the largest moves. Subjects with equal figures, such as a cluster in two environments, share a table.
 func (b brief) tables(moving []*impact.Subject) (page blocks) {
 	slices.SortStableFunc(moving, func(x, y *impact.Subject) int { return cmp.Compare(largestMoveOf(y), largestMoveOf(x)) })
-	var captions []string
+	var subjects [][]site
 	var tables []blocks
 	hidden := 0
 	for _, s := range moving {
-		if len(tables) == maxTables && !b.showAll {
-			hidden++
-			continue
-		}
 		var table blocks
 		for _, t := range s.Result.Traffic {
 			if t.Notes = nil; hasTable(s, &t) {
 				table.add(b.traffic(&t))
 			}
 		}
-		name := s.Label + forCallers(s)
-		if i := slices.Index(captions, name); i >= 0 && reflect.DeepEqual(tables[i], table) {
-			continue
-		} else if i >= 0 {
-			name += " in " + withoutHash(cmp.Or(s.Result.NewFile, s.Result.OldFile))
+		subject := site{label: s.Label + forCallers(s)}
+		switch i := slices.IndexFunc(tables, func(other blocks) bool { return reflect.DeepEqual(other, table) }); {
+		case i >= 0:
+			subjects[i] = append(subjects[i], subject)
+		case len(tables) == maxTables && !b.showAll:
+			hidden++
+		default:
+			if slices.Contains(slices.Concat(subjects...), subject) {
+				subject.label += " in " + cmp.Or(s.Result.NewFile, s.Result.OldFile)
+			}
+			subjects = append(subjects, []site{subject})
+			tables = append(tables, table)
 		}
-		captions = append(captions, name)
-		tables = append(tables, table)
 	}
 	for i, table := range tables {
 		if len(tables) > 1 || len(b.consequences.list)+len(b.others.list)+len(b.approved.list) > 1 {
-			page.add(caption(captions[i]))
+			page.add(caption(labelsOf(subjects[i], b.showAll)))
 		}
 		page.add(table)
 	}

@@ -19,6 +19,7 @@ type entry struct {
 	words string // of a change, without its subject; of a reason, the whole sentence
 	// sentence is set if words names the first site.
 	sentence bool
+	pattern  string // of a sentence, its words without the subject and the callers
 	sites    []site
 	hosts    []string
 	under    []*entry // what else the edit causes, and the changes of which it consists
@@ -62,7 +63,7 @@ func (e *entry) key() string {
 	words := e.words
 	switch {
 	case e.sentence:
-		words = strings.ReplaceAll(words, e.sites[0].label, "")
+		words = e.pattern
 	case len(e.hosts) > 0:
 		words += e.sites[0].label
 	}
@@ -152,7 +153,10 @@ func (o *outline) entriesOf(r impact.Reason) (list []*entry) {
 
 func (o *outline) reasonEntry(r impact.Reason) *entry {
 	s := &o.Subjects[r.Display.Subject]
-	e := &entry{words: r.Display.Text + forCallers(s), sentence: true, sites: []site{{r.Display.About, r.File, r.Line, r.InOld}}}
+	e := &entry{
+		words: r.Display.Text + forCallers(s), sentence: true, pattern: strings.ReplaceAll(r.Display.Text, r.Display.About, ""),
+		sites: []site{{r.Display.About + forCallers(s), r.File, r.Line, r.InOld}},
+	}
 	if r.Change != nil {
 		e = changeEntry(s, r.Change)
 		e.loss = r.Display.Text

@@ -109,6 +109,7 @@ func simulationLead(s *Simulation, groups []*resultGroup, sharedNotes []string) 
 		}
 	}
 	untraced := func(r *simulate.Result) bool { return r.Untraced > 0 || !r.Accepted() }
+	undetected := undetectedFailure(s, sharedNotes)
 	switch {
 	case problems > 0:
 		worst := groups[0]
@@ -119,6 +120,8 @@ func simulationLead(s *Simulation, groups []*resultGroup, sharedNotes []string) 
 			lead.Detail = "Also, " + failure.details + "."
 		}
 		return lead
+	case undetected != "":
+		return htmlreport.Lead{Text: "Requests are lost until the failed hosts are marked down", Detail: undetected, Alert: true}
 	case len(s.Notes) > 0 || len(s.Results) == 0: // such as a false assertion or an unreadable file, which then come first
 		return htmlreport.Lead{}
 	case slices.ContainsFunc(s.Results, untraced):
@@ -127,6 +130,18 @@ func simulationLead(s *Simulation, groups []*resultGroup, sharedNotes []string) 
 		return htmlreport.Lead{Text: "The shares show no lost requests", Detail: "They rest on the assumptions and limits listed below."}
 	}
 	return htmlreport.Lead{Text: "No requests are dropped, unavailable or sent to unhealthy endpoints"}
+}
+
+// undetectedFailure returns the first note for which deniesFailover is true, or "".
+func undetectedFailure(s *Simulation, sharedNotes []string) string {
+	for _, r := range s.Results {
+		for _, note := range slices.Concat(r.Notes, sharedNotes) {
+			if deniesFailover(r, note) {
+				return note
+			}
+		}
+	}
+	return ""
 }
 
 // underWhatIfs starts a lead with the what-ifs, so that nobody takes their result for the present state.

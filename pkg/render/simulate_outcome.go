@@ -18,8 +18,14 @@ func (f *facts) addOutcome(r *simulate.Result) {
 	if o == nil {
 		return
 	}
+	color := unstyled
+	if o.Failed > 0 {
+		color = red
+	}
+	f.add(color, "outcome: %s of requests succeed, %s fail%s; %.2f attempts per request",
+		phrase.PercentColumn(o.Success), phrase.PercentColumn(o.Failed), rate(o.Failed*r.RPS, r.RPS), o.AttemptsPerRequest)
 	for _, d := range o.Detection {
-		color := unstyled
+		color = unstyled
 		text := fmt.Sprintf("%d of %s detected", d.Detected, escape.Count(d.Unreachable, "unreachable host"))
 		if d.Detected > 0 {
 			text += " by " + d.By + " after about " + detectionTime(d, r)
@@ -29,12 +35,6 @@ func (f *facts) addOutcome(r *simulate.Result) {
 		}
 		f.add(color, "%s", joinNonEmpty(": ", labelled("cluster", d.Cluster), text, d.Why))
 	}
-	color := unstyled
-	if o.Failed > 0 {
-		color = red
-	}
-	f.add(color, "outcome: %s of requests succeed, %s fail%s; %.2f attempts per request",
-		phrase.PercentColumn(o.Success), phrase.PercentColumn(o.Failed), rate(o.Failed*r.RPS, r.RPS), o.AttemptsPerRequest)
 }
 
 // detectionTime is a duration if the request rate of one proxy is known or does not matter.

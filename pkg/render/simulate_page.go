@@ -120,7 +120,8 @@ func summaryBlocks(r, before *simulate.Result) blocks {
 	for _, f := range factsOf(r, before) {
 		page.add(paragraph{prefix: "  ", marker: "  - ", text: painted(f.text, f.color), hang: 2, wrap: wrapAlways})
 	}
-	return append(page, notes{texts: r.Notes, indent: "  ", marker: "  - note: ", wrap: wrapAlways})
+	remarks := slices.DeleteFunc(slices.Clone(r.Notes), func(note string) bool { return deniesFailover(r, note) })
+	return append(page, notes{texts: remarks, indent: "  ", marker: "  - note: ", wrap: wrapAlways})
 }
 
 // traceBlocks shows where the hash keys go, and the computation. client follows their titles.

@@ -86,11 +86,20 @@ func (f *facts) add(color style, format string, args ...any) {
 	*f = append(*f, fact{fmt.Sprintf(format, args...), color})
 }
 
-// factsOf describes a result in the order in which a request meets the decisions. before may be nil.
+// factsOf describes a result: its outcome, and then the decisions in the order in which a request meets them. before may be nil.
 func factsOf(r, before *simulate.Result) facts {
 	var f facts
 	if len(r.WhatIfs) > 0 {
 		f.add(yellow, "%s", whatIfLine(r.WhatIfs))
+	}
+	for _, note := range r.Notes {
+		if deniesFailover(r, note) {
+			f.add(yellow, "warning: %s", note)
+		}
+	}
+	f.addOutcome(r)
+	if worst := worstFailure(r.Failures); worst.severity > 0 {
+		f.add(red, "worst failure: %s", worst.details)
 	}
 	f.addRouting(r)
 	f.addUnserved(r)
@@ -106,12 +115,17 @@ func factsOf(r, before *simulate.Result) facts {
 	for _, line := range priorityLines(r.Priorities) {
 		f.add(unstyled, "%s", line)
 	}
-	f.addOutcome(r)
 	f.addLoad(r, before)
 	if s := r.Sample; s != nil {
 		f.add(unstyled, "%d simulated requests (seed %d): %d dropped, %d unavailable", s.Requests, s.Seed, s.Dropped, s.Unavailable)
 	}
 	return f
+}
+
+// deniesFailover reports whether a note says that the client would not notice the failure of a what-if. The shares then
+// mislead, so the note has to come before them.
+func deniesFailover(r *simulate.Result, note string) bool {
+	return len(r.WhatIfs) > 0 && len(r.Failures) == 0 && strings.Contains(note, "so the failover shown here")
 }
 
 // zoneModeWords replaces Envoy's names for the modes of zone-aware routing.

@@ -212,6 +212,17 @@ func (c *cluster) add(t typed) {
 	c.objects, c.byKey[objectKey{h.Kind, h.Metadata.Namespace, h.Metadata.Name}] = append(c.objects, t), t
 }
 
+// The words by which IsAssumption knows two kinds of notes.
+const (
+	assumedPrefix         = "it is assumed that "
+	defaultSettingsSuffix = " with the default mesh settings"
+)
+
+// IsAssumption reports whether a note only says what a simulation takes for granted, and names nothing that was left out.
+func IsAssumption(n diag.Note) bool {
+	return n.Code == ReplicasNote || n.Code == noteCode && (strings.HasPrefix(n.Text, assumedPrefix) || strings.HasSuffix(n.Text, defaultSettingsSuffix))
+}
+
 // noteCode is the code of the notes about a translation.
 const noteCode = "istio-translation"
 

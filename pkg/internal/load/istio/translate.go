@@ -288,7 +288,7 @@ func (c *cluster) request(sidecars []*Sidecar) *request {
 
 // describeIstiod says which istiod translated the objects, and with which settings.
 func (c *cluster) describeIstiod(rep *reply) string {
-	note := fmt.Sprintf("translated by Istio %s with the default mesh settings", rep.Istio)
+	note := "translated by Istio " + rep.Istio + defaultSettingsSuffix
 	var sources []string
 	for _, o := range c.mesh.sources() {
 		sources = append(sources, o.withPlace())

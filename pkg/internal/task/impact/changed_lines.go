@@ -1,7 +1,9 @@
 package impact
 
 import (
+	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/document"
@@ -20,6 +22,29 @@ func summarizeFile(title string, before, after []byte) string {
 		return textedit.Lines(string(document.ToUTF8(data)), string(redact.Text(data)))
 	}
 	return textedit.WithChangedLines(title, lines(before), lines(after))
+}
+
+var templateSyntax = regexp.MustCompile(`\$[\w{]|\{[{%]|%\{|<%|#@`)
+
+// trimTemplateSummaries keeps only the lines with placeholders for a template that could be decoded too. Its other lines
+// are listed as changes already.
+func (c *comparison) trimTemplateSummaries() {
+	decoded := map[string]bool{}
+	for _, r := range slices.Concat(c.report.Results, c.report.Other) {
+		for _, change := range r.Changes {
+			decoded[change.File] = decoded[change.File] || change.Kind != kindFile
+		}
+	}
+	for _, r := range c.report.Results {
+		for i, change := range r.Changes {
+			if change.Field != templateFile || !decoded[change.File] {
+				continue
+			}
+			lines := strings.Split(change.Summary, "\n")
+			kept := slices.DeleteFunc(lines[1:], func(line string) bool { return !templateSyntax.MatchString(line) })
+			r.Changes[i].Summary = strings.Join(lines[:1+len(kept)], "\n")
+		}
+	}
 }
 
 // hideSecretSummaries removes the summaries of changes inside a Kubernetes Secret, where any text may be confidential.

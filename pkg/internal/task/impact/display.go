@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/lint"
 )
 
@@ -208,9 +209,10 @@ func (report *Report) RelevantNotes(v *Verdict, passes bool) diag.Notes {
 		rejected[r.File] = rejected[r.File] || r.Kind == reasonRejected
 		refused = refused || r.Kind == reasonRejected
 	}
+	simulated := len(v.Reasons) == 0 || slices.ContainsFunc(report.Results, func(r *Result) bool { return len(r.Traffic) > 0 })
 	notes := slices.DeleteFunc(slices.Clone(report.Notes), func(n diag.Note) bool {
 		isFinding := n.At.IsKnown() && lint.Lookup(n.Code) != nil
-		return said[n.Text] || isFinding && rejected[n.File] || n.Code == "files-unread" && v.Level == Fail
+		return said[n.Text] || isFinding && rejected[n.File] || !simulated && istio.IsAssumption(n)
 	})
 	if !passes || refused {
 		return notes

@@ -133,6 +133,7 @@ func compareSides(before, after Side, o Options) (*Report, error) {
 			return nil, err
 		}
 	}
+	c.trimTemplateSummaries()
 	c.hideSecretSummaries()
 	return &c.report, nil
 }

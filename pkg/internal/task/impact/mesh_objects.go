@@ -42,6 +42,7 @@ func (c *comparison) compareMeshObjects(before, after []*meshObject) {
 				continue
 			}
 			r.Changes[0].Text += "; " + why
+			r.Changes[0].Summary = extendSummary(r.Changes[0].Summary, "; "+why)
 		}
 		c.add(r)
 	}
@@ -152,6 +153,9 @@ func (m meshChange) result() *Result {
 	switch {
 	case m.Old == nil:
 		add(m.New, m.New.Node, " was added")
+		if spec := k8s.Child(m.New.Node, "spec"); spec.IsValid() {
+			r.Changes[0].Summary = r.Changes[0].Text + ": " + flowText(spec, redact.InText(spec.Document().Source()))
+		}
 	case m.New == nil:
 		add(m.Old, m.Old.Node, " was removed")
 	default:

@@ -127,6 +127,9 @@ func (c *comparison) addRejections(r *Result, p filePair, report validate.Report
 		if known {
 			reason = reason.forReview(checkLoads)
 		}
+		if known && now.rule == ruleUnknownField {
+			reason.Display.Advice = "what lies below that field is not compared"
+		}
 		if now.rule == ruleSyntax && p.Old != nil && now.File == p.New.Name {
 			reason.Display.Unparsed = p.Old.Name
 		}

@@ -187,7 +187,7 @@ func (c *chainComparison) handOver(was, now node) (*Result, error) {
 		if other.Old != "" || other.New != "" {
 			other.Text += ": " + cmp.Or(other.Old, "(unset)") + " -> " + cmp.Or(other.New, "(unset)")
 		}
-		other.Summary = forTakenRequests(other.Summary, &was)
+		other.Summary = extendSummary(other.Summary, ", for the requests that it takes from route "+routeName(&was))
 		r.Changes = append(r.Changes, other)
 	}
 	r.checkAnswer(was, now)

@@ -103,13 +103,13 @@ func (r *Result) takeoverDisplay(client string) Display {
 	return d
 }
 
-// forTakenRequests limits the summary of a change to the requests that come from another route.
-func forTakenRequests(summary string, from *node) string {
+// extendSummary appends words to the first line of a summary, unless that is empty.
+func extendSummary(summary, words string) string {
 	if summary == "" {
 		return ""
 	}
 	first, _, _ := strings.Cut(summary, "\n")
-	return first + ", for the requests that it takes from route " + routeName(from) + summary[len(first):]
+	return first + words + summary[len(first):]
 }
 
 // describeExistence words the addition or removal of an assignment, which is that of a cluster if it is written inside one.
