@@ -47,7 +47,7 @@ func (p project) writeOverlay(ctx context.Context, dirs []string, mutants []*mut
 		sites[site{filepath.Join(p.root, m.file), m.Line, m.Column, m.Type == boundary}] = m
 	}
 	sources := map[string]string{
-		filepath.Join(p.root, switchDir, "switch.go"): fmt.Sprintf("%s\nconst enabledFile, traceFile = %q, %q\n", switchSource, p.enabledFile(), p.traceFile()),
+		filepath.Join(p.root, switchDir, "switch.go"): fmt.Sprintf("%s\nconst runPrefix = %q\n", switchSource, filepath.Join(p.work, runPrefix)),
 	}
 	for _, pkg := range loaded {
 		for _, file := range pkg.Syntax {

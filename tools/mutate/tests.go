@@ -12,7 +12,10 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 )
 
 // test is one run of a test binary that passes without a mutation.
@@ -20,11 +23,11 @@ type test struct {
 	binary, dir, pattern string
 	duration             time.Duration
 	affectedBy           map[int]bool // the mutants that change a value during the run
-	lastKill             *mutant
+	lastKill             atomic.Pointer[mutant]
 }
 
-func (p project) enabledFile() string { return filepath.Join(p.work, "enabled") }
-func (p project) traceFile() string   { return filepath.Join(p.work, "trace") }
+// runPrefix starts the name of the directory that tells one run of a test which mutant is enabled.
+const runPrefix = "run-"
 
 // packageTests returns a run for each test of a package.
 func (p project) packageTests(ctx context.Context, dir string) ([]*test, error) {
@@ -75,36 +78,54 @@ func (p project) build(ctx context.Context, dir string) (string, error) {
 
 // trace runs each pattern without a mutation, and returns the quickest first.
 func (p project) trace(ctx context.Context, binary, dir string, patterns []string) ([]*test, error) {
-	var tests []*test
-	for _, pattern := range patterns {
-		t := &test{binary: binary, dir: filepath.Join(p.root, dir), pattern: pattern, affectedBy: map[int]bool{}}
-		if err := errors.Join(p.enable(0), os.WriteFile(p.traceFile(), nil, 0o600)); err != nil {
-			return nil, err
-		}
-		start := time.Now()
-		if out, err := t.run(ctx, 10*time.Minute); err != nil {
-			return nil, fmt.Errorf("%s: %s fails without a mutation: %w\n%s", dir, pattern, err, out)
-		}
-		t.duration = time.Since(start)
-		trace, err := os.ReadFile(p.traceFile())
-		if err != nil {
-			return nil, err
-		}
-		for field := range strings.FieldsSeq(string(trace)) {
-			id, err := strconv.Atoi(field)
-			if err != nil {
-				return nil, err
-			}
-			t.affectedBy[id] = true
-		}
-		tests = append(tests, t)
+	tests := make([]*test, len(patterns))
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(*parallel)
+	for i, pattern := range patterns {
+		tests[i] = &test{binary: binary, dir: filepath.Join(p.root, dir), pattern: pattern, affectedBy: map[int]bool{}}
+		group.Go(func() error { return p.traceTest(ctx, tests[i]) })
+	}
+	if err := group.Wait(); err != nil {
+		return nil, fmt.Errorf("%s: %w", dir, err)
 	}
 	slices.SortFunc(tests, func(a, b *test) int { return cmp.Compare(a.duration, b.duration) })
 	return tests, nil
 }
 
-func (p project) enable(id int) error {
-	return os.WriteFile(p.enabledFile(), []byte(strconv.Itoa(id)), 0o600)
+func (p project) traceTest(ctx context.Context, t *test) error {
+	runDir, err := p.newRunDir(0)
+	if err != nil {
+		return err
+	}
+	start := time.Now()
+	if out, err := t.run(ctx, runDir, 10*time.Minute); err != nil {
+		return fmt.Errorf("%s fails without a mutation: %w\n%s", t.pattern, err, out)
+	}
+	t.duration = time.Since(start)
+	trace, err := os.ReadFile(filepath.Join(runDir, "trace"))
+	if err != nil {
+		return err
+	}
+	for field := range strings.FieldsSeq(string(trace)) {
+		id, err := strconv.Atoi(field)
+		if err != nil {
+			return err
+		}
+		t.affectedBy[id] = true
+	}
+	return nil
+}
+
+// newRunDir returns a directory that enables a mutant, or tracing if id is 0.
+func (p project) newRunDir(id int) (string, error) {
+	dir, err := os.MkdirTemp(p.work, runPrefix)
+	if err != nil {
+		return "", err
+	}
+	return dir, errors.Join(
+		os.WriteFile(filepath.Join(dir, "enabled"), []byte(strconv.Itoa(id)), 0o600),
+		os.WriteFile(filepath.Join(dir, "trace"), nil, 0o600),
+	)
 }
 
 // affectedTests returns up to limit tests that could notice a mutant.
@@ -117,23 +138,25 @@ func affectedTests(tests []*test, m *mutant, limit int) []*test {
 // byPromise puts the tests first that have killed a mutant in the same file, beginning with the nearest.
 func byPromise(m *mutant) func(a, b *test) int {
 	nearness := func(t *test) int {
-		if t.lastKill == nil || t.lastKill.file != m.file {
+		last := t.lastKill.Load()
+		if last == nil || last.file != m.file {
 			return 0
 		}
-		return t.lastKill.id // mutants are tried in the order of their positions
+		return last.id // mutants are tried in the order of their positions
 	}
 	return func(a, b *test) int { return cmp.Compare(nearness(b), nearness(a)) }
 }
 
 // kills reports whether one of the tests fails, or does not end, with a mutant.
 func (p project) kills(ctx context.Context, tests []*test, m *mutant) (bool, error) {
-	if err := p.enable(m.id); err != nil {
+	runDir, err := p.newRunDir(m.id)
+	if err != nil {
 		return false, err
 	}
 	for _, t := range tests {
-		_, err := t.run(ctx, 15*time.Second+5*t.duration)
+		_, err := t.run(ctx, runDir, 15*time.Second+5*t.duration)
 		if _, failed := errors.AsType[*exec.ExitError](err); failed {
-			t.lastKill = m
+			t.lastKill.Store(m)
 			return true, ctx.Err()
 		} else if err != nil {
 			return false, err
@@ -142,9 +165,10 @@ func (p project) kills(ctx context.Context, tests []*test, m *mutant) (bool, err
 	return false, nil
 }
 
-func (t *test) run(ctx context.Context, timeout time.Duration) ([]byte, error) {
+func (t *test) run(ctx context.Context, runDir string, timeout time.Duration) ([]byte, error) {
 	cmd := exec.CommandContext(ctx, t.binary, "-test.run", t.pattern, "-test.failfast", "-test.timeout", timeout.String())
 	cmd.Dir = t.dir
+	cmd.Env = append(cmd.Environ(), "PATH="+os.Getenv("PATH")+string(os.PathListSeparator)+runDir)
 	cmd.WaitDelay = time.Second
 	return cmd.CombinedOutput()
 }

@@ -1,12 +1,14 @@
 // Package mutantswitch applies the one mutation that is enabled. While none is, it records those that would change a value.
-// It communicates through files, because scripts run edsctl with an environment of their own.
+// It communicates through the files of a directory that is named in PATH, because scripts pass no other variable on to edsctl.
 package mutantswitch
 
 import (
 	"cmp"
 	"fmt"
 	"os"
+	"path/filepath"
 	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 )
@@ -21,14 +23,27 @@ type number interface{ integer | ~float32 | ~float64 }
 const maxUses = 20_000_000
 
 var (
+	runDir  = findRunDir()
 	enabled = sync.OnceValue(func() int {
-		data, _ := os.ReadFile(enabledFile)
+		data, err := os.ReadFile(filepath.Join(runDir, "enabled"))
+		if err != nil { // a test has replaced PATH
+			return -1
+		}
 		id, _ := strconv.Atoi(string(data))
 		return id
 	})
 	traced sync.Map
 	uses   atomic.Int64
 )
+
+func findRunDir() string {
+	for _, dir := range filepath.SplitList(os.Getenv("PATH")) {
+		if strings.HasPrefix(dir, runPrefix) {
+			return dir
+		}
+	}
+	return runPrefix
+}
 
 func mutate(id int, changesValue bool) bool {
 	switch {
@@ -46,7 +61,7 @@ func trace(id int) {
 	if _, seen := traced.LoadOrStore(id, true); seen {
 		return
 	}
-	f, err := os.OpenFile(traceFile, os.O_WRONLY|os.O_APPEND, 0)
+	f, err := os.OpenFile(filepath.Join(runDir, "trace"), os.O_WRONLY|os.O_APPEND, 0)
 	if err != nil {
 		panic(err)
 	}
