@@ -144,11 +144,7 @@ func (x *doubts) compareWith(later *snapshot) {
 	}
 	x.history.add(s, later)
 	later.expectLike(s)
-	// A change of settings may not show their values, so only another definition tells that the cluster has moved on.
-	x.keepOnly(slices.DeleteFunc(x.problems.differencesOf(later), func(d difference) bool {
-		before, after := s.config(d.name), later.config(d.name)
-		return d.Kind == Changed && d.isOfCluster() && before != nil && after != nil && before.definition != after.definition
-	}))
+	x.keepOnly(slices.DeleteFunc(x.problems.differencesOf(later), func(d difference) bool { return s.settingChanged(d, later) }))
 	for name := range s.warming {
 		if later.warming[name] == nil {
 			s.caughtUp[difference{clusterNamed(name), Change{Kind: Warming}}] = true
@@ -166,6 +162,18 @@ func (x *doubts) compareWith(later *snapshot) {
 		return later.found[key] == nil
 	})
 	x.rejections = slices.DeleteFunc(x.rejections, func(key reasonKey) bool { return !s.countRejections(key, later) })
+}
+
+// settingChanged reports whether a difference is in a cluster's setting that has another value in a later reading. A Change may
+// not show the values, so equal changes in both readings do not prove that the proxy is stuck.
+func (s *snapshot) settingChanged(d difference, later *snapshot) bool {
+	if d.Kind != Changed || !d.isOfCluster() {
+		return false
+	}
+	// Settings differ only where both readings have a definition; see expectLike.
+	before := newServedCluster(s.config(d.name).definition.Message)
+	changes := settingsComparison{later.config(d.name).definition, before}.compare().changes
+	return slices.ContainsFunc(changes, func(c Change) bool { return c.Field == d.Field })
 }
 
 // countRejections records whether a proxy goes on rejecting updates of a subject, and reports that.
