@@ -16,6 +16,7 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/types/known/anypb"
 
+	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -147,4 +148,26 @@ func notesOf(s *snapshot) string {
 		messages = append(messages, n.Message)
 	}
 	return fmt.Sprint(messages)
+}
+
+func TestResponseOverTheProxysLimit(t *testing.T) {
+	t.Parallel()
+	response := &discoveryv3.DiscoveryResponse{VersionInfo: "12345678"} // 10 bytes
+	for limit, want := range map[int]delivery.Code{0: "", 9: delivery.CodeTooLarge, 10: "", 11: ""} {
+		s := newSnapshot("a", nil)
+		s.link.MessageLimit = limit
+		s.noteResponse(&xds.Event{Kind: xds.Received, Message: response})
+		if got := codeOf(s.offer.fault); got != want {
+			t.Errorf("limit %d: got %q, want %q", limit, got, want)
+		}
+	}
+}
+
+func TestProxyWithOnlyFilesIsComparedByThem(t *testing.T) {
+	t.Parallel()
+	s := newSnapshot("a", nil)
+	s.clusters["web"] = &cluster{clusterConfig: clusterConfig{name: "web", service: "a", kind: kindFileEDS}}
+	if got, want := s.subscriptions(), map[string]string{"web": "a"}; !maps.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
 }

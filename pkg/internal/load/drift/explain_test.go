@@ -2,16 +2,15 @@ package drift
 
 import (
 	"fmt"
-	"net"
 	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
-	"google.golang.org/grpc"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
 
@@ -84,15 +83,7 @@ func (a *fixedADS) resources(req *discoveryv3.DiscoveryRequest) (messages []prot
 
 func (a *fixedADS) start(t *testing.T) *ControlPlane {
 	t.Helper()
-	lis, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	server := grpc.NewServer()
-	discoveryv3.RegisterAggregatedDiscoveryServiceServer(server, a)
-	go func() { _ = server.Serve(lis) }()
-	t.Cleanup(server.Stop)
-	return &ControlPlane{Options: xds.Options{Transport: xds.SotW, Service: xds.ServiceADS, Dial: xds.Dial{Target: lis.Addr().String(), Plaintext: true}}}
+	return &ControlPlane{Options: startADS(t, a)}
 }
 
 // serving returns a server with the cluster web, whose host is the next of 192.0.2.n at each comparison.
@@ -172,26 +163,25 @@ func TestExplanations(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			got, text := explanations(run(t, startFleet(t, tt.proxy), Options{Reference: tt.server.start(t)}))
-			if got != tt.want || !strings.Contains(text, tt.text) {
-				t.Errorf("got %q with %q, want %q with %q", got, text, tt.want, tt.text)
-			}
+			synctest.Test(t, func(t *testing.T) {
+				got, text := explanations(run(t, withoutSocket(t, tt.proxy), Options{Reference: tt.server.start(t)}))
+				if got != tt.want || !strings.Contains(text, tt.text) {
+					t.Errorf("got %q with %q, want %q with %q", got, text, tt.want, tt.text)
+				}
+			})
 		})
 	}
 }
 
 func TestSilentServerIsExplained(t *testing.T) {
 	t.Parallel()
-	proxy := fakeEnvoy{}.andStats("cluster_manager.cds.update_success: 0")
-	o := Options{Reference: (&fixedADS{silent: true}).start(t), Concurrency: 1, Timeout: 2 * time.Second}
-	report, err := Run(t.Context(), startFleet(t, proxy), o)
-	if err != nil {
-		t.Fatal(err)
-	}
-	got, text := explanations(report)
-	if got != "stale not_received:CDS=unknown_node comparison_failed:=unknown_node" || !strings.Contains(text, `node id "a"`) {
-		t.Errorf("got %q with %q", got, text)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		proxy := fakeEnvoy{}.andStats("cluster_manager.cds.update_success: 0")
+		got, text := explanations(run(t, withoutSocket(t, proxy), Options{Reference: (&fixedADS{silent: true}).start(t)}))
+		if got != "stale not_received:CDS=unknown_node comparison_failed:=unknown_node" || !strings.Contains(text, `node id "a"`) {
+			t.Errorf("got %q with %q", got, text)
+		}
+	})
 }
 
 func TestRemovalOverDelta(t *testing.T) {

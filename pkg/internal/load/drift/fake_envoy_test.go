@@ -2,6 +2,7 @@ package drift
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"io"
 	"maps"
@@ -131,4 +132,25 @@ func startFleet(t *testing.T, fleet ...fakeEnvoy) []Source {
 		sources = append(sources, startEnvoy(t, string(rune('a'+i)), f))
 	}
 	return sources
+}
+
+// replay is a proxy without a socket, so that it can be read on a fake clock. It repeats its last reading.
+type replay struct {
+	readings []*snapshot
+	count    int
+}
+
+func (*replay) name() string { return "a" }
+
+func (r *replay) read(context.Context, *decoder) ([]*snapshot, error) {
+	r.count++
+	return []*snapshot{r.readings[min(r.count, len(r.readings))-1]}, nil
+}
+
+// withoutSocket returns a fleet of one proxy for a test on a fake clock.
+func withoutSocket(t *testing.T, f fakeEnvoy) []Source {
+	t.Helper()
+	pages := f.pages("a")
+	s := envoyPages{pages["/config_dump"], pages["/clusters"], pages["/stats"]}.snapshot(t)
+	return []Source{&replay{readings: []*snapshot{s}}}
 }

@@ -42,6 +42,8 @@ http.in.rds.main.update_rejected: 0
 // envoyPages are saved pages. An empty one was not saved.
 type envoyPages struct{ dump, clusters, stats string }
 
+var healthyPages = envoyPages{healthyDump, healthyClusters, healthyStats}
+
 func (p envoyPages) stat(lines ...string) envoyPages {
 	p.stats += strings.Join(lines, "\n") + "\n"
 	return p

@@ -1,6 +1,7 @@
 package drift
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -65,5 +66,28 @@ func TestRandomTrafficIsNotFlagged(t *testing.T) {
 	}
 	if observation.FlagDeviations(report.Observations); report.Deviations() != 0 {
 		t.Errorf("flagged %d endpoints, want none", report.Deviations())
+	}
+}
+
+// Requests may have been served just before a drop of 100% took effect.
+func TestNothingIsPredictedIfAllRequestsAreDropped(t *testing.T) {
+	t.Parallel()
+	const drop = `"drop_overloads": [{"category": "c", "drop_percentage": {"numerator": 100}}]`
+	before := dumpWith("", webAssignment(drop, zoneWith("a", "", lbEndpoint(1, "")))).snapshot(t)
+	after := *before
+	after.requests = map[string]map[string]uint64{"web": {"192.0.2.1:80": 5}}
+	if got := observeCluster(before, &after, after.clusters["web"]).Endpoints[0].Predicted; got != 0 {
+		t.Errorf("got %v, want 0", got)
+	}
+}
+
+func TestIdleClusterHasNoCounters(t *testing.T) {
+	t.Parallel()
+	snapshots, err := startEnvoy(t, "a", web(hosts(1)...).with("db", fakeHost{n: 2, requests: 3})).read(t.Context(), newDecoder(true))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, want := fmt.Sprint(snapshots[0].requests), "map[db:map[192.0.2.2:80:3]]"; got != want {
+		t.Errorf("got %s, want %s", got, want)
 	}
 }

@@ -1,17 +1,15 @@
 package drift
 
 import (
-	"net"
 	"slices"
+	"strings"
 	"testing"
 
 	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
-	"google.golang.org/grpc"
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
-
-	"github.com/edsctl/edsctl/pkg/xds"
 )
 
 // oneResponse answers a request for listeners or for the route configuration main, and closes the stream.
@@ -66,18 +64,57 @@ func TestControlPlaneSettlesRejections(t *testing.T) {
 		{"no answer for listeners", listeners, rds("2"), "in_sync rejected_earlier:LDS"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			lis, err := net.Listen("tcp", "127.0.0.1:0")
-			if err != nil {
-				t.Fatal(err)
-			}
-			server := grpc.NewServer()
-			discoveryv3.RegisterAggregatedDiscoveryServiceServer(server, oneResponse{response: tt.response})
-			go func() { _ = server.Serve(lis) }()
-			defer server.Stop()
 			s := tt.pages.snapshot(t)
-			new(ControlPlane).askForRouting(t.Context(), s, xds.Options{Dial: xds.Dial{Target: lis.Addr().String(), Plaintext: true}})
+			new(ControlPlane).askForRouting(t.Context(), s, startADS(t, oneResponse{response: tt.response}))
 			if got := summarize(s.verdict(new(problemSet).add(s), false)); got != tt.want {
 				t.Errorf("got %s, want %s", got, tt.want)
+			}
+		})
+	}
+}
+
+func responseWith(t *testing.T, typeURL string, m proto.Message) oneResponse {
+	t.Helper()
+	packed, err := anypb.New(m)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return oneResponse{response: &discoveryv3.DiscoveryResponse{TypeUrl: typeURL, VersionInfo: "2", Resources: []*anypb.Any{packed}}}
+}
+
+func TestControlPlaneIsAskedForRouting(t *testing.T) {
+	t.Parallel()
+	const notSent = "main: not compared, because the control plane sent no route configuration"
+	routes := func(name, domain string) oneResponse {
+		host := &routev3.VirtualHost{Name: "a", Domains: []string{domain}}
+		return responseWith(t, routesURL, &routev3.RouteConfiguration{Name: name, VirtualHosts: []*routev3.VirtualHost{host}})
+	}
+	held := withRoutes(hostA)
+	noRoutes := held.edit("main.update_success: 1", "main.update_success: 0")
+	noListeners := held.stat("listener_manager.lds.update_success: 0")
+	for _, tt := range []struct {
+		name   string
+		pages  envoyPages
+		names  []string
+		server oneResponse
+		want   string
+		noted  bool
+	}{
+		{"equal routes", held, nil, routes("main", "a"), "in_sync", false},
+		{"other routes", held, nil, routes("main", "b"), "stale differs:main=no_push", false},
+		{"only a cluster is asked about", held, []string{"web"}, routes("main", "b"), "in_sync", false},
+		{"the server lacks the routes", noRoutes, nil, routes("other", "a"), "stale not_received:main=not_served", true},
+		{"a new stream gets the listeners", noListeners, nil, responseWith(t, listenerURL, &listenerv3.Listener{}), "stale not_received:LDS=request_ignored", true},
+		{"it does not", noListeners, nil, routes("main", "a"), "stale not_received:LDS", false},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			s := tt.pages.snapshot(t)
+			s.names = tt.names
+			s.offer.isServer = true
+			s.expected["web"] = s.clusters["web"].endpointSet
+			new(ControlPlane).askForRouting(t.Context(), s, startADS(t, tt.server))
+			if got, _ := explanations(reportOf(s)); got != tt.want || strings.Contains(notesOf(s), notSent) != tt.noted {
+				t.Errorf("got %q with the notes %s, want %q", got, notesOf(s), tt.want)
 			}
 		})
 	}

@@ -1,6 +1,8 @@
 package drift
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
@@ -31,10 +33,15 @@ func TestPeerSettings(t *testing.T) {
 	}
 }
 
+// withRoutes returns the pages of a proxy whose route configuration main has the given virtual hosts.
+func withRoutes(hosts string) envoyPages {
+	const main = `{"@type": "type.googleapis.com/envoy.config.route.v3.RouteConfiguration", "name": "main", "virtual_hosts": [`
+	return healthyPages.edit(`{"name": "main"}`, main+hosts+"]}")
+}
+
 func withHosts(t *testing.T, source, hosts string) *snapshot {
 	t.Helper()
-	const main = `{"@type": "type.googleapis.com/envoy.config.route.v3.RouteConfiguration", "name": "main", "virtual_hosts": [`
-	s := envoyPages{healthyDump, healthyClusters, healthyStats}.edit(`{"name": "main"}`, main+hosts+"]}").snapshot(t)
+	s := withRoutes(hosts).snapshot(t)
 	s.source = source
 	return s
 }
@@ -73,5 +80,37 @@ func TestServedRoutes(t *testing.T) {
 		s := withHosts(t, "p", hostA)
 		s.expectRoutes("main", newRouteConfig(&routev3.RouteConfiguration{Name: "main", VirtualHosts: []*routev3.VirtualHost{host}}, true))
 		checkReport(t, reportOf(s), want)
+	}
+}
+
+func TestTwoPeersWithDifferentRoutes(t *testing.T) {
+	t.Parallel()
+	fleet := []*snapshot{withHosts(t, "first", hostA), withHosts(t, "second", `{"name": "a", "domains": ["b"]}`)}
+	expectConsensus(fleet)
+	checkReport(t, reportOf(fleet...), `in_sync stale | [second] changed virtual_hosts[a].domains ["b"]`)
+	checkNotes(t, &Report{Notes: groupNotes(fleet)}, "main: "+noMajority)
+}
+
+func TestPeersThatRejectClustersDoNotVote(t *testing.T) {
+	t.Parallel()
+	current := web(hosts(1)...)
+	rejecting := current.withStats("cluster_manager.cds.update_rejected: 1")
+	checkReport(t, run(t, startFleet(t, rejecting, rejecting, current.with("db")), Options{}), "rejected rejected in_sync | db [a b] 100% missing_cluster")
+	rejecting.settings = `"lb_policy": "RANDOM",`
+	checkReport(t, run(t, startFleet(t, rejecting, rejecting, current), Options{}), "rejected rejected in_sync | web [a b] changed cluster.lb_policy RANDOM")
+}
+
+func TestOnlyUndecodableFiltersAreSkipped(t *testing.T) {
+	t.Parallel()
+	for typeURL, want := range map[string][]string{
+		"/acme.Filter": {"virtual_hosts[a].domains"},
+		"type.googleapis.com/envoy.config.route.v3.FilterConfig": {"virtual_hosts[a].domains", "virtual_hosts[a].typed_per_filter_config"},
+	} {
+		host := &routev3.VirtualHost{Name: "a", Domains: []string{"b"}, TypedPerFilterConfig: map[string]*anypb.Any{"f": {TypeUrl: typeURL}}}
+		served := newRouteConfig(&routev3.RouteConfiguration{Name: "main", VirtualHosts: []*routev3.VirtualHost{host}}, true)
+		got := routeComparison{withHosts(t, "p", hostA).routes["main"], served}.compare().changes
+		if !slices.EqualFunc(got, want, func(c Change, field string) bool { return strings.HasPrefix(c.Field, field) }) {
+			t.Errorf("%s: got %+v, want changes of %q", typeURL, got, want)
+		}
 	}
 }

@@ -129,3 +129,22 @@ func TestAffectedTrafficKeepsLocalHealth(t *testing.T) {
 		t.Errorf("got the range %s in %d problems", got, len(r.Problems))
 	}
 }
+
+func TestUpdateDoesNotCureAFailedHealthCheck(t *testing.T) {
+	t.Parallel()
+	fleet := startFleet(t, web(fakeHost{n: 1, flag: "failed_active_health_check"}, fakeHost{n: 2, health: "UNHEALTHY"}))
+	r := run(t, fleet, against(t, webAssignment("", zoneWith("", "", lbEndpoint(1, `"health_status": "DEGRADED",`), lbEndpoint(2, `"health_status": "UNHEALTHY",`)))))
+	checkReport(t, r, "stale | web [a] 0% changed .1 health HEALTHY")
+}
+
+func TestChangesAreSortedByKind(t *testing.T) {
+	t.Parallel()
+	fleet := startFleet(t, web(fakeHost{n: 1, weight: 2}, fakeHost{n: 2, flag: "pending_dynamic_removal"}, fakeHost{n: 3}))
+	var got []ChangeKind
+	for _, c := range run(t, fleet, against(t, assignmentYAML("192.0.2.1", "192.0.2.4"))).Problems[0].Changes {
+		got = append(got, c.Kind)
+	}
+	if want := []ChangeKind{Missing, Extra, PendingRemoval, Changed}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

@@ -2,6 +2,7 @@ package drift
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
@@ -66,4 +67,44 @@ func TestAgainstServedClusters(t *testing.T) {
 
 func parseCluster(text string) *clusterv3.Cluster {
 	return eds.NewLoader(eds.Options{Shape: eds.ShapeCluster}).Load("cluster.json", []byte(text), true).Resources[0].Cluster.Message
+}
+
+func TestRejectionOfClustersIsTracedToTheInvalidOne(t *testing.T) {
+	t.Parallel()
+	s := healthyPages.stat("cluster_manager.cds.update_rejected: 1").snapshot(t)
+	var served []*servedCluster
+	for _, fields := range []string{`"name": "valid"`, `"name": "first", "connect_timeout": "0s"`, `"name": "second", "connect_timeout": "0s"`} {
+		served = append(served, newServedCluster(parseCluster(`{"type": "STATIC", `+fields+`}`)))
+	}
+	s.expectClusters(served)
+	if got := s.found.get(CodeRejected, allCDS).Detail; !strings.HasPrefix(got, `cluster "first": `) {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestServedClusterWithoutADefinitionToCompare(t *testing.T) {
+	t.Parallel()
+	served := []*servedCluster{newServedCluster(parseCluster(`{"name": "web", "type": "EDS"}`))}
+	for _, tt := range []struct {
+		name, clusters, want string
+		confirmed            bool
+	}{
+		{"the page does not show its settings", "web::added_via_api::true\n", "in_sync", false},
+		{"the proxy lacks it", "db::added_via_api::false\n", "stale | web [a] 100% missing_cluster", true},
+	} {
+		s := envoyPages{clusters: tt.clusters}.snapshot(t)
+		s.expectClusters(served)
+		checkReport(t, reportOf(s), tt.want)
+		if got := s.isConfirmed(allCDS); got != tt.confirmed {
+			t.Errorf("%s: all of CDS was compared: %t", tt.name, got)
+		}
+	}
+}
+
+func TestMissingClusterSelectedByItsAssignment(t *testing.T) {
+	t.Parallel()
+	s := healthyPages.snapshot(t)
+	s.names = []string{"sql"}
+	s.expectClusters([]*servedCluster{newServedCluster(parseCluster(`{"name": "db", "type": "EDS", "eds_cluster_config": {"service_name": "sql"}}`))})
+	checkReport(t, reportOf(s), "stale | db [a] 100% missing_cluster")
 }

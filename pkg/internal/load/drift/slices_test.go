@@ -94,3 +94,35 @@ func TestInternalTrafficPolicy(t *testing.T) {
 		}
 	}
 }
+
+func TestWhichClustersSlicesApplyTo(t *testing.T) {
+	t.Parallel()
+	for _, tt := range []struct {
+		name   string
+		config clusterConfig
+		want   []string
+	}{
+		{"by its assignment", clusterConfig{name: "x", service: "shop/web/metrics", kind: kindEDS}, []string{"192.0.2.1:90"}},
+		{"by its own name", clusterConfig{name: "shop/web/metrics", service: "x", kind: kindEDS}, []string{"192.0.2.1:90"}},
+		{"of an unknown type", clusterConfig{name: "shop/web/http", service: "shop/web/http"}, []string{"192.0.2.1:80"}},
+		{"no endpoint tells the port", clusterConfig{name: "service/shop/web/80", service: "service/shop/web/80", kind: kindEDS}, []string{"192.0.2.1:80"}},
+	} {
+		s := newSnapshot("a", nil)
+		s.clusters[tt.config.name] = &cluster{tt.config, &endpointSet{}}
+		if err := against(t, twoPorts).Reference.expect(t.Context(), s); err != nil {
+			t.Fatal(err)
+		}
+		if got := s.expected[tt.config.name]; got == nil || !slices.Equal(got.addresses(), tt.want) || len(s.notes) > 0 {
+			t.Errorf("%s: got %+v with the notes %s, want %q", tt.name, got, notesOf(s), tt.want)
+		}
+	}
+}
+
+func TestPolicyDoesNotMatterIfAllEndpointsAreLocal(t *testing.T) {
+	t.Parallel()
+	const slice = `{kind: EndpointSlice, metadata: {namespace: shop, name: web}, ports: [{port: 80}], endpoints: [{addresses: [192.0.2.1], nodeName: CANARY}]}`
+	fleet := startFleet(t, fakeEnvoy{metadata: "NODE_NAME", clusters: map[string][]fakeHost{"outbound|80||web.shop.svc": hosts(1)}})
+	report := run(t, fleet, against(t, slice))
+	checkReport(t, report, "in_sync")
+	checkNotes(t, report, "one side does not show them")
+}
