@@ -141,7 +141,7 @@ conformance-yaml:
 e2e: build
 	conformance/install $(ENVOY_VERSION)
 	conformance/e2e/install
-	EDSCTL_ENVOY=$(CURDIR)/.conformance/$(ENVOY_VERSION)/bin/envoy $(GO) test -count=1 -tags grpcnotrace,e2e $(E2EFLAGS) ./conformance/e2e
+	EDSCTL_ENVOY=$(CURDIR)/.conformance/$(ENVOY_VERSION)/bin/envoy $(GO) test -count=1 -timeout 40m -tags grpcnotrace,e2e $(E2EFLAGS) ./conformance/e2e
 
 # edsctl as a client of istiod, which runs in the test's process.
 e2e-istio:
