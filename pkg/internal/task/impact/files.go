@@ -15,6 +15,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
+const codeRenamed = "bootstrap-renamed"
+
 type filePair = pairing.Pair[workspace.File]
 
 // compareFiles finds what the decoded messages do not show: errors, text that was not evaluated, and referenced files.
@@ -46,7 +48,7 @@ func (c *comparison) compareFiles() error {
 		c.note(codeNotCompared, "both sides refer to the same files, so no change in them can be shown: "+phrase.List(slices.Compact(shared), phrase.Many))
 	}
 	if len(renamed) > 0 {
-		c.note("bootstrap-renamed", "whatever starts Envoy must use the new name of its bootstrap: "+phrase.List(renamed, phrase.Many))
+		c.note(codeRenamed, "whatever starts Envoy must use the new name of its bootstrap: "+phrase.List(renamed, phrase.Many))
 	}
 	others := c.reviewCheckout(reported)
 	c.reviewStaleOutputs(changed, reported)
