@@ -42,7 +42,7 @@ func newDiffCmd(env *Env) *cobra.Command {
 		Use:   "diff {OLD NEW | --base REV [PATH...]}",
 		Short: "Compare two versions of a configuration, and their traffic",
 		Long: `Report every difference in meaning between two versions of a configuration, in
-three groups: changes with a computed effect on traffic, changes that can affect
+three groups: changes whose effect on traffic is shown, changes that can affect
 requests but whose effect is not computed, and changes to logs, statistics and
 tracing. For the first group, show the traffic before and after, the fraction of
 hash keys that move, and any part of the update that Envoy will not apply.
@@ -100,6 +100,7 @@ than doubles the load of a host.`,
 	noProject(cmd.Flags(), "node-locality")
 	o.bindWorkload(cmd)
 	o.bindVerbose(cmd)
+	cmd.Flags().Lookup("verbose").Usage = "print every reason, change, host and note, and the files that were used or skipped"
 	o.live.bind(cmd)
 	cmd.Flags().StringVar(&o.clusterFile, "cluster", "", "file with the clusters that use the assignments")
 	cmd.Flags().StringVar(&o.name, "name", "", "compare only the assignment or cluster with this name")

@@ -63,7 +63,7 @@ func everydayFlags(command string) []briefFlag {
 			cluster,
 			client,
 			output,
-			{"verbose", "list every host and the files that were used"},
+			{"verbose", "print every reason, change, host and note"},
 		},
 		"fetch": {
 			server,
