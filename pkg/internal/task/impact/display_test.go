@@ -8,10 +8,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 )
 
-func resultWith(changes ...diff.Change) *Result {
-	return &Result{Result: &diff.Result{Changes: changes}}
-}
-
 func TestChangeIsHiddenOnlyIfAReasonDescribesIt(t *testing.T) {
 	t.Parallel()
 	added := diff.Change{Kind: diff.Added, Address: "b.example:80"}
@@ -39,7 +35,7 @@ func TestChangeIsHiddenOnlyIfAReasonDescribesIt(t *testing.T) {
 		{"removed host", reasonRemoved, []diff.Change{removed}, false},
 		{"removal with an unrelated reason", reasonShift, []diff.Change{clusterRemoved}, false},
 	} {
-		got := resultWith(c.changes...).describes(&Reason{Kind: c.reason}, &c.changes[0])
+		got := newResult("", "", "", c.changes...).describes(&Reason{Kind: c.reason}, &c.changes[0])
 		if got != c.want {
 			t.Errorf("%s: described is %t, want %t", c.name, got, c.want)
 		}
@@ -53,8 +49,8 @@ func TestFindingsOfARejectedFileAreNotRepeated(t *testing.T) {
 	}
 	report := Report{
 		Results: []*Result{
-			resultWith(diff.Change{Kind: kindFile, Field: reasonRejected, File: "rejected.yaml"}),
-			resultWith(diff.Change{Kind: kindFile, Field: reasonUnrendered, File: "template.yaml"}),
+			newResult("", "", "", diff.Change{Kind: kindFile, Field: reasonRejected, File: "rejected.yaml"}),
+			newResult("", "", "", diff.Change{Kind: kindFile, Field: reasonUnrendered, File: "template.yaml"}),
 		},
 		Notes: diag.Notes{noteIn("rejected.yaml"), noteIn("template.yaml"), noteIn("refused.yaml"), noteIn("shifted.yaml")},
 	}
@@ -70,11 +66,9 @@ func TestFindingsOfARejectedFileAreNotRepeated(t *testing.T) {
 
 func TestSubjectsSayWhetherTheyHaveAReason(t *testing.T) {
 	t.Parallel()
-	sides := func(webHosts ...string) files {
-		routes := to("/api", "cluster: api") + ", " + to("/", "cluster: web")
-		return proxyWith(routes, cluster("api", "", group("", "8", "9")), cluster("web", "", group("", webHosts...)))
-	}
-	verdict := compareFiles(t, sides("1", "2", "3"), sides("1")).Gate(Policy{Mode: Harm, MaxLoad: new(2.0)})
+	api := []string{"8", "9"}
+	web := []string{"1", "2", "3"}
+	verdict := compareFiles(t, apiAndWeb(api, web), apiAndWeb(api, web[:1])).Gate(Policy{Mode: Harm, MaxLoad: new(2.0)})
 	var got []string
 	for _, subject := range verdict.Subjects {
 		if subject.HasReason {

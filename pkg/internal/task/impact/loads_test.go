@@ -192,16 +192,18 @@ func TestKeptHostKeepsItsShare(t *testing.T) {
 	}
 }
 
+// apiAndWeb writes a proxy with two routes, each to a cluster with the given hosts.
+func apiAndWeb(api, web []string) files {
+	routes := to("/api", "cluster: api") + to("/", "cluster: web")
+	return proxyWith(routes, cluster("api", "", group("", api...)), cluster("web", "", group("", web...)))
+}
+
 func TestHighestLoadAmongClusters(t *testing.T) {
 	t.Parallel()
-	sides := func(api, web []string) files {
-		routes := to("/api", "cluster: api") + ", " + to("/", "cluster: web")
-		return proxyWith(routes, cluster("api", "", group("", api...)), cluster("web", "", group("", web...)))
-	}
 	api := []string{"1", "2", "3"}
 	web := []string{"4", "5", "6"}
 	checkLoadVerdicts(t, []verdictCase{
-		{"in the first", sides(api, web), sides(api[:1], web[:2]), "fail load x3"},
-		{"in the last", sides(api, web), sides(api[:2], web[:1]), "fail load x3"},
+		{"in the first", apiAndWeb(api, web), apiAndWeb(api[:1], web[:2]), "fail load x3"},
+		{"in the last", apiAndWeb(api, web), apiAndWeb(api[:2], web[:1]), "fail load x3"},
 	})
 }
