@@ -26,6 +26,8 @@ type ledger struct {
 	partial  bool   // it has only the counters of hosts, which lack the requests that reach none and count each retry
 	hidden   int64  // attempts that failed before a retry succeeded
 	claimed  int64  // the failures that listeners have counted too
+	// unexplained are errors of hosts that may be gRPC errors, or come from reading two pages at different times.
+	unexplained int64
 	// cancelled are the requests that clients gave up while the hosts were responding to others. They are no failures.
 	cancelled entry
 	inMesh    bool                // it has the series of istio_requests_total

@@ -98,7 +98,10 @@ func (a *accounts) addCountedCluster(own counts, names []string) {
 	default:
 		l.recordDerived(unknownReason, left, a.evidence(own, serverErrors)...)
 	}
-	l.recordDerived(hostErred, a.errorsWithStatus200(l, own, hostErrors-left))
+	surplus := max(0, hostErrors-left)
+	erred := a.errorsWithStatus200(l, own, surplus)
+	l.recordDerived(hostErred, erred)
+	l.unexplained = surplus - erred
 	uncharged := a.recordUncharged(l, own)
 	givenUp := max(0, min(balance-c.of(durationReached)-max(0, c.change(activeAttempts)), front.givenUp))
 	l.record(connectFailed, c.of(tcpUnconnected), a.evidence(c, tcpUnconnected)...)

@@ -33,6 +33,11 @@ func (a *auditor) summarize() {
 		which = " to these clusters"
 	}
 	blind := !a.showsManagers() && len(a.to.stats[admindump.MeshScope]) == 0
+	unexplained := sumOf(serving, func(l *ledger) int64 { return l.unexplained })
+	if unexplained > 0 && (a.kind != window || failed == 0) {
+		a.note(fmt.Sprintf("the hosts of %s have %s that no cluster counted: either gRPC calls failed, or /clusters and /stats were read at different times",
+			who, escape.Count(int(unexplained), "error")))
+	}
 	if a.kind != window || failed > 0 {
 		a.sawResponses = a.sawResponses || a.kind == window && !blind
 		return
@@ -48,7 +53,11 @@ func (a *auditor) summarize() {
 		a.idle = append(a.idle, Gap{what, a.proxy.addressed(observeLonger)})
 	case blind:
 		a.idle = append(a.idle, Gap{"the requests that reach no host, because " + who + " hides the statistics of its listeners", saveAccessLog})
-		a.note(fmt.Sprintf("none of the %d requests that reached a host of %s failed %s", requests, who, a.period))
+		if unexplained == 0 {
+			a.note(fmt.Sprintf("none of the %d requests that reached a host of %s failed %s", requests, who, a.period))
+		}
+	case unexplained > 0:
+		a.sawResponses = true
 	default:
 		a.sawResponses = true
 		a.note(fmt.Sprintf("%s handled %s%s %s, and none failed", who, escape.Count(int(requests), "request"), which, a.period))

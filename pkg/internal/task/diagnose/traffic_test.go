@@ -59,6 +59,9 @@ func TestErrorsOfGRPC(t *testing.T) {
 	const fails = "requests_fail host-failing web | 30 of 100 | 192.0.2.2:80 answered with an error"
 	runScenarios(t, []scenario{
 		r.observed("over HTTP/1.1", none, among(30, unavailable), fails).withNotes("!none failed"),
+		r.observed("one among many", none, among(1, unavailable)).withNotes("!none failed", "have 1 error that no cluster counted"),
+		r.lifetime("saved beside a 5xx", among(30, unavailable).plus(erring, good.times(-1)), "warning host-errors web").
+			withNotes("have 30 errors that no cluster counted"),
 		r.observed("the only two calls", none, unavailable.times(2), "requests_fail host-failing web | 2 of 2"),
 		r.lifetime("on saved pages", among(30, unavailable), fails),
 		r.observed("after a retry", none, among(30, unavailable.plus(firstTry)), fails),
