@@ -156,11 +156,7 @@ func TestCredentialsBesideAControlPlane(t *testing.T) {
 				args = slices.Insert(args, 2, "--against")
 			}
 			runMain(t, slices.Concat(args, credentials, []string{"--plaintext", "--transport=rest"})...)
-			want := ""
-			if cmd.Name() != "status" && strings.HasPrefix(proxy, "admin://") {
-				want = "oneBearer two"
-			}
-			check(args, s.admin, want)
+			check(args, s.admin, "")
 			check(args, s.server, "oneBearer two")
 		}
 	}

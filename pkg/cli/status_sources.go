@@ -57,7 +57,7 @@ func (o *statusOptions) reference(cmd *cobra.Command, env *Env) (drift.Reference
 
 // resolveProxies sets proxies to the live ones in the order of the arguments, followed by the saved ones.
 func (o *statusOptions) resolveProxies(ctx context.Context, env *Env, args []string) error {
-	_, o.againstControlPlane = o.run.Reference.(*drift.ControlPlane)
+	_, o.besideControlPlane = o.run.Reference.(*drift.ControlPlane)
 	resolver := o.resolver(env)
 	resolver.BareAddresses = true
 	var paths []string

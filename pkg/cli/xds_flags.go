@@ -44,10 +44,9 @@ type xdsFlags struct {
 
 	flags *pflag.FlagSet
 	kube  *kubeFlags
-	// besideControlPlane is set when a command reads a control plane as well as proxies.
+	// besideControlPlane is set when a command reads a control plane as well as proxies. The TLS flags, headers and token
+	// are then for the control plane alone.
 	besideControlPlane bool
-	// againstControlPlane is set when status compares proxies with a control plane.
-	againstControlPlane bool
 	// addressLike are the names of assignments that may have been meant as the address of a source.
 	addressLike []string
 	// fixed are the names that a bootstrap without CDS asks for: those of its own clusters with EDS.
@@ -144,22 +143,13 @@ func (f xdsFlags) forServer(label string, ref source.Ref) (*xdsFlags, error) {
 func (f *xdsFlags) resolver(env *Env) source.Resolver {
 	dial := func(ref source.Ref) (xds.Dial, error) {
 		flags := *f
-		if f.withholdsCredentials(ref) {
+		if f.besideControlPlane {
 			flags = xdsFlags{flags: f.flags, maxMsgSize: f.maxMsgSize, connectTimeout: f.connectTimeout}
 		}
 		flags.server = "" // that of a control plane
 		return flags.dial(&xds.Bootstrap{Target: ref.Arg}, env)
 	}
 	return source.Resolver{Dial: dial, Cluster: f.kube.session(env)}
-}
-
-// withholdsCredentials reports whether a proxy is read without the TLS flags, headers and token, which are then for the
-// control plane alone. They reach a proxy beside it only if the user wrote that proxy's address, and not as http://.
-func (f *xdsFlags) withholdsCredentials(proxy source.Ref) bool {
-	if f.againstControlPlane {
-		return true
-	}
-	return f.besideControlPlane && (strings.HasPrefix(proxy.Address, "http://") || proxy.Scheme == source.Kubernetes)
 }
 
 func texts[T ~string](values []T) []string {
