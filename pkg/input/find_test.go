@@ -115,6 +115,11 @@ func TestFindGoesOnAfterUnreadableDirectory(t *testing.T) {
 	if err := os.Chmod("d/secret", 0); err != nil {
 		t.Fatal(err)
 	}
+	t.Cleanup(func() { // otherwise the temporary directory cannot be removed
+		if err := os.Chmod("d/secret", 0o700); err != nil {
+			t.Error(err)
+		}
+	})
 	files, err := Find(t.Context(), []string{"d"}, Options{})
 	var pathErr *PathError
 	if !errors.As(err, &pathErr) || !errors.Is(err, fs.ErrPermission) || pathErr.Arg != "d/secret" {
