@@ -1,6 +1,6 @@
 version: "2"
 run:
-  build-tags: [grpcnotrace, e2e, browser]
+  build-tags: [e2e, browser]
 linters:
   default: standard
   settings:

@@ -1,10 +1,11 @@
 version: 2
 project_name: edsctl
+# grpcnotrace leaves out gRPC's tracing pages. The linker drops debug information, so the compiler need not write it.
 builds:
   - id: edsctl
     main: ./cmd/edsctl
     env: [CGO_ENABLED=0]
-    flags: [-trimpath]
+    flags: [-trimpath, -gcflags=all=-dwarf=false]
     tags: [grpcnotrace]
     ldflags: ["-s -w -X main.version={{ .Version }} -X main.commit={{ .FullCommit }}"]
     targets: [linux_amd64, linux_arm64, darwin_amd64, darwin_arm64, windows_amd64]
@@ -12,7 +13,7 @@ builds:
     dir: cmd/edsctl-istio
     binary: edsctl-istio
     env: [CGO_ENABLED=0]
-    flags: [-trimpath]
+    flags: [-trimpath, -gcflags=all=-dwarf=false]
     tags: [grpcnotrace]
     ldflags: ["-s -w -X main.version={{ .Version }} -X main.commit={{ .FullCommit }}"]
     # Each target takes several minutes.

@@ -18,16 +18,14 @@ RACE ?= ./pkg/cli ./pkg/diff ./pkg/document ./pkg/edscheck ./pkg/input ./pkg/val
 	$(addprefix ./pkg/internal/,load/source load/workspace task/diagnose load/drift task/impact task/monitor task/reload task/scenario)
 # The packages whose tests must kill 85% of the mutants.
 MUTATE ?= pkg/diff pkg/lb/grpc \
-	$(addprefix pkg/internal/,task/diagnose load/drift task/fleet task/impact load/istio read/admindump read/redact engine/route task/scenario load/workspace)
+	$(addprefix pkg/internal/,task/diagnose load/drift task/fleet task/impact load/istio read/admindump read/redact engine/route task/scenario load/workspace) \
+	$(addprefix pkg/internal/,task/rewrite engine/hostload)
 
 .PHONY: build build-istio test test-istio test-browser check lint lint-scripts man dist-files dist test-dist docs generate fuzz mutate bench conformance conformance-yaml e2e e2e-istio
 .PHONY: lint-workflows check-tidy check-vulns release-notes
 
-# The Envoy API takes minutes to compile, so all targets use the same settings and share the build cache.
-# grpcnotrace leaves out gRPC's tracing pages. Debug information would add a quarter to the compile time.
-export CGO_ENABLED = 0
-export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -tags=grpcnotrace -gcflags=all=-dwarf=false
-
+# Envoy's API takes minutes to compile, and any other compiler flag or CGO_ENABLED would compile it again. So these targets keep
+# Go's defaults and share the build cache with a plain go run, go install or go test. Packages and benchmarks have their own settings.
 build:
 	$(GO) build -ldflags '$(LINKFLAGS)' -o bin/edsctl ./cmd/edsctl
 
@@ -36,8 +34,9 @@ build-istio:
 	$(GO) -C cmd/edsctl-istio build -ldflags '$(LINKFLAGS)' -o ../../bin/edsctl-istio .
 
 # The tests compare their counts with these files. Those on third-party files may be skipped, so theirs are not printed.
+# make lint runs go vet, which first analyses all of Envoy's API.
 test:
-	$(GO) test -shuffle=on ./...
+	$(GO) test -vet=off -shuffle=on ./...
 	@cat $(filter-out %realworld.golden,$(wildcard testdata/vectors/*.golden))
 
 # The companion's own tests, and those of edsctl that are skipped without it. go vet and staticcheck would first analyse all of Istio.
@@ -48,13 +47,14 @@ test-istio: build-istio
 
 # The HTML reports in headless Chromium. Needs chromium and chromedriver.
 test-browser: build
-	$(GO) test -count=1 -tags grpcnotrace,browser ./conformance/browser
+	$(GO) test -count=1 -tags browser ./conformance/browser
 
+# The race detector needs a compilation of its own, which is a fifth faster without debug information.
 check: lint
 	@sh .ci/check-words
 	@sh .ci/check-generated
 	$(GO) -C tools run ./typecheck .. windows/amd64 darwin/arm64
-	CGO_ENABLED=1 $(GO) test -race -vet=off -short -shuffle=on -timeout 25m $(RACE)
+	CGO_ENABLED=1 $(GO) test -race -gcflags=all=-dwarf=false -vet=off -short -shuffle=on -timeout 25m $(RACE)
 
 # All standard linters apply to the code written since the first release, and staticcheck to everything.
 lint:
@@ -141,7 +141,7 @@ conformance-yaml:
 e2e: build
 	conformance/install $(ENVOY_VERSION)
 	conformance/e2e/install
-	EDSCTL_ENVOY=$(CURDIR)/.conformance/$(ENVOY_VERSION)/bin/envoy $(GO) test -count=1 -timeout 40m -tags grpcnotrace,e2e $(E2EFLAGS) ./conformance/e2e
+	EDSCTL_ENVOY=$(CURDIR)/.conformance/$(ENVOY_VERSION)/bin/envoy $(GO) test -count=1 -timeout 40m -tags e2e $(E2EFLAGS) ./conformance/e2e
 
 # edsctl as a client of istiod, which runs in the test's process.
 e2e-istio:

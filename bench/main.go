@@ -208,15 +208,24 @@ func build(ctx context.Context, dir string) (programs, error) {
 	for path, pkg := range map[string]string{
 		p.edsctl: "./cmd/edsctl", p.baseline: "./bench/baseline", p.generate: "./bench/generate",
 	} {
-		args := []string{"build", "-trimpath", "-ldflags", "-s -w", "-o", path}
-		if path == p.edsctl {
-			args = append(args, "-tags", "grpcnotrace") // as make build does
-		}
-		cmd := exec.CommandContext(ctx, "go", append(args, pkg)...)
-		cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
-		if out, err := cmd.CombinedOutput(); err != nil {
-			return p, fmt.Errorf("build %s: %w\n%s", pkg, err, out)
+		if err := buildAsReleased(ctx, pkg, path); err != nil {
+			return p, err
 		}
 	}
 	return p, nil
+}
+
+// buildAsReleased compiles the program in a directory with the settings of .goreleaser.yaml.
+func buildAsReleased(ctx context.Context, dir, output string) error {
+	output, err := filepath.Abs(output)
+	if err != nil {
+		return err
+	}
+	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-gcflags=all=-dwarf=false", "-tags=grpcnotrace", "-ldflags=-s -w", "-o", output)
+	cmd.Dir = dir
+	cmd.Env = append(cmd.Environ(), "CGO_ENABLED=0")
+	if out, err := cmd.CombinedOutput(); err != nil {
+		return fmt.Errorf("build %s: %w\n%s", dir, err, out)
+	}
+	return nil
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 )
@@ -21,12 +20,8 @@ func meshRows(ctx context.Context, o options, p programs) ([]row, error) {
 	if !o.wants(meshRowName) && !o.wants(callersRowName) && !o.wants(growthRowName) {
 		return nil, nil
 	}
-	companion, err := filepath.Abs(filepath.Join(filepath.Dir(p.edsctl), "edsctl-istio"))
-	if err != nil {
+	if err := buildAsReleased(ctx, "cmd/edsctl-istio", filepath.Join(filepath.Dir(p.edsctl), "edsctl-istio")); err != nil {
 		return nil, err
-	}
-	if out, err := exec.CommandContext(ctx, "go", "-C", "cmd/edsctl-istio", "build", "-ldflags", "-s -w", "-o", companion, ".").CombinedOutput(); err != nil {
-		return nil, fmt.Errorf("build edsctl-istio: %w\n%s", err, out)
 	}
 	var commands []command
 	for _, services := range []int{200, 1} {
