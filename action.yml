@@ -35,8 +35,8 @@ runs:
       run: |
         cd "$GITHUB_ACTION_PATH"
         digest() { find "$@" -type f | LC_ALL=C sort | xargs git hash-object --no-filters | git hash-object --stdin; }
-        echo "digest=$(digest go.mod go.sum cmd pkg)" >> "$GITHUB_OUTPUT"
-        echo "istio-digest=$(digest cmd/edsctl-istio)" >> "$GITHUB_OUTPUT"
+        echo "digest=$(digest .ci/action-build go.mod go.sum cmd pkg docs/rules)" >> "$GITHUB_OUTPUT"
+        echo "istio-digest=$(digest .ci/action-build cmd/edsctl-istio)" >> "$GITHUB_OUTPUT"
     # The companion takes minutes to compile, so it is built only if a flag, a variable or the project file names a workload.
     - name: Look for Istio workloads
       id: istio
@@ -61,15 +61,10 @@ runs:
       with:
         path: ${{ runner.temp }}/edsctl-istio
         key: edsctl-istio-${{ runner.os }}-${{ runner.arch }}-${{ steps.revision.outputs.istio-digest }}
-    - uses: actions/setup-go@v6
-      if: steps.cache.outputs.cache-hit != 'true' || (steps.istio.outputs.needed == 'true' && steps.istio-cache.outputs.cache-hit != 'true')
-      with:
-        go-version-file: ${{ github.action_path }}/go.mod
-        cache: false
     - name: Build edsctl
       if: steps.cache.outputs.cache-hit != 'true'
       shell: bash
-      run: CGO_ENABLED=0 go -C "$GITHUB_ACTION_PATH" build -tags grpcnotrace -ldflags '-s -w' -o "$RUNNER_TEMP/edsctl/" ./cmd/edsctl
+      run: bash "$GITHUB_ACTION_PATH/.ci/action-build" edsctl
     # Saved now, because actions/cache would not save it after a failed check.
     - uses: actions/cache/save@v5
       if: steps.cache.outputs.cache-hit != 'true'
@@ -79,7 +74,7 @@ runs:
     - name: Build edsctl-istio
       if: steps.istio.outputs.needed == 'true' && steps.istio-cache.outputs.cache-hit != 'true'
       shell: bash
-      run: CGO_ENABLED=0 go -C "$GITHUB_ACTION_PATH/cmd/edsctl-istio" build -tags grpcnotrace -ldflags '-s -w' -o "$RUNNER_TEMP/edsctl-istio/" .
+      run: bash "$GITHUB_ACTION_PATH/.ci/action-build" edsctl-istio
     - uses: actions/cache/save@v5
       if: steps.istio.outputs.needed == 'true' && steps.istio-cache.outputs.cache-hit != 'true'
       with:

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/rogpeppe/go-internal/testscript"
 	"sigs.k8s.io/yaml"
 )
 
@@ -32,6 +33,22 @@ func actionScript(t *testing.T, id string) string {
 	}
 	t.Fatalf("the action has no step %q", id)
 	return ""
+}
+
+func TestActionBuild(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("shell scripts stand in for curl and go")
+	}
+	revisionStep := actionScript(t, "revision")
+	testscript.Run(t, testscript.Params{
+		Dir: "../../testdata/action",
+		Setup: func(env *testscript.Env) error {
+			checkout, err := filepath.Abs("../..")
+			env.Setenv("CHECKOUT", checkout)
+			env.Setenv("REVISION_STEP", revisionStep)
+			return err
+		},
+	})
 }
 
 func TestActionNeedsCompanion(t *testing.T) {
