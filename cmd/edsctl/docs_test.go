@@ -5,7 +5,6 @@ import (
 	"io/fs"
 	"net"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -18,6 +17,9 @@ import (
 // TestDocsExamples runs the examples of README.md and docs/: every line "$ command" of a console block, through a shell,
 // in a folder that holds testdata/example and the files of the page's earlier blocks ("```yaml title=eds.yaml"). What
 // comes out, on either stream, must be the lines below the command. UPDATE=1 rewrites them.
+//
+// A line "..." stands for omitted lines, "<!-- setup: command -->" runs a command that the reader does not see, and
+// edsctl serve keeps running as if it had a terminal of its own.
 func TestDocsExamples(t *testing.T) {
 	bin := edsctlOnPath(t)
 	pages := []string{"../../README.md"}
@@ -69,6 +71,7 @@ func runPage(t *testing.T, page, bin string) {
 			t.Fatal(err)
 		}
 	}
+	shell := &exampleShell{t: t, dir: dir, bin: bin, servers: map[string]string{}}
 	got := rewritePage(string(data), func(name, text string) {
 		path := filepath.Join(dir, filepath.FromSlash(name))
 		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
@@ -77,9 +80,7 @@ func runPage(t *testing.T, page, bin string) {
 		if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
 			t.Fatal(err)
 		}
-	}, func(command string) string {
-		return runExample(t, dir, bin, command)
-	})
+	}, shell.run)
 	if os.Getenv("UPDATE") != "" {
 		if err := os.WriteFile(page, []byte(got), 0o644); err != nil {
 			t.Fatal(err)
@@ -89,21 +90,6 @@ func runPage(t *testing.T, page, bin string) {
 	if diff := cmp.Diff(strings.Split(string(data), "\n"), strings.Split(got, "\n")); diff != "" {
 		t.Errorf("run UPDATE=1 go test -run TestDocs ./cmd/... (-page +run):\n%s", diff)
 	}
-}
-
-// runExample runs one command line and returns what it printed; its exit code does not matter.
-func runExample(t *testing.T, dir, bin, command string) string {
-	cmd := exec.CommandContext(t.Context(), "sh", "-c", strings.ReplaceAll(command, "go run ./cmd/edsctl", "edsctl"))
-	cmd.Dir = dir
-	cmd.Env = []string{"PATH=" + bin + ":" + os.Getenv("PATH"), "HOME=" + dir, "TMPDIR=" + dir}
-	out, err := cmd.CombinedOutput()
-	if _, failed := err.(*exec.ExitError); err != nil && !failed {
-		t.Fatalf("%s: %v", command, err)
-	}
-	if listen := listenFlag.FindStringSubmatch(command); listen != nil {
-		waitForSocket(t, filepath.Join(dir, listen[1]))
-	}
-	return string(out)
 }
 
 // listenFlag finds the socket of an example that starts a server in the background.
@@ -135,6 +121,10 @@ func rewritePage(page string, write func(name, text string), run func(command st
 	lines := strings.SplitAfter(page, "\n")
 	for i := 0; i < len(lines); i++ {
 		out.WriteString(lines[i])
+		if setup, ok := strings.CutPrefix(lines[i], "<!-- setup: "); ok {
+			// Setup prints nothing, so an error shows as a difference.
+			out.WriteString(run(strings.TrimSuffix(setup, " -->\n")))
+		}
 		info, opens := strings.CutPrefix(strings.TrimRight(lines[i], "\n"), "```")
 		if !opens || info == "" {
 			continue
@@ -177,10 +167,53 @@ func runBlock(block []string, run func(command string) string) string {
 			out.WriteString(block[i])
 		}
 		result := run(strings.TrimSpace(command))
-		out.WriteString(result)
 		if result != "" && !strings.HasSuffix(result, "\n") {
-			out.WriteString("\n")
+			result += "\n"
 		}
+		end := i + 1
+		for end < len(block) && !strings.HasPrefix(block[end], "$ ") {
+			end++
+		}
+		if shown := block[i+1 : end]; abridges(shown, result) {
+			result = strings.Join(shown, "")
+		}
+		out.WriteString(result)
 	}
 	return out.String()
+}
+
+// abridges reports whether the lines are the output, with a line "..." for each omitted run of lines.
+func abridges(lines []string, output string) bool {
+	var pattern strings.Builder
+	for _, line := range lines {
+		if line == "...\n" {
+			pattern.WriteString(`(?:.*\n)+`)
+		} else {
+			pattern.WriteString(regexp.QuoteMeta(line))
+		}
+	}
+	return regexp.MustCompile(`\A` + pattern.String() + `\z`).MatchString(output)
+}
+
+func TestExamplesMayOmitLines(t *testing.T) {
+	const output = "a\nb\nc\nd\n"
+	for shown, want := range map[string]string{
+		"a\n...\n":         "a\n...\n",
+		"...\nc\n...\n":    "...\nc\n...\n",
+		"a\n...\nd\n":      "a\n...\nd\n",
+		"a\n":              output,
+		"b\n...\n":         output,
+		"a\n...\nb\n...\n": output,
+		"...\nx\n...\n":    output,
+	} {
+		const before = "<!-- setup: prepare -->\n```console\n$ print\n"
+		var ran []string
+		got := rewritePage(before+shown+"```\n", nil, func(command string) string {
+			ran = append(ran, command)
+			return map[string]string{"print": output}[command]
+		})
+		if got != before+want+"```\n" || strings.Join(ran, " ") != "prepare print" {
+			t.Errorf("%q: ran %q and got %q, want %q", shown, ran, got, want)
+		}
+	}
 }

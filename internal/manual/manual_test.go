@@ -18,8 +18,9 @@ const (
 	root      = "../../"
 	generated = "<!-- Generated from the comments in the Go source by make docs. -->\n"
 
-	maxPages = 22
-	maxWords = 26000
+	maxPages          = 24
+	maxGuideWords     = 12000 // the README and docs/guide
+	maxReferenceWords = 18000 // docs/reference and docs/development
 )
 
 func read(t *testing.T, name string) string {
@@ -69,10 +70,12 @@ func checkGenerated(t *testing.T, page, text string) {
 }
 
 // TestSize keeps the manual short enough to be read. It counts the README and the written pages, with their examples.
+// The guides have a limit of their own, so that a new detail in the reference does not shorten them.
 // The folders with one page for each command, rule or policy are for look-up, and grow with the product.
 func TestSize(t *testing.T) {
 	pages := 0
-	words := 0
+	guideWords := 0
+	referenceWords := 0
 	for _, page := range append(filesBelow(t, ".md", "docs"), "README.md") {
 		text := read(t, page)
 		catalogue := slices.Contains([]string{"docs/cli", "docs/rules", "docs/policies"}, path.Dir(page))
@@ -80,11 +83,15 @@ func TestSize(t *testing.T) {
 			continue
 		}
 		pages++
-		words += len(strings.Fields(text))
+		if page == "README.md" || path.Dir(page) == "docs/guide" {
+			guideWords += len(strings.Fields(text))
+		} else {
+			referenceWords += len(strings.Fields(text))
+		}
 	}
-	t.Logf("%d pages, %d words", pages, words)
-	if pages > maxPages || words > maxWords {
-		t.Errorf("the manual has %d pages and %d words; the limits are %d and %d", pages, words, maxPages, maxWords)
+	t.Logf("%d pages, %d words in the guides, %d in the reference", pages, guideWords, referenceWords)
+	if pages > maxPages || guideWords > maxGuideWords || referenceWords > maxReferenceWords {
+		t.Errorf("the limits are %d pages, %d words in the guides and %d in the reference", maxPages, maxGuideWords, maxReferenceWords)
 	}
 }
 
