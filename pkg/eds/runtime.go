@@ -51,7 +51,7 @@ func flattenRuntime(object *structpb.Struct, prefix string, entries map[string]*
 // RuntimeInteger is an entry as Envoy reads an integer: a number, also as text, cut off. ok is false when it is no
 // number, negative or too large (setNumberValue); the entry is then as good as absent, and hides those of earlier layers.
 func RuntimeInteger(v *structpb.Value) (n uint64, ok bool) {
-	f, ok := runtimeNumber(v)
+	f, ok := RuntimeNumber(v)
 	if !ok || math.IsNaN(f) || f < 0 || f > math.MaxUint64 {
 		return 0, false
 	}
@@ -67,7 +67,7 @@ func RuntimeFlag(v *structpb.Value) (on, ok bool) {
 	if b, ok := v.GetKind().(*structpb.Value_BoolValue); ok {
 		return b.BoolValue, true
 	}
-	f, ok := runtimeNumber(v)
+	f, ok := RuntimeNumber(v)
 	return f != 0, ok && f == math.Trunc(f) && f >= math.MinInt32 && f < math.MaxInt32
 }
 
@@ -82,7 +82,8 @@ func RuntimeText(s string) *structpb.Value {
 	return structpb.NewStringValue(s)
 }
 
-func runtimeNumber(v *structpb.Value) (float64, bool) {
+// RuntimeNumber is an entry as Envoy reads a double: a number, also as text.
+func RuntimeNumber(v *structpb.Value) (float64, bool) {
 	switch kind := v.GetKind().(type) {
 	case *structpb.Value_NumberValue:
 		return kind.NumberValue, true

@@ -59,6 +59,9 @@ func envoyInput(cla *endpointv3.ClusterLoadAssignment, c envoyContext) envoy.Inp
 		NodeLocality:           envoyLocality(c.nodeLocality),
 		Match:                  c.match,
 	}
+	if bias, ok := eds.RuntimeNumber(c.runtime[config.Picker().ActiveRequestBiasKey]); ok {
+		in.Policy.LeastRequest.ActiveRequestBias = &bias
+	}
 	if percent := runtimeInteger(c.runtime, admindump.MaintenanceKey(c.cluster.GetName())); percent != nil {
 		in.MaintenancePercent = *percent
 	}

@@ -62,6 +62,10 @@ func (s *run) envoy() error {
 		s.refuse(err.Error())
 		return nil
 	}
+	busy := model.Busy()
+	if s.o.Busy && busy != nil {
+		model, busy = busy, nil
+	}
 	e := model.Compute()
 	if e.Rejected != "" && !s.o.Force {
 		s.refuse(e.Rejected)
@@ -74,6 +78,7 @@ func (s *run) envoy() error {
 	s.model, s.availability = model, retry.Loads{Healthy: e.Loads.HealthyAvailability, Degraded: e.Loads.DegradedAvailability}
 	s.showAggregateLoads(&in, e)
 	s.result.fillEnvoy(names.cla, &in, e)
+	s.result.addBusyShares(busy)
 	s.explainAges(&in)
 	if hashes(&in) {
 		s.result.pick, s.result.ring = model.Pick, model.SoleRing()

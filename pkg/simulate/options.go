@@ -58,6 +58,8 @@ type Options struct {
 	// ManyClients is set if RPS is the total of an unknown number of clients, so that the limits of one do not apply to it.
 	ManyClients bool
 	Explain     bool
+	// Busy computes every figure for hosts under load, so that Endpoint.Share is what Endpoint.BusyShare otherwise is.
+	Busy bool
 	// Outcome asks for Result.Outcome. An Unreachable change implies it.
 	Outcome bool
 	// Progress, if set, is called from time to time with the number of Requests simulated since the previous call.

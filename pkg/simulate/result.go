@@ -201,7 +201,10 @@ type Endpoint struct {
 	Class  string  `json:"class"`
 	Weight uint32  `json:"weight"`
 	Share  float64 `json:"share"`
-	Rate   float64 `json:"rate,omitempty"`
+	// BusyShare is what Share approaches under load, if Envoy's least_request makes that differ. Hosts are assumed to be
+	// equally fast.
+	BusyShare float64 `json:"busy_share,omitempty"`
+	Rate      float64 `json:"rate,omitempty"`
 	// Attempts is the mean number of attempts that the endpoint gets per request, including retries. It and Unreachable are
 	// set if the result has an Outcome.
 	Attempts    float64 `json:"attempts,omitempty"`

@@ -210,15 +210,16 @@ func (c *composite) addEndpoints(u *upstream) {
 		if e.Share > 0 && busiest.Share == 0 {
 			e.Why = "its cluster receives no requests"
 		}
-		e.Cluster, e.Group, e.Share = u.name, e.Group+len(r.cla.Endpoints), 0
+		e.Cluster, e.Group = u.name, e.Group+len(r.cla.Endpoints)
+		e.setShares(0, 0)
 		if e.Attempts = 0; u.attempts != nil {
 			e.Attempts = u.attempts[i]
 		}
 		largest, requests := 0.0, int64(0)
 		for _, a := range u.arrivals {
 			part := &a.result.Endpoints[i]
-			share := a.Share * part.Share
-			if e.Share += share; share > largest {
+			e.addShares(part, a.Share)
+			if share := a.Share * part.Share; share > largest {
 				largest, e.Why = share, part.Why
 			}
 			if !a.retriedByAggregate {

@@ -73,7 +73,8 @@ func (s *Sum) start(r *Result) {
 	t.Keys, t.Sample, t.Steps, t.pick, t.ring, t.routing = nil, nil, nil, nil, nil, nil
 	t.Missed, t.Endpoints = slices.Clone(r.Missed), slices.Clone(r.Endpoints)
 	for i := range t.Endpoints {
-		t.Endpoints[i].Share, t.Endpoints[i].Attempts = 0, 0
+		t.Endpoints[i].setShares(0, 0)
+		t.Endpoints[i].Attempts = 0
 	}
 	if r.Outcome != nil {
 		t.Outcome = &Outcome{Detection: []Detection{}}
@@ -139,7 +140,7 @@ func (s *Sum) addGroups(r *Result, fraction float64) {
 func (s *Sum) addEndpoints(r *Result, fraction float64) {
 	for i, position := range s.positions(r) {
 		e, sum := &r.Endpoints[i], &s.total.Endpoints[position]
-		sum.Share += fraction * e.Share
+		sum.addShares(e, fraction)
 		sum.Attempts += fraction * e.Attempts
 		if e.Sampled != nil {
 			s.requests[position] += e.Requests
@@ -180,7 +181,8 @@ func (s *Sum) positions(r *Result) []int {
 			continue
 		}
 		group, endpoint := r.Definition(&e)
-		e.Share, e.Attempts, e.Group, e.Index = 0, 0, len(t.cla.Endpoints), 0
+		e.setShares(0, 0)
+		e.Attempts, e.Group, e.Index = 0, len(t.cla.Endpoints), 0
 		t.cla.Endpoints = append(t.cla.Endpoints, &endpointv3.LocalityLbEndpoints{
 			Locality: group.GetLocality(), Metadata: group.GetMetadata(), Priority: group.GetPriority(), LbEndpoints: []*endpointv3.LbEndpoint{endpoint},
 		})

@@ -116,6 +116,7 @@ func envoyLegacy(m *clusterv3.Cluster) Config {
 		p.ConfigPath = clusterPath("least_request_lb_config")
 		c := m.GetLeastRequestLbConfig()
 		p.ChoiceCount, p.ActiveRequestBias = optional(c.GetChoiceCount()), runtimeDouble(c.GetActiveRequestBias())
+		p.ActiveRequestBiasKey = c.GetActiveRequestBias().GetRuntimeKey()
 		p.checkZone()
 		readSlowStart(&p, c.GetSlowStartConfig())
 	case clusterv3.Cluster_RANDOM:

@@ -28,6 +28,7 @@ func (p *Config) readExtension(message proto.Message, version int) {
 		readSlowStart(p, c.GetSlowStartConfig())
 	case *leastrequestv3.LeastRequest:
 		p.ChoiceCount, p.ActiveRequestBias = optional(c.GetChoiceCount()), runtimeDouble(c.GetActiveRequestBias())
+		p.ActiveRequestBiasKey = c.GetActiveRequestBias().GetRuntimeKey()
 		p.FullScan = c.GetSelectionMethod() == leastrequestv3.LeastRequest_FULL_SCAN || c.GetEnableFullScan().GetValue()
 		p.locality(c.GetLocalityLbConfig())
 		readSlowStart(p, c.GetSlowStartConfig())

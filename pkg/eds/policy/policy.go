@@ -32,8 +32,10 @@ type Config struct {
 	FullScan    bool
 	// ActiveRequestBias is the default value of the runtime double; nil when absent.
 	ActiveRequestBias *float64
-	Hash              *HashConfig // ring_hash and maglev
-	Subset            *SubsetConfig
+	// ActiveRequestBiasKey is the runtime key that overrides it.
+	ActiveRequestBiasKey string
+	Hash                 *HashConfig // ring_hash and maglev
+	Subset               *SubsetConfig
 	// RemoteProbeFraction of load_aware_locality; nil when absent.
 	RemoteProbeFraction *float64
 	// Shuffle is shuffle_address_list of pick_first.

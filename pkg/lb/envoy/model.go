@@ -14,6 +14,7 @@ type Model struct {
 	// balancers are tried one after the other; all but the first are fallbacks of subsets.
 	balancers []*balancer
 	subset    SubsetResult
+	busy      bool // see Busy
 
 	drops    []DropShare
 	dropped  float64

@@ -59,21 +59,21 @@ func (b *balancer) spreadWeights(l list, mass float64, out []float64) {
 func (b *balancer) weight(h int32) float64 {
 	host := &b.m.hosts[h]
 	weight := float64(host.weight)
-	if p := &b.m.in.Policy; p.Name == LeastRequest {
+	if p := &b.m.in.Policy; p.Name == LeastRequest && !b.m.busy {
 		weight = p.LeastRequest.weight(weight, host.ActiveRequests)
 	}
 	if b.slow && host.class == ClassHealthy && host.HealthyMillis != nil {
 		weight *= b.m.in.Policy.SlowStart.Factor(*host.HealthyMillis)
 	}
+	if b.m.busy {
+		return b.m.in.Policy.LeastRequest.busyWeight(weight)
+	}
 	return weight
 }
 
-// weight of a host with active requests. A bias below 0 or NaN counts as 1.
+// weight of a host with active requests.
 func (c LeastChoices) weight(weight float64, active uint32) float64 {
-	bias := 1.0
-	if c.ActiveRequestBias != nil && *c.ActiveRequestBias >= 0 {
-		bias = *c.ActiveRequestBias
-	}
+	bias := c.bias()
 	switch bias {
 	case 0:
 		return weight

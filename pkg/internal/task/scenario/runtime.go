@@ -31,5 +31,5 @@ func sameTraffic(a, b *simulate.Result) bool {
 	return a.Verdict == b.Verdict && a.Panic == b.Panic && a.ZoneAware == b.ZoneAware &&
 		a.Dropped == b.Dropped && a.Unavailable == b.Unavailable && a.LocalReply == b.LocalReply &&
 		slices.Equal(a.Clusters, b.Clusters) && reflect.DeepEqual(a.Outcome, b.Outcome) &&
-		slices.EqualFunc(a.Endpoints, b.Endpoints, func(x, y simulate.Endpoint) bool { return x.Share == y.Share })
+		slices.EqualFunc(a.Endpoints, b.Endpoints, func(x, y simulate.Endpoint) bool { return x.Share == y.Share && x.BusyShare == y.BusyShare })
 }
