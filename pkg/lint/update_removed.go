@@ -3,9 +3,8 @@ package lint
 import (
 	"fmt"
 
-	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
-
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 )
 
 // removedHostKept reports endpoints that leave the assignment but not the cluster: with active health checks and without
@@ -15,16 +14,9 @@ func removedHostKept(u *Update, report func(diag.Problem)) {
 	if u.Now.Cluster == nil {
 		return
 	}
-	cluster := u.Now.Cluster.Message
-	if len(cluster.GetHealthChecks()) == 0 || cluster.GetIgnoreHealthOnHostRemoval() {
-		return
-	}
 	for i := range u.was {
 		was := &u.was[i]
-		if _, stays := u.after[was.address]; stays || was.GetEndpoint().GetHealthCheckConfig().GetDisableActiveHealthCheck() {
-			continue
-		}
-		if s := was.GetHealthStatus(); s == corev3.HealthStatus_UNHEALTHY || s == corev3.HealthStatus_TIMEOUT {
+		if _, stays := u.after[was.address]; stays || !hostload.KeepsRemoved(u.Now.Cluster.Message, was.LbEndpoint) {
 			continue
 		}
 		does := "keeps its traffic"

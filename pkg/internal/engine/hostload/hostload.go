@@ -1,5 +1,5 @@
-// Package hostload compares two simulations of one cluster or subset: how much more each host has to serve, and whether
-// more requests fail.
+// Package hostload models an update of one cluster or subset: which hosts a running Envoy keeps or has yet to check, how
+// much more each host has to serve, and whether more requests fail.
 package hostload
 
 import (

@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/pairing"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/lint"
@@ -177,22 +178,23 @@ func (c *comparison) judgeHosts(r *Result, u update) error {
 		groups = nil
 	}
 	r.hasFactors = c.addLoads(r, groups)
-	kept := r.keptHosts(u.sent.Old)
-	running := diff.Pair{Old: u.routed.Old, New: withHosts(u.routed.New, kept)}
-	if p, name := u.proxies.New, clusterOf(running.New).GetName(); p != nil {
+	p, name := u.proxies.New, clusterOf(u.routed.New).GetName()
+	if p != nil {
 		p.lacksFactors[name] = !r.hasFactors
-		if len(kept) > 0 {
-			p.running[name] = running.New
-		}
 	}
 	if !u.inPlace {
 		return nil
 	}
-	r.reviewUpdate(kept)
-	if err := c.reviewWarmUp(r, u.sent, running.New, groups); err != nil {
+	model := hostload.NewUpdate(u.sent.Old, u.routed.New, c.Profile.Validation.EnvoyVersion)
+	if p != nil && len(model.Kept) > 0 {
+		p.running[name] = model.Running
+	}
+	r.reviewUpdate(model.Kept)
+	if err := c.reviewWarmUp(r, model, groups); err != nil {
 		return err
 	}
-	return r.showKeptHosts(running, kept, u.before, u.after)
+	r.settled, err = model.ShowKept(r.Result, u.routed.Old, u.before, u.after)
+	return err
 }
 
 // addTraffic simulates a pair for each client, and reports whether Envoy keeps the old version.

@@ -3,18 +3,14 @@ package impact
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
-
-	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
-	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
-	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/lint"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -26,36 +22,15 @@ func (r *Result) updatedInPlace(p diff.Pair) bool {
 	return !lacksEDS(p.Old) && !lacksEDS(p.New) && !slices.ContainsFunc(r.Changes, func(c diff.Change) bool { return c.Kind == diff.Cluster })
 }
 
-// keptHosts returns the removed hosts to which Envoy goes on sending requests.
-func (r *Result) keptHosts(old *eds.Resource) (kept []host) {
-	for _, f := range r.Findings {
-		if f.Rule != reasonKept {
-			continue
-		}
-		if h := hostAt(old, f.Path.String()); h.GetHealthStatus() != corev3.HealthStatus_DRAINING {
-			kept = append(kept, h)
-		}
-	}
-	return kept
-}
-
-func addressesOf(hosts []host) []string {
-	addresses := make([]string, len(hosts))
-	for i, h := range hosts {
-		addresses[i] = addressOf(h.LbEndpoint)
-	}
-	return addresses
-}
-
 // reviewUpdate asks for one review for each way in which a running Envoy does not do what the new version says.
-func (r *Result) reviewUpdate(kept []host) {
-	if len(kept) > 0 {
-		addresses := addressesOf(kept)
+func (r *Result) reviewUpdate(kept []string) {
+	isRuleOn := slices.ContainsFunc(r.Findings, func(f diag.Finding) bool { return f.Rule == reasonKept })
+	if len(kept) > 0 && isRuleOn {
 		message := fmt.Sprintf("%s no longer lists %s, but Envoy sends requests to a removed host until it fails its health checks",
-			r.Name, phrase.List(addresses, phrase.Few))
+			r.Name, phrase.List(kept, phrase.Few))
 		check := "no removed host is stopped while it serves: mark it DRAINING in this change and remove it in the next, " +
 			"or set ignore_health_on_host_removal"
-		r.advise(reasonKept, r.changeOfHost(addresses[0]), message, check)
+		r.advise(reasonKept, r.changeOfHost(kept[0]), message, check)
 	}
 	for _, review := range []struct{ rule, kind, check string }{
 		{lint.DropAloneRule, reasonDropAlone, "an endpoint changes in the same update; 'edsctl edit FILE scale-weights all 2' does that without moving traffic"},
@@ -81,77 +56,7 @@ func (r *Result) changeAt(path diag.Path) diff.Change {
 	return r.Changes[max(i, 0)]
 }
 
-// withHosts returns a copy of an assignment with further hosts in their former localities. They come last, so that the
-// other endpoints keep their positions.
-func withHosts(r *eds.Resource, hosts []host) *eds.Resource {
-	if len(hosts) == 0 {
-		return r
-	}
-	out := *r
-	out.Assignment = proto.CloneOf(r.Assignment)
-	for _, h := range hosts {
-		out.Assignment.Endpoints = append(out.Assignment.Endpoints, &endpointv3.LocalityLbEndpoints{
-			Priority: h.group.GetPriority(), Locality: h.group.GetLocality(), LbEndpoints: []*endpointv3.LbEndpoint{h.LbEndpoint},
-		})
-	}
-	return &out
-}
-
-// withoutValidation returns options for an assignment that no file holds, and whose original Envoy has accepted.
-func withoutValidation(o *simulate.Options) *simulate.Options {
-	o = new(*o)
-	o.Check = nil
-	return o
-}
-
-// showKeptHosts replaces Envoy's traffic with that of the running version, which still has the kept hosts.
-func (r *Result) showKeptHosts(running diff.Pair, kept []host, before, after *simulate.Options) error {
-	i := slices.IndexFunc(r.Traffic, func(t diff.Traffic) bool { return t.Client == diag.Envoy.String() && accepted(&t) })
-	if i < 0 || len(kept) == 0 {
-		return nil
-	}
-	again := *r.Result
-	again.Traffic = nil
-	if err := again.Impact(running, diag.Envoy, before, withoutValidation(after)); err != nil {
-		return err
-	}
-	t := again.Traffic[0]
-	if !accepted(&t) { // the reason for review still says that the hosts are kept
-		return nil
-	}
-	t.Notes = r.Traffic[i].Notes
-	for _, mode := range t.Modes() {
-		addKeptShares(mode, len(kept))
-	}
-	r.showRunning(i, t)
-	return nil
-}
-
-// addKeptShares corrects the rows of the kept hosts, which the comparison takes for removed. They are the last endpoints.
-func addKeptShares(t *diff.Traffic, kept int) {
-	shares := map[string]float64{}
-	for _, e := range t.After.Endpoints[max(0, len(t.After.Endpoints)-kept):] {
-		shares[e.Address] = e.Share
-	}
-	for i := range t.Endpoints {
-		row := &t.Endpoints[i]
-		row.After += shares[row.Address]
-		row.Delta += shares[row.Address]
-		if t.Others.Count > 0 {
-			t.Others.Delta -= shares[row.Address]
-		}
-	}
-	slices.SortStableFunc(t.Endpoints, func(a, b diff.EndpointShift) int { return cmp.Compare(math.Abs(b.Delta), math.Abs(a.Delta)) })
-}
-
-// showRunning shows other traffic than the gate judges, because removed hosts are kept only until they stop.
-func (r *Result) showRunning(i int, t diff.Traffic) {
-	r.settled = slices.Clone(r.Traffic)
-	t.Notes = append(slices.Clone(t.Notes), "these shares apply while the removed hosts pass their health checks")
-	r.Traffic[i] = t
-}
-
-// settledTraffic is the traffic once the removed hosts are gone.
+// settledTraffic is the traffic once the removed hosts are gone, which is what the gate judges.
 func (r *Result) settledTraffic() []diff.Traffic {
 	if r.settled != nil {
 		return r.settled
@@ -180,7 +85,7 @@ func (s runningClusters) Assignment(cluster string) *eds.Resource {
 	return cmp.Or(s.running[cluster], s.ClusterSet.Assignment(cluster))
 }
 
-// showKeptHosts does for the traffic of a route what Result.showKeptHosts does for that of an assignment.
+// showKeptHosts does for the traffic of a route what hostload.Update.ShowKept does for that of an assignment.
 func (c *chainComparison) showKeptHosts(r *Result, flow *route.Flow) error {
 	p := c.proxies.New
 	i := slices.IndexFunc(r.Traffic, func(t diff.Traffic) bool { return t.Client == diag.Envoy.String() && accepted(&t) })
@@ -188,7 +93,7 @@ func (c *chainComparison) showKeptHosts(r *Result, flow *route.Flow) error {
 	if i < 0 || !slices.ContainsFunc(r.Traffic[i].After.Clusters, keepsHosts) {
 		return nil
 	}
-	options := withoutValidation(p.options)
+	options := hostload.WithoutValidation(p.options)
 	options.Cache = nil
 	options.Clusters = runningClusters{p.Deployment, p.running}
 	after, err := simulate.FromSplit(flow.Split(diag.Envoy, p.runtime, options), diag.Envoy, options)
@@ -196,7 +101,8 @@ func (c *chainComparison) showKeptHosts(r *Result, flow *route.Flow) error {
 		return err
 	}
 	t := diff.Between(diag.Envoy, r.Traffic[i].Before, after)
-	t.Notes = r.Traffic[i].Notes
-	r.showRunning(i, t)
+	t.Notes = append(slices.Clone(r.Traffic[i].Notes), hostload.KeptNote)
+	r.settled = slices.Clone(r.Traffic)
+	r.Traffic[i] = t
 	return nil
 }

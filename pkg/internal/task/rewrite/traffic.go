@@ -7,6 +7,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -74,6 +75,10 @@ func (f *File) Effects(e *author.Edited, settings Settings) ([]Effect, error) {
 			if err := result.Impact(pair, client, settings(was), settings(now)); err != nil {
 				return nil, fmt.Errorf("%s: %w", was.Name, err)
 			}
+		}
+		update := hostload.NewUpdate(pair.Old, pair.New, f.Profile.Validation.EnvoyVersion)
+		if _, err := update.ShowKept(result, pair.Old, settings(was), settings(now)); err != nil {
+			return nil, fmt.Errorf("%s: %w", was.Name, err)
 		}
 		effect := Effect{Assignment: was.Name}
 		if c := now.Resource.Cluster; c != nil && c.Message.GetName() != was.Name {

@@ -1,0 +1,110 @@
+package hostload
+
+import (
+	"fmt"
+	"slices"
+
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/selector"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// WarmUp is a state after an update in which Envoy does not yet give the new hosts their shares.
+type WarmUp struct {
+	When string // completes a sentence about the cluster
+	// Traffic assumes that the unchecked hosts answer, and so do those that the update begins to drain.
+	Traffic *simulate.Result
+	// Unchecked and Drained are the shares that Envoy sends to those hosts, which it does only in panic.
+	Unchecked, Drained float64
+
+	before, after *simulate.Result
+}
+
+// WarmUps simulates the states that the new hosts pass through, for the requests that the options describe. before and
+// after are the traffic of those requests in the two versions.
+func (u *Update) WarmUps(before, after *simulate.Result, o *simulate.Options) ([]WarmUp, error) {
+	pending := corev3.HealthStatus_UNHEALTHY
+	if c := u.Running.Cluster; c != nil && c.Message.GetCommonLbConfig().GetIgnoreNewHostsUntilFirstHc() {
+		pending = corev3.HealthStatus_DRAINING // neither counts towards panic or failover
+	}
+	var states []WarmUp
+	for _, state := range []struct {
+		when             string
+		change           simulate.Change
+		hosts, unchecked map[string]bool
+	}{
+		{"until its new hosts pass their first health check", simulate.Change{Kind: simulate.SetHealth, Health: pending}, u.Unchecked, u.Unchecked},
+		{"when the slow start of its new hosts begins", simulate.Change{Kind: simulate.SetAge}, u.slowStarting, nil},
+	} {
+		if len(state.hosts) == 0 {
+			continue
+		}
+		state.change.Selector = selector.Func("the new hosts", func(_ *endpointv3.LocalityLbEndpoints, e *endpointv3.LbEndpoint) bool {
+			return state.hosts[addressOf(e)]
+		})
+		options := WithoutValidation(o)
+		options.Changes = append(slices.Clip(options.Changes), state.change)
+		traffic, err := simulate.FromResource(u.Running, diag.Envoy, options)
+		if err != nil {
+			return nil, err
+		}
+		if traffic.Accepted() {
+			w := WarmUp{When: state.when, Traffic: traffic, before: before, after: after}
+			w.assumeAnswers(state.unchecked)
+			states = append(states, w)
+		}
+	}
+	return states, nil
+}
+
+// assumeAnswers marks the unchecked and the newly drained hosts as healthy, and adds up their shares.
+func (w *WarmUp) assumeAnswers(unchecked map[string]bool) {
+	wasUp := make(map[string]bool, len(w.before.Endpoints))
+	for _, e := range w.before.Endpoints {
+		wasUp[e.Address] = !IsDown(e.Health)
+	}
+	for i := range w.Traffic.Endpoints {
+		e := &w.Traffic.Endpoints[i]
+		switch {
+		case unchecked[e.Address]:
+			w.Unchecked += e.Share
+		case wasUp[e.Address] && e.Health == corev3.HealthStatus_DRAINING.String():
+			w.Drained += e.Share
+		default:
+			continue
+		}
+		e.Health = corev3.HealthStatus_HEALTHY.String()
+	}
+}
+
+// Harm describes how the state is worse than both versions, or returns "". Loads are compared only if hostsKnown is set.
+func (w *WarmUp) Harm(hostsKnown bool) string {
+	if f := CompareFailures(w.before, w.Traffic); f.Rise() && CompareFailures(w.after, w.Traffic).Rise() {
+		return phrase.Percent(f.After) + " of the requests fail " + w.When
+	}
+	load, _ := Highest(w.before, w.Traffic)
+	if !hostsKnown || !load.Exceeds(DefaultLimit) {
+		return ""
+	}
+	if final, _ := Highest(w.before, w.after); load.Exceeds(final.Factor) {
+		return load.Describe(DefaultLimit) + " " + w.When
+	}
+	return ""
+}
+
+// PanicNote says that unchecked hosts get requests, or returns "" if they get none.
+func (w *WarmUp) PanicNote() string {
+	if w.Unchecked == 0 {
+		return ""
+	}
+	text := fmt.Sprintf("Envoy is in panic until the new hosts pass their first health check, and sends them %s of the requests, "+
+		"which fail if they are not ready", phrase.Percent(w.Unchecked))
+	if w.Drained > 0 {
+		text += "; the drained hosts still get " + phrase.Percent(w.Drained) + ", so keep them running until then"
+	}
+	return text
+}
