@@ -100,7 +100,7 @@ than doubles the load of a host.`,
 	noProject(cmd.Flags(), "node-locality")
 	o.bindWorkload(cmd)
 	o.bindVerbose(cmd)
-	cmd.Flags().Lookup("verbose").Usage = "print every reason, change, host and note, and the files that were used or skipped"
+	cmd.Flags().Lookup("verbose").Usage = "print every edit, host and note, what to check, and the files that were used or skipped"
 	o.live.bind(cmd)
 	cmd.Flags().StringVar(&o.clusterFile, "cluster", "", "file with the clusters that use the assignments")
 	cmd.Flags().StringVar(&o.name, "name", "", "compare only the assignment or cluster with this name")
@@ -204,13 +204,13 @@ func runDiff(ctx context.Context, env *Env, r *diffRun) error {
 	if passes {
 		out.InputNotes = append(out.InputNotes, report.UncheckedNotes().Format(r.shared.Advice)...)
 	}
-	write := diffWithOrigins(out, before.Workspace.Renderings(), after.Workspace.Renderings())
 	brief := out
 	if r.verbose == 0 {
 		brief = new(*out)
 		brief.InputNotes = report.RelevantNotes(out.Gate, passes).Format(r.shared.Advice)
 	}
-	if err := writeTargets(ctx, env, r.outputs, forPeople(brief, write), r.render); err != nil {
+	write := diffWithOrigins(brief, before.Workspace.Renderings(), after.Workspace.Renderings())
+	if err := writeTargets(ctx, env, r.outputs, withFullJSON(out, write), r.render); err != nil {
 		return err
 	}
 	if out.Same() {
@@ -224,11 +224,11 @@ func runDiff(ctx context.Context, env *Env, r *diffRun) error {
 	return nil
 }
 
-// forPeople writes text and Markdown from a diff with fewer notes, and leaves the other formats to write.
-func forPeople(brief *render.Diff, write func(io.Writer, string, render.Options) error) func(io.Writer, string, render.Options) error {
+// withFullJSON writes JSON from the diff that has every note, and leaves the other formats to write.
+func withFullJSON(full *render.Diff, write func(io.Writer, string, render.Options) error) func(io.Writer, string, render.Options) error {
 	return func(w io.Writer, format string, o render.Options) error {
-		if format == "text" || format == "markdown" {
-			return brief.Write(w, format, o)
+		if format == "json" {
+			return full.Write(w, format, o)
 		}
 		return write(w, format, o)
 	}

@@ -65,11 +65,7 @@ func diffWithOrigins(d *render.Diff, before, after rendering.Outputs) func(io.Wr
 		}
 		if d.Gate != nil {
 			moved.Gate = new(*d.Gate)
-			moved.Gate.Reasons = slices.Clone(d.Gate.Reasons)
-			for i := range moved.Gate.Reasons {
-				r := &moved.Gate.Reasons[i]
-				move(&r.File, &r.Line, r.InOld)
-			}
+			moved.Gate.MoveToSource = move
 		}
 		return moved.Write(w, format, o)
 	}

@@ -8,21 +8,25 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
 )
 
-// What the gate's report shows without --show-all, besides maxReasons entries with a reason.
+// What the gate's report shows by default.
 const (
+	maxReasons      = 20 // entries with a reason, in each section
 	maxOtherChanges = 10
 	maxUnder        = 6    // lines below an entry
 	maxScriptLines  = 20   // changed lines of a script
 	maxEntryLength  = 1000 // characters
 )
 
-// briefText is the gate's report without -v: the verdict, the consequences, what edsctl cannot judge, and the rest.
+var levelColours = map[impact.Level]style{impact.Pass: green, impact.Review: yellow, impact.Fail: red}
+
+// briefText is the gate's report: the verdict, the consequences, what edsctl cannot judge, and the rest.
 func briefText(d *Diff, o Options) blocks {
-	b := brief{diffParts{medium: inText, showAll: o.ShowAll}, newOutline(d.Gate)}
-	page := blocks{paragraph{text: painted(b.headline(), levelColours[b.Level]), wrap: wrapOnTerminal}, b.sections()}
+	b := newBrief(d.Gate, inText, o)
+	page := blocks{paragraph{text: painted(b.headline(), levelColours[b.Level]), wrap: wrapOnTerminal}, b.list()}
 	effects, remarks := b.effects(d)
 	page.add(effects)
 	if !d.Same() { // the command then prints them on standard error
@@ -33,7 +37,7 @@ func briefText(d *Diff, o Options) blocks {
 
 // briefMarkdown is briefText as a comment for a pull request.
 func briefMarkdown(d *Diff, o Options) string {
-	b := brief{diffParts{medium: inMarkdown, showAll: o.ShowAll}, newOutline(d.Gate)}
+	b := newBrief(d.Gate, inMarkdown, o)
 	m := markdownWriter{o.ShowAll}
 	effects, remarks := b.effects(d)
 	var eachNote blocks
@@ -42,17 +46,25 @@ func briefMarkdown(d *Diff, o Options) string {
 	}
 	tail := m.fit(eachNote, notesBytes, "note")
 	head := m.render(heading{title: "edsctl diff", detail: b.headline()})
-	body := m.fit(slices.Concat(b.sections(), effects), maxMarkdownBytes-len(head)-len(tail), "item")
+	body := m.fit(slices.Concat(b.list(), effects), maxMarkdownBytes-len(head)-len(tail), "item")
 	if len(effects) == 0 { // the notes continue the list
 		return head + body + tail
 	}
 	return joinNonEmpty("\n", head+body, tail)
 }
 
+// brief words the headline and the entries of a verdict for every format but JSON.
 type brief struct {
 	diffParts
 	*outline
 }
+
+func newBrief(v *impact.Verdict, m medium, o Options) brief {
+	return brief{diffParts{medium: m, showAll: o.ShowAll, verbose: o.Verbose}, newOutline(v)}
+}
+
+// shown returns how many of n entries, lines or tables the report has.
+func (b brief) shown(n, limit int) int { return shownOf(n, limit, b.showAll || b.verbose) }
 
 // headline states the verdict and counts the edits.
 func (b brief) headline() string {
@@ -123,85 +135,120 @@ func (b brief) whyItPasses() string {
 	return text
 }
 
+func nothingCompared(v *impact.Verdict) string {
+	return "nothing was compared (" + escape.Count(v.UnreadFiles, "changed file") + " not read)"
+}
+
+// highestLoad names the host whose load rises most, unless a listed reason does. It is empty if no load rises.
+func (b brief) highestLoad() string {
+	load := b.HighestLoad
+	statesIt := func(r impact.Reason) bool { return r.Load != nil && *r.Load == *load }
+	if load == nil || !load.Exceeds(1) || slices.ContainsFunc(b.Reasons, statesIt) {
+		return ""
+	}
+	return "highest load: " + load.Sentence(*cmp.Or(b.MaxLoad, new(hostload.DefaultLimit)))
+}
+
 func (e *entry) blocks() bool {
 	return slices.ContainsFunc(e.reasons, func(r impact.Reason) bool { return r.Blocking })
 }
 
-// sections has one block for each entry. The first section needs no title, because the headline says what it is.
-func (b brief) sections() (page blocks) {
-	load := highestLoad(b.Verdict) // it follows the first section
-	for _, s := range []struct {
-		title string
-		list  []*entry
-		limit int
-		open  bool
-	}{
+// section is a list of entries. The report leaves out the title of the first, because the headline says what it is.
+type section struct {
+	title string
+	list  []*entry
+	limit int
+	open  bool // its entries have reasons that are not approved
+}
+
+func (b brief) sections() []section {
+	return slices.DeleteFunc([]section{
 		{"", b.consequences.list, maxReasons, true},
 		{"edsctl cannot judge", b.unjudged.list, maxReasons, true},
 		{"Approved", b.approved.list, maxReasons, false},
 		{"Other changes", b.others.list, maxOtherChanges, false},
-	} {
+	}, func(s section) bool { return len(s.list) == 0 })
+}
+
+// list has one block for each entry. Neighbours with the same approval state it once.
+func (b brief) list() (page blocks) {
+	for n, s := range b.sections() {
 		indent := ""
-		if len(page) > 0 && len(s.list) > 0 {
+		if n > 0 {
 			page.add(paragraph{marker: "- ", text: spans{strong(s.title + ":")}})
 			indent = "  "
 		}
-		shown := shownOf(len(s.list), s.limit, b.showAll)
+		shown := b.shown(len(s.list), s.limit)
 		for i, e := range s.list[:shown] {
-			item := b.entry(e, indent, s.title == "")
-			if s.open && e.blocks() && (i+1 == shown || !b.sameApproval(e, s.list[i+1])) {
-				item.add(b.approval(e, indent, i > 0 && b.sameApproval(e, s.list[i-1])))
+			lines, approval := b.lines(s, e), b.approval(s, e)
+			item := blocks{paragraph{prefix: "  - ", marker: indent + "- ", text: lines[0], wrap: wrapOnTerminal}}
+			for _, text := range lines[1:] {
+				item.add(paragraph{prefix: "    ", hang: 2, marker: indent + "  - ", text: text, wrap: wrapOnTerminal})
+			}
+			sharedWith := func(j int) bool { return j >= 0 && j < shown && b.approval(s, s.list[j]) == approval }
+			if approval != "" && !sharedWith(i+1) {
+				item.add(paragraph{prefix: "    ", marker: indent + "  - ", text: approvalLine(approval, sharedWith(i-1))})
 			}
 			page.add(item)
 		}
 		if shown < len(s.list) {
 			page.add(paragraph{prefix: "  ", marker: indent + "- ", text: plain(andMore(len(s.list)-shown, "edits"))})
 		}
-		if len(page) > 0 {
-			page.add(load...)
-			load = nil
+		if load := b.highestLoad(); n == 0 && load != "" {
+			page.add(paragraph{prefix: "  ", marker: "- ", text: plain(load), wrap: wrapOnTerminal})
 		}
 	}
 	return page
 }
 
-func (b brief) sameApproval(e, other *entry) bool {
-	return other.blocks() && slices.Equal(b.Approvals(e.reasons), b.Approvals(other.reasons))
+// approval returns the arguments that approve an entry. Without -v it is empty unless the entry blocks.
+func (b brief) approval(s section, e *entry) string {
+	if wanted := b.verbose || e.blocks(); !wanted || !s.open {
+		return ""
+	}
+	return "--accept " + strings.Join(b.Approvals(e.reasons), " --accept ")
 }
 
-// approval prints the arguments that approve an entry, and if they are shared, the entries above it.
-func (b brief) approval(e *entry, indent string, shared bool) paragraph {
+func approvalLine(arguments string, shared bool) spans {
 	lead := "to approve it: "
 	if shared {
 		lead = "to approve these: "
 	}
-	arguments := "--accept " + strings.Join(b.Approvals(e.reasons), " --accept ")
-	return paragraph{prefix: "    ", marker: indent + "  - ", text: spans{{text: lead}, {text: arguments, markup: asCode}}}
+	return spans{{text: lead}, {text: arguments, markup: asCode}}
 }
 
-// entry describes an edit. indent is that of Markdown. In a list of mixed levels, it says which entries only need review.
-func (b brief) entry(e *entry, indent string, mixed bool) (item blocks) {
-	below := func(text ...span) {
-		item.add(paragraph{prefix: "    ", hang: 2, marker: indent + "  - ", text: text, wrap: wrapOnTerminal})
+// plainLines describes an entry with its approval, for the formats that show each entry on its own.
+func (b brief) plainLines(s section, e *entry) (texts []string) {
+	for _, text := range b.lines(s, e) {
+		texts = append(texts, text.String())
 	}
+	if approval := b.approval(s, e); approval != "" {
+		texts = append(texts, approvalLine(approval, false).String())
+	}
+	return texts
+}
+
+// lines describes an edit, and then its details. Among harmful edits, it says which ones only need review.
+func (b brief) lines(in section, e *entry) (lines []spans) {
+	below := func(text ...span) { lines = append(lines, text) }
 	own, others := e.sites, []site(nil)
 	if e.sentence {
 		own = slices.DeleteFunc(slices.Clone(e.sites), func(s site) bool { return s.label != e.sites[0].label })
 		others = slices.DeleteFunc(slices.Clone(e.sites), func(s site) bool { return s.label == e.sites[0].label })
 	}
 	text, script := b.words(e, own, "")
-	if mixed && e.reasons[0].Level != b.Level {
+	if in.title == "" && e.reasons[0].Level != b.Level {
 		text = slices.Insert(text, 0, span{text: "to review: "})
 	}
-	item.add(paragraph{prefix: "  - ", marker: indent + "- ", text: text, wrap: wrapOnTerminal})
-	shown := shownOf(len(script), maxScriptLines, b.showAll)
+	lines = []spans{text}
+	shown := b.shown(len(script), maxScriptLines)
 	for _, line := range script[:shown] {
 		below(scriptLine(b.limited(line))...)
 	}
 	if shown < len(script) {
 		below(span{text: andMore(len(script)-shown, "changed lines")})
 	}
-	shown = shownOf(len(e.under), maxUnder, b.showAll)
+	shown = b.shown(len(e.under), maxUnder)
 	for _, sub := range e.under[:shown] {
 		text, _ := b.words(sub, sub.sites, e.sites[0].label)
 		if len(sub.reasons) > 0 {
@@ -218,19 +265,23 @@ func (b brief) entry(e *entry, indent string, mixed bool) (item blocks) {
 	if len(others) > 0 {
 		below(span{text: "the same for " + labelsOf(others, b.showAll)}, placeSpan(placesOf(others, b.showAll)))
 	}
-	for _, advice := range e.advice() {
+	for _, advice := range e.advice(b.verbose) {
 		below(span{text: advice})
 	}
-	return item
+	return lines
 }
 
-// advice returns the distinct advice of an entry and of those under it.
-func (e *entry) advice() (texts []string) {
+// advice returns the distinct advice of an entry and of those under it. withChecks adds what to check where there is none.
+func (e *entry) advice(withChecks bool) (texts []string) {
 	for _, part := range slices.Concat([]*entry{e}, e.under) {
 		if len(part.reasons) == 0 {
 			continue
 		}
-		if text := part.reasons[0].Display.Advice; text != "" && !slices.Contains(texts, text) {
+		text := part.reasons[0].Display.Advice
+		if check := part.reasons[0].Check; withChecks && check != "" {
+			text = cmp.Or(text, "check that "+check)
+		}
+		if text != "" && !slices.Contains(texts, text) {
 			texts = append(texts, text)
 		}
 	}

@@ -18,7 +18,11 @@ func largestMoveOf(s *impact.Subject) float64 {
 }
 
 // hasTable reports whether the shares of a client say more than the entries do. They do not if nothing or everything moves.
-func hasTable(s *impact.Subject, t *diff.Traffic) bool {
+// -v shows them anyway.
+func (b brief) hasTable(s *impact.Subject, t *diff.Traffic) bool {
+	if b.verbose && showsEffect(*t) {
+		return true
+	}
 	return (s.HasReason || !s.Rerouted) && slices.ContainsFunc(t.Modes(), func(mode *diff.Traffic) bool {
 		moved := movedTraffic(mode)
 		return moved > roundingError && moved < 1-roundingError || moved <= roundingError && mode.KeysMoved != nil && *mode.KeysMoved > 0
@@ -37,12 +41,12 @@ func (b brief) effects(d *Diff) (page blocks, remarks []string) {
 	var parts []noted
 	var moving []*impact.Subject
 	for i, a := range d.Assignments[:min(len(d.Assignments), len(b.Subjects))] { // the subjects start with these
-		if b.Subjects[i].Untouched {
+		if b.Subjects[i].Untouched && !b.verbose {
 			continue
 		}
 		s := new(b.Subjects[i])
 		s.Result = a.Result
-		tabled := slices.ContainsFunc(a.Traffic, func(t diff.Traffic) bool { return hasTable(s, &t) })
+		tabled := slices.ContainsFunc(a.Traffic, func(t diff.Traffic) bool { return b.hasTable(s, &t) })
 		if tabled {
 			moving = append(moving, s)
 		}
@@ -54,7 +58,7 @@ func (b brief) effects(d *Diff) (page blocks, remarks []string) {
 			if !tabled && s.Rerouted {
 				texts = nil
 			}
-			if !hasTable(s, &t) {
+			if !b.hasTable(s, &t) {
 				texts = slices.Concat(verdictNotes(&t), texts)
 			}
 			parts = append(parts, noted{name: s.Label, notes: plainNotes(texts)})
@@ -76,7 +80,7 @@ func (b brief) tables(moving []*impact.Subject) (page blocks) {
 	for _, s := range moving {
 		var table blocks
 		for _, t := range s.Result.Traffic {
-			if t.Notes = nil; hasTable(s, &t) {
+			if t.Notes = nil; b.hasTable(s, &t) {
 				table.add(b.traffic(&t))
 			}
 		}
@@ -84,7 +88,7 @@ func (b brief) tables(moving []*impact.Subject) (page blocks) {
 		switch i := slices.IndexFunc(tables, func(other blocks) bool { return reflect.DeepEqual(other, table) }); {
 		case i >= 0:
 			subjects[i] = append(subjects[i], subject)
-		case len(tables) == maxTables && !b.showAll:
+		case len(tables) == b.shown(len(moving), maxTables):
 			hidden++
 		default:
 			if slices.Contains(slices.Concat(subjects...), subject) {

@@ -36,6 +36,8 @@ type site struct {
 	inOld       bool
 }
 
+func siteOf(label string, c *diff.Change) site { return site{label, c.File, c.Line, c.InOld} }
+
 // entries is a list in which equal edits share an entry.
 type entries struct {
 	list  []*entry
@@ -145,9 +147,7 @@ func (o *outline) entriesOf(r impact.Reason) (list []*entry) {
 		o.addChanges(&under, o.Subjects[related.Display.Subject].Edit)
 	}
 	e := o.reasonEntry(r)
-	e.under = slices.DeleteFunc(under.list, func(sub *entry) bool { // such as the destinations of a shift
-		return len(sub.reasons)+len(sub.hosts) == 0 && strings.HasSuffix(r.Display.Text, ": "+sub.words)
-	})
+	e.under = under.list
 	return []*entry{e}
 }
 
@@ -183,7 +183,7 @@ func forCallers(s *impact.Subject) string {
 }
 
 func changeEntry(s *impact.Subject, c *diff.Change) *entry {
-	e := &entry{words: cmp.Or(c.Summary, changeWords(c)), sites: []site{{s.Label + forCallers(s), c.File, c.Line, c.InOld}}}
+	e := &entry{words: cmp.Or(c.Summary, changeWords(c)), sites: []site{siteOf(s.Label+forCallers(s), c)}}
 	switch subject := changeSubject(c); {
 	case c.Address != "":
 		e.hosts = []string{c.Address}
@@ -274,4 +274,15 @@ func placesOf(sites []site, showAll bool) string {
 		return strings.Join(places, ", ")
 	}
 	return phrase.List(places, phrase.Many)
+}
+
+// location is the place of a change or a reason.
+func location(file string, line int, inOld bool) string {
+	if line > 0 {
+		file += ":" + strconv.Itoa(line)
+	}
+	if inOld && file != "" {
+		return "was " + file
+	}
+	return file
 }

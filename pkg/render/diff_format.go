@@ -59,6 +59,9 @@ func DiffFormats() []string { return []string{"text", "json", "markdown", "html"
 // Write writes the difference in one of DiffFormats.
 func (d *Diff) Write(w io.Writer, format string, o Options) error {
 	d = redact.Report(d)
+	if !o.Verbose && format != "json" && format != "html" {
+		d = d.withoutSourceNotes()
+	}
 	switch format {
 	case "text":
 		return diffText(w, d, o)
@@ -158,7 +161,6 @@ func verdictShift(t *diff.Traffic) string {
 // changeLine is a change in words.
 type changeLine struct {
 	mark, subject, words, place string
-	script                      []string // the changed lines of a script
 }
 
 // changeLines describes changes. Long runs of the same change to different endpoints are folded unless showAll is set.
@@ -167,11 +169,6 @@ func (p diffParts) changeLines(changes []diff.Change) []changeLine {
 	for i := range changes {
 		c := &changes[i]
 		lines[i] = changeLine{mark: changeMark(c), subject: changeSubject(c), words: changeWords(c), place: location(c.File, c.Line, c.InOld)}
-		if p.gated && c.Summary != "" { // -v must not show less than the brief report
-			summary := strings.Split(c.Summary, "\n")
-			lines[i].words = summary[0]
-			lines[i].script = summary[1:]
-		}
 	}
 	if p.showAll {
 		return lines

@@ -23,14 +23,12 @@ func diffHTML(w io.Writer, d *Diff, o Options) error {
 		Version: o.Version, ShowAll: o.ShowAll, Notes: d.Notes(),
 	}
 	if d.Gate != nil {
-		page.Sections = append(page.Sections, gateSection(d.Gate))
-		page.Lead = htmlreport.Lead{Text: gateHeadline(d.Gate), Alert: !d.Gate.Passed}
-		if len(d.Gate.Reasons) > 0 {
-			page.Lead.Detail = reasonText(&d.Gate.Reasons[0])
-		}
+		newBrief(d.Gate, inHTML, o).addTo(&page)
+		page.Subtitle = d.Old + " → " + d.New
+		groups = diffGroups{computed: groups.computed} // the entries list the other changes
 	}
 	for _, a := range byLargestMove(groups.computed) {
-		if len(a.Traffic) == 0 {
+		if len(a.Traffic) == 0 && d.Gate == nil {
 			page.Sections = append(page.Sections, changeSection(&a))
 		}
 		for i := range a.Traffic {
@@ -56,10 +54,15 @@ func diffHTML(w io.Writer, d *Diff, o Options) error {
 // htmlParts has every row, because the browser folds long tables.
 var htmlParts = diffParts{medium: inHTML, showAll: true}
 
-func gateSection(v *impact.Verdict) htmlreport.Section {
-	s := htmlreport.Section{Title: "Gate", Status: htmlreport.Cell{Text: gateHeadline(v), Alert: !v.Passed}}
-	addToHTML(&s, htmlParts.reasons(v))
-	return s
+func (b brief) addTo(page *htmlreport.Page) {
+	page.Lead = htmlreport.Lead{Text: b.headline(), Detail: b.highestLoad(), Alert: !b.Passed}
+	for _, s := range b.sections() {
+		list := htmlreport.List{Title: s.title}
+		for _, e := range s.list {
+			list.Items = append(list.Items, b.plainLines(s, e))
+		}
+		page.Lists = append(page.Lists, list)
+	}
 }
 
 func groupSection(title string, group []DiffAssignment, alert bool) htmlreport.Section {

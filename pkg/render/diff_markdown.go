@@ -8,7 +8,6 @@ import (
 
 // The most bytes that each part of a comment may take. The changes with a computed effect get what the others leave.
 const (
-	reasonsBytes     = 12_000
 	notComputedBytes = 20_000
 	noEffectBytes    = 6_000
 	notesBytes       = 4_000
@@ -19,23 +18,14 @@ const openSections = 3
 
 // diffMarkdown writes a comment for a pull request: a summary, then the details in collapsible sections.
 func diffMarkdown(w io.Writer, d *Diff, o Options) error {
-	if !o.Verbose {
-		d = d.withoutSourceNotes()
-	}
-	if d.Gate != nil && !o.Verbose {
+	if d.Gate != nil {
 		_, err := io.WriteString(w, briefMarkdown(d, o))
 		return err
 	}
 	d = d.withNotesOnce(o.ShowAll)
 	groups := d.groups()
 	m := markdownWriter{o.ShowAll}
-	parts := diffParts{medium: inMarkdown, showAll: o.ShowAll, verbose: o.Verbose, gated: d.Gate != nil}
-	title := heading{title: "edsctl diff"}
-	reasons := ""
-	if d.Gate != nil {
-		title.detail = gateHeadline(d.Gate)
-		reasons = m.fit(parts.reasons(d.Gate), reasonsBytes, "reason")
-	}
+	parts := diffParts{medium: inMarkdown, showAll: o.ShowAll, verbose: o.Verbose}
 	group := func(title string, group []DiffAssignment, open bool, room int) string {
 		changes := parts.group(group)
 		if len(changes) == 0 {
@@ -44,7 +34,7 @@ func diffMarkdown(w io.Writer, d *Diff, o Options) error {
 		title += ": " + escape.Count(countChanges(group), "change")
 		return m.render(collapsible{title, open, m.fit(changes, room, "change")})
 	}
-	head := joinNonEmpty("\n", m.render(title), reasons, m.render(line("", "%s", groups.summary())),
+	head := joinNonEmpty("\n", m.render(heading{title: "edsctl diff"}), m.render(line("", "%s", groups.summary())),
 		group(notComputedHeading, groups.notComputed, true, notComputedBytes))
 
 	var eachNote blocks

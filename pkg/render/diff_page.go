@@ -3,28 +3,20 @@ package render
 import (
 	"io"
 	"slices"
-	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diff"
-	"github.com/edsctl/edsctl/pkg/internal/task/impact"
 )
 
 // diffText writes the verdict of the gate, the changes and their effect for people. Without a gate it writes nothing if the
 // sides are the same.
 func diffText(w io.Writer, d *Diff, o Options) error {
-	if !o.Verbose {
-		d = d.withoutSourceNotes()
-	}
-	if d.Gate != nil && !o.Verbose {
+	if d.Gate != nil {
 		return writeText(w, o, briefText(d, o))
 	}
 	d = d.withNotesOnce(o.ShowAll)
 	groups := d.groups()
-	parts := diffParts{medium: inText, showAll: o.ShowAll, verbose: o.Verbose, gated: d.Gate != nil, notComputed: len(groups.notComputed) > 0}
+	parts := diffParts{medium: inText, showAll: o.ShowAll, verbose: o.Verbose, notComputed: len(groups.notComputed) > 0}
 	var page blocks
-	if d.Gate != nil {
-		page.add(paragraph{text: painted(gateHeadline(d.Gate), levelColours[d.Gate.Level])}, parts.reasons(d.Gate))
-	}
 	for _, a := range groups.computed {
 		page.add(heading{title: a.Name, detail: a.heading()}, parts.changes("  ", a.Changes))
 		for i := range a.Traffic {
@@ -49,66 +41,7 @@ type diffParts struct {
 	medium
 	showAll     bool
 	verbose     bool
-	gated       bool // the changes are described by their summaries
 	notComputed bool // there are changes that the shares do not show
-}
-
-// reasons has one block for each reason of the gate. Text leaves out those that were accepted.
-func (p diffParts) reasons(v *impact.Verdict) (page blocks) {
-	if p.medium == inHTML {
-		return blocks{reasonGrid(v), highestLoad(v)}
-	}
-	reasons, rest := listedReasons(v, p.showAll)
-	for _, r := range reasons {
-		text := spans{{text: reasonText(&r.Reason)}, placeSpan(location(r.File, r.Line, r.InOld))}
-		approval := spans{{text: r.approval(), markup: asCode}}
-		if r.Level != v.Level {
-			text = slices.Insert(text, 0, span{text: "to review: "})
-		}
-		item := blocks{paragraph{prefix: "  - ", marker: "- ", text: text, wrap: wrapOnTerminal}}
-		for _, related := range relatedTexts(&r.Reason, p.showAll) {
-			item.add(paragraph{prefix: "    also: ", marker: "  - Also: ", text: plain(related), wrap: wrapOnTerminal})
-		}
-		if len(r.alike) > 0 {
-			item.add(paragraph{prefix: "    the same in ", marker: "  - The same in ", text: plain(r.alikeText()), wrap: wrapOnTerminal})
-		}
-		if r.Check != "" {
-			item.add(paragraph{prefix: "    check that ", marker: "  - Check that ", text: plain(r.Check), wrap: wrapOnTerminal})
-		}
-		item.add(paragraph{prefix: "    to approve it: ", marker: "  - To approve it: ", text: approval})
-		page.add(item)
-	}
-	if rest != "" {
-		page.add(paragraph{prefix: "  ... ", marker: "- ", text: plain(rest)})
-	}
-	if p.medium == inMarkdown {
-		for _, r := range v.Accepted {
-			texts := append([]string{reasonText(&r)}, relatedTexts(&r, p.showAll)...)
-			page.add(paragraph{marker: "- Accepted: ", text: plain(strings.Join(texts, "; "))})
-		}
-	}
-	return append(page, highestLoad(v)...)
-}
-
-func highestLoad(v *impact.Verdict) blocks {
-	sentence := loadSentence(v)
-	if sentence == "" {
-		return nil
-	}
-	return blocks{paragraph{prefix: "  ", marker: "- ", text: plain("highest load: " + sentence), wrap: wrapOnTerminal}}
-}
-
-func reasonGrid(v *impact.Verdict) grid {
-	g := grid{title: "Reasons", header: []string{"state", "place", "approval", "reason"}}
-	for i, r := range slices.Concat(v.Reasons, v.Accepted) {
-		state := string(r.Level)
-		if i >= len(v.Reasons) {
-			state = "accepted"
-		}
-		text := fullReasonText(&r, ". ", true)
-		g.rows = append(g.rows, textCells(state, location(r.File, r.Line, r.InOld), "--accept "+r.Accept, text))
-	}
-	return g
 }
 
 // changes has one block for each change of a subject.
@@ -154,7 +87,7 @@ func (p diffParts) group(group []DiffAssignment) (page blocks) {
 var markColours = map[string]style{"+": green, "-": red, "~": yellow}
 
 // paragraph describes a change, after the name of its owner unless that is empty.
-func (c changeLine) paragraph(indent, owner string) blocks {
+func (c changeLine) paragraph(indent, owner string) paragraph {
 	text := spans{
 		{c.mark, markColours[c.mark], asCode}, {text: " "},
 		{text: c.subject, markup: asSubject}, {text: c.words}, placeSpan(c.place),
@@ -162,11 +95,7 @@ func (c changeLine) paragraph(indent, owner string) blocks {
 	if owner != "" {
 		text = slices.Insert(text, 2, strong(owner), span{text: " "})
 	}
-	item := blocks{paragraph{prefix: indent, marker: "- ", text: text}}
-	for _, line := range c.script {
-		item.add(paragraph{prefix: indent + "    ", marker: "  - ", text: scriptLine(line)})
-	}
-	return item
+	return paragraph{prefix: indent, marker: "- ", text: text}
 }
 
 // findingBlocks has one block for each finding.

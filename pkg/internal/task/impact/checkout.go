@@ -3,6 +3,7 @@ package impact
 import (
 	"context"
 	"fmt"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -167,9 +168,18 @@ func (c *comparison) reportUnrendered(u *unrendered) {
 	c.add(r)
 }
 
-// noteUnread counts the changed files that had no part in the comparison.
+// neverConfiguration matches the base names of documents, images, compiled source code and the files of build tools. Scripts
+// and Dockerfiles are not among them, because they often write or choose a proxy's configuration.
+var neverConfiguration = regexp.MustCompile(`(?i)` +
+	`\.(md|mdx|markdown|rst|adoc|pdf|html|css|png|jpe?g|gif|svg|ico|drawio|go|java|kt|rs|c|cc|cpp|h|cs|mk|lock)$|` +
+	`^(readme|licen[cs]e|notice|notes|changelog|authors|(code)?owners|(gnu)?makefile|justfile|requirements)(\.txt)?$|` +
+	`^(go\.(mod|sum)|package(-lock)?\.json|\.(git|docker)ignore|\.gitattributes|\.editorconfig)$`)
+
+// noteUnread counts the changed files that had no part in the comparison, but could be configuration.
 func (c *comparison) noteUnread(names []string, compared map[string]bool) {
-	names = slices.DeleteFunc(names, func(name string) bool { return compared[workspace.AbsPath(name)] })
+	names = slices.DeleteFunc(names, func(name string) bool {
+		return compared[workspace.AbsPath(name)] || neverConfiguration.MatchString(filepath.Base(name))
+	})
 	if len(names) > 0 {
 		count := escape.Count(len(names), "other changed file")
 		c.note("files-unread", count+", not read as proxy or mesh configuration: "+phrase.List(names, phrase.Few))

@@ -11,7 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/lint"
 )
 
-// Display is how a reason reads in text and Markdown. No verdict depends on it.
+// Display is how a reason reads in every format but JSON. No verdict depends on it.
 type Display struct {
 	// Text is the message with readable names. For a reason with a Change it says what is lost, or is empty.
 	Text string
@@ -28,7 +28,8 @@ type Display struct {
 	// Subject is an index into Verdict.Subjects.
 	Subject int
 
-	wholeEdit bool // Text also describes the addition or removal of the route
+	wholeEdit       bool // Text also describes the addition or removal of the route
+	hasDestinations bool // Text names the old and the new cluster of the route
 }
 
 // Subject is an assignment, cluster, listener, route or file, as people are told of it.
@@ -60,7 +61,7 @@ func (r *Result) displayed(reason Reason, i int) Reason {
 	d.Subject = i
 	d.About = cmp.Or(d.About, label)
 	if reason.Change != nil {
-		d.Text = lossOf(reason.Change)
+		d.Text = r.lossOf(reason.Change)
 		d.Unjudged = d.Text == ""
 		return reason
 	}
@@ -80,14 +81,13 @@ func (r *Result) displayed(reason Reason, i int) Reason {
 }
 
 // lossOf says which protection a change takes from its subject, or is "".
-func lossOf(c *diff.Change) string {
-	field := c.Field[strings.LastIndex(c.Field, ".")+1:]
+func (r *Result) lossOf(c *diff.Change) string {
 	removed := c.Old != "" && c.New == ""
 	switch {
-	case removed && field == "retry_policy":
+	case removed && c.Field == "route.retry_policy" && r.inheritsRetries:
+		return "gets the retry policy of the virtual host"
+	case removed && strings.HasSuffix("."+c.Field, ".retry_policy"):
 		return "loses its retry policy"
-	case removed && strings.HasSuffix(field, "timeout"):
-		return "loses its timeout"
 	case c.Limit == diff.Lowered:
 		return "gets a lower limit"
 	}
@@ -135,7 +135,7 @@ func (report *Report) subjects(v *Verdict) []Subject {
 				slices.ContainsFunc(reasons[i], func(reason Reason) bool { return r.describes(&reason, &c) })
 		})
 		subjects = append(subjects, Subject{
-			Label: cmp.Or(r.label, r.Name), Result: r.Result, Changes: r.joinDestinations(changes),
+			Label: cmp.Or(r.label, r.Name), Result: r.Result, Changes: r.joinDestinations(changes, reasons[i]),
 			Edit: edits[key], Rerouted: r.rerouted, HasReason: len(reasons[i]) > 0,
 			Untouched: r.Same() && r.OldFile == r.NewFile && !changed[r.NewFile],
 		})
@@ -160,12 +160,16 @@ func (r *Result) describes(reason *Reason, c *diff.Change) bool {
 	return reason.Kind == reasonRemoved && len(r.Changes) == 1 && c.Address == ""
 }
 
-// joinDestinations makes one change of the two that give all requests of a route to another cluster.
-func (r *Result) joinDestinations(changes []diff.Change) []diff.Change {
+// joinDestinations makes one change of the two that give all requests of a route to another cluster, or none if a
+// reason names both clusters.
+func (r *Result) joinDestinations(changes []diff.Change, reasons []Reason) []diff.Change {
 	isTarget := func(c diff.Change) bool { return c.Kind == diff.Route && r.settings[c.Field].Splits() }
 	targets := slices.DeleteFunc(slices.Clone(changes), func(c diff.Change) bool { return !isTarget(c) })
 	if len(targets) != 2 || r.destinations == "" || slices.ContainsFunc(targets, func(c diff.Change) bool { return c.Old != "" && c.New != "" }) {
 		return changes
+	}
+	if slices.ContainsFunc(reasons, func(reason Reason) bool { return reason.Display.hasDestinations }) {
+		return slices.DeleteFunc(changes, isTarget)
 	}
 	joined := diff.Change{Kind: diff.Route, Effect: diff.Computed, Summary: r.destinations, File: targets[1].File, Line: targets[1].Line, InOld: targets[1].InOld}
 	return slices.Insert(slices.DeleteFunc(changes, isTarget), 0, joined)

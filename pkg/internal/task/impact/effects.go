@@ -1,6 +1,7 @@
 package impact
 
 import (
+	"math"
 	"slices"
 
 	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
@@ -34,6 +35,12 @@ func limitOf(d *protodiff.Difference) diff.Limit {
 		return diff.Lowered
 	}
 	return diff.SameLimit
+}
+
+// endsUnlimitedTime reports whether a timeout that was turned off with 0s now applies.
+func endsUnlimitedTime(d *protodiff.Difference) bool {
+	before, after, ok := fieldclass.CompareLimits(d.Fields, d.OldValue, d.NewValue)
+	return ok && d.OldValue.IsValid() && math.IsInf(before, 1) && after < before
 }
 
 // needsReview reports whether a change can harm requests in a way that is not computed.

@@ -55,6 +55,8 @@ type Verdict struct {
 	Accepted    []Reason `json:"accepted"`
 	// Subjects has all that changed, for people.
 	Subjects []Subject `json:"-"`
+	// MoveToSource, if set, changes a place in a rendering to that in its template, for annotations.
+	MoveToSource func(file *string, line *int, inOld bool) `json:"-"`
 }
 
 // circumstances are what the gate needs to know about a Result besides its changes and its traffic.

@@ -32,7 +32,7 @@ func (r *Result) judgeTraffic(traffic *diff.Traffic, p Policy) (largest float64,
 		if t == traffic.LocalityWeighted {
 			for i := range own {
 				own[i].Message = ifLocalityWeighted + own[i].Message
-				own[i].Display = Display{}
+				own[i].Display = Display{hasDestinations: own[i].Display.hasDestinations}
 			}
 		}
 		if moved > largest+negligible {
@@ -87,6 +87,7 @@ func (r *Result) trafficReasons(t *diff.Traffic, moved float64, maxShift *float6
 	case maxShift == nil:
 		if r.destinations != "" {
 			shift.Message += ": " + r.destinations
+			shift.Display.hasDestinations = true
 		}
 		if t.KeysMoved != nil && !r.unhashed {
 			return append(reasons, shift.forReview(checkKeys))

@@ -96,6 +96,9 @@ func (c *comparison) changeOf(kind diff.Kind, d *protodiff.Difference, was, now 
 	if filter := d.DisabledFilter(); filter != "" && now.requests != "" {
 		change.Summary = filter + " is off for " + now.requests
 	}
+	if endsUnlimitedTime(d) {
+		change.Summary = extendSummary(change.Summary, ", where 0s meant no limit")
+	}
 	if d.Removed {
 		change.NewPath, now = "", place{}
 	} else if d.Added {

@@ -30,6 +30,8 @@ type node struct {
 	later   []*routev3.Route // for a route, those after it
 	// corsFilter is the key of typed_per_filter_config that does the same as the field cors here, or "".
 	corsFilter string
+	// inheritsRetries is set for a route whose virtual host has a retry policy, which applies unless the route has its own.
+	inheritsRetries bool
 }
 
 func (ch *chain) node() node {
@@ -56,7 +58,10 @@ func (n node) children() (children []*node) {
 		}
 	case *routev3.VirtualHost:
 		for i, r := range m.GetRoutes() {
-			children = append(children, &node{Node: n.Children[i], Message: r, at: n.at.element("routes", i), later: m.GetRoutes()[i+1:], corsFilter: n.corsFilter})
+			children = append(children, &node{
+				Node: n.Children[i], Message: r, at: n.at.element("routes", i), later: m.GetRoutes()[i+1:],
+				corsFilter: n.corsFilter, inheritsRetries: m.GetRetryPolicy() != nil,
+			})
 		}
 	}
 	if n.tcp != nil {
@@ -70,19 +75,21 @@ func (n node) children() (children []*node) {
 // nameChildren sets the aliases of the children. A route without a name is known by its path, if that is its only condition.
 func (n node) nameChildren(children []*node) {
 	const maxLength = 60
-	name := func(child *node) string { return word(strings.Replace(child.Selector, " ", ":", 1)) }
-	uses := map[string]int{}
+	byKey := map[string][]*node{}
 	for _, child := range children {
 		child.alias = n.alias + strings.TrimPrefix(child.Path, n.Path)
 		child.setLabel(n)
-		if _, isRoute := child.Message.(*routev3.Route); isRoute && child.Name == "" {
-			uses[name(child)]++
+		r, isRoute := child.Message.(*routev3.Route)
+		if !isRoute || child.Name != "" {
+			continue
+		}
+		if key := route.PathKey(r.GetMatch()); key != "" && len(key) <= maxLength {
+			byKey[word(key)] = append(byKey[word(key)], child)
 		}
 	}
-	for _, child := range children {
-		isSimple := !strings.Contains(child.Selector, ", ") && len(child.Selector) <= maxLength
-		if child.Name == "" && isSimple && uses[name(child)] == 1 {
-			child.alias = n.alias + " > " + name(child)
+	for key, routes := range byKey {
+		if len(routes) == 1 {
+			routes[0].alias = n.alias + " > " + key
 		}
 	}
 }
@@ -92,6 +99,7 @@ func (n node) newResult(oldFile, newFile string) *Result {
 	r := newResult(n.Path, oldFile, newFile)
 	r.alias = n.alias
 	r.label = n.label
+	r.inheritsRetries = n.inheritsRetries
 	if n.Flow != nil {
 		r.edit = edit{kind: editDestination, in: n.Node}
 	}

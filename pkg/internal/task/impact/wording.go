@@ -18,9 +18,10 @@ type wording struct {
 	label    string // its name without indexes, or ""
 	rerouted bool   // see Subject.Rerouted
 	// takeover describes a new route that takes requests from another, and unmatched a route whose requests find none.
-	takeover      Display
-	unmatched     string
-	addsOrRemoves bool // the route of takeover is new, or that of unmatched is gone
+	takeover        Display
+	unmatched       string
+	addsOrRemoves   bool // the route of takeover is new, or that of unmatched is gone
+	inheritsRetries bool // see node.inheritsRetries
 }
 
 // requests says what a route or virtual host matches. A prefix is the usual match, and needs no word.

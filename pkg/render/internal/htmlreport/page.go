@@ -19,6 +19,7 @@ type Page struct {
 	Title, Subtitle string
 	Version         string // of edsctl
 	Lead            Lead
+	Lists           []List
 	Notes           []string // always visible
 	Assumptions     Assumptions
 	Overview        *Table // may be nil
@@ -52,6 +53,12 @@ type Section struct {
 	Assumptions Assumptions
 	Tables      []Table
 	Facts       []string
+}
+
+// List explains the lead. The first has no visible title.
+type List struct {
+	Title string
+	Items [][]string // each is a line and its details
 }
 
 // Frame is one state of the traffic.

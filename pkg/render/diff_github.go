@@ -1,0 +1,91 @@
+package render
+
+import (
+	"bufio"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact"
+)
+
+// annotationLevels has GitHub's name for the level of an entry.
+var annotationLevels = map[impact.Level]string{impact.Pass: "notice", impact.Review: "warning", impact.Fail: "error"}
+
+// diffGitHub writes workflow commands, which GitHub shows as annotations: errors for harmful edits, warnings for what needs
+// review, and notices for the rest.
+func diffGitHub(w io.Writer, d *Diff, o Options) error {
+	a := annotator{out: bufio.NewWriter(w), diff: d, showAll: o.ShowAll, counts: map[impact.Level]int{}}
+	remarks := d.Notes()
+	if d.Gate != nil {
+		b := newBrief(d.Gate, inText, o)
+		a.entries(b)
+		_, remarks = b.effects(d)
+	} else {
+		a.changes(d.groups())
+	}
+	for _, note := range remarks {
+		a.log("note: " + note)
+	}
+	return a.out.Flush()
+}
+
+type annotator struct {
+	out     *bufio.Writer // keeps the first error until Flush
+	diff    *Diff
+	showAll bool
+	counts  map[impact.Level]int
+}
+
+func (a annotator) entries(b brief) {
+	a.log(b.headline())
+	for _, s := range b.sections() {
+		for _, e := range s.list {
+			level, title := impact.Pass, s.title
+			if s.open {
+				level, title = e.reasons[0].Level, e.reasons[0].Kind
+			}
+			at := e.sites[0]
+			if b.MoveToSource != nil {
+				b.MoveToSource(&at.file, &at.line, at.inOld)
+			}
+			a.annotate(level, at, "edsctl diff: "+title, strings.Join(b.plainLines(s, e), "\n"))
+		}
+	}
+	if load := b.highestLoad(); load != "" {
+		a.log(load)
+	}
+}
+
+func (a annotator) changes(groups diffGroups) {
+	for _, subject := range groups.notComputed {
+		for _, c := range subject.Changes {
+			a.annotate(impact.Review, siteOf("", &c), subject.Name, changeWords(&c)+"\nThis can affect requests, and the effect is not computed.")
+		}
+	}
+	for _, subject := range groups.computed {
+		if len(subject.Changes) > 0 {
+			a.annotate(impact.Pass, siteOf("", &subject.Changes[0]), subject.Name, subject.summary())
+		}
+	}
+	a.log(groups.summary())
+}
+
+func (a annotator) log(text string) { _, _ = fmt.Fprintln(a.out, escape.Line(text)) }
+
+func (a annotator) annotate(level impact.Level, at site, title, message string) {
+	a.counts[level]++
+	if a.counts[level] > maxAnnotations && !a.showAll {
+		a.log(joinNonEmpty(": ", annotationLevels[level], location(at.file, at.line, at.inOld), message))
+		return
+	}
+	properties := "title=" + escapeProperty(escape.Text(title))
+	if at.line > 0 && !at.inOld { // a line of the old version would point at something else
+		properties = fmt.Sprintf("line=%d,%s", at.line, properties)
+	}
+	if at.file != "" {
+		properties = "file=" + escapeProperty(escape.Text(inRepository(a.diff.RepositoryPath, at.file))) + "," + properties
+	}
+	_, _ = fmt.Fprintf(a.out, "::%s %s::%s\n", annotationLevels[level], properties, escapeData(escape.Text(message)))
+}
