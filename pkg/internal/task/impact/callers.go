@@ -105,7 +105,6 @@ func compareCaller(p *istio.Pair, was, now Side, o Options) (*Report, error) {
 		return nil, err
 	}
 	found.Notes = slices.DeleteFunc(found.Notes, func(n diag.Note) bool { return n.Code == codeRenamed }) // callers are not files
-	found.dropSideEffects()
 	found.Results = withoutRoutine(p, found.Results, was.outside)
 	found.reviewMovedListeners(p)
 	found.foldRemovals(p)

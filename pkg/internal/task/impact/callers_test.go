@@ -13,7 +13,6 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -148,39 +147,5 @@ func TestCallers(t *testing.T) {
 				t.Errorf("got the callers %q, want %q", callers, tt.callers)
 			}
 		})
-	}
-}
-
-func TestSideEffects(t *testing.T) {
-	const (
-		names = "transport_socket.default_validation_context.match_subject_alt_names[0]"
-		pods  = `{exact: "spiffe://cluster.local/ns/shop/sa/"}`
-		own   = `{exact: "spiffe://cluster.local/ns/shop/sa/cart"}`
-	)
-	first := diff.Change{Field: "name", Old: `"blackhole:80"`, New: `"*:80"`}
-	last := diff.Change{Field: "name", Old: first.New, New: first.Old}
-	renamed := diff.Change{Field: "name", Old: `"a:80"`, New: `"b:80"`}
-	attempts := diff.Change{Field: "include_request_attempt_count"}
-	for _, tt := range []struct {
-		other, change diff.Change
-		kept          int
-	}{
-		{first, attempts, 0},
-		{last, attempts, 0},
-		{renamed, attempts, 1},
-		{first, diff.Change{Field: "require_tls"}, 1},
-		{renamed, diff.Change{OldPath: names, Old: pods}, 0},
-		{renamed, diff.Change{NewPath: names, New: pods}, 0},
-		{renamed, diff.Change{OldPath: names, Old: pods, NewPath: names, New: own}, 1},
-		{renamed, diff.Change{NewPath: names, New: own}, 1},
-	} {
-		report := &Report{
-			Results: []*Result{newResult("unchanged", "", ""), newResult("a", "", "", tt.change)},
-			Other:   []*Result{newResult("a", "", "", tt.other)},
-		}
-		report.dropSideEffects()
-		if got := len(report.Results) - 1; got != tt.kept {
-			t.Errorf("%+v beside %+v: %d results are kept", tt.change, tt.other, got)
-		}
 	}
 }

@@ -231,7 +231,7 @@ func (c *comparison) differencesWith(o protodiff.Options, p proxyPair, was, now 
 		return nil
 	}
 	was, now = c.alignSecrets(p, was, now)
-	return o.Compare(was, now)
+	return slices.DeleteFunc(o.Compare(was, now), func(d protodiff.Difference) bool { return c.translated && isSideEffect(&d, was, now) })
 }
 
 func pairChains(before, after []*chain) []pairing.Pair[chain] {

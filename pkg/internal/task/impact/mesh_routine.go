@@ -1,11 +1,15 @@
 package impact
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+	matcherv3 "github.com/envoyproxy/go-control-plane/envoy/type/matcher/v3"
+	"google.golang.org/protobuf/proto"
+
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/engine/protodiff"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -62,29 +66,25 @@ func (report *Report) reviewMovedListeners(p *istio.Pair) {
 	}
 }
 
-// podIdentity matches the name that istiod expects in the certificates of a Service's Pods. A translation gives them no account.
-var podIdentity = regexp.MustCompile(`^\{exact: "spiffe://[^"]*/sa/"\}$`)
-
-// dropSideEffects drops the settings that only follow from a gateway's first or last route, or a Service's first or last Pod.
-func (report *Report) dropSideEffects() {
-	hasNoRoutes := map[string]bool{} // the virtual hosts that have none on one side
-	for _, r := range report.Other {
-		for _, c := range r.Changes {
-			if c.Field == "name" && strings.Contains(c.Old+c.New, "blackhole:") {
-				hasNoRoutes[r.Name] = true
-			}
-		}
+// isSideEffect reports whether a difference between two translated messages only follows from a gateway's first or last
+// route, or from a Service's first or last Pod.
+func isSideEffect(d *protodiff.Difference, was, now proto.Message) bool {
+	if d.Through("include_request_attempt_count") {
+		return isBlackHole(was) || isBlackHole(now)
 	}
-	report.Results = slices.DeleteFunc(report.Results, func(r *Result) bool {
-		if r.Same() {
-			return false
-		}
-		r.Changes = slices.DeleteFunc(r.Changes, func(c diff.Change) bool {
-			if strings.Contains(c.OldPath+c.NewPath, ".match_subject_alt_names[") {
-				return podIdentity.MatchString(c.Old + c.New) // and the other side is unset
-			}
-			return hasNoRoutes[r.Name] && c.Field == "include_request_attempt_count"
-		})
-		return r.Same()
-	})
+	onOneSide := d.Added || d.Removed
+	return onOneSide && d.Through("match_subject_alt_names") && slices.ContainsFunc(d.Elements, isPodIdentity)
+}
+
+// isBlackHole recognises the virtual host that istiod gives a gateway without routes.
+func isBlackHole(m proto.Message) bool {
+	host, _ := m.(*routev3.VirtualHost)
+	return strings.HasPrefix(host.GetName(), "blackhole:")
+}
+
+// isPodIdentity recognises the name that istiod expects in the certificates of a Service's Pods. A translation gives them no
+// service account.
+func isPodIdentity(m proto.Message) bool {
+	name, _ := m.(*matcherv3.StringMatcher)
+	return strings.HasPrefix(name.GetExact(), "spiffe://") && strings.HasSuffix(name.GetExact(), "/sa/")
 }
