@@ -177,6 +177,8 @@ func TestReleasedJSONTags(t *testing.T) {
 		"simulate": "render/simulate_*.go", "rules": "render/rules.go",
 		"status":   "internal/load/drift/report*.go internal/model/observation/*.go",
 		"reason":   "internal/load/drift/reason*.go internal/read/admindump/fact.go",
+		"load":     "internal/engine/hostload/*.go internal/task/impact/load*.go",
+		"delivery": "internal/read/delivery/delivery.go",
 		"baseline": "internal/engine/baseline/*.go",
 		"why":      "internal/task/diagnose/report*.go", "gate": "internal/task/impact/gate*.go internal/task/impact/reason.go",
 	} {
