@@ -115,11 +115,16 @@ func (r *diffRun) renderRevisions(ctx context.Context, sides *[2]diffSide) error
 			Roots: []string{root, workspace.AbsPath(r.revision.Root())}, Copy: top,
 		}
 	}
+	sites[0].CheckoutCopy = sites[1].Copy
 	var newErr error
 	wait := parallel.Go(func() { newErr = r.revision.CopyCheckout(ctx, sites[1].Copy) })
 	missing, oldErr := r.revision.CopyRevision(ctx, sites[0].Copy)
 	wait()
-	if err := errors.Join(oldErr, newErr, os.MkdirAll(sites[0].Dir, 0o700), os.MkdirAll(sites[1].Dir, 0o700)); err != nil {
+	err = errors.Join(oldErr, newErr)
+	for _, site := range sites {
+		err = errors.Join(err, os.MkdirAll(site.Dir, 0o700), site.RelocateLinks())
+	}
+	if err != nil {
 		return fmt.Errorf("--render: cannot copy the files: %w", err)
 	}
 	err = r.renderSides(ctx, sides, sites)

@@ -45,6 +45,9 @@ func (s Site) RunInCopy(ctx context.Context, commands []Command, root string) (O
 	s.Dir = m.place(s.Catalog.dir)
 	s.Copy = m.place(root)
 	s.Roots = []string{root}
+	if err := s.RelocateLinks(); err != nil {
+		return nil, fmt.Errorf("cannot copy the files: %w", err)
+	}
 	return s.Run(ctx, commands), nil
 }
 

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"os/exec"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -30,9 +29,11 @@ type Site struct {
 	Catalog *Catalog // of the files that the commands see
 	// Dir is the working directory of the commands, which may be in a copy of the files. Empty means the current one.
 	Dir string
-	// Copy, if set, replaces any of Roots at the start of an absolute path in the arguments.
+	// Copy, if set, replaces any of Roots at the start of an absolute path in the arguments and the environment.
 	Copy  string
 	Roots []string
+	// CheckoutCopy is the copy of the working tree, if Copy holds another revision.
+	CheckoutCopy string
 
 	MaxBytes int64 // of each output
 }
@@ -98,6 +99,15 @@ func (s Site) run(parent context.Context, c Command, timeout time.Duration) ([]b
 	stderr := &limitedBuffer{limit: maxMessageBytes, onFull: func() {}}
 	cmd := exec.CommandContext(ctx, words[0], words[1:]...)
 	cmd.Dir = s.Dir
+	if s.Copy != "" {
+		var err error
+		if cmd.Env, err = s.relocateEnvironment(); err != nil {
+			return nil, err
+		}
+		if program := s.relocatePath(cmd.Path); exists(program) { // a script on PATH may look for files beside itself
+			cmd.Path = program
+		}
+	}
 	cmd.Stdout, cmd.Stderr = stdout, stderr
 	cmd.WaitDelay = time.Second // a child of the program may keep the pipes open
 	endWithChildren(cmd)
@@ -136,24 +146,6 @@ func (s Site) redacted(c Command, message []byte) string {
 		text = strings.ReplaceAll(text, s.Copy, s.Roots[0])
 	}
 	return string(redact.Text([]byte(text)))
-}
-
-// relocate makes absolute paths lead into the copy.
-func (s Site) relocate(words []string) []string {
-	if s.Copy == "" {
-		return words
-	}
-	roots := make([]string, len(s.Roots))
-	for i, root := range s.Roots {
-		roots[i] = regexp.QuoteMeta(root)
-	}
-	const delimiters = `=,\s"'`
-	root := regexp.MustCompile(`(^|[<` + delimiters + `])(?:` + strings.Join(roots, "|") + `)($|[/\\` + delimiters + `])`)
-	moved := make([]string, len(words))
-	for i, word := range words {
-		moved[i] = root.ReplaceAllString(word, "${1}"+strings.ReplaceAll(s.Copy, "$", "$$")+"${2}")
-	}
-	return moved
 }
 
 // failure returns an error with the main line of the program's own message, and the others as hints.

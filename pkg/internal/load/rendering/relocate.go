@@ -1,0 +1,145 @@
+package rendering
+
+import (
+	"cmp"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
+)
+
+// A command that runs in a copy must not find its way back to the checkout, or both sides of a comparison would render the
+// same files. Absolute paths reach it through its arguments, its environment and links.
+
+// relocate makes the absolute paths in arguments lead into the copy.
+func (s Site) relocate(words []string) []string {
+	if s.Copy == "" {
+		return words
+	}
+	roots := make([]string, len(s.Roots))
+	for i, root := range s.Roots {
+		roots[i] = regexp.QuoteMeta(root)
+	}
+	const delimiters = `=,\s"'`
+	root := regexp.MustCompile(`(^|[<` + delimiters + `])(?:` + strings.Join(roots, "|") + `)($|[/\\` + delimiters + `])`)
+	moved := make([]string, len(words))
+	for i, word := range words {
+		moved[i] = root.ReplaceAllString(word, "${1}"+strings.ReplaceAll(s.Copy, "$", "$$")+"${2}")
+	}
+	return moved
+}
+
+// relocatePath returns the place of a path in the copy. It returns the path itself if that lies outside the checkout, or names
+// something that is not copied, such as an ignored directory of tools.
+func (s Site) relocatePath(path string) string {
+	if !filepath.IsAbs(path) {
+		return path
+	}
+	for _, spelling := range []string{path, checkout.RealPath(path)} {
+		for _, root := range s.Roots {
+			below, err := filepath.Rel(root, spelling)
+			if err != nil || !filepath.IsLocal(below) {
+				continue
+			}
+			if exists(path) && !exists(filepath.Join(cmp.Or(s.CheckoutCopy, s.Copy), below)) {
+				return path
+			}
+			if strings.HasSuffix(path, "/") { // a script may append a name
+				return filepath.Join(s.Copy, below) + "/"
+			}
+			return filepath.Join(s.Copy, below)
+		}
+	}
+	return path
+}
+
+// relocateList relocates the value of a variable: a path, a list of paths, or arguments.
+func (s Site) relocateList(value string, keepOriginals bool) string {
+	if !filepath.IsAbs(value) && !keepOriginals {
+		return s.relocate([]string{value})[0]
+	}
+	var paths []string
+	for _, path := range filepath.SplitList(value) {
+		moved := s.relocatePath(path)
+		if !exists(path) { // it may be several paths with spaces or commas between them
+			moved = s.relocate([]string{path})[0]
+		}
+		paths = append(paths, moved)
+		if keepOriginals && moved != path {
+			paths = append(paths, path)
+		}
+	}
+	return strings.Join(paths, string(filepath.ListSeparator))
+}
+
+// relocateEnvironment returns the variables for the commands.
+func (s Site) relocateEnvironment() (variables []string, err error) {
+	for _, variable := range os.Environ() {
+		name, value, _ := strings.Cut(variable, "=")
+		if name == "GITHUB_WORKSPACE" && filepath.IsAbs(value) && isWithin(checkout.RealPath(value), checkout.RealPath(s.Roots[0])) {
+			if value, err = s.linkWorkspace(checkout.RealPath(value)); err != nil {
+				return nil, err
+			}
+		} else {
+			// The base revision lacks the tools that a job has downloaded into its checkout.
+			value = s.relocateList(value, strings.EqualFold(name, "PATH"))
+		}
+		variables = append(variables, name+"="+value)
+	}
+	return append(variables, "PWD="+s.Dir), nil
+}
+
+// linkWorkspace is for a job that checks out into a subdirectory of its workspace. It returns a directory of links that looks
+// like the workspace, with the copy in place of the checkout.
+func (s Site) linkWorkspace(workspace string) (string, error) {
+	inner := s.Copy
+	for path := checkout.RealPath(s.Roots[0]); path != workspace; path = filepath.Dir(path) {
+		outer, err := os.MkdirTemp(filepath.Dir(s.Copy), ".workspace-")
+		if err != nil {
+			return "", err
+		}
+		entries, err := os.ReadDir(filepath.Dir(path))
+		if err != nil {
+			return "", err
+		}
+		for _, entry := range entries {
+			target := filepath.Join(filepath.Dir(path), entry.Name())
+			if target == path {
+				target = inner
+			}
+			if err := os.Symlink(target, filepath.Join(outer, entry.Name())); err != nil {
+				return "", err
+			}
+		}
+		inner = outer
+	}
+	return inner, nil
+}
+
+// RelocateLinks makes the absolute links of the copy lead into the copy. Call it before any command runs.
+func (s Site) RelocateLinks() error {
+	return filepath.WalkDir(s.Copy, func(link string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.Type()&fs.ModeSymlink == 0 {
+			return err
+		}
+		target, err := os.Readlink(link)
+		if err != nil {
+			return err
+		}
+		moved := s.relocatePath(target)
+		standsForOriginal := moved == link // a mirror links what it does not copy
+		if moved == target || standsForOriginal {
+			return nil
+		}
+		return errors.Join(os.Remove(link), os.Symlink(moved, link))
+	})
+}
+
+func exists(path string) bool {
+	_, err := os.Lstat(path)
+	return err == nil
+}
