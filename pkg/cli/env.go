@@ -32,6 +32,7 @@ type Env struct {
 	root                      *cobra.Command  // has the flag --color
 	scope                     *checkout.Scope // of the files that are written
 	sweeper                   *atomicfile.Sweeper
+	confidential              *redact.Confidential // what the inputs hold inside Kubernetes Secrets
 }
 
 // Version of the program, as the linker or the module's build information tells it.

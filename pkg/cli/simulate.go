@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/render"
 	"github.com/edsctl/edsctl/pkg/selector"
@@ -243,6 +244,7 @@ func (o *simulateOptions) write(cmd *cobra.Command, env *Env, outcome *scenario.
 		for _, v := range violations {
 			out.Notes = append(out.Notes, "failed: "+v.String())
 		}
+		out = redact.HideConfidential(out, env.confidential)
 		return writeTargets(cmd.Context(), env, o.outputs, out.Write, renderOptions(cmd, env))
 	}
 	out := &render.Sweeps{Sweeps: outcome.Sweeps, Rejected: outcome.NotSwept, Notes: o.gaps.allNotes(adviceFor(cmd))}

@@ -16,6 +16,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/render"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -226,6 +227,7 @@ func (o *validateOptions) report(ctx context.Context, env *Env, result *render.V
 		return err
 	}
 	checked.NamePlaces(&result.Report) // after the baseline, because the names of generated objects change
+	result = redact.HideConfidential(result, env.confidential)
 	targets := slices.DeleteFunc(slices.Clone(o.outputs), func(t target) bool { return t.file != "" && !complete })
 	err := writeTargets(ctx, env, targets, withOrigins(result, o.rendered), func(t target) render.Options {
 		return render.Options{

@@ -17,6 +17,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/diagnose"
 	"github.com/edsctl/edsctl/pkg/render"
 	"github.com/edsctl/edsctl/pkg/selector"
@@ -147,6 +148,7 @@ func runWhy(ctx context.Context, env *Env, o *whyOptions) error {
 	}
 	o.addServerGaps(report)
 	o.nameEvidence(report)
+	report = redact.HideConfidential(report, env.confidential)
 	write := func(w io.Writer, format string, options render.Options) error {
 		return render.Why(w, format, report, options)
 	}

@@ -56,13 +56,14 @@ func (o *sourceOptions) flagConfig(env *Env) workspace.Config {
 		o.disk = input.Disk(env.Stdin)
 	}
 	c := workspace.Config{
-		Input:       input.Options{Stdin: env.Stdin, Tree: o.disk, Include: o.include, MaxBytes: o.maxBytes},
-		PathMap:     o.pathMap,
-		Variables:   o.variables.values(),
-		ReadOnly:    o.readOnly,
-		ClusterFile: o.clusterFile,
-		Renderings:  o.rendered,
-		Profile:     o.resolve(env.clientGetenv()),
+		Input:        input.Options{Stdin: env.Stdin, Tree: o.disk, Include: o.include, MaxBytes: o.maxBytes},
+		PathMap:      o.pathMap,
+		Variables:    o.variables.values(),
+		ReadOnly:     o.readOnly,
+		ClusterFile:  o.clusterFile,
+		Confidential: env.confidential,
+		Renderings:   o.rendered,
+		Profile:      o.resolve(env.clientGetenv()),
 	}
 	o.addLiveInputs(&c)
 	return c

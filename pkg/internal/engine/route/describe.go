@@ -67,9 +67,9 @@ func describePath(match *routev3.RouteMatch) string {
 
 // describeTest describes the test of a header, query parameter or cookie.
 func describeTest(name string, pattern *matcherv3.StringMatcher, present bool) string {
-	quote := strconv.Quote
+	quote := func(value string) string { return strconv.Quote(redact.Generated(value)) }
 	if redact.IsSecretHeader(name) {
-		quote = func(string) string { return "[redacted]" }
+		quote = func(string) string { return redact.Placeholder }
 	}
 	switch p := pattern.GetMatchPattern().(type) {
 	case *matcherv3.StringMatcher_Exact:

@@ -33,6 +33,7 @@ func (w *Workspace) substitute(name string, text []byte, isSource bool) *placeho
 		}
 	}
 	filled := placeholder.Replace(text, replacements)
+	w.config.Confidential.Add(filled.Text)
 	if filled.Changed() {
 		w.substitutions.Store(name, substitution{filled, text})
 	} else {

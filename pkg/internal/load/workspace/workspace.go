@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
 	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
+	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
@@ -24,8 +25,10 @@ type Config struct {
 	PathMap     []PathMapping
 	ClusterFile string // the file or directory given with --cluster
 	ReadOnly    bool   // the caller does not modify messages, so they may share parts
-	Compared    bool   // the caller compares messages; see eds.Options.DigestUnknownTypes
-	Node        Node
+	// Confidential collects what reports must not show from the Kubernetes Secrets that are read. It may be nil.
+	Confidential *redact.Confidential
+	Compared     bool // the caller compares messages; see eds.Options.DigestUnknownTypes
+	Node         Node
 	// OmitConfigNotes leaves ConfigNotes to the caller of Inventory. They take as long as loading the files.
 	OmitConfigNotes bool
 	// Root, if set, is a directory in which referenced files are looked for first. It keeps the sides of a diff apart.

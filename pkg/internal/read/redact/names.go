@@ -16,7 +16,7 @@ func fold(name string) string { return strings.ToLower(separators.Replace(name))
 // IsSecretHeader reports whether a header, query parameter or metadata key is likely to carry a credential.
 func IsSecretHeader(name string) bool {
 	name = strings.ToLower(name)
-	if name == ":authority" || strings.HasPrefix(name, "access-control-") {
+	if name == ":authority" || name == "authority" || strings.HasPrefix(name, "access-control-") {
 		return false
 	}
 	return strings.HasSuffix(name, "-bin") || containsAny(name, credentialWords()...)
@@ -64,6 +64,27 @@ func isHeaderValue(key string) bool {
 
 // isHeaderName reports whether a folded key names the header, parameter or map entry that its mapping describes.
 func isHeaderName(key string) bool { return key == "key" || key == "name" || key == "headername" }
+
+// listsHeaders reports whether a folded key holds headers or query parameters. Istio and Helm values use their names as keys.
+func listsHeaders(key string) bool {
+	return containsAny(key, "headers", "headermodifier", "queryparam")
+}
+
+// isSecretHeaderKey reports whether a key is itself the name of a header that carries a credential. Outside a list of headers,
+// only the usual prefix shows that it names a header.
+func isSecretHeaderKey(key string, inHeaders bool) bool {
+	isHeader := inHeaders || strings.HasPrefix(strings.ToLower(key), "x-")
+	return isHeader && IsSecretHeader(key) && !isHeaderName(fold(key))
+}
+
+// isFreeText reports whether a folded key holds text that Envoy only compares or passes on.
+func isFreeText(key string) bool {
+	switch key {
+	case "value", "values", "rawvalue", "exact", "contains", "text", "textformat", "jsonformat", "substitution":
+		return true
+	}
+	return strings.HasSuffix(key, "match") && isHeaderValue(key)
+}
 
 // isSecretParameter reports whether the folded name of a query parameter suggests a credential.
 func isSecretParameter(name string) bool {

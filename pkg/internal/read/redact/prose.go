@@ -17,7 +17,11 @@ func Prose(text string) string {
 	if !mayHaveSecrets(text) {
 		return text
 	}
-	found := merged(slices.Concat(findForms(text), findFields(text)))
+	return replaceSpans(text, merged(slices.Concat(findForms(text), findFields(text))))
+}
+
+// replaceSpans puts the placeholder in place of ordered and disjoint ranges.
+func replaceSpans(text string, found []span) string {
 	if len(found) == 0 {
 		return text
 	}

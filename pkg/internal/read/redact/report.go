@@ -10,8 +10,10 @@ import (
 // Report applies Prose to every string that can be reached through the exported fields of a report, so that a new field
 // or output format cannot miss it. The parts that change are copied, and the argument stays as it is. Protobuf messages
 // are data rather than messages for people and are left alone; see Message.
-func Report[T any](report T) T {
-	w := reportWalker{visited: map[any]reflect.Value{}}
+func Report[T any](report T) T { return replaceStrings(report, Prose) }
+
+func replaceStrings[T any](report T, replace func(string) string) T {
+	w := reportWalker{replace: replace, visited: map[any]reflect.Value{}}
 	if redacted := w.walk(reflect.ValueOf(&report).Elem()); redacted.IsValid() {
 		return redacted.Interface().(T)
 	}
@@ -19,6 +21,7 @@ func Report[T any](report T) T {
 }
 
 type reportWalker struct {
+	replace func(string) string
 	visited map[any]reflect.Value // the result for each pointer
 }
 
@@ -26,7 +29,7 @@ type reportWalker struct {
 func (w reportWalker) walk(v reflect.Value) (redacted reflect.Value) {
 	switch v.Kind() {
 	case reflect.String:
-		if text := Prose(v.String()); text != v.String() {
+		if text := w.replace(v.String()); text != v.String() {
 			return reflect.ValueOf(text).Convert(v.Type())
 		}
 	case reflect.Interface:

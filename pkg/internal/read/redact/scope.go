@@ -1,7 +1,6 @@
 package redact
 
 import (
-	"regexp"
 	"strings"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
@@ -73,38 +72,4 @@ func (s Scope) Text(fd protoreflect.FieldDescriptor, text string) string {
 		return text
 	}
 	return Script(text)
-}
-
-// Script returns code or free-form text without what looks like a credential: the quoted values in a line that mentions a
-// key or token, and long runs of letters and digits.
-func Script(text string) string {
-	lines := strings.Split(Prose(text), "\n")
-	for i, line := range lines {
-		if containsAny(strings.ToLower(line), credentialWords()...) {
-			line = hideLiterals(line)
-		}
-		lines[i] = generatedWord.ReplaceAllStringFunc(line, func(word string) string {
-			if lettersAndDigits.MatchString(word) {
-				return Placeholder
-			}
-			return word
-		})
-	}
-	return strings.Join(lines, "\n")
-}
-
-var (
-	generatedWord = regexp.MustCompile(`[A-Za-z\d]{12,}`)
-	// literal matches a quoted string, with what marks it as the name of a header or of a JSON field.
-	literal = regexp.MustCompile(`(:(?:get|add|replace|remove)\(\s*)?("(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|\[\[.*\]\])(:\s*)?`)
-)
-
-// hideLiterals hides the quoted values in a line of a script or of embedded settings.
-func hideLiterals(line string) string {
-	return literal.ReplaceAllStringFunc(line, func(text string) string {
-		if parts := literal.FindStringSubmatch(text); parts[1] != "" || parts[3] != "" {
-			return text
-		}
-		return Placeholder
-	})
 }

@@ -27,16 +27,32 @@ type scanner struct {
 	values   []string
 	keys     map[string]keyKind
 	aliased  map[document.Node]bool // anchors that were searched as secrets
+
+	// These are about the configuration inside Kubernetes Secrets.
+	confidential []string        // the values that are hidden
+	names        map[string]bool // those that are not
+}
+
+// place says what the keys around a node mean for its text.
+type place struct {
+	secret     bool // all text is secret
+	headers    bool // keys may be the names of headers
+	freeText   bool // generated keys are secret
+	freeForm   bool // the keys are the user's own, as in a google.protobuf.Struct
+	kubeSecret bool // it is the data of a Kubernetes Secret, or configuration in that data
+	depth      int  // of files that are embedded as text
 }
 
 // keyKind holds the answers for one key. A large file repeats few keys many times.
 type keyKind struct {
-	folded        string
-	holds, secret bool
+	folded                      string
+	holds, secret               bool
+	headers, freeText, freeForm bool
+	mayNameSecret               bool
 }
 
 func newScanner(src []byte, part span) *scanner {
-	return &scanner{src: src, part: part, keys: map[string]keyKind{}, aliased: map[document.Node]bool{}}
+	return &scanner{src: src, part: part, keys: map[string]keyKind{}, aliased: map[document.Node]bool{}, names: map[string]bool{}}
 }
 
 // scan finds all secrets of a file.
@@ -49,7 +65,7 @@ func scan(src []byte) *scanner {
 	if len(docs) > 0 && len(docs[0].Outer()) != len(src) { // binary data that was taken for UTF-16 once more
 		docs, err = nil, errors.ErrUnsupported
 	}
-	s.documents(docs, err, 0, len(src), 0)
+	s.documents(docs, err, 0, len(src), place{})
 	s.forms(0, len(src))
 	return s
 }
@@ -61,7 +77,7 @@ const longestForm = 16 << 10
 func scanPart(src []byte, docs []*document.Document, part span) *scanner {
 	s := newScanner(src, part)
 	for _, doc := range docs {
-		s.node(doc.Root, false, 0)
+		s.node(doc.Root, place{})
 	}
 	if s.needsAll && s.isPartial() {
 		return scanPart(src, docs, span{0, len(src)})
@@ -83,23 +99,23 @@ func (s *scanner) forms(start, end int) {
 }
 
 // documents searches the documents in a range of the file, and searches it line by line if they are incomplete.
-func (s *scanner) documents(docs []*document.Document, err error, start, end, depth int) {
+func (s *scanner) documents(docs []*document.Document, err error, start, end int, at place) {
 	structured := err == nil
 	for _, doc := range docs {
 		structured = structured && doc.Root.Kind() != document.Scalar
 		if doc.Root.Kind() != document.Scalar {
-			s.node(doc.Root, false, depth)
+			s.node(doc.Root, at)
 		}
 	}
 	if !structured || textProtoBlock.Match(s.src[start:end]) {
-		s.findUnparsed(start, end)
+		s.findUnparsed(start, end, at.kubeSecret || HasKubernetesSecret(s.src[start:end]))
 	}
 }
 
 // maxEmbedding bounds the depth of files that are embedded as text in others.
 const maxEmbedding = 3
 
-func (s *scanner) node(n document.Node, secret bool, depth int) {
+func (s *scanner) node(n document.Node, at place) {
 	if s.isPartial() {
 		if start, end := n.OuterOffsets(); end < s.part.start || start > s.part.end {
 			return
@@ -108,27 +124,44 @@ func (s *scanner) node(n document.Node, secret bool, depth int) {
 	}
 	switch n.Kind() {
 	case document.Alias:
-		if secret && !s.aliased[n.Target()] {
+		if at.secret && !s.aliased[n.Target()] {
 			s.aliased[n.Target()] = true
-			s.node(n.Target(), true, depth)
+			s.node(n.Target(), at)
 		}
 	case document.Sequence:
 		for item := n.First(); item.IsValid(); item = item.Next() {
-			s.node(item, secret, depth)
+			s.node(item, at)
 		}
 	case document.Mapping:
-		s.mapping(n, secret, depth)
+		s.mapping(n, at)
 	case document.Scalar:
-		if text := n.TextBytes(); secret {
-			s.hideScalar(n)
-		} else if depth < maxEmbedding && bytes.ContainsAny(text, "\n{") && mayHaveSecrets(text) {
-			s.needsAll = s.needsAll || len(text) > searchSize // otherwise each part would parse it again
-			docs, err := n.Embedded(document.YAML, document.Limits{})
-			start, end := n.OuterOffsets()
-			s.documents(docs, err, start, end, depth+1)
-		} else if bytes.IndexByte(text, ' ') >= 0 && mayHaveSecrets(text) {
-			s.prose(n)
+		s.scalar(n, at)
+	}
+}
+
+func (s *scanner) scalar(n document.Node, at place) {
+	text := n.TextBytes()
+	mayBeFile := at.depth < maxEmbedding && bytes.ContainsAny(text, "\n{")
+	isSecretEntry := at.kubeSecret && at.depth == 0
+	mayBeConfiguration := mayBeFile && bytes.IndexByte(text, ':') >= 0 // unlike lines of base64
+	switch {
+	case isSecretEntry && !mayBeConfiguration:
+		s.hideScalar(n)
+	case at.secret, at.kubeSecret && at.freeText:
+		if s.hideScalar(n) && at.kubeSecret {
+			s.confidential = append(s.confidential, n.Text())
 		}
+	case isSecretEntry, mayBeFile && mayHaveSecrets(text):
+		s.needsAll = s.needsAll || len(text) > searchSize // otherwise each part would parse it again
+		docs, err := n.Embedded(document.YAML, document.Limits{})
+		start, end := n.OuterOffsets()
+		s.documents(docs, err, start, end, place{kubeSecret: at.kubeSecret, depth: at.depth + 1})
+	case at.freeText && at.headers && len(findGenerated(n.Text())) > 0:
+		s.hideScalar(n)
+	case bytes.IndexByte(text, ' ') >= 0 && mayHaveSecrets(text):
+		s.prose(n)
+	case at.kubeSecret:
+		s.names[n.Text()] = true
 	}
 }
 
@@ -144,13 +177,16 @@ func (s *scanner) kindOf(key document.Node) keyKind {
 	kind, ok := s.keys[string(key.TextBytes())]
 	if !ok {
 		folded := fold(key.Text())
-		kind = keyKind{folded, holdsSecrets(folded), isSecret(folded)}
+		kind = keyKind{
+			folded: folded, holds: holdsSecrets(folded), secret: isSecret(folded), mayNameSecret: IsSecretHeader(key.Text()),
+			headers: listsHeaders(folded), freeText: isFreeText(folded), freeForm: folded == "pluginconfig" || folded == "environmentvariables",
+		}
 		s.keys[key.Text()] = kind
 	}
 	return kind
 }
 
-func (s *scanner) mapping(n document.Node, secret bool, depth int) {
+func (s *scanner) mapping(n document.Node, at place) {
 	var namedBy string // the key that names a secret header
 	isKubernetesSecret := false
 	for key := n.First(); key.IsValid(); key = key.Next().Next() {
@@ -166,17 +202,29 @@ func (s *scanner) mapping(n document.Node, secret bool, depth int) {
 	for key := n.First(); key.IsValid(); key = key.Next().Next() {
 		kind, value := s.kindOf(key), key.Next()
 		isScalar := value.Target().Kind() == document.Scalar
-		hide := secret || kind.holds || kind.secret && isScalar || isKubernetesSecret && kind.folded == "data"
+		keysAreNames := at.headers || at.freeForm
+		mayBeHeader := isScalar || keysAreNames // elsewhere, x-auth may be a whole block with an anchor
+		inner := at
+		inner.headers = at.headers || kind.headers
+		inner.freeForm = at.freeForm || kind.freeForm
+		inner.freeText = at.freeText || kind.freeText
+		hide := at.secret || kind.holds || kind.secret && isScalar
 		switch {
+		case isKubernetesSecret && (kind.folded == "data" || kind.folded == "stringdata"):
+			inner = place{kubeSecret: true}
 		case isLabel(kind.folded) && isScalar:
 			hide = false
+			inner.freeText = false
+		case kind.mayNameSecret && mayBeHeader && isSecretHeaderKey(key.Text(), keysAreNames):
+			hide = true
 		case namedBy != "" && kind.folded != namedBy: // a header has no other string, so one under a misspelt key counts too
 			hide = hide || isHeaderValue(kind.folded) || namedBy == "key" && isScalar
 		}
 		if hide && isScalar && value.Text() == "" && value.Style() == document.Plain {
 			s.hideKey(key, kind)
 		}
-		s.node(value, hide, depth)
+		inner.secret = hide
+		s.node(value, inner)
 	}
 }
 
@@ -190,10 +238,11 @@ func (s *scanner) hideKey(key document.Node, kind keyKind) {
 	}
 }
 
-func (s *scanner) hideScalar(n document.Node) {
+// hideScalar reports whether the scalar has anything to hide.
+func (s *scanner) hideScalar(n document.Node) bool {
 	text := n.Text()
 	if text == "" || text == "true" || text == "false" || variable.MatchString(text) {
-		return
+		return false
 	}
 	start, end := n.OuterOffsets()
 	if style := n.Style(); style == document.SingleQuoted || style == document.DoubleQuoted {
@@ -203,6 +252,7 @@ func (s *scanner) hideScalar(n document.Node) {
 	}
 	s.values = append(s.values, text)
 	s.hide(start, end)
+	return true
 }
 
 // hide marks a range of the file as a secret.

@@ -13,7 +13,7 @@ var (
 	// escaped matches such a string inside another one.
 	escaped = regexp.MustCompile(`^\\"((?:[^"\\\n]|\\\\\\.|\\[^"\n])*)\\"`)
 	// word matches the start of a value that may name a header.
-	word = regexp.MustCompile(`^\\*["']?([\w:-]+)`)
+	word = regexp.MustCompile(`^\\*["']?(?:request\.headers\[)?([\w:-]+)`)
 	// nextField matches a line that begins a field or ends a collection.
 	nextField = regexp.MustCompile(`^[-\s{]*(["']?[\w@.-]+["']?[ \t]*(:(\s|["{\[]|$)|\{)|[}\]#])`)
 	// textProtoBlock matches a message field without a colon. YAML reads it as part of a string.
@@ -24,19 +24,36 @@ var (
 const headerReach = 2
 
 // findUnparsed hides the secrets in a range that has no tree. It hides too much rather than too little.
-func (s *scanner) findUnparsed(start, end int) {
+func (s *scanner) findUnparsed(start, end int, inKubernetesSecret bool) {
 	type entry struct {
 		key        string
 		at, value  int
 		nearHeader bool
+		isHeader   bool // the key is the name of a secret header
 	}
 	var entries []entry
+	headersColumn := -1 // of the key of the list of headers around an entry
+	lineStart := bytes.LastIndexByte(s.src[:start], '\n') + 1
+	previous := start
 	for _, m := range field.FindAllSubmatchIndex(s.src[start:end], -1) {
 		e := entry{at: start + m[0], value: start + m[1]}
 		if m[2] < 0 { // a JSON key that lacks its colon
 			m[2], m[3], e.value = m[4], m[5], e.value-1
 		}
-		e.key = fold(string(s.src[start+m[2] : start+m[3]]))
+		key := string(s.src[start+m[2] : start+m[3]])
+		e.key = fold(key)
+		if i := bytes.LastIndexByte(s.src[previous:e.at], '\n'); i >= 0 {
+			lineStart = previous + i + 1
+		}
+		previous = e.at
+		column := e.at - lineStart
+		if column <= headersColumn {
+			headersColumn = -1
+		}
+		e.isHeader = isSecretHeaderKey(key, headersColumn >= 0)
+		if headersColumn < 0 && listsHeaders(e.key) {
+			headersColumn = column
+		}
 		entries = append(entries, e)
 	}
 	for i, e := range entries {
@@ -52,7 +69,10 @@ func (s *scanner) findUnparsed(start, end int) {
 	covered := start
 	for _, e := range entries {
 		isValue := isHeaderValue(e.key) || e.key == "exact" || e.key == "prefix"
-		if e.value >= covered && (holdsSecrets(e.key) || isSecret(e.key) || e.nearHeader && isValue) {
+		ofSecretHeader := e.nearHeader && isValue
+		confidential := inKubernetesSecret && isFreeText(e.key)
+		secret := holdsSecrets(e.key) || isSecret(e.key) || e.isHeader || ofSecretHeader || confidential
+		if e.value >= covered && secret {
 			covered = s.hideValue(e.at, e.value, end)
 		}
 	}

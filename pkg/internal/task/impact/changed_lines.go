@@ -18,8 +18,11 @@ func summarizeScript(title, before, after string) string {
 
 // summarizeFile returns a title and the changed lines of a configuration file, which need not be well formed.
 func summarizeFile(title string, before, after []byte) string {
+	if redact.HasKubernetesSecret(before) || redact.HasKubernetesSecret(after) {
+		return title
+	}
 	lines := func(data []byte) []textedit.Line {
-		return textedit.Lines(string(document.ToUTF8(data)), string(redact.Text(data)))
+		return textedit.Lines(string(document.ToUTF8(data)), redact.Template(data))
 	}
 	return textedit.WithChangedLines(title, lines(before), lines(after))
 }

@@ -226,5 +226,5 @@ func flowText(n document.Node, secrets redact.Secrets) string {
 	case strings.Contains(n.Text(), "\n"):
 		return "(text)"
 	}
-	return cmp.Or(secrets.Hide(n.Text()), `""`)
+	return cmp.Or(redact.Generated(secrets.Hide(n.Text())), `""`)
 }
