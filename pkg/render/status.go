@@ -90,6 +90,9 @@ func spaced[T ~string](id T) string { return strings.ReplaceAll(string(id), "_",
 
 func (p *statusPage) problem(problem *drift.Problem) {
 	name := cmp.Or(problem.Cluster, "route configuration "+problem.RouteConfig)
+	if problem.Listener != "" {
+		name = "listener " + problem.Listener
+	}
 	title := fmt.Sprintf("%s on %s", name, countProxies(len(problem.Proxies)))
 	if t := problem.Traffic; t != nil {
 		title += ": " + strings.Join(slices.Compact([]string{phrase.PercentColumn(t.Min), phrase.PercentColumn(t.Max)}), " to ") + " of its traffic is affected"
@@ -155,6 +158,10 @@ func differenceWords(c drift.Change) (kind, detail string) {
 		return "missing", "the whole cluster"
 	case drift.ExtraCluster:
 		return "extra", "the whole cluster"
+	case drift.MissingListener:
+		return "missing", "the whole listener"
+	case drift.ExtraListener:
+		return "extra", "the whole listener"
 	case drift.Warming:
 		return "warming", "waiting for its assignment, DNS, health checks or secrets"
 	case drift.PendingRemoval:
@@ -207,12 +214,15 @@ func (p *statusPage) scope() {
 			continue
 		}
 		var compared, others []string
-		for _, aspect := range []drift.Aspect{drift.Endpoints, drift.ClusterSettings, drift.Routes, "listeners"} {
+		for _, aspect := range []drift.Aspect{drift.Endpoints, drift.ClusterSettings, drift.Routes, drift.Listeners} {
 			if slices.Contains(proxy.Aspects, aspect) {
 				compared = append(compared, spaced(aspect))
 			} else {
 				others = append(others, spaced(aspect))
 			}
+		}
+		if slices.Contains(proxy.Aspects, drift.Listeners) {
+			others = append(others, "the settings of listeners")
 		}
 		others = append(others, "the drop rate in effect") // no page shows it, and a removed drop can stay active
 		text := "in sync covers " + strings.Join(compared, ", ") + "; not compared: " + strings.Join(others, ", ")

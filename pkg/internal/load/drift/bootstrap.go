@@ -15,18 +15,20 @@ import (
 
 // bootstrap holds the settings of a proxy that affect how it subscribes and how it balances.
 type bootstrap struct {
-	started        string
-	adsTransport   xds.Transport // empty without ADS
-	cds, lds       admindump.ConfigSource
-	localCluster   string
-	runtime        []*structpb.Struct // the static layers
-	dynamicRuntime bool               // there are also disk or RTDS layers
+	started         string
+	adsTransport    xds.Transport // empty without ADS
+	cds, lds        admindump.ConfigSource
+	staticListeners []string // LDS cannot replace them
+	localCluster    string
+	runtime         []*structpb.Struct // the static layers
+	dynamicRuntime  bool               // there are also disk or RTDS layers
 }
 
 func (s *snapshot) readBootstrap(data []byte) error {
 	var b struct {
 		Node json.RawMessage
 		admindump.Subscriptions
+		Static  struct{ Listeners []struct{ Name string } } `json:"static_resources"`
 		Manager struct {
 			Local string `json:"local_cluster_name"`
 		} `json:"cluster_manager"`
@@ -55,6 +57,9 @@ func (s *snapshot) readBootstrap(data []byte) error {
 	}
 	s.cds = b.Dynamic.CDS
 	s.lds = b.Dynamic.LDS
+	for _, l := range b.Static.Listeners {
+		s.staticListeners = append(s.staticListeners, l.Name)
+	}
 	s.localCluster = b.Manager.Local
 	for _, layer := range b.Runtime.Layers {
 		s.dynamicRuntime = s.dynamicRuntime || layer.Disk != nil || layer.RTDS != nil

@@ -32,6 +32,7 @@ type decoder struct {
 	settings    memo[digest, *admindump.ClusterSettings]
 	assignments memo[digest, *endpointv3.ClusterLoadAssignment]
 	routes      memo[digest, *routeConfig]
+	listeners   memo[digest, *listener]
 	clusters    memo[clusterKey, *cluster]
 }
 
@@ -96,6 +97,7 @@ func (d *decoder) decode(s *snapshot, p *admindump.Pages) error {
 		}
 	}
 	d.decodeRoutes(s, dump)
+	d.decodeListeners(s, dump)
 	s.takeState(admindump.Inspect(p))
 	s.noteDrops()
 	s.noteDraining()

@@ -2,8 +2,10 @@ package drift
 
 import (
 	"context"
+	"maps"
 	"slices"
 
+	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	"google.golang.org/protobuf/proto"
 
@@ -12,17 +14,21 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 )
 
-// definitions adds the clusters and route configurations in files to a reference. An entry is nil if the files disagree.
+// definitions adds the clusters, route configurations and listeners in files to a reference. An entry is nil if the files disagree.
 type definitions struct {
 	Reference
 	clusters map[string]*servedCluster // those that use EDS
 	routes   map[string]*routeConfig
 	cdsFiles map[string][]*servedCluster // all clusters of each file that a proxy can read as its CDS
+	ldsFiles map[string][]*listenerv3.Listener
 	files    map[subject]string
 }
 
 func withDefinitions(r Reference, files []*workspace.File) *definitions {
-	d := &definitions{r, map[string]*servedCluster{}, map[string]*routeConfig{}, map[string][]*servedCluster{}, map[subject]string{}}
+	d := &definitions{
+		Reference: r, clusters: map[string]*servedCluster{}, routes: map[string]*routeConfig{},
+		cdsFiles: map[string][]*servedCluster{}, ldsFiles: map[string][]*listenerv3.Listener{}, files: map[subject]string{},
+	}
 	for _, f := range files {
 		if f.Referenced {
 			continue
@@ -33,6 +39,9 @@ func withDefinitions(r Reference, files []*workspace.File) *definitions {
 			}
 		}
 		for _, c := range f.Configs {
+			if m, ok := c.Message.(*listenerv3.Listener); ok && !c.Inactive && !c.Unchecked {
+				d.ldsFiles[c.Entry.File] = append(d.ldsFiles[c.Entry.File], m)
+			}
 			if m, ok := c.Message.(*routev3.RouteConfiguration); ok && !c.Inactive {
 				define(d.routes, m.GetName(), newRouteConfig(m, true), func(r *routeConfig) proto.Message { return r.message() })
 				d.files[routesNamed(m.GetName())] = c.Entry.File
@@ -83,6 +92,28 @@ func (d *definitions) cdsFileOf(s *snapshot) string {
 	return names[0]
 }
 
+// expectListeners compares the listeners that exactly one file defines. If the proxy reads LDS from a file, the only file with
+// any of its listeners must have all.
+func (d *definitions) expectListeners(s *snapshot) {
+	definedIn := map[string]int{}
+	shared := map[string]bool{}
+	for file, listeners := range d.ldsFiles {
+		for _, m := range listeners {
+			if name := m.GetName(); s.listeners[name] != nil && len(s.names) == 0 {
+				definedIn[name]++
+				shared[file] = true
+				s.expectedListeners[name] = decodedListener(m)
+				s.offer.files[listenerNamed(name)] = file
+			}
+		}
+	}
+	maps.DeleteFunc(s.expectedListeners, func(name string, _ *listener) bool { return definedIn[name] > 1 })
+	if files := slices.Collect(maps.Keys(shared)); len(files) == 1 && s.lds.IsFile() {
+		s.expectListeners(d.ldsFiles[files[0]])
+		s.offer.files[allLDS] = files[0]
+	}
+}
+
 func (d *definitions) expect(ctx context.Context, s *snapshot) error {
 	for _, c := range s.candidates() {
 		// A server that reads the same files may give the cluster another source of endpoints.
@@ -95,6 +126,7 @@ func (d *definitions) expect(ctx context.Context, s *snapshot) error {
 		s.expectRoutes(name, d.routes[name])
 		s.offer.files[routesNamed(name)] = d.files[routesNamed(name)]
 	}
+	d.expectListeners(s)
 	err := d.Reference.expect(ctx, s)
 	if file := d.cdsFileOf(s); file != "" {
 		s.expectClusters(d.cdsFiles[file])

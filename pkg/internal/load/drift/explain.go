@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 )
@@ -57,8 +58,11 @@ func (s *snapshot) explain(r *Reason) {
 	}
 }
 
-// subscriptionOf returns the subject whose version covers some changes. That is CDS for all but the endpoints from EDS.
+// subscriptionOf returns the subject whose version covers some changes. For a cluster, that is CDS for all but the endpoints from EDS.
 func (s *snapshot) subscriptionOf(of subject, changes []Change) subject {
+	if of.kind == admindump.OfListener && s.client == diag.Envoy {
+		return allLDS
+	}
 	c := s.clusters[of.name]
 	if of.kind == admindump.OfCluster && (c == nil || c.kind == kindOther || slices.ContainsFunc(changes, Change.isOfCluster)) {
 		return allCDS
@@ -74,7 +78,7 @@ func (s *snapshot) explainDifference(of, through subject, r *Reason) *delivery.E
 	case s.found.has(through, CodeRejected, CodeFileUnparsable, CodeNotReceived):
 		r.Follows = through.exported()
 		return nil
-	case s.found.has(of, CodeNotReceived, CodeWarming):
+	case s.found.has(of, CodeNotReceived, CodeWarming), through == allLDS && s.found.has(of, CodeRejected):
 		r.Follows = of.exported()
 		return nil
 	case s.offer.fault != nil:
@@ -91,7 +95,7 @@ func (s *snapshot) explainDifference(of, through subject, r *Reason) *delivery.E
 
 // explainMissedUpdate is for a difference of a proxy that shows no fault of its own.
 func (s *snapshot) explainMissedUpdate(through subject, r *Reason) *delivery.Explanation {
-	isExtra := func(c Change) bool { return c.Kind == ExtraCluster }
+	isExtra := func(c Change) bool { return c.Kind == ExtraCluster || c.Kind == ExtraListener }
 	polls := s.link.Polls
 	warming := slices.DeleteFunc(slices.Sorted(maps.Keys(s.warming)), func(name string) bool { return !s.found.has(clusterNamed(name), CodeWarming) })
 	switch {

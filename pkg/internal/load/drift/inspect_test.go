@@ -19,7 +19,9 @@ const (
   "dynamic_active_clusters": [{"last_updated": "1970-01-01T00:00:02Z", "cluster": {"name": "web", "type": "EDS", "eds_cluster_config": {"eds_config": {"ads": {}}}}}]},
 {"dynamic_endpoint_configs": [{"endpoint_config": {"cluster_name": "web"}}]},
 {"@type": "/envoy.admin.v3.ListenersConfigDump", "version_info": "l1", "dynamic_listeners": [{"name": "in", "active_state": {"listener":
-  {"filter_chains": [{"filters": [{"typed_config": {"rds": {"route_config_name": "main", "config_source": {"ads": {}}}}}]}]}}}]},
+  {"@type": "type.googleapis.com/envoy.config.listener.v3.Listener", "name": "in", "filter_chains": [{"filters": [{"typed_config": {
+    "@type": "type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager",
+    "rds": {"route_config_name": "main", "config_source": {"ads": {}}}}}]}]}}}]},
 {"@type": "/envoy.admin.v3.RoutesConfigDump", "dynamic_route_configs": [{"route_config": {"name": "main"}}]}]}`
 	healthyClusters = "xds-grpc::192.0.2.9:80::health_flags::healthy\nxds-grpc::192.0.2.9:80::rq_active::1\nweb::added_via_api::true\n"
 	istioStats      = `
@@ -192,7 +194,7 @@ func TestInspection(t *testing.T) {
 		{"cluster of another filter", withFilter(`{"typed_config": {"@type": "/acme.Filter", "cluster": "db"}}`), "in_sync"},
 		{"TCP proxy on demand", withFilter(`{"typed_config": {"@type": "/v3.TcpProxy", "cluster": "db", "on_demand": {}}}`), "in_sync"},
 		{"route on demand", lost.edit(`{"rds"`, `{"http_filters": [{"typed_config": {"@type": "/v3.OnDemand"}}], "rds"`), "in_sync"},
-		{"routes of a draining listener", lost.edit(active, `"draining_state"`), "in_sync"},
+		{"routes of a draining listener", lost.edit(active, `"draining_state"`), "stale no_listeners:LDS"},
 		{"route without CDS", lost.stat("cluster_manager.cds.update_success: 0"), "stale not_received:CDS"},
 		{"route without a clusters section", lost.edit("ClustersConfigDump", "x", "static_clusters", "y", "dynamic_active_clusters", "z"), "in_sync"},
 		{"aggregate with a member", aggregate(`["a", "web"]`), "in_sync"},

@@ -76,7 +76,7 @@ func (ps *problemSet) add(s *snapshot) map[string][]Change {
 			p.Traffic = &Range{min(sofar.Min, *share), max(sofar.Max, *share)}
 		}
 	}
-	ps.compareRoutes(s)
+	ps.compareRouting(s)
 	return stale
 }
 

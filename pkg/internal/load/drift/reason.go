@@ -51,6 +51,8 @@ const (
 	CodeInitializing Code = "initializing"
 	// Stale: `listener_stopped` is above 0, except after a hot restart, which inherits that counter.
 	CodeListenersStopped Code = "listeners_stopped"
+	// Stale: LDS has been answered, and the proxy has no active or warming listener.
+	CodeNoListeners Code = "no_listeners"
 	// Stale: CDS, LDS, routes, a filter, a secret, LEDS or a cluster without endpoints has had no successful update. An
 	// empty assignment counts as received.
 	CodeNotReceived Code = "not_received"
@@ -61,7 +63,7 @@ const (
 	// Stale: an active listener routes to a cluster that the proxy lacks, or to an aggregate cluster of which it lacks all
 	// members. This does not apply with on-demand CDS.
 	CodeClusterMissing Code = "cluster_missing"
-	// Stale: it holds other endpoints, cluster settings or routes than it should.
+	// Stale: it holds other endpoints, cluster settings, routes or listeners than it should.
 	CodeDiffers Code = "differs"
 	// Stale: with REST, a cluster returns to earlier endpoints within a few polls.
 	CodeAlternates Code = "alternates"
@@ -102,6 +104,7 @@ var meanings = []meaning{
 	{CodeInitializing, Stale, "still initializing"},
 	{CodeListenersStopped, Stale, "has stopped listeners after /drain_listeners or for a shutdown"},
 	{CodeNotReceived, Stale, "has received nothing for %s"},
+	{CodeNoListeners, Stale, "has no listeners"},
 	{CodeExpired, Stale, "dropped the endpoints of %s after endpoint_stale_after"},
 	{CodeWarming, Stale, "still warming %s"},
 	{CodeClusterMissing, Stale, "routes to %s, but has no such cluster"},
@@ -133,6 +136,8 @@ var (
 )
 
 func clusterNamed(name string) subject { return subject{admindump.OfCluster, name} }
+
+func listenerNamed(name string) subject { return subject{admindump.OfListener, name} }
 
 func routesNamed(name string) subject { return subject{admindump.OfRoutes, name} }
 
@@ -184,6 +189,7 @@ func (s *snapshot) takeState(state *admindump.State) {
 	s.link = state.Link
 	s.routeFiles = state.RouteFiles
 	s.versions[allCDS] = state.CDSVersion
+	s.versions[allLDS] = state.LDSVersion
 	for name, version := range state.RouteVersions {
 		s.versions[routesNamed(name)] = version
 	}

@@ -1,13 +1,14 @@
 package drift
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 )
 
-// expectReplicas expects the same cluster settings and routes of the proxies of one node.cluster, as far as they show them.
+// expectReplicas expects the same cluster settings, routes and listeners of the proxies of one node.cluster, as far as they show them.
 func expectReplicas(group []*snapshot) {
 	clusters, routes := map[string][]*snapshot{}, map[string][]*snapshot{}
 	for _, s := range group {
@@ -22,6 +23,7 @@ func expectReplicas(group []*snapshot) {
 			}
 		}
 	}
+	expectSameListeners(group)
 	for name, holders := range clusters {
 		if len(holders) > 1 {
 			expectSettings(name, holders)
@@ -36,6 +38,29 @@ func expectReplicas(group []*snapshot) {
 		winner := mostCommon(subject{admindump.OfRoutes, name}, holders, held, equal)
 		for _, s := range holders {
 			s.expectRoutes(name, winner)
+		}
+	}
+}
+
+// expectSameListeners compares listeners of the same name. A replica may have others, such as for its own address.
+func expectSameListeners(group []*snapshot) {
+	group = slices.DeleteFunc(slices.Clone(group), func(s *snapshot) bool { return !s.showsListeners || len(s.names) > 0 })
+	byName := map[string][]*snapshot{}
+	for _, s := range group {
+		for name := range s.listeners {
+			byName[name] = append(byName[name], s)
+		}
+	}
+	equal := func(a, b *listener) bool { return maps.Equal(a.destinations(), b.destinations()) }
+	for name, holders := range byName {
+		winner := mostCommon(listenerNamed(name), holders, func(s *snapshot) *listener { return s.listeners[name] }, equal)
+		for _, s := range holders {
+			if len(holders) < len(group) {
+				s.note("only some proxies have this listener; use --against xds://HOST:PORT to see which should", name)
+			}
+			if len(holders) > 1 {
+				s.expectedListeners[name] = winner
+			}
 		}
 	}
 }

@@ -65,7 +65,7 @@ func TestPeerRoutes(t *testing.T) {
 	expectConsensus(fleet)
 	report := reportOf(fleet...)
 	checkReport(t, report, `stale in_sync in_sync | [old] changed virtual_hosts[b].domains ["c"]`)
-	if got := report.Proxies[1].Aspects; len(got) != 3 || report.Problems[0].RouteConfig != "main" {
+	if got := report.Proxies[1].Aspects; len(got) != 4 || report.Problems[0].RouteConfig != "main" {
 		t.Errorf("compared %v, and found %+v", got, report.Problems[0])
 	}
 }

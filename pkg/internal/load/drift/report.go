@@ -53,11 +53,13 @@ const (
 	Endpoints       Aspect = "endpoints"
 	ClusterSettings Aspect = "cluster_settings"
 	Routes          Aspect = "routes"
+	Listeners       Aspect = "listeners" // their names and destinations
 )
 
-// Problem is one set of differences in one cluster or route configuration, with all the proxies that have it.
+// Problem is one set of differences in one cluster, route configuration or listener, with all the proxies that have it.
 type Problem struct {
-	Cluster     string   `json:"cluster"` // empty for a route configuration
+	Cluster     string   `json:"cluster"` // empty for a route configuration or listener
+	Listener    string   `json:"listener,omitempty"`
 	RouteConfig string   `json:"route_configuration,omitempty"`
 	Changes     []Change `json:"changes"`
 	// Traffic is the share of a proxy's requests to the cluster that would go elsewhere without the differences. It is nil
@@ -77,13 +79,15 @@ type ChangeKind string
 
 // The kinds of changes.
 const (
-	Missing        ChangeKind = "missing"
-	Extra          ChangeKind = "extra"
-	Changed        ChangeKind = "changed"
-	PendingRemoval ChangeKind = "pending_dynamic_removal"
-	MissingCluster ChangeKind = "missing_cluster"
-	ExtraCluster   ChangeKind = "extra_cluster"
-	Warming        ChangeKind = "warming"
+	Missing         ChangeKind = "missing"
+	Extra           ChangeKind = "extra"
+	Changed         ChangeKind = "changed"
+	PendingRemoval  ChangeKind = "pending_dynamic_removal"
+	MissingCluster  ChangeKind = "missing_cluster"
+	ExtraCluster    ChangeKind = "extra_cluster"
+	MissingListener ChangeKind = "missing_listener"
+	ExtraListener   ChangeKind = "extra_listener"
+	Warming         ChangeKind = "warming"
 )
 
 // Change is one difference.

@@ -120,19 +120,24 @@ func (ps *problemSet) routeChanges(s *snapshot, name string) []Change {
 	return s.standing(routesNamed(name), result.changes)
 }
 
-// compareRoutes records the route configurations of a proxy that differ from those expected of it.
-func (ps *problemSet) compareRoutes(s *snapshot) {
-	for _, name := range slices.Sorted(maps.Keys(s.expectedRoutes)) {
-		changes := ps.routeChanges(s, name)
-		if len(changes) == 0 {
-			continue
+// compareRouting records the route configurations and listeners of a proxy that differ from those expected of it.
+func (ps *problemSet) compareRouting(s *snapshot) {
+	record := func(of subject, problem *Problem) {
+		if len(problem.Changes) == 0 {
+			return
 		}
-		s.found.add(CodeDiffers, routesNamed(name)).Changes = changes
-		p := ps.byContent.get(fmt.Sprintf("routes %q%q", name, changes), func() *Problem {
-			ps.list = append(ps.list, &Problem{RouteConfig: name, Changes: changes})
-			return ps.list[len(ps.list)-1]
+		s.found.add(CodeDiffers, of).Changes = problem.Changes
+		p := ps.byContent.get(fmt.Sprintf("%q%q", of, problem.Changes), func() *Problem {
+			ps.list = append(ps.list, problem)
+			return problem
 		})
 		p.Proxies = append(p.Proxies, s.source)
+	}
+	for _, name := range slices.Sorted(maps.Keys(s.expectedRoutes)) {
+		record(routesNamed(name), &Problem{RouteConfig: name, Changes: ps.routeChanges(s, name)})
+	}
+	for _, name := range slices.Sorted(maps.Keys(s.expectedListeners)) {
+		record(listenerNamed(name), &Problem{Listener: name, Changes: s.listenerChanges(name)})
 	}
 }
 

@@ -23,7 +23,7 @@ const (
 // passing are the reasons that a healthy proxy has for a moment while it takes an update or reconnects.
 var passing = []Code{CodeDisconnected, CodeConnectionPending, CodeNotReceived, CodeWarming, CodeClusterMissing}
 
-// difference is one change of a cluster or route configuration.
+// difference is one change of a cluster, route configuration or listener.
 type difference struct {
 	subject
 	Change
@@ -202,6 +202,7 @@ func rejectionCount(r *Reason) uint64 {
 // expectLike gives a later reading of a proxy the expectations of an earlier one, as far as it can be compared with them.
 func (s *snapshot) expectLike(earlier *snapshot) {
 	s.expected = earlier.expected
+	s.expectedListeners = earlier.expectedListeners
 	for name, served := range earlier.served {
 		if c := s.config(name); c != nil && c.definition != nil {
 			s.served[name] = served
@@ -228,6 +229,9 @@ func (ps *problemSet) differencesOf(s *snapshot) []difference {
 	}
 	for name := range s.expectedRoutes {
 		add(routesNamed(name), ps.routeChanges(s, name))
+	}
+	for name := range s.expectedListeners {
+		add(listenerNamed(name), s.listenerChanges(name))
 	}
 	return all
 }

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -65,9 +66,14 @@ func (s *snapshot) sharesResource(f *workspace.File, dynamic map[string]bool) bo
 	isHeld := func(r *eds.Resource) bool {
 		return dynamic[r.Name] || r.Cluster != nil && dynamic[r.Cluster.Message.GetName()]
 	}
-	hasRoutes := func(c *eds.Config) bool {
-		m, ok := c.Message.(*routev3.RouteConfiguration)
-		return ok && s.routes[m.GetName()] != nil
+	hasRouting := func(c *eds.Config) bool {
+		switch m := c.Message.(type) {
+		case *routev3.RouteConfiguration:
+			return s.routes[m.GetName()] != nil
+		case *listenerv3.Listener:
+			return s.listeners[m.GetName()] != nil
+		}
+		return false
 	}
-	return slices.ContainsFunc(f.Used(), isHeld) || slices.ContainsFunc(f.Configs, hasRoutes)
+	return slices.ContainsFunc(f.Used(), isHeld) || slices.ContainsFunc(f.Configs, hasRouting)
 }

@@ -28,6 +28,9 @@ type snapshot struct {
 	warming  map[string]*clusterConfig
 	routes   map[string]*routeConfig // from RDS
 
+	listeners      map[string]*listener // from LDS
+	showsListeners bool
+
 	found     reasons
 	unchecked []admindump.Check
 	limit     string // why checks were skipped, if there is one cause
@@ -47,6 +50,8 @@ type snapshot struct {
 	expected       map[string]*endpointSet
 	served         map[string]*servedCluster // the settings that clusters from CDS should have
 	expectedRoutes map[string]*routeConfig
+	// expectedListeners has a nil entry for a listener that should not exist.
+	expectedListeners map[string]*listener
 	// current holds the clusters whose expected endpoints are a valid update that their source offers now.
 	current        map[string]bool
 	offer          offer
@@ -67,6 +72,7 @@ func newSnapshot(source string, names []string) *snapshot {
 		source: source, names: names, taken: time.Now(),
 		clusters: map[string]*cluster{}, warming: map[string]*clusterConfig{}, found: reasons{}, served: map[string]*servedCluster{},
 		routes: map[string]*routeConfig{}, expectedRoutes: map[string]*routeConfig{},
+		listeners: map[string]*listener{}, expectedListeners: map[string]*listener{},
 		requests: map[string]map[string]uint64{}, created: map[string]string{},
 		expected: map[string]*endpointSet{}, current: map[string]bool{}, notes: map[string][]string{}, remarks: map[string]bool{},
 		versions: map[subject]string{}, neverAssigned: map[string]bool{}, offer: newOffer(), partlyCompared: map[subject]bool{},

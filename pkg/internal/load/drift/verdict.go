@@ -27,7 +27,7 @@ func (s *snapshot) verdict(stale map[string][]Change, hasReference bool) *Proxy 
 		}
 	}
 	s.addDifferences(stale, hasReference)
-	if p.Err == nil && p.Compared == 0 && len(s.expectedRoutes) == 0 && hasReference {
+	if p.Err == nil && len(p.Aspects) == 0 && hasReference {
 		p.Err = ErrNothingCompared
 	}
 	if p.Err != nil {
@@ -62,6 +62,9 @@ func (s *snapshot) aspects() []Aspect {
 	}
 	if len(s.expectedRoutes) > 0 {
 		out = append(out, Routes)
+	}
+	if len(s.expectedListeners) > 0 {
+		out = append(out, Listeners)
 	}
 	return out
 }

@@ -58,6 +58,8 @@ func (in *inspection) describe(f *Fact) string {
 			return fmt.Sprintf("the proxy is still warming a version of %s, which is not in use yet", f.Subject)
 		}
 		return fmt.Sprintf("an update of %s is warming, and the previous version serves its requests", f.Subject)
+	case NoListeners:
+		return "LDS has left the proxy without any listener, so it accepts no connections"
 	case StreamsReset:
 		return "the proxy keeps losing its connection to the control plane"
 	case ClusterMissing:

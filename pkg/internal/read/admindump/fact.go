@@ -99,6 +99,7 @@ const (
 	HostsEjected
 	RejectedEarlier // counted, but the dump would record it if it still applied
 	StreamsReset    // the server keeps closing the connection
+	NoListeners     // LDS has left the proxy without any
 )
 
 // Names are what the commands call a fact. All of them are released.
@@ -129,6 +130,7 @@ var names = map[Code]Names{
 	AssignmentUnknown:    {"", "assignment_unknown", ""},
 	HostsEjected:         {"", "hosts_ejected", ""},
 	RejectedEarlier:      {RejectionsCounted, "rejected_earlier", ""},
+	NoListeners:          {"", "no_listeners", "no-listener"},
 	StreamsReset:         {"", "streams_reset", "streams-reset"},
 }
 
@@ -150,6 +152,7 @@ type State struct {
 
 	Link       Link
 	CDSVersion string // of the last accepted update
+	LDSVersion string // likewise
 	// RouteVersions has the last accepted version of each route configuration that comes over ADS.
 	RouteVersions map[string]string
 	RouteFiles    map[string]string // by route configuration, the file that it comes from

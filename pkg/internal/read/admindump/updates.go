@@ -3,6 +3,7 @@ package admindump
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
@@ -97,6 +98,23 @@ func (in *inspection) listenerUpdates() {
 		in.Add(RejectedEarlier, allLDS, counted.Evidence...)
 	case scope[updateRejected].Name == "" && !in.dump.LDS.Present && (in.boot.Dynamic.LDS.IsRemote() || in.boot.Dynamic.LDS.IsFile()):
 		in.skip(CheckRejections)
+	}
+	in.LDSVersion = cmp.Or(scope["version_text"].Value, in.dump.LDS.Version)
+	if isAnswered := scope[updateSuccess].Count() > 0 || in.LDSVersion != ""; isAnswered && !recorded {
+		in.noListeners()
+	}
+}
+
+// noListeners looks for a proxy without an active or warming listener. One that is draining accepts no connections.
+func (in *inspection) noListeners() {
+	global := in.stats.Of(GlobalScope)
+	isHeld := func(l Listener) bool { return l.Active != nil || l.Warming != nil }
+	switch {
+	case len(in.dump.StaticListeners) > 0, slices.ContainsFunc(in.dump.Listeners, isHeld), in.Find(allLDS, WarmingUpdate) != nil:
+	case global[ListenersActive].IsZero():
+		in.Add(NoListeners, allLDS, statEvidence(global, ListenersActive)...)
+	case global[ListenersActive].Name == "" && in.dump.LDS.Present && in.dump.Bootstrap != nil:
+		in.Add(NoListeners, allLDS, Evidence{pageDump, "dynamic_listeners", "none is active"})
 	}
 }
 

@@ -29,7 +29,7 @@ const (
 	CodeRequestIgnored Code = "request_ignored"
 	// CDS changed the cluster after its last assignment.
 	CodeNotResent Code = "not_resent"
-	// The proxy uses delta xDS, and holds a cluster that the server lacks.
+	// The proxy uses delta xDS, and holds a cluster or listener that the server lacks.
 	CodeRemovalNotSent Code = "removal_not_sent"
 	// A file differs from what the proxy holds.
 	CodeNotDeployed Code = "not_deployed"
@@ -42,7 +42,8 @@ const (
 	CodeTooLarge Code = "too_large"
 	// The server does not send the resource to a new stream either, or a gRPC client lacks a listener, route or cluster.
 	CodeNotServed Code = "not_served"
-	// The server answers no request for assignments by name, and has one that no cluster uses.
+	// The server answers no request for assignments by name, and has one that no cluster uses; or it does not answer a gRPC
+	// client that asks for one of its several listeners.
 	CodeWithheld Code = "withheld"
 	// The server does not answer the proxy's node at all.
 	CodeUnknownNode Code = "unknown_node"
@@ -155,12 +156,12 @@ func NotResent() *Explanation {
 	}
 }
 
-// RemovalNotSent is for a cluster that a delta client still holds.
+// RemovalNotSent is for a cluster or listener that a delta client still holds.
 func RemovalNotSent() *Explanation {
 	return &Explanation{
 		CodeRemovalNotSent,
-		"with delta xDS a cluster stays until it is removed, and the removal was not sent",
-		"list deleted clusters in removed_resources, also those that a reconnecting proxy names in initial_resource_versions",
+		"with delta xDS a resource stays until it is removed, and the removal was not sent",
+		"list deleted resources in removed_resources, also those that a reconnecting proxy names in initial_resource_versions",
 	}
 }
 
@@ -246,6 +247,26 @@ func Withheld(unused []string) *Explanation {
 			phrase.QuotedList(unused, phrase.Few)),
 		"remove or rename that assignment; in go-control-plane, Snapshot.Consistent finds this",
 	}
+}
+
+// WithheldListener is for a server that has the listener of a gRPC client, but sends it only together with the others.
+func WithheldListener(others []string) *Explanation {
+	return &Explanation{
+		CodeWithheld,
+		fmt.Sprintf("the name is right, but the server also has %s, and a snapshot cache in ADS mode withholds its answer "+
+			"from a client that does not ask for all of them", phrase.QuotedList(others, phrase.Few)),
+		"create the cache with ads=false, which still serves ADS streams",
+	}
+}
+
+// NoListener is for the target of a gRPC client that the server has no listener for. others are those that it has.
+func NoListener(name string, others []string) *Explanation {
+	x := NoResource("listener", name)
+	x.Fix = "name the listener exactly like the target that the client dials, with its port"
+	if len(others) > 0 {
+		x.Message += ", but has " + phrase.QuotedList(others, phrase.Few)
+	}
+	return x
 }
 
 // Unanswered is for assignments that do not come, if the server does not show what it has. cause is the likely one.

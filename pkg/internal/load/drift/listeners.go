@@ -1,0 +1,109 @@
+package drift
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+
+	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/route"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
+	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
+)
+
+// listener is shared by the proxies that dump the same text. Only its destinations are compared, because Envoy rewrites and
+// redacts the settings of filters in its dump.
+type listener struct {
+	destinations func() map[string]string // nil if it is not valid
+}
+
+func newListener(decode func() *listenerv3.Listener) *listener {
+	return &listener{sync.OnceValue(func() map[string]string {
+		m := decode()
+		if m == nil {
+			return nil
+		}
+		noRoutes := func(string) *eds.RouteConfig { return nil }
+		return route.Destinations(deployment.Chains([]eds.Listener{{Message: m}}, nil, noRoutes))
+	})}
+}
+
+func decodedListener(m *listenerv3.Listener) *listener {
+	return newListener(func() *listenerv3.Listener { return m })
+}
+
+// decodeListeners takes the newest accepted version of each listener that came through LDS.
+func (d *decoder) decodeListeners(s *snapshot, dump *admindump.Dump) {
+	const section = `{"configs": [{"@type": "type.googleapis.com/envoy.admin.v3.ListenersConfigDump", "static_listeners": [{"listener": %s}]}]}`
+	s.showsListeners = dump.LDS.Present
+	for _, entry := range dump.Listeners {
+		state := cmp.Or(entry.Warming, entry.Active)
+		if state == nil {
+			continue
+		}
+		s.listeners[entry.Name] = d.listeners.get(sha256.Sum256(state.Listener), func() *listener {
+			return newListener(func() *listenerv3.Listener {
+				if found := d.routeLoader.Load("config_dump", fmt.Appendf(nil, section, state.Listener), true).Listeners(); len(found) > 0 {
+					return found[0].Message
+				}
+				return nil
+			})
+		})
+	}
+}
+
+// expectListeners records all the listeners that the proxy should have from LDS.
+func (s *snapshot) expectListeners(all []*listenerv3.Listener) {
+	if !s.showsListeners || len(s.names) > 0 {
+		return
+	}
+	// Envoy makes up a name for a listener that has none.
+	if !slices.ContainsFunc(all, func(m *listenerv3.Listener) bool { return m.GetName() == "" }) {
+		for name := range s.listeners {
+			s.expectedListeners[name] = nil
+		}
+	}
+	for _, m := range all {
+		name := m.GetName()
+		isForEnvoy := name != "" && m.GetApiListener() == nil && !slices.Contains(s.staticListeners, name)
+		isWanted := s.client == diag.Envoy && isForEnvoy
+		if isWanted || s.listeners[name] != nil {
+			s.expectedListeners[name] = decodedListener(m)
+		}
+	}
+}
+
+// listenerChanges returns the standing changes of one listener.
+func (s *snapshot) listenerChanges(name string) []Change {
+	var changes []Change
+	switch held, expected := s.listeners[name], s.expectedListeners[name]; {
+	case held == expected:
+	case held == nil:
+		changes = []Change{{Kind: MissingListener}}
+	case expected == nil:
+		changes = []Change{{Kind: ExtraListener}}
+	case held.destinations() == nil || expected.destinations() == nil:
+		s.note("not compared, because the listener cannot be read", name)
+	default:
+		changes = destinationChanges(held.destinations(), expected.destinations())
+	}
+	return s.standing(listenerNamed(name), changes)
+}
+
+func destinationChanges(held, expected map[string]string) []Change {
+	both := maps.Clone(held)
+	maps.Copy(both, expected)
+	var changes []Change
+	for _, requests := range slices.Sorted(maps.Keys(both)) {
+		if held[requests] != expected[requests] {
+			changes = append(changes, Change{Kind: Changed, Field: requests, Actual: held[requests], Expected: expected[requests]})
+		}
+	}
+	return changes
+}
