@@ -125,7 +125,7 @@ func (o *simulateOptions) flows(p *workspace.Proxy, request *route.Request) ([]*
 		return p.Flows(o.listener), nil
 	}
 	flow, err := p.Find(*request, o.listener)
-	if errors.Is(err, istio.ErrNoListener) {
+	if errors.Is(err, istio.ErrNoListener) || errors.Is(err, route.ErrNoHost) {
 		return nil, usagef("--route: %w", err)
 	}
 	if err != nil {

@@ -24,7 +24,7 @@ import (
 var configRules = []string{
 	"config-constraint", "config-source-invalid", "filter-order", ruleFormatInvalid, ruleGRPCListenerFilters, ruleHeaderProtected, "listener-invalid",
 	rulePerFilterUnused, ruleRegexInvalid, ruleRegexTooLarge, "route-cluster-unknown", "route-invalid", ruleRouteShadowed, "secret-unknown",
-	ruleTLSInspectorMissing, "typed-config-missing",
+	ruleGRPCTargetUnmatched, ruleTLSInspectorMissing, "typed-config-missing",
 }
 
 // stageListeners is where Envoy creates listeners and extensions, after all static clusters.
@@ -139,6 +139,7 @@ func (k configCheck) walk(m proto.Message, at diag.Path) {
 			return false
 		case *listenerv3.Listener:
 			k.listener(m, v.Path)
+			k.grpcTarget(m, v.Path)
 		case *listenerv3.FilterChain:
 			filterOrder(k, "network", m.GetFilters(), v.Path.Field("filters"))
 		case *hcmv3.HttpConnectionManager:

@@ -30,9 +30,10 @@ type Request struct {
 // Header is a lower-case name and a value.
 type Header = [2]string
 
-// ParseRequest parses [SCHEME://]HOST[/PATH][?QUERY] as a GET request. The path is not decoded or cleaned.
+// ParseRequest parses [SCHEME://]HOST[/PATH][?QUERY] or /PATH as a GET request. The path is not decoded or cleaned.
 func ParseRequest(text string) (Request, error) {
 	r := Request{Method: "GET", Path: "/"}
+	isBarePath := strings.HasPrefix(text, "/")
 	if scheme, rest, ok := strings.Cut(text, "://"); ok && !strings.ContainsAny(scheme, "/?") {
 		if r.Scheme, text = strings.ToLower(scheme), rest; r.Scheme != "http" && r.Scheme != "https" {
 			return Request{}, fmt.Errorf("unsupported scheme %q; use http or https", scheme)
@@ -44,8 +45,8 @@ func ParseRequest(text string) (Request, error) {
 		r.Host, r.Path = text[:i], "/"+strings.TrimPrefix(text[i:], "/")
 	}
 	switch {
-	case r.Host == "":
-		return Request{}, errors.New("the host is missing; use HOST/PATH, such as example.com/api")
+	case r.Host == "" && !isBarePath:
+		return Request{}, ErrNoHost
 	case strings.Contains(r.Host, "@"):
 		return Request{}, errors.New("credentials in the URL are not supported; use --request-header")
 	case !httpguts.ValidHostHeader(r.Host):

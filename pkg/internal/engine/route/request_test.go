@@ -23,7 +23,7 @@ func TestParseRequest(t *testing.T) {
 		}
 	}
 	for text, want := range map[string]string{
-		"ftp://a": "unsupported scheme", "/x": "the host is missing", "u:p@a": "credentials", "a b": "not a valid host",
+		"ftp://a": "unsupported scheme", "http:///x": "the host is missing", "u:p@a": "credentials", "a b": "not a valid host",
 		"a/b c": "percent-encode", "a/\x7f": "percent-encode",
 	} {
 		if _, err := ParseRequest(text); err == nil || !strings.Contains(err.Error(), want) {

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 )
 
 // entry is a way in which a request may enter a proxy.
@@ -23,8 +22,11 @@ type entry struct {
 }
 
 // Find returns the flow of a request, or nil if no listener has the given name, address or port. An empty listener
-// stands for the only one that can receive the request.
+// stands for the only one that can receive the request. An empty host stands for the target of an API listener.
 func (t *Table) Find(r Request, listener string) (*Flow, error) {
+	if r.Host == "" {
+		return t.findByTarget(r, listener)
+	}
 	_, port := splitPort(r.Host)
 	if _, err := strconv.Atoi(listener); err == nil {
 		port = listener
@@ -36,7 +38,7 @@ func (t *Table) Find(r Request, listener string) (*Flow, error) {
 	}
 	entries = prefer(entries, func(e entry) bool { return e.chain.listensOn(port) })
 	entries = prefer(entries, func(e entry) bool { return port != "" && e.chain.port() == port })
-	entries = prefer(entries, func(e entry) bool { return e.chain.Listener.GetApiListener() != nil && e.chain.Name == r.Host })
+	entries = prefer(entries, func(e entry) bool { return e.chain.isAPIListener() && e.chain.Name == r.Host })
 	entries = prefer(entries, func(e entry) bool { return !e.chain.isMonitoring() })
 	entries = prefer(entries, func(e entry) bool { return e.refusal == "" })
 	entries = prefer(entries, func(e entry) bool { return !isUDP(e.chain.Listener) })
@@ -58,7 +60,7 @@ func (t *Table) Find(r Request, listener string) (*Flow, error) {
 			for _, e := range entries {
 				names = append(names, e.chain.Name)
 			}
-			return nil, fmt.Errorf("several listeners could receive the request: %s", phrase.List(slices.Compact(names), phrase.Many))
+			return nil, severalListeners(slices.Compact(names))
 		}
 	}
 	return &Flow{Name: r.Host + r.Path, chain: first.chain, request: &r, entry: first}, nil

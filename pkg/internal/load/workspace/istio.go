@@ -237,7 +237,7 @@ func (f *File) checkGenerated() validate.Report {
 // Find returns the flow of a request, or nil if there is no such listener. If none is named for a sidecar, the request takes the one
 // for the address of its host.
 func (p *Proxy) Find(r route.Request, listener string) (flow *route.Flow, err error) {
-	if listener == "" {
+	if listener == "" && r.Host != "" {
 		if listener, err = p.sidecarListener(r); err != nil {
 			return nil, err
 		}
@@ -262,6 +262,9 @@ func (p *Proxy) sidecarListener(r route.Request) (string, error) {
 
 // Flows returns a flow for every route and TCP proxy of a listener, or of all. A sidecar's catch-all routes need a named listener.
 func (p *Proxy) Flows(listener string) []*route.Flow {
+	if p.sidecar() == nil && slices.Equal(p.Validation.Clients, []diag.Client{diag.GRPC}) {
+		return p.Routes().GRPCFlows(listener)
+	}
 	flows := p.Routes().Flows(listener)
 	if p.sidecar() == nil || listener != "" {
 		return flows

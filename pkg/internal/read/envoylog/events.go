@@ -24,6 +24,9 @@ const (
 	NoRecords     // a DNS name has no address of one family
 	NoHealthyHost // for a request or a connection
 	Unwatched     // a response of a type that Envoy has no subscription for
+	NoVirtualHost // for the target of a gRPC client
+	NoAPIListener // the listener of a gRPC client's target is of another kind
+	ResolverError // any other error of a gRPC client's xDS resolver
 
 	// These end events of the kinds above.
 	accepted

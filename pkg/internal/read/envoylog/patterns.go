@@ -59,7 +59,11 @@ var patterns = sync.OnceValue(func() []pattern {
 		grpc(Closed, "ADS stream", `(?:ADS stream closed|new ADS streaming RPC): (?:rpc error: code = (?P<status>\w+) desc = )?(?P<detail>)`),
 		grpc(accepted, "Sending ACK", `Sending ACK for res\w+ type: "?(?P<type>[^",]+)`),
 		grpc(received, "Received update", `Received update for (?P<type>\w+) resource "(?P<name>[^"]*)"`),
+		grpc(NoVirtualHost, "find VirtualHost", `could not find VirtualHost for \\?"?(?P<name>[^\s"\\]+)`),
+		grpc(NoAPIListener, "API listener", `listener resource \\?"(?P<name>[^"\\]*)\\?" does not contain API listener`),
+		grpc(ResolverError, "ccResolverWrapper", `reporting error to cc: .*\[xDS node id: [^\]]*\]: (?P<detail>)`),
 		// grpc-java
+		grpc(NoVirtualHost, "find virtual host", `Failed to find virtual host matching hostname: (?P<name>[^\s,]+)`),
 		grpc(Rejected, "Failed processing", `Failed processing (?P<type>\w+) Response version .* Errors:(?P<detail>)`),
 		grpc(Unusable, "Conclude", `Conclude (?P<type>\S+) resource (?P<name>\S+) not exist`),
 		grpc(Unusable, "DS resource", `(?P<type>[LR]DS) resource does not exist: (?P<name>[^\s,]+)`),

@@ -85,7 +85,7 @@ func (w *walk) examine(p *part) {
 		w.add(p.cause(clusterMissing, p.failure(), atCluster, fmt.Sprintf("the proxy does not have cluster %q", p.Name), "define the cluster, or correct its name in the filter"))
 	case r == nil:
 		if p.Share > 0 && p.flow != nil && !w.findings.unknownCluster[p.flow.File()] {
-			w.add(p.cause(clusterMissing, Failing, atCluster, fmt.Sprintf("a route leads to cluster %q, which the proxy does not have", p.Name),
+			w.add(p.cause(clusterMissing, Failing, atCluster, fmt.Sprintf("a route leads to cluster %q, which %s does not have", p.Name, clientNoun(w.Client)),
 				"define the cluster, or correct its name in the route", p.evidence()...))
 		}
 	case w.findings.rejected[resourceKey{r.File, r.Name}]:
@@ -202,6 +202,9 @@ func (w *walk) explainUnavailable(p *part) (named bool) {
 		c := w.withHealth(p, p.cause(noUsableHost, p.failureOf(p.Unavailable/p.Share), atCluster,
 			fmt.Sprintf("%s of the requests to cluster %q find no usable host", share, p.Name),
 			"restore the hosts; Envoy uses unhealthy ones only in panic, and only without fail_traffic_on_panic", p.priorityEvidence()...))
+		if w.Client == diag.GRPC {
+			c.Fix = "gRPC uses only HEALTHY or UNKNOWN hosts in a locality with a load_balancing_weight; give the cluster such a host"
+		}
 		if len(c.Because) == 0 {
 			c.Message += ": " + p.hosts[0].Why
 		}

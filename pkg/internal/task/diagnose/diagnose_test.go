@@ -35,14 +35,15 @@ func TestOrderAndNames(t *testing.T) {
 // An answer without a cause must say what it has not seen.
 func TestGeneralGaps(t *testing.T) {
 	const askProxy, saveLog = "edsctl why admin://ADMIN", "kubectl logs POD -c CONTAINER >access.log"
+	const askClient = "edsctl why csds://HOST:PORT"
 	healthy := response("web", zone("a", "load_balancing_weight: 1", hosts(host(1))))
 	tests := []struct {
 		scenario
 		commands []string
 	}{
 		{scenario{name: "no cause", files: healthy}, []string{askProxy, saveLog}},
-		{scenario{name: "gRPC has no access log", files: healthy, clients: []diag.Client{diag.GRPC}}, []string{askProxy}},
-		{scenario{name: "both clients", files: healthy, clients: diag.Clients[:]}, []string{askProxy, saveLog}},
+		{scenario{name: "gRPC has no access log", files: healthy, clients: []diag.Client{diag.GRPC}}, []string{askClient}},
+		{scenario{name: "both clients", files: healthy, clients: diag.Clients[:]}, []string{askProxy, saveLog, askClient}},
 		{scenario{name: "failure", files: response("web")}, nil},
 		{scenario{name: "share", files: healthy, endpoint: "zone=a"}, nil},
 	}

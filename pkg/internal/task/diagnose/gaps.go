@@ -27,6 +27,9 @@ const (
 const runtimeNotShown = "runtime values that were set while the proxy ran, such as through /runtime_modify"
 
 func (d *diagnosis) gap(what, command string) {
+	if d.Client == diag.GRPC {
+		command = commandForGRPC(command)
+	}
 	if d.Container != "" {
 		command = strings.Replace(command, anyContainer, d.Container, 1)
 	}
@@ -77,7 +80,13 @@ func (d *diagnosis) addGeneralGaps() {
 	if len(d.filters) > 0 {
 		d.gap("whether these filters refuse or reroute requests: "+phrase.List(slices.Sorted(maps.Keys(d.filters)), phrase.Many), "")
 	}
-	if len(d.proxies) == 0 {
+	switch {
+	case d.Client == diag.GRPC && len(d.proxies) > 0:
+		calls := Gap{What: "whether calls succeed: CSDS shows only configuration, so read the status of a failed call"}
+		d.Unchecked = slices.Insert(d.Unchecked, 0, calls)
+	case d.Client == diag.GRPC:
+		d.gap("what a running gRPC client holds, and whether its calls succeed", askGRPCClient)
+	case len(d.proxies) == 0:
 		d.gap("what a running proxy holds, and the health of its hosts", askProxy)
 	}
 	for _, g := range d.idle {
@@ -102,7 +111,7 @@ func (d *diagnosis) addStateGaps(p *proxy) {
 	case !p.live && p.Pages.Stats.Name == "":
 		d.gap(strings.Join(what, ", "), saveStats)
 	case d.Client == diag.GRPC:
-		d.gap(strings.Join(what, ", "), "GRPC_GO_LOG_SEVERITY_LEVEL=warning PROGRAM")
+		d.gap(strings.Join(what, ", "), saveGRPCLog)
 	default:
 		d.gap(strings.Join(what, ", ")+", for which the statistics are missing", saveLog)
 	}

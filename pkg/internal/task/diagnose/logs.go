@@ -90,13 +90,19 @@ func (d *diagnosis) addEvents(f *workspace.File, state []*Cause) {
 	}
 }
 
-// joinRejections finds the events that only repeat a rejection by a gRPC client, and the rejections that they repeat.
+// joinRejections finds the events that only repeat an error of a gRPC client, and the rejections that they repeat.
 func joinRejections(events []*envoylog.Event) (repeated, unusable map[*envoylog.Event]bool) {
 	repeated = map[*envoylog.Event]bool{}
 	unusable = map[*envoylog.Event]bool{}
 	latest := map[string]*envoylog.Event{} // by source and type
+	reported := map[string]bool{}          // by source and reason
 	for _, e := range events {
+		if e.Kind == envoylog.Unusable {
+			reported[e.Source+e.Detail] = true
+		}
 		switch rejection := latest[e.Source+e.Type]; {
+		case e.Kind == envoylog.ResolverError:
+			repeated[e] = reported[e.Source+e.Detail]
 		case e.Kind == envoylog.Rejected && e.GRPC:
 			latest[e.Source+e.Type] = e
 		case e.Kind == envoylog.Unusable && e.Detail != "" && rejection != nil && strings.Contains(rejection.Detail, e.Detail):
@@ -129,6 +135,8 @@ func describeEvent(e *envoylog.Event) (c Cause, ok bool) {
 		}
 	case envoylog.Unusable:
 		describeUnusable(&c, e, subject)
+	case envoylog.NoVirtualHost, envoylog.NoAPIListener, envoylog.ResolverError:
+		describeResolverError(&c, e)
 	case envoylog.Closed:
 		c.Code, c.stage, c.Fix = disconnected, atConnection, fixForStream(e)
 		c.Message = "the stream to the control plane was closed"
@@ -189,7 +197,7 @@ func (d *diagnosis) addEvent(c Cause, e *envoylog.Event, state []*Cause) {
 		c.Message += "; the log goes on for more than " + recentMinutes() + " without that"
 	case e.Old && c.Effect == Failing && e.GRPC:
 		c.Effect = Possible
-		c.gap = Gap{"whether the gRPC client has received the resource since, which it logs only at verbose levels", "edsctl why csds://HOST:PORT"}
+		c.gap = Gap{"whether the gRPC client has received the resource since, which it logs only at verbose levels", askGRPCClient}
 	case e.Kind == envoylog.Closed:
 		c.Message += "; the log shows no update after that"
 	}
@@ -266,13 +274,15 @@ func fixForStream(e *envoylog.Event) string {
 	case e.Status == unimplemented:
 		return "make the control plane serve the discovery service and API version that the bootstrap asks for"
 	case e.Status == denied || e.Status == unauthenticated:
-		return "check the proxy's token or client certificate"
+		return "check the token or client certificate"
 	case has("too_many_pings", "Too many pings", "ENHANCE_YOUR_CALM"):
 		return "the server refuses the keepalive pings: send them less often, or lower the server's keepalive enforcement (MinTime)"
 	case e.Status == exhausted:
 		return "raise the limit on messages or streams that the error names"
 	case has("TLS", "x509", "CERTIFICATE", "handshake"):
 		return "check the certificates, the trusted CA and the server name on both sides"
+	case e.GRPC && e.Status != unknown:
+		return "check that the control plane is running, and server_uri and channel_creds in the client's bootstrap"
 	case has("no healthy upstream", "no such host", "lookup "):
 		return "check that the control plane's name resolves, and that the cluster that leads to it has a healthy host"
 	case has("protocol error", "connection termination"):

@@ -45,7 +45,7 @@ func TestSavedClientStatus(t *testing.T) {
 		{name: "rejected", files: status(rejected), gaps: gaps, causes: []string{"requests_fail rejected greeter | bad; it has no valid version"}},
 		{name: "earlier version", files: status(rejected + `, "versionInfo": "1"`), gaps: gaps, causes: []string{"not_applied rejected greeter"}},
 		{name: "missing", files: status(`"clientStatus": "DOES_NOT_EXIST"`), gaps: gaps, causes: []string{"requests_fail not-received greeter"}},
-		{name: "accepted", files: status(`"clientStatus": "ACKED", "versionInfo": "1"`), gaps: gaps},
+		{name: "accepted", files: status(`"clientStatus": "ACKED", "versionInfo": "1"`), gaps: []string{"whether calls succeed", "GRPC_GO_LOG"}},
 		{name: "of a control plane", files: status(`"configStatus": "SYNCED"`), err: "no Envoy configuration"},
 	})
 }

@@ -117,6 +117,9 @@ func (w *walk) followRequest(p *workspace.Proxy) error {
 		})
 		return nil
 	}
+	if errors.Is(err, route.ErrNoHost) {
+		return QuestionError{fmt.Errorf("--route: %w", err)}
+	}
 	if err != nil {
 		return hint.With(QuestionError{fmt.Errorf("%s: %w", p.File, err)}, "choose one with --listener")
 	}

@@ -35,11 +35,12 @@ var ruleRoles = map[string]role{
 	"eds-path-not-found":    unfollowedPath,
 	"config-path-not-found": unfollowedPath,
 
-	"no-assignment":        simulated,
-	"no-usable-endpoint":   simulated,
-	"panic-ignores-health": simulated,
-	"eds-no-endpoints":     simulated,
-	"stale-after-removes":  simulated,
+	"no-assignment":         simulated,
+	"no-usable-endpoint":    simulated,
+	"panic-ignores-health":  simulated,
+	"eds-no-endpoints":      simulated,
+	"grpc-target-unmatched": simulated,
+	"stale-after-removes":   simulated,
 
 	"route-cluster-unknown": unknownCluster,
 	"circuit-breaker-zero":  stopsRequests,

@@ -141,7 +141,7 @@ func (s *scenario) checkGaps(t *testing.T, report *diagnose.Report) {
 	t.Helper()
 	var got []string
 	for _, g := range report.Unchecked {
-		if !strings.HasPrefix(g.What, "what a running proxy holds") && !strings.HasPrefix(g.What, "the responses to real requests") {
+		if !strings.HasPrefix(g.What, "what a running ") && !strings.HasPrefix(g.What, "the responses to real requests") {
 			got = append(got, g.What+": "+g.Command)
 		}
 	}

@@ -17,6 +17,7 @@ type proxy struct {
 	*workspace.File
 	admindump.State
 	wiring
+	noun     string  // names it in a sentence
 	period   *period // of the counters by which it is judged
 	live     bool
 	narrowed bool // only some of its clusters were read
@@ -46,6 +47,7 @@ func (d *diagnosis) readProxies() (err error) {
 			continue
 		}
 		p := &proxy{File: f, live: live != nil || status != nil, listens: len(f.Listeners()) > 0, wiring: newWiring()}
+		p.noun = clientNoun(d.Client)
 		p.narrowed = live != nil && len(live.Names) > 0
 		if live != nil && live.Dial.Plaintext && f.Name == "admin://"+live.Dial.Target {
 			p.plainAddress = live.Dial.Target
@@ -163,6 +165,11 @@ func (d *diagnosis) addFact(p *proxy, f *admindump.Fact) {
 		c.Effect = Failing
 		c.Message = "the proxy has stopped listeners after /drain_listeners or for a shutdown, so they accept no connections"
 		c.Fix = "restart the proxy, because a stopped listener does not start again"
+	case noListener:
+		c.stage = atDelivery
+		c.Effect = Failing
+		c.Fix = "make the control plane serve listeners to this node; a snapshot or response that leaves them out removes them"
+		c.explain(p.explanationOf(f))
 	case warming:
 		c.stage = atWarming
 		c.Fix = fixWarming

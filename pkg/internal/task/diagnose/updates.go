@@ -190,7 +190,7 @@ func (d *diagnosis) nameOf(p *proxy) string {
 	if len(d.comparisons) > 1 {
 		return p.Name
 	}
-	return "the proxy"
+	return p.noun
 }
 
 func (d *diagnosis) addReason(p *proxy, c *comparison, r *drift.Reason) error {
@@ -260,7 +260,11 @@ func (d *diagnosis) summarizeComparison(p *proxy, c *comparison) {
 		for _, aspect := range v.Aspects {
 			aspects = append(aspects, strings.ReplaceAll(string(aspect), "_", " "))
 		}
-		d.note(fmt.Sprintf("%s agrees with %s in %s; listeners and secrets are not compared", d.nameOf(p), c.source, phrase.List(aspects, phrase.Many)))
+		others := "listeners and secrets"
+		if slices.Contains(v.Aspects, drift.Listeners) {
+			others = "secrets and the settings of listeners"
+		}
+		d.note(fmt.Sprintf("%s agrees with %s in %s; %s are not compared", d.nameOf(p), c.source, phrase.List(aspects, phrase.Many), others))
 	}
 	for _, n := range c.Notes {
 		if !n.IsRemark {

@@ -22,7 +22,7 @@ func (d *diagnosis) addDifference(p *proxy, c *comparison, r *drift.Reason) {
 	if c.isServer && len(d.Sources.Servers) == 1 {
 		name = "its control plane"
 	}
-	text := describeDifference(of, r.Changes, name)
+	text := describeDifference(of, r.Changes, p.noun, name)
 	if r.Follows != nil {
 		if root := d.find(p.Name, r.Follows.Kind, r.Follows.Name, rejected, notReceived, warming); root != nil {
 			if root.Code != notReceived {
@@ -59,15 +59,15 @@ func (d *diagnosis) addDifference(p *proxy, c *comparison, r *drift.Reason) {
 	d.add(cause)
 }
 
-// describeDifference says how a proxy differs from a source, which has this name in a sentence.
-func describeDifference(of admindump.Subject, changes []drift.Change, source string) string {
+// describeDifference says how a client differs from a source. Both have these names in a sentence.
+func describeDifference(of admindump.Subject, changes []drift.Change, client, source string) string {
 	var extra, missing, changed, clauses []string
 	for _, c := range changes {
 		switch c.Kind {
-		case drift.MissingCluster:
-			return fmt.Sprintf("the proxy lacks %s, which %s has", of, source)
-		case drift.ExtraCluster:
-			return fmt.Sprintf("the proxy still holds %s, which %s no longer has", of, source)
+		case drift.MissingCluster, drift.MissingListener:
+			return fmt.Sprintf("%s lacks %s, which %s has", client, of, source)
+		case drift.ExtraCluster, drift.ExtraListener:
+			return fmt.Sprintf("%s still holds %s, which %s no longer has", client, of, source)
 		case drift.Extra:
 			extra = append(extra, c.Address)
 		case drift.Missing:
@@ -92,7 +92,7 @@ func describeDifference(of admindump.Subject, changes []drift.Change, source str
 	if len(changed) > 1 {
 		clauses = append(clauses, "has "+escape.Count(len(changed)-1, "more difference")+", which 'edsctl status --against' lists")
 	}
-	return fmt.Sprintf("in %s, the proxy %s", of, strings.Join(clauses, ", and "))
+	return fmt.Sprintf("in %s, %s %s", of, client, strings.Join(clauses, ", and "))
 }
 
 func describeChange(c drift.Change, source string) string {
@@ -129,7 +129,7 @@ func (d *diagnosis) linkUpdates() {
 	for _, c := range d.Causes {
 		for _, of := range c.stale {
 			at := place{c.proxy, of}
-			if of.Kind == admindump.OfRoutes {
+			if of.Kind != admindump.OfCluster {
 				at = place{proxy: c.proxy}
 			}
 			c.explains = stronger(cmp.Or(c.explains, Warning), cmp.Or(worst[at], Warning))

@@ -81,7 +81,7 @@ func (p *proxy) describeRejection(c *Cause, f *admindump.Fact) {
 	c.stage = atRejection
 	c.Fix = fixRejected
 	c.reason = f.Detail
-	c.Message = fmt.Sprintf("the proxy rejected %s: %s", f.Subject, f.Detail)
+	c.Message = fmt.Sprintf("%s rejected %s: %s", p.noun, f.Subject, f.Detail)
 	if f.Kind == admindump.OfListener && p.ShowsListeners && !p.hasListener(f.Name) {
 		c.Effect = Failing
 	}
@@ -140,7 +140,7 @@ func (p *proxy) describeCountedRejection(c *Cause, f *admindump.Fact) {
 func (d *diagnosis) describeNotReceived(p *proxy, c *Cause, f *admindump.Fact) {
 	c.stage = atDelivery
 	c.Fix = fixNotServed
-	c.Message = "the proxy has never received " + f.Subject.String()
+	c.Message = p.noun + " has never received " + f.Subject.String()
 	why := p.explanationOf(f)
 	switch {
 	case f.Code == admindump.NoLEDSEndpoints:

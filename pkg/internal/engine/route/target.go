@@ -1,0 +1,81 @@
+package route
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
+)
+
+// ErrNoHost is returned for a request without a host if there is no gRPC target to take it from.
+var ErrNoHost = errors.New("the host is missing; use HOST/PATH, such as example.com/api")
+
+func (c *chain) isAPIListener() bool { return c.Listener.GetApiListener() != nil }
+
+// target returns what a gRPC client dials to get the listener, or "" if that is unknown. A name with a slash usually comes from
+// a template in the client's bootstrap.
+func (c *chain) target() string {
+	if !c.isAPIListener() || strings.Contains(c.Name, "/") {
+		return ""
+	}
+	return c.Name
+}
+
+// TargetHost returns the virtual host that a gRPC client selects for an API listener, or nil if none matches its target.
+// known is false if the input does not show the target or the routes.
+func TargetHost(c *deployment.Chain) (host *routev3.VirtualHost, known bool) {
+	target := (&chain{c}).target()
+	if target == "" || c.Config == nil {
+		return nil, false
+	}
+	return findHost(c.Config, &received{host: target}, diag.GRPC), true
+}
+
+// GRPCFlows is Flows for a gRPC client. If there are API listeners, it returns only the routes that their targets select. A
+// target that matches no virtual host has one flow, which fails.
+func (t *Table) GRPCFlows(listener string) []*Flow {
+	chains := keep(t.chains, func(c *chain) bool { return c.isAPIListener() && c.calledBy(listener) })
+	if len(chains) == 0 {
+		return t.Flows(listener)
+	}
+	var flows []*Flow
+	for _, c := range chains {
+		own := (&Table{[]*chain{c}}).Flows("")
+		if host, known := TargetHost(c.Chain); known {
+			own = slices.DeleteFunc(own, func(f *Flow) bool { return f.host != host })
+		}
+		if len(own) == 0 {
+			own = []*Flow{{Name: c.Name, chain: c, request: &Request{Method: "POST", Host: c.Name, Path: "/"}}}
+		}
+		flows = append(flows, own...)
+	}
+	return flows
+}
+
+// findByTarget is Find for a request without a host.
+func (t *Table) findByTarget(r Request, listener string) (*Flow, error) {
+	var targets []string
+	for _, c := range t.chains {
+		if c.target() != "" && c.calledBy(listener) && !slices.Contains(targets, c.target()) {
+			targets = append(targets, c.target())
+		}
+	}
+	switch len(targets) {
+	case 0:
+		return nil, ErrNoHost
+	case 1:
+		r.Host = targets[0]
+		return t.Find(r, r.Host)
+	}
+	return nil, severalListeners(targets)
+}
+
+func severalListeners(names []string) error {
+	return fmt.Errorf("several listeners could receive the request: %s", phrase.List(names, phrase.Many))
+}

@@ -1,0 +1,41 @@
+package lint
+
+import (
+	"fmt"
+	"slices"
+
+	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/route"
+)
+
+const ruleGRPCTargetUnmatched = "grpc-target-unmatched"
+
+// grpcTarget checks that the routes of an API listener have a virtual host for the clients that dial it.
+func (k configCheck) grpcTarget(l *listenerv3.Listener, at diag.Path) {
+	if k.static || l.GetApiListener() == nil || k.c.Deployment == nil {
+		return
+	}
+	for _, chain := range k.c.Deployment.Chains() {
+		if chain.Listener != l {
+			continue
+		}
+		if host, known := route.TargetHost(chain); host != nil || !known {
+			return
+		}
+		var domains []string
+		for _, host := range chain.Config.GetVirtualHosts() {
+			domains = append(domains, host.GetDomains()...)
+		}
+		if eds.HasPlaceholder(l.GetName()) || slices.ContainsFunc(domains, eds.HasPlaceholder) {
+			return
+		}
+		p := problemf(ruleGRPCTargetUnmatched, at.Field("name"), "no virtual host matches the target %q (domains: %s)",
+			l.GetName(), phrase.List(domains, phrase.Few))
+		p.GRPC.Message = fmt.Sprintf("could not find VirtualHost for %q", l.GetName())
+		k.report(p)
+	}
+}
