@@ -193,7 +193,7 @@ func TestInspection(t *testing.T) {
 		{"TCP proxy", withFilter(`{"typed_config": {"@type": "/v3.TcpProxy", "cluster": "db"}}`), "stale cluster_missing:db"},
 		{"cluster of another filter", withFilter(`{"typed_config": {"@type": "/acme.Filter", "cluster": "db"}}`), "in_sync"},
 		{"TCP proxy on demand", withFilter(`{"typed_config": {"@type": "/v3.TcpProxy", "cluster": "db", "on_demand": {}}}`), "in_sync"},
-		{"route on demand", lost.edit(`{"rds"`, `{"http_filters": [{"typed_config": {"@type": "/v3.OnDemand"}}], "rds"`), "in_sync"},
+		{"route on demand", lost.edit(`"rds"`, `"http_filters": [{"typed_config": {"@type": "/v3.OnDemand"}}], "rds"`), "in_sync"},
 		{"routes of a draining listener", lost.edit(active, `"draining_state"`), "stale no_listeners:LDS"},
 		{"route without CDS", lost.stat("cluster_manager.cds.update_success: 0"), "stale not_received:CDS"},
 		{"route without a clusters section", lost.edit("ClustersConfigDump", "x", "static_clusters", "y", "dynamic_active_clusters", "z"), "in_sync"},

@@ -53,6 +53,7 @@ var patterns = sync.OnceValue(func() []pattern {
 		envoy(routed, "router decoding headers", ``),
 
 		// grpc-go
+		grpc(NoAPIListener, "API listener", `listener resource \\?"(?P<name>[^"\\]*)\\?" does not contain API listener`),
 		grpc(Rejected, "Sending NACK", `Sending NACK for res\w+ type: "?(?P<type>[^",]+)"?, .*?reason: (?:error parsing "\w+" response: )?(?P<detail>)`),
 		grpc(Unusable, "resource error", `Received resource error for (?P<type>\w+) resource "(?P<name>[^"]*)": (?:\[xDS node id: [^\]]*\]: )*(?P<detail>)`),
 		grpc(Unusable, "timed out", `Watch for resource "(?P<name>[^"]*)" of type (?P<type>\w+) timed out`),
@@ -60,7 +61,6 @@ var patterns = sync.OnceValue(func() []pattern {
 		grpc(accepted, "Sending ACK", `Sending ACK for res\w+ type: "?(?P<type>[^",]+)`),
 		grpc(received, "Received update", `Received update for (?P<type>\w+) resource "(?P<name>[^"]*)"`),
 		grpc(NoVirtualHost, "find VirtualHost", `could not find VirtualHost for \\?"?(?P<name>[^\s"\\]+)`),
-		grpc(NoAPIListener, "API listener", `listener resource \\?"(?P<name>[^"\\]*)\\?" does not contain API listener`),
 		grpc(ResolverError, "ccResolverWrapper", `reporting error to cc: .*\[xDS node id: [^\]]*\]: (?P<detail>)`),
 		// grpc-java
 		grpc(NoVirtualHost, "find virtual host", `Failed to find virtual host matching hostname: (?P<name>[^\s,]+)`),
