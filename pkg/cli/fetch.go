@@ -130,7 +130,7 @@ func (o *fetchOptions) fetchFromServer(ctx context.Context, env *Env, say *remar
 		return err
 	}
 	failed := o.report(say, check, diag.Info)
-	say.notesAbout("", sub.Skipped(tracker))
+	say.notesAbout("", sub.Skipped(&source.Fetched{Snapshot: &source.Snapshot{}, Tracker: tracker}))
 	silences, err := sub.Outcome("fetch", tracker, o.timeout, fetchErr)
 	for _, s := range silences {
 		say.silence(s, sub.Names)

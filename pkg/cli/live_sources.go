@@ -59,8 +59,9 @@ func (o *liveOptions) bindOnce(cmd *cobra.Command) {
 type liveInput struct {
 	*source.Source
 	snapshot *source.Snapshot
-	objects  []byte // a Kubernetes List, in place of a snapshot
-	grpc     bool   // the source is a gRPC client, or was asked as one
+	fetched  *source.Fetched // set for a control plane
+	objects  []byte          // a Kubernetes List, in place of a snapshot
+	grpc     bool            // the source is a gRPC client, or was asked as one
 	notes    bytes.Buffer
 	err      error
 }
@@ -148,6 +149,7 @@ func (o *sourceOptions) addLiveInputs(c *workspace.Config) {
 		case in.objects != nil:
 			c.Documents[name] = in.objects
 		default:
+			in.snapshot.Loading = eds.Options{EnvoyVersion: c.Profile.Validation.EnvoyVersion, AssignmentsOnly: c.Profile.Validation.AssignmentsOnly}
 			c.External[name] = func() (*eds.File, error) { return in.snapshot.File(name), nil }
 		}
 	}
@@ -192,19 +194,19 @@ func (o *sourceOptions) readServer(ctx context.Context, env *Env, say *remarks, 
 		return err
 	}
 	in.grpc = sub.Client == diag.GRPC
+	sub.AskAsClient(in.Names)
 	check := (&xdsCheck{profile: o.profile, clientFlag: flags.flags.Lookup("client")}).newChecker(env, &sub.Options)
 	check.Off = !check.NACKs // the command validates for itself
-	tracker, err := xds.Fetch(ctx, sub.Options, sub.Names, func(ev *xds.Event) error {
+	in.fetched, err = sub.Fetch(ctx, func(ev *xds.Event) error {
 		say.event(ev)
-		sub.Proxy.Attach(ev)
 		return check.Event(ev)
 	})
-	silences, err := sub.Outcome(render.OneLine(in.Name), tracker, o.live.timeout, err)
+	silences, err := sub.Outcome(render.OneLine(in.Name), in.fetched.Tracker, o.live.timeout, err)
 	if len(silences) > 0 {
 		return hint.With(err, "likely cause: "+silences[0].Cause)
 	}
-	in.snapshot = source.FromTracker(tracker)
-	say.notesAbout("", sub.Skipped(tracker))
+	in.snapshot = in.fetched.Snapshot
+	say.notesAbout("", sub.Skipped(in.fetched))
 	if o.clusterFile == "" {
 		say.noCluster(in.snapshot.WithoutCluster()...)
 	}

@@ -337,6 +337,7 @@ func (f *xdsFlags) dial(b *xds.Bootstrap, env *Env) (xds.Dial, error) {
 	for _, name := range []string{"HTTPS_PROXY", "https_proxy", "HTTP_PROXY", "http_proxy"} {
 		d.Secrets = append(d.Secrets, proxySecrets(env.Getenv(name))...)
 	}
+	hasTLSFlags := f.insecure || f.caCert != "" || f.cert != "" || f.key != "" || f.serverName != ""
 	if source.IsKubernetes(f.server) {
 		d.Target, d.Plaintext = f.server, false
 	} else if f.server != "" {
@@ -344,7 +345,11 @@ func (f *xdsFlags) dial(b *xds.Bootstrap, env *Env) (xds.Dial, error) {
 		if err != nil {
 			return d, usagef("--server: value %q: %w", source.RedactURL(f.server), err)
 		}
-		d.Target, d.Plaintext = target, plaintext != nil && *plaintext
+		d.Target = target
+		d.Plaintext = b.Plaintext && isSameServer(target, b.Target) && !hasTLSFlags
+		if plaintext != nil {
+			d.Plaintext = *plaintext
+		}
 	}
 	if d.Target == "" {
 		return d, usageError(f.noServerError(b.Notes))
@@ -360,10 +365,22 @@ func (f *xdsFlags) dial(b *xds.Bootstrap, env *Env) (xds.Dial, error) {
 	if (f.cert != "" || f.key != "") && (d.Cert == "" || d.Key == "") {
 		return d, usagef("--cert and --key must be given together")
 	}
-	if d.Plaintext && (f.insecure || f.caCert != "" || f.cert != "" || f.key != "" || f.serverName != "") {
+	if d.Plaintext && hasTLSFlags {
 		return d, usagef("--plaintext cannot be combined with TLS flags")
 	}
 	return d, nil
+}
+
+// isSameServer reports whether two gRPC targets, such as dns:///localhost:18000 and 127.0.0.1:18000, have the same address.
+func isSameServer(a, b string) bool {
+	address := func(target string) string {
+		target = strings.ToLower(target[strings.LastIndex(target, "/")+1:])
+		if port, ok := strings.CutPrefix(target, "localhost:"); ok {
+			return "127.0.0.1:" + port
+		}
+		return target
+	}
+	return address(a) == address(b)
 }
 
 // proxySecrets are the password in the URL of a proxy, and the form in which the proxy is told it.

@@ -69,7 +69,7 @@ func (f *File) Listeners() []Listener {
 			}
 		case *listenerv3.Listener:
 			if !c.Inactive {
-				out = append(out, Listener{m, c.Entry.File, c.Entry.Bootstrap})
+				out = append(out, Listener{m, c.Entry.File, c.Entry.Surroundings()})
 			}
 		}
 	}
@@ -82,7 +82,7 @@ func (f *File) RouteConfigs() []RouteConfig {
 	var out []RouteConfig
 	for _, c := range f.Configs {
 		if m, ok := c.Message.(*routev3.RouteConfiguration); ok && !c.Inactive {
-			out = append(out, RouteConfig{m, c.Entry.File, c.Entry.Bootstrap})
+			out = append(out, RouteConfig{m, c.Entry.File, c.Entry.Surroundings()})
 		}
 	}
 	return out

@@ -86,6 +86,15 @@ func (f *follower) followCDS(entry *Resource) []*Resource {
 		entry.reportMissing("config-path-not-found", "CDS", name, at, err)
 		return nil
 	}
+	b.adoptCDS(file)
+	return file.Resources
+}
+
+// adoptCDS makes the clusters of a file the dynamic clusters of a bootstrap.
+func (b *Bootstrap) adoptCDS(file *File) {
+	if b.aggregates == nil {
+		b.aggregates = aggregatesOf(b.Clusters)
+	}
 	b.CDSFile = file.Name
 	for _, res := range file.Resources {
 		res.Bootstrap = b
@@ -101,7 +110,6 @@ func (f *follower) followCDS(entry *Resource) []*Resource {
 			b.aggregates[member] = cmp.Or(b.aggregates[member], res.Cluster)
 		}
 	}
-	return file.Resources
 }
 
 // reportNotCluster corrects an entry of a CDS file that the loader took for part of an EDS response.
@@ -128,20 +136,25 @@ func (f *follower) followEDS(entry *Resource) {
 	if err == nil && len(file.Resources) == 0 {
 		err = errors.New("contains no ClusterLoadAssignment")
 	}
-	switch {
-	case err != nil:
+	if err != nil {
 		entry.reportMissing("eds-path-not-found", "EDS", name, at, err)
 		f.add(entry)
 		return
-	case !entry.Absent: // Envoy checks a load_assignment that it does not use, so that stays with its own problems
+	}
+	f.addAssignmentsOf(entry, file.Resources)
+}
+
+// addAssignmentsOf adds what an EDS cluster receives, in place of the cluster's entry.
+func (r *reader) addAssignmentsOf(entry *Resource, assignments []*Resource) {
+	if !entry.Absent { // Envoy checks a load_assignment that it does not use, so that stays with its own problems
 		entry.Superseded = true
-		f.add(entry)
+		r.add(entry)
 		entry = new(*entry)
 		entry.Absent, entry.Superseded, entry.Name, entry.Problems = true, false, edsName(entry.Cluster.Message), nil
 	}
-	for _, res := range file.Resources {
+	for _, res := range assignments {
 		entry.adopt(res)
-		f.add(res)
+		r.add(res)
 	}
 }
 

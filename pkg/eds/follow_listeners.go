@@ -57,8 +57,12 @@ func (f *follower) followListeners() {
 
 func (f *follower) followLDS(entry *Resource, source *corev3.ConfigSource) {
 	file, at := sourcePath(source, diag.Path{}.Field("bootstrap.dynamic_resources.lds_config"))
+	rejectDuplicateListeners(f.readConfigFile(entry, "LDS", file, at, &listenerv3.Listener{}))
+}
+
+func rejectDuplicateListeners(listeners []*Config) {
 	seen := map[string]bool{}
-	for _, c := range f.readConfigFile(entry, "LDS", file, at, &listenerv3.Listener{}) {
+	for _, c := range listeners {
 		name := c.Entry.Name
 		if seen[name] {
 			c.rejectName(fmt.Sprintf("an earlier listener is also named %q", name),
@@ -165,13 +169,18 @@ func (r *reader) unmarshalConfigs(format Format, want proto.Message) []diag.Prob
 	if unmarshal(r.src, &response) != nil {
 		return nil // already reported with the envelope
 	}
+	return r.unpackConfigs(response.GetResources(), want)
+}
+
+// unpackConfigs adds the resources that have the type of want, and returns the problems of the others.
+func (r *reader) unpackConfigs(resources []*anypb.Any, want proto.Message) []diag.Problem {
 	var problems []diag.Problem
-	for _, a := range response.GetResources() {
+	for _, a := range resources {
 		if wrapper := new(discoveryv3.Resource); a.UnmarshalTo(wrapper) == nil {
 			a = wrapper.GetResource()
 		}
 		if m := want.ProtoReflect().New(); a.UnmarshalTo(m.Interface()) == nil {
-			r.addConfig(m.Interface(), document.Node{}, r.wireProblems(m, nil, nil))
+			r.addConfig(m.Interface(), document.Node{}, append(r.wireProblems(m, nil, nil), r.packedProblems(m.Interface())...))
 		} else if a != nil {
 			problems = append(problems, wrongResourceType(a.GetTypeUrl(), diag.Span{}, want))
 		}

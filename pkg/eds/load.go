@@ -85,6 +85,10 @@ type File struct {
 	Followed []string
 	// FollowedDocs are their contents.
 	FollowedDocs []FollowedFile
+	// AllClusters is set if the resources come from a management server that has no further clusters for the client.
+	AllClusters bool
+	// Unread names the types of resources that such a server did not supply.
+	Unread diag.Notes
 
 	proxies []*runningProxy // whose admin pages the file has
 }

@@ -11,6 +11,7 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	statusv3 "github.com/envoyproxy/go-control-plane/envoy/service/status/v3"
+	"google.golang.org/protobuf/types/known/anypb"
 
 	"github.com/edsctl/edsctl/pkg/eds"
 )
@@ -33,6 +34,7 @@ type ClientResource struct {
 	Error, FailedVersion string
 	Held                 bool          // the client has a valid version
 	Resource             *eds.Resource // an assignment; nil for others and when the client has none
+	Any                  *anypb.Any    // the resource of any type; nil when the client has none
 }
 
 // ReadCSDS asks a gRPC process for the state of all resources of all its xDS clients. Assignments come with their clusters.
@@ -118,7 +120,7 @@ func clientResource(entry *statusv3.ClientConfig_GenericXdsConfig) (ClientResour
 	r := ClientResource{
 		TypeURL: entry.GetTypeUrl(), Name: entry.GetName(), Version: entry.GetVersionInfo(), Status: entry.GetClientStatus().String(),
 		Error: entry.GetErrorState().GetDetails(), FailedVersion: entry.GetErrorState().GetVersionInfo(),
-		Held: entry.GetXdsConfig() != nil || entry.GetVersionInfo() != "",
+		Held: entry.GetXdsConfig() != nil || entry.GetVersionInfo() != "", Any: entry.GetXdsConfig(),
 	}
 	if entry.GetLastUpdated() != nil {
 		r.LastUpdated = entry.GetLastUpdated().AsTime()

@@ -70,13 +70,18 @@ func newSession(o Options, names []string, ads bool) *session {
 		if s.lookup = newClusterLookup(o, names); s.lookup != nil {
 			s.cds = s.subscription(s.cdsURL, true)
 		}
-		changes := make([]change, len(names))
-		for i, name := range names {
-			changes[i] = change{name, true}
-		}
-		s.eds.setNames(func() []string { return slices.Clone(names) }, changes)
+		subscribe(s.eds, names)
 	}
 	return s
+}
+
+// subscribe makes a subscription ask for a fixed list of names.
+func subscribe(sub subscription, names []string) {
+	changes := make([]change, len(names))
+	for i, name := range names {
+		changes[i] = change{name, true}
+	}
+	sub.setNames(func() []string { return slices.Clone(names) }, changes)
 }
 
 func (s *session) subscription(url string, wildcard bool) subscription {

@@ -2,11 +2,14 @@ package source
 
 import (
 	"cmp"
+	"slices"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
+	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -14,6 +17,7 @@ import (
 // cluster and static EDS clusters.
 type Proxy struct {
 	bootstrap *eds.Bootstrap                // nil if nothing is known
+	config    *eds.Config                   // the entry of bootstrap; nil if only the node is known
 	static    map[string]*clusterv3.Cluster // by the name of the assignment
 }
 
@@ -21,8 +25,12 @@ type Proxy struct {
 func NewProxy(node *corev3.Node, envoyBootstrap []byte) *Proxy {
 	p := &Proxy{static: map[string]*clusterv3.Cluster{}}
 	if envoyBootstrap != nil {
-		for _, r := range eds.NewLoader(eds.Options{Shape: eds.ShapeBootstrap}).Load("bootstrap", envoyBootstrap, true).Resources {
-			p.bootstrap = cmp.Or(p.bootstrap, r.Bootstrap)
+		f := eds.NewLoader(eds.Options{Shape: eds.ShapeBootstrap}).Load("bootstrap", envoyBootstrap, true)
+		if len(f.Bootstraps()) > 0 {
+			p.config = f.Configs[0]
+			p.bootstrap = p.config.Entry.Bootstrap
+		}
+		for _, r := range f.Resources {
 			if r.Cluster != nil && eds.ClusterType(r.Cluster.Message) == eds.TypeEDS {
 				p.static[r.Name] = r.Cluster.Message
 			}
@@ -47,6 +55,29 @@ func (p *Proxy) Attach(ev *xds.Event) {
 			p.attach(r.Assignment)
 		}
 	}
+}
+
+// file links served resources with the proxy's bootstrap. The bootstrap itself is context, and is not validated.
+func (p *Proxy) file(loader *eds.Loader, name string, set *served.Set, assignments []*eds.Resource) *eds.File {
+	if p.bootstrap != nil {
+		p.bootstrap.File = name
+	}
+	if p.config == nil {
+		f := set.File(loader, name, nil, assignments)
+		for _, r := range f.Resources {
+			r.Dumped = cmp.Or(r.Dumped, p.bootstrap)
+		}
+		for _, c := range f.Configs {
+			c.Entry.Dumped = p.bootstrap
+		}
+		return f
+	}
+	p.bootstrap.Node = document.Node{}
+	entry := eds.AbsentResource(name)
+	entry.Shape, entry.Bootstrap = eds.ShapeBootstrap, p.bootstrap
+	f := set.File(loader, name, p.bootstrap, assignments)
+	f.Configs = slices.Insert(f.Configs, 0, &eds.Config{Entry: entry, Message: p.config.Message, Unchecked: true})
+	return f
 }
 
 func (p *Proxy) attach(r *eds.Resource) {

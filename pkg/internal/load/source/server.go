@@ -9,9 +9,11 @@ import (
 	"time"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
 	"google.golang.org/grpc/codes"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -22,10 +24,42 @@ type Server struct {
 	Names  []string // empty for the assignments of all clusters
 	Preset string
 	Proxy  *Proxy
+
+	// The remaining fields apply to Fetch only.
+
+	Targets           []string // the listeners that a gRPC client asks for
+	NamesMayBeTargets bool     // Fetch moves Names to Targets if the server has such listeners
+	// StaticAssignments and StaticRoutes are those that the clusters and listeners in the client's bootstrap ask for.
+	StaticAssignments, StaticRoutes []string
+	SkipClusters, SkipListeners     bool
+	// StopEarly stops waiting for assignments once the server's list of them shows that they will not come.
+	StopEarly bool
+
+	staticListeners []*listenerv3.Listener
+}
+
+// AskAsClient prepares Fetch for the names that the user gave. Without any, it asks for what an Envoy bootstrap subscribes to.
+func (s *Server) AskAsClient(names []string) {
+	s.Names = names
+	s.NamesMayBeTargets = s.Client == diag.GRPC
+	if s.Proxy.config == nil {
+		return
+	}
+	b := s.Proxy.bootstrap
+	lds := b.Message.GetDynamicResources().GetLdsConfig()
+	s.SkipListeners = lds.GetAds() == nil && lds.GetApiConfigSource() == nil
+	s.staticListeners = b.Message.GetStaticResources().GetListeners()
+	s.SkipClusters = !b.HasCDS && len(s.Proxy.static) > 0
+	for name, c := range s.Proxy.static {
+		if s.SkipClusters || c.GetEdsClusterConfig().GetEdsConfig().GetAds() != nil {
+			s.StaticAssignments = append(s.StaticAssignments, name)
+		}
+	}
 }
 
 // Skipped names the clusters and names for which the server has no assignment, and why.
-func (s *Server) Skipped(t *xds.Tracker) diag.Notes {
+func (s *Server) Skipped(f *Fetched) diag.Notes {
+	t := f.Tracker
 	var notes diag.Notes
 	add := func(code, format string, args ...any) {
 		notes = append(notes, diag.Note{Code: code, Text: fmt.Sprintf(format, args...)})
@@ -40,6 +74,7 @@ func (s *Server) Skipped(t *xds.Tracker) diag.Notes {
 	for _, c := range t.Clusters() {
 		switch {
 		case len(s.Names) > 0:
+		case f.Served != nil && eds.ClusterType(c.Message) != eds.TypeEDS: // it is part of the result
 		case c.Err != nil:
 			add("cluster-unreadable", "cluster %q: %s", c.Name, c.Err)
 		case c.Why != "" && !c.IsEDS():
@@ -65,6 +100,8 @@ func (s *Server) Skipped(t *xds.Tracker) diag.Notes {
 func (s *Server) Outcome(what string, t *xds.Tracker, timeout time.Duration, err error) ([]xds.Silence, error) {
 	var failed *xds.StreamError
 	switch {
+	case err == nil && t.Responses == 0: // no cluster uses EDS
+		return nil, nil
 	case errors.As(err, &failed):
 		return nil, ConnectionError(s.Options, failed)
 	case errors.Is(err, context.DeadlineExceeded):

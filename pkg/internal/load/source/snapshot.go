@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
+	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -28,8 +29,16 @@ type Snapshot struct {
 	Dump *eds.File
 	// State, if set, is what an Envoy's pages say about its subscriptions.
 	State *admindump.State
+	// Served, if set, has the listeners, routes and clusters of a control plane or a gRPC client.
+	Served *served.Set
+	// Loading says how File decodes them.
+	Loading eds.Options
+	// Unread says why a control plane did not supply some types.
+	Unread map[served.Type]string
 
-	named sync.Once // both sides of a diff may be the same snapshot
+	proxy  *Proxy    // set with Served
+	linked *eds.File // Served and the assignments, from the first call of File
+	named  sync.Once // both sides of a diff may be the same snapshot
 }
 
 // Held is one assignment of a Snapshot. Its Assignment is nil if it could not be decoded.
@@ -139,8 +148,15 @@ func FromAdmin(admin *xds.Admin) *Snapshot {
 func FromCSDS(configs []xds.ClientConfig, names []string) *Snapshot {
 	s := &Snapshot{}
 	seen := map[string]*eds.Resource{} // each channel has its own client, and most hold the same
+	if len(names) == 0 && len(configs) > 0 {
+		s.Served = servedToClients(configs)
+		s.proxy = NewProxy(configs[0].Node, nil)
+	}
 	for _, c := range configs {
-		proxy := NewProxy(c.Node, nil)
+		proxy := s.proxy
+		if proxy == nil || !proto.Equal(c.Node, configs[0].Node) {
+			proxy = NewProxy(c.Node, nil)
+		}
 		for _, r := range c.Resources {
 			var held Held
 			if r.Resource != nil {
@@ -161,6 +177,25 @@ func FromCSDS(configs []xds.ClientConfig, names []string) *Snapshot {
 		}
 	}
 	return s
+}
+
+// servedToClients returns one listener, route configuration and cluster of each name that a gRPC process holds.
+func servedToClients(configs []xds.ClientConfig) *served.Set {
+	held := func(t served.Type) (resources []served.Resource) {
+		seen := map[string]bool{}
+		for _, c := range configs {
+			for _, r := range c.Resources {
+				if r.Any.GetTypeUrl() == string(t) && !seen[r.Name] {
+					seen[r.Name] = true
+					resources = append(resources, served.Decode(t, r.Name, r.Version, r.Any))
+				}
+			}
+		}
+		return resources
+	}
+	set := &served.Set{Listeners: held(served.Listeners), Routes: held(served.Routes), Clusters: held(served.Clusters)}
+	_, set.AllClusters = set.TargetClusters()
+	return set
 }
 
 // Undelivered returns the names that a gRPC process does not know, or under which it still lacks a resource of any type.
@@ -194,8 +229,12 @@ func isWarming(r *eds.Resource, name string) bool {
 	return r.Kind() == eds.KindWarming && (r.Name == name || r.Cluster.Message.GetName() == name)
 }
 
-// IsEmpty reports whether the snapshot has no assignment, no warming cluster and no rejected or warming listener.
+// IsEmpty reports whether the snapshot has no assignment, no other served resource, no warming cluster and no rejected or
+// warming listener.
 func (s *Snapshot) IsEmpty() bool {
+	if set := s.Served; set != nil && len(set.Listeners)+len(set.Routes)+len(set.Clusters)+len(set.Missing) > 0 {
+		return false
+	}
 	dump := cmp.Or(s.Dump, &eds.File{})
 	return len(s.Assignments) == 0 && !slices.ContainsFunc(dump.Configs, func(c *eds.Config) bool { return c.Inactive }) &&
 		!slices.ContainsFunc(dump.Resources, func(r *eds.Resource) bool { return r.Kind() == eds.KindWarming })
@@ -212,8 +251,9 @@ func (s *Snapshot) Missing(names []string) []string {
 // WithoutCluster returns the names of the assignments whose cluster is unknown.
 func (s *Snapshot) WithoutCluster() []string {
 	var names []string
+	references := cmp.Or(s.Served, &served.Set{}).AssignmentReferences()
 	for _, held := range s.Assignments {
-		if held.Assignment != nil && held.Assignment.Cluster == nil {
+		if _, isAskedFor := references[held.Name]; !isAskedFor && held.Assignment != nil && held.Assignment.Cluster == nil {
 			names = append(names, held.Name)
 		}
 	}
@@ -243,6 +283,9 @@ func (s *Snapshot) narrowDump(names []string) {
 
 // File returns the snapshot as if it had been loaded from a file, with one resource for each cluster.
 func (s *Snapshot) File(name string) *eds.File {
+	if s.Served != nil {
+		return s.servedFile(name)
+	}
 	f := &eds.File{Name: name}
 	s.named.Do(func() {
 		for _, held := range s.Assignments {
@@ -257,16 +300,7 @@ func (s *Snapshot) File(name string) *eds.File {
 			}
 		}
 	})
-	add := func(r eds.Resource) {
-		// Positions would refer to the text of a reply, which the user does not see.
-		r.File = name
-		r.Node = document.Node{}
-		r.Problems = withoutPositions(r.Problems)
-		if r.Cluster != nil {
-			r.Cluster = &eds.Cluster{File: name, Message: r.Cluster.Message}
-		}
-		f.Resources = append(f.Resources, &r)
-	}
+	add := func(r eds.Resource) { f.Resources = append(f.Resources, inSource(name, r)) }
 	if s.Dump != nil {
 		for _, r := range s.Dump.Resources {
 			if r.Kind() != eds.KindEmpty && r.Kind() != eds.KindUnreadable {
@@ -285,6 +319,37 @@ func (s *Snapshot) File(name string) *eds.File {
 		}
 	}
 	return f
+}
+
+func (s *Snapshot) servedFile(name string) *eds.File {
+	s.named.Do(func() {
+		var assignments []*eds.Resource
+		for _, held := range s.Assignments {
+			r := inSource(name, *cmp.Or(held.Assignment, held.Broken))
+			r.Name = cmp.Or(held.Name, r.Name)
+			assignments = append(assignments, r)
+		}
+		s.linked = s.proxy.file(eds.NewLoader(s.Loading), name, s.Served, assignments)
+	})
+	f := &eds.File{Name: name, Configs: slices.Clone(s.linked.Configs), AllClusters: s.linked.AllClusters}
+	if !s.Loading.AssignmentsOnly {
+		f.Unread = s.Notes(name)
+	}
+	for _, r := range s.linked.Resources {
+		f.Resources = append(f.Resources, new(*r))
+	}
+	return f
+}
+
+// inSource returns a resource of the named source. Positions would refer to the text of a reply, which the user does not see.
+func inSource(name string, r eds.Resource) *eds.Resource {
+	r.File = name
+	r.Node = document.Node{}
+	r.Problems = withoutPositions(r.Problems)
+	if r.Cluster != nil {
+		r.Cluster = &eds.Cluster{File: name, Message: r.Cluster.Message}
+	}
+	return &r
 }
 
 // withoutPositions removes the positions from the problems about a proxy's state.

@@ -81,6 +81,7 @@ func (w *Workspace) Read(ctx context.Context, in *input.File) *File {
 	if load := w.config.External[in.Name]; load != nil {
 		loaded, err := load()
 		f := &File{File: cmp.Or(loaded, &eds.File{Name: in.Name}), Profile: w.config.Profile, Named: true, Err: err}
+		f.notes = f.Unread
 		f.Resources = w.attachClusters(f.Resources, f.Profile)
 		return f
 	}

@@ -44,6 +44,9 @@ func locate(cwd, file string) location {
 	}
 	dirs := strings.Split(filepath.ToSlash(filepath.Dir(path)), "/")
 	parent, stem := dirs[len(dirs)-1], strings.TrimSuffix(filepath.Base(path), filepath.Ext(path))
+	if strings.Contains(file, "://") { // the end of an address is not an extension
+		stem = filepath.Base(path)
+	}
 	dirs = slices.DeleteFunc(dirs, func(d string) bool { return isRoleWord(d) || slices.Contains(commonDirectories, d) })
 	return location{
 		file: file, realDir: filepath.Dir(path), dir: strings.Join(dirs, "/"), label: strings.Join(labelWords(parent, stem), "-"),

@@ -96,7 +96,7 @@ func (s *Set) OfConfig(c *eds.Config) *Deployment {
 	if s == nil {
 		return nil
 	}
-	return s.groups[s.groupOf(c.Entry.Bootstrap, c.Entry.File)]
+	return s.groups[s.groupOf(c.Entry.Surroundings(), c.Entry.File)]
 }
 
 // BuildOf returns what is known about the Envoy that receives a resource, a listener or a route configuration. listed are the
@@ -136,6 +136,11 @@ func (s *Set) addFile(f *eds.File) {
 		if rc.Bootstrap == nil {
 			s.routes.add(rc.Message.GetName(), s.locate(rc.File), &rc)
 		}
+	}
+	if f.AllClusters && len(f.Resources) > 0 {
+		s.deployment(f.Resources[0].Surroundings(), f.Name).cdsResponses++
+	} else if f.AllClusters && len(f.Configs) > 0 {
+		s.deployment(f.Configs[0].Entry.Surroundings(), f.Name).cdsResponses++
 	}
 }
 

@@ -1,0 +1,106 @@
+package eds
+
+import (
+	"cmp"
+	"slices"
+
+	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/anypb"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+)
+
+// Served holds the resources that a management server has for one client.
+type Served struct {
+	Listeners, Routes, Clusters []*anypb.Any
+	Assignments                 []*Resource // from Wire or FromProto
+	// Bootstrap is that of the client, or nil. LoadServed adds the clusters to it.
+	Bootstrap *Bootstrap
+}
+
+// LoadServed returns served resources in the form that Load gives to a bootstrap's LDS, RDS, CDS and EDS files. Each cluster
+// is paired with its assignment, and the assignments that no cluster asks for come last.
+func (l *Loader) LoadServed(name string, s Served) *File {
+	r := &reader{Loader: l, file: &File{Name: name}, name: name}
+	r.servedClusters(s.Clusters)
+	if s.Bootstrap != nil && len(s.Clusters) > 0 {
+		s.Bootstrap.adoptCDS(r.file)
+	}
+	r.pairServed(s.Assignments)
+	problems := r.unpackConfigs(s.Listeners, &listenerv3.Listener{})
+	rejectDuplicateListeners(r.file.Configs)
+	problems = append(problems, r.unpackConfigs(s.Routes, &routev3.RouteConfiguration{})...)
+	if len(problems) > 0 {
+		r.addConfig(nil, document.Node{}, problems)
+	}
+	for _, c := range r.file.Configs {
+		c.Entry.Bootstrap = s.Bootstrap
+	}
+	return r.file
+}
+
+func (r *reader) servedClusters(clusters []*anypb.Any) {
+	names := make([]string, len(clusters))
+	for i, a := range clusters {
+		names[i] = nameInAny(a)
+	}
+	all := NewResponse("", names, nil)
+	for i, a := range clusters {
+		response := *all
+		response.Index = i
+		version, _ := ClusterVersionOfURL(a.GetTypeUrl())
+		p := placement{shape: ShapeCDS, version: cmp.Or(version, V3), index: i, response: &response}
+		if c, inline := r.wireCluster(a.GetValue(), p); c != nil {
+			c.Problems = append(c.Problems, r.packedProblems(c.Message)...)
+			r.wireClusterResources(c, inline, p)
+		}
+	}
+}
+
+// pairServed replaces the entry of each EDS cluster with copies of its assignments. The channels of one gRPC process may
+// hold several versions of an assignment.
+func (r *reader) pairServed(assignments []*Resource) {
+	byName, paired := map[string][]*Resource{}, map[string]bool{}
+	for _, a := range assignments {
+		byName[a.Name] = append(byName[a.Name], a)
+	}
+	entries := r.file.Resources
+	r.file.Resources = nil
+	for _, entry := range entries {
+		name := edsName(entry.Cluster.Message)
+		if ClusterType(entry.Cluster.Message) != TypeEDS || byName[name] == nil {
+			r.add(entry)
+			continue
+		}
+		copies := slices.Clone(byName[name])
+		for i, a := range copies {
+			copies[i] = new(*a)
+		}
+		r.addAssignmentsOf(entry, copies)
+		paired[name] = true
+	}
+	for _, a := range assignments {
+		hasStaticCluster := a.Cluster != nil && a.Origin == OriginBootstrap
+		if !paired[a.Name] || hasStaticCluster {
+			r.add(a)
+		}
+	}
+}
+
+// packedProblems is wireProblems for the content of the Anys in a message.
+func (r *reader) packedProblems(m proto.Message) (problems []diag.Problem) {
+	if r.opts.AssignmentsOnly {
+		return nil
+	}
+	envoyapi.Walk(m, nil, func(v envoyapi.Visit) bool {
+		if v.Packed {
+			problems = append(problems, r.wireProblems(v.Message.ProtoReflect(), v.Path, nil)...)
+		}
+		return true
+	})
+	return problems
+}

@@ -1,0 +1,145 @@
+package served
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/route"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
+)
+
+// maxAggregateDepth is the depth to which gRPC follows aggregate clusters.
+const maxAggregateDepth = 16
+
+// Getter asks a source for resources by name.
+type Getter func(t Type, names []string) ([]Resource, []Missing)
+
+// References are the names by which resources ask for others. The value is true if the name is asked of the same server, and
+// false if it has an api_config_source, which may lead to another one.
+type References map[string]bool
+
+func (r References) add(name string, from *corev3.ConfigSource) {
+	isSameServer := from.GetAds() != nil || from.GetSelf() != nil
+	isRemote := isSameServer || from.GetApiConfigSource() != nil
+	if isRemote && !strings.HasPrefix(name, "xdstp:") {
+		r[name] = r[name] || isSameServer
+	}
+}
+
+// Names returns the names in order.
+func (r References) Names() []string { return slices.Sorted(maps.Keys(r)) }
+
+// Certain leaves out the missing resources that may come from another server.
+func (r References) Certain(missing []Missing) []Missing {
+	return slices.DeleteFunc(slices.Clone(missing), func(m Missing) bool { return !r[m.Name] })
+}
+
+// RouteReferences returns the route configurations that the set's listeners, and further static ones, ask a server for.
+func (s *Set) RouteReferences(static ...*listenerv3.Listener) References {
+	references := References{}
+	for _, c := range s.chains(static...) {
+		references.add(c.HTTP.GetRds().GetRouteConfigName(), c.HTTP.GetRds().GetConfigSource())
+	}
+	return references
+}
+
+// AssignmentReferences returns the assignments that the set's clusters ask a server for.
+func (s *Set) AssignmentReferences() References {
+	references := References{}
+	for _, c := range Messages[*clusterv3.Cluster](s.Clusters) {
+		if config := c.GetEdsClusterConfig(); eds.ClusterType(c) == eds.TypeEDS {
+			references.add(cmp.Or(config.GetServiceName(), c.GetName()), config.GetEdsConfig())
+		}
+	}
+	return references
+}
+
+// APIListeners returns the listeners that a gRPC client can use.
+func APIListeners(listeners []Resource) []Resource {
+	return slices.DeleteFunc(slices.Clone(listeners), func(r Resource) bool {
+		l, _ := r.Message.(*listenerv3.Listener)
+		return l.GetApiListener() == nil
+	})
+}
+
+// FollowTargets adds the routes and clusters that a gRPC client asks for when it dials the names of the set's listeners.
+func (s *Set) FollowTargets(get Getter) {
+	for _, l := range Messages[*listenerv3.Listener](s.Listeners) {
+		// The listener of a gRPC server is a socket listener whose name includes its address.
+		address := (&deployment.Chain{Listener: l}).Address()
+		isForServer := address != "" && strings.Contains(l.GetName(), address)
+		if l.GetApiListener() == nil && !isForServer {
+			s.Missing = append(s.Missing, Missing{Type: Listeners, Name: l.GetName(), NotAPI: true})
+		}
+	}
+	var missingRoutes, missingClusters []Missing
+	s.Routes, missingRoutes = get(Routes, s.RouteReferences().Names())
+	var names []string
+	names, s.AllClusters = s.TargetClusters()
+	for range maxAggregateDepth {
+		s.Clusters, missingClusters = get(Clusters, names)
+		asked := len(names)
+		for _, c := range Messages[*clusterv3.Cluster](s.Clusters) {
+			names = append(names, eds.AggregateMembers(c)...)
+		}
+		if names = distinct(names); len(names) == asked {
+			break
+		}
+	}
+	s.Missing = slices.Concat(s.Missing, missingRoutes, missingClusters)
+}
+
+// TargetClusters returns the clusters of the virtual host that each listener's name selects, and whether the routes name no
+// others. If a name selects none, all hosts count, because a client can override its authority.
+func (s *Set) TargetClusters() (names []string, areAll bool) {
+	var all []string
+	for _, c := range s.chains() {
+		selected := route.HostFor(c.Config, c.Listener.GetName())
+		for _, host := range c.Config.GetVirtualHosts() {
+			clusters := clustersOf(host)
+			all = append(all, clusters...)
+			if selected == nil || host == selected {
+				names = append(names, clusters...)
+			}
+		}
+	}
+	names = distinct(names)
+	return names, len(names) == len(distinct(all))
+}
+
+func clustersOf(host *routev3.VirtualHost) (names []string) {
+	for _, r := range host.GetRoutes() {
+		names = append(names, r.GetRoute().GetCluster())
+		for _, weighted := range r.GetRoute().GetWeightedClusters().GetClusters() {
+			if weighted.GetWeight().GetValue() > 0 { // gRPC does not ask for the others
+				names = append(names, weighted.GetName())
+			}
+		}
+	}
+	return names
+}
+
+// distinct returns a sorted copy without repeated and empty names.
+func distinct(names []string) []string {
+	return slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(names))), func(name string) bool { return name == "" })
+}
+
+func (s *Set) chains(static ...*listenerv3.Listener) []*deployment.Chain {
+	var listeners []eds.Listener
+	for _, l := range append(Messages[*listenerv3.Listener](s.Listeners), static...) {
+		listeners = append(listeners, eds.Listener{Message: l})
+	}
+	routes := map[string]*eds.RouteConfig{}
+	for _, m := range Messages[*routev3.RouteConfiguration](s.Routes) {
+		routes[m.GetName()] = &eds.RouteConfig{Message: m}
+	}
+	return deployment.Chains(listeners, nil, func(name string) *eds.RouteConfig { return routes[name] })
+}

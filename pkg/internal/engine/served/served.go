@@ -1,0 +1,108 @@
+// Package served holds the resources of a control plane, a gRPC client or a snapshot, follows the references between them as a
+// client does, and turns them into the form of a loaded file. It does not judge their content.
+package served
+
+import (
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
+	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/anypb"
+
+	"github.com/edsctl/edsctl/pkg/eds"
+)
+
+// Type is the type URL of a resource.
+type Type string
+
+// The types.
+const (
+	Listeners   Type = "type.googleapis.com/envoy.config.listener.v3.Listener"
+	Routes      Type = "type.googleapis.com/envoy.config.route.v3.RouteConfiguration"
+	Clusters    Type = "type.googleapis.com/envoy.config.cluster.v3.Cluster"
+	Assignments Type = "type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment"
+)
+
+// Noun names one resource of the type.
+func (t Type) Noun() string {
+	return map[Type]string{Listeners: "listener", Routes: "route configuration", Clusters: "cluster", Assignments: "assignment"}[t]
+}
+
+// newMessage returns nil for an assignment, which package eds decodes.
+func (t Type) newMessage() proto.Message {
+	switch t {
+	case Listeners:
+		return &listenerv3.Listener{}
+	case Routes:
+		return &routev3.RouteConfiguration{}
+	case Clusters:
+		return &clusterv3.Cluster{}
+	}
+	return nil
+}
+
+// Resource is a listener, route configuration or cluster.
+type Resource struct {
+	Name, Version string
+	Any           *anypb.Any
+	Message       proto.Message // nil if Any cannot be decoded
+}
+
+// Decode returns the resource that was sent under a name.
+func Decode(t Type, name, version string, body *anypb.Any) Resource {
+	r := Resource{Name: name, Version: version, Any: body}
+	if m := t.newMessage(); m != nil && proto.Unmarshal(body.GetValue(), m) == nil {
+		r.Message = m
+	}
+	return r
+}
+
+// Names returns the names of resources.
+func Names(resources []Resource) []string {
+	names := make([]string, len(resources))
+	for i, r := range resources {
+		names[i] = r.Name
+	}
+	return names
+}
+
+// Messages returns the resources that could be decoded.
+func Messages[M proto.Message](resources []Resource) (messages []M) {
+	for _, r := range resources {
+		if m, ok := r.Message.(M); ok {
+			messages = append(messages, m)
+		}
+	}
+	return messages
+}
+
+// Set is what a source has for one client, apart from the assignments.
+type Set struct {
+	Listeners, Routes, Clusters []Resource
+	// AllClusters is set if the source has no further cluster that the routes could name.
+	AllClusters bool
+	Missing     []Missing
+}
+
+// File links the set with its assignments and with the client's bootstrap, which may be nil.
+func (s *Set) File(loader *eds.Loader, name string, bootstrap *eds.Bootstrap, assignments []*eds.Resource) *eds.File {
+	f := loader.LoadServed(name, eds.Served{
+		Listeners: bodies(s.Listeners), Routes: bodies(s.Routes), Clusters: bodies(s.Clusters), Assignments: assignments, Bootstrap: bootstrap,
+	})
+	f.AllClusters = s.AllClusters
+	for _, m := range s.Missing {
+		c := eds.ReportedConfig(name, m.Name, m.Problem())
+		c.Entry.Shape = eds.ShapeResponse // the source is not a running Envoy
+		c.Message = m.Type.newMessage()
+		f.Configs = append(f.Configs, c)
+	}
+	return f
+}
+
+func bodies(resources []Resource) []*anypb.Any {
+	all := make([]*anypb.Any, len(resources))
+	for i, r := range resources {
+		all[i] = r.Any
+	}
+	return all
+}

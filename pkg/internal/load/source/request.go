@@ -1,0 +1,162 @@
+package source
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"google.golang.org/grpc/codes"
+
+	"github.com/edsctl/edsctl/pkg/internal/engine/served"
+	"github.com/edsctl/edsctl/pkg/xds"
+)
+
+const (
+	// listAfter is how long a request by name may take before the server is asked which names it has.
+	listAfter = 200 * time.Millisecond
+	// minPatience is how long to wait for an answer that may never come. With listAfter it stays below one second.
+	minPatience = 700 * time.Millisecond
+)
+
+// reply is what a server has sent of one type.
+type reply struct {
+	resources []served.Resource // sorted by name
+	absent    []string          // the names that the server says it does not have
+	version   string
+	answered  bool
+	err       error // why the stream ended
+}
+
+// add applies a response. In state of the world, one for listeners or clusters replaces all of them.
+func (r *reply) add(t served.Type, ev *xds.Event) {
+	r.answered = true
+	r.version = ev.Version
+	r.absent = append(r.absent, ev.Removed...)
+	for _, e := range ev.Errors {
+		if e.Code == codes.NotFound {
+			r.absent = append(r.absent, e.Name)
+		}
+	}
+	var sent []served.Resource
+	hasBody := map[string]bool{} // false for a heartbeat
+	for _, item := range ev.Resources {
+		if hasBody[item.Name] = item.Any != nil; item.Any != nil {
+			sent = append(sent, served.Decode(t, item.Name, item.Version, item.Any))
+		}
+	}
+	isPartial := ev.IsDelta() || t == served.Routes
+	kept := slices.DeleteFunc(r.resources, func(old served.Resource) bool {
+		if isReplaced, isListed := hasBody[old.Name]; isListed {
+			return isReplaced
+		}
+		return !isPartial || slices.Contains(ev.Removed, old.Name)
+	})
+	r.resources = append(kept, sent...)
+	slices.SortStableFunc(r.resources, func(a, b served.Resource) int { return strings.Compare(a.Name, b.Name) })
+}
+
+// settles reports whether the server has said of each name whether it exists.
+func (r *reply) settles(t served.Type, names []string) bool {
+	_, missing := served.Pick(t, r.resources, names)
+	return r.answered && !slices.ContainsFunc(missing, func(m served.Missing) bool { return !slices.Contains(r.absent, m.Name) })
+}
+
+// requester asks a server for one type after another, on one connection.
+type requester struct {
+	options    xds.Options
+	patience   time.Duration
+	subscriber *xds.Subscriber // nil before the first request
+	replies    map[served.Type]*reply
+}
+
+func newRequester(o xds.Options, patience time.Duration) *requester {
+	return &requester{options: o, patience: patience, replies: map[served.Type]*reply{}}
+}
+
+func (q *requester) close() {
+	if q.subscriber != nil {
+		q.subscriber.Close()
+	}
+}
+
+// request asks for resources by name, or for all, and waits for the given time at most.
+func (q *requester) request(ctx context.Context, t served.Type, names []string, wait time.Duration) *reply {
+	if q.replies[t] == nil {
+		q.replies[t] = &reply{}
+	}
+	r := q.replies[t]
+	if q.subscriber == nil {
+		q.subscriber, r.err = xds.NewSubscriber(ctx, q.options)
+	}
+	if r.err == nil {
+		r.err = q.subscriber.Request(ctx, string(t), names)
+	}
+	q.awaitFor(ctx, t, names, wait)
+	return r
+}
+
+func (q *requester) awaitFor(ctx context.Context, t served.Type, names []string, wait time.Duration) {
+	ctx, cancel := context.WithTimeout(ctx, wait)
+	defer cancel()
+	q.await(ctx, t, names)
+}
+
+func (q *requester) await(ctx context.Context, t served.Type, names []string) {
+	for r := q.replies[t]; r.err == nil && ctx.Err() == nil && !r.settles(t, names); {
+		if ev, err := q.subscriber.Receive(ctx, string(t)); err == nil {
+			r.add(t, ev)
+		} else if !errors.Is(err, context.DeadlineExceeded) {
+			r.err = err
+		}
+	}
+}
+
+// list asks for all resources of a type, on a stream of its own. Many servers also answer that for routes and assignments.
+func (q *requester) list(ctx context.Context, t served.Type) *reply {
+	other := newRequester(q.options, q.patience)
+	defer other.close()
+	return other.request(ctx, t, nil, q.patience)
+}
+
+// named asks for resources by name, and explains those that do not come. Withheld ones are returned all the same. If the server
+// owes an answer and nothing shows why it is silent, named waits until ctx ends.
+func (q *requester) named(ctx context.Context, t served.Type, names []string, isOwed bool) ([]served.Resource, []served.Missing) {
+	if len(names) == 0 {
+		return nil, nil
+	}
+	r := q.request(ctx, t, names, listAfter)
+	found, missing := served.Pick(t, r.resources, names)
+	if len(missing) == 0 || r.err != nil {
+		return found, nil
+	}
+	all := q.list(ctx, t).resources
+	listed, unlisted := served.Pick(t, all, names)
+	others := slices.DeleteFunc(served.Names(all), func(name string) bool { return slices.Contains(names, name) })
+	mayWithhold := !r.answered && len(others) > 0 && q.options.Transport != xds.Delta
+	showsAbsence := len(unlisted) >= len(missing) && (r.answered || len(all) > 0)
+	switch {
+	case mayWithhold, showsAbsence:
+		q.awaitFor(ctx, t, names, q.patience)
+	case isOwed:
+		q.await(ctx, t, names)
+	default:
+		q.awaitFor(ctx, t, names, listAfter/4) // takes what has arrived meanwhile
+	}
+	found, missing = served.Pick(t, r.resources, names)
+	if r.err != nil {
+		return found, nil
+	}
+	withholds := mayWithhold && !r.answered
+	if withholds {
+		found = listed
+	}
+	for i := range missing {
+		m := &missing[i]
+		m.Others = others
+		m.Withheld = withholds && slices.ContainsFunc(listed, func(l served.Resource) bool { return l.Name == m.Name })
+		m.Silent = !mayWithhold && !showsAbsence && !r.answered
+	}
+	return found, missing
+}
