@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/gittree"
+	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
 	"github.com/edsctl/edsctl/pkg/render"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -204,10 +205,12 @@ func runDiff(ctx context.Context, env *Env, r *diffRun) error {
 	if passes {
 		out.InputNotes = append(out.InputNotes, report.UncheckedNotes().Format(r.shared.Advice)...)
 	}
+	out = redact.HideConfidential(out, env.confidential)
 	brief := out
 	if r.verbose == 0 {
 		brief = new(*out)
-		brief.InputNotes = report.RelevantNotes(out.Gate, passes).Format(r.shared.Advice)
+		notes := report.RelevantNotes(out.Gate, passes).Format(r.shared.Advice)
+		brief.InputNotes = redact.HideConfidential(notes, env.confidential)
 	}
 	write := diffWithOrigins(brief, before.Workspace.Renderings(), after.Workspace.Renderings())
 	if err := writeTargets(ctx, env, r.outputs, withFullJSON(out, write), r.render); err != nil {

@@ -65,16 +65,21 @@ func isHeaderValue(key string) bool {
 // isHeaderName reports whether a folded key names the header, parameter or map entry that its mapping describes.
 func isHeaderName(key string) bool { return key == "key" || key == "name" || key == "headername" }
 
-// listsHeaders reports whether a folded key holds headers or query parameters. Istio and Helm values use their names as keys.
+// listsHeaders reports whether a folded key holds headers, or other values that the user names. Istio and Helm values use those
+// names as keys.
 func listsHeaders(key string) bool {
-	return containsAny(key, "headers", "headermodifier", "queryparam")
+	return containsAny(key, "headers", "headermodifier", "queryparam", "pluginconfig", "environmentvariables")
 }
 
-// isSecretHeaderKey reports whether a key is itself the name of a header that carries a credential. Outside a list of headers,
-// only the usual prefix shows that it names a header.
-func isSecretHeaderKey(key string, inHeaders bool) bool {
-	isHeader := inHeaders || strings.HasPrefix(strings.ToLower(key), "x-")
-	return isHeader && IsSecretHeader(key) && !isHeaderName(fold(key))
+// isSecretHeaderKey reports whether a key is itself the name of a header that carries a credential.
+func isSecretHeaderKey(key string, inHeaders, hasScalar bool) bool {
+	switch {
+	case !IsSecretHeader(key), hasScalar && isHeaderName(fold(key)):
+		return false
+	case inHeaders:
+		return true
+	}
+	return hasScalar && strings.HasPrefix(strings.ToLower(key), "x-") // a block under such a key usually holds anchors
 }
 
 // isFreeText reports whether a folded key holds text that Envoy only compares or passes on.

@@ -29,6 +29,15 @@ func Message[M proto.Message](m M) M {
 	return m
 }
 
+// Dump is like Message, but also removes what Scope hides in scripts, free-form settings and URLs. It suits whole resources that
+// are printed. Endpoints and the labels and paths that select them stay, so that the result can be simulated.
+func Dump[M proto.Message](m M) M {
+	m = proto.CloneOf(m)
+	w := walker{scope: &Scope{}}
+	w.walk(m.ProtoReflect(), public, 0)
+	return m
+}
+
 // InMessage returns the secrets that Message would remove, except for the values of ordinary headers.
 func InMessage(m proto.Message) Secrets {
 	w := walker{collect: true}
@@ -55,6 +64,7 @@ const (
 type walker struct {
 	collect bool
 	values  []string
+	scope   *Scope // of the value that is visited; nil unless free text is searched there
 }
 
 // walk reports whether it changed m.
@@ -69,20 +79,27 @@ func (w *walker) walk(m protoreflect.Message, level secrecy, depth int) (changed
 	if packed, ok := m.Interface().(*anypb.Any); ok {
 		return w.walkAny(packed, level, depth)
 	}
+	outer := w.scope
+	defer func() { w.scope = outer }()
 	m.Range(func(fd protoreflect.FieldDescriptor, v protoreflect.Value) bool {
+		var scope *Scope
+		if outer != nil && !selectsEndpoints(fd) {
+			scope = new(outer.Field(m, fd))
+		}
+		w.scope = scope
 		level := max(level, w.secrecyOf(m, fd))
 		visit := func(v protoreflect.Value, level secrecy, set func(protoreflect.Value)) {
 			switch value := v.Interface().(type) {
 			case protoreflect.Message:
 				changed = w.walk(value, level, depth+1) || changed
 			case string:
-				if w.replaces(fd, value, level) {
-					set(protoreflect.ValueOfString(Placeholder))
+				if text := w.redacted(fd, value, level); text != value {
+					set(protoreflect.ValueOfString(text))
 					changed = true
 				}
 			case []byte:
-				if w.replaces(fd, string(value), level) {
-					set(protoreflect.ValueOfBytes([]byte(Placeholder)))
+				if text := w.redacted(fd, string(value), level); text != string(value) {
+					set(protoreflect.ValueOfBytes([]byte(text)))
 					changed = true
 				}
 			}
@@ -98,6 +115,9 @@ func (w *walker) walk(m protoreflect.Message, level secrecy, depth int) (changed
 				if level == untyped && (IsSecretHeader(key.String()) || holdsSecrets(fold(key.String()))) {
 					level = sensitive
 				}
+				if scope != nil {
+					w.scope = new(scope.Entry(fd, v.Map(), key.String()))
+				}
 				visit(entry, level, func(to protoreflect.Value) { v.Map().Set(key, to) })
 			}
 		default:
@@ -108,13 +128,32 @@ func (w *walker) walk(m protoreflect.Message, level secrecy, depth int) (changed
 	return changed
 }
 
-// replaces reports whether a text is to be replaced, or collects it.
-func (w *walker) replaces(fd protoreflect.FieldDescriptor, text string, level secrecy) bool {
+// redacted returns what takes the place of a text. If the walker only collects secrets, that is the text itself.
+func (w *walker) redacted(fd protoreflect.FieldDescriptor, text string, level secrecy) string {
 	secret := level == sensitive || level == untyped && hasForm(text)
-	if secret && w.collect && !isLabel(fold(string(fd.Name()))) {
+	switch {
+	case secret && !w.collect:
+		return Placeholder
+	case !secret && w.scope == nil, isLabel(fold(string(fd.Name()))):
+		return text
+	case secret:
 		w.values = append(w.values, text)
+		return text
 	}
-	return secret && !w.collect
+	return w.scope.Text(fd, text)
+}
+
+// selectsEndpoints reports whether a field holds endpoints, or labels or patterns that decide which of them gets a request.
+func selectsEndpoints(fd protoreflect.FieldDescriptor) bool {
+	switch fd.Parent().Name() {
+	case "ClusterLoadAssignment":
+		return true
+	case "RouteMatch":
+		return fd.Name() == "safe_regex"
+	case "TransportSocketMatch":
+		return fd.Name() == "match"
+	}
+	return fd.Name() == "metadata_match" || fd.Name() == "default_subset" || HoldsPlainPatterns(fd)
 }
 
 // walkAny keeps the original bytes unless there is something to redact.

@@ -38,17 +38,16 @@ type place struct {
 	secret     bool // all text is secret
 	headers    bool // keys may be the names of headers
 	freeText   bool // generated keys are secret
-	freeForm   bool // the keys are the user's own, as in a google.protobuf.Struct
 	kubeSecret bool // it is the data of a Kubernetes Secret, or configuration in that data
 	depth      int  // of files that are embedded as text
 }
 
 // keyKind holds the answers for one key. A large file repeats few keys many times.
 type keyKind struct {
-	folded                      string
-	holds, secret               bool
-	headers, freeText, freeForm bool
-	mayNameSecret               bool
+	folded            string
+	holds, secret     bool
+	headers, freeText bool
+	mayNameSecret     bool
 }
 
 func newScanner(src []byte, part span) *scanner {
@@ -179,7 +178,7 @@ func (s *scanner) kindOf(key document.Node) keyKind {
 		folded := fold(key.Text())
 		kind = keyKind{
 			folded: folded, holds: holdsSecrets(folded), secret: isSecret(folded), mayNameSecret: IsSecretHeader(key.Text()),
-			headers: listsHeaders(folded), freeText: isFreeText(folded), freeForm: folded == "pluginconfig" || folded == "environmentvariables",
+			headers: listsHeaders(folded), freeText: isFreeText(folded),
 		}
 		s.keys[key.Text()] = kind
 	}
@@ -202,11 +201,8 @@ func (s *scanner) mapping(n document.Node, at place) {
 	for key := n.First(); key.IsValid(); key = key.Next().Next() {
 		kind, value := s.kindOf(key), key.Next()
 		isScalar := value.Target().Kind() == document.Scalar
-		keysAreNames := at.headers || at.freeForm
-		mayBeHeader := isScalar || keysAreNames // elsewhere, x-auth may be a whole block with an anchor
 		inner := at
 		inner.headers = at.headers || kind.headers
-		inner.freeForm = at.freeForm || kind.freeForm
 		inner.freeText = at.freeText || kind.freeText
 		hide := at.secret || kind.holds || kind.secret && isScalar
 		switch {
@@ -215,7 +211,7 @@ func (s *scanner) mapping(n document.Node, at place) {
 		case isLabel(kind.folded) && isScalar:
 			hide = false
 			inner.freeText = false
-		case kind.mayNameSecret && mayBeHeader && isSecretHeaderKey(key.Text(), keysAreNames):
+		case kind.mayNameSecret && isSecretHeaderKey(key.Text(), at.headers, isScalar):
 			hide = true
 		case namedBy != "" && kind.folded != namedBy: // a header has no other string, so one under a misspelt key counts too
 			hide = hide || isHeaderValue(kind.folded) || namedBy == "key" && isScalar

@@ -14,6 +14,8 @@ var (
 	escaped = regexp.MustCompile(`^\\"((?:[^"\\\n]|\\\\\\.|\\[^"\n])*)\\"`)
 	// word matches the start of a value that may name a header.
 	word = regexp.MustCompile(`^\\*["']?(?:request\.headers\[)?([\w:-]+)`)
+	// blockStart matches the start of a value that is a mapping, and not the action of a template.
+	blockStart = regexp.MustCompile(`^(\r?\n|\{[^{%])`)
 	// nextField matches a line that begins a field or ends a collection.
 	nextField = regexp.MustCompile(`^[-\s{]*(["']?[\w@.-]+["']?[ \t]*(:(\s|["{\[]|$)|\{)|[}\]#])`)
 	// textProtoBlock matches a message field without a colon. YAML reads it as part of a string.
@@ -50,7 +52,7 @@ func (s *scanner) findUnparsed(start, end int, inKubernetesSecret bool) {
 		if column <= headersColumn {
 			headersColumn = -1
 		}
-		e.isHeader = isSecretHeaderKey(key, headersColumn >= 0)
+		e.isHeader = isSecretHeaderKey(key, headersColumn >= 0, !blockStart.Match(s.src[e.value:end]))
 		if headersColumn < 0 && listsHeaders(e.key) {
 			headersColumn = column
 		}
