@@ -29,7 +29,8 @@ type Baseline struct {
 	FormatVersion string  `json:"format_version"`
 	Findings      []Entry `json:"findings"`
 
-	dir string // absolute directory of the file
+	dir     string // absolute directory of the file
+	anyFile bool   // the names of files are no part of the identity
 }
 
 // Entry identifies one finding. It has no line and no message, so that it survives edits and new releases of edsctl.
@@ -52,6 +53,15 @@ func New(name string, findings []diag.Finding, source Source) *Baseline {
 			cmp.Compare(x.Path, y.Path), cmp.Compare(x.Severity, y.Severity), cmp.Compare(x.Subject, y.Subject))
 	})
 	return b
+}
+
+// Introduced returns the findings in the new version of an input that a baseline of the old version would not cover. The
+// files of the two versions may have different names.
+func Introduced(before, after []diag.Finding, oldSource, newSource Source) []diag.Finding {
+	b := &Baseline{anyFile: true}
+	b.Findings = b.entries(before, oldSource)
+	fresh, _ := b.Filter(after, newSource, nil)
+	return fresh
 }
 
 // IsBaseline reports whether data was written as a baseline, even if it has since been damaged by a merge conflict.
@@ -154,6 +164,9 @@ func (b *Baseline) entries(findings []diag.Finding, source Source) []Entry {
 
 // relative makes the name of a file independent of the working directory. Standard input and live sources keep their names.
 func (b *Baseline) relative(name string) string {
+	if b.anyFile {
+		return ""
+	}
 	rel, err := filepath.Rel(b.dir, absolute(name))
 	if err != nil || name == "<stdin>" || strings.Contains(name, "://") {
 		return name

@@ -1,6 +1,7 @@
 package hostload
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -22,6 +23,7 @@ type WarmUp struct {
 	Unchecked, Drained float64
 
 	before, after *simulate.Result
+	replacesAll   bool // see replacesAll
 }
 
 // WarmUps simulates the states that the new hosts pass through, for the requests that the options describe. before and
@@ -54,11 +56,25 @@ func (u *Update) WarmUps(before, after *simulate.Result, o *simulate.Options) ([
 		}
 		if traffic.Accepted() {
 			w := WarmUp{When: state.when, Traffic: traffic, before: before, after: after}
+			w.replacesAll = replacesAll(before, traffic, after, state.unchecked)
 			w.assumeAnswers(state.unchecked)
 			states = append(states, w)
 		}
 	}
 	return states, nil
+}
+
+// replacesAll reports whether every host that served is gone or marked as down, while unchecked hosts are to take over.
+func replacesAll(before, during, after *simulate.Result, unchecked map[string]bool) bool {
+	served := map[string]bool{}
+	for _, e := range before.Endpoints {
+		if e.Share > 0 && !IsDown(e.Health) {
+			served[e.Address] = true
+		}
+	}
+	stays := func(e simulate.Endpoint) bool { return served[e.Address] && !IsDown(e.Health) }
+	takesOver := func(e simulate.Endpoint) bool { return unchecked[e.Address] && e.Share > 0 }
+	return len(served) > 0 && !slices.ContainsFunc(during.Endpoints, stays) && slices.ContainsFunc(after.Endpoints, takesOver)
 }
 
 // assumeAnswers marks the unchecked and the newly drained hosts as healthy, and adds up their shares.
@@ -85,6 +101,10 @@ func (w *WarmUp) assumeAnswers(unchecked map[string]bool) {
 func (w *WarmUp) Harm(hostsKnown bool) string {
 	if f := CompareFailures(w.before, w.Traffic); f.Rise() && CompareFailures(w.after, w.Traffic).Rise() {
 		return phrase.Percent(f.After) + " of the requests fail " + w.When
+	}
+	if w.replacesAll {
+		return "every host that served leaves before the new ones are checked, so " +
+			cmp.Or(w.PanicNote(), "the requests go to other hosts "+w.When)
 	}
 	load, _ := Highest(w.before, w.Traffic)
 	if !hostsKnown || !load.Exceeds(DefaultLimit) {

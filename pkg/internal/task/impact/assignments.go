@@ -178,6 +178,7 @@ func (c *comparison) judgeHosts(r *Result, u update) error {
 		groups = nil
 	}
 	r.hasFactors = c.addLoads(r, groups)
+	r.reviewReplacements(groups)
 	p, name := u.proxies.New, clusterOf(u.routed.New).GetName()
 	if p != nil {
 		p.lacksFactors[name] = !r.hasFactors

@@ -99,6 +99,7 @@ func compareCaller(p *istio.Pair, was, now Side, o Options) (*Report, error) {
 	o.Submodules = nil
 	o.Checkout = nil
 	o.OnlyRelatedNotes = false
+	o.generated = true
 	was.outside, now.outside = p.Untraced()
 	found, err := compareSides(was, now, o)
 	if err != nil {

@@ -24,9 +24,10 @@ func (c *comparison) compareFiles() error {
 	var changed []filePair
 	var shared, renamed []string
 	reported := map[string]bool{}
-	for _, p := range matchSides(c, c.was.roots(), c.now.roots(), func(s *side, f *workspace.File) pairing.Key {
+	pairs := matchSides(c, c.was.roots(), c.now.roots(), func(s *side, f *workspace.File) pairing.Key {
 		return pairing.Key{Name: fmt.Sprint(isConfiguration(f)), File: s.pairedName(f.Name)}
-	}) {
+	})
+	for _, p := range pairs {
 		if p.Old == nil || p.New == nil {
 			changed = append(changed, p)
 			continue
@@ -69,6 +70,7 @@ func (c *comparison) compareFiles() error {
 		}
 		c.reviewUnparsed(p)
 	}
+	c.reviewWarnings(pairs)
 	return nil
 }
 

@@ -23,11 +23,13 @@ func withoutRepeats(reasons []Reason) (kept []Reason) {
 	return kept
 }
 
+func (r Reason) group() edit { return cmp.Or(r.edit, edit{name: r.Accept + " " + r.File}) }
+
 // byEdit groups the reasons that one edit causes, and otherwise those with one approval. It keeps their order.
 func byEdit(reasons []Reason) (groups [][]Reason) {
 	positions := map[edit]int{}
 	for _, r := range reasons {
-		key := cmp.Or(r.edit, edit{name: r.Accept + " " + r.File})
+		key := r.group()
 		if _, seen := positions[key]; !seen {
 			positions[key] = len(groups)
 			groups = append(groups, nil)

@@ -74,7 +74,8 @@ type circumstances struct {
 	settled    []diff.Traffic // see settledTraffic
 	// takenFrom names another route if the traffic is only those of its requests that this route takes.
 	takenFrom    string
-	destinations string // see destinationChange
+	takesFrom    []fileLine // where those routes are on the new side
+	destinations string     // see destinationChange
 	// reviewedShift is set if a shift of any size needs review instead of failing.
 	reviewedShift *shiftReview
 	// doubt is set if the result rests on a guess, and so cannot fail the gate. It completes the words "check that".
@@ -96,6 +97,7 @@ func (report *Report) Gate(p Policy) *Verdict {
 		moved, own := r.judge(p)
 		v.LargestShift = max(v.LargestShift, moved)
 		load, own := r.judgeLoad(own, p)
+		r.joinWarnings(own)
 		if load != nil && (v.HighestLoad == nil || load.Factor > v.HighestLoad.Factor) {
 			v.HighestLoad = load
 		}
@@ -196,5 +198,6 @@ func bySeverity(a, b Reason) int {
 	return cmp.Or(
 		trueFirst(a.Level == Fail, b.Level == Fail),
 		trueFirst(a.Change == nil, b.Change == nil),
-		slices.Index(kinds, b.Kind)-slices.Index(kinds, a.Kind))
+		slices.Index(kinds, b.Kind)-slices.Index(kinds, a.Kind),
+		trueFirst(!a.fromRule, !b.fromRule))
 }

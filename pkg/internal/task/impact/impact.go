@@ -56,7 +56,8 @@ type Options struct {
 	// Checkout is set if the sides are a revision and the working tree.
 	Checkout *Checkout
 
-	meshes istio.Comparisons // of the whole input, of which the sides may be one part
+	meshes    istio.Comparisons // of the whole input, of which the sides may be one part
+	generated bool              // the sides are what istiod sends to one proxy, so the user cannot act on their warnings
 }
 
 // Report is the outcome of a comparison.
@@ -67,7 +68,8 @@ type Report struct {
 	Other []*Result
 	Notes diag.Notes // name what the sides lack
 
-	changed []filePair
+	changed   []filePair
+	lastLines map[fileLine]int // where the changed values end, by their first line
 	// readFiles and unreadFiles count the changed files.
 	readFiles, unreadFiles int
 }
@@ -119,6 +121,7 @@ func compareSides(before, after Side, o Options) (*Report, error) {
 	}
 	c.translated = o.meshes.Translated()
 	c.report.Notes = mergeNotes(before.Notes, after.Notes)
+	c.report.lastLines = map[fileLine]int{}
 	c.findRenames()
 	c.pairProxies()
 	steps := []func() error{c.compareAssignments, c.compareClusters, c.compareProxies, c.compareFiles}

@@ -119,7 +119,7 @@ func TestGate(t *testing.T) {
 		{"unused cluster", "# cluster", newCluster, "passes", "passes"},
 		{"route for other requests", "# first", "- {name: added, match: {prefix: /new}, route: {cluster: canary}}", "passes", "failures:web/shop/added, moves 100%"},
 		{"fallback route", "# last", "- {name: added, match: {prefix: /}, route: {cluster: canary}}", "passes", "failures:web/shop/added, moves 100%"},
-		{"unreachable route", "# last", "- {name: added, match: {prefix: /api/x}, route: {cluster: canary}}", "passes", "passes"},
+		{"unreachable route", "# last", "- {name: added, match: {prefix: /api/x}, route: {cluster: canary}}", "route-shadowed:web/shop/added", "passes"},
 		{"shadowing route", "# first", "- {name: added, match: {path: /api/x}, route: {cluster: canary}}", "shift:web/shop/added, moves 80%", "shift:web/shop/api, moves 80%"},
 		{
 			"error in front", "# first", "- {name: added, match: {path: /v2}, direct_response: {status: 503}}",
@@ -232,7 +232,7 @@ func TestFiles(t *testing.T) {
 		{"third-party key order", files{"e.yaml": withFilter("acme.Auth, a: 1, b: 2")}, files{"e.yaml": withFilter("acme.Auth, b: 2, a: 1")}, "same"},
 		{"third-party settings reordered", guarded("/x", "all", "/y", "none"), guarded("/y", "none", "/x", "all"), "passes"},
 		{"third-party settings swapped", guarded("/x", "all", "/y", "none"), guarded("/y", "all", "/x", "none"), "typed_per_filter_config:web/shop/prefix:/y, typed_per_filter_config:web/shop/prefix:/x"},
-		{"third-party setting bypassed", guarded("/y", "none"), guarded("/y/z", "all", "/y", "none"), "typed_per_filter_config:web/shop/prefix:/y/z"},
+		{"third-party setting bypassed", guarded("/y", "none"), guarded("/y/z", "all", "/y", "none"), "per-filter-config-unused:web/shop/prefix:/y/z"},
 		{"resource that is not read", secret("a"), secret("b"), "envoy.extensions.transport_sockets.tls.v3.Secret:s"},
 		{"both versions rejected", rejected("sticky"), rejected("canary"), "rejected:e.yaml, shift:tls"},
 		{"cluster without shares", unmodelled(endpoint), unmodelled(""), "removed:a"},

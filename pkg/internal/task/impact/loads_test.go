@@ -78,7 +78,10 @@ func TestMaxLoad(t *testing.T) {
 		{"heavy new host", web("1", "2", "3"), web("1", "2", "3", "4 load_balancing_weight: 97"), "fail load x2.9"},
 		{"return", web("1", "2"+drained), web("1", "2"), "pass x0.5"},
 		{"return to another region", regions("3", "4"+drained), regions("3", "4"), "pass x0.75"},
-		{"drain in another region", regions("3", "4"), regions("3", "4"+drained), "review shift x1.3"},
+		{"drain in another region", regions("3", "4"), regions("3", "4"+drained), "pass x1.3"},
+		{"removal in another region", regions("3", "4"), regions("3"), "pass x1.3"},
+		{"whole region drained", regions("3", "4"), regions("3"+drained, "4"+drained), "review shift x2"},
+		{"drain with a higher weight", regions("3", "4"), regions("3 load_balancing_weight: 3", "4"+drained), "fail load+shift x2.4"},
 		{"mark lost", web("1", "2", "3", "4"+unhealthy), web("1", "2", "3", "4"), "review unhealthy-mark x0.75"},
 		{
 			"priorities swapped",
@@ -150,9 +153,9 @@ func TestUpdateOfARunningEnvoy(t *testing.T) {
 		{"down to draining", webOf("", "1", "2", "3"+unhealthy), webOf("", "1", "2", "3"+drained), "review in-place-update-blind-spots x1"},
 		{"all replaced, no panic", three(atOnce + noPanic), webOf(atOnce+noPanic, "4", "5", "6"), "review warm-up x1"},
 		{"most replaced, no panic", three(atOnce + noPanic), webOf(atOnce+noPanic, "1", "5", "6"), "review warm-up x1"},
-		{"all replaced in panic", three(atOnce), webOf(atOnce, "4", "5", "6"), "pass x1"},
+		{"all replaced in panic", three(atOnce), webOf(atOnce, "4", "5", "6"), "review warm-up x1"},
 		{"new hosts are excluded", three(excluding), webOf(excluding, "1", "5", "6"), "review warm-up x1"},
-		{"panic reaches drained hosts", three(healthCheck), webOf(healthCheck, "1"+drained, "2"+drained, "3"+drained, "4", "5", "6"), "pass x1"},
+		{"panic reaches drained hosts", three(healthCheck), webOf(healthCheck, "1"+drained, "2"+drained, "3"+drained, "4", "5", "6"), "review warm-up x1"},
 		{"panic reaches a dead host", webOf(healthCheck, "1", "2", "3"+unhealthy), webOf(healthCheck, "1", "2", "3"+unhealthy, "4", "5", "6"), "review warm-up x0.4"},
 		{"another zone", three(atOnce + noPanic), three(atOnce+noPanic).edited("zone: a", "zone: b"), "pass x1"},
 		{"rejected on both sides", three(rejected), webOf(rejected, "1", "2"), "review rejected shift removed-host-kept"},
@@ -161,8 +164,8 @@ func TestUpdateOfARunningEnvoy(t *testing.T) {
 	})
 	const note = "sends them 75% of the requests"
 	checkNote(t, "scale-up", compareFiles(t, webOf(healthCheck, "1"), webOf(healthCheck, "1", "2", "3", "4")), note, true)
-	blueGreen := compareFiles(t, webOf(healthCheck, "1"), webOf(healthCheck, "1"+drained, "2"))
-	checkNote(t, "all drained", blueGreen, "the drained hosts still get 50%", true)
+	blueGreen := compareFiles(t, webOf(healthCheck, "1", "2"), webOf(healthCheck, "1"+drained, "2", "3", "4"))
+	checkNote(t, "one drained", blueGreen, "the drained hosts still get 25%", true)
 	checkNote(t, "one more", compareFiles(t, three(healthCheck), webOf(healthCheck, "1", "2", "3", "4")), "health check", false)
 }
 

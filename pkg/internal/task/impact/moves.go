@@ -83,8 +83,13 @@ func movedElsewhere(t *diff.Traffic) float64 {
 }
 
 // joinSuccessors also lets a new host take the place of a drained one, and of one in another zone of its region.
-func (m *moves) joinSuccessors() {
-	m.join(regionOf, func(h *hostMove) bool { return h.now == nil || hostload.IsDown(h.now.Health) && h.after == 0 })
+func (m *moves) joinSuccessors() { m.join(regionOf, (*hostMove).hasLeft) }
+
+func (h *hostMove) hasLeft() bool {
+	if h.now == nil {
+		return true
+	}
+	return hostload.IsDown(h.now.Health) && h.after == 0
 }
 
 // join gives each new host the past of one host that has left its pool, the busiest to the busiest.
@@ -198,13 +203,38 @@ func (m moves) betweenRegions() float64 {
 			m.hosts[i].now.Priority = h.was.Priority
 		}
 	}
-	moved := m.between(regionOf)
+	moved := m.lostByRegions()
 	for i, h := range m.hosts {
 		if h.was != nil && h.before == 0 && hostload.IsDown(h.was.Health) {
 			m.hosts[i].was = nil
 		}
 	}
-	return min(moved, max(m.withoutAdditions().between(regionOf), m.between(priorityOf)))
+	return max(min(moved, m.withoutAdditions().lostByRegions()), m.between(priorityOf))
+}
+
+// lostByRegions is the share that regions lose. While a region still serves, that leaves out what its drained and removed
+// hosts had, which all remaining hosts divide.
+func (m moves) lostByRegions() float64 {
+	served := map[pool]float64{}
+	for _, h := range m.hosts {
+		if h.now != nil {
+			served[regionOf(h.now)] += h.after
+		}
+	}
+	due := map[pool]float64{}
+	for _, h := range m.hosts {
+		if h.was == nil {
+			continue
+		}
+		if region := regionOf(h.was); !h.hasLeft() || served[region] == 0 {
+			due[region] += h.before
+		}
+	}
+	lost := 0.0
+	for region, share := range due {
+		lost += max(0, share-served[region])
+	}
+	return rounded(lost)
 }
 
 // withoutAdditions returns the shares as they would be if the other hosts of each priority kept what the additions take.

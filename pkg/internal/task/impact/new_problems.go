@@ -49,10 +49,10 @@ type fileProblem struct {
 // a field that Envoy ignores.
 func (c *comparison) checkNewVersion(p filePair) {
 	r := newResult(p.New.Name, "", p.New.Name)
-	report := validated(p.New)
+	report := c.now.validated(p.New)
 	rejected := c.addRejections(r, p, report)
 	if !rejected {
-		r.Changes = largeExpressions(p.Old, report)
+		r.Changes = c.largeExpressions(p.Old, report)
 	}
 	known := map[string]int{}
 	for _, problem := range c.was.problemsOf(p.Old) {
@@ -100,7 +100,7 @@ func (c *comparison) addRejections(r *Result, p filePair, report validate.Report
 	var old validate.Report
 	var before []rejectedResource
 	if p.Old != nil {
-		old = validated(p.Old)
+		old = c.was.validated(p.Old)
 		before = c.rejections(p.Old, old)
 	}
 	for _, now := range rejections {
@@ -162,21 +162,22 @@ type rejectedResource struct {
 
 type cause struct{ client, resource, rule string }
 
-func validated(f *workspace.File) validate.Report {
-	options := f.Profile.Validation
-	options.Deployments = f.Deployments
-	return validate.RunFile(f.File, options)
+func (s *side) validated(f *workspace.File) validate.Report {
+	if _, done := s.reports[f]; !done {
+		s.reports[f] = s.Workspace.Check(f)
+	}
+	return s.reports[f]
 }
 
 // largeExpressions returns a change for each regular expression that may exceed Envoy's limit, unless the old version of
 // the file, which may be nil, has one of the same size.
-func largeExpressions(old *workspace.File, report validate.Report) (changes []diff.Change) {
+func (c *comparison) largeExpressions(old *workspace.File, report validate.Report) (changes []diff.Change) {
 	large := func(r validate.Report) []diag.Finding {
 		return slices.DeleteFunc(slices.Clone(r.Findings), func(f diag.Finding) bool { return f.Rule != reasonRegex })
 	}
 	findings, known := large(report), map[string]int{}
 	if len(findings) > 0 && old != nil {
-		for _, f := range large(validated(old)) {
+		for _, f := range large(c.was.validated(old)) {
 			known[f.Message]++
 		}
 	}

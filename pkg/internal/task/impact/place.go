@@ -63,7 +63,18 @@ func (c *comparison) located(change diff.Change, was, now place) diff.Change {
 	}
 	change.File = now.file
 	change.Line = c.spanOf(now).Start.Line
+	if !change.InOld {
+		c.recordLines(now)
+	}
 	return change
+}
+
+// recordLines returns the first line of a place on the new side, and notes its last.
+func (c *comparison) recordLines(at place) fileLine {
+	span := c.spanOf(at)
+	start := fileLine{at.file, span.Start.Line}
+	c.report.lastLines[start] = max(c.report.lastLines[start], span.End.Line)
+	return start
 }
 
 func (c *comparison) spanOf(at place) diag.Span {

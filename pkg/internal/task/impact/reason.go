@@ -9,7 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 )
 
-// The kinds of reasons. A change whose effect is not computed has its field as the kind.
+// The kinds of reasons. A change whose effect is not computed has its field as the kind, and a new warning its rule.
 // docs/reference/codes.md is made of these comments.
 const (
 	// FAIL if more than `--max-shift` of a route's or cluster's traffic moves. REVIEW without that flag, or if a new,
@@ -29,6 +29,8 @@ const (
 	reasonMissing = "missing-file"
 	// FAIL: a cluster keeps hosts, but every endpoint gets another port.
 	reasonPort = "port_value"
+	// FAIL: requests begin to meet a circuit breaker of 0. Advisory REVIEW if the input shows no requests to the cluster.
+	reasonBreaker = "circuit-breaker-zero"
 	// REVIEW: a template changed and was not evaluated.
 	templateFile = "template"
 	// REVIEW: an Istio, Gateway API or Ingress object, a Service or a workload changed, and no translation shows the effect.
@@ -53,6 +55,8 @@ const (
 	// Advisory REVIEW: a new host's port, health-check port or transport label differs from the old hosts', or only it has
 	// a loopback address.
 	reasonEndpoint = "new-host"
+	// Advisory REVIEW: a healthy new host gets less than a tenth of the share of a host that leaves.
+	reasonReplacement = "replacement"
 	// Advisory REVIEW: Envoy keeps sending requests to a removed host that passes its health checks.
 	reasonKept = "removed-host-kept"
 	// Advisory REVIEW: only `drop_overloads` changes, which a running Envoy does not apply.
@@ -60,7 +64,7 @@ const (
 	// Advisory REVIEW: a running Envoy does not apply a change to an existing endpoint.
 	reasonBlindSpot = "in-place-update-blind-spots"
 	// Advisory REVIEW: requests fail, or a host's load more than doubles, while new hosts await their first health check or
-	// begin their slow start.
+	// begin their slow start. Also if every host that served leaves before the new ones are checked.
 	reasonWarmUp = "warm-up"
 	// Advisory REVIEW with `--max-load`: a host is no longer marked UNHEALTHY or TIMEOUT.
 	reasonUnmarked = "unhealthy-mark"
@@ -116,6 +120,7 @@ type Reason struct {
 	cluster string // the cluster that a reasonUnknown is about
 	// advisory marks a kind of review that --max-shift alone did not report when it was released. Only Strict stops for it.
 	advisory bool
+	fromRule bool // it is a finding of validate
 }
 
 // newReason returns a reason to fail.

@@ -17,10 +17,12 @@ import (
 // CompareAll is Compare for sides that may have renderings. Each is compared with the one of the same name, and the other
 // inputs with each other.
 func CompareAll(before, after Side, o Options) (*Report, error) {
+	warnings := newMeshWarnings(before, after, o)
 	report, err := compareParts(before, after, o)
 	if err != nil {
 		return nil, err
 	}
+	report.addWarnings(after, report.withoutShownErrors(warnings))
 	was, now := before.Workspace.Renderings(), after.Workspace.Renderings()
 	for _, r := range slices.Concat(report.Results, report.Other) {
 		r.namePlaces(was, now)

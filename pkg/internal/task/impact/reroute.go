@@ -27,7 +27,7 @@ func (c *chainComparison) reroute(before, after []*node, pairs []nodePair) error
 	for j, n := range after {
 		origins[j] = slices.Index(before, same[n])
 	}
-	reported := map[string]bool{}
+	reported := map[string]*Result{}
 	for _, h := range route.Handovers(routesOf(before), routesOf(after), origins) {
 		was, now := before[h.From], &node{}
 		if h.To >= 0 {
@@ -57,9 +57,13 @@ func (c *chainComparison) reroute(before, after []*node, pairs []nodePair) error
 				}
 			}
 		}
-		if key := fmt.Sprint(r.Name, h.To, destination(*was), len(r.Changes)); !reported[key] {
-			reported[key] = true
+		key := fmt.Sprint(r.Name, h.To, destination(*was), len(r.Changes))
+		if reported[key] == nil {
+			reported[key] = r
 			c.add(r)
+		}
+		if j := slices.Index(origins, h.From); j >= 0 && after[j].at.resource != nil {
+			reported[key].takesFrom = append(reported[key].takesFrom, c.recordLines(after[j].at))
 		}
 	}
 	return nil

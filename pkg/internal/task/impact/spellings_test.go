@@ -41,7 +41,7 @@ func TestEquivalentSpellings(t *testing.T) {
 		{"cors", onHost(base, oldCORS), onHost(base, typed), "pass"},
 		{"cors of a route", base.edited("{match:", "{"+typed+"match:"), with(oldCORS, ""), "pass"},
 		{"cors removed", onHost(base, oldCORS), base, "review! cors"},
-		{"cors under another key", onHost(base, oldCORS), onHost(base, strings.Replace(typed, "{cors:", "{cros:", 1)), "review! cors typed_per_filter_config"},
+		{"cors under another key", onHost(base, oldCORS), onHost(base, strings.Replace(typed, "{cors:", "{cros:", 1)), "review! per-filter-config-unused+cors typed_per_filter_config"},
 		{"cors hides that of a route", onHost(with(oldCORS, ""), oldCORS), onHost(with(oldCORS, ""), typed), "review! cors typed_per_filter_config"},
 		{"script", lua("inline_code: a"), lua("default_source_code: {inline_string: a}"), "pass"},
 		{"another script", lua("inline_code: a"), lua("default_source_code: {inline_string: b}"), "review! http_filters.default_source_code.inline_string"},

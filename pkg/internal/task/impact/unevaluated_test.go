@@ -1,6 +1,9 @@
 package impact
 
-import "testing"
+import (
+	"slices"
+	"testing"
+)
 
 func TestPlacesOfUnevaluatedChanges(t *testing.T) {
 	t.Parallel()
@@ -18,6 +21,7 @@ func TestPlacesOfUnevaluatedChanges(t *testing.T) {
 		{"secret removed", withSecret, tcpProxyWith(), true},
 	} {
 		got := compareFiles(t, c.before, c.after).Gate(Policy{Mode: Harm}).Reasons
+		got = slices.DeleteFunc(got, func(r Reason) bool { return r.Kind == "multi-document" })
 		if len(got) != 1 || got[0].Level != Review || got[0].InOld != c.inOld {
 			t.Errorf("%s: got %+v, want one review with InOld %v", c.name, got, c.inOld)
 		}

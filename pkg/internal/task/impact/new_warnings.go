@@ -1,0 +1,126 @@
+package impact
+
+import (
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/baseline"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
+)
+
+// unreviewedRules are the rules whose new findings are no reason for a review.
+var unreviewedRules = []string{
+	// Spelling and deprecation.
+	"deprecated-field", "enum-case", "json-lenient", "yaml-boolean",
+	// Limits of the input, which notes state.
+	"cluster-ambiguous", "dump-without-endpoints", "limit-exceeded", "no-assignment", "template-unrendered",
+	// The gate has its own reasons for these.
+	"config-path-not-found", "eds-empty-update", "eds-path-not-found", "istio-gateway-condition", "istio-object-invalid",
+	reasonRegex, "route-cluster-unknown",
+}
+
+// warningsIn returns the findings that need a review if they are new. They include the errors that the clients accept.
+func warningsIn(findings []diag.Finding, clients []diag.Client) []diag.Finding {
+	return slices.DeleteFunc(slices.Clone(findings), func(f diag.Finding) bool {
+		rejected := slices.ContainsFunc(clients, func(c diag.Client) bool { return f.Clients[c].Effect >= diag.Reject })
+		return f.Severity < diag.Warning || rejected || slices.Contains(unreviewedRules, f.Rule) || admindump.IsStateRule(f.Rule)
+	})
+}
+
+// introduced returns what validate would report for the new side, given a baseline of the old one.
+func introduced(before, after Side, was, now []diag.Finding) []diag.Finding {
+	return after.Workspace.WithoutIgnored(after.Inventory, baseline.Introduced(was, now, before.Text, after.Text))
+}
+
+// reviewWarnings adds a reason for each warning that the change introduces. That can be in a file that did not change, such
+// as an assignment whose cluster becomes locality-weighted.
+func (c *comparison) reviewWarnings(pairs []filePair) {
+	if c.generated || c.was.Live.Scheme != c.now.Live.Scheme {
+		return
+	}
+	untouched := map[string]bool{}
+	for _, p := range c.proxies {
+		if c.untouched(p) {
+			untouched[p.New.File] = true
+		}
+	}
+	for _, p := range pairs {
+		if p.New == nil || !isConfiguration(p.New) || untouched[p.New.Name] {
+			continue
+		}
+		if c.hasBaseline(p) {
+			c.report.addWarnings(c.now.Side, c.newWarnings(p))
+		}
+	}
+}
+
+// hasBaseline reports whether the old side shows which warnings a file had. A proxy's own report says nothing about a file.
+func (c *comparison) hasBaseline(p filePair) bool {
+	if p.Old == nil {
+		return c.whole()
+	}
+	isFromProxy := func(f *workspace.File) bool {
+		return hasDump(f) || slices.ContainsFunc(f.Resources, (*eds.Resource).Reported)
+	}
+	return isFromProxy(p.Old) == isFromProxy(p.New)
+}
+
+func (c *comparison) newWarnings(p filePair) (warnings []warning) {
+	var was, now []diag.Finding
+	for _, f := range warningsIn(c.now.validated(p.New).Findings, c.clients()) {
+		// Neither an old finding nor an ignore comment excuses an outage that begins with this change.
+		if about := resourceOf(p.New, &f); f.Rule == reasonBreaker && c.beginsToOverflow(about) {
+			warnings = append(warnings, warning{Finding: f, about: about, harmful: true})
+		} else {
+			now = append(now, f)
+		}
+	}
+	if len(now) == 0 {
+		return warnings
+	}
+	if p.Old != nil {
+		was = c.was.validated(p.Old).Findings
+	}
+	for _, f := range introduced(c.was.Side, c.now.Side, was, now) {
+		warnings = append(warnings, warning{Finding: f, about: resourceOf(p.New, &f)})
+	}
+	return warnings
+}
+
+// resourceOf returns the assignment or cluster that a finding is about, or nil.
+func resourceOf(file *workspace.File, f *diag.Finding) *eds.Resource {
+	if i := f.ResourceIndex; i >= 0 && i < len(file.Resources) && file.Resources[i].Name == f.Resource {
+		return file.Resources[i]
+	}
+	return nil
+}
+
+// newMeshWarnings is newWarnings for Istio's objects. It must run before the comparison, which strips the translations.
+func newMeshWarnings(before, after Side, o Options) (warnings []warning) {
+	if o.Name != "" || o.AssignmentsOnly || len(before.Sidecars) == 0 {
+		return nil
+	}
+	now := warningsIn(after.MeshFindings(), nil)
+	if len(now) == 0 {
+		return nil
+	}
+	for _, f := range introduced(before, after, before.MeshFindings(), now) {
+		warnings = append(warnings, warning{Finding: f})
+	}
+	return warnings
+}
+
+// withoutShownErrors leaves out the errors in Istio's objects, such as an empty subset, if the report shows requests failing.
+func (report *Report) withoutShownErrors(warnings []warning) []warning {
+	failsMore := func(t diff.Traffic) bool { return accepted(&t) && hostload.CompareFailures(t.Before, t.After).Rise() }
+	isOutage := func(r Reason) bool { return r.Level == Fail || r.Kind == reasonUnknown }
+	return slices.DeleteFunc(warnings, func(w warning) bool {
+		return w.Severity == diag.Error && slices.ContainsFunc(report.Results, func(r *Result) bool {
+			return slices.ContainsFunc(r.reasons, isOutage) || slices.ContainsFunc(r.Traffic, failsMore)
+		})
+	})
+}
