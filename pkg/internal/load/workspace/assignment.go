@@ -21,6 +21,8 @@ type Assignment struct {
 	*eds.Resource
 	Validation validate.Options
 	Deployment *deployment.Deployment // nil if the assignment has no cluster
+
+	hasContext bool // see File
 }
 
 // SimulationOptions completes base, which may be nil, for this assignment. It returns nil for a nil assignment.

@@ -7,11 +7,13 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"sync"
 
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -24,7 +26,9 @@ func (w *Workspace) loadClusters(ctx context.Context) error {
 	}
 	// The profile's format and shape describe the assignments, not this file.
 	loader := w.loader(Profile{Validation: validate.Options{EnvoyVersion: w.config.Profile.Validation.EnvoyVersion}})
-	w.clusters = map[string][]*eds.Resource{}
+	w.clusters = clusterOwners{}
+	var all []*eds.File
+	w.clusterDeployments = sync.OnceValue(func() []*deployment.Deployment { return deployment.Link(all...).Deployments })
 	for _, file := range files {
 		data, err := w.readInput(ctx, file)
 		if errors.Is(err, errOutside) && !file.Named {
@@ -41,9 +45,10 @@ func (w *Workspace) loadClusters(ctx context.Context) error {
 		}
 		w.applyNodeOptions(loaded, data)
 		w.clusterFiles = append(w.clusterFiles, loaded.FollowedDocs...)
+		all = append(all, loaded)
 		for _, r := range loaded.Used() {
-			if r = cmp.Or(r.NamedBy, r); r.Cluster != nil && !slices.ContainsFunc(w.clusters[r.Name], sameCluster(r)) {
-				w.clusters[r.Name] = append(w.clusters[r.Name], r)
+			if r = cmp.Or(r.NamedBy, r); r.Cluster != nil {
+				w.clusters.add(r)
 			}
 		}
 	}
@@ -53,17 +58,38 @@ func (w *Workspace) loadClusters(ctx context.Context) error {
 	return nil
 }
 
-func sameCluster(r *eds.Resource) func(*eds.Resource) bool {
-	return func(other *eds.Resource) bool { return proto.Equal(other.Cluster.Message, r.Cluster.Message) }
+// ClusterDeployments returns the proxies of the clusters that come from Config.ClusterFile or WithClustersFor. Some may be nil.
+func (w *Workspace) ClusterDeployments() []*deployment.Deployment {
+	if w.clusterDeployments == nil {
+		return nil
+	}
+	return slices.Clone(w.clusterDeployments())
+}
+
+// clusterOwners has the resources of clusters by the name that they ask for.
+type clusterOwners map[string][]*eds.Resource
+
+// add keeps one of equal clusters, preferably with its bootstrap.
+func (c clusterOwners) add(r *eds.Resource) {
+	i := slices.IndexFunc(c[r.Name], func(other *eds.Resource) bool { return proto.Equal(other.Cluster.Message, r.Cluster.Message) })
+	if i < 0 {
+		c[r.Name] = append(c[r.Name], r)
+	} else if c[r.Name][i].Bootstrap == nil && r.Bootstrap != nil {
+		c[r.Name][i] = r
+	}
 }
 
 // attachClusters gives each resource the cluster from Config.ClusterFile that asks for it. An assignment that several of them
 // ask for is repeated for each.
 func (w *Workspace) attachClusters(resources []*eds.Resource, p Profile) []*eds.Resource {
+	return w.clusters.attachTo(resources, p)
+}
+
+func (c clusterOwners) attachTo(resources []*eds.Resource, p Profile) []*eds.Resource {
 	out := make([]*eds.Resource, 0, len(resources))
-	fallback := w.fallbackClusters(resources)
+	fallback := c.fallbackClusters(resources)
 	for _, r := range resources {
-		owners := w.clusters[cmp.Or(r.NamedBy, r).Name]
+		owners := c[cmp.Or(r.NamedBy, r).Name]
 		if len(owners) == 0 && r.Cluster == nil {
 			owners = fallback
 		}
@@ -82,11 +108,11 @@ func (w *Workspace) attachClusters(resources []*eds.Resource, p Profile) []*eds.
 
 // fallbackClusters returns the clusters for a file's assignments that none asks for. If all clusters ask for one name, they
 // apply to the others too, so that a misspelt name is reported. An EDS cluster that finds its assignment in the file does not.
-func (w *Workspace) fallbackClusters(resources []*eds.Resource) []*eds.Resource {
-	if len(w.clusters) != 1 {
+func (c clusterOwners) fallbackClusters(resources []*eds.Resource) []*eds.Resource {
+	if len(c) != 1 {
 		return nil
 	}
-	owners := slices.Collect(maps.Values(w.clusters))[0]
+	owners := slices.Collect(maps.Values(c))[0]
 	found := slices.ContainsFunc(resources, func(r *eds.Resource) bool { return r.Kind() == eds.KindAssignment && r.Name == owners[0].Name })
 	if found && eds.ClusterType(owners[0].Cluster.Message) == eds.TypeEDS {
 		return nil

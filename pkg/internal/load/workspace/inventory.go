@@ -93,7 +93,9 @@ func (inv *Inventory) add(f *File) error {
 			if r.NamedBy != nil {
 				inv.noteProblems(r.NamedBy, "eds-path-not-found")
 			}
-			inv.Assignments = append(inv.Assignments, Assignment{Resource: r, Validation: f.Profile.Validation, Deployment: f.Deployments.Of(r)})
+			inv.Assignments = append(inv.Assignments, Assignment{
+				Resource: r, Validation: f.Profile.Validation, Deployment: f.Deployments.Of(r), hasContext: f.hasContext,
+			})
 		case r.Unreadable, r.Cluster == nil && f.Named && len(f.Resources) == 1 && len(f.Configs) == 0:
 			errs = append(errs, AbsentError(r))
 		case r.Cluster != nil && !inv.noteProblems(r, "eds-path-not-found"):

@@ -39,6 +39,8 @@ type File struct {
 	original []byte     // as read
 	template *template  // nil for most files
 	notes    diag.Notes // about text that was ignored
+	// hasContext is set if its clusters come from files that are not among the inputs.
+	hasContext bool
 
 	manifest *istio.Manifest // nil unless the file has Kubernetes objects that matter
 	sidecar  *istio.Sidecar  // set if the file is what istiod generated for it

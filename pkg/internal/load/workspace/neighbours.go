@@ -8,9 +8,12 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 )
+
+// maxNeighbourBytes keeps the search from reading dumps and other large files that happen to lie nearby.
+const maxNeighbourBytes = 8 << 20
 
 // Neighbours loads the files that mention the name of a file, in its directory and the one above, and those that mention
 // these in turn: the CDS file that references an EDS file, and its bootstrap. Unreadable files are left out.
@@ -18,24 +21,41 @@ func (w *Workspace) Neighbours(ctx context.Context, name string) []*File {
 	if name == input.Stdin {
 		return nil
 	}
-	var paths []string
-	for _, dir := range []string{path.Dir(name), path.Join(path.Dir(name), "..")} {
+	return w.neighbours(ctx, []string{name}, map[string]bool{AbsPath(name): true})
+}
+
+// neighbours is Neighbours for several files. It skips the absolute paths in seen, and adds to them.
+func (w *Workspace) neighbours(ctx context.Context, names []string, seen map[string]bool) []*File {
+	var dirs, paths []string
+	for _, name := range names {
+		for _, dir := range []string{path.Dir(name), path.Join(path.Dir(name), "..")} {
+			if abs := AbsPath(dir); !seen[abs] {
+				seen[abs] = true
+				dirs = append(dirs, dir)
+			}
+		}
+	}
+	for _, dir := range dirs {
 		entries, _ := w.config.Input.Tree.ReadDir(dir)
 		for _, entry := range entries {
 			p := path.Join(dir, entry.Name())
-			if input.Match([]string{"[^.]*.{yaml,yml,json,pb,pb_text,textproto,conf}"}, p) && AbsPath(p) != AbsPath(name) &&
+			if input.Match([]string{"[^.]*.{yaml,yml,json,pb,pb_text,textproto,conf}"}, p) && !seen[AbsPath(p)] &&
 				(w.config.Input.Exclude == nil || !w.config.Input.Exclude(p)) {
 				paths = append(paths, p)
 			}
 		}
 	}
 	var files []*File
-	for mentioned := []string{name}; len(mentioned) > 0; {
+	for mentioned := names; len(mentioned) > 0; {
 		var found []string
 		paths = slices.DeleteFunc(paths, func(p string) bool {
-			data, err := w.readRegular(p)
+			data, err := readRegular(w.config.Input.Tree, p, min(w.config.Input.MaxBytes, maxNeighbourBytes))
+			mayReference := bytes.Contains(data, []byte("path")) || path.Ext(p) == ".pb"
+			if err != nil || !mayReference {
+				return true
+			}
 			mentions := func(name string) bool { return bytes.Contains(data, []byte(filepath.Base(name))) }
-			if err != nil || ctx.Err() != nil || !slices.ContainsFunc(mentioned, mentions) {
+			if ctx.Err() != nil || !slices.ContainsFunc(mentioned, mentions) {
 				return false
 			}
 			if f := w.Parse(p, data, false); len(f.Followed) > 0 && w.confine(p, p, data) == nil {
@@ -55,22 +75,7 @@ func (w *Workspace) WithClustersFor(ctx context.Context, name string, others []*
 	if w.config.ClusterFile != "" {
 		return w, nil
 	}
-	clusters, target := map[string][]*eds.Resource{}, AbsPath(name)
-	for _, f := range others {
-		for _, r := range f.Used() {
-			if f.Referenced || r.Cluster == nil || r.Cluster.Unreadable || AbsPath(r.File) != target {
-				continue
-			}
-			source := r.Cluster.File
-			if AbsPath(source) == target && r.Bootstrap != nil {
-				source = r.Bootstrap.File
-			}
-			r = cmp.Or(r.NamedBy, r)
-			if AbsPath(source) != target && !slices.ContainsFunc(clusters[r.Name], sameCluster(r)) {
-				clusters[r.Name] = append(clusters[r.Name], r)
-			}
-		}
-	}
+	clusters := clustersByFile(others)[AbsPath(name)]
 	if len(clusters) == 0 {
 		return w, nil
 	}
@@ -79,5 +84,39 @@ func (w *Workspace) WithClustersFor(ctx context.Context, name string, others []*
 		return nil, err
 	}
 	with.scope, with.clusters = w.scope, clusters
+	with.clusterDeployments = func() (all []*deployment.Deployment) {
+		for _, f := range others {
+			for _, r := range f.Used() {
+				if d := f.Deployments.Of(r); AbsPath(r.File) == AbsPath(name) && !slices.Contains(all, d) {
+					all = append(all, d)
+				}
+			}
+		}
+		return all
+	}
 	return with, nil
+}
+
+// clustersByFile returns the clusters that linked files supply to other files, by the absolute path of those.
+func clustersByFile(files []*File) map[string]clusterOwners {
+	byFile := map[string]clusterOwners{}
+	for _, f := range files {
+		for _, r := range f.Used() {
+			if f.Referenced || r.Cluster == nil || r.Cluster.Unreadable {
+				continue
+			}
+			target, source := AbsPath(r.File), r.Cluster.File
+			if AbsPath(source) == target && r.Bootstrap != nil {
+				source = r.Bootstrap.File
+			}
+			if AbsPath(source) == target {
+				continue
+			}
+			if byFile[target] == nil {
+				byFile[target] = clusterOwners{}
+			}
+			byFile[target].add(cmp.Or(r.NamedBy, r))
+		}
+	}
+	return byFile
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
 	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
@@ -69,8 +70,9 @@ type Workspace struct {
 	config Config
 	scope  *checkout.Scope
 
-	clusters     map[string][]*eds.Resource // from Config.ClusterFile, by the name that they ask for
-	clusterFiles []eds.FollowedFile
+	clusters           clusterOwners // from Config.ClusterFile
+	clusterDeployments func() []*deployment.Deployment
+	clusterFiles       []eds.FollowedFile
 
 	substitutions sync.Map // a substitution for each file whose text was changed, by name
 

@@ -100,6 +100,7 @@ func joinRenamed(pairs []diff.Pair) []diff.Pair {
 func (c *comparison) compareAssignment(pair diff.Pair, was, now *workspace.Assignment) (*Result, error) {
 	c.markSeen(pair)
 	source.AlignClusters(pair.Old, pair.New)
+	workspace.ShareContext(was, now, c.Profile)
 	lendCluster(pair, c.Profile)
 	v := viewsOf(pair)
 	r := &Result{Result: diff.Compare(v.sent)}

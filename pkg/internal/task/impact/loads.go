@@ -5,7 +5,6 @@ import (
 	"maps"
 	"net/netip"
 	"slices"
-	"strings"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
@@ -84,22 +83,11 @@ func hostGroups(r *Result, p diff.Pair, subsets map[string]map[string]any, befor
 // selectedSubsets returns the metadata with which routes send requests to a cluster of a proxy, which may be nil, by a name
 // such as "version=v2".
 func (p *proxy) selectedSubsets(r *eds.Resource) map[string]map[string]any {
-	subsets := map[string]map[string]any{}
 	if p == nil || !r.HasSubsets() {
-		return subsets
+		return nil
 	}
-	for _, split := range p.splits() {
-		for _, t := range split.Targets {
-			if t.Cluster != clusterOf(r).GetName() || len(t.MetadataMatch) == 0 || t.Share == 0 {
-				continue
-			}
-			var pairs []string
-			for _, key := range slices.Sorted(maps.Keys(t.MetadataMatch)) {
-				pairs = append(pairs, fmt.Sprint(key, "=", t.MetadataMatch[key]))
-			}
-			subsets[strings.Join(pairs, ",")] = t.MetadataMatch
-		}
-	}
+	subsets := hostload.SelectedSubsets(p.splits(), clusterOf(r).GetName())
+	delete(subsets, "")
 	return subsets
 }
 

@@ -205,9 +205,8 @@ func (p *proxy) mayUse(cluster string) bool {
 	if p == nil || len(p.splits()) == 0 || p.texts()[cluster] {
 		return true
 	}
-	if p.Bootstrap != nil && p.Bootstrap.Message.GetDynamicResources().GetLdsConfig() != nil &&
-		!slices.ContainsFunc(p.Listeners(), func(l eds.Listener) bool { return l.File != p.Bootstrap.File }) {
-		return true // the listeners from LDS are not in the input
+	if p.LacksListeners() {
+		return true
 	}
 	return slices.ContainsFunc(p.splits(), func(s *simulate.Split) bool {
 		return s.Untraced > 0 || slices.ContainsFunc(s.Targets, func(t simulate.Target) bool { return t.Cluster == cluster })

@@ -1,0 +1,35 @@
+package hostload
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// Subsets has the metadata of classes of requests, by a name such as "version=v2". The name of those without any is empty.
+type Subsets map[string]map[string]any
+
+// Add adds the requests with some metadata.
+func (s Subsets) Add(match map[string]any) {
+	var pairs []string
+	for _, key := range slices.Sorted(maps.Keys(match)) {
+		pairs = append(pairs, fmt.Sprint(key, "=", match[key]))
+	}
+	s[strings.Join(pairs, ",")] = match
+}
+
+// SelectedSubsets returns the metadata with which routes send requests to a cluster.
+func SelectedSubsets(splits []*simulate.Split, cluster string) Subsets {
+	subsets := Subsets{}
+	for _, split := range splits {
+		for _, t := range split.Targets {
+			if t.Cluster == cluster && t.Share > 0 {
+				subsets.Add(t.MetadataMatch)
+			}
+		}
+	}
+	return subsets
+}
