@@ -42,6 +42,9 @@ func ParseTable(data []byte) (*Table, error) {
 		return nil, err
 	}
 	table := &Table{Notes: list.Notes}
+	if list.HasServices {
+		table.Notes = append(table.Notes, "ignored the service or cluster column")
+	}
 	switch {
 	case len(list.Hosts) > 0:
 	case list.HasHeader:

@@ -100,11 +100,8 @@ If the result has errors, nothing is written and the exit code is 1.`,
 func (o *createOptions) checkSources(flags *pflag.FlagSet) error {
 	dns := len(o.hosts)+len(o.services) > 0
 	var errs []error
-	if len(o.slices) == 0 {
-		errs = append(errs, refuseFlags(flags, "requires --endpoint-slice", "service"))
-	}
 	if len(o.slices)+len(o.tables) == 0 {
-		errs = append(errs, refuseFlags(flags, "requires --csv or --endpoint-slice", "port"))
+		errs = append(errs, refuseFlags(flags, "requires --csv or --endpoint-slice", "port", "service"))
 	}
 	if len(o.slices) == 0 && !dns {
 		errs = append(errs, refuseFlags(flags, "requires --endpoint-slice, --dns or --srv", "address-type"))
@@ -163,6 +160,10 @@ func runCreate(cmd *cobra.Command, env *Env, o *createOptions, args []string) er
 	if err != nil {
 		return err
 	}
+	if len(c.Endpoints) == 0 && len(o.tables)+len(o.slices) > 0 && hasHosts(replaced) {
+		empty := fmt.Errorf("create: %s was not replaced, because it has hosts and the list has none", o.file)
+		return &codeError{exitFindings, hint.With(empty, emptyListHint)}
+	}
 	t := convert.Target{Format: o.formatOf(eds.YAML), Shape: eds.Shape(o.shape), Version: eds.APIVersion(o.version)}
 	made, losses, err := convert.InVersion(assignment, t.Version)
 	if err != nil {
@@ -186,6 +187,7 @@ func runCreate(cmd *cobra.Command, env *Env, o *createOptions, args []string) er
 	err = o.write(cmd.Context(), env, t.Format, data)
 	if err == nil && replaced != nil && !o.dryRun {
 		o.reportReplaced(env, replaced, c.Name)
+		warnOfLink(env, o.file)
 	}
 	return err
 }

@@ -23,7 +23,7 @@ type listOptions struct {
 func (o *listOptions) bind(cmd *cobra.Command, prefix, typedSources string) {
 	fs := cmd.Flags()
 	o.kube = bindKubeFlags(fs)
-	fs.StringVar(&o.slice.Service, "service", "", prefix+"use the slices of this service: NAME or NAMESPACE/NAME")
+	fs.StringVar(&o.slice.Service, "service", "", prefix+"use the rows or slices of this service: NAME or NAMESPACE/NAME")
 	fs.StringVar(&o.slice.Port, "port", "", prefix+"port for addresses without one; for EndpointSlices, the name or number of the port to use")
 	enumVar(cmd, &o.slice.AddressType, "address-type", "", []string{"ipv4", "ipv6", "fqdn", "all"}, prefix+"address type to use from "+typedSources)
 }
@@ -36,7 +36,7 @@ func (o *listOptions) readSource(ctx context.Context, env *Env, name string, max
 	return readNamed(ctx, env, name, maxBytes)
 }
 
-// readList reads a list in any of its formats, and prints its notes.
+// readList reads a list in any of its formats.
 func (o *listOptions) readList(ctx context.Context, env *Env, name string, maxBytes int64) (list *hostlist.List, isSlices bool, err error) {
 	data, err := o.readSource(ctx, env, name, maxBytes)
 	if err != nil {
@@ -46,10 +46,17 @@ func (o *listOptions) readList(ctx context.Context, env *Env, name string, maxBy
 	if err != nil {
 		return nil, false, hint.With(err, sliceHint(err)...)
 	}
-	for _, note := range list.Notes {
-		printLine(env.Stderr, "note: %s: %s", listName(name), note)
-	}
 	return list, isSlices, nil
+}
+
+const needsServices = "requires EndpointSlices, or a table with a service column"
+
+// tableService returns the service whose rows are to be selected. EndpointSlices are selected as they are read.
+func (o *listOptions) tableService(list *hostlist.List) string {
+	if list.HasServices {
+		return o.slice.Service
+	}
+	return ""
 }
 
 // listName is how messages name a list.

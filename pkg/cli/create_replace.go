@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/author/convert"
@@ -42,6 +43,13 @@ func (o *createOptions) keepShape(cmd *cobra.Command) (*eds.File, error) {
 		o.shape = string(r.Shape)
 	}
 	return old, nil
+}
+
+// hasHosts reports whether a file, which may be nil, has any endpoint.
+func hasHosts(f *eds.File) bool {
+	return f != nil && slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool {
+		return slices.ContainsFunc(r.Assignment.GetEndpoints(), func(g *endpointv3.LocalityLbEndpoints) bool { return len(g.GetLbEndpoints()) > 0 })
+	})
 }
 
 // reportReplaced says that a file was replaced, and names the other assignments that it held.

@@ -17,7 +17,7 @@ func (o *createOptions) gather(cmd *cobra.Command, env *Env, c *author.Creation)
 	c.Endpoints = o.endpoints
 	o.origins = map[*endpointv3.LbEndpoint]string{}
 	for _, name := range o.tables {
-		if err := o.gatherList(cmd.Context(), env, c, name); err != nil {
+		if err := o.gatherList(cmd, env, c, name); err != nil {
 			return err
 		}
 	}
@@ -27,12 +27,24 @@ func (o *createOptions) gather(cmd *cobra.Command, env *Env, c *author.Creation)
 	return o.gatherDNS(cmd.Context(), c)
 }
 
-func (o *createOptions) gatherList(ctx context.Context, env *Env, c *author.Creation, name string) error {
-	list, isSlices, err := o.readList(ctx, env, name, o.maxBytes)
+func (o *createOptions) gatherList(cmd *cobra.Command, env *Env, c *author.Creation, name string) error {
+	list, isSlices, err := o.readList(cmd.Context(), env, name, o.maxBytes)
 	if err != nil {
 		return err
 	}
 	name = listName(name)
+	if !isSlices && !list.HasServices && len(o.slices) == 0 {
+		if err := refuseFlags(cmd.Flags(), needsServices, "service"); err != nil {
+			return err
+		}
+	}
+	list, err = list.Select(o.tableService(list), c.Name)
+	if err != nil {
+		return fmt.Errorf("%s: %w", name, err)
+	}
+	for _, note := range list.Notes {
+		printLine(env.Stderr, "note: %s: %s", name, note)
+	}
 	if err := list.FillPort(""); err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}

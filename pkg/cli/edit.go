@@ -49,9 +49,10 @@ overprovisioning_factor, endpoint_stale_after or weighted_priority_health.
 
 LIST is a file or "-" with lines of IP or IP:PORT, CSV as for 'edsctl create', or
 EndpointSlices; or k8s://NAMESPACE/service/NAME. Hosts that stay keep whatever the
-list has no column for, and new hosts get their neighbours' weight. sync refuses an empty list, and a result in which more
-requests fail or a host's load more than doubles. If the cluster has active
-health checks, one run drains the unlisted hosts and the next removes them.
+list has no column for, new hosts get the settings of similar ones, and stopped
+machines leave. sync refuses an empty list, and a result in which more requests
+fail or a host's load more than doubles. If the cluster has active health checks,
+a run drains only as many hosts as is safe, so repeat it until nothing changes.
 
 Without a verb, the file opens in $VISUAL or $EDITOR. If you save it with
 errors, the editor reopens and shows them.`,

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
@@ -23,6 +24,10 @@ type plannedEdit struct {
 	remarks  []rewrite.Remark  // printed after the effect
 	// drainsFirst is set if the edit removes only hosts that Envoy no longer uses, so that it is harmless if Envoy keeps them.
 	drainsFirst bool
+	// quietIfEmpty is set for an edit that runs unattended, where any output becomes a mail.
+	quietIfEmpty bool
+	// refusal is returned after the write, if the edit does only a part of what was asked.
+	refusal error
 }
 
 func (e *plannedEdit) isEmpty() bool { return bytes.Equal(e.Data, e.file.Data) }
@@ -85,6 +90,9 @@ func writeEdits(ctx context.Context, edits []*plannedEdit, dryRun, verbose bool)
 		if err := e.report(ctx, descriptions[i], dryRun, verbose); err != nil {
 			return err
 		}
+		if e.refusal != nil {
+			return e.refusal
+		}
 	}
 	return nil
 }
@@ -110,12 +118,18 @@ func (e *plannedEdit) review(ctx context.Context, allowInvalid bool) error {
 // report says what changed, and prints the result or its diff if it is not saved in a file.
 func (e *plannedEdit) report(ctx context.Context, description *rewrite.Report, dryRun, verbose bool) error {
 	t := e.file
-	if e.isEmpty() {
+	switch {
+	case !e.isEmpty():
+		t.printReport(description, verbose)
+	case !e.quietIfEmpty || dryRun || verbose:
 		printLine(t.env.Stderr, "%s: nothing to change", t.Name)
+		t.printReport(description, verbose)
 	}
-	t.printReport(description, verbose)
 	if dryRun || t.isStdin() {
 		return t.write(ctx, e.Data, dryRun)
+	}
+	if !e.isEmpty() {
+		warnOfLink(t.env, t.Name)
 	}
 	return nil
 }
@@ -123,7 +137,7 @@ func (e *plannedEdit) report(ctx context.Context, description *rewrite.Report, d
 // describe says what changes, how the traffic moves and what that result assumes.
 func (e *plannedEdit) describe() *rewrite.Report {
 	t := e.file
-	r := &rewrite.Report{File: t.Name, Remarks: e.remarks}
+	r := &rewrite.Report{File: t.Name, Remarks: e.remarks, Notes: slices.Clone(t.contextNotes)}
 	for _, c := range e.Changes {
 		r.Changes = append(r.Changes, rewrite.Changes{Name: c.Name, Messages: c.Messages})
 	}

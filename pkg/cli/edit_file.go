@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"os"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/input"
@@ -20,8 +21,9 @@ import (
 // editedFile is a file that edit, format or validate --fix is working on.
 type editedFile struct {
 	*rewrite.File
-	env    *Env
-	unlock func()
+	env          *Env
+	unlock       func()
+	contextNotes []string
 }
 
 // readEdited reads a file, after locking it if lock is set. The caller must call unlock.
@@ -72,7 +74,19 @@ func (t *editedFile) write(ctx context.Context, data []byte, preview bool) error
 		_, err := t.env.documentOutput().Write(data)
 		return err
 	}
-	return t.Save(ctx, data)
+	if err := t.Save(ctx, data); err != nil {
+		return err
+	}
+	warnOfLink(t.env, t.Name)
+	return nil
+}
+
+// warnOfLink says that Envoy misses a write through a symbolic link, because it waits for a move to the path that it reads.
+func warnOfLink(env *Env, name string) {
+	if target, err := os.Readlink(name); err == nil {
+		printLine(env.Stderr, "warning: %s is a link to %s, and Envoy does not reload a link whose target is replaced; "+
+			"give Envoy the target's path, or move a new link into place", name, target)
+	}
 }
 
 // printDiff prints a patch. Its secrets are masked, because it often ends up in a log.

@@ -125,15 +125,12 @@ func (o *editOptions) open(ctx context.Context, env *Env, s *editScope, chosen [
 }
 
 func (o *editOptions) openOne(ctx context.Context, env *Env, s *editScope, in *input.File, linked bool) (t *editedFile, err error) {
-	ws, others := s.ws, s.loaded
+	ws := s.ws
 	if _, err := ws.Destination(in); err != nil { // before any other file is written
 		return nil, fmt.Errorf("%s: %w", in.Name, err)
 	}
 	if linked {
-		if !s.isDirectory() {
-			others = ws.Neighbours(ctx, in.Name)
-		}
-		ws, err = ws.WithClustersFor(ctx, in.Name, others)
+		ws, err = ws.WithClustersFor(ctx, in.Name, slices.Concat(s.loaded, ws.Neighbours(ctx, in.Name)))
 		if err != nil {
 			return nil, err
 		}
@@ -141,6 +138,21 @@ func (o *editOptions) openOne(ctx context.Context, env *Env, s *editScope, in *i
 	t, err = readEdited(ctx, env, ws, in, !o.dryRun)
 	if err == nil {
 		t.HasNeighbours = ws != s.ws
+		t.contextNotes = s.contextNotes(t)
 	}
 	return t, err
+}
+
+// contextNotes name the files that supply clusters although the path does not include them.
+func (s *editScope) contextNotes(t *editedFile) (notes []string) {
+	for _, r := range t.Resources {
+		if !t.HasNeighbours || r.Cluster == nil || !r.Cluster.FromFlag {
+			continue
+		}
+		isSource := func(in *input.File) bool { return workspace.AbsPath(in.Name) == workspace.AbsPath(r.Cluster.File) }
+		if note := workspace.ContextNote(r.Cluster.File); !slices.Contains(notes, note) && !slices.ContainsFunc(s.inputs, isSource) {
+			notes = append(notes, note)
+		}
+	}
+	return notes
 }

@@ -17,6 +17,8 @@ import (
 // syncFlags are the flags of edit that only sync uses.
 var syncFlags = []string{"max-load", "port", "service", "address-type", "kubeconfig", "context"}
 
+const emptyListHint = "check the command that produces the list; to remove every host, use 'edsctl edit FILE remove all'"
+
 type syncOptions struct {
 	listOptions
 	maxLoad loadFlag
@@ -39,25 +41,34 @@ func (o *editOptions) syncPlanner(cmd *cobra.Command, env *Env, name string, set
 		return nil, err
 	}
 	if !isSlices {
-		if err := refuseFlags(cmd.Flags(), "requires a list of EndpointSlices", "service", "address-type"); err != nil {
+		if err := refuseFlags(cmd.Flags(), "requires a list of EndpointSlices", "address-type"); err != nil {
+			return nil, err
+		}
+	}
+	if !isSlices && !list.HasServices && len(list.Hosts) > 0 {
+		if err := refuseFlags(cmd.Flags(), needsServices, "service"); err != nil {
 			return nil, err
 		}
 	}
 	name = listName(name)
 	if len(list.Hosts) == 0 {
 		empty := fmt.Errorf("%s: nothing was written because the list has no hosts", name)
-		return nil, &codeError{exitFindings, hint.With(empty, "check the command that produces the list; to remove every host, use 'remove all'")}
+		return nil, &codeError{exitFindings, hint.With(empty, emptyListHint)}
 	}
 	limit := hostload.DefaultLimit
 	if o.sync.maxLoad.set {
 		limit = o.sync.maxLoad.factor
 	}
 	return func(t *editedFile) (*plannedEdit, error) {
-		request := &rewrite.Sync{List: list, ListName: name, MaxLoad: limit, Prune: o.prune, Settings: settings}
+		request := &rewrite.Sync{List: list, ListName: name, Service: o.sync.tableService(list), MaxLoad: limit, Prune: o.prune, Settings: settings}
 		e, err := o.plan(t, t.SyncVerb(request))
 		if err != nil {
-			return nil, syncError(err)
+			return nil, syncError(err, "nothing was written")
 		}
+		if request.Refused != nil {
+			e.refusal = syncError(fmt.Errorf("%s: %w", t.Name, request.Refused), "the hosts that are down were taken out of service, but the others stay")
+		}
+		e.quietIfEmpty = !isTerminal(env.Stderr)
 		e.remarks = request.Remarks
 		e.drainsFirst = true
 		e.settings = settings
@@ -73,7 +84,8 @@ func checkSyncArgs(flags *pflag.FlagSet, path, list string) error {
 	return refuseFlags(flags, "cannot be used with sync, because a list describes one assignment; use --name", "all")
 }
 
-func syncError(err error) error {
+// syncError adds the outcome and hints to a refusal.
+func syncError(err error, outcome string) error {
 	if unfit, ok := errors.AsType[*rewrite.ListError](err); ok {
 		return unfit // it names the list, where the mistake is
 	}
@@ -93,11 +105,11 @@ func syncError(err error) error {
 	default:
 		hints = append(hints, "if the list is right, make the change with remove, drain or set-health")
 	}
-	if refused.Subset {
-		hints = append(hints, "every subset is checked; to check only one, use --metadata-match KEY=VALUE")
+	if refused.AssumesSubset {
+		hints = append(hints, "every subset is checked unless the routes show which are in use; give them with --cluster, or check one with --metadata-match KEY=VALUE")
 	}
 	if refused.DependsOnMode {
 		hints = append(hints, localityModeHint)
 	}
-	return &codeError{exitFindings, hint.With(fmt.Errorf("%w; nothing was written", err), hints...)}
+	return &codeError{exitFindings, hint.With(fmt.Errorf("%w; %s", err, outcome), hints...)}
 }

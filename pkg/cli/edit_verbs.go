@@ -30,7 +30,7 @@ func (v editVerb) check(args []string) error {
 // editVerbs are the verbs in the order of the help.
 func editVerbs() []editVerb {
 	return []editVerb{
-		{"add", "HOST:PORT[,weight=W,zone=Z,priority=P,...]...", "add endpoints", -1, parseAdd},
+		{"add", "HOST[:PORT][,weight=W,zone=Z,priority=P,...]...", "add endpoints", -1, parseAdd},
 		{"remove", "SELECTOR...", "remove endpoints", -1, withSelectors(func(o *editOptions, s selector.Selector) author.Verb { return author.Remove(s, o.prune) })},
 		{"sync", "LIST", "add and remove endpoints to match a list of hosts", 1, nil}, // see edit_sync.go
 		{"set-weight", "SELECTOR WEIGHT|none", "set endpoint weights, or locality weights with --locality", 2, parseSetWeight},
@@ -90,15 +90,7 @@ func withSelectors(verb func(*editOptions, selector.Selector) author.Verb) func(
 }
 
 func parseAdd(_ *editOptions, args []string) (author.Verb, error) {
-	var specs []*author.EndpointSpec
-	for _, arg := range args {
-		spec, err := author.ParseEndpoint(arg)
-		if err != nil {
-			return author.Verb{}, err
-		}
-		specs = append(specs, spec)
-	}
-	return author.Add(specs), nil
+	return rewrite.Add(args)
 }
 
 func parseSetWeight(o *editOptions, args []string) (author.Verb, error) {

@@ -13,7 +13,7 @@ type header struct {
 	line, end int // its line number, and the offset of the next line
 	separator rune
 	cells     []string // as written
-	columns   []string // as in Columns; empty for a column that is ignored
+	columns   []string // their standard names; empty for a column that is ignored
 	notes     []string
 }
 
@@ -24,16 +24,21 @@ func Columns() []string { return append([]string{"address", "port"}, Keys()...) 
 var columnAliases = map[string][]string{
 	"address": {
 		"ip", "ipaddress", "privateipaddress", "privateipv4address", "privateip", "privateipv4", "internalip", "networkip",
-		"podip", "serviceaddress", "ipv4address", "ipv4", "host",
+		"podip", "ipv4address", "ipv4", "host", "node.address",
 	},
-	"port":   {"portvalue", "serviceport"},
+	"port":   {"portvalue"},
 	"weight": {"loadbalancingweight"},
 	"health": {"healthstatus"},
 	"zone":   {"availabilityzone", "az", "placement.availabilityzone"},
+
+	"service":         {"servicename", "service.service", "tags.service", "tag:service"},
+	"cluster":         {"clustername"},
+	"service_address": {"service.address"},
+	"service_port":    {"service.port"},
 }
 
-// statusColumns are the folded names of columns that may or may not hold health states.
-var statusColumns = []string{"status", "state", "healthstatus", "healthstate", "instancestate", "instancestatus"}
+// otherColumns are read besides Columns. In Consul's catalog, the address and port of a service replace those of its node.
+var otherColumns = []string{"service", "cluster", "service_address", "service_port"}
 
 var wordSeparators = strings.NewReplacer("_", "", "-", "", " ", "")
 
@@ -99,7 +104,7 @@ func (h *header) split(line string) bool {
 // columnNames returns the standard name of each cell of a header. An alias counts only if no better name is present.
 func columnNames(cells []string) []string {
 	columns := make([]string, len(cells))
-	for _, name := range Columns() {
+	for _, name := range append(Columns(), otherColumns...) {
 		for _, spelling := range append([]string{fold(name)}, columnAliases[name]...) {
 			for i, cell := range cells {
 				if fold(cell) == spelling {
@@ -114,6 +119,14 @@ func columnNames(cells []string) []string {
 	for i, cell := range cells {
 		if prefix, key, ok := strings.Cut(cell, "."); ok && strings.EqualFold(prefix, "metadata") {
 			columns[i] = "metadata." + key // metadata keys are case-sensitive
+		}
+	}
+	for name, fallback := range map[string]string{"address": "node_address", "port": "node_port"} {
+		if own := slices.Index(columns, "service_"+name); own >= 0 {
+			if node := slices.Index(columns, name); node >= 0 {
+				columns[node] = fallback
+			}
+			columns[own] = name
 		}
 	}
 	return columns
@@ -141,21 +154,4 @@ func (h *header) checkColumns() error {
 		}
 	}
 	return nil
-}
-
-// resolveUnknown reads a status column as health if any of its cells is a health state, so that a state which is not
-// understood becomes an error. It notes the columns that remain unknown.
-func (h *header) resolveUnknown(rows []row) {
-	for i, cell := range h.cells {
-		holdsHealth := func(r row) bool { return i < len(r.cells) && healthRank(r.cells[i]) >= 0 }
-		switch {
-		case h.columns[i] != "" || cell == "":
-		case !slices.Contains(statusColumns, fold(cell)):
-			h.notes = append(h.notes, fmt.Sprintf("ignored unknown column %q", cell))
-		case slices.ContainsFunc(rows, holdsHealth):
-			h.columns[i] = "health"
-		default:
-			h.notes = append(h.notes, fmt.Sprintf("ignored column %q, which holds no health states", cell))
-		}
-	}
 }

@@ -13,21 +13,29 @@ type healthState struct {
 	words  []string // folded
 }
 
-// onlyRunning is the rank of the states of a machine that is switched on, which say nothing about its service.
-const onlyRunning = 0
+// Ranks in healthStates.
+const (
+	onlyRunning = 0 // a machine that is switched on, which says nothing about its service
+	firstDown   = 4
+	notRunning  = 7
+)
 
 // healthStates runs from the best state to the worst. Besides Envoy's own names, it has those of Consul, load balancers and
 // virtual machines.
 var healthStates = []healthState{
-	onlyRunning: {corev3.HealthStatus_UNKNOWN, []string{"running", "active", "online", "enabled"}},
+	onlyRunning: {corev3.HealthStatus_UNKNOWN, []string{"running", "active", "online", "enabled", "on", "poweredon", "poweron", "started", "vmrunning"}},
 	{corev3.HealthStatus_UNKNOWN, []string{"unknown"}},
 	{corev3.HealthStatus_HEALTHY, []string{"healthy", "passing", "up", "ready", "ok", "inservice"}},
 	{corev3.HealthStatus_DEGRADED, []string{"degraded", "warning"}},
-	{corev3.HealthStatus_DRAINING, []string{"draining", "drain", "drained", "terminating"}},
+	firstDown: {corev3.HealthStatus_DRAINING, []string{"draining", "drain", "drained", "terminating"}},
 	{corev3.HealthStatus_TIMEOUT, []string{"timeout"}},
 	{corev3.HealthStatus_UNHEALTHY, []string{
-		"unhealthy", "critical", "maintenance", "down", "notready", "outofservice", "failed",
-		"pending", "stopping", "stopped", "shuttingdown", "terminated", "inactive", "offline", "disabled",
+		"unhealthy", "critical", "maintenance", "down", "notready", "outofservice", "failed", "inactive", "offline", "disabled",
+	}},
+	notRunning: {corev3.HealthStatus_UNHEALTHY, []string{
+		"pending", "provisioning", "starting", "stopping", "stopped", "shuttingdown", "shutdown", "shutoff", "terminated", "deleted",
+		"off", "poweredoff", "poweroff", "halted", "exited", "paused", "suspending", "suspended", "deallocating", "deallocated",
+		"stopped(deallocated)", "vmstarting", "vmstopping", "vmstopped", "vmdeallocating", "vmdeallocated",
 	}},
 }
 
@@ -42,7 +50,7 @@ func (h *Host) addHealth(word string) error {
 	rank := healthRank(word)
 	if rank < 0 {
 		var names []string
-		for _, s := range healthStates[onlyRunning+1:] {
+		for _, s := range healthStates[onlyRunning+1 : notRunning] {
 			names = append(names, s.status.String())
 		}
 		return fmt.Errorf("unknown health status %q; must be one of %s", word, strings.Join(names, ", "))
@@ -61,6 +69,9 @@ func (h *Host) SetHealth(status corev3.HealthStatus) {
 	h.healthRank = healthRank(status.String())
 	h.HasHealth = true
 }
+
+// IsStopped reports whether the list says that the machine is not running.
+func (h *Host) IsStopped() bool { return h.healthRank == notRunning }
 
 // Overrides reports whether the list's health replaces the health that an endpoint has. UNKNOWN equals HEALTHY, as it does
 // for clients. A machine that is merely running is no longer UNHEALTHY, but may still be drained.

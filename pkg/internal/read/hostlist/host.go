@@ -22,7 +22,8 @@ type Host struct {
 	NeedsPort      bool // the address has no port until SetPort is called
 	Line           int  // 0 if the source has no lines
 
-	healthRank int // index in healthStates
+	healthRank       int // index in healthStates
+	service, cluster string
 }
 
 // Keys lists the properties that Set accepts.

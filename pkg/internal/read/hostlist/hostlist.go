@@ -21,8 +21,15 @@ type List struct {
 	Hosts     []*Host
 	Notes     []string // about rows and columns that were ignored
 	HasHeader bool
-	// OpenEnd is the last word of a plain list if nothing follows it, not even a line break. It may have been cut short.
-	OpenEnd string
+	// HasServices is set for a table with a service or cluster column; see Select.
+	HasServices bool
+	OpenEnd     OpenEnd
+}
+
+// OpenEnd is the last value of a list if nothing follows it, not even a line break. It may have been cut short.
+type OpenEnd struct {
+	Text, Column string
+	Line         int
 }
 
 // Parse reads a table if the text has a header with an address column, and otherwise plain addresses. Errors name the line.
@@ -67,7 +74,7 @@ func parsePlain(text string) (*List, error) {
 	for line := range strings.Lines(text) {
 		number++
 		for _, word := range plainWords(line) {
-			if !isIP(word) && !hostName.MatchString(word) && !strings.HasPrefix(word, "unix:") {
+			if !isHost(word) && !strings.HasPrefix(word, "unix:") {
 				return nil, notAnAddress(word, number, text)
 			}
 			h, err := newListedHost(word)
@@ -79,9 +86,9 @@ func parsePlain(text string) (*List, error) {
 				return nil, hint.With(h.Errorf("found an IP address and a host name on one line"), headerHint)
 			}
 			list.Hosts = append(list.Hosts, h)
-			list.OpenEnd = ""
+			list.OpenEnd = OpenEnd{}
 			if strings.HasSuffix(line, word) {
-				list.OpenEnd = word
+				list.OpenEnd = OpenEnd{word, "address", number}
 			}
 		}
 	}
@@ -106,7 +113,9 @@ func sameKind(a, b *Host) bool {
 
 // plainWords splits a line, without its comment and quotes.
 func plainWords(line string) []string {
-	line, _, _ = strings.Cut(line, "#")
+	if !isFormulaError(strings.TrimSpace(line)) {
+		line, _, _ = strings.Cut(line, "#")
+	}
 	return strings.FieldsFunc(line, func(r rune) bool { return isBlank(r) || strings.ContainsRune(`,;|"'`, r) })
 }
 
@@ -124,6 +133,14 @@ func isIP(word string) bool {
 	_, err := netip.ParseAddr(withoutBrackets(word))
 	return err == nil
 }
+
+// LacksPort reports whether a word is an IP address or a host name without a port.
+func LacksPort(word string) bool {
+	_, _, err := net.SplitHostPort(word)
+	return err != nil && isHost(word)
+}
+
+func isHost(word string) bool { return isIP(word) || hostName.MatchString(word) }
 
 func withoutBrackets(address string) string {
 	if strings.HasPrefix(address, "[") && strings.HasSuffix(address, "]") {

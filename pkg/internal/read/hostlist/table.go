@@ -1,10 +1,12 @@
 package hostlist
 
 import (
+	"cmp"
 	"encoding/csv"
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -14,16 +16,40 @@ type row struct {
 	cells []string
 }
 
+// cell returns "" for a column that the row or the table lacks.
+func (r row) cell(column int) string {
+	if column < 0 || column >= len(r.cells) {
+		return ""
+	}
+	return r.cells[column]
+}
+
+// formulaError matches what a spreadsheet shows for a formula that failed, at the start of a line or a cell.
+var formulaError = regexp.MustCompile(`(?m)^#(N/A|NAME\?|(REF|VALUE|NUM|NULL|DIV/0|SPILL|ERROR)!)`)
+
+func isFormulaError(cell string) bool {
+	return strings.HasPrefix(cell, "#") && formulaError.FindString(cell) == cell
+}
+
+// noAddress has what inventories show for a machine that has given up its address.
+var noAddress = []string{"", "-", "–", "None", "<none>", "N/A", "#N/A"}
+
 // parseRows reads the text below the header. Empty rows, empty cells and lines that start with # are skipped.
 func (h *header) parseRows(text string) (*List, error) {
 	rows, err := h.splitRows(text)
 	if err != nil {
 		return nil, err
 	}
-	h.resolveUnknown(rows)
-	list := &List{Notes: h.notes, HasHeader: true}
+	if err := h.resolveUnknown(rows); err != nil {
+		return nil, err
+	}
+	list := &List{Notes: h.notes, HasHeader: true, OpenEnd: h.openEnd(text, rows)}
+	list.HasServices = slices.Contains(h.columns, "service") || slices.Contains(h.columns, "cluster")
 	for _, r := range rows {
-		host, err := h.host(r.cells)
+		if slices.Contains(noAddress, h.addressIn(r)) && h.worstState(r) == notRunning {
+			continue
+		}
+		host, err := h.host(r)
 		if err != nil {
 			return nil, fmt.Errorf("line %d: %w", r.line, err)
 		}
@@ -33,7 +59,28 @@ func (h *header) parseRows(text string) (*List, error) {
 	return list, nil
 }
 
+// openEnd returns the last cell if the text ends in it, unless another row shows that its value is complete.
+func (h *header) openEnd(text string, rows []row) OpenEnd {
+	if len(rows) == 0 {
+		return OpenEnd{}
+	}
+	last, column := rows[len(rows)-1], len(h.columns)-1
+	value := last.cell(column)
+	if !strings.HasSuffix(text, value) || slices.ContainsFunc(rows[:len(rows)-1], func(r row) bool { return r.cell(column) == value }) {
+		return OpenEnd{}
+	}
+	return OpenEnd{value, h.columns[column], last.line}
+}
+
+// addressIn falls back on the address of the node, as Consul does for a service without its own.
+func (h *header) addressIn(r row) string {
+	return cmp.Or(r.cell(slices.Index(h.columns, "address")), r.cell(slices.Index(h.columns, "node_address")))
+}
+
 func (h *header) splitRows(text string) ([]row, error) {
+	if strings.Contains(text, "#") {
+		text = formulaError.ReplaceAllString(text, " $0") // an indented line is not a comment
+	}
 	var rows []row
 	for reader := newCSVReader(text, h.separator); ; {
 		cells, err := reader.Read()
@@ -47,7 +94,13 @@ func (h *header) splitRows(text string) ([]row, error) {
 			return nil, err
 		}
 		trimCells(cells)
-		if isEmptyRow(cells) || slices.Equal(cells, h.cells) { // concatenated files repeat the header
+		for i, cell := range cells {
+			if strings.EqualFold(cell, "null") {
+				cells[i] = ""
+			}
+		}
+		isComment := len(cells) < len(h.cells) && formulaError.MatchString(cells[0])
+		if isComment || isEmptyRow(cells) || slices.Equal(cells, h.cells) { // concatenated files repeat the header
 			continue
 		}
 		line, _ := reader.FieldPos(0)
@@ -71,7 +124,8 @@ func trimCells(cells []string) {
 func isEmptyRow(cells []string) bool { return strings.Join(cells, "") == "" }
 
 // host converts a row.
-func (h *header) host(cells []string) (*Host, error) {
+func (h *header) host(r row) (*Host, error) {
+	cells := r.cells
 	shared := min(len(cells), len(h.cells))
 	if !isEmptyRow(cells[shared:]) || !isEmptyRow(h.cells[shared:]) {
 		return nil, fmt.Errorf("expected %d cells separated by %q, as in the header; found %d", len(h.cells), h.separator, len(cells))
@@ -80,8 +134,11 @@ func (h *header) host(cells []string) (*Host, error) {
 		if err := CheckText(cells[i]); err != nil && column != "" {
 			return nil, fmt.Errorf("column %q: %w; save the file as UTF-8", column, err)
 		}
+		if column != "" && isFormulaError(cells[i]) {
+			return nil, fmt.Errorf("column %q has the spreadsheet error %s", h.cells[i], cells[i])
+		}
 	}
-	host, err := newListedHost(cells[slices.Index(h.columns, "address")])
+	host, err := newListedHost(h.addressIn(r))
 	if err != nil {
 		return nil, err
 	}
@@ -91,7 +148,16 @@ func (h *header) host(cells []string) (*Host, error) {
 			value = strings.TrimSuffix(value, ".0") // pandas writes integers this way if a column has gaps
 		}
 		switch {
-		case column == "" || column == "address" || value == "":
+		case column == "" || value == "":
+		case column == "address" || column == "node_address" || column == "node_port":
+		case column == "service":
+			host.service = value
+		case column == "cluster":
+			host.cluster = value
+		case column == "health":
+			if err := host.addHealth(value); err != nil {
+				return nil, fmt.Errorf("%w (column %q)", err, h.cells[i])
+			}
 		case column == "port":
 			err = host.readPort(value)
 		default:

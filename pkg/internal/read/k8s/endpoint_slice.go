@@ -73,12 +73,12 @@ func (e *Endpoint) Locality() (region, zone string) {
 	return e.Topology["topology.kubernetes.io/region"], cmp.Or(e.Zone, e.Topology["topology.kubernetes.io/zone"])
 }
 
-// Health maps the conditions to a health status. An absent "ready" or "serving" means true.
+// Health maps the conditions to a health status. An absent "ready" means true.
 func (e *Endpoint) Health() corev3.HealthStatus {
 	switch c := e.Conditions; {
 	case c.Ready == nil || *c.Ready:
 		return corev3.HealthStatus_HEALTHY
-	case c.Terminating != nil && *c.Terminating && (c.Serving == nil || *c.Serving):
+	case c.Terminating != nil && *c.Terminating:
 		return corev3.HealthStatus_DRAINING
 	}
 	return corev3.HealthStatus_UNHEALTHY

@@ -51,7 +51,7 @@ func TestHealth(t *testing.T) {
 		"":                                "HEALTHY",
 		"ready: false":                    "UNHEALTHY",
 		"ready: false, terminating: true": "DRAINING",
-		"ready: false, terminating: true, serving: false": "UNHEALTHY",
+		"ready: false, terminating: true, serving: false": "DRAINING",
 	} {
 		got, err := ReadSlices([]byte(sliceYAML + "endpoints: [{conditions: {" + conditions + "}}]"))
 		if err != nil {

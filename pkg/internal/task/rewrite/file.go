@@ -20,7 +20,7 @@ import (
 // File is a file as it was before the change.
 type File struct {
 	*workspace.File
-	// HasNeighbours is set if files that the user did not name supply the clusters of its assignments.
+	// HasNeighbours is set if other files supply the clusters of its assignments.
 	HasNeighbours bool
 
 	ws         *workspace.Workspace

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/author"
@@ -16,6 +17,18 @@ import (
 
 func addressOf(e *endpointv3.LbEndpoint) string {
 	return cmp.Or(e.GetEndpointName(), canonical.Address(e.GetEndpoint().GetAddress()), "(no address)")
+}
+
+func socketOf(e *endpointv3.LbEndpoint) *corev3.SocketAddress {
+	return e.GetEndpoint().GetAddress().GetSocketAddress()
+}
+
+// machineOf returns the address without its port.
+func machineOf(e *endpointv3.LbEndpoint) string {
+	if socket := socketOf(e); socket != nil {
+		return socket.GetAddress()
+	}
+	return addressOf(e)
 }
 
 func weightOf(e *endpointv3.LbEndpoint) uint32 { return max(1, e.GetLoadBalancingWeight().GetValue()) }

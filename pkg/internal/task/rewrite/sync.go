@@ -10,7 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 )
@@ -19,11 +19,14 @@ import (
 type Sync struct {
 	List     *hostlist.List
 	ListName string
+	Service  string // selects rows of the list, in place of the assignment's name
 	MaxLoad  float64
 	Prune    bool // delete the localities that become empty
 	Settings Settings
 	// Remarks is filled in as the verb runs.
 	Remarks []Remark
+	// Refused is set if the list was refused, but the edit still takes out the hosts that it reports as down.
+	Refused *RefusedError
 }
 
 // Remark is something that the report of an edit says after the changes.
@@ -77,30 +80,84 @@ func (f *File) planSync(s *Sync, cla *endpointv3.ClusterLoadAssignment, users []
 	if len(users) == 0 {
 		return nil, &RefusedError{Reason: "the cluster takes its endpoints from EDS and does not use this assignment"}
 	}
-	p, err := newSyncPlan(cla, s.List.Hosts)
+	p, err := s.match(cla, users)
 	if err != nil {
-		return nil, &ListError{s.ListName, err}
+		return nil, err
 	}
-	if whole := p.cutShort(s.List.OpenEnd); whole != "" {
-		reason := fmt.Sprintf("%s ends in %q without a line break, which looks like the beginning of %s", s.ListName, s.List.OpenEnd, whole)
-		return nil, &RefusedError{Reason: reason, CutShort: true}
-	}
-	p.prune = s.Prune
-	checks := healthChecksOf(users, f.Profile.Validation.Clients)
-	p.schedule(checks)
-	if p.isNewChange() {
-		err := f.judge(s, users, p.accepted(), p.final())
-		if refused, ok := errors.AsType[*RefusedError](err); ok {
-			refused.Unlisted, refused.Hosts = p.countUnlisted()
+	clusterUnknown := false
+	views := f.viewpoints(s, users)
+	for _, v := range views {
+		switch {
+		case v.client != diag.Envoy:
+		case v.user.Cluster == nil:
+			clusterUnknown = true
+		case hostload.WarmsUp(v.user.Resource, v.options.EnvoyVersion):
+			p.warming = append(p.warming, v.user.Cluster.Message)
 		}
-		if err != nil {
+	}
+	if p.isNewChange() {
+		if err := s.admit(p, views); err != nil {
 			return nil, err
 		}
 	}
-	for _, r := range p.remarks(checks) {
+	if len(p.warming) > 0 {
+		if err := p.schedule(views, s.MaxLoad); err != nil {
+			return nil, err
+		}
+	}
+	for _, r := range p.remarks(clusterUnknown) {
 		s.remark(r.IsWarning, "%s: %s", users[0].Name, r.Text)
 	}
 	return p, nil
+}
+
+// match plans the change that the assignment's rows of the list ask for.
+func (s *Sync) match(cla *endpointv3.ClusterLoadAssignment, users []*workspace.Assignment) (*syncPlan, error) {
+	names := []string{cla.GetClusterName()}
+	for _, a := range users {
+		if a.Cluster != nil && a.HasName(a.Cluster.Message.GetName()) {
+			names = append(names, a.Cluster.Message.GetName())
+		}
+	}
+	list, err := s.List.Select(s.Service, names...)
+	if err != nil {
+		return nil, &ListError{s.ListName, err}
+	}
+	for _, note := range list.Notes {
+		s.remark(false, "%s: %s", s.ListName, note)
+	}
+	p, err := newSyncPlan(cla, list.Hosts)
+	if err != nil {
+		return nil, &ListError{s.ListName, err}
+	}
+	if whole := p.cutShort(list.OpenEnd); whole != "" {
+		reason := fmt.Sprintf("%s ends in %q without a line break, which looks like the beginning of %s", s.ListName, list.OpenEnd.Text, whole)
+		return nil, &RefusedError{Reason: reason, CutShort: true}
+	}
+	hadService := slices.ContainsFunc(p.hosts, func(h *syncedHost) bool { return h.old != nil && !isDown(h.old) })
+	if hadService && every(list.Hosts, func(h *hostlist.Host) bool { return isDown(h.Endpoint) }) {
+		// If the list is right, no edit helps. More likely its source has failed.
+		return nil, &RefusedError{Reason: "every host in " + s.ListName + " is stopped or down"}
+	}
+	p.prune = s.Prune
+	return p, nil
+}
+
+// admit refuses a harmful plan. If that would leave requests on hosts that are down, it reduces the plan instead.
+func (s *Sync) admit(p *syncPlan, views []viewpoint) error {
+	err := p.judge(s, views)
+	refused, ok := errors.AsType[*RefusedError](err)
+	if !ok || !slices.ContainsFunc(p.hosts, (*syncedHost).goesDown) {
+		return err
+	}
+	s.Refused = refused
+	p.reduceToRepairs(true)
+	err = p.judge(s, views)
+	if _, ok := errors.AsType[*RefusedError](err); !ok {
+		return err
+	}
+	p.reduceToRepairs(false)
+	return nil
 }
 
 func (s *Sync) remark(isWarning bool, format string, args ...any) {
@@ -117,28 +174,3 @@ type ListError struct {
 
 func (e *ListError) Error() string { return e.List + ": " + e.Err.Error() }
 func (e *ListError) Unwrap() error { return e.Err }
-
-// healthChecks is how the active health checks of an assignment's clusters affect an update in Envoy.
-type healthChecks struct {
-	unknown      bool // no cluster was found
-	delayNew     bool // a new host gets no traffic before its first check
-	keepsRemoved bool // a removed host stays while it passes its checks
-}
-
-func healthChecksOf(users []*workspace.Assignment, clients []diag.Client) (checks healthChecks) {
-	if len(clients) > 0 && !slices.Contains(clients, diag.Envoy) {
-		return checks
-	}
-	for _, a := range users {
-		if a.Cluster == nil {
-			checks.unknown = true
-			continue
-		}
-		// A cluster with its own load_assignment is replaced as a whole, once its hosts have been checked.
-		if cluster := a.Cluster.Message; eds.ClusterType(cluster) == eds.TypeEDS && len(cluster.GetHealthChecks()) > 0 {
-			checks.delayNew = true
-			checks.keepsRemoved = checks.keepsRemoved || !cluster.GetIgnoreHealthOnHostRemoval()
-		}
-	}
-	return checks
-}

@@ -1,106 +1,107 @@
 package rewrite
 
 import (
+	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/structpb"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 )
 
-// add places the new hosts, and completes them from their neighbours.
+// add places the new hosts, and completes them from their peers.
 func (p *syncPlan) add(added []*syncedHost) error {
 	if len(added) == 0 {
 		return nil
 	}
-	machines := map[string]*endpointv3.LocalityLbEndpoints{} // a new port of a known machine is in the same locality
-	staying := map[*endpointv3.LbEndpoint]bool{}
-	for _, h := range p.hosts {
-		if socket := h.old.GetEndpoint().GetAddress().GetSocketAddress(); socket != nil {
-			group := p.groups[h.from]
-			if other, seen := machines[socket.GetAddress()]; seen && other != group {
-				group = nil
-			}
-			machines[socket.GetAddress()] = group
-		}
-		staying[h.old] = h.listed != nil
-	}
-	models := map[int]*hostModel{}
+	peers := newPeerIndex(p, added)
 	for _, h := range added {
-		g, err := p.groupFor(h.listed, machines[h.listed.Socket().GetAddress()])
+		g, err := p.groupFor(h.listed, peers.groupOfMachine(h.listed.Endpoint))
 		if err != nil {
 			return err
 		}
 		if err := p.weighLocality(g, h.listed); err != nil {
 			return err
 		}
-		if models[g] == nil {
-			models[g] = p.modelFor(g, staying)
-		}
 		h.from, h.to = g, g
-		h.next = p.complete(h.listed.Endpoint, models[g])
+		h.next = p.complete(h, peers.modelFor(h))
 		p.hosts = append(p.hosts, h)
 	}
 	return nil
 }
 
-// hostModel is what the neighbours of a new host have in common.
+// hostModel is what the peers of a new host have in common.
 type hostModel struct {
-	group       string
 	weights     weightRange
 	healthCheck *endpointv3.Endpoint_HealthCheckConfig
-	labels      [][2]string // the namespace and key of the metadata that Envoy acts on
+	labels      []label                   // that all of them have
+	values      map[label]*structpb.Value // of the labels on which they agree
+
+	isMachine bool // the peers are other ports of the same machine
+	hostname  string
+	isDrained bool
 }
 
-func (p *syncPlan) modelFor(g int, staying map[*endpointv3.LbEndpoint]bool) *hostModel {
-	others := neighboursOf(p.groups[g], p.groups, func(*endpointv3.LbEndpoint) bool { return true })
-	m := &hostModel{group: describeGroup(p.groups[g]), weights: others.weights()}
-	if rest := slices.DeleteFunc(slices.Clone(others), func(e *endpointv3.LbEndpoint) bool { return !staying[e] }); len(rest) > 0 {
-		others = rest
-	}
-	if len(others) == 0 {
+func newHostModel(peers []*syncedHost, isMachine bool) *hostModel {
+	endpointOf := func(h *syncedHost) *endpointv3.LbEndpoint { return restored(h.old) }
+	m := &hostModel{weights: neighbours(mapped(peers, endpointOf)).weights(), values: map[label]*structpb.Value{}, isMachine: isMachine}
+	if len(peers) == 0 {
 		return m
 	}
-	config := others[0].GetEndpoint().GetHealthCheckConfig()
-	checkedOtherwise := func(e *endpointv3.LbEndpoint) bool {
-		return !proto.Equal(e.GetEndpoint().GetHealthCheckConfig(), config)
-	}
-	if config != nil && config.GetAddress() == nil && !slices.ContainsFunc(others, checkedOtherwise) {
+	others := mapped(preferring(peers, (*syncedHost).isListed), endpointOf)
+	first := others[0].GetEndpoint()
+	config := first.GetHealthCheckConfig()
+	fitsHost := isMachine || config.GetAddress() == nil
+	if fitsHost && every(others, func(e *endpointv3.LbEndpoint) bool {
+		return proto.Equal(e.GetEndpoint().GetHealthCheckConfig(), config)
+	}) {
 		m.healthCheck = config
 	}
-	for _, namespace := range []string{"envoy.lb", "envoy.transport_socket_match"} {
-		for _, key := range slices.Sorted(maps.Keys(others[0].GetMetadata().GetFilterMetadata()[namespace].GetFields())) {
-			label := [2]string{namespace, key}
-			if !slices.ContainsFunc(others, func(e *endpointv3.LbEndpoint) bool { return !hasLabel(e, label) }) {
-				m.labels = append(m.labels, label)
-			}
+	if isMachine && every(others, func(e *endpointv3.LbEndpoint) bool { return e.GetEndpoint().GetHostname() == first.GetHostname() }) {
+		m.hostname = first.GetHostname()
+	}
+	for _, l := range labelsOf(others[0]) {
+		if every(others, func(e *endpointv3.LbEndpoint) bool { return l.valueIn(e) != nil }) {
+			m.labels = append(m.labels, l)
+		}
+		if value := l.valueIn(others[0]); every(others, func(e *endpointv3.LbEndpoint) bool { return proto.Equal(l.valueIn(e), value) }) {
+			m.values[l] = value
 		}
 	}
 	return m
 }
 
-func hasLabel(e *endpointv3.LbEndpoint, label [2]string) bool {
-	return e.GetMetadata().GetFilterMetadata()[label[0]].GetFields()[label[1]] != nil
-}
-
-// complete gives a new endpoint the usual weight, and the health check settings without which it might never pass a check.
-func (p *syncPlan) complete(listed *endpointv3.LbEndpoint, m *hostModel) *endpointv3.LbEndpoint {
-	e := proto.CloneOf(listed)
+// complete gives a new endpoint the settings of its peers, where the list has none.
+func (p *syncPlan) complete(h *syncedHost, m *hostModel) *endpointv3.LbEndpoint {
+	e := proto.CloneOf(h.listed.Endpoint)
 	e.GetEndpoint().HealthCheckConfig = m.healthCheck
+	e.GetEndpoint().Hostname = cmp.Or(e.GetEndpoint().GetHostname(), m.hostname)
+	if m.isDrained && !h.listed.Overrides(corev3.HealthStatus_DRAINING) {
+		e.HealthStatus = corev3.HealthStatus_DRAINING
+	}
 	if e.LoadBalancingWeight == nil {
 		if m.weights.usual > 1 {
 			e.LoadBalancingWeight = wrapperspb.UInt32(m.weights.usual)
 		}
 		if m.weights.lowest != m.weights.highest {
 			p.advise(false, "the weights in (%s) range from %s, so new hosts get the most common, %d; to choose, give the list a weight column",
-				m.group, m.weights, m.weights.usual)
+				describeGroup(p.groups[h.to]), m.weights, m.weights.usual)
 		}
 	}
-	for _, label := range m.labels {
-		if !hasLabel(e, label) {
-			p.advise(true, "new hosts lack metadata.%s.%s, which all their neighbours have; give the list that column", label[0], label[1])
+	for _, l := range m.labels {
+		value, listed := m.values[l], l.textIn(e)
+		isInherited := m.isMachine || l.namespace == transportNamespace
+		switch {
+		case value != nil && listed == fmt.Sprint(value.AsInterface()): // a list has only text, and a subset may match on a boolean
+			setMetadata(e, l.namespace, l.key, value)
+		case listed != "":
+		case value != nil && isInherited:
+			setMetadata(e, l.namespace, l.key, value)
+		case l.namespace == subsetNamespace || l.namespace == transportNamespace:
+			p.advise(true, "new hosts lack %s, which all their neighbours have; give the list that column", l.column())
 		}
 	}
 	return e

@@ -3,11 +3,13 @@ package rewrite
 import (
 	"fmt"
 	"reflect"
+	"strconv"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/structpb"
+	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
@@ -19,6 +21,7 @@ const (
 	markNamespace = hostlist.MarkNamespace
 	leavingKey    = "leaving"
 	drainedKey    = "drained_from" // the former health; absent unless sync itself drained the host
+	weightKey     = "weight"       // the former weight, if sync has lowered it
 )
 
 func markOf(e *endpointv3.LbEndpoint) map[string]*structpb.Value {
@@ -43,6 +46,18 @@ func drained(e *endpointv3.LbEndpoint) *endpointv3.LbEndpoint {
 	return e
 }
 
+func isDrainedByUser(e *endpointv3.LbEndpoint) bool {
+	return e.GetHealthStatus() == corev3.HealthStatus_DRAINING && markOf(e)[drainedKey] == nil
+}
+
+// halved returns a leaving host with half its weight, which at most doubles the load of the others.
+func halved(e *endpointv3.LbEndpoint) *endpointv3.LbEndpoint {
+	e = proto.CloneOf(markedAsLeaving(e))
+	setMetadata(e, markNamespace, weightKey, structpb.NewStringValue(fmt.Sprint(weightOf(restored(e)))))
+	e.LoadBalancingWeight = wrapperspb.UInt32(weightOf(e) - weightOf(e)/2)
+	return e
+}
+
 // restored undoes what sync did to a host that was leaving.
 func restored(e *endpointv3.LbEndpoint) *endpointv3.LbEndpoint {
 	if !isLeaving(e) {
@@ -54,6 +69,10 @@ func restored(e *endpointv3.LbEndpoint) *endpointv3.LbEndpoint {
 	if wasDrained && e.GetHealthStatus() == corev3.HealthStatus_DRAINING {
 		e.HealthStatus = corev3.HealthStatus(former)
 	}
+	if weight, err := strconv.ParseUint(mark[weightKey].GetStringValue(), 10, 32); err == nil {
+		e.LoadBalancingWeight = wrapperspb.UInt32(uint32(weight))
+	}
+	delete(mark, weightKey)
 	delete(mark, leavingKey)
 	delete(mark, drainedKey)
 	if len(mark) == 0 {
@@ -118,13 +137,10 @@ func updated(e *endpointv3.LbEndpoint, listed *hostlist.Host) *endpointv3.LbEndp
 	if name := want.GetEndpoint().GetHostname(); name != "" && name != e.GetEndpoint().GetHostname() {
 		editable().GetEndpoint().Hostname = name
 	}
-	for namespace, values := range want.GetMetadata().GetFilterMetadata() {
-		for key, value := range values.GetFields() {
-			// A list has only text, so "true" must not replace the boolean that a subset matches on.
-			old := e.GetMetadata().GetFilterMetadata()[namespace].GetFields()[key]
-			if old == nil || fmt.Sprint(old.AsInterface()) != value.GetStringValue() {
-				setMetadata(editable(), namespace, key, value)
-			}
+	for _, l := range labelsOf(want) {
+		// A list has only text, so "true" must not replace the boolean that a subset matches on.
+		if l.textIn(e) != l.textIn(want) {
+			setMetadata(editable(), l.namespace, l.key, l.valueIn(want))
 		}
 	}
 	return out

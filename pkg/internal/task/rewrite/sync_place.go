@@ -30,8 +30,7 @@ func withPorts(list []*hostlist.Host, cla *endpointv3.ClusterLoadAssignment) ([]
 		if len(ports) > 1 {
 			uses = "several: " + phrase.List(mapped(ports, func(p uint32) string { return strconv.Itoa(int(p)) }), phrase.Many)
 		}
-		err := list[first].Errorf("address %q has no port, and the assignment uses %s", list[first].Socket().GetAddress(), uses)
-		return nil, hint.With(err, "give one with --port, or in the list")
+		return nil, list[first].Errorf("address %q has no port, and the assignment uses %s", list[first].Socket().GetAddress(), uses)
 	}
 	return mapped(list, func(h *hostlist.Host) *hostlist.Host {
 		if h.NeedsPort {
@@ -48,20 +47,12 @@ func portsOf(cla *endpointv3.ClusterLoadAssignment) []uint32 {
 	ports := map[uint32]bool{}
 	for _, g := range cla.GetEndpoints() {
 		for _, e := range g.GetLbEndpoints() {
-			if socket := e.GetEndpoint().GetAddress().GetSocketAddress(); socket != nil && !isLeaving(e) {
+			if socket := socketOf(e); socket != nil && !isLeaving(e) {
 				ports[socket.GetPortValue()] = true
 			}
 		}
 	}
 	return slices.Sorted(maps.Keys(ports))
-}
-
-func mapped[T, U any](in []T, convert func(T) U) []U {
-	out := make([]U, len(in))
-	for i, v := range in {
-		out[i] = convert(v)
-	}
-	return out
 }
 
 func describeGroup(g *endpointv3.LocalityLbEndpoints) string {

@@ -4,12 +4,12 @@ import (
 	"errors"
 	"slices"
 
-	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 )
@@ -22,19 +22,44 @@ type syncPlan struct {
 	groups []*endpointv3.LocalityLbEndpoints
 	hosts  []*syncedHost // those of old in their order, then the new ones
 	prune  bool
+	// warming are the assignment's clusters in which Envoy holds back new hosts.
+	warming []*clusterv3.Cluster
 
 	listedWeights map[int]uint32 // of localities, by index in groups
 	advice        []Remark
+	postponed     []string // the listed hosts that a later run will add or change
 }
 
 // syncedHost is an endpoint of the file or of the list.
 type syncedHost struct {
-	address  string
-	listed   *hostlist.Host         // nil if the host is leaving
-	old      *endpointv3.LbEndpoint // nil if it is new
-	next     *endpointv3.LbEndpoint // after this run; nil if it is removed, and old itself if no field changes
-	from, to int                    // indexes in groups
+	address string
+	listed  *hostlist.Host         // nil if the host is leaving
+	old     *endpointv3.LbEndpoint // nil if it is new
+	from    int                    // index in groups
+	hostState
+	isStopped bool // the list has a row for it, which says that the machine is not running
 }
+
+// hostState is a host after this run.
+type hostState struct {
+	next *endpointv3.LbEndpoint // nil if the host is not in the file, and the old endpoint itself if no field changes
+	to   int                    // index in groups
+}
+
+func (h *syncedHost) isListed() bool { return h.listed != nil }
+
+// isOmitted reports whether the list has no row for the host.
+func (h *syncedHost) isOmitted() bool { return !h.isListed() && !h.isStopped }
+
+func (h *syncedHost) isReportedDown() bool {
+	if h.isListed() {
+		return isDown(h.listed.Endpoint)
+	}
+	return h.isStopped
+}
+
+// goesDown reports whether the list says that a host is down which the file has in service.
+func (h *syncedHost) goesDown() bool { return h.old != nil && !isDown(h.old) && h.isReportedDown() }
 
 func isDown(e *endpointv3.LbEndpoint) bool { return hostload.IsDown(e.GetHealthStatus().String()) }
 
@@ -47,18 +72,18 @@ func newSyncPlan(cla *endpointv3.ClusterLoadAssignment, list []*hostlist.Host) (
 			return nil, errors.New("cannot be compared with an assignment that has leds_cluster_locality_config or load_balancer_endpoints")
 		}
 		for _, e := range group.GetLbEndpoints() {
-			h := &syncedHost{address: addressOf(e), old: e, from: g, to: g}
+			h := &syncedHost{address: addressOf(e), old: e, from: g, hostState: hostState{to: g}}
 			p.hosts = append(p.hosts, h)
 			copies[h.address] = append(copies[h.address], h)
 		}
 	}
-	list, err := withPorts(list, cla)
+	running, err := withPorts(where(list, func(h *hostlist.Host) bool { return !h.IsStopped() }), cla)
 	if err != nil {
-		return nil, err
+		return nil, hint.With(err, "give one with --port, or in the list")
 	}
 	seen := make(map[string]*hostlist.Host, len(list))
 	var added []*syncedHost
-	for _, listed := range list {
+	for _, listed := range running {
 		address := addressOf(listed.Endpoint)
 		if first := seen[address]; first != nil {
 			if !sameEntry(first, listed) {
@@ -73,7 +98,53 @@ func newSyncPlan(cla *endpointv3.ClusterLoadAssignment, list []*hostlist.Host) (
 			return nil, err
 		}
 	}
+	p.markStopped(where(list, (*hostlist.Host).IsStopped))
 	return p, p.add(added)
+}
+
+// markStopped finds the endpoints of the machines that are not running. They leave, unless the user has drained them.
+func (p *syncPlan) markStopped(rows []*hostlist.Host) {
+	machines := map[string][]*hostlist.Host{}
+	for _, row := range rows {
+		machine := machineOf(row.Endpoint)
+		machines[machine] = append(machines[machine], row)
+	}
+	for _, h := range where(p.hosts, (*syncedHost).isOmitted) {
+		own := machines[machineOf(h.old)]
+		h.isStopped = slices.ContainsFunc(own, func(row *hostlist.Host) bool { return row.NeedsPort || addressOf(row.Endpoint) == h.address })
+		if len(own) > 0 && isDrainedByUser(h.old) {
+			h.keepAs(restored(h.old))
+		}
+	}
+}
+
+// keepAs treats the host as if the list had it with the values of an endpoint.
+func (h *syncedHost) keepAs(e *endpointv3.LbEndpoint) {
+	h.listed = &hostlist.Host{Endpoint: e}
+	h.hostState = hostState{e, h.from}
+}
+
+// reduceToRepairs drops from a refused plan all but the health of the hosts that go down and, if withNew is set, the new
+// hosts that are up.
+func (p *syncPlan) reduceToRepairs(withNew bool) {
+	copy(p.groups, p.old.GetEndpoints())
+	if !withNew {
+		p.groups = p.groups[:len(p.old.GetEndpoints())]
+	}
+	p.hosts = where(p.hosts, func(h *syncedHost) bool {
+		isReplacement := withNew && !h.isReportedDown()
+		return h.old != nil || isReplacement
+	})
+	for _, h := range p.hosts {
+		wasAccepted := !h.isListed() && isLeaving(h.old)
+		switch {
+		case h.old == nil, h.isStopped, wasAccepted:
+		case h.goesDown():
+			h.to = h.from
+		default:
+			h.keepAs(h.old)
+		}
+	}
 }
 
 // keep updates the endpoints that have the address of a listed host.
@@ -93,58 +164,8 @@ func (p *syncPlan) keep(copies []*syncedHost, listed *hostlist.Host) (err error)
 	return p.weighLocality(h.to, listed)
 }
 
-// schedule decides which of the unlisted hosts stay for another run, marked as leaving, and which of those are drained.
-func (p *syncPlan) schedule(checks healthChecks) {
-	if !checks.delayNew {
-		return
-	}
-	var present, remaining, newlyLeaving, arriving int
-	for _, h := range p.hosts {
-		if h.old != nil && !isDown(h.old) {
-			present++
-			if h.listed == nil && !isLeaving(h.old) {
-				newlyLeaving++
-			}
-		}
-		switch {
-		case h.listed == nil || isDown(h.next):
-		case h.old == nil || p.changesLocality(h):
-			arriving++
-		default:
-			remaining++
-		}
-	}
-	tooFew := func(serving int) bool { return arriving > 0 && 2*serving < present }
-	for _, h := range p.hosts {
-		switch {
-		case h.listed != nil:
-		case isLeaving(h.old): // it goes first, or a list that changes on every run would keep it for ever
-			h.next = nextOnLeaving(h.old, checks, tooFew(remaining+newlyLeaving))
-		default:
-			h.next = nextOnLeaving(h.old, checks, tooFew(remaining))
-		}
-	}
-}
-
-// nextOnLeaving returns what becomes of an unlisted endpoint in this run, or nil if it is removed.
-func nextOnLeaving(e *endpointv3.LbEndpoint, checks healthChecks, isNeeded bool) *endpointv3.LbEndpoint {
-	isKept := checks.keepsRemoved && !e.GetEndpoint().GetHealthCheckConfig().GetDisableActiveHealthCheck()
-	switch {
-	case isKept && e.GetHealthStatus() == corev3.HealthStatus_DRAINING && !isLeaving(e):
-		return markedAsLeaving(e) // so that a list which omits the host just once does not undo the user's drain
-	case isDown(e):
-		return nil
-	case isNeeded:
-		return markedAsLeaving(e)
-	case isKept:
-		return drained(e)
-	}
-	return nil
-}
-
-// changesLocality reports whether Envoy replaces the host by a new one. It applies a change of priority in place.
-func (p *syncPlan) changesLocality(h *syncedHost) bool {
-	return h.from != h.to && canonical.Locality(p.groups[h.from].GetLocality()) != canonical.Locality(p.groups[h.to].GetLocality())
+func (p *syncPlan) isKeptOnRemoval(e *endpointv3.LbEndpoint) bool {
+	return slices.ContainsFunc(p.warming, func(c *clusterv3.Cluster) bool { return hostload.KeepsRemoved(c, e) })
 }
 
 // isNewChange reports whether the list asks for more than the removals that an earlier run accepted.
@@ -157,23 +178,33 @@ func (p *syncPlan) isNewChange() bool {
 	})
 }
 
-// accepted returns the final result of the earlier runs: the assignment without the hosts that are marked as leaving.
-func (p *syncPlan) accepted() *endpointv3.ClusterLoadAssignment {
+// withListedHealth returns those hosts of the old assignment that pass a test, with what the list says about the ones that
+// are down. No edit can bring those back, so their loss is not held against it.
+func (p *syncPlan) withListedHealth(counts func(*syncedHost) bool) *endpointv3.ClusterLoadAssignment {
 	cla := p.withGroups(p.old.GetEndpoints())
 	for _, h := range p.hosts {
-		if h.old != nil && !isLeaving(h.old) {
+		switch {
+		case h.old == nil || !counts(h):
+		case !h.isReportedDown():
 			appendEndpoint(cla, h.from, h.old)
+		case h.isListed():
+			e := shallowCopy(h.old)
+			e.HealthStatus = h.listed.Endpoint.GetHealthStatus()
+			appendEndpoint(cla, h.from, e)
 		}
 	}
 	return cla
 }
 
-// final returns the assignment that repeated runs lead to.
+// final returns the hosts that Envoy has after repeated runs. A host that it keeps is still a member of its subset, whose
+// requests therefore do not fall back to other hosts.
 func (p *syncPlan) final() *endpointv3.ClusterLoadAssignment {
 	cla := p.withGroups(p.groups)
 	for _, h := range p.hosts {
-		if h.listed != nil {
+		if h.isListed() {
 			appendEndpoint(cla, h.to, h.next)
+		} else if h.isOmitted() && !isLeaving(h.old) && !isDown(h.old) && p.isKeptOnRemoval(h.old) {
+			appendEndpoint(cla, h.from, drained(h.old))
 		}
 	}
 	return cla

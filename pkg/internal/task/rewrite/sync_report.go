@@ -8,7 +8,6 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 )
 
@@ -26,6 +25,8 @@ func (p *syncPlan) describe() []string {
 			leaving = append(leaving, h.address+": leaving, and already DRAINING")
 		case h.listed == nil && isDown(h.next):
 			leaving = append(leaving, fmt.Sprintf("%s: leaving; health_status %s -> DRAINING", h.address, h.old.GetHealthStatus()))
+		case h.listed == nil && weightOf(h.next) != weightOf(h.old):
+			leaving = append(leaving, h.address+": leaving; "+describeWeights(weightOf(h.old), weightOf(h.next)))
 		case h.listed == nil:
 			leaving = append(leaving, h.address+": leaving, but still in service")
 		default:
@@ -92,34 +93,27 @@ func describeWeights(was, now uint32) string {
 }
 
 // remarks say what the next run will do, and what this run could not take care of.
-func (p *syncPlan) remarks(checks healthChecks) []Remark {
+func (p *syncPlan) remarks(clusterUnknown bool) []Remark {
 	var waiting, draining []string
-	var removedInService, replaced, undisturbed int
+	removesServing := false
+	action := "remove"
 	for _, h := range p.hosts {
 		switch {
-		case h.old == nil:
+		case h.isListed():
 		case h.next == nil:
-			if !isDown(h.old) {
-				removedInService++
-			}
-		case h.listed == nil && isDown(h.next):
-			draining = append(draining, h.address)
-		case h.listed == nil:
-			waiting = append(waiting, h.address)
-			undisturbed++
+			wasServing := !h.isStopped && !isDown(h.old)
+			removesServing = removesServing || wasServing
 		case isDown(h.next):
-		case p.changesLocality(h):
-			replaced++
+			draining = append(draining, h.address)
 		default:
-			undisturbed++
+			waiting = append(waiting, h.address)
+			if p.isKeptOnRemoval(h.old) {
+				action = "drain"
+			}
 		}
 	}
 	const named = 3
-	if checks.delayNew && replaced > undisturbed {
-		p.advise(true, "Envoy replaces a host whose locality changes, so %s will get no traffic until the first health check",
-			escape.Count(replaced, "host"))
-	}
-	if checks.unknown && removedInService > 0 {
+	if clusterUnknown && removesServing {
 		p.advise(false, "if the cluster has active health checks, Envoy keeps using removed hosts; with --cluster FILE, sync drains them first")
 	}
 	if len(draining) > 0 {
@@ -127,11 +121,11 @@ func (p *syncPlan) remarks(checks healthChecks) []Remark {
 			phrase.List(draining, named))
 	}
 	if len(waiting) > 0 {
-		action := "remove"
-		if checks.keepsRemoved {
-			action = "drain"
-		}
-		p.advise(false, "the next run will %s %s; new hosts get no traffic before their first health check", action, phrase.List(waiting, named))
+		p.advise(false, "a later run will %s %s, once the other hosts can take over", action, phrase.List(waiting, named))
+	}
+	if len(p.postponed) > 0 {
+		p.advise(false, "a later run will add or change %s; in one update, requests would fail, fail over or overload a host",
+			phrase.List(p.postponed, named))
 	}
 	return p.advice
 }

@@ -117,7 +117,7 @@ func TestSync(t *testing.T) {
 		{"several ports", "1", "", []run{{"@1:80 @1:81", "1 1:81"}, {"@1", "uses several: 80, 81"}}},
 		{"repeated host", "1", "", []run{{"@1 @1:80", "1"}, {"ip,weight @1,1 @1,2", "also on line 2"}}},
 		{"exactly double", "1 2 3 4", "", []run{{"@1", "4.0 times its load"}, {"@1 @2", "1 2"}}},
-		{"failures", "1 2", "", []run{{"ip,status @1,critical @2,critical", "(0% -> 100%)"}}},
+		{"failures", "1 2", "", []run{{"ip,status @1,critical @2,critical", "every host in list is stopped or down"}}},
 		{"either locality mode", "1,zone=a,locality_weight=1 2,zone=a 3,zone=a 4,zone=b,locality_weight=1 5,zone=b", "", []run{
 			{"@1 @4 @5", "if the cluster uses locality weights"},
 		}},
@@ -133,7 +133,7 @@ func TestSync(t *testing.T) {
 			{"@1", "1 2=DRAINING~"}, {"@1 @2", "1 2=DRAINING"}, {"@1", "1 2=DRAINING~"}, {"@1", "1"},
 		}},
 		{"running machines", "1,health=draining 2,health=unhealthy 3 4", "", []run{
-			{"ip,state @1,running @2,running @3,stopped @4,running", "1=DRAINING 2 3=UNHEALTHY 4"},
+			{"ip,state @1,running @2,running @3,stopped @4,running", "1=DRAINING 2 4"},
 		}},
 		{"listed again", "1 2 3,health=degraded 4,health=draining 5", checkedCluster, []run{
 			{"@1 @4 @5", "1 2=DRAINING~ 3=DRAINING~ 4=DRAINING 5"},
@@ -155,7 +155,7 @@ func TestSync(t *testing.T) {
 func TestSyncJudgesAChangeOnce(t *testing.T) {
 	text := fileOf(t, "1 2 3 4", checkedCluster)
 	var cla *endpointv3.ClusterLoadAssignment
-	for _, limit := range []float64{4, 1, 1} { // the second run alone raises the load of the new host fivefold
+	for _, limit := range []float64{4, 1, 1, 1, 1} { // no step of the later runs is within their limit
 		var err error
 		if text, cla, err = runSync(t, text, "@5", limit); err != nil {
 			t.Fatal(err)

@@ -1,0 +1,96 @@
+package hostlist
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+)
+
+// stateColumns are the folded names of the columns whose states are certainly those of the host.
+var stateColumns = []string{
+	"status", "state", "healthstatus", "healthstate", "instancestate", "instancestatus", "state.name", "aggregatedstatus", "power", "powerstate",
+}
+
+// stateName matches the folded names of the other columns that look as if they held a state.
+var stateName = regexp.MustCompile(`(state|status|health|phase)(\.?(name|code|checks?))?$|` +
+	`^(is)?(power|readiness|condition|healthy|ready|alive|up|down|online|running|serving|inservice|active|enabled|disabled|drain(ing|ed)?|maintenance)$`)
+
+func isNamedLikeState(name string) bool { return stateName.MatchString(fold(name)) }
+
+// vagueStates may also describe a host's backup, monitoring or importance.
+var vagueStates = []string{"enabled", "disabled", "active", "inactive", "on", "off", "ok", "failed", "pending", "unknown", "warning", "critical"}
+
+// columnValues summarizes the cells of a column.
+type columnValues struct {
+	distinct       []string // the first few, including the empty cell
+	states, others int      // how many cells hold a state, and how many hold something else
+	hasClearState  bool
+}
+
+func valuesOf(rows []row, column int) (v columnValues) {
+	for _, r := range rows {
+		cell := r.cell(column)
+		if len(v.distinct) < 2 && !slices.ContainsFunc(v.distinct, func(seen string) bool { return strings.EqualFold(seen, cell) }) {
+			v.distinct = append(v.distinct, cell)
+		}
+		switch {
+		case healthRank(cell) >= 0:
+			v.states++
+			v.hasClearState = v.hasClearState || !slices.Contains(vagueStates, fold(cell))
+		case cell != "":
+			v.others++
+		}
+	}
+	return v
+}
+
+// holdsStates reports whether a column is read as health. A cell that is not a state is then an error.
+func holdsStates(name string, v columnValues) bool {
+	switch {
+	case slices.Contains(stateColumns, fold(name)):
+		return v.states > 0
+	case isNamedLikeState(name):
+		return v.hasClearState
+	}
+	return v.hasClearState && v.states >= v.others
+}
+
+// resolveUnknown finds the columns of states among those without a standard name, and notes that the rest are ignored. It
+// refuses a column that may say which hosts are in service, but in words that it cannot read.
+func (h *header) resolveUnknown(rows []row) error {
+	for i, name := range h.cells {
+		if h.columns[i] == "" && holdsStates(name, valuesOf(rows, i)) {
+			h.columns[i] = "health"
+		}
+	}
+	inService := slices.DeleteFunc(slices.Clone(rows), func(r row) bool { return h.worstState(r) >= firstDown })
+	for i, name := range h.cells {
+		if h.columns[i] != "" || name == "" {
+			continue
+		}
+		v := valuesOf(inService, i)
+		mayBeTheState := v.others == 0 && !slices.Contains(h.columns, "health")
+		mayDecide := mayBeTheState || isNamedLikeState(name)
+		if mayDecide && len(v.distinct) > 1 {
+			err := fmt.Errorf("line %d: column %q may say which hosts are in service, but the meaning of %q and %q in it is not known",
+				h.line, name, v.distinct[0], v.distinct[1])
+			return hint.With(err, `remove the column, or name it "status" and use states such as up, down and draining`)
+		}
+		h.notes = append(h.notes, fmt.Sprintf("ignored unknown column %q", name))
+	}
+	return nil
+}
+
+// worstState returns the highest rank among the states of a row, or -1.
+func (h *header) worstState(r row) int {
+	worst := -1
+	for i, column := range h.columns {
+		if column == "health" {
+			worst = max(worst, healthRank(r.cell(i)))
+		}
+	}
+	return worst
+}

@@ -1,0 +1,98 @@
+package rewrite
+
+import (
+	"fmt"
+	"slices"
+
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+)
+
+// peerIndex finds the hosts of the file from which a new host takes its settings.
+type peerIndex struct {
+	plan     *syncPlan
+	hosts    []*syncedHost
+	machines map[string][]*syncedHost
+	columns  []label // for which the list has values
+	labelled map[labelText][]*syncedHost
+	models   map[string]*hostModel // by what their peers were chosen for
+}
+
+type labelText struct {
+	label
+	text string
+}
+
+func newPeerIndex(p *syncPlan, added []*syncedHost) *peerIndex {
+	x := &peerIndex{
+		plan: p, hosts: p.hosts,
+		machines: map[string][]*syncedHost{}, labelled: map[labelText][]*syncedHost{}, models: map[string]*hostModel{},
+	}
+	for _, h := range where(slices.Concat(p.hosts, added), (*syncedHost).isListed) {
+		for _, l := range labelsOf(h.listed.Endpoint) {
+			if !slices.Contains(x.columns, l) {
+				x.columns = append(x.columns, l)
+			}
+		}
+	}
+	for _, h := range p.hosts {
+		machine := machineOf(h.old)
+		x.machines[machine] = append(x.machines[machine], h)
+		for _, l := range x.columns {
+			key := labelText{l, l.textIn(h.old)}
+			x.labelled[key] = append(x.labelled[key], h)
+		}
+	}
+	return x
+}
+
+// groupOfMachine returns the group that has all other ports of an endpoint's machine, or nil.
+func (x *peerIndex) groupOfMachine(e *endpointv3.LbEndpoint) *endpointv3.LocalityLbEndpoints {
+	ports := x.machines[machineOf(e)]
+	if len(ports) == 0 || !every(ports, func(h *syncedHost) bool { return h.from == ports[0].from }) {
+		return nil
+	}
+	return x.plan.groups[ports[0].from]
+}
+
+// modelFor describes the same machine on other ports, else the hosts with the same labels, else the locality.
+func (x *peerIndex) modelFor(added *syncedHost) *hostModel {
+	var labels []labelText
+	for _, l := range x.columns {
+		if key := (labelText{l, l.textIn(added.listed.Endpoint)}); x.labelled[key] != nil { // a new value, such as an id, selects nothing
+			labels = append(labels, key)
+		}
+	}
+	machine := machineOf(added.listed.Endpoint)
+	if x.machines[machine] == nil {
+		machine = ""
+	}
+	key := fmt.Sprintf("%d %q %q", added.to, machine, labels)
+	if x.models[key] == nil {
+		ports := x.machines[machine]
+		m := newHostModel(x.peersOf(added.to, ports, labels))
+		m.isDrained = len(ports) > 0 && every(ports, func(h *syncedHost) bool { return isDrainedByUser(h.old) })
+		x.models[key] = m
+	}
+	return x.models[key]
+}
+
+func (x *peerIndex) peersOf(group int, ports []*syncedHost, labels []labelText) (peers []*syncedHost, isMachine bool) {
+	hasLabels := func(h *syncedHost) bool {
+		return every(labels, func(l labelText) bool { return l.textIn(h.old) == l.text })
+	}
+	isReplaced := func(h *syncedHost) bool { return !h.isListed() }
+	// A port that stays, with other labels, is another service of that machine, such as the stable one beside a canary.
+	if ports = where(ports, func(h *syncedHost) bool { return hasLabels(h) || isReplaced(h) }); len(ports) > 0 {
+		return preferring(preferring(ports, hasLabels), isReplaced), true
+	}
+	inPriority := func(h *syncedHost) bool {
+		return x.plan.groups[h.from].GetPriority() == x.plan.groups[group].GetPriority()
+	}
+	if len(labels) > 0 {
+		rarest := slices.MinFunc(labels, func(a, b labelText) int { return len(x.labelled[a]) - len(x.labelled[b]) })
+		peers = preferring(preferring(x.labelled[rarest], hasLabels), inPriority)
+	} else {
+		peers = where(x.hosts, inPriority)
+	}
+	return preferring(peers, func(h *syncedHost) bool { return h.from == group }), false
+}

@@ -1,0 +1,111 @@
+package rewrite
+
+import (
+	"cmp"
+	"slices"
+
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// rehearsal simulates what a running Envoy does with the file that a plan would write.
+type rehearsal struct {
+	plan  *syncPlan
+	views []rehearsedView
+	limit float64
+	err   error // the first failure to simulate, after which the results mean nothing
+}
+
+// rehearsedView is a viewpoint with its traffic before this run and after the last.
+type rehearsedView struct {
+	viewpoint
+	before, final *simulate.Result
+}
+
+// rehearsalResult is the worst that any viewpoint sees.
+type rehearsalResult struct {
+	harm      string // what the gate would object to
+	panicNote string
+	isRisky   bool // some requests fail over, leave their subset or overload a host
+}
+
+func newRehearsal(p *syncPlan, views []viewpoint, final *endpointv3.ClusterLoadAssignment, limit float64) *rehearsal {
+	r := &rehearsal{plan: p, limit: limit}
+	before := p.withListedHealth(func(*syncedHost) bool { return true })
+	for _, v := range views {
+		view := rehearsedView{v, r.simulate(v, before), r.simulate(v, final)}
+		isRetired := v.assumed && hostload.CompareFailures(view.before, view.final).Rise() // by an earlier run
+		if !isRetired {
+			r.views = append(r.views, view)
+		}
+	}
+	return r
+}
+
+func (r *rehearsal) simulate(v viewpoint, cla *endpointv3.ClusterLoadAssignment) *simulate.Result {
+	result, err := v.simulate(cla)
+	r.err = cmp.Or(r.err, err)
+	return cmp.Or(result, &simulate.Result{})
+}
+
+func (r *rehearsal) passesGate() bool { return r.run().harm == "" }
+
+// isSafe reports whether the run does no harm even if the hosts that it adds do not answer yet.
+func (r *rehearsal) isSafe() bool { return r.run() == rehearsalResult{} }
+
+func (r *rehearsal) run() (result rehearsalResult) {
+	next := r.plan.after(stepMove)
+	for _, v := range r.views {
+		after := r.simulate(v.viewpoint, next)
+		if refusal := harmOf(v.before, after, r.limit); refusal != nil {
+			result.harm = cmp.Or(result.harm, v.qualify(refusal.Reason))
+		}
+		result.isRisky = result.isRisky || v.diverts(after)
+		if v.client != diag.Envoy {
+			continue
+		}
+		version := *v.user.Resource
+		version.Assignment = next
+		states, err := hostload.NewUpdate(v.user.Resource, &version, v.options.EnvoyVersion).WarmUps(v.before, after, v.options)
+		r.err = cmp.Or(r.err, err)
+		for _, state := range states {
+			if harm := state.Harm(true); harm != "" {
+				result.harm = cmp.Or(result.harm, v.qualify(harm))
+			}
+			if note := state.PanicNote(); note != "" && v.subset != "" {
+				result.panicNote = "in subset " + v.subset + ", " + note
+			} else if note != "" {
+				result.panicNote = note
+			}
+			result.isRisky = result.isRisky || v.diverts(state.Traffic) || harmOf(v.before, state.Traffic, r.limit) != nil
+		}
+	}
+	return result
+}
+
+// diverts reports whether a state sends requests to a standby priority or a fallback that gets them neither before this
+// run nor after the last.
+func (v rehearsedView) diverts(state *simulate.Result) bool {
+	if kind := subsetKind(state); kind != subsetKind(v.before) && kind != subsetKind(v.final) {
+		return true
+	}
+	return slices.ContainsFunc(state.Priorities, func(p simulate.Priority) bool {
+		usual := max(shareFrom(v.before, p.Priority), shareFrom(v.final, p.Priority))
+		return differ(max(usual, shareFrom(state, p.Priority)), usual)
+	})
+}
+
+func subsetKind(r *simulate.Result) string { return cmp.Or(r.Subset, &simulate.Subset{}).Kind }
+
+// shareFrom returns the share of a priority and of those that back it up.
+func shareFrom(r *simulate.Result, priority uint32) (share float64) {
+	for _, p := range r.Priorities {
+		if p.Priority >= priority {
+			share += p.Share
+		}
+	}
+	return share
+}

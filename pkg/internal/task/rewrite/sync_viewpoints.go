@@ -1,0 +1,140 @@
+package rewrite
+
+import (
+	"cmp"
+	"maps"
+	"regexp"
+	"slices"
+
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
+	"github.com/edsctl/edsctl/pkg/internal/engine/route"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
+	"github.com/edsctl/edsctl/pkg/internal/model/fieldclass"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// viewpoint is a class of requests whose traffic is judged.
+type viewpoint struct {
+	user    *workspace.Assignment
+	client  diag.Client
+	options *simulate.Options
+	subset  string // its labels, or "" for the requests that the options describe
+	assumed bool   // no route is known to select the subset
+	mode    string // DefaultMode or WeightedMode if the locality mode is unknown
+}
+
+func (v viewpoint) simulate(cla *endpointv3.ClusterLoadAssignment) (*simulate.Result, error) {
+	return simulatorFor(v.user.Resource, v.client, v.options)(cla)
+}
+
+// qualify adds to a sentence which requests it is about.
+func (v viewpoint) qualify(text string) string {
+	if v.subset != "" {
+		text += " in subset " + v.subset
+	}
+	if v.client != diag.Envoy {
+		text += " for gRPC clients"
+	}
+	return text
+}
+
+func (f *File) viewpoints(s *Sync, users []*workspace.Assignment) (all []viewpoint) {
+	for _, a := range users {
+		for _, client := range f.Profile.Validation.Clients {
+			// The edit is validated later, and a mistake in another file must not switch off the guards.
+			v := viewpoint{user: a, client: client, options: hostload.WithoutValidation(s.Settings(a))}
+			switch {
+			case simulate.LocalityModeUnknown(a.Resource, client, v.options):
+				v.mode = DefaultMode
+				all = append(all, v, viewpoint{user: a, client: client, options: v.options.WithLocalityWeights(), mode: WeightedMode})
+			case client == diag.Envoy && a.HasSubsets() && len(v.options.MetadataMatch) == 0:
+				all = append(all, v.subsetsInUse(append(f.ws.ClusterDeployments(), a.Deployment))...)
+			default:
+				all = append(all, v)
+			}
+		}
+	}
+	return all
+}
+
+// subsetsInUse returns a viewpoint for each subset that a route selects, or for all of them if the routes do not tell.
+func (v viewpoint) subsetsInUse(proxies []*deployment.Deployment) (all []viewpoint) {
+	cluster := v.user.Cluster.Message.GetName()
+	var splits []*simulate.Split
+	isComplete := true
+	for _, d := range proxies {
+		if d == nil || d.Assignment(cluster) == nil || len(d.Chains()) == 0 {
+			continue
+		}
+		isComplete = isComplete && !d.LacksListeners() && !slices.ContainsFunc(d.Chains(), maySelectSubsets)
+		for _, flow := range route.NewTable(d.Chains()).Flows("") {
+			split := flow.Split(diag.Envoy, route.Runtime(d.Bootstrap, v.options), v.options)
+			isComplete = isComplete && split.Untraced == 0
+			splits = append(splits, split)
+		}
+	}
+	routed := hostload.SelectedSubsets(splits, cluster)
+	subsets := maps.Clone(routed)
+	if len(routed) == 0 || !isComplete {
+		maps.Copy(subsets, v.labelledSubsets())
+	}
+	for _, name := range slices.Sorted(maps.Keys(subsets)) {
+		options := *v.options
+		options.MetadataMatch = subsets[name]
+		all = append(all, viewpoint{user: v.user, client: v.client, options: &options, subset: name, assumed: name != "" && routed[name] == nil})
+	}
+	return all
+}
+
+// metadataFilter matches the kinds of filters that can give a request the metadata that selects a subset.
+var metadataFilter = regexp.MustCompile(`metadata|lua|wasm|ext_proc|golang|dynamic_modules`)
+
+func maySelectSubsets(c *deployment.Chain) bool {
+	for _, filter := range c.HTTP.GetHttpFilters() {
+		if metadataFilter.MatchString(fieldclass.FilterKind(filter.GetName(), filter.GetTypedConfig())) {
+			return true
+		}
+	}
+	return false
+}
+
+// labelledSubsets returns the requests without metadata and each subset that has endpoints, except for the subsets of
+// single hosts, which come and go.
+func (v viewpoint) labelledSubsets() hostload.Subsets {
+	subsets := hostload.Subsets{"": nil}
+	policy := eds.EnvoyPolicy(v.user.Cluster.Message, cmp.Or(v.options.EnvoyVersion, eds.NewestEnvoy))
+	for config := &policy; config != nil; config = config.Child {
+		if config.Subset == nil {
+			continue
+		}
+		for _, s := range config.Subset.Selectors {
+			if s.SingleHostPerSubset {
+				continue
+			}
+			for _, group := range v.user.Assignment.GetEndpoints() {
+				for _, e := range group.GetLbEndpoints() {
+					subsets.Add(subsetOf(e, s.Keys))
+				}
+			}
+		}
+	}
+	return subsets
+}
+
+// subsetOf returns an endpoint's values for the keys of a subset selector, or nil if it lacks one.
+func subsetOf(e *endpointv3.LbEndpoint, keys []string) map[string]any {
+	match := map[string]any{}
+	for _, key := range keys {
+		value := label{subsetNamespace, key}.valueIn(e)
+		if value == nil {
+			return nil
+		}
+		match[key] = value.AsInterface()
+	}
+	return match
+}
