@@ -131,6 +131,9 @@ var exceptions = map[string]string{
 	"grpc-typed-metadata-invalid": "needs environment variables of gRPC",
 	"update-rejected":             "comes from the dump or log of a running proxy: see conformance/e2e",
 
+	"cluster-unknown":       outsideClusters,
+	"router-missing":        outsideClusters,
+	"tls-context-direction": "see TestStartUp in conformance/e2e",
 	"config-constraint":     outsideClusters,
 	"config-file-invalid":   outsideClusters,
 	"config-source-invalid": outsideClusters,

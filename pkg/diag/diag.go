@@ -140,6 +140,8 @@ type Problem struct {
 	Type string
 	// RemovedAPI marks what only earlier versions of Envoy accept. Rules that report nothing else may leave it unset.
 	RemovedAPI bool
+	// MissingCluster is the name of the cluster, if a setting refers to one that does not exist.
+	MissingCluster string
 }
 
 // Finding is a problem with everything a user is told about it.
@@ -158,6 +160,8 @@ type Finding struct {
 	RemovedAPI    bool   // only earlier versions of Envoy accept the field, type or form
 	Meant         Path   // the field that an unknown field was probably meant to be; nil if none is known
 	Fix           *Fix   // what validate --fix would do; nil if nothing, or if nobody asked
+	// MissingCluster is the name of the cluster, if a setting refers to one that does not exist.
+	MissingCluster string
 }
 
 // Fix is the safe repair of a finding.

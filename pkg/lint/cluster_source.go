@@ -187,7 +187,7 @@ func (b *build) sourceClusters(s *corev3.ApiConfigSource, at diag.Path) {
 	check := func(name string, at diag.Path) {
 		if !b.isPrimary(name) {
 			b.envoy(stageSource, "eds-source-cluster-unknown", at, fmt.Sprintf("cluster %q is not a static cluster of the bootstrap, or is itself an EDS cluster", name),
-				fmt.Sprintf("envoy.config.core.v3.ApiConfigSource must have a statically defined non-EDS cluster: '%s' does not exist, was added via api, or is an EDS cluster", name))
+				fmt.Sprintf(unknownSourceCluster, name))
 		}
 	}
 	for i, name := range s.GetClusterNames() {

@@ -24,7 +24,7 @@ import (
 var configRules = []string{
 	"config-constraint", "config-source-invalid", "filter-order", ruleFormatInvalid, ruleGRPCListenerFilters, ruleHeaderProtected, "listener-invalid",
 	rulePerFilterUnused, ruleRegexInvalid, ruleRegexTooLarge, "route-cluster-unknown", "route-invalid", ruleRouteShadowed, "secret-unknown",
-	ruleGRPCTargetUnmatched, ruleTLSInspectorMissing, "typed-config-missing",
+	ruleGRPCTargetUnmatched, ruleTLSInspectorMissing, "typed-config-missing", ruleClusterUnknown, ruleNeedsHTTP2, ruleRouterMissing, ruleTLSDirection,
 }
 
 // stageListeners is where Envoy creates listeners and extensions, after all static clusters.
@@ -66,6 +66,8 @@ func clusterExtensions(c *Context, report func(diag.Problem)) {
 			k.extension(v)
 		} else {
 			own.texts(v)
+			k.references(v)
+			k.tlsDirection(v)
 		}
 		return !v.Packed
 	})
@@ -80,6 +82,8 @@ type configCheck struct {
 	stage    string // of its problems
 	prefix   string // that Envoy puts before its errors
 	lenient  bool   // Envoy may never look at the part, so its mistakes are only warnings
+
+	enclosing proto.Message // the innermost extension around the part, or nil
 
 	ownOperators  bool // an extension may add command operators for format strings
 	beforeRuntime bool // Envoy reads the part before it has a runtime
@@ -98,6 +102,12 @@ func (k configCheck) reject(p diag.Problem, says string) {
 // warn reports a mistake that does not change Envoy's verdict.
 func (k configCheck) warn(p diag.Problem) {
 	p.Envoy = diag.Override{Effect: new(diag.Ignore), Stage: "-"}
+	k.report(p)
+}
+
+// warnOfFailures reports a mistake that Envoy accepts, but that makes requests or calls fail.
+func (k configCheck) warnOfFailures(p diag.Problem) {
+	p.Envoy = diag.Override{Effect: new(diag.Drop), Stage: "-"}
 	k.report(p)
 }
 
@@ -120,6 +130,8 @@ func (k configCheck) walk(m proto.Message, at diag.Path) {
 		}
 		k.typedConfig(v)
 		k.texts(v)
+		k.references(v)
+		k.tlsDirection(v)
 		switch m := v.Message.(type) {
 		case *listenerv3.ApiListener:
 			k.apiListener(m, v.Path)
@@ -144,6 +156,7 @@ func (k configCheck) walk(m proto.Message, at diag.Path) {
 			filterOrder(k, "network", m.GetFilters(), v.Path.Field("filters"))
 		case *hcmv3.HttpConnectionManager:
 			filterOrder(k, "http", m.GetHttpFilters(), v.Path.Field("http_filters"))
+			k.router(m, v.Path)
 			k.perFilterConfigs(m.GetRouteConfig(), v.Path.Field("route_config"), m)
 		case *hcmv3.Rds:
 			k.subscription(m.GetConfigSource(), v.Path.Field("config_source"), &routev3.RouteConfiguration{})

@@ -27,6 +27,7 @@ func isValidated(v envoyapi.Visit) bool {
 
 // extension checks the content of an Any.
 func (k configCheck) extension(v envoyapi.Visit) {
+	k.enclosing = v.Message
 	k.lenient = k.lenient || !isValidated(v)
 	k.ownOperators = k.ownOperators || proto.MessageName(v.Message).Name() == "GenericProxy"
 	k.constraints(v.Message, v.Path)
@@ -97,8 +98,10 @@ func (k configCheck) typedConfig(v envoyapi.Visit) {
 		return
 	}
 	k.lenient = k.lenient || k.c.guardOff("envoy.reloadable_features.no_extension_lookup_by_name") && k.c.EnvoyVersion < lookupByNameRemoved
-	k.reject(p, fmt.Sprintf("Didn't find a registered implementation for '%s' with type URL: '%s'", e.GetName(), typ))
+	k.reject(p, fmt.Sprintf(unregisteredExtension, e.GetName(), typ))
 }
+
+const unregisteredExtension = "Didn't find a registered implementation for '%s' with type URL: '%s'"
 
 // lookupByNameRemoved is the first minor version in which no runtime guard restores the lookup of extensions by name.
 const lookupByNameRemoved = 39

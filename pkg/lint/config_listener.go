@@ -49,6 +49,7 @@ func (k configCheck) listener(l *listenerv3.Listener, at diag.Path) {
 		k.reject(problemf("listener-invalid", at, "the listener has no address"), fmt.Sprintf("error adding listener named '%s': address is necessary", l.GetName()))
 	}
 	k.listenAddress(l.GetAddress(), at.Field("address"))
+	k.adminPort(l, at)
 	socket := l.GetAddress().GetSocketAddress()
 	if socket == nil || socket.GetProtocol() != corev3.SocketAddress_TCP || l.GetFcdsConfig() != nil {
 		return

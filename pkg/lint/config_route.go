@@ -2,7 +2,6 @@ package lint
 
 import (
 	"fmt"
-	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -28,12 +27,21 @@ func (k configCheck) routeConfig(rc *routev3.RouteConfiguration, v envoyapi.Visi
 	if explicit := rc.GetValidateClusters(); explicit != nil {
 		r.validated = explicit.GetValue()
 	}
+	inheritsFromTop := func(host *routev3.VirtualHost) bool {
+		return len(host.GetRequestMirrorPolicies()) == 0 && inheritsMirrors(host)
+	}
+	if slices.ContainsFunc(rc.GetVirtualHosts(), inheritsFromTop) {
+		r.mirrors(rc.GetRequestMirrorPolicies(), v.Path)
+	}
 	domains := map[string]string{}
 	for i, host := range rc.GetVirtualHosts() {
 		at := v.Path.Field("virtual_hosts").Index(i)
 		for j, entry := range host.GetRoutes() {
 			r.action(entry.GetRoute(), at.Field("routes").Index(j).Field("route"))
 			k.routeSettings(rc, entry, at.Field("routes").Index(j))
+		}
+		if inheritsMirrors(host) {
+			r.mirrors(host.GetRequestMirrorPolicies(), at)
 		}
 		k.shadowedRoutes(host, at)
 		for j, domain := range host.GetDomains() {
@@ -67,7 +75,18 @@ func (r routeCheck) action(a *routev3.RouteAction, at diag.Path) {
 	if weighted := a.GetWeightedClusters().GetClusters(); len(weighted) > 0 {
 		r.weightedClusters(weighted, at.Field("weighted_clusters.clusters"))
 	}
-	for i, mirror := range a.GetRequestMirrorPolicies() {
+	r.mirrors(a.GetRequestMirrorPolicies(), at)
+}
+
+// inheritsMirrors reports whether a route of a virtual host uses the mirror policies of the levels above it.
+func inheritsMirrors(host *routev3.VirtualHost) bool {
+	return slices.ContainsFunc(host.GetRoutes(), func(r *routev3.Route) bool {
+		return r.GetRoute() != nil && len(r.GetRoute().GetRequestMirrorPolicies()) == 0
+	})
+}
+
+func (r routeCheck) mirrors(policies []*routev3.RouteAction_RequestMirrorPolicy, at diag.Path) {
+	for i, mirror := range policies {
 		r.cluster(mirror.GetCluster(), "shadow cluster", at.Field("request_mirror_policies").Index(i).Field("cluster"))
 	}
 }
@@ -109,27 +128,30 @@ func (k configCheck) tcpProxy(proxy *tcpv3.TcpProxy, at diag.Path) {
 	}
 }
 
-// maxSuggestionCandidates bounds the work for each unknown name, since a misplaced list can make every name unknown.
-const maxSuggestionCandidates = 500
-
 // cluster reports a reference to a cluster that does not exist; role is Envoy's word for the reference.
 func (r routeCheck) cluster(name, role string, at diag.Path) {
 	boot := r.c.Bootstrap
-	if name == "" || boot == nil || len(boot.Named(name)) > 0 || eds.HasPlaceholder(name) {
+	isStatic := boot != nil && len(boot.Named(name)) > 0
+	if name == "" || isStatic || eds.HasPlaceholder(name) {
 		return
 	}
-	p := problemf("route-cluster-unknown", at, "cluster %q is not defined", name)
-	switch missing := r.clusters != nil && !r.clusters[name]; {
-	case missing:
-		if len(r.clusters) > maxSuggestionCandidates {
-			break
-		}
-		if near, ok := diag.Nearest(name, slices.Sorted(maps.Keys(r.clusters))); ok {
-			p.Hint = fmt.Sprintf("did you mean `%s`?", near)
-		}
-	case r.static && r.validated && boot.HasCDS:
-		p.Message = fmt.Sprintf("cluster %q is not static, and Envoy loads static listeners before CDS", name)
+	const rule = "route-cluster-unknown"
+	var p diag.Problem
+	switch missing := r.lacksCluster(name); {
+	case missing && r.clusters != nil:
+		p = r.undefinedCluster(rule, name, at)
+	case r.static && r.validated && boot != nil && boot.HasCDS:
+		p = problemf(rule, at, "cluster %q is not static, and Envoy loads static listeners before CDS", name)
 		p.Hint = "set `validate_clusters: false` in the route configuration"
+	case missing: // which files belong together is inferred, so this decides no verdict
+		p = r.undefinedCluster(rule, name, at)
+		p.Message += " by CDS, so traffic to it fails"
+		if r.c.nearestBootstrap() == nil {
+			p.Message += " unless the bootstrap defines it"
+			p.GRPC = diag.Override{Effect: new(diag.Drop)}
+		}
+		r.warnOfFailures(p)
+		return
 	default:
 		return
 	}

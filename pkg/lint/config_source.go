@@ -26,7 +26,7 @@ func (k configCheck) dynamicResources(d *bootstrapv3.Bootstrap_DynamicResources,
 	if services := ads.GetGrpcServices(); len(services) > 0 {
 		if name := services[0].GetEnvoyGrpc().GetClusterName(); name != "" && len(k.c.Bootstrap.Named(name)) == 0 {
 			k.reject(problemf("config-source-invalid", at.Field("ads_config.grpc_services").Index(0).Field("envoy_grpc.cluster_name"),
-				"cluster %q is not a static cluster of the bootstrap", name), fmt.Sprintf("Unknown gRPC client cluster '%s'", name))
+				"cluster %q is not a static cluster of the bootstrap", name), fmt.Sprintf(unknownGRPCCluster, name))
 		}
 	}
 	if ads.GetApiType() == corev3.ApiConfigSource_GRPC {

@@ -13,7 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/model/failover"
 )
 
-var failoverRules = []string{"aggregate-member-missing", "aggregate-member-without-health-source", "circuit-breaker-zero", "outlier-ejection-limit"}
+var failoverRules = []string{"aggregate-member-missing", "aggregate-member-without-health-source", "circuit-breaker-zero", "outlier-ejection-limit", ruleOutlierNotEnforced}
 
 // failoverChecks reports clusters in which requests keep failing although healthy hosts are available.
 func failoverChecks(c *Context, report func(diag.Problem)) {
@@ -22,6 +22,7 @@ func failoverChecks(c *Context, report func(diag.Problem)) {
 	}
 	checkAggregateMembers(c, report)
 	checkCircuitBreakers(c, report)
+	checkOutlierThresholds(c, report)
 	if c.Resource.Kind() == eds.KindAssignment && c.EndpointsUsed() {
 		checkEjectionLimit(c, report)
 	}
@@ -29,14 +30,10 @@ func failoverChecks(c *Context, report func(diag.Problem)) {
 
 // findCluster returns another cluster of the same proxy. missing is set only if it is certain that there is none.
 func (c *Context) findCluster(name string) (cluster *clusterv3.Cluster, missing bool) {
-	if r := c.Deployment.Assignment(name); r != nil {
-		return r.Cluster.Message, false
+	if found := c.clusterNamed(name); found != nil {
+		return found.Message, false
 	}
-	b := c.Resource.Surroundings()
-	if b != nil && len(b.Named(name)) > 0 {
-		return b.Named(name)[0].Message, false
-	}
-	return nil, c.Deployment.Complete() || b != nil && !b.HasCDS
+	return nil, c.lacksCluster(name)
 }
 
 func checkAggregateMembers(c *Context, report func(diag.Problem)) {
@@ -46,8 +43,10 @@ func checkAggregateMembers(c *Context, report func(diag.Problem)) {
 		switch member, missing := c.findCluster(name); {
 		case missing:
 			p.Message = fmt.Sprintf("member %q of the aggregate cluster does not exist, so it receives no traffic", name)
-			if near, ok := diag.Nearest(name, slices.Sorted(maps.Keys(c.Resource.Surroundings().Assignments))); ok {
-				p.Hint = fmt.Sprintf("did you mean %q?", near)
+			if b := c.Resource.Surroundings(); b != nil {
+				if near, ok := diag.Nearest(name, slices.Sorted(maps.Keys(b.Assignments))); ok {
+					p.Hint = fmt.Sprintf("did you mean %q?", near)
+				}
 			}
 		case eds.ClusterType(member) == TypeAggregate:
 			p.Message = fmt.Sprintf("member %q is itself an aggregate cluster, so Envoy sends it no traffic", name)

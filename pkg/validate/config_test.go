@@ -27,6 +27,9 @@ func routesTo(cluster string) string {
 
 // httpListener returns the fields of a listener whose connection manager has the given fields.
 func httpListener(manager string) string {
+	if !strings.Contains(manager, "http_filters") {
+		manager += `, http_filters: [{name: r, typed_config: {"@type": type.googleapis.com/envoy.extensions.filters.http.router.v3.Router}}]`
+	}
 	return `name: l, address: {socket_address: {address: 127.0.0.1, port_value: 80}}, filter_chains: [{filters: [{name: h, typed_config: {` +
 		`"@type": type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager, stat_prefix: h, ` + manager + `}}]}]`
 }
@@ -120,7 +123,7 @@ func TestRunFile(t *testing.T) {
 		{
 			name: "xDS failover",
 			main: testNodeLine + withListener(inline("web")) + runtime("envoy.restart_features.xds_failover_support: true") +
-				"dynamic_resources: {cds_config: {api_config_source: {api_type: GRPC, grpc_services: [&s {envoy_grpc: {cluster_name: web}}, *s]}}}",
+				"dynamic_resources: {cds_config: {api_config_source: {api_type: GRPC, grpc_services: [&s {google_grpc: {target_uri: xds, stat_prefix: xds}}, *s]}}}",
 		},
 		{
 			name: "pipe among additional addresses", want: "envoy.yaml error additional-address-not-ip reject",

@@ -13,3 +13,7 @@ static_resources:
           rds:
             route_config_name: public
             config_source: {path_config_source: {path: ./rds.yaml}}
+          http_filters:
+          - name: envoy.filters.http.router
+            typed_config:
+              "@type": type.googleapis.com/envoy.extensions.filters.http.router.v3.Router

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	extprocv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/http/ext_proc/v3"
 	"google.golang.org/protobuf/proto"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/model/clusterref"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -100,12 +100,9 @@ func callsOf(chain *deployment.Chain, filter string, config proto.Message) []cal
 // calledClusters returns the clusters of the gRPC and HTTP services in a configuration.
 func calledClusters(config proto.Message) []string {
 	var clusters []string
-	for _, m := range envoyapi.Within[proto.Message](config) {
-		switch service := m.(type) {
-		case *corev3.GrpcService_EnvoyGrpc:
-			clusters = append(clusters, service.GetClusterName())
-		case *corev3.HttpUri:
-			clusters = append(clusters, service.GetCluster())
+	for _, ref := range clusterref.Within(config) {
+		if ref.Use == clusterref.GRPCService || ref.Use == clusterref.HTTPService {
+			clusters = append(clusters, ref.Cluster)
 		}
 	}
 	return clusters
@@ -161,6 +158,10 @@ func (w *walk) examineCalls(p *workspace.Proxy, found *calls, o *simulate.Option
 			continue
 		}
 		done[c.cluster] = true
+		if p.Bootstrap == nil && p.Lacks(c.cluster) && w.runningProxy(p.File) == "" {
+			w.gap(fmt.Sprintf("cluster %q, which filter %q calls and the bootstrap may define", c.cluster, c.filter), "")
+			continue
+		}
 		from, before := origin{proxy: w.runningProxy(p.File), call: &c, routed: true}, len(w.Causes)
 		if err := w.examineTarget(simulate.Target{Cluster: c.cluster, Share: 1}, o, from); err != nil {
 			return err

@@ -87,6 +87,8 @@ func (d *diagnosis) effectOf(f *diag.Finding) Effect {
 	switch {
 	case plays(f.Rule, simulated), plays(f.Rule, unknownCluster) && effect < diag.Reject:
 		return ""
+	case f.MissingCluster != "" && effect < diag.Reject && d.find("", admindump.OfCluster, f.MissingCluster, clusterMissing) != nil:
+		return "" // that cause also says what becomes of the requests
 	case plays(f.Rule, stopsRequests), plays(f.Rule, stopsGRPCCalls) && effect >= diag.Reject:
 		return Failing
 	case plays(f.Rule, losesUpdate):

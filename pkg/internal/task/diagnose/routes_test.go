@@ -101,9 +101,12 @@ func TestRoutes(t *testing.T) {
 }
 
 func TestFilters(t *testing.T) {
+	const options = "extensions.upstreams.http.v3.HttpProtocolOptions"
+	http2 := "typed_extension_protocol_options: {envoy." + options + ": " + typed(options, "explicit_http_config: {http2_protocol_options: {}}") + "}"
+	server := func(name string, n int) string { return cluster(name, http2, object(hosts(host(n)))) }
 	through := func(filter string) files {
 		return bootstrap(listener("in", 80, routes(routeTo("/", "web")), filter),
-			clusterOf("web", host(1)), clusterOf("other", host(2)), emptyCluster("auth"))
+			clusterOf("web", host(1)), server("other", 2), cluster("auth", http2))
 	}
 	abort := func(percent string) files {
 		return through(filter("fault.v3.HTTPFault", "abort: {http_status: 503, percentage: {numerator: "+percent+"}}"))
@@ -144,7 +147,7 @@ func TestFilters(t *testing.T) {
 		{
 			name: "some routes call another service",
 			files: bootstrap(listener("in", 80, routes(otherService), filter("ext_authz.v3.ExtAuthz", service("web"))),
-				clusterOf("web", host(1)), emptyCluster("auth")),
+				server("web", 1), cluster("auth", http2)),
 			causes: []string{"possible no-hosts auth"},
 		},
 		{
@@ -155,7 +158,7 @@ func TestFilters(t *testing.T) {
 		{
 			name: "a cluster that the filter does not call", causes: []string{"requests_fail no-hosts web | !calls the cluster"},
 			files: bootstrap(listener("in", 80, routes(routeTo("/", "web")), filter("ext_authz.v3.ExtAuthz", service("auth"))),
-				emptyCluster("web"), clusterOf("auth", host(1))),
+				emptyCluster("web"), server("auth", 1)),
 		},
 		rig{eds: []string{"auth"}, filters: []string{filter("ext_authz.v3.ExtAuthz", service("auth"))}}.
 			lifetime("a service whose assignment has not arrived", neverSent("cluster.auth"),

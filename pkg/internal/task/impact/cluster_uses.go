@@ -4,17 +4,15 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
-	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	tcpv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/tcp_proxy/v3"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/diff"
-	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/model/clusterref"
 )
 
 // uses reports whether a route of a proxy leads to a cluster, or another of its settings refers to it.
@@ -25,11 +23,9 @@ func (p *proxy) uses(cluster string) bool {
 	if !p.texts()[cluster] {
 		return false
 	}
-	found := false
-	for _, m := range p.settings() {
-		walkSettings(m, func(inner proto.Message) { found = found || slices.Contains(clustersNamedIn(inner), cluster) })
-	}
-	return found
+	return slices.ContainsFunc(p.settings(), func(m proto.Message) bool {
+		return slices.ContainsFunc(clusterref.Within(m), func(ref clusterref.Reference) bool { return ref.Cluster == cluster })
+	})
 }
 
 // settings returns the bootstrap, listeners and route configurations of a proxy.
@@ -49,24 +45,9 @@ func (p *proxy) settings() (messages []proto.Message) {
 	return messages
 }
 
-// clustersNamedIn returns the clusters that a message names in fields for that purpose, as a gRPC service or a mirror does.
-func clustersNamedIn(m proto.Message) (names []string) {
-	if _, isNode := m.(*corev3.Node); isNode {
-		return nil
-	}
-	for f, v := range m.ProtoReflect().Range {
-		name, isText := v.Interface().(string)
-		if isText && strings.HasSuffix(strings.TrimSuffix(string(f.Name()), "_name"), "cluster") {
-			names = append(names, name)
-		}
-	}
-	return names
-}
-
 // lacks reports whether it is certain that a proxy, which may be nil, has no cluster of some name.
 func (p *proxy) lacks(cluster string) bool {
-	return p != nil && p.Complete() && p.Assignment(cluster) == nil &&
-		!slices.ContainsFunc(p.clusters, func(r *eds.Resource) bool { return clusterOf(r).GetName() == cluster })
+	return p != nil && p.Lacks(cluster)
 }
 
 // missingServices returns the clusters that a proxy's filters, tracers, logs and sinks name and that it lacks, each with the
@@ -79,7 +60,8 @@ func (s *side) missingServices(p *proxy) map[string]place {
 			case *clusterv3.Cluster, *routev3.RouteConfiguration, *tcpv3.TcpProxy: // their traffic is simulated
 				return false
 			}
-			for _, name := range clustersNamedIn(v.Message) {
+			for _, ref := range clusterref.At(v) {
+				name := ref.Cluster
 				if _, known := missing[name]; !known && p.lacks(name) {
 					missing[name] = s.places[m].join(v.Path)
 				}

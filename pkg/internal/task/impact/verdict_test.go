@@ -258,9 +258,9 @@ func TestVerdictsOnSettings(t *testing.T) {
 	}
 	checkVerdicts(t, []verdictCase{
 		{"sink added", with("", "stats"), with(sink("stats"), "stats"), "pass"},
-		{"sink with an unknown cluster", with("", "stats"), with(sink("typo"), "stats"), "review unknown-cluster"},
+		{"sink with an unknown cluster", with("", "stats"), with(sink("typo"), "stats"), "fail rejected unknown-cluster"},
 		{"unknown before too", with(sink("typo"), "stats"), with(sink("typo")+"node: {}", "stats"), "pass"},
-		{"cluster of a sink renamed", with(sink("stats"), "stats"), with(sink("stats"), "metrics"), "fail removed"},
+		{"cluster of a sink renamed", with(sink("stats"), "stats"), with(sink("stats"), "metrics"), "fail rejected removed"},
 		{"admin port moves", admin("127.0.0.1", 9901), admin("127.0.0.1", 9902), "pass"},
 		{"admin port of a listener", admin("127.0.0.1", 9901), admin("127.0.0.1", 80), "fail rejected"},
 		{"admin port in another family", admin("127.0.0.1", 9901), admin("::1", 80), "pass"},

@@ -1,0 +1,14 @@
+package deployment
+
+// Lacks reports whether the deployment is Complete and has no cluster of that name. A name that several nearby files
+// define is ambiguous, but not missing. d may be nil.
+func (d *Deployment) Lacks(cluster string) bool {
+	if !d.Complete() || d.Assignment(cluster) != nil {
+		return false
+	}
+	if d.bootstrapIsComplete() {
+		return true
+	}
+	nearby, _ := d.set.clusters.nearest(cluster, d.set.locate(d.File), parentDirectory)
+	return len(nearby) == 0
+}

@@ -1,0 +1,6 @@
+static_resources:
+  clusters:
+  - name: backend
+    outlier_detection:
+      consecutive_gateway_failure: 3
+      enforcing_consecutive_gateway_failure: 100
