@@ -69,6 +69,9 @@ func (in *inspection) addServer(to *server) {
 // connection checks one subscription. to is nil if it is not known to have a server of its own.
 func (in *inspection) connection(of Subject, to *server, scope Scope) {
 	in.addServer(to)
+	if to != nil {
+		in.serverOf[of] = to
+	}
 	gauge := statEvidence(scope, connectedState)
 	if scope[connectedState].IsZero() {
 		in.Add(Disconnected, of, gauge...)
@@ -130,7 +133,7 @@ func (in *inspection) openStreams(name string) (n uint64, evidence []Evidence) {
 
 // polling checks a REST subscription. Envoy counts failed polls, but does not say whether the last one failed.
 func (in *inspection) polling(of Subject, to *server, scope Scope) {
-	const open, refused = "upstream_cx_active", "upstream_cx_connect_fail"
+	const open, refused = connectionsOpen, connectionsFailed
 	down := func(name string) bool {
 		stats := in.ClusterStats(name)
 		return stats[open].IsZero() && stats[refused].Count() > 0

@@ -18,6 +18,7 @@ type inspection struct {
 	hosts     map[string]*adminv3.ClusterStatus
 	clusters  map[string]*cluster
 	listeners []References
+	serverOf  map[Subject]*server // for the subscriptions whose server is known
 	// hidden is set if the proxy withholds statistics, as opposed to the user not having saved them.
 	hidden bool
 }
@@ -31,6 +32,7 @@ func Inspect(p *Pages) *State {
 			RouteFiles: map[string]string{}, servers: map[string]bool{},
 		},
 		dump: cmp.Or(p.Dump, &Dump{}), hosts: map[string]*adminv3.ClusterStatus{}, clusters: map[string]*cluster{},
+		serverOf: map[Subject]*server{},
 	}
 	_ = json.Unmarshal(in.dump.Bootstrap, &in.boot) // without it, the checks that need it are skipped
 	in.hidden = in.boot.Stats.Matcher != nil && p.Stats != nil
@@ -132,7 +134,7 @@ func (in *inspection) warmingClusters() (found bool) {
 			in.Add(WarmingCluster, clusterNamed(name), dumped)
 		case scope[gauge].Count() == 0:
 			continue
-		case c.hosts != someHosts && scope[updateSuccess].Count() == 0 && scope[cachedAssignment].Count() == 0:
+		case c.hosts != someHosts && !wasUpdated(scope) && scope[cachedAssignment].Count() == 0:
 			in.Add(WarmingCluster, clusterNamed(name), statEvidence(scope, gauge)...) // a dump lists a static one as active
 		case !in.dump.CDS.Present:
 			in.Add(WarmingUpdate, clusterNamed(name), statEvidence(scope, gauge)...)

@@ -148,12 +148,14 @@ func (in *inspection) explainLostStreams() {
 		scope := in.ClusterStats(name)
 		switch c := in.clusters[name]; {
 		case in.isOutOfStreams(scope):
-			in.explainDisconnections(delivery.StreamLimit(name), statEvidence(scope, activeOverflow, pendingOverflow, activeStreams))
+			in.explainDisconnections(name, delivery.StreamLimit(name), statEvidence(scope, activeOverflow, pendingOverflow, activeStreams))
 		case c != nil && in.refusesPings(scope, c.PingInterval()):
 			why := delivery.PingsRefused(c.PingInterval())
 			evidence := slices.Concat(statEvidence(scope, closedByServer, goAways), statEvidence(in.stats.Of(GlobalScope), uptime))
-			in.explainDisconnections(why, evidence)
+			in.explainDisconnections(name, why, evidence)
 			in.Add(StreamsReset, wholeProxy, evidence...).Why = why
+		default:
+			in.explainUnreachable(name, scope)
 		}
 	}
 }
@@ -162,15 +164,16 @@ func (in *inspection) explainLostStreams() {
 // so the server must be reachable.
 func (in *inspection) isOutOfStreams(scope Scope) bool {
 	overflows := scope[activeOverflow].Count() + scope[pendingOverflow].Count()
-	return overflows > 0 && (scope[activeStreams].Count() > 0 || scope["upstream_cx_active"].Count() > 0)
+	return overflows > 0 && (scope[activeStreams].Count() > 0 || scope[connectionsOpen].Count() > 0)
 }
 
 // refusesPings reports whether the server closes connections as it would for too many pings. gRPC's servers do so after
 // three pings that are less than five minutes apart. Connections that last much longer end for other reasons, such as restarts.
 func (in *inspection) refusesPings(scope Scope, interval time.Duration) bool {
 	const allowed, strikes, slack = 5 * time.Minute, 3, 30
-	resets := max(scope[closedByServer].Count(), scope[goAways].Count()) // some servers end the streams first
-	if interval <= 0 || interval >= allowed || resets < strikes {
+	resets := scope[goAways].Count() // a server that crashes sends none
+	wasDown := scope[connectionsOpen].Count() == 0 && scope[connectionsFailed].Count() >= resets
+	if interval <= 0 || interval >= allowed || resets < strikes || wasDown {
 		return false
 	}
 	running := in.stats.Of(GlobalScope)[uptime]
@@ -181,10 +184,13 @@ func (in *inspection) refusesPings(scope Scope, interval time.Duration) bool {
 	return lifetime >= 2*interval && lifetime <= max(slack*interval, 2*allowed)
 }
 
-// explainDisconnections gives a reason to the subscriptions without a stream.
-func (in *inspection) explainDisconnections(why *delivery.Explanation, evidence []Evidence) {
+// explainDisconnections gives a reason to the subscriptions without a stream that may use a cluster.
+func (in *inspection) explainDisconnections(cluster string, why *delivery.Explanation, evidence []Evidence) {
 	for _, f := range in.Facts {
-		if (f.Code == Disconnected || f.Code == ConnectionPending) && f.Why == nil {
+		to := in.serverOf[f.Subject]
+		mayUse := to == nil || slices.Contains(to.clusters, cluster)
+		lacksStream := f.Code == Disconnected || f.Code == ConnectionPending
+		if lacksStream && mayUse && f.Why == nil {
 			f.Why = why
 			f.Evidence = slices.Concat(evidence, f.Evidence)
 		}

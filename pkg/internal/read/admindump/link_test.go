@@ -63,8 +63,10 @@ func TestPolls(t *testing.T) {
 func TestLostStreams(t *testing.T) {
 	t.Parallel()
 	resets := func(n, uptime, streams int) string {
-		return fmt.Sprintf("cluster.xds.%s: %d\nserver.uptime: %d\ncluster.xds.upstream_rq_active: %d\n", closedByServer, n, uptime, streams)
+		return fmt.Sprintf("cluster.xds.%s: %d\nserver.uptime: %d\ncluster.xds.upstream_rq_active: %d\n", goAways, n, uptime, streams)
 	}
+	xds := func(stat string, n int) string { return fmt.Sprintf("cluster.xds.%s: %d\n", stat, n) }
+	refused := xds(connectionsTried, 9) + xds(connectionsFailed, 6)
 	const noStream = "cluster_manager.cds.control_plane.connected_state: 0\n"
 	for _, tt := range []struct {
 		name, settings, stats string
@@ -73,7 +75,14 @@ func TestLostStreams(t *testing.T) {
 	}{
 		{"every few pings", pingsEvery("30s"), resets(3, 360, 1), StreamsReset, delivery.CodePingsRefused},
 		{"between two streams", pingsEvery("30s"), resets(3, 360, 0), Disconnected, delivery.CodePingsRefused},
-		{"streams that end before the GOAWAY", pingsEvery("30s"), resets(0, 360, 1) + "cluster.xds.upstream_cx_close_notify: 3", StreamsReset, delivery.CodePingsRefused},
+		{"crashes without a GOAWAY", pingsEvery("30s"), resets(0, 360, 1) + xds(closedByServer, 3), 0, ""},
+		{"down after crashes", pingsEvery("30s"), resets(0, 360, 0) + xds(closedByServer, 3) + refused, Disconnected, delivery.CodeServerDown},
+		{"down after orderly shutdowns", pingsEvery("30s"), resets(3, 360, 0) + refused, Disconnected, delivery.CodeServerDown},
+		{"was down, and now refuses the stream", "", resets(0, 360, 0) + refused + xds(connectionsOpen, 1), 0, ""},
+		{"was down only at the start", "", resets(0, 360, 0) + xds(connectionsTried, 9) + xds(connectionsFailed, 1), 0, ""},
+		{"untrusted certificate", "", resets(0, 360, 0) + refused + xds(untrustedIssuers, 6), Disconnected, delivery.CodeHandshakeFailed},
+		{"no handshake ever", "", resets(0, 360, 0) + refused + xds(handshakeErrors, 1) + xds(handshakes, 0), Disconnected, delivery.CodeHandshakeFailed},
+		{"one old TLS error", "", resets(0, 360, 0) + refused + xds(handshakeErrors, 1) + xds(handshakes, 3), 0, ""},
 		{"two resets", pingsEvery("30s"), resets(2, 240, 1), 0, ""},
 		{"restarts over a week", pingsEvery("30s"), resets(9, 600_000, 1), 0, ""},
 		{"connections end before the second ping", pingsEvery("30s"), resets(30, 300, 1), 0, ""},

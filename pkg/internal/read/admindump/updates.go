@@ -32,9 +32,16 @@ func (in *inspection) failedUpdates(of Subject, scope Scope, fromFile bool) {
 	}
 }
 
+// wasUpdated reports whether the statistics show that an update was accepted. /reset_counters clears the count of updates,
+// but not the time and version of the last one.
+func wasUpdated(scope Scope) bool {
+	return scope[updateSuccess].Count() > 0 || scope[updateTime].Count() > 0 || scope["version_text"].Value != ""
+}
+
 // neverUpdated reports whether the statistics show that nothing was accepted. A page saved with usedonly omits zeros.
 func neverUpdated(scope Scope) bool {
-	return scope[updateSuccess].Count() == 0 && (scope[updateSuccess].IsZero() || scope[fetchTimeout].Count() > 0)
+	shown := scope[updateSuccess].IsZero() || scope[fetchTimeout].Count() > 0
+	return shown && !wasUpdated(scope)
 }
 
 // subscription checks the statistics of one subscription, and reports whether they show if anything arrived.
@@ -51,6 +58,8 @@ func (in *inspection) subscription(of Subject, scope Scope, fromFile bool) (show
 func (in *inspection) wildcard(of Subject, source ConfigSource, scope Scope, section Section, held bool, list string) {
 	shown := in.subscription(of, scope, source.IsFile())
 	switch {
+	case held && scope[updateRejected].Count()+scope[fetchTimeout].Count() == 0: // the counters may have been reset
+		in.remove(NotReceived, of)
 	case shown || held || section.Version != "" || !source.IsRemote():
 	case section.Present:
 		in.Add(NotReceived, of, Evidence{pageDump, list, "no entries and no version_info"})
@@ -239,7 +248,7 @@ func (in *inspection) explainEmpty(c *cluster, scope Scope) {
 	case nothingArrived && scope[cachedAssignment].Count() == 0:
 		in.Add(NoAssignment, of, statEvidence(scope, updateSuccess, updateEmpty, fetchTimeout)...)
 	case c.hosts == hostsUnknown:
-		if successes == 0 || scope[stale].Count() > 0 {
+		if !wasUpdated(scope) || scope[stale].Count() > 0 {
 			in.skip(CheckDelivery)
 		}
 	case scope[stale].Count() > 0:
@@ -247,7 +256,7 @@ func (in *inspection) explainEmpty(c *cluster, scope Scope) {
 	case in.rebuiltWithoutAssignment(c, scope):
 		evidence := Evidence{pageDump, entry("dynamic_active_clusters", c.Name) + ".last_updated", c.lastUpdated}
 		in.Add(NoAssignment, of, append(statEvidence(scope, fetchTimeout, updateTime), evidence)...).Why = delivery.NotResent()
-	case successes > 0:
+	case wasUpdated(scope):
 	case in.hidden && timesOut:
 		in.Add(AssignmentUnknown, of, Evidence{pageDump, "bootstrap.stats_config.stats_matcher", ""})
 	default:

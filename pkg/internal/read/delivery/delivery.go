@@ -33,9 +33,13 @@ const (
 	CodeRemovalNotSent Code = "removal_not_sent"
 	// A file differs from what the proxy holds.
 	CodeNotDeployed Code = "not_deployed"
-	// The server closed three or more connections, on average within ten minutes or 30 pings, and the proxy pings more
+	// The server sent GOAWAY on three or more connections, on average within ten minutes or 30 pings, and the proxy pings more
 	// often than every five minutes.
 	CodePingsRefused Code = "pings_refused"
+	// A subscription has no stream, and at least half of the connections to the server could not be established.
+	CodeServerDown Code = "server_down"
+	// A subscription has no stream, and TLS errors account for most failed connections to the server, or no handshake has succeeded.
+	CodeHandshakeFailed Code = "handshake_failed"
 	// A subscription has no stream, and the circuit breaker of the server's cluster has overflowed.
 	CodeStreamLimit Code = "stream_limit"
 	// A response is larger than the proxy accepts.
@@ -197,6 +201,29 @@ func PingsRefused(interval time.Duration) *Explanation {
 		fmt.Sprintf("the server probably refuses the keepalive pings that the proxy sends every %s (too_many_pings)", interval),
 		"raise connection_keepalive.interval to 5 minutes, which gRPC servers allow by default, or lower the server's keepalive enforcement (MinTime)",
 	}
+}
+
+// ServerDown is for a server that does not accept the connections of a cluster.
+func ServerDown(cluster, addresses string) *Explanation {
+	return &Explanation{
+		CodeServerDown,
+		fmt.Sprintf("the server is down or unreachable, since connections to %s fail", addresses),
+		fmt.Sprintf("check that the control plane is running and does not keep crashing, and that cluster %q has its address", cluster),
+	}
+}
+
+// HandshakeFailed is for TLS errors in the cluster that leads to the server. unverified says that the proxy ended the handshake.
+func HandshakeFailed(cluster string, unverified bool) *Explanation {
+	x := &Explanation{
+		CodeHandshakeFailed,
+		"the TLS handshake with the server fails",
+		fmt.Sprintf("check that the server uses TLS, and accepts the SNI and client certificate of cluster %q", cluster),
+	}
+	if unverified {
+		x.Message += ", because the proxy does not accept its certificate"
+		x.Fix = fmt.Sprintf("check the expiry of the server's certificate, and the trusted_ca and expected names in cluster %q", cluster)
+	}
+	return x
 }
 
 // StreamLimit is for subscriptions that the circuit breaker of the server's cluster refuses.

@@ -1,11 +1,15 @@
 package diagnose
 
 import (
-	"cmp"
+	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"time"
 
+	tlsv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/transport_sockets/tls/v3"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 )
 
@@ -16,36 +20,65 @@ type expiredCertificate struct {
 	undated  bool // the pages do not show when they were saved, so it may have expired only since
 }
 
-// expiredCertificate returns the first expired certificate of a listener, or nil.
+// expiredCertificate returns the first expired certificate that a listener presents, or nil.
 func (a *accounts) expiredCertificate(listener string) *expiredCertificate {
+	own, _ := a.expiredCertificates(listener)
+	if len(own) == 0 {
+		return nil
+	}
+	r := &reason{
+		code: certificateExpired, text: "the listener's certificate expired on " + expiryOf(own[0]).Format(time.DateTime) + " UTC",
+		fix: "renew the certificate; Envoy loads a new file only through SDS, or when the listener changes or the proxy restarts",
+	}
+	return &expiredCertificate{r, Evidence{File: a.proxy.fileOf("/stats"), Name: own[0].Name, Value: own[0].Value}, a.readAt().IsZero()}
+}
+
+func expiryOf(stat admindump.Stat) time.Time { return time.Unix(valueOf(stat), 0).UTC() }
+
+// expiredCertificates returns the statistics of those that a listener presents, and of the CAs that it trusts.
+func (a *accounts) expiredCertificates(listener string) (own, authorities []admindump.Stat) {
 	certificates := a.to.stats[admindump.CertificateScope][listener]
 	for _, name := range slices.Sorted(maps.Keys(certificates)) {
 		stat := certificates[name]
-		expiry := time.Unix(valueOf(stat), 0).UTC()
-		if stat.Count() == 0 || expiry.After(time.Now()) {
+		if stat.Count() == 0 || expiryOf(stat).After(time.Now()) || a.to.serverStat(daysUntilExpiry).Count() > 0 {
 			continue
 		}
-		read := a.readAt()
-		if !read.IsZero() && expiry.After(read) || a.serverStat(daysUntilExpiry).Count() > 0 {
-			continue
+		switch read := a.readAt(); {
+		case !read.IsZero() && expiryOf(stat).After(read):
+		case a.isTrustBundle(name):
+			authorities = append(authorities, stat)
+		default:
+			own = append(own, stat)
 		}
-		r := &reason{
-			code: certificateExpired, text: "the listener's certificate expired on " + expiry.Format(time.DateTime) + " UTC",
-			fix: "renew the certificate; Envoy loads a new file only through SDS, or when the listener changes or the proxy restarts",
-		}
-		return &expiredCertificate{r, Evidence{File: a.proxy.fileOf("/stats"), Name: stat.Name, Value: stat.Value}, read.IsZero()}
 	}
-	return nil
+	return own, authorities
 }
 
-// serverStat returns a statistic of the whole process. In the Prometheus format, it looks like that of a filter without a prefix.
-func (a *accounts) serverStat(name string) admindump.Stat {
-	return cmp.Or(a.to.stats.Of(admindump.GlobalScope)[name], a.to.stats.Of(ofFilter)[name])
+// trustBundleName matches Envoy's name for a trusted_ca, and the usual names of such secrets.
+var trustBundleName = regexp.MustCompile(`(?i)(^|[_/-])(ca|cacert|rootca|trust|trusted|validation)($|[_/-])`)
+
+// isTrustBundle reports whether the statistic of a certificate is that of a validation context. It is named after the
+// secret, so only the configuration tells for certain.
+func (a *accounts) isTrustBundle(name string) bool {
+	isNamed := func(secret *tlsv3.SdsSecretConfig) bool {
+		return secret != nil && a.to.stats.ScopeName(admindump.SecretScope, secret.GetName()) == name
+	}
+	for _, chain := range a.proxy.chains {
+		for _, tls := range envoyapi.Within[*tlsv3.CommonTlsContext](chain.Filters.GetTransportSocket()) {
+			if slices.ContainsFunc(tls.GetTlsCertificateSdsSecretConfigs(), isNamed) {
+				return false
+			}
+			if isNamed(tls.GetValidationContextSdsSecretConfig()) || isNamed(tls.GetCombinedValidationContext().GetValidationContextSdsSecretConfig()) {
+				return true
+			}
+		}
+	}
+	return trustBundleName.MatchString(name)
 }
 
 // readAt returns when the counters were read, or the zero time.
 func (a *accounts) readAt() time.Time {
-	running := a.serverStat(uptime)
+	running := a.to.serverStat(uptime)
 	if !a.to.taken.IsZero() || a.proxy.Pages == nil || running.Name == "" {
 		return a.to.taken
 	}
@@ -72,7 +105,14 @@ func (a *accounts) recordExpired(l *ledger, own counts) {
 
 // addExpired adds the expired certificate of a listener, also if no connection has failed for it in the period.
 func (a *auditor) addExpired(l *ledger) {
-	if l.expired == nil || a.kind == history {
+	if a.kind == history {
+		return
+	}
+	if _, authorities := a.expiredCertificates(l.subject); len(authorities) > 0 {
+		a.note(fmt.Sprintf("a CA that %s trusts expired on %s, which affects only the clients whose certificates it issued",
+			l.target, expiryOf(authorities[0]).Format(time.DateOnly)))
+	}
+	if l.expired == nil {
 		return
 	}
 	effect, remark := Possible, ", so clients that verify it cannot connect"

@@ -62,8 +62,9 @@ const (
 
 // period is the time between two readings.
 type period struct {
-	kind     periodKind
-	from, to reading
+	kind      periodKind
+	from, to  reading
+	restarted bool // the proxy did so in the period, so its counters began at 0
 
 	// Set by front.
 	all      *front

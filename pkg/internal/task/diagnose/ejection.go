@@ -2,6 +2,7 @@ package diagnose
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
@@ -24,7 +25,7 @@ func (q *inquiry) explainNoEjection(c *Cause, failing int) {
 	c.Message += "; " + subject + " not ejected, because " + because
 	c.Fix += "; to take " + object + " out of service, " + joinSteps(steps)
 	if q.stats != nil {
-		c.Evidence = append(c.Evidence, q.evidence(ejectionsRefused, ejectionsDetected, ejectionsEnforced)...)
+		c.Evidence = append(c.Evidence, q.evidence(ejectionsRefused, ejectionsDetected, ejectionsEnforced, gatewayDetections, percentageDetections)...)
 	}
 }
 
@@ -44,6 +45,10 @@ func (q *inquiry) countedObstacle() (because string, steps []string) {
 		return "outlier detection has reached max_ejection_percent", []string{"raise max_ejection_percent"}
 	case q.stats.now(ejectionsDetected) > 0 && q.stats.now(ejectionsEnforced) == 0:
 		return "outlier detection finds the errors, but is not enforced", []string{"set enforcing_consecutive_5xx: 100"}
+	case q.stats.now(gatewayDetections) > 0 && q.stats.now(ejectionsEnforced) == 0:
+		return "outlier detection finds the gateway failures, but is not enforced", []string{"set enforcing_consecutive_gateway_failure: 100"}
+	case q.stats.now(percentageDetections) > 0 && q.stats.now(ejectionsEnforced) == 0:
+		return "outlier detection finds the failure percentage, but is not enforced", []string{"set enforcing_failure_percentage: 100"}
 	case len(q.hosts) > 0 && q.stats.shows(chosenInPanic) && q.stats.now(chosenInPanic) == 0 && !q.stats.shows(ejectionsActive):
 		// The page lists even the counters that are 0.
 		return "the cluster has no outlier_detection", []string{"add outlier_detection with a max_ejection_percent that allows it"}
@@ -61,11 +66,14 @@ func (q *inquiry) configuredObstacle(failing int) (because string, steps []strin
 	cluster, runtime := q.settings(), q.assignment.Surroundings().Runtime()
 	hosts := max(countHosts(q.assignment.Assignment), len(q.hosts))
 	trigger, enforced := failover.OutlierTriggerFor(q.failure, cluster, failing, len(q.hosts), runtime)
+	detected := slices.DeleteFunc(failover.UnenforcedThresholds(cluster, runtime), func(u failover.Unenforced) bool { return !q.hasDetected(u) })
 	switch {
 	case cluster.GetOutlierDetection() == nil && len(cluster.GetHealthChecks()) > 0:
 		add("the cluster has no outlier_detection, and its health check has not noticed", "add outlier_detection")
 	case cluster.GetOutlierDetection() == nil:
 		add("the cluster has no outlier_detection", "add outlier_detection")
+	case len(detected) > 0:
+		add(detected[0].String(), "set "+detected[0].Enforcing+": 100")
 	case !enforced || trigger.Volume > 0:
 		add(q.unenforcedRule(failing, trigger))
 	}
@@ -87,6 +95,14 @@ func (q *inquiry) configuredObstacle(failing int) (because string, steps []strin
 		add(fmt.Sprintf("outlier detection waits for %.0f errors in a row", trigger.Failures), "lower "+trigger.Name)
 	}
 	return obstacles[0], steps
+}
+
+// hasDetected reports whether a host has reached a threshold.
+func (q *inquiry) hasDetected(u failover.Unenforced) bool {
+	if u.GatewayErrorsOnly {
+		return q.stats.now(gatewayDetections) > 0
+	}
+	return q.stats.now(percentageDetections) > 0
 }
 
 // unenforcedRule names the setting that turns off ejection for consecutive errors. trigger is a statistical rule, or zero.

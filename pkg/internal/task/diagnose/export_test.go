@@ -33,7 +33,9 @@ func readingOf(pages map[string]string, taken time.Duration) (reading, error) {
 func ObservationOf(before, after map[string]string) (*Observation, error) {
 	first, firstErr := readingOf(before, 0)
 	last, lastErr := readingOf(after, 2004*time.Millisecond)
-	return &Observation{first: first, last: last}, errors.Join(firstErr, lastErr)
+	x := &Observation{first: first}
+	x.record(last)
+	return x, errors.Join(firstErr, lastErr)
 }
 
 // Replay observes a proxy without waiting. pagesAt returns its pages after some windows of two seconds.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
@@ -62,6 +63,31 @@ func (p *part) mayAwaitFirstCheck(h host) bool {
 	used := slices.ContainsFunc(h.status.GetStats(), func(s *adminv3.SimpleMetric) bool { return s.GetValue() > 0 })
 	failsNow := p.stats.of(checksFailed) > 0 && p.stats.of(checksFailed) < p.stats.now(checksFailed)
 	return !used && !failsNow && p.stats.shows(checksPassed) && p.stats.now(checksBegun) > p.stats.now(checksPassed, checksFailed)
+}
+
+// withIdleInterval adds to the explanation of a failed check that it may be long out of date. Until a cluster makes its first
+// connection, Envoy checks its hosts at no_traffic_interval.
+func (p *part) withIdleInterval(x explanation) explanation {
+	if p.resource.Cluster == nil || len(p.resource.Cluster.Message.GetHealthChecks()) == 0 {
+		return x
+	}
+	check := p.resource.Cluster.Message.GetHealthChecks()[0]
+	idle := cmp.Or(check.GetNoTrafficInterval().AsDuration(), time.Minute)
+	usual := cmp.Or(check.GetUnhealthyInterval(), check.GetInterval()).AsDuration()
+	if idle <= usual || !p.neverConnected() {
+		return x
+	}
+	x.because += fmt.Sprintf("; the cluster has never had a connection, so it is checked every %g s (no_traffic_interval) instead of every %g s",
+		idle.Seconds(), usual.Seconds())
+	x.fix = fmt.Sprintf("lower no_traffic_interval, or wait up to %g s after the host recovers; an event_logger in health_checks records why they fail",
+		idle.Seconds()*float64(max(check.GetHealthyThreshold().GetValue(), 1)))
+	return x
+}
+
+// neverConnected reports whether the counters show that the cluster has made no connection besides those of health checks.
+func (p *part) neverConnected() bool {
+	isUnused := func(s *adminv3.SimpleMetric) bool { return s.GetName() == hostConnections && s.GetValue() == 0 }
+	return p.stats.now(attempts, unconnectable) == 0 && every(p.hosts, func(h host) bool { return slices.ContainsFunc(h.status.GetStats(), isUnused) })
 }
 
 // checkOutcome says whether the hosts answer the checks that fail. The cluster counts those of all its hosts together.

@@ -66,13 +66,13 @@ func (p *part) health(h host) (x explanation, flag string) {
 		}
 		return explanation{healthCheckFailed, "the first active health check has not finished", "wait for the check, or shorten its timeout"}, flag
 	case s.GetActiveHcTimeout() && s.GetFailedActiveHealthCheck():
-		return explanation{healthCheckFailed, p.describeCheck(h) + " timed out", fixCheck}, "failed_active_hc/active_hc_timeout"
+		return p.withIdleInterval(explanation{healthCheckFailed, p.describeCheck(h) + " timed out", fixCheck}), "failed_active_hc/active_hc_timeout"
 	case s.GetExcludedViaImmediateHcFail():
 		return explanation{healthCheckFailed, "a response asked to fail the health check at once", fixCheck}, "excluded_via_immediate_hc_fail"
 	case s.GetFailedActiveHealthCheck() && p.mayAwaitFirstCheck(h):
 		return explanation{healthCheckFailed, p.describeCheck(h) + " has failed, or the first has not finished yet", fixCheck}, "failed_active_hc"
 	case s.GetFailedActiveHealthCheck():
-		return explanation{healthCheckFailed, p.describeCheck(h) + " failed" + p.checkOutcome(), fixCheck}, "failed_active_hc"
+		return p.withIdleInterval(explanation{healthCheckFailed, p.describeCheck(h) + " failed" + p.checkOutcome(), fixCheck}), "failed_active_hc"
 	case s.GetFailedOutlierCheck():
 		return explanation{ejected, "outlier detection has ejected the host after errors", "stop the host's errors, or relax outlier_detection; an ejection ends by itself"}, "failed_outlier_check"
 	case s.GetFailedActiveDegradedCheck():

@@ -35,6 +35,7 @@ const (
 // Observation is the counters of one Envoy.
 type Observation struct {
 	first, last reading // last is not taken if there is only one
+	restarted   bool    // between the two
 	err         error
 }
 
@@ -77,13 +78,13 @@ func (o Observer) advance(ctx context.Context, c *source.Client, x *Observation,
 	if round == 0 {
 		x.first = r
 	} else {
-		x.last = r
+		x.record(r)
 	}
 }
 
 func (o Observer) continues(x *Observation, state *admindump.State, round int) bool {
 	switch {
-	case x.err != nil || o.Window == 0:
+	case x.err != nil || x.restarted || o.Window == 0:
 		return false
 	case round == 0:
 		return true

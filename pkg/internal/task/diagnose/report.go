@@ -157,6 +157,8 @@ const (
 	startFailed Code = "start-failed"
 	// The log shows a crash.
 	crashed Code = "crashed"
+	// The proxy restarted while it was observed.
+	restarted Code = "restarted"
 	// The proxy is not connected to its control plane.
 	disconnected Code = "disconnected"
 	// The control plane keeps closing the connection, probably because of the proxy's keepalive pings.

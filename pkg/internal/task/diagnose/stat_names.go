@@ -48,22 +48,24 @@ const (
 
 // The statistics that show what lies behind a failure.
 const (
-	pendingOverflow   = "upstream_rq_pending_overflow"
-	activeOverflow    = "upstream_rq_active_overflow"
-	tryTimeouts       = "upstream_rq_per_try_timeout"
-	checksPassed      = "health_check.success"
-	ejectionsActive   = "outlier_detection.ejections_active"
-	ejectionsDetected = "outlier_detection.ejections_detected_consecutive_5xx"
-	ejectionsEnforced = "outlier_detection.ejections_enforced_total"
-	ejectionsRefused  = "outlier_detection.ejections_overflow"
-	checksBegun       = "health_check.attempt"
-	bytesSent         = "upstream_cx_tx_bytes_total"
-	bytesReceived     = "upstream_cx_rx_bytes_total"
-	closedByHost      = "upstream_cx_destroy_remote_with_active_rq" // for a TCP proxy: a reset, or the host closed after the client
-	closedLast        = "upstream_cx_destroy_local_with_active_rq"  // for a TCP proxy: the client closed after the host
-	handshakes        = "ssl.handshake"
-	uptime            = "server.uptime"
-	daysUntilExpiry   = "server.days_until_first_cert_expiring"
+	pendingOverflow      = "upstream_rq_pending_overflow"
+	activeOverflow       = "upstream_rq_active_overflow"
+	tryTimeouts          = "upstream_rq_per_try_timeout"
+	checksPassed         = "health_check.success"
+	ejectionsActive      = "outlier_detection.ejections_active"
+	ejectionsDetected    = "outlier_detection.ejections_detected_consecutive_5xx"
+	ejectionsEnforced    = "outlier_detection.ejections_enforced_total"
+	ejectionsRefused     = "outlier_detection.ejections_overflow"
+	gatewayDetections    = "outlier_detection.ejections_detected_consecutive_gateway_failure"
+	percentageDetections = "outlier_detection.ejections_detected_failure_percentage"
+	checksBegun          = "health_check.attempt"
+	bytesSent            = "upstream_cx_tx_bytes_total"
+	bytesReceived        = "upstream_cx_rx_bytes_total"
+	closedByHost         = "upstream_cx_destroy_remote_with_active_rq" // for a TCP proxy: a reset, or the host closed after the client
+	closedLast           = "upstream_cx_destroy_local_with_active_rq"  // for a TCP proxy: the client closed after the host
+	handshakes           = "ssl.handshake"
+	uptime               = "server.uptime"
+	daysUntilExpiry      = "server.days_until_first_cert_expiring"
 )
 
 var (
@@ -89,7 +91,7 @@ var trafficStats = sync.OnceValue(func() []string {
 		tcpUnconnected, connectionOverflow, http1Count, http2Count, http3Count, chosenInPanic, activeSubsets, totalHosts, healthyHosts,
 		checksFailed, checksUnheard, received, answered, open, answered4xx, answered5xx, resetByClient, resetByProxy, connectionCount,
 		limitConsulted, ejectionsActive, ejectionsDetected, ejectionsEnforced, ejectionsRefused, checksBegun, bytesSent, bytesReceived,
-		checksPassed, closedLast, handshakes, uptime, daysUntilExpiry,
+		checksPassed, closedLast, handshakes, uptime, daysUntilExpiry, gatewayDetections, percentageDetections,
 		"http_local_rate_limit.rate_limited", // so that it is not taken for the counter of the network filter
 	}
 	for _, name := range statusCounters {

@@ -13,6 +13,8 @@ import (
 // readCounters sets the period by which a proxy is judged.
 func (p *proxy) readCounters(x *Observation) {
 	switch {
+	case x != nil && x.restarted:
+		p.period = &period{kind: window, from: reading{taken: x.first.taken}, to: x.last, restarted: true}
 	case x != nil && !x.last.taken.IsZero():
 		p.period = &period{kind: window, from: x.first, to: x.last}
 	case x != nil && !x.first.taken.IsZero():
@@ -78,6 +80,7 @@ type auditor struct {
 	assignments map[string]*workspace.Assignment // of the proxy, by cluster
 	// beforeClusters has the causes that may explain the failures of a listener, once the clusters have been audited.
 	beforeClusters []*Cause
+	rare           []pastFailure
 }
 
 func (a *auditor) audit() {
@@ -109,6 +112,7 @@ func (a *auditor) audit() {
 			a.addExpired(l)
 		}
 	}
+	a.addRareFailures()
 }
 
 func (a *auditor) asksAboutListener(l *ledger) bool {
@@ -150,6 +154,7 @@ func (a *auditor) doubtPredictions(l *ledger) (doubted []*Cause) {
 
 func (a *auditor) addEntries(l *ledger) {
 	if !a.matters(l) {
+		a.collectRareFailures(l)
 		return
 	}
 	for _, e := range l.entries {

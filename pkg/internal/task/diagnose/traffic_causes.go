@@ -55,11 +55,8 @@ func (a *auditor) addEntry(l *ledger, e *entry, effect Effect) {
 	evidence := slices.Concat(a.hostEvidence(blamed, e.hostStat), e.evidence)
 	c := a.explanation(l, e)
 	joined := c != nil
-	if a.kind == history {
-		now := cmp.Or(a.present.ledgerLike(l), &ledger{})
-		if joined || e.code == certificateExpired || slices.ContainsFunc(now.entries, func(x *entry) bool { return x.reason == e.reason }) {
-			return
-		}
+	if a.kind == history && a.isReportedNow(l, e) {
+		return
 	}
 	if !joined {
 		c = a.newCause(l, e, effect, nameHosts(blamed))

@@ -10,6 +10,10 @@ import (
 
 // summarize says what the period shows if nothing in it failed.
 func (a *auditor) summarize() {
+	if a.restarted {
+		a.addRestart()
+		return
+	}
 	serving := slices.DeleteFunc(slices.Clone(a.clusters), func(l *ledger) bool {
 		return l.limit == Warning || a.narrowed() && !a.examined[l.subject]
 	})

@@ -30,7 +30,7 @@ func TestThePresentCounts(t *testing.T) {
 		r.observed("it has just begun", good.times(100000), among(94, refused), "requests_fail host-failing web | 94 of 100"),
 		r.observed("it goes on", refused.times(500), refused.times(100), "requests_fail host-failing web | 100 of 100"),
 		r.observed("it is over", refused.times(500), good.times(100), "warning host-errors web | 500 of 500 requests | failed earlier"),
-		r.observed("a few are long past", among(1, erring), good.times(100)),
+		r.observed("a few are long past", among(1, erring), good.times(100), "warning host-errors web | 1 of 100 requests | failed earlier | 5xx"),
 		r.observed("a few are all that an idle proxy shows", among(1, erring), none, "warning host-errors web | earlier").
 			withGaps("finished no request"),
 		r.observed("counters were reset", erring.times(500), erring.times(-490), "requests_fail host-failing web | 10 of 10"),

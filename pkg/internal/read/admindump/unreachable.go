@@ -1,0 +1,51 @@
+package admindump
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
+)
+
+// The statistics of a cluster's connections.
+const (
+	connectionsOpen   = "upstream_cx_active"
+	connectionsTried  = "upstream_cx_total"
+	connectionsFailed = "upstream_cx_connect_fail"
+	handshakes        = "ssl.handshake"
+	handshakeErrors   = "ssl.connection_error"
+	untrustedIssuers  = "ssl.fail_verify_error"
+	wrongNames        = "ssl.fail_verify_san"
+)
+
+// explainUnreachable gives the reason why no connection to a management server lasts, if its cluster's counters show one.
+// They cover the proxy's lifetime, so a reason has to account for most failures.
+func (in *inspection) explainUnreachable(cluster string, scope Scope) {
+	failed := scope[connectionsFailed].Count()
+	unverified := scope[untrustedIssuers].Count() + scope[wrongNames].Count()
+	tlsErrors := max(scope[handshakeErrors].Count(), unverified)
+	mostlyTLS := 2*tlsErrors > failed || scope[handshakes].IsZero()
+	var why *delivery.Explanation
+	switch {
+	case scope[connectionsOpen].Count() > scope[pendingStreams].Count(): // one is established
+		return
+	case tlsErrors > 0 && mostlyTLS:
+		why = delivery.HandshakeFailed(cluster, unverified > 0)
+	case tlsErrors == 0 && scope[connectionsTried].Count() > 0 && 2*failed >= scope[connectionsTried].Count():
+		why = delivery.ServerDown(cluster, in.nameHosts(cluster))
+	default:
+		return
+	}
+	evidence := statEvidence(scope, handshakeErrors, untrustedIssuers, wrongNames, connectionsFailed, connectionsTried)
+	in.explainDisconnections(cluster, why, slices.DeleteFunc(evidence, func(e Evidence) bool { return e.Value == "0" }))
+}
+
+func (in *inspection) nameHosts(cluster string) string {
+	var addresses []string
+	for _, host := range in.hosts[cluster].GetHostStatuses() {
+		addresses = append(addresses, canonical.Address(host.GetAddress()))
+	}
+	return cmp.Or(phrase.List(addresses, phrase.Few), "it")
+}
