@@ -187,7 +187,7 @@ func runValidate(ctx context.Context, env *Env, ws *workspace.Workspace, o *vali
 	}
 	result := &render.Validation{
 		Report: checked.Report, Files: checked.Files, Read: checked.Read, Skipped: len(checked.Skipped),
-		Clients: o.clients(), Line: checked.Lines.Line, RepositoryPath: env.scope.Relative,
+		Clients: o.clients(), Line: checked.Lines.Line, RepositoryPath: env.scope.Relative, Coverage: checked.Coverage(),
 	}
 	switch {
 	case ctx.Err() != nil:

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -25,6 +26,8 @@ type Validation struct {
 	// RepositoryPath returns the path of a file from the root of its repository, which GitHub and GitLab need in order to
 	// find it. It may be nil.
 	RepositoryPath func(file string) string
+	// Coverage says what kinds of configuration were checked. The edsctl command sets it; other programs leave it zero.
+	Coverage coverage.Summary
 }
 
 func (v *Validation) repositoryPath(file string) string { return inRepository(v.RepositoryPath, file) }

@@ -102,6 +102,8 @@ type jsonSummary struct {
 	Baselined int `json:"baselined,omitempty"` // findings removed by a baseline
 	Omitted   int `json:"omitted,omitempty"`   // in the totals, but beyond --max-findings
 	Fixable   int `json:"fixable,omitempty"`
+	// Unchecked names the parts for which Envoy may still reject the input, such as "the Lua script".
+	Unchecked []string `json:"unchecked,omitempty"`
 }
 
 // validationJSON writes the document that docs/reference/json.md describes.
@@ -121,6 +123,7 @@ func validationJSON(w io.Writer, v *Validation, _ Options) error {
 	doc.Summary = jsonSummary{
 		Files: v.Files, Skipped: v.Skipped, Resources: v.countResources(), Ignored: v.Ignored, Baselined: v.Baselined,
 		Errors: counts[diag.Error], Warnings: counts[diag.Warning], Infos: counts[diag.Info], Fixable: v.countFixable(),
+		Unchecked: v.Coverage.Unchecked,
 	}
 	for _, o := range v.Omitted {
 		doc.Summary.Omitted += len(o.Lines)

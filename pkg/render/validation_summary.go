@@ -47,6 +47,8 @@ func (v *Validation) checked() string {
 	assignments := v.countResources()
 	what := ""
 	switch others := len(v.Resources) - assignments; { // clusters, listeners and files have verdicts too
+	case v.hasParts():
+		what = v.checkedParts()
 	case assignments > 0 && others > 0:
 		what = escape.Count(assignments, "assignment") + " and " + escape.Count(others, "other resource")
 	case assignments > 0:
@@ -111,6 +113,9 @@ func (v *Validation) countVerdicts(client diag.Client, kind diag.VerdictKind) (n
 
 // tally says in a sentence or two what a client does with the resources.
 func (v *Validation) tally(client diag.Client, hasErrors bool) (text spans) {
+	if v.hasParts() && v.countVerdicts(client, diag.NotApplicable) < len(v.Resources) {
+		return v.tallyParts(client, hasErrors)
+	}
 	title := clientTitle(client.String())
 	total := len(v.Resources)
 	for _, kind := range []diag.VerdictKind{diag.Accept, diag.Rejected, diag.Crashes, diag.Ignored, diag.Unknown} {

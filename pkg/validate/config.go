@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/lint"
 )
 
@@ -70,7 +71,7 @@ func judgeConfig(config *eds.Config, clusters map[string]bool, o Options, emit f
 		if !build.keep(&p) {
 			return
 		}
-		forGRPC := strings.HasPrefix(p.Rule, "grpc-")
+		forGRPC := strings.HasPrefix(p.Rule, "grpc-") || p.MissingCluster != ""
 		if !forGRPC {
 			p.GRPC = diag.Override{Effect: new(diag.None)}
 		}
@@ -99,6 +100,9 @@ func judgeConfig(config *eds.Config, clusters map[string]bool, o Options, emit f
 		})
 	}
 	out := Resource{File: r.File, Start: r.Start(), Name: r.Name, Kind: kindOf(config), Absent: true, APIVersion: r.APIVersion, Source: r.Source}
+	for _, client := range diag.Clients {
+		out.Subjects[client] = coverage.OfConfig(config)
+	}
 	out.Verdicts[diag.GRPC] = diag.Verdict{Kind: diag.NotApplicable, Message: "only clusters and assignments are checked for gRPC"}
 	if decisive.first[diag.GRPC] != nil {
 		out.Verdicts[diag.GRPC] = decisive.verdict(c, diag.GRPC)

@@ -3,6 +3,7 @@ package validate
 import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 )
 
 // Report is what validation found, in the order of output. It holds no messages and no document, so that the reports
@@ -49,6 +50,8 @@ type Resource struct {
 	Verdicts   [len(diag.Clients)]diag.Verdict
 	// Kind is the short name of the message, such as "Listener", if the entry is for an eds.Config; otherwise empty.
 	Kind string
+	// Subjects say what each verdict applies to, for the summary that the edsctl command prints.
+	Subjects [len(diag.Clients)]coverage.Subject
 }
 
 // Cluster is what a report says about the Cluster around an assignment, in the words of the API.

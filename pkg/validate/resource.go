@@ -49,6 +49,7 @@ func judge(r *eds.Resource, o Options, emit func(found)) Resource {
 	for i, v := range other.Verdicts {
 		if rank(v.Kind) > rank(judged.Verdicts[i].Kind) {
 			judged.Verdicts[i] = v
+			judged.Subjects[i] = other.Subjects[i]
 		}
 	}
 	return judged
@@ -74,6 +75,7 @@ func judgeReading(r *eds.Resource, o Options, emit func(found)) Resource {
 	return Resource{
 		File: r.File, Start: r.Start(), Name: r.Name, Absent: r.Kind() != eds.KindAssignment, APIVersion: r.APIVersion, Source: c.Source, Cluster: describe(c.Cluster),
 		Verdicts: [len(diag.Clients)]diag.Verdict{diag.Envoy: decisive.verdict(c, diag.Envoy), diag.GRPC: decisive.grpcVerdict(c)},
+		Subjects: decisive.subjects(r),
 	}
 }
 

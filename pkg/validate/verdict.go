@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/lint"
 )
 
@@ -50,6 +51,15 @@ func (d *decisiveProblems) verdict(c *lint.Context, client diag.Client) diag.Ver
 		v.Kind = diag.Rejected
 	}
 	return v
+}
+
+// subjects returns what each client's verdict on a resource applies to.
+func (d *decisiveProblems) subjects(r *eds.Resource) (subjects [len(diag.Clients)]coverage.Subject) {
+	for _, client := range diag.Clients {
+		byCluster := d.first[client] != nil && d.order[client].phase == 0
+		subjects[client] = coverage.OfResource(r, byCluster)
+	}
+	return subjects
 }
 
 // grpcVerdict is the verdict of gRPC where there is a resource for it, else says why there is none.

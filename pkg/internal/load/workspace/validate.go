@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -26,7 +27,11 @@ type Validation struct {
 	Mesh    Mesh
 
 	renderings rendering.Outputs
+	inputs     []coverage.Input
 }
+
+// Coverage counts what was checked, and names what was not.
+func (v *Validation) Coverage() coverage.Summary { return coverage.Summarize(v.inputs) }
 
 // Validate checks the files that the arguments name. The error joins the failures to read a file; the result covers the rest.
 // If names are given, only those assignments or clusters are checked, and any unreadable text that might contain them.
@@ -174,6 +179,9 @@ func (w *Workspace) merge(files []*File, reports []validate.Report) *Validation 
 		out.Notes = append(out.Notes, file.notes...)
 		if !file.Referenced {
 			checked = append(checked, file.File)
+		}
+		if len(reports[i].Resources) > 0 { // not a referenced file, or a template that was left unchecked
+			out.inputs = append(out.inputs, coverage.Input{File: file.File, AssignmentsOnly: file.Profile.Validation.AssignmentsOnly})
 		}
 		out.addSources(eds.FollowedFile{Name: file.Name, Source: file.Data, Docs: file.Docs})
 		out.addSources(file.FollowedDocs...)

@@ -1,0 +1,183 @@
+// Package coverage says which parts of a configuration validation checks, and which it leaves to Envoy.
+package coverage
+
+import (
+	"cmp"
+
+	bootstrapv3 "github.com/envoyproxy/go-control-plane/envoy/config/bootstrap/v3"
+	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/pkg/eds"
+)
+
+// Kind is a part of the configuration that a client accepts or rejects as a whole.
+type Kind int
+
+// The kinds, in the order of output.
+const (
+	File Kind = iota // in which nothing could be recognised
+	Bootstrap
+	Listener
+	Routes
+	Cluster
+	Assignment
+	numKinds
+)
+
+func (k Kind) String() string {
+	return [...]string{"file", "bootstrap", "listener", "route configuration", "cluster", "assignment"}[k]
+}
+
+// Counts has a number for each Kind.
+type Counts [numKinds]int
+
+// Total returns the sum over all kinds.
+func (c Counts) Total() (n int) {
+	for _, count := range c {
+		n += count
+	}
+	return n
+}
+
+// Owner identifies the bootstrap that holds or references a part. It is zero if there is none.
+type Owner struct {
+	File string
+	Line int
+}
+
+func ownerOf(r *eds.Resource) Owner {
+	if r.Bootstrap == nil {
+		return Owner{}
+	}
+	owner := Owner{File: r.Bootstrap.File}
+	if r.Bootstrap.Node.IsValid() {
+		owner.Line = r.Bootstrap.Node.Span().Start.Line
+	}
+	return owner
+}
+
+// Subject is what a verdict applies to. The rejection of a static cluster applies to its whole bootstrap.
+type Subject struct {
+	Kind  Kind
+	Owner Owner
+	Parts int // how many of the checked parts share the verdict, unless Kind is Bootstrap
+}
+
+// OfResource returns the subject of a verdict on a resource. byCluster says that a problem of its cluster decided.
+func OfResource(r *eds.Resource, byCluster bool) Subject {
+	s := Subject{Owner: ownerOf(r)}
+	if hasOwnAssignment(r) {
+		s.Parts++
+	}
+	switch ofOwnFile := !byCluster && !r.Source.InLoadAssignment(); {
+	case hasOwnAssignment(r) && !byCluster, r.NamedBy != nil && ofOwnFile:
+		s.Kind = Assignment
+	case r.Bootstrap != nil && cmp.Or(r.NamedBy, r).Shape == eds.ShapeBootstrap:
+		s.Kind = Bootstrap
+	case r.Cluster != nil:
+		s.Kind = Cluster
+		s.Parts++
+	}
+	return s
+}
+
+func hasOwnCluster(r *eds.Resource) bool { return r.Cluster != nil && !r.Cluster.FromFlag }
+
+// hasOwnAssignment reports whether a resource has an assignment that is not written inside its cluster.
+func hasOwnAssignment(r *eds.Resource) bool {
+	inline := hasOwnCluster(r) && r.Source.InLoadAssignment()
+	return r.Kind() == eds.KindAssignment && !inline
+}
+
+// OfConfig returns the subject of a verdict on a bootstrap, listener or route configuration.
+func OfConfig(c *eds.Config) Subject {
+	s := Subject{Owner: ownerOf(c.Entry)}
+	if c.Message != nil && !c.Inactive {
+		s.Parts++
+	}
+	switch c.Message.(type) {
+	case *bootstrapv3.Bootstrap:
+		s.Kind = Bootstrap
+	case *listenerv3.Listener:
+		s.Kind = Listener
+	case *routev3.RouteConfiguration:
+		s.Kind = Routes
+	}
+	return s
+}
+
+// Summary describes the input of a validation.
+type Summary struct {
+	Checked   Counts
+	ByOwner   map[Owner]int // the same parts, by their bootstrap
+	Unchecked []string      // such as "the Lua script"
+}
+
+// Input is a linked file that was validated.
+type Input struct {
+	*eds.File
+	AssignmentsOnly bool
+}
+
+// Summarize counts what was checked in some files, and names what was not.
+func Summarize(inputs []Input) Summary {
+	s := summarizer{Summary: Summary{ByOwner: map[Owner]int{}}, clusters: map[*eds.Cluster]bool{}, gaps: gaps{}}
+	for _, in := range inputs {
+		for _, r := range in.Resources {
+			s.addResource(r, in.AssignmentsOnly)
+		}
+		for _, c := range in.Configs {
+			s.addConfig(c, in.AssignmentsOnly)
+		}
+	}
+	s.gaps.addParts(s.settings)
+	s.Unchecked = s.gaps.names()
+	return s.Summary
+}
+
+type summarizer struct {
+	Summary
+	clusters map[*eds.Cluster]bool // those that were counted
+	settings []proto.Message       // that may have unchecked parts
+	gaps     gaps
+}
+
+func (s *summarizer) count(kind Kind, of *eds.Resource, n int) {
+	s.Checked[kind] += n
+	s.ByOwner[ownerOf(of)] += n
+}
+
+func (s *summarizer) addResource(r *eds.Resource, assignmentsOnly bool) {
+	if hasOwnAssignment(r) {
+		s.count(Assignment, r, 1)
+	} else {
+		s.gaps.addMissingFiles(r)
+	}
+	if !hasOwnCluster(r) || s.clusters[r.Cluster] {
+		return
+	}
+	s.clusters[r.Cluster] = true
+	s.count(Cluster, r, 1)
+	running := cmp.Or(r.NamedBy, r).Shape == eds.ShapeConfigDump // so Envoy has accepted it
+	if !running && !assignmentsOnly {
+		s.settings = append(s.settings, r.Cluster.Message)
+	}
+}
+
+func (s *summarizer) addConfig(c *eds.Config, assignmentsOnly bool) {
+	kind := OfConfig(c).Kind
+	switch {
+	case c.Unchecked || c.Inactive || kind == File:
+	case assignmentsOnly:
+		s.gaps.add(gap{noun: "listeners, routes and extensions"}, "")
+	default:
+		s.count(kind, c.Entry, 1)
+		if b, ok := c.Message.(*bootstrapv3.Bootstrap); ok {
+			s.count(Listener, c.Entry, len(b.GetStaticResources().GetListeners()))
+		}
+		s.settings = append(s.settings, c.Message)
+		s.gaps.addMissingFiles(c.Entry)
+	}
+}

@@ -1,0 +1,117 @@
+package coverage
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	bootstrapv3 "github.com/envoyproxy/go-control-plane/envoy/config/bootstrap/v3"
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	filev3 "github.com/envoyproxy/go-control-plane/envoy/extensions/access_loggers/file/v3"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
+)
+
+// gap is one kind of thing that was not checked.
+type gap struct {
+	noun string
+	// counted is set for scripts and files. They are named first, because edsctl checks nothing in them.
+	counted bool
+}
+
+// gaps holds the distinct instances of each gap.
+type gaps map[gap]map[string]bool
+
+func (all gaps) add(g gap, instance string) {
+	if all[g] == nil {
+		all[g] = map[string]bool{}
+	}
+	all[g][instance] = true
+}
+
+func (all gaps) addMissingFiles(r *eds.Resource) {
+	for _, p := range slices.Concat(r.Problems, r.Around) {
+		if p.Rule == "config-path-not-found" || p.Rule == "eds-path-not-found" {
+			all.add(gap{"missing xDS file", true}, p.Message)
+		}
+	}
+}
+
+func (all gaps) addParts(settings []proto.Message) {
+	parts := make([][]Part, len(settings))
+	parallel.For(len(settings), 0, func(i int) { parts[i] = Unchecked(settings[i]) })
+	seen := map[Identity]bool{}
+	for _, p := range slices.Concat(parts...) {
+		if !seen[p.Identity] && !p.IsPlain() {
+			all.addPart(p)
+		}
+		seen[p.Identity] = true
+	}
+}
+
+// addPart names a part as its author would.
+func (all gaps) addPart(p Part) {
+	switch m := p.message.(type) {
+	case *filev3.FileAccessLog:
+		all.addLogFile(m.GetPath())
+		return
+	case *bootstrapv3.Admin:
+		all.addLogFile(m.GetAccessLogPath()) //nolint:staticcheck // deprecated, and in use
+		return
+	}
+	family := proto.MessageName(p.message).Parent().Parent() // without the message and the version
+	switch {
+	case family.Name() == "lua":
+		all.add(gap{"Lua script", true}, p.settings)
+	case family.Name() == "wasm":
+		all.add(gap{"Wasm module", true}, p.settings)
+	case family.Name() == "tls", family.Name() == "quic":
+		all.addTLS(p.message)
+	case p.isExtension && strings.HasPrefix(string(family), "envoy.extensions.filters."):
+		all.add(gap{noun: "the " + string(family.Name()) + " filter"}, "")
+	case family.Parent() == "envoy.extensions.access_loggers":
+		all.add(gap{noun: "access log settings"}, "")
+	default:
+		all.add(gap{noun: p.Name}, "")
+	}
+}
+
+func (all gaps) addLogFile(path string) {
+	if !slices.Contains([]string{"/dev/null", "/dev/stderr", "/dev/stdout"}, path) {
+		all.add(gap{"log file", true}, path)
+	}
+}
+
+func (all gaps) addTLS(context proto.Message) {
+	sources := envoyapi.Within[*corev3.DataSource](context)
+	if len(sources) == 0 {
+		all.add(gap{noun: "TLS settings"}, "")
+	}
+	for _, source := range sources {
+		if file := source.GetFilename(); file != "" {
+			all.add(gap{"certificate file", true}, file)
+		} else {
+			all.add(gap{noun: "inline certificates"}, "")
+		}
+	}
+}
+
+func (all gaps) names() []string {
+	var counted, others []string
+	for _, g := range slices.SortedFunc(maps.Keys(all), func(a, b gap) int { return cmp.Compare(a.noun, b.noun) }) {
+		switch n := len(all[g]); {
+		case !g.counted:
+			others = append(others, g.noun)
+		case n == 1:
+			counted = append(counted, "the "+g.noun)
+		default:
+			counted = append(counted, escape.Count(n, g.noun))
+		}
+	}
+	return append(counted, others...)
+}

@@ -1,0 +1,135 @@
+package render
+
+import (
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
+)
+
+// hasParts reports whether more than plain assignments was checked, so that the summary has to name kinds.
+func (v *Validation) hasParts() bool {
+	return v.Coverage.Checked.Total() > v.Coverage.Checked[coverage.Assignment]
+}
+
+// checkedParts returns a text such as "1 bootstrap with 1 listener and 2 clusters".
+func (v *Validation) checkedParts() string {
+	names := countParts(v.Coverage.Checked, coverage.Counts{})
+	if len(names) > 1 && v.allInBootstraps() {
+		return names[0] + " with " + joinParts(names[1:])
+	}
+	return joinParts(names)
+}
+
+func (v *Validation) allInBootstraps() bool {
+	return v.Coverage.Checked[coverage.Bootstrap] > 0 && v.Coverage.ByOwner[coverage.Owner{}] == 0
+}
+
+// countParts names some of all parts, such as "the listener" and "2 clusters".
+func countParts(some, all coverage.Counts) []string {
+	var names []string
+	for i, n := range some {
+		switch noun := coverage.Kind(i).String(); {
+		case n == 1 && all[i] == 1:
+			names = append(names, "the "+noun)
+		case n > 0:
+			names = append(names, escape.Count(n, noun))
+		}
+	}
+	return names
+}
+
+func joinParts(names []string) string {
+	last := len(names) - 1
+	return joinNonEmpty(" and ", strings.Join(names[:last], ", "), names[last])
+}
+
+// unaccepted counts the parts that a client does not accept, by verdict, and reports whether there are any others. A
+// bootstrap that is not accepted stands for everything that it holds or references.
+func (v *Validation) unaccepted(client diag.Client) (byVerdict map[diag.VerdictKind]coverage.Counts, acceptsRest bool) {
+	byVerdict = map[diag.VerdictKind]coverage.Counts{}
+	add := func(verdict diag.VerdictKind, kind coverage.Kind) {
+		counts := byVerdict[verdict]
+		counts[kind]++
+		byVerdict[verdict] = counts
+	}
+	bootstraps := map[coverage.Owner]diag.VerdictKind{}
+	for i := range v.Resources {
+		verdict, subject := v.Resources[i].Verdicts[client].Kind, v.Resources[i].Subjects[client]
+		if subject.Kind == coverage.Bootstrap && verdict != diag.Accept && bootstraps[subject.Owner] != diag.Rejected {
+			bootstraps[subject.Owner] = verdict
+		}
+	}
+	rest := v.Coverage.Checked.Total()
+	for owner, verdict := range bootstraps {
+		add(verdict, coverage.Bootstrap)
+		rest -= v.Coverage.ByOwner[owner]
+	}
+	for i := range v.Resources {
+		r := &v.Resources[i]
+		verdict, subject := r.Verdicts[client].Kind, r.Subjects[client]
+		neverLoaded := client == diag.Envoy && bootstraps[subject.Owner] != ""
+		if verdict == diag.Accept || subject.Kind == coverage.Bootstrap || neverLoaded {
+			continue
+		}
+		add(verdict, subject.Kind)
+		rest -= subject.Parts
+	}
+	if client == diag.GRPC { // it has no verdict on most listeners and routes
+		rest = v.countVerdicts(client, diag.Accept)
+	}
+	return byVerdict, rest > 0
+}
+
+// tallyParts is tally for input that hasParts.
+func (v *Validation) tallyParts(client diag.Client, hasErrors bool) (text spans) {
+	title := clientTitle(client.String())
+	byVerdict, acceptsRest := v.unaccepted(client)
+	if counts, found := byVerdict[diag.NotApplicable]; found {
+		text = plain(" For " + joinParts(countParts(counts, v.Coverage.Checked)) + ", there is no result for " + title + ".")
+	}
+	lead, end := " "+title+" ", ""
+	if hasErrors && len(byVerdict) == 0 {
+		lead += "still "
+	}
+	say := func(verdict diag.VerdictKind, object string) {
+		text = append(text, span{text: lead}, verdictSpan(verdict), span{text: " " + object})
+		lead, end = ", and ", "."
+	}
+	for _, verdict := range []diag.VerdictKind{diag.Rejected, diag.Crashes, diag.Ignored, diag.Unknown} {
+		if counts, found := byVerdict[verdict]; found {
+			say(verdict, joinParts(countParts(counts, v.Coverage.Checked)))
+		}
+	}
+	if acceptsRest {
+		say(diag.Accept, v.acceptedParts(client, len(byVerdict) == 0))
+	}
+	if client == diag.Envoy && len(v.Coverage.Unchecked) > 0 && end != "" {
+		end = "; not checked: " + printable(phrase.List(v.Coverage.Unchecked, maxUncheckedNames)) + "."
+	}
+	return append(text, span{text: end})
+}
+
+const maxUncheckedNames = 4
+
+// acceptedParts completes "Envoy accepts".
+func (v *Validation) acceptedParts(client diag.Client, acceptsAll bool) string {
+	checked := v.Coverage.Checked
+	isOneBootstrap := v.allInBootstraps() && checked[coverage.Bootstrap] == 1
+	onlyClusters := client == diag.GRPC && checked[coverage.Listener]+checked[coverage.Routes] > 0
+	switch {
+	case onlyClusters && acceptsAll:
+		return "the clusters and assignments"
+	case onlyClusters:
+		return "the remaining clusters and assignments"
+	case !acceptsAll:
+		return "the rest"
+	case client == diag.Envoy && len(v.Coverage.Unchecked) > 0:
+		return "what was checked"
+	case isOneBootstrap || checked.Total() == 1:
+		return "it"
+	}
+	return "them"
+}
