@@ -7,11 +7,13 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/author/convert"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/render"
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -21,12 +23,13 @@ type fetchOptions struct {
 	xdsFlags
 	xdsCheck
 	clientFlags
-	timeout      time.Duration
-	output       string
-	verbose      int
-	record       string
-	withClusters bool
-	retry        bool
+	timeout       time.Duration
+	output        string
+	verbose       int
+	record        string
+	withClusters  bool
+	withListeners bool
+	retry         bool
 }
 
 func newFetchCmd(env *Env) *cobra.Command {
@@ -41,7 +44,7 @@ then the assignment of every EDS cluster.
 ` + sourceHelp + `
 
 Traffic also depends on the cluster, so add --with-clusters if the output is
-for simulate or diff.
+for simulate or diff. --with-listeners saves the listeners and routes as well.
 
 The assignments are validated, and findings go to standard error. If a name
 gets no response within --timeout, fetch prints the likely cause and exits 4.`,
@@ -65,6 +68,7 @@ gets no response within --timeout, fetch prints the likely cause and exits 4.`,
 	cmd.Flags().StringVar(&o.record, "record", "", "append every message to this file, for edsctl replay")
 	noEnv(cmd.Flags(), "record")
 	cmd.Flags().BoolVar(&o.withClusters, "with-clusters", false, "print a config dump that also has the clusters and the node's locality")
+	cmd.Flags().BoolVar(&o.withListeners, "with-listeners", false, "print a redacted config dump with the listeners, routes, clusters and assignments")
 	outputVar(cmd, &o.output, render.AssignmentFormats())
 	return cmd
 }
@@ -82,7 +86,11 @@ func runFetch(cmd *cobra.Command, env *Env, o *fetchOptions, args []string) erro
 	if err != nil {
 		return err
 	}
-	if o.withClusters && o.output != "yaml" && o.output != "json" {
+	switch {
+	case o.output == "yaml" || o.output == "json":
+	case o.withListeners:
+		return usagef("--with-listeners needs --output yaml or json")
+	case o.withClusters:
 		return usagef("--with-clusters needs --output yaml or json")
 	}
 	say := newRemarks(env, cmd, o.verbose)
@@ -104,39 +112,57 @@ func (o *fetchOptions) fetchFromServer(ctx context.Context, env *Env, say *remar
 		return err
 	}
 	sub.Reconnect = o.retry
-	if !o.withClusters && o.record == "" && !o.flags.Changed("cluster-wait") {
+	if !o.printsDump() && o.record == "" && !o.flags.Changed("cluster-wait") {
 		sub.ClusterWait = 0 // the output has no place for clusters
 	}
+	recordedNames := sub.Names
+	sub.SkipListeners = !o.withListeners
+	if o.withListeners {
+		sub.AskAsClient(names)
+	}
 	check := o.newChecker(env, &sub.Options)
-	recorder, err := openRecording(ctx, o.record, sub.Options, sub.Names)
+	recorder, err := openRecording(ctx, o.record, sub.Options, recordedNames)
 	if err != nil {
 		return err
 	}
 	var recordErr error
 	waited := o.showWait(env, say)
-	tracker, fetchErr := xds.Fetch(ctx, sub.Options, sub.Names, func(ev *xds.Event) error {
+	if say.progress != nil {
+		sub.OnSilence = say.progress.hintAtSilence
+	}
+	fetched, fetchErr := sub.Fetch(ctx, func(ev *xds.Event) error {
 		if recordErr = recorder.Record(ev); recordErr != nil {
 			return xds.Stop(nil)
 		}
 		say.event(ev)
-		sub.Proxy.Attach(ev)
 		return check.Event(ev)
 	})
 	waited()
 	if err := errors.Join(recordErr, recorder.Close(), say.cmd.Context().Err()); err != nil {
 		return err
 	}
-	if err := o.print(env, say, source.FromTracker(tracker)); err != nil {
+	if !o.printsDump() {
+		fetched.Served = nil
+	}
+	if err := o.print(env, say, fetched.Snapshot); err != nil {
 		return err
 	}
 	failed := o.report(say, check, diag.Info)
-	say.notesAbout("", sub.Skipped(&source.Fetched{Snapshot: &source.Snapshot{}, Tracker: tracker}))
-	silences, err := sub.Outcome("fetch", tracker, o.timeout, fetchErr)
+	say.notesAbout("", append(sub.Skipped(fetched), fetched.Notes("")...))
+	silences, err := sub.Outcome("fetch", fetched.Tracker, o.timeout, fetchErr)
 	for _, s := range silences {
+		s.Cause = fetched.LikelyCause(s)
 		say.silence(s, sub.Names)
+	}
+	if fetched.Served != nil {
+		for _, m := range fetched.Served.Missing {
+			err = errors.Join(err, source.Unanswered("fetch: %s", m.Problem().Message))
+		}
 	}
 	return errors.Join(err, failed)
 }
+
+func (o *fetchOptions) printsDump() bool { return o.withClusters || o.withListeners }
 
 // showWait shows progress until its result is called. With -v, the log of messages is the progress.
 func (o *fetchOptions) showWait(env *Env, say *remarks) (done func()) {
@@ -148,10 +174,13 @@ func (o *fetchOptions) showWait(env *Env, say *remarks) (done func()) {
 }
 
 func (o *fetchOptions) print(env *Env, say *remarks, s *source.Snapshot) error {
-	if !o.withClusters {
-		return printAssignments(env, o.output, s)
+	switch {
+	case o.withListeners:
+		return printFullDump(env, say, o.output, s)
+	case o.withClusters:
+		return printConfigDump(env, say, o.output, s)
 	}
-	return printConfigDump(env, say, o.output, s)
+	return printAssignments(env, o.output, s)
 }
 
 func printAssignments(env *Env, format string, s *source.Snapshot) error {
@@ -169,7 +198,7 @@ func printAssignments(env *Env, format string, s *source.Snapshot) error {
 }
 
 func printConfigDump(env *Env, say *remarks, format string, s *source.Snapshot) error {
-	if len(s.Assignments) == 0 {
+	if s.IsEmpty() {
 		return nil
 	}
 	say.noCluster(s.WithoutCluster()...)
@@ -177,7 +206,29 @@ func printConfigDump(env *Env, say *remarks, format string, s *source.Snapshot) 
 	if err != nil {
 		return err
 	}
-	data, err := convert.EncodeMessages(eds.Format(format), dump)
+	return printMessage(env, format, dump)
+}
+
+func printFullDump(env *Env, say *remarks, format string, s *source.Snapshot) error {
+	if s.IsEmpty() {
+		return nil
+	}
+	say.noCluster(s.WithoutCluster()...)
+	if s.Served == nil && s.Dump == nil {
+		say.note("listeners and routes are left out, because assignments were named")
+	}
+	dump, unknownTypes, err := s.FullDump()
+	if err != nil {
+		return err
+	}
+	if len(unknownTypes) > 0 {
+		say.note("the settings of these unknown types are left out: " + phrase.List(unknownTypes, phrase.Many))
+	}
+	return printMessage(env, format, dump)
+}
+
+func printMessage(env *Env, format string, m proto.Message) error {
+	data, err := convert.EncodeMessages(eds.Format(format), m)
 	if err != nil {
 		return err
 	}

@@ -57,7 +57,7 @@ func (c *clientFlags) selected(ctx context.Context, env *Env, say *remarks, f *x
 
 // fetchFromClient prints the assignments of a running client.
 func (o *fetchOptions) fetchFromClient(ctx context.Context, env *Env, say *remarks, c *source.Client) error {
-	if c.Kind == diag.GRPC && !o.withClusters && (o.output == "table" || !o.flags.Changed("output")) {
+	if c.Kind == diag.GRPC && !o.printsDump() && (o.output == "table" || !o.flags.Changed("output")) {
 		return o.printClientStatus(ctx, env, say, c)
 	}
 	snapshot, err := c.Read(ctx)

@@ -195,6 +195,7 @@ func (o *sourceOptions) readServer(ctx context.Context, env *Env, say *remarks, 
 	}
 	in.grpc = sub.Client == diag.GRPC
 	sub.AskAsClient(in.Names)
+	sub.OnSilence = newProgress(env, "").hintAtSilence
 	check := (&xdsCheck{profile: o.profile, clientFlag: flags.flags.Lookup("client")}).newChecker(env, &sub.Options)
 	check.Off = !check.NACKs // the command validates for itself
 	in.fetched, err = sub.Fetch(ctx, func(ev *xds.Event) error {
@@ -203,7 +204,7 @@ func (o *sourceOptions) readServer(ctx context.Context, env *Env, say *remarks, 
 	})
 	silences, err := sub.Outcome(render.OneLine(in.Name), in.fetched.Tracker, o.live.timeout, err)
 	if len(silences) > 0 {
-		return hint.With(err, "likely cause: "+silences[0].Cause)
+		return hint.With(err, "likely cause: "+in.fetched.LikelyCause(silences[0]))
 	}
 	in.snapshot = in.fetched.Snapshot
 	say.notesAbout("", sub.Skipped(in.fetched))

@@ -100,6 +100,9 @@ func (r *reader) configDump(root document.Node) {
 	boot.surround(r.file.Resources[before:])
 }
 
+// isAsServed reports whether an entry of a dump holds a resource as a server sent it. Envoy never sets client_status.
+func isAsServed(entry document.Node) bool { return envoyjson.Has(entry, "client_status") }
+
 func isClustersSection(n document.Node) bool { return envoyjson.Has(n, dumpClusterLists...) }
 
 // showsEndpoints recognizes the section that include_eds adds, which is empty while every cluster is warming.
@@ -110,7 +113,9 @@ func showsEndpoints(n document.Node) bool {
 // dumpedClusters decodes one cluster per name, including those that only the dumped bootstrap lists.
 func (r *reader) dumpedClusters(elements []document.Node, boot *Bootstrap) []*dumpedCluster {
 	var nodes []document.Node
+	served := map[document.Node]bool{}
 	for _, entry := range dumpEntries(elements, "cluster", dumpClusterLists) {
+		served[envoyjson.Child(entry, "cluster")] = isAsServed(entry)
 		nodes = append(nodes, envoyjson.Child(entry, "cluster"))
 	}
 	static, warming := map[string]bool{}, map[document.Node]bool{}
@@ -134,6 +139,9 @@ func (r *reader) dumpedClusters(elements []document.Node, boot *Bootstrap) []*du
 		}
 		c := &dumpedCluster{placement: r.clusterPlace(ShapeConfigDump, len(clusters)), loadAssignment: envoyjson.Child(n, "load_assignment")}
 		seen[name], c.warming = c, warming[n]
+		if served[n] {
+			c.shape = ShapeCluster
+		}
 		c.cluster, _ = r.decodeCluster(n, c.placement)
 		c.cluster.Problems = nil // Envoy's own output
 		if boot != nil && static[name] {
@@ -160,9 +168,12 @@ func (r *reader) dumpedEndpoints(elements []document.Node, clusters []*dumpedClu
 		}
 		c.hasEndpoints = true
 		var res *Resource
-		if envoyjson.Has(entry, "client_status") { // Envoy never sets it here: this is the assignment as a client received it
+		if isAsServed(entry) {
 			res = r.assignment(n, placement{shape: ShapeAny, version: r.dumpVersion(n), where: r.assignmentWire(0, "")})
 			res.Cluster = c.cluster
+			if c.shape == ShapeCluster {
+				res.Origin = r.origin(c.shape)
+			}
 			if !envoyjson.Has(entry, "version_info") && spellsOutDefaults(res.Assignment) { // or as fetch --admin read it from an Envoy
 				res.Shape = ShapeConfigDump
 			}

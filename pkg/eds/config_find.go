@@ -37,6 +37,7 @@ type configFinder struct {
 	*reader
 	dumped    *Bootstrap // the bootstrap in the same document
 	inDump    bool       // the state in this subtree has been inspected
+	served    bool       // see isAsServed
 	unchecked bool       // see Config.Unchecked
 }
 
@@ -50,14 +51,21 @@ func (f configFinder) find(n document.Node, depth int) {
 		}
 		if m := newConfigMessage(item, depth == 0); m != nil {
 			c := f.decodeConfig(item, m, i)
-			c.Entry.Bootstrap, c.Unchecked = f.dumped, f.unchecked
+			if f.served {
+				c.Entry.Dumped = f.dumped
+				f.file.AllClusters = true
+			} else {
+				c.Entry.Bootstrap, c.Unchecked = f.dumped, f.unchecked
+			}
 			continue
 		}
 		inDump := f.inDump || f.findDump(item)
+		isServedEntry := f.running && isAsServed(item)
 		for key, value := range keyed(item) {
 			if !f.skips(item, key) {
 				below := f
 				below.inDump = inDump
+				below.served = f.served || isServedEntry
 				below.unchecked = f.unchecked || key != "resources" && key != "resource"
 				below.find(value, depth+1)
 			}

@@ -3,6 +3,7 @@ package eds
 import (
 	"cmp"
 	"slices"
+	"sync"
 
 	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
@@ -27,6 +28,11 @@ type runningProxy struct {
 	state   *admindump.State
 	entries []*Config // for the facts that belong to no resource and that another page may change
 	spans   map[mention]diag.Span
+}
+
+// isServed reports whether the dump was saved from a server by fetch, and not from a proxy.
+func (p *runningProxy) isServed() bool {
+	return slices.ContainsFunc(dumpEntries(envoyjson.Items(envoyjson.Child(p.root, "configs")), "cluster", dumpClusterLists), isAsServed)
 }
 
 // mention is a place where a dump records the state of a resource.
@@ -107,10 +113,12 @@ func (f *File) inspect(p *runningProxy) {
 			r.noteRuntime(p.state.Overrides, p.state.ClusterStats(r.clusterName())[admindump.MaintenanceRefused])
 		}
 	}
+	isServed := sync.OnceValue(p.isServed)
 	for _, fact := range p.state.Facts {
 		problem := diag.Problem{Rule: fact.Code.Names().Rule, Message: fact.Message}
 		switch r := clusters[fact.Name]; {
 		case problem.Rule == "":
+		case fact.Code == admindump.ClusterMissing && isServed(): // validating the routes reports it
 		case fact.Code == admindump.Rejected && earlier.Find(fact.Subject, fact.Code) != nil:
 			fact.Line = earlier.Find(fact.Subject, fact.Code).Line
 		case fact.Code == admindump.SomeListenersStopped:

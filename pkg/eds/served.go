@@ -2,7 +2,9 @@ package eds
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
+	"strings"
 
 	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
@@ -55,7 +57,9 @@ func (r *reader) servedClusters(clusters []*anypb.Any) {
 		version, _ := ClusterVersionOfURL(a.GetTypeUrl())
 		p := placement{shape: ShapeCDS, version: cmp.Or(version, V3), index: i, response: &response}
 		if c, inline := r.wireCluster(a.GetValue(), p); c != nil {
-			c.Problems = append(c.Problems, r.packedProblems(c.Message)...)
+			if p.version == V3 { // who asks for an older API is not speaking for today's Envoy
+				c.Problems = append(c.Problems, r.packedProblems(c.Message)...)
+			}
 			r.wireClusterResources(c, inline, p)
 		}
 	}
@@ -100,7 +104,33 @@ func (r *reader) packedProblems(m proto.Message) (problems []diag.Problem) {
 		if v.Packed {
 			problems = append(problems, r.wireProblems(v.Message.ProtoReflect(), v.Path, nil)...)
 		}
+		problems = append(problems, r.removedExtension(v)...)
 		return true
 	})
 	return problems
+}
+
+// removedExtension reports a required extension that has a type of the v2 API. Other unknown types are taken to belong to a
+// custom build.
+func (r *reader) removedExtension(v envoyapi.Visit) []diag.Problem {
+	extension, ok := v.Message.(interface {
+		GetName() string
+		GetTypedConfig() *anypb.Any
+	})
+	if !ok {
+		return nil
+	}
+	if filter, ok := extension.(interface{ GetIsOptional() bool }); ok && filter.GetIsOptional() {
+		return nil
+	}
+	name := string(extension.GetTypedConfig().MessageName())
+	isV2 := strings.HasPrefix(name, "envoy.") && strings.Contains(name, ".v2.")
+	if !isV2 || envoyapi.UnknownTypeReason(name, r.opts.EnvoyVersion) == "" {
+		return nil
+	}
+	says := fmt.Sprintf("Didn't find a registered implementation for '%s' with type URL: '%s'", extension.GetName(), name)
+	return []diag.Problem{{
+		Rule: "v2-type", Path: v.Path.Field("typed_config"), Message: fmt.Sprintf("type %q belongs to an API that was removed in Envoy 1.18", name),
+		Envoy: diag.Override{Effect: new(diag.Reject), Message: says},
+	}}
 }

@@ -8,6 +8,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
+	"strings"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
@@ -15,6 +17,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -63,11 +67,32 @@ type Report struct {
 func (r *Report) Err() error {
 	errs := []error{r.err}
 	for _, res := range r.Resources {
-		if v := res.Verdicts[r.client]; v.Kind != diag.Accept {
+		v := res.Verdicts[r.client]
+		isUnjudgedConfig := res.Kind != "" && v.Kind == diag.NotApplicable
+		if v.Kind != diag.Accept && !isUnjudgedConfig {
 			errs = append(errs, &RejectedError{Name: res.Name, Client: r.client, Verdict: v})
 		}
 	}
 	return errors.Join(errs...)
+}
+
+// String lists the findings, each with its severity, resource, field and rule, so that a test can pass a report to t.Error.
+func (r *Report) String() string {
+	if r.err != nil {
+		return r.err.Error()
+	}
+	lines := []string{fmt.Sprintf("%s and %s for %s", escape.Count(r.Count(diag.Error), "error"), escape.Count(r.Count(diag.Warning), "warning"), r.client)}
+	for _, f := range r.Findings {
+		place := strconv.Quote(f.Resource)
+		if len(f.Path) > 0 {
+			place += " at " + f.Path.String()
+		}
+		lines = append(lines, fmt.Sprintf("%s: %s: %s [%s]", f.Severity, place, f.Message, f.Rule))
+		if f.Hint != "" {
+			lines = append(lines, "  hint: "+f.Hint)
+		}
+	}
+	return redact.Prose(strings.Join(lines, "\n"))
 }
 
 // RejectedError reports that a client does not apply a resource.

@@ -72,6 +72,19 @@ func ExampleSimulate() {
 	// 192.0.2.2:80 0.10
 }
 
+func ExampleValidateSnapshot() {
+	snapshot, err := cache.NewSnapshot("1", map[resource.Type][]types.Resource{resource.ClusterType: {ordersCluster("plain", false)}})
+	if err != nil {
+		fmt.Println(err)
+		return
+	}
+	fmt.Println(edscheck.ValidateSnapshot(snapshot, edscheck.Options{}))
+	// Output:
+	// 1 error and 0 warnings for envoy
+	// error: "orders": no assignment named "orders" is served [resource-not-received]
+	//   hint: serve the assignment under exactly that name, or correct what refers to it
+}
+
 func ExampleSimulateSnapshot() {
 	snapshot, err := cache.NewSnapshot("1", map[resource.Type][]types.Resource{
 		resource.ClusterType:  {ordersCluster("plain", false), ordersCluster("weighted", true)},

@@ -3,16 +3,14 @@ package edscheck
 import (
 	"cmp"
 	"errors"
-	"maps"
 	"reflect"
-	"slices"
 
-	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
-	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"github.com/envoyproxy/go-control-plane/pkg/cache/types"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/simulate"
+	"github.com/edsctl/edsctl/pkg/validate"
 )
 
 // Snapshot is the part of go-control-plane's cache.ResourceSnapshot that edscheck reads. *cache.Snapshot implements it.
@@ -20,17 +18,21 @@ type Snapshot interface {
 	GetResources(typeURL string) map[string]types.Resource
 }
 
-// ValidateSnapshot validates the clusters and assignments of a snapshot, each assignment with the clusters that ask for it.
+// ValidateSnapshot validates the listeners, routes, clusters and assignments of a snapshot. A reference to a resource that the
+// snapshot lacks is a finding, but no error of Report.Err, because the client accepts it. For gRPC, only what the API listeners
+// reach is validated, if there are any.
 func ValidateSnapshot(s Snapshot, o Options) *Report {
 	if err := errors.Join(checkSnapshot(s), o.check()); err != nil {
 		return &Report{err: err}
 	}
-	return o.validate(snapshotResources(s, o.loader())...)
+	f, options := o.load(s), o.validation()
+	options.Deployments = deployment.Link(f)
+	return &Report{Report: validate.RunFile(f, options), client: o.Client}
 }
 
 // SimulateSnapshot simulates every cluster of a snapshot in the order of their names, followed by the assignments that no
 // cluster asks for. It returns the results that it could compute, and joins the errors of the rest. A what-if that selects
-// nothing in one cluster is listed in that result's Missed field.
+// nothing in one cluster is listed in that result's Missed field. For gRPC, it selects clusters as ValidateSnapshot does.
 func SimulateSnapshot(s Snapshot, o Options) ([]*simulate.Result, error) {
 	if err := errors.Join(checkSnapshot(s), o.check()); err != nil {
 		return nil, err
@@ -39,7 +41,7 @@ func SimulateSnapshot(s Snapshot, o Options) ([]*simulate.Result, error) {
 	whatIf.Optional = true
 	var results []*simulate.Result
 	var errs []error
-	resources, clusters := snapshotResources(s, o.loader()), snapshotClusters{}
+	resources, clusters := o.load(s).Used(), snapshotClusters{}
 	for _, r := range resources {
 		if r.Cluster != nil {
 			clusters[r.Cluster.Message.GetName()] = r
@@ -71,24 +73,3 @@ func (s snapshotClusters) Assignment(cluster string) *eds.Resource { return s[cl
 
 // Complete is false because the proxy's bootstrap may have more clusters.
 func (snapshotClusters) Complete() bool { return false }
-
-func snapshotResources(s Snapshot, loader *eds.Loader) (resources []*eds.Resource) {
-	clusters, assignments := s.GetResources(eds.ClusterURL(eds.V3)), s.GetResources(eds.AssignmentURL(eds.V3))
-	unused := maps.Clone(assignments)
-	// A message of the wrong type becomes nil here, and is then rejected as an empty resource.
-	for _, name := range slices.Sorted(maps.Keys(clusters)) {
-		cluster, _ := clusters[name].(*clusterv3.Cluster)
-		var cla *endpointv3.ClusterLoadAssignment
-		if eds.ClusterType(cluster) == eds.TypeEDS {
-			service := cmp.Or(cluster.GetEdsClusterConfig().GetServiceName(), name)
-			cla, _ = assignments[service].(*endpointv3.ClusterLoadAssignment)
-			delete(unused, service)
-		}
-		resources = append(resources, loader.FromProto(cla, cluster))
-	}
-	for _, name := range slices.Sorted(maps.Keys(unused)) {
-		cla, _ := unused[name].(*endpointv3.ClusterLoadAssignment)
-		resources = append(resources, loader.FromProto(cla, nil))
-	}
-	return resources
-}

@@ -37,11 +37,6 @@ func (r References) add(name string, from *corev3.ConfigSource) {
 // Names returns the names in order.
 func (r References) Names() []string { return slices.Sorted(maps.Keys(r)) }
 
-// Certain leaves out the missing resources that may come from another server.
-func (r References) Certain(missing []Missing) []Missing {
-	return slices.DeleteFunc(slices.Clone(missing), func(m Missing) bool { return !r[m.Name] })
-}
-
 // RouteReferences returns the route configurations that the set's listeners, and further static ones, ask a server for.
 func (s *Set) RouteReferences(static ...*listenerv3.Listener) References {
 	references := References{}
@@ -102,7 +97,7 @@ func (s *Set) FollowTargets(get Getter) {
 func (s *Set) TargetClusters() (names []string, areAll bool) {
 	var all []string
 	for _, c := range s.chains() {
-		selected := route.HostFor(c.Config, c.Listener.GetName())
+		selected, _ := route.TargetHost(c)
 		for _, host := range c.Config.GetVirtualHosts() {
 			clusters := clustersOf(host)
 			all = append(all, clusters...)

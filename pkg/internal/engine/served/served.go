@@ -4,6 +4,7 @@ package served
 
 import (
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	"google.golang.org/protobuf/proto"
@@ -28,7 +29,6 @@ func (t Type) Noun() string {
 	return map[Type]string{Listeners: "listener", Routes: "route configuration", Clusters: "cluster", Assignments: "assignment"}[t]
 }
 
-// newMessage returns nil for an assignment, which package eds decodes.
 func (t Type) newMessage() proto.Message {
 	switch t {
 	case Listeners:
@@ -37,11 +37,13 @@ func (t Type) newMessage() proto.Message {
 		return &routev3.RouteConfiguration{}
 	case Clusters:
 		return &clusterv3.Cluster{}
+	case Assignments:
+		return &endpointv3.ClusterLoadAssignment{}
 	}
 	return nil
 }
 
-// Resource is a listener, route configuration or cluster.
+// Resource is one resource as it was sent.
 type Resource struct {
 	Name, Version string
 	Any           *anypb.Any

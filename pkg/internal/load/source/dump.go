@@ -10,11 +10,14 @@ import (
 	bootstrapv3 "github.com/envoyproxy/go-control-plane/envoy/config/bootstrap/v3"
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
 	"google.golang.org/protobuf/types/known/structpb"
 
+	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -23,18 +26,45 @@ import (
 // Envoy's config dump. It copies only settings that affect load balancing, so that it cannot contain credentials.
 func (s *Snapshot) ConfigDump() (*adminv3.ConfigDump, error) {
 	var d dump
+	out := d.build(s, nil)
+	return out, d.err
+}
+
+type dump struct {
+	clusters  adminv3.ClustersConfigDump
+	endpoints adminv3.EndpointsConfigDump
+	// status marks served resources. Envoy never sets it, so it tells the reader to validate them as a server's.
+	status       adminv3.ClientResourceStatus
+	isFull       bool
+	added        map[string]bool // the names of the clusters
+	unknownTypes map[string]bool
+	err          error // the first failure of pack
+}
+
+// build returns the sections of the bootstrap, the clusters and the endpoints. needed are clusters of the bootstrap that the
+// traffic depends on.
+func (d *dump) build(s *Snapshot, needed []string) *adminv3.ConfigDump {
 	var bootstrap *eds.Bootstrap
-	var needed []string // clusters that the traffic of the others depends on
+	d.added = map[string]bool{}
+	versions := map[string]string{}
 	for _, held := range s.Assignments {
-		if r := held.Assignment; r != nil {
-			bootstrap = cmp.Or(bootstrap, r.Surroundings())
-			d.add(r, held.Version)
-			if r.Cluster != nil {
-				needed = append(needed, eds.AggregateMembers(r.Cluster.Message)...)
+		versions[held.Name] = held.Version
+	}
+	if s.Served != nil {
+		d.status = adminv3.ClientResourceStatus_ACKED
+	}
+	for _, r := range s.File("").Used() {
+		bootstrap = cmp.Or(bootstrap, r.Surroundings())
+		switch {
+		case r.Shape == eds.ShapeCDS: // a cluster that got no assignment by EDS
+			if c := r.Cluster.Message; d.isFull || eds.ClusterType(c) != eds.TypeEDS {
+				d.addCluster(c, c.GetLoadAssignment())
 			}
-			for _, c := range held.shared {
-				d.addCluster(c)
-			}
+		case r.Kind() == eds.KindAssignment:
+			d.add(r, versions[r.Name])
+		}
+		if r.Cluster != nil {
+			needed = append(needed, eds.AggregateMembers(r.Cluster.Message)...)
 		}
 	}
 	out := &adminv3.ConfigDump{}
@@ -42,20 +72,18 @@ func (s *Snapshot) ConfigDump() (*adminv3.ConfigDump, error) {
 		needed = append(needed, bootstrap.LocalClusterName)
 		slices.Sort(needed)
 		for _, name := range slices.Compact(needed) {
-			if r := bootstrap.Assignments[name]; r != nil && s.Find(name) == nil {
+			switch r := bootstrap.Assignments[name]; {
+			case r == nil || d.added[name]:
+			case r.Shape == eds.ShapeBootstrap:
+				d.addCluster(r.Cluster.Message, r.Assignment)
+			default:
 				d.add(r, "")
 			}
 		}
 		out.Configs = append(out.Configs, d.pack(&adminv3.BootstrapConfigDump{Bootstrap: balancingBootstrap(bootstrap)}))
 	}
 	out.Configs = append(out.Configs, d.pack(&d.clusters), d.pack(&d.endpoints))
-	return out, d.err
-}
-
-type dump struct {
-	clusters  adminv3.ClustersConfigDump
-	endpoints adminv3.EndpointsConfigDump
-	err       error // the first failure of pack
+	return out
 }
 
 func (d *dump) pack(m proto.Message) *anypb.Any {
@@ -68,7 +96,7 @@ func (d *dump) add(r *eds.Resource, version string) {
 	assignment := r.Assignment
 	if r.Cluster != nil {
 		c := r.Cluster.Message
-		d.addCluster(c)
+		d.addCluster(c, nil)
 		if eds.ClusterType(c) != eds.TypeEDS { // a dump pairs these by the cluster's name
 			assignment = proto.CloneOf(assignment)
 			assignment.ClusterName = c.GetName()
@@ -80,8 +108,21 @@ func (d *dump) add(r *eds.Resource, version string) {
 	})
 }
 
-func (d *dump) addCluster(c *clusterv3.Cluster) {
-	d.clusters.DynamicActiveClusters = append(d.clusters.DynamicActiveClusters, &adminv3.ClustersConfigDump_DynamicCluster{Cluster: d.pack(reduce(c))})
+// addCluster adds a cluster with its inline assignment, which may be nil, unless the dump has one of that name.
+func (d *dump) addCluster(c *clusterv3.Cluster, inline *endpointv3.ClusterLoadAssignment) {
+	if d.added[c.GetName()] {
+		return
+	}
+	d.added[c.GetName()] = true
+	entry := &adminv3.ClustersConfigDump_DynamicCluster{ClientStatus: d.status}
+	if d.isFull {
+		entry.Cluster = d.packRedacted(c)
+	} else {
+		reduced := reduce(c)
+		reduced.LoadAssignment = inline
+		entry.Cluster = d.pack(reduced)
+	}
+	d.clusters.DynamicActiveClusters = append(d.clusters.DynamicActiveClusters, entry)
 }
 
 // reduce returns the settings of a cluster that ConfigDump keeps.
@@ -114,6 +155,8 @@ func AlignClusters(a, b *eds.Resource) {
 	trim := reduce
 	switch {
 	case slices.ContainsFunc(both, isReduced):
+	case slices.ContainsFunc(both, IsInFullDump):
+		trim = AsInFullDump
 	case slices.ContainsFunc(both, isRedacted):
 		trim = redact.Message
 	default:
@@ -132,12 +175,21 @@ func isReduced(r *eds.Resource) bool {
 	if !r.Shows().Has(eds.ShowsDraining) || r.Kind() != eds.KindAssignment || !r.Node.IsValid() {
 		return false
 	}
-	firstKey, _ := eds.ReadKey(r.Node.Document().Root.First())
-	return firstKey == "configs" && proto.Equal(r.Cluster.Message, reduce(r.Cluster.Message))
+	reduced := reduce(r.Cluster.Message)
+	reduced.LoadAssignment = r.Cluster.Message.GetLoadAssignment()
+	return len(dumpSections(r)) > 0 && !IsInFullDump(r) && proto.Equal(r.Cluster.Message, reduced)
+}
+
+func dumpSections(r *eds.Resource) []document.Node {
+	if !r.Node.IsValid() {
+		return nil
+	}
+	return envoyjson.Items(envoyjson.Child(r.Node.Document().Root, "configs"))
 }
 
 func isRedacted(r *eds.Resource) bool {
-	return (r.Shape == eds.ShapeConfigDump || !r.Node.IsValid()) && redact.Applied(r.Cluster.Message)
+	mayBeRedacted := r.Shape == eds.ShapeConfigDump || !r.Node.IsValid()
+	return mayBeRedacted && redact.Applied(r.Cluster.Message)
 }
 
 // balancingSettings returns the part of a cluster that configures its load balancer.

@@ -23,6 +23,7 @@ import (
 const codeNotRead = "not-read"
 
 const (
+	silenceAfter = 2 * time.Second // see Server.OnSilence
 	// listAssignmentsAfter is how long assignments may take before the server is asked which ones it has.
 	listAssignmentsAfter = time.Second
 	// lastChance is how long assignments may still take once the server's list shows why they do not come.
@@ -44,6 +45,16 @@ type Fetched struct {
 	NotTargets []served.Missing
 }
 
+// LikelyCause explains a silence. For a name that may be a gRPC target, the server's list of listeners says most.
+func (f *Fetched) LikelyCause(silence xds.Silence) string {
+	for _, m := range f.NotTargets {
+		if m.Name == silence.Name && !m.Silent {
+			return "the name is neither an assignment nor a gRPC target: " + m.Problem().Message
+		}
+	}
+	return silence.Cause
+}
+
 // Notes names what was not read from the source with the given name.
 func (s *Snapshot) Notes(name string) (notes diag.Notes) {
 	for _, t := range slices.Sorted(maps.Keys(s.Unread)) {
@@ -59,6 +70,7 @@ type fetch struct {
 	onEvent func(*xds.Event) error
 	set     *served.Set   // nil if only the named assignments are read
 	latency time.Duration // of the first response
+	heard   func()        // cancels Server.OnSilence
 }
 
 // Fetch asks for what the client would ask for, except secrets. The result has what arrived even if there is an error, which
@@ -69,6 +81,8 @@ type fetch struct {
 func (s *Server) Fetch(ctx context.Context, onEvent func(*xds.Event) error) (*Fetched, error) {
 	f := &fetch{server: s, onEvent: onEvent, set: &served.Set{}}
 	f.Fetched = Fetched{Snapshot: &Snapshot{Unread: map[served.Type]string{}}, Tracker: xds.NewTracker(nil), Versions: map[served.Type]string{}}
+	f.heard = s.reportSilence()
+	defer f.heard()
 	var err error
 	isGRPC := s.Client == diag.GRPC
 	followed := isGRPC && !s.SkipListeners && f.followTargets(ctx)
@@ -95,6 +109,16 @@ func (s *Server) Fetch(ctx context.Context, onEvent func(*xds.Event) error) (*Fe
 		err = ctx.Err()
 	}
 	return &f.Fetched, err
+}
+
+// reportSilence calls OnSilence in due time, unless its result is called first.
+func (s *Server) reportSilence() (cancel func()) {
+	if s.OnSilence == nil {
+		return func() {}
+	}
+	cause := xds.NewTracker(nil).Explain(s.Options, s.Preset)[0].Cause
+	timer := time.AfterFunc(silenceAfter, func() { s.OnSilence(cause) })
+	return func() { timer.Stop() }
 }
 
 // clustersAndAssignments asks as Envoy does. The assignments of static clusters go into the same request as the others,
@@ -144,6 +168,7 @@ func (f *fetch) run(ctx context.Context, o xds.Options, names []string, observe 
 	start, mayList := time.Now(), f.server.StopEarly
 	f.Tracker, err = xds.Fetch(ctx, o, names, func(ev *xds.Event) error {
 		if ev.Kind == xds.Received {
+			f.heard()
 			f.latency = cmp.Or(f.latency, time.Since(start))
 		}
 		if mayList && ev.Kind == xds.Sent && len(ev.Names) > 0 {
@@ -169,7 +194,7 @@ func listIfSlow(ctx context.Context, stop context.CancelCauseFunc, o xds.Options
 	if !sleep(ctx, listAssignmentsAfter) {
 		return nil
 	}
-	all := served.Names(newRequester(o, lastChance).list(ctx, served.Assignments).resources)
+	all := served.Names(newRequester(o, lastChance, func() {}).list(ctx, served.Assignments).resources)
 	if len(all) == 0 {
 		return nil
 	}
@@ -203,7 +228,7 @@ func (f *fetch) options() xds.Options {
 
 // newRequester gives a server that was slow with its clusters that much longer for the rest.
 func (f *fetch) newRequester() *requester {
-	return newRequester(f.options(), max(minPatience+f.latency, f.server.ClusterWait))
+	return newRequester(f.options(), max(minPatience+f.latency, f.server.ClusterWait), f.heard)
 }
 
 // finish closes a requester and records its replies.
@@ -248,7 +273,7 @@ func (f *fetch) listenersAndRoutes(ctx context.Context) {
 	f.set.Routes, missing = q.named(ctx, served.Routes, references.Names(), isOwed)
 	var elsewhere []string
 	for _, m := range missing {
-		if references[m.Name] {
+		if servesRoutes := len(m.Others) > 0; servesRoutes || references[m.Name] {
 			f.set.Missing = append(f.set.Missing, m)
 		} else {
 			elsewhere = append(elsewhere, m.Name)

@@ -25,7 +25,7 @@ type Proxy struct {
 func NewProxy(node *corev3.Node, envoyBootstrap []byte) *Proxy {
 	p := &Proxy{static: map[string]*clusterv3.Cluster{}}
 	if envoyBootstrap != nil {
-		f := eds.NewLoader(eds.Options{Shape: eds.ShapeBootstrap}).Load("bootstrap", envoyBootstrap, true)
+		f := eds.NewLoader(eds.Options{Shape: eds.ShapeBootstrap}).Load("bootstrap.yaml", envoyBootstrap, true) // YAML includes JSON
 		if len(f.Bootstraps()) > 0 {
 			p.config = f.Configs[0]
 			p.bootstrap = p.config.Entry.Bootstrap
@@ -73,6 +73,9 @@ func (p *Proxy) file(loader *eds.Loader, name string, set *served.Set, assignmen
 		return f
 	}
 	p.bootstrap.Node = document.Node{}
+	for cluster, r := range p.bootstrap.Assignments {
+		p.bootstrap.Assignments[cluster] = inSource(name, *r)
+	}
 	entry := eds.AbsentResource(name)
 	entry.Shape, entry.Bootstrap = eds.ShapeBootstrap, p.bootstrap
 	f := set.File(loader, name, p.bootstrap, assignments)

@@ -69,10 +69,11 @@ type requester struct {
 	patience   time.Duration
 	subscriber *xds.Subscriber // nil before the first request
 	replies    map[served.Type]*reply
+	heard      func() // is called for each response
 }
 
-func newRequester(o xds.Options, patience time.Duration) *requester {
-	return &requester{options: o, patience: patience, replies: map[served.Type]*reply{}}
+func newRequester(o xds.Options, patience time.Duration, heard func()) *requester {
+	return &requester{options: o, patience: patience, heard: heard, replies: map[served.Type]*reply{}}
 }
 
 func (q *requester) close() {
@@ -106,6 +107,7 @@ func (q *requester) awaitFor(ctx context.Context, t served.Type, names []string,
 func (q *requester) await(ctx context.Context, t served.Type, names []string) {
 	for r := q.replies[t]; r.err == nil && ctx.Err() == nil && !r.settles(t, names); {
 		if ev, err := q.subscriber.Receive(ctx, string(t)); err == nil {
+			q.heard()
 			r.add(t, ev)
 		} else if !errors.Is(err, context.DeadlineExceeded) {
 			r.err = err
@@ -115,7 +117,7 @@ func (q *requester) await(ctx context.Context, t served.Type, names []string) {
 
 // list asks for all resources of a type, on a stream of its own. Many servers also answer that for routes and assignments.
 func (q *requester) list(ctx context.Context, t served.Type) *reply {
-	other := newRequester(q.options, q.patience)
+	other := newRequester(q.options, q.patience, q.heard)
 	defer other.close()
 	return other.request(ctx, t, nil, q.patience)
 }
@@ -137,8 +139,9 @@ func (q *requester) named(ctx context.Context, t served.Type, names []string, is
 	mayWithhold := !r.answered && len(others) > 0 && q.options.Transport != xds.Delta
 	showsAbsence := len(unlisted) >= len(missing) && (r.answered || len(all) > 0)
 	switch {
-	case mayWithhold, showsAbsence:
-		q.awaitFor(ctx, t, names, q.patience)
+	case showsAbsence && r.answered && t == served.Listeners: // their response is never sent in parts
+	case mayWithhold, showsAbsence: // the server has already answered a later request
+		q.awaitFor(ctx, t, names, minPatience)
 	case isOwed:
 		q.await(ctx, t, names)
 	default:

@@ -34,6 +34,8 @@ type Server struct {
 	SkipClusters, SkipListeners     bool
 	// StopEarly stops waiting for assignments once the server's list of them shows that they will not come.
 	StopEarly bool
+	// OnSilence, if set, is called with the likely cause when the server has sent nothing for two seconds.
+	OnSilence func(cause string)
 
 	staticListeners []*listenerv3.Listener
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/engine/protodiff"
+	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -24,6 +25,8 @@ func (c *comparison) compareBootstraps(p proxyPair) {
 	r := newResult("bootstrap", was.file, now.file)
 	switch {
 	case before == nil && after == nil || !slices.Contains(c.clients(), diag.Envoy):
+	case before != nil && after != nil && (c.hasServedSide() || c.was.isFullDump() != c.now.isFullDump()):
+		c.note(codeNotCompared, "not compared, because one side has it only as context: the bootstrap")
 	case before != nil && after != nil:
 		skip := []string{"StaticResources.listeners", "StaticResources.clusters", "RuntimeLayer.static_layer"}
 		if c.was.dumped(p.Old) || c.now.dumped(p.New) { // Envoy describes its build in the node
@@ -80,6 +83,13 @@ func (c *comparison) bootstrapRemoved(p proxyPair) bool {
 
 // alignSecrets redacts both messages if only one is from a config dump, in which Envoy has hidden the secrets.
 func (c *comparison) alignSecrets(p proxyPair, before, after proto.Message) (was, now proto.Message) {
+	if c.was.isFullDump() != c.now.isFullDump() {
+		was, now = source.AsInFullDump(before), source.AsInFullDump(after)
+		if !proto.Equal(was, before) || !proto.Equal(now, after) {
+			c.note(codeNotCompared, "not compared, because fetch hides them: secrets, the values of headers and the settings of unknown types")
+		}
+		return was, now
+	}
 	if c.was.dumped(p.Old) == c.now.dumped(p.New) || !redact.Applied(before) && !redact.Applied(after) {
 		return before, after
 	}

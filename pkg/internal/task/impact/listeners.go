@@ -112,7 +112,8 @@ func (c *comparison) compareProxies() error {
 			c.compareBootstraps(p)
 			c.reviewServices(p)
 		}
-		before, after := c.was.listenersOf(p.Old), c.now.listenersOf(p.New)
+		before, after, oneSided := c.comparedListeners(p)
+		skipped = append(skipped, oneSided...)
 		for _, pair := range pairListeners(before, after) {
 			switch either := cmp.Or(pair.New, pair.Old); {
 			case pair.Old != nil && pair.New != nil:
@@ -154,6 +155,8 @@ func (c *comparison) wouldShow(s *side, p *proxy, listeners []*listener, l *list
 	switch {
 	case c.AssignmentsOnly:
 		return false
+	case c.hasServedSide():
+		return true // see comparedListeners
 	case fromDump && !s.dumped(p) && bootstrap.GetDynamicResources().GetLdsConfig() != nil:
 		return false // it may come from a management server
 	case c.whole() || bootstrap != nil && !s.dumped(p) && l.message != nil:

@@ -16,8 +16,8 @@ func comparedAssignments(before, after Side, name string) (was, now []workspace.
 		other := func(a workspace.Assignment) bool { return !a.HasName(name) }
 		was, now = slices.DeleteFunc(slices.Clone(was), other), slices.DeleteFunc(slices.Clone(now), other)
 	}
-	was, notes = dropStatic(was, now)
-	now, more := dropStatic(now, was)
+	was, notes = dropStatic(was, now, before.isServed(), after.isServed())
+	now, more := dropStatic(now, was, after.isServed(), before.isServed())
 	return was, now, append(notes, more...)
 }
 
@@ -44,24 +44,26 @@ func narrowToNames(ref source.Ref, side, other []workspace.Assignment) []workspa
 	return named
 }
 
-// dropStatic leaves out a proxy's clusters without EDS if the other side holds only EDS assignments, and so cannot have
-// them. The notes say what was left out, or might have been.
-func dropStatic(side, other []workspace.Assignment) (kept []workspace.Assignment, notes diag.Notes) {
-	names := map[string]bool{}
+// dropStatic leaves out the clusters without EDS of a proxy or server that the other side cannot have: all of them if it holds
+// only EDS assignments, and those of the bootstrap if it is a server. The notes say what was left out, or might have been.
+func dropStatic(side, other []workspace.Assignment, isServed, otherIsServed bool) (kept []workspace.Assignment, notes diag.Notes) {
+	names, onlyEDS := map[string]bool{}, true
 	for _, a := range other {
 		names[a.Name] = true
-		if a.Reported() || lacksEDS(a.Resource) {
-			return side, nil
-		}
+		onlyEDS = onlyEDS && !a.Reported() && !lacksEDS(a.Resource)
+	}
+	if !onlyEDS && !otherIsServed {
+		return side, nil
 	}
 	var static, untyped []string
 	for _, a := range side {
 		switch {
-		case names[a.Name] || !a.Reported():
+		case names[a.Name], !a.Reported() && !isServed:
+		case otherIsServed && a.Surroundings() != nil && !isInBootstrap(a), otherIsServed && isServed:
 		case lacksEDS(a.Resource):
 			static = append(static, a.Name)
 			continue
-		case a.Cluster == nil:
+		case a.Cluster == nil && !isServed:
 			untyped = append(untyped, a.Name)
 		}
 		kept = append(kept, a)
@@ -70,7 +72,11 @@ func dropStatic(side, other []workspace.Assignment) (kept []workspace.Assignment
 		return side, nil
 	}
 	if len(static) > 0 {
-		text := "not compared, because they do not use EDS and the other side has only EDS assignments: " + phrase.List(static, phrase.Many)
+		reason := "they do not use EDS and the other side has only EDS assignments"
+		if !onlyEDS {
+			reason = "they come from the bootstrap and not from the server"
+		}
+		text := "not compared, because " + reason + ": " + phrase.List(static, phrase.Many)
 		notes = append(notes, diag.Note{Code: codeNotCompared, Text: text})
 	}
 	if len(untyped) > 0 && len(side)+len(other) > 2 { // single assignments are paired whatever their names

@@ -1,0 +1,157 @@
+package cli
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"testing"
+
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	"google.golang.org/protobuf/types/known/anypb"
+
+	"github.com/edsctl/edsctl/pkg/internal/engine/served"
+)
+
+// expectRun checks the exit code, and that the output matches a regular expression. It returns standard output.
+func expectRun(t *testing.T, code int, pattern string, args ...string) string {
+	t.Helper()
+	stdout, stderr, got := runMain(t, args...)
+	if output := strings.Join(strings.Fields(stdout+stderr), " "); got != code || !regexp.MustCompile(pattern).MatchString(output) {
+		t.Errorf("%q: exit code %d, want %d and %q in:\n%s%s", args, got, code, pattern, stdout, stderr)
+	}
+	return stdout
+}
+
+func TestValidateAsksAsTheClient(t *testing.T) {
+	t.Parallel()
+	envoy, proxyless := shopResources(socketListener), shopResources(apiListener)
+	twoTargets := proxyless.plus("lds name: cart, "+apiListener, inlineCluster("db", "STRICT_DNS", "db.example.com")).
+		with("virtual_hosts: [", "virtual_hosts: [{name: cart, domains: [cart], routes: [{match: {prefix: /}, route: {cluster: db}}]}, ")
+	misordered := envoy.with(routerFilter, routerFilter+", "+faultFilter)
+	for _, tt := range []struct {
+		name      string
+		resources resourceSet
+		kind      serverKind
+		args      string // after the server's address
+		code      int
+		want      string
+	}{
+		{"a stream for each type", envoy.with("[shop]", "[shop, shop]"), streamPerType, "", 1, "route-invalid"},
+		{"a delta stream for each type", misordered, streamPerType, " --transport=delta", 1, "filter-order"},
+		{"no LDS", misordered, onlyCDSAndEDS, " -o json", 0, "listeners were not read: the server does not have that service"},
+		{"silent LDS", envoy.without("lds", "rds"), ordinaryADS, " --cluster-wait=0", 0, "listeners were not read: the server sent none"},
+		{"silent RDS", envoy.without("rds"), ordinaryADS, " --timeout=3s", 1, `does not answer the request for route configuration "main"`},
+		{"named assignment", misordered, ordinaryADS, "/web", 0, "1 assignment"},
+		{"ADS mode", envoy, cacheInADSMode, "", 0, "1 assignment"},
+		{"ADS mode and other routes", envoy.with("rds name: main", "rds name: new"), cacheInADSMode, "", 1, `named "main" is served; the server has "new"`},
+		{"ADS mode and unused routes", envoy.plus("rds name: old"), cacheInADSMode, "", 1, `withholds route configuration "main"`},
+		{"target", twoTargets, ordinaryADS, "/shop --as=grpc", 0, "1 assignment"},
+		{"broken target", twoTargets, ordinaryADS, "/cart --as=grpc", 1, "grpc-cluster-type-unsupported"},
+		{"assignment in place of a target", twoTargets, ordinaryADS, "/web --as=grpc", 0, "1 assignment"},
+		{"unknown target", proxyless, ordinaryADS, "/shop:50051 --as=grpc --timeout=3s", 4, `no listener named "shop:50051" is served; the server has "shop"`},
+		{"socket listener as a target", envoy, ordinaryADS, "/shop --as=grpc", 1, "has no api_listener"},
+		{"no API listener", envoy, ordinaryADS, " --as=grpc", 0, "lists no API listener"},
+		{"ADS mode and one target", proxyless, cacheInADSMode, "/shop --as=grpc", 0, "1 assignment"},
+		{"ADS mode and one of two targets", twoTargets, cacheInADSMode, "/shop --as=grpc", 1, `withholds listener "shop" .* "cart"`},
+		{"ADS mode and any of two targets", twoTargets, cacheInADSMode, " --client=grpc", 1, "ads=false"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			t.Parallel()
+			expectRun(t, tt.code, tt.want, strings.Fields("validate --plaintext "+patientWait+" "+tt.resources.asServer(t, tt.kind)+tt.args)...)
+		})
+	}
+}
+
+// bootstrapFor returns the flag for an Envoy bootstrap with the static clusters "xds", which is the server, and "local".
+func bootstrapFor(t *testing.T, server, more string) string {
+	t.Helper()
+	cluster := strings.NewReplacer("cds ", "", "8080", server[strings.LastIndex(server, ":")+1:]).Replace(inlineCluster("xds", "STATIC", "127.0.0.1"))
+	return "--bootstrap=" + saveIn(t, t.TempDir(), "envoy.yaml", `node: {id: edsctl, cluster: edge}
+dynamic_resources: {cds_config: {ads: {}}, lds_config: {ads: {}}, ads_config: {api_type: GRPC, grpc_services: [{envoy_grpc: {cluster_name: xds}}]}}
+static_resources:
+  clusters:
+  - {`+cluster+`}
+  - {`+strings.TrimPrefix(inlineCluster("local", "STATIC", "192.0.2.50"), "cds ")+"}\n"+more)
+}
+
+func TestServerIsLinkedWithItsBootstrap(t *testing.T) {
+	t.Parallel()
+	base := shopResources(socketListener)
+	from := func(cluster string) resourceSet {
+		return base.with("eds_config: {ads: {}}", "eds_config: {api_config_source: {api_type: GRPC, grpc_services: [{envoy_grpc: {cluster_name: "+cluster+"}}]}}")
+	}
+	for _, tt := range []struct {
+		resources       resourceSet
+		static, command string
+		code            int
+		want            string
+	}{
+		{from("xds"), "", "validate", 0, "1 assignment"},
+		{from("xds_cluster"), "", "validate", 1, "eds-source-cluster-unknown"},
+		{base.with("cluster: web", "cluster: local"), "", "simulate --route=shop/", 0, "192.0.2.50"},
+		{base.with("cluster: web", "cluster: local"), "", "fetch --with-listeners", 0, "192.0.2.50"},
+		{base.without("cds").plus(edsCluster("next", "192.0.2.9")), "  - {name: web, " + edsOverADS + "}", "simulate --route=shop/", 0, "192.0.2.2"},
+		{base.with("80}}", "81}}").with(rdsSource, "route_config: {}"), "  listeners: [{" + socketListener + "}]", "simulate --route=shop/", 0, "192.0.2.2"},
+	} {
+		server := tt.resources.asServer(t, cacheInADSMode)
+		expectRun(t, tt.code, tt.want, append(strings.Fields(tt.command), server, patientWait, bootstrapFor(t, server, tt.static))...)
+	}
+}
+
+func TestBootstrapAllowsPlaintextOnlyToItsOwnServer(t *testing.T) {
+	t.Parallel()
+	resources := shopResources(apiListener)
+	own, other := resources.asServer(t, ordinaryADS), resources.asServer(t, ordinaryADS)
+	text := fmt.Sprintf(`{"xds_servers": [{"server_uri": %q, "channel_creds": [{"type": "insecure"}]}], "node": {"locality": {"zone": "a"}}}`, strings.TrimPrefix(own, "xds://"))
+	bootstrap := "--bootstrap=" + saveIn(t, t.TempDir(), "grpc.json", text)
+	expectRun(t, 0, "75", "simulate", "xds:///shop", "--route=shop/", bootstrap, patientWait)
+	expectRun(t, 0, "1 assignment", "validate", own, bootstrap)
+	expectRun(t, exitFailure, "TLS", "validate", other, bootstrap)
+}
+
+func TestDiffOfServers(t *testing.T) {
+	t.Parallel()
+	base := shopResources(socketListener).plus(inlineCluster("db", "STRICT_DNS", "db.example.com")).
+		with("domains", "request_headers_to_add: [{header: {key: authorization, value: s3cret}}], domains")
+	server := base.asServer(t, ordinaryADS)
+	bootstrap := bootstrapFor(t, server, "")
+	diff := func(code int, want, other string, flags ...string) {
+		t.Helper()
+		expectRun(t, code, want, append([]string{"diff", other, server, "--plaintext", patientWait}, flags...)...)
+	}
+	for _, flags := range [][]string{{}, {"--with-clusters"}, {"--with-listeners"}, {"--with-listeners", bootstrap}} {
+		dump := expectRun(t, 0, "192.0.2.1", append([]string{"fetch", server, "--plaintext", patientWait}, flags...)...)
+		if hasInline := strings.Contains(dump, "db.example.com"); strings.Contains(dump, "s3cret") || hasInline != (len(flags) > 0) {
+			t.Errorf("fetch %q prints:\n%s", flags, dump)
+		}
+		saved := saveIn(t, t.TempDir(), "saved.yaml", dump)
+		diff(0, "", saved)
+		diff(0, "", saved, bootstrap)
+		expectRun(t, 0, "", "why", saved)
+	}
+	diff(0, "", base.asFiles(t))
+	diff(0, "not compared.*shop", base.without("lds", "rds").asFiles(t))
+	diff(0, "not compared", base.with(socketListener, apiListener).asFiles(t))
+	diff(1, "db", base.with("cluster: web", "cluster: db").asServer(t, ordinaryADS))
+	diff(1, "second.*removed", base.plus("lds name: second, "+strings.Replace(socketListener, "80", "81", 1)).asFiles(t))
+}
+
+func TestServedTypesThatEnvoyLacks(t *testing.T) {
+	t.Parallel()
+	serve := func(socketType string) string {
+		snapshot := shopResources(socketListener).asSnapshot(t)
+		settings := &anypb.Any{TypeUrl: "type.googleapis.com/" + socketType, Value: []byte("\x12\x06s3cret")}
+		snapshot.GetResources(string(served.Clusters))["web"].(*clusterv3.Cluster).TransportSocket = &corev3.TransportSocket{
+			Name: "tls", ConfigType: &corev3.TransportSocket_TypedConfig{TypedConfig: settings},
+		}
+		return serveSnapshot(t, snapshot, ordinaryADS)
+	}
+	expectRun(t, 1, "v2-type", "validate", "--plaintext", serve("envoy.api.v2.auth.UpstreamTlsContext"))
+	custom := serve("example.Socket")
+	expectRun(t, 0, "1 assignment", "validate", "--plaintext", custom)
+	dump := expectRun(t, 0, "left out: example.Socket", "fetch", "--with-listeners", "--plaintext", custom)
+	saved := saveIn(t, t.TempDir(), "saved.yaml", dump)
+	expectRun(t, 0, "1 assignment", "validate", saved)
+	expectRun(t, 0, "", "diff", saved, custom, "--plaintext")
+}

@@ -1,0 +1,96 @@
+package source
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	xdstypev3 "github.com/cncf/xds/go/xds/type/v3"
+	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protopath"
+	"google.golang.org/protobuf/reflect/protorange"
+	"google.golang.org/protobuf/reflect/protoreflect"
+	"google.golang.org/protobuf/types/known/anypb"
+
+	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
+	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
+	"github.com/edsctl/edsctl/pkg/internal/read/redact"
+)
+
+// fullDumpVersion tells the result of FullDump from a dump of Envoy, which hides less.
+const fullDumpVersion = "saved by edsctl"
+
+// FullDump is ConfigDump with the listeners, the routes and all settings of the clusters, redacted. It also returns the types
+// whose content it left out because edsctl does not know them.
+func (s *Snapshot) FullDump() (_ *adminv3.ConfigDump, unknownTypes []string, _ error) {
+	d := dump{unknownTypes: map[string]bool{}, isFull: true}
+	f := s.File("")
+	out := d.build(s, routedStaticClusters(f))
+	listeners := adminv3.ListenersConfigDump{VersionInfo: fullDumpVersion}
+	for _, l := range f.Listeners() {
+		listeners.DynamicListeners = append(listeners.DynamicListeners, &adminv3.ListenersConfigDump_DynamicListener{
+			Name: l.Message.GetName(), ClientStatus: d.status,
+			ActiveState: &adminv3.ListenersConfigDump_DynamicListenerState{Listener: d.packRedacted(l.Message)},
+		})
+	}
+	var routes adminv3.RoutesConfigDump
+	for _, rc := range f.RouteConfigs() {
+		routes.DynamicRouteConfigs = append(routes.DynamicRouteConfigs, &adminv3.RoutesConfigDump_DynamicRouteConfig{
+			RouteConfig: d.packRedacted(rc.Message), ClientStatus: d.status,
+		})
+	}
+	out.Configs = append(out.Configs, d.pack(&listeners), d.pack(&routes))
+	return out, slices.Sorted(maps.Keys(d.unknownTypes)), d.err
+}
+
+// routedStaticClusters returns the clusters of the bootstrap to which routes lead.
+func routedStaticClusters(f *eds.File) (names []string) {
+	for _, d := range deployment.Link(f).Deployments {
+		for _, c := range cmp.Or(d.Bootstrap, &eds.Bootstrap{}).Clusters {
+			if usage := d.Usage(c.Message.GetName()); usage.HTTP || usage.TCP {
+				names = append(names, c.Message.GetName())
+			}
+		}
+	}
+	return names
+}
+
+// IsInFullDump reports whether a resource was read from the result of FullDump.
+func IsInFullDump(r *eds.Resource) bool {
+	return slices.ContainsFunc(dumpSections(r), func(n document.Node) bool { return envoyjson.TextOf(n, "version_info") == fullDumpVersion })
+}
+
+// AsInFullDump returns a message without what FullDump hides, so that it can be compared with one that was saved.
+func AsInFullDump[M proto.Message](m M) M {
+	m = redact.Dump(m)
+	_ = replaceUnknownTypes(m, map[string]bool{}) // what is not replaced counts as a difference
+	return m
+}
+
+func (d *dump) packRedacted(m proto.Message) *anypb.Any {
+	m = redact.Dump(m)
+	d.err = cmp.Or(d.err, replaceUnknownTypes(m, d.unknownTypes))
+	return d.pack(m)
+}
+
+// replaceUnknownTypes puts an empty TypedStruct in place of each Any of an unknown type, which can be neither redacted nor
+// written as text. It adds those types to found.
+func replaceUnknownTypes(m proto.Message, found map[string]bool) error {
+	return protorange.Options{Resolver: envoyapi.Types}.Range(m.ProtoReflect(), func(path protopath.Values) error {
+		inner, isMessage := path.Index(-1).Value.Interface().(protoreflect.Message)
+		if !isMessage {
+			return nil
+		}
+		if packed, ok := inner.Interface().(*anypb.Any); ok && packed.GetTypeUrl() != "" {
+			if _, err := envoyapi.Unpack(packed); err != nil {
+				found[string(packed.MessageName())] = true
+				return packed.MarshalFrom(&xdstypev3.TypedStruct{TypeUrl: packed.GetTypeUrl()})
+			}
+		}
+		return nil
+	}, nil)
+}
