@@ -23,6 +23,7 @@ type outcome struct {
 	counts   map[string]int
 	wrong    []string      // keys that went elsewhere, with both endpoints
 	attempts *attemptTally // set if the outcome is judged instead of the shares
+	inFlight int           // set if requests overlap
 	noted    bool          // a note names the field that the scenario sets, so the prediction may differ
 }
 
@@ -117,12 +118,12 @@ func (b *batch) start(ctx context.Context, binary, dir string) (address string, 
 }
 
 // startEnvoy writes a bootstrap to dir/envoy.json, runs Envoy with it and returns the address of its first listener.
-func startEnvoy(ctx context.Context, binary, dir string, bootstrap tree) (address string, stop func() (log string), err error) {
+func startEnvoy(ctx context.Context, binary, dir string, bootstrap tree, args ...string) (address string, stop func() (log string), err error) {
 	config := filepath.Join(dir, "envoy.json")
 	if err := writeJSON(config, bootstrap); err != nil {
 		return "", nil, err
 	}
-	p, err := envoyrun.Start(ctx, binary, dir, config, "warning")
+	p, err := envoyrun.Start(ctx, binary, dir, config, "warning", args...)
 	if err != nil {
 		return "", nil, err
 	}

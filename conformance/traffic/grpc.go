@@ -68,9 +68,7 @@ type grpcServers struct {
 }
 
 func startGRPCServers() (s *grpcServers, err error) {
-	s = &grpcServers{backend: grpc.NewServer(grpc.UnknownServiceHandler(func(_ any, stream grpc.ServerStream) error {
-		return errors.Join(stream.RecvMsg(&emptypb.Empty{}), stream.SendMsg(&emptypb.Empty{}))
-	}))}
+	s = &grpcServers{backend: grpc.NewServer(grpc.UnknownServiceHandler(answerRPC))}
 	if s.refused, err = closedPort(); err != nil {
 		return nil, err
 	}
@@ -118,19 +116,25 @@ func closedPort() (int, error) {
 	return listener.Addr().(*net.TCPAddr).Port, listener.Close()
 }
 
-// run predicts a scenario and makes its RPCs.
-func (s *grpcScenario) run(ctx context.Context, o options, control *controlPlane) (*outcome, error) {
+// publish makes the control plane serve the scenario.
+func (s *grpcScenario) publish(control *controlPlane) (*endpointv3.ClusterLoadAssignment, *clusterv3.Cluster, error) {
 	cla, err := message(s.assignment, &endpointv3.ClusterLoadAssignment{})
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	cluster, err := message(s.cluster, &clusterv3.Cluster{})
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	cluster.Name, cla.ClusterName = s.name, s.name
 	useEDS(cluster)
-	if err := control.serve(s.name, cluster, cla, s.keyed); err != nil {
+	return cla, cluster, control.serve(s.name, cluster, cla, s.keyed)
+}
+
+// run predicts a scenario and makes its RPCs.
+func (s *grpcScenario) run(ctx context.Context, o options, control *controlPlane) (*outcome, error) {
+	cla, cluster, err := s.publish(control)
+	if err != nil {
 		return nil, err
 	}
 	out := &outcome{scenario: &scenario{name: s.name, cluster: s.cluster, assignment: s.assignment, hash: s.keyed}, counts: map[string]int{}, requests: o.grpcRequests}

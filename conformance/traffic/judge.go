@@ -18,6 +18,9 @@ func (out *outcome) judge() (verdict string, ok bool) {
 	if out.attempts != nil {
 		return out.judgeAttempts()
 	}
+	if out.inFlight > 0 {
+		return out.judgeRange()
+	}
 	if out.scenario.hash {
 		if len(out.wrong) > 0 {
 			return fmt.Sprintf("%d of %d keys: %s", len(out.wrong), out.requests, strings.Join(out.wrong[:min(3, len(out.wrong))], "; ")), false

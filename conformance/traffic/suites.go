@@ -29,6 +29,7 @@ var suites = []suite{
 	{name: "grpc-routes", size: 30, run: runGRPCRoutes},
 	{name: "grpc-aggregates", size: 50, run: runGRPCAggregates},
 	{name: "shift", size: 20, needsEnvoy: true, run: runShifts},
+	{name: "busy", size: 35, needsEnvoy: true, run: runBusy},
 }
 
 // selectSuites returns the suites that -suites names, or all that can run.

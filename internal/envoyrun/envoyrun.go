@@ -8,14 +8,18 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"time"
 )
 
-// Command returns the command for an Envoy with one worker that can run beside others.
+// Command returns the command for an Envoy that can run beside others. It has one worker unless args say otherwise.
 func Command(ctx context.Context, binary string, args ...string) *exec.Cmd {
-	return exec.CommandContext(ctx, binary, append([]string{"--concurrency", "1", "--disable-hot-restart"}, args...)...)
+	if !slices.Contains(args, "--concurrency") {
+		args = append([]string{"--concurrency", "1"}, args...)
+	}
+	return exec.CommandContext(ctx, binary, append([]string{"--disable-hot-restart"}, args...)...)
 }
 
 // The errors of WaitFor.
@@ -33,7 +37,7 @@ type Process struct {
 }
 
 // Start runs Envoy in the folder dir with a bootstrap file, whose path is absolute or relative to dir. The caller must call Stop.
-func Start(ctx context.Context, binary, dir, bootstrap, logLevel string) (*Process, error) {
+func Start(ctx context.Context, binary, dir, bootstrap, logLevel string, args ...string) (*Process, error) {
 	p := &Process{bootstrap: bootstrap, exited: make(chan struct{})}
 	if !filepath.IsAbs(bootstrap) {
 		p.bootstrap = filepath.Join(dir, bootstrap)
@@ -41,7 +45,8 @@ func Start(ctx context.Context, binary, dir, bootstrap, logLevel string) (*Proce
 	if err := os.RemoveAll(p.bootstrap + adminSuffix); err != nil {
 		return nil, err
 	}
-	p.cmd = Command(ctx, binary, "--log-level", logLevel, "--admin-address-path", bootstrap+adminSuffix, "-c", bootstrap)
+	args = append([]string{"--log-level", logLevel, "--admin-address-path", bootstrap + adminSuffix, "-c", bootstrap}, args...)
+	p.cmd = Command(ctx, binary, args...)
 	p.cmd.Dir = dir
 	p.cmd.Stdout = &p.log
 	p.cmd.Stderr = &p.log
