@@ -179,10 +179,14 @@ func runSimulate(cmd *cobra.Command, env *Env, o *simulateOptions, args []string
 	if err != nil {
 		return usageError(err)
 	}
+	warnings, err := outcome.BusyViolations(cmd.Context(), subjects, assertions)
+	if err != nil {
+		return err
+	}
 	return errors.Join(
-		o.write(cmd, env, outcome, violations),
+		o.write(cmd, env, outcome, violations, warnings),
 		o.warnIneffective(cmd, env, subjects, outcome),
-		reportViolations(env, violations),
+		reportViolations(env, violations, warnings),
 		o.rejected(outcome),
 	)
 }
@@ -237,7 +241,7 @@ func (o *simulateOptions) runPlan(cmd *cobra.Command, env *Env, subjects []scena
 	return plan.Run(cmd.Context(), subjects)
 }
 
-func (o *simulateOptions) write(cmd *cobra.Command, env *Env, outcome *scenario.Outcome, violations []scenario.Violation) error {
+func (o *simulateOptions) write(cmd *cobra.Command, env *Env, outcome *scenario.Outcome, violations, warnings []scenario.Violation) error {
 	if o.sweep == "" {
 		o.gaps.dropRepeated(outcome.Results)
 		out := &render.Simulation{Results: outcome.Results, Before: outcome.Before, Notes: o.gaps.allNotes(adviceFor(cmd))}
@@ -245,6 +249,9 @@ func (o *simulateOptions) write(cmd *cobra.Command, env *Env, outcome *scenario.
 			out.Notes = append(out.Notes, "failed: "+v.String())
 		}
 		out = redact.HideConfidential(out, env.confidential)
+		for _, v := range warnings {
+			out.Notes = append(out.Notes, "warning: "+v.String())
+		}
 		return writeTargets(cmd.Context(), env, o.outputs, out.Write, renderOptions(cmd, env))
 	}
 	out := &render.Sweeps{Sweeps: outcome.Sweeps, Rejected: outcome.NotSwept, Notes: o.gaps.allNotes(adviceFor(cmd))}
@@ -267,14 +274,18 @@ func renderOptions(cmd *cobra.Command, env *Env) func(target) render.Options {
 	}
 }
 
-// reportViolations prints false assertions and overloads, and returns exit code 1 if there are any.
-func reportViolations(env *Env, violations []scenario.Violation) error {
-	for _, v := range violations {
-		fmt.Fprintf(env.Stderr, "edsctl: %s\n", escape.Line(v.String()))
-		for _, line := range v.Details {
-			fmt.Fprintf(env.Stderr, "  %s\n", escape.Line(line))
+// reportViolations prints false assertions and overloads, and returns exit code 1 unless all are warnings.
+func reportViolations(env *Env, violations, warnings []scenario.Violation) error {
+	report := func(label string, list []scenario.Violation) {
+		for _, v := range list {
+			fmt.Fprintf(env.Stderr, "%s: %s\n", label, escape.Line(v.String()))
+			for _, line := range v.Details {
+				fmt.Fprintf(env.Stderr, "  %s\n", escape.Line(line))
+			}
 		}
 	}
+	report("warning", warnings)
+	report("edsctl", violations)
 	if len(violations) > 0 {
 		return errFindings()
 	}

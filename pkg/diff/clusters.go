@@ -34,7 +34,7 @@ func Between(client diag.Client, was, now *simulate.Result) Traffic {
 			if _, ok := positions[e.Address]; !ok {
 				positions[e.Address], endpoints = len(endpoints), append(endpoints, EndpointShift{Address: e.Address})
 			}
-			endpoints[positions[e.Address]].add(before*e.Share, after*e.Share)
+			endpoints[positions[e.Address]].addEndpoint(&e, before, after)
 		}
 	}
 	collect(was, 1, 0)

@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
+	"github.com/edsctl/edsctl/pkg/internal/model/failover"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -20,10 +21,12 @@ type Traffic struct {
 	OldMessage string `json:"old_message,omitempty"`
 	NewMessage string `json:"new_message,omitempty"`
 	// Kept: the client refuses the new assignment and goes on with the old one, so that nothing moves.
-	Kept      bool     `json:"kept,omitempty"`
-	Policy    string   `json:"policy"`
-	OldPolicy string   `json:"old_policy,omitempty"` // where it is another one
-	Notes     []string `json:"notes,omitempty"`
+	Kept      bool   `json:"kept,omitempty"`
+	Policy    string `json:"policy"`
+	OldPolicy string `json:"old_policy,omitempty"` // where it is another one
+	// Unit is as in the result of simulate.
+	Unit  simulate.Unit `json:"unit,omitempty"`
+	Notes []string      `json:"notes,omitempty"`
 
 	Dropped     Shift `json:"dropped"`
 	Unavailable Shift `json:"unavailable"`
@@ -69,12 +72,6 @@ type PriorityShift struct {
 type LocalityShift struct {
 	Priority uint32 `json:"priority"`
 	simulate.LocalityID
-	Shift
-}
-
-// EndpointShift is the shift of an endpoint.
-type EndpointShift struct {
-	Address string `json:"address"`
 	Shift
 }
 
@@ -190,7 +187,10 @@ func newTraffic(client diag.Client, was, now *simulate.Result) Traffic {
 		Client: client.String(), OldVerdict: was.Verdict, NewVerdict: now.Verdict, OldMessage: was.Message, NewMessage: now.Message,
 		Policy: cmp.Or(now.Policy, was.Policy), Dropped: shift(was.Dropped, now.Dropped), Unavailable: shift(was.Unavailable, now.Unavailable),
 		Priorities: []PriorityShift{}, Localities: []LocalityShift{}, Endpoints: []EndpointShift{},
-		Before: distribution(was), After: distribution(now),
+		Before: distribution(was), After: distribution(now), Unit: now.Unit,
+	}
+	if leavesConnections(was, now) {
+		t.Notes = []string{failover.OpenConnections}
 	}
 	for _, note := range slices.Concat(was.Notes, now.Notes) {
 		if !slices.Contains(t.Notes, note) {
@@ -265,21 +265,25 @@ func moves(s Shift) bool { return math.Abs(s.Delta) > 1e-9 }
 // shifts pairs the endpoints of two simulations as they were matched. Both list all endpoints in document order, or none
 // when the client does not take the assignment.
 func (r *Result) shifts(was, now *simulate.Result) []EndpointShift {
-	share := func(of *simulate.Result, i int) float64 {
-		if i < 0 || i >= len(of.Endpoints) {
-			return 0
+	pair := func(address string, before, after int) EndpointShift {
+		s := EndpointShift{Address: address}
+		if before >= 0 && before < len(was.Endpoints) {
+			s.addEndpoint(&was.Endpoints[before], 1, 0)
 		}
-		return of.Endpoints[i].Share
+		if after >= 0 && after < len(now.Endpoints) {
+			s.addEndpoint(&now.Endpoints[after], 0, 1)
+		}
+		return s
 	}
 	out := make([]EndpointShift, 0, max(len(was.Endpoints), len(now.Endpoints)))
 	for i := range r.compared.was {
 		if e := &r.compared.was[i]; e.match < 0 {
-			out = append(out, EndpointShift{e.address, shift(share(was, i), 0)})
+			out = append(out, pair(e.address, i, -1))
 		}
 	}
 	for i := range r.compared.now {
 		e := &r.compared.now[i]
-		out = append(out, EndpointShift{e.address, shift(share(was, int(e.match)), share(now, i))})
+		out = append(out, pair(e.address, int(e.match), i))
 	}
 	return out
 }
@@ -288,7 +292,7 @@ func (r *Result) shifts(was, now *simulate.Result) []EndpointShift {
 func (t *Traffic) endpoints(shifts []EndpointShift, changed map[string]bool) {
 	for _, s := range shifts {
 		switch {
-		case changed[s.Address] || math.Abs(s.Delta) >= Threshold:
+		case changed[s.Address] || math.Abs(s.Delta) >= Threshold || math.Abs(s.Busy.Delta) >= Threshold:
 			t.Endpoints = append(t.Endpoints, s)
 		case s.Delta != 0:
 			t.Others.Count++

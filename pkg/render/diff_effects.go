@@ -20,7 +20,7 @@ func largestMoveOf(s *impact.Subject) float64 {
 // hasTable reports whether the shares of a client say more than the entries do. They do not if nothing or everything moves.
 // -v shows them anyway.
 func (b brief) hasTable(s *impact.Subject, t *diff.Traffic) bool {
-	if b.verbose && showsEffect(*t) {
+	if asked := b.verbose && showsEffect(*t); asked || movesOnlyUnderLoad(t) {
 		return true
 	}
 	return (s.HasReason || !s.Rerouted) && slices.ContainsFunc(t.Modes(), func(mode *diff.Traffic) bool {

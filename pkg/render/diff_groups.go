@@ -44,7 +44,8 @@ func (d *Diff) groups() diffGroups {
 
 func showsEffect(t diff.Traffic) bool {
 	neverHasShares := t.OldVerdict == string(diag.NotApplicable) && t.NewVerdict == t.OldVerdict
-	return verdictShift(&t) != "" && !neverHasShares || movedTraffic(&t) > 0
+	hasVerdict := verdictShift(&t) != "" && !neverHasShares
+	return hasVerdict || movedTraffic(&t) > 0 || movesOnlyUnderLoad(&t)
 }
 
 func movedTraffic(t *diff.Traffic) float64 {

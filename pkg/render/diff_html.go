@@ -85,7 +85,6 @@ func trafficSection(a *DiffAssignment, t *diff.Traffic, gate *impact.Verdict) ht
 	addToHTML(&s, htmlParts.traffic(t))
 	s.Status.Alert = len(s.Problems) > 0
 	if t.Before != nil && t.After != nil {
-		s.Assumptions.Open = needsItsNotes(t.After)
 		largest := slices.MaxFunc(t.Modes(), func(a, b *diff.Traffic) int { return cmp.Compare(movedTraffic(a), movedTraffic(b)) })
 		if largest == t.LocalityWeighted {
 			s.Subtitle += " · figures if the cluster is locality-weighted"

@@ -9,6 +9,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
+	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 const weightedColumn = "if locality-weighted"
@@ -41,7 +43,10 @@ func (p diffParts) shareTable(t *diff.Traffic, detail string, rows []shiftRow) (
 	if !p.showAll && !p.verbose {
 		rows, omitted = limitRows(mergeEqualHosts(rows))
 	}
-	table := shiftGrid(rows, t.LocalityWeighted != nil)
+	table := shiftGrid(rows, t)
+	if t.Unit == simulate.UnitConnections {
+		detail = joinNonEmpty(", ", "new connections", detail)
+	}
 	client := joinNonEmpty(", ", t.Client, policies(t), detail)
 	verdict := verdictShift(t)
 	switch title := "traffic (" + client + ")"; {
@@ -73,7 +78,7 @@ func (p diffParts) shareTable(t *diff.Traffic, detail string, rows []shiftRow) (
 	return page
 }
 
-func shiftGrid(rows []shiftRow, bothModes bool) grid {
+func shiftGrid(rows []shiftRow, t *diff.Traffic) grid {
 	g := grid{overflow: namesAbove}
 	column := columnsOf(&g, rows)
 	column("", func(r *shiftRow) gridCell {
@@ -89,7 +94,10 @@ func shiftGrid(rows []shiftRow, bothModes bool) grid {
 		c.style = r.colour()
 		return c
 	})
-	if bothModes {
+	if dependsOnLoad(t) {
+		column(busyTitle, (*shiftRow).busyCell)
+	}
+	if t.LocalityWeighted != nil {
 		column(weightedColumn, func(r *shiftRow) gridCell {
 			if math.Abs(r.weighted.Delta) < roundingError {
 				return figureCell("stays " + phrase.PercentColumn(r.weighted.After))
@@ -149,6 +157,9 @@ func remarksBelow(t *diff.Traffic, omitted int) (lines []string) {
 func shiftRemarks(t *diff.Traffic) (lines []string) {
 	if t.Others.Count > 0 {
 		lines = append(lines, fmt.Sprintf("%s changed by under 0.005 points each (total %s)", escape.Count(t.Others.Count, "other endpoint"), signed(t.Others.Delta)))
+	}
+	if dependsOnLoad(t) && busyshare.Visible(t.After) {
+		lines = append(lines, busyshare.Summary(t.After))
 	}
 	if t.KeysMoved != nil {
 		lines = append(lines, phrase.PercentColumn(*t.KeysMoved)+" of the hash keys move to another endpoint")

@@ -29,6 +29,7 @@ type shiftRow struct {
 	name string
 	diff.Shift
 	weighted diff.Shift // if the table has both locality modes
+	busy     diff.Shift // of a host
 	more     int        // further hosts with the same figures
 }
 
@@ -65,7 +66,7 @@ func shiftRows(t *diff.Traffic) (rows []shiftRow) {
 		add(localityShift, localityName(l.Priority, l.LocalityID), l.Shift)
 	}
 	for _, e := range t.Endpoints {
-		add(hostShift, e.Address, e.Shift)
+		rows = append(rows, shiftRow{kind: hostShift, name: e.Address, Shift: e.Shift, busy: e.UnderLoad()})
 	}
 	return rows
 }
@@ -74,7 +75,7 @@ func shiftRows(t *diff.Traffic) (rows []shiftRow) {
 func rowsOfBothModes(t *diff.Traffic) (rows []shiftRow, ok bool) {
 	flat, flatOK := shiftsByName(t)
 	weighted, weightedOK := shiftsByName(t.LocalityWeighted)
-	if !flatOK || !weightedOK {
+	if !flatOK || !weightedOK || slices.ContainsFunc(t.Modes(), dependsOnLoad) {
 		return nil, false
 	}
 	seen := map[string]bool{}
@@ -121,10 +122,10 @@ func shiftsByName(t *diff.Traffic) (shifts map[string]diff.Shift, ok bool) {
 
 // mergeEqualHosts keeps the first of the hosts whose figures print alike, and counts the others in its row.
 func mergeEqualHosts(rows []shiftRow) (merged []shiftRow) {
-	positions := map[[3]string]int{}
+	positions := map[[4]string]int{}
 	for _, row := range rows {
 		if row.kind == hostShift {
-			figures := [...]string{beforeAndAfter(row.Shift), signed(row.Delta), beforeAndAfter(row.weighted)}
+			figures := [...]string{beforeAndAfter(row.Shift), signed(row.Delta), beforeAndAfter(row.weighted), beforeAndAfter(row.busy)}
 			if at, ok := positions[figures]; ok {
 				merged[at].more++
 				continue

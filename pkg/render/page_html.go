@@ -19,7 +19,7 @@ func addToHTML(s *htmlreport.Section, page ...block) {
 				s.Facts = append(s.Facts, text)
 			}
 		case notes:
-			s.Assumptions.Texts = append(s.Assumptions.Texts, b.texts...)
+			s.Assumptions = append(s.Assumptions, b.texts...)
 		case grid:
 			if len(b.rows) > 0 {
 				s.Tables = append(s.Tables, b.html())

@@ -85,7 +85,7 @@ func TestPageAsHTML(t *testing.T) {
 	}
 	got.Tables = nil
 	want := htmlreport.Section{
-		Problems: []string{"<rejected> [some_rule]"}, Assumptions: htmlreport.Assumptions{Texts: []string{"a limit"}}, Facts: []string{"one  (a_b.yaml)", "two"},
+		Problems: []string{"<rejected> [some_rule]"}, Assumptions: []string{"a limit"}, Facts: []string{"one  (a_b.yaml)", "two"},
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)

@@ -89,7 +89,7 @@ func zoneFlowGrid(f *simulate.Fleet) grid {
 func failureGrid(r *simulate.Result) grid {
 	g := grid{title: "Failures, worst first", header: []string{"failure", "lost", "to dead hosts", "hottest survivor", "share"}}
 	if r.RPS > 0 {
-		g.header[4] = "requests/s"
+		g.header[4] = rateTitle(r)
 	}
 	if r.Capacity != nil {
 		g.header = append(g.header, "overloaded")

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -17,13 +18,14 @@ func simulationCSV(w io.Writer, s *Simulation, _ Options) error {
 	if slices.ContainsFunc(s.Results, func(r *simulate.Result) bool { return len(r.Failures) > 0 }) {
 		return failuresCSV(w, s.Results)
 	}
-	var sampled, rated, clustered, retried, weighted, supposed bool
+	var sampled, rated, clustered, retried, weighted, busy, supposed bool
 	for _, r := range s.Results {
 		sampled = sampled || r.Sample != nil
 		retried = retried || r.Outcome != nil
 		rated = rated || r.RPS > 0
 		clustered = clustered || len(r.Clusters) > 0
 		weighted = weighted || r.LocalityWeighted != nil
+		busy = busy || busyshare.Visible(r)
 		supposed = supposed || len(r.WhatIfs) > 0
 	}
 	out := csv.NewWriter(w)
@@ -46,6 +48,9 @@ func simulationCSV(w io.Writer, s *Simulation, _ Options) error {
 	}
 	if weighted {
 		header = append(header, "share_locality_weighted")
+	}
+	if busy {
+		header = append(header, "busy_share")
 	}
 	if supposed {
 		header = append(header, whatIfsColumn)
@@ -78,6 +83,9 @@ func simulationCSV(w io.Writer, s *Simulation, _ Options) error {
 			}
 			if weighted {
 				row = append(row, number(cmp.Or(r.LocalityWeighted, r).Endpoints[j].Share))
+			}
+			if busy {
+				row = append(row, number(e.ShareUnderLoad()))
 			}
 			_ = out.Write(escape.CSVRow(withWhatIfs(row, r.WhatIfs)))
 		}

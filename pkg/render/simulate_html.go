@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
 	"github.com/edsctl/edsctl/pkg/render/internal/htmlreport"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -21,7 +22,7 @@ func simulationHTML(w io.Writer, s *Simulation, o Options) error {
 	page := htmlreport.Page{
 		Title: "Traffic simulation", Subtitle: escape.Count(len(s.Results), "result"), Version: o.Version, ShowAll: o.ShowAll,
 		Lead: simulationLead(s, groups, shared), Notes: slices.Clone(s.Notes),
-		Assumptions: htmlreport.Assumptions{Texts: shared, Open: slices.ContainsFunc(s.Results, needsItsNotes)},
+		Assumptions: shared,
 	}
 	if len(s.Results) > 0 {
 		page.Lead = underWhatIfs(page.Lead, s.Results[0].WhatIfs)
@@ -50,21 +51,19 @@ func simulationHTML(w io.Writer, s *Simulation, o Options) error {
 	return page.Write(w)
 }
 
-// needsItsNotes reports whether some requests reach no endpoint, or cannot be followed. Only the notes may say why.
-func needsItsNotes(r *simulate.Result) bool {
-	return !r.Accepted() || r.Unavailable > 0 || r.Untraced > 0
-}
-
 // resultSection describes a result. before may be nil.
 func resultSection(r, before *simulate.Result) htmlreport.Section {
 	s := htmlreport.Section{
 		Title: cmp.Or(r.Name, "(no name)"), Subtitle: joinNonEmpty(" · ", routeMatch(r), clientTitle(r.Client), r.Policy, where(r)),
-		Status: resultStatus(r), Assumptions: htmlreport.Assumptions{Open: needsItsNotes(r)},
+		Status: resultStatus(r),
 	}
 	if before != nil {
 		s.Frames = append(s.Frames, resultFrame("Before", before))
 	}
 	s.Frames = append(s.Frames, resultFrame("After", r))
+	if summary := busyshare.Summary(r); summary != "" {
+		s.Assumptions = append(s.Assumptions, summary)
+	}
 	addToHTML(&s, summaryBlocks(r, before), analysisBlocks(inHTML, r, ""))
 	addToHTML(&s, endpointGrid(r, before), traceBlocks(inHTML, r, before, ""))
 	if r.LocalityWeighted != nil {
@@ -117,6 +116,9 @@ func resultFrame(label string, r *simulate.Result) htmlreport.Frame {
 func endpointGrid(r, before *simulate.Result) grid {
 	type endpoint = *simulate.Endpoint
 	g := grid{title: "Endpoints"}
+	if r.Unit == simulate.UnitConnections {
+		g.title = connectionsTitle
+	}
 	column := columnsOf(&g, r.Endpoints)
 	column("endpoint", func(e endpoint) gridCell { return textCell(e.Address) })
 	if len(r.Clusters) > 0 {
@@ -135,8 +137,11 @@ func endpointGrid(r, before *simulate.Result) grid {
 	} else {
 		column("share", share)
 	}
+	if busyshare.Visible(r) {
+		column(busyTitle, func(e endpoint) gridCell { return shareCell(e.ShareUnderLoad()) })
+	}
 	if r.RPS > 0 {
-		column("requests/s", func(e endpoint) gridCell { return numberCell(perSecond(e.Rate), e.Rate) })
+		column(rateTitle(r), func(e endpoint) gridCell { return numberCell(perSecond(e.Rate), e.Rate) })
 	}
 	if r.Sample != nil {
 		column("sampled", func(e endpoint) gridCell { return shareCell(cmp.Or(e.Sampled, &simulate.Sampled{}).SampledShare) })

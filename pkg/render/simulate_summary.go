@@ -53,7 +53,15 @@ func headline(r *simulate.Result) string {
 	case len(r.Clusters) > 0:
 		return clientTitle(r.Client) + " aggregates " + escape.Count(len(r.Clusters), "cluster")
 	}
-	return joinNonEmpty(": ", clientTitle(r.Client)+" uses "+cmp.Or(r.Policy, "no policy"), r.Message)
+	return joinNonEmpty(": ", clientTitle(r.Client)+" uses "+cmp.Or(policyWords(r.Policy), "no policy"), r.Message)
+}
+
+// policyWords adds what the shares of a policy assume.
+func policyWords(policy string) string {
+	if strings.HasSuffix(policy, "least_request") {
+		return policy + " (hosts are assumed to be equally fast)"
+	}
+	return policy
 }
 
 func joinNonEmpty(separator string, parts ...string) string {
@@ -152,7 +160,7 @@ func (f *facts) addRouting(r *simulate.Result) {
 		}
 	}
 	for _, c := range r.Clusters {
-		f.add(unstyled, "cluster %s: %s", c.Name, joinNonEmpty(", ", phrase.PercentColumn(c.Share), c.Policy, c.Why))
+		f.add(unstyled, "cluster %s: %s", c.Name, joinNonEmpty(", ", phrase.PercentColumn(c.Share), policyWords(c.Policy), c.Why))
 	}
 }
 

@@ -22,7 +22,7 @@ func (s *Sweeps) html(w io.Writer, o Options) error {
 	page := htmlreport.Page{Title: "Failure sweep", Subtitle: "Where requests go as the selected endpoints fail", Version: o.Version, ShowAll: o.ShowAll}
 	s, shared := s.withNotesOnce(o)
 	page.Notes = s.Notes
-	page.Assumptions.Texts = shared
+	page.Assumptions = shared
 	for _, sweep := range s.Sweeps {
 		page.Sections = append(page.Sections, sweepSection(sweep, max(maxFrames/len(s.Sweeps), minFrames)))
 	}

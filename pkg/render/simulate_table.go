@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -23,7 +24,28 @@ func shareBlocks(columns []column, compared, showAll bool) blocks {
 			g.ends[i].bar = row.shares[0]
 		}
 	}
-	return blocks{gap{}, g}
+	if columns[0].result.Unit == simulate.UnitConnections {
+		g.title = connectionsTitle
+	}
+	page := blocks{gap{}, g}
+	if compared {
+		columns = columns[1:]
+	}
+	for _, c := range columns {
+		if summary := busyshare.Summary(c.result); summary != "" {
+			page.add(gap{}, paragraph{text: painted(summary, yellow), hang: 2, wrap: wrapOnTerminal})
+		}
+	}
+	return page
+}
+
+const connectionsTitle = "Shares of new connections"
+
+func rateTitle(r *simulate.Result) string {
+	if r.Unit == simulate.UnitConnections {
+		return "connections/s"
+	}
+	return "requests/s"
 }
 
 func addShareColumns(add func(string, func(*shareRow) gridCell), columns []column, compared bool) {
@@ -42,6 +64,9 @@ func addShareColumns(add func(string, func(*shareRow) gridCell), columns []colum
 			}
 			return cell
 		})
+		if c.busy != nil {
+			add(busyTitle, func(row *shareRow) gridCell { return figureCell(c.cell(row.underLoad(i))) })
+		}
 	}
 	last := len(columns) - 1
 	r := columns[last].result
@@ -49,7 +74,7 @@ func addShareColumns(add func(string, func(*shareRow) gridCell), columns []colum
 		add("change", func(row *shareRow) gridCell { return figureCell(points(row.shares[1] - row.shares[0])) })
 	}
 	if r.RPS > 0 {
-		add("requests/s", func(row *shareRow) gridCell { return figureCell(perSecond(row.shares[last] * r.RPS)) })
+		add(rateTitle(r), func(row *shareRow) gridCell { return figureCell(perSecond(row.shares[last] * r.RPS)) })
 	}
 	if r.Sample != nil {
 		add("sampled", func(row *shareRow) gridCell { return figureCell(sampledCell(row.endpoint, compared)) })

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -14,6 +15,7 @@ type column struct {
 	title  string
 	result *simulate.Result
 	shares map[endpointKey]float64
+	busy   map[endpointKey]float64 // nil unless the load makes a visible difference
 }
 
 // shareRow is one line of the tree cluster > priority > locality > endpoint.
@@ -23,6 +25,7 @@ type shareRow struct {
 	health string
 	weight string
 	shares []float64 // by column
+	busy   []float64 // by column; nil above the localities, where the load changes nothing
 	reason string    // why an endpoint gets no requests
 	// endpoint of the first column that has it; nil above the endpoints.
 	endpoint *simulate.Endpoint
@@ -83,7 +86,8 @@ func foldedTree(columns []column, compared, showAll bool) (folded []shareRow) {
 // isLike reports whether two rows are endpoints that differ only in their addresses.
 func (row *shareRow) isLike(other *shareRow) bool {
 	return row.endpoint != nil && other.endpoint != nil && row.endpoint.Sampled == nil &&
-		row.health == other.health && row.weight == other.weight && row.reason == other.reason && slices.Equal(row.shares, other.shares)
+		row.health == other.health && row.weight == other.weight && row.reason == other.reason &&
+		slices.Equal(row.shares, other.shares) && slices.Equal(row.busy, other.busy)
 }
 
 func clusterRows(columns []column, name string, endpoints []*simulate.Endpoint) []shareRow {
@@ -158,13 +162,17 @@ func localityRows(columns []column, endpoints []*simulate.Endpoint) []shareRow {
 	var rows []shareRow
 	for _, id := range order {
 		row := shareRow{depth: 1, name: id.String(), weight: weights[id], shares: make([]float64, len(columns))}
+		row.busy = make([]float64, len(columns))
 		at := len(rows)
 		rows = append(rows, row)
 		for _, e := range groups[id] {
 			child := shareRow{depth: 2, name: e.Address, health: e.Health, weight: fmt.Sprint(e.Weight), shares: make([]float64, len(columns)), endpoint: e}
+			child.busy = make([]float64, len(columns))
 			for i, c := range columns {
 				child.shares[i] = c.shares[keyOf(e)]
 				rows[at].shares[i] += child.shares[i]
+				child.busy[i] = c.busy[keyOf(e)]
+				rows[at].busy[i] += child.busy[i]
 			}
 			rows = append(rows, child)
 		}
@@ -232,4 +240,10 @@ func localityWeightedColumns(columns []column) []column {
 	return weighted
 }
 
-func newColumn(title string, r *simulate.Result) column { return column{title, r, sharesOf(r)} }
+func newColumn(title string, r *simulate.Result) column {
+	c := column{title: title, result: r, shares: sharesOf(r)}
+	if busyshare.Visible(r) {
+		c.busy = sharesOf(busyshare.Apply(r))
+	}
+	return c
+}

@@ -186,7 +186,7 @@ func (p *statusPage) observation(o *observation.Cluster) {
 		if e.Deviates {
 			flag = "beyond sampling error"
 		}
-		g.rows = append(g.rows, textCells(e.Address, fmt.Sprint(e.Requests), phrase.PercentColumn(e.Observed), phrase.PercentColumn(e.Predicted), flag))
+		g.rows = append(g.rows, textCells(e.Address, fmt.Sprint(e.Requests), phrase.PercentColumn(e.Observed), e.Prediction(phrase.PercentColumn), flag))
 	}
 	p.add(gap{})
 	p.prose("", fmt.Sprintf("%s on %s, observed for %.1fs", o.Cluster, o.Source, o.Seconds))

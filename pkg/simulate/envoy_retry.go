@@ -2,13 +2,10 @@ package simulate
 
 import (
 	"maps"
-	"math"
 	"slices"
 	"strings"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
-	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
-	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
@@ -142,15 +139,6 @@ func (s *run) noteRetryLimits(policy *RetryPolicy) {
 		return
 	}
 	names := slices.Clone(policy.Unmodelled)
-	add := func(name string, limit *wrapperspb.UInt32Value) {
-		if limit != nil && limit.GetValue() != math.MaxUint32 { // Istio uses the maximum to turn a breaker off
-			names = append(names, "the circuit breaker "+name)
-		}
-	}
-	own := thresholds(s.cluster(), s.arrival.routingPriority())
-	add("max_connections", own.GetMaxConnections())
-	add("max_pending_requests", own.GetMaxPendingRequests())
-	add("max_requests", own.GetMaxRequests())
 	if s.detection.Unreachable > 0 && len(s.cluster().GetOutlierDetection().GetMonitors()) > 0 {
 		names = append(names, "outlier_detection.monitors")
 	}
@@ -160,14 +148,4 @@ func (s *run) noteRetryLimits(policy *RetryPolicy) {
 	if len(names) > 0 {
 		s.result.note("outcome-unmodelled", "these settings can change the outcome and are not modelled: %s", strings.Join(names, ", "))
 	}
-}
-
-// thresholds returns the circuit breakers of a routing priority, or nil.
-func thresholds(c *clusterv3.Cluster, priority corev3.RoutingPriority) *clusterv3.CircuitBreakers_Thresholds {
-	for _, t := range c.GetCircuitBreakers().GetThresholds() {
-		if t.GetPriority() == priority {
-			return t
-		}
-	}
-	return nil
 }

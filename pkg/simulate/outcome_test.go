@@ -70,7 +70,7 @@ func TestOutcomeOfRetries(t *testing.T) {
 		{"independent", plain, Target{Cluster: "a", Retry: RetryPolicy{Retries: 2}}, "0.875 1.75", "independently"},
 		{"previous hosts", plain, Target{Cluster: "a", Retry: RetryPolicy{Retries: 1, Reselections: 1}}, "0.8125 1.5", "limit of 3 concurrent retries"},
 		{"drops", memberYAML("a", "HHHH", "", dropHalf), Target{Cluster: "a", Retry: RetryPolicy{Retries: 1}}, "0.375 0.75", ""},
-		{"breakers", memberYAML("a", "HHHH", breakers, ""), Target{Cluster: "a", Retry: RetryPolicy{Retries: 1}}, "0.75 1.5", "not modelled: the circuit breaker max_connections"},
+		{"breakers", memberYAML("a", "HHHH", breakers, ""), Target{Cluster: "a", Retry: RetryPolicy{Retries: 1}}, "0.75 1.5", "retry_budget can change the outcome"},
 		{"budget", memberYAML("a", "HHHH", breakers, ""), Target{Cluster: "a", Retry: RetryPolicy{Retries: 1}}, "0.75 1.5", "retry_budget can change"},
 		{"closed breaker", memberYAML("a", "HHHH", "circuit_breakers: {thresholds: [{max_requests: 0}]}", ""), Target{Cluster: "a"}, "0 0", "overflows"},
 		{"same hash", memberYAML("a", "HHHH", "lb_policy: MAGLEV", ""), Target{Cluster: "a", Retry: RetryPolicy{Retries: 2}}, "0.5 2", "varying values"},

@@ -23,6 +23,8 @@ type Result struct {
 	APIVersion string `json:"api_version,omitempty"`
 	// Policy picks the endpoints. It starts with "load_aware_locality > " if that chooses the locality.
 	Policy string `json:"policy"`
+	// Unit is "connections" if shares are of a TCP proxy's new connections, and "mixed" if routes use the cluster too.
+	Unit Unit `json:"unit,omitempty"`
 
 	Verdict string `json:"verdict"`
 	Message string `json:"message"` // the client's; empty for accept

@@ -4,16 +4,17 @@ import (
 	"cmp"
 	"fmt"
 	"math"
-	"strings"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
-	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 )
 
 // defaultRetryLimit is the default of both max_retries and min_retry_concurrency.
 const defaultRetryLimit = 3
+
+// ampleRetryLimit is too high to be worth a note if the request rate is not known.
+const ampleRetryLimit = 1000
 
 func (a *arrival) routingPriority() corev3.RoutingPriority {
 	if a.HighPriority {
@@ -27,6 +28,7 @@ type retryLimit struct {
 	count    uint32
 	setting  string
 	isBudget bool
+	isSet    bool
 }
 
 func (l retryLimit) String() string {
@@ -44,12 +46,9 @@ func (s *run) retryLimit() retryLimit {
 		limit.isBudget = true
 		configured = budget.GetMinRetryConcurrency()
 	}
-	if configured != nil {
-		limit.count = configured.GetValue()
-	}
-	key := fmt.Sprintf("circuit_breakers.%s.%s.%s", cluster.GetName(), strings.ToLower(priority.String()), limit.setting)
-	if n, ok := eds.RuntimeInteger(s.runtime()[key]); ok {
-		limit.count = uint32(min(n, math.MaxUint32))
+	if value := s.threshold(cluster, limit.setting, configured); value != nil {
+		limit.count = value.GetValue()
+		limit.isSet = true
 	}
 	return limit
 }
@@ -65,20 +64,35 @@ func (s *run) limitRetries(r *Result, policy *RetryPolicy, attempts func(*RetryP
 	case limit.isBudget && (rate == 0 || limit.count == 0 || budget.GetBudgetInterval().AsDuration() > 0):
 		r.note("outcome-unmodelled", "retry_budget can change the outcome, and is assumed not to be reached")
 		return attempts(policy)
+	case rate == 0 && limit.count >= ampleRetryLimit:
+		return attempts(policy)
 	case rate == 0 && limit.count > 0:
 		r.note(codeOutcome, "%s is assumed not to be reached, because the request rate of one proxy is not known", limit)
 		return attempts(policy)
 	}
-	limited, refused := policy.Limited(limit.count, rate, attempts)
-	switch text := fmt.Sprintf("at %.4g requests/s through one proxy, %s refuses %s of the retries", rate, limit, phrase.Percent(refused)); {
+	limited, retries, refused := policy.Limited(limit.count, rate, attempts)
+	const visible = 0.00005
+	switch {
 	case limit.count == 0:
 		r.note(codeOutcome, "max_retries is 0, so nothing is retried")
 	case limit.isBudget:
-		r.note(codeOutcome, "%s, counting only the back-off; slow hosts hold retries longer, but also raise the budget", text)
-	default:
-		r.note(codeOutcome, "%s, counting only the back-off; slow hosts or connections make it more", text)
+		r.note(codeOutcome, "at %s requests/s through one proxy, %s refuses %s of the retries, counting only the back-off; "+
+			"slow hosts hold retries longer, but also raise the budget", roundedNumber(rate), limit, phrase.Percent(refused))
+	case rate*retries > float64(limit.count) || refused > visible:
+		r.note(codeOutcome, "%s", limit.describeOverflow(rate*retries, refused))
 	}
 	return limited
+}
+
+// describeOverflow says how long a retry may take at a rate of retries. refused is the share that the back-off alone costs.
+func (l retryLimit) describeOverflow(rate, refused float64) string {
+	setting := fmt.Sprintf("%s: %d", l.setting, l.count)
+	if !l.isSet {
+		setting += " (the default)"
+	}
+	return fmt.Sprintf("%s carries %s retries a second through one proxy only if back-off and response take under %s; "+
+		"the outcome assumes instant responses, with %s of the retries refused, and slower ones make more requests fail",
+		setting, roundedNumber(rate), milliseconds(float64(l.count)/rate), phrase.Percent(math.Round(refused*1e4)/1e4))
 }
 
 // requestRate returns the requests per second that one proxy sends to the cluster that the route names, or 0.
@@ -89,9 +103,9 @@ func (s *run) requestRate() float64 {
 	return cmp.Or(s.rate, s.o.RPS)
 }
 
-// rateTo returns the requests per second that share the limit on retries with an arrival, or 0 if that does not matter.
+// rateTo returns the requests per second that share circuit breakers with an arrival, or 0 if that does not matter.
 func (c *composite) rateTo(u *upstream, a *arrival) float64 {
-	if c.result.Outcome == nil {
+	if c.result.Outcome == nil && clusterOf(u.resource).GetCircuitBreakers() == nil {
 		return 0
 	}
 	share := 0.0

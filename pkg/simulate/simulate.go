@@ -55,6 +55,8 @@ func (s *run) simulate(r *eds.Resource) (*Result, error) {
 	}
 	s.applyRequestHash()
 	s.addOutcome()
+	s.noteOpenConnections()
+	s.noteBreakers()
 	s.dropIdleNotes()
 	s.result.bound()
 	s.result.applyRates(o.RPS)
@@ -127,6 +129,7 @@ func (s *run) prepare(r *eds.Resource) error {
 		}
 	}
 	s.result.Policy = s.policyName()
+	s.result.Unit = s.arrival.unit(s.cluster().GetName(), s.client, s.o.Clusters)
 	return nil
 }
 

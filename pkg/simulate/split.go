@@ -154,6 +154,7 @@ func (c *composite) simulate(targets []Target) (*Result, error) {
 	}
 	for _, t := range targets {
 		c.addMembers(c.lookUp(t.Cluster))
+		c.result.Unit = t.unit(t.Cluster, c.client, c.set)
 	}
 	if err := c.divideChanges(); err != nil {
 		return nil, err

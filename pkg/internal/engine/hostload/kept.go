@@ -43,16 +43,22 @@ func acceptedByEnvoy(t diff.Traffic) bool {
 
 // addKeptShares corrects the rows of the kept hosts, which the comparison takes for removed. They are the last endpoints.
 func addKeptShares(t *diff.Traffic, kept int) {
-	shares := map[string]float64{}
+	hosts := map[string]simulate.Endpoint{}
 	for _, e := range t.After.Endpoints[max(0, len(t.After.Endpoints)-kept):] {
-		shares[e.Address] = e.Share
+		hosts[e.Address] = e
 	}
 	for i := range t.Endpoints {
 		row := &t.Endpoints[i]
-		row.After += shares[row.Address]
-		row.Delta += shares[row.Address]
+		host := hosts[row.Address]
+		if host.BusyShare > 0 || row.Busy != (diff.Shift{}) {
+			row.Busy = row.UnderLoad()
+			row.Busy.After += host.ShareUnderLoad()
+			row.Busy.Delta += host.ShareUnderLoad()
+		}
+		row.After += host.Share
+		row.Delta += host.Share
 		if t.Others.Count > 0 {
-			t.Others.Delta -= shares[row.Address]
+			t.Others.Delta -= host.Share
 		}
 	}
 	slices.SortStableFunc(t.Endpoints, func(a, b diff.EndpointShift) int { return cmp.Compare(math.Abs(b.Delta), math.Abs(a.Delta)) })

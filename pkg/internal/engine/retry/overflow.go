@@ -22,10 +22,11 @@ func (p *Policy) longestBackOff() (total float64) {
 
 // Limited returns the attempts by host when at most limit requests may be retrying at once, and the share of the requests that
 // need a retry and are refused one. rate is in requests per second. attempts returns the attempts by host without a limit.
+// retries is their mean number per request, also without a limit.
 //
 // A request keeps its place from its first retry to its last, and gives up if there is none, so Erlang's loss formula applies.
 // Only the back-off counts towards that time; hosts that are slow to answer make more retries overflow.
-func (p *Policy) Limited(limit uint32, rate float64, attempts func(*Policy) []float64) (limited []float64, refused float64) {
+func (p *Policy) Limited(limit uint32, rate float64, attempts func(*Policy) []float64) (limited []float64, retries, refused float64) {
 	upTo := func(retries int) []float64 {
 		fewer := *p
 		fewer.Retries = retries
@@ -45,11 +46,12 @@ func (p *Policy) Limited(limit uint32, rate float64, attempts func(*Policy) []fl
 		waiting += wait * (next - made)
 		made = next
 	}
+	retries = sum(all) - sum(first)
 	refused = erlangLoss(limit, rate*waiting)
 	for i := range all {
 		all[i] -= refused * (all[i] - first[i])
 	}
-	return all, refused
+	return all, retries, refused
 }
 
 // erlangLoss returns the probability that a random arrival finds all places taken, if load places would be in use without a limit.

@@ -27,7 +27,7 @@ func TestLimited(t *testing.T) {
 		"capped back-off":  {Policy{Retries: 2, BaseInterval: base, MaxInterval: base}, 1, 4, 0.75},
 		"large limit":      {Policy{Retries: 1, BaseInterval: base}, 20_000, 80_000, 0.5},
 	} {
-		limited, refused := c.policy.Limited(c.limit, c.rate, attempts)
+		limited, _, refused := c.policy.Limited(c.limit, c.rate, attempts)
 		want := 0.5 + (1-c.refused)*(attempts(&c.policy)[0]-0.5)
 		if math.Abs(refused-c.refused) > 1e-3 || math.Abs(limited[0]-want) > 1e-3 {
 			t.Errorf("%s: got %v refused and %v served, want %v and %v", name, refused, limited[0], c.refused, want)

@@ -90,7 +90,7 @@ func (s *splitter) requestHash(r *routev3.Route, configs []*routev3.RouteAction_
 	case len(configs) == 0:
 		return hash{note: "the route has no hash_policy, so each request gets a random hash", random: true, absent: true}
 	case s.request == nil:
-		return hash{}
+		return unknownHash("what hash_policy reads, and a frequent value goes to one host")
 	case s.client == diag.GRPC:
 		return s.grpcHash(configs)
 	}

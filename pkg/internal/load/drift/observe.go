@@ -11,6 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
+	"github.com/edsctl/edsctl/pkg/internal/engine/measured"
 	"github.com/edsctl/edsctl/pkg/internal/model/observation"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -98,14 +99,7 @@ func observeCluster(before, after *snapshot, c *cluster) *observation.Cluster {
 	case assumption != "":
 		before.note(assumption, c.name)
 	}
-	shares := sharesByAddress(result)
-	for _, address := range slices.Sorted(maps.Keys(shares)) {
-		e := observation.Endpoint{Address: address, Requests: counts[address], Observed: float64(counts[address]) / float64(out.Requests)}
-		if shares[address] > 0 { // dropped requests are in no host's rq_total
-			e.Predicted = min(1, shares[address]/(1-result.Dropped-result.Unavailable))
-		}
-		out.Endpoints = append(out.Endpoints, e)
-	}
+	out.Endpoints = measured.Shares(result.Endpoints, counts)
 	return out
 }
 

@@ -15,6 +15,9 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
+// OpenConnections qualifies the share of a host that is taken out of service behind a TCP proxy.
+const OpenConnections = "open connections of a TCP proxy stay on a drained or removed host until they close; only new connections move"
+
 // Unmonitored reports whether nothing can mark the hosts of a cluster unhealthy. The control plane can in an EDS cluster.
 func Unmonitored(c *clusterv3.Cluster) bool {
 	switch eds.ClusterType(c) {

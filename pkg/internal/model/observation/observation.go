@@ -1,7 +1,10 @@
 // Package observation compares the requests that hosts received with their predicted shares.
 package observation
 
-import "math"
+import (
+	"cmp"
+	"math"
+)
 
 // Cluster compares the requests that one proxy sent to one cluster with the prediction.
 type Cluster struct {
@@ -20,7 +23,24 @@ type Endpoint struct {
 	Requests  uint64  `json:"requests"`
 	Observed  float64 `json:"observed"`
 	Predicted float64 `json:"predicted"`
-	Deviates  bool    `json:"deviates"` // by more than sampling error
+	// PredictedBusy is the prediction under load, if it differs. Any share between the two is expected.
+	PredictedBusy float64 `json:"predicted_busy,omitempty"`
+	Deviates      bool    `json:"deviates"` // by more than sampling error
+}
+
+// nearestPrediction returns the expected share that is closest to the observed one.
+func (e *Endpoint) nearestPrediction() float64 {
+	busy := cmp.Or(e.PredictedBusy, e.Predicted)
+	low, high := min(e.Predicted, busy), max(e.Predicted, busy)
+	return min(max(e.Observed, low), high)
+}
+
+// Prediction formats the predicted share, or the range from the idle to the busy one.
+func (e *Endpoint) Prediction(format func(share float64) string) string {
+	if e.PredictedBusy == 0 {
+		return format(e.Predicted)
+	}
+	return format(e.Predicted) + " to " + format(e.PredictedBusy)
 }
 
 // Balancer is how a cluster chooses hosts.
@@ -63,7 +83,8 @@ func FlagDeviations(observations []*Cluster) {
 	for _, o := range observations {
 		for i := range o.Endpoints {
 			e := &o.Endpoints[i]
-			divergence := term(e.Observed, e.Predicted) + term(1-e.Observed, 1-e.Predicted)
+			predicted := e.nearestPrediction()
+			divergence := term(e.Observed, predicted) + term(1-e.Observed, 1-predicted)
 			e.Deviates = o.Untested == "" && float64(o.Requests)*divergence > limit
 		}
 	}

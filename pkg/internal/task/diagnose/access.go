@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/measured"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/model/observation"
@@ -141,19 +142,21 @@ func (d *diagnosis) observe(name string, requests []loggedRequests, a *workspace
 			o.Requests += uint64(r.Count)
 		}
 	}
-	var predicted map[string]float64
+	var predicted map[string]observation.Endpoint
 	if a != nil && o.Requests > 0 {
 		predicted, o.Untested = d.predict(a, slices.Sorted(maps.Keys(rows)))
 	}
 	for address, share := range predicted {
-		row(address).Predicted = &share
+		row(address).Predicted = &share.Predicted
 	}
 	for _, address := range slices.Sorted(maps.Keys(rows)) {
 		t := rows[address]
 		d.Traffic = append(d.Traffic, t)
 		if address != "" {
 			t.Observed = float64(t.Requests) / float64(o.Requests)
-			o.Endpoints = append(o.Endpoints, observation.Endpoint{Address: address, Requests: uint64(t.Requests), Observed: t.Observed, Predicted: predicted[address]})
+			e := predicted[address]
+			e.Address, e.Requests, e.Observed = address, uint64(t.Requests), t.Observed
+			o.Endpoints = append(o.Endpoints, e)
 		}
 	}
 	if a == nil {
@@ -165,7 +168,7 @@ func (d *diagnosis) observe(name string, requests []loggedRequests, a *workspace
 }
 
 // predict returns each host's share of the requests that reach any, or why the shares cannot be compared with those in a log.
-func (d *diagnosis) predict(a *workspace.Assignment, logged []string) (shares map[string]float64, untested string) {
+func (d *diagnosis) predict(a *workspace.Assignment, logged []string) (shares map[string]observation.Endpoint, untested string) {
 	result, err := simulate.FromResource(a.Resource, d.Client, d.options(a.SimulationOptions(nil)))
 	if err != nil {
 		return nil, err.Error()
@@ -178,12 +181,12 @@ func (d *diagnosis) predict(a *workspace.Assignment, logged []string) (shares ma
 	case result.Dropped+result.Unavailable >= 1:
 		return nil, "the configuration has no usable host"
 	}
-	shares = map[string]float64{}
-	for _, e := range result.Endpoints {
+	shares = map[string]observation.Endpoint{}
+	for _, e := range measured.Shares(result.Endpoints, nil) {
 		if _, err := netip.ParseAddrPort(e.Address); err != nil && !slices.Contains(logged, e.Address) {
 			return nil, "the configuration has host names, and the log has their addresses"
 		}
-		shares[e.Address] = min(1, shares[e.Address]+e.Share/(1-result.Dropped-result.Unavailable))
+		shares[e.Address] = e
 	}
 	for _, address := range logged {
 		if _, known := shares[address]; !known && address != "" {
@@ -206,7 +209,7 @@ func (d *diagnosis) explainObservation(o *observation.Cluster, configured bool) 
 	for _, e := range o.Endpoints {
 		even = even && e.Observed == e.Predicted
 		if e.Deviates {
-			evidence = append(evidence, Evidence{File: o.Source, Name: e.Address, Value: fmt.Sprintf("%d of %d requests (%s), against %s", e.Requests, o.Requests, phrase.Percent(e.Observed), phrase.Percent(e.Predicted))})
+			evidence = append(evidence, Evidence{File: o.Source, Name: e.Address, Value: fmt.Sprintf("%d of %d requests (%s), against %s", e.Requests, o.Requests, phrase.Percent(e.Observed), e.Prediction(phrase.Percent))})
 		}
 	}
 	switch {

@@ -130,7 +130,7 @@ func TestClusterInASplit(t *testing.T) {
 			"requests_fail no-usable-host web | 100% of the requests to | health_status is UNHEALTHY; it gets 10%"),
 		tenth("drops", dropping("30", host(1)), "requests_fail dropped web | drops 30%"),
 		tenth("spillover", spilling, "warning health-status web", "warning spillover web | 30% of"),
-		tenth("share of a lower priority", spilling, "share spillover web | gets 3% | priority 1 has 30%").aboutHost("address=192.0.2.2"),
+		tenth("share of a lower priority", spilling, "share spillover web | would get 3% | priority 1 has 30%").aboutHost("address=192.0.2.2"),
 		tenth("keepalive", cluster("web", keepalive, object(hosts(host(1)))), "requests_fail socket-option web"),
 		{name: "missing, with a weight of 0", files: proxy(routes(splitTo("gone", 0)), clusterOf("a", host(9))), route: "shop/"},
 	})

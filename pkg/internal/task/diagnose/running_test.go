@@ -81,7 +81,7 @@ func TestRunningProxy(t *testing.T) {
 		},
 		{
 			name: "the question is about shares", files: pages(direct, unusedWeights), endpoint: "zone=a", gaps: gaps,
-			causes: []string{"share even-share web | gets 50% | follow the warning", "warning locality-weight-ignored web"},
+			causes: []string{"share even-share web | would get 50% | follow the warning", "warning locality-weight-ignored web"},
 		},
 	})
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -24,32 +25,57 @@ func (w *walk) explainShares(p *part) {
 	}
 	var groups hostGroups
 	weighted := p.followsWeights()
+	counted := w.countShares(p)
+	busy := map[explanation]float64{} // the share of each group under load
 	for _, h := range p.hosts {
-		if refs[h.ref] {
-			x, evidence := w.explainShare(p, h, weighted)
-			groups.add(x, h.Address, h.Share, evidence)
+		if !refs[h.ref] {
+			continue
 		}
+		x, evidence := w.explainShare(p, h, weighted)
+		if counted.has(h.Address) {
+			x = counted.explainDifference(x, h)
+		}
+		groups.add(x, h.Address, h.Share, evidence)
+		busy[x] += h.ShareUnderLoad()
 	}
 	slices.SortStableFunc(groups, func(a, b *hostGroup) int {
 		return cmp.Compare(a.share/float64(len(a.addresses)), b.share/float64(len(b.addresses)))
 	})
-	whole := "the cluster's requests"
-	switch {
-	case w.Request != nil:
-		whole = "the route's requests"
-	case p.Aggregate != "":
-		whole = fmt.Sprintf("the requests to %q", p.Aggregate)
-	case len(p.match) > 0:
-		whole = "the requests with " + describeMatch(p.match)
-	}
 	for _, g := range groups {
-		share, verb := "none", "get"
-		if g.share > 0 {
-			share, verb = phrase.Percent(g.share), "together get"
+		together := "together "
+		if g.share == 0 {
+			together = ""
 		}
-		w.add(p.cause(g.code, Share, atShare, fmt.Sprintf("%s %s of %s, because %s", g.subject(p.Name, "gets", verb), share, whole, g.because), g.fix, g.evidence...))
+		subject := g.subject(p.Name, "would get", "would "+together+"get")
+		if every(g.addresses, counted.has) {
+			subject = g.subject(p.Name, "got", "together got") + " " + counted.describe(g.addresses) + "; the prediction is"
+		}
+		message := fmt.Sprintf("%s %s, because %s", subject, w.describePrediction(p, g.share, busy[g.explanation]), g.because)
+		w.add(p.cause(g.code, Share, atShare, message, g.fix, g.evidence...))
 	}
 }
+
+// describePrediction returns a predicted share, with what it is a share of.
+func (w *walk) describePrediction(p *part, idle, busy float64) string {
+	whole := "the cluster's " + p.unit()
+	switch {
+	case w.Request != nil:
+		whole = "the route's " + p.unit()
+	case p.Aggregate != "":
+		whole = fmt.Sprintf("the %s to %q", p.unit(), p.Aggregate)
+	case len(p.match) > 0:
+		whole = fmt.Sprintf("the %s with %s", p.unit(), describeMatch(p.match))
+	}
+	switch {
+	case idle == 0:
+		return "none of " + whole
+	case busyshare.Differ(idle, busy):
+		return busyshare.Range(idle, busy) + ", of " + whole
+	}
+	return phrase.Percent(idle) + " of " + whole
+}
+
+const compareWithTraffic = "nothing, unless real traffic differs: pass /clusters or an access log to compare"
 
 // explainShare finds the first step of load balancing that sets a host apart from the others.
 func (w *walk) explainShare(p *part, h host, weighted bool) (explanation, func() []Evidence) {
@@ -108,7 +134,7 @@ func (w *walk) explainShare(p *part, h host, weighted bool) (explanation, func()
 		return explanation{evenShare, p.Policy + " treats the usable hosts alike, although the assignment has weights",
 			"follow the warning about the weights, if they are meant to count"}, at(nil, "policy", p.Policy)
 	default:
-		return explanation{evenShare, p.Policy + " treats the usable hosts alike", "nothing, unless real traffic differs: pass an access log to compare"}, at(nil, "policy", p.Policy)
+		return explanation{evenShare, p.Policy + " treats the usable hosts alike", compareWithTraffic}, at(nil, "policy", p.Policy)
 	}
 	return explanation{neverChosen, "the load balancer passes over the host: " + h.Why, "run 'edsctl simulate --explain' to see each step"}, at(h.path(), h.Address, h.Class)
 }

@@ -22,7 +22,7 @@ func TestShares(t *testing.T) {
 	runScenarios(t, []scenario{
 		{
 			name: "even", files: toWeb(cluster("web", "", pair)), endpoint: first,
-			causes: []string{"share even-share web | gets 50% of the cluster's requests | policy=round_robin | 192.0.2.1:80=50%"},
+			causes: []string{"share even-share web | would get 50% of the cluster's requests | policy=round_robin | 192.0.2.1:80=50%"},
 		},
 		{
 			name: "several hosts", files: toWeb(cluster("web", "", pair)), endpoint: all,
@@ -33,7 +33,7 @@ func TestShares(t *testing.T) {
 			files: toWeb(clusterOf("web", host(1, weight("2")), host(2, weight("1")), host(3, weight("1")), host(4, weight("1")))),
 			causes: []string{
 				"share host-weight web | together get 60% | weight is 1",
-				"share host-weight web | 192.0.2.1:80 in | gets 40% | weight is 2",
+				"share host-weight web | 192.0.2.1:80 in | would get 40% | weight is 2",
 			},
 		},
 		{
@@ -42,49 +42,49 @@ func TestShares(t *testing.T) {
 		},
 		{
 			name: "tiny share", files: toWeb(clusterOf("web", host(1, weight("1")), host(2, weight("99999")))), endpoint: first,
-			causes: []string{"share host-weight web | gets 0.001%"},
+			causes: []string{"share host-weight web | would get 0.001%"},
 		},
 		{
 			name: "unhealthy", files: toWeb(clusterOf("web", host(1), host(2, unhealthy))), endpoint: second,
-			causes: []string{"share health-status web | gets none | health_status=UNHEALTHY"},
+			causes: []string{"share health-status web | would get none | health_status=UNHEALTHY"},
 		},
 		{
 			name: "panic", files: toWeb(clusterOf("web", host(1, unhealthy), host(2, unhealthy))), endpoint: second,
-			causes: []string{"requests_fail panic web", "share panic web | gets 50% | !default panic threshold"},
+			causes: []string{"requests_fail panic web", "share panic web | would get 50% | !default panic threshold"},
 		},
 		{
 			name: "standby", files: priorities(host(1)), endpoint: second,
-			causes: []string{"share standby-priority web | gets none | priority 1 is a standby", noHealthSource},
+			causes: []string{"share standby-priority web | would get none | priority 1 is a standby", noHealthSource},
 		},
 		{
 			name: "ahead of a standby", files: priorities(host(1)), endpoint: first,
-			causes: []string{"share even-share web | gets 100%", noHealthSource},
+			causes: []string{"share even-share web | would get 100%", noHealthSource},
 		},
 		{
 			name: "spillover", files: priorities(host(1), host(3, unhealthy)), endpoint: second,
-			causes: []string{"share spillover web | gets 30% | priority 1 has 30%"},
+			causes: []string{"share spillover web | would get 30% | priority 1 has 30%"},
 		},
 		{
 			name: "locality weight", files: localities(weight("1")), endpoint: second,
-			causes: []string{"share locality-weight web | gets 10% | weight 1 and 1 of 1 hosts"},
+			causes: []string{"share locality-weight web | would get 10% | weight 1 and 1 of 1 hosts"},
 		},
 		{
 			name: "locality without a weight", files: localities(), endpoint: second,
-			causes: []string{"share locality-weight web | gets none | weight 0", "warning locality-weight-missing web"},
+			causes: []string{"share locality-weight web | would get none | weight 0", "warning locality-weight-missing web"},
 		},
 		{
 			name: "the first locality", files: localities(weight("1")), endpoint: first,
-			causes: []string{"share locality-weight web | gets 90% | weight 9"},
+			causes: []string{"share locality-weight web | would get 90% | weight 9"},
 		},
 		{
 			name: "the weight of the only locality decides nothing", endpoint: first,
 			files:  toWeb(cluster("web", "common_lb_config: {locality_weighted_lb_config: {}}", zone("a", weight("9"), hosts(host(1), host(2))))),
-			causes: []string{"share even-share web | gets 50%"},
+			causes: []string{"share even-share web | would get 50%"},
 		},
 		{
 			name: "nor does that of an unhealthy host", endpoint: second,
 			files:  toWeb(clusterOf("web", host(1, unhealthy, weight("5")), host(2), host(3))),
-			causes: []string{"share even-share web | gets 50%"},
+			causes: []string{"share even-share web | would get 50%"},
 		},
 		{
 			name: "groups are ordered by the share of one host", endpoint: all,
@@ -93,18 +93,18 @@ func TestShares(t *testing.T) {
 		},
 		{
 			name: "drops are no spillover", files: toWeb(dropping("20", host(1), host(2))), endpoint: first,
-			causes: []string{"requests_fail dropped web", "share even-share web | gets 40%"},
+			causes: []string{"requests_fail dropped web", "share even-share web | would get 40%"},
 		},
 		{
 			name: "after a locality without hosts", endpoint: second,
 			files:  toWeb(cluster("web", "", zone("a"), zone("b", hosts(host(1, weight("3")), host(2))))),
-			causes: []string{"share host-weight web | gets 25%"},
+			causes: []string{"share host-weight web | would get 25%"},
 		},
 		{
 			name: "a route that selects no subset", endpoint: first,
 			files: toWeb(cluster("web", "lb_subset_config: {subset_selectors: [{keys: [version]}]}",
 				object(hosts(host(1, "metadata: {filter_metadata: {envoy.lb: {version: v1}}}"))))),
-			causes: []string{"requests_fail subset web | no metadata_match", "share subset web | gets none | !192.0.2.1:80=0%"},
+			causes: []string{"requests_fail subset web | no metadata_match", "share subset web | would get none | !192.0.2.1:80=0%"},
 		},
 		{
 			name: "ring hash", files: toWeb(cluster("web", "lb_policy: RING_HASH", pair)), endpoint: first,
@@ -114,7 +114,7 @@ func TestShares(t *testing.T) {
 			name: "Maglev", files: toWeb(cluster("web", "lb_policy: MAGLEV", pair)), endpoint: first,
 			causes: []string{"share hash web | policy=maglev"},
 		},
-		{name: "outside the subset", files: subsets("v1"), endpoint: second, causes: []string{"share subset web | gets none"}},
+		{name: "outside the subset", files: subsets("v1"), endpoint: second, causes: []string{"share subset web | would get none"}},
 		{
 			name: "in the subset", files: subsets("v1"), endpoint: first,
 			causes: []string{"share even-share web | 100% of the requests with version=v1"},
@@ -133,7 +133,7 @@ func TestShares(t *testing.T) {
 		},
 		{
 			name: "no part of a route", files: split("0"), route: "shop/", endpoint: first,
-			causes: []string{"share cluster-unused web | gets none"},
+			causes: []string{"share cluster-unused web | would get none"},
 		},
 		{
 			name: "no route", files: toWeb(clusterOf("web", host(9)), cluster("a", "", pair)), endpoint: first,
@@ -145,7 +145,7 @@ func TestShares(t *testing.T) {
 				cluster("web", "common_lb_config: {zone_aware_lb_config: {min_cluster_size: 2}}", twoZones...),
 				cluster("local", "", twoZones...),
 			).plus("node: {locality: {zone: a}}").plus("cluster_manager: {local_cluster_name: local}"),
-			cluster: "web", causes: []string{"share zone-aware web | gets none"},
+			cluster: "web", causes: []string{"share zone-aware web | would get none"},
 		},
 		{
 			name: "panic with an unknown threshold", files: hostsPage("/failed_active_hc"), endpoint: first, gaps: hostsPageGaps,
@@ -153,7 +153,7 @@ func TestShares(t *testing.T) {
 		},
 		{
 			name: "degraded", files: toWeb(clusterOf("web", host(1), host(3), host(4), host(2, "health_status: DEGRADED"))), endpoint: second,
-			causes: []string{"share health-status web | gets none | DEGRADED"},
+			causes: []string{"share health-status web | would get none | DEGRADED"},
 		},
 		{
 			name: "no such host", files: toWeb(cluster("web", "", pair)), endpoint: "address=192.0.2.9",

@@ -71,6 +71,7 @@ type circumstances struct {
 	unhashed bool // no request has a hash key, whatever the load balancer
 	// hasFactors is set if load factors describe every move among the hosts of a cluster or subset.
 	hasFactors bool
+	busyLoad   *HostLoad      // see highestBusyLoad
 	settled    []diff.Traffic // see settledTraffic
 	// takenFrom names another route if the traffic is only those of its requests that this route takes.
 	takenFrom    string

@@ -29,6 +29,7 @@ func (r *Result) judgeTraffic(traffic *diff.Traffic, p Policy) (largest float64,
 			counted = min(moved, movesOf(t).betweenRegions()-recovered)
 		}
 		own := r.trafficReasons(t, counted, p.MaxShift)
+		own = r.withBusyShift(own, t, counted, p.MaxShift)
 		if t == traffic.LocalityWeighted {
 			for i := range own {
 				own[i].Message = ifLocalityWeighted + own[i].Message

@@ -13,10 +13,11 @@ import (
 // docs/reference/codes.md is made of these comments.
 const (
 	// FAIL if more than `--max-shift` of a route's or cluster's traffic moves. REVIEW without that flag, or if a new,
-	// narrower route sends some requests of another route elsewhere.
+	// narrower route sends some requests of another route elsewhere. Advisory REVIEW if only the shares under load
+	// exceed the limit.
 	reasonShift = "shift"
 	// FAIL if a host's load factor is above `--max-load`. Without that flag, an advisory REVIEW if it is above 2 and no
-	// shift is reported.
+	// shift is reported. Advisory REVIEW if only the shares under load exceed the limit.
 	reasonLoad = "load"
 	// FAIL: more requests are dropped, find no route or healthy endpoint, or get a direct response with an error.
 	reasonFailures = "failures"

@@ -21,7 +21,8 @@ func accepted(t *diff.Traffic) bool {
 
 // differs reports whether any request has another outcome.
 func differs(t diff.Traffic) bool {
-	return !accepted(&t) || len(t.Clusters)+len(t.Endpoints)+t.Others.Count > 0 || movesOf(&t).total() > negligible ||
+	hostsDiffer := slices.ContainsFunc(t.Endpoints, func(e diff.EndpointShift) bool { return e.Delta != 0 })
+	return !accepted(&t) || hostsDiffer || len(t.Clusters)+t.Others.Count > 0 || movesOf(&t).total() > negligible ||
 		math.Abs(hostload.FailingShare(t.After)-hostload.FailingShare(t.Before)) > negligible
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
 )
 
 // Report is what edit tells the user about one file.
@@ -24,6 +25,9 @@ type Changes struct {
 	Messages []string
 }
 
+const exactUnderLoad = "to make the share exact under load, use round_robin, or set " +
+	"active_request_bias: {default_value: 0, runtime_key: least_request.bias} in the cluster's least_request_lb_config or LeastRequest policy"
+
 // AddShares puts the shares that a shift has reached before the changes that it took.
 func (r *Report) AddShares(outcomes []Traffic) {
 	var shares []Changes
@@ -36,7 +40,12 @@ func (r *Report) AddShares(outcomes []Traffic) {
 		if t.Mode != "" {
 			under += ", " + t.Mode
 		}
-		message := fmt.Sprintf("share of %s: %s -> %s (%s)", move.Of, phrase.Percent(move.Before), phrase.Percent(move.After), under)
+		after := phrase.Percent(move.After)
+		if busyshare.Differ(move.After, move.Busy) {
+			after = busyshare.Range(move.After, move.Busy)
+			r.Notes = append(r.Notes, exactUnderLoad)
+		}
+		message := fmt.Sprintf("share of %s: %s -> %s (%s)", move.Of, phrase.Percent(move.Before), after, under)
 		shares = append(shares, Changes{result.Name, []string{message}})
 		if t.Mode != WeightedMode { // which repeats them
 			r.Notes = append(r.Notes, result.Notes...)

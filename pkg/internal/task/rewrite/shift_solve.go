@@ -9,6 +9,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -65,7 +66,8 @@ func solveShift(cla *endpointv3.ClusterLoadAssignment, s selector.Selector, targ
 			return nil, nil, p.unreachable("the weights for %s do not work for %s, where the share would be %s",
 				describe(found.result), describe(p.before), phrase.Percent(t.share))
 		}
-		outcomes = append(outcomes, Traffic{Moves: []Move{{Of: s.String(), Before: p.share(p.before), After: t.share}}, Result: t.result})
+		move := Move{Of: s.String(), Before: p.share(p.before), After: t.share, Busy: p.share(busyshare.Apply(t.result))}
+		outcomes = append(outcomes, Traffic{Moves: []Move{move}, Result: t.result})
 	}
 	return found.assignment, outcomes, nil
 }

@@ -34,6 +34,7 @@ const (
 type Move struct {
 	Of            string // a selector
 	Before, After float64
+	Busy          float64 // After, under load
 }
 
 // assignments links a version of the file and returns its assignments, once for each cluster that uses them.
@@ -93,7 +94,7 @@ func (f *File) Effects(e *author.Edited, settings Settings) ([]Effect, error) {
 }
 
 func sameMove(a, b Move) bool {
-	return a.Of == b.Of && !differ(a.Before, b.Before) && !differ(a.After, b.After)
+	return a.Of == b.Of && !differ(a.Before, b.Before) && !differ(a.After, b.After) && !differ(a.Busy, b.Busy)
 }
 
 func differ(a, b float64) bool { return math.Abs(a-b) > 1e-9 }

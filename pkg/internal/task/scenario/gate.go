@@ -28,32 +28,52 @@ func (v Violation) String() string {
 
 // Violations checks every result that has shares against the assertions and the limits of the plan.
 func (o *Outcome) Violations(assertions []*assertion.Assertion) ([]Violation, error) {
-	var scope assertion.Scope
-	for _, r := range o.Results {
-		scope.Add(assertions, r)
-	}
+	scope := o.scope(assertions)
 	var out []Violation
 	for _, r := range o.Results {
 		if !hasShares(r) {
 			continue
 		}
-		outcomes, err := scope.Evaluate(assertions, r)
+		violations, err := falseAssertions(scope, assertions, r)
 		if err != nil {
-			return nil, fmt.Errorf("%s (%s): %w", r.Name, r.Client, err)
+			return nil, err
 		}
-		for _, outcome := range outcomes {
-			if !outcome.Holds {
-				out = append(out, Violation{r, "assertion is false: " + outcome.Assertion.String(), outcome.Values})
-			}
-		}
-		if details := overloads(r); len(details) > 0 {
-			out = append(out, Violation{r, fmt.Sprintf("a host exceeds the capacity of %g requests/s", r.Capacity.RPS), details})
-		}
-		if details := excessFailures(r, o.unreported[r], o.maxFailed); len(details) > 0 {
-			out = append(out, Violation{r, fmt.Sprintf("more than %s of requests fail", phrase.ExactPercent(*o.maxFailed)), details})
+		out = append(out, violations...)
+		out = append(out, overloadViolations(r)...)
+		if details := excessFailures(r, o.unreported[r], o.plan.MaxFailed); len(details) > 0 {
+			out = append(out, Violation{r, fmt.Sprintf("more than %s of requests fail", phrase.ExactPercent(*o.plan.MaxFailed)), details})
 		}
 	}
 	return out, nil
+}
+
+func (o *Outcome) scope(assertions []*assertion.Assertion) *assertion.Scope {
+	var scope assertion.Scope
+	for _, r := range o.Results {
+		scope.Add(assertions, r)
+	}
+	return &scope
+}
+
+func falseAssertions(scope *assertion.Scope, assertions []*assertion.Assertion, r *simulate.Result) (out []Violation, err error) {
+	outcomes, err := scope.Evaluate(assertions, r)
+	if err != nil {
+		return nil, fmt.Errorf("%s (%s): %w", r.Name, r.Client, err)
+	}
+	for _, outcome := range outcomes {
+		if !outcome.Holds {
+			out = append(out, Violation{r, "assertion is false: " + outcome.Assertion.String(), outcome.Values})
+		}
+	}
+	return out, nil
+}
+
+func overloadViolations(r *simulate.Result) []Violation {
+	details := overloads(r)
+	if len(details) == 0 {
+		return nil
+	}
+	return []Violation{{r, fmt.Sprintf("a host exceeds the capacity of %g requests/s", r.Capacity.RPS), details}}
 }
 
 // overloads describes the first few situations in which a host is above its capacity.

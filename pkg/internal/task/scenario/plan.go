@@ -33,7 +33,7 @@ type Outcome struct {
 	// NotSwept are the results that have no sweep because they have no shares.
 	NotSwept []*simulate.Result
 
-	maxFailed *float64
+	plan *Plan
 	// unreported has the share of requests that fail if the client is not told of the Fail changes.
 	unreported map[*simulate.Result]float64
 	sweepMiss  error // why the sweep selected nothing in the first subject where it did not
@@ -42,7 +42,7 @@ type Outcome struct {
 // Run simulates the subjects. A selector may match nothing in some of them, but it is an error if it matches nothing
 // in all of them.
 func (p *Plan) Run(ctx context.Context, subjects []Subject) (*Outcome, error) {
-	out := &Outcome{Results: []*simulate.Result{}, maxFailed: p.MaxFailed, unreported: map[*simulate.Result]float64{}}
+	out := &Outcome{Results: []*simulate.Result{}, plan: p, unreported: map[*simulate.Result]float64{}}
 	analyses, err := p.simulateAll(ctx, subjects, out)
 	if err != nil {
 		return nil, err
@@ -63,12 +63,19 @@ func (p *Plan) Run(ctx context.Context, subjects []Subject) (*Outcome, error) {
 	if out.sweepMiss != nil && len(out.Sweeps) == 0 && !slices.ContainsFunc(out.NotSwept, Rejected) {
 		return nil, out.sweepMiss
 	}
-	for i, a := range analyses {
-		if err := a.run(ctx, p.progressOf(i, len(analyses))); err != nil {
-			return nil, fmt.Errorf("%s: %w", a.subject.Name, err)
-		}
+	if err := p.analyze(ctx, analyses); err != nil {
+		return nil, err
 	}
 	return out, nil
+}
+
+func (p *Plan) analyze(ctx context.Context, analyses []*analysis) error {
+	for i, a := range analyses {
+		if err := a.run(ctx, p.progressOf(i, len(analyses))); err != nil {
+			return fmt.Errorf("%s: %w", a.subject.Name, err)
+		}
+	}
+	return nil
 }
 
 // progressOf returns a function that reports the progress within one of several equal steps.

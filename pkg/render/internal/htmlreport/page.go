@@ -21,7 +21,7 @@ type Page struct {
 	Lead            Lead
 	Lists           []List
 	Notes           []string // always visible
-	Assumptions     Assumptions
+	Assumptions     []string
 	Overview        *Table // may be nil
 	Sections        []Section
 	ShowAll         bool // start with all sections open and all rows visible
@@ -34,12 +34,6 @@ type Lead struct {
 	Alert        bool
 }
 
-// Assumptions are the notes on a result. They are folded away unless Open is set.
-type Assumptions struct {
-	Texts []string
-	Open  bool
-}
-
 // Section is the part of a page about one cluster or route.
 type Section struct {
 	ID              string // for Cell.Link
@@ -50,7 +44,7 @@ type Section struct {
 	// starting at the first frame; otherwise with buttons, starting at the last.
 	Frames      []Frame
 	Chart       *Chart
-	Assumptions Assumptions
+	Assumptions []string
 	Tables      []Table
 	Facts       []string
 }

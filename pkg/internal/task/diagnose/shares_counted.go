@@ -1,0 +1,131 @@
+package diagnose
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/measured"
+	"github.com/edsctl/edsctl/pkg/internal/model/observation"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// countedShares is how a proxy has divided the traffic of a cluster, according to the counters of its hosts.
+type countedShares struct {
+	*part
+	period *period
+	total  int64
+	counts []hostCounts
+	rows   map[string]observation.Endpoint // by address
+}
+
+// countShares returns nil if no host of the cluster has counted a request.
+func (w *walk) countShares(p *part) *countedShares {
+	state := w.proxies[p.proxy]
+	if state == nil {
+		return nil
+	}
+	if recent := p.countSharesIn(state.period); recent != nil {
+		return recent
+	}
+	return p.countSharesIn(&period{kind: lifetime, to: state.period.to})
+}
+
+func (p *part) countSharesIn(span *period) *countedShares {
+	c := &countedShares{part: p, period: span, counts: span.hostsOf(p.Name), rows: map[string]observation.Endpoint{}}
+	requests := map[string]uint64{}
+	for _, h := range c.counts {
+		requests[h.address] = uint64(h.of(hostRequests))
+		c.total += h.of(hostRequests)
+	}
+	if c.total == 0 {
+		return nil
+	}
+	endpoints := make([]simulate.Endpoint, len(p.hosts))
+	for i, h := range p.hosts {
+		endpoints[i] = *h.Endpoint
+	}
+	observed := &observation.Cluster{Requests: uint64(c.total), Endpoints: measured.Shares(endpoints, requests)}
+	observation.FlagDeviations([]*observation.Cluster{observed})
+	for _, row := range observed.Endpoints {
+		if _, hasCounter := requests[row.Address]; hasCounter {
+			c.rows[row.Address] = row
+		}
+	}
+	return c
+}
+
+// has reports whether a host has a counter. c may be nil.
+func (c *countedShares) has(address string) bool {
+	return c != nil && c.rows[address].Address != ""
+}
+
+// describe completes "the hosts got".
+func (c *countedShares) describe(addresses []string) string {
+	addresses = slices.Sorted(slices.Values(addresses))
+	var requests, open, allOpen int64
+	for _, h := range c.counts {
+		allOpen += h.now(hostConnected)
+		if _, found := slices.BinarySearch(addresses, h.address); found {
+			requests += h.of(hostRequests)
+			open += h.now(hostConnected)
+		}
+	}
+	share := phrase.Percent(float64(requests) / float64(c.total))
+	text := fmt.Sprintf("%s of the cluster's %s %s (%d of %d)", share, c.unit(), c.period, requests, c.total)
+	if c.result.Unit == simulate.UnitConnections && allOpen > 0 {
+		text += fmt.Sprintf(", with %d of its %s", open, escape.Count(int(allOpen), "open connection"))
+	}
+	return text
+}
+
+// explainDifference adds what can explain a count that differs from the prediction by more than sampling error.
+func (c *countedShares) explainDifference(x explanation, h host) explanation {
+	row := c.rows[h.Address]
+	if !row.Deviates {
+		if x.fix == compareWithTraffic {
+			x.fix = "nothing: the count is within sampling error of the prediction"
+		}
+		return x
+	}
+	if h.Share == 0 {
+		x.because += "; the count includes earlier traffic and that of any other route"
+		return x
+	}
+	direction, culprit := "lower", "this host"
+	if row.Observed > row.Predicted {
+		direction, culprit = "higher", "another host"
+	}
+	var reasons, fixes []string
+	add := func(applies bool, reason, fix string) {
+		if applies {
+			reasons = append(reasons, reason)
+			fixes = append(fixes, fix)
+		}
+	}
+	isTCP := c.result.Unit == simulate.UnitConnections
+	add(c.resource.HasSubsets(), "other routes select other subsets", "compare the host with others of the same subset")
+	add(isTCP, "long-lived connections stay where they were opened",
+		"have clients reconnect, or set max_downstream_connection_duration in the TCP proxy")
+	add(!isTCP && strings.HasSuffix(c.Policy, "least_request"), culprit+" is slow, which least_request avoids",
+		"compare the response times of the hosts")
+	add(c.Policy == "ring_hash" || c.Policy == "maglev", "a hot key sends many requests to one host", "hash on a value that varies more")
+	add(c.resource.Cluster == nil, "the cluster has another policy, such as least_request with a slow host or a hash with a hot key",
+		"pass the proxy's config dump too")
+	add(c.period.kind == lifetime, culprit+" was added later or was unhealthy for a time",
+		"pass the proxy's admin address, to count only its present traffic")
+	add(len(reasons) == 0, "hosts, their health or their weights changed meanwhile, or requests were retried", "count again")
+	x.because += fmt.Sprintf("; the count may be %s because %s", direction, strings.Join(reasons, ", or because "))
+	x.fix = fixes[0]
+	return x
+}
+
+// unit names what the shares of the cluster count.
+func (p *part) unit() string {
+	if p.result.Unit == simulate.UnitConnections {
+		return "new connections"
+	}
+	return "requests"
+}

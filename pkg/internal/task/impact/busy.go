@@ -1,0 +1,71 @@
+package impact
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
+)
+
+// The load is not known, so a limit that only the shares under load exceed gives an advisory review.
+const checkBusy = "the hosts can serve their shares under load; " + busyshare.Remedy
+
+// underLoad returns the traffic between busy hosts, or nil if the load makes no difference.
+func underLoad(t *diff.Traffic) *diff.Traffic {
+	loadMatters := busyshare.Visible(t.Before) || busyshare.Visible(t.After)
+	if !loadMatters || !accepted(t) {
+		return nil
+	}
+	busy := new(*t)
+	busy.Before, busy.After = busyshare.Apply(t.Before), busyshare.Apply(t.After)
+	return busy
+}
+
+// withBusyShift adds a reason to those of some traffic if it exceeds the limit only under load. idle is its shift otherwise.
+func (r *Result) withBusyShift(reasons []Reason, t *diff.Traffic, idle float64, limit *float64) []Reason {
+	if limit == nil || idle > *limit+negligible || slices.ContainsFunc(reasons, func(other Reason) bool { return other.Kind == reasonShift }) {
+		return reasons
+	}
+	busy := underLoad(t)
+	if busy == nil {
+		return reasons
+	}
+	moved := r.movedShare(busy) - max(0, -t.Unavailable.Delta)
+	if moved <= *limit+negligible {
+		return reasons
+	}
+	message := fmt.Sprintf("under load, %s of the traffic of %s moves (%s when idle); the limit is %s",
+		phrase.Percent(moved), r.Name, phrase.Percent(idle), phrase.ExactPercent(*limit))
+	return append(reasons, newReason(reasonShift, r.Name, r.firstComputedChange(), message).asAdvice(checkBusy).causedBy(r.edit))
+}
+
+// highestBusyLoad returns the highest load factor of the groups under load, or nil if the load makes no difference.
+func (c *comparison) highestBusyLoad(cluster string, groups []hostGroup) (highest *HostLoad) {
+	for _, g := range groups {
+		for _, t := range g.traffic.Modes() {
+			busy := underLoad(t)
+			if busy == nil {
+				continue
+			}
+			load, ok := c.highestLoad(busy.Before, busy.After)
+			isHigher := highest == nil || load.Factor > highest.Factor
+			if ok && isHigher {
+				highest = &HostLoad{cluster, g.subset, t.Client, t != g.traffic, load}
+			}
+		}
+	}
+	return highest
+}
+
+// withBusyLoad adds a reason if a host's load factor exceeds the limit under load.
+func (r *Result) withBusyLoad(reasons []Reason, limit *float64) []Reason {
+	if limit == nil || r.busyLoad == nil || !r.busyLoad.Exceeds(*limit) {
+		return reasons
+	}
+	message := fmt.Sprintf("under load, %s%s; the limit is %g", r.busyLoad.Sentence(*limit), r.whenSettled(), *limit)
+	reason := newReason(reasonLoad, r.Name, r.changeOfHost(r.busyLoad.Address), message).asAdvice(checkBusy)
+	reason.Load = r.busyLoad
+	return append(reasons, reason)
+}

@@ -1,0 +1,72 @@
+package scenario
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/simulate"
+	"github.com/edsctl/edsctl/pkg/simulate/assertion"
+)
+
+// BusyViolations returns the assertions and capacity checks that pass for idle hosts and fail under load.
+func (o *Outcome) BusyViolations(ctx context.Context, subjects []Subject, assertions []*assertion.Assertion) ([]Violation, error) {
+	if len(assertions) == 0 && o.plan.Capacity == 0 {
+		return nil, nil
+	}
+	scope := o.scope(assertions)
+	var out []Violation
+	for i, r := range o.Results {
+		if !dependsOnLoad(r) {
+			continue
+		}
+		busy, err := o.plan.underLoad(ctx, subjects[i])
+		if err != nil {
+			return nil, err
+		}
+		for j := range min(len(r.Endpoints), len(busy.Endpoints)) { // assertions may read the field
+			busy.Endpoints[j].BusyShare = r.Endpoints[j].BusyShare
+		}
+		if len(overloads(r)) == 0 {
+			out = append(out, overloadViolations(busy)...)
+		}
+		outcomes, err := scope.Evaluate(assertions, r)
+		if err != nil {
+			return nil, err
+		}
+		for j, idle := range outcomes {
+			// An expression may fail to evaluate only under load, which must not change the exit code.
+			if found, err := falseAssertions(scope, assertions[j:j+1], busy); idle.Holds && err == nil {
+				out = append(out, found...)
+			}
+		}
+	}
+	for i := range out {
+		out[i].Message = "under load, " + out[i].Message
+	}
+	return out, nil
+}
+
+// dependsOnLoad reports whether the load changes a result, or may change one of its failures.
+func dependsOnLoad(r *simulate.Result) bool {
+	mayUseStandby := len(r.Failures) > 0 && strings.Contains(r.Policy, "least_request")
+	return slices.ContainsFunc(r.Endpoints, func(e simulate.Endpoint) bool {
+		weightedStandby := mayUseStandby && e.Weight != r.Endpoints[0].Weight
+		return e.BusyShare > 0 || weightedStandby
+	})
+}
+
+// underLoad runs the plan for one subject with busy hosts.
+func (p *Plan) underLoad(ctx context.Context, s Subject) (*simulate.Result, error) {
+	s.Options = new(*s.Options)
+	s.Options.Busy = true
+	s.Options.Cache = nil // its results share their endpoints
+	s.Options.Outcome = s.Options.Outcome || p.MaxFailed != nil
+	plan := &Plan{Failures: p.Failures, Capacity: p.Capacity}
+	var out Outcome
+	analyses, err := plan.simulateAll(ctx, []Subject{s}, &out)
+	if err != nil {
+		return nil, err
+	}
+	return out.Results[0], plan.analyze(ctx, analyses)
+}

@@ -1,0 +1,49 @@
+package simulate
+
+import (
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
+	"github.com/edsctl/edsctl/pkg/internal/model/failover"
+)
+
+// Unit is what shares count.
+type Unit string
+
+// The units.
+const (
+	UnitRequests    Unit = ""
+	UnitConnections Unit = "connections" // new connections of a TCP proxy
+	UnitMixed       Unit = "mixed"       // both routes and TCP proxies lead to the cluster
+)
+
+// unit returns what a target sends. Without a route, that depends on the listeners that use the cluster.
+func (t *Target) unit(cluster string, client diag.Client, clusters ClusterSet) Unit {
+	if t.TCP {
+		return UnitConnections
+	}
+	routed := t.Cluster != "" && !t.direct
+	listeners, known := clusters.(interface{ Usage(string) deployment.Usage })
+	if routed || !known || cluster == "" || client != diag.Envoy {
+		return UnitRequests
+	}
+	switch usage := listeners.Usage(cluster); {
+	case usage.TCP && usage.HTTP:
+		return UnitMixed
+	case usage.TCP:
+		return UnitConnections
+	}
+	return UnitRequests
+}
+
+// noteOpenConnections says that a share of 0 does not empty a host that was taken out of service behind a TCP proxy.
+func (s *run) noteOpenConnections() {
+	drained := func(e Endpoint) bool {
+		mayBeRunning := e.markedDown() && len(s.failed) == 0
+		return e.Share == 0 && (e.Health == "DRAINING" || mayBeRunning)
+	}
+	if s.result.Unit != UnitRequests && slices.ContainsFunc(s.result.Endpoints, drained) {
+		s.result.note("open-connections", failover.OpenConnections)
+	}
+}
