@@ -106,7 +106,7 @@ func (out *outcome) judgeRange() (verdict string, ok bool) {
 	for _, e := range out.expected.Endpoints {
 		answered += out.counts[e.Address]
 		counted := float64(out.counts[e.Address]) / float64(out.requests)
-		low, high := min(e.Share, e.ShareUnderLoad()), max(e.Share, e.ShareUnderLoad())
+		low, high := min(e.Share, e.ShareUnderLoad()), e.HighestShare()
 		worst = max(worst, low-counted, counted-high)
 		fmt.Fprintf(&table, "\n  weight %3d: counted %5.1f%%, idle %5.1f%%, busy %5.1f%%", e.Weight, 100*counted, 100*e.Share, 100*e.ShareUnderLoad())
 	}

@@ -206,6 +206,8 @@ type Endpoint struct {
 	// BusyShare is what Share approaches under load, if Envoy's least_request makes that differ. Hosts are assumed to be
 	// equally fast.
 	BusyShare float64 `json:"busy_share,omitempty"`
+	// PeakShare is an upper bound for a host of a middle weight that can exceed both shares at moderate load.
+	PeakShare float64 `json:"peak_share,omitempty"`
 	Rate      float64 `json:"rate,omitempty"`
 	// Attempts is the mean number of attempts that the endpoint gets per request, including retries. It and Unreachable are
 	// set if the result has an Outcome.

@@ -44,7 +44,12 @@ func Summary(r *simulate.Result) string {
 	if e == nil {
 		return ""
 	}
-	return fmt.Sprintf("%s gets %s; %s", e.Address, Range(e.Share, e.BusyShare), Remedy)
+	text := e.Address + " gets " + Range(e.Share, e.BusyShare)
+	if i := slices.IndexFunc(r.Endpoints, func(e simulate.Endpoint) bool { return e.PeakShare > 0 }); i >= 0 {
+		middle := &r.Endpoints[i]
+		text += fmt.Sprintf("; at moderate load, %s can exceed both of its shares (at most %s)", middle.Address, percent(middle.PeakShare))
+	}
+	return text + "; " + Remedy
 }
 
 // Range returns a phrase such as "1% when idle, up to 9.1% under load".

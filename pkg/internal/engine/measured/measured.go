@@ -17,12 +17,13 @@ func Shares(endpoints []simulate.Endpoint, counts map[string]uint64) []observati
 	for _, n := range counts {
 		requests += n
 	}
-	idle, busy := map[string]float64{}, map[string]float64{}
+	idle, busy, peak := map[string]float64{}, map[string]float64{}, map[string]float64{}
 	served := 0.0
 	for i := range endpoints {
 		e := &endpoints[i]
 		idle[e.Address] += e.Share
 		busy[e.Address] += e.ShareUnderLoad()
+		peak[e.Address] += e.HighestShare()
 		served += e.Share
 	}
 	var rows []observation.Endpoint
@@ -32,6 +33,7 @@ func Shares(endpoints []simulate.Endpoint, counts map[string]uint64) []observati
 			Requests:  counts[address],
 			Observed:  fraction(float64(counts[address]), float64(requests)),
 			Predicted: fraction(idle[address], served),
+			Highest:   fraction(peak[address], served),
 		}
 		if busyshare.Differ(idle[address], busy[address]) {
 			row.PredictedBusy = fraction(busy[address], served)

@@ -25,13 +25,14 @@ type Endpoint struct {
 	Predicted float64 `json:"predicted"`
 	// PredictedBusy is the prediction under load, if it differs. Any share between the two is expected.
 	PredictedBusy float64 `json:"predicted_busy,omitempty"`
+	Highest       float64 `json:"-"`        // at any load; a host of a middle weight can exceed both predictions
 	Deviates      bool    `json:"deviates"` // by more than sampling error
 }
 
 // nearestPrediction returns the expected share that is closest to the observed one.
 func (e *Endpoint) nearestPrediction() float64 {
 	busy := cmp.Or(e.PredictedBusy, e.Predicted)
-	low, high := min(e.Predicted, busy), max(e.Predicted, busy)
+	low, high := min(e.Predicted, busy), max(e.Predicted, busy, e.Highest)
 	return min(max(e.Observed, low), high)
 }
 
