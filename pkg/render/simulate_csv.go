@@ -49,11 +49,11 @@ func simulationCSV(w io.Writer, s *Simulation, _ Options) error {
 	if weighted {
 		header = append(header, "share_locality_weighted")
 	}
-	if busy {
-		header = append(header, "busy_share")
-	}
 	if supposed {
 		header = append(header, whatIfsColumn)
+	}
+	if busy {
+		header = append(header, "busy_share")
 	}
 	_ = out.Write(header) // the writer keeps the error
 	for i, r := range s.Results {
@@ -84,17 +84,18 @@ func simulationCSV(w io.Writer, s *Simulation, _ Options) error {
 			if weighted {
 				row = append(row, number(cmp.Or(r.LocalityWeighted, r).Endpoints[j].Share))
 			}
+			row = withWhatIfs(row, r.WhatIfs)
 			if busy {
 				row = append(row, number(e.ShareUnderLoad()))
 			}
-			_ = out.Write(escape.CSVRow(withWhatIfs(row, r.WhatIfs)))
+			_ = out.Write(escape.CSVRow(row))
 		}
 	}
 	out.Flush()
 	return out.Error()
 }
 
-// whatIfsColumn is the last column of a run with what-ifs, which all its results share.
+// whatIfsColumn is the column of a run with what-ifs, which all its results share.
 const whatIfsColumn = "what_ifs"
 
 func withWhatIfs(row, whatIfs []string) []string {

@@ -113,6 +113,7 @@ func (c *comparison) addLoads(r *Result, groups []hostGroup) (complete bool) {
 	if highest != nil {
 		reason := newReason(reasonLoad, r.Name, r.changeOfHost(highest.Address), "")
 		reason.Load = highest
+		r.busyLoad = c.highestBusyLoad(r.Name, groups)
 		r.addReason(reason) // the policy decides whether it stays one
 	}
 	return complete
@@ -151,7 +152,7 @@ func (r *Result) judgeLoad(reasons []Reason, p Policy) (highest *HostLoad, judge
 	reasons = slices.Delete(reasons, i, i+1)
 	limit := p.loadLimit()
 	if !load.Load.Exceeds(limit) {
-		return load.Load, reasons
+		return load.Load, r.withBusyLoad(reasons, p.MaxLoad)
 	}
 	load.Message = load.Load.Sentence(limit) + r.whenSettled()
 	shift := slices.IndexFunc(reasons, func(reason Reason) bool { return reason.Kind == reasonShift })
