@@ -12,7 +12,8 @@ var codeTables = []struct{ title, intro, dir, block string }{
 		title: "The gate",
 		intro: "The kinds of reasons that [`diff --gate`](../guide/diff.md#the-gate) gives and `--accept` takes. A change whose\n" +
 			"effect is not computed has the name of its field as the kind, and is a REVIEW. So is lowering a timeout or a circuit\n" +
-			"breaker; raising one passes. A change to `lb_policy` or `hash_policy` that loses session affinity is a FAIL.",
+			"breaker; raising one passes. A change to `lb_policy` or `hash_policy` that loses session affinity is a FAIL.\n" +
+			"A [new warning](gate.md#new-warnings) has the id of its rule as the kind.",
 		dir:   "pkg/internal/task/impact",
 		block: "The kinds of reasons.",
 	},
