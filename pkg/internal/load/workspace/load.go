@@ -141,6 +141,7 @@ func Link(files []*File) {
 	preferOutputs(files)
 	markReferenced(files)
 	combinePages(files)
+	tolerateEmptyLists(files)
 	var roots []*eds.File
 	for _, f := range files {
 		if !f.Referenced {

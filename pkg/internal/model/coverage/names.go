@@ -54,6 +54,15 @@ func (all gaps) addParts(settings []proto.Message) {
 	}
 }
 
+// ordinarySettings have rules for the usual mistakes, or are only stored. Naming them would put a caveat on nearly every
+// configuration, so only the extensions inside them are named.
+var ordinarySettings = []string{
+	"ads_config", "auto_config", "common_http_protocol_options", "delay", "hds_config", "health_checks", "http2_protocol_options",
+	"http_protocol_options", "metadata", "per_host_thresholds", "preconnect_policy", "request_mirror_policies", "retry_budget", "rtds_layer",
+	"set_current_client_cert_details", "slow_start_config", "transport_socket_matches", "upstream_connection_options",
+	"upstream_http_protocol_options", "use_downstream_protocol_config",
+}
+
 // addPart names a part as its author would.
 func (all gaps) addPart(p Part) {
 	switch m := p.message.(type) {
@@ -66,6 +75,10 @@ func (all gaps) addPart(p Part) {
 	}
 	family := proto.MessageName(p.message).Parent().Parent() // without the message and the version
 	switch {
+	case slices.Contains(ordinarySettings, p.Name), p.Name == "FilterConfig":
+		for _, inner := range Unchecked(p.message) {
+			all.addPart(inner)
+		}
 	case family.Name() == "lua":
 		all.add(gap{"Lua script", true}, p.settings)
 	case family.Name() == "wasm":
@@ -76,6 +89,10 @@ func (all gaps) addPart(p Part) {
 		all.add(gap{noun: "the " + string(family.Name()) + " filter"}, "")
 	case family.Parent() == "envoy.extensions.access_loggers":
 		all.add(gap{noun: "access log settings"}, "")
+	case family == "envoy.config.trace":
+		all.add(gap{noun: "tracer settings"}, "")
+	case family == "envoy.config.metrics", family.Parent() == "envoy.extensions.stat_sinks":
+		all.add(gap{noun: "stats settings"}, "")
 	default:
 		all.add(gap{noun: p.Name}, "")
 	}

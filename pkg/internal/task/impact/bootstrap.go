@@ -11,7 +11,6 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
-	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/engine/protodiff"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
@@ -47,12 +46,6 @@ func (c *comparison) compareBootstraps(p proxyPair) {
 		}
 		r.Changes = append(r.Changes, c.runtimeChanges(p, now.field("layered_runtime"))...)
 		r.Changes = slices.DeleteFunc(r.Changes, c.listedWithCluster)
-		if takesAdminPort(p.New) && !takesAdminPort(p.Old) {
-			const text = "a listener and the admin interface have the same port, so Envoy cannot bind both"
-			change := c.located(diff.Change{Kind: diff.Bootstrap, Field: "admin", Text: text, Effect: diff.Computed}, place{}, now.field("admin"))
-			r.Changes = append(r.Changes, change)
-			r.fail(reasonRejected, change, text)
-		}
 	case !c.whole():
 		c.note(codeNotCompared, "not compared, because only one side has it: the bootstrap")
 	case before == nil:
@@ -62,18 +55,6 @@ func (c *comparison) compareBootstraps(p proxyPair) {
 		r.addReason(newReason(reasonRemoved, was.file, r.Changes[0], "the bootstrap is removed").forReview("no proxy still starts from it"))
 	}
 	c.add(r)
-}
-
-// takesAdminPort reports whether a listener binds the socket of the admin interface. Envoy notices that only when it starts.
-func takesAdminPort(p *proxy) bool {
-	admin := p.Bootstrap.Message.GetAdmin().GetAddress().GetSocketAddress()
-	covers := func(a, b string) bool { return a == b || a == "0.0.0.0" && !strings.Contains(b, ":") }
-	return admin.GetPortValue() != 0 && slices.ContainsFunc(p.Listeners(), func(l eds.Listener) bool {
-		own := l.Message.GetAddress().GetSocketAddress()
-		binds := l.Message.GetBindToPort() == nil || l.Message.GetBindToPort().GetValue()
-		shared := covers(own.GetAddress(), admin.GetAddress()) || covers(admin.GetAddress(), own.GetAddress())
-		return binds && shared && own.GetPortValue() == admin.GetPortValue() && own.GetProtocol() == admin.GetProtocol()
-	})
 }
 
 // bootstrapRemoved reports whether a whole proxy is gone, which is one reason for the gate and not one for each part.
