@@ -146,7 +146,6 @@ func runWhy(ctx context.Context, env *Env, o *whyOptions) error {
 	case report == nil:
 		return err
 	}
-	o.addServerGaps(report)
 	o.nameEvidence(report)
 	report = redact.HideConfidential(report, env.confidential)
 	write := func(w io.Writer, format string, options render.Options) error {

@@ -18,7 +18,7 @@ func allowLockoutVar(fs *pflag.FlagSet, allow *bool) {
 }
 
 // controlPlane returns the server that proxies are compared with. label begins an error in its address.
-func (f *xdsFlags) controlPlane(ctx context.Context, env *Env, label string, ref source.Ref, allowLockout bool) (drift.Reference, error) {
+func (f *xdsFlags) controlPlane(ctx context.Context, env *Env, label string, ref source.Ref, allowLockout bool) (*drift.ControlPlane, error) {
 	flags, err := f.forServer(label, ref)
 	if err != nil {
 		return nil, err

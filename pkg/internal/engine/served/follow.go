@@ -65,13 +65,18 @@ func APIListeners(listeners []Resource) []Resource {
 	})
 }
 
+// LacksAPIListener reports whether a listener that a gRPC process asks for is of no use to it. The listener of a gRPC server is
+// a socket listener whose name includes its address.
+func LacksAPIListener(l *listenerv3.Listener) bool {
+	address := (&deployment.Chain{Listener: l}).Address()
+	isForServer := address != "" && strings.Contains(l.GetName(), address)
+	return l.GetApiListener() == nil && !isForServer
+}
+
 // FollowTargets adds the routes and clusters that a gRPC client asks for when it dials the names of the set's listeners.
 func (s *Set) FollowTargets(get Getter) {
 	for _, l := range Messages[*listenerv3.Listener](s.Listeners) {
-		// The listener of a gRPC server is a socket listener whose name includes its address.
-		address := (&deployment.Chain{Listener: l}).Address()
-		isForServer := address != "" && strings.Contains(l.GetName(), address)
-		if l.GetApiListener() == nil && !isForServer {
+		if LacksAPIListener(l) {
 			s.Missing = append(s.Missing, Missing{Type: Listeners, Name: l.GetName(), NotAPI: true})
 		}
 	}

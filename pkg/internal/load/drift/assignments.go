@@ -5,24 +5,20 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
-	"strings"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/lint"
-	"github.com/edsctl/edsctl/pkg/validate"
 )
 
 // target is an assignment that proxies should hold.
 type target struct {
 	resource   *eds.Resource
 	endpoints  *endpointSet
-	rejections memo[clientVersion, string]
+	rejections memo[clientVersion, Rejection]
 }
 
 type clientVersion struct {
@@ -44,38 +40,14 @@ func asUpdate(cla *endpointv3.ClusterLoadAssignment) *eds.Resource {
 
 func (s *snapshot) clientVersion() clientVersion { return clientVersion{s.client, s.envoyVersion()} }
 
-// rejectionOf returns why the proxy would reject a resource, or "" if it would not.
-func (s *snapshot) rejectionOf(r *eds.Resource) string {
-	options := validate.Options{Clients: []diag.Client{s.client}, EnvoyVersion: s.envoyVersion(), CustomTypes: []string{"*"}}
-	report := validate.Run([]*eds.Resource{r}, options)
-	verdict := report.Resources[0].Verdicts[s.client]
-	for _, f := range report.Findings {
-		if verdict.Kind == diag.Rejected && f.Rule == verdict.Rule {
-			return fmt.Sprintf("%s [%s]", f.Message, f.Rule)
-		}
-	}
-	return ""
-}
-
-var ruleTag = regexp.MustCompile(` \[([a-z0-9-]+)\]$`)
-
-// SplitRule separates the detail of a rejection from the rule that rejectionOf appends. A proxy's own message has no rule.
-func SplitRule(detail string) (text, rule string) {
-	match := ruleTag.FindStringSubmatch(detail)
-	if match == nil || lint.Explanation(match[1]) == "" {
-		return detail, ""
-	}
-	return strings.TrimSuffix(detail, match[0]), match[1]
-}
-
-// checkTarget records and returns why the proxy would reject the assignment of a cluster, or "" if it would not.
-func (s *snapshot) checkTarget(name string, t *target) string {
-	reason := t.rejections.get(s.clientVersion(), func() string { return s.rejectionOf(asUpdate(t.resource.Assignment)) })
-	if reason == "" && s.watchedFile(clusterNamed(name)) != "" && s.found.has(clusterNamed(name), CodeRejected, CodeFileUnparsable) {
+// checkTarget records and returns why the proxy would reject the assignment of a cluster.
+func (s *snapshot) checkTarget(name string, t *target) Rejection {
+	reason := t.rejections.get(s.clientVersion(), func() Rejection { return s.rejectionOf(asUpdate(t.resource.Assignment)) })
+	if reason.Rule == "" && s.watchedFile(clusterNamed(name)) != "" && s.found.has(clusterNamed(name), CodeRejected, CodeFileUnparsable) {
 		reason = s.rejectionOf(new(*t.resource)) // the proxy reads the file's own text
 	}
-	if reason != "" {
-		s.offer.invalid[name] = reason
+	if reason.Rule != "" {
+		s.offer.invalid[name] = reason.Message
 	}
 	return reason
 }
@@ -90,11 +62,11 @@ func (s *snapshot) expectTarget(name string, t *target) (valid bool) {
 	s.noteFile(name, t)
 	reason := s.checkTarget(name, t)
 	if r := cmp.Or(s.found.get(CodeRejected, clusterNamed(name)), s.found.get(CodeFileUnparsable, clusterNamed(name))); r != nil {
-		r.Detail = cmp.Or(r.Detail, reason)
-	} else if reason != "" {
-		s.note("the expected assignment is not valid: "+reason, name)
+		r.blame(reason)
+	} else if reason.Rule != "" {
+		s.note("the expected assignment is not valid: "+reason.String(), name)
 	}
-	return reason == ""
+	return reason.Rule == ""
 }
 
 // noteFile records the file, if any, that has the assignment of a cluster.

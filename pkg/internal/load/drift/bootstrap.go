@@ -15,6 +15,7 @@ import (
 
 // bootstrap holds the settings of a proxy that affect how it subscribes and how it balances.
 type bootstrap struct {
+	bootstrapText   []byte
 	started         string
 	adsTransport    xds.Transport // empty without ADS
 	cds, lds        admindump.ConfigSource
@@ -55,6 +56,7 @@ func (s *snapshot) readBootstrap(data []byte) error {
 			s.adsTransport = xds.Delta
 		}
 	}
+	s.bootstrapText = data
 	s.cds = b.Dynamic.CDS
 	s.lds = b.Dynamic.LDS
 	for _, l := range b.Static.Listeners {

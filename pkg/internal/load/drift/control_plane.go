@@ -11,10 +11,13 @@ import (
 	"slices"
 	"strings"
 
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
+	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -23,12 +26,17 @@ import (
 type ControlPlane struct {
 	// Options says how to ask. Its node is used for proxies whose own is unknown. Without a transport, the proxy's is used.
 	Options      xds.Options
+	Name         string // of the source
 	Preset       string // the value of --as
 	AllowLockout bool
+	// KeepServed sets Proxy.Served, which takes much memory for a large fleet.
+	KeepServed bool
+	OnSilence  func(cause string) // see source.Server
 
-	targets  memo[digest, *target]
-	clusters memo[digest, *servedCluster]
-	routes   memo[digest, *routeConfig]
+	targets   memo[digest, *target]
+	clusters  memo[digest, *servedCluster]
+	routes    memo[digest, *routeConfig]
+	listeners memo[digest, *listener]
 }
 
 // ErrLockout is returned instead of connecting to Kuma as a live proxy.
@@ -41,17 +49,82 @@ func (cp *ControlPlane) expect(ctx context.Context, s *snapshot) error {
 	}
 	s.offer.isServer = true
 	s.isDelta = o.Transport == xds.Delta
-	defer cp.askForRouting(ctx, s, o) // last, because a server may never answer
 	services := s.subscriptions()
-	if s.cds.IsRemote() {
-		if err := cp.askForClusters(ctx, s, o, services); err != nil {
-			return serverError(ctx, o, err)
+	fetched, err := cp.fetch(ctx, s, o, services)
+	if cp.KeepServed {
+		s.offer.served = fetched.Snapshot
+	}
+	s.offer.isIstiod = fetched.Tracker.Kind(cp.Preset) == xds.Istiod
+	cp.expectRouting(s, fetched)
+	s.findRejected(fetched, cp.Name)
+	s.probeOwnStreams(ctx, o)
+	switch version, hasClusters := fetched.Versions[served.Clusters]; {
+	case s.offer.unanswered != nil:
+		return errNoAnswer
+	case len(s.targets) > 0 && fetched.Refusals[served.Listeners] != nil && fetched.Tracker.Responses == 0:
+		return serverError(ctx, o, fetched.Refusals[served.Listeners])
+	case len(s.targets) > 0:
+		s.offer.versions[allCDS] = version
+		cp.expectReached(s, fetched, services)
+	case hasClusters:
+		s.offer.versions[allCDS] = version
+		cp.expectServed(s, fetched.Clusters, services)
+	case s.cds.IsRemote() && !s.offer.lacksCDS:
+		if silences := fetched.Tracker.Explain(o, cp.Preset); ctx.Err() != nil && len(silences) > 0 {
+			s.offer.unanswered = delivery.UnknownNode(silences[0].Cause)
+			s.offer.absent[wholeProxy] = s.offer.unanswered
+		}
+		return serverError(ctx, o, err)
+	}
+	if err != nil && ctx.Err() == nil && !errors.Is(err, context.DeadlineExceeded) {
+		return serverError(ctx, o, err)
+	}
+	return cp.expectAssignments(s, fetched, o, services)
+}
+
+// fetch asks for what the proxy subscribes to.
+func (cp *ControlPlane) fetch(ctx context.Context, s *snapshot, o xds.Options, services map[string]string) (*source.Fetched, error) {
+	wantsRouting := len(s.names) == 0 || s.hasRoutingFault()
+	wantsListeners := wantsRouting && s.lds.IsRemote()
+	server := &source.Server{
+		Options: o, Preset: cp.Preset, Proxy: source.NewProxy(o.Node, s.bootstrapText), StopEarly: true, Targets: s.targets,
+		SkipClusters:  !s.cds.IsRemote() || s.offer.lacksCDS,
+		SkipListeners: !wantsListeners && len(s.targets) == 0,
+		OnSilence:     cp.OnSilence,
+	}
+	for name, service := range services {
+		if server.SkipClusters || s.isStatic(name) {
+			server.StaticAssignments = append(server.StaticAssignments, service)
 		}
 	}
-	if len(services) == 0 {
-		return nil
+	for of := range s.versions {
+		if wantsRouting && of.kind == admindump.OfRoutes {
+			server.StaticRoutes = append(server.StaticRoutes, of.name)
+		}
 	}
-	return cp.expectAssignments(ctx, s, o, services)
+	fetched, err := server.Fetch(ctx, func(ev *xds.Event) error {
+		s.noteResponse(ev)
+		if !ev.IsCDS() {
+			for _, r := range ev.Resources {
+				s.offer.assignmentVersions[r.Name] = ev.Version
+			}
+		}
+		return nil
+	})
+	if _, hasClusters := fetched.Versions[served.Clusters]; !server.SkipClusters && !hasClusters && isUnimplemented(err) {
+		s.note("the control plane does not serve CDS, so only the endpoints of EDS clusters were compared")
+		s.offer.lacksCDS = true
+		return cp.fetch(ctx, s, o, services)
+	}
+	return fetched, err
+}
+
+func isUnimplemented(err error) bool {
+	failed, ok := errors.AsType[*xds.StreamError](err)
+	if !ok {
+		return false
+	}
+	return failed.Code == codes.Unimplemented || failed.HTTP == http.StatusNotFound
 }
 
 // noteResponse records a response that is too large for the proxy.
@@ -63,7 +136,8 @@ func (s *snapshot) noteResponse(ev *xds.Event) {
 
 func (cp *ControlPlane) optionsFor(s *snapshot) xds.Options {
 	o := cp.Options
-	o.Transport, o.Client, o.ClusterWait = cmp.Or(o.Transport, s.adsTransport, s.transport()), s.client, 0
+	o.Transport = cmp.Or(o.Transport, s.adsTransport, s.transport())
+	o.Client = s.client
 	if s.adsTransport != "" && o.Service == xds.ServiceAuto && (o.Transport == xds.SotW || o.Transport == xds.Delta) {
 		o.Service = xds.ServiceADS
 	}
@@ -117,48 +191,25 @@ func (s *snapshot) subscriptions() map[string]string {
 	return services
 }
 
-// askForClusters asks CDS for the clusters that the proxy should have.
-func (cp *ControlPlane) askForClusters(ctx context.Context, s *snapshot, o xds.Options, services map[string]string) error {
-	tracker, err := xds.Fetch(ctx, o, nil, func(ev *xds.Event) error {
-		if ev.Kind != xds.Received || !ev.IsCDS() {
-			return nil
+// expectReached is expectServed for a gRPC client, which asks only for the clusters that its routes lead to.
+func (cp *ControlPlane) expectReached(s *snapshot, fetched *source.Fetched, services map[string]string) {
+	asked := fetched.Tracker.Names()
+	maps.DeleteFunc(services, func(_, service string) bool { return !slices.Contains(asked, service) })
+	for _, m := range served.Messages[*clusterv3.Cluster](fetched.Served.Clusters) {
+		if own := s.clusters[m.GetName()]; own != nil && own.definition != nil && s.selects(own.name, own.service) {
+			s.served[own.name] = cp.cluster(m)
 		}
-		s.noteResponse(ev)
-		s.offer.versions[allCDS] = ev.Version
-		if r := s.found.get(CodeRejected, allCDS); r != nil {
-			r.Detail = cmp.Or(r.Detail, firstRefusal(ev.Clusters))
-		}
-		return xds.Stop(nil)
-	})
-	if failed, ok := errors.AsType[*xds.StreamError](err); ok && (failed.Code == codes.Unimplemented || failed.HTTP == http.StatusNotFound) {
-		s.note("the control plane does not serve CDS, so only the endpoints of EDS clusters were compared")
-		return nil
 	}
-	if err != nil {
-		if silences := tracker.Explain(o, cp.Preset); ctx.Err() != nil && len(silences) > 0 {
-			s.offer.unanswered = delivery.UnknownNode(silences[0].Cause)
-			s.offer.absent[wholeProxy] = s.offer.unanswered
-		}
-		return err
-	}
-	s.offer.isIstiod = tracker.Kind(cp.Preset) == xds.Istiod
-	cp.expectServed(s, tracker.Clusters(), services)
-	return nil
 }
 
-// firstRefusal returns why Envoy refuses a cluster before it validates it, such as for a repeated name, or "".
-func firstRefusal(clusters []xds.Cluster) string {
-	for _, c := range clusters {
-		if c.Err != nil {
-			return fmt.Sprintf("cluster %q: %s", c.Name, c.Err)
-		}
-	}
-	return ""
+func (cp *ControlPlane) cluster(m *clusterv3.Cluster) *servedCluster {
+	data, _ := proto.MarshalOptions{Deterministic: true}.Marshal(m) // decoded messages always encode
+	return cp.clusters.get(sha256.Sum256(data), func() *servedCluster { return newServedCluster(m) })
 }
 
 // expectServed records the clusters that the proxy should have, and updates services to those that use EDS.
 func (cp *ControlPlane) expectServed(s *snapshot, clusters []xds.Cluster, services map[string]string) {
-	var served []*servedCluster
+	var all []*servedCluster
 	offered := map[string]bool{}
 	for _, c := range clusters {
 		offered[c.Name] = true
@@ -172,10 +223,9 @@ func (cp *ControlPlane) expectServed(s *snapshot, clusters []xds.Cluster, servic
 			s.partlyCompared[allCDS] = true
 			continue
 		}
-		data, _ := proto.MarshalOptions{Deterministic: true}.Marshal(c.Message) // decoded messages always encode
-		served = append(served, cp.clusters.get(sha256.Sum256(data), func() *servedCluster { return newServedCluster(c.Message) }))
+		all = append(all, cp.cluster(c.Message))
 	}
-	s.expectClusters(served)
+	s.expectClusters(all)
 	for name, own := range s.clusters {
 		if own.viaCDS && !offered[name] {
 			delete(services, name)
@@ -183,9 +233,11 @@ func (cp *ControlPlane) expectServed(s *snapshot, clusters []xds.Cluster, servic
 	}
 }
 
+var errNoAnswer = errors.New("the control plane did not answer for this node")
+
 func serverError(ctx context.Context, o xds.Options, err error) error {
 	if ctx.Err() != nil {
-		return errors.New("the control plane did not answer for this node")
+		return errNoAnswer
 	}
 	if failed, ok := errors.AsType[*xds.StreamError](err); ok {
 		cause, hints := xds.ExplainClose(failed, o)

@@ -20,14 +20,14 @@ type definitions struct {
 	clusters map[string]*servedCluster // those that use EDS
 	routes   map[string]*routeConfig
 	cdsFiles map[string][]*servedCluster // all clusters of each file that a proxy can read as its CDS
-	ldsFiles map[string][]*listenerv3.Listener
+	ldsFiles map[string][]*listener
 	files    map[subject]string
 }
 
 func withDefinitions(r Reference, files []*workspace.File) *definitions {
 	d := &definitions{
 		Reference: r, clusters: map[string]*servedCluster{}, routes: map[string]*routeConfig{},
-		cdsFiles: map[string][]*servedCluster{}, ldsFiles: map[string][]*listenerv3.Listener{}, files: map[subject]string{},
+		cdsFiles: map[string][]*servedCluster{}, ldsFiles: map[string][]*listener{}, files: map[subject]string{},
 	}
 	for _, f := range files {
 		if f.Referenced {
@@ -40,7 +40,7 @@ func withDefinitions(r Reference, files []*workspace.File) *definitions {
 		}
 		for _, c := range f.Configs {
 			if m, ok := c.Message.(*listenerv3.Listener); ok && !c.Inactive && !c.Unchecked {
-				d.ldsFiles[c.Entry.File] = append(d.ldsFiles[c.Entry.File], m)
+				d.ldsFiles[c.Entry.File] = append(d.ldsFiles[c.Entry.File], decodedListener(m))
 			}
 			if m, ok := c.Message.(*routev3.RouteConfiguration); ok && !c.Inactive {
 				define(d.routes, m.GetName(), newRouteConfig(m, true), func(r *routeConfig) proto.Message { return r.message() })
@@ -98,11 +98,11 @@ func (d *definitions) expectListeners(s *snapshot) {
 	definedIn := map[string]int{}
 	shared := map[string]bool{}
 	for file, listeners := range d.ldsFiles {
-		for _, m := range listeners {
-			if name := m.GetName(); s.listeners[name] != nil && len(s.names) == 0 {
+		for _, l := range listeners {
+			if name := l.name; s.listeners[name] != nil && len(s.names) == 0 {
 				definedIn[name]++
 				shared[file] = true
-				s.expectedListeners[name] = decodedListener(m)
+				s.expectedListeners[name] = l
 				s.offer.files[listenerNamed(name)] = file
 			}
 		}

@@ -86,6 +86,7 @@ func (o *Options) compare(ctx context.Context, source Source, d *decoder) []*sna
 			s.err = o.withTimeout(ctx, func(ctx context.Context) error { return o.Reference.expect(ctx, s) })
 			s.compared = time.Now()
 		}
+		s.bootstrapText = nil // it is large, and only the reference needs it
 	}
 	return snapshots
 }
@@ -100,7 +101,9 @@ func (o *Options) read(ctx context.Context, source Source, d *decoder) []*snapsh
 		return []*snapshot{{source: source.name(), unreadable: true, err: err}}
 	}
 	for _, s := range snapshots {
-		s.names = slices.Concat(s.names, o.Names)
+		// A gRPC client's target selects no cluster.
+		isTarget := func(name string) bool { return slices.Contains(s.targets, name) && !s.has(name) }
+		s.names = slices.DeleteFunc(slices.Concat(s.names, o.Names), isTarget)
 	}
 	return snapshots
 }

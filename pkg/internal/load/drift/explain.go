@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 )
@@ -13,14 +14,19 @@ import (
 // offer is what a comparison has learned about the source of a proxy's resources.
 type offer struct {
 	isServer, isIstiod bool
+	lacksCDS           bool
+	served             *source.Snapshot // see ControlPlane.KeepServed
+	assignmentVersions map[string]string
 	// versions has an entry for each subject that a server has sent. That of a cluster is the version of its assignment.
 	versions map[subject]string
 	files    map[subject]string                // the file that defines each subject
 	absent   map[subject]*delivery.Explanation // why a server has not sent a subject
+	refused  map[subject]*delivery.Explanation // why a server ends the stream of a subject
 	invalid  map[string]string                 // by cluster, why the proxy would reject the assignment
 	// unanswered says why the comparison failed, if the server was reached.
 	unanswered         *delivery.Explanation
-	unansweredClusters []string // those that the proxy has endpoints for, and the server sent none
+	unansweredClusters []string              // those that the proxy has endpoints for, and the server sent none
+	noListeners        *delivery.Explanation // set if a server has answered with none
 	// fault keeps every update from the proxy, such as a response that is too large.
 	fault *delivery.Explanation
 }
@@ -28,7 +34,7 @@ type offer struct {
 func newOffer() offer {
 	return offer{
 		versions: map[subject]string{}, files: map[subject]string{}, absent: map[subject]*delivery.Explanation{},
-		invalid: map[string]string{},
+		invalid: map[string]string{}, refused: map[subject]*delivery.Explanation{}, assignmentVersions: map[string]string{},
 	}
 }
 
@@ -44,13 +50,18 @@ func (s *snapshot) explain(r *Reason) {
 			r.SourceVersion = s.offer.versions[through]
 		}
 		r.Explanation = s.explainDifference(of, through, r)
+	case CodeNoListeners:
+		r.Explanation = s.offer.noListeners
 	case CodeNotReceived, CodeWarming:
+		if s.client == diag.GRPC { // CSDS says only that the resource is missing
+			r.Explanation = cmp.Or(s.explainAbsence(of, r.Code), r.Explanation)
+		}
 		r.Explanation = cmp.Or(s.offer.fault, r.Explanation, s.explainAbsence(of, r.Code))
 	case CodeRejected:
 		r.File = s.offer.files[of]
 		r.Explanation = s.explainRejection(of, r)
 	case CodeDisconnected, CodeConnectionPending:
-		r.Explanation = cmp.Or(r.Explanation, s.offer.fault)
+		r.Explanation = cmp.Or(r.Explanation, s.offer.fault, s.offer.refused[of])
 	case CodeAlternates:
 		r.Explanation = delivery.ReplicasDisagree()
 	case CodeComparisonFailed:
@@ -72,17 +83,20 @@ func (s *snapshot) subscriptionOf(of subject, changes []Change) subject {
 
 // explainDifference returns nil if there is no source, or another reason about the subject says why it differs.
 func (s *snapshot) explainDifference(of, through subject, r *Reason) *delivery.Explanation {
+	rejectsByName := through == allLDS || s.client == diag.GRPC
 	switch {
 	case !s.offer.isServer && r.File == "":
 		return nil
 	case s.found.has(through, CodeRejected, CodeFileUnparsable, CodeNotReceived):
 		r.Follows = through.exported()
 		return nil
-	case s.found.has(of, CodeNotReceived, CodeWarming), through == allLDS && s.found.has(of, CodeRejected):
+	case s.found.has(of, CodeNotReceived, CodeWarming), rejectsByName && s.found.has(of, CodeRejected):
 		r.Follows = of.exported()
 		return nil
 	case s.offer.fault != nil:
 		return s.offer.fault
+	case of.kind != admindump.OfCluster && s.offer.absent[of] != nil:
+		return s.offer.absent[of]
 	case s.isCutOff(through) && s.watchedFile(through) == "":
 		return delivery.Disconnected()
 	}
@@ -138,13 +152,12 @@ func (s *snapshot) explainAbsence(of subject, code Code) *delivery.Explanation {
 	case isSent:
 		return delivery.RequestIgnored(version)
 	}
-	return s.offer.absent[wholeProxy]
+	return cmp.Or(s.offer.absent[wholeProxy], s.offer.refused[wholeProxy])
 }
 
 func (s *snapshot) explainRejection(of subject, r *Reason) *delivery.Explanation {
 	if invalid := s.invalidSibling(of); invalid != "" && r.Detail == "" {
-		reason, _ := SplitRule(s.offer.invalid[invalid])
-		return delivery.ResponseRejected(invalid, reason)
+		return delivery.ResponseRejected(invalid, s.offer.invalid[invalid])
 	}
 	return r.Explanation
 }

@@ -20,11 +20,13 @@ import (
 // listener is shared by the proxies that dump the same text. Only its destinations are compared, because Envoy rewrites and
 // redacts the settings of filters in its dump.
 type listener struct {
+	name         string
+	isAPI        bool
 	destinations func() map[string]string // nil if it is not valid
 }
 
-func newListener(decode func() *listenerv3.Listener) *listener {
-	return &listener{sync.OnceValue(func() map[string]string {
+func newListener(name string, decode func() *listenerv3.Listener) *listener {
+	return &listener{name: name, destinations: sync.OnceValue(func() map[string]string {
 		m := decode()
 		if m == nil {
 			return nil
@@ -35,7 +37,9 @@ func newListener(decode func() *listenerv3.Listener) *listener {
 }
 
 func decodedListener(m *listenerv3.Listener) *listener {
-	return newListener(func() *listenerv3.Listener { return m })
+	l := newListener(m.GetName(), func() *listenerv3.Listener { return m })
+	l.isAPI = m.GetApiListener() != nil
+	return l
 }
 
 // decodeListeners takes the newest accepted version of each listener that came through LDS.
@@ -48,7 +52,7 @@ func (d *decoder) decodeListeners(s *snapshot, dump *admindump.Dump) {
 			continue
 		}
 		s.listeners[entry.Name] = d.listeners.get(sha256.Sum256(state.Listener), func() *listener {
-			return newListener(func() *listenerv3.Listener {
+			return newListener(entry.Name, func() *listenerv3.Listener {
 				if found := d.routeLoader.Load("config_dump", fmt.Appendf(nil, section, state.Listener), true).Listeners(); len(found) > 0 {
 					return found[0].Message
 				}
@@ -59,22 +63,20 @@ func (d *decoder) decodeListeners(s *snapshot, dump *admindump.Dump) {
 }
 
 // expectListeners records all the listeners that the proxy should have from LDS.
-func (s *snapshot) expectListeners(all []*listenerv3.Listener) {
+func (s *snapshot) expectListeners(all []*listener) {
 	if !s.showsListeners || len(s.names) > 0 {
 		return
 	}
 	// Envoy makes up a name for a listener that has none.
-	if !slices.ContainsFunc(all, func(m *listenerv3.Listener) bool { return m.GetName() == "" }) {
+	if !slices.ContainsFunc(all, func(l *listener) bool { return l.name == "" }) {
 		for name := range s.listeners {
 			s.expectedListeners[name] = nil
 		}
 	}
-	for _, m := range all {
-		name := m.GetName()
-		isForEnvoy := name != "" && m.GetApiListener() == nil && !slices.Contains(s.staticListeners, name)
-		isWanted := s.client == diag.Envoy && isForEnvoy
-		if isWanted || s.listeners[name] != nil {
-			s.expectedListeners[name] = decodedListener(m)
+	for _, l := range all {
+		envoyAddsIt := s.client == diag.Envoy && l.name != "" && !l.isAPI && !slices.Contains(s.staticListeners, l.name)
+		if envoyAddsIt || s.listeners[l.name] != nil {
+			s.expectedListeners[l.name] = l
 		}
 	}
 }

@@ -4,9 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
+	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -64,6 +70,7 @@ func (c Live) readCSDS(ctx context.Context) ([]*snapshot, error) {
 func (s *snapshot) addClientResource(r xds.ClientResource) {
 	s.addFacts(source.InspectCSDS(r).Facts)
 	if _, isAssignment := eds.VersionOfURL(r.TypeURL); !isAssignment {
+		s.addClientRouting(r)
 		return
 	}
 	config := clusterConfig{name: r.Name, service: r.Name, kind: kindEDS}
@@ -77,4 +84,26 @@ func (s *snapshot) addClientResource(r xds.ClientResource) {
 	}
 	s.versions[clusterNamed(config.name)] = r.Version
 	s.clusters[config.name] = &cluster{config, newEndpointSet(r.Resource.Assignment, eds.ShowsAll)}
+}
+
+// addClientRouting takes a listener or route configuration of a gRPC client, or the version of a cluster.
+func (s *snapshot) addClientRouting(r xds.ClientResource) {
+	t := served.Type(r.TypeURL)
+	if t == served.Listeners && !slices.Contains(s.targets, r.Name) {
+		s.targets = append(s.targets, r.Name)
+		s.showsListeners = true
+	}
+	if r.Any == nil {
+		return
+	}
+	switch m := served.Decode(t, r.Name, r.Version, r.Any).Message.(type) {
+	case *listenerv3.Listener:
+		s.listeners[r.Name] = decodedListener(m)
+		s.versions[listenerNamed(r.Name)] = r.Version
+	case *routev3.RouteConfiguration:
+		s.routes[r.Name] = newRouteConfig(m, true)
+		s.versions[routesNamed(r.Name)] = r.Version
+	case *clusterv3.Cluster:
+		s.versions[allCDS] = r.Version
+	}
 }

@@ -25,7 +25,8 @@ type Reason struct {
 	// Explanation says why an update has not arrived.
 	Explanation *delivery.Explanation `json:"explanation,omitempty"`
 
-	Changes []Change `json:"-"` // of a subject that differs
+	Rejection Rejection `json:"-"` // the parts of a Detail that was found by validating the source
+	Changes   []Change  `json:"-"` // of a subject that differs
 	// Follows is the subject of the rejected, missing or warming update that accounts for a difference.
 	Follows *admindump.Subject `json:"-"`
 }

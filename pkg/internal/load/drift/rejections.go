@@ -1,90 +1,79 @@
 package drift
 
 import (
-	"context"
-	"crypto/sha256"
+	"fmt"
+	"maps"
 	"slices"
 
-	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
-	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
-
-	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
-	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
-	"github.com/edsctl/edsctl/pkg/xds"
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/served"
+	"github.com/edsctl/edsctl/pkg/internal/load/source"
+	"github.com/edsctl/edsctl/pkg/validate"
 )
 
-const (
-	listenerURL = "type.googleapis.com/envoy.config.listener.v3.Listener"
-	routesURL   = "type.googleapis.com/envoy.config.route.v3.RouteConfiguration"
-)
+// Rejection is the finding for which a proxy would reject a resource. It is the zero value for a valid resource.
+type Rejection struct{ Message, Rule string }
 
-// askForRouting asks the control plane for routes. It asks for listeners only if the proxy has counted a rejection of them or has
-// never received them. Without an answer, these reasons stay as they are.
-func (cp *ControlPlane) askForRouting(ctx context.Context, s *snapshot, o xds.Options) {
-	if counted := s.found.get(CodeRejectedEarlier, allLDS); counted != nil && s.lds.ADS != nil {
-		s.settleListeners(ctx, o, counted.Evidence)
-	}
-	if s.found.has(allLDS, CodeNotReceived) && s.lds.ADS != nil {
-		s.askForListeners(ctx, o)
-	}
-	cp.expectServedRoutes(ctx, s, o)
+func (r Rejection) String() string { return fmt.Sprintf("%s [%s]", r.Message, r.Rule) }
+
+func (r Rejection) inCluster(name string) Rejection {
+	return Rejection{fmt.Sprintf("cluster %q: %s", name, r.Message), r.Rule}
 }
 
-// askForListeners finds out whether a new stream gets the listeners that the proxy never received.
-func (s *snapshot) askForListeners(ctx context.Context, o xds.Options) {
-	ctx, cancel := context.WithTimeout(ctx, lastChance)
-	defer cancel()
-	if response, err := xds.FirstResponse(ctx, o, listenerURL, nil); err == nil {
-		s.offer.versions[allLDS] = response.GetVersionInfo()
+// blame gives a rejection that the proxy has only counted its reason. r may be nil.
+func (r *Reason) blame(found Rejection) {
+	if r != nil && r.Detail == "" && found.Rule != "" {
+		r.Rejection = found
+		r.Detail = found.String()
 	}
 }
 
-// expectServedRoutes asks for the route configurations that the proxy gets over ADS.
-func (cp *ControlPlane) expectServedRoutes(ctx context.Context, s *snapshot, o xds.Options) {
-	var names []string
-	for of := range s.versions {
-		if of.kind == admindump.OfRoutes {
-			names = append(names, of.name)
+func (s *snapshot) validation() validate.Options {
+	return validate.Options{Clients: []diag.Client{s.client}, EnvoyVersion: s.envoyVersion(), CustomTypes: []string{"*"}}
+}
+
+// rejections returns the findings that decide the rejections in a report.
+func (s *snapshot) rejections(report validate.Report) []diag.Finding {
+	return slices.DeleteFunc(slices.Clone(report.Findings), func(f diag.Finding) bool {
+		if f.ResourceIndex < 0 {
+			return true
 		}
+		verdict := report.Resources[f.ResourceIndex].Verdicts[s.client]
+		return verdict.Kind != diag.Rejected || f.Rule != verdict.Rule
+	})
+}
+
+// rejectionOf returns why the proxy would reject a resource.
+func (s *snapshot) rejectionOf(r *eds.Resource) Rejection {
+	if found := s.rejections(validate.Run([]*eds.Resource{r}, s.validation())); len(found) > 0 {
+		return Rejection{found[0].Message, found[0].Rule}
 	}
-	slices.Sort(names)
-	isRejected := func(name string) bool { return s.found.has(routesNamed(name), CodeRejected) }
-	if len(names) == 0 || len(s.names) > 0 && !slices.ContainsFunc(names, isRejected) {
+	return Rejection{}
+}
+
+// findRejected looks in a server's clusters, listeners and routes for the reasons of the rejections that Envoy has only counted.
+func (s *snapshot) findRejected(fetched *source.Fetched, server string) {
+	earlier := s.found.get(CodeRejectedEarlier, allLDS)
+	isCounted := func(r *Reason) bool { return r.Code == CodeRejected && r.Detail == "" }
+	if earlier == nil && !slices.ContainsFunc(slices.Collect(maps.Values(s.found)), isCounted) {
 		return
 	}
-	// go-control-plane in ADS mode does not answer a request that leaves any name out.
-	response, err := xds.FirstResponse(ctx, o, routesURL, names)
-	for _, resource := range response.GetResources() {
-		m := &routev3.RouteConfiguration{}
-		if resource.UnmarshalTo(m) == nil {
-			s.offer.versions[routesNamed(m.GetName())] = response.GetVersionInfo()
-			s.expectRoutes(m.GetName(), cp.routes.get(sha256.Sum256(resource.GetValue()), func() *routeConfig { return newRouteConfig(m, true) }))
+	report := validate.RunFile(fetched.File(server), s.validation())
+	for _, f := range s.rejections(report) {
+		found := Rejection{f.Message, f.Rule}
+		switch r := report.Resources[f.ResourceIndex]; {
+		case r.Kind == "RouteConfiguration":
+			s.found.get(CodeRejected, routesNamed(r.Name)).blame(found)
+		case r.Kind == "Listener" && earlier != nil: // Envoy records no error_state for a violated constraint of the API
+			s.found.add(CodeRejected, listenerNamed(r.Name), earlier.Evidence...).blame(found)
+		case r.Kind == "Listener":
+			s.found.get(CodeRejected, allLDS).blame(found)
+		case len(f.Path) > 0 && f.Path[0].Name == "cluster", r.Source == eds.FromCDS:
+			s.found.get(CodeRejected, allCDS).blame(found.inCluster(r.Name))
 		}
 	}
-	for _, name := range names {
-		if len(s.names) == 0 && s.routes[name] != nil && s.expectedRoutes[name] == nil {
-			s.note("not compared, because the control plane sent no route configuration", name)
-		}
-		if _, isSent := s.offer.versions[routesNamed(name)]; err == nil && !isSent {
-			s.offer.absent[routesNamed(name)] = delivery.NoResource("route configuration", name)
-		}
+	if _, isAnswered := fetched.Versions[served.Listeners]; isAnswered {
+		s.found.remove(CodeRejectedEarlier, allLDS)
 	}
-}
-
-// settleListeners looks for the one cause of a rejection that Envoy does not record: a violated constraint of the API.
-func (s *snapshot) settleListeners(ctx context.Context, o xds.Options, counted []admindump.Evidence) {
-	response, err := xds.FirstResponse(ctx, o, listenerURL, nil)
-	if err != nil {
-		return
-	}
-	for _, resource := range response.GetResources() {
-		var l listenerv3.Listener
-		if resource.UnmarshalTo(&l) != nil {
-			return
-		}
-		if err := l.Validate(); err != nil { // its text has no values
-			s.found.add(CodeRejected, subject{admindump.OfListener, l.GetName()}, counted...).Detail = err.Error()
-		}
-	}
-	s.found.remove(CodeRejectedEarlier, allLDS)
 }

@@ -1,9 +1,11 @@
 package drift
 
 import (
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/model/observation"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
-	"strings"
 )
 
 // State summarizes one proxy.
@@ -41,6 +43,9 @@ type Proxy struct {
 	// Reasons and Unchecked are the data from which Reason is written. The first reason with a state decides State.
 	Reasons   []*Reason         `json:"reasons,omitempty"`
 	Unchecked []admindump.Check `json:"unchecked,omitempty"` // for lack of evidence
+	// Served is what the control plane sent to the proxy's node; see ControlPlane.KeepServed.
+	Served *source.Snapshot `json:"-"`
+	Names  []string         `json:"-"` // the clusters or assignments that were compared; empty for all
 	// Err is why the proxy or its reference could not be read. Reason includes it.
 	Err error `json:"-"`
 }

@@ -28,14 +28,14 @@ func TestWhyAnAssignmentDoesNotCome(t *testing.T) {
 	for _, tt := range []struct {
 		name     string
 		responds bool
-		listed   listing
+		listed   []string
 		fix      string
 	}{
 		{"a response without it", true, nil, notServed},
-		{"a list without it", false, listing{"wbe": true}, notServed},
-		{"a list with it and another", false, listing{"web": true, "old": true}, withheld},
-		{"a list with it alone", false, listing{"web": true}, unknownCause},
-		{"it is listed, but not in the response", true, listing{"web": true, "old": true}, unknownCause},
+		{"a list without it", false, []string{"wbe"}, notServed},
+		{"a list with it and another", false, []string{"old", "web"}, withheld},
+		{"a list with it alone", false, []string{"web"}, unknownCause},
+		{"it is listed, but not in the response", true, []string{"old", "web"}, unknownCause},
 		{"no response and no list", false, nil, unknownCause},
 	} {
 		synctest.Test(t, func(t *testing.T) {
@@ -52,7 +52,8 @@ func TestSilenceDoesNotConfirmAnEmptyCluster(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		ctx, o := askInVain(t, false)
-		err := new(ControlPlane).expectAssignments(ctx, healthyPages.snapshot(t), o, map[string]string{"web": "web"})
+		withoutCDS := healthyPages.edit(`"cds_config": {"ads": {}},`, "")
+		err := (&ControlPlane{Options: o}).expect(ctx, withoutCDS.snapshot(t))
 		if want := "the control plane sent no assignment for web"; fmt.Sprint(err) != want {
 			t.Errorf("got %v, want %q", err, want)
 		}

@@ -2,7 +2,6 @@ package drift
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -26,7 +25,7 @@ type servedCluster struct {
 	inline     *endpointSet       // its load_assignment
 	original   *eds.Cluster       // set if it is what a proxy holds
 	sent       *clusterv3.Cluster // with its secrets
-	rejections memo[clientVersion, string]
+	rejections memo[clientVersion, Rejection]
 }
 
 func newServedCluster(m *clusterv3.Cluster) *servedCluster {
@@ -76,10 +75,8 @@ func (s *snapshot) checkCluster(c *servedCluster) {
 	if r == nil || r.Detail != "" {
 		return
 	}
-	reason := c.rejections.get(s.clientVersion(), func() string { return s.rejectionOf(source.ClusterResource(c.sent, 0)) })
-	if reason != "" {
-		r.Detail = fmt.Sprintf("cluster %q: %s", c.message.GetName(), reason)
-	}
+	reason := c.rejections.get(s.clientVersion(), func() Rejection { return s.rejectionOf(source.ClusterResource(c.sent, 0)) })
+	r.blame(reason.inCluster(c.message.GetName()))
 }
 
 type settingsComparison struct {

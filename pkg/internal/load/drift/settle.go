@@ -66,7 +66,9 @@ func (o *Options) deadline(s *snapshot) time.Time {
 // await reads a source at least once more, and until the deadline or until no doubt is pending.
 func (o *Options) await(ctx context.Context, source Source, pending map[string]*doubts, deadline time.Time, d *decoder) {
 	for first := true; len(pending) > 0 && (first || time.Now().Before(deadline)); first = false {
-		if !sleep(ctx, min(time.Until(deadline), o.Settle/readingsPerSettle)) {
+		select {
+		case <-time.After(min(time.Until(deadline), o.Settle/readingsPerSettle)):
+		case <-ctx.Done():
 			return
 		}
 		for _, later := range o.read(ctx, source, d) {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
@@ -26,7 +27,7 @@ func compareWithShared(t *testing.T, pages envoyPages, texts ...string) *Report 
 }
 
 func routesFile(name string) string {
-	return `resources: [{"@type": ` + routesURL + `, name: ` + name + `, virtual_hosts: [{name: a, domains: [b]}]}]`
+	return `resources: [{"@type": ` + string(served.Routes) + `, name: ` + name + `, virtual_hosts: [{name: a, domains: [b]}]}]`
 }
 
 func TestSharedFiles(t *testing.T) {

@@ -30,6 +30,7 @@ type snapshot struct {
 
 	listeners      map[string]*listener // from LDS
 	showsListeners bool
+	targets        []string // the listeners that a gRPC process asks for
 
 	found     reasons
 	unchecked []admindump.Check

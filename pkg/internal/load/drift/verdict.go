@@ -21,6 +21,8 @@ func (s *snapshot) verdict(stale map[string][]Change, hasReference bool) *Proxy 
 		p.Reasons = []*Reason{{Code: CodeUnreachable, State: Unreachable, Detail: p.Reason}}
 		return p
 	}
+	p.Names = s.names
+	p.Served = s.offer.served
 	for name := range s.served {
 		if _, counted := s.expected[name]; !counted {
 			p.Compared++

@@ -39,6 +39,8 @@ type Fetched struct {
 	Clusters []xds.Cluster
 	// Versions has the types that were answered, apart from assignments.
 	Versions map[served.Type]string
+	// Refusals has the error with which the server ended the stream of a type.
+	Refusals map[served.Type]*xds.StreamError
 	// AllAssignments are the names that the server listed for Server.StopEarly.
 	AllAssignments []string
 	// NotTargets explains the names that were tried as gRPC targets in vain, and then requested as assignments.
@@ -83,6 +85,7 @@ func (s *Server) Fetch(ctx context.Context, onEvent func(*xds.Event) error) (*Fe
 	f.Fetched = Fetched{Snapshot: &Snapshot{Unread: map[served.Type]string{}}, Tracker: xds.NewTracker(nil), Versions: map[served.Type]string{}}
 	f.heard = s.reportSilence()
 	defer f.heard()
+	f.Refusals = map[served.Type]*xds.StreamError{}
 	var err error
 	isGRPC := s.Client == diag.GRPC
 	followed := isGRPC && !s.SkipListeners && f.followTargets(ctx)
@@ -241,6 +244,7 @@ func (f *fetch) finish(q *requester) {
 
 func (f *fetch) record(t served.Type, r *reply) {
 	failed, _ := errors.AsType[*xds.StreamError](r.err)
+	f.Refusals[t] = failed
 	switch {
 	case failed != nil && failed.Code == codes.Unimplemented:
 		f.Unread[t] = "the server does not have that service"

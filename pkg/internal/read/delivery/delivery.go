@@ -276,24 +276,38 @@ func Withheld(unused []string) *Explanation {
 	}
 }
 
-// WithheldListener is for a server that has the listener of a gRPC client, but sends it only together with the others.
-func WithheldListener(others []string) *Explanation {
+// NoListeners is for a server that answers a node with no listeners.
+func NoListeners(node string, hasClusters bool) *Explanation {
+	if hasClusters {
+		return &Explanation{
+			CodeNotServed,
+			fmt.Sprintf("the server has no listeners for node %q", node),
+			"put the listeners and routes in every snapshot, because one that leaves them out removes them",
+		}
+	}
 	return &Explanation{
-		CodeWithheld,
-		fmt.Sprintf("the name is right, but the server also has %s, and a snapshot cache in ADS mode withholds its answer "+
-			"from a client that does not ask for all of them", phrase.QuotedList(others, phrase.Few)),
-		"create the cache with ads=false, which still serves ADS streams",
+		CodeNotServed,
+		fmt.Sprintf("the server has no listeners or clusters for node %q", node),
+		"check that the node has the id, cluster or metadata by which the server chooses a snapshot",
 	}
 }
 
-// NoListener is for the target of a gRPC client that the server has no listener for. others are those that it has.
-func NoListener(name string, others []string) *Explanation {
-	x := NoResource("listener", name)
-	x.Fix = "name the listener exactly like the target that the client dials, with its port"
-	if len(others) > 0 {
-		x.Message += ", but has " + phrase.QuotedList(others, phrase.Few)
+// TypeRefused is for a server that ends a stream with an error when it is asked for a type, such as "RDS".
+func TypeRefused(service, text string) *Explanation {
+	return &Explanation{
+		CodeNotServed,
+		fmt.Sprintf("the server does not serve %s, and ends the stream with: %s", service, text),
+		fmt.Sprintf("make the control plane serve %s; a MuxCache needs a cache for every type", service),
 	}
-	return x
+}
+
+// Unimplemented is for a subscription with a stream of its own to a server that lacks its service.
+func Unimplemented(service string) *Explanation {
+	return &Explanation{
+		CodeNotServed,
+		fmt.Sprintf("it opens a separate stream, and the server does not implement the %s service", service),
+		"use ads: {} as the config source, or register that service on the server",
+	}
 }
 
 // Unanswered is for assignments that do not come, if the server does not show what it has. cause is the likely one.

@@ -12,12 +12,8 @@ import (
 // RunForClients is Run for each client that the profiles of the files name, in place of q.Client.
 func RunForClients(ctx context.Context, config workspace.Config, args []string, q Question) (*Report, error) {
 	run := func(client diag.Client) (*Report, error) {
-		ws, err := workspace.Open(ctx, onlyFor(client, config))
-		if err != nil {
-			return nil, err
-		}
 		q.Client = client
-		return Run(ctx, ws, args, q)
+		return runWithServers(ctx, onlyFor(client, config), args, q)
 	}
 	clients := clientsOf(ctx, config, args, q)
 	if slices.Equal(clients, []diag.Client{diag.GRPC}) {

@@ -83,6 +83,7 @@ func (w *walk) examine(p *part) {
 		}
 	case r == nil && p.call != nil:
 		w.add(p.cause(clusterMissing, p.failure(), atCluster, fmt.Sprintf("the proxy does not have cluster %q", p.Name), "define the cluster, or correct its name in the filter"))
+	case r == nil && w.Client == diag.GRPC && w.find(p.proxy, admindump.OfCluster, p.Name, rejected, notReceived) != nil: // that is why
 	case r == nil:
 		if p.Share > 0 && p.flow != nil && !w.findings.unknownCluster[p.flow.File()] {
 			w.add(p.cause(clusterMissing, Failing, atCluster, fmt.Sprintf("a route leads to cluster %q, which %s does not have", p.Name, clientNoun(w.Client)),

@@ -91,6 +91,8 @@ func (d *diagnosis) effectOf(f *diag.Finding) Effect {
 		return "" // that cause also says what becomes of the requests
 	case plays(f.Rule, stopsRequests), plays(f.Rule, stopsGRPCCalls) && effect >= diag.Reject:
 		return Failing
+	case plays(f.Rule, notServed) && !running && d.find("", admindump.OfCluster, f.Resource, clusterMissing) == nil:
+		return Failing
 	case plays(f.Rule, losesUpdate):
 		return NotApplied
 	case plays(f.Rule, idlesHosts):

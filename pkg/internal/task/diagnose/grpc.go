@@ -5,14 +5,16 @@ import (
 	"fmt"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/engine/route"
+	"github.com/edsctl/edsctl/pkg/internal/engine/served"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoylog"
 )
 
 const (
 	askGRPCClient = "edsctl why csds://HOST:PORT"
 	saveGRPCLog   = "GRPC_GO_LOG_SEVERITY_LEVEL=warning PROGRAM"
-
-	fixAPIListener = "give the listener an api_listener with the HTTP connection manager, in place of its address and filter chains"
 )
 
 // clientNoun names a kind of client in a sentence.
@@ -38,12 +40,52 @@ func describeResolverError(c *Cause, e *envoylog.Event) {
 		c.Message = fmt.Sprintf("no virtual host matches the gRPC client's target %q, so every call to it fails", e.Name)
 		c.Fix = "add the target, with its port, to the domains of a virtual host"
 	case envoylog.NoAPIListener:
-		c.Code = noListener
-		c.Message = fmt.Sprintf("listener %q has no api_listener, so every call to that target fails", e.Name)
-		c.Fix = fixAPIListener
+		c.describeSocketListener(e.Name)
 	default:
 		c.Code = notReceived
 		c.Message = "the gRPC client cannot resolve its target, so calls fail: " + e.Detail
 		c.Fix = "make the control plane serve this node a valid listener named like the target, and its routes"
 	}
+}
+
+// examineTargets adds what only a running gRPC client shows about its listeners. It is called after their routes were followed.
+func (w *walk) examineTargets(p *workspace.Proxy) {
+	if running := w.proxies[p.File]; running == nil || running.client != diag.GRPC {
+		return
+	}
+	for _, chain := range p.Chains() {
+		if l := chain.Listener; l != nil && served.LacksAPIListener(l) {
+			c := Cause{Subject: l.GetName(), proxy: p.File, Evidence: []Evidence{{File: p.File, Name: "listener " + l.GetName()}}}
+			c.describeSocketListener(l.GetName())
+			w.add(c)
+		}
+		if host, known := route.TargetHost(chain); host != nil || !known || !w.holdsUnreachedCluster(p, chain) {
+			continue
+		}
+		if c := w.find(p.File, "", chain.Name, noRoute); c != nil && w.Request == nil {
+			c.Effect = Warning
+			c.Message += "; but the client holds the clusters of a virtual host, so it probably sets another authority"
+		}
+	}
+}
+
+// holdsUnreachedCluster reports whether a gRPC client has asked for a cluster of a chain's routes that no target leads to.
+func (w *walk) holdsUnreachedCluster(p *workspace.Proxy, chain *deployment.Chain) bool {
+	e := entrance{clusters: map[string]bool{}}
+	e.add(chain)
+	for name := range e.clusters {
+		if r := p.Assignment(name); r != nil && !w.reached[r] {
+			return true
+		}
+	}
+	return false
+}
+
+func (c *Cause) describeSocketListener(name string) {
+	problem := served.Missing{Type: served.Listeners, Name: name, NotAPI: true}.Problem()
+	c.Code = noListener
+	c.Effect = Failing
+	c.stage = atRoute
+	c.Message = problem.Message
+	c.Fix = problem.Hint
 }

@@ -25,10 +25,10 @@ func TestTargetIsTheDefaultHost(t *testing.T) {
 	scenarios := []scenario{
 		{name: "matching", files: lds(matching), gaps: reached},
 		{name: "wildcard", files: lds(apiListener("shop:50051", "shop:*")), gaps: reached},
-		{name: "no port", files: lds(portless), causes: []string{"requests_fail no-route | no virtual host matches shop:50051 | !Envoy"}},
+		{name: "no port", files: lds(portless), causes: []string{"requests_fail no-route shop:50051 | no virtual host matches shop:50051 | !Envoy"}},
 		{name: "another authority", files: lds(portless), route: "shop/Cart/Get", gaps: reached},
 		{name: "path", files: lds(matching), route: "/Cart/Get", gaps: reached},
-		{name: "other path", files: lds(matching), route: "/shop.Cart/Get", causes: []string{"requests_fail no-route | virtual host own"}},
+		{name: "other path", files: lds(matching), route: "/shop.Cart/Get", causes: []string{"requests_fail no-route shop:50051 | virtual host own"}},
 		{name: "two targets", files: both, route: "/Cart/Get", err: "several listeners", usage: true},
 		{name: "chosen target", files: both, route: "/Cart/Get", listener: "cart", gaps: reached},
 		{name: "template", files: lds(apiListener("grpc/client/shop", "shop")), route: "/Cart/Get", err: "the host is missing", usage: true},

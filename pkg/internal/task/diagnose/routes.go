@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
@@ -168,7 +169,11 @@ func (w *walk) explainSplit(split *simulate.Split, from origin) {
 		if split.Route.VirtualHost != "" {
 			where.Name += " > " + split.Route.VirtualHost
 		}
-		w.add(Cause{Code: code, Effect: effect, stage: atRoute, proxy: from.proxy, Message: message, Fix: fix, Evidence: []Evidence{where}})
+		c := Cause{Code: code, Effect: effect, stage: atRoute, proxy: from.proxy, Message: message, Fix: fix, Evidence: []Evidence{where}}
+		if w.Client == diag.GRPC {
+			c.Subject = split.Route.Listener // the target
+		}
+		w.add(c)
 	}
 	if v := split.Verdict; v != nil {
 		add(requestRefused, NotApplied, fmt.Sprintf("%s does not use this route: %s", w.clientVersion(), v.Message), "remove what the client does not support")

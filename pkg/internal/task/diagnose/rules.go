@@ -12,6 +12,7 @@ const (
 	unknownCluster                     // a route names a cluster that is not defined
 	stopsRequests                      // although the configuration is accepted
 	stopsGRPCCalls                     // if gRPC rejects it
+	notServed                          // a control plane does not send a resource that its others refer to
 	losesUpdate                        // the proxy accepts an update, but does not apply it
 	idlesHosts                         // it is only a hint for validate, but explains a share
 	ignoresWeights                     // it answers why weights have no effect
@@ -43,6 +44,7 @@ var ruleRoles = map[string]role{
 	"stale-after-removes":   simulated,
 
 	"route-cluster-unknown": unknownCluster,
+	"resource-not-received": notServed,
 	"circuit-breaker-zero":  stopsRequests,
 	"grpc-listener-filters": stopsGRPCCalls,
 

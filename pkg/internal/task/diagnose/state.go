@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/load/drift"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
@@ -17,7 +18,7 @@ type proxy struct {
 	*workspace.File
 	admindump.State
 	wiring
-	noun     string  // names it in a sentence
+	client   diag.Client
 	period   *period // of the counters by which it is judged
 	live     bool
 	narrowed bool // only some of its clusters were read
@@ -47,7 +48,6 @@ func (d *diagnosis) readProxies() (err error) {
 			continue
 		}
 		p := &proxy{File: f, live: live != nil || status != nil, listens: len(f.Listeners()) > 0, wiring: newWiring()}
-		p.noun = clientNoun(d.Client)
 		p.narrowed = live != nil && len(live.Names) > 0
 		if live != nil && live.Dial.Plaintext && f.Name == "admin://"+live.Dial.Target {
 			p.plainAddress = live.Dial.Target
@@ -56,11 +56,13 @@ func (d *diagnosis) readProxies() (err error) {
 		switch {
 		case status != nil:
 			p.State = *status
+			p.client = diag.GRPC
 			d.hasClientStatus = true
 		case f.LoneStats() != nil:
 			p.State = *admindump.Inspect(&admindump.Pages{Stats: f.LoneStats()})
 		case p.live:
 			p.State = *live.State()
+			p.client = live.Kind
 		default:
 			p.State = *f.State()
 		}

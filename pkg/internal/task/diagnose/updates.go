@@ -25,6 +25,8 @@ type Sources struct {
 	Settle  time.Duration // see drift.Options
 	// Wait, if set, is called before a server is asked, and its result when the comparisons have ended.
 	Wait func() (done func())
+
+	onServed func(servedTo) // called with what each server sent to each proxy
 }
 
 // Server is a control plane that is asked as each proxy's node.
@@ -174,6 +176,7 @@ func (d *diagnosis) addComparisons(p *proxy) error {
 				errs = append(errs, d.addReason(p, c, r))
 			}
 			d.summarizeComparison(p, c)
+			d.passOnServed(c)
 		case errors.Is(c.Proxies[0].Err, drift.ErrUnrelated):
 			d.gap("whether "+d.nameOf(p)+" holds what the files define, because it gets none of their clusters, assignments and routes through xDS", "")
 		case c.isServer:
@@ -190,7 +193,7 @@ func (d *diagnosis) nameOf(p *proxy) string {
 	if len(d.comparisons) > 1 {
 		return p.Name
 	}
-	return p.noun
+	return clientNoun(p.client)
 }
 
 func (d *diagnosis) addReason(p *proxy, c *comparison, r *drift.Reason) error {
@@ -201,7 +204,8 @@ func (d *diagnosis) addReason(p *proxy, c *comparison, r *drift.Reason) error {
 		if r.Kind == admindump.OfListener && d.find(p.Name, r.Kind, r.Subject, rejected) == nil {
 			d.add(Cause{
 				Code: rejected, Effect: NotApplied, Subject: r.Subject, kind: r.Kind, stage: atRejection, proxy: p.Name, reason: r.Detail,
-				Message: fmt.Sprintf("the proxy rejected %s: %s", keyOf(r).Subject, r.Detail), Fix: fixRejected, Evidence: p.evidenceOf(r.Evidence),
+				Message: fmt.Sprintf("the proxy rejected %s: %s", keyOf(r).Subject, cmp.Or(r.Rejection.Message, r.Detail)),
+				Fix:     fixRejected, Evidence: p.evidenceOf(r.Evidence),
 			})
 		}
 	case drift.CodeAlternates:

@@ -22,7 +22,7 @@ func (d *diagnosis) addDifference(p *proxy, c *comparison, r *drift.Reason) {
 	if c.isServer && len(d.Sources.Servers) == 1 {
 		name = "its control plane"
 	}
-	text := describeDifference(of, r.Changes, p.noun, name)
+	text := describeDifference(of, r.Changes, clientNoun(p.client), name)
 	if r.Follows != nil {
 		if root := d.find(p.Name, r.Follows.Kind, r.Follows.Name, rejected, notReceived, warming); root != nil {
 			if root.Code != notReceived {

@@ -38,6 +38,8 @@ func (p *proxy) isInSharedResponse(f *admindump.Fact) bool {
 	return f.Code == admindump.RejectionCounted && f.Kind == admindump.OfCluster && !p.readsFile(f.Name) && !p.isHistory(f)
 }
 
+func ruleEvidence(rule string) Evidence { return Evidence{Name: "rule", Value: rule} }
+
 func nameClusters(names []string) string {
 	if len(names) == 1 {
 		return fmt.Sprintf("cluster %q", names[0])
@@ -81,7 +83,7 @@ func (p *proxy) describeRejection(c *Cause, f *admindump.Fact) {
 	c.stage = atRejection
 	c.Fix = fixRejected
 	c.reason = f.Detail
-	c.Message = fmt.Sprintf("%s rejected %s: %s", p.noun, f.Subject, f.Detail)
+	c.Message = fmt.Sprintf("%s rejected %s: %s", clientNoun(p.client), f.Subject, f.Detail)
 	if f.Kind == admindump.OfListener && p.ShowsListeners && !p.hasListener(f.Name) {
 		c.Effect = Failing
 	}
@@ -109,10 +111,9 @@ func (p *proxy) describeCountedRejection(c *Cause, f *admindump.Fact) {
 		if p.readsFile(f.Name) { // several clusters may read it
 			c.group = fmt.Sprint(p.Name, rejected, r.File, r.Detail)
 		}
-		detail, rule := drift.SplitRule(r.Detail)
-		c.Message = fmt.Sprintf("the proxy rejected %s: %s", subject, detail)
-		if rule != "" {
-			c.Evidence = append(c.Evidence, Evidence{Name: "rule", Value: rule})
+		c.Message = fmt.Sprintf("the proxy rejected %s: %s", subject, cmp.Or(r.Rejection.Message, r.Detail))
+		if rule := r.Rejection.Rule; rule != "" {
+			c.Evidence = append(c.Evidence, ruleEvidence(rule))
 		}
 		c.Fix = fixRejected
 		if len(others) > 1 {
@@ -140,7 +141,7 @@ func (p *proxy) describeCountedRejection(c *Cause, f *admindump.Fact) {
 func (d *diagnosis) describeNotReceived(p *proxy, c *Cause, f *admindump.Fact) {
 	c.stage = atDelivery
 	c.Fix = fixNotServed
-	c.Message = p.noun + " has never received " + f.Subject.String()
+	c.Message = clientNoun(p.client) + " has never received " + f.Subject.String()
 	why := p.explanationOf(f)
 	switch {
 	case f.Code == admindump.NoLEDSEndpoints:

@@ -77,6 +77,7 @@ func (d *diagnosis) followTraffic() error {
 		if err := follow(p); err != nil {
 			return err
 		}
+		w.examineTargets(p)
 	}
 	if d.Request == nil {
 		if err := w.examineUnrouted(inv.Assignments); err != nil {
