@@ -72,6 +72,10 @@ func envoyCases() []agreementCase {
 		{name: "header with a secret", resources: base.with("domains", "request_headers_to_add: [{header: {key: authorization, value: s3cret}}], domains")},
 		{name: "host name in a static cluster", resources: base.plus(inlineCluster("db", "STATIC", "db.example.com")), rule: "endpoint-not-ip"},
 		{name: "host name in EDS", resources: base.with("192.0.2.1", "web.example.com"), rule: "endpoint-not-ip"},
+		{name: "one mistake in two assignments", resources: base.plus(edsCluster("a", "localhost"), edsCluster("b", "localhost")), rule: "endpoint-not-ip"},
+		{name: "one mistake in two listeners", resources: base.plus("lds name: a", "lds name: b"), rule: "listener-invalid"},
+		{name: "two empty assignments", resources: base.without("eds").plus("eds cluster_name: web", "cds name: a, "+edsOverADS, "eds cluster_name: a"), rule: "eds-no-endpoints"},
+		{name: "deprecated field in a cluster", resources: base.with("type: EDS", "http2_protocol_options: {}, type: EDS"), rule: "deprecated-field"},
 		{name: "port out of range", resources: base.with("8080", "80800"), rule: "socket-address-port-range"},
 		{name: "no eds_config", resources: base.plus("cds name: db, type: EDS"), rule: "eds-cluster-without-config"},
 		{name: "zero timeout", resources: base.with("type: EDS", "connect_timeout: 0s, type: EDS"), rule: "cluster-constraint"},
@@ -92,6 +96,7 @@ func grpcCases() []agreementCase {
 	base := shopResources(apiListener)
 	return append(commonCases(base), []agreementCase{
 		{name: "self as eds_config", resources: base.with("eds_config: {ads", "eds_config: {self")},
+		{name: "no virtual host", resources: base.with("[shop]", "[cart]"), rule: "grpc-target-unmatched"},
 		{name: "no router", resources: base.with(routerFilter, ""), rule: "grpc-listener-filters"},
 		{name: "filter after the router", resources: base.with(routerFilter, routerFilter+", "+faultFilter), rule: "grpc-listener-filters"},
 		{name: "no locality weight", resources: base.with("load_balancing_weight: 3, ", ""), rule: "locality-weight-missing"},

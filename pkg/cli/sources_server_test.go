@@ -155,3 +155,13 @@ func TestServedTypesThatEnvoyLacks(t *testing.T) {
 	expectRun(t, 0, "1 assignment", "validate", saved)
 	expectRun(t, 0, "", "diff", saved, custom, "--plaintext")
 }
+
+// gRPC accepts a virtual host without a name, and a saved CSDS response must not be held to Envoy's constraints.
+func TestOlderClientStatusIsNoDumpOfAServer(t *testing.T) {
+	t.Parallel()
+	saved := saveIn(t, t.TempDir(), "csds.json", `{"config": [{"xds_config": [
+		{"route_config": {"dynamic_route_configs": [{"client_status": "ACKED",
+			"route_config": {"@type": "`+string(served.Routes)+`", "name": "main", "virtual_hosts": [{"domains": ["shop"]}]}}]}},
+		{"endpoint_config": {"dynamic_endpoint_configs": [{"client_status": "ACKED", "endpoint_config": `+liveAssignment+`}]}}]}]}`)
+	expectRun(t, 0, "1 assignment", "validate", saved)
+}

@@ -103,6 +103,11 @@ func (r *reader) configDump(root document.Node) {
 // isAsServed reports whether an entry of a dump holds a resource as a server sent it. Envoy never sets client_status.
 func isAsServed(entry document.Node) bool { return envoyjson.Has(entry, "client_status") }
 
+// isFetched reports whether fetch saved an entry from a server. Older CSDS responses have such entries too, but not in a dump.
+func isFetched(entry document.Node) bool {
+	return isAsServed(entry) && envoyjson.Has(entry.Document().Root, "configs")
+}
+
 func isClustersSection(n document.Node) bool { return envoyjson.Has(n, dumpClusterLists...) }
 
 // showsEndpoints recognizes the section that include_eds adds, which is empty while every cluster is warming.
@@ -115,7 +120,7 @@ func (r *reader) dumpedClusters(elements []document.Node, boot *Bootstrap) []*du
 	var nodes []document.Node
 	served := map[document.Node]bool{}
 	for _, entry := range dumpEntries(elements, "cluster", dumpClusterLists) {
-		served[envoyjson.Child(entry, "cluster")] = isAsServed(entry)
+		served[envoyjson.Child(entry, "cluster")] = isFetched(entry)
 		nodes = append(nodes, envoyjson.Child(entry, "cluster"))
 	}
 	static, warming := map[string]bool{}, map[document.Node]bool{}
@@ -143,7 +148,9 @@ func (r *reader) dumpedClusters(elements []document.Node, boot *Bootstrap) []*du
 			c.shape = ShapeCluster
 		}
 		c.cluster, _ = r.decodeCluster(n, c.placement)
-		c.cluster.Problems = nil // Envoy's own output
+		if !served[n] {
+			c.cluster.Problems = nil // Envoy's own output
+		}
 		if boot != nil && static[name] {
 			boot.Clusters = append(boot.Clusters, c.cluster)
 		}

@@ -37,7 +37,7 @@ type configFinder struct {
 	*reader
 	dumped    *Bootstrap // the bootstrap in the same document
 	inDump    bool       // the state in this subtree has been inspected
-	served    bool       // see isAsServed
+	served    bool       // see isFetched
 	unchecked bool       // see Config.Unchecked
 }
 
@@ -60,7 +60,7 @@ func (f configFinder) find(n document.Node, depth int) {
 			continue
 		}
 		inDump := f.inDump || f.findDump(item)
-		isServedEntry := f.running && isAsServed(item)
+		isServedEntry := isFetched(item)
 		for key, value := range keyed(item) {
 			if !f.skips(item, key) {
 				below := f

@@ -95,11 +95,20 @@ func (c *collector) add(f found) {
 
 // sharedIdentity is equal for what several resources say about the text, bootstrap, cluster or EDS file that they share.
 func sharedIdentity(f *diag.Finding) digest {
-	cluster := ""
-	if !f.Span.IsKnown() && len(f.Path) > 0 && f.Path[0].Name == "cluster" {
-		cluster = f.Resource // without positions, clusters are told apart by name
+	resource := ""
+	if !f.Span.IsKnown() && isAboutOneResource(f) {
+		resource = f.Resource // without positions, resources are told apart by name
 	}
-	return digestOf(f.Rule, f.File, f.Path.String(), f.Message, fmt.Sprint(f.Span, f.Severity), cluster)
+	return digestOf(f.Rule, f.File, f.Path.String(), f.Message, fmt.Sprint(f.Span, f.Severity), resource)
+}
+
+// isAboutOneResource is false for a finding about the bootstrap, the response or the whole file.
+func isAboutOneResource(f *diag.Finding) bool {
+	if len(f.Path) > 0 {
+		return f.Path[0].Name != "bootstrap"
+	}
+	rule := lint.Lookup(f.Rule)
+	return rule.Producer == lint.ByCheck && rule.Needs != "source"
 }
 
 // isRepeat reports whether a shared finding was seen before, and remembers it.
