@@ -99,3 +99,27 @@ func TestBusySharesAddUpOverCallers(t *testing.T) {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
+
+func TestPeakShare(t *testing.T) {
+	t.Parallel()
+	const byLocality = leastRequest + "common_lb_config: {locality_weighted_lb_config: {}}"
+	sizes := []int{16, 64, 1, 1, 1, 1}
+	for name, c := range map[string]struct {
+		clusters string
+		want     float32 // of the first host, against which the heavy one counts twice and the light ones a quarter together
+	}{
+		"one locality":        {weightedYAML(leastRequest, "", sizes), 1 / 3.25},
+		"across localities":   {weightedYAML(leastRequest, "", sizes[:2], sizes[2:]), 1 / 3.25},
+		"weighted localities": {weightedYAML(byLocality, "", sizes, []int{9, 1}), 0.5 / 3.25},
+		"aggregate":           {aggregateYAML("all", "a") + weightedYAML(leastRequest, "", sizes), 1 / 3.25},
+		"two weights":         {weightedYAML(leastRequest, "", sizes[1:]), 0},
+	} {
+		want := c.want
+		for _, e := range simulateFirst(t, c.clusters, Options{}).Endpoints {
+			if float32(e.PeakShare) != want {
+				t.Errorf("%s: %s has %v, want %v", name, e.Address, e.PeakShare, want)
+			}
+			want = 0
+		}
+	}
+}

@@ -1,0 +1,26 @@
+package diagnose_test
+
+import "testing"
+
+func TestCountedShares(t *testing.T) {
+	const second, leastRequest = "address=192.0.2.2", "lb_policy: LEAST_REQUEST"
+	split := func(toSecond int) counters { return good.times(1000 - toSecond).plus(goodAtSecond.times(toSecond)) }
+	canary := rig{clusters: []string{cluster("web", leastRequest, zone("a", hosts(host(1, "load_balancing_weight: 9"), host(2))))}}
+	none := counters{}
+	scenarios := []scenario{
+		rig{}.lifetime("as predicted", split(490), "share even-share web | got 49% | (490 of 1000) | prediction is 50% | within sampling error"),
+		rig{}.lifetime("a new host", split(100), "share even-share web | got 10% | since the proxy started | this host was added later | !slow"),
+		rig{}.observed("only the window counts", split(100), split(500), "share even-share web | got 50% | in the last | !may be"),
+		rig{}.observed("no known reason", none, split(100), "share even-share web | changed meanwhile | !added later"),
+		rig{settings: leastRequest}.observed("a slow host", none, split(100), "share even-share web | lower because this host is slow"),
+		rig{settings: leastRequest}.observed("a fast host", none, split(900), "share even-share web | higher because another host is slow"),
+		rig{settings: "lb_policy: MAGLEV"}.observed("a hot key", none, split(1000), "share hash-share web | got 100% | hot key"),
+		canary.observed("between idle and busy", none, split(180), "share host-weight web | 10% when idle, up to 25% under load | !may be"),
+		canary.observed("above busy", none, split(350), "share host-weight web | may be higher"),
+		canary.observed("below idle", none, split(30), "share host-weight web | may be lower"),
+	}
+	for i, s := range scenarios {
+		scenarios[i] = s.aboutHost(second)
+	}
+	runScenarios(t, scenarios)
+}
