@@ -90,6 +90,9 @@ func (b *balancer) explainPolicy(s *steps) {
 		s.add("policy", "client_side_weighted_round_robin: weights come from load reports; without reports, all candidates get equal shares")
 	case LeastRequest:
 		s.add("policy", "least_request: with no active requests, each candidate gets its weight / the sum of weights")
+		if b.m.Busy() != nil {
+			s.add("policy", "least_request: under load, each weight counts as weight ^ (1 / (1 + %s))", number(p.LeastRequest.bias()))
+		}
 	default:
 		s.add("policy", "round_robin: each candidate gets its weight / the sum of weights")
 	}

@@ -33,6 +33,26 @@ func unknownHash(source string) hash {
 	return hash{note: "the request hash depends on " + source + "; the shares are averages over all hashes"}
 }
 
+// hashSources names what hash policies read.
+func hashSources(configs []*routev3.RouteAction_HashPolicy) string {
+	var sources []string
+	for _, p := range configs {
+		source := "filter state"
+		switch {
+		case p.GetHeader() != nil:
+			source = "the header " + p.GetHeader().GetHeaderName()
+		case p.GetCookie() != nil:
+			source = "the cookie " + p.GetCookie().GetName()
+		case p.GetQueryParameter() != nil:
+			source = "the query parameter " + p.GetQueryParameter().GetName()
+		case p.GetConnectionProperties() != nil:
+			source = "the client's IP address"
+		}
+		sources = append(sources, source)
+	}
+	return strings.Join(sources, " and ")
+}
+
 func nothingToHash() hash {
 	return hash{note: "the request has nothing that hash_policy reads, so it gets a random hash (--request-header)", random: true}
 }
@@ -90,7 +110,7 @@ func (s *splitter) requestHash(r *routev3.Route, configs []*routev3.RouteAction_
 	case len(configs) == 0:
 		return hash{note: "the route has no hash_policy, so each request gets a random hash", random: true, absent: true}
 	case s.request == nil:
-		return unknownHash("what hash_policy reads, and a frequent value goes to one host")
+		return unknownHash(hashSources(configs) + ", which hash_policy reads")
 	case s.client == diag.GRPC:
 		return s.grpcHash(configs)
 	}

@@ -14,7 +14,7 @@ func TestCountedShares(t *testing.T) {
 		rig{}.observed("no known reason", none, split(100), "share even-share web | changed meanwhile | !added later"),
 		rig{settings: leastRequest}.observed("a slow host", none, split(100), "share even-share web | lower because this host is slow"),
 		rig{settings: leastRequest}.observed("a fast host", none, split(900), "share even-share web | higher because another host is slow"),
-		rig{settings: "lb_policy: MAGLEV"}.observed("a hot key", none, split(1000), "share hash-share web | got 100% | hot key"),
+		rig{settings: "lb_policy: MAGLEV"}.observed("a hot key", none, split(1000), "share hash web | got 100% | hot key"),
 		canary.observed("between idle and busy", none, split(180), "share host-weight web | 10% when idle, up to 25% under load | !may be"),
 		canary.observed("above busy", none, split(350), "share host-weight web | may be higher"),
 		canary.observed("below idle", none, split(30), "share host-weight web | may be lower"),

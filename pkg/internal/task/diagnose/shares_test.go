@@ -123,7 +123,7 @@ func TestShares(t *testing.T) {
 			name: "later member of an aggregate", endpoint: second,
 			files: toWeb(aggregate("web", "a", "b"), clusterOf("a", host(1)), clusterOf("b", host(2))),
 			causes: []string{
-				`share standby-priority b | gets none of the requests to "web" | earlier members`,
+				`share standby-priority b | would get none of the requests to "web" | earlier members`,
 				"warning aggregate-member-without-health-source web",
 			},
 		},
