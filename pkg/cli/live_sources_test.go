@@ -145,7 +145,7 @@ func TestWhyOnRejectedListener(t *testing.T) {
 	addr := serveClientStatus(t, `{"type_url": "type.googleapis.com/envoy.config.listener.v3.Listener", "name": "greeter",
 		"client_status": "NACKED", "error_state": {"details": "bad"}}`)
 	stdout, stderr, code := runMain(t, "why", "csds://"+addr, "--plaintext")
-	if code != 1 || !strings.HasPrefix(stdout, `requests fail: the proxy rejected listener "greeter": bad`) {
+	if code != 1 || !strings.HasPrefix(stdout, `requests fail: the gRPC client rejected listener "greeter": bad`) {
 		t.Errorf("exit code %d:\n%s%s", code, stdout, stderr)
 	}
 }

@@ -144,6 +144,8 @@ func (p *whyPage) summary(r *diagnose.Report) {
 		}
 	}
 	switch n := r.Checked.Proxies; {
+	case n > 0 && n == r.Checked.GRPCClients:
+		checked = append(checked, "the configuration of "+escape.Count(n, "gRPC client"))
 	case n == 1:
 		checked = append(checked, "the state of the proxy")
 	case n > 1:

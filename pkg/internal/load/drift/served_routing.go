@@ -11,6 +11,7 @@ import (
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	"google.golang.org/grpc/codes"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
@@ -37,15 +38,14 @@ func (cp *ControlPlane) expectRouting(s *snapshot, fetched *source.Fetched) {
 			s.note("not compared, because the control plane sent no route configuration", name)
 		}
 	}
-	if len(fetched.Served.Listeners) > 0 && len(s.staticListeners) == 0 { // the server need not keep the routes of older listeners
-		current := fetched.Served.RouteReferences().Names()
-		fetched.Served.Missing = slices.DeleteFunc(fetched.Served.Missing, func(m served.Missing) bool {
-			return m.Type == served.Routes && !slices.Contains(current, m.Name)
-		})
-	}
 	for _, m := range fetched.Served.Missing {
 		s.addMissing(m)
 	}
+	// Routes that only the proxy's own listeners ask for are no fault in the server's resources.
+	current := fetched.Served.RouteReferences().Names()
+	fetched.Served.Missing = slices.DeleteFunc(fetched.Served.Missing, func(m served.Missing) bool {
+		return m.Type == served.Routes && !slices.Contains(current, m.Name)
+	})
 	for _, t := range []served.Type{served.Listeners, served.Routes, served.Clusters} {
 		refusal := fetched.Refusals[t]
 		if refusal != nil && refusal.Code != codes.Unavailable && len(fetched.Versions) > 0 && s.adsTransport != "" {
@@ -61,12 +61,15 @@ func (cp *ControlPlane) expectServedListeners(s *snapshot, fetched *source.Fetch
 	if why := fetched.Unread[served.Listeners]; why != "" && len(s.listeners) > 0 {
 		s.note("listeners were not compared: " + why)
 	}
-	mayUseAnotherServer := len(sent) == 0 && s.lds.API != nil && len(s.listeners) > 0
-	if !isAnswered || mayUseAnotherServer {
+	if !isAnswered {
 		return
 	}
 	s.offer.versions[allLDS] = version
-	if len(sent) == 0 {
+	if s.client == diag.Envoy && len(served.APIListeners(sent)) == len(sent) {
+		if len(s.listeners) > 0 { // they may come from another server
+			s.note("listeners were not compared, because the control plane has none for this node")
+			return
+		}
 		s.offer.noListeners = delivery.NoListeners(s.node.GetId(), len(fetched.Served.Clusters) > 0 || !s.cds.IsRemote())
 	}
 	var all []*listener

@@ -76,7 +76,7 @@ func TestServedRouting(t *testing.T) {
 	rejectedRoutes := held.stat("http.in.rds.main.update_rejected: 1")
 	rejectedListener := held.stat("listener_manager.lds.update_rejected: 1")
 	noRoutes := held.edit("main.update_success: 1", "main.update_success: 0")
-	noListeners := held.stat("listener_manager.lds.update_success: 0")
+	noListeners := held.edit("lds.update_success: 1", "lds.update_success: 0")
 	otherRoutes := edited(servedRoutes, `["a"]`, `["b"]`)
 	invalid := edited(servedIn, `"name": "http"`, `"name": ""`)
 	for _, tt := range []struct {
@@ -87,7 +87,7 @@ func TestServedRouting(t *testing.T) {
 		want, text string
 	}{
 		{"other routes", held, rds, otherRoutes, "stale differs:main=no_push", ""},
-		{"routes under another name", noRoutes, rds, edited(servedRoutes, "main", "local"), "stale not_received:main=not_served", `has "local"`},
+		{"routes under another name", noRoutes, rds, edited(servedRoutes, `"main"`, `"local"`), "stale not_received:main=not_served", `has "local"`},
 		{"earlier routes were rejected", rejectedRoutes, rds, edited(servedRoutes), "in_sync", recovered},
 		{"valid routes were rejected", rejectedRoutes, rds, otherRoutes, "rejected rejected:main differs:main", ""},
 		{"invalid routes", rejectedRoutes, rds, edited(servedRoutes, `["a"]`, `["a", "a"]`), "rejected rejected:main differs:main", "[route-invalid]"},
@@ -103,6 +103,7 @@ func TestServedRouting(t *testing.T) {
 		},
 		{"renamed listener", held, lds, edited(servedIn, `"in"`, `"new"`), "stale differs:in=no_push differs:new=no_push", ""},
 		{"unnamed listener", held, lds, edited(servedIn, `"name": "in",`, ""), "in_sync", ""},
+		{"the server has no listeners", held, lds, []string{}, "in_sync", "listeners were not compared"},
 		{"listener for gRPC", held, lds, []string{servedIn, `"name": "shop", "api_listener": {}`}, "in_sync", ""},
 		{"all listeners removed", held.edit("active_state", "draining_state"), lds, []string{}, "stale no_listeners:LDS=not_served", "no listeners"},
 		{"an earlier listener was rejected", rejectedListener, lds, edited(servedIn), "in_sync", ""},

@@ -116,6 +116,8 @@ func combine(dump, hosts, stats *File) {
 func isDump(f *File) bool {
 	return slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.Shape == eds.ShapeConfigDump }) ||
 		slices.ContainsFunc(f.Configs, func(c *eds.Config) bool {
-			return c.Entry.Shape == eds.ShapeConfigDump || c.Unchecked && !c.Entry.Embedded
+			// The bootstrap that a server's resources are linked with is unchecked too.
+			isDumped := c.Unchecked && !c.Entry.Embedded && c.Entry.Shape != eds.ShapeBootstrap
+			return c.Entry.Shape == eds.ShapeConfigDump || isDumped
 		})
 }

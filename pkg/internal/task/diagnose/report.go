@@ -21,11 +21,12 @@ type Report struct {
 
 // Checked counts what was examined.
 type Checked struct {
-	Proxies  int `json:"running_proxies"`
-	Routes   int `json:"routes"`
-	Clusters int `json:"clusters"`
-	Hosts    int `json:"hosts"`
-	Logs     int `json:"logs"`
+	Proxies     int `json:"running_proxies"`
+	GRPCClients int `json:"-"` // those of the proxies that are gRPC processes
+	Routes      int `json:"routes"`
+	Clusters    int `json:"clusters"`
+	Hosts       int `json:"hosts"`
+	Logs        int `json:"logs"`
 }
 
 // Failed reports whether requests fail or configuration is not being applied, or possibly so.

@@ -72,6 +72,9 @@ func (d *diagnosis) readProxies() (err error) {
 		}
 		d.proxies[f.Name] = p
 		d.Checked.Proxies++
+		if p.client == diag.GRPC {
+			d.Checked.GRPCClients++
+		}
 		p.takeVerdict(d.comparisons[f.Name])
 		p.findSharedFaults()
 		for _, fact := range p.Facts {
