@@ -1,0 +1,200 @@
+package cli
+
+import (
+	"cmp"
+	"encoding/base64"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
+	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
+	"google.golang.org/grpc"
+	"google.golang.org/protobuf/encoding/protojson"
+	"sigs.k8s.io/yaml"
+)
+
+// plantedSecret is an old and a new value, and a pattern for any part of either.
+type plantedSecret struct{ before, after, parts string }
+
+// secretPlace is a file with the word SECRET in place of a value.
+type secretPlace struct {
+	name     string
+	secret   plantedSecret
+	listener string              // Envoy's own configuration, which a server can send too
+	text     string              // the file, if there is no listener
+	wrap     func(string) string // puts the file into another one
+}
+
+// listenerWith returns a listener with more fields in its match and its route, and with more filters. The second route is
+// never chosen, so that validate quotes both.
+func listenerWith(match, route, filters string) string {
+	return fmt.Sprintf(`{name: http, address: {socket_address: {address: 0.0.0.0, port_value: 80}}, filter_chains: [{filters: [{name: http, typed_config: {
+    "@type": type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager, stat_prefix: http,
+    route_config: {virtual_hosts: [{name: all, domains: ["*"], routes: [
+      {match: {%[1]s prefix: /}, %[2]s route: {cluster: api}},
+      {match: {%[1]s prefix: /a}, %[2]s route: {cluster: api}}]}]},
+    http_filters: [%[3]s {name: router, typed_config: {"@type": type.googleapis.com/envoy.extensions.filters.http.router.v3.Router}}]}}]}]}`,
+		match, route, filters)
+}
+
+func secretPlaces() []secretPlace {
+	word := plantedSecret{"marmalade", "gooseberry", "marmal|gooseb"} // only its place shows that it is secret
+	uuid := plantedSecret{"3f9c1a7e-52db-4c08-9e61-7ab4d20c85f3", "8b21d6f4-07ac-49e3-b5d8-61c3fa90e247", "3f9c1a7e|8b21d6f4|7ab4d20c|61c3fa90"}
+	key := plantedSecret{"q7Zk29/fLw83XbT41mNc6+Ud0s==", "Hs48vR/t02KdP7yWe95Ja+Pq3x==", "q7Zk29|Hs48vR|Ud0s|Pq3x"}
+
+	matches := func(header string) string {
+		return listenerWith(`headers: [{name: `+header+`, string_match: {exact: "SECRET"}}],`, "", "")
+	}
+	sets := func(header string) string {
+		return listenerWith("", `request_headers_to_add: [{header: {key: `+header+`, value: "SECRET"}}],`, "")
+	}
+	lua := func(code string) string {
+		const filter = `{name: lua, typed_config: {"@type": type.googleapis.com/envoy.extensions.filters.http.lua.v3.Lua, default_source_code: {inline_string: %q}}},`
+		return listenerWith("", "", fmt.Sprintf(filter, "function envoy_on_request(h)\n"+code+"\nend\n"))
+	}
+	object := func(group, kind, spec string) string {
+		return "apiVersion: " + group + "/v1\nkind: " + kind + "\nmetadata:\n  name: shop\nspec:\n  " + spec + "\n"
+	}
+	virtualService := func(rule string) string {
+		return object("networking.istio.io", "VirtualService", "hosts: [shop]\n  http:\n  - "+rule)
+	}
+	const secret = "apiVersion: v1\nkind: Secret\nmetadata: {name: envoy}\n"
+	inStringData := func(text string) string {
+		return secret + "stringData:\n  envoy.yaml: |\n    " + strings.ReplaceAll(text, "\n", "\n    ")
+	}
+	inData := func(text string) string {
+		return secret + "data:\n  envoy.yaml: " + base64.StdEncoding.EncodeToString([]byte(text)) + "\n"
+	}
+	inTemplate := func(text string) string { return "{{- if .Values.enabled }}\n" + text + "\n{{- end }}\n" }
+
+	anywhere := []secretPlace{
+		{name: "credential match", secret: word, listener: matches("x-api-key")},
+		{name: "generated match", secret: uuid, listener: matches("x-origin-verify")},
+		{name: "credential header", secret: word, listener: sets("x-internal-auth")},
+		{name: "generated header", secret: key, listener: sets("x-origin-verify")},
+		{name: "metadata", secret: word, listener: listenerWith("", "metadata: {filter_metadata: {shop: {api_token: SECRET}}},", "")},
+		{name: "UUID in a script", secret: uuid, listener: lua("local id = 'SECRET'")},
+		{name: "base64 in a script", secret: key, listener: lua("local id = 'SECRET'")},
+		{name: "table in a script", secret: word, listener: lua("local keys = {\n'SECRET',\n}")},
+		{name: "VirtualService match", secret: word, text: virtualService("match:\n    - headers:\n        x-api-key:\n          exact: SECRET")},
+		{name: "VirtualService query", secret: word, text: virtualService("match: [{queryParams: {key: {exact: SECRET}}}]")},
+		{name: "VirtualService header", secret: word, text: virtualService("headers:\n      request:\n        set:\n          internal-auth: SECRET")},
+		{name: "VirtualService generated header", secret: uuid, text: virtualService("headers: {request: {set: {x-origin-verify: SECRET}}}")},
+		{name: "HTTPRoute", secret: word, text: object("gateway.networking.k8s.io", "HTTPRoute", "rules: [{matches: [{headers: [{name: x-api-key, value: SECRET}]}]}]")},
+		{name: "AuthorizationPolicy", secret: word, text: object("security.istio.io", "AuthorizationPolicy", "rules:\n  - when:\n    - key: request.headers[x-api-key]\n      values:\n      - SECRET")},
+		{name: "WasmPlugin", secret: word, text: object("extensions.istio.io", "WasmPlugin", "pluginConfig:\n    keys: [SECRET]")},
+	}
+	places := []secretPlace{
+		{name: "match in a Secret", secret: word, listener: matches("x-origin-verify"), wrap: inStringData},
+		{name: "match in an encoded Secret", secret: word, listener: matches("x-origin-verify"), wrap: inData},
+		{name: "header in a Secret", secret: word, listener: sets("x-origin-verify"), wrap: inStringData},
+		{name: "script in an encoded Secret", secret: word, listener: lua("h:logInfo('SECRET')"), wrap: inData},
+		{name: "template of a Secret", secret: word, listener: sets("x-origin-verify"), wrap: func(s string) string { return inTemplate(inStringData(s)) }},
+	}
+	for _, p := range anywhere {
+		places = append(places, p)
+		p.name += " in a template"
+		p.wrap = inTemplate
+		places = append(places, p)
+	}
+	return places
+}
+
+// write returns a new directory with the file.
+func (p secretPlace) write(t *testing.T, value string) string {
+	t.Helper()
+	const cluster = "{name: api, load_assignment: {cluster_name: api, endpoints: [{lb_endpoints: [{endpoint: {address: {socket_address: {address: 192.0.2.1, port_value: 80}}}}]}]}}"
+	text := cmp.Or(p.text, "static_resources:\n  listeners:\n  - "+p.listener+"\n  clusters:\n  - "+cluster+"\n")
+	text = strings.ReplaceAll(text, "SECRET", value)
+	if p.wrap != nil {
+		text = p.wrap(text)
+	}
+	dir := t.TempDir()
+	if err := os.WriteFile(filepath.Join(dir, "config.yaml"), []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+// serve returns the source of a control plane that has only the listener.
+func (p secretPlace) serve(t *testing.T) string {
+	t.Helper()
+	data, err := yaml.YAMLToJSON([]byte(strings.ReplaceAll(p.listener, "SECRET", p.secret.after)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	listener := &listenerv3.Listener{}
+	if err := protojson.Unmarshal(data, listener); err != nil {
+		t.Fatal(err)
+	}
+	address, stop := serveStream(t, func(stream grpc.ServerStream) error {
+		for {
+			request := &discoveryv3.DiscoveryRequest{}
+			if err := stream.RecvMsg(request); err != nil {
+				return err
+			}
+			if request.GetResponseNonce() != "" {
+				continue
+			}
+			response := sotw(request.GetTypeUrl(), "1", "1")
+			if strings.HasSuffix(request.GetTypeUrl(), ".Listener") {
+				response = sotw(request.GetTypeUrl(), "1", "1", listener)
+			}
+			if err := stream.SendMsg(response); err != nil {
+				return err
+			}
+		}
+	})
+	t.Cleanup(stop)
+	return "xds://" + address
+}
+
+// TestSecretPlaces crosses every kind of place that can hold a secret with every format of the commands that describe it.
+func TestSecretPlaces(t *testing.T) {
+	t.Parallel()
+	formats := map[string][]string{}
+	for _, cmd := range NewRoot(&Env{}).Commands() {
+		formats[cmd.Name()] = formatFlags(cmd)
+	}
+	for _, p := range secretPlaces() {
+		t.Run(p.name, func(t *testing.T) {
+			t.Parallel()
+			before := p.write(t, p.secret.before)
+			after := p.write(t, p.secret.after)
+			if stdout, stderr, code := runMain(t, "diff", before, after, "--gate=strict"); code != 1 {
+				t.Errorf("the gate does not see the change; exit code %d:\n%s%s", code, stdout, stderr)
+			}
+			runs := [][]string{
+				{"diff", before, after},
+				{"diff", before, after, "--gate=harm"},
+				{"diff", before, after, "--gate=harm", "-v"},
+				{"diff", t.TempDir(), after, "--gate=harm"},
+				{"validate", after},
+				{"simulate", after, "--routes"},
+				{"simulate", after, "--route=shop/", "--explain"},
+				{"why", after, "--route=shop/"},
+			}
+			if p.listener != "" && p.wrap == nil {
+				fetch := []string{"fetch", p.serve(t), "--plaintext", "--with-listeners"}
+				if stdout, stderr, _ := runMain(t, fetch...); !strings.Contains(stdout, "[redacted]") {
+					t.Errorf("fetch does not print the listener:\n%s%s", stdout, stderr)
+				}
+				runs = append(runs, fetch)
+			}
+			leak := regexp.MustCompile(p.secret.parts)
+			for _, args := range runs {
+				for _, format := range formats[args[0]] {
+					stdout, stderr, _ := runMain(t, append(args, strings.Fields(format)...)...)
+					output := stdout + stderr
+					if at := leak.FindStringIndex(output); at != nil {
+						t.Errorf("%s %s shows a secret: %q", args, format, output[max(0, at[0]-150):at[1]])
+					}
+				}
+			}
+		})
+	}
+}
