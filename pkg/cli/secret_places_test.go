@@ -80,6 +80,7 @@ func secretPlaces() []secretPlace {
 		{name: "UUID in a script", secret: uuid, listener: lua("local id = 'SECRET'")},
 		{name: "base64 in a script", secret: key, listener: lua("local id = 'SECRET'")},
 		{name: "table in a script", secret: word, listener: lua("local keys = {\n'SECRET',\n}")},
+		{name: "argument in a script", secret: word, listener: lua("h:headers():add(\n'x-api-key',\n'SECRET')")},
 		{name: "VirtualService match", secret: word, text: virtualService("match:\n    - headers:\n        x-api-key:\n          exact: SECRET")},
 		{name: "VirtualService query", secret: word, text: virtualService("match: [{queryParams: {key: {exact: SECRET}}}]")},
 		{name: "VirtualService header", secret: word, text: virtualService("headers:\n      request:\n        set:\n          internal-auth: SECRET")},
@@ -93,6 +94,10 @@ func secretPlaces() []secretPlace {
 		{name: "match in an encoded Secret", secret: word, listener: matches("x-origin-verify"), wrap: inData},
 		{name: "header in a Secret", secret: word, listener: sets("x-origin-verify"), wrap: inStringData},
 		{name: "script in an encoded Secret", secret: word, listener: lua("h:logInfo('SECRET')"), wrap: inData},
+		{name: "default of a template", secret: word, listener: strings.ReplaceAll(sets("x-api-key"), "SECRET", "{{ k | default('SECRET') }}"), wrap: inTemplate},
+		{name: "variable of a template", secret: word, text: "{% set password = 'SECRET' %}\n" + virtualService("name: a")},
+		{name: "command in a template", secret: word, text: virtualService("name: curl -u admin:SECRET --password SECRET"), wrap: inTemplate},
+		{name: "rewritten path", secret: uuid, listener: strings.ReplaceAll(listenerWith("", "", ""), "cluster: api", "cluster: api, prefix_rewrite: /SECRET")},
 		{name: "template of a Secret", secret: word, listener: sets("x-origin-verify"), wrap: func(s string) string { return inTemplate(inStringData(s)) }},
 	}
 	for _, p := range anywhere {

@@ -52,6 +52,15 @@ var forms = []form{
 		pattern: regexp.MustCompile(`(Incorrect configuration: (?:[A-Za-z]+ )?)([^"\n]+?)\. Couldn't find valid command`),
 		accepts: func(_, value string) bool { return looksRandom(value) && !formatOrURL.MatchString(value) },
 	},
+	{ // an assignment in a script or a template
+		marks:   []string{` = "`, ` = '`, ` := "`},
+		pattern: regexp.MustCompile(`(\w+) :?= ["']([^"'\n]+)["']`),
+		accepts: func(name, _ string) bool { return isSecretParameter(fold(name)) },
+	},
+	{ // the options of a command
+		marks:   []string{"--password", "--token", "curl "},
+		pattern: regexp.MustCompile(`(--(?:password|token)[ =]["']?|curl (?:.* )?(?:-u|--user) ["']?[\w.@$-]+:)(` + tokenChar + `{6,})`),
+	},
 	{ // a JSON Web Token
 		marks:   []string{"eyj"},
 		pattern: regexp.MustCompile(`(\b)(eyJ[\w-]{8,}\.eyJ[\w-]+\.[\w-]*)`),

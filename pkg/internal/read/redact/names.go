@@ -91,10 +91,13 @@ func isFreeText(key string) bool {
 	return strings.HasSuffix(key, "match") && isHeaderValue(key)
 }
 
+// isUpstreamPath reports whether a folded key holds a path that Envoy requests. The path of a webhook may be its key.
+func isUpstreamPath(key string) bool { return strings.HasSuffix(key, "rewrite") || key == "uri" }
+
 // isSecretParameter reports whether the folded name of a query parameter suggests a credential.
 func isSecretParameter(name string) bool {
 	return isSecret(name) || strings.HasSuffix(name, "password") || slices.Contains([]string{"auth", "key", "pass", "sig"}, name)
 }
 
-// variable matches a value that is filled in later, by a template or by Envoy.
-var variable = regexp.MustCompile(`^(\w+ )?(\$\w+|\$\{\w+\}|\{\{[^{}]*\}\}|%[A-Z_]+(\([^()]*\))?%|@[A-Z_]+@|\[redacted\])$`)
+// variable matches a value that is filled in later, by a template or by Envoy. An action with a string may hold a default.
+var variable = regexp.MustCompile(`^(\w+ )?(\$\w+|\$\{\w+\}|\{\{[^{}"']*\}\}|%[A-Z_]+(\([^()]*\))?%|@[A-Z_]+@|\[redacted\])$`)

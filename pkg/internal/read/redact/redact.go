@@ -221,6 +221,9 @@ func MayBeSecret(fd protoreflect.FieldDescriptor, text string) bool {
 	if holdsSecrets(name) || isSecret(name) || name == "sourcecode" || name == "accesskeyid" {
 		return true
 	}
+	if isUpstreamPath(name) && len(findGenerated(text)) > 0 {
+		return true
+	}
 	return scriptOrPrivateURL.MatchString(text) || hasForm(text)
 }
 

@@ -10,9 +10,11 @@ import (
 func Script(text string) string {
 	lines := strings.Split(Prose(text), "\n")
 	depth := 0 // of the brackets that such a statement has left open
+	continued := false
 	for i, line := range lines {
-		if depth > 0 || containsAny(strings.ToLower(line), credentialWords()...) {
+		if depth > 0 || continued || containsAny(strings.ToLower(line), credentialWords()...) {
 			depth = max(0, depth+openBrackets(line))
+			continued = unfinishedLine.MatchString(line)
 			line = hideLiterals(line)
 		}
 		lines[i] = Generated(line)
@@ -26,6 +28,9 @@ func Template(src []byte) string { return Generated(string(Text(src))) }
 
 // literal matches a quoted string, with what marks it as the name of a header or of a JSON field.
 var literal = regexp.MustCompile(`(:(?:get|add|replace|remove)\(\s*)?("(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|\[\[.*\]\])(:\s*)?`)
+
+// unfinishedLine matches a line that ends in an operator, or holds one argument of several.
+var unfinishedLine = regexp.MustCompile(`(=|\.\.|^\s*["'][\w-]+["'],)\s*$`)
 
 func openBrackets(line string) int {
 	code := literal.ReplaceAllString(line, "$1")

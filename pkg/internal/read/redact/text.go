@@ -211,6 +211,8 @@ func (s *scanner) mapping(n document.Node, at place) {
 		case isLabel(kind.folded) && isScalar:
 			hide = false
 			inner.freeText = false
+		case isScalar && isUpstreamPath(kind.folded):
+			hide = hide || len(findGenerated(value.Text())) > 0
 		case kind.mayNameSecret && isSecretHeaderKey(key.Text(), at.headers, isScalar):
 			hide = true
 		case namedBy != "" && kind.folded != namedBy: // a header has no other string, so one under a misspelt key counts too
