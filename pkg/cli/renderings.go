@@ -122,7 +122,7 @@ func (r *diffRun) renderRevisions(ctx context.Context, sides *[2]diffSide) error
 	wait()
 	err = errors.Join(oldErr, newErr)
 	for _, site := range sites {
-		err = errors.Join(err, os.MkdirAll(site.Dir, 0o700), site.RelocateLinks())
+		err = errors.Join(err, os.MkdirAll(site.Dir, 0o700), site.RelocateFiles(r.commands))
 	}
 	if err != nil {
 		return fmt.Errorf("--render: cannot copy the files: %w", err)

@@ -45,7 +45,7 @@ func (s Site) RunInCopy(ctx context.Context, commands []Command, root string) (O
 	s.Dir = m.place(s.Catalog.dir)
 	s.Copy = m.place(root)
 	s.Roots = []string{root}
-	if err := s.RelocateLinks(); err != nil {
+	if err := s.RelocateFiles(commands); err != nil {
 		return nil, fmt.Errorf("cannot copy the files: %w", err)
 	}
 	return s.Run(ctx, commands), nil

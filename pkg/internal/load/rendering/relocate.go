@@ -1,19 +1,21 @@
 package rendering
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
 )
 
 // A command that runs in a copy must not find its way back to the checkout, or both sides of a comparison would render the
-// same files. Absolute paths reach it through its arguments, its environment and links.
+// same files. Absolute paths reach it through its arguments, its environment, its script and links.
 
 // relocate makes the absolute paths in arguments lead into the copy.
 func (s Site) relocate(words []string) []string {
@@ -77,12 +79,15 @@ func (s Site) relocateList(value string, keepOriginals bool) string {
 }
 
 // relocateEnvironment returns the variables for the commands.
-func (s Site) relocateEnvironment() (variables []string, err error) {
+func (s Site) relocateEnvironment() (variables []string) {
+	root := checkout.RealPath(s.Roots[0])
 	for _, variable := range os.Environ() {
 		name, value, _ := strings.Cut(variable, "=")
-		if name == "GITHUB_WORKSPACE" && filepath.IsAbs(value) && isWithin(checkout.RealPath(value), checkout.RealPath(s.Roots[0])) {
+		isWorkspace := strings.HasSuffix(name, "WORKSPACE") || name == "CI_BUILDS_DIR"
+		if isWorkspace && filepath.IsAbs(value) && isWithin(checkout.RealPath(value), root) {
+			var err error
 			if value, err = s.linkWorkspace(checkout.RealPath(value)); err != nil {
-				return nil, err
+				continue // Windows may not allow links. Without the variable, only a script that needs it fails.
 			}
 		} else {
 			// The base revision lacks the tools that a job has downloaded into its checkout.
@@ -90,7 +95,7 @@ func (s Site) relocateEnvironment() (variables []string, err error) {
 		}
 		variables = append(variables, name+"="+value)
 	}
-	return append(variables, "PWD="+s.Dir), nil
+	return append(variables, "PWD="+s.Dir)
 }
 
 // linkWorkspace is for a job that checks out into a subdirectory of its workspace. It returns a directory of links that looks
@@ -120,8 +125,49 @@ func (s Site) linkWorkspace(workspace string) (string, error) {
 	return inner, nil
 }
 
-// RelocateLinks makes the absolute links of the copy lead into the copy. Call it before any command runs.
-func (s Site) RelocateLinks() error {
+// RelocateFiles makes the absolute paths in the links of the copy, and in the scripts that the commands name, lead into the copy.
+// Call it before any command runs.
+func (s Site) RelocateFiles(commands []Command) error {
+	root, err := os.OpenRoot(s.Copy) // so that no link leads a write out of the copy
+	if err != nil {
+		return err
+	}
+	defer func() { _ = root.Close() }() // each file is closed when it is written
+	var names []string
+	for _, c := range commands {
+		for _, path := range s.relocate(c.paths()) {
+			if !filepath.IsAbs(path) {
+				path = filepath.Join(s.Dir, path)
+			}
+			if name, err := filepath.Rel(s.Copy, path); err == nil && !slices.Contains(names, name) {
+				names = append(names, name)
+			}
+		}
+	}
+	for _, name := range names {
+		text, err := root.ReadFile(name)
+		isScript := err == nil && (bytes.HasPrefix(text, []byte("#!")) || filepath.Ext(name) == ".sh")
+		if !isScript {
+			continue
+		}
+		if moved := s.relocate([]string{string(text)})[0]; moved != string(text) {
+			if err := errors.Join(root.Remove(name), root.WriteFile(name, []byte(moved), 0o700)); err != nil {
+				return err
+			}
+		}
+	}
+	return s.relocateLinks()
+}
+
+// withOriginalPaths names the checkout in place of the copy, whose path differs on each side and in each run.
+func (s Site) withOriginalPaths(output []byte) []byte {
+	if s.Copy == "" {
+		return output
+	}
+	return bytes.ReplaceAll(output, []byte(s.Copy), []byte(s.Roots[0]))
+}
+
+func (s Site) relocateLinks() error {
 	return filepath.WalkDir(s.Copy, func(link string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.Type()&fs.ModeSymlink == 0 {
 			return err

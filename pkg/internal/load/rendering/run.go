@@ -100,10 +100,7 @@ func (s Site) run(parent context.Context, c Command, timeout time.Duration) ([]b
 	cmd := exec.CommandContext(ctx, words[0], words[1:]...)
 	cmd.Dir = s.Dir
 	if s.Copy != "" {
-		var err error
-		if cmd.Env, err = s.relocateEnvironment(); err != nil {
-			return nil, err
-		}
+		cmd.Env = s.relocateEnvironment()
 		if program := s.relocatePath(cmd.Path); exists(program) { // a script on PATH may look for files beside itself
 			cmd.Path = program
 		}
@@ -118,7 +115,7 @@ func (s Site) run(parent context.Context, c Command, timeout time.Duration) ([]b
 	case stdout.full:
 		return nil, fmt.Errorf("%s printed %v", words[0], &input.TooLargeError{Limit: s.MaxBytes})
 	case err == nil:
-		return stdout.data.Bytes(), nil
+		return s.withOriginalPaths(stdout.data.Bytes()), nil
 	case ctx.Err() != nil:
 		return nil, fmt.Errorf("%s did not finish within %v", words[0], timeout)
 	case errors.Is(err, exec.ErrNotFound):
@@ -142,10 +139,7 @@ func (s Site) redacted(c Command, message []byte) string {
 		sources = append(sources, s.Catalog.read(path))
 	}
 	text := redact.Prose(redact.InText(sources...).Hide(string(message)))
-	if s.Copy != "" {
-		text = strings.ReplaceAll(text, s.Copy, s.Roots[0])
-	}
-	return string(redact.Text([]byte(text)))
+	return string(redact.Text(s.withOriginalPaths([]byte(text))))
 }
 
 // failure returns an error with the main line of the program's own message, and the others as hints.
