@@ -66,6 +66,20 @@ func (w *Workspace) ClusterDeployments() []*deployment.Deployment {
 	return slices.Clone(w.clusterDeployments())
 }
 
+// DeploymentOf returns the proxy of an assignment in a linked file. If its cluster comes from other files, so do the listeners.
+func (w *Workspace) DeploymentOf(f *File, r *eds.Resource) *deployment.Deployment {
+	own := f.Deployments.Of(r)
+	if own == nil || len(own.Listeners()) > 0 || r.Cluster.File == r.File {
+		return own
+	}
+	for _, d := range w.ClusterDeployments() {
+		if user := d.Assignment(r.Cluster.Message.GetName()); user != nil && user.Cluster.File == r.Cluster.File {
+			return d
+		}
+	}
+	return own
+}
+
 // clusterOwners has the resources of clusters by the name that they ask for.
 type clusterOwners map[string][]*eds.Resource
 

@@ -44,7 +44,7 @@ func (f *File) assignments(version *eds.File) []*workspace.Assignment {
 	var all []*workspace.Assignment
 	for _, r := range linked.Used() {
 		if r.Kind() == eds.KindAssignment && r.File == f.Name {
-			all = append(all, &workspace.Assignment{Resource: r, Validation: f.Profile.Validation, Deployment: linked.Deployments.Of(r)})
+			all = append(all, &workspace.Assignment{Resource: r, Validation: f.Profile.Validation, Deployment: f.ws.DeploymentOf(linked, r)})
 		}
 	}
 	return all
