@@ -13,7 +13,7 @@ import (
 // The pages of a healthy proxy whose cluster web has no endpoints, reduced to what an inspection reads.
 const (
 	healthyDump = `{"configs": [
-{"@type": "/envoy.admin.v3.BootstrapConfigDump", "bootstrap": {"stats_config": {}, "dynamic_resources": {
+{"@type": "/envoy.admin.v3.BootstrapConfigDump", "bootstrap": {"node": {"id": "a", "cluster": "a"}, "stats_config": {}, "dynamic_resources": {
   "cds_config": {"ads": {}}, "lds_config": {"ads": {}}, "ads_config": {"grpc_services": [{"envoy_grpc": {"cluster_name": "xds-grpc"}}]}}}},
 {"@type": "/envoy.admin.v3.ClustersConfigDump", "version_info": "c1", "static_clusters": [{"cluster": {"name": "xds-grpc", "type": "STATIC"}}],
   "dynamic_active_clusters": [{"last_updated": "1970-01-01T00:00:02Z", "cluster": {"name": "web", "type": "EDS", "eds_cluster_config": {"eds_config": {"ads": {}}}}}]},
@@ -165,7 +165,7 @@ func TestInspection(t *testing.T) {
 		{"warming counts", noDump.stat("cluster_manager.warming_clusters: 1", "listener_manager.total_listeners_warming: 1"), "stale warming:CDS warming:LDS"},
 		{"listener warming", healthy.edit(active, `"warming_state"`), "stale warming:in"},
 
-		{"no CDS", healthy.stat("cluster_manager.cds.update_success: 0"), "stale not_received:CDS"},
+		{"no CDS", healthy.stat("cluster_manager.cds.update_success: 0", "cluster_manager.cds.init_fetch_timeout: 1"), "stale not_received:CDS"},
 		{"no CDS, usedonly", healthy.edit("cds.update_success", "cds.init_fetch_timeout"), "stale not_received:CDS"},
 		{"no CDS in the dump", dumpAlone.edit(`"c1"`, `""`, "dynamic_active_clusters", "x"), "stale not_received:CDS ?connection ?rejected_updates"},
 		{"empty CDS in the dump", dumpAlone.edit("dynamic_active_clusters", "x"), "in_sync ?connection ?rejected_updates"},
@@ -195,7 +195,7 @@ func TestInspection(t *testing.T) {
 		{"TCP proxy on demand", withFilter(`{"typed_config": {"@type": "/v3.TcpProxy", "cluster": "db", "on_demand": {}}}`), "in_sync"},
 		{"route on demand", lost.edit(`"rds"`, `"http_filters": [{"typed_config": {"@type": "/v3.OnDemand"}}], "rds"`), "in_sync"},
 		{"routes of a draining listener", lost.edit(active, `"draining_state"`), "stale no_listeners:LDS"},
-		{"route without CDS", lost.stat("cluster_manager.cds.update_success: 0"), "stale not_received:CDS"},
+		{"route without CDS", lost.stat("cluster_manager.cds.update_success: 0", "cluster_manager.cds.init_fetch_timeout: 1"), "stale not_received:CDS"},
 		{"route without a clusters section", lost.edit("ClustersConfigDump", "x", "static_clusters", "y", "dynamic_active_clusters", "z"), "in_sync"},
 		{"aggregate with a member", aggregate(`["a", "web"]`), "in_sync"},
 		{"aggregate without members", aggregate(`["a", "b"]`), "stale cluster_missing:a cluster_missing:b"},

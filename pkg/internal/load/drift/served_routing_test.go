@@ -76,7 +76,7 @@ func TestServedRouting(t *testing.T) {
 	rejectedRoutes := held.stat("http.in.rds.main.update_rejected: 1")
 	rejectedListener := held.stat("listener_manager.lds.update_rejected: 1")
 	noRoutes := held.edit("main.update_success: 1", "main.update_success: 0")
-	noListeners := held.edit("lds.update_success: 1", "lds.update_success: 0")
+	noListeners := held.stat("listener_manager.lds.update_success: 0", "listener_manager.lds.init_fetch_timeout: 1")
 	otherRoutes := edited(servedRoutes, `["a"]`, `["b"]`)
 	invalid := edited(servedIn, `"name": "http"`, `"name": ""`)
 	for _, tt := range []struct {
