@@ -182,6 +182,18 @@ func (r *Result) changedAddresses() map[string]bool {
 	return out
 }
 
+// lastingNotes returns the notes of the old version without those on circuit breakers of zero, which would read as an outage
+// of the new one.
+func lastingNotes(was *simulate.Result) []string {
+	texts := slices.Clone(was.Notes)
+	for _, note := range was.TypedNotes() {
+		if note.Code == "circuit-breaker" {
+			texts = slices.DeleteFunc(texts, func(text string) bool { return text == was.FormatNote(note) })
+		}
+	}
+	return texts
+}
+
 func newTraffic(client diag.Client, was, now *simulate.Result) Traffic {
 	t := Traffic{
 		Client: client.String(), OldVerdict: was.Verdict, NewVerdict: now.Verdict, OldMessage: was.Message, NewMessage: now.Message,
@@ -192,7 +204,7 @@ func newTraffic(client diag.Client, was, now *simulate.Result) Traffic {
 	if leavesConnections(was, now) {
 		t.Notes = []string{failover.OpenConnections}
 	}
-	for _, note := range slices.Concat(was.Notes, now.Notes) {
+	for _, note := range slices.Concat(lastingNotes(was), now.Notes) {
 		if !slices.Contains(t.Notes, note) {
 			t.Notes = append(t.Notes, note)
 		}

@@ -142,9 +142,10 @@ func (o *outline) entriesOf(r impact.Reason) (list []*entry) {
 			under.add(o.reasonEntry(related))
 		}
 	}
-	o.addChanges(&under, o.Subjects[r.Display.Subject].Edit)
-	for _, related := range r.Related {
-		o.addChanges(&under, o.Subjects[related.Display.Subject].Edit)
+	if !r.Display.HasCause {
+		for _, each := range slices.Concat([]impact.Reason{r}, r.Related) {
+			o.addChanges(&under, o.Subjects[each.Display.Subject].Edit)
+		}
 	}
 	e := o.reasonEntry(r)
 	e.under = under.list
@@ -154,7 +155,7 @@ func (o *outline) entriesOf(r impact.Reason) (list []*entry) {
 func (o *outline) reasonEntry(r impact.Reason) *entry {
 	s := &o.Subjects[r.Display.Subject]
 	e := &entry{
-		words: r.Display.Text + forCallers(s), sentence: true, pattern: strings.ReplaceAll(r.Display.Text, r.Display.About, ""),
+		words: r.Display.Text + forCallers(s), sentence: true, pattern: r.Display.Template,
 		sites: []site{{r.Display.About + forCallers(s), r.File, r.Line, r.InOld}},
 	}
 	if r.Change != nil {

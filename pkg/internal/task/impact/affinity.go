@@ -55,7 +55,7 @@ func (r *Result) checkAffinity(p diff.Pair, before, after *deployment.Deployment
 	}
 	reason := r.affinityReason(&r.Changes[i], after, now.GetName())
 	if !hashesItself(was) && !before.Usage(was.GetName()).Hashed {
-		reason.Message = r.Name + " no longer keeps a session on one host, " +
+		reason.Message = theSubject + " no longer keeps a session on one host, " +
 			"and the input does not show whether its routes have a hash_policy"
 		reason = reason.asAdvice("no client depends on session affinity")
 	}
@@ -85,7 +85,7 @@ func (c *chainComparison) checkRouteAffinity(r *Result, was, now node) {
 func (r *Result) affinityReason(change *diff.Change, d *deployment.Deployment, cluster string) Reason {
 	reason := r.notComputedReason(change).causedBy(edit{kind: editAffinity, in: d, name: cluster})
 	reason.Level = Fail
-	reason.Message = r.Name + " loses session affinity"
+	reason.Message = theSubject + " loses session affinity"
 	reason.Check = ""
 	if change.Effect == diff.Computed { // --accept not-computed must not approve it
 		reason.Change = nil

@@ -10,41 +10,55 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// beginsToOverflow reports whether only the new side sends requests to a circuit breaker of zero in a cluster, which may be
-// nil. Either the breaker or the requests can be new.
-func (c *comparison) beginsToOverflow(cluster *eds.Resource) bool {
+// overflowsMore reports whether the new side sends more requests to a circuit breaker of zero in a cluster, which may be nil.
+// Either the breaker or the requests can be new.
+func (c *comparison) overflowsMore(cluster *eds.Resource) bool {
 	return slices.ContainsFunc(c.proxies, func(p proxyPair) bool {
 		if p.New == nil || !slices.Contains(p.New.clusters, cluster) {
 			return false
 		}
 		name := clusterOf(cluster).GetName()
-		return p.New.overflows(name) && !p.Old.overflows(name)
+		was, now := p.Old.overflowOf(name), p.New.overflowOf(name)
+		newlyCalled := now.called && was == overflow{}
+		return newlyCalled || now.routed > was.routed+negligible
 	})
 }
 
-// overflows reports whether a proxy, which may be nil, is known to have requests that a cluster's breaker never admits.
-func (p *proxy) overflows(cluster string) bool {
-	if p == nil || p.Assignment(cluster) == nil {
-		return false
+// overflow has the requests that a cluster's circuit breakers never admit.
+type overflow struct {
+	routed float64 // the sum of the shares of all routes
+	called bool    // no route leads there, but a filter or a mirror does
+}
+
+// overflowOf returns the overflow of a cluster in a proxy, which may be nil.
+func (p *proxy) overflowOf(name string) (o overflow) {
+	if p == nil || p.Assignment(name) == nil {
+		return o
 	}
-	isStopped := func(t simulate.Target) bool {
-		priority := corev3.RoutingPriority_DEFAULT
-		if t.HighPriority {
-			priority = corev3.RoutingPriority_HIGH
-		}
-		closed := failover.ClosedBreakers(clusterOf(p.Assignment(cluster)), priority, p.runtime)
-		return slices.ContainsFunc(closed, func(b failover.Breaker) bool {
-			if t.TCP {
-				return b.TCP
+	if usage := p.Usage(name); !usage.HTTP && !usage.TCP {
+		return overflow{called: p.uses(name) && p.isClosedFor(name, simulate.Target{})}
+	}
+	for _, split := range p.splits() {
+		for _, t := range split.Targets {
+			if p.leadsTo(t.Cluster, name) && p.isClosedFor(name, t) {
+				o.routed += t.Share
 			}
-			return b.HTTP
-		})
+		}
 	}
-	if usage := p.Usage(cluster); !usage.HTTP && !usage.TCP {
-		return p.uses(cluster) && isStopped(simulate.Target{}) // a filter or a mirror calls it
+	return o
+}
+
+// isClosedFor reports whether a cluster has a breaker of zero for the protocol and the routing priority of a target.
+func (p *proxy) isClosedFor(cluster string, t simulate.Target) bool {
+	priority := corev3.RoutingPriority_DEFAULT
+	if t.HighPriority {
+		priority = corev3.RoutingPriority_HIGH
 	}
-	return slices.ContainsFunc(p.splits(), func(s *simulate.Split) bool {
-		return slices.ContainsFunc(s.Targets, func(t simulate.Target) bool { return t.Share > 0 && p.leadsTo(t.Cluster, cluster) && isStopped(t) })
+	return slices.ContainsFunc(failover.ClosedBreakers(clusterOf(p.Assignment(cluster)), priority, p.runtime), func(b failover.Breaker) bool {
+		if t.TCP {
+			return b.TCP
+		}
+		return b.HTTP
 	})
 }
 

@@ -37,7 +37,7 @@ func (r *Result) withBusyShift(reasons []Reason, t *diff.Traffic, idle float64, 
 		return reasons
 	}
 	message := fmt.Sprintf("under load, %s of the traffic of %s moves (%s when idle); the limit is %s",
-		phrase.Percent(moved), r.Name, phrase.Percent(idle), phrase.ExactPercent(*limit))
+		phrase.Percent(moved), theSubject, phrase.Percent(idle), phrase.ExactPercent(*limit))
 	return append(reasons, newReason(reasonShift, r.Name, r.firstComputedChange(), message).asAdvice(checkBusy).causedBy(r.edit))
 }
 
@@ -64,7 +64,7 @@ func (r *Result) withBusyLoad(reasons []Reason, limit *float64) []Reason {
 	if limit == nil || r.busyLoad == nil || !r.busyLoad.Exceeds(*limit) {
 		return reasons
 	}
-	message := fmt.Sprintf("under load, %s%s; the limit is %g", r.busyLoad.Sentence(*limit), r.whenSettled(), *limit)
+	message := fmt.Sprintf("under load, %s%s; the limit is %g", r.busyLoad.sentenceAbout(theSubject, *limit), r.whenSettled(), *limit)
 	reason := newReason(reasonLoad, r.Name, r.changeOfHost(r.busyLoad.Address), message).asAdvice(checkBusy)
 	reason.Load = r.busyLoad
 	return append(reasons, reason)

@@ -150,13 +150,13 @@ func (c *comparison) reportUnrendered(u *unrendered) {
 	if len(arguments) <= phrase.Few {
 		how = strings.Join(arguments, " ")
 	}
-	message := fmt.Sprintf("the %s %s changed, and no rendering uses it", u.Kind, u.Path)
+	message := fmt.Sprintf("the %s %s changed, and no rendering uses it", u.Kind, theSubject)
 	if u.key != "" {
-		message = fmt.Sprintf("the %s %s changes %s, and no rendering shows the effect", u.Kind, u.Path, u.key)
+		message = fmt.Sprintf("the %s %s changes %s, and no rendering shows the effect", u.Kind, theSubject, u.key)
 		how = "a --render command that applies these values to their chart"
 	}
 	if !c.Checkout.Gated {
-		c.note(codeNotCompared, message+"; add "+how)
+		c.note(codeNotCompared, strings.ReplaceAll(message, theSubject, u.Path)+"; add "+how)
 		return
 	}
 	change := u.first

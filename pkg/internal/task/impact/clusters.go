@@ -166,10 +166,10 @@ func (c *comparison) checkUnused(r *Result, removed *eds.Resource) {
 	}
 	switch name := clusterOf(removed).GetName(); {
 	case successor != nil && successor.uses(name):
-		message := r.Name + " is removed, but it is still in use"
+		message := theSubject + " is removed, but it is still in use"
 		r.addReason(newReason(reasonRemoved, r.Name, r.Changes[0], message).causedBy(successor.removalOf(name)))
 	case successor.mayUse(name):
-		message := r.Name + " is removed, but requests may still be sent to it"
+		message := theSubject + " is removed, but requests may still be sent to it"
 		r.addReason(newReason(reasonRemoved, r.Name, r.Changes[0], message).forReview("nothing outside the input uses it"))
 	}
 }
@@ -191,7 +191,7 @@ func (c *comparison) checkServiceName(r *Result, p diff.Pair) {
 		return
 	}
 	r.Changes[i].Effect = diff.Computed
-	r.fail(reasonFailures, r.Changes[i], "%s loses its endpoints, because the input has an assignment named %q and none named %q", r.Name, was, now)
+	r.fail(reasonFailures, r.Changes[i], "%s loses its endpoints, because the input has an assignment named %q and none named %q", theSubject, was, now)
 }
 
 // checkRename judges the new name of a cluster by the use that its proxy, which may be nil, has for the old one.

@@ -11,18 +11,26 @@ import (
 	"github.com/edsctl/edsctl/pkg/lint"
 )
 
+// theSubject stands for the name of a result in the text of its reasons, until the gate fills it in. JSON gets the exact name
+// and people get the label. It is Unicode's object replacement character.
+const theSubject = "\uFFFC"
+
 // Display is how a reason reads in every format but JSON. No verdict depends on it.
 type Display struct {
 	// Text is the message with readable names. For a reason with a Change it says what is lost, or is empty.
 	Text string
 	// About is the part of Text that names the subject.
 	About string
+	// Template is Text without its subject, and so is equal for the same edit of several subjects.
+	Template string
 	// Advice says what to do or to check, if the reader could not tell that from Text.
 	Advice string
 	// Unjudged is set if the reason says only that something changed, and nothing about the consequences.
 	Unjudged bool
 	// Implied is set if the reason adds nothing to the one that it is folded under.
 	Implied bool
+	// HasCause is set if a related reason has the change that causes this one, so that the subject's other changes do not.
+	HasCause bool
 	// Unparsed is the old name of a file that can no longer be parsed. Its contents only seem to be removed.
 	Unparsed string
 	// Subject is an index into Verdict.Subjects.
@@ -60,13 +68,15 @@ func (r *Result) displayed(reason Reason, i int) Reason {
 	label := cmp.Or(r.label, r.Name)
 	d.Subject = i
 	d.About = cmp.Or(d.About, label)
+	d.Template = cmp.Or(d.Text, reason.Message)
+	reason.Message = strings.ReplaceAll(reason.Message, theSubject, r.Name)
 	if reason.Change != nil {
 		d.Text = r.lossOf(reason.Change)
 		d.Unjudged = d.Text == ""
 		return reason
 	}
 	d.wholeEdit = d.Text != "" && r.addsOrRemoves
-	d.Text = cmp.Or(d.Text, strings.ReplaceAll(reason.Message, r.Name, label))
+	d.Text = strings.ReplaceAll(d.Template, theSubject, d.About)
 	switch reason.Kind {
 	case reasonUnrendered, reasonUnparsed, reasonBaseUnrendered:
 		d.Unjudged = true
@@ -208,15 +218,20 @@ func (report *Report) RelevantNotes(v *Verdict, passes bool) diag.Notes {
 	}
 	v = cmp.Or(v, &Verdict{})
 	refused := false
+	warned := map[string]bool{}
 	for _, r := range withRelated(v.Reasons) {
 		said[r.Message] = true
+		warned[r.Kind] = r.fromRule
 		rejected[r.File] = rejected[r.File] || r.Kind == reasonRejected
 		refused = refused || r.Kind == reasonRejected
 	}
 	simulated := len(v.Reasons) == 0 || slices.ContainsFunc(report.Results, func(r *Result) bool { return len(r.Traffic) > 0 })
 	notes := slices.DeleteFunc(slices.Clone(report.Notes), func(n diag.Note) bool {
 		isFinding := n.At.IsKnown() && lint.Lookup(n.Code) != nil
-		return said[n.Text] || isFinding && rejected[n.File] || !simulated && istio.IsAssumption(n)
+		if said[n.Text] || warned[n.Code] {
+			return true
+		}
+		return isFinding && rejected[n.File] || !simulated && istio.IsAssumption(n)
 	})
 	if !passes || refused {
 		return notes

@@ -79,3 +79,15 @@ func TestSubjectsSayWhetherTheyHaveAReason(t *testing.T) {
 		t.Errorf("subjects with a reason are %q, want %q", got, want)
 	}
 }
+
+func TestSameEditHasOneTemplateWhateverItsSubject(t *testing.T) {
+	t.Parallel()
+	before := proxyWith("", cluster("port", "", group("", "1:90")), cluster("web", "", group("", "2:90")))
+	reasons := compareFiles(t, before, before.edited("90", "91")).Gate(Policy{Mode: Harm}).Reasons
+	if len(reasons) != 2 || reasons[0].Display.Template != reasons[1].Display.Template {
+		t.Fatalf("got %+v, want two reasons with one template", reasons)
+	}
+	if r, want := reasons[0], "every endpoint of port gets another port"; r.Message != want || r.Display.Text != want {
+		t.Errorf("got %q and %q, want %q", r.Message, r.Display.Text, want)
+	}
+}

@@ -51,7 +51,7 @@ func (c *chainComparison) checkDomains(r *Result, was, now node, hosts []nodePai
 		case to.New == nil:
 			change.Text = "no virtual host matches " + domain + " any more"
 			change = c.located(change, from.Old.at.field("domains"), place{})
-			r.fail(reasonFailures, change, "requests for %s no longer match a virtual host of %s", domain, r.Name)
+			r.fail(reasonFailures, change, "requests for %s no longer match a virtual host of %s", domain, theSubject)
 		case refusesInstead(from.Old, to.New):
 			change.Text = fmt.Sprintf("requests for %s go from virtual host %s to %s, which answers with an error", domain, from.Old.Name, to.New.Name)
 			change = c.located(change, from.Old.at.field("domains"), cmp.Or(from.New, &node{}).at.field("domains"))

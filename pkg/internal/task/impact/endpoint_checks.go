@@ -16,7 +16,7 @@ func (r *Result) checkPorts(p diff.Pair) {
 	hosts, ports := socketsOf(p.New)
 	added := slices.IndexFunc(r.Changes, func(c diff.Change) bool { return c.Kind == diff.Added })
 	if added >= 0 && overlap(oldHosts, hosts) && !overlap(oldPorts, ports) {
-		message := fmt.Sprintf("every endpoint of %s gets another port", r.Name)
+		message := fmt.Sprintf("every endpoint of %s gets another port", theSubject)
 		r.addReason(newReason(reasonPort, r.Name, r.Changes[added], message).causedBy(r.hostsEdit()))
 	}
 }
@@ -52,7 +52,7 @@ func (r *Result) checkLabels(p diff.Pair) {
 	for _, key := range slices.Sorted(maps.Keys(was)) {
 		for value := range was[key] {
 			if !now[key][value] {
-				message := fmt.Sprintf("a value of the label %s is gone from %s, and the input does not show whether a route selects it", key, r.Name)
+				message := fmt.Sprintf("a value of the label %s is gone from %s, and the input does not show whether a route selects it", key, theSubject)
 				r.addReason(newReason(reasonRemoved, r.Name, r.Changes[0], message).forReview("no route selects that subset"))
 				return
 			}

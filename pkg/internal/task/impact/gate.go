@@ -160,9 +160,9 @@ func (r *Result) notComputedReason(change *diff.Change) Reason {
 	if change.Kind == kindListener {
 		field = strings.TrimPrefix(field, "filters.")
 	}
-	message := r.Name + " has a change whose effect is not computed"
+	message := theSubject + " has a change whose effect is not computed"
 	if change.Limit == diff.Lowered {
-		message = r.Name + " gets a lower limit"
+		message = theSubject + " gets a lower limit"
 	}
 	reason := newReason(field, r.Name, *change, message).forReview(r.checkFor(change))
 	if names := strings.SplitN(field, ".", 3); len(names) == 3 && field == reason.Kind && change.Kind != kindFile {

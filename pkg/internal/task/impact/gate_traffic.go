@@ -62,7 +62,7 @@ func (r *Result) trafficReasons(t *diff.Traffic, moved float64, maxShift *float6
 	failures := hostload.CompareFailures(t.Before, t.After)
 	if failures.Rise() {
 		message := fmt.Sprintf("more requests of %s fail%s: %s -> %s",
-			r.Name, client, phrase.Percent(failures.Before), phrase.Percent(failures.After))
+			theSubject, client, phrase.Percent(failures.Before), phrase.Percent(failures.After))
 		failing := newReason(reasonFailures, r.Name, at, message).causedBy(r.edit)
 		failing.Display.Text = r.unmatched
 		reasons = append(reasons, failing)
@@ -70,10 +70,10 @@ func (r *Result) trafficReasons(t *diff.Traffic, moved float64, maxShift *float6
 	if moved <= max(0, failures.After-failures.Before)+negligible { // requests that only fail are reported once
 		return reasons
 	}
-	message := fmt.Sprintf("%s of the traffic of %s moves%s", phrase.Percent(moved), r.Name, client)
+	message := fmt.Sprintf("%s of the traffic of %s moves%s", phrase.Percent(moved), theSubject, client)
 	if r.takenFrom != "" {
 		message = fmt.Sprintf("%s takes requests from route %s, and %s of that traffic moves%s",
-			r.Name, r.takenFrom, phrase.Percent(moved), client)
+			theSubject, r.takenFrom, phrase.Percent(moved), client)
 	}
 	shift := newReason(reasonShift, r.Name, at, message).causedBy(r.edit)
 	tooLarge := maxShift != nil && moved > *maxShift+negligible
@@ -121,7 +121,7 @@ func (r *Result) rejectionReasons(t *diff.Traffic, at diff.Change) []Reason {
 	reasons := []Reason{rejected.forReview(checkLoads)}
 	// A team whose proxies do load it has to accept the first reason every time, which must not hide its other changes.
 	if version == bothVersions && at.Effect == diff.Computed {
-		message := fmt.Sprintf("the shift of %s is not known, because the old version is not accepted either", r.Name)
+		message := fmt.Sprintf("the shift of %s is not known, because the old version is not accepted either", theSubject)
 		reasons = append(reasons, newReason(reasonShift, r.Name, at, message).forReview(checkCapacity).causedBy(r.edit))
 	}
 	return reasons

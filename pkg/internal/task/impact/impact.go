@@ -57,7 +57,7 @@ type Options struct {
 	Checkout *Checkout
 
 	meshes    istio.Comparisons // of the whole input, of which the sides may be one part
-	generated bool              // the sides are what istiod sends to one proxy, so the user cannot act on their warnings
+	generated bool              // the sides are what istiod sends to one proxy
 }
 
 // Report is the outcome of a comparison.

@@ -110,7 +110,6 @@ func (c *comparison) compareProxies() error {
 		}
 		if !c.AssignmentsOnly {
 			c.compareBootstraps(p)
-			c.reviewServices(p)
 		}
 		before, after, oneSided := c.comparedListeners(p)
 		skipped = append(skipped, oneSided...)
@@ -189,7 +188,7 @@ func (c *comparison) removeListener(l *listener, isReason bool) {
 	}
 	r := newResult(l.name, l.at.file, "", c.located(change, l.at, place{}))
 	if isReason {
-		reason := newReason(reasonRemoved, r.Name, r.Changes[0], what+" "+l.name+" is removed")
+		reason := newReason(reasonRemoved, r.Name, r.Changes[0], what+" "+theSubject+" is removed")
 		if l.message == nil {
 			reason = reason.forReview("no listener outside the input uses it")
 		}
@@ -257,7 +256,7 @@ func (c *comparison) addOrRemoveChain(removed, added *chain, was, now *listener)
 		change := c.located(diff.Change{Kind: kindListenerRemoved, Text: "filter chain removed", Effect: diff.Computed}, removed.at, place{})
 		r := newResult(removed.Name, removed.at.file, "", change)
 		r.alias = removed.alias
-		r.fail(reasonRemoved, change, "filter chain %s is removed", r.Name)
+		r.fail(reasonRemoved, change, "filter chain %s is removed", theSubject)
 		c.add(r)
 		return
 	}

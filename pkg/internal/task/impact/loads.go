@@ -28,8 +28,10 @@ type HostLoad struct {
 }
 
 // Sentence describes the load, with enough digits to compare it with a limit.
-func (l *HostLoad) Sentence(limit float64) string {
-	text := "in " + subsetOf(l.Cluster, l.Subset) + ", " + l.Describe(limit)
+func (l *HostLoad) Sentence(limit float64) string { return l.sentenceAbout(l.Cluster, limit) }
+
+func (l *HostLoad) sentenceAbout(cluster string, limit float64) string {
+	text := "in " + subsetOf(cluster, l.Subset) + ", " + l.Describe(limit)
 	if l.Client != diag.Envoy.String() {
 		text += " with gRPC"
 	}
@@ -154,7 +156,7 @@ func (r *Result) judgeLoad(reasons []Reason, p Policy) (highest *HostLoad, judge
 	if !load.Load.Exceeds(limit) {
 		return load.Load, r.withBusyLoad(reasons, p.MaxLoad)
 	}
-	load.Message = load.Load.Sentence(limit) + r.whenSettled()
+	load.Message = load.Load.sentenceAbout(theSubject, limit) + r.whenSettled()
 	shift := slices.IndexFunc(reasons, func(reason Reason) bool { return reason.Kind == reasonShift })
 	switch {
 	case p.MaxLoad != nil:
@@ -192,7 +194,7 @@ func (r *Result) reviewUnmarked(p diff.Pair) {
 		addresses = append(addresses, change.Address)
 	}
 	if len(addresses) > 0 {
-		message := fmt.Sprintf("%s no longer marks %s as unhealthy", r.Name, phrase.List(addresses, phrase.Few))
+		message := fmt.Sprintf("%s no longer marks %s as unhealthy", theSubject, phrase.List(addresses, phrase.Few))
 		r.advise(reasonUnmarked, first, message, "each of these hosts has recovered")
 	}
 }

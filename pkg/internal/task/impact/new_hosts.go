@@ -127,7 +127,7 @@ func (c *comparison) reviewHosts(r *Result, p diff.Pair) {
 	for _, trait := range traits {
 		if odd, usual := firstOddHost(old, added, removed, trait.of); odd != nil {
 			message := fmt.Sprintf("the new host %s of %s has another %s than the old ones: %s -> %s",
-				odd.change.Address, r.Name, trait.name, usual, cmp.Or(trait.of(odd.host), "(unset)"))
+				odd.change.Address, theSubject, trait.name, usual, cmp.Or(trait.of(odd.host), "(unset)"))
 			reason := r.adviceOnHost(reasonEndpoint, odd, message, trait.check)
 			reason.Display.Implied = allPortsChange && trait.name == portTrait
 			r.addReason(reason)
@@ -136,7 +136,7 @@ func (c *comparison) reviewHosts(r *Result, p diff.Pair) {
 	r.reviewDNSNames(old, added, removed)
 	for _, h := range added {
 		if owner := c.otherOwner(h.change.Address, p); owner != "" {
-			message := fmt.Sprintf("%s gets the host %s, which belonged to %s", r.Name, h.change.Address, owner)
+			message := fmt.Sprintf("%s gets the host %s, which belonged to %s", theSubject, h.change.Address, owner)
 			r.addReason(r.adviceOnHost(reasonTaken, &h, message, "it runs the service that the cluster's requests are meant for"))
 			break
 		}
@@ -193,7 +193,7 @@ func (r *Result) reviewDNSNames(old []host, added, removed []hostChange) {
 	former := removed[max(0, slices.IndexFunc(removed, hostChange.hasDNSName))]
 	for _, h := range added {
 		if name := h.socket().GetAddress(); !known[strings.ToLower(name)] && (h.hasDNSName() || former.hasDNSName()) {
-			message := fmt.Sprintf("a DNS name of %s changes: %s -> %s", r.Name, former.change.Address, h.change.Address)
+			message := fmt.Sprintf("a DNS name of %s changes: %s -> %s", theSubject, former.change.Address, h.change.Address)
 			r.addReason(r.adviceOnHost(reasonDNSName, &h, message, "the proxies resolve it to the intended service"))
 			return
 		}
@@ -229,7 +229,7 @@ func (r *Result) reviewStandby(p diff.Pair) {
 	}
 	ofStandby := func(c diff.Change) bool { return c.Priority != nil && *c.Priority != after[0] }
 	at := r.Changes[max(0, slices.IndexFunc(r.Changes, ofStandby))]
-	message := fmt.Sprintf("%s no longer has a standby: only priority %d has hosts that can serve", r.Name, after[0])
+	message := fmt.Sprintf("%s no longer has a standby: only priority %d has hosts that can serve", theSubject, after[0])
 	r.advise(reasonStandby, at, message, "the cluster can do without failover")
 }
 

@@ -39,7 +39,7 @@ func introduced(before, after Side, was, now []diag.Finding) []diag.Finding {
 // reviewWarnings adds a reason for each warning that the change introduces. That can be in a file that did not change, such
 // as an assignment whose cluster becomes locality-weighted.
 func (c *comparison) reviewWarnings(pairs []filePair) {
-	if c.generated || c.was.Live.Scheme != c.now.Live.Scheme {
+	if c.was.Live.Scheme != c.now.Live.Scheme {
 		return
 	}
 	untouched := map[string]bool{}
@@ -72,10 +72,10 @@ func (c *comparison) hasBaseline(p filePair) bool {
 func (c *comparison) newWarnings(p filePair) (warnings []warning) {
 	var was, now []diag.Finding
 	for _, f := range warningsIn(c.now.validated(p.New).Findings, c.clients()) {
-		// Neither an old finding nor an ignore comment excuses an outage that begins with this change.
-		if about := resourceOf(p.New, &f); f.Rule == reasonBreaker && c.beginsToOverflow(about) {
+		// Neither an old finding nor an ignore comment excuses requests that newly fail.
+		if about := resourceOf(p.New, &f); f.Rule == reasonBreaker && c.overflowsMore(about) {
 			warnings = append(warnings, warning{Finding: f, about: about, harmful: true})
-		} else {
+		} else if c.needsReason(&f, about) {
 			now = append(now, f)
 		}
 	}
@@ -86,9 +86,24 @@ func (c *comparison) newWarnings(p filePair) (warnings []warning) {
 		was = c.was.validated(p.Old).Findings
 	}
 	for _, f := range introduced(c.was.Side, c.now.Side, was, now) {
+		// istiod repeats the clusters of the proxy's own bootstrap in the resources of each new Service.
+		if c.generated && slices.ContainsFunc(was, func(old diag.Finding) bool { return old.MissingCluster == f.MissingCluster }) {
+			continue
+		}
 		warnings = append(warnings, warning{Finding: f, about: resourceOf(p.New, &f)})
 	}
 	return warnings
+}
+
+// needsReason is false for a cluster whose removal is reported already. In what istiod generates, the only warning that the
+// user can act on is a missing cluster in a listener, which an EnvoyFilter can name.
+func (c *comparison) needsReason(f *diag.Finding, about *eds.Resource) bool {
+	if f.MissingCluster == "" || about != nil {
+		return !c.generated
+	}
+	isRemoval := func(r Reason) bool { return r.edit.kind == editRemoval && r.edit.name == f.MissingCluster }
+	removed := slices.ContainsFunc(c.report.Results, func(r *Result) bool { return slices.ContainsFunc(r.reasons, isRemoval) })
+	return !removed && !slices.Contains(c.was.outside, f.MissingCluster)
 }
 
 // resourceOf returns the assignment or cluster that a finding is about, or nil.

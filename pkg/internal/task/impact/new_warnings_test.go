@@ -59,6 +59,22 @@ func TestWarningHasTheWordsAndPlaceOfValidate(t *testing.T) {
 	t.Errorf("%+v matches none of %+v", reason, checked.Findings)
 }
 
+func TestFilterWithAnUnknownCluster(t *testing.T) {
+	t.Parallel()
+	calling := func(name string, clusters ...string) files {
+		filter := `{name: authz, typed_config: {"@type": type.googleapis.com/envoy.extensions.filters.http.ext_authz.v3.ExtAuthz, ` +
+			`http_service: {server_uri: {uri: "http://auth", timeout: 1s, cluster: ` + name + "}}}}, "
+		clusters = append(clusters, cluster("web", "", group("", "1")))
+		return proxyWith(to("/", "cluster: web"), clusters...).edited("http_filters: [", "http_filters: ["+filter)
+	}
+	auth := cluster("auth", "", group("", "2"))
+	reason := reasonOf(t, compareFiles(t, calling("auth", auth), calling("typo", auth)), reasonUnknown)
+	if reason.Accept != "unknown-cluster:typo" || len(reason.Related) != 1 {
+		t.Errorf("got %+v, want unknown-cluster:typo with the changed setting below it", reason)
+	}
+	checkVerdict(t, "cluster removed", compareFiles(t, calling("auth", auth), calling("auth")), "fail removed")
+}
+
 func TestUnreviewedRulesExist(t *testing.T) {
 	t.Parallel()
 	for _, id := range unreviewedRules {
@@ -98,7 +114,10 @@ func TestBreakerOfZero(t *testing.T) {
 		{"connections of HTTP", with("cluster: web", ""), web.edited("max_pending_requests", "max_connections"), "review circuit_breakers x1"},
 		{"ignore comment", with("cluster: web", ""), web.edited("\n  clusters:", "\n  # edsctl:ignore circuit-breaker-zero\n  clusters:"), fails},
 		{"requests arrive", with("cluster: next", closed), web, "fail circuit-breaker-zero shift"},
+		{"mirror promoted", with("cluster: next, request_mirror_policies: [{cluster: web}]", closed), web, "fail circuit-breaker-zero shift route.request_mirror_policies"},
+		{"more requests", with("weighted_clusters: {clusters: [{name: web, weight: 1}, {name: next, weight: 1}]}", closed), web, "fail circuit-breaker-zero shift"},
 		{"closed already", web, web.edited("stat_prefix: in", "stat_prefix: edge"), "pass"},
 		{"opened", web, with("cluster: web", ""), "pass x1"},
 	})
+	checkNote(t, "opened", compareFiles(t, web, with("cluster: web", "")), "overflows", false)
 }

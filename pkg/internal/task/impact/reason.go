@@ -30,7 +30,7 @@ const (
 	reasonMissing = "missing-file"
 	// FAIL: a cluster keeps hosts, but every endpoint gets another port.
 	reasonPort = "port_value"
-	// FAIL: requests begin to meet a circuit breaker of 0. Advisory REVIEW if the input shows no requests to the cluster.
+	// FAIL: more requests meet a circuit breaker of 0. Advisory REVIEW if the input shows no requests to the cluster.
 	reasonBreaker = "circuit-breaker-zero"
 	// REVIEW: a template changed and was not evaluated.
 	templateFile = "template"

@@ -76,7 +76,7 @@ func baseFailure(name string, failure *rendering.Error, results []*Result) []*Re
 	}
 	r := newResult(name, "", name, change)
 	r.explained = true
-	r.advise(reasonBaseUnrendered, change, name+" was not compared, because "+change.Text, "its new output is what you intend")
+	r.advise(reasonBaseUnrendered, change, theSubject+" was not compared, because "+change.Text, "its new output is what you intend")
 	return append(slices.DeleteFunc(results, func(r *Result) bool {
 		rejected := slices.ContainsFunc(r.reasons, func(reason Reason) bool { return reason.Kind == reasonRejected })
 		return !rejected && !slices.ContainsFunc(r.Traffic, func(t diff.Traffic) bool { return !accepted(&t) })

@@ -45,7 +45,7 @@ func (r *Result) reviewReplacements(groups []hostGroup) {
 				break
 			}
 			message := fmt.Sprintf("in %s, the new host %s gets %s of the requests, but %s leaves with %s; a weight or label may be missing",
-				subsetOf(r.Name, g.subset), now.Address, phrase.Percent(now.Share), was.Address, phrase.Percent(was.Share))
+				subsetOf(theSubject, g.subset), now.Address, phrase.Percent(now.Share), was.Address, phrase.Percent(was.Share))
 			r.advise(reasonReplacement, r.changeOfHost(now.Address), message, "the new hosts have the weights and labels of the old ones")
 			return
 		}

@@ -52,7 +52,7 @@ func (c *chainComparison) reroute(before, after []*node, pairs []nodePair) error
 			isNarrower := h.To >= 0 && origins[h.To] < 0 && !h.All && slices.Contains(origins, h.From)
 			if isNarrower && destination(*was) != destination(*now) {
 				r.reviewedShift = &shiftReview{
-					cause: fmt.Sprintf("%s sends some requests of route %s elsewhere: %s -> %s", r.Name, labels(was), actionOf(was), actionOf(now)),
+					cause: fmt.Sprintf("%s sends some requests of route %s elsewhere: %s -> %s", theSubject, labels(was), actionOf(was), actionOf(now)),
 					check: "its match (" + now.Selector + ") takes only the requests that are meant for it",
 				}
 			}
@@ -116,7 +116,7 @@ func (c *chainComparison) unblock(was, now node) *Result {
 	text := fmt.Sprintf("forwards requests that route %s refused: %s -> %s", labels(&was), actionOf(&was), actionOf(&now))
 	change := c.located(diff.Change{Kind: diff.Route, Field: "rerouted", Text: text, Effect: diff.Computed}, was.at, now.at)
 	r.Changes = []diff.Change{change}
-	reason := newReason(reasonUnblocked, r.Name, change, r.Name+" "+text).asAdvice(checkUnblocked)
+	reason := newReason(reasonUnblocked, r.Name, change, theSubject+" "+text).asAdvice(checkUnblocked)
 	r.addReason(reason.causedBy(edit{kind: editRefusalEnded, in: was.Node}))
 	return r
 }
@@ -136,7 +136,7 @@ func (r *Result) checkAnswer(was, now node) {
 		return
 	}
 	fail := func(format string) {
-		r.addReason(newReason(reasonFailures, r.Name, r.Changes[0], fmt.Sprintf(format, r.Name)).causedBy(r.edit))
+		r.addReason(newReason(reasonFailures, r.Name, r.Changes[0], fmt.Sprintf(format, theSubject)).causedBy(r.edit))
 	}
 	// A runtime fraction can move requests between a route and one that follows, either of which may refuse them.
 	mayRefuse := answersWithError(&now) || forwards(&now) && slices.ContainsFunc(now.later, isErrorResponse)
@@ -150,7 +150,7 @@ func (r *Result) checkAnswer(was, now node) {
 	case refusals > negligible:
 		fail("more requests that match %s are answered with an error")
 	case refusals < -negligible, answersWithError(&was) && forwards(&now):
-		r.reviewedShift = &shiftReview{cause: "requests that match " + r.Name + " are forwarded instead of refused", check: checkUnblocked}
+		r.reviewedShift = &shiftReview{cause: "requests that match " + theSubject + " are forwarded instead of refused", check: checkUnblocked}
 	}
 }
 

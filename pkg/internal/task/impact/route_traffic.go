@@ -143,7 +143,7 @@ func (c *chainComparison) reviewRename(r *Result) {
 	if overlap(oldHosts, hosts) && r.movedShare(&t) <= negligible {
 		fields := phrase.List(renameChanges(was, now), phrase.Many)
 		r.reviewedShift = &shiftReview{
-			cause: fmt.Sprintf("%s goes to %s instead of %s, which keeps its hosts but differs in %s", r.Name, to, from, fields),
+			cause: fmt.Sprintf("%s goes to %s instead of %s, which keeps its hosts but differs in %s", theSubject, to, from, fields),
 			check: "the hosts work with these differences",
 		}
 	}

@@ -27,7 +27,7 @@ func (r *Result) reviewUpdate(kept []string) {
 	isRuleOn := slices.ContainsFunc(r.Findings, func(f diag.Finding) bool { return f.Rule == reasonKept })
 	if len(kept) > 0 && isRuleOn {
 		message := fmt.Sprintf("%s no longer lists %s, but Envoy sends requests to a removed host until it fails its health checks",
-			r.Name, phrase.List(kept, phrase.Few))
+			theSubject, phrase.List(kept, phrase.Few))
 		check := "no removed host is stopped while it serves: mark it DRAINING in this change and remove it in the next, " +
 			"or set ignore_health_on_host_removal"
 		r.advise(reasonKept, r.changeOfHost(kept[0]), message, check)
@@ -40,7 +40,7 @@ func (r *Result) reviewUpdate(kept []string) {
 		if len(findings) == 0 {
 			continue
 		}
-		message := "in " + r.Name + ", " + findings[0].Message
+		message := "in " + theSubject + ", " + findings[0].Message
 		if len(findings) > 1 {
 			message += fmt.Sprintf(" (and %d more)", len(findings)-1)
 		}

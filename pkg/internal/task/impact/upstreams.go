@@ -48,7 +48,7 @@ func (r *Result) reviewUpstream(from, to *clusterv3.Cluster) {
 		values = fmt.Sprintf(": %s -> %s", cmp.Or(d.Old, "(unset)"), cmp.Or(d.New, "(unset)"))
 	}
 	message := fmt.Sprintf("traffic of %s goes from %s to %s, which has other TLS or protocol settings; %s%s",
-		r.Name, from.GetName(), to.GetName(), d.Name(), values)
+		theSubject, from.GetName(), to.GetName(), d.Name(), values)
 	check := "the hosts of " + to.GetName() + " expect these settings"
 	r.addReason(newReason(reasonUpstream, r.Name, r.Changes[0], message).asAdvice(check).causedBy(r.edit))
 }

@@ -258,7 +258,7 @@ func TestVerdictsOnSettings(t *testing.T) {
 	}
 	checkVerdicts(t, []verdictCase{
 		{"sink added", with("", "stats"), with(sink("stats"), "stats"), "pass"},
-		{"sink with an unknown cluster", with("", "stats"), with(sink("typo"), "stats"), "fail rejected unknown-cluster"},
+		{"sink with an unknown cluster", with("", "stats"), with(sink("typo"), "stats"), "fail rejected"},
 		{"unknown before too", with(sink("typo"), "stats"), with(sink("typo")+"node: {}", "stats"), "pass"},
 		{"cluster of a sink renamed", with(sink("stats"), "stats"), with(sink("stats"), "metrics"), "fail rejected removed"},
 		{"admin port moves", admin("127.0.0.1", 9901), admin("127.0.0.1", 9902), "pass"},

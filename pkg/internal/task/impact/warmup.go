@@ -20,7 +20,7 @@ func (c *comparison) reviewWarmUp(r *Result, u *hostload.Update, groups []hostGr
 		if err != nil {
 			return err
 		}
-		where := "in " + subsetOf(r.Name, g.subset) + ", "
+		where := "in " + subsetOf(theSubject, g.subset) + ", "
 		for _, state := range states {
 			hostsKnown := !c.hasAssumedPods(t.Before) && !c.hasAssumedPods(state.Traffic)
 			if harm := state.Harm(hostsKnown); harm != "" {

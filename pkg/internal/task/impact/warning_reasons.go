@@ -29,13 +29,13 @@ type fileLine struct {
 // addWarnings gives each result one reason for each rule that it newly breaks.
 func (report *Report) addWarnings(in Side, warnings []warning) {
 	type key struct {
-		result *Result
-		rule   string
+		result               *Result
+		rule, missingCluster string
 	}
 	var keys []key
 	groups := map[key][]warning{}
 	for _, w := range warnings {
-		k := key{report.resultFor(&w), w.Rule}
+		k := key{report.resultFor(&w), w.Rule, w.MissingCluster}
 		if groups[k] == nil {
 			keys = append(keys, k)
 		}
@@ -48,7 +48,11 @@ func (report *Report) addWarnings(in Side, warnings []warning) {
 			message += fmt.Sprintf(" (and %d more)", more)
 		}
 		at := diff.Change{File: w.File, Line: w.Span.Start.Line}
-		reason := newReason(w.Rule, k.result.Name, at, fmt.Sprintf("in %s, %s [%s]", k.result.Name, message, w.Rule))
+		kind, subject := w.Rule, k.result.Name
+		if w.MissingCluster != "" { // --accept had this kind before the rule existed
+			kind, subject = reasonUnknown, w.MissingCluster
+		}
+		reason := newReason(kind, subject, at, fmt.Sprintf("in %s, %s [%s]", theSubject, message, w.Rule))
 		if !w.harmful {
 			reason = reason.asAdvice("this is intended; 'edsctl rules " + w.Rule + "' explains the rule")
 		}
@@ -116,6 +120,7 @@ func (r *Result) joinWarnings(reasons []Reason) {
 		reasons[i].edit = r.edit
 		if cause >= 0 {
 			reasons[i].edit = others[cause].group()
+			reasons[i].Display.HasCause = others[cause].Change != nil && !r.wholeEdit
 		}
 	}
 }

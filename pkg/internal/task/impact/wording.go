@@ -73,12 +73,12 @@ func (r *Result) describeHandover(was, now *node, pairs []nodePair) {
 	r.rerouted = true
 	switch {
 	case now.Node == nil && slices.Contains(pairs, nodePair{Old: was}):
-		r.unmatched = was.label + " is removed, so its requests may match no route and fail"
+		r.unmatched = theSubject + " is removed, so its requests may match no route and fail"
 		r.addsOrRemoves = true
 	case now.Node == nil:
-		r.unmatched = "some requests of " + was.label + " may no longer match any route and fail"
+		r.unmatched = "some requests of " + theSubject + " may no longer match any route and fail"
 	case slices.Contains(pairs, nodePair{New: now}):
-		text := now.parent + ": " + now.asNewRoute()
+		text := theSubject + ": " + now.asNewRoute()
 		if !forwards(now) {
 			text += " (" + actionOf(now) + ")"
 		}
