@@ -160,6 +160,7 @@ const (
 	cacheInADSMode
 	streamPerType
 	onlyCDSAndEDS
+	muxWithoutRoutes
 )
 
 func (s resourceSet) asServer(t *testing.T, kind serverKind) string {
@@ -174,11 +175,17 @@ func serveSnapshot(t *testing.T, snapshot *cache.Snapshot, kind serverKind) stri
 	if err := snapshots.SetSnapshot(t.Context(), "edsctl", snapshot); err != nil {
 		t.Fatal(err)
 	}
-	rpc, handler := grpc.NewServer(), server.NewServer(t.Context(), snapshots, nil)
+	var answers cache.Cache = snapshots
+	if kind == muxWithoutRoutes {
+		answers = &cache.MuxCache{Classify: (*cache.Request).GetTypeUrl, Caches: map[string]cache.Cache{
+			string(served.Listeners): snapshots, string(served.Clusters): snapshots, string(served.Assignments): snapshots,
+		}}
+	}
+	rpc, handler := grpc.NewServer(), server.NewServer(t.Context(), answers, nil)
 	clusterservice.RegisterClusterDiscoveryServiceServer(rpc, handler)
 	endpointservice.RegisterEndpointDiscoveryServiceServer(rpc, handler)
 	switch kind {
-	case ordinaryADS, cacheInADSMode:
+	case ordinaryADS, cacheInADSMode, muxWithoutRoutes:
 		discoveryv3.RegisterAggregatedDiscoveryServiceServer(rpc, handler)
 	case streamPerType:
 		listenerservice.RegisterListenerDiscoveryServiceServer(rpc, handler)

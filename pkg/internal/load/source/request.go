@@ -63,6 +63,19 @@ func (r *reply) settles(t served.Type, names []string) bool {
 	return r.answered && !slices.ContainsFunc(missing, func(m served.Missing) bool { return !slices.Contains(r.absent, m.Name) })
 }
 
+// refused returns the missing resources if the server owed an answer, and ended the stream because it does not serve the type.
+// Other failures say nothing about what the client gets.
+func (r *reply) refused(missing []served.Missing, isOwed bool) []served.Missing {
+	failed, ok := errors.AsType[*xds.StreamError](r.err)
+	if !ok || !isOwed || r.answered || !slices.Contains([]codes.Code{codes.Unknown, codes.Unimplemented, codes.NotFound}, failed.Code) {
+		return nil
+	}
+	for i := range missing {
+		missing[i].Silent = true
+	}
+	return missing
+}
+
 // requester asks a server for one type after another, on one connection.
 type requester struct {
 	options    xds.Options
@@ -131,7 +144,7 @@ func (q *requester) named(ctx context.Context, t served.Type, names []string, is
 	r := q.request(ctx, t, names, listAfter)
 	found, missing := served.Pick(t, r.resources, names)
 	if len(missing) == 0 || r.err != nil {
-		return found, nil
+		return found, r.refused(missing, isOwed)
 	}
 	all := q.list(ctx, t).resources
 	listed, unlisted := served.Pick(t, all, names)
@@ -149,7 +162,7 @@ func (q *requester) named(ctx context.Context, t served.Type, names []string, is
 	}
 	found, missing = served.Pick(t, r.resources, names)
 	if r.err != nil {
-		return found, nil
+		return found, r.refused(missing, isOwed)
 	}
 	withholds := mayWithhold && !r.answered
 	if withholds {

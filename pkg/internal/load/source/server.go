@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -27,8 +28,8 @@ type Server struct {
 
 	// The remaining fields apply to Fetch only.
 
-	Targets           []string // the listeners that a gRPC client asks for
-	NamesMayBeTargets bool     // Fetch moves Names to Targets if the server has such listeners
+	Targets    []string // the listeners that a gRPC client asks for
+	IsGRPCNode bool     // the node is known to be a gRPC client, so Names are first tried as Targets
 	// StaticAssignments and StaticRoutes are those that the clusters and listeners in the client's bootstrap ask for.
 	StaticAssignments, StaticRoutes []string
 	SkipClusters, SkipListeners     bool
@@ -43,7 +44,7 @@ type Server struct {
 // AskAsClient prepares Fetch for the names that the user gave. Without any, it asks for what an Envoy bootstrap subscribes to.
 func (s *Server) AskAsClient(names []string) {
 	s.Names = names
-	s.NamesMayBeTargets = s.Client == diag.GRPC
+	s.IsGRPCNode = s.Client == diag.GRPC
 	if s.Proxy.config == nil {
 		return
 	}
@@ -72,6 +73,9 @@ func (s *Server) Skipped(f *Fetched) diag.Notes {
 			text += ": istiod serves gRPC clients by name only, so give names"
 		}
 		add("no-clusters", "%s", text)
+	}
+	if _, answered := f.Versions[served.Listeners]; answered && s.Client == diag.Envoy && len(f.Served.Listeners) == 0 {
+		add("no-listeners", "the server has no listeners for this node")
 	}
 	for _, c := range t.Clusters() {
 		switch {

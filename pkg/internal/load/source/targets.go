@@ -4,6 +4,8 @@ import (
 	"context"
 	"slices"
 
+	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
+
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 )
 
@@ -16,13 +18,14 @@ func (f *fetch) followTargets(ctx context.Context) bool {
 	case len(s.Targets) > 0:
 		f.set.Listeners, f.set.Missing = q.named(ctx, served.Listeners, s.Targets, true)
 		if q.replies[served.Listeners].err != nil {
+			f.set.Missing = nil
 			return false
 		}
 	case len(s.Names) == 0:
 		if !f.findTargets(ctx, q) {
 			return false
 		}
-	case s.NamesMayBeTargets:
+	case s.IsGRPCNode:
 		f.set.Listeners, f.set.Missing = q.named(ctx, served.Listeners, s.Names, false)
 		if len(f.set.Listeners) < len(s.Names) {
 			f.NotTargets = f.set.Missing
@@ -49,6 +52,11 @@ func (f *fetch) findTargets(ctx context.Context, q *requester) bool {
 	if len(f.set.Listeners) == 0 {
 		if all.answered {
 			f.Unread[served.Listeners] = "the server lists no API listener, and a gRPC client needs one with the name of its target"
+		}
+		// With --client alone, the node may be an Envoy's, and the question only whether gRPC could use its clusters.
+		sockets := served.Messages[*listenerv3.Listener](all.resources)
+		if i := slices.IndexFunc(sockets, served.LacksAPIListener); i >= 0 && f.server.IsGRPCNode {
+			f.set.Missing = []served.Missing{{Type: served.Listeners, Name: sockets[i].GetName(), NotAPI: true}}
 		}
 		return false
 	}
