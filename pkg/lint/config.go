@@ -24,7 +24,8 @@ import (
 var configRules = []string{
 	"config-constraint", "config-source-invalid", "filter-order", ruleFormatInvalid, ruleGRPCListenerFilters, ruleHeaderProtected, "listener-invalid",
 	rulePerFilterUnused, ruleRegexInvalid, ruleRegexTooLarge, "route-cluster-unknown", "route-invalid", ruleRouteShadowed, "secret-unknown",
-	ruleGRPCTargetUnmatched, ruleTLSInspectorMissing, "typed-config-missing", ruleClusterUnknown, ruleNeedsHTTP2, ruleRouterMissing, ruleTLSDirection,
+	ruleGRPCTargetUnmatched, ruleTLSInspectorMissing, "typed-config-missing",
+	ruleClusterUnknown, ruleNoHosts, ruleNeedsHTTP2, ruleRouterMissing, ruleTLSDirection,
 }
 
 // stageListeners is where Envoy creates listeners and extensions, after all static clusters.

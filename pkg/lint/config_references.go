@@ -90,6 +90,7 @@ func (k configCheck) references(v envoyapi.Visit) {
 		if !lookup.ownRule || k.c.Bootstrap == nil {
 			k.clusterExists(ref, lookup)
 		}
+		k.hasHosts(ref.Cluster, ref.Path)
 		if ref.Use == clusterref.GRPCService && sendsGRPCOverHTTP1(k.c.clusterNamed(ref.Cluster)) {
 			p := problemf(ruleNeedsHTTP2, ref.Path, "cluster %q uses HTTP/1.1 for these calls, but a gRPC server needs HTTP/2", ref.Cluster)
 			p.Hint = "set `explicit_http_config: {http2_protocol_options: {}}` in the cluster's HttpProtocolOptions"

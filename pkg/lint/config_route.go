@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	tcpv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/tcp_proxy/v3"
 
@@ -19,6 +20,8 @@ import (
 type routeCheck struct {
 	configCheck
 	validated bool // Envoy requires the clusters to exist when it loads the routes
+	// emptySubsets caches results by cluster and criteria. It is nil if a filter may choose the subset.
+	emptySubsets map[string]bool
 }
 
 // routeConfig checks the domains of a route configuration and where its routes lead.
@@ -26,6 +29,9 @@ func (k configCheck) routeConfig(rc *routev3.RouteConfiguration, v envoyapi.Visi
 	r := routeCheck{configCheck: k, validated: v.Field != nil && v.Field.Name() == "route_config"} // the default is on only for inline routes
 	if explicit := rc.GetValidateClusters(); explicit != nil {
 		r.validated = explicit.GetValue()
+	}
+	if k.routesChooseSubsets(rc) {
+		r.emptySubsets = map[string]bool{}
 	}
 	inheritsFromTop := func(host *routev3.VirtualHost) bool {
 		return len(host.GetRequestMirrorPolicies()) == 0 && inheritsMirrors(host)
@@ -71,9 +77,13 @@ func (k configCheck) shadowedRoutes(host *routev3.VirtualHost, at diag.Path) {
 }
 
 func (r routeCheck) action(a *routev3.RouteAction, at diag.Path) {
-	r.cluster(a.GetCluster(), "cluster", at.Field("cluster"))
+	if name := a.GetCluster(); name != "" {
+		field := at.Field("cluster")
+		r.cluster(name, "cluster", field)
+		r.destination(name, field, a.GetMetadataMatch())
+	}
 	if weighted := a.GetWeightedClusters().GetClusters(); len(weighted) > 0 {
-		r.weightedClusters(weighted, at.Field("weighted_clusters.clusters"))
+		r.weightedClusters(weighted, a.GetMetadataMatch(), at.Field("weighted_clusters.clusters"))
 	}
 	r.mirrors(a.GetRequestMirrorPolicies(), at)
 }
@@ -91,7 +101,7 @@ func (r routeCheck) mirrors(policies []*routev3.RouteAction_RequestMirrorPolicy,
 	}
 }
 
-func (r routeCheck) weightedClusters(clusters []*routev3.WeightedCluster_ClusterWeight, at diag.Path) {
+func (r routeCheck) weightedClusters(clusters []*routev3.WeightedCluster_ClusterWeight, match *corev3.Metadata, at diag.Path) {
 	var sum uint64
 	complete := true
 	for i, c := range clusters {
@@ -107,6 +117,9 @@ func (r routeCheck) weightedClusters(clusters []*routev3.WeightedCluster_Cluster
 		}
 		sum += uint64(c.GetWeight().GetValue())
 		r.cluster(c.GetName(), "weighted cluster", at.Index(i).Field("name"))
+		if c.GetWeight().GetValue() > 0 {
+			r.destination(c.GetName(), at.Index(i).Field("name"), match, c.GetMetadataMatch())
+		}
 	}
 	switch {
 	case sum == 0 && complete:
@@ -123,8 +136,11 @@ func (k configCheck) tcpProxy(proxy *tcpv3.TcpProxy, at diag.Path) {
 	}
 	r := routeCheck{configCheck: k}
 	r.cluster(proxy.GetCluster(), "cluster", at.Field("cluster"))
+	k.hasHosts(proxy.GetCluster(), at.Field("cluster"))
 	for i, c := range proxy.GetWeightedClusters().GetClusters() {
-		r.cluster(c.GetName(), "weighted cluster", at.Field("weighted_clusters.clusters").Index(i).Field("name"))
+		field := at.Field("weighted_clusters.clusters").Index(i).Field("name")
+		r.cluster(c.GetName(), "weighted cluster", field)
+		k.hasHosts(c.GetName(), field)
 	}
 }
 

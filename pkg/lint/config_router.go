@@ -7,6 +7,7 @@ import (
 	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 )
 
 const ruleRouterMissing = "router-missing"
@@ -21,8 +22,7 @@ var nonTerminalFilters = []string{
 func (k configCheck) router(m *hcmv3.HttpConnectionManager, at diag.Path) {
 	filters := m.GetHttpFilters()
 	if len(filters) == 0 {
-		hasOwnFilters := func(u *hcmv3.HttpConnectionManager_UpgradeConfig) bool { return len(u.GetFilters()) > 0 }
-		if !slices.ContainsFunc(m.GetUpgradeConfigs(), hasOwnFilters) {
+		if route.AnswersNothing(m) {
 			k.warnOfFailures(problemf(ruleRouterMissing, at.Field("http_filters"), "the connection manager has no http_filters, so no request is answered"))
 		}
 		return

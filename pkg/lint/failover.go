@@ -13,7 +13,9 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/model/failover"
 )
 
-var failoverRules = []string{"aggregate-member-missing", "aggregate-member-without-health-source", "circuit-breaker-zero", "outlier-ejection-limit", ruleOutlierNotEnforced}
+var failoverRules = []string{
+	"aggregate-member-missing", "aggregate-member-without-health-source", "circuit-breaker-zero", "outlier-ejection-limit", ruleOutlierNotEnforced, "keepalive-too-large",
+}
 
 // failoverChecks reports clusters in which requests keep failing although healthy hosts are available.
 func failoverChecks(c *Context, report func(diag.Problem)) {
@@ -23,6 +25,9 @@ func failoverChecks(c *Context, report func(diag.Problem)) {
 	checkAggregateMembers(c, report)
 	checkCircuitBreakers(c, report)
 	checkOutlierThresholds(c, report)
+	for _, k := range failover.RefusedKeepalives(c.Cluster.Message) {
+		report(problemf("keepalive-too-large", inCluster("upstream_connection_options.tcp_keepalive").Field(k.Field), "%s", k))
+	}
 	if c.Resource.Kind() == eds.KindAssignment && c.EndpointsUsed() {
 		checkEjectionLimit(c, report)
 	}

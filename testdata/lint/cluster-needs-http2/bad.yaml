@@ -7,3 +7,6 @@ dynamic_resources:
 static_resources:
   clusters:
   - name: xds
+    load_assignment:
+      cluster_name: xds
+      endpoints: [{lb_endpoints: [{endpoint: {address: {socket_address: {address: 192.0.2.1, port_value: 8080}}}}]}]

@@ -1,6 +1,9 @@
 static_resources:
   clusters:
   - name: statsd
+    load_assignment:
+      cluster_name: statsd
+      endpoints: [{lb_endpoints: [{endpoint: {address: {socket_address: {address: 192.0.2.1, port_value: 8080}}}}]}]
 stats_sinks:
 - name: envoy.stat_sinks.statsd
   typed_config:

@@ -58,7 +58,7 @@ func (s *splitter) forward(r *routev3.Route, name string, d draw) string {
 	action := r.GetRoute()
 	target := simulate.Target{Cluster: action.GetCluster(), Share: d.share, Why: "route " + name}
 	if s.client == diag.Envoy {
-		target.MetadataMatch = criteria(action.GetMetadataMatch())
+		target.MetadataMatch = SubsetCriteria(action.GetMetadataMatch())
 		target.HighPriority = action.GetPriority() == corev3.RoutingPriority_HIGH
 		s.noteExtraRequests(action)
 	}
@@ -114,7 +114,7 @@ func (s *splitter) forwardWeighted(r *routev3.Route, common simulate.Target, d d
 			target.Share, target.Why = 0, target.Why+", not selected by the request"
 		}
 		if s.client == diag.Envoy {
-			target.MetadataMatch = criteria(action.GetMetadataMatch(), c.GetMetadataMatch())
+			target.MetadataMatch = SubsetCriteria(action.GetMetadataMatch(), c.GetMetadataMatch())
 		}
 		s.forwardTo(target, c.GetClusterHeader(), destination{route: r, weighted: c})
 		low = high
@@ -192,7 +192,7 @@ func (s *splitter) proxyTCP(followed bool) {
 	if names := s.chain.Filters.GetFilterChainMatch().GetServerNames(); len(names) > 0 {
 		match.Match = "server name " + phrase.List(names, phrase.Many)
 	}
-	target := simulate.Target{Cluster: proxy.GetCluster(), Share: 1, Why: "TCP proxy", TCP: true, MetadataMatch: criteria(proxy.GetMetadataMatch())}
+	target := simulate.Target{Cluster: proxy.GetCluster(), Share: 1, Why: "TCP proxy", TCP: true, MetadataMatch: SubsetCriteria(proxy.GetMetadataMatch())}
 	target.Retry = retry.Attempts(uint64(proxy.GetMaxConnectAttempts().GetValue()))
 	if target.RandomHash = len(proxy.GetHashPolicy()) == 0; target.RandomHash {
 		target.HashNote = "the TCP proxy has no hash_policy, so each connection gets a random hash"
@@ -212,15 +212,15 @@ func (s *splitter) proxyTCP(followed bool) {
 	default:
 		for _, c := range proxy.GetWeightedClusters().GetClusters() {
 			target.Cluster, target.Share = c.GetName(), float64(c.GetWeight())/float64(total)
-			target.Why, target.MetadataMatch = fmt.Sprintf("weight %d of %d", c.GetWeight(), total), criteria(proxy.GetMetadataMatch(), c.GetMetadataMatch())
+			target.Why, target.MetadataMatch = fmt.Sprintf("weight %d of %d", c.GetWeight(), total), SubsetCriteria(proxy.GetMetadataMatch(), c.GetMetadataMatch())
 			s.addTarget(target)
 		}
 	}
 	s.Route.Matches = append(s.Route.Matches, match)
 }
 
-// criteria merges the envoy.lb keys of several metadata_match fields. Later ones win.
-func criteria(matches ...*corev3.Metadata) map[string]any {
+// SubsetCriteria merges the envoy.lb keys of several metadata_match fields. Later ones win.
+func SubsetCriteria(matches ...*corev3.Metadata) map[string]any {
 	merged := map[string]any{}
 	for _, m := range matches {
 		maps.Copy(merged, m.GetFilterMetadata()["envoy.lb"].AsMap())

@@ -10,7 +10,9 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/known/anypb"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/model/clusterref"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
@@ -47,11 +49,19 @@ type chainFilter struct {
 
 // passFilters records the filters that the requests of a split pass, and the clusters that those call.
 func (w *walk) passFilters(p *workspace.Proxy, split *simulate.Split, found *calls) {
+	chain := p.ChainOf(split)
+	ofEnvoy := chain != nil && chain.Filters != nil && w.Client == diag.Envoy
+	if ofEnvoy && route.AnswersNothing(chain.HTTP) && w.asksAboutRoute(split) {
+		w.add(Cause{
+			Code: ruleRouterMissing, Effect: Failing, Subject: chain.Name, stage: atRoute, proxy: w.runningProxy(p.File),
+			Message: fmt.Sprintf("listener %q has no http_filters, so no request is answered", chain.Name), Fix: fixOf(ruleRouterMissing),
+			Evidence: []Evidence{{File: chain.Parts[0].File, Name: "listener", Value: chain.Name}},
+		})
+	}
 	for _, name := range split.Filters {
 		if w.asksAboutRoute(split) {
 			w.filters[name] = true
 		}
-		chain := p.ChainOf(split)
 		if chain == nil || found.seen[chainFilter{chain, name}] {
 			continue
 		}

@@ -53,6 +53,10 @@ func countHosts(cla *endpointv3.ClusterLoadAssignment) (n int) {
 	return n
 }
 
+func usesLEDS(cla *endpointv3.ClusterLoadAssignment) bool {
+	return slices.ContainsFunc(cla.GetEndpoints(), func(g *endpointv3.LocalityLbEndpoints) bool { return g.GetLedsClusterLocalityConfig() != nil })
+}
+
 // cause returns a cause about the cluster.
 func (p *part) cause(code Code, effect Effect, at stage, message, fix string, evidence ...Evidence) Cause {
 	return Cause{Code: code, Effect: effect, Subject: p.Name, Message: message, Fix: fix, Evidence: evidence, kind: admindump.OfCluster, stage: at, proxy: p.proxy}
@@ -90,6 +94,8 @@ func (w *walk) examine(p *part) {
 				"define the cluster, or correct its name in the route", p.evidence()...))
 		}
 	case w.findings.rejected[resourceKey{r.File, r.Name}]:
+	case countHosts(r.Assignment) == 0 && p.proxy == "" && w.Client == diag.Envoy && usesLEDS(r.Assignment):
+		w.endpointsMissing[p.Name] = true
 	case countHosts(r.Assignment) == 0:
 		w.explainEmpty(p)
 	default:

@@ -85,7 +85,7 @@ func (d *diagnosis) effectOf(f *diag.Finding) Effect {
 	}
 	askedAbout := d.selected || plays(f.Rule, ignoresWeights) && (d.Name != "" || d.hasWrittenWeights(f))
 	switch {
-	case plays(f.Rule, simulated), plays(f.Rule, unknownCluster) && effect < diag.Reject:
+	case plays(f.Rule, simulated), plays(f.Rule, foundByWalk) && effect < diag.Reject:
 		return ""
 	case f.MissingCluster != "" && effect < diag.Reject && d.find("", admindump.OfCluster, f.MissingCluster, clusterMissing) != nil:
 		return "" // that cause also says what becomes of the requests

@@ -9,6 +9,7 @@ const (
 	unrendered                         // the file is a template
 	unfollowedPath                     // a file that the configuration names is not in the input
 	simulated                          // the simulation and the state of the proxy show what comes of it
+	foundByWalk                        // following the routes finds it too, unless the configuration is rejected for it
 	unknownCluster                     // a route names a cluster that is not defined
 	stopsRequests                      // although the configuration is accepted
 	stopsGRPCCalls                     // if gRPC rejects it
@@ -27,6 +28,8 @@ const (
 	invalidObject                      // Kubernetes or istiod does not take the object
 )
 
+const ruleRouterMissing = "router-missing"
+
 // ruleRoles has every rule of validate that a diagnosis names.
 var ruleRoles = map[string]role{
 	"limit-exceeded":        overLimitOfInput,
@@ -41,9 +44,13 @@ var ruleRoles = map[string]role{
 	"panic-ignores-health":  simulated,
 	"eds-no-endpoints":      simulated,
 	"grpc-target-unmatched": simulated,
+	"keepalive-too-large":   simulated,
 	"stale-after-removes":   simulated,
 
-	"route-cluster-unknown": unknownCluster,
+	"destination-without-hosts": foundByWalk,
+	ruleRouterMissing:           foundByWalk,
+
+	"route-cluster-unknown": unknownCluster | foundByWalk,
 	"resource-not-received": notServed,
 	"circuit-breaker-zero":  stopsRequests,
 	"grpc-listener-filters": stopsGRPCCalls,

@@ -73,12 +73,16 @@ func (s *scenario) ask(t *testing.T) (*diagnose.Report, error) {
 		must(t, err)
 		q.Endpoints = &endpoints
 	}
+	return diagnose.RunForClients(t.Context(), s.config(), slices.Sorted(maps.Keys(s.files)), q)
+}
+
+func (s *scenario) config() workspace.Config {
 	config := workspace.Config{ReadOnly: true, Istio: s.mesh}
 	config.Profile.Validation.Clients = []diag.Client{diag.Envoy}
 	if s.clients != nil {
 		config.Profile.Validation.Clients = s.clients
 	}
-	return diagnose.RunForClients(t.Context(), config, slices.Sorted(maps.Keys(s.files)), q)
+	return config
 }
 
 func runScenarios(t *testing.T, scenarios []scenario) {
@@ -97,6 +101,7 @@ func runScenarios(t *testing.T, scenarios []scenario) {
 			}
 			s.checkCauses(t, report)
 			s.checkGaps(t, report)
+			s.checkAgreement(t, report)
 			checkText(t, strings.Join(report.Notes, "\n"), s.notes)
 			if s.checked != (diagnose.Checked{}) && report.Checked != s.checked {
 				t.Errorf("checked %+v, want %+v", report.Checked, s.checked)

@@ -1,0 +1,50 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"net/http"
+	"os"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/edsctl/edsctl/internal/envoyrun"
+	"github.com/edsctl/edsctl/internal/startupcases"
+)
+
+// TestStartUp confirms the outcomes that the test of the same name in pkg/validate relies on.
+func TestStartUp(t *testing.T) {
+	suite, err := startupcases.Load()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range suite.Cases {
+		t.Run(c.Name, func(t *testing.T) {
+			r := newRig(t)
+			envoy, err := envoyrun.Start(t.Context(), os.Getenv("EDSCTL_ENVOY"), t.TempDir(), writeFile(t, "envoy.yaml", suite.Bootstrap(c, r.vars)), "info")
+			r.must(err)
+			defer envoy.Stop()
+			if c.Error != "" {
+				if envoy.Pause(patience) || !strings.Contains(envoy.Log(), c.Error) {
+					t.Errorf("Envoy did not stop with %q:\n%s", c.Error, envoy.Log())
+				}
+				return
+			}
+			r.must(envoy.WaitFor(patience, func() bool { return strings.Contains(envoy.Log(), "starting workers") }))
+			port, err := strconv.Atoi(r.vars["LISTENER"])
+			r.must(err)
+			waitForPort(t, port)
+			status := 0
+			client := &http.Client{Timeout: 5 * time.Second}
+			if resp, err := client.Get(r.expand("http://127.0.0.1:$LISTENER/")); err == nil {
+				status = resp.StatusCode
+				r.must(resp.Body.Close())
+			}
+			if status != c.Status {
+				t.Errorf("got the status %d, want %d", status, c.Status)
+			}
+		})
+	}
+}

@@ -1,0 +1,111 @@
+package lint
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/route"
+	"github.com/edsctl/edsctl/pkg/internal/model/fieldclass"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+const ruleNoHosts = "destination-without-hosts"
+
+// hasHosts reports a reference to a cluster that can never have a host. Service meshes define a black hole on purpose.
+func (k configCheck) hasHosts(name string, at diag.Path) {
+	cluster := k.c.clusterNamed(name)
+	if cluster == nil {
+		return
+	}
+	empty := k.c.listsNoHosts(name)
+	if members := eds.AggregateMembers(cluster.Message); len(members) > 0 {
+		empty = !slices.ContainsFunc(members, func(member string) bool { return !k.c.listsNoHosts(member) })
+	}
+	if empty && !strings.Contains(strings.ToLower(name), "blackhole") {
+		k.warnOfFailures(problemf(ruleNoHosts, at, "cluster %q has no endpoints, so all traffic to it fails", name))
+	}
+}
+
+// listsNoHosts reports whether a cluster has to list its own hosts, and lists none. EDS has a rule of its own.
+func (c *Context) listsNoHosts(name string) bool {
+	r := c.Deployment.Assignment(name)
+	if r == nil || r.Unreadable || r.Cluster.Unreadable || r.Shape == eds.ShapeConfigDump || hasEndpoints(r) {
+		return false
+	}
+	kind := eds.ClusterType(r.Cluster.Message)
+	return kind == eds.TypeStatic || kind == eds.TypeStrictDNS
+}
+
+func hasEndpoints(r *eds.Resource) bool {
+	return slices.ContainsFunc(r.Assignment.GetEndpoints(), func(g *endpointv3.LocalityLbEndpoints) bool { return len(g.GetLbEndpoints()) > 0 })
+}
+
+// routesChooseSubsets reports whether the filters before some routes are known, and cannot set metadata.
+func (k configCheck) routesChooseSubsets(rc *routev3.RouteConfiguration) bool {
+	maySetMetadata := func(m *hcmv3.HttpConnectionManager) bool {
+		return len(fieldclass.UnmodelledFilters(m.GetHttpFilters())) > 0
+	}
+	if manager, inline := k.enclosing.(*hcmv3.HttpConnectionManager); inline {
+		return !maySetMetadata(manager)
+	}
+	managers := k.managersOf(rc)
+	return len(managers) > 0 && !slices.ContainsFunc(managers, maySetMetadata)
+}
+
+// destination checks that the requests of a route find a host in a cluster.
+func (r routeCheck) destination(name string, at diag.Path, matches ...*corev3.Metadata) {
+	r.hasHosts(name, at)
+	target := r.c.Deployment.Assignment(name)
+	if r.emptySubsets == nil || target == nil || r.c.Resource.Unreadable {
+		return
+	}
+	if m := target.Cluster.Message; m.GetLbSubsetConfig() == nil && m.GetLoadBalancingPolicy() == nil {
+		return
+	}
+	criteria := route.SubsetCriteria(matches...)
+	key := fmt.Sprintf("%s %#v", name, criteria)
+	if _, known := r.emptySubsets[key]; !known {
+		r.emptySubsets[key] = r.c.subsetIsEmpty(target, criteria)
+	}
+	if r.emptySubsets[key] {
+		p := problemf(ruleNoHosts, at, "the route selects no subset of cluster %q that has a usable host, so its requests fail", name)
+		p.Hint = "make metadata_match equal the keys of a subset selector and the envoy.lb metadata of a host, or set a fallback_policy"
+		r.warnOfFailures(p)
+	}
+}
+
+func (c *Context) subsetIsEmpty(r *eds.Resource, criteria map[string]any) bool {
+	if r.Unreadable || !hasEndpoints(r) || !r.HasSubsets() || plainlyMatches(r, criteria) {
+		return false
+	}
+	target := simulate.Target{Cluster: r.Cluster.Message.GetName(), Share: 1, MetadataMatch: criteria}
+	result, err := simulate.FromSplit(&simulate.Split{Targets: []simulate.Target{target}}, diag.Envoy, &simulate.Options{Clusters: c.Deployment})
+	return err == nil && result.Unavailable == 1
+}
+
+// plainlyMatches reports whether a selector has exactly the keys of the criteria, and a host their values. That spares most
+// routes a simulation.
+func plainlyMatches(r *eds.Resource, criteria map[string]any) bool {
+	keys := slices.Sorted(maps.Keys(criteria))
+	hasKeys := func(s *clusterv3.Cluster_LbSubsetConfig_LbSubsetSelector) bool {
+		return slices.Equal(slices.Sorted(slices.Values(s.GetKeys())), keys)
+	}
+	hasValues := func(e *endpointv3.LbEndpoint) bool {
+		labels := e.GetMetadata().GetFilterMetadata()["envoy.lb"].GetFields()
+		return !slices.ContainsFunc(keys, func(key string) bool { return criteria[key] != labels[key].GetStringValue() })
+	}
+	hasHost := func(g *endpointv3.LocalityLbEndpoints) bool {
+		return slices.ContainsFunc(g.GetLbEndpoints(), hasValues)
+	}
+	return slices.ContainsFunc(r.Cluster.Message.GetLbSubsetConfig().GetSubsetSelectors(), hasKeys) && slices.ContainsFunc(r.Assignment.GetEndpoints(), hasHost)
+}
