@@ -31,6 +31,7 @@ func (w *Workspace) loadParts(ctx context.Context, args []string) ([]*part, erro
 			direct.files = append(direct.files, f)
 		}
 	}
+	w.addContext(ctx, direct.files)
 	direct.files = append(direct.files, direct.mesh.generatedFiles()...)
 	for _, p := range parts {
 		Link(p.files)

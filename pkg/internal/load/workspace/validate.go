@@ -86,6 +86,7 @@ func (w *Workspace) validate(ctx context.Context, parts []*part, names []string)
 		}
 	})
 	for i, f := range files {
+		f.dropContextFindings(&reports[i])
 		f.addMeshFindings(&reports[i], problems)
 	}
 	out := w.merge(files, reports)
