@@ -1,6 +1,7 @@
 package hostlist
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -38,6 +39,13 @@ var readable = []struct{ name, text, want string }{
 	{"Consul", "ServiceAddress,ServicePort,Status\n10.0.0.1,1,passing\n10.0.0.1,2,warning\n10.0.0.1,3,critical\n10.0.0.1,4,\n",
 		"10.0.0.1:1=HEALTHY 10.0.0.1:2=DEGRADED 10.0.0.1:3=UNHEALTHY 10.0.0.1:4"},
 	{"worst column wins", "ip,status,health\n10.0.0.1,Draining,healthy\n10.0.0.2,running,unhealthy\n", "10.0.0.1:0=DRAINING 10.0.0.2:0=UNHEALTHY"},
+	{"service address", "Address,Port,ServiceAddress,ServicePort\n10.1.0.1,1,10.0.0.1,80\n10.1.0.2,1,,80\n", "10.0.0.1:80 10.1.0.2:80"},
+	{"states under any name", "ip,vm\n10.0.0.1,Powered On\n10.0.0.2,Powered Off\n", "10.0.0.1:0=UNKNOWN 10.0.0.2:0=UNHEALTHY"},
+	{"aggregated status", "ip,AggregatedStatus\n10.0.0.1,critical\n", "10.0.0.1:0=UNHEALTHY"},
+	{"states of something else", "ip,Monitoring.State,tier\n10.0.0.1,disabled,critical\n10.0.0.2,disabled,low\n", "10.0.0.1:0 10.0.0.2:0"},
+	{"a name like a state", "ip,name\n10.0.0.1,down\n10.0.0.2,left\n10.0.0.3,right\n", "10.0.0.1:0 10.0.0.2:0 10.0.0.3:0"},
+	{"only stopped rows differ", "ip,State.Name,Status check\n10.0.0.1,running,2/2\n10.0.0.2,stopped,-\n-,terminated,-\n", "10.0.0.1:0=UNKNOWN 10.0.0.2:0=UNHEALTHY"},
+	{"failed formula", "name,ip,zone\n#N/A,10.0.0.1,null\n#N/A means unknown\n#old,10.0.0.2,a\n", "10.0.0.1:0"},
 	{"status of another kind", "ip,status\n10.0.0.1,leased\n", "10.0.0.1:0"},
 }
 
@@ -67,10 +75,45 @@ func TestParseErrors(t *testing.T) {
 		"ip,status\n10.0.0.1,up\n10.0.0.2,odd":  `line 3: unknown health status "odd"`,
 		"ip,port\n10.0.0.1:80,81\n":             "line 2: the address has port 80",
 		"ip,port\n,80\n":                        `line 2: address ""`,
+		"ip,vm_state\n10.0.0.1,a\n10.0.0.2,b":   `column "vm_state" may say`,
+		"ip,ready\n10.0.0.1,1\n10.0.0.2,0":      `column "ready" may say`,
+		"ip,lb\n10.0.0.1,on\n10.0.0.2,off":      `column "lb" may say`,
+		"ip,vm\n10.0.0.1,up\n10.0.0.2,odd":      `(column "vm")`,
+		"ip,port\n#N/A,80\n":                    `line 2: column "ip" has the spreadsheet error #N/A`,
+		"10.0.0.1\n#REF!\n":                     `found "#REF!"`,
 		"Private IP,private_ip\n10.0.0.1,\"a\"": "both give the address",
 	} {
 		if _, err := Parse([]byte(text)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: got %v, want %q", text, err, want)
+		}
+	}
+}
+
+func TestSelect(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ columns, first, second, service, want string }{
+		{"ServiceName", "web", "db", "", "10.0.0.1:0"},
+		{"service", "web", "", "", "10.0.0.1:0"},
+		{"service", "web", "db", "db", "10.0.0.2:0"},
+		{"service", "api", "db", "", `no row belongs to the service "web"`},
+		{"service", "db", "db", "", "10.0.0.1:0 10.0.0.2:0"},
+		{"service", "db", "db", "web", `no row belongs to the service "web"`},
+		{"cluster", "db", "web", "", "10.0.0.2:0"},
+		{"cluster", "east", "west", "", "10.0.0.1:0 10.0.0.2:0"},
+		{"cluster", "east", "west", "west", "10.0.0.2:0"},
+		{"cluster,service", "east,web", "west,db", "", "10.0.0.1:0"},
+	} {
+		list, err := Parse(fmt.Appendf(nil, "ip,%s\n10.0.0.1,%s\n10.0.0.2,%s\n", c.columns, c.first, c.second))
+		if err != nil {
+			t.Fatal(err)
+		}
+		list, err = list.Select(c.service, "web")
+		got := fmt.Sprint(err)
+		if err == nil {
+			got = summary(list)
+		}
+		if got != c.want {
+			t.Errorf("%+v: got %q", c, got)
 		}
 	}
 }

@@ -50,8 +50,8 @@ func fileOf(t *testing.T, hosts, cluster string) string {
 	return string(text) + cluster
 }
 
-// runSync applies a list whose lines are separated by spaces, and in which "@" stands for "10.0.0.".
-func runSync(t *testing.T, text, lines string, limit float64) (string, *endpointv3.ClusterLoadAssignment, error) {
+// syncText applies a list whose lines are separated by spaces, and in which "@" stands for "10.0.0.".
+func syncText(t *testing.T, text, lines string, limit float64) (*Sync, *author.Edited, error) {
 	t.Helper()
 	list, _, err := ReadList("list", []byte(strings.NewReplacer(" ", "\n", "@", "10.0.0.").Replace(lines)), author.SliceOptions{})
 	if err != nil {
@@ -59,7 +59,14 @@ func runSync(t *testing.T, text, lines string, limit float64) (string, *endpoint
 	}
 	f := open(t, text, validate.Options{Clients: []diag.Client{diag.Envoy}})
 	settings := func(a *workspace.Assignment) *simulate.Options { return a.SimulationOptions(&simulate.Options{}) }
-	edited, err := f.Edit([]string{"a"}, f.SyncVerb(&Sync{List: list, ListName: "list", MaxLoad: limit, Settings: settings}))
+	s := &Sync{List: list, ListName: "list", MaxLoad: limit, Settings: settings}
+	edited, err := f.Edit([]string{"a"}, f.SyncVerb(s))
+	return s, edited, err
+}
+
+func runSync(t *testing.T, text, lines string, limit float64) (string, *endpointv3.ClusterLoadAssignment, error) {
+	t.Helper()
+	_, edited, err := syncText(t, text, lines, limit)
 	if err != nil {
 		return text, nil, err
 	}
