@@ -36,6 +36,7 @@ type plane struct {
 	source    cache.Cache // in place of cache, if set
 	callbacks server.CallbackFuncs
 	options   []grpc.ServerOption
+	register  func(*grpc.Server, server.Server) // in place of ADS, if set
 	server    *grpc.Server
 
 	clusters               map[string]*clusterv3.Cluster
@@ -132,7 +133,12 @@ func (p *plane) listen() *plane {
 		source = p.source
 	}
 	s := grpc.NewServer(p.options...)
-	discoveryv3.RegisterAggregatedDiscoveryServiceServer(s, server.NewServer(p.t.Context(), source, p.callbacks))
+	services := server.NewServer(p.t.Context(), source, p.callbacks)
+	if p.register != nil {
+		p.register(s, services)
+	} else {
+		discoveryv3.RegisterAggregatedDiscoveryServiceServer(s, services)
+	}
 	go func() { _ = s.Serve(lis) }()
 	p.t.Cleanup(s.Stop)
 	p.server = s
