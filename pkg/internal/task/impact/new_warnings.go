@@ -5,11 +5,13 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/engine/baseline"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
+	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 )
 
 // unreviewedRules are the rules whose new findings are no reason for a review.
@@ -124,9 +126,20 @@ func newMeshWarnings(before, after Side, o Options) (warnings []warning) {
 		return nil
 	}
 	for _, f := range introduced(before, after, before.MeshFindings(), now) {
-		warnings = append(warnings, warning{Finding: f})
+		warnings = append(warnings, warning{Finding: f, object: objectAround(after.Text(f.File), f.Span.Start.Line)})
 	}
 	return warnings
+}
+
+// objectAround returns the span of the Kubernetes object that has a line of a manifest.
+func objectAround(manifest []byte, line int) (span diag.Span) {
+	docs, _ := k8s.Parse(manifest, document.Limits{}) // the translation has parsed it
+	for _, o := range k8s.Objects(docs...) {
+		if o.Span().Start.Line <= line {
+			span = o.Span()
+		}
+	}
+	return span
 }
 
 // withoutShownErrors leaves out the errors in Istio's objects, such as an empty subset, if the report shows requests failing.

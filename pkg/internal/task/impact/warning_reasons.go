@@ -17,6 +17,7 @@ import (
 type warning struct {
 	diag.Finding
 	about   *eds.Resource // its assignment or cluster, or nil
+	object  diag.Span     // of its Kubernetes object, if it has one
 	harmful bool
 }
 
@@ -78,6 +79,9 @@ func (report *Report) resultFor(w *warning) *Result {
 	surrounds := func(start fileLine) bool {
 		return start.file == w.File && start.line <= line && line <= max(start.line, report.lastLines[start])
 	}
+	isInObject := func(c diff.Change) bool {
+		return w.object.IsKnown() && c.File == w.File && !c.InOld && w.object.Start.Line <= c.Line && c.Line <= w.object.End.Line
+	}
 	own := newResult(cmp.Or(w.Resource, w.File), "", w.File)
 	for _, matches := range []func(*Result) bool{
 		func(r *Result) bool { return r.isAbout(w.about) },
@@ -85,6 +89,7 @@ func (report *Report) resultFor(w *warning) *Result {
 			return slices.ContainsFunc(r.Changes, func(c diff.Change) bool { return !c.InOld && surrounds(fileLine{c.File, c.Line}) })
 		},
 		func(r *Result) bool { return slices.ContainsFunc(r.takesFrom, surrounds) },
+		func(r *Result) bool { return slices.ContainsFunc(r.Changes, isInObject) },
 		func(r *Result) bool { return r.Name == own.Name && r.NewFile == own.NewFile },
 	} {
 		if i := slices.IndexFunc(report.Results, matches); i >= 0 {
