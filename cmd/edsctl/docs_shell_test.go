@@ -6,7 +6,6 @@ import (
 	"io"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -20,25 +19,22 @@ type exampleShell struct {
 	servers map[string]string
 }
 
-var loopbackAddress = regexp.MustCompile(`127\.0\.0\.1:\d+`)
+var (
+	loopbackAddress = regexp.MustCompile(`127\.0\.0\.1:\d+`)
+	timeOfEvent     = regexp.MustCompile(`(?m)^\d\d:\d\d:\d\d\.\d{3}`)
+)
 
 // run runs one command line and returns what it printed; its exit code does not matter.
 func (s *exampleShell) run(line string) string {
 	line = strings.ReplaceAll(line, "go run ./cmd/edsctl", "edsctl")
-	if strings.HasPrefix(line, "edsctl serve ") && !listenFlag.MatchString(line) {
+	if strings.HasPrefix(line, "edsctl serve ") {
 		return s.serve(line)
 	}
-	for shown, actual := range s.servers {
-		line = strings.ReplaceAll(line, shown, actual)
-	}
-	out, err := s.command(line).CombinedOutput()
+	out, err := s.command(s.withActualAddresses(line)).CombinedOutput()
 	if _, exited := errors.AsType[*exec.ExitError](err); err != nil && !exited {
 		s.t.Fatalf("%s: %v", line, err)
 	}
-	if listen := listenFlag.FindStringSubmatch(line); listen != nil {
-		waitForSocket(s.t, filepath.Join(s.dir, listen[1]))
-	}
-	return s.withShownAddresses(string(out))
+	return timeOfEvent.ReplaceAllString(s.withShownAddresses(string(out)), "10:00:00.000")
 }
 
 // serve starts a server that runs until the test ends, and returns what it prints up to the line with its address.
@@ -73,6 +69,13 @@ func (s *exampleShell) command(line string) *exec.Cmd {
 	cmd.Dir = s.dir
 	cmd.Env = []string{"PATH=" + s.bin + ":" + os.Getenv("PATH"), "HOME=" + s.dir, "TMPDIR=" + s.dir}
 	return cmd
+}
+
+func (s *exampleShell) withActualAddresses(input string) string {
+	for shown, actual := range s.servers {
+		input = strings.ReplaceAll(input, shown, actual)
+	}
+	return input
 }
 
 func (s *exampleShell) withShownAddresses(output string) string {

@@ -3,13 +3,12 @@ package main
 import (
 	"bytes"
 	"io/fs"
-	"net"
 	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
-	"time"
+	"unicode/utf8"
 
 	"github.com/google/go-cmp/cmp"
 )
@@ -77,7 +76,7 @@ func runPage(t *testing.T, page, bin string) {
 		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 			t.Fatal(err)
 		}
-		if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
+		if err := os.WriteFile(path, []byte(shell.withActualAddresses(text)), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}, shell.run)
@@ -92,28 +91,6 @@ func runPage(t *testing.T, page, bin string) {
 	}
 }
 
-// listenFlag finds the socket of an example that starts a server in the background.
-var listenFlag = regexp.MustCompile(`--listen unix:(\S+) .* & `)
-
-// waitForSocket returns when somebody accepts connections on a unix socket, so that what the next example prints does not
-// depend on which of the two processes is faster.
-func waitForSocket(t *testing.T, path string) {
-	t.Helper()
-	deadline := time.After(time.Minute)
-	for {
-		conn, err := net.Dial("unix", path)
-		if err == nil {
-			conn.Close()
-			return
-		}
-		select {
-		case <-deadline:
-			t.Fatalf("no server on %s: %v", path, err)
-		case <-time.After(5 * time.Millisecond):
-		}
-	}
-}
-
 // rewritePage goes through the blocks of a page: it hands files to write, and commands to run, whose results take the
 // place of the lines below the commands.
 func rewritePage(page string, write func(name, text string), run func(command string) string) string {
@@ -122,8 +99,7 @@ func rewritePage(page string, write func(name, text string), run func(command st
 	for i := 0; i < len(lines); i++ {
 		out.WriteString(lines[i])
 		if setup, ok := strings.CutPrefix(lines[i], "<!-- setup: "); ok {
-			// Setup prints nothing, so an error shows as a difference.
-			out.WriteString(run(strings.TrimSuffix(setup, " -->\n")))
+			run(strings.TrimSuffix(setup, " -->\n"))
 		}
 		info, opens := strings.CutPrefix(strings.TrimRight(lines[i], "\n"), "```")
 		if !opens || info == "" {
@@ -193,6 +169,23 @@ func abridges(lines []string, output string) bool {
 		}
 	}
 	return regexp.MustCompile(`\A` + pattern.String() + `\z`).MatchString(output)
+}
+
+// GitHub shows about 110 columns of a code block without scrolling.
+func TestReadmeExamplesFit(t *testing.T) {
+	readme, err := os.ReadFile("../../README.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	inBlock := false
+	for line := range strings.SplitSeq(string(readme), "\n") {
+		if strings.HasPrefix(line, "```") {
+			inBlock = !inBlock
+		}
+		if width := utf8.RuneCountInString(line); inBlock && width > 110 {
+			t.Errorf("%d columns: %s", width, line)
+		}
+	}
 }
 
 func TestExamplesMayOmitLines(t *testing.T) {
