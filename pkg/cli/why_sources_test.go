@@ -2,6 +2,7 @@ package cli
 
 import (
 	"encoding/json"
+	"net/http"
 	"slices"
 	"strings"
 	"testing"
@@ -78,5 +79,17 @@ func TestWhyOnAGRPCClientAndItsServer(t *testing.T) {
 				t.Errorf("got %q, want %q", got, tt.want)
 			}
 		})
+	}
+}
+
+func TestServerIsExaminedBesideAProxyThatCannotBeCompared(t *testing.T) {
+	t.Parallel()
+	server := shopResources(socketListener).with("192.0.2.2", "192.0.2.1").asServer(t, ordinaryADS)
+	withoutEndpoints := strings.Replace(dumpOfNewEnvoy, `"version_info": "0"`,
+		`"dynamic_active_clusters": [{"cluster": {"name": "web", "type": "EDS", "eds_cluster_config": {"eds_config": {"ads": {}}}}}]`, 1)
+	for _, proxy := range []string{saveIn(t, t.TempDir(), "config_dump.json", withoutEndpoints), "admin://" + serveHandler(t, http.NotFound)} {
+		if got := causesOf(t, proxy, server); !slices.Contains(got, "warning duplicate-endpoint") {
+			t.Errorf("beside %s: got %q", proxy, got)
+		}
 	}
 }

@@ -86,6 +86,10 @@ func (o *Options) compare(ctx context.Context, source Source, d *decoder) []*sna
 			s.err = o.withTimeout(ctx, func(ctx context.Context) error { return o.Reference.expect(ctx, s) })
 			s.compared = time.Now()
 		}
+		if cp, ok := o.Reference.(*ControlPlane); ok && cp.KeepServed && s.unreadable && s.node != nil {
+			// Only what the server sent is used, and the proxy's own error stands.
+			_ = o.withTimeout(ctx, func(ctx context.Context) error { return cp.expect(ctx, s) })
+		}
 		s.bootstrapText = nil // it is large, and only the reference needs it
 	}
 	return snapshots
@@ -98,7 +102,14 @@ func (o *Options) read(ctx context.Context, source Source, d *decoder) []*snapsh
 		return err
 	})
 	if err != nil {
-		return []*snapshot{{source: source.name(), unreadable: true, err: err}}
+		s := newSnapshot(source.name(), o.Names)
+		s.unreadable = true
+		s.err = err
+		if len(snapshots) == 1 { // such as a dump without endpoints, which still says how to ask the control plane
+			s.node = snapshots[0].node
+			s.bootstrap = snapshots[0].bootstrap
+		}
+		return []*snapshot{s}
 	}
 	for _, s := range snapshots {
 		// A gRPC client's target selects no cluster.

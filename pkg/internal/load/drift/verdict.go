@@ -16,13 +16,13 @@ var ErrNothingCompared = errors.New("no EDS cluster matches the reference")
 // verdict summarizes a proxy, given the changes of its clusters that differ.
 func (s *snapshot) verdict(stale map[string][]Change, hasReference bool) *Proxy {
 	p := &Proxy{Source: s.source, NodeID: s.node.GetId(), Compared: len(s.expected), Stale: len(stale), Aspects: s.aspects(), Err: s.err}
+	p.Names = s.names
+	p.Served = s.offer.served
 	if s.unreadable {
 		p.State, p.Reason = Unreachable, s.err.Error()
 		p.Reasons = []*Reason{{Code: CodeUnreachable, State: Unreachable, Detail: p.Reason}}
 		return p
 	}
-	p.Names = s.names
-	p.Served = s.offer.served
 	for name := range s.served {
 		if _, counted := s.expected[name]; !counted {
 			p.Compared++

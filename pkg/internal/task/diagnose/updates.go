@@ -180,6 +180,7 @@ func (d *diagnosis) addComparisons(p *proxy) error {
 		case errors.Is(c.Proxies[0].Err, drift.ErrUnrelated):
 			d.gap("whether "+d.nameOf(p)+" holds what the files define, because it gets none of their clusters, assignments and routes through xDS", "")
 		case c.isServer:
+			d.passOnServed(c)
 			errs = append(errs, fmt.Errorf("%s cannot be compared with %s: %w", p.Name, c.source, c.Proxies[0].Err))
 		default:
 			d.gap("whether "+d.nameOf(p)+" holds what the files define: "+c.Proxies[0].Reason, saveDump)
