@@ -71,8 +71,9 @@ func OfResource(r *eds.Resource, byCluster bool) Subject {
 	if hasOwnAssignment(r) {
 		s.Parts++
 	}
-	switch ofOwnFile := !byCluster && !r.Source.InLoadAssignment(); {
-	case hasOwnAssignment(r) && !byCluster, r.NamedBy != nil && ofOwnFile:
+	inEDSFile := r.NamedBy != nil && !r.Source.InLoadAssignment() // which may hold no assignment
+	switch {
+	case hasOwnAssignment(r) && !byCluster, inEDSFile && !byCluster:
 		s.Kind = Assignment
 	case r.Bootstrap != nil && cmp.Or(r.NamedBy, r).Shape == eds.ShapeBootstrap:
 		s.Kind = Bootstrap

@@ -10,6 +10,7 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	filev3 "github.com/envoyproxy/go-control-plane/envoy/extensions/access_loggers/file/v3"
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/anypb"
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
@@ -66,6 +67,9 @@ var ordinarySettings = []string{
 // addPart names a part as its author would.
 func (all gaps) addPart(p Part) {
 	switch m := p.message.(type) {
+	case *anypb.Any: // of an unknown type
+		all.add(gap{"unknown extension", true}, m.GetTypeUrl())
+		return
 	case *filev3.FileAccessLog:
 		all.addLogFile(m.GetPath())
 		return
@@ -75,7 +79,7 @@ func (all gaps) addPart(p Part) {
 	}
 	family := proto.MessageName(p.message).Parent().Parent() // without the message and the version
 	switch {
-	case slices.Contains(ordinarySettings, p.Name), p.Name == "FilterConfig":
+	case slices.Contains(ordinarySettings, p.Name), proto.MessageName(p.message) == "envoy.config.route.v3.FilterConfig":
 		for _, inner := range Unchecked(p.message) {
 			all.addPart(inner)
 		}
