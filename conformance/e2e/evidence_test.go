@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+	"time"
 )
 
 // wantFirstCause checks the exit code of why, and a part of its first line.
@@ -27,13 +28,13 @@ func TestEvidenceAfterResetCounters(t *testing.T) {
 }
 
 func TestEvidenceOfRestart(t *testing.T) {
-	r := newRig(t).configure("stats_flush_interval: 0.2s\n", "admin: {", "admin: {access_log_path: /dev/stdout, ")
+	r := newRig(t).configure(noStats, "admin: {", "admin: {access_log_path: /dev/stdout, ")
 	config := writeFile(t, "envoy.yaml", r.expand(r.bootstrap))
 	first := startEnvoy(t, config)
 	first.waitFor(t, "starting workers")
-	r.await("/stats", "server.uptime: 17")
-	why := start(t, exec.Command(edsctlPath(t), "why", r.admin(), "--observe", "15s"))
+	why := start(t, exec.Command(edsctlPath(t), "why", r.admin(), "--observe", "20s"))
 	first.waitFor(t, "downstream_rq_completed") // the first reading, once Envoy has flushed its log
+	time.Sleep(3 * time.Second)                 // the uptime is in whole seconds
 	first.stop()
 	startEnvoy(t, config)
 	why.waitFor(t, "the proxy restarted")

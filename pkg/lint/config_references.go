@@ -61,9 +61,7 @@ func extensionLookup(extension proto.Message, use clusterref.Use) clusterLookup 
 
 // sourceLookup returns how the config source at a path finds its cluster.
 func sourceLookup(source *corev3.ApiConfigSource, at diag.Path) clusterLookup {
-	within := func(fields ...string) bool {
-		return slices.ContainsFunc(at, func(s diag.Step) bool { return slices.Contains(fields, s.Name) })
-	}
+	within := func(fields ...string) bool { return passesThrough(at, fields...) }
 	switch {
 	case within("ads_config", "hds_config", "load_stats_config"):
 		return clusterLookup{errorFormat: unknownGRPCCluster, staticOnly: true, ownRule: within("ads_config")}
@@ -75,6 +73,10 @@ func sourceLookup(source *corev3.ApiConfigSource, at diag.Path) clusterLookup {
 		return clusterLookup{errorFormat: unknownSourceCluster, staticOnly: true}
 	}
 	return clusterLookup{}
+}
+
+func passesThrough(path diag.Path, fields ...string) bool {
+	return slices.ContainsFunc(path, func(s diag.Step) bool { return slices.Contains(fields, s.Name) })
 }
 
 // references checks the clusters that a message names. Routes and the local cluster have rules of their own.
@@ -90,7 +92,9 @@ func (k configCheck) references(v envoyapi.Visit) {
 		if !lookup.ownRule || k.c.Bootstrap == nil {
 			k.clusterExists(ref, lookup)
 		}
-		k.hasHosts(ref.Cluster, ref.Path)
+		if ref.Use != clusterref.Health {
+			k.hasHosts(ref.Cluster, ref.Path)
+		}
 		if ref.Use == clusterref.GRPCService && sendsGRPCOverHTTP1(k.c.clusterNamed(ref.Cluster)) {
 			p := problemf(ruleNeedsHTTP2, ref.Path, "cluster %q uses HTTP/1.1 for these calls, but a gRPC server needs HTTP/2", ref.Cluster)
 			p.Hint = "set `explicit_http_config: {http2_protocol_options: {}}` in the cluster's HttpProtocolOptions"
@@ -125,8 +129,17 @@ func (k configCheck) clusterExists(ref clusterref.Reference, lookup clusterLooku
 		k.reject(p, fmt.Sprintf(lookup.errorFormat, ref.Cluster))
 		return
 	}
-	p.Message += ", so every call to it fails"
-	k.warnOfFailures(p)
+	switch {
+	case passesThrough(ref.Path, "tracing", "access_log", "upstream_log", "stats_sinks"):
+		p.Message += ", so the data for it is lost"
+		k.warn(p)
+	case ref.Use == clusterref.Health:
+		p.Message += ", so the filter fails every health check"
+		k.warnOfFailures(p)
+	default:
+		p.Message += ", so every call to it fails"
+		k.warnOfFailures(p)
+	}
 }
 
 // nearestBootstrap returns the resource's own bootstrap, or else the one of its deployment, or nil.

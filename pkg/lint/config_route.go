@@ -173,7 +173,7 @@ func (r routeCheck) cluster(name, role string, at diag.Path) {
 	}
 	if !r.validated {
 		p.Message += ": Envoy accepts the configuration, but cannot send traffic there"
-		r.warn(p)
+		r.warnOfFailures(p)
 		return
 	}
 	r.reject(p, fmt.Sprintf("route: unknown %s '%s'", role, name))

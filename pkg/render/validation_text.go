@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -183,10 +184,12 @@ func (t *findingWriter) verdicts(quiet, folds bool) {
 func (t *findingWriter) verdict(r *validate.Resource, client diag.Client) {
 	v := r.Verdicts[client]
 	object := label(r)
+	subject := r.Subjects[client].Kind
+	isCluster := r.Absent || subject == coverage.Cluster || subject == coverage.Bootstrap
 	switch {
 	case r.Kind != "" && r.Name == "":
 		object = "the " + r.Kind
-	case r.Kind == "" && r.Absent && r.Cluster != nil:
+	case r.Cluster != nil && isCluster:
 		object = "cluster " + strconv.Quote(shortened(r.Cluster.Name, maxName))
 	case r.Name == "" && r.Absent:
 		object = "this input"

@@ -136,6 +136,11 @@ cases:
     CLUSTER: 'transport_socket: {name: x, typed_config: {$EXTENSION.transport_sockets.tls.v3.UpstreamTlsContext, common_tls_context: {tls_certificate_sds_secret_configs: [{name: a, sds_config: {initial_fetch_timeout: 0.1s, api_config_source: $SOURCE}}]}}}'
   rule: cluster-unknown
   status: 503
+- name: health check filter
+  set:
+    FILTERS: '{name: x, typed_config: {$EXTENSION.filters.http.health_check.v3.HealthCheck, pass_through_mode: false, cluster_min_healthy_percentages: {gone: {value: 1}}}}, $ROUTER'
+  rule: cluster-unknown
+  status: 503
 - name: a fault filter only compares the name
   set:
     FILTERS: '{name: x, typed_config: {$EXTENSION.filters.http.fault.v3.HTTPFault, upstream_cluster: gone}}, $ROUTER'

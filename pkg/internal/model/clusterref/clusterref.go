@@ -2,11 +2,15 @@
 package clusterref
 
 import (
+	"maps"
+	"slices"
+
 	bootstrapv3 "github.com/envoyproxy/go-control-plane/envoy/config/bootstrap/v3"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	metricsv3 "github.com/envoyproxy/go-control-plane/envoy/config/metrics/v3"
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	tracev3 "github.com/envoyproxy/go-control-plane/envoy/config/trace/v3"
+	healthv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/http/health_check/v3"
 	tcpv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/tcp_proxy/v3"
 	priorityv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/router/cluster_specifiers/priority_group/v3"
 	"google.golang.org/protobuf/proto"
@@ -25,6 +29,7 @@ const (
 	GRPCService            // through envoy_grpc
 	HTTPService
 	LocalCluster
+	Health // the health_check filter reports it
 )
 
 // Reference is one field that names a cluster.
@@ -50,6 +55,12 @@ func At(v envoyapi.Visit) []Reference {
 	switch m := v.Message.(type) {
 	case *corev3.ApiConfigSource:
 		return ofSource(m, v.Path)
+	case *healthv3.HealthCheck:
+		var found []Reference
+		for _, cluster := range slices.Sorted(maps.Keys(m.GetClusterMinHealthyPercentages())) {
+			found = append(found, Reference{cluster, v.Path.Field("cluster_min_healthy_percentages").Key(cluster), Health})
+		}
+		return found
 	case *corev3.GrpcService:
 		if v.Field != nil && v.Field.Name() == "grpc_services" {
 			return nil

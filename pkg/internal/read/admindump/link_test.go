@@ -80,6 +80,7 @@ func TestLostStreams(t *testing.T) {
 		{"down after orderly shutdowns", pingsEvery("30s"), resets(3, 360, 0) + refused, Disconnected, delivery.CodeServerDown},
 		{"was down, and now refuses the stream", "", resets(0, 360, 0) + refused + xds(connectionsOpen, 1), 0, ""},
 		{"was down only at the start", "", resets(0, 360, 0) + xds(connectionsTried, 9) + xds(connectionsFailed, 1), 0, ""},
+		{"down behind a load balancer", "", resets(0, 360, 0) + xds(connectionsTried, 6) + xds(closedByServer, 6), Disconnected, delivery.CodeConnectionsClosed},
 		{"untrusted certificate", "", resets(0, 360, 0) + refused + xds(untrustedIssuers, 6), Disconnected, delivery.CodeHandshakeFailed},
 		{"no handshake ever", "", resets(0, 360, 0) + refused + xds(handshakeErrors, 1) + xds(handshakes, 0), Disconnected, delivery.CodeHandshakeFailed},
 		{"one old TLS error", "", resets(0, 360, 0) + refused + xds(handshakeErrors, 1) + xds(handshakes, 3), 0, ""},

@@ -27,18 +27,23 @@ func (in *inspection) explainUnreachable(cluster string, scope Scope) {
 	unverified := scope[untrustedIssuers].Count() + scope[wrongNames].Count()
 	tlsErrors := max(scope[handshakeErrors].Count(), unverified)
 	mostlyTLS := 2*tlsErrors > failed || scope[handshakes].IsZero()
+	tried, closed := scope[connectionsTried].Count(), scope[closedByServer].Count()
 	var why *delivery.Explanation
 	switch {
 	case scope[connectionsOpen].Count() > scope[pendingStreams].Count(): // one is established
 		return
 	case tlsErrors > 0 && mostlyTLS:
 		why = delivery.HandshakeFailed(cluster, unverified > 0)
-	case tlsErrors == 0 && scope[connectionsTried].Count() > 0 && 2*failed >= scope[connectionsTried].Count():
+	case tlsErrors > 0 || tried == 0:
+		return
+	case 2*failed >= tried:
 		why = delivery.ServerDown(cluster, in.nameHosts(cluster))
+	case closed > 1 && 2*closed > tried && scope[goAways].Count() == 0:
+		why = delivery.ConnectionsClosed(cluster)
 	default:
 		return
 	}
-	evidence := statEvidence(scope, handshakeErrors, untrustedIssuers, wrongNames, connectionsFailed, connectionsTried)
+	evidence := statEvidence(scope, handshakeErrors, untrustedIssuers, wrongNames, connectionsFailed, closedByServer, connectionsTried)
 	in.explainDisconnections(cluster, why, slices.DeleteFunc(evidence, func(e Evidence) bool { return e.Value == "0" }))
 }
 

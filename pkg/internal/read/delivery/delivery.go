@@ -38,6 +38,8 @@ const (
 	CodePingsRefused Code = "pings_refused"
 	// A subscription has no stream, and at least half of the connections to the server could not be established.
 	CodeServerDown Code = "server_down"
+	// A subscription has no stream, and the server has closed most connections without a GOAWAY.
+	CodeConnectionsClosed Code = "connections_closed"
 	// A subscription has no stream, and TLS errors account for most failed connections to the server, or no handshake has succeeded.
 	CodeHandshakeFailed Code = "handshake_failed"
 	// A subscription has no stream, and the circuit breaker of the server's cluster has overflowed.
@@ -209,6 +211,15 @@ func ServerDown(cluster, addresses string) *Explanation {
 		CodeServerDown,
 		fmt.Sprintf("the server is down or unreachable, since connections to %s fail", addresses),
 		fmt.Sprintf("check that the control plane is running and does not keep crashing, and that cluster %q has its address", cluster),
+	}
+}
+
+// ConnectionsClosed is for a server that accepts the connections of a cluster, and then drops them.
+func ConnectionsClosed(cluster string) *Explanation {
+	return &Explanation{
+		CodeConnectionsClosed,
+		"its connections are closed without a GOAWAY, so the server keeps crashing, is down behind a load balancer, or expects TLS",
+		fmt.Sprintf("check that the control plane stays up, and that cluster %q has the TLS and HTTP/2 settings that it expects", cluster),
 	}
 }
 

@@ -79,6 +79,7 @@ func (o Observer) advance(ctx context.Context, c *source.Client, x *Observation,
 		x.first = r
 	} else {
 		x.record(r)
+		x.restarted = x.restarted || x.beganBeforeProcess(ctx, c)
 	}
 }
 

@@ -2,8 +2,11 @@ package diagnose
 
 import (
 	"cmp"
+	"context"
 	"fmt"
+	"time"
 
+	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 )
 
@@ -32,13 +35,27 @@ func (x *Observation) record(r reading) {
 	x.last = r
 }
 
+// beganBeforeProcess reports whether the Envoy is younger than the observation. In a crash loop, the new process may already
+// have passed the statistics of the old one.
+func (x *Observation) beganBeforeProcess(ctx context.Context, c *source.Client) bool {
+	observed := x.last.taken.Sub(x.first.taken)
+	if float64(x.last.serverStat(uptime).Count()) > observed.Seconds() {
+		return false
+	}
+	running, err := c.Uptime(ctx)
+	return err == nil && running+time.Second <= observed // the admin interface may not allow that page
+}
+
 // addRestart reports a proxy that restarted while it was observed.
 func (a *auditor) addRestart() {
-	stat := a.to.serverStat(uptime)
+	evidence := Evidence{File: a.proxy.Name, Name: "/server_info uptime_all_epochs"}
+	if stat := a.to.serverStat(uptime); stat.Name != "" {
+		evidence = Evidence{File: a.proxy.fileOf("/stats"), Name: stat.Name, Value: stat.Value}
+	}
 	a.add(Cause{
 		Code: restarted, Effect: Possible, stage: atStartUp, proxy: a.proxy.Name,
 		Message:  fmt.Sprintf("the proxy restarted %s, so its connections were closed, and no counter shows the requests that failed", a.period),
-		Evidence: []Evidence{{File: a.proxy.fileOf("/stats"), Name: stat.Name, Value: stat.Value}},
+		Evidence: []Evidence{evidence},
 		Fix:      "unless the restart was intended, read the log and the exit status of the previous process",
 		gap:      Gap{What: "why the proxy restarted"},
 	})
