@@ -6,6 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
+	"github.com/edsctl/edsctl/pkg/internal/task/impact"
 )
 
 // busyTitle heads the column of the shares under load.
@@ -30,6 +31,24 @@ func dependsOnLoad(t *diff.Traffic) bool {
 	return slices.ContainsFunc(t.Endpoints, func(e diff.EndpointShift) bool {
 		return busyshare.Differ(e.Before, e.UnderLoad().Before) || busyshare.Differ(e.After, e.UnderLoad().After)
 	})
+}
+
+// idleCaveat qualifies the headline of a gate that passes, if the figures differ under load.
+func idleCaveat(subjects []impact.Subject) string {
+	for _, s := range subjects {
+		if s.Result != nil && slices.ContainsFunc(s.Result.Traffic, func(t diff.Traffic) bool { return dependsOnLoad(&t) }) {
+			return " while the hosts are idle; the shares differ under load"
+		}
+	}
+	return ""
+}
+
+// rateRange returns the rate of a share, and that under load if it differs.
+func rateRange(idle, busy, rps float64) string {
+	if !busyshare.Differ(idle, busy) {
+		return perSecond(idle * rps)
+	}
+	return perSecond(idle*rps) + " to " + perSecond(busy*rps)
 }
 
 // movesOnlyUnderLoad reports whether a change, such as one of the bias, moves traffic between busy hosts but not idle ones.

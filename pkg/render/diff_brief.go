@@ -69,7 +69,7 @@ func (b brief) shown(n, limit int) int { return shownOf(n, limit, b.showAll || b
 // headline states the verdict and counts the edits.
 func (b brief) headline() string {
 	if b.Level == impact.Pass {
-		return "PASS: " + b.whyItPasses()
+		return "PASS: " + b.whyItPasses() + idleCaveat(b.Subjects)
 	}
 	var harmful, blocking int
 	open := slices.Concat(b.consequences.list, b.unjudged.list)

@@ -141,7 +141,7 @@ func endpointGrid(r, before *simulate.Result) grid {
 		column(busyTitle, func(e endpoint) gridCell { return shareCell(e.ShareUnderLoad()) })
 	}
 	if r.RPS > 0 {
-		column(rateTitle(r), func(e endpoint) gridCell { return numberCell(perSecond(e.Rate), e.Rate) })
+		column(rateTitle(r), func(e endpoint) gridCell { return numberCell(rateRange(e.Share, e.ShareUnderLoad(), r.RPS), e.Rate) })
 	}
 	if r.Sample != nil {
 		column("sampled", func(e endpoint) gridCell { return shareCell(cmp.Or(e.Sampled, &simulate.Sampled{}).SampledShare) })

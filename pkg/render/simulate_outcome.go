@@ -24,6 +24,9 @@ func (f *facts) addOutcome(r *simulate.Result) {
 	}
 	f.add(color, "outcome: %s of requests succeed, %s fail%s; %.2f attempts per request",
 		phrase.PercentColumn(o.Success), phrase.PercentColumn(o.Failed), rate(o.Failed*r.RPS, r.RPS), o.AttemptsPerRequest)
+	if o.BestCase {
+		f.add(yellow, "this is the best case: concurrent retries are limited, so more requests fail unless hosts answer at once")
+	}
 	for _, d := range o.Detection {
 		color = unstyled
 		text := fmt.Sprintf("%d of %s detected", d.Detected, escape.Count(d.Unreachable, "unreachable host"))

@@ -64,7 +64,7 @@ func addShareColumns(add func(string, func(*shareRow) gridCell), columns []colum
 			}
 			return cell
 		})
-		if c.busy != nil {
+		if busyshare.Visible(c.result) {
 			add(busyTitle, func(row *shareRow) gridCell { return figureCell(c.cell(row.underLoad(i))) })
 		}
 	}
@@ -74,7 +74,9 @@ func addShareColumns(add func(string, func(*shareRow) gridCell), columns []colum
 		add("change", func(row *shareRow) gridCell { return figureCell(points(row.shares[1] - row.shares[0])) })
 	}
 	if r.RPS > 0 {
-		add(rateTitle(r), func(row *shareRow) gridCell { return figureCell(perSecond(row.shares[last] * r.RPS)) })
+		add(rateTitle(r), func(row *shareRow) gridCell {
+			return figureCell(rateRange(row.shares[last], row.underLoad(last), r.RPS))
+		})
 	}
 	if r.Sample != nil {
 		add("sampled", func(row *shareRow) gridCell { return figureCell(sampledCell(row.endpoint, compared)) })

@@ -6,16 +6,14 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
-	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // column is one column of shares: a client, or before and after.
 type column struct {
-	title  string
-	result *simulate.Result
-	shares map[endpointKey]float64
-	busy   map[endpointKey]float64 // nil unless the load makes a visible difference
+	title     string
+	result    *simulate.Result
+	endpoints map[endpointKey]*simulate.Endpoint
 }
 
 // shareRow is one line of the tree cluster > priority > locality > endpoint.
@@ -169,9 +167,10 @@ func localityRows(columns []column, endpoints []*simulate.Endpoint) []shareRow {
 			child := shareRow{depth: 2, name: e.Address, health: e.Health, weight: fmt.Sprint(e.Weight), shares: make([]float64, len(columns)), endpoint: e}
 			child.busy = make([]float64, len(columns))
 			for i, c := range columns {
-				child.shares[i] = c.shares[keyOf(e)]
+				if own := c.endpoints[keyOf(e)]; own != nil {
+					child.shares[i], child.busy[i] = own.Share, own.ShareUnderLoad()
+				}
 				rows[at].shares[i] += child.shares[i]
-				child.busy[i] = c.busy[keyOf(e)]
 				rows[at].busy[i] += child.busy[i]
 			}
 			rows = append(rows, child)
@@ -241,9 +240,9 @@ func localityWeightedColumns(columns []column) []column {
 }
 
 func newColumn(title string, r *simulate.Result) column {
-	c := column{title: title, result: r, shares: sharesOf(r)}
-	if busyshare.Visible(r) {
-		c.busy = sharesOf(busyshare.Apply(r))
+	c := column{title, r, make(map[endpointKey]*simulate.Endpoint, len(r.Endpoints))}
+	for i := range r.Endpoints {
+		c.endpoints[keyOf(&r.Endpoints[i])] = &r.Endpoints[i]
 	}
 	return c
 }

@@ -15,6 +15,8 @@ type Outcome struct {
 	Failed  float64 `json:"failed"`  // the share that is dropped, finds no endpoint or is refused at its last attempt
 	// AttemptsPerRequest is the sum of Endpoint.Attempts.
 	AttemptsPerRequest float64 `json:"attempts_per_request"`
+	// BestCase is set if the limit on concurrent retries makes more requests fail at ordinary response times.
+	BestCase bool `json:"best_case,omitempty"`
 	// Detection has an entry for each of Envoy's clusters with unreachable endpoints.
 	Detection []Detection `json:"detection"`
 }

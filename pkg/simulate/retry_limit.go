@@ -75,10 +75,13 @@ func (s *run) limitRetries(r *Result, policy *RetryPolicy, attempts func(*RetryP
 	switch {
 	case limit.count == 0:
 		r.note(codeOutcome, "max_retries is 0, so nothing is retried")
+	case rate*retries <= float64(limit.count) && refused < visible: // retries may take a second
 	case limit.isBudget:
+		r.Outcome.BestCase = true
 		r.note(codeOutcome, "at %s requests/s through one proxy, %s refuses %s of the retries, counting only the back-off; "+
 			"slow hosts hold retries longer, but also raise the budget", roundedNumber(rate), limit, phrase.Percent(refused))
-	case rate*retries > float64(limit.count) || refused > visible:
+	default:
+		r.Outcome.BestCase = true
 		r.note(codeOutcome, "%s", limit.describeOverflow(rate*retries, refused))
 	}
 	return limited
@@ -91,7 +94,7 @@ func (l retryLimit) describeOverflow(rate, refused float64) string {
 		setting += " (the default)"
 	}
 	return fmt.Sprintf("%s carries %s retries a second through one proxy only if back-off and response take under %s; "+
-		"the outcome assumes instant responses, with %s of the retries refused, and slower ones make more requests fail",
+		"the outcome assumes instant responses, with %s of the retries refused",
 		setting, roundedNumber(rate), milliseconds(float64(l.count)/rate), phrase.Percent(math.Round(refused*1e4)/1e4))
 }
 

@@ -131,6 +131,7 @@ func (c *composite) addDetails(u *upstream, a *arrival) {
 		}
 	}
 	if part.Outcome != nil && (a.Share > 0 || a.retriedByAggregate) {
+		r.Outcome.BestCase = r.Outcome.BestCase || part.Outcome.BestCase
 		for _, d := range part.Outcome.Detection {
 			if d.Cluster = u.name; a.Share > 0 {
 				d.Requests /= a.Share

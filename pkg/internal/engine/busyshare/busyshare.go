@@ -61,10 +61,12 @@ func Range(idle, busy float64) string {
 	return fmt.Sprintf("%s when idle, %s to %s under load", percent(idle), direction, percent(busy))
 }
 
-// percent has one decimal, except near none and all.
+// percent has one decimal, and more near none and all.
 func percent(share float64) string {
 	if share > 0.01 && share < 0.99 {
 		share = math.Round(share*1000) / 1000
+	} else if share > 0.001 && share < 0.01 {
+		share = math.Round(share*10000) / 10000
 	}
 	return phrase.Percent(share)
 }

@@ -61,7 +61,7 @@ func (o *Options) observe(ctx context.Context, sources []Source, first [][]*snap
 			}
 		}
 		if len(bySource[i]) == 0 {
-			before.note("no requests were observed")
+			before.note("no requests were observed; a TCP proxy counts only new connections")
 		}
 	})
 	observations := slices.Concat(bySource...)

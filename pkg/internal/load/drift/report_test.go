@@ -94,7 +94,7 @@ func TestIdleProxyIsNotObserved(t *testing.T) {
 	if len(r.Observations) > 0 {
 		t.Errorf("got %+v", r.Observations[0])
 	}
-	checkNotes(t, r, "no requests were observed")
+	checkNotes(t, r, "no requests were observed; a TCP proxy counts only new connections")
 }
 
 func TestRebuiltClusterCountsFromZero(t *testing.T) {

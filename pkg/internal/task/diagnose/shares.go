@@ -32,6 +32,10 @@ func (w *walk) explainShares(p *part) {
 			continue
 		}
 		x, evidence := w.explainShare(p, h, weighted)
+		if busyshare.Differ(h.Share, h.ShareUnderLoad()) {
+			x.because += "; active requests lower each weight"
+			x.fix = busyshare.Remedy + "; otherwise " + x.fix
+		}
 		if counted.has(h.Address) {
 			x = counted.explainDifference(x, h)
 		}
@@ -70,7 +74,7 @@ func (w *walk) describePrediction(p *part, idle, busy float64) string {
 	case idle == 0:
 		return "none of " + whole
 	case busyshare.Differ(idle, busy):
-		return busyshare.Range(idle, busy) + ", of " + whole
+		return busyshare.Range(idle, busy) + " (of " + whole + ")"
 	}
 	return phrase.Percent(idle) + " of " + whole
 }

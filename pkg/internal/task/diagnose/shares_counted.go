@@ -81,10 +81,16 @@ func (c *countedShares) describe(addresses []string) string {
 	return text
 }
 
+const connectionsStay = "long-lived connections stay where they were opened"
+
 // explainDifference adds what can explain a count that differs from the prediction by more than sampling error.
 func (c *countedShares) explainDifference(x explanation, h host) explanation {
 	row := c.rows[h.Address]
+	isTCP := c.result.Unit == simulate.UnitConnections
 	if !row.Deviates {
+		if isTCP {
+			x.because += "; " + connectionsStay
+		}
 		if x.fix == compareWithTraffic {
 			x.fix = "nothing: the count is within sampling error of the prediction"
 		}
@@ -92,6 +98,9 @@ func (c *countedShares) explainDifference(x explanation, h host) explanation {
 	}
 	if h.Share == 0 {
 		x.because += "; the count includes earlier traffic and that of any other route"
+		if isTCP {
+			x.because += ", and " + connectionsStay
+		}
 		return x
 	}
 	direction, culprit := "lower", "this host"
@@ -105,9 +114,8 @@ func (c *countedShares) explainDifference(x explanation, h host) explanation {
 			fixes = append(fixes, fix)
 		}
 	}
-	isTCP := c.result.Unit == simulate.UnitConnections
 	add(c.resource.HasSubsets(), "other routes select other subsets", "compare the host with others of the same subset")
-	add(isTCP, "long-lived connections stay where they were opened",
+	add(isTCP, connectionsStay,
 		"have clients reconnect, or set max_downstream_connection_duration in the TCP proxy")
 	add(!isTCP && strings.HasSuffix(c.Policy, "least_request"), culprit+" is slow, which least_request avoids",
 		"compare the response times of the hosts")
