@@ -185,8 +185,8 @@ func (s *splitter) addTarget(target simulate.Target) {
 	s.Targets = append(s.Targets, target)
 }
 
-// proxyTCP splits the connections of a TCP proxy. followed is set if they are those of one request.
-func (s *splitter) proxyTCP(followed bool) {
+// proxyTCP splits the connections of a TCP proxy.
+func (s *splitter) proxyTCP() {
 	proxy := s.chain.TCP
 	match := simulate.RouteMatch{Name: "tcp_proxy", Match: "all connections", Action: weightedAction, Share: 1}
 	if names := s.chain.Filters.GetFilterChainMatch().GetServerNames(); len(names) > 0 {
@@ -196,7 +196,7 @@ func (s *splitter) proxyTCP(followed bool) {
 	target.Retry = retry.Attempts(uint64(proxy.GetMaxConnectAttempts().GetValue()))
 	if target.RandomHash = len(proxy.GetHashPolicy()) == 0; target.RandomHash {
 		target.HashNote = "the TCP proxy has no hash_policy, so each connection gets a random hash"
-	} else if followed {
+	} else {
 		target.HashNote = unknownHash("the connection, through the TCP proxy's hash_policy").note
 	}
 	total := uint64(0)

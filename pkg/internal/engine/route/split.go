@@ -84,7 +84,7 @@ func (f *Flow) split(client diag.Client, runtime map[string]*structpb.Value, o *
 	}
 	switch {
 	case c.TCP != nil:
-		s.proxyTCP(f.request != nil)
+		s.proxyTCP()
 	case !c.isHTTP():
 		s.untraced(1, "listener %s has no HTTP connection manager or TCP proxy, and other proxies are not modelled", c.Name)
 	case c.HTTP.GetScopedRoutes() != nil:
