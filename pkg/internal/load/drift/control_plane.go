@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/protobuf/proto"
 
@@ -86,8 +87,10 @@ func (cp *ControlPlane) expect(ctx context.Context, s *snapshot) error {
 func (cp *ControlPlane) fetch(ctx context.Context, s *snapshot, o xds.Options, services map[string]string) (*source.Fetched, error) {
 	wantsRouting := len(s.names) == 0 || s.hasRoutingFault()
 	wantsListeners := wantsRouting && s.lds.IsRemote()
+	// A running proxy has a node cluster, but its dump may lack one that came from the command line.
+	node := &corev3.Node{Id: o.Node.GetId(), Cluster: cmp.Or(o.Node.GetCluster(), "unknown"), Locality: o.Node.GetLocality()}
 	server := &source.Server{
-		Options: o, Preset: cp.Preset, Proxy: source.NewProxy(o.Node, s.bootstrapText), StopEarly: true, Targets: s.targets,
+		Options: o, Preset: cp.Preset, Proxy: source.NewProxy(node, s.bootstrapText), StopEarly: true, Targets: s.targets,
 		SkipClusters:  !s.cds.IsRemote() || s.offer.lacksCDS,
 		SkipListeners: !wantsListeners && len(s.targets) == 0,
 		OnSilence:     cp.OnSilence,

@@ -13,7 +13,7 @@ import (
 // The pages of a healthy proxy whose cluster web has no endpoints, reduced to what an inspection reads.
 const (
 	healthyDump = `{"configs": [
-{"@type": "/envoy.admin.v3.BootstrapConfigDump", "bootstrap": {"node": {"id": "a", "cluster": "a"}, "stats_config": {}, "dynamic_resources": {
+{"@type": "/envoy.admin.v3.BootstrapConfigDump", "bootstrap": {"node": {"id": "a"}, "stats_config": {}, "dynamic_resources": {
   "cds_config": {"ads": {}}, "lds_config": {"ads": {}}, "ads_config": {"grpc_services": [{"envoy_grpc": {"cluster_name": "xds-grpc"}}]}}}},
 {"@type": "/envoy.admin.v3.ClustersConfigDump", "version_info": "c1", "static_clusters": [{"cluster": {"name": "xds-grpc", "type": "STATIC"}}],
   "dynamic_active_clusters": [{"last_updated": "1970-01-01T00:00:02Z", "cluster": {"name": "web", "type": "EDS", "eds_cluster_config": {"eds_config": {"ads": {}}}}}]},

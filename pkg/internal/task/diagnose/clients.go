@@ -23,6 +23,10 @@ func RunForClients(ctx context.Context, config workspace.Config, args []string, 
 	if envoy != nil && envoy.hasClientStatus {
 		return run(diag.GRPC)
 	}
+	if envoy != nil && envoy.hasAPIListeners && len(clients) == 1 {
+		gap := Gap{"what gRPC clients make of the API listeners, because the input was judged for Envoy", "edsctl why --client grpc ..."}
+		envoy.Unchecked = slices.Insert(envoy.Unchecked, 0, gap)
+	}
 	if envoy == nil || len(clients) == 1 || envoy.Checked.Proxies > 0 { // gRPC is not given what an Envoy holds
 		return envoy, err
 	}

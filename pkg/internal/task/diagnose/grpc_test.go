@@ -36,7 +36,8 @@ func TestTargetIsTheDefaultHost(t *testing.T) {
 	for i := range scenarios {
 		scenarios[i].clients = []diag.Client{diag.GRPC}
 	}
-	runScenarios(t, scenarios)
+	forEnvoy := scenario{name: "judged for Envoy", files: lds(portless), gaps: []string{"--client grpc", "the endpoints of web"}}
+	runScenarios(t, append(scenarios, forEnvoy))
 }
 
 func TestResolverErrorsInLogs(t *testing.T) {
@@ -50,10 +51,10 @@ func TestResolverErrorsInLogs(t *testing.T) {
 		return scenario{name: name, files: files{"client.log": log}, causes: []string{cause}}
 	}
 	runScenarios(t, []scenario{
-		with("virtual host", resolver+node+`could not find VirtualHost for "shop:1"`, `requests_fail no-route | target "shop:1"`),
-		with("grpc-java", "WARNING: [xds-resolver<3>] Failed to find virtual host matching hostname: shop:1", `requests_fail no-route | "shop:1"`),
+		with("virtual host", resolver+node+`could not find VirtualHost for "shop:1"`, `requests_fail no-route shop:1 | target "shop:1"`),
+		with("grpc-java", "WARNING: [xds-resolver<3>] Failed to find virtual host matching hostname: shop:1", `requests_fail no-route shop:1`),
 		with("socket listener", resolver+node+`client-side listener resource "shop" does not contain API listener configuration`,
-			`requests_fail no-listener | "shop" has no api_listener`),
+			`requests_fail no-listener shop | "shop" has no api_listener`),
 		with("other error", resolver+"listener resource error: "+removed, "requests_fail not-received | has been removed"),
 		with("repeated error", warning+`[xds] Received resource error for Listener resource "shop": `+removed+resolver+removed,
 			"requests_fail not-received LDS"),

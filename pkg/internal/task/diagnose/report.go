@@ -16,6 +16,7 @@ type Report struct {
 	Traffic []*Traffic `json:"traffic,omitempty"`
 	Notes   []string   `json:"notes"`
 
+	hasAPIListeners bool
 	hasClientStatus bool // an input is the saved status of a gRPC process
 }
 
