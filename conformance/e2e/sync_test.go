@@ -51,12 +51,7 @@ func TestSyncReplacesEveryHost(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			old, replacements := startSyncHosts(t), startSyncHosts(t)
-			r := &rig{t: t, vars: map[string]string{"ADMIN": strconv.Itoa(freePort(t)), "LISTENER": strconv.Itoa(freePort(t)), "DIR": t.TempDir()}}
-			file := filepath.Join(r.vars["DIR"], "eds.yaml")
-			edsctl(t, "create", "web", "--csv", old.list(t), "--to-shape", "response", "-o", file).want(t, 0)
-			r.write("envoy.yaml", syncBootstrap+tt.cluster)
-			startEnvoy(t, filepath.Join(r.vars["DIR"], "envoy.yaml")).waitFor(t, "starting main dispatch loop")
-			r.await("/ready", "LIVE")
+			r, file := startSyncedEnvoy(t, old.list(t), syncBootstrap+tt.cluster)
 			traffic := startTraffic(t, r.expand("http://127.0.0.1:$LISTENER/"))
 
 			for run := 1; run <= tt.runs; run++ {
@@ -73,7 +68,7 @@ func TestSyncReplacesEveryHost(t *testing.T) {
 				eventually(t, "traffic on every new host", replacements.allUsed)
 			}
 
-			edsctl(t, "edit", file, "sync", replacements.list(t)).want(t, 0, "nothing to change")
+			edsctl(t, "edit", file, "sync", replacements.list(t), "-v").want(t, 0, "nothing to change")
 			if len(old) > 0 {
 				t.Errorf("%d old hosts were not reported as removed", len(old))
 			}
@@ -87,6 +82,18 @@ func TestSyncReplacesEveryHost(t *testing.T) {
 			}
 		})
 	}
+}
+
+// startSyncedEnvoy starts an Envoy that reads the hosts of a list from a file, and returns the path of that.
+func startSyncedEnvoy(t *testing.T, list, bootstrap string) (*rig, string) {
+	t.Helper()
+	r := &rig{t: t, vars: map[string]string{"ADMIN": strconv.Itoa(freePort(t)), "LISTENER": strconv.Itoa(freePort(t)), "DIR": t.TempDir()}}
+	file := filepath.Join(r.vars["DIR"], "eds.yaml")
+	edsctl(t, "create", "web", "--csv", list, "--to-shape", "response", "-o", file).want(t, 0)
+	r.write("envoy.yaml", bootstrap)
+	startEnvoy(t, filepath.Join(r.vars["DIR"], "envoy.yaml")).waitFor(t, "starting main dispatch loop")
+	r.await("/ready", "LIVE")
+	return r, file
 }
 
 type syncHost struct {
