@@ -6,6 +6,7 @@ import (
 	"math"
 	"net"
 	"net/netip"
+	"slices"
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -93,6 +94,7 @@ type host struct {
 // servingHosts returns the hosts that get requests, with shares that add up to 1, or nil if any of them is a DNS name.
 func servingHosts(r *simulate.Result) (hosts []host) {
 	positions := make(map[string]int, len(r.Endpoints))
+	hosts = make([]host, 0, len(r.Endpoints))
 	total := 0.0
 	for i := range r.Endpoints {
 		e := &r.Endpoints[i]
@@ -114,6 +116,14 @@ func servingHosts(r *simulate.Result) (hosts []host) {
 		hosts[i].share /= total
 	}
 	return hosts
+}
+
+// UsesDNSNames reports whether any request goes to a DNS name, so that there are no load factors.
+func UsesDNSNames(r *simulate.Result) bool {
+	return slices.ContainsFunc(r.Endpoints, func(e simulate.Endpoint) bool {
+		_, isDNSName := machineOf(e.Address)
+		return isDNSName && e.Share > 0
+	})
 }
 
 // machineOf returns an address without its port. Pipes and internal addresses have none.

@@ -39,7 +39,7 @@ func (w *Workspace) neighbours(ctx context.Context, names []string, seen map[str
 		entries, _ := w.config.Input.Tree.ReadDir(dir)
 		for _, entry := range entries {
 			p := path.Join(dir, entry.Name())
-			if input.Match([]string{"[^.]*.{yaml,yml,json,pb,pb_text,textproto,conf}"}, p) && !seen[AbsPath(p)] &&
+			if input.Match([]string{"[^.]*.{yaml,yml,json,pb,pb_text,textproto,conf}"}, p) && !seen[AbsPath(p)] && !w.Uses(p) &&
 				(w.config.Input.Exclude == nil || !w.config.Input.Exclude(p)) {
 				paths = append(paths, p)
 			}

@@ -25,6 +25,10 @@ func (l *List) Select(service string, names ...string) (*List, error) {
 		out.Notes = append(slices.Clip(out.Notes), fmt.Sprintf("ignored the cluster column, in which no row has %q", names[0]))
 	}
 	if byService := hostsNamed(out.Hosts, names, func(h *Host) string { return h.service }); len(byService) > 0 {
+		others := slices.DeleteFunc(out.services(), func(name string) bool { return isOneOf(name, names) })
+		if len(others) > 0 {
+			out.Notes = append(slices.Clip(out.Notes), "ignored the rows of other services: "+listServices(others))
+		}
 		out.Hosts = byService
 		return &out, nil
 	}
@@ -32,11 +36,10 @@ func (l *List) Select(service string, names ...string) (*List, error) {
 	isMissing := service != "" && len(byCluster) == 0 && len(l.Hosts) > 0
 	if isMissing || len(services) > 1 {
 		err := fmt.Errorf("no row belongs to the service %q", names[0])
-		services = slices.DeleteFunc(services, func(name string) bool { return name == "" })
-		if len(services) == 0 {
+		if cmp.Or(services...) == "" {
 			return nil, err
 		}
-		return nil, hint.With(err, "the service column has "+phrase.List(services, phrase.Many)+"; choose one with --service")
+		return nil, hint.With(err, "the service column has "+listServices(services)+"; choose one with --service")
 	}
 	if other := cmp.Or(services...); other != "" {
 		out.Notes = append(slices.Clip(out.Notes), fmt.Sprintf("using every row for %q, although their service is %q", names[0], other))
@@ -54,7 +57,17 @@ func (l *List) services() []string {
 }
 
 func hostsNamed(hosts []*Host, names []string, nameOf func(*Host) string) []*Host {
-	return slices.DeleteFunc(slices.Clone(hosts), func(h *Host) bool {
-		return !slices.ContainsFunc(names, func(name string) bool { return name != "" && strings.EqualFold(name, nameOf(h)) })
-	})
+	return slices.DeleteFunc(slices.Clone(hosts), func(h *Host) bool { return !isOneOf(nameOf(h), names) })
+}
+
+func isOneOf(cell string, names []string) bool {
+	return cell != "" && slices.ContainsFunc(names, func(name string) bool { return strings.EqualFold(name, cell) })
+}
+
+func listServices(services []string) string {
+	var names []string
+	for _, name := range services {
+		names = append(names, cmp.Or(name, "(empty)"))
+	}
+	return phrase.List(names, phrase.Many)
 }

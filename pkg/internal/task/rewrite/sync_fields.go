@@ -46,6 +46,12 @@ func drained(e *endpointv3.LbEndpoint) *endpointv3.LbEndpoint {
 	return e
 }
 
+func withHealth(e *endpointv3.LbEndpoint, health corev3.HealthStatus) *endpointv3.LbEndpoint {
+	e = shallowCopy(e)
+	e.HealthStatus = health
+	return e
+}
+
 func isDrainedByUser(e *endpointv3.LbEndpoint) bool {
 	return e.GetHealthStatus() == corev3.HealthStatus_DRAINING && markOf(e)[drainedKey] == nil
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
@@ -188,9 +189,7 @@ func (p *syncPlan) withListedHealth(counts func(*syncedHost) bool) *endpointv3.C
 		case !h.isReportedDown():
 			appendEndpoint(cla, h.from, h.old)
 		case h.isListed():
-			e := shallowCopy(h.old)
-			e.HealthStatus = h.listed.Endpoint.GetHealthStatus()
-			appendEndpoint(cla, h.from, e)
+			appendEndpoint(cla, h.from, withHealth(h.old, h.listed.Endpoint.GetHealthStatus()))
 		}
 	}
 	return cla
@@ -204,7 +203,7 @@ func (p *syncPlan) final() *endpointv3.ClusterLoadAssignment {
 		if h.isListed() {
 			appendEndpoint(cla, h.to, h.next)
 		} else if h.isOmitted() && !isLeaving(h.old) && !isDown(h.old) && p.isKeptOnRemoval(h.old) {
-			appendEndpoint(cla, h.from, drained(h.old))
+			appendEndpoint(cla, h.from, withHealth(h.old, corev3.HealthStatus_DRAINING))
 		}
 	}
 	return cla

@@ -3,6 +3,7 @@ package rewrite
 import (
 	"cmp"
 	"slices"
+	"sync"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
@@ -22,7 +23,8 @@ type rehearsal struct {
 // rehearsedView is a viewpoint with its traffic before this run and after the last.
 type rehearsedView struct {
 	viewpoint
-	before, final *simulate.Result
+	before *simulate.Result
+	final  func() *simulate.Result // most runs do not need it
 }
 
 // rehearsalResult is the worst that any viewpoint sees.
@@ -36,8 +38,8 @@ func newRehearsal(p *syncPlan, views []viewpoint, final *endpointv3.ClusterLoadA
 	r := &rehearsal{plan: p, limit: limit}
 	before := p.withListedHealth(func(*syncedHost) bool { return true })
 	for _, v := range views {
-		view := rehearsedView{v, r.simulate(v, before), r.simulate(v, final)}
-		isRetired := v.assumed && hostload.CompareFailures(view.before, view.final).Rise() // by an earlier run
+		view := rehearsedView{v, r.simulate(v, before), sync.OnceValue(func() *simulate.Result { return r.simulate(v, final) })}
+		isRetired := v.assumed && hostload.CompareFailures(view.before, view.final()).Rise() // by an earlier run
 		if !isRetired {
 			r.views = append(r.views, view)
 		}
@@ -89,12 +91,15 @@ func (r *rehearsal) run() (result rehearsalResult) {
 // diverts reports whether a state sends requests to a standby priority or a fallback that gets them neither before this
 // run nor after the last.
 func (v rehearsedView) diverts(state *simulate.Result) bool {
-	if kind := subsetKind(state); kind != subsetKind(v.before) && kind != subsetKind(v.final) {
+	if kind := subsetKind(state); kind != subsetKind(v.before) && kind != subsetKind(v.final()) {
 		return true
 	}
 	return slices.ContainsFunc(state.Priorities, func(p simulate.Priority) bool {
-		usual := max(shareFrom(v.before, p.Priority), shareFrom(v.final, p.Priority))
-		return differ(max(usual, shareFrom(state, p.Priority)), usual)
+		exceeds := func(other *simulate.Result) bool {
+			share, usual := shareFrom(state, p.Priority), shareFrom(other, p.Priority)
+			return share > usual && differ(share, usual)
+		}
+		return exceeds(v.before) && exceeds(v.final())
 	})
 }
 

@@ -125,7 +125,7 @@ func TestSyncReadsRows(t *testing.T) {
 		{"same labels nearby", "1,zone=a,weight=3,V=x 2,zone=b,weight=2,V=x", "", "ip,zone,V @2,b,x @3,a,x", "3@a*3 2@b*2", ""},
 		{"same machine", canary + ",health=draining", plainCluster + withSubsets, "@1:81 @2:81 @3:81", "1:81*99 2:81*99 3:81*2=DRAINING", "weight 2, DRAINING"},
 		{"a canary beside a stable port", canary, "", "ip,V @1,x @2,x @2:81,y", "1*99 2*99 2:81*2 | refused", "uses several"},
-		{"another service", "1", "", "ip,service @1,a @2,A @3,db", "1 2", ""},
+		{"another service", "1", "", "ip,service @1,a @2,A @3,db", "1 2", "other services: db$"},
 		{"no such service", "1", "", "ip,service @1,web @3,db", "refused", `no row belongs to the service "a"`},
 		{"a cut port", "1 2", "", "ip,port @1,80 @3,8", "refused", "beginning of 80"},
 		{"a whole port", "1 2", "", "ip,port @1,8 @2,8", "1:8 2:8", ""},
