@@ -33,11 +33,13 @@ func TestEvidenceOfRestart(t *testing.T) {
 	first := startEnvoy(t, config)
 	first.waitFor(t, "starting workers")
 	why := start(t, exec.Command(edsctlPath(t), "why", r.admin(), "--observe", "20s"))
+	status := start(t, exec.Command(edsctlPath(t), "status", r.admin(), "--observe", "20s"))
 	first.waitFor(t, "downstream_rq_completed") // the first reading, once Envoy has flushed its log
 	time.Sleep(3 * time.Second)                 // the uptime is in whole seconds
 	first.stop()
 	startEnvoy(t, config)
 	why.waitFor(t, "the proxy restarted")
+	status.waitFor(t, "the proxy restarted")
 }
 
 func TestEvidenceOfStoppedControlPlane(t *testing.T) {

@@ -53,6 +53,9 @@ func (o *Options) observe(ctx context.Context, sources []Source, first [][]*snap
 			before.err = fmt.Errorf("second sample: %w", after.err)
 			return
 		}
+		if before.started != after.started {
+			before.note("the proxy restarted during the observation")
+		}
 		for _, name := range slices.Sorted(maps.Keys(after.requests)) {
 			if c := after.clusters[name]; after.selects(name, c.service) {
 				if observed := observeCluster(before, after, c); observed != nil {

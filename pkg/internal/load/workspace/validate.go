@@ -182,7 +182,9 @@ func (w *Workspace) merge(files []*File, reports []validate.Report) *Validation 
 			checked = append(checked, file.File)
 		}
 		if len(reports[i].Resources) > 0 { // not a referenced file, or a template that was left unchecked
-			out.inputs = append(out.inputs, coverage.Input{File: file.File, AssignmentsOnly: file.Profile.Validation.AssignmentsOnly})
+			out.inputs = append(out.inputs, coverage.Input{
+				File: file.File, AssignmentsOnly: file.Profile.Validation.AssignmentsOnly, Generated: file.sidecar != nil,
+			})
 		}
 		out.addSources(eds.FollowedFile{Name: file.Name, Source: file.Data, Docs: file.Docs})
 		out.addSources(file.FollowedDocs...)

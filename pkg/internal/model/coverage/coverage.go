@@ -120,6 +120,7 @@ type Summary struct {
 type Input struct {
 	*eds.File
 	AssignmentsOnly bool
+	Generated       bool // by istiod, so only the scripts in it are the user's own
 }
 
 // Summarize counts what was checked in some files, and names what was not.
@@ -127,22 +128,24 @@ func Summarize(inputs []Input) Summary {
 	s := summarizer{Summary: Summary{ByOwner: map[Owner]int{}}, clusters: map[*eds.Cluster]bool{}, gaps: gaps{}}
 	for _, in := range inputs {
 		for _, r := range in.Resources {
-			s.addResource(r, in.AssignmentsOnly)
+			s.addResource(r, in)
 		}
 		for _, c := range in.Configs {
-			s.addConfig(c, in.AssignmentsOnly)
+			s.addConfig(c, in)
 		}
 	}
 	s.gaps.addParts(s.settings)
+	s.gaps.addScripts(s.generated)
 	s.Unchecked = s.gaps.names()
 	return s.Summary
 }
 
 type summarizer struct {
 	Summary
-	clusters map[*eds.Cluster]bool // those that were counted
-	settings []proto.Message       // that may have unchecked parts
-	gaps     gaps
+	clusters  map[*eds.Cluster]bool // those that were counted
+	settings  []proto.Message       // that may have unchecked parts
+	generated []proto.Message       // likewise, from Generated inputs
+	gaps      gaps
 }
 
 func (s *summarizer) count(kind Kind, of *eds.Resource, n int) {
@@ -150,7 +153,7 @@ func (s *summarizer) count(kind Kind, of *eds.Resource, n int) {
 	s.ByOwner[ownerOf(of)] += n
 }
 
-func (s *summarizer) addResource(r *eds.Resource, assignmentsOnly bool) {
+func (s *summarizer) addResource(r *eds.Resource, in Input) {
 	if hasOwnAssignment(r) {
 		s.count(Assignment, r, 1)
 	} else {
@@ -162,17 +165,20 @@ func (s *summarizer) addResource(r *eds.Resource, assignmentsOnly bool) {
 	s.clusters[r.Cluster] = true
 	s.count(Cluster, r, 1)
 	running := cmp.Or(r.NamedBy, r).Shape == eds.ShapeConfigDump // so Envoy has accepted it
-	if !running && !assignmentsOnly {
+	if !running && !in.AssignmentsOnly && !in.Generated {
 		s.settings = append(s.settings, r.Cluster.Message)
 	}
 }
 
-func (s *summarizer) addConfig(c *eds.Config, assignmentsOnly bool) {
+func (s *summarizer) addConfig(c *eds.Config, in Input) {
 	kind := OfConfig(c).Kind
 	switch {
 	case c.Unchecked || c.Inactive || kind == File:
-	case assignmentsOnly:
+	case in.AssignmentsOnly:
 		s.gaps.add(gap{noun: "listeners, routes and extensions"}, "")
+	case in.Generated:
+		s.count(kind, c.Entry, 1)
+		s.generated = append(s.generated, c.Message)
 	default:
 		s.count(kind, c.Entry, 1)
 		if b, ok := c.Message.(*bootstrapv3.Bootstrap); ok {

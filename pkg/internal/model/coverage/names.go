@@ -55,6 +55,22 @@ func (all gaps) addParts(settings []proto.Message) {
 	}
 }
 
+const (
+	luaScript  = "Lua script"
+	wasmModule = "Wasm module"
+)
+
+// addScripts is addParts for Lua and Wasm only.
+func (all gaps) addScripts(settings []proto.Message) {
+	found := gaps{}
+	found.addParts(settings)
+	for _, g := range []gap{{luaScript, true}, {wasmModule, true}} {
+		for instance := range found[g] {
+			all.add(g, instance)
+		}
+	}
+}
+
 // ordinarySettings have rules for the usual mistakes, or are only stored. Naming them would put a caveat on nearly every
 // configuration, so only the extensions inside them are named.
 var ordinarySettings = []string{
@@ -84,9 +100,9 @@ func (all gaps) addPart(p Part) {
 			all.addPart(inner)
 		}
 	case family.Name() == "lua":
-		all.add(gap{"Lua script", true}, p.settings)
+		all.add(gap{luaScript, true}, p.settings)
 	case family.Name() == "wasm":
-		all.add(gap{"Wasm module", true}, p.settings)
+		all.add(gap{wasmModule, true}, p.settings)
 	case family.Name() == "tls", family.Name() == "quic":
 		all.addTLS(p.message)
 	case p.isExtension && strings.HasPrefix(string(family), "envoy.extensions.filters."):
