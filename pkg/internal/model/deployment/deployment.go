@@ -36,6 +36,15 @@ func (d *Deployment) Assignment(cluster string) *eds.Resource {
 	return onlyNearest(d.set.clusters, cluster, d.set.locate(d.File))
 }
 
+// BorrowStatic adds those static clusters of a bootstrap that the deployment lacks. Call it before any concurrent use.
+func (d *Deployment) BorrowStatic(b *eds.Bootstrap) {
+	for _, c := range b.Clusters {
+		if name := c.Message.GetName(); d.Assignment(name) == nil && b.Assignments[name] != nil {
+			d.clusters[name] = b.Assignments[name]
+		}
+	}
+}
+
 // Complete reports whether the input has every cluster of the proxy. One CDS response counts, because a server has to list
 // every cluster in it. d may be nil.
 func (d *Deployment) Complete() bool {

@@ -26,6 +26,7 @@ import (
 func (c *comparison) compareAssignments() error {
 	before, after, notes := comparedAssignments(c.was.Side, c.now.Side, c.Name)
 	c.report.Notes = append(c.report.Notes, notes...)
+	before, after = c.withoutUnreached(before, c.was, c.now), c.withoutUnreached(after, c.now, c.was)
 	known := map[*eds.Resource]*workspace.Assignment{}
 	resources := func(side []workspace.Assignment) (out []*eds.Resource) {
 		for i := range side {
@@ -37,7 +38,7 @@ func (c *comparison) compareAssignments() error {
 	for _, p := range matchSides(c, resources(before), resources(after), (*side).assignmentKey) {
 		pairs = append(pairs, diff.Pair(p))
 	}
-	pairs = joinRenamed(pairs)
+	pairs = c.joinRenamed(pairs)
 	for i, pair := range pairs {
 		c.Progress(float64(i) / float64(len(pairs)))
 		r, err := c.compareAssignment(pair, known[pair.Old], known[pair.New])
@@ -72,8 +73,11 @@ func (s *side) markChanged(a *workspace.Assignment) {
 }
 
 // joinRenamed pairs a removed and an added assignment if they belong to clusters of one name in files of one name.
-func joinRenamed(pairs []diff.Pair) []diff.Pair {
+func (c *comparison) joinRenamed(pairs []diff.Pair) []diff.Pair {
 	keyOf := func(r *eds.Resource) [2]string {
+		if c.hasServedSide() {
+			return [2]string{r.Cluster.Message.GetName()}
+		}
 		return [2]string{r.Cluster.Message.GetName(), path.Base(r.Cluster.File)}
 	}
 	added := map[[2]string]*diff.Pair{}

@@ -124,7 +124,8 @@ func compareSides(before, after Side, o Options) (*Report, error) {
 	c.report.lastLines = map[fileLine]int{}
 	c.findRenames()
 	c.pairProxies()
-	steps := []func() error{c.compareAssignments, c.compareClusters, c.compareProxies, c.compareFiles}
+	c.lendStaticClusters()
+	steps := []func() error{c.compareAssignments, c.compareClusters, c.compareProxies, c.checkNotServed, c.compareFiles}
 	switch {
 	case o.Name != "":
 		steps = steps[:1]

@@ -3,9 +3,13 @@ package impact
 import (
 	"slices"
 
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 )
 
 // isServed reports whether a side is a control plane or a gRPC client. Neither has the resources of a bootstrap.
@@ -60,4 +64,73 @@ func (c *comparison) comparedListeners(p proxyPair) (before, after []*listener, 
 func isInBootstrap(a workspace.Assignment) bool {
 	b := a.Surroundings()
 	return b != nil && a.Cluster != nil && len(b.Named(a.Cluster.Message.GetName())) > 0
+}
+
+// lendStaticClusters lets a server's routes reach the static clusters of the running proxy that it is compared with.
+func (c *comparison) lendStaticClusters() {
+	for _, p := range c.proxies {
+		switch {
+		case p.Old == nil || p.New == nil:
+		case c.now.isServed() && c.was.dumped(p.Old):
+			p.New.BorrowStatic(p.Old.Bootstrap)
+		case c.was.isServed() && c.now.dumped(p.New):
+			p.Old.BorrowStatic(p.New.Bootstrap)
+		}
+	}
+}
+
+// withoutUnreached leaves out the assignments of files that a gRPC client did not ask the server on the other side for.
+func (c *comparison) withoutUnreached(assignments []workspace.Assignment, own, other *side) []workspace.Assignment {
+	hasTarget := func(p *proxy) bool {
+		return slices.ContainsFunc(p.Listeners(), func(l eds.Listener) bool { return l.Message.GetApiListener() != nil })
+	}
+	askedAsGRPC := other.Live.Scheme == source.XDS && slices.Equal(c.clients(), []diag.Client{diag.GRPC})
+	if own.isServed() || !askedAsGRPC || !slices.ContainsFunc(other.proxies, hasTarget) || !slices.ContainsFunc(own.proxies, hasTarget) {
+		return assignments
+	}
+	var kept []workspace.Assignment
+	var unreached []string
+	for _, a := range assignments {
+		isSame := func(b workspace.Assignment) bool {
+			return b.HasName(a.Name) || b.HasName(clusterOf(a.Resource).GetName())
+		}
+		if slices.ContainsFunc(other.Assignments, isSame) {
+			kept = append(kept, a)
+		} else {
+			unreached = append(unreached, a.Name)
+		}
+	}
+	if len(unreached) > 0 {
+		c.note(codeNotCompared, "not compared, because no API listener of the server reaches them: "+phrase.List(unreached, phrase.Many))
+	}
+	return kept
+}
+
+// checkNotServed fails the gate for each resource that the new side's clients ask for in vain, unless the old side's did too.
+func (c *comparison) checkNotServed() error {
+	if !c.now.isServed() || len(c.was.Proxies()) == 0 {
+		return nil
+	}
+	earlier := c.was.notReceived()
+	for _, entry := range c.now.notReceived() {
+		if slices.ContainsFunc(earlier, func(old *eds.Resource) bool { return old.Name == entry.Name }) {
+			continue
+		}
+		change := diff.Change{Kind: kindFile, File: entry.File, Text: entry.Problems[0].Message, Effect: diff.Computed}
+		r := newResult(entry.Name, "", entry.File, change)
+		r.fail(reasonFailures, change, "%s", change.Text)
+		c.add(r)
+	}
+	return nil
+}
+
+func (s *side) notReceived() (entries []*eds.Resource) {
+	for _, f := range s.Files {
+		for _, c := range f.Configs {
+			if c.Inactive && c.Entry.Problems[0].Rule == admindump.ResourceNotReceived {
+				entries = append(entries, c.Entry)
+			}
+		}
+	}
+	return entries
 }
