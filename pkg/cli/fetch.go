@@ -156,7 +156,10 @@ func (o *fetchOptions) fetchFromServer(ctx context.Context, env *Env, say *remar
 	}
 	if fetched.Served != nil {
 		for _, m := range fetched.Served.Missing {
-			err = errors.Join(err, source.Unanswered("fetch: %s", m.Problem().Message))
+			say.note(m.Problem().Message)
+			if failed == nil && o.failOn != failNever && !check.Off {
+				failed = errFindings()
+			}
 		}
 	}
 	return errors.Join(err, failed)

@@ -224,6 +224,9 @@ func (o *liveOptions) readClient(ctx context.Context, say *remarks, in *liveInpu
 	if err != nil {
 		return c.Explain(ctx, err)
 	}
+	if set := in.snapshot.Served; set != nil && o.wantsState {
+		set.Missing = nil // the client's state has the same facts, with their evidence
+	}
 	say.clientState(in.snapshot)
 	return c.MissingError(render.OneLine(in.Name), in.snapshot.Missing(c.Names))
 }

@@ -37,6 +37,7 @@ type agreementCase struct {
 	resources resourceSet
 	rule      string // of an error or warning; empty if the files have no error
 	differs   forcedDifference
+	absent    []string // the clusters that a gRPC client asks for in vain
 }
 
 const splitRoute = "weighted_clusters: {clusters: [{name: web, weight: 9}, {name: next, weight: 1}]}"
@@ -76,6 +77,7 @@ func envoyCases() []agreementCase {
 		{name: "one mistake in two listeners", resources: base.plus("lds name: a", "lds name: b"), rule: "listener-invalid"},
 		{name: "two empty assignments", resources: base.without("eds").plus("eds cluster_name: web", "cds name: a, "+edsOverADS, "eds cluster_name: a"), rule: "eds-no-endpoints"},
 		{name: "deprecated field in a cluster", resources: base.with("type: EDS", "http2_protocol_options: {}, type: EDS"), rule: "deprecated-field"},
+		{name: "two listeners on one port", resources: base.plus("lds name: twin, " + socketListener), rule: "listener-invalid"},
 		{name: "port out of range", resources: base.with("8080", "80800"), rule: "socket-address-port-range"},
 		{name: "no eds_config", resources: base.plus("cds name: db, type: EDS"), rule: "eds-cluster-without-config"},
 		{name: "zero timeout", resources: base.with("type: EDS", "connect_timeout: 0s, type: EDS"), rule: "cluster-constraint"},
@@ -104,7 +106,7 @@ func grpcCases() []agreementCase {
 		{name: "Maglev", resources: base.with("type: EDS", "lb_policy: MAGLEV, type: EDS"), rule: "grpc-lb-policy-unsupported"},
 		{name: "strict DNS", resources: base.without("cds", "eds").plus(inlineCluster("web", "STRICT_DNS", "web.example.com")), rule: "grpc-cluster-type-unsupported"},
 		{name: "shared with Envoy", resources: base.plus(inlineCluster("db", "STRICT_DNS", "db.example.com")), rule: "grpc-cluster-type-unsupported", differs: notReached("db")},
-		{name: "missing cluster", resources: base.with("cluster: web", splitRoute), differs: notServed("next")},
+		{name: "missing cluster", resources: base.with("cluster: web", splitRoute), differs: notServed("next", "csds"), absent: []string{"next"}},
 	}...)
 }
 
@@ -227,7 +229,7 @@ func TestEverySourceGivesTheAnswerOfFiles(t *testing.T) {
 					"snapshot": answerOfLibrary(c.resources.asSnapshot(t), client),
 				}
 				if client == diag.GRPC {
-					answers["csds"] = answerOfCommands(t, client, c.resources.asClient(t), "--plaintext")
+					answers["csds"] = answerOfCommands(t, client, c.resources.asClient(t, c.absent...), "--plaintext")
 				}
 				for source, got := range answers {
 					if want, reasons := files.expectedFrom(source, noRequests, c.differs); got.String() != want.String() {

@@ -137,12 +137,17 @@ func (s resourceSet) asSnapshot(t *testing.T) *cache.Snapshot {
 }
 
 // asClient returns the source of a gRPC client that holds all the resources.
-func (s resourceSet) asClient(t *testing.T) string {
+func (s resourceSet) asClient(t *testing.T, absentClusters ...string) string {
 	t.Helper()
 	config := &statusv3.ClientConfig{}
 	for _, r := range s.decoded(t) {
 		config.GenericXdsConfigs = append(config.GenericXdsConfigs, &statusv3.ClientConfig_GenericXdsConfig{
 			TypeUrl: r.Any.GetTypeUrl(), Name: cache.GetResourceName(r.Message), XdsConfig: r.Any, ClientStatus: adminv3.ClientResourceStatus_ACKED,
+		})
+	}
+	for _, name := range absentClusters {
+		config.GenericXdsConfigs = append(config.GenericXdsConfigs, &statusv3.ClientConfig_GenericXdsConfig{
+			TypeUrl: string(served.Clusters), Name: name, ClientStatus: adminv3.ClientResourceStatus_DOES_NOT_EXIST,
 		})
 	}
 	address, stop := serveStream(t, func(stream grpc.ServerStream) error {

@@ -168,3 +168,45 @@ func TestOlderClientStatusIsNoDumpOfAServer(t *testing.T) {
 		{"endpoint_config": {"dynamic_endpoint_configs": [{"client_status": "ACKED", "endpoint_config": `+liveAssignment+`}]}}]}]}`)
 	expectRun(t, 0, "1 assignment", "validate", saved)
 }
+
+func TestGateOnServers(t *testing.T) {
+	t.Parallel()
+	gate := func(code int, want, before string, after resourceSet, flags ...string) {
+		t.Helper()
+		expectRun(t, code, want, append([]string{"diff", before, after.asServer(t, ordinaryADS), "--gate=harm", "--plaintext", patientWait}, flags...)...)
+	}
+	base := shopResources(socketListener).plus(edsCluster("next", "192.0.2.9"))
+	gate(1, `FAIL.*no route configuration named "main"`, base.asFiles(t), base.with("rds name: main", "rds name: new"))
+	gate(0, "REVIEW", base.asFiles(t), base.with("eds_config", "service_name: pods, eds_config").with("cluster_name: web", "cluster_name: pods"))
+	shared := shopResources(apiListener).plus(inlineCluster("db", "STATIC", "192.0.2.7"))
+	gate(0, "PASS.*no API listener of the server reaches them: db", shared.asFiles(t), shared, "--client=grpc")
+
+	db := inlineCluster("db", "STATIC", "192.0.2.7")
+	toStatic := strings.Replace(virtualHosts, "cluster: web", "cluster: local", 1)
+	proxy := saveIn(t, t.TempDir(), "dump.yaml", fmt.Sprintf(`configs:
+- {"@type": type.googleapis.com/envoy.admin.v3.BootstrapConfigDump, bootstrap: {static_resources: {clusters: [{%s}]}}}
+- dynamic_active_clusters: [{cluster: {%s}}]
+- dynamic_listeners: [{name: shop, active_state: {listener: {"@type": %s, name: shop, %s}}}]
+- dynamic_route_configs: [{route_config: {"@type": %s, name: main, %s}}]
+`, strings.TrimPrefix(inlineCluster("local", "STATIC", "192.0.2.50"), "cds "), strings.TrimPrefix(db, "cds "),
+		served.Listeners, socketListener, served.Routes, toStatic))
+	gate(0, "PASS", proxy, base.with(virtualHosts, toStatic).without("cds", "eds").plus(db))
+}
+
+func TestUnusableListenersOfGRPC(t *testing.T) {
+	t.Parallel()
+	base := shopResources(apiListener)
+	expectRun(t, 1, "gRPC rejects", "simulate", base.with(routerFilter, "").asFiles(t), "--client=grpc", "--route=shop/")
+	withholds := base.plus("lds name: cart, "+apiListener).asServer(t, cacheInADSMode)
+	expectRun(t, 0, "unavailable:? 100", "simulate", withholds, "--client=grpc", "--route=shop/", "--plaintext", patientWait)
+	expectRun(t, 1, "api_listener.*withholds", "fetch", withholds, "--client=grpc", "--with-listeners", "--plaintext", patientWait)
+	expectRun(t, 1, "has no api_listener", "validate", shopResources(socketListener).asClient(t), "--plaintext")
+	expectRun(t, 1, `: 1 error\.`, "validate", base.with("[shop]", "[cart]").without("cds", "eds").asClient(t), "--plaintext")
+}
+
+func TestEmptyRoutingResponseIsNoError(t *testing.T) {
+	t.Parallel()
+	dir := shopResources(socketListener).without("lds", "rds").asFiles(t)
+	saveIn(t, dir, "lds.yaml", "{version_info: '1', resources: [], type_url: "+string(served.Listeners)+"}")
+	expectRun(t, 0, "1 assignment", "validate", dir)
+}

@@ -11,15 +11,12 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
+	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 )
 
 // staticListeners checks the listeners of a bootstrap, and that they have different names and addresses.
 func (k configCheck) staticListeners(listeners []*listenerv3.Listener, at diag.Path) {
-	type socket struct {
-		address, namespace string
-		protocol           corev3.SocketAddress_Protocol
-	}
-	names, bound := map[string]bool{}, map[socket]bool{}
+	names, bound := map[string]bool{}, map[boundSocket]bool{}
 	for i, l := range listeners {
 		if l.GetName() != "" && names[l.GetName()] {
 			k.warn(problemf("listener-invalid", at.Index(i).Field("name"), "an earlier listener is also named %q, so Envoy ignores this one", l.GetName()))
@@ -27,16 +24,55 @@ func (k configCheck) staticListeners(listeners []*listenerv3.Listener, at diag.P
 		}
 		names[l.GetName()] = true
 		k.walk(l, at.Index(i))
-		a := l.GetAddress().GetSocketAddress()
-		if a.GetPortValue() == 0 || l.GetApiListener() != nil {
-			continue
-		}
-		s := socket{canonical.SocketAddress(a), a.GetNetworkNamespaceFilepath(), a.GetProtocol()}
-		if bound[s] {
-			k.reject(problemf("listener-invalid", at.Index(i).Field("address"), "an earlier listener also has the address %s", s.address),
-				fmt.Sprintf("error adding listener: '%s' has duplicate address '%s' as existing listener", l.GetName(), s.address))
+		s, ok := socketOf(l)
+		if ok && bound[s] {
+			k.duplicateAddress(l, s, at.Index(i))
 		}
 		bound[s] = true
+	}
+}
+
+// boundSocket is what two listeners cannot share.
+type boundSocket struct {
+	address, namespace string
+	protocol           corev3.SocketAddress_Protocol
+}
+
+func socketOf(l *listenerv3.Listener) (_ boundSocket, ok bool) {
+	a := l.GetAddress().GetSocketAddress()
+	if a.GetPortValue() == 0 || l.GetApiListener() != nil {
+		return boundSocket{}, false
+	}
+	return boundSocket{canonical.SocketAddress(a), a.GetNetworkNamespaceFilepath(), a.GetProtocol()}, true
+}
+
+func (k configCheck) duplicateAddress(l *listenerv3.Listener, s boundSocket, at diag.Path) {
+	k.reject(problemf("listener-invalid", at.Field("address"), "an earlier listener also has the address %s", s.address),
+		fmt.Sprintf("error adding listener: '%s' has duplicate address '%s' as existing listener", l.GetName(), s.address))
+}
+
+// dynamicAddress checks that a listener from LDS has another address than those before it in its response and its bootstrap.
+func (k configCheck) dynamicAddress(l *listenerv3.Listener, at diag.Path) {
+	own, ok := socketOf(l)
+	node := k.c.Resource.Node
+	isInResponse := !node.IsValid() || envoyjson.Has(node.Document().Root, "resources", "configs")
+	if !ok || k.static || !isInResponse || k.c.Deployment == nil {
+		return
+	}
+	for _, earlier := range k.c.Deployment.Listeners() {
+		if earlier.Message == l {
+			return
+		}
+		sharesBootstrap := k.c.Bootstrap != nil && earlier.Bootstrap == k.c.Bootstrap
+		isSameProxy := sharesBootstrap || earlier.File == k.c.Resource.File
+		hasSameHost := earlier.Message.GetAddress().GetSocketAddress().GetAddress() == l.GetAddress().GetSocketAddress().GetAddress()
+		if !isSameProxy || !hasSameHost || earlier.Message.GetName() == l.GetName() {
+			continue
+		}
+		if other, _ := socketOf(earlier.Message); other == own {
+			k.duplicateAddress(l, own, at)
+			return
+		}
 	}
 }
 
@@ -50,6 +86,7 @@ func (k configCheck) listener(l *listenerv3.Listener, at diag.Path) {
 	}
 	k.listenAddress(l.GetAddress(), at.Field("address"))
 	k.adminPort(l, at)
+	k.dynamicAddress(l, at)
 	socket := l.GetAddress().GetSocketAddress()
 	if socket == nil || socket.GetProtocol() != corev3.SocketAddress_TCP || l.GetFcdsConfig() != nil {
 		return

@@ -6,6 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 )
 
 var responseRules = []string{
@@ -36,6 +37,10 @@ func responseChecks(c *Context, report func(diag.Problem)) {
 	}
 	if c.ExpectName != "" || c.Cluster != nil && c.Cluster.Message != nil {
 		d.want = c.EDSName()
+	}
+	isRouting := d.r.TypeURL == string(served.Listeners) || d.r.TypeURL == string(served.Routes)
+	if isRouting && d.r.Count == 0 && d.want == "" && !c.SourceGiven {
+		return // an empty LDS or RDS response, which no cluster takes for its endpoints
 	}
 	d.typeURL()
 	if c.Resource.Response != nil && d.r.Count == 0 {

@@ -73,13 +73,18 @@ func LacksAPIListener(l *listenerv3.Listener) bool {
 	return l.GetApiListener() == nil && !isForServer
 }
 
-// FollowTargets adds the routes and clusters that a gRPC client asks for when it dials the names of the set's listeners.
-func (s *Set) FollowTargets(get Getter) {
-	for _, l := range Messages[*listenerv3.Listener](s.Listeners) {
+// Unusable returns the listeners that a gRPC client cannot take as targets.
+func Unusable(listeners []Resource) (missing []Missing) {
+	for _, l := range Messages[*listenerv3.Listener](listeners) {
 		if LacksAPIListener(l) {
-			s.Missing = append(s.Missing, Missing{Type: Listeners, Name: l.GetName(), NotAPI: true})
+			missing = append(missing, Missing{Type: Listeners, Name: l.GetName(), NotAPI: true})
 		}
 	}
+	return missing
+}
+
+// FollowTargets adds the routes and clusters that a gRPC client asks for when it dials the names of the set's listeners.
+func (s *Set) FollowTargets(get Getter) {
 	var missingRoutes, missingClusters []Missing
 	s.Routes, missingRoutes = get(Routes, s.RouteReferences().Names())
 	var names []string
@@ -94,7 +99,7 @@ func (s *Set) FollowTargets(get Getter) {
 			break
 		}
 	}
-	s.Missing = slices.Concat(s.Missing, missingRoutes, missingClusters)
+	s.Missing = slices.Concat(s.Missing, Unusable(s.Listeners), missingRoutes, missingClusters)
 }
 
 // TargetClusters returns the clusters of the virtual host that each listener's name selects, and whether the routes name no

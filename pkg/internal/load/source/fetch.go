@@ -259,9 +259,12 @@ func (f *fetch) record(t served.Type, r *reply) {
 
 // listenersAndRoutes asks as Envoy does.
 func (f *fetch) listenersAndRoutes(ctx context.Context) {
+	const outOfTime = "the time ran out before they were requested"
 	q := f.newRequester()
 	defer f.finish(q)
-	if !f.server.SkipListeners {
+	if !f.server.SkipListeners && ctx.Err() != nil {
+		f.Unread[served.Listeners] = outOfTime
+	} else if !f.server.SkipListeners {
 		f.set.Listeners = q.request(ctx, served.Listeners, nil, q.patience).resources
 	}
 	references := f.set.RouteReferences(f.server.staticListeners...)
@@ -269,7 +272,7 @@ func (f *fetch) listenersAndRoutes(ctx context.Context) {
 		references[name] = true
 	}
 	if len(references) > 0 && ctx.Err() != nil {
-		f.Unread[served.Routes] = "the time ran out before they were requested"
+		f.Unread[served.Routes] = outOfTime
 		return
 	}
 	isOwed := slices.Contains(slices.Collect(maps.Values(references)), true)

@@ -194,7 +194,19 @@ func servedToClients(configs []xds.ClientConfig) *served.Set {
 		return resources
 	}
 	set := &served.Set{Listeners: held(served.Listeners), Routes: held(served.Routes), Clusters: held(served.Clusters)}
-	_, set.AllClusters = set.TargetClusters()
+	set.Missing = served.Unusable(set.Listeners)
+	known := served.Names(set.Clusters)
+	for _, c := range configs {
+		for _, r := range c.Resources {
+			if t := served.Type(r.TypeURL); r.Status == "DOES_NOT_EXIST" && !r.Held && t.Noun() != "" {
+				set.Missing = append(set.Missing, served.Missing{Type: t, Name: r.Name})
+				known = append(known, r.Name)
+			}
+		}
+	}
+	// The server may have a cluster that the client has rejected, still awaits or never asked for.
+	routed, areAll := set.TargetClusters()
+	set.AllClusters = areAll && !slices.ContainsFunc(routed, func(name string) bool { return !slices.Contains(known, name) })
 	return set
 }
 

@@ -4,8 +4,6 @@ import (
 	"context"
 	"slices"
 
-	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
-
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 )
 
@@ -54,15 +52,20 @@ func (f *fetch) findTargets(ctx context.Context, q *requester) bool {
 			f.Unread[served.Listeners] = "the server lists no API listener, and a gRPC client needs one with the name of its target"
 		}
 		// With --client alone, the node may be an Envoy's, and the question only whether gRPC could use its clusters.
-		sockets := served.Messages[*listenerv3.Listener](all.resources)
-		if i := slices.IndexFunc(sockets, served.LacksAPIListener); i >= 0 && f.server.IsGRPCNode {
-			f.set.Missing = []served.Missing{{Type: served.Listeners, Name: sockets[i].GetName(), NotAPI: true}}
+		if unusable := served.Unusable(all.resources); len(unusable) > 0 && f.server.IsGRPCNode {
+			f.set.Missing = unusable[:1]
 		}
 		return false
 	}
 	// A client asks for one listener only, which a snapshot cache in ADS mode does not answer if it has more.
 	_, missing := q.named(ctx, served.Listeners, served.Names(f.set.Listeners[:1]), false)
-	f.set.Missing = slices.DeleteFunc(missing, func(m served.Missing) bool { return !m.Withheld })
+	if len(missing) == 0 || !missing[0].Withheld {
+		return true
+	}
+	for _, l := range f.set.Listeners {
+		others := slices.DeleteFunc(served.Names(all.resources), func(name string) bool { return name == l.Name })
+		f.set.Missing = append(f.set.Missing, served.Missing{Type: served.Listeners, Name: l.Name, Others: others, Withheld: true})
+	}
 	return true
 }
 

@@ -31,6 +31,8 @@ func ConfigNotes(f *File) diag.Notes {
 		effect := "Envoy ignores part of this file"
 		if report.Resources[finding.ResourceIndex].Verdicts[diag.Envoy].Kind == diag.Rejected {
 			effect = "Envoy rejects this configuration"
+		} else if finding.Clients[diag.GRPC].Effect >= diag.Reject {
+			effect = "gRPC rejects this configuration"
 		}
 		notes = append(notes, diag.Note{
 			Code: finding.Rule, File: finding.File, At: finding.Span.Start,

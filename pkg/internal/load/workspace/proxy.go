@@ -88,21 +88,22 @@ func (p *Proxy) Simulate(flow *route.Flow, client diag.Client, o *simulate.Optio
 		p.failWithoutResources(flow, split)
 	}
 	p.explainUntraced(split)
-	rejection, undecoded := p.rejection(flow)
-	if rejection != nil && (undecoded || client == diag.Envoy && !o.Force) {
+	rejection, undecoded := p.rejection(flow, client)
+	if rejection != nil && (undecoded || !o.Force) {
 		split.Verdict = rejection
 	}
 	if p.Bootstrap == nil && p.Complete() && slices.ContainsFunc(split.Targets, func(t simulate.Target) bool { return p.Assignment(t.Cluster) == nil }) {
 		split.TypedNotes.Add(diag.Note{Code: "no-bootstrap", Text: "the bootstrap is not in the input, and is assumed not to define the clusters that the CDS response lacks"})
 	}
 	result, err := simulate.FromSplit(split, client, o)
-	if err == nil && rejection != nil && client == diag.Envoy {
+	if err == nil && rejection != nil && (client == diag.Envoy || !undecoded) {
 		result.Verdict, result.Message = string(rejection.Kind), rejection.Message
 	}
 	return result, err
 }
 
-// warming returns a note if the pages of a running proxy show that the listener of a flow is warming or lacks its routes.
+// warming returns a note if the pages of a running proxy show that the listener of a flow is warming or lacks its routes, or if a
+// server does not deliver either.
 func (p *Proxy) warming(flow *route.Flow) (diag.Note, bool) {
 	part := flow.Parts()[0]
 	listener, ok := part.Message.(*listenerv3.Listener)
@@ -112,8 +113,10 @@ func (p *Proxy) warming(flow *route.Flow) (diag.Note, bool) {
 				continue
 			}
 			_, isRoutes := c.Message.(*routev3.RouteConfiguration)
+			_, isListener := c.Message.(*listenerv3.Listener)
 			switch state, name := c.Entry.Problems[0], c.Entry.Name; {
 			case state.Rule == admindump.ListenerWarming && (name == "" || name == listener.GetName()),
+				state.Rule == admindump.ResourceNotReceived && isListener && name != "" && name == listener.GetName(),
 				state.Rule == admindump.ResourceNotReceived && isRoutes && !flow.Known() && name == flow.RouteConfigName():
 				return diag.Note{Code: state.Rule, Text: state.Message}, true
 			}
@@ -122,9 +125,9 @@ func (p *Proxy) warming(flow *route.Flow) (diag.Note, bool) {
 	return diag.Note{}, false
 }
 
-// rejection returns Envoy's verdict if it does not accept the bootstrap, listener or route configuration of a flow.
+// rejection returns a client's verdict if it does not accept the bootstrap, listener or route configuration of a flow.
 // undecoded is set if the message lacks some of its text, so that no shares can be computed from it.
-func (p *Proxy) rejection(flow *route.Flow) (verdict *diag.Verdict, undecoded bool) {
+func (p *Proxy) rejection(flow *route.Flow, client diag.Client) (verdict *diag.Verdict, undecoded bool) {
 	for _, part := range flow.Parts() {
 		file := p.files[part.File]
 		if file == nil {
@@ -136,13 +139,17 @@ func (p *Proxy) rejection(flow *route.Flow) (verdict *diag.Verdict, undecoded bo
 			if c.Message != part.Message && !inBootstrap {
 				continue
 			}
+			judge := client
+			if entry.Unreadable { // only Envoy has a verdict on text
+				judge = diag.Envoy
+			}
 			reported := file.report().Resources
 			i := slices.IndexFunc(reported, func(r validate.Resource) bool {
-				kind := r.Verdicts[diag.Envoy].Kind
+				kind := r.Verdicts[judge].Kind
 				return r.Kind != "" && r.File == entry.File && r.Name == entry.Name && r.Start == entry.Start() && kind == diag.Rejected
 			})
 			if i >= 0 {
-				return &reported[i].Verdicts[diag.Envoy], entry.Unreadable
+				return &reported[i].Verdicts[judge], entry.Unreadable
 			}
 			if entry.Unreadable {
 				return &diag.Verdict{Kind: diag.Unknown, Message: AbsentError(entry).Error()}, true
