@@ -24,7 +24,8 @@ func Columns() []string { return append([]string{"address", "port"}, Keys()...) 
 var columnAliases = map[string][]string{
 	"address": {
 		"ip", "ipaddress", "privateipaddress", "privateipv4address", "privateip", "privateipv4", "internalip", "networkip",
-		"podip", "ipv4address", "ipv4", "host", "node.address",
+		"podip", "ipv4address", "ipv4", "privateips", "internalipaddress", "primaryipaddress", "primaryip", "ipaddr",
+		"host", "node.address",
 	},
 	"port":   {"portvalue"},
 	"weight": {"loadbalancingweight"},

@@ -2,6 +2,7 @@ package hostlist
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -23,7 +24,7 @@ const (
 // healthStates runs from the best state to the worst. Besides Envoy's own names, it has those of Consul, load balancers and
 // virtual machines.
 var healthStates = []healthState{
-	onlyRunning: {corev3.HealthStatus_UNKNOWN, []string{"running", "active", "online", "enabled", "on", "poweredon", "poweron", "started", "vmrunning"}},
+	onlyRunning: {corev3.HealthStatus_UNKNOWN, []string{"running", "active", "online", "enabled", "on", "poweredon", "poweron", "started", "checkspassed"}},
 	{corev3.HealthStatus_UNKNOWN, []string{"unknown"}},
 	{corev3.HealthStatus_HEALTHY, []string{"healthy", "passing", "up", "ready", "ok", "inservice"}},
 	{corev3.HealthStatus_DEGRADED, []string{"degraded", "warning"}},
@@ -31,17 +32,21 @@ var healthStates = []healthState{
 	{corev3.HealthStatus_TIMEOUT, []string{"timeout"}},
 	{corev3.HealthStatus_UNHEALTHY, []string{
 		"unhealthy", "critical", "maintenance", "down", "notready", "outofservice", "failed", "inactive", "offline", "disabled",
+		"initial", "initializing", "impaired", "crashloopbackoff",
 	}},
 	notRunning: {corev3.HealthStatus_UNHEALTHY, []string{
 		"pending", "provisioning", "starting", "stopping", "stopped", "shuttingdown", "shutdown", "shutoff", "terminated", "deleted",
 		"off", "poweredoff", "poweroff", "halted", "exited", "paused", "suspending", "suspended", "deallocating", "deallocated",
-		"stopped(deallocated)", "vmstarting", "vmstopping", "vmstopped", "vmdeallocating", "vmdeallocated",
+		"stopped(deallocated)", "staging", "repairing", "containercreating",
 	}},
 }
 
+// stateAffix matches what vendors put around a state: "PowerState/running", "VM running", "2/2 checks passed", "Pending:Wait".
+var stateAffix = regexp.MustCompile(`^(powerstate/|vm|2/2|3/3)|:(wait|proceed)$`)
+
 // healthRank returns the index of a word in healthStates, or -1.
 func healthRank(word string) int {
-	word = fold(word)
+	word = stateAffix.ReplaceAllString(fold(word), "")
 	return slices.IndexFunc(healthStates, func(s healthState) bool { return slices.Contains(s.words, word) })
 }
 

@@ -23,7 +23,9 @@ type List struct {
 	HasHeader bool
 	// HasServices is set for a table with a service or cluster column; see Select.
 	HasServices bool
-	OpenEnd     OpenEnd
+	// OtherService is set by Select if all rows have one service, which is not among the names.
+	OtherService string
+	OpenEnd      OpenEnd
 }
 
 // OpenEnd is the last value of a list if nothing follows it, not even a line break. It may have been cut short.

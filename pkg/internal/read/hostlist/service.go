@@ -41,7 +41,8 @@ func (l *List) Select(service string, names ...string) (*List, error) {
 		}
 		return nil, hint.With(err, "the service column has "+listServices(services)+"; choose one with --service")
 	}
-	if other := cmp.Or(services...); other != "" {
+	if other := cmp.Or(services...); other != "" && len(byCluster) == 0 {
+		out.OtherService = other
 		out.Notes = append(slices.Clip(out.Notes), fmt.Sprintf("using every row for %q, although their service is %q", names[0], other))
 	}
 	return &out, nil

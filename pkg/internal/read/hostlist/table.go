@@ -9,6 +9,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 )
 
 type row struct {
@@ -156,7 +158,7 @@ func (h *header) host(r row) (*Host, error) {
 			host.cluster = value
 		case column == "health":
 			if err := host.addHealth(value); err != nil {
-				return nil, fmt.Errorf("%w (column %q)", err, h.cells[i])
+				return nil, hint.With(fmt.Errorf("%w (column %q)", err, h.cells[i]), "words such as running, stopped, up and down work too; or remove the column")
 			}
 		case column == "port":
 			err = host.readPort(value)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
@@ -95,6 +96,9 @@ func (f *File) planSync(s *Sync, cla *endpointv3.ClusterLoadAssignment, users []
 			p.warming = append(p.warming, v.user.Cluster.Message)
 		}
 	}
+	if err := p.settleDownHosts(views); err != nil {
+		return nil, err
+	}
 	if p.isNewChange() {
 		if err := s.admit(p, views); err != nil {
 			return nil, err
@@ -138,6 +142,11 @@ func (s *Sync) match(cla *endpointv3.ClusterLoadAssignment, users []*workspace.A
 	if hadService && every(list.Hosts, func(h *hostlist.Host) bool { return isDown(h.Endpoint) }) {
 		// If the list is right, no edit helps. More likely its source has failed.
 		return nil, &RefusedError{Reason: "every host in " + s.ListName + " is stopped or down"}
+	}
+	replacesAll := every(p.hosts, func(h *syncedHost) bool { return h.old == nil || h.isOmitted() })
+	if hadService && replacesAll && list.OtherService != "" { // as when a service vanishes from a catalog of two
+		err := fmt.Errorf("every row belongs to the service %q, and none is a host of %q", list.OtherService, names[0])
+		return nil, &ListError{s.ListName, hint.With(err, "if that is the right service, name it with --service")}
 	}
 	p.prune = s.Prune
 	return p, nil

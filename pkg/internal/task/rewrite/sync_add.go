@@ -10,6 +10,8 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/structpb"
 	"google.golang.org/protobuf/types/known/wrapperspb"
+
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 )
 
 // add places the new hosts, and completes them from their peers.
@@ -87,7 +89,8 @@ func (p *syncPlan) complete(h *syncedHost, m *hostModel) *endpointv3.LbEndpoint 
 			e.LoadBalancingWeight = wrapperspb.UInt32(m.weights.usual)
 		}
 		if m.weights.lowest != m.weights.highest {
-			p.advise(false, "the weights in (%s) range from %s, so new hosts get the most common, %d; to choose, give the list a weight column",
+			mayBeCanary := float64(m.weights.usual) > float64(m.weights.lowest)*hostload.DefaultLimit
+			p.advise(mayBeCanary, "the weights in (%s) range from %s, so new hosts get the most common, %d; to choose, give the list a weight column",
 				describeGroup(p.groups[h.to]), m.weights, m.weights.usual)
 		}
 	}

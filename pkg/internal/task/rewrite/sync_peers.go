@@ -14,6 +14,7 @@ type peerIndex struct {
 	machines map[string][]*syncedHost
 	columns  []label // for which the list has values
 	labelled map[labelText][]*syncedHost
+	retired  map[label][]string    // the values in the file that no row has
 	models   map[string]*hostModel // by what their peers were chosen for
 }
 
@@ -24,11 +25,13 @@ type labelText struct {
 
 func newPeerIndex(p *syncPlan, added []*syncedHost) *peerIndex {
 	x := &peerIndex{
-		plan: p, hosts: p.hosts,
+		plan: p, hosts: p.hosts, retired: map[label][]string{},
 		machines: map[string][]*syncedHost{}, labelled: map[labelText][]*syncedHost{}, models: map[string]*hostModel{},
 	}
+	listed := map[labelText]bool{}
 	for _, h := range where(slices.Concat(p.hosts, added), (*syncedHost).isListed) {
 		for _, l := range labelsOf(h.listed.Endpoint) {
+			listed[labelText{l, l.textIn(h.listed.Endpoint)}] = true
 			if !slices.Contains(x.columns, l) {
 				x.columns = append(x.columns, l)
 			}
@@ -40,6 +43,11 @@ func newPeerIndex(p *syncPlan, added []*syncedHost) *peerIndex {
 		for _, l := range x.columns {
 			key := labelText{l, l.textIn(h.old)}
 			x.labelled[key] = append(x.labelled[key], h)
+		}
+	}
+	for key := range x.labelled {
+		if key.namespace == subsetNamespace && key.text != "" && !listed[key] {
+			x.retired[key.label] = append(x.retired[key.label], key.text)
 		}
 	}
 	return x
@@ -56,12 +64,7 @@ func (x *peerIndex) groupOfMachine(e *endpointv3.LbEndpoint) *endpointv3.Localit
 
 // modelFor describes the same machine on other ports, else the hosts with the same labels, else the locality.
 func (x *peerIndex) modelFor(added *syncedHost) *hostModel {
-	var labels []labelText
-	for _, l := range x.columns {
-		if key := (labelText{l, l.textIn(added.listed.Endpoint)}); x.labelled[key] != nil { // a new value, such as an id, selects nothing
-			labels = append(labels, key)
-		}
-	}
+	labels := x.labelsFor(added.listed.Endpoint)
 	machine := machineOf(added.listed.Endpoint)
 	if x.machines[machine] == nil {
 		machine = ""
@@ -76,10 +79,26 @@ func (x *peerIndex) modelFor(added *syncedHost) *hostModel {
 	return x.models[key]
 }
 
-func (x *peerIndex) peersOf(group int, ports []*syncedHost, labels []labelText) (peers []*syncedHost, isMachine bool) {
-	hasLabels := func(h *syncedHost) bool {
-		return every(labels, func(l labelText) bool { return l.textIn(h.old) == l.text })
+// labelsFor returns the labels of a new endpoint that hosts in the file have too. A new value stands for the only one that
+// leaves, as when the canary gets a new version.
+func (x *peerIndex) labelsFor(e *endpointv3.LbEndpoint) (labels []labelText) {
+	var replaced []labelText
+	for _, l := range x.columns {
+		if key := (labelText{l, l.textIn(e)}); x.labelled[key] != nil {
+			labels = append(labels, key)
+		} else if key.text != "" && len(x.retired[l]) == 1 {
+			replaced = append(replaced, labelText{l, x.retired[l][0]})
+		}
 	}
+	return append(labels, where(replaced, func(key labelText) bool { return x.labelled[key][0].hasLabels(labels) })...)
+}
+
+func (h *syncedHost) hasLabels(labels []labelText) bool {
+	return every(labels, func(l labelText) bool { return l.textIn(h.old) == l.text })
+}
+
+func (x *peerIndex) peersOf(group int, ports []*syncedHost, labels []labelText) (peers []*syncedHost, isMachine bool) {
+	hasLabels := func(h *syncedHost) bool { return h.hasLabels(labels) }
 	isReplaced := func(h *syncedHost) bool { return !h.isListed() }
 	// A port that stays, with other labels, is another service of that machine, such as the stable one beside a canary.
 	if ports = where(ports, func(h *syncedHost) bool { return hasLabels(h) || isReplaced(h) }); len(ports) > 0 {

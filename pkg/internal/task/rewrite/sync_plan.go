@@ -38,7 +38,8 @@ type syncedHost struct {
 	old     *endpointv3.LbEndpoint // nil if it is new
 	from    int                    // index in groups
 	hostState
-	isStopped bool // the list has a row for it, which says that the machine is not running
+	stoppedRow *hostlist.Host // set if the list says that the machine is not running
+	isParked   bool           // it stays in the file while it is stopped
 }
 
 // hostState is a host after this run.
@@ -49,14 +50,16 @@ type hostState struct {
 
 func (h *syncedHost) isListed() bool { return h.listed != nil }
 
+func (h *syncedHost) isStopped() bool { return h.stoppedRow != nil }
+
 // isOmitted reports whether the list has no row for the host.
-func (h *syncedHost) isOmitted() bool { return !h.isListed() && !h.isStopped }
+func (h *syncedHost) isOmitted() bool { return !h.isListed() && !h.isStopped() }
 
 func (h *syncedHost) isReportedDown() bool {
 	if h.isListed() {
 		return isDown(h.listed.Endpoint)
 	}
-	return h.isStopped
+	return h.isStopped()
 }
 
 // goesDown reports whether the list says that a host is down which the file has in service.
@@ -101,68 +104,6 @@ func newSyncPlan(cla *endpointv3.ClusterLoadAssignment, list []*hostlist.Host) (
 	}
 	p.markStopped(where(list, (*hostlist.Host).IsStopped))
 	return p, p.add(added)
-}
-
-// markStopped finds the endpoints of the machines that are not running. They leave, unless the user has drained them.
-func (p *syncPlan) markStopped(rows []*hostlist.Host) {
-	machines := map[string][]*hostlist.Host{}
-	for _, row := range rows {
-		machine := machineOf(row.Endpoint)
-		machines[machine] = append(machines[machine], row)
-	}
-	for _, h := range where(p.hosts, (*syncedHost).isOmitted) {
-		own := machines[machineOf(h.old)]
-		h.isStopped = slices.ContainsFunc(own, func(row *hostlist.Host) bool { return row.NeedsPort || addressOf(row.Endpoint) == h.address })
-		if len(own) > 0 && isDrainedByUser(h.old) {
-			h.keepAs(restored(h.old))
-		}
-	}
-}
-
-// keepAs treats the host as if the list had it with the values of an endpoint.
-func (h *syncedHost) keepAs(e *endpointv3.LbEndpoint) {
-	h.listed = &hostlist.Host{Endpoint: e}
-	h.hostState = hostState{e, h.from}
-}
-
-// reduceToRepairs drops from a refused plan all but the health of the hosts that go down and, if withNew is set, the new
-// hosts that are up.
-func (p *syncPlan) reduceToRepairs(withNew bool) {
-	copy(p.groups, p.old.GetEndpoints())
-	if !withNew {
-		p.groups = p.groups[:len(p.old.GetEndpoints())]
-	}
-	p.hosts = where(p.hosts, func(h *syncedHost) bool {
-		isReplacement := withNew && !h.isReportedDown()
-		return h.old != nil || isReplacement
-	})
-	for _, h := range p.hosts {
-		wasAccepted := !h.isListed() && isLeaving(h.old)
-		switch {
-		case h.old == nil, h.isStopped, wasAccepted:
-		case h.goesDown():
-			h.to = h.from
-		default:
-			h.keepAs(h.old)
-		}
-	}
-}
-
-// keep updates the endpoints that have the address of a listed host.
-func (p *syncPlan) keep(copies []*syncedHost, listed *hostlist.Host) (err error) {
-	for _, h := range copies {
-		h.listed = listed
-		h.next = updated(restored(h.old), listed)
-	}
-	inPlace := slices.IndexFunc(copies, func(h *syncedHost) bool { return listed.Place.Matches(p.groups[h.from]) })
-	h := copies[max(0, inPlace)]
-	if inPlace < 0 {
-		h.to, err = p.groupFor(listed, p.groups[h.from])
-		if err != nil {
-			return err
-		}
-	}
-	return p.weighLocality(h.to, listed)
 }
 
 func (p *syncPlan) isKeptOnRemoval(e *endpointv3.LbEndpoint) bool {

@@ -31,7 +31,8 @@ type rehearsedView struct {
 type rehearsalResult struct {
 	harm      string // what the gate would object to
 	panicNote string
-	isRisky   bool // some requests fail over, leave their subset or overload a host
+	failsOver bool // while the new hosts are unchecked
+	isRisky   bool // the file diverts requests, or the warm-up exceeds a limit that is stricter than the gate's
 }
 
 func newRehearsal(p *syncPlan, views []viewpoint, final *endpointv3.ClusterLoadAssignment, limit float64) *rehearsal {
@@ -82,7 +83,8 @@ func (r *rehearsal) run() (result rehearsalResult) {
 			} else if note != "" {
 				result.panicNote = note
 			}
-			result.isRisky = result.isRisky || v.diverts(state.Traffic) || harmOf(v.before, state.Traffic, r.limit) != nil
+			result.failsOver = result.failsOver || v.diverts(state.Traffic)
+			result.isRisky = result.isRisky || harmOf(v.before, state.Traffic, r.limit) != nil
 		}
 	}
 	return result

@@ -21,6 +21,8 @@ func (p *syncPlan) describe() []string {
 			removed = append(removed, fmt.Sprintf("%s: removed (%s)", h.address, describeGroup(p.groups[h.from])))
 		case h.old == nil:
 			added = append(added, p.describeAdded(h))
+		case h.isParked:
+			leaving = append(leaving, h.address+": stopped; kept as DRAINING, because the list lacks some of its settings")
 		case h.listed == nil && isDown(h.old):
 			leaving = append(leaving, h.address+": leaving, and already DRAINING")
 		case h.listed == nil && isDown(h.next):
@@ -99,9 +101,9 @@ func (p *syncPlan) remarks(clusterUnknown bool) []Remark {
 	action := "remove"
 	for _, h := range p.hosts {
 		switch {
-		case h.isListed():
+		case h.isListed(), h.isParked:
 		case h.next == nil:
-			wasServing := !h.isStopped && !isDown(h.old)
+			wasServing := !h.isStopped() && !isDown(h.old)
 			removesServing = removesServing || wasServing
 		case isDown(h.next):
 			draining = append(draining, h.address)

@@ -73,6 +73,7 @@ func TestSyncTakesSafeSteps(t *testing.T) {
 			`(?s)3:80: leaving; health_status UNKNOWN -> DRAINING.*4:80: leaving, but still.*will remove 10.0.0.3:80;.*will drain 10.0.0.4:80,`},
 		{"no overload", "1 2 3 4", forgetful + noPanic, "@5 @6 @7", "3~ 4~ 5 6 7 | 5 6 7", "later run will remove 10.0.0.3:80"},
 		{"no failover", "1 2 3 9,priority=1", forgetful, "ip,priority @1,0 @2,0 @4,0 @9,1", "1 2 3~ 4 9 | 1 2 4 9", ""},
+		{"adding causes failover", "1 9,priority=1", forgetful, "ip,priority @1,0 @2,0 @9,1", "1 2 9", "some requests fail over"},
 		{"to the standby", "1 9,priority=1", forgetful, "@9", "9", ""},
 		{"no empty subset", "1,V=y 2,V=x 3,V=x", forgetful + noPanic + withSubsets, "ip,V @3,x @4,x @5,y", "1~ 3 4 5 | 3 4 5", ""},
 		{"a new label waits", "1,V=y 2,V=x", forgetful + withSubsets, "ip,V @1,x @2,x @3,y", "1 2 3 | 1 2 3",
@@ -110,7 +111,13 @@ func TestSyncWithHostsThatAreDown(t *testing.T) {
 		{"the user's drain", "1,health=draining 2", checkedCluster, "ip,state @1,stopped @2,running", "", ""},
 		{"a short list", "1 2 3 4 5 6", "", "ip,state @1,stopped @2,running @7,running", "2 3 4 5 6 7 | refused", "2.5 times.* lacks 4 of 6"},
 		{"a harmful new host", "1 2 3 4", "", "ip,zone,weight,state @1,,,down @2,,,up @3,,2,up @4,,,up @7,b,99,up", "1=UNHEALTHY 2 3 4 | refused", "10.0.0.7 gets"},
-		{"new hosts that are down", "1", "", "ip,state @1,up @2,down @3,down", "refused", `\(0% -> 66.67%\)`},
+		{"a new host that is down", "1", "", "ip,state @1,up @2,down", "1 2=UNHEALTHY", ""},
+		{"too many of them", "1 4", "", "ip,state @1,up @2,down @3,down", "1", "left out until they are up"},
+		{"a weight of its own", "1,weight=9 2", checkedCluster, "ip,state @1,running @2,stopped", "1*9 2-", "some of its settings$"},
+		{"a label of its own", "1,V=x 2,V=y", "", "ip,state @1,running @2,stopped", "1 2-", ""},
+		{"a standby", "1 2,priority=1", "", "ip,state @1,running @2,stopped", "1 2-", ""},
+		{"a complete row", "1,weight=9 2,V=y", "", "ip,weight,V,state @1,9,,running @2,1,y,stopped", "1*9", ""},
+		{"a subset falls back", "1,V=x 2,V=y", plainCluster + orAnyHost, "ip,state @1,running @2,stopped", "1", "cannot restore"},
 	})
 }
 
@@ -119,13 +126,16 @@ func TestSyncReadsRows(t *testing.T) {
 	const canary = "1,weight=99,V=x 2,weight=99,V=x 3,weight=2,V=y"
 	checkRuns(t, 2, []repeatedSync{
 		{"same labels", canary, "", "ip,V,metadata.a.id @1,x, @2,x, @4,y,i4", "1*99 2*99 4*2", ""},
-		{"new labels", canary, "", "ip,V @1,x @2,x @4,z", "1*99 2*99 4*99", "range from 2 to 99"},
+		{"new labels", canary, "", "ip,V @1,x @2,x @3,y @4,z", "1*99 2*99 3*2 4*99", "range from 2 to 99"},
+		{"the next canary", canary, "", "ip,V @1,x @2,x @4,z", "1*99 2*99 4*2", ""},
 		{"no label", "1,weight=99 2,V=y", "", "ip,V @2,y @3,", "2 3*99", ""},
 		{"same labels in another zone", "1,zone=a,weight=9,V=x 2,zone=b,weight=2,V=y", "", "ip,zone,V @1,a,x @3,a,y", "1@a*9 3@a*2", ""},
 		{"same labels nearby", "1,zone=a,weight=3,V=x 2,zone=b,weight=2,V=x", "", "ip,zone,V @2,b,x @3,a,x", "3@a*3 2@b*2", ""},
 		{"same machine", canary + ",health=draining", plainCluster + withSubsets, "@1:81 @2:81 @3:81", "1:81*99 2:81*99 3:81*2=DRAINING", "weight 2, DRAINING"},
 		{"a canary beside a stable port", canary, "", "ip,V @1,x @2,x @2:81,y", "1*99 2*99 2:81*2 | refused", "uses several"},
 		{"another service", "1", "", "ip,service @1,a @2,A @3,db", "1 2", "other services: db$"},
+		{"another name", "1", "", "ip,service @1,web @2,web", "1 2", "although"},
+		{"only another service", "1", "", "ip,service @2,db", "refused", "none is a host"},
 		{"no such service", "1", "", "ip,service @1,web @3,db", "refused", `no row belongs to the service "a"`},
 		{"a cut port", "1 2", "", "ip,port @1,80 @3,8", "refused", "beginning of 80"},
 		{"a whole port", "1 2", "", "ip,port @1,8 @2,8", "1:8 2:8", ""},

@@ -55,11 +55,13 @@ func (p *syncPlan) schedule(views []viewpoint, limit float64) error {
 		}
 		r.limit = limit
 	}
-	result := r.run()
-	if result.panicNote != "" {
+	switch result := r.run(); {
+	case result.panicNote != "":
 		p.advise(true, "%s", result.panicNote)
-	} else if result.harm != "" {
+	case result.harm != "":
 		p.advise(true, "in this step, %s", result.harm)
+	case result.failsOver:
+		p.advise(true, "some requests fail over until the new hosts pass their first health check; ignore_new_hosts_until_first_hc prevents that")
 	}
 	for _, c := range slices.Concat(arrivals, departures) {
 		if c.host.isListed() && !c.isMade() {
@@ -73,7 +75,7 @@ func (p *syncPlan) schedule(views []viewpoint, limit float64) error {
 // take a host out of service, or out of its locality or subset. What the list says about health never waits.
 func (p *syncPlan) changes() (arrivals, departures []change) {
 	for _, h := range p.hosts {
-		if !h.isListed() {
+		if !h.isListed() && !h.isParked {
 			h.next = p.nextOnLeaving(h.old)
 		}
 		c := change{host: h, made: h.hostState, postponed: hostState{restored(h.old), h.from}}

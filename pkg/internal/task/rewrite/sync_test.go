@@ -142,6 +142,10 @@ func TestSync(t *testing.T) {
 		{"running machines", "1,health=draining 2,health=unhealthy 3 4", "", []run{
 			{"ip,state @1,running @2,running @3,stopped @4,running", "1=DRAINING 2 4"},
 		}},
+		{"restart", "1,weight=9 2,weight=2", "", []run{
+			{"ip,state @1,running @2,stopped", "1*9 2*2=DRAINING~"}, {"ip,state @1,running @2,running", "1*9 2*2"},
+			{"ip,state @1,running @2,stopped", "1*9 2*2=DRAINING~"}, {"@1", "1*9"},
+		}},
 		{"listed again", "1 2 3,health=degraded 4,health=draining 5", checkedCluster, []run{
 			{"@1 @4 @5", "1 2=DRAINING~ 3=DRAINING~ 4=DRAINING 5"},
 			{"@1 @2 @3 @4 @5", "1 2 3=DEGRADED 4=DRAINING 5"},

@@ -1,0 +1,144 @@
+package rewrite
+
+import (
+	"errors"
+	"slices"
+
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
+	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
+)
+
+// settleDownHosts decides which of the hosts that serve nothing are in the file. None is if that makes requests fail, as
+// it can by causing panic or by keeping a subset from falling back.
+func (p *syncPlan) settleDownHosts(views []viewpoint) error {
+	if ready := where(p.hosts, func(h *syncedHost) bool { return h.old != nil || !h.isReportedDown() }); len(ready) < len(p.hosts) {
+		all, withAll := p.hosts, p.final()
+		p.hosts = ready
+		isHarmful, err := failsMore(views, p.final(), withAll)
+		if err != nil {
+			return err
+		}
+		if isHarmful {
+			p.advise(false, "new hosts that are down are left out until they are up, because Envoy would send them requests")
+		} else {
+			p.hosts = all
+		}
+	}
+	return p.park(views)
+}
+
+// park keeps stopped machines in the file, drained, if their rows could not restore them when they start again.
+func (p *syncPlan) park(views []viewpoint) error {
+	stopped := where(p.hosts, func(h *syncedHost) bool { return h.isStopped() && !h.isListed() })
+	if len(stopped) == 0 {
+		return nil
+	}
+	without, with := p.final(), p.final()
+	weights := mapped(without.GetEndpoints(), func(g *endpointv3.LocalityLbEndpoints) weightRange { return neighbours(g.GetLbEndpoints()).weights() })
+	stopped = where(stopped, func(h *syncedHost) bool {
+		e, row := restored(h.old), h.stoppedRow
+		hasWeight := row.Endpoint.GetLoadBalancingWeight() != nil || weightOf(e) == weights[h.from].usual
+		hasLabels := every(labelsOf(e), func(l label) bool { return l.valueIn(row.Endpoint) != nil })
+		return !hasWeight || !hasLabels || len(where(p.groups, row.Place.Matches)) > 1
+	})
+	for _, h := range stopped {
+		appendEndpoint(with, h.from, withHealth(h.old, corev3.HealthStatus_DRAINING))
+	}
+	isHarmful, err := failsMore(views, without, with)
+	for _, h := range stopped {
+		h.isParked = !isHarmful
+		switch {
+		case isHarmful:
+			p.advise(true, "the list cannot restore the weight, labels or locality of %s when it starts again; give it those columns", h.address)
+		case h.old.GetHealthStatus() == corev3.HealthStatus_DRAINING:
+			h.next = h.old
+		default:
+			h.next = drained(h.old)
+		}
+	}
+	return err
+}
+
+// failsMore reports whether more requests fail in the second assignment than in the first, from any viewpoint.
+func failsMore(views []viewpoint, first, second *endpointv3.ClusterLoadAssignment) (bool, error) {
+	for _, v := range views {
+		was, oldErr := v.simulate(first)
+		now, err := v.simulate(second)
+		if err := errors.Join(oldErr, err); err != nil {
+			return false, err
+		}
+		if hostload.CompareFailures(was, now).Rise() {
+			return true, nil
+		}
+	}
+	return false, nil
+}
+
+// markStopped finds the endpoints of the machines that are not running. They leave, unless the user has drained them.
+func (p *syncPlan) markStopped(rows []*hostlist.Host) {
+	machines := map[string][]*hostlist.Host{}
+	for _, row := range rows {
+		machine := machineOf(row.Endpoint)
+		machines[machine] = append(machines[machine], row)
+	}
+	for _, h := range where(p.hosts, (*syncedHost).isOmitted) {
+		own := machines[machineOf(h.old)]
+		for _, row := range own {
+			if row.NeedsPort || addressOf(row.Endpoint) == h.address {
+				h.stoppedRow = row
+			}
+		}
+		if len(own) > 0 && isDrainedByUser(h.old) {
+			h.keepAs(restored(h.old))
+		}
+	}
+}
+
+// keepAs treats the host as if the list had it with the values of an endpoint.
+func (h *syncedHost) keepAs(e *endpointv3.LbEndpoint) {
+	h.listed = &hostlist.Host{Endpoint: e}
+	h.hostState = hostState{e, h.from}
+}
+
+// reduceToRepairs drops from a refused plan all but the health of the hosts that go down and, if withNew is set, the new
+// hosts that are up.
+func (p *syncPlan) reduceToRepairs(withNew bool) {
+	copy(p.groups, p.old.GetEndpoints())
+	if !withNew {
+		p.groups = p.groups[:len(p.old.GetEndpoints())]
+	}
+	p.hosts = where(p.hosts, func(h *syncedHost) bool {
+		isReplacement := withNew && !h.isReportedDown()
+		return h.old != nil || isReplacement
+	})
+	for _, h := range p.hosts {
+		wasAccepted := !h.isListed() && isLeaving(h.old)
+		switch {
+		case h.old == nil, h.isStopped(), wasAccepted:
+		case h.goesDown():
+			h.to = h.from
+		default:
+			h.keepAs(h.old)
+		}
+	}
+}
+
+// keep updates the endpoints that have the address of a listed host.
+func (p *syncPlan) keep(copies []*syncedHost, listed *hostlist.Host) (err error) {
+	for _, h := range copies {
+		h.listed = listed
+		h.next = updated(restored(h.old), listed)
+	}
+	inPlace := slices.IndexFunc(copies, func(h *syncedHost) bool { return listed.Place.Matches(p.groups[h.from]) })
+	h := copies[max(0, inPlace)]
+	if inPlace < 0 {
+		h.to, err = p.groupFor(listed, p.groups[h.from])
+		if err != nil {
+			return err
+		}
+	}
+	return p.weighLocality(h.to, listed)
+}
