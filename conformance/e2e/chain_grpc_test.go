@@ -132,6 +132,7 @@ func TestChainMistakesUnderGRPC(t *testing.T) {
 		"ADS mode with two services": func(c *chain) {
 			c.useSnapshots(true, cache.IDHash{}).set(lds, apiListenerNamed(grpcTarget), apiListenerNamed("cart:50051"))
 			c.wantFailingCalls("ADS mode", "ads=false", "1 cause found")
+			edsctl(c.t, "status", c.client, "--against", c.url(), "--plaintext").want(c.t, 1, "ADS mode")
 		},
 		"cluster is not served": func(c *chain) {
 			c.set(rds, renamed(rigRoutes, "old")).wantFailingCalls(`no cluster named "old"`, "1 cause found")

@@ -93,3 +93,28 @@ func TestServerIsExaminedBesideAProxyThatCannotBeCompared(t *testing.T) {
 		}
 	}
 }
+
+func TestRouteToAClusterOfTheBootstrap(t *testing.T) {
+	t.Parallel()
+	resources := shopResources(socketListener).with("cluster: web", "cluster: local")
+	dump := strings.NewReplacer(`"node"`, `"static_resources": {"clusters": [{"name": "local"}]}, "node"`,
+		`"version_info"`, `"static_clusters": [{"cluster": {"name": "local"}}], "version_info"`).Replace(dumpOfNewEnvoy)
+	proxy := saveIn(t, t.TempDir(), "config_dump.json", dump)
+	for _, source := range []string{resources.asFiles(t), resources.asServer(t, ordinaryADS)} {
+		if got := causesOf(t, source); !slices.Contains(got, "possible cluster-missing") {
+			t.Errorf("%s alone: got %q", source, got)
+		}
+		if got := strings.Join(causesOf(t, proxy, source), ", "); strings.Contains(got, "cluster-missing") {
+			t.Errorf("%s with the proxy: got %q", source, got)
+		}
+	}
+}
+
+func TestGRPCClientNeedsOnlyTheAssignmentsThatItReaches(t *testing.T) {
+	t.Parallel()
+	held := shopResources(apiListener)
+	files := held.plus(edsCluster("other", "192.0.2.9")).asFiles(t)
+	if stdout, stderr, code := runMain(t, "status", held.asClient(t), "--against", files); code != exitOK {
+		t.Errorf("exit code %d: %s%s", code, stdout, stderr)
+	}
+}

@@ -116,6 +116,9 @@ func (a assignments) expect(_ context.Context, s *snapshot) error {
 			s.expectTarget(name, t)
 		}
 	}
+	if len(s.targets) > 0 { // a gRPC client asks only for what its routes lead to
+		return nil
+	}
 	for name, t := range a {
 		if s.selects(name, name) && !t.isStatic() && !s.has(name) {
 			s.expected[name] = t.endpoints

@@ -109,3 +109,9 @@ func destinationChanges(held, expected map[string]string) []Change {
 	}
 	return changes
 }
+
+// lacksListeners reports whether the proxy is known to have no listener, or a gRPC client none for one of its targets.
+func (s *snapshot) lacksListeners() bool {
+	isLacking := func(target string) bool { return s.found.has(listenerNamed(target), CodeNotReceived, CodeRejected) }
+	return s.found.has(allLDS, CodeNoListeners) || slices.ContainsFunc(s.targets, isLacking)
+}

@@ -39,7 +39,9 @@ func (cp *ControlPlane) expectRouting(s *snapshot, fetched *source.Fetched) {
 		}
 	}
 	for _, m := range fetched.Served.Missing {
-		s.addMissing(m)
+		if fetched.Refusals[m.Type] == nil { // a refusal says more
+			s.addMissing(m)
+		}
 	}
 	// Routes that only the proxy's own listeners ask for are no fault in the server's resources.
 	current := fetched.Served.RouteReferences().Names()

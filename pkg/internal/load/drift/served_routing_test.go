@@ -92,6 +92,7 @@ func TestServedRouting(t *testing.T) {
 		{"valid routes were rejected", rejectedRoutes, rds, otherRoutes, "rejected rejected:main differs:main", ""},
 		{"invalid routes", rejectedRoutes, rds, edited(servedRoutes, `["a"]`, `["a", "a"]`), "rejected rejected:main differs:main", "[route-invalid]"},
 		{"no answer for routes", rejectedRoutes, rds, nil, "rejected rejected:main", "sent no route configuration"},
+		{"no cache for routes that never came", noRoutes, rds, refused, "stale not_received:main=not_served", "serve RDS"},
 		{"no cache for routes", held.stat("control_plane.connected_state: 0"), rds, refused, "disconnected disconnected:=not_served", "serve RDS"},
 
 		{"other listener settings", held, lds, edited(servedIn, `"stat_prefix": "in"`, `"stat_prefix": "x"`), "in_sync", ""},

@@ -29,7 +29,8 @@ func (s *snapshot) verdict(stale map[string][]Change, hasReference bool) *Proxy 
 		}
 	}
 	s.addDifferences(stale, hasReference)
-	if p.Err == nil && len(p.Aspects) == 0 && hasReference {
+	lacksListeners := s.offer.isServer && s.lacksListeners() // which is the answer
+	if p.Err == nil && len(p.Aspects) == 0 && hasReference && !lacksListeners {
 		p.Err = ErrNothingCompared
 	}
 	if p.Err != nil {

@@ -2,6 +2,7 @@ package source
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
@@ -24,6 +25,7 @@ type Proxy struct {
 // NewProxy describes the client with the given node. envoyBootstrap is the text of its bootstrap, or nil.
 func NewProxy(node *corev3.Node, envoyBootstrap []byte) *Proxy {
 	p := &Proxy{static: map[string]*clusterv3.Cluster{}}
+	withoutHosts := map[string]*eds.Resource{} // static clusters such as ORIGINAL_DST, which a served route may name too
 	if envoyBootstrap != nil {
 		f := eds.NewLoader(eds.Options{Shape: eds.ShapeBootstrap}).Load("bootstrap.yaml", envoyBootstrap, true) // YAML includes JSON
 		if len(f.Bootstraps()) > 0 {
@@ -33,6 +35,8 @@ func NewProxy(node *corev3.Node, envoyBootstrap []byte) *Proxy {
 		for _, r := range f.Resources {
 			if r.Cluster != nil && eds.ClusterType(r.Cluster.Message) == eds.TypeEDS {
 				p.static[r.Name] = r.Cluster.Message
+			} else if r.Cluster != nil && r.Absent {
+				withoutHosts[r.Cluster.Message.GetName()] = r
 			}
 		}
 	}
@@ -44,6 +48,7 @@ func NewProxy(node *corev3.Node, envoyBootstrap []byte) *Proxy {
 		if b.Assignments == nil {
 			b.Assignments = map[string]*eds.Resource{}
 		}
+		maps.Copy(b.Assignments, withoutHosts)
 	}
 	return p
 }

@@ -90,8 +90,7 @@ func (w *walk) examine(p *part) {
 	case r == nil && w.Client == diag.GRPC && w.find(p.proxy, admindump.OfCluster, p.Name, rejected, notReceived) != nil: // that is why
 	case r == nil:
 		if p.Share > 0 && p.flow != nil && !w.findings.unknownCluster[p.flow.File()] {
-			w.add(p.cause(clusterMissing, Failing, atCluster, fmt.Sprintf("a route leads to cluster %q, which %s does not have", p.Name, clientNoun(w.Client)),
-				"define the cluster, or correct its name in the route", p.evidence()...))
+			w.explainMissing(p)
 		}
 	case w.findings.rejected[resourceKey{r.File, r.Name}]:
 	case countHosts(r.Assignment) == 0 && p.proxy == "" && w.Client == diag.Envoy && usesLEDS(r.Assignment):
@@ -106,6 +105,25 @@ func (w *walk) examine(p *part) {
 			w.explainHealth(p, named)
 		}
 	}
+}
+
+// explainMissing accounts for a route to a cluster that its deployment lacks.
+func (w *walk) explainMissing(p *part) {
+	c := p.cause(clusterMissing, Failing, atCluster, fmt.Sprintf("a route leads to cluster %q, which %s does not have", p.Name, clientNoun(w.Client)),
+		"define the cluster, or correct its name in the route", p.evidence()...)
+	if p.lacksBootstrap && p.proxy == "" && w.Client == diag.Envoy {
+		for _, running := range w.proxies {
+			if running.hasStaticCluster(p.Name) {
+				return
+			}
+		}
+		if len(w.proxies) == 0 {
+			c.Effect = Possible
+			c.Message = fmt.Sprintf("a route leads to cluster %q, which CDS lacks, so its requests fail unless the bootstrap defines it", p.Name)
+			c.gap = Gap{What: "the static clusters; pass the proxy or its bootstrap too (for a control plane, with --bootstrap)"}
+		}
+	}
+	w.add(c)
 }
 
 // explainEmpty accounts for a cluster without hosts.

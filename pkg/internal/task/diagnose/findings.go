@@ -89,6 +89,8 @@ func (d *diagnosis) effectOf(f *diag.Finding) Effect {
 		return ""
 	case f.MissingCluster != "" && effect < diag.Reject && d.find("", admindump.OfCluster, f.MissingCluster, clusterMissing) != nil:
 		return "" // that cause also says what becomes of the requests
+	case plays(f.Rule, stopsGRPCCalls) && effect >= diag.Reject && len(d.proxies) > 0 && !running: // the client may have an earlier version
+		return NotApplied
 	case plays(f.Rule, stopsRequests), plays(f.Rule, stopsGRPCCalls) && effect >= diag.Reject:
 		return Failing
 	case plays(f.Rule, notServed) && !running && d.find("", admindump.OfCluster, f.Resource, clusterMissing) == nil:

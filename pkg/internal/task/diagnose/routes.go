@@ -67,7 +67,11 @@ func (w *walk) followRoutes(p *workspace.Proxy) error {
 }
 
 func (w *walk) originOf(p *workspace.Proxy, flow *route.Flow, split *simulate.Split) origin {
-	return origin{proxy: w.runningProxy(p.File), flow: flow, routed: true, filtered: len(split.Filters) > 0}
+	hasBootstrap := p.Bootstrap != nil && p.Bootstrap.Message != nil
+	return origin{
+		proxy: w.runningProxy(p.File), flow: flow, routed: true, filtered: len(split.Filters) > 0,
+		lacksBootstrap: !hasBootstrap && !p.IsTranslation(),
+	}
 }
 
 // missingRoutes accounts for a listener whose route configuration is not in the input.
@@ -183,6 +187,8 @@ func (w *walk) explainSplit(split *simulate.Split, from origin) {
 		switch {
 		case split.Unavailable == 0:
 			continue
+		case n.Code == "no-route" && split.Route.VirtualHost != "" && w.Client == diag.GRPC:
+			add(noRoute, Failing, n.Text, "give the virtual host a route that matches /PACKAGE.SERVICE/METHOD and forwards to a cluster")
 		case n.Code == "no-route":
 			add(noRoute, Failing, n.Text, "add the host, with its port if the client sends one, to the domains of a virtual host, and give that a route for the path")
 		case n.Code == "invalid-header":

@@ -232,8 +232,6 @@ func (d *diagnosis) addFailedComparison(p *proxy, c *comparison, r *drift.Reason
 	switch {
 	case errors.Is(verdict.Err, drift.ErrLockout):
 		return QuestionError{drift.ErrLockout}
-	case errors.Is(verdict.Err, drift.ErrNothingCompared) && c.isServer && verdict.State != drift.Unknown: // a cause says why it holds nothing
-		return nil
 	case why != nil && slices.ContainsFunc(verdict.Reasons, isAnswer):
 		return nil
 	case why != nil && why.Code != delivery.CodeUnknownNode:

@@ -36,6 +36,8 @@ type origin struct {
 	call     *call       // set if the requests are those of a filter
 	routed   bool        // requests reach the cluster, or may do so by routes that are not known
 	filtered bool        // they pass filters that may set metadata
+
+	lacksBootstrap bool // the input does not show the static clusters
 }
 
 // failure is the effect of a cluster's failure.

@@ -10,10 +10,12 @@ import (
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	"google.golang.org/protobuf/types/known/anypb"
 
+	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
+	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 )
 
 // wiring is what the configuration of a running proxy adds to its counters. All of it may be unknown.
@@ -215,4 +217,14 @@ func (p *proxy) knowsSettings(cluster string) bool {
 // findsHostsLate reports whether a cluster makes a host for each destination, so that the number of its hosts says nothing.
 func (p *proxy) findsHostsLate(cluster string) bool {
 	return p.knowsSettings(cluster) && eds.ClusterType(p.resource(cluster).Cluster.Message) == eds.TypeOriginalDst
+}
+
+// hasStaticCluster reports whether the proxy's dump shows a cluster in its bootstrap.
+func (p *proxy) hasStaticCluster(name string) bool {
+	r := p.resource(name)
+	if r == nil || r.Surroundings() == nil {
+		return false
+	}
+	static := envoyjson.Child(envoyjson.Child(r.Surroundings().Node, "static_resources"), "clusters")
+	return slices.ContainsFunc(envoyjson.Items(static), func(c document.Node) bool { return envoyjson.TextOf(c, "name") == name })
 }
