@@ -33,6 +33,8 @@ func TestSyncUnderTraffic(t *testing.T) {
 	for _, c := range []syncCase{
 		{
 			name: "stopped hosts are replaced", old: "@1 @2 @3 @4",
+			// By default the workers learn of a passed check up to a second after the admin interface shows it.
+			cluster: "    common_lb_config: {update_merge_window: 0s}\n",
 			next:    "ip,state @1,stopped @2,stopped @3,stopped @4,stopped @5,running @6,running @7,running",
 			stopped: []int{1, 2, 3, 4}, starting: []int{5, 6, 7},
 		},

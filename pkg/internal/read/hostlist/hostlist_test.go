@@ -41,6 +41,7 @@ var readable = []struct{ name, text, want string }{
 	{"worst column wins", "ip,status,health\n10.0.0.1,Draining,healthy\n10.0.0.2,running,unhealthy\n", "10.0.0.1:0=DRAINING 10.0.0.2:0=UNHEALTHY"},
 	{"service address", "Address,Port,ServiceAddress,ServicePort\n10.1.0.1,1,10.0.0.1,80\n10.1.0.2,1,,80\n", "10.0.0.1:80 10.1.0.2:80"},
 	{"states under any name", "ip,vm\n10.0.0.1,Powered On\n10.0.0.2,Powered Off\n", "10.0.0.1:0=UNKNOWN 10.0.0.2:0=UNHEALTHY"},
+	{"no check while stopped", "ip,state,Status check\n10.0.0.1,running,2/2 checks passed\n10.0.0.2,stopped,–\n", "10.0.0.1:0=UNKNOWN 10.0.0.2:0=UNHEALTHY"},
 	{"hypervisor", "Host,Primary IP Address\n10.1.0.1,10.0.0.1\n", "10.0.0.1:0"},
 	{"vendors' states", "ip,code\n10.0.0.1,PowerState/deallocated\n10.0.0.2,Terminating:Wait\n10.0.0.3,VM running\n", "10.0.0.1:0=UNHEALTHY 10.0.0.2:0=DRAINING 10.0.0.3:0=UNKNOWN"},
 	{"aggregated status", "ip,AggregatedStatus\n10.0.0.1,critical\n", "10.0.0.1:0=UNHEALTHY"},

@@ -33,8 +33,8 @@ func isFormulaError(cell string) bool {
 	return strings.HasPrefix(cell, "#") && formulaError.FindString(cell) == cell
 }
 
-// noAddress has what inventories show for a machine that has given up its address.
-var noAddress = []string{"", "-", "–", "None", "<none>", "N/A", "#N/A"}
+// placeholders are what inventories show for the address or health of a machine that is not running.
+var placeholders = []string{"", "-", "–", "None", "<none>", "N/A", "#N/A"}
 
 // parseRows reads the text below the header. Empty rows, empty cells and lines that start with # are skipped.
 func (h *header) parseRows(text string) (*List, error) {
@@ -48,7 +48,7 @@ func (h *header) parseRows(text string) (*List, error) {
 	list := &List{Notes: h.notes, HasHeader: true, OpenEnd: h.openEnd(text, rows)}
 	list.HasServices = slices.Contains(h.columns, "service") || slices.Contains(h.columns, "cluster")
 	for _, r := range rows {
-		if slices.Contains(noAddress, h.addressIn(r)) && h.worstState(r) == notRunning {
+		if slices.Contains(placeholders, h.addressIn(r)) && h.worstState(r) == notRunning {
 			continue
 		}
 		host, err := h.host(r)
@@ -156,6 +156,7 @@ func (h *header) host(r row) (*Host, error) {
 			host.service = value
 		case column == "cluster":
 			host.cluster = value
+		case column == "health" && slices.Contains(placeholders, value) && h.worstState(r) == notRunning:
 		case column == "health":
 			if err := host.addHealth(value); err != nil {
 				return nil, hint.With(fmt.Errorf("%w (column %q)", err, h.cells[i]), "words such as running, stopped, up and down work too; or remove the column")
