@@ -1,7 +1,6 @@
 package rewrite
 
 import (
-	"errors"
 	"slices"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
@@ -65,9 +64,8 @@ func (p *syncPlan) park(views []viewpoint) error {
 // failsMore reports whether more requests fail in the second assignment than in the first, from any viewpoint.
 func failsMore(views []viewpoint, first, second *endpointv3.ClusterLoadAssignment) (bool, error) {
 	for _, v := range views {
-		was, oldErr := v.simulate(first)
-		now, err := v.simulate(second)
-		if err := errors.Join(oldErr, err); err != nil {
+		was, now, err := v.simulateBoth(first, second)
+		if err != nil {
 			return false, err
 		}
 		if hostload.CompareFailures(was, now).Rise() {

@@ -1,7 +1,6 @@
 package rewrite
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 
@@ -79,9 +78,8 @@ func (p *syncPlan) judge(s *Sync, views []viewpoint) error {
 
 // judgeFrom returns nil if the change is harmless from a viewpoint.
 func (p *syncPlan) judgeFrom(v viewpoint, s *Sync, before, after *endpointv3.ClusterLoadAssignment) (*RefusedError, error) {
-	was, oldErr := v.simulate(before)
-	now, err := v.simulate(after)
-	if err := errors.Join(oldErr, err); err != nil {
+	was, now, err := v.simulateBoth(before, after)
+	if err != nil {
 		return nil, err
 	}
 	if !was.Accepted() || !now.Accepted() {

@@ -8,6 +8,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -63,31 +64,48 @@ func (r *rehearsal) run() (result rehearsalResult) {
 	next := r.plan.after(stepMove)
 	for _, v := range r.views {
 		after := r.simulate(v.viewpoint, next)
-		if refusal := harmOf(v.before, after, r.limit); refusal != nil {
+		var refusal *RefusedError
+		wait := parallel.Go(func() { refusal = harmOf(v.before, after, r.limit) })
+		states := r.warmUps(v, next, after)
+		wait()
+		if refusal != nil {
 			result.harm = cmp.Or(result.harm, v.qualify(refusal.Reason))
 		}
 		result.isRisky = result.isRisky || v.diverts(after)
-		if v.client != diag.Envoy {
-			continue
-		}
-		version := *v.user.Resource
-		version.Assignment = next
-		states, err := hostload.NewUpdate(v.user.Resource, &version, v.options.EnvoyVersion).WarmUps(v.before, after, v.options)
-		r.err = cmp.Or(r.err, err)
 		for _, state := range states {
-			if harm := state.Harm(true); harm != "" {
-				result.harm = cmp.Or(result.harm, v.qualify(harm))
-			}
-			if note := state.PanicNote(); note != "" && v.subset != "" {
-				result.panicNote = "in subset " + v.subset + ", " + note
-			} else if note != "" {
-				result.panicNote = note
-			}
-			result.failsOver = result.failsOver || v.diverts(state.Traffic)
-			result.isRisky = result.isRisky || harmOf(v.before, state.Traffic, r.limit) != nil
+			result.addWarmUp(v, &state, r.limit)
 		}
 	}
 	return result
+}
+
+func (r *rehearsal) warmUps(v rehearsedView, next *endpointv3.ClusterLoadAssignment, after *simulate.Result) []hostload.WarmUp {
+	if v.client != diag.Envoy {
+		return nil
+	}
+	version := *v.user.Resource
+	version.Assignment = next
+	states, err := hostload.NewUpdate(v.user.Resource, &version, v.options.EnvoyVersion).WarmUps(v.before, after, v.options)
+	r.err = cmp.Or(r.err, err)
+	return states
+}
+
+func (r *rehearsalResult) addWarmUp(v rehearsedView, state *hostload.WarmUp, limit float64) {
+	var refusal *RefusedError
+	wait := parallel.Go(func() { refusal = harmOf(v.before, state.Traffic, limit) })
+	harm := state.Harm(true)
+	wait()
+	if harm != "" {
+		r.harm = cmp.Or(r.harm, v.qualify(harm))
+	}
+	if note := state.PanicNote(); note != "" {
+		r.panicNote = note
+		if v.subset != "" {
+			r.panicNote = "in subset " + v.subset + ", " + note
+		}
+	}
+	r.failsOver = r.failsOver || v.diverts(state.Traffic)
+	r.isRisky = r.isRisky || refusal != nil
 }
 
 // diverts reports whether a state sends requests to a standby priority or a fallback that gets them neither before this

@@ -2,6 +2,7 @@ package rewrite
 
 import (
 	"cmp"
+	"errors"
 	"maps"
 	"regexp"
 	"slices"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -30,6 +32,14 @@ type viewpoint struct {
 
 func (v viewpoint) simulate(cla *endpointv3.ClusterLoadAssignment) (*simulate.Result, error) {
 	return simulatorFor(v.user.Resource, v.client, v.options)(cla)
+}
+
+func (v viewpoint) simulateBoth(before, after *endpointv3.ClusterLoadAssignment) (was, now *simulate.Result, err error) {
+	var oldErr error
+	wait := parallel.Go(func() { was, oldErr = v.simulate(before) })
+	now, err = v.simulate(after)
+	wait()
+	return was, now, errors.Join(oldErr, err)
 }
 
 // qualify adds to a sentence which requests it is about.
