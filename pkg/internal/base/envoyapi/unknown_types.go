@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
@@ -24,6 +25,15 @@ var wholePackages = []string{"envoy.config.endpoint.v3", "envoy.config.cluster.v
 //go:embed envoy_types.txt
 var envoyTypes string
 
+// envoyTypeSet indexes envoyTypes, which is consulted for every Any of an input.
+var envoyTypeSet = sync.OnceValue(func() map[string]bool {
+	set := make(map[string]bool, strings.Count(envoyTypes, "\n"))
+	for name := range strings.FieldsSeq(envoyTypes) {
+		set[name] = true
+	}
+	return set
+})
+
 // policySince are the packages of policies that not every Envoy has, with the first minor version that does; 0: none.
 var policySince = map[string]int{"wrr_locality.v3": 37, "dynamic_modules.v3": 38, "load_aware_locality.v3": 39, "pick_first.v3": 0}
 
@@ -36,7 +46,7 @@ func UnknownTypeReason(name string, version int) string {
 	switch {
 	case IsOldAssignment(name):
 		return fmt.Sprintf("type %q was removed with the v2 and v3alpha APIs in Envoy 1.18", name)
-	case v2Package.MatchString(pkg):
+	case strings.Contains(pkg, "v2") && v2Package.MatchString(pkg):
 		return fmt.Sprintf("type %q belongs to the v2 API, which was removed in Envoy 1.18", name)
 	case !slices.Contains(officialPackages, first) && !strings.HasPrefix(name, "io.prometheus."):
 		return fmt.Sprintf("type %q is unknown to Envoy", name)
@@ -49,7 +59,7 @@ func UnknownTypeReason(name string, version int) string {
 		if some && (since == 0 || version < since) || !isLinked(name) { // all that Envoy has are
 			return "Envoy does not support this load balancing policy"
 		}
-	case first == "envoy" && !strings.Contains(envoyTypes, "\n"+outermost(name)+"\n"):
+	case first == "envoy" && !envoyTypeSet()[outermost(name)]:
 		return fmt.Sprintf("type %q is unknown to Envoy", name)
 	}
 	return ""
