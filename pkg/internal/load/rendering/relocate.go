@@ -67,7 +67,8 @@ func (s Site) relocateList(value string, keepOriginals bool) string {
 	var paths []string
 	for _, path := range filepath.SplitList(value) {
 		moved := s.relocatePath(path)
-		if !exists(path) { // it may be several paths with spaces or commas between them
+		// It may be several paths with spaces or commas between them. One with ".." may leave the checkout again.
+		if !exists(path) && !strings.Contains(path, "..") {
 			moved = s.relocate([]string{path})[0]
 		}
 		paths = append(paths, moved)
