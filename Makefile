@@ -105,7 +105,7 @@ release-notes:
 
 # The pages about Istio are rewritten only after make build-istio.
 docs:
-	PATH='$(CURDIR)/bin':"$$PATH" UPDATE=1 $(GO) test -count=1 -run '^TestDocs' ./pkg/... ./cmd/... ./internal/manual
+	PATH='$(CURDIR)/bin':"$$PATH" UPDATE=1 $(GO) test -vet=off -count=1 -run '^TestDocs' ./pkg/... ./cmd/... ./internal/manual
 
 generate:
 	$(GO) -C tools run ./protogen ../pkg/api/proto ..
