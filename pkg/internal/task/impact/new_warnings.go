@@ -85,7 +85,7 @@ func (c *comparison) newWarnings(p filePair) (warnings []warning) {
 		return warnings
 	}
 	if p.Old != nil {
-		was = c.was.validated(p.Old).Findings
+		was = slices.DeleteFunc(slices.Clone(c.was.validated(p.Old).Findings), func(f diag.Finding) bool { return coversFewer(p, &f) })
 	}
 	for _, f := range introduced(c.was.Side, c.now.Side, was, now) {
 		// istiod repeats the clusters of the proxy's own bootstrap in the resources of each new Service.
@@ -95,6 +95,27 @@ func (c *comparison) newWarnings(p filePair) (warnings []warning) {
 		warnings = append(warnings, warning{Finding: f, about: resourceOf(p.New, &f)})
 	}
 	return warnings
+}
+
+// coversFewer reports whether an old finding about localities without a weight stands for fewer of them than there are now. The
+// rule reports them all in one finding, whose identity does not change when another locality joins them.
+func coversFewer(p filePair, f *diag.Finding) bool {
+	old := resourceOf(p.Old, f)
+	if f.Rule != "locality-weight-missing" || old == nil {
+		return false
+	}
+	return slices.ContainsFunc(p.New.Resources, func(r *eds.Resource) bool {
+		return r.Name == old.Name && countUnweighted(r) > countUnweighted(old)
+	})
+}
+
+func countUnweighted(r *eds.Resource) (count int) {
+	for _, group := range r.Assignment.GetEndpoints() {
+		if len(group.GetLbEndpoints()) > 0 && group.GetLoadBalancingWeight().GetValue() == 0 {
+			count++
+		}
+	}
+	return count
 }
 
 // needsReason is false for a cluster whose removal is reported already. In what istiod generates, the only warning that the

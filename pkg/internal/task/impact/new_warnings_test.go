@@ -22,6 +22,9 @@ func TestNewWarnings(t *testing.T) {
 	zones := func(settings, second string) files {
 		return withEDS(to("/", "cluster: web"), settings, group(zoneA+weight, "1"), group(zoneB+second, "2"))
 	}
+	withThirdZone := func(third string) files {
+		return withEDS(to("/", "cluster: web"), weighted, group(zoneA+weight, "1"), group(zoneB, "2"), group("locality: {zone: c}"+third, "3"))
+	}
 	ignored := routes("/", "/a").edited("{match: {prefix: /a}", "# edsctl:ignore route-shadowed\n            {match: {prefix: /a}")
 	checkLoadVerdicts(t, []verdictCase{
 		{"shadowed route", routes("/"), routes("/", "/a"), "review route-shadowed"},
@@ -33,6 +36,7 @@ func TestNewWarnings(t *testing.T) {
 		{"ignore comment", routes("/"), ignored, "pass"},
 		{"spelling", routes("/"), routes("/").edited(`domains: ["*"]`, `domains: "*"`), "pass"},
 		{"weight lost", zones(weighted, weight), zones(weighted, ""), "review locality-weight-missing x2"},
+		{"second weight lost", withThirdZone(weight), withThirdZone(""), "review locality-weight-missing x2"},
 		{"warning in an unchanged file", zones("", ""), zones(weighted, ""), "review locality-weight-missing x2"},
 	})
 	checkVerdict(t, "--max-shift alone does not stop", compareFiles(t, routes("/"), routes("/", "/a")), "review route-shadowed")
