@@ -51,14 +51,6 @@ func (s *snapshot) impact(c comparison) impact {
 	return impact{share: new(math.Round(diff.MovedTraffic(now, updated)*1e9) / 1e9), notes: notes}
 }
 
-func sharesByAddress(r *simulate.Result) map[string]float64 {
-	shares := make(map[string]float64, len(r.Endpoints))
-	for _, e := range r.Endpoints {
-		shares[e.Address] += e.Share
-	}
-	return shares
-}
-
 // updated returns the proxy's endpoints after it has applied the expected ones. What was not compared stays as it is, and
 // so do the results of the proxy's health checks.
 func (c comparison) updated() *endpointSet {
