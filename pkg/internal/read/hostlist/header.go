@@ -28,7 +28,7 @@ var columnAliases = map[string][]string{
 		"host", "node.address",
 	},
 	"port":   {"portvalue"},
-	"weight": {"loadbalancingweight"},
+	"weight": {"loadbalancingweight", "serviceweights.passing", "service.weights.passing"},
 	"health": {"healthstatus"},
 	"zone":   {"availabilityzone", "az", "placement.availabilityzone"},
 

@@ -37,7 +37,7 @@ var healthStates = []healthState{
 	notRunning: {corev3.HealthStatus_UNHEALTHY, []string{
 		"pending", "provisioning", "starting", "stopping", "stopped", "shuttingdown", "shutdown", "shutoff", "terminated", "deleted",
 		"off", "poweredoff", "poweroff", "halted", "exited", "paused", "suspending", "suspended", "deallocating", "deallocated",
-		"stopped(deallocated)", "staging", "repairing", "containercreating",
+		"stopped(deallocated)", "staging", "repairing", "containercreating", "deleting",
 	}},
 }
 

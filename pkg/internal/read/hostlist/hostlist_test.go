@@ -80,6 +80,10 @@ func TestParseErrors(t *testing.T) {
 		"ip,port\n,80\n":                        `line 2: address ""`,
 		"ip,vm_state\n10.0.0.1,a\n10.0.0.2,b":   `column "vm_state" may say`,
 		"ip,ready\n10.0.0.1,1\n10.0.0.2,0":      `column "ready" may say`,
+		"ip,In pool?\n10.0.0.1,y\n10.0.0.2,n":   `column "In pool?" may say`,
+		"ip,action\n10.0.0.1,a\n10.0.0.2,b":     `column "action" may say`,
+		"ip,deletionTimestamp\n::1,\n::2,9:00":  `column "deletionTimestamp" may say`,
+		"ip,ServiceWeights.Passing\n::1,0":      `weight "0" must be`,
 		"ip,lb\n10.0.0.1,on\n10.0.0.2,off":      `column "lb" may say`,
 		"ip,vm\n10.0.0.1,up\n10.0.0.2,odd":      `(column "vm")`,
 		"ip,port\n#N/A,80\n":                    `line 2: column "ip" has the spreadsheet error #N/A`,
@@ -89,6 +93,17 @@ func TestParseErrors(t *testing.T) {
 		if _, err := Parse([]byte(text)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: got %v, want %q", text, err, want)
 		}
+	}
+}
+
+func TestColumnFoundByValuesIsNamed(t *testing.T) {
+	t.Parallel()
+	list, err := Parse([]byte("ip,status,agent\n10.0.0.1,running,stopped\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(list.Notes) != 1 || !strings.Contains(list.Notes[0], `column "agent" is read as the state`) {
+		t.Errorf("got the notes %q", list.Notes)
 	}
 }
 

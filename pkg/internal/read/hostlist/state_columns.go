@@ -16,9 +16,12 @@ var stateColumns = []string{
 
 // stateName matches the folded names of the other columns that look as if they held a state.
 var stateName = regexp.MustCompile(`(state|status|health|phase)(\.?(name|code|checks?))?$|` +
+	`deletiontimestamp$|^(current)?action$|^in(rotation|pool|lb|loadbalancer)$|` +
 	`^(is)?(power|readiness|condition|healthy|ready|alive|up|down|online|running|serving|inservice|active|enabled|disabled|drain(ing|ed)?|maintenance)$`)
 
-func isNamedLikeState(name string) bool { return stateName.MatchString(fold(name)) }
+func isNamedLikeState(name string) bool {
+	return stateName.MatchString(strings.TrimSuffix(fold(name), "?"))
+}
 
 // vagueStates may also describe a host's backup, monitoring or importance.
 var vagueStates = []string{"enabled", "disabled", "active", "inactive", "on", "off", "ok", "failed", "pending", "unknown", "warning", "critical"}
@@ -64,6 +67,9 @@ func (h *header) resolveUnknown(rows []row) error {
 	for i, name := range h.cells {
 		if h.columns[i] == "" && holdsStates(name, valuesOf(rows, i)) {
 			h.columns[i] = "health"
+			if !isNamedLikeState(name) {
+				h.notes = append(h.notes, fmt.Sprintf("column %q is read as the state of each host, because of its values", name))
+			}
 		}
 	}
 	inService := slices.DeleteFunc(slices.Clone(rows), func(r row) bool { return h.worstState(r) >= firstDown })
@@ -77,7 +83,7 @@ func (h *header) resolveUnknown(rows []row) error {
 		if mayDecide && len(v.distinct) > 1 {
 			err := fmt.Errorf("line %d: column %q may say which hosts are in service, but the meaning of %q and %q in it is not known",
 				h.line, name, v.distinct[0], v.distinct[1])
-			return hint.With(err, `remove the column, or name it "status" and use states such as up, down and draining`)
+			return hint.With(err, `remove the column, or use states such as up, down and draining in it`)
 		}
 		h.notes = append(h.notes, fmt.Sprintf("ignored unknown column %q", name))
 	}
