@@ -147,6 +147,7 @@ var exceptions = map[string]string{
 	"regex-too-large":       outsideClusters,
 	"secret-unknown":        outsideClusters,
 	"typed-config-missing":  outsideClusters,
+	"grpc-routing-invalid":  "about the listeners and routes of gRPC, which no suite generates",
 	"grpc-listener-filters": "about the listeners of gRPC, which no suite generates",
 }
 

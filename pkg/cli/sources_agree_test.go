@@ -101,6 +101,8 @@ func grpcCases() []agreementCase {
 		{name: "no virtual host", resources: base.with("[shop]", "[cart]"), rule: "grpc-target-unmatched"},
 		{name: "no router", resources: base.with(routerFilter, ""), rule: "grpc-listener-filters"},
 		{name: "filter after the router", resources: base.with(routerFilter, routerFilter+", "+faultFilter), rule: "grpc-listener-filters"},
+		{name: "trusted hops", resources: base.with(rdsSource, "xff_num_trusted_hops: 1, "+rdsSource), rule: "grpc-routing-invalid"},
+		{name: "zero retries", resources: base.with("cluster: web", "cluster: web, retry_policy: {num_retries: 0}"), rule: "grpc-routing-invalid"},
 		{name: "no locality weight", resources: base.with("load_balancing_weight: 3, ", ""), rule: "locality-weight-missing"},
 		{name: "priority gap", resources: base.with("{zone: b}", "{zone: b}, priority: 2"), rule: "priority-gap"},
 		{name: "Maglev", resources: base.with("type: EDS", "lb_policy: MAGLEV, type: EDS"), rule: "grpc-lb-policy-unsupported"},

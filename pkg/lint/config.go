@@ -24,7 +24,7 @@ import (
 var configRules = []string{
 	"config-constraint", "config-source-invalid", "filter-order", ruleFormatInvalid, ruleGRPCListenerFilters, ruleHeaderProtected, "listener-invalid",
 	rulePerFilterUnused, ruleRegexInvalid, ruleRegexTooLarge, "route-cluster-unknown", "route-invalid", ruleRouteShadowed, "secret-unknown",
-	ruleGRPCTargetUnmatched, ruleTLSInspectorMissing, "typed-config-missing",
+	ruleGRPCNoUsableRoute, ruleGRPCRouting, ruleGRPCTargetUnmatched, ruleTLSInspectorMissing, "typed-config-missing",
 	ruleClusterUnknown, ruleNoHosts, ruleNeedsHTTP2, ruleRouterMissing, ruleTLSDirection,
 }
 
@@ -165,6 +165,7 @@ func (k configCheck) walk(m proto.Message, at diag.Path) {
 			k.secret(m, v)
 		case *routev3.RouteConfiguration:
 			k.routeConfig(m, v)
+			k.grpcRDS(m, v.Path)
 			k.perFilterConfigs(m, v.Path, k.managersOf(m)...)
 		case *tcpv3.TcpProxy:
 			k.tcpProxy(m, v.Path)

@@ -12,7 +12,7 @@ import (
 
 const ruleGRPCListenerFilters = "grpc-listener-filters"
 
-// apiListener checks the order of the filters of a gRPC client's listener. The messages are those of grpc-go.
+// apiListener checks a gRPC client's listener. The messages about the order of its filters are those of grpc-go.
 func (k configCheck) apiListener(l *listenerv3.ApiListener, at diag.Path) {
 	manager := &hcmv3.HttpConnectionManager{}
 	if k.static || l.GetApiListener().UnmarshalTo(manager) != nil {
@@ -22,6 +22,7 @@ func (k configCheck) apiListener(l *listenerv3.ApiListener, at diag.Path) {
 		k.report(diag.Problem{Rule: ruleGRPCListenerFilters, Path: at, Message: message, GRPC: diag.Override{Message: says}})
 	}
 	at = at.Field("api_listener")
+	k.grpcManager(manager, at)
 	routed := ""
 	for i, f := range manager.GetHttpFilters() {
 		isRouter := f.GetTypedConfig().MessageName() == "envoy.extensions.filters.http.router.v3.Router"

@@ -12,9 +12,12 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 )
 
-const ruleGRPCTargetUnmatched = "grpc-target-unmatched"
+const (
+	ruleGRPCTargetUnmatched = "grpc-target-unmatched"
+	ruleGRPCNoUsableRoute   = "grpc-no-usable-route"
+)
 
-// grpcTarget checks that the routes of an API listener have a virtual host for the clients that dial it.
+// grpcTarget checks that the routes of an API listener have a usable virtual host for the clients that dial it.
 func (k configCheck) grpcTarget(l *listenerv3.Listener, at diag.Path) {
 	if k.static || l.GetApiListener() == nil || k.c.Deployment == nil {
 		return
@@ -23,7 +26,14 @@ func (k configCheck) grpcTarget(l *listenerv3.Listener, at diag.Path) {
 		if chain.Listener != l {
 			continue
 		}
-		if host, known := route.TargetHost(chain); host != nil || !known {
+		host, known := route.TargetHost(chain)
+		if !known {
+			return
+		}
+		if host != nil {
+			if reason := route.UnusableByGRPC(host); reason != "" {
+				k.report(problemf(ruleGRPCNoUsableRoute, at.Field("name"), "every call to %q fails: %s", l.GetName(), reason))
+			}
 			return
 		}
 		var domains []string

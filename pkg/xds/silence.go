@@ -187,7 +187,11 @@ func (t *Tracker) noClusters(o Options, preset string) (string, []Attempt) {
 	case t.Responses == 0 && (o.Transport == REST || o.Transport == Unary):
 		return noReply, []Attempt{longer}
 	case t.Responses == 0:
-		return unknownNode(o.Node, preset)
+		cause, try := unknownNode(o.Node, preset)
+		if preset == "" {
+			cause += ", or it serves only assignments, which must be requested by name"
+		}
+		return cause, try
 	}
 	return "the server responds, but not to the request for clusters", nil
 }

@@ -61,7 +61,7 @@ func TestSilence(t *testing.T) {
 		},
 		{
 			name: "an unknown node, clusters", cache: func(t *testing.T) cache.Cache { return snapshotCache(t, false) }, service: ServiceADS,
-			node: "nobody", cause: `the server has nothing for node id "nobody"`, try: "--node-id",
+			node: "nobody", cause: `the server has nothing for node id "nobody" (many servers ignore unknown nodes), or it serves only assignments`, try: "--node-id",
 		},
 		{
 			name: "an unknown name", cache: func(t *testing.T) cache.Cache { return snapshotCache(t, false) }, service: ServiceEDS, names: []string{"nope"},

@@ -1,9 +1,14 @@
 package route
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
+	"strings"
 
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+
+	"github.com/edsctl/edsctl/pkg/diag"
 )
 
 // grpcIgnores returns the field that makes grpc-go skip a route, or "".
@@ -19,16 +24,56 @@ func grpcIgnores(r *routev3.Route) string {
 	return ""
 }
 
-// grpcProblem names a matcher that Envoy accepts but that makes grpc-go reject the whole route configuration.
-func grpcProblem(config *routev3.RouteConfiguration) string {
-	for _, host := range config.GetVirtualHosts() {
+// forwardsGRPC reports whether a gRPC client sends the calls that match a route to a cluster.
+func forwardsGRPC(r *routev3.Route) bool { return r.GetRoute() != nil && grpcIgnores(r) == "" }
+
+// localMatch returns the match of the flow's route if that route does not forward, and otherwise nil.
+func (f *Flow) localMatch() *routev3.RouteMatch {
+	if f == nil || f.host == nil || f.index < 0 || f.host.GetRoutes()[f.index].GetRoute() != nil {
+		return nil
+	}
+	return f.host.GetRoutes()[f.index].GetMatch()
+}
+
+// IsHTTPOnly reports whether the flow is a local reply for a path, such as /healthz, that cannot be a gRPC /SERVICE/METHOD.
+func (f *Flow) IsHTTPOnly() bool {
+	path := f.localMatch().GetPath()
+	return path != "" && strings.Count(path, "/") != 2
+}
+
+// MayBeHTTPOnly reports whether the flow is a local reply for a path or prefix that has no PACKAGE.SERVICE. Whether any gRPC
+// call matches it depends on the names of the services.
+func (f *Flow) MayBeHTTPOnly() bool {
+	path := cmp.Or(f.localMatch().GetPath(), f.localMatch().GetPrefix())
+	service, _, _ := strings.Cut(strings.TrimPrefix(path, "/"), "/")
+	return service != "" && strings.Index(service, ".") <= 0
+}
+
+// GRPCProblem describes and locates the first setting that Envoy accepts but that makes grpc-go reject the whole route
+// configuration. The description is empty if there is none.
+func GRPCProblem(config *routev3.RouteConfiguration, at diag.Path) (string, diag.Path) {
+	const noRetries = "num_retries: 0"
+	for h, host := range config.GetVirtualHosts() {
+		at := at.Field("virtual_hosts").Index(h)
 		for i, r := range host.GetRoutes() {
-			if what := unsupportedByGRPC(r.GetMatch()); what != "" {
-				return fmt.Sprintf("route %s of virtual host %s uses %s, which gRPC does not support", routeName(r, i), host.GetName(), what)
+			what, field := unsupportedByGRPC(r.GetMatch()), "match"
+			if what == "" && forwardsGRPC(r) && hasZeroRetries(r.GetRoute().GetRetryPolicy()) {
+				what, field = noRetries, "route.retry_policy.num_retries"
+			}
+			if what != "" {
+				return fmt.Sprintf("route %s of virtual host %s uses %s, which gRPC does not support", routeName(r, i), host.GetName(), what),
+					at.Field("routes").Index(i).Field(field)
 			}
 		}
+		if hasZeroRetries(host.GetRetryPolicy()) {
+			return fmt.Sprintf("virtual host %s uses %s, which gRPC does not support", host.GetName(), noRetries), at.Field("retry_policy.num_retries")
+		}
 	}
-	return ""
+	return "", at
+}
+
+func hasZeroRetries(p *routev3.RetryPolicy) bool {
+	return p.GetNumRetries() != nil && p.GetNumRetries().GetValue() == 0
 }
 
 func unsupportedByGRPC(match *routev3.RouteMatch) string {
@@ -46,4 +91,18 @@ func unsupportedByGRPC(match *routev3.RouteMatch) string {
 		}
 	}
 	return ""
+}
+
+// UnusableByGRPC says why a virtual host forwards no call of a gRPC client, or returns "" if it may forward some.
+func UnusableByGRPC(host *routev3.VirtualHost) string {
+	if slices.ContainsFunc(host.GetRoutes(), forwardsGRPC) {
+		return ""
+	}
+	reason := fmt.Sprintf("virtual host %s has no route that gRPC can use", host.GetName())
+	for _, r := range host.GetRoutes() {
+		if field := grpcIgnores(r); field != "" {
+			return reason + ", because it skips routes with " + field
+		}
+	}
+	return reason
 }

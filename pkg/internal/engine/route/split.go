@@ -1,6 +1,7 @@
 package route
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -131,7 +132,7 @@ func (c *chain) verdict(client diag.Client) *diag.Verdict {
 	case !c.isHTTP():
 		return &diag.Verdict{Kind: diag.NotApplicable, Message: "gRPC supports HTTP routes only"}
 	}
-	if problem := grpcProblem(c.Config); problem != "" {
+	if problem, _ := GRPCProblem(c.Config, diag.Path{}); problem != "" {
 		return &diag.Verdict{Kind: diag.Rejected, Message: problem}
 	}
 	return nil
@@ -217,7 +218,11 @@ func (s *splitter) matcher() *matcher {
 // passOn fails the requests that no route took.
 func (s *splitter) passOn(rest draw) {
 	if rest.share > 0 {
-		s.noRoute(rest.share, fmt.Sprintf("%s of the requests match no route of virtual host %s", phrase.ExactPercent(rest.share), s.host.GetName()))
+		reason := fmt.Sprintf("%s of the requests match no route of virtual host %s", phrase.ExactPercent(rest.share), s.host.GetName())
+		if s.client == diag.GRPC && len(s.host.GetRoutes()) > 0 {
+			reason = cmp.Or(UnusableByGRPC(s.host), reason)
+		}
+		s.noRoute(rest.share, reason)
 	}
 }
 
@@ -231,6 +236,10 @@ func (s *splitter) skips(r *routev3.Route) bool {
 
 // followRoute splits the requests that one route takes, whatever they look like.
 func (s *splitter) followRoute(index int) {
+	if s.client == diag.GRPC && s.chain.isAPIListener() && UnusableByGRPC(s.host) != "" {
+		s.passOn(anyNumber(1))
+		return
+	}
 	r := s.host.GetRoutes()[index]
 	if s.skips(r) {
 		return

@@ -38,7 +38,7 @@ func TargetHost(c *deployment.Chain) (host *routev3.VirtualHost, known bool) {
 }
 
 // GRPCFlows is Flows for a gRPC client. If there are API listeners, it returns only the routes that their targets select. A
-// target that matches no virtual host has one flow, which fails.
+// target without a virtual host or a usable route has one flow, which fails.
 func (t *Table) GRPCFlows(listener string) []*Flow {
 	chains := keep(t.chains, func(c *chain) bool { return c.isAPIListener() && c.calledBy(listener) })
 	if len(chains) == 0 {
@@ -46,9 +46,10 @@ func (t *Table) GRPCFlows(listener string) []*Flow {
 	}
 	var flows []*Flow
 	for _, c := range chains {
-		own := (&Table{[]*chain{c}}).Flows("")
+		own := slices.DeleteFunc((&Table{[]*chain{c}}).Flows(""), (*Flow).IsHTTPOnly)
 		if host, known := TargetHost(c.Chain); known {
-			own = slices.DeleteFunc(own, func(f *Flow) bool { return f.host != host })
+			unusable := UnusableByGRPC(host) != ""
+			own = slices.DeleteFunc(own, func(f *Flow) bool { return unusable || f.host != host })
 		}
 		if len(own) == 0 {
 			own = []*Flow{{Name: c.Name, chain: c, request: &Request{Method: "POST", Host: c.Name, Path: "/"}}}

@@ -187,6 +187,8 @@ func (w *walk) explainSplit(split *simulate.Split, from origin) {
 		switch {
 		case split.Unavailable == 0:
 			continue
+		case n.Code == "no-route" && w.Client == diag.GRPC && from.flow.MayBeHTTPOnly():
+			add(noRoute, Warning, n.Text+" if a call matches it", "if the route matches one of your gRPC methods, give it a cluster")
 		case n.Code == "no-route" && split.Route.VirtualHost != "" && w.Client == diag.GRPC:
 			add(noRoute, Failing, n.Text, "give the virtual host a route that matches /PACKAGE.SERVICE/METHOD and forwards to a cluster")
 		case n.Code == "no-route":

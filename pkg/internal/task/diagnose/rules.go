@@ -44,6 +44,7 @@ var ruleRoles = map[string]role{
 	"panic-ignores-health":  simulated,
 	"eds-no-endpoints":      simulated,
 	"grpc-target-unmatched": simulated,
+	"grpc-no-usable-route":  simulated,
 	"keepalive-too-large":   simulated,
 	"stale-after-removes":   simulated,
 
@@ -54,6 +55,7 @@ var ruleRoles = map[string]role{
 	"resource-not-received": notServed,
 	"circuit-breaker-zero":  stopsRequests,
 	"grpc-listener-filters": stopsGRPCCalls,
+	"grpc-routing-invalid":  stopsGRPCCalls,
 
 	"eds-empty-update":          losesUpdate,
 	"file-eds-pb-garbage":       losesUpdate,

@@ -56,8 +56,10 @@ func (r *Result) trafficReasons(t *diff.Traffic, moved float64, maxShift *float6
 		return r.rejectionReasons(t, at)
 	}
 	client := r.whenSettled()
+	check := r.failureChecks[diag.Envoy]
 	if t.Client != diag.Envoy.String() {
 		client = " with gRPC"
+		check = r.failureChecks[diag.GRPC]
 	}
 	failures := hostload.CompareFailures(t.Before, t.After)
 	if failures.Rise() {
@@ -65,6 +67,10 @@ func (r *Result) trafficReasons(t *diff.Traffic, moved float64, maxShift *float6
 			theSubject, client, phrase.Percent(failures.Before), phrase.Percent(failures.After))
 		failing := newReason(reasonFailures, r.Name, at, message).causedBy(r.edit)
 		failing.Display.Text = r.unmatched
+		if check != "" {
+			failing.Message += ", unless " + check
+			failing = failing.forReview(check)
+		}
 		reasons = append(reasons, failing)
 	}
 	if moved <= max(0, failures.After-failures.Before)+negligible { // requests that only fail are reported once

@@ -83,6 +83,9 @@ type Result struct {
 	// explained is set if reasons covers the changes whose effect is not computed. Otherwise each is a reason for review.
 	explained bool
 	circumstances
+
+	// failureChecks has, for each client, a condition that the input cannot show and under which no more requests fail.
+	failureChecks [len(diag.Clients)]string
 }
 
 // The kinds of changes that only a comparison of whole configurations finds.

@@ -8,6 +8,7 @@ import (
 
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/protodiff"
@@ -50,6 +51,9 @@ func (c *chainComparison) reroute(before, after []*node, pairs []nodePair) error
 			}
 			r.describeHandover(was, now, pairs)
 			isNarrower := h.To >= 0 && origins[h.To] < 0 && !h.All && slices.Contains(origins, h.From)
+			if isNarrower && now.Flow.MayBeHTTPOnly() {
+				r.failureChecks[diag.GRPC] = "none of your gRPC methods matches " + now.Selector
+			}
 			if isNarrower && destination(*was) != destination(*now) {
 				r.reviewedShift = &shiftReview{
 					cause: fmt.Sprintf("%s sends some requests of route %s elsewhere: %s -> %s", theSubject, labels(was), actionOf(was), actionOf(now)),
@@ -194,6 +198,7 @@ func (c *chainComparison) handOver(was, now node) (*Result, error) {
 		other.Summary = extendSummary(other.Summary, ", for the requests that it takes from route "+routeName(&was))
 		r.Changes = append(r.Changes, other)
 	}
+	c.doubtMissingClusters(r)
 	r.checkAnswer(was, now)
 	r.reviewUpstreams(c.proxies.Old.Deployment, c.proxies.New.Deployment)
 	return r, nil

@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/engine/protodiff"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -41,6 +42,7 @@ func (c *chainComparison) addTraffic(r *Result, was, now node) error {
 			r.Changes[i].Effect = diff.Computed
 		}
 	}
+	c.doubtMissingClusters(r)
 	r.destinations = destinationChange(&was, &now)
 	c.reviewRename(r)
 	r.reviewUpstreams(c.proxies.Old.Deployment, c.proxies.New.Deployment)
@@ -61,6 +63,9 @@ func (c *chainComparison) hasFactors(r *Result) bool {
 // between simulates a flow of each side for each client. If now is nil, the requests match no route.
 func (c *chainComparison) between(was, now *route.Flow) (traffic []diff.Traffic, err error) {
 	for _, client := range c.clients() {
+		if client == diag.GRPC && now.IsHTTPOnly() {
+			continue
+		}
 		before, oldErr := c.proxies.Old.routing.Simulate(was, client, c.proxies.Old.options)
 		after := &simulate.Result{Name: was.Name, Verdict: string(diag.Accept), Unavailable: 1}
 		if now != nil {
@@ -201,6 +206,7 @@ func (c *chainComparison) checkClusters(was, now node) error {
 	r := now.newResult(was.at.file, now.at.file)
 	r.Changes = []diff.Change{c.located(change, was.at, now.at)}
 	r.Traffic = traffic
+	c.doubtMissingClusters(r)
 	if i := slices.IndexFunc(targets, func(t simulate.Target) bool { return c.proxies.New.Assignment(t.Cluster) == nil }); i >= 0 {
 		r.edit = c.proxies.New.removalOf(targets[i].Cluster)
 	}
@@ -215,4 +221,34 @@ func destination(n node) string {
 	splitting := maps.Clone(n.Settings)
 	maps.DeleteFunc(splitting, func(_ string, s route.Setting) bool { return !s.Kind.Splits() })
 	return fmt.Sprint(splitting)
+}
+
+// doubtMissingClusters asks for a review of a served route whose new failures are all due to clusters that an absent bootstrap
+// may define. A cluster that CDS had before is not one of them.
+func (c *chainComparison) doubtMissingClusters(r *Result) {
+	i := slices.IndexFunc(r.Traffic, func(t diff.Traffic) bool { return t.Client == diag.Envoy.String() && accepted(&t) })
+	if i < 0 || !c.now.isServed() || c.proxies.New.Bootstrap != nil {
+		return
+	}
+	old := c.proxies.Old
+	failures := hostload.CompareFailures(r.Traffic[i].Before, r.Traffic[i].After)
+	var names []string
+	for _, cluster := range r.Traffic[i].After.Clusters {
+		mayBeStatic := old.Assignment(cluster.Name) == nil
+		if old.Bootstrap != nil {
+			mayBeStatic = len(old.Bootstrap.Named(cluster.Name)) > 0
+		}
+		if mayBeStatic && c.proxies.New.Assignment(cluster.Name) == nil {
+			names = append(names, cluster.Name)
+			failures.After -= cluster.Share
+		}
+	}
+	for _, cluster := range r.Traffic[i].Before.Clusters {
+		if slices.Contains(names, cluster.Name) {
+			failures.Before -= cluster.Unavailable
+		}
+	}
+	if len(names) > 0 && !failures.Rise() {
+		r.failureChecks[diag.Envoy] = "the bootstrap defines " + phrase.List(names, phrase.Few)
+	}
 }

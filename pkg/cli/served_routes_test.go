@@ -1,0 +1,41 @@
+package cli
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestVerdictsOnServedRoutes(t *testing.T) {
+	t.Parallel()
+	bases := map[string]resourceSet{"grpc": shopResources(apiListener), "envoy": shopResources(socketListener)}
+	grpc, envoy := bases["grpc"], bases["envoy"]
+	reply := func(match string) resourceSet {
+		return grpc.with("routes: [", "routes: [{match: {"+match+"}, direct_response: {status: 200}}, ")
+	}
+	for _, c := range []struct {
+		name, client string
+		served       resourceSet
+		why, gate    int
+		says         string
+	}{
+		{"health path", "grpc", reply("path: /healthz"), 0, 0, "no cause found"},
+		{"health prefix", "grpc", reply("prefix: /healthz"), 0, 0, "none of your gRPC methods matches"},
+		{"reply to a method", "grpc", reply("path: /shop.Cart/Add"), 1, 1, "does not forward"},
+		{"reply to everything", "grpc", reply("prefix: /"), 1, 1, "does not forward"},
+		{"only a skipped route", "grpc", grpc.with("cluster: web", "cluster_header: x-cluster"), 1, 1, "skips routes with cluster_header"},
+		{"RDS from a file", "grpc", grpc.with("config_source: {ads: {}", "config_source: {path_config_source: {path: /rds.yaml}"), 1, 1, "must be ads or self"},
+		{"zero retries in a virtual host", "grpc", grpc.with("domains", "retry_policy: {num_retries: 0}, domains"), 1, 1, "num_retries: 0"},
+		{"possibly static cluster", "envoy", envoy.with("cluster: web", splitRoute), 1, 0, "the bootstrap defines next"},
+		{"removed cluster", "envoy", envoy.without("cds", "eds").plus(edsCluster("other", "192.0.2.9")).with("cluster: web", splitRoute), 1, 1, "FAIL"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			server := []string{c.served.asServer(t, ordinaryADS), "--plaintext", patientWait, "--client", c.client}
+			causes, _, why := runMain(t, append([]string{"why"}, server...)...)
+			report, _, gate := runMain(t, append([]string{"diff", "--gate=harm", bases[c.client].asFiles(t)}, server...)...)
+			if why != c.why || gate != c.gate || !strings.Contains(causes+report, c.says) {
+				t.Errorf("why exits %d and the gate %d, want %d, %d and %q:\n%s%s", why, gate, c.why, c.gate, c.says, causes, report)
+			}
+		})
+	}
+}
