@@ -41,6 +41,7 @@ func TestJavaControlPlane(t *testing.T) {
 		fmt.Fprintln(stdin, after)
 		watch.waitFor(t, "+192.0.2.1:"+after)
 	}
+	edsctl(t, "validate", "xds://"+loopback(port), "--plaintext", "--node-id", "proxy").want(t, 0)
 	edsctl(t, "fetch", "wbe", "--server", loopback(port), "--plaintext", "--node-id", "proxy", "--transport", "delta", "--timeout", "2s").
 		want(t, 4, `likely cause: the server has no assignment named "wbe"`)
 }

@@ -47,5 +47,6 @@ func TestSovereign(t *testing.T) {
 	waitForPort(t, admin)
 	edsctl(t, "watch", "web", "--admin", loopback(admin), "--until", "size(endpoints) == 1", "--timeout", "60s").want(t, 0)
 	edsctl(t, "diff", "admin://"+loopback(admin), "xds://", "--bootstrap", bootstrap, "--as", "envoy").want(t, 0)
+	edsctl(t, "validate", "xds://", "--bootstrap", bootstrap).want(t, 0)
 	edsctl(t, "validate", "admin://"+loopback(admin)).want(t, 0)
 }

@@ -261,6 +261,19 @@ func TestPipes(t *testing.T) {
 	}
 }
 
+// TestWholeServer judges the listeners and routes that istiod serves, besides its clusters and assignments.
+func TestWholeServer(t *testing.T) {
+	_, addr := startIstiod(t)
+	for _, transport := range []string{"sotw", "delta"} {
+		for _, command := range []string{"validate", "why"} {
+			r := run(t, "", command, "xds://"+addr, "--plaintext", "--as", "istio-sidecar", "--transport", transport)
+			if r.code != 0 || !strings.Contains(r.stdout, " route") {
+				t.Errorf("%s over %s ends with %d:\n%s%s", command, transport, r.code, r.stdout, r.stderr)
+			}
+		}
+	}
+}
+
 // TestWatch follows an EndpointSlice that loses an endpoint.
 func TestWatch(t *testing.T) {
 	for _, transport := range []string{"sotw", "delta"} {
