@@ -1,0 +1,18 @@
+package rewrite
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+func TestAddSharesNamesTheClusterAndKeepsNotes(t *testing.T) {
+	result := &simulate.Result{Name: "a", Client: "envoy", Policy: "round_robin", Cluster: &simulate.Cluster{Name: "b"}, Notes: []string{"note"}}
+	var r Report
+	r.AddShares([]Traffic{{Result: result, Moves: []Move{{Of: "zone=b", Before: 0.5, After: 0.1, Busy: 0.1}}}})
+	const want = "share of zone=b: 50% -> 10% (envoy, round_robin, cluster b)"
+	if r.Changes[0].Messages[0] != want || !slices.Equal(r.Notes, result.Notes) {
+		t.Errorf("got %+v", r)
+	}
+}
