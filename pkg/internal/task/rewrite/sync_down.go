@@ -8,25 +8,39 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
+	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // settleDownHosts decides which of the hosts that serve nothing are in the file. None is if that makes requests fail, as
 // it can by causing panic or by keeping a subset from falling back.
 func (p *syncPlan) settleDownHosts(views []viewpoint) error {
-	if ready := where(p.hosts, func(h *syncedHost) bool { return h.old != nil || !h.isReportedDown() }); len(ready) < len(p.hosts) {
-		all, withAll := p.hosts, p.final()
-		p.hosts = ready
-		isHarmful, err := failsMore(views, p.final(), withAll)
-		if err != nil {
-			return err
-		}
-		if isHarmful {
-			p.advise(false, "new hosts that are down are left out until they are up, because Envoy would send them requests")
-		} else {
-			p.hosts = all
-		}
+	if err := p.admitDownHosts(views); err != nil {
+		return err
 	}
 	return p.park(views)
+}
+
+// admitDownHosts leaves out the new hosts that are down if they make requests fail, and warns if they cause failover.
+func (p *syncPlan) admitDownHosts(views []viewpoint) error {
+	ready := where(p.hosts, func(h *syncedHost) bool { return h.old != nil || !h.isReportedDown() })
+	if len(ready) == len(p.hosts) {
+		return nil
+	}
+	all, withAll := p.hosts, p.final()
+	p.hosts = ready
+	cost, err := costOfHosts(views, p.final(), withAll)
+	if err != nil {
+		return err
+	}
+	if cost.failsMore {
+		p.advise(false, "new hosts that are down are left out until they are up, because Envoy would send them requests")
+		return nil
+	}
+	p.hosts = all
+	if cost.failsOver {
+		p.advise(true, "some requests fail over for as long as the new hosts are down; to avoid that, list hosts only once they are up")
+	}
+	return nil
 }
 
 // park keeps stopped machines in the file, drained, if their rows could not restore them when they start again.
@@ -46,11 +60,11 @@ func (p *syncPlan) park(views []viewpoint) error {
 	for _, h := range stopped {
 		appendEndpoint(with, h.from, withHealth(h.old, corev3.HealthStatus_DRAINING))
 	}
-	isHarmful, err := failsMore(views, without, with)
+	cost, err := costOfHosts(views, without, with)
 	for _, h := range stopped {
-		h.isParked = !isHarmful
+		h.isParked = !cost.failsMore
 		switch {
-		case isHarmful:
+		case cost.failsMore:
 			p.advise(true, "the list cannot restore the weight, labels or locality of %s when it starts again; give it those columns", h.address)
 		case h.old.GetHealthStatus() == corev3.HealthStatus_DRAINING:
 			h.next = h.old
@@ -61,18 +75,20 @@ func (p *syncPlan) park(views []viewpoint) error {
 	return err
 }
 
-// failsMore reports whether more requests fail in the second assignment than in the first, from any viewpoint.
-func failsMore(views []viewpoint, first, second *endpointv3.ClusterLoadAssignment) (bool, error) {
+// downHostCost is what hosts that serve nothing do to the traffic, from any viewpoint.
+type downHostCost struct{ failsMore, failsOver bool }
+
+func costOfHosts(views []viewpoint, without, with *endpointv3.ClusterLoadAssignment) (cost downHostCost, err error) {
 	for _, v := range views {
-		was, now, err := v.simulateBoth(first, second)
+		was, now, err := v.simulateBoth(without, with)
 		if err != nil {
-			return false, err
+			return cost, err
 		}
-		if hostload.CompareFailures(was, now).Rise() {
-			return true, nil
-		}
+		takesOver := func(p simulate.Priority) bool { return gainsShare(p.Priority, was, now) }
+		cost.failsMore = cost.failsMore || hostload.CompareFailures(was, now).Rise()
+		cost.failsOver = cost.failsOver || slices.ContainsFunc(now.Priorities, takesOver)
 	}
-	return false, nil
+	return cost, nil
 }
 
 // markStopped finds the endpoints of the machines that are not running. They leave, unless the user has drained them.

@@ -115,12 +115,14 @@ func (v rehearsedView) diverts(state *simulate.Result) bool {
 		return true
 	}
 	return slices.ContainsFunc(state.Priorities, func(p simulate.Priority) bool {
-		exceeds := func(other *simulate.Result) bool {
-			share, usual := shareFrom(state, p.Priority), shareFrom(other, p.Priority)
-			return share > usual && differ(share, usual)
-		}
-		return exceeds(v.before) && exceeds(v.final())
+		return gainsShare(p.Priority, v.before, state) && gainsShare(p.Priority, v.final(), state)
 	})
+}
+
+// gainsShare reports whether more requests reach a priority, or those that back it up, than usual.
+func gainsShare(priority uint32, usual, state *simulate.Result) bool {
+	was, now := shareFrom(usual, priority), shareFrom(state, priority)
+	return now > was && differ(now, was)
 }
 
 func subsetKind(r *simulate.Result) string { return cmp.Or(r.Subset, &simulate.Subset{}).Kind }

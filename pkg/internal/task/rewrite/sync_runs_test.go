@@ -112,6 +112,8 @@ func TestSyncWithHostsThatAreDown(t *testing.T) {
 		{"a short list", "1 2 3 4 5 6", "", "ip,state @1,stopped @2,running @7,running", "2 3 4 5 6 7 | refused", "2.5 times.* lacks 4 of 6"},
 		{"a harmful new host", "1 2 3 4", "", "ip,zone,weight,state @1,,,down @2,,,up @3,,2,up @4,,,up @7,b,99,up", "1=UNHEALTHY 2 3 4 | refused", "10.0.0.7 gets"},
 		{"a new host that is down", "1", "", "ip,state @1,up @2,down", "1 2=UNHEALTHY", ""},
+		{"it causes failover", "1 9,priority=1", "", "ip,priority,state @1,0,up @2,0,down @9,1,up", "1 2=UNHEALTHY 9", "fail over for as long as"},
+		{"it is within the margin", "1 2 3 9,priority=1", "", "ip,priority,state @1,0,up @2,0,up @3,0,up @4,0,down @9,1,up", "1 2 3 4=UNHEALTHY 9", ""},
 		{"too many of them", "1 4", "", "ip,state @1,up @2,down @3,down", "1", "left out until they are up"},
 		{"a weight of its own", "1,weight=9 2", checkedCluster, "ip,state @1,running @2,stopped", "1*9 2-", "some of its settings$"},
 		{"a label of its own", "1,V=x 2,V=y", "", "ip,state @1,running @2,stopped", "1 2-", ""},
