@@ -177,8 +177,12 @@ func differenceWords(c drift.Change) (kind, detail string) {
 }
 
 func (p *statusPage) observation(o *observation.Cluster) {
+	counted := "REQUESTS"
+	if o.CountsConnections {
+		counted = "NEW CONNECTIONS"
+	}
 	g := grid{
-		header: []string{"ENDPOINT", "REQUESTS", "OBSERVED", "PREDICTED", ""}, indent: "  ", overflow: wrapLastColumn,
+		header: []string{"ENDPOINT", counted, "OBSERVED", "PREDICTED", ""}, indent: "  ", overflow: wrapLastColumn,
 		limit: statusRows, unit: "endpoints",
 	}
 	for _, e := range flaggedFirst(o.Endpoints, deviates) {

@@ -29,10 +29,10 @@ func (t *Target) unit(cluster string, client diag.Client, clusters ClusterSet) U
 		return UnitRequests
 	}
 	switch usage := listeners.Usage(cluster); {
-	case usage.TCP && usage.HTTP:
-		return UnitMixed
-	case usage.TCP:
+	case usage.OnlyTCP():
 		return UnitConnections
+	case usage.TCP:
+		return UnitMixed
 	}
 	return UnitRequests
 }

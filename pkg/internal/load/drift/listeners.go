@@ -22,11 +22,12 @@ import (
 type listener struct {
 	name         string
 	isAPI        bool
+	decode       func() *listenerv3.Listener
 	destinations func() map[string]string // nil if it is not valid
 }
 
 func newListener(name string, decode func() *listenerv3.Listener) *listener {
-	return &listener{name: name, destinations: sync.OnceValue(func() map[string]string {
+	return &listener{name: name, decode: decode, destinations: sync.OnceValue(func() map[string]string {
 		m := decode()
 		if m == nil {
 			return nil
@@ -42,24 +43,46 @@ func decodedListener(m *listenerv3.Listener) *listener {
 	return l
 }
 
-// decodeListeners takes the newest accepted version of each listener that came through LDS.
+// decodeListeners takes the static listeners, and the newest accepted version of each that came through LDS.
 func (d *decoder) decodeListeners(s *snapshot, dump *admindump.Dump) {
-	const section = `{"configs": [{"@type": "type.googleapis.com/envoy.admin.v3.ListenersConfigDump", "static_listeners": [{"listener": %s}]}]}`
 	s.showsListeners = dump.LDS.Present
-	for _, entry := range dump.Listeners {
-		state := cmp.Or(entry.Warming, entry.Active)
-		if state == nil {
-			continue
-		}
-		s.listeners[entry.Name] = d.listeners.get(sha256.Sum256(state.Listener), func() *listener {
-			return newListener(entry.Name, func() *listenerv3.Listener {
-				if found := d.routeLoader.Load("config_dump", fmt.Appendf(nil, section, state.Listener), true).Listeners(); len(found) > 0 {
-					return found[0].Message
-				}
-				return nil
-			})
-		})
+	for _, state := range dump.StaticListeners {
+		s.bootstrapListeners = append(s.bootstrapListeners, d.listener("", state.Listener))
 	}
+	for _, entry := range dump.Listeners {
+		if state := cmp.Or(entry.Warming, entry.Active); state != nil {
+			s.listeners[entry.Name] = d.listener(entry.Name, state.Listener)
+		}
+	}
+}
+
+func (d *decoder) listener(name string, text []byte) *listener {
+	const section = `{"configs": [{"@type": "type.googleapis.com/envoy.admin.v3.ListenersConfigDump", "static_listeners": [{"listener": %s}]}]}`
+	return d.listeners.get(sha256.Sum256(slices.Concat([]byte(name), text)), func() *listener {
+		return newListener(name, func() *listenerv3.Listener {
+			if found := d.routeLoader.Load("config_dump", fmt.Appendf(nil, section, text), true).Listeners(); len(found) > 0 {
+				return found[0].Message
+			}
+			return nil
+		})
+	})
+}
+
+// usages says how the proxy's listeners use each cluster.
+func (s *snapshot) usages() map[string]deployment.Usage {
+	var all []eds.Listener
+	for _, l := range slices.Concat(s.bootstrapListeners, slices.Collect(maps.Values(s.listeners))) {
+		if m := l.decode(); m != nil {
+			all = append(all, eds.Listener{Message: m})
+		}
+	}
+	routes := func(name string) *eds.RouteConfig {
+		if held := s.routes[name]; held != nil {
+			return &eds.RouteConfig{Message: held.message()}
+		}
+		return nil
+	}
+	return deployment.Usages(deployment.Chains(all, nil, routes), nil)
 }
 
 // expectListeners records all the listeners that the proxy should have from LDS.

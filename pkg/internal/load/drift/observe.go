@@ -56,9 +56,11 @@ func (o *Options) observe(ctx context.Context, sources []Source, first [][]*snap
 		if before.started != after.started {
 			before.note("the proxy restarted during the observation")
 		}
+		usages := after.usages()
 		for _, name := range slices.Sorted(maps.Keys(after.requests)) {
 			if c := after.clusters[name]; after.selects(name, c.service) {
 				if observed := observeCluster(before, after, c); observed != nil {
+					observed.CountsConnections = usages[name].OnlyTCP()
 					bySource[i] = append(bySource[i], observed)
 				}
 			}

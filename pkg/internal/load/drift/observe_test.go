@@ -51,6 +51,31 @@ func TestObserve(t *testing.T) {
 	}
 }
 
+func TestObserveCountsConnectionsBehindATCPProxy(t *testing.T) {
+	t.Parallel()
+	const (
+		listener = `{"listener": {"@type": "type.googleapis.com/envoy.config.listener.v3.Listener", "filter_chains": [{"filters": [{"name": "f",
+			"typed_config": {"stat_prefix": "in", "@type": "type.googleapis.com/envoy.extensions.filters.network.%s}}]}]}}`
+		routes = `, {"dynamic_route_configs": [{"route_config": {"@type": "type.googleapis.com/envoy.config.route.v3.RouteConfiguration", "name": "main",
+			"virtual_hosts": [{"name": "a", "domains": ["*"], "routes": [{"match": {"prefix": "/"}, "route": {"cluster": "web"}}]}]}}]}`
+	)
+	tcp := fmt.Sprintf(listener, `tcp_proxy.v3.TcpProxy", "cluster": "web"`)
+	http := fmt.Sprintf(listener, `http_connection_manager.v3.HttpConnectionManager", "rds": {"route_config_name": "main"}`)
+	for listeners, want := range map[string]bool{
+		`"static_listeners": [` + tcp + `]`:                                  true,
+		`"dynamic_listeners": [{"name": "in", "active_state": ` + tcp + `}]`: true,
+		`"static_listeners": [` + http + `]`:                                 false,
+		`"static_listeners": [` + tcp + "," + http + `]`:                     false,
+	} {
+		after := web(fakeHost{n: 1, requests: 5})
+		after.sections = `, {"@type": "type.googleapis.com/envoy.admin.v3.ListenersConfigDump", ` + listeners + "}" + routes
+		r := run(t, []Source{startEnvoy(t, "a", web(hosts(1)...), after)}, Options{Observe: time.Millisecond})
+		if len(r.Observations) != 1 || r.Observations[0].CountsConnections != want {
+			t.Errorf("%s: want one observation with CountsConnections %t", listeners, want)
+		}
+	}
+}
+
 // A fixed limit of three standard errors would flag dozens of these endpoints.
 func TestRandomTrafficIsNotFlagged(t *testing.T) {
 	t.Parallel()

@@ -28,9 +28,10 @@ type snapshot struct {
 	warming  map[string]*clusterConfig
 	routes   map[string]*routeConfig // from RDS
 
-	listeners      map[string]*listener // from LDS
-	showsListeners bool
-	targets        []string // the listeners that a gRPC process asks for
+	listeners          map[string]*listener // from LDS
+	bootstrapListeners []*listener
+	showsListeners     bool
+	targets            []string // the listeners that a gRPC process asks for
 
 	found     reasons
 	unchecked []admindump.Check

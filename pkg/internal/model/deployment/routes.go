@@ -58,7 +58,7 @@ type routing struct {
 func (d *Deployment) Chains() []*Chain {
 	d.routing.once.Do(func() {
 		d.routing.chains = Chains(d.listeners, d.routes, d.RouteConfig)
-		d.routing.usages = usages(d.routing.chains, d.aggregates)
+		d.routing.usages = Usages(d.routing.chains, d.aggregates)
 	})
 	return d.routing.chains
 }

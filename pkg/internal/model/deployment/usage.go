@@ -29,6 +29,9 @@ func (u Usage) union(v Usage) Usage {
 	}
 }
 
+// OnlyTCP reports whether all that reaches the cluster is the connections of TCP proxies.
+func (u Usage) OnlyTCP() bool { return u.TCP && !u.HTTP }
+
 // Usage says how the routes use a cluster, directly or through an aggregate cluster. d may be nil.
 func (d *Deployment) Usage(cluster string) Usage {
 	if d == nil {
@@ -38,8 +41,8 @@ func (d *Deployment) Usage(cluster string) Usage {
 	return d.routing.usages[cluster]
 }
 
-// usages returns the usage of every cluster that a route, a TCP proxy or an aggregate cluster names.
-func usages(chains []*Chain, aggregates []*eds.Cluster) map[string]Usage {
+// Usages returns the usage of every cluster that a route, a TCP proxy or an aggregate cluster names.
+func Usages(chains []*Chain, aggregates []*eds.Cluster) map[string]Usage {
 	all := map[string]Usage{}
 	add := func(name string, u Usage) { all[name] = all[name].union(u) }
 	for _, c := range chains {

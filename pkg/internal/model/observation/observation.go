@@ -12,6 +12,8 @@ type Cluster struct {
 	Cluster  string  `json:"cluster"`
 	Seconds  float64 `json:"seconds"`
 	Requests uint64  `json:"requests"`
+	// CountsConnections is set if the counts are of the new connections of a TCP proxy.
+	CountsConnections bool `json:"counts_connections,omitempty"`
 	// Untested says why no endpoint is flagged, whatever its share.
 	Untested  string     `json:"untested,omitempty"`
 	Endpoints []Endpoint `json:"endpoints"`
