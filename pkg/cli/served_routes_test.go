@@ -12,6 +12,10 @@ func TestVerdictsOnServedRoutes(t *testing.T) {
 	reply := func(match string) resourceSet {
 		return grpc.with("routes: [", "routes: [{match: {"+match+"}, direct_response: {status: 200}}, ")
 	}
+	aggregateOf := func(members string) resourceSet {
+		return grpc.with("cluster: web", "cluster: all").plus("cds name: all, cluster_type: {name: envoy.clusters.aggregate, typed_config: {" +
+			extensions + "clusters.aggregate.v3.ClusterConfig, clusters: [" + members + "]}}")
+	}
 	for _, c := range []struct {
 		name, client string
 		served       resourceSet
@@ -25,6 +29,9 @@ func TestVerdictsOnServedRoutes(t *testing.T) {
 		{"only a skipped route", "grpc", grpc.with("cluster: web", "cluster_header: x-cluster"), 1, 1, "skips routes with cluster_header"},
 		{"RDS from a file", "grpc", grpc.with("config_source: {ads: {}", "config_source: {path_config_source: {path: /rds.yaml}"), 1, 1, "must be ads or self"},
 		{"zero retries in a virtual host", "grpc", grpc.with("domains", "retry_policy: {num_retries: 0}, domains"), 1, 1, "num_retries: 0"},
+		{"aggregate", "grpc", aggregateOf("web"), 0, 0, "no cause found"},
+		{"aggregate of itself", "grpc", aggregateOf("all"), 1, 1, "no leaf clusters"},
+		{"aggregate with a missing member", "grpc", aggregateOf("web, spare"), 1, 1, "member spare does not exist"},
 		{"possibly static cluster", "envoy", envoy.with("cluster: web", splitRoute), 1, 0, "the bootstrap defines next"},
 		{"removed cluster", "envoy", envoy.without("cds", "eds").plus(edsCluster("other", "192.0.2.9")).with("cluster: web", splitRoute), 1, 1, "FAIL"},
 	} {

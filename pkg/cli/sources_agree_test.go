@@ -56,6 +56,7 @@ func commonCases(base resourceSet) []agreementCase {
 		{name: "service name", resources: base.with("eds_config", "service_name: pods, eds_config").with("cluster_name: web", "cluster_name: pods")},
 		{name: "shared assignment", resources: base.with("cluster: web", splitRoute).plus("cds name: next, " + strings.Replace(edsOverADS, "eds_config", "service_name: web, eds_config", 1))},
 		{name: "aggregate", resources: base.with("cluster: web", "cluster: both").plus(aggregate, edsCluster("next", "192.0.2.9"))},
+		{name: "aggregate of itself", resources: base.with("cluster: web", splitRoute).with("name: next", "name: both").plus(strings.Replace(aggregate, "web, next", "both", 1)), rule: "aggregate-member-missing"},
 		{name: "logical DNS", resources: base.without("cds", "eds").plus(inlineCluster("web", "LOGICAL_DNS", "web.example.com"))},
 		{name: "unhealthy zone", resources: base.with("[{endpoint", "[{health_status: UNHEALTHY, endpoint")},
 		{name: "second priority", resources: base.with("{zone: b}", "{zone: b}, priority: 1")},

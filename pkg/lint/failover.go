@@ -53,6 +53,8 @@ func checkAggregateMembers(c *Context, report func(diag.Problem)) {
 					p.Hint = fmt.Sprintf("did you mean %q?", near)
 				}
 			}
+		case name == c.ClusterName() && len(members) == 1:
+			p.Message = "the aggregate cluster is its own only member, so all traffic to it fails"
 		case eds.ClusterType(member) == TypeAggregate:
 			p.Message = fmt.Sprintf("member %q is itself an aggregate cluster, so Envoy sends it no traffic", name)
 			p.GRPC.Effect = new(diag.None)

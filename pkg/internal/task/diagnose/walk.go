@@ -188,16 +188,26 @@ func (w *walk) examineSplit(split *simulate.Split, o *simulate.Options, from ori
 			w.reached[p.resource] = true
 		}
 	}
-	if empty := noteText(result.TypedNotes(), "aggregate-empty"); empty != "" && result.Unavailable > split.Unavailable && (w.Name == "" || w.Name == split.Name) {
-		w.add(Cause{
-			Code: noHosts, Effect: from.failure(), stage: atCluster, proxy: from.proxy, Evidence: from.evidence(),
-			Message: empty, Fix: "give a member of the aggregate cluster a host",
-		})
+	if result.Unavailable > split.Unavailable && (w.Name == "" || w.Name == split.Name) {
+		w.explainAggregates(result.TypedNotes(), from)
 	}
 	if w.Request != nil && from.call == nil || len(w.Causes) > before {
 		w.addAssumptions(result)
 	}
 	return nil
+}
+
+// explainAggregates adds the aggregate clusters that can serve no request.
+func (w *walk) explainAggregates(notes diag.Notes, from origin) {
+	fixes := map[string]string{
+		"aggregate-empty":    "give a member of the aggregate cluster a host",
+		"aggregate-unusable": "list only clusters that exist and have hosts as its members",
+	}
+	for _, n := range notes {
+		if fix, isCause := fixes[n.Code]; isCause {
+			w.add(Cause{Code: noHosts, Effect: from.failure(), stage: atCluster, proxy: from.proxy, Evidence: from.evidence(), Message: n.Text, Fix: fix})
+		}
+	}
 }
 
 // noteText returns the text of the note with a code, or "".
@@ -213,6 +223,7 @@ func (w *walk) addAssumptions(result *simulate.Result) {
 	covered := []string{
 		"cluster-source", "node-source", "cluster-missing", "endpoints-unknown", "aggregate-empty", "no-route", "connection-closed", "cluster_header",
 		"upgrade_configs", "subset-fallback", "partial-input", "ignored-text", "circuit-breaker", "no-effect", "unresolved", "invalid-header", "socket-option",
+		"aggregate-unusable",
 	}
 	for _, n := range result.TypedNotes() {
 		switch {
