@@ -140,6 +140,17 @@ func TestDiffOfServers(t *testing.T) {
 	diff(1, "second.*removed", base.plus("lds name: second, "+strings.Replace(socketListener, "80", "81", 1)).asFiles(t))
 }
 
+func TestSameRejectionInFilesAndServerIsNoChange(t *testing.T) {
+	t.Parallel()
+	correct := shopResources(socketListener)
+	for _, rejected := range []resourceSet{correct.with("[shop]", "[shop, shop]"), correct.with("stat_prefix: in, ", "")} {
+		files, server := rejected.asFiles(t), rejected.asServer(t, ordinaryADS)
+		expectRun(t, 0, "rejects", "diff", files, server, "--plaintext", patientWait)
+		expectRun(t, 0, "rejects", "diff", server, files, "--plaintext", patientWait)
+		expectRun(t, 1, "rejects the new version", "diff", correct.asFiles(t), server, "--gate=harm", "--plaintext", patientWait)
+	}
+}
+
 func TestServedTypesThatEnvoyLacks(t *testing.T) {
 	t.Parallel()
 	serve := func(socketType string) string {
@@ -209,4 +220,11 @@ func TestEmptyRoutingResponseIsNoError(t *testing.T) {
 	dir := shopResources(socketListener).without("lds", "rds").asFiles(t)
 	saveIn(t, dir, "lds.yaml", "{version_info: '1', resources: [], type_url: "+string(served.Listeners)+"}")
 	expectRun(t, 0, "1 assignment", "validate", dir)
+}
+
+func TestEmptyCDSResponseHasNoCluster(t *testing.T) {
+	t.Parallel()
+	dir := shopResources(socketListener).without("cds", "eds").asFiles(t)
+	saveIn(t, dir, "cds.yaml", "{version_info: '1', resources: [], type_url: "+string(served.Clusters)+"}")
+	expectRun(t, 0, `route-cluster-unknown.*: 1 warning\.`, "validate", dir)
 }

@@ -3,6 +3,7 @@ package lint
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -38,9 +39,9 @@ func responseChecks(c *Context, report func(diag.Problem)) {
 	if c.ExpectName != "" || c.Cluster != nil && c.Cluster.Message != nil {
 		d.want = c.EDSName()
 	}
-	isRouting := d.r.TypeURL == string(served.Listeners) || d.r.TypeURL == string(served.Routes)
-	if isRouting && d.r.Count == 0 && d.want == "" && !c.SourceGiven {
-		return // an empty LDS or RDS response, which no cluster takes for its endpoints
+	hasOtherType := slices.Contains([]served.Type{served.Listeners, served.Routes, served.Clusters}, served.Type(d.r.TypeURL))
+	if hasOtherType && d.r.Count == 0 && d.want == "" && !c.SourceGiven {
+		return // no cluster takes this empty response for its endpoints
 	}
 	d.typeURL()
 	if c.Resource.Response != nil && d.r.Count == 0 {

@@ -7,6 +7,7 @@ import (
 	"os"
 	"slices"
 	"sort"
+	"strings"
 
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -137,11 +138,20 @@ func (s *Set) addFile(f *eds.File) {
 			s.routes.add(rc.Message.GetName(), s.locate(rc.File), &rc)
 		}
 	}
-	if f.AllClusters && len(f.Resources) > 0 {
+	if isEmptyCDSResponse(f) || f.AllClusters && len(f.Resources) > 0 {
 		s.deployment(f.Resources[0].Surroundings(), f.Name).cdsResponses++
 	} else if f.AllClusters && len(f.Configs) > 0 {
 		s.deployment(f.Configs[0].Entry.Surroundings(), f.Name).cdsResponses++
 	}
+}
+
+// isEmptyCDSResponse reports whether a file says that the proxy has no dynamic cluster.
+func isEmptyCDSResponse(f *eds.File) bool {
+	if len(f.Resources) != 1 {
+		return false
+	}
+	response := f.Resources[0].Response
+	return response != nil && response.Count == 0 && strings.HasSuffix(response.TypeURL, "/envoy.config.cluster.v3.Cluster")
 }
 
 func (s *Set) addCluster(r *eds.Resource) {

@@ -97,22 +97,23 @@ func (c *comparison) addRejections(r *Result, p filePair, report validate.Report
 		}
 		touched = touched || slices.ContainsFunc(other.Changes, func(change diff.Change) bool { return change.File == rejections[0].File })
 	}
-	var old validate.Report
+	var oldFindings []diag.Finding
 	var before []rejectedResource
-	if p.Old != nil {
-		old = c.was.validated(p.Old)
-		before = c.rejections(p.Old, old)
+	for _, f := range c.oldVersions(p) {
+		old := c.was.validated(f)
+		oldFindings = append(oldFindings, old.Findings...)
+		before = append(before, c.rejections(f, old)...)
 	}
 	for _, now := range rejections {
 		key := now.client + now.File
 		same := slices.ContainsFunc(before, func(was rejectedResource) bool { return was.cause == now.cause })
 		// A client names only the first problem, so the old version may have had this one behind another.
 		known := slices.ContainsFunc(before, func(was rejectedResource) bool {
-			hidden := slices.ContainsFunc(old.Findings, func(f diag.Finding) bool { return f.Rule == now.rule })
+			hidden := slices.ContainsFunc(oldFindings, func(f diag.Finding) bool { return f.Rule == now.rule })
 			return was.client == now.client && (was.rule == now.rule || hidden)
 		})
 		// What changes below an unknown field is not decoded, so no result shows it.
-		unseen := now.rule == ruleUnknownField && same && configDigest(p.Old) != configDigest(p.New)
+		unseen := now.rule == ruleUnknownField && same && !c.hasServedSide() && configDigest(p.Old) != configDigest(p.New)
 		if same && !touched && !unseen || failed[key] || shown[key] && known {
 			continue
 		}
@@ -137,6 +138,17 @@ func (c *comparison) addRejections(r *Result, p filePair, report validate.Report
 		r.addReason(reason)
 	}
 	return true
+}
+
+// oldVersions returns the files that had the resources of a pair's new file. A server has those of many files in one.
+func (c *comparison) oldVersions(p filePair) []*workspace.File {
+	switch {
+	case c.hasServedSide():
+		return c.was.roots()
+	case p.Old == nil:
+		return nil
+	}
+	return []*workspace.File{p.Old}
 }
 
 const ruleUnknownField = "unknown-field"
