@@ -165,6 +165,7 @@ func TestUpdateOfARunningEnvoy(t *testing.T) {
 	const note = "sends them 75% of the requests"
 	checkNote(t, "scale-up", compareFiles(t, webOf(healthCheck, "1"), webOf(healthCheck, "1", "2", "3", "4")), note, true)
 	blueGreen := compareFiles(t, webOf(healthCheck, "1", "2"), webOf(healthCheck, "1"+drained, "2", "3", "4"))
+	checkNote(t, "the cluster's name", blueGreen, "in web, Envoy is in panic", true)
 	checkNote(t, "one drained", blueGreen, "the drained hosts still get 25%", true)
 	checkNote(t, "one more", compareFiles(t, three(healthCheck), webOf(healthCheck, "1", "2", "3", "4")), "health check", false)
 }

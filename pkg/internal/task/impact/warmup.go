@@ -30,7 +30,7 @@ func (c *comparison) reviewWarmUp(r *Result, u *hostload.Update, groups []hostGr
 				return nil
 			}
 			if note := state.PanicNote(); note != "" {
-				notes = append(notes, where+note)
+				notes = append(notes, "in "+subsetOf(r.Name, g.subset)+", "+note)
 			}
 		}
 	}
