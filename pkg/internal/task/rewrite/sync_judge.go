@@ -95,6 +95,10 @@ func (p *syncPlan) judgeFrom(v viewpoint, s *Sync, before, after *endpointv3.Clu
 	if refusal == nil && !isUnused && differ(failing, now.Dropped) && slices.ContainsFunc(p.hosts, (*syncedHost).goesDown) {
 		s.remark(true, "%s: %s", v.user.Name, v.qualify(phrase.Percent(failing)+" of the requests fail or go to hosts marked as down"))
 	}
+	mayBeInSubset := func(string) bool { return now.Subset != nil }
+	if found := hostload.UnderusedReplacement(was, now, mayBeInSubset); found != nil && refusal == nil {
+		s.remark(true, "%s: %s", v.user.Name, v.qualify(found.Describe()))
+	}
 	return refusal, nil
 }
 

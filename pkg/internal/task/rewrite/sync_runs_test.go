@@ -130,6 +130,7 @@ func TestSyncReadsRows(t *testing.T) {
 		{"same labels", canary, "", "ip,V,metadata.a.id @1,x, @2,x, @4,y,i4", "1*99 2*99 4*2", ""},
 		{"new labels", canary, "", "ip,V @1,x @2,x @3,y @4,z", "1*99 2*99 3*2 4*99", "range from 2 to 99"},
 		{"the next canary", canary, "", "ip,V @1,x @2,x @4,z", "1*99 2*99 4*2", ""},
+		{"the canary is promoted", canary, "", "ip,V @2,x @3,y @4,y", "2*99 3*2 4*2", "10.0.0.4:80 gets 1.942% .* leaves with 49.5%"},
 		{"no label", "1,weight=99 2,V=y", "", "ip,V @2,y @3,", "2 3*99", ""},
 		{"same labels in another zone", "1,zone=a,weight=9,V=x 2,zone=b,weight=2,V=y", "", "ip,zone,V @1,a,x @3,a,y", "1@a*9 3@a*2", ""},
 		{"same labels nearby", "1,zone=a,weight=3,V=x 2,zone=b,weight=2,V=x", "", "ip,zone,V @2,b,x @3,a,x", "3@a*3 2@b*2", ""},
