@@ -25,9 +25,9 @@ var columnAliases = map[string][]string{
 	"address": {
 		"ip", "ipaddress", "privateipaddress", "privateipv4address", "privateip", "privateipv4", "internalip", "networkip",
 		"podip", "ipv4address", "ipv4", "privateips", "internalipaddress", "primaryipaddress", "primaryip", "ipaddr",
-		"host", "node.address",
+		"host", "node.address", "target.id",
 	},
-	"port":   {"portvalue"},
+	"port":   {"portvalue", "target.port"},
 	"weight": {"loadbalancingweight", "serviceweights.passing", "service.weights.passing"},
 	"health": {"healthstatus"},
 	"zone":   {"availabilityzone", "az", "placement.availabilityzone"},

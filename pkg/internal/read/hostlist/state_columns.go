@@ -83,7 +83,7 @@ func (h *header) resolveUnknown(rows []row) error {
 		if mayDecide && len(v.distinct) > 1 {
 			err := fmt.Errorf("line %d: column %q may say which hosts are in service, but the meaning of %q and %q in it is not known",
 				h.line, name, v.distinct[0], v.distinct[1])
-			return hint.With(err, `remove the column, or use states such as up, down and draining in it`)
+			return hint.With(err, `use states such as up, down and draining in it, or remove the column if it means something else`)
 		}
 		h.notes = append(h.notes, fmt.Sprintf("ignored unknown column %q", name))
 	}

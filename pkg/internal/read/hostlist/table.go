@@ -159,7 +159,7 @@ func (h *header) host(r row) (*Host, error) {
 		case column == "health" && slices.Contains(placeholders, value) && h.worstState(r) == notRunning:
 		case column == "health":
 			if err := host.addHealth(value); err != nil {
-				return nil, hint.With(fmt.Errorf("%w (column %q)", err, h.cells[i]), "words such as running, stopped, up and down work too; or remove the column")
+				return nil, hint.With(fmt.Errorf("%w (column %q)", err, h.cells[i]), "replace it with a word such as running, stopped, up or down")
 			}
 		case column == "port":
 			err = host.readPort(value)
