@@ -12,6 +12,9 @@ func TestVerdictsOnServedRoutes(t *testing.T) {
 	reply := func(match string) resourceSet {
 		return grpc.with("routes: [", "routes: [{match: {"+match+"}, direct_response: {status: 200}}, ")
 	}
+	const cors = "typed_config: {" + extensions + "filters.http.cors.v3.Cors}}, " + routerFilter
+	const policy = "{" + extensions + "filters.http.cors.v3.CorsPolicy}"
+	const optional = `{"@type": type.googleapis.com/envoy.config.route.v3.FilterConfig, is_optional: true, config: ` + policy + "}"
 	aggregateOf := func(members string) resourceSet {
 		return grpc.with("cluster: web", "cluster: all").plus("cds name: all, cluster_type: {name: envoy.clusters.aggregate, typed_config: {" +
 			extensions + "clusters.aggregate.v3.ClusterConfig, clusters: [" + members + "]}}")
@@ -29,6 +32,12 @@ func TestVerdictsOnServedRoutes(t *testing.T) {
 		{"only a skipped route", "grpc", grpc.with("cluster: web", "cluster_header: x-cluster"), 1, 1, "skips routes with cluster_header"},
 		{"RDS from a file", "grpc", grpc.with("config_source: {ads: {}", "config_source: {path_config_source: {path: /rds.yaml}"), 1, 1, "must be ads or self"},
 		{"zero retries in a virtual host", "grpc", grpc.with("domains", "retry_policy: {num_retries: 0}, domains"), 1, 1, "num_retries: 0"},
+		{"required filter", "grpc", grpc.with(routerFilter, "{name: cors, "+cors), 1, 1, `no client filter for "cors"`},
+		{"optional filter", "grpc", grpc.with(routerFilter, "{name: cors, is_optional: true, "+cors), 0, 0, "no cause found"},
+		{"required override", "grpc", grpc.with("domains", "typed_per_filter_config: {cors: "+policy+"}, domains"), 1, 1, "CorsPolicy"},
+		{"optional override", "grpc", grpc.with("domains", "typed_per_filter_config: {cors: "+optional+"}, domains"), 0, 0, "no cause found"},
+		{"no leading slash", "grpc", grpc.with("prefix: /}", "prefix: shop.Cart/}"), 1, 1, `begins with "/"`},
+		{"standby", "grpc", grpc.with("{zone: b}", "{zone: b}, priority: 1"), 0, 0, "no cause found"},
 		{"aggregate", "grpc", aggregateOf("web"), 0, 0, "no cause found"},
 		{"aggregate of itself", "grpc", aggregateOf("all"), 1, 1, "no leaf clusters"},
 		{"aggregate with a missing member", "grpc", aggregateOf("web, spare"), 1, 1, "member spare does not exist"},

@@ -134,6 +134,7 @@ func TestDiffOfServers(t *testing.T) {
 		expectRun(t, 0, "", "why", saved)
 	}
 	diff(0, "", base.asFiles(t))
+	diff(1, "db 1 change", shopResources(socketListener).asFiles(t))
 	diff(0, "not compared.*shop", base.without("lds", "rds").asFiles(t))
 	diff(0, "not compared", base.with(socketListener, apiListener).asFiles(t))
 	diff(1, "db", base.with("cluster: web", "cluster: db").asServer(t, ordinaryADS))
@@ -213,6 +214,17 @@ func TestUnusableListenersOfGRPC(t *testing.T) {
 	expectRun(t, 1, "api_listener.*withholds", "fetch", withholds, "--client=grpc", "--with-listeners", "--plaintext", patientWait)
 	expectRun(t, 1, "has no api_listener", "validate", shopResources(socketListener).asClient(t), "--plaintext")
 	expectRun(t, 1, `: 1 error\.`, "validate", base.with("[shop]", "[cart]").without("cds", "eds").asClient(t), "--plaintext")
+}
+
+func TestMissingClusterWithoutWeightIsHarmless(t *testing.T) {
+	t.Parallel()
+	retired := strings.Replace(splitRoute, "weight: 1", "weight: 0", 1)
+	for client, listener := range map[string]string{"envoy": socketListener, "grpc": apiListener} {
+		server := shopResources(listener).with("cluster: web", retired).asServer(t, ordinaryADS)
+		if out := expectRun(t, 0, "1 route configuration", "validate", server, "--client", client, "--plaintext", patientWait); strings.Contains(out, `"next"`) {
+			t.Errorf("%s: validate reports the cluster:\n%s", client, out)
+		}
+	}
 }
 
 func TestEmptyRoutingResponseIsNoError(t *testing.T) {

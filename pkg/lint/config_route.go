@@ -116,8 +116,11 @@ func (r routeCheck) weightedClusters(clusters []*routev3.WeightedCluster_Cluster
 			r.reject(problemf("route-invalid", at.Index(i), "name and cluster_header cannot both be set"), "Only one of name or cluster_header can be specified")
 		}
 		sum += uint64(c.GetWeight().GetValue())
-		r.cluster(c.GetName(), "weighted cluster", at.Index(i).Field("name"))
-		if c.GetWeight().GetValue() > 0 {
+		getsTraffic := c.GetWeight().GetValue() > 0
+		if getsTraffic || r.validated && !r.c.onlyGRPC() {
+			r.cluster(c.GetName(), "weighted cluster", at.Index(i).Field("name"))
+		}
+		if getsTraffic {
 			r.destination(c.GetName(), at.Index(i).Field("name"), match, c.GetMetadataMatch())
 		}
 	}

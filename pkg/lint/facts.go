@@ -113,3 +113,5 @@ func (c *Context) Facts(client diag.Client) *Facts {
 	}
 	return &Facts{Words: words, EnvoyVersion: c.EnvoyVersion, Getenv: c.Getenv}
 }
+
+func (c *Context) onlyGRPC() bool { return len(c.Clients) == 1 && c.Clients[0] == diag.GRPC }

@@ -235,7 +235,8 @@ func (w *walk) onlyHealthy() {
 			return
 		}
 	}
-	if priorities < 2 || w.c.retriesOtherPriorities() {
+	// gRPC fails over when it cannot connect.
+	if priorities < 2 || w.c.onlyGRPC() || w.c.retriesOtherPriorities() {
 		return
 	}
 	if c := w.c.Cluster; c != nil && (len(c.Message.GetHealthChecks()) > 0 || c.Message.GetOutlierDetection() != nil) {

@@ -3,12 +3,16 @@ package route
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+	"google.golang.org/protobuf/reflect/protoreflect"
+	"google.golang.org/protobuf/types/known/anypb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
 )
 
 // grpcIgnores returns the field that makes grpc-go skip a route, or "".
@@ -52,7 +56,10 @@ func (f *Flow) MayBeHTTPOnly() bool {
 // GRPCProblem describes and locates the first setting that Envoy accepts but that makes grpc-go reject the whole route
 // configuration. The description is empty if there is none.
 func GRPCProblem(config *routev3.RouteConfiguration, at diag.Path) (string, diag.Path) {
-	const noRetries = "num_retries: 0"
+	const (
+		noRetries = "num_retries: 0"
+		overrides = "typed_per_filter_config"
+	)
 	for h, host := range config.GetVirtualHosts() {
 		at := at.Field("virtual_hosts").Index(h)
 		for i, r := range host.GetRoutes() {
@@ -60,16 +67,43 @@ func GRPCProblem(config *routev3.RouteConfiguration, at diag.Path) (string, diag
 			if what == "" && forwardsGRPC(r) && hasZeroRetries(r.GetRoute().GetRetryPolicy()) {
 				what, field = noRetries, "route.retry_policy.num_retries"
 			}
+			if what == "" && grpcIgnores(r) == "" {
+				what, field = unsupportedOverride(r.GetTypedPerFilterConfig()), overrides
+			}
 			if what != "" {
 				return fmt.Sprintf("route %s of virtual host %s uses %s, which gRPC does not support", routeName(r, i), host.GetName(), what),
 					at.Field("routes").Index(i).Field(field)
 			}
 		}
+		what, field := unsupportedOverride(host.GetTypedPerFilterConfig()), overrides
 		if hasZeroRetries(host.GetRetryPolicy()) {
-			return fmt.Sprintf("virtual host %s uses %s, which gRPC does not support", host.GetName(), noRetries), at.Field("retry_policy.num_retries")
+			what, field = noRetries, "retry_policy.num_retries"
+		}
+		if what != "" {
+			return fmt.Sprintf("virtual host %s uses %s, which gRPC does not support", host.GetName(), what), at.Field(field)
 		}
 	}
 	return "", at
+}
+
+// unsupportedOverride names the first required configuration of a filter that grpc-go lacks, or returns "".
+func unsupportedOverride(configs map[string]*anypb.Any) string {
+	mayBeSupported := []protoreflect.Name{"", "TypedStruct", "HTTPFault", "RBACPerRoute", "ExtProcPerRoute"}
+	for _, name := range slices.Sorted(maps.Keys(configs)) {
+		config, wrapper := configs[name], &routev3.FilterConfig{}
+		if config.UnmarshalTo(wrapper) == nil {
+			config = wrapper.GetConfig()
+		}
+		if kind := config.MessageName().Name(); !wrapper.GetIsOptional() && !slices.Contains(mayBeSupported, kind) {
+			return fmt.Sprintf("the filter configuration %s", kind)
+		}
+	}
+	return ""
+}
+
+func lacksLeadingSlash(r *routev3.Route) bool {
+	path := cmp.Or(r.GetMatch().GetPath(), r.GetMatch().GetPrefix(), "/")
+	return !strings.HasPrefix(path, "/") && !eds.HasPlaceholder(path)
 }
 
 func hasZeroRetries(p *routev3.RetryPolicy) bool {
@@ -95,13 +129,16 @@ func unsupportedByGRPC(match *routev3.RouteMatch) string {
 
 // UnusableByGRPC says why a virtual host forwards no call of a gRPC client, or returns "" if it may forward some.
 func UnusableByGRPC(host *routev3.VirtualHost) string {
-	if slices.ContainsFunc(host.GetRoutes(), forwardsGRPC) {
+	if slices.ContainsFunc(host.GetRoutes(), func(r *routev3.Route) bool { return forwardsGRPC(r) && !lacksLeadingSlash(r) }) {
 		return ""
 	}
 	reason := fmt.Sprintf("virtual host %s has no route that gRPC can use", host.GetName())
 	for _, r := range host.GetRoutes() {
 		if field := grpcIgnores(r); field != "" {
 			return reason + ", because it skips routes with " + field
+		}
+		if lacksLeadingSlash(r) {
+			return reason + `, because the path of every call begins with "/"`
 		}
 	}
 	return reason

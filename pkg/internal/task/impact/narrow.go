@@ -50,7 +50,8 @@ func dropStatic(side, other []workspace.Assignment, isServed, otherIsServed bool
 	names, onlyEDS := map[string]bool{}, true
 	for _, a := range other {
 		names[a.Name] = true
-		onlyEDS = onlyEDS && !a.Reported() && !lacksEDS(a.Resource)
+		isWholeConfig := isServed && a.Deployment.Complete() && len(a.Deployment.Listeners()) > 0
+		onlyEDS = onlyEDS && !a.Reported() && !lacksEDS(a.Resource) && !isWholeConfig
 	}
 	if !onlyEDS && !otherIsServed {
 		return side, nil
