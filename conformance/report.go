@@ -147,9 +147,12 @@ var exceptions = map[string]string{
 	"regex-too-large":       outsideClusters,
 	"secret-unknown":        outsideClusters,
 	"typed-config-missing":  outsideClusters,
-	"grpc-routing-invalid":  "about the listeners and routes of gRPC, which no suite generates",
-	"grpc-listener-filters": "about the listeners of gRPC, which no suite generates",
+	"grpc-routing-invalid":  grpcRouting,
+	"grpc-listener-filters": grpcRouting,
+	"grpc-target-unmatched": grpcRouting,
 }
+
+const grpcRouting = "about the listeners and routes of gRPC: see TestChainMistakesUnderGRPC in conformance/e2e"
 
 const outsideClusters = "outside the clusters: see conformance/config and the deployments suite"
 

@@ -109,6 +109,12 @@ func (c *chain) wantFailingCalls(texts ...string) string {
 	return writeFile(c.t, "client.log", client.output())
 }
 
+// wantRule checks that validate finds a mistake in the server alone.
+func (c *chain) wantRule(rule string) {
+	c.t.Helper()
+	edsctl(c.t, "validate", c.url(), "--plaintext", "--node-id=rig", "--client=grpc", "--cluster-wait=10s").want(c.t, 1, "["+rule+"]")
+}
+
 func TestChainMistakesUnderGRPC(t *testing.T) {
 	runChains(t, newGRPCChain, map[string]func(*chain){
 		"listener name lacks the port": func(c *chain) {
@@ -123,11 +129,27 @@ func TestChainMistakesUnderGRPC(t *testing.T) {
 		"domain lacks the port": func(c *chain) {
 			file := c.set(rds, replace(rigRoutes, "'*'", "shop")).wantFailingCalls("no virtual host matches shop:50051", "1 cause found")
 			edsctl(c.t, "why", file).want(c.t, 1, "no virtual host matches", "1 cause found")
+			c.wantRule("grpc-target-unmatched")
 		},
 		"no router filter": func(c *chain) {
 			c.set(lds, replace(apiListenerNamed(grpcTarget), "http_filters", "# http_filters"))
 			file := c.wantFailingCalls("http filters list is empty", "1 cause found")
 			edsctl(c.t, "why", file).want(c.t, 1, "http filters list is empty", "1 cause found")
+			c.wantRule("grpc-listener-filters")
+		},
+		"filter that only Envoy has": func(c *chain) {
+			cors := "http_filters: [{name: cors, " + extension("filters.http.cors.v3.Cors", "") + "}, "
+			c.set(lds, replace(apiListenerNamed(grpcTarget), "http_filters: [", cors)).wantFailingCalls("no filter implementation found")
+			c.wantRule("grpc-listener-filters")
+		},
+		"override for such a filter": func(c *chain) {
+			cors := "typed_per_filter_config: {cors: {'@type': type.googleapis.com/envoy.extensions.filters.http.cors.v3.CorsPolicy}}, route: {"
+			c.set(rds, replace(rigRoutes, "route: {", cors)).wantFailingCalls("no filter implementation found")
+			c.wantRule("grpc-routing-invalid")
+		},
+		"zero retries": func(c *chain) {
+			c.set(rds, replace(rigRoutes, "route: {", "route: {retry_policy: {num_retries: 0}, ")).wantFailingCalls("num_retries")
+			c.wantRule("grpc-routing-invalid")
 		},
 		"ADS mode with two services": func(c *chain) {
 			c.useSnapshots(true, cache.IDHash{}).set(lds, apiListenerNamed(grpcTarget), apiListenerNamed("cart:50051"))
