@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"fmt"
 	"net"
 	"os"
@@ -8,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
 	clusterservice "github.com/envoyproxy/go-control-plane/envoy/service/cluster/v3"
@@ -166,6 +168,7 @@ const (
 	streamPerType
 	onlyCDSAndEDS
 	muxWithoutRoutes
+	slowWithClusters
 )
 
 func (s resourceSet) asServer(t *testing.T, kind serverKind) string {
@@ -186,11 +189,19 @@ func serveSnapshot(t *testing.T, snapshot *cache.Snapshot, kind serverKind) stri
 			string(served.Listeners): snapshots, string(served.Clusters): snapshots, string(served.Assignments): snapshots,
 		}}
 	}
-	rpc, handler := grpc.NewServer(), server.NewServer(t.Context(), answers, nil)
+	var callbacks server.CallbackFuncs
+	if kind == slowWithClusters {
+		callbacks.StreamResponseFunc = func(_ context.Context, _ int64, request *cache.Request, _ *discoveryv3.DiscoveryResponse) {
+			if request.GetTypeUrl() == string(served.Clusters) {
+				time.Sleep(400 * time.Millisecond)
+			}
+		}
+	}
+	rpc, handler := grpc.NewServer(), server.NewServer(t.Context(), answers, callbacks)
 	clusterservice.RegisterClusterDiscoveryServiceServer(rpc, handler)
 	endpointservice.RegisterEndpointDiscoveryServiceServer(rpc, handler)
 	switch kind {
-	case ordinaryADS, cacheInADSMode, muxWithoutRoutes:
+	case ordinaryADS, cacheInADSMode, muxWithoutRoutes, slowWithClusters:
 		discoveryv3.RegisterAggregatedDiscoveryServiceServer(rpc, handler)
 	case streamPerType:
 		listenerservice.RegisterListenerDiscoveryServiceServer(rpc, handler)

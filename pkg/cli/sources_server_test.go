@@ -240,3 +240,9 @@ func TestEmptyCDSResponseHasNoCluster(t *testing.T) {
 	saveIn(t, dir, "cds.yaml", "{version_info: '1', resources: [], type_url: "+string(served.Clusters)+"}")
 	expectRun(t, 0, `route-cluster-unknown.*: 1 warning\.`, "validate", dir)
 }
+
+func TestSlowServerLacksOneOfSeveralClusters(t *testing.T) {
+	t.Parallel()
+	server := shopResources(apiListener).with("cluster: web", splitRoute).asServer(t, slowWithClusters)
+	expectRun(t, 1, `"next"`, "validate", server, "--plaintext", "--client=grpc", patientWait)
+}

@@ -150,6 +150,11 @@ func (q *requester) named(ctx context.Context, t served.Type, names []string, is
 	listed, unlisted := served.Pick(t, all, names)
 	others := slices.DeleteFunc(served.Names(all), func(name string) bool { return slices.Contains(names, name) })
 	mayWithhold := !r.answered && len(others) > 0 && q.options.Transport != xds.Delta
+	if isOwed && !mayWithhold && len(listed) > 0 {
+		// A slow server still sends those that it has listed, whereas the others may never come.
+		q.await(ctx, t, served.Names(listed))
+		_, missing = served.Pick(t, r.resources, names)
+	}
 	showsAbsence := len(unlisted) >= len(missing) && (r.answered || len(all) > 0)
 	switch {
 	case showsAbsence && r.answered && t == served.Listeners: // their response is never sent in parts
