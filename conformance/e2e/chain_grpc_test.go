@@ -116,6 +116,7 @@ func (c *chain) wantRule(rule string) {
 }
 
 func TestChainMistakesUnderGRPC(t *testing.T) {
+	const corsOverride = "typed_per_filter_config: {cors: {'@type': type.googleapis.com/envoy.extensions.filters.http.cors.v3.CorsPolicy}}"
 	runChains(t, newGRPCChain, map[string]func(*chain){
 		"listener name lacks the port": func(c *chain) {
 			file := c.set(lds, apiListenerNamed("shop")).wantFailingCalls(`no listener named "shop:50051"`, `has "shop"`, "1 cause found")
@@ -143,8 +144,12 @@ func TestChainMistakesUnderGRPC(t *testing.T) {
 			c.wantRule("grpc-listener-filters")
 		},
 		"override for such a filter": func(c *chain) {
-			cors := "typed_per_filter_config: {cors: {'@type': type.googleapis.com/envoy.extensions.filters.http.cors.v3.CorsPolicy}}, route: {"
-			c.set(rds, replace(rigRoutes, "route: {", cors)).wantFailingCalls("no filter implementation found")
+			c.set(rds, replace(rigRoutes, "route: {", corsOverride+", route: {")).wantFailingCalls("no filter implementation found")
+			c.wantRule("grpc-routing-invalid")
+		},
+		"override in a weighted cluster": func(c *chain) {
+			weighted := "weighted_clusters: {clusters: [{name: web, weight: 1, " + corsOverride + "}]}"
+			c.set(rds, replace(rigRoutes, "cluster: web", weighted)).wantFailingCalls("no filter implementation found")
 			c.wantRule("grpc-routing-invalid")
 		},
 		"zero retries": func(c *chain) {

@@ -15,6 +15,10 @@ func TestVerdictsOnServedRoutes(t *testing.T) {
 	const cors = "typed_config: {" + extensions + "filters.http.cors.v3.Cors}}, " + routerFilter
 	const policy = "{" + extensions + "filters.http.cors.v3.CorsPolicy}"
 	const optional = `{"@type": type.googleapis.com/envoy.config.route.v3.FilterConfig, is_optional: true, config: ` + policy + "}"
+	overrideWithWeight := func(weight string) resourceSet {
+		second := "{name: web, weight: " + weight + ", typed_per_filter_config: {cors: " + policy + "}}"
+		return grpc.with("cluster: web", "weighted_clusters: {clusters: [{name: web, weight: 1}, "+second+"]}")
+	}
 	aggregateOf := func(members string) resourceSet {
 		return grpc.with("cluster: web", "cluster: all").plus("cds name: all, cluster_type: {name: envoy.clusters.aggregate, typed_config: {" +
 			extensions + "clusters.aggregate.v3.ClusterConfig, clusters: [" + members + "]}}")
@@ -36,6 +40,8 @@ func TestVerdictsOnServedRoutes(t *testing.T) {
 		{"optional filter", "grpc", grpc.with(routerFilter, "{name: cors, is_optional: true, "+cors), 0, 0, "no cause found"},
 		{"required override", "grpc", grpc.with("domains", "typed_per_filter_config: {cors: "+policy+"}, domains"), 1, 1, "CorsPolicy"},
 		{"optional override", "grpc", grpc.with("domains", "typed_per_filter_config: {cors: "+optional+"}, domains"), 0, 0, "no cause found"},
+		{"override in a weighted cluster", "grpc", overrideWithWeight("1"), 1, 1, "CorsPolicy"},
+		{"override without weight", "grpc", overrideWithWeight("0"), 0, 0, "no cause found"},
 		{"no leading slash", "grpc", grpc.with("prefix: /}", "prefix: shop.Cart/}"), 1, 1, `begins with "/"`},
 		{"standby", "grpc", grpc.with("{zone: b}", "{zone: b}, priority: 1"), 0, 0, "no cause found"},
 		{"aggregate", "grpc", aggregateOf("web"), 0, 0, "no cause found"},

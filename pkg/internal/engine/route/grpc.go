@@ -56,10 +56,7 @@ func (f *Flow) MayBeHTTPOnly() bool {
 // GRPCProblem describes and locates the first setting that Envoy accepts but that makes grpc-go reject the whole route
 // configuration. The description is empty if there is none.
 func GRPCProblem(config *routev3.RouteConfiguration, at diag.Path) (string, diag.Path) {
-	const (
-		noRetries = "num_retries: 0"
-		overrides = "typed_per_filter_config"
-	)
+	const noRetries = "num_retries: 0"
 	for h, host := range config.GetVirtualHosts() {
 		at := at.Field("virtual_hosts").Index(h)
 		for i, r := range host.GetRoutes() {
@@ -68,14 +65,14 @@ func GRPCProblem(config *routev3.RouteConfiguration, at diag.Path) (string, diag
 				what, field = noRetries, "route.retry_policy.num_retries"
 			}
 			if what == "" && grpcIgnores(r) == "" {
-				what, field = unsupportedOverride(r.GetTypedPerFilterConfig()), overrides
+				what, field = unsupportedRouteOverride(r)
 			}
 			if what != "" {
 				return fmt.Sprintf("route %s of virtual host %s uses %s, which gRPC does not support", routeName(r, i), host.GetName(), what),
 					at.Field("routes").Index(i).Field(field)
 			}
 		}
-		what, field := unsupportedOverride(host.GetTypedPerFilterConfig()), overrides
+		what, field := unsupportedOverride(host.GetTypedPerFilterConfig()), overridesField
 		if hasZeroRetries(host.GetRetryPolicy()) {
 			what, field = noRetries, "retry_policy.num_retries"
 		}
@@ -84,6 +81,18 @@ func GRPCProblem(config *routev3.RouteConfiguration, at diag.Path) (string, diag
 		}
 	}
 	return "", at
+}
+
+const overridesField = "typed_per_filter_config"
+
+// unsupportedRouteOverride checks a route and its weighted clusters. grpc-go skips the clusters with a weight of 0.
+func unsupportedRouteOverride(r *routev3.Route) (what, field string) {
+	for _, c := range r.GetRoute().GetWeightedClusters().GetClusters() {
+		if what := unsupportedOverride(c.GetTypedPerFilterConfig()); what != "" && c.GetWeight().GetValue() > 0 {
+			return what, "route.weighted_clusters"
+		}
+	}
+	return unsupportedOverride(r.GetTypedPerFilterConfig()), overridesField
 }
 
 // unsupportedOverride names the first required configuration of a filter that grpc-go lacks, or returns "".
