@@ -246,3 +246,13 @@ func TestSlowServerLacksOneOfSeveralClusters(t *testing.T) {
 	server := shopResources(apiListener).with("cluster: web", splitRoute).asServer(t, slowWithClusters)
 	expectRun(t, 1, `"next"`, "validate", server, "--plaintext", "--client=grpc", patientWait)
 }
+
+func TestGatePrintsNoPlaceholder(t *testing.T) {
+	t.Parallel()
+	base := shopResources(apiListener)
+	maglev := base.with("type: EDS", "type: EDS, lb_policy: MAGLEV")
+	out := expectRun(t, 1, "unexpected lbPolicy MAGLEV", "diff", "--gate=harm", "--client=grpc", base.asFiles(t), maglev.asFiles(t))
+	if strings.Contains(out, "<dump>") {
+		t.Errorf("the report has a placeholder:\n%s", out)
+	}
+}

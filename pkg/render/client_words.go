@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 )
 
 // effectWords say what a client does with the subject of a finding.
@@ -18,7 +19,7 @@ var effectWords = [...]string{
 
 // outcomeWords says what a client does with the subject of a finding, and all that it logs.
 func outcomeWords(o diag.Outcome) string {
-	return joinNonEmpty(": ", effectWords[o.Effect], clientMessage(o.Message))
+	return joinNonEmpty(": ", effectWords[o.Effect], phrase.ClientMessage(o.Message))
 }
 
 // verdictSpan is the verb between a client and a resource.
@@ -67,12 +68,4 @@ func cutLast(s, separator string) (before, after string, found bool) {
 		return s, "", false
 	}
 	return s[:i], s[i+len(separator):], true
-}
-
-// clientMessage removes the placeholders for the parts of a client's message that cannot be predicted. JSON keeps them.
-func clientMessage(message string) string {
-	if !strings.Contains(message, "<") {
-		return message
-	}
-	return strings.NewReplacer(", near <pos>", "", "<dump>", "...").Replace(strings.TrimSuffix(message, ": <dump>"))
 }

@@ -38,7 +38,7 @@ func verdictSentence(client, verdict, object, message string) string {
 	default:
 		format = "%s crashes on %s"
 	}
-	return joinNonEmpty(": ", fmt.Sprintf(format, clientTitle(client), object), clientMessage(message))
+	return joinNonEmpty(": ", fmt.Sprintf(format, clientTitle(client), object), phrase.ClientMessage(message))
 }
 
 // headline names the policy of a result, or says why the client does not use the configuration.

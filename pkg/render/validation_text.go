@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -77,7 +78,7 @@ func (t *findingWriter) logged(message string) string {
 	if !t.Verbose {
 		message = lastClause(message)
 	}
-	return bounded(clientMessage(message))
+	return bounded(phrase.ClientMessage(message))
 }
 
 func (t *findingWriter) finding(f *diag.Finding) {

@@ -147,6 +147,6 @@ const (
 func rejection(client, verdict, version, message string) string {
 	name := map[string]string{diag.Envoy.String(): "Envoy", diag.GRPC.String(): "gRPC"}[client]
 	action := cmp.Or(map[string]string{string(diag.Rejected): "rejects", string(diag.Ignored): "ignores"}[verdict], "may not accept")
-	first, _, _ := strings.Cut(message, "\n")
+	first, _, _ := strings.Cut(phrase.ClientMessage(message), "\n")
 	return strings.TrimSuffix(fmt.Sprintf("%s %s %s: %s", name, action, version, first), ": ")
 }
