@@ -11,6 +11,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"testing/synctest"
+	"time"
 )
 
 func find(t *testing.T, arg string, o Options) *File {
@@ -94,5 +96,34 @@ func TestReadEndsWithContext(t *testing.T) {
 		if _, err := file.Read(ctx); !errors.Is(err, context.Canceled) {
 			t.Errorf("%s: error %v, want context.Canceled", arg, err)
 		}
+	}
+}
+
+// lateContext ends some time after its deadline, as in a process that was paused.
+type lateContext struct {
+	context.Context
+	deadline time.Time
+}
+
+func (c lateContext) Deadline() (time.Time, bool) { return c.deadline, true }
+
+func TestReadPipeReportsTheEarlierLimit(t *testing.T) {
+	tree(t)
+	if err := syscall.Mkfifo("p", 0o600); err != nil {
+		t.Skip(err)
+	}
+	for timeout, want := range map[time.Duration]string{
+		time.Second: "context deadline exceeded",
+		time.Minute: "nothing was written to the pipe for 5s",
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+			defer cancel()
+			_, err := ReadFile(lateContext{ctx, time.Now().Add(timeout)}, "p", 10)
+			if err == nil || err.Error() != want {
+				t.Errorf("timeout %v: error %v, want %q", timeout, err, want)
+			}
+			time.Sleep(time.Second) // lets the abandoned reader end
+		})
 	}
 }

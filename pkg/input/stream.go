@@ -139,12 +139,9 @@ func readSpecial(ctx context.Context, name string, info fs.FileInfo, maxBytes in
 	defer func() { _ = file.Close() }()
 	defer context.AfterFunc(ctx, func() { _ = file.Close() })() // ends a read that is waiting
 	r := bufio.NewReader(file)
-	for deadline := time.Now().Add(writerWait); isPipe; time.Sleep(writerWait / 500) {
-		if _, err := r.Peek(1); !errors.Is(err, io.EOF) {
-			break
-		}
-		if time.Now().After(deadline) {
-			return content{}, fmt.Errorf("nothing was written to the pipe for %v", writerWait)
+	if isPipe {
+		if err := waitForWriter(ctx, r); err != nil {
+			return content{}, err
 		}
 	}
 	c, err := consume(r, maxBytes, s)
@@ -152,4 +149,24 @@ func readSpecial(ctx context.Context, name string, info fs.FileInfo, maxBytes in
 		return content{}, ctx.Err()
 	}
 	return c, err
+}
+
+// waitForWriter waits until a pipe has data. If both the context's deadline and writerWait have passed, the error is that of
+// the earlier one.
+func waitForWriter(ctx context.Context, pipe *bufio.Reader) error {
+	noWriter := fmt.Errorf("nothing was written to the pipe for %v", writerWait)
+	wait, cancel := context.WithTimeoutCause(ctx, writerWait, noWriter)
+	defer cancel()
+	for {
+		if _, err := pipe.Peek(1); !errors.Is(err, io.EOF) {
+			return nil
+		}
+		if wait.Err() != nil {
+			if errors.Is(context.Cause(wait), noWriter) {
+				return noWriter
+			}
+			return wait.Err()
+		}
+		time.Sleep(writerWait / 500)
+	}
 }
