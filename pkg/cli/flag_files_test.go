@@ -57,7 +57,6 @@ func TestFlagFiles(t *testing.T) {
 		{[]string{"watch", "a", "--server", addr, "--plaintext", "--record", other}, other + ": the file exists and is not an edsctl recording"},
 		{[]string{"replay", none}, "edsctl: " + none + ": no such file or directory"},
 		{[]string{"replay", other}, "edsctl: " + other + ": line 1: not an edsctl recording"},
-		{[]string{"replay", zero}, "edsctl: " + zero + ": more than 268435456 bytes"},
 		{[]string{"serve", other, "--cert", zero, "--key", zero}, "read the server's certificate: " + zero + ": more than 1048576 bytes"},
 		{[]string{"serve", other, "--cert", none, "--key", zero}, "read the server's certificate: " + none + ": no such file or directory"},
 	}
@@ -71,6 +70,14 @@ func TestFlagFiles(t *testing.T) {
 	}
 	if data, err := os.ReadFile(other); err != nil || string(data) != "cluster_name: a\n" {
 		t.Errorf("the file that is no recording now holds %q, %v", data, err)
+	}
+}
+
+// This test is not parallel: under the race detector, reading 256 MB stalls every other test for seconds.
+func TestReplayOfEndlessFile(t *testing.T) {
+	const want = "edsctl: /dev/zero: more than 268435456 bytes"
+	if _, stderr, code := runMain(t, "replay", "/dev/zero"); code != exitFailure || !strings.Contains(stderr, want) {
+		t.Errorf("exit code %d, want %d, and %q:\n%s", code, exitFailure, want, stderr)
 	}
 }
 

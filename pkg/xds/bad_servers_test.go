@@ -126,7 +126,6 @@ func certificate(t *testing.T, name string, until time.Time) (tls.Certificate, s
 // TestBadServers asks servers that misbehave: each ends with one clear cause or with a timeout, and leaks nothing
 // (TestMain).
 func TestBadServers(t *testing.T) {
-	t.Parallel()
 	good := func(nonce string) *discoveryv3.DiscoveryResponse {
 		return &discoveryv3.DiscoveryResponse{VersionInfo: "1", Nonce: nonce, TypeUrl: AssignmentURL(V3), Resources: []*anypb.Any{anyOf(t, cla("a", "127.0.0.1"))}}
 	}
@@ -143,6 +142,7 @@ func TestBadServers(t *testing.T) {
 		cause, wantErr string
 		answered       bool
 		timeout        time.Duration
+		runsAlone      bool // under the race detector, large allocations stall every other test
 	}{
 		{
 			name: "closes at once", cause: "the server closed the stream before everything was answered",
@@ -202,7 +202,7 @@ func TestBadServers(t *testing.T) {
 			},
 		},
 		{
-			name: "100 MB", answered: true, timeout: 2 * time.Minute, // takes long with the race detector on a busy machine
+			name: "100 MB", answered: true, runsAlone: true, timeout: 2 * time.Minute, // takes long with the race detector on a busy machine
 			serve: func(t *testing.T) string {
 				r := good("1")
 				r.Resources[0] = anyOf(t, cla("a", "127.0.0.1"))
@@ -312,7 +312,9 @@ func TestBadServers(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			t.Parallel()
+			if !tt.runsAlone {
+				t.Parallel()
+			}
 			o := testOptions(tt.serve(t))
 			o.Service = ServiceEDS
 			if tt.opts != nil {
