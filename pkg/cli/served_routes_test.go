@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"slices"
 	"strings"
 	"testing"
 )
@@ -15,6 +16,7 @@ func TestVerdictsOnServedRoutes(t *testing.T) {
 	const cors = "typed_config: {" + extensions + "filters.http.cors.v3.Cors}}, " + routerFilter
 	const policy = "{" + extensions + "filters.http.cors.v3.CorsPolicy}"
 	const optional = `{"@type": type.googleapis.com/envoy.config.route.v3.FilterConfig, is_optional: true, config: ` + policy + "}"
+	const disabled = `{"@type": type.googleapis.com/envoy.config.route.v3.FilterConfig, disabled: true}`
 	overrideWithWeight := func(weight string) resourceSet {
 		second := "{name: web, weight: " + weight + ", typed_per_filter_config: {cors: " + policy + "}}"
 		return grpc.with("cluster: web", "weighted_clusters: {clusters: [{name: web, weight: 1}, "+second+"]}")
@@ -42,6 +44,8 @@ func TestVerdictsOnServedRoutes(t *testing.T) {
 		{"optional override", "grpc", grpc.with("domains", "typed_per_filter_config: {cors: "+optional+"}, domains"), 0, 0, "no cause found"},
 		{"override in a weighted cluster", "grpc", overrideWithWeight("1"), 1, 1, "CorsPolicy"},
 		{"override without weight", "grpc", overrideWithWeight("0"), 0, 0, "no cause found"},
+		{"override that only disables", "grpc", grpc.with("domains", "typed_per_filter_config: {cors: "+disabled+"}, domains"), 1, 1, "neither config"},
+		{"repeated filter name", "grpc", grpc.with(routerFilter, routerFilter+", "+routerFilter), 1, 1, "two filters are named"},
 		{"no leading slash", "grpc", grpc.with("prefix: /}", "prefix: shop.Cart/}"), 1, 1, `begins with "/"`},
 		{"standby", "grpc", grpc.with("{zone: b}", "{zone: b}, priority: 1"), 0, 0, "no cause found"},
 		{"aggregate", "grpc", aggregateOf("web"), 0, 0, "no cause found"},
@@ -57,6 +61,40 @@ func TestVerdictsOnServedRoutes(t *testing.T) {
 			report, _, gate := runMain(t, append([]string{"diff", "--gate=harm", bases[c.client].asFiles(t)}, server...)...)
 			if why != c.why || gate != c.gate || !strings.Contains(causes+report, c.says) {
 				t.Errorf("why exits %d and the gate %d, want %d, %d and %q:\n%s%s", why, gate, c.why, c.gate, c.says, causes, report)
+			}
+		})
+	}
+}
+
+func TestGRPCOverridesAgreeAcrossSources(t *testing.T) {
+	t.Parallel()
+	const extProc = extensions + "filters.http.ext_proc.v3.ExtProcPerRoute, disabled: true"
+	const rbac = extensions + "filters.http.rbac.v3.RBACPerRoute"
+	const disabled = `"@type": type.googleapis.com/envoy.config.route.v3.FilterConfig, disabled: true`
+	const inStruct = `"@type": type.googleapis.com/xds.type.v3.TypedStruct, type_url: type.googleapis.com/`
+	withExtProc := map[string]string{"GRPC_EXPERIMENTAL_XDS_EXT_PROC_ON_CLIENT": "true"}
+	for _, c := range []struct {
+		name, override string
+		env            map[string]string
+		code           int
+	}{
+		{"ext_proc", extProc, nil, 1},
+		{"enabled ext_proc", extProc, withExtProc, 0},
+		{"disabled with ext_proc", disabled, withExtProc, 0},
+		{"RBAC", rbac + ", rbac: {}", nil, 0},
+		{"empty RBAC", rbac, nil, 1},
+		{"fault in a TypedStruct", inStruct + "envoy.extensions.filters.http.fault.v3.HTTPFault", nil, 1},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			set := shopResources(apiListener).with("domains", "typed_per_filter_config: {f: {"+c.override+"}}, domains")
+			for _, source := range [][]string{{set.asFiles(t)}, {set.asServer(t, ordinaryADS), "--plaintext", patientWait}} {
+				for _, command := range [][]string{{"validate"}, {"why"}, {"simulate", "--routes"}} {
+					args := slices.Concat(command, source, []string{"--client=grpc"})
+					if stdout, stderr, code := runMainWithEnv(t, c.env, args...); code != c.code {
+						t.Errorf("%q exits %d, want %d:\n%s%s", args, code, c.code, stdout, stderr)
+					}
+				}
 			}
 		})
 	}

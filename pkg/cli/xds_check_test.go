@@ -96,9 +96,14 @@ func TestFetchBroken(t *testing.T) {
 // runMain runs a command line in an empty environment. It is an error when it does not end within a minute.
 func runMain(t *testing.T, args ...string) (stdout, stderr string, code int) {
 	t.Helper()
+	return runMainWithEnv(t, nil, args...)
+}
+
+func runMainWithEnv(t *testing.T, variables map[string]string, args ...string) (stdout, stderr string, code int) {
+	t.Helper()
 	var out, errs bytes.Buffer
 	env := Env{
-		Stdin: strings.NewReader(""), Stdout: &out, Stderr: &errs, Getenv: func(string) string { return "" },
+		Stdin: strings.NewReader(""), Stdout: &out, Stderr: &errs, Getenv: func(name string) string { return variables[name] },
 		UserConfigDir: func() (string, error) { return "", errors.New("none") },
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)

@@ -1,13 +1,13 @@
 package lint
 
 import (
-	"cmp"
 	"fmt"
 
 	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
 	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 )
 
 const ruleGRPCListenerFilters = "grpc-listener-filters"
@@ -23,46 +23,37 @@ func (k configCheck) apiListener(l *listenerv3.ApiListener, at diag.Path) {
 	}
 	at = at.Field("api_listener")
 	k.grpcManager(manager, at)
-	routed := ""
+	var last *hcmv3.HttpFilter // of those that the client runs
+	lastAt := at
+	seen := map[string]bool{}
 	for i, f := range manager.GetHttpFilters() {
-		isRouter := f.GetTypedConfig().MessageName() == "envoy.extensions.filters.http.router.v3.Router"
-		isLast := i == len(manager.GetHttpFilters())-1
-		refusal := k.c.grpcFilterRefusal(f)
-		switch {
-		case f.GetTypedConfig().MessageName().Name() == "TypedStruct":
-			return // it may hold the router
-		case f.GetIsOptional() && !isRouter: // the client skips it if it lacks the filter
-		case refusal != "":
-			reject(at.Field("http_filters").Index(i), fmt.Sprintf("grpc-go has no client filter for %q, which is not marked is_optional", f.GetName()), refusal)
+		at := at.Field("http_filters").Index(i)
+		switch verdict := route.CheckGRPCFilter(f, k.c.Getenv); {
+		case seen[f.GetName()]:
+			reject(at, fmt.Sprintf("two filters are named %q", f.GetName()), fmt.Sprintf("duplicate filter name %q", f.GetName()))
 			return
-		case routed != "":
-			reject(at.Field("http_filters").Index(i), fmt.Sprintf("filter %q follows the router", f.GetName()),
-				fmt.Sprintf("http filter %q is a terminal filter but it is not last in the filter chain", routed))
+		case verdict.Problem != "":
+			reject(at, verdict.Problem, verdict.Refusal)
 			return
-		case isRouter:
-			routed = cmp.Or(f.GetName(), "router")
-		case isLast:
-			reject(at.Field("http_filters").Index(i), "the API listener has no router filter",
-				fmt.Sprintf("http filter %q is not a terminal filter", f.GetName()))
+		case verdict.Skipped:
+		case isGRPCRouter(last):
+			reject(at, fmt.Sprintf("filter %q follows the router", f.GetName()),
+				fmt.Sprintf("http filter %q is a terminal filter but it is not last in the filter chain", last.GetName()))
 			return
+		default:
+			last, lastAt = f, at
 		}
+		seen[f.GetName()] = true
 	}
-	if routed == "" {
-		reject(at, "the API listener has no router filter", "http filters list is empty")
+	const noRouter = "the API listener has no router filter"
+	switch {
+	case last == nil:
+		reject(at, noRouter, "http filters list is empty")
+	case !isGRPCRouter(last):
+		reject(lastAt, noRouter, fmt.Sprintf("http filter %q is not a terminal filter", last.GetName()))
 	}
 }
 
-// grpcFilterRefusal returns grpc-go's error for a required filter that its clients lack, or "".
-func (c *Context) grpcFilterRefusal(f *hcmv3.HttpFilter) string {
-	switch f.GetTypedConfig().MessageName() {
-	case "envoy.extensions.filters.http.router.v3.Router", "envoy.extensions.filters.http.fault.v3.HTTPFault":
-		return ""
-	case "envoy.extensions.filters.http.rbac.v3.RBAC":
-		return fmt.Sprintf("HTTP filter %q not supported client-side", f.GetName())
-	case "envoy.extensions.filters.http.ext_proc.v3.ExternalProcessor":
-		if c.grpcSwitch("GRPC_EXPERIMENTAL_XDS_EXT_PROC_ON_CLIENT") {
-			return ""
-		}
-	}
-	return fmt.Sprintf("no filter implementation found for %q", f.GetTypedConfig().GetTypeUrl())
+func isGRPCRouter(f *hcmv3.HttpFilter) bool {
+	return f.GetTypedConfig().MessageName() == "envoy.extensions.filters.http.router.v3.Router"
 }

@@ -38,7 +38,7 @@ func (k configCheck) grpcRDS(config *routev3.RouteConfiguration, at diag.Path) {
 }
 
 func (k configCheck) grpcRoutes(config *routev3.RouteConfiguration, at diag.Path) {
-	if problem, where := route.GRPCProblem(config, at); problem != "" {
+	if problem, where := route.GRPCProblem(config, at, k.c.Getenv); problem != "" {
 		k.report(problemf(ruleGRPCRouting, where, "%s", problem))
 	}
 }

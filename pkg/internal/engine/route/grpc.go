@@ -3,13 +3,10 @@ package route
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
-	"google.golang.org/protobuf/reflect/protoreflect"
-	"google.golang.org/protobuf/types/known/anypb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -55,7 +52,7 @@ func (f *Flow) MayBeHTTPOnly() bool {
 
 // GRPCProblem describes and locates the first setting that Envoy accepts but that makes grpc-go reject the whole route
 // configuration. The description is empty if there is none.
-func GRPCProblem(config *routev3.RouteConfiguration, at diag.Path) (string, diag.Path) {
+func GRPCProblem(config *routev3.RouteConfiguration, at diag.Path, env GRPCEnv) (string, diag.Path) {
 	const noRetries = "num_retries: 0"
 	for h, host := range config.GetVirtualHosts() {
 		at := at.Field("virtual_hosts").Index(h)
@@ -65,14 +62,14 @@ func GRPCProblem(config *routev3.RouteConfiguration, at diag.Path) (string, diag
 				what, field = noRetries, "route.retry_policy.num_retries"
 			}
 			if what == "" && grpcIgnores(r) == "" {
-				what, field = unsupportedRouteOverride(r)
+				what, field = unsupportedRouteOverride(r, env)
 			}
 			if what != "" {
 				return fmt.Sprintf("route %s of virtual host %s uses %s, which gRPC does not support", routeName(r, i), host.GetName(), what),
 					at.Field("routes").Index(i).Field(field)
 			}
 		}
-		what, field := unsupportedOverride(host.GetTypedPerFilterConfig()), overridesField
+		what, field := unsupportedOverride(host.GetTypedPerFilterConfig(), env), overridesField
 		if hasZeroRetries(host.GetRetryPolicy()) {
 			what, field = noRetries, "retry_policy.num_retries"
 		}
@@ -81,33 +78,6 @@ func GRPCProblem(config *routev3.RouteConfiguration, at diag.Path) (string, diag
 		}
 	}
 	return "", at
-}
-
-const overridesField = "typed_per_filter_config"
-
-// unsupportedRouteOverride checks a route and its weighted clusters. grpc-go skips the clusters with a weight of 0.
-func unsupportedRouteOverride(r *routev3.Route) (what, field string) {
-	for _, c := range r.GetRoute().GetWeightedClusters().GetClusters() {
-		if what := unsupportedOverride(c.GetTypedPerFilterConfig()); what != "" && c.GetWeight().GetValue() > 0 {
-			return what, "route.weighted_clusters"
-		}
-	}
-	return unsupportedOverride(r.GetTypedPerFilterConfig()), overridesField
-}
-
-// unsupportedOverride names the first required configuration of a filter that grpc-go lacks, or returns "".
-func unsupportedOverride(configs map[string]*anypb.Any) string {
-	mayBeSupported := []protoreflect.Name{"", "TypedStruct", "HTTPFault", "RBACPerRoute", "ExtProcPerRoute"}
-	for _, name := range slices.Sorted(maps.Keys(configs)) {
-		config, wrapper := configs[name], &routev3.FilterConfig{}
-		if config.UnmarshalTo(wrapper) == nil {
-			config = wrapper.GetConfig()
-		}
-		if kind := config.MessageName().Name(); !wrapper.GetIsOptional() && !slices.Contains(mayBeSupported, kind) {
-			return fmt.Sprintf("the filter configuration %s", kind)
-		}
-	}
-	return ""
 }
 
 func lacksLeadingSlash(r *routev3.Route) bool {

@@ -73,7 +73,7 @@ func (f *Flow) split(client diag.Client, runtime map[string]*structpb.Value, o *
 			s.note("fragment", "the fragment is left out, as clients do; Envoy responds with 400 to a path that contains #")
 		}
 	}
-	if s.Verdict = c.verdict(client); s.Verdict != nil {
+	if s.Verdict = c.verdict(client, o.Getenv); s.Verdict != nil {
 		return s
 	}
 	if client == diag.Envoy && !s.admits(f.entry) {
@@ -125,14 +125,14 @@ func (s *splitter) admits(e entry) bool {
 }
 
 // verdict returns why the client does not use the chain, or nil if it does.
-func (c *chain) verdict(client diag.Client) *diag.Verdict {
+func (c *chain) verdict(client diag.Client, env GRPCEnv) *diag.Verdict {
 	switch {
 	case client == diag.Envoy:
 		return nil
 	case !c.isHTTP():
 		return &diag.Verdict{Kind: diag.NotApplicable, Message: "gRPC supports HTTP routes only"}
 	}
-	if problem, _ := GRPCProblem(c.Config, diag.Path{}); problem != "" {
+	if problem, _ := GRPCProblem(c.Config, diag.Path{}, env); problem != "" {
 		return &diag.Verdict{Kind: diag.Rejected, Message: problem}
 	}
 	return nil

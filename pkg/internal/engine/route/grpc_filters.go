@@ -1,0 +1,132 @@
+package route
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
+	"google.golang.org/protobuf/reflect/protoreflect"
+	"google.golang.org/protobuf/types/known/anypb"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/model/fieldclass"
+)
+
+const (
+	httpFilterPackage = "envoy.extensions.filters.http."
+	overridesField    = "typed_per_filter_config"
+	extProcVariable   = "GRPC_EXPERIMENTAL_XDS_EXT_PROC_ON_CLIENT"
+	extAuthzVariable  = "GRPC_EXPERIMENTAL_XDS_EXT_AUTHZ_ON_CLIENT"
+)
+
+// grpcFilterType says where grpc-go accepts one type of filter configuration.
+type grpcFilterType struct {
+	inListener, inRoute bool
+	serverOnly          bool
+	variable            string // the environment variable that enables it, if it needs one
+}
+
+var grpcFilterTypes = map[protoreflect.FullName]grpcFilterType{
+	httpFilterPackage + "router.v3.Router":              {inListener: true},
+	httpFilterPackage + "fault.v3.HTTPFault":            {inListener: true, inRoute: true},
+	httpFilterPackage + "rbac.v3.RBAC":                  {inListener: true, serverOnly: true},
+	httpFilterPackage + "rbac.v3.RBACPerRoute":          {inRoute: true},
+	httpFilterPackage + "ext_proc.v3.ExternalProcessor": {inListener: true, variable: extProcVariable},
+	httpFilterPackage + "ext_proc.v3.ExtProcPerRoute":   {inRoute: true, variable: extProcVariable},
+}
+
+// GRPCEnv looks up the environment variables of a gRPC client. If it is nil, none is set.
+type GRPCEnv func(string) string
+
+// enables reports whether a feature that is off by default is on.
+func (env GRPCEnv) enables(variable string) bool {
+	return env != nil && strings.EqualFold(env(variable), "true")
+}
+
+// filterType looks up a configuration. grpc-go finds the filter that a TypedStruct names, but none of its filters can read one.
+func (env GRPCEnv) filterType(config *anypb.Any) (t grpcFilterType, known bool) {
+	name := fieldclass.ConfigType(config)
+	t, known = grpcFilterTypes[name]
+	if t.variable != "" && !env.enables(t.variable) {
+		return grpcFilterType{}, false
+	}
+	if name != config.MessageName() {
+		return grpcFilterType{}, known
+	}
+	return t, known
+}
+
+// GRPCFilterVerdict is what a grpc-go client does with an HTTP filter. The zero value means that it runs the filter.
+type GRPCFilterVerdict struct {
+	Skipped bool
+	Problem string // why it rejects the listener
+	Refusal string // the same in grpc-go's words
+}
+
+// CheckGRPCFilter judges one filter of an API listener, apart from its position.
+func CheckGRPCFilter(f *hcmv3.HttpFilter, env GRPCEnv) GRPCFilterVerdict {
+	config := f.GetTypedConfig()
+	t, known := env.filterType(config)
+	url := config.GetTypeUrl()
+	if name := fieldclass.ConfigType(config); name != config.MessageName() {
+		url = envoyapi.URLPrefix + string(name)
+	}
+	missing := fmt.Sprintf("grpc-go has no client filter for %q, which is not marked is_optional", f.GetName())
+	switch {
+	case known && !t.inListener:
+		return GRPCFilterVerdict{
+			Problem: fmt.Sprintf("grpc-go cannot configure filter %q with %s", f.GetName(), describeFilterConfig(config)),
+			Refusal: fmt.Sprintf("error parsing config for filter %q", url),
+		}
+	case known && !t.serverOnly:
+		return GRPCFilterVerdict{}
+	case f.GetIsOptional():
+		return GRPCFilterVerdict{Skipped: true}
+	case known:
+		return GRPCFilterVerdict{Problem: missing, Refusal: fmt.Sprintf("HTTP filter %q not supported client-side", f.GetName())}
+	}
+	return GRPCFilterVerdict{Problem: missing, Refusal: fmt.Sprintf("no filter implementation found for %q", url)}
+}
+
+// unsupportedRouteOverride checks a route and its weighted clusters. grpc-go skips the clusters with a weight of 0.
+func unsupportedRouteOverride(r *routev3.Route, env GRPCEnv) (what, field string) {
+	for _, c := range r.GetRoute().GetWeightedClusters().GetClusters() {
+		if what := unsupportedOverride(c.GetTypedPerFilterConfig(), env); what != "" && c.GetWeight().GetValue() > 0 {
+			return what, "route.weighted_clusters"
+		}
+	}
+	return unsupportedOverride(r.GetTypedPerFilterConfig(), env), overridesField
+}
+
+// unsupportedOverride names the first filter configuration that grpc-go rejects, or returns "".
+func unsupportedOverride(configs map[string]*anypb.Any, env GRPCEnv) string {
+	for _, name := range slices.Sorted(maps.Keys(configs)) {
+		config, wrapper := configs[name], &routev3.FilterConfig{}
+		if config.UnmarshalTo(wrapper) == nil {
+			config = wrapper.GetConfig()
+		}
+		isDisabled := wrapper.GetDisabled() && (env.enables(extProcVariable) || env.enables(extAuthzVariable))
+		t, known := env.filterType(config)
+		switch {
+		case isDisabled, !known && wrapper.GetIsOptional():
+		case config.GetTypeUrl() == "":
+			return fmt.Sprintf("an override of filter %q with neither config nor is_optional", name)
+		case !t.inRoute:
+			return "the filter configuration " + describeFilterConfig(config)
+		case config.MessageName().Name() == "RBACPerRoute" && len(config.GetValue()) == 0: // grpc-go's parser panics
+			return "an RBACPerRoute without rbac"
+		}
+	}
+	return ""
+}
+
+func describeFilterConfig(config *anypb.Any) string {
+	name := fieldclass.ConfigType(config)
+	if name != config.MessageName() {
+		return fmt.Sprintf("%s in a %s", name.Name(), config.MessageName().Name())
+	}
+	return string(name.Name())
+}
