@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/grpcenv"
 )
 
 // Expression is a cell of the columns envoy and grpc: "reject(file,rest) warn". The first clause that fits gives the
@@ -70,8 +71,7 @@ type Facts struct {
 func (f *Facts) fits(q string) bool {
 	switch {
 	case strings.HasPrefix(q, "GRPC_"):
-		// Variables that are off by default are switched on by "true" in any case.
-		return f.Getenv != nil && strings.EqualFold(f.Getenv(q), "true")
+		return grpcenv.Env(f.Getenv).Enables(q)
 	case strings.HasPrefix(q, "<1."):
 		return f.EnvoyVersion < minor(q[len("<"):])
 	case strings.HasPrefix(q, ">=1."):

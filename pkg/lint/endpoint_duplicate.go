@@ -11,6 +11,7 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/grpcenv"
 )
 
 // place of an endpoint in an assignment.
@@ -47,8 +48,7 @@ type seenPlaces struct {
 }
 
 func (s *seenAddresses) init(c *Context) {
-	// On unless switched off with "false".
-	s.onlyFirst = strings.EqualFold(c.Getenv("GRPC_EXPERIMENTAL_XDS_DUALSTACK_ENDPOINTS"), "false")
+	s.onlyFirst = grpcenv.Env(c.Getenv).Disables("GRPC_EXPERIMENTAL_XDS_DUALSTACK_ENDPOINTS")
 	n := 0
 	for _, g := range c.Resource.Assignment.GetEndpoints() {
 		n += len(g.GetLbEndpoints())

@@ -5,7 +5,6 @@ import (
 	"maps"
 	"net/netip"
 	"slices"
-	"strings"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"google.golang.org/protobuf/encoding/protowire"
@@ -13,6 +12,7 @@ import (
 	"google.golang.org/protobuf/types/known/anypb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/grpcenv"
 )
 
 const (
@@ -26,7 +26,7 @@ const (
 // grpcMetadata reports typed_filter_metadata that grpc-go converts and refuses when an environment variable switches the
 // conversion on (metadata.go). Keys are looked at in ascending order; grpc-go takes them in any.
 func grpcMetadata(c *Context, report func(diag.Problem)) {
-	on := func(variable string) bool { return c.Getenv != nil && strings.EqualFold(c.Getenv(variable), "true") }
+	on := grpcenv.Env(c.Getenv).Enables
 	proxy, audience := on(httpConnect), on(gcpAuthn)
 	if !proxy && !audience {
 		return

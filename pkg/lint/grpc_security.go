@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grpcenv"
 )
 
 // grpcTransport reports what gRPC rejects about transport security: any transport_socket_matches, a transport_socket that
@@ -19,7 +20,7 @@ func (b *build) grpcTransport() {
 		refuse(grpcStageMatches, inCluster("transport_socket_matches"), "gRPC does not support transport_socket_matches", "unsupported transport_socket_matches field is non-empty: <dump>")
 		return
 	}
-	security := eds.ReadGRPCSecurity(b.c.Cluster, b.c.grpcSwitch)
+	security := eds.ReadGRPCSecurity(b.c.Cluster, grpcenv.Env(b.c.Getenv).Enables)
 	if security.Says != "" {
 		first, _, _ := strings.Cut(security.Says, "\n")
 		refuse(grpcStageMatches, security.Path, "gRPC rejects this transport_socket: "+first, security.Says)
@@ -39,11 +40,6 @@ func (b *build) grpcTransport() {
 			return
 		}
 	}
-}
-
-// grpcSwitch tells whether an environment variable of gRPC, which is off by default, is on.
-func (c *Context) grpcSwitch(variable string) bool {
-	return c.Getenv != nil && strings.EqualFold(c.Getenv(variable), "true")
 }
 
 // certificateProviders are those in the bootstrap of gRPC; known is false when no bootstrap is at hand. grpc-go passes over

@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grpcenv"
 	"github.com/edsctl/edsctl/pkg/lb/grpc"
 )
 
@@ -23,15 +24,14 @@ type grpcEnv struct {
 }
 
 // readGRPCEnv reads the variables as envconfig does: true by default unless "false", false by default unless "true".
-func readGRPCEnv(getenv func(string) string) grpcEnv {
+func readGRPCEnv(getenv grpcenv.Env) grpcEnv {
 	env := grpcEnv{dualstack: true, hashKeys: true}
 	if getenv == nil {
 		return env
 	}
-	is := func(name, value string) bool { return strings.EqualFold(getenv(name), value) }
-	env.dualstack = !is("GRPC_EXPERIMENTAL_XDS_DUALSTACK_ENDPOINTS", "false")
-	env.hashKeys = !is("GRPC_XDS_ENDPOINT_HASH_KEY_BACKWARD_COMPAT", "true")
-	env.rawWeights = is("GRPC_EXPERIMENTAL_PF_WEIGHTED_SHUFFLING", "false")
+	env.dualstack = !getenv.Disables("GRPC_EXPERIMENTAL_XDS_DUALSTACK_ENDPOINTS")
+	env.hashKeys = !getenv.Enables("GRPC_XDS_ENDPOINT_HASH_KEY_BACKWARD_COMPAT")
+	env.rawWeights = getenv.Disables("GRPC_EXPERIMENTAL_PF_WEIGHTED_SHUFFLING")
 	if n, err := strconv.ParseUint(getenv("GRPC_RING_HASH_CAP"), 10, 64); err == nil && n > 0 {
 		env.ringCap = min(n, grpc.RingSizeUpperBound)
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grpcenv"
 )
 
 // grpcIgnores returns the field that makes grpc-go skip a route, or "".
@@ -52,7 +53,7 @@ func (f *Flow) MayBeHTTPOnly() bool {
 
 // GRPCProblem describes and locates the first setting that Envoy accepts but that makes grpc-go reject the whole route
 // configuration. The description is empty if there is none.
-func GRPCProblem(config *routev3.RouteConfiguration, at diag.Path, env GRPCEnv) (string, diag.Path) {
+func GRPCProblem(config *routev3.RouteConfiguration, at diag.Path, env grpcenv.Env) (string, diag.Path) {
 	const noRetries = "num_retries: 0"
 	for h, host := range config.GetVirtualHosts() {
 		at := at.Field("virtual_hosts").Index(h)

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
@@ -12,6 +11,7 @@ import (
 	"google.golang.org/protobuf/types/known/anypb"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/base/grpcenv"
 	"github.com/edsctl/edsctl/pkg/internal/model/fieldclass"
 )
 
@@ -38,19 +38,11 @@ var grpcFilterTypes = map[protoreflect.FullName]grpcFilterType{
 	httpFilterPackage + "ext_proc.v3.ExtProcPerRoute":   {inRoute: true, variable: extProcVariable},
 }
 
-// GRPCEnv looks up the environment variables of a gRPC client. If it is nil, none is set.
-type GRPCEnv func(string) string
-
-// enables reports whether a feature that is off by default is on.
-func (env GRPCEnv) enables(variable string) bool {
-	return env != nil && strings.EqualFold(env(variable), "true")
-}
-
-// filterType looks up a configuration. grpc-go finds the filter that a TypedStruct names, but none of its filters can read one.
-func (env GRPCEnv) filterType(config *anypb.Any) (t grpcFilterType, known bool) {
+// findGRPCFilter looks up a configuration. grpc-go finds the filter that a TypedStruct names, but none of its filters can read one.
+func findGRPCFilter(config *anypb.Any, env grpcenv.Env) (t grpcFilterType, known bool) {
 	name := fieldclass.ConfigType(config)
 	t, known = grpcFilterTypes[name]
-	if t.variable != "" && !env.enables(t.variable) {
+	if t.variable != "" && !env.Enables(t.variable) {
 		return grpcFilterType{}, false
 	}
 	if name != config.MessageName() {
@@ -67,9 +59,9 @@ type GRPCFilterVerdict struct {
 }
 
 // CheckGRPCFilter judges one filter of an API listener, apart from its position.
-func CheckGRPCFilter(f *hcmv3.HttpFilter, env GRPCEnv) GRPCFilterVerdict {
+func CheckGRPCFilter(f *hcmv3.HttpFilter, env grpcenv.Env) GRPCFilterVerdict {
 	config := f.GetTypedConfig()
-	t, known := env.filterType(config)
+	t, known := findGRPCFilter(config, env)
 	url := config.GetTypeUrl()
 	if name := fieldclass.ConfigType(config); name != config.MessageName() {
 		url = envoyapi.URLPrefix + string(name)
@@ -92,7 +84,7 @@ func CheckGRPCFilter(f *hcmv3.HttpFilter, env GRPCEnv) GRPCFilterVerdict {
 }
 
 // unsupportedRouteOverride checks a route and its weighted clusters. grpc-go skips the clusters with a weight of 0.
-func unsupportedRouteOverride(r *routev3.Route, env GRPCEnv) (what, field string) {
+func unsupportedRouteOverride(r *routev3.Route, env grpcenv.Env) (what, field string) {
 	for _, c := range r.GetRoute().GetWeightedClusters().GetClusters() {
 		if what := unsupportedOverride(c.GetTypedPerFilterConfig(), env); what != "" && c.GetWeight().GetValue() > 0 {
 			return what, "route.weighted_clusters"
@@ -102,14 +94,14 @@ func unsupportedRouteOverride(r *routev3.Route, env GRPCEnv) (what, field string
 }
 
 // unsupportedOverride names the first filter configuration that grpc-go rejects, or returns "".
-func unsupportedOverride(configs map[string]*anypb.Any, env GRPCEnv) string {
+func unsupportedOverride(configs map[string]*anypb.Any, env grpcenv.Env) string {
 	for _, name := range slices.Sorted(maps.Keys(configs)) {
 		config, wrapper := configs[name], &routev3.FilterConfig{}
 		if config.UnmarshalTo(wrapper) == nil {
 			config = wrapper.GetConfig()
 		}
-		isDisabled := wrapper.GetDisabled() && (env.enables(extProcVariable) || env.enables(extAuthzVariable))
-		t, known := env.filterType(config)
+		isDisabled := wrapper.GetDisabled() && (env.Enables(extProcVariable) || env.Enables(extAuthzVariable))
+		t, known := findGRPCFilter(config, env)
 		switch {
 		case isDisabled, !known && wrapper.GetIsOptional():
 		case config.GetTypeUrl() == "":

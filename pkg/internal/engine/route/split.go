@@ -13,6 +13,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grpcenv"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -125,7 +126,7 @@ func (s *splitter) admits(e entry) bool {
 }
 
 // verdict returns why the client does not use the chain, or nil if it does.
-func (c *chain) verdict(client diag.Client, env GRPCEnv) *diag.Verdict {
+func (c *chain) verdict(client diag.Client, env grpcenv.Env) *diag.Verdict {
 	switch {
 	case client == diag.Envoy:
 		return nil
