@@ -256,3 +256,13 @@ func TestGatePrintsNoPlaceholder(t *testing.T) {
 		t.Errorf("the report has a placeholder:\n%s", out)
 	}
 }
+
+func TestGateAdviceForGRPCOmitsEnvoy(t *testing.T) {
+	t.Parallel()
+	base := shopResources(apiListener)
+	rbac := base.with("domains", "typed_per_filter_config: {f: {"+extensions+"filters.http.rbac.v3.RBACPerRoute, rbac: {}}}, domains")
+	out := expectRun(t, 0, "gRPC may still reject", "diff", "--gate=harm", "--client=grpc", base.asFiles(t), rbac.asFiles(t))
+	if strings.Contains(out, "envoy --mode") {
+		t.Errorf("the report has advice for Envoy:\n%s", out)
+	}
+}

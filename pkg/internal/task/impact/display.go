@@ -237,7 +237,7 @@ func (report *Report) RelevantNotes(v *Verdict, passes bool) diag.Notes {
 		return notes
 	}
 	if names := report.uncheckedNames(false); names != "" {
-		notes.Add(diag.Note{Code: codeUnchecked, Text: "Envoy may still reject the new settings of " + names + "; run 'envoy --mode validate'"})
+		notes.Add(report.mayRejectNote(names))
 	}
 	return notes
 }

@@ -68,6 +68,7 @@ type Report struct {
 	Other []*Result
 	Notes diag.Notes // name what the sides lack
 
+	clients   []diag.Client
 	changed   []filePair
 	lastLines map[fileLine]int // where the changed values end, by their first line
 	// readFiles and unreadFiles count the changed files.
@@ -124,6 +125,7 @@ func compareSides(before, after Side, o Options) (*Report, error) {
 	}
 	c.translated = o.meshes.Translated()
 	c.report.Notes = mergeNotes(before.Notes, after.Notes)
+	c.report.clients = c.clients()
 	c.report.lastLines = map[fileLine]int{}
 	c.findRenames()
 	c.pairProxies()

@@ -56,6 +56,7 @@ func compareParts(before, after Side, o Options) (*Report, error) {
 		all.Results = append(all.Results, report.Results...)
 		all.Other = append(all.Other, report.Other...)
 		all.Notes = append(all.Notes, report.Notes...)
+		all.clients = append(all.clients, report.clients...)
 		all.changed = append(all.changed, report.changed...)
 		all.readFiles += report.readFiles
 	}

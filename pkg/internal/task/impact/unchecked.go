@@ -17,8 +17,15 @@ func (report *Report) UncheckedNotes() diag.Notes {
 	if names == "" {
 		return nil
 	}
-	text := "Envoy may still reject the new settings of " + names + ", because edsctl checks only part of them; run 'envoy --mode validate'"
-	return diag.Notes{{Code: codeUnchecked, Text: text}}
+	return diag.Notes{report.mayRejectNote(names + ", because edsctl checks only part of them")}
+}
+
+func (report *Report) mayRejectNote(what string) diag.Note {
+	client, advice := "Envoy", "run 'envoy --mode validate'"
+	if slices.Contains(report.clients, diag.GRPC) && !slices.Contains(report.clients, diag.Envoy) {
+		client, advice = "gRPC", "try them on one client first"
+	}
+	return diag.Note{Code: codeUnchecked, Text: client + " may still reject the new settings of " + what + "; " + advice}
 }
 
 const codeUnchecked = "settings-unchecked"
