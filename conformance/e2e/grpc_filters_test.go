@@ -42,6 +42,7 @@ func TestFiltersUnderGRPC(t *testing.T) {
 		"router in a struct":                  {filters: filter(inStruct("router.v3.Router"), false)},
 		"optional fault after the router":     {filters: router + ", " + filter(plain(fault), true)},
 		"optional unknown after the router":   {filters: router + ", " + filter(plain("cors.v3.Cors"), true), succeeds: true},
+		"no name":                             {filters: replace(router, "name: router, ", "")},
 		"repeated name":                       {filters: filter(plain(fault), false) + ", " + filter(plain(fault), false) + ", " + router},
 		"fault override":                      {override: plain(fault), succeeds: true},
 		"RBAC override":                       {override: plain("rbac.v3.RBACPerRoute, rbac: {}"), succeeds: true},

@@ -46,6 +46,7 @@ func TestVerdictsOnServedRoutes(t *testing.T) {
 		{"override without weight", "grpc", overrideWithWeight("0"), 0, 0, "no cause found"},
 		{"override that only disables", "grpc", grpc.with("domains", "typed_per_filter_config: {cors: "+disabled+"}, domains"), 1, 1, "neither config"},
 		{"repeated filter name", "grpc", grpc.with(routerFilter, routerFilter+", "+routerFilter), 1, 1, "two filters are named"},
+		{"filter without a name", "grpc", grpc.with("name: router, ", ""), 1, 1, "has no name"},
 		{"no leading slash", "grpc", grpc.with("prefix: /}", "prefix: shop.Cart/}"), 1, 1, `begins with "/"`},
 		{"standby", "grpc", grpc.with("{zone: b}", "{zone: b}, priority: 1"), 0, 0, "no cause found"},
 		{"aggregate", "grpc", aggregateOf("web"), 0, 0, "no cause found"},
@@ -97,5 +98,19 @@ func TestGRPCOverridesAgreeAcrossSources(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestSimulateNamesTheLimitsOfGRPCOverrides(t *testing.T) {
+	t.Parallel()
+	simulate := func(override string, code int, says string) string {
+		set := shopResources(apiListener).with("domains", "typed_per_filter_config: {f: {"+extensions+"filters.http."+override+"}}, domains")
+		return expectRun(t, code, says, "simulate", "--routes", "--client=grpc", set.asFiles(t))
+	}
+	const caveat = "the shares assume that gRPC accepts"
+	simulate("rbac.v3.RBACPerRoute, rbac: {}", 0, caveat)
+	simulate("ext_proc.v3.ExtProcPerRoute, disabled: true", 1, "GRPC_EXPERIMENTAL_XDS_EXT_PROC_ON_CLIENT=true")
+	if out := simulate("fault.v3.HTTPFault", 0, "100.00%"); strings.Contains(out, caveat) {
+		t.Errorf("a filter that is checked has a caveat:\n%s", out)
 	}
 }

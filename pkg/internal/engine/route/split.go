@@ -80,6 +80,9 @@ func (f *Flow) split(client diag.Client, runtime map[string]*structpb.Value, o *
 	if client == diag.Envoy && !s.admits(f.entry) {
 		return s
 	}
+	if client == diag.GRPC {
+		s.noteUncheckedGRPCFilters()
+	}
 	s.passConnectionFilters()
 	if s.path = []proto.Message{c.HTTP, c.TCP}; f.request != nil {
 		s.path = append(s.path, c.Listener, c.Config)

@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"sync"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
@@ -17,13 +18,18 @@ import (
 // Table holds the routing of one proxy.
 type Table struct{ chains []*chain }
 
-type chain struct{ *deployment.Chain }
+type chain struct {
+	*deployment.Chain
+
+	findUnchecked sync.Once // so that the routes are not searched again for each flow
+	unchecked     []grpcFilterType
+}
 
 // NewTable returns the table of a proxy's chains.
 func NewTable(chains []*deployment.Chain) *Table {
 	t := &Table{}
 	for _, c := range chains {
-		t.chains = append(t.chains, &chain{c})
+		t.chains = append(t.chains, &chain{Chain: c})
 	}
 	return t
 }

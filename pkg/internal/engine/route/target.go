@@ -30,7 +30,7 @@ func (c *chain) target() string {
 // TargetHost returns the virtual host that a gRPC client selects for an API listener, or nil if none matches its target.
 // known is false if the input does not show the target or the routes.
 func TargetHost(c *deployment.Chain) (host *routev3.VirtualHost, known bool) {
-	target := (&chain{c}).target()
+	target := (&chain{Chain: c}).target()
 	if target == "" || c.Config == nil {
 		return nil, false
 	}
