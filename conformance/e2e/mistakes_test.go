@@ -3,6 +3,7 @@
 package e2e
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"os/exec"
@@ -85,7 +86,7 @@ var mistakes = map[string]func(*testing.T, *plane){
 	},
 	"new names under the same version get no answer": func(_ *testing.T, p *plane) {
 		var first sync.Map // the names of each stream's first request
-		p.callbacks.StreamRequestFunc = func(stream int64, req *discoveryv3.DiscoveryRequest) error {
+		p.callbacks.StreamRequestFunc = func(_ context.Context, stream int64, req *discoveryv3.DiscoveryRequest) error {
 			if req.GetTypeUrl() == eds {
 				names, _ := first.LoadOrStore(stream, req.GetResourceNames())
 				req.ResourceNames = names.([]string)
@@ -106,14 +107,14 @@ var mistakes = map[string]func(*testing.T, *plane){
 		p.wantReason("a snapshot cache in ADS mode then withholds all")
 	},
 	"deleted cluster is not in removed_resources": func(_ *testing.T, p *plane) {
-		p.callbacks.StreamDeltaResponseFunc = func(_ int64, _ *discoveryv3.DeltaDiscoveryRequest, resp *discoveryv3.DeltaDiscoveryResponse) {
+		p.callbacks.StreamDeltaResponseFunc = func(_ context.Context, _ int64, _ *discoveryv3.DeltaDiscoveryRequest, resp *discoveryv3.DeltaDiscoveryResponse) {
 			resp.RemovedResources = nil
 		}
 		p.delta().run().remove("cart").push(cds, eds)
 		p.wantReason("the removal was not sent", `still holds cluster "cart"`)
 	},
 	"initial_resource_versions is ignored": func(_ *testing.T, p *plane) {
-		p.callbacks.StreamDeltaRequestFunc = func(_ int64, req *discoveryv3.DeltaDiscoveryRequest) error {
+		p.callbacks.StreamDeltaRequestFunc = func(_ context.Context, _ int64, req *discoveryv3.DeltaDiscoveryRequest) error {
 			req.InitialResourceVersions = nil
 			return nil
 		}
@@ -182,8 +183,8 @@ var mistakes = map[string]func(*testing.T, *plane){
 }
 
 // brake slows down the requests that would make a server loop at full speed.
-func brake(loops func(*discoveryv3.DiscoveryRequest) bool) func(int64, *discoveryv3.DiscoveryRequest) error {
-	return func(_ int64, req *discoveryv3.DiscoveryRequest) error {
+func brake(loops func(*discoveryv3.DiscoveryRequest) bool) func(context.Context, int64, *discoveryv3.DiscoveryRequest) error {
+	return func(_ context.Context, _ int64, req *discoveryv3.DiscoveryRequest) error {
 		if loops(req) {
 			time.Sleep(10 * time.Millisecond)
 		}

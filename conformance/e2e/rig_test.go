@@ -118,7 +118,7 @@ func newRig(t *testing.T) *rig {
 		"XDS": portOf(lis.Addr()), "BACKEND": portOf(backend.Listener.Addr()), "FAILING": portOf(failing.Listener.Addr()),
 	}
 	// The cache answers a NACK with the same response, so the loop needs a brake.
-	brake := server.CallbackFuncs{StreamRequestFunc: func(_ int64, req *discoveryv3.DiscoveryRequest) error {
+	brake := server.CallbackFuncs{StreamRequestFunc: func(_ context.Context, _ int64, req *discoveryv3.DiscoveryRequest) error {
 		if req.GetErrorDetail() != nil {
 			time.Sleep(100 * time.Millisecond)
 		}

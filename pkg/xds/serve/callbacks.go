@@ -148,10 +148,10 @@ func (c *callbacks) OnStreamOpen(ctx context.Context, id int64, _ string) error 
 }
 
 // OnStreamClosed implements sotw.Callbacks.
-func (c *callbacks) OnStreamClosed(id int64, _ *corev3.Node) { c.closed(streamKey{false, id}) }
+func (c *callbacks) OnStreamClosed(_ context.Context, id int64, _ *corev3.Node) { c.closed(streamKey{false, id}) }
 
 // OnStreamRequest implements sotw.Callbacks.
-func (c *callbacks) OnStreamRequest(id int64, req *discoveryv3.DiscoveryRequest) error {
+func (c *callbacks) OnStreamRequest(_ context.Context, id int64, req *discoveryv3.DiscoveryRequest) error {
 	c.request(streamKey{false, id}, req, req.GetNode(), func(st *stream) []Event { return st.sotwEvents(req) })
 	return nil
 }
@@ -167,16 +167,16 @@ func (c *callbacks) OnDeltaStreamOpen(ctx context.Context, id int64, _ string) e
 }
 
 // OnDeltaStreamClosed implements delta.Callbacks.
-func (c *callbacks) OnDeltaStreamClosed(id int64, _ *corev3.Node) { c.closed(streamKey{true, id}) }
+func (c *callbacks) OnDeltaStreamClosed(_ context.Context, id int64, _ *corev3.Node) { c.closed(streamKey{true, id}) }
 
 // OnStreamDeltaRequest implements delta.Callbacks.
-func (c *callbacks) OnStreamDeltaRequest(id int64, req *discoveryv3.DeltaDiscoveryRequest) error {
+func (c *callbacks) OnStreamDeltaRequest(_ context.Context, id int64, req *discoveryv3.DeltaDiscoveryRequest) error {
 	c.request(streamKey{true, id}, req, req.GetNode(), func(*stream) []Event { return deltaEvents(req) })
 	return nil
 }
 
 // OnStreamDeltaResponse implements delta.Callbacks.
-func (c *callbacks) OnStreamDeltaResponse(id int64, _ *discoveryv3.DeltaDiscoveryRequest, resp *discoveryv3.DeltaDiscoveryResponse) {
+func (c *callbacks) OnStreamDeltaResponse(_ context.Context, id int64, _ *discoveryv3.DeltaDiscoveryRequest, resp *discoveryv3.DeltaDiscoveryResponse) {
 	ev := Event{TypeURL: resp.GetTypeUrl(), Version: resp.GetSystemVersionInfo(), Removed: resp.GetRemovedResources()}
 	for _, r := range resp.GetResources() {
 		ev.Names = append(ev.Names, r.GetName())

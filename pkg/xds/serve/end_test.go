@@ -71,14 +71,14 @@ func TestOwnersAreForgotten(t *testing.T) {
 	}
 	for range 3 {
 		req := &discoveryv3.DiscoveryRequest{TypeUrl: assignmentURL, ResponseNonce: "old", Node: &corev3.Node{Id: "n1"}}
-		if err := calls.OnStreamRequest(1, req); err != nil {
+		if err := calls.OnStreamRequest(t.Context(), 1, req); err != nil {
 			t.Fatal(err)
 		}
 	}
 	if n := len(s.store.owners); n != 1 {
 		t.Errorf("%d requests are remembered of one stream", n)
 	}
-	calls.OnStreamClosed(1, nil)
+	calls.OnStreamClosed(t.Context(), 1, nil)
 	if n := len(s.store.owners); n != 0 {
 		t.Errorf("%d requests are remembered of no stream", n)
 	}
