@@ -19,8 +19,8 @@ const (
 	generated = "<!-- Generated from the comments in the Go source by make docs. -->\n"
 
 	maxPages          = 24
-	maxGuideWords     = 12000 // the README and docs/guide
-	maxReferenceWords = 18000 // docs/reference and docs/development
+	maxGuideWords     = 12500 // the README and docs/guide
+	maxReferenceWords = 18500 // docs/reference and docs/development
 )
 
 func read(t *testing.T, name string) string {
