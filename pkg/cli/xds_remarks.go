@@ -153,6 +153,7 @@ func shellQuoted(w string) string {
 func (r *remarks) findings(v *render.Validation, failOn string) {
 	options := r.options
 	options.FailOn = failOn
+	options.Verbose = r.verbose > 0
 	if err := v.Write(r.w, render.ValidationFormats()[0], options); err != nil {
 		r.note(err.Error())
 	}

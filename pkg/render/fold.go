@@ -1,6 +1,116 @@
 package render
 
-import "fmt"
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// Every report for people is shortened in the same way: it groups equal items, puts the worst first, shows some of each
+// kind, and counts the rest.
+
+// A list of more than manyItems of one kind is shortened to fewItems.
+const (
+	manyItems = 10
+	fewItems  = 3
+)
+
+// maxVariants is the number of different values that are still told apart among the items of one kind.
+const maxVariants = 5
+
+// showsEverything reports whether the user has asked for a report that is not shortened.
+func (o Options) showsEverything() bool { return o.ShowAll || o.Verbose }
+
+// groupBy collects the items that have the same key, in order of first appearance.
+func groupBy[T any, K comparable](items []T, key func(T) K) (groups [][]T) {
+	positions := map[K]int{}
+	for _, item := range items {
+		k := key(item)
+		at, found := positions[k]
+		if !found {
+			at = len(groups)
+			positions[k] = at
+			groups = append(groups, nil)
+		}
+		groups[at] = append(groups[at], item)
+	}
+	return groups
+}
+
+// worstFirst returns the items in descending order of a score, which it computes once for each. Equal ones keep their order.
+func worstFirst[T any, S cmp.Ordered](items []T, score func(T) S) []T {
+	type scored struct {
+		item  T
+		score S
+	}
+	ranked := mapped(items, func(item T) scored { return scored{item, score(item)} })
+	slices.SortStableFunc(ranked, func(a, b scored) int { return cmp.Compare(b.score, a.score) })
+	return mapped(ranked, func(s scored) T { return s.item })
+}
+
+// shortlist keeps the first item of every kind, so that a common problem cannot hide a rare one, and then the earliest
+// others up to a limit.
+func shortlist[T any, K comparable](items []T, limit int, kind func(T) K) (shown, rest []T) {
+	room := shownOf(len(items), limit, false) - len(groupBy(items, kind))
+	seen := map[K]bool{}
+	return partition(items, func(item T) bool {
+		if k := kind(item); !seen[k] {
+			seen[k] = true
+			return true
+		}
+		room--
+		return room >= 0
+	})
+}
+
+// samples shortens a list of one kind to a limit. If the items have only a few variants, it keeps one of each.
+func samples[T any](items []T, limit int, variant func(T) string) (shown, rest []T) {
+	if len(groupBy(items, variant)) > maxVariants {
+		variant = func(T) string { return "" }
+	}
+	return shortlist(items, limit, variant)
+}
+
+func partition[T any](items []T, test func(T) bool) (passed, failed []T) {
+	for _, item := range items {
+		if test(item) {
+			passed = append(passed, item)
+		} else {
+			failed = append(failed, item)
+		}
+	}
+	return passed, failed
+}
+
+func mapped[T, U any](items []T, convert func(T) U) []U {
+	out := make([]U, len(items))
+	for i, item := range items {
+		out[i] = convert(item)
+	}
+	return out
+}
+
+// withoutNumbers is the key of texts that differ only in their figures and addresses.
+func withoutNumbers(text string) string {
+	hasDigit := func(word string) bool { return strings.ContainsAny(word, "0123456789") }
+	return strings.Join(slices.DeleteFunc(strings.Fields(text), hasDigit), " ")
+}
+
+// withoutValues is like withoutNumbers, but also ignores what the texts quote.
+func withoutValues(text string) string {
+	var kept strings.Builder
+	for start := strings.IndexByte(text, '"'); start >= 0; start = strings.IndexByte(text, '"') {
+		quoted, err := strconv.QuotedPrefix(text[start:])
+		if err != nil {
+			break
+		}
+		kept.WriteString(text[:start])
+		text = text[start+len(quoted):]
+	}
+	return withoutNumbers(kept.String() + text)
+}
 
 // shownOf returns how many of n items are shown under a limit, if that is not 0. It never hides just one, since the line
 // that says so would take its place.

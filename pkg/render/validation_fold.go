@@ -1,64 +1,86 @@
 package render
 
 import (
-	"strconv"
+	"fmt"
+	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 )
 
-// Text output shows this many findings of one rule in one file, and this many of those with the same message.
-const maxPerRule, maxPerMessage = 10, 3
-
-// findingGroup holds the findings of one rule and severity in one file.
-type findingGroup struct {
-	shown, folded []*diag.Finding
+// mistake is what the findings that a report may fold together have in common.
+type mistake struct {
+	rule, field, wording string
+	severity             diag.Severity
+	envoy                diag.Effect
 }
 
-// fold removes repeated findings. folded maps the last finding shown of a group to those that were removed from it.
-func fold(findings []*diag.Finding) (shown []*diag.Finding, folded map[*diag.Finding][]*diag.Finding) {
-	type key struct {
-		file, rule string
-		severity   diag.Severity
+func mistakeOf(f *diag.Finding) mistake {
+	m := mistake{rule: f.Rule, wording: withoutValues(f.Message), severity: f.Severity, envoy: f.Clients[diag.Envoy].Effect}
+	if last := len(f.Path) - 1; last >= 0 && !f.Path[last].IsKey {
+		m.field = f.Path[last].Name
 	}
-	groups := map[key]*findingGroup{}
-	for _, f := range findings {
-		k := key{f.File, f.Rule, f.Severity}
-		if groups[k] == nil {
-			groups[k] = &findingGroup{}
-		}
-		if g := groups[k]; g.repeats(f) {
-			g.folded = append(g.folded, f)
-		} else {
-			g.shown, shown = append(g.shown, f), append(shown, f)
-		}
-	}
+	return m
+}
+
+// foldFindings keeps a few excerpts of each mistake. folded maps the last excerpt of a mistake to the findings that were left
+// out. The findings stay in order unless a mistake is widespread; then errors come first.
+func foldFindings(findings []*diag.Finding) (shown []*diag.Finding, folded map[*diag.Finding][]*diag.Finding) {
 	folded = map[*diag.Finding][]*diag.Finding{}
-	for _, g := range groups {
-		folded[g.shown[len(g.shown)-1]] = g.folded
+	isShown := map[*diag.Finding]bool{}
+	widespread := false
+	for _, same := range groupBy(findings, mistakeOf) {
+		excerpts, rest := excerptsOf(same)
+		for _, f := range excerpts {
+			isShown[f] = true
+		}
+		shown = append(shown, excerpts...)
+		folded[shown[len(shown)-1]] = rest
+		widespread = widespread || len(same) > manyItems
+	}
+	if widespread {
+		sortBySeverity(shown)
+	} else {
+		shown, _ = partition(findings, func(f *diag.Finding) bool { return isShown[f] })
 	}
 	return shown, folded
 }
 
-func (g *findingGroup) repeats(f *diag.Finding) bool {
-	same := 0
-	for _, earlier := range g.shown {
-		if earlier.Message == f.Message {
-			same++
-		}
+// excerptsOf chooses among the findings of one mistake.
+func excerptsOf(same []*diag.Finding) (shown, rest []*diag.Finding) {
+	if len(same) <= manyItems {
+		repeats := map[[2]string]int{}
+		return partition(same, func(f *diag.Finding) bool {
+			key := [2]string{f.File, f.Message}
+			repeats[key]++
+			return repeats[key] <= fewItems
+		})
 	}
-	return len(g.shown) >= maxPerRule || same >= maxPerMessage
+	return samples(same, fewItems, func(f *diag.Finding) string { return f.Message })
 }
 
-// foldedLine writes the line that stands for the folded findings of a group.
+// describeFolded counts the findings that were left out. file is empty if they are in several.
+func describeFolded(folded []*diag.Finding) (file, text string) {
+	first := folded[0]
+	text = escape.Count(len(folded), "more "+first.Severity.String()) + " of this kind"
+	if slices.ContainsFunc(folded, func(f *diag.Finding) bool { return f.File != first.File }) {
+		files := groupBy(folded, func(f *diag.Finding) string { return f.File })
+		return "", fmt.Sprintf("... and %s in %d files", text, len(files))
+	}
+	if first.Span.IsKnown() {
+		text += fmt.Sprintf(", starting at line %d", first.Span.Start.Line)
+	}
+	return first.File, text
+}
+
+// foldedLine writes the line that stands for the folded findings of a mistake.
 func (t *findingWriter) foldedLine(folded []*diag.Finding, advice string) {
 	if len(folded) == 0 {
 		return
 	}
-	first, from := folded[0], ""
-	if first.Span.IsKnown() {
-		from = ", starting at line " + strconv.Itoa(first.Span.Start.Line)
+	file, text := describeFolded(folded)
+	if file != "" {
+		text = ": " + text
 	}
-	count := escape.Count(len(folded), "more "+first.Severity.String())
-	t.message("", placeOf(first.File, diag.Position{}), span{text: ": " + count + " of this kind" + from + advice + " "}, ruleSpan(first.Rule))
+	t.message("", placeOf(file, diag.Position{}), span{text: text + advice + " "}, ruleSpan(folded[0].Rule))
 }

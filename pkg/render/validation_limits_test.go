@@ -35,7 +35,8 @@ func TestFindingsShown(t *testing.T) {
 		{"complete JSON", "json", Options{Quiet: true}, 20, map[string]int{"AGAIN": 20, "OTHER": 1}},
 		{"annotations", "github", Options{}, 20, map[string]int{"::warning ": 10, "::error ": 1, "AGAIN": 20, "OTHER": 0, "--client all": 1}},
 		{"fingerprints", "gitlab", Options{}, 2, map[string]int{`"f"`: 1, `"f-2"`: 1}},
-		{"comment size", "markdown", Options{}, 2000, map[string]int{"LAST": 1, "more findings not shown": 1}},
+		{"folded comment", "markdown", Options{}, 2000, map[string]int{"LAST": 1, "AGAIN": 3, "1997 more warnings": 1}},
+		{"comment size", "markdown", Options{Verbose: true}, 2000, map[string]int{"LAST": 1, "more findings not shown": 1}},
 		{"results", "sarif", Options{}, maxSARIFResults, map[string]int{`"ruleId"`: maxSARIFResults, "LAST": 1, "2 findings omitted": 1}},
 	} {
 		var b strings.Builder

@@ -19,18 +19,19 @@ func validationText(w io.Writer, v *Validation, o Options) error {
 	t := findingWriter{textWriter: newTextWriter(w, o), v: v}
 	findings, omitted := v.forPeople(o)
 	var folded map[*diag.Finding][]*diag.Finding
-	folds := !o.ShowAll && v.Files > 0 // commands that report on no files have no --show-all
-	if !o.ShowAll && !o.Verbose {
+	if !o.showsEverything() {
 		findings, t.consequences = splitConsequences(findings)
+		findings, folded = foldFindings(findings)
 	}
-	if folds {
-		findings, folded = fold(findings)
+	advice := " (--show-all)"
+	if v.Files == 0 { // commands that report on no files lack that flag
+		advice = " (-v)"
 	}
 	for _, f := range findings {
 		t.finding(f)
-		t.foldedLine(folded[f], " (--show-all)")
+		t.foldedLine(folded[f], advice)
 	}
-	t.verdicts(o.Quiet, folds)
+	t.verdicts(advice)
 	if !o.Quiet {
 		t.paragraph(paragraph{text: v.summary(omitted), wrap: wrapOnTerminal})
 	}
@@ -47,7 +48,7 @@ func Findings(w io.Writer, findings []diag.Finding, line func(file string, line 
 		all[i] = &findings[i]
 	}
 	all, t.consequences = splitConsequences(all)
-	shown, folded := fold(all)
+	shown, folded := foldFindings(all)
 	for _, f := range shown {
 		t.finding(f)
 		t.foldedLine(folded[f], "")
@@ -152,33 +153,38 @@ func (t *findingWriter) snippet(f *diag.Finding) {
 
 // verdicts says what the selected clients do with each assignment that one of them does not accept. The message is
 // left to the finding that decides, when that is shown.
-func (t *findingWriter) verdicts(quiet, folds bool) {
-	listed, folded := map[[2]string]int{}, 0 // by file and rule
+func (t *findingWriter) verdicts(advice string) {
+	type refusal struct {
+		diag.Verdict
+		resource int
+		client   diag.Client
+	}
+	var refusals, folded []refusal
 	shown := map[string]bool{}
 	key := func(index int, rule string) string { return strconv.Itoa(index) + " " + rule }
 	for i := range t.v.Findings {
 		shown[key(t.v.Findings[i].ResourceIndex, t.v.Findings[i].Rule)] = true
 	}
 	for i := range t.v.Resources {
-		r := &t.v.Resources[i]
 		for _, client := range t.v.Clients {
-			verdict := r.Verdicts[client]
-			if verdict.Kind == diag.Accept || verdict.Kind == diag.NotApplicable || quiet && verdict.Kind != diag.Unknown {
+			verdict := t.v.Resources[i].Verdicts[client]
+			if verdict.Kind == diag.Accept || verdict.Kind == diag.NotApplicable || t.Quiet && verdict.Kind != diag.Unknown {
 				continue
 			}
-			group := [2]string{r.File, verdict.Rule}
-			if listed[group]++; folds && listed[group] > maxPerRule {
-				folded++
-				continue
-			}
-			t.verdict(r, client)
-			if verdict.Message != "" && !shown[key(i, verdict.Rule)] {
-				t.message("  ", span{text: t.logged(verdict.Message)})
-			}
+			refusals = append(refusals, refusal{verdict, i, client})
 		}
 	}
-	if folded > 0 {
-		t.message("", span{text: "and " + strconv.Itoa(folded) + " more for the same reasons (--show-all)"})
+	if len(refusals) > manyItems && !t.showsEverything() {
+		refusals, folded = shortlist(refusals, fewItems, func(r refusal) string { return fmt.Sprint(r.client, r.Kind, r.Rule) })
+	}
+	for _, r := range refusals {
+		t.verdict(&t.v.Resources[r.resource], r.client)
+		if r.Message != "" && !shown[key(r.resource, r.Rule)] {
+			t.message("  ", span{text: t.logged(r.Message)})
+		}
+	}
+	if len(folded) > 0 {
+		t.message("", span{text: fmt.Sprintf("... and %d more for the same reasons%s", len(folded), advice)})
 	}
 }
 
