@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -71,6 +72,12 @@ func secretPlaces() []secretPlace {
 	}
 	inTemplate := func(text string) string { return "{{- if .Values.enabled }}\n" + text + "\n{{- end }}\n" }
 
+	unparsed := func(text string) string { // the error is on the line of the secret
+		return regexp.MustCompile(`(exact|value): "`).ReplaceAllString(text, `$1: ] "`)
+	}
+	misspelt := func(text string) string { return strings.ReplaceAll(text, "string_match: {exact", "strng: {exct") }
+	const healthCheck = `{name: any, typed_config: {"@type": type.googleapis.com/envoy.config.core.v3.HealthCheck, http_health_check: {path: "/up?token=SECRET"}}},`
+
 	anywhere := []secretPlace{
 		{name: "credential match", secret: word, listener: matches("x-api-key")},
 		{name: "generated match", secret: uuid, listener: matches("x-origin-verify")},
@@ -90,6 +97,11 @@ func secretPlaces() []secretPlace {
 		{name: "WasmPlugin", secret: word, text: object("extensions.istio.io", "WasmPlugin", "pluginConfig:\n    keys: [SECRET]")},
 	}
 	places := []secretPlace{
+		{name: "credential on an unparsed line", secret: word, listener: matches("x-api-key"), wrap: unparsed},
+		{name: "generated match on an unparsed line", secret: uuid, listener: matches("x-origin-verify"), wrap: unparsed},
+		{name: "generated header on an unparsed line", secret: key, listener: sets("x-origin-verify"), wrap: unparsed},
+		{name: "generated match in an unknown field", secret: uuid, listener: matches("x-origin-verify"), wrap: misspelt},
+		{name: "path of a health check", secret: word, listener: listenerWith("", "", healthCheck)},
 		{name: "match in a Secret", secret: word, listener: matches("x-origin-verify"), wrap: inStringData},
 		{name: "match in an encoded Secret", secret: word, listener: matches("x-origin-verify"), wrap: inData},
 		{name: "header in a Secret", secret: word, listener: sets("x-origin-verify"), wrap: inStringData},
@@ -165,6 +177,10 @@ func TestSecretPlaces(t *testing.T) {
 	for _, cmd := range NewRoot(&Env{}).Commands() {
 		formats[cmd.Name()] = formatFlags(cmd)
 	}
+	if !slices.Contains(formats["diff"], "--output=json") {
+		t.Fatalf("the gate's JSON is not among %q", formats["diff"])
+	}
+	withoutSecret := secretPlace{listener: listenerWith("", "", "")}.write(t, "")
 	for _, p := range secretPlaces() {
 		t.Run(p.name, func(t *testing.T) {
 			t.Parallel()
@@ -178,7 +194,9 @@ func TestSecretPlaces(t *testing.T) {
 				{"diff", before, after, "--gate=harm"},
 				{"diff", before, after, "--gate=harm", "-v"},
 				{"diff", t.TempDir(), after, "--gate=harm"},
+				{"diff", withoutSecret, after, "--gate=harm"},
 				{"validate", after},
+				{"validate", filepath.Join(after, "config.yaml")},
 				{"simulate", after, "--routes"},
 				{"simulate", after, "--route=shop/", "--explain"},
 				{"why", after, "--route=shop/"},

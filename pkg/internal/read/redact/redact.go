@@ -134,6 +134,8 @@ func (w *walker) redacted(fd protoreflect.FieldDescriptor, text string, level se
 	switch {
 	case secret && !w.collect:
 		return Placeholder
+	case w.scope != nil && fd.Name() == "path": // of a file, or of a request, whose query may hold a token
+		return Scope{}.Text(fd, text)
 	case !secret && w.scope == nil, isLabel(fold(string(fd.Name()))):
 		return text
 	case secret:

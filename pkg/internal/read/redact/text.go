@@ -37,7 +37,7 @@ type scanner struct {
 type place struct {
 	secret     bool // all text is secret
 	headers    bool // keys may be the names of headers
-	freeText   bool // generated keys are secret
+	freeText   bool // generated keys are secret, as they are among headers
 	kubeSecret bool // it is the data of a Kubernetes Secret, or configuration in that data
 	depth      int  // of files that are embedded as text
 }
@@ -155,7 +155,7 @@ func (s *scanner) scalar(n document.Node, at place) {
 		docs, err := n.Embedded(document.YAML, document.Limits{})
 		start, end := n.OuterOffsets()
 		s.documents(docs, err, start, end, place{kubeSecret: at.kubeSecret, depth: at.depth + 1})
-	case at.freeText && at.headers && len(findGenerated(n.Text())) > 0:
+	case (at.freeText || at.headers) && len(findGenerated(n.Text())) > 0:
 		s.hideScalar(n)
 	case bytes.IndexByte(text, ' ') >= 0 && mayHaveSecrets(text):
 		s.prose(n)

@@ -78,6 +78,18 @@ func (s *scanner) findUnparsed(start, end int, inKubernetesSecret bool) {
 			covered = s.hideValue(e.at, e.value, end)
 		}
 	}
+	// Without a tree, any generated key may be the value of a header, unless it directly follows a label.
+	labelled := map[int]bool{}
+	for _, e := range entries {
+		if isLabel(e.key) {
+			labelled[end-len(bytes.TrimLeft(s.src[e.value:end], `\"'`))] = true
+		}
+	}
+	for _, key := range findGenerated(string(s.src[start:end])) {
+		if !labelled[start+key.start] {
+			s.hide(start+key.start, start+key.end)
+		}
+	}
 }
 
 // hideValue hides the value that starts at an offset, for the key at another, and returns its end.
