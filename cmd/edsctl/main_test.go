@@ -24,7 +24,7 @@ func TestScripts(t *testing.T) {
 		UpdateScripts:       os.Getenv("UPDATE") != "",
 		RequireExplicitExec: true,
 		RequireUniqueNames:  true,
-		Cmds:                map[string]func(*testscript.TestScript, bool, []string){"status": status, "admin": admin, "loadenv": loadenv},
+		Cmds:                map[string]func(*testscript.TestScript, bool, []string){"status": status, "admin": admin, "loadenv": loadenv, "webproxy": webproxy},
 		Setup: func(env *testscript.Env) error {
 			env.Setenv("XDG_CONFIG_HOME", env.WorkDir+"/.config")
 			env.Setenv("NO_COLOR", "")
@@ -60,6 +60,24 @@ func admin(ts *testscript.TestScript, neg bool, args []string) {
 	}))
 	ts.Defer(server.Close)
 	ts.Setenv("ADMIN", strings.TrimPrefix(server.URL, "http://"))
+}
+
+// webproxy starts a web proxy that answers every request with a status, or is down if that is 0, and sets the variables for it.
+func webproxy(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) != 1 {
+		ts.Fatalf("usage: webproxy STATUS")
+	}
+	code, err := strconv.Atoi(args[0])
+	ts.Check(err)
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(code) }))
+	ts.Defer(server.Close)
+	if code == 0 {
+		server.Close()
+	}
+	url := "http://user:marmalade@" + server.Listener.Addr().String()
+	ts.Setenv("HTTP_PROXY", url)
+	ts.Setenv("HTTPS_PROXY", url)
+	ts.Setenv("WEBPROXY", server.Listener.Addr().String())
 }
 
 // loadenv sets the variables that a file has as NAME=VALUE, one a line.

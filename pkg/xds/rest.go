@@ -11,6 +11,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/url"
 	"strings"
 
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
@@ -19,6 +20,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
 )
 
 // watchREST polls over HTTP as Envoy's HttpSubscriptionImpl does: the request as JSON with the names of the proto
@@ -50,6 +52,12 @@ func watchREST(ctx context.Context, o Options, names []string, fn func(*Event) e
 // httpClient returns a client for the target, and the prefix of its URLs.
 func (d *Dial) httpClient(ctx context.Context) (*http.Client, string, error) {
 	transport := &http.Transport{Proxy: http.ProxyFromEnvironment, ForceAttemptHTTP2: false, TLSNextProto: map[string]func(string, *tls.Conn) http.RoundTripper{}}
+	transport.OnProxyConnectResponse = func(_ context.Context, _ *url.URL, _ *http.Request, resp *http.Response) error {
+		if resp.StatusCode != http.StatusOK { // net/http would report only the status text, as if it were the target's
+			return fmt.Errorf("%s: %s", connfail.TunnelRefused, resp.Status)
+		}
+		return nil
+	}
 	base := "http://" + d.Target
 	if d.Connect != nil {
 		base, transport.Proxy = "http://localhost", nil

@@ -284,7 +284,11 @@ func istiodCause(id string) (string, []Attempt) {
 func ExplainClose(err *StreamError, o Options) (cause string, hints []string) {
 	o = o.withDefaults()
 	has := func(part string) bool { return strings.Contains(err.Text, part) }
-	code, cause, hint := connfail.Failure{Text: err.Text, HTTP: err.HTTP, REST: o.Transport == REST, Plaintext: o.Dial.Plaintext}.Explain()
+	failure := connfail.Failure{Text: err.Text, HTTP: err.HTTP, REST: o.Transport == REST, Plaintext: o.Dial.Plaintext}
+	if cause, hint := failure.ExplainWebProxy(o.Dial.Target); cause != "" && o.Dial.Connect == nil {
+		return cause, []string{hint}
+	}
+	code, cause, hint := failure.Explain()
 	switch {
 	case code == connfail.NeedsCertificate && o.Dial.hasCertificate():
 		return "the server does not accept the client certificate: it may not trust the issuer", nil

@@ -35,11 +35,13 @@ type Failure struct {
 	Plaintext bool
 }
 
+func (f Failure) has(parts ...string) bool {
+	return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(f.Text, part) })
+}
+
 // Explain returns the cause, or "" if it is unknown, and the remedy for a connection to a management server.
 func (f Failure) Explain() (code Code, cause, hint string) {
-	has := func(parts ...string) bool {
-		return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(f.Text, part) })
-	}
+	has := f.has
 	// The second is how gRPC ends an attempt that takes too long.
 	silent := has(NoAnswer, "use of closed network connection", "context deadline exceeded", "i/o timeout", "TLS handshake timeout")
 	// Windows has its own words for these errors, and so has Wine.

@@ -125,7 +125,7 @@ func (c *Client) Pages(ctx context.Context, statsPage string) (*admindump.Pages,
 		if err == nil || page == statsPage && isRefusal(err) {
 			return data, nil
 		}
-		return nil, pageError(ctx, page, err)
+		return nil, c.pageError(ctx, page, err)
 	}, statsPage)
 }
 
@@ -133,11 +133,11 @@ func (c *Client) Pages(ctx context.Context, statsPage string) (*admindump.Pages,
 func (c *Client) Counters(ctx context.Context, statsPage string) ([]byte, *hoststatus.Report, error) {
 	stats, err := xds.GetAdmin(ctx, c.Dial, statsPage)
 	if err != nil && !isRefusal(err) {
-		return nil, nil, pageError(ctx, statsPage, err)
+		return nil, nil, c.pageError(ctx, statsPage, err)
 	}
 	data, err := xds.GetAdmin(ctx, c.Dial, admindump.ClustersPage)
 	if err != nil {
-		return nil, nil, pageError(ctx, admindump.ClustersPage, err)
+		return nil, nil, c.pageError(ctx, admindump.ClustersPage, err)
 	}
 	hosts, err := admindump.Clusters(data)
 	return stats, hosts, err

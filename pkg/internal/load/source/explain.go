@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -30,7 +31,7 @@ func (c *Client) Explain(ctx context.Context, err error) error {
 	var failed *xds.StreamError
 	switch {
 	case errors.Is(ctx.Err(), context.DeadlineExceeded):
-		return Unanswered("%s: no answer in time", d.Target)
+		return Unanswered("%s: %s", d.Target, cmp.Or(c.blameWebProxy(connfail.NoAnswer, 0), connfail.NoAnswer))
 	case errors.As(err, &failed):
 		cause, hints := explainClient(d, failed, c.Kind == diag.GRPC)
 		return explained(d.Target, failed, cause, hints)
@@ -79,15 +80,31 @@ func explained(target string, failed *xds.StreamError, cause string, hints []str
 	return hint.With(fmt.Errorf("%s: %s", target, text), hints...)
 }
 
+// blameWebProxy returns the cause and the remedy in one line if a failure may be that of a web proxy, and otherwise "".
+func (c *Client) blameWebProxy(text string, status int) string {
+	failure := connfail.Failure{Text: text, HTTP: status, REST: c.Kind != diag.GRPC, Plaintext: c.Dial.Plaintext}
+	cause, remedy := failure.ExplainWebProxy(c.Dial.Target)
+	if cause == "" || c.Dial.Connect != nil {
+		return ""
+	}
+	return cause + "; " + remedy
+}
+
 // pageError shortens an error to fit a table row. It leaves out the body of an error page, which could hold anything.
-func pageError(ctx context.Context, page string, err error) error {
+func (c *Client) pageError(ctx context.Context, page string, err error) error {
 	page, _, _ = strings.Cut(page, "?")
 	failed, ok := errors.AsType[*xds.StreamError](err)
 	switch {
 	case ctx.Err() != nil:
-		return fmt.Errorf("no complete response to %s", page)
+		return errors.New(cmp.Or(c.blameWebProxy(connfail.NoAnswer, 0), "no complete response to "+page))
 	case !ok:
 		return err
+	}
+	switch blame := c.blameWebProxy(failed.Text, failed.HTTP); {
+	case blame != "" && failed.HTTP != 0:
+		return fmt.Errorf("HTTP %d: %s", failed.HTTP, blame)
+	case blame != "":
+		return errors.New(blame)
 	case failed.HTTP != 0:
 		return fmt.Errorf("%s: HTTP %d %s", page, failed.HTTP, http.StatusText(failed.HTTP))
 	case strings.Contains(failed.Text, "malformed HTTP"):
