@@ -9,6 +9,8 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/input"
@@ -53,7 +55,9 @@ func Open(ctx context.Context, revision string, disk input.Tree) (*Tree, error) 
 func (t *Tree) Close() error { return t.blobs.close() }
 
 func (t *Tree) mergeBase(ctx context.Context, revision string) (string, error) {
-	const deepen = "run 'git fetch --unshallow', or check out with fetch-depth: 0 on GitHub or GIT_DEPTH: 0 on GitLab"
+	deepen := func() string {
+		return "run 'git fetch --unshallow" + t.fetchArguments(ctx, revision) + "', or check out with fetch-depth: 0 on GitHub or GIT_DEPTH: 0 on GitLab"
+	}
 	shallow := func() bool {
 		answer, _ := t.git(ctx, "rev-parse", "--is-shallow-repository") // it only selects the hint
 		return answer == "true"
@@ -61,19 +65,46 @@ func (t *Tree) mergeBase(ctx context.Context, revision string) (string, error) {
 	commit, err := t.git(ctx, "rev-parse", "--verify", "--quiet", "--end-of-options", revision+"^{commit}")
 	switch {
 	case err != nil && shallow():
-		return "", hint.With(fmt.Errorf("unknown revision %q in this shallow clone", revision), "fetch that branch and the history: "+deepen)
+		return "", hint.With(fmt.Errorf("unknown revision %q in this shallow clone", revision), deepen())
 	case err != nil:
-		return "", hint.With(fmt.Errorf("unknown revision %q", revision), "check the name with 'git branch --all'; a remote branch may need 'git fetch'")
+		return "", hint.With(fmt.Errorf("unknown revision %q", revision),
+			"check the name with 'git branch --all'; a remote branch may need 'git fetch"+t.fetchArguments(ctx, revision)+"'")
 	}
 	base, err := t.git(ctx, "merge-base", commit, "HEAD")
 	switch {
 	case err != nil && shallow():
-		return "", hint.With(fmt.Errorf("this shallow clone lacks the common ancestor of %q and HEAD", revision), deepen)
+		return "", hint.With(fmt.Errorf("this shallow clone lacks the common ancestor of %q and HEAD", revision), deepen())
 	case err != nil:
 		return "", fmt.Errorf("%q and HEAD have no common ancestor", revision)
 	}
 	return base, nil
 }
+
+var (
+	refName  = regexp.MustCompile(`^\w[\w./+-]*`) // without a suffix such as ~1
+	objectID = regexp.MustCompile(`^[[:xdigit:]]{7,}$`)
+)
+
+// fetchArguments returns the remote and the refspec that fetch a revision, each after a space. Without them, a single-branch
+// clone fetches only its own branch.
+func (t *Tree) fetchArguments(ctx context.Context, revision string) string {
+	name := strings.TrimPrefix(refName.FindString(revision), "refs/remotes/")
+	list, _ := t.git(ctx, "remote") // it only selects the hint
+	remotes := strings.Fields(list)
+	remote, branch, _ := strings.Cut(name, "/")
+	switch {
+	case slices.Contains(remotes, remote) && branch != "":
+		return fmt.Sprintf(" %s %s:refs/remotes/%s", remote, branch, name)
+	case name == "" || name == "HEAD" || !slices.Contains(remotes, "origin"):
+		return ""
+	case objectID.MatchString(name):
+		return ` origin "+refs/heads/*:refs/remotes/origin/*"`
+	}
+	return fmt.Sprintf(" origin %s:%[1]s", name)
+}
+
+// safeDirectory matches the command that git suggests for a checkout of another user.
+var safeDirectory = regexp.MustCompile(`git config .*safe\.directory .*`)
 
 // Changes is what differs between the revision and the tracked files of the checkout. All names are absolute.
 type Changes struct {
@@ -122,6 +153,9 @@ func (t *Tree) git(ctx context.Context, args ...string) (string, error) {
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok && len(exit.Stderr) > 0 {
 		first, _, _ := bytes.Cut(exit.Stderr, []byte("\n"))
 		err = fmt.Errorf("git %s: %s", args[0], bytes.TrimPrefix(first, []byte("fatal: ")))
+		if command := safeDirectory.Find(exit.Stderr); command != nil {
+			err = hint.With(err, "if you trust this checkout, run: "+string(command))
+		}
 	}
 	return strings.TrimSuffix(string(out), "\n"), err
 }
