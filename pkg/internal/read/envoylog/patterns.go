@@ -19,6 +19,9 @@ type pattern struct {
 // rejectedInKuma is the message with which Kuma's control plane reports a rejection. The reason follows in a JSON object.
 const rejectedInKuma = "config was previously rejected by Envoy"
 
+// fromResolver matches the words with which the channel, a balancer or the application passes on an error of gRPC's resolver.
+const fromResolver = `(?:reporting error to cc|name resolver|[Rr]esolver error|(?:listener|route) resource error): `
+
 // patterns name what they capture: the type and name of a resource or host, its cluster, the status of a stream, and the start
 // of the detail.
 var patterns = sync.OnceValue(func() []pattern {
@@ -61,7 +64,10 @@ var patterns = sync.OnceValue(func() []pattern {
 		grpc(accepted, "Sending ACK", `Sending ACK for res\w+ type: "?(?P<type>[^",]+)`),
 		grpc(received, "Received update", `Received update for (?P<type>\w+) resource "(?P<name>[^"]*)"`),
 		grpc(NoVirtualHost, "find VirtualHost", `could not find VirtualHost for \\?"?(?P<name>[^\s"\\]+)`),
-		grpc(ResolverError, "ccResolverWrapper", `reporting error to cc: .*\[xDS node id: [^\]]*\]: (?P<detail>)`),
+		grpc(NoVirtualHost, "matching virtual host", `[Nn]o matching virtual host found for \\?"(?P<name>[^"\\]+)`),
+		grpc(ResolverError, "xDS node id", fromResolver+`.*\[xDS node id: [^\]]*\]: (?P<detail>)`),
+		grpc(ResolverError, "xds: ", fromResolver+`.*?(?P<detail>)xds: `),
+		grpc(ResolverError, " of type ", `(?P<detail>)(?:xds: )?resource (?:name )?\S+ of type \W*(?:Listener|RouteConfig)\S* (?:has been removed|does not exist|not found)`),
 		// grpc-java
 		grpc(NoVirtualHost, "find virtual host", `Failed to find virtual host matching hostname: (?P<name>[^\s,]+)`),
 		grpc(Rejected, "Failed processing", `Failed processing (?P<type>\w+) Response version .* Errors:(?P<detail>)`),
@@ -79,6 +85,9 @@ func (e *entry) findEvent() {
 	all := patterns()
 	for i := range all {
 		if !strings.Contains(first, all[i].word) {
+			continue
+		}
+		if all[i].kind == ResolverError && strings.Contains(first, "ambient error") { // the client keeps what it has
 			continue
 		}
 		if m := all[i].FindStringSubmatchIndex(first); m != nil {

@@ -56,6 +56,11 @@ func TestResolverErrorsInLogs(t *testing.T) {
 		with("socket listener", resolver+node+`client-side listener resource "shop" does not contain API listener configuration`,
 			`requests_fail no-listener shop | "shop" has no api_listener`),
 		with("other error", resolver+"listener resource error: "+removed, "requests_fail not-received | has been removed"),
+		with("application", "2026/01/02 03:04:05 checkout: rpc error: code = Unavailable desc = "+removed, "requests_fail not-received | has been removed"),
+		with("balancer", warning+"[pick-first-lb] Received error from the name resolver: "+node+"no router", "requests_fail not-received | no router"),
+		with("no node id", warning+"[core] name resolver error: xds: watcher timeout", "requests_fail not-received | watcher timeout"),
+		with("earlier release", warning+`[xds] [xds-resolver 0x1] No matching virtual host found for "shop:1"`, "requests_fail no-route shop:1"),
+		{name: "ambient error", files: files{"client.log": warning + "[xds] Listener resource ambient error: " + removed}},
 		with("repeated error", warning+`[xds] Received resource error for Listener resource "shop": `+removed+resolver+removed,
 			"requests_fail not-received LDS"),
 	})
