@@ -114,8 +114,11 @@ func streamsPerConnection(c *clusterv3.Cluster) (streams float64, remark string)
 		return 1, ", if it uses HTTP/1.1"
 	case http2 == nil && explicit.GetHttp3ProtocolOptions() == nil:
 		return 1, ""
+	case http2 == nil: // the limit of HTTP/3 is not modelled
+		return math.MaxInt32, ""
 	}
-	return float64(cmp.Or(http2.GetMaxConcurrentStreams().GetValue(), math.MaxInt32)), ""
+	const defaultStreams = 1024 // measured on Envoy 1.36 and 1.40, with a host that allows more
+	return float64(cmp.Or(http2.GetMaxConcurrentStreams().GetValue(), defaultStreams)), ""
 }
 
 // thresholds returns the circuit breakers of a routing priority, or nil.

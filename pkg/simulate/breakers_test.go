@@ -24,6 +24,7 @@ func TestBreakerNotes(t *testing.T) {
 		"TCP":                {pool, Target{Share: 1, TCP: true}, Options{}, "300 new connections a second only if they last under 33 ms"},
 		"TCP and requests":   {limits("max_requests: 3"), Target{Share: 1, TCP: true}, Options{}, ""},
 		"HTTP/2":             {pool + "http2_protocol_options: {}", all, Options{}, ""},
+		"default streams":    {pool + "http2_protocol_options: {}", all, Options{RPS: 20480}, "under 500 ms"},
 		"few streams":        {pool + "http2_protocol_options: {max_concurrent_streams: 3}", all, Options{}, "under 100 ms"},
 		"requests":           {limits("max_requests: 30"), all, Options{}, "max_requests: 30 carries"},
 		"one for each host":  {limits("max_connections: 1"), all, Options{}, "under 13 ms"},
@@ -35,7 +36,7 @@ func TestBreakerNotes(t *testing.T) {
 		"default of retries": {"", retried, oneDead, "max_retries: 3 (the default) carries 75 retries a second through one proxy only if back-off and response take under 40 ms"},
 		"ample limits":       {limits("max_connections: 100000, max_retries: 100000"), retried, oneDead, ""},
 	} {
-		c.options.RPS = 300
+		c.options.RPS = max(c.options.RPS, 300)
 		c.options.Clusters = staticClusters{firstCluster(t, memberYAML("a", "HHHH", c.fields, ""))}
 		c.target.Cluster = "a"
 		r, err := FromSplit(&Split{Targets: []Target{c.target}, LocalReply: 1 - c.target.Share}, diag.Envoy, &c.options)
