@@ -148,7 +148,7 @@ func keptTraffic(client diag.Client, was, now *simulate.Result) Traffic {
 	t := Traffic{
 		Client: client.String(), OldVerdict: was.Verdict, NewVerdict: now.Verdict, OldMessage: was.Message, NewMessage: now.Message, Kept: true,
 		Policy: was.Policy, Dropped: shift(was.Dropped, was.Dropped), Unavailable: shift(was.Unavailable, was.Unavailable),
-		Priorities: []PriorityShift{}, Localities: []LocalityShift{}, Endpoints: []EndpointShift{}, Notes: slices.Clone(was.Notes),
+		Priorities: []PriorityShift{}, Localities: []LocalityShift{}, Endpoints: []EndpointShift{}, Notes: comparedNotes(was),
 		Before: distribution(was), After: distribution(was),
 	}
 	if was.HasPick() {
@@ -182,13 +182,14 @@ func (r *Result) changedAddresses() map[string]bool {
 	return out
 }
 
-// lastingNotes returns the notes of the old version without those on circuit breakers of zero, which would read as an outage
-// of the new one.
-func lastingNotes(was *simulate.Result) []string {
-	texts := slices.Clone(was.Notes)
-	for _, note := range was.TypedNotes() {
-		if note.Code == "circuit-breaker" {
-			texts = slices.DeleteFunc(texts, func(text string) bool { return text == was.FormatNote(note) })
+// comparedNotes returns the notes of a result without those that have one of the codes. It also omits the settings that have no
+// effect, which say nothing about a change.
+func comparedNotes(r *simulate.Result, omitted ...string) []string {
+	omitted = append(omitted, "weights-ignored", "no-hash-policy")
+	texts := slices.Clone(r.Notes)
+	for _, note := range r.TypedNotes() {
+		if slices.Contains(omitted, note.Code) {
+			texts = slices.DeleteFunc(texts, func(text string) bool { return text == r.FormatNote(note) })
 		}
 	}
 	return texts
@@ -204,7 +205,8 @@ func newTraffic(client diag.Client, was, now *simulate.Result) Traffic {
 	if leavesConnections(was, now) {
 		t.Notes = []string{failover.OpenConnections}
 	}
-	for _, note := range slices.Concat(lastingNotes(was), now.Notes) {
+	// A circuit breaker of zero in the old version would read as an outage of the new one.
+	for _, note := range slices.Concat(comparedNotes(was, "circuit-breaker"), comparedNotes(now)) {
 		if !slices.Contains(t.Notes, note) {
 			t.Notes = append(t.Notes, note)
 		}

@@ -71,7 +71,7 @@ func (s *run) applyRequestHash() {
 		return
 	}
 	if hash == nil {
-		if s.arrival.HashNote != "" {
+		if s.arrival.HashNote != "" && !s.lacksHashPolicy() {
 			r.note("request-hash", "%s", s.arrival.HashNote)
 		}
 		return

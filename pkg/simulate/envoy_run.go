@@ -46,16 +46,11 @@ func (s *run) envoy() error {
 		return nil
 	}
 	s.applyArrival(&in)
-	if config.Has("load_aware_locality") && hashes(&in) {
-		s.result.note("no-effect", "load_aware_locality has no effect here: Envoy applies %s to the whole cluster", in.Policy.Name)
-	}
-	if len(s.o.MetadataMatch) > 0 && in.Policy.Subset == nil && in.Policy.Inside == nil {
-		s.result.note("no-effect", "metadata_match has no effect because the cluster has no subsets")
-	}
 	s.noteUnmodelled(&config)
 	s.surroundingNotes(&in)
 	s.noteEnvoyContext(&in, &config)
 	s.applyAges(&in, names)
+	s.noteIneffectiveInEnvoy(&in, &config)
 	in.Tables = s.o.tables
 	model, err := envoy.Build(in)
 	if err != nil {

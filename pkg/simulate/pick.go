@@ -1,8 +1,6 @@
 package simulate
 
 import (
-	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
-
 	"github.com/edsctl/edsctl/pkg/lb"
 )
 
@@ -22,14 +20,6 @@ func (r *Result) Pick(hash uint64) string {
 
 // addKeys shows where the hash keys of the options go. A key is hashed as a header's value is: XXH64.
 func (s *run) addKeys() {
-	routes, known := s.o.Clusters.(interface{ NeverHashed(*clusterv3.Cluster) bool })
-	switch {
-	case len(s.o.HashKeys) == 0:
-	case s.result.pick == nil:
-		s.result.note("no-effect", "hash keys have no effect because the policy does not use a request hash")
-	case known && s.arrival.HashNote == "" && routes.NeverHashed(s.cluster()):
-		s.result.note("request-hash", "no route to this cluster has a hash_policy, so each request gets a random hash and no key is tied to an endpoint")
-	}
 	for _, text := range s.o.HashKeys {
 		hash := lb.Sum64(text)
 		s.result.Keys = append(s.result.Keys, Key{Key: text, Hash: hash, Address: s.result.Pick(hash)})

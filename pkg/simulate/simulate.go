@@ -53,6 +53,7 @@ func (s *run) simulate(r *eds.Resource) (*Result, error) {
 			return nil, err
 		}
 	}
+	s.noteIneffective()
 	s.applyRequestHash()
 	s.addOutcome()
 	s.noteOpenConnections()

@@ -150,7 +150,7 @@ func (w *walk) examineTarget(t simulate.Target, o *simulate.Options, from origin
 	case !w.asksAbout(t.Cluster, r):
 		w.reached[r] = true
 		return nil
-	case !w.narrowed() && w.plainlyHealthy(r): // most clusters of a large proxy
+	case !w.narrowed() && w.plainlyHealthy(r) && !mayHaveIneffectiveSettings(t, r): // most clusters of a large proxy
 		w.visit(&part{ClusterShare: simulate.ClusterShare{Name: t.Cluster, Share: 1}, origin: from, resource: r})
 		return nil
 	}
@@ -170,6 +170,15 @@ func (w *walk) plainlyHealthy(r *eds.Resource) bool {
 	}
 	return hosts > 0 && len(r.Assignment.GetPolicy().GetDropOverloads()) == 0 && !w.findings.losesTraffic[resourceKey{r.File, r.Name}] && !r.HasSubsets() &&
 		(r.Cluster == nil || r.Cluster.Message.GetUpstreamConnectionOptions() == nil)
+}
+
+// mayHaveIneffectiveSettings reports whether a route and its cluster may not fit together, which only a simulation shows.
+func mayHaveIneffectiveSettings(t simulate.Target, r *eds.Resource) bool {
+	if r.Cluster == nil {
+		return false
+	}
+	policy := eds.EnvoyPolicy(r.Cluster.Message, eds.NewestEnvoy)
+	return len(t.MetadataMatch) > 0 || (t.RandomHash || t.TCP) && policy.Picker().Hash != nil
 }
 
 func (w *walk) examineSplit(split *simulate.Split, o *simulate.Options, from origin) error {
@@ -193,6 +202,11 @@ func (w *walk) examineSplit(split *simulate.Split, o *simulate.Options, from ori
 	}
 	if w.Request != nil && from.call == nil || len(w.Causes) > before {
 		w.addAssumptions(result)
+	}
+	for _, n := range result.TypedNotes() { // ignored weights are findings, and so causes
+		if n.Code == "no-effect" || n.Code == "no-hash-policy" {
+			w.addNotes(n)
+		}
 	}
 	return nil
 }
@@ -222,7 +236,7 @@ func noteText(notes diag.Notes, code string) string {
 func (w *walk) addAssumptions(result *simulate.Result) {
 	covered := []string{
 		"cluster-source", "node-source", "cluster-missing", "endpoints-unknown", "aggregate-empty", "no-route", "connection-closed", "cluster_header",
-		"upgrade_configs", "subset-fallback", "partial-input", "ignored-text", "circuit-breaker", "no-effect", "unresolved", "invalid-header", "socket-option",
+		"upgrade_configs", "subset-fallback", "partial-input", "ignored-text", "circuit-breaker", "weights-ignored", "invalid-header", "socket-option",
 		"aggregate-unusable",
 	}
 	for _, n := range result.TypedNotes() {
@@ -230,6 +244,7 @@ func (w *walk) addAssumptions(result *simulate.Result) {
 		case n.Code == "untraced":
 			w.gap("the way of the request: "+n.Text, "")
 		case n.Code == "filters" && w.Endpoints == nil: // a gap, unless the question is about shares
+		case n.Code == "unresolved" && w.Endpoints == nil: // it limits only shares
 		case !admindump.IsStateRule(n.Code) && !slices.Contains(covered, n.Code):
 			w.addNotes(n)
 		}
