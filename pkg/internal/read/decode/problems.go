@@ -186,7 +186,7 @@ func (d *Decoder) deprecatedField(e entry) {
 // DeprecatedProblem is what Envoy says of a deprecated field that is set.
 func DeprecatedProblem(fd protoreflect.FieldDescriptor, path diag.Path) diag.Problem {
 	md := fd.ContainingMessage()
-	p := diag.Problem{Rule: "deprecated-field", Path: path, Message: fmt.Sprintf("field %q of %s is deprecated", fd.Name(), md.Name())}
+	p := diag.Problem{Rule: "deprecated-field", Path: path, Message: fmt.Sprintf("field %q of %s is deprecated", fd.Name(), md.Name()), Hint: successor(fd)}
 	if fd.FullName() == "envoy.config.endpoint.v3.LocalityLbEndpoints.load_balancer_endpoints" {
 		p.Rule, p.Message = "load-balancer-endpoints-ignored", fmt.Sprintf("%q is deprecated and ignored: its endpoints are lost", fd.Name())
 	}
