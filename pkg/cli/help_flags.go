@@ -37,13 +37,10 @@ func everydayFlags(command string) []briefFlag {
 			route,
 			{"fail SELECTOR[=P%]", "mark these hosts, or P% of them, as unhealthy"},
 			{"unreachable SELECTOR", "make these hosts refuse connections"},
-			{"compare", "show the shares before and after the what-ifs"},
 			{"sweep SELECTOR", "fail 0 to 100% of these hosts, step by step"},
 			{"failures KIND", "fail each in turn: VALUES"},
-			{"rps N", "show rates for N requests per second"},
 			{"max-failed PERCENT", "exit 1 if more requests than this fail"},
 			output,
-			{"verbose", "list every host and the files that were used"},
 		},
 		"why": {
 			{"name NAME", "ask only about this cluster or assignment"},

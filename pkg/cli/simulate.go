@@ -3,6 +3,7 @@ package cli
 import (
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 
@@ -77,14 +78,16 @@ exceeds --capacity, or more requests fail than --max-failed allows.`,
 		Example: `  edsctl simulate envoy.yaml
   edsctl simulate --fail zone=a=50% --compare envoy.yaml
   edsctl simulate --set-drop throttle=25% --compare envoy.yaml
+  edsctl simulate --assert 'share("zone=a") <= 0.5' envoy.yaml
+  edsctl simulate --failures zone --rps 9000 --capacity 800 envoy.yaml
+  edsctl simulate --metadata-match version=v2 --hash-key user-7 envoy.yaml
   edsctl simulate --route example.com/api --request-header x-user=7 envoy.yaml
   edsctl simulate admin://127.0.0.1:9901/backend
   edsctl simulate --client all --name backend envoy.yaml
   edsctl simulate --sweep zone=a -o html=report.html envoy.yaml
-  edsctl simulate --fleet --failures zone --rps 9000 --capacity 800 envoy.yaml
+  edsctl simulate --fleet --failures zone envoy.yaml
   edsctl simulate --route example.com/ --unreachable zone=a envoy.yaml
-  edsctl simulate --workload shop/web --route cart.shop:8080/ manifests/
-  edsctl simulate --assert 'share("zone=a") <= 0.5' envoy.yaml`,
+  edsctl simulate --workload shop/web --route cart.shop:8080/ manifests/`,
 		GroupID: groupCheck,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 && len(o.callerFiles) == 0 {
@@ -252,7 +255,14 @@ func (o *simulateOptions) write(cmd *cobra.Command, env *Env, outcome *scenario.
 		for _, v := range warnings {
 			out.Notes = append(out.Notes, "warning: "+v.String())
 		}
-		return writeTargets(cmd.Context(), env, o.outputs, out.Write, renderOptions(cmd, env))
+		documented := redact.HideConfidential(&render.Simulation{Results: outcome.Documented}, env.confidential)
+		write := func(w io.Writer, format string, options render.Options) error {
+			if err := out.Write(w, format, options); err != nil {
+				return err
+			}
+			return writeDocumented(w, documented, format, options)
+		}
+		return writeTargets(cmd.Context(), env, o.outputs, write, renderOptions(cmd, env))
 	}
 	out := &render.Sweeps{Sweeps: outcome.Sweeps, Rejected: outcome.NotSwept, Notes: o.gaps.allNotes(adviceFor(cmd))}
 	err := writeTargets(cmd.Context(), env, o.outputs, out.Write, renderOptions(cmd, env))
@@ -260,6 +270,17 @@ func (o *simulateOptions) write(cmd *cobra.Command, env *Env, outcome *scenario.
 		err = writePlot(cmd.Context(), env, o.plot, out)
 	}
 	return err
+}
+
+// writeDocumented continues a report for people with the results that --as-documented would give in place of rejections.
+func writeDocumented(w io.Writer, s *render.Simulation, format string, o render.Options) error {
+	if len(s.Results) == 0 || format != "table" && format != "markdown" {
+		return nil
+	}
+	if _, err := fmt.Fprint(w, "\nIf the drops were applied as the API documents them (--as-documented):\n\n"); err != nil {
+		return err
+	}
+	return s.Write(w, format, o)
 }
 
 // renderOptions returns the options for each target. Only a terminal gets colour and bars.

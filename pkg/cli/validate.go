@@ -57,10 +57,11 @@ assignments are paired with their clusters.
 
 Each finding has a line and column and says what the client will do. Exits 1 if there are findings at or above --fail-on.`,
 		Example: `  edsctl validate envoy.yaml
-  edsctl validate --client grpc --source sotw 'clusters/**/*.json'
+  edsctl validate --write-baseline baseline.json deploy/
   edsctl validate --output text --output sarif=edsctl.sarif deploy/
   edsctl validate --plaintext xds://127.0.0.1:18000
-  kubectl get configmap envoy -o yaml | edsctl validate -`,
+  kubectl get configmap envoy -o yaml | edsctl validate -
+  edsctl validate --client grpc --source sotw 'clusters/**/*.json'`,
 		GroupID: groupCheck,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			ws, err := o.complete(cmd, env, args)

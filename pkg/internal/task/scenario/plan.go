@@ -32,6 +32,8 @@ type Outcome struct {
 	Sweeps  []*simulate.Sweep  // with Plan.Sweep, one per subject that has selected endpoints
 	// NotSwept are the results that have no sweep because they have no shares.
 	NotSwept []*simulate.Result
+	// Documented has the shares that the API documents, for each result that is rejected only for its drops.
+	Documented []*simulate.Result
 
 	plan *Plan
 	// unreported has the share of requests that fail if the client is not told of the Fail changes.
@@ -147,12 +149,20 @@ func (p *Plan) simulate(s *Subject, out *Outcome, progress func(float64)) error 
 		}
 		out.Before = append(out.Before, before)
 	}
+	documented := sharesOnly(s.Options)
+	documented.AsDocumented = true
 	s.Options = ValidateOnce(s.Options)
 	result, err := s.simulateModes(s.Options)
 	if err != nil {
 		return err
 	}
 	out.Results = append(out.Results, result)
+	if Rejected(result) && slices.ContainsFunc(result.TypedNotes(), func(n diag.Note) bool { return n.Needs == diag.NeedsDocumented }) {
+		if r, err := s.Simulate(documented); err == nil && r.Accepted() {
+			r.WhatIfs = p.WhatIfs
+			out.Documented = append(out.Documented, r)
+		}
+	}
 	if !hasShares(result) {
 		return nil
 	}
