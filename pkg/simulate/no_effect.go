@@ -74,7 +74,7 @@ func (s *run) whyLocalityWeightsIgnored(config *eds.PolicyConfig) string {
 	}
 	subset := config.Find("subset")
 	switch {
-	case !differ || s.cluster() == nil:
+	case !differ || s.result.Cluster == nil:
 	case s.client == diag.GRPC:
 		if !config.Has("wrr_locality", "ring_hash", "pick_first") {
 			return s.pickerName(config) + " ignores them outside wrr_locality"

@@ -178,7 +178,7 @@ func mayHaveIneffectiveSettings(t simulate.Target, r *eds.Resource) bool {
 		return false
 	}
 	policy := eds.EnvoyPolicy(r.Cluster.Message, eds.NewestEnvoy)
-	return len(t.MetadataMatch) > 0 || (t.RandomHash || t.TCP) && policy.Picker().Hash != nil
+	return len(t.MetadataMatch) > 0 || t.RandomHash && policy.Picker().Hash != nil
 }
 
 func (w *walk) examineSplit(split *simulate.Split, o *simulate.Options, from origin) error {
