@@ -52,14 +52,11 @@ func hasEndpoints(r *eds.Resource) bool {
 
 // routesChooseSubsets reports whether the filters before some routes are known, and cannot set metadata.
 func (k configCheck) routesChooseSubsets(rc *routev3.RouteConfiguration) bool {
-	maySetMetadata := func(m *hcmv3.HttpConnectionManager) bool {
-		return len(fieldclass.UnmodelledFilters(m.GetHttpFilters())) > 0
-	}
 	if manager, inline := k.enclosing.(*hcmv3.HttpConnectionManager); inline {
-		return !maySetMetadata(manager)
+		return !fieldclass.MayChooseSubset(manager)
 	}
 	managers := k.managersOf(rc)
-	return len(managers) > 0 && !slices.ContainsFunc(managers, maySetMetadata)
+	return len(managers) > 0 && !slices.ContainsFunc(managers, fieldclass.MayChooseSubset)
 }
 
 // destination checks that the requests of a route find a host in a cluster.

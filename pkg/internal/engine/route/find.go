@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
+	"github.com/edsctl/edsctl/pkg/internal/model/fieldclass"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -38,6 +39,9 @@ func (f *Flow) Known() bool { return f.chain.TCP != nil || f.chain.Config != nil
 
 // RouteConfigName returns the name under which the flow's listener asks RDS for its routes, or "".
 func (f *Flow) RouteConfigName() string { return f.chain.HTTP.GetRds().GetRouteConfigName() }
+
+// FilterMayChooseSubset reports whether the flow's requests may select another subset than their route does.
+func (f *Flow) FilterMayChooseSubset() bool { return fieldclass.MayChooseSubset(f.chain.HTTP) }
 
 // DirectStatus returns the status of a match whose action is a direct response, or 0.
 func DirectStatus(m simulate.RouteMatch) (status int) {

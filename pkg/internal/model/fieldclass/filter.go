@@ -1,9 +1,11 @@
 package fieldclass
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
+	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/known/anypb"
 
@@ -67,4 +69,16 @@ func UnmodelledFilters[F interface {
 		}
 	}
 	return names
+}
+
+// metadataFilter matches the HTTP filters that write metadata to any namespace, run the user's code or wrap other filters.
+var metadataFilter = regexp.MustCompile(`metadata|lua|wasm|ext_proc|golang|dynamic_modules|composite|filter_chain`)
+
+// MayChooseSubset reports whether a filter of a connection manager, which may be nil, can give a request the envoy.lb metadata
+// that selects a subset. A filter of an unknown type can.
+func MayChooseSubset(m *hcmv3.HttpConnectionManager) bool {
+	return slices.ContainsFunc(m.GetHttpFilters(), func(f *hcmv3.HttpFilter) bool {
+		kind, isKnown := strings.CutPrefix(FilterKind(f.GetName(), f.GetTypedConfig()), "extensions.filters.http.")
+		return Filter(f.GetName(), f.GetTypedConfig()) == Shares && (!isKnown || metadataFilter.MatchString(kind))
+	})
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"maps"
-	"regexp"
 	"slices"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
@@ -16,7 +15,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
-	"github.com/edsctl/edsctl/pkg/internal/model/fieldclass"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -81,10 +79,10 @@ func (v viewpoint) subsetsInUse(proxies []*deployment.Deployment) (all []viewpoi
 		if d == nil || d.Assignment(cluster) == nil || len(d.Chains()) == 0 {
 			continue
 		}
-		isComplete = isComplete && !d.LacksListeners() && !slices.ContainsFunc(d.Chains(), maySelectSubsets)
+		isComplete = isComplete && !d.LacksListeners()
 		for _, flow := range route.NewTable(d.Chains()).Flows("") {
 			split := flow.Split(diag.Envoy, route.Runtime(d.Bootstrap, v.options), v.options)
-			isComplete = isComplete && split.Untraced == 0
+			isComplete = isComplete && split.Untraced == 0 && !flow.FilterMayChooseSubset()
 			splits = append(splits, split)
 		}
 	}
@@ -99,18 +97,6 @@ func (v viewpoint) subsetsInUse(proxies []*deployment.Deployment) (all []viewpoi
 		all = append(all, viewpoint{user: v.user, client: v.client, options: &options, subset: name, assumed: name != "" && routed[name] == nil})
 	}
 	return all
-}
-
-// metadataFilter matches the kinds of filters that can give a request the metadata that selects a subset.
-var metadataFilter = regexp.MustCompile(`metadata|lua|wasm|ext_proc|golang|dynamic_modules`)
-
-func maySelectSubsets(c *deployment.Chain) bool {
-	for _, filter := range c.HTTP.GetHttpFilters() {
-		if metadataFilter.MatchString(fieldclass.FilterKind(filter.GetName(), filter.GetTypedConfig())) {
-			return true
-		}
-	}
-	return false
 }
 
 // labelledSubsets returns the requests without metadata and each subset that has endpoints, except for the subsets of
