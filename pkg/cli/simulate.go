@@ -177,6 +177,7 @@ func runSimulate(cmd *cobra.Command, env *Env, o *simulateOptions, args []string
 	} else if err != nil {
 		return usageError(err)
 	}
+	o.gaps.addNotes(outcome.ObstacleNotes()...)
 	noteCheckedMode(cmd, outcome.Results)
 	violations, err := outcome.Violations(assertions)
 	if err != nil {
@@ -214,7 +215,9 @@ func (o *simulateOptions) subjectsIn(cmd *cobra.Command, inv *workspace.Inventor
 	var subjects []scenario.Subject
 	for i := range in {
 		for _, client := range in[i].Validation.Clients {
-			subjects = append(subjects, scenario.FromResource(in[i].Resource, client, o.optionsFor(&in[i], shared)))
+			s := scenario.FromResource(in[i].Resource, client, o.optionsFor(&in[i], shared))
+			s.Obstacle = in[i].Obstacle()
+			subjects = append(subjects, s)
 		}
 	}
 	return subjects, in, err
@@ -257,7 +260,12 @@ func (o *simulateOptions) write(cmd *cobra.Command, env *Env, outcome *scenario.
 		}
 		documented := redact.HideConfidential(&render.Simulation{Results: outcome.Documented}, env.confidential)
 		write := func(w io.Writer, format string, options render.Options) error {
-			if err := out.Write(w, format, options); err != nil {
+			report := *out
+			if format == "json" || format == "csv" { // people get one note, and programs read each verdict
+				report.Results = redact.HideConfidential(outcome.WithObstacles(out.Results), env.confidential)
+				report.Before = redact.HideConfidential(outcome.WithObstacles(out.Before), env.confidential)
+			}
+			if err := report.Write(w, format, options); err != nil {
 				return err
 			}
 			return writeDocumented(w, documented, format, options)
@@ -320,6 +328,9 @@ func (o *simulateOptions) rejected(outcome *scenario.Outcome) error {
 		results = outcome.NotSwept
 	}
 	var errs []error
+	if len(outcome.ObstacleNotes()) > 0 {
+		errs = append(errs, errFindings())
+	}
 	for _, r := range results {
 		switch {
 		case !scenario.Rejected(r):

@@ -106,6 +106,7 @@ func (o *simulateOptions) routeSubjects(inv *workspace.Inventory, shared *simula
 			for _, client := range p.Validation.Clients {
 				subjects = append(subjects, scenario.Subject{
 					Name: flow.Name, Client: client, Resource: &eds.Resource{File: p.File, Bootstrap: p.Bootstrap}, Options: options,
+					Obstacle: p.Obstacle(),
 					Simulate: func(o *simulate.Options) (*simulate.Result, error) { return p.Simulate(flow, client, o) },
 				})
 			}

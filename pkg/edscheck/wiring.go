@@ -1,8 +1,8 @@
 package edscheck
 
 import (
-	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -15,14 +15,6 @@ func SimulationOptions(r *eds.Resource, v validate.Options, base *simulate.Optio
 		out = *base
 	}
 	out.EnvoyVersion, out.Getenv = v.EnvoyVersion, v.Getenv
-	out.Check = func(simulated *eds.Resource) [len(diag.Clients)]diag.Verdict {
-		options := v
-		options.CustomTypes = []string{"*"} // a third-party type does not stop a simulation
-		options.MaxFindings = 1             // only the verdicts are used
-		if simulated.Source != r.Source {   // for gRPC, a bootstrap's assignment is simulated as if it came over xDS
-			options.Source, options.Origin = "", ""
-		}
-		return validate.Run([]*eds.Resource{simulated}, options).Resources[0].Verdicts
-	}
+	out.Check = obstacle.Validator{Options: v, Source: r.Source}.Whole
 	return &out
 }

@@ -172,6 +172,9 @@ func (b brief) sections() []section {
 
 // list has one block for each entry. Neighbours with the same approval state it once.
 func (b brief) list() (page blocks) {
+	if text := b.SetAsideSummary(); text != "" {
+		page.add(paragraph{prefix: "  ", marker: "- ", text: plain(b.limited(text)), wrap: wrapOnTerminal})
+	}
 	for n, s := range b.sections() {
 		indent := ""
 		if n > 0 {

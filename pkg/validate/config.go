@@ -67,6 +67,7 @@ func judgeConfig(config *eds.Config, clusters map[string]bool, o Options, emit f
 	build := newProxyBuild(c, config.Message, o)
 	rules := ruler{config: config.Message}
 	var decisive decisiveProblems
+	var scoped scopedProblems
 	add := func(p diag.Problem, around bool) {
 		if !build.keep(&p) {
 			return
@@ -80,6 +81,7 @@ func judgeConfig(config *eds.Config, clusters map[string]bool, o Options, emit f
 			return
 		}
 		decisive.consider(c, &problem)
+		scoped.consider(c, &problem)
 		if f, ok := finding(&problem, o, forGRPC, finder); ok {
 			emit(f, around)
 		}
@@ -103,6 +105,7 @@ func judgeConfig(config *eds.Config, clusters map[string]bool, o Options, emit f
 	for _, client := range diag.Clients {
 		out.Subjects[client] = coverage.OfConfig(config)
 	}
+	scoped.describe(&out.Subjects[diag.Envoy], c, finder)
 	out.Verdicts[diag.GRPC] = diag.Verdict{Kind: diag.NotApplicable, Message: "only clusters and assignments are checked for gRPC"}
 	if decisive.first[diag.GRPC] != nil {
 		out.Verdicts[diag.GRPC] = decisive.verdict(c, diag.GRPC)

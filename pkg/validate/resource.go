@@ -62,20 +62,24 @@ func judgeReading(r *eds.Resource, o Options, emit func(found)) Resource {
 	finder := eds.NewFinder(r)
 	var rules ruler
 	var decisive decisiveProblems
+	var scoped scopedProblems
 	produce(c, newProxyBuild(c, generated(c), o), func(p produced) {
 		problem, ok := rules.apply(p)
 		if !ok {
 			return
 		}
 		decisive.consider(c, &problem)
+		scoped.consider(c, &problem)
 		if f, ok := finding(&problem, o, grpcApplies, finder); ok {
 			emit(f)
 		}
 	})
+	subjects := decisive.subjects(r)
+	scoped.describe(&subjects[diag.Envoy], c, finder)
 	return Resource{
 		File: r.File, Start: r.Start(), Name: r.Name, Absent: r.Kind() != eds.KindAssignment, APIVersion: r.APIVersion, Source: c.Source, Cluster: describe(c.Cluster),
 		Verdicts: [len(diag.Clients)]diag.Verdict{diag.Envoy: decisive.verdict(c, diag.Envoy), diag.GRPC: decisive.grpcVerdict(c)},
-		Subjects: decisive.subjects(r),
+		Subjects: subjects,
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/edscheck"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -25,17 +26,27 @@ type Assignment struct {
 	hasContext bool // see File
 }
 
-// SimulationOptions completes base, which may be nil, for this assignment. It returns nil for a nil assignment.
+// SimulationOptions completes base, which may be nil, for this assignment. It returns nil for a nil assignment. The
+// simulation sets the Obstacle aside, so the caller has to report it.
 func (a *Assignment) SimulationOptions(base *simulate.Options) *simulate.Options {
 	if a == nil {
 		return nil
 	}
 	o := edscheck.SimulationOptions(a.Resource, a.Validation, base)
+	o.Check = a.Validator().Own
 	if a.Deployment != nil {
 		o.Clusters = a.Deployment
 	}
 	return o
 }
+
+// Validator judges the assignment and changed copies of it.
+func (a *Assignment) Validator() obstacle.Validator {
+	return obstacle.Validator{Options: a.Validation, Source: a.Source}
+}
+
+// Obstacle returns the error outside the assignment and its cluster that keeps Envoy from loading them, or nil.
+func (a *Assignment) Obstacle() *diag.Finding { return a.Validator().Find(a.Resource) }
 
 // HasName reports whether the assignment or its cluster has the given name.
 func (a *Assignment) HasName(name string) bool {

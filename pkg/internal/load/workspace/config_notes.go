@@ -1,7 +1,6 @@
 package workspace
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 
@@ -9,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -28,16 +28,7 @@ func ConfigNotes(f *File) diag.Notes {
 			continue
 		}
 		noted[finding.File] = true
-		effect := "Envoy ignores part of this file"
-		if report.Resources[finding.ResourceIndex].Verdicts[diag.Envoy].Kind == diag.Rejected {
-			effect = "Envoy rejects this configuration"
-		} else if finding.Clients[diag.GRPC].Effect >= diag.Reject {
-			effect = "gRPC rejects this configuration"
-		}
-		notes = append(notes, diag.Note{
-			Code: finding.Rule, File: finding.File, At: finding.Span.Start,
-			Text: fmt.Sprintf("%s: %s; run 'edsctl validate' for details", effect, finding.Message),
-		})
+		notes = append(notes, obstacle.Note(&finding))
 	}
 	return notes
 }

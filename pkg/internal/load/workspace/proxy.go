@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/edscheck"
+	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
@@ -21,6 +22,8 @@ import (
 type Proxy struct {
 	*deployment.Deployment
 	Validation validate.Options
+	// Obstacle returns the first error in the proxy's bootstrap, apart from its clusters, or nil.
+	Obstacle func() *diag.Finding
 
 	files        map[string]*configFile
 	chainsByName func() map[string]*deployment.Chain
@@ -34,7 +37,10 @@ type configFile struct {
 
 // addConfigs remembers the input through which each listener and route configuration was loaded.
 func (inv *Inventory) addConfigs(f *File) {
-	file := &configFile{f, sync.OnceValue(func() validate.Report { return validate.RunFile(f.File, f.Profile.Validation) })}
+	options := f.Profile.Validation
+	options.RuleLevels = nil // a rejection needs its finding, which says where it is
+	options.MaxFindings = 0
+	file := &configFile{f, sync.OnceValue(func() validate.Report { return validate.RunFile(f.File, options) })}
 	for _, c := range f.Configs {
 		if inv.configs == nil {
 			inv.configs = map[string]*configFile{}
@@ -55,7 +61,8 @@ func (inv *Inventory) Proxies() []*Proxy {
 		}
 		if first != nil {
 			chains := sync.OnceValue(func() map[string]*deployment.Chain { return chainsByName(d) })
-			proxies = append(proxies, &Proxy{d, first.Profile.Validation, inv.configs, chains})
+			find := sync.OnceValue(func() *diag.Finding { return inv.obstacleOf(d) })
+			proxies = append(proxies, &Proxy{d, first.Profile.Validation, find, inv.configs, chains})
 		}
 	}
 	return proxies
@@ -72,6 +79,7 @@ func (p *Proxy) HasRoutes() bool {
 // SimulationOptions completes base, which may be nil, for the routes of this proxy.
 func (p *Proxy) SimulationOptions(base *simulate.Options) *simulate.Options {
 	o := edscheck.SimulationOptions(&eds.Resource{Source: p.Validation.Source}, p.Validation, base)
+	o.Check = obstacle.Validator{Options: p.Validation, Source: p.Validation.Source}.Own
 	o.Clusters = p.Deployment
 	if s := p.sidecar(); s != nil {
 		o.MayBeElsewhere = s.MayBeElsewhere
@@ -79,8 +87,22 @@ func (p *Proxy) SimulationOptions(base *simulate.Options) *simulate.Options {
 	return o
 }
 
-// Simulate follows one of the proxy's flows to the endpoints.
+// Simulate follows one of the proxy's flows to the endpoints. The verdict covers the listener, routes and clusters on the way,
+// so the caller has to report the Obstacle.
 func (p *Proxy) Simulate(flow *route.Flow, client diag.Client, o *simulate.Options) (*simulate.Result, error) {
+	rejection, undecoded := p.rejection(flow, client)
+	return p.simulate(flow, client, o, rejection, undecoded)
+}
+
+// SimulateAsAccepted also sets aside the errors in the listener and its routes, unless they hide where requests go.
+func (p *Proxy) SimulateAsAccepted(flow *route.Flow, client diag.Client, o *simulate.Options) (*simulate.Result, error) {
+	if slices.ContainsFunc(p.sectionsOf(flow), section.hidesRouting) {
+		return p.Simulate(flow, client, o)
+	}
+	return p.simulate(flow, client, o, nil, false)
+}
+
+func (p *Proxy) simulate(flow *route.Flow, client diag.Client, o *simulate.Options, rejection *diag.Verdict, undecoded bool) (*simulate.Result, error) {
 	split := flow.Split(client, route.Runtime(p.Bootstrap, o), o)
 	if note, warming := p.warming(flow); warming {
 		split = unavailable(split, note)
@@ -88,7 +110,6 @@ func (p *Proxy) Simulate(flow *route.Flow, client diag.Client, o *simulate.Optio
 		p.failWithoutResources(flow, split)
 	}
 	p.explainUntraced(split)
-	rejection, undecoded := p.rejection(flow, client)
 	if rejection != nil && (undecoded || !o.Force) {
 		split.Verdict = rejection
 	}
@@ -123,38 +144,4 @@ func (p *Proxy) warming(flow *route.Flow) (diag.Note, bool) {
 		}
 	}
 	return diag.Note{}, false
-}
-
-// rejection returns a client's verdict if it does not accept the bootstrap, listener or route configuration of a flow.
-// undecoded is set if the message lacks some of its text, so that no shares can be computed from it.
-func (p *Proxy) rejection(flow *route.Flow, client diag.Client) (verdict *diag.Verdict, undecoded bool) {
-	for _, part := range flow.Parts() {
-		file := p.files[part.File]
-		if file == nil {
-			continue
-		}
-		for _, c := range file.Configs {
-			entry := c.Entry
-			inBootstrap := entry.Shape == eds.ShapeBootstrap && entry.Bootstrap == p.Bootstrap
-			if c.Message != part.Message && !inBootstrap {
-				continue
-			}
-			judge := client
-			if entry.Unreadable { // only Envoy has a verdict on text
-				judge = diag.Envoy
-			}
-			reported := file.report().Resources
-			i := slices.IndexFunc(reported, func(r validate.Resource) bool {
-				kind := r.Verdicts[judge].Kind
-				return r.Kind != "" && r.File == entry.File && r.Name == entry.Name && r.Start == entry.Start() && kind == diag.Rejected
-			})
-			if i >= 0 {
-				return &reported[i].Verdicts[judge], entry.Unreadable
-			}
-			if entry.Unreadable {
-				return &diag.Verdict{Kind: diag.Unknown, Message: AbsentError(entry).Error()}, true
-			}
-		}
-	}
-	return nil, false
 }

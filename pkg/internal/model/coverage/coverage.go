@@ -9,6 +9,7 @@ import (
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
@@ -63,6 +64,11 @@ type Subject struct {
 	Kind  Kind
 	Owner Owner
 	Parts int // how many of the checked parts share the verdict, unless Kind is Bootstrap
+
+	// Obstacle is the first error that Envoy finds in the bootstrap or CDS response around a resource. If there is one, Own is
+	// the verdict without such errors.
+	Obstacle *diag.Finding
+	Own      diag.Verdict
 }
 
 // OfResource returns the subject of a verdict on a resource. byCluster says that a problem of its cluster decided.

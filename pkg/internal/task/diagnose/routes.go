@@ -38,7 +38,7 @@ func (w *walk) followRoutes(p *workspace.Proxy) error {
 		if !flow.Known() && !w.narrowed() {
 			w.missingRoutes(p, flow)
 		}
-		from := w.originOf(p, flow, split)
+		from := w.originOf(p, flow)
 		if split.Unavailable > 0 && !w.narrowed() {
 			w.explainSplit(split, from)
 		}
@@ -66,10 +66,10 @@ func (w *walk) followRoutes(p *workspace.Proxy) error {
 	return w.examineCalls(p, found, o)
 }
 
-func (w *walk) originOf(p *workspace.Proxy, flow *route.Flow, split *simulate.Split) origin {
+func (w *walk) originOf(p *workspace.Proxy, flow *route.Flow) origin {
 	hasBootstrap := p.Bootstrap != nil && p.Bootstrap.Message != nil
 	return origin{
-		proxy: w.runningProxy(p.File), flow: flow, routed: true, filtered: len(split.Filters) > 0,
+		proxy: w.runningProxy(p.File), flow: flow, routed: true,
 		lacksBootstrap: !hasBootstrap && !p.IsTranslation(),
 	}
 }
@@ -145,7 +145,7 @@ func (w *walk) followRequest(p *workspace.Proxy) error {
 		w.missingRoutes(p, flow)
 		return nil
 	}
-	from := w.originOf(p, flow, split)
+	from := w.originOf(p, flow)
 	shares := w.newRouteShares()
 	w.explainSplit(split, from)
 	w.explainAborts(split, from)

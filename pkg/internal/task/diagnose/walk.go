@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -31,11 +32,10 @@ type walk struct {
 
 // origin is where the requests of a simulation come from.
 type origin struct {
-	proxy    string
-	flow     *route.Flow // nil if no route leads to the cluster
-	call     *call       // set if the requests are those of a filter
-	routed   bool        // requests reach the cluster, or may do so by routes that are not known
-	filtered bool        // they pass filters that may set metadata
+	proxy  string
+	flow   *route.Flow // nil if no route leads to the cluster
+	call   *call       // set if the requests are those of a filter
+	routed bool        // requests reach the cluster, or may do so by routes that are not known
 
 	lacksBootstrap bool // the input does not show the static clusters
 }
@@ -98,12 +98,7 @@ func (d *diagnosis) followTraffic() error {
 
 // options returns those of a simulation without verdicts, which validation has already given.
 func (d *diagnosis) options(o *simulate.Options) *simulate.Options {
-	o.Advice, o.Force, o.Check = d.Advice, true, func(*eds.Resource) (verdicts [len(diag.Clients)]diag.Verdict) {
-		for i := range verdicts {
-			verdicts[i].Kind = diag.Accept
-		}
-		return verdicts
-	}
+	o.Advice, o.Force, o.Check = d.Advice, true, obstacle.AcceptAll
 	return o
 }
 

@@ -137,7 +137,13 @@ func (c *comparison) compareAssignment(pair diff.Pair, was, now *workspace.Assig
 	r.reviewStandby(v.sent)
 	r.reviewUnmarked(v.sent)
 	r.checkAffinity(pair, was.Deployment, now.Deployment)
+	if c.isNewObstacle(was.Obstacle(), now.Obstacle()) {
+		after.Check = now.Validator().Whole
+	}
 	kept, err := c.addTraffic(r, v.routed, before, after)
+	if err == nil && r.setAsideOwnError(before, after) {
+		kept, err = c.addTraffic(r, v.routed, before, after)
+	}
 	if err != nil {
 		return r, err
 	}

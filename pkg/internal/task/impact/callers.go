@@ -200,6 +200,7 @@ func (m *callerResults) add(p *istio.Pair, found *Report) {
 	m.report.Results = append(m.report.Results, m.distinct(p, found.Results)...)
 	m.report.Other = append(m.report.Other, m.distinct(p, found.Other)...)
 	m.report.changed = append(m.report.changed, found.changed...)
+	m.report.setAside = append(m.report.setAside, found.setAside...)
 	for _, note := range found.Notes {
 		m.report.Notes.Add(note)
 	}

@@ -217,6 +217,9 @@ func (report *Report) RelevantNotes(v *Verdict, passes bool) diag.Notes {
 		}
 	}
 	v = cmp.Or(v, &Verdict{})
+	for _, e := range v.SetAside {
+		rejected[e.File] = true
+	}
 	refused := false
 	warned := map[string]bool{}
 	for _, r := range withRelated(v.Reasons) {

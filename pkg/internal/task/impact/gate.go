@@ -53,6 +53,8 @@ type Verdict struct {
 	UnreadFiles int      `json:"unread_files,omitempty"`
 	Reasons     []Reason `json:"reasons"`
 	Accepted    []Reason `json:"accepted"`
+	// SetAside has the errors that both versions have, and that the verdict does not count.
+	SetAside []SharedError `json:"set_aside,omitempty"`
 	// Subjects has all that changed, for people.
 	Subjects []Subject `json:"-"`
 	// MoveToSource, if set, changes a place in a rendering to that in its template, for annotations.
@@ -122,6 +124,9 @@ func (report *Report) Gate(p Policy) *Verdict {
 		v.Level = v.Reasons[0].Level
 	}
 	v.Passed = !slices.ContainsFunc(v.Reasons, isBlocking)
+	v.SetAside = slices.DeleteFunc(slices.Clone(report.setAside), func(e SharedError) bool {
+		return slices.ContainsFunc(v.Reasons, func(r Reason) bool { return r.Kind == reasonRejected && r.Level == Review && r.File == e.File })
+	})
 	v.Subjects = report.subjects(v)
 	return v
 }

@@ -70,6 +70,7 @@ type Report struct {
 
 	clients   []diag.Client
 	changed   []filePair
+	setAside  []SharedError
 	lastLines map[fileLine]int // where the changed values end, by their first line
 	// readFiles and unreadFiles count the changed files.
 	readFiles, unreadFiles int
@@ -109,6 +110,7 @@ type comparison struct {
 	proxies         []proxyPair
 	clustersChanged bool
 	clustersSeen    map[clusterID]bool // compared or reported with an assignment
+	rejectedFiles   map[string]bool    // see addRejection
 	finders         map[*eds.Resource]*eds.Finder
 	owners          map[string][]string // the old assignments of each address; see otherOwner
 
@@ -121,7 +123,7 @@ type comparison struct {
 func compareSides(before, after Side, o Options) (*Report, error) {
 	c := &comparison{
 		Options: o, was: newSide(before, o.Routing), now: newSide(after, o.Routing),
-		clustersSeen: map[clusterID]bool{}, finders: map[*eds.Resource]*eds.Finder{},
+		clustersSeen: map[clusterID]bool{}, finders: map[*eds.Resource]*eds.Finder{}, rejectedFiles: map[string]bool{},
 	}
 	c.translated = o.meshes.Translated()
 	c.report.Notes = mergeNotes(before.Notes, after.Notes)

@@ -234,7 +234,7 @@ func TestFiles(t *testing.T) {
 		{"third-party settings swapped", guarded("/x", "all", "/y", "none"), guarded("/y", "all", "/x", "none"), "typed_per_filter_config:web/shop/prefix:/y, typed_per_filter_config:web/shop/prefix:/x"},
 		{"third-party setting bypassed", guarded("/y", "none"), guarded("/y/z", "all", "/y", "none"), "per-filter-config-unused:web/shop/prefix:/y/z"},
 		{"resource that is not read", secret("a"), secret("b"), "envoy.extensions.transport_sockets.tls.v3.Secret:s"},
-		{"both versions rejected", rejected("sticky"), rejected("canary"), "rejected:e.yaml, shift:tls"},
+		{"both versions rejected", rejected("sticky"), rejected("canary"), "shift:tls, moves 100%"},
 		{"cluster without shares", unmodelled(endpoint), unmodelled(""), "removed:a"},
 		{"first endpoint", files{"a.yaml": strings.Replace(assignment, endpoint, "", 1)}, files{"a.yaml": assignment}, "passes"},
 		{"default API version", withVersion("V3"), withVersion("AUTO"), "no effect"},

@@ -158,7 +158,7 @@ func TestUpdateOfARunningEnvoy(t *testing.T) {
 		{"panic reaches drained hosts", three(healthCheck), webOf(healthCheck, "1"+drained, "2"+drained, "3"+drained, "4", "5", "6"), "review warm-up x1"},
 		{"panic reaches a dead host", webOf(healthCheck, "1", "2", "3"+unhealthy), webOf(healthCheck, "1", "2", "3"+unhealthy, "4", "5", "6"), "review warm-up x0.4"},
 		{"another zone", three(atOnce + noPanic), three(atOnce+noPanic).edited("zone: a", "zone: b"), "pass x1"},
-		{"rejected on both sides", three(rejected), webOf(rejected, "1", "2"), "review rejected shift removed-host-kept"},
+		{"rejected on both sides", three(rejected), webOf(rejected, "1", "2"), "review rejected removed-host-kept x1.5"},
 		{"slow start of most", three(slowStart), webOf(slowStart, "1", "5", "6"), "review warm-up x1"},
 		{"slow start of one", three(slowStart), webOf(slowStart, "1", "2", "6"), "pass x1"},
 	})

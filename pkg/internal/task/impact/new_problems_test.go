@@ -23,7 +23,11 @@ func TestProblemsThatTheOldVersionHad(t *testing.T) {
 		{"large expression stays", large, large.edited("1s", "2s"), Pass},
 		{"second large expression", large, with(regexRoute("/x{100}")+regexRoute("/y{100}"), ""), Review},
 		{"rejected file gets a comment", misspelt, with("", "nodes: {} # unused\n"), Pass},
-		{"rejected file is edited", misspelt, misspelt.edited("1s", "2s"), Review},
+		{"rejected file is edited", misspelt, misspelt.edited("1s", "2s"), Pass},
+		{"its hosts get another port", misspelt, misspelt.edited("192.0.2.1, port_value: 80", "192.0.2.1, port_value: 81"), Fail},
+		{"the unknown field is edited", misspelt, with("", "nodes: {id: a}\n"), Review},
+		{"second unknown field", misspelt, misspelt.edited("timeout", "timeuot"), Fail},
+		{"error behind the first", misspelt, with(regexRoute("/x(?!y)"), "nodes: {}\n"), Fail},
 		{"one rejection replaces another", with(regexRoute("/x(?!y)"), ""), misspelt, Fail},
 	} {
 		v := compareFiles(t, c.before, c.after).Gate(Policy{Mode: Harm})

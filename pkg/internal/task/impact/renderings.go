@@ -58,6 +58,7 @@ func compareParts(before, after Side, o Options) (*Report, error) {
 		all.Notes = append(all.Notes, report.Notes...)
 		all.clients = append(all.clients, report.clients...)
 		all.changed = append(all.changed, report.changed...)
+		all.setAside = append(all.setAside, report.setAside...)
 		all.readFiles += report.readFiles
 	}
 	return all, nil

@@ -1,7 +1,6 @@
 package impact
 
 import (
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -66,12 +65,8 @@ func (c *chainComparison) between(was, now *route.Flow) (traffic []diff.Traffic,
 		if client == diag.GRPC && now.IsHTTPOnly() {
 			continue
 		}
-		before, oldErr := c.proxies.Old.routing.Simulate(was, client, c.proxies.Old.options)
-		after := &simulate.Result{Name: was.Name, Verdict: string(diag.Accept), Unavailable: 1}
-		if now != nil {
-			after, err = c.proxies.New.routing.Simulate(now, client, c.proxies.New.options)
-		}
-		if err := errors.Join(oldErr, err); err != nil {
+		before, after, err := c.simulateFlows(was, now, client)
+		if err != nil {
 			return nil, err
 		}
 		c.followRenames(before, after)

@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
+	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -87,6 +88,9 @@ func (f *File) Effects(e *author.Edited, settings Settings) ([]Effect, error) {
 		}
 		for _, traffic := range result.Traffic {
 			effect.Traffic = traffic
+			if found := now.Obstacle(); found != nil {
+				effect.Notes = append(effect.Notes, obstacle.Note(found).Format(nil))
+			}
 			all = append(all, effect)
 		}
 	}

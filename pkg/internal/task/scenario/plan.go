@@ -35,7 +35,8 @@ type Outcome struct {
 	// Documented has the shares that the API documents, for each result that is rejected only for its drops.
 	Documented []*simulate.Result
 
-	plan *Plan
+	plan      *Plan
+	obstacles []*diag.Finding // for each result; nil where nothing was set aside
 	// unreported has the share of requests that fail if the client is not told of the Fail changes.
 	unreported map[*simulate.Result]float64
 	sweepMiss  error // why the sweep selected nothing in the first subject where it did not
@@ -45,6 +46,7 @@ type Outcome struct {
 // in all of them.
 func (p *Plan) Run(ctx context.Context, subjects []Subject) (*Outcome, error) {
 	out := &Outcome{Results: []*simulate.Result{}, plan: p, unreported: map[*simulate.Result]float64{}}
+	out.obstacles = make([]*diag.Finding, len(subjects))
 	analyses, err := p.simulateAll(ctx, subjects, out)
 	if err != nil {
 		return nil, err
@@ -106,6 +108,9 @@ func (p *Plan) simulateAll(ctx context.Context, subjects []Subject, out *Outcome
 		progress(1)
 		result := out.Results[i]
 		result.WhatIfs = p.WhatIfs
+		if s.Obstacle != nil && s.Client == diag.Envoy && result.Accepted() {
+			out.obstacles[i] = s.Obstacle
+		}
 		if result.Route != nil {
 			routes, rows = routes+1, rows+len(result.Endpoints)
 		}

@@ -19,6 +19,8 @@ type Subject struct {
 	// Resource supplies the node and the local cluster. For a route it is any resource of the deployment, or nil.
 	Resource *eds.Resource
 	Options  *simulate.Options
+	// Obstacle is an error elsewhere in the configuration, which Simulate sets aside. It may be nil.
+	Obstacle *diag.Finding
 	// Simulate is called with Options or with a modified copy of them, possibly many times and concurrently.
 	Simulate func(*simulate.Options) (*simulate.Result, error)
 }

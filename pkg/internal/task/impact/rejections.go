@@ -1,0 +1,228 @@
+package impact
+
+import (
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/baseline"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/read/decode"
+	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
+	"github.com/edsctl/edsctl/pkg/internal/read/redact"
+	"github.com/edsctl/edsctl/pkg/validate"
+)
+
+// addRejections reports whether a client rejects the new version of a file. A client names only its first error, so this
+// compares all of them: a new one fails the gate, and those that both versions have are set aside.
+func (c *comparison) addRejections(r *Result, p filePair, report validate.Report) (rejected bool) {
+	for _, client := range c.clients() {
+		now := errorsOf(p.New, report, client)
+		if len(now) == 0 {
+			continue
+		}
+		rejected = true
+		var before []diag.Finding
+		for _, f := range c.oldVersions(p) {
+			before = append(before, errorsOf(f, c.was.validated(f), client)...)
+		}
+		added := baseline.Introduced(before, now, c.was.Text, c.now.Text)
+		certain := slices.DeleteFunc(slices.Clone(added), func(f diag.Finding) bool { return hasPrecedent(&f, before, now) })
+		for _, f := range certain {
+			c.addRejection(r, p, client, &f, Fail)
+		}
+		for _, f := range slices.Concat(added, c.changedUndecoded(p, before, now)) {
+			if !decode.IsFatal(f.Rule) || c.hasChangesIn(f.File) { // otherwise reviewUnparsed reports it
+				c.addRejection(r, p, client, &f, Review)
+			}
+		}
+		if len(certain) == 0 && hasObstacle(report) {
+			c.doubtRejections(added)
+		}
+		for _, f := range now {
+			if !slices.ContainsFunc(added, func(other diag.Finding) bool { return placeOf(&other) == placeOf(&f) }) {
+				c.setAside(client, &f)
+			}
+		}
+	}
+	return rejected
+}
+
+func (c *comparison) hasChangesIn(file string) bool {
+	return slices.ContainsFunc(slices.Concat(c.report.Results, c.report.Other), func(r *Result) bool {
+		return slices.ContainsFunc(r.Changes, func(change diff.Change) bool { return change.File == file })
+	})
+}
+
+// errorsOf returns the findings for which a client rejects something in a file, each resource's deciding one first.
+func errorsOf(file *workspace.File, report validate.Report, client diag.Client) []diag.Finding {
+	var deciding, others []diag.Finding
+	reported := map[string]bool{}
+	for _, f := range report.Findings {
+		reported[f.Rule] = true
+		switch verdict := report.Resources[f.ResourceIndex].Verdicts[client]; {
+		case verdict.Kind != diag.Rejected || f.Clients[client].Effect != diag.Reject:
+		case f.Rule == verdict.Rule:
+			deciding = append(deciding, f)
+		default:
+			others = append(others, f)
+		}
+	}
+	for _, r := range report.Resources {
+		if v := r.Verdicts[client]; v.Kind == diag.Rejected && !reported[v.Rule] && !file.Unevaluated() { // its rule is off
+			f := diag.Finding{Rule: v.Rule, File: r.File, Span: diag.Span{Start: r.Start}, Resource: r.Name, Message: v.Message}
+			f.Clients[client].Effect = diag.Reject
+			deciding = append(deciding, f)
+		}
+	}
+	return withoutSecrets(file, append(deciding, others...))
+}
+
+// withoutSecrets is needed because a message can quote the value that it is about.
+func withoutSecrets(file *workspace.File, findings []diag.Finding) []diag.Finding {
+	if len(findings) == 0 {
+		return nil
+	}
+	texts := [][]byte{file.Data}
+	for _, followed := range file.FollowedDocs {
+		texts = append(texts, followed.Source)
+	}
+	secrets := redact.InText(texts...)
+	for i := range findings {
+		findings[i].Message = secrets.Hide(findings[i].Message)
+	}
+	return findings
+}
+
+// hasPrecedent reports whether a proxy that loads the old version despite its errors may also get past a new error: it replaces
+// or repeats an old one, belongs to the same removed API, or is another value that is filled in later.
+func hasPrecedent(f *diag.Finding, before, now []diag.Finding) bool {
+	count := func(findings []diag.Finding) (n int) {
+		for i := range findings {
+			if findings[i].Rule == f.Rule {
+				n++
+			}
+		}
+		return n
+	}
+	return count(now) <= count(before) || slices.ContainsFunc(before, func(old diag.Finding) bool {
+		sameField := len(f.Path) > 0 && len(old.Path) > 0 && f.Path[len(f.Path)-1] == old.Path[len(old.Path)-1]
+		return old.Message == f.Message || old.RemovedAPI && f.RemovedAPI || old.Rule == f.Rule && f.Rule == "value-type" && sameField
+	})
+}
+
+func hasObstacle(report validate.Report) bool {
+	return slices.ContainsFunc(report.Resources, func(r validate.Resource) bool { return r.Subjects[diag.Envoy].Obstacle != nil })
+}
+
+// doubtRejections keeps the traffic from failing the gate for errors that have a precedent.
+func (c *comparison) doubtRejections(added []diag.Finding) {
+	for _, r := range c.report.Results {
+		inFile := slices.ContainsFunc(added, func(f diag.Finding) bool { return f.File == r.NewFile })
+		if inFile && slices.ContainsFunc(r.Traffic, func(t diff.Traffic) bool { return newlyRefused(&t) }) {
+			r.doubt = checkLoads
+		}
+	}
+}
+
+// addRejection gives a file one reason for each client, unless the traffic gives it already.
+func (c *comparison) addRejection(r *Result, p filePair, client diag.Client, f *diag.Finding, level Level) {
+	key := client.String() + " " + f.File
+	if c.rejectedFiles[key] {
+		return
+	}
+	c.rejectedFiles[key] = true
+	showsIt := func(t diff.Traffic) bool {
+		return t.Client == client.String() && (newlyRefused(&t) || level == Review && !accepted(&t))
+	}
+	if slices.ContainsFunc(c.report.Results, func(other *Result) bool {
+		return other.NewFile == f.File && slices.ContainsFunc(other.Traffic, showsIt)
+	}) {
+		return
+	}
+	version := newVersion
+	if level == Review {
+		version = bothVersions
+	}
+	text := rejection(client.String(), string(diag.Rejected), version, f.Message)
+	change := diff.Change{Kind: kindFile, Field: reasonRejected, Text: text, Effect: diff.Computed, File: f.File, Line: f.Span.Start.Line}
+	reason := newReason(reasonRejected, f.File, change, text)
+	if level == Review {
+		reason = reason.forReview(checkLoads)
+	}
+	if level == Review && f.Rule == ruleUnknownField {
+		reason.Display.Advice = "what lies below that field is not compared"
+	}
+	if f.Rule == ruleSyntax && p.Old != nil && f.File == p.New.Name {
+		reason.Display.Unparsed = p.Old.Name
+	}
+	r.Changes = append(r.Changes, change)
+	r.addReason(reason)
+}
+
+// changedUndecoded returns the errors that hide a change, because the text below them differs and was not decoded.
+func (c *comparison) changedUndecoded(p filePair, before, now []diag.Finding) []diag.Finding {
+	if p.Old == nil || c.hasServedSide() {
+		return nil
+	}
+	was, is := undecodedDigests(p.Old, before), undecodedDigests(p.New, now)
+	for i := range is {
+		if i >= len(was) || was[i].digest != is[i].digest || i == len(is)-1 && len(was) > len(is) {
+			return []diag.Finding{*is[i].Finding}
+		}
+	}
+	return nil
+}
+
+type undecodedText struct {
+	*diag.Finding
+	digest string
+}
+
+// undecodedDigests returns the values that the decoder left out because of some errors, in the order of the text.
+func undecodedDigests(file *workspace.File, findings []diag.Finding) (texts []undecodedText) {
+	at := map[position]*diag.Finding{}
+	for i, f := range findings {
+		if p := (diag.Problem{Rule: f.Rule}); decode.RefusesBootstrap(p) || decode.IsUnknownType(p) {
+			at[placeOf(&f)] = &findings[i]
+		}
+	}
+	var digester envoyjson.Digester
+	var visit func(name string, parent document.Node)
+	visit = func(name string, parent document.Node) {
+		isKey := false
+		for n := parent.First(); n.IsValid(); n = n.Next() {
+			isKey = !isKey && parent.Kind() == document.Mapping
+			f := at[position{name, n.Span().Start}]
+			if f == nil || n.Span() != f.Span {
+				visit(name, n)
+				continue
+			}
+			lost := n
+			if decode.IsUnknownType(diag.Problem{Rule: f.Rule}) {
+				lost = parent
+			} else if isKey {
+				lost = n.Next()
+			}
+			texts = append(texts, undecodedText{f, digester.Digest(lost)})
+		}
+	}
+	if len(at) == 0 {
+		return nil
+	}
+	for _, text := range append([]eds.FollowedFile{{Name: file.Name, Docs: slices.Concat(file.Docs, file.Embedded)}}, file.FollowedDocs...) {
+		for _, doc := range text.Docs {
+			visit(text.Name, doc.Root)
+		}
+	}
+	return texts
+}
+
+type position struct {
+	file string
+	at   diag.Position
+}
+
+func placeOf(f *diag.Finding) position { return position{f.File, f.Span.Start} }

@@ -1,0 +1,33 @@
+package scenario
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// ObstacleNotes names each error that the results set aside.
+func (o *Outcome) ObstacleNotes() (notes diag.Notes) {
+	for _, f := range o.obstacles {
+		if f != nil {
+			notes.Add(obstacle.Note(f))
+		}
+	}
+	return notes
+}
+
+// WithObstacles returns a copy of Results or Before whose verdicts count those errors, as validate does.
+func (o *Outcome) WithObstacles(results []*simulate.Result) []*simulate.Result {
+	results = slices.Clone(results)
+	for i, r := range results {
+		if f := o.obstacles[i]; f != nil {
+			results[i] = new(*r)
+			results[i].Verdict = string(diag.Rejected)
+			results[i].Message = cmp.Or(f.Clients[diag.Envoy].Message, f.Message)
+		}
+	}
+	return results
+}

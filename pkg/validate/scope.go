@@ -1,0 +1,35 @@
+package validate
+
+import (
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
+	"github.com/edsctl/edsctl/pkg/lint"
+)
+
+// scopedProblems keeps the problems of a resource and its cluster apart from the errors around them.
+type scopedProblems struct{ own, outside decisiveProblems }
+
+func (s *scopedProblems) consider(c *lint.Context, r *ruled) {
+	inBootstrap := aboutSurroundings(r.Path) && r.Path[0].Name == "bootstrap"
+	aroundCluster := r.around && r.in != c
+	switch {
+	case r.Rule == "template-unrendered": // it repeats another problem, which has a path
+	case (inBootstrap || aroundCluster) && r.outcomes[diag.Envoy].Effect == diag.Reject:
+		s.outside.consider(c, r)
+	default:
+		s.own.consider(c, r)
+	}
+}
+
+// describe completes the subject of Envoy's verdict. Like the verdict, it does not depend on the levels of rules.
+func (s *scopedProblems) describe(subject *coverage.Subject, c *lint.Context, finder *eds.Finder) {
+	first := s.outside.first[diag.Envoy]
+	if first == nil {
+		return
+	}
+	if f, ok := finding(first, Options{}, false, finder); ok {
+		subject.Obstacle = &f.Finding
+		subject.Own = s.own.verdict(c, diag.Envoy)
+	}
+}
