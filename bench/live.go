@@ -44,6 +44,7 @@ func live(ctx context.Context, w *tabwriter.Writer, o options, p programs) (miss
 	}{
 		{fetchRow, func() (int, error) { return fetchAgainstBare(ctx, w, o, p) }},
 		{servedRow, func() (int, error) { return serverAgainstFiles(ctx, w, o, p) }},
+		{oneClusterRow, func() (int, error) { return oneClusterAgainstAll(ctx, w, o, p) }},
 		{stormRow, func() (int, error) { return storm(ctx, w, p) }},
 		{memoryRow, func() (int, error) { return memoryOfUpdates(ctx, w, p) }},
 		{statusRow, func() (int, error) { return statusAgainstBare(ctx, w, o, p) }},

@@ -100,15 +100,19 @@ func run(ctx context.Context, o options) (missed int, err error) {
 	if err != nil {
 		return 0, err
 	}
+	site, err := siteRows(o, programs)
+	if err != nil {
+		return 0, err
+	}
 	w := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "WHAT\tEDSCTL\tBASELINE\tRATIO\tBAR\t")
-	for _, r := range slices.Concat(rows(o, programs, in), trafficRows(o, programs), mesh, why, logs, sync, values) {
+	for _, r := range slices.Concat(rows(o, programs, in), trafficRows(o, programs), mesh, why, logs, sync, values, site) {
 		if !o.wants(r.name) {
 			continue
 		}
 		o.begins(r.name)
 		if r.baseline == nil {
-			fmt.Fprintf(w, "%s\t-\t-\t-\t%.1f\tskipped: no Envoy\n", r.name, r.bar)
+			r.skip(w)
 			continue
 		}
 		a, b, err := compare(ctx, o.runs, r.edsctl, r.baseline)
@@ -168,7 +172,7 @@ func (r row) print(w *tabwriter.Writer, suffix string, a, b float64, unit string
 	if a/b > bar {
 		verdict, missed = "MISSED", 1
 	}
-	fmt.Fprintf(w, "%s%s\t"+unit+"\t"+unit+"\t%.2f\t%.1f\t%s\n", r.name, suffix, a, b, a/b, bar, verdict)
+	fmt.Fprintf(w, "%s%s\t"+unit+"\t"+unit+"\t%.2f\t%g\t%s\n", r.name, suffix, a, b, a/b, bar, verdict)
 	return missed
 }
 
