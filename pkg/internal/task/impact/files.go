@@ -88,9 +88,19 @@ func (c *comparison) compareLocations(p filePair) {
 		return names
 	}
 	before, after := relative(p.Old), relative(p.New)
+	remains := map[string]bool{}
+	for _, now := range after {
+		remains[now] = true
+	}
+	gone := map[string]int{} // the first index in before, by base name
+	for i, was := range slices.Backward(before) {
+		if !remains[was] {
+			gone[path.Base(was)] = i
+		}
+	}
 	for j, now := range after {
-		i := slices.IndexFunc(before, func(was string) bool { return path.Base(was) == path.Base(now) && !slices.Contains(after, was) })
-		if name := p.New.Followed[j]; i >= 0 && !slices.Contains(before, now) && workspace.AbsPath(name) != workspace.AbsPath(p.Old.Followed[i]) {
+		i, moved := gone[path.Base(now)]
+		if name := p.New.Followed[j]; moved && !slices.Contains(before, now) && workspace.AbsPath(name) != workspace.AbsPath(p.Old.Followed[i]) {
 			text := fmt.Sprintf("moved from %s, relative to %s; the proxy may not find it", before[i], p.New.Name)
 			c.add(newResult(name, p.Old.Followed[i], name, diff.Change{Kind: kindFile, Field: kindMount, Text: text, Effect: diff.NotComputed, File: name}))
 		}
@@ -130,9 +140,12 @@ func sameText(a, b *workspace.File) bool {
 
 // sharedFiles returns the xDS files that both versions of a file lead to.
 func (c *comparison) sharedFiles(p filePair) (names []string) {
+	before := map[string]bool{}
+	for _, name := range p.Old.Followed {
+		before[workspace.AbsPath(name)] = true
+	}
 	for _, name := range p.New.Followed {
-		same := func(other string) bool { return workspace.AbsPath(other) == workspace.AbsPath(name) }
-		if c.Shared(name) && slices.ContainsFunc(p.Old.Followed, same) {
+		if before[workspace.AbsPath(name)] && c.Shared(name) {
 			names = append(names, name)
 		}
 	}
