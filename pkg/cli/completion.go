@@ -124,7 +124,7 @@ func selectorCompletions(cmd *cobra.Command, env *Env, paths []string, prefix st
 	defer cancel()
 	name, _ := cmd.Flags().GetString("name")
 	var assignments []*endpointv3.ClusterLoadAssignment
-	config := workspace.Config{Input: input.Options{Stdin: env.Stdin}, ReadOnly: true}
+	config := workspace.Config{Input: input.Options{Stdin: env.Stdin}}
 	for _, a := range assignmentsIn(ctx, config, paths) {
 		if name != "" && !a.HasName(name) {
 			continue

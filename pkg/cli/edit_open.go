@@ -52,7 +52,7 @@ func (s *editScope) where(test func(*workspace.File) bool) []*input.File {
 	}
 	var chosen []*input.File
 	for i, f := range s.loaded {
-		if test(s.ws.Verbatim(f)) {
+		if test(f) {
 			chosen = append(chosen, s.inputs[i])
 		}
 	}
@@ -73,7 +73,7 @@ func (s *editScope) withAssignment(name string) ([]*input.File, error) {
 			}
 		}
 	}
-	chosen := s.where(func(f *workspace.File) bool { return !f.Skipped && holds[workspace.AbsPath(f.Name)] })
+	chosen := s.where(func(f *workspace.File) bool { return holds[workspace.AbsPath(f.Name)] && !s.ws.Verbatim(f).Skipped })
 	switch {
 	case len(chosen) > 0:
 		return chosen, nil

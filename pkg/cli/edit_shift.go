@@ -82,7 +82,9 @@ func (o *editOptions) runRouteShift(cmd *cobra.Command, env *Env, scope *editSco
 	named := func(s rewrite.RouteSplit) bool {
 		return o.name == "" || slices.Contains(s.Names, o.name) || o.name == ":"+strconv.Itoa(s.Line)
 	}
-	chosen := scope.where(func(f *workspace.File) bool { return slices.ContainsFunc(rewrite.RouteSplits(f.File, cluster), named) })
+	chosen := scope.where(func(f *workspace.File) bool {
+		return slices.ContainsFunc(rewrite.RouteSplits(scope.ws.Verbatim(f).File, cluster), named)
+	})
 	if len(chosen) == 0 {
 		return o.noRouteError(scope.path, cluster)
 	}

@@ -26,6 +26,7 @@ type liveOptions struct {
 	timeout         time.Duration
 	connectionFlags []string // those without effect on files
 	wantsState      bool     // a client without assignments is no error if it says why
+	focus           string   // see source.Client
 	bareAddresses   bool     // see source.Resolver
 	// With holdsServers, control planes are not read, but collected in heldServers.
 	holdsServers bool
@@ -119,6 +120,7 @@ func (o *sourceOptions) readSources(cmd *cobra.Command, env *Env, args, singles 
 // readLive adds the sources that are not plain files to liveInputs.
 func (o *sourceOptions) readLive(cmd *cobra.Command, env *Env, sources []*source.Source) {
 	inputs := make([]*liveInput, len(sources))
+	done := readingProgress(env, sources)
 	parallel.For(len(sources), source.MaxConnections, func(i int) {
 		if s := sources[i]; s.Kind != source.Path || s.Err != nil || isRecording(s.Name) {
 			in := &liveInput{Source: s}
@@ -126,6 +128,7 @@ func (o *sourceOptions) readLive(cmd *cobra.Command, env *Env, sources []*source
 			inputs[i] = in
 		}
 	})
+	done()
 	for _, in := range inputs {
 		if in == nil {
 			continue
@@ -141,6 +144,7 @@ func (o *sourceOptions) readLive(cmd *cobra.Command, env *Env, sources []*source
 // addLiveInputs hands the results of readLive to a workspace.
 func (o *sourceOptions) addLiveInputs(c *workspace.Config) {
 	c.External = map[string]func() (*eds.File, error){}
+	c.Subject = o.live.focus
 	c.Documents = map[string][]byte{}
 	for name, in := range o.liveInputs {
 		switch {
@@ -220,6 +224,9 @@ func (o *liveOptions) readClient(ctx context.Context, say *remarks, in *liveInpu
 	defer cancel()
 	c := in.Client
 	in.grpc = c.Kind == diag.GRPC
+	if o.focus != "" {
+		c.Focus = []string{o.focus}
+	}
 	in.snapshot, err = c.ReadWithState(ctx)
 	if err != nil {
 		return c.Explain(ctx, err)

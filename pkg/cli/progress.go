@@ -25,6 +25,8 @@ type progress struct {
 	mu   sync.Mutex
 	next time.Time // nothing is written before this
 	bar  *progressbar.ProgressBar
+	// spinning is set while bar shows no fraction.
+	spinning bool
 }
 
 func newProgress(env *Env, activity string) *progress {
@@ -42,7 +44,8 @@ func (p *progress) set(done float64) {
 	switch {
 	case time.Now().Before(p.next) || done >= 1:
 	case p.terminal:
-		if p.bar == nil {
+		if p.bar == nil || p.spinning {
+			p.spinning = false
 			p.bar = progressbar.NewOptions(barSteps, progressbar.OptionSetWriter(p.w), progressbar.OptionSetDescription(p.activity),
 				progressbar.OptionThrottle(100*time.Millisecond), progressbar.OptionSetPredictTime(false))
 		}
@@ -86,5 +89,6 @@ func (p *progress) finish() {
 	if p.bar != nil {
 		_ = p.bar.Clear()
 		p.bar = nil
+		p.spinning = false
 	}
 }

@@ -1,23 +1,59 @@
 package cli
 
 import (
+	"slices"
 	"sync"
 	"time"
+
+	"github.com/schollz/progressbar/v3"
+
+	"github.com/edsctl/edsctl/pkg/internal/load/source"
 )
 
 // countdown shows on a terminal how much of a time limit has passed, until the result is called.
 func (p *progress) countdown(limit time.Duration) (done func()) {
+	start := time.Now()
+	return p.keepDrawing(func() { p.set(float64(time.Since(start)) / float64(limit)) })
+}
+
+// showElapsed shows a spinner on a terminal, until a fraction is set or the result is called.
+func (p *progress) showElapsed() (done func()) {
+	return p.keepDrawing(func() {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		if p.bar == nil && time.Now().After(p.next) {
+			p.bar = progressbar.NewOptions(-1, progressbar.OptionSetWriter(p.w), progressbar.OptionSetDescription(p.activity),
+				progressbar.OptionSetSpinnerChangeInterval(0))
+			p.spinning = true
+		}
+		if p.spinning {
+			_ = p.bar.Add(1)
+		}
+	})
+}
+
+// readingProgress is showElapsed for running proxies. A control plane says for itself what it is waiting for.
+func readingProgress(env *Env, sources []*source.Source) (done func()) {
+	has := func(kind source.Kind) bool {
+		return slices.ContainsFunc(sources, func(s *source.Source) bool { return s.Kind == kind })
+	}
+	if !has(source.Running) || has(source.ControlPlane) {
+		return func() {}
+	}
+	return newProgress(env, "reading proxies").showElapsed()
+}
+
+func (p *progress) keepDrawing(draw func()) (done func()) {
 	if !p.terminal {
 		return func() {}
 	}
-	start := time.Now()
 	stop := make(chan struct{})
 	var wg sync.WaitGroup
 	wg.Go(func() {
 		for ticks := time.Tick(100 * time.Millisecond); ; {
 			select {
 			case <-ticks:
-				p.set(float64(time.Since(start)) / float64(limit))
+				draw()
 			case <-stop:
 				return
 			}

@@ -96,6 +96,9 @@ exceeds --capacity, or more requests fail than --max-failed allows.`,
 			if err := o.resolveCallers(cmd); err != nil {
 				return err
 			}
+			if !o.usesRoutes() {
+				o.live.focus = o.name
+			}
 			args, err := o.addRenderings(cmd.Context(), o.readSources(cmd, env, args, o.callerPaths()))
 			if err != nil {
 				return err

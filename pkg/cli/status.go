@@ -106,8 +106,9 @@ func runStatus(ctx context.Context, env *Env, o *statusOptions) error {
 	}
 	progress := newProgress(env, "reading proxies")
 	o.run.Step = progress.counter(readings)
+	done := progress.showElapsed()
 	report, err := drift.Run(ctx, o.proxies, o.run)
-	progress.finish()
+	done()
 	if err != nil {
 		return err
 	}

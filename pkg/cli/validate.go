@@ -142,7 +142,7 @@ func (o *validateOptions) complete(cmd *cobra.Command, env *Env, args []string) 
 		return nil, err
 	}
 	o.color = useColor(cmd, env, env.Stdout)
-	o.readOnly = !o.fix
+	o.live.focus = o.name
 	o.paths = o.readSources(cmd, env, args, nil)
 	if o.stdinName != "" {
 		o.disk = workspace.StdinAs(input.Disk(env.Stdin), o.stdinName)

@@ -134,6 +134,7 @@ func (o *watchOptions) limit(ctx context.Context) (context.Context, context.Canc
 func (o *watchOptions) watchClient(ctx context.Context, env *Env, say *remarks, w *monitor.Watcher, c *source.Client) error {
 	w.Names = c.Names // a k8s:// address may add some
 	w.Checker = o.newChecker(env, &xds.Options{Dial: c.Dial, Client: c.Kind})
+	w.SparesClient = o.refresh == 0 || !o.flags.Changed("refresh-delay")
 	if err := w.Poll(ctx, c.Poll, cmp.Or(o.refresh, xds.DefaultRefreshDelay), say.event); err != nil {
 		return c.Explain(ctx, err)
 	}

@@ -111,7 +111,9 @@ func (o *whyOptions) complete(cmd *cobra.Command, env *Env, args []string) error
 	if err := overInput(o.outputs, namedFiles(cmd, args)); err != nil {
 		return err
 	}
-	o.readOnly = true
+	if o.route == "" {
+		o.live.focus = o.name
+	}
 	q.Sources, err = o.readInputs(cmd, env, args)
 	if err != nil {
 		return err

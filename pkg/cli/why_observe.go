@@ -26,8 +26,8 @@ func (o *whyOptions) observe(cmd *cobra.Command, env *Env) map[string]*diagnose.
 		}
 	}
 	observer := diagnose.Observer{Window: o.window, Extend: !cmd.Flags().Changed("observe"), Timeout: o.live.timeout}
-	if progress := newProgress(env, "waiting for more requests"); progress.terminal {
-		defer progress.finish()
+	if progress := newProgress(env, "counting requests"); progress.terminal {
+		defer progress.showElapsed()()
 		observer.Progress = progress.set
 	}
 	return observer.Observe(cmd.Context(), envoys)

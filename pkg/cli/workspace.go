@@ -19,8 +19,7 @@ type sourceOptions struct {
 	profile
 	workloadOptions
 	clusterFile string
-	readOnly    bool // see workspace.Config
-	verbose     int  // a count, as in the other commands that share EDSCTL_VERBOSE
+	verbose     int // a count, as in the other commands that share EDSCTL_VERBOSE
 	ruleLevels  []ruleLevel
 
 	live       liveOptions
@@ -59,7 +58,6 @@ func (o *sourceOptions) flagConfig(env *Env) workspace.Config {
 		Input:        input.Options{Stdin: env.Stdin, Tree: o.disk, Include: o.include, MaxBytes: o.maxBytes},
 		PathMap:      o.pathMap,
 		Variables:    o.variables.values(),
-		ReadOnly:     o.readOnly,
 		ClusterFile:  o.clusterFile,
 		Confidential: env.confidential,
 		Renderings:   o.rendered,

@@ -91,7 +91,7 @@ func (f *xdsFlags) bind(cmd *cobra.Command) {
 	fs.StringVar(&f.tokenFile, "bearer-token-file", "", "file with a token, read for every stream and sent as authorization: Bearer")
 	fs.DurationVar(&f.connectTimeout, "connect-timeout", 10*time.Second, "maximum time to wait for a connection")
 	fs.DurationVar(&f.keepalive, "keepalive", xds.DefaultKeepalive, "idle time before a keepalive ping; negative: never")
-	fs.DurationVar(&f.refresh, "refresh-delay", xds.DefaultRefreshDelay, "polling interval for rest, unary, --admin and --csds; at least 100ms")
+	fs.DurationVar(&f.refresh, "refresh-delay", xds.DefaultRefreshDelay, "polling interval for rest, unary, --admin and --csds; at least 100ms; by default a slow proxy is polled less often")
 	fs.IntVar(&f.maxMsgSize, "max-msg-size", 256<<20, "maximum response size in bytes")
 	limitFlag(fs, "connect-timeout", "a duration like 10s, or 0 for the default of 10s", func() bool { return f.connectTimeout >= 0 })
 	limitFlag(fs, "refresh-delay", "a duration from 100ms to 24h, or 0 for the default of 1s", func() bool {

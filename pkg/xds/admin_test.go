@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
+	"github.com/edsctl/edsctl/pkg/internal/engine/applied"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 )
 
@@ -48,7 +49,7 @@ func TestMergeAdmin(t *testing.T) {
 	t.Parallel()
 	const dir = "../../testdata/vectors/envoy-xds/admin/"
 	dump, clusters := readFile(t, dir+"config_dump_include_eds.json"), readFile(t, dir+"clusters.json")
-	got, err := mergeAdmin(adminPages(dump, clusters), []string{"svc-full", "eds_ring", "hc1"})
+	got, err := applied.Read("envoy", adminPages(dump, clusters), []string{"svc-full", "eds_ring", "hc1"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -84,7 +85,7 @@ func TestMergeAdminHostState(t *testing.T) {
 		hosts = append(hosts, `{`+address+`, "health_status": {"eds_health_status": `+health+`}}`)
 	}
 	dump := `{"configs": [{"dynamic_endpoint_configs": [{"endpoint_config": {"cluster_name": "a", "endpoints": [{"lb_endpoints": [` + strings.Join(endpoints, ",") + `]}]}}]}]}`
-	got, err := mergeAdmin(adminPages([]byte(dump), []byte(`{"cluster_statuses": [{"name": "a", "host_statuses": [`+strings.Join(hosts, ",")+`]}]}`)), nil)
+	got, err := applied.Read("envoy", adminPages([]byte(dump), []byte(`{"cluster_statuses": [{"name": "a", "host_statuses": [`+strings.Join(hosts, ",")+`]}]}`)), nil)
 	if err != nil {
 		t.Fatal(err)
 	}

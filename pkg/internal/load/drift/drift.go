@@ -96,6 +96,9 @@ func (o *Options) compare(ctx context.Context, source Source, d *decoder) []*sna
 }
 
 func (o *Options) read(ctx context.Context, source Source, d *decoder) []*snapshot {
+	if live, ok := source.(Live); ok {
+		live.Focus = o.Names
+	}
 	var snapshots []*snapshot
 	err := o.withTimeout(ctx, func(ctx context.Context) (err error) {
 		snapshots, err = source.read(ctx, d)

@@ -7,6 +7,7 @@ import (
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
 )
@@ -46,6 +47,8 @@ func (s *Sidecar) RemoveIncidental(f *eds.File) {
 		}
 		for _, group := range r.Assignment.GetEndpoints() {
 			for _, e := range group.GetLbEndpoints() {
+				e.Metadata = proto.CloneOf(e.GetMetadata()) // endpoints share equal metadata
+
 				address, _ := netip.ParseAddr(e.GetEndpoint().GetAddress().GetSocketAddress().GetAddress()) // a name is not assumed
 				if IsAssumedAddress(address) {
 					// A change of injection has a reason of its own, which every cluster would repeat.

@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"time"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/applied"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/read/hoststatus"
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -18,10 +20,13 @@ type Client struct {
 	Name  string      // as reports show it
 	Kind  diag.Client // an Envoy is read through its admin interface, gRPC through CSDS
 	Names []string    // the assignments or clusters to read; empty for all
+	// Focus has the names that a command is about although it reads all settings. Other clusters may then lack their hosts.
+	Focus []string
 	Dial  xds.Dial
 	// Container has the arguments by which kubectl names the client's container, if it runs in a pod.
 	Container []string
 
+	narrow admindump.Narrow // of the last reading
 	state  *admindump.State // as of ReadWithState
 	dumped []*eds.Resource  // likewise, with their text
 }
@@ -32,18 +37,23 @@ func (c *Client) Read(ctx context.Context) (*Snapshot, error) { return c.read(ct
 // Poll is Read for a watch. The snapshot of an Envoy always has a State.
 func (c *Client) Poll(ctx context.Context) (*Snapshot, error) { return c.read(ctx, true) }
 
+// PauseAfter returns how long to wait after a reading, so that polling takes at most a tenth of a client's time.
+func PauseAfter(reading time.Duration) time.Duration { return 9 * reading }
+
 func (c *Client) read(ctx context.Context, needsState bool) (*Snapshot, error) {
 	if c.Kind == diag.GRPC {
 		configs, err := xds.ReadCSDS(ctx, c.Dial)
 		return FromCSDS(configs, c.Names), err
 	}
-	admin, err := xds.ReadAdmin(ctx, c.Dial, c.Names)
+	admin, err := applied.Read(c.Dial.Target, c.startReading(ctx, !needsState), c.Names)
 	if err != nil {
 		return nil, err
 	}
 	snapshot := FromAdmin(admin)
 	if len(c.Names) == 0 {
 		snapshot.Dump = admin.Dump
+	} else {
+		snapshot.Warming = slices.DeleteFunc(snapshot.Warming, func(cluster string) bool { return !c.asksFor(cluster, admin.Dump) })
 	}
 	if !needsState && !slices.ContainsFunc(snapshot.Assignments, Held.isEmptyEDS) {
 		return snapshot, nil
@@ -59,6 +69,25 @@ func (c *Client) read(ctx context.Context, needsState bool) (*Snapshot, error) {
 	snapshot.State = admindump.Inspect(pages)
 	snapshot.markNeverReceived(snapshot.State)
 	return snapshot, nil
+}
+
+// startReading returns a function that requests no more of each page than the client's names need.
+func (c *Client) startReading(ctx context.Context, onlyClusters bool) func(page string) ([]byte, error) {
+	c.narrow = admindump.Narrow{Names: slices.Concat(c.Names, c.Focus), OnlyClusters: onlyClusters, IsRefusal: isRefusal}
+	return c.continueReading(ctx)
+}
+
+// continueReading is startReading for further pages about the same clusters.
+func (c *Client) continueReading(ctx context.Context) func(page string) ([]byte, error) {
+	c.narrow.Request = func(page string) ([]byte, error) { return xds.GetAdmin(ctx, c.Dial, page) }
+	return c.narrow.Get
+}
+
+// asksFor reports whether the client's names include a cluster of a dump or its assignment.
+func (c *Client) asksFor(cluster string, dump *eds.File) bool {
+	return slices.Contains(c.Names, cluster) || slices.ContainsFunc(dump.Resources, func(r *eds.Resource) bool {
+		return r.Cluster != nil && r.Cluster.Message.GetName() == cluster && slices.Contains(c.Names, r.Name)
+	})
 }
 
 // stats returns nil if the admin interface refuses the page, which is optional.
@@ -82,7 +111,7 @@ func (c *Client) ReadWithState(ctx context.Context) (*Snapshot, error) {
 		c.state = InspectCSDS(resources...)
 		return FromCSDS(configs, c.Names), err
 	}
-	admin, err := xds.ReadAdmin(ctx, c.Dial, c.Names)
+	admin, err := applied.Read(c.Dial.Target, c.startReading(ctx, false), c.Names)
 	if err != nil {
 		return nil, err
 	}
@@ -119,8 +148,9 @@ func (c *Client) DumpedCluster(name string) *eds.Cluster {
 // Pages returns an Envoy's admin pages with their clusters still encoded, so that a caller that reads many proxies can
 // decode equal clusters once. Its errors fit a table row.
 func (c *Client) Pages(ctx context.Context, statsPage string) (*admindump.Pages, error) {
+	get := c.startReading(ctx, false)
 	return admindump.Read(func(page string) ([]byte, error) {
-		data, err := xds.GetAdmin(ctx, c.Dial, page)
+		data, err := get(page)
 		// An admin interface may allow only some paths, and statistics are optional. A broken reply is an error.
 		if err == nil || page == statsPage && isRefusal(err) {
 			return data, nil
@@ -135,7 +165,7 @@ func (c *Client) Counters(ctx context.Context, statsPage string) ([]byte, *hosts
 	if err != nil && !isRefusal(err) {
 		return nil, nil, c.pageError(ctx, statsPage, err)
 	}
-	data, err := xds.GetAdmin(ctx, c.Dial, admindump.ClustersPage)
+	data, err := c.continueReading(ctx)(admindump.ClustersPage)
 	if err != nil {
 		return nil, nil, c.pageError(ctx, admindump.ClustersPage, err)
 	}

@@ -97,7 +97,7 @@ func (w *Workspace) Verbatim(f *File) *File {
 		return f
 	case !f.Named && f.template != nil && f.template.isSource:
 		return &File{File: &eds.File{Name: f.Name, Skipped: true, SkipReason: "template"}, Data: f.original, Profile: f.Profile}
-	case slices.Equal(f.Data, f.original):
+	case !f.unparsed && slices.Equal(f.Data, f.original):
 		return f
 	}
 	return w.ParseVerbatim(f.Name, f.original, f.Named)

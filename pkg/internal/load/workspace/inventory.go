@@ -33,6 +33,7 @@ type Inventory struct {
 
 	configs         map[string]*configFile // by the file that holds a bootstrap, listener or route configuration
 	omitConfigNotes bool
+	subject         string
 }
 
 // Inventory loads the files that the arguments name. The error joins the files that cannot be read; the result covers the rest.
@@ -44,7 +45,7 @@ func (w *Workspace) Inventory(ctx context.Context, args []string) (*Inventory, e
 
 func (w *Workspace) newInventory(files []*File, mesh Mesh) (*Inventory, error) {
 	var errs []error
-	inv := &Inventory{Mesh: mesh, Notes: slices.Concat(mesh.Notes, emptyRenderings(files)), omitConfigNotes: w.config.OmitConfigNotes}
+	inv := &Inventory{Mesh: mesh, Notes: slices.Concat(mesh.Notes, emptyRenderings(files)), omitConfigNotes: w.config.OmitConfigNotes, subject: w.config.Subject}
 	for _, f := range files {
 		inv.Files, inv.Deployments = append(inv.Files, f), f.Deployments.Deployments
 		switch {
@@ -99,7 +100,9 @@ func (inv *Inventory) add(f *File) error {
 		case r.Unreadable, r.Cluster == nil && f.Named && len(f.Resources) == 1 && len(f.Configs) == 0:
 			errs = append(errs, AbsentError(r))
 		case r.Cluster != nil && !inv.noteProblems(r, "eds-path-not-found"):
-			withoutEndpoints = append(withoutEndpoints, r.Cluster.Message.GetName())
+			if inv.subject == "" || (&Assignment{Resource: r}).HasName(inv.subject) {
+				withoutEndpoints = append(withoutEndpoints, r.Cluster.Message.GetName())
+			}
 			for _, p := range r.ProxyState() {
 				stateNotes = append(stateNotes, problemNote(r, p))
 			}

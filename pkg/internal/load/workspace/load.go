@@ -9,7 +9,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
-	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
@@ -41,6 +40,8 @@ type File struct {
 	notes    diag.Notes // about text that was ignored
 	// hasContext is set if its clusters come from files that are not among the inputs.
 	hasContext bool
+	// unparsed is set if the file was not parsed on its own. After Load, it has the content that its referrer found in it.
+	unparsed bool
 
 	manifest *istio.Manifest // nil unless the file has Kubernetes objects that matter
 	sidecar  *istio.Sidecar  // set if the file is what istiod generated for it
@@ -80,6 +81,13 @@ func (w *Workspace) load(name string, data []byte, named bool, profile Profile) 
 
 // Read reads and parses one file.
 func (w *Workspace) Read(ctx context.Context, in *input.File) *File {
+	f := w.open(ctx, in)
+	w.parseOpened(ctx, f)
+	return f
+}
+
+// open reads an input, and leaves an ordinary file unparsed.
+func (w *Workspace) open(ctx context.Context, in *input.File) *File {
 	if load := w.config.External[in.Name]; load != nil {
 		loaded, err := load()
 		f := &File{File: cmp.Or(loaded, &eds.File{Name: in.Name}), Profile: w.config.Profile, Named: true, Err: err}
@@ -107,10 +115,22 @@ func (w *Workspace) Read(ctx context.Context, in *input.File) *File {
 	if err != nil {
 		return w.failed(in.Name, in.Named, err)
 	}
-	if f := w.parseManifest(in.Name, data, in.Named); f != nil {
-		return f
+	return &File{File: &eds.File{Name: in.Name}, Data: data, Profile: w.config.ProfileFor(in.Name), Named: in.Named, original: data, unparsed: true}
+}
+
+// parseOpened completes a file that open left unparsed.
+func (w *Workspace) parseOpened(ctx context.Context, f *File) {
+	switch {
+	case !f.unparsed:
+	case ctx.Err() != nil:
+		*f = *w.failed(f.Name, f.Named, ctx.Err())
+	default:
+		parsed := w.parseManifest(f.Name, f.original, f.Named)
+		if parsed == nil {
+			parsed = w.Parse(f.Name, f.original, f.Named)
+		}
+		*f = *parsed
 	}
-	return w.Parse(in.Name, data, in.Named)
 }
 
 // Load reads the inputs in parallel and links them to each other. The result is in the order of the inputs.
@@ -120,26 +140,12 @@ func (w *Workspace) Load(ctx context.Context, inputs []*input.File) []*File {
 	return files
 }
 
-func (w *Workspace) readAll(ctx context.Context, inputs []*input.File) []*File {
-	files := make([]*File, len(inputs))
-	step, done := w.config.Progress(len(inputs))
-	defer done()
-	parallel.For(len(inputs), 0, func(i int) {
-		f := w.Read(ctx, inputs[i])
-		w.scanManifest(f)
-		if f.Skipped && len(f.Configs) == 0 { // most files of a repository: do not keep them in memory
-			f.Data, f.original, f.Docs, f.Embedded = nil, nil, nil, nil
-		}
-		files[i] = f
-		step()
-	})
-	return files
-}
-
 // Link combines the saved pages of each proxy, and pairs the assignments of parsed files with their clusters. Load calls it.
 func Link(files []*File) {
 	preferOutputs(files)
-	markReferenced(files)
+	for f := range referencedFiles(files) {
+		f.Referenced = true
+	}
 	combinePages(files)
 	tolerateEmptyLists(files)
 	var roots []*eds.File
@@ -154,10 +160,17 @@ func Link(files []*File) {
 	}
 }
 
-// markReferenced starts from the bootstraps and lets no marked file mark another, so that a cycle cannot hide all its files.
-func markReferenced(files []*File) {
+// reference is a file that follows another, and its name for that one.
+type reference struct {
+	file *File
+	name string
+}
+
+// referencedFiles returns the first reference to each file. It starts from the bootstraps and ignores the references of
+// referenced files, so that a cycle cannot hide all its files.
+func referencedFiles(files []*File) map[*File]*reference {
 	if !slices.ContainsFunc(files, func(f *File) bool { return len(f.Followed) > 0 }) {
-		return
+		return nil
 	}
 	var bootstraps, others []*File
 	byPath := map[string]*File{}
@@ -168,11 +181,13 @@ func markReferenced(files []*File) {
 			others, byPath[AbsPath(f.Name)] = append(others, f), f
 		}
 	}
+	found := map[*File]*reference{}
 	for _, f := range slices.Concat(bootstraps, others) {
 		for _, name := range f.Followed {
-			if target := byPath[AbsPath(name)]; target != nil && target != f && !f.Referenced {
-				target.Referenced = true
+			if target := byPath[AbsPath(name)]; target != nil && target != f && found[f] == nil && found[target] == nil {
+				found[target] = &reference{f, name}
 			}
 		}
 	}
+	return found
 }

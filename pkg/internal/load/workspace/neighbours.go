@@ -16,9 +16,10 @@ import (
 const maxNeighbourBytes = 8 << 20
 
 // Neighbours loads the files that mention the name of a file, in its directory and the one above, and those that mention
-// these in turn: the CDS file that references an EDS file, and its bootstrap. Unreadable files are left out.
+// these in turn: the CDS file that references an EDS file, and its bootstrap. Unreadable files are left out, and so are the
+// assignments that do not affect those of the file.
 func (w *Workspace) Neighbours(ctx context.Context, name string) []*File {
-	if name == input.Stdin {
+	if name == input.Stdin || w.config.ClusterFile != "" {
 		return nil
 	}
 	return w.neighbours(ctx, []string{name}, map[string]bool{AbsPath(name): true})
@@ -46,19 +47,19 @@ func (w *Workspace) neighbours(ctx context.Context, names []string, seen map[str
 		}
 	}
 	var files []*File
+	focused := w.focusedOn(names)
 	for mentioned := names; len(mentioned) > 0; {
 		var found []string
 		paths = slices.DeleteFunc(paths, func(p string) bool {
 			data, err := readRegular(w.config.Input.Tree, p, min(w.config.Input.MaxBytes, maxNeighbourBytes))
-			mayReference := bytes.Contains(data, []byte("path")) || path.Ext(p) == ".pb"
-			if err != nil || !mayReference {
+			if err != nil || !mayReference(p, data) {
 				return true
 			}
 			mentions := func(name string) bool { return bytes.Contains(data, []byte(filepath.Base(name))) }
 			if ctx.Err() != nil || !slices.ContainsFunc(mentioned, mentions) {
 				return false
 			}
-			if f := w.Parse(p, data, false); len(f.Followed) > 0 && w.confine(p, p, data) == nil {
+			if f := focused.parseNeighbour(p, data); len(f.Followed) > 0 && w.confine(p, p, data) == nil {
 				files, found = append(files, f), append(found, p)
 			}
 			return true
@@ -67,6 +68,11 @@ func (w *Workspace) neighbours(ctx context.Context, names []string, seen map[str
 	}
 	Link(files)
 	return files
+}
+
+// mayReference reports whether a file may have a config source that names another file.
+func mayReference(name string, data []byte) bool {
+	return bytes.Contains(data, []byte("path")) || path.Ext(name) == ".pb"
 }
 
 // WithClustersFor returns a workspace that gives the assignments of a file the clusters and bootstraps that use them in

@@ -25,13 +25,14 @@ type Config struct {
 	Input       input.Options // its Tree supplies every file, including those that are referenced
 	PathMap     []PathMapping
 	ClusterFile string // the file or directory given with --cluster
-	ReadOnly    bool   // the caller does not modify messages, so they may share parts
 	// Confidential collects what reports must not show from the Kubernetes Secrets that are read. It may be nil.
 	Confidential *redact.Confidential
 	Compared     bool // the caller compares messages; see eds.Options.DigestUnknownTypes
 	Node         Node
 	// OmitConfigNotes leaves ConfigNotes to the caller of Inventory. They take as long as loading the files.
 	OmitConfigNotes bool
+	// Subject, if set, is the only cluster or assignment of interest. No note then says that others lack their endpoints.
+	Subject string
 	// Root, if set, is a directory in which referenced files are looked for first. It keeps the sides of a diff apart.
 	Root string
 	// Variables fill in placeholders. If the map is not nil, defaults such as ${PORT:-80} apply in every file.
@@ -74,7 +75,8 @@ type Workspace struct {
 	clusterDeployments func() []*deployment.Deployment
 	clusterFiles       []eds.FollowedFile
 
-	substitutions sync.Map // a substitution for each file whose text was changed, by name
+	focus         focus
+	substitutions *sync.Map // a substitution for each file whose text was changed, by name
 
 	mu       sync.Mutex
 	loaders  map[loaderKey]*eds.Loader // reused because a loader caches the schema
@@ -106,13 +108,17 @@ func Open(ctx context.Context, c Config) (*Workspace, error) {
 	if c.Progress == nil {
 		c.Progress = func(int) (step, done func()) { return func() {}, func() {} }
 	}
-	w := &Workspace{config: c, scope: &checkout.Scope{}, loaders: map[loaderKey]*eds.Loader{}, commands: map[string][]command{}}
+	w := newWorkspace(c)
 	if c.ClusterFile != "" {
 		if err := w.loadClusters(ctx); err != nil {
 			return nil, err
 		}
 	}
 	return w, nil
+}
+
+func newWorkspace(c Config) *Workspace {
+	return &Workspace{config: c, scope: &checkout.Scope{}, substitutions: &sync.Map{}, loaders: map[loaderKey]*eds.Loader{}, commands: map[string][]command{}}
 }
 
 // Find lists the files that the arguments name. It can return both files and an error.
@@ -157,7 +163,7 @@ func (w *Workspace) loader(p Profile) *eds.Loader {
 			CustomTypes:        p.Validation.CustomTypes,
 			DigestUnknownTypes: w.config.Compared,
 			Limits:             document.Limits{MaxBytes: int(w.config.Input.MaxBytes)},
-			ShareMetadata:      w.config.ReadOnly,
+			ShareMetadata:      true, // whatever changes an endpoint works on a copy
 			ReadFile:           w.readSubstituted,
 		})
 	}

@@ -231,6 +231,9 @@ func (in *inspection) assignmentUpdates(c *cluster) {
 	if scope[updateRejected].Name == "" || !c.defined && scope[updateFailure].Count() > 0 { // it may come from a file
 		in.skip(CheckRejections)
 	}
+	if in.dump.Narrowed && c.hosts == hostsUnknown {
+		return
+	}
 	if !c.warming && c.hosts != someHosts { // both versions of a cluster share the statistics
 		in.explainEmpty(c, scope)
 	}

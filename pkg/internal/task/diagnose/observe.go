@@ -34,8 +34,9 @@ const (
 
 // Observation is the counters of one Envoy.
 type Observation struct {
-	first, last reading // last is not taken if there is only one
-	restarted   bool    // between the two
+	first, last reading   // last is not taken if there is only one
+	restarted   bool      // between the two
+	rested      time.Time // when the proxy has had its pause after the last reading
 	err         error
 }
 
@@ -62,6 +63,9 @@ func (o Observer) advance(ctx context.Context, c *source.Client, x *Observation,
 	case <-time.After(time.Until(x.first.taken.Add(time.Duration(round) * o.Window))):
 	case <-ctx.Done():
 	}
+	if mayEnd := round <= 1 || round == thinWindows || round == maxWindows; !mayEnd && time.Now().Before(x.rested) {
+		return
+	}
 	ctx, cancel := context.WithTimeout(ctx, o.Timeout)
 	defer cancel()
 	taken := time.Now()
@@ -70,6 +74,7 @@ func (o Observer) advance(ctx context.Context, c *source.Client, x *Observation,
 		x.err = err
 		return
 	}
+	x.rested = time.Now().Add(source.PauseAfter(time.Since(taken)))
 	r := newReading(stats)
 	r.taken = taken
 	for _, cluster := range hosts.GetClusterStatuses() {

@@ -77,7 +77,7 @@ func (s *scenario) ask(t *testing.T) (*diagnose.Report, error) {
 }
 
 func (s *scenario) config() workspace.Config {
-	config := workspace.Config{ReadOnly: true, Istio: s.mesh}
+	config := workspace.Config{Istio: s.mesh}
 	config.Profile.Validation.Clients = []diag.Client{diag.Envoy}
 	if s.clients != nil {
 		config.Profile.Validation.Clients = s.clients

@@ -23,8 +23,13 @@ func (w *Watcher) Poll(ctx context.Context, read func(context.Context) (*source.
 	requested, previous := w.Names, &source.Snapshot{}
 	for n := 1; ; n++ {
 		readCtx, cancel := context.WithTimeout(ctx, pollTimeout)
+		start := time.Now()
 		current, err := read(readCtx)
 		cancel()
+		pause := interval
+		if w.SparesClient && err == nil {
+			pause = max(interval, source.PauseAfter(time.Since(start)))
+		}
 		var events []*xds.Event
 		switch {
 		case ctx.Err() != nil:
@@ -57,7 +62,7 @@ func (w *Watcher) Poll(ctx context.Context, read func(context.Context) (*source.
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-time.After(interval):
+		case <-time.After(pause):
 		}
 	}
 }

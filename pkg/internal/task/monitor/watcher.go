@@ -25,6 +25,7 @@ type Watcher struct {
 	Replayed       bool                   // the events come from a recording, which does not say whether a reconnect followed
 	Preset         string                 // the value of --as
 	Transport      xds.Transport          // empty if it is not known
+	SparesClient   bool                   // Poll waits longer than its interval if reading the client is slow
 
 	states   map[string]*state
 	clusters clusterSet

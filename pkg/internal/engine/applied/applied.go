@@ -1,0 +1,144 @@
+// Package applied combines the admin pages of a running Envoy into the assignments that it uses.
+package applied
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
+
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
+	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
+	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
+	"github.com/edsctl/edsctl/pkg/internal/read/hoststatus"
+)
+
+// Admin is what a running Envoy has applied: its config dump with EDS, merged with the state of its hosts.
+type Admin struct {
+	Assignments []AdminAssignment // in the order of the dump
+	Warming     []string          // clusters that wait for their first assignment, in neither endpoint
+	Dump        *eds.File         // the whole config dump, including listeners and routes
+	Replies     map[string][]byte // the text of the pages, by the path that was requested
+}
+
+// AdminAssignment is one assignment as Envoy uses it. It includes hosts in pending_dynamic_removal, which EDS has removed
+// but which take traffic until they fail a health check.
+type AdminAssignment struct {
+	// Resource has the health that Envoy routes by, including the results of health checks and outlier detection.
+	Resource *eds.Resource
+	Cluster  string            // name of the cluster
+	Hosts    map[string]string // comma-separated health flags, such as "failed_active_hc", by address as /clusters prints it
+	// WithEDSHealth is Resource with the health that the control plane sent.
+	WithEDSHealth *eds.Resource
+}
+
+// IsEDS tells whether the cluster takes its endpoints from EDS, as far as the dump tells.
+func (a *AdminAssignment) IsEDS() bool {
+	return a.Resource.Cluster == nil || eds.ClusterType(a.Resource.Cluster.Message) == eds.TypeEDS
+}
+
+// Read requests the pages of the Envoy at target. With names, it returns only the assignments or clusters that have them.
+func Read(target string, get func(page string) ([]byte, error), names []string) (*Admin, error) {
+	var getErr error
+	admin, err := mergeAdmin(func(page string) (data []byte, err error) {
+		data, getErr = get(page)
+		return data, getErr
+	}, names)
+	switch {
+	case err == nil:
+		return admin, nil
+	case getErr != nil:
+		return nil, getErr
+	}
+	return nil, connfail.TargetError{Target: target, Err: err}
+}
+
+// mergeAdmin combines the two pages: only the dump has locality weights and metadata, and only /clusters says why a host
+// is unhealthy.
+func mergeAdmin(get func(page string) ([]byte, error), names []string) (*Admin, error) {
+	replies := map[string][]byte{}
+	pages, err := admindump.Read(func(page string) ([]byte, error) {
+		data, err := get(page)
+		replies[page] = data
+		return data, err
+	}, "")
+	if err != nil {
+		return nil, err
+	}
+	out := &Admin{Replies: replies}
+	for _, entry := range pages.Dump.Warming {
+		var cluster struct{ Name string }
+		if err := json.Unmarshal(entry.Cluster, &cluster); err != nil {
+			return nil, fmt.Errorf("/config_dump: %w", admindump.JSONError(err))
+		}
+		out.Warming = append(out.Warming, cluster.Name)
+	}
+	slices.Sort(out.Warming)
+	users := map[string]string{} // of each assignment, for a dump that lacks its cluster
+	for _, c := range pages.Hosts.GetClusterStatuses() {
+		users[c.GetEdsServiceName()] = c.GetName()
+	}
+	load := func(page string, shape eds.Shape) *eds.File {
+		return eds.NewLoader(eds.Options{Format: eds.JSON, Shape: shape}).Load("config_dump", replies[page], true)
+	}
+	out.Dump = load(admindump.DumpPage, eds.ShapeConfigDump)
+	out.Dump.AddPages(load(admindump.ClustersPage, eds.ShapeHostStatus), nil)
+	for _, r := range out.Dump.Resources {
+		if r.Kind() != eds.KindAssignment {
+			continue
+		}
+		a := newAdminAssignment(r)
+		if r.Cluster == nil {
+			a.Cluster = cmp.Or(users[r.Name], r.Name)
+		}
+		if len(names) == 0 || slices.Contains(names, r.Name) || slices.Contains(names, a.Cluster) {
+			out.Assignments = append(out.Assignments, a)
+		}
+	}
+	return out, nil
+}
+
+func newAdminAssignment(r *eds.Resource) AdminAssignment {
+	a := AdminAssignment{Resource: r, WithEDSHealth: r, Hosts: map[string]string{}}
+	if r.Cluster != nil {
+		a.Cluster = r.Cluster.Message.GetName()
+	}
+	for _, host := range r.Hosts {
+		if flags := healthFlags(host.GetHealthStatus()); flags != "" {
+			a.Hosts[canonical.Address(host.GetAddress())] = flags
+		}
+	}
+	if len(a.Hosts) > 0 {
+		a.WithEDSHealth = new(*r)
+		sent, _ := hoststatus.Merge(r.Assignment, r.Hosts, hoststatus.EDSHealth)
+		a.WithEDSHealth.Assignment, a.WithEDSHealth.Original = sent, sent
+	}
+	return a
+}
+
+// healthFlags lists the flags that the proxy set on a host itself.
+func healthFlags(h *adminv3.HostHealthStatus) string {
+	var out []string
+	for _, flag := range []struct {
+		set  bool
+		name string
+	}{
+		{h.GetFailedActiveHealthCheck(), "failed_active_hc"},
+		{h.GetFailedOutlierCheck(), "failed_outlier_check"},
+		{h.GetFailedActiveDegradedCheck(), "degraded_active_hc"},
+		{h.GetPendingDynamicRemoval(), "pending_dynamic_removal"},
+		{h.GetPendingActiveHc(), "pending_active_hc"},
+		{h.GetExcludedViaImmediateHcFail(), "excluded_via_immediate_hc_fail"},
+		{h.GetActiveHcTimeout(), "active_hc_timeout"},
+		{h.GetFailedDegradedOutlierDetection(), "degraded_outlier_detection"},
+	} {
+		if flag.set {
+			out = append(out, flag.name)
+		}
+	}
+	return strings.Join(out, ",")
+}
