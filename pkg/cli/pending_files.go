@@ -3,9 +3,7 @@ package cli
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"io"
-	"io/fs"
 	"os"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
@@ -25,6 +23,7 @@ func (env *Env) destination(name string) (checkout.Destination, error) {
 // pendingFiles are output files that are not in their places yet.
 type pendingFiles struct {
 	files []*atomicfile.Pending
+	names []string // of files
 	dirs  []*os.Root
 }
 
@@ -56,10 +55,10 @@ func (p *pendingFiles) write(env *Env, name string, write func(io.Writer) error)
 		return err
 	}
 	p.files = append(p.files, f)
+	p.names = append(p.names, name)
 	if exists {
-		// Only root gives files away: what others may write, such as a report of root's, becomes theirs.
-		if err := atomicfile.KeepOwner(f, info); err != nil && !errors.Is(err, fs.ErrPermission) {
-			return fmt.Errorf("keep the owner: %w", atomicfile.BareError(err))
+		if err := atomicfile.KeepAccess(f, name, info); err != nil {
+			return err
 		}
 	}
 	return write(f)

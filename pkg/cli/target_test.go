@@ -3,6 +3,7 @@
 package cli
 
 import (
+	"errors"
 	"io"
 	"os"
 	"path/filepath"
@@ -19,7 +20,7 @@ func TestTargetKeepsOwner(t *testing.T) {
 		t.Skip("only root gives files away")
 	}
 	path := filepath.Join(t.TempDir(), "out.json")
-	if err := os.WriteFile(path, []byte("old"), 0o640); err != nil {
+	if err := errors.Join(os.WriteFile(path, []byte("old"), 0o600), os.Chmod(path, 0o640)); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.Chown(path, 1234, 2345); err != nil {

@@ -39,8 +39,8 @@ func ReplaceAll(ctx context.Context, files []Replacement) error {
 		return err
 	}
 	for i, r := range files {
-		if err := pending[i].CloseAtomicallyReplace(); err != nil {
-			return errors.Join(fmt.Errorf("%s: %w", r.Label, BareError(err)), restore(ctx, files[:i]))
+		if err := Commit(pending[i]); err != nil {
+			return errors.Join(fmt.Errorf("%s: %w", r.Label, err), restore(ctx, files[:i]))
 		}
 	}
 	for _, r := range files {

@@ -55,5 +55,8 @@ func (p *Pending) Cleanup() error {
 // KeepOwner does nothing: a file's owner is a matter of its folder here.
 func KeepOwner(*Pending, fs.FileInfo) error { return nil }
 
+// KeepAccess does nothing, because a new file inherits the permissions of its folder.
+func KeepAccess(*Pending, string, fs.FileInfo) error { return nil }
+
 // syncDir does nothing: folders cannot be written to disk here.
 func syncDir(*os.Root) error { return nil }

@@ -9,13 +9,16 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"syscall"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 )
 
 // ErrChanged tells that a file is not any more what was read.
 var ErrChanged = errors.New("the file was modified by another process after it was read")
 
 // Replace puts data into the place of a file that held old: a new file beside it, complete and on disk, that is
-// renamed. At any moment the old or the new content is there. Mode and owner stay; where path is a symbolic link, what
+// renamed. At any moment the old or the new content is there. See KeepAccess for its owner; where path is a symbolic link, what
 // it leads to is replaced. A file that is not writable is an error, and nothing is written when the context has ended.
 // Errors name no path.
 func Replace(ctx context.Context, path string, old, data []byte) error {
@@ -44,8 +47,8 @@ func ReplaceIn(ctx context.Context, dir *os.Root, name string, old, data []byte)
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	if err := f.CloseAtomicallyReplace(); err != nil {
-		return BareError(err)
+	if err := Commit(f); err != nil {
+		return err
 	}
 	return syncDir(dir)
 }
@@ -57,10 +60,13 @@ func stage(dir *os.Root, name string, data []byte) (*Pending, error) {
 		return nil, BareError(err)
 	}
 	f, err := NewPendingIn(dir, name)
+	if errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EROFS) {
+		return nil, hint.With(fmt.Errorf("cannot write to the file's directory: %w", BareError(err)), mountHint)
+	}
 	if err != nil {
 		return nil, BareError(err)
 	}
-	if err := fill(f, info, data); err != nil {
+	if err := fill(f, filepath.Join(dir.Name(), name), info, data); err != nil {
 		_ = f.Cleanup()
 		return nil, BareError(err)
 	}
@@ -72,15 +78,26 @@ func holds(dir *os.Root, name string, content []byte) bool {
 	return err == nil && bytes.Equal(now, content)
 }
 
-// fill writes the data and gives the new file the owner and mode of the old one.
-func fill(f *Pending, info fs.FileInfo, data []byte) error {
+// fill writes the data to the successor of the file at path.
+func fill(f *Pending, path string, info fs.FileInfo, data []byte) error {
 	if _, err := f.Write(data); err != nil {
 		return err
 	}
-	if err := KeepOwner(f, info); err != nil {
-		return fmt.Errorf("cannot preserve the file's owner: %w", BareError(err))
+	return KeepAccess(f, path, info)
+}
+
+const mountHint = "if the file is bind-mounted, as by docker -v or a subPath, mount its directory instead"
+
+// Commit renames a complete file into its place. Errors name no path.
+func Commit(f *Pending) error {
+	err := f.CloseAtomicallyReplace()
+	if rename, ok := errors.AsType[*os.LinkError](err); ok {
+		err = fmt.Errorf("cannot replace the file: %w", rename.Err)
 	}
-	return f.Chmod(info.Mode() & (fs.ModePerm | fs.ModeSetuid | fs.ModeSetgid | fs.ModeSticky)) // chown may clear bits
+	if errors.Is(err, syscall.EBUSY) {
+		return hint.With(err, mountHint)
+	}
+	return BareError(err)
 }
 
 // writable describes a regular file that may be written. The mode counts also for root, whom the system lets

@@ -50,7 +50,7 @@ func TestWriteKilled(t *testing.T) {
 	v := versions()
 	for round := range 25 {
 		path := filepath.Join(t.TempDir(), "a.yaml")
-		if err := os.WriteFile(path, v[0], 0o640); err != nil {
+		if err := errors.Join(os.WriteFile(path, v[0], 0o600), os.Chmod(path, 0o640)); err != nil {
 			t.Fatal(err)
 		}
 		cmd := exec.CommandContext(t.Context(), os.Args[0])
