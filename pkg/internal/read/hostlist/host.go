@@ -22,7 +22,8 @@ type Host struct {
 	NeedsPort      bool // the address has no port until SetPort is called
 	Line           int  // 0 if the source has no lines
 
-	healthRank       int // index in healthStates
+	healthRank       int
+	row              row // of a table
 	service, cluster string
 }
 
@@ -130,13 +131,17 @@ func (h *Host) setMetadata(path, value string) error {
 	if dot <= 0 || dot == len(path)-1 {
 		return fmt.Errorf("metadata %q must have the form NAMESPACE.KEY, such as envoy.lb.version", path)
 	}
+	h.setLabel(path[:dot], path[dot+1:], value)
+	return nil
+}
+
+func (h *Host) setLabel(namespace, key, value string) {
 	if h.Endpoint.Metadata == nil {
 		h.Endpoint.Metadata = &corev3.Metadata{FilterMetadata: map[string]*structpb.Struct{}}
 	}
 	namespaces := h.Endpoint.Metadata.FilterMetadata
-	if namespaces[path[:dot]] == nil {
-		namespaces[path[:dot]] = &structpb.Struct{Fields: map[string]*structpb.Value{}}
+	if namespaces[namespace] == nil {
+		namespaces[namespace] = &structpb.Struct{Fields: map[string]*structpb.Value{}}
 	}
-	namespaces[path[:dot]].Fields[path[dot+1:]] = structpb.NewStringValue(value)
-	return nil
+	namespaces[namespace].Fields[key] = structpb.NewStringValue(value)
 }

@@ -26,6 +26,8 @@ type List struct {
 	// OtherService is set by Select if all rows have one service, which is not among the names.
 	OtherService string
 	OpenEnd      OpenEnd
+
+	header header
 }
 
 // OpenEnd is the last value of a list if nothing follows it, not even a line break. It may have been cut short.
@@ -79,7 +81,7 @@ func parsePlain(text string) (*List, error) {
 			if !isHost(word) && !strings.HasPrefix(word, "unix:") {
 				return nil, notAnAddress(word, number, text)
 			}
-			h, err := newListedHost(word)
+			h, err := ParseHost(word)
 			if err != nil {
 				return nil, fmt.Errorf("line %d: %w", number, err)
 			}
@@ -151,8 +153,8 @@ func withoutBrackets(address string) string {
 	return address
 }
 
-// newListedHost is NewHost for an address that may lack its port.
-func newListedHost(address string) (*Host, error) {
+// ParseHost is NewHost for an address that may lack its port.
+func ParseHost(address string) (*Host, error) {
 	if err := CheckText(address); err != nil {
 		return nil, err
 	}

@@ -12,6 +12,7 @@ import (
 // stateColumns are the folded names of the columns whose states are certainly those of the host.
 var stateColumns = []string{
 	"status", "state", "healthstatus", "healthstate", "instancestate", "instancestatus", "state.name", "aggregatedstatus", "power", "powerstate",
+	"lifecyclestate", "targethealth.state", "provisioningstate", "currentaction", "phase", "status.phase", "ready",
 }
 
 // stateName matches the folded names of the other columns that look as if they held a state.
@@ -26,6 +27,9 @@ func isNamedLikeState(name string) bool {
 // vagueStates may also describe a host's backup, monitoring or importance.
 var vagueStates = []string{"enabled", "disabled", "active", "inactive", "on", "off", "ok", "failed", "pending", "unknown", "warning", "critical"}
 
+// ordinaryWord matches the states that are also common as roles, names or results. They are states only among other states.
+var ordinaryWord = regexp.MustCompile(`^(standby|unused|unavailable|detached|error|completed|succeeded|left|staging|notapplicable|\d+/\d+)$`)
+
 // columnValues summarizes the cells of a column.
 type columnValues struct {
 	distinct       []string // the first few, including the empty cell
@@ -33,13 +37,16 @@ type columnValues struct {
 	hasClearState  bool
 }
 
-func valuesOf(rows []row, column int) (v columnValues) {
+func (h *header) valuesOf(rows []row, column int) (v columnValues) {
+	ordinary := 0
 	for _, r := range rows {
 		cell := r.cell(column)
 		if len(v.distinct) < 2 && !slices.ContainsFunc(v.distinct, func(seen string) bool { return strings.EqualFold(seen, cell) }) {
 			v.distinct = append(v.distinct, cell)
 		}
 		switch {
+		case ordinaryWord.MatchString(fold(cell)):
+			ordinary++
 		case healthRank(cell) >= 0:
 			v.states++
 			v.hasClearState = v.hasClearState || !slices.Contains(vagueStates, fold(cell))
@@ -47,7 +54,24 @@ func valuesOf(rows []row, column int) (v columnValues) {
 			v.others++
 		}
 	}
+	if slices.Contains(stateColumns, fold(h.cells[column])) || v.hasClearState && v.others == 0 {
+		v.states += ordinary
+	} else {
+		v.others += ordinary
+	}
 	return v
+}
+
+func (h *header) clearNeutralStates(rows []row) {
+	for i, name := range h.cells {
+		for _, state := range neutralStates[fold(name)] {
+			for _, r := range rows {
+				if fold(r.cell(i)) == state {
+					r.cells[i] = ""
+				}
+			}
+		}
+	}
 }
 
 // holdsStates reports whether a column is read as health. A cell that is not a state is then an error.
@@ -65,7 +89,7 @@ func holdsStates(name string, v columnValues) bool {
 // refuses a column that may say which hosts are in service, but in words that it cannot read.
 func (h *header) resolveUnknown(rows []row) error {
 	for i, name := range h.cells {
-		if h.columns[i] == "" && holdsStates(name, valuesOf(rows, i)) {
+		if h.columns[i] == "" && holdsStates(name, h.valuesOf(rows, i)) {
 			h.columns[i] = "health"
 			if !isNamedLikeState(name) {
 				h.notes = append(h.notes, fmt.Sprintf("column %q is read as the state of each host, because of its values", name))
@@ -77,7 +101,7 @@ func (h *header) resolveUnknown(rows []row) error {
 		if h.columns[i] != "" || name == "" {
 			continue
 		}
-		v := valuesOf(inService, i)
+		v := h.valuesOf(inService, i)
 		mayBeTheState := v.others == 0 && !slices.Contains(h.columns, "health")
 		mayDecide := mayBeTheState || isNamedLikeState(name)
 		if mayDecide && len(v.distinct) > 1 {
@@ -85,10 +109,12 @@ func (h *header) resolveUnknown(rows []row) error {
 				h.line, name, v.distinct[0], v.distinct[1])
 			return hint.With(err, `use states such as up, down and draining in it, or remove the column if it means something else`)
 		}
-		h.notes = append(h.notes, fmt.Sprintf("ignored unknown column %q", name))
+		h.notes = append(h.notes, ignoredColumn(name))
 	}
 	return nil
 }
+
+func ignoredColumn(name string) string { return fmt.Sprintf("ignored unknown column %q", name) }
 
 // worstState returns the highest rank among the states of a row, or -1.
 func (h *header) worstState(r row) int {

@@ -42,13 +42,14 @@ func (h *header) parseRows(text string) (*List, error) {
 	if err != nil {
 		return nil, err
 	}
+	h.clearNeutralStates(rows)
 	if err := h.resolveUnknown(rows); err != nil {
 		return nil, err
 	}
-	list := &List{Notes: h.notes, HasHeader: true, OpenEnd: h.openEnd(text, rows)}
+	list := &List{Notes: h.notes, HasHeader: true, OpenEnd: h.openEnd(text, rows), header: *h}
 	list.HasServices = slices.Contains(h.columns, "service") || slices.Contains(h.columns, "cluster")
 	for _, r := range rows {
-		if slices.Contains(placeholders, h.addressIn(r)) && h.worstState(r) == notRunning {
+		if slices.Contains(placeholders, h.addressIn(r)) && h.worstState(r) >= firstDown {
 			continue
 		}
 		host, err := h.host(r)
@@ -56,6 +57,7 @@ func (h *header) parseRows(text string) (*List, error) {
 			return nil, fmt.Errorf("line %d: %w", r.line, err)
 		}
 		host.Line = r.line
+		host.row = r
 		list.Hosts = append(list.Hosts, host)
 	}
 	return list, nil
@@ -133,14 +135,11 @@ func (h *header) host(r row) (*Host, error) {
 		return nil, fmt.Errorf("expected %d cells separated by %q, as in the header; found %d", len(h.cells), h.separator, len(cells))
 	}
 	for i, column := range h.columns[:shared] {
-		if err := CheckText(cells[i]); err != nil && column != "" {
-			return nil, fmt.Errorf("column %q: %w; save the file as UTF-8", column, err)
-		}
-		if column != "" && isFormulaError(cells[i]) {
-			return nil, fmt.Errorf("column %q has the spreadsheet error %s", h.cells[i], cells[i])
+		if err := checkCell(h.cells[i], cells[i]); err != nil && column != "" {
+			return nil, err
 		}
 	}
-	host, err := newListedHost(h.addressIn(r))
+	host, err := ParseHost(h.addressIn(r))
 	if err != nil {
 		return nil, err
 	}
@@ -171,6 +170,16 @@ func (h *header) host(r row) (*Host, error) {
 		}
 	}
 	return host, nil
+}
+
+func checkCell(column, cell string) error {
+	if err := CheckText(cell); err != nil {
+		return fmt.Errorf("column %q: %w; save the file as UTF-8", column, err)
+	}
+	if isFormulaError(cell) {
+		return fmt.Errorf("column %q has the spreadsheet error %s", column, cell)
+	}
+	return nil
 }
 
 // readPort applies the cell of a port column, which must agree with a port in the address.

@@ -1,0 +1,43 @@
+package hostlist
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+)
+
+// WithLabel returns the list with a column that is named like an envoy.lb key read as that label. Such a name may mean
+// something else, so at least one cell must agree with the label that its host already has.
+func (l *List) WithLabel(key string, agrees func(h *Host, cell string) bool) (*List, error) {
+	label := "metadata.envoy.lb." + key
+	column := slices.IndexFunc(l.header.cells, func(name string) bool { return fold(name) == fold(key) })
+	if column < 0 || slices.Contains(l.header.columns, label) {
+		return l, nil
+	}
+	name := l.header.cells[column]
+	out := *l
+	out.Notes = slices.DeleteFunc(slices.Clone(l.Notes), func(note string) bool { return note == ignoredColumn(name) })
+	if !slices.ContainsFunc(l.Hosts, func(h *Host) bool { return h.row.cell(column) != "" && agrees(h, h.row.cell(column)) }) {
+		out.Notes = append(out.Notes, fmt.Sprintf("column %q is ignored as a label, because it agrees with no host that stays; "+
+			"if it is one, name it %s", name, label))
+		return &out, nil
+	}
+	if column == len(l.header.cells)-1 {
+		out.OpenEnd.Column = cmp.Or(out.OpenEnd.Column, label)
+	}
+	out.Hosts = slices.Clone(l.Hosts)
+	for i, h := range l.Hosts {
+		cell := h.row.cell(column)
+		if err := checkCell(name, cell); err != nil {
+			return nil, h.Errorf("%w", err)
+		}
+		if !slices.Contains(placeholders, cell) {
+			out.Hosts[i] = new(*h)
+			out.Hosts[i].Endpoint = proto.CloneOf(h.Endpoint)
+			out.Hosts[i].setLabel("envoy.lb", key, cell)
+		}
+	}
+	return &out, nil
+}
