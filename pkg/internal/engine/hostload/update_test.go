@@ -84,15 +84,15 @@ func TestWarmUps(t *testing.T) {
 		{"kept hosts serve", withChecks + withoutPanic, "1 2 3", "1 4 5", "^$", "^$"},
 		{"overload", withoutKeep + withoutPanic, "1 2 3", "1 4 5", "3.0 times its load .* health check$", "^$"},
 		{"twice the load", withoutKeep + withoutPanic, "1 2", "1 3", "^$", "^$"},
-		{"new hosts do not count", excluding, "1 2 3", "1 4 5", "3.0 times", "^$"},
+		{"new hosts count once a check has failed", excluding, "1 2 3", "1 4 5", "3.0 times .* have had", "sends them 66.67%"},
 		{"slow start", withSlowStart, "1 2 3", "1 4 5", "2.5 times its load .* begins$", "^$"},
 	} {
 		u, _, r := compareVersions(t, c.cluster, c.before, c.after)
 		states, err := u.WarmUps(r.Traffic[0].Before, r.Traffic[0].After, &simulate.Options{})
-		if err != nil || len(states) != 1 {
+		if err != nil || len(states) == 0 {
 			t.Fatalf("%s: got %d states, %v", c.name, len(states), err)
 		}
-		harm, note := states[0].Harm(true), states[0].PanicNote()
+		harm, note := states[len(states)-1].Harm(true), states[0].PanicNote()
 		if !regexp.MustCompile(c.harm).MatchString(harm) || !regexp.MustCompile(c.note).MatchString(note) {
 			t.Errorf("%s: got %q and %q, want %q and %q", c.name, harm, note, c.harm, c.note)
 		}

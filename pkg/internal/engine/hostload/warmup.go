@@ -21,17 +21,23 @@ type WarmUp struct {
 	Traffic *simulate.Result
 	// Unchecked and Drained are the shares that Envoy sends to those hosts, which it does only in panic.
 	Unchecked, Drained float64
+	// ReplacesAll is set if every host that served has left, while unchecked hosts are to take over.
+	ReplacesAll bool
 
 	before, after *simulate.Result
-	replacesAll   bool // see replacesAll
 }
 
 // WarmUps simulates the states that the new hosts pass through, for the requests that the options describe. before and
 // after are the traffic of those requests in the two versions.
 func (u *Update) WarmUps(before, after *simulate.Result, o *simulate.Options) ([]WarmUp, error) {
-	pending := corev3.HealthStatus_UNHEALTHY
+	// ignore_new_hosts_until_first_hc leaves a host out only until its first check completes. One that is still starting
+	// fails that check, and then counts towards panic and failover as it does without the setting.
+	var excluded map[string]bool
 	if c := u.Running.Cluster; c != nil && c.Message.GetCommonLbConfig().GetIgnoreNewHostsUntilFirstHc() {
-		pending = corev3.HealthStatus_DRAINING // neither counts towards panic or failover
+		excluded = u.Unchecked
+	}
+	setHealth := func(h corev3.HealthStatus) simulate.Change {
+		return simulate.Change{Kind: simulate.SetHealth, Health: h}
 	}
 	var states []WarmUp
 	for _, state := range []struct {
@@ -39,7 +45,8 @@ func (u *Update) WarmUps(before, after *simulate.Result, o *simulate.Options) ([
 		change           simulate.Change
 		hosts, unchecked map[string]bool
 	}{
-		{"until its new hosts pass their first health check", simulate.Change{Kind: simulate.SetHealth, Health: pending}, u.Unchecked, u.Unchecked},
+		{"until its new hosts pass their first health check", setHealth(corev3.HealthStatus_UNHEALTHY), u.Unchecked, u.Unchecked},
+		{"until its new hosts have had their first health check", setHealth(corev3.HealthStatus_DRAINING), excluded, excluded},
 		{"when the slow start of its new hosts begins", simulate.Change{Kind: simulate.SetAge}, u.slowStarting, nil},
 	} {
 		if len(state.hosts) == 0 {
@@ -56,7 +63,7 @@ func (u *Update) WarmUps(before, after *simulate.Result, o *simulate.Options) ([
 		}
 		if traffic.Accepted() {
 			w := WarmUp{When: state.when, Traffic: traffic, before: before, after: after}
-			w.replacesAll = replacesAll(before, traffic, after, state.unchecked)
+			w.ReplacesAll = replacesAll(before, traffic, after, state.unchecked)
 			w.assumeAnswers(state.unchecked)
 			states = append(states, w)
 		}
@@ -102,7 +109,7 @@ func (w *WarmUp) Harm(hostsKnown bool) string {
 	if f := CompareFailures(w.before, w.Traffic); f.Rise() && CompareFailures(w.after, w.Traffic).Rise() {
 		return phrase.Percent(f.After) + " of the requests fail " + w.When
 	}
-	if w.replacesAll {
+	if w.ReplacesAll {
 		return "every host that served leaves before the new ones are checked, so " +
 			cmp.Or(w.PanicNote(), "the requests go to other hosts "+w.When)
 	}

@@ -34,6 +34,6 @@ func (c *comparison) reviewWarmUp(r *Result, u *hostload.Update, groups []hostGr
 			}
 		}
 	}
-	r.Notes = append(r.Notes, notes...)
+	r.Notes = append(r.Notes, slices.Compact(notes)...)
 	return nil
 }
