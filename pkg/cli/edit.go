@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -25,7 +27,8 @@ type editOptions struct {
 	allowInvalid bool
 	isSync       bool
 	sync         syncOptions
-	simulate     simulateOptions // describes the client
+	simulate     simulateOptions  // describes the client
+	settings     rewrite.Settings // derived from simulate
 }
 
 func newEditCmd(env *Env) *cobra.Command {
@@ -38,8 +41,9 @@ cluster, bootstrap or ConfigMap. Comments and layout are preserved. The file is
 replaced atomically, and only if the result is valid. PATH is a file, a
 directory that contains it, or "-" for standard input and output.
 
-An edit that moves traffic prints the shares before and after. Its clusters are
-taken from the directory, or from the neighbouring files that reference the file.
+An edit that moves traffic prints the shares before and after, and warns of
+failing requests, overload and panic. Its clusters are taken from the directory,
+or from the neighbouring files that reference the file.
 
 ` + editVerbsHelp() + `
 
@@ -53,6 +57,7 @@ list has no column for, new hosts get the settings of similar ones, and stopped
 machines leave. sync refuses an empty list, and a result in which more requests
 fail or a host's load more than doubles. If the cluster has active health checks,
 a run drains only as many hosts as is safe, so repeat it until nothing changes.
+replace takes the same steps.
 
 Without a verb, the file opens in $VISUAL or $EDITOR. If you save it with
 errors, the editor reopens and shows them.`,
@@ -60,6 +65,7 @@ errors, the editor reopens and shows them.`,
   edsctl edit eds.yaml undrain zone=a
   edsctl edit eds.yaml add 192.0.2.9:8080,weight=2,zone=a,priority=1
   edsctl edit eds.yaml remove 192.0.2.7:8080
+  edsctl edit eds.yaml replace 192.0.2.7 192.0.2.9
   jq -r '.[]' ips.json | edsctl edit eds.yaml sync - --cluster envoy.yaml
   edsctl edit envoy.yaml --name backend set-weight zone=a 3
   edsctl edit deploy/ shift zone=b 10%
@@ -195,6 +201,12 @@ func runEdit(cmd *cobra.Command, env *Env, o *editOptions, args []string) error 
 	if err != nil {
 		return err
 	}
+	o.simulate.sourceOptions = o.sourceOptions
+	shared, err := o.simulate.simulation(cmd, env)
+	if err != nil {
+		return err
+	}
+	o.settings = func(a *workspace.Assignment) *simulate.Options { return o.simulate.optionsFor(a, shared) }
 	if len(args) == 1 {
 		return runEditor(ctx, env, o, scope)
 	}
@@ -204,6 +216,9 @@ func runEdit(cmd *cobra.Command, env *Env, o *editOptions, args []string) error 
 	}
 	if cluster, ok := weightedCluster(args[1:]); ok {
 		return o.runRouteShift(cmd, env, scope, cluster, args[3])
+	}
+	if args[1] == "replace" {
+		return o.runReplace(ctx, env, scope, args[2], args[3])
 	}
 	return o.runVerb(cmd, env, scope, args[1], args[2:])
 }
@@ -218,6 +233,12 @@ func (o *editOptions) runVerb(cmd *cobra.Command, env *Env, scope *editScope, ve
 	if err != nil {
 		return usageError(err)
 	}
+	// A cluster in another file cannot follow a new name until this file is written.
+	return o.applyTo(cmd.Context(), env, scope, selectors, verb != "rename", plan)
+}
+
+// applyTo opens the files in which the selectors match, and edits them. linked is as for open.
+func (o *editOptions) applyTo(ctx context.Context, env *Env, scope *editScope, selectors rewrite.Selectors, linked bool, plan planner) error {
 	chosen, err := scope.withAssignment(o.name)
 	if err != nil {
 		return err
@@ -226,8 +247,7 @@ func (o *editOptions) runVerb(cmd *cobra.Command, env *Env, scope *editScope, ve
 	if err != nil {
 		return err
 	}
-	// A cluster in another file cannot follow a new name until this file is written.
-	files, err := o.open(cmd.Context(), env, scope, chosen, verb != "rename")
+	files, err := o.open(ctx, env, scope, chosen, linked)
 	if err != nil {
 		return err
 	}
@@ -235,24 +255,18 @@ func (o *editOptions) runVerb(cmd *cobra.Command, env *Env, scope *editScope, ve
 	if err := o.locateIn(files, selectors); err != nil {
 		return err
 	}
-	return o.apply(cmd.Context(), files, plan)
+	return o.apply(ctx, files, plan)
 }
 
 // planner applies a verb to the assignments of a file.
 type planner func(*editedFile) (*plannedEdit, error)
 
 func (o *editOptions) planner(cmd *cobra.Command, env *Env, name string, args []string) (planner, error) {
-	o.simulate.sourceOptions = o.sourceOptions
-	shared, err := o.simulate.simulation(cmd, env)
-	if err != nil {
-		return nil, err
-	}
-	settings := func(a *workspace.Assignment) *simulate.Options { return o.simulate.optionsFor(a, shared) }
 	switch name {
 	case "shift":
-		return o.shiftPlanner(args, settings)
+		return o.shiftPlanner(args)
 	case "sync":
-		return o.syncPlanner(cmd, env, args[0], settings)
+		return o.syncPlanner(cmd, env, args[0])
 	}
 	if _, err := parseVerb(o, name, args); err != nil {
 		return nil, usageError(fmt.Errorf("%s: %w", name, err))
@@ -260,9 +274,6 @@ func (o *editOptions) planner(cmd *cobra.Command, env *Env, name string, args []
 	return func(t *editedFile) (*plannedEdit, error) {
 		verb, _ := parseVerb(o, name, args) // for each file, because a verb keeps state between its steps
 		e, err := o.plan(t, verb)
-		if err == nil && name != "rename" {
-			e.settings = settings
-		}
 		if err == nil && name == "add" {
 			e.remarks = addRemarks(t, e.Edited)
 		}

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"fmt"
+	"slices"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
@@ -42,8 +43,8 @@ func neutralFactor(cla *endpointv3.ClusterLoadAssignment) string {
 }
 
 // unapplied returns the parts of an edit that a running Envoy does not apply, with their remedies as hints.
-func (t *editedFile) unapplied(after *eds.File, drainsFirst bool) (findings []diag.Finding) {
-	for _, u := range t.Unapplied(after) {
+func unapplied(f *rewrite.File, after *eds.File, drainsFirst bool) (findings []diag.Finding) {
+	for _, u := range f.Unapplied(after) {
 		if drainsFirst && u.Rule == "removed-host-kept" {
 			continue
 		}
@@ -55,12 +56,17 @@ func (t *editedFile) unapplied(after *eds.File, drainsFirst bool) (findings []di
 	return findings
 }
 
-// addRemarks warns about the endpoints that add gave a weight far from their neighbours'.
+// addRemarks warns about the endpoints that add made unlike their neighbours.
 func addRemarks(t *editedFile, edited *author.Edited) (remarks []rewrite.Remark) {
-	for _, odd := range t.OddWeights(edited) {
+	for _, odd := range t.Oddities(edited) {
+		if odd.MissingLabel != "" {
+			remarks = append(remarks, rewrite.Remark{IsWarning: true, Text: fmt.Sprintf(
+				"%s: new hosts lack %s, which all their neighbours have; add them as HOST,%[2]s=VALUE", odd.Assignment, odd.MissingLabel)})
+			continue
+		}
 		remarks = append(remarks, rewrite.Remark{IsWarning: true, Text: fmt.Sprintf(
 			"%s: %s has weight %d, but its neighbours have %s; for an equal load, give it weight=%d (set-weight %s %[5]d)",
 			odd.Assignment, odd.Address, odd.Weight, odd.Neighbours, odd.Usual, shellQuoted(odd.Address))})
 	}
-	return remarks
+	return slices.Compact(remarks)
 }

@@ -17,11 +17,9 @@ import (
 // plannedEdit is the new version of a file, before it is written.
 type plannedEdit struct {
 	*author.Edited
-	file *editedFile
-	// settings are those with which the effect on traffic is computed. They are nil if the changes say it all.
-	settings rewrite.Settings
-	shares   []rewrite.Traffic // that a shift has reached
-	remarks  []rewrite.Remark  // printed after the effect
+	file    *editedFile
+	shares  []rewrite.Traffic // that a shift has reached
+	remarks []rewrite.Remark  // printed after the effect
 	// drainsFirst is set if the edit removes only hosts that Envoy no longer uses, so that it is harmless if Envoy keeps them.
 	drainsFirst bool
 	// quietIfEmpty is set for an edit that runs unattended, where any output becomes a mail.
@@ -67,16 +65,16 @@ func (o *editOptions) apply(ctx context.Context, files editedFiles, plan planner
 	if len(edits) == 0 {
 		return noMatch
 	}
-	return writeEdits(ctx, edits, o.dryRun, o.verbose > 0)
+	return o.writeEdits(ctx, edits)
 }
 
 // writeEdits saves all files or none, or previews them, and says what changed.
-func writeEdits(ctx context.Context, edits []*plannedEdit, dryRun, verbose bool) error {
+func (o *editOptions) writeEdits(ctx context.Context, edits []*plannedEdit) error {
 	descriptions := make([]*rewrite.Report, len(edits))
 	var versions []rewrite.Version
 	for i, e := range edits {
-		descriptions[i] = e.describe() // first, because it can take long, and an interrupt must leave the old files
-		if !dryRun && !e.isEmpty() && !e.file.isStdin() {
+		descriptions[i] = o.describe(e) // first, because it can take long, and an interrupt must leave the old files
+		if !o.dryRun && !e.isEmpty() && !e.file.isStdin() {
 			versions = append(versions, rewrite.Version{File: e.file.File, Data: e.Data})
 		}
 	}
@@ -87,7 +85,7 @@ func writeEdits(ctx context.Context, edits []*plannedEdit, dryRun, verbose bool)
 		return err
 	}
 	for i, e := range edits {
-		if err := e.report(ctx, descriptions[i], dryRun, verbose); err != nil {
+		if err := e.report(ctx, descriptions[i], o.dryRun, o.verbose > 0); err != nil {
 			return err
 		}
 		if e.refusal != nil {
@@ -135,23 +133,24 @@ func (e *plannedEdit) report(ctx context.Context, description *rewrite.Report, d
 }
 
 // describe says what changes, how the traffic moves and what that result assumes.
-func (e *plannedEdit) describe() *rewrite.Report {
+func (o *editOptions) describe(e *plannedEdit) *rewrite.Report {
 	t := e.file
-	r := &rewrite.Report{File: t.Name, Remarks: e.remarks, Notes: slices.Clone(t.contextNotes)}
+	r := &rewrite.Report{File: t.Name, Notes: slices.Clone(t.contextNotes)}
 	for _, c := range e.Changes {
 		r.Changes = append(r.Changes, rewrite.Changes{Name: c.Name, Messages: c.Messages})
 	}
 	r.AddShares(e.shares)
 	if e.isEmpty() {
+		r.Remarks = e.remarks
 		return r
 	}
-	r.Unapplied = t.unapplied(e.File, e.drainsFirst)
-	if e.settings == nil {
-		return r
+	judged, after := t.File, e.File
+	if t.linked != nil {
+		judged = t.linked
+		after = judged.Parse(e.Data)
 	}
-	var err error
-	if r.Effects, err = t.Effects(e.Edited, e.settings); err != nil {
-		r.Notes = append(r.Notes, "the effect on traffic is unknown: "+err.Error())
-	}
+	r.Unapplied = unapplied(judged, after, e.drainsFirst)
+	judged.Judge(r, after, o.settings, o.sync.limit())
+	r.Remarks = append(r.Remarks, e.remarks...)
 	return r
 }

@@ -14,11 +14,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/base/cmdline"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
-	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 )
 
 // remark begins the lines that edit puts at the top of the copy in the editor and takes out again.
@@ -29,7 +29,7 @@ func runEditor(ctx context.Context, env *Env, o *editOptions, scope *editScope) 
 	if scope.isDirectory() {
 		return usagef("%s: a directory cannot be opened in an editor; give a file or a verb", scope.path)
 	}
-	t, err := readEdited(ctx, env, scope.ws, scope.inputs[0], false)
+	t, err := scope.openOne(ctx, env, scope.inputs[0], false, false)
 	if err != nil {
 		return err
 	}
@@ -92,7 +92,9 @@ func (t *editedFile) editLoop(ctx context.Context, env *Env, o *editOptions, cop
 			unlock()
 		}
 		if err == nil {
-			t.printReport(&rewrite.Report{Unapplied: t.unapplied(edited, false)}, o.verbose > 0)
+			report := o.describe(&plannedEdit{Edited: &author.Edited{Data: text, File: edited}, file: t})
+			report.Effects = nil // an editor session ends silently unless something is wrong
+			t.printReport(report, o.verbose > 0)
 		}
 		return err != nil, err
 	}

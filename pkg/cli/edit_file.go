@@ -24,6 +24,8 @@ type editedFile struct {
 	env          *Env
 	unlock       func()
 	contextNotes []string
+	// linked is the file with the clusters of its neighbours, if it has some but is validated without them.
+	linked *rewrite.File
 }
 
 // readEdited reads a file, after locking it if lock is set. The caller must call unlock.

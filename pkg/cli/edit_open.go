@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 )
 
 // editScope is what the path of an edit names.
@@ -92,8 +93,8 @@ func (files editedFiles) unlock() {
 	}
 }
 
-// open reads the chosen files of an edit. If linked is set, their assignments get the clusters that use them in other
-// files. The caller must unlock the result.
+// open reads the chosen files of an edit. If linked is set, their assignments are validated with the clusters that use
+// them in other files. The caller must unlock the result.
 func (o *editOptions) open(ctx context.Context, env *Env, s *editScope, chosen []*input.File, linked bool) (editedFiles, error) {
 	if len(chosen) > 1 && !o.all {
 		names, advice := make([]string, len(chosen)), "choose one of them, or use --name"+o.orAll(" or --all")
@@ -114,7 +115,7 @@ func (o *editOptions) open(ctx context.Context, env *Env, s *editScope, chosen [
 			}
 			opened = append(opened, info)
 		}
-		t, err := o.openOne(ctx, env, s, in, linked)
+		t, err := s.openOne(ctx, env, in, linked, !o.dryRun)
 		if err != nil {
 			files.unlock()
 			return nil, err
@@ -124,18 +125,22 @@ func (o *editOptions) open(ctx context.Context, env *Env, s *editScope, chosen [
 	return files, nil
 }
 
-func (o *editOptions) openOne(ctx context.Context, env *Env, s *editScope, in *input.File, linked bool) (t *editedFile, err error) {
-	ws := s.ws
-	if _, err := ws.Destination(in); err != nil { // before any other file is written
+func (s *editScope) openOne(ctx context.Context, env *Env, in *input.File, linked, lock bool) (*editedFile, error) {
+	if _, err := s.ws.Destination(in); err != nil { // before any other file is written
 		return nil, fmt.Errorf("%s: %w", in.Name, err)
 	}
-	if linked {
-		ws, err = ws.WithClustersFor(ctx, in.Name, slices.Concat(s.loaded, ws.Neighbours(ctx, in.Name)))
-		if err != nil {
-			return nil, err
+	ws, linkErr := s.ws.WithClustersFor(ctx, in.Name, slices.Concat(s.loaded, s.ws.Neighbours(ctx, in.Name)))
+	if !linked {
+		t, err := readEdited(ctx, env, s.ws, in, lock)
+		if err == nil && linkErr == nil && ws != s.ws {
+			t.linked, _ = rewrite.Read(ctx, ws, in) // it has just been read
 		}
+		return t, err
 	}
-	t, err = readEdited(ctx, env, ws, in, !o.dryRun)
+	if linkErr != nil {
+		return nil, linkErr
+	}
+	t, err := readEdited(ctx, env, ws, in, lock)
 	if err == nil {
 		t.HasNeighbours = ws != s.ws
 		t.contextNotes = s.contextNotes(t)

@@ -16,7 +16,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 )
 
-var syncCases = flag.Int("sync-cases", 40, "cases of TestSyncPassesTheGate")
+var syncCases = flag.Int("sync-cases", 40, "cases of TestSyncPassesTheGate and TestEditWarnsWhenTheGateObjects")
 
 // drawnHost is the endpoint 192.0.2.NUMBER:80. Those in zone c have priority 1.
 type drawnHost struct {
@@ -33,7 +33,9 @@ type drawnProxy struct {
 	dir, previous string
 	zones         []string
 	weights       []int
+	zoneWeights   map[string]string // empty unless the cluster uses them
 	hosts         []drawnHost
+	onlySubsets   bool // every route selects one
 }
 
 const drawnBootstrap = `node: {id: a, cluster: a}
@@ -47,7 +49,7 @@ static_resources:
           "@type": type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager
           stat_prefix: a
           http_filters: [{name: router, typed_config: {"@type": type.googleapis.com/envoy.extensions.filters.http.router.v3.Router}}]
-          route_config: {virtual_hosts: [{name: a, domains: ["*"], routes: [%s{match: {prefix: /}, route: {cluster: web}}]}]}
+          route_config: {virtual_hosts: [{name: a, domains: ["*"], routes: [%s{match: {prefix: /}, route: {cluster: web%s}}]}]}
   clusters:
   - {name: web, %s type: EDS, eds_cluster_config: {eds_config: {path_config_source: {path: ./eds.yaml}}}}
 `
@@ -62,17 +64,24 @@ func drawProxy(t *testing.T, seed int) *drawnProxy {
 	p.zones = drawOne(rnd, []string{"a"}, []string{"a", "b"}, []string{"a", "a", "b", "c"})
 	p.weights = drawOne(rnd, []int{1}, []int{1, 2, 3}, []int{1, 20, 20, 20})
 	settings := drawOne(rnd, "", checks, checks, checks, checks+"ignore_health_on_host_removal: true, ") +
-		drawOne(rnd, "", "", "common_lb_config: {healthy_panic_threshold: {value: 0}}, ", "common_lb_config: {ignore_new_hosts_until_first_hc: true}, ") +
 		drawOne(rnd, "", "", "", "round_robin_lb_config: {slow_start_config: {slow_start_window: 20s}}, ")
-	routes := ""
-	if rnd.IntN(2) == 0 {
+	common := drawOne(rnd, "", "", "healthy_panic_threshold: {value: 0}, ", "ignore_new_hosts_until_first_hc: true, ")
+	routes, lastMatch := "", ""
+	switch rnd.IntN(5) {
+	case 0, 1:
+		common += "locality_weighted_lb_config: {}"
+		p.zoneWeights = map[string]string{"a": drawOne(rnd, "1", "3", "9"), "b": drawOne(rnd, "1", "2"), "c": "1"}
+	case 2, 3:
+		lastMatch = drawOne(rnd, "", ", metadata_match: {filter_metadata: {envoy.lb: {v: v1}}}")
+		p.onlySubsets = lastMatch != ""
 		settings += "lb_subset_config: {subset_selectors: [{keys: [v]}], fallback_policy: " + drawOne(rnd, "ANY_ENDPOINT", "NO_FALLBACK") + "}, "
 		for _, v := range []string{"v1", "v2"} {
 			routes += fmt.Sprintf("{match: {prefix: /%s}, route: {cluster: web, metadata_match: {filter_metadata: {envoy.lb: {v: %[1]s}}}}}, ", v)
 		}
 	}
+	settings += "common_lb_config: {" + common + "}, "
 	for _, dir := range []string{p.dir, p.previous} {
-		p.write(filepath.Join(dir, "envoy.yaml"), fmt.Sprintf(drawnBootstrap, routes, settings))
+		p.write(filepath.Join(dir, "envoy.yaml"), fmt.Sprintf(drawnBootstrap, routes, lastMatch, settings))
 	}
 	p.hosts = []drawnHost{{1, drawOne(rnd, p.weights...), "a", "v1"}, {2, drawOne(rnd, p.weights...), "a", "v2"}}
 	for i := range 1 + rnd.IntN(6) {
@@ -125,9 +134,9 @@ func (p *drawnProxy) text() string {
 }
 
 func (p *drawnProxy) list(hosts []drawnHost) string {
-	text := "address,weight,zone,priority,metadata.envoy.lb.v\n"
+	text := "address,weight,zone,priority,metadata.envoy.lb.v,locality_weight\n"
 	for _, h := range hosts {
-		text += fmt.Sprintf("%s,%d,%s,%d,%s\n", h.address(), h.weight, h.zone, strings.Count(h.zone, "c"), h.version)
+		text += fmt.Sprintf("%s,%d,%s,%d,%s,%s\n", h.address(), h.weight, h.zone, strings.Count(h.zone, "c"), h.version, p.zoneWeights[h.zone])
 	}
 	path := filepath.Join(p.t.TempDir(), "hosts.csv")
 	p.write(path, text)
@@ -149,17 +158,21 @@ func (p *drawnProxy) decode(into any, args ...string) {
 	}
 }
 
-func (p *drawnProxy) checkGate(limit string) {
+type gateReason struct{ Kind, Message string }
+
+// objections returns the gate's reasons of some kinds against the last edit.
+func (p *drawnProxy) objections(limit string, kinds ...string) []gateReason {
 	var report struct {
-		Gate *struct {
-			Reasons []struct{ Kind, Message string }
-		}
+		Gate *struct{ Reasons []gateReason }
 	}
 	p.decode(&report, "diff", "--gate", "harm", "--max-load", limit, p.previous, p.dir)
-	for _, reason := range report.Gate.Reasons {
-		if slices.Contains([]string{"failures", "load", "warm-up", "removed-host-kept", "rejected"}, reason.Kind) {
-			p.t.Errorf("the gate says %s: %s", reason.Kind, reason.Message)
-		}
+	return slices.DeleteFunc(report.Gate.Reasons, func(r gateReason) bool { return !slices.Contains(kinds, r.Kind) })
+}
+
+// checkStep fails if the gate objects to a step of sync or replace.
+func (p *drawnProxy) checkStep(limit string) {
+	for _, reason := range p.objections(limit, "failures", "load", "warm-up", "removed-host-kept", "rejected") {
+		p.t.Errorf("the gate says %s: %s", reason.Kind, reason.Message)
 	}
 }
 
@@ -200,7 +213,7 @@ func TestSyncPassesTheGate(t *testing.T) {
 					p.checkHosts(list)
 					return
 				}
-				p.checkGate(limit)
+				p.checkStep(limit)
 			}
 			t.Error("sync does not finish")
 		})
@@ -227,11 +240,15 @@ func TestEditAndDiffPrintTheSameShares(t *testing.T) {
 		"add": "192.0.2.99,zone=a", "remove": "192.0.2.3", "set-weight": "192.0.2.1 7", "scale-weights": "192.0.2.2 3",
 		"shift": "192.0.2.1 30%", "set-health": "192.0.2.1 DEGRADED", "drain": "192.0.2.2", "undrain": "192.0.2.2",
 		"move": "192.0.2.2 priority=1", "set-drop": "throttle=10%", "set-policy": "overprovisioning_factor=50", "rename": "web",
+		"replace": "192.0.2.99 192.0.2.98",
 	}
 	compared := map[string]int{}
-	for seed := range 8 {
+	for seed := range 10 {
 		t.Run(strconv.Itoa(seed), func(t *testing.T) {
 			p := drawProxy(t, seed)
+			if p.onlySubsets {
+				t.Skip("diff has a table for each route instead of each subset")
+			}
 			for _, verb := range editVerbs() {
 				args := strings.Fields(arguments[verb.name])
 				if verb.name == "sync" {

@@ -30,7 +30,7 @@ func (o *editOptions) bindClient(cmd *cobra.Command) {
 }
 
 // shiftPlanner returns the function that shifts traffic between the endpoints of a file.
-func (o *editOptions) shiftPlanner(args []string, settings rewrite.Settings) (planner, error) {
+func (o *editOptions) shiftPlanner(args []string) (planner, error) {
 	selection, selectorErr := selector.Parse(args[0])
 	share, err := rewrite.ParseShare(args[1])
 	if err == nil && (share == 0 || share == 1) {
@@ -40,13 +40,12 @@ func (o *editOptions) shiftPlanner(args []string, settings rewrite.Settings) (pl
 		return nil, usageError(fmt.Errorf("shift: %w", err))
 	}
 	return func(t *editedFile) (*plannedEdit, error) {
-		request := &rewrite.Shift{Selector: selection, Share: share, Settings: settings}
+		request := &rewrite.Shift{Selector: selection, Share: share, Settings: o.settings}
 		e, err := o.plan(t, t.ShiftVerb(request))
 		if err != nil {
 			return nil, shiftError(err, args[0], args[1])
 		}
 		e.shares = request.Outcomes
-		e.settings = settings
 		return e, nil
 	}, nil
 }

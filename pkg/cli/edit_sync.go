@@ -29,8 +29,15 @@ func (o *syncOptions) bind(cmd *cobra.Command) {
 	cmd.Flags().Var(&o.maxLoad, "max-load", "sync: refuse to multiply a host's load by more (default 2)")
 }
 
+func (o *syncOptions) limit() float64 {
+	if o.maxLoad.set {
+		return o.maxLoad.factor
+	}
+	return hostload.DefaultLimit
+}
+
 // syncPlanner reads the list, before any file is locked, and returns the function that applies it to a file.
-func (o *editOptions) syncPlanner(cmd *cobra.Command, env *Env, name string, settings rewrite.Settings) (planner, error) {
+func (o *editOptions) syncPlanner(cmd *cobra.Command, env *Env, name string) (planner, error) {
 	if !source.IsKubernetes(name) {
 		if err := refuseFlags(cmd.Flags(), "requires a k8s:// source", "kubeconfig", "context"); err != nil {
 			return nil, err
@@ -55,12 +62,8 @@ func (o *editOptions) syncPlanner(cmd *cobra.Command, env *Env, name string, set
 		empty := fmt.Errorf("%s: nothing was written because the list has no hosts", name)
 		return nil, &codeError{exitFindings, hint.With(empty, emptyListHint)}
 	}
-	limit := hostload.DefaultLimit
-	if o.sync.maxLoad.set {
-		limit = o.sync.maxLoad.factor
-	}
 	return func(t *editedFile) (*plannedEdit, error) {
-		request := &rewrite.Sync{List: list, ListName: name, Service: o.sync.tableService(list), MaxLoad: limit, Prune: o.prune, Settings: settings}
+		request := &rewrite.Sync{List: list, ListName: name, Service: o.sync.tableService(list), MaxLoad: o.sync.limit(), Prune: o.prune, Settings: o.settings}
 		e, err := o.plan(t, t.SyncVerb(request))
 		if err != nil {
 			return nil, syncError(err, "nothing was written")
@@ -71,7 +74,6 @@ func (o *editOptions) syncPlanner(cmd *cobra.Command, env *Env, name string, set
 		e.quietIfEmpty = !isTerminal(env.Stderr)
 		e.remarks = request.Remarks
 		e.drainsFirst = true
-		e.settings = settings
 		return e, nil
 	}, nil
 }

@@ -32,7 +32,8 @@ func editVerbs() []editVerb {
 	return []editVerb{
 		{"add", "HOST[:PORT][,weight=W,zone=Z,priority=P,...]...", "add endpoints", -1, parseAdd},
 		{"remove", "SELECTOR...", "remove endpoints", -1, withSelectors(func(o *editOptions, s selector.Selector) author.Verb { return author.Remove(s, o.prune) })},
-		{"sync", "LIST", "add and remove endpoints to match a list of hosts", 1, nil}, // see edit_sync.go
+		{"replace", "OLD NEW", "give a new address the port, locality, weight and labels of an old one", 2, nil}, // see edit_replace.go
+		{"sync", "LIST", "add and remove endpoints to match a list of hosts", 1, nil},                            // see edit_sync.go
 		{"set-weight", "SELECTOR WEIGHT|none", "set endpoint weights, or locality weights with --locality", 2, parseSetWeight},
 		{"scale-weights", "SELECTOR FACTOR", "multiply weights by a factor such as 2, 0.5, 150% or 2/3", 2, parseScaleWeights},
 		{"shift", "SELECTOR PERCENT", "find weights that give endpoints, or cluster=NAME of a route, this share", 2, nil}, // see edit_shift.go

@@ -19,7 +19,7 @@ func TestInterruptedWrites(t *testing.T) {
 	for name, write := range map[string]func(ctx context.Context, t *editedFile) error{
 		"edit": func(ctx context.Context, t *editedFile) error {
 			e, err := t.Edit([]string{"a"}, author.Rename("b"))
-			return errors.Join(err, writeEdits(ctx, []*plannedEdit{{Edited: e, file: t}}, false, false))
+			return errors.Join(err, new(editOptions).writeEdits(ctx, []*plannedEdit{{Edited: e, file: t}}))
 		},
 		"edit, difference": func(ctx context.Context, t *editedFile) error { return t.write(ctx, []byte("x"), true) },
 		"fix": func(ctx context.Context, t *editedFile) error {

@@ -37,7 +37,7 @@ func Edit(w io.Writer, r *rewrite.Report, o Options) error {
 		if several {
 			page.add(heading{title: e.Assignment})
 		}
-		page.add(parts.shareTables(&e.Traffic, labelled("cluster", e.Cluster)))
+		page.add(parts.shareTables(&e.Traffic, joinNonEmpty(", ", labelled("cluster", e.Cluster), labelled("subset", e.Subset))))
 		allNotes = append(allNotes, e.Notes...)
 	}
 	page.add(unappliedBlocks(r.Unapplied, o.Verbose))

@@ -89,20 +89,29 @@ func (r weightRange) isFarFrom(weight uint32) bool {
 	return float64(weight)*hostload.DefaultLimit < float64(r.lowest) || float64(weight) > float64(r.highest)*hostload.DefaultLimit
 }
 
-// OddWeight is an added endpoint whose weight is less than half or more than twice that of every neighbour.
-type OddWeight struct {
+// commonLabels returns the labels that all of them have.
+func (n neighbours) commonLabels() []label {
+	return where(labelsOf(n[0]), func(l label) bool {
+		return every(n, func(e *endpointv3.LbEndpoint) bool { return l.valueIn(e) != nil })
+	})
+}
+
+// Oddity is an added endpoint that lacks a label of all its neighbours, or whose weight is less than half or more than twice
+// that of each.
+type Oddity struct {
 	Assignment, Address string
+	MissingLabel        string // if set, the weights are not
 	Weight, Usual       uint32
 	Neighbours          string // their weight, or the range of their weights
 }
 
-// OddWeights checks the endpoints that an edit added.
-func (f *File) OddWeights(e *author.Edited) (found []OddWeight) {
+// Oddities checks the endpoints that an edit added.
+func (f *File) Oddities(e *author.Edited) (found []Oddity) {
 	for i, r := range e.File.Resources {
 		if r.Kind() != eds.KindAssignment || !slices.ContainsFunc(e.Changes, func(c author.Change) bool { return c.Name == r.Name }) {
 			continue
 		}
-		for _, odd := range oddWeights(r.Name, f.Resources[i].Assignment, r.Assignment) {
+		for _, odd := range oddities(r.Name, f.Resources[i].Assignment, r.Assignment) {
 			if !slices.Contains(found, odd) { // an assignment is listed once for each of its clusters
 				found = append(found, odd)
 			}
@@ -111,7 +120,7 @@ func (f *File) OddWeights(e *author.Edited) (found []OddWeight) {
 	return found
 }
 
-func oddWeights(name string, before, after *endpointv3.ClusterLoadAssignment) (found []OddWeight) {
+func oddities(name string, before, after *endpointv3.ClusterLoadAssignment) (found []Oddity) {
 	existed := map[string]bool{}
 	for _, g := range before.GetEndpoints() {
 		for _, e := range g.GetLbEndpoints() {
@@ -125,8 +134,14 @@ func oddWeights(name string, before, after *endpointv3.ClusterLoadAssignment) (f
 				continue
 			}
 			others := neighboursOf(g, after.GetEndpoints(), isOld)
-			if weights := others.weights(); len(others) > 0 && weights.isFarFrom(weightOf(e)) {
-				found = append(found, OddWeight{name, addressOf(e), weightOf(e), weights.usual, weights.String()})
+			if len(others) == 0 {
+				continue
+			}
+			if weights := others.weights(); weights.isFarFrom(weightOf(e)) {
+				found = append(found, Oddity{name, addressOf(e), "", weightOf(e), weights.usual, weights.String()})
+			}
+			for _, l := range where(others.commonLabels(), func(l label) bool { return l.affectsRequests() && l.valueIn(e) == nil }) {
+				found = append(found, Oddity{Assignment: name, Address: addressOf(e), MissingLabel: l.column()})
 			}
 		}
 	}

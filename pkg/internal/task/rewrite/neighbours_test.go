@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestOddWeights(t *testing.T) {
+func TestOddities(t *testing.T) {
 	for _, tt := range []struct{ name, before, added, want string }{
 		{"own locality", "zone=a,weight=10 zone=b", "zone=a", "10"},
 		{"own priority", "zone=a,weight=10 zone=b,priority=1", "zone=c", "10"},
@@ -13,8 +13,8 @@ func TestOddWeights(t *testing.T) {
 		{"exactly half", "weight=10", "weight=5", ""},
 		{"exactly double", "weight=10", "weight=20", ""},
 	} {
-		odd := oddWeights("a", build(t, tt.before), build(t, tt.before+" "+tt.added))
-		if got := strings.Join(mapped(odd, func(o OddWeight) string { return o.Neighbours }), ","); got != tt.want {
+		odd := oddities("a", build(t, tt.before), build(t, tt.before+" "+tt.added))
+		if got := strings.Join(mapped(odd, func(o Oddity) string { return o.Neighbours }), ","); got != tt.want {
 			t.Errorf("%s: got %v, want neighbours with weight %q", tt.name, odd, tt.want)
 		}
 	}

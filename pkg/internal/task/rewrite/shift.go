@@ -2,6 +2,7 @@ package rewrite
 
 import (
 	"errors"
+	"math"
 	"slices"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
@@ -21,6 +22,34 @@ type Shift struct {
 	// Outcomes is filled in as the verb runs.
 	Outcomes []Traffic
 }
+
+// Traffic is the share that a shift gives its endpoints, for one client and cluster.
+type Traffic struct {
+	Moves  []Move
+	Result *simulate.Result // after the edit
+	// Mode names the locality mode if the cluster is unknown and the effect depends on it. There is then one Traffic for each.
+	Mode string
+}
+
+// The values of Traffic.Mode.
+const (
+	DefaultMode  = "locality weights ignored"
+	WeightedMode = "locality-weighted"
+	bothModes    = "locality-weighted or not"
+)
+
+// Move is a share of all requests before and after an edit.
+type Move struct {
+	Of            string // a selector
+	Before, After float64
+	Busy          float64 // After, under load
+}
+
+func sameMove(a, b Move) bool {
+	return a.Of == b.Of && !differ(a.Before, b.Before) && !differ(a.After, b.After) && !differ(a.Busy, b.Busy)
+}
+
+func differ(a, b float64) bool { return math.Abs(a-b) > 1e-9 }
 
 // ShiftVerb returns the edit for s. The share must hold for every selected client and for every cluster that uses
 // the assignment. If the cluster is unknown, it must hold with and without locality weighting.

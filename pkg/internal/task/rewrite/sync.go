@@ -47,23 +47,32 @@ const (
 
 // SyncVerb returns the edit for one run of s. Its error is a *RefusedError if the final result would be harmful.
 func (f *File) SyncVerb(s *Sync) author.Verb {
+	return f.plannedVerb(func(cla *endpointv3.ClusterLoadAssignment, users []*workspace.Assignment) (*syncPlan, error) {
+		return f.planSync(s, cla, users)
+	})
+}
+
+// plannedVerb returns the edit that carries out a plan for each assignment.
+func (f *File) plannedVerb(plan func(*endpointv3.ClusterLoadAssignment, []*workspace.Assignment) (*syncPlan, error)) author.Verb {
 	linked := f.assignments(f.File.File)
-	var plans []*syncPlan // in the order in which each step visits the assignments
+	var plans []*syncPlan // in the order in which each step visits the assignments; nil where a selector matches nothing
 	var verb author.Verb
 	for step := range syncSteps {
 		visited := 0
 		verb.Steps = append(verb.Steps, func(cla *endpointv3.ClusterLoadAssignment) (*author.Outcome, error) {
 			outcome := &author.Outcome{}
+			visited++
 			if step == stepUpdate {
-				p, err := f.planSync(s, cla, usersOf(cla, linked))
+				p, err := plan(cla, usersOf(cla, linked))
+				plans = append(plans, p)
 				if err != nil {
 					return nil, err
 				}
-				plans = append(plans, p)
 				outcome.Messages = p.describe()
 			}
-			outcome.Want = plans[visited].after(step)
-			visited++
+			if p := plans[visited-1]; p != nil {
+				outcome.Want = p.after(step)
+			}
 			return outcome, nil
 		})
 	}
@@ -85,17 +94,8 @@ func (f *File) planSync(s *Sync, cla *endpointv3.ClusterLoadAssignment, users []
 	if err != nil {
 		return nil, err
 	}
-	clusterUnknown := false
-	views := f.viewpoints(s, users)
-	for _, v := range views {
-		switch {
-		case v.client != diag.Envoy:
-		case v.user.Cluster == nil:
-			clusterUnknown = true
-		case hostload.WarmsUp(v.user.Resource, v.options.EnvoyVersion):
-			p.warming = append(p.warming, v.user.Cluster.Message)
-		}
-	}
+	views := f.viewpoints(s.Settings, users)
+	p.learnClusters(views)
 	if err := p.settleDownHosts(views); err != nil {
 		return nil, err
 	}
@@ -104,15 +104,25 @@ func (f *File) planSync(s *Sync, cla *endpointv3.ClusterLoadAssignment, users []
 			return nil, err
 		}
 	}
-	if len(p.warming) > 0 {
-		if err := p.schedule(views, s.MaxLoad); err != nil {
-			return nil, err
+	if err := p.schedule(views, s.MaxLoad); err != nil {
+		return nil, err
+	}
+	p.adviseOnNextRuns()
+	s.Remarks = p.appendAdvice(s.Remarks)
+	return p, nil
+}
+
+// learnClusters records how the clusters that use the assignment treat new and removed hosts.
+func (p *syncPlan) learnClusters(views []viewpoint) {
+	for _, v := range views {
+		switch {
+		case v.client != diag.Envoy:
+		case v.user.Cluster == nil:
+			p.clusterUnknown = true
+		case hostload.WarmsUp(v.user.Resource, v.options.EnvoyVersion):
+			p.warming = append(p.warming, v.user.Cluster.Message)
 		}
 	}
-	for _, r := range p.remarks(clusterUnknown) {
-		s.remark(r.IsWarning, "%s: %s", users[0].Name, r.Text)
-	}
-	return p, nil
 }
 
 // match plans the change that the assignment's rows of the list ask for.
@@ -124,6 +134,9 @@ func (s *Sync) match(cla *endpointv3.ClusterLoadAssignment, users []*workspace.A
 		}
 	}
 	list, err := s.List.Select(s.Service, names...)
+	if err == nil {
+		list, err = withLabelColumns(list, cla)
+	}
 	if err != nil {
 		return nil, &ListError{s.ListName, err}
 	}
@@ -170,9 +183,7 @@ func (s *Sync) admit(p *syncPlan, views []viewpoint) error {
 }
 
 func (s *Sync) remark(isWarning bool, format string, args ...any) {
-	if r := (Remark{isWarning, fmt.Sprintf(format, args...)}); !slices.Contains(s.Remarks, r) {
-		s.Remarks = append(s.Remarks, r)
-	}
+	s.Remarks = withRemark(s.Remarks, isWarning, format, args...)
 }
 
 // ListError says why a list does not fit an assignment.

@@ -3,7 +3,6 @@ package rewrite
 import (
 	"cmp"
 	"fmt"
-	"slices"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
@@ -65,10 +64,8 @@ func newHostModel(peers []*syncedHost, isMachine bool) *hostModel {
 	if isMachine && every(others, func(e *endpointv3.LbEndpoint) bool { return e.GetEndpoint().GetHostname() == first.GetHostname() }) {
 		m.hostname = first.GetHostname()
 	}
-	for _, l := range labelsOf(others[0]) {
-		if every(others, func(e *endpointv3.LbEndpoint) bool { return l.valueIn(e) != nil }) {
-			m.labels = append(m.labels, l)
-		}
+	m.labels = neighbours(others).commonLabels()
+	for _, l := range m.labels {
 		if value := l.valueIn(others[0]); every(others, func(e *endpointv3.LbEndpoint) bool { return proto.Equal(l.valueIn(e), value) }) {
 			m.values[l] = value
 		}
@@ -101,9 +98,10 @@ func (p *syncPlan) complete(h *syncedHost, m *hostModel) *endpointv3.LbEndpoint 
 		case value != nil && listed == fmt.Sprint(value.AsInterface()): // a list has only text, and a subset may match on a boolean
 			setMetadata(e, l.namespace, l.key, value)
 		case listed != "":
+			setMetadata(e, l.namespace, l.key, typedLike(value, listed))
 		case value != nil && isInherited:
 			setMetadata(e, l.namespace, l.key, value)
-		case l.namespace == subsetNamespace || l.namespace == transportNamespace:
+		case l.affectsRequests():
 			p.advise(true, "new hosts lack %s, which all their neighbours have; give the list that column", l.column())
 		}
 	}
@@ -111,7 +109,12 @@ func (p *syncPlan) complete(h *syncedHost, m *hostModel) *endpointv3.LbEndpoint 
 }
 
 func (p *syncPlan) advise(isWarning bool, format string, args ...any) {
-	if r := (Remark{isWarning, fmt.Sprintf(format, args...)}); !slices.Contains(p.advice, r) {
-		p.advice = append(p.advice, r)
+	p.advice = withRemark(p.advice, isWarning, format, args...)
+}
+
+func (p *syncPlan) appendAdvice(all []Remark) []Remark {
+	for _, r := range p.advice {
+		all = withRemark(all, r.IsWarning, "%s: %s", p.old.GetClusterName(), r.Text)
 	}
+	return all
 }

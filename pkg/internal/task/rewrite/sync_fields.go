@@ -146,7 +146,7 @@ func updated(e *endpointv3.LbEndpoint, listed *hostlist.Host) *endpointv3.LbEndp
 	for _, l := range labelsOf(want) {
 		// A list has only text, so "true" must not replace the boolean that a subset matches on.
 		if l.textIn(e) != l.textIn(want) {
-			setMetadata(editable(), l.namespace, l.key, l.valueIn(want))
+			setMetadata(editable(), l.namespace, l.key, typedLike(l.valueIn(e), l.textIn(want)))
 		}
 	}
 	return out

@@ -2,7 +2,6 @@ package rewrite
 
 import (
 	"fmt"
-	"slices"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
@@ -68,10 +67,8 @@ func (p *syncPlan) judge(s *Sync, views []viewpoint) error {
 	worst.AssumesSubset = worstView.assumed
 	worst.DependsOnMode = refusedIn[DefaultMode] != refusedIn[WeightedMode]
 	worst.Reason = worstView.qualify(worst.Reason)
-	if worst.DependsOnMode && worstView.mode == WeightedMode {
-		worst.Reason += " if the cluster uses locality weights"
-	} else if worst.DependsOnMode {
-		worst.Reason += " if the cluster ignores locality weights"
+	if worst.DependsOnMode {
+		worst.Reason += " " + modeConditions[worstView.mode]
 	}
 	return worst
 }
@@ -90,11 +87,6 @@ func (p *syncPlan) judgeFrom(v viewpoint, s *Sync, before, after *endpointv3.Clu
 		s.remark(false, "%s: the load of hosts was not checked, because a DNS name stands for an unknown number of them", v.user.Name)
 	}
 	refusal := harmOf(was, now, s.MaxLoad)
-	isUnused := v.subset == "" && now.Subset != nil && now.Subset.Hosts == 0 // requests without metadata have no fallback
-	failing := hostload.FailingShare(now)
-	if refusal == nil && !isUnused && differ(failing, now.Dropped) && slices.ContainsFunc(p.hosts, (*syncedHost).goesDown) {
-		s.remark(true, "%s: %s", v.user.Name, v.qualify(phrase.Percent(failing)+" of the requests fail or go to hosts marked as down"))
-	}
 	mayBeInSubset := func(string) bool { return now.Subset != nil }
 	if found := hostload.UnderusedReplacement(was, now, mayBeInSubset); found != nil && refusal == nil {
 		s.remark(true, "%s: %s", v.user.Name, v.qualify(found.Describe()))

@@ -24,7 +24,8 @@ type syncPlan struct {
 	hosts  []*syncedHost // those of old in their order, then the new ones
 	prune  bool
 	// warming are the assignment's clusters in which Envoy holds back new hosts.
-	warming []*clusterv3.Cluster
+	warming        []*clusterv3.Cluster
+	clusterUnknown bool
 
 	listedWeights map[int]uint32 // of localities, by index in groups
 	advice        []Remark

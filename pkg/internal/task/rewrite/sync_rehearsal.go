@@ -7,8 +7,6 @@ import (
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
-	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -26,14 +24,6 @@ type rehearsedView struct {
 	viewpoint
 	before *simulate.Result
 	final  func() *simulate.Result // most runs do not need it
-}
-
-// rehearsalResult is the worst that any viewpoint sees.
-type rehearsalResult struct {
-	harm      string // what the gate would object to
-	panicNote string
-	failsOver bool // while the new hosts are unchecked
-	isRisky   bool // the file diverts requests, or the warm-up exceeds a limit that is stricter than the gate's
 }
 
 func newRehearsal(p *syncPlan, views []viewpoint, final *endpointv3.ClusterLoadAssignment, limit float64) *rehearsal {
@@ -55,57 +45,27 @@ func (r *rehearsal) simulate(v viewpoint, cla *endpointv3.ClusterLoadAssignment)
 	return cmp.Or(result, &simulate.Result{})
 }
 
-func (r *rehearsal) passesGate() bool { return r.run().harm == "" }
+func (r *rehearsal) passesGate() bool {
+	return every(r.run(), func(c concern) bool { return c.kind > warmUpHarm })
+}
 
 // isSafe reports whether the run does no harm even if the hosts that it adds do not answer yet.
-func (r *rehearsal) isSafe() bool { return r.run() == rehearsalResult{} }
+func (r *rehearsal) isSafe() bool { return len(r.run()) == 0 }
 
-func (r *rehearsal) run() (result rehearsalResult) {
+func (r *rehearsal) run() (all []concern) {
 	next := r.plan.after(stepMove)
 	for _, v := range r.views {
+		version := *v.user.Resource
+		version.Assignment = next
 		after := r.simulate(v.viewpoint, next)
-		var refusal *RefusedError
-		wait := parallel.Go(func() { refusal = harmOf(v.before, after, r.limit) })
-		states := r.warmUps(v, next, after)
-		wait()
-		if refusal != nil {
-			result.harm = cmp.Or(result.harm, v.qualify(refusal.Reason))
-		}
-		result.isRisky = result.isRisky || v.diverts(after)
-		for _, state := range states {
-			result.addWarmUp(v, &state, r.limit)
+		found, err := v.concerns(hostload.NewUpdate(v.user.Resource, &version, v.options.EnvoyVersion), after, r.limit)
+		r.err = cmp.Or(r.err, err)
+		all = append(all, found...)
+		if v.diverts(after) {
+			all = append(all, concern{kind: mildRisk})
 		}
 	}
-	return result
-}
-
-func (r *rehearsal) warmUps(v rehearsedView, next *endpointv3.ClusterLoadAssignment, after *simulate.Result) []hostload.WarmUp {
-	if v.client != diag.Envoy {
-		return nil
-	}
-	version := *v.user.Resource
-	version.Assignment = next
-	states, err := hostload.NewUpdate(v.user.Resource, &version, v.options.EnvoyVersion).WarmUps(v.before, after, v.options)
-	r.err = cmp.Or(r.err, err)
-	return states
-}
-
-func (r *rehearsalResult) addWarmUp(v rehearsedView, state *hostload.WarmUp, limit float64) {
-	var refusal *RefusedError
-	wait := parallel.Go(func() { refusal = harmOf(v.before, state.Traffic, limit) })
-	harm := state.Harm(true)
-	wait()
-	if harm != "" {
-		r.harm = cmp.Or(r.harm, v.qualify(harm))
-	}
-	if note := state.PanicNote(); note != "" {
-		r.panicNote = note
-		if v.subset != "" {
-			r.panicNote = "in subset " + v.subset + ", " + note
-		}
-	}
-	r.failsOver = r.failsOver || v.diverts(state.Traffic)
-	r.isRisky = r.isRisky || refusal != nil
+	return all
 }
 
 // diverts reports whether a state sends requests to a standby priority or a fallback that gets them neither before this
@@ -114,6 +74,10 @@ func (v rehearsedView) diverts(state *simulate.Result) bool {
 	if kind := subsetKind(state); kind != subsetKind(v.before) && kind != subsetKind(v.final()) {
 		return true
 	}
+	return v.failsOver(state)
+}
+
+func (v rehearsedView) failsOver(state *simulate.Result) bool {
 	return slices.ContainsFunc(state.Priorities, func(p simulate.Priority) bool {
 		return gainsShare(p.Priority, v.before, state) && gainsShare(p.Priority, v.final(), state)
 	})

@@ -94,8 +94,8 @@ func describeWeights(was, now uint32) string {
 	return fmt.Sprintf("load_balancing_weight %s -> %d", before, now)
 }
 
-// remarks say what the next run will do, and what this run could not take care of.
-func (p *syncPlan) remarks(clusterUnknown bool) []Remark {
+// adviseOnNextRuns says what the next run will do, and what this run could not take care of.
+func (p *syncPlan) adviseOnNextRuns() {
 	var waiting, draining []string
 	removesServing := false
 	action := "remove"
@@ -115,8 +115,8 @@ func (p *syncPlan) remarks(clusterUnknown bool) []Remark {
 		}
 	}
 	const named = 3
-	if clusterUnknown && removesServing {
-		p.advise(false, "if the cluster has active health checks, Envoy keeps using removed hosts; with --cluster FILE, sync drains them first")
+	if p.clusterUnknown && removesServing {
+		p.advise(false, "if the cluster has active health checks, Envoy keeps using removed hosts; with --cluster FILE, edit drains them first")
 	}
 	if len(draining) > 0 {
 		p.advise(false, "the next run will remove %s; Envoy keeps using a host that passes its health checks unless it is drained first",
@@ -129,5 +129,4 @@ func (p *syncPlan) remarks(clusterUnknown bool) []Remark {
 		p.advise(false, "a later run will add or change %s; in one update, requests would fail, fail over or overload a host",
 			phrase.List(p.postponed, named))
 	}
-	return p.advice
 }

@@ -71,6 +71,8 @@ func TestSyncTakesSafeSteps(t *testing.T) {
 	checkRuns(t, 2, []repeatedSync{
 		{"no panic", "1 2 3 4", checkedCluster, "@1 @2 @5 @6 @7", "1 2 3- 4~ 5 6 7 | 1 2 4- 5 6 7 | 1 2 5 6 7",
 			`(?s)3:80: leaving; health_status UNKNOWN -> DRAINING.*4:80: leaving, but still.*will remove 10.0.0.3:80;.*will drain 10.0.0.4:80,`},
+		{"new hosts count once a check fails", "1 2 3 4", checkedCluster + "common_lb_config: {ignore_new_hosts_until_first_hc: true}\n",
+			"@1 @5 @6 @7", "1 2- 3~ 4~ 5 6 7 | 1 3- 4- 5 6 7 | 1 5 6 7", ""},
 		{"no overload", "1 2 3 4", forgetful + noPanic, "@5 @6 @7", "3~ 4~ 5 6 7 | 5 6 7", "later run will remove 10.0.0.3:80"},
 		{"no failover", "1 2 3 9,priority=1", forgetful, "ip,priority @1,0 @2,0 @4,0 @9,1", "1 2 3~ 4 9 | 1 2 4 9", ""},
 		{"adding causes failover", "1 9,priority=1", forgetful, "ip,priority @1,0 @2,0 @9,1", "1 2 9", "some requests fail over"},
@@ -81,9 +83,9 @@ func TestSyncTakesSafeSteps(t *testing.T) {
 		{"a new zone does not", "1,zone=a 2,zone=a", checkedCluster, "ip,zone @1,b @2,b", "1@b 2@b", `moved \(.*/b, priority 0\)$`},
 		{"zones shrink evenly", "1,zone=a 2,zone=a 3,zone=b 4,zone=b", forgetful + noPanic, "ip,zone @5,a @6,b", "2@a~ 5@a 4@b~ 6@b | 5@a 6@b", ""},
 		{"adding causes panic", "1", forgetful, "@2 @3 @4", "1~ 2 3 4 | 2 3 4", "a: Envoy is in panic .* 75%"},
-		{"panic in a subset", "1,V=x", forgetful + withSubsets, "ip,V @1,x @2,x @3,x", "1 2 3", "in subset v=x, Envoy is in panic"},
+		{"panic in a subset", "1,V=x", forgetful + withSubsets, "ip,V @1,x @2,x @3,x", "1 2 3", "in subset v=x, which may be in use, Envoy is in panic"},
 		{"panic would reach a drained host", "1 2,health=draining", checkedCluster, "@1 @2 @3 @4 @5", "1 2=DRAINING 3 | 1 2=DRAINING 3 4 5", "will add or change 10.0.0.4:80"},
-		{"even one host causes panic", "1 2,health=unhealthy", forgetful, "@2 @3", "1~ 2=UNHEALTHY 3 | 2=UNHEALTHY 3", "in panic"},
+		{"even one host causes panic", "1 2,health=unhealthy", forgetful, "@2 @3", "1~ 2=UNHEALTHY 3 | 2=UNHEALTHY 3", "in panic|33.33% of the requests fail until"},
 		{"slow start", "1 2 3", plainCluster + slowStart, "@1 @4 @5", "1 3~ 4 5 | 1 4 5", ""},
 		{"a heavy host", "1,zone=a,weight=3", forgetful, "ip,zone,weight @2,b,1 ", "1@a*3~ 2@b | 1@a*2~ 2@b | 1@a~ 2@b | 2@b", "leaving; load_balancing_weight 3 -> 2"},
 		{"no subset falls back from a kept host", "1,V=x 2,V=y", checkedCluster + orAnyHost, "@1", "refused", "in subset v=y"},
@@ -93,17 +95,17 @@ func TestSyncTakesSafeSteps(t *testing.T) {
 	})
 	checkRuns(t, 1.5, []repeatedSync{
 		{"a lower limit", "1 2 3", forgetful + noPanic, "@4 @5", "2~ 3~ 4 5 | 3~ 4 5 | 4 5", ""},
-		{"no step is small enough", "1", forgetful, "@2", "1~ 2 | 2", "in this step, 10.0.0.2 gets 2.0 times"},
+		{"no step is small enough", "1", forgetful, "@2", "1~ 2 | 2", "10.0.0.2 gets 2.0 times"},
 	})
 }
 
 func TestSyncWithHostsThatAreDown(t *testing.T) {
 	t.Parallel()
 	checkRuns(t, 2, []repeatedSync{
-		{"all replaced", "1 2 3", "", "ip,state @1,stopped @2,stopped @3,terminated @4,running", "4", `added \(no locality, priority 0\)$`},
+		{"all replaced", "1 2 3", "", "ip,state @1,stopped @2,stopped @3,terminated @4,running", "4", `3.0 times the load of its neighbours.*$`},
 		{"all replaced, with checks", "1 2", checkedCluster, "ip,state @1,stopped @2,stopped @4,running @5,running", "1- 2- 4 5 | 4 5", "in panic"},
-		{"one survives", "1 2 3", "", "ip,state @1,stopped @2,stopped @3,running", "3", ""},
-		{"most are critical", "1 2 3", "", "ip,status @1,critical @2,critical @3,passing", "1=UNHEALTHY 2=UNHEALTHY 3", "66.67% of the requests fail"},
+		{"one survives", "1 2 3", "", "ip,state @1,stopped @2,stopped @3,running", "3", "3.0 times its load"},
+		{"most are critical", "1 2 3", "", "ip,status @1,critical @2,critical @3,passing", "1=UNHEALTHY 2=UNHEALTHY 3", "requests that fail .* 66.67%"},
 		{"the end of panic", "1,health=unhealthy 2,health=unhealthy 3", "", "@3", "3", ""},
 		{"spares", "1", "", "ip,state @1,running @2,stopped @3,pending null,terminated", "", ""},
 		{"a reused address", "1", "", "ip,state @1,terminated @1,running", "", ""},
@@ -128,6 +130,9 @@ func TestSyncReadsRows(t *testing.T) {
 	const canary = "1,weight=99,V=x 2,weight=99,V=x 3,weight=2,V=y"
 	checkRuns(t, 2, []repeatedSync{
 		{"same labels", canary, "", "ip,V,metadata.a.id @1,x, @2,x, @4,y,i4", "1*99 2*99 4*2", ""},
+		{"a column named like a label", canary, "", "ip,v @1,x @2,x @3,y @4,y", "1*99 2*99 3*2 4*2", `weight 2\)$`},
+		{"it means something else", "1,V=x", "", "ip,v @1,22.04 @2,22.04", "1 2", `new hosts lack`},
+		{"it is cut short", "1,V=v1 2,V=v2", "", "ip,v @1,v1 @2,v", "refused", "beginning of v2"},
 		{"new labels", canary, "", "ip,V @1,x @2,x @3,y @4,z", "1*99 2*99 3*2 4*99", "range from 2 to 99"},
 		{"the next canary", canary, "", "ip,V @1,x @2,x @4,z", "1*99 2*99 4*2", ""},
 		{"the canary is promoted", canary, "", "ip,V @2,x @3,y @4,y", "2*99 3*2 4*2", "10.0.0.4:80 gets 1.942% .* leaves with 49.5%"},
@@ -164,9 +169,10 @@ endpoints:
     metadata: {filter_metadata: {envoy.lb: {canary: true}, envoy.transport_socket_match: {tls: true}, own: {id: a}}}
 `
 	for list, want := range map[string]string{
-		"@1:81":                               `"one" true [true true "a"]`,
-		"ip,metadata.envoy.lb.canary @2,true": `"" false [true true]`,
-		"ip,metadata.envoy.lb.canary @2,beta": `"" false ["beta" true]`,
+		"@1:81":                                `"one" true [true true "a"]`,
+		"ip,metadata.envoy.lb.canary @2,true":  `"" false [true true]`,
+		"ip,metadata.envoy.lb.canary @1,false": `"one" true [false true "a"]`,
+		"ip,metadata.envoy.lb.canary @2,beta":  `"" false ["beta" true]`,
 	} {
 		_, cla, err := runSync(t, file, list, 2)
 		if err != nil {

@@ -32,6 +32,9 @@ func postponeAll(changes []change) {
 
 // schedule postpones the part of the plan that a running Envoy cannot take in one update.
 func (p *syncPlan) schedule(views []viewpoint, limit float64) error {
+	if len(p.warming) == 0 {
+		return nil
+	}
 	final := p.final()
 	arrivals, departures := p.changes()
 	if len(arrivals)+len(departures) == 0 {
@@ -53,15 +56,6 @@ func (p *syncPlan) schedule(views []viewpoint, limit float64) error {
 				makeAll(departures)
 			}
 		}
-		r.limit = limit
-	}
-	switch result := r.run(); {
-	case result.panicNote != "":
-		p.advise(true, "%s", result.panicNote)
-	case result.harm != "":
-		p.advise(true, "in this step, %s", result.harm)
-	case result.failsOver:
-		p.advise(true, "some requests fail over until the new hosts pass their first health check; ignore_new_hosts_until_first_hc prevents that")
 	}
 	for _, c := range slices.Concat(arrivals, departures) {
 		if c.host.isListed() && !c.isMade() {
@@ -80,7 +74,7 @@ func (p *syncPlan) changes() (arrivals, departures []change) {
 		}
 		c := change{host: h, made: h.hostState, postponed: hostState{restored(h.old), h.from}}
 		switch {
-		case h.isReportedDown(), isDown(h.old), c.made == c.postponed:
+		case h.isReportedDown(), isDown(h.old), c.made == c.postponed, c.made == hostState{h.old, h.from}:
 		case h.old == nil:
 			arrivals = append(arrivals, c)
 		case !h.isListed():

@@ -61,6 +61,11 @@ func syncText(t *testing.T, text, lines string, limit float64) (*Sync, *author.E
 	settings := func(a *workspace.Assignment) *simulate.Options { return a.SimulationOptions(&simulate.Options{}) }
 	s := &Sync{List: list, ListName: "list", MaxLoad: limit, Settings: settings}
 	edited, err := f.Edit([]string{"a"}, f.SyncVerb(s))
+	if err == nil {
+		report := &Report{}
+		f.Judge(report, edited.File, settings, limit)
+		s.Remarks = append(report.Remarks, s.Remarks...)
+	}
 	return s, edited, err
 }
 

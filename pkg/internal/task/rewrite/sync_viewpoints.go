@@ -26,6 +26,10 @@ type viewpoint struct {
 	subset  string // its labels, or "" for the requests that the options describe
 	assumed bool   // no route is known to select the subset
 	mode    string // DefaultMode or WeightedMode if the locality mode is unknown
+
+	routes         []string // that select the subset
+	hasOwnHosts    bool     // the subset does not fall back to others
+	knowsAllRoutes bool     // no request selects a subset that lacks a viewpoint
 }
 
 func (v viewpoint) simulate(cla *endpointv3.ClusterLoadAssignment) (*simulate.Result, error) {
@@ -51,11 +55,11 @@ func (v viewpoint) qualify(text string) string {
 	return text
 }
 
-func (f *File) viewpoints(s *Sync, users []*workspace.Assignment) (all []viewpoint) {
+func (f *File) viewpoints(settings Settings, users []*workspace.Assignment) (all []viewpoint) {
 	for _, a := range users {
 		for _, client := range f.Profile.Validation.Clients {
 			// The edit is validated later, and a mistake in another file must not switch off the guards.
-			v := viewpoint{user: a, client: client, options: hostload.WithoutValidation(s.Settings(a))}
+			v := viewpoint{user: a, client: client, options: hostload.WithoutValidation(settings(a))}
 			switch {
 			case simulate.LocalityModeUnknown(a.Resource, client, v.options):
 				v.mode = DefaultMode
@@ -73,7 +77,7 @@ func (f *File) viewpoints(s *Sync, users []*workspace.Assignment) (all []viewpoi
 // subsetsInUse returns a viewpoint for each subset that a route selects, or for all of them if the routes do not tell.
 func (v viewpoint) subsetsInUse(proxies []*deployment.Deployment) (all []viewpoint) {
 	cluster := v.user.Cluster.Message.GetName()
-	var splits []*simulate.Split
+	subsets, routes := hostload.Subsets{}, map[string][]string{}
 	isComplete := true
 	for _, d := range proxies {
 		if d == nil || d.Assignment(cluster) == nil || len(d.Chains()) == 0 {
@@ -83,18 +87,24 @@ func (v viewpoint) subsetsInUse(proxies []*deployment.Deployment) (all []viewpoi
 		for _, flow := range route.NewTable(d.Chains()).Flows("") {
 			split := flow.Split(diag.Envoy, route.Runtime(d.Bootstrap, v.options), v.options)
 			isComplete = isComplete && split.Untraced == 0 && !flow.FilterMayChooseSubset()
-			splits = append(splits, split)
+			for name, match := range hostload.SelectedSubsets([]*simulate.Split{split}, cluster) {
+				subsets[name] = match
+				routes[name] = append(routes[name], flow.Name)
+			}
 		}
 	}
-	routed := hostload.SelectedSubsets(splits, cluster)
-	subsets := maps.Clone(routed)
-	if len(routed) == 0 || !isComplete {
-		maps.Copy(subsets, v.labelledSubsets())
+	isComplete = isComplete && len(routes) > 0
+	labelled := v.labelledSubsets()
+	if !isComplete {
+		maps.Copy(subsets, labelled)
 	}
 	for _, name := range slices.Sorted(maps.Keys(subsets)) {
 		options := *v.options
 		options.MetadataMatch = subsets[name]
-		all = append(all, viewpoint{user: v.user, client: v.client, options: &options, subset: name, assumed: name != "" && routed[name] == nil})
+		all = append(all, viewpoint{
+			user: v.user, client: v.client, options: &options, subset: name, assumed: name != "" && routes[name] == nil,
+			routes: slices.Compact(slices.Sorted(slices.Values(routes[name]))), hasOwnHosts: labelled[name] != nil, knowsAllRoutes: isComplete,
+		})
 	}
 	return all
 }

@@ -15,8 +15,23 @@ type Unapplied struct {
 	Assignment *eds.Resource // after the edit
 }
 
-// Unapplied runs the rules about updates on each assignment that both versions of the file have.
-func (f *File) Unapplied(after *eds.File) []Unapplied {
+// assignments links a version of the file and returns its assignments, once for each cluster that uses them.
+func (f *File) assignments(version *eds.File) []*workspace.Assignment {
+	linked := &workspace.File{File: new(*version)}
+	workspace.Link([]*workspace.File{linked})
+	var all []*workspace.Assignment
+	for _, r := range linked.Used() {
+		if r.Kind() == eds.KindAssignment && r.File == f.Name {
+			all = append(all, &workspace.Assignment{Resource: r, Validation: f.Profile.Validation, Deployment: f.ws.DeploymentOf(linked, r)})
+		}
+	}
+	return all
+}
+
+// versions is an assignment with one of its clusters, before and after an edit. now is nil if it was renamed or deleted.
+type versions struct{ was, now *workspace.Assignment }
+
+func (f *File) pairs(after *eds.File) (all []versions) {
 	type identity struct{ name, cluster string }
 	identify := func(a *workspace.Assignment) identity {
 		if a.Cluster == nil {
@@ -24,18 +39,28 @@ func (f *File) Unapplied(after *eds.File) []Unapplied {
 		}
 		return identity{a.Name, a.Cluster.Message.GetName()}
 	}
-	before := map[identity][]*workspace.Assignment{}
-	for _, a := range f.assignments(f.File.File) {
-		before[identify(a)] = append(before[identify(a)], a)
+	edited := map[identity][]*workspace.Assignment{}
+	for _, a := range f.assignments(after) {
+		edited[identify(a)] = append(edited[identify(a)], a)
 	}
-	var all []Unapplied
-	for _, now := range f.assignments(after) {
-		namesakes := before[identify(now)]
-		if len(namesakes) == 0 {
+	for _, was := range f.assignments(f.File.File) {
+		pair := versions{was: was}
+		if namesakes := edited[identify(was)]; len(namesakes) > 0 {
+			pair.now = namesakes[0]
+			edited[identify(was)] = namesakes[1:]
+		}
+		all = append(all, pair)
+	}
+	return all
+}
+
+// Unapplied runs the rules about updates on each assignment that both versions of the file have.
+func (f *File) Unapplied(after *eds.File) (all []Unapplied) {
+	for _, pair := range f.pairs(after) {
+		was, now := pair.was, pair.now
+		if now == nil {
 			continue
 		}
-		was := namesakes[0]
-		before[identify(now)] = namesakes[1:]
 		for _, finding := range validate.Update(was.Resource, now.Resource, was.Validation, now.Validation) {
 			// Clusters that share an assignment have the same findings.
 			repeated := func(u Unapplied) bool { return u.Resource == finding.Resource && u.Message == finding.Message }

@@ -1,0 +1,49 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+
+	"github.com/edsctl/edsctl/pkg/author"
+	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
+	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
+	"github.com/edsctl/edsctl/pkg/selector"
+)
+
+// runReplace replaces one address with another. It is meant to be repeated, so it also succeeds if only the new one is left.
+func (o *editOptions) runReplace(ctx context.Context, env *Env, scope *editScope, old, next string) error {
+	for _, address := range []string{old, next} {
+		if address == "all" || strings.ContainsAny(address, "=,/*") && !strings.HasPrefix(address, "unix:") {
+			return usagef("replace: %q is not an address; expected HOST or HOST:PORT", address)
+		}
+	}
+	host, hostErr := hostlist.ParseHost(next)
+	selectors, err := parseSelectors([]string{"address=" + strings.TrimPrefix(old, "unix:"), "address=" + strings.TrimPrefix(next, "unix:")})
+	if err := errors.Join(hostErr, err); err != nil {
+		return usageError(fmt.Errorf("replace: %w", err))
+	}
+	err = o.applyTo(ctx, env, scope, selectors[:1], true, func(t *editedFile) (*plannedEdit, error) {
+		request := &rewrite.Replace{Old: selectors[0], New: host, Settings: o.settings}
+		e, err := o.plan(t, t.ReplaceVerb(request))
+		if err == nil {
+			e.remarks = request.Remarks
+			e.drainsFirst = true
+		}
+		return e, err
+	})
+	if _, ok := errors.AsType[*selector.NoMatchError](err); !ok {
+		return err
+	}
+	findNew := author.Verb{Steps: []author.Step{func(cla *endpointv3.ClusterLoadAssignment) (*author.Outcome, error) {
+		_, err := selectors[1].Select(cla)
+		return &author.Outcome{Messages: []string{fmt.Sprintf("%s is already an endpoint, and %s is not", next, old)}}, err
+	}}}
+	if o.applyTo(ctx, env, scope, selectors[1:], true, func(t *editedFile) (*plannedEdit, error) { return o.plan(t, findNew) }) != nil {
+		return err
+	}
+	return nil
+}

@@ -1,0 +1,60 @@
+package hostlist
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+func TestVendorsAgreeOnSharedStates(t *testing.T) {
+	t.Parallel()
+	for vendor, states := range vendorStates {
+		for rank, words := range states {
+			for word := range strings.FieldsSeq(words) {
+				if got := healthRank(word); got != rank {
+					t.Errorf("%s: %s has rank %d, want %d", vendor, word, got, rank)
+				}
+			}
+		}
+	}
+}
+
+// TestStatesOfAColumn puts each state beside the one that the column usually has, which is the first of up.
+func TestStatesOfAColumn(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ column, up, down string }{
+		{"Status check", "2/2 checks passed,Insufficient data", "1/2 checks passed,Initializing"},
+		{"LifecycleState", "InService", "Standby,EnteringStandby,Detached,Warmed:Running,Warmed:Pending:Wait,Terminating:Retained"},
+		{"TargetHealth.State", "healthy,unavailable", "unused,initial,unhealthy.draining"},
+		{"ACTION", "NONE,REFRESHING", "RECREATING,VERIFYING,ABANDONING"},
+		{"PowerState", "VM running", "Stopped (deallocated),Hibernated (deallocated),PowerState/starting"},
+		{"ProvisioningState", "Succeeded,Updating", "Creating,Failed,Deleting"},
+		{"STATUS", "Running", "Error,Evicted,Completed,Init:0/2,Init:Error,ExitCode:137,OOMKilled,unavailable"},
+		{"PHASE", "Running", "Succeeded,Failed"},
+		{"READY", "1/1,2/2", "0/1,1/2"},
+		{"Status", "alive", "left,leaving,failed"},
+		{"role", "active,standby", ""},
+		{"last job", "completed,error", ""},
+		{"rack", "1/1,1/2", ""},
+	} {
+		usual, _, _ := strings.Cut(c.up, ",")
+		for states, want := range map[string]bool{c.up: false, c.down: true} {
+			for state := range strings.FieldsFuncSeq(states, func(r rune) bool { return r == ',' }) {
+				list, err := Parse(fmt.Appendf(nil, "ip,%s\n10.0.0.1,%s\n10.0.0.2,%s\n", c.column, usual, state))
+				if err != nil {
+					t.Errorf("%s %s: %v", c.column, state, err)
+				} else if isDown := list.Hosts[1].healthRank >= firstDown; isDown != want || list.Hosts[0].healthRank >= firstDown {
+					t.Errorf("%s %s: got %s", c.column, state, summary(list))
+				}
+			}
+		}
+	}
+}
+
+func TestFailedPodWithoutAddress(t *testing.T) {
+	t.Parallel()
+	list, err := Parse([]byte("STATUS,IP\nRunning,10.0.0.1\nError,<none>\nEvicted,<none>\n"))
+	if err != nil || len(list.Hosts) != 1 {
+		t.Errorf("got %v, %v", list, err)
+	}
+}

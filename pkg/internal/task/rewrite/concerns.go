@@ -1,0 +1,134 @@
+package rewrite
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+type concernKind int
+
+// The gate objects to the kinds up to warmUpHarm.
+const (
+	moreFailures concernKind = iota
+	overload
+	warmUpHarm
+	warmUpPanic
+	warmUpFailover
+	unselectedHost
+	mildRisk // makes sync take smaller steps, but is not worth a warning
+)
+
+// concern is a way in which an update harms the requests of one viewpoint.
+type concern struct {
+	kind concernKind
+	text string
+	size float64 // compares concerns of one kind
+	view viewpoint
+}
+
+// concerns judges an update whose new version has the traffic after.
+func (v rehearsedView) concerns(u *hostload.Update, after *simulate.Result, limit float64) (found []concern, err error) {
+	add := func(kind concernKind, text string, size float64) {
+		found = append(found, concern{kind, text, size, v.viewpoint})
+	}
+	if !v.before.Accepted() || !after.Accepted() {
+		return nil, nil
+	}
+	var harm *RefusedError
+	var states []hostload.WarmUp
+	wait := parallel.Go(func() { harm = harmOf(v.before, after, limit) })
+	if v.client == diag.Envoy {
+		states, err = u.WarmUps(v.before, after, v.options)
+	}
+	wait()
+	if harm != nil && v.client == diag.Envoy && len(u.Kept) > 0 {
+		harm.Reason += " once the removed hosts stop"
+	}
+	if harm != nil && harm.Allowance > 0 {
+		add(overload, harm.Reason, harm.Allowance)
+	} else if harm != nil {
+		add(moreFailures, harm.Reason, hostload.FailingShare(after))
+	}
+	for _, state := range states {
+		wait := parallel.Go(func() { harm = harmOf(v.before, state.Traffic, limit) })
+		if text := state.Harm(true); text != "" {
+			add(warmUpHarm, text, hostload.FailingShare(state.Traffic))
+		}
+		wait()
+		switch {
+		case state.ReplacesAll: // its harm says where the requests go
+		case state.Unchecked > 0:
+			add(warmUpPanic, state.PanicNote(), state.Unchecked)
+		case v.failsOver(state.Traffic):
+			add(warmUpFailover, "some requests fail over until the new hosts pass their first health check", 0)
+		case harm != nil:
+			add(mildRisk, harm.Reason, 0)
+		}
+	}
+	return found, err
+}
+
+// summarize describes the worst concern of each kind, and names the other subsets that share it.
+func summarize(all []concern) (warnings []string) {
+	for kind := range mildRisk {
+		same := where(all, func(c concern) bool { return c.kind == kind })
+		if len(same) == 0 {
+			continue
+		}
+		certain := preferring(same, func(c concern) bool { return !c.view.assumed })
+		worst := slices.MaxFunc(certain, func(a, b concern) int { return cmp.Compare(a.size, b.size) })
+		if slices.ContainsFunc(same, func(c concern) bool {
+			return c.text == worst.text && c.view.mode != "" && c.view.mode != worst.view.mode
+		}) {
+			worst.view.mode = ""
+		}
+		text := worst.view.introduction() + worst.text
+		if kind == warmUpPanic || kind == warmUpFailover {
+			text += "; add hosts only once they answer"
+		}
+		others := where(same, func(c concern) bool { return c.view.requests() != worst.view.requests() })
+		if names := mapped(others, func(c concern) string { return c.view.requests() }); len(names) > 0 {
+			text += "; this also affects " + phrase.List(slices.Compact(names), phrase.Few)
+		}
+		warnings = append(warnings, text)
+	}
+	return warnings
+}
+
+// modeConditions says when a result for one locality mode holds.
+var modeConditions = map[string]string{
+	DefaultMode:  "if the cluster ignores locality weights",
+	WeightedMode: "if the cluster uses locality weights",
+}
+
+// requests names the requests of a viewpoint.
+func (v viewpoint) requests() string {
+	switch {
+	case v.client != diag.Envoy:
+		return "gRPC clients"
+	case v.subset != "":
+		return "subset " + v.subset
+	}
+	return "Envoy's other requests"
+}
+
+// introduction begins a sentence about the requests of a viewpoint.
+func (v viewpoint) introduction() string {
+	switch {
+	case v.client != diag.Envoy:
+		return "for gRPC clients, "
+	case v.mode != "":
+		return modeConditions[v.mode] + ", "
+	case v.assumed:
+		return "in subset " + v.subset + ", which may be in use, "
+	case v.subset != "":
+		return "in subset " + v.subset + " (route " + phrase.List(v.routes, 1) + "), "
+	}
+	return ""
+}

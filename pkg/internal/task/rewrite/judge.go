@@ -1,0 +1,129 @@
+package rewrite
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
+	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// Settings returns the options with which an assignment is simulated.
+type Settings func(*workspace.Assignment) *simulate.Options
+
+// Effect is what an edit does to the traffic of one assignment, for one client and cluster.
+type Effect struct {
+	Assignment string
+	Cluster    string // empty if it is unknown or has the assignment's name
+	Subset     string // set if all routes select subsets
+	diff.Traffic
+}
+
+// Judge adds to a report how a new version of the file moves the traffic, and a warning for each kind of harm. Every verb
+// ends here, so the same update gets the same warnings however it was made.
+func (f *File) Judge(r *Report, after *eds.File, settings Settings, maxLoad float64) {
+	for _, p := range f.pairs(after) {
+		var warnings []string
+		if p.now != nil {
+			j := judgement{versions: p, settings: settings, maxLoad: maxLoad}
+			if err := j.run(f); err != nil {
+				r.Notes = append(r.Notes, fmt.Sprintf("the effect on traffic is unknown: %s: %v", p.was.Name, err))
+			}
+			r.Effects = append(r.Effects, j.effects...)
+			warnings = summarize(j.concerns)
+		} else if c := p.was.Cluster; c != nil && c.File != f.Name && p.was.HasName(c.Message.GetName()) {
+			warnings = []string{fmt.Sprintf("cluster %q in %s still asks for this name, and will get no endpoints", c.Message.GetName(), c.File)}
+		}
+		for _, text := range warnings {
+			r.Remarks = withRemark(r.Remarks, true, "%s: %s", p.was.Name, text)
+		}
+	}
+}
+
+// judgement compares the versions of an assignment for one cluster.
+type judgement struct {
+	versions
+	settings Settings
+	maxLoad  float64
+
+	changes  *diff.Result
+	update   *hostload.Update
+	effects  []Effect
+	concerns []concern
+}
+
+func (j *judgement) pair() diff.Pair { return diff.Pair{Old: j.was.Resource, New: j.now.Resource} }
+
+func (j *judgement) run(f *File) error {
+	j.changes = diff.Compare(j.pair())
+	if j.changes.Same() {
+		return nil
+	}
+	verdicts := j.settings(j.now).Check(j.now.Resource) // once, instead of in every simulation
+	setAside := j.now.Obstacle()
+	j.update = hostload.NewUpdate(j.was.Resource, j.now.Resource, f.Profile.Validation.EnvoyVersion)
+	views := f.viewpoints(j.settings, []*workspace.Assignment{j.was})
+	onlySubsets := every(views, func(v viewpoint) bool { return v.subset != "" || v.client != diag.Envoy })
+	for _, v := range j.affected(views) {
+		if v.mode == WeightedMode { // one comparison covers both modes
+			continue
+		}
+		effect, err := j.compare(v)
+		if err != nil {
+			return err
+		}
+		if kind := verdicts[v.client].Kind; kind != diag.Accept && kind != diag.NotApplicable {
+			effect.NewVerdict = string(kind)
+		}
+		if setAside != nil {
+			effect.Notes = append(effect.Notes, obstacle.Note(setAside).Format(nil))
+		}
+		if v.subset == "" || onlySubsets {
+			j.effects = append(j.effects, effect)
+		}
+	}
+	return j.findUnselected(views)
+}
+
+// compare records the concerns of a viewpoint, and returns its shares as diff shows them.
+func (j *judgement) compare(v viewpoint) (Effect, error) {
+	effect := Effect{Assignment: j.was.Name, Subset: v.subset}
+	if c := j.now.Cluster; c != nil && c.Message.GetName() != j.was.Name {
+		effect.Cluster = c.Message.GetName()
+	}
+	oldOptions := v.options
+	v.options = new(*oldOptions)
+	v.options.Clusters = j.settings(j.now).Clusters
+	result := *j.changes
+	if err := result.Impact(j.pair(), v.client, oldOptions, v.options); err != nil {
+		return effect, err
+	}
+	modes := result.Traffic[0].Modes()
+	for i, t := range modes {
+		v.mode = ""
+		if len(modes) > 1 {
+			v.mode = []string{DefaultMode, WeightedMode}[i]
+		}
+		view := rehearsedView{v, t.Before, func() *simulate.Result { return t.After }}
+		found, err := view.concerns(j.update, t.After, j.maxLoad)
+		if err != nil {
+			return effect, err
+		}
+		j.concerns = append(j.concerns, found...)
+	}
+	_, err := j.update.ShowKept(&result, j.was.Resource, oldOptions, v.options)
+	effect.Traffic = result.Traffic[0]
+	return effect, err
+}
+
+func withRemark(all []Remark, isWarning bool, format string, args ...any) []Remark {
+	if r := (Remark{isWarning, fmt.Sprintf(format, args...)}); !slices.Contains(all, r) {
+		return append(all, r)
+	}
+	return all
+}
