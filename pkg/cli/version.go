@@ -15,7 +15,7 @@ import (
 )
 
 // grpcVersion is the release of grpc-go that the rules describe.
-const grpcVersion = "1.85"
+const grpcVersion = "1.86"
 
 // envoyVersions lists the values of --envoy-version, newest first.
 func envoyVersions() []string {

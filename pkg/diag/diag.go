@@ -77,7 +77,7 @@ func ParseEffect(s string) (Effect, error) {
 // Client is a data plane that receives an assignment.
 type Client uint8
 
-// The clients: Envoy 1.40 and grpc-go 1.85.
+// The clients: Envoy and grpc-go.
 const (
 	Envoy Client = iota
 	GRPC

@@ -45,6 +45,7 @@ import (
 	_ "github.com/envoyproxy/go-control-plane/envoy/extensions/access_loggers/stats/v3"
 	_ "github.com/envoyproxy/go-control-plane/envoy/extensions/access_loggers/stream/v3"
 	_ "github.com/envoyproxy/go-control-plane/envoy/extensions/access_loggers/wasm/v3"
+	_ "github.com/envoyproxy/go-control-plane/envoy/extensions/ai_protocol_manager/external_buffer/in_memory/v3"
 	_ "github.com/envoyproxy/go-control-plane/envoy/extensions/bootstrap/dynamic_modules/v3"
 	_ "github.com/envoyproxy/go-control-plane/envoy/extensions/bootstrap/internal_listener/v3"
 	_ "github.com/envoyproxy/go-control-plane/envoy/extensions/bootstrap/reverse_tunnel/downstream_socket_interface/v3"
@@ -255,6 +256,7 @@ import (
 	_ "github.com/envoyproxy/go-control-plane/envoy/extensions/internal_redirect/previous_routes/v3"
 	_ "github.com/envoyproxy/go-control-plane/envoy/extensions/internal_redirect/safe_cross_scheme/v3"
 	_ "github.com/envoyproxy/go-control-plane/envoy/extensions/key_value/file_based/v3"
+	_ "github.com/envoyproxy/go-control-plane/envoy/extensions/load_balancing_policies/autosharding/v3"
 	_ "github.com/envoyproxy/go-control-plane/envoy/extensions/load_balancing_policies/client_side_weighted_round_robin/v3"
 	_ "github.com/envoyproxy/go-control-plane/envoy/extensions/load_balancing_policies/cluster_provided/v3"
 	_ "github.com/envoyproxy/go-control-plane/envoy/extensions/load_balancing_policies/common/v3"
@@ -283,6 +285,7 @@ import (
 	_ "github.com/envoyproxy/go-control-plane/envoy/extensions/matching/input_matchers/ip/v3"
 	_ "github.com/envoyproxy/go-control-plane/envoy/extensions/matching/input_matchers/metadata/v3"
 	_ "github.com/envoyproxy/go-control-plane/envoy/extensions/matching/input_matchers/runtime_fraction/v3"
+	_ "github.com/envoyproxy/go-control-plane/envoy/extensions/matching/input_matchers/uri_template/v3"
 	_ "github.com/envoyproxy/go-control-plane/envoy/extensions/network/dns_resolver/apple/v3"
 	_ "github.com/envoyproxy/go-control-plane/envoy/extensions/network/dns_resolver/cares/v3"
 	_ "github.com/envoyproxy/go-control-plane/envoy/extensions/network/dns_resolver/getaddrinfo/v3"
@@ -430,6 +433,7 @@ var v3Packages = []string{
 	"envoy.extensions.access_loggers.stats.v3",
 	"envoy.extensions.access_loggers.stream.v3",
 	"envoy.extensions.access_loggers.wasm.v3",
+	"envoy.extensions.ai_protocol_manager.external_buffer.in_memory.v3",
 	"envoy.extensions.bootstrap.dynamic_modules.v3",
 	"envoy.extensions.bootstrap.internal_listener.v3",
 	"envoy.extensions.bootstrap.reverse_tunnel.downstream_socket_interface.v3",
@@ -640,6 +644,7 @@ var v3Packages = []string{
 	"envoy.extensions.internal_redirect.previous_routes.v3",
 	"envoy.extensions.internal_redirect.safe_cross_scheme.v3",
 	"envoy.extensions.key_value.file_based.v3",
+	"envoy.extensions.load_balancing_policies.autosharding.v3",
 	"envoy.extensions.load_balancing_policies.client_side_weighted_round_robin.v3",
 	"envoy.extensions.load_balancing_policies.cluster_provided.v3",
 	"envoy.extensions.load_balancing_policies.common.v3",
@@ -668,6 +673,7 @@ var v3Packages = []string{
 	"envoy.extensions.matching.input_matchers.ip.v3",
 	"envoy.extensions.matching.input_matchers.metadata.v3",
 	"envoy.extensions.matching.input_matchers.runtime_fraction.v3",
+	"envoy.extensions.matching.input_matchers.uri_template.v3",
 	"envoy.extensions.network.dns_resolver.apple.v3",
 	"envoy.extensions.network.dns_resolver.cares.v3",
 	"envoy.extensions.network.dns_resolver.getaddrinfo.v3",

@@ -35,7 +35,13 @@ var envoyTypeSet = sync.OnceValue(func() map[string]bool {
 })
 
 // policySince are the packages of policies that not every Envoy has, with the first minor version that does; 0: none.
-var policySince = map[string]int{"wrr_locality.v3": 37, "dynamic_modules.v3": 38, "load_aware_locality.v3": 39, "pick_first.v3": 0}
+var policySince = map[string]int{"wrr_locality.v3": 37, "dynamic_modules.v3": 38, "load_aware_locality.v3": 39, "pick_first.v3": 0, "autosharding.v3": 0}
+
+// packageSince has the other packages by which the API module is ahead of Envoy's releases.
+var packageSince = map[string]int{
+	"envoy.extensions.ai_protocol_manager.external_buffer.in_memory.v3": 41,
+	"envoy.extensions.matching.input_matchers.uri_template.v3":          41,
+}
 
 var v2Package = regexp.MustCompile(`^envoy\..*\.?v2(alpha\d*)?(\.|$)`)
 
@@ -59,7 +65,7 @@ func UnknownTypeReason(name string, version int) string {
 		if some && (since == 0 || version < since) || !isLinked(name) { // all that Envoy has are
 			return "Envoy does not support this load balancing policy"
 		}
-	case first == "envoy" && !envoyTypeSet()[outermost(name)]:
+	case first == "envoy" && !envoyTypeSet()[outermost(name)], version < packageSince[pkg]:
 		return fmt.Sprintf("type %q is unknown to Envoy", name)
 	}
 	return ""

@@ -66,3 +66,20 @@ func TestOutermost(t *testing.T) {
 		}
 	}
 }
+
+// The API module has these types, but Envoy 1.40 does not.
+func TestTypesAheadOfEnvoy(t *testing.T) {
+	t.Parallel()
+	found := 0
+	for name := range envoyTypeSet() {
+		if pkg := packageOf(name); packageSince[pkg] == 41 || pkg == PolicyPackage+"autosharding.v3" {
+			found++
+			if UnknownTypeReason(name, 40) == "" {
+				t.Errorf("%s counts as known to Envoy 1.40", name)
+			}
+		}
+	}
+	if found != 3 {
+		t.Errorf("found %d such types, want 3", found)
+	}
+}

@@ -86,6 +86,9 @@ var newFields = sync.OnceValue(func() map[protoreflect.FullName]int {
 		"envoy.config.core.v3.HealthCheck.name":                                                                                          40,
 		"envoy.config.core.v3.PathConfigSource.poll_interval":                                                                            40,
 		"envoy.type.metadata.v3.MetadataKey.PathSegment.index":                                                                           40,
+		"envoy.extensions.filters.http.ai_protocol_manager.v3.AiProtocolManager.external_buffer_config":                                  41,
+		"envoy.extensions.filters.http.mcp_json_rest_bridge.v3.ToolConfig.mcp_param_headers":                                             41,
+		"envoy.extensions.watchdog.backtrace_action.v3.BacktraceActionConfig.log_level":                                                  41,
 	}
 })
 
