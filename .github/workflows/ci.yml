@@ -55,3 +55,5 @@ jobs:
       - name: Check that the version names the commit
         run: edsctl version | grep -F "commit ${GITHUB_SHA:0:8}"
       - run: .ci/smoke edsctl
+      - run: make test
+        if: runner.os == 'macOS'

@@ -24,7 +24,7 @@ func TestScripts(t *testing.T) {
 		UpdateScripts:       os.Getenv("UPDATE") != "",
 		RequireExplicitExec: true,
 		RequireUniqueNames:  true,
-		Cmds:                map[string]func(*testscript.TestScript, bool, []string){"status": status, "admin": admin, "loadenv": loadenv, "webproxy": webproxy},
+		Cmds:                map[string]func(*testscript.TestScript, bool, []string){"status": status, "admin": admin, "loadenv": loadenv, "round": round, "webproxy": webproxy},
 		Setup: func(env *testscript.Env) error {
 			env.Setenv("XDG_CONFIG_HOME", env.WorkDir+"/.config")
 			env.Setenv("NO_COLOR", "")

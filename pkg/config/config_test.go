@@ -105,7 +105,7 @@ func TestPathsAreRelativeToTheFile(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Chdir("deploy/staging")
+	t.Chdir(filepath.Join(root, "deploy/staging")) // a relative path would resolve the links in root
 	name, err := FindProject(".")
 	if name != "../../.edsctl.yaml" || err != nil {
 		t.Fatalf("found %q, %v", name, err)
