@@ -11,7 +11,7 @@ COMMIT ?= $(shell git rev-parse HEAD 2>/dev/null)
 LINKFLAGS = -s -w -X main.version=$(VERSION) -X main.commit=$(COMMIT)
 FUZZTIME ?= 30s
 # The release of Envoy that make conformance installs and runs.
-ENVOY_VERSION ?= 1.40.2
+ENVOY_VERSION ?= $(shell cat conformance/release/envoy.txt)
 # The packages that run goroutines or share state between them. RACE=./... tests all, which takes minutes longer.
 RACE ?= ./pkg/cli ./pkg/diff ./pkg/document ./pkg/edscheck ./pkg/input ./pkg/validate ./pkg/xds/... \
 	$(addprefix ./pkg/internal/,base/atomicfile base/parallel read/decode read/gittree read/hoststatus load/kube load/rendering) \

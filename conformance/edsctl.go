@@ -10,6 +10,8 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strconv"
+
+	"github.com/edsctl/edsctl/conformance/release"
 )
 
 // prediction is what edsctl says of a case.
@@ -140,9 +142,9 @@ func predictSome(ctx context.Context, o options, args []string, dir string, r ro
 
 // minor is the version of Envoy as edsctl's flag takes it: 1.40 of 1.40.0.
 func (o options) minor() string {
-	var major, minor int
-	if _, err := fmt.Sscanf(o.version, "%d.%d", &major, &minor); err != nil {
+	minor, err := release.Modelled(o.version)
+	if err != nil {
 		return o.version
 	}
-	return strconv.Itoa(major) + "." + strconv.Itoa(minor)
+	return "1." + strconv.Itoa(minor)
 }

@@ -14,6 +14,8 @@ import (
 	"os/signal"
 	"path/filepath"
 	"slices"
+
+	"github.com/edsctl/edsctl/conformance/release"
 )
 
 type options struct {
@@ -31,7 +33,7 @@ type options struct {
 
 func main() {
 	var o options
-	flag.StringVar(&o.version, "version", "1.40.2", "release of Envoy to install and run")
+	flag.StringVar(&o.version, "version", release.Envoy(), "release of Envoy to install and run")
 	flag.StringVar(&o.envoy, "envoy", "", "Envoy binary of that version, instead of installing one")
 	flag.StringVar(&o.edsctl, "edsctl", "", "edsctl binary, instead of building one")
 	flag.StringVar(&o.dir, "dir", ".conformance/run", "folder for the inputs")

@@ -16,6 +16,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/edsctl/edsctl/conformance/release"
 	"github.com/edsctl/edsctl/internal/envoyrun"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -31,7 +32,7 @@ type testCase struct {
 
 var (
 	envoy   = flag.String("envoy", "envoy", "Envoy binary")
-	version = flag.String("version", "1.40.2", "release of that binary")
+	version = flag.String("version", release.Envoy(), "release of that binary")
 	dir     = flag.String("dir", ".conformance/config", "folder for the mutated bootstraps")
 	seed    = flag.Uint64("seed", 1, "seed of the mutations")
 	count   = flag.Int("mutations", 1100, "number of random mutations")
@@ -50,8 +51,8 @@ func main() {
 }
 
 func run(ctx context.Context) error {
-	var minor int
-	if _, err := fmt.Sscanf(*version, "1.%d", &minor); err != nil {
+	minor, err := release.Modelled(*version)
+	if err != nil {
 		return fmt.Errorf("-version: %w", err)
 	}
 	binary, err := exec.LookPath(*envoy)

@@ -10,6 +10,8 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
+
+	"github.com/edsctl/edsctl/conformance/release"
 )
 
 type options struct {
@@ -34,7 +36,7 @@ type options struct {
 func main() {
 	var o options
 	flag.StringVar(&o.envoy, "envoy", "", "the Envoy binary; without it only grpc-go is asked")
-	flag.StringVar(&o.version, "version", "1.40.0", "release that the Envoy binary is")
+	flag.StringVar(&o.version, "version", release.Envoy(), "release that the Envoy binary is")
 	flag.StringVar(&o.dir, "dir", ".conformance/traffic", "folder for bootstraps and assignments")
 	flag.Uint64Var(&o.seed, "seed", 1, "of the random scenarios")
 	flag.IntVar(&o.hashes, "hashes", 20, "number of random scenarios with a hash policy")
@@ -70,9 +72,11 @@ func run(ctx context.Context, o options) (failed int, err error) {
 	if err != nil {
 		return 0, err
 	}
-	if _, err := fmt.Sscanf(o.version, "1.%d", &o.minor); err != nil {
-		return 0, fmt.Errorf("-version: %q is not a release of Envoy 1", o.version)
+	minor, err := release.Modelled(o.version)
+	if err != nil {
+		return 0, fmt.Errorf("-version: %w", err)
 	}
+	o.minor = minor
 	if err := os.MkdirAll(o.dir, 0o700); err != nil {
 		return 0, err
 	}
