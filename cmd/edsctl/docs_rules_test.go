@@ -55,12 +55,16 @@ const rulesIntro = `# Rules
 
 What ` + "`edsctl validate`" + ` reports, by id. ` + "`edsctl rules ID`" + ` explains one on the terminal.
 
-The severity is that for Envoy; it is lower where the effect that applies to the input is weaker. Pages say where in a
-client's own order of checks a rule decides: a number, the smaller the earlier. For Envoy they are the file and its
-syntax (00), the type of the response and of its resources (01 to 04), unknown fields (05), durations (06), constraints
-(07), the watch for the name (08), the EDS cluster (09), the making of the cluster (10), its policy (11), the hosts (12),
-sums over them (13) and their use (14). For gRPC: the response and the Cluster (00), decoding (02 to 04), drops (05),
-the localities one by one (06), priorities (07) and the watch (08). "-" decides nothing.
+The table gives the severity for Envoy. A finding has a lower severity if the mistake does less
+harm in that input.
+
+A client stops at the first error, so the order of its checks decides which error it reports. Each page gives the rule's stage in
+that order, or "-" if the rule does not affect the verdict.
+
+| Client | Stages |
+|---|---|
+| Envoy | The file's syntax (00), the types of the response and its resources (01 to 04), unknown fields (05), durations (06), constraints (07), the subscribed name (08), the EDS cluster (09), creating the cluster (10), its policy (11), its hosts (12), sums of weights (13), using the hosts (14), listeners and routes (15) |
+| gRPC | The response and the Cluster (00), decoding (02 to 04), drops (05), each locality (06), priorities (07), the subscribed name (08) |
 
 | rule | severity | about |
 |---|---|---|
