@@ -19,7 +19,9 @@ func validationText(w io.Writer, v *Validation, o Options) error {
 	t := findingWriter{textWriter: newTextWriter(w, o), v: v}
 	findings, omitted := v.forPeople(o)
 	var folded map[*diag.Finding][]*diag.Finding
+	var spellings []*diag.Finding
 	if !o.showsEverything() {
+		spellings, findings = partition(findings, isAboutSpelling)
 		findings, t.consequences = splitConsequences(findings)
 		findings, folded = foldFindings(findings)
 	}
@@ -31,6 +33,7 @@ func validationText(w io.Writer, v *Validation, o Options) error {
 		t.finding(f)
 		t.foldedLine(folded[f], advice)
 	}
+	t.spellingLines(spellings)
 	t.verdicts(advice)
 	if !o.Quiet {
 		t.paragraph(paragraph{text: v.summary(omitted), wrap: wrapOnTerminal})
@@ -82,10 +85,14 @@ func (t *findingWriter) logged(message string) string {
 	return bounded(phrase.ClientMessage(message))
 }
 
+func (t *findingWriter) headline(f *diag.Finding, text string) {
+	t.message("", placeOf(f.File, f.Span.Start), span{text: ": "}, severitySpan(f.Severity),
+		span{text: ": " + bounded(text) + " "}, ruleSpan(f.Rule))
+}
+
 func (t *findingWriter) finding(f *diag.Finding) {
 	const indent = "  "
-	t.message("", placeOf(f.File, f.Span.Start), span{text: ": "}, severitySpan(f.Severity),
-		span{text: ": " + bounded(f.Message) + " "}, ruleSpan(f.Rule))
+	t.headline(f, f.Message)
 	t.snippet(f)
 	if !f.Span.IsKnown() && f.Resource != "" {
 		resource := strings.TrimSpace(fmt.Sprintf("%q %s", shortened(f.Resource, maxName), f.Path))

@@ -1,0 +1,33 @@
+package render
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+)
+
+// isAboutSpelling reports whether a finding concerns only a deprecated or non-standard way to write something that works.
+// In most repositories, these outnumber all others.
+func isAboutSpelling(f *diag.Finding) bool {
+	return (f.Rule == "deprecated-field" || f.Rule == "json-lenient") && f.Severity < diag.Error
+}
+
+// spellingLines writes one line for each field, with its first place and its count.
+func (t *findingWriter) spellingLines(findings []*diag.Finding) {
+	for _, same := range groupBy(findings, mistakeOf) {
+		first := same[0]
+		text := first.Message
+		if field := mistakeOf(first).field; field != "" && !strings.Contains(text, strconv.Quote(field)) {
+			text = field + ": " + text
+		}
+		switch files := len(groupBy(same, func(f *diag.Finding) string { return f.File })); {
+		case files > 1:
+			text += fmt.Sprintf(" (%d times in %d files)", len(same), files)
+		case len(same) > 1:
+			text += fmt.Sprintf(" (%d times)", len(same))
+		}
+		t.headline(first, joinNonEmpty("; ", text, first.Hint))
+	}
+}
