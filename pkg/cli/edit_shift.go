@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/selector"
@@ -43,7 +44,7 @@ func (o *editOptions) shiftPlanner(args []string) (planner, error) {
 		request := &rewrite.Shift{Selector: selection, Share: share, Settings: o.settings}
 		e, err := o.plan(t, t.ShiftVerb(request))
 		if err != nil {
-			return nil, shiftError(err, args[0], args[1])
+			return nil, o.shiftError(err, args[0], args[1])
 		}
 		e.shares = request.Outcomes
 		return e, nil
@@ -52,11 +53,14 @@ func (o *editOptions) shiftPlanner(args []string) (planner, error) {
 
 const localityModeHint = "say whether the cluster uses locality weights with --locality-weighted or --locality-weighted=false, or give it with --cluster FILE"
 
-func shiftError(err error, selection, share string) error {
+func (o *editOptions) shiftError(err error, selection, share string) error {
 	if unreachable, ok := errors.AsType[*rewrite.UnreachableError](err); ok {
 		hints := unreachable.Notes
 		if unreachable.DependsOnMode {
 			hints = []string{localityModeHint}
+		}
+		if r := unreachable.Rejected; r != nil && o.verbose > 0 {
+			hints = []string{r.Client + " reports: " + phrase.ClientMessage(r.Message)}
 		}
 		return &codeError{exitFindings, hint.With(fmt.Errorf("cannot give %s a share of %s: %w", selection, share, err), hints...)}
 	}
@@ -110,7 +114,7 @@ func (o *editOptions) runRouteShift(cmd *cobra.Command, env *Env, scope *editSco
 		}
 		edited, err := t.ShiftRoutes(cluster, share, named)
 		if err != nil {
-			return nil, shiftError(fmt.Errorf("%s: %w", t.Name, err), "cluster="+cluster, percent)
+			return nil, o.shiftError(fmt.Errorf("%s: %w", t.Name, err), "cluster="+cluster, percent)
 		}
 		return &plannedEdit{Edited: edited, file: t}, nil
 	})

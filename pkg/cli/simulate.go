@@ -41,6 +41,8 @@ type simulateOptions struct {
 	capacity     float64
 	maxFailed    optionalPercentFlag
 	assertions   []string
+
+	causes workspace.Causes // of rejections
 }
 
 func newSimulateCmd(env *Env) *cobra.Command {
@@ -211,6 +213,7 @@ func (o *simulateOptions) loadSubjects(cmd *cobra.Command, env *Env, shared *sim
 }
 
 func (o *simulateOptions) subjectsIn(cmd *cobra.Command, inv *workspace.Inventory, shared *simulate.Options, paths []string) ([]scenario.Subject, []workspace.Assignment, error) {
+	o.causes.Files = append(o.causes.Files, inv.Files...)
 	if o.usesRoutes() {
 		return o.routeSubjects(inv, shared)
 	}
@@ -264,9 +267,11 @@ func (o *simulateOptions) write(cmd *cobra.Command, env *Env, outcome *scenario.
 		documented := redact.HideConfidential(&render.Simulation{Results: outcome.Documented}, env.confidential)
 		write := func(w io.Writer, format string, options render.Options) error {
 			report := *out
-			if format == "json" || format == "csv" { // people get one note, and programs read each verdict
+			if isForPrograms(format) { // people get one note, and programs read each verdict
 				report.Results = redact.HideConfidential(outcome.WithObstacles(out.Results), env.confidential)
 				report.Before = redact.HideConfidential(outcome.WithObstacles(out.Before), env.confidential)
+			} else {
+				report.Results = o.withCauses(env, out.Results, options.Verbose)
 			}
 			if err := report.Write(w, format, options); err != nil {
 				return err
@@ -276,22 +281,18 @@ func (o *simulateOptions) write(cmd *cobra.Command, env *Env, outcome *scenario.
 		return writeTargets(cmd.Context(), env, o.outputs, write, renderOptions(cmd, env))
 	}
 	out := &render.Sweeps{Sweeps: outcome.Sweeps, Rejected: outcome.NotSwept, Notes: o.gaps.allNotes(adviceFor(cmd))}
-	err := writeTargets(cmd.Context(), env, o.outputs, out.Write, renderOptions(cmd, env))
+	write := func(w io.Writer, format string, options render.Options) error {
+		report := *out
+		if !isForPrograms(format) {
+			report.Rejected = o.withCauses(env, out.Rejected, options.Verbose)
+		}
+		return report.Write(w, format, options)
+	}
+	err := writeTargets(cmd.Context(), env, o.outputs, write, renderOptions(cmd, env))
 	if err == nil && o.plot != "" && len(out.Sweeps) > 0 {
 		err = writePlot(cmd.Context(), env, o.plot, out)
 	}
 	return err
-}
-
-// writeDocumented continues a report for people with the results that --as-documented would give in place of rejections.
-func writeDocumented(w io.Writer, s *render.Simulation, format string, o render.Options) error {
-	if len(s.Results) == 0 || format != "table" && format != "markdown" {
-		return nil
-	}
-	if _, err := fmt.Fprint(w, "\nIf the drops were applied as the API documents them (--as-documented):\n\n"); err != nil {
-		return err
-	}
-	return s.Write(w, format, o)
 }
 
 // renderOptions returns the options for each target. Only a terminal gets colour and bars.
@@ -340,7 +341,7 @@ func (o *simulateOptions) rejected(outcome *scenario.Outcome) error {
 		case !o.onlyCSV():
 			return errFindings()
 		default:
-			text := fmt.Sprintf("%s (%s): %s: %s", render.OneLine(r.Name), r.Client, r.Verdict, render.Reason(r.Message))
+			text := fmt.Sprintf("%s (%s): %s: %s", render.OneLine(r.Name), r.Client, r.Verdict, render.Reason(o.causes.Describe(r)))
 			errs = append(errs, &codeError{exitFindings, errors.New(strings.TrimSuffix(text, ": "))})
 		}
 	}

@@ -144,6 +144,7 @@ func sharedNotes(parts []noted, showAll bool) (texts []string) {
 
 // withoutSourceNotes returns a copy of the diff without the notes that name the files of clusters and nodes. They stay if
 // only one version of an assignment takes its cluster from another file, because that can surprise.
+// It also cuts the clients' messages to their cause.
 func (d *Diff) withoutSourceNotes() *Diff {
 	out := *d
 	out.Assignments = slices.Clone(d.Assignments)
@@ -153,6 +154,8 @@ func (d *Diff) withoutSourceNotes() *Diff {
 		a.Traffic = slices.Clone(a.Traffic)
 		for j := range a.Traffic {
 			t := &a.Traffic[j]
+			t.OldMessage = lastClause(t.OldMessage)
+			t.NewMessage = lastClause(t.NewMessage)
 			if t.Before == nil || t.After == nil || len(t.Clusters) == 0 && (len(t.Before.Notes) == 0) != (len(t.After.Notes) == 0) {
 				continue
 			}

@@ -6,6 +6,7 @@
 package obstacle
 
 import (
+	"cmp"
 	"fmt"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
@@ -74,8 +75,5 @@ func Note(f *diag.Finding) diag.Note {
 
 // Advice says what to do about an obstacle.
 func Advice(f *diag.Finding) string {
-	if f.Rule == "node-id-missing" { // the file is probably correct
-		return f.Hint
-	}
-	return "run 'edsctl validate' for details"
+	return cmp.Or(f.Hint, "run 'edsctl validate' for details")
 }

@@ -231,7 +231,7 @@ func (report *Report) RelevantNotes(v *Verdict, passes bool) diag.Notes {
 	simulated := len(v.Reasons) == 0 || slices.ContainsFunc(report.Results, func(r *Result) bool { return len(r.Traffic) > 0 })
 	notes := slices.DeleteFunc(slices.Clone(report.Notes), func(n diag.Note) bool {
 		isFinding := n.At.IsKnown() && lint.Lookup(n.Code) != nil
-		if said[n.Text] || warned[n.Code] {
+		if said[n.Text] || warned[n.Code] || n.Code == codeClientMessage {
 			return true
 		}
 		return isFinding && rejected[n.File] || !simulated && istio.IsAssumption(n)

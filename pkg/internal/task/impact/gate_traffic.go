@@ -119,8 +119,13 @@ func (r *Result) rejectionReasons(t *diff.Traffic, at diff.Change) []Reason {
 	if t.OldVerdict == t.NewVerdict {
 		version = bothVersions
 	}
-	text := rejection(t.Client, t.NewVerdict, version, t.NewMessage)
-	rejected := newReason(reasonRejected, cmp.Or(r.NewFile, r.Name), at, text)
+	cause := cmp.Or(r.causes[t.Client], &diag.Finding{Message: t.NewMessage})
+	place := at
+	if cause.Span.IsKnown() {
+		place = diff.Change{File: cause.File, Line: cause.Span.Start.Line}
+	}
+	rejected := newReason(reasonRejected, cmp.Or(r.NewFile, r.Name), place, rejection(t.Client, t.NewVerdict, version, cause.Message))
+	rejected.Display.Advice = cause.Hint
 	if newlyRefused(t) {
 		return []Reason{rejected}
 	}

@@ -88,6 +88,8 @@ type Result struct {
 
 	// failureChecks has, for each client, a condition that the input cannot show and under which no more requests fail.
 	failureChecks [len(diag.Clients)]string
+	// causes has the finding for which each client, by name, does not accept the new version.
+	causes map[string]*diag.Finding
 }
 
 // The kinds of changes that only a comparison of whole configurations finds.
@@ -144,6 +146,7 @@ func compareSides(before, after Side, o Options) (*Report, error) {
 			return nil, err
 		}
 	}
+	c.findCauses()
 	c.trimTemplateSummaries()
 	c.hideSecretSummaries()
 	return &c.report, nil

@@ -7,6 +7,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/baseline"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
@@ -56,6 +57,22 @@ func (c *comparison) hasChangesIn(file string) bool {
 	})
 }
 
+// findCauses looks up the findings behind the rejections that the traffic shows.
+func (c *comparison) findCauses() {
+	causes := workspace.Causes{Files: c.now.Files}
+	for _, r := range c.report.Results {
+		r.causes = map[string]*diag.Finding{}
+		for _, t := range r.Traffic {
+			if !accepted(&t) {
+				r.causes[t.Client] = causes.Find(t.Client, t.NewMessage, r.NewFile, r.Name)
+			}
+		}
+	}
+}
+
+// codeClientMessage is the code of the notes that quote a client's own words for a rejection.
+const codeClientMessage = "client-message"
+
 // errorsOf returns the findings for which a client rejects something in a file, each resource's deciding one first.
 func errorsOf(file *workspace.File, report validate.Report, client diag.Client) []diag.Finding {
 	var deciding, others []diag.Finding
@@ -91,7 +108,10 @@ func withoutSecrets(file *workspace.File, findings []diag.Finding) []diag.Findin
 	}
 	secrets := redact.InText(texts...)
 	for i := range findings {
-		findings[i].Message = secrets.Hide(findings[i].Message)
+		f := &findings[i]
+		for _, text := range []*string{&f.Message, &f.Hint, &f.Clients[diag.Envoy].Message, &f.Clients[diag.GRPC].Message} {
+			*text = secrets.Hide(*text)
+		}
 	}
 	return findings
 }
@@ -149,6 +169,10 @@ func (c *comparison) addRejection(r *Result, p filePair, client diag.Client, f *
 	text := rejection(client.String(), string(diag.Rejected), version, f.Message)
 	change := diff.Change{Kind: kindFile, Field: reasonRejected, Text: text, Effect: diff.Computed, File: f.File, Line: f.Span.Start.Line}
 	reason := newReason(reasonRejected, f.File, change, text)
+	reason.Display.Advice = f.Hint
+	if logged := f.Clients[client].Message; logged != "" {
+		c.note(codeClientMessage, client.String()+" reports: "+phrase.ClientMessage(logged))
+	}
 	if level == Review {
 		reason = reason.forReview(checkLoads)
 	}

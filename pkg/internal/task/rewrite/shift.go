@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -74,6 +75,11 @@ func (f *File) ShiftVerb(s *Shift) author.Verb {
 			return nil, &UnreachableError{Reason: "the cluster takes its endpoints from EDS and does not use this assignment"}
 		}
 		shifted, outcomes, err := solveShift(cla, s.Selector, s.Share, simulators...)
+		if unreachable, ok := errors.AsType[*UnreachableError](err); ok && unreachable.Rejected != nil {
+			causes := workspace.Causes{Files: []*workspace.File{f.File}}
+			unreachable.Reason += ": " + causes.Describe(unreachable.Rejected)
+			return nil, err
+		}
 		if err != nil {
 			return nil, s.explainModes(err, cla, simulators, modes)
 		}

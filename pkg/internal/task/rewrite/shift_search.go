@@ -54,7 +54,7 @@ func (p *shiftProblem) accepts(t *trial) bool {
 
 func (p *shiftProblem) solve() (*trial, error) {
 	if !p.before.Accepted() {
-		return nil, p.unreachable("%s does not accept the assignment: %s", p.before.Client, p.before.Message)
+		return nil, &UnreachableError{Reason: p.before.Client + " does not accept the assignment", Rejected: p.before}
 	}
 	current := &trial{assignment: p.original, result: p.before, share: p.share(p.before)}
 	if p.endpointWeights != nil {

@@ -23,6 +23,8 @@ type UnreachableError struct {
 	Notes  []string // what the simulation assumed
 	// DependsOnMode is set if the share could be met, were it known whether the cluster uses locality weights.
 	DependsOnMode bool
+	// Rejected is the result of a client that does not accept the assignment as it is, or nil.
+	Rejected *simulate.Result
 }
 
 func (e *UnreachableError) Error() string { return e.Reason }

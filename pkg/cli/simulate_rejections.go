@@ -1,0 +1,44 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/internal/read/redact"
+	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
+	"github.com/edsctl/edsctl/pkg/render"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+func isForPrograms(format string) bool {
+	return format == "json" || format == "yaml" || format == "csv"
+}
+
+// withCauses returns a copy of some results whose rejections are in the words of validate. verbose adds the client's own.
+func (o *simulateOptions) withCauses(env *Env, results []*simulate.Result, verbose bool) []*simulate.Result {
+	results = slices.Clone(results)
+	for i, r := range results {
+		if !scenario.Rejected(r) {
+			continue
+		}
+		cause := o.causes.Describe(r)
+		if verbose && cause != r.Message {
+			cause += "\n" + r.Client + " reports: " + r.Message
+		}
+		results[i] = new(*r)
+		results[i].Message = redact.HideConfidential(cause, env.confidential)
+	}
+	return results
+}
+
+// writeDocumented continues a report for people with the results that --as-documented would give in place of rejections.
+func writeDocumented(w io.Writer, s *render.Simulation, format string, o render.Options) error {
+	if len(s.Results) == 0 || format != "table" && format != "markdown" {
+		return nil
+	}
+	if _, err := fmt.Fprint(w, "\nIf the drops were applied as the API documents them (--as-documented):\n\n"); err != nil {
+		return err
+	}
+	return s.Write(w, format, o)
+}
