@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/base/ringsize"
 	lbenvoy "github.com/edsctl/edsctl/pkg/lb/envoy"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -119,8 +120,13 @@ func rings(c *Context, p *eds.PolicyConfig, report func(diag.Problem)) {
 	}
 	written := p.Hash.MinimumRingSize != nil || p.Hash.MaximumRingSize != nil
 	long := longestKey(c, p.Hash.UseHostname) >= keyBuffer-maxIndexDigits
-	if !written && !long {
-		return // nothing to say about a ring of the default size: do not build it
+	hosts := 0
+	for _, group := range c.Resource.Assignment.GetEndpoints() {
+		hosts += len(group.GetLbEndpoints())
+	}
+	sizeMatters := written || isCrowded(int(minimum), hosts)
+	if !sizeMatters && !long {
+		return // nothing to say about a default ring with few hosts: do not build it
 	}
 	subset := c.Policy(diag.Envoy).Find("subset")
 	if subset != nil && (!long || subset.Child.Has("subset")) {
@@ -133,7 +139,7 @@ func rings(c *Context, p *eds.PolicyConfig, report func(diag.Problem)) {
 	if long {
 		keyLengths(c, model, report)
 	}
-	if !written || subset != nil {
+	if !sizeMatters || subset != nil {
 		return
 	}
 	for _, table := range model.Tables() {
@@ -227,6 +233,28 @@ func placeOf(c *Context, n int) (group, index int) {
 	return 0, 0
 }
 
+// isCrowded reports whether a ring has fewer entries for each host than the default ring has for 128 hosts.
+func isCrowded(entries, hosts int) bool { return entries < 8*hosts }
+
+// crowdedRing reports a ring of at least the default size that gives one of its many hosts twice its due share.
+func crowdedRing(p *eds.PolicyConfig, table lbenvoy.TableStats, keys []lbenvoy.RingKey, shares []float64, report func(diag.Problem)) {
+	const tolerated, advisedEntries = 2, 100
+	excess := 0.0
+	for i := range shares {
+		excess = max(excess, shares[i]/keys[i].Weight)
+	}
+	if excess < tolerated {
+		return
+	}
+	hint := fmt.Sprintf("set minimum_ring_size to about %d entries per endpoint (%d)", advisedEntries, min(advisedEntries*len(keys), ringsize.Limit))
+	if p.Hash.MaximumRingSize != nil {
+		hint += ", and maximum_ring_size to at least that"
+	}
+	report(diag.Problem{Rule: "ring-hash-small-ring", Path: p.ConfigPath.Field("minimum_ring_size"), Hint: hint, Message: fmt.Sprintf(
+		"the ring of priority %d has only %d entries for %d endpoints: one gets %.1f times the requests that its weight calls for",
+		table.Priority, table.Entries, len(keys), excess)})
+}
+
 // ringSize compares a ring with what was configured.
 func ringSize(p *eds.PolicyConfig, table lbenvoy.TableStats, keys []lbenvoy.RingKey, shares []float64, report func(diag.Problem)) {
 	minimum, _ := p.Hash.RingSizes()
@@ -248,6 +276,8 @@ func ringSize(p *eds.PolicyConfig, table lbenvoy.TableStats, keys []lbenvoy.Ring
 				"the ring of priority %d has %d entries, %d to %d per endpoint: one gets %s of the requests instead of %s",
 				table.Priority, table.Entries, table.Least, table.Most, phrase.Percent(shares[largest]), phrase.Percent(keys[largest].Weight))})
 		}
+	} else if isCrowded(table.Entries, len(keys)) {
+		crowdedRing(p, table, keys, shares, report)
 	}
 	if p.Hash.MinimumRingSize == nil {
 		return
