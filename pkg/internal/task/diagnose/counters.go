@@ -21,6 +21,7 @@ type reading struct {
 	hosts map[string]map[string]admindump.Scope // by cluster and address
 	// sidelined has the hosts that are not healthy, by cluster and address.
 	sidelined map[[2]string]bool
+	statuses  map[[2]string]*adminv3.HostStatus // likewise, of all hosts
 	taken     time.Time
 }
 
@@ -28,6 +29,7 @@ func newReading(stats []byte) reading {
 	return reading{
 		stats: admindump.ParseTraffic(stats, trafficStats()),
 		hosts: map[string]map[string]admindump.Scope{}, sidelined: map[[2]string]bool{},
+		statuses: map[[2]string]*adminv3.HostStatus{},
 	}
 }
 
@@ -42,6 +44,7 @@ func (r *reading) addHosts(cluster string, statuses []*adminv3.HostStatus) {
 			scope[stat.GetName()] = admindump.Stat{Name: stat.GetName(), Value: strconv.FormatUint(stat.GetValue(), 10)}
 		}
 		address := simulate.EnvoyAddress(status.GetAddress())
+		r.statuses[[2]string{cluster, address}] = status
 		if len(scope) > 0 {
 			r.hosts[cluster][address] = scope
 		}
@@ -70,7 +73,8 @@ type period struct {
 	all      *front
 	troubled []string // the connection managers at which requests were given up or reset
 
-	serving *bool // set by isServing
+	serving *bool                         // set by isServing
+	outages map[[2]string]*localityOutage // by cluster and address; set by outageOf
 }
 
 func (p *period) seconds() float64 {

@@ -163,6 +163,7 @@ func (d *diagnosis) raiseAll(consequence *Cause, isRoot func(*Cause) bool) {
 
 // sortAndMerge orders the causes, and lists one that several proxies or routes share only once.
 func (d *diagnosis) sortAndMerge() {
+	d.Causes = slices.Concat(d.localityCauses(), d.Causes)
 	slices.SortStableFunc(d.Causes, func(a, b *Cause) int {
 		return cmp.Or(
 			a.rank()-b.rank(),
@@ -172,7 +173,7 @@ func (d *diagnosis) sortAndMerge() {
 	})
 	first := map[string]*Cause{}
 	d.Causes = slices.DeleteFunc(d.Causes, func(c *Cause) bool {
-		key := cmp.Or(c.group, c.Message)
+		key := cmp.Or(c.group, c.Message) + c.PartOf
 		if m := c.Measured; m != nil && !m.joined {
 			key = fmt.Sprint(key, m.ledger.target, m.period.kind, c.Effect)
 		}
@@ -198,7 +199,7 @@ func (c *Cause) rank() int { return stronger(c.Effect, cmp.Or(c.explains, Warnin
 // weight orders the causes from the routes on: what has failed comes before what would.
 func (c *Cause) weight() int64 {
 	if c.Measured == nil || c.Effect == Warning || c.Code == unexplained {
-		return 0
+		return c.failures
 	}
 	return c.Measured.Failed
 }

@@ -24,6 +24,7 @@ func (q *inquiry) explainNoEjection(c *Cause, failing int) {
 	}
 	c.Message += "; " + subject + " not ejected, because " + because
 	c.Fix += "; to take " + object + " out of service, " + joinSteps(steps)
+	c.toEject = joinSteps(steps)
 	if q.stats != nil {
 		c.Evidence = append(c.Evidence, q.evidence(ejectionsRefused, ejectionsDetected, ejectionsEnforced, gatewayDetections, percentageDetections)...)
 	}

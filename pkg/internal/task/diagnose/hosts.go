@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/read/hoststatus"
 	"github.com/edsctl/edsctl/pkg/selector"
@@ -110,6 +111,7 @@ func (h host) isImpaired() bool {
 // hostGroup is the hosts that share an explanation.
 type hostGroup struct {
 	explanation
+	outage    *localityOutage // that they belong to, or nil
 	addresses []string
 	share     float64
 	evidence  []Evidence
@@ -145,16 +147,23 @@ func (g *hostGroup) subject(cluster, singular, plural string) string {
 	return fmt.Sprintf("%s in cluster %q %s", phrase.List(g.addresses, phrase.Few), cluster, verb)
 }
 
-// impairedHosts groups the hosts that are not healthy by the reason.
+// impairedHosts groups the hosts that are not healthy by the reason. Those of a failing locality stay apart.
 func (w *walk) impairedHosts(p *part) hostGroups {
-	var groups hostGroups
-	for _, h := range p.hosts {
-		if h.isImpaired() {
+	var all hostGroups
+	impaired := slices.DeleteFunc(slices.Clone(p.hosts), func(h host) bool { return !h.isImpaired() })
+	outageOf := func(h host) *localityOutage { return w.proxies[p.proxy].outageOf(p.Name, h.Address) }
+	for _, hosts := range grouping.By(impaired, outageOf) {
+		var groups hostGroups
+		for _, h := range hosts {
 			x, flag := p.health(h)
 			groups.add(x, h.Address, h.Share, func() []Evidence { return []Evidence{w.healthEvidence(p, h, flag)} })
 		}
+		for _, g := range groups {
+			g.outage = outageOf(hosts[0])
+		}
+		all = append(all, groups...)
 	}
-	return groups
+	return all
 }
 
 // withHealth makes one entry of a symptom and of the reasons why hosts are not healthy.
@@ -201,7 +210,9 @@ func (w *walk) explainHealth(p *part, named bool) {
 		if g.code == pendingRemoval {
 			w.note(g.subject(p.Name, "was", "were") + " drained and removed; Envoy keeps such a host until it fails a health check")
 		} else if !named {
-			w.add(p.cause(g.code, Warning, atHost, g.subject(p.Name, "is", "are")+" not healthy: "+g.because, g.fix, g.evidence...))
+			c := p.cause(g.code, Warning, atHost, g.subject(p.Name, "is", "are")+" not healthy: "+g.because, g.fix, g.evidence...)
+			c.outage = g.outage
+			w.add(c)
 		}
 	}
 	first := slices.IndexFunc(p.priorities, func(priority *simulate.Priority) bool { return priority.Hosts > 0 })

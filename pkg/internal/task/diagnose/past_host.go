@@ -110,6 +110,7 @@ func (q *inquiry) explainLoad(c *Cause, busy hostLoad) bool {
 	}
 	c.Message += fmt.Sprintf("; %s may be overloaded: it gets %s of the requests, against an even share of %s, because %s",
 		busy.address, phrase.Percent(observed), phrase.Percent(even), x.because)
+	c.outage = nil // overload is a cause of its own
 	c.Fix = "spread the load: " + x.fix + "; if the host is meant to take so much, " + c.Fix
 	return true
 }

@@ -48,6 +48,12 @@ type Cause struct {
 	Measured *Measurement `json:"measured,omitempty"`
 	// Explanation identifies the reason that the message gives for an update that has not arrived.
 	Explanation delivery.Code `json:"explanation,omitempty"`
+	// PartOf is the subject of the `locality-failing` cause that includes this one.
+	PartOf string `json:"part_of,omitempty"`
+
+	outage   *localityOutage // that its hosts belong to
+	failures int64           // of a locality, in all clusters
+	toEject  string          // the changes with which outlier detection would eject its hosts
 
 	kind  admindump.SubjectKind
 	stage stage
@@ -76,6 +82,7 @@ type Measurement struct {
 
 	ledger         *ledger
 	period         *period
+	reason         *reason
 	tooFew         bool // they may be chance
 	joined         bool // the cause was known without the counters
 	severalTargets bool // it is the sum for several ledgers
@@ -222,6 +229,8 @@ const (
 	hostFailing Code = "host-failing"
 	// The same, but only as a warning.
 	hostErrors Code = "host-errors"
+	// The hosts of a region, zone or sub-zone fail, while those of the same clusters elsewhere work.
+	localityFailing Code = "locality-failing"
 	// A circuit breaker refuses requests, or they time out in its queue.
 	overflow Code = "overflow"
 	// Requests or connections wait for a response that does not come.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 )
@@ -52,6 +53,19 @@ func (a *auditor) addEntry(l *ledger, e *entry, effect Effect) {
 	if len(blamed) == 0 && len(l.hosts) == 1 && e.blame != nil && e.hostStat != hostRefusals {
 		blamed = l.hosts
 	}
+	parts := grouping.By(blamed, a.outageOf)
+	if len(parts) <= 1 || a.explanation(l, e) != nil {
+		a.addFailures(l, e, effect, blamed)
+		return
+	}
+	for _, part := range a.divide(l, e, parts) {
+		a.addFailures(l, part.entry, weaker(effect, part.limit), part.hosts)
+		e.cause = cmp.Or(e.cause, part.cause)
+	}
+}
+
+// addFailures is addEntry for the failures of some hosts.
+func (a *auditor) addFailures(l *ledger, e *entry, effect Effect, blamed []hostCounts) {
 	evidence := slices.Concat(a.hostEvidence(blamed, e.hostStat), e.evidence)
 	c := a.explanation(l, e)
 	joined := c != nil
@@ -60,6 +74,7 @@ func (a *auditor) addEntry(l *ledger, e *entry, effect Effect) {
 	}
 	if !joined {
 		c = a.newCause(l, e, effect, nameHosts(blamed))
+		c.outage = a.commonOutage(blamed)
 	}
 	e.cause = c
 	c.absorb(&Cause{Effect: effect, Evidence: evidence})
@@ -81,7 +96,7 @@ func (a *auditor) addEntry(l *ledger, e *entry, effect Effect) {
 	c.counted = c.counted || a.kind == lifetime && !joined
 	switch {
 	case c.Measured == nil:
-		c.Measured = &Measurement{Failed: e.n, Total: l.total, Seconds: a.seconds(), ledger: l, period: a.period, joined: joined}
+		c.Measured = &Measurement{Failed: e.n, Total: l.total, Seconds: a.seconds(), ledger: l, period: a.period, reason: e.reason, joined: joined}
 		c.Measured.tooFew = e.weight == inconclusive && l.weight != outage
 	case c.Measured.ledger == l:
 		c.Measured.Failed += e.n
@@ -181,6 +196,7 @@ func (a *auditor) addHidden(l *ledger) {
 		Evidence: slices.Concat(a.hostEvidence(blamed, hostRefusals, hostErrorCount), a.evidence(l.stats, retrySuccesses)),
 		Fix:      "repair or remove the host",
 	}
+	c.outage = a.commonOutage(blamed)
 	r := hostAnswered
 	if sumOf(blamed, hostCounts.unconnected) > sumOf(blamed, hostCounts.errors) {
 		r = connectFailed
@@ -218,7 +234,8 @@ func (a *auditor) addHeld(l *ledger) {
 		Message: fmt.Sprintf("%s finished no request %s, and %d to %s still wait for a response",
 			nameHosts(blamed), a.period, n, l.target),
 		Evidence: a.hostEvidence(blamed, hostActive, hostPending), Fix: fixSilentHost,
-		gap: Gap{"whether the requests that wait will get a response", observeLonger},
+		gap:    Gap{"whether the requests that wait will get a response", observeLonger},
+		outage: a.commonOutage(blamed),
 	}
 	if a.queuesRequests(l) {
 		a.mentionQueue(&c, l)
