@@ -173,20 +173,27 @@ func (r *remarks) noCluster(names ...string) {
 
 // clientState reports what the assignments of a running client do not show.
 func (r *remarks) clientState(s *source.Snapshot) {
+	var updating, warming, neverReceived, removed []string
 	for _, name := range s.Warming {
 		if slices.ContainsFunc(s.Assignments, func(h source.Held) bool { return h.ClusterName() == name }) {
-			r.note(fmt.Sprintf("an update of cluster %q is warming, and the previous version serves its requests", name))
+			updating = append(updating, fmt.Sprintf("an update of cluster %q is warming, and the previous version serves its requests", name))
 		} else {
-			r.note(fmt.Sprintf("cluster %q is warming: it is waiting for its first assignment, DNS response, health check or secret", name))
+			warming = append(warming, fmt.Sprintf("cluster %q is warming: it is waiting for its first assignment, DNS response, health check or secret", name))
 		}
 	}
 	for _, name := range s.NeverReceived() {
-		r.note(fmt.Sprintf("Envoy has never accepted an assignment for %q, and shows an empty one in its place", name))
+		neverReceived = append(neverReceived, fmt.Sprintf("Envoy has never accepted an assignment for %q, and shows an empty one in its place", name))
 	}
 	for _, held := range s.Assignments {
 		for _, address := range held.PendingRemoval() {
-			r.note(fmt.Sprintf("cluster %q: %s was removed by EDS, but takes traffic until it fails a health check (pending_dynamic_removal)", held.ClusterName(), address))
+			removed = append(removed, fmt.Sprintf("cluster %q: %s was removed by EDS, but takes traffic until it fails a health check (pending_dynamic_removal)", held.ClusterName(), address))
 		}
+	}
+	for _, similar := range [][]string{updating, warming, neverReceived, removed} {
+		if len(similar) > phrase.Few && r.verbose == 0 {
+			similar = []string{fmt.Sprintf("%s; 'edsctl fetch -v' lists %d more like this", similar[0], len(similar)-1)}
+		}
+		r.notes(similar)
 	}
 	for _, rejected := range s.Rejections {
 		r.note(fmt.Sprintf("the client rejected version %q of %q: %s", rejected.Version, rejected.Name, render.Reason(rejected.Reason)))

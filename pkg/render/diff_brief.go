@@ -16,6 +16,8 @@ import (
 const (
 	maxReasons      = 20 // entries with a reason, in each section
 	maxOtherChanges = 10
+	keptEntries     = 8    // of a section that exceeds its limit
+	maxNamedHosts   = 20   // changes to hosts in a list; more are counted
 	maxUnder        = 6    // lines below an entry
 	maxScriptLines  = 20   // changed lines of a script
 	maxEntryLength  = 1000 // characters
@@ -26,13 +28,14 @@ var levelColours = map[impact.Level]style{impact.Pass: green, impact.Review: yel
 // briefText is the gate's report: the verdict, the consequences, what edsctl cannot judge, and the rest.
 func briefText(d *Diff, o Options) blocks {
 	b := newBrief(d.Gate, inText, o)
-	page := blocks{paragraph{text: painted(b.headline(), levelColours[b.Level]), wrap: wrapOnTerminal}, b.list()}
+	verdict := paragraph{text: painted(b.headline(), levelColours[b.Level]), wrap: wrapOnTerminal}
+	page := blocks{verdict, b.list()}
 	effects, remarks := b.effects(d)
 	page.add(effects)
 	if !d.Same() { // the command then prints them on standard error
 		page.add(notes{texts: remarks, wrap: wrapOnTerminal})
 	}
-	return page
+	return append(page, closing(func() paragraph { return verdict }))
 }
 
 // briefMarkdown is briefText as a comment for a pull request.
@@ -64,7 +67,7 @@ func newBrief(v *impact.Verdict, m medium, o Options) brief {
 }
 
 // shown returns how many of n entries, lines or tables the report has.
-func (b brief) shown(n, limit int) int { return shownOf(n, limit, b.showAll || b.verbose) }
+func (b brief) shown(n, limit int) int { return shownOf(n, limit, b.showsEverything()) }
 
 // headline states the verdict and counts the edits.
 func (b brief) headline() string {
@@ -175,34 +178,61 @@ func (b brief) list() (page blocks) {
 	if text := b.SetAsideSummary(); text != "" {
 		page.add(paragraph{prefix: "  ", marker: "- ", text: plain(b.limited(text)), wrap: wrapOnTerminal})
 	}
+	counted := false
 	for n, s := range b.sections() {
 		indent := ""
 		if n > 0 {
 			page.add(paragraph{marker: "- ", text: spans{strong(s.title + ":")}})
 			indent = "  "
 		}
-		shown := b.shown(len(s.list), s.limit)
-		for i, e := range s.list[:shown] {
+		shown, hidden := b.shortList(s)
+		for i, e := range shown {
+			counted = counted || e.isCounted() || slices.ContainsFunc(e.under, (*entry).isCounted)
 			lines, approval := b.lines(s, e), b.approval(s, e)
 			item := blocks{paragraph{prefix: "  - ", marker: indent + "- ", text: lines[0], wrap: wrapOnTerminal}}
 			for _, text := range lines[1:] {
 				item.add(paragraph{prefix: "    ", hang: 2, marker: indent + "  - ", text: text, wrap: wrapOnTerminal})
 			}
-			sharedWith := func(j int) bool { return j >= 0 && j < shown && b.approval(s, s.list[j]) == approval }
+			sharedWith := func(j int) bool { return j >= 0 && j < len(shown) && b.approval(s, shown[j]) == approval }
 			if approval != "" && !sharedWith(i+1) {
 				item.add(paragraph{prefix: "    ", marker: indent + "  - ", text: approvalLine(approval, sharedWith(i-1))})
 			}
 			page.add(item)
 		}
-		if shown < len(s.list) {
-			page.add(paragraph{prefix: "  ", marker: indent + "- ", text: plain(andMore(len(s.list)-shown, "edits"))})
+		if hidden > 0 {
+			page.add(paragraph{prefix: "  ", marker: indent + "- ", text: plain(andMore(hidden, "edits"))})
 		}
 		if load := b.highestLoad(); n == 0 && load != "" {
 			page.add(paragraph{prefix: "  ", marker: "- ", text: plain(load), wrap: wrapOnTerminal})
 		}
 	}
+	if counted {
+		page.add(paragraph{prefix: "  ", marker: "- ", text: plain("--show-all lists the hosts")})
+	}
 	return page
 }
+
+// shortList returns the entries of a section that text and Markdown show, and the number of edits that they leave out.
+func (b brief) shortList(s section) (shown []*entry, hidden int) {
+	if b.showsEverything() {
+		return s.list, 0
+	}
+	named := maxNamedHosts
+	shown = withHostsCounted(s.list, named)
+	if b.shown(len(shown), s.limit) < len(shown) {
+		shown, hidden = worstEntries(shown, keptEntries)
+	}
+	if len(s.list) > manyItems || len(b.others.list) > maxNamedHosts {
+		named = 1
+	}
+	return mapped(shown, func(e *entry) *entry {
+		e = new(*e)
+		e.under = withHostsCounted(e.under, named)
+		return e
+	}), hidden
+}
+
+func (e *entry) isCounted() bool { return e.merged > 0 }
 
 // approval returns the arguments that approve an entry. Without -v it is empty unless the entry blocks.
 func (b brief) approval(s section, e *entry) string {

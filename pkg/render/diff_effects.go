@@ -32,13 +32,15 @@ func (b brief) hasTable(s *impact.Subject, t *diff.Traffic) bool {
 // effects returns the tables of the largest moves with the warnings that no reason states, and the notes of the whole report.
 func (b brief) effects(d *Diff) (page blocks, remarks []string) {
 	remarks = slices.Clone(d.InputNotes)
-	kinds := map[string]bool{}
+	// A removed host that still serves has a reason. The others were drained first, as they should be.
+	kinds := map[string]bool{"removed-host-kept": !b.showsEverything()}
 	for _, r := range slices.Concat(b.Reasons, b.Accepted) {
 		for _, each := range slices.Concat(r.Related, []impact.Reason{r}) {
 			kinds[each.Kind] = true
 		}
 	}
 	var parts []noted
+	var findings []DiffFinding
 	var moving []*impact.Subject
 	for i, a := range d.Assignments[:min(len(d.Assignments), len(b.Subjects))] { // the subjects start with these
 		if b.Subjects[i].Untouched && !b.verbose {
@@ -63,17 +65,25 @@ func (b brief) effects(d *Diff) (page blocks, remarks []string) {
 			}
 			parts = append(parts, noted{name: s.Label, notes: plainNotes(texts)})
 		}
-		page = append(page, findingBlocks(slices.DeleteFunc(slices.Clone(a.Findings), func(f DiffFinding) bool { return kinds[f.Rule] }))...)
+		own, _ := partition(a.Findings, func(f DiffFinding) bool { return !kinds[f.Rule] })
+		if len(b.Subjects) > manyItems {
+			own = namedFindings(s.Label, own)
+		}
+		findings = append(findings, own...)
 	}
-	page.add(b.tables(moving))
+	page = append(b.findings(findings), b.tables(moving))
 	remarks = append(remarks, sharedNotes(parts, b.showAll)...)
 	slices.Sort(remarks)
-	return page, slices.Compact(remarks)
+	return page, foldNotes(slices.Compact(remarks), b.showsEverything())
 }
 
 // tables shows the largest moves. Subjects with equal figures, such as a cluster in two environments, share a table.
 func (b brief) tables(moving []*impact.Subject) (page blocks) {
-	slices.SortStableFunc(moving, func(x, y *impact.Subject) int { return cmp.Compare(largestMoveOf(y), largestMoveOf(x)) })
+	moving = worstFirst(moving, largestMoveOf)
+	limit := maxTables
+	if len(moving) > manyItems {
+		limit = 1
+	}
 	var subjects [][]site
 	var tables []blocks
 	hidden := 0
@@ -88,7 +98,7 @@ func (b brief) tables(moving []*impact.Subject) (page blocks) {
 		switch i := slices.IndexFunc(tables, func(other blocks) bool { return reflect.DeepEqual(other, table) }); {
 		case i >= 0:
 			subjects[i] = append(subjects[i], subject)
-		case len(tables) == b.shown(len(moving), maxTables):
+		case len(tables) == b.shown(len(moving), limit):
 			hidden++
 		default:
 			if slices.Contains(slices.Concat(subjects...), subject) {
@@ -125,19 +135,10 @@ func verdictNotes(t *diff.Traffic) []string {
 
 // sharedNotes states each note once. It names the subjects of a note unless all have it.
 func sharedNotes(parts []noted, showAll bool) (texts []string) {
-	all := map[string]bool{}
-	subjects := map[string][]string{}
-	for _, part := range parts {
-		all[part.name] = true
-		for _, n := range part.notes {
-			subjects[n.text] = append(subjects[n.text], part.name)
-		}
-	}
-	for text, names := range subjects {
-		if slices.Sort(names); len(slices.Compact(slices.Clone(names))) < len(all) {
-			text += " (" + listOf(names, showAll) + ")"
-		}
-		texts = append(texts, text)
+	for _, equal := range groupBy(remarksOf(parts), func(r remark) string { return r.text }) {
+		names := mapped(equal, func(r remark) string { return r.subject })
+		slices.Sort(names)
+		texts = append(texts, equal[0].text+affixes{" (", ")"}.around(listOf(names, showAll)))
 	}
 	return texts
 }

@@ -24,6 +24,9 @@ type entry struct {
 	hosts    []string
 	under    []*entry // what else the edit causes, and the changes of which it consists
 	reasons  []impact.Reason
+	changes  []*diff.Change
+	subject  *impact.Subject // of the first site
+	merged   int             // the number of entries whose hosts it counts
 }
 
 // meshObject is the field of a change to an Istio or gateway object that was not translated.
@@ -57,6 +60,7 @@ func (l *entries) add(e *entry) {
 	}
 	first.sites = append(first.sites, e.sites...)
 	first.hosts = append(first.hosts, e.hosts...)
+	first.changes = append(first.changes, e.changes...)
 	first.reasons = append(first.reasons, e.reasons...)
 }
 
@@ -163,6 +167,7 @@ func (o *outline) reasonEntry(r impact.Reason) *entry {
 		e.loss = r.Display.Text
 	}
 	e.reasons = []impact.Reason{r}
+	e.subject = s
 	return e
 }
 
@@ -185,10 +190,12 @@ func forCallers(s *impact.Subject) string {
 
 func changeEntry(s *impact.Subject, c *diff.Change) *entry {
 	e := &entry{words: cmp.Or(c.Summary, changeWords(c)), sites: []site{siteOf(s.Label+forCallers(s), c)}}
+	e.changes = []*diff.Change{c}
+	e.subject = s
 	switch subject := changeSubject(c); {
 	case c.Address != "":
 		e.hosts = []string{c.Address}
-		if c.Kind == diff.Added || c.Kind == diff.Removed {
+		if addsOrRemovesHost(c) {
 			e.words = string(c.Kind) + inPlace(c)
 		}
 	case c.Field == meshObject && c.Text != "": // the text names the object, and the place its file

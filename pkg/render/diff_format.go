@@ -115,6 +115,8 @@ func changeWords(c *diff.Change) string {
 	switch _, event, _ := strings.Cut(string(c.Kind), "_"); {
 	case c.Text != "":
 		return c.Text
+	case c.Kind == diff.Metadata && c.Summary != "":
+		return c.Summary
 	case c.Kind == diff.Added, c.Kind == diff.Removed:
 		return what + ": " + changePlace(c)
 	case c.Kind == diff.LocalityWeight:
@@ -163,19 +165,29 @@ type changeLine struct {
 	mark, subject, words, place string
 }
 
-// changeLines describes changes. Long runs of the same change to different endpoints are folded unless showAll is set.
-func (p diffParts) changeLines(changes []diff.Change) []changeLine {
-	lines := make([]changeLine, len(changes))
-	for i := range changes {
-		c := &changes[i]
-		lines[i] = changeLine{mark: changeMark(c), subject: changeSubject(c), words: changeWords(c), place: location(c.File, c.Line, c.InOld)}
+func lineOf(c *diff.Change) changeLine {
+	return changeLine{mark: changeMark(c), subject: changeSubject(c), words: changeWords(c), place: location(c.File, c.Line, c.InOld)}
+}
+
+// changeLines describes changes. It counts those that do the same to many hosts.
+func (p diffParts) changeLines(changes []diff.Change) (lines []changeLine) {
+	all := pointersTo(changes)
+	groups := groupChanges(all)
+	isLong := func(same []*diff.Change) bool { return len(same) > manyItems }
+	if p.showsEverything() || !slices.ContainsFunc(groups, isLong) {
+		return mapped(all, lineOf)
 	}
-	if p.showAll {
-		return lines
+	for _, same := range groups {
+		if len(same) <= fewItems {
+			lines = append(lines, mapped(same, lineOf)...)
+			continue
+		}
+		l := countedLine(same)
+		l.words += ", such as " + changeSubject(same[0])
+		l.place = joinNonEmpty("; ", l.place, "--show-all lists all")
+		lines = append(lines, l)
 	}
-	return foldRuns(lines, func(a, b changeLine) bool { return a.words == b.words }, func(hidden []changeLine) changeLine {
-		return changeLine{mark: hidden[0].mark, subject: fmt.Sprintf("... %d more (--show-all)", len(hidden)), words: hidden[0].words}
-	})
+	return lines
 }
 
 // Notes returns the distinct notes about what could not be compared.

@@ -107,9 +107,5 @@ func (a *DiffAssignment) summary() string {
 
 // byLargestMove returns a group with the largest moves first.
 func byLargestMove(group []DiffAssignment) []DiffAssignment {
-	moves := map[*diff.Result]float64{}
-	for i := range group {
-		moves[group[i].Result] = group[i].largestMove()
-	}
-	return slices.SortedStableFunc(slices.Values(group), func(a, b DiffAssignment) int { return cmp.Compare(moves[b.Result], moves[a.Result]) })
+	return worstFirst(group, func(a DiffAssignment) float64 { return a.largestMove() })
 }

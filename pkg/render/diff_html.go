@@ -74,7 +74,7 @@ func groupSection(title string, group []DiffAssignment, alert bool) htmlreport.S
 
 func changeSection(a *DiffAssignment) htmlreport.Section {
 	s := htmlreport.Section{Title: a.Name, Status: htmlreport.Cell{Text: a.heading(), Alert: len(a.Findings) > 0}}
-	addToHTML(&s, htmlParts.changes("", a.Changes), findingBlocks(a.Findings))
+	addToHTML(&s, htmlParts.changes("", a.Changes), htmlParts.findings(a.Findings))
 	return s
 }
 

@@ -34,20 +34,26 @@ func diffMarkdown(w io.Writer, d *Diff, o Options) error {
 		title += ": " + escape.Count(countChanges(group), "change")
 		return m.render(collapsible{title, open, m.fit(changes, room, "change")})
 	}
-	head := joinNonEmpty("\n", m.render(heading{title: "edsctl diff"}), m.render(line("", "%s", groups.summary())),
+	summary := line("", "%s", groups.summary())
+	var sections blocks
+	if parts.needsOverview(groups.computed) {
+		summary = groups.verdict()
+		sections = diffOverview(groups.computed)
+		groups.computed = nil
+	}
+	head := joinNonEmpty("\n", m.render(heading{title: "edsctl diff"}), m.render(summary),
 		group(notComputedHeading, groups.notComputed, true, notComputedBytes))
 
 	var eachNote blocks
-	for _, note := range d.Notes() {
+	for _, note := range foldNotes(d.Notes(), o.showsEverything()) {
 		eachNote.add(notes{texts: []string{note}})
 	}
 	tail := joinNonEmpty("\n", group(noEffectHeading, groups.noEffect, false, noEffectBytes),
 		m.fit(eachNote, notesBytes, "note"))
 
 	room := maxMarkdownBytes - len(head) - len(tail)
-	var sections blocks
 	for _, a := range byLargestMove(groups.computed) {
-		items := findingBlocks(a.Findings) // the changes come last, so that they are the first to be left out
+		items := parts.findings(a.Findings) // the changes come last, so that they are the first to be left out
 		for i := range a.Traffic {
 			items.add(parts.traffic(&a.Traffic[i]))
 		}

@@ -17,12 +17,12 @@ func diffText(w io.Writer, d *Diff, o Options) error {
 	groups := d.groups()
 	parts := diffParts{medium: inText, showAll: o.ShowAll, verbose: o.Verbose, notComputed: len(groups.notComputed) > 0}
 	var page blocks
-	for _, a := range groups.computed {
-		page.add(heading{title: a.Name, detail: a.heading()}, parts.changes("  ", a.Changes))
-		for i := range a.Traffic {
-			page.add(parts.traffic(&a.Traffic[i]))
-		}
-		page.add(findingBlocks(a.Findings))
+	var end block = closing(groups.verdict)
+	if parts.needsOverview(groups.computed) {
+		page.add(diffOverview(groups.computed))
+		end = blocks{gap{}, groups.verdict()}
+	} else {
+		page = slices.Concat(mapped(groups.computed, parts.details)...)
 	}
 	if len(groups.notComputed) > 0 {
 		page.add(heading{title: notComputedHeading + ":"}, parts.group(groups.notComputed))
@@ -31,9 +31,9 @@ func diffText(w io.Writer, d *Diff, o Options) error {
 		page.add(heading{title: noEffectHeading + ":"}, parts.group(groups.noEffect))
 	}
 	if !d.Same() {
-		page.add(notes{texts: d.Notes(), wrap: wrapAlways})
+		page.add(notes{texts: foldNotes(d.Notes(), o.showsEverything()), wrap: wrapAlways})
 	}
-	return writeText(w, o, page)
+	return writeText(w, o, page, end)
 }
 
 // diffParts builds the parts of a diff, which each format puts in its own order. Lists are tables in HTML.
@@ -42,6 +42,17 @@ type diffParts struct {
 	showAll     bool
 	verbose     bool
 	notComputed bool // there are changes that the shares do not show
+}
+
+func (p diffParts) showsEverything() bool { return p.showAll || p.verbose }
+
+// details describes one subject in text.
+func (p diffParts) details(a DiffAssignment) blocks {
+	page := blocks{heading{title: a.Name, detail: a.heading()}, p.changes("  ", a.Changes)}
+	for i := range a.Traffic {
+		page.add(p.traffic(&a.Traffic[i]))
+	}
+	return append(page, p.findings(a.Findings))
 }
 
 // changes has one block for each change of a subject.
@@ -63,9 +74,13 @@ func (p diffParts) changes(indent string, changes []diff.Change) (page blocks) {
 // group lists the changes of several subjects that have no traffic.
 func (p diffParts) group(group []DiffAssignment) (page blocks) {
 	table := grid{title: "Changes", header: []string{"name", "place", "subject", "change"}}
+	hidden := 0
+	if len(group) > manyItems && !p.showsEverything() {
+		group, hidden = withEqualSubjectsMerged(group)
+	}
 	for _, a := range group {
 		if p.medium == inText {
-			page.add(line("  ", "%s", a.Name))
+			page.add(paragraph{prefix: "  ", text: plain(a.Name), wrap: wrapOnTerminal})
 		}
 		for _, c := range p.changeLines(a.Changes) {
 			switch p.medium {
@@ -80,6 +95,9 @@ func (p diffParts) group(group []DiffAssignment) (page blocks) {
 	}
 	if p.medium == inHTML {
 		return blocks{table}
+	}
+	if hidden > 0 {
+		page.add(line("  ", "%s", andMore(hidden, "resources")))
 	}
 	return page
 }
@@ -98,11 +116,19 @@ func (c changeLine) paragraph(indent, owner string) paragraph {
 	return paragraph{prefix: indent, marker: "- ", text: text}
 }
 
-// findingBlocks has one block for each finding.
-func findingBlocks(findings []DiffFinding) (page blocks) {
+// findings has one block for each finding. Many that say the same about different hosts share one.
+func (p diffParts) findings(findings []DiffFinding) (page blocks) {
+	if !p.showsEverything() {
+		similar := groupSimilar(findings, func(f DiffFinding) string { return f.Severity.String() + " " + f.Message })
+		findings = mapped(similar, func(same []DiffFinding) DiffFinding {
+			f := same[0]
+			f.Message += andSimilar(len(same)-1, "--show-all")
+			return f
+		})
+	}
 	for i, f := range findings {
 		text := spans{severitySpan(f.Severity), {text: ": " + f.Message + " "}, ruleSpan(f.Rule)}
-		page.add(blocks{gap{}, paragraph{text: text, problem: true}})
+		page.add(blocks{gap{}, paragraph{text: text, hang: 2, wrap: wrapOnTerminal, problem: true}})
 		repeatedNext := i+1 < len(findings) && findings[i+1].Hint == f.Hint
 		if f.Hint != "" && !repeatedNext {
 			page.add(paragraph{text: spans{{text: "hint: " + f.Hint}}})

@@ -40,7 +40,7 @@ func (p diffParts) shareTables(t *diff.Traffic, detail string) blocks {
 func (p diffParts) shareTable(t *diff.Traffic, detail string, rows []shiftRow) (page blocks) {
 	const longestInHeader = 36 // a longer title would widen the table
 	omitted := 0
-	if !p.showAll && !p.verbose {
+	if !p.showsEverything() {
 		rows, omitted = limitRows(mergeEqualHosts(rows))
 	}
 	table := shiftGrid(rows, t)

@@ -122,29 +122,27 @@ func shiftsByName(t *diff.Traffic) (shifts map[string]diff.Shift, ok bool) {
 
 // mergeEqualHosts keeps the first of the hosts whose figures print alike, and counts the others in its row.
 func mergeEqualHosts(rows []shiftRow) (merged []shiftRow) {
-	positions := map[[4]string]int{}
-	for _, row := range rows {
-		if row.kind == hostShift {
-			figures := [...]string{beforeAndAfter(row.Shift), signed(row.Delta), beforeAndAfter(row.weighted), beforeAndAfter(row.busy)}
-			if at, ok := positions[figures]; ok {
-				merged[at].more++
-				continue
-			}
-			positions[figures] = len(merged)
-		}
-		merged = append(merged, row)
+	hosts, merged := partition(rows, func(row shiftRow) bool { return row.kind == hostShift })
+	figures := func(row shiftRow) [4]string {
+		return [...]string{beforeAndAfter(row.Shift), signed(row.Delta), beforeAndAfter(row.weighted), beforeAndAfter(row.busy)}
+	}
+	for _, equal := range groupBy(hosts, figures) {
+		equal[0].more = len(equal) - 1
+		merged = append(merged, equal[0])
 	}
 	return merged
 }
 
-// limitRows keeps the first localities and hosts.
+// limitRows keeps the first of too many localities or hosts, and one that moves in each direction.
 func limitRows(rows []shiftRow) (kept []shiftRow, omitted int) {
-	counts := map[shiftKind]int{}
-	for _, row := range rows {
-		counts[row.kind]++
-		if row.kind < localityShift || counts[row.kind] <= maxShifts {
-			kept = append(kept, row)
-		} else {
+	direction := func(row shiftRow) [3]bool { return [...]bool{row.Before == 0, row.After == 0, row.Delta > 0} }
+	for _, same := range groupBy(rows, func(row shiftRow) shiftKind { return row.kind }) {
+		var rest []shiftRow
+		if same[0].kind >= localityShift && len(same) > maxShifts {
+			same, rest = shortlist(same, manyItems, direction)
+		}
+		kept = append(kept, same...)
+		for _, row := range rest {
 			omitted += 1 + row.more
 		}
 	}

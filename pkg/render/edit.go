@@ -1,6 +1,8 @@
 package render
 
 import (
+	"cmp"
+	"fmt"
 	"io"
 	"slices"
 	"strings"
@@ -12,7 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 )
 
-// maxEditItems is how many changes of an assignment, and how many findings, an edit names without -v.
+// maxEditItems is how many changes of an assignment an edit names without -v.
 const maxEditItems = 20
 
 // Edit writes what an edit changes, how the traffic moves, and what a running Envoy will not apply.
@@ -41,12 +43,16 @@ func Edit(w io.Writer, r *rewrite.Report, o Options) error {
 		allNotes = append(allNotes, e.Notes...)
 	}
 	page.add(unappliedBlocks(r.Unapplied, o.Verbose))
-	for _, remark := range r.Remarks {
+	remarks := slices.Collect(slices.Chunk(r.Remarks, 1))
+	if !o.Verbose {
+		remarks = groupSimilar(r.Remarks, func(r rewrite.Remark) string { return r.Text })
+	}
+	for _, same := range remarks {
 		label := span{text: "note"}
-		if remark.IsWarning {
+		if same[0].IsWarning {
 			label = severitySpan(diag.Warning)
 		}
-		page.add(paragraph{text: spans{label, {text: ": " + remark.Text}}, hang: 2, wrap: wrapOnTerminal})
+		page.add(paragraph{text: spans{label, {text: ": " + same[0].Text + andSimilar(len(same)-1, "-v")}}, hang: 2, wrap: wrapOnTerminal})
 	}
 	ofFile := []noted{{file: r.File, notes: plainNotes(allNotes)}}
 	if !o.Verbose {
@@ -60,19 +66,48 @@ func editChanges(c rewrite.Changes, verbose bool) (page blocks) {
 	add := func(message string) {
 		page.add(paragraph{text: spans{strong(c.Name), {text: ": " + message}}, hang: 2, wrap: wrapOnTerminal})
 	}
-	shown := shownOf(len(c.Messages), maxEditItems, verbose)
-	for _, message := range c.Messages[:shown] {
-		add(message)
+	messages := c.Messages
+	if shownOf(len(messages), maxEditItems, verbose) < len(messages) {
+		messages = countedMessages(messages)
 	}
-	if shown < len(c.Messages) {
-		add("and " + escape.Count(len(c.Messages)-shown, "change") + " more (-v)")
+	for _, message := range messages {
+		add(message)
 	}
 	return page
 }
 
+// countedMessages counts the changes that do the same to different hosts. Messages have the form "SUBJECT: ACTION (DETAILS)".
+func countedMessages(messages []string) (counted []string) {
+	action := func(message string) string {
+		message, _, _ = strings.Cut(message, " (")
+		_, rest, _ := strings.Cut(message, ": ")
+		return cmp.Or(rest, message)
+	}
+	for _, same := range groupBy(messages, func(message string) string { return withoutValues(action(message)) }) {
+		subject, _, _ := strings.Cut(same[0], ": ")
+		switch isHost := !strings.Contains(subject, " "); {
+		case len(same) <= fewItems:
+			counted = append(counted, same...)
+		case isHost && len(groupBy(same, action)) == 1:
+			counted = append(counted, fmt.Sprintf("%d hosts: %s", len(same), action(same[0])))
+		default:
+			counted = append(counted, fmt.Sprintf("%d changes such as %s", len(same), same[0]))
+		}
+	}
+	return append(counted, fmt.Sprintf("-v lists all %d changes", len(messages)))
+}
+
 // unappliedBlocks puts each hint after the last finding that it is for. It is not wrapped, so that a command in it can be copied.
 func unappliedBlocks(all []diag.Finding, verbose bool) (page blocks) {
-	shown := all[:shownOf(len(all), maxEditItems, verbose)]
+	shown := all
+	if !verbose {
+		similar := groupSimilar(all, func(f diag.Finding) string { return fmt.Sprintf("%q %s", f.Resource, f.Message) })
+		shown = mapped(similar, func(same []diag.Finding) diag.Finding {
+			f := same[0]
+			f.Message += andSimilar(len(same)-1, "-v")
+			return f
+		})
+	}
 	for i, f := range shown {
 		text := spans{severitySpan(f.Severity), {text: ": " + f.Resource + ": " + f.Message + " "}, ruleSpan(f.Rule)}
 		page.add(paragraph{text: text, hang: 2, wrap: wrapOnTerminal})
@@ -80,9 +115,6 @@ func unappliedBlocks(all []diag.Finding, verbose bool) (page blocks) {
 		if isLast && f.Hint != "" {
 			page.add(paragraph{text: spans{{text: "hint:", style: bold | green}, {text: " " + f.Hint}}})
 		}
-	}
-	if len(shown) < len(all) {
-		page.add(line("", "and %s (-v)", escape.Count(len(all)-len(shown), "more finding")))
 	}
 	return page
 }

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 )
 
 // Every report for people is shortened in the same way: it groups equal items, puts the worst first, shows some of each
@@ -23,21 +25,7 @@ const maxVariants = 5
 // showsEverything reports whether the user has asked for a report that is not shortened.
 func (o Options) showsEverything() bool { return o.ShowAll || o.Verbose }
 
-// groupBy collects the items that have the same key, in order of first appearance.
-func groupBy[T any, K comparable](items []T, key func(T) K) (groups [][]T) {
-	positions := map[K]int{}
-	for _, item := range items {
-		k := key(item)
-		at, found := positions[k]
-		if !found {
-			at = len(groups)
-			positions[k] = at
-			groups = append(groups, nil)
-		}
-		groups[at] = append(groups[at], item)
-	}
-	return groups
-}
+func groupBy[T any, K comparable](items []T, key func(T) K) [][]T { return grouping.By(items, key) }
 
 // worstFirst returns the items in descending order of a score, which it computes once for each. Equal ones keep their order.
 func worstFirst[T any, S cmp.Ordered](items []T, score func(T) S) []T {
@@ -92,6 +80,34 @@ func mapped[T, U any](items []T, convert func(T) U) []U {
 	return out
 }
 
+func pointersTo[T any](items []T) []*T {
+	pointers := make([]*T, len(items))
+	for i := range items {
+		pointers[i] = &items[i]
+	}
+	return pointers
+}
+
+// groupSimilar collects the items whose texts are equal, and more than a few whose texts differ only in values.
+func groupSimilar[T any](items []T, text func(T) string) [][]T {
+	keys := map[string]string{}
+	for _, kind := range groupBy(mapped(items, text), withoutValues) {
+		variants := groupBy(kind, withoutNumbers)
+		if len(variants) > maxVariants {
+			variants = [][]string{kind}
+		}
+		for _, similar := range variants {
+			if len(similar) <= fewItems {
+				continue
+			}
+			for _, s := range similar {
+				keys[s] = similar[0]
+			}
+		}
+	}
+	return groupBy(items, func(item T) string { return cmp.Or(keys[text(item)], text(item)) })
+}
+
 // withoutNumbers is the key of texts that differ only in their figures and addresses.
 func withoutNumbers(text string) string {
 	hasDigit := func(word string) bool { return strings.ContainsAny(word, "0123456789") }
@@ -123,30 +139,6 @@ func shownOf(n, limit int, showAll bool) int {
 
 func andMore(hidden int, unit string) string {
 	return fmt.Sprintf("... and %d more %s (--show-all)", hidden, unit)
-}
-
-// A run of more than longestRun identical rows is folded after its first keptOfRun.
-const (
-	longestRun = 10
-	keptOfRun  = 3
-)
-
-// foldRuns replaces the tail of each long run of identical rows with one summary row.
-func foldRuns[T any](rows []T, identical func(a, b T) bool, summary func(hidden []T) T) []T {
-	var out []T
-	for len(rows) > 0 {
-		n := 1
-		for n < len(rows) && identical(rows[0], rows[n]) {
-			n++
-		}
-		if n > longestRun {
-			out = append(append(out, rows[:keptOfRun]...), summary(rows[keptOfRun:n]))
-		} else {
-			out = append(out, rows[:n]...)
-		}
-		rows = rows[n:]
-	}
-	return out
 }
 
 // equalHostsName names the row of a host, which may also stand for more hosts with the same figures.

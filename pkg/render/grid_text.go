@@ -26,7 +26,7 @@ func (t *textWriter) grid(g grid) {
 		t.gridWithWrappedColumn(g)
 	}
 	if g.footer != "" {
-		t.paragraph(paragraph{prefix: g.indent, text: plain(g.footer)})
+		t.paragraph(paragraph{prefix: g.indent, text: plain(g.footer), wrap: wrapOnTerminal})
 	}
 }
 

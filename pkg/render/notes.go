@@ -82,8 +82,7 @@ func (r *repeatedNote) listed(showAll bool) string {
 	return fmt.Sprintf("%s (%s%s)", r.text, strings.Join(subjects, "; "), more)
 }
 
-// withNotesOnce returns a copy of the simulation for people, and the notes that several results share.
-func (s *Simulation) withNotesOnce(o Options) (*Simulation, []string) {
+func (s *Simulation) noted(o Options) []noted {
 	parts := make([]noted, len(s.Results))
 	for i, r := range s.Results {
 		parts[i] = noted{name: cmp.Or(r.Name, "(no name)"), place: where(r), file: r.File, notes: resultNotes(r)}
@@ -91,7 +90,12 @@ func (s *Simulation) withNotesOnce(o Options) (*Simulation, []string) {
 	if !o.Verbose {
 		omitExpectedSources(parts)
 	}
-	own, shared := notesOnce(parts, o.ShowAll)
+	return parts
+}
+
+// withNotesOnce returns a copy of the simulation for people, and the notes that several results share.
+func (s *Simulation) withNotesOnce(o Options) (*Simulation, []string) {
+	own, shared := notesOnce(s.noted(o), o.ShowAll)
 	out := *s
 	out.Results = slices.Clone(s.Results)
 	for i, r := range s.Results {

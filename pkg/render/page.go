@@ -54,6 +54,10 @@ type gap struct{}
 // verbatim is a chart or a piece of source, already escaped and laid out. Only text shows it.
 type verbatim string
 
+// closing repeats the verdict at the end of a text that is longer than a screen. The other formats are read from the top.
+type closing func() paragraph
+
+func (closing) isBlock()   {}
 func (blocks) isBlock()    {}
 func (heading) isBlock()   {}
 func (paragraph) isBlock() {}

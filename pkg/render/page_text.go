@@ -17,8 +17,9 @@ const pageWidth = 80
 type textWriter struct {
 	out *bufio.Writer // keeps the first error until Flush
 	Options
-	started, gapDue bool
-	scratch         []byte // for the paragraph or row that is being built
+	height  int // the lines of a screen that were filled
+	gapDue  bool
+	scratch []byte // for the paragraph or row that is being built
 }
 
 func newTextWriter(w io.Writer, o Options) *textWriter {
@@ -50,6 +51,10 @@ func (t *textWriter) write(page ...block) {
 			t.grid(b)
 		case gap:
 			t.gapDue = true
+		case closing:
+			if t.height > screenLines {
+				t.write(gap{}, b())
+			}
 		case verbatim:
 			t.line(string(b))
 		}
@@ -58,10 +63,14 @@ func (t *textWriter) write(page ...block) {
 
 // line writes text that is escaped and laid out.
 func (t *textWriter) line(s string) {
-	if t.gapDue && t.started {
+	if t.gapDue && t.height > 0 {
+		t.height++
 		_ = t.out.WriteByte('\n')
 	}
-	t.started = true
+	t.height++
+	if t.Width > 0 {
+		t.height += (textwrap.Width(s) - 1) / t.Width
+	}
 	t.gapDue = false
 	_, _ = t.out.WriteString(s)
 	_ = t.out.WriteByte('\n')

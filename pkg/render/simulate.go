@@ -53,14 +53,6 @@ func (s *Simulation) Write(w io.Writer, format string, o Options) error {
 	return fmt.Errorf("unknown output format %q: must be one of %s", format, strings.Join(SimulationFormats(), ", "))
 }
 
-// points is a difference of shares in percentage points, with its sign.
-func points(delta float64) string {
-	if delta > -0.00005 && delta < 0.00005 {
-		return "0"
-	}
-	return fmt.Sprintf("%+.2f", delta*100)
-}
-
 // bar is a share as a bar of a width in characters, in steps of an eighth.
 func bar(share float64, width int) string {
 	eighths := int(share*float64(width)*8 + 0.5)

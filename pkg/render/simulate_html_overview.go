@@ -39,8 +39,7 @@ func groupResults(s *Simulation) []*resultGroup {
 		g.problem = worstProblem(r)
 		groups = append(groups, g)
 	}
-	slices.SortStableFunc(groups, func(a, b *resultGroup) int { return cmp.Compare(b.problem.severity, a.problem.severity) })
-	return groups
+	return worstFirst(groups, func(g *resultGroup) float64 { return g.problem.severity })
 }
 
 // withoutRoute returns a copy of a result without the parts that name its route.
@@ -119,40 +118,26 @@ func (g *resultGroup) section() htmlreport.Section {
 
 // overview has one row for each result, with a link to its section.
 func overview(groups []*resultGroup) *htmlreport.Table {
-	type row struct {
-		*simulate.Result
-		group *resultGroup
-	}
-	var rows []row
+	var rows []overviewRow
+	var links []string
 	for _, g := range groups {
 		for _, r := range g.members {
-			rows = append(rows, row{r, g})
+			rows = append(rows, overviewRow{Result: r, problem: g.problem})
+			links = append(links, g.id)
 		}
 	}
-	g := grid{title: "Overview, worst first"}
-	column := columnsOf(&g, rows)
-	name := func(r *row) gridCell { return textCell(cmp.Or(r.Name, "(no name)")) }
-	if slices.ContainsFunc(rows, func(r row) bool { return r.Route != nil }) {
-		column("route", name)
-		column("match", func(r *row) gridCell { return textCell(routeMatch(r.Result)) })
-		column("destination", func(r *row) gridCell { return textCell(destination(r.Result)) })
-	} else {
-		column("cluster", name)
-		column("policy", func(r *row) gridCell { return textCell(r.Policy) })
-		column("healthy", func(r *row) gridCell { return healthyCell(r.Result) })
-	}
-	if slices.ContainsFunc(rows, func(r row) bool { return r.Client != rows[0].Client }) {
-		column("client", func(r *row) gridCell { return textCell(clientTitle(r.Client)) })
-	}
-	column("status", func(r *row) gridCell { return textCell(r.group.problem.status).alertIf(r.group.problem.severity > 0) })
+	g := overviewGrid(inHTML, rows)
 	table := g.html()
-	for i, r := range rows {
-		table.Rows[i][0].Link = r.group.id
+	for i, link := range links {
+		table.Rows[i][0].Link = link
 	}
 	return &table
 }
 
 func healthyCell(r *simulate.Result) gridCell {
+	if !r.Accepted() && len(r.Endpoints) == 0 {
+		return numberCell("-", 0)
+	}
 	healthy := 0
 	for i := range r.Endpoints {
 		if r.Endpoints[i].Class == simulate.ClassHealthy {

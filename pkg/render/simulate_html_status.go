@@ -30,6 +30,9 @@ type problem struct {
 	status, details string
 }
 
+// kind is equal for problems that differ only in their figures.
+func (p problem) kind() string { return withoutNumbers(p.status) }
+
 func worstProblem(r *simulate.Result) problem {
 	dead := deadShare(r)
 	switch {

@@ -14,28 +14,55 @@ import (
 )
 
 func simulationTable(w io.Writer, s *Simulation, o Options) error {
-	return writeText(w, o, s.page(inText, o))
+	body, end := s.page(inText, o)
+	return writeText(w, o, body, end)
 }
 
 func simulationMarkdown(w io.Writer, s *Simulation, o Options) error {
-	return writeMarkdown(w, o, s.page(inMarkdown, o))
+	body, end := s.page(inMarkdown, o)
+	m := markdownWriter{o.showsEverything()}
+	tail := m.fit(end, maxMarkdownBytes/3, "note")
+	_, err := io.WriteString(w, joinNonEmpty("\n", m.fit(body, maxMarkdownBytes-len(tail), "item"), tail))
+	return err
 }
 
-// page describes each assignment in turn. HTML has a section for each result instead; see resultSection.
-func (s *Simulation) page(m medium, o Options) (page blocks) {
-	s, shared := s.withNotesOnce(o)
-	groups, hidden := s.columnGroups(), 0
-	if m == inText && !o.ShowAll {
-		groups, hidden = foldNotApplicable(groups)
+// page describes each assignment in turn, or gives an overview of many. HTML has a section for each result instead; see
+// resultSection.
+func (s *Simulation) page(m medium, o Options) (body, end blocks) {
+	described, shared := s.withNotesOnce(o)
+	groups := described.columnGroups()
+	shown, hidden := foldNotApplicable(groups)
+	details := func(columns []column) blocks { return groupBlocks(m, columns, s.Before != nil, o.showsEverything()) }
+	if !o.showsEverything() && s.allowsOverview() && isTooLong(shown, details) {
+		end = closingNotes(m, foldRemarks(remarksOf(s.noted(o))), s.Notes)
+		if m == inMarkdown {
+			return append(blocks{s.verdict()}, s.overviewBlocks(m)...), end
+		}
+		return s.overviewBlocks(m), append(end, gap{}, s.verdict())
 	}
-	for _, columns := range groups {
-		page.add(groupBlocks(m, columns, s.Before != nil, o.ShowAll || o.Verbose))
+	if m != inText || o.showsEverything() {
+		shown, hidden = groups, 0
+	}
+	for _, columns := range shown {
+		body.add(details(columns)...)
 	}
 	if hidden > 0 {
 		text := escape.Count(hidden, "more cluster") + " without an assignment to simulate; use --show-all to list"
-		page.add(gap{}, paragraph{text: painted(text, dim)})
+		body.add(gap{}, paragraph{text: painted(text, dim)})
 	}
-	return append(page, closingNotes(m, shared, s.Notes))
+	return body, append(closingNotes(m, shared, s.Notes), closing(s.verdict))
+}
+
+// allowsOverview reports whether the input is large, and the user has not asked for something that only details show.
+func (s *Simulation) allowsOverview() bool {
+	hosts := 0
+	for _, r := range s.Results {
+		if len(r.Steps)+len(r.Keys) > 0 || r.Sample != nil {
+			return false
+		}
+		hosts += len(r.Endpoints)
+	}
+	return isLarge(len(groupBy(s.Results, func(r *simulate.Result) string { return r.Name })), hosts)
 }
 
 // closingNotes has the notes that several results share, and those about the run. Beside text, the command prints the
@@ -44,7 +71,11 @@ func closingNotes(m medium, shared, run []string) blocks {
 	if m != inText {
 		shared = slices.Concat(shared, run)
 	}
-	return blocks{gap{}, notes{texts: shared, wrap: wrapAlways, marker: quoteMarker}}
+	page := blocks{gap{}}
+	for _, text := range shared {
+		page.add(notes{texts: []string{text}, wrap: wrapAlways, marker: quoteMarker})
+	}
+	return page
 }
 
 // foldNotApplicable keeps only the first few clusters that have nothing to simulate. A mesh has hundreds of type ORIGINAL_DST.

@@ -11,7 +11,7 @@ import (
 
 // shareBlocks is the tree of shares. In text a row ends in the reason why it gets no requests, or in a bar.
 func shareBlocks(columns []column, compared, showAll bool) blocks {
-	rows := foldedTree(columns, compared, showAll)
+	rows, remarks := foldedTree(columns, compared, showAll)
 	if len(rows) == 0 {
 		return nil
 	}
@@ -28,6 +28,9 @@ func shareBlocks(columns []column, compared, showAll bool) blocks {
 		g.title = connectionsTitle
 	}
 	page := blocks{gap{}, g}
+	for _, text := range remarks {
+		page.add(paragraph{text: plain(text), hang: 2, wrap: wrapOnTerminal})
+	}
 	if compared {
 		columns = columns[1:]
 	}
@@ -51,36 +54,60 @@ func rateTitle(r *simulate.Result) string {
 func addShareColumns(add func(string, func(*shareRow) gridCell), columns []column, compared bool) {
 	add("endpoint", (*shareRow).nameCell)
 	add("health", func(row *shareRow) gridCell { return textCell(row.health) })
-	add("weight", func(row *shareRow) gridCell { return figureCell(row.weight) })
+	add("weight", (*shareRow).weightCell)
 	for i, c := range columns {
 		title := c.title
 		if len(columns) == 1 {
 			title = "share"
 		}
 		add(title, func(row *shareRow) gridCell {
-			cell := figureCell(c.cell(row.shares[i]))
+			cell := row.rangeCell(func(r *shareRow) float64 { return r.shares[i] }, c.cell)
 			if row.shares[i] == 0 {
 				cell.style = dim
 			}
 			return cell
 		})
 		if busyshare.Visible(c.result) {
-			add(busyTitle, func(row *shareRow) gridCell { return figureCell(c.cell(row.underLoad(i))) })
+			add(busyTitle, func(row *shareRow) gridCell {
+				return row.rangeCell(func(r *shareRow) float64 { return r.underLoad(i) }, c.cell)
+			})
 		}
 	}
 	last := len(columns) - 1
 	r := columns[last].result
 	if compared && onlyShares(r) {
-		add("change", func(row *shareRow) gridCell { return figureCell(points(row.shares[1] - row.shares[0])) })
-	}
-	if r.RPS > 0 {
-		add(rateTitle(r), func(row *shareRow) gridCell {
-			return figureCell(rateRange(row.shares[last], row.underLoad(last), r.RPS))
+		add("change", func(row *shareRow) gridCell {
+			return row.rangeCell(func(r *shareRow) float64 { return r.shares[1] - r.shares[0] }, signed)
 		})
 	}
-	if r.Sample != nil {
-		add("sampled", func(row *shareRow) gridCell { return figureCell(sampledCell(row.endpoint, compared)) })
+	if r.RPS > 0 {
+		add(rateTitle(r), func(row *shareRow) gridCell { return row.rateCell(last, r.RPS) })
 	}
+	if r.Sample != nil {
+		add("sampled", func(row *shareRow) gridCell {
+			if row.members != nil {
+				return row.rangeCell(func(r *shareRow) float64 { return r.endpoint.SampledShare }, phrase.PercentColumn)
+			}
+			return figureCell(sampledCell(row.endpoint, compared))
+		})
+	}
+}
+
+func (row *shareRow) weightCell() gridCell {
+	if row.members == nil {
+		return figureCell(row.weight)
+	}
+	weight := func(r *shareRow) float64 { return float64(r.endpoint.Weight) }
+	return row.rangeCell(weight, func(w float64) string { return fmt.Sprintf("%.0f", w) })
+}
+
+func (row *shareRow) rateCell(column int, rps float64) gridCell {
+	least, most := row.bounds(func(r *shareRow) float64 { return r.shares[column] })
+	leastBusy, mostBusy := row.bounds(func(r *shareRow) float64 { return r.underLoad(column) })
+	if least == most {
+		return figureCell(rateRange(least, mostBusy, rps))
+	}
+	return figureCell(perSecond(min(least, leastBusy)*rps) + " to " + perSecond(max(most, mostBusy)*rps))
 }
 
 func (row *shareRow) nameCell() gridCell {

@@ -27,7 +27,8 @@ type shareRow struct {
 	reason string    // why an endpoint gets no requests
 	// endpoint of the first column that has it; nil above the endpoints.
 	endpoint *simulate.Endpoint
-	unserved bool // the row is for requests that reach no endpoint
+	unserved bool       // the row is for requests that reach no endpoint
+	members  []shareRow // all the hosts that the row stands for, if there are several
 }
 
 // tree groups the endpoints of results of the same assignment by priority and locality, both in ascending order of
@@ -55,37 +56,6 @@ func tree(columns []column, compared bool) []shareRow {
 		return nil
 	}
 	return append(rows, unservedRows(columns, unservedOutside)...)
-}
-
-// foldedTree is tree with one row for each run of identical endpoints, unless showAll is set.
-func foldedTree(columns []column, compared, showAll bool) (folded []shareRow) {
-	const shortestRun = 3 // naming the second of two hosts costs only a line
-	rows := tree(columns, compared)
-	if compared {
-		columns = columns[1:]
-	}
-	addIdleReasons(rows, columns)
-	for len(rows) > 0 {
-		n := 1
-		for !showAll && n < len(rows) && rows[0].isLike(&rows[n]) {
-			n++
-		}
-		if n < shortestRun {
-			n = 1
-		}
-		row := rows[0]
-		row.name = equalHostsName(row.name, n-1)
-		folded = append(folded, row)
-		rows = rows[n:]
-	}
-	return folded
-}
-
-// isLike reports whether two rows are endpoints that differ only in their addresses.
-func (row *shareRow) isLike(other *shareRow) bool {
-	return row.endpoint != nil && other.endpoint != nil && row.endpoint.Sampled == nil &&
-		row.health == other.health && row.weight == other.weight && row.reason == other.reason &&
-		slices.Equal(row.shares, other.shares) && slices.Equal(row.busy, other.busy)
 }
 
 func clusterRows(columns []column, name string, endpoints []*simulate.Endpoint) []shareRow {

@@ -37,20 +37,34 @@ func Why(w io.Writer, format string, r *diagnose.Report, o Options) error {
 		}{formatVersion, r})
 	}
 	p := &whyPage{showAll: o.ShowAll}
-	p.causes(r.Causes)
+	own, parts := partition(r.Causes, func(c *diagnose.Cause) bool { return c.PartOf == "" })
+	if o.ShowAll {
+		p.causes(r.Causes)
+	} else {
+		p.causes(own)
+	}
 	p.traffic(r.Traffic)
-	p.summary(r)
+	p.summary(r, len(own))
+	if len(parts) > 0 && !o.ShowAll {
+		p.prose("", plain("--show-all lists a locality's failures cluster by cluster"))
+	}
+	remarks := foldNotes(r.Notes, o.ShowAll)
 	for _, g := range firstOf(p, r.Unchecked, whyNotes) {
 		p.prose("", plain("not checked: "+oneLine(g.What)))
 		if g.Command != "" {
 			p.add(line("  ", "collect it with: %s", oneLine(g.Command)))
 		}
 	}
-	for _, note := range firstOf(p, r.Notes, whyNotes) {
+	for _, note := range firstOf(p, remarks, whyNotes) {
 		p.add(notes{texts: []string{oneLine(note)}, wrap: wrapOnTerminal})
 	}
-	if n := max(0, len(r.Unchecked)-whyNotes) + max(0, len(r.Notes)-whyNotes); n > 0 && !o.ShowAll {
+	if n := max(0, len(r.Unchecked)-whyNotes) + max(0, len(remarks)-whyNotes); n > 0 && !o.ShowAll {
 		p.add(line("", "... and %d more (--show-all)", n))
+	}
+	if len(own) > 0 {
+		p.add(closing(func() paragraph {
+			return paragraph{text: append(plain("The first cause again: "), causeHeadline(own[0])...), hang: 4, wrap: wrapOnTerminal}
+		}))
 	}
 	return writeText(w, o, p.blocks)
 }
@@ -73,18 +87,22 @@ func (p *whyPage) causes(causes []*diagnose.Cause) {
 		diagnose.Code
 		diagnose.Effect
 	}
-	total, seen := map[kind]int{}, map[kind]int{}
-	for _, c := range causes {
-		total[kind{c.Code, c.Effect}]++
+	isHidden := map[*diagnose.Cause]bool{}
+	counts := map[*diagnose.Cause]int{} // by the last cause that is shown of a kind
+	for _, same := range groupBy(causes, func(c *diagnose.Cause) kind { return kind{c.Code, c.Effect} }) {
+		limit := shownOf(len(same), whyCausesPerCode, p.showAll)
+		shown, rest := samples(same, limit, func(c *diagnose.Cause) string { return withoutValues(c.Fix) })
+		counts[shown[len(shown)-1]] = len(rest)
+		for _, c := range rest {
+			isHidden[c] = true
+		}
 	}
 	for _, c := range causes {
-		k := kind{c.Code, c.Effect}
-		seen[k]++
-		switch shown := shownOf(total[k], whyCausesPerCode, p.showAll); {
-		case seen[k] <= shown:
+		if !isHidden[c] {
 			p.cause(c)
-		case seen[k] == shown+1:
-			p.add(line("", "%s", andMore(total[k]-shown, "of ["+string(c.Code)+"]")), gap{})
+		}
+		if counts[c] > 0 {
+			p.add(line("", "%s", andMore(counts[c], "of ["+string(c.Code)+"]")), gap{})
 		}
 	}
 }
@@ -93,9 +111,13 @@ var effectColours = map[diagnose.Effect]style{
 	diagnose.Failing: red, diagnose.NotApplied: red, diagnose.Possible: yellow, diagnose.Share: cyan, diagnose.Warning: yellow,
 }
 
-func (p *whyPage) cause(c *diagnose.Cause) {
+func causeHeadline(c *diagnose.Cause) spans {
 	effect := span{spaced(c.Effect), bold | effectColours[c.Effect], asStrong}
-	p.prose("", spans{effect, {text: ": " + oneLine(c.Message) + " "}, ruleSpan(string(c.Code))})
+	return spans{effect, {text: ": " + oneLine(c.Message) + " "}, ruleSpan(string(c.Code))}
+}
+
+func (p *whyPage) cause(c *diagnose.Cause) {
+	p.prose("", causeHeadline(c))
 	shown := firstOf(p, c.Evidence, whyEvidence)
 	for _, e := range shown {
 		p.prose("  ", plain("evidence: "+oneLine(joinNonEmpty(": ", location(e.File, e.Line, false), e.Name, e.Value))))
@@ -133,7 +155,7 @@ func (p *whyPage) traffic(rows []*diagnose.Traffic) {
 	p.add(g, gap{})
 }
 
-func (p *whyPage) summary(r *diagnose.Report) {
+func (p *whyPage) summary(r *diagnose.Report, causes int) {
 	var checked []string
 	for _, count := range []struct {
 		n    int
@@ -151,8 +173,8 @@ func (p *whyPage) summary(r *diagnose.Report) {
 	case n > 1:
 		checked = append(checked, fmt.Sprintf("the state of %d proxies", n))
 	}
-	found := escape.Count(len(r.Causes), "cause")
-	if len(r.Causes) == 0 {
+	found := escape.Count(causes, "cause")
+	if causes == 0 {
 		found = "no cause"
 	}
 	p.prose("", plain(found+" found in "+cmp.Or(strings.Join(checked, ", "), "the input")))

@@ -3,6 +3,7 @@ package phrase
 import (
 	"errors"
 	"fmt"
+	"math"
 	"strconv"
 	"strings"
 )
@@ -19,11 +20,15 @@ func Percent(share float64) string {
 	return significant(share, 4)
 }
 
-// PercentColumn formats a share for a column, with two decimals: "50.00%". Like Percent, it never rounds to none or all.
+// PercentColumn formats a share for a column, with two decimals: "50.00%". A smaller share keeps two significant digits:
+// "0.025%". Like Percent, it never rounds to none or all.
 func PercentColumn(share float64) string {
 	switch {
-	case share > 0 && share < 0.00005:
-		return significant(share, 2)
+	case share > 0 && share < 0.000995 && significant(share, 2) == ExactPercent(share):
+		return ExactPercent(share)
+	case share > 0 && share < 0.000995:
+		decimals := 1 - int(math.Floor(math.Log10(100*share)))
+		return fmt.Sprintf("%.*f%%", decimals, 100*share)
 	case almostAll(share):
 		return ">99.99%"
 	}

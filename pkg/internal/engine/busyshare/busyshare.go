@@ -47,7 +47,7 @@ func Summary(r *simulate.Result) string {
 	text := e.Address + " gets " + Range(e.Share, e.BusyShare)
 	if i := slices.IndexFunc(r.Endpoints, func(e simulate.Endpoint) bool { return e.PeakShare > 0 }); i >= 0 {
 		middle := &r.Endpoints[i]
-		text += fmt.Sprintf("; at moderate load, %s can exceed both of its shares (at most %s)", middle.Address, percent(middle.PeakShare))
+		text += fmt.Sprintf("; %s can get up to %s at moderate load, which is more than when idle or fully loaded", middle.Address, percent(middle.PeakShare))
 	}
 	return text + "; " + Remedy
 }

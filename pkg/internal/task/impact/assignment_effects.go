@@ -26,6 +26,9 @@ func (c *comparison) completeChanges(changes []diff.Change, p diff.Pair) []diff.
 	for _, change := range changes {
 		if change.Kind != diff.Cluster || c.AssignmentsOnly {
 			change.Effect = assignmentEffect(&change, p)
+			if change.Kind == diff.Metadata {
+				change.Summary = summarizeMark(hostAt(p.Old, change.OldPath), hostAt(p.New, change.NewPath))
+			}
 			was, now := placesOf(&change, p)
 			out = append(out, c.located(change, was, now))
 		} else if !detailed {
@@ -118,6 +121,26 @@ func otherMetadata(r *eds.Resource, endpointPath string) *corev3.Metadata {
 	delete(other.FilterMetadata, "envoy.lb")
 	delete(other.FilterMetadata, hostlist.MarkNamespace)
 	return other
+}
+
+// summarizeMark describes a change of metadata that is only the bookkeeping of edit sync. It returns "" for any other.
+func summarizeMark(was, now host) string {
+	split := func(e host) (rest *corev3.Metadata, marked bool) {
+		rest = &corev3.Metadata{}
+		proto.Merge(rest, e.GetMetadata())
+		_, marked = rest.FilterMetadata[hostlist.MarkNamespace]
+		delete(rest.FilterMetadata, hostlist.MarkNamespace)
+		return rest, marked
+	}
+	before, wasMarked := split(was)
+	after, isMarked := split(now)
+	switch {
+	case !wasMarked && !isMarked, !eds.SameMetadata(before, after):
+		return ""
+	case isMarked:
+		return "marked as leaving"
+	}
+	return "no longer marked as leaving"
 }
 
 // parsePath reads the OldPath or NewPath of a change to an assignment.

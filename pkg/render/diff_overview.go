@@ -1,0 +1,116 @@
+package render
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+)
+
+// changeProblem returns the worst thing that a change does to a subject: a client refuses it, or more requests are lost.
+func changeProblem(r *diff.Result) (worst problem) {
+	for i := range r.Traffic {
+		for _, t := range r.Traffic[i].Modes() {
+			var p problem
+			switch verdict := diag.VerdictKind(t.NewVerdict); {
+			case verdict != diag.Accept && verdict != diag.NotApplicable:
+				p = problem{severity: refused, status: "verdict: " + t.NewVerdict, details: oneLine(verdictShift(t))}
+			case t.Before != nil && t.After != nil && losesMore(t):
+				p = worstProblem(t.After)
+			}
+			if p.severity > worst.severity {
+				worst = p
+			}
+		}
+	}
+	return worst
+}
+
+// changedSubject is a row in the overview of a diff.
+type changedSubject struct {
+	DiffAssignment
+	problem
+	moved float64
+}
+
+func (s changedSubject) hasProblem() bool { return s.severity > 0 }
+
+func rankedSubjects(group []DiffAssignment) []changedSubject {
+	rows := mapped(group, func(a DiffAssignment) changedSubject {
+		return changedSubject{a, changeProblem(a.Result), a.largestMove()}
+	})
+	return worstFirst(rows, func(s changedSubject) float32 { return float32(cmp.Or(s.severity, s.moved)) })
+}
+
+// needsOverview reports whether the subjects with a computed effect are too many to describe one by one.
+func (p diffParts) needsOverview(group []DiffAssignment) bool {
+	p.medium = inText
+	return !p.showsEverything() && isLarge(len(group), countChanges(group)) && isTooLong(group, p.details)
+}
+
+// diffOverview has a row for each subject, and then their findings and notes.
+func diffOverview(group []DiffAssignment) blocks {
+	all := rankedSubjects(group)
+	shown, rest := shortlist(all, overviewRows, func(s changedSubject) string { return s.kind() + changeKinds(pointersTo(s.Changes)) })
+	g := grid{title: "Overview, worst first", overflow: wrapLastColumn}
+	column := columnsOf(&g, shown)
+	column("name", func(s *changedSubject) gridCell { return textCell(s.Name) })
+	column("moved", func(s *changedSubject) gridCell { return shareCell(s.moved) })
+	column("changes", func(s *changedSubject) gridCell {
+		words := cmp.Or(countedWords(pointersTo(s.Changes)), "the traffic changes")
+		callers := labelled("for", phrase.List(s.Callers, phrase.Few))
+		return textCell(joinNonEmpty("; ", s.status, words, callers)).alertIf(s.hasProblem())
+	})
+	troubled, _ := partition(rest, changedSubject.hasProblem)
+	g.footer = overviewFooter(len(rest), len(troubled), "resource", "--name NAME")
+	var findings []DiffFinding
+	var remarks []remark
+	for _, s := range all {
+		findings = append(findings, namedFindings(s.Name, s.Findings)...)
+		if s.severity == refused {
+			remarks = append(remarks, remark{s.details, s.Name})
+		}
+		for _, t := range s.Traffic {
+			remarks = append(remarks, mapped(t.Notes, func(note string) remark { return remark{note, s.Name} })...)
+		}
+	}
+	return blocks{g, diffParts{}.findings(findings), gap{}, notes{texts: foldRemarks(remarks), wrap: wrapOnTerminal}}
+}
+
+func namedFindings(name string, findings []DiffFinding) []DiffFinding {
+	return mapped(findings, func(f DiffFinding) DiffFinding {
+		f.Message = fmt.Sprintf("in %q, %s", name, f.Message)
+		return f
+	})
+}
+
+// verdict counts the changes, and names the worst problem that they cause.
+func (g diffGroups) verdict() paragraph {
+	text := plain(g.summary())
+	if troubled, _ := partition(rankedSubjects(g.computed), changedSubject.hasProblem); len(troubled) > 0 {
+		worst := fmt.Sprintf(" Problems in %s. The worst is %s: %s.", escape.Count(len(troubled), "resource"), troubled[0].Name, troubled[0].details)
+		text = append(text, span{text: worst, style: red})
+	}
+	return paragraph{text: text, hang: 2, wrap: wrapOnTerminal}
+}
+
+// withEqualSubjectsMerged names the subjects that have the same changes together, and keeps some with each kind of change.
+func withEqualSubjectsMerged(group []DiffAssignment) (shown []DiffAssignment, hidden int) {
+	equal := groupBy(group, func(a DiffAssignment) string {
+		return fmt.Sprint(mapped(pointersTo(a.Changes), func(c *diff.Change) string { return changeSubject(c) + changeWords(c) }))
+	})
+	equal, rest := shortlist(equal, manyItems, func(same []DiffAssignment) string { return changeKinds(pointersTo(same[0].Changes)) })
+	for _, same := range equal {
+		merged := *same[0].Result
+		merged.Name = phrase.List(mapped(same, func(a DiffAssignment) string { return a.Name }), phrase.Few)
+		if len(same) > phrase.Few {
+			merged.Name += " (--show-all)"
+		}
+		shown = append(shown, DiffAssignment{Result: &merged})
+	}
+	return shown, len(slices.Concat(rest...))
+}

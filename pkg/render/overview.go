@@ -1,0 +1,45 @@
+package render
+
+import (
+	"fmt"
+	"io"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+)
+
+const (
+	screenLines  = 38  // of a terminal with 40, beside the command and the next prompt
+	maxPageLines = 90  // of the details of a large input; longer ones give way to an overview
+	largeInput   = 100 // hosts
+	overviewRows = 15
+)
+
+// isLarge reports whether an input has so many subjects or hosts that a long report on it should be an overview.
+func isLarge(subjects, hosts int) bool {
+	return subjects > manyItems || subjects > 1 && hosts > largeInput
+}
+
+// isTooLong reports whether the details of some items exceed maxPageLines. It builds only as many as it takes to know.
+func isTooLong[T any](items []T, details func(T) blocks) bool {
+	t := newTextWriter(io.Discard, Options{})
+	for _, item := range items {
+		t.write(details(item))
+		if t.height > maxPageLines {
+			return true
+		}
+	}
+	return false
+}
+
+// overviewFooter counts the rows that an overview leaves out, and names the flag that selects one subject.
+func overviewFooter(hidden, troubled int, unit, flag string) string {
+	advice := flag + " shows one in detail, and --show-all shows all"
+	more := "... and " + escape.Count(hidden, "more "+unit)
+	switch {
+	case troubled > 0:
+		return fmt.Sprintf("%s, %d of them with problems; %s", more, troubled, advice)
+	case hidden > 0:
+		return more + "; " + advice
+	}
+	return advice
+}
