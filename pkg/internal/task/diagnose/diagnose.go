@@ -163,7 +163,7 @@ func (d *diagnosis) raiseAll(consequence *Cause, isRoot func(*Cause) bool) {
 
 // sortAndMerge orders the causes, and lists one that several proxies or routes share only once.
 func (d *diagnosis) sortAndMerge() {
-	d.Causes = slices.Concat(d.localityCauses(), d.Causes)
+	d.Causes = slices.Insert(d.Causes, 0, d.localityCauses()...)
 	slices.SortStableFunc(d.Causes, func(a, b *Cause) int {
 		return cmp.Or(
 			a.rank()-b.rank(),
