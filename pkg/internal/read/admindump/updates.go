@@ -231,9 +231,6 @@ func (in *inspection) assignmentUpdates(c *cluster) {
 	if scope[updateRejected].Name == "" || !c.defined && scope[updateFailure].Count() > 0 { // it may come from a file
 		in.skip(CheckRejections)
 	}
-	if in.dump.Narrowed && c.hosts == hostsUnknown {
-		return
-	}
 	if !c.warming && c.hosts != someHosts { // both versions of a cluster share the statistics
 		in.explainEmpty(c, scope)
 	}
@@ -250,6 +247,7 @@ func (in *inspection) explainEmpty(c *cluster, scope Scope) {
 	switch {
 	case nothingArrived && scope[cachedAssignment].Count() == 0:
 		in.Add(NoAssignment, of, statEvidence(scope, updateSuccess, updateEmpty, fetchTimeout)...)
+	case c.hosts == hostsUnknown && in.dump.Narrowed: // the question is about other clusters
 	case c.hosts == hostsUnknown:
 		if !wasUpdated(scope) || scope[stale].Count() > 0 {
 			in.skip(CheckDelivery)
