@@ -28,7 +28,7 @@ func TestGuideLoopUnderTraffic(t *testing.T) {
 	} {
 		for _, ignore := range []bool{false, true} {
 			setting := "ignore_new_hosts_until_first_hc: " + strconv.FormatBool(ignore)
-			t.Run(c.name+", "+setting, func(t *testing.T) {
+			t.Run(c.name+" with "+setting, func(t *testing.T) {
 				t.Parallel()
 				c.run(t, "    common_lb_config: {"+setting+"}\n")
 			})
