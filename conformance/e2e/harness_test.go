@@ -41,14 +41,14 @@ func edsctlPath(t *testing.T) string {
 }
 
 // startEnvoy runs Envoy with a bootstrap file until the test ends.
-func startEnvoy(t *testing.T, bootstrap string) *process {
+func startEnvoy(t *testing.T, bootstrap string, flags ...string) *process {
 	t.Helper()
 	path := os.Getenv("EDSCTL_ENVOY")
 	if path == "" {
 		t.Fatal("EDSCTL_ENVOY is not set: run make e2e")
 	}
 	// The test's context ends before its cleanups, which may still need Envoy.
-	return start(t, envoyrun.Command(context.WithoutCancel(t.Context()), path, "-c", bootstrap))
+	return start(t, envoyrun.Command(context.WithoutCancel(t.Context()), path, append([]string{"-c", bootstrap}, flags...)...))
 }
 
 // result is the outcome of one edsctl command.

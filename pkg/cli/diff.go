@@ -86,7 +86,7 @@ than doubles the load of a host.`,
 			if err != nil {
 				return err
 			}
-			return runDiff(cmd.Context(), env, run)
+			return o.withUnanswered(runDiff(cmd.Context(), env, run))
 		},
 	}
 	cmd.Flags().StringVar(&o.base, "base", "", "compare the working tree with its merge base with the git revision `REV`")

@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/render"
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -107,7 +109,7 @@ func runFetch(cmd *cobra.Command, env *Env, o *fetchOptions, args []string) erro
 }
 
 func (o *fetchOptions) fetchFromServer(ctx context.Context, env *Env, say *remarks, names []string) error {
-	sub, err := o.subscription(ctx, env, say, names)
+	sub, err := o.subscription(ctx, env, say, names, o.withListeners)
 	if err != nil {
 		return err
 	}
@@ -115,13 +117,8 @@ func (o *fetchOptions) fetchFromServer(ctx context.Context, env *Env, say *remar
 	if !o.printsDump() && o.record == "" && !o.flags.Changed("cluster-wait") {
 		sub.ClusterWait = 0 // the output has no place for clusters
 	}
-	recordedNames := sub.Names
-	sub.SkipListeners = !o.withListeners
-	if o.withListeners {
-		sub.AskAsClient(names)
-	}
 	check := o.newChecker(env, &sub.Options)
-	recorder, err := openRecording(ctx, o.record, sub.Options, recordedNames)
+	recorder, err := openRecording(ctx, o.record, sub.Options, sub.FixedNames())
 	if err != nil {
 		return err
 	}
@@ -141,6 +138,11 @@ func (o *fetchOptions) fetchFromServer(ctx context.Context, env *Env, say *remar
 	if err := errors.Join(recordErr, recorder.Close(), say.cmd.Context().Err()); err != nil {
 		return err
 	}
+	if set := fetched.Served; set != nil {
+		for _, name := range slices.Sorted(maps.Keys(set.Shadowed)) {
+			say.note(set.Shadowed[name].Message)
+		}
+	}
 	if !o.printsDump() {
 		fetched.Served = nil
 	}
@@ -149,13 +151,16 @@ func (o *fetchOptions) fetchFromServer(ctx context.Context, env *Env, say *remar
 	}
 	failed := o.report(say, check, diag.Info)
 	say.notesAbout("", append(sub.Skipped(fetched), fetched.Notes("")...))
-	silences, err := sub.Outcome("fetch", fetched.Tracker, o.timeout, fetchErr)
-	for _, s := range silences {
+	silences, err := sub.Outcome("fetch", fetched, o.timeout, fetchErr)
+	for _, s := range silences[:min(len(silences), phrase.Few)] { // the error names the others
 		s.Cause = fetched.LikelyCause(s)
 		say.silence(s, sub.Names)
 	}
 	if fetched.Served != nil {
 		for _, m := range fetched.Served.Missing {
+			if m.Type == served.Assignments && err != nil { // it is explained above
+				continue
+			}
 			say.note(m.Problem().Message)
 			if failed == nil && o.failOn != failNever && !check.Off {
 				failed = errFindings()

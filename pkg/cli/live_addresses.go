@@ -47,6 +47,7 @@ func (o *sourceOptions) probeServers(cmd *cobra.Command, env *Env, servers []*so
 		}
 		in := &liveInput{Source: s}
 		if o.read(ctx, env, &remarks{cmd: cmd, w: io.Discard}, in) == nil {
+			in.unanswered = nil // the server is asked again
 			o.liveInputs[s.Name] = in
 			names = append(names, s.Name)
 		}

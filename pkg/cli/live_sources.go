@@ -3,7 +3,9 @@ package cli
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -59,12 +61,13 @@ func (o *liveOptions) bindOnce(cmd *cobra.Command) {
 // liveInput is the result of reading a source that the workspace cannot read as a file.
 type liveInput struct {
 	*source.Source
-	snapshot *source.Snapshot
-	fetched  *source.Fetched // set for a control plane
-	objects  []byte          // a Kubernetes List, in place of a snapshot
-	grpc     bool            // the source is a gRPC client, or was asked as one
-	notes    bytes.Buffer
-	err      error
+	snapshot   *source.Snapshot
+	fetched    *source.Fetched // set for a control plane
+	objects    []byte          // a Kubernetes List, in place of a snapshot
+	grpc       bool            // the source is a gRPC client, or was asked as one
+	notes      bytes.Buffer
+	err        error
+	unanswered error // says what the snapshot of a control plane lacks
 }
 
 // readSources resolves and reads the arguments for openWorkspace, and returns the names of the sources in args. A k8s://
@@ -193,12 +196,11 @@ func (o *sourceOptions) readServer(ctx context.Context, env *Env, say *remarks, 
 	if err != nil {
 		return err
 	}
-	sub, err := flags.subscription(ctx, env, say, in.Names)
+	sub, err := flags.subscription(ctx, env, say, in.Names, true)
 	if err != nil {
 		return err
 	}
 	in.grpc = sub.Client == diag.GRPC
-	sub.AskAsClient(in.Names)
 	sub.OnSilence = newProgress(env, "").hintAtSilence
 	check := (&xdsCheck{profile: o.profile, clientFlag: flags.flags.Lookup("client")}).newChecker(env, &sub.Options)
 	check.Off = !check.NACKs // the command validates for itself
@@ -206,16 +208,41 @@ func (o *sourceOptions) readServer(ctx context.Context, env *Env, say *remarks, 
 		say.event(ev)
 		return check.Event(ev)
 	})
-	silences, err := sub.Outcome(render.OneLine(in.Name), in.fetched.Tracker, o.live.timeout, err)
-	if len(silences) > 0 {
-		return hint.With(err, "likely cause: "+in.fetched.LikelyCause(silences[0]))
+	silences, err := sub.Outcome(render.OneLine(in.Name), in.fetched, o.live.timeout, err)
+	if len(silences) > 0 && (in.fetched.Served == nil || silences[0].Name == "") { // otherwise a finding has the cause
+		err = hint.With(err, "likely cause: "+in.fetched.LikelyCause(silences[0]))
 	}
+	if err != nil && (exitCodeOf(err) != exitUnanswered || in.fetched.IsEmpty()) {
+		return err
+	}
+	in.unanswered = err
 	in.snapshot = in.fetched.Snapshot
 	say.notesAbout("", sub.Skipped(in.fetched))
 	if o.clusterFile == "" {
 		say.noCluster(in.snapshot.WithoutCluster()...)
 	}
+	return nil
+}
+
+// withUnanswered adds to a command's result the errors of the servers whose partial answers it has judged.
+func (o *sourceOptions) withUnanswered(err error) error {
+	for _, name := range slices.Sorted(maps.Keys(o.liveInputs)) {
+		if unanswered := o.liveInputs[name].unanswered; unanswered != nil {
+			err = errors.Join(err, unanswered)
+		}
+	}
 	return err
+}
+
+// unreadTypes names the types of resources that the servers did not supply.
+func (o *sourceOptions) unreadTypes() (nouns []string) {
+	for _, in := range o.liveInputs {
+		if in.snapshot != nil && !in.snapshot.Loading.AssignmentsOnly {
+			nouns = append(nouns, in.snapshot.UnreadTypes()...)
+		}
+	}
+	slices.Sort(nouns)
+	return slices.Compact(nouns)
 }
 
 // readClient reads an Envoy or a gRPC process.

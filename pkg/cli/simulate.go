@@ -105,7 +105,7 @@ exceeds --capacity, or more requests fail than --max-failed allows.`,
 			if err != nil {
 				return err
 			}
-			err = runSimulate(cmd, env, &o, args)
+			err = o.withUnanswered(runSimulate(cmd, env, &o, args))
 			o.listSkipped(env, o.gaps.skipped)
 			return errors.Join(o.gaps.report(env, adviceFor(cmd)), err)
 		},

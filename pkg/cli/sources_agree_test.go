@@ -21,7 +21,7 @@ type forcedDifference struct {
 func notServed(name string, more ...string) forcedDifference {
 	return forcedDifference{
 		reason:  "files may be only a part of the configuration, but a server or snapshot is known to lack the resource",
-		sources: append(more, "sotw", "delta", "snapshot"), adds: "error resource-not-received in " + name,
+		sources: append(more, "partial", "sotw", "delta", "snapshot"), adds: "error resource-not-received in " + name,
 	}
 }
 
@@ -217,6 +217,7 @@ func (a sourceAnswer) expectedFrom(source string, differences ...forcedDifferenc
 func TestEverySourceGivesTheAnswerOfFiles(t *testing.T) {
 	t.Parallel()
 	noRequests := forcedDifference{reason: "the library simulates clusters, not requests", sources: []string{"snapshot"}, lacks: routedShare}
+	withheld := forcedDifference{reason: "one unrelated assignment is withheld", sources: []string{"partial"}, adds: "error resource-not-received in spare"}
 	for client, cases := range map[diag.Client][]agreementCase{diag.Envoy: envoyCases(), diag.GRPC: grpcCases()} {
 		for _, c := range cases {
 			t.Run(client.String()+"/"+c.name, func(t *testing.T) {
@@ -233,9 +234,12 @@ func TestEverySourceGivesTheAnswerOfFiles(t *testing.T) {
 				}
 				if client == diag.GRPC {
 					answers["csds"] = answerOfCommands(t, client, c.resources.asClient(t, c.absent...), "--plaintext")
+				} else { // gRPC would not ask for an unrelated cluster
+					partial := c.resources.plus("cds name: spare, "+edsOverADS, "eds cluster_name: other").asServer(t, withholdsSpare)
+					answers["partial"] = answerOfCommands(t, client, partial, "--plaintext", patientWait)
 				}
 				for source, got := range answers {
-					if want, reasons := files.expectedFrom(source, noRequests, c.differs); got.String() != want.String() {
+					if want, reasons := files.expectedFrom(source, noRequests, withheld, c.differs); got.String() != want.String() {
 						t.Errorf("%s answers:\n%s\nwant (allowing that %q):\n%s", source, got, reasons, want)
 					}
 				}

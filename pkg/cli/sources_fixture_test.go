@@ -22,6 +22,8 @@ import (
 	"github.com/envoyproxy/go-control-plane/pkg/cache/v3"
 	"github.com/envoyproxy/go-control-plane/pkg/server/v3"
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
@@ -169,6 +171,8 @@ const (
 	onlyCDSAndEDS
 	muxWithoutRoutes
 	slowWithClusters
+	onlyEDS
+	withholdsSpare // it says so at once, which saves the wait for a timeout
 )
 
 func (s resourceSet) asServer(t *testing.T, kind serverKind) string {
@@ -197,11 +201,22 @@ func serveSnapshot(t *testing.T, snapshot *cache.Snapshot, kind serverKind) stri
 			}
 		}
 	}
+	if kind == withholdsSpare {
+		callbacks.StreamResponseFunc = func(_ context.Context, _ int64, request *cache.Request, response *discoveryv3.DiscoveryResponse) {
+			if slices.Contains(request.GetResourceNames(), "spare") {
+				response.ResourceErrors = []*discoveryv3.ResourceError{{
+					ResourceName: &discoveryv3.ResourceName{Name: "spare"}, ErrorDetail: status.New(codes.PermissionDenied, "withheld").Proto(),
+				}}
+			}
+		}
+	}
 	rpc, handler := grpc.NewServer(), server.NewServer(t.Context(), answers, callbacks)
-	clusterservice.RegisterClusterDiscoveryServiceServer(rpc, handler)
+	if kind != onlyEDS {
+		clusterservice.RegisterClusterDiscoveryServiceServer(rpc, handler)
+	}
 	endpointservice.RegisterEndpointDiscoveryServiceServer(rpc, handler)
 	switch kind {
-	case ordinaryADS, cacheInADSMode, muxWithoutRoutes, slowWithClusters:
+	case ordinaryADS, cacheInADSMode, muxWithoutRoutes, slowWithClusters, withholdsSpare:
 		discoveryv3.RegisterAggregatedDiscoveryServiceServer(rpc, handler)
 	case streamPerType:
 		listenerservice.RegisterListenerDiscoveryServiceServer(rpc, handler)

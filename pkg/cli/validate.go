@@ -68,7 +68,7 @@ Each finding has a line and column and says what the client will do. Exits 1 if 
 			if err != nil {
 				return err
 			}
-			return runValidate(cmd.Context(), env, ws, &o)
+			return o.withUnanswered(runValidate(cmd.Context(), env, ws, &o))
 		},
 	}
 	o.inputOptions.bind(cmd)
@@ -190,6 +190,7 @@ func runValidate(ctx context.Context, env *Env, ws *workspace.Workspace, o *vali
 		Report: checked.Report, Files: checked.Files, Read: checked.Read, Skipped: len(checked.Skipped),
 		Clients: o.clients(), Line: checked.Lines.Line, RepositoryPath: env.scope.Relative, Coverage: checked.Coverage(),
 	}
+	result.Coverage.Unchecked = append(o.unreadTypes(), result.Coverage.Unchecked...)
 	switch {
 	case ctx.Err() != nil:
 		return ctx.Err()

@@ -142,20 +142,21 @@ func (o *watchOptions) watchClient(ctx context.Context, env *Env, say *remarks, 
 }
 
 func (o *watchOptions) watchServer(ctx context.Context, env *Env, say *remarks, w *monitor.Watcher) error {
-	sub, err := o.subscription(ctx, env, say, w.Names)
+	sub, err := o.subscription(ctx, env, say, w.Names, false)
 	if err != nil {
 		return err
 	}
 	sub.Reconnect = true
 	w.Preset = sub.Preset
 	w.Transport = sub.Transport
-	w.Checker, w.Names, w.StaticClusters = o.newChecker(env, &sub.Options), sub.Names, sub.StaticClusters
-	recorder, err := openRecording(ctx, o.record, sub.Options, sub.Names)
+	w.Checker, w.Names, w.StaticClusters = o.newChecker(env, &sub.Options), sub.FixedNames(), sub.StaticClusters
+	w.Subscriptions = sub.Proxy.Subscriptions
+	recorder, err := openRecording(ctx, o.record, sub.Options, w.Names)
 	if err != nil {
 		return err
 	}
 	var recordErr error
-	subscribe := func(handle func(*xds.Event) error) error { return xds.Watch(ctx, sub.Options, sub.Names, handle) }
+	subscribe := func(handle func(*xds.Event) error) error { return sub.Watch(ctx, handle) }
 	err = w.Follow(subscribe, func(ev *xds.Event) error {
 		recordErr = cmp.Or(recordErr, recorder.Record(ev))
 		say.event(ev)

@@ -46,7 +46,7 @@ func (o *watchOutput) write(ev monitor.Event) {
 		for _, p := range c.Problems {
 			line.Change.Rules = append(line.Change.Rules, render.DiffFinding{Rule: p.Rule, Severity: lint.Lookup(p.Rule).Severity, Path: p.Path.String(), Message: p.Message})
 		}
-		if c.NoCluster && ev.First {
+		if l := o.watcher.Subscriptions; c.NoCluster && ev.First && (l == nil || !l.WantsAllAssignments()) { // else one note covers all
 			o.say.noCluster(ev.Name)
 		}
 	}

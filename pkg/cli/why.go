@@ -70,7 +70,7 @@ only possible.`,
 			if err := o.complete(cmd, env, args); err != nil {
 				return err
 			}
-			return runWhy(cmd.Context(), env, &o)
+			return o.withUnanswered(runWhy(cmd.Context(), env, &o))
 		},
 	}
 	flags := cmd.Flags()

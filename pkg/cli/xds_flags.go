@@ -22,6 +22,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
+	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -49,8 +50,6 @@ type xdsFlags struct {
 	besideControlPlane bool
 	// addressLike are the names of assignments that may have been meant as the address of a source.
 	addressLike []string
-	// fixed are the names that a bootstrap without CDS asks for: those of its own clusters with EDS.
-	fixed []string
 	// envoyBootstrap is the text of --bootstrap, unless that is a gRPC bootstrap.
 	envoyBootstrap []byte
 }
@@ -107,22 +106,39 @@ func (f *xdsFlags) bind(cmd *cobra.Command) {
 // bindClusterWait declares --cluster-wait for a command that needs the clusters of named assignments.
 func (f *xdsFlags) bindClusterWait(cmd *cobra.Command) {
 	fs := cmd.Flags()
-	fs.DurationVar(&f.clusterWait, "cluster-wait", 500*time.Millisecond, "how long named assignments wait for their clusters; 0: do not request clusters")
+	fs.DurationVar(&f.clusterWait, "cluster-wait", 500*time.Millisecond, "how long to wait for the clusters of named assignments (0: do not request them), and for listeners if there is no bootstrap")
 	limitFlag(fs, "cluster-wait", "a duration like 5s, or 0", func() bool { return f.clusterWait >= 0 })
 	noProject(fs, "cluster-wait")
 }
 
-// subscription resolves the flags and prints their notes. Without names, a bootstrap that has no CDS supplies them.
-func (f *xdsFlags) subscription(ctx context.Context, env *Env, say *remarks, names []string) (*source.Server, error) {
+// subscription resolves the flags and prints their notes. withRouting says whether listeners and routes are wanted.
+func (f *xdsFlags) subscription(ctx context.Context, env *Env, say *remarks, names []string, withRouting bool) (*source.Server, error) {
 	options, notes, err := f.options(ctx, env)
 	if err != nil {
 		return nil, err
 	}
 	say.notes(notes)
-	if len(names) == 0 {
-		names = f.fixed
+	s := &source.Server{Options: options, Names: names, Preset: f.as, Proxy: source.NewProxy(options.Node, f.envoyBootstrap), SkipRouting: !withRouting}
+	s.Proxy.Subscriptions.Overrides = f.overrides()
+	s.Proxy.Subscriptions.SelectServer(options.Dial.Target)
+	say.notes(s.Prepare())
+	return s, nil
+}
+
+// overrides returns what --service and --transport impose on every subscription.
+func (f *xdsFlags) overrides() subscription.Overrides {
+	return subscription.Overrides{OneStream: xds.Service(f.service) == xds.ServiceADS, OneTransport: f.flags.Changed("transport")}
+}
+
+// withoutForeignSettings drops the connection settings of a bootstrap, including its credentials, if the user has named another
+// of its servers than the one that they are for.
+func (f *xdsFlags) withoutForeignSettings(b *xds.Bootstrap) *xds.Bootstrap {
+	target, _, err := xds.ParseServer(f.server)
+	if f.server == "" || err != nil || source.NewProxy(b.Node, f.envoyBootstrap).Subscriptions.SelectServer(target) {
+		return b
 	}
-	return &source.Server{Options: options, Names: names, Preset: f.as, Proxy: source.NewProxy(options.Node, f.envoyBootstrap)}, nil
+	note := fmt.Sprintf("the bootstrap's TLS settings and credentials for %s are not used for %s", b.Target, target)
+	return &xds.Bootstrap{Node: b.Node, StaticClusters: b.StaticClusters, Service: xds.ServiceEDS, Notes: []string{note}}
 }
 
 // forServer returns the flags with the server that an xds:// source names. If it names none, a k8s:// address in --server
@@ -196,6 +212,7 @@ func (f *xdsFlags) options(ctx context.Context, env *Env) (o xds.Options, notes 
 	if err != nil {
 		return o, nil, err
 	}
+	b = f.withoutForeignSettings(b)
 	o = xds.Options{
 		Transport: xds.Transport(f.transport), Service: xds.Service(f.service), Ack: xds.AckMode(f.ack), RefreshDelay: f.refresh,
 		TransportVersion: xds.Version(f.transportVersion), ResourceVersion: xds.Version(f.resourceVersion),
@@ -203,9 +220,6 @@ func (f *xdsFlags) options(ctx context.Context, env *Env) (o xds.Options, notes 
 	}
 	if b.GRPC {
 		o.Client = diag.GRPC
-	}
-	if !b.HasCDS && len(b.StaticEDS) > 0 {
-		f.fixed, o.ClusterWait = b.StaticEDS, 0 // the bootstrap has the clusters
 	}
 	var preset xds.Preset
 	if f.as != "" {
@@ -346,7 +360,7 @@ func (f *xdsFlags) dial(b *xds.Bootstrap, env *Env) (xds.Dial, error) {
 			return d, usagef("--server: value %q: %w", source.RedactURL(f.server), err)
 		}
 		d.Target = target
-		d.Plaintext = b.Plaintext && isSameServer(target, b.Target) && !hasTLSFlags
+		d.Plaintext = b.Plaintext && subscription.Address(target) == subscription.Address(b.Target) && !hasTLSFlags
 		if plaintext != nil {
 			d.Plaintext = *plaintext
 		}
@@ -369,18 +383,6 @@ func (f *xdsFlags) dial(b *xds.Bootstrap, env *Env) (xds.Dial, error) {
 		return d, usagef("--plaintext cannot be combined with TLS flags")
 	}
 	return d, nil
-}
-
-// isSameServer reports whether two gRPC targets, such as dns:///localhost:18000 and 127.0.0.1:18000, have the same address.
-func isSameServer(a, b string) bool {
-	address := func(target string) string {
-		target = strings.ToLower(target[strings.LastIndex(target, "/")+1:])
-		if port, ok := strings.CutPrefix(target, "localhost:"); ok {
-			return "127.0.0.1:" + port
-		}
-		return target
-	}
-	return address(a) == address(b)
 }
 
 // proxySecrets are the password in the URL of a proxy, and the form in which the proxy is told it.

@@ -33,5 +33,5 @@ func (f *xdsFlags) controlPlane(ctx context.Context, env *Env, label string, ref
 	if options.Transport == xds.SotW && !flags.flags.Changed("transport") {
 		options.Transport = "" // that of each proxy
 	}
-	return &drift.ControlPlane{Options: options, Preset: f.as, AllowLockout: allowLockout}, nil
+	return &drift.ControlPlane{Options: options, Preset: f.as, AllowLockout: allowLockout, Overrides: flags.overrides()}, nil
 }

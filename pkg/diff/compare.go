@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -38,7 +39,7 @@ func (c *comparison) compare(p Pair) {
 // asConfigured reports whether a resource of a config dump has at most its cluster's load_assignment, whose defaults Envoy has not
 // spelled out. That is all that a dump without include_eds has.
 func asConfigured(r *eds.Resource) bool {
-	return r.Shape == eds.ShapeConfigDump && r.Cluster != nil && (r.Cluster.Message.GetLoadAssignment() != nil || r.Kind() == eds.KindCluster)
+	return r.Shape == eds.ShapeConfigDump && r.Cluster != nil && (proto.Equal(r.Cluster.Message.GetLoadAssignment(), r.Assignment) || r.Kind() == eds.KindCluster)
 }
 
 // place is a locality at a priority, which is how localities are told apart.

@@ -76,6 +76,10 @@ func (r *reader) configDump(root document.Node) {
 	for _, c := range clusters {
 		switch m := c.cluster.Message; {
 		case c.hasEndpoints:
+			// The endpoints of a DNS cluster are addresses, so only its load_assignment has the names.
+			if kind := ClusterType(m); c.loadAssignment.IsValid() && (kind == TypeStrictDNS || kind == TypeLogicalDNS) {
+				m.LoadAssignment = r.assignment(c.loadAssignment, c.placement).Assignment
+			}
 		case c.warming:
 			if c.loadAssignment.IsValid() {
 				m.LoadAssignment = r.assignment(c.loadAssignment, c.placement).Assignment

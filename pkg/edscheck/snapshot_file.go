@@ -27,11 +27,11 @@ func (o Options) load(s Snapshot) *eds.File {
 		set.Routes = encoded(s, served.Routes)
 		set.Clusters = encoded(s, served.Clusters)
 		set.AllClusters = true
-		_, set.Missing = served.Pick(served.Routes, set.Routes, set.RouteReferences().Names())
+		_, set.Missing = served.Pick(served.Routes, set.Routes, set.RouteNames())
 	}
 
 	all := sorted(s, served.Assignments)
-	reached, missing := served.Pick(served.Assignments, all, set.AssignmentReferences().Names())
+	reached, missing := served.Pick(served.Assignments, all, set.AssignmentNames())
 	set.Missing = append(set.Missing, missing...)
 	if followsTargets {
 		all = reached

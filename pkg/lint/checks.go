@@ -27,6 +27,7 @@ var checks = []Entry{
 	{Rules: localityRules, Check: localityChecks},
 	{Rules: assignmentRules, Check: assignmentChecks},
 	{Rules: clusterUsageRules, Check: clusterUsageChecks},
+	{Rules: []string{"cluster-shadowed"}, Check: shadowedCluster},
 	{Rules: failoverRules, Check: failoverChecks},
 	{Rules: hashRules, Check: hashChecks},
 	{Rules: policyUsageRules, Check: policyUsageChecks},

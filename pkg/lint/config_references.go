@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/model/clusterref"
+	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 )
 
 const (
@@ -181,6 +182,9 @@ const maxSuggestionCandidates = 500
 func (k configCheck) undefinedCluster(rule, name string, at diag.Path) diag.Problem {
 	p := problemf(rule, at, "cluster %q is not defined", name)
 	p.MissingCluster = name
+	if subscription.LacksCDS(k.c.nearestBootstrap()) {
+		p.Hint = subscription.AddCDS
+	}
 	if len(k.clusters) <= maxSuggestionCandidates {
 		if near, ok := diag.Nearest(name, slices.Sorted(maps.Keys(k.clusters))); ok {
 			p.Hint = fmt.Sprintf("did you mean `%s`?", near)

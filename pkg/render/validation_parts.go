@@ -106,13 +106,21 @@ func (v *Validation) tallyParts(client diag.Client, hasErrors bool) (text spans)
 	if acceptsRest {
 		say(diag.Accept, v.acceptedParts(client, len(byVerdict) == 0))
 	}
-	if client == diag.Envoy && len(v.Coverage.Unchecked) > 0 && end != "" {
-		end = "; not checked: " + printable(phrase.List(v.Coverage.Unchecked, maxUncheckedNames)) + "."
+	if end != "" {
+		end = v.notChecked(client) + end
 	}
 	return append(text, span{text: end})
 }
 
 const maxUncheckedNames = 4
+
+// notChecked returns the clause that limits a client's verdict, or "".
+func (v *Validation) notChecked(client diag.Client) string {
+	if client != diag.Envoy || len(v.Coverage.Unchecked) == 0 {
+		return ""
+	}
+	return "; not checked: " + printable(phrase.List(v.Coverage.Unchecked, maxUncheckedNames))
+}
 
 // acceptedParts completes "Envoy accepts".
 func (v *Validation) acceptedParts(client diag.Client, acceptsAll bool) string {

@@ -133,7 +133,7 @@ func (v *Validation) tally(client diag.Client, hasErrors bool) (text spans) {
 		text = append(text, span{text: lead}, verdictSpan(kind), span{text: " " + someOf(n, total)})
 	}
 	if len(text) > 0 {
-		text = append(text, span{text: "."})
+		text = append(text, span{text: v.notChecked(client) + "."})
 	}
 	switch n := v.countVerdicts(client, diag.NotApplicable); {
 	case n > 0 && n == total:

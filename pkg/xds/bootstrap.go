@@ -19,6 +19,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	subs "github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 )
 
@@ -102,19 +103,19 @@ func ReadBootstrap(data []byte) (*Bootstrap, error) {
 	return b, nil
 }
 
-// readEnvoy finds the management server: that of ADS, else that of the first static EDS cluster, else that of CDS.
+// readEnvoy finds the main management server.
 func (b *Bootstrap) readEnvoy(config *bootstrapv3.Bootstrap, root map[string]any) {
 	static, dynamic := config.GetStaticResources(), config.GetDynamicResources()
-	source := dynamic.GetAdsConfig()
+	list := subs.FromBootstrap(config, static.GetClusters())
 	for _, c := range static.GetClusters() {
 		b.StaticClusters = append(b.StaticClusters, c.GetName())
-		if eds.ClusterType(c) == eds.TypeEDS {
-			b.StaticEDS = append(b.StaticEDS, cmp.Or(c.GetEdsClusterConfig().GetServiceName(), c.GetName()))
-			source = cmp.Or(source, c.GetEdsClusterConfig().GetEdsConfig().GetApiConfigSource())
-		}
+	}
+	for _, e := range list.Assignments {
+		b.StaticEDS = append(b.StaticEDS, e.Name)
 	}
 	b.HasCDS = dynamic.GetCdsConfig() != nil
-	if source = cmp.Or(source, dynamic.GetCdsConfig().GetApiConfigSource()); source == nil {
+	source := list.MainServer()
+	if source == nil {
 		return
 	}
 	b.Service = ServiceEDS

@@ -1,11 +1,13 @@
 package xds
 
 import (
+	"errors"
 	"fmt"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
-	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"google.golang.org/protobuf/proto"
+
+	subs "github.com/edsctl/edsctl/pkg/internal/model/subscription"
 )
 
 // edsExtension is the cluster type extension that means EDS.
@@ -16,7 +18,7 @@ type Cluster struct {
 	Name    string
 	Message *clusterv3.Cluster // nil when it could not be decoded
 	Service string             // EDS: the name that is asked for; empty: not followed
-	Why     string             // why it is not followed, or where its endpoints come from when that is not this server
+	Why     string             // why it is not followed
 	Err     error              // why Envoy refuses the cluster
 }
 
@@ -59,51 +61,31 @@ func readCluster(item Resource) Cluster {
 }
 
 func readEDS(c *Cluster) {
-	source := c.Message.GetEdsClusterConfig()
-	if source.GetEdsConfig() == nil {
-		c.Why, c.Err = "it is an EDS cluster without eds_config", fmt.Errorf("cannot create an EDS cluster without an EDS config")
-		return
-	}
-	service := source.GetServiceName()
-	if service == "" {
-		service = c.Name
-	}
-	switch spec := source.GetEdsConfig().GetConfigSourceSpecifier().(type) {
-	case *corev3.ConfigSource_Ads:
-		c.Service = service
-	case *corev3.ConfigSource_Self:
-		c.Service = service
-		c.Err = fmt.Errorf("Missing config source specifier in envoy::config::core::v3::ConfigSource")
-	case *corev3.ConfigSource_ApiConfigSource:
-		c.Service = service
-		c.Why = "its endpoints come from " + apiSource(spec.ApiConfigSource) + ", but edsctl requests them from this one"
-	case *corev3.ConfigSource_Path:
-		c.Why = fmt.Sprintf("its endpoints come from the file %q", spec.Path)
-	case *corev3.ConfigSource_PathConfigSource:
-		c.Why = fmt.Sprintf("its endpoints come from the file %q", spec.PathConfigSource.GetPath())
+	const noSource = "Missing config source specifier in envoy::config::core::v3::ConfigSource"
+	switch e, _ := subs.OfCluster(c.Message); {
+	case e.Source == nil:
+		c.Why, c.Err = "it is an EDS cluster without eds_config", errors.New("cannot create an EDS cluster without an EDS config")
+	case e.Source.GetConfigSourceSpecifier() == nil:
+		c.Why, c.Err = "its eds_config names no source", errors.New(noSource) //nolint:staticcheck // Envoy's text
+	case subs.IsXDSTP(e.Name):
+		c.Why = fmt.Sprintf("its service_name %q is an xdstp name, which edsctl does not support", e.Name)
+	case !e.IsRemote():
+		c.Why = fmt.Sprintf("its endpoints come from the file %q", e.File())
+	case e.Source.GetSelf() != nil:
+		c.Service, c.Err = e.Name, errors.New(noSource) //nolint:staticcheck // Envoy's text
 	default:
-		c.Why = "its eds_config names no source"
-		c.Err = fmt.Errorf("Missing config source specifier in envoy::config::core::v3::ConfigSource")
-	}
-	if c.Service != "" && isXDSTP(c.Service) {
-		c.Why, c.Service = fmt.Sprintf("its service_name %q is an xdstp name, which edsctl does not support", c.Service), ""
+		c.Service = e.Name
 	}
 }
 
-// apiSource names the management server of a config source of its own.
-func apiSource(s *corev3.ApiConfigSource) string {
-	for _, g := range s.GetGrpcServices() {
-		if name := g.GetEnvoyGrpc().GetClusterName(); name != "" {
-			return fmt.Sprintf("a separately configured management server (cluster %q)", name)
-		}
-		if uri := g.GetGoogleGrpc().GetTargetUri(); uri != "" {
-			return fmt.Sprintf("a separately configured management server (%q)", uri)
-		}
+// readClusterFor is readCluster for a client that may ignore the cluster, or get its assignment from another server.
+func readClusterFor(l *subs.List, item Resource) Cluster {
+	c := readCluster(item)
+	switch e, _ := subs.OfCluster(c.Message); {
+	case l.IsStatic(c.Name):
+		c.Service, c.Why = "", "the bootstrap's cluster of this name takes precedence"
+	case l.OtherServer(e) != "":
+		c.Service, c.Why = "", fmt.Sprintf("its endpoints come from the server at %s, which edsctl did not ask", l.OtherServer(e))
 	}
-	for _, name := range s.GetClusterNames() {
-		return fmt.Sprintf("a separately configured management server (cluster %q)", name)
-	}
-	return "a separately configured management server"
+	return c
 }
-
-func isXDSTP(name string) bool { return len(name) >= 6 && name[:6] == "xdstp:" }

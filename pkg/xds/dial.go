@@ -14,6 +14,7 @@ import (
 
 	tlsv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/transport_sockets/tls/v3"
 	"google.golang.org/grpc"
+	grpcbackoff "google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/keepalive"
@@ -191,13 +192,15 @@ func (d *Dial) connect(ctx context.Context) (*grpc.ClientConn, error) {
 	if timeout == 0 {
 		timeout = 10 * time.Second
 	}
+	// Without a backoff, a connection that outlives its streams would redial without a pause.
+	retries := grpcbackoff.Config{BaseDelay: 50 * time.Millisecond, Multiplier: 2, MaxDelay: 2 * time.Second}
 	d.progress = &progress{}
 	opts := []grpc.DialOption{
 		grpc.WithTransportCredentials(tracedCredentials{creds, d.progress, serverName}),
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(int(d.maxMsgSize())), grpc.MaxCallSendMsgSize(64<<20)),
 		grpc.WithUserAgent(d.UserAgent),
 		grpc.WithDisableServiceConfig(),
-		grpc.WithConnectParams(grpc.ConnectParams{MinConnectTimeout: timeout}),
+		grpc.WithConnectParams(grpc.ConnectParams{MinConnectTimeout: timeout, Backoff: retries}),
 		grpc.WithInitialWindowSize(1 << 20), grpc.WithInitialConnWindowSize(1 << 20),
 	}
 	if d.Authority != "" {

@@ -48,7 +48,7 @@ type Event struct {
 	Nonce        string
 	ControlPlane string // control_plane.identifier of a response
 
-	Names   []string      // Sent: names asked for (SotW) or newly asked for (delta); Expired, Stalled: the names
+	Names   []string      // Sent: names asked for (SotW) or newly asked for (delta); Expired, Stalled: the names; Closed: those of a cluster's own stream
 	Dropped []string      // Sent, delta: names unsubscribed
 	Ack     Ack           // Sent
 	Request proto.Message // Sent

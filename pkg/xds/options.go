@@ -2,11 +2,13 @@ package xds
 
 import (
 	"math/rand/v2"
+	"sync/atomic"
 	"time"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	subs "github.com/edsctl/edsctl/pkg/internal/model/subscription"
 )
 
 // Transport is the way messages travel.
@@ -95,6 +97,10 @@ type Options struct {
 	// Now and Rand are the clock and the jitter; nil: the system's.
 	Now  func() time.Time
 	Rand *rand.Rand
+
+	list    *subs.List    // what to ask for if no names are given
+	isFetch bool          // each assignment is needed only once
+	opened  *atomic.Int64 // counts the streams of all runners
 }
 
 func (o Options) withDefaults() Options {
@@ -132,5 +138,17 @@ func (o Options) withDefaults() Options {
 	if o.Node == nil {
 		o.Node = &corev3.Node{}
 	}
+	if o.list == nil {
+		o.list = subs.WithoutBootstrap(o.StaticClusters...)
+		o.list.OneStream = true
+	}
+	if o.opened == nil {
+		o.opened = new(atomic.Int64)
+	}
 	return o
+}
+
+// followsClusters reports whether the names of the assignments come from CDS.
+func (o Options) followsClusters(names []string) bool {
+	return len(names) == 0 && o.list.Asks(o.list.Clusters)
 }

@@ -55,7 +55,7 @@ type poller struct {
 
 func newPoller(o Options, names []string, fn func(*Event) error) *poller {
 	p := &poller{
-		o: o, names: names, follow: len(names) == 0, fn: fn, lookup: newClusterLookup(o, names), byName: map[string]*pollState{},
+		o: o, names: names, follow: o.followsClusters(names), fn: fn, lookup: newClusterLookup(o, names), byName: map[string]*pollState{},
 		eds: pollState{typeURL: AssignmentURL(o.ResourceVersion)}, cds: pollState{typeURL: ClusterURL(o.ResourceVersion)},
 	}
 	source := eds.FromSotW
@@ -64,7 +64,9 @@ func newPoller(o Options, names []string, fn func(*Event) error) *poller {
 	}
 	p.loader = newLoader(o, source, p.follow, "", "")
 	if p.follow {
-		p.clusters = newWarming(o.FetchTimeout, o.StaticClusters, o.Now())
+		p.clusters = newWarming(o.FetchTimeout, o.list, o.Now())
+	} else if len(names) == 0 {
+		p.names = o.list.Names(o.list.Assignments)
 	}
 	return p
 }
@@ -264,7 +266,7 @@ func (p *poller) receive(r *response, state *pollState, names []string, report f
 	ev.Refused = whole
 	if isCDS {
 		for _, item := range r.items {
-			ev.Clusters = append(ev.Clusters, readCluster(item))
+			ev.Clusters = append(ev.Clusters, readClusterFor(p.o.list, item))
 		}
 		markDuplicates(ev.Clusters)
 		if whole == nil {

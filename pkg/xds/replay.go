@@ -59,6 +59,12 @@ func (r *replayed) sent(ev *Event, data []byte, delta bool) error {
 	if delta {
 		ev.Request = &discoveryv3.DeltaDiscoveryRequest{}
 	}
+	if s := r.session; s.follow && ev.TypeURL == s.edsURL { // only the requests show the names that did not come from CDS
+		s.wantsAll = s.wantsAll || len(ev.Names)+len(s.fixed) == 0 && !s.warm.applied
+		for _, name := range ev.Names {
+			s.fixed[name] = s.fixed[name] || !s.warm.wants(name)
+		}
+	}
 	return proto.Unmarshal(data, ev.Request)
 }
 

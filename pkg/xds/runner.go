@@ -10,6 +10,8 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
+
+	subs "github.com/edsctl/edsctl/pkg/internal/model/subscription"
 )
 
 // runner owns a session and its streams.
@@ -22,10 +24,12 @@ type runner struct {
 	backoff map[string]*backoff  // by method
 	nacks   map[string]*nacks    // by type URL
 	heard   bool                 // a response came: Unimplemented is no reason for the other service any more
-	opened  int
-	leds    map[string]bool // names of which it was told that LEDS is not followed
+	leds    map[string]bool      // names of which it was told that LEDS is not followed
 	inbox   chan incoming
 	fn      func(*Event) error
+
+	ads        bool // assignments come over ADS
+	sharesConn bool // conn belongs to the caller
 
 	deferred  []incoming // assignments that wait for their clusters
 	releaseAt time.Time  // when they stop waiting
@@ -33,8 +37,9 @@ type runner struct {
 }
 
 func newRunner(o Options, names []string, ads bool, fn func(*Event) error) *runner {
+	sharesStream := ads && o.list.Stream(o.list.Clusters) != subs.Own
 	return &runner{
-		o: o, session: newSession(o, names, ads), links: map[string]*link{}, retry: map[string]time.Time{},
+		o: o, ads: ads, session: newSession(o, names, sharesStream), links: map[string]*link{}, retry: map[string]time.Time{},
 		backoff: map[string]*backoff{}, nacks: map[string]*nacks{}, leds: map[string]bool{}, inbox: make(chan incoming), fn: fn,
 	}
 }
@@ -56,14 +61,21 @@ func (r *runner) methods() []method {
 	if r.session.cds != nil {
 		types = []string{r.session.cdsURL, r.session.edsURL}
 	}
+	assignments := "/" + n.edsService + "/" + kind + "Endpoints"
+	if r.ads {
+		assignments = "/" + n.adsService + "/" + kind + "AggregatedResources"
+	}
 	if r.session.ads {
-		return []method{{"/" + n.adsService + "/" + kind + "AggregatedResources", types}}
+		return []method{{assignments, types}}
 	}
 	var out []method
 	if r.session.cds != nil {
 		out = append(out, method{"/" + n.cdsService + "/" + kind + "Clusters", []string{r.session.cdsURL}})
 	}
-	return append(out, method{"/" + n.edsService + "/" + kind + "Endpoints", []string{r.session.edsURL}})
+	if r.session.follow && !r.session.warm.begun && !r.o.list.OneStream {
+		return out // every cluster may have its own stream
+	}
+	return append(out, method{assignments, []string{r.session.edsURL}})
 }
 
 func (r *runner) run(ctx context.Context) (err error) {
@@ -75,10 +87,6 @@ func (r *runner) run(ctx context.Context) (err error) {
 		}
 		r.disconnect()
 	}()
-	for _, m := range r.methods() {
-		r.retry[m.name] = r.o.Now()
-		r.backoff[m.name] = &backoff{rand: r.o.Rand}
-	}
 	for {
 		if err := r.reopen(ctx); err != nil {
 			return endOf(err)
@@ -199,8 +207,10 @@ func (r *runner) reopen(ctx context.Context) error {
 			}
 			r.conn = conn
 		}
-		r.opened++
-		l := &link{id: r.opened, method: m.name, types: m.types}
+		if r.backoff[m.name] == nil {
+			r.backoff[m.name] = &backoff{rand: r.o.Rand}
+		}
+		l := &link{id: int(r.o.opened.Add(1)), method: m.name, types: m.types}
 		if err := openLink(ctx, r.conn, &r.o.Dial, l, r.session.delta, r.inbox); err != nil {
 			return err
 		}
@@ -324,9 +334,9 @@ func (r *runner) noteLEDS(ev *Event) error {
 	return nil
 }
 
-// disconnect closes the connection.
+// disconnect closes the connection, unless it is shared.
 func (r *runner) disconnect() {
-	if r.conn != nil {
+	if r.conn != nil && !r.sharesConn {
 		_ = r.conn.Close()
 		r.conn = nil
 	}

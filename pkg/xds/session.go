@@ -20,6 +20,7 @@ type session struct {
 	delta    bool
 	ads      bool // clusters and endpoints share a stream: the ACK of CDS waits for warming clusters
 	follow   bool // the names come from CDS
+	wantsAll bool // assignments are requested without names
 	client   diag.Client
 	ack      AckMode
 	node     *corev3.Node
@@ -30,7 +31,7 @@ type session struct {
 	eds, cds       subscription    // cds is nil unless follow or lookup is set
 	lookup         *clusterLookup  // nil unless clusters are wanted for fixed names
 	warm           *warming        // the clusters of CDS; nil unless follow
-	fixed          map[string]bool // names, unless follow
+	fixed          map[string]bool // names that do not come from CDS
 	ttl            map[string]time.Time
 	waiting        map[string]bool // fixed names of which nothing came yet
 	patience       time.Time       // when waiting is reported; zero: it was
@@ -48,7 +49,7 @@ type outgoing struct {
 
 func newSession(o Options, names []string, ads bool) *session {
 	s := &session{
-		delta: o.Transport == Delta, ads: ads, follow: len(names) == 0, client: o.Client, ack: o.Ack, node: o.Node, nodeOnce: o.NodeOnce,
+		delta: o.Transport == Delta, ads: ads, follow: o.followsClusters(names), client: o.Client, ack: o.Ack, node: o.Node, nodeOnce: o.NodeOnce,
 		edsURL: AssignmentURL(o.ResourceVersion), cdsURL: ClusterURL(o.ResourceVersion),
 		fixed: map[string]bool{}, ttl: map[string]time.Time{}, greeted: map[string]bool{},
 		waiting: map[string]bool{}, patience: o.Now().Add(o.FetchTimeout),
@@ -61,10 +62,11 @@ func newSession(o Options, names []string, ads bool) *session {
 		source = eds.FromDelta
 	}
 	s.loader = newLoader(o, source, s.follow, "", "")
-	s.eds = s.subscription(s.edsURL, false)
+	s.wantsAll = o.list.WantsAllAssignments()
+	s.eds = s.subscription(s.edsURL, s.wantsAll)
 	if s.follow {
 		s.cds = s.subscription(s.cdsURL, true)
-		s.warm = newWarming(o.FetchTimeout, o.StaticClusters, o.Now())
+		s.warm = newWarming(o.FetchTimeout, o.list, o.Now())
 		s.warm.settled = s.afterWarming // one by one: Envoy sends a request for each
 	} else {
 		if s.lookup = newClusterLookup(o, names); s.lookup != nil {
@@ -153,10 +155,7 @@ func (s *session) drain() []outgoing {
 
 // wants tells whether a name is subscribed.
 func (s *session) wants(name string) bool {
-	if !s.follow {
-		return s.fixed[name]
-	}
-	return s.warm.wants(name)
+	return s.wantsAll || s.fixed[name] || s.follow && s.warm.wants(name)
 }
 
 // receive takes a response: it fills the event, asks check what it thinks of it, and queues the answer. A type that
@@ -265,7 +264,7 @@ func (s *session) receiveCDS(r *response, refused error, now time.Time, ev *Even
 	var clusters []Cluster
 	for _, item := range r.items {
 		if item.Any != nil {
-			clusters = append(clusters, readCluster(item))
+			clusters = append(clusters, readClusterFor(s.warm.list, item))
 		}
 	}
 	markDuplicates(clusters)

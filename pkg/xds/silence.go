@@ -324,6 +324,9 @@ func ExplainClose(err *StreamError, o Options) (cause string, hints []string) {
 // otherService proposes what a server that lacks a service may have instead.
 func otherService(method string, o Options) []string {
 	var out []string
+	if strings.HasSuffix(method, "Clusters") {
+		out = append(out, "if it serves only EDS, name the assignments: xds://HOST:PORT/NAME")
+	}
 	if o.Service != ServiceAuto {
 		other := ServiceADS
 		if strings.Contains(method, "Aggregated") {

@@ -5,12 +5,16 @@ import (
 	"slices"
 	"strconv"
 	"time"
+
+	subs "github.com/edsctl/edsctl/pkg/internal/model/subscription"
 )
 
 // Tracker follows the events of one Watch and knows the newest state: what each name was answered with, which clusters
 // there are, and what the server did otherwise. It is what a fetch ends by and what silence is explained from.
 type Tracker struct {
 	fixed    []string // names asked for by the user; nil: from CDS
+	static   []string // names that are asked for besides those from CDS
+	wantsAll bool     // assignments are requested without names
 	answers  map[string]*Answer
 	clusters map[string]Cluster
 	hasCDS   bool // a CDS response came
@@ -54,6 +58,15 @@ func NewTracker(names []string) *Tracker {
 	}
 }
 
+// follow makes the tracker wait for what a list subscribes to.
+func (t *Tracker) follow(l *subs.List) {
+	t.static = l.Names(l.Assignments)
+	t.wantsAll = l.WantsAllAssignments()
+	if !l.Asks(l.Clusters) {
+		t.fixed = t.static
+	}
+}
+
 // Add takes an event into the state.
 func (t *Tracker) Add(ev *Event) {
 	switch ev.Kind {
@@ -69,6 +82,11 @@ func (t *Tracker) Add(ev *Event) {
 		}
 	case Closed:
 		t.LastClose = ev.Err
+		if failed := refusal(ev.Err); failed != nil && ev.Retry < 0 {
+			for _, name := range ev.Names {
+				t.answer(name).Error = &NamedError{name, failed.Code, failed.Text}
+			}
+		}
 	case Received:
 		t.Responses++
 		if ev.ControlPlane != "" {
@@ -83,6 +101,9 @@ func (t *Tracker) Add(ev *Event) {
 		t.NodeVersion = ev.Version
 		t.EmptyEDS = len(ev.Resources) == 0
 		t.addAssignments(ev)
+		if t.wantsAll {
+			t.fixed = slices.Sorted(maps.Keys(t.answers))
+		}
 	}
 }
 
@@ -158,7 +179,7 @@ func (t *Tracker) Names() []string {
 	if t.fixed != nil {
 		return t.fixed
 	}
-	set := map[string]bool{}
+	set := setOf(t.static)
 	for _, c := range t.clusters {
 		if c.wanted() {
 			set[c.Service] = true
@@ -195,7 +216,7 @@ func (t *Tracker) Done() bool {
 	if t.fixed == nil && !t.hasCDS {
 		return false
 	}
-	for _, name := range t.fixed {
+	for _, name := range slices.Concat(t.fixed, t.static) {
 		if t.answers[name] == nil {
 			return false
 		}

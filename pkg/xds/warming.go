@@ -8,6 +8,8 @@ import (
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	"google.golang.org/protobuf/proto"
+
+	subs "github.com/edsctl/edsctl/pkg/internal/model/subscription"
 )
 
 // warming follows Envoy's cluster manager as far as it shows on the wire (cluster_manager_impl.cc, cds_api_helper.cc):
@@ -15,12 +17,12 @@ import (
 // assignment comes or its fetch timeout ends. After start-up the answer to CDS is held back meanwhile.
 type warming struct {
 	timeout  time.Duration // of clusters that set no initial_fetch_timeout
-	static   []string      // names that CDS cannot redefine
-	begun    bool          // a cluster with EDS was seen: there is an EDS subscription
-	started  bool          // all clusters of the start have been answered or timed out
-	received bool          // a CDS response was processed, refused, or waited for in vain
-	applied  bool          // one was processed
-	patience time.Time     // when the first CDS response is waited for no longer; zero: for ever
+	list     *subs.List
+	begun    bool      // a cluster with EDS was seen: there is an EDS subscription
+	started  bool      // all clusters of the start have been answered or timed out
+	received bool      // a CDS response was processed, refused, or waited for in vain
+	applied  bool      // one was processed
+	patience time.Time // when the first CDS response is waited for no longer; zero: for ever
 	active   map[string]*instance
 	warm     map[string]*instance
 	starting map[string]*instance // what the start waits for, by the name of the cluster
@@ -48,13 +50,16 @@ type instance struct {
 	deadline      time.Time // zero: waits for ever
 }
 
-func newWarming(timeout time.Duration, static []string, now time.Time) *warming {
+func newWarming(timeout time.Duration, list *subs.List, now time.Time) *warming {
 	w := &warming{
-		timeout: timeout, static: static, services: map[string]int{}, newest: map[string]*instance{},
+		timeout: timeout, list: list, services: map[string]int{}, newest: map[string]*instance{},
 		active: map[string]*instance{}, warm: map[string]*instance{}, starting: map[string]*instance{},
 	}
 	if timeout > 0 {
 		w.patience = now.Add(timeout)
+	}
+	for _, e := range list.On(subs.Shared, list.Assignments) {
+		w.watch(&instance{name: e.Cluster.GetName(), service: e.Name, message: e.Cluster, deadline: w.deadlineOf(e, now)})
 	}
 	return w
 }
@@ -66,7 +71,7 @@ func (w *warming) update(clusters []Cluster, r *response, now time.Time) {
 	for i := range clusters {
 		c := &clusters[i]
 		present[c.Name] = true
-		if c.Err == nil && c.Message != nil && !slices.Contains(w.static, c.Name) {
+		if c.Err == nil && c.Message != nil && !w.list.IsStatic(c.Name) {
 			w.put(c, now)
 		}
 	}
@@ -111,8 +116,9 @@ func (w *warming) put(c *Cluster, now time.Time) {
 	if newest != nil && bytes.Equal(newest.bytes, enc) {
 		return
 	}
-	in := &instance{name: c.Name, service: c.Service, bytes: enc, message: c.Message, answered: c.Service == ""}
-	if c.Service == "" {
+	e, _ := subs.OfCluster(c.Message)
+	in := &instance{name: c.Name, service: c.Service, bytes: enc, message: c.Message, answered: w.list.Stream(e) != subs.Shared}
+	if in.answered {
 		// An old one that the start waits for stays among these: Envoy looks for it among clusters of the new one's kind.
 		w.unwatch(w.active[c.Name])
 		w.unwatch(w.warm[c.Name])
@@ -120,23 +126,30 @@ func (w *warming) put(c *Cluster, now time.Time) {
 		w.active[c.Name] = in
 		return
 	}
+	w.begun = true
 	w.watch(in)
 	w.unwatch(w.warm[c.Name])
 	w.warm[c.Name] = in
 	if !w.started {
 		w.starting[c.Name] = in
 	}
+	in.deadline = w.deadlineOf(e, now)
+}
+
+// deadlineOf returns when a new cluster stops waiting for its assignment, or zero if it never does.
+func (w *warming) deadlineOf(e subs.Entry, now time.Time) time.Time {
 	wait := w.timeout
-	if t := c.Message.GetEdsClusterConfig().GetEdsConfig().GetInitialFetchTimeout(); t != nil {
+	if t := e.Source.GetInitialFetchTimeout(); t != nil {
 		wait = t.AsDuration()
 	}
-	if wait > 0 {
-		in.deadline = now.Add(wait)
+	if wait <= 0 {
+		return time.Time{}
 	}
+	return now.Add(wait)
 }
 
 func (w *warming) watch(in *instance) {
-	w.begun, w.dirty = true, true
+	w.dirty = true
 	w.watches = slices.Insert(w.watches, 0, in)
 	w.services[in.service]++
 	w.newest[in.service] = in
@@ -262,6 +275,7 @@ func (w *warming) settle(in *instance) {
 }
 
 func (w *warming) checkStarted() {
+	w.begun = w.begun || w.received && len(w.watches) > 0 // static clusters ask once the wait for CDS is over
 	w.started = w.started || w.received && len(w.starting) == 0
 }
 

@@ -6,6 +6,8 @@ import (
 	"fmt"
 
 	"google.golang.org/grpc/codes"
+
+	subs "github.com/edsctl/edsctl/pkg/internal/model/subscription"
 )
 
 // Watch asks a server for the assignments with the given names, or for those of all its clusters when there are none,
@@ -14,6 +16,10 @@ import (
 // Stop, the context's error when that ends, a *StreamError when a stream ended and Options.Reconnect is off, and other
 // errors when it could not begin.
 func Watch(ctx context.Context, opts Options, names []string, fn func(*Event) error) error {
+	if len(names) == 0 {
+		opts.list = subs.FromContext(ctx)
+		opts.ClusterWait = 0
+	}
 	o := opts.withDefaults()
 	o.Dial.secrets = newSecrets(&o.Dial)
 	return o.Dial.secrets.hideError(watch(ctx, o, names, o.Dial.secrets.hiding(fn)))
@@ -36,6 +42,9 @@ func watch(ctx context.Context, o Options, names []string, fn func(*Event) error
 	case Unary:
 		return watchUnary(ctx, o, names, fn)
 	}
+	if len(names) == 0 {
+		return watchList(ctx, o, fn)
+	}
 	return watchStreams(ctx, o, names, fn)
 }
 
@@ -43,7 +52,7 @@ func watch(ctx context.Context, o Options, names []string, fn func(*Event) error
 // by collections.
 func followable(names []string) (out, skipped []string) {
 	for _, n := range names {
-		if isXDSTP(n) {
+		if subs.IsXDSTP(n) {
 			skipped = append(skipped, fmt.Sprintf("%q is an xdstp name, which edsctl does not support", n))
 			continue
 		}

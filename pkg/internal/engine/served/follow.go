@@ -1,19 +1,17 @@
 package served
 
 import (
-	"cmp"
-	"maps"
 	"slices"
 	"strings"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
-	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
+	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 )
 
 // maxAggregateDepth is the depth to which gRPC follows aggregate clusters.
@@ -22,39 +20,18 @@ const maxAggregateDepth = 16
 // Getter asks a source for resources by name.
 type Getter func(t Type, names []string) ([]Resource, []Missing)
 
-// References are the names by which resources ask for others. The value is true if the name is asked of the same server, and
-// false if it has an api_config_source, which may lead to another one.
-type References map[string]bool
-
-func (r References) add(name string, from *corev3.ConfigSource) {
-	isSameServer := from.GetAds() != nil || from.GetSelf() != nil
-	isRemote := isSameServer || from.GetApiConfigSource() != nil
-	if isRemote && !strings.HasPrefix(name, "xdstp:") {
-		r[name] = r[name] || isSameServer
-	}
+// RouteNames returns the route configurations that the set's listeners ask a server for, sorted.
+func (s *Set) RouteNames() []string {
+	l := subscription.WithoutBootstrap()
+	l.AddListeners(Messages[*listenerv3.Listener](s.Listeners)...)
+	return distinct(l.Names(l.Routes))
 }
 
-// Names returns the names in order.
-func (r References) Names() []string { return slices.Sorted(maps.Keys(r)) }
-
-// RouteReferences returns the route configurations that the set's listeners, and further static ones, ask a server for.
-func (s *Set) RouteReferences(static ...*listenerv3.Listener) References {
-	references := References{}
-	for _, c := range s.chains(static...) {
-		references.add(c.HTTP.GetRds().GetRouteConfigName(), c.HTTP.GetRds().GetConfigSource())
-	}
-	return references
-}
-
-// AssignmentReferences returns the assignments that the set's clusters ask a server for.
-func (s *Set) AssignmentReferences() References {
-	references := References{}
-	for _, c := range Messages[*clusterv3.Cluster](s.Clusters) {
-		if config := c.GetEdsClusterConfig(); eds.ClusterType(c) == eds.TypeEDS {
-			references.add(cmp.Or(config.GetServiceName(), c.GetName()), config.GetEdsConfig())
-		}
-	}
-	return references
+// AssignmentNames returns the assignments that the set's clusters ask a server for, sorted.
+func (s *Set) AssignmentNames() []string {
+	l := subscription.WithoutBootstrap()
+	l.AddClusters(Messages[*clusterv3.Cluster](s.Clusters)...)
+	return distinct(l.Names(l.Assignments))
 }
 
 // APIListeners returns the listeners that a gRPC client can use.
@@ -86,7 +63,7 @@ func Unusable(listeners []Resource) (missing []Missing) {
 // FollowTargets adds the routes and clusters that a gRPC client asks for when it dials the names of the set's listeners.
 func (s *Set) FollowTargets(get Getter) {
 	var missingRoutes, missingClusters []Missing
-	s.Routes, missingRoutes = get(Routes, s.RouteReferences().Names())
+	s.Routes, missingRoutes = get(Routes, s.RouteNames())
 	var names []string
 	names, s.AllClusters = s.TargetClusters()
 	for range maxAggregateDepth {
@@ -137,9 +114,9 @@ func distinct(names []string) []string {
 	return slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(names))), func(name string) bool { return name == "" })
 }
 
-func (s *Set) chains(static ...*listenerv3.Listener) []*deployment.Chain {
+func (s *Set) chains() []*deployment.Chain {
 	var listeners []eds.Listener
-	for _, l := range append(Messages[*listenerv3.Listener](s.Listeners), static...) {
+	for _, l := range Messages[*listenerv3.Listener](s.Listeners) {
 		listeners = append(listeners, eds.Listener{Message: l})
 	}
 	routes := map[string]*eds.RouteConfig{}

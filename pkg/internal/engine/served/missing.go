@@ -6,18 +6,21 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
+	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 )
 
 // Missing is a resource that a client asks for by name and does not get. If no flag is set, the source does not have it.
 type Missing struct {
 	Type Type
-	Name string
+	Name string // empty for all of the type
 	// Others are the resources of the type that the source has and the client does not ask for, if they are known.
 	Others []string
 
 	Withheld bool // the server has it, but answers only a request that includes Others
 	Silent   bool // the server answers no request for the type
 	NotAPI   bool // a gRPC client's target is the name of a socket listener
+
+	Why *delivery.Explanation // set for an assignment that a server was asked for
 }
 
 // Problem describes what is missing and how to supply it.
@@ -25,6 +28,14 @@ func (m Missing) Problem() diag.Problem {
 	p := diag.Problem{Rule: admindump.ResourceNotReceived}
 	noun, others := m.Type.Noun(), phrase.QuotedList(m.Others, phrase.Few)
 	switch {
+	case m.Why != nil:
+		p.Message, p.Hint = m.Why.Message, m.Why.Fix
+		if m.Silent {
+			p.Message = fmt.Sprintf("%s %q does not arrive: %s", noun, m.Name, p.Message)
+		}
+	case m.Name == "" && m.Silent:
+		p.Message = fmt.Sprintf("the bootstrap subscribes to %ss, and the server does not answer that request", noun)
+		p.Hint = fmt.Sprintf("make the control plane serve %ss to this node, even if the list is empty", noun)
 	case m.NotAPI:
 		p.Message = fmt.Sprintf("listener %q has no api_listener, so a gRPC client cannot use it", m.Name)
 		p.Hint = "put the HTTP connection manager in api_listener instead of a filter chain"

@@ -3,6 +3,9 @@
 package served
 
 import (
+	"maps"
+	"slices"
+
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
@@ -10,6 +13,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
@@ -84,6 +88,8 @@ type Set struct {
 	// AllClusters is set if the source has no further cluster that the routes could name.
 	AllClusters bool
 	Missing     []Missing
+	// Shadowed has a problem for each cluster that is left out because a static one with other endpoints has its name.
+	Shadowed map[string]diag.Problem
 }
 
 // File links the set with its assignments and with the client's bootstrap, which may be nil.
@@ -92,11 +98,17 @@ func (s *Set) File(loader *eds.Loader, name string, bootstrap *eds.Bootstrap, as
 		Listeners: bodies(s.Listeners), Routes: bodies(s.Routes), Clusters: bodies(s.Clusters), Assignments: assignments, Bootstrap: bootstrap,
 	})
 	f.AllClusters = s.AllClusters
-	for _, m := range s.Missing {
-		c := eds.ReportedConfig(name, m.Name, m.Problem())
+	report := func(t Type, resource string, p diag.Problem) {
+		c := eds.ReportedConfig(name, resource, p)
 		c.Entry.Shape = eds.ShapeResponse // the source is not a running Envoy
-		c.Message = m.Type.newMessage()
+		c.Message = t.newMessage()
 		f.Configs = append(f.Configs, c)
+	}
+	for _, m := range s.Missing {
+		report(m.Type, m.Name, m.Problem())
+	}
+	for _, cluster := range slices.Sorted(maps.Keys(s.Shadowed)) {
+		report(Clusters, cluster, s.Shadowed[cluster])
 	}
 	return f
 }

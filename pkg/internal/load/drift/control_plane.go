@@ -16,9 +16,10 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
-	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
+	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -30,9 +31,10 @@ type ControlPlane struct {
 	Name         string // of the source
 	Preset       string // the value of --as
 	AllowLockout bool
+	Overrides    subscription.Overrides
 	// KeepServed sets Proxy.Served, which takes much memory for a large fleet.
 	KeepServed bool
-	OnSilence  func(cause string) // see source.Server
+	OnSilence  func(text string) // see source.Server
 
 	targets   memo[digest, *target]
 	clusters  memo[digest, *servedCluster]
@@ -44,14 +46,17 @@ type ControlPlane struct {
 var ErrLockout = errors.New("connecting to Kuma with a proxy's node id can lock that proxy out; pass --allow-lockout to do it anyway")
 
 func (cp *ControlPlane) expect(ctx context.Context, s *snapshot) error {
+	if s.liveNode != nil {
+		s.node = cmp.Or(s.liveNode(ctx), s.node)
+	}
 	o := cp.optionsFor(s)
 	if source.IsKuma("", o.Node) && !cp.AllowLockout {
 		return ErrLockout
 	}
 	s.offer.isServer = true
 	s.isDelta = o.Transport == xds.Delta
-	services := s.subscriptions()
-	fetched, err := cp.fetch(ctx, s, o, services)
+	fetched, list, err := cp.fetch(ctx, s, o)
+	services := s.services(list)
 	if cp.KeepServed {
 		s.offer.served = fetched.Snapshot
 	}
@@ -70,7 +75,7 @@ func (cp *ControlPlane) expect(ctx context.Context, s *snapshot) error {
 	case hasClusters:
 		s.offer.versions[allCDS] = version
 		cp.expectServed(s, fetched.Clusters, services)
-	case s.cds.IsRemote() && !s.offer.lacksCDS:
+	case list.Asks(list.Clusters):
 		if silences := fetched.Tracker.Explain(o, cp.Preset); ctx.Err() != nil && len(silences) > 0 {
 			s.offer.unanswered = delivery.UnknownNode(silences[0].Cause)
 			s.offer.absent[wholeProxy] = s.offer.unanswered
@@ -80,31 +85,21 @@ func (cp *ControlPlane) expect(ctx context.Context, s *snapshot) error {
 	if err != nil && ctx.Err() == nil && !errors.Is(err, context.DeadlineExceeded) {
 		return serverError(ctx, o, err)
 	}
-	return cp.expectAssignments(s, fetched, o, services)
+	return cp.expectAssignments(s, fetched, services)
 }
 
 // fetch asks for what the proxy subscribes to.
-func (cp *ControlPlane) fetch(ctx context.Context, s *snapshot, o xds.Options, services map[string]string) (*source.Fetched, error) {
-	wantsRouting := len(s.names) == 0 || s.hasRoutingFault()
-	wantsListeners := wantsRouting && s.lds.IsRemote()
+func (cp *ControlPlane) fetch(ctx context.Context, s *snapshot, o xds.Options) (*source.Fetched, *subscription.List, error) {
 	// A running proxy has a node cluster, but its dump may lack one that came from the command line.
 	node := &corev3.Node{Id: o.Node.GetId(), Cluster: cmp.Or(o.Node.GetCluster(), "unknown"), Locality: o.Node.GetLocality()}
 	server := &source.Server{
-		Options: o, Preset: cp.Preset, Proxy: source.NewProxy(node, s.bootstrapText), StopEarly: true, Targets: s.targets,
-		SkipClusters:  !s.cds.IsRemote() || s.offer.lacksCDS,
-		SkipListeners: !wantsListeners && len(s.targets) == 0,
-		OnSilence:     cp.OnSilence,
+		Options: o, Preset: cp.Preset, Proxy: source.NewProxy(node, s.bootstrapText), IsRunning: true, Targets: s.targets,
+		SkipRouting: len(s.names) > 0 && !s.hasRoutingFault() && len(s.targets) == 0 || s.client == diag.GRPC && len(s.targets) == 0,
+		OnSilence:   cp.OnSilence,
 	}
-	for name, service := range services {
-		if server.SkipClusters || s.isStatic(name) {
-			server.StaticAssignments = append(server.StaticAssignments, service)
-		}
-	}
-	for of := range s.versions {
-		if wantsRouting && of.kind == admindump.OfRoutes {
-			server.StaticRoutes = append(server.StaticRoutes, of.name)
-		}
-	}
+	list := server.Proxy.Subscriptions
+	list.Overrides = cp.Overrides
+	s.addSubscriptions(list, o.Dial.Target)
 	fetched, err := server.Fetch(ctx, func(ev *xds.Event) error {
 		s.noteResponse(ev)
 		if !ev.IsCDS() {
@@ -114,12 +109,12 @@ func (cp *ControlPlane) fetch(ctx context.Context, s *snapshot, o xds.Options, s
 		}
 		return nil
 	})
-	if _, hasClusters := fetched.Versions[served.Clusters]; !server.SkipClusters && !hasClusters && isUnimplemented(err) {
+	if _, hasClusters := fetched.Versions[served.Clusters]; list.Asks(list.Clusters) && !hasClusters && isUnimplemented(err) {
 		s.note("the control plane does not serve CDS, so only the endpoints of EDS clusters were compared")
 		s.offer.lacksCDS = true
-		return cp.fetch(ctx, s, o, services)
+		return cp.fetch(ctx, s, o)
 	}
-	return fetched, err
+	return fetched, list, err
 }
 
 func isUnimplemented(err error) bool {
@@ -165,33 +160,6 @@ func (s *snapshot) transport() xds.Transport {
 
 func (cp *ControlPlane) target(r *xds.Resource) *target {
 	return cp.targets.get(sha256.Sum256(r.Any.GetValue()), func() *target { return newTarget(asUpdate(r.Assignment.Assignment)) })
-}
-
-// subscriptions returns, by cluster, the assignments that the proxy requests from a server. It includes those that are not
-// selected, because go-control-plane in ADS mode does not answer a request that leaves any out.
-func (s *snapshot) subscriptions() map[string]string {
-	services := map[string]string{}
-	// A proxy that asks no server can only be compared by the assignments in its files.
-	asksServer := s.cds.IsRemote() || slices.ContainsFunc(slices.Collect(maps.Values(s.clusters)), func(c *cluster) bool { return c.kind == kindEDS })
-	for _, c := range s.clusters {
-		switch {
-		case c.kind == kindOther, c.kind != kindEDS && !s.selects(c.name, c.service):
-		case c.kind == kindFileEDS && asksServer:
-			s.note("not compared, because the endpoints come from a file", c.name)
-		case strings.HasPrefix(c.service, "xdstp:"):
-			s.note("not compared, because xdstp names are not supported", c.name)
-		case c.isEDS() || c.viaCDS:
-			services[c.name] = c.service
-		default:
-			s.note(assumedStatic, c.name)
-		}
-	}
-	for name, c := range s.warming {
-		if c.kind == kindEDS {
-			services[name] = c.service
-		}
-	}
-	return services
 }
 
 // expectReached is expectServed for a gRPC client, which asks only for the clusters that its routes lead to.

@@ -16,6 +16,7 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/types/known/anypb"
 
+	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -135,8 +136,8 @@ func TestSubscriptions(t *testing.T) {
 	} {
 		s.clusters[c.name] = &cluster{clusterConfig: c}
 	}
-	s.warming["warming"], s.warming["DNS"] = &clusterConfig{service: "h", kind: kindEDS}, &clusterConfig{service: "i", kind: kindOther}
-	if got, want := s.subscriptions(), map[string]string{"unselected EDS": "a", "unknown": "c", "warming": "h"}; !maps.Equal(got, want) {
+	s.warming["warming"], s.warming["DNS"] = &clusterConfig{name: "warming", service: "h", kind: kindEDS}, &clusterConfig{service: "i", kind: kindOther}
+	if got, want := s.services(subscription.WithoutBootstrap()), map[string]string{"unselected EDS": "a", "unknown": "c", "warming": "h"}; !maps.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 	checkNotes(t, &Report{Notes: groupNotes([]*snapshot{s})}, "bootstrap: "+assumedStatic, "come from a file", "xdstp names")
@@ -167,7 +168,7 @@ func TestProxyWithOnlyFilesIsComparedByThem(t *testing.T) {
 	t.Parallel()
 	s := newSnapshot("a", nil)
 	s.clusters["web"] = &cluster{clusterConfig: clusterConfig{name: "web", service: "a", kind: kindFileEDS}}
-	if got, want := s.subscriptions(), map[string]string{"web": "a"}; !maps.Equal(got, want) {
+	if got, want := s.services(subscription.WithoutBootstrap()), map[string]string{"web": "a"}; !maps.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }

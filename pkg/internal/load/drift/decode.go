@@ -15,6 +15,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/read/hoststatus"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -165,8 +166,8 @@ func (d *decoder) decodeAssignments(s *snapshot, dump *admindump.Dump) (map[stri
 func newConfig(definition *eds.Cluster) *clusterConfig {
 	m := definition.Message
 	c := &clusterConfig{name: m.GetName(), service: m.GetName(), kind: kindOther, definition: definition}
-	if eds.ClusterType(m) == eds.TypeEDS {
-		c.kind, c.service = kindEDS, cmp.Or(m.GetEdsClusterConfig().GetServiceName(), c.name)
+	if e, usesEDS := subscription.OfCluster(m); usesEDS {
+		c.kind, c.service = kindEDS, e.Name
 		if ReadsFile(m) {
 			c.kind = kindFileEDS
 		}
@@ -181,8 +182,8 @@ func ReadsFile(m *clusterv3.Cluster) bool {
 
 // edsFile returns the file from which a cluster reads its assignment, or "".
 func edsFile(m *clusterv3.Cluster) string {
-	source := m.GetEdsClusterConfig().GetEdsConfig()
-	return cmp.Or(source.GetPathConfigSource().GetPath(), source.GetPath()) //nolint:staticcheck // deprecated, but in use
+	e, _ := subscription.OfCluster(m)
+	return e.File()
 }
 
 // inferConfig describes a cluster of which only /clusters is known. Filtered output lacks added_via_api.

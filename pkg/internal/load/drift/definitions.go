@@ -17,17 +17,19 @@ import (
 // definitions adds the clusters, route configurations and listeners in files to a reference. An entry is nil if the files disagree.
 type definitions struct {
 	Reference
-	clusters map[string]*servedCluster // those that use EDS
-	routes   map[string]*routeConfig
-	cdsFiles map[string][]*servedCluster // all clusters of each file that a proxy can read as its CDS
-	ldsFiles map[string][]*listener
-	files    map[subject]string
+	clusters   map[string]*servedCluster // those that use EDS
+	routes     map[string]*routeConfig
+	cdsFiles   map[string][]*servedCluster // all clusters of each file that a proxy can read as its CDS
+	ldsFiles   map[string][]*listener
+	files      map[subject]string
+	bootstraps []*bootstrapFile
 }
 
 func withDefinitions(r Reference, files []*workspace.File) *definitions {
 	d := &definitions{
 		Reference: r, clusters: map[string]*servedCluster{}, routes: map[string]*routeConfig{},
 		cdsFiles: map[string][]*servedCluster{}, ldsFiles: map[string][]*listener{}, files: map[subject]string{},
+		bootstraps: bootstrapsIn(files),
 	}
 	for _, f := range files {
 		if f.Referenced {
@@ -131,6 +133,9 @@ func (d *definitions) expect(ctx context.Context, s *snapshot) error {
 	if file := d.cdsFileOf(s); file != "" {
 		s.expectClusters(d.cdsFiles[file])
 		s.offer.files[allCDS] = file
+	}
+	if b := s.ownBootstrap(d.bootstraps); b != nil {
+		s.expectBootstrap(b)
 	}
 	return err
 }

@@ -18,11 +18,13 @@ type offer struct {
 	served             *source.Snapshot // see ControlPlane.KeepServed
 	assignmentVersions map[string]string
 	// versions has an entry for each subject that a server has sent. That of a cluster is the version of its assignment.
-	versions map[subject]string
-	files    map[subject]string                // the file that defines each subject
-	absent   map[subject]*delivery.Explanation // why a server has not sent a subject
-	refused  map[subject]*delivery.Explanation // why a server ends the stream of a subject
-	invalid  map[string]string                 // by cluster, why the proxy would reject the assignment
+	versions  map[subject]string
+	files     map[subject]string                // the file that defines each subject
+	absent    map[subject]*delivery.Explanation // why a server has not sent a subject
+	refused   map[subject]*delivery.Explanation // why a server ends the stream of a subject
+	withdrawn map[subject]*delivery.Explanation // for the clusters whose assignment a server no longer has
+	bootstrap map[subject]string                // the bootstrap file that each static subject was compared with
+	invalid   map[string]string                 // by cluster, why the proxy would reject the assignment
 	// unanswered says why the comparison failed, if the server was reached.
 	unanswered         *delivery.Explanation
 	unansweredClusters []string              // those that the proxy has endpoints for, and the server sent none
@@ -35,6 +37,7 @@ func newOffer() offer {
 	return offer{
 		versions: map[subject]string{}, files: map[subject]string{}, absent: map[subject]*delivery.Explanation{},
 		invalid: map[string]string{}, refused: map[subject]*delivery.Explanation{}, assignmentVersions: map[string]string{},
+		withdrawn: map[subject]*delivery.Explanation{}, bootstrap: map[subject]string{},
 	}
 }
 
@@ -45,6 +48,10 @@ func (s *snapshot) explain(r *Reason) {
 	case CodeDiffers:
 		through := s.subscriptionOf(of, r.Changes)
 		r.File = cmp.Or(s.offer.files[through], s.offer.files[of])
+		if file := s.offer.bootstrap[of]; file != "" && through != of { // endpoints from EDS need no restart
+			r.File, r.Explanation = file, delivery.NeedsRestart()
+			return
+		}
 		if s.offer.isServer {
 			r.HeldVersion = s.versions[through]
 			r.SourceVersion = s.offer.versions[through]
@@ -87,6 +94,8 @@ func (s *snapshot) explainDifference(of, through subject, r *Reason) *delivery.E
 	switch {
 	case !s.offer.isServer && r.File == "":
 		return nil
+	case s.offer.withdrawn[through] != nil:
+		return s.offer.withdrawn[through]
 	case s.found.has(through, CodeRejected, CodeFileUnparsable, CodeNotReceived):
 		r.Follows = through.exported()
 		return nil
@@ -147,8 +156,6 @@ func (s *snapshot) explainAbsence(of subject, code Code) *delivery.Explanation {
 		return delivery.PollsTimeOut(s.link.Polls.TimedOut, s.link.Polls.Timeout)
 	case isSent && s.link.Polls != nil:
 		return delivery.PollsMissIt()
-	case isSent && of.kind == admindump.OfCluster && s.splitsAssignments():
-		return delivery.PartialRequestIgnored(version)
 	case isSent:
 		return delivery.RequestIgnored(version)
 	}
@@ -174,19 +181,6 @@ func (s *snapshot) invalidSibling(of subject) string {
 		}
 	}
 	return ""
-}
-
-// splitsAssignments reports whether the proxy requests its assignments on several streams, while edsctl asks for all on one.
-func (s *snapshot) splitsAssignments() bool {
-	clusters := 0
-	hasOwnStream := false
-	for _, c := range s.clusters {
-		if c.kind == kindEDS && c.definition != nil {
-			clusters++
-			hasOwnStream = hasOwnStream || c.definition.Message.GetEdsClusterConfig().GetEdsConfig().GetApiConfigSource() != nil
-		}
-	}
-	return clusters > 1 && hasOwnStream
 }
 
 // isCutOff reports whether the subscription of a subject has no stream.

@@ -239,18 +239,3 @@ func TestRemovedHostThatIsDraining(t *testing.T) {
 		t.Errorf("got %q for a removed host that gets requests", got)
 	}
 }
-
-func TestAssignmentsOnSeveralStreams(t *testing.T) {
-	t.Parallel()
-	for source, want := range map[string]string{`{"ads": {}}`: "changed subscription", `{"api_config_source": {}}`: "cache in ADS mode"} {
-		s := newSnapshot("a", nil)
-		for name, config := range map[string]string{"web": `{"ads": {}}`, "db": source} {
-			definition := parseCluster(fmt.Sprintf(`{"name": %q, "type": "EDS", "eds_cluster_config": {"eds_config": %s}}`, name, config))
-			s.clusters[name] = &cluster{clusterConfig: *newConfig(&eds.Cluster{Message: definition})}
-		}
-		s.offer.versions[clusterNamed("web")] = "1"
-		if got := s.explainAbsence(clusterNamed("web"), CodeNotReceived).Message; !strings.Contains(got, want) {
-			t.Errorf("with db from %s: %q lacks %q", source, got, want)
-		}
-	}
-}

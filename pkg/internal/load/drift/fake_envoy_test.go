@@ -100,8 +100,9 @@ func (f fakeEnvoy) pages(id string) map[string]string {
 			"dynamic_resources": {"cds_config": {"ads": {}}, "ads_config": {"api_type": "DELTA_GRPC"}}}},
 			{"version_info": "1", "static_clusters": [%s], "dynamic_active_clusters": [%s]}, {"dynamic_endpoint_configs": [%s]}%s]}`,
 			f.started, f.bootstrap, id, f.group, f.metadata, static, strings.Join(clusters, ","), strings.Join(assignments, ","), f.sections),
-		"/clusters": `{"cluster_statuses": [` + strings.Join(statuses, ",") + `]}`,
-		"/stats":    stats + f.stats,
+		"/clusters":    `{"cluster_statuses": [` + strings.Join(statuses, ",") + `]}`,
+		"/stats":       stats + f.stats,
+		"/server_info": "{}",
 	}
 }
 

@@ -64,7 +64,7 @@ func Files(ctx context.Context, ws *workspace.Workspace, paths []string) (Refere
 		return nil, errors.New("found both assignments and EndpointSlices; compare with one kind at a time")
 	case len(endpointSlices) > 0:
 		return newServices(endpointSlices)
-	case len(resources) > 0:
+	case len(resources) > 0, len(bootstrapsIn(files)) > 0:
 		reference, conflicts := newAssignments(resources)
 		if len(conflicts) > 0 {
 			return nil, conflicts[slices.Min(slices.Collect(maps.Keys(conflicts)))]

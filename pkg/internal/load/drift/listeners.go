@@ -14,27 +14,40 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
+	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 )
 
 // listener is shared by the proxies that dump the same text. Only its destinations are compared, because Envoy rewrites and
 // redacts the settings of filters in its dump.
 type listener struct {
-	name         string
-	isAPI        bool
-	decode       func() *listenerv3.Listener
-	destinations func() map[string]string // nil if it is not valid
+	name    string
+	isAPI   bool
+	decode  func() *listenerv3.Listener
+	summary func() (map[string]string, []subscription.Entry)
 }
 
 func newListener(name string, decode func() *listenerv3.Listener) *listener {
-	return &listener{name: name, decode: decode, destinations: sync.OnceValue(func() map[string]string {
+	summary := sync.OnceValues(func() (map[string]string, []subscription.Entry) {
 		m := decode()
 		if m == nil {
-			return nil
+			return nil, nil
 		}
 		noRoutes := func(string) *eds.RouteConfig { return nil }
-		return route.Destinations(deployment.Chains([]eds.Listener{{Message: m}}, nil, noRoutes))
-	})}
+		return route.Destinations(deployment.Chains([]eds.Listener{{Message: m}}, nil, noRoutes)), subscription.OfListener(m)
+	})
+	return &listener{name: name, decode: decode, summary: summary}
+}
+
+// destinations returns nil if the listener is not valid.
+func (l *listener) destinations() map[string]string {
+	destinations, _ := l.summary()
+	return destinations
+}
+
+func (l *listener) routes() []subscription.Entry {
+	_, routes := l.summary()
+	return routes
 }
 
 func decodedListener(m *listenerv3.Listener) *listener {
@@ -52,6 +65,9 @@ func (d *decoder) decodeListeners(s *snapshot, dump *admindump.Dump) {
 	for _, entry := range dump.Listeners {
 		if state := cmp.Or(entry.Warming, entry.Active); state != nil {
 			s.listeners[entry.Name] = d.listener(entry.Name, state.Listener)
+		}
+		if entry.Warming != nil && entry.Active != nil {
+			s.replacedListeners = append(s.replacedListeners, d.listener(entry.Name, entry.Active.Listener))
 		}
 	}
 }
@@ -107,7 +123,11 @@ func (s *snapshot) expectListeners(all []*listener) {
 // listenerChanges returns the standing changes of one listener.
 func (s *snapshot) listenerChanges(name string) []Change {
 	var changes []Change
-	switch held, expected := s.listeners[name], s.expectedListeners[name]; {
+	held := s.listeners[name]
+	if held == nil {
+		held = s.staticListenersByName()[name]
+	}
+	switch expected := s.expectedListeners[name]; {
 	case held == expected:
 	case held == nil:
 		changes = []Change{{Kind: MissingListener}}

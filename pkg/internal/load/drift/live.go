@@ -18,7 +18,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
-// Live is a running client. An Envoy receives GET requests for three pages and nothing else. Each node that a gRPC process
+// Live is a running client. An Envoy receives GET requests for three pages, and for /server_info if a server is asked
+// as its node. Each node that a gRPC process
 // reports counts as one proxy. The client's names apply in addition to Options.Names.
 type Live struct{ *source.Client }
 
@@ -33,6 +34,7 @@ func (c Live) read(ctx context.Context, d *decoder) ([]*snapshot, error) {
 		return nil, err
 	}
 	s := newSnapshot(c.Name, c.Names)
+	s.liveNode = c.Node
 	return []*snapshot{s}, d.decode(s, pages)
 }
 

@@ -7,16 +7,14 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
-	"github.com/edsctl/edsctl/pkg/xds"
 )
 
 // expectAssignments records the assignments of the clusters, which are the keys of services.
-func (cp *ControlPlane) expectAssignments(s *snapshot, fetched *source.Fetched, o xds.Options, services map[string]string) error {
+func (cp *ControlPlane) expectAssignments(s *snapshot, fetched *source.Fetched, services map[string]string) error {
 	tracker := fetched.Tracker
-	absent := cp.explainUnanswered(tracker, o, fetched.AllAssignments)
 	var unanswered []string
 	for name, service := range services {
-		own := s.clusters[name]
+		own, absent := s.clusters[name], fetched.Absent[service]
 		switch answer := tracker.Answer(service); {
 		case answer != nil && answer.Resource != nil && answer.Resource.Assignment != nil:
 			s.offer.versions[clusterNamed(name)] = s.offer.assignmentVersions[service]
@@ -28,12 +26,14 @@ func (cp *ControlPlane) expectAssignments(s *snapshot, fetched *source.Fetched, 
 			s.expected[name] = &endpointSet{}
 		case tracker.EDSResponses > 0 && (len(own.endpoints) == 0 || own.kind == kindUnknown):
 			s.note("not compared, because the control plane sent no assignment", name)
-		case answer != nil && answer.Removed:
+		case absent.Why != nil && !absent.Silent && len(own.endpoints) > 0 && (own.kind == kindEDS || answer != nil):
+			absent.Why = delivery.Withdrawn(service, absent.Others)
+			s.offer.withdrawn[clusterNamed(name)] = absent.Why
 			s.expected[name] = &endpointSet{detail: eds.ShowsAll}
 		default:
 			unanswered = append(unanswered, name)
 		}
-		if why := absent[service]; why != nil {
+		if why := absent.Why; why != nil {
 			s.offer.absent[clusterNamed(name)] = why
 		}
 	}
@@ -61,29 +61,4 @@ func (s *snapshot) unansweredError(clusters []string, services map[string]string
 	s.offer.unansweredClusters = clusters
 	s.offer.unanswered = s.offer.absent[clusterNamed(slices.Min(clusters))]
 	return fmt.Errorf("the control plane sent no assignment for %s", listNames(names))
-}
-
-// explainUnanswered returns, by name, why assignments have not come. all are those that the server lists, if it does.
-func (cp *ControlPlane) explainUnanswered(tracker *xds.Tracker, o xds.Options, all []string) map[string]*delivery.Explanation {
-	out := map[string]*delivery.Explanation{}
-	asked := tracker.Names()
-	unused := slices.DeleteFunc(slices.Concat(all, tracker.Strangers), func(name string) bool { return slices.Contains(asked, name) })
-	slices.Sort(unused)
-	unused = slices.Compact(unused)
-	for _, silence := range tracker.Explain(o, cp.Preset) {
-		switch name := silence.Name; {
-		case slices.Contains(all, name) && len(unused) > 0 && tracker.EDSResponses == 0:
-			out[name] = delivery.Withheld(unused)
-		case all != nil && !slices.Contains(all, name), all == nil && tracker.EDSResponses > 0:
-			out[name] = delivery.NoAssignment(name, unused)
-		default:
-			out[name] = delivery.Unanswered(silence.Cause)
-		}
-	}
-	for _, name := range asked {
-		if answer := tracker.Answer(name); answer != nil && answer.Removed {
-			out[name] = delivery.NoAssignment(name, unused)
-		}
-	}
-	return out
 }

@@ -1,6 +1,7 @@
 package drift
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"fmt"
@@ -35,18 +36,24 @@ func (cp *ControlPlane) expectRouting(s *snapshot, fetched *source.Fetched) {
 	}
 	for name := range s.routes {
 		if len(s.names) == 0 && s.expectedRoutes[name] == nil && s.routeFiles[name] == "" {
-			s.note("not compared, because the control plane sent no route configuration", name)
+			s.note("not compared, because "+cmp.Or(fetched.Unread[served.Routes], "the control plane sent no route configuration"), name)
 		}
 	}
 	for _, m := range fetched.Served.Missing {
-		if fetched.Refusals[m.Type] == nil { // a refusal says more
+		if fetched.Refusals[m.Type] == nil && m.Type != served.Assignments { // a refusal says more
 			s.addMissing(m)
 		}
 	}
-	// Routes that only the proxy's own listeners ask for are no fault in the server's resources.
-	current := fetched.Served.RouteReferences().Names()
+	// Routes that only the proxy's outdated listeners ask for are no fault in the server's resources, and expectAssignments
+	// reports the assignments.
+	current := fetched.Served.RouteNames()
+	for _, l := range s.bootstrapListeners {
+		for _, e := range l.routes() {
+			current = append(current, e.Name)
+		}
+	}
 	fetched.Served.Missing = slices.DeleteFunc(fetched.Served.Missing, func(m served.Missing) bool {
-		return m.Type == served.Routes && !slices.Contains(current, m.Name)
+		return m.Type == served.Assignments || m.Type == served.Routes && !slices.Contains(current, m.Name)
 	})
 	for _, t := range []served.Type{served.Listeners, served.Routes, served.Clusters} {
 		refusal := fetched.Refusals[t]

@@ -17,7 +17,7 @@ import (
 // ErrUnrelated is Proxy.Err if none of the SharedFiles defines a resource that the proxy gets through xDS.
 var ErrUnrelated = errors.New("no file defines a resource that the proxy gets through xDS")
 
-// SharedFiles returns a reference made of the files that define some of a proxy's dynamic resources. Unlike with Files, the
+// SharedFiles returns a reference made of the files that define a proxy's bootstrap or dynamic resources. Unlike with Files, the
 // user has not said that they are its source, so the other files and the assignments that it has no cluster for are ignored.
 func SharedFiles(files []*workspace.File) Reference { return sharedFiles(files) }
 
@@ -75,5 +75,7 @@ func (s *snapshot) sharesResource(f *workspace.File, dynamic map[string]bool) bo
 		}
 		return false
 	}
-	return slices.ContainsFunc(f.Used(), isHeld) || slices.ContainsFunc(f.Configs, hasRouting)
+	mayBeOwn := func(b *bootstrapFile) bool { return b.likeness(s) > 0 }
+	return slices.ContainsFunc(bootstrapsIn([]*workspace.File{f}), mayBeOwn) ||
+		slices.ContainsFunc(f.Used(), isHeld) || slices.ContainsFunc(f.Configs, hasRouting)
 }

@@ -1,6 +1,7 @@
 package drift
 
 import (
+	"context"
 	"maps"
 	"slices"
 	"strings"
@@ -21,8 +22,9 @@ type snapshot struct {
 	unreadable bool
 	err        error
 
-	client diag.Client
-	node   *corev3.Node // nil if the source does not include it
+	client   diag.Client
+	node     *corev3.Node                       // nil if the source does not include it
+	liveNode func(context.Context) *corev3.Node // set for a running Envoy, whose flags may override that node
 	bootstrap
 	clusters map[string]*cluster
 	warming  map[string]*clusterConfig
@@ -30,6 +32,7 @@ type snapshot struct {
 
 	listeners          map[string]*listener // from LDS
 	bootstrapListeners []*listener
+	replacedListeners  []*listener // active, while their next version is warming
 	showsListeners     bool
 	targets            []string // the listeners that a gRPC process asks for
 
@@ -38,7 +41,7 @@ type snapshot struct {
 	limit     string // why checks were skipped, if there is one cause
 	link      admindump.Link
 	isDelta   bool
-	// versions has the last accepted version of CDS, of each cluster's assignment, and of the route configurations from ADS.
+	// versions has the last accepted version of CDS, of each cluster's assignment, and of the route configurations from a server.
 	versions      map[subject]string
 	neverAssigned map[string]bool   // the warming clusters that are known to have had no assignment
 	routeFiles    map[string]string // by route configuration, the file that it comes from

@@ -75,12 +75,21 @@ func (d *dump) build(s *Snapshot, needed []string) *adminv3.ConfigDump {
 			switch r := bootstrap.Assignments[name]; {
 			case r == nil || d.added[name]:
 			case r.Shape == eds.ShapeBootstrap:
-				d.addCluster(r.Cluster.Message, r.Assignment)
+				d.addCluster(r.Cluster.Message, r.Cluster.Message.GetLoadAssignment())
 			default:
 				d.add(r, "")
 			}
 		}
-		out.Configs = append(out.Configs, d.pack(&adminv3.BootstrapConfigDump{Bootstrap: balancingBootstrap(bootstrap)}))
+		saved := balancingBootstrap(bootstrap)
+		for _, c := range bootstrap.Clusters { // this tells a reader which clusters did not come from the server
+			if name := c.Message.GetName(); d.added[name] && eds.ClusterType(c.Message) != eds.TypeEDS {
+				saved.StaticResources = cmp.Or(saved.StaticResources, &bootstrapv3.Bootstrap_StaticResources{})
+				static := reduce(c.Message)
+				static.LoadAssignment = redact.Dump(c.Message).GetLoadAssignment()
+				saved.StaticResources.Clusters = append(saved.StaticResources.Clusters, static)
+			}
+		}
+		out.Configs = append(out.Configs, d.pack(&adminv3.BootstrapConfigDump{Bootstrap: saved}))
 	}
 	out.Configs = append(out.Configs, d.pack(&d.clusters), d.pack(&d.endpoints))
 	return out

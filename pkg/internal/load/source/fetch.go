@@ -9,13 +9,17 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	"google.golang.org/grpc/codes"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
+	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -41,10 +45,13 @@ type Fetched struct {
 	Versions map[served.Type]string
 	// Refusals has the error with which the server ended the stream of a type.
 	Refusals map[served.Type]*xds.StreamError
-	// AllAssignments are the names that the server listed for Server.StopEarly.
-	AllAssignments []string
+	// Absent explains, by name, the assignments that this server was asked for in vain.
+	Absent map[string]served.Missing
 	// NotTargets explains the names that were tried as gRPC targets in vain, and then requested as assignments.
 	NotTargets []served.Missing
+
+	isNamed        bool // the user chose the assignments
+	lacksListeners bool // the client waits for them, and the time ran out
 }
 
 // LikelyCause explains a silence. For a name that may be a gRPC target, the server's list of listeners says most.
@@ -54,58 +61,90 @@ func (f *Fetched) LikelyCause(silence xds.Silence) string {
 			return "the name is neither an assignment nor a gRPC target: " + m.Problem().Message
 		}
 	}
+	switch m := f.Absent[silence.Name]; {
+	case m.Withheld && f.isNamed:
+		return served.Missing{Type: m.Type, Name: m.Name, Others: m.Others, Withheld: true}.Problem().Message
+	case m.Withheld, !m.Silent && len(m.Others) > 0:
+		return m.Why.Message + "; " + m.Why.Fix
+	}
 	return silence.Cause
 }
 
-// Notes names what was not read from the source with the given name.
+// Notes names what was not read from the source with the given name, in one note for each reason.
 func (s *Snapshot) Notes(name string) (notes diag.Notes) {
+	byReason := map[string][]string{}
 	for _, t := range slices.Sorted(maps.Keys(s.Unread)) {
-		notes = append(notes, diag.Note{Code: codeNotRead, File: name, Text: fmt.Sprintf("%ss were not read: %s", t.Noun(), s.Unread[t])})
+		byReason[s.Unread[t]] = append(byReason[s.Unread[t]], s.unreadNoun(t))
+	}
+	for _, why := range slices.Sorted(maps.Keys(byReason)) {
+		notes = append(notes, diag.Note{Code: codeNotRead, File: name, Text: strings.Join(byReason[why], " and ") + " were not read: " + why})
 	}
 	return notes
+}
+
+// UnreadTypes names the types that a result does not cover, such as "listeners".
+func (s *Snapshot) UnreadTypes() (nouns []string) {
+	for _, t := range slices.Sorted(maps.Keys(s.Unread)) {
+		nouns = append(nouns, s.unreadNoun(t))
+	}
+	return nouns
+}
+
+func (s *Snapshot) unreadNoun(t served.Type) string {
+	if t == served.Assignments && len(s.Assignments) > 0 || t == served.Routes && s.Served != nil && len(s.Served.Routes) > 0 {
+		return "some " + t.Noun() + "s"
+	}
+	return t.Noun() + "s"
 }
 
 // fetch is one run of Server.Fetch.
 type fetch struct {
 	Fetched
-	server  *Server
-	onEvent func(*xds.Event) error
-	set     *served.Set   // nil if only the named assignments are read
+	server   *Server
+	list     *subscription.List
+	onEvent  handler
+	set      *served.Set // nil if only the named assignments are read
+	requests *requests
+	awaited  atomic.Value // names the type that was requested last, apart from assignments
+	onStall  func()       // if set, it is called when assignments are slow
+
+	mu      sync.Mutex    // guards the fields below
 	latency time.Duration // of the first response
-	heard   func()        // cancels Server.OnSilence
+	service xds.Service   // that sent it
 }
 
 // Fetch asks for what the client would ask for, except secrets. The result has what arrived even if there is an error, which
 // is one of xds.Fetch. onEvent sees the events of xds.Fetch.
-//
-// Listeners and routes have their own stream, so that a server which fails on them still supplies its endpoints. The streams
-// follow one another, because some servers allow only one for each node.
-func (s *Server) Fetch(ctx context.Context, onEvent func(*xds.Event) error) (*Fetched, error) {
-	f := &fetch{server: s, onEvent: onEvent, set: &served.Set{}}
-	f.Fetched = Fetched{Snapshot: &Snapshot{Unread: map[served.Type]string{}}, Tracker: xds.NewTracker(nil), Versions: map[served.Type]string{}}
-	f.heard = s.reportSilence()
-	defer f.heard()
-	f.Refusals = map[served.Type]*xds.StreamError{}
+func (s *Server) Fetch(ctx context.Context, onEvent handler) (*Fetched, error) {
+	f := &fetch{server: s, list: s.Proxy.Subscriptions, onEvent: onEvent, set: &served.Set{}, requests: newRequests()}
+	f.Fetched = Fetched{
+		Snapshot: &Snapshot{Unread: map[served.Type]string{}}, Tracker: xds.NewTracker(nil), Versions: map[served.Type]string{},
+		Refusals: map[served.Type]*xds.StreamError{}, Absent: map[string]served.Missing{},
+	}
+	defer f.reportSilence()()
 	var err error
 	isGRPC := s.Client == diag.GRPC
-	followed := isGRPC && !s.SkipListeners && f.followTargets(ctx)
+	s.limitStreams()
+	followed := isGRPC && !s.SkipRouting && f.followTargets(ctx)
 	switch {
 	case followed:
 		err = f.targetAssignments(ctx)
 	case len(s.Names) > 0:
-		f.set = nil
+		f.set, f.isNamed = nil, true
 		err = f.endpoints(ctx, s.Names)
-	default:
+	case isGRPC || s.SkipRouting:
 		err = f.clustersAndAssignments(ctx)
-		if isReachable := err == nil || f.Tracker.Responses+len(f.Versions) > 0; isReachable && !isGRPC {
-			f.listenersAndRoutes(ctx)
-		}
+	default:
+		err = f.everything(ctx)
+	}
+	if err == nil || errors.Is(err, context.DeadlineExceeded) {
+		f.explainAssignments(ctx)
 	}
 	f.Assignments = FromTracker(f.Tracker).Assignments
 	f.Served, f.proxy = f.set, s.Proxy
 	f.Loading.EnvoyVersion = s.EnvoyVersion
 	if followed {
-		names := f.set.AssignmentReferences().Names()
+		names := f.set.AssignmentNames()
 		f.Assignments = slices.DeleteFunc(f.Assignments, func(h Held) bool { return !slices.Contains(names, h.Name) })
 	}
 	if errors.Is(ctx.Err(), context.Canceled) {
@@ -115,41 +154,95 @@ func (s *Server) Fetch(ctx context.Context, onEvent func(*xds.Event) error) (*Fe
 }
 
 // reportSilence calls OnSilence in due time, unless its result is called first.
-func (s *Server) reportSilence() (cancel func()) {
+func (f *fetch) reportSilence() (cancel func()) {
+	s := f.server
 	if s.OnSilence == nil {
 		return func() {}
 	}
 	cause := xds.NewTracker(nil).Explain(s.Options, s.Preset)[0].Cause
-	timer := time.AfterFunc(silenceAfter, func() { s.OnSilence(cause) })
+	timer := time.AfterFunc(silenceAfter, func() {
+		names, _ := f.requests.pending()
+		switch what, isAwaited := f.awaited.Load().(string); {
+		case len(names) > 0:
+			s.OnSilence(fmt.Sprintf("still waiting for %s: %s", escape.Count(len(names), "assignment"), phrase.QuotedList(names, phrase.Few)))
+		case isAwaited:
+			s.OnSilence("still waiting for " + what)
+		default:
+			s.OnSilence("no answer yet; likely cause: " + cause + "; --node-id or --bootstrap sets the node")
+		}
+	})
 	return func() { timer.Stop() }
 }
 
-// clustersAndAssignments asks as Envoy does. The assignments of static clusters go into the same request as the others,
-// because a snapshot cache in ADS mode does not answer a request that leaves any out.
+// everything asks for all four types. Listeners and routes have their own stream, so that a server which fails on them still
+// supplies its endpoints. It follows the other, because some servers allow only one for each node, unless assignments are slow.
+func (f *fetch) everything(ctx context.Context) error {
+	read := sync.OnceValue(func() routing { return f.readRouting(ctx, f.newRequester()) })
+	var early sync.WaitGroup
+	defer early.Wait()
+	if !IsKuma(f.server.Preset, f.server.Node) {
+		f.onStall = func() { early.Go(func() { read() }) }
+	}
+	err := f.clustersAndAssignments(ctx)
+	if isAsked := f.requests.listed != nil; err != nil && f.Tracker.Responses == 0 && !isAsked {
+		return err
+	}
+	f.recordListeners(read().listeners)
+	f.recordRoutes(read().routes)
+	if f.list.WantsAllAssignments() && f.list.Listeners.Assumed && f.Unread[served.Listeners] != "" {
+		f.Unread[served.Listeners] = f.Unread[served.Clusters]
+	}
+	return err
+}
+
+// clustersAndAssignments asks as Envoy does.
 func (f *fetch) clustersAndAssignments(ctx context.Context) error {
-	s := f.server
-	if s.SkipClusters {
-		return f.assignments(ctx, s.StaticAssignments)
+	l := f.list
+	f.noteNotAsked(served.Clusters, l.Clusters)
+	if !l.Asks(l.Clusters) && len(l.Names(l.Assignments)) == 0 {
+		return nil
 	}
 	var clusters reply
-	err := f.run(ctx, s.Options, nil, func(ev *xds.Event) (stop bool) {
+	onEvent := func(ev *xds.Event) error {
 		if ev.Kind == xds.Received && ev.IsCDS() {
 			clusters.add(served.Clusters, ev)
 			f.Versions[served.Clusters] = ev.Version
 		}
-		return clusters.answered && len(s.StaticAssignments) > 0
-	})
-	f.Clusters = f.Tracker.Clusters()
-	f.set.Clusters, f.set.AllClusters = clusters.resources, clusters.answered
-	if err != nil || len(s.StaticAssignments) == 0 {
-		return err
+		return f.onEvent(ev)
 	}
-	return f.assignments(ctx, slices.Concat(f.Tracker.Names(), s.StaticAssignments))
+	ask := func(ctx context.Context, onEvent handler) error { return f.run(ctx, f.server.Options, nil, onEvent) }
+	isOwed := l.IsOwed(l.Clusters)
+	whyNot, err := f.server.tryClusters(ctx, onEvent, ask)
+	if whyNot != "" {
+		f.Unread[served.Clusters] = whyNot
+		if isOwed {
+			f.set.Missing = append(f.set.Missing, served.Missing{Type: served.Clusters, Silent: true})
+		}
+		return ask(ctx, onEvent)
+	}
+	f.Clusters = f.Tracker.Clusters()
+	f.addClusters(clusters)
+	return err
+}
+
+// addClusters takes the served clusters that Envoy does not ignore.
+func (f *fetch) addClusters(r reply) {
+	f.set.AllClusters = r.answered
+	f.set.Shadowed = map[string]diag.Problem{}
+	for _, resource := range r.resources {
+		c, _ := resource.Message.(*clusterv3.Cluster)
+		if static := f.list.Static(c.GetName()); static == nil {
+			f.set.Clusters = append(f.set.Clusters, resource)
+			f.list.AddClusters(c)
+		} else if problem, differs := subscription.Shadowed(static, c); differs {
+			f.set.Shadowed[c.GetName()] = problem
+		}
+	}
 }
 
 // endpoints asks for the named assignments with their clusters, or for those of all clusters.
 func (f *fetch) endpoints(ctx context.Context, names []string) error {
-	return f.run(ctx, f.server.Options, names, nil)
+	return f.run(ctx, f.server.Options, names, f.onEvent)
 }
 
 // assignments asks for assignments whose clusters are known.
@@ -157,81 +250,78 @@ func (f *fetch) assignments(ctx context.Context, names []string) error {
 	if len(names) == 0 {
 		return nil
 	}
-	o := f.options()
+	o := f.server.Options
+	if o.Service != xds.ServiceEDS { // the listeners came over ADS
+		o.Service = xds.ServiceADS
+	}
 	o.ClusterWait = 0
-	return f.run(ctx, o, slices.Compact(slices.Sorted(slices.Values(names))), nil)
+	return f.run(ctx, o, names, f.onEvent)
 }
 
-// run calls xds.Fetch. observe, which may be nil, can end it early.
-func (f *fetch) run(ctx context.Context, o xds.Options, names []string, observe func(*xds.Event) (stop bool)) (err error) {
-	ctx, stop := context.WithCancelCause(ctx)
+// run calls xds.Fetch.
+func (f *fetch) run(ctx context.Context, o xds.Options, names []string, onEvent handler) (err error) {
+	ctx, stop := context.WithCancelCause(subscription.NewContext(ctx, f.list))
 	var listing sync.WaitGroup
 	defer listing.Wait()
 	defer stop(nil)
-	start, mayList := time.Now(), f.server.StopEarly
+	listing.Go(func() { f.listIfSlow(ctx, stop, o) })
+	start := time.Now()
 	f.Tracker, err = xds.Fetch(ctx, o, names, func(ev *xds.Event) error {
 		if ev.Kind == xds.Received {
-			f.heard()
-			f.latency = cmp.Or(f.latency, time.Since(start))
+			f.noteResponse(ev, time.Since(start))
 		}
-		if mayList && ev.Kind == xds.Sent && len(ev.Names) > 0 {
-			mayList = false
-			listing.Go(func() { f.AllAssignments = listIfSlow(ctx, stop, o, ev.Names) })
-		}
+		f.requests.add(ev)
 		f.server.Proxy.Attach(ev)
-		nack := f.onEvent(ev)
-		if observe != nil && observe(ev) && ev.Kind == xds.Received {
-			return xds.Stop(nack)
-		}
-		return nack
+		return onEvent(ev)
 	})
 	if errors.Is(err, context.Canceled) {
 		return context.Cause(ctx)
 	}
+	if err == nil && f.Tracker.Responses == 0 { // the server refused the stream of every cluster
+		return f.Tracker.LastClose
+	}
 	return err
 }
 
-// listIfSlow returns the names of all the server's assignments, unless ctx ends first. It calls stop once they show that
-// waiting for the requested ones is pointless.
-func listIfSlow(ctx context.Context, stop context.CancelCauseFunc, o xds.Options, requested []string) []string {
-	if !sleep(ctx, listAssignmentsAfter) {
-		return nil
+// listIfSlow asks which assignments the server has if some do not come. For a running proxy, which has already waited for
+// them, it calls stop once that list shows that they will not come.
+func (f *fetch) listIfSlow(ctx context.Context, stop context.CancelCauseFunc, o xds.Options) {
+	r := f.requests
+	names := r.awaitStall(ctx, listAssignmentsAfter)
+	if names == nil {
+		return
 	}
-	all := served.Names(newRequester(o, lastChance, func() {}).list(ctx, served.Assignments).resources)
-	if len(all) == 0 {
-		return nil
+	if f.onStall != nil {
+		f.onStall()
 	}
-	if !slices.Equal(all, slices.Sorted(slices.Values(requested))) && sleep(ctx, lastChance) {
+	r.list(ctx, o, names[0], lastChance)
+	if f.server.IsRunning && !slices.ContainsFunc(r.awaitStall(ctx, lastChance), r.mayCome) {
 		stop(context.DeadlineExceeded)
 	}
-	return all
 }
 
-// sleep reports whether the time has passed before ctx ended.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-ctx.Done():
-		return false
+// noteResponse records how long the first response took, and which service sent it.
+func (f *fetch) noteResponse(ev *xds.Event, latency time.Duration) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.service != "" {
+		return
+	}
+	f.latency, f.service = latency, xds.ServiceEDS
+	if strings.HasSuffix(ev.Method, "AggregatedResources") {
+		f.service = xds.ServiceADS
 	}
 }
 
-// options returns the server's options with the service that has answered so far.
-func (f *fetch) options() xds.Options {
-	o, methods := f.server.Options, f.Tracker.Methods
-	switch {
-	case len(methods) > 0 && !strings.HasSuffix(methods[len(methods)-1], "AggregatedResources"):
-		o.Service = xds.ServiceEDS
-	case len(f.Versions) > 0 && o.Service != xds.ServiceEDS:
-		o.Service = xds.ServiceADS
-	}
-	return o
-}
-
-// newRequester gives a server that was slow with its clusters that much longer for the rest.
+// newRequester uses the service that has answered, and gives a server that was slow that much longer for the rest.
 func (f *fetch) newRequester() *requester {
-	return newRequester(f.options(), max(minPatience+f.latency, f.server.ClusterWait), f.heard)
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	o := f.server.Options
+	if o.Service != xds.ServiceADS && o.Service != xds.ServiceEDS {
+		o.Service = f.service
+	}
+	return newRequester(o, max(minPatience+f.latency, f.server.ClusterWait))
 }
 
 // finish closes a requester and records its replies.
@@ -244,7 +334,7 @@ func (f *fetch) finish(q *requester) {
 
 func (f *fetch) record(t served.Type, r *reply) {
 	failed, _ := errors.AsType[*xds.StreamError](r.err)
-	f.Refusals[t] = failed
+	f.Refusals[t] = cmp.Or(f.Refusals[t], failed)
 	switch {
 	case failed != nil && failed.Code == codes.Unimplemented:
 		f.Unread[t] = "the server does not have that service"
@@ -254,39 +344,5 @@ func (f *fetch) record(t served.Type, r *reply) {
 		f.Versions[t] = r.version
 	case !slices.ContainsFunc(slices.Concat(f.set.Missing, f.NotTargets), func(m served.Missing) bool { return m.Type == t }):
 		f.Unread[t] = "the server sent none for this node (if it is slow, raise --cluster-wait)"
-	}
-}
-
-// listenersAndRoutes asks as Envoy does.
-func (f *fetch) listenersAndRoutes(ctx context.Context) {
-	const outOfTime = "the time ran out before they were requested"
-	q := f.newRequester()
-	defer f.finish(q)
-	if !f.server.SkipListeners && ctx.Err() != nil {
-		f.Unread[served.Listeners] = outOfTime
-	} else if !f.server.SkipListeners {
-		f.set.Listeners = q.request(ctx, served.Listeners, nil, q.patience).resources
-	}
-	references := f.set.RouteReferences(f.server.staticListeners...)
-	for _, name := range f.server.StaticRoutes {
-		references[name] = true
-	}
-	if len(references) > 0 && ctx.Err() != nil {
-		f.Unread[served.Routes] = outOfTime
-		return
-	}
-	isOwed := slices.Contains(slices.Collect(maps.Values(references)), true)
-	var missing []served.Missing
-	f.set.Routes, missing = q.named(ctx, served.Routes, references.Names(), isOwed)
-	var elsewhere []string
-	for _, m := range missing {
-		if servesRoutes := len(m.Others) > 0; servesRoutes || references[m.Name] {
-			f.set.Missing = append(f.set.Missing, m)
-		} else {
-			elsewhere = append(elsewhere, m.Name)
-		}
-	}
-	if len(elsewhere) > 0 {
-		f.Unread[served.Routes] = "this server did not send " + phrase.QuotedList(elsewhere, phrase.Few) + ", whose config_source may name another server"
 	}
 }

@@ -21,7 +21,7 @@ func TestSilenceIsReportedAfterTwoSeconds(t *testing.T) {
 		causes := make(chan string, 2)
 		s := &Server{Options: xds.Options{Node: &corev3.Node{Id: "edge"}}, OnSilence: func(cause string) { causes <- cause }}
 		for _, silence := range []time.Duration{1900 * time.Millisecond, 2100 * time.Millisecond} {
-			heard := s.reportSilence()
+			heard := (&fetch{server: s, requests: newRequests()}).reportSilence()
 			time.Sleep(silence)
 			heard()
 		}

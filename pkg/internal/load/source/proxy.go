@@ -11,12 +11,15 @@ import (
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
+	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
 // Proxy is what a client knows without its control plane and needs for load balancing: its locality, runtime, local
 // cluster and static EDS clusters.
 type Proxy struct {
+	Subscriptions *subscription.List
+
 	bootstrap *eds.Bootstrap                // nil if nothing is known
 	config    *eds.Config                   // the entry of bootstrap; nil if only the node is known
 	static    map[string]*clusterv3.Cluster // by the name of the assignment
@@ -24,18 +27,24 @@ type Proxy struct {
 
 // NewProxy describes the client with the given node. envoyBootstrap is the text of its bootstrap, or nil.
 func NewProxy(node *corev3.Node, envoyBootstrap []byte) *Proxy {
-	p := &Proxy{static: map[string]*clusterv3.Cluster{}}
-	withoutHosts := map[string]*eds.Resource{} // static clusters such as ORIGINAL_DST, which a served route may name too
+	p := &Proxy{Subscriptions: subscription.WithoutBootstrap(), static: map[string]*clusterv3.Cluster{}}
+	withoutHosts := map[string]*eds.Resource{} // static clusters such as ORIGINAL_DST or EDS, which a served route may name too
 	if envoyBootstrap != nil {
 		f := eds.NewLoader(eds.Options{Shape: eds.ShapeBootstrap}).Load("bootstrap.yaml", envoyBootstrap, true) // YAML includes JSON
 		if len(f.Bootstraps()) > 0 {
 			p.config = f.Configs[0]
 			p.bootstrap = p.config.Entry.Bootstrap
+			var clusters []*clusterv3.Cluster
+			for _, c := range p.bootstrap.Clusters {
+				clusters = append(clusters, c.Message)
+			}
+			p.Subscriptions = subscription.FromBootstrap(p.bootstrap.Message, clusters)
 		}
 		for _, r := range f.Resources {
 			if r.Cluster != nil && eds.ClusterType(r.Cluster.Message) == eds.TypeEDS {
 				p.static[r.Name] = r.Cluster.Message
-			} else if r.Cluster != nil && r.Absent {
+			}
+			if r.Cluster != nil && r.Absent && r.Cluster.Message.GetName() != cmp.Or(p.bootstrap, &eds.Bootstrap{}).LocalClusterName {
 				withoutHosts[r.Cluster.Message.GetName()] = r
 			}
 		}

@@ -66,8 +66,7 @@ func (r *reply) settles(t served.Type, names []string) bool {
 // refused returns the missing resources if the server owed an answer, and ended the stream because it does not serve the type.
 // Other failures say nothing about what the client gets.
 func (r *reply) refused(missing []served.Missing, isOwed bool) []served.Missing {
-	failed, ok := errors.AsType[*xds.StreamError](r.err)
-	if !ok || !isOwed || r.answered || !slices.Contains([]codes.Code{codes.Unknown, codes.Unimplemented, codes.NotFound}, failed.Code) {
+	if !isOwed || r.answered || !isTypeRefused(r.err) {
 		return nil
 	}
 	for i := range missing {
@@ -82,11 +81,10 @@ type requester struct {
 	patience   time.Duration
 	subscriber *xds.Subscriber // nil before the first request
 	replies    map[served.Type]*reply
-	heard      func() // is called for each response
 }
 
-func newRequester(o xds.Options, patience time.Duration, heard func()) *requester {
-	return &requester{options: o, patience: patience, heard: heard, replies: map[served.Type]*reply{}}
+func newRequester(o xds.Options, patience time.Duration) *requester {
+	return &requester{options: o, patience: patience, replies: map[served.Type]*reply{}}
 }
 
 func (q *requester) close() {
@@ -120,7 +118,6 @@ func (q *requester) awaitFor(ctx context.Context, t served.Type, names []string,
 func (q *requester) await(ctx context.Context, t served.Type, names []string) {
 	for r := q.replies[t]; r.err == nil && ctx.Err() == nil && !r.settles(t, names); {
 		if ev, err := q.subscriber.Receive(ctx, string(t)); err == nil {
-			q.heard()
 			r.add(t, ev)
 		} else if !errors.Is(err, context.DeadlineExceeded) {
 			r.err = err
@@ -130,7 +127,7 @@ func (q *requester) await(ctx context.Context, t served.Type, names []string) {
 
 // list asks for all resources of a type, on a stream of its own. Many servers also answer that for routes and assignments.
 func (q *requester) list(ctx context.Context, t served.Type) *reply {
-	other := newRequester(q.options, q.patience, q.heard)
+	other := newRequester(q.options, q.patience)
 	defer other.close()
 	return other.request(ctx, t, nil, q.patience)
 }

@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,13 +10,13 @@ import (
 	"time"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
-	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
 	"google.golang.org/grpc/codes"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
+	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -28,41 +29,47 @@ type Server struct {
 
 	// The remaining fields apply to Fetch only.
 
-	Targets    []string // the listeners that a gRPC client asks for
-	IsGRPCNode bool     // the node is known to be a gRPC client, so Names are first tried as Targets
-	// StaticAssignments and StaticRoutes are those that the clusters and listeners in the client's bootstrap ask for.
-	StaticAssignments, StaticRoutes []string
-	SkipClusters, SkipListeners     bool
-	// StopEarly stops waiting for assignments once the server's list of them shows that they will not come.
-	StopEarly bool
-	// OnSilence, if set, is called with the likely cause when the server has sent nothing for two seconds.
-	OnSilence func(cause string)
-
-	staticListeners []*listenerv3.Listener
+	Targets     []string // the listeners that a gRPC client asks for
+	IsGRPCNode  bool     // the node is known to be a gRPC client, so Names are first tried as Targets
+	SkipRouting bool     // listeners and routes are not requested
+	// IsRunning is set if the client is a running proxy, whose state shows what it has waited for in vain.
+	IsRunning bool
+	// OnSilence, if set, is told after two seconds what is still being waited for.
+	OnSilence func(text string)
 }
 
-// AskAsClient prepares Fetch for the names that the user gave. Without any, it asks for what an Envoy bootstrap subscribes to.
-func (s *Server) AskAsClient(names []string) {
-	s.Names = names
+// Prepare completes the list of subscriptions for a client that is not running. If the bootstrap leaves the clusters unknown,
+// or nothing to ask for, the server is asked for all of them. It returns notes about that.
+func (s *Server) Prepare() (notes []string) {
+	l := s.Proxy.Subscriptions
 	s.IsGRPCNode = s.Client == diag.GRPC
-	if s.Proxy.config == nil {
-		return
-	}
-	b := s.Proxy.bootstrap
-	lds := b.Message.GetDynamicResources().GetLdsConfig()
-	s.SkipListeners = lds.GetAds() == nil && lds.GetApiConfigSource() == nil
-	s.staticListeners = b.Message.GetStaticResources().GetListeners()
-	s.SkipClusters = !b.HasCDS && len(s.Proxy.static) > 0
-	for name, c := range s.Proxy.static {
-		if s.SkipClusters || c.GetEdsClusterConfig().GetEdsConfig().GetAds() != nil {
-			s.StaticAssignments = append(s.StaticAssignments, name)
+	hasRouting := !s.SkipRouting && (l.Asks(l.Listeners) || len(l.Names(l.Routes)) > 0)
+	switch {
+	case l.Asks(l.Clusters):
+	case l.Clusters.File() != "":
+		l.Clusters = subscription.Assume("")
+	case len(l.Names(l.Assignments)) > 0:
+		s.ClusterWait = 0 // the bootstrap has the clusters
+	case !hasRouting:
+		if l.MainServer() != nil && l.Clusters.Source == nil && len(s.Names) == 0 {
+			notes = append(notes, "the bootstrap has no cds_config, so Envoy does not ask for this server's clusters or their assignments")
 		}
+		l.Clusters = subscription.Assume("")
 	}
+	return notes
+}
+
+// FixedNames returns the names of the assignments, or nil if they come from CDS.
+func (s *Server) FixedNames() []string {
+	if l := s.Proxy.Subscriptions; len(s.Names) == 0 && !l.Asks(l.Clusters) {
+		return l.Names(l.Assignments)
+	}
+	return s.Names
 }
 
 // Skipped names the clusters and names for which the server has no assignment, and why.
 func (s *Server) Skipped(f *Fetched) diag.Notes {
-	t := f.Tracker
+	t, l := f.Tracker, s.Proxy.Subscriptions
 	var notes diag.Notes
 	add := func(code, format string, args ...any) {
 		notes = append(notes, diag.Note{Code: code, Text: fmt.Sprintf(format, args...)})
@@ -78,20 +85,18 @@ func (s *Server) Skipped(f *Fetched) diag.Notes {
 		add("no-listeners", "the server has no listeners for this node")
 	}
 	for _, c := range t.Clusters() {
-		switch {
-		case len(s.Names) > 0:
+		switch e, _ := subscription.OfCluster(c.Message); {
+		case len(s.Names) > 0, l.OtherServer(e) != "", l.IsStatic(c.Name): // see Notes and Set.Shadowed
 		case f.Served != nil && eds.ClusterType(c.Message) != eds.TypeEDS: // it is part of the result
 		case c.Err != nil:
 			add("cluster-unreadable", "cluster %q: %s", c.Name, c.Err)
 		case c.Why != "" && !c.IsEDS():
 			add("cluster-not-eds", "cluster %q does not use EDS: %s", c.Name, c.Why)
-		case c.Why != "":
-			add("cluster-not-followed", "cluster %q: %s", c.Name, c.Why)
 		}
 	}
 	for _, name := range t.Names() {
 		switch a := t.Answer(name); {
-		case a == nil:
+		case a == nil, f.Served != nil: // it is a finding
 		case a.Error != nil && a.Error.Code == codes.NotFound:
 			add("name-not-found", "%q does not exist: the server returned %s: %s", name, a.Error.Code, a.Error.Message)
 		case a.Removed:
@@ -103,11 +108,19 @@ func (s *Server) Skipped(f *Fetched) diag.Notes {
 
 // Outcome turns the result of xds.Fetch into the command's error, and explains each name that got no response. what
 // begins the error's text.
-func (s *Server) Outcome(what string, t *xds.Tracker, timeout time.Duration, err error) ([]xds.Silence, error) {
+func (s *Server) Outcome(what string, f *Fetched, timeout time.Duration, err error) ([]xds.Silence, error) {
+	t := f.Tracker
+	var noListeners error
+	if f.lacksListeners {
+		noListeners = Unanswered("%s: no answer for listeners within %s", what, timeout)
+	}
 	var failed *xds.StreamError
 	switch {
 	case err == nil && t.Responses == 0: // no cluster uses EDS
-		return nil, nil
+		if refusal := cmp.Or(f.Refusals[served.Listeners], f.Refusals[served.Routes]); refusal != nil && len(f.Versions) == 0 {
+			return nil, ConnectionError(s.Options, refusal)
+		}
+		return nil, noListeners
 	case errors.As(err, &failed):
 		return nil, ConnectionError(s.Options, failed)
 	case errors.Is(err, context.DeadlineExceeded):
@@ -117,13 +130,14 @@ func (s *Server) Outcome(what string, t *xds.Tracker, timeout time.Duration, err
 	case err != nil:
 		return nil, err
 	}
-	silences := t.Explain(s.Options, s.Preset)
+	silences := slices.DeleteFunc(t.Explain(s.Options, s.Preset), func(x xds.Silence) bool { return x.Name != "" && f.Absent[x.Name].Why == nil })
 	if len(silences) == 0 {
-		return nil, failedNames(what, t, s.Names)
+		return nil, errors.Join(failedNames(what, f, s.Names), noListeners)
 	}
 	missing, instead := "clusters", ""
 	if silences[0].Name != "" {
-		missing = phrase.QuotedList(t.Unanswered(), phrase.Many)
+		names := slices.DeleteFunc(t.Unanswered(), func(name string) bool { return f.Absent[name].Why == nil })
+		missing = phrase.QuotedList(names, phrase.Many)
 	}
 	if t.OnlyIgnored() {
 		instead = fmt.Sprintf(": received type %q instead", strings.TrimPrefix(t.IgnoredType, "type.googleapis.com/"))
@@ -132,10 +146,11 @@ func (s *Server) Outcome(what string, t *xds.Tracker, timeout time.Duration, err
 }
 
 // failedNames is the error for names that the server answered with an error other than NotFound, and for unsupported names.
-func failedNames(what string, t *xds.Tracker, names []string) error {
+func failedNames(what string, f *Fetched, names []string) error {
+	t := f.Tracker
 	var errs []error
 	for _, name := range t.Names() {
-		if a := t.Answer(name); a != nil && a.Resource == nil && a.Error != nil && a.Error.Code != codes.NotFound {
+		if a := t.Answer(name); a != nil && f.Absent[name].Why != nil && a.Error != nil && a.Error.Code != codes.NotFound {
 			errs = append(errs, Unanswered("%s: the server returned an error for %q: %s: %s", what, name, a.Error.Code, a.Error.Message))
 		}
 	}

@@ -244,7 +244,7 @@ func isWarming(r *eds.Resource, name string) bool {
 // IsEmpty reports whether the snapshot has no assignment, no other served resource, no warming cluster and no rejected or
 // warming listener.
 func (s *Snapshot) IsEmpty() bool {
-	if set := s.Served; set != nil && len(set.Listeners)+len(set.Routes)+len(set.Clusters)+len(set.Missing) > 0 {
+	if set := s.Served; set != nil && len(set.Listeners)+len(set.Routes)+len(set.Clusters)+len(set.Missing)+len(set.Shadowed) > 0 {
 		return false
 	}
 	dump := cmp.Or(s.Dump, &eds.File{})
@@ -263,13 +263,15 @@ func (s *Snapshot) Missing(names []string) []string {
 // WithoutCluster returns the names of the assignments whose cluster is unknown.
 func (s *Snapshot) WithoutCluster() []string {
 	var names []string
-	references := cmp.Or(s.Served, &served.Set{}).AssignmentReferences()
 	for _, held := range s.Assignments {
-		if _, isAskedFor := references[held.Name]; !isAskedFor && held.Assignment != nil && held.Assignment.Cluster == nil {
+		if held.Assignment != nil && held.Assignment.Cluster == nil {
 			names = append(names, held.Name)
 		}
 	}
-	return names
+	if s.Unread[served.Clusters] != "" { // that note covers all of them
+		return nil
+	}
+	return without(names, cmp.Or(s.Served, &served.Set{}).AssignmentNames())
 }
 
 // Response returns the snapshot as if a server had sent it.

@@ -33,6 +33,7 @@ func (f *fetch) followTargets(ctx context.Context) bool {
 	default:
 		return false
 	}
+	f.awaited.Store("routes and clusters")
 	f.set.FollowTargets(func(t served.Type, names []string) ([]served.Resource, []served.Missing) {
 		return q.named(ctx, t, names, true)
 	})
@@ -75,5 +76,5 @@ func (f *fetch) targetAssignments(ctx context.Context) error {
 	if slices.ContainsFunc(f.set.Missing, func(m served.Missing) bool { return m.Withheld }) {
 		return f.endpoints(ctx, nil)
 	}
-	return f.assignments(ctx, f.set.AssignmentReferences().Names())
+	return f.assignments(ctx, f.set.AssignmentNames())
 }

@@ -4,8 +4,10 @@ import (
 	"slices"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
@@ -39,6 +41,24 @@ func (f *configFile) notReceived() map[string]diag.Note {
 	return notes
 }
 
+// failWithoutAssignments makes the requests unavailable whose cluster has asked a server for its assignment in vain.
+func (p *Proxy) failWithoutAssignments(file *configFile, split *simulate.Split) {
+	for _, c := range file.Configs {
+		if _, isAssignment := c.Message.(*endpointv3.ClusterLoadAssignment); !isAssignment || !c.Inactive {
+			continue
+		}
+		split.Targets = slices.DeleteFunc(split.Targets, func(t simulate.Target) bool {
+			r := p.Assignment(t.Cluster)
+			isMissing := r != nil && r.Kind() == eds.KindCluster && r.Name == c.Entry.Name
+			if isMissing {
+				split.Unavailable += t.Share
+				split.TypedNotes.Add(diag.Note{Code: admindump.ResourceNotReceived, Text: c.Entry.Problems[0].Message})
+			}
+			return isMissing
+		})
+	}
+}
+
 // failWithoutResources makes the requests unavailable that need a secret or a filter configuration which the proxy lacks. It only
 // adds a note if some of them may succeed.
 func (p *Proxy) failWithoutResources(flow *route.Flow, split *simulate.Split) {
@@ -46,6 +66,7 @@ func (p *Proxy) failWithoutResources(flow *route.Flow, split *simulate.Split) {
 	if file == nil {
 		return
 	}
+	p.failWithoutAssignments(file, split)
 	missing := file.notReceived()
 	if len(missing) == 0 {
 		return

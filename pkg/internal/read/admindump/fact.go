@@ -153,7 +153,7 @@ type State struct {
 	Link       Link
 	CDSVersion string // of the last accepted update
 	LDSVersion string // likewise
-	// RouteVersions has the last accepted version of each route configuration that comes over ADS.
+	// RouteVersions has the last accepted version of each route configuration that comes from a server.
 	RouteVersions map[string]string
 	RouteFiles    map[string]string // by route configuration, the file that it comes from
 

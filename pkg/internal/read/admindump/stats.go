@@ -11,7 +11,7 @@ import (
 
 // statNames are the statistics that ParseStats keeps, without their scope.
 var statNames = []string{
-	"update_success", "update_rejected", "update_failure", "update_empty", "update_time", "init_fetch_timeout", "version_text",
+	updateAttempt, "update_success", "update_rejected", "update_failure", "update_empty", "update_time", "init_fetch_timeout", "version_text",
 	"control_plane.connected_state", "assignment_stale", "assignment_use_cached", "warming_state", "outlier_detection.ejections_active",
 	"upstream_rq_active", "upstream_rq_pending_active", "upstream_cx_active", "upstream_cx_connect_fail",
 	"upstream_rq_pending_overflow", "upstream_rq_active_overflow",

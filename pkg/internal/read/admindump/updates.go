@@ -11,6 +11,7 @@ import (
 
 // The statistics of a subscription.
 const (
+	updateAttempt  = "update_attempt"
 	updateSuccess  = "update_success"
 	updateEmpty    = "update_empty" // successful, but without the resource
 	updateRejected = "update_rejected"
@@ -48,7 +49,10 @@ func neverUpdated(scope Scope) bool {
 func (in *inspection) subscription(of Subject, scope Scope, fromFile bool) (shown bool) {
 	in.failedUpdates(of, scope, fromFile)
 	if neverUpdated(scope) {
-		in.Add(NotReceived, of, statEvidence(scope, updateSuccess, fetchTimeout)...)
+		fact := in.Add(NotReceived, of, statEvidence(scope, updateSuccess, fetchTimeout)...)
+		if (of == allLDS || of.Kind == OfRoutes) && scope[updateAttempt].IsZero() && in.Find(wholeProxy, Initializing) != nil {
+			fact.Why = delivery.NotRequested()
+		}
 		return true
 	}
 	return scope[updateSuccess].Name != ""
@@ -148,7 +152,7 @@ func (in *inspection) addRouteSource(route RouteSubscription) {
 	switch {
 	case route.Source.IsFile():
 		in.RouteFiles[route.Name] = route.Source.FilePath()
-	case route.Source.ADS != nil:
+	case route.Source.IsRemote():
 		in.RouteVersions[route.Name] = in.stats[RouteScope][route.Name]["version_text"].Value
 	}
 }

@@ -33,6 +33,8 @@ const (
 	CodeRemovalNotSent Code = "removal_not_sent"
 	// A file differs from what the proxy holds.
 	CodeNotDeployed Code = "not_deployed"
+	// A bootstrap file differs from the one that the proxy was started with.
+	CodeNeedsRestart Code = "needs_restart"
 	// The server sent GOAWAY on three or more connections, on average within ten minutes or 30 pings, and the proxy pings more
 	// often than every five minutes.
 	CodePingsRefused Code = "pings_refused"
@@ -48,7 +50,7 @@ const (
 	CodeTooLarge Code = "too_large"
 	// The server does not send the resource to a new stream either, or a gRPC client lacks a listener, route or cluster.
 	CodeNotServed Code = "not_served"
-	// The server answers no request for assignments by name, and has one that no cluster uses; or it does not answer a gRPC
+	// The server answers no request for assignments by name, and has one that the request leaves out; or it does not answer a gRPC
 	// client that asks for one of its several listeners.
 	CodeWithheld Code = "withheld"
 	// The server does not answer the proxy's node at all.
@@ -63,7 +65,7 @@ const (
 	CodeNotPolled Code = "not_polled"
 	// The proxy uses REST, and its polls get different assignments in turn.
 	CodeReplicasDisagree Code = "replicas_disagree"
-	// The proxy is not connected, or withholds its CDS request while a cluster is warming.
+	// The proxy is not connected, or holds back its request while a cluster is warming.
 	CodeNotListening Code = "not_listening"
 )
 
@@ -143,13 +145,12 @@ func RequestIgnored(version string) *Explanation {
 	}
 }
 
-// PartialRequestIgnored is RequestIgnored for a proxy that requests its assignments on several streams.
-func PartialRequestIgnored(version string) *Explanation {
+// NotRequested is for listeners or routes that a starting proxy has not asked for yet.
+func NotRequested() *Explanation {
 	return &Explanation{
-		CodeRequestIgnored,
-		fmt.Sprintf("the name is right, since a request for all assignments gets it with version %q; the proxy asks on several streams, "+
-			"so the server is probably a snapshot cache in ADS mode, or took the version as up to date", version),
-		"turn off the cache's ADS mode, or make all clusters use ADS",
+		CodeNotListening,
+		"Envoy has not asked yet, because it first waits for its clusters and their assignments",
+		"deliver what the clusters wait for",
 	}
 }
 
@@ -287,6 +288,31 @@ func Withheld(unused []string) *Explanation {
 	}
 }
 
+// WithheldFromOwnStream is for a server that has an assignment, but answers no request for only some of its assignments.
+func WithheldFromOwnStream() *Explanation {
+	return &Explanation{
+		CodeWithheld,
+		"Envoy requests its assignments on separate streams, and a snapshot cache in ADS mode answers only a request for all of them",
+		"create the cache with ads=false, or use ads: {} in the eds_config of every cluster",
+	}
+}
+
+// Withdrawn is for a proxy that has the endpoints of an assignment which the server no longer sends.
+func Withdrawn(name string, unused []string) *Explanation {
+	x := NoAssignment(name, unused)
+	x.Message += "; Envoy keeps the last endpoints of a withdrawn assignment"
+	x.Fix = fmt.Sprintf("to remove the endpoints, send an empty assignment named %q", name)
+	if len(unused) > 0 {
+		x.Fix += "; if it was renamed, change the cluster's service_name too"
+	}
+	return x
+}
+
+// NeedsRestart is for a bootstrap file that differs from the one that the proxy has loaded.
+func NeedsRestart() *Explanation {
+	return &Explanation{CodeNeedsRestart, "Envoy reads its bootstrap only at start, so the change needs a restart", "deploy the file, and restart or hot restart the proxy"}
+}
+
 // NoListeners is for a server that answers a node with no listeners.
 func NoListeners(node string, hasClusters bool) *Explanation {
 	if hasClusters {
@@ -323,7 +349,7 @@ func Unimplemented(service string) *Explanation {
 
 // Unanswered is for assignments that do not come, if the server does not show what it has. cause is the likely one.
 func Unanswered(cause string) *Explanation {
-	return &Explanation{CodeNotServed, cause, "make the control plane serve this node an assignment for each EDS cluster, and no others"}
+	return &Explanation{CodeNotServed, cause, "make the control plane serve this node an assignment for each EDS cluster, and no others; for a cluster without endpoints, send an empty assignment"}
 }
 
 // UnknownNode is for a server that does not answer the proxy's node. cause says how such a server chooses what to send.

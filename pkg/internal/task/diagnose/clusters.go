@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -111,6 +112,9 @@ func (w *walk) examine(p *part) {
 func (w *walk) explainMissing(p *part) {
 	c := p.cause(clusterMissing, Failing, atCluster, fmt.Sprintf("a route leads to cluster %q, which %s does not have", p.Name, clientNoun(w.Client)),
 		"define the cluster, or correct its name in the route", p.evidence()...)
+	if p.lacksCDS {
+		c.Fix = subscription.AddCDS
+	}
 	if p.lacksBootstrap && p.proxy == "" && w.Client == diag.Envoy {
 		for _, running := range w.proxies {
 			if running.hasStaticCluster(p.Name) {

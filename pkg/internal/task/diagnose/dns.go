@@ -10,7 +10,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
-	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 )
 
 // lookup is what a DNS cluster asks its resolver for.
@@ -40,20 +39,11 @@ func (d *diagnosis) lookupOf(cluster *eds.Cluster) lookup {
 	return l
 }
 
-// configuredAddresses returns the addresses in a cluster's load_assignment. In a config dump only the text has them, because the
-// loader takes the hosts from the section of endpoints.
+// configuredAddresses returns the addresses in a cluster's load_assignment.
 func configuredAddresses(cluster *eds.Cluster) (addresses []string) {
-	if !cluster.Node.IsValid() {
-		for _, group := range cluster.Message.GetLoadAssignment().GetEndpoints() {
-			for _, e := range group.GetLbEndpoints() {
-				addresses = append(addresses, e.GetEndpoint().GetAddress().GetSocketAddress().GetAddress())
-			}
-		}
-		return addresses
-	}
-	for _, group := range envoyjson.Items(envoyjson.Descend(cluster.Node, "load_assignment", "endpoints")) {
-		for _, e := range envoyjson.Items(envoyjson.Child(group, "lb_endpoints")) {
-			addresses = append(addresses, envoyjson.TextOf(envoyjson.Descend(e, "endpoint", "address", "socket_address"), "address"))
+	for _, group := range cluster.Message.GetLoadAssignment().GetEndpoints() {
+		for _, e := range group.GetLbEndpoints() {
+			addresses = append(addresses, e.GetEndpoint().GetAddress().GetSocketAddress().GetAddress())
 		}
 	}
 	return addresses

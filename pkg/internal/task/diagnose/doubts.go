@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
@@ -64,7 +65,7 @@ func suggestsExcerpt(f *diag.Finding, file *workspace.File) bool {
 		unnamed := func(r *eds.Resource) bool { return r.Cluster == nil || clusterName(r) == "" }
 		return f.Path.String() == "cluster.name" && every(file.Resources, unnamed)
 	case plays(f.Rule, unknownCluster):
-		return every(file.Resources, func(r *eds.Resource) bool { return r.Cluster == nil })
+		return !source.IsControlPlane(file.Name) && every(file.Resources, func(r *eds.Resource) bool { return r.Cluster == nil })
 	}
 	return false
 }

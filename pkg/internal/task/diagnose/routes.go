@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -70,7 +71,7 @@ func (w *walk) originOf(p *workspace.Proxy, flow *route.Flow) origin {
 	hasBootstrap := p.Bootstrap != nil && p.Bootstrap.Message != nil
 	return origin{
 		proxy: w.runningProxy(p.File), flow: flow, routed: true,
-		lacksBootstrap: !hasBootstrap && !p.IsTranslation(),
+		lacksBootstrap: !hasBootstrap && !p.IsTranslation(), lacksCDS: subscription.LacksCDS(p.Bootstrap),
 	}
 }
 

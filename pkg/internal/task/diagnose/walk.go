@@ -38,6 +38,7 @@ type origin struct {
 	routed bool        // requests reach the cluster, or may do so by routes that are not known
 
 	lacksBootstrap bool // the input does not show the static clusters
+	lacksCDS       bool // see subscription.LacksCDS
 }
 
 // failure is the effect of a cluster's failure.

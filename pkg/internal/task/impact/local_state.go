@@ -40,6 +40,8 @@ func viewsOf(p diff.Pair) views {
 	}
 	lendBootstrap(*config, *proxy)
 	if r := *config; lacksEDS(r) && eds.ClusterType(r.Cluster.Message) != eds.TypeStatic { // it may have names, not addresses
+		*proxy = unresolved(*proxy)
+		v.routed = v.sent
 		return v
 	}
 	hosts, failing := map[string]*adminv3.HostStatus{}, map[string]bool{}
@@ -60,6 +62,18 @@ func viewsOf(p diff.Pair) views {
 	})
 	*config = withHealth(*config, hosts, healthWith)
 	return v
+}
+
+// unresolved returns a proxy's DNS cluster with the names that it was given in place of their addresses.
+func unresolved(r *eds.Resource) *eds.Resource {
+	if !lacksEDS(r) || r.Cluster.Message.GetLoadAssignment() == nil {
+		return r
+	}
+	out := *r
+	out.Assignment = r.Cluster.Message.GetLoadAssignment()
+	out.Original = out.Assignment
+	out.Hosts = nil
+	return &out
 }
 
 // lendBootstrap gives the proxy's locality, runtime and local cluster to a configuration that does not have its own.

@@ -59,7 +59,11 @@ func dropStatic(side, other []workspace.Assignment, isServed, otherIsServed bool
 	var static, untyped []string
 	for _, a := range side {
 		switch {
-		case names[a.Name], !a.Reported() && !isServed:
+		case names[a.Name]:
+		case otherIsServed && !isServed && lacksEDS(a.Resource) && isSavedStatic(a, other):
+			static = append(static, a.Name)
+			continue
+		case !a.Reported() && !isServed:
 		case otherIsServed && a.Surroundings() != nil && !isInBootstrap(a), otherIsServed && isServed:
 		case lacksEDS(a.Resource):
 			static = append(static, a.Name)

@@ -66,6 +66,16 @@ func isInBootstrap(a workspace.Assignment) bool {
 	return b != nil && a.Cluster != nil && len(b.Named(a.Cluster.Message.GetName())) > 0
 }
 
+// isSavedStatic reports whether fetch saved a cluster from a bootstrap. Older releases did not record that, but the bootstrap
+// with which the server is asked now shows it.
+func isSavedStatic(a workspace.Assignment, served []workspace.Assignment) bool {
+	isStaticThere := func(other workspace.Assignment) bool {
+		b := other.Surroundings()
+		return b != nil && len(b.Named(a.Cluster.Message.GetName())) > 0
+	}
+	return a.Dumped != nil && (isInBootstrap(a) || source.IsInFullDump(a.Resource) && slices.ContainsFunc(served, isStaticThere))
+}
+
 // lendStaticClusters lets a server's routes reach the static clusters of the running proxy that it is compared with.
 func (c *comparison) lendStaticClusters() {
 	for _, p := range c.proxies {

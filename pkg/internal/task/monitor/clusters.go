@@ -52,7 +52,8 @@ func (w *Watcher) followClusters(ev *xds.Event) {
 	changed := s.apply(ev, w.StaticClusters)
 	maps.DeleteFunc(w.states, func(name string, _ *state) bool {
 		_, subscribed := slices.BinarySearch(s.subscriptions, name)
-		return !subscribed
+		_, wasSubscribed := slices.BinarySearch(before.subscriptions, name)
+		return wasSubscribed && !subscribed
 	})
 	unversioned := ev.Version == "" && ev.IsDelta() // a delta response is never a mere repeat
 	if s.reported && !changed && !unversioned && ev.Version == s.version {
@@ -62,8 +63,6 @@ func (w *Watcher) followClusters(ev *xds.Event) {
 	out := Event{Kind: ClustersChanged, Time: ev.Time, Version: ev.Version, Clusters: len(s.service), Subscriptions: len(s.subscriptions)}
 	for _, c := range ev.Clusters {
 		switch {
-		case slices.Contains(w.StaticClusters, c.Name):
-			out.NotEDS = append(out.NotEDS, c.Name+": the bootstrap's cluster of this name takes precedence")
 		case c.Err != nil:
 			out.NotEDS = append(out.NotEDS, c.Name+": "+c.Err.Error())
 		case !c.IsEDS():

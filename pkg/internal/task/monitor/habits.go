@@ -27,9 +27,14 @@ const remembered = 8
 
 type digest = [sha256.Size]byte
 
-// exchange is the history of one resource type.
+type exchangeKey struct {
+	typeURL string
+	stream  int // 0 for polls
+}
+
+// exchange is the history of one resource type on one stream.
 type exchange struct {
-	versions map[string][]labelled // by resource, oldest first
+	versions map[string][]labelled // by resource, oldest first; shared by all streams
 	nonces   []string              // on the current stream
 	stream   int
 
@@ -50,14 +55,17 @@ type labelled struct {
 
 func (w *Watcher) exchange(ev *xds.Event) *exchange {
 	r := w.current()
-	if r.exchanges[ev.TypeURL] == nil {
-		r.exchanges[ev.TypeURL] = &exchange{versions: map[string][]labelled{}}
+	key := exchangeKey{typeURL: ev.TypeURL}
+	if r.streaming {
+		key.stream = ev.Stream
 	}
-	x := r.exchanges[ev.TypeURL]
-	if x.stream != ev.Stream {
-		*x = exchange{versions: x.versions, stream: ev.Stream}
+	if r.versions[ev.TypeURL] == nil {
+		r.versions[ev.TypeURL] = map[string][]labelled{}
 	}
-	return x
+	if x := r.exchanges[key]; x == nil || x.stream != ev.Stream {
+		r.exchanges[key] = &exchange{versions: r.versions[ev.TypeURL], stream: ev.Stream}
+	}
+	return r.exchanges[key]
 }
 
 // checkHabits warns about what a server does wrong from one response to the next.

@@ -29,7 +29,9 @@ const Tick xds.Kind = "tick"
 // run is what is known about one server during one watch.
 type run struct {
 	tracker   *xds.Tracker
-	exchanges map[string]*exchange // by type URL
+	exchanges map[exchangeKey]*exchange
+	versions  map[string]map[string][]labelled // by type URL; see exchange
+	open      map[string]bool                  // the methods that have a stream
 	clusters  map[string]*clusterv3.Cluster
 	node      *corev3.Node // of the requests
 	streaming bool
@@ -54,8 +56,8 @@ type timer struct {
 func (w *Watcher) current() *run {
 	if w.run == nil {
 		w.run = &run{
-			tracker: xds.NewTracker(w.Names), exchanges: map[string]*exchange{}, clusters: map[string]*clusterv3.Cluster{},
-			warned: map[timerKey]bool{}, timers: map[timerKey]timer{},
+			tracker: xds.NewTracker(w.Names), exchanges: map[exchangeKey]*exchange{}, clusters: map[string]*clusterv3.Cluster{},
+			warned: map[timerKey]bool{}, timers: map[timerKey]timer{}, versions: map[string]map[string][]labelled{}, open: map[string]bool{},
 		}
 	}
 	return w.run
@@ -239,6 +241,6 @@ func (w *Watcher) checkDelivery(ev *xds.Event) {
 // too until it has an EDS cluster.
 func (r *run) requested(typeURL string) bool {
 	return slices.ContainsFunc(xds.ResourceVersions, func(v xds.Version) bool {
-		return xds.AssignmentURL(v) == typeURL && r.exchanges[xds.ClusterURL(v)] != nil
+		return xds.AssignmentURL(v) == typeURL && r.versions[xds.ClusterURL(v)] != nil
 	})
 }

@@ -3,13 +3,16 @@ package monitor
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
+	"google.golang.org/grpc/codes"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/simulate/assertion"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -20,6 +23,7 @@ type Watcher struct {
 	Emit           func(Event)
 	Names          []string               // the subscribed names; empty if they come from CDS
 	StaticClusters []string               // clusters that CDS cannot redefine
+	Subscriptions  *subscription.List     // nil unless a server is watched
 	Until          []*assertion.Assertion // the watch is done when these hold for every assignment
 	MaxUpdates     int                    // the watch is done after this many updates; 0 for no limit
 	Replayed       bool                   // the events come from a recording, which does not say whether a reconnect followed
@@ -80,10 +84,15 @@ func (w *Watcher) Handle(ev *xds.Event) (done bool, nack error) {
 		return w.exhausted() || w.untilHolds(), nack
 	case xds.Opened:
 		w.run.streaming = true
-		w.Emit(Event{Kind: Connecting, Time: ev.Time, Text: ev.Method})
+		if !w.run.open[ev.Method] { // each cluster may have a stream
+			w.run.open[ev.Method] = true
+			w.Emit(Event{Kind: Connecting, Time: ev.Time, Text: ev.Method})
+		}
 	case xds.Closed:
+		delete(w.run.open, ev.Method)
+		maps.DeleteFunc(w.run.exchanges, func(key exchangeKey, _ *exchange) bool { return key.stream == ev.Stream })
 		delete(w.run.timers, timerKey{CodeNoResponse, ""})
-		if !w.down {
+		if !w.down && !triesOtherService(ev) {
 			w.down = true
 			w.Emit(Event{Kind: Disconnected, Time: ev.Time, Text: w.closeText(ev)})
 		}
@@ -95,6 +104,12 @@ func (w *Watcher) Handle(ev *xds.Event) (done bool, nack error) {
 		}
 	}
 	return false, nil
+}
+
+// triesOtherService reports whether a stream ended only because edsctl had guessed the wrong service.
+func triesOtherService(ev *xds.Event) bool {
+	failed, ok := errors.AsType[*xds.StreamError](ev.Err)
+	return ok && failed.Code == codes.Unimplemented && ev.Retry < 0
 }
 
 // checkServer looks for faults that no single resource shows.
@@ -186,7 +201,7 @@ func (w *Watcher) remove(ev *xds.Event) {
 			text += "; Envoy keeps its endpoints"
 		}
 		// If its cluster is gone too, that has been reported, and there are no endpoints to keep.
-		if !w.clusters.reported || slices.Contains(w.clusters.subscriptions, name) {
+		if !w.clusters.reported || slices.Contains(w.subscriptions(), name) {
 			w.emitEach(ev, Removed, []string{name}, text)
 		}
 		delete(w.states, name)
@@ -243,6 +258,13 @@ func (w *Watcher) update(ev *xds.Event, r *xds.Resource) {
 func (w *Watcher) subscriptions() []string {
 	if len(w.Names) > 0 {
 		return w.Names
+	}
+	switch l := w.Subscriptions; {
+	case l == nil:
+	case l.WantsAllAssignments():
+		return slices.Sorted(maps.Keys(w.states))
+	case w.clusters.reported:
+		return slices.Concat(w.clusters.subscriptions, l.Names(l.Assignments))
 	}
 	return w.clusters.subscriptions
 }

@@ -1,0 +1,234 @@
+package source
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"google.golang.org/grpc/codes"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/served"
+	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
+	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
+	"github.com/edsctl/edsctl/pkg/xds"
+)
+
+// requests records the requests for assignments and their responses. It is safe for concurrent use.
+type requests struct {
+	mu        sync.Mutex
+	waiting   map[string]*request // by name; nil once it is answered
+	streams   map[int]*request
+	responses int
+	listed    []string // the sorted names of all the server's assignments, if it lists them
+}
+
+// request is what one stream has asked for.
+type request struct {
+	names      []string
+	isADS      bool
+	isDelta    bool
+	isAnswered bool
+}
+
+func newRequests() *requests {
+	return &requests{waiting: map[string]*request{}, streams: map[int]*request{}}
+}
+
+func (r *requests) add(ev *xds.Event) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.streams[ev.Stream] == nil {
+		r.streams[ev.Stream] = &request{isADS: strings.Contains(ev.Method, "Aggregated"), isDelta: strings.Contains(ev.Method, "/Delta")}
+	}
+	switch stream := r.streams[ev.Stream]; {
+	case ev.IsCDS():
+	case ev.Kind == xds.Sent && len(ev.Names) > 0:
+		stream.names = ev.Names
+		for _, name := range ev.Names {
+			if earlier, isKnown := r.waiting[name]; !isKnown || earlier != nil {
+				r.waiting[name] = stream
+			}
+		}
+	case ev.Kind == xds.Received:
+		r.responses++
+		stream.isAnswered = true
+		for _, item := range ev.Resources {
+			if item.Asked {
+				r.waiting[item.Name] = nil
+			}
+		}
+	}
+}
+
+// pending returns the sorted names that have not come, and a number that grows with every new name and response.
+func (r *requests) pending() (names []string, progress int) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for name, stream := range r.waiting {
+		if stream != nil {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names, r.responses + len(r.waiting)
+}
+
+// awaitStall returns the pending names once nothing has happened for some time, or nil when ctx ends.
+func (r *requests) awaitStall(ctx context.Context, quiet time.Duration) []string {
+	const steps = 4
+	for last, idle := 0, 0; sleep(ctx, quiet/steps); {
+		names, progress := r.pending()
+		if idle++; progress != last {
+			last, idle = progress, 1
+		}
+		if idle >= steps && len(names) > 0 {
+			return names
+		}
+	}
+	return nil
+}
+
+// list asks which assignments the server has, through the service that was asked for one of them.
+func (r *requests) list(ctx context.Context, o xds.Options, name string, patience time.Duration) {
+	o.Service = xds.ServiceEDS
+	if r.of(name).isADS {
+		o.Service = xds.ServiceADS
+	}
+	r.listed = listAssignments(ctx, o, patience)
+}
+
+// of returns the request for a pending name, or the zero value.
+func (r *requests) of(name string) request {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return *cmp.Or(r.waiting[name], &request{})
+}
+
+func (r *requests) isListed(name string) bool {
+	_, found := slices.BinarySearch(r.listed, name)
+	return found
+}
+
+// isWithheld reports whether the server has an assignment, and ignores its request because that leaves out another.
+func (r *requests) isWithheld(name string) bool {
+	asked := r.of(name)
+	return r.isListed(name) && !asked.isAnswered && !asked.isDelta && len(without(r.listed, asked.names)) > 0
+}
+
+// mayCome reports whether the server's list leaves hope for a pending name.
+func (r *requests) mayCome(name string) bool {
+	return len(r.listed) == 0 || r.isListed(name) && !r.isWithheld(name)
+}
+
+// without returns the names that are not among others.
+func without(names, others []string) []string {
+	isOther := make(map[string]bool, len(others))
+	for _, name := range others {
+		isOther[name] = true
+	}
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return isOther[name] })
+}
+
+// explainAssignments records why each subscription to an assignment has none.
+func (f *fetch) explainAssignments(ctx context.Context) {
+	t, r := f.Tracker, f.requests
+	absent := slices.DeleteFunc(slices.Clone(t.Names()), func(name string) bool { return t.Answer(name) != nil && t.Answer(name).Resource != nil })
+	if len(absent) > 0 && r.listed == nil && ctx.Err() == nil {
+		r.list(ctx, f.server.Options, absent[0], minPatience)
+	}
+	if len(f.server.Names) == 0 {
+		absent = without(absent, f.skipOtherServers(absent))
+	}
+	if len(absent) == 0 {
+		return
+	}
+	unused := without(slices.Compact(slices.Sorted(slices.Values(slices.Concat(r.listed, t.Strangers)))), t.Names())
+	causes := map[string]string{}
+	for _, silence := range t.Explain(f.server.Options, f.server.Preset) {
+		causes[silence.Name] = silence.Cause
+	}
+	for _, name := range absent {
+		m := served.Missing{Type: served.Assignments, Name: name, Others: nearestFirst(name, unused), Silent: true}
+		switch a, asked := t.Answer(name), r.of(name); {
+		case a != nil && a.Error != nil && a.Error.Code == codes.Unimplemented:
+			m.Why = delivery.Unimplemented("EDS")
+		case a != nil && a.Error != nil && a.Error.Code != codes.NotFound:
+			m.Why = delivery.Unanswered(fmt.Sprintf("the server returned %s: %s", a.Error.Code, a.Error.Message))
+		case a != nil, !r.isListed(name) && (len(r.listed) > 0 || asked.isAnswered):
+			m.Silent = false
+			m.Why = delivery.NoAssignment(name, m.Others)
+		case r.isWithheld(name):
+			m.Withheld = true
+			m.Why = delivery.Withheld(unused)
+			if len(asked.names) < len(t.Names()) {
+				m.Why = delivery.WithheldFromOwnStream()
+			}
+		default:
+			m.Why = delivery.Unanswered(causes[name])
+		}
+		f.Absent[name] = m
+		if f.set != nil {
+			f.set.Missing = append(f.set.Missing, m)
+		}
+	}
+}
+
+// nearestFirst moves the name that is most like a given one to the front.
+func nearestFirst(name string, others []string) []string {
+	if near, ok := diag.Nearest(name, others); ok {
+		return append([]string{near}, without(others, []string{near})...)
+	}
+	return others
+}
+
+// skipOtherServers notes and returns the assignments that come from another server. Without a bootstrap, that is taken to be so
+// if the clusters name several servers, and this one has none of the assignments of one of them.
+func (f *fetch) skipOtherServers(absent []string) []string {
+	l := f.list
+	f.noteNotAsked(served.Assignments, l.Assignments...)
+	isThisServer := map[string]bool{}
+	for _, e := range l.Assignments {
+		if l.Asks(e) && (f.requests.isListed(e.Name) || !slices.Contains(absent, e.Name)) {
+			isThisServer[subscription.ServerName(e.API())] = true
+		}
+	}
+	var names, servers []string
+	for _, e := range l.Assignments {
+		if server := subscription.ServerName(e.API()); server != "" && l.Asks(e) && !l.IsOwed(e) && len(isThisServer) > 0 && !isThisServer[server] {
+			names = append(names, e.Name)
+			servers = append(servers, server)
+		}
+	}
+	if len(names) > 0 {
+		f.Unread[served.Assignments] = fmt.Sprintf("this server did not send %s; the eds_config names %s, which is probably another server that edsctl did not ask (--bootstrap settles that)",
+			phrase.QuotedList(names, phrase.Few), phrase.QuotedList(slices.Compact(servers), phrase.Few))
+	}
+	return names
+}
+
+// noteNotAsked records the subscriptions that go to other servers.
+func (f *fetch) noteNotAsked(t served.Type, entries ...subscription.Entry) {
+	var names []string
+	servers := map[string]bool{}
+	for _, e := range entries {
+		if server := f.list.OtherServer(e); server != "" {
+			names = append(names, e.Name)
+			servers[server] = true
+		}
+	}
+	if len(names) == 0 {
+		return
+	}
+	what := "them"
+	if names[0] != "" {
+		what = phrase.QuotedList(slices.Compact(slices.Sorted(slices.Values(names))), phrase.Few)
+	}
+	f.Unread[t] = fmt.Sprintf("the proxy gets %s from another server (%s), which edsctl did not ask", what, phrase.List(slices.Sorted(maps.Keys(servers)), phrase.Few))
+}

@@ -1,0 +1,132 @@
+package source
+
+import (
+	"context"
+	"slices"
+
+	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/served"
+	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
+	"github.com/edsctl/edsctl/pkg/xds"
+)
+
+// routing is what a server has sent of an Envoy's listeners and routes.
+type routing struct {
+	listeners *reply // nil if they were not requested
+	routes    []routeRequest
+}
+
+// routeRequest is the request of one stream for route configurations.
+type routeRequest struct {
+	entries []subscription.Entry
+	isOwed  bool
+	reply   *reply // nil if the time ran out first
+	found   []served.Resource
+	missing []served.Missing
+}
+
+// readRouting asks as Envoy does. It may run beside the requests for assignments, so it changes nothing but the list's routes.
+func (f *fetch) readRouting(ctx context.Context, shared *requester) (out routing) {
+	defer shared.close()
+	l := f.list
+	if l.Asks(l.Listeners) && ctx.Err() == nil {
+		f.awaited.Store("listeners")
+		q := f.requesterFor(l.Listeners, shared)
+		out.listeners = q.request(ctx, served.Listeners, nil, q.patience)
+		if l.IsOwed(l.Listeners) {
+			q.await(ctx, served.Listeners, nil)
+		}
+		if q != shared {
+			q.close()
+		}
+		l.AddListeners(served.Messages[*listenerv3.Listener](out.listeners.resources)...)
+	}
+	if entries := l.On(subscription.Shared, l.Routes); len(entries) > 0 {
+		out.routes = append(out.routes, routeRequest{entries: entries})
+	}
+	seen := map[string]bool{}
+	for _, e := range l.On(subscription.Own, l.Routes) {
+		if !seen[e.Name] {
+			seen[e.Name] = true
+			out.routes = append(out.routes, routeRequest{entries: []subscription.Entry{e}})
+		}
+	}
+	f.awaited.Store("route configurations")
+	parallel.For(len(out.routes), MaxConnections, func(i int) {
+		if ctx.Err() != nil {
+			return
+		}
+		r := &out.routes[i]
+		q := f.requesterFor(r.entries[0], shared)
+		defer q.close()
+		r.isOwed = slices.ContainsFunc(r.entries, l.IsOwed)
+		r.found, r.missing = q.named(ctx, served.Routes, slices.Sorted(slices.Values(l.Names(r.entries))), r.isOwed)
+		r.reply = q.replies[served.Routes]
+	})
+	return out
+}
+
+// requesterFor returns a new requester for a subscription with its own stream, and otherwise the shared one.
+func (f *fetch) requesterFor(e subscription.Entry, shared *requester) *requester {
+	o := shared.options
+	if f.list.Stream(e) != subscription.Own {
+		return shared
+	}
+	o.Service = xds.ServiceEDS
+	o.Transport = xds.SotW
+	if f.list.IsDelta(e, shared.options.Transport == xds.Delta) {
+		o.Transport = xds.Delta
+	}
+	return newRequester(o, shared.patience)
+}
+
+const outOfTime = "the time ran out before they were requested"
+
+func (f *fetch) recordListeners(r *reply) {
+	l := f.list
+	f.noteNotAsked(served.Listeners, l.Listeners)
+	if r == nil {
+		if l.Asks(l.Listeners) {
+			f.Unread[served.Listeners] = outOfTime
+		}
+		return
+	}
+	f.set.Listeners = r.resources
+	f.record(served.Listeners, r)
+	if r.answered || !l.IsOwed(l.Listeners) {
+		return
+	}
+	if r.err == nil {
+		f.Unread[served.Listeners] = "the server sent none for this node before --timeout"
+		f.lacksListeners = true
+	}
+	if !f.server.IsRunning && (r.err == nil || isTypeRefused(r.err)) {
+		f.set.Missing = append(f.set.Missing, served.Missing{Type: served.Listeners, Silent: true})
+	}
+}
+
+func (f *fetch) recordRoutes(requests []routeRequest) {
+	var elsewhere []string
+	for _, r := range requests {
+		if r.reply == nil {
+			f.Unread[served.Routes] = outOfTime
+			continue
+		}
+		f.set.Routes = append(f.set.Routes, r.found...)
+		for _, m := range r.missing {
+			if servesRoutes := len(m.Others) > 0; servesRoutes || r.isOwed {
+				f.set.Missing = append(f.set.Missing, m)
+			} else {
+				elsewhere = append(elsewhere, m.Name)
+			}
+		}
+		f.record(served.Routes, r.reply)
+	}
+	if len(elsewhere) > 0 {
+		f.Unread[served.Routes] = "this server did not send " + phrase.QuotedList(elsewhere, phrase.Few) + ", whose config_source may name another server"
+	}
+	f.noteNotAsked(served.Routes, f.list.Routes...)
+}
