@@ -41,7 +41,6 @@ func (o *liveOptions) bind(cmd *cobra.Command, skip ...string) {
 	o.xdsFlags.bind(all)
 	o.bindClusterWait(all)
 	timeoutVar(all, &o.timeout, "how long to wait for a server or proxy")
-	all.Flags().Lookup("server").Hidden = true // the source names the server
 	o.flags, o.kube.flags = cmd.Flags(), cmd.Flags()
 	all.Flags().VisitAll(func(f *pflag.Flag) {
 		if o.flags.Lookup(f.Name) == nil && !slices.Contains(skip, f.Name) {
@@ -55,7 +54,19 @@ func (o *liveOptions) bind(cmd *cobra.Command, skip ...string) {
 
 // bindOnce is bind without the flags that do not matter for a single read.
 func (o *liveOptions) bindOnce(cmd *cobra.Command) {
-	o.bind(cmd, "server", "ack", "keepalive", "refresh-delay")
+	o.bind(cmd, "ack", "keepalive", "refresh-delay")
+}
+
+// withServer adds the source for --server to the arguments, unless an xds:// without an address already stands for it.
+func (o *liveOptions) withServer(args []string) []string {
+	isServer := func(arg string) bool {
+		ref, _ := source.Parse(arg)
+		return ref.Scheme == source.XDS && ref.Address == ""
+	}
+	if !isOnCommandLine(o.flags.Lookup("server")) || slices.ContainsFunc(args, isServer) {
+		return args
+	}
+	return append(slices.Clip(args), string(source.XDS))
 }
 
 // liveInput is the result of reading a source that the workspace cannot read as a file.

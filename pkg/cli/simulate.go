@@ -92,6 +92,7 @@ exceeds --capacity, or more requests fail than --max-failed allows.`,
   edsctl simulate --workload shop/web --route cart.shop:8080/ manifests/`,
 		GroupID: groupCheck,
 		RunE: func(cmd *cobra.Command, args []string) error {
+			args = o.live.withServer(args)
 			if len(args) == 0 && len(o.callerFiles) == 0 {
 				args = []string{"."}
 			}

@@ -117,6 +117,8 @@ func (o *simulateOptions) routeSubjects(inv *workspace.Inventory, shared *simula
 		return subjects, inv.Assignments, nil
 	case o.listener != "" && len(listeners) > 0 && !slices.Contains(listeners, o.listener):
 		return nil, nil, usagef("--listener: unknown listener %q; available listeners: %s", o.listener, phrase.List(listeners, phrase.Many))
+	case o.listener == "" && slices.ContainsFunc(inv.Proxies(), (*workspace.Proxy).HasRoutes):
+		return nil, nil, hint.With(errors.New("the input has no routes for user traffic"), "to follow the others, give --listener one of "+phrase.List(listeners, phrase.Many))
 	}
 	return nil, nil, hint.With(errors.New("the input has no routes or TCP proxies"), "pass a bootstrap with listeners, its LDS and RDS files, or a config dump")
 }

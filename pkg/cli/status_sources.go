@@ -37,6 +37,7 @@ func (o *statusOptions) reference(cmd *cobra.Command, env *Env) (drift.Reference
 	if len(o.against) == 0 {
 		return nil, nil
 	}
+	var routes []drift.RouteLister
 	o.liveInputs = map[string]*liveInput{}
 	for _, s := range sources {
 		if s.Kind == source.Path {
@@ -47,12 +48,15 @@ func (o *statusOptions) reference(cmd *cobra.Command, env *Env) (drift.Reference
 			return nil, err
 		}
 		o.liveInputs[s.Name] = &liveInput{Source: s, objects: data}
+		routes = append(routes, func(ctx context.Context, kind string) ([]byte, error) {
+			return o.kube.session(env).Routes(ctx, s.Address, kind)
+		})
 	}
 	ws, err := o.openWorkspace(cmd, env)
 	if err != nil {
 		return nil, err
 	}
-	return drift.Files(cmd.Context(), ws, o.against)
+	return drift.Files(cmd.Context(), ws, o.against, routes...)
 }
 
 // resolveProxies sets proxies to the live ones in the order of the arguments, followed by the saved ones.

@@ -121,6 +121,7 @@ func parseRuleLevel(s string) (ruleLevel, error) {
 
 // complete checks the flags against each other, fills in the options that follow from them and opens the workspace.
 func (o *validateOptions) complete(cmd *cobra.Command, env *Env, args []string) (*workspace.Workspace, error) {
+	args = o.live.withServer(args)
 	switch {
 	case o.diff && !o.fix:
 		return nil, usagef("--diff and --dry-run require --fix")

@@ -105,6 +105,7 @@ func (o *whyOptions) complete(cmd *cobra.Command, env *Env, args []string) error
 	if err := o.resolveWorkload(cmd, istio.FirstReplica); err != nil {
 		return err
 	}
+	args = o.live.withServer(args)
 	if len(args) == 0 {
 		args = []string{"."}
 	}
@@ -127,6 +128,9 @@ func (o *whyOptions) complete(cmd *cobra.Command, env *Env, args []string) error
 	}
 	q.Observed = o.observe(cmd, env)
 	q.Container = o.firstContainer(q.Live)
+	for _, arg := range o.live.kube.kubectlArgs() {
+		q.KubectlFlags += " " + arg
+	}
 	o.question = q
 	o.render = renderOptions(cmd, env)
 	o.names, err = o.addRenderings(cmd.Context(), o.names)

@@ -141,10 +141,9 @@ func (f *xdsFlags) withoutForeignSettings(b *xds.Bootstrap) *xds.Bootstrap {
 	return &xds.Bootstrap{Node: b.Node, StaticClusters: b.StaticClusters, Service: xds.ServiceEDS, Notes: []string{note}}
 }
 
-// forServer returns the flags with the server that an xds:// source names. If it names none, a k8s:// address in --server
-// or the bootstrap does.
+// forServer returns the flags with the server that an xds:// source names. If it names none, --server or the bootstrap does.
 func (f xdsFlags) forServer(label string, ref source.Ref) (*xdsFlags, error) {
-	if ref.Address == "" && source.IsKubernetes(f.server) {
+	if ref.Address == "" && (source.IsKubernetes(f.server) || isOnCommandLine(f.flags.Lookup("server"))) {
 		return &f, nil
 	}
 	if f.server = ref.Address; f.server != "" {
@@ -246,6 +245,7 @@ func (f *xdsFlags) options(ctx context.Context, env *Env) (o xds.Options, notes 
 			return o, nil, err
 		}
 	}
+	f.acceptPresetCertificate(&o.Dial)
 	o.Dial.RawToken, o.Dial.TokenHeader = o.Dial.RawToken || preset.RawToken, preset.TokenHeader
 	if f.as == "envoy" && o.Dial.Authority == "" && b.ServerCluster != "" {
 		host, _, _ := net.SplitHostPort(o.Dial.Target) // the certificate is still checked against the real host
@@ -320,7 +320,7 @@ func (f *xdsFlags) node(base *corev3.Node, preset *xds.Preset, env *Env) (*corev
 	}
 	preset.Apply(n)
 	if n.Id == "" {
-		n.Id = "edsctl"
+		n.Id = f.defaultNodeID()
 	}
 	if n.Cluster == "" {
 		n.Cluster = "edsctl"

@@ -19,13 +19,14 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 )
 
 var configRules = []string{
 	"config-constraint", "config-source-invalid", "filter-order", ruleFormatInvalid, ruleGRPCListenerFilters, ruleHeaderProtected, "listener-invalid",
 	rulePerFilterUnused, ruleRegexInvalid, ruleRegexTooLarge, "route-cluster-unknown", "route-invalid", ruleRouteShadowed, "secret-unknown",
 	ruleGRPCNoUsableRoute, ruleGRPCRouting, ruleGRPCTargetUnmatched, ruleTLSInspectorMissing, "typed-config-missing",
-	ruleClusterUnknown, ruleNoHosts, ruleNeedsHTTP2, ruleRouterMissing, ruleTLSDirection,
+	ruleClusterUnknown, ruleNoHosts, ruleNeedsHTTP2, ruleRouterMissing, ruleTLSDirection, ruleBackendUnusable,
 }
 
 // stageListeners is where Envoy creates listeners and extensions, after all static clusters.
@@ -88,6 +89,12 @@ type configCheck struct {
 
 	ownOperators  bool // an extension may add command operators for format strings
 	beforeRuntime bool // Envoy reads the part before it has a runtime
+}
+
+// isMonitoring reports whether the part is in a connection manager that carries no user traffic.
+func (k configCheck) isMonitoring() bool {
+	manager, _ := k.enclosing.(*hcmv3.HttpConnectionManager)
+	return deployment.IsMonitoring(manager)
 }
 
 // reject reports a mistake for which Envoy refuses the configuration with the error text says.

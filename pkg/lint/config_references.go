@@ -151,6 +151,12 @@ func (c *Context) nearestBootstrap() *eds.Bootstrap {
 	return c.Bootstrap
 }
 
+// showsStaticClusters reports whether the input has the proxy's bootstrap, and not just its node.
+func (c *Context) showsStaticClusters() bool {
+	b := c.nearestBootstrap()
+	return b != nil && b.Message.GetStaticResources() != nil
+}
+
 // clusterNamed returns a cluster of the same proxy, or nil.
 func (c *Context) clusterNamed(name string) *eds.Cluster {
 	if r := c.Deployment.Assignment(name); r != nil {

@@ -22,6 +22,7 @@ type routeCheck struct {
 	validated bool // Envoy requires the clusters to exist when it loads the routes
 	// emptySubsets caches results by cluster and criteria. It is nil if a filter may choose the subset.
 	emptySubsets map[string]bool
+	route        *routev3.Route // the one that is being checked, or nil
 }
 
 // routeConfig checks the domains of a route configuration and where its routes lead.
@@ -43,6 +44,9 @@ func (k configCheck) routeConfig(rc *routev3.RouteConfiguration, v envoyapi.Visi
 	for i, host := range rc.GetVirtualHosts() {
 		at := v.Path.Field("virtual_hosts").Index(i)
 		for j, entry := range host.GetRoutes() {
+			r := r
+			r.route = entry
+			r.placeholderResponse(at.Field("routes").Index(j))
 			r.action(entry.GetRoute(), at.Field("routes").Index(j).Field("route"))
 			k.routeSettings(rc, entry, at.Field("routes").Index(j))
 		}
@@ -162,6 +166,8 @@ func (r routeCheck) cluster(name, role string, at diag.Path) {
 	case r.static && r.validated && boot != nil && boot.HasCDS:
 		p = problemf(rule, at, "cluster %q is not static, and Envoy loads static listeners before CDS", name)
 		p.Hint = "set `validate_clusters: false` in the route configuration"
+	case missing && r.isMonitoring() && !r.c.showsStaticClusters(): // the control plane's bootstrap defines it
+		return
 	case missing: // which files belong together is inferred, so this decides no verdict
 		p = r.undefinedCluster(rule, name, at)
 		p.Message += " by CDS, so traffic to it fails"
@@ -169,6 +175,7 @@ func (r routeCheck) cluster(name, role string, at diag.Path) {
 			p.Message += " unless the bootstrap defines it"
 			p.GRPC = diag.Override{Effect: new(diag.Drop)}
 		}
+		r.explainPlaceholderCluster(&p)
 		r.warnOfFailures(p)
 		return
 	default:
@@ -176,6 +183,7 @@ func (r routeCheck) cluster(name, role string, at diag.Path) {
 	}
 	if !r.validated {
 		p.Message += ": Envoy accepts the configuration, but cannot send traffic there"
+		r.explainPlaceholderCluster(&p)
 		r.warnOfFailures(p)
 		return
 	}

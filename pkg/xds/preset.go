@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/controlplane"
 )
 
 // Preset is what one kind of control plane needs of a client, for --as.
@@ -47,7 +48,7 @@ func Presets() []Preset {
 	grpc := istio("grpc", "a proxyless gRPC workload in Istio", map[string]string{"GENERATOR": "grpc"})
 	grpc.NodeID = "sidecar~127.0.0.1~edsctl.default~default.svc.cluster.local"
 	grpc.Client, grpc.NodeOnce = diag.GRPC, true
-	return []Preset{
+	presets := []Preset{
 		{Name: "envoy", About: "an Envoy 1.40", Agent: "envoy", AgentV: "1.40.0"},
 		{
 			Name: "grpc", About: "a gRPC client (grpc-go 1.85)", Service: ServiceADS, Transport: SotW, Agent: "gRPC Go", AgentV: "1.85.0",
@@ -57,12 +58,16 @@ func Presets() []Preset {
 		istio("router", "an Istio gateway", nil),
 		istio("waypoint", "an Istio waypoint", nil),
 		grpc,
-		{Name: "consul", About: "a Consul proxy: --node-id is the proxy's service id", Service: ServiceADS, Transport: Delta, RawToken: true, TokenHeader: "x-consul-token"},
-		{Name: "contour", About: "a Contour proxy", Service: ServiceEDS, NodeID: "contour", Cluster: "contour"},
-		{Name: "envoy-gateway", About: "an Envoy Gateway proxy: --node-cluster is <namespace>/<gateway>", Service: ServiceADS, Transport: Delta},
-		{Name: "kuma", About: "a Kuma data plane proxy: --node-id is <mesh>.<name>", Service: ServiceADS, Transport: Delta, RawToken: true},
-		{Name: "traffic-director", About: "a client of Google's Traffic Director: --node-id is projects/<number>/networks/<name>/nodes/<id>", Service: ServiceADS, Transport: SotW},
 	}
+	for _, p := range controlplane.All {
+		if p.About != "" {
+			presets = append(presets, Preset{
+				Name: p.As, About: p.About, Service: Service(p.Service), Transport: Transport(p.Transport),
+				NodeID: p.Node, Cluster: p.Node, RawToken: p.RawToken, TokenHeader: p.TokenHeader,
+			})
+		}
+	}
+	return presets
 }
 
 // FindPreset finds a preset by name.

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	tlsv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/transport_sockets/tls/v3"
@@ -38,10 +39,16 @@ func (d *Dial) loadTrust(ctx context.Context, cfg *tls.Config) error {
 		}
 		proto.Merge(validation, secret.GetValidationContext())
 	}
+	var names []string
 	for _, san := range validation.GetMatchTypedSubjectAltNames() {
-		if san.GetSanType() == tlsv3.SubjectAltNameMatcher_DNS {
-			cfg.ServerName = cmp.Or(cfg.ServerName, san.GetMatcher().GetExact())
+		if name := san.GetMatcher().GetExact(); name != "" && san.GetSanType() == tlsv3.SubjectAltNameMatcher_DNS {
+			cfg.ServerName = cmp.Or(cfg.ServerName, name)
+			names = append(names, name)
 		}
+	}
+	if len(names) > 1 && d.ServerName == "" && !d.Insecure {
+		cfg.InsecureSkipVerify = true // crypto/tls checks only one name, so VerifyConnection takes its place
+		cfg.VerifyConnection = func(s tls.ConnectionState) error { return verifyAnyName(s.PeerCertificates, cfg.RootCAs, names) }
 	}
 	if d.CACert == "" && validation.GetTrustedCa() == nil {
 		return nil
@@ -53,6 +60,19 @@ func (d *Dial) loadTrust(ctx context.Context, cfg *tls.Config) error {
 	cfg.RootCAs = x509.NewCertPool()
 	if !cfg.RootCAs.AppendCertsFromPEM(ca) {
 		return fmt.Errorf("read the CA certificate: %q contains no PEM certificate", cmp.Or(d.CACert, validation.GetTrustedCa().GetFilename(), "trusted_ca"))
+	}
+	return nil
+}
+
+// verifyAnyName verifies a server's certificate chain, which must be valid for at least one of the names.
+func verifyAnyName(chain []*x509.Certificate, roots *x509.CertPool, names []string) error {
+	matching := slices.IndexFunc(names, func(name string) bool { return chain[0].VerifyHostname(name) == nil })
+	options := x509.VerifyOptions{DNSName: names[max(matching, 0)], Roots: roots, Intermediates: x509.NewCertPool()}
+	for _, cert := range chain[1:] {
+		options.Intermediates.AddCert(cert)
+	}
+	if _, err := chain[0].Verify(options); err != nil {
+		return &tls.CertificateVerificationError{UnverifiedCertificates: chain, Err: err}
 	}
 	return nil
 }

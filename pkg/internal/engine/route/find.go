@@ -43,6 +43,23 @@ func (f *Flow) RouteConfigName() string { return f.chain.HTTP.GetRds().GetRouteC
 // FilterMayChooseSubset reports whether the flow's requests may select another subset than their route does.
 func (f *Flow) FilterMayChooseSubset() bool { return fieldclass.MayChooseSubset(f.chain.HTTP) }
 
+// IsMonitoring reports whether the flow leads to the proxy's own readiness, statistics or admin pages.
+func (f *Flow) IsMonitoring() bool { return deployment.IsMonitoring(f.chain.HTTP) }
+
+// Matched returns the route behind a match in one of the flow's splits, or nil if Envoy answers before it chooses a route.
+func (f *Flow) Matched(m simulate.RouteMatch, client diag.Client) *routev3.Route {
+	host := f.host
+	if f.request != nil && f.chain.Config != nil {
+		host = findHost(f.chain.Config, f.chain.receive(*f.request, client), client)
+	}
+	for i, r := range host.GetRoutes() {
+		if i >= f.index && routeName(r, i) == m.Name {
+			return r
+		}
+	}
+	return nil
+}
+
 // DirectStatus returns the status of a match whose action is a direct response, or 0.
 func DirectStatus(m simulate.RouteMatch) (status int) {
 	_, _ = fmt.Sscanf(m.Action, "direct response %d", &status)

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 )
 
 // entry is a way in which a request may enter a proxy.
@@ -39,7 +40,7 @@ func (t *Table) Find(r Request, listener string) (*Flow, error) {
 	entries = prefer(entries, func(e entry) bool { return e.chain.listensOn(port) })
 	entries = prefer(entries, func(e entry) bool { return port != "" && e.chain.port() == port })
 	entries = prefer(entries, func(e entry) bool { return e.chain.isAPIListener() && e.chain.Name == r.Host })
-	entries = prefer(entries, func(e entry) bool { return !e.chain.isMonitoring() })
+	entries = prefer(entries, func(e entry) bool { return !deployment.IsMonitoring(e.chain.HTTP) })
 	entries = prefer(entries, func(e entry) bool { return e.refusal == "" })
 	entries = prefer(entries, func(e entry) bool { return !isUDP(e.chain.Listener) })
 	entries = prefer(entries, func(e entry) bool {

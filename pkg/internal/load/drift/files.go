@@ -14,18 +14,20 @@ import (
 )
 
 // Files returns a reference made of the assignments, or of the EndpointSlices, in the given paths.
-func Files(ctx context.Context, ws *workspace.Workspace, paths []string) (Reference, error) {
+func Files(ctx context.Context, ws *workspace.Workspace, paths []string, listers ...RouteLister) (Reference, error) {
 	inputs, err := ws.Find(ctx, paths)
 	if err != nil {
 		return nil, err
 	}
 	var files []*workspace.File
 	var endpointSlices []k8s.Slice
+	routes := &gatewayRoutes{inFiles: routeObjects{}, listers: listers}
 	for _, in := range inputs {
 		data, err := in.Read(ctx)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", in.Name, err)
 		}
+		routes.inFiles.add(data)
 		if k8s.MentionsSlices(data) {
 			found, err := k8s.ReadSlices(data)
 			if err != nil {
@@ -63,7 +65,7 @@ func Files(ctx context.Context, ws *workspace.Workspace, paths []string) (Refere
 	case len(resources) > 0 && len(endpointSlices) > 0:
 		return nil, errors.New("found both assignments and EndpointSlices; compare with one kind at a time")
 	case len(endpointSlices) > 0:
-		return newServices(endpointSlices)
+		return newSliceReference(endpointSlices, routes)
 	case len(resources) > 0, len(bootstrapsIn(files)) > 0:
 		reference, conflicts := newAssignments(resources)
 		if len(conflicts) > 0 {

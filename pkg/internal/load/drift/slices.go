@@ -3,6 +3,7 @@ package drift
 import (
 	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"regexp"
 	"slices"
@@ -12,16 +13,23 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/controlplane"
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 )
 
-// services is a reference made of EndpointSlices: the Kubernetes services by name, then by namespace.
+// sliceReference is a reference made of EndpointSlices.
+type sliceReference struct {
+	services
+	routes *gatewayRoutes
+}
+
+// services has the Kubernetes services by name, then by namespace.
 type services map[string]map[string]*service
 
 type service struct {
 	slices []k8s.Slice
 	ports  portEndpoints
-	policy string // internalTrafficPolicy, if known
+	spec   k8s.ServiceSpec
 }
 
 // portEndpoints holds the ready endpoints of each port, by port name and address type.
@@ -29,7 +37,7 @@ type portEndpoints map[servicePort]*endpointSet
 
 type servicePort struct{ name, addressType string }
 
-func newServices(all []k8s.Slice) (Reference, error) {
+func newSliceReference(all []k8s.Slice, routes *gatewayRoutes) (Reference, error) {
 	all, err := k8s.MergeSlices(all)
 	if err != nil {
 		return nil, err
@@ -42,7 +50,9 @@ func newServices(all []k8s.Slice) (Reference, error) {
 		}
 		svc := cmp.Or(out[name][slice.Namespace], &service{})
 		svc.slices = append(svc.slices, slice)
-		svc.policy = cmp.Or(svc.policy, slice.InternalTrafficPolicy)
+		if slice.InternalTrafficPolicy != "" {
+			svc.spec = slice.ServiceSpec
+		}
 		out[name][slice.Namespace] = svc
 	}
 	for _, namespaces := range out {
@@ -50,7 +60,7 @@ func newServices(all []k8s.Slice) (Reference, error) {
 			svc.ports = svc.endpointsOn("")
 		}
 	}
-	return out, nil
+	return &sliceReference{out, routes}, nil
 }
 
 // endpointsOn returns the endpoints on a node, or on all if it is empty.
@@ -87,57 +97,82 @@ func readyEndpoints(slice k8s.Slice, port uint32, node string) []*endpointv3.Loc
 	return out
 }
 
-func (all services) expect(_ context.Context, s *snapshot) error {
+func (r *sliceReference) expect(ctx context.Context, s *snapshot) error {
 	for _, c := range s.candidates() {
-		svc, port := all.find(c.service)
-		if svc == nil {
-			svc, port = all.find(c.name)
-		}
-		if svc == nil && len(s.names) == 1 { // the user has paired one cluster with one service
-			svc, port = only(only(all)), ""
-		}
-		switch {
-		case svc == nil && !c.isEDS() && !c.viaCDS:
-		case svc == nil:
-			s.note("not compared, because no service in the EndpointSlices matches the name", c.name)
-		default:
-			svc.expect(s, c, port)
+		switch expected, err := r.endpointsFor(ctx, s, c); {
+		case err != nil:
+			s.note("not compared, because "+err.Error(), c.name)
+		case expected != nil:
+			s.expected[c.name] = expected
 		}
 	}
 	return nil
 }
 
-// expect records the endpoints that a cluster of the service should have. port is as in the cluster's name.
-func (svc *service) expect(s *snapshot, c *cluster, port string) {
+// endpointsFor returns the endpoints that a cluster should have, or nil if it is not expected to belong to a service.
+func (r *sliceReference) endpointsFor(ctx context.Context, s *snapshot, c *cluster) (*endpointSet, error) {
+	var paired *service // by the user, who has given one cluster and one service
+	if len(s.names) == 1 {
+		paired = only(only(r.services))
+	}
+	if rule, ok := controlplane.ParseRuleCluster(c.name); ok {
+		if _, err := r.routes.find(ctx, rule.Route); err == nil || paired == nil {
+			return r.ruleEndpoints(ctx, s, c, rule)
+		}
+	}
+	// Envoy Gateway lists the proxies themselves in the cluster NAMESPACE/GATEWAY, and a service may have the same name.
+	if paired == nil && strings.Count(c.name, "/") == 1 && s.clusters["xds_cluster"] != nil && (!c.viaCDS || c.name == s.node.GetCluster()) {
+		return nil, nil
+	}
+	for _, name := range []string{c.service, c.name} {
+		if svc, port := r.find(name); svc != nil {
+			return svc.endpointsFor(s, c, port)
+		}
+	}
+	switch {
+	case paired != nil:
+		return paired.endpointsFor(s, c, "")
+	case c.isEDS() || c.viaCDS:
+		return nil, errors.New("no service in the EndpointSlices matches the name")
+	}
+	return nil, nil
+}
+
+// endpointsFor returns the endpoints that a cluster of the service should have. port is a name, a number or empty.
+func (svc *service) endpointsFor(s *snapshot, c *cluster, port string) (*endpointSet, error) {
+	if names := svc.spec.PortNames[port]; len(names) == 1 {
+		port = names[0]
+	}
 	ports := svc.ports.named(port)
 	// Of the control planes whose names are known, only istiod applies internalTrafficPolicy. It uses this node.
 	fromIstio := strings.HasPrefix(c.name, "outbound|")
 	node := s.node.GetMetadata().GetFields()["NODE_NAME"].GetStringValue()
-	isLocal := fromIstio && svc.policy == "Local"
+	isLocal := fromIstio && svc.spec.InternalTrafficPolicy == "Local"
 	switch {
 	case slices.ContainsFunc(c.endpoints, func(e endpoint) bool { return e.host.GetAddress().GetSocketAddress() == nil }):
-		s.note("not compared, because some endpoints are not IP addresses", c.name)
-		return
+		return nil, errors.New("some endpoints are not IP addresses")
+	case slices.ContainsFunc(c.endpoints, func(e endpoint) bool {
+		return e.host.GetAddress().GetSocketAddress().GetAddress() == svc.spec.ClusterIP
+	}):
+		return nil, errors.New("the proxy uses the service's cluster IP instead of its pods")
 	case len(ports) == 0 && len(svc.ports) > 0:
-		s.note("not compared, because the service has no port with the name that the cluster ends in", c.name)
-		return
+		return nil, errors.New("the service has no port with the name that the cluster ends in")
 	case isLocal && node == "":
-		s.note("not compared, because the service has internalTrafficPolicy: Local and the proxy's node is unknown", c.name)
-		return
+		return nil, errors.New("the service has internalTrafficPolicy: Local and the proxy's node is unknown")
 	case isLocal:
 		ports = svc.endpointsOn(node).named(port)
 	}
 	expected := ports.closestPort(c)
-	s.expected[c.name] = expected
 	if svc.ports.usesPort(port) && len(c.endpoints) > 0 && !c.usesPort(port) {
 		s.note("the name and the endpoints have different ports of the service's pods; the port of the endpoints is assumed to be right", c.name)
 	}
-	if fromIstio && svc.policy == "" && node != "" && len(c.endpoints) < len(expected.endpoints) {
+	if fromIstio && svc.spec.InternalTrafficPolicy == "" && node != "" && len(c.endpoints) < len(expected.endpoints) {
 		if local := svc.endpointsOn(node).named(port).closestPort(c); slices.Equal(local.addresses(), c.addresses()) {
 			s.note("the proxy has just the endpoints of its node, which is right for internalTrafficPolicy: Local; "+
 				"the Service, which would tell, was not read with the EndpointSlices", c.name)
 		}
 	}
+	return expected, nil
 }
 
 func (set *endpointSet) addresses() []string { return slices.Sorted(maps.Keys(set.byAddress())) }

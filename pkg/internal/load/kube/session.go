@@ -2,8 +2,11 @@ package kube
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 	"sync"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -68,6 +71,19 @@ func (s *Session) EndpointSlices(ctx context.Context, address string) (data []by
 			return source.ArgumentError{Err: errors.New("for EndpointSlices, use " + forms)}
 		}
 		data, err = c.EndpointSlices(ctx, ref)
+		return err
+	})
+	return data, err
+}
+
+// Routes returns the Gateway API routes of one kind in the namespace of the address, as a JSON List.
+func (s *Session) Routes(ctx context.Context, address, kind string) (data []byte, err error) {
+	err = s.with(address, func(c *Cluster, ref Ref) error {
+		versions := slices.Concat(gateway, experimental[1:])
+		items, err := c.query(ctx, query{kind, strings.ToLower(kind) + "s", versions, ref.Namespace, ""})
+		if err == nil {
+			data, err = json.Marshal(object{"apiVersion": "v1", "kind": "List", "items": items})
+		}
 		return err
 	})
 	return data, err

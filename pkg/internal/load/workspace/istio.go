@@ -260,16 +260,18 @@ func (p *Proxy) sidecarListener(r route.Request) (string, error) {
 	return "", nil
 }
 
-// Flows returns a flow for every route and TCP proxy of a listener, or of all. A sidecar's catch-all routes need a named listener.
+// Flows returns a flow for every route and TCP proxy of a listener, or of all. Monitoring routes and a sidecar's catch-all
+// routes need a named listener.
 func (p *Proxy) Flows(listener string) []*route.Flow {
 	if p.sidecar() == nil && slices.Equal(p.Validation.Clients, []diag.Client{diag.GRPC}) {
 		return p.Routes().GRPCFlows(listener)
 	}
 	flows := p.Routes().Flows(listener)
-	if p.sidecar() == nil || listener != "" {
+	if listener != "" {
 		return flows
 	}
-	return slices.DeleteFunc(flows, p.isCatchAll)
+	isSidecar := p.sidecar() != nil
+	return slices.DeleteFunc(flows, func(f *route.Flow) bool { return f.IsMonitoring() || isSidecar && p.isCatchAll(f) })
 }
 
 // ExplainCatchAll returns a note if the proxy is a sidecar to which a request belongs to no service.

@@ -2,7 +2,6 @@ package k8s
 
 import (
 	"bytes"
-	"cmp"
 	"errors"
 	"fmt"
 	"regexp"
@@ -17,8 +16,7 @@ import (
 type Slice struct {
 	Namespace, Name string
 	Service         string // that owns the slice, if any
-	// InternalTrafficPolicy is that of the service, Cluster or Local. It is empty unless the Service is in the same file.
-	InternalTrafficPolicy string
+	ServiceSpec            // empty unless the Service is in the same file
 	SliceBody
 
 	legacy    bool // it was made from an Endpoints object
@@ -59,10 +57,10 @@ func ReadSlices(data []byte) ([]Slice, error) {
 		}
 	}
 	var all []Slice
-	policies := map[[2]string]string{}
+	specs := map[[2]string]ServiceSpec{}
 	for _, o := range Objects(docs...) {
 		if o.Is("", "Service") {
-			policies[[2]string{o.Namespace, o.Name}] = cmp.Or(Text(o.Node, "spec", "internalTrafficPolicy"), "Cluster")
+			specs[[2]string{o.Namespace, o.Name}] = o.serviceSpec()
 		}
 		found, err := o.slices()
 		if invalid, ok := errors.AsType[*FieldError](err); ok {
@@ -71,7 +69,7 @@ func ReadSlices(data []byte) ([]Slice, error) {
 		all = append(all, found...)
 	}
 	for i, s := range all {
-		all[i].InternalTrafficPolicy = policies[[2]string{s.Namespace, s.Service}]
+		all[i].ServiceSpec = specs[[2]string{s.Namespace, s.Service}]
 	}
 	return all, nil
 }

@@ -6,6 +6,26 @@ import (
 	"slices"
 )
 
+// ServiceSpec has the settings of a Service that decide which of its endpoints a proxy gets.
+type ServiceSpec struct {
+	InternalTrafficPolicy string // Cluster or Local
+	ClusterIP             string
+	PortNames             map[string][]string // by number, which TCP and UDP may share
+}
+
+func (o Object) serviceSpec() ServiceSpec {
+	spec := ServiceSpec{
+		InternalTrafficPolicy: cmp.Or(Text(o.Node, "spec", "internalTrafficPolicy"), "Cluster"),
+		ClusterIP:             Text(o.Node, "spec", "clusterIP"),
+		PortNames:             map[string][]string{},
+	}
+	for _, p := range Items(Child(o.Node, "spec", "ports")) {
+		number := Text(p, "port")
+		spec.PortNames[number] = append(spec.PortNames[number], Text(p, "name"))
+	}
+	return spec
+}
+
 // ServicePort is a port of a Service.
 type ServicePort struct {
 	EndpointPort

@@ -11,6 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/controlplane"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
@@ -115,7 +116,7 @@ func (w *walk) explainMissing(p *part) {
 	if p.lacksCDS {
 		c.Fix = subscription.AddCDS
 	}
-	if p.lacksBootstrap && p.proxy == "" && w.Client == diag.Envoy {
+	if p.lacksBootstrap && controlplane.OfPlaceholder(p.Name) == nil && p.proxy == "" && w.Client == diag.Envoy {
 		for _, running := range w.proxies {
 			if running.hasStaticCluster(p.Name) {
 				return

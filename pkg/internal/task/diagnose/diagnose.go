@@ -82,7 +82,7 @@ func Run(ctx context.Context, ws *workspace.Workspace, args []string, q Question
 	d.narrow()
 	d.raiseRoots()
 	d.sortAndMerge()
-	d.leadWithMeasurements()
+	d.completeTexts()
 	d.addGeneralGaps()
 	return d.Report, errors.Join(inputErr, ctx.Err())
 }
@@ -191,6 +191,12 @@ func (d *diagnosis) sortAndMerge() {
 		}
 		return true
 	})
+}
+
+// completeTexts finishes the messages and fixes, which must wait until equal causes have been merged.
+func (d *diagnosis) completeTexts() {
+	d.leadWithMeasurements()
+	d.pointToObjects()
 }
 
 // rank orders the causes by their effect, or by that of the failures which they explain.

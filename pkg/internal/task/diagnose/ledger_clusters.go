@@ -198,7 +198,7 @@ func (a *accounts) countWithoutStatuses(l *ledger) {
 
 // addHostCounters accounts for a cluster of which only /clusters is known.
 func (a *accounts) addHostCounters(name string) {
-	if len(a.to.hosts[name]) == 0 || a.isProbeTarget(name) {
+	if len(a.to.hosts[name]) == 0 {
 		return
 	}
 	l := a.openCluster(name)

@@ -9,15 +9,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 )
 
-// isProbeTarget reports whether a cluster is one by which Istio's proxy answers readiness probes and scrapes.
-func (p *period) isProbeTarget(cluster string) bool {
-	if cluster != "agent" && cluster != "prometheus_stats" {
-		return false
-	}
-	_, isIstio := p.to.hosts["xds-grpc"]
-	return isIstio
-}
-
 // meshService returns the scope in which Istio counts the requests to a cluster, or "".
 func meshService(cluster string) string {
 	parts := strings.Split(cluster, "|")

@@ -99,7 +99,9 @@ func (o Observer) continues(x *Observation, state *admindump.State, round int) b
 	}
 	passed := max(round, int(x.last.taken.Sub(x.first.taken)/o.Window)) // reading a large proxy may take longer than a window
 	unconfigured := &proxy{File: &workspace.File{File: &eds.File{}}, State: *state, wiring: newWiring()}
-	present, _ := accountsOf(unconfigured, &period{kind: window, from: x.first, to: x.last})
+	soFar := &period{kind: window, from: x.first, to: x.last}
+	unconfigured.dropMonitoring(soFar)
+	present, _ := accountsOf(unconfigured, soFar)
 	return passed < present.windowsNeeded()
 }
 

@@ -35,6 +35,8 @@ type Question struct {
 	Sources  Sources
 	// Container names a proxy's container in a kubectl command; it may be empty.
 	Container string
+	// KubectlFlags is appended to a kubectl command to select the same Kubernetes cluster.
+	KubectlFlags string
 }
 
 func (q *Question) narrowed() bool { return q.Request != nil || q.Name != "" || q.Endpoints != nil }

@@ -65,6 +65,10 @@ type Cause struct {
 	verdict bool   // it says what one version of the client does with a file
 	gap     Gap    // what would settle a possible cause
 
+	counts           *reason // the failures that it stands for, if only counters show it
+	host             string  // the address of the host that is most to blame for them
+	closesConnection bool    // no filter chain accepts the request
+
 	group       string              // causes with the same group are one, whatever their messages
 	stale       []admindump.Subject // the resources that it keeps from being up to date
 	explains    Effect              // the most severe effect of the causes about those resources

@@ -3,15 +3,17 @@ package diagnose
 import (
 	"cmp"
 	"fmt"
-	"strings"
+	"slices"
 
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/controlplane"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
-
-const fixBackendRefs = "read the status of the HTTPRoute or GRPCRoute, and correct its backendRefs, ReferenceGrants and filters"
 
 // routeShare is the largest part of any route's requests that goes to one cluster.
 type routeShare struct {
@@ -22,14 +24,15 @@ type routeShare struct {
 // routeShares has the clusters that the routes of one proxy lead to.
 type routeShares struct {
 	clusters map[string]routeShare
-	earlier  int // the number of causes that were found before these routes were followed
+	owners   map[string][]controlplane.Object // of the routes to each placeholder cluster
+	earlier  int                              // the number of causes that were found before these routes were followed
 }
 
 func (w *walk) newRouteShares() routeShares {
-	return routeShares{map[string]routeShare{}, len(w.Causes)}
+	return routeShares{map[string]routeShare{}, map[string][]controlplane.Object{}, len(w.Causes)}
 }
 
-func (s routeShares) add(flow *route.Flow, split *simulate.Split) {
+func (s routeShares) add(flow *route.Flow, split *simulate.Split, client diag.Client) {
 	byCluster := map[string]float64{}
 	for _, t := range split.Targets {
 		byCluster[t.Cluster] += t.Share
@@ -40,6 +43,14 @@ func (s routeShares) add(flow *route.Flow, split *simulate.Split) {
 		}
 		if share > s.clusters[cluster].share {
 			s.clusters[cluster] = routeShare{cmp.Or(flow.Name, split.Name), share}
+		}
+		if controlplane.OfPlaceholder(cluster) == nil {
+			continue
+		}
+		for _, m := range split.Route.Matches {
+			if owner, plane := controlplane.Owner(flow.Matched(m, client)); plane != nil && !slices.Contains(s.owners[cluster], owner) {
+				s.owners[cluster] = append(s.owners[cluster], owner)
+			}
 		}
 	}
 }
@@ -55,19 +66,14 @@ func (w *walk) explainTargets(shares routeShares, proxy string) {
 		if !routed || c.kind != admindump.OfCluster || c.proxy != proxy || c.stage > atCluster || c.Effect != Failing {
 			continue
 		}
-		if controller := placeholderOf(c.Subject); controller != "" && c.Code == clusterMissing {
-			c.Message = fmt.Sprintf("a route leads to cluster %q, which %s writes in place of a backend that it cannot use", c.Subject, controller)
-			c.Fix = fixBackendRefs
+		if plane := controlplane.OfPlaceholder(c.Subject); plane != nil && c.Code == clusterMissing {
+			c.Message = fmt.Sprintf("a route leads to cluster %q, which %s writes in place of a backend that it cannot use", c.Subject, plane.Name)
+			c.Fix = w.fixBackends(shares.owners[c.Subject]...)
 		}
 		if target.share < 1-1e-9 {
 			c.Message += fmt.Sprintf("; it gets %s of the requests of %s", phrase.Percent(target.share), target.route)
 		}
 	}
-}
-
-// placeholderOf returns the controller that uses a name for a cluster that must not exist, or "".
-func placeholderOf(cluster string) string {
-	return map[string]string{"invalid-backend-cluster": "Envoy Gateway", "UnknownService": "Istio", "blackhole-cluster": "kgateway"}[cluster]
 }
 
 // explainWholeRoute adds what a route does to all its requests without a cluster being at fault.
@@ -85,11 +91,21 @@ func (w *walk) explainWholeRoute(split *simulate.Split, from origin) {
 			Message: fmt.Sprintf("the proxy itself responds with %d to the requests that match %s (%s)", status, m.Name, m.Match),
 			Fix:     "give the route a cluster, unless that response is intended",
 		}
-		if strings.HasPrefix(m.Name, "httproute/") || strings.HasPrefix(m.Name, "grpcroute/") {
-			c.Effect = Failing
-			c.Message += ", which is how Envoy Gateway writes a rule without a usable backend"
-			c.Fix = fixBackendRefs
-		}
+		w.nameOwner(&c, from.flow.Matched(m, w.Client))
 		w.add(c)
+	}
+}
+
+// nameOwner completes the cause for a direct response if the route was generated from a Kubernetes object.
+func (w *walk) nameOwner(c *Cause, r *routev3.Route) {
+	switch owner, plane := controlplane.Owner(r); {
+	case plane.IsPlaceholder(r):
+		c.Effect = Failing
+		c.Message = fmt.Sprintf("a route of %s responds with an empty %d, which %s writes in place of an unusable backend",
+			owner, r.GetDirectResponse().GetStatus(), plane.Name)
+		c.Fix = w.fixBackends(owner)
+	case plane != nil:
+		c.Message += ", as " + owner.String() + " specifies"
+		c.Fix = "change that object, unless the response is intended: " + owner.Describe() + w.KubectlFlags
 	}
 }

@@ -36,7 +36,7 @@ func TestWholeRoutes(t *testing.T) {
 			name: "placeholder", files: proxy(routes(split("invalid-backend-cluster", "", "")), web),
 			causes: []string{"requests_fail cluster-missing invalid-backend-cluster | Envoy Gateway writes | 10% | backendRefs | !define"},
 		},
-		{name: "rule without a backend", files: direct("httproute/a/b"), causes: []string{"requests_fail local-reply httproute/a/b | backendRefs"}},
+		{name: "rule without a backend", files: direct("httproute/a/b"), causes: []string{"requests_fail local-reply httproute/a/b | kubectl -n a describe httproute b"}},
 		{name: "outside the mesh", files: direct("block_all")},
 		{name: "hashed split", files: proxy(routes(split("api", "", hashed)), web, api), notes: []string{"split, hash_policy does not choose"}},
 		{name: "hashed request", files: proxy(routes(split("api", "", hashed)), web, api), route: "shop/s", notes: []string{"use_hash_policy keeps"}},

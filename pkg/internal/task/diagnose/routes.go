@@ -28,7 +28,7 @@ func (w *walk) followRoutes(p *workspace.Proxy) error {
 	o := w.options(p.SimulationOptions(nil))
 	runtime, seen := route.Runtime(p.Bootstrap, o), map[string]bool{}
 	flows, found := p.Flows(""), &calls{seen: map[chainFilter]bool{}}
-	w.routesKnown[p.Deployment] = len(flows) > 0
+	w.routesKnown[p.Deployment] = len(flows) > 0 || p.HasRoutes() && w.proxies[p.File] != nil
 	shares := w.newRouteShares()
 	for _, flow := range flows {
 		w.Checked.Routes++
@@ -46,7 +46,7 @@ func (w *walk) followRoutes(p *workspace.Proxy) error {
 		if !w.narrowed() {
 			w.explainWholeRoute(split, from)
 		}
-		shares.add(flow, split)
+		shares.add(flow, split, w.Client)
 		w.passFilters(p, split, found)
 		allAborted := w.explainAborts(split, from) > 1-1e-9 // the route still leads to its clusters
 		for _, t := range split.Targets {
@@ -160,7 +160,7 @@ func (w *walk) followRequest(p *workspace.Proxy) error {
 	if err := w.examineSplit(split, o, from); err != nil || w.Endpoints != nil { // the hosts of a filter have no share of the request
 		return err
 	}
-	shares.add(flow, split)
+	shares.add(flow, split, w.Client)
 	w.explainTargets(shares, from.proxy)
 	found := &calls{seen: map[chainFilter]bool{}}
 	w.passFilters(p, split, found)
@@ -169,7 +169,7 @@ func (w *walk) followRequest(p *workspace.Proxy) error {
 
 // explainSplit adds the causes for requests that reach no cluster.
 func (w *walk) explainSplit(split *simulate.Split, from origin) {
-	add := func(code Code, effect Effect, message, fix string) {
+	add := func(code Code, effect Effect, message, fix string) *Cause {
 		where := Evidence{File: split.File, Line: split.Line, Name: "listener " + cmp.Or(split.Route.Listener, "-")}
 		if split.Route.VirtualHost != "" {
 			where.Name += " > " + split.Route.VirtualHost
@@ -178,7 +178,7 @@ func (w *walk) explainSplit(split *simulate.Split, from origin) {
 		if w.Client == diag.GRPC {
 			c.Subject = split.Route.Listener // the target
 		}
-		w.add(c)
+		return w.add(c)
 	}
 	if v := split.Verdict; v != nil {
 		add(requestRefused, NotApplied, fmt.Sprintf("%s does not use this route: %s", w.clientVersion(), v.Message), "remove what the client does not support")
@@ -197,7 +197,8 @@ func (w *walk) explainSplit(split *simulate.Split, from origin) {
 		case n.Code == "invalid-header":
 			add(requestRefused, Failing, n.Text, "correct the name of the header")
 		case n.Code == "connection-closed", n.Code == "cluster_header", n.Code == "upgrade_configs":
-			add(requestRefused, Failing, n.Format(w.Advice), "change the request, or the setting that refuses it")
+			c := add(requestRefused, Failing, n.Format(w.Advice), "change the request, or the setting that refuses it")
+			c.closesConnection = n.Code == "connection-closed"
 		default:
 			continue
 		}
@@ -215,7 +216,8 @@ func (w *walk) explainSplit(split *simulate.Split, from origin) {
 			if fate, _ := (outcome{status: status}).judge(); fate == hasFailed {
 				effect = Failing
 			}
-			add(localReply, effect, fmt.Sprintf("the request matches %s (%s), to which the proxy itself responds with %d", m.Name, m.Match, status), "put a route for the request before that one")
+			c := add(localReply, effect, fmt.Sprintf("the request matches %s (%s), to which the proxy itself responds with %d", m.Name, m.Match, status), "put a route for the request before that one")
+			w.nameOwner(c, from.flow.Matched(m, w.Client))
 			return
 		}
 	}

@@ -49,6 +49,7 @@ var ruleRoles = map[string]role{
 	"stale-after-removes":   simulated,
 
 	"destination-without-hosts": foundByWalk,
+	"route-backend-unusable":    foundByWalk,
 	ruleRouterMissing:           foundByWalk,
 
 	"route-cluster-unknown": unknownCluster | foundByWalk,

@@ -70,6 +70,7 @@ func (d *diagnosis) readProxies() (err error) {
 			p.ShowsListeners = false
 			d.gap("the parts of "+f.Name+" that use the v2 API, which edsctl does not read", "")
 		}
+		p.dropMonitoring(p.period)
 		d.proxies[f.Name] = p
 		d.Checked.Proxies++
 		if p.client == diag.GRPC {

@@ -22,6 +22,13 @@ func (l *ledger) blamed(part func(hostCounts) int64) []hostCounts {
 	return hosts
 }
 
+func (c *Cause) blame(r *reason, hosts []hostCounts) {
+	c.counts = r
+	if len(hosts) > 0 {
+		c.host = hosts[0].address
+	}
+}
+
 func nameHosts(hosts []hostCounts) string {
 	var addresses []string
 	for _, h := range hosts {
@@ -75,6 +82,7 @@ func (a *auditor) addFailures(l *ledger, e *entry, effect Effect, blamed []hostC
 	if !joined {
 		c = a.newCause(l, e, effect, nameHosts(blamed))
 		c.outage = a.commonOutage(blamed)
+		c.blame(e.reason, blamed)
 	}
 	e.cause = c
 	c.absorb(&Cause{Effect: effect, Evidence: evidence})
@@ -201,6 +209,7 @@ func (a *auditor) addHidden(l *ledger) {
 	if sumOf(blamed, hostCounts.unconnected) > sumOf(blamed, hostCounts.errors) {
 		r = connectFailed
 	}
+	c.blame(r, blamed)
 	a.lookPastHosts(&c, l, r, blamed)
 	a.add(c)
 }

@@ -43,7 +43,7 @@ func (p *period) hasServed(isControlPlane func(cluster string) bool) bool {
 	}
 	for cluster := range p.to.hosts {
 		reached := func(h hostCounts) bool { return h.now(hostRequests) > h.now(hostErrorCount) }
-		if !isControlPlane(cluster) && !p.isProbeTarget(cluster) && slices.ContainsFunc(p.hostsOf(cluster), reached) {
+		if !isControlPlane(cluster) && slices.ContainsFunc(p.hostsOf(cluster), reached) {
 			return true
 		}
 	}

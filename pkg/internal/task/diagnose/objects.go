@@ -1,0 +1,143 @@
+package diagnose
+
+import (
+	"cmp"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/controlplane"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
+	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
+)
+
+// ingress is a configuration that a controller generates. Its users cannot edit it, so a fix must name their Kubernetes objects.
+type ingress struct {
+	*controlplane.Plane
+	deployment *deployment.Deployment
+	routes     map[string][]controlplane.Object // those that lead to each cluster
+}
+
+// newIngress returns nil unless a known ingress controller has generated the deployment.
+func newIngress(d *deployment.Deployment) *ingress {
+	in := &ingress{deployment: d, routes: map[string][]controlplane.Object{}}
+	prefixes := map[string]bool{}
+	for _, chain := range d.Chains() {
+		prefixes[chain.HTTP.GetStatPrefix()] = true
+		in.addRoutes(chain)
+	}
+	in.Plane = cmp.Or(in.Plane, controlplane.Identify(func(name string) bool { return prefixes[name] || d.Assignment(name) != nil }))
+	if in.Plane == nil || in.RouteKind == "" {
+		return nil
+	}
+	return in
+}
+
+func (in *ingress) addRoutes(chain *deployment.Chain) {
+	for _, host := range chain.Config.GetVirtualHosts() {
+		for _, r := range host.GetRoutes() {
+			owner, plane := controlplane.Owner(r)
+			in.Plane = cmp.Or(in.Plane, plane)
+			for _, cluster := range destinations(r.GetRoute()) {
+				if plane != nil && !slices.Contains(in.routes[cluster], owner) {
+					in.routes[cluster] = append(in.routes[cluster], owner)
+				}
+			}
+		}
+	}
+}
+
+// pointToObjects restates the fixes for generated configuration in terms of Kubernetes objects.
+func (d *diagnosis) pointToObjects() {
+	for _, generated := range d.inv.Deployments {
+		in := newIngress(generated)
+		if in == nil {
+			continue
+		}
+		for _, c := range d.Causes {
+			if c.proxy != generated.File && (len(c.Evidence) == 0 || c.Evidence[0].File != generated.File) {
+				continue
+			}
+			if fix, command := in.fix(c); fix != "" {
+				c.Fix = fix + ": " + command + d.KubectlFlags
+			}
+		}
+		if !d.Failed() {
+			d.gap("the routes and backends that "+in.Name+" has refused, which only their objects show", describeAll(in.RouteKind)+d.KubectlFlags)
+		}
+	}
+}
+
+func describeAll(kind string) string { return "kubectl describe " + strings.ToLower(kind) + " -A" }
+
+// fix returns the advice for a cause and the command that shows the object, or "" to keep the cause's own.
+func (in *ingress) fix(c *Cause) (fix, command string) {
+	switch {
+	case c.Code == disconnected:
+		return fmt.Sprintf("check that the pods of %s are ready and reachable, and read their log", in.Name), "kubectl -n " + in.Namespace + " get pods"
+	case c.Code == noListener, c.counts == noFilterChain, c.closesConnection:
+		const format = "check that the %s for this host and port exists, and that its status reports no error, such as a missing TLS Secret"
+		return fmt.Sprintf(format, in.ListenerKind), describeAll(in.ListenerKind)
+	case c.Code == noRoute:
+		const format = "check that an %s has this host and path; if %s has refused it, its status says why"
+		return fmt.Sprintf(format, in.RouteKind, in.Name), describeAll(in.RouteKind)
+	case c.counts == directError, c.counts == noCluster:
+		return fmt.Sprintf("look for an %s whose status reports an unusable backend", in.RouteKind), describeAll(in.RouteKind)
+	case c.kind == admindump.OfCluster:
+		return in.fixCluster(c)
+	}
+	return "", ""
+}
+
+func (in *ingress) fixCluster(c *Cause) (fix, command string) {
+	service, object := in.service(c.Subject)
+	if service == "" || c.Code == clusterMissing {
+		return "", ""
+	}
+	host, err := netip.ParseAddrPort(c.host)
+	findPod := "kubectl get pods -A --field-selector status.podIP=" + host.Addr().WithZone("").String()
+	notReady := c.Code == healthStatus || slices.Equal(c.Because, []Code{healthStatus})
+	switch {
+	case c.Code == noHosts, c.counts == noHealthyHost, notReady:
+		return "check that " + service + " selects pods, and that they are ready", object.Describe()
+	case err != nil:
+		return c.Fix + "; the cluster is generated for " + service, object.Describe()
+	case c.counts == connectFailed:
+		const format = "check that the pod at %s is running and listens on port %d, the targetPort of %s"
+		return fmt.Sprintf(format, host.Addr(), host.Port(), service), findPod
+	}
+	return fmt.Sprintf("%s; %s is a pod of %s", c.Fix, host.Addr(), service), findPod
+}
+
+// service describes the Service behind an EDS cluster, and returns it or an object that names it. The text is "" if it is unknown.
+func (in *ingress) service(cluster string) (string, controlplane.Object) {
+	r, routes := in.deployment.Assignment(cluster), in.routes[cluster]
+	if r == nil || usesDNS(r) {
+		return "", controlplane.Object{}
+	}
+	if service, ok := controlplane.ContourService(r.Name); ok && in.Plane == controlplane.Contour && len(routes) > 0 {
+		return service.String(), service
+	}
+	if rule, ok := controlplane.ParseRuleCluster(cluster); ok { // also that of a TCP proxy, which has no metadata
+		routes = []controlplane.Object{rule.Route}
+	}
+	if len(routes) == 0 {
+		return "", controlplane.Object{}
+	}
+	return "the Service behind " + routes[0].String(), routes[0]
+}
+
+// fixBackends is the fix for routes with a backend that their controller cannot use.
+func (d *diagnosis) fixBackends(routes ...controlplane.Object) string {
+	if len(routes) == 0 {
+		return "read the status of the HTTPRoute or GRPCRoute, and correct its backendRefs, ReferenceGrants and filters"
+	}
+	var names []string
+	for _, o := range routes {
+		names = append(names, o.String())
+	}
+	return fmt.Sprintf("read the status of %s, which says what is wrong with a backend Service or another reference: %s",
+		phrase.List(names, phrase.Few), routes[0].Describe()+d.KubectlFlags)
+}
