@@ -1,6 +1,6 @@
 version: "2"
 run:
-  build-tags: [e2e, browser]
+  build-tags: [e2e, ingress, browser]
 linters:
   default: standard
   settings:

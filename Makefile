@@ -22,7 +22,7 @@ MUTATE ?= pkg/diff pkg/lb/grpc \
 	$(addprefix pkg/internal/,task/rewrite engine/hostload)
 
 .PHONY: build build-istio test test-istio test-browser check lint lint-scripts man dist-files dist test-dist docs generate fuzz mutate bench conformance conformance-yaml e2e e2e-istio
-.PHONY: lint-workflows check-tidy check-vulns release-notes
+.PHONY: e2e-ingress lint-workflows check-tidy check-vulns release-notes
 
 # Envoy's API takes minutes to compile, and any other compiler flag or CGO_ENABLED would compile it again. So these targets keep
 # Go's defaults and share the build cache with a plain go run, go install or go test. Packages and benchmarks have their own settings.
@@ -142,6 +142,14 @@ e2e: build
 	conformance/install $(ENVOY_VERSION)
 	conformance/e2e/install
 	EDSCTL_ENVOY=$(CURDIR)/.conformance/$(ENVOY_VERSION)/bin/envoy $(GO) test -count=1 -timeout 40m -tags e2e $(E2EFLAGS) ./conformance/e2e
+
+# Contour and Envoy Gateway in a network namespace. Needs Linux with user namespaces, iproute2 and micromamba.
+# The first run compiles both controllers, and keeps them in .conformance/peers.
+e2e-ingress: build
+	conformance/install $(ENVOY_VERSION)
+	conformance/e2e/install kubernetes kubectl contour envoy-gateway
+	EDSCTL_ENVOY=$(CURDIR)/.conformance/$(ENVOY_VERSION)/bin/envoy $(GO) test -count=1 -timeout 30m -tags e2e,ingress \
+		-exec 'unshare --map-root-user --net' -run '^TestIngress$$' $(E2EFLAGS) ./conformance/e2e
 
 # edsctl as a client of istiod, which runs in the test's process.
 e2e-istio:

@@ -119,12 +119,18 @@ func (c *cluster) create(t *testing.T, collection, object string) {
 
 const shopPods = "/api/v1/namespaces/shop/pods"
 
-// addPod creates a ready pod with the IP 192.0.2.n, to which nothing connects.
+// addPod creates a ready pod with the IP 192.0.2.n.
 func (c *cluster) addPod(t *testing.T, name, app, container string, n int) {
 	t.Helper()
 	c.create(t, shopPods, fmt.Sprintf("{metadata: {name: %s, labels: {app: %s}}, spec: {nodeName: node, containers: [{name: %s, image: none}]}}", name, app, container))
-	c.send(t, http.MethodPatch, shopPods+"/"+name+"/status", "application/merge-patch+json", fmt.Sprintf(
-		`{"status": {"phase": "Running", "podIP": "192.0.2.%d", "podIPs": [{"ip": "192.0.2.%[1]d"}], "conditions": [{"type": "Ready", "status": "True"}]}}`, n))
+	c.setPodStatus(t, shopPods+"/"+name, fmt.Sprint("192.0.2.", n), "True")
+}
+
+// setPodStatus marks the pod at a path as running. ready is "True" or "False".
+func (c *cluster) setPodStatus(t *testing.T, path, ip, ready string) {
+	t.Helper()
+	c.send(t, http.MethodPatch, path+"/status", "application/merge-patch+json", fmt.Sprintf(
+		`{"status": {"phase": "Running", "podIP": %q, "podIPs": [{"ip": %[1]q}], "conditions": [{"type": "Ready", "status": %q}]}}`, ip, ready))
 }
 
 func (c *cluster) deletePod(t *testing.T, name string) {
