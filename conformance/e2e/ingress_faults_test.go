@@ -94,7 +94,6 @@ func (in *ingress) testRouteFaults(t *testing.T) {
 		in.ask(t, "validate SERVER").want(t, 0, append(objects, "route-backend-unusable")...)
 		in.ask(t, "why SERVER").want(t, 1, objects...)
 		in.ask(t, "why PROXIES --observe 0 --show-all").want(t, 1, objects...)
-		in.ask(t, "status PROXY1 --against k8s://shop")
 	})
 }
 

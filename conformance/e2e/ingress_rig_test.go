@@ -166,24 +166,35 @@ func (in *ingress) responses(t *testing.T, proxy *podNetwork, url string, header
 	}
 	req.Header = header
 	req.URL.Host = net.JoinHostPort(proxy.ip, in.listenerPorts[req.URL.Scheme])
-	client := &http.Client{Timeout: patience, Transport: &http.Transport{TLSClientConfig: &tls.Config{ServerName: req.Host, InsecureSkipVerify: true}}}
-	defer client.CloseIdleConnections()
+	const connections = 20
+	transport := &http.Transport{MaxIdleConnsPerHost: connections, TLSClientConfig: &tls.Config{ServerName: req.Host, InsecureSkipVerify: true}}
+	defer transport.CloseIdleConnections()
+	client := &http.Client{Timeout: patience, Transport: transport}
+	all := make(chan string)
+	for first := range connections {
+		go func() {
+			for i := first; i < n; i += connections {
+				all <- responseTo(client, req.Clone(req.Context()))
+			}
+		}()
+	}
 	counts := map[string]int{}
 	for range n {
-		resp, err := client.Do(req)
-		if err != nil {
-			counts["closed"]++
-			continue
-		}
-		body, _ := io.ReadAll(resp.Body)
-		_ = resp.Body.Close()
-		if resp.StatusCode == http.StatusOK {
-			counts[string(body)]++
-		} else {
-			counts[strconv.Itoa(resp.StatusCode)]++
-		}
+		counts[<-all]++
 	}
 	return counts
+}
+
+func responseTo(client *http.Client, req *http.Request) string {
+	resp, err := client.Do(req)
+	if err != nil {
+		return "closed"
+	}
+	defer func() { _ = resp.Body.Close() }()
+	if body, err := io.ReadAll(resp.Body); err == nil && resp.StatusCode == http.StatusOK {
+		return string(body)
+	}
+	return strconv.Itoa(resp.StatusCode)
 }
 
 // awaitResponse waits until every proxy gives a response to some requests.

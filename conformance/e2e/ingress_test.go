@@ -105,7 +105,7 @@ func (in *ingress) testShares(t *testing.T) {
 	}
 }
 
-var ingressAlarm = regexp.MustCompile(`(?i)warning|\berror\b|fix:|not compared, because|unavailable`)
+var ingressAlarm = regexp.MustCompile(`(?i)warning|\berror\b|fix:|/\S+: not compared|separately configured|unavailable`)
 
 func (in *ingress) wantQuiet(t *testing.T, lines ...string) {
 	t.Helper()

@@ -1,6 +1,8 @@
 package validate
 
 import (
+	"slices"
+
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -31,10 +33,17 @@ func generated(c *lint.Context) proto.Message {
 	return c.Resource.Assignment
 }
 
+// controllerHabits are the rules that report harmless parts of every configuration from Contour or Envoy Gateway, which their
+// users cannot change.
+var controllerHabits = []string{"deprecated-field", "per-filter-config-unused", "zone-aware-inactive"}
+
 // keep reports whether a problem applies to the build. It gives a third-party type that the build lacks the rule of an
 // unknown type.
 func (b *proxyBuild) keep(p *diag.Problem) bool {
 	c := b.context
+	if slices.Contains(controllerHabits, p.Rule) && c.Source != eds.FromBootstrap && c.Deployment.IngressController() != nil {
+		return false
+	}
 	switch p.Rule {
 	case decode.CustomType:
 		p.Rule = "any-type-unknown"

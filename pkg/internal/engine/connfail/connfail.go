@@ -17,6 +17,7 @@ const (
 	NeedsPlaintext        // the connection used TLS
 	NeedsCertificate      // a client certificate is missing or not trusted
 	TimedOut              // at an unknown stage
+	Refused               // nothing listens at the address
 )
 
 // The parts of error texts that show how far a connection got. The first three are those of gRPC.
@@ -83,7 +84,7 @@ func (f Failure) Explain() (code Code, cause, hint string) {
 	case silent:
 		return TimedOut, "", ""
 	case refused || has("no such file or directory"): // a forwarded port is refused after the connection is made
-		return Other, "nothing is listening at that address", ""
+		return Refused, "nothing is listening at that address", ""
 	case closed && f.Plaintext:
 		return NeedsTLS, "the server closed the connection immediately: it may require TLS", useTLS
 	case closed:

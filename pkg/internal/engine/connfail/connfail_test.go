@@ -31,7 +31,7 @@ func TestCodes(t *testing.T) {
 		{Text: InHandshake + ": " + NoAnswer}:                       NeedsPlaintext,
 		{Text: InPreface + ": " + NoAnswer, Plaintext: true}:        NeedsTLS,
 		{Text: "context deadline exceeded"}:                         TimedOut,
-		{Text: "dial tcp 127.0.0.1:1: connect: connection refused"}: Other,
+		{Text: "dial tcp 127.0.0.1:1: connect: connection refused"}: Refused,
 	} {
 		if got, cause, _ := failure.Explain(); got != want {
 			t.Errorf("%+v: code %d (%s), want %d", failure, got, cause, want)

@@ -50,6 +50,9 @@ func (t *Table) Find(r Request, listener string) (*Flow, error) {
 		return findHost(e.chain.Config, e.chain.receive(r, diag.Envoy), diag.Envoy) != nil
 	})
 	entries = prefer(entries, func(e entry) bool { return e.chain.isHTTP() || e.byServerName() })
+	if len(entries) == 2 && slices.ContainsFunc(entries, entry.byServerName) { // one host on an HTTP and an HTTPS listener
+		entries = chooseScheme(entries)
+	}
 	if len(entries) == 0 {
 		return nil, nil
 	}

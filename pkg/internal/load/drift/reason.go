@@ -189,6 +189,9 @@ func (s *snapshot) takeState(state *admindump.State) {
 	s.limit = state.Limit
 	s.link = state.Link
 	s.routeFiles = state.RouteFiles
+	for _, name := range state.RetiredRoutes {
+		delete(s.routes, name)
+	}
 	s.versions[allCDS] = state.CDSVersion
 	s.versions[allLDS] = state.LDSVersion
 	for name, version := range state.RouteVersions {

@@ -100,10 +100,22 @@ func (p *pod) adminPortOf(c container) int {
 		return 0
 	case p.Metadata.Labels["app.kubernetes.io/managed-by"] == "envoy-gateway":
 		return 19000
-	case slices.ContainsFunc(p.Spec.InitContainers, func(c container) bool { return c.Name == "envoy-initconfig" }):
+	case p.isContourProxy():
 		return 9001 // Contour's read-only listener; the interface itself is on a Unix socket
 	}
 	return cmp.Or(c.port("admin"), c.port("http-admin"), c.port("admin-http"), 9901)
+}
+
+func (p *pod) isContourProxy() bool {
+	return slices.ContainsFunc(p.Spec.InitContainers, func(c container) bool { return c.Name == "envoy-initconfig" })
+}
+
+// whyClosed explains why a running Envoy may not listen on a port, or returns "".
+func (p *pod) whyClosed(port int) string {
+	if !p.isContourProxy() || port != p.adminPort() {
+		return ""
+	}
+	return "Envoy opens this port only after Contour has sent it listeners; check that Contour is ready: kubectl -n " + p.Metadata.Namespace + " get pods"
 }
 
 // isEnvoy reports whether a container or an image is named after Envoy. It does not match envoy-gateway or

@@ -49,6 +49,7 @@ func (c *Cluster) Proxies(ctx context.Context, ref Ref, template source.Client) 
 			client.Dial.Target, client.Names = podAddress(p, ref.Port), slices.Concat(template.Names, ref.Names)
 			client.Name = strings.TrimSuffix(client.Dial.Target+"/"+strings.Join(ref.Names, ","), "/")
 			client.Container = p.proxyContainer()
+			client.IfRefused = p.whyClosed(number)
 			client.Dial.Connect = func(ctx context.Context) (net.Conn, error) { return c.forward(ctx, p, number) }
 			clients = append(clients, &client)
 		}

@@ -25,6 +25,8 @@ type Client struct {
 	Dial  xds.Dial
 	// Container has the arguments by which kubectl names the client's container, if it runs in a pod.
 	Container []string
+	// IfRefused, if set, is the hint for a port on which nothing listens.
+	IfRefused string
 
 	narrow admindump.Narrow // of the last reading
 	state  *admindump.State // as of ReadWithState

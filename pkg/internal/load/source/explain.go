@@ -34,6 +34,9 @@ func (c *Client) Explain(ctx context.Context, err error) error {
 		return Unanswered("%s: %s", d.Target, cmp.Or(c.blameWebProxy(connfail.NoAnswer, 0), connfail.NoAnswer))
 	case errors.As(err, &failed):
 		cause, hints := explainClient(d, failed, c.Kind == diag.GRPC)
+		if code, _, _ := (connfail.Failure{Text: failed.Text}).Explain(); code == connfail.Refused && c.IfRefused != "" {
+			hints = []string{c.IfRefused}
+		}
 		return explained(d.Target, failed, cause, hints)
 	case errors.As(err, new(connfail.TargetError)):
 		return err

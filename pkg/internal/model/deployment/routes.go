@@ -16,6 +16,7 @@ import (
 	"google.golang.org/protobuf/types/known/anypb"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/controlplane"
 )
 
 // Part is a listener or a route configuration, with the file that it is in.
@@ -52,6 +53,9 @@ type routing struct {
 	once   sync.Once
 	chains []*Chain
 	usages map[string]Usage
+
+	identify   sync.Once
+	controller *controlplane.Plane
 }
 
 // Chains returns the deployment's filter chains, linked with their route configurations.

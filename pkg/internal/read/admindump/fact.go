@@ -156,6 +156,8 @@ type State struct {
 	// RouteVersions has the last accepted version of each route configuration that comes from a server.
 	RouteVersions map[string]string
 	RouteFiles    map[string]string // by route configuration, the file that it comes from
+	// RetiredRoutes are in the dump, but no listener uses them any more.
+	RetiredRoutes []string
 
 	stats     Stats
 	statNames map[string]string // of the clusters that have another name in statistics

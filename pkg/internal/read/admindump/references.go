@@ -11,8 +11,9 @@ type References struct {
 	Routes   []RouteSubscription
 	Clusters []string // of inline routes and TCP proxies
 	// Filters are those whose configuration comes from ECDS. The value is false if the listener starts with a default.
-	Filters  map[string]bool
-	OnDemand bool // the listener can request a cluster when it is first used
+	Filters     map[string]bool
+	OnDemand    bool // the listener can request a cluster when it is first used
+	HidesRoutes bool // it may use route configurations that are not in Routes
 }
 
 // RouteSubscription is a route configuration that a listener requests through RDS.
@@ -82,6 +83,7 @@ type filter struct {
 		destination
 		Type     string `json:"@type"`
 		RDS      RouteSubscription
+		Scopes   *struct{}   `json:"scoped_routes"`
 		Routes   RouteConfig `json:"route_config"`
 		Filters  []filter    `json:"http_filters"`
 		OnDemand *struct{}   `json:"on_demand"`
@@ -118,6 +120,7 @@ func (r *References) add(filters []filter) {
 		}
 		r.Clusters = append(r.Clusters, f.Config.Routes.Clusters()...)
 		r.OnDemand = r.OnDemand || f.Config.OnDemand != nil || strings.HasSuffix(f.Config.Type, ".OnDemand")
+		r.HidesRoutes = r.HidesRoutes || f.Config.Scopes != nil || f.Discovery != nil || strings.HasSuffix(f.Config.Type, ".TypedStruct")
 		r.add(f.Config.Filters)
 	}
 }

@@ -18,6 +18,30 @@ func activeListeners(dump *Dump) []References {
 	return out
 }
 
+// retiredRoutes returns the route configurations that the proxy keeps only until a removed listener or filter chain has drained.
+func (in *inspection) retiredRoutes() []string {
+	isWarming := func(l Listener) bool { return l.Warming != nil }
+	if len(in.dump.Listeners) == 0 || slices.ContainsFunc(in.dump.Listeners, isWarming) {
+		return nil
+	}
+	used := map[string]bool{}
+	for _, l := range in.listeners {
+		if l.HidesRoutes {
+			return nil
+		}
+		for _, route := range l.Routes {
+			used[route.Name] = true
+		}
+	}
+	var retired []string
+	for _, route := range in.dump.Routes {
+		if !used[route.Config.Name] {
+			retired = append(retired, route.Config.Name)
+		}
+	}
+	return retired
+}
+
 // missingClusters finds the clusters that requests are sent to, but that the proxy does not have.
 func (in *inspection) missingClusters() {
 	// If CDS itself has failed, that is the cause to report.

@@ -158,6 +158,7 @@ func (in *inspection) addRouteSource(route RouteSubscription) {
 }
 
 func (in *inspection) routeUpdates() {
+	in.RetiredRoutes = in.retiredRoutes()
 	sources := map[string]ConfigSource{}
 	for _, l := range in.listeners {
 		for _, route := range l.Routes {

@@ -1,7 +1,6 @@
 package diagnose
 
 import (
-	"cmp"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -11,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
+	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 )
 
 // ingress is a configuration that a controller generates. Its users cannot edit it, so a fix must name their Kubernetes objects.
@@ -18,19 +18,17 @@ type ingress struct {
 	*controlplane.Plane
 	deployment *deployment.Deployment
 	routes     map[string][]controlplane.Object // those that lead to each cluster
+	broken     []controlplane.Object            // those with a route that has no usable backend
 }
 
 // newIngress returns nil unless a known ingress controller has generated the deployment.
 func newIngress(d *deployment.Deployment) *ingress {
-	in := &ingress{deployment: d, routes: map[string][]controlplane.Object{}}
-	prefixes := map[string]bool{}
-	for _, chain := range d.Chains() {
-		prefixes[chain.HTTP.GetStatPrefix()] = true
-		in.addRoutes(chain)
-	}
-	in.Plane = cmp.Or(in.Plane, controlplane.Identify(func(name string) bool { return prefixes[name] || d.Assignment(name) != nil }))
-	if in.Plane == nil || in.RouteKind == "" {
+	if d.IngressController() == nil {
 		return nil
+	}
+	in := &ingress{Plane: d.IngressController(), deployment: d, routes: map[string][]controlplane.Object{}}
+	for _, chain := range d.Chains() {
+		in.addRoutes(chain)
 	}
 	return in
 }
@@ -39,7 +37,9 @@ func (in *ingress) addRoutes(chain *deployment.Chain) {
 	for _, host := range chain.Config.GetVirtualHosts() {
 		for _, r := range host.GetRoutes() {
 			owner, plane := controlplane.Owner(r)
-			in.Plane = cmp.Or(in.Plane, plane)
+			if plane.IsPlaceholder(r) && !slices.Contains(in.broken, owner) {
+				in.broken = append(in.broken, owner)
+			}
 			for _, cluster := range destinations(r.GetRoute()) {
 				if plane != nil && !slices.Contains(in.routes[cluster], owner) {
 					in.routes[cluster] = append(in.routes[cluster], owner)
@@ -60,7 +60,9 @@ func (d *diagnosis) pointToObjects() {
 			if c.proxy != generated.File && (len(c.Evidence) == 0 || c.Evidence[0].File != generated.File) {
 				continue
 			}
-			if fix, command := in.fix(c); fix != "" {
+			if c.counts == directError && len(in.broken) > 0 {
+				c.Fix = d.fixBackends(in.broken...)
+			} else if fix, command := in.fix(c); fix != "" {
 				c.Fix = fix + ": " + command + d.KubectlFlags
 			}
 		}
@@ -75,9 +77,9 @@ func describeAll(kind string) string { return "kubectl describe " + strings.ToLo
 // fix returns the advice for a cause and the command that shows the object, or "" to keep the cause's own.
 func (in *ingress) fix(c *Cause) (fix, command string) {
 	switch {
-	case c.Code == disconnected:
+	case c.Code == disconnected && slices.Contains([]delivery.Code{"", delivery.CodeServerDown}, c.Explanation):
 		return fmt.Sprintf("check that the pods of %s are ready and reachable, and read their log", in.Name), "kubectl -n " + in.Namespace + " get pods"
-	case c.Code == noListener, c.counts == noFilterChain, c.closesConnection:
+	case c.Code == noListener && c.stage == atRoute, c.counts == noFilterChain, c.closesConnection:
 		const format = "check that the %s for this host and port exists, and that its status reports no error, such as a missing TLS Secret"
 		return fmt.Sprintf(format, in.ListenerKind), describeAll(in.ListenerKind)
 	case c.Code == noRoute:
@@ -85,7 +87,7 @@ func (in *ingress) fix(c *Cause) (fix, command string) {
 		return fmt.Sprintf(format, in.RouteKind, in.Name), describeAll(in.RouteKind)
 	case c.counts == directError, c.counts == noCluster:
 		return fmt.Sprintf("look for an %s whose status reports an unusable backend", in.RouteKind), describeAll(in.RouteKind)
-	case c.kind == admindump.OfCluster:
+	case c.kind == admindump.OfCluster && c.outage == nil:
 		return in.fixCluster(c)
 	}
 	return "", ""

@@ -69,7 +69,12 @@ func (p *proxy) disconnection(of admindump.Subject) *admindump.Fact {
 func (p *proxy) describeDisconnection(c *Cause, f *admindump.Fact) {
 	c.stage = atConnection
 	c.Fix = fixConnection
-	if f.Kind == admindump.OfCluster && len(p.shared.disconnected) > 1 {
+	cds := p.Find(admindump.Subject{Kind: admindump.OfType, Name: "CDS"}, admindump.Disconnected)
+	lds := p.Find(admindump.Subject{Kind: admindump.OfType, Name: "LDS"}, admindump.Disconnected)
+	switch {
+	case cds != nil && lds != nil: // without ADS, each subscription reports the same outage
+		c.Message = "the proxy is not connected to its control plane, so it gets no updates"
+	case f.Kind == admindump.OfCluster && len(p.shared.disconnected) > 1:
 		c.Message = "the proxy has no stream to its control plane for " + nameClusters(p.shared.disconnected) + ", so they get no updates"
 	}
 	c.explain(p.explanationOf(f))

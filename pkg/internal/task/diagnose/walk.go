@@ -268,7 +268,8 @@ func (w *walk) visit(p *part) {
 // summarize says once what applies to many clusters.
 func (w *walk) summarize() {
 	if len(w.emptyUnused) > 0 && len(w.inv.Sidecars) == 0 { // in a mesh, another caller may have a route
-		w.note("no route leads to these clusters without hosts: " + phrase.List(w.emptyUnused, phrase.Few))
+		slices.Sort(w.emptyUnused)
+		w.note("no route leads to these clusters without hosts: " + phrase.List(slices.Compact(w.emptyUnused), phrase.Few))
 	}
 	if len(w.elsewhere) > 0 {
 		slices.Sort(w.elsewhere)

@@ -39,6 +39,7 @@ func viewsOf(p diff.Pair) views {
 		proxy, config = &v.sent.New, &v.routed.Old
 	}
 	lendBootstrap(*config, *proxy)
+	useStaticCluster(*config, *proxy)
 	if r := *config; lacksEDS(r) && eds.ClusterType(r.Cluster.Message) != eds.TypeStatic { // it may have names, not addresses
 		*proxy = unresolved(*proxy)
 		v.routed = v.sent
@@ -74,6 +75,18 @@ func unresolved(r *eds.Resource) *eds.Resource {
 	out.Original = out.Assignment
 	out.Hosts = nil
 	return &out
+}
+
+// useStaticCluster gives a served assignment the proxy's static EDS cluster in place of a served one with the same name, which
+// Envoy ignores. Envoy Gateway defines its local cluster in both ways.
+func useStaticCluster(config, proxy *eds.Resource) {
+	if config.Cluster == nil || proxy.Cluster == nil || proxy.Dumped == nil || lacksEDS(config) || lacksEDS(proxy) {
+		return
+	}
+	isServed := config.Origin == eds.OriginCDS && config.Bootstrap == nil
+	if isServed && config.Name == proxy.Name && len(proxy.Dumped.Named(config.Cluster.Message.GetName())) > 0 {
+		config.Cluster = proxy.Cluster
+	}
 }
 
 // lendBootstrap gives the proxy's locality, runtime and local cluster to a configuration that does not have its own.
