@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 )
@@ -46,12 +47,19 @@ func (w *Workspace) neighbours(ctx context.Context, names []string, seen map[str
 			}
 		}
 	}
-	var files []*File
 	focused := w.focusedOn(names)
+	files := focused.parseReferrers(focused.mentioning(ctx, names, paths))
+	Link(files)
+	return files
+}
+
+// mentioning reads the paths, and returns those that mention one of the names, then those that mention these, and so on.
+func (w *Workspace) mentioning(ctx context.Context, names, paths []string) (texts []eds.FollowedFile) {
 	for mentioned := names; len(mentioned) > 0; {
 		var found []string
 		paths = slices.DeleteFunc(paths, func(p string) bool {
 			data, err := readRegular(w.config.Input.Tree, p, min(w.config.Input.MaxBytes, maxNeighbourBytes))
+			w.focus.classify(p, data)
 			if err != nil || !mayReference(p, data) {
 				return true
 			}
@@ -59,14 +67,33 @@ func (w *Workspace) neighbours(ctx context.Context, names []string, seen map[str
 			if ctx.Err() != nil || !slices.ContainsFunc(mentioned, mentions) {
 				return false
 			}
-			if f := focused.parseNeighbour(p, data); len(f.Followed) > 0 && w.confine(p, p, data) == nil {
-				files, found = append(files, f), append(found, p)
-			}
+			texts = append(texts, eds.FollowedFile{Name: p, Source: data})
+			found = append(found, p)
 			return true
 		})
 		mentioned = found
 	}
-	Link(files)
+	return texts
+}
+
+// parseReferrers returns the texts that reference other files. It starts with the last, so that a CDS file is parsed only
+// through its bootstrap.
+func (w *Workspace) parseReferrers(texts []eds.FollowedFile) (files []*File) {
+	followed := map[string]bool{}
+	for _, text := range slices.Backward(texts) {
+		if followed[AbsPath(text.Name)] {
+			continue
+		}
+		f := w.parseNeighbour(text.Name, text.Source)
+		if len(f.Followed) == 0 || w.confine(text.Name, text.Name, text.Source) != nil {
+			continue
+		}
+		files = append(files, f)
+		for _, name := range f.Followed {
+			followed[AbsPath(name)] = true
+		}
+	}
+	slices.Reverse(files)
 	return files
 }
 

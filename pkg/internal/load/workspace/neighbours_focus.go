@@ -13,34 +13,41 @@ import (
 
 var errOtherAssignment = errors.New("it holds the assignment of another cluster")
 
-// focus has the base names of the EDS files that a search for neighbours needs. A CDS file can lead to thousands of others.
-// The nil focus needs every file.
-type focus map[string]bool
+// focus limits the EDS files that a search for neighbours follows, because a CDS file can lead to thousands. A nil focus
+// omits nothing. It is not safe for concurrent use.
+type focus struct {
+	needed   map[string]bool // by base name
+	edsFiles map[string]bool // the paths that are known to hold only assignments
+}
 
 // focusedOn returns a workspace that follows no EDS files but the named ones.
 func (w *Workspace) focusedOn(names []string) *Workspace {
 	focused := newWorkspace(w.config)
 	focused.scope = w.scope
 	focused.substitutions = w.substitutions
-	focused.focus = focus{}
+	focused.focus = &focus{needed: map[string]bool{}, edsFiles: map[string]bool{}}
 	for _, name := range names {
-		focused.focus[filepath.Base(name)] = true
+		focused.focus.needed[filepath.Base(name)] = true
 	}
 	return focused
 }
 
-// omits reports whether a referenced file, by its name as written and as found, is an EDS file that is not needed.
-func (f focus) omits(written, found string, data []byte) bool {
-	return f != nil && !f[path.Base(written)] && !f[path.Base(found)] && holdsOnlyAssignments(data)
+// omits reports whether a path is known to be an EDS file that is not needed.
+func (f *focus) omits(name string) bool {
+	return f != nil && f.edsFiles[name] && !f.needed[path.Base(name)]
 }
 
-func holdsOnlyAssignments(data []byte) bool {
-	return bytes.Contains(data, []byte(".ClusterLoadAssignment")) && !bytes.Contains(data, []byte("eds_config")) && !bytes.Contains(data, []byte("edsConfig"))
+// classify records whether a file that was read holds only assignments.
+func (f *focus) classify(name string, data []byte) {
+	has := func(text string) bool { return bytes.Contains(data, []byte(text)) }
+	if f != nil && has(".ClusterLoadAssignment") && !has("eds_config") && !has("edsConfig") {
+		f.edsFiles[name] = true
+	}
 }
 
 // addInfluential adds the files of the clusters whose hosts affect the shares of others: the local cluster and the members
 // of aggregates. It reports whether any was new.
-func (f focus) addInfluential(file *File) bool {
+func (w *Workspace) addInfluential(file *File) bool {
 	var clusters []string
 	for _, b := range file.Bootstraps() {
 		clusters = append(clusters, b.LocalClusterName)
@@ -50,23 +57,24 @@ func (f focus) addInfluential(file *File) bool {
 			clusters = append(clusters, eds.AggregateMembers(r.Cluster.Message)...)
 		}
 	}
-	before := len(f)
+	before := len(w.focus.needed)
 	for _, r := range file.Resources {
 		if r.Cluster == nil || !slices.Contains(clusters, r.Cluster.Message.GetName()) {
 			continue
 		}
 		source := r.Cluster.Message.GetEdsClusterConfig().GetEdsConfig()
 		if name := cmp.Or(source.GetPathConfigSource().GetPath(), source.GetPath()); name != "" { //nolint:staticcheck // deprecated, and in use
-			f[path.Base(name)] = true
+			mapped, _ := w.mapPath(name)
+			w.focus.needed[path.Base(cmp.Or(mapped, name))] = true
 		}
 	}
-	return len(f) > before
+	return len(w.focus.needed) > before
 }
 
 // parseNeighbour parses a file in a workspace from focusedOn.
 func (w *Workspace) parseNeighbour(name string, data []byte) *File {
 	f := w.Parse(name, data, false)
-	if w.focus.addInfluential(f) {
+	if w.addInfluential(f) {
 		return w.Parse(name, data, false)
 	}
 	return f

@@ -24,8 +24,14 @@ func (w *Workspace) ReadReferenced(from, name string) (string, []byte, error) {
 	}
 	missing := fs.ErrNotExist
 	for _, candidate := range candidates {
+		if w.focus.omits(candidate) {
+			return candidate, nil, errOtherAssignment
+		}
 		data, err := w.readRegular(candidate)
+		w.focus.classify(candidate, data)
 		switch {
+		case w.focus.omits(candidate):
+			return candidate, nil, errOtherAssignment
 		case errors.Is(err, fs.ErrNotExist):
 		case err == nil && w.confine(from, candidate, data) != nil:
 			missing = errOutside

@@ -65,7 +65,7 @@ func TestNeighboursSupplyTheCluster(t *testing.T) {
 	for _, f := range neighbours {
 		names = append(names, strings.TrimPrefix(f.Name, dir))
 	}
-	if got, want := strings.Join(names, " "), "/xds/cds.yaml /envoy.yaml"; got != want {
+	if got, want := strings.Join(names, " "), "/envoy.yaml"; got != want {
 		t.Fatalf("got the neighbours %s, want %s", got, want)
 	}
 	with, err := ws.WithClustersFor(t.Context(), name, neighbours)

@@ -51,9 +51,6 @@ func isText(name string, data []byte) bool {
 // readSubstituted is ReadReferenced with the variables filled in.
 func (w *Workspace) readSubstituted(from, name string) (string, []byte, error) {
 	found, data, err := w.ReadReferenced(from, name)
-	if w.focus.omits(name, found, data) {
-		return found, nil, errOtherAssignment
-	}
 	if err == nil && w.config.Variables != nil {
 		data = w.substitute(found, data, false).Text
 	}

@@ -75,7 +75,7 @@ type Workspace struct {
 	clusterDeployments func() []*deployment.Deployment
 	clusterFiles       []eds.FollowedFile
 
-	focus         focus
+	focus         *focus
 	substitutions *sync.Map // a substitution for each file whose text was changed, by name
 
 	mu       sync.Mutex
