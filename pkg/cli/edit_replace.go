@@ -9,6 +9,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/author"
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/selector"
@@ -18,7 +19,8 @@ import (
 func (o *editOptions) runReplace(ctx context.Context, env *Env, scope *editScope, old, next string) error {
 	for _, address := range []string{old, next} {
 		if address == "all" || strings.ContainsAny(address, "=,/*") && !strings.HasPrefix(address, "unix:") {
-			return usagef("replace: %q is not an address; expected HOST or HOST:PORT", address)
+			return hint.With(usagef("replace: %q is not an address; expected HOST or HOST:PORT", address),
+				"to change the locality or weight too, use move or set-weight afterwards")
 		}
 	}
 	host, hostErr := hostlist.ParseHost(next)

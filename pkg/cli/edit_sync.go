@@ -95,7 +95,7 @@ func syncError(err error, outcome string) error {
 	if !ok {
 		return err
 	}
-	var hints []string
+	hints := refused.Causes
 	if refused.Unlisted > 0 {
 		hints = append(hints, fmt.Sprintf("the list lacks %d of the %s", refused.Unlisted, escape.Count(refused.Hosts, "host")))
 	}
@@ -104,7 +104,7 @@ func syncError(err error, outcome string) error {
 		hints = append(hints, "if the list is complete, end it with a line break")
 	case refused.Allowance > 0:
 		hints = append(hints, fmt.Sprintf("if the list is complete, allow the change with --max-load %g", refused.Allowance))
-	default:
+	case len(refused.Causes) == 0:
 		hints = append(hints, "if the list is right, make the change with remove, drain or set-health")
 	}
 	if refused.AssumesSubset {

@@ -67,7 +67,7 @@ var stateRanks = sync.OnceValue(func() map[string]int {
 
 var (
 	// stateAffix matches what vendors put around a state, as in "PowerState/running", "VM running" and "Pending:Wait".
-	stateAffix = regexp.MustCompile(`^(powerstate/|vm)|(:wait|:proceed|:retained|\(deallocated\))$`)
+	stateAffix = regexp.MustCompile(`^(powerstate/|vm)|(:wait|:proceed|:retained|,schedulingdisabled|\(deallocated\))$`)
 	// passedOfAll matches kubectl's "1/2" ready containers and EC2's "1/2 checks passed".
 	passedOfAll = regexp.MustCompile(`^(\d+)/(\d+)(checkspassed)?$`)
 )

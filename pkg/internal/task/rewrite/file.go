@@ -27,6 +27,7 @@ type File struct {
 	in         *input.File
 	report     *validate.Report // computed on first use
 	withRoutes bool             // the edit changes routes
+	accepted   *eds.File        // a version that Review found every client to accept
 }
 
 // Read loads a file. A caller that will save it should hold its atomicfile lock.

@@ -30,7 +30,7 @@ func (f *File) Judge(r *Report, after *eds.File, settings Settings, maxLoad floa
 	for _, p := range f.pairs(after) {
 		var warnings []string
 		if p.now != nil {
-			j := judgement{versions: p, settings: settings, maxLoad: maxLoad}
+			j := judgement{versions: p, settings: settings, maxLoad: maxLoad, isAccepted: after == f.accepted}
 			if err := j.run(f); err != nil {
 				r.Notes = append(r.Notes, fmt.Sprintf("the effect on traffic is unknown: %s: %v", p.was.Name, err))
 			}
@@ -48,8 +48,9 @@ func (f *File) Judge(r *Report, after *eds.File, settings Settings, maxLoad floa
 // judgement compares the versions of an assignment for one cluster.
 type judgement struct {
 	versions
-	settings Settings
-	maxLoad  float64
+	settings   Settings
+	maxLoad    float64
+	isAccepted bool // by every client, so that a large assignment need not be validated again
 
 	changes  *diff.Result
 	update   *hostload.Update
@@ -64,7 +65,10 @@ func (j *judgement) run(f *File) error {
 	if j.changes.Same() {
 		return nil
 	}
-	verdicts := j.settings(j.now).Check(j.now.Resource) // once, instead of in every simulation
+	verdicts := obstacle.AcceptAll(nil)
+	if !j.isAccepted {
+		verdicts = j.settings(j.now).Check(j.now.Resource)
+	}
 	setAside := j.now.Obstacle()
 	j.update = hostload.NewUpdate(j.was.Resource, j.now.Resource, f.Profile.Validation.EnvoyVersion)
 	views := f.viewpoints(j.settings, []*workspace.Assignment{j.was})
@@ -99,6 +103,9 @@ func (j *judgement) compare(v viewpoint) (Effect, error) {
 	oldOptions := v.options
 	v.options = new(*oldOptions)
 	v.options.Clusters = j.settings(j.now).Clusters
+	if j.isAccepted {
+		v.options.Check = obstacle.AcceptAll
+	}
 	result := *j.changes
 	if err := result.Impact(j.pair(), v.client, oldOptions, v.options); err != nil {
 		return effect, err

@@ -41,13 +41,33 @@ func (f *File) ReplaceVerb(r *Replace) author.Verb {
 		if err := p.schedule(views, hostload.DefaultLimit); err != nil {
 			return nil, err
 		}
-		p.adviseOnNextRuns()
-		if slices.ContainsFunc(p.hosts, func(h *syncedHost) bool { return !h.isListed() && h.next != nil }) {
-			p.advise(false, "to finish, repeat this command once the new host is healthy, and keep the old one running until it is removed")
-		}
+		p.reviewReplacement()
 		r.Remarks = p.appendAdvice(r.Remarks)
 		return p, nil
 	})
+}
+
+// reviewReplacement says how a replacement continues. The schedule takes every host of the file for healthy, which is
+// doubtful if the user has given up on an earlier successor, so the old host then waits for another run.
+func (p *syncPlan) reviewReplacement() {
+	addsHost := slices.ContainsFunc(p.hosts, func(h *syncedHost) bool { return h.old == nil })
+	leaving := where(p.hosts, (*syncedHost).isOmitted)
+	for _, h := range where(leaving, func(h *syncedHost) bool { return isLeaving(h.old) && !isDown(h.old) }) {
+		if addsHost {
+			h.next = h.old
+			p.advise(true, "an earlier replacement of %s is unfinished; if it added a host that does not answer, remove that one now", h.address)
+		} else {
+			p.advise(false, "this step assumes that the new host is healthy; if it is not, swap the two addresses to undo it")
+		}
+	}
+	p.adviseOnNextRuns()
+	if slices.ContainsFunc(leaving, func(h *syncedHost) bool { return h.next != nil }) {
+		when := ""
+		if addsHost {
+			when = " once the new host is healthy"
+		}
+		p.advise(false, "to finish, repeat this command%s, and keep the old host running until it is removed", when)
+	}
 }
 
 func (r *Replace) plan(cla *endpointv3.ClusterLoadAssignment) (*syncPlan, error) {

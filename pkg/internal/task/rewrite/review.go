@@ -14,6 +14,12 @@ import (
 // that its neighbours had always are.
 func (f *File) Review(after *eds.File, allowInvalid bool) (findings []diag.Finding, ok bool) {
 	report := f.ws.Report(after, f.withRoutes)
+	isAccepted := func(r validate.Resource) bool {
+		return every(f.Profile.Validation.Clients, func(c diag.Client) bool { return r.Verdicts[c].Kind == diag.Accept })
+	}
+	if every(report.Resources, isAccepted) {
+		f.accepted = after
+	}
 	errs := f.countErrors(&report)
 	switch {
 	case len(errs) == 0:

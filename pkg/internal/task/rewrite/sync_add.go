@@ -102,7 +102,7 @@ func (p *syncPlan) complete(h *syncedHost, m *hostModel) *endpointv3.LbEndpoint 
 		case value != nil && isInherited:
 			setMetadata(e, l.namespace, l.key, value)
 		case l.affectsRequests():
-			p.advise(true, "new hosts lack %s, which all their neighbours have; give the list that column", l.column())
+			p.advise(true, "new hosts lack %s, which all their neighbours have; give the list a column with exactly that name", l.column())
 		}
 	}
 	return e

@@ -17,6 +17,8 @@ type RefusedError struct {
 	Allowance float64
 	// Unlisted of the assignment's Hosts are not in the list.
 	Unlisted, Hosts int
+	// Causes are the warnings about what the list leaves open.
+	Causes []string
 	// CutShort is set if the list seems to end in the middle of a value.
 	CutShort bool
 	// AssumesSubset is set if the reason concerns a subset that may not be in use.
@@ -64,6 +66,7 @@ func (p *syncPlan) judge(s *Sync, views []viewpoint) error {
 		return nil
 	}
 	worst.Unlisted, worst.Hosts = p.countUnlisted()
+	worst.Causes = mapped(where(p.advice, func(r Remark) bool { return r.IsWarning }), func(r Remark) string { return r.Text })
 	worst.AssumesSubset = worstView.assumed
 	worst.DependsOnMode = refusedIn[DefaultMode] != refusedIn[WeightedMode]
 	worst.Reason = worstView.qualify(worst.Reason)
@@ -98,13 +101,37 @@ func (p *syncPlan) judgeFrom(v viewpoint, s *Sync, before, after *endpointv3.Clu
 // requests, so that taking them out overloads no other host.
 func harmOf(was, now *simulate.Result, limit float64) *RefusedError {
 	if failures := hostload.CompareFailures(was, now); failures.Rise() {
-		return &RefusedError{Reason: fmt.Sprintf("the share of requests that fail or go to hosts marked as down rises (%s -> %s)",
-			phrase.Percent(failures.Before), phrase.Percent(failures.After))}
+		fate := "fail"
+		if differ(failures.After, now.Dropped+now.Unavailable) {
+			fate = "fail or go to hosts marked as down"
+		}
+		return &RefusedError{Reason: fmt.Sprintf("the share of requests that %s rises (%s -> %s)",
+			fate, phrase.Percent(failures.Before), phrase.Percent(failures.After))}
+	}
+	if sharesStayWithin(was, now, limit) {
+		return nil
 	}
 	if load, _ := hostload.Highest(withoutDownHosts(was), withoutDownHosts(now)); load.Exceeds(limit) {
 		return &RefusedError{Reason: load.Describe(limit), Allowance: load.Allowance()}
 	}
 	return nil
+}
+
+// sharesStayWithin is a quick proof that no host's share grows by more than a factor, for the usual edit, which leaves the
+// hosts in their order.
+func sharesStayWithin(was, now *simulate.Result, factor float64) bool {
+	rest := was.Endpoints
+	for i := range now.Endpoints {
+		e := &now.Endpoints[i]
+		for len(rest) > 0 && rest[0].Address != e.Address {
+			rest = rest[1:]
+		}
+		if len(rest) == 0 || e.Share > factor*rest[0].Share || e.Share > 0 && hostload.IsDown(rest[0].Health) {
+			return false
+		}
+		rest = rest[1:]
+	}
+	return true
 }
 
 func withoutDownHosts(r *simulate.Result) *simulate.Result {

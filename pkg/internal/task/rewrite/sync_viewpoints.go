@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -122,9 +123,13 @@ func (v viewpoint) labelledSubsets() hostload.Subsets {
 			if s.SingleHostPerSubset {
 				continue
 			}
+			seen := map[*corev3.Metadata]bool{} // hosts share equal metadata
 			for _, group := range v.user.Assignment.GetEndpoints() {
 				for _, e := range group.GetLbEndpoints() {
-					subsets.Add(subsetOf(e, s.Keys))
+					if !seen[e.GetMetadata()] {
+						seen[e.GetMetadata()] = true
+						subsets.Add(subsetOf(e, s.Keys))
+					}
 				}
 			}
 		}
