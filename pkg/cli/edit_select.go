@@ -58,6 +58,9 @@ func (o *editOptions) narrowFiles(s *editScope, chosen []*input.File, selectors 
 	var assignments []*eds.Resource
 	for i, f := range s.loaded {
 		if isChosen[s.inputs[i]] {
+			if f.Referenced { // it may have been parsed only as a part of the file that references it
+				f = s.ws.Verbatim(f)
+			}
 			assignments = append(assignments, o.candidates(f)...)
 		}
 	}
