@@ -5,6 +5,7 @@ import (
 	"io"
 	"slices"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/render"
@@ -27,9 +28,13 @@ func (o *simulateOptions) withCauses(env *Env, results []*simulate.Result, verbo
 			cause += "\n" + r.Client + " reports: " + r.Message
 		}
 		results[i] = new(*r)
-		results[i].Message = redact.HideConfidential(cause, env.confidential)
+		results[i].Message = cause
+		if cause != r.Message { // the finding about several drop categories says the same as their note
+			results[i].Notes = nil
+			results[i].AddNotes(slices.DeleteFunc(slices.Clone(r.TypedNotes()), func(n diag.Note) bool { return n.Code == "drop-categories" })...)
+		}
 	}
-	return results
+	return redact.HideConfidential(results, env.confidential)
 }
 
 // writeDocumented continues a report for people with the results that --as-documented would give in place of rejections.
