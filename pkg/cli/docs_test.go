@@ -39,7 +39,7 @@ func TestDocsCommands(t *testing.T) {
 		if err := doc.GenMarkdown(cmd, &page); err != nil {
 			t.Fatal(err)
 		}
-		pages["cli/"+name+".md"] = strings.TrimRight(page.String(), "\n") + "\n"
+		pages["cli/"+name+".md"] = strings.TrimRight(strings.ReplaceAll(page.String(), boolValues, strings.Repeat(" ", len(boolValues))), "\n") + "\n"
 		for _, sub := range cmd.Commands() {
 			if sub.IsAvailableCommand() {
 				walk(sub)

@@ -117,6 +117,7 @@ func flagHelp(f *pflag.Flag) string {
 	single := pflag.NewFlagSet("", pflag.ContinueOnError)
 	single.AddFlag(f)
 	line := strings.TrimSuffix(single.FlagUsages(), "\n")
+	line = strings.Replace(line, boolValues, "", 1)
 	start := strings.Index(line, "--")
 	name, description, _ := strings.Cut(line[start:], "   ")
 	if name = line[:start] + name; len(name)+2 > column {
@@ -124,3 +125,6 @@ func flagHelp(f *pflag.Flag) string {
 	}
 	return fmt.Sprintf("%-*s%s\n", column, name, wrapAt(description, column))
 }
+
+// boolValues is what pflag appends to the name of every switch.
+const boolValues = "[=true|false]"

@@ -265,7 +265,6 @@ func (o *simulateOptions) write(cmd *cobra.Command, env *Env, outcome *scenario.
 		for _, v := range warnings {
 			out.Notes = append(out.Notes, "warning: "+v.String())
 		}
-		documented := redact.HideConfidential(&render.Simulation{Results: outcome.Documented}, env.confidential)
 		write := func(w io.Writer, format string, options render.Options) error {
 			report := *out
 			if isForPrograms(format) { // people get one note, and programs read each verdict
@@ -277,6 +276,7 @@ func (o *simulateOptions) write(cmd *cobra.Command, env *Env, outcome *scenario.
 			if err := report.Write(w, format, options); err != nil {
 				return err
 			}
+			documented := &render.Simulation{Results: o.withCauses(env, outcome.Documented, options.Verbose)}
 			return writeDocumented(w, documented, format, options)
 		}
 		return writeTargets(cmd.Context(), env, o.outputs, write, renderOptions(cmd, env))

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
@@ -42,7 +43,11 @@ func writeDocumented(w io.Writer, s *render.Simulation, format string, o render.
 	if len(s.Results) == 0 || format != "table" && format != "markdown" {
 		return nil
 	}
-	if _, err := fmt.Fprint(w, "\nIf the drops were applied as the API documents them (--as-documented):\n\n"); err != nil {
+	title := "If the drops were applied as the API documents them (--as-documented):"
+	if format == "markdown" {
+		title = "## " + strings.TrimSuffix(title, ":")
+	}
+	if _, err := fmt.Fprintf(w, "\n%s\n\n", title); err != nil {
 		return err
 	}
 	return s.Write(w, format, o)

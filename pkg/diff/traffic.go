@@ -185,7 +185,7 @@ func (r *Result) changedAddresses() map[string]bool {
 // comparedNotes returns the notes of a result without those that have one of the codes. It also omits the settings that have no
 // effect, which say nothing about a change.
 func comparedNotes(r *simulate.Result, omitted ...string) []string {
-	omitted = append(omitted, "weights-ignored", "no-hash-policy")
+	omitted = append(omitted, "weights-ignored", "hash-ineffective")
 	texts := slices.Clone(r.Notes)
 	for _, note := range r.TypedNotes() {
 		if slices.Contains(omitted, note.Code) {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
 )
 
@@ -155,8 +156,8 @@ func (d *Diff) withoutSourceNotes() *Diff {
 		a.Traffic = slices.Clone(a.Traffic)
 		for j := range a.Traffic {
 			t := &a.Traffic[j]
-			t.OldMessage = lastClause(t.OldMessage)
-			t.NewMessage = lastClause(t.NewMessage)
+			t.OldMessage = phrase.LastClause(t.OldMessage)
+			t.NewMessage = phrase.LastClause(t.NewMessage)
 			if t.Before == nil || t.After == nil || len(t.Clusters) == 0 && (len(t.Before.Notes) == 0) != (len(t.After.Notes) == 0) {
 				continue
 			}

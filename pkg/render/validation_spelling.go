@@ -2,6 +2,7 @@ package render
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -11,7 +12,7 @@ import (
 // isAboutSpelling reports whether a finding concerns only a deprecated or non-standard way to write something that works.
 // In most repositories, these outnumber all others.
 func isAboutSpelling(f *diag.Finding) bool {
-	return (f.Rule == "deprecated-field" || f.Rule == "json-lenient") && f.Severity < diag.Error
+	return slices.Contains([]string{"deprecated-field", "json-lenient", "enum-case"}, f.Rule) && f.Severity < diag.Error
 }
 
 // spellingLines writes one line for each field, with its first place and its count.

@@ -80,7 +80,7 @@ func (t *findingWriter) message(indent string, text ...span) {
 // logged prepares the message that a client logs.
 func (t *findingWriter) logged(message string) string {
 	if !t.Verbose {
-		message = lastClause(message)
+		message = phrase.LastClause(message)
 	}
 	return bounded(phrase.ClientMessage(message))
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/model/custombuild"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/lb/envoy"
 )
 
@@ -30,7 +31,10 @@ func (s *run) noteIneffective() {
 	}
 	if s.lacksHashPolicy() {
 		const text = "no route to this cluster has a hash_policy, so each request gets a random hash and no key is tied to an endpoint"
-		r.note("no-hash-policy", "%s", cmp.Or(s.arrival.HashNote, text))
+		r.note("hash-ineffective", "%s", cmp.Or(s.arrival.HashNote, text))
+	}
+	if s.ignoresHashPolicy() {
+		r.note("hash-ineffective", "a route's hash_policy has no effect on the choice of a host, because %s uses no hash", s.pickerName(&config))
 	}
 	if len(s.o.HashKeys) > 0 && r.pick == nil {
 		r.note("no-effect", "hash keys have no effect because the policy does not use a request hash")
@@ -121,6 +125,12 @@ func (s *run) lacksHashPolicy() bool {
 	routes, known := s.o.Clusters.(interface{ NeverHashed(*clusterv3.Cluster) bool })
 	matters := len(s.result.Endpoints) > 1 || len(s.o.HashKeys) > 0
 	return known && matters && s.result.pick != nil && s.arrival.Hash == nil && routes.NeverHashed(s.cluster())
+}
+
+// ignoresHashPolicy reports whether a route supplies a hash that the policy does not use.
+func (s *run) ignoresHashPolicy() bool {
+	routes, known := s.o.Clusters.(interface{ Usage(string) deployment.Usage })
+	return known && len(s.result.Endpoints) > 1 && s.result.pick == nil && !s.arrival.RandomHash && routes.Usage(s.cluster().GetName()).Hashed
 }
 
 // agedHostIsAlone reports whether a host that was given an age has no other to leave requests to.

@@ -4,12 +4,15 @@ import (
 	"context"
 	"errors"
 	"io"
+	"strings"
 
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
 )
 
 // link is one bidirectional stream and the goroutines that serve it. Everything that comes goes to the inbox of its
@@ -132,5 +135,9 @@ func streamError(method string, err error) error {
 		return nil
 	}
 	st := status.Convert(err)
-	return &StreamError{Method: method, Code: st.Code(), Text: st.Message()}
+	text := st.Message()
+	if strings.Contains(text, connfail.TunnelRefused) { // gRPC quotes the web proxy's whole reply
+		text, _, _ = strings.Cut(text, `\\r\\n`)
+	}
+	return &StreamError{Method: method, Code: st.Code(), Text: text}
 }

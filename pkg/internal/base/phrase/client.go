@@ -10,3 +10,36 @@ func ClientMessage(message string) string {
 	}
 	return strings.NewReplacer(", near <pos>", "", "<dump>", "...").Replace(strings.TrimSuffix(message, ": <dump>"))
 }
+
+// clauseStarts precede the cause in Envoy's messages. What comes before it spells out a path, which a finding already
+// shows as a line of the file.
+var clauseStarts = [...]string{" | caused by ", "Proto constraint validation failed (", ", near <pos>: "}
+
+// deprecationAdvice starts the sentences that Envoy appends to every message about a deprecated field.
+const deprecationAdvice = " This configuration will be removed from Envoy soon."
+
+// LastClause cuts a message of Envoy to its cause, which can still be searched for in a log.
+func LastClause(message string) string {
+	if cause, _, found := strings.Cut(message, deprecationAdvice); found {
+		return cause + " …"
+	}
+	for _, start := range clauseStarts {
+		before, clause, found := cutLast(message, start)
+		if !found {
+			continue
+		}
+		if inside, _, closed := cutLast(clause, ")"); closed && strings.Contains(before+start, " (") {
+			clause = inside
+		}
+		return "… " + clause
+	}
+	return message
+}
+
+func cutLast(s, separator string) (before, after string, found bool) {
+	i := strings.LastIndex(s, separator)
+	if i < 0 {
+		return s, "", false
+	}
+	return s[:i], s[i+len(separator):], true
+}

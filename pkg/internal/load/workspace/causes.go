@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -64,11 +65,11 @@ func findCause(report validate.Report, client, message, name string) (first *dia
 }
 
 // Describe says why a client does not accept the configuration of a result: with the message, place and hint of the finding,
-// or else in the client's words.
+// or else with the end of the client's message.
 func (c *Causes) Describe(r *simulate.Result) string {
 	f := c.Find(r.Client, r.Message, r.File, r.Name)
 	if f == nil {
-		return r.Message
+		return phrase.LastClause(r.Message)
 	}
 	place := f.File + ":" + f.Span.Start.String()
 	if !f.Span.IsKnown() {

@@ -46,7 +46,7 @@ var successors = map[string]string{
 
 	"AuthorizationRequest.allowed_headers":                 "use allowed_headers of ExtAuthz",
 	"CertificateValidationContext.match_subject_alt_names": "use match_typed_subject_alt_names",
-	"CommonDirectionConfig.content_type":                   "use content_type_matcher, if your Envoy has it",
+	"CommonDirectionConfig.content_type":                   "use content_type_matcher, if your release has it",
 	"FileAccessLog.format":                                 "use log_format.text_format_source.inline_string",
 	"FileAccessLog.json_format":                            "use log_format.json_format",
 	"FileAccessLog.typed_json_format":                      "use log_format.json_format",

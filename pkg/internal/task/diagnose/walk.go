@@ -146,10 +146,11 @@ func (w *walk) examineTarget(t simulate.Target, o *simulate.Options, from origin
 	case !w.asksAbout(t.Cluster, r):
 		w.reached[r] = true
 		return nil
-	case !w.narrowed() && w.plainlyHealthy(r) && !mayHaveIneffectiveSettings(t, r): // most clusters of a large proxy
+	case !w.narrowed() && w.plainlyHealthy(r) && !mayHaveIneffectiveSettings(t, r, o.Clusters): // most clusters of a large proxy
 		w.visit(&part{ClusterShare: simulate.ClusterShare{Name: t.Cluster, Share: 1}, origin: from, resource: r})
 		return nil
 	}
+	t.RandomHash = false // the target stands for every route to the cluster
 	return w.examineSplit(&simulate.Split{Name: t.Cluster, Targets: []simulate.Target{t}}, o, from)
 }
 
@@ -169,12 +170,13 @@ func (w *walk) plainlyHealthy(r *eds.Resource) bool {
 }
 
 // mayHaveIneffectiveSettings reports whether a route and its cluster may not fit together, which only a simulation shows.
-func mayHaveIneffectiveSettings(t simulate.Target, r *eds.Resource) bool {
+func mayHaveIneffectiveSettings(t simulate.Target, r *eds.Resource, clusters simulate.ClusterSet) bool {
 	if r.Cluster == nil {
 		return false
 	}
 	policy := eds.EnvoyPolicy(r.Cluster.Message, eds.NewestEnvoy)
-	return len(t.MetadataMatch) > 0 || t.RandomHash && policy.Picker().Hash != nil
+	routes, known := clusters.(interface{ Usage(string) deployment.Usage })
+	return len(t.MetadataMatch) > 0 || known && routes.Usage(t.Cluster).Hashed != (policy.Picker().Hash != nil)
 }
 
 func (w *walk) examineSplit(split *simulate.Split, o *simulate.Options, from origin) error {
@@ -200,7 +202,7 @@ func (w *walk) examineSplit(split *simulate.Split, o *simulate.Options, from ori
 		w.addAssumptions(result)
 	}
 	for _, n := range result.TypedNotes() { // ignored weights are findings, and so causes
-		if n.Code == "no-effect" || n.Code == "no-hash-policy" {
+		if n.Code == "no-effect" || n.Code == "hash-ineffective" || n.Code == "unresolved" && (w.Endpoints != nil || w.Name != "") {
 			w.addNotes(n)
 		}
 	}
@@ -232,7 +234,7 @@ func noteText(notes diag.Notes, code string) string {
 func (w *walk) addAssumptions(result *simulate.Result) {
 	covered := []string{
 		"cluster-source", "node-source", "cluster-missing", "endpoints-unknown", "aggregate-empty", "no-route", "connection-closed", "cluster_header",
-		"upgrade_configs", "subset-fallback", "partial-input", "ignored-text", "circuit-breaker", "weights-ignored", "invalid-header", "socket-option",
+		"upgrade_configs", "subset-fallback", "partial-input", "ignored-text", "circuit-breaker", "weights-ignored", "unresolved", "invalid-header", "socket-option",
 		"aggregate-unusable",
 	}
 	for _, n := range result.TypedNotes() {
@@ -240,7 +242,6 @@ func (w *walk) addAssumptions(result *simulate.Result) {
 		case n.Code == "untraced":
 			w.gap("the way of the request: "+n.Text, "")
 		case n.Code == "filters" && w.Endpoints == nil: // a gap, unless the question is about shares
-		case n.Code == "unresolved" && w.Endpoints == nil: // it limits only shares
 		case !admindump.IsStateRule(n.Code) && !slices.Contains(covered, n.Code):
 			w.addNotes(n)
 		}

@@ -199,6 +199,9 @@ func (v *Verdict) Approvals(reasons []Reason) (arguments []string) {
 		return arguments
 	}
 	kind, _, _ := strings.Cut(arguments[0], ":")
+	if kind == reasonRejected { // one error can reject several files, and the kind would approve every later error too
+		return arguments
+	}
 	wide, err := ParseAcceptance(kind)
 	if err != nil || slices.ContainsFunc(withRelated(reasons), func(r Reason) bool { return !wide.Approves(r) }) ||
 		slices.ContainsFunc(withRelated(v.Reasons), func(r Reason) bool { return !own[r.Accept] && wide.Approves(r) }) {

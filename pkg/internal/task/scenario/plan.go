@@ -32,7 +32,7 @@ type Outcome struct {
 	Sweeps  []*simulate.Sweep  // with Plan.Sweep, one per subject that has selected endpoints
 	// NotSwept are the results that have no sweep because they have no shares.
 	NotSwept []*simulate.Result
-	// Documented has the shares that the API documents, for each result that is rejected only for its drops.
+	// Documented has what the API documents for each result that is rejected for its drops: shares, or the next error.
 	Documented []*simulate.Result
 
 	plan      *Plan
@@ -163,7 +163,7 @@ func (p *Plan) simulate(s *Subject, out *Outcome, progress func(float64)) error 
 	}
 	out.Results = append(out.Results, result)
 	if Rejected(result) && slices.ContainsFunc(result.TypedNotes(), func(n diag.Note) bool { return n.Needs == diag.NeedsDocumented }) {
-		if r, err := s.Simulate(documented); err == nil && r.Accepted() {
+		if r, err := s.Simulate(documented); err == nil && r.Message != result.Message {
 			r.WhatIfs = p.WhatIfs
 			out.Documented = append(out.Documented, r)
 		}

@@ -1,6 +1,10 @@
-package render
+package phrase_test
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+)
 
 func TestLastClause(t *testing.T) {
 	for _, tt := range []struct{ message, want string }{
@@ -20,8 +24,8 @@ func TestLastClause(t *testing.T) {
 		},
 		{"malformed IP address: web. Consider setting resolver_name", "malformed IP address: web. Consider setting resolver_name"},
 	} {
-		if got := lastClause(tt.message); got != tt.want {
-			t.Errorf("lastClause(%q) = %q, want %q", tt.message, got, tt.want)
+		if got := phrase.LastClause(tt.message); got != tt.want {
+			t.Errorf("phrase.LastClause(%q) = %q, want %q", tt.message, got, tt.want)
 		}
 	}
 }
