@@ -97,7 +97,8 @@ func TestLargeSiteFitsAScreen(t *testing.T) {
 				t.Errorf("the report grows with the site:\n%s", out)
 			}
 			visible := slices.Concat(lines[:min(len(lines), 30)], lines[max(len(lines)-30, 0):])
-			if !strings.Contains(strings.Join(visible, ""), tt.fault) {
+			unwrapped := strings.Join(strings.Fields(strings.Join(visible, "")), " ")
+			if !strings.Contains(unwrapped, tt.fault) {
 				t.Errorf("the first and last 30 lines lack %q:\n%s", tt.fault, out)
 			}
 		})
@@ -120,6 +121,8 @@ func TestLargeSiteDetails(t *testing.T) {
 	}
 	check("simulate mesh --name service-3", "Envoy uses", 1)
 	check("simulate weights", "The shares show no lost requests.\n", 1)
+	check(`simulate mesh --assert name!="service-15"`, "The worst is service-15: assertion is false", 1)
+	check("diff --gate harm mesh rolled", "in all: ", 1)
 	check("validate ring-100", "no problems found", 1)
 	check("why "+testsite.ClustersPage+" "+testsite.StatsPage, "requests fail:", 1)
 

@@ -271,7 +271,8 @@ func (o *simulateOptions) write(cmd *cobra.Command, env *Env, outcome *scenario.
 				report.Results = redact.HideConfidential(outcome.WithObstacles(out.Results), env.confidential)
 				report.Before = redact.HideConfidential(outcome.WithObstacles(out.Before), env.confidential)
 			} else {
-				report.Results = o.withCauses(env, out.Results, options.Verbose)
+				results := redact.HideConfidential(outcome.WithViolations(violations), env.confidential)
+				report.Results = o.withCauses(env, results, options.Verbose)
 			}
 			if err := report.Write(w, format, options); err != nil {
 				return err

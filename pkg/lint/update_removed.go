@@ -20,13 +20,15 @@ func removedHostKept(u *Update, report func(diag.Problem)) {
 			continue
 		}
 		does := "keeps its traffic"
+		hint := "mark it UNHEALTHY in an earlier update, or set ignore_health_on_host_removal in the cluster"
 		if isDraining(was.GetHealthStatus()) {
 			does = "stays, excluded as DRAINING," // so that it gets requests in panic only
+			hint = ""
 		}
 		report(diag.Problem{
 			Rule: "removed-host-kept", Path: was.path,
 			Message: fmt.Sprintf("endpoint %s is removed, but %s while its health checks pass (ignore_health_on_host_removal is not set)", was.address, does),
-			Hint:    "mark it UNHEALTHY in an earlier update, or set ignore_health_on_host_removal in the cluster",
+			Hint:    hint,
 		})
 	}
 }

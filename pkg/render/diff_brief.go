@@ -199,23 +199,23 @@ func (b brief) list() (page blocks) {
 			}
 			page.add(item)
 		}
-		if hidden > 0 {
-			page.add(paragraph{prefix: "  ", marker: indent + "- ", text: plain(andMore(hidden, "edits"))})
+		if len(hidden) > 0 {
+			page.add(paragraph{prefix: "  ", marker: indent + "- ", text: plain(countHidden(hidden))})
 		}
 		if load := b.highestLoad(); n == 0 && load != "" {
 			page.add(paragraph{prefix: "  ", marker: "- ", text: plain(load), wrap: wrapOnTerminal})
 		}
 	}
 	if counted {
-		page.add(paragraph{prefix: "  ", marker: "- ", text: plain("--show-all lists the hosts")})
+		page.add(paragraph{prefix: "  ", marker: "- ", text: plain(b.hostsLine()), wrap: wrapOnTerminal})
 	}
 	return page
 }
 
-// shortList returns the entries of a section that text and Markdown show, and the number of edits that they leave out.
-func (b brief) shortList(s section) (shown []*entry, hidden int) {
+// shortList returns the entries of a section that text and Markdown show, and those that they leave out.
+func (b brief) shortList(s section) (shown, hidden []*entry) {
 	if b.showsEverything() {
-		return s.list, 0
+		return s.list, nil
 	}
 	named := maxNamedHosts
 	shown = withHostsCounted(s.list, named)

@@ -79,6 +79,12 @@ func countedWords(changes []*diff.Change) string {
 	return strings.Join(parts, ", ")
 }
 
+// hostTotals counts the hosts that are added or removed, or whose health changes.
+func hostTotals(changes []*diff.Change) string {
+	ofHosts, _ := partition(changes, func(c *diff.Change) bool { return addsOrRemovesHost(c) || c.Kind == diff.Health })
+	return countedWords(ofHosts)
+}
+
 // withHostsCounted gives each subject one entry that counts its changed hosts, if the list names too many to read.
 func withHostsCounted(list []*entry, limit int) []*entry {
 	ofHosts, counted := partition(list, func(e *entry) bool { return len(e.hosts) > 0 && len(e.reasons) == 0 })
@@ -105,25 +111,45 @@ func withHostsCounted(list []*entry, limit int) []*entry {
 }
 
 // worstEntries shortens a long list to the entries with the most harm or the most changes, and one of each other kind.
-func worstEntries(list []*entry, limit int) (shown []*entry, hiddenEdits int) {
+func worstEntries(list []*entry, limit int) (shown, rest []*entry) {
 	list = worstFirst(list, func(e *entry) float64 {
 		if len(e.reasons) == 0 {
 			return float64(len(e.changes))
 		}
-		return changeProblem(e.subject.Result).severity + largestMoveOf(e.subject)
+		return harmTo(e.subject)
 	})
 	harmful, others := partition(list, func(e *entry) bool { return len(e.reasons) > 0 && e.reasons[0].Level == impact.Fail })
 	blocking, others := partition(others, (*entry).blocks)
-	shown, rest := shortlist(slices.Concat(harmful, blocking, others), limit, func(e *entry) string {
+	return shortlist(slices.Concat(harmful, blocking, others), limit, func(e *entry) string {
 		if len(e.reasons) == 0 {
 			return changeKinds(e.changes)
 		}
 		return fmt.Sprintln(e.reasons[0].Level, e.reasons[0].Kind, changeKinds(e.changes))
 	})
-	for _, e := range rest {
-		hiddenEdits += max(e.merged, 1)
+}
+
+// countHidden is the line that stands for the entries that were left out.
+func countHidden(hidden []*entry) string {
+	edits := 0
+	for _, e := range hidden {
+		edits += max(e.merged, 1)
 	}
-	return shown, hiddenEdits
+	if edits == len(hidden) {
+		return andMore(edits, "edits")
+	}
+	subjects := groupBy(hidden, func(e *entry) string { return e.sites[0].label })
+	return andMore(edits, "edits to "+escape.Count(len(subjects), "resource"))
+}
+
+// hostsLine follows a list in which hosts are counted. It gives the totals if several subjects have changes.
+func (b brief) hostsLine() string {
+	const advice = "--show-all lists the hosts"
+	changed, _ := partition(b.Subjects, func(s impact.Subject) bool { return len(s.Changes) > 0 })
+	if len(changed) <= 1 {
+		return advice
+	}
+	changes := mapped(changed, func(s impact.Subject) []*diff.Change { return pointersTo(s.Changes) })
+	return joinNonEmpty("; ", labelled("in all:", hostTotals(slices.Concat(changes...))), advice)
 }
 
 // changeKinds is equal for lists that have the same kinds of changes.

@@ -18,6 +18,9 @@ func largestMoveOf(s *impact.Subject) float64 {
 	return (&DiffAssignment{Result: s.Result}).largestMove()
 }
 
+// harmTo ranks subjects by their new problems, and then by the traffic that moves.
+func harmTo(s *impact.Subject) float64 { return changeProblem(s.Result).severity + largestMoveOf(s) }
+
 // hasTable reports whether the shares of a client say more than the entries do. They do not if nothing or everything moves.
 // -v shows them anyway.
 func (b brief) hasTable(s *impact.Subject, t *diff.Traffic) bool {
@@ -83,6 +86,7 @@ func (b brief) tables(moving []*impact.Subject) (page blocks) {
 	moving = worstFirst(moving, largestMoveOf)
 	limit := maxTables
 	if len(moving) > manyItems {
+		moving = worstFirst(moving, harmTo)
 		limit = 1
 	}
 	var subjects [][]site

@@ -18,7 +18,7 @@ func changeProblem(r *diff.Result) (worst problem) {
 			var p problem
 			switch verdict := diag.VerdictKind(t.NewVerdict); {
 			case verdict != diag.Accept && verdict != diag.NotApplicable:
-				p = problem{severity: refused, status: "verdict: " + t.NewVerdict, details: oneLine(verdictShift(t))}
+				p = problem{severity: refused, status: refusalStatus(t.NewVerdict), details: oneLine(verdictShift(t))}
 			case t.Before != nil && t.After != nil && losesMore(t):
 				p = worstProblem(t.After)
 			}
@@ -91,9 +91,17 @@ func namedFindings(name string, findings []DiffFinding) []DiffFinding {
 // verdict counts the changes, and names the worst problem that they cause.
 func (g diffGroups) verdict() paragraph {
 	text := plain(g.summary())
+	if isLarge(len(g.computed), countChanges(g.computed)) {
+		totals := hostTotals(slices.Concat(mapped(g.computed, func(a DiffAssignment) []*diff.Change { return pointersTo(a.Changes) })...))
+		summary := joinNonEmpty(": ", escape.Count(len(g.computed), "resource")+" changed", totals) + "."
+		if len(g.notComputed) > 0 {
+			summary += " The effect of " + escape.Count(countChanges(g.notComputed), "more change") + " is not computed."
+		}
+		text = plain(summary)
+	}
 	if troubled, _ := partition(rankedSubjects(g.computed), changedSubject.hasProblem); len(troubled) > 0 {
-		worst := fmt.Sprintf(" Problems in %s. The worst is %s: %s.", escape.Count(len(troubled), "resource"), troubled[0].Name, troubled[0].details)
-		text = append(text, span{text: worst, style: red})
+		worst := fmt.Sprintf(" Problems in %s. The worst is %s: %s", escape.Count(len(troubled), "resource"), troubled[0].Name, troubled[0].details)
+		text = append(text, span{text: sentence(worst), style: red})
 	}
 	return paragraph{text: text, hang: 2, wrap: wrapOnTerminal}
 }

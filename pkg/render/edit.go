@@ -94,7 +94,7 @@ func countedMessages(messages []string) (counted []string) {
 			counted = append(counted, fmt.Sprintf("%d changes such as %s", len(same), same[0]))
 		}
 	}
-	return append(counted, fmt.Sprintf("-v lists all %d changes", len(messages)))
+	return append(counted, "-v lists each one")
 }
 
 // unappliedBlocks puts each hint after the last finding that it is for. It is not wrapped, so that a command in it can be copied.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -155,6 +156,9 @@ func (d *Diff) withNotesOnce(showAll bool) *Diff {
 func resultNotes(r *simulate.Result) []partNote {
 	notes := plainNotes(r.Notes)
 	for i, n := range r.TypedNotes() {
+		if n.Code == scenario.ViolationNote { // they come last, and the command reports them itself
+			return notes[:i]
+		}
 		if r.FormatNote(n) == r.Notes[i] { // unless the caller has reworded it
 			notes[i] = partNote{subject: n.Subject, ofCluster: r.IsAboutCluster(n)}
 			n.Subject = ""

@@ -36,6 +36,8 @@ func overviewFooter(hidden, troubled int, unit, flag string) string {
 	advice := flag + " shows one in detail, and --show-all shows all"
 	more := "... and " + escape.Count(hidden, "more "+unit)
 	switch {
+	case troubled > 0 && troubled == hidden:
+		return more + " with problems; " + advice
 	case troubled > 0:
 		return fmt.Sprintf("%s, %d of them with problems; %s", more, troubled, advice)
 	case hidden > 0:

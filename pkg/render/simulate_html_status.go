@@ -21,6 +21,7 @@ const (
 	drops
 	overloads
 	fails
+	violates
 	refused
 )
 
@@ -33,13 +34,20 @@ type problem struct {
 // kind is equal for problems that differ only in their figures.
 func (p problem) kind() string { return withoutNumbers(p.status) }
 
+func refusalStatus(verdict string) string {
+	if verdict == string(diag.Rejected) {
+		return "rejected"
+	}
+	return "verdict: " + verdict
+}
+
 func worstProblem(r *simulate.Result) problem {
 	dead := deadShare(r)
 	switch {
 	case r.Verdict == string(diag.NotApplicable):
 		return problem{status: "not simulated"}
 	case !r.Accepted():
-		return problem{refused, "verdict: " + r.Verdict, oneLine(headline(r))}
+		return problem{refused, refusalStatus(r.Verdict), oneLine(headline(r))}
 	case r.Outcome != nil && r.Outcome.Failed > r.Dropped+r.Unavailable+1e-12:
 		failed := phrase.PercentColumn(r.Outcome.Failed)
 		return problem{fails + r.Outcome.Failed, failed + " fail", failed + " of requests fail"}

@@ -6,8 +6,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diff"
-	"github.com/edsctl/edsctl/pkg/internal/base/escape"
-	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -27,21 +26,44 @@ func (r overviewRow) statusInText() string {
 	switch {
 	case r.hasProblem() && r.severity < drops: // one of --failures
 		return withoutRepeatedRegion(r.details)
+	case r.severity >= violates && r.severity < refused:
+		return withoutRepeatedRegion(r.details)
 	case r.hasProblem(), r.isUntraced(), len(r.Endpoints) == 0:
 		return r.status
 	case slices.ContainsFunc(r.Notes, func(note string) bool { return deniesFailover(r.Result, note) }):
 		return "loses requests until hosts are marked down"
+	case r.hotness() > 1:
+		return fmt.Sprintf("no lost requests, but one host gets %.0f times the mean", r.hotness())
 	case len(r.Failures) > 0:
 		return "no single failure loses requests"
 	}
 	return "no lost requests"
 }
 
-// rankedResults puts the worst problems first, and then the results with the smallest share of healthy hosts.
+// hotness returns the largest share of a host as a multiple of the mean, or 1 if that is not remarkable.
+func (r overviewRow) hotness() float64 {
+	const remarkable = 3
+	if _, most, mean := spread(r.Result); most != nil && most.Share >= remarkable*mean {
+		return most.Share / mean
+	}
+	return 1
+}
+
+// withViolation raises the problem of a result that fails --assert, --capacity or --max-failed.
+func withViolation(p problem, r *simulate.Result) problem {
+	for i, n := range r.TypedNotes() {
+		if n.Code == scenario.ViolationNote && p.severity < refused {
+			return problem{violates + p.severity/refused, r.Notes[i], joinNonEmpty("; ", r.Notes[i], p.details)}
+		}
+	}
+	return p
+}
+
+// rankedResults puts the worst problems first, and then the results with few healthy hosts or a hot one.
 func (s *Simulation) rankedResults() []overviewRow {
 	rows := make([]overviewRow, len(s.Results))
 	for i, r := range s.Results {
-		rows[i] = overviewRow{Result: r, problem: worstProblem(r)}
+		rows[i] = overviewRow{Result: r, problem: withViolation(worstProblem(r), r)}
 		if s.Before != nil {
 			rows[i].before = s.Before[i]
 		}
@@ -50,7 +72,7 @@ func (s *Simulation) rankedResults() []overviewRow {
 		if r.hasProblem() || len(r.Endpoints) == 0 {
 			return r.severity - 1
 		}
-		return -*healthyCell(r.Result).value
+		return -*healthyCell(r.Result).value / r.hotness()
 	})
 }
 
@@ -107,9 +129,15 @@ func (s *Simulation) overviewBlocks(m medium) (page blocks) {
 	if whatIfs := rows[0].WhatIfs; len(whatIfs) > 0 {
 		page.add(paragraph{text: painted(whatIfLine(whatIfs), yellow), wrap: wrapOnTerminal})
 	}
-	shown, rest := shortlist(rows, overviewRows, func(r overviewRow) string {
+	refusals, _ := partition(rows, func(r overviewRow) bool { return r.severity == refused })
+	reasons := foldRemarks(mapped(refusals, func(r overviewRow) remark { return remark{r.details, r.Name} }))
+	limit := overviewRows
+	if len(refusals) > limit { // their rows say nothing but that
+		limit = fewItems
+	}
+	shown, rest := shortlist(rows, limit, func(r overviewRow) string {
 		if r.hasProblem() {
-			return r.kind()
+			return r.kind() + worstProblem(r.Result).kind()
 		}
 		return withoutNumbers(r.statusInText())
 	})
@@ -124,8 +152,10 @@ func (s *Simulation) overviewBlocks(m medium) (page blocks) {
 	troubled, _ := partition(rest, overviewRow.hasProblem)
 	table.footer = overviewFooter(len(rest), len(troubled), unit, flag)
 	page.add(table, gap{})
-	refusals, _ := partition(rows, func(r overviewRow) bool { return r.severity == refused })
-	for _, text := range foldRemarks(mapped(refusals, func(r overviewRow) remark { return remark{r.details, r.Name} })) {
+	if len(reasons) == 1 { // the verdict has it
+		return page
+	}
+	for _, text := range reasons {
 		page.add(paragraph{text: painted(text, red), hang: 2, wrap: wrapOnTerminal, problem: true})
 	}
 	return page
@@ -141,33 +171,4 @@ func (s *Simulation) unit() (noun, flag string) {
 		noun = "result"
 	}
 	return noun, flag
-}
-
-// verdict counts the results that have problems, and names the worst.
-func (s *Simulation) verdict() paragraph {
-	noun, _ := s.unit()
-	all := escape.Count(len(s.Results), noun)
-	troubled, fine := partition(s.rankedResults(), overviewRow.hasProblem)
-	untraced, fine := partition(fine, overviewRow.isUntraced)
-	text, colour := "The shares show no lost requests", unstyled
-	switch {
-	case len(troubled) > 0:
-		colour = red
-		text = cmp.Or(troubled[0].Name, "(no name)") + ": " + troubled[0].details
-		if len(s.Results) > 1 {
-			text = fmt.Sprintf("Problems in %d of %s. The worst is %s", len(troubled), all, text)
-		}
-	case undetectedFailure(s, nil) != "":
-		colour = yellow
-		text = "Requests are lost until the failed hosts are marked down"
-	case len(fine) == 0:
-		text = "Whether requests are lost is not known"
-	case len(s.Results) > 1:
-		text += " in " + escape.Count(len(fine), noun)
-	}
-	if len(untraced) > 0 {
-		names := mapped(untraced, func(r overviewRow) string { return r.Name })
-		text += ". Not followed to an endpoint: " + phrase.List(names, phrase.Few)
-	}
-	return paragraph{text: painted(text+".", colour), hang: 2, wrap: wrapOnTerminal}
 }

@@ -140,9 +140,9 @@ func (row *shareRow) bounds(figure func(*shareRow) float64) (least, most float64
 	return least, most
 }
 
-// extremes names the hosts with the largest and the smallest share, among those that get requests. It is empty if they are equal.
-func extremes(r *simulate.Result) string {
-	var most, least *simulate.Endpoint
+// spread returns the hosts with the smallest and the largest share, and the mean, among those that get requests. The hosts are
+// nil if none does.
+func spread(r *simulate.Result) (least, most *simulate.Endpoint, mean float64) {
 	var sum, count float64
 	for i := range r.Endpoints {
 		e := &r.Endpoints[i]
@@ -158,9 +158,15 @@ func extremes(r *simulate.Result) string {
 			least = e
 		}
 	}
+	return least, most, sum / max(count, 1)
+}
+
+// extremes describes the spread. It is empty if the shares are equal.
+func extremes(r *simulate.Result) string {
+	least, most, mean := spread(r)
 	if most == nil || most.Share-least.Share < roundingError {
 		return ""
 	}
 	return fmt.Sprintf("largest share: %s, %s (%.1f times the mean); smallest: %s, %s",
-		most.Address, phrase.PercentColumn(most.Share), most.Share*count/sum, least.Address, phrase.PercentColumn(least.Share))
+		most.Address, phrase.PercentColumn(most.Share), most.Share/mean, least.Address, phrase.PercentColumn(least.Share))
 }

@@ -23,6 +23,7 @@ const (
 type localityOutage struct {
 	level, name       string
 	inside, elsewhere census
+	hasOthers         bool // other localities fail too, and are not counted in elsewhere
 }
 
 // locatedHost is a host of a running proxy, with what its counters and health say about it.
@@ -112,6 +113,7 @@ func findOutages(hosts []locatedHost) map[[2]string]*localityOutage {
 	outages := map[[2]string]*localityOutage{}
 	for _, suspect := range suspects {
 		o := newOutage(suspect)
+		o.hasOthers = len(suspects) > 1
 		var explained []locatedHost
 		for _, own := range grouping.By(suspect, cluster) {
 			others := elsewhere[own[0].cluster]

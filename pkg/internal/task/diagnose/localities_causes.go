@@ -65,13 +65,13 @@ func (d *diagnosis) localityCause(o *localityOutage, parts []*Cause) *Cause {
 	worst := parts[0]
 	c := &Cause{
 		Code: localityFailing, Effect: worst.Effect, Subject: o.name, Message: o.String(), stage: atCluster, proxy: worst.proxy,
-		Fix: fmt.Sprintf("check the %s and the network path to it; until it recovers, drain or remove its hosts", o.level),
+		Fix: fmt.Sprintf("check the %s's network and what its hosts depend on; until it recovers, drain or remove them", o.level),
 	}
 	if o.inside[isFailing] == 0 {
-		c.Fix = fmt.Sprintf("check the %s and the network path to it, and that the other hosts can take its load", o.level)
+		c.Fix = fmt.Sprintf("check the %s's network and what its hosts depend on, and that the other hosts can take its load", o.level)
 	}
 	if worst.toEject != "" {
-		c.Fix += fmt.Sprintf("; to have Envoy eject such hosts from cluster %q, %s", worst.Subject, worst.toEject)
+		c.Fix += fmt.Sprintf("; Envoy can also eject such hosts: in cluster %q, for example, %s", worst.Subject, worst.toEject)
 	}
 	var failed int64
 	for _, part := range parts {
@@ -103,8 +103,12 @@ func (o *localityOutage) String() string {
 		fail, work = "are unhealthy", "are healthy"
 	}
 	inside, elsewhere := o.inside.sample(byHealth), o.elsewhere.sample(byHealth)
-	text := fmt.Sprintf("%d of %d hosts in %s %s %s, while %d of %d elsewhere %s",
-		inside.failed, inside.total, o.level, o.name, fail, elsewhere.total-elsewhere.failed, elsewhere.total, work)
+	where := "elsewhere in the affected clusters"
+	if o.hasOthers {
+		where = "outside the failing localities"
+	}
+	text := fmt.Sprintf("%d of %d hosts in %s %s %s, while %d of %d %s %s",
+		inside.failed, inside.total, o.level, o.name, fail, elsewhere.total-elsewhere.failed, elsewhere.total, where, work)
 	if !byHealth && o.inside[isIdle]+o.elsewhere[isIdle] > 0 {
 		text += " (not counting hosts without requests)"
 	}

@@ -94,6 +94,8 @@ func (a *auditor) addFailures(l *ledger, e *entry, effect Effect, blamed []hostC
 		c.Message += "; clients do not notice, as with a mirror or a filter that fails open"
 	case e.waitsForResponse() && a.queuesRequests(l):
 		a.mentionQueue(c, l)
+	case c.outage != nil: // ejection must make room for the failing hosts of other localities too
+		a.lookPastHosts(c, l, e.reason, l.blamed(e.blame))
 	case e.weight == outage || e == l.largest():
 		a.lookPastHosts(c, l, e.reason, blamed)
 	}

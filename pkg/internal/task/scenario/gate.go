@@ -26,6 +26,25 @@ func (v Violation) String() string {
 	return fmt.Sprintf("%s (%s): %s", v.Result.Name, v.Result.Client, v.Message)
 }
 
+// ViolationNote is the code of the notes that WithViolations adds.
+const ViolationNote = "violation"
+
+// WithViolations returns the results with a note for each of their violations, by which a report can rank them.
+func (o *Outcome) WithViolations(violations []Violation) []*simulate.Result {
+	notes := map[*simulate.Result][]diag.Note{}
+	for _, v := range violations {
+		notes[v.Result] = append(notes[v.Result], diag.Note{Code: ViolationNote, Text: v.Message})
+	}
+	results := slices.Clone(o.Results)
+	for i, r := range results {
+		if len(notes[r]) > 0 {
+			results[i] = new(*r)
+			results[i].AddNotes(notes[r]...)
+		}
+	}
+	return results
+}
+
 // Violations checks every result that has shares against the assertions and the limits of the plan.
 func (o *Outcome) Violations(assertions []*assertion.Assertion) ([]Violation, error) {
 	scope := o.scope(assertions)
