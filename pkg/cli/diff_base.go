@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,6 +17,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/config"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/load/moved"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/gittree"
@@ -26,6 +28,11 @@ func (r *diffRun) revisionSides(ctx context.Context, c workspace.Config, paths [
 	if len(paths) == 0 {
 		paths = []string{r.revision.Root()}
 	}
+	paths = slices.Clone(paths)
+	for i, path := range paths {
+		paths[i] = r.revision.Spelling(path)
+	}
+	c.ClusterFile = r.revision.Spelling(c.ClusterFile)
 	changes, err := r.revision.Changes(ctx, slices.ContainsFunc(slices.Concat(paths, r.variables.fileNames()), r.isNew))
 	if err != nil {
 		return sides, nil, err
@@ -42,6 +49,7 @@ func (r *diffRun) revisionSides(ctx context.Context, c workspace.Config, paths [
 	if err != nil {
 		return sides, nil, err
 	}
+	origins := r.origins(ctx, c.Input.Tree, paths, changes)
 	for _, path := range slices.Concat(paths, r.hiddenDirectories(paths, changes.Files, c.Input.Exclude)) {
 		if _, isLive := source.Parse(path); isLive || path == "-" {
 			return sides, nil, usagef("--base compares files of the checkout, not %s", source.RedactURL(path))
@@ -50,10 +58,7 @@ func (r *diffRun) revisionSides(ctx context.Context, c workspace.Config, paths [
 			return sides, nil, hint.With(fmt.Errorf("%s: git has no version of it, because it is ignored, in a submodule or outside the checkout", path),
 				"to compare generated files, generate both versions and give their two directories")
 		}
-		old := path
-		if from, ok := changes.RenamedFrom[r.revision.Abs(path)]; ok {
-			old = r.revision.Rel(from)
-		}
+		old := cmp.Or(origins[r.revision.Rel(r.revision.Abs(path))], path)
 		inOld, inNew := names(ctx, was.config, old), names(ctx, now.config, path)
 		if inOld {
 			was.paths = append(was.paths, old)
@@ -62,6 +67,7 @@ func (r *diffRun) revisionSides(ctx context.Context, c workspace.Config, paths [
 			now.paths = append(now.paths, path)
 		}
 	}
+	r.addOrigins(&was, origins)
 	for _, module := range changes.Submodules {
 		inside := func(path string) bool { return contains(r.revision.Abs(path), module) }
 		if name := r.revision.Rel(module); slices.ContainsFunc(paths, inside) && !excluded(name) {
@@ -76,6 +82,42 @@ func (r *diffRun) revisionSides(ctx context.Context, c workspace.Config, paths [
 		err = r.renderRevisions(ctx, &sides)
 	}
 	return sides, submodules, err
+}
+
+// origins returns the old names of the files that were moved into the paths, by their new names.
+func (r *diffRun) origins(ctx context.Context, disk input.Tree, paths []string, changes gittree.Changes) map[string]string {
+	if slices.Contains(paths, r.revision.Root()) {
+		return nil
+	}
+	change := moved.Change{Old: r.revision, New: disk, Files: r.checkout.Changed, RenamedFrom: map[string]string{}}
+	for to, from := range changes.RenamedFrom {
+		change.RenamedFrom[r.revision.Rel(to)] = r.revision.Rel(from)
+	}
+	return change.Origins(ctx, r.checkout.InScope)
+}
+
+// addOrigins extends the old side by moved files. It finds them through their directories, as the new side does, because a
+// file that is named has to be Envoy's.
+func (r *diffRun) addOrigins(was *diffSide, origins map[string]string) {
+	wanted := map[string]bool{}
+	var dirs []string
+	for _, name := range origins {
+		if !r.checkout.InScope(name) && !slices.Contains(was.paths, name) {
+			dirs = append(dirs, path.Dir(name))
+		}
+		wanted[r.revision.Abs(name)] = true
+	}
+	if len(dirs) == 0 {
+		return
+	}
+	slices.Sort(dirs)
+	was.paths = append(was.paths, slices.Compact(dirs)...)
+	excluded := was.config.Input.Exclude
+	was.config.Input.Exclude = func(name string) bool {
+		info, err := r.revision.Stat(name)
+		isFile := err == nil && !info.IsDir()
+		return excluded(name) || isFile && !wanted[r.revision.Abs(name)] && !r.checkout.InScope(name)
+	}
 }
 
 // hiddenDirectories returns the directories such as .docker below the paths that have a changed file. The search for

@@ -48,6 +48,7 @@ func Open(ctx context.Context, revision string, disk input.Tree) (*Tree, error) 
 	if err != nil {
 		return nil, err
 	}
+	t.cwd = t.spell(t.cwd)
 	return t, nil
 }
 

@@ -291,3 +291,23 @@ func TestOpenErrors(t *testing.T) {
 		})
 	}
 }
+
+func TestSpelling(t *testing.T) {
+	enterRepository(t, map[string]string{"Deploy/eds.yaml": "a"})
+	tree := open(t, "HEAD")
+	if _, err := os.Stat("deploy"); err != nil { // a link stands in for a disk that ignores case
+		if got := tree.Spelling("deploy"); got != "deploy" {
+			t.Errorf("a missing directory became %q", got)
+		}
+		must(t, os.Symlink("Deploy", "deploy"))
+	}
+	want := map[string]string{"deploy": "Deploy", "deploy/*.yaml": "Deploy/*.yaml", "./Deploy/": "./Deploy/", "": ""}
+	if alias := filepath.Join(t.TempDir(), "alias"); os.Symlink(tree.Abs("."), alias) == nil {
+		want[filepath.Join(alias, "deploy", "eds.yaml")] = "Deploy/eds.yaml"
+	}
+	for name, spelling := range want {
+		if got := tree.Spelling(name); got != spelling {
+			t.Errorf("Spelling(%q) = %q, want %q", name, got, spelling)
+		}
+	}
+}
