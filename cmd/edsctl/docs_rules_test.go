@@ -6,6 +6,7 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -66,7 +67,7 @@ that order, or "-" if the rule does not affect the verdict.
 | Envoy | The file's syntax (00), the types of the response and its resources (01 to 04), unknown fields (05), durations (06), constraints (07), the subscribed name (08), the EDS cluster (09), creating the cluster (10), its policy (11), its hosts (12), sums of weights (13), using the hosts (14), listeners and routes (15) |
 | gRPC | The response and the Cluster (00), decoding (02 to 04), drops (05), each locality (06), priorities (07), the subscribed name (08) |
 
-| rule | severity | about |
+| rule | severity for Envoy | about |
 |---|---|---|
 `
 
@@ -83,10 +84,11 @@ func rulePage(t *testing.T, r *lint.Rule) string {
 	t.Helper()
 	var b strings.Builder
 	fmt.Fprintf(&b, "# %s\n\n> %s\n\n| | |\n|---|---|\n", r.ID, r.Summary)
-	severity := r.Severity.String()
-	if r.Departs {
-		severity += ", whatever the effects"
+	var explained strings.Builder
+	if err := render.RuleExplanations(&explained, []lint.Rule{*r}); err != nil {
+		t.Fatal(err)
 	}
+	severity := regexp.MustCompile(`(?m)^  severity +(.*)`).FindStringSubmatch(explained.String())[1]
 	fmt.Fprintf(&b, "| severity | %s |\n", severity)
 	for _, client := range diag.Clients {
 		fmt.Fprintf(&b, "| %s | %s |\n", map[diag.Client]string{diag.Envoy: "Envoy", diag.GRPC: "gRPC"}[client], strings.ReplaceAll(render.EffectInWords(r, client), "|", `\|`))

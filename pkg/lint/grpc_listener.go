@@ -15,7 +15,11 @@ const ruleGRPCListenerFilters = "grpc-listener-filters"
 // apiListener checks a gRPC client's listener. The messages about the order of its filters are those of grpc-go.
 func (k configCheck) apiListener(l *listenerv3.ApiListener, at diag.Path) {
 	manager := &hcmv3.HttpConnectionManager{}
-	if k.static || l.GetApiListener().UnmarshalTo(manager) != nil {
+	if k.static {
+		return
+	}
+	if l.GetApiListener().UnmarshalTo(manager) != nil {
+		k.report(problemf(ruleGRPCRouting, at, "api_listener must be an HttpConnectionManager for gRPC"))
 		return
 	}
 	reject := func(at diag.Path, message, says string) {

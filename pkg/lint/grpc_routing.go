@@ -1,14 +1,11 @@
 package lint
 
 import (
-	"slices"
-
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
-	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 )
 
 const ruleGRPCRouting = "grpc-routing-invalid"
@@ -24,21 +21,29 @@ func (k configCheck) grpcManager(m *hcmv3.HttpConnectionManager, at diag.Path) {
 	switch source := m.GetRds().GetConfigSource(); {
 	case m.GetRouteConfig() != nil:
 		k.grpcRoutes(m.GetRouteConfig(), at.Field("route_config"))
-	case m.GetRds() != nil && source.GetAds() == nil && source.GetSelf() == nil:
+	case m.GetRds() == nil:
+		k.report(problemf(ruleGRPCRouting, at, "the API listener needs rds or route_config for gRPC"))
+	case m.GetRds().GetRouteConfigName() == "":
+		k.report(problemf(ruleGRPCRouting, at.Field("rds"), "route_config_name must not be empty for gRPC"))
+	case source.GetAds() == nil && source.GetSelf() == nil:
 		k.report(problemf(ruleGRPCRouting, at.Field("rds.config_source"), "the config_source of RDS must be ads or self for gRPC"))
 	}
 }
 
-// grpcRDS checks a route configuration if an API listener asks for it.
+// grpcRDS checks a route configuration that is a resource of its own.
 func (k configCheck) grpcRDS(config *routev3.RouteConfiguration, at diag.Path) {
-	asks := func(c *deployment.Chain) bool { return c.Config == config && c.Listener.GetApiListener() != nil }
-	if k.c.Deployment != nil && slices.ContainsFunc(k.c.Deployment.Chains(), asks) {
-		k.grpcRoutes(config, at)
+	if len(at) > 0 || !route.IsForGRPC(config, k.c.Deployment, k.c.Clients) {
+		return
 	}
+	if config.GetName() == "" {
+		k.report(problemf(ruleGRPCRouting, at.Field("name"), "a route configuration needs a name for gRPC"))
+	}
+	k.grpcRoutes(config, at)
 }
 
 func (k configCheck) grpcRoutes(config *routev3.RouteConfiguration, at diag.Path) {
-	if problem, where := route.GRPCProblem(config, at, k.c.Getenv); problem != "" {
-		k.report(problemf(ruleGRPCRouting, where, "%s", problem))
+	for _, p := range route.GRPCProblems(config, at, k.c.Getenv) {
+		p.Rule = ruleGRPCRouting
+		k.report(p)
 	}
 }

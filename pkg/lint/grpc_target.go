@@ -22,6 +22,10 @@ func (k configCheck) grpcTarget(l *listenerv3.Listener, at diag.Path) {
 	if k.static || l.GetApiListener() == nil || k.c.Deployment == nil {
 		return
 	}
+	if l.GetName() == "" {
+		k.report(problemf(ruleGRPCRouting, at.Field("name"), "an API listener needs a name for gRPC"))
+		return
+	}
 	for _, chain := range k.c.Deployment.Chains() {
 		if chain.Listener != l {
 			continue
@@ -45,6 +49,9 @@ func (k configCheck) grpcTarget(l *listenerv3.Listener, at diag.Path) {
 		}
 		p := problemf(ruleGRPCTargetUnmatched, at.Field("name"), "no virtual host matches the target %q (domains: %s)",
 			l.GetName(), phrase.List(domains, phrase.Few))
+		if route.HasInvalidGRPCDomain(chain.Config) {
+			p.Hint = `remove the domain that is empty or has "*" in its middle, which keeps grpc-go from matching any other`
+		}
 		p.GRPC.Message = fmt.Sprintf("could not find VirtualHost for %q", l.GetName())
 		k.report(p)
 	}

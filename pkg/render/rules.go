@@ -95,11 +95,7 @@ func (o Options) RuleExplanations(w io.Writer, rules []lint.Rule) error {
 func ruleGrid(r *lint.Rule) grid {
 	g := grid{header: []string{"property", "value"}, hideHeader: true, indent: "  ", overflow: wrapLastColumn}
 	add := func(property, value string) { g.rows = append(g.rows, textCells(property, value)) }
-	severity := r.Severity.String()
-	if r.Departs {
-		severity += " (set for this rule, whatever the effects)"
-	}
-	add("severity", severity)
+	add("severity", severityInWords(r))
 	for _, client := range diag.Clients {
 		add(client.String(), EffectInWords(r, client))
 	}
@@ -146,4 +142,18 @@ func NeedsInWords(needs string) string {
 		return text
 	}
 	return needs
+}
+
+// severityInWords adds the severity for gRPC if that is higher than the one for Envoy.
+func severityInWords(r *lint.Rule) string {
+	text := r.Severity.String()
+	switch effect := r.Effects[diag.GRPC].Strongest(); {
+	case effect >= diag.Reject && r.Severity < diag.Error:
+		text += "; error with --client grpc"
+	case effect > diag.None && r.Severity < diag.Warning:
+		text += "; warning with --client grpc"
+	case r.Departs:
+		text += ", whatever the effects"
+	}
+	return text
 }

@@ -5,10 +5,13 @@ import (
 	"slices"
 	"strings"
 
+	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/lint"
 )
@@ -106,14 +109,26 @@ func judgeConfig(config *eds.Config, clusters map[string]bool, o Options, emit f
 		out.Subjects[client] = coverage.OfConfig(config)
 	}
 	scoped.describe(&out.Subjects[diag.Envoy], c, finder)
-	out.Verdicts[diag.GRPC] = diag.Verdict{Kind: diag.NotApplicable, Message: "only clusters and assignments are checked for gRPC"}
+	out.Verdicts[diag.GRPC] = diag.Verdict{Kind: diag.NotApplicable, Message: "gRPC clients use only API listeners and their routes"}
 	if decisive.first[diag.GRPC] != nil {
 		out.Verdicts[diag.GRPC] = decisive.verdict(c, diag.GRPC)
+	} else if !r.Unreadable && !config.Inactive && !o.AssignmentsOnly && isForGRPC(config.Message, c) {
+		out.Verdicts[diag.GRPC] = diag.Verdict{Kind: diag.Accept}
 	}
 	if out.Verdicts[diag.Envoy] = decisive.verdict(c, diag.Envoy); out.Verdicts[diag.Envoy].Kind == diag.NotApplicable && config.Message != nil {
 		out.Verdicts[diag.Envoy] = diag.Verdict{Kind: diag.Accept}
 	}
 	return out
+}
+
+func isForGRPC(m proto.Message, c *lint.Context) bool {
+	switch m := m.(type) {
+	case *listenerv3.Listener:
+		return m.GetApiListener() != nil
+	case *routev3.RouteConfiguration:
+		return route.IsForGRPC(m, c.Deployment, c.Clients)
+	}
+	return false
 }
 
 func kindOf(config *eds.Config) string {

@@ -101,11 +101,14 @@ func routeName(r *routev3.Route, index int) string {
 }
 
 // findHost returns the virtual host for a request: an exact domain, then the longest "*suffix", then the longest
-// "prefix*", then "*". Envoy ignores case and needs at least one character for a wildcard; grpc-go does neither.
+// "prefix*", then "*". Case is ignored, by grpc-go since 1.86. Only Envoy needs at least one character for a wildcard.
 func findHost(config *routev3.RouteConfiguration, r *received, client diag.Client) *routev3.VirtualHost {
 	name, _ := r.header(":authority")
-	fold, least := folding(client == diag.Envoy), 1
+	fold, least := folding(true), 1
 	if client == diag.GRPC {
+		if HasInvalidGRPCDomain(config) {
+			return nil
+		}
 		name, least = r.host, 0
 	} else {
 		if header := config.GetVhostHeader(); header != "" {

@@ -8,9 +8,7 @@ import (
 
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 
-	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/base/grpcenv"
 )
 
 // grpcIgnores returns the field that makes grpc-go skip a route, or "".
@@ -22,6 +20,8 @@ func grpcIgnores(r *routev3.Route) string {
 		return "cluster_header"
 	case r.GetRoute().GetInlineClusterSpecifierPlugin() != nil:
 		return "inline_cluster_specifier_plugin"
+	case r.GetRoute() != nil && r.GetRoute().GetClusterSpecifier() == nil:
+		return "no cluster"
 	}
 	return ""
 }
@@ -51,60 +51,9 @@ func (f *Flow) MayBeHTTPOnly() bool {
 	return service != "" && strings.Index(service, ".") <= 0
 }
 
-// GRPCProblem describes and locates the first setting that Envoy accepts but that makes grpc-go reject the whole route
-// configuration. The description is empty if there is none.
-func GRPCProblem(config *routev3.RouteConfiguration, at diag.Path, env grpcenv.Env) (string, diag.Path) {
-	const noRetries = "num_retries: 0"
-	for h, host := range config.GetVirtualHosts() {
-		at := at.Field("virtual_hosts").Index(h)
-		for i, r := range host.GetRoutes() {
-			what, field := unsupportedByGRPC(r.GetMatch()), "match"
-			if what == "" && forwardsGRPC(r) && hasZeroRetries(r.GetRoute().GetRetryPolicy()) {
-				what, field = noRetries, "route.retry_policy.num_retries"
-			}
-			if what == "" && grpcIgnores(r) == "" {
-				what, field = unsupportedRouteOverride(r, env)
-			}
-			if what != "" {
-				return fmt.Sprintf("route %s of virtual host %s uses %s, which gRPC does not support", routeName(r, i), host.GetName(), what),
-					at.Field("routes").Index(i).Field(field)
-			}
-		}
-		what, field := unsupportedOverride(host.GetTypedPerFilterConfig(), env), overridesField
-		if hasZeroRetries(host.GetRetryPolicy()) {
-			what, field = noRetries, "retry_policy.num_retries"
-		}
-		if what != "" {
-			return fmt.Sprintf("virtual host %s uses %s, which gRPC does not support", host.GetName(), what), at.Field(field)
-		}
-	}
-	return "", at
-}
-
 func lacksLeadingSlash(r *routev3.Route) bool {
 	path := cmp.Or(r.GetMatch().GetPath(), r.GetMatch().GetPrefix(), "/")
 	return !strings.HasPrefix(path, "/") && !eds.HasPlaceholder(path)
-}
-
-func hasZeroRetries(p *routev3.RetryPolicy) bool {
-	return p.GetNumRetries() != nil && p.GetNumRetries().GetValue() == 0
-}
-
-func unsupportedByGRPC(match *routev3.RouteMatch) string {
-	if len(match.GetQueryParameters()) > 0 { // skipped before it is checked
-		return ""
-	}
-	switch match.GetPathSpecifier().(type) {
-	case *routev3.RouteMatch_Prefix, *routev3.RouteMatch_Path, *routev3.RouteMatch_SafeRegex:
-	default:
-		return describePath(match)
-	}
-	for _, h := range match.GetHeaders() {
-		if h.GetHeaderMatchSpecifier() == nil {
-			return "a header matcher with only a name"
-		}
-	}
-	return ""
 }
 
 // UnusableByGRPC says why a virtual host forwards no call of a gRPC client, or returns "" if it may forward some.
@@ -122,4 +71,13 @@ func UnusableByGRPC(host *routev3.VirtualHost) string {
 		}
 	}
 	return reason
+}
+
+// HasInvalidGRPCDomain reports whether a domain is empty or has a wildcard only in its middle. grpc-go then finds no virtual host
+// for any target.
+func HasInvalidGRPCDomain(config *routev3.RouteConfiguration) bool {
+	isInvalid := func(domain string) bool {
+		return domain == "" || strings.Index(domain, "*") > 0 && !strings.HasSuffix(domain, "*")
+	}
+	return slices.ContainsFunc(config.GetVirtualHosts(), func(h *routev3.VirtualHost) bool { return slices.ContainsFunc(h.GetDomains(), isInvalid) })
 }

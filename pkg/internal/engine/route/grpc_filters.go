@@ -36,12 +36,13 @@ func (t grpcFilterType) isEnabled(env grpcenv.Env) bool {
 }
 
 var grpcFilterTypes = map[protoreflect.FullName]grpcFilterType{
-	httpFilterPackage + "router.v3.Router":              {inListener: true},
-	httpFilterPackage + "fault.v3.HTTPFault":            {inListener: true, inRoute: true},
-	httpFilterPackage + "rbac.v3.RBAC":                  {inListener: true, serverOnly: true, unchecked: "rbac"},
-	httpFilterPackage + "rbac.v3.RBACPerRoute":          {inRoute: true, unchecked: "rbac"},
-	httpFilterPackage + "ext_proc.v3.ExternalProcessor": {inListener: true, variable: extProcVariable, unchecked: "ext_proc"},
-	httpFilterPackage + "ext_proc.v3.ExtProcPerRoute":   {inRoute: true, variable: extProcVariable, unchecked: "ext_proc"},
+	httpFilterPackage + "router.v3.Router":                  {inListener: true},
+	httpFilterPackage + "fault.v3.HTTPFault":                {inListener: true, inRoute: true},
+	httpFilterPackage + "gcp_authn.v3.GcpAuthnFilterConfig": {inListener: true, inRoute: true, unchecked: "gcp_authn"},
+	httpFilterPackage + "rbac.v3.RBAC":                      {inListener: true, serverOnly: true, unchecked: "rbac"},
+	httpFilterPackage + "rbac.v3.RBACPerRoute":              {inRoute: true, unchecked: "rbac"},
+	httpFilterPackage + "ext_proc.v3.ExternalProcessor":     {inListener: true, variable: extProcVariable, unchecked: "ext_proc"},
+	httpFilterPackage + "ext_proc.v3.ExtProcPerRoute":       {inRoute: true, variable: extProcVariable, unchecked: "ext_proc"},
 }
 
 // findGRPCFilter looks up a configuration. grpc-go finds the filter that a TypedStruct names, but none of its filters can read one.
@@ -89,16 +90,6 @@ func CheckGRPCFilter(f *hcmv3.HttpFilter, env grpcenv.Env) GRPCFilterVerdict {
 		return GRPCFilterVerdict{Problem: missing, Refusal: fmt.Sprintf("HTTP filter %q not supported client-side", f.GetName())}
 	}
 	return GRPCFilterVerdict{Problem: missing, Refusal: fmt.Sprintf("no filter implementation found for %q", url)}
-}
-
-// unsupportedRouteOverride checks a route and its weighted clusters. grpc-go skips the clusters with a weight of 0.
-func unsupportedRouteOverride(r *routev3.Route, env grpcenv.Env) (what, field string) {
-	for _, c := range r.GetRoute().GetWeightedClusters().GetClusters() {
-		if what := unsupportedOverride(c.GetTypedPerFilterConfig(), env); what != "" && c.GetWeight().GetValue() > 0 {
-			return what, "route.weighted_clusters"
-		}
-	}
-	return unsupportedOverride(r.GetTypedPerFilterConfig(), env), overridesField
 }
 
 // unsupportedOverride names the first filter configuration that grpc-go rejects, or returns "".

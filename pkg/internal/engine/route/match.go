@@ -130,9 +130,6 @@ func (m *matcher) header(h *routev3.HeaderMatcher) bool {
 	present = present || m.client == diag.Envoy && h.GetTreatMissingHeaderAsEmpty()
 	pattern, span := headerPattern(h), h.GetRangeMatch()
 	if pattern == nil && span == nil {
-		if m.client == diag.GRPC && value == "" {
-			present = false
-		}
 		return (present == wantsPresent(h)) != h.GetInvertMatch()
 	}
 	values := m.request.values(h.GetName())

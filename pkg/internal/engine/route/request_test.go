@@ -99,7 +99,7 @@ func TestWildcardDomains(t *testing.T) {
 	}
 	for _, c := range []struct{ host, envoy, grpc string }{
 		{"abc", "ab*", "ab*"}, {"abcde", "abcd*", "abcd*"}, {"ax", "a*", "a*"}, {"abcdz", "*z", "*z"}, {"xyz", "*yz", "*yz"},
-		{"ab", "a*", "ab*"}, {"yz", "*z", "*yz"}, {"ABC", "ab*", "unavailable"},
+		{"ab", "a*", "ab*"}, {"yz", "*z", "*yz"}, {"ABC", "ab*", "ab*"},
 	} {
 		for client, want := range map[diag.Client]string{diag.Envoy: c.envoy, diag.GRPC: c.grpc} {
 			if got := summary(follow(t, client, `route_config: {virtual_hosts: [`+hosts+`]}`, c.host)); got != want+"=100" {

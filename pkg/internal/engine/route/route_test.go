@@ -141,7 +141,7 @@ func TestSplit(t *testing.T) {
 		{fraction("c", 10, "set.a") + weighted(""), "c=60 a=20 b=20", "c=10 a=72 b=18"},
 		{`{match: {prefix: /}, direct_response: {status: 200}}`, "local=100", "unavailable=100"},
 		{`{match: {prefix: /}, route: {cluster_header: x-number}}`, "185=100", "unavailable=100"},
-		{`{match: {prefix: /}, route: {cluster_specifier_plugin: p}}`, "untraced=100", "untraced=100"},
+		{`{match: {prefix: /}, route: {cluster_specifier_plugin: p}}`, "untraced=100", "reject"},
 	} {
 		for client, want := range map[diag.Client]string{diag.Envoy: c.envoy, diag.GRPC: c.grpc} {
 			if got := summary(follow(t, client, anyHost(c.routes), "h/ x-number=185")); got != want {

@@ -136,8 +136,9 @@ func (c *chain) verdict(client diag.Client, env grpcenv.Env) *diag.Verdict {
 	case !c.isHTTP():
 		return &diag.Verdict{Kind: diag.NotApplicable, Message: "gRPC supports HTTP routes only"}
 	}
-	if problem, _ := GRPCProblem(c.Config, diag.Path{}, env); problem != "" {
-		return &diag.Verdict{Kind: diag.Rejected, Message: problem}
+	c.checkGRPC.Do(func() { c.grpcProblems = GRPCProblems(c.Config, nil, env) })
+	if len(c.grpcProblems) > 0 {
+		return &diag.Verdict{Kind: diag.Rejected, Message: c.grpcProblems[0].Message}
 	}
 	return nil
 }

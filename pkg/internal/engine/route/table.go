@@ -11,6 +11,7 @@ import (
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/model/fieldclass"
 )
@@ -23,6 +24,8 @@ type chain struct {
 
 	findUnchecked sync.Once // so that the routes are not searched again for each flow
 	unchecked     []grpcFilterType
+	checkGRPC     sync.Once
+	grpcProblems  []diag.Problem
 }
 
 // NewTable returns the table of a proxy's chains.
