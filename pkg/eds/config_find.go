@@ -22,6 +22,9 @@ const (
 // findConfigs adds the listeners and route configurations that a file holds outside a bootstrap.
 func (r *reader) findConfigs() {
 	for _, doc := range r.file.Docs {
+		if len(listedConfigs(doc.Root)) > 0 {
+			continue // they were read with the clusters
+		}
 		f := configFinder{reader: r}
 		for _, b := range r.file.Bootstraps() {
 			if b.Node.IsValid() && b.Node.Document() == doc {
@@ -30,6 +33,16 @@ func (r *reader) findConfigs() {
 		}
 		f.find(doc.Root, 0)
 	}
+}
+
+// listedConfigs returns the listeners and route configurations beside a list of clusters, as some control planes store them.
+func listedConfigs(root document.Node) []document.Node {
+	isCluster := func(n document.Node) bool { return evidentShape(n) == ShapeCluster || evidentShape(n) == ShapeAny }
+	if !slices.ContainsFunc(envoyjson.Items(envoyjson.Child(root, "clusters")), isCluster) || recognise(root) != noShape {
+		return nil
+	}
+	items := slices.Concat(envoyjson.Items(envoyjson.Child(root, "listeners")), envoyjson.Items(envoyjson.Child(root, "routes")))
+	return slices.DeleteFunc(items, func(n document.Node) bool { return newConfigMessage(n, true) == nil })
 }
 
 // configFinder looks through one document. It is passed by value, so changes apply to one subtree.
@@ -93,7 +106,7 @@ func newConfigMessage(n document.Node, top bool) proto.Message {
 		return top && !typed && slices.ContainsFunc(envoyjson.Items(envoyjson.Child(n, list)), func(item document.Node) bool { return envoyjson.Has(item, key) })
 	}
 	switch {
-	case envoyapi.MessageName(url) == listenerMessage,
+	case envoyapi.MessageName(url) == listenerMessage, anyHas("api_listener", "api_listener"),
 		envoyjson.Has(n, "address", "internal_listener") && (anyHas("filter_chains", "filters") || anyHas("default_filter_chain", "filters")):
 		return &listenerv3.Listener{}
 	case envoyapi.MessageName(url) == routeConfigMessage, anyHas("virtual_hosts", "domains") && anyHas("virtual_hosts", "routes"):

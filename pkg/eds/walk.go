@@ -191,6 +191,9 @@ func (r *reader) document(doc *document.Document, shape Shape) {
 		r.listedBootstrap(root)
 	}
 	r.shape(root, shape)
+	for i, n := range listedConfigs(root) {
+		r.decodeConfig(n, newConfigMessage(n, true), i)
+	}
 }
 
 // listedBootstrap reports a bootstrap that stands in a list, where Envoy wants the message itself.

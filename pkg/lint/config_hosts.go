@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/model/fieldclass"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -39,7 +40,7 @@ func (k configCheck) hasHosts(name string, at diag.Path) {
 // listsNoHosts reports whether a cluster has to list its own hosts, and lists none. EDS has a rule of its own.
 func (c *Context) listsNoHosts(name string) bool {
 	r := c.Deployment.Assignment(name)
-	if r == nil || r.Unreadable || r.Cluster.Unreadable || r.Shape == eds.ShapeConfigDump || hasEndpoints(r) {
+	if r == nil || r.Unreadable && !coverage.IsDecoded(r) || r.Cluster.Unreadable || r.Shape == eds.ShapeConfigDump || hasEndpoints(r) {
 		return false
 	}
 	kind := eds.ClusterType(r.Cluster.Message)
@@ -63,7 +64,7 @@ func (k configCheck) routesChooseSubsets(rc *routev3.RouteConfiguration) bool {
 func (r routeCheck) destination(name string, at diag.Path, matches ...*corev3.Metadata) {
 	r.hasHosts(name, at)
 	target := r.c.Deployment.Assignment(name)
-	if r.emptySubsets == nil || target == nil || r.c.Resource.Unreadable {
+	if r.emptySubsets == nil || target == nil || coverage.LacksValueIn(r.c.Resource, "metadata_match") {
 		return
 	}
 	if m := target.Cluster.Message; m.GetLbSubsetConfig() == nil && m.GetLoadBalancingPolicy() == nil {
@@ -82,7 +83,7 @@ func (r routeCheck) destination(name string, at diag.Path, matches ...*corev3.Me
 }
 
 func (c *Context) subsetIsEmpty(r *eds.Resource, criteria map[string]any) bool {
-	if r.Unreadable || !hasEndpoints(r) || !r.HasSubsets() || plainlyMatches(r, criteria) {
+	if !coverage.IsDecoded(r) || !hasEndpoints(r) || !r.HasSubsets() || plainlyMatches(r, criteria) {
 		return false
 	}
 	target := simulate.Target{Cluster: r.Cluster.Message.GetName(), Share: 1, MetadataMatch: criteria}

@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/model/fieldclass"
 )
 
@@ -34,7 +35,7 @@ func (k configCheck) managersOf(rc *routev3.RouteConfiguration) (managers []*hcm
 
 // perFilterConfigs reports the keys of typed_per_filter_config that name no filter of the managers that use the routes.
 func (k configCheck) perFilterConfigs(rc *routev3.RouteConfiguration, at diag.Path, managers ...*hcmv3.HttpConnectionManager) {
-	if len(managers) == 0 || k.c.Resource.Unreadable { // a filter may be missing from a manager
+	if len(managers) == 0 || coverage.LacksValueIn(k.c.Resource, "http_filters") { // a filter may be missing from a manager
 		return
 	}
 	var filters []*hcmv3.HttpFilter

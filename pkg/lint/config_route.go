@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 )
 
 // routeCheck checks one route configuration.
@@ -72,7 +73,7 @@ func (k configCheck) routeConfig(rc *routev3.RouteConfiguration, v envoyapi.Visi
 const ruleRouteShadowed = "route-shadowed"
 
 func (k configCheck) shadowedRoutes(host *routev3.VirtualHost, at diag.Path) {
-	if k.c.Resource.Unreadable { // a condition may be missing from a match
+	if coverage.LacksValueIn(k.c.Resource, "match") { // a condition may be missing from a match
 		return
 	}
 	for _, s := range route.Shadowed(host.GetRoutes()) {

@@ -77,7 +77,7 @@ func (v *Validation) unaccepted(client diag.Client) (byVerdict map[diag.VerdictK
 		add(verdict, subject.Kind)
 		rest -= subject.Parts
 	}
-	if client == diag.GRPC { // it has no verdict on most listeners and routes
+	if client == diag.GRPC && v.Coverage.HasSocketListeners {
 		rest = v.countVerdicts(client, diag.Accept)
 	}
 	return byVerdict, rest > 0
@@ -112,21 +112,28 @@ func (v *Validation) tallyParts(client diag.Client, hasErrors bool) (text spans)
 	return append(text, span{text: end})
 }
 
+func (v *Validation) unchecked(client diag.Client) []string {
+	if client == diag.GRPC {
+		return v.Coverage.UncheckedGRPC
+	}
+	return v.Coverage.Unchecked
+}
+
 const maxUncheckedNames = 4
 
 // notChecked returns the clause that limits a client's verdict, or "".
 func (v *Validation) notChecked(client diag.Client) string {
-	if client != diag.Envoy || len(v.Coverage.Unchecked) == 0 {
+	if len(v.unchecked(client)) == 0 {
 		return ""
 	}
-	return "; not checked: " + printable(phrase.List(v.Coverage.Unchecked, maxUncheckedNames))
+	return "; not checked: " + printable(phrase.List(v.unchecked(client), maxUncheckedNames))
 }
 
 // acceptedParts completes "Envoy accepts".
 func (v *Validation) acceptedParts(client diag.Client, acceptsAll bool) string {
 	checked := v.Coverage.Checked
 	isOneBootstrap := v.allInBootstraps() && checked[coverage.Bootstrap] == 1
-	onlyClusters := client == diag.GRPC && checked[coverage.Listener]+checked[coverage.Routes] > 0
+	onlyClusters := client == diag.GRPC && v.Coverage.HasSocketListeners && checked[coverage.Listener]+checked[coverage.Routes] > 0
 	switch {
 	case onlyClusters && acceptsAll:
 		return "the clusters and assignments"
@@ -134,7 +141,7 @@ func (v *Validation) acceptedParts(client diag.Client, acceptsAll bool) string {
 		return "the remaining clusters and assignments"
 	case !acceptsAll:
 		return "the rest"
-	case client == diag.Envoy && len(v.Coverage.Unchecked) > 0:
+	case len(v.unchecked(client)) > 0:
 		return "what was checked"
 	case isOneBootstrap || checked.Total() == 1:
 		return "it"

@@ -29,12 +29,15 @@ type Validator struct {
 func (v Validator) Whole(r *eds.Resource) Verdicts { return v.judge(r).Verdicts }
 
 // Own returns the verdicts that a resource would have without its obstacles.
-func (v Validator) Own(r *eds.Resource) Verdicts {
-	judged := v.judge(r)
-	if subject := judged.Subjects[diag.Envoy]; subject.Obstacle != nil {
-		judged.Verdicts[diag.Envoy] = subject.Own
+func (v Validator) Own(r *eds.Resource) Verdicts { return OwnVerdicts(new(v.judge(r))) }
+
+// OwnVerdicts is Validator.Own for a resource that was already validated.
+func OwnVerdicts(r *validate.Resource) Verdicts {
+	verdicts := r.Verdicts
+	if subject := r.Subjects[diag.Envoy]; subject.Obstacle != nil {
+		verdicts[diag.Envoy] = subject.Own
 	}
-	return judged.Verdicts
+	return verdicts
 }
 
 // AcceptAll is the check for callers that report errors in another way.

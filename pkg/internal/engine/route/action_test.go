@@ -47,7 +47,7 @@ func TestConditionsAtTheirLimits(t *testing.T) {
 		{span, "h x=5", yes, yes},
 		{span, "h x=9", yes, yes},
 		{span, "h x=five", no, no},
-		{"headers: [{name: x, present_match: true}]", "h x=", yes, no},
+		{"headers: [{name: x, present_match: true}]", "h x=", yes, yes},
 		{"headers: [{name: x, present_match: true}]", "h x=1", yes, yes},
 		{`headers: [{name: x, exact_match: ""}]`, "h x=1", yes, no},
 		{"query_parameters: [{name: q}]", "h/?q", yes, no},

@@ -8,10 +8,10 @@ import (
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
-	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/edscheck"
+	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -99,7 +99,7 @@ func (s *snapshot) predict(c *cluster) (*simulate.Result, error) {
 		r.Dumped.Assignments = map[string]*eds.Resource{local.name: local.resource()}
 	}
 	options := edscheck.SimulationOptions(r, validate.Options{EnvoyVersion: s.envoyVersion()}, nil)
-	options.Check = accepted
+	options.Check = obstacle.AcceptAll // the proxy is already running the cluster
 	result, err := simulate.FromResource(r, s.client, options)
 	if err == nil && !result.Accepted() {
 		err = errors.New(result.Message)
@@ -117,11 +117,6 @@ func (s *snapshot) predict(c *cluster) (*simulate.Result, error) {
 		result.Notes = append(result.Notes, "traffic shares ignore runtime values from disk or RTDS")
 	}
 	return result, nil
-}
-
-// accepted skips validation, since the proxy is already running the cluster.
-func accepted(*eds.Resource) [len(diag.Clients)]diag.Verdict {
-	return [...]diag.Verdict{{Kind: diag.Accept}, {Kind: diag.Accept}}
 }
 
 func (c *cluster) resource() *eds.Resource {

@@ -45,8 +45,14 @@ func (a *Assignment) Validator() obstacle.Validator {
 	return obstacle.Validator{Options: a.Validation, Source: a.Source}
 }
 
-// Obstacle returns the error outside the assignment and its cluster that keeps Envoy from loading them, or nil.
-func (a *Assignment) Obstacle() *diag.Finding { return a.Validator().Find(a.Resource) }
+// Obstacle returns the error outside the assignment and its cluster that keeps Envoy from loading them, or nil. An error in a
+// file that the user did not name only gets a note.
+func (a *Assignment) Obstacle() *diag.Finding {
+	if a.hasContext {
+		return nil
+	}
+	return a.Validator().Find(a.Resource)
+}
 
 // HasName reports whether the assignment or its cluster has the given name.
 func (a *Assignment) HasName(name string) bool {

@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
@@ -71,7 +72,8 @@ func (w *Workspace) usableContext(found clusterOwners, options validate.Options)
 	usable = clusterOwners{}
 	for _, name := range slices.Sorted(maps.Keys(found)) {
 		for _, owner := range found[name] {
-			verdicts := validate.Run([]*eds.Resource{owner}, options).Resources[0].Verdicts
+			judged := &validate.Run([]*eds.Resource{owner}, options).Resources[0]
+			verdicts := obstacle.OwnVerdicts(judged)
 			rejects := func(client diag.Client) bool { return verdicts[client].Kind == diag.Rejected }
 			switch {
 			case rejects(diag.Envoy) || slices.ContainsFunc(options.Clients, rejects):
@@ -80,16 +82,22 @@ func (w *Workspace) usableContext(found clusterOwners, options validate.Options)
 			default:
 				usable.add(owner)
 				notes = append(notes, ContextNote(owner.Cluster.File))
+				if f := judged.Subjects[diag.Envoy].Obstacle; f != nil {
+					notes = append(notes, obstacle.Note(f).Format(nil))
+				}
 			}
 		}
 	}
 	return usable, notes
 }
 
-// dropContextFindings removes the findings in files that the user did not name, unless they explain a verdict.
+// dropContextFindings removes the findings in files that the user did not name, unless they explain an assignment's own verdict.
 func (f *File) dropContextFindings(report *validate.Report) {
 	if !f.hasContext {
 		return
+	}
+	for i := range report.Resources {
+		report.Resources[i].Verdicts = obstacle.OwnVerdicts(&report.Resources[i])
 	}
 	report.Omitted = slices.DeleteFunc(report.Omitted, func(o validate.Omitted) bool { return o.File != f.Name })
 	report.Findings = slices.DeleteFunc(report.Findings, func(finding diag.Finding) bool {

@@ -7,12 +7,19 @@ import (
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
-// Check validates one file of an inventory and those that it references. It does not apply their ignore comments.
+// Check validates one file of an inventory and those that it references. It does not apply their ignore comments. For a template,
+// it reports what holds for any values.
 func (w *Workspace) Check(f *File) validate.Report {
+	if f.Unevaluated() {
+		_, report := w.checkRest(f, nil)
+		return report
+	}
 	options := f.Profile.Validation
 	options.Deployments = f.Deployments
 	options.FileLevels = w.optionsFor(f.File, f.Deployments).FileLevels
-	return validate.RunFile(f.File, options)
+	report := validate.RunFile(f.File, options)
+	f.dropContextFindings(&report)
+	return report
 }
 
 // WithoutIgnored applies the ignore comments of an inventory's files to some findings.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -89,7 +90,7 @@ func (inv *Inventory) add(f *File) error {
 	var stateNotes diag.Notes
 	for _, r := range f.Used() {
 		switch {
-		case !f.Named && r.Unreadable && (f.Unevaluated() || inv.noteProblems(r, ruleTemplate)):
+		case !f.Named && r.Unreadable && !coverage.IsDecoded(r) && (f.Unevaluated() || inv.noteProblems(r, ruleTemplate)):
 		case r.Kind() == eds.KindAssignment || r.Kind() == eds.KindWarming || r.Kind() == eds.KindCluster && simulate.WithoutEndpoints(r):
 			if r.NamedBy != nil {
 				inv.noteProblems(r.NamedBy, "eds-path-not-found")

@@ -39,7 +39,7 @@ func (w *Workspace) checkTemplate(f *File, names []string) validate.Report {
 		for _, finding := range rest.Findings {
 			known := func(have diag.Finding) bool { return have.Rule == finding.Rule && have.Span == finding.Span }
 			finding.ResourceIndex = -1
-			if finding.Severity == diag.Error && !slices.ContainsFunc(report.Findings, known) {
+			if finding.Severity >= diag.Warning && !slices.ContainsFunc(report.Findings, known) {
 				report.Findings = append(report.Findings, finding)
 			}
 		}
@@ -102,7 +102,7 @@ func (w *Workspace) escalate(report *validate.Report, marks []placeholder.Mark) 
 // if the placeholders stand for more than values.
 func (w *Workspace) checkRest(f *File, names []string) (*eds.File, validate.Report) {
 	t := f.template
-	if !t.isData(f.Name, f.Data) || slices.ContainsFunc(t.marks, func(m placeholder.Mark) bool { return m.Structural }) {
+	if t.isGenerator || !t.isData(f.Name, f.Data) || slices.ContainsFunc(t.marks, func(m placeholder.Mark) bool { return m.Structural }) {
 		return nil, validate.Report{}
 	}
 	samples := placeholder.Samples(t.marks)
@@ -116,6 +116,7 @@ func (w *Workspace) checkRest(f *File, names []string) (*eds.File, validate.Repo
 	sampled.Resources = set.Resources(sampled.File)
 	options := w.optionsFor(sampled.File, set)
 	options.MaxFindings = 0
+	options.CustomTypes = f.Profile.Validation.CustomTypes
 	report := validate.RunFile(sampled.File, options)
 	blamesTemplate := func(finding diag.Finding) bool { return filled.ChangedLine(finding.Span.Start.Line) }
 	if unparsed(sampled.File) && (len(samples) == 0 || slices.ContainsFunc(report.Findings, blamesTemplate)) {

@@ -3,6 +3,9 @@ package coverage
 
 import (
 	"cmp"
+	"fmt"
+	"maps"
+	"slices"
 
 	bootstrapv3 "github.com/envoyproxy/go-control-plane/envoy/config/bootstrap/v3"
 	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
@@ -120,6 +123,10 @@ type Summary struct {
 	Checked   Counts
 	ByOwner   map[Owner]int // the same parts, by their bootstrap
 	Unchecked []string      // such as "the Lua script"
+	// UncheckedGRPC has those that gRPC may reject too.
+	UncheckedGRPC []string
+	// HasSocketListeners is set if some listeners are not for gRPC clients, so that gRPC has no verdict on them.
+	HasSocketListeners bool
 }
 
 // Input is a linked file that was validated.
@@ -132,9 +139,16 @@ type Input struct {
 // Summarize counts what was checked in some files, and names what was not.
 func Summarize(inputs []Input) Summary {
 	s := summarizer{Summary: Summary{ByOwner: map[Owner]int{}}, clusters: map[*eds.Cluster]bool{}, gaps: gaps{}}
+	var unread []string
 	for _, in := range inputs {
 		for _, r := range in.Resources {
 			s.addResource(r, in)
+		}
+		for _, list := range UnreadLists(in.File) {
+			name := fmt.Sprintf("the content of %q", list.Key)
+			if !slices.Contains(unread, name) {
+				unread = append(unread, name)
+			}
 		}
 		for _, c := range in.Configs {
 			s.addConfig(c, in)
@@ -142,7 +156,9 @@ func Summarize(inputs []Input) Summary {
 	}
 	s.gaps.addParts(s.settings)
 	s.gaps.addScripts(s.generated)
-	s.Unchecked = s.gaps.names()
+	s.Unchecked = slices.Concat(unread, s.gaps.names())
+	maps.DeleteFunc(s.gaps, func(g gap, _ map[string]bool) bool { return !slices.Contains(grpcGaps, g.noun) })
+	s.UncheckedGRPC = slices.Concat(unread, s.gaps.names())
 	return s.Summary
 }
 
@@ -162,9 +178,8 @@ func (s *summarizer) count(kind Kind, of *eds.Resource, n int) {
 func (s *summarizer) addResource(r *eds.Resource, in Input) {
 	if hasOwnAssignment(r) {
 		s.count(Assignment, r, 1)
-	} else {
-		s.gaps.addMissingFiles(r)
 	}
+	s.gaps.addMissingFiles(cmp.Or(r.NamedBy, r))
 	if !hasOwnCluster(r) || s.clusters[r.Cluster] {
 		return
 	}
@@ -178,6 +193,9 @@ func (s *summarizer) addResource(r *eds.Resource, in Input) {
 
 func (s *summarizer) addConfig(c *eds.Config, in Input) {
 	kind := OfConfig(c).Kind
+	if l, ok := c.Message.(*listenerv3.Listener); kind == Bootstrap && !c.Unchecked || ok && !c.Inactive && l.GetApiListener() == nil {
+		s.HasSocketListeners = true
+	}
 	switch {
 	case c.Unchecked || c.Inactive || kind == File:
 	case in.AssignmentsOnly:

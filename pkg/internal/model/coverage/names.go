@@ -25,6 +25,9 @@ type gap struct {
 	counted bool
 }
 
+// grpcGaps are the nouns of the parts for which grpc-go has rules that edsctl lacks.
+var grpcGaps = []string{"the ext_proc filter", "the gcp_authn filter", "the rbac filter", "cluster_specifier_plugins", "unknown extension"}
+
 // gaps holds the distinct instances of each gap.
 type gaps map[gap]map[string]bool
 
@@ -126,7 +129,7 @@ func (all gaps) addLogFile(path string) {
 
 func (all gaps) addTLS(context proto.Message) {
 	sources := envoyapi.Within[*corev3.DataSource](context)
-	if len(sources) == 0 {
+	if len(sources) == 0 || hasTLSSettings(context) {
 		all.add(gap{noun: "TLS settings"}, "")
 	}
 	for _, source := range sources {
@@ -136,6 +139,20 @@ func (all gaps) addTLS(context proto.Message) {
 			all.add(gap{noun: "inline certificates"}, "")
 		}
 	}
+}
+
+// hasTLSSettings reports whether a TLS context or secret has more than names and certificates.
+func hasTLSSettings(context proto.Message) (found bool) {
+	envoyapi.Walk(context, nil, func(v envoyapi.Visit) bool {
+		if _, isCertificate := v.Message.(*corev3.DataSource); isCertificate {
+			return false
+		}
+		for field := range v.Message.ProtoReflect().Range {
+			found = found || field.Message() == nil && field.Name() != "name" && field.Name() != "sni"
+		}
+		return !found
+	})
+	return found
 }
 
 func (all gaps) names() []string {

@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/lint"
@@ -43,7 +44,7 @@ func (d *diagnosis) indexFindings(v *workspace.Validation) error {
 		named[f.Name] = f.Named && !f.Referenced && f.Log == nil
 	}
 	for _, r := range v.Resources {
-		if kind := r.Verdicts[d.Client].Kind; d.proxies[r.File] == nil && (kind == diag.Rejected || kind == diag.Crashes) {
+		if kind := obstacle.OwnVerdicts(&r)[d.Client].Kind; d.proxies[r.File] == nil && (kind == diag.Rejected || kind == diag.Crashes) {
 			x.rejected[resourceKey{r.File, r.Name}] = true
 		}
 	}
@@ -61,7 +62,6 @@ func (d *diagnosis) indexFindings(v *workspace.Validation) error {
 			}
 			x.unreadable[f.File] = true
 		case plays(f.Rule, unrendered):
-			x.unreadable[f.File] = true
 			d.gap(f.File+", which is a template", "")
 		case plays(f.Rule, unknownCluster) && effect >= diag.Reject:
 			x.unknownCluster[f.File] = true
@@ -85,7 +85,7 @@ func (d *diagnosis) effectOf(f *diag.Finding) Effect {
 	}
 	askedAbout := d.selected || plays(f.Rule, ignoresWeights) && (d.Name != "" || d.hasWrittenWeights(f))
 	switch {
-	case plays(f.Rule, simulated), plays(f.Rule, foundByWalk) && effect < diag.Reject:
+	case plays(f.Rule, simulated), plays(f.Rule, unrendered), plays(f.Rule, foundByWalk) && effect < diag.Reject:
 		return ""
 	case f.MissingCluster != "" && effect < diag.Reject && d.find("", admindump.OfCluster, f.MissingCluster, clusterMissing) != nil:
 		return "" // that cause also says what becomes of the requests

@@ -38,7 +38,9 @@ func (c *comparison) compareAssignments() error {
 	for _, p := range matchSides(c, resources(before), resources(after), (*side).assignmentKey) {
 		pairs = append(pairs, diff.Pair(p))
 	}
-	pairs = c.joinRenamed(pairs)
+	pairs = slices.DeleteFunc(c.joinRenamed(pairs), func(p diff.Pair) bool {
+		return p.New == nil && c.now.hasOnlyAsTemplate(p.Old) || p.Old == nil && c.was.hasOnlyAsTemplate(p.New)
+	})
 	for i, pair := range pairs {
 		c.Progress(float64(i) / float64(len(pairs)))
 		r, err := c.compareAssignment(pair, known[pair.Old], known[pair.New])
@@ -63,6 +65,14 @@ func (s *side) assignmentKey(r *eds.Resource) pairing.Key {
 		key.Owner = r.Cluster.Message.GetName()
 	}
 	return key
+}
+
+// hasOnlyAsTemplate reports whether placeholders keep a side's version of an assignment from being read.
+func (s *side) hasOnlyAsTemplate(other *eds.Resource) bool {
+	return slices.ContainsFunc(s.Templates, func(f *workspace.File) bool {
+		return path.Base(f.Name) == path.Base(other.File) &&
+			slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.Unreadable && r.Name == other.Name })
+	})
 }
 
 // markChanged records that an assignment, which may be nil, differs.

@@ -65,7 +65,7 @@ func (c *comparison) compareFiles() error {
 	}
 	c.report.changed = changed
 	for _, p := range changed {
-		if p.New != nil && isConfiguration(p.New) {
+		if p.New != nil && (isConfiguration(p.New) || isEditedTemplate(p)) {
 			c.checkNewVersion(p)
 		}
 		c.reviewUnparsed(p)
@@ -131,6 +131,11 @@ func (c *comparison) dropUnrelatedNotes(changed []filePair) {
 // isConfiguration reports whether a file was read as Envoy configuration.
 func isConfiguration(f *workspace.File) bool {
 	return (!f.Skipped || len(f.Configs) > 0) && !f.Unevaluated()
+}
+
+// isEditedTemplate reports whether a file with placeholders has changed, and both versions were read apart from those.
+func isEditedTemplate(p filePair) bool {
+	return p.Old != nil && p.New.Unevaluated() && len(p.Old.Configs) > 0 && len(p.New.Configs) > 0 && !sameText(p.Old, p.New)
 }
 
 func sameText(a, b *workspace.File) bool {

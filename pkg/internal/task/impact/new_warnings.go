@@ -51,7 +51,7 @@ func (c *comparison) reviewWarnings(pairs []filePair) {
 		}
 	}
 	for _, p := range pairs {
-		if p.New == nil || !isConfiguration(p.New) || untouched[p.New.Name] {
+		if p.New == nil || !isConfiguration(p.New) && !isEditedTemplate(p) || untouched[p.New.Name] {
 			continue
 		}
 		if c.hasBaseline(p) {

@@ -21,10 +21,10 @@ import (
 func (c *comparison) addRejections(r *Result, p filePair, report validate.Report) (rejected bool) {
 	for _, client := range c.clients() {
 		now := errorsOf(p.New, report, client)
-		if len(now) == 0 {
+		if len(now) == 0 && !p.New.Unevaluated() {
 			continue
 		}
-		rejected = true
+		rejected = rejected || len(now) > 0
 		var before []diag.Finding
 		for _, f := range c.oldVersions(p) {
 			before = append(before, errorsOf(f, c.was.validated(f), client)...)
@@ -39,8 +39,8 @@ func (c *comparison) addRejections(r *Result, p filePair, report validate.Report
 				c.addRejection(r, p, client, &f, Review)
 			}
 		}
-		if len(certain) == 0 && hasObstacle(report) {
-			c.doubtRejections(added)
+		if len(certain) == 0 && (len(added) > 0 && hasObstacle(report) || p.New.Unevaluated() && p.Old.Unevaluated()) {
+			c.doubtRejections(p.New)
 		}
 		for _, f := range now {
 			if !slices.ContainsFunc(added, func(other diag.Finding) bool { return placeOf(&other) == placeOf(&f) }) {
@@ -88,7 +88,7 @@ func errorsOf(file *workspace.File, report validate.Report, client diag.Client) 
 		}
 	}
 	for _, r := range report.Resources {
-		if v := r.Verdicts[client]; v.Kind == diag.Rejected && !reported[v.Rule] && !file.Unevaluated() { // its rule is off
+		if v := r.Verdicts[client]; v.Kind == diag.Rejected && !reported[v.Rule] { // its rule is off
 			f := diag.Finding{Rule: v.Rule, File: r.File, Span: diag.Span{Start: r.Start}, Resource: r.Name, Message: v.Message}
 			f.Clients[client].Effect = diag.Reject
 			deciding = append(deciding, f)
@@ -129,7 +129,7 @@ func hasPrecedent(f *diag.Finding, before, now []diag.Finding) bool {
 	}
 	return count(now) <= count(before) || slices.ContainsFunc(before, func(old diag.Finding) bool {
 		sameField := len(f.Path) > 0 && len(old.Path) > 0 && f.Path[len(f.Path)-1] == old.Path[len(old.Path)-1]
-		return old.Message == f.Message || old.RemovedAPI && f.RemovedAPI || old.Rule == f.Rule && f.Rule == "value-type" && sameField
+		return old.Rule == f.Rule && (old.Message == f.Message || old.RemovedAPI && f.RemovedAPI || f.Rule == "value-type" && sameField)
 	})
 }
 
@@ -137,10 +137,10 @@ func hasObstacle(report validate.Report) bool {
 	return slices.ContainsFunc(report.Resources, func(r validate.Resource) bool { return r.Subjects[diag.Envoy].Obstacle != nil })
 }
 
-// doubtRejections keeps the traffic from failing the gate for errors that have a precedent.
-func (c *comparison) doubtRejections(added []diag.Finding) {
+// doubtRejections keeps the traffic from failing the gate for errors that have a precedent, or for one more placeholder.
+func (c *comparison) doubtRejections(f *workspace.File) {
 	for _, r := range c.report.Results {
-		inFile := slices.ContainsFunc(added, func(f diag.Finding) bool { return f.File == r.NewFile })
+		inFile := r.NewFile == f.Name || slices.Contains(f.Followed, r.NewFile)
 		if inFile && slices.ContainsFunc(r.Traffic, func(t diff.Traffic) bool { return newlyRefused(&t) }) {
 			r.doubt = checkLoads
 		}

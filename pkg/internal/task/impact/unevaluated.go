@@ -17,6 +17,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/pairing"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 )
 
@@ -234,6 +235,13 @@ func unreadResources(f *workspace.File) (texts []*text) {
 		return nil
 	}
 	var d envoyjson.Digester
+	for _, list := range coverage.UnreadLists(f.File) {
+		t := &text{kind: xdsFile, owner: list.Key, file: f.Name, line: list.Items[0].Span().Start.Line}
+		for _, n := range list.Items {
+			t.digest += d.Digest(n)
+		}
+		texts = append(texts, t)
+	}
 	for _, file := range append([]eds.FollowedFile{{Name: f.Name, Docs: slices.Concat(f.Docs, f.Embedded)}}, f.FollowedDocs...) {
 		for _, doc := range file.Docs {
 			for _, n := range append(envoyjson.Items(doc.Root), envoyjson.Items(envoyjson.Child(doc.Root, "resources"))...) {
