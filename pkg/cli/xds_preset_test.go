@@ -45,7 +45,7 @@ func serveTLSAs(t *testing.T, name string) (address, caFile string) {
 
 func TestPresetCertificate(t *testing.T) {
 	_, otherCA := serveTLSAs(t, "contour")
-	const accepted, refused = "HTTP 418", "x509"
+	const accepted, refused = "status 418", "x509"
 	for _, c := range []struct{ name, flags, want string }{
 		{"contour", "--as contour", accepted},
 		{"127.0.0.1", "--as contour", accepted},
