@@ -94,10 +94,11 @@ func (in *ingress) testRouteFaults(t *testing.T) {
 		in.ask(t, "validate SERVER").want(t, 0, append(objects, "route-backend-unusable")...)
 		in.ask(t, "why SERVER").want(t, 1, objects...)
 		in.ask(t, "why PROXIES --observe 0 --show-all").want(t, 1, objects...)
+		in.ask(t, "status PROXIES --against k8s://shop").want(t, 0, "2 in sync")
 	})
 }
 
-// wantFix checks that every fix ends in a kubectl command, and that the first leads to the fault.
+// wantFix checks that every fix has a kubectl command, and that the first leads to the fault.
 func (in *ingress) wantFix(t *testing.T, question string, want ingressOutcome) {
 	t.Helper()
 	report := askWhy(t, in.args("admin", in.expand(question))...)
@@ -107,6 +108,7 @@ func (in *ingress) wantFix(t *testing.T, question string, want ingressOutcome) {
 	for i, c := range report.Causes {
 		t.Logf("%s: %s\nfix: %s", c.Effect, c.Message, c.Fix)
 		_, command, found := strings.Cut(c.Fix, ": kubectl ")
+		command, _, _ = strings.Cut(command, ";")
 		switch {
 		case !found:
 			t.Error("the fix has no kubectl command")
@@ -130,15 +132,19 @@ func (in *ingress) testDeletedSecret(t *testing.T) {
 }
 
 func (in *ingress) testControllerDown(t *testing.T) {
-	const url, oldPod = "http://web.example.com/", "192.0.2.11:3000"
+	const url, oldPod = "http://paths.example.com/", "192.0.2.14:3000"
 	in.controller.stop()
-	in.deletePod(t, "web-0")
-	newPod := in.addBackend(t, "web-3", "web", podServes)
+	in.deletePod(t, "pair-0")
+	newPod := in.addBackend(t, "pair-2", "pair", podServes)
 	eventually(t, "the new pod", func() bool {
-		return strings.Contains(in.get(t, "/apis/discovery.k8s.io/v1/namespaces/shop/endpointslices"), `"web-3"`)
+		return strings.Contains(in.get(t, "/apis/discovery.k8s.io/v1/namespaces/shop/endpointslices"), `"pair-2"`)
 	})
 	in.awaitResponse(t, url, oldPod)
-	in.ask(t, "status PROXIES --against k8s://shop").want(t, 1, oldPod, newPod)
+	status := in.ask(t, "status PROXIES --against k8s://shop")
+	status.want(t, 1, oldPod, newPod)
+	if n := strings.Count(status.stdout, newPod); n > 2 { // a weighted route has another share
+		t.Errorf("the same difference is listed %d times", n)
+	}
 	in.wantFix(t, "PROXIES --observe 0 --route "+url, ingressOutcome{names: "pods of " + in.name, shows: "controller"})
 	if in.preset == contour.preset { // a new proxy gets no admin listener
 		in.addWorkloadPod(t, in.workload, "proxy-3", "203.0.113.3")

@@ -211,6 +211,7 @@ func (in *ingress) expand(line string) string {
 	return strings.NewReplacer(
 		"PROXIES", prefix+in.workload, "PROXY", prefix+"proxy-",
 		"SERVER", fmt.Sprintf("--server %sservice/%s:%d %s", prefix, in.preset, in.xdsPort, in.flags),
+		"SERVICE", fmt.Sprintf("%sservice/%s:%d %s", prefix, in.preset, in.xdsPort, in.flags),
 		"LOOPBACK", "xds://"+loopback(in.xdsPort)+" "+in.flags,
 	).Replace(line)
 }

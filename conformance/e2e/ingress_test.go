@@ -124,6 +124,7 @@ func (in *ingress) testHealthy(t *testing.T) {
 		"simulate SERVER", "simulate SERVER --routes", "simulate PROXY1", "simulate PROXY1 --routes",
 		"diff PROXY1 PROXY2", "diff xds:// PROXY1 SERVER",
 		"status PROXIES", "status PROXIES --against xds:// SERVER", "status PROXIES --against k8s://shop",
+		"fetch SERVICE -o table", "diff PROXY1 SERVICE", "status PROXIES --against SERVICE", "why PROXY1 SERVICE --observe 0",
 		"why SERVER", "why PROXIES", "why PROXY1 SERVER", "why PROXY1 --observe 0 --route secure.example.com/",
 	)
 }

@@ -104,7 +104,7 @@ func TestIngressCauses(t *testing.T) {
 		"maintenance page":     {[]string{"status: 500", "status: 503"}, 0, "responds with 503"},
 		"a user's agent":       {[]string{"direct_response: {status: 500}", "route: {cluster: agent}"}, 1, `cluster "agent"`},
 		"rejected monitoring":  {[]string{"  - name: ready\n", "  - name: ready\n    error_state: {details: cannot bind}\n"}, 1, "cannot bind"},
-		"placeholder response": {[]string{action, "direct_response: {status: 500}"}, 1, describe},
+		"placeholder response": {[]string{action, "direct_response: {status: 500}"}, 1, describe + ".*securitypolicy"},
 		"deliberate response":  {[]string{action, "direct_response: {status: 500, body: {inline_string: no.}}"}, 0, "as HTTPRoute shop/store specifies"},
 		"placeholder cluster":  {[]string{action, "route: {cluster: invalid-backend-cluster}"}, 1, describe},
 		"no ready pod":         {[]string{"HEALTHY", "DRAINING"}, 1, "ready: " + describe},

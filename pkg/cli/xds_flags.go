@@ -146,7 +146,7 @@ func (f xdsFlags) forServer(label string, ref source.Ref) (*xdsFlags, error) {
 	if ref.Address == "" && (source.IsKubernetes(f.server) || isOnCommandLine(f.flags.Lookup("server"))) {
 		return &f, nil
 	}
-	if f.server = ref.Address; f.server != "" {
+	if f.server = ref.Address; f.server != "" && !source.IsKubernetes(f.server) {
 		if _, _, err := xds.ParseServer(f.server); err != nil {
 			return nil, usagef("%s: value %q: %w", label, source.RedactURL(f.server), err)
 		}

@@ -94,7 +94,7 @@ func commandWith(cmd *cobra.Command, names []string, a xds.Attempt) string {
 	words := []string{cmd.CommandPath()}
 	for _, arg := range cmd.Flags().Args() {
 		if ref, ok := source.Parse(arg); ok && ref.Scheme == source.XDS {
-			words = append(words, string(source.XDS)+ref.Address)
+			words = append(words, ref.WithoutNames())
 		}
 	}
 	if a.Flag != "" {

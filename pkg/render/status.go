@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/load/drift"
 	"github.com/edsctl/edsctl/pkg/internal/model/observation"
@@ -39,7 +40,7 @@ func Status(w io.Writer, format string, r *drift.Report, o Options) error {
 	}
 	p := &statusPage{showAll: o.ShowAll, report: r}
 	p.proxies()
-	listSome(p, r.Problems, "problems", p.problem)
+	listSome(p, p.mergedProblems(), "problems", p.problem)
 	p.explanations()
 	deviating := func(o *observation.Cluster) bool { return slices.ContainsFunc(o.Endpoints, deviates) }
 	listSome(p, flaggedFirst(r.Observations, deviating), "observed clusters", p.observation)
@@ -87,6 +88,28 @@ func (p *statusPage) proxies() {
 }
 
 func spaced[T ~string](id T) string { return strings.ReplaceAll(string(id), "_", " ") }
+
+// mergedProblems shows a difference once if many clusters have it, as when several routes lead to one Service.
+func (p *statusPage) mergedProblems() []*drift.Problem {
+	type content struct {
+		text  string
+		alone *drift.Problem
+	}
+	var merged []*drift.Problem
+	for _, same := range grouping.By(p.report.Problems, func(x *drift.Problem) content {
+		if x.Cluster == "" || p.showAll || len(p.report.Problems) <= phrase.Few {
+			return content{alone: x}
+		}
+		return content{text: fmt.Sprintf("%q%q%v", x.Changes, x.Proxies, x.Traffic)}
+	}) {
+		first := *same[0]
+		if len(same) > 1 {
+			first.Cluster = "each of " + p.names(mapped(same, func(x *drift.Problem) string { return x.Cluster }))
+		}
+		merged = append(merged, &first)
+	}
+	return merged
+}
 
 func (p *statusPage) problem(problem *drift.Problem) {
 	name := cmp.Or(problem.Cluster, "route configuration "+problem.RouteConfig)

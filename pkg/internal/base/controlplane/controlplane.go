@@ -12,6 +12,8 @@ type Plane struct {
 	Name string
 	Preset
 
+	// Servers has the Kubernetes Services that serve xDS, as NAME:PORT.
+	Servers []string
 	// Markers identify its proxies. Each is a set of cluster names and stat_prefix values that must all be present.
 	Markers [][]string
 	// MonitoringClusters lead to the proxy's own readiness, statistics or admin pages. If a user's cluster could have the
@@ -22,13 +24,20 @@ type Plane struct {
 
 	// PlaceholderCluster is an undefined cluster that gets the share of an unusable backend.
 	PlaceholderCluster string
-	// PlaceholderStatuses are those of the empty responses that replace a route without any usable backend.
-	PlaceholderStatuses []uint32
+	// PlaceholderStatuses has the empty responses that replace a route which cannot be translated.
+	PlaceholderStatuses map[uint32]Placeholder
 
 	// Namespace is that of the controller in a default installation.
 	Namespace string
 	// RouteKind and ListenerKind are the Kubernetes objects whose status says why a route or a listener was not generated.
 	RouteKind, ListenerKind string
+}
+
+// Placeholder is the meaning of a response that a control plane has put in place of a route.
+type Placeholder struct {
+	Reason string
+	// Policies lists, for kubectl, the other kinds of object that can cause it without affecting the route's status.
+	Policies string
 }
 
 // Preset is what a control plane expects of its clients. Most fields correspond to those of xds.Preset.
@@ -52,13 +61,18 @@ var (
 		Name:   "Contour",
 		Preset: Preset{As: "contour", About: "a Contour proxy", Service: "eds", Node: "contour", CertificateName: "contour"},
 
-		Markers:             [][]string{{"envoy-admin", "contour"}, {"envoy-admin", "stats"}},
-		MonitoringClusters:  map[string]string{"envoy-admin": ""},
-		MonitoringStats:     []string{"envoy-admin", "stats"},
-		PlaceholderStatuses: []uint32{500, 502, 503},
-		Namespace:           "projectcontour",
-		RouteKind:           "HTTPProxy",
-		ListenerKind:        "HTTPProxy",
+		Servers:            []string{"contour:8001"},
+		Markers:            [][]string{{"envoy-admin", "contour"}, {"envoy-admin", "stats"}},
+		MonitoringClusters: map[string]string{"envoy-admin": ""},
+		MonitoringStats:    []string{"envoy-admin", "stats"},
+		PlaceholderStatuses: map[uint32]Placeholder{
+			500: {Reason: "an invalid reference"},
+			502: {Reason: "an invalid include"},
+			503: {Reason: "an unusable backend Service"},
+		},
+		Namespace:    "projectcontour",
+		RouteKind:    "HTTPProxy",
+		ListenerKind: "HTTPProxy",
 	}
 	EnvoyGateway = &Plane{
 		Name: "Envoy Gateway",
@@ -67,14 +81,18 @@ var (
 			Service: "ads", Transport: "delta", CertificateName: "envoy-gateway", UniqueNodeID: true,
 		},
 
-		Markers:             [][]string{{"eg-ready-http"}, {"eg-stats-http"}},
-		MonitoringClusters:  map[string]string{"prometheus_stats": ""},
-		MonitoringStats:     []string{"eg-ready-http", "eg-stats-http"},
-		PlaceholderCluster:  "invalid-backend-cluster",
-		PlaceholderStatuses: []uint32{500, 503},
-		Namespace:           "envoy-gateway-system",
-		RouteKind:           "HTTPRoute",
-		ListenerKind:        "Gateway",
+		Servers:            []string{"envoy-gateway:18000"},
+		Markers:            [][]string{{"eg-ready-http"}, {"eg-stats-http"}},
+		MonitoringClusters: map[string]string{"prometheus_stats": ""},
+		MonitoringStats:    []string{"eg-ready-http", "eg-stats-http"},
+		PlaceholderCluster: "invalid-backend-cluster",
+		PlaceholderStatuses: map[uint32]Placeholder{
+			500: {"an invalid backend, filter or policy", "securitypolicy,backendtrafficpolicy,clienttrafficpolicy,envoyextensionpolicy"},
+			503: {Reason: "a backend without endpoints"},
+		},
+		Namespace:    "envoy-gateway-system",
+		RouteKind:    "HTTPRoute",
+		ListenerKind: "Gateway",
 	}
 )
 
@@ -84,6 +102,7 @@ var All = []*Plane{
 		Name:   "Istio",
 		Preset: Preset{As: "istio", CertificateName: "istiod.istio-system.svc"},
 
+		Servers:            []string{"istiod:15010", "istiod:15012"},
 		Markers:            [][]string{{"xds-grpc"}},
 		MonitoringClusters: map[string]string{"prometheus_stats": "", "agent": "/healthz"},
 		MonitoringStats:    []string{"stats", "agent"},
@@ -119,6 +138,12 @@ func PresetFor(as string) Preset {
 		return p.Preset
 	}
 	return Preset{}
+}
+
+// IsServer reports whether NAME:PORT is the xDS port of a control plane. Helm may have put a release's name before it.
+func IsServer(address string) bool {
+	matches := func(server string) bool { return strings.HasSuffix("-"+address, "-"+server) }
+	return slices.ContainsFunc(All, func(p *Plane) bool { return slices.ContainsFunc(p.Servers, matches) })
 }
 
 // Identify returns the control plane of a proxy, or nil. has reports whether the proxy has a cluster or stat_prefix.

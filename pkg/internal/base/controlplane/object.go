@@ -1,14 +1,16 @@
 package controlplane
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	"google.golang.org/protobuf/types/known/structpb"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 )
 
 // Object is a Kubernetes object from which a control plane has generated configuration.
@@ -50,11 +52,51 @@ func Owner(r *routev3.Route) (Object, *Plane) {
 	return Object{}, nil
 }
 
-// IsPlaceholder reports whether a route has the response that p writes for one without a usable backend. A deliberate
-// response differs only if it has a body or another status. p may be nil.
-func (p *Plane) IsPlaceholder(r *routev3.Route) bool {
+// BrokenRoute is a route that its control plane has replaced with an error response.
+type BrokenRoute struct {
+	Placeholder
+	Owner   Object
+	Message string
+}
+
+// Broken returns nil unless a route has a placeholder response. A deliberate one differs only by a body or another status.
+func Broken(r *routev3.Route) *BrokenRoute {
 	response := r.GetDirectResponse()
-	return p != nil && slices.Contains(p.PlaceholderStatuses, response.GetStatus()) && response.GetBody() == nil && response.GetBodyFormat() == nil
+	if response == nil || response.GetBody() != nil || response.GetBodyFormat() != nil {
+		return nil
+	}
+	owner, plane := Owner(r)
+	if plane == nil {
+		return nil
+	}
+	placeholder, ok := plane.PlaceholderStatuses[response.GetStatus()]
+	if !ok {
+		return nil
+	}
+	m := r.GetMatch()
+	path := cmp.Or(m.GetPath(), m.GetPathSeparatedPrefix(), m.GetSafeRegex().GetRegex(), m.GetPrefix(), "/")
+	const format = "the route for %s in %s responds with an empty %d, which %s generates for %s"
+	return &BrokenRoute{placeholder, owner, fmt.Sprintf(format, path, owner, response.GetStatus(), plane.Name, placeholder.Reason)}
+}
+
+// Fix says where to find the cause. kubectlFlags is appended to each command.
+func (b *BrokenRoute) Fix(kubectlFlags string) string {
+	fix := ReadStatus(kubectlFlags, b.Owner)
+	if b.Policies != "" {
+		fix += "; if it has no error, check the attached policies: kubectl describe " + b.Policies + " -A" + kubectlFlags
+	}
+	return fix
+}
+
+// ReadStatus tells the user how to see the status of one or more objects.
+func ReadStatus(kubectlFlags string, objects ...Object) string {
+	var names, commands []string
+	for _, o := range objects {
+		names = append(names, o.String())
+		commands = append(commands, o.Describe()+kubectlFlags)
+	}
+	commands = commands[:min(len(commands), phrase.Few)]
+	return "look for the cause in the status of " + phrase.List(names, phrase.Few) + ": " + strings.Join(commands, "; ")
 }
 
 // ContourService returns the Service of one of Contour's assignments, which is named NAMESPACE/SERVICE[/PORT_NAME].

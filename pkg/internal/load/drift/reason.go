@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/controlplane"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 )
@@ -176,6 +177,10 @@ func (rs reasons) remove(code Code, of subject) { delete(rs, reasonKey{code, of}
 
 func (s *snapshot) addFacts(facts []*admindump.Fact) {
 	for _, fact := range facts {
+		if plane := controlplane.OfPlaceholder(fact.Name); plane != nil && fact.Code == admindump.ClusterMissing { // no update is missing
+			s.remark("requests to it fail, because "+plane.Name+" cannot use a backend; 'edsctl why' names the route", fact.Name)
+			continue
+		}
 		r := s.found.add(Code(fact.Code.Names().Reason), subject{fact.Kind, fact.Name}, fact.Evidence...)
 		r.Detail = cmp.Or(r.Detail, fact.Detail)
 		r.Explanation = cmp.Or(r.Explanation, fact.Why)

@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/controlplane"
 )
 
 // Scheme is the kind of a live source.
@@ -31,6 +33,8 @@ type Ref struct {
 var (
 	// kubectlProxy matches HOST:PORT and the path under which the Kubernetes API server proxies a pod or service.
 	kubectlProxy = regexp.MustCompile(`^([^/]+/api/v1/namespaces/[^/]+/(?:pods|services)/[^/]+/proxy)(?:/(.*))?$`)
+	// kubernetesPort matches k8s://NAMESPACE/KIND/NAME:PORT, followed by names.
+	kubernetesPort = regexp.MustCompile(`^(k8s://[^/?]+/[a-z]+/([^/?]+:\d+))(?:/(.*))?$`)
 	// unixSocket matches a socket followed by names. Both may contain slashes, so the extension separates them.
 	unixSocket  = regexp.MustCompile(`^(unix:.*?\.sock(?:et)?)/(.*)$`)
 	bareAddress = regexp.MustCompile(`^(unix:.+|[^/\\]+:\d+)$`)
@@ -41,6 +45,9 @@ var (
 func Parse(arg string) (Ref, bool) {
 	if isHTTP(arg) {
 		return Ref{Arg: arg, Scheme: Admin, Address: arg}, true
+	}
+	if m := kubernetesPort.FindStringSubmatch(arg); m != nil && controlplane.IsServer(m[2]) {
+		return Ref{Arg: arg, Scheme: XDS, Address: m[1], Names: SplitNames(m[3])}, true
 	}
 	if IsKubernetes(arg) {
 		return Ref{Arg: arg, Scheme: Kubernetes, Address: arg}, true
@@ -74,8 +81,11 @@ func SplitNames(list string) []string {
 	return names
 }
 
-// IsControlPlane reports whether an argument begins with xds://.
-func IsControlPlane(arg string) bool { return strings.HasPrefix(arg, string(XDS)) }
+// IsControlPlane reports whether an argument names a management server.
+func IsControlPlane(arg string) bool {
+	ref, _ := Parse(arg)
+	return ref.Scheme == XDS
+}
 
 // IsKubernetes reports whether an argument or an address begins with k8s://.
 func IsKubernetes(arg string) bool { return strings.HasPrefix(arg, string(Kubernetes)) }
@@ -96,6 +106,14 @@ func SchemeHints(address string) []string {
 		"for the admin interface of an Envoy, write " + string(Admin) + address,
 		"for a control plane, write " + string(XDS) + address,
 	}
+}
+
+// WithoutNames returns the argument that names all assignments of a management server.
+func (r Ref) WithoutNames() string {
+	if IsKubernetes(r.Address) {
+		return r.Address
+	}
+	return string(r.Scheme) + r.Address
 }
 
 // IsHTTP reports whether the argument is an http or https URL.

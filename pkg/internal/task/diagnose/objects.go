@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/controlplane"
-	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
@@ -37,7 +36,7 @@ func (in *ingress) addRoutes(chain *deployment.Chain) {
 	for _, host := range chain.Config.GetVirtualHosts() {
 		for _, r := range host.GetRoutes() {
 			owner, plane := controlplane.Owner(r)
-			if plane.IsPlaceholder(r) && !slices.Contains(in.broken, owner) {
+			if controlplane.Broken(r) != nil && !slices.Contains(in.broken, owner) {
 				in.broken = append(in.broken, owner)
 			}
 			for _, cluster := range destinations(r.GetRoute()) {
@@ -61,7 +60,7 @@ func (d *diagnosis) pointToObjects() {
 				continue
 			}
 			if c.counts == directError && len(in.broken) > 0 {
-				c.Fix = d.fixBackends(in.broken...)
+				c.Fix = controlplane.ReadStatus(d.KubectlFlags, in.broken...)
 			} else if fix, command := in.fix(c); fix != "" {
 				c.Fix = fix + ": " + command + d.KubectlFlags
 			}
@@ -129,17 +128,4 @@ func (in *ingress) service(cluster string) (string, controlplane.Object) {
 		return "", controlplane.Object{}
 	}
 	return "the Service behind " + routes[0].String(), routes[0]
-}
-
-// fixBackends is the fix for routes with a backend that their controller cannot use.
-func (d *diagnosis) fixBackends(routes ...controlplane.Object) string {
-	if len(routes) == 0 {
-		return "read the status of the HTTPRoute or GRPCRoute, and correct its backendRefs, ReferenceGrants and filters"
-	}
-	var names []string
-	for _, o := range routes {
-		names = append(names, o.String())
-	}
-	return fmt.Sprintf("read the status of %s, which says what is wrong with a backend Service or another reference: %s",
-		phrase.List(names, phrase.Few), routes[0].Describe()+d.KubectlFlags)
 }

@@ -15,6 +15,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
+const fixBackendRefs = "read the status of the HTTPRoute or GRPCRoute, and correct its backendRefs, ReferenceGrants and filters"
+
 // routeShare is the largest part of any route's requests that goes to one cluster.
 type routeShare struct {
 	route string
@@ -68,9 +70,15 @@ func (w *walk) explainTargets(shares routeShares, proxy string) {
 		}
 		if plane := controlplane.OfPlaceholder(c.Subject); plane != nil && c.Code == clusterMissing {
 			c.Message = fmt.Sprintf("a route leads to cluster %q, which %s writes in place of a backend that it cannot use", c.Subject, plane.Name)
-			c.Fix = w.fixBackends(shares.owners[c.Subject]...)
+			c.Fix = fixBackendRefs
 		}
-		if target.share < 1-1e-9 {
+		owners := shares.owners[c.Subject]
+		if len(owners) > 0 {
+			c.Fix = controlplane.ReadStatus(w.KubectlFlags, owners...)
+		}
+		if len(owners) > 1 {
+			c.Message += fmt.Sprintf("; it gets up to %s of the requests of each of %d routes", phrase.Percent(target.share), len(owners))
+		} else if target.share < 1-1e-9 {
 			c.Message += fmt.Sprintf("; it gets %s of the requests of %s", phrase.Percent(target.share), target.route)
 		}
 	}
@@ -98,13 +106,11 @@ func (w *walk) explainWholeRoute(split *simulate.Split, from origin) {
 
 // nameOwner completes the cause for a direct response if the route was generated from a Kubernetes object.
 func (w *walk) nameOwner(c *Cause, r *routev3.Route) {
-	switch owner, plane := controlplane.Owner(r); {
-	case plane.IsPlaceholder(r):
+	if broken := controlplane.Broken(r); broken != nil {
 		c.Effect = Failing
-		c.Message = fmt.Sprintf("a route of %s responds with an empty %d, which %s writes in place of an unusable backend",
-			owner, r.GetDirectResponse().GetStatus(), plane.Name)
-		c.Fix = w.fixBackends(owner)
-	case plane != nil:
+		c.Message = broken.Message
+		c.Fix = broken.Fix(w.KubectlFlags)
+	} else if owner, plane := controlplane.Owner(r); plane != nil {
 		c.Message += ", as " + owner.String() + " specifies"
 		c.Fix = "change that object, unless the response is intended: " + owner.Describe() + w.KubectlFlags
 	}

@@ -154,7 +154,7 @@ func (d *diagnosis) suggestComparison(c *Cause) {
 	if p == nil || p.verdict != nil || len(d.Sources.Servers) > 0 || !slices.ContainsFunc(c.Evidence, isRefusal) {
 		return
 	}
-	if p.knowsSettings(c.Subject) && eds.ClusterType(p.resource(c.Subject).Cluster.Message) == eds.TypeEDS {
+	if d.concerns(c, false) && p.knowsSettings(c.Subject) && eds.ClusterType(p.resource(c.Subject).Cluster.Message) == eds.TypeEDS {
 		d.gap("whether the source of the assignment still lists the host that refuses connections", p.compareCommand(c.Subject))
 	}
 }
