@@ -192,6 +192,7 @@ func runValidate(ctx context.Context, env *Env, ws *workspace.Workspace, o *vali
 		Clients: o.clients(), Line: checked.Lines.Line, RepositoryPath: env.scope.Relative, Coverage: checked.Coverage(),
 	}
 	result.Coverage.Unchecked = append(o.unreadTypes(), result.Coverage.Unchecked...)
+	result.Coverage.UncheckedGRPC = append(o.unreadTypes(), result.Coverage.UncheckedGRPC...)
 	switch {
 	case ctx.Err() != nil:
 		return ctx.Err()

@@ -30,6 +30,7 @@ func (r *reader) embedded(folder document.Node, key string, n document.Node) {
 		r.add(res)
 	}
 	r.adoptConfigs(inner, n, folder)
+	r.file.AllClusters = r.file.AllClusters || inner.file.AllClusters
 	r.file.Embedded = append(append(r.file.Embedded, inner.file.Docs...), inner.file.Embedded...)
 }
 

@@ -193,6 +193,7 @@ func (r *reader) document(doc *document.Document, shape Shape) {
 	r.shape(root, shape)
 	for i, n := range listedConfigs(root) {
 		r.decodeConfig(n, newConfigMessage(n, true), i)
+		r.file.AllClusters = true
 	}
 }
 

@@ -1,6 +1,7 @@
 package workspace
 
 import (
+	"cmp"
 	"slices"
 
 	bootstrapv3 "github.com/envoyproxy/go-control-plane/envoy/config/bootstrap/v3"
@@ -81,8 +82,16 @@ func (p *Proxy) rejection(flow *route.Flow, client diag.Client) (verdict *diag.V
 		isCause := func(f diag.Finding) bool {
 			return f.ResourceIndex == i && f.Clients[judge].Effect >= diag.Reject && s.contains(f.Path)
 		}
-		if i >= 0 && report.Resources[i].Verdicts[judge].Kind == diag.Rejected && (undecoded || slices.ContainsFunc(report.Findings, isCause)) {
-			return &report.Resources[i].Verdicts[judge], undecoded
+		if i >= 0 && report.Resources[i].Verdicts[judge].Kind == diag.Rejected {
+			whole := &report.Resources[i].Verdicts[judge]
+			first := report.Resources[i].Subjects[judge].Obstacle
+			switch j := slices.IndexFunc(report.Findings, isCause); {
+			case j >= 0 && first != nil && !s.contains(first.Path): // the client stops at an error elsewhere
+				f := &report.Findings[j]
+				return &diag.Verdict{Kind: diag.Rejected, Rule: f.Rule, Message: cmp.Or(f.Clients[judge].Message, f.Message)}, undecoded
+			case j >= 0 || undecoded:
+				return whole, undecoded
+			}
 		}
 		if undecoded {
 			return &diag.Verdict{Kind: diag.Unknown, Message: AbsentError(s.entry).Error()}, true

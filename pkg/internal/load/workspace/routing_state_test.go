@@ -74,9 +74,14 @@ func TestRoutesWithoutABootstrap(t *testing.T) {
 	}
 }
 
-func TestRejectedBootstrapRejectsItsRoutes(t *testing.T) {
+func TestRejectedBootstrapIsAnObstacleToItsRoutes(t *testing.T) {
 	t.Parallel()
-	if got := firstRoute(t, "envoy.yaml", routedProxy("cluster: a")+"stats_flush_interval: 0s"); !strings.HasPrefix(got, "reject ") {
+	text := routedProxy("cluster: a") + "stats_flush_interval: 0s"
+	if got := firstRoute(t, "envoy.yaml", text); got != "accept 0" {
 		t.Errorf("got %q", got)
+	}
+	inv, _ := inventoryOf(t, "envoy.yaml", text)
+	if f := inv.Proxies()[0].Obstacle(); f == nil || f.Path.String() != "bootstrap.stats_flush_interval" {
+		t.Errorf("got the obstacle %+v", f)
 	}
 }

@@ -151,7 +151,7 @@ func (c *comparison) compareAssignment(pair diff.Pair, was, now *workspace.Assig
 		after.Check = now.Validator().Whole
 	}
 	kept, err := c.addTraffic(r, v.routed, before, after)
-	if err == nil && r.setAsideOwnError(before, after) {
+	if err == nil && c.setAsideOwnError(r, before, after) {
 		kept, err = c.addTraffic(r, v.routed, before, after)
 	}
 	if err != nil {

@@ -112,6 +112,7 @@ type comparison struct {
 	proxies         []proxyPair
 	clustersChanged bool
 	clustersSeen    map[clusterID]bool // compared or reported with an assignment
+	causes          workspace.Causes   // of the new side
 	rejectedFiles   map[string]bool    // see addRejection
 	finders         map[*eds.Resource]*eds.Finder
 	owners          map[string][]string // the old assignments of each address; see otherOwner
@@ -131,6 +132,7 @@ func compareSides(before, after Side, o Options) (*Report, error) {
 	c.report.Notes = mergeNotes(before.Notes, after.Notes)
 	c.report.clients = c.clients()
 	c.report.lastLines = map[fileLine]int{}
+	c.causes.Files = after.Files
 	c.findRenames()
 	c.pairProxies()
 	c.lendStaticClusters()

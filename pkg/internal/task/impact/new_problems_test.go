@@ -27,6 +27,7 @@ func TestProblemsThatTheOldVersionHad(t *testing.T) {
 		{"its hosts get another port", misspelt, misspelt.edited("192.0.2.1, port_value: 80", "192.0.2.1, port_value: 81"), Fail},
 		{"the unknown field is edited", misspelt, with("", "nodes: {id: a}\n"), Review},
 		{"second unknown field", misspelt, misspelt.edited("timeout", "timeuot"), Fail},
+		{"second invalid expression", with(regexRoute("/x(?!y)"), ""), with(regexRoute("/x(?!y)")+regexRoute("/a(?!b)"), ""), Fail},
 		{"error behind the first", misspelt, with(regexRoute("/x(?!y)"), "nodes: {}\n"), Fail},
 		{"one rejection replaces another", with(regexRoute("/x(?!y)"), ""), misspelt, Fail},
 	} {

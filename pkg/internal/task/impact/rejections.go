@@ -5,13 +5,10 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
-	"github.com/edsctl/edsctl/pkg/document"
-	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/baseline"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
-	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -30,6 +27,11 @@ func (c *comparison) addRejections(r *Result, p filePair, report validate.Report
 			before = append(before, errorsOf(f, c.was.validated(f), client)...)
 		}
 		added := baseline.Introduced(before, now, c.was.Text, c.now.Text)
+		if c.hasServedSide() { // a server has no text by which to recognise a finding
+			added = slices.DeleteFunc(added, func(f diag.Finding) bool {
+				return slices.ContainsFunc(before, func(old diag.Finding) bool { return old.Resource == f.Resource && old.Message == f.Message })
+			})
+		}
 		certain := slices.DeleteFunc(slices.Clone(added), func(f diag.Finding) bool { return hasPrecedent(&f, before, now) })
 		for _, f := range certain {
 			c.addRejection(r, p, client, &f, Fail)
@@ -42,6 +44,9 @@ func (c *comparison) addRejections(r *Result, p filePair, report validate.Report
 		if len(certain) == 0 && (len(added) > 0 && hasObstacle(report) || p.New.Unevaluated() && p.Old.Unevaluated()) {
 			c.doubtRejections(p.New)
 		}
+		c.report.setAside = slices.DeleteFunc(c.report.setAside, func(e SharedError) bool { // isNewObstacle compares only messages
+			return slices.ContainsFunc(added, func(f diag.Finding) bool { return f.Rule == e.Rule && f.File == e.File && f.Span.Start.Line == e.Line })
+		})
 		for _, f := range now {
 			if !slices.ContainsFunc(added, func(other diag.Finding) bool { return placeOf(&other) == placeOf(&f) }) {
 				c.setAside(client, &f)
@@ -59,12 +64,11 @@ func (c *comparison) hasChangesIn(file string) bool {
 
 // findCauses looks up the findings behind the rejections that the traffic shows.
 func (c *comparison) findCauses() {
-	causes := workspace.Causes{Files: c.now.Files}
 	for _, r := range c.report.Results {
 		r.causes = map[string]*diag.Finding{}
 		for _, t := range r.Traffic {
 			if !accepted(&t) {
-				r.causes[t.Client] = causes.Find(t.Client, t.NewMessage, r.NewFile, r.Name)
+				r.causes[t.Client] = c.causes.Find(t.Client, t.NewMessage, r.NewFile, r.Name)
 			}
 		}
 	}
@@ -117,7 +121,7 @@ func withoutSecrets(file *workspace.File, findings []diag.Finding) []diag.Findin
 }
 
 // hasPrecedent reports whether a proxy that loads the old version despite its errors may also get past a new error: it replaces
-// or repeats an old one, belongs to the same removed API, or is another value that is filled in later.
+// an old one, repeats an unknown name, belongs to the same removed API, or is another value that is filled in later.
 func hasPrecedent(f *diag.Finding, before, now []diag.Finding) bool {
 	count := func(findings []diag.Finding) (n int) {
 		for i := range findings {
@@ -129,7 +133,8 @@ func hasPrecedent(f *diag.Finding, before, now []diag.Finding) bool {
 	}
 	return count(now) <= count(before) || slices.ContainsFunc(before, func(old diag.Finding) bool {
 		sameField := len(f.Path) > 0 && len(old.Path) > 0 && f.Path[len(f.Path)-1] == old.Path[len(old.Path)-1]
-		return old.Rule == f.Rule && (old.Message == f.Message || old.RemovedAPI && f.RemovedAPI || f.Rule == "value-type" && sameField)
+		sameName := old.Message == f.Message && (isUndecoded(f) || f.MissingCluster != "")
+		return old.Rule == f.Rule && (sameName || old.RemovedAPI && f.RemovedAPI || f.Rule == "value-type" && sameField)
 	})
 }
 
@@ -185,68 +190,3 @@ func (c *comparison) addRejection(r *Result, p filePair, client diag.Client, f *
 	r.Changes = append(r.Changes, change)
 	r.addReason(reason)
 }
-
-// changedUndecoded returns the errors that hide a change, because the text below them differs and was not decoded.
-func (c *comparison) changedUndecoded(p filePair, before, now []diag.Finding) []diag.Finding {
-	if p.Old == nil || c.hasServedSide() {
-		return nil
-	}
-	was, is := undecodedDigests(p.Old, before), undecodedDigests(p.New, now)
-	for i := range is {
-		if i >= len(was) || was[i].digest != is[i].digest || i == len(is)-1 && len(was) > len(is) {
-			return []diag.Finding{*is[i].Finding}
-		}
-	}
-	return nil
-}
-
-type undecodedText struct {
-	*diag.Finding
-	digest string
-}
-
-// undecodedDigests returns the values that the decoder left out because of some errors, in the order of the text.
-func undecodedDigests(file *workspace.File, findings []diag.Finding) (texts []undecodedText) {
-	at := map[position]*diag.Finding{}
-	for i, f := range findings {
-		if p := (diag.Problem{Rule: f.Rule}); decode.RefusesBootstrap(p) || decode.IsUnknownType(p) {
-			at[placeOf(&f)] = &findings[i]
-		}
-	}
-	var digester envoyjson.Digester
-	var visit func(name string, parent document.Node)
-	visit = func(name string, parent document.Node) {
-		isKey := false
-		for n := parent.First(); n.IsValid(); n = n.Next() {
-			isKey = !isKey && parent.Kind() == document.Mapping
-			f := at[position{name, n.Span().Start}]
-			if f == nil || n.Span() != f.Span {
-				visit(name, n)
-				continue
-			}
-			lost := n
-			if decode.IsUnknownType(diag.Problem{Rule: f.Rule}) {
-				lost = parent
-			} else if isKey {
-				lost = n.Next()
-			}
-			texts = append(texts, undecodedText{f, digester.Digest(lost)})
-		}
-	}
-	if len(at) == 0 {
-		return nil
-	}
-	for _, text := range append([]eds.FollowedFile{{Name: file.Name, Docs: slices.Concat(file.Docs, file.Embedded)}}, file.FollowedDocs...) {
-		for _, doc := range text.Docs {
-			visit(text.Name, doc.Root)
-		}
-	}
-	return texts
-}
-
-type position struct {
-	file string
-	at   diag.Position
-}
-
-func placeOf(f *diag.Finding) position { return position{f.File, f.Span.Start} }

@@ -49,7 +49,7 @@ func (c *comparison) isNewObstacle(was, now *diag.Finding) bool {
 
 // setAsideOwnError reports whether a client rejects both versions of an assignment for the same reason. It then replaces the
 // traffic by a review, and changes the options so that the rest of the change can be simulated.
-func (r *Result) setAsideOwnError(before, after *simulate.Options) bool {
+func (c *comparison) setAsideOwnError(r *Result, before, after *simulate.Options) bool {
 	isShared := func(t diff.Traffic) bool {
 		return t.NewVerdict == string(diag.Rejected) && t.OldVerdict == t.NewVerdict && t.OldMessage == t.NewMessage
 	}
@@ -57,7 +57,9 @@ func (r *Result) setAsideOwnError(before, after *simulate.Options) bool {
 	if i < 0 || slices.ContainsFunc(r.Traffic, func(t diff.Traffic) bool { return !accepted(&t) && !isShared(t) }) {
 		return false
 	}
-	reason := r.rejectionReasons(&r.Traffic[i], r.firstComputedChange())[0]
+	t := &r.Traffic[i]
+	r.causes = map[string]*diag.Finding{t.Client: c.causes.Find(t.Client, t.NewMessage, r.NewFile, r.Name)}
+	reason := r.rejectionReasons(t, r.firstComputedChange())[0]
 	r.addReason(reason)
 	r.Traffic = nil
 	before.Check = obstacle.AcceptAll

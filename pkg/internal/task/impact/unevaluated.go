@@ -70,6 +70,9 @@ func (c *comparison) compareUnevaluated(changed []filePair, reported map[string]
 		switch either := cmp.Or(p.New, p.Old); {
 		case p.Old != nil && p.New != nil && p.Old.digest != p.New.digest:
 			change := diff.Change{Kind: kindFile, Field: either.kind, Effect: diff.NotComputed, File: either.file, Line: either.line}
+			if either.kind == xdsFile {
+				change.Text = "changed, but edsctl does not read this list"
+			}
 			c.add(newResult(cmp.Or(either.owner, either.file), p.Old.file, p.New.file, change))
 		case p.Old == nil || p.New == nil:
 			c.compareTexts(p.Old, p.New)

@@ -4,6 +4,8 @@ import (
 	"maps"
 	"slices"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -11,7 +13,7 @@ import (
 
 // Review decides whether new contents may be saved. If not, it returns the findings that prevent it; otherwise it
 // returns the new warnings. With allowInvalid, errors that the file already had are tolerated. Those
-// that its neighbours had always are.
+// in its neighbours, or elsewhere in its bootstrap, always are.
 func (f *File) Review(after *eds.File, allowInvalid bool) (findings []diag.Finding, ok bool) {
 	report := f.ws.Report(after, f.withRoutes)
 	isAccepted := func(r validate.Resource) bool {
@@ -25,8 +27,13 @@ func (f *File) Review(after *eds.File, allowInvalid bool) (findings []diag.Findi
 	case len(errs) == 0:
 	case allowInvalid:
 		errs = errs.increasedSince(f.countErrors(f.originalReport()))
-	case f.HasNeighbours:
-		elsewhere := slices.DeleteFunc(slices.Clone(f.originalReport().Findings), func(x diag.Finding) bool { return x.File == f.Name })
+	default:
+		elsewhere := slices.DeleteFunc(slices.Clone(f.originalReport().Findings), func(x diag.Finding) bool { return !f.isElsewhere(&x, after) })
+		// The effects name an error in the bootstrap's own settings, but not one in another cluster.
+		inOtherCluster := func(x diag.Finding) bool { return x.Severity == diag.Error && x.File == f.Name && !inBootstrap(&x) }
+		if i := slices.IndexFunc(elsewhere, inOtherCluster); i >= 0 {
+			findings = append(findings, elsewhere[i])
+		}
 		errs = errs.increasedSince(f.countErrors(&validate.Report{Findings: elsewhere}))
 	}
 	if len(errs) > 0 {
@@ -34,14 +41,29 @@ func (f *File) Review(after *eds.File, allowInvalid bool) (findings []diag.Findi
 	}
 	warnings := countWarnings(&report)
 	if len(warnings) == 0 {
-		return nil, true
+		return findings, true
 	}
 	warnings = warnings.increasedSince(countWarnings(f.originalReport()))
-	return filter(&report, func(x diag.Finding) bool {
+	return append(findings, filter(&report, func(x diag.Finding) bool {
 		// If the rule's total has not grown, the resource was only renamed.
 		return x.Severity == diag.Warning && warnings[key{x.Resource, x.Rule}] > 0 && warnings[key{rule: x.Rule}] > 0
-	}), true
+	})...), true
 }
+
+// isElsewhere reports whether an old finding is in a neighbour, or in a part of a bootstrap outside the edited clusters.
+func (f *File) isElsewhere(x *diag.Finding, after *eds.File) bool {
+	if x.File != f.Name {
+		return f.HasNeighbours
+	}
+	if f.withRoutes || len(f.Bootstraps()) == 0 {
+		return false
+	}
+	isSubject := func(r *eds.Resource) bool { return r.Name == x.Resource }
+	was, now := slices.IndexFunc(f.Resources, isSubject), slices.IndexFunc(after.Resources, isSubject)
+	return inBootstrap(x) || was >= 0 && now >= 0 && proto.Equal(f.Resources[was].Assignment, after.Resources[now].Assignment)
+}
+
+func inBootstrap(x *diag.Finding) bool { return len(x.Path) > 0 && x.Path[0].Name == "bootstrap" }
 
 func (f *File) originalReport() *validate.Report {
 	if f.report == nil {
