@@ -116,7 +116,8 @@ func (o *editOptions) runRouteShift(cmd *cobra.Command, env *Env, scope *editSco
 		if err != nil {
 			return nil, o.shiftError(fmt.Errorf("%s: %w", t.Name, err), "cluster="+cluster, percent)
 		}
-		return &plannedEdit{Edited: edited, file: t}, nil
+		unchecked := rewrite.Remark{Text: "the hosts of these clusters were not checked; 'edsctl simulate --routes' shows whether they can take the requests"}
+		return &plannedEdit{Edited: edited, file: t, remarks: []rewrite.Remark{unchecked}}, nil
 	})
 }
 
