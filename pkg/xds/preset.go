@@ -51,7 +51,7 @@ func Presets() []Preset {
 	presets := []Preset{
 		{Name: "envoy", About: "an Envoy 1.40", Agent: "envoy", AgentV: "1.40.0"},
 		{
-			Name: "grpc", About: "a gRPC client (grpc-go 1.85)", Service: ServiceADS, Transport: SotW, Agent: "gRPC Go", AgentV: "1.85.0",
+			Name: "grpc", About: "a gRPC client (grpc-go 1.86)", Service: ServiceADS, Transport: SotW, Agent: "gRPC Go", AgentV: "1.86.0",
 			Features: []string{"envoy.lb.does_not_support_overprovisioning", "xds.config.resource-in-sotw"}, Client: diag.GRPC, NodeOnce: true,
 		},
 		istio("sidecar", "an Istio sidecar", nil),
