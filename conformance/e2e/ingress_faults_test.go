@@ -128,7 +128,7 @@ func (in *ingress) testDeletedSecret(t *testing.T) {
 	in.sh(t, "kubectl -n shop delete secret tls")
 	in.awaitResponse(t, url, "closed")
 	in.wantFix(t, "PROXIES --observe 0 --route "+url,
-		in.outcome(ingressOutcome{names: "HTTPProxy", shows: "Secret not found"}, ingressOutcome{names: "Gateway", shows: "shop/tls does not exist"}))
+		in.outcome(ingressOutcome{names: "HTTPProxy shop/secure", shows: "Secret not found"}, ingressOutcome{names: "Gateway shop/edge", shows: "shop/tls does not exist"}))
 }
 
 func (in *ingress) testControllerDown(t *testing.T) {

@@ -52,6 +52,15 @@ func Owner(r *routev3.Route) (Object, *Plane) {
 	return Object{}, nil
 }
 
+// ListenerOwner returns the object that defines the port and the certificate of a virtual host.
+func (p *Plane) ListenerOwner(host *routev3.VirtualHost) (Object, bool) {
+	owner, _ := Owner(&routev3.Route{Metadata: host.GetMetadata()})
+	if !owner.isValid() && len(host.GetRoutes()) > 0 { // Contour sorts the most general route last
+		owner, _ = Owner(host.GetRoutes()[len(host.GetRoutes())-1])
+	}
+	return owner, owner.Kind == p.ListenerKind
+}
+
 // BrokenRoute is a route that its control plane has replaced with an error response.
 type BrokenRoute struct {
 	Placeholder

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/controlplane"
+	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
@@ -61,7 +62,7 @@ func (d *diagnosis) pointToObjects() {
 			}
 			if c.counts == directError && len(in.broken) > 0 {
 				c.Fix = controlplane.ReadStatus(d.KubectlFlags, in.broken...)
-			} else if fix, command := in.fix(c); fix != "" {
+			} else if fix, command := in.fix(c, d.Request); fix != "" {
 				c.Fix = fix + ": " + command + d.KubectlFlags
 			}
 		}
@@ -74,11 +75,14 @@ func (d *diagnosis) pointToObjects() {
 func describeAll(kind string) string { return "kubectl describe " + strings.ToLower(kind) + " -A" }
 
 // fix returns the advice for a cause and the command that shows the object, or "" to keep the cause's own.
-func (in *ingress) fix(c *Cause) (fix, command string) {
+func (in *ingress) fix(c *Cause, request *route.Request) (fix, command string) {
 	switch {
 	case c.Code == disconnected && slices.Contains([]delivery.Code{"", delivery.CodeServerDown}, c.Explanation):
 		return fmt.Sprintf("check that the pods of %s are ready and reachable, and read their log", in.Name), "kubectl -n " + in.Namespace + " get pods"
 	case c.Code == noListener && c.stage == atRoute, c.counts == noFilterChain, c.closesConnection:
+		if owner, ok := in.listenerOwner(request); ok {
+			return "check that " + owner.String() + " serves this host and port, and that its status reports no error, such as a missing TLS Secret", owner.Describe()
+		}
 		const format = "check that the %s for this host and port exists, and that its status reports no error, such as a missing TLS Secret"
 		return fmt.Sprintf(format, in.ListenerKind), describeAll(in.ListenerKind)
 	case c.Code == noRoute:
@@ -90,6 +94,20 @@ func (in *ingress) fix(c *Cause) (fix, command string) {
 		return in.fixCluster(c)
 	}
 	return "", ""
+}
+
+// listenerOwner finds the object behind the host of a request, which may be nil. Its routes outlive a removed listener.
+func (in *ingress) listenerOwner(request *route.Request) (controlplane.Object, bool) {
+	if request == nil {
+		return controlplane.Object{}, false
+	}
+	for _, config := range in.deployment.RouteConfigs() {
+		host := route.HostFor(config.Message, request.Host)
+		if owner, ok := in.ListenerOwner(host); ok && slices.Contains(host.GetDomains(), request.Host) {
+			return owner, true
+		}
+	}
+	return controlplane.Object{}, false
 }
 
 func (in *ingress) fixCluster(c *Cause) (fix, command string) {
