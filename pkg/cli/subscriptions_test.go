@@ -86,6 +86,31 @@ func TestBootstrapWithoutCDS(t *testing.T) {
 	expectRun(t, 0, "192.0.2.1.*no cds_config", "fetch", server, bootstrap)
 }
 
+func TestBootstrapWithoutLDS(t *testing.T) {
+	t.Parallel()
+	for listener, code := range map[string]int{socketListener: 1, apiListener: 0} {
+		server := shopResources(listener).asServer(t, ordinaryADS)
+		bootstrap := editBootstrap(t, bootstrapFor(t, server, ""), "lds_config: {ads: {}}, ", "")
+		expectRun(t, code, "no lds_config|no problems", "validate", server, bootstrap, patientWait)
+	}
+}
+
+func TestSecondServerIsNoRemoval(t *testing.T) {
+	t.Parallel()
+	resources := shopResources(socketListener).plus(edsCluster("next", "192.0.2.9")).with(edsOverADS, edsFrom("local"))
+	server := resources.asServer(t, ordinaryADS)
+	expectRun(t, 0, "did not ask", "diff", resources.asFiles(t), server, bootstrapFor(t, server, ""), "--gate=harm")
+}
+
+func TestPartialAnswerReplacesNoFile(t *testing.T) {
+	t.Parallel()
+	server := shopResources(socketListener).plus("cds name: spare, "+edsOverADS).asServer(t, withholdsSpare)
+	saved := filepath.Join(t.TempDir(), "saved.yaml")
+	expectRun(t, 4, "spare", "fetch", server, "--plaintext", "-o", saved)
+	expectRun(t, 0, "192.0.2.1", "simulate", saved)
+	expectRun(t, 4, "was not replaced", "fetch", server, "--plaintext", "-o", saved)
+}
+
 func TestServerWithOnlyEDS(t *testing.T) {
 	t.Parallel()
 	assignments := shopResources(socketListener).without("lds", "rds", "cds")
@@ -179,6 +204,25 @@ func TestStreamsAreLimited(t *testing.T) {
 	}
 }
 
+func TestSilentStreamsMakeRoom(t *testing.T) {
+	t.Parallel()
+	var clusters []string
+	for i := range 120 {
+		clusters = append(clusters, fmt.Sprintf("cds name: c%d, %s", i, edsFrom("xds")))
+	}
+	var streams atomic.Int32
+	server := serveRequests(t, func(_ context.Context, request *discoveryv3.DiscoveryRequest, send func(resourceSet)) {
+		if names := request.GetResourceNames(); request.GetTypeUrl() == string(served.Clusters) {
+			send(resourceSet(strings.Join(clusters, "\n")))
+		} else if len(names) > 0 && streams.Add(1) > 96 {
+			send(assignmentOf(names[0], "192.0.2.1"))
+		}
+	})
+	if stdout, stderr, _ := runMain(t, "fetch", server, "--plaintext", "--timeout=6s"); strings.Count(stdout, "192.0.2.1") < 24 {
+		t.Errorf("the silent streams kept others from being opened:\n%s", stderr)
+	}
+}
+
 func TestChangedClusterGetsANewStream(t *testing.T) {
 	t.Parallel()
 	cluster := resourceSet("cds name: web, " + edsFrom("xds"))
@@ -263,5 +307,6 @@ func TestStaticSubscriptionsAreCompared(t *testing.T) {
 	}
 	status(0, "covers endpoints, routes", base)
 	status(1, "differs in route.* main", base.with("prefix: /", "prefix: /v2"))
+	status(1, `stale.*the server has "new"`, base.with("rds name: main", "rds name: new"))
 	status(1, `stale.*"next".*empty assignment`, base.with("cluster_name: web", "cluster_name: next"))
 }

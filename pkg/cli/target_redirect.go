@@ -93,7 +93,13 @@ func applyRedirect(cmd *cobra.Command, env *Env) {
 		var document bytes.Buffer
 		env.Stdout = &document
 		err := run(cmd, args)
-		if code := exitCodeOf(err); code != exitOK && code != exitFindings {
+		switch code := exitCodeOf(err); {
+		case code == exitUnanswered && document.Len() > 0:
+			if _, statErr := os.Lstat(r.file); statErr == nil {
+				printLine(env.Stderr, "note: %s was not replaced, because the result is incomplete", r.file)
+				return err
+			}
+		case code != exitOK && code != exitFindings:
 			return err // an incomplete document does not replace the file
 		}
 		return errors.Join(err, writeWhole(cmd.Context(), env, r.file, document.Bytes()))

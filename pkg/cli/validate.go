@@ -227,7 +227,7 @@ func runValidate(ctx context.Context, env *Env, ws *workspace.Workspace, o *vali
 // report applies the baseline and writes the outputs. An incomplete result is not written to files, where it would
 // later look complete.
 func (o *validateOptions) report(ctx context.Context, env *Env, result *render.Validation, checked *workspace.Validation, complete bool) error {
-	if err := o.baseline.apply(ctx, env, result, checked.Lines.Source, complete, o.quiet); err != nil {
+	if err := o.baseline.apply(ctx, env, result, checked.Lines.Source, complete && o.withUnanswered(nil) == nil, o.quiet); err != nil {
 		return err
 	}
 	checked.NamePlaces(&result.Report) // after the baseline, because the names of generated objects change

@@ -159,7 +159,16 @@ func (p *statusPage) explanations() {
 			}
 		}
 	}
-	listSome(p, all, "reasons", p.explanation)
+	var rest []*explained
+	if !p.showAll {
+		all, rest = shortlist(all, phrase.Few, func(x *explained) delivery.Code { return x.Code })
+	}
+	for _, x := range all {
+		p.explanation(x)
+	}
+	if len(rest) > 0 {
+		p.prose("", andMore(len(rest), "reasons"))
+	}
 }
 
 func (p *statusPage) explanation(x *explained) {

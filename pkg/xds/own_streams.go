@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
@@ -29,11 +30,12 @@ const (
 // ownStreams runs an EDS stream for each cluster that does not use ADS, beside the shared streams. A fetch closes each one when
 // it is answered. A watch keeps them open, so the assignments beyond maxOwnStreams share one.
 type ownStreams struct {
-	o      Options
-	fn     func(*Event) error
-	cancel context.CancelFunc // ends all streams, including the shared ones
-	slots  chan struct{}
-	group  sync.WaitGroup
+	o        Options
+	fn       func(*Event) error
+	cancel   context.CancelFunc // ends all streams, including the shared ones
+	slots    chan struct{}
+	group    sync.WaitGroup
+	finished atomic.Int64 // the streams of a fetch that have ended
 
 	mu       sync.Mutex // serializes fn, and guards the fields below
 	conn     *grpc.ClientConn
@@ -180,22 +182,31 @@ func (s *ownStreams) update(ctx context.Context) (err error) {
 	return nil
 }
 
-// runInTurns waits for a free slot. While all are taken, a silent stream gives up its own and tries again later.
+// runInTurns waits for a free slot. If all are taken by silent streams, it gives up its own and tries again later.
 func (s *ownStreams) runInTurns(ctx context.Context, entries []subs.Entry) (isDone bool) {
 	for limit := firstTurn; !isDone; limit *= 2 {
 		s.slots <- struct{}{}
 		turn, cancel := context.WithCancel(ctx)
-		timer := time.AfterFunc(limit, func() {
-			if len(s.slots) == cap(s.slots) {
-				cancel()
-			}
-		})
+		s.group.Go(func() { s.endIfStuck(turn, cancel, limit) })
 		isDone = ctx.Err() != nil || s.run(turn, entries)
-		timer.Stop()
 		cancel()
 		<-s.slots
 	}
+	s.finished.Add(1)
 	return true
+}
+
+func (s *ownStreams) endIfStuck(turn context.Context, cancel context.CancelFunc, limit time.Duration) {
+	for turn.Err() == nil {
+		before := s.finished.Load()
+		select {
+		case <-turn.Done():
+		case <-time.After(limit):
+			if len(s.slots) == cap(s.slots) && s.finished.Load() == before {
+				cancel()
+			}
+		}
+	}
 }
 
 // run follows one stream, and reports whether it ended before ctx did.

@@ -20,7 +20,7 @@ type Missing struct {
 	Silent   bool // the server answers no request for the type
 	NotAPI   bool // a gRPC client's target is the name of a socket listener
 
-	Why *delivery.Explanation // set for an assignment that a server was asked for
+	Why *delivery.Explanation // if set, it replaces the standard text
 }
 
 // Problem describes what is missing and how to supply it.

@@ -61,6 +61,7 @@ func (cp *ControlPlane) expect(ctx context.Context, s *snapshot) error {
 		s.offer.served = fetched.Snapshot
 	}
 	s.offer.isIstiod = fetched.Tracker.Kind(cp.Preset) == xds.Istiod
+	s.noteUnusedClusters(fetched)
 	cp.expectRouting(s, fetched)
 	s.findRejected(fetched, cp.Name)
 	s.probeOwnStreams(ctx, o)

@@ -53,7 +53,7 @@ const (
 	CodeInitializing Code = "initializing"
 	// Stale: `listener_stopped` is above 0, except after a hot restart, which inherits that counter.
 	CodeListenersStopped Code = "listeners_stopped"
-	// Stale: LDS has been answered, and the proxy has no active or warming listener.
+	// Stale: the proxy has no active or warming listener, although LDS has been answered or its server has listeners.
 	CodeNoListeners Code = "no_listeners"
 	// Stale: CDS, LDS, routes, a filter, a secret, LEDS or a cluster without endpoints has had no successful update. An
 	// empty assignment counts as received.

@@ -55,6 +55,15 @@ func (cp *ControlPlane) expectRouting(s *snapshot, fetched *source.Fetched) {
 	fetched.Served.Missing = slices.DeleteFunc(fetched.Served.Missing, func(m served.Missing) bool {
 		return m.Type == served.Assignments || m.Type == served.Routes && !slices.Contains(current, m.Name)
 	})
+	for _, m := range fetched.Served.Missing {
+		switch {
+		case m.Type == served.Listeners && m.Why != nil:
+			s.found.add(CodeNoListeners, allLDS)
+			s.offer.noListeners = m.Why
+		case m.Type == served.Routes && !m.Silent && !m.Withheld && s.routes[m.Name] != nil && len(s.names) == 0:
+			s.found.add(CodeDiffers, routesNamed(m.Name)).Changes = []Change{{Kind: Extra}} // the proxy keeps withdrawn routes
+		}
+	}
 	for _, t := range []served.Type{served.Listeners, served.Routes, served.Clusters} {
 		refusal := fetched.Refusals[t]
 		if refusal != nil && refusal.Code != codes.Unavailable && len(fetched.Versions) > 0 && s.adsTransport != "" {

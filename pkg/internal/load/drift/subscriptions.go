@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/edsctl/edsctl/pkg/internal/engine/served"
+	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 )
 
@@ -12,6 +14,7 @@ import (
 // selected, because go-control-plane in ADS mode does not answer a request that leaves any out.
 func (s *snapshot) addSubscriptions(l *subscription.List, server string) {
 	l.SelectServer(server)
+	l.LacksListeners = l.LacksListeners && len(s.listeners)+len(s.bootstrapListeners) == 0
 	if l.Clusters.Assumed || s.offer.lacksCDS {
 		l.Clusters = subscription.Entry{}
 	}
@@ -74,4 +77,16 @@ func (s *snapshot) services(l *subscription.List) map[string]string {
 		}
 	}
 	return services
+}
+
+// noteUnusedClusters says which of a server's clusters the proxy does not take.
+func (s *snapshot) noteUnusedClusters(fetched *source.Fetched) {
+	if why := fetched.Unread[served.Clusters]; why != "" {
+		s.note("clusters were not compared: " + why)
+	}
+	for name := range fetched.Served.Shadowed {
+		if s.selects(name, name) {
+			s.note("Envoy uses the static cluster of this name and ignores the control plane's, which has other endpoints", name)
+		}
+	}
 }

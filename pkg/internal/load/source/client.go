@@ -30,7 +30,6 @@ type Client struct {
 
 	narrow admindump.Narrow // of the last reading
 	state  *admindump.State // as of ReadWithState
-	dumped []*eds.Resource  // likewise, with their text
 }
 
 // Read returns what the client holds now. Explain makes its errors fit for people.
@@ -123,7 +122,6 @@ func (c *Client) ReadWithState(ctx context.Context) (*Snapshot, error) {
 	}
 	admin.Dump.AddPages(nil, stats)
 	c.state = admin.Dump.State()
-	c.dumped = admin.Dump.Resources
 	snapshot := FromAdmin(admin)
 	snapshot.Dump = admin.Dump
 	snapshot.Warming = nil
@@ -136,16 +134,6 @@ func (c *Client) ReadWithState(ctx context.Context) (*Snapshot, error) {
 
 // State returns the facts that the last ReadWithState found, or none before it.
 func (c *Client) State() *admindump.State { return cmp.Or(c.state, &admindump.State{}) }
-
-// DumpedCluster returns a cluster with its text as the last ReadWithState found it, or nil.
-func (c *Client) DumpedCluster(name string) *eds.Cluster {
-	for _, r := range c.dumped {
-		if r.Cluster != nil && r.Cluster.Message.GetName() == name {
-			return r.Cluster
-		}
-	}
-	return nil
-}
 
 // Pages returns an Envoy's admin pages with their clusters still encoded, so that a caller that reads many proxies can
 // decode equal clusters once. Its errors fit a table row.

@@ -66,6 +66,8 @@ func (f *Fetched) LikelyCause(silence xds.Silence) string {
 		return served.Missing{Type: m.Type, Name: m.Name, Others: m.Others, Withheld: true}.Problem().Message
 	case m.Withheld, !m.Silent && len(m.Others) > 0:
 		return m.Why.Message + "; " + m.Why.Fix
+	case m.Silent:
+		return m.Why.Message
 	}
 	return silence.Cause
 }
@@ -180,14 +182,18 @@ func (f *fetch) everything(ctx context.Context) error {
 	read := sync.OnceValue(func() routing { return f.readRouting(ctx, f.newRequester()) })
 	var early sync.WaitGroup
 	defer early.Wait()
+	hasStalled := false
 	if !IsKuma(f.server.Preset, f.server.Node) {
-		f.onStall = func() { early.Go(func() { read() }) }
+		f.onStall = func() {
+			hasStalled = true
+			early.Go(func() { read() })
+		}
 	}
 	err := f.clustersAndAssignments(ctx)
-	if isAsked := f.requests.listed != nil; err != nil && f.Tracker.Responses == 0 && !isAsked {
+	if err != nil && f.Tracker.Responses == 0 && !hasStalled {
 		return err
 	}
-	f.recordListeners(read().listeners)
+	f.recordListeners(read())
 	f.recordRoutes(read().routes)
 	if f.list.WantsAllAssignments() && f.list.Listeners.Assumed && f.Unread[served.Listeners] != "" {
 		f.Unread[served.Listeners] = f.Unread[served.Clusters]

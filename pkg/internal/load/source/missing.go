@@ -119,7 +119,22 @@ func (r *requests) isListed(name string) bool {
 // isWithheld reports whether the server has an assignment, and ignores its request because that leaves out another.
 func (r *requests) isWithheld(name string) bool {
 	asked := r.of(name)
-	return r.isListed(name) && !asked.isAnswered && !asked.isDelta && len(without(r.listed, asked.names)) > 0
+	if !r.isListed(name) || len(asked.names) == 0 || asked.isAnswered || asked.isDelta || r.answersPart() {
+		return false
+	}
+	return len(r.listed) > len(asked.names) || len(without(r.listed, asked.names)) > 0
+}
+
+// answersPart reports whether the server has answered a request for only some of its assignments, and so is not in ADS mode.
+func (r *requests) answersPart() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, stream := range r.streams {
+		if stream.isAnswered && !stream.isDelta && len(stream.names) > 0 && len(stream.names) < len(r.listed) {
+			return true
+		}
+	}
+	return false
 }
 
 // mayCome reports whether the server's list leaves hope for a pending name.
@@ -170,6 +185,8 @@ func (f *fetch) explainAssignments(ctx context.Context) {
 			if len(asked.names) < len(t.Names()) {
 				m.Why = delivery.WithheldFromOwnStream()
 			}
+		case t.EDSResponses > 0 && (!asked.isAnswered || r.isListed(name)): // the other responses say nothing about this name
+			m.Why = delivery.OutOfTime()
 		default:
 			m.Why = delivery.Unanswered(causes[name])
 		}

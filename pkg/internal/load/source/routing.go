@@ -10,12 +10,14 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
+	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
 // routing is what a server has sent of an Envoy's listeners and routes.
 type routing struct {
-	listeners *reply // nil if they were not requested
+	listeners *reply            // nil if they were not requested
+	unwanted  []served.Resource // the listeners that the server has for a proxy which does not ask for any
 	routes    []routeRequest
 }
 
@@ -43,6 +45,9 @@ func (f *fetch) readRouting(ctx context.Context, shared *requester) (out routing
 			q.close()
 		}
 		l.AddListeners(served.Messages[*listenerv3.Listener](out.listeners.resources)...)
+	}
+	if l.LacksListeners && l.MainServer() != nil {
+		out.unwanted = shared.request(ctx, served.Listeners, nil, shared.patience).resources
 	}
 	if entries := l.On(subscription.Shared, l.Routes); len(entries) > 0 {
 		out.routes = append(out.routes, routeRequest{entries: entries})
@@ -85,8 +90,11 @@ func (f *fetch) requesterFor(e subscription.Entry, shared *requester) *requester
 
 const outOfTime = "the time ran out before they were requested"
 
-func (f *fetch) recordListeners(r *reply) {
-	l := f.list
+func (f *fetch) recordListeners(read routing) {
+	l, r := f.list, read.listeners
+	if names := without(served.Names(read.unwanted), served.Names(served.APIListeners(read.unwanted))); len(names) > 0 {
+		f.set.Missing = append(f.set.Missing, served.Missing{Type: served.Listeners, Why: delivery.NoLDS(names)})
+	}
 	f.noteNotAsked(served.Listeners, l.Listeners)
 	if r == nil {
 		if l.Asks(l.Listeners) {

@@ -19,6 +19,8 @@ type List struct {
 	Clusters, Listeners Entry
 	Assignments, Routes []Entry
 	Overrides
+	// LacksListeners is set if the bootstrap has neither static listeners nor a source of listeners.
+	LacksListeners bool
 
 	ads    *corev3.ApiConfigSource
 	static map[string]*clusterv3.Cluster
@@ -50,6 +52,7 @@ func FromBootstrap(b *bootstrapv3.Bootstrap, static []*clusterv3.Cluster) *List 
 	}
 	l.AddStatic(static...)
 	l.AddListeners(b.GetStaticResources().GetListeners()...)
+	l.LacksListeners = l.Listeners.Source == nil && len(b.GetStaticResources().GetListeners()) == 0
 	l.asked = l.address(l.MainServer())
 	return l
 }

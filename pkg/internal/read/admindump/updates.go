@@ -3,6 +3,7 @@ package admindump
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -51,11 +52,16 @@ func (in *inspection) subscription(of Subject, scope Scope, fromFile bool) (show
 	if neverUpdated(scope) {
 		fact := in.Add(NotReceived, of, statEvidence(scope, updateSuccess, fetchTimeout)...)
 		if (of == allLDS || of.Kind == OfRoutes) && scope[updateAttempt].IsZero() && in.Find(wholeProxy, Initializing) != nil {
-			fact.Why = delivery.NotRequested()
+			fact.Why = delivery.NotRequested(in.warmingNames())
 		}
 		return true
 	}
 	return scope[updateSuccess].Name != ""
+}
+
+// warmingNames returns the clusters that have not started yet, sorted.
+func (in *inspection) warmingNames() []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(in.clusters)), func(name string) bool { return in.Find(clusterNamed(name), WarmingCluster) == nil })
 }
 
 // wildcard checks CDS or LDS. held says whether the proxy has any resource from it.

@@ -35,6 +35,8 @@ const (
 	CodeNotDeployed Code = "not_deployed"
 	// A bootstrap file differs from the one that the proxy was started with.
 	CodeNeedsRestart Code = "needs_restart"
+	// The server has listeners, but the bootstrap has no `lds_config` and no static listener.
+	CodeNotSubscribed Code = "not_subscribed"
 	// The server sent GOAWAY on three or more connections, on average within ten minutes or 30 pings, and the proxy pings more
 	// often than every five minutes.
 	CodePingsRefused Code = "pings_refused"
@@ -146,11 +148,15 @@ func RequestIgnored(version string) *Explanation {
 }
 
 // NotRequested is for listeners or routes that a starting proxy has not asked for yet.
-func NotRequested() *Explanation {
+func NotRequested(warming []string) *Explanation {
+	awaited := "its clusters and their endpoints"
+	if len(warming) > 0 {
+		awaited = "the endpoints of " + phrase.QuotedList(warming, phrase.Few)
+	}
 	return &Explanation{
 		CodeNotListening,
-		"Envoy has not asked yet, because it first waits for its clusters and their assignments",
-		"deliver what the clusters wait for",
+		"Envoy has not asked yet, because it first waits for " + awaited,
+		"deliver " + awaited,
 	}
 }
 
@@ -265,6 +271,8 @@ func NoAssignment(name string, unused []string) *Explanation {
 	}
 	if len(unused) > 0 {
 		x.Message += ", but has " + phrase.QuotedList(unused, phrase.Few)
+	} else {
+		x.Fix = "send an assignment with that cluster_name, even an empty one, or remove the cluster"
 	}
 	return x
 }
@@ -300,7 +308,7 @@ func WithheldFromOwnStream() *Explanation {
 // Withdrawn is for a proxy that has the endpoints of an assignment which the server no longer sends.
 func Withdrawn(name string, unused []string) *Explanation {
 	x := NoAssignment(name, unused)
-	x.Message += "; Envoy keeps the last endpoints of a withdrawn assignment"
+	x.Message += "; a client keeps the last endpoints of a withdrawn assignment"
 	x.Fix = fmt.Sprintf("to remove the endpoints, send an empty assignment named %q", name)
 	if len(unused) > 0 {
 		x.Fix += "; if it was renamed, change the cluster's service_name too"
@@ -311,6 +319,20 @@ func Withdrawn(name string, unused []string) *Explanation {
 // NeedsRestart is for a bootstrap file that differs from the one that the proxy has loaded.
 func NeedsRestart() *Explanation {
 	return &Explanation{CodeNeedsRestart, "Envoy reads its bootstrap only at start, so the change needs a restart", "deploy the file, and restart or hot restart the proxy"}
+}
+
+// NoLDS is for a proxy without listeners that does not ask for those of its server.
+func NoLDS(served []string) *Explanation {
+	return &Explanation{
+		CodeNotSubscribed,
+		"the bootstrap has no lds_config, so Envoy never asks for the server's listeners: " + phrase.QuotedList(served, phrase.Few),
+		"add lds_config to dynamic_resources, and restart Envoy",
+	}
+}
+
+// OutOfTime is for an assignment that was still outstanding when edsctl stopped waiting, although others had come.
+func OutOfTime() *Explanation {
+	return &Explanation{CodeNotServed, "the time ran out before the server answered this request", "raise --timeout; if that does not help, check that the server has the assignment"}
 }
 
 // NoListeners is for a server that answers a node with no listeners.
@@ -354,7 +376,7 @@ func Unanswered(cause string) *Explanation {
 
 // UnknownNode is for a server that does not answer the proxy's node. cause says how such a server chooses what to send.
 func UnknownNode(cause string) *Explanation {
-	return &Explanation{CodeUnknownNode, cause, "store the configuration under the node id or cluster that is in the proxy's bootstrap"}
+	return &Explanation{CodeUnknownNode, cause, "store the configuration under the node id or cluster that the proxy sends, which /server_info shows"}
 }
 
 // ResponseRejected is for a valid resource that came with an invalid one.

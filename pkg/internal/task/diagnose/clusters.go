@@ -140,7 +140,7 @@ func (w *walk) explainEmpty(p *part) {
 	if c := w.find(p.proxy, admindump.OfCluster, p.Name, warming, rejected, notReceived, expired); c != nil {
 		c.raise(effect)
 		if c.Code == warming && usesDNS(r) && !strings.Contains(c.Message, "dns_lookup_family") { // several routes may lead here
-			c.Message += "; it looks up " + w.lookupOf(r.Cluster).String()
+			c.Message += "; it looks up " + lookupOf(r.Cluster).String()
 		}
 		return
 	}
@@ -159,7 +159,7 @@ func (w *walk) explainEmpty(p *part) {
 	switch {
 	case state == nil:
 	case usesDNS(r):
-		lookup := w.lookupOf(r.Cluster)
+		lookup := lookupOf(r.Cluster)
 		c.Message = fmt.Sprintf("cluster %q has no hosts, because DNS has returned no address for %s", p.Name, lookup)
 		c.Fix = lookup.fix()
 	case kind == "" && (r.Shape.ListsHosts() || r.Shape == eds.ShapeConfigDump):

@@ -1,7 +1,6 @@
 package diagnose
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -18,10 +17,7 @@ type lookup struct {
 	family string
 }
 
-func (d *diagnosis) lookupOf(cluster *eds.Cluster) lookup {
-	if live := d.Live[cluster.File]; live != nil {
-		cluster = cmp.Or(live.DumpedCluster(cluster.Message.GetName()), cluster)
-	}
+func lookupOf(cluster *eds.Cluster) lookup {
 	c := cluster.Message
 	l := lookup{family: c.GetDnsLookupFamily().String()}
 	config, _ := envoyapi.Unpack(c.GetClusterType().GetTypedConfig()) // validation reports one that is invalid
@@ -75,7 +71,7 @@ func (d *diagnosis) lookupFor(name string) (l lookup, found bool) {
 		if !usesDNS(a.Resource) {
 			continue
 		}
-		if l = d.lookupOf(a.Cluster); slices.Contains(l.names, name) {
+		if l = lookupOf(a.Cluster); slices.Contains(l.names, name) {
 			return l, true
 		}
 	}

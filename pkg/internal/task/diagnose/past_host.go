@@ -70,7 +70,7 @@ func (q *inquiry) explainAddressFamily(c *Cause, h hostLoad) {
 	if err != nil || !address.Addr().Is6() || q.assignment == nil || !usesDNS(q.assignment.Resource) {
 		return
 	}
-	lookup := q.lookupOf(q.assignment.Cluster)
+	lookup := lookupOf(q.assignment.Cluster)
 	if len(lookup.names) > 0 {
 		c.Message += "; DNS returned that IPv6 address for " + lookup.String()
 		c.Fix = "if the host listens only on IPv4, set dns_lookup_family: V4_ONLY; otherwise " + c.Fix

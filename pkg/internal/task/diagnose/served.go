@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/load/drift"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
+	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 )
 
 // servedTo is what a server sent when it was asked as one proxy.
@@ -78,10 +79,11 @@ func (r *Report) addServed(s servedTo, causes []*Cause) {
 // isShownBy reports whether a cause in a server's resources is one that a proxy's state has already shown.
 func (c *Cause) isShownBy(known *Cause) bool {
 	absences := []Code{admindump.ResourceNotReceived, notReceived, clusterMissing, noListener}
+	isAbsence := slices.Contains(absences, known.Code) || known.Explanation == delivery.CodeNotServed
 	switch {
 	case c.verdict && known.Code == rejected:
 		return known.Subject == c.Subject || slices.Contains(known.Evidence, ruleEvidence(string(c.Code)))
-	case slices.Contains(absences, c.Code) && slices.Contains(absences, known.Code):
+	case slices.Contains(absences, c.Code) && isAbsence:
 		return known.Subject == c.Subject
 	}
 	return known.Code == c.Code && known.Subject == c.Subject

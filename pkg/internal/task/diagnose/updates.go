@@ -209,6 +209,12 @@ func (d *diagnosis) addReason(p *proxy, c *comparison, r *drift.Reason) error {
 				Fix:     fixRejected, Evidence: p.evidenceOf(r.Evidence),
 			})
 		}
+	case drift.CodeNoListeners: // the proxy's own state shows the other cases
+		if why := r.Explanation; why != nil && why.Code == delivery.CodeNotSubscribed {
+			cause := Cause{Code: noListener, Effect: Failing, stage: atDelivery, proxy: p.Name, Message: "the proxy has no listeners", Evidence: []Evidence{{File: c.source}}}
+			cause.explain(why)
+			d.add(cause)
+		}
 	case drift.CodeAlternates:
 		cause := Cause{
 			Code: differs, Effect: NotApplied, Subject: r.Subject, kind: r.Kind, stage: atDelivery, proxy: p.Name, stale: []admindump.Subject{keyOf(r).Subject},

@@ -69,6 +69,9 @@ func describeDifference(of admindump.Subject, changes []drift.Change, client, so
 		case drift.ExtraCluster, drift.ExtraListener:
 			return fmt.Sprintf("%s still holds %s, which %s no longer has", client, of, source)
 		case drift.Extra:
+			if of.Kind == admindump.OfRoutes {
+				return fmt.Sprintf("%s keeps its last version of %s", client, of)
+			}
 			extra = append(extra, c.Address)
 		case drift.Missing:
 			missing = append(missing, c.Address)

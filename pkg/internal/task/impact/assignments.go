@@ -27,6 +27,7 @@ func (c *comparison) compareAssignments() error {
 	before, after, notes := comparedAssignments(c.was.Side, c.now.Side, c.Name)
 	c.report.Notes = append(c.report.Notes, notes...)
 	before, after = c.withoutUnreached(before, c.was, c.now), c.withoutUnreached(after, c.now, c.was)
+	before, after = c.now.withoutUnasked(before), c.was.withoutUnasked(after)
 	known := map[*eds.Resource]*workspace.Assignment{}
 	resources := func(side []workspace.Assignment) (out []*eds.Resource) {
 		for i := range side {

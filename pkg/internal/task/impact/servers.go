@@ -1,6 +1,7 @@
 package impact
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -114,6 +115,22 @@ func (c *comparison) withoutUnreached(assignments []workspace.Assignment, own, o
 		c.note(codeNotCompared, "not compared, because no API listener of the server reaches them: "+phrase.List(unreached, phrase.Many))
 	}
 	return kept
+}
+
+// withoutUnasked leaves out the other side's assignments that this side, a server, was not asked for because their clusters get
+// them from elsewhere. The server's own note names them.
+func (s *side) withoutUnasked(assignments []workspace.Assignment) []workspace.Assignment {
+	if s.Live.Scheme != source.XDS {
+		return assignments
+	}
+	missing := s.notReceived()
+	return slices.DeleteFunc(slices.Clone(assignments), func(a workspace.Assignment) bool {
+		isUnknown := func(p *proxy) bool {
+			r := p.Assignment(cmp.Or(clusterOf(a.Resource).GetName(), a.Name))
+			return r != nil && r.Kind() == eds.KindCluster && r.Name == a.Name && clusterOf(r).GetEdsClusterConfig().GetEdsConfig().GetApiConfigSource() != nil
+		}
+		return slices.ContainsFunc(s.proxies, isUnknown) && !slices.ContainsFunc(missing, func(r *eds.Resource) bool { return r.Name == a.Name })
+	})
 }
 
 // checkNotServed fails the gate for each resource that the new side's clients ask for in vain, unless the old side's did too.
