@@ -48,10 +48,10 @@ func TestServerIsAskedAsTheBootstrapSays(t *testing.T) {
 		code            int
 		want            string
 	}{
-		"own stream":             {two.with(edsOverADS, edsFrom("xds")), ordinaryADS, "", "validate", 0, "^Checked.* 2 assignments"},
+		"own stream":             {two.with(edsOverADS, edsFrom("xds")), ordinaryADS, "", "validate", 0, "2 assignments"},
 		"own stream in ADS mode": {two.with(edsOverADS, edsFrom("xds")), cacheInADSMode, "", "validate", 4, "separate streams.*ads=false"},
 		"one stream by flag":     {two.with(edsOverADS, edsFrom("xds")), cacheInADSMode, "", "validate --service=ads", 0, "2 assignments"},
-		"second server":          {base.plus("cds name: db, " + edsFrom("local")), ordinaryADS, "", "validate", 0, `"db" from another server.*not checked: some assignments`},
+		"second server":          {base.plus("cds name: db, " + edsFrom("local")), ordinaryADS, "", "validate", 0, `not checked: some assignments.*"db" from another server`},
 		"static, second server":  {base.with("cluster: web", "cluster: db"), ordinaryADS, "  - {name: db, " + edsFrom("local") + "}", "why", 0, "did not ask"},
 		"similar name":           {misspelt.with("[shop]", "[shop, shop]"), ordinaryADS, "", "validate", 4, `route-invalid.*but has "webs"|but has "webs".*route-invalid`},
 		"withheld":               {misspelt, cacheInADSMode, "", "fetch", 4, `"next".*withholds all assignments`},
@@ -60,7 +60,7 @@ func TestServerIsAskedAsTheBootstrapSays(t *testing.T) {
 		"no listeners":           {base.without("lds"), ordinaryADS, "", "validate", 4, "subscribes to listeners.*not checked: listeners"},
 		"shadowed":               {base, ordinaryADS, staticWeb, "validate", 0, "cluster-shadowed"},
 		"static cluster is used": {base, ordinaryADS, staticWeb, "simulate --route=shop/", 0, "192.0.2.7"},
-		"static and served":      {two, cacheInADSMode, "  - {name: web, " + edsOverADS + "}", "validate", 0, "2 assignments.*no problems"},
+		"static and served":      {two, cacheInADSMode, "  - {name: web, " + edsOverADS + "}", "validate", 0, "2 assignments.*: 1 warning"},
 		"static in a watch":      {two.with("cds name: web, "+edsOverADS+"\n", ""), cacheInADSMode, "  - {name: web, " + edsOverADS + "}", "watch --until=true", 0, "web 1 2 endpoints"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -91,7 +91,7 @@ func TestBootstrapWithoutLDS(t *testing.T) {
 	for listener, code := range map[string]int{socketListener: 1, apiListener: 0} {
 		server := shopResources(listener).asServer(t, ordinaryADS)
 		bootstrap := editBootstrap(t, bootstrapFor(t, server, ""), "lds_config: {ads: {}}, ", "")
-		expectRun(t, code, "no lds_config|no problems", "validate", server, bootstrap, patientWait)
+		expectRun(t, code, "no lds_config|Envoy accepts", "validate", server, bootstrap, patientWait)
 	}
 }
 

@@ -87,6 +87,9 @@ func (p *Proxy) file(loader *eds.Loader, name string, set *served.Set, assignmen
 		return f
 	}
 	p.bootstrap.Node = document.Node{}
+	if set.AllClusters { // even if there are none
+		p.bootstrap.CDSFile = name
+	}
 	for cluster, r := range p.bootstrap.Assignments {
 		p.bootstrap.Assignments[cluster] = inSource(name, *r)
 	}
