@@ -39,7 +39,11 @@ func (c *comparison) compare(p Pair) {
 // asConfigured reports whether a resource of a config dump has at most its cluster's load_assignment, whose defaults Envoy has not
 // spelled out. That is all that a dump without include_eds has.
 func asConfigured(r *eds.Resource) bool {
-	return r.Shape == eds.ShapeConfigDump && r.Cluster != nil && (proto.Equal(r.Cluster.Message.GetLoadAssignment(), r.Assignment) || r.Kind() == eds.KindCluster)
+	if r.Shape != eds.ShapeConfigDump || r.Cluster == nil {
+		return false
+	}
+	inline := r.Cluster.Message.GetLoadAssignment() // a DNS cluster keeps it beside the endpoints that Envoy has rebuilt
+	return r.Kind() == eds.KindCluster || inline != nil && proto.Equal(inline.GetPolicy(), r.Assignment.GetPolicy())
 }
 
 // place is a locality at a priority, which is how localities are told apart.

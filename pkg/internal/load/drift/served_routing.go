@@ -60,6 +60,7 @@ func (cp *ControlPlane) expectRouting(s *snapshot, fetched *source.Fetched) {
 		case m.Type == served.Listeners && m.Why != nil:
 			s.found.add(CodeNoListeners, allLDS)
 			s.offer.noListeners = m.Why
+		case s.found.has(routesNamed(m.Name), CodeNotReceived):
 		case m.Type == served.Routes && !m.Silent && !m.Withheld && s.routes[m.Name] != nil && len(s.names) == 0:
 			s.found.add(CodeDiffers, routesNamed(m.Name)).Changes = []Change{{Kind: Extra}} // the proxy keeps withdrawn routes
 		}

@@ -92,7 +92,13 @@ const outOfTime = "the time ran out before they were requested"
 
 func (f *fetch) recordListeners(read routing) {
 	l, r := f.list, read.listeners
-	if names := without(served.Names(read.unwanted), served.Names(served.APIListeners(read.unwanted))); len(names) > 0 {
+	var names []string
+	for _, unwanted := range read.unwanted {
+		if m, _ := unwanted.Message.(*listenerv3.Listener); len(m.GetFilterChains()) > 0 || m.GetDefaultFilterChain() != nil {
+			names = append(names, unwanted.Name)
+		}
+	}
+	if len(names) > 0 {
 		f.set.Missing = append(f.set.Missing, served.Missing{Type: served.Listeners, Why: delivery.NoLDS(names)})
 	}
 	f.noteNotAsked(served.Listeners, l.Listeners)
