@@ -28,7 +28,8 @@ func isNamedLikeState(name string) bool {
 var vagueStates = []string{"enabled", "disabled", "active", "inactive", "on", "off", "ok", "failed", "pending", "unknown", "warning", "critical"}
 
 // ordinaryWord matches the states that are also common as roles, names or results. They are states only among other states.
-var ordinaryWord = regexp.MustCompile(`^(standby|unused|unavailable|detached|error|completed|succeeded|left|staging|notapplicable|\d+/\d+)$`)
+var ordinaryWord = regexp.MustCompile(`^(standby|unused|unavailable|detached|error|completed|succeeded|left|staging|notapplicable|` +
+	`passed|apparmor|nodename|\d+/\d+)$`)
 
 // columnValues summarizes the cells of a column.
 type columnValues struct {

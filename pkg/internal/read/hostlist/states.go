@@ -10,7 +10,7 @@ import (
 var vendorStates = map[string]map[int]string{
 	"Envoy": {unknown: "UNKNOWN", healthy: "HEALTHY", degraded: "DEGRADED", draining: "DRAINING", timedOut: "TIMEOUT", unhealthy: "UNHEALTHY"},
 	"EC2 instances and status checks": {
-		onlyRunning: "running checks-passed insufficient-data not-applicable", healthy: "ok", unhealthy: "impaired initializing",
+		onlyRunning: "running passed checks-passed insufficient-data not-applicable", healthy: "ok", unhealthy: "impaired initializing",
 		notRunning: "pending shutting-down terminated stopping stopped",
 	},
 	"Auto Scaling": {
@@ -34,7 +34,10 @@ var vendorStates = map[string]map[int]string{
 			"ErrImageNeverPull ImagePullBackOff ImageInspectError InvalidImageName RegistryUnavailable SignatureValidationFailed",
 		notRunning: "Pending SchedulingGated ContainerCreating Init: PodInitializing Succeeded Completed Evicted Preempting DeadlineExceeded " +
 			"ContainerStatusUnknown NodeLost NodeShutdown NodeAffinity NodePorts UnexpectedAdmissionError " +
-			"OutOfcpu OutOfmemory OutOfpods OutOfephemeral-storage",
+			"OutOfcpu OutOfmemory OutOfpods OutOfephemeral-storage NodeName TaintToleration AppArmor SysctlForbidden " +
+			"TopologyAffinityError VolumeAttachmentLimitExceeded PodOSNotSupported PodOSSelectorNodeLabelDoesNotMatch " +
+			"PodFeatureUnsupported PodLevelResourcesNotSupported SupplementalGroupsPolicyNotSupported " +
+			"InitContainerRestartPolicyForbidden InvalidNodeInfo UnknownReason UnexpectedPredicateFailureType",
 	},
 	"Consul checks and members": {
 		onlyRunning: "alive", healthy: "passing", degraded: "warning", unhealthy: "critical maintenance failed", notRunning: "leaving left",

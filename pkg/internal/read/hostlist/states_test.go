@@ -24,17 +24,21 @@ func TestStatesOfAColumn(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ column, up, down string }{
 		{"Status check", "2/2 checks passed,Insufficient data", "1/2 checks passed,Initializing"},
+		{"Status", "passed,insufficient-data", "failed,initializing"},
 		{"LifecycleState", "InService", "Standby,EnteringStandby,Detached,Warmed:Running,Warmed:Pending:Wait,Terminating:Retained"},
 		{"TargetHealth.State", "healthy,unavailable", "unused,initial,unhealthy.draining"},
 		{"ACTION", "NONE,REFRESHING", "RECREATING,VERIFYING,ABANDONING"},
 		{"PowerState", "VM running", "Stopped (deallocated),Hibernated (deallocated),PowerState/starting"},
 		{"ProvisioningState", "Succeeded,Updating", "Creating,Failed,Deleting"},
 		{"STATUS", "Running", "Error,Evicted,Completed,Init:0/2,Init:Error,ExitCode:137,OOMKilled,unavailable"},
+		{"STATUS", "Running", "TaintToleration,AppArmor,SysctlForbidden,TopologyAffinityError,PodOSNotSupported"},
 		{"PHASE", "Running", "Succeeded,Failed"},
 		{"READY", "1/1,2/2", "0/1,1/2"},
 		{"Status", "alive", "left,leaving,failed"},
 		{"role", "active,standby", ""},
 		{"last job", "completed,error", ""},
+		{"audit", "passed,failed", ""},
+		{"security", "AppArmor,SELinux", ""},
 		{"rack", "1/1,1/2", ""},
 	} {
 		usual, _, _ := strings.Cut(c.up, ",")
