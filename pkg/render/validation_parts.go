@@ -1,12 +1,14 @@
 package render
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
+	"github.com/edsctl/edsctl/pkg/validate"
 )
 
 // hasParts reports whether more than plain assignments was checked, so that the summary has to name kinds.
@@ -103,7 +105,12 @@ func (v *Validation) tallyParts(client diag.Client, hasErrors bool) (text spans)
 			say(verdict, joinParts(countParts(counts, v.Coverage.Checked)))
 		}
 	}
-	if acceptsRest {
+	breaksFile := func(r validate.Resource) bool {
+		return r.Subjects[client].BreaksFile && r.Verdicts[client].Kind == diag.Rejected
+	}
+	if acceptsRest && slices.ContainsFunc(v.Resources, breaksFile) {
+		text = append(text, span{text: ", and loads nothing from a CDS file that it cannot parse"})
+	} else if acceptsRest {
 		say(diag.Accept, v.acceptedParts(client, len(byVerdict) == 0))
 	}
 	if end != "" {

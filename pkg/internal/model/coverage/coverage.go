@@ -72,6 +72,8 @@ type Subject struct {
 	// the verdict without such errors.
 	Obstacle *diag.Finding
 	Own      diag.Verdict
+	// BreaksFile is set for a cluster whose text keeps Envoy from parsing its CDS file.
+	BreaksFile bool
 }
 
 // OfResource returns the subject of a verdict on a resource. byCluster says that a problem of its cluster decided.
@@ -88,6 +90,8 @@ func OfResource(r *eds.Resource, byCluster bool) Subject {
 		s.Kind = Bootstrap
 	case r.Cluster != nil:
 		s.Kind = Cluster
+		entry := cmp.Or(r.NamedBy, r)
+		s.BreaksFile = entry.Shape == eds.ShapeCDS && (entry.Unreadable || r.Cluster.Unreadable) && r.Cluster.Node.IsValid()
 		s.Parts++
 	}
 	return s
