@@ -152,7 +152,8 @@ func (c *comparison) compareAssignment(pair diff.Pair, was, now *workspace.Assig
 		after.Check = now.Validator().Whole
 	}
 	kept, err := c.addTraffic(r, v.routed, before, after)
-	if err == nil && c.setAsideOwnError(r, before, after) {
+	if rejected := r.Traffic; err == nil && c.setAsideOwnError(r, before, after) {
+		defer func() { r.asAccepted, r.Traffic = r.settledTraffic(), rejected }() // the report keeps the real verdicts
 		kept, err = c.addTraffic(r, v.routed, before, after)
 	}
 	if err != nil {

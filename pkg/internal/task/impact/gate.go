@@ -75,6 +75,7 @@ type circumstances struct {
 	hasFactors bool
 	busyLoad   *HostLoad      // see highestBusyLoad
 	settled    []diff.Traffic // see settledTraffic
+	asAccepted []diff.Traffic // the same, without an error of the cluster that both versions have
 	// takenFrom names another route if the traffic is only those of its requests that this route takes.
 	takenFrom    string
 	takesFrom    []fileLine // where those routes are on the new side

@@ -21,7 +21,7 @@ const (
 	reasonLoad = "load"
 	// FAIL: more requests are dropped, find no route or healthy endpoint, or get a direct response with an error.
 	reasonFailures = "failures"
-	// FAIL if a client newly rejects the configuration. REVIEW if it rejected the old version too.
+	// FAIL if a client newly rejects the configuration. REVIEW if an old error affects the change.
 	reasonRejected = "rejected"
 	// FAIL if a listener or filter chain is gone, or a cluster that is still in use is removed or renamed. REVIEW if the
 	// input does not show whether it is in use.

@@ -58,6 +58,9 @@ func (r *Result) changeAt(path diag.Path) diff.Change {
 
 // settledTraffic is the traffic once the removed hosts are gone, which is what the gate judges.
 func (r *Result) settledTraffic() []diff.Traffic {
+	if r.asAccepted != nil {
+		return r.asAccepted
+	}
 	if r.settled != nil {
 		return r.settled
 	}
