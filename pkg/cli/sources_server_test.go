@@ -251,7 +251,7 @@ func TestGatePrintsNoPlaceholder(t *testing.T) {
 	t.Parallel()
 	base := shopResources(apiListener)
 	maglev := base.with("type: EDS", "type: EDS, lb_policy: MAGLEV")
-	out := expectRun(t, 1, "unexpected lbPolicy MAGLEV", "diff", "--gate=harm", "--client=grpc", base.asFiles(t), maglev.asFiles(t))
+	out := expectRun(t, 1, "unexpected lbPolicy MAGLEV", "diff", "-v", "--gate=harm", "--client=grpc", base.asFiles(t), maglev.asFiles(t))
 	if strings.Contains(out, "<dump>") {
 		t.Errorf("the report has a placeholder:\n%s", out)
 	}
