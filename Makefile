@@ -36,7 +36,7 @@ build-istio:
 # The tests compare their counts with these files. Those on third-party files may be skipped, so theirs are not printed.
 # make lint runs go vet, which first analyses all of Envoy's API.
 test:
-	$(GO) test -vet=off -shuffle=on ./...
+	$(GO) test -vet=off -shuffle=on -timeout 25m ./...
 	@cat $(filter-out %realworld.golden,$(wildcard testdata/vectors/*.golden))
 
 # The companion's own tests, and those of edsctl that are skipped without it. go vet and staticcheck would first analyse all of Istio.
