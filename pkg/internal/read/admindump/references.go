@@ -103,8 +103,14 @@ func (l ListenerState) References() References {
 	out.add(listener.Filters)
 	for _, c := range append(listener.Chains, listener.Default) {
 		out.add(c.Filters)
+		out.HidesRoutes = out.HidesRoutes || slices.ContainsFunc(c.Filters, hidesRoutes)
 	}
 	return out
+}
+
+// hidesRoutes reports whether a network filter may subscribe to routes that its own text does not name.
+func hidesRoutes(f filter) bool {
+	return f.Config.Scopes != nil || f.Discovery != nil || strings.HasSuffix(f.Config.Type, ".TypedStruct")
 }
 
 func (r *References) add(filters []filter) {
@@ -120,7 +126,6 @@ func (r *References) add(filters []filter) {
 		}
 		r.Clusters = append(r.Clusters, f.Config.Routes.Clusters()...)
 		r.OnDemand = r.OnDemand || f.Config.OnDemand != nil || strings.HasSuffix(f.Config.Type, ".OnDemand")
-		r.HidesRoutes = r.HidesRoutes || f.Config.Scopes != nil || f.Discovery != nil || strings.HasSuffix(f.Config.Type, ".TypedStruct")
 		r.add(f.Config.Filters)
 	}
 }
