@@ -54,7 +54,7 @@ var chainMistakes = map[string]func(*chain){
 	},
 	"cache key is not the cluster_name": func(c *chain) {
 		c.set(eds, renamed(rigAssignment, "shop/web")).useLinearCaches(lds, rds, cds, eds)
-		c.linear[eds].SetResources(map[string]types.Resource{"web": c.snapshot.GetResources(eds)["shop/web"]})
+		c.must(c.linear[eds].SetResources(map[string]types.Resource{"web": c.snapshot.GetResources(eds)["shop/web"]}))
 		c.runEnvoy().wantWhy(1, `no assignment named "web" to this node, but has "shop/web"`, "1 cause found")
 	},
 	"node gets the empty default snapshot": func(c *chain) {

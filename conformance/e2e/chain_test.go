@@ -44,7 +44,7 @@ func newChain(t *testing.T) *chain {
 func (c *chain) set(typeURL string, resources ...string) *chain {
 	c.serve(typeURL, resources...)
 	if linear := c.linear[typeURL]; linear != nil {
-		linear.SetResources(c.snapshot.GetResources(typeURL))
+		c.must(linear.SetResources(c.snapshot.GetResources(typeURL)))
 	}
 	return c
 }

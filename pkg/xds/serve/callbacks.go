@@ -148,7 +148,9 @@ func (c *callbacks) OnStreamOpen(ctx context.Context, id int64, _ string) error 
 }
 
 // OnStreamClosed implements sotw.Callbacks.
-func (c *callbacks) OnStreamClosed(_ context.Context, id int64, _ *corev3.Node) { c.closed(streamKey{false, id}) }
+func (c *callbacks) OnStreamClosed(_ context.Context, id int64, _ *corev3.Node) {
+	c.closed(streamKey{false, id})
+}
 
 // OnStreamRequest implements sotw.Callbacks.
 func (c *callbacks) OnStreamRequest(_ context.Context, id int64, req *discoveryv3.DiscoveryRequest) error {
@@ -167,7 +169,9 @@ func (c *callbacks) OnDeltaStreamOpen(ctx context.Context, id int64, _ string) e
 }
 
 // OnDeltaStreamClosed implements delta.Callbacks.
-func (c *callbacks) OnDeltaStreamClosed(_ context.Context, id int64, _ *corev3.Node) { c.closed(streamKey{true, id}) }
+func (c *callbacks) OnDeltaStreamClosed(_ context.Context, id int64, _ *corev3.Node) {
+	c.closed(streamKey{true, id})
+}
 
 // OnStreamDeltaRequest implements delta.Callbacks.
 func (c *callbacks) OnStreamDeltaRequest(_ context.Context, id int64, req *discoveryv3.DeltaDiscoveryRequest) error {
