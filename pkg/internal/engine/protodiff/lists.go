@@ -43,6 +43,10 @@ func (c *comparison) lists(was, now protoreflect.List, at Difference) {
 		return
 	}
 	partners, removed := pairElements(was, now)
+	onlyKept := shortName(f) == c.OnlyKept
+	if onlyKept {
+		removed = nil
+	}
 	for _, i := range removed {
 		element := at
 		element.OldPath, element.Removed = at.OldPath.Index(i), true
@@ -53,9 +57,11 @@ func (c *comparison) lists(was, now protoreflect.List, at Difference) {
 	for j, i := range partners {
 		if i >= 0 {
 			kept = append(kept, i)
-			if was.Get(i).Equal(now.Get(j)) {
+			if equalMessages(was.Get(i), now.Get(j)) {
 				continue
 			}
+		} else if onlyKept {
+			continue
 		}
 		element := at
 		element.NewPath, element.Elements = at.NewPath.Index(j), append(slices.Clip(at.Elements), now.Get(j).Message().Interface())
@@ -71,6 +77,11 @@ func (c *comparison) lists(was, now protoreflect.List, at Difference) {
 		at.Old, at.New = order(was, slices.Sorted(slices.Values(kept))), order(was, kept)
 		c.found = append(c.found, at)
 	}
+}
+
+// equalMessages is Value.Equal, but uses the faster code of generated messages.
+func equalMessages(a, b protoreflect.Value) bool {
+	return proto.Equal(a.Message().Interface(), b.Message().Interface())
 }
 
 func scalars(f protoreflect.FieldDescriptor, list protoreflect.List) []string {
@@ -96,11 +107,11 @@ func order(list protoreflect.List, indexes []int) string {
 func pairElements(was, now protoreflect.List) (partners, removed []int) {
 	partners = slices.Repeat([]int{-1}, now.Len())
 	start := 0
-	for ; start < min(was.Len(), now.Len()) && was.Get(start).Equal(now.Get(start)); start++ {
+	for ; start < min(was.Len(), now.Len()) && equalMessages(was.Get(start), now.Get(start)); start++ {
 		partners[start] = start
 	}
 	end := was.Len()
-	for j := now.Len() - 1; j >= start && end > start && was.Get(end-1).Equal(now.Get(j)); j-- {
+	for j := now.Len() - 1; j >= start && end > start && equalMessages(was.Get(end-1), now.Get(j)); j-- {
 		end--
 		partners[j] = end
 	}

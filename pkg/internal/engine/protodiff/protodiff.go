@@ -65,6 +65,8 @@ type Options struct {
 	Skip []string // as for Compare
 	// CORSFilter is set if an entry of typed_per_filter_config with this key does the same as the deprecated field cors.
 	CORSFilter string
+	// OnlyKept names a list, as in Skip, whose added and removed elements are not reported.
+	OnlyKept string
 }
 
 // Compare returns the differences between two messages of one type.

@@ -81,8 +81,16 @@ func withinRoot(root, from, name string, candidates []string) []string {
 	if root == "" {
 		return candidates
 	}
+	cwd := AbsPath(".") // once, because it takes system calls
+	abs := func(name string) string {
+		if filepath.IsLocal(name) {
+			return filepath.Join(cwd, name)
+		}
+		return AbsPath(name)
+	}
+	root = abs(root)
 	inside := func(name string) bool {
-		rel, err := filepath.Rel(AbsPath(root), AbsPath(name))
+		rel, err := filepath.Rel(root, abs(name))
 		return err == nil && filepath.IsLocal(rel)
 	}
 	var own, others []string
@@ -94,7 +102,7 @@ func withinRoot(root, from, name string, candidates []string) []string {
 		}
 	}
 	for suffix, more := strings.TrimPrefix(path.Clean(filepath.ToSlash(name)), "/"), !strings.HasPrefix(name, "../"); more; _, suffix, more = strings.Cut(suffix, "/") {
-		for dir := path.Dir(from); inside(dir) && AbsPath(dir) != AbsPath(path.Join(dir, "..")); dir = path.Join(dir, "..") {
+		for dir := path.Dir(from); inside(dir) && abs(dir) != abs(path.Join(dir, "..")); dir = path.Join(dir, "..") {
 			own = append(own, path.Join(dir, suffix))
 		}
 	}

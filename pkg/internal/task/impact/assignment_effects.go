@@ -38,7 +38,8 @@ func (c *comparison) completeChanges(changes []diff.Change, p diff.Pair) []diff.
 	if c.AssignmentsOnly || p.Old == nil || p.New == nil || p.Old.Reported() || p.New.Reported() {
 		return out
 	}
-	for _, d := range protodiff.Compare(withPolicy(p.Old.Assignment), withPolicy(p.New.Assignment), comparedByDiff()...) {
+	rest := protodiff.Options{Skip: comparedByDiff(), OnlyKept: "LocalityLbEndpoints.lb_endpoints"}
+	for _, d := range rest.Compare(withPolicy(p.Old.Assignment), withPolicy(p.New.Assignment)) {
 		switch change := c.changeOf(diff.Endpoint, &d, assignmentPlace(p.Old), assignmentPlace(p.New)); {
 		case !d.Added && !d.Removed || !d.Through("endpoints"):
 			out = append(out, change)
