@@ -28,6 +28,7 @@ func (o *editOptions) bindClient(cmd *cobra.Command) {
 	for _, name := range editClientFlags {
 		cmd.Flags().AddFlag(all.Flags().Lookup(name))
 	}
+	releaseUnused(all, cmd)
 }
 
 // shiftPlanner returns the function that shifts traffic between the endpoints of a file.

@@ -50,6 +50,7 @@ func (o *liveOptions) bind(cmd *cobra.Command, skip ...string) {
 			}
 		}
 	})
+	releaseUnused(all, cmd)
 }
 
 // bindOnce is bind without the flags that do not matter for a single read.

@@ -30,6 +30,7 @@ const (
 func Main(ctx context.Context, env Env, args []string) int {
 	env.Stderr = messageWriter(env.Stderr)
 	root := NewRoot(&env)
+	defer env.release(root)
 	if env.Interruptible != nil {
 		ctx = env.Interruptible(ctx)
 	}

@@ -143,6 +143,9 @@ func TestSurroundingsChangeNoAnswer(t *testing.T) {
 			shuffled := surroundings()
 			rand.New(rand.NewPCG(1, uint64(i))).Shuffle(len(shuffled), func(a, b int) { shuffled[a], shuffled[b] = shuffled[b], shuffled[a] })
 			sets := slices.AppendSeq(slices.Collect(slices.Chunk(shuffled, 1)), slices.Chunk(shuffled[:6], 2))
+			if testing.Short() {
+				sets = sets[len(sets)-1:]
+			}
 			for _, around := range sets {
 				name := around[0].name
 				if len(around) > 1 {
