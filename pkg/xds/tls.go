@@ -16,6 +16,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
 // tlsConfig builds the client's TLS configuration. Files are read again for every connection, since they may be rotated.
@@ -155,7 +156,7 @@ func (d *Dial) readSecret(ctx context.Context, ref *tlsv3.SdsSecretConfig) (*tls
 }
 
 func sdsPath(ref *tlsv3.SdsSecretConfig) string {
-	return cmp.Or(ref.GetSdsConfig().GetPathConfigSource().GetPath(), ref.GetSdsConfig().GetPath()) //nolint:staticcheck // Envoy still accepts path
+	return envoyapi.SourceFile(ref.GetSdsConfig())
 }
 
 // validationOf returns a copy of the inline validation context, never nil, and the secret that adds to it, if any.

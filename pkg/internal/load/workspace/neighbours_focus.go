@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
 var errOtherAssignment = errors.New("it holds the assignment of another cluster")
@@ -63,7 +64,7 @@ func (w *Workspace) addInfluential(file *File) bool {
 			continue
 		}
 		source := r.Cluster.Message.GetEdsClusterConfig().GetEdsConfig()
-		if name := cmp.Or(source.GetPathConfigSource().GetPath(), source.GetPath()); name != "" { //nolint:staticcheck // deprecated, and in use
+		if name := envoyapi.SourceFile(source); name != "" {
 			mapped, _ := w.mapPath(name)
 			w.focus.needed[path.Base(cmp.Or(mapped, name))] = true
 		}

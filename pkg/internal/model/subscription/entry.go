@@ -12,6 +12,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 )
 
@@ -71,7 +72,7 @@ func (e Entry) API() *corev3.ApiConfigSource { return e.Source.GetApiConfigSourc
 
 // File returns the file that the resources come from, or "".
 func (e Entry) File() string {
-	return cmp.Or(e.Source.GetPathConfigSource().GetPath(), e.Source.GetPath()) //nolint:staticcheck // deprecated, but in use
+	return envoyapi.SourceFile(e.Source)
 }
 
 // IsRemote reports whether the resources come from a server, under a name that edsctl can request.

@@ -117,24 +117,24 @@ func assignmentEffect(c *diff.Change, p diff.Pair) diff.Effect {
 // otherMetadata returns the metadata of the endpoint at a path that load balancing does not read. It can select a transport
 // socket, or reach a filter.
 func otherMetadata(r *eds.Resource, endpointPath string) *corev3.Metadata {
-	other := &corev3.Metadata{}
-	proto.Merge(other, hostAt(r, endpointPath).GetMetadata())
+	other, _ := withoutMark(hostAt(r, endpointPath))
 	delete(other.FilterMetadata, "envoy.lb")
-	delete(other.FilterMetadata, hostlist.MarkNamespace)
 	return other
+}
+
+// withoutMark returns a copy of a host's metadata without the mark of edit sync, and reports whether it had one.
+func withoutMark(e host) (rest *corev3.Metadata, marked bool) {
+	rest = &corev3.Metadata{}
+	proto.Merge(rest, e.GetMetadata())
+	_, marked = rest.FilterMetadata[hostlist.MarkNamespace]
+	delete(rest.FilterMetadata, hostlist.MarkNamespace)
+	return rest, marked
 }
 
 // summarizeMark describes a change of metadata that is only the bookkeeping of edit sync. It returns "" for any other.
 func summarizeMark(was, now host) string {
-	split := func(e host) (rest *corev3.Metadata, marked bool) {
-		rest = &corev3.Metadata{}
-		proto.Merge(rest, e.GetMetadata())
-		_, marked = rest.FilterMetadata[hostlist.MarkNamespace]
-		delete(rest.FilterMetadata, hostlist.MarkNamespace)
-		return rest, marked
-	}
-	before, wasMarked := split(was)
-	after, isMarked := split(now)
+	before, wasMarked := withoutMark(was)
+	after, isMarked := withoutMark(now)
 	switch {
 	case !wasMarked && !isMarked, !eds.SameMetadata(before, after):
 		return ""

@@ -11,6 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/engine/protodiff"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
@@ -81,14 +82,9 @@ func (c *comparison) alignSecrets(p proxyPair, before, after proto.Message) (was
 // withContainers returns a shallow copy of a message in which the named fields are set. They only group other settings, so
 // an empty one equals a missing one.
 func withContainers(m proto.Message, names ...protoreflect.Name) proto.Message {
-	in := m.ProtoReflect()
-	out := in.New()
-	for f, v := range in.Range {
-		out.Set(f, v)
-	}
-	out.SetUnknown(in.GetUnknown())
+	out := envoyapi.ShallowCopy(m).ProtoReflect()
 	for _, name := range names {
-		out.Mutable(in.Descriptor().Fields().ByName(name))
+		out.Mutable(out.Descriptor().Fields().ByName(name))
 	}
 	return out.Interface()
 }

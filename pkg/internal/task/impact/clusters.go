@@ -12,6 +12,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/pairing"
 	"github.com/edsctl/edsctl/pkg/internal/engine/protodiff"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
@@ -133,7 +134,7 @@ func withThresholds(cluster *clusterv3.Cluster) proto.Message {
 func renamesEDSFile(d *protodiff.Difference, p diff.Pair) bool {
 	directory := func(r *eds.Resource) string {
 		config := r.Cluster.Message.GetEdsClusterConfig().GetEdsConfig()
-		return path.Dir(cmp.Or(config.GetPathConfigSource().GetPath(), config.GetPath())) //nolint:staticcheck // deprecated, and in use
+		return path.Dir(envoyapi.SourceFile(config))
 	}
 	return d.Through("eds_config") && d.Through("path") && !d.Through("watched_directory") &&
 		p.Old.Followed && p.New.Followed && directory(p.Old) == directory(p.New)

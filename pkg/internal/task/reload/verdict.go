@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/validate"
 	"github.com/edsctl/edsctl/pkg/xds/serve"
 )
@@ -45,7 +46,7 @@ func (s *Source) lacking(r *eds.Resource) lack {
 		return lack{label: file, why: why}
 	}
 	source := r.Cluster.Message.GetEdsClusterConfig().GetEdsConfig()
-	path := cmp.Or(source.GetPathConfigSource().GetPath(), source.GetPath()) //nolint:staticcheck // deprecated, and in use
+	path := envoyapi.SourceFile(source)
 	file, _, err := s.ws.ReadReferenced(r.File, path)
 	why := "contains no ClusterLoadAssignment"
 	var at *fs.PathError

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/edsctl/edsctl/pkg/author"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
@@ -47,7 +48,7 @@ func drained(e *endpointv3.LbEndpoint) *endpointv3.LbEndpoint {
 }
 
 func withHealth(e *endpointv3.LbEndpoint, health corev3.HealthStatus) *endpointv3.LbEndpoint {
-	e = shallowCopy(e)
+	e = envoyapi.ShallowCopy(e)
 	e.HealthStatus = health
 	return e
 }

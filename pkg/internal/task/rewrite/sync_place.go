@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
@@ -192,7 +193,7 @@ func (p *syncPlan) weighLocality(g int, h *hostlist.Host) error {
 	}
 	p.listedWeights[g] = weight
 	if p.groups[g].GetLoadBalancingWeight().GetValue() != weight {
-		p.groups[g] = shallowCopy(p.groups[g])
+		p.groups[g] = envoyapi.ShallowCopy(p.groups[g])
 		p.groups[g].LoadBalancingWeight = wrapperspb.UInt32(weight)
 	}
 	return nil

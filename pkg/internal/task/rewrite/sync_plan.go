@@ -7,9 +7,8 @@ import (
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
-	"google.golang.org/protobuf/proto"
-	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
@@ -198,10 +197,10 @@ func (p *syncPlan) pruned() (groups []int) {
 
 // withGroups returns a copy of the assignment with empty copies of the groups.
 func (p *syncPlan) withGroups(groups []*endpointv3.LocalityLbEndpoints) *endpointv3.ClusterLoadAssignment {
-	cla := shallowCopy(p.old)
+	cla := envoyapi.ShallowCopy(p.old)
 	cla.Endpoints = make([]*endpointv3.LocalityLbEndpoints, len(groups))
 	for g, group := range groups {
-		cla.Endpoints[g] = shallowCopy(group)
+		cla.Endpoints[g] = envoyapi.ShallowCopy(group)
 		cla.Endpoints[g].LbEndpoints = nil
 	}
 	return cla
@@ -209,15 +208,4 @@ func (p *syncPlan) withGroups(groups []*endpointv3.LocalityLbEndpoints) *endpoin
 
 func appendEndpoint(cla *endpointv3.ClusterLoadAssignment, group int, e *endpointv3.LbEndpoint) {
 	cla.Endpoints[group].LbEndpoints = append(cla.Endpoints[group].LbEndpoints, e)
-}
-
-// shallowCopy returns a message that shares the values of its fields with m.
-func shallowCopy[M proto.Message](m M) M {
-	out := m.ProtoReflect().New()
-	m.ProtoReflect().Range(func(field protoreflect.FieldDescriptor, value protoreflect.Value) bool {
-		out.Set(field, value)
-		return true
-	})
-	out.SetUnknown(m.ProtoReflect().GetUnknown())
-	return out.Interface().(M)
 }
