@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 )
 
 // stateColumns are the folded names of the columns whose states are certainly those of the host.
@@ -71,6 +72,31 @@ func (h *header) clearNeutralStates(rows []row) {
 					r.cells[i] = ""
 				}
 			}
+		}
+	}
+}
+
+// clearUnknownStates empties each "unknown" in a column that says which machines run. It means that the inventory has lost
+// contact, whereas Envoy's UNKNOWN would return a drained host to service.
+func (h *header) clearUnknownStates(rows []row) {
+	for i, column := range h.columns {
+		isAboutRunning := func(r row) bool {
+			rank := healthRank(r.cell(i))
+			return rank == onlyRunning || rank == notRunning
+		}
+		if column != "health" || !slices.ContainsFunc(rows, isAboutRunning) {
+			continue
+		}
+		var hosts []string
+		for _, r := range rows {
+			if healthRank(r.cell(i)) == unknown && h.worstState(r) < firstDown {
+				r.cells[i] = ""
+				hosts = append(hosts, h.addressIn(r))
+			}
+		}
+		if len(hosts) > 0 {
+			const text = "the state of %s is unknown in column %q, which does not take a host out of service; write \"down\" to do that"
+			h.notes = append(h.notes, fmt.Sprintf(text, phrase.List(hosts, phrase.Few), h.cells[i]))
 		}
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 )
 
 func TestVendorsAgreeOnSharedStates(t *testing.T) {
@@ -60,5 +62,21 @@ func TestFailedPodWithoutAddress(t *testing.T) {
 	list, err := Parse([]byte("STATUS,IP\nRunning,10.0.0.1\nError,<none>\nEvicted,<none>\n"))
 	if err != nil || len(list.Hosts) != 1 {
 		t.Errorf("got %v, %v", list, err)
+	}
+}
+
+func TestUnknownState(t *testing.T) {
+	t.Parallel()
+	for other, isEnvoys := range map[string]bool{"Running": false, "Pending": false, "HEALTHY": true} {
+		list, err := Parse(fmt.Appendf(nil, "STATUS,IP\n%s,10.0.0.1\nUnknown,10.0.0.2\n", other))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if undrains := list.Hosts[1].Overrides(corev3.HealthStatus_DRAINING); undrains != isEnvoys {
+			t.Errorf("beside %s: undrains the host = %t", other, undrains)
+		}
+		if noted := strings.Contains(fmt.Sprint(list.Notes), "10.0.0.2 is unknown"); noted == isEnvoys {
+			t.Errorf("beside %s: got the notes %q", other, list.Notes)
+		}
 	}
 }

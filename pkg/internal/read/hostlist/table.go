@@ -46,6 +46,7 @@ func (h *header) parseRows(text string) (*List, error) {
 	if err := h.resolveUnknown(rows); err != nil {
 		return nil, err
 	}
+	h.clearUnknownStates(rows)
 	list := &List{Notes: h.notes, HasHeader: true, OpenEnd: h.openEnd(text, rows), header: *h}
 	list.HasServices = slices.Contains(h.columns, "service") || slices.Contains(h.columns, "cluster")
 	for _, r := range rows {
