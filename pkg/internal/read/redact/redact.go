@@ -21,8 +21,8 @@ const Placeholder = "[redacted]"
 // maxDepth bounds the recursion: protobuf's own limit starts again inside every Any.
 const maxDepth = 200
 
-// Message returns a copy of m without header values, without credentials in node metadata and without the fields that
-// Envoy's API marks as sensitive, such as private keys. It looks inside every Any of a known type.
+// Message returns a copy of m without header values, without credentials in node metadata or the path of a health check, and
+// without the fields that Envoy's API marks as sensitive, such as private keys. It looks inside every Any of a known type.
 func Message[M proto.Message](m M) M {
 	m = proto.CloneOf(m)
 	new(walker).walk(m.ProtoReflect(), public, 0)
@@ -135,6 +135,8 @@ func (w *walker) redacted(fd protoreflect.FieldDescriptor, text string, level se
 	case secret && !w.collect:
 		return Placeholder
 	case w.scope != nil && fd.Name() == "path": // of a file, or of a request, whose query may hold a token
+		return Scope{}.Text(fd, text)
+	case !w.collect && fd.Name() == "path" && fd.Parent().Name() == "HttpHealthCheck":
 		return Scope{}.Text(fd, text)
 	case !secret && w.scope == nil, isLabel(fold(string(fd.Name()))):
 		return text

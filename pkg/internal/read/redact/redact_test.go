@@ -17,7 +17,7 @@ import (
 
 func TestMessage(t *testing.T) {
 	const text = `{"name": "web",
-	"health_checks": [{"http_health_check": {"path": "/up", "request_headers_to_add": [{"header": {"key": "x-token", "value": "CANARY"}}]}}],
+	"health_checks": [{"http_health_check": {"path": "/up?token=CANARY&deep=1", "request_headers_to_add": [{"header": {"key": "x-token", "value": "CANARY"}}]}}],
 	"transport_socket": {"typed_config": {"@type": "type.googleapis.com/envoy.extensions.transport_sockets.tls.v3.UpstreamTlsContext",
 		"sni": "web.example", "common_tls_context": {"tls_certificates": [{"private_key": {"inline_string": "CANARY"}}]}}}}`
 	parse := func(text string) *clusterv3.Cluster {
