@@ -42,7 +42,8 @@ func (c *comparison) lists(was, now protoreflect.List, at Difference) {
 		}
 		return
 	}
-	partners, removed := pairElements(was, now)
+	same := equality{was, now, map[[2]int]bool{}}
+	partners, removed := pairElements(same)
 	onlyKept := shortName(f) == c.OnlyKept
 	if onlyKept {
 		removed = nil
@@ -57,7 +58,7 @@ func (c *comparison) lists(was, now protoreflect.List, at Difference) {
 	for j, i := range partners {
 		if i >= 0 {
 			kept = append(kept, i)
-			if equalMessages(was.Get(i), now.Get(j)) {
+			if same.at(i, j) {
 				continue
 			}
 		} else if onlyKept {
@@ -71,7 +72,7 @@ func (c *comparison) lists(was, now protoreflect.List, at Difference) {
 			continue
 		}
 		element.OldPath, element.Elements = at.OldPath.Index(i), append(element.Elements, was.Get(i).Message().Interface())
-		c.values(was.Get(i), now.Get(j), element)
+		c.unequalValues(was.Get(i), now.Get(j), element)
 	}
 	if !slices.IsSorted(kept) && !unordered(f) && !keyed(f, now) {
 		at.Old, at.New = order(was, slices.Sorted(slices.Values(kept))), order(was, kept)
@@ -79,9 +80,19 @@ func (c *comparison) lists(was, now protoreflect.List, at Difference) {
 	}
 }
 
-// equalMessages is Value.Equal, but uses the faster code of generated messages.
-func equalMessages(a, b protoreflect.Value) bool {
-	return proto.Equal(a.Message().Interface(), b.Message().Interface())
+// equality compares the elements of two lists of messages, each pair only once.
+type equality struct {
+	was, now protoreflect.List
+	known    map[[2]int]bool
+}
+
+func (e equality) at(i, j int) bool {
+	equal, isKnown := e.known[[2]int{i, j}]
+	if !isKnown {
+		equal = proto.Equal(e.was.Get(i).Message().Interface(), e.now.Get(j).Message().Interface()) // faster than Value.Equal
+		e.known[[2]int{i, j}] = equal
+	}
+	return equal
 }
 
 func scalars(f protoreflect.FieldDescriptor, list protoreflect.List) []string {
@@ -104,14 +115,15 @@ func order(list protoreflect.List, indexes []int) string {
 }
 
 // pairElements returns the old index of each new element, or -1, and the old indexes that are left over.
-func pairElements(was, now protoreflect.List) (partners, removed []int) {
+func pairElements(same equality) (partners, removed []int) {
+	was, now := same.was, same.now
 	partners = slices.Repeat([]int{-1}, now.Len())
 	start := 0
-	for ; start < min(was.Len(), now.Len()) && equalMessages(was.Get(start), now.Get(start)); start++ {
+	for ; start < min(was.Len(), now.Len()) && same.at(start, start); start++ {
 		partners[start] = start
 	}
 	end := was.Len()
-	for j := now.Len() - 1; j >= start && end > start && equalMessages(was.Get(end-1), now.Get(j)); j-- {
+	for j := now.Len() - 1; j >= start && end > start && same.at(end-1, j); j-- {
 		end--
 		partners[j] = end
 	}

@@ -108,13 +108,13 @@ func (c *comparison) messages(was, now protoreflect.Message, at Difference) {
 		}
 		old, current := was.Get(f), now.Get(f)
 		switch {
+		case f.IsList() && !redact.IsSensitive(f): // it compares the elements itself
+			c.lists(old.List(), current.List(), at.enter(f))
 		case had && has && old.Equal(current):
 		case redact.IsSensitive(f):
 			if had != has || f.IsList() || f.IsMap() || !bytes.Equal(fingerprint(old), fingerprint(current)) {
 				c.found = append(c.found, at.enter(f)) // even the keys of a map below it are secret
 			}
-		case f.IsList():
-			c.lists(old.List(), current.List(), at.enter(f))
 		case f.IsMap():
 			c.maps(old.Map(), current.Map(), at.enter(f))
 		case f.HasPresence() && !had:
@@ -132,9 +132,12 @@ func (c *comparison) messages(was, now protoreflect.Message, at Difference) {
 }
 
 func (c *comparison) values(old, current protoreflect.Value, at Difference) {
-	if old.Equal(current) {
-		return
+	if !old.Equal(current) {
+		c.unequalValues(old, current, at)
 	}
+}
+
+func (c *comparison) unequalValues(old, current protoreflect.Value, at Difference) {
 	if _, isMessage := old.Interface().(protoreflect.Message); !isMessage || len(at.Fields) > maxDepth {
 		c.report(old, current, at)
 		return

@@ -181,12 +181,12 @@ func AlignClusters(a, b *eds.Resource) {
 
 // isReduced recognizes the output of ConfigDump. Unlike those of Envoy's own dump, its assignments have exact health.
 func isReduced(r *eds.Resource) bool {
-	if !r.Shows().Has(eds.ShowsDraining) || r.Kind() != eds.KindAssignment || !r.Node.IsValid() {
+	if !r.Shows().Has(eds.ShowsDraining) || r.Kind() != eds.KindAssignment || len(dumpSections(r)) == 0 {
 		return false
 	}
 	reduced := reduce(r.Cluster.Message)
 	reduced.LoadAssignment = r.Cluster.Message.GetLoadAssignment()
-	return len(dumpSections(r)) > 0 && !IsInFullDump(r) && proto.Equal(r.Cluster.Message, reduced)
+	return !IsInFullDump(r) && proto.Equal(r.Cluster.Message, reduced)
 }
 
 func dumpSections(r *eds.Resource) []document.Node {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
@@ -19,8 +20,8 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// completeChanges gives each change of an assignment its effect and its place, and adds what diff.Compare does not look at.
-func (c *comparison) completeChanges(changes []diff.Change, p diff.Pair) []diff.Change {
+// completeChanges gives each change of an assignment its effect and its place, and adds the rest, from remainingDifferences.
+func (c *comparison) completeChanges(changes []diff.Change, rest []protodiff.Difference, p diff.Pair) []diff.Change {
 	out := make([]diff.Change, 0, len(changes))
 	detailed := false
 	for _, change := range changes {
@@ -35,11 +36,7 @@ func (c *comparison) completeChanges(changes []diff.Change, p diff.Pair) []diff.
 			out, detailed = append(out, withUndecoded(c.clusterChanges(p, true), changes)...), true
 		}
 	}
-	if c.AssignmentsOnly || p.Old == nil || p.New == nil || p.Old.Reported() || p.New.Reported() {
-		return out
-	}
-	rest := protodiff.Options{Skip: comparedByDiff(), OnlyKept: "LocalityLbEndpoints.lb_endpoints"}
-	for _, d := range rest.Compare(withPolicy(p.Old.Assignment), withPolicy(p.New.Assignment)) {
+	for _, d := range rest {
 		switch change := c.changeOf(diff.Endpoint, &d, assignmentPlace(p.Old), assignmentPlace(p.New)); {
 		case !d.Added && !d.Removed || !d.Through("endpoints"):
 			out = append(out, change)
@@ -52,6 +49,17 @@ func (c *comparison) completeChanges(changes []diff.Change, p diff.Pair) []diff.
 		}
 	}
 	return out
+}
+
+// remainingDifferences returns a function that finds, once, what diff.Compare does not look at. Any goroutine may call it.
+func (c *comparison) remainingDifferences(p diff.Pair) func() []protodiff.Difference {
+	if c.AssignmentsOnly || p.Old == nil || p.New == nil || p.Old.Reported() || p.New.Reported() {
+		return func() []protodiff.Difference { return nil }
+	}
+	was, now := withPolicy(p.Old.Assignment), withPolicy(p.New.Assignment)
+	return sync.OnceValue(func() []protodiff.Difference {
+		return protodiff.Options{Skip: comparedByDiff(), OnlyKept: "LocalityLbEndpoints.lb_endpoints"}.Compare(was, now)
+	})
 }
 
 // withPolicy returns a shallow copy in which a missing policy equals an empty one.

@@ -14,7 +14,9 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/pairing"
+	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
+	"github.com/edsctl/edsctl/pkg/internal/engine/protodiff"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/lint"
@@ -42,9 +44,19 @@ func (c *comparison) compareAssignments() error {
 	pairs = slices.DeleteFunc(c.joinRenamed(pairs), func(p diff.Pair) bool {
 		return p.New == nil && c.now.hasOnlyAsTemplate(p.Old) || p.Old == nil && c.was.hasOnlyAsTemplate(p.New)
 	})
+	rests := make([]func() []protodiff.Difference, len(pairs))
+	for i, pair := range pairs {
+		rests[i] = c.remainingDifferences(pair)
+	}
+	wait := parallel.Go(func() { // ahead of the loop below, which changes the comparison and so takes one pair at a time
+		for _, rest := range rests {
+			rest()
+		}
+	})
+	defer wait()
 	for i, pair := range pairs {
 		c.Progress(float64(i) / float64(len(pairs)))
-		r, err := c.compareAssignment(pair, known[pair.Old], known[pair.New])
+		r, err := c.compareAssignment(pair, rests[i](), known[pair.Old], known[pair.New])
 		if err != nil {
 			return fmt.Errorf("%s: %w", r.Name, err)
 		}
@@ -112,7 +124,7 @@ func (c *comparison) joinRenamed(pairs []diff.Pair) []diff.Pair {
 
 // compareAssignment compares two versions of one assignment and simulates both for each client. A version without a
 // cluster is given that of the other.
-func (c *comparison) compareAssignment(pair diff.Pair, was, now *workspace.Assignment) (*Result, error) {
+func (c *comparison) compareAssignment(pair diff.Pair, rest []protodiff.Difference, was, now *workspace.Assignment) (*Result, error) {
 	c.markSeen(pair)
 	source.AlignClusters(pair.Old, pair.New)
 	workspace.ShareContext(was, now, c.Profile)
@@ -130,7 +142,7 @@ func (c *comparison) compareAssignment(pair diff.Pair, was, now *workspace.Assig
 	if err != nil {
 		return r, err
 	}
-	r.Changes = c.completeChanges(r.Changes, v.sent)
+	r.Changes = c.completeChanges(r.Changes, rest, v.sent)
 	for _, change := range shifted {
 		r.Changes = append(r.Changes, c.located(change, place{}, clusterPlace(pair.New)))
 	}
@@ -148,7 +160,7 @@ func (c *comparison) compareAssignment(pair diff.Pair, was, now *workspace.Assig
 	r.reviewStandby(v.sent)
 	r.reviewUnmarked(v.sent)
 	r.checkAffinity(pair, was.Deployment, now.Deployment)
-	if c.isNewObstacle(was.Obstacle(), now.Obstacle()) {
+	if f := now.Obstacle(); f != nil && c.isNewObstacle(was.Obstacle(), f) {
 		after.Check = now.Validator().Whole
 	}
 	kept, err := c.addTraffic(r, v.routed, before, after)

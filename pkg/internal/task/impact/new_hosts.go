@@ -70,6 +70,9 @@ func (h host) transportLabel() string {
 	var labels []string
 	for _, metadata := range []*corev3.Metadata{h.GetMetadata(), h.group.GetMetadata()} {
 		fields := metadata.GetFilterMetadata()[namespace].GetFields()
+		if len(fields) == 0 {
+			continue
+		}
 		for _, key := range slices.Sorted(maps.Keys(fields)) {
 			labels = append(labels, fmt.Sprintf("%s=%v", key, fields[key].AsInterface()))
 		}

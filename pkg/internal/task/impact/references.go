@@ -30,8 +30,11 @@ func (c *comparison) compareReferences(p filePair, reported map[string]bool) {
 			continue
 		}
 		oldName, before, oldErr := c.was.readReferenced(p.Old, name)
+		if oldErr != nil || slices.Contains(p.Old.Followed, oldName) || reported[oldName+name] {
+			continue
+		}
 		newName, after, err := c.now.readReferenced(p.New, name)
-		if oldErr != nil || slices.Contains(p.Old.Followed, oldName) || reported[oldName+name] || err == nil && textDigest(oldName, before) == textDigest(newName, after) {
+		if err == nil && textDigest(oldName, before) == textDigest(newName, after) {
 			continue
 		}
 		if err == nil && oldName != p.Old.Name && c.was.hasRead(oldName) && c.now.hasRead(newName) {
