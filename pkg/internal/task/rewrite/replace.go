@@ -92,8 +92,12 @@ func (r *Replace) plan(cla *endpointv3.ClusterLoadAssignment) (*syncPlan, error)
 		added := &syncedHost{address: addressOf(e), from: old.from}
 		switch i := slices.IndexFunc(existing, func(h *syncedHost) bool { return h.address == added.address }); {
 		case i < 0:
+			p.reviewSharedSettings(e, old.old)
 			added.keepAs(e)
 			p.hosts = append(p.hosts, added)
+		case isLeaving(old.old) && isDown(restored(existing[i].old)):
+			return nil, hint.With(fmt.Errorf("%s cannot take over, because it is marked as down", added.address),
+				"return it to service, or swap the two addresses to undo the replacement")
 		case isLeaving(old.old) || isLeaving(existing[i].old): // a replacement is continued or undone
 			existing[i].keepAs(restored(existing[i].old))
 		default:
@@ -101,6 +105,26 @@ func (r *Replace) plan(cla *endpointv3.ClusterLoadAssignment) (*syncPlan, error)
 		}
 	}
 	return p, nil
+}
+
+// reviewSharedSettings handles what usually belongs to one machine, but what the old host shares with others. Its successor
+// keeps such an address for health checks, and gets a warning for such a host name.
+func (p *syncPlan) reviewSharedSettings(successor, old *endpointv3.LbEndpoint) {
+	isShared := func(setting func(*endpointv3.Endpoint) string) bool {
+		value := setting(old.GetEndpoint())
+		return value != "" && value != machineOf(old) && slices.ContainsFunc(p.hosts, func(h *syncedHost) bool {
+			return machineOf(h.old) != machineOf(old) && setting(h.old.GetEndpoint()) == value
+		})
+	}
+	checkedAddress := func(e *endpointv3.Endpoint) string {
+		return e.GetHealthCheckConfig().GetAddress().GetSocketAddress().GetAddress()
+	}
+	if isShared(checkedAddress) {
+		successor.GetEndpoint().HealthCheckConfig = proto.CloneOf(old.GetEndpoint().GetHealthCheckConfig())
+	}
+	if successor.GetEndpoint().GetHostname() == "" && isShared((*endpointv3.Endpoint).GetHostname) {
+		p.advise(true, "%s does not get the hostname %q, which other hosts have too", addressOf(successor), old.GetEndpoint().GetHostname())
+	}
 }
 
 // successor returns an endpoint with the new address, and without what belongs to the old machine.

@@ -31,12 +31,17 @@ func newRehearsal(p *syncPlan, views []viewpoint, final *endpointv3.ClusterLoadA
 	before := p.withListedHealth(func(*syncedHost) bool { return true })
 	for _, v := range views {
 		view := rehearsedView{v, r.simulate(v, before), sync.OnceValue(func() *simulate.Result { return r.simulate(v, final) })}
-		isRetired := v.assumed && hostload.CompareFailures(view.before, view.final()).Rise() // by an earlier run
+		isRetired := v.assumed && view.failsInTheEnd() // by an earlier run
 		if !isRetired {
 			r.views = append(r.views, view)
 		}
 	}
 	return r
+}
+
+// failsInTheEnd reports whether more requests fail after the last run than before this one.
+func (v rehearsedView) failsInTheEnd() bool {
+	return hostload.CompareFailures(v.before, v.final()).Rise()
 }
 
 func (r *rehearsal) simulate(v viewpoint, cla *endpointv3.ClusterLoadAssignment) *simulate.Result {

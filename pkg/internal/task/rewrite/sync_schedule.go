@@ -6,6 +6,7 @@ import (
 	"sort"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 )
@@ -51,9 +52,8 @@ func (p *syncPlan) schedule(views []viewpoint, limit float64) error {
 		// No step is small enough, but the final state has been accepted and must be reached.
 		r.limit = max(limit, hostload.DefaultLimit)
 		if !p.advance(r, arrivals, departures) {
-			makeAll(arrivals)
-			if len(arrivals) == 0 {
-				makeAll(departures)
+			if err := p.force(r, arrivals, departures); err != nil {
+				return cmp.Or(r.err, err)
 			}
 		}
 	}
@@ -63,6 +63,24 @@ func (p *syncPlan) schedule(views []viewpoint, limit float64) error {
 		}
 	}
 	return r.err
+}
+
+// force makes all arrivals, or else all departures. The latter wait if the hosts that were to take over have gone down since
+// the change was accepted, and a run that has nothing else to do is then refused.
+func (p *syncPlan) force(r *rehearsal, arrivals, departures []change) error {
+	const reason = "the leaving hosts stay in service, because requests would fail without them"
+	const advice = "return the hosts that replace them to service first"
+	switch {
+	case len(arrivals) > 0:
+		makeAll(arrivals)
+	case !slices.ContainsFunc(r.views, rehearsedView.failsInTheEnd):
+		makeAll(departures)
+	case proto.Equal(p.after(stepMove), p.old):
+		return &RefusedError{Reason: reason, Causes: []string{advice}}
+	default:
+		p.advise(true, "%s; %s", reason, advice)
+	}
+	return nil
 }
 
 // changes plans a run that does everything, and returns what can wait. Arrivals are new hosts and new weights. Departures
