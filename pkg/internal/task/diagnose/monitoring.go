@@ -43,7 +43,11 @@ func (p *proxy) monitoringScopes(r reading) map[statScope]bool {
 			scopes[statScope{ofManager, prefix}] = true
 		}
 	}
-	for _, chain := range deployment.Chains(p.Listeners(), nil, func(string) *eds.RouteConfig { return nil }) {
+	routes := map[string]*eds.RouteConfig{}
+	for _, config := range p.RouteConfigs() {
+		routes[config.Message.GetName()] = &config
+	}
+	for _, chain := range deployment.Chains(p.Listeners(), nil, func(name string) *eds.RouteConfig { return routes[name] }) {
 		own := []statScope{{ofManager, chain.HTTP.GetStatPrefix()}, {ofListener, cmp.Or(chain.Listener.GetStatPrefix(), chain.Address())}}
 		for cluster := range deployment.Usages([]*deployment.Chain{chain}, nil) {
 			own = append(own, statScope{ofCluster, cluster})
