@@ -35,7 +35,8 @@ type ownStreams struct {
 	cancel   context.CancelFunc // ends all streams, including the shared ones
 	slots    chan struct{}
 	group    sync.WaitGroup
-	finished atomic.Int64 // the streams of a fetch that have ended
+	finished atomic.Int64                // the streams of a fetch that have ended
+	refused  atomic.Pointer[StreamError] // the first status with which the server ended a stream
 
 	mu       sync.Mutex // serializes fn, and guards the fields below
 	conn     *grpc.ClientConn
@@ -65,8 +66,13 @@ func watchList(parent context.Context, o Options, fn func(*Event) error) error {
 		err = watchStreams(ctx, o, nil, func(ev *Event) error { return s.deliver(ctx, ev) })
 	case len(shared) > 0:
 		err = watchStreams(ctx, o, l.Names(shared), func(ev *Event) error { return s.deliver(ctx, ev) })
-	default:
+	case o.isFetch || len(s.streams) == 0:
 		<-ctx.Done()
+	default: // no stream is added later
+		s.group.Wait()
+		if refused := s.refused.Load(); refused != nil && ctx.Err() == nil {
+			err = refused
+		}
 	}
 	if ctx.Err() == nil {
 		s.end(err)
@@ -232,6 +238,7 @@ func (s *ownStreams) run(ctx context.Context, entries []subs.Entry) (isDone bool
 	if !endsAll && ctx.Err() != nil {
 		return answers.Done()
 	}
+	s.refused.CompareAndSwap(nil, refusal(err))
 	if endsAll || err != nil && refusal(err) == nil {
 		s.end(err)
 	}
