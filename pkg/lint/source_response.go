@@ -142,7 +142,8 @@ func (d *delivery) body() {
 
 func (d *delivery) count() {
 	d.report(diag.Problem{Rule: "eds-resource-count", Path: root(), Envoy: EnvoySays(d.wrongCount()),
-		Message: fmt.Sprintf("an EDS file or REST response must contain exactly one assignment; found %d", d.r.Count)})
+		Message: fmt.Sprintf("an EDS file or REST response must contain exactly one assignment; found %d", d.r.Count),
+		Hint:    "if a control plane streams these assignments, pass --source sotw"})
 }
 
 // names follows the resource to the watch with its name, and then into the cluster.

@@ -96,7 +96,13 @@ func (c clusterOwners) add(r *eds.Resource) {
 // attachClusters gives each resource the cluster from Config.ClusterFile that asks for it. An assignment that several of them
 // ask for is repeated for each.
 func (w *Workspace) attachClusters(resources []*eds.Resource, p Profile) []*eds.Resource {
-	return w.clusters.attachTo(resources, p)
+	attached := w.clusters.attachTo(resources, p)
+	for _, r := range attached {
+		if w.config.ClusterFile == "" && w.clusters[r.Name] != nil { // from WithClustersFor, so as if the files were read together
+			r.Source = deployment.SourceOf(r)
+		}
+	}
+	return attached
 }
 
 func (c clusterOwners) attachTo(resources []*eds.Resource, p Profile) []*eds.Resource {

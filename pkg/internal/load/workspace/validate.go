@@ -160,7 +160,7 @@ func (w *Workspace) merge(files []*File, reports []validate.Report) *Validation 
 		fingerprint, message string
 		span                 diag.Span
 		severity             diag.Severity
-		clients              [len(diag.Clients)]diag.Outcome
+		envoy, grpc          diag.Effect
 	}
 	out := &Validation{Lines: &Lines{}}
 	out.addSources(w.clusterFiles...)
@@ -189,7 +189,7 @@ func (w *Workspace) merge(files []*File, reports []validate.Report) *Validation 
 		out.addSources(eds.FollowedFile{Name: file.Name, Source: file.Data, Docs: file.Docs})
 		out.addSources(file.FollowedDocs...)
 		for _, f := range reports[i].Findings {
-			key := findingKey{f.Fingerprint, f.Message, f.Span, f.Severity, f.Clients}
+			key := findingKey{f.Fingerprint, f.Message, f.Span, f.Severity, f.Clients[diag.Envoy].Effect, f.Clients[diag.GRPC].Effect}
 			if f.Span.IsKnown() { // the fingerprint depends on the resource through which a shared file was reached
 				key.fingerprint = f.File + ":" + f.Rule
 			}

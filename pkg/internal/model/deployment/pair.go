@@ -135,19 +135,20 @@ func attachCluster(a, entry *eds.Resource) *eds.Resource {
 	out := *a
 	out.NamedBy, out.Cluster, out.Origin = entry, entry.Cluster, entry.Origin
 	out.Bootstrap, out.Dumped = entry.Bootstrap, cmp.Or(entry.Dumped, a.Dumped)
-	if a.Source == eds.FromFile && !a.SourceGiven && !a.Unreadable {
-		out.Source = sourceOf(entry)
-	}
+	out.Source = SourceOf(&out)
 	if a.Alternative != nil {
 		out.Alternative = attachCluster(a.Alternative, entry)
 	}
 	return &out
 }
 
-// sourceOf returns how the cluster of an entry receives its assignment.
-func sourceOf(entry *eds.Resource) eds.Source {
-	config := entry.Cluster.Message.GetEdsClusterConfig().GetEdsConfig()
-	api, b := config.GetApiConfigSource().GetApiType(), entry.Surroundings()
+// SourceOf returns how an assignment reaches its cluster. A file may only stand for what a control plane sends.
+func SourceOf(a *eds.Resource) eds.Source {
+	if a.Source != eds.FromFile || a.SourceGiven || a.Unreadable || a.Cluster == nil {
+		return a.Source
+	}
+	config := a.Cluster.Message.GetEdsClusterConfig().GetEdsConfig()
+	api, b := config.GetApiConfigSource().GetApiType(), a.Surroundings()
 	switch {
 	case api == corev3.ApiConfigSource_REST:
 		return eds.FromREST

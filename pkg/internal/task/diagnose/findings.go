@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -87,6 +88,8 @@ func (d *diagnosis) effectOf(f *diag.Finding) Effect {
 	switch {
 	case plays(f.Rule, simulated), plays(f.Rule, unrendered), plays(f.Rule, foundByWalk) && effect < diag.Reject:
 		return ""
+	case plays(f.Rule, lacksNode) && d.nodeComesFromFlags():
+		return ""
 	case f.MissingCluster != "" && effect < diag.Reject && d.find("", admindump.OfCluster, f.MissingCluster, clusterMissing) != nil:
 		return "" // that cause also says what becomes of the requests
 	case plays(f.Rule, stopsGRPCCalls) && effect >= diag.Reject && len(d.proxies) > 0 && !running: // the client may have an earlier version
@@ -110,6 +113,20 @@ func (d *diagnosis) effectOf(f *diag.Finding) Effect {
 		return Warning
 	}
 	return ""
+}
+
+// nodeComesFromFlags reports whether a running proxy uses xDS although its own bootstrap lacks the node that this needs.
+func (d *diagnosis) nodeComesFromFlags() bool {
+	return slices.ContainsFunc(d.inv.Files, func(f *workspace.File) bool {
+		return d.proxies[f.Name] != nil && slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool {
+			if r.Dumped == nil || r.Dumped.Message == nil {
+				return false
+			}
+			b := r.Dumped.Message
+			usesXDS := b.GetDynamicResources() != nil || r.Cluster != nil && eds.ClusterType(r.Cluster.Message) == eds.TypeEDS
+			return usesXDS && (b.GetNode().GetId() == "" || b.GetNode().GetCluster() == "")
+		})
+	})
 }
 
 // hasWrittenWeights reports whether a finding is about a cluster that lists its own hosts. Unlike a control plane, a person who
@@ -151,8 +168,9 @@ func (d *diagnosis) addFindings() {
 			c.stage = atRejection
 		}
 		if f.ResourceIndex >= 0 {
+			inBootstrap := len(f.Path) > 0 && f.Path[0].Name == "bootstrap"
 			switch r := &d.findings.Resources[f.ResourceIndex]; {
-			case outcome.Effect >= diag.Reject && r.Source == eds.FromBootstrap && d.Client == diag.Envoy:
+			case outcome.Effect >= diag.Reject && (inBootstrap || r.Source == eds.FromBootstrap) && d.Client == diag.Envoy:
 				c.Effect, c.stage = Failing, atStartUp // it stops the whole proxy, whatever the question is about
 			case outcome.Effect >= diag.Reject && r.Source == eds.FromCDS: // it may fail the whole update
 			case r.Kind == "" && r.Name != "":

@@ -26,6 +26,7 @@ const (
 	clusterConstraint                  // it may be about the name, which an excerpt lacks
 	gatewayCondition                   // a controller would report it in the status of a Gateway API object
 	invalidObject                      // Kubernetes or istiod does not take the object
+	lacksNode                          // the command line of Envoy may supply it
 )
 
 const ruleRouterMissing = "router-missing"
@@ -52,6 +53,7 @@ var ruleRoles = map[string]role{
 	"route-backend-unusable":    foundByWalk,
 	ruleRouterMissing:           foundByWalk,
 
+	"node-id-missing":       lacksNode,
 	"route-cluster-unknown": unknownCluster | foundByWalk,
 	"resource-not-received": notServed,
 	"circuit-breaker-zero":  stopsRequests,
