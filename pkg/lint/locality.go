@@ -129,7 +129,7 @@ func missingWeights(c *Context, report func(diag.Problem)) {
 	}
 	message := fmt.Sprintf("%d of %d localities have no load_balancing_weight: they get no traffic when locality weights are used", missing, all)
 	if missing == all {
-		message = "no locality has a load_balancing_weight: none gets traffic when locality weights are used"
+		message = "no locality has a load_balancing_weight, which gRPC and locality-weighted load balancing need"
 	}
 	report(diag.Problem{Rule: "locality-weight-missing", Path: groupPath(first), Message: message})
 }
