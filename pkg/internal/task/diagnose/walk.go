@@ -26,6 +26,7 @@ type walk struct {
 	inQuestion       []*eds.Resource
 	routesKnown      map[*deployment.Deployment]bool // a cluster that no route leads to gets no requests
 	endpointsMissing map[string]bool                 // by cluster
+	shownByProxies   map[string]bool                 // by cluster: whether every running proxy that has it shows its endpoints
 	emptyUnused      []string
 	elsewhere        []string // clusters whose Services may be defined outside the input
 }
@@ -72,6 +73,7 @@ func (d *diagnosis) followTraffic() error {
 		inv = workspace.JoinSidecars(d.callers())
 	}
 	w := &walk{diagnosis: d, reached: map[*eds.Resource]bool{}, routesKnown: map[*deployment.Deployment]bool{}, endpointsMissing: map[string]bool{}}
+	w.shownByProxies = map[string]bool{}
 	follow := w.followRoutes
 	if d.Request != nil {
 		follow = w.followRequest
@@ -254,6 +256,9 @@ func (w *walk) visit(p *part) {
 	if state := w.proxies[p.proxy]; state != nil {
 		state.recordUse(p)
 		p.stats = state.clusterCounts(p.Name)
+		if shown, seen := w.shownByProxies[p.Name]; shown || !seen {
+			w.shownByProxies[p.Name] = p.resource != nil && p.Untraced == 0
+		}
 	}
 	if r := p.resource; r != nil && !w.reached[r] {
 		w.reached[r], w.examined[r.Name], w.inQuestion = true, true, append(w.inQuestion, r)
@@ -278,6 +283,7 @@ func (w *walk) summarize() {
 			", which fail unless a chart, a patch or other files define the Service or subset", "")
 	}
 	w.explainUntraced()
+	maps.DeleteFunc(w.endpointsMissing, func(cluster string, _ bool) bool { return w.shownByProxies[cluster] })
 	if len(w.endpointsMissing) > 0 {
 		w.Unchecked = slices.DeleteFunc(w.Unchecked, func(g Gap) bool { return g.What == endpointsNotDumped })
 		w.gapForEndpoints(slices.Sorted(maps.Keys(w.endpointsMissing))...)
