@@ -139,7 +139,7 @@ func TestVerdictsMatchTheGRPCClient(t *testing.T) {
 	}
 }
 
-// clientVerdict serves a file to grpc-go, and makes one call.
+// clientVerdict serves a file to grpc-go, and makes a call.
 func clientVerdict(t *testing.T, file *eds.File) diag.VerdictKind {
 	t.Helper()
 	must := func(err error) {
@@ -168,7 +168,15 @@ func clientVerdict(t *testing.T, file *eds.File) diag.VerdictKind {
 	conn, err := grpc.NewClient("xds:///shop", grpc.WithResolvers(resolver), grpc.WithTransportCredentials(insecure.NewCredentials()))
 	must(err)
 	defer func() { must(conn.Close()) }()
-	outcome := fmt.Sprint(conn.Invoke(ctx, "/shop.Shop/Buy", &emptypb.Empty{}, &emptypb.Empty{}))
+	call := func() string {
+		return fmt.Sprint(conn.Invoke(ctx, "/shop.Shop/Buy", &emptypb.Empty{}, &emptypb.Empty{}))
+	}
+	outcome := call()
+	// The resolver clears its addresses before it reports why.
+	for strings.Contains(outcome, "produced zero addresses") && ctx.Err() == nil {
+		time.Sleep(10 * time.Millisecond)
+		outcome = call()
+	}
 	switch {
 	case strings.Contains(outcome, "matched route does not have a supported route action"):
 		return diag.Accept
