@@ -3,15 +3,15 @@ package main
 import (
 	"context"
 	"fmt"
+	"io"
 	"os"
-	"text/tabwriter"
 )
 
 // smallBootstrap has one HTTP listener and one cluster.
 const smallBootstrap = "testdata/lint/route-cluster-unknown/good.yaml"
 
 // footprint measures what linking the whole Envoy API and client-go costs: the size of the binary and the time of a short run.
-func footprint(ctx context.Context, w *tabwriter.Writer, o options, p programs) (missed int, err error) {
+func footprint(ctx context.Context, w io.Writer, o options, p programs) (missed int, err error) {
 	if size := (row{name: "stripped binary, against 90 MB"}); o.wants(size.name) {
 		info, err := os.Stat(p.edsctl)
 		if err != nil {
@@ -27,11 +27,8 @@ func footprint(ctx context.Context, w *tabwriter.Writer, o options, p programs) 
 		fmt.Fprintf(w, "%s\t-\t-\t-\t%.1f\tskipped: no Envoy\n", r.name, r.bar)
 		return missed, nil
 	}
-	o.begins(r.name)
-	a, b, err := compare(ctx, 10*o.runs, command{p.edsctl, "validate", smallBootstrap},
-		command{o.envoy, "--mode", "validate", "--log-level", "error", "-c", smallBootstrap})
-	if err != nil {
-		return missed, err
-	}
-	return missed + r.print(w, "", a.seconds, b.seconds, "%.4g s", r.bar), nil
+	r.edsctl = command{p.edsctl, "validate", smallBootstrap}
+	r.baseline = command{o.envoy, "--mode", "validate", "--log-level", "error", "-c", smallBootstrap}
+	more, err := measureWithRepeat(w, o, r.name, func(w io.Writer, o options) (int, error) { return r.measure(ctx, w, 10*o.runs) })
+	return missed + more, err
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"io"
 	"math/big"
 	"math/rand/v2"
 	"os"
@@ -11,7 +12,6 @@ import (
 	"slices"
 	"sort"
 	"strconv"
-	"text/tabwriter"
 	"time"
 
 	"github.com/cespare/xxhash/v2"
@@ -34,7 +34,7 @@ type libraryRow struct {
 }
 
 // library measures what commands would hide behind their start: simulation, rings and tables.
-func library(w *tabwriter.Writer, o options, in inputs) (missed int, err error) {
+func library(w io.Writer, o options, in inputs) (missed int, err error) {
 	rows, err := libraryRows(in)
 	if err != nil {
 		return 0, err
@@ -43,12 +43,11 @@ func library(w *tabwriter.Writer, o options, in inputs) (missed int, err error) 
 		if !o.wants(r.name) {
 			continue
 		}
-		o.begins(r.name)
-		a, b, err := r.compare(o.runs)
+		more, err := measureWithRepeat(w, o, r.name, r.measure)
 		if err != nil {
-			return missed, fmt.Errorf("%s: %w", r.name, err)
+			return missed, err
 		}
-		missed += row{name: r.name}.print(w, "", a, b, "%.4g s", r.bar)
+		missed += more
 	}
 	const requests = "ten million seeded requests, bytes allocated against those of one million"
 	if !o.wants(requests) {
@@ -60,6 +59,14 @@ func library(w *tabwriter.Writer, o options, in inputs) (missed int, err error) 
 		return missed, err
 	}
 	return missed + row{name: requests}.print(w, "", float64(grown[1]), float64(grown[0]), "%.0f B", 1.5), nil
+}
+
+func (r libraryRow) measure(w io.Writer, o options) (missed int, err error) {
+	a, b, err := r.compare(o.runs)
+	if err != nil {
+		return 0, err
+	}
+	return row{name: r.name}.print(w, "", a, b, "%.4g s", r.bar), nil
 }
 
 // compare runs both n times, taking turns, and returns the least of each in seconds.

@@ -12,7 +12,6 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"text/tabwriter"
 	"time"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
@@ -37,26 +36,25 @@ const (
 const assignmentURL = "type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment"
 
 // live measures fetch, watch and serve against servers and clients on loopback.
-func live(ctx context.Context, w *tabwriter.Writer, o options, p programs) (missed int, err error) {
+func live(ctx context.Context, w io.Writer, o options, p programs) (missed int, err error) {
 	for _, r := range []struct {
 		name string
-		run  func() (missed int, err error)
+		run  measurement
 	}{
-		{fetchRow, func() (int, error) { return fetchAgainstBare(ctx, w, o, p) }},
-		{servedRow, func() (int, error) { return serverAgainstFiles(ctx, w, o, p) }},
-		{oneClusterRow, func() (int, error) { return oneClusterAgainstAll(ctx, w, o, p) }},
-		{stormRow, func() (int, error) { return storm(ctx, w, p) }},
-		{memoryRow, func() (int, error) { return memoryOfUpdates(ctx, w, p) }},
-		{statusRow, func() (int, error) { return statusAgainstBare(ctx, w, o, p) }},
-		{pushRow, func() (int, error) { return pushAgainstBare(ctx, w, o) }},
+		{fetchRow, func(w io.Writer, o options) (int, error) { return fetchAgainstBare(ctx, w, o, p) }},
+		{servedRow, func(w io.Writer, o options) (int, error) { return serverAgainstFiles(ctx, w, o, p) }},
+		{oneClusterRow, func(w io.Writer, o options) (int, error) { return oneClusterAgainstAll(ctx, w, o, p) }},
+		{stormRow, func(w io.Writer, _ options) (int, error) { return storm(ctx, w, p) }},
+		{memoryRow, func(w io.Writer, _ options) (int, error) { return memoryOfUpdates(ctx, w, p) }},
+		{statusRow, func(w io.Writer, o options) (int, error) { return statusAgainstBare(ctx, w, o, p) }},
+		{pushRow, func(w io.Writer, o options) (int, error) { return pushAgainstBare(ctx, w, o) }},
 	} {
 		if !o.wants(r.name) {
 			continue
 		}
-		o.begins(r.name)
-		n, err := r.run()
+		n, err := measureWithRepeat(w, o, r.name, r.run)
 		if err != nil {
-			return missed, fmt.Errorf("%s: %w", r.name, err)
+			return missed, err
 		}
 		missed += n
 	}
@@ -121,7 +119,7 @@ func drain(stream endpointservice.EndpointDiscoveryService_StreamEndpointsServer
 	}
 }
 
-func fetchAgainstBare(ctx context.Context, w *tabwriter.Writer, o options, p programs) (int, error) {
+func fetchAgainstBare(ctx context.Context, w io.Writer, o options, p programs) (int, error) {
 	resp := &discoveryv3.DiscoveryResponse{VersionInfo: "1", Nonce: "1", TypeUrl: assignmentURL}
 	names := make([]string, fetchedAssignments)
 	for i := range names {
@@ -188,7 +186,7 @@ func watch(ctx context.Context, p programs, addr string, n int) (*exec.Cmd, erro
 	return cmd, cmd.Start()
 }
 
-func storm(ctx context.Context, w *tabwriter.Writer, p programs) (int, error) {
+func storm(ctx context.Context, w io.Writer, p programs) (int, error) {
 	ended := make(chan time.Time, 1)
 	addr, stop, err := listen(&scripted{run: func(stream endpointservice.EndpointDiscoveryService_StreamEndpointsServer) error {
 		go drain(stream, func(*discoveryv3.DiscoveryRequest) {})
@@ -215,7 +213,7 @@ func storm(ctx context.Context, w *tabwriter.Writer, p programs) (int, error) {
 }
 
 // memoryOfUpdates reads the resident memory of watch when it has acknowledged few and many updates.
-func memoryOfUpdates(ctx context.Context, w *tabwriter.Writer, p programs) (int, error) {
+func memoryOfUpdates(ctx context.Context, w io.Writer, p programs) (int, error) {
 	var cmd *exec.Cmd
 	started := make(chan struct{})
 	var early, late float64

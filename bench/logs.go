@@ -5,10 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"text/tabwriter"
 	"time"
 )
 
@@ -72,7 +72,7 @@ func logRows(o options, p programs) (rows []row, err error) {
 }
 
 // largeLog measures the peak memory once, since it varies little.
-func largeLog(ctx context.Context, w *tabwriter.Writer, o options, p programs) (missed int, err error) {
+func largeLog(ctx context.Context, w io.Writer, o options, p programs) (missed int, err error) {
 	if !o.wants(largeLogRow) {
 		return 0, nil
 	}

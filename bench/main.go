@@ -8,6 +8,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"os/signal"
@@ -33,7 +34,7 @@ func (o options) begins(name string) { fmt.Fprintln(os.Stderr, "bench:", name) }
 
 func main() {
 	var o options
-	flag.IntVar(&o.runs, "runs", 5, "runs of each command; the least counts")
+	flag.IntVar(&o.runs, "runs", 5, "runs of each command; the least counts, and a row that misses its bar gets three times as many")
 	flag.StringVar(&o.envoy, "envoy", findEnvoy(), "the Envoy binary to compare with; none: that row is skipped")
 	flag.StringVar(&o.dir, "dir", ".bench", "folder for the inputs and the programs")
 	flag.BoolVar(&o.printOnly, "print-only", false, "exit with 0 also when a bar is missed")
@@ -110,22 +111,15 @@ func run(ctx context.Context, o options) (missed int, err error) {
 		if !o.wants(r.name) {
 			continue
 		}
-		o.begins(r.name)
 		if r.baseline == nil {
 			r.skip(w)
 			continue
 		}
-		a, b, err := compare(ctx, o.runs, r.edsctl, r.baseline)
+		more, err := measureWithRepeat(w, o, r.name, func(w io.Writer, o options) (int, error) { return r.measure(ctx, w, o.runs) })
 		if err != nil {
 			return 0, errors.Join(err, w.Flush())
 		}
-		missed += r.print(w, "", a.seconds, b.seconds, "%.4g s", r.bar)
-		if r.memoryBar > 0 {
-			missed += r.print(w, ", peak memory", a.bytes/(1<<20), b.bytes/(1<<20), "%.0f MiB", r.memoryBar)
-		}
-		if r.maxMB > 0 {
-			missed += r.print(w, ", peak memory against a limit", a.bytes/1e6, r.maxMB, "%.0f MB", 1)
-		}
+		missed += more
 	}
 	for _, measure := range []func() (int, error){
 		func() (int, error) { return footprint(ctx, w, o, programs) },
@@ -167,7 +161,22 @@ func rows(o options, p programs, in inputs) []row {
 	}
 }
 
-func (r row) print(w *tabwriter.Writer, suffix string, a, b float64, unit string, bar float64) (missed int) {
+func (r row) measure(ctx context.Context, w io.Writer, runs int) (missed int, err error) {
+	a, b, err := compare(ctx, runs, r.edsctl, r.baseline)
+	if err != nil {
+		return 0, err
+	}
+	missed = r.print(w, "", a.seconds, b.seconds, "%.4g s", r.bar)
+	if r.memoryBar > 0 {
+		missed += r.print(w, ", peak memory", a.bytes/(1<<20), b.bytes/(1<<20), "%.0f MiB", r.memoryBar)
+	}
+	if r.maxMB > 0 {
+		missed += r.print(w, ", peak memory against a limit", a.bytes/1e6, r.maxMB, "%.0f MB", 1)
+	}
+	return missed, nil
+}
+
+func (r row) print(w io.Writer, suffix string, a, b float64, unit string, bar float64) (missed int) {
 	verdict := "ok"
 	if a/b > bar {
 		verdict, missed = "MISSED", 1

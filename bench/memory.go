@@ -3,13 +3,13 @@ package main
 import (
 	"context"
 	"errors"
+	"io"
 	"os"
 	"path/filepath"
-	"text/tabwriter"
 )
 
 // million measures the peak memory of validating a million endpoints. One run is enough, since memory varies little.
-func million(ctx context.Context, w *tabwriter.Writer, o options, p programs) (missed int, err error) {
+func million(ctx context.Context, w io.Writer, o options, p programs) (missed int, err error) {
 	r := row{name: "a million endpoints in YAML, peak memory, against 1.5 GB"}
 	if !o.wants(r.name) {
 		return 0, nil

@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net"
-	"text/tabwriter"
 	"time"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
@@ -23,8 +23,8 @@ import (
 )
 
 const (
-	pushClients = 200
-	pushes      = 40 // of each server; the least counts
+	pushClients  = 200
+	pushesPerRun = 8 // of each server; the least counts
 )
 
 // pusher is a server to which an assignment can be given.
@@ -34,7 +34,7 @@ type pusher struct {
 }
 
 // pushAgainstBare measures the time from a new assignment to the last of 200 clients that has it, taking turns.
-func pushAgainstBare(ctx context.Context, w *tabwriter.Writer, _ options) (int, error) {
+func pushAgainstBare(ctx context.Context, w io.Writer, o options) (int, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	servers := [2]func(context.Context) (pusher, error){edsctlPusher, barePusher}
@@ -51,7 +51,7 @@ func pushAgainstBare(ctx context.Context, w *tabwriter.Writer, _ options) (int, 
 		}
 	}
 	var best [2]time.Duration
-	for n := range pushes {
+	for n := range pushesPerRun * o.runs {
 		for i, side := range sides {
 			begin := time.Now()
 			if err := side.set(endpoints("a", uint32(n+2))); err != nil {

@@ -3,11 +3,11 @@ package main
 import (
 	"context"
 	"fmt"
+	"io"
 	"net"
 	"os"
 	"path/filepath"
 	"strings"
-	"text/tabwriter"
 
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	"github.com/envoyproxy/go-control-plane/pkg/cache/types"
@@ -23,7 +23,7 @@ const (
 	servedClusters = 1000
 )
 
-func serverAgainstFiles(ctx context.Context, w *tabwriter.Writer, o options, p programs) (int, error) {
+func serverAgainstFiles(ctx context.Context, w io.Writer, o options, p programs) (int, error) {
 	dir := filepath.Join(o.dir, "served")
 	snapshot, err := writeServed(dir)
 	if err != nil {

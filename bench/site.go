@@ -9,7 +9,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"text/tabwriter"
 	"time"
 
 	"github.com/edsctl/edsctl/internal/testsite"
@@ -50,7 +49,7 @@ func siteRows(o options, p programs) ([]row, error) {
 }
 
 // oneClusterAgainstAll runs Envoy on the site that siteRows wrote. It has no health checks, so Envoy contacts no host.
-func oneClusterAgainstAll(ctx context.Context, w *tabwriter.Writer, o options, p programs) (int, error) {
+func oneClusterAgainstAll(ctx context.Context, w io.Writer, o options, p programs) (int, error) {
 	r := row{name: oneClusterRow, bar: 0.2}
 	if o.envoy == "" {
 		r.skip(w)

@@ -10,7 +10,6 @@ import (
 	"net/http/httptest"
 	"strconv"
 	"strings"
-	"text/tabwriter"
 )
 
 const (
@@ -20,7 +19,7 @@ const (
 )
 
 // statusAgainstBare gives each proxy its own node, timestamps and counters. Every tenth proxy has ten stale clusters.
-func statusAgainstBare(ctx context.Context, w *tabwriter.Writer, o options, p programs) (int, error) {
+func statusAgainstBare(ctx context.Context, w io.Writer, o options, p programs) (int, error) {
 	current, stale := adminPages(statusClusters, 0), adminPages(statusClusters, 10)
 	edsctl := command{"sh", "-c", `"$@" | grep -q '180 in sync, 20 stale'`, "sh", p.edsctl, "status", "--timeout", "5m"}
 	bare := command{p.baseline, "admin"}
@@ -35,7 +34,7 @@ func statusAgainstBare(ctx context.Context, w *tabwriter.Writer, o options, p pr
 		defer server.Close()
 		edsctl, bare = append(edsctl, server.URL), append(bare, server.URL)
 	}
-	a, b, err := compare(ctx, min(o.runs, 2), edsctl, bare)
+	a, b, err := compare(ctx, max(1, 2*o.runs/5), edsctl, bare)
 	if err != nil {
 		return 0, err
 	}

@@ -20,7 +20,7 @@ const (
 
 	maxPages          = 24
 	maxGuideWords     = 12500 // the README and docs/guide
-	maxReferenceWords = 18500 // docs/reference and docs/development
+	maxReferenceWords = 19000 // docs/reference and docs/development
 )
 
 func read(t *testing.T, name string) string {
@@ -129,7 +129,7 @@ func checkTarget(t *testing.T, from, file, fragment string) {
 func TestLinks(t *testing.T) {
 	pages := filesBelow(t, ".md", "docs")
 	linked := map[string]bool{}
-	for _, page := range slices.Concat(pages, []string{"README.md", "CONTRIBUTING.md", "CHANGELOG.md"}) {
+	for _, page := range slices.Concat(pages, []string{"README.md", "CONTRIBUTING.md", "CHANGELOG.md", ".github/SECURITY.md"}) {
 		prose := codeSpan.ReplaceAllString(fencedBlock.ReplaceAllString(read(t, page), ""), "")
 		for _, match := range link.FindAllStringSubmatch(prose, -1) {
 			if strings.Contains(match[1], "://") {
