@@ -143,20 +143,17 @@ func (o *fetchOptions) fetchFromServer(ctx context.Context, env *Env, say *remar
 			say.note(set.Shadowed[name].Message)
 		}
 	}
-	if !o.printsDump() {
-		fetched.Served = nil
-	}
 	if err := o.print(env, say, fetched.Snapshot); err != nil {
 		return err
 	}
 	failed := o.report(say, check, diag.Info)
-	say.notesAbout("", append(sub.Skipped(fetched), fetched.Notes("")...))
+	say.notesAbout("", append(sub.Skipped(fetched, o.printsDump()), fetched.Notes("")...))
 	silences, err := sub.Outcome("fetch", fetched, o.timeout, fetchErr)
 	for _, s := range silences[:min(len(silences), phrase.Few)] { // the error names the others
 		s.Cause = fetched.LikelyCause(s)
 		say.silence(s, sub.Names)
 	}
-	if fetched.Served != nil {
+	if o.printsDump() && fetched.Served != nil {
 		for _, m := range fetched.Served.Missing {
 			if m.Type == served.Assignments && err != nil { // it is explained above
 				continue

@@ -47,8 +47,8 @@ func (o *sourceOptions) probeServers(cmd *cobra.Command, env *Env, servers []*so
 		}
 		in := &liveInput{Source: s}
 		if o.read(ctx, env, &remarks{cmd: cmd, w: io.Discard}, in) == nil {
-			in.unanswered = nil // the server is asked again
-			o.liveInputs[s.Name] = in
+			// What is missing is no error yet, because the server is asked again.
+			o.liveInputs[s.Name] = &liveInput{Source: s, snapshot: in.snapshot, fetched: in.fetched, grpc: in.grpc}
 			names = append(names, s.Name)
 		}
 	}

@@ -229,7 +229,7 @@ func (o *sourceOptions) readServer(ctx context.Context, env *Env, say *remarks, 
 	}
 	in.unanswered = err
 	in.snapshot = in.fetched.Snapshot
-	say.notesAbout("", sub.Skipped(in.fetched))
+	say.notesAbout("", sub.Skipped(in.fetched, true))
 	if o.clusterFile == "" {
 		say.noCluster(in.snapshot.WithoutCluster()...)
 	}

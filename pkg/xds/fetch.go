@@ -4,16 +4,14 @@ import (
 	"context"
 
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
-
-	subs "github.com/edsctl/edsctl/pkg/internal/model/subscription"
 )
 
 // Fetch watches until each name is answered once: by an assignment, by its removal, or by an error of its own. The
 // tracker has what came, also when an error is returned: the context's at its deadline, or that of the connection.
 func Fetch(ctx context.Context, opts Options, names []string, fn func(*Event) error) (*Tracker, error) {
 	t := NewTracker(names)
-	if l := subs.FromContext(ctx); l != nil && len(names) == 0 {
-		t.follow(l)
+	if opts.Subscriptions != nil && len(names) == 0 {
+		t.follow(opts.Subscriptions)
 	}
 	opts.isFetch = true
 	err := Watch(ctx, opts, names, func(ev *Event) error {

@@ -98,7 +98,10 @@ type Options struct {
 	Now  func() time.Time
 	Rand *rand.Rand
 
-	list    *subs.List    // what to ask for if no names are given
+	// Subscriptions is set by edsctl's own commands, and says what to ask for if no names are given. It must not change
+	// during the call. Other programs leave it nil, and get the assignments of all clusters.
+	Subscriptions *subs.List
+
 	isFetch bool          // each assignment is needed only once
 	opened  *atomic.Int64 // counts the streams of all runners
 }
@@ -138,9 +141,8 @@ func (o Options) withDefaults() Options {
 	if o.Node == nil {
 		o.Node = &corev3.Node{}
 	}
-	if o.list == nil {
-		o.list = subs.WithoutBootstrap(o.StaticClusters...)
-		o.list.OneStream = true
+	if o.Subscriptions == nil {
+		o.Subscriptions = o.defaultSubscriptions()
 	}
 	if o.opened == nil {
 		o.opened = new(atomic.Int64)
@@ -148,7 +150,14 @@ func (o Options) withDefaults() Options {
 	return o
 }
 
+// defaultSubscriptions returns the list of a client that asks for everything on the shared stream.
+func (o Options) defaultSubscriptions() *subs.List {
+	l := subs.WithoutBootstrap(o.StaticClusters...)
+	l.OneStream = true
+	return l
+}
+
 // followsClusters reports whether the names of the assignments come from CDS.
 func (o Options) followsClusters(names []string) bool {
-	return len(names) == 0 && o.list.Asks(o.list.Clusters)
+	return len(names) == 0 && o.Subscriptions.Asks(o.Subscriptions.Clusters)
 }

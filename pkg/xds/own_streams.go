@@ -59,7 +59,7 @@ func watchList(parent context.Context, o Options, fn func(*Event) error) error {
 	s.mu.Lock()
 	err := s.update(ctx)
 	s.mu.Unlock()
-	l := o.list
+	l := o.Subscriptions
 	switch shared := l.On(subs.Shared, l.Assignments); {
 	case err != nil:
 	case l.Asks(l.Clusters):
@@ -139,12 +139,12 @@ func (s *ownStreams) applyClusters(ev *Event) {
 
 // wanted returns the subscriptions of each stream that should be open.
 func (s *ownStreams) wanted() map[string][]subs.Entry {
-	entries := slices.Clone(s.o.list.Assignments)
+	entries := slices.Clone(s.o.Subscriptions.Assignments)
 	for _, name := range slices.Sorted(maps.Keys(s.served)) {
 		entries = append(entries, s.served[name])
 	}
 	wanted := map[string][]subs.Entry{}
-	for _, e := range s.o.list.On(subs.Own, entries) {
+	for _, e := range s.o.Subscriptions.On(subs.Own, entries) {
 		key := e.Name
 		if !s.o.isFetch && wanted[key] == nil && len(wanted) >= maxOwnStreams {
 			key = ""
@@ -217,7 +217,7 @@ func (s *ownStreams) endIfStuck(turn context.Context, cancel context.CancelFunc,
 
 // run follows one stream, and reports whether it ended before ctx did.
 func (s *ownStreams) run(ctx context.Context, entries []subs.Entry) (isDone bool) {
-	names := s.o.list.Names(entries)
+	names := s.o.Subscriptions.Names(entries)
 	answers := NewTracker(names)
 	endsAll := false
 	r := newRunner(s.optionsFor(entries[0]), names, false, func(ev *Event) error {
@@ -260,7 +260,7 @@ func (s *ownStreams) optionsFor(e subs.Entry) Options {
 	o.NodeOnce = e.API().GetSetNodeOnFirstMessageOnly()
 	o.Rand = nil // it is not safe for concurrent use
 	o.Transport = SotW
-	if o.list.IsDelta(e, s.o.Transport == Delta) {
+	if o.Subscriptions.IsDelta(e, s.o.Transport == Delta) {
 		o.Transport = Delta
 	}
 	if timeout := e.Source.GetInitialFetchTimeout(); timeout != nil {
@@ -277,7 +277,7 @@ func (s *ownStreams) attachClusters(ev *Event, entries []subs.Entry) {
 			continue
 		}
 		r.Assignment.Cluster = &eds.Cluster{Message: entries[i].Cluster}
-		if !s.o.list.IsStatic(entries[i].Cluster.GetName()) {
+		if !s.o.Subscriptions.IsStatic(entries[i].Cluster.GetName()) {
 			r.Assignment.Origin = eds.OriginCDS
 		}
 	}

@@ -28,8 +28,9 @@ func TestWatchEndsWhenEveryStreamIsRefused(t *testing.T) {
 	})
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	list := subs.FromBootstrap(&bootstrapv3.Bootstrap{}, []*clusterv3.Cluster{cluster})
-	err := Watch(subs.NewContext(ctx, list), testOptions(address), nil, func(*Event) error { return nil })
+	o := testOptions(address)
+	o.Subscriptions = subs.FromBootstrap(&bootstrapv3.Bootstrap{}, []*clusterv3.Cluster{cluster})
+	err := Watch(ctx, o, nil, func(*Event) error { return nil })
 	if refused, ok := errors.AsType[*StreamError](err); !ok || refused.Code != codes.PermissionDenied {
 		t.Errorf("got %v, want the server's status", err)
 	}

@@ -64,9 +64,9 @@ func newPoller(o Options, names []string, fn func(*Event) error) *poller {
 	}
 	p.loader = newLoader(o, source, p.follow, "", "")
 	if p.follow {
-		p.clusters = newWarming(o.FetchTimeout, o.list, o.Now())
+		p.clusters = newWarming(o.FetchTimeout, o.Subscriptions, o.Now())
 	} else if len(names) == 0 {
-		p.names = o.list.Names(o.list.Assignments)
+		p.names = o.Subscriptions.Names(o.Subscriptions.Assignments)
 	}
 	return p
 }
@@ -266,7 +266,7 @@ func (p *poller) receive(r *response, state *pollState, names []string, report f
 	ev.Refused = whole
 	if isCDS {
 		for _, item := range r.items {
-			ev.Clusters = append(ev.Clusters, readClusterFor(p.o.list, item))
+			ev.Clusters = append(ev.Clusters, readClusterFor(p.o.Subscriptions, item))
 		}
 		markDuplicates(ev.Clusters)
 		if whole == nil {

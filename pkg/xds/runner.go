@@ -37,7 +37,7 @@ type runner struct {
 }
 
 func newRunner(o Options, names []string, ads bool, fn func(*Event) error) *runner {
-	sharesStream := ads && o.list.Stream(o.list.Clusters) != subs.Own
+	sharesStream := ads && o.Subscriptions.Stream(o.Subscriptions.Clusters) != subs.Own
 	return &runner{
 		o: o, ads: ads, session: newSession(o, names, sharesStream), links: map[string]*link{}, retry: map[string]time.Time{},
 		backoff: map[string]*backoff{}, nacks: map[string]*nacks{}, leds: map[string]bool{}, inbox: make(chan incoming), fn: fn,
@@ -72,7 +72,7 @@ func (r *runner) methods() []method {
 	if r.session.cds != nil {
 		out = append(out, method{"/" + n.cdsService + "/" + kind + "Clusters", []string{r.session.cdsURL}})
 	}
-	if r.session.follow && !r.session.warm.begun && !r.o.list.OneStream {
+	if r.session.follow && !r.session.warm.begun && !r.o.Subscriptions.OneStream {
 		return out // every cluster may have its own stream
 	}
 	return append(out, method{assignments, []string{r.session.edsURL}})

@@ -62,11 +62,11 @@ func newSession(o Options, names []string, ads bool) *session {
 		source = eds.FromDelta
 	}
 	s.loader = newLoader(o, source, s.follow, "", "")
-	s.wantsAll = o.list.WantsAllAssignments()
+	s.wantsAll = o.Subscriptions.WantsAllAssignments()
 	s.eds = s.subscription(s.edsURL, s.wantsAll)
 	if s.follow {
 		s.cds = s.subscription(s.cdsURL, true)
-		s.warm = newWarming(o.FetchTimeout, o.list, o.Now())
+		s.warm = newWarming(o.FetchTimeout, o.Subscriptions, o.Now())
 		s.warm.settled = s.afterWarming // one by one: Envoy sends a request for each
 	} else {
 		if s.lookup = newClusterLookup(o, names); s.lookup != nil {

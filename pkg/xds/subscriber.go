@@ -25,6 +25,7 @@ type Subscriber struct {
 
 // NewSubscriber returns when the connection is ready or has failed. Receive reports such a failure.
 func NewSubscriber(ctx context.Context, opts Options) (*Subscriber, error) {
+	opts.Subscriptions = opts.defaultSubscriptions()
 	o := opts.withDefaults()
 	isStreamed := o.Transport == SotW || o.Transport == Delta
 	if !isStreamed || o.TransportVersion != V3 || o.ResourceVersion != V3 {

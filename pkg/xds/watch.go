@@ -17,8 +17,9 @@ import (
 // errors when it could not begin.
 func Watch(ctx context.Context, opts Options, names []string, fn func(*Event) error) error {
 	if len(names) == 0 {
-		opts.list = subs.FromContext(ctx)
 		opts.ClusterWait = 0
+	} else {
+		opts.Subscriptions = opts.defaultSubscriptions() // the names replace those of the client
 	}
 	o := opts.withDefaults()
 	o.Dial.secrets = newSecrets(&o.Dial)

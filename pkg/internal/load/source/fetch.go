@@ -105,7 +105,7 @@ type fetch struct {
 	server   *Server
 	list     *subscription.List
 	onEvent  handler
-	set      *served.Set // nil if only the named assignments are read
+	set      *served.Set
 	requests *requests
 	awaited  atomic.Value // names the type that was requested last, apart from assignments
 	onStall  func()       // if set, it is called when assignments are slow
@@ -132,7 +132,7 @@ func (s *Server) Fetch(ctx context.Context, onEvent handler) (*Fetched, error) {
 	case followed:
 		err = f.targetAssignments(ctx)
 	case len(s.Names) > 0:
-		f.set, f.isNamed = nil, true
+		f.isNamed = true
 		err = f.endpoints(ctx, s.Names)
 	case isGRPC || s.SkipRouting:
 		err = f.clustersAndAssignments(ctx)
@@ -143,7 +143,10 @@ func (s *Server) Fetch(ctx context.Context, onEvent handler) (*Fetched, error) {
 		f.explainAssignments(ctx)
 	}
 	f.Assignments = FromTracker(f.Tracker).Assignments
-	f.Served, f.proxy = f.set, s.Proxy
+	f.proxy = s.Proxy
+	if !f.isNamed {
+		f.Served = f.set
+	}
 	f.Loading.EnvoyVersion = s.EnvoyVersion
 	if followed {
 		names := f.set.AssignmentNames()
@@ -179,22 +182,24 @@ func (f *fetch) reportSilence() (cancel func()) {
 // everything asks for all four types. Listeners and routes have their own stream, so that a server which fails on them still
 // supplies its endpoints. It follows the other, because some servers allow only one for each node, unless assignments are slow.
 func (f *fetch) everything(ctx context.Context) error {
-	read := sync.OnceValue(func() routing { return f.readRouting(ctx, f.newRequester()) })
-	var early sync.WaitGroup
-	defer early.Wait()
-	hasStalled := false
+	result := make(chan routing, 1)
+	hasStarted := false
+	start := sync.OnceFunc(func() {
+		hasStarted = true
+		reader := routingReader{list: f.list.Clone(), shared: f.newRequester(), awaited: &f.awaited}
+		go func() { result <- reader.read(ctx) }()
+	})
 	if !IsKuma(f.server.Preset, f.server.Node) {
-		f.onStall = func() {
-			hasStalled = true
-			early.Go(func() { read() })
-		}
+		f.onStall = start
 	}
 	err := f.clustersAndAssignments(ctx)
-	if err != nil && f.Tracker.Responses == 0 && !hasStalled {
+	if err != nil && f.Tracker.Responses == 0 && !hasStarted {
 		return err
 	}
-	f.recordListeners(read())
-	f.recordRoutes(read().routes)
+	start()
+	read := <-result
+	f.recordListeners(read)
+	f.recordRoutes(read.routes)
 	if f.list.WantsAllAssignments() && f.list.Listeners.Assumed && f.Unread[served.Listeners] != "" {
 		f.Unread[served.Listeners] = f.Unread[served.Clusters]
 	}
@@ -266,7 +271,8 @@ func (f *fetch) assignments(ctx context.Context, names []string) error {
 
 // run calls xds.Fetch.
 func (f *fetch) run(ctx context.Context, o xds.Options, names []string, onEvent handler) (err error) {
-	ctx, stop := context.WithCancelCause(subscription.NewContext(ctx, f.list))
+	o.Subscriptions = f.list
+	ctx, stop := context.WithCancelCause(ctx)
 	var listing sync.WaitGroup
 	defer listing.Wait()
 	defer stop(nil)

@@ -1,17 +1,25 @@
 package source
 
 import (
+	"context"
+	"net"
 	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	bootstrapv3 "github.com/envoyproxy/go-control-plane/envoy/config/bootstrap/v3"
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
+	"google.golang.org/grpc"
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
 
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
+	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -51,5 +59,75 @@ func TestReplyAppliesResponses(t *testing.T) {
 		if got := served.Names(r.resources); !slices.Equal(got, tt.want) {
 			t.Errorf("%s: got %q, want %q", name, got, tt.want)
 		}
+	}
+}
+
+// stallingServer sends its assignment only once it has been asked for listeners, and never answers that request.
+type stallingServer struct {
+	discoveryv3.UnimplementedAggregatedDiscoveryServiceServer
+	askedForListeners context.Context
+	noteListeners     context.CancelFunc
+}
+
+func (s *stallingServer) StreamAggregatedResources(stream discoveryv3.AggregatedDiscoveryService_StreamAggregatedResourcesServer) error {
+	for {
+		request, err := stream.Recv()
+		if err != nil {
+			return err
+		}
+		var resource proto.Message
+		switch t := served.Type(request.GetTypeUrl()); {
+		case request.GetResponseNonce() != "":
+			continue
+		case t == served.Listeners:
+			s.noteListeners()
+			continue
+		case t == served.Clusters:
+			resource = &clusterv3.Cluster{
+				Name: "web", ClusterDiscoveryType: &clusterv3.Cluster_Type{Type: clusterv3.Cluster_EDS},
+				EdsClusterConfig: &clusterv3.Cluster_EdsClusterConfig{EdsConfig: overADS()},
+			}
+		default:
+			<-s.askedForListeners.Done()
+			resource = &endpointv3.ClusterLoadAssignment{ClusterName: "web"}
+		}
+		body, err := anypb.New(resource)
+		if err != nil {
+			return err
+		}
+		if err := stream.Send(&discoveryv3.DiscoveryResponse{TypeUrl: request.GetTypeUrl(), Nonce: "1", Resources: []*anypb.Any{body}}); err != nil {
+			return err
+		}
+	}
+}
+
+func overADS() *corev3.ConfigSource {
+	return &corev3.ConfigSource{ConfigSourceSpecifier: &corev3.ConfigSource_Ads{Ads: &corev3.AggregatedConfigSource{}}}
+}
+
+// The clusters are added to the list of subscriptions while the listeners are being read. This is for the race detector.
+func TestListenersAreReadBesideSlowAssignments(t *testing.T) {
+	t.Parallel()
+	socket, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	handler := &stallingServer{}
+	handler.askedForListeners, handler.noteListeners = context.WithCancel(t.Context())
+	rpc := grpc.NewServer()
+	discoveryv3.RegisterAggregatedDiscoveryServiceServer(rpc, handler)
+	go func() { _ = rpc.Serve(socket) }() // Stop ends it
+	defer rpc.Stop()
+
+	s := &Server{Options: xds.Options{Dial: xds.Dial{Target: socket.Addr().String(), Plaintext: true}}, Proxy: NewProxy(nil, nil)}
+	s.Proxy.Subscriptions = subscription.FromBootstrap(&bootstrapv3.Bootstrap{
+		DynamicResources: &bootstrapv3.Bootstrap_DynamicResources{CdsConfig: overADS(), AdsConfig: &corev3.ApiConfigSource{}},
+	}, nil)
+	s.Proxy.Subscriptions.Listeners = subscription.Assume("")
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	fetched, err := s.Fetch(ctx, func(*xds.Event) error { return nil })
+	if err != nil || fetched.Find("web") == nil || fetched.Unread[served.Listeners] == "" {
+		t.Errorf("got %v, %d assignments and the unread types %v; want web and no listeners", err, len(fetched.Assignments), fetched.Unread)
 	}
 }

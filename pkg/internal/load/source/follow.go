@@ -21,7 +21,9 @@ type handler = func(*xds.Event) error
 func (s *Server) Watch(ctx context.Context, onEvent handler) error {
 	s.limitStreams()
 	watch := func(ctx context.Context, onEvent handler) error {
-		return xds.Watch(subscription.NewContext(ctx, s.Proxy.Subscriptions), s.Options, s.Names, onEvent)
+		o := s.Options
+		o.Subscriptions = s.Proxy.Subscriptions
+		return xds.Watch(ctx, o, s.Names, onEvent)
 	}
 	whyNot, err := s.tryClusters(ctx, onEvent, watch)
 	if whyNot == "" {

@@ -23,7 +23,8 @@ import (
 // requests records the requests for assignments and their responses. It is safe for concurrent use.
 type requests struct {
 	mu        sync.Mutex
-	waiting   map[string]*request // by name; nil once it is answered
+	waiting   map[string]*request // by name
+	arrived   map[string]bool
 	streams   map[int]*request
 	responses int
 	listed    []string // the sorted names of all the server's assignments, if it lists them
@@ -38,7 +39,7 @@ type request struct {
 }
 
 func newRequests() *requests {
-	return &requests{waiting: map[string]*request{}, streams: map[int]*request{}}
+	return &requests{waiting: map[string]*request{}, arrived: map[string]bool{}, streams: map[int]*request{}}
 }
 
 func (r *requests) add(ev *xds.Event) {
@@ -52,7 +53,7 @@ func (r *requests) add(ev *xds.Event) {
 	case ev.Kind == xds.Sent && len(ev.Names) > 0:
 		stream.names = ev.Names
 		for _, name := range ev.Names {
-			if earlier, isKnown := r.waiting[name]; !isKnown || earlier != nil {
+			if !r.arrived[name] {
 				r.waiting[name] = stream
 			}
 		}
@@ -61,7 +62,8 @@ func (r *requests) add(ev *xds.Event) {
 		stream.isAnswered = true
 		for _, item := range ev.Resources {
 			if item.Asked {
-				r.waiting[item.Name] = nil
+				r.arrived[item.Name] = true
+				delete(r.waiting, item.Name)
 			}
 		}
 	}
@@ -71,13 +73,7 @@ func (r *requests) add(ev *xds.Event) {
 func (r *requests) pending() (names []string, progress int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for name, stream := range r.waiting {
-		if stream != nil {
-			names = append(names, name)
-		}
-	}
-	slices.Sort(names)
-	return names, r.responses + len(r.waiting)
+	return slices.Sorted(maps.Keys(r.waiting)), r.responses + len(r.waiting) + len(r.arrived)
 }
 
 // awaitStall returns the pending names once nothing has happened for some time, or nil when ctx ends.
@@ -191,9 +187,7 @@ func (f *fetch) explainAssignments(ctx context.Context) {
 			m.Why = delivery.Unanswered(causes[name])
 		}
 		f.Absent[name] = m
-		if f.set != nil {
-			f.set.Missing = append(f.set.Missing, m)
-		}
+		f.set.Missing = append(f.set.Missing, m)
 	}
 }
 

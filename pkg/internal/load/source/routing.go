@@ -3,6 +3,7 @@ package source
 import (
 	"context"
 	"slices"
+	"sync/atomic"
 
 	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
 
@@ -30,13 +31,20 @@ type routeRequest struct {
 	missing []served.Missing
 }
 
-// readRouting asks as Envoy does. It may run beside the requests for assignments, so it changes nothing but the list's routes.
-func (f *fetch) readRouting(ctx context.Context, shared *requester) (out routing) {
+// routingReader reads listeners and routes. It may run beside the requests for assignments, so it has its own list.
+type routingReader struct {
+	list    *subscription.List
+	shared  *requester
+	awaited *atomic.Value // see fetch
+}
+
+// read asks as Envoy does.
+func (rr routingReader) read(ctx context.Context) (out routing) {
+	l, shared := rr.list, rr.shared
 	defer shared.close()
-	l := f.list
 	if l.Asks(l.Listeners) && ctx.Err() == nil {
-		f.awaited.Store("listeners")
-		q := f.requesterFor(l.Listeners, shared)
+		rr.awaited.Store("listeners")
+		q := rr.requesterFor(l.Listeners)
 		out.listeners = q.request(ctx, served.Listeners, nil, q.patience)
 		if l.IsOwed(l.Listeners) {
 			q.await(ctx, served.Listeners, nil)
@@ -59,13 +67,13 @@ func (f *fetch) readRouting(ctx context.Context, shared *requester) (out routing
 			out.routes = append(out.routes, routeRequest{entries: []subscription.Entry{e}})
 		}
 	}
-	f.awaited.Store("route configurations")
+	rr.awaited.Store("route configurations")
 	parallel.For(len(out.routes), MaxConnections, func(i int) {
 		if ctx.Err() != nil {
 			return
 		}
 		r := &out.routes[i]
-		q := f.requesterFor(r.entries[0], shared)
+		q := rr.requesterFor(r.entries[0])
 		defer q.close()
 		r.isOwed = slices.ContainsFunc(r.entries, l.IsOwed)
 		r.found, r.missing = q.named(ctx, served.Routes, slices.Sorted(slices.Values(l.Names(r.entries))), r.isOwed)
@@ -75,17 +83,17 @@ func (f *fetch) readRouting(ctx context.Context, shared *requester) (out routing
 }
 
 // requesterFor returns a new requester for a subscription with its own stream, and otherwise the shared one.
-func (f *fetch) requesterFor(e subscription.Entry, shared *requester) *requester {
-	o := shared.options
-	if f.list.Stream(e) != subscription.Own {
-		return shared
+func (rr routingReader) requesterFor(e subscription.Entry) *requester {
+	o := rr.shared.options
+	if rr.list.Stream(e) != subscription.Own {
+		return rr.shared
 	}
 	o.Service = xds.ServiceEDS
 	o.Transport = xds.SotW
-	if f.list.IsDelta(e, shared.options.Transport == xds.Delta) {
+	if rr.list.IsDelta(e, rr.shared.options.Transport == xds.Delta) {
 		o.Transport = xds.Delta
 	}
-	return newRequester(o, shared.patience)
+	return newRequester(o, rr.shared.patience)
 }
 
 const outOfTime = "the time ran out before they were requested"
@@ -109,6 +117,7 @@ func (f *fetch) recordListeners(read routing) {
 		return
 	}
 	f.set.Listeners = r.resources
+	l.AddListeners(served.Messages[*listenerv3.Listener](r.resources)...)
 	f.record(served.Listeners, r)
 	if r.answered || !l.IsOwed(l.Listeners) {
 		return

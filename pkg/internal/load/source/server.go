@@ -67,9 +67,11 @@ func (s *Server) FixedNames() []string {
 	return s.Names
 }
 
-// Skipped names the clusters and names for which the server has no assignment, and why.
-func (s *Server) Skipped(f *Fetched) diag.Notes {
+// Skipped names the clusters and names for which the server has no assignment, and why. withClusters says whether the
+// command's result covers the served clusters, or only their assignments.
+func (s *Server) Skipped(f *Fetched, withClusters bool) diag.Notes {
 	t, l := f.Tracker, s.Proxy.Subscriptions
+	coversClusters := withClusters && f.Served != nil
 	var notes diag.Notes
 	add := func(code, format string, args ...any) {
 		notes = append(notes, diag.Note{Code: code, Text: fmt.Sprintf(format, args...)})
@@ -87,7 +89,7 @@ func (s *Server) Skipped(f *Fetched) diag.Notes {
 	for _, c := range t.Clusters() {
 		switch e, _ := subscription.OfCluster(c.Message); {
 		case len(s.Names) > 0, l.OtherServer(e) != "", l.IsStatic(c.Name): // see Notes and Set.Shadowed
-		case f.Served != nil && eds.ClusterType(c.Message) != eds.TypeEDS: // it is part of the result
+		case coversClusters && eds.ClusterType(c.Message) != eds.TypeEDS: // it is part of the result
 		case c.Err != nil:
 			add("cluster-unreadable", "cluster %q: %s", c.Name, c.Err)
 		case c.Why != "" && !c.IsEDS():
@@ -96,7 +98,7 @@ func (s *Server) Skipped(f *Fetched) diag.Notes {
 	}
 	for _, name := range t.Names() {
 		switch a := t.Answer(name); {
-		case a == nil, f.Served != nil: // it is a finding
+		case a == nil, coversClusters: // it is a finding
 		case a.Error != nil && a.Error.Code == codes.NotFound:
 			add("name-not-found", "%q does not exist: the server returned %s: %s", name, a.Error.Code, a.Error.Message)
 		case a.Removed:

@@ -14,11 +14,12 @@ func (f *fetch) followTargets(ctx context.Context) bool {
 	defer f.finish(q)
 	switch {
 	case len(s.Targets) > 0:
-		f.set.Listeners, f.set.Missing = q.named(ctx, served.Listeners, s.Targets, true)
+		listeners, missing := q.named(ctx, served.Listeners, s.Targets, true)
+		f.set.Listeners = listeners
 		if q.replies[served.Listeners].err != nil {
-			f.set.Missing = nil
 			return false
 		}
+		f.set.Missing = missing
 	case len(s.Names) == 0:
 		if !f.findTargets(ctx, q) {
 			return false

@@ -3,7 +3,7 @@
 package subscription
 
 import (
-	"context"
+	"maps"
 	"slices"
 
 	bootstrapv3 "github.com/envoyproxy/go-control-plane/envoy/config/bootstrap/v3"
@@ -55,6 +55,15 @@ func FromBootstrap(b *bootstrapv3.Bootstrap, static []*clusterv3.Cluster) *List 
 	l.LacksListeners = l.Listeners.Source == nil && len(b.GetStaticResources().GetListeners()) == 0
 	l.asked = l.address(l.MainServer())
 	return l
+}
+
+// Clone returns a list that can grow independently.
+func (l *List) Clone() *List {
+	clone := *l
+	clone.Assignments = slices.Clone(l.Assignments)
+	clone.Routes = slices.Clone(l.Routes)
+	clone.static = maps.Clone(l.static)
+	return &clone
 }
 
 // AddCDS is the advice for a missing cluster if LacksCDS is true.
@@ -149,17 +158,4 @@ func (l *List) Names(entries []Entry) (names []string) {
 		}
 	}
 	return names
-}
-
-type contextKey struct{}
-
-// NewContext makes xds.Watch and xds.Fetch ask by a list if they get no names. Their options are public, and so cannot hold it.
-func NewContext(ctx context.Context, l *List) context.Context {
-	return context.WithValue(ctx, contextKey{}, l)
-}
-
-// FromContext returns the list of NewContext, or nil.
-func FromContext(ctx context.Context) *List {
-	l, _ := ctx.Value(contextKey{}).(*List)
-	return l
 }
