@@ -7,9 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"os"
+	"os/signal"
 	"slices"
 	"strings"
 	"sync"
+	"syscall"
 
 	"github.com/spf13/cobra"
 
@@ -71,10 +74,17 @@ func runServe(cmd *cobra.Command, env *Env, o *serveOptions, args []string) erro
 	}
 	show := &serveLog{env: env, format: o.output, options: render.Options{Color: useColor(cmd, env, env.Stdout)}}
 	server := serve.New(serve.Options{TLS: cfg, Log: show.event})
-	source := reload.New(reload.Config{Workspace: o.flagConfig(env), Paths: args, Force: o.force, Publish: server.Set})
-	ctx := cmd.Context()
-	// The watch begins before the files are read, so that no change falls in between.
 	var files *serve.FileWatch
+	source := reload.New(reload.Config{
+		Workspace: o.flagConfig(env), Paths: args, Force: o.force, Publish: server.SetPartial,
+		Written: func(file string) bool { return files.Written(file) }, // only a reload asks
+	})
+	ctx := cmd.Context()
+	// With a handler, a write to a closed pipe returns an error instead of ending the process.
+	brokenPipes := make(chan os.Signal, 1)
+	signal.Notify(brokenPipes, syscall.SIGPIPE)
+	defer signal.Stop(brokenPipes)
+	// The watch begins before the files are read, so that no change falls in between.
 	if !o.noWatch {
 		if files, err = serve.WatchFiles(source.Watched); err != nil {
 			return err
@@ -122,7 +132,7 @@ func runServe(cmd *cobra.Command, env *Env, o *serveOptions, args []string) erro
 
 func serveState(s reload.State) render.ServeState {
 	out := render.ServeState{
-		Served: s.Served, Added: s.Added, Updated: s.Updated, Removed: s.Removed,
+		Served: s.Served, Added: s.Added, Updated: s.Updated, Removed: s.Removed, Emptied: s.Emptied, Held: s.Held,
 		KeptOver: s.KeptOver, Problem: s.Problem, ProblemOver: s.ProblemOver, WeightsIgnored: s.WeightsIgnored,
 	}
 	for _, u := range s.Unapplied {

@@ -32,6 +32,8 @@ type ServeState struct {
 	Findings    []ServeFinding // about Updated
 	// WeightsIgnored names the assignments whose default cluster makes Envoy ignore their locality weights.
 	WeightsIgnored []string
+	Emptied        []string // the updated assignments that have lost all their hosts
+	Held           []string // what is not pushed yet, because its file may be unfinished
 }
 
 // ServeFinding is a part of an update that a connected Envoy does not apply.
@@ -53,7 +55,7 @@ type KeptBack struct {
 
 // Changed tells whether there is anything to push or to say.
 func (s *ServeState) Changed() bool {
-	return len(s.Added)+len(s.Updated)+len(s.Removed)+len(s.Kept)+len(s.KeptOver) > 0 || s.Problem != "" || s.ProblemOver != ""
+	return len(s.Added)+len(s.Updated)+len(s.Removed)+len(s.Kept)+len(s.KeptOver)+len(s.Held) > 0 || s.Problem != "" || s.ProblemOver != ""
 }
 
 type serveStateJSON struct {
@@ -71,6 +73,8 @@ type serveStateJSON struct {
 	ProblemOver    string         `json:"problem_over,omitempty"`             // a resolved one
 	Findings       []ServeFinding `json:"findings,omitempty"`                 // changes that Envoy does not apply
 	WeightsIgnored []string       `json:"locality_weights_ignored,omitempty"` // by their default cluster
+	Emptied        []string       `json:"emptied,omitempty"`                  // updated, and now without hosts
+	Held           []string       `json:"held,omitempty"`                     // not pushed yet, because the file may be unfinished
 }
 
 // ServeChange writes a change of what is served.
@@ -79,7 +83,7 @@ func ServeChange(w io.Writer, format string, s *ServeState, o Options) error {
 	if format == "ndjson" {
 		return writeLine(w, serveStateJSON{
 			"1", "serving", s.Address, s.TLS, len(s.Served), s.Added, s.Updated, s.Removed,
-			keptAsJSON(s.Kept), s.KeptOver, s.Problem, s.ProblemOver, s.Findings, s.WeightsIgnored,
+			keptAsJSON(s.Kept), s.KeptOver, s.Problem, s.ProblemOver, s.Findings, s.WeightsIgnored, s.Emptied, s.Held,
 		})
 	}
 	p := palette(o.Color)
@@ -98,6 +102,13 @@ func ServeChange(w io.Writer, format string, s *ServeState, o Options) error {
 		if len(part.names) > 0 && s.Address == "" {
 			fmt.Fprintf(&b, "%s %s\n", part.what, printable(strings.Join(part.names, ", ")))
 		}
+	}
+	for _, name := range s.Emptied {
+		fmt.Fprintf(&b, "%s %s has no hosts now\n", p.paint("warning:", bold|yellow), printable(name))
+	}
+	if len(s.Held) > 0 {
+		fmt.Fprintf(&b, "%s %s for up to 5s: a file was written in place, and may be unfinished\n",
+			p.paint("holding back", bold|yellow), printable(strings.Join(s.Held, ", ")))
 	}
 	for _, f := range s.Findings {
 		fmt.Fprintf(&b, "%s %s: %s [%s]\n", p.paint(f.Severity+":", bold|yellow), oneLine(f.Name), oneLine(f.Message), f.Rule)
@@ -149,7 +160,7 @@ func keptAsJSON(list []KeptBack) []keptJSON {
 
 type serveEventJSON struct {
 	FormatVersion string `json:"format_version"`
-	// Event is connected, disconnected, subscribed, fetched, pushed, ack, nack or downgraded. The last lists what an older
+	// Event is connected, disconnected, subscribed, fetched, pushed, ack, nack, withheld or downgraded. The last lists what an older
 	// API version lacks.
 	Event       string    `json:"event"`
 	Time        time.Time `json:"time"`
@@ -214,6 +225,12 @@ func serveText(ev *serve.Event, p palette) string {
 		return text
 	case serve.Downgraded:
 		return fmt.Sprintf("%s %s: %s", p.paint("downgraded", bold|yellow), oneLine(strings.Join(ev.Names, ", ")), ev.Message)
+	case serve.Withheld:
+		what := "its " + kind + " resources, and gets no update of them,"
+		if len(ev.Names) > 0 {
+			what = kind + " " + oneLine(strings.Join(ev.Names, ", "))
+		}
+		return fmt.Sprintf("%s %s keeps %s while %s", p.paint("warning:", bold|yellow), who, what, oneLine(ev.Message))
 	case serve.Nacked:
 		return fmt.Sprintf("%s %s %s version %q: %s", who, p.paint("NACK", bold|red), kind, shortVersion(ev.Version), oneLine(lastLine(ev.Message)))
 	default:

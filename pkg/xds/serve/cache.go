@@ -18,7 +18,10 @@ import (
 type store struct {
 	mu      sync.Mutex
 	types   map[string]*resources
+	gaps    Gaps
 	streams map[streamKey]*stream
+	log     func(Event)
+	pending []Event // logged by unlock
 	// owners remember, between a callback and the CreateWatch that follows it in the same goroutine, which stream a
 	// request came on.
 	owners map[any]streamKey
@@ -39,9 +42,11 @@ type streamKey struct {
 
 // stream is what is known of one stream.
 type stream struct {
-	watches map[string]*watch  // open ones by type URL
-	asked   map[string]bool    // type URLs
-	asking  map[string]*asking // by type URL: what state of the world asks for
+	id           int64
+	isAggregated bool
+	watches      map[string]*watch  // open ones by type URL
+	asked        map[string]bool    // type URLs
+	asking       map[string]*asking // by type URL: what state of the world asks for
 	// clusters are the clusters by service name as they were last sent on this stream, nil before that; queued the tags
 	// of those in a response that is on its way.
 	clusters map[string]sentCluster
@@ -54,6 +59,9 @@ type stream struct {
 	request                        any // the newest
 	client                         Client
 	sent                           map[string]string // by type URL: version of the newest response
+	// inherited has, by type URL, the versions of what a delta client brought to the stream and may not lose yet.
+	inherited map[string]map[string]string
+	withheld  map[string]bool // type URLs for which a Withheld event was logged
 }
 
 // sentCluster is a cluster as it was sent on a stream. Every time it comes anew or changed it has another number: a cluster
@@ -81,10 +89,10 @@ func newStore() *store {
 }
 
 // set replaces all resources and answers every watch that they concern, on each stream in the order of pushes.
-func (s *store) set(next map[string]*resources) {
+func (s *store) set(next map[string]*resources, gaps Gaps) {
 	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.types = next
+	defer s.unlock()
+	s.types, s.gaps = next, gaps
 	for _, key := range s.sortedStreams() {
 		st := s.streams[key]
 		for _, url := range pushOrder {
@@ -124,6 +132,11 @@ func (s *store) respond(st *stream, url string, w *watch) bool {
 		delete(st.watches, url)
 		if url == clusterURL {
 			st.queued, st.queuedAssignments = s.types[url].services(), s.types[assignmentURL]
+			for name := range st.inherited[url] {
+				if e := s.types[url].entries[name]; e != nil {
+					delete(st.queued, e.service) // it was not sent
+				}
+			}
 		}
 	}
 	return ok
@@ -187,6 +200,13 @@ func (s *store) wanted(st *stream, url string, w *watch) []string {
 }
 
 func (s *store) respondSotW(st *stream, url string, w *watch) bool {
+	if s.wouldTakeAway(st, url, w.sotw.GetVersionInfo(), w.sotw.GetResourceNames()) {
+		awaitsAssignmentNames := w.sub.IsWildcard() && st.isAggregated && st.asking[assignmentURL] == nil
+		if !awaitsAssignmentNames {
+			s.noteWithheld(st, url, w, nil)
+		}
+		return false
+	}
 	names := s.wanted(st, url, w)
 	had := w.sub.ReturnedResources()
 	now := make(map[string]string, len(names))
@@ -224,7 +244,15 @@ func (s *store) respondDelta(st *stream, url string, w *watch) bool {
 	had := w.sub.ReturnedResources()
 	resp := &discoveryv3.DeltaDiscoveryResponse{SystemVersionInfo: r.version, TypeUrl: url, ControlPlane: identity()}
 	now := map[string]string{}
+	kept := s.keptByClient(st, url, w)
+	if len(kept) > 0 && url != assignmentURL {
+		s.noteWithheld(st, url, w, slices.Sorted(maps.Keys(kept)))
+	}
+	maps.Copy(now, kept)
 	for _, name := range s.wanted(st, url, w) {
+		if _, isKept := kept[name]; isKept {
+			continue
+		}
 		e := s.lookup(st, url, name)
 		now[name] = s.tag(st, url, name, e)
 		known := had[name]
@@ -242,7 +270,7 @@ func (s *store) respondDelta(st *stream, url string, w *watch) bool {
 		}
 	}
 	for name := range w.sub.SubscribedResources() {
-		if s.lookup(st, url, name) == nil {
+		if _, isKept := kept[name]; !isKept && s.lookup(st, url, name) == nil {
 			now[name] = absent
 			if had[name] != absent || w.forced[name] {
 				gone[name] = true
@@ -274,7 +302,7 @@ func (s *store) CreateDeltaWatch(req *cache.DeltaRequest, sub cache.Subscription
 
 func (s *store) create(req any, url string, w *watch) (func(), error) {
 	s.mu.Lock()
-	defer s.mu.Unlock()
+	defer s.unlock()
 	key, ok := s.owners[req]
 	delete(s.owners, req)
 	st := s.streams[key]
@@ -289,7 +317,11 @@ func (s *store) create(req any, url string, w *watch) (func(), error) {
 	}
 	st.asked[url] = true
 	st.watches[url] = w
-	if s.respond(st, url, w) {
+	// These names may show that withheld clusters can be sent. The assignments then follow them (sentClusters).
+	clusters := st.watches[clusterURL]
+	isWithheld := url == assignmentURL && w.sotw != nil && clusters != nil && st.sent[clusterURL] == ""
+	sentClusters := isWithheld && s.respond(st, clusterURL, clusters)
+	if !sentClusters && s.respond(st, url, w) {
 		return nil, nil
 	}
 	return func() {
@@ -309,7 +341,7 @@ func (s *store) Fetch(_ context.Context, req *cache.Request) (cache.Response, er
 	if r == nil {
 		return nil, errors.New("this type is not served")
 	}
-	if req.GetVersionInfo() == r.version {
+	if req.GetVersionInfo() == r.version || s.wouldTakeAway(&stream{}, req.GetTypeUrl(), req.GetVersionInfo(), req.GetResourceNames()) {
 		return nil, &types.SkipFetchError{}
 	}
 	names := req.GetResourceNames()

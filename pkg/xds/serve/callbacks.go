@@ -31,6 +31,7 @@ const (
 	Nacked       EventKind = "nack" // Message says why
 	Fetched      EventKind = "fetched"
 	Downgraded   EventKind = "downgraded" // Message lists what an older API version cannot express
+	Withheld     EventKind = "withheld"   // a client keeps what it has, because of Gaps; Names is empty if it gets no update at all
 )
 
 // Event is one thing that happened between the server and a client.
@@ -55,8 +56,12 @@ type callbacks struct {
 	now   func() time.Time
 }
 
-func (c *callbacks) open(ctx context.Context, key streamKey) error {
-	st := &stream{watches: map[string]*watch{}, asked: map[string]bool{}, asking: map[string]*asking{}, sent: map[string]string{}}
+func (c *callbacks) open(ctx context.Context, key streamKey, typeURL string) error {
+	st := &stream{
+		id: key.id, isAggregated: typeURL == "",
+		watches: map[string]*watch{}, asked: map[string]bool{}, asking: map[string]*asking{}, sent: map[string]string{},
+		inherited: map[string]map[string]string{}, withheld: map[string]bool{},
+	}
 	if p, ok := peer.FromContext(ctx); ok {
 		st.client.Address = p.Addr.String()
 	}
@@ -138,13 +143,13 @@ func (c *callbacks) responded(key streamKey, nonce string, ev Event) {
 		c.store.sentClusters(st)
 	}
 	ev.Stream, ev.Delta, ev.Client, ev.Kind = key.id, key.delta, st.client, Pushed
-	c.store.mu.Unlock()
+	c.store.unlock()
 	c.tell(ev)
 }
 
 // OnStreamOpen implements sotw.Callbacks.
-func (c *callbacks) OnStreamOpen(ctx context.Context, id int64, _ string) error {
-	return c.open(ctx, streamKey{false, id})
+func (c *callbacks) OnStreamOpen(ctx context.Context, id int64, typeURL string) error {
+	return c.open(ctx, streamKey{false, id}, typeURL)
 }
 
 // OnStreamClosed implements sotw.Callbacks.
@@ -164,8 +169,8 @@ func (c *callbacks) OnStreamResponse(_ context.Context, id int64, _ *discoveryv3
 }
 
 // OnDeltaStreamOpen implements delta.Callbacks.
-func (c *callbacks) OnDeltaStreamOpen(ctx context.Context, id int64, _ string) error {
-	return c.open(ctx, streamKey{true, id})
+func (c *callbacks) OnDeltaStreamOpen(ctx context.Context, id int64, typeURL string) error {
+	return c.open(ctx, streamKey{true, id}, typeURL)
 }
 
 // OnDeltaStreamClosed implements delta.Callbacks.

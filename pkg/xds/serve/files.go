@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
+	"path/filepath"
 	"slices"
 	"syscall"
 	"time"
@@ -26,6 +27,7 @@ type FileWatch struct {
 	watcher *fsnotify.Watcher
 	what    func() Watched
 	targets *targets
+	written map[string]bool // the paths whose latest event is a write
 }
 
 // WatchFiles begins to watch. What to watch is asked again after every change, since links lead elsewhere then.
@@ -34,7 +36,7 @@ func WatchFiles(what func() Watched) (*FileWatch, error) {
 	if err != nil {
 		return nil, fmt.Errorf("watch files: %w", err)
 	}
-	f := &FileWatch{watcher: w, what: what, targets: &targets{}}
+	f := &FileWatch{watcher: w, what: what, targets: &targets{}, written: map[string]bool{}}
 	if _, err := f.update(); err != nil {
 		_ = w.Close()
 		return nil, err
@@ -44,6 +46,12 @@ func WatchFiles(what func() Watched) (*FileWatch, error) {
 
 // Close ends the watch.
 func (f *FileWatch) Close() error { return f.watcher.Close() }
+
+// Written reports whether a file was last changed by a write, and not by a rename. Only the function that Run calls may ask.
+func (f *FileWatch) Written(name string) bool {
+	at, _ := (&targets{cwd: f.targets.cwd, dirs: map[string][]place{}, names: map[string]bool{}}).follow(name)
+	return f.written[at]
+}
 
 // Run calls changed, in this goroutine, whenever something happened to the files since WatchFiles until the context ends.
 func (f *FileWatch) Run(ctx context.Context, changed func()) error {
@@ -59,6 +67,10 @@ func (f *FileWatch) Run(ctx context.Context, changed func()) error {
 				latest = time.After(debounceMax)
 			}
 		}
+		var recheck <-chan time.Time
+		if at := f.targets.recheck; !at.IsZero() {
+			recheck = time.After(time.Until(at))
+		}
 		select {
 		case <-ctx.Done():
 			return nil
@@ -71,7 +83,13 @@ func (f *FileWatch) Run(ctx context.Context, changed func()) error {
 			continue
 		case ev := <-f.watcher.Events:
 			due = ev.Op != fsnotify.Chmod && f.targets.concerns(ev.Name)
+			if due && ev.Has(fsnotify.Write) {
+				f.written[filepath.Clean(ev.Name)] = true
+			} else if due {
+				delete(f.written, filepath.Clean(ev.Name))
+			}
 			continue
+		case <-recheck:
 		case <-quiet:
 		case <-latest:
 		}

@@ -8,12 +8,15 @@ import (
 	"path/filepath"
 	"runtime"
 	"strings"
+	"time"
 )
 
 // Watched says what is watched: files, and the files of scopes.
 type Watched struct {
 	Files  []string
 	Scopes []Scope
+	// Recheck, unless it is zero, is when the files are reported as changed even if nothing happens to them.
+	Recheck time.Time
 }
 
 // Scope is a directory or a glob (input.Scope).
@@ -26,9 +29,10 @@ type Scope interface {
 // targets are the places where a change can concern the files. All paths are absolute and free of links, so that one
 // directory has one name however it was reached.
 type targets struct {
-	cwd   string
-	dirs  map[string][]place // to watch
-	names map[string]bool    // files, folders and links that matter by themselves, there or not
+	cwd     string
+	dirs    map[string][]place // to watch
+	names   map[string]bool    // files, folders and links that matter by themselves, there or not
+	recheck time.Time
 }
 
 // place is what a directory is for a scope.
@@ -41,7 +45,7 @@ type place struct {
 const maxLinks = 40
 
 func findTargets(what Watched) *targets {
-	t := &targets{cwd: ".", dirs: map[string][]place{}, names: map[string]bool{}}
+	t := &targets{cwd: ".", dirs: map[string][]place{}, names: map[string]bool{}, recheck: what.Recheck}
 	if cwd, err := os.Getwd(); err == nil {
 		if t.cwd, err = filepath.EvalSymlinks(cwd); err != nil {
 			t.cwd = cwd

@@ -43,6 +43,8 @@ type entry struct {
 	tag string // hash of the bytes
 	// service is, of a cluster, the name of its assignment.
 	service string
+	// isStandIn is set for the clusters of Gaps.Clusters, and for the routes to them.
+	isStandIn bool
 }
 
 // resources are the entries of one type by name, with a version that the content decides.

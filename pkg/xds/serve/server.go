@@ -51,6 +51,7 @@ func New(opts Options) *Server {
 	ctx, stop := context.WithCancel(context.Background())
 	s := &Server{opts: opts, store: newStore(), stop: stop}
 	calls := &callbacks{store: s.store, log: log, now: opts.Now}
+	s.store.log = calls.tell
 	quiet := quietLogger{}
 	named := []string{assignmentURL, routeURL} // an empty list of these means none, never all: Envoy's last EDS cluster is gone
 	h := &handlers{
@@ -71,12 +72,16 @@ func New(opts Options) *Server {
 
 // Set replaces what is served and pushes what changed. Two assignments or two
 // clusters of one name are an error, and nothing changes.
-func (s *Server) Set(list []Assignment) error {
+func (s *Server) Set(list []Assignment) error { return s.SetPartial(list, Gaps{}) }
+
+// SetPartial is Set for a list that may be incomplete. A client that reconnects keeps what the list may lack.
+func (s *Server) SetPartial(list []Assignment, gaps Gaps) error {
 	next, err := build(list)
 	if err != nil {
 		return err
 	}
-	s.store.set(next)
+	markStandIns(next, gaps.Clusters)
+	s.store.set(next, gaps)
 	return nil
 }
 

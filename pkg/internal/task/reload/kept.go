@@ -7,10 +7,11 @@ import (
 
 // keptBack is why something is not pushed, and whether its last good version is served.
 type keptBack struct {
-	what    subject
-	reason  string
-	serving bool
-	part    bool // the rest of the file is served
+	what      subject
+	reason    string
+	serving   bool
+	part      bool // the rest of the file is served
+	duplicate bool // it is valid, but another has its name
 }
 
 // subject is what is kept back, whatever it is called among the others: an assignment in a file, or without a name the file.

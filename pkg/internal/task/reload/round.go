@@ -23,8 +23,11 @@ import (
 type round struct {
 	source   *Source
 	offers   []offer
-	fresh    map[string]bool   // names of which a good version is offered
-	clusters map[string]string // what is served with a cluster, and from where, by its name
+	owners   map[string]string // the file with the first claim to each name
+	named    map[string]bool   // files that the user named
+	infos    map[string]fs.FileInfo
+	clusters map[string]string         // what is served with a cluster, and from where, by its name
+	unpaired map[string][]*eds.Cluster // clusters without an assignment, by the name that they ask for
 	next     map[string]servedAssignment
 	fed      map[string]bool     // files of which something new is served
 	kept     map[string]keptBack // by assignment or file
@@ -43,14 +46,21 @@ type offer struct {
 
 func newRound(s *Source) *round {
 	return &round{
-		source: s, fresh: map[string]bool{}, clusters: map[string]string{}, next: map[string]servedAssignment{}, fed: map[string]bool{},
+		source: s, clusters: map[string]string{}, next: map[string]servedAssignment{}, fed: map[string]bool{},
 		kept: map[string]keptBack{}, broken: map[string]bool{},
+		owners: map[string]string{}, named: map[string]bool{}, infos: map[string]fs.FileInfo{}, unpaired: map[string][]*eds.Cluster{},
 	}
 }
 
 func (r *round) addFiles(files []*workspace.File) {
 	for _, f := range files {
+		r.named[f.Name] = f.Named
 		r.broken[f.Name] = f.Err != nil || slices.ContainsFunc(f.Resources, func(res *eds.Resource) bool { return res.Unreadable })
+		for _, res := range f.Resources {
+			if res.Kind() == eds.KindCluster {
+				r.unpaired[res.Name] = append(r.unpaired[res.Name], res.Cluster)
+			}
+		}
 	}
 	for _, f := range files {
 		switch {
@@ -73,11 +83,17 @@ func (r *round) addFiles(files []*workspace.File) {
 // so that a typo there does not reset the load balancing policy.
 func (r *round) withCluster(res *eds.Resource, file string) servedAssignment {
 	a := servedAssignment{Assignment: serve.Assignment{Message: res.Assignment}, resource: res}
-	if old := r.source.good[res.Assignment.GetClusterName()]; old.clusterFile != file && r.broken[old.clusterFile] {
-		a.Cluster, a.clusterFile = old.Cluster, old.clusterFile
-	} else if res.Cluster != nil {
-		a.Cluster, a.clusterFile = res.Cluster.Message, res.Cluster.File
+	old := r.source.good[res.Assignment.GetClusterName()]
+	cluster := res.Cluster
+	if slices.ContainsFunc(res.Problems, func(p diag.Problem) bool { return p.Rule == "cluster-ambiguous" }) {
+		cluster = chooseCluster(r.unpaired[res.Name], old.clusterFile)
 	}
+	if old.clusterFile != file && r.broken[old.clusterFile] {
+		a.Cluster, a.clusterFile = old.Cluster, old.clusterFile
+	} else if cluster != nil {
+		a.Cluster, a.clusterFile = cluster.Message, cluster.File
+	}
+	a.stamps = r.stampsOf(file, res.File, a.clusterFile)
 	return a
 }
 
@@ -146,7 +162,6 @@ func (r *round) take(loaded *eds.File) {
 				break
 			}
 			r.offers = append(r.offers, offer{name: name, file: file, assignment: a, good: true, from: res.File})
-			r.fresh[name] = true
 		}
 		offered[name] = true
 	}
@@ -170,17 +185,20 @@ func isBroken(r *eds.Resource) bool {
 	return r.Unreadable && slices.ContainsFunc(r.Problems, func(p diag.Problem) bool { return p.Rule != "yaml-document" })
 }
 
-// settle decides what is served: in the order of files, so that of two that cannot be served together the first is.
+// settle decides what is served. Of two offers that cannot be served together, the first in the order of sortOffers is.
 func (r *round) settle() map[string]servedAssignment {
+	r.sortOffers()
+	replaced := r.replacements()
 	for _, o := range r.offers {
 		switch {
 		case o.good:
 			if why := r.place(o.name, o.file, o.assignment); why != "" {
-				r.kept[inFile(o.name, o.file)] = keptBack{what: subject{o.name, o.file}, reason: why, serving: r.old(o.name, o.file)}
+				_, isDuplicate := r.next[o.name]
+				r.kept[inFile(o.name, o.file)] = keptBack{what: subject{o.name, o.file}, reason: why, serving: r.old(o.name, o.file), duplicate: isDuplicate}
 				break
 			}
 			r.fed[o.file], r.fed[o.from] = true, true
-		case !r.fresh[o.name]:
+		case !replaced[o.name]:
 			k := r.kept[o.label]
 			k.serving = r.old(o.name, o.file) || k.serving
 			r.kept[o.label] = k

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"google.golang.org/protobuf/proto"
 
@@ -22,12 +23,19 @@ type Config struct {
 	Workspace workspace.Config
 	Paths     []string
 	Force     bool // also publish assignments that a client would reject
-	Publish   func([]serve.Assignment) error
+	Publish   func([]serve.Assignment, serve.Gaps) error
+	// Written, if set, reports whether a file was last changed by a write. It tells a file that was removed and written again
+	// from one that was renamed into place.
+	Written func(file string) bool
+	Now     func() time.Time // nil: the system's clock
 }
 
 // State says what is served and what has changed since the previous load.
 type State struct {
 	Served, Added, Updated, Removed []string
+
+	Emptied []string // the updated assignments that have lost all their hosts
+	Held    []string // newly held back, because their file may be unfinished
 
 	Unapplied []Unapplied // of the updated assignments
 	// WeightsIgnored are the added and updated assignments whose locality weights Envoy ignores for lack of a cluster.
@@ -59,6 +67,10 @@ type Source struct {
 	problem pathProblem         // as last reported
 	tried   *lookups            // possible locations of referenced files
 	empty   bool
+	gaps    serve.Gaps           // as last published
+	known   map[string]bool      // files that have been usable
+	owners  map[string]string    // see round.findOwners
+	holds   map[string]time.Time // see round.holdUnfinished
 }
 
 // pathProblem is a problem with the paths themselves. The zero value is none.
@@ -78,6 +90,7 @@ type servedAssignment struct {
 	serve.Assignment
 	resource          *eds.Resource
 	file, clusterFile string
+	stamps            map[string]stamp // of its files
 }
 
 // New returns a source that has not loaded anything yet.
@@ -85,6 +98,9 @@ func New(c Config) *Source {
 	in := &c.Workspace.Input
 	if in.Tree == nil {
 		in.Tree = input.Disk(in.Stdin) // one for all loads, because standard input and pipes can be read only once
+	}
+	if c.Now == nil {
+		c.Now = time.Now
 	}
 	return &Source{config: c, tried: &lookups{Tree: in.Tree, names: map[string]bool{}}}
 }
@@ -95,6 +111,9 @@ func (s *Source) Empty() bool { return s.empty }
 // Watched returns the paths and the files that they reference.
 func (s *Source) Watched() serve.Watched {
 	w := serve.Watched{Files: s.tried.sorted()}
+	if len(s.holds) > 0 {
+		w.Recheck = slices.MinFunc(slices.Collect(maps.Values(s.holds)), time.Time.Compare)
+	}
 	for _, arg := range s.config.Paths {
 		if scope, ok := input.ScopeOf(arg, s.config.Workspace.Input); ok {
 			w.Scopes = append(w.Scopes, scope)
@@ -134,7 +153,10 @@ func (s *Source) Load(ctx context.Context) (State, error) {
 	if missing != nil {
 		round.hidden(files, missing)
 	}
+	gaps, known := round.findGaps(loaded)
+	round.findOwners(gaps.Files)
 	next := round.settle()
+	holds := round.holdUnfinished()
 	var problem pathProblem
 	if missing != nil {
 		problem.cause = oneLine(missing)
@@ -144,23 +166,34 @@ func (s *Source) Load(ctx context.Context) (State, error) {
 		if problem.cause == "" {
 			problem.cause = fmt.Sprintf("no assignment found in %q", strings.Join(s.config.Paths, " "))
 		}
-		next = s.good
+		next, holds = s.good, nil
 		problem.stillServing = true
 		round.keepOn()
 	}
 	state := s.compare(next, round)
+	for _, name := range slices.Sorted(maps.Keys(holds)) {
+		if _, ok := s.holds[name]; !ok {
+			state.Held = append(state.Held, name)
+		}
+	}
 	state.problem = problem
 	state.Problem = problem.String()
-	if !s.started || len(state.Added)+len(state.Updated)+len(state.Removed) > 0 {
+	hasOtherGaps := !slices.Equal(gaps.Clusters, s.gaps.Clusters) || !slices.Equal(gaps.Files, s.gaps.Files)
+	if !s.started || hasOtherGaps || len(state.Added)+len(state.Updated)+len(state.Removed) > 0 {
 		list := make([]serve.Assignment, 0, len(next))
 		for _, name := range state.Served {
 			list = append(list, next[name].Assignment)
 		}
-		if err := s.config.Publish(list); err != nil {
+		if err := s.config.Publish(list, gaps); err != nil {
 			return State{}, err
 		}
 	}
 	s.started, s.good, s.kept, s.empty = true, next, round.kept, !round.holds
+	s.gaps, s.known, s.holds = gaps, known, holds
+	s.owners = map[string]string{}
+	for name := range next {
+		s.owners[name] = round.owners[name]
+	}
 	return state, nil
 }
 
@@ -171,6 +204,7 @@ func (s *Source) Reload(ctx context.Context) State {
 		return State{}
 	}
 	if err != nil {
+		s.holds = nil // or one that has ended would be rechecked without pause
 		problem := pathProblem{cause: oneLine(err), stillServing: len(s.good) > 0}
 		state = State{Served: slices.Sorted(maps.Keys(s.good)), Problem: problem.String(), problem: problem}
 	}
@@ -209,6 +243,9 @@ func (s *Source) compare(next map[string]servedAssignment, r *round) State {
 		case !proto.Equal(old.Message, next[name].Message) || !proto.Equal(old.Cluster, next[name].Cluster):
 			state.Updated = append(state.Updated, name)
 			state.Unapplied = append(state.Unapplied, s.unapplied(old, next[name])...)
+			if hasHosts(old.Message) && !hasHosts(next[name].Message) {
+				state.Emptied = append(state.Emptied, name)
+			}
 		default:
 			continue
 		}

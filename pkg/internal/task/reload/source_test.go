@@ -51,8 +51,25 @@ func TestSource(t *testing.T) {
 		{name: "two assignments of one name", args: []string{"h"}, steps: []step{
 			{files: "h/b.yaml=b@1 h/c.yaml=b@2", serves: "b@1", log: []string{already}},
 			{files: "h/b.yaml=b@3", serves: "b@3", log: []string{"updated b"}},
-			{files: "h/b.yaml=bad-b", serves: "b@2", log: []string{"updated b", "no longer skipped: b in h/c.yaml", "skipped b in h/b.yaml (not served): Envoy would reject it: [endpoint-not-ip]"}},
-			{files: "h/b.yaml=b@3", serves: "b@3", log: []string{"updated b", "no longer skipped: b in h/b.yaml", already}},
+			{files: "h/b.yaml=bad-b", serves: "b@3", log: []string{"skipped b (serving the last good version): Envoy would reject it: [endpoint-not-ip]"}},
+			{files: "h/b.yaml=b@4", serves: "b@4", log: []string{"updated b", "no longer skipped: b"}},
+			{files: "-h/b.yaml", serves: "b@2", log: []string{"updated b", "no longer skipped: b in h/c.yaml"}},
+			{files: "h/b.yaml=b@5", serves: "b@5", log: []string{"updated b", already}},
+		}},
+		{name: "a copy that sorts first", args: []string{"h"}, steps: []step{
+			{files: "h/b.yaml=b@1", serves: "b@1"},
+			{files: "h/a.yaml=b@1 h/b.yaml=", serves: "b@1", log: []string{
+				"skipped b in h/a.yaml (not served): the name is already served from h/b.yaml",
+				"skipped h/b.yaml (serving the last good version): Envoy would reject it: [yaml-document]",
+			}},
+			{files: "h/b.yaml=b@2", serves: "b@2", log: []string{"updated b", "no longer skipped: h/b.yaml"}},
+		}},
+		{name: "a copy at the start", args: []string{"h"}, steps: []step{
+			{files: "h/b-old.yaml=b@1 h/b.yaml=b@2", serves: "b@2", log: []string{"skipped b in h/b-old.yaml (not served): the name is already served from h/b.yaml"}},
+		}},
+		{name: "a copy of a file that is broken at the start", args: []string{"h"}, steps: []step{
+			{files: "h/b-old.yaml=b@1 h/b.yaml=", serves: "b@1"},
+			{files: "h/b.yaml=b@2", serves: "b@2", log: []string{"updated b", "skipped b in h/b-old.yaml (not served): the name is already served from h/b.yaml"}},
 		}},
 		{name: "refused", args: []string{"h"}, steps: []step{
 			{files: "h/a.yaml=a@1 h/b.yaml=bad-b", serves: "a@1", log: []string{"skipped b (not served): Envoy would reject it: [endpoint-not-ip]"}},
@@ -159,7 +176,7 @@ func TestSource(t *testing.T) {
 			files.Profile.Validation.Clients = []diag.Client{diag.Envoy}
 			serves := ""
 			var fail error
-			s := New(Config{Workspace: files, Paths: tt.args, Force: tt.force, Publish: func(list []serve.Assignment) error {
+			s := New(Config{Workspace: files, Paths: tt.args, Force: tt.force, Publish: func(list []serve.Assignment, _ serve.Gaps) error {
 				if fail == nil {
 					serves = shown(list)
 				}
@@ -195,7 +212,7 @@ func TestSource(t *testing.T) {
 func TestBrokenClusterFileKeepsPolicy(t *testing.T) {
 	t.Chdir(t.TempDir())
 	var got string
-	config := Config{Paths: []string{"d"}, Publish: func(list []serve.Assignment) error {
+	config := Config{Paths: []string{"d"}, Publish: func(list []serve.Assignment, _ serve.Gaps) error {
 		got = shown(list) + " " + list[0].Cluster.GetLbPolicy().String()
 		return nil
 	}}
@@ -204,6 +221,9 @@ func TestBrokenClusterFileKeepsPolicy(t *testing.T) {
 	for _, step := range []struct{ files, want string }{
 		{"d/a.yaml=a@1 d/c.yaml={name:a,type:EDS,lb_policy:MAGLEV,eds_cluster_config:{eds_config:{ads:{}}}}", "a@1 MAGLEV"},
 		{"d/a.yaml=a@2 d/c.yaml={", "a@2 MAGLEV"},
+		{"d/c.yaml={name:a,type:EDS,lb_policy:RANDOM,eds_cluster_config:{eds_config:{ads:{}}}} " +
+			"d/b.yaml={name:a,type:EDS,lb_policy:MAGLEV,eds_cluster_config:{eds_config:{ads:{}}}}", "a@2 RANDOM"},
+		{"d/c.yaml={name:a,type:EDS,connect_timeout:[1],eds_cluster_config:{eds_config:{ads:{}}}} -d/b.yaml", "a@2 RANDOM"},
 		{"-d/c.yaml", "a@2 ROUND_ROBIN"},
 	} {
 		for change := range strings.FieldsSeq(step.files) {
@@ -234,7 +254,7 @@ func apply(t *testing.T, change string) {
 	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(name, []byte(fileOf(content)), 0o600); err != nil {
+	if err := errors.Join(os.WriteFile(name+".tmp", []byte(fileOf(content)), 0o600), os.Rename(name+".tmp", name)); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -284,6 +304,10 @@ func fileOf(content string) string {
 func shown(list []serve.Assignment) string {
 	var out []string
 	for _, a := range list {
+		if !hasHosts(a.Message) {
+			out = append(out, a.Message.GetClusterName()+"@none")
+			continue
+		}
 		address := a.Message.GetEndpoints()[0].GetLbEndpoints()[0].GetEndpoint().GetAddress().GetSocketAddress().GetAddress()
 		out = append(out, a.Message.GetClusterName()+"@"+address[strings.LastIndex(address, ".")+1:])
 	}

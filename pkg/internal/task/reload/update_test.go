@@ -17,7 +17,7 @@ func TestUnapplied(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "web.yaml")
 	var config workspace.Config
 	config.Profile.Validation.Clients = []diag.Client{diag.Envoy}
-	source := New(Config{Workspace: config, Paths: []string{path}, Publish: func([]serve.Assignment) error { return nil }})
+	source := New(Config{Workspace: config, Paths: []string{path}, Publish: func([]serve.Assignment, serve.Gaps) error { return nil }})
 	for _, step := range []struct {
 		timeout, weight, drop string
 		want                  []string

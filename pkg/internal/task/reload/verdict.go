@@ -43,6 +43,9 @@ func (s *Source) lacking(r *eds.Resource) lack {
 	}
 	if !slices.ContainsFunc(r.Problems, func(p diag.Problem) bool { return p.Rule == "eds-path-not-found" }) {
 		file, why := s.verdict(r)
+		if why != "" && r.Kind() == eds.KindCluster && r.Bootstrap == nil { // the verdict is about a bootstrap that serve does not need
+			why = fmt.Sprintf("no assignment was found for cluster %q", r.Cluster.Message.GetName())
+		}
 		return lack{label: file, why: why}
 	}
 	source := r.Cluster.Message.GetEdsClusterConfig().GetEdsConfig()

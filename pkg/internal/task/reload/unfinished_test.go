@@ -1,0 +1,128 @@
+package reload
+
+import (
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/xds/serve"
+)
+
+const maglevCluster = "{name:a,type:EDS,lb_policy:MAGLEV,eds_cluster_config:{eds_config:{ads:{}}}}"
+
+// testSource serves the directory d with a clock of its own.
+type testSource struct {
+	*Source
+	now    time.Time
+	serves string // as shown returns it, and the policy of the first cluster
+	gaps   serve.Gaps
+}
+
+func newTestSource(t *testing.T) *testSource {
+	t.Chdir(t.TempDir())
+	s := &testSource{now: time.Unix(1000, 0)}
+	config := Config{Paths: []string{"d"}, Now: func() time.Time { return s.now }, Publish: func(list []serve.Assignment, gaps serve.Gaps) error {
+		s.serves, s.gaps = shown(list)+" "+list[0].Cluster.GetLbPolicy().String(), gaps
+		return nil
+	}}
+	config.Workspace.Profile.Validation.Clients = []diag.Client{diag.Envoy}
+	s.Source = New(config)
+	return s
+}
+
+// change applies changes as TestSource does. A leading * writes the file in place.
+func (s *testSource) change(t *testing.T, changes string) State {
+	t.Helper()
+	for change := range strings.FieldsSeq(changes) {
+		name, content, _ := strings.Cut(change, "=")
+		if name, isInPlace := strings.CutPrefix(name, "*"); !isInPlace {
+			apply(t, change)
+		} else if err := os.WriteFile(name, []byte(fileOf(content)), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	state, err := s.Load(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return state
+}
+
+func TestWriteInPlace(t *testing.T) {
+	const before = "a@1 b@1 MAGLEV"
+	for _, tt := range []struct {
+		name, change, after string
+		isHeld, isEmptied   bool
+	}{
+		{"no hosts", "*d/a.yaml=cluster_name:a+b@1", "a@none b@1 MAGLEV", true, true},
+		{"no hosts, by rename", "d/a.yaml=cluster_name:a+b@1", "a@none b@1 MAGLEV", false, true},
+		{"fewer assignments", "*d/a.yaml=a@1", "a@1 MAGLEV", true, false},
+		{"no cluster", "*d/c.yaml=" + strings.Replace(maglevCluster, "name:a", "name:x", 1) + "+", "a@1 b@1 ROUND_ROBIN", true, false},
+		{"other hosts", "*d/a.yaml=a@22+b@1", "a@22 b@1 MAGLEV", false, false},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			s := newTestSource(t)
+			s.change(t, "d/a.yaml=a@1+b@1 d/c.yaml="+maglevCluster)
+			state := s.change(t, tt.change)
+			if tt.isHeld {
+				end := s.now.Add(holdTime)
+				s.now = end.Add(-time.Millisecond)
+				s.change(t, "")
+				if s.serves != before || len(state.Held) != 1 || !s.Watched().Recheck.Equal(end) {
+					t.Fatalf("serves %q and holds %q until %s", s.serves, state.Held, s.Watched().Recheck)
+				}
+				s.now = end
+				state = s.change(t, "")
+			}
+			if s.serves != tt.after || slices.Contains(state.Emptied, "a") != tt.isEmptied || !s.Watched().Recheck.IsZero() {
+				t.Errorf("serves %q, want %q; emptied %q; recheck at %s", s.serves, tt.after, state.Emptied, s.Watched().Recheck)
+			}
+		})
+	}
+}
+
+func TestFinishedWriteEndsTheHold(t *testing.T) {
+	s := newTestSource(t)
+	s.change(t, "d/a.yaml=a@1")
+	s.change(t, "*d/a.yaml=cluster_name:a")
+	if s.change(t, "*d/a.yaml=a@2"); s.serves != "a@2 ROUND_ROBIN" {
+		t.Errorf("serves %q", s.serves)
+	}
+	s.now = s.now.Add(time.Minute)
+	s.config.Written = func(string) bool { return true } // removed, and written again
+	if s.change(t, "d/a.yaml=cluster_name:a"); s.serves != "a@2 ROUND_ROBIN" {
+		t.Errorf("after the next write, serves %q", s.serves)
+	}
+}
+
+func TestGaps(t *testing.T) {
+	for content, want := range map[string]serve.Gaps{
+		"b@1": {},
+		"a@2": {},
+		strings.Replace(maglevCluster, "name:a", "name:x", 1): {},
+		"foo:1":           {},
+		maglevCluster:     {},
+		"cluster_name:[":  {Files: []string{"d/b.yaml"}},
+		"bad-b":           {Files: []string{"d/b.yaml"}},
+		"":                {Files: []string{"d/b.yaml"}, Clusters: []string{"a"}},
+		maglevCluster[1:]: {Files: []string{"d/b.yaml"}, Clusters: []string{"a"}},
+	} {
+		t.Run(content, func(t *testing.T) {
+			s := newTestSource(t)
+			s.change(t, "d/a.yaml=a@1 d/b.yaml="+content)
+			if diff := cmp.Diff(want, s.gaps); diff != "" {
+				t.Errorf("at the start (-want +got):\n%s", diff)
+			}
+			for _, change := range []string{"d/b.yaml=b@1", "d/b.yaml=" + content} {
+				if s.change(t, change); len(s.gaps.Files)+len(s.gaps.Clusters) > 0 {
+					t.Errorf("after %s: %+v", change, s.gaps)
+				}
+			}
+		})
+	}
+}
