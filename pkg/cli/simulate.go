@@ -11,6 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
@@ -41,8 +42,6 @@ type simulateOptions struct {
 	capacity     float64
 	maxFailed    optionalPercentFlag
 	assertions   []string
-
-	causes workspace.Causes // of rejections
 }
 
 func newSimulateCmd(env *Env) *cobra.Command {
@@ -214,7 +213,6 @@ func (o *simulateOptions) loadSubjects(cmd *cobra.Command, env *Env, shared *sim
 }
 
 func (o *simulateOptions) subjectsIn(cmd *cobra.Command, inv *workspace.Inventory, shared *simulate.Options, paths []string) ([]scenario.Subject, []workspace.Assignment, error) {
-	o.causes.Files = append(o.causes.Files, inv.Files...)
 	if o.usesRoutes() {
 		return o.routeSubjects(inv, shared)
 	}
@@ -272,12 +270,12 @@ func (o *simulateOptions) write(cmd *cobra.Command, env *Env, outcome *scenario.
 				report.Before = redact.HideConfidential(outcome.WithObstacles(out.Before), env.confidential)
 			} else {
 				results := redact.HideConfidential(outcome.WithViolations(violations), env.confidential)
-				report.Results = o.withCauses(env, results, options.Verbose)
+				report.Results = withCauses(env, results, options.Verbose)
 			}
 			if err := report.Write(w, format, options); err != nil {
 				return err
 			}
-			documented := &render.Simulation{Results: o.withCauses(env, outcome.Documented, options.Verbose)}
+			documented := &render.Simulation{Results: withCauses(env, outcome.Documented, options.Verbose)}
 			return writeDocumented(w, documented, format, options)
 		}
 		return writeTargets(cmd.Context(), env, o.outputs, write, renderOptions(cmd, env))
@@ -286,7 +284,7 @@ func (o *simulateOptions) write(cmd *cobra.Command, env *Env, outcome *scenario.
 	write := func(w io.Writer, format string, options render.Options) error {
 		report := *out
 		if !isForPrograms(format) {
-			report.Rejected = o.withCauses(env, out.Rejected, options.Verbose)
+			report.Rejected = withCauses(env, out.Rejected, options.Verbose)
 		}
 		return report.Write(w, format, options)
 	}
@@ -343,7 +341,7 @@ func (o *simulateOptions) rejected(outcome *scenario.Outcome) error {
 		case !o.onlyCSV():
 			return errFindings()
 		default:
-			text := fmt.Sprintf("%s (%s): %s: %s", render.OneLine(r.Name), r.Client, r.Verdict, render.Reason(o.causes.Describe(r)))
+			text := fmt.Sprintf("%s (%s): %s: %s", render.OneLine(r.Name), r.Client, r.Verdict, render.Reason(obstacle.Describe(r)))
 			errs = append(errs, &codeError{exitFindings, errors.New(strings.TrimSuffix(text, ": "))})
 		}
 	}

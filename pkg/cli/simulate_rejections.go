@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/render"
@@ -18,19 +19,19 @@ func isForPrograms(format string) bool {
 }
 
 // withCauses returns a copy of some results whose rejections are in the words of validate. verbose adds the client's own.
-func (o *simulateOptions) withCauses(env *Env, results []*simulate.Result, verbose bool) []*simulate.Result {
+func withCauses(env *Env, results []*simulate.Result, verbose bool) []*simulate.Result {
 	results = slices.Clone(results)
 	for i, r := range results {
 		if !scenario.Rejected(r) {
 			continue
 		}
-		cause := o.causes.Describe(r)
-		if verbose && cause != r.Message {
+		cause := obstacle.Describe(r)
+		if verbose && (r.Cause != nil || len(cause) < len(r.Message)) {
 			cause += "\n" + r.Client + " reports: " + r.Message
 		}
 		results[i] = new(*r)
 		results[i].Message = cause
-		if cause != r.Message { // the finding about several drop categories says the same as their note
+		if r.Cause != nil { // the finding about several drop categories says the same as their note
 			results[i].Notes = nil
 			results[i].AddNotes(slices.DeleteFunc(slices.Clone(r.TypedNotes()), func(n diag.Note) bool { return n.Code == "drop-categories" })...)
 		}

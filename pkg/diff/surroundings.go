@@ -24,7 +24,7 @@ func (r *Result) Surroundings(p Pair, after *simulate.Options) error {
 		return nil
 	}
 	options := *after
-	options.Check = nil // whoever refuses the assignment does so in both
+	options.AssumeAccepted = true // whoever refuses the assignment does so in both
 	elsewhere := *p.New
 	elsewhere.Bootstrap, elsewhere.Dumped = p.Old.Bootstrap, p.Old.Dumped
 	was, err := simulate.FromResource(&elsewhere, diag.Envoy, &options)

@@ -20,6 +20,8 @@ type Traffic struct {
 	NewVerdict string `json:"new_verdict"`
 	OldMessage string `json:"old_message,omitempty"`
 	NewMessage string `json:"new_message,omitempty"`
+	// OldCause and NewCause are the findings that decided the verdicts, as in the result of simulate.
+	OldCause, NewCause *diag.Finding `json:"-"`
 	// Kept: the client refuses the new assignment and goes on with the old one, so that nothing moves.
 	Kept      bool   `json:"kept,omitempty"`
 	Policy    string `json:"policy"`
@@ -149,7 +151,7 @@ func keptTraffic(client diag.Client, was, now *simulate.Result) Traffic {
 		Client: client.String(), OldVerdict: was.Verdict, NewVerdict: now.Verdict, OldMessage: was.Message, NewMessage: now.Message, Kept: true,
 		Policy: was.Policy, Dropped: shift(was.Dropped, was.Dropped), Unavailable: shift(was.Unavailable, was.Unavailable),
 		Priorities: []PriorityShift{}, Localities: []LocalityShift{}, Endpoints: []EndpointShift{}, Notes: comparedNotes(was),
-		Before: distribution(was), After: distribution(was),
+		Before: distribution(was), After: distribution(was), OldCause: was.Cause, NewCause: now.Cause,
 	}
 	if was.HasPick() {
 		t.KeysMoved = new(0.0)
@@ -200,7 +202,7 @@ func newTraffic(client diag.Client, was, now *simulate.Result) Traffic {
 		Client: client.String(), OldVerdict: was.Verdict, NewVerdict: now.Verdict, OldMessage: was.Message, NewMessage: now.Message,
 		Policy: cmp.Or(now.Policy, was.Policy), Dropped: shift(was.Dropped, now.Dropped), Unavailable: shift(was.Unavailable, now.Unavailable),
 		Priorities: []PriorityShift{}, Localities: []LocalityShift{}, Endpoints: []EndpointShift{},
-		Before: distribution(was), After: distribution(now), Unit: now.Unit,
+		Before: distribution(was), After: distribution(now), Unit: now.Unit, OldCause: was.Cause, NewCause: now.Cause,
 	}
 	if leavesConnections(was, now) {
 		t.Notes = []string{failover.OpenConnections}

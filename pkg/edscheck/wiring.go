@@ -1,6 +1,7 @@
 package edscheck
 
 import (
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -10,11 +11,14 @@ import (
 // SimulationOptions returns a copy of base, which may be nil, that makes a simulation of r agree with its validation under
 // v: both use the same Envoy version and environment, and a rejected assignment receives no traffic.
 func SimulationOptions(r *eds.Resource, v validate.Options, base *simulate.Options) *simulate.Options {
-	var out simulate.Options
-	if base != nil {
-		out = *base
+	validator := obstacle.Validator{Options: v, Source: r.Source}
+	out := validator.SimulationOptions(base)
+	out.Judge = nil
+	out.Check = func(r *eds.Resource) (verdicts [len(diag.Clients)]diag.Verdict) {
+		for client, d := range validator.Whole(r) {
+			verdicts[client] = d.Verdict
+		}
+		return verdicts
 	}
-	out.EnvoyVersion, out.Getenv = v.EnvoyVersion, v.Getenv
-	out.Check = obstacle.Validator{Options: v, Source: r.Source}.Whole
-	return &out
+	return out
 }

@@ -53,9 +53,8 @@ func (c *composite) checkAggregate(u *upstream) *clusterv3.Cluster {
 			c.result.note("grpc-bootstrap", "grpc-go rejects the lb_policy CLUSTER_PROVIDED of %s; the shares assume that a control plane sends ROUND_ROBIN instead", u.name)
 		}
 	}
-	if c.o.Check != nil {
-		v := c.o.Check(&r)[c.client]
-		c.reject(u, string(v.Kind), v.Message)
+	if d, judged := c.o.decide(func() *eds.Resource { return &r }, c.client); judged {
+		c.reject(u, d)
 	}
 	return clusterOf(&r)
 }

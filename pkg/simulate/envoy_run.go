@@ -41,7 +41,7 @@ func (s *run) envoy() error {
 	}
 	config := eds.EnvoyPolicy(s.cluster(), s.version())
 	if why := unmodelled(&config); why != "" {
-		s.result.Verdict, s.result.Message = string(diag.Unknown), why
+		s.result.Verdict, s.result.Message, s.result.Cause = string(diag.Unknown), why, nil
 		s.withoutShares()
 		return nil
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/lb/envoy"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
@@ -17,6 +18,10 @@ import (
 type Options struct {
 	// Check judges a resource for both clients, indexed by diag.Client; if nil, only the API's constraints are checked.
 	Check func(*eds.Resource) [len(diag.Clients)]diag.Verdict
+	// Judge takes the place of a nil Check, and also supplies Result.Cause. The edsctl command sets it; other programs leave it nil.
+	Judge func(*eds.Resource) coverage.Decisions
+	// AssumeAccepted skips these checks, for a caller that has the verdict already.
+	AssumeAccepted bool
 
 	EnvoyVersion int // minor version: 40 is 1.40; 0 is the newest
 	// Policy replaces the cluster's load balancing policy: one of Policies.

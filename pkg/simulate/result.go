@@ -28,6 +28,8 @@ type Result struct {
 
 	Verdict string `json:"verdict"`
 	Message string `json:"message"` // the client's; empty for accept
+	// Cause is the finding that decided the verdict. It is nil unless Options.Judge found one.
+	Cause *diag.Finding `json:"-"`
 	// Method says how the shares were found: analytic, exact enumeration or exact hash space.
 	Method string   `json:"method"`
 	Notes  []string `json:"notes"` // what was assumed

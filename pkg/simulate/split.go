@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
@@ -295,14 +296,14 @@ func (c *composite) newRun(u *upstream, a *arrival) *run {
 }
 
 // reject records the first cluster that the client does not accept.
-func (c *composite) reject(u *upstream, verdict, message string) {
-	if !c.result.Accepted() || verdict == string(diag.Accept) || verdict == string(diag.NotApplicable) {
+func (c *composite) reject(u *upstream, d coverage.Decision) {
+	if !c.result.Accepted() || d.Kind == diag.Accept || d.Kind == diag.NotApplicable {
 		return
 	}
 	if c.result.Route != nil || u.name != c.result.Name {
-		message = "cluster " + u.name + ": " + message
+		d.Message = "cluster " + u.name + ": " + d.Message
 	}
-	c.result.Verdict, c.result.Message = verdict, message
+	c.result.SetVerdict(d)
 }
 
 func (c *composite) withoutShares() *Result {

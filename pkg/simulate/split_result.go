@@ -76,7 +76,7 @@ func (c *composite) addCluster(u *upstream) error {
 			if a.result, err = c.o.Cache.simulate(c.newRun(u, a), u.resource); err != nil {
 				return err
 			}
-			c.reject(u, a.result.Verdict, a.result.Message)
+			c.reject(u, a.result.decision())
 			total.Policy = a.result.Policy
 			total.Dropped += a.Share * a.result.Dropped
 			total.Unavailable += a.Share * a.result.Unavailable

@@ -76,7 +76,7 @@ func RunSweepFunc(simulate func(*Options) (*Result, error), o *Options, s select
 	}
 	if len(first.Clusters) == 0 && first.Fleet == nil {
 		// The verdict does not depend on health, and hash tables can be reused as long as there is only one policy.
-		options.Check, options.tables = nil, &envoy.Tables{}
+		options.AssumeAccepted, options.tables = true, &envoy.Tables{}
 	}
 	refs, err := s.Select(first.cla)
 	if err != nil {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/lb/grpc"
 )
 
@@ -26,12 +27,35 @@ func (s *run) judge() {
 		s.result.Message = "a cluster of type " + s.result.Cluster.Type + " does not use an endpoint assignment"
 		return
 	}
-	if s.o.Check == nil {
+	if d, judged := s.o.decide(s.judged, s.client); judged {
+		s.result.SetVerdict(d)
+	} else {
 		s.checkConstraints()
-		return
 	}
-	v := s.o.Check(s.judged())[s.client]
-	s.result.Verdict, s.result.Message = string(v.Kind), v.Message
+}
+
+// decide returns a client's verdict on a resource, or false if the options cannot judge it.
+func (o *Options) decide(resource func() *eds.Resource, client diag.Client) (d coverage.Decision, judged bool) {
+	switch {
+	case o.AssumeAccepted:
+		d.Kind = diag.Accept
+	case o.Check != nil:
+		d.Verdict = o.Check(resource())[client]
+	case o.Judge != nil:
+		d = o.Judge(resource())[client]
+	default:
+		return d, false
+	}
+	return d, true
+}
+
+// SetVerdict replaces the verdict, its message and its cause. It is for the edsctl command.
+func (r *Result) SetVerdict(d coverage.Decision) {
+	r.Verdict, r.Message, r.Cause = string(d.Kind), d.Message, d.Cause
+}
+
+func (r *Result) decision() coverage.Decision {
+	return coverage.Decision{Verdict: diag.Verdict{Kind: diag.VerdictKind(r.Verdict), Message: r.Message}, Cause: r.Cause}
 }
 
 // checkConstraints is the fallback without Options.Check: Envoy rejects endpoints that violate the API's constraints.

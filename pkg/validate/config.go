@@ -118,6 +118,7 @@ func judgeConfig(config *eds.Config, clusters map[string]bool, o Options, emit f
 	if out.Verdicts[diag.Envoy] = decisive.verdict(c, diag.Envoy); out.Verdicts[diag.Envoy].Kind == diag.NotApplicable && config.Message != nil {
 		out.Verdicts[diag.Envoy] = diag.Verdict{Kind: diag.Accept}
 	}
+	decisive.addCauses(&out, finder)
 	return out
 }
 

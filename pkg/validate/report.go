@@ -50,7 +50,7 @@ type Resource struct {
 	Verdicts   [len(diag.Clients)]diag.Verdict
 	// Kind is the short name of the message, such as "Listener", if the entry is for an eds.Config; otherwise empty.
 	Kind string
-	// Subjects say what each verdict applies to, for the summary that the edsctl command prints.
+	// Subjects say what each verdict applies to and which finding decided it, for the edsctl command.
 	Subjects [len(diag.Clients)]coverage.Subject
 }
 

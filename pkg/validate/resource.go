@@ -76,11 +76,13 @@ func judgeReading(r *eds.Resource, o Options, emit func(found)) Resource {
 	})
 	subjects := decisive.subjects(r)
 	scoped.describe(&subjects[diag.Envoy], c, finder)
-	return Resource{
+	out := Resource{
 		File: r.File, Start: r.Start(), Name: r.Name, Absent: r.Kind() != eds.KindAssignment, APIVersion: r.APIVersion, Source: c.Source, Cluster: describe(c.Cluster),
 		Verdicts: [len(diag.Clients)]diag.Verdict{diag.Envoy: decisive.verdict(c, diag.Envoy), diag.GRPC: decisive.grpcVerdict(c)},
 		Subjects: subjects,
 	}
+	decisive.addCauses(&out, finder)
+	return out
 }
 
 // rank orders verdicts from good to bad.

@@ -30,6 +30,7 @@ func (s *scopedProblems) describe(subject *coverage.Subject, c *lint.Context, fi
 	}
 	if f, ok := finding(first, Options{}, false, finder); ok {
 		subject.Obstacle = &f.Finding
-		subject.Own = s.own.verdict(c, diag.Envoy)
+		subject.Own.Verdict = s.own.verdict(c, diag.Envoy)
+		subject.Own.Cause = s.own.cause(subject.Own.Verdict, diag.Envoy, finder)
 	}
 }

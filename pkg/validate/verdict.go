@@ -53,6 +53,22 @@ func (d *decisiveProblems) verdict(c *lint.Context, client diag.Client) diag.Ver
 	return v
 }
 
+// cause returns the finding behind a verdict, or nil. Like the verdict, it does not depend on the levels of rules.
+func (d *decisiveProblems) cause(v diag.Verdict, client diag.Client, finder *eds.Finder) *diag.Finding {
+	if v.Rule == "" {
+		return nil
+	}
+	f, _ := finding(d.first[client], Options{Clients: []diag.Client{client}}, true, finder) // no rule is off
+	return &f.Finding
+}
+
+// addCauses puts the deciding findings beside the verdicts of a resource.
+func (d *decisiveProblems) addCauses(r *Resource, finder *eds.Finder) {
+	for _, client := range diag.Clients {
+		r.Subjects[client].Cause = d.cause(r.Verdicts[client], client, finder)
+	}
+}
+
 // subjects returns what each client's verdict on a resource applies to.
 func (d *decisiveProblems) subjects(r *eds.Resource) (subjects [len(diag.Clients)]coverage.Subject) {
 	for _, client := range diag.Clients {

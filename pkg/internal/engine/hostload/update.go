@@ -116,6 +116,6 @@ func addressesIn(r *eds.Resource) map[string]bool {
 // WithoutValidation returns options for an assignment that no file holds, and whose original the client has accepted.
 func WithoutValidation(o *simulate.Options) *simulate.Options {
 	o = new(*o)
-	o.Check = nil
+	o.AssumeAccepted = true
 	return o
 }

@@ -8,40 +8,52 @@ package obstacle
 import (
 	"cmp"
 	"fmt"
+	"slices"
+	"strings"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
+	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
-// Verdicts has one verdict for each client.
-type Verdicts = [len(diag.Clients)]diag.Verdict
-
-// Validator provides the values of simulate.Options.Check.
+// Validator judges resources for simulations.
 type Validator struct {
 	Options validate.Options
 	Source  eds.Source // of the resource as it was loaded
 }
 
-// Whole returns the verdicts that validate reports.
-func (v Validator) Whole(r *eds.Resource) Verdicts { return v.judge(r).Verdicts }
-
-// Own returns the verdicts that a resource would have without its obstacles.
-func (v Validator) Own(r *eds.Resource) Verdicts { return OwnVerdicts(new(v.judge(r))) }
-
-// OwnVerdicts is Validator.Own for a resource that was already validated.
-func OwnVerdicts(r *validate.Resource) Verdicts {
-	verdicts := r.Verdicts
-	if subject := r.Subjects[diag.Envoy]; subject.Obstacle != nil {
-		verdicts[diag.Envoy] = subject.Own
-	}
-	return verdicts
+// SimulationOptions returns a copy of base, which may be nil, for simulations that agree with validation but set obstacles aside.
+func (v Validator) SimulationOptions(base *simulate.Options) *simulate.Options {
+	out := *cmp.Or(base, &simulate.Options{})
+	out.EnvoyVersion, out.Getenv = v.Options.EnvoyVersion, v.Options.Getenv
+	out.Judge = func(r *eds.Resource) coverage.Decisions { return OwnVerdicts(new(v.judge(r))) }
+	return &out
 }
 
-// AcceptAll is the check for callers that report errors in another way.
-func AcceptAll(*eds.Resource) Verdicts { return Verdicts{{Kind: diag.Accept}, {Kind: diag.Accept}} }
+// Whole returns the verdicts that validate reports.
+func (v Validator) Whole(r *eds.Resource) coverage.Decisions { return Verdicts(new(v.judge(r))) }
+
+// Verdicts returns the verdicts on a validated resource, with their findings.
+func Verdicts(r *validate.Resource) (decisions coverage.Decisions) {
+	for client, verdict := range r.Verdicts {
+		decisions[client] = coverage.Decision{Verdict: verdict, Cause: r.Subjects[client].Cause}
+	}
+	return decisions
+}
+
+// OwnVerdicts returns the verdicts that a validated resource would have without its obstacles.
+func OwnVerdicts(r *validate.Resource) coverage.Decisions {
+	decisions := Verdicts(r)
+	if subject := r.Subjects[diag.Envoy]; subject.Obstacle != nil {
+		decisions[diag.Envoy] = subject.Own
+	}
+	return decisions
+}
 
 // Find returns the first obstacle of a resource, or nil. It skips the endpoints, which take most of the time to validate.
 func (v Validator) Find(r *eds.Resource) *diag.Finding {
@@ -79,4 +91,27 @@ func Note(f *diag.Finding) diag.Note {
 // Advice says what to do about an obstacle.
 func Advice(f *diag.Finding) string {
 	return cmp.Or(f.Hint, "run 'edsctl validate' for details")
+}
+
+// Describe says why a client does not accept the configuration of a result: with the message, place and hint of the finding,
+// or else with the end of the client's message.
+func Describe(r *simulate.Result) string {
+	f := r.Cause
+	if f == nil {
+		return phrase.LastClause(r.Message)
+	}
+	place := f.File + ":" + f.Span.Start.String()
+	if !f.Span.IsKnown() {
+		place = strings.TrimSpace(f.Resource + " " + f.Path.String())
+	}
+	return strings.TrimSuffix(fmt.Sprintf("%s (%s); %s", f.Message, cmp.Or(place, f.File), f.Hint), "; ")
+}
+
+// SameError reports whether two causes have the same rule and path, apart from the positions in lists. A nil cause, as of an
+// error that only the simulation finds, equals only another one.
+func SameError(a, b *diag.Finding) bool {
+	if a == nil || b == nil {
+		return a == b
+	}
+	return a.Rule == b.Rule && slices.EqualFunc(a.Path, b.Path, func(x, y diag.Step) bool { return x.Name == y.Name })
 }

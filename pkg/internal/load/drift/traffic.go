@@ -11,7 +11,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/edscheck"
-	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -99,7 +98,7 @@ func (s *snapshot) predict(c *cluster) (*simulate.Result, error) {
 		r.Dumped.Assignments = map[string]*eds.Resource{local.name: local.resource()}
 	}
 	options := edscheck.SimulationOptions(r, validate.Options{EnvoyVersion: s.envoyVersion()}, nil)
-	options.Check = obstacle.AcceptAll // the proxy is already running the cluster
+	options.AssumeAccepted = true // the proxy is already running the cluster
 	result, err := simulate.FromResource(r, s.client, options)
 	if err == nil && !result.Accepted() {
 		err = errors.New(result.Message)

@@ -7,7 +7,6 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/edscheck"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
@@ -32,8 +31,7 @@ func (a *Assignment) SimulationOptions(base *simulate.Options) *simulate.Options
 	if a == nil {
 		return nil
 	}
-	o := edscheck.SimulationOptions(a.Resource, a.Validation, base)
-	o.Check = a.Validator().Own
+	o := a.Validator().SimulationOptions(base)
 	if a.Deployment != nil {
 		o.Clusters = a.Deployment
 	}

@@ -97,7 +97,9 @@ func (f *File) dropContextFindings(report *validate.Report) {
 		return
 	}
 	for i := range report.Resources {
-		report.Resources[i].Verdicts = obstacle.OwnVerdicts(&report.Resources[i])
+		r := &report.Resources[i]
+		own := obstacle.OwnVerdicts(r)[diag.Envoy]
+		r.Verdicts[diag.Envoy], r.Subjects[diag.Envoy].Cause = own.Verdict, own.Cause
 	}
 	report.Omitted = slices.DeleteFunc(report.Omitted, func(o validate.Omitted) bool { return o.File != f.Name })
 	report.Findings = slices.DeleteFunc(report.Findings, func(finding diag.Finding) bool {

@@ -7,19 +7,48 @@ import (
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
-// Check validates one file of an inventory and those that it references. It does not apply their ignore comments. For a template,
-// it reports what holds for any values.
+// Report validates one file of an inventory and those that it references. No rule is off, because a client rejects an error
+// whatever its level. Callers share the result and must not change it.
+func (f *File) Report() validate.Report {
+	if f.report == nil {
+		return f.validate()
+	}
+	return f.report()
+}
+
+func (f *File) validate() validate.Report {
+	options := f.Profile.Validation
+	options.RuleLevels, options.MaxFindings, options.Deployments = nil, 0, f.Deployments
+	report := validate.RunFile(f.File, options)
+	f.dropContextFindings(&report)
+	return report
+}
+
+// Check is File.Report, but for a template it reports what holds for any values.
 func (w *Workspace) Check(f *File) validate.Report {
 	if f.Unevaluated() {
 		_, report := w.checkRest(f, nil)
 		return report
 	}
-	options := f.Profile.Validation
-	options.Deployments = f.Deployments
-	options.FileLevels = w.optionsFor(f.File, f.Deployments).FileLevels
-	report := validate.RunFile(f.File, options)
-	f.dropContextFindings(&report)
-	return report
+	return f.Report()
+}
+
+// Findings returns those of Check with the levels that the project gives to their rules. It does not apply ignore comments.
+func (w *Workspace) Findings(f *File) (findings []diag.Finding) {
+	fileLevels := w.optionsFor(f.File, f.Deployments).FileLevels
+	for _, finding := range w.Check(f).Findings {
+		levels, isLinked := fileLevels[finding.File]
+		if !isLinked {
+			levels = f.Profile.Validation.RuleLevels
+		}
+		if level, set := levels[finding.Rule]; set {
+			finding.Severity = level
+		}
+		if finding.Severity != diag.Off {
+			findings = append(findings, finding)
+		}
+	}
+	return findings
 }
 
 // WithoutIgnored applies the ignore comments of an inventory's files to some findings.

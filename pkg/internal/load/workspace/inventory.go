@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -32,7 +33,7 @@ type Inventory struct {
 	// Parts has the inventory of each rendering by its name, and that of the other inputs under "". It is nil without renderings.
 	Parts map[string]*Inventory
 
-	configs         map[string]*configFile // by the file that holds a bootstrap, listener or route configuration
+	configs         map[string]*File // by the file that holds a bootstrap, listener or route configuration
 	omitConfigNotes bool
 	subject         string
 }
@@ -75,6 +76,7 @@ func (inv *Inventory) add(f *File) error {
 	}
 	inv.Notes = append(inv.Notes, customTypeNotes(f)...)
 	f.Profile.Validation.CustomTypes = []string{"*"}
+	f.report = sync.OnceValue(f.validate)
 	inv.addConfigs(f)
 	for _, c := range f.Configs {
 		inv.noteProblems(c.Entry, "config-path-not-found")

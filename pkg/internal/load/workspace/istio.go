@@ -166,7 +166,7 @@ func (inv *Inventory) FirstCallers() []Sidecar {
 
 // JoinSidecars returns an inventory with only the resources of some sidecars.
 func JoinSidecars(sidecars []Sidecar) *Inventory {
-	all := &Inventory{configs: map[string]*configFile{}}
+	all := &Inventory{configs: map[string]*File{}}
 	for _, s := range sidecars {
 		all.Files = append(all.Files, s.Files...)
 		all.Assignments = append(all.Assignments, s.Assignments...)

@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoylog"
+	"github.com/edsctl/edsctl/pkg/validate"
 )
 
 // File is one input and the resources found in it and in the files that it references.
@@ -35,9 +36,10 @@ type File struct {
 	// Rendering is set if the file is the output of a command.
 	Rendering *rendering.Output
 
-	original []byte     // as read
-	template *template  // nil for most files
-	notes    diag.Notes // about text that was ignored
+	original []byte                 // as read
+	report   func() validate.Report // see Report
+	template *template              // nil for most files
+	notes    diag.Notes             // about text that was ignored
 	// hasContext is set if its clusters come from files that are not among the inputs.
 	hasContext bool
 	// unparsed is set if the file was not parsed on its own. After Load, it has the content that its referrer found in it.

@@ -31,7 +31,7 @@ func chainsByName(d *deployment.Deployment) map[string]*deployment.Chain {
 }
 
 // notReceived returns a note for each secret and filter configuration that the pages show never to have arrived, by its name.
-func (f *configFile) notReceived() map[string]diag.Note {
+func (f *File) notReceived() map[string]diag.Note {
 	notes := map[string]diag.Note{}
 	for _, c := range f.Configs {
 		if c.Inactive && c.Message == nil && c.Entry.Problems[0].Rule == admindump.ResourceNotReceived {
@@ -42,7 +42,7 @@ func (f *configFile) notReceived() map[string]diag.Note {
 }
 
 // failWithoutAssignments makes the requests unavailable whose cluster has asked a server for its assignment in vain.
-func (p *Proxy) failWithoutAssignments(file *configFile, split *simulate.Split) {
+func (p *Proxy) failWithoutAssignments(file *File, split *simulate.Split) {
 	for _, c := range file.Configs {
 		if _, isAssignment := c.Message.(*endpointv3.ClusterLoadAssignment); !isAssignment || !c.Inactive {
 			continue

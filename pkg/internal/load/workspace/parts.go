@@ -47,7 +47,7 @@ func (w *Workspace) inventoryOf(parts []*part) (*Inventory, error) {
 	if len(parts) == 1 {
 		return w.newInventory(parts[0].files, parts[0].mesh)
 	}
-	all := &Inventory{Mesh: parts[0].mesh, Parts: map[string]*Inventory{}, configs: map[string]*configFile{}}
+	all := &Inventory{Mesh: parts[0].mesh, Parts: map[string]*Inventory{}, configs: map[string]*File{}}
 	var errs []error
 	for _, p := range parts {
 		inv, err := w.newInventory(p.files, p.mesh)

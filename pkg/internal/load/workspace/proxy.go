@@ -8,10 +8,9 @@ import (
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/edscheck"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -25,27 +24,17 @@ type Proxy struct {
 	// Obstacle returns the first error in the proxy's bootstrap, apart from its clusters, or nil.
 	Obstacle func() *diag.Finding
 
-	files        map[string]*configFile
+	files        map[string]*File
 	chainsByName func() map[string]*deployment.Chain
-}
-
-// configFile is an input with a bootstrap, listeners or route configurations, in itself or in files that it references.
-type configFile struct {
-	*File
-	report func() validate.Report
 }
 
 // addConfigs remembers the input through which each listener and route configuration was loaded.
 func (inv *Inventory) addConfigs(f *File) {
-	options := f.Profile.Validation
-	options.RuleLevels = nil // a rejection needs its finding, which says where it is
-	options.MaxFindings = 0
-	file := &configFile{f, sync.OnceValue(func() validate.Report { return validate.RunFile(f.File, options) })}
 	for _, c := range f.Configs {
 		if inv.configs == nil {
-			inv.configs = map[string]*configFile{}
+			inv.configs = map[string]*File{}
 		}
-		inv.configs[c.Entry.File] = file
+		inv.configs[c.Entry.File] = f
 	}
 }
 
@@ -53,7 +42,7 @@ func (inv *Inventory) addConfigs(f *File) {
 func (inv *Inventory) Proxies() []*Proxy {
 	var proxies []*Proxy
 	for _, d := range inv.Deployments {
-		var first *configFile
+		var first *File
 		if listeners := d.Listeners(); len(listeners) > 0 {
 			first = inv.configs[listeners[0].File]
 		} else if routes := d.RouteConfigs(); len(routes) > 0 {
@@ -78,8 +67,7 @@ func (p *Proxy) HasRoutes() bool {
 
 // SimulationOptions completes base, which may be nil, for the routes of this proxy.
 func (p *Proxy) SimulationOptions(base *simulate.Options) *simulate.Options {
-	o := edscheck.SimulationOptions(&eds.Resource{Source: p.Validation.Source}, p.Validation, base)
-	o.Check = obstacle.Validator{Options: p.Validation, Source: p.Validation.Source}.Own
+	o := obstacle.Validator{Options: p.Validation, Source: p.Validation.Source}.SimulationOptions(base)
 	o.Clusters = p.Deployment
 	if s := p.sidecar(); s != nil {
 		o.MayBeElsewhere = s.MayBeElsewhere
@@ -102,7 +90,7 @@ func (p *Proxy) SimulateAsAccepted(flow *route.Flow, client diag.Client, o *simu
 	return p.simulate(flow, client, o, nil, false)
 }
 
-func (p *Proxy) simulate(flow *route.Flow, client diag.Client, o *simulate.Options, rejection *diag.Verdict, undecoded bool) (*simulate.Result, error) {
+func (p *Proxy) simulate(flow *route.Flow, client diag.Client, o *simulate.Options, rejection *coverage.Decision, undecoded bool) (*simulate.Result, error) {
 	split := flow.Split(client, route.Runtime(p.Bootstrap, o), o)
 	if note, warming := p.warming(flow); warming {
 		split = unavailable(split, note)
@@ -111,14 +99,14 @@ func (p *Proxy) simulate(flow *route.Flow, client diag.Client, o *simulate.Optio
 	}
 	p.explainUntraced(split)
 	if rejection != nil && (undecoded || !o.Force) {
-		split.Verdict = rejection
+		split.Verdict = &rejection.Verdict
 	}
 	if p.Bootstrap == nil && p.Complete() && slices.ContainsFunc(split.Targets, func(t simulate.Target) bool { return p.Assignment(t.Cluster) == nil }) {
 		split.TypedNotes.Add(diag.Note{Code: "no-bootstrap", Text: "the bootstrap is not in the input, and is assumed not to define the clusters that the CDS response lacks"})
 	}
 	result, err := simulate.FromSplit(split, client, o)
-	if err == nil && rejection != nil && (client == diag.Envoy || !undecoded) {
-		result.Verdict, result.Message = string(rejection.Kind), rejection.Message
+	if err == nil && rejection != nil {
+		result.SetVerdict(*rejection)
 	}
 	return result, err
 }

@@ -8,7 +8,9 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -16,7 +18,7 @@ import (
 
 // section is the place of a listener or route configuration in the input.
 type section struct {
-	file  *configFile
+	file  *File
 	entry *eds.Resource
 	path  diag.Path // of a static listener in its bootstrap
 }
@@ -63,41 +65,48 @@ func (s section) hidesRouting() bool {
 }
 
 // indexOf returns the index of a Config's entry in the report, or -1.
-func (f *configFile) indexOf(entry *eds.Resource) int {
-	return slices.IndexFunc(f.report().Resources, func(r validate.Resource) bool {
+func (f *File) indexOf(entry *eds.Resource) int {
+	return slices.IndexFunc(f.Report().Resources, func(r validate.Resource) bool {
 		return r.Kind != "" && r.File == entry.File && r.Name == entry.Name && r.Start == entry.Start()
 	})
 }
 
 // rejection returns a client's verdict if it does not accept the listener or route configuration of a flow. undecoded is set if
 // the message lacks some of its text, so that no shares can be computed from it.
-func (p *Proxy) rejection(flow *route.Flow, client diag.Client) (verdict *diag.Verdict, undecoded bool) {
+func (p *Proxy) rejection(flow *route.Flow, client diag.Client) (verdict *coverage.Decision, undecoded bool) {
 	for _, s := range p.sectionsOf(flow) {
-		judge := client
-		undecoded = decode.HasFatal(s.problems())
-		if undecoded { // only Envoy has a verdict on text
-			judge = diag.Envoy
-		}
-		report, i := s.file.report(), s.file.indexOf(s.entry)
-		isCause := func(f diag.Finding) bool {
-			return f.ResourceIndex == i && f.Clients[judge].Effect >= diag.Reject && s.contains(f.Path)
-		}
-		if i >= 0 && report.Resources[i].Verdicts[judge].Kind == diag.Rejected {
-			whole := &report.Resources[i].Verdicts[judge]
-			first := report.Resources[i].Subjects[judge].Obstacle
-			switch j := slices.IndexFunc(report.Findings, isCause); {
-			case j >= 0 && first != nil && !s.contains(first.Path): // the client stops at an error elsewhere
-				f := &report.Findings[j]
-				return &diag.Verdict{Kind: diag.Rejected, Rule: f.Rule, Message: cmp.Or(f.Clients[judge].Message, f.Message)}, undecoded
-			case j >= 0 || undecoded:
-				return whole, undecoded
+		if !decode.HasFatal(s.problems()) {
+			if verdict := s.rejection(client, false); verdict != nil {
+				return verdict, false
 			}
+			continue
 		}
-		if undecoded {
-			return &diag.Verdict{Kind: diag.Unknown, Message: AbsentError(s.entry).Error()}, true
-		}
+		unknown := &coverage.Decision{Verdict: diag.Verdict{Kind: diag.Unknown, Message: AbsentError(s.entry).Error()}}
+		return cmp.Or(s.rejection(diag.Envoy, true), unknown), true // only Envoy has a verdict on text
 	}
 	return nil, false
+}
+
+// rejection returns the verdict of a client that rejects the section, or nil.
+func (s section) rejection(client diag.Client, undecoded bool) *coverage.Decision {
+	report, i := s.file.Report(), s.file.indexOf(s.entry)
+	if i < 0 || report.Resources[i].Verdicts[client].Kind != diag.Rejected {
+		return nil
+	}
+	whole := obstacle.Verdicts(&report.Resources[i])[client]
+	if s.contains(whole.Cause.Path) {
+		return &whole
+	}
+	// The client stops at an error elsewhere in the bootstrap, and this listener may have one of its own.
+	for j, f := range report.Findings {
+		if f.ResourceIndex == i && f.Clients[client].Effect >= diag.Reject && s.contains(f.Path) {
+			return new(coverage.Rejection(&report.Findings[j], client))
+		}
+	}
+	if undecoded {
+		return &whole
+	}
+	return nil
 }
 
 func (inv *Inventory) obstacleOf(d *deployment.Deployment) *diag.Finding {
@@ -105,7 +114,7 @@ func (inv *Inventory) obstacleOf(d *deployment.Deployment) *diag.Finding {
 		file := inv.configs[d.Bootstrap.File]
 		for _, c := range file.Configs {
 			if i := file.indexOf(c.Entry); i >= 0 && c.Entry.Bootstrap == d.Bootstrap {
-				if found := file.report().Resources[i].Subjects[diag.Envoy].Obstacle; found != nil {
+				if found := file.Report().Resources[i].Subjects[diag.Envoy].Obstacle; found != nil {
 					return found
 				}
 			}

@@ -68,12 +68,28 @@ type Subject struct {
 	Owner Owner
 	Parts int // how many of the checked parts share the verdict, unless Kind is Bootstrap
 
+	// Cause is the finding that decided the verdict, whatever the level of its rule. It is nil if none did.
+	Cause *diag.Finding
 	// Obstacle is the first error that Envoy finds in the bootstrap or CDS response around a resource. If there is one, Own is
 	// the verdict without such errors.
 	Obstacle *diag.Finding
-	Own      diag.Verdict
+	Own      Decision
 	// BreaksFile is set for a cluster whose text keeps Envoy from parsing its CDS file.
 	BreaksFile bool
+}
+
+// Decision is a verdict with the finding that decided it, if there is one.
+type Decision struct {
+	diag.Verdict
+	Cause *diag.Finding
+}
+
+// Decisions has one decision for each client.
+type Decisions = [len(diag.Clients)]Decision
+
+// Rejection returns the decision of a client that rejects a configuration for a finding.
+func Rejection(f *diag.Finding, client diag.Client) Decision {
+	return Decision{diag.Verdict{Kind: diag.Rejected, Rule: f.Rule, Message: cmp.Or(f.Clients[client].Message, f.Message)}, f}
 }
 
 // OfResource returns the subject of a verdict on a resource. byCluster says that a problem of its cluster decided.

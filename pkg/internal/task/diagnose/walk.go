@@ -10,7 +10,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
-	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -101,7 +100,7 @@ func (d *diagnosis) followTraffic() error {
 
 // options returns those of a simulation without verdicts, which validation has already given.
 func (d *diagnosis) options(o *simulate.Options) *simulate.Options {
-	o.Advice, o.Force, o.Check = d.Advice, true, obstacle.AcceptAll
+	o.Advice, o.Force, o.AssumeAccepted = d.Advice, true, true
 	return o
 }
 

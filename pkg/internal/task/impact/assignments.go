@@ -161,7 +161,7 @@ func (c *comparison) compareAssignment(pair diff.Pair, rest []protodiff.Differen
 	r.reviewUnmarked(v.sent)
 	r.checkAffinity(pair, was.Deployment, now.Deployment)
 	if f := now.Obstacle(); f != nil && c.isNewObstacle(was.Obstacle(), f) {
-		after.Check = now.Validator().Whole
+		after.Judge = now.Validator().Whole
 	}
 	kept, err := c.addTraffic(r, v.routed, before, after)
 	if rejected := r.Traffic; err == nil && c.setAsideOwnError(r, before, after) {
@@ -286,7 +286,7 @@ func storesDrops(pair diff.Pair, after *simulate.Options) bool {
 	if pair.New.Source == eds.FromCDS || slices.EqualFunc(was, now, func(a, b *endpointv3.ClusterLoadAssignment_Policy_DropOverload) bool { return proto.Equal(a, b) }) {
 		return false
 	}
-	rule := lint.Lookup(after.Check(pair.New)[diag.Envoy].Rule)
+	rule := lint.Lookup(after.Judge(pair.New)[diag.Envoy].Rule)
 	return rule != nil && (slices.Contains(rule.Stages[diag.Envoy], "12-host") || slices.Contains(rule.Stages[diag.Envoy], "13-cluster"))
 }
 

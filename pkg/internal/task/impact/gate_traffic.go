@@ -119,7 +119,7 @@ func (r *Result) rejectionReasons(t *diff.Traffic, at diff.Change) []Reason {
 	if t.OldVerdict == t.NewVerdict {
 		version = bothVersions
 	}
-	cause := cmp.Or(r.causes[t.Client], &diag.Finding{Message: t.NewMessage})
+	cause := cmp.Or(t.NewCause, &diag.Finding{Message: t.NewMessage})
 	place := at
 	if cause.Span.IsKnown() {
 		place = diff.Change{File: cause.File, Line: cause.Span.Start.Line}

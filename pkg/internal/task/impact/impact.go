@@ -88,8 +88,6 @@ type Result struct {
 
 	// failureChecks has, for each client, a condition that the input cannot show and under which no more requests fail.
 	failureChecks [len(diag.Clients)]string
-	// causes has the finding for which each client, by name, does not accept the new version.
-	causes map[string]*diag.Finding
 }
 
 // The kinds of changes that only a comparison of whole configurations finds.
@@ -112,7 +110,6 @@ type comparison struct {
 	proxies         []proxyPair
 	clustersChanged bool
 	clustersSeen    map[clusterID]bool // compared or reported with an assignment
-	causes          workspace.Causes   // of the new side
 	rejectedFiles   map[string]bool    // see addRejection
 	finders         map[*eds.Resource]*eds.Finder
 	owners          map[string][]string // the old assignments of each address; see otherOwner
@@ -132,7 +129,6 @@ func compareSides(before, after Side, o Options) (*Report, error) {
 	c.report.Notes = mergeNotes(before.Notes, after.Notes)
 	c.report.clients = c.clients()
 	c.report.lastLines = map[fileLine]int{}
-	c.causes.Files = after.Files
 	c.findRenames()
 	c.pairProxies()
 	c.lendStaticClusters()
@@ -148,7 +144,6 @@ func compareSides(before, after Side, o Options) (*Report, error) {
 			return nil, err
 		}
 	}
-	c.findCauses()
 	c.trimTemplateSummaries()
 	c.hideSecretSummaries()
 	return &c.report, nil

@@ -3,11 +3,12 @@ package impact
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
-	"github.com/edsctl/edsctl/pkg/validate"
 )
 
 // problemsOf returns the problems that the loader found in a file, which may be nil, and in those that it references.
@@ -40,35 +41,59 @@ type fileProblem struct {
 	file string
 }
 
+// mistake identifies a problem by its rule and by the user's text that it is about, wherever that stands.
+type mistake struct{ rule, text string }
+
+// mistakeAt returns the identity of a problem. Without a position, the last field of its path stands for the text.
+func (s *side) mistakeAt(rule, file string, span diag.Span, path diag.Path) mistake {
+	if s.lines[file] == nil {
+		s.lines[file] = strings.Split(string(document.ToUTF8(s.Text(file))), "\n")
+	}
+	if !span.IsKnown() || span.Start.Line > len(s.lines[file]) {
+		return mistake{rule, path[max(len(path)-1, 0):].String()}
+	}
+	line := []rune(s.lines[file][span.Start.Line-1])
+	if span.End.Line == span.Start.Line {
+		line = line[:min(len(line), max(span.End.Column-1, 0))]
+	}
+	return mistake{rule, strings.Trim(string(line[min(len(line), max(span.Start.Column-1, 0)):]), `"' `)}
+}
+
+// toleratedProblems returns the unknown fields and missing files of a file, which may be nil.
+func (s *side) toleratedProblems(f *workspace.File) (problems []fileProblem, mistakes []mistake) {
+	for _, p := range s.problemsOf(f) {
+		if p.Rule == ruleUnknownField || p.Rule == "eds-path-not-found" || p.Rule == "config-path-not-found" {
+			problems = append(problems, p)
+			mistakes = append(mistakes, s.mistakeAt(p.Rule, p.file, p.Span, p.Path))
+		}
+	}
+	return problems, mistakes
+}
+
 // checkNewVersion reports what is newly wrong with a file: a client rejects it, a file that it needs is missing, or it has
 // a field that Envoy ignores.
 func (c *comparison) checkNewVersion(p filePair) {
 	r := newResult(p.New.Name, "", p.New.Name)
-	report := c.now.validated(p.New)
-	rejected := c.addRejections(r, p, report)
+	rejected := c.addRejections(r, p)
 	if !rejected {
-		r.Changes = c.largeExpressions(p.Old, report)
+		r.Changes = c.largeExpressions(p)
 	}
-	known := map[string]int{}
-	for _, problem := range c.was.problemsOf(p.Old) {
-		known[problem.Message]++
+	known := map[mistake]int{}
+	_, old := c.was.toleratedProblems(p.Old)
+	for _, m := range old {
+		known[m]++
 	}
-	for _, problem := range c.now.problemsOf(p.New) {
-		known[problem.Message]--
-		if known[problem.Message] >= 0 {
-			continue
-		}
+	problems, mistakes := c.now.toleratedProblems(p.New)
+	for i, problem := range problems {
+		known[mistakes[i]]--
 		change := diff.Change{Kind: kindFile, Field: reasonMissing, Text: problem.Message, Effect: diff.Computed, File: problem.file, Line: problem.Span.Start.Line}
-		switch problem.Rule {
-		case ruleUnknownField:
-			if !rejected {
-				c.note(problem.Rule, fmt.Sprintf("%s:%d: Envoy ignores this field: %s", change.File, change.Line, problem.Message))
-			}
-		case "eds-path-not-found", "config-path-not-found":
-			if p.Old != nil {
-				r.Changes = append(r.Changes, change)
-				r.fail(reasonMissing, change, "%s", problem.Message)
-			}
+		switch isMissingFile := problem.Rule != ruleUnknownField; {
+		case known[mistakes[i]] >= 0:
+		case isMissingFile && p.Old != nil:
+			r.Changes = append(r.Changes, change)
+			r.fail(reasonMissing, change, "%s", problem.Message)
+		case !isMissingFile && !rejected:
+			c.note(problem.Rule, fmt.Sprintf("%s:%d: Envoy ignores this field: %s", change.File, change.Line, problem.Message))
 		}
 	}
 	c.add(r)
@@ -87,30 +112,20 @@ func (c *comparison) oldVersions(p filePair) []*workspace.File {
 
 const ruleUnknownField = "unknown-field"
 
-func (s *side) validated(f *workspace.File) validate.Report {
-	if _, done := s.reports[f]; !done {
-		s.reports[f] = s.Workspace.Check(f)
-	}
-	return s.reports[f]
-}
-
-// largeExpressions returns a change for each regular expression that may exceed Envoy's limit, unless the old version of
-// the file, which may be nil, has one of the same size.
-func (c *comparison) largeExpressions(old *workspace.File, report validate.Report) (changes []diff.Change) {
-	large := func(r validate.Report) []diag.Finding {
-		return slices.DeleteFunc(slices.Clone(r.Findings), func(f diag.Finding) bool { return f.Rule != reasonRegex })
-	}
-	findings, known := large(report), map[string]int{}
-	if len(findings) > 0 && old != nil {
-		for _, f := range large(c.was.validated(old)) {
-			known[f.Message]++
+// largeExpressions returns a change for each new regular expression that may exceed Envoy's limit.
+func (c *comparison) largeExpressions(p filePair) (changes []diff.Change) {
+	large := func(s *side, f *workspace.File) []diag.Finding {
+		if f == nil {
+			return nil
 		}
+		return slices.DeleteFunc(s.Workspace.Findings(f), func(f diag.Finding) bool { return f.Rule != reasonRegex })
 	}
-	for _, f := range findings {
-		known[f.Message]--
-		if known[f.Message] < 0 {
-			changes = append(changes, diff.Change{Kind: kindFile, Field: f.Rule, Text: f.Message, Effect: diff.NotComputed, File: f.File, Line: f.Span.Start.Line})
-		}
+	now := large(c.now, p.New)
+	if len(now) == 0 {
+		return nil
+	}
+	for _, f := range c.newFindings(large(c.was, p.Old), now) {
+		changes = append(changes, diff.Change{Kind: kindFile, Field: f.Rule, Text: f.Message, Effect: diff.NotComputed, File: f.File, Line: f.Span.Start.Line})
 	}
 	return changes
 }

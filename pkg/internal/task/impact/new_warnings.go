@@ -73,7 +73,7 @@ func (c *comparison) hasBaseline(p filePair) bool {
 
 func (c *comparison) newWarnings(p filePair) (warnings []warning) {
 	var was, now []diag.Finding
-	for _, f := range warningsIn(c.now.validated(p.New).Findings, c.clients()) {
+	for _, f := range warningsIn(c.now.Workspace.Findings(p.New), c.clients()) {
 		// Neither an old finding nor an ignore comment excuses requests that newly fail.
 		if about := resourceOf(p.New, &f); f.Rule == reasonBreaker && c.overflowsMore(about) {
 			warnings = append(warnings, warning{Finding: f, about: about, harmful: true})
@@ -85,7 +85,7 @@ func (c *comparison) newWarnings(p filePair) (warnings []warning) {
 		return warnings
 	}
 	if p.Old != nil {
-		was = slices.DeleteFunc(slices.Clone(c.was.validated(p.Old).Findings), func(f diag.Finding) bool { return coversFewer(p, &f) })
+		was = slices.DeleteFunc(c.was.Workspace.Findings(p.Old), func(f diag.Finding) bool { return coversFewer(p, &f) })
 	}
 	for _, f := range introduced(c.was.Side, c.now.Side, was, now) {
 		// istiod repeats the clusters of the proxy's own bootstrap in the resources of each new Service.

@@ -6,7 +6,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
-	"github.com/edsctl/edsctl/pkg/internal/engine/baseline"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
@@ -15,7 +14,8 @@ import (
 
 // addRejections reports whether a client rejects the new version of a file. A client names only its first error, so this
 // compares all of them: a new one fails the gate, and those that both versions have are set aside.
-func (c *comparison) addRejections(r *Result, p filePair, report validate.Report) (rejected bool) {
+func (c *comparison) addRejections(r *Result, p filePair) (rejected bool) {
+	report := c.now.Workspace.Check(p.New)
 	for _, client := range c.clients() {
 		now := errorsOf(p.New, report, client)
 		if len(now) == 0 && !p.New.Unevaluated() {
@@ -24,15 +24,10 @@ func (c *comparison) addRejections(r *Result, p filePair, report validate.Report
 		rejected = rejected || len(now) > 0
 		var before []diag.Finding
 		for _, f := range c.oldVersions(p) {
-			before = append(before, errorsOf(f, c.was.validated(f), client)...)
+			before = append(before, errorsOf(f, c.was.Workspace.Check(f), client)...)
 		}
-		added := baseline.Introduced(before, now, c.was.Text, c.now.Text)
-		if c.hasServedSide() { // a server has no text by which to recognise a finding
-			added = slices.DeleteFunc(added, func(f diag.Finding) bool {
-				return slices.ContainsFunc(before, func(old diag.Finding) bool { return old.Resource == f.Resource && old.Message == f.Message })
-			})
-		}
-		certain := slices.DeleteFunc(slices.Clone(added), func(f diag.Finding) bool { return hasPrecedent(&f, before, now) })
+		added := c.newFindings(before, now)
+		certain := slices.DeleteFunc(slices.Clone(added), func(f diag.Finding) bool { return c.hasPrecedent(&f, before, now) })
 		for _, f := range certain {
 			c.addRejection(r, p, client, &f, Fail)
 		}
@@ -44,7 +39,7 @@ func (c *comparison) addRejections(r *Result, p filePair, report validate.Report
 		if len(certain) == 0 && (len(added) > 0 && hasObstacle(report) || p.New.Unevaluated() && p.Old.Unevaluated()) {
 			c.doubtRejections(p.New)
 		}
-		c.report.setAside = slices.DeleteFunc(c.report.setAside, func(e SharedError) bool { // isNewObstacle compares only messages
+		c.report.setAside = slices.DeleteFunc(c.report.setAside, func(e SharedError) bool {
 			return slices.ContainsFunc(added, func(f diag.Finding) bool { return f.Rule == e.Rule && f.File == e.File && f.Span.Start.Line == e.Line })
 		})
 		for _, f := range now {
@@ -62,40 +57,19 @@ func (c *comparison) hasChangesIn(file string) bool {
 	})
 }
 
-// findCauses looks up the findings behind the rejections that the traffic shows.
-func (c *comparison) findCauses() {
-	for _, r := range c.report.Results {
-		r.causes = map[string]*diag.Finding{}
-		for _, t := range r.Traffic {
-			if !accepted(&t) {
-				r.causes[t.Client] = c.causes.Find(t.Client, t.NewMessage, r.NewFile, r.Name)
-			}
-		}
-	}
-}
-
 // codeClientMessage is the code of the notes that quote a client's own words for a rejection.
 const codeClientMessage = "client-message"
 
 // errorsOf returns the findings for which a client rejects something in a file, each resource's deciding one first.
 func errorsOf(file *workspace.File, report validate.Report, client diag.Client) []diag.Finding {
 	var deciding, others []diag.Finding
-	reported := map[string]bool{}
 	for _, f := range report.Findings {
-		reported[f.Rule] = true
 		switch verdict := report.Resources[f.ResourceIndex].Verdicts[client]; {
 		case verdict.Kind != diag.Rejected || f.Clients[client].Effect != diag.Reject:
 		case f.Rule == verdict.Rule:
 			deciding = append(deciding, f)
 		default:
 			others = append(others, f)
-		}
-	}
-	for _, r := range report.Resources {
-		if v := r.Verdicts[client]; v.Kind == diag.Rejected && !reported[v.Rule] { // its rule is off
-			f := diag.Finding{Rule: v.Rule, File: r.File, Span: diag.Span{Start: r.Start}, Resource: r.Name, Message: v.Message}
-			f.Clients[client].Effect = diag.Reject
-			deciding = append(deciding, f)
 		}
 	}
 	return withoutSecrets(file, append(deciding, others...))
@@ -122,7 +96,7 @@ func withoutSecrets(file *workspace.File, findings []diag.Finding) []diag.Findin
 
 // hasPrecedent reports whether a proxy that loads the old version despite its errors may also get past a new error: it replaces
 // an old one, repeats an unknown name, belongs to the same removed API, or is another value that is filled in later.
-func hasPrecedent(f *diag.Finding, before, now []diag.Finding) bool {
+func (c *comparison) hasPrecedent(f *diag.Finding, before, now []diag.Finding) bool {
 	count := func(findings []diag.Finding) (n int) {
 		for i := range findings {
 			if findings[i].Rule == f.Rule {
@@ -133,7 +107,8 @@ func hasPrecedent(f *diag.Finding, before, now []diag.Finding) bool {
 	}
 	return count(now) <= count(before) || slices.ContainsFunc(before, func(old diag.Finding) bool {
 		sameField := len(f.Path) > 0 && len(old.Path) > 0 && f.Path[len(f.Path)-1] == old.Path[len(old.Path)-1]
-		sameName := old.Message == f.Message && (isUndecoded(f) || f.MissingCluster != "")
+		sameText := isUndecoded(f) && c.was.mistakeAt(old.Rule, old.File, old.Span, old.Path) == c.now.mistakeAt(f.Rule, f.File, f.Span, f.Path)
+		sameName := sameText || f.MissingCluster != "" && old.MissingCluster == f.MissingCluster
 		return old.Rule == f.Rule && (sameName || old.RemovedAPI && f.RemovedAPI || f.Rule == "value-type" && sameField)
 	})
 }

@@ -1,16 +1,17 @@
 package impact
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/engine/baseline"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -33,13 +34,23 @@ func (c *comparison) setAside(client diag.Client, f *diag.Finding) {
 	}
 }
 
+// newFindings returns the findings of the new side that the old side does not have. They are compared like those of a
+// baseline: by rule and path, and by the value that they are about unless a side is a server, which has no text.
+func (c *comparison) newFindings(before, now []diag.Finding) []diag.Finding {
+	if c.hasServedSide() {
+		withoutText := func(string) []byte { return nil }
+		return baseline.Introduced(before, now, withoutText, withoutText)
+	}
+	return baseline.Introduced(before, now, c.was.Text, c.now.Text)
+}
+
 // isNewObstacle reports whether only the new version has an obstacle. Otherwise it names the one that is set aside, if any.
 func (c *comparison) isNewObstacle(was, now *diag.Finding) bool {
 	switch {
 	case now == nil || !slices.Contains(c.clients(), diag.Envoy):
 	case was == nil:
 		return true
-	case was.Message == now.Message:
+	case obstacle.SameError(was, now): // addRejections takes it back if it is about another value
 		c.setAside(diag.Envoy, now)
 	default: // addRejections finds out whether it is new
 		c.report.Notes.Add(obstacle.Note(now))
@@ -51,19 +62,17 @@ func (c *comparison) isNewObstacle(was, now *diag.Finding) bool {
 // traffic by a review, and changes the options so that the rest of the change can be simulated.
 func (c *comparison) setAsideOwnError(r *Result, before, after *simulate.Options) bool {
 	isShared := func(t diff.Traffic) bool {
-		return t.NewVerdict == string(diag.Rejected) && t.OldVerdict == t.NewVerdict && t.OldMessage == t.NewMessage
+		return t.NewVerdict == string(diag.Rejected) && t.OldVerdict == t.NewVerdict && obstacle.SameError(t.OldCause, t.NewCause)
 	}
 	i := slices.IndexFunc(r.Traffic, isShared)
 	if i < 0 || slices.ContainsFunc(r.Traffic, func(t diff.Traffic) bool { return !accepted(&t) && !isShared(t) }) {
 		return false
 	}
 	t := &r.Traffic[i]
-	r.causes = map[string]*diag.Finding{t.Client: c.causes.Find(t.Client, t.NewMessage, r.NewFile, r.Name)}
 	reason := r.rejectionReasons(t, r.firstComputedChange())[0]
 	r.addReason(reason)
 	r.Traffic = nil
-	before.Check = obstacle.AcceptAll
-	after.Check = obstacle.AcceptAll
+	before.AssumeAccepted, after.AssumeAccepted = true, true
 	return true
 }
 
@@ -87,8 +96,8 @@ func (c *chainComparison) simulateFlows(was, now *route.Flow, client diag.Client
 		return before, after, err
 	}
 	if f := current.routing.Obstacle(); c.isNewObstacle(old.routing.Obstacle(), f) {
-		message := cmp.Or(f.Clients[client].Message, f.Message)
-		after = &simulate.Result{Name: after.Name, Verdict: string(diag.Rejected), Message: message, Unavailable: 1}
+		after = &simulate.Result{Name: after.Name, Unavailable: 1}
+		after.SetVerdict(coverage.Rejection(f, client))
 	}
 	return before, after, nil
 }

@@ -19,7 +19,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/simulate"
-	"github.com/edsctl/edsctl/pkg/validate"
 )
 
 // side is a Side with indexes.
@@ -35,7 +34,7 @@ type side struct {
 	// pairedByName has the clusters whose EDS file is missing and that were given an assignment from another file, by the
 	// file of the cluster. They are no longer among the resources of that file.
 	pairedByName map[string][]*eds.Resource
-	reports      map[*workspace.File]validate.Report // see validated
+	lines        map[string][]string // by file; see mistakeAt
 }
 
 // proxy is a deployment with a bootstrap, listeners or routes.
@@ -55,7 +54,7 @@ type proxy struct {
 
 func newSide(in Side, routing *simulate.Options) *side {
 	s := &side{Side: in, files: map[string]*workspace.File{}, mounts: map[string][]mount{}, places: map[proto.Message]place{}, proxyOf: map[*deployment.Deployment]*proxy{}}
-	s.reports = map[*workspace.File]validate.Report{}
+	s.lines = map[string][]string{}
 	for _, f := range s.roots() {
 		s.files[f.Name], s.mounts[f.Name] = f, mountsOf(f)
 		for _, c := range f.Configs {

@@ -122,7 +122,7 @@ func (c clusterIndex) Complete() bool { return true }
 
 func (c *Checker) simulate(r *eds.Resource) *version {
 	options := edscheck.SimulationOptions(r, c.Options, &simulate.Options{Force: true})
-	options.Check = nil // the checker already has the verdict
+	options.AssumeAccepted = true // the checker already has the verdict
 	v := &version{resource: r}
 	if r.Dumped != nil && r.IsAggregate() {
 		options.Clusters = clusterIndex(r.Dumped.Assignments)

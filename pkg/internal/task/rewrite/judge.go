@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -65,9 +66,9 @@ func (j *judgement) run(f *File) error {
 	if j.changes.Same() {
 		return nil
 	}
-	verdicts := obstacle.AcceptAll(nil)
+	verdicts := coverage.Decisions{{Verdict: diag.Verdict{Kind: diag.Accept}}, {Verdict: diag.Verdict{Kind: diag.Accept}}}
 	if !j.isAccepted {
-		verdicts = j.settings(j.now).Check(j.now.Resource)
+		verdicts = j.settings(j.now).Judge(j.now.Resource)
 	}
 	setAside := j.now.Obstacle()
 	j.update = hostload.NewUpdate(j.was.Resource, j.now.Resource, f.Profile.Validation.EnvoyVersion)
@@ -104,7 +105,7 @@ func (j *judgement) compare(v viewpoint) (Effect, error) {
 	v.options = new(*oldOptions)
 	v.options.Clusters = j.settings(j.now).Clusters
 	if j.isAccepted {
-		v.options.Check = obstacle.AcceptAll
+		v.options.AssumeAccepted = true
 	}
 	result := *j.changes
 	if err := result.Impact(j.pair(), v.client, oldOptions, v.options); err != nil {

@@ -10,7 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -76,8 +76,7 @@ func (f *File) ShiftVerb(s *Shift) author.Verb {
 		}
 		shifted, outcomes, err := solveShift(cla, s.Selector, s.Share, simulators...)
 		if unreachable, ok := errors.AsType[*UnreachableError](err); ok && unreachable.Rejected != nil {
-			causes := workspace.Causes{Files: []*workspace.File{f.File}}
-			unreachable.Reason += ": " + causes.Describe(unreachable.Rejected)
+			unreachable.Reason += ": " + obstacle.Describe(unreachable.Rejected)
 			return nil, err
 		}
 		if err != nil {

@@ -1,11 +1,11 @@
 package scenario
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -25,8 +25,7 @@ func (o *Outcome) WithObstacles(results []*simulate.Result) []*simulate.Result {
 	for i, r := range results {
 		if f := o.obstacles[i]; f != nil {
 			results[i] = new(*r)
-			results[i].Verdict = string(diag.Rejected)
-			results[i].Message = cmp.Or(f.Clients[diag.Envoy].Message, f.Message)
+			results[i].SetVerdict(coverage.Rejection(f, diag.Envoy))
 		}
 	}
 	return results

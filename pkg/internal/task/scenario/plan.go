@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -163,7 +164,7 @@ func (p *Plan) simulate(s *Subject, out *Outcome, progress func(float64)) error 
 	}
 	out.Results = append(out.Results, result)
 	if Rejected(result) && slices.ContainsFunc(result.TypedNotes(), func(n diag.Note) bool { return n.Needs == diag.NeedsDocumented }) {
-		if r, err := s.Simulate(documented); err == nil && r.Message != result.Message {
+		if r, err := s.Simulate(documented); err == nil && !obstacle.SameError(r.Cause, result.Cause) {
 			r.WhatIfs = p.WhatIfs
 			out.Documented = append(out.Documented, r)
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -197,12 +198,12 @@ func TestRuntimeKeyMatters(t *testing.T) {
 func TestValidateOnce(t *testing.T) {
 	t.Parallel()
 	var checked []string
-	o := ValidateOnce(&simulate.Options{Check: func(r *eds.Resource) (verdicts [len(diag.Clients)]diag.Verdict) {
+	o := ValidateOnce(&simulate.Options{Judge: func(r *eds.Resource) (verdicts coverage.Decisions) {
 		checked = append(checked, r.Name)
 		return verdicts
 	}})
 	for _, name := range []string{"a", "b", "a"} {
-		o.Check(&eds.Resource{Name: name})
+		o.Judge(&eds.Resource{Name: name})
 	}
 	if !slices.Equal(checked, []string{"a", "b"}) {
 		t.Errorf("checked %q", checked)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -69,14 +70,14 @@ func (s Subject) LocalCluster() *endpointv3.ClusterLoadAssignment {
 // that differ only in endpoint health or in the caller, neither of which affects the verdict.
 func ValidateOnce(o *simulate.Options) *simulate.Options {
 	out := *o
-	if o.Check == nil {
+	if o.Judge == nil {
 		return &out
 	}
 	type key struct{ file, name, cluster string }
 	var mu sync.Mutex
-	verdicts := map[key][len(diag.Clients)]diag.Verdict{}
-	check := o.Check
-	out.Check = func(r *eds.Resource) [len(diag.Clients)]diag.Verdict {
+	verdicts := map[key]coverage.Decisions{}
+	judge := o.Judge
+	out.Judge = func(r *eds.Resource) coverage.Decisions {
 		k := key{file: r.File, name: r.Name}
 		if r.Cluster != nil {
 			k.cluster = r.Cluster.Message.GetName()
@@ -84,7 +85,7 @@ func ValidateOnce(o *simulate.Options) *simulate.Options {
 		mu.Lock()
 		defer mu.Unlock()
 		if _, ok := verdicts[k]; !ok {
-			verdicts[k] = check(r)
+			verdicts[k] = judge(r)
 		}
 		return verdicts[k]
 	}
@@ -95,7 +96,7 @@ func ValidateOnce(o *simulate.Options) *simulate.Options {
 // consists of other subjects pass a run, with all its what-ifs, on to each of them.
 func Rebase(o, caller *simulate.Options) *simulate.Options {
 	out := *o
-	out.Check, out.EnvoyVersion, out.Getenv, out.Clusters = caller.Check, caller.EnvoyVersion, caller.Getenv, caller.Clusters
+	out.Judge, out.EnvoyVersion, out.Getenv, out.Clusters = caller.Judge, caller.EnvoyVersion, caller.Getenv, caller.Clusters
 	out.NodeLocality, out.LocalCluster, out.MetadataMatch = caller.NodeLocality, caller.LocalCluster, caller.MetadataMatch
 	return &out
 }
