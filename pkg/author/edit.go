@@ -9,6 +9,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/engine/textedit"
@@ -34,7 +35,20 @@ type Outcome struct {
 	Messages []string
 
 	changes textedit.Changes
+	notes   diag.Notes // behind Messages
 }
+
+// AddNotes appends to Messages.
+func (o *Outcome) AddNotes(notes ...diag.Note) {
+	if len(o.notes) != len(o.Messages) { // only then, because an edit of many hosts adds a note for each
+		o.notes = o.TypedNotes()
+	}
+	o.notes = append(o.notes, notes...)
+	o.Messages = append(o.Messages, diag.Notes(notes).Format(nil)...)
+}
+
+// TypedNotes returns the note behind each entry of Messages.
+func (o *Outcome) TypedNotes() diag.Notes { return o.notes.Behind(o.Messages) }
 
 // Edited is the result of an edit.
 type Edited struct {
@@ -49,7 +63,12 @@ type Edited struct {
 type Change struct {
 	Name     string
 	Messages []string
+
+	notes diag.Notes // behind Messages
 }
+
+// TypedNotes returns the note behind each entry of Messages. Only notes about a host have a subject, which is its address.
+func (c *Change) TypedNotes() diag.Notes { return c.notes.Behind(c.Messages) }
 
 // Load reads a file: the same way before and after the edit.
 type Load func(data []byte) *eds.File
@@ -105,7 +124,7 @@ func (e *Edited) step(load Load, pick func(*eds.Resource) bool, step Step) (matc
 		}
 		if o.changes.IsEmpty() {
 			if len(o.Messages) > 0 {
-				e.note(r.Name, o.Messages)
+				e.note(r.Name, o)
 			}
 			continue
 		}
@@ -122,7 +141,7 @@ func (e *Edited) step(load Load, pick func(*eds.Resource) bool, step Step) (matc
 		}
 		want[i] = o.Want
 		p.changes = append(p.changes, touched{r, &o.changes})
-		e.note(r.Name, o.Messages)
+		e.note(r.Name, o)
 	}
 	if len(p.changes) == 0 {
 		return match, nil
@@ -148,16 +167,17 @@ type matching struct {
 	err  error // why not in another
 }
 
-func (e *Edited) note(name string, messages []string) {
-	if i, ok := e.noted[name]; ok {
-		e.Changes[i].Messages = append(e.Changes[i].Messages, messages...)
-		return
-	}
+func (e *Edited) note(name string, o *Outcome) {
 	if e.noted == nil {
 		e.noted = map[string]int{}
 	}
-	e.noted[name] = len(e.Changes)
-	e.Changes = append(e.Changes, Change{name, messages})
+	if _, ok := e.noted[name]; !ok {
+		e.noted[name] = len(e.Changes)
+		e.Changes = append(e.Changes, Change{Name: name})
+	}
+	c := &e.Changes[e.noted[name]]
+	c.Messages = append(c.Messages, o.Messages...)
+	c.notes = append(c.notes, o.TypedNotes()...)
 }
 
 // pending collects the patches of one pass, in terms of the outermost file.

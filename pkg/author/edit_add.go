@@ -99,7 +99,7 @@ func (d *draft) addEndpoint(spec *EndpointSpec) error {
 		group := d.group(found)
 		group.LbEndpoints = append(group.LbEndpoints, spec.Endpoint)
 		d.changes.Append(listPath(found), textedit.Item{Message: spec.Endpoint})
-		d.say("%s: added (%s)", address, localityText(group))
+		d.say("added", address, "added (%s)", localityText(group))
 		return nil
 	}
 	group := spec.Place.from(spot{}).group()
@@ -109,6 +109,6 @@ func (d *draft) addEndpoint(spec *EndpointSpec) error {
 	}
 	d.Want.Endpoints = append(d.Want.Endpoints, group)
 	d.changes.Append(diag.Path{{Name: "endpoints"}}, textedit.Item{Message: group})
-	d.say("%s: added (new: %s)", address, localityText(group))
+	d.say("added", address, "added (%s)", "new: "+localityText(group))
 	return nil
 }

@@ -28,8 +28,9 @@ func newDraft(cla *endpointv3.ClusterLoadAssignment) *draft {
 	return d
 }
 
-func (d *draft) say(format string, args ...any) {
-	d.Messages = append(d.Messages, fmt.Sprintf(format, args...))
+// say describes a change. host is its address, or empty if the change is not one of a host.
+func (d *draft) say(code, host, format string, args ...any) {
+	d.AddNotes(diag.Notef(code, format, args...).About(host))
 }
 
 func groupPath(g int) diag.Path { return diag.Path{{Name: "endpoints"}, {Index: g}} }

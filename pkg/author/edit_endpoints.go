@@ -118,7 +118,11 @@ func (d *draft) weight(path diag.Path, what string, old, w *wrapperspb.UInt32Val
 	if (old == nil) == (w == nil) && old.GetValue() == w.GetValue() {
 		return false
 	}
-	d.say("%s: load_balancing_weight %s -> %s", what, weightText(old), weightText(w))
+	if isLocality := len(path) == len(groupPath(0)); isLocality {
+		d.say("locality-weight", "", "%s: load_balancing_weight %s -> %s", what, weightText(old), weightText(w))
+	} else {
+		d.say("weight", what, "load_balancing_weight %s -> %s", weightText(old), weightText(w))
+	}
 	if w == nil {
 		d.changes.Set(path.Field("load_balancing_weight"), nil)
 	} else {
@@ -149,19 +153,21 @@ func Drain(s selector.Selector) Verb {
 		if err != nil {
 			return err
 		}
-		var remarks []string
+		var drained []selector.Ref // after the remarks, because a long list may be cut off
 		for _, r := range refs {
 			e := d.old.Endpoints[r.Group].LbEndpoints[r.Index]
 			switch status := e.GetHealthStatus(); status {
 			case corev3.HealthStatus_UNHEALTHY, corev3.HealthStatus_TIMEOUT:
-				remarks = append(remarks, fmt.Sprintf("%s: left %s, so that undrain does not send it traffic", addressOf(e), status))
+				d.say("not-drained", addressOf(e), "left %s, so that undrain does not send it traffic", status)
 				continue
 			case corev3.HealthStatus_DEGRADED:
-				remarks = append(remarks, addressOf(e)+": undrain will not restore DEGRADED; use set-health for that")
+				d.say("degraded", addressOf(e), "undrain will not restore DEGRADED; use set-health for that")
 			}
+			drained = append(drained, r)
+		}
+		for _, r := range drained {
 			d.health(r, new(corev3.HealthStatus_DRAINING))
 		}
-		d.Messages = append(remarks, d.Messages...) // a long list may be cut off
 		return nil
 	})
 }
@@ -198,7 +204,7 @@ func (d *draft) health(r selector.Ref, status *corev3.HealthStatus) {
 	if e.GetHealthStatus() == to {
 		return
 	}
-	d.say("%s: health_status %s -> %s", addressOf(e), e.GetHealthStatus(), to)
+	d.say("health", addressOf(e), "health_status %s -> %s", e.GetHealthStatus(), to)
 	d.endpoint(r).HealthStatus = to
 }
 
@@ -212,7 +218,7 @@ func Remove(s selector.Selector, prune bool) Verb {
 		}
 		for _, r := range refs {
 			e := d.old.Endpoints[r.Group].LbEndpoints[r.Index]
-			d.say("%s: removed (%s)", addressOf(e), localityText(d.old.Endpoints[r.Group]))
+			d.say("removed", addressOf(e), "removed (%s)", localityText(d.old.Endpoints[r.Group]))
 		}
 		d.take(refs)
 		emptied.mark(d)
@@ -270,7 +276,7 @@ func pruneStep(emptied marks) Step {
 		for g, group := range d.old.Endpoints {
 			if gone[g] && len(group.GetLbEndpoints()) == 0 {
 				d.changes.Remove(diag.Path{{Name: "endpoints"}}, g)
-				d.say("%s: removed because it is now empty", localityText(group))
+				d.say("locality-removed", "", "%s: removed because it is now empty", localityText(group))
 				continue
 			}
 			d.Want.Endpoints = append(d.Want.Endpoints, group)

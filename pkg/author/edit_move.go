@@ -139,7 +139,7 @@ func (d *draft) moveGroups(s selector.Selector, to Place) error {
 		}
 		v.Put("lb_endpoints", literal.List()) // the endpoints come in the next step
 		d.addGroup(made, v, groupPath(g))
-		d.say("new: %s", localityText(made))
+		d.say("locality-added", "", "new: %s", localityText(made))
 	}
 	return nil
 }
@@ -178,7 +178,7 @@ func (d *draft) relocate(g int, to spot) {
 			d.changes.Set(path.Field("priority"), literal.Uint(to.priority))
 		}
 	}
-	d.say("locality moved (%s -> %s)", localityText(old), localityText(group))
+	d.say("locality-moved", "", "locality moved (%s -> %s)", localityText(old), localityText(group))
 }
 
 // moveEndpoints moves endpoints into groups that are there.
@@ -200,7 +200,7 @@ func (d *draft) moveEndpoints(s selector.Selector, to Place, emptied marks) erro
 		group := d.group(g)
 		group.LbEndpoints = append(group.LbEndpoints, e)
 		d.changes.Append(listPath(g), textedit.Item{Message: e, From: endpointPath(r)})
-		d.say("%s: moved (%s -> %s)", addressOf(e), localityText(from), localityText(group))
+		d.say("moved", addressOf(e), "moved (%s -> %s)", localityText(from), localityText(group))
 	}
 	d.take(moving)
 	emptied.mark(d)

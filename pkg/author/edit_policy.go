@@ -116,9 +116,9 @@ func SetPolicy(settings []PolicySetting) Verb {
 			switch {
 			case sameAssignment(d.old, d.Want):
 			case s.value == nil:
-				d.say("policy.%s: removed", s.field)
+				d.say("policy", "", "policy.%s: removed", s.field)
 			default:
-				d.say("policy.%s: set to %s", s.field, s.text)
+				d.say("policy", "", "policy.%s: set to %s", s.field, s.text)
 			}
 			return nil
 		}))
@@ -205,11 +205,11 @@ func (d *draft) drop(s DropSetting) error {
 	switch {
 	case sameAssignment(d.old, d.Want):
 	case at < 0:
-		d.say("drop %s: added, %s", s.Category, canonical.Percent(s.Percent))
+		d.say("drop", "", "drop %s: added, %s", s.Category, canonical.Percent(s.Percent))
 	case s.Percent == nil:
-		d.say("drop %s: removed, was %s", s.Category, canonical.Percent(drops[at].GetDropPercentage()))
+		d.say("drop", "", "drop %s: removed, was %s", s.Category, canonical.Percent(drops[at].GetDropPercentage()))
 	default:
-		d.say("drop %s: %s -> %s", s.Category, canonical.Percent(drops[at].GetDropPercentage()), canonical.Percent(s.Percent))
+		d.say("drop", "", "drop %s: %s -> %s", s.Category, canonical.Percent(drops[at].GetDropPercentage()), canonical.Percent(s.Percent))
 	}
 	return nil
 }

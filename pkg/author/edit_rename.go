@@ -17,7 +17,7 @@ func Rename(name string) Verb {
 		}
 		d.Want.ClusterName = name
 		d.changes.Set(diag.Path{{Name: "cluster_name"}}, literal.String(name))
-		d.say("cluster_name %q -> %q", d.old.GetClusterName(), name)
+		d.say("renamed", "", "cluster_name %q -> %q", d.old.GetClusterName(), name)
 		return nil
 	})
 }

@@ -203,14 +203,16 @@ func runDiff(ctx context.Context, env *Env, r *diffRun) error {
 	out.Gate, out.RepositoryPath = r.judge(env, report), env.scope.Relative
 	passes := out.Gate != nil && out.Gate.Passed || out.Gate == nil && out.Same()
 	if passes {
-		out.InputNotes = append(out.InputNotes, report.UncheckedNotes().Format(r.shared.Advice)...)
+		out.AddInputNotes(report.UncheckedNotes().WithAdvice(r.shared.Advice)...)
 	}
 	out = redact.HideConfidential(out, env.confidential)
 	brief := out
 	if r.verbose == 0 {
 		brief = new(*out)
-		notes := report.RelevantNotes(out.Gate, passes).Format(r.shared.Advice)
-		brief.InputNotes = redact.HideConfidential(notes, env.confidential)
+		notes := report.RelevantNotes(out.Gate, passes).WithAdvice(r.shared.Advice)
+		brief.InputNotes = nil
+		brief.AddInputNotes(notes...)
+		brief.InputNotes = redact.HideConfidential(brief.InputNotes, env.confidential)
 	}
 	write := diffWithOrigins(brief, before.Workspace.Renderings(), after.Workspace.Renderings())
 	if err := writeTargets(ctx, env, r.outputs, withFullJSON(out, write), r.render); err != nil {
@@ -263,7 +265,8 @@ func (o *diffOptions) checkName(all []workspace.Assignment) error {
 }
 
 func diffOutput(oldName, newName string, report *impact.Report, advice diag.Advice) *render.Diff {
-	out := &render.Diff{Old: oldName, New: newName, InputNotes: report.Notes.Format(advice)}
+	out := &render.Diff{Old: oldName, New: newName}
+	out.AddInputNotes(report.Notes.WithAdvice(advice)...)
 	for _, r := range report.Other {
 		out.Other = append(out.Other, render.DiffAssignment{Result: r.Result})
 	}

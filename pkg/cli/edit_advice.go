@@ -59,14 +59,13 @@ func unapplied(f *rewrite.File, after *eds.File, drainsFirst bool) (findings []d
 // addRemarks warns about the endpoints that add made unlike their neighbours.
 func addRemarks(t *editedFile, edited *author.Edited) (remarks []rewrite.Remark) {
 	for _, odd := range t.Oddities(edited) {
-		if odd.MissingLabel != "" {
-			remarks = append(remarks, rewrite.Remark{IsWarning: true, Text: fmt.Sprintf(
-				"%s: new hosts lack %s, which all their neighbours have; add them as HOST,%[2]s=VALUE", odd.Assignment, odd.MissingLabel)})
-			continue
+		n := diag.Notef("missing-label", "new hosts lack %s, which all their neighbours have; add them as HOST,%[1]s=VALUE", odd.MissingLabel)
+		if odd.MissingLabel == "" {
+			n = diag.Notef("odd-weight", "%s has weight %d, but its neighbours have %s; for an equal load, give it weight=%d (set-weight %s %[4]d)",
+				odd.Address, odd.Weight, odd.Neighbours, odd.Usual, shellQuoted(odd.Address))
+			n.Size = max(float64(odd.Weight)/float64(odd.Usual), float64(odd.Usual)/float64(odd.Weight))
 		}
-		remarks = append(remarks, rewrite.Remark{IsWarning: true, Text: fmt.Sprintf(
-			"%s: %s has weight %d, but its neighbours have %s; for an equal load, give it weight=%d (set-weight %s %[5]d)",
-			odd.Assignment, odd.Address, odd.Weight, odd.Neighbours, odd.Usual, shellQuoted(odd.Address))})
+		remarks = append(remarks, rewrite.Warning(n.About(odd.Assignment)))
 	}
 	return slices.Compact(remarks)
 }

@@ -137,7 +137,7 @@ func (o *editOptions) describe(e *plannedEdit) *rewrite.Report {
 	t := e.file
 	r := &rewrite.Report{File: t.Name, Notes: slices.Clone(t.contextNotes)}
 	for _, c := range e.Changes {
-		r.Changes = append(r.Changes, rewrite.Changes{Name: c.Name, Messages: c.Messages})
+		r.Changes = append(r.Changes, rewrite.Changes{Name: c.Name, Notes: c.TypedNotes()})
 	}
 	r.AddShares(e.shares)
 	if e.isEmpty() {

@@ -23,7 +23,7 @@ type editedFile struct {
 	*rewrite.File
 	env          *Env
 	unlock       func()
-	contextNotes []string
+	contextNotes diag.Notes
 	// linked is the file with the clusters of its neighbours, if it has some but is validated without them.
 	linked *rewrite.File
 }

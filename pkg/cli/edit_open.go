@@ -6,6 +6,7 @@ import (
 	"os"
 	"slices"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
@@ -149,14 +150,14 @@ func (s *editScope) openOne(ctx context.Context, env *Env, in *input.File, linke
 }
 
 // contextNotes name the files that supply clusters although the path does not include them.
-func (s *editScope) contextNotes(t *editedFile) (notes []string) {
+func (s *editScope) contextNotes(t *editedFile) (notes diag.Notes) {
 	for _, r := range t.Resources {
 		if !t.HasNeighbours || r.Cluster == nil || !r.Cluster.FromFlag {
 			continue
 		}
 		isSource := func(in *input.File) bool { return workspace.AbsPath(in.Name) == workspace.AbsPath(r.Cluster.File) }
-		if note := workspace.ContextNote(r.Cluster.File); !slices.Contains(notes, note) && !slices.ContainsFunc(s.inputs, isSource) {
-			notes = append(notes, note)
+		if !slices.ContainsFunc(s.inputs, isSource) {
+			notes.Add(diag.Note{Code: "cluster-context", Text: workspace.ContextNote(r.Cluster.File)})
 		}
 	}
 	return notes

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
@@ -117,8 +118,8 @@ func (o *editOptions) runRouteShift(cmd *cobra.Command, env *Env, scope *editSco
 		if err != nil {
 			return nil, o.shiftError(fmt.Errorf("%s: %w", t.Name, err), "cluster="+cluster, percent)
 		}
-		unchecked := rewrite.Remark{Text: "the hosts of these clusters were not checked; 'edsctl simulate --routes' shows whether they can take the requests"}
-		return &plannedEdit{Edited: edited, file: t, remarks: []rewrite.Remark{unchecked}}, nil
+		unchecked := diag.Notef("hosts-unchecked", "the hosts of these clusters were not checked; 'edsctl simulate --routes' shows whether they can take the requests")
+		return &plannedEdit{Edited: edited, file: t, remarks: []rewrite.Remark{{Note: unchecked}}}, nil
 	})
 }
 

@@ -1,6 +1,9 @@
 package diag
 
-import "slices"
+import (
+	"fmt"
+	"slices"
+)
 
 // Note states an assumption or a limit of a result.
 type Note struct {
@@ -15,6 +18,25 @@ type Note struct {
 	// File is the input that the note is about, if any, and At the position in it, if known.
 	File string
 	At   Position
+	// Size ranks the notes of one kind, such as a load as a multiple of the old one. Reports show the largest.
+	Size float64
+	// Source is the file from which the result took settings, if the note is there to name it.
+	Source string
+
+	format string // of Text; tells apart the statements that share a code
+}
+
+// Notef returns a note with a formatted text. Notes with the same code and format are of one Kind.
+func Notef(code, format string, args ...any) Note {
+	return Note{Code: code, Text: fmt.Sprintf(format, args...), format: format}
+}
+
+// Kind is equal for notes that say the same with different names or figures. A note without a code is a kind of its own.
+func (n Note) Kind() string {
+	if n.Code == "" {
+		return n.Text
+	}
+	return n.Code + " " + n.format
 }
 
 // Input is something that a user can supply to make a result more complete.
@@ -74,7 +96,11 @@ type Notes []Note
 
 // Add appends a note unless the list has it, and reports whether it did.
 func (list *Notes) Add(n Note) bool {
-	if slices.Contains(*list, n) {
+	isRepeated := func(known Note) bool {
+		known.Size, known.format = n.Size, n.format
+		return known == n
+	}
+	if slices.ContainsFunc(*list, isRepeated) {
 		return false
 	}
 	*list = append(*list, n)
@@ -88,4 +114,33 @@ func (list Notes) Format(advice Advice) []string {
 		lines = append(lines, n.Format(advice))
 	}
 	return lines
+}
+
+// WithAdvice returns the notes with the advice for their inputs as part of their texts.
+func (list Notes) WithAdvice(advice Advice) Notes {
+	advised := slices.Clone(list)
+	for i, n := range list {
+		if advice[n.Needs] != "" {
+			advised[i].Text = Note{Text: n.Text, Needs: n.Needs}.Format(advice)
+			advised[i].Needs = ""
+		}
+	}
+	return advised
+}
+
+// Behind returns a note for each of the lines that were formatted from the list. The lines have the last word, because
+// programs may change or append them, and secrets are redacted only there.
+func (list Notes) Behind(lines []string) (notes Notes) {
+	for i, line := range lines {
+		var n Note
+		if i < len(list) {
+			n = list[i]
+		}
+		if n.Format(nil) != line {
+			n.Text = line
+			n.Subject, n.File, n.At = "", "", Position{}
+		}
+		notes = append(notes, n)
+	}
+	return notes
 }

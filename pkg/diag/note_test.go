@@ -1,6 +1,9 @@
 package diag
 
-import "testing"
+import (
+	"slices"
+	"testing"
+)
 
 func TestNoteFormat(t *testing.T) {
 	t.Parallel()
@@ -26,5 +29,22 @@ func TestNotesMergeIdenticalNotes(t *testing.T) {
 	n := Note{Code: "no-cluster", Text: "defaults are assumed"}
 	if !list.Add(n) || list.Add(n) || !list.Add(n.About("cluster web")) || len(list) != 2 {
 		t.Errorf("got %v, want the note once for each subject", list)
+	}
+}
+
+func TestNotesBehindChangedLines(t *testing.T) {
+	t.Parallel()
+	list := Notes{
+		{Code: "no-cluster", Subject: "web", Text: "defaults are assumed", Needs: NeedsCluster},
+		{Code: "header", Subject: "web", Text: "the token is hunter2", Size: 2},
+	}.WithAdvice(Advice{NeedsCluster: "--cluster FILE"})
+	got := list.Behind([]string{"web: defaults are assumed; use --cluster FILE", "web: the token is [redacted]", "appended"})
+	want := Notes{
+		{Code: "no-cluster", Subject: "web", Text: "defaults are assumed; use --cluster FILE"},
+		{Code: "header", Text: "web: the token is [redacted]", Size: 2},
+		{Text: "appended"},
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %+v, want %+v", got, want)
 	}
 }

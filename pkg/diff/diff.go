@@ -3,6 +3,9 @@
 package diff
 
 import (
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -90,7 +93,17 @@ type Result struct {
 	Callers []string `json:"callers,omitempty"`
 
 	compared *comparison // nil when one side does not exist
+	notes    diag.Notes  // behind Notes
 }
+
+// AddNotes appends to Notes.
+func (r *Result) AddNotes(notes ...diag.Note) {
+	r.notes = append(r.TypedNotes(), notes...)
+	r.Notes = append(slices.Clip(r.Notes), diag.Notes(notes).Format(nil)...)
+}
+
+// TypedNotes returns the note behind each entry of Notes.
+func (r *Result) TypedNotes() diag.Notes { return r.notes.Behind(r.Notes) }
 
 // Same tells whether nothing differs.
 func (r *Result) Same() bool { return len(r.Changes) == 0 }
@@ -115,14 +128,16 @@ func Compare(p Pair) *Result {
 	default:
 		c := &comparison{}
 		c.compare(fillUnknowns(p))
-		out.Notes = notCompared(p)
+		if text := notCompared(p); text != "" {
+			out.AddNotes(diag.Note{Code: "fields-not-shown", Text: text})
+		}
 		out.Changes, out.compared = append(out.Changes, c.changes...), c
 		out.maskUndecoded(p)
 	}
 	for _, side := range []*eds.Resource{p.Old, p.New} {
 		if side != nil {
 			for _, state := range side.ProxyState() {
-				out.Notes = append(out.Notes, side.File+": "+state.Message)
+				out.AddNotes(diag.Note{Code: state.Rule, File: side.File, Text: state.Message})
 			}
 		}
 	}

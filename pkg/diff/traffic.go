@@ -51,7 +51,18 @@ type Traffic struct {
 	// Before and After hold the complete distributions, including what does not move. Only their shares, their verdicts
 	// and the notes that name the files they used are set.
 	Before, After *simulate.Result `json:"-"`
+
+	notes diag.Notes // behind Notes
 }
+
+// AddNotes appends to Notes.
+func (t *Traffic) AddNotes(notes ...diag.Note) {
+	t.notes = append(t.TypedNotes(), notes...)
+	t.Notes = append(slices.Clip(t.Notes), diag.Notes(notes).Format(nil)...)
+}
+
+// TypedNotes returns the note behind each entry of Notes.
+func (t *Traffic) TypedNotes() diag.Notes { return t.notes.Behind(t.Notes) }
 
 // Threshold is the least difference of a share that is listed for endpoints that did not change themselves: what two
 // decimals in percent show.
@@ -150,9 +161,10 @@ func keptTraffic(client diag.Client, was, now *simulate.Result) Traffic {
 	t := Traffic{
 		Client: client.String(), OldVerdict: was.Verdict, NewVerdict: now.Verdict, OldMessage: was.Message, NewMessage: now.Message, Kept: true,
 		Policy: was.Policy, Dropped: shift(was.Dropped, was.Dropped), Unavailable: shift(was.Unavailable, was.Unavailable),
-		Priorities: []PriorityShift{}, Localities: []LocalityShift{}, Endpoints: []EndpointShift{}, Notes: comparedNotes(was),
+		Priorities: []PriorityShift{}, Localities: []LocalityShift{}, Endpoints: []EndpointShift{},
 		Before: distribution(was), After: distribution(was), OldCause: was.Cause, NewCause: now.Cause,
 	}
+	t.AddNotes(comparedNotes(was)...)
 	if was.HasPick() {
 		t.KeysMoved = new(0.0)
 	}
@@ -166,7 +178,7 @@ func distribution(r *simulate.Result) *simulate.Result {
 		Clusters: r.Clusters, Priorities: r.Priorities, Endpoints: r.Endpoints, ZoneAware: r.ZoneAware,
 	}
 	for _, note := range r.TypedNotes() {
-		if note.Code == "cluster-source" || note.Code == "node-source" {
+		if note.Source != "" {
 			shares.AddNotes(note)
 		}
 	}
@@ -186,15 +198,9 @@ func (r *Result) changedAddresses() map[string]bool {
 
 // comparedNotes returns the notes of a result without those that have one of the codes. It also omits the settings that have no
 // effect, which say nothing about a change.
-func comparedNotes(r *simulate.Result, omitted ...string) []string {
+func comparedNotes(r *simulate.Result, omitted ...string) diag.Notes {
 	omitted = append(omitted, "weights-ignored", "hash-ineffective")
-	texts := slices.Clone(r.Notes)
-	for _, note := range r.TypedNotes() {
-		if slices.Contains(omitted, note.Code) {
-			texts = slices.DeleteFunc(texts, func(text string) bool { return text == r.FormatNote(note) })
-		}
-	}
-	return texts
+	return slices.DeleteFunc(r.AdvisedNotes(), func(n diag.Note) bool { return slices.Contains(omitted, n.Code) })
 }
 
 func newTraffic(client diag.Client, was, now *simulate.Result) Traffic {
@@ -205,12 +211,12 @@ func newTraffic(client diag.Client, was, now *simulate.Result) Traffic {
 		Before: distribution(was), After: distribution(now), Unit: now.Unit, OldCause: was.Cause, NewCause: now.Cause,
 	}
 	if leavesConnections(was, now) {
-		t.Notes = []string{failover.OpenConnections}
+		t.AddNotes(diag.Note{Code: "open-connections", Text: failover.OpenConnections})
 	}
 	// A circuit breaker of zero in the old version would read as an outage of the new one.
 	for _, note := range slices.Concat(comparedNotes(was, "circuit-breaker"), comparedNotes(now)) {
-		if !slices.Contains(t.Notes, note) {
-			t.Notes = append(t.Notes, note)
+		if !slices.Contains(t.Notes, note.Format(nil)) {
+			t.AddNotes(note)
 		}
 	}
 	// A rejected version balances nothing, and its policy may only be the default in place of a misspelt name.

@@ -1,9 +1,9 @@
 package diff
 
 import (
-	"fmt"
 	"strings"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
@@ -29,7 +29,7 @@ func (r *Result) noteUndecoded(side *eds.Resource) map[string]bool {
 	paths := map[string]bool{}
 	for i, p := range side.UndecodedValues() {
 		if i == 0 {
-			r.Notes = append(r.Notes, fmt.Sprintf("%s: %s cannot be decoded, so the comparison is incomplete: %s", side.File, p.Path, p.Message))
+			r.AddNotes(diag.Notef("undecoded", "%s: %s cannot be decoded, so the comparison is incomplete: %s", side.File, p.Path, p.Message))
 		}
 		for n := range p.Path {
 			paths[p.Path[:n+1].String()] = true

@@ -13,18 +13,18 @@ import (
 func structure(r *eds.Resource) eds.Detail { return r.Shows() & (eds.ShowsPlacement | eds.ShowsPolicy) }
 
 // notCompared names what the less detailed side of a pair cannot tell.
-func notCompared(p Pair) []string {
+func notCompared(p Pair) string {
 	switch both := p.Old.Shows() & p.New.Shows(); {
 	case !both.Has(eds.ShowsPlacement):
-		return []string{"only addresses and health are compared: the host list lacks weights, localities, priorities, metadata and policy"}
+		return "only addresses and health are compared: the host list lacks weights, localities, priorities, metadata and policy"
 	case !both.Has(eds.ShowsPolicy):
-		return []string{"not compared, because /clusters lacks them: locality weights, metadata, additional addresses, health check settings and policy"}
+		return "not compared, because /clusters lacks them: locality weights, metadata, additional addresses, health check settings and policy"
 	case !both.Has(eds.ShowsDraining):
-		return []string{"not compared, because a config dump lacks them: DRAINING versus UNHEALTHY, locality metadata, proximity, health check addresses, endpoint_stale_after and weighted_priority_health"}
+		return "not compared, because a config dump lacks them: DRAINING versus UNHEALTHY, locality metadata, proximity, health check addresses, endpoint_stale_after and weighted_priority_health"
 	case p.Old.Reported() != p.New.Reported():
-		return []string{"not compared, because Envoy does not report them: locality metadata, proximity, health check addresses, endpoint_stale_after and weighted_priority_health"}
+		return "not compared, because Envoy does not report them: locality metadata, proximity, health check addresses, endpoint_stale_after and weighted_priority_health"
 	}
-	return nil
+	return ""
 }
 
 // fillUnknowns takes what one side cannot tell from the other side, so that it neither counts as a change nor moves traffic.

@@ -34,8 +34,8 @@ func (b brief) hasTable(s *impact.Subject, t *diff.Traffic) bool {
 }
 
 // effects returns the tables of the largest moves with the warnings that no reason states, and the notes of the whole report.
-func (b brief) effects(d *Diff) (page blocks, remarks []string) {
-	remarks = slices.Clone(d.InputNotes)
+func (b brief) effects(d *Diff) (page blocks, lines []string) {
+	remarks := d.inputNotes.Behind(d.InputNotes)
 	// A removed host that still serves has a reason. The others were drained first, as they should be.
 	kinds := map[string]bool{"removed-host-kept": !b.showsEverything()}
 	for _, r := range slices.Concat(b.Reasons, b.Accepted) {
@@ -57,17 +57,17 @@ func (b brief) effects(d *Diff) (page blocks, remarks []string) {
 			moving = append(moving, s)
 		}
 		if tabled || !s.Rerouted { // the notes of rerouted requests explain their table
-			remarks = append(remarks, a.Notes...)
+			remarks = append(remarks, a.TypedNotes()...)
 		}
 		for _, t := range a.Traffic {
-			texts := t.Notes
+			notes := t.TypedNotes()
 			if !tabled && s.Rerouted {
-				texts = nil
+				notes = nil
 			}
 			if !b.hasTable(s, &t) {
-				texts = slices.Concat(verdictNotes(&t), texts)
+				notes = slices.Concat(verdictNotes(&t), notes)
 			}
-			parts = append(parts, noted{name: s.Label, notes: plainNotes(texts)})
+			parts = append(parts, noted{name: s.Label, notes: partNotes(notes)})
 		}
 		own, _ := partition(a.Findings, func(f DiffFinding) bool { return !kinds[f.Rule] })
 		if len(b.Subjects) > manyItems {
@@ -77,8 +77,7 @@ func (b brief) effects(d *Diff) (page blocks, remarks []string) {
 	}
 	page = append(b.findings(findings), b.tables(moving))
 	remarks = append(remarks, sharedNotes(parts, b.showAll)...)
-	slices.Sort(remarks)
-	return page, foldNotes(slices.Compact(remarks), b.showsEverything())
+	return page, foldNotes(distinctNotes(remarks), b.showsEverything())
 }
 
 // tables shows the largest moves. Subjects with equal figures, such as a cluster in two environments, share a table.
@@ -126,26 +125,28 @@ func (b brief) tables(moving []*impact.Subject) (page blocks) {
 }
 
 // verdictNotes says what a client does with the two versions, where no reason does.
-func verdictNotes(t *diff.Traffic) []string {
+func verdictNotes(t *diff.Traffic) diag.Notes {
 	switch accept := string(diag.Accept); {
 	case t.Kept:
-		return []string{verdictSentence(t.Client, t.NewVerdict, "the update and keeps the old version", "")}
+		return diag.Notes{{Code: "update-refused", Text: verdictSentence(t.Client, t.NewVerdict, "the update and keeps the old version", "")}}
 	case t.NewVerdict == string(diag.NotApplicable):
-		return []string{verdictSentence(t.Client, t.NewVerdict, "the new version", t.NewMessage)}
+		return diag.Notes{{Code: "not-applicable", Text: verdictSentence(t.Client, t.NewVerdict, "the new version", t.NewMessage)}}
 	case t.NewVerdict == accept && t.OldVerdict != accept:
-		return []string{verdictSentence(t.Client, t.OldVerdict, "the old version", "") + ", but accepts the new one"}
+		return diag.Notes{{Code: "old-refused", Text: verdictSentence(t.Client, t.OldVerdict, "the old version", "") + ", but accepts the new one"}}
 	}
 	return nil
 }
 
 // sharedNotes states each note once. It names the subjects of a note unless all have it.
-func sharedNotes(parts []noted, showAll bool) (texts []string) {
-	for _, equal := range groupBy(remarksOf(parts), func(r remark) string { return r.text }) {
-		names := mapped(equal, func(r remark) string { return r.subject })
+func sharedNotes(parts []noted, showAll bool) (notes diag.Notes) {
+	for _, equal := range groupBy(remarksOf(parts), remark.line) {
+		names := mapped(equal, func(r remark) string { return r.part })
 		slices.Sort(names)
-		texts = append(texts, equal[0].text+affixes{" (", ")"}.around(listOf(names, showAll)))
+		n := equal[0].Note
+		n.Text += affixes{" (", ")"}.around(listOf(names, showAll))
+		notes = append(notes, n)
 	}
-	return texts
+	return notes
 }
 
 // withoutSourceNotes returns a copy of the diff without the notes that name the files of clusters and nodes. They stay if
@@ -165,8 +166,9 @@ func (d *Diff) withoutSourceNotes() *Diff {
 			if t.Before == nil || t.After == nil || len(t.Clusters) == 0 && (len(t.Before.Notes) == 0) != (len(t.After.Notes) == 0) {
 				continue
 			}
-			sources := slices.Concat(t.Before.Notes, t.After.Notes)
-			t.Notes = slices.DeleteFunc(slices.Clone(t.Notes), func(note string) bool { return slices.Contains(sources, note) })
+			kept := slices.DeleteFunc(t.TypedNotes(), func(n diag.Note) bool { return n.Source != "" })
+			t.Notes = nil
+			t.AddNotes(kept...)
 		}
 	}
 	return &out

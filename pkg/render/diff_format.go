@@ -26,6 +26,14 @@ type Diff struct {
 	Gate *impact.Verdict
 	// RepositoryPath is as in Validation.
 	RepositoryPath func(file string) string
+
+	inputNotes diag.Notes // behind InputNotes
+}
+
+// AddInputNotes appends to InputNotes.
+func (d *Diff) AddInputNotes(notes ...diag.Note) {
+	d.inputNotes = append(d.inputNotes.Behind(d.InputNotes), notes...)
+	d.InputNotes = d.inputNotes.Format(nil)
 }
 
 // DiffAssignment is one assignment of a Diff, with what the update will not do.
@@ -191,11 +199,12 @@ func (p diffParts) changeLines(changes []diff.Change) (lines []changeLine) {
 }
 
 // Notes returns the distinct notes about what could not be compared.
-func (d *Diff) Notes() []string {
-	notes := slices.Clone(d.InputNotes)
+func (d *Diff) Notes() []string { return d.typedNotes().Format(nil) }
+
+func (d *Diff) typedNotes() diag.Notes {
+	notes := d.inputNotes.Behind(d.InputNotes)
 	for _, a := range d.Assignments {
-		notes = append(notes, a.Notes...)
+		notes = append(notes, a.TypedNotes()...)
 	}
-	slices.Sort(notes)
-	return slices.Compact(notes)
+	return distinctNotes(notes)
 }

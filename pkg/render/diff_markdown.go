@@ -45,7 +45,7 @@ func diffMarkdown(w io.Writer, d *Diff, o Options) error {
 		group(notComputedHeading, groups.notComputed, true, notComputedBytes))
 
 	var eachNote blocks
-	for _, note := range foldNotes(d.Notes(), o.showsEverything()) {
+	for _, note := range foldNotes(d.typedNotes(), o.showsEverything()) {
 		eachNote.add(notes{texts: []string{note}})
 	}
 	tail := joinNonEmpty("\n", group(noEffectHeading, groups.noEffect, false, noEffectBytes),

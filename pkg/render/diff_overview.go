@@ -72,10 +72,10 @@ func diffOverview(group []DiffAssignment) blocks {
 	for _, s := range all {
 		findings = append(findings, namedFindings(s.Name, s.Findings)...)
 		if s.severity == refused {
-			remarks = append(remarks, remark{s.details, s.Name})
+			remarks = append(remarks, remark{diag.Note{Code: s.status, Text: s.details}, s.Name})
 		}
 		for _, t := range s.Traffic {
-			remarks = append(remarks, mapped(t.Notes, func(note string) remark { return remark{note, s.Name} })...)
+			remarks = append(remarks, mapped(t.TypedNotes(), func(n diag.Note) remark { return remark{n, s.Name} })...)
 		}
 	}
 	return blocks{g, diffParts{}.findings(findings), gap{}, notes{texts: foldRemarks(remarks), wrap: wrapOnTerminal}}

@@ -4,6 +4,7 @@ import (
 	"io"
 	"slices"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 )
 
@@ -31,7 +32,7 @@ func diffText(w io.Writer, d *Diff, o Options) error {
 		page.add(heading{title: noEffectHeading + ":"}, parts.group(groups.noEffect))
 	}
 	if !d.Same() {
-		page.add(notes{texts: foldNotes(d.Notes(), o.showsEverything()), wrap: wrapAlways})
+		page.add(notes{texts: foldNotes(d.typedNotes(), o.showsEverything()), wrap: wrapAlways})
 	}
 	return writeText(w, o, page, end)
 }
@@ -119,7 +120,9 @@ func (c changeLine) paragraph(indent, owner string) paragraph {
 // findings has one block for each finding. Many that say the same about different hosts share one.
 func (p diffParts) findings(findings []DiffFinding) (page blocks) {
 	if !p.showsEverything() {
-		similar := groupSimilar(findings, func(f DiffFinding) string { return f.Severity.String() + " " + f.Message })
+		similar := fold(findings, func(f DiffFinding) diag.Note {
+			return diag.Note{Code: f.Rule + " " + f.Severity.String(), Text: f.Message}
+		})
 		findings = mapped(similar, func(same []DiffFinding) DiffFinding {
 			f := same[0]
 			f.Message += andSimilar(len(same)-1, "--show-all")

@@ -1,7 +1,6 @@
 package render
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -25,12 +24,13 @@ func Edit(w io.Writer, r *rewrite.Report, o Options) error {
 		page.add(editChanges(c, o.Verbose))
 	}
 	parts := diffParts{medium: inText, verbose: o.Verbose}
-	allNotes := slices.Clone(r.Notes)
+	allNotes := []noted{{file: r.File, notes: partNotes(r.Notes)}}
 	several := slices.ContainsFunc(r.Changes, func(c rewrite.Changes) bool { return c.Name != r.Changes[0].Name })
 	for i := range r.Effects {
 		e := &r.Effects[i]
 		if e.NewVerdict != string(diag.Accept) {
-			allNotes = append(allNotes, "the effect on traffic is unknown: "+e.Client+" does not accept "+e.Assignment)
+			unknown := diag.Notef("effect-unknown", "the effect on traffic is unknown: %s does not accept %s", e.Client, e.Assignment)
+			allNotes = append(allNotes, noted{notes: []partNote{{Note: unknown}}})
 			continue
 		}
 		if !slices.ContainsFunc(e.Modes(), func(t *diff.Traffic) bool { return showsEffect(*t) }) {
@@ -40,35 +40,41 @@ func Edit(w io.Writer, r *rewrite.Report, o Options) error {
 			page.add(heading{title: e.Assignment})
 		}
 		page.add(parts.shareTables(&e.Traffic, joinNonEmpty(", ", labelled("cluster", e.Cluster), labelled("subset", e.Subset))))
-		allNotes = append(allNotes, e.Notes...)
+		allNotes = append(allNotes, noted{name: e.Assignment, file: r.File, notes: partNotes(e.TypedNotes())})
 	}
 	page.add(unappliedBlocks(r.Unapplied, o.Verbose))
 	remarks := slices.Collect(slices.Chunk(r.Remarks, 1))
 	if !o.Verbose {
-		remarks = groupSimilar(r.Remarks, func(r rewrite.Remark) string { return r.Text })
+		remarks = fold(r.Remarks, func(r rewrite.Remark) diag.Note { return r.Note })
 	}
 	for _, same := range remarks {
 		label := span{text: "note"}
 		if same[0].IsWarning {
 			label = severitySpan(diag.Warning)
 		}
-		page.add(paragraph{text: spans{label, {text: ": " + same[0].Text + andSimilar(len(same)-1, "-v")}}, hang: 2, wrap: wrapOnTerminal})
+		page.add(paragraph{text: spans{label, {text: ": " + same[0].Format(nil) + andSimilar(len(same)-1, "-v")}}, hang: 2, wrap: wrapOnTerminal})
 	}
-	ofFile := []noted{{file: r.File, notes: plainNotes(allNotes)}}
 	if !o.Verbose {
-		omitExpectedSources(ofFile)
+		omitExpectedSources(allNotes)
 	}
-	distinct, _ := notesOnce(ofFile, true)
-	return writeText(w, o, page, notes{texts: distinct[0], wrap: wrapOnTerminal})
+	var distinct []string
+	for _, part := range allNotes {
+		for _, n := range part.notes {
+			if line := n.Format(nil); !slices.Contains(distinct, line) {
+				distinct = append(distinct, line)
+			}
+		}
+	}
+	return writeText(w, o, page, notes{texts: distinct, wrap: wrapOnTerminal})
 }
 
 func editChanges(c rewrite.Changes, verbose bool) (page blocks) {
 	add := func(message string) {
 		page.add(paragraph{text: spans{strong(c.Name), {text: ": " + message}}, hang: 2, wrap: wrapOnTerminal})
 	}
-	messages := c.Messages
+	messages := c.Notes.Format(nil)
 	if shownOf(len(messages), maxEditItems, verbose) < len(messages) {
-		messages = countedMessages(messages)
+		messages = countedChanges(c.Notes)
 	}
 	for _, message := range messages {
 		add(message)
@@ -76,22 +82,23 @@ func editChanges(c rewrite.Changes, verbose bool) (page blocks) {
 	return page
 }
 
-// countedMessages counts the changes that do the same to different hosts. Messages have the form "SUBJECT: ACTION (DETAILS)".
-func countedMessages(messages []string) (counted []string) {
-	action := func(message string) string {
-		message, _, _ = strings.Cut(message, " (")
-		_, rest, _ := strings.Cut(message, ": ")
-		return cmp.Or(rest, message)
+// countedChanges counts the changes that do the same to different hosts, which are their subjects.
+func countedChanges(changes diag.Notes) (counted []string) {
+	withoutDetails := func(n diag.Note) diag.Note {
+		if slices.Contains([]string{"added", "removed", "moved"}, n.Code) {
+			n.Text = n.Code
+		}
+		return n
 	}
-	for _, same := range groupBy(messages, func(message string) string { return withoutValues(action(message)) }) {
-		subject, _, _ := strings.Cut(same[0], ": ")
-		switch isHost := !strings.Contains(subject, " "); {
+	action := func(n diag.Note) string { return withoutDetails(n).Text }
+	for _, same := range fold(changes, withoutDetails) {
+		switch {
 		case len(same) <= fewItems:
-			counted = append(counted, same...)
-		case isHost && len(groupBy(same, action)) == 1:
+			counted = append(counted, diag.Notes(same).Format(nil)...)
+		case same[0].Subject != "" && len(groupBy(same, action)) == 1:
 			counted = append(counted, fmt.Sprintf("%d hosts: %s", len(same), action(same[0])))
 		default:
-			counted = append(counted, fmt.Sprintf("%d changes such as %s", len(same), same[0]))
+			counted = append(counted, fmt.Sprintf("%d changes such as %s", len(same), same[0].Format(nil)))
 		}
 	}
 	return append(counted, "-v lists each one")
@@ -101,7 +108,7 @@ func countedMessages(messages []string) (counted []string) {
 func unappliedBlocks(all []diag.Finding, verbose bool) (page blocks) {
 	shown := all
 	if !verbose {
-		similar := groupSimilar(all, func(f diag.Finding) string { return fmt.Sprintf("%q %s", f.Resource, f.Message) })
+		similar := fold(all, func(f diag.Finding) diag.Note { return diag.Note{Code: f.Rule, Subject: f.Resource, Text: f.Message} })
 		shown = mapped(similar, func(same []diag.Finding) diag.Finding {
 			f := same[0]
 			f.Message += andSimilar(len(same)-1, "-v")

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 )
 
@@ -88,44 +88,45 @@ func pointersTo[T any](items []T) []*T {
 	return pointers
 }
 
-// groupSimilar collects the items whose texts are equal, and more than a few whose texts differ only in values.
-func groupSimilar[T any](items []T, text func(T) string) [][]T {
-	keys := map[string]string{}
-	for _, kind := range groupBy(mapped(items, text), withoutValues) {
-		variants := groupBy(kind, withoutNumbers)
-		if len(variants) > maxVariants {
-			variants = [][]string{kind}
+// fold groups the items whose notes are equal, and more than a few whose notes are of one kind. Each group starts with its
+// largest note. A kind that has only a few different texts, in however many places, keeps them apart.
+func fold[T any](items []T, note func(T) diag.Note) [][]T {
+	type key struct{ kind, text, line string }
+	type entry struct {
+		item T
+		size float64
+		key
+	}
+	entries := pointersTo(mapped(items, func(item T) entry {
+		n := note(item)
+		return entry{item, n.Size, key{n.Kind(), n.Text, n.Format(nil)}}
+	}))
+	for _, kind := range groupBy(entries, func(e *entry) string { return e.kind }) {
+		variants := groupBy(kind, func(e *entry) string { return e.text })
+		if len(variants) > fewItems {
+			variants = [][]*entry{kind}
 		}
 		for _, similar := range variants {
-			if len(similar) <= fewItems {
-				continue
-			}
-			for _, s := range similar {
-				keys[s] = similar[0]
+			isMany := len(groupBy(similar, func(e *entry) string { return e.line })) > fewItems
+			for _, e := range similar {
+				if isMany {
+					e.key = similar[0].key
+				} else {
+					e.key = key{line: e.line}
+				}
 			}
 		}
 	}
-	return groupBy(items, func(item T) string { return cmp.Or(keys[text(item)], text(item)) })
+	return mapped(groupBy(entries, func(e *entry) key { return e.key }), func(group []*entry) []T {
+		largestFirst := worstFirst(group, func(e *entry) float64 { return e.size })
+		return mapped(largestFirst, func(e *entry) T { return e.item })
+	})
 }
 
 // withoutNumbers is the key of texts that differ only in their figures and addresses.
 func withoutNumbers(text string) string {
 	hasDigit := func(word string) bool { return strings.ContainsAny(word, "0123456789") }
 	return strings.Join(slices.DeleteFunc(strings.Fields(text), hasDigit), " ")
-}
-
-// withoutValues is like withoutNumbers, but also ignores what the texts quote.
-func withoutValues(text string) string {
-	var kept strings.Builder
-	for start := strings.IndexByte(text, '"'); start >= 0; start = strings.IndexByte(text, '"') {
-		quoted, err := strconv.QuotedPrefix(text[start:])
-		if err != nil {
-			break
-		}
-		kept.WriteString(text[:start])
-		text = text[start+len(quoted):]
-	}
-	return withoutNumbers(kept.String() + text)
 }
 
 // shownOf returns how many of n items are shown under a limit, if that is not 0. It never hides just one, since the line

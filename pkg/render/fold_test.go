@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -16,18 +17,27 @@ func TestShortlistKeepsEveryKind(t *testing.T) {
 	}
 }
 
-func TestFoldNotesKeepsADifferentNote(t *testing.T) {
-	var texts []string
+func TestFoldNotes(t *testing.T) {
+	var notes diag.Notes
 	for i := range 20 {
-		texts = append(texts, fmt.Sprintf(`no field "health" (and %d more)`, i), fmt.Sprintf(`cluster "%c" is idle`, 'a'+i))
+		file := fmt.Sprintf("%c.yaml", 'a'+i)
+		overload := diag.Notef("overload", "a host gets %d times its load", 2+i%7)
+		overload.Size = float64(2 + i%7)
+		notes = append(notes, diag.Note{Code: "unknown-field", File: file, Text: `no field "health"`}, overload.About(file))
 	}
-	texts = append(texts, `no field "wieght" (and 1 more)`)
+	notes = append(notes, diag.Note{Code: "unknown-field", File: "z.yaml", Text: `no field "wieght"`})
+	for i := range 4 {
+		notes = append(notes, diag.Note{Text: fmt.Sprint("no code ", i)})
+	}
+	notes = append(notes, diag.Notef("overload", "another statement with the same code"))
 	want := []string{
-		`no field "health" (and 0 more); --show-all lists 19 more like this`,
-		`cluster "a" is idle; --show-all lists 19 more like this`,
-		`no field "wieght" (and 1 more)`,
+		`a.yaml: no field "health"; --show-all lists 19 more like this`,
+		"g.yaml: a host gets 8 times its load; --show-all lists 19 more like this",
+		`z.yaml: no field "wieght"`,
+		"no code 0", "no code 1", "no code 2", "no code 3",
+		"another statement with the same code",
 	}
-	if got := foldNotes(texts, false); !slices.Equal(got, want) {
+	if got := foldNotes(notes, false); !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -18,15 +19,16 @@ type noted struct {
 	notes       []partNote
 }
 
-// partNote is a note with its advice.
+// partNote is a note with its advice. Its subject is kept aside, so that equal notes about several can be stated once.
 type partNote struct {
-	text, subject string
-	ofCluster     bool // the subject means the same in every part
+	diag.Note
+	subject   string
+	ofCluster bool // the subject means the same in every part
 }
 
 // repeatedNote is a note together with everything that it is about.
 type repeatedNote struct {
-	text        string
+	diag.Note
 	first, last int // parts
 	subjects    []string
 	ownSubject  string // the first subject, without the name of its part
@@ -35,15 +37,16 @@ type repeatedNote struct {
 }
 
 // notesOnce states each note once: with its part if only that one has it, and otherwise among the shared notes.
-func notesOnce(parts []noted, showAll bool) (own [][]string, shared []string) {
+func notesOnce(parts []noted, showAll bool) (own []diag.Notes, shared diag.Notes) {
 	var order []*repeatedNote
 	byText := map[string]*repeatedNote{}
 	for i, part := range parts {
 		for _, n := range part.notes {
-			r := byText[n.text]
+			line := n.Format(nil)
+			r := byText[line]
 			if r == nil {
-				r = &repeatedNote{text: n.text, first: i, ownSubject: cmp.Or(n.subject, part.name), isSubject: map[string]bool{}}
-				byText[n.text] = r
+				r = &repeatedNote{Note: n.Note, first: i, ownSubject: cmp.Or(n.subject, part.name), isSubject: map[string]bool{}}
+				byText[line] = r
 				order = append(order, r)
 			}
 			subject := cmp.Or(n.subject, part.name)
@@ -57,7 +60,7 @@ func notesOnce(parts []noted, showAll bool) (own [][]string, shared []string) {
 			r.qualified = r.qualified || n.subject != ""
 		}
 	}
-	own = make([][]string, len(parts))
+	own = make([]diag.Notes, len(parts))
 	for _, r := range order {
 		switch first, last := parts[r.first], parts[r.last]; {
 		case first.name != last.name || first.place != last.place:
@@ -65,22 +68,24 @@ func notesOnce(parts []noted, showAll bool) (own [][]string, shared []string) {
 		case len(r.subjects) > 1:
 			own[r.first] = append(own[r.first], r.listed(showAll))
 		case r.qualified:
-			own[r.first] = append(own[r.first], r.ownSubject+": "+r.text)
+			own[r.first] = append(own[r.first], r.About(r.ownSubject))
 		default:
-			own[r.first] = append(own[r.first], r.text)
+			own[r.first] = append(own[r.first], r.Note)
 		}
 	}
 	return own, shared
 }
 
 // listed returns the note followed by its subjects.
-func (r *repeatedNote) listed(showAll bool) string {
+func (r *repeatedNote) listed(showAll bool) diag.Note {
 	const maxSubjects = 5
 	subjects, more := r.subjects, ""
 	if !showAll && len(subjects) > maxSubjects {
 		subjects, more = subjects[:maxSubjects], fmt.Sprintf("; %d more", len(subjects)-maxSubjects)
 	}
-	return fmt.Sprintf("%s (%s%s)", r.text, strings.Join(subjects, "; "), more)
+	n := r.Note
+	n.Text += " (" + strings.Join(subjects, "; ") + more + ")"
+	return n
 }
 
 func (s *Simulation) noted(o Options) []noted {
@@ -101,16 +106,17 @@ func (s *Simulation) withNotesOnce(o Options) (*Simulation, []string) {
 	out.Results = slices.Clone(s.Results)
 	for i, r := range s.Results {
 		out.Results[i] = new(*r)
-		out.Results[i].Notes = own[i]
+		out.Results[i].Notes = nil
+		out.Results[i].AddNotes(own[i]...)
 	}
-	return &out, shared
+	return &out, shared.Format(nil)
 }
 
 // withNotesOnce is like that of a Simulation.
 func (s *Sweeps) withNotesOnce(o Options) (*Sweeps, []string) {
 	parts := make([]noted, len(s.Sweeps))
 	for i, sweep := range s.Sweeps {
-		parts[i] = noted{name: sweep.Name, place: sweep.File, file: sweep.File, notes: plainNotes(sweep.Notes)}
+		parts[i] = noted{name: sweep.Name, place: sweep.File, file: sweep.File, notes: partNotes(sweep.TypedNotes())}
 	}
 	if !o.Verbose {
 		omitExpectedSources(parts)
@@ -120,9 +126,10 @@ func (s *Sweeps) withNotesOnce(o Options) (*Sweeps, []string) {
 	out.Sweeps = make([]*simulate.Sweep, len(s.Sweeps))
 	for i, sweep := range s.Sweeps {
 		out.Sweeps[i] = new(*sweep)
-		out.Sweeps[i].Notes = own[i]
+		out.Sweeps[i].Notes = nil
+		out.Sweeps[i].AddNotes(own[i]...)
 	}
-	return &out, shared
+	return &out, shared.Format(nil)
 }
 
 // withNotesOnce returns a copy of the diff in which the notes that several subjects share are among InputNotes.
@@ -142,36 +149,30 @@ func (d *Diff) withNotesOnce(showAll bool) *Diff {
 		a.Result = new(*a.Result)
 		a.Traffic = slices.Clone(a.Traffic)
 		for j := range a.Traffic {
-			parts, traffic = append(parts, noted{name: a.Name, notes: plainNotes(a.Traffic[j].Notes)}), append(traffic, &a.Traffic[j])
+			parts, traffic = append(parts, noted{name: a.Name, notes: partNotes(a.Traffic[j].TypedNotes())}), append(traffic, &a.Traffic[j])
 		}
 	}
 	own, shared := notesOnce(parts, showAll)
 	for i, t := range traffic {
-		t.Notes = own[i]
+		t.Notes = nil
+		t.AddNotes(own[i]...)
 	}
-	out.InputNotes = slices.Concat(d.InputNotes, shared)
+	out.AddInputNotes(shared...)
 	return &out
 }
 
-func resultNotes(r *simulate.Result) []partNote {
-	notes := plainNotes(r.Notes)
-	for i, n := range r.TypedNotes() {
+func resultNotes(r *simulate.Result) (notes []partNote) {
+	for _, n := range r.AdvisedNotes() {
 		if n.Code == scenario.ViolationNote { // they come last, and the command reports them itself
-			return notes[:i]
+			break
 		}
-		if r.FormatNote(n) == r.Notes[i] { // unless the caller has reworded it
-			notes[i] = partNote{subject: n.Subject, ofCluster: r.IsAboutCluster(n)}
-			n.Subject = ""
-			notes[i].text = r.FormatNote(n)
-		}
+		own := partNote{n, n.Subject, r.IsAboutCluster(n)}
+		own.Subject = ""
+		notes = append(notes, own)
 	}
 	return notes
 }
 
-func plainNotes(texts []string) []partNote {
-	notes := make([]partNote, len(texts))
-	for i, text := range texts {
-		notes[i].text = text
-	}
-	return notes
+func partNotes(notes diag.Notes) []partNote {
+	return mapped(notes, func(n diag.Note) partNote { return partNote{Note: n} })
 }

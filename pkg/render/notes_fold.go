@@ -1,26 +1,29 @@
 package render
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 )
 
-// remark is a sentence about a subject, such as a cluster. The subject is empty if the text says what it is about.
-type remark struct{ text, subject string }
+// remark is a note of a part of a report, such as a cluster. The part is empty if the note says what it is about.
+type remark struct {
+	diag.Note
+	part string
+}
 
-// wording returns the text without the name of the subject.
-func (r remark) wording() string { return strings.ReplaceAll(r.text, `"`+r.subject+`"`, "") }
+func (r remark) line() string { return r.Format(nil) }
 
 // foldRemarks states once what more than a few remarks say with different names or figures.
 func foldRemarks(remarks []remark) (texts []string) {
-	for _, same := range groupSimilar(remarks, remark.wording) {
-		subjects := slices.Compact(mapped(same, func(r remark) string { return r.subject }))
-		text := same[0].text + affixes{" (", ")"}.around(phrase.List(subjects, phrase.Few))
-		if slices.ContainsFunc(same, func(r remark) bool { return r.text != same[0].text }) {
-			text = joinNonEmpty(": ", same[0].subject, same[0].text) + andSimilar(len(same)-1, "--show-all")
+	for _, same := range fold(remarks, func(r remark) diag.Note { return r.Note }) {
+		parts := slices.Compact(mapped(same, func(r remark) string { return r.part }))
+		text := same[0].line() + affixes{" (", ")"}.around(phrase.List(parts, phrase.Few))
+		if len(groupBy(same, remark.line)) > 1 {
+			text = joinNonEmpty(": ", same[0].part, same[0].line()) + andSimilar(len(same)-1, "--show-all")
 		}
 		texts = append(texts, text)
 	}
@@ -36,29 +39,36 @@ func andSimilar(n int, flag string) string {
 }
 
 // foldNotes is foldRemarks for notes that name their subjects.
-func foldNotes(texts []string, showAll bool) []string {
+func foldNotes(notes diag.Notes, showAll bool) []string {
 	if showAll {
-		return texts
+		return notes.Format(nil)
 	}
-	return foldRemarks(mapped(texts, func(text string) remark { return remark{text: text} }))
+	return foldRemarks(mapped(notes, func(n diag.Note) remark { return remark{Note: n} }))
 }
 
 // remarksOf returns the notes of all parts. One that every part has needs no subject.
 func remarksOf(parts []noted) (remarks []remark) {
 	for _, part := range parts {
 		for _, n := range part.notes {
-			remarks = append(remarks, remark{n.text, part.name})
+			remarks = append(remarks, remark{n.Note, part.name})
 		}
 	}
 	subjects := len(groupBy(parts, func(part noted) string { return part.name }))
 	var distinct []remark
-	for _, equal := range groupBy(remarks, func(r remark) string { return r.text }) {
-		bySubject := groupBy(equal, func(r remark) string { return r.subject })
+	for _, equal := range groupBy(remarks, remark.line) {
+		bySubject := groupBy(equal, func(r remark) string { return r.part })
 		if len(bySubject) == subjects {
-			distinct = append(distinct, remark{text: equal[0].text})
+			distinct = append(distinct, remark{Note: equal[0].Note})
 			continue
 		}
 		distinct = append(distinct, mapped(bySubject, func(same []remark) remark { return same[0] })...)
 	}
 	return distinct
+}
+
+// distinctNotes sorts notes by their lines, and leaves out repetitions.
+func distinctNotes(notes diag.Notes) diag.Notes {
+	notes = mapped(groupBy(notes, func(n diag.Note) string { return n.Format(nil) }), func(equal []diag.Note) diag.Note { return equal[0] })
+	slices.SortFunc(notes, func(a, b diag.Note) int { return cmp.Compare(a.Format(nil), b.Format(nil)) })
+	return notes
 }

@@ -2,25 +2,16 @@ package render
 
 import (
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 )
 
-// sourceNote matches the notes of a simulation that only say from which file it took the cluster or the node. Sweeps and
-// diffs keep just the text of their notes.
-var sourceNote = regexp.MustCompile(`^using (cluster ".*"|the node and runtime) from (.+)$`)
-
 // omitExpectedSources removes the notes about the files that were used, unless the choice could surprise: the file is in
 // another part of the tree than the assignment, or the same assignment is also shown with another file.
 func omitExpectedSources(parts []noted) {
-	type choice struct{ name, place, subject, what string }
+	type choice struct{ name, place, subject, code string }
 	choiceIn := func(part *noted, n partNote) (c choice, file string) {
-		match := sourceNote.FindStringSubmatch(n.text)
-		if match == nil {
-			return c, ""
-		}
-		return choice{part.name, part.place, n.subject, match[1]}, match[2]
+		return choice{part.name, part.place, n.subject + n.Subject, n.Code}, n.Source
 	}
 	chosen := map[choice]string{}
 	varies := map[choice]bool{}

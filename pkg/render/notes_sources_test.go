@@ -1,6 +1,10 @@
 package render
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+)
 
 func TestOnlySurprisingSourcesAreNoted(t *testing.T) {
 	t.Parallel()
@@ -17,8 +21,8 @@ func TestOnlySurprisingSourcesAreNoted(t *testing.T) {
 	} {
 		var parts []noted
 		for _, file := range tt.clusters {
-			texts := []string{`using cluster "web" from ` + file, "a limit"}
-			parts = append(parts, noted{name: "web", file: "prod/xds/eds.yaml", notes: plainNotes(texts)})
+			notes := diag.Notes{{Code: "cluster-source", Source: file}, {Text: "a limit"}}
+			parts = append(parts, noted{name: "web", file: "prod/xds/eds.yaml", notes: partNotes(notes)})
 		}
 		omitExpectedSources(parts)
 		got := 0

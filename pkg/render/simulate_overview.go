@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -130,7 +131,7 @@ func (s *Simulation) overviewBlocks(m medium) (page blocks) {
 		page.add(paragraph{text: painted(whatIfLine(whatIfs), yellow), wrap: wrapOnTerminal})
 	}
 	refusals, _ := partition(rows, func(r overviewRow) bool { return r.severity == refused })
-	reasons := foldRemarks(mapped(refusals, func(r overviewRow) remark { return remark{r.details, r.Name} }))
+	reasons := foldRemarks(mapped(refusals, func(r overviewRow) remark { return remark{diag.Note{Code: r.Verdict, Text: r.details}, r.Name} }))
 	limit := overviewRows
 	if len(refusals) > limit { // their rows say nothing but that
 		limit = fewItems

@@ -10,13 +10,17 @@ import (
 
 // mistake is what the findings that a report may fold together have in common.
 type mistake struct {
-	rule, field, wording string
-	severity             diag.Severity
-	envoy                diag.Effect
+	rule, field string
+	severity    diag.Severity
+	envoy, grpc diag.Effect
+	removedAPI  bool
 }
 
 func mistakeOf(f *diag.Finding) mistake {
-	m := mistake{rule: f.Rule, wording: withoutValues(f.Message), severity: f.Severity, envoy: f.Clients[diag.Envoy].Effect}
+	m := mistake{
+		rule: f.Rule, severity: f.Severity, removedAPI: f.RemovedAPI,
+		envoy: f.Clients[diag.Envoy].Effect, grpc: f.Clients[diag.GRPC].Effect,
+	}
 	if last := len(f.Path) - 1; last >= 0 && !f.Path[last].IsKey {
 		m.field = f.Path[last].Name
 	}

@@ -48,7 +48,7 @@ func Why(w io.Writer, format string, r *diagnose.Report, o Options) error {
 	if len(parts) > 0 && !o.ShowAll {
 		p.prose("", plain("--show-all lists a locality's failures cluster by cluster"))
 	}
-	remarks := foldNotes(r.Notes, o.ShowAll)
+	remarks := foldNotes(r.TypedNotes(), o.ShowAll)
 	for _, g := range firstOf(p, r.Unchecked, whyNotes) {
 		p.prose("", plain("not checked: "+oneLine(g.What)))
 		if g.Command != "" {
@@ -91,7 +91,7 @@ func (p *whyPage) causes(causes []*diagnose.Cause) {
 	counts := map[*diagnose.Cause]int{} // by the last cause that is shown of a kind
 	for _, same := range groupBy(causes, func(c *diagnose.Cause) kind { return kind{c.Code, c.Effect} }) {
 		limit := shownOf(len(same), whyCausesPerCode, p.showAll)
-		shown, rest := samples(same, limit, func(c *diagnose.Cause) string { return withoutValues(c.Fix) })
+		shown, rest := samples(same, limit, func(c *diagnose.Cause) string { return c.Fix })
 		counts[shown[len(shown)-1]] = len(rest)
 		for _, c := range rest {
 			isHidden[c] = true

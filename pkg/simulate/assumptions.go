@@ -3,6 +3,7 @@ package simulate
 import (
 	"fmt"
 	"slices"
+	"strconv"
 
 	bootstrapv3 "github.com/envoyproxy/go-control-plane/envoy/config/bootstrap/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
@@ -30,13 +31,13 @@ func (s *run) noteInput(r *eds.Resource) {
 func (s *run) noteCluster(r *eds.Resource) {
 	name, b := r.Cluster.Message.GetName(), r.Surroundings()
 	if file := r.Cluster.File; file != "" && (file != r.File || r.NamedBy != nil && name != r.Name) {
-		s.result.note("cluster-source", "using cluster %q from %s", name, file)
+		s.result.noteSource("cluster-source", "cluster "+strconv.Quote(name), file)
 	}
 	if b == nil || b.File == r.Cluster.File || r.Origin != eds.OriginCDS {
 		return
 	}
 	if r.Bootstrap == nil {
-		s.result.note("node-source", "using the node and runtime from %s", b.File)
+		s.result.noteSource("node-source", "the node and runtime", b.File)
 	}
 	if len(b.Named(name)) > 0 {
 		s.result.note("static-cluster-wins", "Envoy ignores this CDS cluster, because %s has a static cluster named %q", b.File, name)

@@ -1,7 +1,6 @@
 package simulate
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -33,6 +32,11 @@ func (r *Result) TypedNotes() diag.Notes {
 	return notes
 }
 
+// AdvisedNotes is like TypedNotes, but the texts include Options.Advice and any change that was made to Notes.
+func (r *Result) AdvisedNotes() diag.Notes {
+	return r.TypedNotes().WithAdvice(r.advice).Behind(r.Notes)
+}
+
 // FormatNote returns a note as it appears in Notes.
 func (r *Result) FormatNote(n diag.Note) string { return n.Format(r.advice) }
 
@@ -45,7 +49,14 @@ func (r *Result) note(code, format string, args ...any) { r.ask("", code, format
 
 // ask adds a note that more input would resolve.
 func (r *Result) ask(needs diag.Input, code, format string, args ...any) {
-	r.AddNotes(diag.Note{Code: code, Text: fmt.Sprintf(format, args...), Needs: needs})
+	n := diag.Notef(code, format, args...)
+	n.Needs = needs
+	r.AddNotes(n)
+}
+
+// noteSource says that the result took some of its settings from another file.
+func (r *Result) noteSource(code, what, file string) {
+	r.AddNotes(diag.Note{Code: code, Text: "using " + what + " from " + file, Source: file})
 }
 
 func (r *Result) noteMissed() {

@@ -28,7 +28,18 @@ type Sweep struct {
 	Clusters []string `json:"clusters,omitempty"`
 	Notes    []string `json:"notes,omitempty"`
 	WhatIfs  []string `json:"what_ifs,omitempty"` // as in Result
+
+	notes diag.Notes // behind Notes
 }
+
+// AddNotes appends to Notes.
+func (s *Sweep) AddNotes(notes ...diag.Note) {
+	s.notes = append(s.TypedNotes(), notes...)
+	s.Notes = append(slices.Clip(s.Notes), diag.Notes(notes).Format(nil)...)
+}
+
+// TypedNotes returns the note behind each entry of Notes.
+func (s *Sweep) TypedNotes() diag.Notes { return s.notes.Behind(s.Notes) }
 
 // SweepPoint is the traffic with some endpoints failed.
 type SweepPoint struct {
@@ -93,7 +104,7 @@ func RunSweepFunc(simulate func(*Options) (*Result, error), o *Options, s select
 			out.Clusters = append(out.Clusters, p.Cluster)
 		}
 	}
-	out.Notes = slices.Clone(first.Notes)
+	out.AddNotes(first.AdvisedNotes()...)
 	seen := first.TypedNotes()
 	for _, n := range sweepCounts(len(refs)) {
 		options.Changes = append(slices.Clone(o.Changes), Change{Kind: Fail, Selector: s, Count: &n})
@@ -104,7 +115,7 @@ func RunSweepFunc(simulate func(*Options) (*Result, error), o *Options, s select
 		out.Points = append(out.Points, sweepPoint(result, first.Priorities, selection, n))
 		for _, note := range result.TypedNotes() {
 			if seen.Add(note) {
-				out.Notes = append(out.Notes, note.About(fmt.Sprintf("with %d failed", n)).Format(o.Advice))
+				out.AddNotes(diag.Notes{note.About(fmt.Sprintf("with %d failed", n))}.WithAdvice(o.Advice)...)
 			}
 		}
 	}

@@ -309,7 +309,9 @@ func (s *splitter) note(code, format string, args ...any) { s.ask("", code, form
 
 // ask adds a note that more input would resolve.
 func (s *splitter) ask(needs diag.Input, code, format string, args ...any) {
-	s.TypedNotes.Add(diag.Note{Code: code, Text: fmt.Sprintf(format, args...), Needs: needs})
+	n := diag.Notef(code, format, args...)
+	n.Needs = needs
+	s.TypedNotes.Add(n)
 }
 
 func (s *splitter) step(format string, args ...any) {

@@ -212,16 +212,11 @@ func (c *cluster) add(t typed) {
 	c.objects, c.byKey[objectKey{h.Kind, h.Metadata.Namespace, h.Metadata.Name}] = append(c.objects, t), t
 }
 
-// The words by which IsAssumption knows two kinds of notes.
-const (
-	assumedPrefix         = "it is assumed that "
-	defaultSettingsSuffix = " with the default mesh settings"
-)
+// assumptionCode is the code of the notes that only say what a translation takes for granted.
+const assumptionCode = "istio-assumption"
 
 // IsAssumption reports whether a note only says what a simulation takes for granted, and names nothing that was left out.
-func IsAssumption(n diag.Note) bool {
-	return n.Code == ReplicasNote || n.Code == noteCode && (strings.HasPrefix(n.Text, assumedPrefix) || strings.HasSuffix(n.Text, defaultSettingsSuffix))
-}
+func IsAssumption(n diag.Note) bool { return n.Code == ReplicasNote || n.Code == assumptionCode }
 
 // noteCode is the code of the notes about a translation.
 const noteCode = "istio-translation"
@@ -230,9 +225,9 @@ func (c *cluster) note(format string, args ...any) { c.ask("", format, args...) 
 
 // ask adds a note that more input would resolve.
 func (c *cluster) ask(needs diag.Input, format string, args ...any) {
-	if note := (diag.Note{Code: noteCode, Text: fmt.Sprintf(format, args...), Needs: needs}); !slices.Contains(c.notes, note) {
-		c.notes = append(c.notes, note)
-	}
+	n := diag.Notef(noteCode, format, args...)
+	n.Needs = needs
+	c.notes.Add(n)
 }
 
 // noteList adds a note about some things, unless there are none.

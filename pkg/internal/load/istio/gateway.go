@@ -247,7 +247,7 @@ func (c *cluster) noteGateways(callers []*caller) {
 		facts = append(facts, "Namespaces that are not in the input have no labels")
 	}
 	if len(facts) > 0 {
-		c.note(assumedPrefix+"%s", strings.Join(facts, ", and that "))
+		c.notes.Add(diag.Notef(assumptionCode, "it is assumed that %s", strings.Join(facts, ", and that ")))
 	}
 }
 

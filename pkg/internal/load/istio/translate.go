@@ -176,7 +176,7 @@ func Translate(ctx context.Context, manifests []*Manifest, o *Options) (*Transla
 		return nil, err
 	}
 	c.noteLeftOut()
-	t.Notes = append(diag.Notes{{Code: noteCode, Text: c.describeIstiod(rep)}}, c.notes...)
+	t.Notes = append(diag.Notes{c.describeIstiod(rep)}, c.notes...)
 	t.Invalid = c.invalid
 	return t, nil
 }
@@ -287,20 +287,22 @@ func (c *cluster) request(sidecars []*Sidecar) *request {
 }
 
 // describeIstiod says which istiod translated the objects, and with which settings.
-func (c *cluster) describeIstiod(rep *reply) string {
-	note := "translated by Istio " + rep.Istio + defaultSettingsSuffix
+func (c *cluster) describeIstiod(rep *reply) diag.Note {
+	note := diag.Notef(assumptionCode, "translated by Istio %s with the default mesh settings", rep.Istio)
 	var sources []string
 	for _, o := range c.mesh.sources() {
 		sources = append(sources, o.withPlace())
 	}
 	if len(sources) > 0 {
-		note = fmt.Sprintf("translated by Istio %s with the mesh settings of %s", rep.Istio, strings.Join(sources, " and "))
+		note = diag.Notef(noteCode, "translated by Istio %s with the mesh settings of %s", rep.Istio, strings.Join(sources, " and "))
 	}
 	if len(rep.Variables) > 0 {
-		note += " and with " + strings.Join(slices.Sorted(slices.Values(rep.Variables)), ", ") + " set"
+		note.Code = noteCode
+		note.Text += " and with " + strings.Join(slices.Sorted(slices.Values(rep.Variables)), ", ") + " set"
 	}
 	if other := c.otherRelease(rep.Istio); other != "" {
-		note += fmt.Sprintf("; the Pods run Istio %s, which may behave differently", other)
+		note.Code = noteCode
+		note.Text += fmt.Sprintf("; the Pods run Istio %s, which may behave differently", other)
 	}
 	return note
 }

@@ -177,7 +177,7 @@ func Summarize(inputs []Input) Summary {
 	s.gaps.addParts(s.settings)
 	s.gaps.addScripts(s.generated)
 	s.Unchecked = slices.Concat(unread, s.gaps.names())
-	maps.DeleteFunc(s.gaps, func(g gap, _ map[string]bool) bool { return !slices.Contains(grpcGaps, g.noun) })
+	maps.DeleteFunc(s.gaps, func(g gap, _ map[string]bool) bool { return !g.forGRPC })
 	s.UncheckedGRPC = slices.Concat(unread, s.gaps.names())
 	return s.Summary
 }

@@ -23,10 +23,12 @@ type gap struct {
 	noun string
 	// counted is set for scripts and files. They are named first, because edsctl checks nothing in them.
 	counted bool
+	// forGRPC is set if grpc-go may reject the thing too.
+	forGRPC bool
 }
 
-// grpcGaps are the nouns of the parts for which grpc-go has rules that edsctl lacks.
-var grpcGaps = []string{"the ext_proc filter", "the gcp_authn filter", "the rbac filter", "cluster_specifier_plugins", "unknown extension"}
+// checkedByGRPC are the filters for which grpc-go has rules that edsctl lacks.
+var checkedByGRPC = []string{"ext_proc", "gcp_authn", "rbac"}
 
 // gaps holds the distinct instances of each gap.
 type gaps map[gap]map[string]bool
@@ -41,7 +43,7 @@ func (all gaps) add(g gap, instance string) {
 func (all gaps) addMissingFiles(r *eds.Resource) {
 	for _, p := range slices.Concat(r.Problems, r.Around) {
 		if p.Rule == "config-path-not-found" || p.Rule == "eds-path-not-found" {
-			all.add(gap{"missing xDS file", true}, p.Message)
+			all.add(gap{noun: "missing xDS file", counted: true}, p.Message)
 		}
 	}
 }
@@ -67,7 +69,7 @@ const (
 func (all gaps) addScripts(settings []proto.Message) {
 	found := gaps{}
 	found.addParts(settings)
-	for _, g := range []gap{{luaScript, true}, {wasmModule, true}} {
+	for _, g := range []gap{{noun: luaScript, counted: true}, {noun: wasmModule, counted: true}} {
 		for instance := range found[g] {
 			all.add(g, instance)
 		}
@@ -87,7 +89,7 @@ var ordinarySettings = []string{
 func (all gaps) addPart(p Part) {
 	switch m := p.message.(type) {
 	case *anypb.Any: // of an unknown type
-		all.add(gap{"unknown extension", true}, m.GetTypeUrl())
+		all.add(gap{noun: "unknown extension", counted: true, forGRPC: true}, m.GetTypeUrl())
 		return
 	case *filev3.FileAccessLog:
 		all.addLogFile(m.GetPath())
@@ -103,13 +105,14 @@ func (all gaps) addPart(p Part) {
 			all.addPart(inner)
 		}
 	case family.Name() == "lua":
-		all.add(gap{luaScript, true}, p.settings)
+		all.add(gap{noun: luaScript, counted: true}, p.settings)
 	case family.Name() == "wasm":
-		all.add(gap{wasmModule, true}, p.settings)
+		all.add(gap{noun: wasmModule, counted: true}, p.settings)
 	case family.Name() == "tls", family.Name() == "quic":
 		all.addTLS(p.message)
 	case p.isExtension && strings.HasPrefix(string(family), "envoy.extensions.filters."):
-		all.add(gap{noun: "the " + string(family.Name()) + " filter"}, "")
+		name := string(family.Name())
+		all.add(gap{noun: "the " + name + " filter", forGRPC: slices.Contains(checkedByGRPC, name)}, "")
 	case family.Parent() == "envoy.extensions.access_loggers":
 		all.add(gap{noun: "access log settings"}, "")
 	case family == "envoy.config.trace":
@@ -117,13 +120,13 @@ func (all gaps) addPart(p Part) {
 	case family == "envoy.config.metrics", family.Parent() == "envoy.extensions.stat_sinks":
 		all.add(gap{noun: "stats settings"}, "")
 	default:
-		all.add(gap{noun: p.Name}, "")
+		all.add(gap{noun: p.Name, forGRPC: p.Name == "cluster_specifier_plugins"}, "")
 	}
 }
 
 func (all gaps) addLogFile(path string) {
 	if !slices.Contains([]string{"/dev/null", "/dev/stderr", "/dev/stdout"}, path) {
-		all.add(gap{"log file", true}, path)
+		all.add(gap{noun: "log file", counted: true}, path)
 	}
 }
 
@@ -134,7 +137,7 @@ func (all gaps) addTLS(context proto.Message) {
 	}
 	for _, source := range sources {
 		if file := source.GetFilename(); file != "" {
-			all.add(gap{"certificate file", true}, file)
+			all.add(gap{noun: "certificate file", counted: true}, file)
 		} else {
 			all.add(gap{noun: "inline certificates"}, "")
 		}

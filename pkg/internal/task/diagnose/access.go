@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/measured"
@@ -81,7 +82,7 @@ func (d *diagnosis) addAccessLogs(all []loggedRequests) {
 	if unattributed > 0 {
 		d.gap(escape.Count(unattributed, "logged request")+" whose cluster is not known; add %UPSTREAM_CLUSTER% to the log format, or ask without narrowing", "")
 	} else if len(byDestination) == 0 {
-		d.note("the access log has no request that the question is about")
+		d.note("no-logged-request", "the access log has no request that the question is about")
 	}
 	d.addFailedRequests(byDestination, clusters)
 	var observations []*observation.Cluster
@@ -194,7 +195,7 @@ func (d *diagnosis) predict(a *workspace.Assignment, logged []string) (shares ma
 		}
 	}
 	if assumption != "" {
-		d.note(assumption)
+		d.addNotes(diag.Note{Text: assumption})
 	}
 	return shares, untested
 }
@@ -214,7 +215,7 @@ func (d *diagnosis) explainObservation(o *observation.Cluster, configured bool) 
 	}
 	switch {
 	case o.Untested != "":
-		d.note(fmt.Sprintf("the logged shares of %q were not tested: %s", o.Cluster, o.Untested))
+		d.note("shares-untested", "the logged shares of %q were not tested: %s", o.Cluster, o.Untested)
 	case len(evidence) > 0:
 		c := Cause{
 			Code: unevenLoad, Effect: Warning, Subject: o.Cluster, stage: atResponse, Evidence: evidence,
@@ -226,6 +227,6 @@ func (d *diagnosis) explainObservation(o *observation.Cluster, configured bool) 
 		}
 		d.add(c)
 	case !even:
-		d.note(fmt.Sprintf("the %d logged requests to %q differ from %s by no more than sampling error", o.Requests, o.Cluster, expected))
+		d.note("shares-agree", "the %d logged requests to %q differ from %s by no more than sampling error", o.Requests, o.Cluster, expected)
 	}
 }

@@ -1,7 +1,6 @@
 package diagnose
 
 import (
-	"fmt"
 	"maps"
 	"regexp"
 	"slices"
@@ -109,8 +108,8 @@ func (a *auditor) addExpired(l *ledger) {
 		return
 	}
 	if _, authorities := a.expiredCertificates(l.subject); len(authorities) > 0 {
-		a.note(fmt.Sprintf("a CA that %s trusts expired on %s, which affects only the clients whose certificates it issued",
-			l.target, expiryOf(authorities[0]).Format(time.DateOnly)))
+		a.note("ca-expired", "a CA that %s trusts expired on %s, which affects only the clients whose certificates it issued",
+			l.target, expiryOf(authorities[0]).Format(time.DateOnly))
 	}
 	if l.expired == nil {
 		return

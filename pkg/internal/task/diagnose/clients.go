@@ -116,7 +116,9 @@ func joinReports(envoy, grpc *Report) *Report {
 	joined.Causes = append(envoy.Causes, grpc.Causes...)
 	slices.SortStableFunc(joined.Causes, func(a, b *Cause) int { return a.Effect.rank() - b.Effect.rank() })
 	joined.Unchecked = union(envoy.Unchecked, grpc.Unchecked)
-	joined.Notes = union(envoy.Notes, grpc.Notes)
+	for _, n := range grpc.notes {
+		joined.insertNote(len(joined.Notes), n)
+	}
 	return &joined
 }
 

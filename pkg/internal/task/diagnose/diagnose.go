@@ -122,15 +122,13 @@ func (d *diagnosis) find(proxy string, kind admindump.SubjectKind, subject strin
 
 // addNotes words the notes of other packages for this command.
 func (d *diagnosis) addNotes(notes ...diag.Note) {
-	for _, n := range notes {
-		d.note(n.Format(d.Advice))
+	for _, n := range diag.Notes(notes).WithAdvice(d.Advice) {
+		d.insertNote(len(d.Notes), n)
 	}
 }
 
-func (d *diagnosis) note(text string) {
-	if !slices.Contains(d.Notes, text) {
-		d.Notes = append(d.Notes, text)
-	}
+func (d *diagnosis) note(code, format string, args ...any) {
+	d.addNotes(diag.Notef(code, format, args...))
 }
 
 // raiseRoots makes a cause as severe as its consequences, so that it is listed before them.

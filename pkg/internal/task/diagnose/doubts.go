@@ -40,7 +40,7 @@ func (d *diagnosis) applyDoubts() {
 		if x := doubts[c.Evidence[0].File]; x.wholeFile || x.condition != "" && aboutAPI {
 			c.Effect, c.Message, c.gap = Possible, c.Message+" (may not apply if "+x.condition+")", x.Gap
 		} else if c.verdict && !d.VersionKnown && !d.hasLogs() {
-			d.note("another version or a custom build may differ from " + d.clientVersion() + "; its own log settles that")
+			d.note("other-version", "another version or a custom build may differ from %s; its own log settles that", d.clientVersion())
 		}
 	}
 }

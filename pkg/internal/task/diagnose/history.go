@@ -2,7 +2,6 @@ package diagnose
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
@@ -43,6 +42,6 @@ func (a *auditor) addRareFailures() {
 	worst := slices.MaxFunc(a.rare, func(x, y pastFailure) int { return cmp.Compare(x.entry.n, y.entry.n) })
 	a.addEntry(worst.ledger, worst.entry, Warning)
 	if others := sumOf(a.rare, func(f pastFailure) int64 { return f.entry.n }) - worst.entry.n; others > 0 {
-		a.note(fmt.Sprintf("%s counted %s earlier; --observe 0 lists all", a.proxy.Name, escape.Count(int(others), "other failure")))
+		a.note("earlier-failures", "%s counted %s earlier; --observe 0 lists all", a.proxy.Name, escape.Count(int(others), "other failure"))
 	}
 }

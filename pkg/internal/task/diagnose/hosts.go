@@ -208,7 +208,7 @@ func (w *walk) explainHealth(p *part, named bool) {
 	groups := w.impairedHosts(p)
 	for _, g := range groups {
 		if g.code == pendingRemoval {
-			w.note(g.subject(p.Name, "was", "were") + " drained and removed; Envoy keeps such a host until it fails a health check")
+			w.note("drained-host-kept", "%s drained and removed; Envoy keeps such a host until it fails a health check", g.subject(p.Name, "was", "were"))
 		} else if !named {
 			c := p.cause(g.code, Warning, atHost, g.subject(p.Name, "is", "are")+" not healthy: "+g.because, g.fix, g.evidence...)
 			c.outage = g.outage

@@ -78,7 +78,7 @@ func (d *diagnosis) addEvents(f *workspace.File, state []*Cause) {
 			continue
 		}
 		if e.Kind == envoylog.Closed && isRoutine(e) {
-			d.note(fmt.Sprintf("%s:%d: a stream to the control plane ended without an error, as many do at intervals", f.Name, e.Last.Line))
+			d.note("stream-ended", "%s:%d: a stream to the control plane ended without an error, as many do at intervals", f.Name, e.Last.Line)
 			continue
 		}
 		c.Evidence = []Evidence{evidenceOf(f.Name, e)}

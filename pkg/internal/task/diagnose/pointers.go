@@ -2,7 +2,6 @@ package diagnose
 
 import (
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -72,7 +71,7 @@ func (w *walk) pointToIdleHosts() {
 		idle = append(idle, idleHosts(r)...)
 	}
 	if len(idle) > 0 {
-		w.note(fmt.Sprintf("these hosts have had no requests: %s; ask why with --endpoint address=%s", phrase.List(idle, phrase.Few), idle[0]))
+		w.note("idle-hosts", "these hosts have had no requests: %s; ask why with --endpoint address=%s", phrase.List(idle, phrase.Few), idle[0])
 	}
 }
 

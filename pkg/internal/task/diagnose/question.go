@@ -120,7 +120,7 @@ func (w *walk) explainUnknownName(all []workspace.Assignment) error {
 	}
 	mayExplain := func(c *Cause) bool { return c.Subject == "CDS" || c.Subject == w.Name || c.Code == disconnected }
 	if w.hasLogs() || slices.ContainsFunc(w.Causes, mayExplain) {
-		w.note(fmt.Sprintf("the input has no cluster or assignment named %q", w.Name))
+		w.note("name-unknown", "the input has no cluster or assignment named %q", w.Name)
 		return nil
 	}
 	err := fmt.Errorf("--name: no cluster or assignment is named %q", w.Name)
@@ -137,7 +137,7 @@ func (d *diagnosis) narrow() {
 	waits := slices.ContainsFunc(d.Causes, func(c *Cause) bool { return c.Code == warming && d.examined[c.Subject] })
 	d.Causes = slices.DeleteFunc(d.Causes, func(c *Cause) bool { return !d.concerns(c, waits) })
 	if n := before - len(d.Causes); n > 0 {
-		d.note(fmt.Sprintf("%s about other resources left out; ask without --route, --name and --endpoint to see all", escape.Count(n, "cause")))
+		d.note("causes-left-out", "%s about other resources left out; ask without --route, --name and --endpoint to see all", escape.Count(n, "cause"))
 	}
 }
 

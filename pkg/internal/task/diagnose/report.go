@@ -3,6 +3,7 @@ package diagnose
 import (
 	"slices"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 )
@@ -16,8 +17,20 @@ type Report struct {
 	Traffic []*Traffic `json:"traffic,omitempty"`
 	Notes   []string   `json:"notes"`
 
+	notes           diag.Notes // behind Notes
 	hasAPIListeners bool
 	hasClientStatus bool // an input is the saved status of a gRPC process
+}
+
+// TypedNotes returns the note behind each entry of Notes.
+func (r *Report) TypedNotes() diag.Notes { return r.notes.Behind(r.Notes) }
+
+// insertNote puts a note at an index, unless the report has it.
+func (r *Report) insertNote(i int, n diag.Note) {
+	if line := n.Format(nil); !slices.Contains(r.Notes, line) {
+		r.notes = slices.Insert(r.notes, i, n)
+		r.Notes = slices.Insert(r.Notes, i, line)
+	}
 }
 
 // Checked counts what was examined.

@@ -87,7 +87,7 @@ func (w *walk) explainTargets(shares routeShares, proxy string) {
 // explainWholeRoute adds what a route does to all its requests without a cluster being at fault.
 func (w *walk) explainWholeRoute(split *simulate.Split, from origin) {
 	if text := noteText(split.TypedNotes, route.HashedSplit); text != "" {
-		w.note("in " + from.flow.Name + ", " + text)
+		w.note(route.HashedSplit, "in %s, %s", from.flow.Name, text)
 	}
 	for _, m := range split.Route.Matches {
 		status := route.DirectStatus(m)

@@ -221,7 +221,7 @@ func (w *walk) explainSplit(split *simulate.Split, from origin) {
 			return
 		}
 	}
-	w.note(fmt.Sprintf("the proxy answers %s of these requests itself, with a redirect or a direct response", phrase.Percent(split.LocalReply)))
+	w.note("local-reply", "the proxy answers %s of these requests itself, with a redirect or a direct response", phrase.Percent(split.LocalReply))
 }
 
 // explainNoListener accounts for a request that no listener in the input receives.

@@ -198,7 +198,7 @@ func (d *diagnosis) addFact(p *proxy, f *admindump.Fact) {
 func (d *diagnosis) addRemark(f *admindump.Fact) {
 	switch f.Code {
 	case admindump.RejectedEarlier:
-		d.note("the proxy rejected an earlier update of " + f.Subject.String() + ", but its dump shows no error now")
+		d.note("earlier-rejection", "the proxy rejected an earlier update of %s, but its dump shows no error now", f.Subject.String())
 	case admindump.ConnectionUnknown:
 		d.gap("the connection to the control plane, because stats_matcher hides it", saveLog)
 	}
@@ -219,7 +219,7 @@ func (d *diagnosis) completeState(p *proxy) {
 			case admindump.DumpWithoutEndpoints:
 				d.gap(endpointsNotDumped, saveDump)
 			case admindump.PagesDisagree:
-				d.note(problem.Message)
+				d.note(problem.Rule, "%s", problem.Message)
 			}
 		}
 		if c := d.find(p.Name, admindump.OfCluster, clusterName(r), warming); c != nil && usesDNS(r) {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 )
@@ -39,16 +40,16 @@ func (a *auditor) summarize() {
 	blind := !a.showsManagers() && len(a.to.stats[admindump.MeshScope]) == 0
 	unexplained := sumOf(serving, func(l *ledger) int64 { return l.unexplained })
 	if unexplained > 0 && (a.kind != window || failed == 0) {
-		a.note(fmt.Sprintf("the hosts of %s have %s that no cluster counted: either gRPC calls failed, or /clusters and /stats were read at different times",
-			who, escape.Count(int(unexplained), "error")))
+		a.note("uncounted-errors", "the hosts of %s have %s that no cluster counted: either gRPC calls failed, or /clusters and /stats were read at different times",
+			who, escape.Count(int(unexplained), "error"))
 	}
 	if a.kind != window || failed > 0 {
 		a.sawResponses = a.sawResponses || a.kind == window && !blind
 		return
 	}
 	if connections > 0 {
-		a.note(fmt.Sprintf("%s passed %s%s to a host %s; its counters do not show whether each was answered",
-			who, escape.Count(int(connections), "connection"), which, a.period))
+		a.note("connections-passed", "%s passed %s%s to a host %s; its counters do not show whether each was answered",
+			who, escape.Count(int(connections), "connection"), which, a.period)
 	}
 	switch {
 	case requests == 0 && connections > 0:
@@ -58,13 +59,13 @@ func (a *auditor) summarize() {
 	case blind:
 		a.idle = append(a.idle, Gap{"the requests that reach no host, because " + who + " hides the statistics of its listeners", saveAccessLog})
 		if unexplained == 0 {
-			a.note(fmt.Sprintf("none of the %d requests that reached a host of %s failed %s", requests, who, a.period))
+			a.note("none-failed", "none of the %d requests that reached a host of %s failed %s", requests, who, a.period)
 		}
 	case unexplained > 0:
 		a.sawResponses = true
 	default:
 		a.sawResponses = true
-		a.note(fmt.Sprintf("%s handled %s%s %s, and none failed", who, escape.Count(int(requests), "request"), which, a.period))
+		a.note("none-failed", "%s handled %s%s %s, and none failed", who, escape.Count(int(requests), "request"), which, a.period)
 	}
 }
 
@@ -93,7 +94,7 @@ func (d *diagnosis) leadWithMeasurements() {
 		}
 	}
 	if slices.ContainsFunc(d.Causes, func(c *Cause) bool { return c.counted }) {
-		d.Notes = slices.Insert(d.Notes, 0, "counters are totals since the host was added or the proxy started, so a failure that they "+
-			"show may be over, and one that has just begun looks small; 'edsctl why' on the running proxy shows the present")
+		d.insertNote(0, diag.Notef("counters-are-totals", "counters are totals since the host was added or the proxy started, so a failure that they "+
+			"show may be over, and one that has just begun looks small; 'edsctl why' on the running proxy shows the present"))
 	}
 }

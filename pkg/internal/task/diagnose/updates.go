@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/load/drift"
@@ -275,11 +276,11 @@ func (d *diagnosis) summarizeComparison(p *proxy, c *comparison) {
 		if slices.Contains(v.Aspects, drift.Listeners) {
 			others = "secrets and the settings of listeners"
 		}
-		d.note(fmt.Sprintf("%s agrees with %s in %s; %s are not compared", d.nameOf(p), c.source, phrase.List(aspects, phrase.Many), others))
+		d.note("in-sync", "%s agrees with %s in %s; %s are not compared", d.nameOf(p), c.source, phrase.List(aspects, phrase.Many), others)
 	}
 	for _, n := range c.Notes {
 		if !n.IsRemark {
-			d.note(n.Message)
+			d.addNotes(diag.Note{Text: n.Message})
 		}
 	}
 }

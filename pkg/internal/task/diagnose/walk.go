@@ -274,7 +274,7 @@ func (w *walk) visit(p *part) {
 func (w *walk) summarize() {
 	if len(w.emptyUnused) > 0 && len(w.inv.Sidecars) == 0 { // in a mesh, another caller may have a route
 		slices.Sort(w.emptyUnused)
-		w.note("no route leads to these clusters without hosts: " + phrase.List(slices.Compact(w.emptyUnused), phrase.Few))
+		w.note("empty-unused", "no route leads to these clusters without hosts: %s", phrase.List(slices.Compact(w.emptyUnused), phrase.Few))
 	}
 	if len(w.elsewhere) > 0 {
 		slices.Sort(w.elsewhere)

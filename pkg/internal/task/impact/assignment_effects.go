@@ -2,7 +2,6 @@ package impact
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -221,7 +220,7 @@ func subsetUseOf(r *eds.Resource, p *proxy, o *simulate.Options) subsetUse {
 }
 
 // viewNote says whose traffic is shown if the shares depend on the caller's zone.
-func viewNote(b *eds.Bootstrap, t *diff.Traffic, o *simulate.Options) []string {
+func viewNote(b *eds.Bootstrap, t *diff.Traffic, o *simulate.Options) diag.Notes {
 	if t.Before == nil || cmp.Or(t.Before.ZoneAware.Mode, "off") == "off" && cmp.Or(t.After.ZoneAware.Mode, "off") == "off" {
 		return nil
 	}
@@ -230,5 +229,5 @@ func viewNote(b *eds.Bootstrap, t *diff.Traffic, o *simulate.Options) []string {
 		return nil
 	}
 	locality := simulate.LocalityOf(l)
-	return []string{fmt.Sprintf("routing is zone-aware, and these are the shares of a proxy in %s; use --node-locality for another one", locality)}
+	return diag.Notes{diag.Notef("one-zone", "routing is zone-aware, and these are the shares of a proxy in %s; use --node-locality for another one", locality)}
 }

@@ -131,7 +131,7 @@ func (c *comparison) compareAssignment(pair diff.Pair, rest []protodiff.Differen
 	lendCluster(pair, c.Profile)
 	v := viewsOf(pair)
 	r := &Result{Result: diff.Compare(v.sent)}
-	r.Notes = slices.Concat(r.Notes, v.notes, unclearHealth(pair, r.Result))
+	r.AddNotes(slices.Concat(v.notes, unclearHealth(pair, r.Result))...)
 	before, after := c.Simulation(was), c.Simulation(now)
 	if slices.Contains(c.clients(), diag.Envoy) {
 		if err := r.Surroundings(v.routed, after); err != nil {
@@ -240,11 +240,11 @@ func (c *comparison) addTraffic(r *Result, pair diff.Pair, before, after *simula
 			return false, err
 		}
 		t := &r.Traffic[len(r.Traffic)-1]
-		t.Notes = append(t.Notes, viewNote(pair.New.Surroundings(), t, after)...)
+		t.AddNotes(viewNote(pair.New.Surroundings(), t, after)...)
 		if client == diag.Envoy && t.Kept {
 			kept = true
 			if storesDrops(pair, after) {
-				t.Notes = append(t.Notes, "Envoy stores drop_overloads before it rejects the update, and applies them the next time the endpoints change")
+				t.AddNotes(diag.Notef("drops-stored", "Envoy stores drop_overloads before it rejects the update, and applies them the next time the endpoints change"))
 			}
 		}
 	}
@@ -274,7 +274,7 @@ func (r *Result) applySubsets(use subsetUse) {
 		r.Traffic = slices.DeleteFunc(r.Traffic, func(t diff.Traffic) bool { return t.Client == diag.Envoy.String() && accepted(&t) })
 	case subsetsUnknown:
 		r.markNotComputed()
-		r.Notes = append(r.Notes, r.Name+": no route in the input says which subsets requests select; use --metadata-match KEY=VALUE")
+		r.AddNotes(diag.Notef("subsets-unknown", "no route in the input says which subsets requests select; use --metadata-match KEY=VALUE").About(r.Name))
 	case noSubsets, someRoutes:
 	}
 }

@@ -111,7 +111,7 @@ func (c *comparison) noteUnusedTemplate(name string) {
 	}
 	text, _ := c.now.Tree.ReadFile(context.Background(), name, input.DefaultMaxBytes) // it may have been removed
 	if _, differs := c.changeIn(name); differs && configuresProxy(text) {
-		c.note(codeNotCompared, name+" changed, but renders nothing with the given values")
+		c.note(codeNotCompared, "%s changed, but renders nothing with the given values", name)
 	}
 }
 
@@ -156,7 +156,7 @@ func (c *comparison) reportUnrendered(u *unrendered) {
 		how = "a --render command that applies these values to their chart"
 	}
 	if !c.Checkout.Gated {
-		c.note(codeNotCompared, strings.ReplaceAll(message, theSubject, u.Path)+"; add "+how)
+		c.note(codeNotCompared, "%s; add %s", strings.ReplaceAll(message, theSubject, u.Path), how)
 		return
 	}
 	change := u.first
@@ -182,7 +182,7 @@ func (c *comparison) noteUnread(names []string, compared map[string]bool) {
 	})
 	if len(names) > 0 {
 		count := escape.Count(len(names), "other changed file")
-		c.note("files-unread", count+", not read as proxy or mesh configuration: "+phrase.List(names, phrase.Few))
+		c.note("files-unread", "%s, not read as proxy or mesh configuration: %s", count, phrase.List(names, phrase.Few))
 	}
 }
 

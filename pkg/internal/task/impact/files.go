@@ -46,10 +46,10 @@ func (c *comparison) compareFiles() error {
 		c.dropUnrelatedNotes(changed)
 	}
 	if slices.Sort(shared); len(shared) > 0 {
-		c.note(codeNotCompared, "both sides refer to the same files, so no change in them can be shown: "+phrase.List(slices.Compact(shared), phrase.Many))
+		c.note(codeNotCompared, "both sides refer to the same files, so no change in them can be shown: %s", phrase.List(slices.Compact(shared), phrase.Many))
 	}
 	if len(renamed) > 0 {
-		c.note(codeRenamed, "whatever starts Envoy must use the new name of its bootstrap: "+phrase.List(renamed, phrase.Many))
+		c.note(codeRenamed, "whatever starts Envoy must use the new name of its bootstrap: %s", phrase.List(renamed, phrase.Many))
 	}
 	others := c.reviewCheckout(reported)
 	c.reviewStaleOutputs(changed, reported)

@@ -172,8 +172,8 @@ func (c *comparison) whole() bool { return c.was.Whole && c.now.Whole }
 // codeNotCompared is the code of the notes about what a comparison leaves out.
 const codeNotCompared = "not-compared"
 
-func (c *comparison) note(code, text string) {
-	c.report.Notes = append(c.report.Notes, diag.Note{Code: code, Text: text})
+func (c *comparison) note(code, format string, args ...any) {
+	c.report.Notes = append(c.report.Notes, diag.Notef(code, format, args...))
 }
 
 func newResult(name, oldFile, newFile string, changes ...diff.Change) *Result {

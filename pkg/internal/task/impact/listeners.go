@@ -131,7 +131,7 @@ func (c *comparison) compareProxies() error {
 		}
 	}
 	if slices.Sort(skipped); len(skipped) > 0 {
-		c.note(codeNotCompared, "not compared, because only one side has their routes: "+phrase.List(slices.Compact(skipped), phrase.Many))
+		c.note(codeNotCompared, "not compared, because only one side has their routes: %s", phrase.List(slices.Compact(skipped), phrase.Many))
 	}
 	return nil
 }

@@ -1,7 +1,6 @@
 package impact
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 
@@ -10,6 +9,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
@@ -26,7 +26,7 @@ func lacksEDS(r *eds.Resource) bool {
 type views struct {
 	sent   diff.Pair // without those results, to find the changes
 	routed diff.Pair // with them on both sides, to compute the traffic
-	notes  []string
+	notes  diag.Notes
 }
 
 func viewsOf(p diff.Pair) views {
@@ -56,7 +56,7 @@ func viewsOf(p diff.Pair) views {
 	if len(failing) == 0 {
 		return v
 	}
-	v.notes = []string{fmt.Sprintf("%s: the proxy's own checks mark %s as not healthy; that is not a change, and the shares assume that it stays so",
+	v.notes = diag.Notes{diag.Notef("local-health", "%s: the proxy's own checks mark %s as not healthy; that is not a change, and the shares assume that it stays so",
 		(*proxy).Name, phrase.List(slices.Sorted(maps.Keys(failing)), phrase.Many))}
 	*proxy = withHealth(*proxy, hosts, func(host *adminv3.HostStatus, _ corev3.HealthStatus) corev3.HealthStatus {
 		return hoststatus.EDSHealth(host)
@@ -123,13 +123,13 @@ func addressOf(e *endpointv3.LbEndpoint) string {
 }
 
 // unclearHealth returns a note if a change of health may come from a proxy's own checks rather than from an update.
-func unclearHealth(p diff.Pair, r *diff.Result) []string {
+func unclearHealth(p diff.Pair, r *diff.Result) diag.Notes {
 	if !slices.ContainsFunc(r.Changes, func(c diff.Change) bool { return c.Kind == diff.Health }) || p.Old.Reported() == p.New.Reported() {
 		return nil
 	}
 	for _, side := range []*eds.Resource{p.Old, p.New} {
 		if side.HealthMayBeLocal() {
-			return []string{fmt.Sprintf("%s: a change of health may be only the result of the proxy's own checks, which %s mixes with the health "+
+			return diag.Notes{diag.Notef("local-health", "%s: a change of health may be only the result of the proxy's own checks, which %s mixes with the health "+
 				"from EDS; compare with admin://HOST:PORT or /clusters to tell them apart", r.Name, side.File)}
 		}
 	}

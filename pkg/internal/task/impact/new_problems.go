@@ -1,7 +1,6 @@
 package impact
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -93,7 +92,7 @@ func (c *comparison) checkNewVersion(p filePair) {
 			r.Changes = append(r.Changes, change)
 			r.fail(reasonMissing, change, "%s", problem.Message)
 		case !isMissingFile && !rejected:
-			c.note(problem.Rule, fmt.Sprintf("%s:%d: Envoy ignores this field: %s", change.File, change.Line, problem.Message))
+			c.note(problem.Rule, "%s:%d: Envoy ignores this field: %s", change.File, change.Line, problem.Message)
 		}
 	}
 	c.add(r)

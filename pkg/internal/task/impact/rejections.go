@@ -151,7 +151,7 @@ func (c *comparison) addRejection(r *Result, p filePair, client diag.Client, f *
 	reason := newReason(reasonRejected, f.File, change, text)
 	reason.Display.Advice = f.Hint
 	if logged := f.Clients[client].Message; logged != "" {
-		c.note(codeClientMessage, client.String()+" reports: "+phrase.ClientMessage(logged))
+		c.note(codeClientMessage, "%s reports: %s", client, phrase.ClientMessage(logged))
 	}
 	if level == Review {
 		reason = reason.forReview(checkLoads)

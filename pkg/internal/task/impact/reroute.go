@@ -183,7 +183,7 @@ func (c *chainComparison) handOver(was, now node) (*Result, error) {
 			change.Effect = diff.NotComputed
 		}
 		r.Traffic, r.Changes = traffic, []diff.Change{c.located(change, was.at, now.at)}
-		r.Notes = []string{"the shares of rerouted requests are fractions of those requests, because the configuration does not say how many there are"}
+		r.AddNotes(diag.Notef("rerouted", "the shares of rerouted requests are fractions of those requests, because the configuration does not say how many there are"))
 	}
 	if now.Node == nil {
 		return r, nil

@@ -71,7 +71,7 @@ func (c *chainComparison) between(was, now *route.Flow) (traffic []diff.Traffic,
 		}
 		c.followRenames(before, after)
 		t := diff.Between(client, before, after)
-		t.Notes = append(t.Notes, viewNote(c.proxies.New.Bootstrap, &t, c.proxies.New.options)...)
+		t.AddNotes(viewNote(c.proxies.New.Bootstrap, &t, c.proxies.New.options)...)
 		traffic = append(traffic, t)
 	}
 	return traffic, nil

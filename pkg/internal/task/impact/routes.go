@@ -264,7 +264,7 @@ func (c *chainComparison) reviewUnknownClusters(r *Result, added node) {
 	for _, t := range added.Flow.Split(diag.Envoy, p.runtime, p.options).Targets {
 		if t.Cluster != "" && p.Assignment(t.Cluster) == nil {
 			problem := fmt.Sprintf(": the new route sends requests to the unknown cluster %q", t.Cluster)
-			c.note("cluster-missing", r.Name+problem)
+			c.note("cluster-missing", "%s%s", r.Name, problem)
 			reason := newReason(reasonUnknown, r.Name, r.Changes[0], theSubject+problem)
 			reason.cluster = t.Cluster
 			r.addReason(reason.asAdvice("its name is right").causedBy(r.edit))

@@ -104,7 +104,8 @@ func (c *chainComparison) showKeptHosts(r *Result, flow *route.Flow) error {
 		return err
 	}
 	t := diff.Between(diag.Envoy, r.Traffic[i].Before, after)
-	t.Notes = append(slices.Clone(r.Traffic[i].Notes), hostload.KeptNote)
+	t.Notes = nil
+	t.AddNotes(append(r.Traffic[i].TypedNotes(), diag.Note{Code: "hosts-kept", Text: hostload.KeptNote})...)
 	r.settled = slices.Clone(r.Traffic)
 	r.Traffic[i] = t
 	return nil

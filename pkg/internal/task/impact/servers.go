@@ -112,7 +112,7 @@ func (c *comparison) withoutUnreached(assignments []workspace.Assignment, own, o
 		}
 	}
 	if len(unreached) > 0 {
-		c.note(codeNotCompared, "not compared, because no API listener of the server reaches them: "+phrase.List(unreached, phrase.Many))
+		c.note(codeNotCompared, "not compared, because no API listener of the server reaches them: %s", phrase.List(unreached, phrase.Many))
 	}
 	return kept
 }

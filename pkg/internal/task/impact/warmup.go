@@ -10,7 +10,7 @@ import (
 
 // reviewWarmUp reports the first state after the update that does more harm than the final one.
 func (c *comparison) reviewWarmUp(r *Result, u *hostload.Update, groups []hostGroup) error {
-	var notes []string
+	var notes diag.Notes
 	for _, g := range groups {
 		t := g.traffic
 		if t.Client != diag.Envoy.String() || !accepted(t) {
@@ -30,10 +30,10 @@ func (c *comparison) reviewWarmUp(r *Result, u *hostload.Update, groups []hostGr
 				return nil
 			}
 			if note := state.PanicNote(); note != "" {
-				notes = append(notes, "in "+subsetOf(r.Name, g.subset)+", "+note)
+				notes.Add(diag.Note{Code: "warm-up-panic", Text: "in " + subsetOf(r.Name, g.subset) + ", " + note, Size: state.Unchecked})
 			}
 		}
 	}
-	r.Notes = append(r.Notes, slices.Compact(notes)...)
+	r.AddNotes(notes...)
 	return nil
 }

@@ -24,6 +24,12 @@ const (
 	mildRisk // makes sync take smaller steps, but is not worth a warning
 )
 
+// concernCodes are the codes of the warnings.
+var concernCodes = [mildRisk]string{
+	moreFailures: "more-failures", overload: "overload", warmUpHarm: "warm-up-harm", warmUpPanic: "warm-up-panic",
+	warmUpFailover: "warm-up-failover", unselectedHost: "unselected-host",
+}
+
 // concern is a way in which an update harms the requests of one viewpoint.
 type concern struct {
 	kind concernKind
@@ -75,7 +81,7 @@ func (v rehearsedView) concerns(u *hostload.Update, after *simulate.Result, limi
 }
 
 // summarize describes the worst concern of each kind, and names the other subsets that share it.
-func summarize(all []concern) (warnings []string) {
+func summarize(all []concern) (warnings diag.Notes) {
 	for kind := range mildRisk {
 		same := where(all, func(c concern) bool { return c.kind == kind })
 		if len(same) == 0 {
@@ -96,7 +102,7 @@ func summarize(all []concern) (warnings []string) {
 		if names := mapped(others, func(c concern) string { return c.view.requests() }); len(names) > 0 {
 			text += "; this also affects " + phrase.List(slices.Compact(names), phrase.Few)
 		}
-		warnings = append(warnings, text)
+		warnings = append(warnings, diag.Note{Code: concernCodes[kind], Text: text, Size: worst.size})
 	}
 	return warnings
 }

@@ -1,9 +1,6 @@
 package rewrite
 
 import (
-	"fmt"
-	"slices"
-
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -29,19 +26,19 @@ type Effect struct {
 // ends here, so the same update gets the same warnings however it was made.
 func (f *File) Judge(r *Report, after *eds.File, settings Settings, maxLoad float64) {
 	for _, p := range f.pairs(after) {
-		var warnings []string
+		var warnings diag.Notes
 		if p.now != nil {
 			j := judgement{versions: p, settings: settings, maxLoad: maxLoad, isAccepted: after == f.accepted}
 			if err := j.run(f); err != nil {
-				r.Notes = append(r.Notes, fmt.Sprintf("the effect on traffic is unknown: %s: %v", p.was.Name, err))
+				r.Notes.Add(diag.Notef("effect-unknown", "the effect on traffic is unknown: %s: %v", p.was.Name, err))
 			}
 			r.Effects = append(r.Effects, j.effects...)
 			warnings = summarize(j.concerns)
 		} else if c := p.was.Cluster; c != nil && c.File != f.Name && p.was.HasName(c.Message.GetName()) {
-			warnings = []string{fmt.Sprintf("cluster %q in %s still asks for this name, and will get no endpoints", c.Message.GetName(), c.File)}
+			warnings = diag.Notes{diag.Notef("name-in-use", "cluster %q in %s still asks for this name, and will get no endpoints", c.Message.GetName(), c.File)}
 		}
-		for _, text := range warnings {
-			r.Remarks = withRemark(r.Remarks, true, "%s: %s", p.was.Name, text)
+		for _, n := range warnings {
+			r.Remarks = withRemark(r.Remarks, Warning(n.About(p.was.Name)))
 		}
 	}
 }
@@ -86,7 +83,7 @@ func (j *judgement) run(f *File) error {
 			effect.NewVerdict = string(kind)
 		}
 		if setAside != nil {
-			effect.Notes = append(effect.Notes, obstacle.Note(setAside).Format(nil))
+			effect.AddNotes(obstacle.Note(setAside))
 		}
 		if v.subset == "" || onlySubsets {
 			j.effects = append(j.effects, effect)
@@ -127,11 +124,4 @@ func (j *judgement) compare(v viewpoint) (Effect, error) {
 	_, err := j.update.ShowKept(&result, j.was.Resource, oldOptions, v.options)
 	effect.Traffic = result.Traffic[0]
 	return effect, err
-}
-
-func withRemark(all []Remark, isWarning bool, format string, args ...any) []Remark {
-	if r := (Remark{isWarning, fmt.Sprintf(format, args...)}); !slices.Contains(all, r) {
-		return append(all, r)
-	}
-	return all
 }

@@ -55,9 +55,9 @@ func (p *syncPlan) reviewReplacement() {
 	for _, h := range where(leaving, func(h *syncedHost) bool { return isLeaving(h.old) && !isDown(h.old) }) {
 		if addsHost {
 			h.next = h.old
-			p.advise(true, "an earlier replacement of %s is unfinished; if it added a host that does not answer, remove that one now", h.address)
+			p.advise(true, "unfinished-replacement", "an earlier replacement of %s is unfinished; if it added a host that does not answer, remove that one now", h.address)
 		} else {
-			p.advise(false, "this step assumes that the new host is healthy; if it is not, swap the two addresses to undo it")
+			p.advise(false, "successor-assumed-healthy", "this step assumes that the new host is healthy; if it is not, swap the two addresses to undo it")
 		}
 	}
 	p.adviseOnNextRuns()
@@ -66,7 +66,7 @@ func (p *syncPlan) reviewReplacement() {
 		if addsHost {
 			when = " once the new host is healthy"
 		}
-		p.advise(false, "to finish, repeat this command%s, and keep the old host running until it is removed", when)
+		p.advise(false, "repeat-to-finish", "to finish, repeat this command%s, and keep the old host running until it is removed", when)
 	}
 }
 
@@ -123,7 +123,7 @@ func (p *syncPlan) reviewSharedSettings(successor, old *endpointv3.LbEndpoint) {
 		successor.GetEndpoint().HealthCheckConfig = proto.CloneOf(old.GetEndpoint().GetHealthCheckConfig())
 	}
 	if successor.GetEndpoint().GetHostname() == "" && isShared((*endpointv3.Endpoint).GetHostname) {
-		p.advise(true, "%s does not get the hostname %q, which other hosts have too", addressOf(successor), old.GetEndpoint().GetHostname())
+		p.advise(true, "shared-hostname", "%s does not get the hostname %q, which other hosts have too", addressOf(successor), old.GetEndpoint().GetHostname())
 	}
 }
 

@@ -1,7 +1,7 @@
 package rewrite
 
 import (
-	"fmt"
+	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
@@ -13,16 +13,33 @@ type Report struct {
 	File    string
 	Changes []Changes
 	Effects []Effect
-	Notes   []string // besides those of the effects
+	Notes   diag.Notes // besides those of the effects
 	// Unapplied are the parts of the edit that a running Envoy does not apply.
 	Unapplied []diag.Finding
 	Remarks   []Remark
 }
 
+// Remark is something that the report of an edit says after the changes.
+type Remark struct {
+	diag.Note
+	IsWarning bool
+}
+
+// Warning returns a remark that warns.
+func Warning(n diag.Note) Remark { return Remark{n, true} }
+
+func withRemark(all []Remark, r Remark) []Remark {
+	isRepeated := func(known Remark) bool { return known.Subject == r.Subject && known.Text == r.Text }
+	if slices.ContainsFunc(all, isRepeated) {
+		return all
+	}
+	return append(all, r)
+}
+
 // Changes describes the edit of one assignment or route.
 type Changes struct {
-	Name     string
-	Messages []string
+	Name  string
+	Notes diag.Notes
 }
 
 const exactUnderLoad = "to make the share exact under load, use round_robin, or set " +
@@ -43,12 +60,12 @@ func (r *Report) AddShares(outcomes []Traffic) {
 		after := phrase.Percent(move.After)
 		if busyshare.Differ(move.After, move.Busy) {
 			after = busyshare.Range(move.After, move.Busy)
-			r.Notes = append(r.Notes, exactUnderLoad)
+			r.Notes.Add(diag.Note{Code: "exact-under-load", Text: exactUnderLoad})
 		}
-		message := fmt.Sprintf("share of %s: %s -> %s (%s)", move.Of, phrase.Percent(move.Before), after, under)
-		shares = append(shares, Changes{result.Name, []string{message}})
+		share := diag.Notef("share", "share of %s: %s -> %s (%s)", move.Of, phrase.Percent(move.Before), after, under)
+		shares = append(shares, Changes{result.Name, diag.Notes{share}})
 		if t.Mode != WeightedMode { // which repeats them
-			r.Notes = append(r.Notes, result.Notes...)
+			r.Notes = append(r.Notes, result.AdvisedNotes()...)
 		}
 	}
 	r.Changes = append(shares, r.Changes...)

@@ -12,7 +12,7 @@ func TestAddSharesNamesTheClusterAndKeepsNotes(t *testing.T) {
 	var r Report
 	r.AddShares([]Traffic{{Result: result, Moves: []Move{{Of: "zone=b", Before: 0.5, After: 0.1, Busy: 0.1}}}})
 	const want = "share of zone=b: 50% -> 10% (envoy, round_robin, cluster b)"
-	if r.Changes[0].Messages[0] != want || !slices.Equal(r.Notes, result.Notes) {
+	if r.Changes[0].Notes[0].Text != want || !slices.Equal(r.Notes.Format(nil), result.Notes) {
 		t.Errorf("got %+v", r)
 	}
 }

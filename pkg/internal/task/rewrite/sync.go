@@ -30,12 +30,6 @@ type Sync struct {
 	Refused *RefusedError
 }
 
-// Remark is something that the report of an edit says after the changes.
-type Remark struct {
-	IsWarning bool
-	Text      string
-}
-
 // The steps of a sync. Each is a separate pass over the text, because their patches could overlap.
 const (
 	stepUpdate  = iota // change the fields of endpoints and localities
@@ -68,7 +62,7 @@ func (f *File) plannedVerb(plan func(*endpointv3.ClusterLoadAssignment, []*works
 				if err != nil {
 					return nil, err
 				}
-				outcome.Messages = p.describe()
+				outcome.AddNotes(p.describe()...)
 			}
 			if p := plans[visited-1]; p != nil {
 				outcome.Want = p.after(step)
@@ -141,7 +135,7 @@ func (s *Sync) match(cla *endpointv3.ClusterLoadAssignment, users []*workspace.A
 		return nil, &ListError{s.ListName, err}
 	}
 	for _, note := range list.Notes {
-		s.remark(false, "%s: %s", s.ListName, note)
+		s.remark(Remark{Note: diag.Note{File: s.ListName, Text: note}})
 	}
 	p, err := newSyncPlan(cla, list.Hosts)
 	if err != nil {
@@ -182,9 +176,7 @@ func (s *Sync) admit(p *syncPlan, views []viewpoint) error {
 	return nil
 }
 
-func (s *Sync) remark(isWarning bool, format string, args ...any) {
-	s.Remarks = withRemark(s.Remarks, isWarning, format, args...)
-}
+func (s *Sync) remark(r Remark) { s.Remarks = withRemark(s.Remarks, r) }
 
 // ListError says why a list does not fit an assignment.
 type ListError struct {

@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 )
 
@@ -87,7 +88,7 @@ func (p *syncPlan) complete(h *syncedHost, m *hostModel) *endpointv3.LbEndpoint 
 		}
 		if m.weights.lowest != m.weights.highest {
 			mayBeCanary := float64(m.weights.usual) > float64(m.weights.lowest)*hostload.DefaultLimit
-			p.advise(mayBeCanary, "the weights in (%s) range from %s, so new hosts get the most common, %d; to choose, give the list a weight column",
+			p.advise(mayBeCanary, "uneven-weights", "the weights in (%s) range from %s, so new hosts get the most common, %d; to choose, give the list a weight column",
 				describeGroup(p.groups[h.to]), m.weights, m.weights.usual)
 		}
 	}
@@ -102,19 +103,19 @@ func (p *syncPlan) complete(h *syncedHost, m *hostModel) *endpointv3.LbEndpoint 
 		case value != nil && isInherited:
 			setMetadata(e, l.namespace, l.key, value)
 		case l.affectsRequests():
-			p.advise(true, "new hosts lack %s, which all their neighbours have; give the list a column with exactly that name", l.column())
+			p.advise(true, "missing-label", "new hosts lack %s, which all their neighbours have; give the list a column with exactly that name", l.column())
 		}
 	}
 	return e
 }
 
-func (p *syncPlan) advise(isWarning bool, format string, args ...any) {
-	p.advice = withRemark(p.advice, isWarning, format, args...)
+func (p *syncPlan) advise(isWarning bool, code, format string, args ...any) {
+	p.advice = withRemark(p.advice, Remark{diag.Notef(code, format, args...), isWarning})
 }
 
 func (p *syncPlan) appendAdvice(all []Remark) []Remark {
 	for _, r := range p.advice {
-		all = withRemark(all, r.IsWarning, "%s: %s", p.old.GetClusterName(), r.Text)
+		all = withRemark(all, Remark{r.About(p.old.GetClusterName()), r.IsWarning})
 	}
 	return all
 }

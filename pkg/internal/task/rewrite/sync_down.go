@@ -33,12 +33,12 @@ func (p *syncPlan) admitDownHosts(views []viewpoint) error {
 		return err
 	}
 	if cost.failsMore {
-		p.advise(false, "new hosts that are down are left out until they are up, because Envoy would send them requests")
+		p.advise(false, "down-hosts-left-out", "new hosts that are down are left out until they are up, because Envoy would send them requests")
 		return nil
 	}
 	p.hosts = all
 	if cost.failsOver {
-		p.advise(true, "some requests fail over for as long as the new hosts are down; to avoid that, list hosts only once they are up")
+		p.advise(true, "down-hosts-fail-over", "some requests fail over for as long as the new hosts are down; to avoid that, list hosts only once they are up")
 	}
 	return nil
 }
@@ -65,7 +65,7 @@ func (p *syncPlan) park(views []viewpoint) error {
 		h.isParked = !cost.failsMore
 		switch {
 		case cost.failsMore:
-			p.advise(true, "the list cannot restore the weight, labels or locality of %s when it starts again; give it those columns", h.address)
+			p.advise(true, "cannot-restore", "the list cannot restore the weight, labels or locality of %s when it starts again; give it those columns", h.address)
 		case h.old.GetHealthStatus() == corev3.HealthStatus_DRAINING:
 			h.next = h.old
 		default:

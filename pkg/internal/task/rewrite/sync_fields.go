@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/edsctl/edsctl/pkg/author"
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 	"github.com/edsctl/edsctl/pkg/selector"
@@ -106,7 +107,7 @@ func Drain(s selector.Selector) author.Verb {
 			}
 			e := outcome.Want.Endpoints[r.Group].LbEndpoints[r.Index]
 			delete(markOf(e), drainedKey)
-			outcome.Messages = append(outcome.Messages, addressOf(e)+": now stays DRAINING if sync finds it listed again")
+			outcome.AddNotes(diag.Note{Code: "stays-draining", Subject: addressOf(e), Text: "now stays DRAINING if sync finds it listed again"})
 		}
 		return outcome, nil
 	})

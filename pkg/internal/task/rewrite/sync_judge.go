@@ -5,6 +5,7 @@ import (
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -83,16 +84,18 @@ func (p *syncPlan) judgeFrom(v viewpoint, s *Sync, before, after *endpointv3.Clu
 		return nil, err
 	}
 	if !was.Accepted() || !now.Accepted() {
-		s.remark(true, "%s: the load of hosts was not checked, because %s does not accept the assignment", v.user.Name, v.client)
+		n := diag.Notef("load-unchecked", "the load of hosts was not checked, because %s does not accept the assignment", v.client)
+		s.remark(Warning(n.About(v.user.Name)))
 		return nil, nil
 	}
 	if hostload.UsesDNSNames(was) || hostload.UsesDNSNames(now) {
-		s.remark(false, "%s: the load of hosts was not checked, because a DNS name stands for an unknown number of them", v.user.Name)
+		n := diag.Notef("load-unchecked", "the load of hosts was not checked, because a DNS name stands for an unknown number of them")
+		s.remark(Remark{Note: n.About(v.user.Name)})
 	}
 	refusal := harmOf(was, now, s.MaxLoad)
 	mayBeInSubset := func(string) bool { return now.Subset != nil }
 	if found := hostload.UnderusedReplacement(was, now, mayBeInSubset); found != nil && refusal == nil {
-		s.remark(true, "%s: %s", v.user.Name, v.qualify(found.Describe()))
+		s.remark(Warning(diag.Note{Code: "underused-replacement", Subject: v.user.Name, Text: v.qualify(found.Describe())}))
 	}
 	return refusal, nil
 }

@@ -8,48 +8,55 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 )
 
 // describe lists the changes of this run. Removals come first, because a long list is cut off.
-func (p *syncPlan) describe() []string {
-	var removed, leaving, added, changed []string
+func (p *syncPlan) describe() diag.Notes {
+	var removed, leaving, added, changed diag.Notes
 	for _, h := range p.hosts {
 		switch {
 		case h.next == h.old && h.to == h.from:
 		case h.next == nil:
-			removed = append(removed, fmt.Sprintf("%s: removed (%s)", h.address, describeGroup(p.groups[h.from])))
+			removed = append(removed, diag.Notef("removed", "removed (%s)", describeGroup(p.groups[h.from])).About(h.address))
 		case h.old == nil:
-			added = append(added, p.describeAdded(h))
-		case h.isParked:
-			leaving = append(leaving, h.address+": stopped; kept as DRAINING, because the list lacks some of its settings")
-		case h.listed == nil && isDown(h.old):
-			leaving = append(leaving, h.address+": leaving, and already DRAINING")
-		case h.listed == nil && isDown(h.next):
-			leaving = append(leaving, fmt.Sprintf("%s: leaving; health_status %s -> DRAINING", h.address, h.old.GetHealthStatus()))
-		case h.listed == nil && weightOf(h.next) != weightOf(h.old):
-			leaving = append(leaving, h.address+": leaving; "+describeWeights(weightOf(h.old), weightOf(h.next)))
-		case h.listed == nil:
-			leaving = append(leaving, h.address+": leaving, but still in service")
+			added = append(added, p.describeAdded(h).About(h.address))
+		case h.isParked, h.listed == nil:
+			leaving = append(leaving, describeLeaving(h).About(h.address))
 		default:
 			for _, change := range p.describeUpdate(h) {
-				changed = append(changed, h.address+": "+change)
+				changed = append(changed, change.About(h.address))
 			}
 		}
 	}
 	for g, group := range p.old.GetEndpoints() {
 		if p.groups[g] != group {
 			was, now := group.GetLoadBalancingWeight().GetValue(), p.groups[g].GetLoadBalancingWeight().GetValue()
-			changed = append(changed, describeGroup(group)+": "+describeWeights(was, now))
+			changed = append(changed, diag.Notef("locality-weight", "%s: %s", describeGroup(group), describeWeights(was, now)))
 		}
 	}
 	for _, g := range p.pruned() {
-		changed = append(changed, describeGroup(p.groups[g])+": removed because it is now empty")
+		changed = append(changed, diag.Notef("locality-removed", "%s: removed because it is now empty", describeGroup(p.groups[g])))
 	}
 	return slices.Concat(removed, leaving, added, changed)
 }
 
-func (p *syncPlan) describeAdded(h *syncedHost) string {
+func describeLeaving(h *syncedHost) diag.Note {
+	switch {
+	case h.isParked:
+		return diag.Notef("stopped", "stopped; kept as DRAINING, because the list lacks some of its settings")
+	case isDown(h.old):
+		return diag.Notef("leaving", "leaving, and already DRAINING")
+	case isDown(h.next):
+		return diag.Notef("leaving", "leaving; health_status %s -> DRAINING", h.old.GetHealthStatus())
+	case weightOf(h.next) != weightOf(h.old):
+		return diag.Notef("leaving", "leaving; %s", describeWeights(weightOf(h.old), weightOf(h.next)))
+	}
+	return diag.Notef("leaving", "leaving, but still in service")
+}
+
+func (p *syncPlan) describeAdded(h *syncedHost) diag.Note {
 	details := describeGroup(p.groups[h.to])
 	if h.to >= len(p.old.GetEndpoints()) {
 		details = "new: " + details
@@ -60,27 +67,27 @@ func (p *syncPlan) describeAdded(h *syncedHost) string {
 	if h.next.GetHealthStatus() > corev3.HealthStatus_HEALTHY {
 		details += ", " + h.next.GetHealthStatus().String()
 	}
-	return fmt.Sprintf("%s: added (%s)", h.address, details)
+	return diag.Notef("added", "added (%s)", details)
 }
 
-func (p *syncPlan) describeUpdate(h *syncedHost) (changes []string) {
+func (p *syncPlan) describeUpdate(h *syncedHost) (changes diag.Notes) {
 	if isLeaving(h.old) {
-		changes = append(changes, "listed again, so it stays")
+		changes = append(changes, diag.Notef("listed-again", "listed again, so it stays"))
 	}
 	if was, now := h.old.GetHealthStatus(), h.next.GetHealthStatus(); was != now {
-		changes = append(changes, fmt.Sprintf("health_status %s -> %s", was, now))
+		changes = append(changes, diag.Notef("health", "health_status %s -> %s", was, now))
 	}
 	if was, now := h.old.GetLoadBalancingWeight().GetValue(), h.next.GetLoadBalancingWeight().GetValue(); was != now {
-		changes = append(changes, describeWeights(was, now))
+		changes = append(changes, diag.Note{Code: "weight", Text: describeWeights(was, now)})
 	}
 	if was, now := h.old.GetEndpoint().GetHostname(), h.next.GetEndpoint().GetHostname(); was != now {
-		changes = append(changes, fmt.Sprintf("hostname %q -> %q", was, now))
+		changes = append(changes, diag.Notef("hostname", "hostname %q -> %q", was, now))
 	}
 	if !proto.Equal(restored(h.old).GetMetadata(), h.next.GetMetadata()) {
-		changes = append(changes, "metadata changed")
+		changes = append(changes, diag.Notef("metadata", "metadata changed"))
 	}
 	if h.from != h.to {
-		changes = append(changes, fmt.Sprintf("moved (%s -> %s)", describeGroup(p.groups[h.from]), describeGroup(p.groups[h.to])))
+		changes = append(changes, diag.Notef("moved", "moved (%s -> %s)", describeGroup(p.groups[h.from]), describeGroup(p.groups[h.to])))
 	}
 	return changes
 }
@@ -116,17 +123,17 @@ func (p *syncPlan) adviseOnNextRuns() {
 	}
 	const named = 3
 	if p.clusterUnknown && removesServing {
-		p.advise(false, "if the cluster has active health checks, Envoy keeps using removed hosts; with --cluster FILE, edit drains them first")
+		p.advise(false, "cluster-unknown", "if the cluster has active health checks, Envoy keeps using removed hosts; with --cluster FILE, edit drains them first")
 	}
 	if len(draining) > 0 {
-		p.advise(false, "the next run will remove %s; Envoy keeps using a host that passes its health checks unless it is drained first",
+		p.advise(false, "next-run", "the next run will remove %s; Envoy keeps using a host that passes its health checks unless it is drained first",
 			phrase.List(draining, named))
 	}
 	if len(waiting) > 0 {
-		p.advise(false, "a later run will %s %s, once the other hosts can take over", action, phrase.List(waiting, named))
+		p.advise(false, "removal-postponed", "a later run will %s %s, once the other hosts can take over", action, phrase.List(waiting, named))
 	}
 	if len(p.postponed) > 0 {
-		p.advise(false, "a later run will add or change %s; in one update, requests would fail, fail over or overload a host",
+		p.advise(false, "change-postponed", "a later run will add or change %s; in one update, requests would fail, fail over or overload a host",
 			phrase.List(p.postponed, named))
 	}
 }

@@ -48,9 +48,9 @@ func checkRuns(t *testing.T, limit float64, cases []repeatedSync) {
 			states = append(states, strings.Join(hostsOf(edited.File.Resources[0].Assignment), " "))
 			said = append(said, edited.Changes[0].Messages...)
 			for _, r := range s.Remarks {
-				said = append(said, r.Text)
-				if r.IsWarning && !regexp.MustCompile(cmp.Or(c.says, "^$")).MatchString(r.Text) {
-					t.Errorf("%s: unexpected warning %q", c.name, r.Text)
+				said = append(said, r.Format(nil))
+				if r.IsWarning && !regexp.MustCompile(cmp.Or(c.says, "^$")).MatchString(r.Format(nil)) {
+					t.Errorf("%s: unexpected warning %q", c.name, r.Format(nil))
 				}
 			}
 			if s.Refused != nil {

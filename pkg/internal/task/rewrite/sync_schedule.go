@@ -78,7 +78,7 @@ func (p *syncPlan) force(r *rehearsal, arrivals, departures []change) error {
 	case proto.Equal(p.after(stepMove), p.old):
 		return &RefusedError{Reason: reason, Causes: []string{advice}}
 	default:
-		p.advise(true, "%s; %s", reason, advice)
+		p.advise(true, "leaving-hosts-stay", "%s; %s", reason, advice)
 	}
 	return nil
 }
