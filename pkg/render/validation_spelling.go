@@ -17,7 +17,11 @@ func isAboutSpelling(f *diag.Finding) bool {
 
 // spellingLines writes one line for each field, with its first place and its count.
 func (t *findingWriter) spellingLines(findings []*diag.Finding) {
-	for _, same := range groupBy(findings, mistakeOf) {
+	asNote := func(f *diag.Finding) diag.Note {
+		field := mistakeOf(f).field
+		return diag.Note{Code: f.Rule + " " + field, Subject: field, Text: f.Message}
+	}
+	for _, same := range fold(findings, asNote) {
 		first := same[0]
 		text := first.Message
 		if field := mistakeOf(first).field; field != "" && !strings.Contains(text, strconv.Quote(field)) {

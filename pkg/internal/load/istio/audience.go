@@ -37,9 +37,9 @@ func (o *Object) key() objectKey {
 // audience holds the proxies that a rule is for.
 type audience struct {
 	sidecars bool
-	gateways []*Object   // Istio's, of either kind
-	missing  []objectKey // the Gateways that are not in the input
-	foreign  []string    // the other controllers
+	gateways []*Object    // Istio's, of either kind
+	missing  []objectKey  // the Gateways that are not in the input
+	foreign  []controller // the other controllers
 }
 
 func (a audience) hasIstio() bool { return a.sidecars || len(a.gateways) > 0 }
@@ -58,15 +58,15 @@ func indexRules(manifests []*Manifest) ruleIndex {
 }
 
 // controller returns the name of the controller of a Gateway API Gateway or, failing that, describes its class.
-func (x ruleIndex) controller(gateway *Object) string {
+func (x ruleIndex) controller(gateway *Object) controller {
 	name := k8s.Text(gateway.spec(), "gatewayClassName")
 	if class := x[objectKey{"GatewayClass", "", name}]; class != nil {
-		return k8s.Text(class.spec(), "controllerName")
+		return controller{name: k8s.Text(class.spec(), "controllerName")}
 	}
 	if name == "istio" {
-		return istioController
+		return controller{name: istioController}
 	}
-	return "the controller of class " + name
+	return controller{class: name}
 }
 
 func (x ruleIndex) audienceOf(o *Object) audience {
@@ -94,7 +94,7 @@ func (x ruleIndex) audienceOf(o *Object) audience {
 			x.addParent(&a, o, parent)
 		}
 	case o.Is(groupGatewayAPI, "GatewayClass") && k8s.Text(o.spec(), "controllerName") != istioController:
-		a.foreign = []string{k8s.Text(o.spec(), "controllerName")}
+		a.foreign = []controller{{name: k8s.Text(o.spec(), "controllerName")}}
 	default:
 		a.sidecars = true
 	}
@@ -126,7 +126,7 @@ func (x ruleIndex) addReference(a *audience, key objectKey) {
 }
 
 func (x ruleIndex) addGateway(a *audience, gateway *Object) {
-	if gateway.Group == groupGatewayAPI && x.controller(gateway) != istioController {
+	if gateway.Group == groupGatewayAPI && x.controller(gateway).name != istioController {
 		a.foreign = append(a.foreign, x.controller(gateway))
 	} else if !slices.Contains(a.gateways, gateway) {
 		a.gateways = append(a.gateways, gateway)
@@ -161,4 +161,14 @@ func (o *Object) matches() []document.Node {
 		matches = append(matches, k8s.Items(k8s.Child(route, "match"))...)
 	}
 	return matches
+}
+
+// controller implements Gateways. If their GatewayClass is not in the input, only the name of the class is known.
+type controller struct{ name, class string }
+
+func (c controller) String() string {
+	if c.name == "" {
+		return "the controller of class " + c.class
+	}
+	return c.name
 }

@@ -27,7 +27,10 @@ func (d *doubt) hint(suggestion string) string {
 	if d.cause != notInInput {
 		text = d.String()
 	}
-	return strings.TrimPrefix(suggestion+" Otherwise, "+text, " Otherwise, ")
+	if suggestion == "" {
+		return text
+	}
+	return suggestion + " Otherwise, " + text
 }
 
 const notInInput = "its Service is not in the input"

@@ -93,7 +93,7 @@ func (t *Translation) find(d Definition) (*Object, string) {
 	hasSidecar := slices.ContainsFunc(t.Sidecars, func(s *Sidecar) bool { return !s.IsGateway() })
 	switch {
 	case len(a.foreign) > 0:
-		return nil, "it is for " + a.foreign[0]
+		return nil, "it is for " + a.foreign[0].String()
 	case len(a.missing) > 0:
 		return nil, fmt.Sprintf("its Gateway %s/%s is not in the input", a.missing[0].namespace, a.missing[0].name)
 	case c.byKey[used.key()] == nil:

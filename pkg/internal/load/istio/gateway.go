@@ -202,12 +202,12 @@ func (c *cluster) foreignError(gateway *Object) error {
 }
 
 // dumpAdvice says how to get the configuration of another controller's gateway.
-func dumpAdvice(controller string) string {
-	switch {
-	case strings.Contains(controller, "envoy") || strings.HasSuffix(controller, " eg"):
+func dumpAdvice(c controller) string {
+	switch name := cmp.Or(c.name, c.class); {
+	case strings.Contains(name, "envoy") || c.class == "eg":
 		return "pass the output of 'egctl config envoy-proxy all -n NAMESPACE POD'; that of 'egctl x translate' has no Pods, " +
 			"and can be wrong where labels or the age of routes decide"
-	case strings.Contains(controller, "waypoint") || strings.Contains(controller, "istio.io/mesh-controller"):
+	case strings.Contains(name, "waypoint") || strings.Contains(name, "istio.io/mesh-controller"):
 		return "waypoints are not covered; pass the output of 'istioctl proxy-config all POD -o json'"
 	}
 	return "if its proxy is Envoy, pass k8s://NAMESPACE/POD or the proxy's /config_dump?include_eds"

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
@@ -13,16 +12,16 @@ import (
 
 // Unevaluated lists the objects that configure Envoy but were not turned into xDS resources.
 type Unevaluated struct {
-	istio     []*Object            // for callers that were not asked for
-	orphans   []*Object            // routes whose Gateway is not in the input
-	foreign   map[string][]*Object // by controller
+	istio     []*Object // for callers that were not asked for
+	orphans   []*Object // routes whose Gateway is not in the input
+	foreign   map[controller][]*Object
 	templates []string
 }
 
 // Add adds the objects that a translation, which may be nil, does not cover.
 func (u *Unevaluated) Add(manifests []*Manifest, t *Translation) {
 	if u.foreign == nil {
-		u.foreign = map[string][]*Object{}
+		u.foreign = map[controller][]*Object{}
 	}
 	manifests = slices.DeleteFunc(slices.Clone(manifests), func(m *Manifest) bool { return m.Unused || m.Treatment.Patch })
 	rules := indexRules(manifests)
@@ -32,7 +31,8 @@ func (u *Unevaluated) Add(manifests []*Manifest, t *Translation) {
 		}
 		for _, o := range m.Objects {
 			if o.Group == groupEnvoyGateway {
-				u.foreign[envoyGatewayController] = append(u.foreign[envoyGatewayController], o)
+				owner := controller{name: envoyGatewayController}
+				u.foreign[owner] = append(u.foreign[owner], o)
 			}
 			if !o.isRule() || o.Kind == "ReferenceGrant" || o.Kind == "GatewayClass" {
 				continue
@@ -64,7 +64,14 @@ func (s *Sidecar) serves(gateway objectKey) bool {
 }
 
 // Notes name the objects and the commands that would check them. command is the running one with its arguments.
-func (u Unevaluated) Notes(command string) diag.Notes {
+func (u Unevaluated) Notes(command string) diag.Notes { return u.notes(command, "--all-workloads") }
+
+// NotesForOneCaller is like Notes, for a command that answers for one caller.
+func (u Unevaluated) NotesForOneCaller(command string) diag.Notes {
+	return u.notes(command, "--workload "+u.firstCaller())
+}
+
+func (u Unevaluated) notes(command, flag string) diag.Notes {
 	const code = "objects-unchecked"
 	var notes diag.Notes
 	add := func(what string, objects []*Object, advice string) {
@@ -77,17 +84,14 @@ func (u Unevaluated) Notes(command string) diag.Notes {
 			}
 		}
 		if len(names) > 0 {
-			notes = append(notes, diag.Note{Code: code, Text: fmt.Sprintf("%s were not checked: %s; %s", what, phrase.List(names, phrase.Few), advice)})
+			notes = append(notes, diag.Notef(code, "%s were not checked: %s; %s", what, phrase.List(names, phrase.Few), advice))
 		}
-	}
-	flag := "--all-workloads"
-	if strings.HasPrefix(command, "edsctl simulate") || strings.HasPrefix(command, "edsctl why") { // they answer for one caller
-		flag = "--workload " + u.firstCaller()
 	}
 	add("Istio objects", u.istio, fmt.Sprintf("run '%s %s'", command, flag))
 	add("routes whose Gateway is not in the input", u.orphans, "add the Gateway's manifest, or pass a dump of its proxy")
-	for _, controller := range slices.Sorted(maps.Keys(u.foreign)) {
-		add("objects for "+controller, u.foreign[controller], dumpAdvice(controller))
+	byName := func(a, b controller) int { return cmp.Compare(a.String(), b.String()) }
+	for _, controller := range slices.SortedFunc(maps.Keys(u.foreign), byName) {
+		add("objects for "+controller.String(), u.foreign[controller], dumpAdvice(controller))
 	}
 	if len(u.templates) > 0 {
 		text := "Istio or gateway objects in templates or invalid YAML were not checked: " + phrase.List(u.templates, phrase.Few) +

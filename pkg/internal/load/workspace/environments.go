@@ -162,7 +162,7 @@ func (w *Workspace) translate(ctx context.Context, files []*File, args []string)
 	translated := slices.ContainsFunc(mesh.Environments, func(e *Environment) bool { return e.Translation != nil })
 	for _, e := range mesh.Environments {
 		if translated && errors.As(e.err, new(istio.OptionError)) { // another environment has the workload
-			e.notes = diag.Notes{{Code: "objects-unchecked", Text: e.Name + " was not translated: " + e.err.Error()}}
+			e.notes = diag.Notes{diag.Notef("objects-unchecked", "%s was not translated: %v", e.Name, e.err)}
 			e.err = nil
 		}
 		for _, note := range e.notes {

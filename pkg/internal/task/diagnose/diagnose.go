@@ -77,7 +77,7 @@ func Run(ctx context.Context, ws *workspace.Workspace, args []string, q Question
 		}
 	}
 	d.addNotes(inv.Mesh.Notes...)
-	d.addNotes(inv.Mesh.Unevaluated.Notes("edsctl why PATH...")...)
+	d.addNotes(inv.Mesh.Unevaluated.NotesForOneCaller("edsctl why PATH...")...)
 	d.linkUpdates()
 	d.narrow()
 	d.raiseRoots()

@@ -20,7 +20,7 @@ func (d *diagnosis) nothingFound(unreadLogs []string) error {
 	if len(unreadLogs) > 0 {
 		return hint.With(errors.New("why: the input has only logs, which are read only if they are named"), "run '"+readLogs(unreadLogs)+"'")
 	}
-	notes := slices.Concat(d.inv.Mesh.Notes, d.inv.Mesh.Unevaluated.Notes("edsctl why PATH...")).Format(d.Advice)
+	notes := slices.Concat(d.inv.Mesh.Notes, d.inv.Mesh.Unevaluated.NotesForOneCaller("edsctl why PATH...")).Format(d.Advice)
 	if len(d.inv.Templates) > 0 {
 		err := errors.New("why: nothing could be checked, because the Envoy configuration is in templates that need rendering")
 		return hint.With(err, append(d.renderAdvice(), notes...)...)

@@ -108,7 +108,7 @@ func summarize(all []concern) (warnings diag.Notes) {
 }
 
 // modeConditions says when a result for one locality mode holds.
-var modeConditions = map[string]string{
+var modeConditions = map[Mode]string{
 	DefaultMode:  "if the cluster ignores locality weights",
 	WeightedMode: "if the cluster uses locality weights",
 }

@@ -112,7 +112,7 @@ func (j *judgement) compare(v viewpoint) (Effect, error) {
 	for i, t := range modes {
 		v.mode = ""
 		if len(modes) > 1 {
-			v.mode = []string{DefaultMode, WeightedMode}[i]
+			v.mode = []Mode{DefaultMode, WeightedMode}[i]
 		}
 		view := rehearsedView{v, t.Before, func() *simulate.Result { return t.After }}
 		found, err := view.concerns(j.update, t.After, j.maxLoad)

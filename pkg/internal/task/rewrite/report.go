@@ -55,7 +55,7 @@ func (r *Report) AddShares(outcomes []Traffic) {
 			under += ", cluster " + result.Cluster.Name
 		}
 		if t.Mode != "" {
-			under += ", " + t.Mode
+			under += ", " + string(t.Mode)
 		}
 		after := phrase.Percent(move.After)
 		if busyshare.Differ(move.After, move.Busy) {

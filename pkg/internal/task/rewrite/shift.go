@@ -29,14 +29,17 @@ type Traffic struct {
 	Moves  []Move
 	Result *simulate.Result // after the edit
 	// Mode names the locality mode if the cluster is unknown and the effect depends on it. There is then one Traffic for each.
-	Mode string
+	Mode Mode
 }
+
+// Mode says whether a cluster is taken to use locality weights. It is empty if the input shows that.
+type Mode string
 
 // The values of Traffic.Mode.
 const (
-	DefaultMode  = "locality weights ignored"
-	WeightedMode = "locality-weighted"
-	bothModes    = "locality-weighted or not"
+	DefaultMode  Mode = "locality weights ignored"
+	WeightedMode Mode = "locality-weighted"
+	bothModes    Mode = "locality-weighted or not"
 )
 
 // Move is a share of all requests before and after an edit.
@@ -58,7 +61,7 @@ func (f *File) ShiftVerb(s *Shift) author.Verb {
 	linked := f.assignments(f.Parse(f.Data))
 	return author.Reweigh(func(cla *endpointv3.ClusterLoadAssignment) (*endpointv3.ClusterLoadAssignment, error) {
 		var simulators []simulator
-		var modes []string // of each simulator, as in Traffic.Mode
+		var modes []Mode // of each simulator, as in Traffic.Mode
 		for _, a := range usersOf(cla, linked) {
 			for _, client := range f.Profile.Validation.Clients {
 				options := s.Settings(a)
@@ -95,11 +98,11 @@ func (f *File) ShiftVerb(s *Shift) author.Verb {
 }
 
 // explainModes returns a better error if the share could be met were the locality mode known.
-func (s *Shift) explainModes(err error, cla *endpointv3.ClusterLoadAssignment, simulators []simulator, modes []string) error {
+func (s *Shift) explainModes(err error, cla *endpointv3.ClusterLoadAssignment, simulators []simulator, modes []Mode) error {
 	if _, ok := errors.AsType[*UnreachableError](err); !ok || !slices.Contains(modes, WeightedMode) {
 		return err
 	}
-	solveWithout := func(mode string) error {
+	solveWithout := func(mode Mode) error {
 		var rest []simulator
 		for i, run := range simulators {
 			if modes[i] != mode {

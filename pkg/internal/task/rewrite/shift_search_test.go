@@ -62,7 +62,7 @@ func TestShiftNamesTheLocalityModeThatFails(t *testing.T) {
 		"if the cluster uses locality weights":    {flat, random},
 		"with envoy and random":                   {random, random},
 	} {
-		err := s.explainModes(&UnreachableError{}, build(t, twoZones), simulators, []string{DefaultMode, WeightedMode})
+		err := s.explainModes(&UnreachableError{}, build(t, twoZones), simulators, []Mode{DefaultMode, WeightedMode})
 		if !strings.HasPrefix(fmt.Sprint(err), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}

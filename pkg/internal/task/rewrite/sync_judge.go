@@ -49,7 +49,7 @@ func (p *syncPlan) judge(s *Sync, views []viewpoint) error {
 	after := p.final()
 	var worst *RefusedError
 	var worstView viewpoint
-	refusedIn := map[string]bool{}
+	refusedIn := map[Mode]bool{}
 	for _, v := range views {
 		refusal, err := p.judgeFrom(v, s, before, after)
 		if err != nil {

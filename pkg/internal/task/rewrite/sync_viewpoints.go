@@ -26,7 +26,7 @@ type viewpoint struct {
 	options *simulate.Options
 	subset  string // its labels, or "" for the requests that the options describe
 	assumed bool   // no route is known to select the subset
-	mode    string // DefaultMode or WeightedMode if the locality mode is unknown
+	mode    Mode   // DefaultMode or WeightedMode if the locality mode is unknown
 
 	routes         []string // that select the subset
 	hasOwnHosts    bool     // the subset does not fall back to others
