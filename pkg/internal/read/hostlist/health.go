@@ -47,6 +47,7 @@ func (h *Host) addHealth(word string) error {
 		h.healthRank = rank
 	}
 	h.HasHealth = true
+	h.changesDrains = h.changesDrains || changesDrains(word)
 	return nil
 }
 
@@ -55,17 +56,18 @@ func (h *Host) SetHealth(status corev3.HealthStatus) {
 	h.Endpoint.HealthStatus = status
 	h.healthRank = healthRank(status.String())
 	h.HasHealth = true
+	h.changesDrains = true
 }
 
 // IsStopped reports whether the list says that the machine is not running.
 func (h *Host) IsStopped() bool { return h.healthRank == notRunning }
 
 // Overrides reports whether the list's health replaces the health that an endpoint has. UNKNOWN equals HEALTHY, as it does
-// for clients. A machine that is merely running is no longer UNHEALTHY, but may still be drained.
+// for clients. A machine that is merely running is no longer UNHEALTHY, and no vendor's state touches a drain.
 func (h *Host) Overrides(current corev3.HealthStatus) bool {
 	listed := h.Endpoint.GetHealthStatus()
 	switch {
-	case !h.HasHealth:
+	case !h.HasHealth, current == corev3.HealthStatus_DRAINING && !h.changesDrains:
 		return false
 	case h.healthRank == onlyRunning:
 		return current == corev3.HealthStatus_UNHEALTHY

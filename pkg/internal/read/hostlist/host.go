@@ -23,6 +23,7 @@ type Host struct {
 	Line           int  // 0 if the source has no lines
 
 	healthRank       int
+	changesDrains    bool
 	row              row // of a table
 	service, cluster string
 }

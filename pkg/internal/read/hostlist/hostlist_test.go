@@ -45,7 +45,7 @@ var readable = []struct{ name, text, want string }{
 	{"hypervisor", "Host,Primary IP Address\n10.1.0.1,10.0.0.1\n", "10.0.0.1:0"},
 	{"targets of a load balancer", "Target.Id,Target.Port,TargetHealth.State\n10.0.0.1,80,draining\n", "10.0.0.1:80=DRAINING"},
 	{"vendors' states", "ip,code\n10.0.0.1,PowerState/deallocated\n10.0.0.2,Terminating:Wait\n10.0.0.3,VM running\n", "10.0.0.1:0=UNHEALTHY 10.0.0.2:0=DRAINING 10.0.0.3:0=UNKNOWN"},
-	{"cordoned node", "ip;status\n10.0.0.1;Ready,SchedulingDisabled\n", "10.0.0.1:0=HEALTHY"},
+	{"cordoned node", "ip;status\n10.0.0.1;Ready,SchedulingDisabled\n", "10.0.0.1:0=UNKNOWN"},
 	{"aggregated status", "ip,AggregatedStatus\n10.0.0.1,critical\n", "10.0.0.1:0=UNHEALTHY"},
 	{"states of something else", "ip,Monitoring.State,tier\n10.0.0.1,disabled,critical\n10.0.0.2,disabled,low\n", "10.0.0.1:0 10.0.0.2:0"},
 	{"a name like a state", "ip,name\n10.0.0.1,down\n10.0.0.2,left\n10.0.0.3,right\n", "10.0.0.1:0 10.0.0.2:0 10.0.0.3:0"},

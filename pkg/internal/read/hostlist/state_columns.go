@@ -66,9 +66,12 @@ func (h *header) valuesOf(rows []row, column int) (v columnValues) {
 
 func (h *header) clearNeutralStates(rows []row) {
 	for i, name := range h.cells {
-		for _, state := range neutralStates[fold(name)] {
+		for suffix, states := range neutralStates {
+			if !strings.HasSuffix(fold(name), suffix) {
+				continue
+			}
 			for _, r := range rows {
-				if fold(r.cell(i)) == state {
+				if slices.Contains(states, stateAffix.ReplaceAllString(fold(r.cell(i)), "")) {
 					r.cells[i] = ""
 				}
 			}

@@ -4,18 +4,20 @@ import (
 	"regexp"
 	"strings"
 	"sync"
+
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 )
 
 // vendorStates has the documented states of each kind of inventory, by rank.
 var vendorStates = map[string]map[int]string{
 	"Envoy": {unknown: "UNKNOWN", healthy: "HEALTHY", degraded: "DEGRADED", draining: "DRAINING", timedOut: "TIMEOUT", unhealthy: "UNHEALTHY"},
 	"EC2 instances and status checks": {
-		onlyRunning: "running passed checks-passed insufficient-data not-applicable", healthy: "ok", unhealthy: "impaired initializing",
+		onlyRunning: "running ok passed checks-passed insufficient-data not-applicable", unhealthy: "impaired initializing",
 		notRunning: "pending shutting-down terminated stopping stopped",
 	},
 	"Auto Scaling": {
-		healthy: "InService", draining: "Terminating Detaching EnteringStandby",
-		notRunning: "Pending Quarantined Terminated Detached Standby Warmed: ReplacingRootVolume RootVolumeReplaced",
+		onlyRunning: "InService", draining: "Terminating",
+		notRunning: "Pending Quarantined Terminated Detaching Detached EnteringStandby Standby Warmed: ReplacingRootVolume RootVolumeReplaced",
 	},
 	"AWS load balancers": {draining: "unhealthy.draining", unhealthy: "initial unavailable OutOfService", notRunning: "unused"},
 	"GCE instances and instance groups": {
@@ -28,7 +30,7 @@ var vendorStates = map[string]map[int]string{
 		notRunning: "creating starting stopping stopped deallocating deallocated hibernated deleting",
 	},
 	"kubectl": {
-		onlyRunning: "Running", healthy: "Ready", draining: "Terminating",
+		onlyRunning: "Running Ready", draining: "Terminating",
 		unhealthy: "NotReady Failed Error CrashLoopBackOff OOMKilled ExitCode: Signal: StartError ContainerCannotRun RunContainerError " +
 			"CreateContainerError CreateContainerConfigError PreCreateHookError PreStartHookError PostStartHookError ErrImagePull " +
 			"ErrImageNeverPull ImagePullBackOff ImageInspectError InvalidImageName RegistryUnavailable SignatureValidationFailed",
@@ -48,12 +50,18 @@ var vendorStates = map[string]map[int]string{
 	},
 }
 
-// neutralStates say nothing about a host in these columns, whatever they mean in others. All names are folded.
+// changesDrains reports whether a state may end or replace a drain. A vendor's word says how a machine or a check is doing,
+// and knows nothing of why the host was drained.
+func changesDrains(word string) bool {
+	_, isEnvoys := corev3.HealthStatus_value[strings.ToUpper(strings.TrimSpace(word))]
+	return isEnvoys || fold(word) == "up" || fold(word) == "down"
+}
+
+// neutralStates say nothing about a host in columns whose names end in these, whatever they mean in others. All names are folded.
 var neutralStates = map[string][]string{
-	"provisioningstate":  {"succeeded", "updating", "migrating", "canceled"}, // Azure's last operation on the machine
-	"action":             {"none", "refreshing"},                             // of a GCE instance group
-	"currentaction":      {"none", "refreshing"},
-	"targethealth.state": {"unavailable"}, // AWS does not check the target
+	"provisioningstate":  {"succeeded", "updating", "migrating", "canceled", "failed"}, // Azure's last operation on the machine
+	"action":             {"none", "refreshing"},                                       // of a GCE instance group
+	"targethealth.state": {"unavailable"},                                              // AWS does not check the target
 }
 
 var stateRanks = sync.OnceValue(func() map[string]int {
@@ -70,7 +78,7 @@ var stateRanks = sync.OnceValue(func() map[string]int {
 
 var (
 	// stateAffix matches what vendors put around a state, as in "PowerState/running", "VM running" and "Pending:Wait".
-	stateAffix = regexp.MustCompile(`^(powerstate/|vm)|(:wait|:proceed|:retained|,schedulingdisabled|\(deallocated\))$`)
+	stateAffix = regexp.MustCompile(`^(powerstate/|provisioningstate/|vm)|(:wait|:proceed|:retained|,schedulingdisabled|\(deallocated\))$`)
 	// passedOfAll matches kubectl's "1/2" ready containers and EC2's "1/2 checks passed".
 	passedOfAll = regexp.MustCompile(`^(\d+)/(\d+)(checkspassed)?$`)
 )

@@ -31,7 +31,8 @@ func TestStatesOfAColumn(t *testing.T) {
 		{"TargetHealth.State", "healthy,unavailable", "unused,initial,unhealthy.draining"},
 		{"ACTION", "NONE,REFRESHING", "RECREATING,VERIFYING,ABANDONING"},
 		{"PowerState", "VM running", "Stopped (deallocated),Hibernated (deallocated),PowerState/starting"},
-		{"ProvisioningState", "Succeeded,Updating", "Creating,Failed,Deleting"},
+		{"ProvisioningState", "Succeeded,Updating,Failed", "Creating,Deleting"},
+		{"properties.provisioningState", "Succeeded,ProvisioningState/failed", "Deleting"},
 		{"STATUS", "Running", "Error,Evicted,Completed,Init:0/2,Init:Error,ExitCode:137,OOMKilled,unavailable"},
 		{"STATUS", "Running", "TaintToleration,AppArmor,SysctlForbidden,TopologyAffinityError,PodOSNotSupported"},
 		{"PHASE", "Running", "Succeeded,Failed"},
@@ -53,6 +54,23 @@ func TestStatesOfAColumn(t *testing.T) {
 					t.Errorf("%s %s: got %s", c.column, state, summary(list))
 				}
 			}
+		}
+	}
+}
+
+func TestWhichStatesEndADrain(t *testing.T) {
+	t.Parallel()
+	for table, want := range map[string]bool{
+		"InstanceStatus\nok": false, "InstanceStatus\nimpaired": false, "LifecycleState\nInService": false, "STATUS\nReady": false,
+		"Status\npassing": false, "Status\nwarning": false, "LifecycleState,HealthStatus\nInService,Healthy": false,
+		"state\nup": true, "health\nHEALTHY": true, "TargetHealth.State\nhealthy": true, "state,health\nrunning,healthy": true,
+	} {
+		list, err := Parse([]byte("ip," + strings.Replace(table, "\n", "\n10.0.0.1,", 1) + "\n"))
+		if err != nil {
+			t.Fatalf("%q: %v", table, err)
+		}
+		if got := list.Hosts[0].Overrides(corev3.HealthStatus_DRAINING); got != want {
+			t.Errorf("%q: ends a drain = %t", table, got)
 		}
 	}
 }

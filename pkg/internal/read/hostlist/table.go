@@ -170,6 +170,9 @@ func (h *header) host(r row) (*Host, error) {
 			return nil, err
 		}
 	}
+	// Auto Scaling calls a machine "Healthy" that passes EC2's status checks.
+	isAutoScaling := slices.ContainsFunc(h.cells, func(name string) bool { return fold(name) == "lifecyclestate" || fold(name) == "lifecycle" })
+	host.changesDrains = host.changesDrains && !isAutoScaling
 	return host, nil
 }
 
