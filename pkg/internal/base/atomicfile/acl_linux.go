@@ -21,11 +21,15 @@ const (
 	aclGroup       = 0x08
 )
 
-// copyACL gives f the ACL of the file at path, if it has one, and updates the readers that its mode suggests.
+// copyACL gives f the ACL of the file at path, or none if that has none, and updates the readers that its mode suggests.
 func copyACL(f *Pending, path string, r *readers) error {
 	acl := make([]byte, aclMaxSize)
 	size, err := unix.Getxattr(path, aclAttribute, acl)
-	if errors.Is(err, unix.ENODATA) || errors.Is(err, errors.ErrUnsupported) {
+	if hasNoACL(err) {
+		// A new file starts with its directory's default ACL.
+		if err := unix.Fremovexattr(int(f.Fd()), aclAttribute); !hasNoACL(err) {
+			return err
+		}
 		return nil
 	}
 	if err != nil || size < aclHeaderSize {
@@ -45,4 +49,8 @@ func copyACL(f *Pending, path string, r *readers) error {
 		}
 	}
 	return unix.Fsetxattr(int(f.Fd()), aclAttribute, acl[:size], 0)
+}
+
+func hasNoACL(err error) bool {
+	return errors.Is(err, unix.ENODATA) || errors.Is(err, errors.ErrUnsupported)
 }
