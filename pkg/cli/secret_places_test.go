@@ -11,10 +11,13 @@ import (
 	"strings"
 	"testing"
 
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	"google.golang.org/grpc"
 	"google.golang.org/protobuf/encoding/protojson"
+	"google.golang.org/protobuf/types/known/anypb"
 	"sigs.k8s.io/yaml"
 )
 
@@ -78,6 +81,16 @@ func secretPlaces() []secretPlace {
 	misspelt := func(text string) string { return strings.ReplaceAll(text, "string_match: {exact", "strng: {exct") }
 	const healthCheck = `{name: any, typed_config: {"@type": type.googleapis.com/envoy.config.core.v3.HealthCheck, http_health_check: {path: "/up?token=SECRET"}}},`
 
+	payload := plantedSecret{"41555448", "50415353", "41555448|50415353"}
+	tcpCheck := strings.Replace(healthCheck, `http_health_check: {path: "/up?token=SECRET"}`, `tcp_health_check: {send: {text: "SECRET"}}`, 1)
+	inRoute := func(fields string) string {
+		return strings.ReplaceAll(listenerWith("", "", ""), "cluster: api", "cluster: api, "+fields)
+	}
+	answers := strings.ReplaceAll(listenerWith("", "", ""), "route: {cluster: api}", "direct_response: {status: 200, body: {inline_string: SECRET}}")
+	misspell := func(from, to string) func(string) string {
+		return func(text string) string { return strings.ReplaceAll(text, from, to) }
+	}
+
 	anywhere := []secretPlace{
 		{name: "credential match", secret: word, listener: matches("x-api-key")},
 		{name: "generated match", secret: uuid, listener: matches("x-origin-verify")},
@@ -109,7 +122,11 @@ func secretPlaces() []secretPlace {
 		{name: "default of a template", secret: word, listener: strings.ReplaceAll(sets("x-api-key"), "SECRET", "{{ k | default('SECRET') }}"), wrap: inTemplate},
 		{name: "variable of a template", secret: word, text: "{% set password = 'SECRET' %}\n" + virtualService("name: a")},
 		{name: "command in a template", secret: word, text: virtualService("name: curl -u admin:SECRET --password SECRET"), wrap: inTemplate},
-		{name: "rewritten path", secret: uuid, listener: strings.ReplaceAll(listenerWith("", "", ""), "cluster: api", "cluster: api, prefix_rewrite: /SECRET")},
+		{name: "rewritten path", secret: uuid, listener: inRoute("prefix_rewrite: /SECRET")},
+		{name: "path in a misspelt field", secret: uuid, listener: inRoute("prefix_rewrite: /SECRET"), wrap: misspell("prefix_rewrite", "new_prefix")},
+		{name: "misspelt password", secret: word, listener: inRoute("password: SECRET"), wrap: misspell("password", "pasword")},
+		{name: "payload of a health check", secret: payload, listener: listenerWith("", "", tcpCheck)},
+		{name: "body of a response", secret: word, listener: answers},
 		{name: "template of a Secret", secret: word, listener: sets("x-origin-verify"), wrap: func(s string) string { return inTemplate(inStringData(s)) }},
 	}
 	for _, p := range anywhere {
@@ -137,7 +154,8 @@ func (p secretPlace) write(t *testing.T, value string) string {
 	return dir
 }
 
-// serve returns the source of a control plane that has only the listener.
+// serve returns the source of a control plane that has the listener. A cluster has it too, as its metadata, because -vv and
+// recordings show no listeners.
 func (p secretPlace) serve(t *testing.T) string {
 	t.Helper()
 	data, err := yaml.YAMLToJSON([]byte(strings.ReplaceAll(p.listener, "SECRET", p.secret.after)))
@@ -148,6 +166,11 @@ func (p secretPlace) serve(t *testing.T) string {
 	if err := protojson.Unmarshal(data, listener); err != nil {
 		t.Fatal(err)
 	}
+	packed, err := anypb.New(listener)
+	if err != nil {
+		t.Fatal(err)
+	}
+	cluster := &clusterv3.Cluster{Name: "api", Metadata: &corev3.Metadata{TypedFilterMetadata: map[string]*anypb.Any{"copy": packed}}}
 	address, stop := serveStream(t, func(stream grpc.ServerStream) error {
 		for {
 			request := &discoveryv3.DiscoveryRequest{}
@@ -160,6 +183,9 @@ func (p secretPlace) serve(t *testing.T) string {
 			response := sotw(request.GetTypeUrl(), "1", "1")
 			if strings.HasSuffix(request.GetTypeUrl(), ".Listener") {
 				response = sotw(request.GetTypeUrl(), "1", "1", listener)
+			}
+			if strings.HasSuffix(request.GetTypeUrl(), ".Cluster") {
+				response = sotw(request.GetTypeUrl(), "1", "1", cluster)
 			}
 			if err := stream.SendMsg(response); err != nil {
 				return err
@@ -201,14 +227,22 @@ func TestSecretPlaces(t *testing.T) {
 				{"simulate", after, "--route=shop/", "--explain"},
 				{"why", after, "--route=shop/"},
 			}
+			leak := regexp.MustCompile(p.secret.parts)
 			if p.listener != "" && p.wrap == nil {
-				fetch := []string{"fetch", p.serve(t), "--plaintext", "--with-listeners"}
-				if stdout, stderr, _ := runMain(t, fetch...); !strings.Contains(stdout, "[redacted]") {
+				server := p.serve(t)
+				fetch := []string{"fetch", server, "--plaintext", "--with-listeners"}
+				if stdout, stderr, _ := runMain(t, fetch...); !strings.Contains(stdout, "router") {
 					t.Errorf("fetch does not print the listener:\n%s%s", stdout, stderr)
 				}
 				runs = append(runs, fetch)
+				recording := filepath.Join(t.TempDir(), "recording")
+				_, log, _ := runMain(t, "fetch", server, "--plaintext", "-vv", "--record", recording, "--node-metadata", "api_token="+p.secret.before)
+				for name, output := range map[string]string{"-vv": log, "the recording": recorded(t, recording)} {
+					if !strings.Contains(output, "router") || leak.MatchString(output) {
+						t.Errorf("%s lacks the listener or shows a secret:\n%q", name, output)
+					}
+				}
 			}
-			leak := regexp.MustCompile(p.secret.parts)
 			for _, args := range runs {
 				for _, format := range formats[args[0]] {
 					stdout, stderr, _ := runMain(t, append(args, strings.Fields(format)...)...)

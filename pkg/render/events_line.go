@@ -27,7 +27,7 @@ func EventLine(w io.Writer, ev *xds.Event, whole bool) {
 		if m == nil {
 			continue
 		}
-		data, err := protojson.MarshalOptions{UseProtoNames: true, Resolver: anyTypes{}}.Marshal(redact.Message(m))
+		data, err := protojson.MarshalOptions{UseProtoNames: true, Resolver: anyTypes{}}.Marshal(redact.Exchanged(m))
 		if err != nil {
 			data = []byte(err.Error())
 		}

@@ -17,6 +17,7 @@ import (
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 )
 
@@ -35,7 +36,7 @@ type RecordHeader struct {
 	NodeID    string    `json:"node_id"`
 }
 
-// recordLine is one event. Message is the protobuf message in base64, as it was sent except that clusters
+// recordLine is one event. Message is the protobuf message in base64, as it was sent except that secrets
 // are redacted; the fields beside it repeat what a reader looks for.
 type recordLine struct {
 	Time    time.Time `json:"time"`
@@ -139,7 +140,7 @@ func (r *Recorder) line(v any) error {
 	return nil
 }
 
-// Record appends an event. The node of a request is kept: it holds no credentials. Headers are never recorded.
+// Record appends an event without its secrets. Headers are never recorded.
 func (r *Recorder) Record(ev *Event) error {
 	if r == nil {
 		return nil
@@ -156,8 +157,9 @@ func (r *Recorder) Record(ev *Event) error {
 	if m == nil {
 		m = ev.Request
 	}
-	if ev.Message != nil && ev.IsCDS() {
-		m = redact.Message(m)
+	_, isAboutAssignments := eds.VersionOfURL(ev.TypeURL)
+	if m != nil && (ev.Message == nil || !isAboutAssignments) { // assignments are large, and are recorded as received
+		m = redact.Exchanged(m)
 	}
 	switch m.(type) {
 	case *discoveryv3.DeltaDiscoveryRequest, *discoveryv3.DeltaDiscoveryResponse:

@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/edsctl/edsctl/pkg/diag"
 )
 
 // Text is searched by field names and not by the schema, because it matters most where the file does not fit the schema.
@@ -31,12 +33,12 @@ func containsAny(s string, words ...string) bool {
 }
 
 // holdsSecrets reports whether all text below a folded key is secret. These are the fields that Envoy marks as sensitive,
-// and inline data, whose purpose is unknown once the field around it is misspelt.
+// the payloads of health checks, and inline data, whose purpose is unknown once the field around it is misspelt.
 func holdsSecrets(key string) bool {
 	switch key {
 	case "authusername", "callcredentials", "contextextensions", "credentials", "credentialsdatasource", "downstreamauthpasswords",
 		"downstreamauthusername", "genericsecret", "pkcs12", "privatekey", "privatekeyprovider", "secretdata", "sessionticketkeys",
-		"users", "webidentitytokendatasource":
+		"receive", "send", "users", "webidentitytokendatasource":
 		return true
 	}
 	return strings.HasPrefix(key, "inline") || strings.HasSuffix(key, "password")
@@ -93,6 +95,29 @@ func isFreeText(key string) bool {
 
 // isUpstreamPath reports whether a folded key holds a path that Envoy requests. The path of a webhook may be its key.
 func isUpstreamPath(key string) bool { return strings.HasSuffix(key, "rewrite") || key == "uri" }
+
+// matchesPath reports whether a folded key holds the path that a route matches, which identifies the route.
+func matchesPath(key string) bool {
+	return slices.Contains([]string{"prefix", "regex", "pathseparatedprefix", "pathtemplate", "exact"}, key)
+}
+
+// respelt returns the folded name of the secret field of which a key is probably a misspelling, or else the key.
+func respelt(key string) string {
+	for _, name := range []string{
+		"password", "privatekey", "passphrase", "credentials", "apitoken", "accesstoken", "authtoken", "clientsecret", "authorization",
+		"authpassword", "inlinestring", "inlinebytes", "secretaccesskey", "prefixrewrite", "substitution",
+	} {
+		const shortestWithTwoTypos = 11
+		typos := 1
+		if len(name) >= shortestWithTwoTypos {
+			typos = 2
+		}
+		if max(len(key)-len(name), len(name)-len(key)) <= typos && diag.Distance(key, name) <= typos {
+			return name
+		}
+	}
+	return key
+}
 
 // isSecretParameter reports whether the folded name of a query parameter suggests a credential.
 func isSecretParameter(name string) bool {

@@ -63,6 +63,9 @@ type quotedBlock struct {
 // fieldOrBrace matches a brace, a key up to the start of its value, or a header as Envoy logs it: 'name', 'value'.
 var fieldOrBrace = regexp.MustCompile(`[{}]|(?:\\[nt])?([A-Za-z@][\w-]*)(?:\\*["']?(?::[ \t]*|=)|[ \t]+\{)|(?m:^)'([\w-]+)', `)
 
+// changeArrow matches what stands between the two values of a change.
+var changeArrow = regexp.MustCompile(`^(\\*"|\(unset[^()]*\))? -> `)
+
 // findFields returns the values of the secret fields in a text.
 func findFields(text string) (found []span) {
 	for _, f := range quotedFields(text) {
@@ -76,6 +79,12 @@ func findFields(text string) (found []span) {
 		}
 		if !isStandIn(text[value.start:value.end]) {
 			found = append(found, value)
+		}
+		// In the description of a change, the new value is as secret as the old one.
+		if arrow := changeArrow.FindString(text[value.end:]); arrow != "" {
+			if next, ok := quotedString(text, value.end+len(arrow)); ok && !isStandIn(text[next.start:next.end]) {
+				found = append(found, next)
+			}
 		}
 	}
 	return found

@@ -3,11 +3,13 @@ package redact
 
 import (
 	"bytes"
+	"encoding/hex"
 	"regexp"
 
 	udpa "github.com/cncf/xds/go/udpa/annotations"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
+	"google.golang.org/genproto/googleapis/rpc/status"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/known/anypb"
@@ -35,6 +37,20 @@ func Dump[M proto.Message](m M) M {
 	m = proto.CloneOf(m)
 	w := walker{scope: &Scope{}}
 	w.walk(m.ProtoReflect(), public, 0)
+	return m
+}
+
+// Exchanged redacts a discovery request or response for a log or a recording.
+func Exchanged(m proto.Message) proto.Message {
+	type request interface{ GetErrorDetail() *status.Status }
+	if _, ok := m.(request); !ok {
+		return Dump(m)
+	}
+	// Dump would take xdstp names for URLs with tokens, and the reason of a NACK for a script.
+	m = Message(m)
+	if nack := m.(request).GetErrorDetail(); nack != nil {
+		nack.Message = Prose(nack.GetMessage())
+	}
 	return m
 }
 
@@ -132,6 +148,8 @@ func (w *walker) walk(m protoreflect.Message, level secrecy, depth int) (changed
 func (w *walker) redacted(fd protoreflect.FieldDescriptor, text string, level secrecy) string {
 	secret := level == sensitive || level == untyped && hasForm(text)
 	switch {
+	case w.scope != nil && fd.Parent().Name() == "Payload" && isHex(text): // the health check must stay valid
+		return hex.EncodeToString([]byte(Placeholder))
 	case secret && !w.collect:
 		return Placeholder
 	case w.scope != nil && fd.Name() == "path": // of a file, or of a request, whose query may hold a token
@@ -145,6 +163,11 @@ func (w *walker) redacted(fd protoreflect.FieldDescriptor, text string, level se
 		return text
 	}
 	return w.scope.Text(fd, text)
+}
+
+func isHex(text string) bool {
+	_, err := hex.DecodeString(text)
+	return err == nil
 }
 
 // selectsEndpoints reports whether a field holds endpoints, or labels or patterns that decide which of them gets a request.

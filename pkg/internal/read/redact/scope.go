@@ -11,7 +11,7 @@ import (
 // the scope of a whole message.
 type Scope struct {
 	secret bool
-	// readable is set where inline data is a script, a log format or the body of a response, and not a key.
+	// readable is set where inline data is a script or a log format, and not a key.
 	readable bool
 }
 
@@ -21,7 +21,7 @@ func (s Scope) IsSecret() bool { return s.secret }
 // Field returns the scope of a field of m.
 func (s Scope) Field(m protoreflect.Message, fd protoreflect.FieldDescriptor) Scope {
 	name := fold(string(fd.Name()))
-	s.readable = s.readable || name == "textformatsource" || name == "body" || fd.ParentFile().Package().Parent().Name() == "lua"
+	s.readable = s.readable || name == "textformatsource" || fd.ParentFile().Package().Parent().Name() == "lua"
 	switch {
 	case s.secret:
 	case fd.Parent().Name() == "HeaderValue":

@@ -57,7 +57,7 @@ func newScanner(src []byte, part span) *scanner {
 // scan finds all secrets of a file.
 func scan(src []byte) *scanner {
 	s := newScanner(src, span{0, len(src)})
-	if !mayHaveSecrets(src) {
+	if len(src) > searchSize && !mayHaveSecrets(src) { // the words that it looks for may be misspelt, so only where time matters
 		return s
 	}
 	docs, err := document.Parse(src, document.Limits{})
@@ -175,7 +175,7 @@ func (s *scanner) prose(n document.Node) {
 func (s *scanner) kindOf(key document.Node) keyKind {
 	kind, ok := s.keys[string(key.TextBytes())]
 	if !ok {
-		folded := fold(key.Text())
+		folded := respelt(fold(key.Text()))
 		kind = keyKind{
 			folded: folded, holds: holdsSecrets(folded), secret: isSecret(folded), mayNameSecret: IsSecretHeader(key.Text()),
 			headers: listsHeaders(folded), freeText: isFreeText(folded),
@@ -213,6 +213,8 @@ func (s *scanner) mapping(n document.Node, at place) {
 			inner.freeText = false
 		case isScalar && isUpstreamPath(kind.folded):
 			hide = hide || len(findGenerated(value.Text())) > 0
+		case isScalar && bytes.HasPrefix(value.TextBytes(), []byte("/")) && !matchesPath(kind.folded) && len(findGenerated(value.Text())) > 0:
+			hide = true // whatever its key is called, this may be the path of a webhook
 		case kind.mayNameSecret && isSecretHeaderKey(key.Text(), at.headers, isScalar):
 			hide = true
 		case namedBy != "" && kind.folded != namedBy: // a header has no other string, so one under a misspelt key counts too
