@@ -63,7 +63,7 @@ func (h *Host) SetHealth(status corev3.HealthStatus) {
 func (h *Host) IsStopped() bool { return h.healthRank == notRunning }
 
 // Overrides reports whether the list's health replaces the health that an endpoint has. UNKNOWN equals HEALTHY, as it does
-// for clients. A machine that is merely running is no longer UNHEALTHY, and no vendor's state touches a drain.
+// for clients. A machine that is merely running is no longer UNHEALTHY, and no machine's state touches a drain.
 func (h *Host) Overrides(current corev3.HealthStatus) bool {
 	listed := h.Endpoint.GetHealthStatus()
 	switch {

@@ -2,6 +2,7 @@ package hostlist
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 
@@ -50,11 +51,11 @@ var vendorStates = map[string]map[int]string{
 	},
 }
 
-// changesDrains reports whether a state may end or replace a drain. A vendor's word says how a machine or a check is doing,
-// and knows nothing of why the host was drained.
+// changesDrains reports whether a state may end or replace a drain. Only the health of a service may: Envoy's states, Consul's
+// checks, "up" and "down". The others are about its machine.
 func changesDrains(word string) bool {
 	_, isEnvoys := corev3.HealthStatus_value[strings.ToUpper(strings.TrimSpace(word))]
-	return isEnvoys || fold(word) == "up" || fold(word) == "down"
+	return isEnvoys || slices.Contains([]string{"up", "down", "passing", "warning", "critical"}, fold(word))
 }
 
 // neutralStates say nothing about a host in columns whose names end in these, whatever they mean in others. All names are folded.

@@ -62,8 +62,8 @@ func TestWhichStatesEndADrain(t *testing.T) {
 	t.Parallel()
 	for table, want := range map[string]bool{
 		"InstanceStatus\nok": false, "InstanceStatus\nimpaired": false, "LifecycleState\nInService": false, "STATUS\nReady": false,
-		"Status\npassing": false, "Status\nwarning": false, "LifecycleState,HealthStatus\nInService,Healthy": false,
-		"state\nup": true, "health\nHEALTHY": true, "TargetHealth.State\nhealthy": true, "state,health\nrunning,healthy": true,
+		"LifecycleState,HealthStatus\nInService,Healthy": false,
+		"state\nup": true, "Status\npassing": true, "health\nHEALTHY": true, "TargetHealth.State\nhealthy": true, "state,health\nrunning,healthy": true,
 	} {
 		list, err := Parse([]byte("ip," + strings.Replace(table, "\n", "\n10.0.0.1,", 1) + "\n"))
 		if err != nil {
