@@ -2,6 +2,7 @@ package serve
 
 import (
 	"context"
+	"errors"
 	"os"
 	"path"
 	"path/filepath"
@@ -213,4 +214,35 @@ func TestConcerns(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestWrittenAndRecheck(t *testing.T) {
+	t.Parallel()
+	file := filepath.Join(t.TempDir(), "a.yaml")
+	what := Watched{Files: []string{file}}
+	watch := must(WatchFiles(func() Watched { return what }))
+	defer func() { _ = watch.Close() }()
+	await := func(event string, written bool) {
+		t.Helper()
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		err := watch.Run(ctx, func() {
+			if watch.Written(file) == written {
+				cancel()
+			}
+		})
+		if err != nil || !errors.Is(ctx.Err(), context.Canceled) {
+			t.Fatalf("%s was not reported: %v", event, err)
+		}
+	}
+	if err := os.WriteFile(file, []byte("a"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	await("the write", true)
+	if err := errors.Join(os.WriteFile(file+".new", []byte("b"), 0o600), os.Rename(file+".new", file)); err != nil {
+		t.Fatal(err)
+	}
+	await("the rename", false)
+	what.Recheck = time.Now()
+	await("the time to recheck", false)
 }
