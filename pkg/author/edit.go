@@ -33,6 +33,8 @@ type Step func(cla *endpointv3.ClusterLoadAssignment) (*Outcome, error)
 type Outcome struct {
 	Want     *endpointv3.ClusterLoadAssignment
 	Messages []string
+	// Predecessors maps endpoints that Want adds to the old ones whose settings they copy. They get their comments too.
+	Predecessors map[*endpointv3.LbEndpoint]selector.Ref
 
 	changes textedit.Changes
 	notes   diag.Notes // behind Messages
@@ -118,7 +120,7 @@ func (e *Edited) step(load Load, pick func(*eds.Resource) bool, step Step) (matc
 			continue
 		}
 		if o.changes.IsEmpty() && o.Want != nil {
-			if o.changes, err = deriveChanges(r.Assignment, o.Want); err != nil {
+			if o.changes, err = deriveChanges(r.Assignment, o); err != nil {
 				return match, fmt.Errorf("%s: %w", r.Name, err)
 			}
 		}

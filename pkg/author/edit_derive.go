@@ -28,10 +28,10 @@ type appendedEndpoint struct {
 
 // deriveChanges returns the changes for a step that has set only Want. Groups are matched in order by their place, and
 // endpoints by their address. An endpoint that reappears unchanged in another group takes its comments along.
-func deriveChanges(old, want *endpointv3.ClusterLoadAssignment) (textedit.Changes, error) {
+func deriveChanges(old *endpointv3.ClusterLoadAssignment, o *Outcome) (textedit.Changes, error) {
 	d := &derivation{draft: newDraft(old), removed: map[string]selector.Ref{}}
 	list := diag.Path{{Name: "endpoints"}}
-	groups := want.GetEndpoints()
+	groups := o.Want.GetEndpoints()
 	for g, group := range old.GetEndpoints() {
 		if len(groups) == 0 || spotOf(groups[0]) != spotOf(group) {
 			d.changes.Remove(list, g)
@@ -46,6 +46,9 @@ func deriveChanges(old, want *endpointv3.ClusterLoadAssignment) (textedit.Change
 		item := textedit.Item{Message: a.endpoint}
 		if r, ok := d.removed[addressOf(a.endpoint)]; ok && sameEndpoint(old.Endpoints[r.Group].LbEndpoints[r.Index], a.endpoint) {
 			item.From = endpointPath(r)
+		}
+		if r, ok := o.Predecessors[a.endpoint]; ok {
+			item.Like, item.Succeeds = endpointPath(r), endpointPath(r)
 		}
 		d.changes.Append(listPath(a.group), item)
 	}

@@ -277,6 +277,9 @@ func (o *editOptions) planner(cmd *cobra.Command, env *Env, name string, args []
 		if err == nil && name == "add" {
 			e.remarks = addRemarks(t, e.Edited)
 		}
+		if err == nil && (name == "set-weight" || name == "scale-weights") && !o.locality {
+			e.remarks = localityRemarks(e.Edited, args[0])
+		}
 		return e, err
 	}, nil
 }

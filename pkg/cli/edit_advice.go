@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/lint"
+	"github.com/edsctl/edsctl/pkg/selector"
 )
 
 // remedy says what makes a running Envoy apply an update, with a command if there is one. cla is the new assignment.
@@ -68,4 +69,17 @@ func addRemarks(t *editedFile, edited *author.Edited) (remarks []rewrite.Remark)
 		remarks = append(remarks, rewrite.Warning(n.About(odd.Assignment)))
 	}
 	return slices.Compact(remarks)
+}
+
+// localityRemarks points to --locality if the selector of a change to hosts' weights is a locality with a weight.
+func localityRemarks(edited *author.Edited, text string) (remarks []rewrite.Remark) {
+	s, _ := selector.Parse(text) // the verb has parsed it already
+	for _, c := range edited.Changes {
+		isMeant := func(r *eds.Resource) bool { return r.Name == c.Name && rewrite.PicksWeightedLocality(s, r.Assignment) }
+		if slices.ContainsFunc(edited.File.Resources, isMeant) {
+			n := diag.Notef("locality-has-weight", "this changes the weight of each host in %s; to change the locality's own weight, use --locality", text)
+			remarks = append(remarks, rewrite.Warning(n.About(c.Name)))
+		}
+	}
+	return remarks
 }

@@ -39,6 +39,8 @@ type Item struct {
 	Value   *literal.Value // written instead of Message, if set
 	From    diag.Path      // where the item moves from, with its text and comments; nil for a new item
 	Like    diag.Path      // the item whose style to follow; nil for the last one
+	// Succeeds is the item whose settings a new one has copied, so that it gets their comments too.
+	Succeeds diag.Path
 }
 
 // value is the addition in proto JSON form.

@@ -103,7 +103,7 @@ func (c *changer) addedItem(a Item, like document.Node, s *style, column int) ([
 	if err != nil {
 		return nil, err
 	}
-	return s.item(v, c.likeFor(a, like), column), nil
+	return c.withCommentsOf(a.Succeeds, s.item(v, c.likeFor(a, like), column), column), nil
 }
 
 // movedFlow is the text of a moved element that is written in flow style, for a line with the indentation base.
@@ -227,8 +227,12 @@ func (c *changer) inFlowContext(path diag.Path) bool {
 // addedElement is the text of one new element of a flow list.
 func (c *changer) addedElement(a Item, like document.Node, s *style, f flowStyle, base int) (flowText, error) {
 	var out flowText
-	if a.From != nil {
-		found, from := c.commentsAt(a.From)
+	source := a.From
+	if source == nil {
+		source = a.Succeeds
+	}
+	if source != nil {
+		found, from := c.commentsAt(source)
 		out.comments = found.shifted(base - from)
 	}
 	var ok bool

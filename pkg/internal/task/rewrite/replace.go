@@ -89,7 +89,7 @@ func (r *Replace) plan(cla *endpointv3.ClusterLoadAssignment) (*syncPlan, error)
 			return nil, errors.New("the new address needs a port, because the old one has none")
 		}
 		e := r.successor(old.old)
-		added := &syncedHost{address: addressOf(e), from: old.from}
+		added := &syncedHost{address: addressOf(e), from: old.from, predecessor: old}
 		switch i := slices.IndexFunc(existing, func(h *syncedHost) bool { return h.address == added.address }); {
 		case i < 0:
 			p.reviewSharedSettings(e, old.old)
@@ -105,6 +105,17 @@ func (r *Replace) plan(cla *endpointv3.ClusterLoadAssignment) (*syncPlan, error)
 		}
 	}
 	return p, nil
+}
+
+// predecessors returns where the hosts are in the file that the new ones replace.
+func (p *syncPlan) predecessors() map[*endpointv3.LbEndpoint]selector.Ref {
+	refs := map[*endpointv3.LbEndpoint]selector.Ref{}
+	for _, h := range p.hosts {
+		if old := h.predecessor; old != nil && h.next != nil {
+			refs[h.next] = selector.Ref{Group: old.from, Index: slices.Index(p.old.GetEndpoints()[old.from].GetLbEndpoints(), old.old)}
+		}
+	}
+	return refs
 }
 
 // reviewSharedSettings handles what usually belongs to one machine, but what the old host shares with others. Its successor

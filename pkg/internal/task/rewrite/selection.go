@@ -68,6 +68,17 @@ func (all Selectors) Locate(assignments []*eds.Resource) (matched []*eds.Resourc
 	return matched, isUnique, nil
 }
 
+// PicksWeightedLocality reports whether a selector picks endpoints by a locality that has a weight of its own.
+func PicksWeightedLocality(s selector.Selector, cla *endpointv3.ClusterLoadAssignment) bool {
+	matchesWhole := func(g *endpointv3.LocalityLbEndpoints) bool {
+		return s.Match(g, &endpointv3.LbEndpoint{}) && every(g.GetLbEndpoints(), func(e *endpointv3.LbEndpoint) bool { return s.Match(g, e) })
+	}
+	picked := where(cla.GetEndpoints(), matchesWhole)
+	hasWeight := func(g *endpointv3.LocalityLbEndpoints) bool { return g.GetLoadBalancingWeight() != nil }
+	picksAnything := len(picked) == len(cla.GetEndpoints()) && matchesWhole(&endpointv3.LocalityLbEndpoints{})
+	return !picksAnything && slices.ContainsFunc(picked, hasWeight)
+}
+
 // noMatchError names the nearest values among the endpoints of all the assignments.
 func noMatchError(s selector.Selector, assignments []*eds.Resource) error {
 	first := assignments[0]

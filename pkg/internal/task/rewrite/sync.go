@@ -66,6 +66,7 @@ func (f *File) plannedVerb(plan func(*endpointv3.ClusterLoadAssignment, []*works
 			}
 			if p := plans[visited-1]; p != nil {
 				outcome.Want = p.after(step)
+				outcome.Predecessors = p.predecessors()
 			}
 			return outcome, nil
 		})

@@ -38,8 +38,9 @@ type syncedHost struct {
 	old     *endpointv3.LbEndpoint // nil if it is new
 	from    int                    // index in groups
 	hostState
-	stoppedRow *hostlist.Host // set if the list says that the machine is not running
-	isParked   bool           // it stays in the file while it is stopped
+	stoppedRow  *hostlist.Host // set if the list says that the machine is not running
+	predecessor *syncedHost    // the host that it replaces, or nil
+	isParked    bool           // it stays in the file while it is stopped
 }
 
 // hostState is a host after this run.

@@ -6,10 +6,10 @@ import (
 	"strconv"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
-	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 )
 
 // describe lists the changes of this run. Removals come first, because a long list is cut off.
@@ -83,8 +83,14 @@ func (p *syncPlan) describeUpdate(h *syncedHost) (changes diag.Notes) {
 	if was, now := h.old.GetEndpoint().GetHostname(), h.next.GetEndpoint().GetHostname(); was != now {
 		changes = append(changes, diag.Notef("hostname", "hostname %q -> %q", was, now))
 	}
-	if !proto.Equal(restored(h.old).GetMetadata(), h.next.GetMetadata()) {
-		changes = append(changes, diag.Notef("metadata", "metadata changed"))
+	for _, l := range labelsOf(h.next) { // a list can only set labels
+		switch was, now := l.textIn(h.old), l.textIn(h.next); {
+		case was == now:
+		case redact.IsSecretHeader(l.key):
+			changes = append(changes, diag.Notef("label", "%s changed", l.column()))
+		default:
+			changes = append(changes, diag.Notef("label", "%s %q -> %q", l.column(), was, now))
+		}
 	}
 	if h.from != h.to {
 		changes = append(changes, diag.Notef("moved", "moved (%s -> %s)", describeGroup(p.groups[h.from]), describeGroup(p.groups[h.to])))

@@ -79,7 +79,7 @@ func TestSyncTakesSafeSteps(t *testing.T) {
 		{"to the standby", "1 9,priority=1", forgetful, "@9", "9", ""},
 		{"no empty subset", "1,V=y 2,V=x 3,V=x", forgetful + noPanic + withSubsets, "ip,V @3,x @4,x @5,y", "1~ 3 4 5 | 3 4 5", ""},
 		{"a new label waits", "1,V=y 2,V=x", forgetful + withSubsets, "ip,V @1,x @2,x @3,y", "1 2 3 | 1 2 3",
-			`(?s)will add or change 10.0.0.1:80;.*1:80: metadata changed`},
+			`(?s)will add or change 10.0.0.1:80;.*1:80: metadata\.envoy\.lb\.\w+ ".*" -> ".+"`},
 		{"a new zone does not", "1,zone=a 2,zone=a", checkedCluster, "ip,zone @1,b @2,b", "1@b 2@b", `moved \(.*/b, priority 0\)$`},
 		{"zones shrink evenly", "1,zone=a 2,zone=a 3,zone=b 4,zone=b", forgetful + noPanic, "ip,zone @5,a @6,b", "2@a~ 5@a 4@b~ 6@b | 5@a 6@b", ""},
 		{"adding causes panic", "1", forgetful, "@2 @3 @4", "1~ 2 3 4 | 2 3 4", "a: Envoy is in panic .* 75%"},
