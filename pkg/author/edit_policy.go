@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math/big"
 	"strings"
-	"time"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	typev3 "github.com/envoyproxy/go-control-plane/envoy/type/v3"
@@ -15,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/engine/literal"
 	"github.com/edsctl/edsctl/pkg/internal/engine/textedit"
+	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 )
 
 func policyPath(field string) diag.Path { return diag.Path{{Name: "policy"}, {Name: field}} }
@@ -79,12 +79,11 @@ func (s *PolicySetting) factor(value string) error {
 func (s *PolicySetting) staleAfter(value string) error {
 	var stale *durationpb.Duration
 	if value != None {
-		t, err := time.ParseDuration(value)
-		if err != nil {
+		var err error
+		if stale, err = decode.ParseDuration(value); err != nil {
 			return fmt.Errorf("endpoint_stale_after %q must be a duration, such as 30s", value)
 		}
-		stale = durationpb.New(t)
-		s.value = literal.String(literal.DurationText(stale))
+		s.value = literal.String(canonical.Duration(stale))
 	}
 	s.apply = func(p *endpointv3.ClusterLoadAssignment_Policy) { p.EndpointStaleAfter = stale }
 	return nil

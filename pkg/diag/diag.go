@@ -142,6 +142,8 @@ type Problem struct {
 	RemovedAPI bool
 	// MissingCluster is the name of the cluster, if a setting refers to one that does not exist.
 	MissingCluster string
+	// Misread is set if a nonstandard spelling may give another value than it seems to, as 010 does.
+	Misread bool
 }
 
 // Finding is a problem with everything a user is told about it.
@@ -162,6 +164,8 @@ type Finding struct {
 	Fix           *Fix   // what validate --fix would do; nil if nothing, or if nobody asked
 	// MissingCluster is the name of the cluster, if a setting refers to one that does not exist.
 	MissingCluster string
+	// Misread is set if a nonstandard spelling may give another value than it seems to, as 010 does.
+	Misread bool
 }
 
 // Fix is the safe repair of a finding.

@@ -27,13 +27,20 @@ func (k fileKind) resourceType() string {
 	return "ClusterLoadAssignment"
 }
 
+// typeURL returns the type of the resources in the file.
+func (k fileKind) typeURL() string {
+	switch k {
+	case cdsFile:
+		return ClusterURL(V3)
+	case "LDS":
+		return "type.googleapis.com/" + listenerMessage
+	case "RDS":
+		return "type.googleapis.com/" + routeConfigMessage
+	}
+	return AssignmentURL(V3)
+}
+
 // shapeHint says how to turn a bare resource into the response that the file must hold.
 func (k fileKind) shapeHint() string {
-	switch k {
-	case "", edsFile:
-		return `put the assignment under "resources" with "@type": ` + AssignmentURL(V3)
-	case cdsFile:
-		return `put the cluster under "resources" with "@type": type.googleapis.com/envoy.config.cluster.v3.Cluster`
-	}
-	return `list the resources under "resources", each with its "@type"`
+	return `put the resource under "resources" with "@type": ` + k.typeURL() + ", as 'edsctl validate --fix' does"
 }

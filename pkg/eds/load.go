@@ -2,6 +2,7 @@ package eds
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"path/filepath"
 
@@ -123,7 +124,7 @@ func (l *Loader) Load(name string, src []byte, named bool) *File {
 	in.absent(diag.Problem{
 		Rule:    "no-assignment",
 		Message: "the file contains no ClusterLoadAssignment",
-		Hint:    insteadOf(src),
+		Hint:    cmp.Or(insteadOf(src), in.fragmentHint()),
 	})
 	return f
 }

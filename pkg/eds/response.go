@@ -134,7 +134,7 @@ func (r *reader) wrongShape(n document.Node) {
 	p := diag.Problem{
 		Rule: "file-eds-wrong-shape", Span: n.Target().First().Span(),
 		Message: r.kind.noun() + " must contain a DiscoveryResponse: Envoy recognizes none of these keys and treats the file as empty",
-		Hint:    r.kind.shapeHint(),
+		Hint:    r.kind.shapeHint(), Replacement: r.kind.typeURL(),
 	}
 	w := decode.Location{Root: envoyapi.ResponseMessage}
 	p.Envoy.Message = w.UnknownFieldText(fmt.Sprintf("invalid JSON in %s, near <pos>: no such field: '%s'", envoyapi.ResponseMessage, key))

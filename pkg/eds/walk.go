@@ -143,7 +143,7 @@ func (r *reader) noMapping(docs []*document.Document) {
 		p.Message = "the document is empty"
 	}
 	if len(docs) > 0 && docs[0].Root.IsValid() {
-		p.Span = docs[0].Root.Span()
+		p.Span, p.Hint = docs[0].Root.Span(), addressListHint(docs[0].Root)
 	}
 	w := decode.Location{Root: r.rootMessage()}
 	if w.Root == envoyapi.ResponseMessage && r.source("") != FromREST {

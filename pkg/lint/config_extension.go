@@ -91,6 +91,9 @@ func (k configCheck) typedConfig(v envoyapi.Visit) {
 		p.RemovedAPI = true
 		if name := envoyapi.FilterMessage(e.GetName()); name != "" {
 			p.Hint = fmt.Sprintf("add `typed_config: {\"@type\": type.googleapis.com/%s}`", name)
+			if envoyapi.NeedsNoSettings(e.GetName()) && filterKind(string(name)) == kind {
+				p.Replacement = "type.googleapis.com/" + string(name)
+			}
 		}
 	case actual != "" && actual != kind:
 		p = problemf("typed-config-missing", v.Path.Field("typed_config"), "%s %q has a type that is for %ss", kind, e.GetName(), actual)

@@ -17,6 +17,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/model/fieldclass"
+	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -40,11 +41,28 @@ func (k configCheck) hasHosts(name string, at diag.Path) {
 // listsNoHosts reports whether a cluster has to list its own hosts, and lists none. EDS has a rule of its own.
 func (c *Context) listsNoHosts(name string) bool {
 	r := c.Deployment.Assignment(name)
-	if r == nil || r.Unreadable && !coverage.IsDecoded(r) || r.Cluster.Unreadable || r.Shape == eds.ShapeConfigDump || hasEndpoints(r) {
+	if r == nil || r.Unreadable && !coverage.IsDecoded(r) || r.Cluster.Unreadable || r.Shape == eds.ShapeConfigDump || hasEndpoints(r) || mayHaveLostHosts(r) {
 		return false
 	}
 	kind := eds.ClusterType(r.Cluster.Message)
 	return kind == eds.TypeStatic || kind == eds.TypeStrictDNS
+}
+
+// mayHaveLostHosts reports whether an error in the text may be why a resource has no endpoints: an unknown field where they
+// belong, such as the removed "hosts" or a misspelt "lb_endpoints".
+func mayHaveLostHosts(r *eds.Resource) bool {
+	inAssignment := func(p diag.Problem) bool {
+		return decode.RefusesBootstrap(p) && len(p.Path) > 0 && p.Path[0].Name != "policy"
+	}
+	inCluster := func(p diag.Problem) bool {
+		if p.Rule != "unknown-field" && p.Rule != "merge-key" || len(p.Path) != 1 {
+			return false
+		}
+		meant := p.Meant.From(p.Path)
+		return p.Path[0].Name == "hosts" || !p.RemovedAPI && (meant == nil || meant[0].Name == "load_assignment")
+	}
+	isInline := r.Cluster != nil && r.Source.InLoadAssignment()
+	return slices.ContainsFunc(r.Problems, inAssignment) || isInline && slices.ContainsFunc(r.Cluster.Problems, inCluster)
 }
 
 func hasEndpoints(r *eds.Resource) bool {

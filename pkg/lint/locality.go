@@ -111,27 +111,38 @@ func withoutEndpoints(priority uint32, served map[uint32]bool) string {
 
 // missingWeights reports once that localities with endpoints have no weight.
 func missingWeights(c *Context, report func(diag.Problem)) {
-	first, missing, all := -1, 0, 0
-	for i, g := range c.Resource.Assignment.GetEndpoints() {
+	groups := c.Resource.Assignment.GetEndpoints()
+	var missing []int
+	weighted := map[uint32]bool{} // by priority
+	all := 0
+	for i, g := range groups {
 		if len(g.GetLbEndpoints()) == 0 && g.GetLedsClusterLocalityConfig() == nil {
 			continue
 		}
 		all++
 		if g.GetLoadBalancingWeight().GetValue() == 0 {
-			missing++
-			if first < 0 {
-				first = i
-			}
+			missing = append(missing, i)
+		} else {
+			weighted[g.GetPriority()] = true
 		}
 	}
-	if missing == 0 || !c.Resource.Shows().Has(eds.ShowsPolicy) {
+	if len(missing) == 0 || !c.Resource.Shows().Has(eds.ShowsPolicy) {
 		return
 	}
-	message := fmt.Sprintf("%d of %d localities have no load_balancing_weight: they get no traffic when locality weights are used", missing, all)
-	if missing == all {
-		message = "no locality has a load_balancing_weight, which gRPC and locality-weighted load balancing need"
+	p := diag.Problem{
+		Rule: "locality-weight-missing", Path: groupPath(missing[0]),
+		Message: fmt.Sprintf("%d of %d localities have no load_balancing_weight: they get no traffic when locality weights are used", len(missing), all),
 	}
-	report(diag.Problem{Rule: "locality-weight-missing", Path: groupPath(first), Message: message})
+	policy := c.Policy(diag.Envoy)
+	isOutweighed := slices.ContainsFunc(missing, func(i int) bool { return weighted[groups[i].GetPriority()] })
+	if !isOutweighed && policy.LocalityWeights() && policy.Find("ring_hash", "maglev") == nil {
+		p.Envoy.Effect = new(diag.Ignore) // with no weight in a priority, there is no locality to choose
+		p.Message = fmt.Sprintf("no locality of priority %d has a load_balancing_weight", groups[missing[0]].GetPriority())
+	}
+	if len(missing) == all {
+		p.Message = "no locality has a load_balancing_weight, which gRPC and locality-weighted load balancing need"
+	}
+	report(p)
 }
 
 // priorityGap reports priorities that are not 0, 1, 2 and so on. grpc-go looks at those with a weighted locality only.

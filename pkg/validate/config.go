@@ -17,7 +17,8 @@ import (
 )
 
 // RunFile is like Run for the resources of a file, and also checks its bootstraps, listeners and route configurations.
-// One of these gets an entry in the report, after the resources, if it has a finding or if the file holds nothing else.
+// One of these gets an entry in the report, after the resources, if it has a finding, if it is a bootstrap that Envoy
+// rejects, or if the file holds nothing else.
 func RunFile(f *eds.File, o Options) Report {
 	if !ChecksConfig(f, o) {
 		return Run(f.Resources, o)
@@ -46,12 +47,30 @@ func RunFile(f *eds.File, o Options) Report {
 				own.add(f)
 			}
 		})
-		if listed {
+		if isRejected := adoptClusterVerdict(&entry, judged); isRejected || listed {
 			judged = append(judged, entry)
 			all.merge(own)
 		}
 	}
 	return all.report(judged)
+}
+
+// adoptClusterVerdict gives a bootstrap the verdict of the first static cluster that keeps Envoy from starting, unless it has
+// such a verdict already. It reports whether Envoy does not start.
+func adoptClusterVerdict(config *Resource, judged []Resource) bool {
+	subject := &config.Subjects[diag.Envoy]
+	stopsEnvoy := func(r Resource) bool {
+		own := r.Subjects[diag.Envoy]
+		return own.Kind == coverage.Bootstrap && own.Owner == subject.Owner && rank(r.Verdicts[diag.Envoy].Kind) >= rank(diag.Rejected)
+	}
+	if subject.Kind != coverage.Bootstrap || stopsEnvoy(*config) {
+		return subject.Kind == coverage.Bootstrap
+	}
+	i := slices.IndexFunc(judged, stopsEnvoy)
+	if i >= 0 {
+		config.Verdicts[diag.Envoy], subject.Cause = judged[i].Verdicts[diag.Envoy], judged[i].Subjects[diag.Envoy].Cause
+	}
+	return i >= 0
 }
 
 // ChecksConfig reports whether RunFile checks more of a file than its resources.

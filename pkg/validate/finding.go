@@ -29,7 +29,7 @@ func finding(r *ruled, o Options, grpcApplies bool, finder *eds.Finder) (found, 
 	f := diag.Finding{
 		Rule: r.Rule, Severity: severity, File: file, Span: r.Span, Resource: c.Resource.Name,
 		Path: r.Path, Message: r.Message, Hint: r.Hint, Clients: r.outcomes, Meant: r.Meant.From(r.Path),
-		RemovedAPI: r.RemovedAPI || slices.Contains(removedAPIRules, r.Rule), MissingCluster: r.MissingCluster,
+		RemovedAPI: r.RemovedAPI || slices.Contains(removedAPIRules, r.Rule), MissingCluster: r.MissingCluster, Misread: r.Misread,
 	}
 	if !f.Span.IsKnown() && f.Path != nil {
 		f.Span = finder.Span(f.Path)

@@ -18,6 +18,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
@@ -25,7 +26,7 @@ import (
 func literalOf(m protoreflect.Message) (*Value, error) {
 	switch v := m.Interface().(type) {
 	case *durationpb.Duration:
-		return String(DurationText(v)), nil
+		return String(canonical.Duration(v)), nil
 	case *structpb.Struct:
 		return structLiteral(v), nil
 	case *structpb.Value:
@@ -138,19 +139,6 @@ func FromScalar(fd protoreflect.FieldDescriptor, v protoreflect.Value) *Value {
 // IsWrapper reports whether md is a wrapper type such as UInt32Value.
 func IsWrapper(md protoreflect.MessageDescriptor) bool {
 	return md.FullName().Parent() == "google.protobuf" && strings.HasSuffix(string(md.Name()), "Value") && md.Name() != "Value" && md.Name() != "ListValue"
-}
-
-// DurationText is a Duration in proto JSON: seconds with as many digits as needed.
-func DurationText(d *durationpb.Duration) string {
-	secs, nanos := d.GetSeconds(), d.GetNanos()
-	sign := ""
-	if secs < 0 || nanos < 0 {
-		sign, secs, nanos = "-", -secs, -nanos
-	}
-	if nanos == 0 {
-		return fmt.Sprintf("%s%ds", sign, secs)
-	}
-	return fmt.Sprintf("%s%d.%ss", sign, secs, strings.TrimRight(fmt.Sprintf("%09d", nanos), "0"))
 }
 
 // NumberText formats a number, without an exponent if it is an integer.

@@ -217,8 +217,8 @@ func (d *Decoder) object(v envoyjson.Value, md protoreflect.MessageDescriptor) {
 	if v.Kind != envoyjson.Object {
 		before := len(d.Problems)
 		d.unexpected(v, "{")
-		if md.Name() == "FractionalPercent" && len(d.Problems) > before {
-			d.Problems[before].Hint = percentHint(v.Text)
+		if len(d.Problems) > before {
+			d.Problems[before].Hint = scalarHint(md, v.Text)
 		}
 		return
 	}

@@ -43,7 +43,9 @@ func (d *Decoder) elements(v envoyjson.Value, info *FieldInfo) {
 			d.broke(n)
 		case item.Broken && d.stops(item):
 		case item.Kind == envoyjson.Null && info.wkt != wktValue:
-			d.add(d.problem(n, "json-lenient", "null in a list: Envoy reads it as an empty value"))
+			p := d.problem(n, "json-lenient", "null in a list: Envoy reads it as an empty value")
+			p.Misread = true
+			d.add(p)
 			d.zero(info.Descriptor)
 		case item.Kind == envoyjson.Array && info.wkt != wktValue && info.wkt != wktList:
 			d.add(d.problem(n, "json-lenient", "nested list: Envoy flattens it"))

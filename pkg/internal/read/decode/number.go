@@ -103,6 +103,9 @@ func appendDouble(b []byte, l literal) []byte {
 func (d *Decoder) numberValue(v envoyjson.Value, kind *numberKind) (l literal, ok bool) {
 	refuse := func(cause, format string, args ...any) (literal, bool) {
 		d.typeError(v.Node, d.fieldName()+" "+fmt.Sprintf(format, args...), cause)
+		if d.isReading("overprovisioning_factor") {
+			d.Problems[len(d.Problems)-1].Hint = factorHint(v.Text)
+		}
 		return literal{}, false
 	}
 	quoted, integer := v.Kind == envoyjson.String, kind.wire == protowire.VarintType
@@ -168,6 +171,7 @@ func (d *Decoder) unusualNumber(v envoyjson.Value, n number) {
 		}
 		p := d.problem(v.Node, "json-lenient", "Envoy reads %s as %s%d; other readers may not", text, sign, n.abs)
 		suggest(&p, fmt.Sprintf("%s%d", sign, n.abs))
+		p.Misread = true
 		d.add(p)
 	}
 }

@@ -1,6 +1,7 @@
 package decode
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -47,7 +48,11 @@ func (d *Decoder) unexpected(v envoyjson.Value, want string) {
 	got := map[envoyjson.Kind]string{envoyjson.Null: "null", envoyjson.Bool: "a boolean", envoyjson.Number: "a number", envoyjson.String: "a string", envoyjson.Object: "a mapping", envoyjson.Array: "a list"}
 	what := "the value"
 	if len(d.frames) > 0 {
-		what = fmt.Sprintf("%q", d.frames[len(d.frames)-1].written())
+		top := d.frames[len(d.frames)-1]
+		what = fmt.Sprintf("%q", top.written())
+		if top.info != nil && top.info.Descriptor.IsList() {
+			what = "each entry of " + what
+		}
 	}
 	d.typeError(v.Node, fmt.Sprintf("%s must be %s, not %s", what, kinds[want], got[v.Kind]),
 		fmt.Sprintf("unexpected character: '%s'; expected '%s'", v.FirstChar(), want))
@@ -101,6 +106,8 @@ func TypeName(fd protoreflect.FieldDescriptor) string {
 	return fd.Kind().String()
 }
 
+const disableOverprovisioningHint = "delete it; to turn overprovisioning off, set overprovisioning_factor: 100"
+
 const mergeKeyText = "Envoy does not support YAML merge keys: `<<` is an unknown field and its values are lost"
 
 // unknownField reports a key that is no field of md.
@@ -114,7 +121,7 @@ func (d *Decoder) unknownField(e entry, md protoreflect.MessageDescriptor) {
 	case e.text() == "<<" && e.key.Document().Format == document.YAML:
 		rule, message = "merge-key", mergeKeyText
 	case e.text() == "disable_overprovisioning" || e.text() == "disableOverprovisioning":
-		rule, message, hint = "disable-overprovisioning-removed", fmt.Sprintf("%q was removed in v3 and never had an effect in Envoy", e.text()), "delete it"
+		rule, message, hint = "disable-overprovisioning-removed", fmt.Sprintf("%q was removed in v3 and never had an effect in Envoy", e.text()), disableOverprovisioningHint
 		if md.Name() != "Policy" {
 			rule = "unknown-field"
 		}
@@ -127,7 +134,7 @@ func (d *Decoder) unknownField(e entry, md protoreflect.MessageDescriptor) {
 		message, hint = fmt.Sprintf("%s no longer has the field %q", md.Name(), e.text()), replaced
 	default:
 		guess = guessField(d.frames, md, e.text())
-		hint = guess.hint
+		hint = cmp.Or(guess.hint, flatKeyHint(md, e.text()))
 	}
 	name, _ := rewritten(e.text())
 	p := d.problem(e.key, rule, "%s", message)

@@ -59,7 +59,9 @@ func (d *Decoder) fieldName() string {
 func (d *Decoder) stringValue(v envoyjson.Value) (string, bool) {
 	if v.Kind == envoyjson.String {
 		if v.Plain && v.Text != v.Raw { // a hexadecimal or octal number that is passed on in decimal
-			d.add(d.problem(v.Node, "json-lenient", "Envoy reads %s as a number and uses the string %q", v.Raw, v.Text))
+			p := d.problem(v.Node, "json-lenient", "Envoy reads %s as a number and uses the string %q", v.Raw, v.Text)
+			p.Misread = true
+			d.add(p)
 		}
 		if v.Broken {
 			d.broke(v.Node)

@@ -19,7 +19,7 @@ var replacedNames = map[protoreflect.FullName]map[string]string{
 		"drain_connections_on_host_removal": `use "ignore_health_on_host_removal"`,
 	},
 	"envoy.config.endpoint.v3.ClusterLoadAssignment.Policy": {
-		"disable_overprovisioning": "delete it: Envoy never implemented it",
+		"disable_overprovisioning": disableOverprovisioningHint,
 	},
 	"envoy.config.core.v3.HealthCheck.HttpHealthCheck": {
 		"use_http2":    `use "codec_client_type: HTTP2"`,

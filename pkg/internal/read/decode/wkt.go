@@ -12,6 +12,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 )
@@ -96,6 +97,9 @@ func (d *Decoder) duration(v envoyjson.Value, md protoreflect.MessageDescriptor)
 	secs, nanos, cause := parseDuration(v.Text)
 	if cause != "" {
 		d.typeError(v.Node, fmt.Sprintf("%s must be a duration in seconds, such as \"30s\" or \"0.5s\", not %q", d.fieldName(), v.Text), cause)
+		if meant, err := ParseDuration(v.Text); err == nil {
+			suggest(&d.Problems[len(d.Problems)-1], canonical.Duration(meant))
+		}
 		return
 	}
 	d.secondsAndNanos(md, secs, nanos)
