@@ -190,7 +190,11 @@ func reported(t *testing.T, in lintInput, id string) string {
 			if outcome.Effect == "" || outcome.Effect == diag.None.String() {
 				continue
 			}
-			line := "  " + client.String() + ": " + outcome.Effect
+			effect, err := diag.ParseEffect(outcome.Effect)
+			if err != nil {
+				t.Fatal(err)
+			}
+			line := "  " + client.String() + ": " + lint.Consequence(id, client, effect)
 			if outcome.Message != "" {
 				line += ": " + strings.ReplaceAll(outcome.Message, in.folder+"/", "")
 			}

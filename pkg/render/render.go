@@ -28,6 +28,8 @@ type Validation struct {
 	RepositoryPath func(file string) string
 	// Coverage says what kinds of configuration were checked. The edsctl command sets it; other programs leave it zero.
 	Coverage coverage.Summary
+	// AssumedDirectory is set if the current directory was checked because no input was given.
+	AssumedDirectory bool
 }
 
 func (v *Validation) repositoryPath(file string) string { return inRepository(v.RepositoryPath, file) }

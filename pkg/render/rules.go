@@ -3,7 +3,6 @@ package render
 import (
 	"cmp"
 	"io"
-	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/lint"
@@ -105,27 +104,6 @@ func ruleGrid(r *lint.Rule) grid {
 	}
 	add("page", rulePage(r.ID))
 	return g
-}
-
-var qualifierWords = strings.NewReplacer("@bootstrap", " for bootstrap clusters", ">=", "since ", "<", "before ")
-
-// EffectInWords is what a client does with what a rule is about: "reject (file, rest), otherwise warn".
-func EffectInWords(r *lint.Rule, client diag.Client) string {
-	var parts []string
-	for _, c := range r.Effects[client] {
-		text := c.Effect.String()
-		switch {
-		case len(c.Qualifiers) > 0:
-			text += " (" + qualifierWords.Replace(strings.Join(c.Qualifiers, ", ")) + ")"
-		case len(parts) > 0:
-			text = "otherwise " + text
-		}
-		parts = append(parts, text)
-	}
-	if len(parts) == 0 {
-		parts = []string{diag.None.String()}
-	}
-	return strings.Join(parts, ", ")
 }
 
 // NeedsInWords is the least context with which a rule can speak.

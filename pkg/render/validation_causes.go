@@ -75,6 +75,45 @@ func splitConsequences(findings []*diag.Finding) (rest []*diag.Finding, byCause 
 	return slices.DeleteFunc(slices.Clone(findings), func(f *diag.Finding) bool { return explained[f] }), byCause
 }
 
+// followersOfErrors returns the warnings and infos that only follow from an error, and go away when that is fixed.
+func followersOfErrors(findings []*diag.Finding) map[*diag.Finding]bool {
+	followers := map[*diag.Finding]bool{}
+	_, byCause := splitConsequences(findings)
+	for cause, consequences := range byCause {
+		for _, f := range consequences {
+			followers[f] = cause.Severity == diag.Error && f.Severity < diag.Error
+		}
+	}
+	type resource struct {
+		file  string
+		index int
+	}
+	for _, same := range groupBy(findings, func(f *diag.Finding) resource { return resource{f.File, f.ResourceIndex} }) {
+		errs, rest := partition(same, func(f *diag.Finding) bool { return f.Severity == diag.Error })
+		for _, f := range rest {
+			if follows := followsError[f.Rule]; follows != nil && !followers[f] {
+				followers[f] = slices.ContainsFunc(errs, func(err *diag.Finding) bool { return follows(f, err) })
+			}
+		}
+	}
+	return followers
+}
+
+// followsError says, by rule, whether a finding follows from an error in its resource that suggests no field.
+var followsError = map[string]func(f, err *diag.Finding) bool{
+	"deprecated-field":           func(f, err *diag.Finding) bool { return f.Span.IsKnown() && f.Span == err.Span },
+	"eds-no-endpoints":           func(f, err *diag.Finding) bool { return err.Rule == "any-type-missing" || hasUnreadField(f, err) },
+	"locality-without-endpoints": hasUnreadField,
+	"named-endpoints-ignored":    func(_, err *diag.Finding) bool { return err.Rule == "endpoint-name-not-implemented" },
+	"typed-config-missing":       func(f, err *diag.Finding) bool { return err.RemovedAPI && hasUnreadField(f, err) },
+}
+
+// hasUnreadField reports whether an error is about a field that Envoy does not read, within what a finding is about.
+func hasUnreadField(f, err *diag.Finding) bool {
+	isWithin := len(err.Path) > len(f.Path) && slices.Equal(err.Path[:len(f.Path)], f.Path)
+	return isWithin && err.Meant == nil && (err.Rule == "unknown-field" || err.Rule == "merge-key")
+}
+
 // causesFirst moves each consequence behind its cause.
 func causesFirst(findings []*diag.Finding) (ordered []*diag.Finding) {
 	rest, byCause := splitConsequences(findings)

@@ -8,6 +8,8 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/lint"
 )
 
 // maxAnnotations is how many annotations of each level GitHub shows for a step. It drops the rest without notice.
@@ -60,7 +62,7 @@ func details(f *diag.Finding) string {
 	lines := []string{f.Message}
 	for _, client := range diag.Clients {
 		if o := f.Clients[client]; o.Effect != diag.None {
-			lines = append(lines, client.String()+": "+outcomeWords(o))
+			lines = append(lines, joinNonEmpty(": ", client.String(), lint.Consequence(f.Rule, client, o.Effect), phrase.ClientMessage(o.Message)))
 		}
 	}
 	if f.Hint != "" {

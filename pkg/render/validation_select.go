@@ -38,10 +38,13 @@ func (v *Validation) forReview(o Options) (shown []*diag.Finding, otherClients i
 type omissions struct {
 	otherClients int                 // infos
 	conditional  [diag.Error + 1]int // by severity; see dependsOnCluster
+	followers    [diag.Error + 1]int // by severity; see followersOfErrors
+	minor        int                 // see isMinor; these are still in the totals
 	namesOthers  bool                // the summary says how to see those about other clients
 }
 
-// forPeople is forReview without the findings that the missing cluster may well refute, unless they fail the run.
+// forPeople is forReview without the findings that the missing cluster may well refute, that only follow from an error or that
+// are minor, unless they fail the run.
 func (v *Validation) forPeople(o Options) ([]*diag.Finding, omissions) {
 	shown, otherClients := v.forReview(o)
 	omitted := omissions{otherClients: otherClients, namesOthers: o.Verbose}
@@ -49,15 +52,30 @@ func (v *Validation) forPeople(o Options) ([]*diag.Finding, omissions) {
 		return shown, omitted
 	}
 	failing := o.failing()
+	followers := followersOfErrors(shown)
 	shown = slices.DeleteFunc(shown, func(f *diag.Finding) bool {
-		omit := f.Severity < failing && v.dependsOnCluster(f)
-		if omit {
+		switch {
+		case f.Severity >= failing:
+			return false
+		case v.dependsOnCluster(f):
 			omitted.conditional[f.Severity]++
+		case followers[f]:
+			omitted.followers[f.Severity]++
+		case isMinor(f):
+			omitted.minor++
+		default:
+			return false
 		}
-		return omit
+		return true
 	})
 	return shown, omitted
 }
+
+// minorRules are about what works as it was meant to, with their usual severity. A higher one means that the user asked for the
+// finding.
+var minorRules = map[string]diag.Severity{"enum-case": diag.Info, "json-lenient": diag.Warning, "static-cluster-name-unused": diag.Info}
+
+func isMinor(f *diag.Finding) bool { return f.Severity <= minorRules[f.Rule] && !f.Misread }
 
 // conditionalRules are those whose findings a setting of the cluster refutes, with their usual severity. A higher one means
 // that the user asked for the finding.

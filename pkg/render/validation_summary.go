@@ -12,7 +12,8 @@ import (
 // summary ends a report: what was checked, what was found, and what the selected clients do.
 func (v *Validation) summary(omitted omissions) spans {
 	counts := v.count()
-	counts[diag.Info] -= omitted.otherClients + omitted.conditional[diag.Info]
+	counts[diag.Info] -= omitted.otherClients + omitted.conditional[diag.Info] + omitted.followers[diag.Info]
+	counts[diag.Warning] -= omitted.followers[diag.Warning]
 	text := plain(v.checked() + ": " + v.found(counts) + ".")
 	for _, client := range v.Clients {
 		text = append(text, v.tally(client, counts[diag.Error] > 0)...)
@@ -22,6 +23,9 @@ func (v *Validation) summary(omitted omissions) spans {
 	}
 	if n := omitted.conditional[diag.Warning]; n > 0 {
 		text = append(text, span{text: " -v shows " + escape.Count(n, "warning") + " that the missing cluster may refute."})
+	}
+	if omitted.minor > 0 {
+		text = append(text, span{text: " -v shows " + escape.Count(omitted.minor, "minor finding") + "."})
 	}
 	if omitted.otherClients > 0 && omitted.namesOthers {
 		other := diag.GRPC
@@ -58,6 +62,9 @@ func (v *Validation) checked() string {
 	}
 	if v.Files+v.Skipped > 0 { // none: the assignments came from a control plane
 		what = joinNonEmpty(" in ", what, escape.Count(v.Files, "file"))
+	}
+	if v.AssumedDirectory && what != "" {
+		what += " of the current directory"
 	}
 	if v.Skipped > 0 {
 		what += fmt.Sprintf(" (%d more skipped)", v.Skipped)

@@ -8,13 +8,13 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
-	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
+	"github.com/edsctl/edsctl/pkg/lint"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
-// validationText writes for people: each finding with its source line, then what the clients do with the assignments
-// that they do not take, then a summary.
+// validationText writes for people: each finding with its source line, then the verdicts that no finding explains, then a
+// summary.
 func validationText(w io.Writer, v *Validation, o Options) error {
 	t := findingWriter{textWriter: newTextWriter(w, o), v: v}
 	findings, omitted := v.forPeople(o)
@@ -106,7 +106,7 @@ func (t *findingWriter) finding(f *diag.Finding) {
 		if outcome.Effect == diag.None || t.brief {
 			continue
 		}
-		words := joinNonEmpty(": ", effectWords[outcome.Effect], t.logged(outcome.Message))
+		words := joinNonEmpty(": ", lint.Consequence(f.Rule, client, outcome.Effect), t.logged(outcome.Message))
 		t.message(indent, strong(client.String()+":"), span{text: " " + words})
 	}
 	for _, c := range t.consequences[f] {
@@ -156,62 +156,6 @@ func (t *findingWriter) snippet(f *diag.Finding) {
 	text, marks := markedLine(t.lastRunes, f.Span, width)
 	t.line(fmt.Sprintf("  %s %s%s", paint(number, blue), bar, strings.TrimRight(" "+text, " ")))
 	t.line(fmt.Sprintf("  %s %s %s", strings.Repeat(" ", len(number)), bar, paint(marks, bold|green)))
-}
-
-// verdicts says what the selected clients do with each assignment that one of them does not accept. The message is
-// left to the finding that decides, when that is shown.
-func (t *findingWriter) verdicts(advice string) {
-	type refusal struct {
-		diag.Verdict
-		resource int
-		client   diag.Client
-	}
-	var refusals, folded []refusal
-	shown := map[string]bool{}
-	key := func(index int, rule string) string { return strconv.Itoa(index) + " " + rule }
-	for i := range t.v.Findings {
-		shown[key(t.v.Findings[i].ResourceIndex, t.v.Findings[i].Rule)] = true
-	}
-	for i := range t.v.Resources {
-		for _, client := range t.v.Clients {
-			verdict := t.v.Resources[i].Verdicts[client]
-			if verdict.Kind == diag.Accept || verdict.Kind == diag.NotApplicable || t.Quiet && verdict.Kind != diag.Unknown {
-				continue
-			}
-			refusals = append(refusals, refusal{verdict, i, client})
-		}
-	}
-	if len(refusals) > manyItems && !t.showsEverything() {
-		refusals, folded = shortlist(refusals, fewItems, func(r refusal) string { return fmt.Sprint(r.client, r.Kind, r.Rule) })
-	}
-	for _, r := range refusals {
-		t.verdict(&t.v.Resources[r.resource], r.client)
-		if r.Message != "" && !shown[key(r.resource, r.Rule)] {
-			t.message("  ", span{text: t.logged(r.Message)})
-		}
-	}
-	if len(folded) > 0 {
-		t.message("", span{text: fmt.Sprintf("... and %d more for the same reasons%s", len(folded), advice)})
-	}
-}
-
-func (t *findingWriter) verdict(r *validate.Resource, client diag.Client) {
-	v := r.Verdicts[client]
-	object := label(r)
-	subject := r.Subjects[client].Kind
-	isCluster := r.Absent || subject == coverage.Cluster || subject == coverage.Bootstrap
-	switch {
-	case r.Kind != "" && r.Name == "":
-		object = "the " + r.Kind
-	case r.Cluster != nil && isCluster:
-		object = "cluster " + strconv.Quote(shortened(r.Cluster.Name, maxName))
-	case r.Name == "" && r.Absent:
-		object = "this input"
-	case r.Name == "":
-		object = "an " + object
-	}
-	t.message("", placeOf(r.File, r.Start), span{text: ": " + clientTitle(client.String()) + " "}, verdictSpan(v.Kind),
-		span{text: " " + object + " "}, ruleSpan(v.Rule))
 }
 
 // label names a resource in text.
