@@ -26,7 +26,7 @@ func (w *Workspace) loadClusters(ctx context.Context) error {
 	}
 	// The profile's format and shape describe the assignments, not this file.
 	loader := w.loader(Profile{Validation: validate.Options{EnvoyVersion: w.config.Profile.Validation.EnvoyVersion}})
-	w.clusters = clusterOwners{}
+	w.clusters, w.misshapen = clusterOwners{}, Misshapen{}
 	var all []*eds.File
 	w.clusterDeployments = sync.OnceValue(func() []*deployment.Deployment { return deployment.Link(all...).Deployments })
 	for _, file := range files {
@@ -46,6 +46,7 @@ func (w *Workspace) loadClusters(ctx context.Context) error {
 		w.applyNodeOptions(loaded, data)
 		w.clusterFiles = append(w.clusterFiles, loaded.FollowedDocs...)
 		all = append(all, loaded)
+		maps.Copy(w.misshapen, misshapenIn([]*File{{File: loaded}}))
 		for _, r := range loaded.Used() {
 			if r = cmp.Or(r.NamedBy, r); r.Cluster != nil {
 				w.clusters.add(r)

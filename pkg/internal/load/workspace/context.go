@@ -1,6 +1,7 @@
 package workspace
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -9,45 +10,56 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
 // ContextNote says that a file which the user did not name supplies clusters.
 func ContextNote(file string) string {
-	return "the cluster is taken from " + file + ", which references this assignment"
+	return "the cluster is taken from " + file + ", which uses this assignment"
 }
 
-// addContext gives the assignments for which the inputs have no cluster those of the neighbours that reference their files.
+// addContext links the inputs that lack a bootstrap to their neighbours. Each gets a view for validation, and its assignments get
+// their clusters.
 func (w *Workspace) addContext(ctx context.Context, files []*File) {
-	lacking := w.lackingClusters(files)
-	if len(lacking) == 0 {
+	subjects := w.lackingContext(files)
+	if len(subjects) == 0 {
 		return
 	}
-	var names []string
-	for _, f := range lacking {
-		names = append(names, f.Name)
+	neighbours := w.neighboursOf(ctx, subjects, files)
+	if len(neighbours) == 0 {
+		return
 	}
-	inputs := map[string]bool{}
-	for _, f := range files {
-		inputs[AbsPath(f.Name)] = true
-	}
-	found := clustersByFile(w.neighbours(ctx, names, inputs))
-	noted := map[string]bool{}
-	for _, f := range lacking {
-		owners, notes := w.usableContext(found[AbsPath(f.Name)], f.Profile.Validation)
-		f.hasContext = len(owners) > 0
-		f.Resources = owners.attachTo(f.Resources, f.Profile)
+	views := linkViews(subjects, neighbours)
+	hasRoutes := slices.ContainsFunc(files, func(f *File) bool { return len(f.Configs) > 0 })
+	var noted diag.Notes
+	for _, f := range subjects {
+		v := views[f]
+		sources := v.sources(neighbours)
+		if len(sources) == 0 {
+			continue
+		}
+		notes := f.takeClusters(v, w.config.Compared)
+		if len(notes) == 0 {
+			notes = []string{"the file is read together with " + sources[0]}
+		}
 		for _, text := range notes {
-			if !noted[text] {
-				noted[text] = true
-				f.notes = append(f.notes, diag.Note{Code: "cluster-context", File: f.Name, Text: text})
+			if note := (diag.Note{Code: "cluster-context", Text: text}); !slices.Contains(noted, note) {
+				noted = append(noted, note)
+				note.File = f.Name
+				f.notes = append(f.notes, note)
 			}
 		}
+		if !hasRoutes { // which would no longer be in the deployment of the clusters
+			f.takeBootstrap(v)
+		}
+		v.misshapen.mark(f.File)
+		f.view = v
 	}
 }
 
-// lackingClusters returns the files that Envoy could subscribe to, and whose assignments no cluster of the inputs asks for.
-func (w *Workspace) lackingClusters(files []*File) []*File {
+// lackingContext returns the inputs that Envoy could get through a bootstrap which is not among them.
+func (w *Workspace) lackingContext(files []*File) []*File {
 	if w.config.ClusterFile != "" {
 		return nil
 	}
@@ -57,19 +69,65 @@ func (w *Workspace) lackingClusters(files []*File) []*File {
 			asked[r.Name] = asked[r.Name] || r.Cluster != nil
 		}
 	}
+	referenced := referencedFiles(files)
 	return slices.DeleteFunc(slices.Clone(files), func(f *File) bool {
 		isOnDisk := f.Name != input.Stdin && w.config.External[f.Name] == nil && w.config.Documents[f.Name] == nil
 		clients := f.Profile.Validation.Clients
 		isForEnvoy := len(clients) == 0 || slices.Contains(clients, diag.Envoy)
-		return !isOnDisk || !isForEnvoy || len(f.Resources) == 0 || slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool {
-			return r.Shape != eds.ShapeResponse || asked[r.Name]
+		isComplete := referenced[f] != nil || len(f.Bootstraps()) > 0 || slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool {
+			return r.Embedded || r.Shape == eds.ShapeBootstrap || r.Cluster == nil && asked[r.Name]
 		})
+		// A comparison takes only clusters from its context, and only ShareContext keeps those out of its result.
+		isEDSFile := !slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.Shape != eds.ShapeResponse })
+		return !isOnDisk || !isForEnvoy || !f.isWrittenConfig() || isComplete || w.config.Compared && (!isEDSFile || len(f.Configs) > 0)
 	})
 }
 
-// usableContext leaves out the clusters that a client rejects, because their errors would be taken for the assignment's.
-func (w *Workspace) usableContext(found clusterOwners, options validate.Options) (usable clusterOwners, notes []string) {
-	usable = clusterOwners{}
+// neighboursOf returns the neighbours of some of the inputs. Only a file that the user named gets partners, because those of a
+// directory are among the inputs.
+func (w *Workspace) neighboursOf(ctx context.Context, subjects, inputs []*File) []*File {
+	seen := map[string]bool{}
+	hasBootstrap := false
+	for _, f := range inputs {
+		seen[AbsPath(f.Name)] = true
+		hasBootstrap = hasBootstrap || len(f.Bootstraps()) > 0
+	}
+	var names []string
+	var assignments, others []*File // that can have partners
+	for _, f := range subjects {
+		names = append(names, f.Name)
+		switch {
+		case !f.Named || w.config.Compared:
+		case slices.ContainsFunc(f.Resources, lacksCluster):
+			assignments = append(assignments, f)
+		case !hasBootstrap:
+			others = append(others, f)
+		}
+	}
+	s := w.newSearch(names...)
+	for _, f := range subjects {
+		s.focus.addSubject(f)
+	}
+	if len(assignments)+len(others) > 0 {
+		s.isPartner = func(text eds.FollowedFile) bool {
+			asks := func(f *File) bool { return asksByName(text, f) }
+			isBeside := func(f *File) bool { return deployment.SameDeployment(text.Name, f.Name) }
+			return hasEDSClusters(text) && slices.ContainsFunc(assignments, asks) || slices.ContainsFunc(others, isBeside) && MentionsEnvoy(text.Source)
+		}
+	}
+	return s.run(ctx, seen)
+}
+
+// takeClusters gives the assignments of a file the clusters that they have in its view, and returns notes that say so. It leaves
+// out the clusters that a client rejects, because their errors would be taken for the assignment's.
+func (f *File) takeClusters(v *view, onlyOne bool) (notes []string) {
+	found, usable := clusterOwners{}, clusterOwners{}
+	for _, r := range v.Used() {
+		if r.Cluster != nil && r.Cluster.FromFlag && !r.Cluster.Unreadable {
+			found.add(cmp.Or(r.NamedBy, r))
+		}
+	}
+	options := f.Profile.Validation
 	for _, name := range slices.Sorted(maps.Keys(found)) {
 		for _, owner := range found[name] {
 			judged := &validate.Run([]*eds.Resource{owner}, options).Resources[0]
@@ -77,35 +135,46 @@ func (w *Workspace) usableContext(found clusterOwners, options validate.Options)
 			rejects := func(client diag.Client) bool { return verdicts[client].Kind == diag.Rejected }
 			switch {
 			case rejects(diag.Envoy) || slices.ContainsFunc(options.Clients, rejects):
-				notes = append(notes, "the cluster in "+owner.Cluster.File+" is not used, because it has errors; validate that file to see them")
-			case w.config.Compared && len(usable[name]) > 0: // a second copy would look like an assignment that the other side lacks
+				notes = append(notes, "the cluster in "+owner.Cluster.File+" is not used for verdicts or shares, because it has errors; validate that file to see them")
+			case onlyOne && len(usable[name]) > 0: // a second copy would look like an assignment that the other side lacks
 			default:
 				usable.add(owner)
 				notes = append(notes, ContextNote(owner.Cluster.File))
-				if f := judged.Subjects[diag.Envoy].Obstacle; f != nil {
-					notes = append(notes, obstacle.Note(f).Format(nil))
+				if cause := judged.Subjects[diag.Envoy].Obstacle; cause != nil {
+					notes = append(notes, obstacle.Note(cause).Format(nil))
 				}
 			}
 		}
 	}
-	return usable, notes
+	f.hasContext = len(usable) > 0
+	f.Resources = usable.attachTo(f.Resources, f.Profile)
+	for _, r := range f.Resources {
+		r.Source = deployment.SourceOf(r)
+	}
+	return notes
 }
 
-// dropContextFindings removes the findings in files that the user did not name, unless they explain an assignment's own verdict.
+// takeBootstrap gives the clusters of a file the node and runtime that they have in its view. Like those of a dump, these affect
+// the traffic but no verdict.
+func (f *File) takeBootstrap(v *view) {
+	i := slices.IndexFunc(v.Resources, func(r *eds.Resource) bool { return r.Surroundings() != nil })
+	for _, r := range f.Resources {
+		if i >= 0 && r.Cluster != nil && r.Surroundings() == nil {
+			r.Dumped = v.Resources[i].Surroundings()
+		}
+	}
+}
+
+// dropContextFindings removes the findings in files that the user did not name from a report on a file or on its view.
 func (f *File) dropContextFindings(report *validate.Report) {
-	if !f.hasContext {
+	if f.view == nil {
 		return
 	}
-	for i := range report.Resources {
-		r := &report.Resources[i]
-		own := obstacle.OwnVerdicts(r)[diag.Envoy]
-		r.Verdicts[diag.Envoy], r.Subjects[diag.Envoy].Cause = own.Verdict, own.Cause
+	own := map[string]bool{f.Name: true}
+	for _, name := range slices.Concat(f.Followed, f.view.Followed) {
+		own[name] = true
 	}
-	report.Omitted = slices.DeleteFunc(report.Omitted, func(o validate.Omitted) bool { return o.File != f.Name })
-	report.Findings = slices.DeleteFunc(report.Findings, func(finding diag.Finding) bool {
-		explains := func(r validate.Resource) bool { return r.Verdicts[diag.Envoy].Rule == finding.Rule }
-		return finding.File != f.Name && !slices.ContainsFunc(report.Resources, explains)
-	})
+	dropFindingsIn(report, func(file string) bool { return !own[file] })
 }
 
 // ShareContext gives two versions of an assignment the same cluster if the user did not name the file of one, so that

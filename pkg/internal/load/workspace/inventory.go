@@ -70,7 +70,7 @@ func (w *Workspace) Assignments(ctx context.Context, args []string) ([]Assignmen
 }
 
 func (inv *Inventory) add(f *File) error {
-	inv.Notes = append(inv.Notes, f.Limitations()...)
+	inv.Notes = append(inv.Notes, slices.Concat(f.Limitations(), f.standIns)...)
 	if f.Unevaluated() {
 		inv.Templates = append(inv.Templates, f)
 	}

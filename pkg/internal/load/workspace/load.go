@@ -40,6 +40,10 @@ type File struct {
 	report   func() validate.Report // see Report
 	template *template              // nil for most files
 	notes    diag.Notes             // about text that was ignored
+	// standIns name the templates that were read for missing files.
+	standIns diag.Notes
+	// view is set if files that are not among the inputs say how Envoy uses this one.
+	view *view
 	// hasContext is set if its clusters come from files that are not among the inputs.
 	hasContext bool
 	// unparsed is set if the file was not parsed on its own. After Load, it has the content that its referrer found in it.
@@ -78,6 +82,8 @@ func (w *Workspace) load(name string, data []byte, named bool, profile Profile) 
 	f.File = w.loader(f.Profile).Load(name, data, named)
 	w.applyNodeOptions(f.File, data)
 	f.Resources = w.attachClusters(f.Resources, f.Profile)
+	w.misshapen.mark(f.File)
+	f.standIns = w.standInNotes(f.Followed)
 	return f
 }
 

@@ -2,72 +2,149 @@ package workspace
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"path"
 	"path/filepath"
 	"slices"
+	"sync"
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
+	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
 )
 
 // maxNeighbourBytes keeps the search from reading dumps and other large files that happen to lie nearby.
 const maxNeighbourBytes = 8 << 20
 
-// Neighbours loads the files that mention the name of a file, in its directory and the one above, and those that mention
-// these in turn: the CDS file that references an EDS file, and its bootstrap. Unreadable files are left out, and so are the
-// assignments that do not affect those of the file.
+// Neighbours loads the files that a file would be linked to if its directory were read: the CDS file that references an EDS
+// file or asks for its assignment by name, and the bootstrap of that. The file itself is among them if it is paired by name.
+// Unreadable files are left out, and so are the assignments that do not affect those of the file.
 func (w *Workspace) Neighbours(ctx context.Context, name string) []*File {
 	if name == input.Stdin || w.config.ClusterFile != "" {
 		return nil
 	}
-	return w.neighbours(ctx, []string{name}, map[string]bool{AbsPath(name): true})
-}
-
-// neighbours is Neighbours for several files. It skips the absolute paths in seen, and adds to them.
-func (w *Workspace) neighbours(ctx context.Context, names []string, seen map[string]bool) []*File {
-	var dirs, paths []string
-	for _, name := range names {
-		for _, dir := range []string{path.Dir(name), path.Join(path.Dir(name), "..")} {
-			if abs := AbsPath(dir); !seen[abs] {
-				seen[abs] = true
-				dirs = append(dirs, dir)
-			}
+	s := w.newSearch(name)
+	var own *File
+	parse := sync.OnceFunc(func() { // only if needed, because the file may be large
+		data, _ := w.readRegular(name) // the caller reports a file that cannot be read
+		own = w.Parse(name, data, true)
+		s.focus.addSubject(own)
+	})
+	s.isPartner = func(text eds.FollowedFile) bool {
+		if !hasEDSClusters(text) || mentionsFile(text.Source, name) {
+			return false
 		}
+		parse()
+		return asksByName(text, own)
 	}
-	for _, dir := range dirs {
-		entries, _ := w.config.Input.Tree.ReadDir(dir)
-		for _, entry := range entries {
-			p := path.Join(dir, entry.Name())
-			if input.Match([]string{"[^.]*.{yaml,yml,json,pb,pb_text,textproto,conf}"}, p) && !seen[AbsPath(p)] && !w.Uses(p) &&
-				(w.config.Input.Exclude == nil || !w.config.Input.Exclude(p)) {
-				paths = append(paths, p)
-			}
-		}
+	files := s.run(ctx, map[string]bool{AbsPath(name): true})
+	if own != nil && len(files) > 0 && len(own.Bootstraps()) == 0 {
+		files = append(files, own)
 	}
-	focused := w.focusedOn(names)
-	files := focused.parseReferrers(focused.mentioning(ctx, names, paths))
 	Link(files)
 	return files
 }
 
-// mentioning reads the paths, and returns those that mention one of the names, then those that mention these, and so on.
-func (w *Workspace) mentioning(ctx context.Context, names, paths []string) (texts []eds.FollowedFile) {
-	for mentioned := names; len(mentioned) > 0; {
+// Referrers is Neighbours without the clusters that only ask by name.
+func (w *Workspace) Referrers(ctx context.Context, name string) []*File {
+	if w.config.ClusterFile != "" {
+		return nil
+	}
+	files := w.newSearch(name).run(ctx, map[string]bool{AbsPath(name): true})
+	Link(files)
+	return files
+}
+
+// search finds the neighbours of some files. Its workspace follows only the EDS files that matter to them.
+type search struct {
+	*Workspace
+	names []string
+	// isPartner reports whether a text belongs with one of the files although it may not reference it. It may be nil.
+	isPartner func(eds.FollowedFile) bool
+}
+
+func (w *Workspace) newSearch(names ...string) *search {
+	s := &search{Workspace: w.derive(), names: names}
+	s.focus = newFocus(names)
+	return s
+}
+
+// run returns the neighbours, which are not linked yet. It skips the absolute paths in seen, and adds to them.
+func (s *search) run(ctx context.Context, seen map[string]bool) []*File {
+	var paths []string
+	for _, dir := range s.directories(seen) {
+		entries, _ := s.config.Input.Tree.ReadDir(dir)
+		for _, entry := range entries {
+			p := path.Join(dir, entry.Name())
+			isExcluded := s.config.Input.Exclude != nil && s.config.Input.Exclude(p)
+			if input.Match([]string{"[^.]*.{yaml,yml,json,pb,pb_text,textproto,conf}"}, p) && !seen[AbsPath(p)] && !s.Uses(p) && !isExcluded {
+				paths = append(paths, p)
+			}
+		}
+	}
+	return s.parseRoots(s.related(ctx, paths))
+}
+
+// directories returns the directory of each file and the one above. Names such as xds/ and endpoints/ only sort the files of
+// one deployment, so it goes on above these, and for partners also into them.
+func (s *search) directories(seen map[string]bool) (dirs []string) {
+	add := func(dir string) (isNew bool) {
+		isNew = !seen[AbsPath(dir)]
+		if isNew {
+			seen[AbsPath(dir)] = true
+			dirs = append(dirs, dir)
+		}
+		return isNew
+	}
+	isRole := func(dir string) bool { return deployment.IsRoleDirectory(filepath.Base(AbsPath(dir))) }
+	for _, name := range s.names {
+		dir := path.Dir(name)
+		isNew := add(dir)
+		add(path.Join(dir, ".."))
+		for isRole(dir) {
+			dir = path.Join(dir, "..")
+			add(dir)
+		}
+		if !isNew || s.isPartner == nil {
+			continue
+		}
+		entries, _ := s.config.Input.Tree.ReadDir(dir)
+		for _, entry := range entries {
+			if entry.IsDir() && deployment.IsRoleDirectory(entry.Name()) {
+				add(path.Join(dir, entry.Name()))
+			}
+		}
+	}
+	return dirs
+}
+
+// neighbour is the text of a file that may be related to those of a search.
+type neighbour struct {
+	eds.FollowedFile
+	isPartner bool
+}
+
+// related reads the paths, and returns the partners and the texts that mention one of the files, then those that mention
+// these, and so on.
+func (s *search) related(ctx context.Context, paths []string) (texts []neighbour) {
+	isFirstRound := true
+	for mentioned := s.names; len(mentioned) > 0 && ctx.Err() == nil; isFirstRound = false {
 		var found []string
 		paths = slices.DeleteFunc(paths, func(p string) bool {
-			data, err := readRegular(w.config.Input.Tree, p, min(w.config.Input.MaxBytes, maxNeighbourBytes))
-			w.focus.classify(p, data)
-			if err != nil || !mayReference(p, data) {
+			data, err := readRegular(s.config.Input.Tree, p, min(s.config.Input.MaxBytes, maxNeighbourBytes))
+			if s.focus.classify(p, data); err != nil || s.focus.edsFiles[p] {
 				return true
 			}
-			mentions := func(name string) bool { return bytes.Contains(data, []byte(filepath.Base(name))) }
-			if ctx.Err() != nil || !slices.ContainsFunc(mentioned, mentions) {
+			text := neighbour{FollowedFile: eds.FollowedFile{Name: p, Source: data}}
+			text.isPartner = isFirstRound && s.isPartner != nil && s.isPartner(text.FollowedFile)
+			if !text.isPartner && !mayReference(p, data) {
+				return true
+			}
+			if !text.isPartner && !slices.ContainsFunc(mentioned, func(name string) bool { return mentionsFile(data, name) }) {
 				return false
 			}
-			texts = append(texts, eds.FollowedFile{Name: p, Source: data})
+			texts = append(texts, text)
 			found = append(found, p)
 			return true
 		})
@@ -76,16 +153,17 @@ func (w *Workspace) mentioning(ctx context.Context, names, paths []string) (text
 	return texts
 }
 
-// parseReferrers returns the texts that reference other files. It starts with the last, so that a CDS file is parsed only
-// through its bootstrap.
-func (w *Workspace) parseReferrers(texts []eds.FollowedFile) (files []*File) {
+// parseRoots returns the partners and the texts that reference other files, unless they are referenced themselves. It starts
+// with the last, so that a CDS file is usually parsed only through its bootstrap.
+func (s *search) parseRoots(texts []neighbour) (files []*File) {
 	followed := map[string]bool{}
 	for _, text := range slices.Backward(texts) {
 		if followed[AbsPath(text.Name)] {
 			continue
 		}
-		f := w.parseNeighbour(text.Name, text.Source)
-		if len(f.Followed) == 0 || w.confine(text.Name, text.Name, text.Source) != nil {
+		f := s.parseNeighbour(text.Name, text.Source)
+		isPartner := text.isPartner && f.isWrittenConfig()
+		if !isPartner && len(f.Followed) == 0 || s.confine(text.Name, text.Name, text.Source) != nil {
 			continue
 		}
 		files = append(files, f)
@@ -94,7 +172,14 @@ func (w *Workspace) parseReferrers(texts []eds.FollowedFile) (files []*File) {
 		}
 	}
 	slices.Reverse(files)
-	return files
+	referenced := referencedFiles(files)
+	return slices.DeleteFunc(files, func(f *File) bool { return referenced[f] != nil })
+}
+
+// isWrittenConfig reports whether a file has configuration for a proxy, as opposed to a template or what a proxy has reported.
+func (f *File) isWrittenConfig() bool {
+	listsHosts := slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.Shape.ListsHosts() })
+	return len(f.Resources)+len(f.Configs) > 0 && f.Log == nil && !f.Unevaluated() && !isDump(f) && !listsHosts
 }
 
 // mayReference reports whether a file may have a config source that names another file.
@@ -102,54 +187,21 @@ func mayReference(name string, data []byte) bool {
 	return bytes.Contains(data, []byte("path")) || path.Ext(name) == ".pb"
 }
 
-// WithClustersFor returns a workspace that gives the assignments of a file the clusters and bootstraps that use them in
-// other files, as Config.ClusterFile would. It returns w if there are none, or if a ClusterFile is set.
-func (w *Workspace) WithClustersFor(ctx context.Context, name string, others []*File) (*Workspace, error) {
-	if w.config.ClusterFile != "" {
-		return w, nil
-	}
-	clusters := clustersByFile(others)[AbsPath(name)]
-	if len(clusters) == 0 {
-		return w, nil
-	}
-	with, err := Open(ctx, w.config)
-	if err != nil {
-		return nil, err
-	}
-	with.scope, with.clusters = w.scope, clusters
-	with.clusterDeployments = func() (all []*deployment.Deployment) {
-		for _, f := range others {
-			for _, r := range f.Used() {
-				if d := f.Deployments.Of(r); AbsPath(r.File) == AbsPath(name) && !slices.Contains(all, d) {
-					all = append(all, d)
-				}
-			}
-		}
-		return all
-	}
-	return with, nil
+// mentionsFile reports whether a text has the name of a file, or for a template that of its output.
+func mentionsFile(text []byte, name string) bool {
+	rendered, _ := placeholder.RenderedName(filepath.Base(name))
+	return bytes.Contains(text, []byte(rendered)) || bytes.Contains(text, []byte(filepath.Base(name)))
 }
 
-// clustersByFile returns the clusters that linked files supply to other files, by the absolute path of those.
-func clustersByFile(files []*File) map[string]clusterOwners {
-	byFile := map[string]clusterOwners{}
-	for _, f := range files {
-		for _, r := range f.Used() {
-			if f.Referenced || r.Cluster == nil || r.Cluster.Unreadable {
-				continue
-			}
-			target, source := AbsPath(r.File), r.Cluster.File
-			if AbsPath(source) == target && r.Bootstrap != nil {
-				source = r.Bootstrap.File
-			}
-			if AbsPath(source) == target {
-				continue
-			}
-			if byFile[target] == nil {
-				byFile[target] = clusterOwners{}
-			}
-			byFile[target].add(cmp.Or(r.NamedBy, r))
-		}
-	}
-	return byFile
+func hasEDSClusters(text eds.FollowedFile) bool {
+	return bytes.Contains(text.Source, []byte("eds_cluster_config")) || bytes.Contains(text.Source, []byte("edsClusterConfig"))
 }
+
+// asksByName reports whether a text may have the EDS cluster of one of a file's assignments.
+func asksByName(text eds.FollowedFile, f *File) bool {
+	return deployment.SameDirectory(text.Name, f.Name) && hasEDSClusters(text) && slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool {
+		return lacksCluster(r) && containsWord(text.Source, r.Name)
+	})
+}
+
+func lacksCluster(r *eds.Resource) bool { return r.Cluster == nil && r.Kind() == eds.KindAssignment }

@@ -7,6 +7,7 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
@@ -17,20 +18,64 @@ var errOtherAssignment = errors.New("it holds the assignment of another cluster"
 // focus limits the EDS files that a search for neighbours follows, because a CDS file can lead to thousands. A nil focus
 // omits nothing. It is not safe for concurrent use.
 type focus struct {
-	needed   map[string]bool // by base name
-	edsFiles map[string]bool // the paths that are known to hold only assignments
+	needed   map[string]bool   // by base name
+	clusters map[string]bool   // the names of the clusters and assignments whose files are needed
+	edsFiles map[string]bool   // the paths that are known to hold only assignments
+	spelling map[string]string // the names under which the user knows files, by absolute path
 }
 
-// focusedOn returns a workspace that follows no EDS files but the named ones.
-func (w *Workspace) focusedOn(names []string) *Workspace {
-	focused := newWorkspace(w.config)
-	focused.scope = w.scope
-	focused.substitutions = w.substitutions
-	focused.focus = &focus{needed: map[string]bool{}, edsFiles: map[string]bool{}}
+// newFocus returns a focus that omits all EDS files but the named ones.
+func newFocus(names []string) *focus {
+	f := &focus{needed: map[string]bool{}, clusters: map[string]bool{}, edsFiles: map[string]bool{}, spelling: map[string]string{}}
+	f.addFiles(names)
+	return f
+}
+
+func (f *focus) addFiles(names []string) {
 	for _, name := range names {
-		focused.focus.needed[filepath.Base(name)] = true
+		f.needed[filepath.Base(name)] = true
+		f.spelling[AbsPath(name)] = name
 	}
-	return focused
+}
+
+// addSubject adds the EDS files that can affect the findings in a file: those of its clusters, and of the clusters that its routes
+// may name.
+func (f *focus) addSubject(file *File) {
+	f.addFiles(file.Followed)
+	for _, r := range file.Resources {
+		f.clusters[cmp.Or(r.NamedBy, r).Name] = true
+	}
+	if len(file.Configs) > 0 {
+		for word := range bytes.FieldsFuncSeq(file.Data, isSeparator) {
+			f.clusters[string(word)] = true
+		}
+	}
+}
+
+func isSeparator(c rune) bool { return c <= ' ' || strings.ContainsRune(`"',{}[]\`, c) }
+
+// containsWord reports whether a text has a word between separators.
+func containsWord(text []byte, word string) bool {
+	for start := 0; word != ""; start++ {
+		i := bytes.Index(text[start:], []byte(word))
+		if i < 0 {
+			return false
+		}
+		start += i
+		end := start + len(word)
+		if (start == 0 || isSeparator(rune(text[start-1]))) && (end == len(text) || isSeparator(rune(text[end]))) {
+			return true
+		}
+	}
+	return false
+}
+
+// spell returns the user's name for a file, so that its findings have that name however it was reached.
+func (f *focus) spell(name string) string {
+	if f == nil || !f.needed[path.Base(name)] {
+		return name
+	}
+	return cmp.Or(f.spelling[AbsPath(name)], name)
 }
 
 // omits reports whether a path is known to be an EDS file that is not needed.
@@ -47,7 +92,7 @@ func (f *focus) classify(name string, data []byte) {
 }
 
 // addInfluential adds the files of the clusters whose hosts affect the shares of others: the local cluster and the members
-// of aggregates. It reports whether any was new.
+// of aggregates, and those that the focus names. It reports whether any was new.
 func (w *Workspace) addInfluential(file *File) bool {
 	var clusters []string
 	for _, b := range file.Bootstraps() {
@@ -60,7 +105,11 @@ func (w *Workspace) addInfluential(file *File) bool {
 	}
 	before := len(w.focus.needed)
 	for _, r := range file.Resources {
-		if r.Cluster == nil || !slices.Contains(clusters, r.Cluster.Message.GetName()) {
+		if r.Cluster == nil {
+			continue
+		}
+		cluster := r.Cluster.Message.GetName()
+		if !slices.Contains(clusters, cluster) && !w.focus.clusters[cluster] && !w.focus.clusters[r.Name] {
 			continue
 		}
 		source := r.Cluster.Message.GetEdsClusterConfig().GetEdsConfig()
@@ -72,7 +121,7 @@ func (w *Workspace) addInfluential(file *File) bool {
 	return len(w.focus.needed) > before
 }
 
-// parseNeighbour parses a file in a workspace from focusedOn.
+// parseNeighbour parses a file in a workspace that has a focus.
 func (w *Workspace) parseNeighbour(name string, data []byte) *File {
 	f := w.Parse(name, data, false)
 	if w.addInfluential(f) {

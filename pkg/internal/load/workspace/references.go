@@ -18,10 +18,7 @@ type PathMapping struct{ From, To string }
 
 // ReadReferenced reads a file that the configuration in another file references, and returns the path at which it was found.
 func (w *Workspace) ReadReferenced(from, name string) (string, []byte, error) {
-	candidates := withinRoot(w.config.Root, from, name, candidatePaths(from, name))
-	if mapped, ok := w.mapPath(name); ok {
-		name, candidates = mapped, []string{mapped}
-	}
+	name, candidates := w.placesOf(from, name)
 	missing := fs.ErrNotExist
 	for _, candidate := range candidates {
 		if w.focus.omits(candidate) {
@@ -36,10 +33,18 @@ func (w *Workspace) ReadReferenced(from, name string) (string, []byte, error) {
 		case err == nil && w.confine(from, candidate, data) != nil:
 			missing = errOutside
 		default:
-			return candidate, data, err
+			return w.focus.spell(candidate), data, err
 		}
 	}
 	return name, nil, missing
+}
+
+// placesOf returns a referenced path after Config.PathMap, and the places at which to look for it.
+func (w *Workspace) placesOf(from, name string) (string, []string) {
+	if mapped, ok := w.mapPath(name); ok {
+		return mapped, []string{mapped}
+	}
+	return name, withinRoot(w.config.Root, from, name, candidatePaths(from, name))
 }
 
 func (w *Workspace) mapPath(name string) (string, bool) {

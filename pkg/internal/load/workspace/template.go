@@ -203,7 +203,7 @@ func (t *template) recipe(name, command string) string {
 	case isHelm: // not every command has --render
 		return fmt.Sprintf("run 'helm template %s | edsctl %s -'", t.chart, command)
 	case first.Name != "" && !slices.ContainsFunc(t.marks, needsEngine):
-		return fmt.Sprintf("fill in the values with --var %s=VALUE or --env-file FILE", first.Name)
+		return fmt.Sprintf("fill in the values with %s or --env-file FILE", varFlags(t.marks))
 	case first.Engine == placeholder.YTT:
 		return fmt.Sprintf("run 'ytt -f %s -f VALUES | edsctl %s -'", name, command)
 	}

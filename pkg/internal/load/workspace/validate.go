@@ -25,6 +25,8 @@ type Validation struct {
 	Notes   diag.Notes // about text that was ignored
 	Lines   *Lines
 	Mesh    Mesh
+	// Misshapen are the inputs whose findings a fix can only see with Workspace.WithMisshapen.
+	Misshapen Misshapen
 
 	renderings rendering.Outputs
 	inputs     []coverage.Input
@@ -78,10 +80,10 @@ func (w *Workspace) validate(ctx context.Context, parts []*part, names []string)
 		case ctx.Err() != nil || f.Skipped || f.Referenced:
 		case f.sidecar != nil:
 			reports[i] = f.checkGenerated()
-		case f.template != nil:
+		case f.template != nil && f.view == nil:
 			reports[i] = w.checkTemplate(f, names)
 		default:
-			reports[i] = w.check(f.File, f.Deployments)
+			reports[i] = w.check(f.checked())
 			w.escalate(&reports[i], nil) // for the files that it references
 		}
 	})
@@ -90,7 +92,7 @@ func (w *Workspace) validate(ctx context.Context, parts []*part, names []string)
 		f.addMeshFindings(&reports[i], problems)
 	}
 	out := w.merge(files, reports)
-	out.Mesh = mesh
+	out.Mesh, out.Misshapen = mesh, misshapenIn(files)
 	out.Notes = slices.Concat(mesh.Notes, emptyRenderings(files), out.Notes)
 	out.renderings = w.config.Renderings
 	return out, errors.Join(errs...)
@@ -101,10 +103,13 @@ func (f *File) narrow(names []string) {
 	if len(names) == 0 {
 		return
 	}
-	f.Configs = nil
-	f.Resources = slices.DeleteFunc(f.Resources, func(r *eds.Resource) bool {
-		return (r.Name != "" || !r.Unreadable) && !slices.ContainsFunc(names, (&Assignment{Resource: r}).HasName)
-	})
+	checked, _ := f.checked()
+	for _, content := range []*eds.File{f.File, checked} {
+		content.Configs = nil
+		content.Resources = slices.DeleteFunc(content.Resources, func(r *eds.Resource) bool {
+			return (r.Name != "" || !r.Unreadable) && !slices.ContainsFunc(names, (&Assignment{Resource: r}).HasName)
+		})
+	}
 }
 
 // Report validates the assignments and clusters of one parsed file on its own, and its listeners and routes if asked.
@@ -177,17 +182,18 @@ func (w *Workspace) merge(files []*File, reports []validate.Report) *Validation 
 		if file.sidecar == nil {
 			out.Files++
 		}
-		out.Notes = append(out.Notes, file.notes...)
+		out.Notes = append(out.Notes, slices.Concat(file.notes, file.standIns)...)
+		content, _ := file.checked()
 		if !file.Referenced {
-			checked = append(checked, file.File)
+			checked = append(checked, content)
 		}
 		if len(reports[i].Resources) > 0 { // not a referenced file, or a template that was left unchecked
 			out.inputs = append(out.inputs, coverage.Input{
-				File: file.File, AssignmentsOnly: file.Profile.Validation.AssignmentsOnly, Generated: file.sidecar != nil,
+				File: content, AssignmentsOnly: file.Profile.Validation.AssignmentsOnly, Generated: file.sidecar != nil,
 			})
 		}
 		out.addSources(eds.FollowedFile{Name: file.Name, Source: file.Data, Docs: file.Docs})
-		out.addSources(file.FollowedDocs...)
+		out.addSources(content.FollowedDocs...)
 		for _, f := range reports[i].Findings {
 			key := findingKey{f.Fingerprint, f.Message, f.Span, f.Severity, f.Clients[diag.Envoy].Effect, f.Clients[diag.GRPC].Effect}
 			if f.Span.IsKnown() { // the fingerprint depends on the resource through which a shared file was reached

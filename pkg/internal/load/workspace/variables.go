@@ -3,6 +3,8 @@ package workspace
 import (
 	"bytes"
 	"cmp"
+	"errors"
+	"io/fs"
 	"path"
 	"slices"
 	"strings"
@@ -42,15 +44,33 @@ func (w *Workspace) substitute(name string, text []byte, isSource bool) *placeho
 	return filled
 }
 
+// varFlags returns a --var for each variable of some marks.
+func varFlags(marks []placeholder.Mark) string {
+	var flags []string
+	seen := map[string]bool{"": true}
+	for _, m := range marks {
+		if !seen[m.Name] {
+			seen[m.Name] = true
+			flags = append(flags, "--var "+m.Name+"=VALUE")
+		}
+	}
+	return strings.Join(flags, " ")
+}
+
 func isText(name string, data []byte) bool {
 	return !strings.EqualFold(path.Ext(name), ".pb") && !bytes.ContainsFunc(data[:min(len(data), 512)], func(c rune) bool {
 		return c < ' ' && c != '\t' && c != '\n' && c != '\r'
 	})
 }
 
-// readSubstituted is ReadReferenced with the variables filled in.
+// readSubstituted is ReadReferenced with the variables filled in. A template can stand in for a missing file.
 func (w *Workspace) readSubstituted(from, name string) (string, []byte, error) {
 	found, data, err := w.ReadReferenced(from, name)
+	if errors.Is(err, fs.ErrNotExist) {
+		if template, text := w.findTemplate(from, name); template != "" {
+			return w.readStandIn(template, text, name)
+		}
+	}
 	if err == nil && w.config.Variables != nil {
 		data = w.substitute(found, data, false).Text
 	}

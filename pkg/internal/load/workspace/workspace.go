@@ -75,12 +75,15 @@ type Workspace struct {
 	clusterDeployments func() []*deployment.Deployment
 	clusterFiles       []eds.FollowedFile
 
+	misshapen     Misshapen
 	focus         *focus
 	substitutions *sync.Map // a substitution for each file whose text was changed, by name
+	standIns      *sync.Map // a note for each template that was read for a missing file, by name
 
-	mu       sync.Mutex
-	loaders  map[loaderKey]*eds.Loader // reused because a loader caches the schema
-	commands map[string][]command      // by directory
+	mu        sync.Mutex
+	loaders   map[loaderKey]*eds.Loader      // reused because a loader caches the schema
+	commands  map[string][]command           // by directory
+	templates map[string]map[string][]string // see templatesIn
 }
 
 type loaderKey struct {
@@ -118,7 +121,17 @@ func Open(ctx context.Context, c Config) (*Workspace, error) {
 }
 
 func newWorkspace(c Config) *Workspace {
-	return &Workspace{config: c, scope: &checkout.Scope{}, substitutions: &sync.Map{}, loaders: map[loaderKey]*eds.Loader{}, commands: map[string][]command{}}
+	return &Workspace{
+		config: c, scope: &checkout.Scope{}, substitutions: &sync.Map{}, standIns: &sync.Map{},
+		loaders: map[loaderKey]*eds.Loader{}, commands: map[string][]command{}, templates: map[string]map[string][]string{},
+	}
+}
+
+// derive returns a workspace that reads the same files, but knows nothing of how other files use them.
+func (w *Workspace) derive() *Workspace {
+	derived := newWorkspace(w.config)
+	derived.scope, derived.substitutions, derived.standIns = w.scope, w.substitutions, w.standIns
+	return derived
 }
 
 // Find lists the files that the arguments name. It can return both files and an error.

@@ -2,6 +2,7 @@ package deployment
 
 import (
 	"iter"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -47,11 +48,28 @@ func locate(cwd, file string) location {
 	if strings.Contains(file, "://") { // the end of an address is not an extension
 		stem = filepath.Base(path)
 	}
-	dirs = slices.DeleteFunc(dirs, func(d string) bool { return isRoleWord(d) || slices.Contains(commonDirectories, d) })
+	dirs = slices.DeleteFunc(dirs, IsRoleDirectory)
 	return location{
 		file: file, realDir: filepath.Dir(path), dir: strings.Join(dirs, "/"), label: strings.Join(labelWords(parent, stem), "-"),
 		typed: slices.ContainsFunc(words(stem), isResourceWord) || isResourceWord(parent),
 	}
+}
+
+// IsRoleDirectory reports whether a directory with this name counts as its parent.
+func IsRoleDirectory(name string) bool {
+	return isRoleWord(name) || slices.Contains(commonDirectories, name)
+}
+
+// SameDirectory reports whether two files are in one directory, apart from role directories.
+func SameDirectory(a, b string) bool {
+	cwd, _ := os.Getwd() // without it, relative names are still related to each other
+	return locate(cwd, a).dir == locate(cwd, b).dir
+}
+
+// SameDeployment reports whether the names of two files put their resources in one deployment, as for cds.yaml and lds.yaml.
+func SameDeployment(a, b string) bool {
+	cwd, _ := os.Getwd()
+	return locate(cwd, a).labelArea() == locate(cwd, b).labelArea()
 }
 
 // labelWords removes the role words from a file's stem. Where the type has a fixed place, as in http-route.clusters.yaml and

@@ -1,0 +1,80 @@
+package workspace
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
+)
+
+// Misshapen has the files from which Envoy gets nothing because a config source names them and they hold no response. Each has
+// the problem that its referrer found, under its absolute path. Read on its own, such a file looks sound.
+type Misshapen map[string]diag.Problem
+
+var shapeRules = []string{"file-eds-wrong-shape", "file-eds-pb-garbage", "yaml-document"}
+
+// misshapenIn returns the misshapen files among those that some files reference.
+func misshapenIn(files []*File) Misshapen {
+	found := Misshapen{}
+	add := func(r *eds.Resource) {
+		if r.Followed && r.Absent && len(r.Problems) > 0 && slices.Contains(shapeRules, r.Problems[0].Rule) {
+			found[AbsPath(r.File)] = r.Problems[0]
+		}
+	}
+	for _, f := range files {
+		if f.view != nil {
+			maps.Copy(found, f.view.misshapen)
+		}
+		for _, r := range f.Resources {
+			add(r)
+		}
+		for _, c := range f.Configs {
+			add(c.Entry)
+		}
+	}
+	return found
+}
+
+// mark gives the resources of a file its problem, unless the file has since become a response.
+func (m Misshapen) mark(f *eds.File) {
+	if len(m) == 0 {
+		return
+	}
+	p, isMisshapen := m[AbsPath(f.Name)]
+	if !isMisshapen || len(f.Docs) > 0 && envoyjson.Has(f.Docs[0].Root, "resources") {
+		return
+	}
+	if p.Rule != "yaml-document" {
+		p.Envoy.Effect = new(diag.Drop) // whatever source the shape of the file suggests
+	}
+	entries := f.Own()
+	for _, c := range f.Configs {
+		entries = append(entries, c.Entry)
+	}
+	for _, r := range entries {
+		if !r.Followed {
+			r.Around = append(slices.Clip(r.Around), p)
+		}
+	}
+}
+
+// FindMisshapen returns the misshapen files among some inputs.
+func (w *Workspace) FindMisshapen(ctx context.Context, inputs []*input.File) Misshapen {
+	files := w.readAll(ctx, inputs)
+	w.addContext(ctx, files)
+	return misshapenIn(files)
+}
+
+// WithMisshapen returns a workspace that reports the problems of misshapen files also when it reads them alone.
+func (w *Workspace) WithMisshapen(m Misshapen) *Workspace {
+	if len(m) == 0 || w.config.ClusterFile != "" {
+		return w
+	}
+	with := w.derive()
+	with.misshapen = m
+	return with
+}
