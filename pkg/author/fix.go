@@ -25,13 +25,16 @@ func FixRules() []FixRule {
 	return []FixRule{
 		{"disable-overprovisioning-removed", "removes the field, which Envoy never implemented", false, (*fixer).removedField},
 		{"duplicate-key", "removes the second copy if both are identical", true, (*fixer).duplicate},
+		{ruleEndpointName, "puts named endpoints in place", false, (*fixer).namedEndpoints},
 		{"enum-case", "writes the name in the API's letter case", true, (*fixer).replace},
 		{"field-both-spellings", "removes the second spelling if both values are identical", true, (*fixer).duplicate},
+		{ruleWrongShape, "wraps the resource in a response", false, (*fixer).wrap},
 		{"json-bom", "removes the byte order mark", false, nil},
 		{"json-lenient", "writes the standard form: `5` for `{value: 5}`, `\"5s\"` for `{seconds: 5}`, `true` for `\"yes\"`, `8` for `010`; lists are not changed", true, (*fixer).lenient},
+		{ruleTypedConfig, "adds the type of a filter without settings", false, (*fixer).typedConfig},
 		{"unknown-field", "corrects letter case and separators, and the common mistakes `port`, `weight`, `health` and `status`", false, (*fixer).misspelt},
 		{"v2-type", "writes the v3 type URL, unless the assignment has a field that v3 does not have", false, (*fixer).typeURL},
-		{"value-type", "writes `5s` for a duration `5`, and `{numerator: 60}` for a `drop_percentage` of `60`", false, (*fixer).valueType},
+		{"value-type", "writes `5s` for a duration `5` and `300s` for `5m`, and `{numerator: 60}` for a `drop_percentage` of `60`", false, (*fixer).valueType},
 		{"yaml-boolean", "writes `true` or `false`", true, (*fixer).replace},
 		{"yaml-scalar-type", "quotes the value", false, (*fixer).quote},
 	}
@@ -132,32 +135,21 @@ func (f *Fixed) candidates(want func(p diag.Problem) bool, scope *textedit.Scope
 		column int
 	}
 	seen := map[site]bool{} // aliases repeat a problem
-	clusters := map[*eds.Cluster]bool{}
-	for _, res := range f.File.Own() {
-		fx := fixers{}
-		problems, own := res.Problems, len(res.Problems)
-		if c := res.Cluster; c != nil && !c.FromFlag && !clusters[c] {
-			clusters[c] = true
-			problems = slices.Concat(problems, c.Problems)
+	fx := fixers{}
+	for _, p := range fixableProblems(f.File) {
+		rule, ok := rules[p.Rule]
+		shown := p.Problem
+		shown.Path = p.prefix.Join(p.Path)
+		if !ok || !want(shown) {
+			continue
 		}
-		for i, p := range problems {
-			rule, ok := rules[p.Rule]
-			shown, root := p, res.Node
-			if i >= own {
-				shown.Path = diag.Path{{Name: "cluster"}}.Join(p.Path)
-				root = res.Cluster.Node
-			}
-			if !ok || !want(shown) {
-				continue
-			}
-			scope.Add(root, p.Path[:max(0, len(p.Path)-1)]) // a fix may rename or remove the last step
-			c := candidate{AppliedFix: AppliedFix{p.Rule, p.Message, p.Span.Start.Line}, column: p.Span.Start.Column, neutral: rule.neutral}
-			at := site{c.AppliedFix, c.column}
-			if patches := fx.patches(rule, p, root, f.Data); len(patches) > 0 && !seen[at] {
-				seen[at] = true
-				c.patches = patches
-				out = append(out, c)
-			}
+		scope.Add(p.root, p.Path[:max(0, len(p.Path)-1)]) // a fix may rename or remove the last step
+		c := candidate{AppliedFix: AppliedFix{p.Rule, p.Message, p.Span.Start.Line}, column: p.Span.Start.Column, neutral: rule.neutral}
+		at := site{c.AppliedFix, c.column}
+		if patches := fx.patches(rule, p, f.Data); len(patches) > 0 && !seen[at] {
+			seen[at] = true
+			c.patches = patches
+			out = append(out, c)
 		}
 	}
 	slices.SortStableFunc(out, func(a, b candidate) int { return a.Line - b.Line })
@@ -209,13 +201,15 @@ func problemCounts(f *eds.File) map[string]int {
 			out[p.Rule]++
 		}
 	}
-	clusters := map[*eds.Cluster]bool{}
+	for _, p := range fixableProblems(f) {
+		out[p.Rule]++
+	}
 	for _, r := range f.Own() {
-		count(r.Problems)
 		count(r.Around)
-		if r.Cluster != nil && !clusters[r.Cluster] {
-			clusters[r.Cluster] = true
-			count(r.Cluster.Problems)
+	}
+	for _, c := range f.Configs {
+		if !c.Entry.Followed {
+			count(c.Entry.Problems)
 		}
 	}
 	return out

@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -14,17 +16,19 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/engine/textedit"
 )
 
-// fixer computes the fixes for the problems of one assignment or cluster. A method returns nil if it has no safe fix.
+// fixer computes the fixes for the problems of one message. A method returns nil if it has no safe fix.
 type fixer struct {
 	*textedit.Editor
-	root document.Node
+	root    document.Node
+	message proto.Message // as decoded from root
 }
 
 // fixers holds the fixer of each message that has needed one.
 type fixers map[document.Node]*fixer
 
-// patches returns the patches of the file data that fix a problem of the message at root.
-func (all fixers) patches(rule FixRule, p diag.Problem, root document.Node, data []byte) []document.Patch {
+// patches returns the patches of the file data that fix a problem.
+func (all fixers) patches(rule FixRule, p placedProblem, data []byte) []document.Patch {
+	root := p.root
 	if rule.ID == "json-bom" { // the mark is outside every document
 		return []document.Patch{{End: len("\ufeff")}}
 	}
@@ -32,9 +36,9 @@ func (all fixers) patches(rule FixRule, p diag.Problem, root document.Node, data
 		return nil
 	}
 	if all[root] == nil {
-		all[root] = &fixer{textedit.NewEditor(root), root}
+		all[root] = &fixer{textedit.NewEditor(root), root, p.message}
 	}
-	patches, err := textedit.ToOuterFile(root.Document(), rule.fix(all[root], p))
+	patches, err := textedit.ToOuterFile(root.Document(), rule.fix(all[root], p.Problem))
 	if err != nil {
 		return nil
 	}
@@ -137,10 +141,10 @@ func (f *fixer) percentage(p diag.Problem) []document.Patch {
 	return f.ReplaceScalar(n, percentValue(percent))
 }
 
-// duration writes 5s for 5. A number with a sign or an exponent is left to the user.
+// duration writes 5s for 5, and 300s for 5m. A number with a sign or an exponent is left to the user.
 func (f *fixer) duration(p diag.Problem) []document.Patch {
 	n, ok := f.scalarAt(p)
-	if !ok || p.Replacement == "" || strings.ContainsAny(p.Replacement, "+-eE") || n.Style() != document.Plain {
+	if !ok || p.Replacement == "" || strings.ContainsAny(p.Replacement, "+-eE") {
 		return nil
 	}
 	return f.ReplaceScalar(n, literal.String(p.Replacement))

@@ -9,16 +9,19 @@ import (
 	"slices"
 	"strings"
 
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/engine/literal"
 )
 
 // Conversion says what is to be made of files. Empty fields keep what the files have.
 type Conversion struct {
-	Format  eds.Format
-	Shape   eds.Shape
+	Format eds.Format
+	Shape  eds.Shape
+	// Version, if it is v3, also replaces each endpoint_name by its definition, because no client of v3 looks it up.
 	Version eds.APIVersion
 	// Name, if set, selects the assignment with this name, or that of the cluster with this name.
 	Name string
@@ -121,6 +124,8 @@ func (c Conversion) keepsDocuments(in []Input) bool {
 		for _, r := range f.File.Resources {
 			switch {
 			case c.Shape != "" && c.Shape != r.Shape, c.Version != "" && c.Version != r.APIVersion && r.Kind() == eds.KindAssignment:
+				return false
+			case c.Version == eds.V3 && envoyapi.InlineNamedEndpoints(r.Assignment) != r.Assignment:
 				return false
 			case r.Shape == eds.ShapeList && c.Format == eds.JSONLines && f.File.Format != eds.JSONLines:
 				return false
@@ -330,6 +335,9 @@ func (b *batch) assignment(r *eds.Resource, p *pruner) (proto.Message, error) {
 	}
 	if err := sameBytes(source, out); err != nil {
 		return nil, err
+	}
+	if v3, isV3 := out.(*endpointv3.ClusterLoadAssignment); isV3 && b.c.Version == eds.V3 {
+		out = envoyapi.InlineNamedEndpoints(v3)
 	}
 	b.broken = append(b.broken, broken(r.Name, out)...)
 	return out, nil
