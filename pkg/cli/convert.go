@@ -40,7 +40,8 @@ versions. Whichever of the three you do not set is taken from the input.
 Fields that the target does not support are errors (exit code 1) unless you pass
 --drop-unsupported. Anything else that is left out, such as comments, is listed
 in a note. An input file is never replaced by an output that holds less.
-Invalid values are reported but still converted.`,
+A result that Envoy would reject gets a warning, but is still written.
+--to-api-version v3 also puts named endpoints in place.`,
 		Example: `  edsctl convert --to-format json eds.yaml
   edsctl convert --to-shape response --to-format pb -o eds.pb clusters/
   edsctl convert --to-api-version v3 --drop-unsupported old.yaml
@@ -140,6 +141,7 @@ func runConvert(cmd *cobra.Command, env *Env, o *convertOptions, args []string) 
 	if len(out.Losses)+len(out.Omitted) > 0 && o.isOneOf(statInputs(env, inputNames(in))) {
 		return hint.With(usagef("convert: refusing to overwrite the input file %s, because data would be lost", o.file), "write to another file")
 	}
+	warnOfRejections(env, c, out)
 	return o.write(cmd.Context(), env, c.Format, out.Data)
 }
 
@@ -335,6 +337,8 @@ func (o *convertOptions) splitInto(ctx context.Context, env *Env, c convert.Conv
 		}
 	}
 	for i, out := range outputs {
+		parts[i].Broken = parts[0].Broken
+		warnOfRejections(env, c, &parts[i])
 		unlock, err := out.lock(ctx, env)
 		if err != nil {
 			return err

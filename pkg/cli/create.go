@@ -54,7 +54,8 @@ sub_zone, locality, priority, locality_weight and metadata.NAMESPACE.KEY.
 The columns of a CSV file are address, port and the same keys. Plain lines of IP
 or IP:PORT need no header.
 
-A file that -o replaces keeps its shape, unless you pass --to-shape.
+Without --to-shape, a file that a bootstrap nearby loads gets the shape that
+Envoy needs, and any other file that -o replaces keeps its shape.
 
 If the result has errors, nothing is written and the exit code is 1.`,
 		Example: `  edsctl create backend --endpoint 10.0.0.1:80,weight=2,zone=a
@@ -158,6 +159,9 @@ func runCreate(cmd *cobra.Command, env *Env, o *createOptions, args []string) er
 	}
 	replaced, err := o.keepShape(cmd)
 	if err != nil {
+		return err
+	}
+	if err := o.fitReferrer(cmd, env, c.Name); err != nil {
 		return err
 	}
 	if len(c.Endpoints) == 0 && len(o.tables)+len(o.slices) > 0 && hasHosts(replaced) {

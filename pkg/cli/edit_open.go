@@ -130,7 +130,11 @@ func (s *editScope) openOne(ctx context.Context, env *Env, in *input.File, linke
 	if _, err := s.ws.Destination(in); err != nil { // before any other file is written
 		return nil, fmt.Errorf("%s: %w", in.Name, err)
 	}
-	ws, linkErr := s.ws.WithClustersFor(ctx, in.Name, slices.Concat(s.loaded, s.ws.Neighbours(ctx, in.Name)))
+	neighbours := s.ws.Neighbours
+	if s.isDirectory() { // its files are already paired by name
+		neighbours = s.ws.Referrers
+	}
+	ws, linkErr := s.ws.WithClustersFor(ctx, in.Name, slices.Concat(s.loaded, neighbours(ctx, in.Name)))
 	if !linked {
 		t, err := readEdited(ctx, env, s.ws, in, lock)
 		if err == nil && linkErr == nil && ws != s.ws {

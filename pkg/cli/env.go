@@ -33,6 +33,7 @@ type Env struct {
 	scope                     *checkout.Scope // of the files that are written
 	sweeper                   *atomicfile.Sweeper
 	confidential              *redact.Confidential // what the inputs hold inside Kubernetes Secrets
+	assumedDirectory          bool                 // see assumeDirectory
 }
 
 // Version of the program, as the linker or the module's build information tells it.

@@ -49,6 +49,7 @@ func Main(ctx context.Context, env Env, args []string) int {
 	if ctx.Err() != nil && (err != nil || !polite) {
 		err = context.Canceled // whatever a command made of it
 	}
+	env.warnOfUnreadStdin()
 	printError(env.Stderr, err)
 	return exitCodeOf(err)
 }

@@ -93,7 +93,7 @@ exceeds --capacity, or more requests fail than --max-failed allows.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			args = o.live.withServer(args)
 			if len(args) == 0 && len(o.callerFiles) == 0 {
-				args = []string{"."}
+				args = env.assumeDirectory()
 			}
 			if err := o.resolveCallers(cmd); err != nil {
 				return err

@@ -52,7 +52,7 @@ func newValidateCmd(env *Env) *cobra.Command {
 		Aliases: []string{"lint", "check"},
 		Short:   "Report what Envoy or gRPC would reject, and likely mistakes",
 		Long: `Check bootstraps, xDS resources, config dumps and Kubernetes objects that embed them, in YAML, JSON or protobuf. A PATH is
-a file, a directory, a glob or "-" for standard input. The default is the current directory. Referenced files are followed, and
+a file, a directory, a glob or "-" for standard input. The default is the current directory, even in a pipe. Referenced files are followed, and
 assignments are paired with their clusters.
 
 Each finding has a line and column and says what the client will do. Exits 1 if there are findings at or above --fail-on.`,
@@ -93,7 +93,7 @@ Each finding has a line and column and says what the client will do. Exits 1 if 
 	cmd.Flags().BoolVar(&o.showAll, "show-all", false, "show repeated findings and those for other clients")
 	cmd.Flags().BoolVarP(&o.quiet, "quiet", "q", false, "print only findings that fail the run")
 	o.bindVerbose(cmd)
-	cmd.Flags().Lookup("verbose").Usage = "list skipped files, Envoy's whole messages, and findings that depend on a missing cluster"
+	cmd.Flags().Lookup("verbose").Usage = "list skipped files, Envoy's whole messages, and the findings that are only counted or left out"
 	noEnv(cmd.Flags(), "fix", "diff", "dry-run", "stdin-filename")
 	completeFlag(cmd, "expect-name", completeNames(env))
 	o.bindWorkload(cmd)
@@ -136,7 +136,7 @@ func (o *validateOptions) complete(cmd *cobra.Command, env *Env, args []string) 
 	case o.stdinName != "" && !slices.Contains(args, "-"):
 		return nil, usagef(`--stdin-filename: standard input is not read; add "-" to the arguments`)
 	case len(args) == 0:
-		args = []string{"."}
+		args = env.assumeDirectory()
 	}
 	o.advice = adviceFor(cmd)
 	if err := o.resolveWorkload(cmd, istio.PossibleReplicas); err != nil {
@@ -185,11 +185,12 @@ func runValidate(ctx context.Context, env *Env, ws *workspace.Workspace, o *vali
 	}
 	checked, inputErr := ws.Validate(ctx, o.paths, names...)
 	if !o.fix && len(o.liveInputs) == 0 {
-		rewrite.AttachFixes(ctx, ws, slices.DeleteFunc(slices.Clone(o.paths), rendering.IsName), checked.Findings)
+		rewrite.AttachFixes(ctx, ws.WithMisshapen(checked.Misshapen), slices.DeleteFunc(slices.Clone(o.paths), rendering.IsName), checked.Findings)
 	}
 	result := &render.Validation{
 		Report: checked.Report, Files: checked.Files, Read: checked.Read, Skipped: len(checked.Skipped),
 		Clients: o.clients(), Line: checked.Lines.Line, RepositoryPath: env.scope.Relative, Coverage: checked.Coverage(),
+		AssumedDirectory: env.assumedDirectory && len(o.commands) == 0,
 	}
 	result.Coverage.Unchecked = append(o.unreadTypes(), result.Coverage.Unchecked...)
 	result.Coverage.UncheckedGRPC = append(o.unreadTypes(), result.Coverage.UncheckedGRPC...)

@@ -18,6 +18,7 @@ func fixAll(ctx context.Context, env *Env, ws *workspace.Workspace, args []strin
 	if err != nil && len(files) == 0 {
 		return err
 	}
+	ws = ws.WithMisshapen(ws.FindMisshapen(ctx, files))
 	var errs []error
 	differ := false
 	for _, file := range files {

@@ -107,7 +107,7 @@ func (o *whyOptions) complete(cmd *cobra.Command, env *Env, args []string) error
 	}
 	args = o.live.withServer(args)
 	if len(args) == 0 {
-		args = []string{"."}
+		args = env.assumeDirectory()
 	}
 	if err := overInput(o.outputs, namedFiles(cmd, args)); err != nil {
 		return err
