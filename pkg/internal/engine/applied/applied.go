@@ -43,32 +43,34 @@ func (a *AdminAssignment) IsEDS() bool {
 
 // Read requests the pages of the Envoy at target. With names, it returns only the assignments or clusters that have them.
 func Read(target string, get func(page string) ([]byte, error), names []string) (*Admin, error) {
+	admin, _, err := ReadPages(target, get, names)
+	return admin, err
+}
+
+// ReadPages is Read for a caller that also inspects the pages.
+func ReadPages(target string, get func(page string) ([]byte, error), names []string) (*Admin, *admindump.Pages, error) {
 	var getErr error
-	admin, err := mergeAdmin(func(page string) (data []byte, err error) {
-		data, getErr = get(page)
-		return data, getErr
-	}, names)
-	switch {
-	case err == nil:
-		return admin, nil
-	case getErr != nil:
-		return nil, getErr
+	replies := map[string][]byte{}
+	pages, err := admindump.Read(func(page string) ([]byte, error) {
+		replies[page], getErr = get(page)
+		return replies[page], getErr
+	}, "")
+	if getErr != nil {
+		return nil, nil, getErr
 	}
-	return nil, connfail.TargetError{Target: target, Err: err}
+	if err != nil {
+		return nil, nil, connfail.TargetError{Target: target, Err: err}
+	}
+	admin, err := mergeAdmin(pages, replies, names)
+	if err != nil {
+		return nil, nil, connfail.TargetError{Target: target, Err: err}
+	}
+	return admin, pages, nil
 }
 
 // mergeAdmin combines the two pages: only the dump has locality weights and metadata, and only /clusters says why a host
 // is unhealthy.
-func mergeAdmin(get func(page string) ([]byte, error), names []string) (*Admin, error) {
-	replies := map[string][]byte{}
-	pages, err := admindump.Read(func(page string) ([]byte, error) {
-		data, err := get(page)
-		replies[page] = data
-		return data, err
-	}, "")
-	if err != nil {
-		return nil, err
-	}
+func mergeAdmin(pages *admindump.Pages, replies map[string][]byte, names []string) (*Admin, error) {
 	out := &Admin{Replies: replies}
 	for _, entry := range pages.Dump.Warming {
 		var cluster struct{ Name string }

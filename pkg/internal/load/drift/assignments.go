@@ -38,7 +38,7 @@ func asUpdate(cla *endpointv3.ClusterLoadAssignment) *eds.Resource {
 	}
 }
 
-func (s *snapshot) clientVersion() clientVersion { return clientVersion{s.client, s.envoyVersion()} }
+func (s *holdings) clientVersion() clientVersion { return clientVersion{s.client, s.envoyVersion()} }
 
 // checkTarget records and returns why the proxy would reject the assignment of a cluster.
 func (s *snapshot) checkTarget(name string, t *target) Rejection {

@@ -15,7 +15,7 @@ import (
 // bootstrapFile has the static resources of a bootstrap, which a proxy takes only when it starts.
 type bootstrapFile struct {
 	*eds.Bootstrap
-	hosts     map[string]*endpointSet // by cluster; nil for one that uses EDS
+	hosts     map[string]*endpointSet // by cluster; empty for one that uses EDS
 	listeners map[string]*listener    // by staticName
 }
 
@@ -36,7 +36,7 @@ func bootstrapsIn(files []*workspace.File) (all []*bootstrapFile) {
 func newBootstrapFile(b *eds.Bootstrap) *bootstrapFile {
 	file := &bootstrapFile{b, map[string]*endpointSet{}, map[string]*listener{}}
 	for _, c := range b.Clusters {
-		file.hosts[c.Message.GetName()] = nil
+		file.hosts[c.Message.GetName()] = &endpointSet{}
 		if eds.ClusterType(c.Message) != eds.TypeEDS {
 			file.hosts[c.Message.GetName()] = newEndpointSet(c.Message.GetLoadAssignment(), eds.ShowsAll)
 		}
@@ -53,7 +53,7 @@ func staticName(m *listenerv3.Listener) string {
 }
 
 // staticListenersByName returns the listeners that the proxy has from its bootstrap.
-func (s *snapshot) staticListenersByName() map[string]*listener {
+func (s *holdings) staticListenersByName() map[string]*listener {
 	byName := map[string]*listener{}
 	for _, l := range s.bootstrapListeners {
 		if m := l.decode(); m != nil {
@@ -115,7 +115,7 @@ func (s *snapshot) expectBootstrap(b *bootstrapFile) {
 		}
 		s.offer.bootstrap[clusterNamed(name)] = b.File
 		if own == nil || own.kind == kindOther {
-			s.expected[name] = cmp.Or(hosts, &endpointSet{})
+			s.expected[name] = hosts
 		}
 	}
 	if !s.showsListeners || len(s.names) > 0 {

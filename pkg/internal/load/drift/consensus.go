@@ -140,7 +140,7 @@ func expectPresence(c *cluster, group []*snapshot) {
 		if own := s.clusters[c.name]; own == nil && lead >= 0 {
 			s.expected[c.name] = c.endpointSet
 		} else if own != nil && own.kind != kindOther && lead < 0 {
-			s.expected[c.name] = nil
+			s.expectNoCluster(c.name)
 		}
 	}
 }

@@ -149,7 +149,7 @@ func (cp *ControlPlane) optionsFor(s *snapshot) xds.Options {
 }
 
 // transport returns the transport of a proxy without ADS.
-func (s *snapshot) transport() xds.Transport {
+func (s *holdings) transport() xds.Transport {
 	switch {
 	case s.link.Polls != nil:
 		return xds.REST

@@ -102,9 +102,6 @@ func (d *decoder) decode(s *snapshot, p *admindump.Pages) error {
 	s.takeState(admindump.Inspect(p))
 	s.noteDrops()
 	s.noteDraining()
-	if !d.countRequests {
-		s.created = nil // a large fleet has many
-	}
 	return nil
 }
 
@@ -137,7 +134,9 @@ func (d *decoder) decodeConfigs(s *snapshot, dump *admindump.Dump) (map[string]c
 		config := *shared
 		config.viaCDS = i >= len(dump.Static)
 		configs[config.name] = config
-		s.created[config.name] = entry.LastUpdated
+		if d.countRequests { // a large fleet has many
+			s.created[config.name] = entry.LastUpdated
+		}
 	}
 	return configs, nil
 }

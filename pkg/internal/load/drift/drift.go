@@ -50,7 +50,7 @@ func Run(ctx context.Context, sources []Source, o Options) (*Report, error) {
 	bySource := make([][]*snapshot, len(sources))
 	parallel.For(len(sources), o.Concurrency, func(i int) {
 		defer o.Step()
-		bySource[i] = o.compare(ctx, sources[i], d)
+		bySource[i] = o.compare(ctx, firstReadingOf(sources[i]), d)
 	})
 	parallel.For(len(sources), o.Concurrency, func(i int) {
 		if _, isLive := sources[i].(Live); isLive && o.Reference != nil && o.Settle > 0 {

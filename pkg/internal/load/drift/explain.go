@@ -77,7 +77,7 @@ func (s *snapshot) explain(r *Reason) {
 }
 
 // subscriptionOf returns the subject whose version covers some changes. For a cluster, that is CDS for all but the endpoints from EDS.
-func (s *snapshot) subscriptionOf(of subject, changes []Change) subject {
+func (s *holdings) subscriptionOf(of subject, changes []Change) subject {
 	if of.kind == admindump.OfListener && s.client == diag.Envoy {
 		return allLDS
 	}
@@ -184,12 +184,12 @@ func (s *snapshot) invalidSibling(of subject) string {
 }
 
 // isCutOff reports whether the subscription of a subject has no stream.
-func (s *snapshot) isCutOff(of subject) bool {
+func (s *findings) isCutOff(of subject) bool {
 	return s.found.has(wholeProxy, CodeDisconnected, CodeConnectionPending) || s.found.has(of, CodeDisconnected, CodeConnectionPending)
 }
 
 // watchedFile returns the file from which the proxy reads a subject, or "".
-func (s *snapshot) watchedFile(of subject) string {
+func (s *holdings) watchedFile(of subject) string {
 	switch c := s.config(of.name); {
 	case of == allCDS:
 		return s.cds.FilePath()

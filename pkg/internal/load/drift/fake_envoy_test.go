@@ -124,7 +124,7 @@ func startEnvoy(t *testing.T, id string, states ...fakeEnvoy) Live {
 func startServer(t *testing.T, name string, handler http.HandlerFunc) Live {
 	server := httptest.NewServer(handler)
 	t.Cleanup(server.Close)
-	return Live{&source.Client{Name: name, Kind: diag.Envoy, Dial: xds.Dial{Target: server.Listener.Addr().String(), Plaintext: true, MaxMsgSize: 1 << 20}}}
+	return Live{Client: &source.Client{Name: name, Kind: diag.Envoy, Dial: xds.Dial{Target: server.Listener.Addr().String(), Plaintext: true, MaxMsgSize: 1 << 20}}}
 }
 
 // startFleet names the proxies a, b, c and so on.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
@@ -21,7 +22,11 @@ import (
 // Live is a running client. An Envoy receives GET requests for three pages, and for /server_info if a server is asked
 // as its node. Each node that a gRPC process
 // reports counts as one proxy. The client's names apply in addition to Options.Names.
-type Live struct{ *source.Client }
+type Live struct {
+	*source.Client
+	// First, if set, takes the place of the first reading. The proxy is then read only to settle a difference.
+	First *source.Reading
+}
 
 func (c Live) name() string { return c.Name }
 
@@ -33,9 +38,29 @@ func (c Live) read(ctx context.Context, d *decoder) ([]*snapshot, error) {
 	if err != nil {
 		return nil, err
 	}
+	return c.decode(&source.Reading{Pages: pages, Taken: time.Now()}, d)
+}
+
+func (c Live) decode(r *source.Reading, d *decoder) ([]*snapshot, error) {
 	s := newSnapshot(c.Name, c.Names)
 	s.liveNode = c.Node
-	return []*snapshot{s}, d.decode(s, pages)
+	s.taken = r.Taken
+	return []*snapshot{s}, d.decode(s, r.Pages)
+}
+
+// alreadyRead is a running Envoy as of Live.First.
+type alreadyRead struct{ Live }
+
+func (c alreadyRead) read(_ context.Context, d *decoder) ([]*snapshot, error) {
+	return c.decode(c.First, d)
+}
+
+// firstReadingOf returns the source from which the first reading of a proxy comes.
+func firstReadingOf(proxy Source) Source {
+	if live, ok := proxy.(Live); ok && live.First != nil {
+		return alreadyRead{live}
+	}
+	return proxy
 }
 
 func (c Live) readCSDS(ctx context.Context) ([]*snapshot, error) {

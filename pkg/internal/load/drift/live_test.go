@@ -39,7 +39,7 @@ func TestEachNodeOfAProcessIsAProxy(t *testing.T) {
 			statusv3.RegisterClientStatusDiscoveryServiceServer(server, idleClients{nodes: tt.nodes})
 		})
 		var got []string
-		for _, p := range run(t, []Source{Live{&source.Client{Name: "app", Kind: diag.GRPC, Dial: dial}}}, Options{}).Proxies {
+		for _, p := range run(t, []Source{Live{Client: &source.Client{Name: "app", Kind: diag.GRPC, Dial: dial}}}, Options{}).Proxies {
 			got = append(got, p.Source)
 		}
 		if !slices.Equal(got, tt.want) {

@@ -16,7 +16,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-func (s *snapshot) countRequests(status *adminv3.ClusterStatus) {
+func (s *holdings) countRequests(status *adminv3.ClusterStatus) {
 	counts := map[string]uint64{}
 	for _, host := range status.GetHostStatuses() {
 		for _, stat := range host.GetStats() {

@@ -3,7 +3,6 @@ package drift
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -29,7 +28,7 @@ type comparison struct {
 
 // comparedClusters returns the names of the clusters that may differ, sorted.
 func (s *snapshot) comparedClusters() []string {
-	names := slices.AppendSeq(slices.Collect(maps.Keys(s.expected)), maps.Keys(s.served))
+	names := s.expectedClusters()
 	for _, c := range s.candidates() {
 		names = append(names, c.name)
 	}
@@ -89,12 +88,12 @@ func (ps *problemSet) compare(s *snapshot, name string) ([]Change, *float64) {
 		return nil, new(1.0)
 	case actual == nil:
 		return []Change{{Kind: MissingCluster}}, new(1.0)
+	case s.surplus[name]:
+		return []Change{{Kind: ExtraCluster}}, nil
 	case !compared && actual.kind == kindOther:
 		return nil, nil
 	case !compared:
 		expected = actual.endpointSet // hosts pending removal show without a reference
-	case expected == nil:
-		return []Change{{Kind: ExtraCluster}}, nil
 	case actual.kind == kindOther: // its hosts are what DNS or a plugin made of the inline endpoints
 		actual = ps.inline.get(actual.definition, func() *cluster {
 			return &cluster{actual.clusterConfig, newEndpointSet(actual.definition.Message.GetLoadAssignment(), eds.ShowsAll)}

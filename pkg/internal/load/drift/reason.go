@@ -2,6 +2,7 @@ package drift
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
@@ -194,9 +195,7 @@ func (s *snapshot) takeState(state *admindump.State) {
 	s.limit = state.Limit
 	s.link = state.Link
 	s.routeFiles = state.RouteFiles
-	for _, name := range state.RetiredRoutes {
-		delete(s.routes, name)
-	}
+	maps.DeleteFunc(s.routes, func(name string, _ *routeConfig) bool { return state.IsRetired(name) })
 	s.versions[allCDS] = state.CDSVersion
 	s.versions[allLDS] = state.LDSVersion
 	for name, version := range state.RouteVersions {

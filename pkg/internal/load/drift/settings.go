@@ -33,7 +33,7 @@ func newServedCluster(m *clusterv3.Cluster) *servedCluster {
 }
 
 // isStatic reports whether a cluster is in the bootstrap, where CDS cannot replace it.
-func (s *snapshot) isStatic(name string) bool {
+func (s *holdings) isStatic(name string) bool {
 	return s.clusters[name] != nil && !s.clusters[name].viaCDS
 }
 
@@ -64,7 +64,7 @@ func (s *snapshot) expectClusters(clusters []*servedCluster) {
 	for name, own := range s.clusters {
 		// A dynamic forward proxy adds clusters of its own.
 		if own.viaCDS && !offered[name] && !strings.HasPrefix(name, "DFPCluster:") && s.selects(name, own.service) {
-			s.expected[name] = nil
+			s.expectNoCluster(name)
 		}
 	}
 }

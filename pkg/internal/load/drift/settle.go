@@ -186,8 +186,9 @@ func (s *snapshot) countRejections(key reasonKey, later *snapshot) bool {
 		return false
 	}
 	s.stillRejecting[key.subject] = true
-	if now-before >= loopingRejections {
-		s.found[key].Explanation = delivery.RejectionLoop(now-before, later.taken.Sub(s.taken))
+	elapsed := later.taken.Sub(s.taken) // long if the first reading was the caller's
+	if now-before >= loopingRejections*uint64(max(1, elapsed/DefaultSettle)) {
+		s.found[key].Explanation = delivery.RejectionLoop(now-before, elapsed)
 	}
 	return true
 }
@@ -204,6 +205,7 @@ func rejectionCount(r *Reason) uint64 {
 // expectLike gives a later reading of a proxy the expectations of an earlier one, as far as it can be compared with them.
 func (s *snapshot) expectLike(earlier *snapshot) {
 	s.expected = earlier.expected
+	s.surplus = earlier.surplus
 	s.expectedListeners = earlier.expectedListeners
 	for name, served := range earlier.served {
 		if c := s.config(name); c != nil && c.definition != nil {
@@ -239,7 +241,7 @@ func (ps *problemSet) differencesOf(s *snapshot) []difference {
 }
 
 // standing returns the changes of a subject that the proxy has not caught up with.
-func (s *snapshot) standing(of subject, changes []Change) []Change {
+func (s *findings) standing(of subject, changes []Change) []Change {
 	if len(s.caughtUp) == 0 {
 		return changes
 	}

@@ -103,7 +103,7 @@ func TestServerIsAskedAgain(t *testing.T) {
 		got, _ := settled(t, func(s *snapshot) {
 			asked++
 			s.offer.isServer = true
-			s.expected["web"] = nil
+			s.surplus["web"] = !tt.hasCluster
 			if tt.hasCluster {
 				s.expected["web"] = s.clusters["web"].endpointSet
 			}

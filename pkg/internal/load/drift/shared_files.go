@@ -45,7 +45,7 @@ func (all sharedFiles) expect(ctx context.Context, s *snapshot) error {
 }
 
 // dynamicNames returns the names of the clusters and assignments that the proxy gets through xDS.
-func (s *snapshot) dynamicNames() map[string]bool {
+func (s *holdings) dynamicNames() map[string]bool {
 	names := map[string]bool{}
 	add := func(c *clusterConfig) {
 		names[c.name] = true

@@ -15,17 +15,27 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 )
 
-// snapshot is what one proxy held when it was read, and what it should have held.
+// snapshot is one reading of a proxy, with its comparison.
 type snapshot struct {
 	source     string
 	names      []string // the clusters or assignments to look at; empty for all
 	unreadable bool
 	err        error
 
+	holdings
+	expectation
+	findings
+}
+
+// holdings are what a proxy held when it was read. Only the reading sets them.
+type holdings struct {
+	taken    time.Time
 	client   diag.Client
 	node     *corev3.Node                       // nil if the source does not include it
 	liveNode func(context.Context) *corev3.Node // set for a running Envoy, whose flags may override that node
 	bootstrap
+	link admindump.Link
+
 	clusters map[string]*cluster
 	warming  map[string]*clusterConfig
 	routes   map[string]*routeConfig // from RDS
@@ -36,23 +46,23 @@ type snapshot struct {
 	showsListeners     bool
 	targets            []string // the listeners that a gRPC process asks for
 
-	found     reasons
-	unchecked []admindump.Check
-	limit     string // why checks were skipped, if there is one cause
-	link      admindump.Link
-	isDelta   bool
 	// versions has the last accepted version of CDS, of each cluster's assignment, and of the route configurations from a server.
 	versions      map[subject]string
 	neverAssigned map[string]bool   // the warming clusters that are known to have had no assignment
 	routeFiles    map[string]string // by route configuration, the file that it comes from
 
-	taken    time.Time
-	compared time.Time                    // when the reference had answered
+	// These are filled in only if requests are observed.
 	requests map[string]map[string]uint64 // rq_total by cluster and address, without zeros
 	created  map[string]string            // when each cluster was built
+}
 
-	// expected has an entry for each cluster that can be compared. A nil entry means that it should not exist.
-	expected       map[string]*endpointSet
+// expectation is what a proxy should hold, according to a Reference or the other proxies.
+type expectation struct {
+	compared time.Time // when the reference had answered
+	isDelta  bool      // a server was asked over delta xDS
+
+	expected       map[string]*endpointSet   // for each cluster that can be compared
+	surplus        map[string]bool           // the clusters that should not exist
 	served         map[string]*servedCluster // the settings that clusters from CDS should have
 	expectedRoutes map[string]*routeConfig
 	// expectedListeners has a nil entry for a listener that should not exist.
@@ -61,6 +71,13 @@ type snapshot struct {
 	current        map[string]bool
 	offer          offer
 	hasAllClusters bool // the source lists all that the proxy should have from CDS
+}
+
+// findings are what the state of a proxy, its comparison and later readings have shown.
+type findings struct {
+	found          reasons
+	unchecked      []admindump.Check
+	limit          string // why checks were skipped, if there is one cause
 	partlyCompared map[subject]bool
 
 	sawPoll        bool                // it was read again for long enough to include a REST poll
@@ -74,15 +91,36 @@ type snapshot struct {
 
 func newSnapshot(source string, names []string) *snapshot {
 	return &snapshot{
-		source: source, names: names, taken: time.Now(),
-		clusters: map[string]*cluster{}, warming: map[string]*clusterConfig{}, found: reasons{}, served: map[string]*servedCluster{},
-		routes: map[string]*routeConfig{}, expectedRoutes: map[string]*routeConfig{},
-		listeners: map[string]*listener{}, expectedListeners: map[string]*listener{},
-		requests: map[string]map[string]uint64{}, created: map[string]string{},
-		expected: map[string]*endpointSet{}, current: map[string]bool{}, notes: map[string][]string{}, remarks: map[string]bool{},
-		versions: map[subject]string{}, neverAssigned: map[string]bool{}, offer: newOffer(), partlyCompared: map[subject]bool{},
-		caughtUp: map[difference]bool{}, stillRejecting: map[subject]bool{}, rejectedOther: map[subject]bool{},
+		source: source, names: names,
+		holdings: holdings{
+			taken: time.Now(), clusters: map[string]*cluster{}, warming: map[string]*clusterConfig{}, routes: map[string]*routeConfig{},
+			listeners: map[string]*listener{}, versions: map[subject]string{}, neverAssigned: map[string]bool{},
+			requests: map[string]map[string]uint64{}, created: map[string]string{},
+		},
+		expectation: expectation{
+			expected: map[string]*endpointSet{}, surplus: map[string]bool{}, served: map[string]*servedCluster{},
+			expectedRoutes: map[string]*routeConfig{}, expectedListeners: map[string]*listener{}, current: map[string]bool{}, offer: newOffer(),
+		},
+		findings: findings{
+			found: reasons{}, partlyCompared: map[subject]bool{}, caughtUp: map[difference]bool{}, stillRejecting: map[subject]bool{},
+			rejectedOther: map[subject]bool{}, notes: map[string][]string{}, remarks: map[string]bool{},
+		},
 	}
+}
+
+// expectNoCluster records that the proxy should not have a cluster.
+func (x *expectation) expectNoCluster(name string) {
+	delete(x.expected, name)
+	x.surplus[name] = true
+}
+
+// expectedClusters returns the clusters about which anything is expected, sorted.
+func (x *expectation) expectedClusters() []string {
+	names := slices.Collect(maps.Keys(x.expected))
+	names = slices.AppendSeq(names, maps.Keys(x.surplus))
+	names = slices.AppendSeq(names, maps.Keys(x.served))
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
 // cluster is immutable, and shared by all proxies that hold the same configuration and endpoints.
@@ -114,7 +152,7 @@ func (s *snapshot) selects(name, service string) bool {
 }
 
 // config returns the active version of a cluster, or else the warming one, or nil.
-func (s *snapshot) config(name string) *clusterConfig {
+func (s *holdings) config(name string) *clusterConfig {
 	if c := s.clusters[name]; c != nil {
 		return &c.clusterConfig
 	}
@@ -122,7 +160,7 @@ func (s *snapshot) config(name string) *clusterConfig {
 }
 
 // has reports whether the proxy has a cluster or assignment of that name.
-func (s *snapshot) has(name string) bool {
+func (s *holdings) has(name string) bool {
 	if s.clusters[name] != nil || s.warming[name] != nil {
 		return true
 	}
@@ -151,25 +189,25 @@ func (s *snapshot) candidates() []*cluster {
 	return out
 }
 
-func (s *snapshot) envoyVersion() int {
+func (s *holdings) envoyVersion() int {
 	if s.client != diag.Envoy {
 		return 0
 	}
 	return int(s.node.GetUserAgentBuildVersion().GetVersion().GetMinorNumber())
 }
 
-func (s *snapshot) note(message string, clusters ...string) {
+func (s *findings) note(message string, clusters ...string) {
 	s.notes[message] = append(s.notes[message], clusters...)
 }
 
 // remark adds a note that says nothing about the comparison, such as an assumption of the traffic shares.
-func (s *snapshot) remark(message string, clusters ...string) {
+func (s *findings) remark(message string, clusters ...string) {
 	s.note(message, clusters...)
 	s.remarks[message] = true
 }
 
 // sortedNotes returns the notes without their proxies.
-func (s *snapshot) sortedNotes() []*Note {
+func (s *findings) sortedNotes() []*Note {
 	var notes []*Note
 	for _, message := range slices.Sorted(maps.Keys(s.notes)) {
 		n := &Note{Message: message, IsRemark: s.remarks[message]}

@@ -132,7 +132,7 @@ func TestCSDS(t *testing.T) {
 		statusv3.RegisterClientStatusDiscoveryServiceServer(server, recordedCSDS{file: file})
 		go func() { _ = server.Serve(lis) }()
 		t.Cleanup(server.Stop)
-		sources = append(sources, Live{&source.Client{Name: file, Kind: diag.GRPC, Dial: xds.Dial{Target: lis.Addr().String(), Plaintext: true}}})
+		sources = append(sources, Live{Client: &source.Client{Name: file, Kind: diag.GRPC, Dial: xds.Dial{Target: lis.Addr().String(), Plaintext: true}}})
 	}
 	proxies := run(t, sources, Options{}).Proxies
 	if proxies[0].State != InSync || proxies[1].State != Rejected || !strings.Contains(proxies[1].Reason, "priority 1 missing") {

@@ -15,18 +15,13 @@ var ErrNothingCompared = errors.New("no EDS cluster matches the reference")
 
 // verdict summarizes a proxy, given the changes of its clusters that differ.
 func (s *snapshot) verdict(stale map[string][]Change, hasReference bool) *Proxy {
-	p := &Proxy{Source: s.source, NodeID: s.node.GetId(), Compared: len(s.expected), Stale: len(stale), Aspects: s.aspects(), Err: s.err}
+	p := &Proxy{Source: s.source, NodeID: s.node.GetId(), Compared: len(s.expectedClusters()), Stale: len(stale), Aspects: s.aspects(), Err: s.err}
 	p.Names = s.names
 	p.Served = s.offer.served
 	if s.unreadable {
 		p.State, p.Reason = Unreachable, s.err.Error()
 		p.Reasons = []*Reason{{Code: CodeUnreachable, State: Unreachable, Detail: p.Reason}}
 		return p
-	}
-	for name := range s.served {
-		if _, counted := s.expected[name]; !counted {
-			p.Compared++
-		}
 	}
 	s.addDifferences(stale, hasReference)
 	lacksListeners := s.offer.isServer && s.lacksListeners() // which is the answer
@@ -55,9 +50,9 @@ func (s *snapshot) verdict(stale map[string][]Change, hasReference bool) *Proxy 
 	return p
 }
 
-func (s *snapshot) aspects() []Aspect {
+func (s *expectation) aspects() []Aspect {
 	out := []Aspect{}
-	if len(s.expected) > 0 {
+	if len(s.expected)+len(s.surplus) > 0 {
 		out = append(out, Endpoints)
 	}
 	if len(s.served) > 0 {

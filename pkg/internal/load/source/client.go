@@ -28,8 +28,15 @@ type Client struct {
 	// IfRefused, if set, is the hint for a port on which nothing listens.
 	IfRefused string
 
-	narrow admindump.Narrow // of the last reading
-	state  *admindump.State // as of ReadWithState
+	narrow  admindump.Narrow // of the last reading
+	state   *admindump.State // as of ReadWithState
+	reading *Reading         // likewise
+}
+
+// Reading is the admin pages of an Envoy at one time.
+type Reading struct {
+	*admindump.Pages
+	Taken time.Time
 }
 
 // Read returns what the client holds now. Explain makes its errors fit for people.
@@ -46,11 +53,12 @@ func (c *Client) read(ctx context.Context, needsState bool) (*Snapshot, error) {
 		configs, err := xds.ReadCSDS(ctx, c.Dial)
 		return FromCSDS(configs, c.Names), err
 	}
-	admin, err := applied.Read(c.Dial.Target, c.startReading(ctx, !needsState), c.Names)
+	admin, pages, err := c.readAdmin(ctx, !needsState)
 	if err != nil {
 		return nil, err
 	}
 	snapshot := FromAdmin(admin)
+	snapshot.Warming = admin.Warming
 	if len(c.Names) == 0 {
 		snapshot.Dump = admin.Dump
 	} else {
@@ -59,17 +67,23 @@ func (c *Client) read(ctx context.Context, needsState bool) (*Snapshot, error) {
 	if !needsState && !slices.ContainsFunc(snapshot.Assignments, Held.isEmptyEDS) {
 		return snapshot, nil
 	}
-	admin.Replies[admindump.StatsPage], err = c.stats(ctx)
-	if err != nil {
-		return nil, err
-	}
-	pages, err := admindump.Read(func(page string) ([]byte, error) { return admin.Replies[page], nil }, admindump.StatsPage)
+	pages.Stats, err = c.stats(ctx)
 	if err != nil {
 		return nil, err
 	}
 	snapshot.State = admindump.Inspect(pages)
 	snapshot.markNeverReceived(snapshot.State)
 	return snapshot, nil
+}
+
+// readAdmin reads the config dump and the hosts of an Envoy.
+func (c *Client) readAdmin(ctx context.Context, onlyClusters bool) (*applied.Admin, *admindump.Pages, error) {
+	admin, pages, err := applied.ReadPages(c.Dial.Target, c.startReading(ctx, onlyClusters), c.Names)
+	if err != nil {
+		return nil, nil, err
+	}
+	pages.Narrowed = c.narrow.IsNarrowed()
+	return admin, pages, nil
 }
 
 // startReading returns a function that requests no more of each page than the client's names need.
@@ -112,19 +126,22 @@ func (c *Client) ReadWithState(ctx context.Context) (*Snapshot, error) {
 		c.state = InspectCSDS(resources...)
 		return FromCSDS(configs, c.Names), err
 	}
-	admin, err := applied.Read(c.Dial.Target, c.startReading(ctx, false), c.Names)
+	taken := time.Now()
+	admin, pages, err := c.readAdmin(ctx, false)
 	if err != nil {
 		return nil, err
 	}
-	stats, err := c.stats(ctx)
+	pages.Stats, err = c.stats(ctx)
 	if err != nil {
 		return nil, err
 	}
-	admin.Dump.AddPages(nil, stats)
-	c.state = admin.Dump.State()
+	admin.Dump.AddPages(nil, pages.Stats)
+	c.state = admindump.Inspect(pages)
+	if coversNames := !pages.Narrowed || len(c.Focus) == 0; coversNames {
+		c.reading = &Reading{pages, taken}
+	}
 	snapshot := FromAdmin(admin)
 	snapshot.Dump = admin.Dump
-	snapshot.Warming = nil
 	if len(c.Names) > 0 {
 		snapshot.narrowDump(c.Names)
 		c.state.ShowsListeners = false
@@ -135,11 +152,14 @@ func (c *Client) ReadWithState(ctx context.Context) (*Snapshot, error) {
 // State returns the facts that the last ReadWithState found, or none before it.
 func (c *Client) State() *admindump.State { return cmp.Or(c.state, &admindump.State{}) }
 
+// Reading returns the pages that ReadWithState has read, or nil if there are none or Focus has left out some hosts.
+func (c *Client) Reading() *Reading { return c.reading }
+
 // Pages returns an Envoy's admin pages with their clusters still encoded, so that a caller that reads many proxies can
 // decode equal clusters once. Its errors fit a table row.
 func (c *Client) Pages(ctx context.Context, statsPage string) (*admindump.Pages, error) {
 	get := c.startReading(ctx, false)
-	return admindump.Read(func(page string) ([]byte, error) {
+	pages, err := admindump.Read(func(page string) ([]byte, error) {
 		data, err := get(page)
 		// An admin interface may allow only some paths, and statistics are optional. A broken reply is an error.
 		if err == nil || page == statsPage && isRefusal(err) {
@@ -147,6 +167,11 @@ func (c *Client) Pages(ctx context.Context, statsPage string) (*admindump.Pages,
 		}
 		return nil, c.pageError(ctx, page, err)
 	}, statsPage)
+	if err != nil {
+		return nil, err
+	}
+	pages.Narrowed = c.narrow.IsNarrowed()
+	return pages, nil
 }
 
 // Counters returns a page of statistics and the hosts of an Envoy. The statistics are nil if the admin interface refuses them.

@@ -7,6 +7,7 @@ import (
 
 	xdstypev3 "github.com/cncf/xds/go/xds/type/v3"
 	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protopath"
 	"google.golang.org/protobuf/reflect/protorange"
@@ -45,6 +46,15 @@ func (s *Snapshot) FullDump() (_ *adminv3.ConfigDump, unknownTypes []string, _ e
 	}
 	out.Configs = append(out.Configs, d.pack(&listeners), d.pack(&routes))
 	return out, slices.Sorted(maps.Keys(d.unknownTypes)), d.err
+}
+
+// withoutRetiredRoutes returns the bootstrap, listeners and routes of a dump that new connections can reach.
+func withoutRetiredRoutes(dump *eds.File) []*eds.Config {
+	state := dump.State()
+	return slices.DeleteFunc(slices.Clone(dump.Configs), func(c *eds.Config) bool {
+		routes, ok := c.Message.(*routev3.RouteConfiguration)
+		return ok && !c.Inactive && state.IsRetired(routes.GetName())
+	})
 }
 
 // routedStaticClusters returns the clusters of the bootstrap to which routes lead.

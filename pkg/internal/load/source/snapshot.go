@@ -132,9 +132,9 @@ func FromTracker(t *xds.Tracker) *Snapshot {
 	return s
 }
 
-// FromAdmin returns what an Envoy has applied.
+// FromAdmin returns the assignments that an Envoy has applied.
 func FromAdmin(admin *xds.Admin) *Snapshot {
-	s := &Snapshot{Warming: admin.Warming}
+	s := &Snapshot{}
 	for i := range admin.Assignments {
 		a := &admin.Assignments[i]
 		held := Held{Resource: heldResource("", a.Resource), Admin: a}
@@ -321,7 +321,7 @@ func (s *Snapshot) File(name string) *eds.File {
 				add(*r)
 			}
 		}
-		f.Configs = slices.Clip(s.Dump.Configs)
+		f.Configs = withoutRetiredRoutes(s.Dump)
 		return f
 	}
 	for _, held := range s.Assignments {

@@ -61,25 +61,10 @@ type routing struct {
 // Chains returns the deployment's filter chains, linked with their route configurations.
 func (d *Deployment) Chains() []*Chain {
 	d.routing.once.Do(func() {
-		d.routing.chains = d.withoutRetired(Chains(d.listeners, d.routes, d.RouteConfig))
+		d.routing.chains = Chains(d.listeners, d.routes, d.RouteConfig)
 		d.routing.usages = Usages(d.routing.chains, d.aggregates)
 	})
 	return d.routing.chains
-}
-
-// withoutRetired removes the route configurations that a config dump has although none of its listeners uses them. Envoy keeps
-// those of a removed listener or filter chain while it drains, but no new connection reaches them.
-func (d *Deployment) withoutRetired(chains []*Chain) []*Chain {
-	mayUseAny := func(c *Chain) bool {
-		return c.HTTP.GetScopedRoutes() != nil || c.HTTP == nil && c.TCP == nil && len(c.Filters.GetFilters()) > 0
-	}
-	if !d.dumped || d.Bootstrap == nil || slices.ContainsFunc(chains, mayUseAny) {
-		return chains
-	}
-	if len(d.listeners) <= len(d.Bootstrap.Message.GetStaticResources().GetListeners()) { // the dump may lack those from LDS
-		return chains
-	}
-	return slices.DeleteFunc(chains, func(c *Chain) bool { return c.Listener == nil && c.Parts[0].File == d.File })
 }
 
 // Chains links listeners with their route configurations. find returns the one with a name, or nil.

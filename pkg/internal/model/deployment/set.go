@@ -131,7 +131,11 @@ func (s *Set) addFile(f *eds.File) {
 		d := s.deployment(l.Bootstrap, l.File)
 		d.listeners = append(d.listeners, l)
 	}
+	state := f.State()
 	for _, rc := range f.RouteConfigs() {
+		if state.IsRetired(rc.Message.GetName()) {
+			continue
+		}
 		d := s.deployment(rc.Bootstrap, rc.File)
 		d.routes = append(d.routes, rc)
 		if rc.Bootstrap == nil {

@@ -27,7 +27,6 @@ type Dump struct {
 	Static, Active, Warming []Entry
 	Clusters                []Entry // listed outside a section, so in any of those states
 	Endpoints               []Entry
-	Narrowed                bool // the endpoints of the other clusters were not requested; see Narrow
 
 	CDS, LDS, RDS, ECDS Section
 	StaticListeners     []ListenerState
@@ -64,7 +63,6 @@ type section struct {
 	Warming          []Entry         `json:"dynamic_warming_clusters"`
 	StaticEndpoints  []Entry         `json:"static_endpoint_configs"`
 	DynamicEndpoints []Entry         `json:"dynamic_endpoint_configs"`
-	Narrowed         bool            `json:"narrowed"`
 	Version          string          `json:"version_info"`
 	StaticListeners  []ListenerState `json:"static_listeners"`
 	Listeners        []Listener      `json:"dynamic_listeners"`
@@ -132,7 +130,6 @@ func (d *Dump) addSection(c section) {
 			d.Filters = append(d.Filters, f.Filter.Name)
 		}
 	}
-	d.Narrowed = d.Narrowed || c.Narrowed
 	d.WarmingSecrets = append(d.WarmingSecrets, c.WarmingSecrets...)
 	d.Static = append(d.Static, c.Static...)
 	d.Active = append(d.Active, c.Active...)

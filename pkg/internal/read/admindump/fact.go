@@ -156,13 +156,13 @@ type State struct {
 	// RouteVersions has the last accepted version of each route configuration that comes from a server.
 	RouteVersions map[string]string
 	RouteFiles    map[string]string // by route configuration, the file that it comes from
-	// RetiredRoutes are in the dump, but no listener uses them any more.
-	RetiredRoutes []string
 
-	stats     Stats
-	statNames map[string]string // of the clusters that have another name in statistics
-	servers   map[string]bool   // the clusters of management servers
-	index     map[factKey]*Fact
+	knowsRouteUse bool
+	routesInUse   map[string]bool // by the active listeners
+	stats         Stats
+	statNames     map[string]string // of the clusters that have another name in statistics
+	servers       map[string]bool   // the clusters of management servers
+	index         map[factKey]*Fact
 }
 
 // Add records a fact, or more evidence for it.
@@ -220,6 +220,12 @@ func (s *State) NeverAssigned(cluster string) bool { return neverUpdated(s.Clust
 
 // StatName returns the name of a cluster in statistics.
 func (s *State) StatName(cluster string) string { return cmp.Or(s.statNames[cluster], cluster) }
+
+// IsRetired reports whether no active listener uses a route configuration. Envoy keeps that of a removed listener or filter
+// chain while it drains, but no new connection reaches it. s may be nil.
+func (s *State) IsRetired(routeConfig string) bool {
+	return s != nil && s.knowsRouteUse && !s.routesInUse[routeConfig]
+}
 
 // IsControlPlane reports whether the proxy gets configuration through a cluster.
 func (s *State) IsControlPlane(cluster string) bool { return s.servers[cluster] }

@@ -20,7 +20,8 @@ type inspection struct {
 	listeners []References
 	serverOf  map[Subject]*server // for the subscriptions whose server is known
 	// hidden is set if the proxy withholds statistics, as opposed to the user not having saved them.
-	hidden bool
+	hidden   bool
+	narrowed bool // see Pages
 }
 
 // Inspect finds what the pages of one Envoy say about it: whether it is connected, and whether it has received and accepted
@@ -32,7 +33,7 @@ func Inspect(p *Pages) *State {
 			RouteFiles: map[string]string{}, servers: map[string]bool{},
 		},
 		dump: cmp.Or(p.Dump, &Dump{}), hosts: map[string]*adminv3.ClusterStatus{}, clusters: map[string]*cluster{},
-		serverOf: map[Subject]*server{},
+		serverOf: map[Subject]*server{}, narrowed: p.Narrowed,
 	}
 	_ = json.Unmarshal(in.dump.Bootstrap, &in.boot) // without it, the checks that need it are skipped
 	in.hidden = in.boot.Stats.Matcher != nil && p.Stats != nil

@@ -43,6 +43,9 @@ func (n *Narrow) Get(page string) (data []byte, err error) {
 	return data, err
 }
 
+// IsNarrowed reports whether the pages of the last reading lack the hosts of some clusters.
+func (n *Narrow) IsNarrowed() bool { return n.pattern != "" }
+
 // dump returns nil if the whole page is needed.
 func (n *Narrow) dump() ([]byte, error) {
 	n.pattern = ""
@@ -128,16 +131,17 @@ func anyOf(names []string) string {
 
 // withEndpoints adds the endpoints section of a narrowed dump to a dump without one. It returns nil if there is none.
 func withEndpoints(settings, narrowed []byte) []byte {
-	var dump struct{ Configs []map[string]json.RawMessage }
+	var dump struct{ Configs []json.RawMessage }
 	if json.Unmarshal(narrowed, &dump) != nil {
 		return nil
 	}
 	for _, section := range dump.Configs {
-		if bytes.HasSuffix(section["@type"], []byte(`.EndpointsConfigDump"`)) {
-			section["narrowed"] = json.RawMessage("true")
-			text, _ := json.Marshal(section) // its values were valid JSON
+		var header struct {
+			Type string `json:"@type"`
+		}
+		if json.Unmarshal(section, &header) == nil && strings.HasSuffix(header.Type, ".EndpointsConfigDump") {
 			end := bytes.LastIndexByte(settings, ']')
-			return slices.Concat(settings[:end], []byte(","), text, settings[end:])
+			return slices.Concat(settings[:end], []byte(","), section, settings[end:])
 		}
 	}
 	return nil

@@ -70,6 +70,9 @@ func TestNarrow(t *testing.T) {
 			if diff := cmp.Diff(tt.want, requested); diff != "" {
 				t.Errorf("requests (-want +got):\n%s", diff)
 			}
+			if isWhole := tt.assignments == 4; n.IsNarrowed() == isWhole {
+				t.Errorf("IsNarrowed() = %t with %d of 4 assignments", n.IsNarrowed(), tt.assignments)
+			}
 			if d := pages.Dump; len(d.Active) != tt.clusters || len(d.Endpoints) != tt.assignments {
 				t.Errorf("got %d clusters and %d assignments, want %d and %d", len(d.Active), len(d.Endpoints), tt.clusters, tt.assignments)
 			}

@@ -11,6 +11,8 @@ type Pages struct {
 	Dump  *Dump
 	Hosts *hoststatus.Report
 	Stats []byte
+	// Narrowed is set if the hosts of only some clusters were requested; see Narrow.
+	Narrowed bool
 }
 
 // Read requests and parses the pages of a running Envoy, with statsPage unless that is empty. It returns the errors of get

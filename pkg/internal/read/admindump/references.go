@@ -8,8 +8,9 @@ import (
 
 // References are the other resources that a listener needs.
 type References struct {
-	Routes   []RouteSubscription
-	Clusters []string // of inline routes and TCP proxies
+	Routes       []RouteSubscription
+	InlineRoutes []string // the names of the route configurations that the listener itself holds
+	Clusters     []string // of inline routes and TCP proxies
 	// Filters are those whose configuration comes from ECDS. The value is false if the listener starts with a default.
 	Filters     map[string]bool
 	OnDemand    bool // the listener can request a cluster when it is first used
@@ -94,23 +95,27 @@ type filter struct {
 func (l ListenerState) References() References {
 	type chain struct{ Filters []filter }
 	var listener struct {
-		Filters []filter `json:"listener_filters"`
-		Chains  []chain  `json:"filter_chains"`
-		Default chain    `json:"default_filter_chain"`
+		Filters []filter  `json:"listener_filters"`
+		Chains  []chain   `json:"filter_chains"`
+		Default chain     `json:"default_filter_chain"`
+		API     *struct{} `json:"api_listener"`
 	}
 	_ = json.Unmarshal(l.Listener, &listener) // a third-party filter may give these fields other types
-	out := References{Filters: map[string]bool{}}
+	out := References{Filters: map[string]bool{}, HidesRoutes: listener.API != nil}
 	out.add(listener.Filters)
 	for _, c := range append(listener.Chains, listener.Default) {
 		out.add(c.Filters)
-		out.HidesRoutes = out.HidesRoutes || slices.ContainsFunc(c.Filters, hidesRoutes)
+		if n := len(c.Filters); n > 0 && hidesRoutes(c.Filters[n-1]) {
+			out.HidesRoutes = true
+		}
 	}
 	return out
 }
 
-// hidesRoutes reports whether a network filter may subscribe to routes that its own text does not name.
+// hidesRoutes reports whether the last filter of a chain may subscribe to routes that its own text does not name.
 func hidesRoutes(f filter) bool {
-	return f.Config.Scopes != nil || f.Discovery != nil || strings.HasSuffix(f.Config.Type, ".TypedStruct")
+	namesRoutes := f.Config.RDS.Name != "" || f.Config.Routes.Whole != nil // unlike scoped routes, ECDS or a TypedStruct
+	return !namesRoutes && !strings.HasSuffix(f.Config.Type, ".TcpProxy")
 }
 
 func (r *References) add(filters []filter) {
@@ -120,6 +125,9 @@ func (r *References) add(filters []filter) {
 		}
 		if f.Config.RDS.Name != "" {
 			r.Routes = append(r.Routes, f.Config.RDS)
+		}
+		if f.Config.Routes.Whole != nil {
+			r.InlineRoutes = append(r.InlineRoutes, f.Config.Routes.Name)
 		}
 		if strings.HasSuffix(f.Config.Type, ".TcpProxy") {
 			r.Clusters = append(r.Clusters, f.Config.clusters()...)

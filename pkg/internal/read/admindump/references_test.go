@@ -16,15 +16,15 @@ func TestListenerReferences(t *testing.T) {
 		want        References
 	}{
 		{"TCP proxy", listenerWith(tcpProxy(`"cluster": "db"`)), References{Clusters: []string{"db"}}},
-		{"another filter with a cluster field", listenerWith(typedConfig(`"cluster": "db"`)), References{}},
-		{"inline routes", listenerWith(typedConfig(routesTo("local", "web"))), References{Clusters: []string{"web"}}},
+		{"another filter with a cluster field", listenerWith(typedConfig(`"cluster": "db"`)), References{HidesRoutes: true}},
+		{"inline routes", listenerWith(typedConfig(routesTo("local", "web"))), References{Clusters: []string{"web"}, InlineRoutes: []string{"local"}}},
 		{
 			"RDS", listenerWith(rds("main", adsSource)),
 			References{Routes: []RouteSubscription{{"main", ConfigSource{ADS: &struct{}{}}}}},
 		},
 		{
 			"on-demand HTTP filter", listenerWith(typedConfig(list("http_filters", typedConfig(onDemand), "{}"))),
-			References{OnDemand: true},
+			References{OnDemand: true, HidesRoutes: true},
 		},
 		{
 			"default chain", `{"listener": {"default_filter_chain": ` + object(list("filters", tcpProxy(`"cluster": "db"`))) + "}}",

@@ -18,28 +18,20 @@ func activeListeners(dump *Dump) []References {
 	return out
 }
 
-// retiredRoutes returns the route configurations that the proxy keeps only until a removed listener or filter chain has drained.
-func (in *inspection) retiredRoutes() []string {
-	isWarming := func(l Listener) bool { return l.Warming != nil }
-	if len(in.dump.Listeners) == 0 || slices.ContainsFunc(in.dump.Listeners, isWarming) {
-		return nil
-	}
-	used := map[string]bool{}
+// findRoutesInUse needs a whole dump. Without an active listener from LDS, it may be one from which those were left out.
+func (in *inspection) findRoutesInUse() {
+	isActive := func(l Listener) bool { return l.Active != nil }
+	in.knowsRouteUse = in.dump.Bootstrap != nil && slices.ContainsFunc(in.dump.Listeners, isActive)
+	in.routesInUse = map[string]bool{}
 	for _, l := range in.listeners {
-		if l.HidesRoutes {
-			return nil
-		}
+		in.knowsRouteUse = in.knowsRouteUse && !l.HidesRoutes
 		for _, route := range l.Routes {
-			used[route.Name] = true
+			in.routesInUse[route.Name] = true
+		}
+		for _, name := range l.InlineRoutes {
+			in.routesInUse[name] = true
 		}
 	}
-	var retired []string
-	for _, route := range in.dump.Routes {
-		if !used[route.Config.Name] {
-			retired = append(retired, route.Config.Name)
-		}
-	}
-	return retired
 }
 
 // missingClusters finds the clusters that requests are sent to, but that the proxy does not have.

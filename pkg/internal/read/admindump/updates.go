@@ -164,7 +164,7 @@ func (in *inspection) addRouteSource(route RouteSubscription) {
 }
 
 func (in *inspection) routeUpdates() {
-	in.RetiredRoutes = in.retiredRoutes()
+	in.findRoutesInUse()
 	sources := map[string]ConfigSource{}
 	for _, l := range in.listeners {
 		for _, route := range l.Routes {
@@ -258,7 +258,7 @@ func (in *inspection) explainEmpty(c *cluster, scope Scope) {
 	switch {
 	case nothingArrived && scope[cachedAssignment].Count() == 0:
 		in.Add(NoAssignment, of, statEvidence(scope, updateSuccess, updateEmpty, fetchTimeout)...)
-	case c.hosts == hostsUnknown && in.dump.Narrowed: // the question is about other clusters
+	case c.hosts == hostsUnknown && in.narrowed: // the question is about other clusters
 	case c.hosts == hostsUnknown:
 		if !wasUpdated(scope) || scope[stale].Count() > 0 {
 			in.skip(CheckDelivery)

@@ -54,7 +54,7 @@ func (w *walk) addUnreachedClusters() {
 		}
 		for _, r := range f.Used() {
 			if r.Kind() == eds.KindCluster && r.NamedBy == nil && !simulate.WithoutEndpoints(r) && !w.examined[clusterName(r)] {
-				w.Checked.Clusters++
+				w.clusters.add("", clusterName(r), 1)
 				w.endpointsMissing[clusterName(r)] = true
 			}
 		}

@@ -31,7 +31,7 @@ func (w *walk) followRoutes(p *workspace.Proxy) error {
 	w.routesKnown[p.Deployment] = len(flows) > 0 || p.HasRoutes() && w.proxies[p.File] != nil
 	shares := w.newRouteShares()
 	for _, flow := range flows {
-		w.Checked.Routes++
+		w.routes.add(w.runningProxy(p.File), flow.Name, 1)
 		split := flow.Split(w.Client, runtime, o)
 		if split.Untraced > 0 || !flow.Known() {
 			w.routesKnown[p.Deployment] = false
@@ -132,7 +132,7 @@ func (w *walk) followRequest(p *workspace.Proxy) error {
 	if flow == nil {
 		return nil
 	}
-	w.Checked.Routes++
+	w.routes.add(w.runningProxy(p.File), flow.Name, 1)
 	o := w.options(p.SimulationOptions(nil))
 	split := flow.Split(w.Client, route.Runtime(p.Bootstrap, o), o)
 	w.path.followed, w.path.routed = true, w.path.routed || len(split.Route.Matches) > 0

@@ -85,7 +85,7 @@ func (d *diagnosis) compareSources(ctx context.Context) {
 func (d *diagnosis) compare(ctx context.Context, f *workspace.File, s Server) *comparison {
 	var proxy drift.Source
 	if client := d.Live[f.Name]; client != nil {
-		proxy = drift.Live{Client: client}
+		proxy = drift.Live{Client: client, First: client.Reading()}
 	} else {
 		proxy = drift.SavedPages(f.Pages)
 	}

@@ -28,6 +28,8 @@ type walk struct {
 	shownByProxies   map[string]bool                 // by cluster: whether every running proxy that has it shows its endpoints
 	emptyUnused      []string
 	elsewhere        []string // clusters whose Services may be defined outside the input
+
+	routes, clusters, hosts tally
 }
 
 // origin is where the requests of a simulation come from.
@@ -73,6 +75,7 @@ func (d *diagnosis) followTraffic() error {
 	}
 	w := &walk{diagnosis: d, reached: map[*eds.Resource]bool{}, routesKnown: map[*deployment.Deployment]bool{}, endpointsMissing: map[string]bool{}}
 	w.shownByProxies = map[string]bool{}
+	w.routes, w.clusters, w.hosts = newTally(), newTally(), newTally()
 	follow := w.followRoutes
 	if d.Request != nil {
 		follow = w.followRequest
@@ -261,8 +264,8 @@ func (w *walk) visit(p *part) {
 	}
 	if r := p.resource; r != nil && !w.reached[r] {
 		w.reached[r], w.examined[r.Name], w.inQuestion = true, true, append(w.inQuestion, r)
-		w.Checked.Clusters++
-		w.Checked.Hosts += countHosts(r.Assignment)
+		w.clusters.add(p.proxy, p.Name, 1)
+		w.hosts.add(p.proxy, p.Name, countHosts(r.Assignment))
 		w.addRemovedHosts(p)
 		if w.narrowed() && slices.ContainsFunc(r.ProxyState(), func(s diag.Problem) bool { return s.Rule == admindump.SecretMissing }) {
 			w.lacksSecret = true
@@ -272,6 +275,9 @@ func (w *walk) visit(p *part) {
 
 // summarize says once what applies to many clusters.
 func (w *walk) summarize() {
+	w.Checked.Routes += w.routes.total()
+	w.Checked.Clusters += w.clusters.total()
+	w.Checked.Hosts += w.hosts.total()
 	if len(w.emptyUnused) > 0 && len(w.inv.Sidecars) == 0 { // in a mesh, another caller may have a route
 		slices.Sort(w.emptyUnused)
 		w.note("empty-unused", "no route leads to these clusters without hosts: %s", phrase.List(slices.Compact(w.emptyUnused), phrase.Few))
