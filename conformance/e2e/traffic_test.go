@@ -205,7 +205,7 @@ func incidents() []incident {
 		},
 		{
 			name: "panic with dead hosts", hosts: hostList(healthy, nil, nil, nil), cluster: check, await: "failed_active_hc",
-			cause: "panic", says: "did not answer",
+			cause: "host-failing", says: "is in panic",
 		},
 		{name: "drops", hosts: good, policy: drop, cause: "dropped", says: "failed in the last"},
 		{name: "drops that the runtime prevents", hosts: good, policy: drop, cause: "dropped", says: "but none of its", withFile: true,

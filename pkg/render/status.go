@@ -73,12 +73,22 @@ func flaggedFirst[T any](items []T, flagged func(T) bool) []T {
 
 func deviates(e observation.Endpoint) bool { return e.Deviates }
 
+// notCompared is how the text shows a proxy without a fault that was compared with nothing. In JSON, it is in sync.
+const notCompared drift.State = "not_compared"
+
+func shownState(proxy *drift.Proxy) drift.State {
+	if proxy.State == drift.InSync && len(proxy.Aspects) == 0 {
+		return notCompared
+	}
+	return proxy.State
+}
+
 func (p *statusPage) proxies() {
-	colours := map[drift.State]style{drift.InSync: green, drift.Stale: yellow, drift.Unknown: yellow}
+	colours := map[drift.State]style{drift.InSync: green, drift.Stale: yellow, drift.Unknown: yellow, notCompared: yellow}
 	g := grid{header: []string{"PROXY", "NODE", "STATE", "CLUSTERS", "DETAIL"}, overflow: wrapLastColumn}
 	for _, proxy := range p.report.Proxies {
-		state := textCell(spaced(proxy.State))
-		state.style = cmp.Or(colours[proxy.State], red)
+		state := textCell(spaced(shownState(proxy)))
+		state.style = cmp.Or(colours[shownState(proxy)], red)
 		g.rows = append(g.rows, []gridCell{
 			textCell(proxy.Source), textCell(cmp.Or(proxy.NodeID, "-")), state,
 			textCell(strconv.Itoa(proxy.Compared)), textCell(proxy.Reason),
@@ -276,9 +286,13 @@ func (p *statusPage) scope() {
 }
 
 func (p *statusPage) summary() {
+	byState := map[drift.State]int{}
+	for _, proxy := range p.report.Proxies {
+		byState[shownState(proxy)]++
+	}
 	var counts []string
-	for _, state := range []drift.State{drift.InSync, drift.Stale, drift.Rejected, drift.Disconnected, drift.Unreachable, drift.Unknown} {
-		if n := p.report.Summary[state]; n > 0 {
+	for _, state := range []drift.State{drift.InSync, notCompared, drift.Stale, drift.Rejected, drift.Disconnected, drift.Unreachable, drift.Unknown} {
+		if n := byState[state]; n > 0 {
 			counts = append(counts, fmt.Sprintf("%d %s", n, spaced(state)))
 		}
 	}

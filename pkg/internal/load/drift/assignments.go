@@ -100,7 +100,7 @@ func (a assignments) expect(_ context.Context, s *snapshot) error {
 		switch t := cmp.Or(a[c.service], a[c.name]); {
 		case t == nil:
 			if c.isEDS() || c.viaCDS {
-				s.note("not in the reference, so not compared", c.name)
+				s.note(notInReference, c.name)
 			}
 		case c.isEDS() || !t.isStatic():
 			s.current[c.name] = s.expectTarget(c.name, t)
@@ -112,7 +112,11 @@ func (a assignments) expect(_ context.Context, s *snapshot) error {
 		}
 	}
 	for name, c := range s.warming {
-		if t := a[c.service]; t != nil && c.isEDS() && s.selects(name, c.service) {
+		switch t := a[c.service]; {
+		case !c.isEDS() || !s.selects(name, c.service):
+		case t == nil:
+			s.note(notInReference, name)
+		default:
 			s.expectTarget(name, t)
 		}
 	}

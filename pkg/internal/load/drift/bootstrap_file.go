@@ -105,7 +105,7 @@ func (s *snapshot) ownBootstrap(all []*bootstrapFile) (own *bootstrapFile) {
 	return own
 }
 
-// expectBootstrap records the hosts of the static clusters, and where the static listeners should lead. Other settings are
+// expectBootstrap records the static clusters with their hosts, and where the static listeners should lead. Other settings are
 // left out, because Envoy redacts some and its flags override others.
 func (s *snapshot) expectBootstrap(b *bootstrapFile) {
 	for name, hosts := range b.hosts {
@@ -116,6 +116,12 @@ func (s *snapshot) expectBootstrap(b *bootstrapFile) {
 		s.offer.bootstrap[clusterNamed(name)] = b.File
 		if own == nil || own.kind == kindOther {
 			s.expected[name] = hosts
+		}
+	}
+	for name, own := range s.clusters {
+		if s.isStatic(name) && b.hosts[name] == nil && s.selects(name, own.service) {
+			s.offer.bootstrap[clusterNamed(name)] = b.File
+			s.expectNoCluster(name)
 		}
 	}
 	if !s.showsListeners || len(s.names) > 0 {

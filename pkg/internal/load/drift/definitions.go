@@ -3,6 +3,7 @@ package drift
 import (
 	"context"
 	"maps"
+	"path/filepath"
 	"slices"
 
 	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
@@ -76,7 +77,17 @@ func define[T any](all map[string]*T, name string, value *T, message func(*T) pr
 	all[name] = value
 }
 
-// cdsFileOf returns the name of the only CDS file that shares a cluster with a proxy that reads its clusters from a file, or "".
+// awaitsCDSFile reports whether a proxy has no cluster from its CDS file, and a file may be that one: it has the same name, or the
+// proxy has refused its own.
+func (s *snapshot) awaitsCDSFile(name string) bool {
+	isFromCDS := func(c *cluster) bool { return c.viaCDS }
+	if !s.cds.IsFile() || len(s.warming) > 0 || slices.ContainsFunc(slices.Collect(maps.Values(s.clusters)), isFromCDS) {
+		return false
+	}
+	return filepath.Base(name) == filepath.Base(s.cds.FilePath()) || s.found.has(allCDS, CodeRejected, CodeFileUnparsable)
+}
+
+// cdsFileOf returns the name of the only file that can be the one from which a proxy reads its clusters, or "".
 func (d *definitions) cdsFileOf(s *snapshot) string {
 	isHeld := func(c *servedCluster) bool {
 		own := s.config(c.message.GetName())
@@ -84,7 +95,7 @@ func (d *definitions) cdsFileOf(s *snapshot) string {
 	}
 	var names []string
 	for name, clusters := range d.cdsFiles {
-		if s.cds.IsFile() && slices.ContainsFunc(clusters, isHeld) {
+		if s.cds.IsFile() && slices.ContainsFunc(clusters, isHeld) || s.awaitsCDSFile(name) {
 			names = append(names, name)
 		}
 	}

@@ -139,7 +139,24 @@ func (s *snapshot) explainMissedUpdate(through subject, r *Reason) *delivery.Exp
 	case polls != nil:
 		return delivery.PollsMissIt()
 	}
+	if missing := s.unservedAssignments(); len(missing) > 0 && through.kind == admindump.OfCluster && !s.isDelta {
+		return delivery.WithheldForMissing(missing)
+	}
 	return delivery.NoPush(r.HeldVersion, r.SourceVersion, s.link.HasKeepalive)
+}
+
+// unservedAssignments returns the assignments that the proxy asks the server for, and that the server lacks, sorted.
+func (s *snapshot) unservedAssignments() (names []string) {
+	for _, name := range slices.AppendSeq(slices.Collect(maps.Keys(s.clusters)), maps.Keys(s.warming)) {
+		c := s.config(name)
+		_, isSent := s.offer.versions[clusterNamed(name)]
+		isRemoved := s.hasAllClusters && !s.isStatic(name) && s.served[name] == nil && s.selects(name, c.service)
+		if c.kind == kindEDS && !isSent && (isRemoved || s.offer.absent[clusterNamed(name)] != nil) {
+			names = append(names, c.service)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
 // explainAbsence is for a resource that the proxy waits for, or has stopped waiting for.

@@ -44,8 +44,9 @@ type Proxy struct {
 	Reasons   []*Reason         `json:"reasons,omitempty"`
 	Unchecked []admindump.Check `json:"unchecked,omitempty"` // for lack of evidence
 	// Served is what the control plane sent to the proxy's node; see ControlPlane.KeepServed.
-	Served *source.Snapshot `json:"-"`
-	Names  []string         `json:"-"` // the clusters or assignments that were compared; empty for all
+	Served     *source.Snapshot `json:"-"`
+	Names      []string         `json:"-"` // the clusters or assignments that were compared; empty for all
+	Unanswered []string         `json:"-"` // the clusters for which a server sent no assignment
 	// Err is why the proxy or its reference could not be read. Reason includes it.
 	Err error `json:"-"`
 }

@@ -85,7 +85,8 @@ func (v *saved) name() string { return v.files[admindump.MainPage(v.pages).Index
 
 func (v *saved) read(ctx context.Context, d *decoder) ([]*snapshot, error) {
 	p := &admindump.Pages{}
-	for _, page := range v.pages {
+	dumpFirst := func(a, b admindump.SavedPage) int { return cmp.Compare(a.Page, b.Page) }
+	for _, page := range slices.SortedStableFunc(slices.Values(v.pages), dumpFirst) {
 		f := v.files[page.Index]
 		data, err := f.Read(ctx)
 		if err == nil {
@@ -139,6 +140,10 @@ func addPage(p *admindump.Pages, data []byte, isStats bool) error {
 	if isStats {
 		p.Stats = data
 		return nil
+	}
+	if admindump.IsEmptyPage(data) && p.Dump.HasNoClusters() {
+		p.Hosts, err = admindump.Clusters([]byte("{}"))
+		return err
 	}
 	if strings.TrimSpace(text) == "" {
 		return errors.New("the file is empty")

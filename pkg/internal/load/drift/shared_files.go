@@ -75,6 +75,12 @@ func (s *snapshot) sharesResource(f *workspace.File, dynamic map[string]bool) bo
 		}
 		return false
 	}
+	isInCDS := func(r *eds.Resource) bool {
+		return r.Cluster != nil && r.Origin == eds.OriginCDS && isInResponse(r.Cluster)
+	}
+	if slices.ContainsFunc(f.Used(), isInCDS) && s.awaitsCDSFile(f.Name) {
+		return true
+	}
 	mayBeOwn := func(b *bootstrapFile) bool { return b.likeness(s) > 0 }
 	return slices.ContainsFunc(bootstrapsIn([]*workspace.File{f}), mayBeOwn) ||
 		slices.ContainsFunc(f.Used(), isHeld) || slices.ContainsFunc(f.Configs, hasRouting)

@@ -37,6 +37,11 @@ type portEndpoints map[servicePort]*endpointSet
 
 type servicePort struct{ name, addressType string }
 
+// Slices returns a reference made of EndpointSlices alone.
+func Slices(all []k8s.Slice) (Reference, error) {
+	return newSliceReference(all, &gatewayRoutes{inFiles: routeObjects{}})
+}
+
 func newSliceReference(all []k8s.Slice, routes *gatewayRoutes) (Reference, error) {
 	all, err := k8s.MergeSlices(all)
 	if err != nil {

@@ -241,9 +241,10 @@ func listNames(names []string) string {
 
 // Notes that several comparisons make.
 const (
-	assumedEDS    = "assumed to use EDS, because the cluster type is not shown"
-	assumedStatic = "assumed to be static and not compared, because the cluster type is not shown"
-	noMajority    = "no majority, so the version listed first is taken as current; use --against to be sure"
-	caughtUp      = "the proxy took an update while it was being compared"
-	recovered     = "an earlier update was rejected, but the current one is applied"
+	notInReference = "not in the reference, so not compared"
+	assumedEDS     = "assumed to use EDS, because the cluster type is not shown"
+	assumedStatic  = "assumed to be static and not compared, because the cluster type is not shown"
+	noMajority     = "no majority, so the version listed first is taken as current; use --against to be sure"
+	caughtUp       = "the proxy took an update while it was being compared"
+	recovered      = "an earlier update was rejected, but the current one is applied"
 )

@@ -152,6 +152,9 @@ func (c *Client) ReadWithState(ctx context.Context) (*Snapshot, error) {
 // State returns the facts that the last ReadWithState found, or none before it.
 func (c *Client) State() *admindump.State { return cmp.Or(c.state, &admindump.State{}) }
 
+// Subjects returns the clusters and assignments that the last reading was about, or none if it was about all.
+func (c *Client) Subjects() []string { return c.narrow.Subjects() }
+
 // Reading returns the pages that ReadWithState has read, or nil if there are none or Focus has left out some hosts.
 func (c *Client) Reading() *Reading { return c.reading }
 

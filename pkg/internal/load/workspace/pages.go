@@ -71,7 +71,9 @@ func combinePages(files []*File) {
 	for _, group := range admindump.Group(names) {
 		var pages []admindump.SavedPage
 		for _, file := range group {
-			if page := files[file.Index].page(); page != 0 {
+			if file.Page == admindump.HostList && listsNoClusters(files[file.Index], group, files) {
+				pages = append(pages, file)
+			} else if page := files[file.Index].page(); page != 0 {
 				pages = append(pages, admindump.SavedPage{Index: file.Index, Page: page})
 			}
 		}
@@ -86,6 +88,14 @@ func combinePages(files []*File) {
 		}
 		combine(byPage[admindump.ConfigDump], byPage[admindump.HostList], byPage[admindump.Statistics])
 	}
+}
+
+// listsNoClusters reports whether a file is the empty /clusters page of a proxy without clusters, and not a failed download.
+func listsNoClusters(f *File, group []admindump.SavedPage, files []*File) bool {
+	return f.Err == nil && admindump.IsEmptyPage(f.Data) && slices.ContainsFunc(group, func(other admindump.SavedPage) bool {
+		dump, _ := admindump.Split(files[other.Index].Data) // nil for another page
+		return dump.HasNoClusters()
+	})
 }
 
 // combine merges the pages of one proxy, of which any two may be nil.

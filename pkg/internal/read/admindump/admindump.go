@@ -166,6 +166,17 @@ func JSONError(err error) error {
 	return err
 }
 
+// HasNoClusters reports whether a dump shows that its proxy has no active cluster, so that its /clusters page is empty. d may be nil.
+func (d *Dump) HasNoClusters() bool {
+	return d != nil && d.Bootstrap != nil && len(d.Static)+len(d.Active)+len(d.Clusters) == 0
+}
+
+// IsEmptyPage reports whether a page has no content. Envoy writes {} for a /clusters page in JSON that has no cluster.
+func IsEmptyPage(data []byte) bool {
+	text := string(bytes.TrimSpace(data))
+	return text == "" || text == "{}"
+}
+
 // ErrNotClusters is returned for text that is something other than the output of /clusters.
 var ErrNotClusters = errors.New("not the output of Envoy's /clusters")
 

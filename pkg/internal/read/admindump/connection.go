@@ -3,6 +3,7 @@ package admindump
 import (
 	"slices"
 	"strconv"
+	"time"
 
 	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
 
@@ -18,6 +19,7 @@ const (
 // server is how a subscription reaches its management server.
 type server struct {
 	rest     bool
+	polls    Polls    // with REST
 	clusters []string // alternatives; none with google_grpc
 }
 
@@ -25,7 +27,7 @@ func serverOf(api *APISource) *server {
 	if api == nil {
 		return nil
 	}
-	out := &server{rest: len(api.REST) > 0, clusters: api.REST}
+	out := &server{rest: len(api.REST) > 0, clusters: api.REST, polls: api.polls()}
 	for _, service := range api.Services {
 		if service.Envoy.Cluster != "" {
 			out.clusters = append(out.clusters, service.Envoy.Cluster)
@@ -139,12 +141,24 @@ func (in *inspection) polling(of Subject, to *server, scope Scope) {
 		return stats[open].IsZero() && stats[refused].Count() > 0
 	}
 	switch {
-	case scope[updateFailure].IsZero():
+	case scope[updateFailure].IsZero(), in.hasPolledWithin(to.polls.Period(), scope):
 	case !slices.ContainsFunc(to.clusters, func(name string) bool { return !down(name) }):
 		in.Add(Disconnected, of, slices.Concat(statEvidence(scope, updateFailure), statEvidence(in.ClusterStats(to.clusters[0]), open, refused))...)
 	default:
 		in.skip(CheckConnection)
 	}
+}
+
+// hasPolledWithin reports whether the last successful poll is recent, by the proxy's own clock. Its uptime lags by up to one flush
+// of the statistics, so a fresh outage shows that much later.
+func (in *inspection) hasPolledWithin(period time.Duration, scope Scope) bool {
+	started, err := time.Parse(time.RFC3339, in.dump.Started)
+	running := in.stats.Of(GlobalScope)[uptime]
+	if err != nil || running.Name == "" || scope[updateTime].Count() == 0 {
+		return false
+	}
+	now := started.Add(time.Duration(running.Count()) * time.Second)
+	return now.Sub(time.UnixMilli(int64(scope[updateTime].Count()))) <= period
 }
 
 func hostEvidence(cluster string, host *adminv3.HostStatus, key, value string) Evidence {

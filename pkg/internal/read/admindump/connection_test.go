@@ -1,6 +1,9 @@
 package admindump
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 const (
 	xdsService    = `{"envoy_grpc": {"cluster_name": "xds"}}`
@@ -134,6 +137,8 @@ func TestRESTPolling(t *testing.T) {
 		return dumpOf(bootstrap(dynamicResources(`"cds_config": {"api_config_source": ` + source + "}")))
 	}
 	one := polling(`"xds"`)
+	timed := strings.Replace(one, `"bootstrap":`, `"last_updated": "1970-01-01T00:00:00Z", "bootstrap":`, 1)
+	const polled = "cluster_manager.cds.update_time: 59500"
 	testStates(t, connectionCheck, []stateCase{
 		{
 			name: "between polls", dump: one,
@@ -141,6 +146,14 @@ func TestRESTPolling(t *testing.T) {
 		},
 		{
 			name: "server refuses connections", dump: one, stats: lines(failed, closed, refused),
+			facts: []shownFact{{
+				Disconnected, allCDS,
+				"cluster_manager.cds.update_failure=3, cluster.xds.upstream_cx_active=0, cluster.xds.upstream_cx_connect_fail=2",
+			}},
+		},
+		{name: "the last poll has just succeeded", dump: timed, stats: lines(failed, closed, refused, polled, "server.uptime: 60")},
+		{
+			name: "the last success is old", dump: timed, stats: lines(failed, closed, refused, polled, "server.uptime: 70"),
 			facts: []shownFact{{
 				Disconnected, allCDS,
 				"cluster_manager.cds.update_failure=3, cluster.xds.upstream_cx_active=0, cluster.xds.upstream_cx_connect_fail=2",

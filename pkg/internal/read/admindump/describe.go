@@ -54,7 +54,8 @@ func (in *inspection) describe(f *Fact) string {
 	case WarmingListener:
 		return fmt.Sprintf("%s is warming, so it serves no requests: it waits for its routes, a secret or a filter's configuration", f.Subject)
 	case WarmingUpdate:
-		if f.Evidence[0].Page == pageStats { // which do not show whether there is a previous version
+		// Statistics do not show whether there is a previous version, and a proxy that is starting serves nothing.
+		if f.Evidence[0].Page == pageStats || in.Find(wholeProxy, Initializing) != nil {
 			return fmt.Sprintf("the proxy is still warming a version of %s, which is not in use yet", f.Subject)
 		}
 		return fmt.Sprintf("an update of %s is warming, and the previous version serves its requests", f.Subject)

@@ -32,6 +32,13 @@ type Polls struct {
 // Period returns the longest time from one response to the next.
 func (p *Polls) Period() time.Duration { return 2*p.Delay + p.Timeout }
 
+// polls returns the settings of a REST subscription.
+func (api *APISource) polls() Polls {
+	delay, _ := time.ParseDuration(api.Delay)
+	timeout, _ := time.ParseDuration(api.Timeout)
+	return Polls{Delay: delay, Timeout: cmp.Or(timeout, time.Second)}
+}
+
 // The arguments of a google_grpc channel.
 const (
 	argKeepalive    = "grpc.keepalive_time_ms"
@@ -117,9 +124,8 @@ func (in *inspection) readLink() {
 	}
 	in.Link.IsDelta = strings.Contains(api.Type, "DELTA")
 	if len(api.REST) > 0 {
-		delay, _ := time.ParseDuration(api.Delay)
-		timeout, _ := time.ParseDuration(api.Timeout)
-		in.Link.Polls = &Polls{delay, cmp.Or(timeout, time.Second), in.ClusterStats(api.REST[0])[requestTimeouts].Count()}
+		in.Link.Polls = new(api.polls())
+		in.Link.Polls.TimedOut = in.ClusterStats(api.REST[0])[requestTimeouts].Count()
 	}
 	if len(api.Services) == 0 {
 		return

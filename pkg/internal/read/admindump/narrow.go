@@ -26,7 +26,8 @@ type Narrow struct {
 	// IsRefusal recognizes the errors after which the whole page is worth trying.
 	IsRefusal func(error) bool
 
-	pattern string // matches what the last dump was narrowed to
+	needed  []string // the clusters and assignments that the names lead to, once a dump has shown them
+	pattern string   // matches what the last dump was narrowed to
 }
 
 // Get returns a page. It is the whole page if a name is unknown, so that the caller can list the names that exist.
@@ -45,6 +46,9 @@ func (n *Narrow) Get(page string) (data []byte, err error) {
 
 // IsNarrowed reports whether the pages of the last reading lack the hosts of some clusters.
 func (n *Narrow) IsNarrowed() bool { return n.pattern != "" }
+
+// Subjects returns the names, with the clusters that they depend on as far as the last reading has shown these.
+func (n *Narrow) Subjects() []string { return slices.Concat(n.Names, n.needed) }
 
 // dump returns nil if the whole page is needed.
 func (n *Narrow) dump() ([]byte, error) {
@@ -67,7 +71,8 @@ func (n *Narrow) dump() ([]byte, error) {
 	if err != nil || len(d.Endpoints) > 0 { // not Envoy's own interface; the caller reports a damaged page
 		return settings, nil
 	}
-	pattern := anyOf(n.neededIn(d))
+	n.needed = n.neededIn(d)
+	pattern := anyOf(n.needed)
 	if pattern == "" {
 		return nil, nil
 	}

@@ -53,7 +53,7 @@ const (
 	// The server does not send the resource to a new stream either, or a gRPC client lacks a listener, route or cluster.
 	CodeNotServed Code = "not_served"
 	// The server answers no request for assignments by name, and has one that the request leaves out; or it does not answer a gRPC
-	// client that asks for one of its several listeners.
+	// client that asks for one of its several listeners; or it pushes nothing to a proxy that also asks for an assignment that it lacks.
 	CodeWithheld Code = "withheld"
 	// The server does not answer the proxy's node at all.
 	CodeUnknownNode Code = "unknown_node"
@@ -293,6 +293,16 @@ func Withheld(unused []string) *Explanation {
 		fmt.Sprintf("the server has %s, which no cluster asks for, and a snapshot cache in ADS mode then withholds all assignments",
 			phrase.QuotedList(unused, phrase.Few)),
 		"remove or rename that assignment; in go-control-plane, Snapshot.Consistent finds this",
+	}
+}
+
+// WithheldForMissing is for a proxy that gets no pushes while it also asks for assignments that the server lacks.
+func WithheldForMissing(names []string) *Explanation {
+	missing := phrase.QuotedList(names, phrase.Few)
+	return &Explanation{
+		CodeWithheld,
+		fmt.Sprintf("the proxy also asks for %s, which the server does not have, so the server probably withholds the whole response", missing),
+		fmt.Sprintf("make the server send an empty assignment for %s; in java-control-plane, set allowDefaultEmptyEdsUpdate", missing),
 	}
 }
 

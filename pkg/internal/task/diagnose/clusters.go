@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
@@ -139,7 +138,8 @@ func (w *walk) explainEmpty(p *part) {
 	}
 	if c := w.find(p.proxy, admindump.OfCluster, p.Name, warming, rejected, notReceived, expired); c != nil {
 		c.raise(effect)
-		if c.Code == warming && usesDNS(r) && !strings.Contains(c.Message, "dns_lookup_family") { // several routes may lead here
+		if c.Code == warming && usesDNS(r) && !c.namesLookup { // several routes may lead here
+			c.namesLookup = true
 			c.Message += "; it looks up " + lookupOf(r.Cluster).String()
 		}
 		return
@@ -210,11 +210,13 @@ func (w *walk) explainPanic(p *part, toUnhealthy float64) {
 	share := phrase.Percent(toUnhealthy)
 	c := p.cause(panicMode, p.failureOf(toUnhealthy), atCluster,
 		fmt.Sprintf("cluster %q has too few healthy hosts and is in panic, so %s of its requests go to unhealthy ones", p.Name, share),
-		"restore the hosts, or lower common_lb_config.healthy_panic_threshold if the healthy ones can take all the load", p.priorityEvidence()...)
+		"restore the hosts", p.priorityEvidence()...)
+	c.relief = p.panicRelief()
+	c.Fix += c.relief
 	switch {
 	case !p.assumesPanicThreshold():
-	case every(p.hosts, func(h host) bool { return h.Class != simulate.ClassHealthy && h.Class != simulate.ClassDegraded }):
-		c.Message, c.Fix = fmt.Sprintf("cluster %q has no healthy host, so its requests are refused or, if it is in panic, go to unhealthy ones", p.Name), "restore the hosts"
+	case !slices.ContainsFunc(p.hosts, host.isUsable):
+		c.Message = fmt.Sprintf("cluster %q has no healthy host, so its requests are refused or, if it is in panic, go to unhealthy ones", p.Name)
 	default:
 		c.Message = fmt.Sprintf("cluster %q has so few healthy hosts that, if it has the default panic threshold, %s of its requests go to unhealthy ones", p.Name, share)
 		if c.Effect == Failing {
@@ -222,6 +224,14 @@ func (w *walk) explainPanic(p *part, toUnhealthy float64) {
 		}
 	}
 	w.add(w.withHealth(p, c))
+}
+
+// panicRelief returns the advice to turn off panic, as the end of a fix. Without a healthy host, that would fail every request.
+func (p *part) panicRelief() string {
+	if !slices.ContainsFunc(p.hosts, func(h host) bool { return h.isUsable() && h.Share > 0 }) {
+		return ""
+	}
+	return "; if the healthy hosts can take all the load, lower common_lb_config.healthy_panic_threshold"
 }
 
 // explainUnavailable reports whether its cause says why hosts are not healthy.

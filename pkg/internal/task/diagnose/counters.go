@@ -203,6 +203,14 @@ func (h hostCounts) unconnected() int64 {
 	return max(h.of(hostRefusals), h.of(hostErrorCount)-h.errors())
 }
 
+// unaccepted returns the attempts to connect that have failed or, if the host has had no request, may still be under way.
+func (h hostCounts) unaccepted() int64 {
+	if h.shows(hostRequests) && h.of(hostRequests) == 0 {
+		return h.of(hostConnections)
+	}
+	return h.of(hostRefusals)
+}
+
 // turnedAway returns the errors for which the host is not to blame, because a circuit breaker refused the request.
 func (h hostCounts) turnedAway() int64 {
 	return max(0, h.of(hostErrorCount)-h.errors()-h.unconnected())

@@ -34,8 +34,9 @@ type diagnosis struct {
 	selected    bool // a host matches Endpoints
 	lacksSecret bool // a cluster in the question needs a secret that has not arrived
 
-	sawResponses bool  // a running proxy was seen to serve requests
-	idle         []Gap // what the observation of running proxies leaves open if nothing fails
+	sawResponses bool     // a running proxy was seen to serve requests
+	successes    []string // the requests of each proxy in whose window none failed, as the start of a sentence
+	idle         []Gap    // what the observation of running proxies leaves open if nothing fails
 }
 
 // causeKey identifies the state of one resource of one proxy.
@@ -96,6 +97,12 @@ func (d *diagnosis) add(c Cause) *Cause {
 	}
 	d.causes[key], d.Causes = &c, append(d.Causes, &c)
 	return &c
+}
+
+// remove withdraws a cause that another has taken in.
+func (d *diagnosis) remove(c *Cause) {
+	delete(d.causes, causeKey{c.proxy, c.Code, c.kind, c.Subject})
+	d.Causes = slices.DeleteFunc(d.Causes, func(other *Cause) bool { return other == c })
 }
 
 func (c *Cause) absorb(other *Cause) {
@@ -166,6 +173,7 @@ func (d *diagnosis) sortAndMerge() {
 		return cmp.Or(
 			a.rank()-b.rank(),
 			int(min(a.stage, atRoute)-min(b.stage, atRoute)),
+			cmp.Compare(a.basis(), b.basis()),
 			cmp.Compare(b.weight(), a.weight()),
 			int(a.stage-b.stage))
 	})
@@ -193,7 +201,9 @@ func (d *diagnosis) sortAndMerge() {
 
 // completeTexts finishes the messages and fixes, which must wait until equal causes have been merged.
 func (d *diagnosis) completeTexts() {
+	d.explainNoFailover()
 	d.leadWithMeasurements()
+	d.noteSuccesses()
 	d.pointToObjects()
 }
 

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
+
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/model/failover"
 )
@@ -88,14 +90,26 @@ func (q *inquiry) configuredObstacle(failing int) (because string, steps []strin
 	if 2*needed > hosts && cluster.GetCommonLbConfig().GetHealthyPanicThreshold() == nil && len(steps) > 0 {
 		steps = append(steps, "set common_lb_config.healthy_panic_threshold to 0, since Envoy uses ejected hosts in panic")
 	}
-	switch ejections := q.stats.now(ejectionsEnforced); {
+	ejections := q.stats.now(ejectionsEnforced)
+	wasEjected := ejections > int64(q.ejected())
+	if checksEndEjections(cluster) && (len(obstacles) > 0 || wasEjected) {
+		add("each health check that passes ends an ejection; the cluster has had "+escape.Count(int(ejections), "ejection"),
+			"set successful_active_health_check_uneject_host: false")
+	}
+	switch {
 	case len(obstacles) > 0:
-	case ejections > int64(q.ejected()):
+	case wasEjected:
 		add("each ejection ends after a time; the cluster has had "+escape.Count(int(ejections), "ejection"), "raise base_ejection_time")
 	default:
 		add(fmt.Sprintf("outlier detection waits for %.0f errors in a row", trigger.Failures), "lower "+trigger.Name)
 	}
 	return obstacles[0], steps
+}
+
+// checksEndEjections reports whether a host that passes its health check returns to service, whatever base_ejection_time is.
+func checksEndEjections(cluster *clusterv3.Cluster) bool {
+	unejects := cluster.GetOutlierDetection().GetSuccessfulActiveHealthCheckUnejectHost()
+	return len(cluster.GetHealthChecks()) > 0 && (unejects == nil || unejects.GetValue())
 }
 
 // hasDetected reports whether a host has reached a threshold.

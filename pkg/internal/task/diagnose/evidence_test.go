@@ -53,7 +53,7 @@ func TestHostThatFailsNearlyAll(t *testing.T) {
 		rig{}.observed("answers a fifth", none, busy.plus(erring.times(8), goodAtSecond.times(2)), "warning host-errors web"),
 		rig{}.observed("retries hide most", none, busy.plus(retried.times(9), refused), "warning host-errors web | 1 of 310"),
 		rig{flags: map[int]string{2: "/failed_outlier_check"}}.observed("it has been ejected", none, busy.plus(refused.times(5)),
-			"warning ejected web", "warning host-errors web"),
+			"warning host-errors web", "warning ejected web"),
 		rig{}.lifetime("saved pages", busy.plus(erring.times(9)), "requests_fail host-failing web"),
 		{name: "logged", files: logOf(steady), causes: []string{"requests_fail response-flag shop | " + dead, uneven}},
 		{name: "logged before its removal", files: logOf(endedAt(dead, 4, "503 UF"), removed), causes: []string{"warning response-flag shop", uneven}},

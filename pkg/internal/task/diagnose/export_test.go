@@ -39,11 +39,11 @@ func ObservationOf(before, after map[string]string) (*Observation, error) {
 }
 
 // Replay observes a proxy without waiting. pagesAt returns its pages after some windows of two seconds.
-func Replay(pagesAt func(windows int) map[string]string) (*Observation, error) {
+func Replay(pagesAt func(windows int) map[string]string, asked ...string) (*Observation, error) {
 	o := Observer{Window: 2 * time.Second, Extend: true}
 	x := &Observation{}
 	x.first, x.err = readingOf(pagesAt(0), 0)
-	for round := 0; o.continues(x, &admindump.State{}, round); round++ {
+	for round := 0; o.continues(x, &admindump.State{}, asked, round); round++ {
 		x.last, x.err = readingOf(pagesAt(round+1), time.Duration(round+1)*o.Window)
 	}
 	return x, x.err

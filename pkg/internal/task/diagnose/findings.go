@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -179,8 +178,8 @@ func (d *diagnosis) addFindings() {
 				continue
 			}
 		}
-		if name := strconv.Quote(f.Resource); c.kind == admindump.OfCluster && !strings.Contains(c.Message, name) {
-			c.Message = "for " + name + ", " + c.Message
+		if c.kind == admindump.OfCluster {
+			c.Message = fmt.Sprintf("for %q, %s", f.Resource, c.Message)
 		}
 		d.add(c)
 	}

@@ -1,6 +1,7 @@
 package diagnose
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -43,12 +44,8 @@ func (p *proxy) addressed(command string) string {
 	if p == nil || !p.live {
 		return command
 	}
-	if strings.Contains(command, anyProxy) {
-		return strings.Replace(command, anyProxy, p.Name, 1)
-	}
-	if p.plainAddress != "" {
-		return strings.Replace(command, "ADMIN/", p.plainAddress+"/", 1)
-	}
+	command = strings.Replace(command, "ADMIN/", cmp.Or(p.plainAddress, "ADMIN")+"/", 1)
+	command = strings.Replace(command, anyProxy, p.Name, 1)
 	return command
 }
 
@@ -77,6 +74,7 @@ func (d *diagnosis) addGeneralGaps() {
 	if d.Failed() || d.selected {
 		return
 	}
+	d.pointToIgnoredWeights()
 	if len(d.filters) > 0 {
 		d.gap("whether these filters refuse or reroute requests: "+phrase.List(slices.Sorted(maps.Keys(d.filters)), phrase.Many), "")
 	}

@@ -12,7 +12,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
-	"github.com/edsctl/edsctl/pkg/internal/read/hoststatus"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -75,7 +74,7 @@ func (p *part) health(h host) (x explanation, flag string) {
 	case s.GetFailedActiveHealthCheck():
 		return p.withIdleInterval(explanation{healthCheckFailed, p.describeCheck(h) + " failed" + p.checkOutcome(), fixCheck}), "failed_active_hc"
 	case s.GetFailedOutlierCheck():
-		return explanation{ejected, "outlier detection has ejected the host after errors", "stop the host's errors, or relax outlier_detection; an ejection ends by itself"}, "failed_outlier_check"
+		return explanation{ejected, "outlier detection has ejected the host after errors", "stop the host's errors, which its own log shows; an ejection ends by itself"}, "failed_outlier_check"
 	case s.GetFailedActiveDegradedCheck():
 		return explanation{healthCheckFailed, "the health check reports the host as degraded", fixDegraded}, "degraded_active_hc"
 	case s.GetFailedDegradedOutlierDetection():
@@ -85,7 +84,11 @@ func (p *part) health(h host) (x explanation, flag string) {
 	case h.status == nil && !p.resource.Shows().Has(eds.ShowsHealth):
 		return explanation{healthStatus, "the proxy reports " + h.Health + ", from the assignment, a health check or outlier detection", "pass /clusters too, whose health flags say which"}, ""
 	}
-	return explanation{healthStatus, "the assignment's health_status is " + h.Health, "restore the host, and have the source of the assignment mark it HEALTHY"}, ""
+	return markedAs(h.Health), ""
+}
+
+func markedAs(health string) explanation {
+	return explanation{healthStatus, "the assignment's health_status is " + health, "restore the host, and have the source of the assignment mark it HEALTHY"}
 }
 
 func (w *walk) healthEvidence(p *part, h host, flag string) Evidence {
@@ -106,6 +109,10 @@ func (w *walk) hostEvidence(p *part, address, key, value string) Evidence {
 
 func (h host) isImpaired() bool {
 	return h.Class == simulate.ClassUnhealthy || h.Class == simulate.ClassExcluded || h.Class == simulate.ClassDegraded
+}
+
+func (h host) isUsable() bool {
+	return h.Class == simulate.ClassHealthy || h.Class == simulate.ClassDegraded
 }
 
 // hostGroup is the hosts that share an explanation.
@@ -185,24 +192,6 @@ func (w *walk) withHealth(p *part, c Cause) Cause {
 	return c
 }
 
-// addRemovedHosts adds the hosts that stay in use although the control plane has removed them.
-func (w *walk) addRemovedHosts(p *part) {
-	var removed hostGroups
-	x := explanation{pendingRemoval, "", "set ignore_health_on_host_removal in the cluster"}
-	for _, status := range p.resource.Hosts {
-		if status.GetHealthStatus().GetPendingDynamicRemoval() && hoststatus.EffectiveHealth(status) <= corev3.HealthStatus_HEALTHY {
-			address := simulate.EnvoyAddress(status.GetAddress())
-			removed.add(x, address, 0, func() []Evidence {
-				return []Evidence{w.hostEvidence(p, address, "health_flags", "pending_dynamic_removal")}
-			})
-		}
-	}
-	for _, g := range removed {
-		const what = " removed by the control plane, but a host stays in use while it passes health checks"
-		w.add(p.cause(g.code, NotApplied, atHost, g.subject(p.Name, "was", "were")+what, g.fix, g.evidence...))
-	}
-}
-
 // explainHealth adds the hosts that are not healthy, unless another cause has named them, and the load that leaves their priority.
 func (w *walk) explainHealth(p *part, named bool) {
 	groups := w.impairedHosts(p)
@@ -212,6 +201,7 @@ func (w *walk) explainHealth(p *part, named bool) {
 		} else if !named {
 			c := p.cause(g.code, Warning, atHost, g.subject(p.Name, "is", "are")+" not healthy: "+g.because, g.fix, g.evidence...)
 			c.outage = g.outage
+			c.planned = g.explanation == markedAs(corev3.HealthStatus_DRAINING.String())
 			w.add(c)
 		}
 	}

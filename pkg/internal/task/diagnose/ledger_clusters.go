@@ -41,7 +41,7 @@ func (a *accounts) addClusters() {
 		}
 	}
 	for _, l := range a.clusters {
-		a.recordQueued(l)
+		a.recordUnsent(l)
 	}
 	a.limitEffects()
 }

@@ -25,7 +25,8 @@ type Observer struct {
 }
 
 const (
-	// The window grows to thinWindows times its length for lack of requests, and to maxWindows times for a cluster that has failed.
+	// The window grows to thinWindows times its length for lack of requests, and to maxWindows times for a cluster that has
+	// failed or is in panic.
 	thinWindows = 4
 	maxWindows  = 10
 	// enoughRequests is the number of requests among which a single failure reaches failingPercent.
@@ -49,7 +50,9 @@ func (o Observer) Observe(ctx context.Context, clients map[string]*source.Client
 	pending := slices.Sorted(maps.Keys(clients))
 	for round := 0; len(pending) > 0; round++ {
 		parallel.For(len(pending), source.MaxConnections, func(i int) { o.advance(ctx, clients[pending[i]], all[pending[i]], round) })
-		pending = slices.DeleteFunc(pending, func(name string) bool { return !o.continues(all[name], clients[name].State(), round) })
+		pending = slices.DeleteFunc(pending, func(name string) bool {
+			return !o.continues(all[name], clients[name].State(), clients[name].Subjects(), round)
+		})
 		if len(pending) > 0 && round > 0 && o.Progress != nil {
 			o.Progress(float64(round) / maxWindows)
 		}
@@ -88,7 +91,8 @@ func (o Observer) advance(ctx context.Context, c *source.Client, x *Observation,
 	}
 }
 
-func (o Observer) continues(x *Observation, state *admindump.State, round int) bool {
+// continues reports whether a proxy should be read again. asked has the clusters that the question is about, or none for all.
+func (o Observer) continues(x *Observation, state *admindump.State, asked []string, round int) bool {
 	switch {
 	case x.err != nil || x.restarted || o.Window == 0:
 		return false
@@ -102,13 +106,17 @@ func (o Observer) continues(x *Observation, state *admindump.State, round int) b
 	soFar := &period{kind: window, from: x.first, to: x.last}
 	unconfigured.dropMonitoring(soFar)
 	present, _ := accountsOf(unconfigured, soFar)
-	return passed < present.windowsNeeded()
+	return passed < present.windowsNeeded(asked)
 }
 
 // windowsNeeded returns for how many windows in all a proxy should be observed, given what the present one shows.
-func (a *accounts) windowsNeeded() int {
+func (a *accounts) windowsNeeded(asked []string) int {
 	serving := slices.DeleteFunc(slices.Concat(a.clusters, a.listeners), func(l *ledger) bool { return l.limit == Warning })
 	finished := a.front().of(answered)
+	if len(asked) > 0 {
+		serving = slices.DeleteFunc(serving, func(l *ledger) bool { return !a.isAbout(l, asked) })
+		finished = sumOf(serving, func(l *ledger) int64 { return l.total })
+	}
 	finished = max(finished, sumOf(serving, func(l *ledger) int64 { return sumOf(l.hosts, hostCounts.ended) }))
 	needed := 1
 	if finished > 0 && finished < enoughRequests {
@@ -119,13 +127,26 @@ func (a *accounts) windowsNeeded() int {
 		case l.weight == outage:
 		case l.kind == "" && every(slices.Concat(l.entries, l.earlier.entries), func(e *entry) bool { return e.of != nil }): // clusters decide
 		case l.stats.shows(healthyHosts) && l.stats.now(totalHosts) == 0 && l.earlier.stats.now(noneHealthy) > 0: // it cannot work
-		case a.mayBeDown(l), l.total == 0 && finished == 0 && l.earlier.faults().failed > 0:
+		case a.mayBeDown(l), l.hasUntestedPanic() && finished > 0, l.total == 0 && finished == 0 && l.earlier.faults().failed > 0:
 			return maxWindows
 		case l.weight == inconclusive, a.held(l.hosts, l.stats) > 0:
 			needed = thinWindows
 		}
 	}
 	return needed
+}
+
+// isAbout reports whether a ledger is that of one of some clusters. Without hosts, a cluster has its name in the statistics.
+func (a *accounts) isAbout(l *ledger, clusters []string) bool {
+	return slices.ContainsFunc(clusters, func(name string) bool {
+		return slices.Contains(l.clusters, name) || slices.Contains(l.clusters, a.to.stats.ScopeName(ofCluster, a.proxy.StatName(name)))
+	})
+}
+
+// hasUntestedPanic reports whether a cluster seems to be in panic, and has had too few requests to show whether its hosts work.
+func (l *ledger) hasUntestedPanic() bool {
+	mostlyUnhealthy := 2*l.stats.now(healthyHosts) < l.stats.now(totalHosts)
+	return l.total < enoughRequests && (l.wasInPanic() || mostlyUnhealthy && l.stats.now(chosenInPanic) > 0)
 }
 
 // mayBeDown reports whether a cluster or one of its hosts has mostly failed, and the window has too few requests to tell

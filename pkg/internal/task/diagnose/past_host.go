@@ -111,7 +111,7 @@ func (q *inquiry) explainLoad(c *Cause, busy hostLoad) bool {
 	c.Message += fmt.Sprintf("; %s may be overloaded: it gets %s of the requests, against an even share of %s, because %s",
 		busy.address, phrase.Percent(observed), phrase.Percent(even), x.because)
 	c.outage = nil // overload is a cause of its own
-	c.Fix = "spread the load: " + x.fix + "; if the host is meant to take so much, " + c.Fix
+	c.Fix = "spread the load: " + x.advice() + "; if the host is meant to take so much, " + c.Fix
 	return true
 }
 
@@ -140,7 +140,7 @@ func (q *inquiry) simulated() *part {
 // failureOf returns how outlier detection classes a reason. gateway is set if most statuses were 502, 503 or 504.
 func failureOf(r *reason, gateway bool) failover.Failure {
 	switch {
-	case r.flags != "" && r != retriesExhausted:
+	case r.flags != "" && r != retriesExhausted, r == neverConnected:
 		return failover.LocalOrigin
 	case gateway:
 		return failover.GatewayError

@@ -8,6 +8,7 @@ import (
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
@@ -98,6 +99,27 @@ func idleHosts(r *eds.Resource) (idle []string) {
 		return nil
 	}
 	return idle
+}
+
+// pointToIgnoredWeights names the warnings of validate about weights that a running proxy does not follow. They are causes only
+// if the question is about their cluster, because control planes send many such weights. Istio always does.
+func (d *diagnosis) pointToIgnoredWeights() {
+	var clusters, rules []string
+	for i := range d.findings.Findings {
+		f := &d.findings.Findings[i]
+		r := d.findings.assignments[resourceKey{f.File, f.Resource}]
+		if r == nil || !plays(f.Rule, ignoresWeights) || f.Severity != diag.Warning || d.effectOf(f) != "" {
+			continue
+		}
+		if name := clusterName(r); d.examined[name] && meshService(name) == "" {
+			clusters = union(clusters, []string{name})
+			rules = union(rules, []string{f.Rule})
+		}
+	}
+	if len(clusters) > 0 {
+		d.note("ignored-weights", "validate warns that the weights in %s do not give the split that they ask for [%s]; ask why with --name %s",
+			nameClusters(clusters), strings.Join(rules, ", "), clusters[0])
+	}
 }
 
 // explainUntraced takes over the missing endpoints that a translation accounts for, such as those of a workload in a template.

@@ -39,13 +39,19 @@ func (p *proxy) connectionLimit(cluster string) (limit int64, known bool) {
 	return 0, false
 }
 
-// recordQueued takes the blame from the hosts for the requests that ended in the queue.
-func (a *accounts) recordQueued(l *ledger) {
-	if !a.queuesRequests(l) {
-		return
+// recordUnsent gives their own reason to the requests whose time was up before they had a connection.
+func (a *accounts) recordUnsent(l *ledger) {
+	switch {
+	case a.queuesRequests(l):
+		l.record(queuedTooLong, l.takeUnsent(), a.queueEvidence(l)...)
+	case l.stats != nil && sumOf(l.hosts, hostCounts.unaccepted) > 0:
+		l.record(neverConnected, l.takeUnsent(), a.evidence(l.stats, cancelled)...)
 	}
+}
+
+// takeUnsent removes the requests that never reached a host from the entries that blame a slow one, and returns their number.
+func (l *ledger) takeUnsent() (n int64) {
 	neverSent := l.stats.of(cancelled)
-	var n int64
 	for _, e := range l.entries {
 		switch {
 		case !e.waitsForResponse():
@@ -56,7 +62,7 @@ func (a *accounts) recordQueued(l *ledger) {
 		}
 	}
 	l.entries = slices.DeleteFunc(l.entries, func(e *entry) bool { return e.n == 0 })
-	l.record(queuedTooLong, n, a.queueEvidence(l)...)
+	return n
 }
 
 func (a *accounts) queueEvidence(l *ledger) []Evidence {

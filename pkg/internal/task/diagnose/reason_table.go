@@ -4,7 +4,7 @@ package diagnose
 var reasons = []*reason{
 	noHealthyHost, breakerOpen, inMaintenance,
 	{
-		scope: ofCluster, flags: "UF", details: "TLS", status: 503, explained: inPanic,
+		scope: ofCluster, flags: "UF", details: "TLS", status: 503,
 		stats: []string{"ssl.connection_error", "ssl.fail_verify_error", "ssl.fail_verify_san", "ssl.fail_verify_cert_hash"},
 		code:  hostFailing, text: "the TLS handshake with HOST failed",
 		fix:   fixHandshake,
@@ -12,14 +12,14 @@ var reasons = []*reason{
 	},
 	{
 		scope: ofCluster, stats: []string{"upstream_cx_connect_timeout"}, flags: "UF", details: "connection_timeout", status: 503,
-		explained: inPanic, code: hostFailing, text: "the connection to HOST timed out",
+		code: hostFailing, text: "the connection to HOST timed out",
 		fix:   "check the address, that the network allows the connection, and that both sides expect TLS; or raise connect_timeout",
 		blame: hostCounts.unconnected, hostStat: hostRefusals,
 	},
 	connectFailed, timedOut, hostReset,
 	{
 		scope: ofCluster, stats: []string{"upstream_cx_protocol_error"}, flags: "UPE", status: 502, interrupts: true,
-		explained: inPanic, code: hostFailing, text: "the response of HOST violated the protocol",
+		code: hostFailing, text: "the response of HOST violated the protocol",
 		fix:   "check that the cluster uses the HTTP version and TLS that the host expects, and that the host's headers are valid",
 		blame: hostCounts.errors, hostStat: hostErrorCount,
 	},

@@ -58,11 +58,8 @@ const (
 	overRateLimit = "a rate limit refused them"
 )
 
-var (
-	// Envoy reports a cluster without hosts in the same way as one without healthy hosts.
-	hostless = []Code{warming, rejected, notReceived, expired, noHosts, noUsableHost, outsideSubset, panicMode}
-	inPanic  = []Code{panicMode}
-)
+// Envoy reports a cluster without hosts in the same way as one without healthy hosts.
+var hostless = []Code{warming, rejected, notReceived, expired, noHosts, noUsableHost, outsideSubset, panicMode}
 
 // The reasons that the accounting names.
 var (
@@ -80,22 +77,23 @@ var (
 		explained: []Code{maintenance}, code: maintenance, text: "the cluster was in maintenance mode", fix: "remove the cluster's runtime key upstream.maintenance_mode",
 	}
 	connectFailed = &reason{
-		scope: ofCluster, stats: []string{unconnectable}, flags: "UF", status: 503, explained: []Code{socketOption, panicMode},
+		scope: ofCluster, stats: []string{unconnectable}, flags: "UF", status: 503, explained: []Code{socketOption},
 		code: hostFailing, text: "no connection to HOST could be made", fix: fixHostConnection,
 		blame: hostCounts.unconnected, hostStat: hostRefusals,
 	}
 	timedOut = &reason{
-		scope: ofCluster, flags: "UT", status: 504, interrupts: true, explained: inPanic,
+		scope: ofCluster, flags: "UT", status: 504, interrupts: true,
 		stats: []string{"upstream_rq_timeout", tryTimeouts, "upstream_rq_per_try_idle_timeout"},
 		code:  hostFailing, text: "HOST did not respond within the timeout",
 		fix:   "raise the route's timeout or per_try_timeout, or make the host faster",
 		blame: hostCounts.timeouts, hostStat: hostTimeouts,
 	}
 	hostReset = &reason{
-		scope: ofCluster, flags: "UC UR", status: 503, interrupts: true, explained: inPanic,
+		scope: ofCluster, flags: "UC UR", status: 503, interrupts: true,
 		stats: []string{closedByHost, "upstream_rq_rx_reset"},
 		code:  hostFailing, text: "HOST closed the connection or reset the stream",
-		fix:   "check that the host expects this protocol and TLS, and keeps idle connections longer than the cluster's idle_timeout",
+		fix: fixByHostLog + ", since it may be crashing; otherwise check that it expects this protocol and TLS, " +
+			"and keeps idle connections longer than the cluster's idle_timeout",
 		blame: hostCounts.errors, hostStat: hostErrorCount,
 	}
 	droppedEarly = &reason{
@@ -104,7 +102,7 @@ var (
 		fix: "remove policy.drop_overloads from the assignment if it is still there; " + dropsNeedEndpointChange,
 	}
 	hostAnswered = &reason{
-		explained: inPanic, code: hostFailing, text: "HOST answered with a 5xx status", fix: fixByHostLog,
+		code: hostFailing, text: "HOST answered with a 5xx status", fix: fixByHostLog,
 		blame: hostCounts.errors, hostStat: hostErrorCount,
 	}
 	serviceAnswered = &reason{
@@ -112,11 +110,11 @@ var (
 		fix: "read the service's own log; Istio itself answers 502 for a host that REGISTRY_ONLY blocks",
 	}
 	hostErred = &reason{ // all that /clusters tells
-		explained: inPanic, code: hostFailing, text: "HOST answered with an error or reset them", fix: fixHostErrors,
+		code: hostFailing, text: "HOST answered with an error or reset them", fix: fixHostErrors,
 		blame: hostCounts.errors, hostStat: hostErrorCount,
 	}
 	clientGaveUp = &reason{
-		flags: "DC DR", interrupts: true, explained: inPanic,
+		flags: "DC DR", interrupts: true,
 		code: noResponse, text: "the client gave up before HOST responded", fix: fixSilentHost,
 		blame: hostCounts.unanswered, hostStat: hostRequests,
 	}
@@ -147,12 +145,17 @@ var (
 		code: overflow, text: "they waited in the queue behind max_connections until their time was up, and never reached a host",
 		fix: fixConnectionLimit + "; or find out why the hosts take so long to free a connection",
 	}
+	neverConnected = &reason{
+		code: hostFailing, text: "HOST did not accept a connection before their time was up",
+		fix:   "check that the host is running, and that the network allows the connection",
+		blame: hostCounts.unaccepted, hostStat: hostConnections,
+	}
 	responseCut = &reason{
-		explained: inPanic, code: hostFailing, text: "the response of HOST began, but did not end within the timeout",
+		code: hostFailing, text: "the response of HOST began, but did not end within the timeout",
 		fix: "raise the route's timeout, which covers the whole response; a stream needs timeout: 0s",
 	}
 	retriesExhausted = &reason{
-		flags: "URX", explained: inPanic, code: hostFailing, text: "every retry failed too, the last on HOST", fix: fixByHostLog,
+		flags: "URX", code: hostFailing, text: "every retry failed too, the last on HOST", fix: fixByHostLog,
 		blame: hostCounts.errors, hostStat: hostErrorCount,
 	}
 	noRouteMatched = &reason{
@@ -186,7 +189,7 @@ var (
 // The reasons of outcomes that no flag, detail or statistic of the table stands for.
 var (
 	grpcFailed = &reason{
-		explained: inPanic, code: hostFailing, text: "HOST answered with a gRPC status that stands for an error of the server",
+		code: hostFailing, text: "HOST answered with a gRPC status that stands for an error of the server",
 		fix: fixByHostLog, blame: hostCounts.errors, hostStat: hostErrorCount,
 	}
 	unknownSender = &reason{

@@ -75,12 +75,17 @@ type Cause struct {
 	reason  string // Envoy's words for a rejection, if they are known
 	flag    string // the response flag of the logged requests that it counts
 	counted bool   // it rests on counters, which do not show when something happened
+	watched bool   // it rests on the requests of an observed window
+	planned bool   // its hosts are draining
+	relief  string // the end of the fix for a panic, if it is safe to turn that off
 	verdict bool   // it says what one version of the client does with a file
 	gap     Gap    // what would settle a possible cause
 
-	counts           *reason // the failures that it stands for, if only counters show it
-	host             string  // the address of the host that is most to blame for them
-	closesConnection bool    // no filter chain accepts the request
+	counts           *reason  // the failures that it stands for, if only counters show it
+	host             string   // the address of the host that is most to blame for them
+	blamed           []string // the addresses of all hosts that have a part in them
+	namesLookup      bool     // the message says what a DNS cluster looks up
+	closesConnection bool     // no filter chain accepts the request
 
 	group       string              // causes with the same group are one, whatever their messages
 	stale       []admindump.Subject // the resources that it keeps from being up to date
@@ -191,7 +196,7 @@ const (
 	streamsReset Code = "streams-reset"
 	// The proxy holds other endpoints, clusters or routes than its control plane sends or a file defines.
 	differs Code = "differs"
-	// The log shows a server that keeps sending a type of resource that the proxy does not ask for.
+	// A server keeps sending assignments that change nothing, or a type of resource that the proxy does not ask for.
 	resendLoop Code = "resend-loop"
 	// The proxy rejected an update, or could not parse its file.
 	rejected Code = "rejected"
@@ -230,7 +235,7 @@ const (
 	// The runtime puts the cluster in maintenance mode. If that was set after the start, only a counter shows it, and the
 	// cause is `possible` unless `/runtime_modify` has overrides.
 	maintenance Code = "maintenance-mode"
-	// Too few hosts are healthy, so Envoy ignores their health.
+	// Too few hosts are healthy, so Envoy ignores their health. If failures were counted, it is in `because` of their cause.
 	panicMode Code = "panic"
 	// The load is divided between priorities by their health.
 	spillover Code = "spillover"

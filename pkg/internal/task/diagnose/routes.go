@@ -4,6 +4,9 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
+
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
@@ -70,7 +73,7 @@ func (w *walk) followRoutes(p *workspace.Proxy) error {
 func (w *walk) originOf(p *workspace.Proxy, flow *route.Flow) origin {
 	hasBootstrap := p.Bootstrap != nil && p.Bootstrap.Message != nil
 	return origin{
-		proxy: w.runningProxy(p.File), flow: flow, routed: true,
+		proxy: w.runningProxy(p.File), flow: flow, routed: true, chains: p.Chains(),
 		lacksBootstrap: !hasBootstrap && !p.IsTranslation(), lacksCDS: subscription.LacksCDS(p.Bootstrap),
 	}
 }
@@ -110,6 +113,42 @@ func (w *walk) addShadowedRoutes(p *workspace.Proxy, taken *simulate.Route) {
 			}
 		}
 	}
+}
+
+// explainShadowedCluster adds a cause if every route to a cluster is hidden by an earlier one, and reports whether that is so.
+func (w *walk) explainShadowedCluster(p *part) bool {
+	if p.flow == nil || p.call != nil || w.Request != nil {
+		return false
+	}
+	leadsHere := func(r *routev3.Route) bool {
+		names := destinations(r.GetRoute())
+		return slices.Contains(names, p.Name) || slices.Contains(names, p.Aggregate) // "" is a cluster that is chosen at run time
+	}
+	var hidden []route.Shadow
+	for _, chain := range p.chains {
+		for _, host := range chain.Config.GetVirtualHosts() {
+			if !slices.ContainsFunc(host.GetRoutes(), leadsHere) {
+				continue
+			}
+			shadows := route.Shadowed(host.GetRoutes())
+			for i, r := range host.GetRoutes() {
+				own := slices.IndexFunc(shadows, func(s route.Shadow) bool { return s.Index == i })
+				switch {
+				case !leadsHere(r):
+				case own < 0:
+					return false
+				default:
+					hidden = append(hidden, shadows[own])
+				}
+			}
+		}
+	}
+	if len(hidden) == 0 {
+		return false
+	}
+	message := fmt.Sprintf("no route that can match leads to cluster %q: %s", p.Name, hidden[0])
+	w.add(p.cause(routeShadowed, Share, atRoute, message, fixOf(string(routeShadowed)), p.evidence()...))
+	return true
 }
 
 // followRequest examines the way of the question's request through one proxy.

@@ -58,9 +58,9 @@ func TestRunningProxy(t *testing.T) {
 			causes: []string{"warning route-shadowed main | routes[1]"},
 		},
 		{
-			name: "routes come before hosts", gaps: gaps,
+			name: "unhealthy hosts come before advice", gaps: gaps,
 			files:  pages(in(routeTo("/", "web"), routeTo("/a", "web")), clusterOf("web", host(1), host(2, unhealthy))),
-			causes: []string{"warning route-shadowed main", "warning health-status web"},
+			causes: []string{"warning health-status web", "warning route-shadowed main"},
 		},
 		{
 			name: "a standby that nothing can activate", endpoint: "zone=b", gaps: gaps,

@@ -19,7 +19,7 @@ func (w *walk) explainShares(p *part) {
 		return
 	}
 	w.selected = true
-	if !p.routed {
+	if !w.explainShadowedCluster(p) && !p.routed {
 		w.add(p.cause(clusterUnused, Share, atRoute, fmt.Sprintf("no route or TCP proxy sends requests to cluster %q", p.Name),
 			"add a route to the cluster, or give it a weight above 0", p.place(nil, "cluster", p.Name)))
 	}
@@ -34,7 +34,7 @@ func (w *walk) explainShares(p *part) {
 		x, evidence := w.explainShare(p, h, weighted)
 		if busyshare.Differ(h.Share, h.ShareUnderLoad()) {
 			x.because += "; active requests lower each weight"
-			x.fix = busyshare.Remedy + "; otherwise " + x.fix
+			x.fix = busyshare.Remedy + "; otherwise " + x.advice()
 		}
 		if counted.has(h.Address) {
 			x = counted.explainDifference(x, h)
@@ -55,7 +55,7 @@ func (w *walk) explainShares(p *part) {
 			subject = g.subject(p.Name, "got", "together got") + " " + counted.describe(g.addresses) + "; the prediction is"
 		}
 		message := fmt.Sprintf("%s %s, because %s", subject, w.describePrediction(p, g.share, busy[g.explanation]), g.because)
-		w.add(p.cause(g.code, Share, atShare, message, g.fix, g.evidence...))
+		w.add(p.cause(g.code, Share, atShare, message, g.advice(), g.evidence...))
 	}
 }
 
@@ -79,7 +79,10 @@ func (w *walk) describePrediction(p *part, idle, busy float64) string {
 	return phrase.Percent(idle) + " of " + whole
 }
 
-const compareWithTraffic = "nothing, unless real traffic differs: pass /clusters or an access log to compare"
+// advice returns the fix. An even share needs none.
+func (x explanation) advice() string {
+	return cmp.Or(x.fix, "nothing, unless real traffic differs: pass /clusters or an access log to compare")
+}
 
 // explainShare finds the first step of load balancing that sets a host apart from the others.
 func (w *walk) explainShare(p *part, h host, weighted bool) (explanation, func() []Evidence) {
@@ -118,7 +121,7 @@ func (w *walk) explainShare(p *part, h host, weighted bool) (explanation, func()
 		if p.assumesPanicThreshold() {
 			because += ", if the cluster has the default panic threshold"
 		}
-		return explanation{panicMode, because, "restore the hosts, or lower common_lb_config.healthy_panic_threshold"}, p.priorityEvidence
+		return explanation{panicMode, because, "restore the hosts" + p.panicRelief()}, p.priorityEvidence
 	case h.Priority == 0 && (zones.Mode == "direct" || zones.Mode == "residual"):
 		return explanation{zoneAware, "zone-aware routing prefers the proxy's own zone", "change common_lb_config.zone_aware_lb_config; a routing_enabled of 0 turns it off"},
 			at(h.groupPath().Field("locality"), "zone-aware routing", zones.Reason)
@@ -138,7 +141,7 @@ func (w *walk) explainShare(p *part, h host, weighted bool) (explanation, func()
 		return explanation{evenShare, p.Policy + " treats the usable hosts alike, although the assignment has weights",
 			"follow the warning about the weights, if they are meant to count"}, at(nil, "policy", p.Policy)
 	default:
-		return explanation{evenShare, p.Policy + " treats the usable hosts alike", compareWithTraffic}, at(nil, "policy", p.Policy)
+		return explanation{evenShare, p.Policy + " treats the usable hosts alike", ""}, at(nil, "policy", p.Policy)
 	}
 	return explanation{neverChosen, "the load balancer passes over the host: " + h.Why, "run 'edsctl simulate --explain' to see each step"}, at(h.path(), h.Address, h.Class)
 }

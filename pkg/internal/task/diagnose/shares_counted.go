@@ -91,7 +91,7 @@ func (c *countedShares) explainDifference(x explanation, h host) explanation {
 		if isTCP {
 			x.because += "; " + connectionsStay
 		}
-		if x.fix == compareWithTraffic {
+		if x.fix == "" {
 			x.fix = "nothing: the count is within sampling error of the prediction"
 		}
 		return x

@@ -64,6 +64,7 @@ const (
 	closedByHost         = "upstream_cx_destroy_remote_with_active_rq" // for a TCP proxy: a reset, or the host closed after the client
 	closedLast           = "upstream_cx_destroy_local_with_active_rq"  // for a TCP proxy: the client closed after the host
 	handshakes           = "ssl.handshake"
+	unchangedUpdates     = "update_no_rebuild"
 	uptime               = "server.uptime"
 	daysUntilExpiry      = "server.days_until_first_cert_expiring"
 )
@@ -91,7 +92,7 @@ var trafficStats = sync.OnceValue(func() []string {
 		tcpUnconnected, connectionOverflow, http1Count, http2Count, http3Count, chosenInPanic, activeSubsets, totalHosts, healthyHosts,
 		checksFailed, checksUnheard, received, answered, open, answered4xx, answered5xx, resetByClient, resetByProxy, connectionCount,
 		limitConsulted, ejectionsActive, ejectionsDetected, ejectionsEnforced, ejectionsRefused, checksBegun, bytesSent, bytesReceived,
-		checksPassed, closedLast, handshakes, uptime, daysUntilExpiry, gatewayDetections, percentageDetections,
+		checksPassed, closedLast, handshakes, uptime, daysUntilExpiry, gatewayDetections, percentageDetections, unchangedUpdates,
 		"http_local_rate_limit.rate_limited", // so that it is not taken for the counter of the network filter
 	}
 	for _, name := range statusCounters {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 )
@@ -90,13 +89,10 @@ func (a *auditor) audit() {
 		}
 		// The name of a service or an aggregate cluster stands for its clusters.
 		a.examined[l.subject] = a.examined[l.subject] || slices.ContainsFunc(l.clusters, func(name string) bool { return a.examined[name] })
-		doubted := a.doubtPredictions(l)
+		predictions := a.doubtPredictions(l)
 		a.addEntries(l)
-		for _, c := range doubted {
-			if c.Measured == nil {
-				c.Message += fmt.Sprintf("; but none of its %s failed for that reason %s", escape.Count(int(l.total), l.unit), a.period)
-			}
-		}
+		a.subordinatePanic(l)
+		a.weighUnconfirmed(l, predictions)
 		a.addHidden(l)
 		a.addHeld(l)
 		a.addCancelled(l)
@@ -113,6 +109,9 @@ func (a *auditor) audit() {
 		}
 	}
 	a.addRareFailures()
+	for _, c := range a.Causes {
+		c.watched = c.watched || a.kind == window && c.proxy == a.proxy.Name && (c.stage == atResponse || c.Measured != nil)
+	}
 }
 
 func (a *auditor) asksAboutListener(l *ledger) bool {
@@ -120,36 +119,6 @@ func (a *auditor) asksAboutListener(l *ledger) bool {
 		return l.listener == "" || slices.Contains(a.path.resources, l.listener)
 	}
 	return !a.narrowed() && !a.proxy.narrowed
-}
-
-// doubtPredictions lowers the causes by which a share of a cluster's requests should fail, if enough were seen to go by these.
-func (a *auditor) doubtPredictions(l *ledger) (doubted []*Cause) {
-	if a.kind == history || l.total < enoughRequests || len(l.clusters) != 1 {
-		return nil
-	}
-	if a.kind == lifetime { // the drop may be new, so its effect stays
-		if c := a.find(a.proxy.Name, admindump.OfCluster, l.clusters[0], dropped); c != nil && !l.partial {
-			return []*Cause{c}
-		}
-		return nil
-	}
-	codes := []Code{panicMode, dropped, maintenance, noUsableHost}
-	if l.partial {
-		codes = inPanic
-	}
-	for _, code := range codes {
-		c := a.find(a.proxy.Name, admindump.OfCluster, l.clusters[0], code)
-		if c != nil && (!l.partial || a.proxy.knowsSettings(c.Subject)) {
-			c.Effect = Warning
-			doubted = append(doubted, c)
-		}
-	}
-	drops := slices.ContainsFunc(l.entries, func(e *entry) bool { return e.reason == droppedEarly })
-	if c := a.find("", admindump.OfCluster, l.clusters[0], dropped); c != nil && !drops && !l.partial && len(a.proxies) == 1 {
-		c.Effect = Warning // it is in a file, or in what the control plane serves
-		doubted = append(doubted, c)
-	}
-	return doubted
 }
 
 func (a *auditor) addEntries(l *ledger) {

@@ -22,10 +22,18 @@ func (l *ledger) blamed(part func(hostCounts) int64) []hostCounts {
 	return hosts
 }
 
+// wasInPanic reports whether requests of the period went to hosts regardless of their health, and some are still unhealthy.
+func (l *ledger) wasInPanic() bool {
+	return l.stats.of(chosenInPanic) > 0 && l.stats.now(healthyHosts) < l.stats.now(totalHosts)
+}
+
 func (c *Cause) blame(r *reason, hosts []hostCounts) {
 	c.counts = r
 	if len(hosts) > 0 {
 		c.host = hosts[0].address
+	}
+	for _, h := range hosts {
+		c.blamed = append(c.blamed, h.address)
 	}
 }
 
@@ -166,7 +174,7 @@ func (a *auditor) newCause(l *ledger, e *entry, effect Effect, hosts string) *Ca
 	case e.reason == timedOut && l.stats.shows(completed) && l.stats.of(serverErrors) == 0:
 		c.Message = responseCut.about(hosts)
 		c.Fix = responseCut.fix
-	case e.blame != nil && l.stats.of(chosenInPanic) > 0 && l.stats.now(healthyHosts) < l.stats.now(totalHosts):
+	case e.blame != nil && l.wasInPanic() && a.find(a.proxy.Name, l.kind, l.subject, panicMode) == nil:
 		c.Message += "; the cluster or a subset of it was in panic, in which unhealthy hosts get requests too"
 		c.Evidence = a.evidence(l.stats, chosenInPanic)
 	}

@@ -59,13 +59,24 @@ func (a *auditor) summarize() {
 	case blind:
 		a.idle = append(a.idle, Gap{"the requests that reach no host, because " + who + " hides the statistics of its listeners", saveAccessLog})
 		if unexplained == 0 {
-			a.note("none-failed", "none of the %d requests that reached a host of %s failed %s", requests, who, a.period)
+			a.successes = append(a.successes, fmt.Sprintf("%s passed %s to a host %s", who, escape.Count(int(requests), "request"), a.period))
 		}
 	case unexplained > 0:
 		a.sawResponses = true
 	default:
 		a.sawResponses = true
-		a.note("none-failed", "%s handled %s%s %s, and none failed", who, escape.Count(int(requests), "request"), which, a.period)
+		a.successes = append(a.successes, fmt.Sprintf("%s handled %s%s %s", who, escape.Count(int(requests), "request"), which, a.period))
+	}
+}
+
+// noteSuccesses says that no observed request failed. A cause can still fail others, such as those of a route without traffic.
+func (d *diagnosis) noteSuccesses() {
+	outcome := "and none failed"
+	if slices.ContainsFunc(d.Causes, func(c *Cause) bool { return c.Effect == Failing }) {
+		outcome = "but they did not include any that the causes affect"
+	}
+	for _, requests := range d.successes {
+		d.note("none-failed", "%s, %s", requests, outcome)
 	}
 }
 

@@ -240,10 +240,12 @@ func TestPredictionsMeetTraffic(t *testing.T) {
 	}
 	none := counters{}
 	runScenarios(t, []scenario{
-		panics.observed("panic hurts", none, among(50, refused), "requests_fail panic web | 50 of 100 requests | 2 s: cluster | !but none"),
-		panics.observed("panic hurts in two ways", none, among(20, refused).plus(erring.times(30)), "requests_fail panic web | 50 of 130"),
+		panics.observed("panic hurts", none, among(50, refused), "requests_fail host-failing web | 50 of 100 requests | no connection | in panic | !but none"),
+		panics.observed("panic hurts in two ways", none, among(20, refused).plus(erring.times(30)),
+			"requests_fail host-failing web | 30 of 130 | in panic", "requests_fail host-failing web | 20 of 130 | !in panic"),
 		panics.observed("panic works", none, good.times(20), "warning panic web | but none of its 20 requests"),
-		panics.observed("too few to tell", none, good.times(19), "requests_fail panic web | (path /ready, Host web, on port 80) failed\n | !secret"),
+		panics.observed("too few to tell", none, good.times(19), "possible panic web | (path /ready, Host web, on port 80) failed; | !secret").
+			withGaps("more requests"),
 		panics.lifetime("it may have just begun", good.times(1000), "requests_fail panic web"),
 		ejected.observed("symptom and cause", none, hostless.times(30),
 			"requests_fail no-usable-host web | 30 of 30 | 192.0.2.1:80, 192.0.2.2:80 are not healthy, because outlier detection"),
@@ -352,7 +354,7 @@ func TestHiddenStatistics(t *testing.T) {
 			files: files{"stats.txt": count("cluster.xds-grpc: u_rq_completed=9 u_rq_5xx=9 u_rq_pending_failure_eject=9").saved(nil)["stats.txt"]},
 			gaps:  []string{"statistics are missing", "config_dump", "ADMIN/clusters"},
 		},
-		plain("all is well", good.times(30)).withGaps("reach no host").withNotes("none of the 30 requests"),
+		plain("all is well", good.times(30)).withGaps("reach no host").withNotes("passed 30 requests to a host in the last 2 s, and none failed"),
 		plain("errors", among(30, erring), "requests_fail host-failing web | 30 of 100 | 192.0.2.2:80 answered"),
 		plain("timeouts", among(30, timingOut), "requests_fail host-failing web | 30 of 100 | timeout"),
 		plain("circuit breaker", among(30, overflowing), "requests_fail overflow web | 30 of 100"),

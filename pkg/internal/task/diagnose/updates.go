@@ -17,6 +17,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
+	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 )
 
 // Sources says what running proxies are compared with, besides the files of the input.
@@ -35,6 +36,8 @@ type Server struct {
 	Name      string
 	Reference drift.Reference
 	Names     []string // the clusters or assignments to compare; empty for all
+
+	slicesIn string // set instead of Name for EndpointSlices: what a sentence calls them
 }
 
 // comparison is the outcome of comparing one input with one source. A gRPC process has a verdict for each node.
@@ -42,6 +45,7 @@ type comparison struct {
 	*drift.Report
 	source   string // as a sentence names it
 	isServer bool
+	isSlices bool
 	err      error
 }
 
@@ -64,8 +68,8 @@ func (d *diagnosis) compareSources(ctx context.Context) {
 		}
 	}
 	sources := slices.Clone(d.Sources.Servers)
-	if len(files) > 0 {
-		sources = append(sources, Server{Reference: drift.SharedFiles(files)})
+	if len(proxies) > 0 {
+		sources = append(sources, d.sourcesIn(files)...)
 	}
 	if len(d.Sources.Servers) > 0 && d.Sources.Wait != nil {
 		defer d.Sources.Wait()()
@@ -82,6 +86,39 @@ func (d *diagnosis) compareSources(ctx context.Context) {
 	}
 }
 
+// sourcesIn returns what files say that a proxy should hold: its configuration, and the addresses in EndpointSlices.
+func (d *diagnosis) sourcesIn(files []*workspace.File) (sources []Server) {
+	var all []k8s.Slice
+	var names []string
+	files = slices.DeleteFunc(files, func(f *workspace.File) bool {
+		if !k8s.MentionsSlices(f.Data) {
+			return false
+		}
+		found, _ := k8s.ReadSlices(f.Data) // loading the file has reported its errors
+		if len(found) > 0 {
+			all = append(all, found...)
+			names = append(names, f.Name)
+		}
+		return len(found) > 0
+	})
+	if len(files) > 0 {
+		sources = append(sources, Server{Reference: drift.SharedFiles(files)})
+	}
+	if len(all) == 0 {
+		return sources
+	}
+	reference, err := drift.Slices(all)
+	if err != nil {
+		d.gap("whether the proxy holds what the EndpointSlices list: "+err.Error(), "")
+		return sources
+	}
+	name := "Kubernetes"
+	if len(names) == 1 {
+		name = names[0]
+	}
+	return append(sources, Server{Reference: reference, slicesIn: name})
+}
+
 func (d *diagnosis) compare(ctx context.Context, f *workspace.File, s Server) *comparison {
 	var proxy drift.Source
 	if client := d.Live[f.Name]; client != nil {
@@ -90,7 +127,7 @@ func (d *diagnosis) compare(ctx context.Context, f *workspace.File, s Server) *c
 		proxy = drift.SavedPages(f.Pages)
 	}
 	options := drift.Options{Reference: s.Reference, Names: s.Names, Timeout: d.Sources.Timeout, Settle: d.Sources.Settle, Concurrency: 1}
-	c := &comparison{source: cmp.Or(s.Name, "the files"), isServer: s.Name != ""}
+	c := &comparison{source: cmp.Or(s.Name, s.slicesIn, "the files"), isServer: s.Name != "", isSlices: s.slicesIn != ""}
 	c.Report, c.err = drift.Run(ctx, []drift.Source{proxy}, options)
 	return c
 }
@@ -232,6 +269,10 @@ func (d *diagnosis) addReason(p *proxy, c *comparison, r *drift.Reason) error {
 // addFailedComparison returns an error unless the silence of the server is itself the answer.
 func (d *diagnosis) addFailedComparison(p *proxy, c *comparison, r *drift.Reason) error {
 	verdict := c.Proxies[slices.IndexFunc(c.Proxies, func(v *drift.Proxy) bool { return slices.Contains(v.Reasons, r) })]
+	where := ""
+	if len(verdict.Unanswered) > 0 {
+		where = " in " + nameClusters(verdict.Unanswered)
+	}
 	why := r.Explanation
 	isAnswer := func(other *drift.Reason) bool {
 		return other != r && other.Explanation != nil && other.Explanation.Code == why.Code
@@ -244,13 +285,13 @@ func (d *diagnosis) addFailedComparison(p *proxy, c *comparison, r *drift.Reason
 	case why != nil && why.Code != delivery.CodeUnknownNode:
 		cause := Cause{
 			Code: differs, Effect: Possible, stage: atDelivery, proxy: p.Name, Evidence: []Evidence{{File: c.source, Value: r.Detail}},
-			Message: "the proxy keeps its last endpoints, because a new stream gets no assignment either",
+			Message: "the proxy keeps its last endpoints" + where + ", because a new stream gets no assignment either",
 		}
 		cause.explain(why)
 		d.add(cause)
 		return nil
 	}
-	d.gap("whether "+d.nameOf(p)+" holds what "+c.source+" has", "")
+	d.gap("whether "+d.nameOf(p)+" holds what "+c.source+" has"+where, "")
 	switch {
 	case !c.isServer, errors.Is(verdict.Err, drift.ErrNothingCompared):
 		return nil

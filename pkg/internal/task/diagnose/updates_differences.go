@@ -39,6 +39,9 @@ func (d *diagnosis) addDifference(p *proxy, c *comparison, r *drift.Reason) {
 		Code: differs, Effect: NotApplied, Subject: r.Subject, Message: text, Fix: "deliver the update again",
 		kind: r.Kind, stage: atDelivery, proxy: p.Name, stale: []admindump.Subject{of},
 	}
+	if c.isSlices {
+		cause.Fix = "check that the control plane watches these EndpointSlices and pushes to the proxy; pass xds://HOST:PORT too, to see what it sends"
+	}
 	cause.explain(r.Explanation)
 	if cause.Explanation == delivery.CodeNotPolled {
 		cause.Effect = Possible

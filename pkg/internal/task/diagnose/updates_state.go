@@ -80,6 +80,37 @@ func (p *proxy) describeDisconnection(c *Cause, f *admindump.Fact) {
 	c.explain(p.explanationOf(f))
 }
 
+// addResendLoop adds the assignments that arrive far more often than a server would push them, and change nothing.
+func (d *diagnosis) addResendLoop(p *proxy) {
+	const perSecond = 20
+	seconds := p.period.seconds()
+	if p.period.kind == lifetime {
+		seconds = float64(p.period.scope(admindump.GlobalScope, "").now(uptime))
+	}
+	c := Cause{
+		Code: resendLoop, Effect: Warning, stage: atDelivery, proxy: p.Name,
+		Fix: "make the server answer only a request that is no ACK of the current version, and change the version only with the content",
+	}
+	var clusters []string
+	var fastest float64
+	for _, r := range p.Resources {
+		name := clusterName(r)
+		stats := p.clusterCounts(name)
+		n := stats.of(unchangedUpdates)
+		if seconds == 0 || usesDNS(r) || float64(n) < perSecond*max(seconds, 1) {
+			continue
+		}
+		clusters = append(clusters, name)
+		fastest = max(fastest, float64(n)/seconds)
+		c.Evidence = append(c.Evidence, Evidence{File: p.fileOf("/stats"), Name: stats[0].to[unchangedUpdates].Name, Value: p.period.rise(n)})
+	}
+	if len(clusters) > 0 {
+		c.Message = fmt.Sprintf("the control plane sends the same content in a loop: %s had %.0f updates a second that changed nothing %s",
+			nameClusters(clusters), fastest, p.period)
+		d.add(c)
+	}
+}
+
 func (p *proxy) describeRejection(c *Cause, f *admindump.Fact) {
 	if f.Code != admindump.Rejected {
 		p.describeCountedRejection(c, f)

@@ -39,6 +39,8 @@ type origin struct {
 	call   *call       // set if the requests are those of a filter
 	routed bool        // requests reach the cluster, or may do so by routes that are not known
 
+	chains []*deployment.Chain // of the proxy that has the flow
+
 	lacksBootstrap bool // the input does not show the static clusters
 	lacksCDS       bool // see subscription.LacksCDS
 }

@@ -1,0 +1,133 @@
+package diagnose
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
+)
+
+// doubtPredictions returns the causes by which a share of a cluster's requests should fail, if its counters can test them. After
+// enough requests in a window, they are warnings until the counted failures raise them again.
+func (a *auditor) doubtPredictions(l *ledger) []*Cause {
+	if a.kind == history || l.total == 0 || len(l.clusters) != 1 {
+		return nil
+	}
+	predictions := a.predictionsFor(l)
+	if a.kind == window && l.total >= enoughRequests {
+		for _, c := range predictions {
+			c.Effect = Warning
+		}
+	}
+	return predictions
+}
+
+func (a *auditor) predictionsFor(l *ledger) (found []*Cause) {
+	cluster := l.clusters[0]
+	add := func(proxy string, codes ...Code) {
+		for _, code := range codes {
+			if c := a.find(proxy, admindump.OfCluster, cluster, code); c != nil {
+				found = append(found, c)
+			}
+		}
+	}
+	switch {
+	case l.partial: // it lacks the requests that reach no host
+		if a.kind == window && a.proxy.knowsSettings(cluster) {
+			add(a.proxy.Name, panicMode)
+		}
+	case a.kind == lifetime:
+		if l.total >= enoughRequests {
+			add(a.proxy.Name, dropped)
+		}
+		if l.failed() == 0 && l.stats.of(chosenInPanic) > 0 {
+			add(a.proxy.Name, panicMode)
+		}
+	default:
+		add(a.proxy.Name, panicMode, dropped, maintenance, noUsableHost)
+		drops := slices.ContainsFunc(l.entries, func(e *entry) bool { return e.reason == droppedEarly })
+		if !drops && len(a.proxies) == 1 {
+			add("", dropped) // it is in a file, or in what the control plane serves
+		}
+	}
+	return found
+}
+
+// weighUnconfirmed completes the predictions for which no failure was counted. A few requests do not refute one, but it is then
+// only possible. A drop may be newer than most of a lifetime's requests, so its effect stays.
+func (a *auditor) weighUnconfirmed(l *ledger, predictions []*Cause) {
+	for _, c := range predictions {
+		if c.Measured != nil {
+			continue
+		}
+		c.Message += fmt.Sprintf("; but none of its %s failed for that reason %s", escape.Count(int(l.total), l.unit), a.period)
+		if c.Effect == Failing && (a.kind == window || c.Code == panicMode) {
+			c.Effect = Possible
+			c.gap = Gap{"whether more requests would fail", observeLonger}
+		}
+	}
+}
+
+// subordinatePanic makes a cluster's panic the context of the failures that were counted on its hosts. Panic fails no request
+// by itself, so their reason is the cause.
+func (a *auditor) subordinatePanic(l *ledger) {
+	ofHosts := slices.DeleteFunc(slices.Clone(l.entries), func(e *entry) bool { return e.blame == nil || e.cause == nil || e.cause.stage != atResponse })
+	if len(ofHosts) == 0 {
+		return
+	}
+	main := slices.MaxFunc(ofHosts, func(x, y *entry) int { return cmp.Compare(x.n, y.n) })
+	blamed := l.blamed(main.blame)
+	for _, cluster := range l.clusters {
+		inPanic := a.find(a.proxy.Name, admindump.OfCluster, cluster, panicMode)
+		if inPanic == nil || inPanic.Measured != nil {
+			continue
+		}
+		isUnhealthy := func(h hostCounts) bool { return h.cluster == cluster && !h.inService }
+		confirms := inPanic.Effect != Warning && slices.ContainsFunc(blamed, isUnhealthy) && (a.kind != history || main.weight == outage)
+		if confirms || main.cause.Effect == Failing {
+			main.cause.takeContext(inPanic, a.kind == window)
+			a.remove(inPanic)
+		}
+	}
+}
+
+// takeContext adds a panic to the cause of counted failures. If these may be past, the advice for the hosts' health stays too.
+func (c *Cause) takeContext(inPanic *Cause, areCurrent bool) {
+	c.absorb(inPanic)
+	c.Message += "; " + inPanic.Message
+	c.Because = union(c.Because, append([]Code{panicMode}, inPanic.Because...))
+	if areCurrent {
+		c.Fix += inPanic.relief
+	} else {
+		c.Fix += "; " + inPanic.Fix
+	}
+	if c.Effect == Possible && c.gap == (Gap{}) {
+		c.gap = inPanic.gap
+	}
+}
+
+// basis is what a warning rests on, the most direct first.
+type basis int
+
+const (
+	presentFailures basis = iota
+	presentHealth
+	pastFailures // or those of an unknown time
+	advice
+)
+
+// basis orders the warnings. The more severe causes all have the first.
+func (c *Cause) basis() basis {
+	ofHealth := []Code{localityFailing, noUsableHost, panicMode, healthCheckFailed, ejected, healthStatus, spillover}
+	switch {
+	case c.rank() < Warning.rank(), c.watched:
+		return presentFailures
+	case slices.Contains(ofHealth, c.Code) && !c.planned:
+		return presentHealth
+	case c.stage == atResponse, c.Measured != nil:
+		return pastFailures
+	}
+	return advice
+}
