@@ -39,6 +39,7 @@ func TestSovereign(t *testing.T) {
 	waitForPort(t, port)
 	bootstrap := writeFile(t, "envoy.yaml", fmt.Sprintf(restBootstrap, admin, port))
 
+	firstAttempt(t, loopback(port), "xds://%s --plaintext --transport rest", "192.0.2.1:80")
 	edsctl(t, "fetch", "--bootstrap", bootstrap, "-o", "table").want(t, 0, "192.0.2.1:80")
 	edsctl(t, "fetch", "--bootstrap", bootstrap, "-o", "table", "--as", "envoy").want(t, 0, "192.0.2.140:80", "/control-plane")
 	edsctl(t, "fetch", "unknown", "web", "--bootstrap", bootstrap, "-o", "table").want(t, 4, "192.0.2.1:80", `error for "unknown"`, "404")

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -41,7 +42,8 @@ func newFetchCmd(env *Env) *cobra.Command {
 		Short: "Get assignments from a control plane or a running proxy",
 		Long: `Request the named assignments from a management server, as Envoy or a gRPC
 client would, and print them. Without names, request the clusters first and
-then the assignment of every EDS cluster.
+then the assignment of every EDS cluster. A table also shows the hosts inside
+other clusters. With a gRPC bootstrap, a name can be the client's target.
 
 ` + sourceHelp + `
 
@@ -50,11 +52,10 @@ for simulate or diff. --with-listeners saves the listeners and routes as well.
 
 The assignments are validated, and findings go to standard error. If a name
 gets no response within --timeout, fetch prints the likely cause and exits 4.`,
-		Example: `  edsctl fetch xds://127.0.0.1:18000/backend --plaintext
-  edsctl fetch admin://127.0.0.1:9901 -o table
-  edsctl fetch xds://istiod.istio-system:15010 --plaintext --as istio-sidecar -o table
-  edsctl fetch --bootstrap envoy.yaml --transport delta
-  edsctl fetch backend --server 127.0.0.1:18000 --plaintext --with-clusters -o backend.yaml
+		Example: `  edsctl fetch 127.0.0.1:18000 -o table
+  edsctl fetch 127.0.0.1:18000/backend --with-clusters -o backend.yaml
+  edsctl fetch --bootstrap envoy.yaml
+  edsctl fetch istiod.istio-system:15010 --plaintext --as istio-sidecar -o table
   edsctl fetch csds://127.0.0.1:50051`,
 		GroupID: groupLive,
 		RunE:    func(cmd *cobra.Command, args []string) error { return runFetch(cmd, env, &o, args) },
@@ -84,7 +85,7 @@ func timeoutVar(cmd *cobra.Command, timeout *time.Duration, help string) {
 }
 
 func runFetch(cmd *cobra.Command, env *Env, o *fetchOptions, args []string) error {
-	names, err := o.takeSource(&o.xdsFlags, args)
+	names, err := o.takeSource(cmd.Context(), env, &o.xdsFlags, args)
 	if err != nil {
 		return err
 	}
@@ -96,16 +97,27 @@ func runFetch(cmd *cobra.Command, env *Env, o *fetchOptions, args []string) erro
 		return usagef("--with-clusters needs --output yaml or json")
 	}
 	say := newRemarks(env, cmd, o.verbose)
-	client, err := o.selected(cmd.Context(), env, say, &o.xdsFlags, o.record, names)
+	o.waitsForServer = o.retry
+	finding, cancel := limitIfBare(cmd.Context(), o.url, o.timeout)
+	defer cancel()
+	client, err := o.selected(finding, env, say, &o.xdsFlags, o.record, names)
 	if err != nil {
-		return err
+		return cmp.Or(cmd.Context().Err(), err)
 	}
-	ctx, cancel := context.WithTimeout(cmd.Context(), o.timeout)
+	ctx, cancel := context.WithTimeout(finding, o.timeout)
 	defer cancel()
 	if client != nil {
 		return o.fetchFromClient(ctx, env, say, client)
 	}
 	return o.fetchFromServer(ctx, env, say, names)
+}
+
+// limitIfBare makes the search for a server count towards the timeout. The login to a Kubernetes cluster does not.
+func limitIfBare(ctx context.Context, ref *source.Ref, timeout time.Duration) (context.Context, context.CancelFunc) {
+	if ref != nil && ref.Bare {
+		return context.WithTimeout(ctx, timeout)
+	}
+	return context.WithCancel(ctx)
 }
 
 func (o *fetchOptions) fetchFromServer(ctx context.Context, env *Env, say *remarks, names []string) error {
@@ -118,7 +130,7 @@ func (o *fetchOptions) fetchFromServer(ctx context.Context, env *Env, say *remar
 		sub.ClusterWait = 0 // the output has no place for clusters
 	}
 	check := o.newChecker(env, &sub.Options)
-	recorder, err := openRecording(ctx, o.record, sub.Options, sub.FixedNames())
+	recorder, err := recordServer(ctx, o.record, sub)
 	if err != nil {
 		return err
 	}
@@ -126,6 +138,7 @@ func (o *fetchOptions) fetchFromServer(ctx context.Context, env *Env, say *remar
 	waited := o.showWait(env, say)
 	if say.progress != nil {
 		sub.OnSilence = say.progress.hintAtSilence
+		sub.OnWait = say.progress.note
 	}
 	fetched, fetchErr := sub.Fetch(ctx, func(ev *xds.Event) error {
 		if recordErr = recorder.Record(ev); recordErr != nil {
@@ -143,17 +156,24 @@ func (o *fetchOptions) fetchFromServer(ctx context.Context, env *Env, say *remar
 			say.note(set.Shadowed[name].Message)
 		}
 	}
-	if err := o.print(env, say, fetched.Snapshot); err != nil {
-		return err
+	hasNoEDS := len(fetched.Tracker.Names()) == 0
+	if o.output == "table" || hasNoEDS && !o.printsDump() {
+		fetched.AddInline()
+	}
+	check.CheckInline(fetched.Inline)
+	silences, err := sub.Outcome("fetch", fetched, o.timeout, fetchErr)
+	if isEmptyTable := o.output == "table" && len(fetched.Assignments) == 0; !isEmptyTable || err == nil {
+		if err := o.print(env, say, fetched.Snapshot); err != nil {
+			return err
+		}
 	}
 	failed := o.report(say, check, diag.Info)
 	say.notesAbout("", append(sub.Skipped(fetched, o.printsDump()), fetched.Notes("")...))
-	silences, err := sub.Outcome("fetch", fetched, o.timeout, fetchErr)
 	for _, s := range silences[:min(len(silences), phrase.Few)] { // the error names the others
 		s.Cause = fetched.LikelyCause(s)
 		say.silence(s, sub.Names)
 	}
-	if o.printsDump() && fetched.Served != nil {
+	if followsTargets := len(sub.Targets) > 0; (o.printsDump() || followsTargets) && fetched.Served != nil {
 		for _, m := range fetched.Served.Missing {
 			if m.Type == served.Assignments && err != nil { // it is explained above
 				continue

@@ -41,6 +41,14 @@ func (c *clientFlags) bind(cmd *cobra.Command) {
 
 // selected returns the client that the URL or the flags name, or nil. record is the value of --record.
 func (c *clientFlags) selected(ctx context.Context, env *Env, say *remarks, f *xdsFlags, record string, names []string) (*source.Client, error) {
+	if c.url != nil && c.url.Bare {
+		ref, err := f.identify(ctx, env, say, *c.url)
+		if err != nil {
+			return nil, err
+		}
+		c.url = &ref
+		say.address = ref.Address
+	}
 	at, err := c.address()
 	switch {
 	case at == nil:
@@ -64,8 +72,11 @@ func (o *fetchOptions) fetchFromClient(ctx context.Context, env *Env, say *remar
 	if err != nil {
 		return c.Explain(ctx, err)
 	}
-	if err := o.print(env, say, snapshot); err != nil {
-		return err
+	missing := c.MissingError("fetch", snapshot.Missing(c.Names))
+	if isEmptyTable := o.output == "table" && len(snapshot.Assignments) == 0; !isEmptyTable || missing == nil {
+		if err := o.print(env, say, snapshot); err != nil {
+			return err
+		}
 	}
 	say.clientState(snapshot)
 	least := diag.Info
@@ -74,7 +85,7 @@ func (o *fetchOptions) fetchFromClient(ctx context.Context, env *Env, say *remar
 	}
 	check := o.newChecker(env, &xds.Options{Dial: c.Dial, Client: c.Kind})
 	_ = check.Event(snapshot.Response()) // there is nobody to send a NACK to
-	return errors.Join(c.MissingError("fetch", snapshot.Missing(c.Names)), o.report(say, check, least), o.rejectionError(snapshot))
+	return errors.Join(missing, o.report(say, check, least), o.rejectionError(snapshot))
 }
 
 // printClientStatus prints a table of all resource types of a gRPC process.

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -9,13 +10,14 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 )
 
-const sourceHelp = `A SOURCE is a control plane (xds://HOST:PORT), an Envoy (admin://HOST:PORT or
-k8s://NAMESPACE/POD) or a gRPC client (csds://HOST:PORT), and may end in /NAME.
---server, --bootstrap, --admin and --csds can name it instead.`
+const sourceHelp = `A SOURCE is HOST:PORT, and may end in /NAME. edsctl finds out whether it is a
+control plane (xds://HOST:PORT) or an Envoy (admin://HOST:PORT). It can also be
+a pod (k8s://NAMESPACE/POD) or a gRPC client (csds://HOST:PORT). --server,
+--bootstrap, --admin and --csds can name it instead.`
 
 // takeSource removes the source URL from the arguments of fetch or watch, if there is one, and lets it replace the
 // values of --server, --admin and --csds. It returns the names of the assignments.
-func (c *clientFlags) takeSource(f *xdsFlags, args []string) (names []string, err error) {
+func (c *clientFlags) takeSource(ctx context.Context, env *Env, f *xdsFlags, args []string) (names []string, err error) {
 	var addressFlag string // the one on the command line
 	for _, name := range []string{"server", "admin", "csds"} {
 		if isOnCommandLine(f.flags.Lookup(name)) {
@@ -37,13 +39,36 @@ func (c *clientFlags) takeSource(f *xdsFlags, args []string) (names []string, er
 		}
 	}
 	if c.url == nil {
-		f.addressLike = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !source.IsBareAddress(name) })
-		return distinctNames(names)
+		return distinctNames(c.takeBareAddress(ctx, env, f, names))
 	}
 	if err := c.useURL(f); err != nil {
 		return nil, err
 	}
 	return distinctNames(names)
+}
+
+// takeBareAddress removes HOST:PORT from the names if nothing else names a source. If several look like one, a local address
+// is the likeliest.
+func (c *clientFlags) takeBareAddress(ctx context.Context, env *Env, f *xdsFlags, args []string) (names []string) {
+	isAddress := func(arg string) bool {
+		_, ok := source.ParseBare(arg)
+		return ok
+	}
+	i := slices.IndexFunc(args, isAddress)
+	if i < 0 || f.server != "" || c.admin.value != "" || c.csds.value != "" {
+		return args
+	}
+	if b, err := f.readBootstrap(ctx, env); err != nil || b.Target != "" { // the error is reported later
+		return args
+	}
+	isLocal := func(arg string) bool {
+		ref, ok := source.ParseBare(arg)
+		return ok && source.IsLocal(ref.Address)
+	}
+	i = max(i, slices.IndexFunc(args, isLocal))
+	ref, _ := source.ParseBare(args[i])
+	c.url = &ref
+	return slices.Concat(args[:i], ref.Names, args[i+1:])
 }
 
 // useURL overrides what variables and configuration files say about the source.

@@ -12,7 +12,6 @@ func everydayFlags(command string) []briefFlag {
 		client     = briefFlag{"client CLIENT", "check for this client: VALUES"}
 		cluster    = briefFlag{"cluster FILE", "read the assignment's cluster from this file"}
 		route      = briefFlag{"route HOST/PATH", "follow a request from the listener to the hosts"}
-		server     = briefFlag{"server HOST:PORT", "ask this control plane"}
 		bootstrap  = briefFlag{"bootstrap FILE", "take the server and the node from this bootstrap"}
 		nodeID     = briefFlag{"node-id ID", "ask as the proxy with this node id"}
 		preset     = briefFlag{"as PRESET", "act as a kind of client, such as grpc or istio-sidecar"}
@@ -63,7 +62,6 @@ func everydayFlags(command string) []briefFlag {
 			{"verbose", "print every reason, change, host and note"},
 		},
 		"fetch": {
-			server,
 			bootstrap,
 			nodeID,
 			preset,
@@ -73,7 +71,6 @@ func everydayFlags(command string) []briefFlag {
 			output,
 		},
 		"watch": {
-			server,
 			bootstrap,
 			nodeID,
 			preset,

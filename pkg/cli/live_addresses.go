@@ -26,7 +26,7 @@ func (o *sourceOptions) readBareAddresses(cmd *cobra.Command, env *Env, bare []*
 		if len(group) > 0 && len(known) > 0 {
 			assignments := o.readableAssignments(cmd, env, known)
 			for _, s := range group {
-				if err := endpointAsSource(s.Arg, assignments); err != nil {
+				if err := endpointAsSource(cmd, s.Arg, assignments); err != nil {
 					s.Err = err
 				}
 			}
@@ -41,8 +41,10 @@ func (o *sourceOptions) readBareAddresses(cmd *cobra.Command, env *Env, bare []*
 func (o *sourceOptions) probeServers(cmd *cobra.Command, env *Env, servers []*source.Source) (names []string) {
 	ctx, cancel := context.WithTimeout(cmd.Context(), 2*time.Second)
 	defer cancel()
+	quiet := *env
+	quiet.Stderr = io.Discard // the notes come when the server is asked again
 	for _, s := range servers {
-		if _, err := o.live.controlPlane(ctx, env, string(source.XDS), s.Ref, false); err != nil { // such as a lockout
+		if _, err := o.live.controlPlane(ctx, &quiet, string(source.XDS), s.Ref, false); err != nil { // such as a lockout
 			continue
 		}
 		in := &liveInput{Source: s}
@@ -75,7 +77,7 @@ func assignmentsIn(ctx context.Context, config workspace.Config, names []string)
 }
 
 // endpointAsSource returns a usage error if the address is that of an endpoint.
-func endpointAsSource(arg string, assignments []workspace.Assignment) error {
+func endpointAsSource(cmd *cobra.Command, arg string, assignments []workspace.Assignment) error {
 	address := strings.TrimPrefix(arg, "unix:")
 	endpoint, err := selector.Parse("address=" + address)
 	if err != nil {
@@ -84,9 +86,14 @@ func endpointAsSource(arg string, assignments []workspace.Assignment) error {
 	for i := range assignments {
 		a := &assignments[i]
 		if _, err := endpoint.Select(a.Assignment); err == nil && !isOwnAdmin(a, address) {
-			return usageError(hint.With(fmt.Errorf("%s is an endpoint of %q, so it was not contacted", arg, a.Name),
-				"to ask about the endpoint, use --endpoint "+shellQuoted(address),
-				"if it is the admin interface of an Envoy, write "+shellQuoted(string(source.Admin)+arg)))
+			hints := source.SchemeHints(arg)
+			if cmd.Flags().Lookup("endpoint") != nil {
+				hints = []string{
+					"to ask about the endpoint, use --endpoint " + shellQuoted(address),
+					"if it is the admin interface of an Envoy, write " + shellQuoted(string(source.Admin)+arg),
+				}
+			}
+			return usageError(hint.With(fmt.Errorf("%s is an endpoint of %q, so it was not contacted", arg, a.Name), hints...))
 		}
 	}
 	return nil

@@ -136,10 +136,11 @@ func (o *sourceOptions) readSources(cmd *cobra.Command, env *Env, args, singles 
 func (o *sourceOptions) readLive(cmd *cobra.Command, env *Env, sources []*source.Source) {
 	inputs := make([]*liveInput, len(sources))
 	done := readingProgress(env, sources)
+	waiting := newProgress(env, "")
 	parallel.For(len(sources), source.MaxConnections, func(i int) {
 		if s := sources[i]; s.Kind != source.Path || s.Err != nil || isRecording(s.Name) {
 			in := &liveInput{Source: s}
-			in.err = o.read(cmd.Context(), env, &remarks{cmd: cmd, w: &in.notes}, in)
+			in.err = o.read(cmd.Context(), env, &remarks{cmd: cmd, w: &in.notes, progress: waiting}, in)
 			inputs[i] = in
 		}
 	})
@@ -179,6 +180,12 @@ func (o *sourceOptions) read(ctx context.Context, env *Env, say *remarks, in *li
 	if in.Err != nil {
 		return in.Err
 	}
+	flags := o.live.xdsFlags
+	if in.Kind == source.Unidentified {
+		if err := o.live.identifySource(ctx, env, say, &flags, in.Source); err != nil {
+			return err
+		}
+	}
 	switch in.Kind {
 	case source.Objects, source.Slices:
 		var notes diag.Notes
@@ -186,7 +193,7 @@ func (o *sourceOptions) read(ctx context.Context, env *Env, say *remarks, in *li
 		say.notesAbout(in.Arg, notes)
 		return err
 	case source.ControlPlane:
-		err = o.readServer(ctx, env, say, in)
+		err = o.readServer(ctx, env, say, flags, in)
 	case source.Running:
 		err = o.live.readClient(ctx, say, in)
 		if err == nil && o.live.wantsState && len(in.Client.State().Facts) > 0 {
@@ -201,10 +208,26 @@ func (o *sourceOptions) read(ctx context.Context, env *Env, say *remarks, in *li
 	return err
 }
 
-func (o *sourceOptions) readServer(ctx context.Context, env *Env, say *remarks, in *liveInput) error {
+// identifySource makes an address without a scheme a control plane or a running Envoy. Its name stays as it was given.
+func (o *liveOptions) identifySource(ctx context.Context, env *Env, say *remarks, flags *xdsFlags, s *source.Source) (err error) {
+	ctx, cancel := context.WithTimeout(ctx, o.timeout)
+	defer cancel()
+	if s.Ref, err = flags.identify(ctx, env, say, s.Ref); err != nil {
+		return err
+	}
+	s.Kind = source.ControlPlane
+	if s.Scheme == source.Admin {
+		proxy := flags.resolver(env).ResolveFlag(ctx, "source", s.Scheme, s.Address, s.Names)
+		s.Kind, s.Client = source.Running, proxy.Client
+		return proxy.Err
+	}
+	return nil
+}
+
+func (o *sourceOptions) readServer(ctx context.Context, env *Env, say *remarks, given xdsFlags, in *liveInput) error {
 	ctx, cancel := context.WithTimeout(ctx, o.live.timeout)
 	defer cancel()
-	flags, err := o.live.forServer(string(source.XDS), in.Ref)
+	flags, err := given.forServer(string(source.XDS), in.Ref)
 	if err != nil {
 		return err
 	}
@@ -213,7 +236,10 @@ func (o *sourceOptions) readServer(ctx context.Context, env *Env, say *remarks, 
 		return err
 	}
 	in.grpc = sub.Client == diag.GRPC
-	sub.OnSilence = newProgress(env, "").hintAtSilence
+	if say.progress != nil {
+		sub.OnSilence = say.progress.hintAtSilence
+		sub.OnWait = say.progress.note
+	}
 	check := (&xdsCheck{profile: o.profile, clientFlag: flags.flags.Lookup("client")}).newChecker(env, &sub.Options)
 	check.Off = !check.NACKs // the command validates for itself
 	in.fetched, err = sub.Fetch(ctx, func(ev *xds.Event) error {
@@ -222,7 +248,7 @@ func (o *sourceOptions) readServer(ctx context.Context, env *Env, say *remarks, 
 	})
 	silences, err := sub.Outcome(render.OneLine(in.Name), in.fetched, o.live.timeout, err)
 	if len(silences) > 0 && (in.fetched.Served == nil || silences[0].Name == "") { // otherwise a finding has the cause
-		err = hint.With(err, "likely cause: "+in.fetched.LikelyCause(silences[0]))
+		err = hint.With(err, append([]string{"likely cause: " + in.fetched.LikelyCause(silences[0])}, hint.Of(err)...)...)
 	}
 	if err != nil && (exitCodeOf(err) != exitUnanswered || in.fetched.IsEmpty()) {
 		return err

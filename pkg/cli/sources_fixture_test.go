@@ -181,7 +181,7 @@ func (s resourceSet) asServer(t *testing.T, kind serverKind) string {
 }
 
 // serveSnapshot returns the source of a go-control-plane that has a snapshot for the node "edsctl".
-func serveSnapshot(t *testing.T, snapshot *cache.Snapshot, kind serverKind) string {
+func serveSnapshot(t *testing.T, snapshot *cache.Snapshot, kind serverKind, options ...grpc.ServerOption) string {
 	t.Helper()
 	snapshots := cache.NewSnapshotCache(kind == cacheInADSMode, cache.IDHash{}, nil)
 	if err := snapshots.SetSnapshot(t.Context(), "edsctl", snapshot); err != nil {
@@ -210,7 +210,7 @@ func serveSnapshot(t *testing.T, snapshot *cache.Snapshot, kind serverKind) stri
 			}
 		}
 	}
-	rpc, handler := grpc.NewServer(), server.NewServer(t.Context(), answers, callbacks)
+	rpc, handler := grpc.NewServer(options...), server.NewServer(t.Context(), answers, callbacks)
 	if kind != onlyEDS {
 		clusterservice.RegisterClusterDiscoveryServiceServer(rpc, handler)
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 )
 
 // didYouMean returns the hint that names the candidate nearest to a word, as prefix+candidate, and no hint when none
@@ -34,6 +35,7 @@ var commandGuesses = map[string][]string{
 	"get":     {"fetch"},
 	"fmt":     {"format"},
 	"compare": {"diff"},
+	"stream":  {"watch"},
 }
 
 // suggestCommand returns the hint for a command that does not exist, if there is one.
@@ -50,6 +52,26 @@ func suggestCommand(word string, commands []string) []string {
 	return suggestAny("edsctl ", meant)
 }
 
+// transportGuesses are what people mean by other values of --transport.
+var transportGuesses = map[string]string{
+	"ads": "--service ads", "eds": "--service eds", "grpc": "--transport sotw", "stream": "--transport sotw",
+	"delta-grpc": "--transport delta", "incremental": "--transport delta", "http": "--transport rest", "json": "--transport rest",
+}
+
+// guessingEnum is an enum that knows what some wrong values mean.
+type guessingEnum struct {
+	pflag.Value
+	guesses map[string]string
+}
+
+func (e guessingEnum) Set(s string) error {
+	err := e.Value.Set(s)
+	if meant, ok := e.guesses[normalizeWord(s)]; ok && err != nil {
+		return hint.With(err, suggestAny("", []string{meant})...)
+	}
+	return err
+}
+
 // flagGuesses are what people mean by flags that do not exist. A spelling applies to the commands that have its flag,
 // and if it begins with the name of a command, only to that one.
 var flagGuesses = map[string][]string{
@@ -59,7 +81,7 @@ var flagGuesses = map[string][]string{
 	"down":   {"--fail SELECTOR", "--unreachable SELECTOR"},
 	"port": {
 		"serve --listen HOST:PORT", "--listener PORT",
-		"fetch xds://HOST:PORT", "fetch admin://HOST:PORT", "watch xds://HOST:PORT", "watch admin://HOST:PORT",
+		"fetch HOST:PORT", "watch HOST:PORT",
 		"validate xds://HOST:PORT", "validate admin://HOST:PORT", "diff admin://HOST:PORT", "why HOST:PORT", "status HOST:PORT",
 	},
 }

@@ -44,11 +44,9 @@ reconnects if the connection is lost.
 
 Ctrl-C, --for, --max-updates and --until end the watch with exit code 0.
 To gate a rollout, combine --until with --timeout, which exits 4.`,
-		Example: `  edsctl watch xds://127.0.0.1:18000/backend --plaintext
-  edsctl watch admin://127.0.0.1:9901
+		Example: `  edsctl watch 127.0.0.1:18000
   edsctl watch --bootstrap envoy.yaml -o json | jq .
-  edsctl watch backend --server 127.0.0.1:18000 --plaintext \
-    --until 'size(endpoints) >= 3' --timeout 60s`,
+  edsctl watch 127.0.0.1:18000/backend --until 'size(endpoints) >= 3' --timeout 60s`,
 		GroupID: groupLive,
 		RunE:    func(cmd *cobra.Command, args []string) error { return runWatch(cmd, env, &o, args) },
 	}
@@ -77,17 +75,14 @@ func runWatch(cmd *cobra.Command, env *Env, o *watchOptions, args []string) erro
 	if err != nil {
 		return err
 	}
-	names, err := o.takeSource(&o.xdsFlags, args)
+	names, err := o.takeSource(cmd.Context(), env, &o.xdsFlags, args)
 	if err != nil {
 		return err
 	}
 	if o.timeout > 0 && until == nil && o.maxUpdates == 0 {
 		return usageError(hint.With(errors.New("--timeout needs --until or --max-updates"), "use --for to watch for a fixed time"))
 	}
-	client, err := o.selected(cmd.Context(), env, newRemarks(env, cmd, o.verbose), &o.xdsFlags, o.record, names)
-	if err != nil {
-		return err
-	}
+	o.waitsForServer = true
 	ctx, cancel := o.limit(cmd.Context())
 	defer cancel()
 	w := &monitor.Watcher{Names: names, Until: until, MaxUpdates: o.maxUpdates}
@@ -97,9 +92,12 @@ func runWatch(cmd *cobra.Command, env *Env, o *watchOptions, args []string) erro
 			cancel()
 		}
 	}
-	if client != nil {
+	client, err := o.selected(ctx, env, out.say, &o.xdsFlags, o.record, names)
+	switch {
+	case err != nil:
+	case client != nil:
 		err = o.watchClient(ctx, env, out.say, w, client)
-	} else {
+	default:
 		err = o.watchServer(ctx, env, out.say, w)
 	}
 	switch {
@@ -147,11 +145,13 @@ func (o *watchOptions) watchServer(ctx context.Context, env *Env, say *remarks, 
 		return err
 	}
 	sub.Reconnect = true
+	if err := sub.ResolveTargets(ctx, say.note); err != nil {
+		return err
+	}
 	w.Preset = sub.Preset
-	w.Transport = sub.Transport
 	w.Checker, w.Names, w.StaticClusters = o.newChecker(env, &sub.Options), sub.FixedNames(), sub.StaticClusters
 	w.Subscriptions = sub.Proxy.Subscriptions
-	recorder, err := openRecording(ctx, o.record, sub.Options, w.Names)
+	recorder, err := recordServer(ctx, o.record, sub)
 	if err != nil {
 		return err
 	}
@@ -159,6 +159,9 @@ func (o *watchOptions) watchServer(ctx context.Context, env *Env, say *remarks, 
 	subscribe := func(handle func(*xds.Event) error) error { return sub.Watch(ctx, handle) }
 	err = w.Follow(subscribe, func(ev *xds.Event) error {
 		recordErr = cmp.Or(recordErr, recorder.Record(ev))
+		if ev.Kind == xds.Sent {
+			w.Transport = sub.Transport
+		}
 		say.event(ev)
 		sub.Proxy.Attach(ev)
 		done, nack := w.Handle(ev)
@@ -168,7 +171,7 @@ func (o *watchOptions) watchServer(ctx context.Context, env *Env, say *remarks, 
 		return nack
 	})
 	if failed, ok := errors.AsType[*xds.StreamError](err); ok {
-		err = source.ConnectionError(sub.Options, failed)
+		err = sub.Explain(failed)
 	}
 	return errors.Join(recordErr, recorder.Close(), err)
 }

@@ -153,7 +153,7 @@ func TestWatchAdmin(t *testing.T) {
 				{held: held{withEndpoints("a", 1, 1)}}, {down: true}, {down: true}, {held: held{withEndpoints("a", 2, 1)}},
 			},
 			want: []string{
-				"a  -  1 endpoint", "-  -  disconnected: HTTP status 503: away; reconnecting", "-  -  connected: ADDRESS",
+				"a  -  1 endpoint", "-  -  disconnected: /config_dump: HTTP status 503: away; reconnecting", "-  -  connected: ADDRESS",
 				"a  -  +10.0.0.1:80; 50% of the traffic moves",
 			},
 		},

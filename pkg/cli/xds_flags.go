@@ -48,8 +48,18 @@ type xdsFlags struct {
 	// besideControlPlane is set when a command reads a control plane as well as proxies. The TLS flags, headers and token
 	// are then for the control plane alone.
 	besideControlPlane bool
-	// addressLike are the names of assignments that may have been meant as the address of a source.
-	addressLike []string
+	// waitsForServer is set if a server that is not up yet is no error.
+	waitsForServer bool
+	// found is what is at the address of the server, if that was given without a scheme.
+	found *source.Found
+
+	// The remaining fields are set by options.
+
+	findsTransport     bool // no flag, preset or bootstrap has chosen one
+	hasFallenBack      bool // to plaintext
+	hasBootstrapServer bool
+	// bootstrapText is kept because --bootstrap may be a pipe.
+	bootstrapText []byte
 	// envoyBootstrap is the text of --bootstrap, unless that is a gRPC bootstrap.
 	envoyBootstrap []byte
 }
@@ -70,7 +80,8 @@ func (f *xdsFlags) bind(cmd *cobra.Command) {
 		presets = append(presets, p.Name)
 	}
 	enumVar(cmd, &f.as, "as", "", presets, "preset for a kind of client or control plane")
-	enumVar(cmd, &f.transport, "transport", string(xds.SotW), texts(xds.Transports), "xDS protocol variant")
+	enumVar(cmd, &f.transport, "transport", string(xds.SotW), texts(xds.Transports), "xDS protocol variant; if it is not given, sotw, delta and rest are tried")
+	fs.Lookup("transport").Value = guessingEnum{fs.Lookup("transport").Value, transportGuesses}
 	enumVar(cmd, &f.service, "service", string(xds.ServiceAuto), texts(xds.Services), "discovery service; auto tries the other if one is unimplemented")
 	enumVar(cmd, &f.transportVersion, "transport-version", string(xds.V3), texts(xds.TransportVersions), "API version of services and requests")
 	enumVar(cmd, &f.resourceVersion, "resource-version", string(xds.V3), texts(xds.ResourceVersions), "API version of the requested resources")
@@ -113,12 +124,21 @@ func (f *xdsFlags) bindClusterWait(cmd *cobra.Command) {
 
 // subscription resolves the flags and prints their notes. withRouting says whether listeners and routes are wanted.
 func (f *xdsFlags) subscription(ctx context.Context, env *Env, say *remarks, names []string, withRouting bool) (*source.Server, error) {
-	options, notes, err := f.options(ctx, env)
+	options, notes, err := f.options(ctx, env, say)
 	if err != nil {
 		return nil, err
 	}
 	say.notes(notes)
 	s := &source.Server{Options: options, Names: names, Preset: f.as, Proxy: source.NewProxy(options.Node, f.envoyBootstrap), SkipRouting: !withRouting}
+	s.FindsTransport = f.findsTransport
+	s.IsFirstAttempt = f.found != nil
+	s.GivesUpOnNames = f.found != nil && !f.waitsForServer && !f.flags.Changed("timeout")
+	s.SkipClusters = f.clusterWait == 0
+	s.OnFound = func(transport xds.Transport) {
+		if text := f.foundNote(options, names, transport); text != "" {
+			say.note(text)
+		}
+	}
 	s.Proxy.Subscriptions.Overrides = f.overrides()
 	s.Proxy.Subscriptions.SelectServer(options.Dial.Target)
 	say.notes(s.Prepare())
@@ -206,11 +226,12 @@ func parseNodeField(s string) (nodeField, error) {
 }
 
 // options puts flags, preset and bootstrap together, in this order of precedence. notes are what the user should know.
-func (f *xdsFlags) options(ctx context.Context, env *Env) (o xds.Options, notes []string, err error) {
+func (f *xdsFlags) options(ctx context.Context, env *Env, say *remarks) (o xds.Options, notes []string, err error) {
 	b, err := f.readBootstrap(ctx, env)
 	if err != nil {
 		return o, nil, err
 	}
+	f.hasBootstrapServer = b.Target != ""
 	b = f.withoutForeignSettings(b)
 	o = xds.Options{
 		Transport: xds.Transport(f.transport), Service: xds.Service(f.service), Ack: xds.AckMode(f.ack), RefreshDelay: f.refresh,
@@ -233,6 +254,7 @@ func (f *xdsFlags) options(ctx context.Context, env *Env) (o xds.Options, notes 
 	f.choose("transport-version", "", string(b.Version), func(s string) { o.TransportVersion = xds.Version(s) })
 	f.choose("resource-version", "", string(b.Version), func(s string) { o.ResourceVersion = xds.Version(s) })
 	f.choose("transport", string(preset.Transport), string(b.Transport), func(s string) { o.Transport = xds.Transport(s) })
+	f.findsTransport = !f.flags.Changed("transport") && preset.Transport == "" && b.Transport == "" && !b.GRPC
 	f.choose("service", string(preset.Service), string(b.Service), func(s string) { o.Service = xds.Service(s) })
 	if o.Node, err = f.node(b.Node, &preset, env); err != nil {
 		return o, nil, err
@@ -244,6 +266,9 @@ func (f *xdsFlags) options(ctx context.Context, env *Env) (o xds.Options, notes 
 		if err := f.kube.session(env).Forward(ctx, f.server, &o.Dial); err != nil {
 			return o, nil, err
 		}
+	}
+	if f.hasFallenBack, err = f.fallBackToPlaintext(ctx, say, &o); err != nil {
+		return o, nil, err
 	}
 	f.acceptPresetCertificate(&o.Dial)
 	o.Dial.RawToken, o.Dial.TokenHeader = o.Dial.RawToken || preset.RawToken, preset.TokenHeader
@@ -269,7 +294,7 @@ func (f *xdsFlags) choose(flag, preset, bootstrap string, set func(string)) {
 }
 
 func (f *xdsFlags) readBootstrap(ctx context.Context, env *Env) (*xds.Bootstrap, error) {
-	name, data := f.bootstrap, []byte(nil)
+	name, data := f.bootstrap, f.bootstrapText
 	if name == "" && f.server == "" {
 		name = env.Getenv("GRPC_XDS_BOOTSTRAP")
 		if text := env.Getenv("GRPC_XDS_BOOTSTRAP_CONFIG"); name == "" && text != "" {
@@ -284,6 +309,9 @@ func (f *xdsFlags) readBootstrap(ctx context.Context, env *Env) (*xds.Bootstrap,
 		if data, err = newFlagFiles(maxBootstrap).read(ctx, name); err != nil {
 			return nil, fmt.Errorf("read the bootstrap: %s: %w", name, err)
 		}
+	}
+	if f.bootstrap != "" {
+		f.bootstrapText = data
 	}
 	b, err := xds.ReadBootstrap(data)
 	if err != nil {
@@ -351,7 +379,7 @@ func (f *xdsFlags) dial(b *xds.Bootstrap, env *Env) (xds.Dial, error) {
 	for _, name := range []string{"HTTPS_PROXY", "https_proxy", "HTTP_PROXY", "http_proxy"} {
 		d.Secrets = append(d.Secrets, proxySecrets(env.Getenv(name))...)
 	}
-	hasTLSFlags := f.insecure || f.caCert != "" || f.cert != "" || f.key != "" || f.serverName != ""
+	hasTLSFlags := f.hasTLSFlags()
 	if source.IsKubernetes(f.server) {
 		d.Target, d.Plaintext = f.server, false
 	} else if f.server != "" {
@@ -361,7 +389,7 @@ func (f *xdsFlags) dial(b *xds.Bootstrap, env *Env) (xds.Dial, error) {
 		}
 		d.Target = target
 		d.Plaintext = b.Plaintext && subscription.Address(target) == subscription.Address(b.Target) && !hasTLSFlags
-		if plaintext != nil {
+		if plaintext != nil && f.found == nil { // a socket without a scheme may have TLS too
 			d.Plaintext = *plaintext
 		}
 	}
@@ -406,10 +434,6 @@ func withoutQueries(args []string) []string {
 // noServerError says how to name a server. notes are those about the bootstrap.
 func (f *xdsFlags) noServerError(notes []string) error {
 	how := "name it in the argument: xds://HOST:PORT"
-	if len(f.addressLike) > 0 && f.bootstrap == "" {
-		return hint.With(fmt.Errorf("no server given: %q was taken as the name of an assignment", source.RedactURL(f.addressLike[0])),
-			source.SchemeHints(f.addressLike[0])...)
-	}
 	if f.bootstrap != "" {
 		return hint.With(fmt.Errorf("no management server found in %s", f.bootstrap), append(notes, how)...)
 	}

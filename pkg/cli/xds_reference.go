@@ -19,13 +19,17 @@ func allowLockoutVar(fs *pflag.FlagSet, allow *bool) {
 
 // controlPlane returns the server that proxies are compared with. label begins an error in its address.
 func (f *xdsFlags) controlPlane(ctx context.Context, env *Env, label string, ref source.Ref, allowLockout bool) (*drift.ControlPlane, error) {
+	say := &remarks{w: env.Stderr}
 	flags, err := f.forServer(label, ref)
 	if err != nil {
 		return nil, err
 	}
-	options, _, err := flags.options(ctx, env)
+	options, _, err := flags.options(ctx, env, say)
 	if err != nil {
 		return nil, err
+	}
+	if text := flags.foundNote(options, ref.Names, ""); text != "" {
+		say.note(text)
 	}
 	if source.IsKuma(f.as, options.Node) && !allowLockout {
 		return nil, usageError(drift.ErrLockout)

@@ -25,6 +25,7 @@ type remarks struct {
 	verbose  int
 	options  render.Options
 	progress *progress // may be nil; a note clears its bar
+	address  string    // of the source, if it was given without a scheme
 }
 
 func newRemarks(env *Env, cmd *cobra.Command, verbose int) *remarks {
@@ -71,7 +72,7 @@ func (r *remarks) silence(s xds.Silence, names []string) {
 		if isCurrent(r.cmd, a) {
 			continue
 		}
-		fmt.Fprintf(r.w, "  try: %s\n", render.Printable(commandWith(r.cmd, names, a)))
+		fmt.Fprintf(r.w, "  try: %s\n", render.Printable(commandWith(r.cmd, r.address, names, a)))
 	}
 }
 
@@ -90,8 +91,11 @@ func isCurrent(cmd *cobra.Command, a xds.Attempt) bool {
 
 // commandWith is the command line as it was given, with another value of a flag, or without names. Values of headers are
 // left out.
-func commandWith(cmd *cobra.Command, names []string, a xds.Attempt) string {
+func commandWith(cmd *cobra.Command, address string, names []string, a xds.Attempt) string {
 	words := []string{cmd.CommandPath()}
+	if address != "" {
+		words = append(words, address)
+	}
 	for _, arg := range cmd.Flags().Args() {
 		if ref, ok := source.Parse(arg); ok && ref.Scheme == source.XDS {
 			words = append(words, ref.WithoutNames())

@@ -9,7 +9,14 @@ import (
 // hintAtSilence tells a person at a terminal what a server has not answered, so that they need not wait for the timeout.
 func (p *progress) hintAtSilence(text string) {
 	if p.terminal {
-		p.finish()
-		fmt.Fprintf(p.w, "note: %s\n", render.OneLine(text))
+		p.note(text)
 	}
+}
+
+// note prints a note at once. It is safe for concurrent use.
+func (p *progress) note(text string) {
+	p.finish()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	_, _ = fmt.Fprintf(p.w, "note: %s\n", render.OneLine(text))
 }

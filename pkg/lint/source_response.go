@@ -141,9 +141,13 @@ func (d *delivery) body() {
 }
 
 func (d *delivery) count() {
+	hint := "if a control plane streams these assignments, pass --source sotw"
+	if d.c.Source == eds.FromREST {
+		hint = "make the server return only the assignment that the request's resource_names asks for"
+	}
 	d.report(diag.Problem{Rule: "eds-resource-count", Path: root(), Envoy: EnvoySays(d.wrongCount()),
 		Message: fmt.Sprintf("an EDS file or REST response must contain exactly one assignment; found %d", d.r.Count),
-		Hint:    "if a control plane streams these assignments, pass --source sotw"})
+		Hint:    hint})
 }
 
 // names follows the resource to the watch with its name, and then into the cluster.

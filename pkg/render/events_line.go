@@ -53,6 +53,8 @@ func eventText(ev *xds.Event) string {
 	switch ev.Kind {
 	case xds.Opened:
 		return "open " + ev.Method
+	case xds.Resumed:
+		return "reconnected"
 	case xds.Sent:
 		return sentText(ev, kind)
 	case xds.Received:

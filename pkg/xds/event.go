@@ -3,6 +3,7 @@ package xds
 import (
 	"errors"
 	"fmt"
+	"net/url"
 	"time"
 
 	"google.golang.org/grpc/codes"
@@ -22,6 +23,7 @@ const (
 	Received Kind = "response" // a response came: Message and all that was read out of it
 	Expired  Kind = "expired"  // the TTL of Names ran out
 	Stalled  Kind = "stalled"  // Names have waited for their first assignment, or for one after a change of their cluster, in vain
+	Resumed  Kind = "resumed"  // after a failure, a new stream has stayed open or a round of polls has succeeded
 	Closed   Kind = "close"    // a stream ended: Err, Retry
 	Note     Kind = "note"     // something to tell the user: Text
 )
@@ -92,13 +94,16 @@ type Resource struct {
 	TTL       time.Duration // 0: none
 	Heartbeat bool          // no body and the version that is held: only the timer is restarted
 	Asked     bool          // its name is subscribed
-	Inline    bool          // of a running Envoy: the assignment of a cluster without EDS, which no control plane has sent
+	Inline    bool          // the assignment of a cluster without EDS
 	Passed    bool          // the name occurs twice, and this is not the copy that the client keeps
 	// Assignment is the decoded resource, nil for a heartbeat and for a type that is none.
 	Assignment *eds.Resource
 	// Broken stands for a resource without an assignment, for what there is to report of it; nil when there is one. Of a
 	// heartbeat it means nothing.
 	Broken *eds.Resource
+	// FromJSON is a cluster, listener or route configuration of a REST response as it would be read from a file. It has the
+	// problems that Any cannot show, such as unknown fields.
+	FromJSON *eds.Resource
 	// Err says why the body could not be decoded.
 	Err error
 }
@@ -147,7 +152,11 @@ type StreamError struct {
 
 func (e *StreamError) Error() string {
 	if e.HTTP != 0 {
-		return fmt.Sprintf("HTTP status %d: %s", e.HTTP, e.Text)
+		text := fmt.Sprintf("HTTP status %d: %s", e.HTTP, e.Text)
+		if u, err := url.Parse(e.Method); err == nil && u.Path != "" {
+			return u.Path + ": " + text
+		}
+		return text
 	}
 	if e.Code == codes.OK {
 		return "the server closed the stream"

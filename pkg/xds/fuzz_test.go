@@ -102,14 +102,16 @@ func FuzzCSDS(f *testing.F) {
 	})
 }
 
-// FuzzREST decodes any reply to a poll, as assignments and as clusters.
+// FuzzREST decodes any reply to a poll, as each type.
 func FuzzREST(f *testing.F) {
 	f.Add([]byte(`{"version_info":"1","resources":[{"@type":"` + AssignmentURL(V3) + `","cluster_name":"a"},null,{}]}`))
 	f.Add([]byte(`{"resources":{"@type":"` + ClusterURL(V2) + `","name":"a","type":"eds"}}`))
-	assignments := newLoader(Options{}, eds.FromREST, false, eds.JSON, eds.ShapeResponse)
+	f.Add([]byte(`{"resources":[{"@type":"` + routesURL + `","name":"a","virtual_hosts":[{"domain":"*"}]}]}`))
+	o := Options{Transport: REST}.withDefaults()
+	assignments := newLoader(o, eds.FromREST, false, eds.JSON, eds.ShapeResponse)
 	f.Fuzz(func(_ *testing.T, data []byte) {
-		for _, loader := range []*eds.Loader{assignments, nil} {
-			if reply, err := parseREST("", data, loader); err == nil {
+		for _, typeURL := range []string{AssignmentURL(V3), ClusterURL(V3), listenerURL, routesURL} {
+			if reply, err := parseREST("", data, newRESTReader(o, typeURL, false)); err == nil {
 				reply.response().decode(assignments)
 			}
 		}

@@ -10,6 +10,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	subs "github.com/edsctl/edsctl/pkg/internal/model/subscription"
 )
 
 // clusterLookup holds the clusters of a client that subscribes to assignments by name (see Options.ClusterWait). They
@@ -17,6 +18,7 @@ import (
 type clusterLookup struct {
 	names    map[string]bool
 	clusters map[string]Cluster // those that use one of the names, by cluster name
+	inline   map[string]bool    // the names that belong to clusters without EDS
 	answered bool               // a CDS response has arrived
 }
 
@@ -25,17 +27,21 @@ func newClusterLookup(o Options, names []string) *clusterLookup {
 	if o.ClusterWait <= 0 || len(names) == 0 {
 		return nil
 	}
-	return &clusterLookup{names: setOf(names), clusters: map[string]Cluster{}}
+	return &clusterLookup{names: setOf(names), clusters: map[string]Cluster{}, inline: map[string]bool{}}
 }
 
 // pending reports whether clusters are wanted and none have arrived yet.
 func (l *clusterLookup) pending() bool { return l != nil && !l.answered }
+
+// isInline reports whether a name needs no assignment, because it is that of a cluster which has its hosts.
+func (l *clusterLookup) isInline(name string) bool { return l != nil && l.inline[name] }
 
 // update applies a CDS response and returns its clusters.
 func (l *clusterLookup) update(r *response) []Cluster {
 	l.answered = true
 	if !r.delta {
 		clear(l.clusters)
+		clear(l.inline)
 	}
 	var all []Cluster
 	for _, item := range r.items {
@@ -47,6 +53,9 @@ func (l *clusterLookup) update(r *response) []Cluster {
 		delete(l.clusters, c.Name)
 		if l.names[c.Service] {
 			l.clusters[c.Name] = c
+		}
+		if l.names[c.Name] {
+			l.inline[c.Name] = subs.HasInlineHosts(c.Message)
 		}
 	}
 	for _, name := range r.removed {

@@ -58,11 +58,7 @@ func newPoller(o Options, names []string, fn func(*Event) error) *poller {
 		o: o, names: names, follow: o.followsClusters(names), fn: fn, lookup: newClusterLookup(o, names), byName: map[string]*pollState{},
 		eds: pollState{typeURL: AssignmentURL(o.ResourceVersion)}, cds: pollState{typeURL: ClusterURL(o.ResourceVersion)},
 	}
-	source := eds.FromSotW
-	if o.Transport == REST {
-		source = eds.FromREST
-	}
-	p.loader = newLoader(o, source, p.follow, "", "")
+	p.loader = newLoader(o, o.pollSource(), p.follow, "", "")
 	if p.follow {
 		p.clusters = newWarming(o.FetchTimeout, o.Subscriptions, o.Now())
 	} else if len(names) == 0 {
@@ -71,10 +67,24 @@ func newPoller(o Options, names []string, fn func(*Event) error) *poller {
 	return p
 }
 
+// pollSource says by which rules polled assignments are judged. The list of all of them is not a response that Envoy gets, and
+// so may have any number.
+func (o Options) pollSource() eds.Source {
+	if o.Transport == REST && !o.Subscriptions.WantsAllAssignments() {
+		return eds.FromREST
+	}
+	return eds.FromSotW
+}
+
 func (p *poller) run(ctx context.Context) error {
 	wait := &backoff{rand: p.o.Rand}
+	hasFailed := false
 	for {
 		err := p.round(ctx)
+		if err == nil && hasFailed {
+			err = p.reporter(p.edsPath)(&Event{Kind: Resumed})
+		}
+		hasFailed = err != nil
 		delay := p.o.RefreshDelay + time.Duration(p.o.Rand.Int64N(int64(p.o.RefreshDelay)))
 		switch cause, stop := splitStop(err); {
 		case stop:
@@ -145,7 +155,7 @@ func (p *poller) round(ctx context.Context) error {
 // pollAssignments asks for all names. Over REST each has its own request, and an HTTP error concerns that name only,
 // unless all names get one.
 func (p *poller) pollAssignments(ctx context.Context) error {
-	if p.o.Transport != REST {
+	if p.o.Transport != REST || p.o.Subscriptions.WantsAllAssignments() {
 		return p.exchange(ctx, p.edsPath, &p.eds, p.names)
 	}
 	failures := map[string]*StreamError{}
@@ -158,14 +168,16 @@ func (p *poller) pollAssignments(ctx context.Context) error {
 		var failed *StreamError
 		switch err := p.exchange(ctx, p.edsPath, state, []string{name}); {
 		case errors.As(err, &failed) && failed.HTTP != 0:
-			failures[name] = failed
+			if p.o.isFetch || !p.lookup.isInline(name) {
+				failures[name] = failed
+			}
 		case err != nil:
 			return err
 		default:
 			state.failure = 0
 		}
 	}
-	if len(failures) == len(p.byName) {
+	if len(failures) > 0 && len(failures) == len(p.byName) {
 		return failures[p.names[0]]
 	}
 	return p.reportFailures(failures)
@@ -250,8 +262,9 @@ func (p *poller) receive(r *response, state *pollState, names []string, report f
 	}
 	ev := &Event{Kind: Received, TypeURL: r.typeURL, Version: r.version, Nonce: r.nonce, ControlPlane: r.controlPlane, Message: r.message, Errors: r.errors}
 	asked := setOf(names)
+	asksForAll := isCDS || p.o.Subscriptions.WantsAllAssignments()
 	for i := range r.items {
-		r.items[i].Asked = isCDS || asked[r.items[i].Name]
+		r.items[i].Asked = asksForAll || asked[r.items[i].Name]
 	}
 	markPassed(r.items, p.o.Client)
 	ev.Resources = r.items

@@ -50,7 +50,8 @@ func TestHintsFitThePreset(t *testing.T) {
 		"envoy-gateway": `Envoy Gateway has no Gateway "ns/gw"`, "kuma": `Kuma has no Dataplane "n"`,
 	} {
 		got := NewTracker([]string{"typo"}).Explain(o, preset)[0]
-		if !strings.HasPrefix(got.Cause, `the server has no assignment named "typo"; or `+want) || got.Try[0] != withoutNames {
+		namesBoth := strings.HasPrefix(got.Cause, want) && strings.HasSuffix(got.Cause, `; or the server has no assignment named "typo"`)
+		if !namesBoth || got.Try[len(got.Try)-1] != withoutNames {
 			t.Errorf("--as %q: %+v", preset, got)
 		}
 	}

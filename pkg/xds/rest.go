@@ -2,7 +2,6 @@ package xds
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"crypto/tls"
 	"encoding/json"
@@ -17,9 +16,7 @@ import (
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/protobuf/encoding/protojson"
-	"google.golang.org/protobuf/proto"
 
-	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
 )
 
@@ -32,21 +29,21 @@ func watchREST(ctx context.Context, o Options, names []string, fn func(*Event) e
 	}
 	defer client.CloseIdleConnections()
 	p := newPoller(o, names, fn)
-	prefix := base + "/" + namesOf(o.TransportVersion).rest
-	p.edsPath, p.cdsPath = prefix+"/discovery:endpoints", prefix+"/discovery:clusters"
-	loader := newLoader(o, eds.FromREST, p.follow, eds.JSON, eds.ShapeResponse)
+	p.edsPath, p.cdsPath = o.restURL(base, p.eds.typeURL), o.restURL(base, p.cds.typeURL)
+	readers := map[string]restReader{p.edsPath: newRESTReader(o, p.eds.typeURL, p.follow), p.cdsPath: newRESTReader(o, p.cds.typeURL, p.follow)}
 	p.ask = func(ctx context.Context, url string, req *discoveryv3.DiscoveryRequest) (*response, error) {
-		as := loader
-		if url == p.cdsPath {
-			as = nil
-		}
-		answer, err := o.Dial.post(ctx, client, url, req, as)
+		answer, err := o.Dial.post(ctx, client, url, req, readers[url])
 		if answer == nil {
 			return nil, err
 		}
 		return answer.response(), nil
 	}
 	return p.run(ctx)
+}
+
+// restURL returns the URL at which a type is polled.
+func (o Options) restURL(base, typeURL string) string {
+	return base + "/" + namesOf(o.TransportVersion).rest + "/discovery:" + strings.ToLower(pluralOf(typeURL))
 }
 
 // httpClient returns a client for the target, and the prefix of its URLs.
@@ -107,8 +104,8 @@ func (d *Dial) addHeaders(ctx context.Context, h http.Header) error {
 	return nil
 }
 
-// post makes one poll. It returns nil without an error when nothing changed. The loader is for the assignments in the answer.
-func (d *Dial) post(ctx context.Context, client *http.Client, url string, req *discoveryv3.DiscoveryRequest, loader *eds.Loader) (*body, error) {
+// post makes one poll. It returns nil without an error when nothing changed.
+func (d *Dial) post(ctx context.Context, client *http.Client, url string, req *discoveryv3.DiscoveryRequest, reader restReader) (*body, error) {
 	asked, err := requestJSON(req)
 	if err != nil {
 		return nil, err
@@ -146,91 +143,7 @@ func (d *Dial) post(ctx context.Context, client *http.Client, url string, req *d
 	case resp.StatusCode != http.StatusOK:
 		return nil, &StreamError{Method: url, Code: codes.Unknown, HTTP: resp.StatusCode, Text: d.statusText(resp, data)}
 	}
-	return d.secrets.parseBody(url, data, loader)
-}
-
-// body is the answer to a poll: the response as far as it could be read, and its assignments as Envoy reads their text, by
-// index, for what is wrong with that.
-type body struct {
-	*discoveryv3.DiscoveryResponse
-	loaded map[int]*eds.Resource
-}
-
-func (b *body) response() *response {
-	r := fromSotW(b.DiscoveryResponse)
-	r.loaded = b.loaded
-	for i, res := range b.loaded {
-		if item := &r.items[i]; item.Name == "" && res.Kind() == eds.KindAssignment {
-			item.Name = res.Name // of a body without "@type" there is no message
-		}
-	}
-	return r
-}
-
-// parseREST decodes the body of a successful poll with the decoder for files, because protojson rejects some of what
-// Envoy accepts. The loader is for assignments; it is nil for a response with clusters.
-func parseREST(url string, data []byte, loader *eds.Loader) (*body, error) {
-	invalid := func(reason string) error {
-		return &StreamError{Method: url, Code: codes.Internal, Text: "the reply is not a DiscoveryResponse in JSON: " + reason}
-	}
-	if !bytes.HasPrefix(bytes.TrimSpace(data), []byte("{")) {
-		return nil, invalid("expected an object")
-	}
-	isCDS := loader == nil
-	if isCDS {
-		loader = eds.NewLoader(eds.Options{Format: eds.JSON, Shape: eds.ShapeCDS})
-	}
-	out := &body{&discoveryv3.DiscoveryResponse{}, map[int]*eds.Resource{}}
-	problems, err := loader.Unmarshal(data, out.DiscoveryResponse)
-	if err != nil {
-		return nil, invalid(err.Error())
-	}
-	if proto.Size(out.DiscoveryResponse) == 0 && hasOnlyForeignFields(data) {
-		return nil, invalid("it has none of the expected fields")
-	}
-	// Load also reads older API versions, and keeps the findings of each assignment.
-	reported := false // problems become findings of an assignment
-	for _, r := range loader.Load("response", data, true).Resources {
-		if r.Response == nil || r.Response.Index >= len(out.Resources) {
-			continue
-		}
-		var m proto.Message
-		switch {
-		case isCDS && r.Cluster != nil:
-			m = r.Cluster.Message
-		case !isCDS:
-			if out.loaded[r.Response.Index] = r; r.Kind() == eds.KindAssignment {
-				m, reported = r.Original, true
-			}
-		}
-		packed := out.Resources[r.Response.Index]
-		packed.TypeUrl = cmp.Or(packed.TypeUrl, r.Response.AnyURL)
-		if m != nil && !isWrapper(packed.TypeUrl) {
-			if packed.Value, err = proto.Marshal(m); err != nil {
-				return nil, invalid(err.Error())
-			}
-		}
-	}
-	for _, p := range problems {
-		// A custom build of Envoy may know more types. The message is left out because it may quote a credential.
-		if !reported && p.Rule != "any-type-unknown" {
-			return nil, invalid(fmt.Sprintf("line %d, column %d: invalid value for %s [%s]", p.Span.Start.Line, p.Span.Start.Column, p.Path, p.Rule))
-		}
-	}
-	return out, nil
-}
-
-// hasOnlyForeignFields tells the JSON of some other service from an empty response.
-func hasOnlyForeignFields(data []byte) bool {
-	var object map[string]json.RawMessage
-	_ = json.Unmarshal(data, &object) // the syntax has been checked
-	fields := (&discoveryv3.DiscoveryResponse{}).ProtoReflect().Descriptor().Fields()
-	for key := range object {
-		if fields.ByTextName(key) != nil || fields.ByJSONName(key) != nil {
-			return false
-		}
-	}
-	return len(object) > 0
+	return d.secrets.parseBody(url, data, reader)
 }
 
 // statusText is what a server says beside an HTTP status, in one short line.

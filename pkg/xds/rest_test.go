@@ -62,7 +62,7 @@ func TestRESTTranscripts(t *testing.T) {
 					if len(body) == 0 || string(body) == "null" {
 						body = []byte(e.Text)
 					}
-					resp, err := parseREST("", body, nil)
+					resp, err := parseREST("", body, newRESTReader(Options{}, ClusterURL(V3), false))
 					if err != nil {
 						continue
 					}
@@ -112,7 +112,7 @@ func TestParseRESTAsEnvoy(t *testing.T) {
 	t.Parallel()
 	const lower = `{"version_info":"5","resources":[{"@type":"type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment","clusterName":"a",` +
 		`"endpoints":[{"lbEndpoints":[{"endpoint":{"address":{"socketAddress":{"address":"127.0.0.1","portValue":80}}},"healthStatus":"draining"}]}]}]}`
-	resp, err := parseREST("", []byte(lower), newLoader(Options{}, eds.FromREST, false, eds.JSON, eds.ShapeResponse))
+	resp, err := parseREST("", []byte(lower), newRESTReader(Options{Transport: REST}.withDefaults(), AssignmentURL(V3), false))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -132,7 +132,7 @@ func TestParseRESTClusters(t *testing.T) {
 			`"filters": {"typed_config": {"@type": "type.googleapis.com/example.Custom", "x": 1}}`,
 		} {
 			text := fmt.Sprintf(`{"resources": [{"@type": %q, "name": "a", "type": "eds", "eds_cluster_config": {"eds_config": {"ads": {}}}, %s}]}`, ClusterURL(version), fields)
-			reply, err := parseREST("", []byte(text), nil)
+			reply, err := parseREST("", []byte(text), newRESTReader(Options{}, ClusterURL(V3), false))
 			if err != nil {
 				t.Fatalf("%s: %v", text, err)
 			}
@@ -155,7 +155,7 @@ func TestRESTErrorForOneName(t *testing.T) {
 	})))
 	o.Transport, o.ClusterWait = REST, time.Hour
 	tr, err := fetchAll(t, o, "zz", "a")
-	if diff := cmp.Diff(map[string]string{"a": "127.0.0.1", "zz": "zz: Unknown: HTTP status 404: unknown"}, summary(tr)); diff != "" || err != nil {
+	if diff := cmp.Diff(map[string]string{"a": "127.0.0.1", "zz": "zz: Unknown: /v3/discovery:endpoints: HTTP status 404: unknown"}, summary(tr)); diff != "" || err != nil {
 		t.Errorf("%v (-want +got):\n%s", err, diff)
 	}
 	if _, err := fetchAll(t, o, "yy", "zz"); !isStreamError(err) {

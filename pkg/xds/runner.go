@@ -180,6 +180,11 @@ func (r *runner) wait() time.Duration {
 			next = at
 		}
 	}
+	for _, l := range r.uniqueLinks() {
+		if !l.checkAt.IsZero() && (next.IsZero() || l.checkAt.Before(next)) {
+			next = l.checkAt
+		}
+	}
 	for _, n := range r.nacks {
 		if n.held != nil && (next.IsZero() || n.at.Before(next)) {
 			next = n.at
@@ -211,6 +216,9 @@ func (r *runner) reopen(ctx context.Context) error {
 			r.backoff[m.name] = &backoff{rand: r.o.Rand}
 		}
 		l := &link{id: int(r.o.opened.Add(1)), method: m.name, types: m.types}
+		if !r.retry[m.name].IsZero() {
+			l.checkAt = r.o.Now().Add(resumeCheck)
+		}
 		if err := openLink(ctx, r.conn, &r.o.Dial, l, r.session.delta, r.inbox); err != nil {
 			return err
 		}
@@ -277,10 +285,34 @@ func (r *runner) tick(ctx context.Context) error {
 			return err
 		}
 	}
+	if err := r.reportResumed(now); err != nil {
+		return err
+	}
 	if err := r.sendHeld(ctx, now); err != nil {
 		return err
 	}
 	return r.sendAll(ctx)
+}
+
+// resumeCheck is how long a new stream must stay open to show that the server has accepted it.
+const resumeCheck = 500 * time.Millisecond
+
+// reportResumed reports the new streams that have stayed open. A server sends nothing on them if the client is up to date.
+func (r *runner) reportResumed(now time.Time) error {
+	for _, l := range r.uniqueLinks() {
+		switch {
+		case l.checkAt.IsZero() || now.Before(l.checkAt):
+		case l.wasOpen:
+			l.checkAt = time.Time{}
+			if err := r.fn(&Event{Kind: Resumed, Time: now, Stream: l.id, Method: l.method}); err != nil {
+				return err
+			}
+		default:
+			l.wasOpen = l.isOpen.Load()
+			l.checkAt = now.Add(resumeCheck)
+		}
+	}
+	return nil
 }
 
 func (r *runner) handle(ctx context.Context, in incoming) error {

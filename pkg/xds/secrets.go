@@ -10,7 +10,6 @@ import (
 	"google.golang.org/genproto/googleapis/rpc/status"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 )
 
@@ -175,13 +174,13 @@ func textsOf(m proto.Message) (t told) {
 }
 
 // parseBody is parseREST, with an error that quotes no secret: what it quotes may be cut off in the midst of one.
-func (s *secrets) parseBody(url string, data []byte, loader *eds.Loader) (*body, error) {
-	out, err := parseREST(url, data, loader)
+func (s *secrets) parseBody(url string, data []byte, reader restReader) (*body, error) {
+	out, err := parseREST(url, data, reader)
 	if err == nil {
 		return out, nil
 	}
 	if safe := []byte(s.hide(string(data))); !bytes.Equal(safe, data) {
-		if _, again := parseREST(url, safe, loader); again != nil {
+		if _, again := parseREST(url, safe, reader); again != nil {
 			err = again
 		}
 	}

@@ -259,8 +259,8 @@ func (t *Tracker) noNamedAssignment(o Options, preset, name string, adsMode bool
 	if t.Responses > 0 { // the clusters arrived, so the server knows the node
 		return cause, try
 	}
-	node, more := unknownNode(o.Node, preset)
-	return cause + "; or " + node, append(try, more...)
+	node, first := unknownNode(o.Node, preset)
+	return node + "; or " + cause, append(first, try...)
 }
 
 // withoutDump is the text of a refusal without the cluster that Envoy prints before it, line by line.

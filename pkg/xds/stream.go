@@ -5,6 +5,8 @@ import (
 	"errors"
 	"io"
 	"strings"
+	"sync/atomic"
+	"time"
 
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	"google.golang.org/grpc"
@@ -24,6 +26,10 @@ type link struct {
 	outbox chan proto.Message
 	cancel context.CancelFunc
 	done   chan struct{} // closed when both goroutines have ended
+
+	isOpen  atomic.Bool // the connection has taken the stream
+	wasOpen bool        // at the last check
+	checkAt time.Time   // when to check whether a stream that replaces another has stayed open; zero: never
 }
 
 // incoming is a message or the end of a stream.
@@ -79,6 +85,7 @@ func openLink(ctx context.Context, conn *grpc.ClientConn, d *Dial, l *link, delt
 			return
 		}
 		at.reach(ready)
+		l.isOpen.Store(true)
 		sent := make(chan struct{})
 		go func() {
 			defer close(sent)
@@ -133,6 +140,9 @@ func receiveOne(stream grpc.ClientStream, delta bool) (*response, error) {
 func streamError(method string, err error) error {
 	if err == nil || errors.Is(err, io.EOF) {
 		return nil
+	}
+	if isStreamError(err) { // of a poll
+		return err
 	}
 	st := status.Convert(err)
 	text := st.Message()

@@ -10,12 +10,13 @@ import (
 	"google.golang.org/grpc/connectivity"
 )
 
-// Subscriber requests v3 listeners, route configurations, clusters and assignments over state of the world or delta, and
-// returns them undecoded. It uses one ADS stream, or with ServiceEDS one stream for each type. It does not reconnect, and is
-// not safe for concurrent use.
+// Subscriber requests v3 listeners, route configurations, clusters and assignments over state of the world, delta or REST, and
+// returns them undecoded. It uses one ADS stream, or with ServiceEDS one stream for each type. It does not reconnect or poll
+// twice, and is not safe for concurrent use.
 type Subscriber struct {
 	options       Options
-	conn          *grpc.ClientConn
+	conn          *grpc.ClientConn // nil for REST
+	polls         *polls           // nil for streams
 	session       *session
 	subscriptions map[string]subscription // by type URL
 	links         map[string]*link        // by method
@@ -27,36 +28,44 @@ type Subscriber struct {
 func NewSubscriber(ctx context.Context, opts Options) (*Subscriber, error) {
 	opts.Subscriptions = opts.defaultSubscriptions()
 	o := opts.withDefaults()
-	isStreamed := o.Transport == SotW || o.Transport == Delta
-	if !isStreamed || o.TransportVersion != V3 || o.ResourceVersion != V3 {
-		return nil, fmt.Errorf("edsctl requests them only over %s or %s with API v3", SotW, Delta)
+	if o.Transport == Unary || o.TransportVersion != V3 || o.ResourceVersion != V3 {
+		return nil, fmt.Errorf("edsctl requests them only over %s, %s or %s with API v3", SotW, Delta, REST)
 	}
 	o.Dial.secrets = newSecrets(&o.Dial)
-	conn, err := o.Dial.connect(ctx)
+	s := &Subscriber{
+		options: o, session: newSession(o, nil, o.Service != ServiceEDS), subscriptions: map[string]subscription{},
+		links: map[string]*link{}, ended: map[string]error{}, inbox: make(chan incoming),
+	}
+	var err error
+	if o.Transport == REST {
+		s.polls, err = newPolls(ctx, o, s.inbox)
+	} else if s.conn, err = o.Dial.connect(ctx); err == nil {
+		s.conn.Connect()
+		s.conn.WaitForStateChange(ctx, connectivity.Idle)
+		s.conn.WaitForStateChange(ctx, connectivity.Connecting)
+	}
 	if err != nil {
 		return nil, o.Dial.secrets.hideError(err)
 	}
-	conn.Connect()
-	conn.WaitForStateChange(ctx, connectivity.Idle)
-	conn.WaitForStateChange(ctx, connectivity.Connecting)
-	return &Subscriber{
-		options: o, conn: conn, session: newSession(o, nil, o.Service != ServiceEDS), subscriptions: map[string]subscription{},
-		links: map[string]*link{}, ended: map[string]error{}, inbox: make(chan incoming),
-	}, nil
+	return s, nil
 }
 
 // Request subscribes to resources of a type, or to all of them if there are no names. A later request for the same type must
 // include the earlier names. A stream lasts until the context of its first request ends.
 func (s *Subscriber) Request(ctx context.Context, typeURL string, names []string) error {
+	if s.subscriptions[typeURL] == nil {
+		s.subscriptions[typeURL] = s.session.subscription(typeURL, len(names) == 0)
+	}
+	if s.polls != nil {
+		s.polls.start(ctx, typeURL, names)
+		return nil
+	}
 	if method := s.method(typeURL); s.links[method] == nil {
 		l := &link{id: firstStream, method: method}
 		if err := openLink(ctx, s.conn, &s.options.Dial, l, s.session.delta, s.inbox); err != nil {
 			return s.options.Dial.secrets.hideError(err)
 		}
 		s.links[method] = l
-	}
-	if s.subscriptions[typeURL] == nil {
-		s.subscriptions[typeURL] = s.session.subscription(typeURL, len(names) == 0)
 	}
 	subscribe(s.subscriptions[typeURL], names)
 	s.send(ctx, typeURL)
@@ -92,6 +101,10 @@ func (s *Subscriber) Receive(ctx context.Context, typeURL string) (*Event, error
 
 // Close ends the streams and the connection.
 func (s *Subscriber) Close() {
+	if s.polls != nil {
+		s.polls.close()
+		return
+	}
 	for _, l := range s.links {
 		l.cancel()
 		<-l.done
@@ -101,6 +114,9 @@ func (s *Subscriber) Close() {
 
 func (s *Subscriber) send(ctx context.Context, typeURL string) {
 	l := s.links[s.method(typeURL)]
+	if l == nil { // a poll is not acknowledged
+		return
+	}
 	s.session.flush(s.subscriptions[typeURL])
 	for _, out := range s.session.drain() {
 		select {
@@ -111,17 +127,17 @@ func (s *Subscriber) send(ctx context.Context, typeURL string) {
 }
 
 func (s *Subscriber) method(typeURL string) string {
+	if s.polls != nil {
+		return s.options.restURL(s.polls.base, typeURL)
+	}
 	v3 := namesOf(V3)
 	service, resources := v3.adsService, "AggregatedResources"
-	switch s.session.streamOf(typeURL) {
-	case typePrefix + "envoy.config.listener.v3.Listener":
-		service, resources = "envoy.service.listener.v3.ListenerDiscoveryService", "Listeners"
-	case typePrefix + "envoy.config.route.v3.RouteConfiguration":
-		service, resources = "envoy.service.route.v3.RouteDiscoveryService", "Routes"
-	case ClusterURL(V3):
-		service, resources = v3.cdsService, "Clusters"
-	case AssignmentURL(V3):
-		service, resources = v3.edsService, "Endpoints"
+	own := map[string]string{
+		listenerURL: "envoy.service.listener.v3.ListenerDiscoveryService", routesURL: "envoy.service.route.v3.RouteDiscoveryService",
+		ClusterURL(V3): v3.cdsService, AssignmentURL(V3): v3.edsService,
+	}[s.session.streamOf(typeURL)]
+	if own != "" {
+		service, resources = own, pluralOf(typeURL)
 	}
 	if s.session.delta {
 		return "/" + service + "/Delta" + resources

@@ -1,5 +1,7 @@
 package xds
 
+import "github.com/edsctl/edsctl/pkg/eds"
+
 // Version is an API version as spelt on the wire. Transport (method names, node) and resource (type URLs) have one each.
 type Version string
 
@@ -67,6 +69,26 @@ func AssignmentURL(v Version) string { return typePrefix + namesOf(v).assignment
 
 // ClusterURL is the type URL of a Cluster in a version.
 func ClusterURL(v Version) string { return typePrefix + namesOf(v).cluster }
+
+// The type URLs of listeners and route configurations.
+const (
+	listenerURL = typePrefix + "envoy.config.listener.v3.Listener"
+	routesURL   = typePrefix + "envoy.config.route.v3.RouteConfiguration"
+)
+
+// pluralOf returns the word for a type in gRPC methods and REST paths.
+func pluralOf(typeURL string) string {
+	_, isCluster := eds.ClusterVersionOfURL(typeURL)
+	switch {
+	case typeURL == listenerURL:
+		return "Listeners"
+	case typeURL == routesURL:
+		return "Routes"
+	case isCluster:
+		return "Clusters"
+	}
+	return "Endpoints"
+}
 
 // resourceURLs are the type URLs of the Resource wrapper.
 const (

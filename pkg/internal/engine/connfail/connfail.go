@@ -40,16 +40,37 @@ func (f Failure) has(parts ...string) bool {
 	return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(f.Text, part) })
 }
 
+// isSilent reports a timeout. The second text is how gRPC ends an attempt that takes too long.
+func (f Failure) isSilent() bool {
+	return f.has(NoAnswer, "use of closed network connection", "context deadline exceeded", "i/o timeout", "TLS handshake timeout")
+}
+
+// isClosed reports that the server ended the connection without a reply.
+func (f Failure) isClosed() bool {
+	reset := f.has("connection reset", "broken pipe", "forcibly closed by the remote host", "Connection reset")
+	// net/http describes a reply differently if it arrives before the request has been written.
+	isClosedPoll := f.REST && (f.Text == "EOF" || f.has("server closed idle connection"))
+	return reset || isClosedPoll || f.has(InPreface, InHandshake+": EOF")
+}
+
+// isPlainHTTP reports that a gRPC client has met another kind of HTTP server.
+func (f Failure) isPlainHTTP() bool {
+	return f.HTTP == 0 && !f.REST && f.has("looked like an HTTP/1.1 header", "malformed HTTP response", "unexpected HTTP status code",
+		"unexpected content-type", "frame too large", "missing selected ALPN property", "no application protocol")
+}
+
+// MayBeREST reports whether the failure of a gRPC stream is one that a REST server would cause.
+func (f Failure) MayBeREST() bool {
+	return f.isPlainHTTP() || f.isClosed() && !f.isSilent() && !f.has(InHandshake, "tls: ")
+}
+
 // Explain returns the cause, or "" if it is unknown, and the remedy for a connection to a management server.
 func (f Failure) Explain() (code Code, cause, hint string) {
 	has := f.has
-	// The second is how gRPC ends an attempt that takes too long.
-	silent := has(NoAnswer, "use of closed network connection", "context deadline exceeded", "i/o timeout", "TLS handshake timeout")
+	silent := f.isSilent()
 	// Windows has its own words for these errors, and so has Wine.
 	refused := has("connection refused", "actively refused it", "Connection refused")
-	reset := has("connection reset", "broken pipe", "forcibly closed by the remote host", "Connection reset")
-	// net/http describes a reply differently if it arrives before the request has been written.
-	closed := reset || has(InPreface) || f.REST && (f.Text == "EOF" || has("server closed idle connection"))
+	closed := f.isClosed()
 	unsolicited := has("readLoopPeekFailLocked") && !closed && !has("tls: ")
 	useTLS := "remove --plaintext"
 	if f.REST {
@@ -57,7 +78,7 @@ func (f Failure) Explain() (code Code, cause, hint string) {
 	}
 	const giveCertificate = "give it with --cert and --key"
 	switch {
-	case has("looked like an HTTP/1.1 header", "malformed HTTP response", "unexpected HTTP status code", "frame too large") && f.HTTP == 0 && !f.REST:
+	case f.isPlainHTTP():
 		return WrongProtocol, "the server speaks HTTP/1, not gRPC", "use --transport rest, or the server's gRPC port"
 	case has(`malformed HTTP response "\x15\x03`, "Client sent an HTTP request to an HTTPS server"): // an alert of TLS, or Go's words for it
 		return NeedsTLS, "the server requires TLS", useTLS
@@ -87,6 +108,8 @@ func (f Failure) Explain() (code Code, cause, hint string) {
 		return Refused, "nothing is listening at that address", ""
 	case closed && f.Plaintext:
 		return NeedsTLS, "the server closed the connection immediately: it may require TLS", useTLS
+	case closed && has(InHandshake):
+		return NeedsCertificate, "the server closed the connection during the TLS handshake", "if it has no TLS, add --plaintext; if it requires a client certificate, " + giveCertificate
 	case closed:
 		return NeedsCertificate, "the server closed the connection immediately: it may require a client certificate", giveCertificate
 	case has("no such host", "produced zero addresses"):

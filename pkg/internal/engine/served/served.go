@@ -3,6 +3,7 @@
 package served
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 
@@ -15,6 +16,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 )
 
 // Type is the type URL of a resource.
@@ -52,6 +54,7 @@ type Resource struct {
 	Name, Version string
 	Any           *anypb.Any
 	Message       proto.Message // nil if Any cannot be decoded
+	FromJSON      *eds.Resource // see xds.Resource
 }
 
 // Decode returns the resource that was sent under a name.
@@ -90,6 +93,8 @@ type Set struct {
 	Missing     []Missing
 	// Shadowed has a problem for each cluster that is left out because a static one with other endpoints has its name.
 	Shadowed map[string]diag.Problem
+	// Unrequested are the clusters that the routes of a bootstrap need, although it asks no server for clusters.
+	Unrequested []string
 }
 
 // File links the set with its assignments and with the client's bootstrap, which may be nil.
@@ -98,6 +103,7 @@ func (s *Set) File(loader *eds.Loader, name string, bootstrap *eds.Bootstrap, as
 		Listeners: bodies(s.Listeners), Routes: bodies(s.Routes), Clusters: bodies(s.Clusters), Assignments: assignments, Bootstrap: bootstrap,
 	})
 	f.AllClusters = s.AllClusters
+	s.addJSONProblems(f)
 	report := func(t Type, resource string, p diag.Problem) {
 		c := eds.ReportedConfig(name, resource, p)
 		c.Entry.Shape = eds.ShapeResponse // the source is not a running Envoy
@@ -110,7 +116,63 @@ func (s *Set) File(loader *eds.Loader, name string, bootstrap *eds.Bootstrap, as
 	for _, cluster := range slices.Sorted(maps.Keys(s.Shadowed)) {
 		report(Clusters, cluster, s.Shadowed[cluster])
 	}
+	for _, cluster := range s.Unrequested {
+		report(Clusters, cluster, diag.Problem{
+			Rule: "route-cluster-unknown", Message: fmt.Sprintf("the bootstrap's routes lead to cluster %q, which it does not define", cluster),
+			Hint: subscription.AddCDS, MissingCluster: cluster, Envoy: diag.Override{Effect: new(diag.Drop), Stage: "-"},
+		})
+	}
 	return f
+}
+
+// addJSONProblems gives the resources that came as JSON the problems of their text, in place of those of the decoded message.
+func (s *Set) addJSONProblems(f *eds.File) {
+	clusters, listeners, routes := fromJSON(s.Clusters), fromJSON(s.Listeners), fromJSON(s.Routes)
+	take := func(r, read *eds.Resource) {
+		r.Problems = withoutSpans(slices.Concat(read.Around, read.Problems))
+		r.Unreadable = read.Unreadable
+	}
+	for _, r := range f.Resources {
+		if r.Cluster == nil || clusters[r.Cluster.Message.GetName()] == nil {
+			continue
+		}
+		read := clusters[r.Cluster.Message.GetName()]
+		r.Cluster.Problems = withoutSpans(read.Cluster.Problems)
+		r.Cluster.Unreadable = read.Cluster.Unreadable
+		if r.Shape == eds.ShapeCDS { // otherwise it is an assignment from EDS
+			take(r, read)
+		}
+	}
+	for _, c := range f.Configs {
+		read := routes[c.Entry.Name]
+		if _, isListener := c.Message.(*listenerv3.Listener); isListener {
+			read = listeners[c.Entry.Name]
+		}
+		if read != nil {
+			duplicateName := slices.DeleteFunc(c.Entry.Problems, func(p diag.Problem) bool { return p.Rule != "config-file-invalid" })
+			take(c.Entry, read)
+			c.Entry.Problems = append(c.Entry.Problems, duplicateName...)
+		}
+	}
+}
+
+func fromJSON(resources []Resource) map[string]*eds.Resource {
+	byName := map[string]*eds.Resource{}
+	for _, r := range resources {
+		if r.FromJSON != nil {
+			byName[r.Name] = r.FromJSON
+		}
+	}
+	return byName
+}
+
+// withoutSpans removes positions, which refer to a reply that the user does not see.
+func withoutSpans(problems []diag.Problem) []diag.Problem {
+	problems = slices.Clone(problems)
+	for i := range problems {
+		problems[i].Span = diag.Span{}
+	}
+	return problems
 }
 
 func bodies(resources []Resource) []*anypb.Any {

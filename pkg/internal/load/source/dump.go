@@ -161,9 +161,12 @@ func AlignClusters(a, b *eds.Resource) {
 		return
 	}
 	both := []*eds.Resource{a, b}
-	trim := reduce
+	var trim func(*clusterv3.Cluster) *clusterv3.Cluster
 	switch {
-	case slices.ContainsFunc(both, isReduced):
+	case isReduced(a):
+		trim = reduceLike(b.Cluster.Message)
+	case isReduced(b):
+		trim = reduceLike(a.Cluster.Message)
 	case slices.ContainsFunc(both, IsInFullDump):
 		trim = AsInFullDump
 	case slices.ContainsFunc(both, isRedacted):
@@ -176,6 +179,18 @@ func AlignClusters(a, b *eds.Resource) {
 		cluster.Message = trim(cluster.Message)
 		cluster.Message.LoadAssignment = r.Cluster.Message.GetLoadAssignment()
 		r.Cluster = &cluster
+	}
+}
+
+// reduceLike is reduce with the source of endpoints that another cluster has. ConfigDump does not keep the source, and ADS
+// in its place would be an error beside a bootstrap without ADS.
+func reduceLike(other *clusterv3.Cluster) func(*clusterv3.Cluster) *clusterv3.Cluster {
+	return func(c *clusterv3.Cluster) *clusterv3.Cluster {
+		reduced := reduce(c)
+		if config := other.GetEdsClusterConfig(); config != nil && reduced.EdsClusterConfig != nil {
+			reduced.EdsClusterConfig.EdsConfig = config.GetEdsConfig()
+		}
+		return reduced
 	}
 }
 

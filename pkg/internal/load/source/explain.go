@@ -74,6 +74,25 @@ func ConnectionError(o xds.Options, failed *xds.StreamError) error {
 	return explained(o.Dial.Target, failed, cause, hints)
 }
 
+// Explain is ConnectionError for a server that may have answered before, which rules out its TLS settings as the cause.
+func (s *Server) Explain(failed *xds.StreamError) error {
+	if s.hasAnswered.Load() && failed.Code == codes.Unavailable {
+		return explained(s.Dial.Target, failed, "the server answered, and then became unavailable", nil)
+	}
+	return ConnectionError(s.Options, failed)
+}
+
+const nodeHint = "most servers answer only nodes that they know; pass the proxy's --bootstrap FILE, or its --node-id"
+
+func (s *Server) silentNode() string {
+	return fmt.Sprintf("%s accepted the stream, but sent nothing for the node %q", s.Dial.Target, s.Node.GetId())
+}
+
+// silentEDSError is for a server that refuses CDS, and does not answer a request for all assignments.
+func (s *Server) silentEDSError() error {
+	return hint.With(errors.New(s.silentNode()), nodeHint, "it has no CDS, so it may need the names of the assignments: HOST:PORT/NAME")
+}
+
 // explained puts what a server says and what it means into one line.
 func explained(target string, failed *xds.StreamError, cause string, hints []string) error {
 	text := escape.Text(strings.Join(strings.Fields(failed.Error()), " "))

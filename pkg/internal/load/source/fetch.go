@@ -47,11 +47,21 @@ type Fetched struct {
 	Refusals map[served.Type]*xds.StreamError
 	// Absent explains, by name, the assignments that this server was asked for in vain.
 	Absent map[string]served.Missing
+	// Inline are those of the assignments that came inside their clusters.
+	Inline []xds.Resource
 	// NotTargets explains the names that were tried as gRPC targets in vain, and then requested as assignments.
 	NotTargets []served.Missing
 
 	isNamed        bool // the user chose the assignments
 	lacksListeners bool // the client waits for them, and the time ran out
+	endedEarly     bool // the server evidently lacks the names that were still awaited
+}
+
+func newFetched() Fetched {
+	return Fetched{
+		Snapshot: &Snapshot{Unread: map[served.Type]string{}}, Tracker: xds.NewTracker(nil), Versions: map[served.Type]string{},
+		Refusals: map[served.Type]*xds.StreamError{}, Absent: map[string]served.Missing{},
+	}
 }
 
 // LikelyCause explains a silence. For a name that may be a gRPC target, the server's list of listeners says most.
@@ -64,7 +74,7 @@ func (f *Fetched) LikelyCause(silence xds.Silence) string {
 	switch m := f.Absent[silence.Name]; {
 	case m.Withheld && f.isNamed:
 		return served.Missing{Type: m.Type, Name: m.Name, Others: m.Others, Withheld: true}.Problem().Message
-	case m.Withheld, !m.Silent && len(m.Others) > 0:
+	case m.Withheld, !m.Silent && len(m.Others) > 0, !m.Silent && m.Why != nil && f.Tracker.Responses == 0: // other streams show more
 		return m.Why.Message + "; " + m.Why.Fix
 	case m.Silent:
 		return m.Why.Message
@@ -99,84 +109,126 @@ func (s *Snapshot) unreadNoun(t served.Type) string {
 	return t.Noun() + "s"
 }
 
-// fetch is one run of Server.Fetch.
+// fetch is one attempt of Server.Fetch.
 type fetch struct {
 	Fetched
 	server   *Server
 	list     *subscription.List
 	onEvent  handler
+	onWait   func(text string) // see Server.OnWait
 	set      *served.Set
 	requests *requests
 	awaited  atomic.Value // names the type that was requested last, apart from assignments
 	onStall  func()       // if set, it is called when assignments are slow
 
-	mu      sync.Mutex    // guards the fields below
-	latency time.Duration // of the first response
-	service xds.Service   // that sent it
+	mu       sync.Mutex    // guards the fields below
+	latency  time.Duration // of the first response
+	service  xds.Service   // that sent it
+	clusters reply
+	// hasSought is set once the clusters have been requested for the sake of a missing name.
+	hasSought bool
 }
 
 // Fetch asks for what the client would ask for, except secrets. The result has what arrived even if there is an error, which
 // is one of xds.Fetch. onEvent sees the events of xds.Fetch.
-func (s *Server) Fetch(ctx context.Context, onEvent handler) (*Fetched, error) {
-	f := &fetch{server: s, list: s.Proxy.Subscriptions, onEvent: onEvent, set: &served.Set{}, requests: newRequests()}
-	f.Fetched = Fetched{
-		Snapshot: &Snapshot{Unread: map[served.Type]string{}}, Tracker: xds.NewTracker(nil), Versions: map[served.Type]string{},
-		Refusals: map[served.Type]*xds.StreamError{}, Absent: map[string]served.Missing{},
-	}
+func (s *Server) Fetch(ctx context.Context, onEvent handler) (fetched *Fetched, err error) {
+	var output sync.Mutex // timers write notes too
+	err = s.withTransport(onEvent, func(onEvent handler) error {
+		f := &fetch{server: s, list: s.Proxy.Subscriptions, set: &served.Set{}, requests: newRequests()}
+		f.onEvent = func(ev *xds.Event) error {
+			output.Lock()
+			defer output.Unlock()
+			return onEvent(ev)
+		}
+		f.onWait = func(text string) {
+			output.Lock()
+			defer output.Unlock()
+			if s.OnWait != nil {
+				s.OnWait(text)
+			} else if s.OnSilence != nil {
+				s.OnSilence(text)
+			}
+		}
+		fetched = &f.Fetched
+		return f.fetch(ctx)
+	})
+	return fetched, err
+}
+
+func (f *fetch) fetch(ctx context.Context) (err error) {
+	s := f.server
+	f.Fetched = newFetched()
+	f.Loading.EnvoyVersion = s.EnvoyVersion
 	defer f.reportSilence()()
-	var err error
 	isGRPC := s.Client == diag.GRPC
-	s.limitStreams()
-	followed := isGRPC && !s.SkipRouting && f.followTargets(ctx)
+	mayNameTargets := s.IsGRPCNode && len(s.Names) > 0
+	followed := isGRPC && (!s.SkipRouting || mayNameTargets) && f.followTargets(ctx)
 	switch {
 	case followed:
 		err = f.targetAssignments(ctx)
 	case len(s.Names) > 0:
 		f.isNamed = true
-		err = f.endpoints(ctx, s.Names)
+		err = f.named(ctx)
 	case isGRPC || s.SkipRouting:
 		err = f.clustersAndAssignments(ctx)
 	default:
 		err = f.everything(ctx)
 	}
-	if err == nil || errors.Is(err, context.DeadlineExceeded) {
+	f.Assignments = append(FromTracker(f.Tracker).Assignments, f.Assignments...)
+	if err == nil || errors.Is(err, context.DeadlineExceeded) || f.isNamed && lacksPath(err) {
 		f.explainAssignments(ctx)
 	}
-	f.Assignments = FromTracker(f.Tracker).Assignments
 	f.proxy = s.Proxy
 	if !f.isNamed {
 		f.Served = f.set
 	}
-	f.Loading.EnvoyVersion = s.EnvoyVersion
 	if followed {
 		names := f.set.AssignmentNames()
 		f.Assignments = slices.DeleteFunc(f.Assignments, func(h Held) bool { return !slices.Contains(names, h.Name) })
 	}
+	if !f.isNamed {
+		f.dropUnrequested()
+	}
 	if errors.Is(ctx.Err(), context.Canceled) {
 		err = ctx.Err()
 	}
-	return &f.Fetched, err
+	return err
 }
 
-// reportSilence calls OnSilence in due time, unless its result is called first.
+// dropUnrequested removes the clusters that the routes of a bootstrap without CDS need, because the proxy never gets them.
+func (f *fetch) dropUnrequested() {
+	names := f.server.unrequested
+	if len(names) == 0 {
+		return
+	}
+	f.set.Clusters = slices.DeleteFunc(f.set.Clusters, func(r served.Resource) bool { return slices.Contains(names, r.Name) })
+	f.Assignments = slices.DeleteFunc(f.Assignments, func(h Held) bool { return slices.Contains(names, cmp.Or(h.ClusterName(), h.Name)) })
+	f.set.Unrequested = names
+}
+
+// reportSilence says in due time what is being waited for, unless its result is called first.
 func (f *fetch) reportSilence() (cancel func()) {
 	s := f.server
-	if s.OnSilence == nil {
-		return func() {}
-	}
 	cause := xds.NewTracker(nil).Explain(s.Options, s.Preset)[0].Cause
+	done := make(chan struct{})
 	timer := time.AfterFunc(silenceAfter, func() {
+		defer close(done)
 		names, _ := f.requests.pending()
 		switch what, isAwaited := f.awaited.Load().(string); {
+		case !s.hasAnswered.Load() && !isAwaited:
+			f.onWait("no answer yet; likely cause: " + cause + "; --node-id or --bootstrap sets the node")
+		case s.OnSilence == nil:
 		case len(names) > 0:
 			s.OnSilence(fmt.Sprintf("still waiting for %s: %s", escape.Count(len(names), "assignment"), phrase.QuotedList(names, phrase.Few)))
 		case isAwaited:
 			s.OnSilence("still waiting for " + what)
-		default:
-			s.OnSilence("no answer yet; likely cause: " + cause + "; --node-id or --bootstrap sets the node")
 		}
 	})
-	return func() { timer.Stop() }
+	return func() {
+		if !timer.Stop() {
+			<-done
+		}
+	}
 }
 
 // everything asks for all four types. Listeners and routes have their own stream, so that a server which fails on them still
@@ -213,26 +265,30 @@ func (f *fetch) clustersAndAssignments(ctx context.Context) error {
 	if !l.Asks(l.Clusters) && len(l.Names(l.Assignments)) == 0 {
 		return nil
 	}
-	var clusters reply
-	onEvent := func(ev *xds.Event) error {
-		if ev.Kind == xds.Received && ev.IsCDS() {
-			clusters.add(served.Clusters, ev)
-			f.Versions[served.Clusters] = ev.Version
-		}
-		return f.onEvent(ev)
-	}
-	ask := func(ctx context.Context, onEvent handler) error { return f.run(ctx, f.server.Options, nil, onEvent) }
 	isOwed := l.IsOwed(l.Clusters)
-	whyNot, err := f.server.tryClusters(ctx, onEvent, ask)
-	if whyNot != "" {
+	var withoutClusters *xds.Options
+	var whyNot string
+	err := f.run(ctx, f.server.Options, func(ctx context.Context, onEvent handler) (*xds.Tracker, error) {
+		search := &clusterSearch{server: f.server, onEvent: onEvent}
+		search.ask = func(ctx context.Context, o xds.Options, onEvent handler) (*xds.Tracker, error) {
+			return xds.Fetch(ctx, o, nil, onEvent)
+		}
+		search.onGiveUp = func(o xds.Options, why string) { withoutClusters, whyNot = &o, why }
+		return search.run(ctx)
+	})
+	if withoutClusters != nil {
+		f.server.dropClusters(*withoutClusters)
 		f.Unread[served.Clusters] = whyNot
 		if isOwed {
 			f.set.Missing = append(f.set.Missing, served.Missing{Type: served.Clusters, Silent: true})
 		}
-		return ask(ctx, onEvent)
+		return err
+	}
+	if f.clusters.answered {
+		f.Versions[served.Clusters] = f.clusters.version
 	}
 	f.Clusters = f.Tracker.Clusters()
-	f.addClusters(clusters)
+	f.addClusters(f.clusters)
 	return err
 }
 
@@ -253,7 +309,14 @@ func (f *fetch) addClusters(r reply) {
 
 // endpoints asks for the named assignments with their clusters, or for those of all clusters.
 func (f *fetch) endpoints(ctx context.Context, names []string) error {
-	return f.run(ctx, f.server.Options, names, f.onEvent)
+	return f.runFetch(ctx, f.server.Options, names)
+}
+
+func (f *fetch) runFetch(ctx context.Context, o xds.Options, names []string) error {
+	o.Subscriptions = f.list
+	return f.run(ctx, o, func(ctx context.Context, onEvent handler) (*xds.Tracker, error) {
+		return xds.Fetch(ctx, o, names, onEvent)
+	})
 }
 
 // assignments asks for assignments whose clusters are known.
@@ -266,25 +329,24 @@ func (f *fetch) assignments(ctx context.Context, names []string) error {
 		o.Service = xds.ServiceADS
 	}
 	o.ClusterWait = 0
-	return f.run(ctx, o, names, f.onEvent)
+	return f.runFetch(ctx, o, names)
 }
 
-// run calls xds.Fetch.
-func (f *fetch) run(ctx context.Context, o xds.Options, names []string, onEvent handler) (err error) {
-	o.Subscriptions = f.list
+// run calls ask, and looks for the reason if assignments are slow.
+func (f *fetch) run(ctx context.Context, o xds.Options, ask func(context.Context, handler) (*xds.Tracker, error)) (err error) {
 	ctx, stop := context.WithCancelCause(ctx)
 	var listing sync.WaitGroup
 	defer listing.Wait()
 	defer stop(nil)
 	listing.Go(func() { f.listIfSlow(ctx, stop, o) })
 	start := time.Now()
-	f.Tracker, err = xds.Fetch(ctx, o, names, func(ev *xds.Event) error {
+	f.Tracker, err = ask(ctx, func(ev *xds.Event) error {
 		if ev.Kind == xds.Received {
 			f.noteResponse(ev, time.Since(start))
 		}
 		f.requests.add(ev)
 		f.server.Proxy.Attach(ev)
-		return onEvent(ev)
+		return f.onEvent(ev)
 	})
 	if errors.Is(err, context.Canceled) {
 		return context.Cause(ctx)
@@ -306,16 +368,27 @@ func (f *fetch) listIfSlow(ctx context.Context, stop context.CancelCauseFunc, o 
 	if f.onStall != nil {
 		f.onStall()
 	}
+	listed := make(chan struct{})
+	var seeking sync.WaitGroup
+	defer seeking.Wait()
+	if f.isNamed {
+		seeking.Go(func() { f.seekNames(ctx, stop, listed) })
+	}
 	r.list(ctx, o, names[0], lastChance)
+	close(listed)
 	if f.server.IsRunning && !slices.ContainsFunc(r.awaitStall(ctx, lastChance), r.mayCome) {
 		stop(context.DeadlineExceeded)
 	}
 }
 
-// noteResponse records how long the first response took, and which service sent it.
+// noteResponse records the clusters, how long the first response took, and which service sent it.
 func (f *fetch) noteResponse(ev *xds.Event, latency time.Duration) {
+	f.server.hasAnswered.Store(true)
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	if ev.IsCDS() {
+		f.clusters.add(served.Clusters, ev)
+	}
 	if f.service != "" {
 		return
 	}
@@ -348,6 +421,8 @@ func (f *fetch) record(t served.Type, r *reply) {
 	failed, _ := errors.AsType[*xds.StreamError](r.err)
 	f.Refusals[t] = cmp.Or(f.Refusals[t], failed)
 	switch {
+	case lacksPath(r.err):
+		f.Unread[t] = fmt.Sprintf("the server answers %s with HTTP status %d", failed.Method, failed.HTTP)
 	case failed != nil && failed.Code == codes.Unimplemented:
 		f.Unread[t] = "the server does not have that service"
 	case r.err != nil:

@@ -28,6 +28,7 @@ type requests struct {
 	streams   map[int]*request
 	responses int
 	listed    []string // the sorted names of all the server's assignments, if it lists them
+	hasListed bool     // it has been asked for them
 }
 
 // request is what one stream has asked for.
@@ -35,6 +36,7 @@ type request struct {
 	names      []string
 	isADS      bool
 	isDelta    bool
+	isOpened   bool
 	isAnswered bool
 }
 
@@ -49,6 +51,8 @@ func (r *requests) add(ev *xds.Event) {
 		r.streams[ev.Stream] = &request{isADS: strings.Contains(ev.Method, "Aggregated"), isDelta: strings.Contains(ev.Method, "/Delta")}
 	}
 	switch stream := r.streams[ev.Stream]; {
+	case ev.Kind == xds.Opened:
+		stream.isOpened = true
 	case ev.IsCDS():
 	case ev.Kind == xds.Sent && len(ev.Names) > 0:
 		stream.names = ev.Names
@@ -58,7 +62,9 @@ func (r *requests) add(ev *xds.Event) {
 			}
 		}
 	case ev.Kind == xds.Received:
-		r.responses++
+		if stream.isOpened { // polls are repeated whether or not anything has changed
+			r.responses++
+		}
 		stream.isAnswered = true
 		for _, item := range ev.Resources {
 			if item.Asked {
@@ -97,7 +103,8 @@ func (r *requests) list(ctx context.Context, o xds.Options, name string, patienc
 	if r.of(name).isADS {
 		o.Service = xds.ServiceADS
 	}
-	r.listed = listAssignments(ctx, o, patience)
+	r.listed = served.Names(newRequester(o, patience).list(ctx, served.Assignments).resources)
+	r.hasListed = true
 }
 
 // of returns the request for a pending name, or the zero value.
@@ -150,33 +157,46 @@ func without(names, others []string) []string {
 // explainAssignments records why each subscription to an assignment has none.
 func (f *fetch) explainAssignments(ctx context.Context) {
 	t, r := f.Tracker, f.requests
-	absent := slices.DeleteFunc(slices.Clone(t.Names()), func(name string) bool { return t.Answer(name) != nil && t.Answer(name).Resource != nil })
-	if len(absent) > 0 && r.listed == nil && ctx.Err() == nil {
+	absent := slices.DeleteFunc(f.absentNames(), f.isInline)
+	if len(absent) > 0 && !r.hasListed && ctx.Err() == nil {
 		r.list(ctx, f.server.Options, absent[0], minPatience)
 	}
 	if len(f.server.Names) == 0 {
 		absent = without(absent, f.skipOtherServers(absent))
 	}
+	if len(r.listed) > 0 {
+		f.server.hasAnswered.Store(true)
+	}
 	if len(absent) == 0 {
 		return
 	}
+	var used, inline []string // they show what the user may have meant
+	if f.isNamed {
+		used, inline = clusterNames(f.clusters.resources)
+	}
 	unused := without(slices.Compact(slices.Sorted(slices.Values(slices.Concat(r.listed, t.Strangers)))), t.Names())
+	others := without(slices.Compact(slices.Sorted(slices.Values(slices.Concat(unused, used, inline)))), t.Names())
 	causes := map[string]string{}
 	for _, silence := range t.Explain(f.server.Options, f.server.Preset) {
 		causes[silence.Name] = silence.Cause
 	}
 	for _, name := range absent {
-		m := served.Missing{Type: served.Assignments, Name: name, Others: nearestFirst(name, unused), Silent: true}
+		m := served.Missing{Type: served.Assignments, Name: name, Others: NearestFirst(name, others), Silent: true}
+		if f.isNamed {
+			m.Others = f.similarNames(name, others)
+		}
+		isUnused := f.isNamed && f.clusters.answered && !slices.Contains(used, name)
 		switch a, asked := t.Answer(name), r.of(name); {
 		case a != nil && a.Error != nil && a.Error.Code == codes.Unimplemented:
 			m.Why = delivery.Unimplemented("EDS")
 		case a != nil && a.Error != nil && a.Error.Code != codes.NotFound:
 			m.Why = delivery.Unanswered(fmt.Sprintf("the server returned %s: %s", a.Error.Code, a.Error.Message))
-		case a != nil, !r.isListed(name) && (len(r.listed) > 0 || asked.isAnswered):
+		case a != nil, !r.isListed(name) && (len(r.listed) > 0 || asked.isAnswered || isUnused):
 			m.Silent = false
 			m.Why = delivery.NoAssignment(name, m.Others)
 		case r.isWithheld(name):
 			m.Withheld = true
+			m.Others = NearestFirst(name, unused)
 			m.Why = delivery.Withheld(unused)
 			if len(asked.names) < len(t.Names()) {
 				m.Why = delivery.WithheldFromOwnStream()
@@ -191,8 +211,8 @@ func (f *fetch) explainAssignments(ctx context.Context) {
 	}
 }
 
-// nearestFirst moves the name that is most like a given one to the front.
-func nearestFirst(name string, others []string) []string {
+// NearestFirst moves the name that is most like a given one to the front.
+func NearestFirst(name string, others []string) []string {
 	if near, ok := diag.Nearest(name, others); ok {
 		return append([]string{near}, without(others, []string{near})...)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
+	"github.com/edsctl/edsctl/pkg/internal/model/clusterref"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -60,6 +61,21 @@ func NewProxy(node *corev3.Node, envoyBootstrap []byte) *Proxy {
 		maps.Copy(b.Assignments, withoutHosts)
 	}
 	return p
+}
+
+// undefinedClusters returns the clusters to which the static listeners of a bootstrap without CDS lead, and which it lacks.
+func (p *Proxy) undefinedClusters() (names []string) {
+	if p.config == nil || p.bootstrap.HasCDS {
+		return nil
+	}
+	for _, l := range p.bootstrap.Message.GetStaticResources().GetListeners() {
+		for _, ref := range clusterref.Within(l) {
+			if ref.Use == clusterref.Route && !p.Subscriptions.IsStatic(ref.Cluster) && !slices.Contains(names, ref.Cluster) {
+				names = append(names, ref.Cluster)
+			}
+		}
+	}
+	return names
 }
 
 // Attach gives the assignments of a response the proxy's context.

@@ -36,8 +36,10 @@ var (
 	// kubernetesPort matches k8s://NAMESPACE/KIND/NAME:PORT, followed by names.
 	kubernetesPort = regexp.MustCompile(`^(k8s://[^/?]+/[a-z]+/([^/?]+:\d+))(?:/(.*))?$`)
 	// unixSocket matches a socket followed by names. Both may contain slashes, so the extension separates them.
-	unixSocket  = regexp.MustCompile(`^(unix:.*?\.sock(?:et)?)/(.*)$`)
-	bareAddress = regexp.MustCompile(`^(unix:.+|[^/\\]+:\d+)$`)
+	unixSocket = regexp.MustCompile(`^(unix:.*?\.sock(?:et)?)/(.*)$`)
+	// hostPortOrSocket is stricter than bareAddress, because many names of assignments end in a port.
+	hostPortOrSocket = regexp.MustCompile(`^(unix:.+|([\w.-]+|\[[\w:.%]+\]):\d{1,5})$`)
+	bareAddress      = regexp.MustCompile(`^(unix:.+|[^/\\]+:\d+)$`)
 )
 
 // Parse parses SCHEME://ADDRESS[/NAME[,NAME...]], or an http or https URL of an admin interface. It returns false
@@ -57,17 +59,32 @@ func Parse(arg string) (Ref, bool) {
 		if !ok {
 			continue
 		}
-		address, names, _ := strings.Cut(rest, "/")
+		address, names := cutNames(rest)
 		if m := kubectlProxy.FindStringSubmatch(rest); m != nil && scheme == Admin {
 			address, names = "http://"+m[1], m[2]
-		} else if m := unixSocket.FindStringSubmatch(rest); m != nil {
-			address, names = m[1], m[2]
-		} else if address == "unix:" {
-			address, names = rest, ""
 		}
 		return Ref{Arg: arg, Scheme: scheme, Address: address, Names: SplitNames(names)}, true
 	}
 	return Ref{}, false
+}
+
+// ParseBare parses HOST:PORT[/NAME[,NAME...]], or unix:PATH likewise. The result has no scheme.
+func ParseBare(arg string) (Ref, bool) {
+	address, names := cutNames(arg)
+	return Ref{Arg: arg, Address: address, Names: SplitNames(names), Bare: true}, hostPortOrSocket.MatchString(address)
+}
+
+// IsLoopback reports whether the address is HOST:PORT on this machine.
+func (r Ref) IsLoopback() bool { return isLoopback(r.Address) }
+
+func cutNames(s string) (address, names string) {
+	if m := unixSocket.FindStringSubmatch(s); m != nil {
+		return m[1], m[2]
+	}
+	if address, names, _ = strings.Cut(s, "/"); address == "unix:" {
+		return s, ""
+	}
+	return address, names
 }
 
 // SplitNames returns the distinct names in a comma-separated list.
@@ -110,7 +127,7 @@ func SchemeHints(address string) []string {
 
 // WithoutNames returns the argument that names all assignments of a management server.
 func (r Ref) WithoutNames() string {
-	if IsKubernetes(r.Address) {
+	if IsKubernetes(r.Address) || r.Bare {
 		return r.Address
 	}
 	return string(r.Scheme) + r.Address

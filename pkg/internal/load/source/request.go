@@ -43,7 +43,7 @@ func (r *reply) add(t served.Type, ev *xds.Event) {
 	hasBody := map[string]bool{} // false for a heartbeat
 	for _, item := range ev.Resources {
 		if hasBody[item.Name] = item.Any != nil; item.Any != nil {
-			sent = append(sent, served.Decode(t, item.Name, item.Version, item.Any))
+			sent = append(sent, decode(t, item))
 		}
 	}
 	isPartial := ev.IsDelta() || t == served.Routes
@@ -55,6 +55,12 @@ func (r *reply) add(t served.Type, ev *xds.Event) {
 	})
 	r.resources = append(kept, sent...)
 	slices.SortStableFunc(r.resources, func(a, b served.Resource) int { return strings.Compare(a.Name, b.Name) })
+}
+
+func decode(t served.Type, item xds.Resource) served.Resource {
+	r := served.Decode(t, item.Name, item.Version, item.Any)
+	r.FromJSON = item.FromJSON
+	return r
 }
 
 // settles reports whether the server has said of each name whether it exists.

@@ -27,6 +27,7 @@ const (
 	ControlPlane             // the response of a management server
 	Objects                  // the Kubernetes objects that istiod translates
 	Slices                   // EndpointSlices
+	Unidentified             // a loopback address without a scheme; see Identify
 )
 
 // Source is one thing to read. An argument that selects several pods yields a Source for each.
@@ -87,7 +88,8 @@ type Resolver struct {
 	Dial    func(Ref) (xds.Dial, error)
 	Cluster Cluster
 	Pods    PodsAs
-	// BareAddresses makes HOST:PORT and unix:PATH name an admin interface, unless a file has that name.
+	// BareAddresses makes HOST:PORT and unix:PATH name an admin interface, unless a file has that name. Otherwise only
+	// a loopback address is a source, because the arguments may be the names of a stranger's files.
 	BareAddresses bool
 }
 
@@ -118,6 +120,9 @@ func (r Resolver) resolve(ctx context.Context, arg string) []*Source {
 		s.Ref = Ref{Arg: arg, Scheme: Admin, Address: arg, Bare: true}
 		s.Name = string(Admin) + arg
 		return r.running(ctx, s, "source")
+	case !isLive && !r.BareAddresses && isLoopbackSource(arg):
+		s.Ref, _ = ParseBare(arg)
+		s.Kind = Unidentified
 	case !isLive && IsBareAddress(arg): // it may as well be FILE:LINE, so it is not contacted
 		s.Arg = arg
 		s.Err = hint.With(fmt.Errorf("%s: no such file or directory", RedactURL(arg)), SchemeHints(arg)...)
@@ -133,6 +138,12 @@ func (r Resolver) resolve(ctx context.Context, arg string) []*Source {
 		return r.running(ctx, s, string(ref.Scheme))
 	}
 	return []*Source{s}
+}
+
+// isLoopbackSource reports whether an argument is a loopback address, and neither it nor that address is the name of a file.
+func isLoopbackSource(arg string) bool {
+	ref, isBare := ParseBare(arg)
+	return isBare && ref.IsLoopback() && IsBareAddress(ref.Address)
 }
 
 // ResolveFlag returns the one client that the value of a flag such as --admin names.
@@ -175,7 +186,7 @@ func (r Resolver) clients(ctx context.Context, s *Source, label string) (clients
 	if err != nil {
 		return nil, nil, err
 	}
-	d.Plaintext = d.CACert == "" && d.Cert == "" && !d.Insecure && d.ServerName == ""
+	d.Plaintext = !HasTLSSettings(d)
 	c := Client{Name: s.Name, Kind: diag.Envoy, Names: s.Names, Dial: d}
 	if s.Scheme == CSDS {
 		c.Kind = diag.GRPC

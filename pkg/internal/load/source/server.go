@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
@@ -26,6 +28,12 @@ type Server struct {
 	Names  []string // empty for the assignments of all clusters
 	Preset string
 	Proxy  *Proxy
+	// FindsTransport is set if nothing has chosen the transport, so that others are tried if the server refuses the first.
+	FindsTransport bool
+	// OnFound, if set, is called once, with the transport that the server speaks, or with "" if it has refused all.
+	OnFound func(xds.Transport)
+	// IsFirstAttempt is set if the user has given only an address. A server that lists assignments then has less time for clusters.
+	IsFirstAttempt bool
 
 	// The remaining fields apply to Fetch only.
 
@@ -34,8 +42,17 @@ type Server struct {
 	SkipRouting bool     // listeners and routes are not requested
 	// IsRunning is set if the client is a running proxy, whose state shows what it has waited for in vain.
 	IsRunning bool
+	// SkipClusters keeps the clusters from being requested for the sake of a missing name.
+	SkipClusters bool
+	// GivesUpOnNames ends the wait once the server evidently lacks the names that have not come.
+	GivesUpOnNames bool
 	// OnSilence, if set, is told after two seconds what is still being waited for.
 	OnSilence func(text string)
+	// OnWait, if set, is told instead if the wait is probably in vain, because of the node or a name.
+	OnWait func(text string)
+
+	unrequested []string // the clusters that the routes of a bootstrap without CDS need
+	hasAnswered atomic.Bool
 }
 
 // Prepare completes the list of subscriptions for a client that is not running. If the bootstrap leaves the clusters unknown,
@@ -55,6 +72,9 @@ func (s *Server) Prepare() (notes []string) {
 			notes = append(notes, "the bootstrap has no cds_config, so Envoy does not ask for this server's clusters or their assignments")
 		}
 		l.Clusters = subscription.Assume("")
+		if !s.SkipRouting {
+			s.unrequested = s.Proxy.undefinedClusters()
+		}
 	}
 	return notes
 }
@@ -86,10 +106,14 @@ func (s *Server) Skipped(f *Fetched, withClusters bool) diag.Notes {
 	if _, answered := f.Versions[served.Listeners]; answered && s.Client == diag.Envoy && len(f.Served.Listeners) == 0 {
 		add("no-listeners", "the server has no listeners for this node")
 	}
+	isShown := map[string]bool{}
+	for _, a := range f.Inline {
+		isShown[a.Name] = true
+	}
 	for _, c := range t.Clusters() {
 		switch e, _ := subscription.OfCluster(c.Message); {
 		case len(s.Names) > 0, l.OtherServer(e) != "", l.IsStatic(c.Name): // see Notes and Set.Shadowed
-		case coversClusters && eds.ClusterType(c.Message) != eds.TypeEDS: // it is part of the result
+		case coversClusters && eds.ClusterType(c.Message) != eds.TypeEDS, isShown[c.Name]: // it is part of the result
 		case c.Err != nil:
 			add("cluster-unreadable", "cluster %q: %s", c.Name, c.Err)
 		case c.Why != "" && !c.IsEDS():
@@ -98,14 +122,23 @@ func (s *Server) Skipped(f *Fetched, withClusters bool) diag.Notes {
 	}
 	for _, name := range t.Names() {
 		switch a := t.Answer(name); {
-		case a == nil, coversClusters: // it is a finding
+		case a == nil, isShown[name]:
+		case coversClusters: // it is a finding
 		case a.Error != nil && a.Error.Code == codes.NotFound:
-			add("name-not-found", "%q does not exist: the server returned %s: %s", name, a.Error.Code, a.Error.Message)
+			add("name-not-found", "%q does not exist: the server returned %s: %s%s", name, a.Error.Code, a.Error.Message, f.insteadOf(name))
 		case a.Removed:
-			add("name-removed", "%q does not exist: the server lists it as removed", name)
+			add("name-removed", "%q does not exist: the server lists it as removed%s", name, f.insteadOf(name))
 		}
 	}
 	return notes
+}
+
+// insteadOf names what the server has in place of a missing assignment, after a semicolon. It returns "" if that is unknown.
+func (f *Fetched) insteadOf(name string) string {
+	if others := f.Absent[name].Others; len(others) > 0 {
+		return "; it has " + phrase.QuotedList(others, phrase.Few)
+	}
+	return ""
 }
 
 // Outcome turns the result of xds.Fetch into the command's error, and explains each name that got no response. what
@@ -124,7 +157,10 @@ func (s *Server) Outcome(what string, f *Fetched, timeout time.Duration, err err
 		}
 		return nil, noListeners
 	case errors.As(err, &failed):
-		return nil, ConnectionError(s.Options, failed)
+		if len(s.Names) > 0 && f.insteadOf(s.Names[0]) != "" {
+			return nil, hint.With(s.Explain(failed), fmt.Sprintf("the server has no %q%s", s.Names[0], f.insteadOf(s.Names[0])))
+		}
+		return nil, s.Explain(failed)
 	case errors.Is(err, context.DeadlineExceeded):
 		if errors.As(t.LastClose, &failed) && t.Responses == 0 && (failed.Code != codes.Unimplemented || s.Service != xds.ServiceAuto) {
 			return nil, ConnectionError(s.Options, failed) // it was retried until the deadline
@@ -140,6 +176,12 @@ func (s *Server) Outcome(what string, f *Fetched, timeout time.Duration, err err
 	if silences[0].Name != "" {
 		names := slices.DeleteFunc(t.Unanswered(), func(name string) bool { return f.Absent[name].Why == nil })
 		missing = phrase.QuotedList(names, phrase.Many)
+	}
+	if f.endedEarly {
+		return nil, Unanswered("%s: the server has no assignment named %s for the node %q%s", what, missing, s.Node.GetId(), f.insteadOf(silences[0].Name))
+	}
+	if isStream := s.Transport == xds.SotW || s.Transport == xds.Delta; isStream && !s.hasAnswered.Load() && t.Ignored == 0 && t.LastClose == nil {
+		return silences, hint.With(Unanswered("%s: %s (no answer for %s within %s)", what, s.silentNode(), missing, timeout), nodeHint)
 	}
 	if t.OnlyIgnored() {
 		instead = fmt.Sprintf(": received type %q instead", strings.TrimPrefix(t.IgnoredType, "type.googleapis.com/"))

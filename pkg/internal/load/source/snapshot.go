@@ -244,7 +244,7 @@ func isWarming(r *eds.Resource, name string) bool {
 // IsEmpty reports whether the snapshot has no assignment, no other served resource, no warming cluster and no rejected or
 // warming listener.
 func (s *Snapshot) IsEmpty() bool {
-	if set := s.Served; set != nil && len(set.Listeners)+len(set.Routes)+len(set.Clusters)+len(set.Missing)+len(set.Shadowed) > 0 {
+	if set := s.Served; set != nil && len(set.Listeners)+len(set.Routes)+len(set.Clusters)+len(set.Missing)+len(set.Shadowed)+len(set.Unrequested) > 0 {
 		return false
 	}
 	dump := cmp.Or(s.Dump, &eds.File{})

@@ -2,8 +2,13 @@ package source
 
 import (
 	"context"
+	"fmt"
 	"slices"
+	"time"
 
+	"google.golang.org/grpc/codes"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 )
 
@@ -26,6 +31,9 @@ func (f *fetch) followTargets(ctx context.Context) bool {
 		}
 	case s.IsGRPCNode:
 		f.set.Listeners, f.set.Missing = q.named(ctx, served.Listeners, s.Names, false)
+		if q.replies[served.Listeners].answered {
+			s.hasAnswered.Store(true)
+		}
 		if len(f.set.Listeners) < len(s.Names) {
 			f.NotTargets = f.set.Missing
 			return false
@@ -34,6 +42,7 @@ func (f *fetch) followTargets(ctx context.Context) bool {
 	default:
 		return false
 	}
+	s.hasAnswered.Store(len(f.set.Listeners) > 0)
 	f.awaited.Store("routes and clusters")
 	f.set.FollowTargets(func(t served.Type, names []string) ([]served.Resource, []served.Missing) {
 		return q.named(ctx, t, names, true)
@@ -42,6 +51,61 @@ func (f *fetch) followTargets(ctx context.Context) bool {
 		f.set.AllClusters = false
 	}
 	return true
+}
+
+// ResolveTargets replaces the names of gRPC targets with those of the assignments that they reach, for a watch. It waits until
+// the server is up and they reach some.
+func (s *Server) ResolveTargets(ctx context.Context, note func(text string)) error {
+	if !s.IsGRPCNode || len(s.Names) == 0 {
+		return nil
+	}
+	names := s.Names
+	var reported []string
+	for pause := time.Second; ; pause = min(2*pause, resolveTimeout) {
+		s.Names, s.Targets = names, nil
+		isSettled, notes := s.resolveOnce(ctx)
+		if ctx.Err() != nil {
+			return ctx.Err()
+		}
+		for _, text := range without(notes, reported) {
+			note(text)
+		}
+		if reported = notes; isSettled {
+			return nil
+		}
+		select {
+		case <-time.After(pause):
+		case <-ctx.Done():
+		}
+	}
+}
+
+// resolveTimeout limits each attempt of ResolveTargets, and the pause after it.
+const resolveTimeout = 15 * time.Second
+
+func (s *Server) resolveOnce(ctx context.Context) (isSettled bool, notes []string) {
+	ctx, cancel := context.WithTimeout(ctx, resolveTimeout)
+	defer cancel()
+	f := &fetch{Fetched: newFetched(), server: s, list: s.Proxy.Subscriptions, set: &served.Set{}}
+	areTargets := f.followTargets(ctx)
+	if failed := f.Refusals[served.Listeners]; failed != nil && failed.Code == codes.Unavailable {
+		return false, []string{ConnectionError(s.Options, failed).Error() + "; retrying"}
+	}
+	if !areTargets {
+		return true, nil
+	}
+	for _, m := range f.set.Missing {
+		notes = append(notes, m.Problem().Message)
+	}
+	targets := phrase.QuotedList(s.Targets, phrase.Few)
+	s.Names = f.set.AssignmentNames()
+	switch {
+	case len(s.Names) == 0:
+		return false, append(notes, "waiting until an assignment is reached from "+targets)
+	case !slices.Equal(s.Names, s.Targets):
+		notes = append(notes, fmt.Sprintf("watching %s, reached from %s; later changes of the routes are not followed", phrase.QuotedList(s.Names, phrase.Few), targets))
+	}
+	return true, notes
 }
 
 // findTargets takes all API listeners, and reports whether there are any.

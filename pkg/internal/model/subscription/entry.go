@@ -37,6 +37,11 @@ func OfCluster(c *clusterv3.Cluster) (Entry, bool) {
 	return Entry{Name: cmp.Or(config.GetServiceName(), c.GetName()), Source: config.GetEdsConfig(), Cluster: c}, true
 }
 
+// HasInlineHosts reports whether a cluster, which may be nil, takes its hosts from its load_assignment.
+func HasInlineHosts(c *clusterv3.Cluster) bool {
+	return c.GetLoadAssignment() != nil && eds.ClusterType(c) != eds.TypeEDS
+}
+
 // Shadowed describes a served cluster that Envoy ignores for a static one, and reports whether their endpoints differ.
 func Shadowed(static, served *clusterv3.Cluster) (_ diag.Problem, differs bool) {
 	return diag.Problem{

@@ -61,6 +61,19 @@ func (c *Checker) Event(ev *xds.Event) error {
 	return envoyNACK(all, ev)
 }
 
+// CheckInline validates assignments that came inside their clusters. They have no part in the answer to an EDS response.
+func (c *Checker) CheckInline(assignments []xds.Resource) {
+	if c.Off || len(assignments) == 0 {
+		return
+	}
+	all := make([]checked, len(assignments))
+	for i, a := range assignments {
+		all[i] = checked{resource: a.Assignment, index: i}
+	}
+	c.validate(all)
+	c.store(all, &xds.Event{Resources: assignments})
+}
+
 // validate checks the resources together and gives each its own report.
 func (c *Checker) validate(all []checked) {
 	resources := make([]*eds.Resource, len(all))

@@ -9,12 +9,15 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/load/source"
+	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
 // clusterSet is the state of CDS when the subscribed names come from it.
 type clusterSet struct {
 	service       map[string]string // by cluster name; empty for a cluster without EDS
+	inline        map[string]bool   // the clusters that have their hosts
 	subscriptions []string          // the distinct service names, sorted
 	version       string            // last reported
 	stream        int               // of the last response
@@ -26,21 +29,28 @@ func (s *clusterSet) apply(ev *xds.Event, static []string) (changed bool) {
 	before := s.service
 	s.stream = ev.Stream
 	s.service = map[string]string{}
+	wasInline := s.inline
+	s.inline = map[string]bool{}
 	if ev.IsDelta() {
 		maps.Copy(s.service, before)
+		maps.Copy(s.inline, wasInline)
 	}
 	for _, c := range ev.Clusters {
 		switch _, seen := s.service[c.Name]; {
 		case slices.Contains(static, c.Name):
 		case c.Err == nil:
 			s.service[c.Name] = c.Service
+			s.inline[c.Name] = subscription.HasInlineHosts(c.Message)
 		case !seen:
 			s.service[c.Name] = before[c.Name]
+			s.inline[c.Name] = wasInline[c.Name] || subscription.HasInlineHosts(c.Message)
 		}
 	}
 	for _, name := range ev.Removed {
 		delete(s.service, name)
+		delete(s.inline, name)
 	}
+	maps.DeleteFunc(s.inline, func(_ string, isInline bool) bool { return !isInline })
 	s.subscriptions = slices.DeleteFunc(slices.Compact(slices.Sorted(maps.Values(s.service))), func(name string) bool { return name == "" })
 	return !maps.Equal(before, s.service)
 }
@@ -84,12 +94,41 @@ func (w *Watcher) followNamedClusters(ev *xds.Event) {
 	w.reportRemovedClusters(ev, before)
 }
 
+// followInline reports the hosts inside the clusters of a response. An assignment from EDS with the same name takes precedence.
+func (w *Watcher) followInline(ev *xds.Event) {
+	assignments := source.InlineAssignments(ev, w.Checker.Options.EnvoyVersion, func(name string) bool {
+		_, isSubscribed := slices.BinarySearch(w.clusters.subscriptions, name)
+		isWatched := len(w.Names) == 0 || slices.Contains(w.Names, name) && !w.hasAssignment(name)
+		return isWatched && !isSubscribed && w.clusters.inline[name] && w.Checker.shows(name)
+	})
+	w.Checker.CheckInline(assignments)
+	for i := range assignments {
+		if !w.exhausted() {
+			w.update(ev, &assignments[i])
+		}
+	}
+}
+
+func (w *Watcher) hasAssignment(name string) bool {
+	answer := w.current().tracker.Answer(name)
+	return answer != nil && answer.Resource != nil
+}
+
+// awaitsInline reports whether inline hosts count for Until and MaxUpdates. They do if they are named, or if nothing uses EDS.
+func (w *Watcher) awaitsInline() bool {
+	l := w.Subscriptions
+	return len(w.Names) > 0 || len(w.clusters.subscriptions) == 0 && (l == nil || len(l.Names(l.Assignments)) == 0)
+}
+
 // reportRemovedClusters names the clusters that a response has removed, as far as they are watched.
 func (w *Watcher) reportRemovedClusters(ev *xds.Event, before clusterSet) {
 	for _, name := range slices.Sorted(maps.Keys(before.service)) {
 		service := before.service[name]
 		_, remains := w.clusters.service[name]
-		isWatched := len(w.Names) == 0 || slices.Contains(w.Names, service)
+		isWatched := len(w.Names) == 0 || slices.Contains(w.Names, service) || before.inline[name] && slices.Contains(w.Names, name)
+		if !remains && before.inline[name] {
+			delete(w.states, name)
+		}
 		if !remains && isWatched && w.Checker.shows(cmp.Or(service, name)) {
 			w.Emit(Event{Kind: Removed, Time: ev.Time, Name: name, Version: ev.Version, Text: "the server has removed this cluster"})
 		}

@@ -53,6 +53,8 @@ const (
 	CodeWarming Code = "warming"
 	// It lets `endpoint_stale_after` pass without sending the assignment again. The event is `expired`. Not for gRPC.
 	CodeStaleAfter Code = "stale_after"
+	// It has answered, and a second later neither an assignment nor a cluster has a name that you gave.
+	CodeUnknownName Code = "unknown_name"
 	// It answers no request of the node.
 	CodeNoResponse Code = "no_response"
 	// Its first response after a reconnection removes all endpoints of an assignment, or all clusters.

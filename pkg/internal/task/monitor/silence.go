@@ -1,10 +1,16 @@
 package monitor
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
+	"slices"
+	"time"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
+	"github.com/edsctl/edsctl/pkg/internal/load/source"
+	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -25,6 +31,27 @@ func (w *Watcher) awaitResponse(ev *xds.Event) {
 		}
 		text := fmt.Sprintf("the server has not answered node %q", r.node.GetId())
 		w.warnOnce(&xds.Event{Time: out.Time}, CodeNoResponse, "", "", text+w.likelyCause(""))
+	}})
+}
+
+// unknownNameAfter is how long a name may take once the server has answered.
+const unknownNameAfter = time.Second
+
+// awaitNames starts a timer at the first response, which reports the names that no assignment and no cluster has.
+func (w *Watcher) awaitNames(ev *xds.Event) {
+	r := w.current()
+	if len(w.Names) == 0 || r.tracker.Responses > 1 {
+		return
+	}
+	w.setTimer(timerKey{CodeUnknownName, ""}, timer{from: ev.Time, due: ev.Time.Add(unknownNameAfter), exact: true, fire: func(out Event) {
+		known := slices.Concat(w.clusters.subscriptions, slices.Sorted(maps.Keys(w.clusters.inline)))
+		others := slices.DeleteFunc(slices.Clone(known), func(name string) bool { return slices.Contains(w.Names, name) })
+		for _, name := range r.tracker.Names() {
+			if !w.hasAssignment(name) && !slices.Contains(known, name) && !slices.Contains(w.StaticClusters, name) && w.Checker.shows(name) {
+				similar := source.NearestFirst(cmp.Or(w.clusters.service[name], name), others)
+				w.warnOnce(&xds.Event{Time: out.Time}, CodeUnknownName, name, name, delivery.NoAssignment(name, similar).Message)
+			}
+		}
 	}})
 }
 

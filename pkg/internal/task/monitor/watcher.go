@@ -88,6 +88,8 @@ func (w *Watcher) Handle(ev *xds.Event) (done bool, nack error) {
 			w.run.open[ev.Method] = true
 			w.Emit(Event{Kind: Connecting, Time: ev.Time, Text: ev.Method})
 		}
+	case xds.Resumed:
+		w.reportConnected(ev)
 	case xds.Closed:
 		delete(w.run.open, ev.Method)
 		maps.DeleteFunc(w.run.exchanges, func(key exchangeKey, _ *exchange) bool { return key.stream == ev.Stream })
@@ -100,7 +102,9 @@ func (w *Watcher) Handle(ev *xds.Event) (done bool, nack error) {
 		w.emitEach(ev, Expired, ev.Names, "its TTL expired; Envoy keeps the endpoints")
 	case xds.Stalled:
 		for _, name := range ev.Names {
-			w.emitEach(ev, Stalled, []string{name}, w.stallText(name))
+			if !w.clusters.inline[name] {
+				w.emitEach(ev, Stalled, []string{name}, w.stallText(name))
+			}
 		}
 	}
 	return false, nil
@@ -118,6 +122,7 @@ func (w *Watcher) checkServer(ev *xds.Event) {
 		return
 	}
 	w.checkHabits(ev)
+	w.awaitNames(ev)
 	if !ev.IsCDS() {
 		w.checkDelivery(ev)
 		w.stopWarming(ev)
@@ -161,18 +166,24 @@ func (w *Watcher) closeText(ev *xds.Event) string {
 
 func (w *Watcher) exhausted() bool { return w.MaxUpdates > 0 && w.updates >= w.MaxUpdates }
 
-func (w *Watcher) received(ev *xds.Event) {
-	if ev.IsCDS() && len(w.Names) > 0 {
-		w.followNamedClusters(ev)
-		w.refreshClusters(ev)
-		return
-	}
+func (w *Watcher) reportConnected(ev *xds.Event) {
 	if w.down {
 		w.down = false
 		w.Emit(Event{Kind: Connected, Time: ev.Time, Text: ev.Method})
 	}
+}
+
+func (w *Watcher) received(ev *xds.Event) {
+	if ev.IsCDS() && len(w.Names) > 0 {
+		w.followNamedClusters(ev)
+		w.refreshClusters(ev)
+		w.followInline(ev)
+		return
+	}
+	w.reportConnected(ev)
 	if ev.IsCDS() {
 		w.followClusters(ev)
+		w.followInline(ev)
 		return
 	}
 	for i := range ev.Resources {
@@ -194,6 +205,9 @@ func (w *Watcher) received(ev *xds.Event) {
 
 func (w *Watcher) remove(ev *xds.Event) {
 	for _, name := range ev.Removed {
+		if w.clusters.inline[name] {
+			continue
+		}
 		text := "the server says that it does not exist"
 		if w.polled {
 			text = "the client no longer has it"
@@ -239,7 +253,7 @@ func (w *Watcher) update(ev *xds.Event, r *xds.Resource) {
 		s.rejected, change.Moved = r.Assignment, 0
 	} else {
 		w.seen.Add(w.Until, next.traffic)
-		if !w.polled && w.Checker.Client == diag.Envoy {
+		if !w.polled && !r.Inline && w.Checker.Client == diag.Envoy {
 			w.restartExpiry(ev, r)
 		}
 		same := s.accepted != nil && len(change.Changes) == 0
@@ -247,7 +261,9 @@ func (w *Watcher) update(ev *xds.Event, r *xds.Resource) {
 			return
 		}
 	}
-	w.updates++
+	if w.polled || !r.Inline || w.awaitsInline() {
+		w.updates++
+	}
 	w.Emit(Event{
 		Kind: Updated, Time: ev.Time, Name: r.Name, Version: r.Version,
 		First: !s.reported, Rejected: rejected, Change: change, Report: w.Checker.latest(r.Name),
@@ -258,6 +274,9 @@ func (w *Watcher) update(ev *xds.Event, r *xds.Resource) {
 func (w *Watcher) subscriptions() []string {
 	if len(w.Names) > 0 {
 		return w.Names
+	}
+	if len(w.clusters.inline) > 0 && w.awaitsInline() {
+		return slices.Sorted(maps.Keys(w.clusters.inline))
 	}
 	switch l := w.Subscriptions; {
 	case l == nil:

@@ -1,0 +1,347 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/spf13/pflag"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/load/source"
+	"github.com/edsctl/edsctl/pkg/xds"
+)
+
+func hostsIn(text string) []string {
+	return slices.Compact(slices.Sorted(slices.Values(regexp.MustCompile(`192\.0\.2\.\d+`).FindAllString(text, -1))))
+}
+
+// runWithin runs a command until it ends within the limit. It has several tries, because the machine may be busy.
+func runWithin(t *testing.T, limit time.Duration, args ...string) (stdout, stderr string, code int) {
+	t.Helper()
+	for range 10 {
+		start := time.Now()
+		stdout, stderr, code = runMain(t, args...)
+		if time.Since(start) <= limit {
+			return stdout, stderr, code
+		}
+	}
+	t.Errorf("%q never ended within %s", args, limit)
+	return stdout, stderr, code
+}
+
+func TestBareAddress(t *testing.T) {
+	t.Parallel()
+	// Each command shows the host: watch and validate do so because it is there twice.
+	base := shopResources(socketListener).with("192.0.2.2", "192.0.2.1")
+	assignments := base.without("lds", "rds", "cds")
+	inline := resourceSet("cds name: web, type: STATIC, load_assignment: {" + string(assignments[len("eds "):]) + "}")
+	httpsREST, trust, certificate := serveHTTPS(t, base.overREST(t, true))
+	httpsAdmin, _, _ := serveHTTPS(t, base.asAdmin(t))
+	for name, tt := range map[string]struct{ address, flag, same string }{
+		"ADS":                {base.atAddress(t, ordinaryADS), "", "xds://%s --plaintext --transport sotw"},
+		"EDS only":           {assignments.atAddress(t, onlyEDS), "", "xds://%s --plaintext --transport sotw"},
+		"CDS is ignored":     {assignments.atAddress(t, ordinaryADS), "", "xds://%s --plaintext --transport sotw"},
+		"delta only":         {base.atAddress(t, ordinaryADS, new(traffic).ofStreams("/Stream")), "", "xds://%s --plaintext --transport delta"},
+		"delta and EDS only": {assignments.atAddress(t, onlyEDS, new(traffic).ofStreams("/Stream")), "", "xds://%s --plaintext --transport delta"},
+		"REST":               {serveHandler(t, base.overREST(t, true)), "", "xds://%s --plaintext --transport rest"},
+		"REST with EDS only": {serveHandler(t, assignments.overREST(t, true)), "", "xds://%s --plaintext --transport rest"},
+		"inline hosts":       {inline.atAddress(t, ordinaryADS), "", "xds://%s --plaintext --transport sotw"},
+		"inline over REST":   {serveHandler(t, inline.overREST(t, true)), "", "xds://%s --plaintext --transport rest"},
+		"TLS":                {base.atAddress(t, ordinaryADS, certificate), trust, "xds://%s --transport sotw"},
+		"REST with TLS":      {httpsREST, trust, "xds://%s --transport rest"},
+		"admin port":         {serveHandler(t, base.asAdmin(t)), "", "admin://%s"},
+		"admin with TLS":     {httpsAdmin, trust, "https://%s"},
+	} {
+		for _, command := range []string{"fetch -o table", "watch -o json --max-updates=1", "validate", "simulate"} {
+			t.Run(name+"/"+command, func(t *testing.T) {
+				t.Parallel()
+				words := strings.Fields(command + " " + tt.flag)
+				same := fmt.Sprintf(tt.same, tt.address)
+				stdout, stderr, code := runWithin(t, 3*time.Second, append(words, tt.address)...)
+				if strings.Count(stderr, "note: found ") != 1 || !strings.Contains(stderr, "this is the same as "+same+"\n") {
+					t.Errorf("want one note with %q:\n%s", same, stderr)
+				}
+				wantOut, wantErr, wantCode := runMain(t, slices.Concat(words, strings.Fields(same))...)
+				if code != 0 || wantCode != 0 || strings.Contains(wantErr, "note: found ") {
+					t.Errorf("exit code %d, and %d with explicit flags:\n%s\n%s", code, wantCode, stderr, wantErr)
+				}
+				isPolledWatch := words[0] == "watch" && !strings.HasPrefix(same, "xds://") // it has no findings, only a count
+				if got, want := hostsIn(stdout), hostsIn(wantOut); !slices.Equal(got, want) || len(got) == 0 && !isPolledWatch {
+					t.Errorf("hosts %q, and %q with explicit flags:\n%s", got, want, stdout)
+				}
+			})
+		}
+	}
+}
+
+func TestCredentialsAreNeverSentInPlaintextUnasked(t *testing.T) {
+	t.Parallel()
+	base := shopResources(socketListener)
+	token := saveIn(t, t.TempDir(), "token", "s3cret")
+	for name, serve := range map[string]func(*traffic) string{
+		"gRPC":  func(tr *traffic) string { return base.atAddress(t, ordinaryADS, tr.ofStreams()) },
+		"REST":  func(tr *traffic) string { return serveHandler(t, tr.ofRequests(base.overREST(t, true))) },
+		"admin": func(tr *traffic) string { return serveHandler(t, tr.ofRequests(base.asAdmin(t))) },
+	} {
+		seen := &traffic{}
+		address := serve(seen)
+		commands := []string{
+			"fetch " + address, "watch " + address, "validate " + address, "simulate " + address, "diff " + address + " " + address,
+			"fetch xds://" + address, "fetch --server " + address, "why xds://" + address,
+		}
+		for _, command := range commands {
+			for _, flag := range []string{"--header=x-api-key:s3cret", "--bearer-token-file=" + token, "--insecure", "--plaintext=false"} {
+				expectRun(t, exitFailure, "does not speak TLS.*--plaintext", append(strings.Fields(command), flag)...)
+			}
+		}
+		if _, stderr, code := runMainWithEnv(t, map[string]string{"EDSCTL_HEADER": "x-api-key: s3cret"}, "fetch", address); code != exitFailure {
+			t.Errorf("%s: exit code %d with a header from the environment:\n%s", name, code, stderr)
+		}
+		if seen.count("s3cret")+seen.count("Discovery")+seen.count("POST")+seen.count("config_dump") > 0 {
+			t.Errorf("%s: the server received %q", name, seen.lines)
+		}
+		expectRun(t, 0, "192.0.2.1", "fetch", address, "--bearer-token-file", token, "--plaintext")
+		if seen.count("s3cret") == 0 {
+			t.Errorf("%s: the token was not sent with --plaintext", name)
+		}
+	}
+	expectRun(t, exitFailure, "--plaintext", "fetch", base.atAddress(t, ordinaryADS), "--node-metadata=api_token=s3cret")
+}
+
+func TestNoPlaintextToAnotherMachine(t *testing.T) {
+	t.Parallel()
+	seen := &traffic{}
+	local := shopResources(socketListener).atAddress(t, ordinaryADS, seen.ofStreams())
+	connect := func(ctx context.Context) (net.Conn, error) { return new(net.Dialer).DialContext(ctx, "tcp", local) }
+	for target, isLocal := range map[string]bool{
+		"192.0.2.9:18000": false, "xds.example:18000": false, "localhost.example:18000": false, "127.0.0.1.example:18000": false,
+		"localhost:18000": true, "127.0.0.2:18000": true, "[::1]:18000": true, "unix:/run/xds.sock": true,
+	} {
+		o := xds.Options{Dial: xds.Dial{Target: target, Connect: connect}}
+		found, err := source.Identify(t.Context(), o.Dial)
+		if err != nil || !found.LacksTLS {
+			t.Fatalf("%s: found %+v, %v", target, found, err)
+		}
+		for _, found := range []*source.Found{&found, nil} { // without and with a scheme
+			o := o
+			f := &xdsFlags{flags: pflag.NewFlagSet("", pflag.ContinueOnError), found: found}
+			_, err := f.fallBackToPlaintext(t.Context(), &remarks{w: io.Discard}, &o)
+			namesFlag := strings.Contains(strings.Join(hint.Of(err), " "), "--plaintext")
+			if o.Dial.Plaintext != isLocal || namesFlag != (!isLocal && found != nil) {
+				t.Errorf("%s: plaintext is %t, with the error %v", target, o.Dial.Plaintext, err)
+			}
+		}
+	}
+	if seen.count("") > 0 {
+		t.Errorf("the server received %q", seen.lines)
+	}
+}
+
+func TestWhatCountsAsAnAddress(t *testing.T) {
+	t.Parallel()
+	address := resourceSet(edsCluster("shop:50051", "192.0.2.1")).plus(edsCluster("web", "192.0.2.2")).atAddress(t, ordinaryADS)
+	for _, args := range [][]string{
+		{address + "/shop:50051"}, {address, "shop:50051"}, {"shop:50051", address}, {"shop:50051", "--server", address}, {"xds://" + address, "shop:50051"},
+		{"shop:50051", bootstrapFor(t, address, "")},
+	} {
+		if hosts := hostsIn(expectRun(t, 0, "", append([]string{"fetch"}, args...)...)); !slices.Equal(hosts, []string{"192.0.2.1"}) {
+			t.Errorf("%q: got %q", args, hosts)
+		}
+	}
+	expectRun(t, exitFailure, "speaks HTTP/1, not gRPC", "fetch", serveHandler(t, http.NotFound), "--transport=sotw")
+	expectRun(t, exitFailure, "/v3/discovery:clusters: HTTP status 404", "fetch", serveHandler(t, http.NotFound))
+	for _, other := range []string{"web.invalid:18000", "unix:" + filepath.Join(t.TempDir(), "xds.sock")} {
+		expectRun(t, exitFailure, "no such file or directory.*write xds://", "validate", other)
+	}
+	expectRun(t, 0, "", "diff", address, "xds://"+address)
+	host, port, _ := net.SplitHostPort(address)
+	file := resourceSet(strings.NewReplacer("192.0.2.1", host, "8080", port).Replace(edsCluster("web", "192.0.2.1"))).asFiles(t)
+	expectRun(t, exitUsage, "is an endpoint of .web., so it was not contacted", "simulate", file, address)
+}
+
+func TestFirstAnswerIsUsed(t *testing.T) {
+	t.Parallel()
+	base := shopResources(socketListener)
+	for kind, resources := range map[serverKind]resourceSet{ordinaryADS: base, onlyEDS: base.without("lds", "rds", "cds")} {
+		seen := &traffic{}
+		expectRun(t, 0, "192.0.2.1", "fetch", resources.atAddress(t, kind, seen.ofStreams()))
+		if streams := seen.count(""); streams != 1 {
+			t.Errorf("the server got %d streams, want 1: %q", streams, seen.lines)
+		}
+	}
+}
+
+func TestInlineHosts(t *testing.T) {
+	t.Parallel()
+	db := inlineCluster("db", "STATIC", "192.0.2.7")
+	mixed := shopResources(socketListener).plus(db)
+	for _, address := range []string{mixed.atAddress(t, ordinaryADS), serveHandler(t, mixed.overREST(t, true))} {
+		for args, want := range map[string]string{
+			"fetch %s -o table": "1 2 7", "fetch %s": "1 2", "fetch %s/db": "7", "fetch %s/web,db -o json": "1 2 7",
+			"fetch %s/db --with-clusters": "7", "simulate %s/db": "7",
+		} {
+			out := expectRun(t, 0, "", strings.Fields(fmt.Sprintf(args, address)+" --timeout=30s")...)
+			if got := strings.ReplaceAll(strings.Join(hostsIn(out), " "), "192.0.2.", ""); got != want {
+				t.Errorf("%s: hosts %s, want %s", args, got, want)
+			}
+		}
+		expectRun(t, 0, "db 1 1 endpoint.*web 1 2 endpoints", "watch", address, "--until=size(endpoints) == 2", "--timeout=30s")
+		expectRun(t, 0, "db 1 1 endpoint", "watch", address+"/db", "--until=size(endpoints) == 1", "--timeout=30s")
+	}
+	expectRun(t, 0, "192.0.2.7", "fetch", mixed.atAddress(t, ordinaryADS)+"/db", "--transport=delta", patientWait)
+	rejected := resourceSet(inlineCluster("db", "STATIC", "localhost")).atAddress(t, ordinaryADS)
+	expectRun(t, 1, "address: localhost.*endpoint-not-ip", "fetch", rejected)
+	expectRun(t, 0, "rejects it.*endpoint-not-ip", "watch", rejected, "--max-updates=1")
+}
+
+func TestRESTLikeFiles(t *testing.T) {
+	t.Parallel()
+	base := shopResources(socketListener).with("weight: 3", "weight: 1").plus(inlineCluster("db", "STATIC", "192.0.2.7"))
+	for name, resources := range map[string]resourceSet{
+		"correct":           base,
+		"listener":          base.with("stat_prefix: in", "stat_prefix: in, use_remote_adress: true"),
+		"listener's value":  base.with("stat_prefix: in", "stat_prefix: in, use_remote_address: maybe"),
+		"route":             base.with("prefix: /", "prefx: /"),
+		"cluster":           base.with("type: EDS", "type: EDS, lb_polcy: RANDOM"),
+		"inline assignment": base.with("cluster_name: db", "cluster_name: db, polcy: {}"),
+		"assignment":        base.with("cluster_name: web", "cluster_name: web, polcy: {}"),
+	} {
+		want, _, wantCode := runMain(t, "validate", resources.asFiles(t))
+		got, stderr, code := runMain(t, "validate", serveHandler(t, resources.overREST(t, true)), patientWait)
+		if !slices.Equal(rulesIn(got), rulesIn(want)) || code != wantCode || (len(rulesIn(got)) == 0) != (name == "correct") {
+			t.Errorf("%s: exit code %d:\n%s%s\nbut from files %d:\n%s", name, code, got, stderr, wantCode, want)
+		}
+	}
+}
+
+func TestRESTServerIgnoresNames(t *testing.T) {
+	t.Parallel()
+	base := shopResources(socketListener)
+	two := base.plus(edsCluster("next", "192.0.2.9"))
+	if out := expectRun(t, 1, "eds-resource-count", "validate", serveHandler(t, two.overREST(t, false)), patientWait); strings.Contains(out, "--source") {
+		t.Errorf("the hint is for files:\n%s", out)
+	}
+	expectRun(t, 0, "cluster_name: next.*cluster_name: web", "fetch", serveHandler(t, two.without("lds", "rds", "cds").overREST(t, false)))
+	expectRun(t, 1, "one route configuration, not 2", "validate", serveHandler(t, base.plus("rds name: old").overREST(t, false)), patientWait)
+}
+
+func TestUnknownName(t *testing.T) {
+	t.Parallel()
+	base := shopResources(socketListener)
+	for _, kind := range []serverKind{ordinaryADS, cacheInADSMode, onlyEDS} {
+		address := base.atAddress(t, kind)
+		stdout, stderr, code := runWithin(t, 3*time.Second, "fetch", address+"/wbe", "-o", "table")
+		if code != exitUnanswered || stdout != "" || !strings.Contains(stderr, `no assignment named "wbe" for the node "edsctl"; it has "web"`) {
+			t.Errorf("exit code %d:\n%s%s", code, stdout, stderr)
+		}
+	}
+	address := base.atAddress(t, ordinaryADS)
+	expectRun(t, exitUnanswered, `but has "web"; waiting for it.*try: edsctl fetch 127.*within 6s`, "fetch", address+"/wbe", "--timeout=6s")
+	expectRun(t, 0, `warning: the server sends no assignment named "wbe" to this node, but has "web"`, "watch", address+"/wbe", "--for=5s")
+	expectRun(t, exitUnanswered, `it has "web"`, "fetch", address+"/wbe", "--transport=delta", patientWait)
+	expectRun(t, exitFailure, `discovery:endpoints: HTTP status 404.*it has "web"`, "fetch", serveHandler(t, base.overREST(t, true))+"/wbe", patientWait)
+}
+
+func TestSilenceNamesTheNodeFirst(t *testing.T) {
+	t.Parallel()
+	base := shopResources(socketListener)
+	const silent = `accepted the stream, but sent nothing for the node "other"`
+	address := base.atAddress(t, ordinaryADS)
+	for _, arg := range []string{address, address + "/web"} {
+		expectRun(t, exitUnanswered, `note: no answer yet; likely cause: the server has nothing for node id "other".*`+silent, "fetch", arg, "--node-id=other", "--timeout=4s")
+	}
+	expectRun(t, exitFailure, silent+".*--node-id", "fetch", base.atAddress(t, onlyEDS), "--node-id=other")
+}
+
+func TestFetchAndWatchTakeAGRPCTarget(t *testing.T) {
+	t.Parallel()
+	address := shopResources(apiListener).atAddress(t, ordinaryADS)
+	recording := filepath.Join(t.TempDir(), "shop.rec")
+	expectRun(t, 0, "cluster_name: web", "fetch", address+"/shop", "--as=grpc", "--record", recording, patientWait)
+	expectRun(t, 0, "web 1 2 endpoints", "replay", recording)
+	expectRun(t, 0, "web 1 2 endpoints", "watch", address+"/shop", "--as=grpc", "--max-updates=1", patientWait)
+	expectRun(t, 0, "cluster_name: web", "fetch", address+"/web", "--as=grpc")
+}
+
+func TestRecordingOfAFoundTransport(t *testing.T) {
+	t.Parallel()
+	recording := filepath.Join(t.TempDir(), "delta.rec")
+	expectRun(t, 0, "", "fetch", shopResources(socketListener).atAddress(t, ordinaryADS, new(traffic).ofStreams("/Stream")), "--record", recording)
+	expectRun(t, 0, "2 endpoints.*over", "replay", recording, "-v")
+}
+
+func TestWatchWaitsForARESTServer(t *testing.T) {
+	t.Parallel()
+	var requests atomic.Int32
+	answer := shopResources(socketListener).overREST(t, true)
+	address := serveHandler(t, func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodPost && requests.Add(1) == 1 {
+			http.Error(w, "starting", http.StatusServiceUnavailable)
+			return
+		}
+		answer(w, r)
+	})
+	expectRun(t, 0, "web 1 2 endpoints.*--transport rest", "watch", address, "--max-updates=1", "--timeout=50s")
+}
+
+func TestWatchSaysThatItHasReconnected(t *testing.T) {
+	t.Parallel()
+	var streams atomic.Int32
+	address, stop := serveStream(t, func(stream grpc.ServerStream) error {
+		if streams.Add(1) == 1 {
+			return status.Error(codes.Unavailable, "restarting")
+		}
+		<-stream.Context().Done() // the client is up to date
+		return errors.New("the client has left")
+	})
+	defer stop()
+	expectRun(t, 0, "disconnected: .*restarting.* connected: ", "watch", address, "--for=6s")
+}
+
+func TestSavedClustersEqualTheirServer(t *testing.T) {
+	t.Parallel()
+	ownStreams := shopResources(socketListener).without("lds", "rds").with(edsOverADS, edsFrom("xds")+", connect_timeout: 2s")
+	for _, resources := range []resourceSet{ownStreams, resourceSet(inlineCluster("db", "STATIC", "192.0.2.7") + ", connect_timeout: 2s")} {
+		server := resources.asServer(t, streamPerType)
+		bootstrap := editBootstrap(t, bootstrapFor(t, server, ""), "{ads: {}}, lds_config: {ads: {}}, ads_config: {", "{api_config_source: {", "xds}}]}", "xds}}]}}")
+		saved := saveIn(t, t.TempDir(), "saved.yaml", expectRun(t, 0, "", "fetch", bootstrap, "--with-clusters"))
+		expectRun(t, 0, "PASS", "diff", saved, "xds://", bootstrap, "--gate=harm")
+		expectRun(t, 0, "PASS", "diff", "xds://", saved, bootstrap, "--gate=harm")
+		expectRun(t, 0, "1 in sync", "status", saved, "--against", "xds://", bootstrap)
+		if resources == ownStreams { // status compares only EDS clusters with files
+			expectRun(t, 0, "1 in sync", "status", serveHandler(t, resources.asAdmin(t)), "--against", saved)
+			expectRun(t, 1, "lb_policy", "status", serveHandler(t, resources.with("connect_timeout: 2s", "lb_policy: RANDOM").asAdmin(t)), "--against", saved)
+		}
+		expectRun(t, 1, "198.51.100", "status", saved, "--against", resources.with("192.0.2", "198.51.100").asServer(t, streamPerType))
+	}
+}
+
+func TestStaticRoutesWithoutCDS(t *testing.T) {
+	t.Parallel()
+	server := shopResources(socketListener).asServer(t, ordinaryADS)
+	listener := "  listeners: [{" + strings.Replace(socketListener, rdsSource, "route_config: {validate_clusters: false, "+virtualHosts+"}", 1) + "}]"
+	bootstrap := editBootstrap(t, bootstrapFor(t, server, listener), "cds_config: {ads: {}}, lds_config: {ads: {}}, ", "")
+	expectRun(t, 1, `^requests fail: a route leads to cluster "web".* 1 cause`, "why", server, bootstrap)
+	expectRun(t, 0, "route-cluster-unknown.*no cds_config", "validate", server, bootstrap)
+	expectRun(t, 0, "192.0.2.1.*no cds_config", "fetch", server, bootstrap)
+}
+
+func TestWordsOfOtherToolsArePointedOut(t *testing.T) {
+	t.Parallel()
+	expectRun(t, exitUsage, "did you mean 'edsctl watch'", "stream")
+	expectRun(t, exitUsage, "did you mean '--service ads'", "fetch", "--transport", "ads")
+}

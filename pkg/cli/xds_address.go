@@ -1,0 +1,167 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/load/source"
+	"github.com/edsctl/edsctl/pkg/internal/read/redact"
+	"github.com/edsctl/edsctl/pkg/xds"
+)
+
+// probeInterval is the pause between attempts to find a server that is not up yet.
+const probeInterval = 500 * time.Millisecond
+
+// identify finds out what is at an address without a scheme, and returns the source with its scheme. For a control plane, it
+// makes that the server of the flags.
+func (f *xdsFlags) identify(ctx context.Context, env *Env, say *remarks, ref source.Ref) (source.Ref, error) {
+	d, err := f.resolver(env).Dial(source.Ref{Arg: ref.Address})
+	if err != nil {
+		return ref, err
+	}
+	if f.besideControlPlane {
+		d.Plaintext = false // the flag is for the control plane
+	}
+	found, err := f.probe(ctx, say, d)
+	if err != nil {
+		return ref, err
+	}
+	if !found.IsAdmin {
+		ref.Scheme = source.XDS
+		f.server = ref.Address
+		f.found = &found
+		return ref, nil
+	}
+	ref.Scheme = source.Admin
+	same := []string{string(source.Admin) + ref.Arg}
+	switch {
+	case !found.LacksTLS:
+		ref.Address = "https://" + ref.Address
+		same = append([]string{ref.Address}, ref.Names...)
+	case d.Plaintext, f.besideControlPlane:
+	case hasCredentials(d):
+		return ref, plaintextError(ref.Address, keepsCredentials)
+	case f.flags.Changed("plaintext"):
+		return ref, plaintextError(ref.Address, obeysFlags)
+	}
+	say.note("found an Envoy; this is the same as " + shellWords(same))
+	return ref, nil
+}
+
+// probe is source.Identify. If there is no sign of a server, it either waits for one, or leaves the explanation to the request
+// that follows.
+func (f *xdsFlags) probe(ctx context.Context, say *remarks, d xds.Dial) (source.Found, error) {
+	for isFirst := true; ; isFirst = false {
+		found, err := source.Identify(ctx, d)
+		failed, isAbsent := errors.AsType[*xds.StreamError](err)
+		switch {
+		case !isAbsent:
+			return found, err
+		case !f.waitsForServer:
+			return found, nil
+		}
+		err = source.ConnectionError(xds.Options{Dial: d, Transport: xds.REST}, failed)
+		if isFirst {
+			say.note(err.Error() + "; retrying")
+		}
+		select {
+		case <-time.After(probeInterval):
+		case <-ctx.Done():
+			return found, err
+		}
+	}
+}
+
+// fallBackToPlaintext turns TLS off if the server has none and that is safe: nothing has asked for TLS, the server is on this
+// machine, and no credential would be sent. It reports whether it has done so.
+func (f *xdsFlags) fallBackToPlaintext(ctx context.Context, say *remarks, o *xds.Options) (bool, error) {
+	d := o.Dial
+	if d.Plaintext {
+		return false, nil
+	}
+	obstacle := ""
+	switch {
+	case f.asksForTLS():
+		obstacle = obeysFlags
+	case !source.IsLocal(d.Target):
+		obstacle = staysLocal
+	case hasCredentials(d) || slices.ContainsFunc(f.nodeMetadata, func(field nodeField) bool { return redact.IsSecretHeader(field.key) }):
+		obstacle = keepsCredentials
+	}
+	var found source.Found
+	switch {
+	case f.found != nil:
+		found = *f.found
+	case obstacle == "":
+		var err error
+		if found, err = f.probe(ctx, say, d); err != nil {
+			return false, err
+		}
+	}
+	if found.LacksTLS && obstacle != "" {
+		return false, plaintextError(d.Target, obstacle)
+	}
+	o.Dial.Plaintext = found.LacksTLS
+	return found.LacksTLS, nil
+}
+
+// asksForTLS reports whether anything but the default would be the reason for a connection to use TLS.
+func (f *xdsFlags) asksForTLS() bool {
+	return f.hasTLSFlags() || f.flags.Changed("plaintext") || f.hasBootstrapServer || strings.Contains(f.server, "://")
+}
+
+func (f *xdsFlags) hasTLSFlags() bool {
+	return f.insecure || f.caCert != "" || f.cert != "" || f.key != "" || f.serverName != ""
+}
+
+func hasCredentials(d xds.Dial) bool { return len(d.Headers) > 0 || d.TokenFile != "" }
+
+// The reasons for not falling back to plaintext.
+const (
+	obeysFlags       = "a flag or the bootstrap asks for TLS"
+	staysLocal       = "edsctl falls back to plaintext only on this machine"
+	keepsCredentials = "edsctl sends no header or token in plaintext unasked"
+)
+
+func plaintextError(target, obstacle string) error {
+	return hint.With(fmt.Errorf("%s: the server does not speak TLS, and %s", target, obstacle), "to connect without TLS, add --plaintext")
+}
+
+// foundNote says what edsctl has found out about a control plane, as arguments that the user can repeat. transport is empty if
+// it is unknown. The result is empty if the command line already says it all.
+func (f *xdsFlags) foundNote(o xds.Options, names []string, transport xds.Transport) string {
+	hasFoundKind := f.found != nil && transport != ""
+	hasFoundTransport := f.findsTransport && (transport == xds.Delta || transport == xds.REST)
+	if !hasFoundKind && !hasFoundTransport && !f.hasFallenBack {
+		return ""
+	}
+	same := f.server
+	if !strings.Contains(same, "://") {
+		same = string(source.XDS) + cmp.Or(same, o.Dial.Target)
+	}
+	words := append([]string{same}, names...)
+	if ref, _ := source.Parse(same + "/" + strings.Join(names, ",")); len(names) > 0 && slices.Equal(ref.Names, names) {
+		words = []string{ref.Arg}
+	}
+	if o.Dial.Plaintext {
+		words = append(words, "--plaintext")
+	}
+	if transport != "" {
+		words = append(words, "--transport", string(transport))
+	}
+	return "found a control plane; this is the same as " + shellWords(words)
+}
+
+func shellWords(words []string) string {
+	quoted := make([]string, len(words))
+	for i, word := range words {
+		quoted[i] = shellQuoted(word)
+	}
+	return strings.Join(quoted, " ")
+}

@@ -1,0 +1,105 @@
+package source
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/edsctl/edsctl/pkg/xds"
+)
+
+// standby is a request for assignments that may take the place of the request for clusters. It holds back its events until it
+// is adopted, so that its first response is not lost and need not be requested again.
+type standby struct {
+	options xds.Options
+	onEvent handler
+	cancel  context.CancelFunc
+
+	answered, adopted, done chan struct{}
+	tracker                 *xds.Tracker // set when done is closed, like err
+	err                     error
+
+	mu   sync.Mutex // guards held, and onEvent until adopted is closed
+	held []*xds.Event
+}
+
+func startStandby(ctx context.Context, o xds.Options, ask asker, onEvent handler) *standby {
+	b := &standby{options: o, onEvent: onEvent, answered: make(chan struct{}), adopted: make(chan struct{}), done: make(chan struct{})}
+	ctx, b.cancel = context.WithCancel(ctx)
+	go func() {
+		defer close(b.done)
+		defer b.cancel()
+		b.tracker, b.err = ask(ctx, o, func(ev *xds.Event) error { return b.handle(ctx, ev) })
+	}()
+	return b
+}
+
+func (b *standby) handle(ctx context.Context, ev *xds.Event) error {
+	switch isHeld, isAdopted := b.hold(ev); {
+	case isHeld:
+		return nil
+	case isAdopted:
+		return b.onEvent(ev)
+	case ev.Kind == xds.Closed || len(ev.Resources) == 0 || b.isAnswered():
+		return xds.Stop(nil)
+	}
+	close(b.answered)
+	select {
+	case <-b.adopted:
+		return b.onEvent(ev)
+	case <-ctx.Done():
+		return xds.Stop(nil)
+	}
+}
+
+// hold keeps an event for later, unless it is a response or the end of the stream.
+func (b *standby) hold(ev *xds.Event) (isHeld, isAdopted bool) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	isAdopted = isClosed(b.adopted)
+	isHeld = !isAdopted && ev.Kind != xds.Received && ev.Kind != xds.Closed
+	if isHeld {
+		b.held = append(b.held, ev)
+	}
+	return isHeld, isAdopted
+}
+
+// await waits for the first assignments, and reports whether the request is still open.
+func (b *standby) await(ctx context.Context, patience time.Duration) (isOpen bool) {
+	select {
+	case <-b.answered:
+	case <-b.done:
+	case <-ctx.Done():
+	case <-time.After(patience):
+	}
+	return !isClosed(b.done) || ctx.Err() != nil
+}
+
+func (b *standby) isAnswered() bool { return isClosed(b.answered) }
+
+// adopt passes on the events so far, and all that follow.
+func (b *standby) adopt() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for _, ev := range b.held {
+		_ = b.onEvent(ev) // a failure to write recurs with the next event
+	}
+	close(b.adopted)
+}
+
+// stop ends a standby, which may be nil.
+func (b *standby) stop() {
+	if b != nil {
+		b.cancel()
+		<-b.done
+	}
+}
+
+func isClosed(c <-chan struct{}) bool {
+	select {
+	case <-c:
+		return true
+	default:
+		return false
+	}
+}
