@@ -161,7 +161,7 @@ func newRoot(env *Env) *cobra.Command {
 them, and where the traffic goes. It does not need either to be installed.`,
 		Example: `  edsctl validate envoy.yaml
   edsctl simulate envoy.yaml --fail zone=a --compare
-  edsctl fetch xds://127.0.0.1:18000 --plaintext -o table
+  edsctl fetch 127.0.0.1:18000 -o table
   edsctl edit eds.yaml drain 192.0.2.7:8080`,
 		Args: unknownCommand,
 		RunE: func(cmd *cobra.Command, _ []string) error {

@@ -59,7 +59,7 @@ Each finding has a line and column and says what the client will do. Exits 1 if 
 		Example: `  edsctl validate envoy.yaml
   edsctl validate --write-baseline baseline.json deploy/
   edsctl validate --output text --output sarif=edsctl.sarif deploy/
-  edsctl validate --plaintext xds://127.0.0.1:18000
+  edsctl validate 127.0.0.1:18000
   kubectl get configmap envoy -o yaml | edsctl validate -
   edsctl validate --client grpc --source sotw 'clusters/**/*.json'`,
 		GroupID: groupCheck,

@@ -61,7 +61,7 @@ get a 5xx, a reset or a refusal, and they are too many to be chance.
 Exits 1 if requests fail or configuration is not being applied, even if that is
 only possible.`,
 		Example: `  edsctl why 127.0.0.1:9901
-  edsctl why 127.0.0.1:9901 xds://127.0.0.1:18000 --plaintext
+  edsctl why 127.0.0.1:9901 xds://127.0.0.1:18000
   edsctl why k8s://shop/web-7d9f --route cart.shop:8080/
   edsctl why dump.json clusters.txt --endpoint 192.0.2.9:8080
   kubectl logs web-7d9f -c istio-proxy | edsctl why -`,

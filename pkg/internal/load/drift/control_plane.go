@@ -75,7 +75,7 @@ func (cp *ControlPlane) expect(ctx context.Context, s *snapshot) error {
 		cp.expectReached(s, fetched, services)
 	case hasClusters:
 		s.offer.versions[allCDS] = version
-		cp.expectServed(s, fetched.Clusters, services)
+		cp.expectServed(s, fetched.Clusters, services, list.Clusters.Assumed)
 	case list.Asks(list.Clusters):
 		if silences := fetched.Tracker.Explain(o, cp.Preset); ctx.Err() != nil && len(silences) > 0 {
 			s.offer.unanswered = delivery.UnknownNode(silences[0].Cause)
@@ -179,8 +179,9 @@ func (cp *ControlPlane) cluster(m *clusterv3.Cluster) *servedCluster {
 	return cp.clusters.get(sha256.Sum256(data), func() *servedCluster { return newServedCluster(m) })
 }
 
-// expectServed records the clusters that the proxy should have, and updates services to those that use EDS.
-func (cp *ControlPlane) expectServed(s *snapshot, clusters []xds.Cluster, services map[string]string) {
+// expectServed records the clusters that the proxy should have, and updates services to those that use EDS. isCopy is set if
+// the proxy is a copy that fetch --with-clusters has saved.
+func (cp *ControlPlane) expectServed(s *snapshot, clusters []xds.Cluster, services map[string]string, isCopy bool) {
 	var all []*servedCluster
 	offered := map[string]bool{}
 	for _, c := range clusters {
@@ -194,6 +195,10 @@ func (cp *ControlPlane) expectServed(s *snapshot, clusters []xds.Cluster, servic
 		if c.Message == nil {
 			s.partlyCompared[allCDS] = true
 			continue
+		}
+		if isCopy {
+			c.Message = source.AsInConfigDump(c.Message)
+			s.partlyCompared[allCDS] = true
 		}
 		all = append(all, cp.cluster(c.Message))
 	}

@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 )
@@ -38,7 +39,7 @@ func withDefinitions(r Reference, files []*workspace.File) *definitions {
 		}
 		for _, resource := range f.Used() {
 			if c := resource.Cluster; c != nil && !c.FromFlag {
-				d.addCluster(c, resource.Origin)
+				d.addCluster(resource)
 			}
 		}
 		for _, c := range f.Configs {
@@ -54,13 +55,15 @@ func withDefinitions(r Reference, files []*workspace.File) *definitions {
 	return d
 }
 
-func (d *definitions) addCluster(c *eds.Cluster, origin eds.Origin) {
+func (d *definitions) addCluster(r *eds.Resource) {
+	c := r.Cluster
 	served := newServedCluster(c.Message)
+	served.isReduced = source.IsReduced(r)
 	if eds.ClusterType(c.Message) == eds.TypeEDS {
 		define(d.clusters, c.Message.GetName(), served, func(s *servedCluster) proto.Message { return s.message })
 		d.files[clusterNamed(c.Message.GetName())] = c.File
 	}
-	if origin == eds.OriginCDS && isInResponse(c) {
+	if r.Origin == eds.OriginCDS && isInResponse(c) {
 		d.cdsFiles[c.File] = append(d.cdsFiles[c.File], served)
 	}
 }

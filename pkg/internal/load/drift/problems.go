@@ -123,6 +123,9 @@ func (ps *problemSet) compareSettings(s *snapshot, name string) []Change {
 	}
 	c := settingsComparison{s.config(name).definition, s.served[name]}
 	result := ps.settings.get(c, c.compare)
+	if s.served[name].isReduced {
+		s.partlyCompared[allCDS] = true
+	}
 	if len(result.skipped) > 0 {
 		s.partlyCompared[allCDS] = true
 		s.note("settings with a third-party type or a TypedStruct were not compared: "+strings.Join(result.skipped, ", "), name)

@@ -25,6 +25,7 @@ type servedCluster struct {
 	inline     *endpointSet       // its load_assignment
 	original   *eds.Cluster       // set if it is what a proxy holds
 	sent       *clusterv3.Cluster // with its secrets
+	isReduced  bool               // it has only the settings that fetch --with-clusters saves
 	rejections memo[clientVersion, Rejection]
 }
 
@@ -97,7 +98,11 @@ func (c settingsComparison) compare() settingsResult {
 	alone := func(m *clusterv3.Cluster) *eds.Resource { return &eds.Resource{Cluster: &eds.Cluster{Message: m}} }
 	var out settingsResult
 	var opaque []string
-	for _, change := range diff.Compare(diff.Pair{Old: alone(c.served.message), New: alone(redact.Message(c.held.Message))}).Changes {
+	held := redact.Message(c.held.Message)
+	if c.served.isReduced {
+		held = source.AsInConfigDump(held)
+	}
+	for _, change := range diff.Compare(diff.Pair{Old: alone(c.served.message), New: alone(held)}).Changes {
 		if opaque == nil {
 			opaque = opaqueFields(c.served.message)
 		}

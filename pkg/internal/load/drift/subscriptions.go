@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
@@ -15,7 +17,12 @@ import (
 func (s *snapshot) addSubscriptions(l *subscription.List, server string) {
 	l.SelectServer(server)
 	l.LacksListeners = l.LacksListeners && len(s.listeners)+len(s.bootstrapListeners) == 0
-	if l.Clusters.Assumed || s.offer.lacksCDS {
+	switch {
+	case s.offer.lacksCDS:
+		l.Clusters = subscription.Entry{}
+	case s.isCopyOfInlineClusters(l):
+		l.Clusters = subscription.Assume("")
+	case l.Clusters.Assumed:
 		l.Clusters = subscription.Entry{}
 	}
 	if l.Listeners.Assumed {
@@ -37,6 +44,18 @@ func (s *snapshot) addSubscriptions(l *subscription.List, server string) {
 			l.AddStatic(c.definition.Message)
 		}
 	}
+}
+
+// isCopyOfInlineClusters recognizes what fetch --with-clusters saves of a server without EDS. It names no source of clusters,
+// although it can be compared by nothing else.
+func (s *snapshot) isCopyOfInlineClusters(l *subscription.List) bool {
+	for _, c := range s.clusters {
+		isInline := c.viaCDS && !l.IsStatic(c.name) && c.kind == kindOther && c.definition != nil
+		if !isInline || !proto.Equal(c.definition.Message, source.AsInConfigDump(c.definition.Message)) {
+			return false
+		}
+	}
+	return l.Clusters.Source == nil && len(s.clusters) > 0
 }
 
 // subscribers returns the clusters whose endpoints can be compared with a server's, and notes the others.

@@ -163,9 +163,9 @@ func AlignClusters(a, b *eds.Resource) {
 	both := []*eds.Resource{a, b}
 	var trim func(*clusterv3.Cluster) *clusterv3.Cluster
 	switch {
-	case isReduced(a):
+	case IsReduced(a):
 		trim = reduceLike(b.Cluster.Message)
-	case isReduced(b):
+	case IsReduced(b):
 		trim = reduceLike(a.Cluster.Message)
 	case slices.ContainsFunc(both, IsInFullDump):
 		trim = AsInFullDump
@@ -194,14 +194,19 @@ func reduceLike(other *clusterv3.Cluster) func(*clusterv3.Cluster) *clusterv3.Cl
 	}
 }
 
-// isReduced recognizes the output of ConfigDump. Unlike those of Envoy's own dump, its assignments have exact health.
-func isReduced(r *eds.Resource) bool {
+// IsReduced recognizes the output of ConfigDump. Unlike those of Envoy's own dump, its assignments have exact health.
+func IsReduced(r *eds.Resource) bool {
 	if !r.Shows().Has(eds.ShowsDraining) || r.Kind() != eds.KindAssignment || len(dumpSections(r)) == 0 {
 		return false
 	}
-	reduced := reduce(r.Cluster.Message)
-	reduced.LoadAssignment = r.Cluster.Message.GetLoadAssignment()
-	return !IsInFullDump(r) && proto.Equal(r.Cluster.Message, reduced)
+	return !IsInFullDump(r) && proto.Equal(r.Cluster.Message, AsInConfigDump(r.Cluster.Message))
+}
+
+// AsInConfigDump returns a cluster without what ConfigDump leaves out, so that it can be compared with one that was saved.
+func AsInConfigDump(c *clusterv3.Cluster) *clusterv3.Cluster {
+	reduced := reduce(c)
+	reduced.LoadAssignment = c.GetLoadAssignment()
+	return reduced
 }
 
 func dumpSections(r *eds.Resource) []document.Node {
