@@ -222,6 +222,7 @@ func TestRESTLikeFiles(t *testing.T) {
 	} {
 		want, _, wantCode := runMain(t, "validate", resources.asFiles(t))
 		got, stderr, code := runMain(t, "validate", serveHandler(t, resources.overREST(t, true)), patientWait)
+		want = strings.ReplaceAll(want, "[shop]", "") // in a quoted line, and no rule
 		if !slices.Equal(rulesIn(got), rulesIn(want)) || code != wantCode || (len(rulesIn(got)) == 0) != (name == "correct") {
 			t.Errorf("%s: exit code %d:\n%s%s\nbut from files %d:\n%s", name, code, got, stderr, wantCode, want)
 		}

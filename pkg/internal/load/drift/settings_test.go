@@ -54,7 +54,7 @@ func TestAgainstServedClusters(t *testing.T) {
 			// CDS cannot replace a cluster of the bootstrap.
 			served = append(served, xds.Cluster{Name: "xds-grpc", Message: parseCluster(`{"name": "xds-grpc", ` + dns + "}")})
 			s, problems := pages.snapshot(t), &problemSet{}
-			new(ControlPlane).expectServed(s, served, map[string]string{})
+			new(ControlPlane).expectServed(s, served, map[string]string{}, false)
 			report := &Report{Proxies: []*Proxy{s.verdict(problems.add(s), true)}}
 			report.Problems = problems.sorted()
 			checkReport(t, report, tt.want)
