@@ -205,20 +205,23 @@ func runDiff(ctx context.Context, env *Env, r *diffRun) error {
 	if passes {
 		out.AddInputNotes(report.UncheckedNotes().WithAdvice(r.shared.Advice)...)
 	}
-	out = redact.HideConfidential(out, env.confidential)
+	out = redact.HideConfidential(impact.WithPlaceholders(out, before, after), env.confidential)
 	brief := out
 	if r.verbose == 0 {
 		brief = new(*out)
 		notes := report.RelevantNotes(out.Gate, passes).WithAdvice(r.shared.Advice)
 		brief.InputNotes = nil
 		brief.AddInputNotes(notes...)
-		brief.InputNotes = redact.HideConfidential(brief.InputNotes, env.confidential)
+		brief.InputNotes = redact.HideConfidential(impact.WithPlaceholders(brief.InputNotes, before, after), env.confidential)
 	}
 	write := diffWithOrigins(brief, before.Workspace.Renderings(), after.Workspace.Renderings())
 	if err := writeTargets(ctx, env, r.outputs, withFullJSON(out, write), r.render); err != nil {
 		return err
 	}
 	if out.Same() {
+		if out.Gate == nil && len(out.Other) == 0 && len(brief.Notes()) > 0 { // a note alone would read as a failure to compare
+			_, _ = fmt.Fprintln(env.Stderr, "no differences found")
+		}
 		for _, note := range brief.Notes() { // text output has none when nothing differs
 			_, _ = fmt.Fprintf(env.Stderr, "note: %s\n", note)
 		}

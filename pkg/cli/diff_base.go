@@ -50,6 +50,7 @@ func (r *diffRun) revisionSides(ctx context.Context, c workspace.Config, paths [
 		return sides, nil, err
 	}
 	origins := r.origins(ctx, c.Input.Tree, paths, changes)
+	r.checkout.Origins = origins
 	for _, path := range slices.Concat(paths, r.hiddenDirectories(paths, changes.Files, c.Input.Exclude)) {
 		if _, isLive := source.Parse(path); isLive || path == "-" {
 			return sides, nil, usagef("--base compares files of the checkout, not %s", source.RedactURL(path))

@@ -51,6 +51,13 @@ func (r *diffRun) loadSides(ctx context.Context, env *Env) (before, after impact
 	var sides [2]impact.Side
 	var errs [2]error
 	parallel.For(len(sides), len(sides), func(i int) { sides[i], errs[i] = r.loadSide(ctx, r.sides[i]) })
+	if errs[0] == nil && errs[1] == nil {
+		for i, unfit := range impact.UnfitSamples(sides[0], sides[1]) {
+			if len(unfit) > 0 {
+				sides[i], errs[i] = r.loadSide(ctx, r.sides[i], unfit...)
+			}
+		}
+	}
 	for _, side := range sides {
 		if side.Inventory != nil {
 			r.listSkipped(env, side.Skipped)
@@ -69,7 +76,12 @@ func (r *diffRun) loadSides(ctx context.Context, env *Env) (before, after impact
 	return sides[0], sides[1], err
 }
 
-func (r *diffRun) loadSide(ctx context.Context, s diffSide) (side impact.Side, err error) {
+// loadSide gives templates sample values, except for those that are named. A live source has the real ones, and a comparison
+// of less than everything could not say that it rests on a sample.
+func (r *diffRun) loadSide(ctx context.Context, s diffSide, unsampled ...string) (side impact.Side, err error) {
+	if len(r.liveInputs) == 0 && r.scope == scopeAll && r.name == "" {
+		s.config.Sample = func(name string) bool { return !slices.Contains(unsampled, name) }
+	}
 	side.Whole, side.Tree, s.config.Compared = s.whole, s.config.Input.Tree, true
 	s.config.OmitConfigNotes = r.revision != nil && r.scope == scopeAll && r.name == "" // the comparison adds those of changed files
 	if side.Workspace, err = workspace.Open(ctx, s.config); err != nil {

@@ -132,7 +132,7 @@ func verdictNotes(t *diff.Traffic) diag.Notes {
 	case t.NewVerdict == string(diag.NotApplicable):
 		return diag.Notes{{Code: "not-applicable", Text: verdictSentence(t.Client, t.NewVerdict, "the new version", t.NewMessage)}}
 	case t.NewVerdict == accept && t.OldVerdict != accept:
-		return diag.Notes{{Code: "old-refused", Text: verdictSentence(t.Client, t.OldVerdict, "the old version", "") + ", but accepts the new one"}}
+		return diag.Notes{{Code: "old-refused", Text: verdictSentence(t.Client, t.OldVerdict, "the old version", "") + " for an error that the change removes"}}
 	}
 	return nil
 }

@@ -52,6 +52,7 @@ type Setting struct {
 	Text  string // for display
 	Value string // for comparison, if Text leaves something out
 	Kind  SettingKind
+	Never bool // it is a runtime fraction of zero
 }
 
 // SettingKind says what a setting decides.
@@ -139,7 +140,8 @@ func (f *Flow) node(runtime map[string]*structpb.Value) *Node {
 	n.CatchAll = isCatchAll(r.GetMatch())
 	settings[MatchSetting] = Setting{Text: describeMatch(match), Value: encode(match)}
 	if config := r.GetMatch().GetRuntimeFraction(); config != nil {
-		settings[FractionSetting] = Setting{Text: phrase.ExactPercent(readFraction(config, runtime).value())}
+		fraction := readFraction(config, runtime).value()
+		settings[FractionSetting] = Setting{Text: phrase.ExactPercent(fraction), Never: fraction == 0}
 		if key := fieldText(config, "runtime_key"); key != "" {
 			settings["runtime_key"] = Setting{Text: key}
 		}

@@ -97,7 +97,7 @@ type file struct {
 func read(ctx context.Context, tree input.Tree, name string) *file {
 	f := &file{name: name, lines: map[string]bool{}}
 	var data []byte
-	if info, err := tree.Stat(name); err == nil && info.Mode().IsRegular() && slices.Contains(extensions, path.Ext(name)) {
+	if info, err := tree.Stat(name); err == nil && info.Mode().IsRegular() {
 		data, _ = tree.ReadFile(ctx, name, input.DefaultMaxBytes) // the comparison reports the files that it cannot read
 	}
 	for line := range strings.Lines(string(data)) {
@@ -118,8 +118,6 @@ func read(ctx context.Context, tree input.Tree, name string) *file {
 	}
 	return f
 }
-
-var extensions = []string{".yaml", ".yml", ".json", ".pb", ".pb_text", ".textproto", ".conf"}
 
 // similarity counts the equal elements at the ends of two paths. The fraction of shared lines breaks ties.
 func similarity(a, b *file) (score float64) {

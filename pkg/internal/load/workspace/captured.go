@@ -24,7 +24,7 @@ func (w *Workspace) Parse(name string, data []byte, named bool) *File {
 	case err != nil && named:
 		f = w.failed(name, named, err)
 	case len(cleaned.Removed) == 0:
-		f = w.parseText(name, data, named)
+		f = w.withSamples(w.parseText(name, data, named))
 	default:
 		f = w.parseCaptured(name, data, cleaned, named)
 	}

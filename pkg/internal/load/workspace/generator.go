@@ -24,10 +24,13 @@ var definesEnvoyKey = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`(?m)(^[ \t-]*|['"{][ \t]*)\\?"?((static|dynamic)_resources|load_assignment|lb_endpoints|filter_chains|virtual_hosts)\\?"?(:| +=)[ \t]*([\[{]|\r?$|\\n)`)
 })
 
+// DefinesEnvoy reports whether a text in any language has a block of Envoy's configuration.
+func DefinesEnvoy(text []byte) bool { return definesEnvoyKey().Match(text) }
+
 // parseGenerator treats a program with Envoy configuration as a template that cannot be checked, so that runs name it.
 func (w *Workspace) parseGenerator(name string, data []byte) *File {
 	f := &File{File: &eds.File{Name: name}, Data: data, Profile: w.config.ProfileFor(name), original: data}
-	if definesEnvoyKey().Match(data) {
+	if DefinesEnvoy(data) {
 		f.template = &template{isSource: true, isGenerator: true, unevaluated: true}
 	} else {
 		f.Skipped, f.SkipReason = true, SkippedProgram

@@ -1,6 +1,7 @@
 package workspace
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"path/filepath"
@@ -26,19 +27,21 @@ type template struct {
 	marks       []placeholder.Mark // those that remain in File.Data
 	chart       string             // the directory of its Helm chart
 	rendered    string             // the name of its output, if that differs
-	hasOutput   bool               // that file is among the inputs
+	hasOutput   bool               // that file is among the inputs, and is read instead
+	// besideOutput is set if the template is read even then, because a change to either has to be compared.
+	besideOutput bool
 }
 
 // Unevaluated reports whether the file is a template whose placeholders were not all filled in. Its resources are then
 // missing or have placeholders for values.
 func (f *File) Unevaluated() bool { return f.template != nil && f.template.unevaluated }
 
-// Output returns the name of the input that is read in place of a template because it was rendered from it, or "".
-func (f *File) Output() string {
-	if f.template == nil || !f.template.hasOutput {
-		return ""
+// Variables returns the names in the placeholders of a template that were not filled in.
+func (f *File) Variables() (names []string) {
+	for _, m := range cmp.Or(f.template, &template{}).marks {
+		names = append(names, m.Name)
 	}
-	return f.template.rendered
+	return names
 }
 
 var (
@@ -172,7 +175,7 @@ func preferOutputs(files []*File) {
 		names[f.Name] = !f.Skipped
 	}
 	for _, f := range files {
-		if t := f.template; t != nil && !f.Named && t.rendered != "" && names[t.rendered] {
+		if t := f.template; t != nil && !f.Named && !t.besideOutput && t.rendered != "" && names[t.rendered] {
 			f.File, t.hasOutput = &eds.File{Name: f.Name}, true
 		}
 	}

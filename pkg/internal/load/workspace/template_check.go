@@ -102,7 +102,7 @@ func (w *Workspace) escalate(report *validate.Report, marks []placeholder.Mark) 
 // if the placeholders stand for more than values.
 func (w *Workspace) checkRest(f *File, names []string) (*eds.File, validate.Report) {
 	t := f.template
-	if t.isGenerator || !t.isData(f.Name, f.Data) || slices.ContainsFunc(t.marks, func(m placeholder.Mark) bool { return m.Structural }) {
+	if !t.hasOnlyValues(f) {
 		return nil, validate.Report{}
 	}
 	samples := placeholder.Samples(t.marks)
@@ -148,9 +148,7 @@ func dropSampleEffects(report *validate.Report, file string, filled *placeholder
 		}
 	}
 	// A reference may be meant for something whose name is a placeholder.
-	hasNames := slices.ContainsFunc(samples, func(s placeholder.Replacement) bool {
-		return slices.Contains([]string{"name", "clustername", "servicename"}, strings.ToLower(strings.ReplaceAll(s.Key, "_", "")))
-	})
+	hasNames := slices.ContainsFunc(samples, func(s placeholder.Replacement) bool { return isName(s.Key) })
 	report.Findings = slices.DeleteFunc(report.Findings, func(f diag.Finding) bool {
 		rule := lint.Lookup(f.Rule)
 		crossesResources := rule.Needs == "bootstrap" || rule.Needs == "source"

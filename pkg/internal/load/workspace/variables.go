@@ -74,6 +74,9 @@ func (w *Workspace) readSubstituted(from, name string) (string, []byte, error) {
 	if err == nil && w.config.Variables != nil {
 		data = w.substitute(found, data, false).Text
 	}
+	if err == nil {
+		data = w.referencedWithSamples(found, data)
+	}
 	return found, data, err
 }
 

@@ -37,6 +37,8 @@ type Config struct {
 	Root string
 	// Variables fill in placeholders. If the map is not nil, defaults such as ${PORT:-80} apply in every file.
 	Variables map[string]string
+	// Sample, if set, chooses the templates whose remaining placeholders get sample values, where they only stand for values.
+	Sample func(name string) bool
 	// Istio, if set, makes Inventory and Validate add what istiod generates from the Kubernetes and Istio objects in the files.
 	Istio *istio.Options
 
@@ -79,6 +81,8 @@ type Workspace struct {
 	focus         *focus
 	substitutions *sync.Map // a substitution for each file whose text was changed, by name
 	standIns      *sync.Map // a note for each template that was read for a missing file, by name
+	sampled       *sync.Map // a *Sampled for each template that has samples, by name
+	isSampling    bool      // the workspace only finds the samples of a referenced file
 
 	mu        sync.Mutex
 	loaders   map[loaderKey]*eds.Loader      // reused because a loader caches the schema
@@ -122,7 +126,7 @@ func Open(ctx context.Context, c Config) (*Workspace, error) {
 
 func newWorkspace(c Config) *Workspace {
 	return &Workspace{
-		config: c, scope: &checkout.Scope{}, substitutions: &sync.Map{}, standIns: &sync.Map{},
+		config: c, scope: &checkout.Scope{}, substitutions: &sync.Map{}, sampled: &sync.Map{}, standIns: &sync.Map{},
 		loaders: map[loaderKey]*eds.Loader{}, commands: map[string][]command{}, templates: map[string]map[string][]string{},
 	}
 }
@@ -131,6 +135,7 @@ func newWorkspace(c Config) *Workspace {
 func (w *Workspace) derive() *Workspace {
 	derived := newWorkspace(w.config)
 	derived.scope, derived.substitutions, derived.standIns = w.scope, w.substitutions, w.standIns
+	derived.sampled = w.sampled
 	return derived
 }
 

@@ -40,6 +40,34 @@ func (p Part) IsPlain() bool {
 	return plain
 }
 
+// Opaque returns the values in a part that Envoy opens, compiles or parses and edsctl does not, such as scripts, keys and the
+// paths of logs.
+func (p Part) Opaque() (values []string) {
+	opaqueFields := []protoreflect.Name{
+		"filename", "inline_bytes", "inline_string", "inline_code", "proto_descriptor", "proto_descriptor_bin", "access_log_path", "regex",
+	}
+	envoyapi.Walk(p.message, nil, func(v envoyapi.Visit) bool {
+		if unknown, ok := v.Message.(*anypb.Any); ok {
+			values = append(values, string(unknown.GetValue()))
+		}
+		name := proto.MessageName(v.Message).Name()
+		if name == "SubstitutionFormatString" || name == "RegexMatcher" { // validation has rules for these
+			return false
+		}
+		for field, value := range v.Message.ProtoReflect().Range {
+			isOpaque := slices.Contains(opaqueFields, field.Name()) || name == "FileAccessLog" && field.Name() == "path"
+			if isOpaque && field.Message() == nil && !slices.Contains([]string{"/dev/null", "/dev/stdout", "/dev/stderr"}, value.String()) {
+				values = append(values, value.String())
+			}
+		}
+		return true
+	})
+	return values
+}
+
+// IsExtension reports whether a part is an extension. A log does not count, because validation knows its settings.
+func (p Part) IsExtension() bool { return p.isExtension && !strings.HasSuffix(p.Name, "AccessLog") }
+
 // Unchecked returns the parts of a bootstrap, listener, route configuration or cluster that validation checks only in part.
 func Unchecked(settings proto.Message) []Part {
 	var found []Part

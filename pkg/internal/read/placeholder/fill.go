@@ -3,6 +3,7 @@ package placeholder
 import (
 	"cmp"
 	"fmt"
+	"hash/crc32"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -68,8 +69,10 @@ func (m Mark) sample(n int) string {
 	case strings.HasSuffix(key, "timeout") || strings.HasSuffix(key, "interval"):
 		return number + "s"
 	}
-	return fmt.Sprintf("placeholder%dx", n)
+	return fmt.Sprintf("%s%dx", wordSample, n)
 }
+
+const wordSample = "placeholder"
 
 // Filled is a text in which marks were replaced. Its lines have the same numbers as those of the source.
 type Filled struct {
@@ -141,3 +144,19 @@ func (f *Filled) Overlap(s diag.Span) (*Replacement, bool) {
 	c, ok := f.lastBefore(s.Start.Line, max(s.End.Column, s.Start.Column+1))
 	return c.Replacement, ok && s.Start.Line == s.End.Line && s.Start.Column < c.to
 }
+
+// Candidates returns samples of different types for a mark, the likeliest first. Unlike those of Samples, they depend on nothing
+// but the mark, so that it gets the same ones in every version of a text.
+func (m Mark) Candidates() []string {
+	sum := crc32.ChecksumIEEE([]byte(m.Text))
+	word := fmt.Sprintf("%s~%08x", strings.ToLower(cmp.Or(m.Name, "value")), sum)
+	number := fmt.Sprint(61000 + sum%4000)
+	candidates := []string{word, number, number + "s", "1", "true"}
+	if likeliest := m.sample(int(sum % 1e6)); !strings.HasPrefix(likeliest, wordSample) {
+		return slices.Insert(candidates, 0, likeliest)
+	}
+	return candidates
+}
+
+// IsDistinct reports whether a sample is unlikely to occur in the rest of a text.
+func (r *Replacement) IsDistinct() bool { return r.Value != "1" && r.Value != "true" }

@@ -65,5 +65,8 @@ func HideConfidential[T any](report T, c *Confidential) T {
 			pairs = append(pairs, value, Placeholder)
 		}
 	}
-	return replaceStrings(report, strings.NewReplacer(pairs...).Replace)
+	return Replace(report, strings.NewReplacer(pairs...))
 }
+
+// Replace returns a report with replacements in all its strings. It copies the parts that change.
+func Replace[T any](report T, r *strings.Replacer) T { return replaceStrings(report, r.Replace) }

@@ -21,7 +21,7 @@ func (c *chainComparison) checkAborts(r *Result, was, now node) error {
 		return nil
 	case was.AbortsUncertain, now.AbortsUncertain, !runtimesKnown(c.proxies):
 		return nil
-	case answersWithError(&was), now.Settings[route.FractionSetting].Text == phrase.ExactPercent(0): // it serves no requests
+	case answersWithError(&was), now.Settings[route.FractionSetting].Never: // it serves no requests
 		return nil
 	}
 	traffic, err := c.between(was.Flow, now.Flow)

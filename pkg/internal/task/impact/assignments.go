@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"path"
 	"slices"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
@@ -41,9 +40,7 @@ func (c *comparison) compareAssignments() error {
 	for _, p := range matchSides(c, resources(before), resources(after), (*side).assignmentKey) {
 		pairs = append(pairs, diff.Pair(p))
 	}
-	pairs = slices.DeleteFunc(c.joinRenamed(pairs), func(p diff.Pair) bool {
-		return p.New == nil && c.now.hasOnlyAsTemplate(p.Old) || p.Old == nil && c.was.hasOnlyAsTemplate(p.New)
-	})
+	pairs = slices.DeleteFunc(c.joinRenamed(pairs), c.isHiddenByTemplate)
 	rests := make([]func() []protodiff.Difference, len(pairs))
 	for i, pair := range pairs {
 		rests[i] = c.remainingDifferences(pair)
@@ -80,12 +77,16 @@ func (s *side) assignmentKey(r *eds.Resource) pairing.Key {
 	return key
 }
 
-// hasOnlyAsTemplate reports whether placeholders keep a side's version of an assignment from being read.
-func (s *side) hasOnlyAsTemplate(other *eds.Resource) bool {
-	return slices.ContainsFunc(s.Templates, func(f *workspace.File) bool {
-		return path.Base(f.Name) == path.Base(other.File) &&
-			slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.Unreadable && r.Name == other.Name })
-	})
+// isHiddenByTemplate reports whether an assignment only seems to be added or removed, because the other version of its file is
+// a template that was not evaluated. That file gets a review.
+func (c *comparison) isHiddenByTemplate(p diff.Pair) bool {
+	switch {
+	case p.New == nil:
+		return c.now.isUnevaluated(c.files.newNames[p.Old.File])
+	case p.Old == nil:
+		return c.was.isUnevaluated(c.files.oldNames[p.New.File])
+	}
+	return false
 }
 
 // markChanged records that an assignment, which may be nil, differs.
@@ -95,25 +96,25 @@ func (s *side) markChanged(a *workspace.Assignment) {
 	}
 }
 
-// joinRenamed pairs a removed and an added assignment if they belong to clusters of one name in files of one name.
+// joinRenamed pairs a removed and an added assignment if they belong to clusters of one name in versions of one file.
 func (c *comparison) joinRenamed(pairs []diff.Pair) []diff.Pair {
-	keyOf := func(r *eds.Resource) [2]string {
+	keyOf := func(s *side, r *eds.Resource) [2]string {
 		if c.hasServedSide() {
 			return [2]string{r.Cluster.Message.GetName()}
 		}
-		return [2]string{r.Cluster.Message.GetName(), path.Base(r.Cluster.File)}
+		return [2]string{r.Cluster.Message.GetName(), s.pairedName(r.Cluster.File)}
 	}
 	added := map[[2]string]*diff.Pair{}
 	for i, p := range pairs {
 		if p.Old == nil && p.New.Cluster != nil && !p.New.Cluster.FromFlag {
-			added[keyOf(p.New)] = &pairs[i]
+			added[keyOf(c.now, p.New)] = &pairs[i]
 		}
 	}
 	return slices.DeleteFunc(pairs, func(p diff.Pair) bool { // the removed ones come last, so the pointers stay valid
 		if p.New != nil || p.Old.Cluster == nil {
 			return false
 		}
-		successor := added[keyOf(p.Old)]
+		successor := added[keyOf(c.was, p.Old)]
 		if successor == nil || successor.Old != nil {
 			return false
 		}
@@ -129,76 +130,108 @@ func (c *comparison) compareAssignment(pair diff.Pair, rest []protodiff.Differen
 	source.AlignClusters(pair.Old, pair.New)
 	workspace.ShareContext(was, now, c.Profile)
 	lendCluster(pair, c.Profile)
-	v := viewsOf(pair)
-	r := &Result{Result: diff.Compare(v.sent)}
-	r.AddNotes(slices.Concat(v.notes, unclearHealth(pair, r.Result))...)
-	before, after := c.Simulation(was), c.Simulation(now)
-	if slices.Contains(c.clients(), diag.Envoy) {
-		if err := r.Surroundings(v.routed, after); err != nil {
-			return r, err
-		}
-	}
-	shifted, err := aggregateChanges(pair, c.clients(), before, after)
-	if err != nil {
+	u := &update{Pair: pair, views: viewsOf(pair), was: was, now: now, before: c.Simulation(was), after: c.Simulation(now)}
+	r, err := c.listChanges(u, rest)
+	mayAffectRequests := slices.ContainsFunc(r.Changes, func(ch diff.Change) bool { return ch.Effect != diff.NoEffect })
+	switch {
+	case err != nil:
 		return r, err
-	}
-	r.Changes = c.completeChanges(r.Changes, rest, v.sent)
-	for _, change := range shifted {
-		r.Changes = append(r.Changes, c.located(change, place{}, clusterPlace(pair.New)))
-	}
-	r.describeExistence(pair)
-	if pair.New == nil {
+	case pair.New == nil:
 		c.checkUnused(r, pair.Old)
+	case pair.Old != nil && mayAffectRequests:
+		u.proxies = proxyPair{Old: c.was.proxyOf[was.Deployment], New: c.now.proxyOf[now.Deployment]}
+		c.checkChanges(r, u)
+		err = c.simulateUpdate(r, u)
 	}
-	if pair.Old == nil || pair.New == nil || !slices.ContainsFunc(r.Changes, func(ch diff.Change) bool { return ch.Effect != diff.NoEffect }) {
-		return r, nil
-	}
-	r.checkRename(pair, c.now.proxyOf[now.Deployment])
-	r.checkPorts(v.sent)
-	r.checkLabels(v.sent)
-	c.reviewHosts(r, v.sent)
-	r.reviewStandby(v.sent)
-	r.reviewUnmarked(v.sent)
-	r.checkAffinity(pair, was.Deployment, now.Deployment)
-	if f := now.Obstacle(); f != nil && c.isNewObstacle(was.Obstacle(), f) {
-		after.Judge = now.Validator().Whole
-	}
-	kept, err := c.addTraffic(r, v.routed, before, after)
-	if rejected := r.Traffic; err == nil && c.setAsideOwnError(r, before, after) {
-		defer func() { r.asAccepted, r.Traffic = r.settledTraffic(), rejected }() // the report keeps the real verdicts
-		kept, err = c.addTraffic(r, v.routed, before, after)
-	}
-	if err != nil {
-		return r, err
-	}
-	r.reviewUpstreams(before.Clusters, after.Clusters)
-	if lacksShares(r.Traffic) {
-		r.markNotComputed()
-	}
-	inPlace := !kept && (pair.Old.Shows() & pair.New.Shows()).Has(eds.ShowsPolicy) && r.updatedInPlace(pair)
-	if inPlace {
-		r.Findings = validate.Update(v.sent.Old, v.sent.New, was.Validation, now.Validation)
-	}
-	proxies := proxyPair{Old: c.was.proxyOf[was.Deployment], New: c.now.proxyOf[now.Deployment]}
-	u := update{views: v, proxies: proxies, before: before, after: after, inPlace: inPlace}
-	if c.Name == "" && !c.AssignmentsOnly && slices.Contains(c.clients(), diag.Envoy) {
-		u.subsets = subsetUseOf(pair.Old, u.proxies.Old, before)
-		r.applySubsets(u.subsets)
-	}
-	return r, c.judgeHosts(r, u)
+	return r, err
 }
 
 // update is a pair of assignments with what is known about how requests reach them.
 type update struct {
+	diff.Pair
 	views
+	was, now      *workspace.Assignment
 	proxies       proxyPair // either may be nil
 	before, after *simulate.Options
 	subsets       subsetUse
 	inPlace       bool // Envoy accepts the new version and applies it to its existing hosts
 }
 
+// listChanges returns a result with the changes of an assignment, its cluster and what surrounds them.
+func (c *comparison) listChanges(u *update, rest []protodiff.Difference) (*Result, error) {
+	r := &Result{Result: diff.Compare(u.sent)}
+	r.AddNotes(slices.Concat(u.notes, unclearHealth(u.Pair, r.Result))...)
+	if slices.Contains(c.clients(), diag.Envoy) {
+		if err := r.Surroundings(u.routed, u.after); err != nil {
+			return r, err
+		}
+	}
+	shifted, err := aggregateChanges(u.Pair, c.clients(), u.before, u.after)
+	r.Changes = c.completeChanges(r.Changes, rest, u.sent)
+	for _, change := range shifted {
+		r.Changes = append(r.Changes, c.located(change, place{}, clusterPlace(u.New)))
+	}
+	r.describeExistence(u.Pair)
+	return r, err
+}
+
+// checkChanges adds the reasons that need no simulation.
+func (c *comparison) checkChanges(r *Result, u *update) {
+	r.checkRename(u.Pair, u.proxies.New)
+	r.checkPorts(u.sent)
+	r.checkLabels(u.sent)
+	c.reviewHosts(r, u.sent)
+	r.reviewStandby(u.sent)
+	r.reviewUnmarked(u.sent)
+	r.checkAffinity(u.Pair, u.was.Deployment, u.now.Deployment)
+}
+
+// simulateUpdate adds the traffic and what follows from it. If both versions have the same error, it is judged as if neither
+// had, and the report keeps the real verdicts.
+func (c *comparison) simulateUpdate(r *Result, u *update) error {
+	if f := u.now.Obstacle(); f != nil && c.isNewObstacle(u.was.Obstacle(), f) {
+		u.after.Judge = u.now.Validator().Whole
+	}
+	if err := c.addTraffic(r, u); err != nil {
+		return err
+	}
+	rejected := r.Traffic
+	if !r.reviewSharedError() {
+		return c.judgeUpdate(r, u)
+	}
+	r.Traffic = nil
+	u.before.AssumeAccepted, u.after.AssumeAccepted = true, true
+	if err := c.addTraffic(r, u); err != nil {
+		return err
+	}
+	err := c.judgeUpdate(r, u)
+	r.asAccepted, r.Traffic = r.settledTraffic(), rejected
+	return err
+}
+
+// judgeUpdate adds the reasons and findings that follow from the traffic.
+func (c *comparison) judgeUpdate(r *Result, u *update) error {
+	r.reviewUpstreams(u.before.Clusters, u.after.Clusters)
+	if lacksShares(r.Traffic) {
+		r.markNotComputed()
+	}
+	isKept := slices.ContainsFunc(r.Traffic, func(t diff.Traffic) bool { return t.Client == diag.Envoy.String() && t.Kept })
+	u.inPlace = !isKept && (u.Old.Shows() & u.New.Shows()).Has(eds.ShowsPolicy) && r.updatedInPlace(u.Pair)
+	if u.inPlace {
+		r.Findings = validate.Update(u.sent.Old, u.sent.New, u.was.Validation, u.now.Validation)
+	}
+	if c.Name == "" && !c.AssignmentsOnly && slices.Contains(c.clients(), diag.Envoy) {
+		u.subsets = subsetUseOf(u.Old, u.proxies.Old, u.before)
+		r.applySubsets(u.subsets)
+		if u.New.HasSubsets() && u.proxies.New.filterMayChooseSubset(clusterOf(u.New).GetName()) {
+			r.doubtSubsets(func(*diff.Traffic) bool { return lacksOnlySubset(u.New) })
+		}
+	}
+	return c.judgeHosts(r, u)
+}
+
 // judgeHosts adds the load of the hosts, and what happens before Envoy reaches the final state.
-func (c *comparison) judgeHosts(r *Result, u update) error {
+func (c *comparison) judgeHosts(r *Result, u *update) error {
 	var subsets map[string]map[string]any
 	if u.subsets == someRoutes || u.subsets == allRoutes {
 		subsets = u.proxies.New.selectedSubsets(u.routed.New)
@@ -233,22 +266,20 @@ func (c *comparison) judgeHosts(r *Result, u update) error {
 	return err
 }
 
-// addTraffic simulates a pair for each client, and reports whether Envoy keeps the old version.
-func (c *comparison) addTraffic(r *Result, pair diff.Pair, before, after *simulate.Options) (kept bool, err error) {
+// addTraffic simulates an update for each client.
+func (c *comparison) addTraffic(r *Result, u *update) error {
+	pair, before, after := u.routed, u.before, u.after
 	for _, client := range c.clients() {
 		if err := r.Impact(pair, client, before, after); err != nil {
-			return false, err
+			return err
 		}
 		t := &r.Traffic[len(r.Traffic)-1]
 		t.AddNotes(viewNote(pair.New.Surroundings(), t, after)...)
-		if client == diag.Envoy && t.Kept {
-			kept = true
-			if storesDrops(pair, after) {
-				t.AddNotes(diag.Notef("drops-stored", "Envoy stores drop_overloads before it rejects the update, and applies them the next time the endpoints change"))
-			}
+		if client == diag.Envoy && t.Kept && storesDrops(pair, t.NewCause) {
+			t.AddNotes(diag.Notef("drops-stored", "Envoy stores drop_overloads before it rejects the update, and applies them the next time the endpoints change"))
 		}
 	}
-	return kept, nil
+	return nil
 }
 
 // lacksShares reports whether the new version cannot be simulated for Envoy, or for the only client, as with a third-party
@@ -281,12 +312,12 @@ func (r *Result) applySubsets(use subsetUse) {
 
 // storesDrops tells whether an update that Envoy refuses changes what it drops: endpoints are looked at after the drops,
 // which reach the workers with the next change of the hosts (eds.cc, update).
-func storesDrops(pair diff.Pair, after *simulate.Options) bool {
+func storesDrops(pair diff.Pair, cause *diag.Finding) bool {
 	was, now := pair.Old.Assignment.GetPolicy().GetDropOverloads(), pair.New.Assignment.GetPolicy().GetDropOverloads()
-	if pair.New.Source == eds.FromCDS || slices.EqualFunc(was, now, func(a, b *endpointv3.ClusterLoadAssignment_Policy_DropOverload) bool { return proto.Equal(a, b) }) {
+	if cause == nil || pair.New.Source == eds.FromCDS || slices.EqualFunc(was, now, func(a, b *endpointv3.ClusterLoadAssignment_Policy_DropOverload) bool { return proto.Equal(a, b) }) {
 		return false
 	}
-	rule := lint.Lookup(after.Judge(pair.New)[diag.Envoy].Rule)
+	rule := lint.Lookup(cause.Rule)
 	return rule != nil && (slices.Contains(rule.Stages[diag.Envoy], "12-host") || slices.Contains(rule.Stages[diag.Envoy], "13-cluster"))
 }
 

@@ -110,7 +110,7 @@ func TestCallers(t *testing.T) {
 		{name: "idle-subset", before: afterCanary, after: retire(afterCanary)},
 		{name: "used-by-gateway", onlyShop: true, before: forGateway, after: retire(forGateway), want: "fail failures m.yaml:9"},
 		{name: "still-invalid", before: base + invalid, after: files{"m.yaml": smallShift + invalid}},
-		{name: "newly-invalid", after: files{"m.yaml": base + invalid}, want: "fail rejected m.yaml:52, review mesh-object m.yaml:52"},
+		{name: "newly-invalid", after: files{"m.yaml": base + invalid}, want: "fail rejected m.yaml:52"},
 		{name: "generators", after: files{"m.yaml": base, "n.yaml": canary, "o.yaml": values}, want: "review mesh-object n.yaml:1, review mesh-object o.yaml:1"},
 		{name: "no-gateway", after: files{"m.yaml": base[:strings.Index(base, "apiVersion: networking.istio.io/v1\nkind: Gateway")]}, want: "fail removed m.yaml:37"},
 	} {

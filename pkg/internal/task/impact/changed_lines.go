@@ -16,39 +16,25 @@ func summarizeScript(title, before, after string) string {
 	return textedit.WithChangedLines(title, textedit.Lines(before, redact.Script(before)), textedit.Lines(after, redact.Script(after)))
 }
 
-// summarizeFile returns a title and the changed lines of a configuration file, which need not be well formed.
-func summarizeFile(title string, before, after []byte) string {
+// summarizeFile returns a title and the changed lines of a configuration file, which need not be well formed. With
+// onlyPlaceholders it leaves out the lines without any, whose changes are listed already.
+func summarizeFile(title string, before, after []byte, onlyPlaceholders bool) string {
 	if redact.HasKubernetesSecret(before) || redact.HasKubernetesSecret(after) {
 		return title
 	}
 	lines := func(data []byte) []textedit.Line {
-		return textedit.Lines(string(document.ToUTF8(data)), redact.Template(data))
+		source, shown := strings.Split(string(document.ToUTF8(data)), "\n"), strings.Split(redact.Template(data), "\n")
+		for i := range source {
+			if onlyPlaceholders && len(source) == len(shown) && !templateSyntax.MatchString(source[i]) {
+				source[i] = ""
+			}
+		}
+		return textedit.Lines(strings.Join(source, "\n"), strings.Join(shown, "\n"))
 	}
 	return textedit.WithChangedLines(title, lines(before), lines(after))
 }
 
 var templateSyntax = regexp.MustCompile(`\$[\w{]|\{[{%]|%\{|<%|#@`)
-
-// trimTemplateSummaries keeps only the lines with placeholders for a template that could be decoded too. Its other lines
-// are listed as changes already.
-func (c *comparison) trimTemplateSummaries() {
-	decoded := map[string]bool{}
-	for _, r := range slices.Concat(c.report.Results, c.report.Other) {
-		for _, change := range r.Changes {
-			decoded[change.File] = decoded[change.File] || change.Kind != kindFile
-		}
-	}
-	for _, r := range c.report.Results {
-		for i, change := range r.Changes {
-			if change.Field != templateFile || !decoded[change.File] {
-				continue
-			}
-			lines := strings.Split(change.Summary, "\n")
-			kept := slices.DeleteFunc(lines[1:], func(line string) bool { return !templateSyntax.MatchString(line) })
-			r.Changes[i].Summary = strings.Join(lines[:1+len(kept)], "\n")
-		}
-	}
-}
 
 // hideSecretSummaries removes the summaries of changes inside a Kubernetes Secret, where any text may be confidential.
 func (c *comparison) hideSecretSummaries() {

@@ -3,14 +3,12 @@ package impact
 import (
 	"context"
 	"fmt"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/input"
-	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -22,6 +20,8 @@ type Checkout struct {
 	// those that were read as settings of the run.
 	Changed  []string
 	Catalogs [2]*rendering.Catalog // of the old and the new side
+	// Origins has the old names of the files that were moved into the compared paths, by their new names.
+	Origins map[string]string
 	// InScope reports whether a file or directory overlaps with the paths that are compared.
 	InScope func(name string) bool
 	// Gated says that a verdict will be given. Otherwise a chart that needs rendering gets a note.
@@ -166,47 +166,4 @@ func (c *comparison) reportUnrendered(u *unrendered) {
 	r.advise(reasonUnrendered, change, message, "it renders what you intend, or compare that with "+how)
 	r.reasons[0].Display.Advice = "to compare it, add " + how
 	c.add(r)
-}
-
-// neverConfiguration matches the base names of documents, images, compiled source code and the files of build tools. Scripts
-// and Dockerfiles are not among them, because they often write or choose a proxy's configuration.
-var neverConfiguration = regexp.MustCompile(`(?i)` +
-	`\.(md|mdx|markdown|rst|adoc|pdf|html|css|png|jpe?g|gif|svg|ico|drawio|go|java|kt|rs|c|cc|cpp|h|cs|mk|lock)$|` +
-	`^(readme|licen[cs]e|notice|notes|changelog|authors|(code)?owners|(gnu)?makefile|justfile|requirements)(\.txt)?$|` +
-	`^(go\.(mod|sum)|package(-lock)?\.json|\.(git|docker)ignore|\.gitattributes|\.editorconfig)$`)
-
-// noteUnread counts the changed files that had no part in the comparison, but could be configuration.
-func (c *comparison) noteUnread(names []string, compared map[string]bool) {
-	names = slices.DeleteFunc(names, func(name string) bool {
-		return compared[workspace.AbsPath(name)] || neverConfiguration.MatchString(filepath.Base(name))
-	})
-	if len(names) > 0 {
-		count := escape.Count(len(names), "other changed file")
-		c.note("files-unread", "%s, not read as proxy or mesh configuration: %s", count, phrase.List(names, phrase.Few))
-	}
-}
-
-// reviewStaleOutputs reports the templates that changed while the rendered file beside them did not.
-func (c *comparison) reviewStaleOutputs(changed []filePair, reported map[string]bool) {
-	for _, p := range changed {
-		// One that is not evaluated is compared as text.
-		if p.New == nil || p.New.Output() == "" || p.New.Unevaluated() || reported[p.New.Name] {
-			continue
-		}
-		updated := func(other filePair) bool {
-			return other.New != nil && other.New.Name == p.New.Output() && (other.Old != nil || p.Old == nil)
-		}
-		if slices.ContainsFunc(changed, updated) {
-			continue
-		}
-		change := diff.Change{Kind: kindFile, Field: reasonUnrendered, Effect: diff.NotComputed, File: p.New.Name, Line: 1}
-		if p.Old != nil {
-			change.Line = firstDifferentLine(p.Old.Data, p.New.Data)
-		}
-		change.Text = "changed, but " + p.New.Output() + " is read in its place"
-		r := newResult(p.New.Name, "", p.New.Name, change)
-		r.explained = true
-		r.advise(reasonUnrendered, change, "the template "+p.New.Name+" "+change.Text, "that file was rendered from the new template")
-		c.add(r)
-	}
 }

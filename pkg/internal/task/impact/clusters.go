@@ -41,10 +41,14 @@ func oldIDOf(r *eds.Resource) clusterID {
 // markSeen records the clusters of a pair of assignments, unless only one of the two has a cluster.
 func (c *comparison) markSeen(p diff.Pair) {
 	had, has := p.Old != nil && p.Old.Cluster != nil, p.New != nil && p.New.Cluster != nil
+	c.compared.recordAssignment(p.Old)
+	c.compared.recordAssignment(p.New)
 	if had && (has || p.New == nil) {
+		c.compared.recordCluster(p.Old)
 		c.clustersSeen[oldIDOf(p.Old)] = true
 	}
 	if has && (had || p.Old == nil) {
+		c.compared.recordCluster(p.New)
 		c.clustersSeen[idOf(p.New)] = true
 	}
 }
@@ -70,6 +74,8 @@ func (c *comparison) compareClusters() error {
 				continue
 			}
 		}
+		c.compared.recordCluster(p.Old)
+		c.compared.recordCluster(p.New)
 		was, now := clusterPlace(p.Old), clusterPlace(p.New)
 		r := newResult(either.Cluster.Message.GetName(), was.file, now.file)
 		switch {

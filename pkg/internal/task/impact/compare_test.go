@@ -27,7 +27,7 @@ func directoryWith(t *testing.T, profile workspace.Profile, content files) Side 
 		must(t, os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o700))
 		must(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600))
 	}
-	ws, err := workspace.Open(t.Context(), workspace.Config{Profile: profile, Root: dir, Compared: true})
+	ws, err := workspace.Open(t.Context(), workspace.Config{Profile: profile, Root: dir, Compared: true, Sample: func(string) bool { return true }})
 	must(t, err)
 	inv, _ := ws.Inventory(t.Context(), []string{dir}) // a broken file is a finding
 	return Side{Inventory: inv, Workspace: ws, Tree: input.Disk(nil), Whole: true}

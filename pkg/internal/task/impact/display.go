@@ -78,7 +78,7 @@ func (r *Result) displayed(reason Reason, i int) Reason {
 	d.wholeEdit = d.Text != "" && r.addsOrRemoves
 	d.Text = strings.ReplaceAll(d.Template, theSubject, d.About)
 	switch reason.Kind {
-	case reasonUnrendered, reasonUnparsed, reasonBaseUnrendered:
+	case reasonUnrendered, reasonUnparsed, reasonBaseUnrendered, reasonUncompared:
 		d.Unjudged = true
 	case reasonKept:
 		d.Advice = "mark it DRAINING in this change and remove it in the next, or set ignore_health_on_host_removal"
@@ -160,7 +160,7 @@ func (r *Result) describes(reason *Reason, c *diff.Change) bool {
 		return false
 	case reason.Kind == reasonDNSName:
 		return len(r.Changes) == 2 && (c.Kind == diff.Added || c.Kind == diff.Removed)
-	case c.Kind == kindFile && len(r.Changes) == 1:
+	case c.Kind == kindFile && (len(r.Changes) == 1 || c.Field == reasonRejected):
 		return true
 	case reason.Kind == reasonFailures && c.Field == "domains" && c.Effect == diff.Computed && reason.Line == c.Line:
 		return true
@@ -232,13 +232,17 @@ func (report *Report) RelevantNotes(v *Verdict, passes bool) diag.Notes {
 		refused = refused || r.Kind == reasonRejected
 	}
 	simulated := len(v.Reasons) == 0 || slices.ContainsFunc(report.Results, func(r *Result) bool { return len(r.Traffic) > 0 })
+	isAllUnread := report.comparedNothing() // then the names of the files explain the verdict
 	notes := slices.DeleteFunc(slices.Clone(report.Notes), func(n diag.Note) bool {
 		isFinding := n.At.IsKnown() && lint.Lookup(n.Code) != nil
-		if said[n.Text] || warned[n.Code] || n.Code == codeClientMessage {
+		if said[n.Text] || warned[n.Code] || n.Code == codeClientMessage || n.Code == codeUnread && !isAllUnread {
 			return true
 		}
 		return isFinding && rejected[n.File] || !simulated && istio.IsAssumption(n)
 	})
+	if !isAllUnread {
+		notes = append(notes, unreadNotes(report.relatedUnread)...)
+	}
 	if !passes || refused {
 		return notes
 	}

@@ -10,24 +10,18 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/base/pairing"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
 const codeRenamed = "bootstrap-renamed"
 
-type filePair = pairing.Pair[workspace.File]
-
 // compareFiles finds what the decoded messages do not show: errors, text that was not evaluated, and referenced files.
 func (c *comparison) compareFiles() error {
 	var changed []filePair
 	var shared, renamed []string
 	reported := map[string]bool{}
-	pairs := matchSides(c, c.was.roots(), c.now.roots(), func(s *side, f *workspace.File) pairing.Key {
-		return pairing.Key{Name: fmt.Sprint(isConfiguration(f)), File: s.pairedName(f.Name)}
-	})
-	for _, p := range pairs {
+	for _, p := range c.files.roots {
 		if p.Old == nil || p.New == nil {
 			changed = append(changed, p)
 			continue
@@ -52,13 +46,12 @@ func (c *comparison) compareFiles() error {
 		c.note(codeRenamed, "whatever starts Envoy must use the new name of its bootstrap: %s", phrase.List(renamed, phrase.Many))
 	}
 	others := c.reviewCheckout(reported)
-	c.reviewStaleOutputs(changed, reported)
 	compared, err := c.compareUnevaluated(changed, reported)
 	if err != nil {
 		return err
 	}
 	others = c.reviewValues(others)
-	c.noteUnread(others, compared)
+	c.accountForUnread(c.unreadFiles(others, changed, compared))
 	c.countFiles(changed, compared)
 	if err := c.compareMounts(); err != nil {
 		return err
@@ -70,7 +63,13 @@ func (c *comparison) compareFiles() error {
 		}
 		c.reviewUnparsed(p)
 	}
-	c.reviewWarnings(pairs)
+	c.reviewWarnings(c.files.roots)
+	c.reviewPlaceholders()
+	for _, p := range changed {
+		if c.whole() && !c.generated {
+			c.reviewUnaccounted(p)
+		}
+	}
 	return nil
 }
 

@@ -3,6 +3,7 @@ package impact
 import (
 	"cmp"
 	"slices"
+	"strconv"
 )
 
 // withoutRepeats keeps the first of the reasons that say the same about a subject, as those of two clients do.
@@ -10,6 +11,9 @@ func withoutRepeats(reasons []Reason) (kept []Reason) {
 	first := map[[7]string]int{}
 	for _, r := range reasons {
 		key := [7]string{r.Accept, r.File}
+		if r.Kind == reasonRejected { // each error is named
+			key[2] = strconv.Itoa(r.Line)
+		}
 		if c := r.Change; c != nil {
 			key = [7]string{r.Accept, r.File, c.Field, c.OldPath + " " + c.NewPath, c.Old, c.New, c.Text}
 		}
@@ -62,6 +66,12 @@ func appendFolded(list, group []Reason) []Reason {
 	}
 	first := group[0]
 	first.Related = group[1:]
+	for i, r := range first.Related {
+		if r.Kind == reasonRejected && r.Level == Fail && r.Display.Advice != "" { // several hints would not say which error they are for
+			first.Related[i].Display.Text += "; " + r.Display.Advice
+			first.Related[i].Display.Advice = ""
+		}
+	}
 	first.Blocking = slices.ContainsFunc(group, isBlocking)
 	return append(list, first)
 }
@@ -71,4 +81,25 @@ func (v *Verdict) Uses(a Acceptance) bool {
 	return slices.ContainsFunc(v.Accepted, func(r Reason) bool {
 		return a.Approves(r) || slices.ContainsFunc(r.Related, a.Approves)
 	})
+}
+
+// joinRejectedValues makes a changed value part of the edit for which a client rejects it, if it is the only change at the
+// place of the error.
+func (report *Report) joinRejectedValues(reasons []Reason) {
+	for _, rejected := range reasons {
+		if rejected.Kind != reasonRejected || rejected.Level != Fail || rejected.InOld {
+			continue
+		}
+		var causes []int
+		for i, r := range reasons {
+			last := max(r.Line, report.lastLines[fileLine{r.File, r.Line}])
+			if r.Change != nil && !r.InOld && r.File == rejected.File && r.Line <= rejected.Line && rejected.Line <= last {
+				causes = append(causes, i)
+			}
+		}
+		exact := slices.DeleteFunc(slices.Clone(causes), func(i int) bool { return reasons[i].Line != rejected.Line })
+		if len(exact) == 1 || len(causes) == 1 {
+			reasons[append(exact, causes...)[0]].edit = rejected.group()
+		}
+	}
 }

@@ -113,6 +113,7 @@ func (report *Report) Gate(p Policy) *Verdict {
 		reasons[i].Blocking = p.Mode.stopsFor(reason)
 	}
 	slices.SortStableFunc(reasons, bySeverity)
+	report.joinRejectedValues(reasons)
 	for _, group := range byEdit(withoutRepeats(reasons)) {
 		open, accepted := p.approve(group)
 		v.Reasons = appendFolded(v.Reasons, open)

@@ -131,7 +131,7 @@ func (r *Result) rejectionReasons(t *diff.Traffic, at diff.Change) []Reason {
 	}
 	reasons := []Reason{rejected.forReview(checkLoads)}
 	// A team whose proxies do load it has to accept the first reason every time, which must not hide its other changes.
-	if version == bothVersions && at.Effect == diff.Computed {
+	if t.OldVerdict == t.NewVerdict && at.Effect == diff.Computed {
 		message := fmt.Sprintf("the shift of %s is not known, because the old version is not accepted either", theSubject)
 		reasons = append(reasons, newReason(reasonShift, r.Name, at, message).forReview(checkCapacity).causedBy(r.edit))
 	}

@@ -3,6 +3,7 @@
 package impact
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -72,6 +73,8 @@ type Report struct {
 	changed   []filePair
 	setAside  []SharedError
 	lastLines map[fileLine]int // where the changed values end, by their first line
+	// relatedUnread are the changed files that were not read, and whose change bears on Envoy.
+	relatedUnread []string
 	// readFiles and unreadFiles count the changed files.
 	readFiles, unreadFiles int
 }
@@ -107,10 +110,12 @@ type comparison struct {
 	report     Report
 	translated bool // a side comes from Istio objects
 
+	files           fileTable
+	compared        ledger
 	proxies         []proxyPair
 	clustersChanged bool
-	clustersSeen    map[clusterID]bool // compared or reported with an assignment
-	rejectedFiles   map[string]bool    // see addRejection
+	clustersSeen    map[clusterID]bool   // compared or reported with an assignment
+	rejections      map[clientError]bool // see addRejection
 	finders         map[*eds.Resource]*eds.Finder
 	owners          map[string][]string // the old assignments of each address; see otherOwner
 
@@ -123,13 +128,14 @@ type comparison struct {
 func compareSides(before, after Side, o Options) (*Report, error) {
 	c := &comparison{
 		Options: o, was: newSide(before, o.Routing), now: newSide(after, o.Routing),
-		clustersSeen: map[clusterID]bool{}, finders: map[*eds.Resource]*eds.Finder{}, rejectedFiles: map[string]bool{},
+		clustersSeen: map[clusterID]bool{}, finders: map[*eds.Resource]*eds.Finder{}, rejections: map[clientError]bool{}, compared: ledger{},
 	}
 	c.translated = o.meshes.Translated()
 	c.report.Notes = mergeNotes(before.Notes, after.Notes)
 	c.report.clients = c.clients()
 	c.report.lastLines = map[fileLine]int{}
-	c.findRenames()
+	c.files = pairFiles(before, after, cmp.Or(o.Checkout, &Checkout{}).Origins)
+	c.was.newNames = c.files.newNames
 	c.pairProxies()
 	c.lendStaticClusters()
 	steps := []func() error{c.compareAssignments, c.compareClusters, c.compareProxies, c.checkNotServed, c.compareFiles}
@@ -144,7 +150,6 @@ func compareSides(before, after Side, o Options) (*Report, error) {
 			return nil, err
 		}
 	}
-	c.trimTemplateSummaries()
 	c.hideSecretSummaries()
 	return &c.report, nil
 }

@@ -127,7 +127,9 @@ func (c *comparison) compareProxies() error {
 				c.removeListener(either, !c.bootstrapRemoved(p))
 			case !c.AssignmentsOnly || len(before) > 0 && len(after) > 0:
 				skipped = append(skipped, either.name)
+				continue
 			}
+			c.compared.recordListeners(pair.Old, pair.New)
 		}
 	}
 	if slices.Sort(skipped); len(skipped) > 0 {

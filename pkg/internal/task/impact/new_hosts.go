@@ -128,6 +128,9 @@ func (c *comparison) reviewHosts(r *Result, p diff.Pair) {
 	old := hostsOf(p.Old)
 	allPortsChange := slices.ContainsFunc(r.reasons, func(reason Reason) bool { return reason.Kind == reasonPort })
 	for _, trait := range traits {
+		if trait.name == portTrait && haveOwnPorts(old) {
+			continue
+		}
 		if odd, usual := firstOddHost(old, added, removed, trait.of); odd != nil {
 			message := fmt.Sprintf("the new host %s of %s has another %s than the old ones: %s -> %s",
 				odd.change.Address, theSubject, trait.name, usual, cmp.Or(trait.of(odd.host), "(unset)"))
@@ -144,6 +147,15 @@ func (c *comparison) reviewHosts(r *Result, p diff.Pair) {
 			break
 		}
 	}
+}
+
+// haveOwnPorts reports whether hosts get their ports from a scheduler, so that a new one says nothing. Two could be chance.
+func haveOwnPorts(hosts []host) bool {
+	ports := map[string]bool{}
+	for _, h := range hosts {
+		ports[h.port()] = true
+	}
+	return len(hosts) >= 3 && len(ports) == len(hosts)
 }
 
 func (r *Result) adviceOnHost(kind string, h *hostChange, message, check string) Reason {

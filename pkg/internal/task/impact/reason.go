@@ -32,7 +32,7 @@ const (
 	reasonPort = "port_value"
 	// FAIL: more requests meet a circuit breaker of 0. Advisory REVIEW if the input shows no requests to the cluster.
 	reasonBreaker = "circuit-breaker-zero"
-	// REVIEW: a template changed and was not evaluated.
+	// REVIEW: a template that needs a renderer changed, or a change touches or depends on a placeholder.
 	templateFile = "template"
 	// REVIEW: an Istio, Gateway API or Ingress object, a Service or a workload changed, and no translation shows the effect.
 	meshFile = "mesh-object"
@@ -51,10 +51,12 @@ const (
 	reasonUnrendered = "unrendered"
 	// Advisory REVIEW: a configuration or rendering changed, and one of its versions cannot be parsed.
 	reasonUnparsed = "unparsed"
+	// Advisory REVIEW: a resource or a file with Envoy's configuration changed, and edsctl cannot compare it.
+	reasonUncompared = "not-compared"
 	// Advisory REVIEW: the old side cannot be rendered.
 	reasonBaseUnrendered = "base-unrendered"
 	// Advisory REVIEW: a new host's port, health-check port or transport label differs from the old hosts', or only it has
-	// a loopback address.
+	// a loopback address. The port does not count if three or more old hosts all have different ones.
 	reasonEndpoint = "new-host"
 	// Advisory REVIEW: a healthy new host gets less than a tenth of the share of a host that leaves.
 	reasonReplacement = "replacement"

@@ -127,15 +127,22 @@ func (c *comparison) doubtRejections(f *workspace.File) {
 	}
 }
 
-// addRejection gives a file one reason for each client, unless the traffic gives it already.
+// clientError identifies an error of the new side that has a reason.
+type clientError struct {
+	client diag.Client
+	position
+}
+
+// addRejection gives an error one reason for each client, unless the traffic gives it already.
 func (c *comparison) addRejection(r *Result, p filePair, client diag.Client, f *diag.Finding, level Level) {
-	key := client.String() + " " + f.File
-	if c.rejectedFiles[key] {
+	key := clientError{client, placeOf(f)}
+	if c.rejections[key] {
 		return
 	}
-	c.rejectedFiles[key] = true
+	c.rejections[key] = true
 	showsIt := func(t diff.Traffic) bool {
-		return t.Client == client.String() && (newlyRefused(&t) || level == Review && !accepted(&t))
+		isCause := t.NewCause == nil || placeOf(t.NewCause) == placeOf(f)
+		return t.Client == client.String() && isCause && (newlyRefused(&t) || level == Review && !accepted(&t))
 	}
 	if slices.ContainsFunc(c.report.Results, func(other *Result) bool {
 		return other.NewFile == f.File && slices.ContainsFunc(other.Traffic, showsIt)
@@ -150,7 +157,7 @@ func (c *comparison) addRejection(r *Result, p filePair, client diag.Client, f *
 	change := diff.Change{Kind: kindFile, Field: reasonRejected, Text: text, Effect: diff.Computed, File: f.File, Line: f.Span.Start.Line}
 	reason := newReason(reasonRejected, f.File, change, text)
 	reason.Display.Advice = f.Hint
-	if logged := f.Clients[client].Message; logged != "" {
+	if logged := f.Clients[client].Message; logged != "" && r.Same() {
 		c.note(codeClientMessage, "%s reports: %s", client, phrase.ClientMessage(logged))
 	}
 	if level == Review {

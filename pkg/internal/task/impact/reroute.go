@@ -198,7 +198,7 @@ func (c *chainComparison) handOver(was, now node) (*Result, error) {
 		other.Summary = extendSummary(other.Summary, ", for the requests that it takes from route "+routeName(&was))
 		r.Changes = append(r.Changes, other)
 	}
-	c.doubtMissingClusters(r)
+	c.qualifyTraffic(r, after)
 	r.checkAnswer(was, now)
 	r.reviewUpstreams(c.proxies.Old.Deployment, c.proxies.New.Deployment)
 	return r, nil

@@ -41,7 +41,7 @@ func (c *chainComparison) addTraffic(r *Result, was, now node) error {
 			r.Changes[i].Effect = diff.Computed
 		}
 	}
-	c.doubtMissingClusters(r)
+	c.qualifyTraffic(r, after)
 	r.destinations = destinationChange(&was, &now)
 	c.reviewRename(r)
 	r.reviewUpstreams(c.proxies.Old.Deployment, c.proxies.New.Deployment)
@@ -201,7 +201,7 @@ func (c *chainComparison) checkClusters(was, now node) error {
 	r := now.newResult(was.at.file, now.at.file)
 	r.Changes = []diff.Change{c.located(change, was.at, now.at)}
 	r.Traffic = traffic
-	c.doubtMissingClusters(r)
+	c.qualifyTraffic(r, now.Flow)
 	if i := slices.IndexFunc(targets, func(t simulate.Target) bool { return c.proxies.New.Assignment(t.Cluster) == nil }); i >= 0 {
 		r.edit = c.proxies.New.removalOf(targets[i].Cluster)
 	}

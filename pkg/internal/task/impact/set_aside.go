@@ -1,7 +1,6 @@
 package impact
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 
@@ -9,10 +8,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/engine/baseline"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
-	"github.com/edsctl/edsctl/pkg/internal/engine/route"
-	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
-	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
-	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // SharedError is an error that both versions have. The change is judged as if neither had it.
@@ -58,9 +53,8 @@ func (c *comparison) isNewObstacle(was, now *diag.Finding) bool {
 	return false
 }
 
-// setAsideOwnError reports whether a client rejects both versions of an assignment for the same reason. It then replaces the
-// traffic by a review, and changes the options so that the rest of the change can be simulated.
-func (c *comparison) setAsideOwnError(r *Result, before, after *simulate.Options) bool {
+// reviewSharedError reports whether a client rejects both versions of an assignment for the same reason, which needs review.
+func (r *Result) reviewSharedError() bool {
 	isShared := func(t diff.Traffic) bool {
 		return t.NewVerdict == string(diag.Rejected) && t.OldVerdict == t.NewVerdict && obstacle.SameError(t.OldCause, t.NewCause)
 	}
@@ -71,35 +65,7 @@ func (c *comparison) setAsideOwnError(r *Result, before, after *simulate.Options
 	t := &r.Traffic[i]
 	reason := r.rejectionReasons(t, r.firstComputedChange())[0]
 	r.addReason(reason)
-	r.Traffic = nil
-	before.AssumeAccepted, after.AssumeAccepted = true, true
 	return true
-}
-
-// simulateFlows follows a flow of each side without the errors that both have. If now is nil, the requests match no route.
-func (c *chainComparison) simulateFlows(was, now *route.Flow, client diag.Client) (before, after *simulate.Result, err error) {
-	type simulator func(*workspace.Proxy, *route.Flow, diag.Client, *simulate.Options) (*simulate.Result, error)
-	old, current := c.proxies.Old, c.proxies.New
-	both := func(run simulator) (before, after *simulate.Result, err error) {
-		before, oldErr := run(old.routing, was, client, old.options)
-		after = &simulate.Result{Name: was.Name, Verdict: string(diag.Accept), Unavailable: 1}
-		if now != nil {
-			after, err = run(current.routing, now, client, current.options)
-		}
-		return before, after, errors.Join(oldErr, err)
-	}
-	before, after, err = both((*workspace.Proxy).Simulate)
-	if err == nil && !before.Accepted() && (now == nil || !after.Accepted()) {
-		before, after, err = both((*workspace.Proxy).SimulateAsAccepted)
-	}
-	if err != nil || now == nil || client != diag.Envoy || !after.Accepted() {
-		return before, after, err
-	}
-	if f := current.routing.Obstacle(); c.isNewObstacle(old.routing.Obstacle(), f) {
-		after = &simulate.Result{Name: after.Name, Unavailable: 1}
-		after.SetVerdict(coverage.Rejection(f, client))
-	}
-	return before, after, nil
 }
 
 // SetAsideSummary names the first of the errors that both versions have, and counts the rest. It is empty if there are none.

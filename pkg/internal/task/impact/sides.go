@@ -27,14 +27,15 @@ type side struct {
 	places   map[proto.Message]place    // of the bootstraps, listeners and route configurations
 	files    map[string]*workspace.File // the roots, by name
 	mounts   map[string][]mount         // by file
-	renamed  map[string]string          // the new names of files of the old side
+	newNames map[string]string          // of the files of the old side; nil for the new side
 	proxies  []*proxy
 	proxyOf  map[*deployment.Deployment]*proxy
 	clusters []*eds.Resource // one for each cluster in the files
 	// pairedByName has the clusters whose EDS file is missing and that were given an assignment from another file, by the
 	// file of the cluster. They are no longer among the resources of that file.
 	pairedByName map[string][]*eds.Resource
-	lines        map[string][]string // by file; see mistakeAt
+	entries      map[*workspace.File][]entry // of the roots, before the comparison lends clusters or replaces messages
+	lines        map[string][]string         // by file; see mistakeAt
 }
 
 // proxy is a deployment with a bootstrap, listeners or routes.
@@ -54,9 +55,10 @@ type proxy struct {
 
 func newSide(in Side, routing *simulate.Options) *side {
 	s := &side{Side: in, files: map[string]*workspace.File{}, mounts: map[string][]mount{}, places: map[proto.Message]place{}, proxyOf: map[*deployment.Deployment]*proxy{}}
-	s.lines = map[string][]string{}
+	s.lines, s.entries = map[string][]string{}, map[*workspace.File][]entry{}
 	for _, f := range s.roots() {
 		s.files[f.Name], s.mounts[f.Name] = f, mountsOf(f)
+		s.entries[f] = entriesOf(f)
 		for _, c := range f.Configs {
 			s.addConfig(c)
 		}
@@ -96,7 +98,7 @@ func newSide(in Side, routing *simulate.Options) *side {
 }
 
 // roots returns the files that no other file references.
-func (s *side) roots() []*workspace.File {
+func (s Side) roots() []*workspace.File {
 	return slices.DeleteFunc(slices.Clone(s.Files), func(f *workspace.File) bool { return f.Referenced })
 }
 

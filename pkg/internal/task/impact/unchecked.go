@@ -30,21 +30,24 @@ func (report *Report) mayRejectNote(what string) diag.Note {
 
 const codeUnchecked = "settings-unchecked"
 
-// uncheckedNames lists the new or changed extensions and settings, with or without the plain ones.
-func (report *Report) uncheckedNames(withPlain bool) string {
-	known := map[coverage.Identity]bool{}
+// uncheckedNames lists the new or changed extensions and settings. Without all it keeps only those that are likely to be
+// refused: an extension that is new to the configuration, or a part with a new script, key or path.
+func (report *Report) uncheckedNames(all bool) string {
+	known, knownNames, knownValues := map[coverage.Identity]bool{}, map[string]bool{}, map[string]bool{}
 	for _, p := range report.changed {
 		for _, part := range uncheckedParts(p.Old) {
-			known[part.Identity] = true
+			known[part.Identity], knownNames[part.Name] = true, true
+			for _, value := range part.Opaque() {
+				knownValues[value] = true
+			}
 		}
 	}
+	isNew := func(value string) bool { return !knownValues[value] }
 	names := map[string]bool{}
 	for _, p := range report.changed {
 		for _, part := range uncheckedParts(p.New) {
-			if known[part.Identity] {
-				continue
-			}
-			if withPlain || !part.IsPlain() {
+			isNewExtension := part.IsExtension() && !knownNames[part.Name]
+			if !known[part.Identity] && (all || isNewExtension || slices.ContainsFunc(part.Opaque(), isNew)) {
 				names[part.Name] = true
 			}
 		}

@@ -117,7 +117,7 @@ func (c *comparison) compareTexts(was, now *text) {
 	}
 	change.Text += ", with " + what + " that edsctl did not evaluate"
 	if was != nil && now != nil {
-		change.Summary = summarizeFile(change.Text, was.data, now.data)
+		change.Summary = summarizeFile(change.Text, was.data, now.data, either.kind == templateFile && c.hasChangesIn(now.file))
 	}
 	r.Changes = []diff.Change{change}
 	c.add(r)
@@ -186,14 +186,17 @@ func (s Side) feedsTemplate(values *text) bool {
 	docs, err := document.ParseYAML(values.data, document.Limits{})
 	_, noChart := s.Tree.Stat(path.Join(path.Dir(values.file), "Chart.yaml")) // then it may be given to any chart
 	var d envoyjson.Digester
-	for _, template := range s.Templates {
+	for _, template := range s.Files {
+		if !template.Unevaluated() && s.Workspace.Sampled(template.Name) == nil {
+			continue
+		}
 		own := strings.HasPrefix(template.Name, path.Join(path.Dir(values.file), "templates")+"/")
 		if own && err != nil {
 			return true
 		} else if len(docs) == 0 || !own && noChart == nil {
 			continue
 		}
-		for _, match := range valuesReference.FindAllSubmatch(template.Data, -1) {
+		for _, match := range valuesReference.FindAllSubmatch(s.source(template.Name), -1) {
 			n := envoyjson.Descend(docs[0].Root, strings.FieldsFunc(string(match[1]), func(r rune) bool { return r == '.' })...)
 			if n.IsValid() {
 				values.digest += string(match[1]) + d.Digest(n)

@@ -37,7 +37,7 @@ func (c *comparison) reviewUnparsed(p filePair) {
 		}
 		r := newResult(newName, "", newName, change)
 		r.explained = true
-		r.advise(reasonUnparsed, change, newName+" "+text, "the change is harmless, because it was not compared")
+		r.advise(reasonUnparsed, change, newName+" "+text, checkUncompared)
 		c.add(r)
 		return
 	}

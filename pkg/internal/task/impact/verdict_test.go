@@ -266,7 +266,7 @@ func TestVerdictsOnSettings(t *testing.T) {
 		{"admin port in another family", admin("127.0.0.1", 9901), admin("::1", 80), "pass"},
 		{
 			"predicate without a type", retries(""), retries("{name: envoy.retry_host_predicates.previous_hosts}"),
-			"fail rejected route.retry_policy.retry_host_predicate",
+			"fail rejected+route.retry_policy.retry_host_predicate",
 		},
 	})
 }

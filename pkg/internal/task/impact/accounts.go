@@ -1,0 +1,136 @@
+package impact
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	bootstrapv3 "github.com/envoyproxy/go-control-plane/envoy/config/bootstrap/v3"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+)
+
+// ledger has the messages that were compared, or reported as added or removed. Nothing else may change without a review,
+// whichever step left it out.
+type ledger map[proto.Message]bool
+
+func (l ledger) recordAssignment(r *eds.Resource) {
+	if r != nil {
+		l[r.Assignment] = true
+	}
+}
+
+func (l ledger) recordCluster(r *eds.Resource) {
+	if r != nil && r.Cluster != nil {
+		l[r.Cluster.Message] = true
+	}
+}
+
+// recordListeners records the listeners, some of which may be nil, with their routes.
+func (l ledger) recordListeners(listeners ...*listener) {
+	for _, each := range listeners {
+		if each == nil {
+			continue
+		}
+		l[each.message] = true
+		for _, ch := range each.chains {
+			l[ch.config] = true
+		}
+	}
+}
+
+// entry is a bootstrap, listener, route configuration, cluster or assignment of a file.
+type entry struct {
+	message proto.Message
+	at      place
+}
+
+func (e entry) String() string {
+	kind := string(proto.MessageName(e.message).Name())
+	if named, ok := e.message.(interface{ GetName() string }); ok && named.GetName() != "" {
+		return kind + " " + named.GetName()
+	}
+	if e.at.resource.Name != "" {
+		return kind + " " + e.at.resource.Name
+	}
+	return kind
+}
+
+// entriesOf lists what was decoded from a file, which may be nil, and from those that it references. What a running proxy
+// reports is left out, because it has much that no file does.
+func entriesOf(f *workspace.File) (entries []entry) {
+	if f == nil || !isConfiguration(f) || hasDump(f) || f.Data == nil {
+		return nil
+	}
+	for _, r := range f.Used() {
+		if r.Kind() == eds.KindAssignment && !r.Reported() {
+			entries = append(entries, entry{r.Assignment, assignmentPlace(r)})
+		}
+		if r.Cluster != nil && r.Cluster.Message != nil && slices.Contains(namesOf(f), r.Cluster.File) && !r.Reported() {
+			entries = append(entries, entry{r.Cluster.Message, clusterPlace(r)})
+		}
+	}
+	for _, config := range f.Configs {
+		if config.Message == nil || config.Inactive || config.Entry.Shape == eds.ShapeConfigDump {
+			continue
+		}
+		at := configPlace(config)
+		bootstrap, isBootstrap := config.Message.(*bootstrapv3.Bootstrap)
+		if !isBootstrap {
+			entries = append(entries, entry{config.Message, at})
+		}
+		for i, l := range bootstrap.GetStaticResources().GetListeners() {
+			entries = append(entries, entry{l, at.element("static_resources.listeners", i)})
+		}
+	}
+	return entries
+}
+
+// reviewUnaccounted asks for a review of the resources in a changed file that were neither compared nor have an equal in its
+// other version. Only directories and revisions are held to that: of two single files, one may well have less, and notes say so.
+func (c *comparison) reviewUnaccounted(p filePair) {
+	before, after := c.was.entries[p.Old], c.now.entries[p.New]
+	unaccounted := func(own, others []entry) []entry {
+		return slices.DeleteFunc(slices.Clone(own), func(e entry) bool {
+			return c.compared[e.message] || c.hasFileReason(e.at.file) || c.hasFileReason(c.files.newNames[e.at.file]) ||
+				slices.ContainsFunc(others, func(other entry) bool { return proto.Equal(e.message, other.message) })
+		})
+	}
+	was, now := unaccounted(before, after), unaccounted(after, before)
+	if len(was)+len(now) == 0 {
+		return
+	}
+	var names []string
+	for _, e := range slices.Concat(now, was) {
+		if !slices.Contains(names, e.String()) {
+			names = append(names, e.String())
+		}
+	}
+	first := func(entries []entry) place { return append(entries, entry{})[0].at }
+	c.reviewUncompared(cmp.Or(p.New, p.Old).Name, c.located(diff.Change{}, first(was), first(now)), phrase.List(names, phrase.Few))
+}
+
+// reviewUncompared reports a change in a file that was not compared. what names the part that differs.
+func (c *comparison) reviewUncompared(name string, at diff.Change, what string) {
+	at.Kind, at.Field, at.Effect = kindFile, reasonUncompared, diff.NotComputed
+	at.Text = fmt.Sprintf("changed, but edsctl cannot compare %s", what)
+	r := newResult(name, "", name, at)
+	r.explained = true
+	r.advise(reasonUncompared, at, name+" "+at.Text, checkUncompared)
+	c.add(r)
+}
+
+const checkUncompared = "the change is harmless, because it was not compared"
+
+// hasFileReason reports whether the gate already names a whole file as one that it cannot judge.
+func (c *comparison) hasFileReason(name string) bool {
+	return name != "" && slices.ContainsFunc(c.report.Results, func(r *Result) bool {
+		return slices.ContainsFunc(r.Changes, func(change diff.Change) bool {
+			return change.Kind == kindFile && change.Effect == diff.NotComputed && (change.File == name || r.OldFile == name)
+		})
+	})
+}

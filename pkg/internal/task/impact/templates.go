@@ -1,0 +1,159 @@
+package impact
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
+	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
+	"github.com/edsctl/edsctl/pkg/internal/read/redact"
+)
+
+// UnfitSamples returns, for each side, the templates that have to be loaded again without samples. Either their other version
+// could not be sampled, so that all their resources would seem added or removed, or a plain file has gained a placeholder,
+// which is a mistake.
+func UnfitSamples(before, after Side) (names [2][]string) {
+	for oldName, newName := range pairFiles(before, after, nil).newNames {
+		switch was, now := before.Workspace.Sampled(oldName), after.Workspace.Sampled(newName); {
+		case was != nil && now == nil && after.isUnevaluated(newName):
+			names[0] = append(names[0], oldName)
+		case was == nil && now != nil && (before.isUnevaluated(oldName) || !now.Declared):
+			names[1] = append(names[1], newName)
+		}
+	}
+	return names
+}
+
+func (s Side) isUnevaluated(name string) bool {
+	return slices.ContainsFunc(s.Files, func(f *workspace.File) bool { return f.Name == name && f.Unevaluated() })
+}
+
+// WithPlaceholders returns a report in which the samples of some sides are replaced by the placeholders that they stand for.
+func WithPlaceholders[T any](report T, sides ...Side) T {
+	var pairs []string
+	for _, s := range sides {
+		for _, f := range s.Files {
+			for _, name := range namesOf(f) {
+				for _, sample := range s.samplesOf(name) {
+					if sample.IsDistinct() {
+						pairs = append(pairs, sample.Value, sample.Text)
+					}
+				}
+			}
+		}
+	}
+	if len(pairs) == 0 {
+		return report
+	}
+	return redact.Replace(report, strings.NewReplacer(pairs...))
+}
+
+// namesOf returns the names of a file, which may be nil, and of those that it references.
+func namesOf(f *workspace.File) []string {
+	if f == nil {
+		return nil
+	}
+	return append([]string{f.Name}, f.Followed...)
+}
+
+func (s Side) samplesOf(name string) []placeholder.Replacement {
+	if sampled := s.Workspace.Sampled(name); sampled != nil {
+		return sampled.Samples
+	}
+	return nil
+}
+
+// source returns the text of a file with its placeholders.
+func (s Side) source(name string) []byte {
+	if sampled := s.Workspace.Sampled(name); sampled != nil {
+		return sampled.Source
+	}
+	return s.Text(name)
+}
+
+// reviewPlaceholders completes the comparison of the templates that were loaded with samples. A change that neither touches a
+// placeholder nor depends on one keeps its verdict. Any other needs review, and what rests on a sample cannot fail the gate.
+func (c *comparison) reviewPlaceholders() {
+	done := map[[2]string]bool{}
+	for _, p := range c.files.roots {
+		var versions [][2]string
+		for _, name := range namesOf(p.New) {
+			versions = append(versions, [2]string{c.files.oldNames[name], name})
+		}
+		for _, name := range namesOf(p.Old) {
+			versions = append(versions, [2]string{name, c.files.newNames[name]})
+		}
+		for _, names := range versions {
+			if !done[names] && len(c.was.samplesOf(names[0]))+len(c.now.samplesOf(names[1])) > 0 {
+				c.reviewTemplate(c.was.templateIn(p.Old, names[0]), c.now.templateIn(p.New, names[1]))
+			}
+			done[names] = true
+		}
+	}
+}
+
+func (c *comparison) reviewTemplate(was, now *template) {
+	involved := touchedPlaceholders(was, now)
+	for _, r := range c.report.Results {
+		texts := slices.Concat(was.dependencies(r), now.dependencies(r))
+		if len(texts) > 0 {
+			r.doubt = cmp.Or(r.doubt, "this is harmless with the real value of "+texts[0])
+		}
+		involved = append(involved, texts...)
+	}
+	if len(involved) == 0 {
+		return
+	}
+	slices.Sort(involved)
+	change := diff.Change{Kind: kindFile, Field: templateFile, Effect: diff.NotComputed, File: cmp.Or(now.name, was.name), InOld: now.name == ""}
+	placeholders := phrase.List(slices.Compact(involved), phrase.Few)
+	change.Text, change.Line = "the effect depends on the value of "+placeholders, 1
+	switch {
+	case was.name == "":
+		change.Text = "added, with the placeholders " + placeholders
+	case now.name == "":
+		change.Text = "removed, with the placeholders " + placeholders
+	case !bytes.Equal(was.source, now.source):
+		change.Line = firstDifferentLine(was.source, now.source)
+		change.Summary = summarizeFile(change.Text, was.source, now.source, true)
+	}
+	c.add(newResult(change.File, was.name, now.name, change))
+}
+
+// touchedPlaceholders returns the placeholders that were added, removed or reordered, or whose variables the file itself
+// defines differently, as the Deployment beside a ConfigMap does.
+func touchedPlaceholders(was, now *template) (texts []string) {
+	before, after := was.slots, now.slots
+	same := func(a, b slot) bool { return a.Text == b.Text && a.Value == b.Value }
+	for len(before) > 0 && len(after) > 0 && same(before[0], after[0]) {
+		before, after = before[1:], after[1:]
+	}
+	for len(before) > 0 && len(after) > 0 && same(before[len(before)-1], after[len(after)-1]) {
+		before, after = before[:len(before)-1], after[:len(after)-1]
+	}
+	for _, s := range slices.Concat(before, after) {
+		texts = append(texts, s.Text)
+	}
+	for _, s := range now.slots {
+		if s.Name != "" && was.definition(s.Name) != now.definition(s.Name) {
+			texts = append(texts, s.Text)
+		}
+	}
+	return texts
+}
+
+// definition is equal for two versions of a manifest that give a variable the same value.
+func (t *template) definition(variable string) (digest string) {
+	var d envoyjson.Digester
+	for _, doc := range t.manifests {
+		for _, n := range definitions(doc.Root, map[string]bool{variable: true}) {
+			digest += d.Digest(n)
+		}
+	}
+	return digest
+}
