@@ -62,6 +62,7 @@ func TestServeTakesNothingAway(t *testing.T) {
 			}{
 				{"restart with a broken assignment", func() { e.restartWithBroken("web.yaml", 2) }},
 				{"restart with a broken cluster", func() { e.restartWithBroken("cds.yaml", 3) }},
+				{"restart during a write", e.restartDuringWrite},
 				{"slow write", e.writeSlowly},
 				{"backup copy", e.copyFile},
 				{"replace", e.replaceHost},
@@ -134,9 +135,25 @@ func (e *servedEnvoy) restartWithBroken(name string, weight int) {
 	e.server.waitFor(e.t, "warning: served keeps")
 	e.write("api.yaml", assignmentText("api", weight, e.web[0]))
 	e.awaitWeight("api", weight)
+	if name != "cds.yaml" { // the clusters are known, so a new one arrives too
+		e.write("new.yaml", assignmentText("new", weight, e.web[0]))
+		e.awaitWeight("new", weight)
+	}
 	e.traffic.await(e.t)
 	e.write(name, good)
 	e.server.waitFor(e.t, "no longer skipped")
+}
+
+// restartDuringWrite starts the server when api.yaml has only its header. That cluster has no health checks to keep its hosts.
+func (e *servedEnvoy) restartDuringWrite() {
+	const weight = 4
+	e.server.stop()
+	e.write("api.yaml", assignmentText("api", weight))
+	e.startServer()
+	e.server.waitFor(e.t, "keeps ClusterLoadAssignment api")
+	e.await("/stats", "cluster.api.membership_total: 1\n")
+	e.write("api.yaml", assignmentText("api", weight, e.web[0]))
+	e.awaitWeight("api", weight)
 }
 
 // writeSlowly writes the header of web.yaml in place, and its hosts two seconds later.

@@ -75,10 +75,11 @@ func runServe(cmd *cobra.Command, env *Env, o *serveOptions, args []string) erro
 	show := &serveLog{env: env, format: o.output, options: render.Options{Color: useColor(cmd, env, env.Stdout)}}
 	server := serve.New(serve.Options{TLS: cfg, Log: show.event})
 	var files *serve.FileWatch
-	source := reload.New(reload.Config{
-		Workspace: o.flagConfig(env), Paths: args, Force: o.force, Publish: server.SetPartial,
-		Written: func(file string) bool { return files.Written(file) }, // only a reload asks
-	})
+	config := reload.Config{Workspace: o.flagConfig(env), Paths: args, Force: o.force, Publish: server.SetPartial}
+	if !o.noWatch {
+		config.Written = func(file string) bool { return files.Written(file) } // only a reload asks
+	}
+	source := reload.New(config)
 	ctx := cmd.Context()
 	// With a handler, a write to a closed pipe returns an error instead of ending the process.
 	brokenPipes := make(chan os.Signal, 1)

@@ -59,9 +59,11 @@ type stream struct {
 	request                        any // the newest
 	client                         Client
 	sent                           map[string]string // by type URL: version of the newest response
-	// inherited has, by type URL, the versions of what a delta client brought to the stream and may not lose yet.
+	// inherited has, by type URL, the versions of what a client brought to the stream and may not lose yet.
 	inherited map[string]map[string]string
-	withheld  map[string]bool // type URLs for which a Withheld event was logged
+	withheld  map[string][]string // by type URL: what the latest Withheld event was about
+	restored  map[string]*entry   // see restoreClusters
+	merged    *resources          // the served and the restored clusters; nil if there are none of the latter
 }
 
 // sentCluster is a cluster as it was sent on a stream. Every time it comes anew or changed it has another number: a cluster
@@ -131,7 +133,7 @@ func (s *store) respond(st *stream, url string, w *watch) bool {
 	if ok {
 		delete(st.watches, url)
 		if url == clusterURL {
-			st.queued, st.queuedAssignments = s.types[url].services(), s.types[assignmentURL]
+			st.queued, st.queuedAssignments = s.resourcesOf(st, url).services(), s.types[assignmentURL]
 			for name := range st.inherited[url] {
 				if e := s.types[url].entries[name]; e != nil {
 					delete(st.queued, e.service) // it was not sent
@@ -172,7 +174,7 @@ func (s *store) tag(st *stream, url, name string, e *entry) string {
 
 // lookup finds a resource as a stream is to see it; nil: it does not exist.
 func (s *store) lookup(st *stream, url, name string) *entry {
-	if e := s.types[url].entries[name]; e != nil || url != assignmentURL || st.assignments == nil {
+	if e := s.resourcesOf(st, url).entries[name]; e != nil || url != assignmentURL || st.assignments == nil {
 		return e
 	}
 	if _, ok := st.clusters[name]; !ok {
@@ -187,7 +189,7 @@ func (s *store) wanted(st *stream, url string, w *watch) []string {
 		if url == listenerURL {
 			return nil // Envoy refuses listeners for gRPC, and only Envoy asks for all
 		}
-		return s.types[url].names()
+		return s.resourcesOf(st, url).names()
 	}
 	var out []string
 	for name := range w.sub.SubscribedResources() {
@@ -200,14 +202,20 @@ func (s *store) wanted(st *stream, url string, w *watch) []string {
 }
 
 func (s *store) respondSotW(st *stream, url string, w *watch) bool {
-	if s.wouldTakeAway(st, url, w.sotw.GetVersionInfo(), w.sotw.GetResourceNames()) {
-		awaitsAssignmentNames := w.sub.IsWildcard() && st.isAggregated && st.asking[assignmentURL] == nil
-		if !awaitsAssignmentNames {
-			s.noteWithheld(st, url, w, nil)
-		}
+	if s.withholds(st, url, w) {
 		return false
 	}
+	if url == clusterURL {
+		s.mergeRestored(st, w)
+	}
 	names := s.wanted(st, url, w)
+	if url == assignmentURL {
+		kept := s.keptByClient(st, url, w)
+		names = slices.DeleteFunc(names, func(name string) bool {
+			_, isKept := kept[name]
+			return isKept
+		})
+	}
 	had := w.sub.ReturnedResources()
 	now := make(map[string]string, len(names))
 	due := w.first && (w.sub.IsWildcard() || len(w.sub.SubscribedResources()) > 0)
@@ -229,7 +237,7 @@ func (s *store) respondSotW(st *stream, url string, w *watch) bool {
 }
 
 func (s *store) response(st *stream, url string, names []string) *discoveryv3.DiscoveryResponse {
-	resp := &discoveryv3.DiscoveryResponse{VersionInfo: s.types[url].version, TypeUrl: url, ControlPlane: identity(), Resources: make([]*anypb.Any, len(names))}
+	resp := &discoveryv3.DiscoveryResponse{VersionInfo: s.resourcesOf(st, url).version, TypeUrl: url, ControlPlane: identity(), Resources: make([]*anypb.Any, len(names))}
 	for i, name := range names {
 		resp.Resources[i] = s.lookup(st, url, name).any
 	}
@@ -245,9 +253,6 @@ func (s *store) respondDelta(st *stream, url string, w *watch) bool {
 	resp := &discoveryv3.DeltaDiscoveryResponse{SystemVersionInfo: r.version, TypeUrl: url, ControlPlane: identity()}
 	now := map[string]string{}
 	kept := s.keptByClient(st, url, w)
-	if len(kept) > 0 && url != assignmentURL {
-		s.noteWithheld(st, url, w, slices.Sorted(maps.Keys(kept)))
-	}
 	maps.Copy(now, kept)
 	for _, name := range s.wanted(st, url, w) {
 		if _, isKept := kept[name]; isKept {
@@ -349,5 +354,9 @@ func (s *store) Fetch(_ context.Context, req *cache.Request) (cache.Response, er
 		names = r.names()
 	}
 	names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return r.entries[name] == nil })
+	hasStandIn := slices.ContainsFunc(names, func(name string) bool { return r.entries[name].isStandIn })
+	if hasStandIn && req.GetTypeUrl() == assignmentURL && req.GetVersionInfo() != "" {
+		return nil, &types.SkipFetchError{}
+	}
 	return &cache.PassthroughResponse{Request: req, DiscoveryResponse: s.response(&stream{}, req.GetTypeUrl(), names)}, nil
 }

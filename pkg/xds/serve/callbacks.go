@@ -60,7 +60,7 @@ func (c *callbacks) open(ctx context.Context, key streamKey, typeURL string) err
 	st := &stream{
 		id: key.id, isAggregated: typeURL == "",
 		watches: map[string]*watch{}, asked: map[string]bool{}, asking: map[string]*asking{}, sent: map[string]string{},
-		inherited: map[string]map[string]string{}, withheld: map[string]bool{},
+		inherited: map[string]map[string]string{}, withheld: map[string][]string{},
 	}
 	if p, ok := peer.FromContext(ctx); ok {
 		st.client.Address = p.Addr.String()

@@ -4,6 +4,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 )
 
 // Gaps says what a list of assignments may lack. The zero value means that the list is complete.
@@ -12,6 +14,10 @@ type Gaps struct {
 	Files []string
 	// Clusters names the assignments whose real cluster may be in these files.
 	Clusters []string
+	// Assignments names those whose real hosts may be in these files.
+	Assignments []string
+	// Readable has the clusters that could be read, by the name of their assignment, even if that is missing.
+	Readable map[string]*clusterv3.Cluster
 }
 
 // mayLack reports whether a client may have a better version of a resource than e, which is nil if there is none.
@@ -19,9 +25,14 @@ func (g Gaps) mayLack(e *entry) bool {
 	return len(g.Files) > 0 && (e == nil || e.isStandIn)
 }
 
-func markStandIns(types map[string]*resources, assignments []string) {
+func markStandIns(types map[string]*resources, gaps Gaps) {
+	for _, name := range gaps.Assignments {
+		if e := types[assignmentURL].entries[name]; e != nil {
+			e.isStandIn = true
+		}
+	}
 	isListed := map[string]bool{}
-	for _, name := range assignments {
+	for _, name := range gaps.Clusters {
 		isListed[name] = true
 	}
 	for _, e := range types[clusterURL].entries {
@@ -30,6 +41,23 @@ func markStandIns(types map[string]*resources, assignments []string) {
 	for name, e := range types[routeURL].entries {
 		e.isStandIn = isListed[name]
 	}
+}
+
+// withholds reports whether a state-of-the-world request must wait until the gaps are closed.
+func (s *store) withholds(st *stream, url string, w *watch) bool {
+	version := w.sotw.GetVersionInfo()
+	if st.restored != nil && url == clusterURL || !s.wouldTakeAway(st, url, version, w.sotw.GetResourceNames()) {
+		return false
+	}
+	isWildcard := w.sub.IsWildcard()
+	if isWildcard && url == clusterURL && s.restoreClusters(st, version) {
+		return false
+	}
+	awaitsAssignmentNames := isWildcard && st.isAggregated && st.asking[assignmentURL] == nil
+	if !awaitsAssignmentNames {
+		s.noteWithheld(st, url, w, nil)
+	}
+	return true
 }
 
 // wouldTakeAway reports whether a state-of-the-world response could remove or reset what a reconnecting client has.
@@ -60,28 +88,51 @@ func (s *store) wouldTakeAway(st *stream, url, version string, names []string) b
 
 func emptyVersion() string { return (&resources{}).hash() }
 
-// keptByClient returns the resources that a delta client brought to its stream, and that stay as they are because of the gaps.
+// keptByClient returns the resources that a client brought to its stream, and that stay as they are because of the gaps.
 func (s *store) keptByClient(st *stream, url string, w *watch) map[string]string {
-	if w.first {
-		st.inherited[url] = maps.Clone(w.delta.GetInitialResourceVersions())
+	if st.inherited[url] == nil {
+		st.inherited[url] = w.initialVersions()
 	}
 	kept := st.inherited[url]
 	maps.DeleteFunc(kept, func(name, tag string) bool {
 		e := s.types[url].entries[name]
 		return !s.gaps.mayLack(e) || e != nil && e.tag == tag
 	})
+	names := slices.Sorted(maps.Keys(kept))
+	if url == assignmentURL { // a missing assignment is reported with its cluster
+		names = slices.DeleteFunc(names, func(name string) bool { return s.types[url].entries[name] == nil })
+	}
+	if len(names) > 0 {
+		s.noteWithheld(st, url, w, names)
+	}
 	return kept
 }
 
-// noteWithheld queues an event, once for each stream and type.
+// initialVersions returns what the first request of a stream says that the client has. State of the world gives only names.
+func (w *watch) initialVersions() map[string]string {
+	versions := map[string]string{}
+	maps.Copy(versions, w.delta.GetInitialResourceVersions())
+	if w.sotw.GetVersionInfo() != "" {
+		for _, name := range w.sotw.GetResourceNames() {
+			versions[name] = ""
+		}
+	}
+	return versions
+}
+
+// noteWithheld queues an event, unless it repeats the previous one. Without names, each change that is withheld gets one.
 func (s *store) noteWithheld(st *stream, url string, w *watch, names []string) {
-	if st.withheld[url] {
+	subject := names
+	if len(names) == 0 {
+		subject = []string{s.types[url].version}
+	}
+	if slices.Equal(st.withheld[url], subject) {
 		return
 	}
-	st.withheld[url] = true
+	st.withheld[url] = subject
 	s.pending = append(s.pending, Event{
 		Kind: Withheld, Stream: st.id, Delta: w.delta != nil, Client: st.client, TypeURL: url, Names: names,
-		Message: strings.Join(s.gaps.Files, ", ") + " cannot be used",
+		Message: strings.Join(s.gaps.Files, ", ") + " cannot be used or may be unfinished",
 	})
 }
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
@@ -96,4 +97,75 @@ func TestGapsOverDelta(t *testing.T) {
 		t.Fatal(err)
 	}
 	exchange(&discoveryv3.DeltaDiscoveryRequest{ResponseNonce: nonce}, "a", "lost")
+}
+
+// TestRestoredClusters has a client come back with the clusters "a" and "lost" to a server that lacks "lost" and has added "own".
+func TestRestoredClusters(t *testing.T) {
+	t.Parallel()
+	lost := assignment("lost", "127.0.0.3")
+	lost.Cluster = &clusterv3.Cluster{Name: "other", LbPolicy: clusterv3.Cluster_MAGLEV}
+	gaps := Gaps{Files: []string{"lost.yaml"}, Readable: map[string]*clusterv3.Cluster{"lost": lost.Cluster}}
+	s, list, client := startWithGaps(t, gaps)
+	stream := must(client.StreamAggregatedResources(t.Context()))
+	version := func(list ...Assignment) string { return must(build(list))[clusterURL].version }
+	send := func(request *discoveryv3.DiscoveryRequest) {
+		t.Helper()
+		if err := stream.Send(request); err != nil {
+			t.Fatal(err)
+		}
+	}
+	expect := func(want ...Assignment) {
+		t.Helper()
+		got := must(stream.Recv())
+		for got.GetTypeUrl() != clusterURL {
+			got = must(stream.Recv())
+		}
+		if got.GetVersionInfo() != version(want...) || len(got.GetResources()) != len(want) {
+			t.Fatalf("got %v, want %d clusters", got, len(want))
+		}
+		send(&discoveryv3.DiscoveryRequest{TypeUrl: clusterURL, VersionInfo: got.GetVersionInfo(), ResponseNonce: got.GetNonce()})
+	}
+	send(&discoveryv3.DiscoveryRequest{TypeUrl: clusterURL, VersionInfo: version(list[0], lost)})
+	send(&discoveryv3.DiscoveryRequest{TypeUrl: assignmentURL, VersionInfo: "old", ResourceNames: []string{"a", "lost"}})
+	expect(list[0], list[1], lost)
+	if err := s.SetPartial(list[:1], gaps); err != nil {
+		t.Fatal(err)
+	}
+	expect(list[0], lost)
+	if err := s.Set(list[:1]); err != nil {
+		t.Fatal(err)
+	}
+	expect(list[0])
+}
+
+func TestStandInAssignments(t *testing.T) {
+	t.Parallel()
+	s, list, client := startWithGaps(t, Gaps{Files: []string{"a.yaml"}, Assignments: []string{"a"}})
+	names := []string{"a", "own"}
+	expect := func(stream discoveryv3.AggregatedDiscoveryService_StreamAggregatedResourcesClient, version, nonce string, want int) string {
+		t.Helper()
+		request := &discoveryv3.DiscoveryRequest{TypeUrl: assignmentURL, VersionInfo: version, ResponseNonce: nonce, ResourceNames: names}
+		if err := stream.Send(request); err != nil {
+			t.Fatal(err)
+		}
+		got := must(stream.Recv())
+		if len(got.GetResources()) != want {
+			t.Fatalf("version %q: got %d assignments, want %d", version, len(got.GetResources()), want)
+		}
+		return got.GetNonce()
+	}
+	expect(must(client.StreamAggregatedResources(t.Context())), "", "", 2)
+	returning := must(client.StreamAggregatedResources(t.Context()))
+	nonce := expect(returning, "old", "", 1)
+	poll := &discoveryv3.DiscoveryRequest{TypeUrl: assignmentURL, VersionInfo: "old", ResourceNames: names}
+	if _, err := s.store.Fetch(t.Context(), poll); err == nil {
+		t.Error("a polling client gets the stand-in")
+	}
+	if err := s.Set(list); err != nil {
+		t.Fatal(err)
+	}
+	expect(returning, "old", nonce, 2)
+	if _, err := s.store.Fetch(t.Context(), poll); err != nil {
+		t.Error(err)
+	}
 }

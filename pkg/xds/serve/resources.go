@@ -43,7 +43,7 @@ type entry struct {
 	tag string // hash of the bytes
 	// service is, of a cluster, the name of its assignment.
 	service string
-	// isStandIn is set for the clusters of Gaps.Clusters, and for the routes to them.
+	// isStandIn is set for Gaps.Assignments, the clusters of Gaps.Clusters and the routes to them.
 	isStandIn bool
 }
 

@@ -80,7 +80,7 @@ func (s *Server) SetPartial(list []Assignment, gaps Gaps) error {
 	if err != nil {
 		return err
 	}
-	markStandIns(next, gaps.Clusters)
+	markStandIns(next, gaps)
 	s.store.set(next, gaps)
 	return nil
 }

@@ -7,6 +7,9 @@ import (
 	"regexp"
 	"slices"
 
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
+	"google.golang.org/protobuf/proto"
+
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -19,7 +22,8 @@ var clusterSyntax = regexp.MustCompile(`(?i)(eds_?cluster|cds)_?config|\.Cluster
 // findGaps lists the files that have been unusable since they were first seen, so that no last good version stands in for
 // them. It also returns the other files. It must run before settle, which keeps back readable assignments too.
 func (r *round) findGaps(files []*workspace.File) (gaps serve.Gaps, known map[string]bool) {
-	unusable := map[string]bool{}
+	r.findUnfinished(files)
+	unusable := maps.Clone(r.unfinished)
 	for _, k := range r.kept {
 		isBroken, isInput := r.broken[k.what.file]
 		isRefused := k.what.name != ""
@@ -28,14 +32,15 @@ func (r *round) findGaps(files []*workspace.File) (gaps serve.Gaps, known map[st
 		}
 	}
 	known = map[string]bool{}
-	lacksClusters := false
+	lacksClusters := len(r.unfinished) > 0
 	for _, f := range files {
 		data, isUnparsed := f.Data, false
-		if f.Skipped && !r.source.known[f.Name] && input.Match([]string{"*.{yaml,yml,json}"}, f.Name) {
+		if f.Skipped && !r.source.known[f.Name] && isYAMLOrJSON(f.Name) {
 			data, _ = os.ReadFile(f.Name) // the workspace does not keep the text of a skipped file
 			docs, err := document.Parse(data, document.Limits{})
 			isUnparsed = err != nil || !slices.ContainsFunc(docs, hasContent)
 		}
+		r.texts[f.Name] = data
 		if isUnparsed {
 			unusable[f.Name] = true
 		}
@@ -58,7 +63,55 @@ func (r *round) findGaps(files []*workspace.File) (gaps serve.Gaps, known map[st
 			gaps.Clusters = append(gaps.Clusters, o.name)
 		}
 	}
+	if len(gaps.Files) > 0 {
+		gaps.Readable = readableClusters(files)
+	}
 	return gaps, known
 }
+
+func readableClusters(files []*workspace.File) map[string]*clusterv3.Cluster {
+	clusters := map[string]*clusterv3.Cluster{}
+	for _, f := range files {
+		for _, res := range f.Resources {
+			if res.Cluster != nil {
+				clusters[res.Name] = res.Cluster.Message
+			}
+		}
+	}
+	return clusters
+}
+
+// standIns names the assignments that only new clients get: the empty ones in unfinished files, and those from a copy of
+// an unusable file. It must run after findOwners.
+func (r *round) standIns(unusable []string) (names []string) {
+	for _, o := range r.offers {
+		if !o.good {
+			continue
+		}
+		owner := r.owners[o.name]
+		isOwners := func(other offer) bool { return other.good && other.name == o.name && other.file == owner }
+		isCopy := owner != o.file && slices.Contains(unusable, owner) && declares(r.texts[owner], o.name) && !slices.ContainsFunc(r.offers, isOwners)
+		isUnfinished := owner == o.file && r.unfinished[o.from] && !hasHosts(o.assignment.Message)
+		if isCopy || isUnfinished {
+			names = append(names, o.name)
+		}
+	}
+	return names
+}
+
+// nameSyntax matches the name of an assignment in a text that may not parse.
+var nameSyntax = regexp.MustCompile(`cluster_?[nN]ame["']?\s*:\s*["']?([^\s"',}]+)`)
+
+func declares(text []byte, name string) bool {
+	return slices.ContainsFunc(nameSyntax.FindAllSubmatch(text, -1), func(match [][]byte) bool { return string(match[1]) == name })
+}
+
+func sameGaps(a, b serve.Gaps) bool {
+	sameCluster := func(a, b *clusterv3.Cluster) bool { return proto.Equal(a, b) }
+	return slices.Equal(a.Files, b.Files) && slices.Equal(a.Clusters, b.Clusters) && slices.Equal(a.Assignments, b.Assignments) &&
+		maps.EqualFunc(a.Readable, b.Readable, sameCluster)
+}
+
+func isYAMLOrJSON(file string) bool { return input.Match([]string{"*.{yaml,yml,json}"}, file) }
 
 func hasContent(d *document.Document) bool { return d.Root.IsValid() }

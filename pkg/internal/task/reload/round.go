@@ -26,6 +26,7 @@ type round struct {
 	owners   map[string]string // the file with the first claim to each name
 	named    map[string]bool   // files that the user named
 	infos    map[string]fs.FileInfo
+	texts    map[string][]byte
 	clusters map[string]string         // what is served with a cluster, and from where, by its name
 	unpaired map[string][]*eds.Cluster // clusters without an assignment, by the name that they ask for
 	next     map[string]servedAssignment
@@ -33,6 +34,8 @@ type round struct {
 	kept     map[string]keptBack // by assignment or file
 	broken   map[string]bool     // files that cannot be read or parsed
 	holds    bool                // a file holds an assignment, or what may be one and cannot be read
+
+	unfinished map[string]bool // see findUnfinished
 }
 
 // offer is what a file has for a name. Where that is not good, the last good version stands in for it.
@@ -49,6 +52,7 @@ func newRound(s *Source) *round {
 		source: s, clusters: map[string]string{}, next: map[string]servedAssignment{}, fed: map[string]bool{},
 		kept: map[string]keptBack{}, broken: map[string]bool{},
 		owners: map[string]string{}, named: map[string]bool{}, infos: map[string]fs.FileInfo{}, unpaired: map[string][]*eds.Cluster{},
+		texts: map[string][]byte{}, unfinished: map[string]bool{},
 	}
 }
 

@@ -24,8 +24,8 @@ type Config struct {
 	Paths     []string
 	Force     bool // also publish assignments that a client would reject
 	Publish   func([]serve.Assignment, serve.Gaps) error
-	// Written, if set, reports whether a file was last changed by a write. It tells a file that was removed and written again
-	// from one that was renamed into place.
+	// Written reports whether a file was last changed by a write. It tells a file that was removed and written again from one
+	// that was renamed into place. It is nil if the files are not watched.
 	Written func(file string) bool
 	Now     func() time.Time // nil: the system's clock
 }
@@ -71,6 +71,9 @@ type Source struct {
 	known   map[string]bool      // files that have been usable
 	owners  map[string]string    // see round.findOwners
 	holds   map[string]time.Time // see round.holdUnfinished
+
+	startedAt time.Time
+	recheck   time.Time // when the next hold ends, or zero
 }
 
 // pathProblem is a problem with the paths themselves. The zero value is none.
@@ -102,7 +105,7 @@ func New(c Config) *Source {
 	if c.Now == nil {
 		c.Now = time.Now
 	}
-	return &Source{config: c, tried: &lookups{Tree: in.Tree, names: map[string]bool{}}}
+	return &Source{config: c, startedAt: c.Now(), tried: &lookups{Tree: in.Tree, names: map[string]bool{}}}
 }
 
 // Empty reports whether the last load found no assignment at all, not even a broken one.
@@ -110,10 +113,7 @@ func (s *Source) Empty() bool { return s.empty }
 
 // Watched returns the paths and the files that they reference.
 func (s *Source) Watched() serve.Watched {
-	w := serve.Watched{Files: s.tried.sorted()}
-	if len(s.holds) > 0 {
-		w.Recheck = slices.MinFunc(slices.Collect(maps.Values(s.holds)), time.Time.Compare)
-	}
+	w := serve.Watched{Files: s.tried.sorted(), Recheck: s.recheck}
 	for _, arg := range s.config.Paths {
 		if scope, ok := input.ScopeOf(arg, s.config.Workspace.Input); ok {
 			w.Scopes = append(w.Scopes, scope)
@@ -155,6 +155,7 @@ func (s *Source) Load(ctx context.Context) (State, error) {
 	}
 	gaps, known := round.findGaps(loaded)
 	round.findOwners(gaps.Files)
+	gaps.Assignments = round.standIns(gaps.Files)
 	next := round.settle()
 	holds := round.holdUnfinished()
 	var problem pathProblem
@@ -178,8 +179,7 @@ func (s *Source) Load(ctx context.Context) (State, error) {
 	}
 	state.problem = problem
 	state.Problem = problem.String()
-	hasOtherGaps := !slices.Equal(gaps.Clusters, s.gaps.Clusters) || !slices.Equal(gaps.Files, s.gaps.Files)
-	if !s.started || hasOtherGaps || len(state.Added)+len(state.Updated)+len(state.Removed) > 0 {
+	if !s.started || !sameGaps(gaps, s.gaps) || len(state.Added)+len(state.Updated)+len(state.Removed) > 0 {
 		list := make([]serve.Assignment, 0, len(next))
 		for _, name := range state.Served {
 			list = append(list, next[name].Assignment)
@@ -190,6 +190,7 @@ func (s *Source) Load(ctx context.Context) (State, error) {
 	}
 	s.started, s.good, s.kept, s.empty = true, next, round.kept, !round.holds
 	s.gaps, s.known, s.holds = gaps, known, holds
+	s.recheck = round.nextRecheck(holds)
 	s.owners = map[string]string{}
 	for name := range next {
 		s.owners[name] = round.owners[name]
@@ -204,7 +205,7 @@ func (s *Source) Reload(ctx context.Context) State {
 		return State{}
 	}
 	if err != nil {
-		s.holds = nil // or one that has ended would be rechecked without pause
+		s.holds, s.recheck = nil, time.Time{} // or a hold that has ended would be rechecked without pause
 		problem := pathProblem{cause: oneLine(err), stillServing: len(s.good) > 0}
 		state = State{Served: slices.Sorted(maps.Keys(s.good)), Problem: problem.String(), problem: problem}
 	}

@@ -2,11 +2,15 @@ package reload
 
 import (
 	"io/fs"
+	"maps"
 	"os"
 	"slices"
 	"time"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
 // holdTime is how long a file that is written in place has to bring back what it has lost so far.
@@ -38,6 +42,54 @@ func (r *round) holdUnfinished() map[string]time.Time {
 		}
 	}
 	return holds
+}
+
+// findUnfinished finds the files whose writer may have been at work when the server started, so that there is no last good
+// version to hold: recent ones that have an assignment without hosts, or nothing yet.
+func (r *round) findUnfinished(files []*workspace.File) {
+	s := r.source
+	isWatched := s.config.Written != nil
+	if !isWatched || s.config.Now().Sub(s.startedAt) >= holdTime {
+		return
+	}
+	var candidates []string
+	for _, o := range r.offers {
+		if o.good && !hasHosts(o.assignment.Message) {
+			candidates = append(candidates, o.from)
+		}
+	}
+	hasResources := map[string]bool{}
+	for _, f := range files {
+		for _, res := range f.Resources {
+			hasResources[f.Name] = hasResources[f.Name] || res.Kind() != eds.KindEmpty
+			if res.Cluster != nil {
+				hasResources[res.Cluster.File] = true
+			}
+		}
+	}
+	for _, f := range files {
+		if isYAMLOrJSON(f.Name) && !f.Referenced && len(f.Configs) == 0 && !hasResources[f.Name] {
+			candidates = append(candidates, f.Name)
+		}
+	}
+	for _, file := range candidates {
+		info := r.stat(file)
+		if info != nil && !s.known[file] && s.startedAt.Sub(info.ModTime()) < holdTime {
+			r.unfinished[file] = true
+		}
+	}
+}
+
+// nextRecheck returns when the first hold or the wait for unfinished files ends, or zero.
+func (r *round) nextRecheck(holds map[string]time.Time) time.Time {
+	ends := slices.Collect(maps.Values(holds))
+	if len(r.unfinished) > 0 {
+		ends = append(ends, r.source.startedAt.Add(holdTime))
+	}
+	if len(ends) == 0 {
+		return time.Time{}
+	}
+	return slices.MinFunc(ends, time.Time.Compare)
 }
 
 func hasHosts(cla *endpointv3.ClusterLoadAssignment) bool {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/xds/serve"
@@ -100,6 +101,57 @@ func TestFinishedWriteEndsTheHold(t *testing.T) {
 	}
 }
 
+func TestStartDuringAWrite(t *testing.T) {
+	for _, tt := range []struct {
+		name, content string
+		age           time.Duration
+		standIns      []string
+		isUnfinished  bool
+	}{
+		{"no hosts", "cluster_name:b", time.Second, []string{"b"}, true},
+		{"no resources", "resources:[]", time.Second, nil, true},
+		{"emptied long ago", "cluster_name:b", time.Minute, nil, false},
+		{"hosts", "b@1", time.Second, nil, false},
+		{"a cluster", maglevCluster, time.Second, nil, false},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			s := newTestSource(t)
+			s.config.Written = func(string) bool { return false }
+			apply(t, "d/b.yaml="+tt.content)
+			if err := os.Chtimes("d/b.yaml", s.now, s.now.Add(-tt.age)); err != nil {
+				t.Fatal(err)
+			}
+			s.change(t, "d/a.yaml=a@1")
+			end := s.now.Add(holdTime)
+			isWaiting := slices.Equal(s.gaps.Files, []string{"d/b.yaml"}) && s.Watched().Recheck.Equal(end)
+			if isWaiting != tt.isUnfinished || !slices.Equal(s.gaps.Assignments, tt.standIns) {
+				t.Errorf("gaps %+v, recheck at %s", s.gaps, s.Watched().Recheck)
+			}
+			s.now = end
+			if s.change(t, ""); !sameGaps(s.gaps, serve.Gaps{}) || !s.Watched().Recheck.IsZero() {
+				t.Errorf("later: gaps %+v, recheck at %s", s.gaps, s.Watched().Recheck)
+			}
+		})
+	}
+}
+
+func TestCopyOfAnUnusableFile(t *testing.T) {
+	for files, want := range map[string][]string{
+		"d/b-old.yaml=b@1 d/b.yaml=b@2+{":           nil, // its readable part is served
+		"d/b-old.yaml=b@1 d/b.yaml=bad-b":           {"b"},
+		"d/b-old.yaml=b@1 d/b.yaml={cluster_name:b": {"b"},
+		"d/b-old.yaml={cluster_name:b d/b.yaml=b@1": nil,
+		"d/b-2.yaml=b2@1 d/b.yaml={cluster_name:b":  nil,
+	} {
+		t.Run(files, func(t *testing.T) {
+			s := newTestSource(t)
+			if s.change(t, files); !slices.Equal(s.gaps.Assignments, want) {
+				t.Errorf("stand-ins are %q, want %q", s.gaps.Assignments, want)
+			}
+		})
+	}
+}
+
 func TestGaps(t *testing.T) {
 	for content, want := range map[string]serve.Gaps{
 		"b@1": {},
@@ -115,7 +167,7 @@ func TestGaps(t *testing.T) {
 		t.Run(content, func(t *testing.T) {
 			s := newTestSource(t)
 			s.change(t, "d/a.yaml=a@1 d/b.yaml="+content)
-			if diff := cmp.Diff(want, s.gaps); diff != "" {
+			if diff := cmp.Diff(want, s.gaps, cmpopts.EquateEmpty()); diff != "" {
 				t.Errorf("at the start (-want +got):\n%s", diff)
 			}
 			for _, change := range []string{"d/b.yaml=b@1", "d/b.yaml=" + content} {

@@ -1,0 +1,65 @@
+package serve
+
+import (
+	"maps"
+	"slices"
+
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+)
+
+// restoreClusters rebuilds the clusters that a reconnecting client must have had for the assignments that it asks for, and
+// reports whether it is right. The client's version proves that, because it is a hash of its clusters.
+func (s *store) restoreClusters(st *stream, version string) bool {
+	asked := st.asking[assignmentURL]
+	if asked == nil {
+		return false
+	}
+	served := s.types[clusterURL]
+	byService := map[string]string{}
+	for name, e := range served.entries {
+		byService[e.service] = name
+	}
+	theirs := &resources{entries: map[string]*entry{}}
+	for _, service := range asked.names {
+		if name, ok := byService[service]; ok {
+			theirs.entries[name] = served.entries[name]
+			continue
+		}
+		missing := Assignment{Message: &endpointv3.ClusterLoadAssignment{ClusterName: service}, Cluster: s.gaps.Readable[service]}
+		e, err := newEntry(clusterURL, missing.ServedCluster())
+		if err != nil {
+			return false
+		}
+		e.service = service
+		theirs.entries[missing.ClusterName()] = e
+	}
+	if theirs.hash() != version {
+		return false
+	}
+	st.restored = theirs.entries
+	return true
+}
+
+// mergeRestored adds to a stream's clusters those restored ones that are still missing.
+func (s *store) mergeRestored(st *stream, w *watch) {
+	served := s.types[clusterURL]
+	maps.DeleteFunc(st.restored, func(name string, e *entry) bool {
+		return len(s.gaps.Files) == 0 || served.entries[name] != nil || s.types[assignmentURL].entries[e.service] != nil
+	})
+	st.merged = nil
+	if len(st.restored) == 0 {
+		return
+	}
+	st.merged = &resources{entries: maps.Clone(served.entries)}
+	maps.Copy(st.merged.entries, st.restored)
+	st.merged.version = st.merged.hash()
+	s.noteWithheld(st, clusterURL, w, slices.Sorted(maps.Keys(st.restored)))
+}
+
+// resourcesOf returns the resources of a type as a stream is to see them.
+func (s *store) resourcesOf(st *stream, url string) *resources {
+	if url == clusterURL && st.merged != nil {
+		return st.merged
+	}
+	return s.types[url]
+}
