@@ -164,6 +164,7 @@ func TestWhatCountsAsAnAddress(t *testing.T) {
 	}
 	expectRun(t, exitFailure, "speaks HTTP/1, not gRPC", "fetch", serveHandler(t, http.NotFound), "--transport=sotw")
 	expectRun(t, exitFailure, "/v3/discovery:clusters: HTTP status 404", "fetch", serveHandler(t, http.NotFound))
+	expectRun(t, exitFailure, "not a control plane hint: write admin://", "fetch", "xds://"+serveHandler(t, shopResources(socketListener).asAdmin(t)))
 	for _, other := range []string{"web.invalid:18000", "unix:" + filepath.Join(t.TempDir(), "xds.sock")} {
 		expectRun(t, exitFailure, "no such file or directory.*write xds://", "validate", other)
 	}

@@ -104,6 +104,9 @@ func (f *xdsFlags) fallBackToPlaintext(ctx context.Context, say *remarks, o *xds
 			return false, err
 		}
 	}
+	if found.IsAdmin {
+		return false, hint.With(fmt.Errorf("%s is the admin interface of an Envoy, not a control plane", d.Target), "write "+string(source.Admin)+d.Target)
+	}
 	if found.LacksTLS && obstacle != "" {
 		return false, plaintextError(d.Target, obstacle)
 	}

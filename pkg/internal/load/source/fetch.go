@@ -175,7 +175,8 @@ func (f *fetch) fetch(ctx context.Context) (err error) {
 		err = f.everything(ctx)
 	}
 	f.Assignments = append(FromTracker(f.Tracker).Assignments, f.Assignments...)
-	if err == nil || errors.Is(err, context.DeadlineExceeded) || f.isNamed && lacksPath(err) {
+	mayKnowOthers := f.isNamed && (lacksPath(err) || f.requests.hasListed)
+	if err == nil || errors.Is(err, context.DeadlineExceeded) || mayKnowOthers {
 		f.explainAssignments(ctx)
 	}
 	f.proxy = s.Proxy

@@ -15,6 +15,9 @@ import (
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
+// listPatience is how long seekNames waits for the list of assignments, which many servers never send.
+const listPatience = 400 * time.Millisecond
+
 // errOnlyInlineLeft ends a request whose remaining names belong to clusters without EDS.
 var errOnlyInlineLeft = errors.New("the remaining names are those of clusters without EDS")
 
@@ -46,7 +49,7 @@ func (f *fetch) absentNames() []string {
 // seekNames looks for the pending names among the clusters while the assignments are being listed. It says which of them the
 // server lacks, and calls stop if nothing is left to wait for.
 func (f *fetch) seekNames(ctx context.Context, stop context.CancelCauseFunc, listed <-chan struct{}) {
-	limit := time.After(minPatience)
+	limit := time.After(listPatience)
 	f.seekClusters(ctx)
 	pending, _ := f.requests.pending()
 	used, inline := clusterNames(f.knownClusters())
