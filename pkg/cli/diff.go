@@ -61,7 +61,7 @@ than doubles the load of a host.`,
 		Example: `  edsctl diff old.yaml new.yaml
   edsctl diff --base origin/main --gate harm --max-load 2
   edsctl diff --base HEAD --output markdown deploy
-  edsctl diff --plaintext admin://127.0.0.1:9901/web xds://127.0.0.1:18000/web`,
+  edsctl diff 127.0.0.1:9901/web 127.0.0.1:18000/web`,
 		GroupID: groupCheck,
 		Args: usage(func(cmd *cobra.Command, args []string) error {
 			switch {

@@ -127,7 +127,7 @@ func SchemeHints(address string) []string {
 
 // WithoutNames returns the argument that names all assignments of a management server.
 func (r Ref) WithoutNames() string {
-	if IsKubernetes(r.Address) || r.Bare {
+	if IsKubernetes(r.Address) {
 		return r.Address
 	}
 	return string(r.Scheme) + r.Address
