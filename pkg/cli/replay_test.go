@@ -33,7 +33,7 @@ func TestReplayNames(t *testing.T) {
 		want string // part of standard error
 	}{
 		{nil, exitFindings, addr + `: error: "host.example" is not a valid IP address`},
-		{[]string{"--name", "bad"}, exitFindings, addr + `: Envoy rejects assignment "bad"`},
+		{[]string{"--name", "bad"}, exitFindings, `in "bad" endpoints[0]`},
 		{[]string{"--name", "a"}, 0, "Checked 1 assignment: no problems found."},
 		{[]string{"--name", "bat"}, exitFailure, "edsctl: replay: \"bat\" is not in the recording\nhint: did you mean 'bad'?\n"},
 		{[]string{"--name", "a", "--name", "nothing"}, exitFailure, "edsctl: replay: \"nothing\" is not in the recording\nhint: recorded names: \"a\", \"bad\"\n"},

@@ -2,17 +2,14 @@ package render
 
 import (
 	"fmt"
-	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 )
 
-// isAboutSpelling reports whether a finding concerns only a deprecated or non-standard way to write something that works.
-// In most repositories, these outnumber all others.
+// isAboutSpelling reports whether a finding concerns only a deprecated way to write something that works. In most repositories,
+// these outnumber all others.
 func isAboutSpelling(f *diag.Finding) bool {
-	return slices.Contains([]string{"deprecated-field", "json-lenient", "enum-case"}, f.Rule) && f.Severity < diag.Error
+	return f.Rule == "deprecated-field" && f.Severity < diag.Error
 }
 
 // spellingLines writes one line for each field, with its first place and its count.
@@ -24,9 +21,6 @@ func (t *findingWriter) spellingLines(findings []*diag.Finding) {
 	for _, same := range fold(findings, asNote) {
 		first := same[0]
 		text := first.Message
-		if field := mistakeOf(first).field; field != "" && !strings.Contains(text, strconv.Quote(field)) {
-			text = field + ": " + text
-		}
 		switch files := len(groupBy(same, func(f *diag.Finding) string { return f.File })); {
 		case files > 1:
 			text += fmt.Sprintf(" (%d times in %d files)", len(same), files)

@@ -37,6 +37,7 @@ func (v *Validation) unexplainedRefusals(quiet bool) (refusals []refusal) {
 		f := &v.Findings[i]
 		byLine, byResource := sitesOf(f, f.ResourceIndex)
 		reported[byLine], reported[byResource] = true, true
+		reported[findingSite{rule: f.Rule, resource: f.ResourceIndex}] = true
 		if f.Rule == "template-unrendered" && f.Severity == diag.Error { // it stands for the errors that placeholders cause
 			templates[f.File] = true
 		}
@@ -50,6 +51,9 @@ func (v *Validation) unexplainedRefusals(quiet bool) (refusals []refusal) {
 			verdict, cause := r.Verdicts[client], r.Subjects[client].Cause
 			if verdict.Kind == diag.Accept || verdict.Kind == diag.NotApplicable || quiet && verdict.Kind != diag.Unknown {
 				continue
+			}
+			if cause == nil && verdict.Kind != diag.Unknown && reported[findingSite{rule: verdict.Rule, resource: i}] {
+				continue // other programs make reports without causes
 			}
 			if cause != nil && verdict.Kind != diag.Unknown {
 				byLine, byResource := sitesOf(cause, i)

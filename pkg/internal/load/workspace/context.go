@@ -93,7 +93,8 @@ func (w *Workspace) neighboursOf(ctx context.Context, subjects, inputs []*File) 
 		hasBootstrap = hasBootstrap || len(f.Bootstraps()) > 0
 	}
 	var names []string
-	var assignments, others []*File // that can have partners
+	var assignments []*File          // that a cluster may ask for by name
+	deployments := map[string]bool{} // of the other files
 	for _, f := range subjects {
 		names = append(names, f.Name)
 		switch {
@@ -101,18 +102,18 @@ func (w *Workspace) neighboursOf(ctx context.Context, subjects, inputs []*File) 
 		case slices.ContainsFunc(f.Resources, lacksCluster):
 			assignments = append(assignments, f)
 		case !hasBootstrap:
-			others = append(others, f)
+			deployments[deployment.NameOf(f.Name)] = true
 		}
 	}
 	s := w.newSearch(names...)
 	for _, f := range subjects {
 		s.focus.addSubject(f)
 	}
-	if len(assignments)+len(others) > 0 {
+	if len(assignments)+len(deployments) > 0 {
 		s.isPartner = func(text eds.FollowedFile) bool {
 			asks := func(f *File) bool { return asksByName(text, f) }
-			isBeside := func(f *File) bool { return deployment.SameDeployment(text.Name, f.Name) }
-			return hasEDSClusters(text) && slices.ContainsFunc(assignments, asks) || slices.ContainsFunc(others, isBeside) && MentionsEnvoy(text.Source)
+			isBeside := len(deployments) > 0 && deployments[deployment.NameOf(text.Name)] && MentionsEnvoy(text.Source)
+			return isBeside || hasEDSClusters(text) && slices.ContainsFunc(assignments, asks)
 		}
 	}
 	return s.run(ctx, seen)
@@ -139,6 +140,7 @@ func (f *File) takeClusters(v *view, onlyOne bool) (notes []string) {
 			case onlyOne && len(usable[name]) > 0: // a second copy would look like an assignment that the other side lacks
 			default:
 				usable.add(owner)
+				v.sound[owner.Cluster.Message.GetName()] = true
 				notes = append(notes, ContextNote(owner.Cluster.File))
 				if cause := judged.Subjects[diag.Envoy].Obstacle; cause != nil {
 					notes = append(notes, obstacle.Note(cause).Format(nil))
@@ -174,7 +176,7 @@ func (f *File) dropContextFindings(report *validate.Report) {
 	for _, name := range slices.Concat(f.Followed, f.view.Followed) {
 		own[name] = true
 	}
-	dropFindingsIn(report, func(file string) bool { return !own[file] })
+	f.view.dropFindingsIn(report, func(file string) bool { return !own[file] })
 }
 
 // ShareContext gives two versions of an assignment the same cluster if the user did not name the file of one, so that

@@ -197,11 +197,10 @@ func hasEDSClusters(text eds.FollowedFile) bool {
 	return bytes.Contains(text.Source, []byte("eds_cluster_config")) || bytes.Contains(text.Source, []byte("edsClusterConfig"))
 }
 
-// asksByName reports whether a text may have the EDS cluster of one of a file's assignments.
+// asksByName reports whether a text with EDS clusters may have that of one of a file's assignments.
 func asksByName(text eds.FollowedFile, f *File) bool {
-	return deployment.SameDirectory(text.Name, f.Name) && hasEDSClusters(text) && slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool {
-		return lacksCluster(r) && containsWord(text.Source, r.Name)
-	})
+	isMentioned := func(r *eds.Resource) bool { return lacksCluster(r) && containsWord(text.Source, r.Name) }
+	return slices.ContainsFunc(f.Resources, isMentioned) && deployment.SameDirectory(text.Name, f.Name)
 }
 
 func lacksCluster(r *eds.Resource) bool { return r.Cluster == nil && r.Kind() == eds.KindAssignment }

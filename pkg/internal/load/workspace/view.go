@@ -6,6 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -16,6 +17,8 @@ type view struct {
 	*eds.File
 	set       *deployment.Set // with the neighbours
 	misshapen Misshapen
+	// sound has the names of the neighbours' clusters that no client rejects on their own.
+	sound map[string]bool
 }
 
 // checked returns the content of a file that validation goes by, and its deployments.
@@ -57,7 +60,7 @@ func linkViews(inputs, neighbours []*File) map[*File]*view {
 	views := map[*File]*view{}
 	owners := map[string]*view{} // by the name of each file that an input holds or references
 	for _, f := range inputs {
-		v := &view{File: &eds.File{Name: f.Name, Format: f.Format, Docs: f.Docs, Embedded: f.Embedded}, misshapen: misshapen}
+		v := &view{File: &eds.File{Name: f.Name, Format: f.Format, Docs: f.Docs, Embedded: f.Embedded}, misshapen: misshapen, sound: map[string]bool{}}
 		views[f] = v
 		owners[f.Name] = v
 		for _, name := range f.Followed {
@@ -119,6 +122,10 @@ func (v *view) adopt(r *eds.Resource, owners map[string]*view) *eds.Resource {
 		adopted.Cluster = new(*r.Cluster)
 		adopted.Cluster.FromFlag = true
 	}
+	if r.NamedBy != nil && owners[r.NamedBy.File] == nil { // nor is a file that only the neighbour lacks missing from the result
+		adopted.NamedBy = new(*r.NamedBy)
+		adopted.NamedBy.Problems = slices.DeleteFunc(slices.Clone(r.NamedBy.Problems), func(p diag.Problem) bool { return p.Rule == "eds-path-not-found" })
+	}
 	return &adopted
 }
 
@@ -132,27 +139,34 @@ func (v *view) follow(texts map[string]eds.FollowedFile, name string) {
 }
 
 // dropFindingsIn removes the findings in the files that isContext selects, and gives each resource the verdicts that it would
-// have without them.
-func dropFindingsIn(report *validate.Report, isContext func(file string) bool) {
-	report.Omitted = slices.DeleteFunc(report.Omitted, func(o validate.Omitted) bool { return isContext(o.File) })
-	report.Findings = slices.DeleteFunc(report.Findings, func(f diag.Finding) bool { return isContext(f.File) })
+// have without them. What Envoy finds wrong with a sound cluster stays, because the assignment has caused it.
+func (v *view) dropFindingsIn(report *validate.Report, isContext func(file string) bool) {
+	all := report.Findings
+	own := slices.DeleteFunc(slices.Clone(all), func(f diag.Finding) bool { return isContext(f.File) })
+	caused := map[string]bool{} // by rule
 	for i := range report.Resources {
 		r := &report.Resources[i]
+		decisions := obstacle.OwnVerdicts(r)
 		for _, client := range diag.Clients {
-			subject := &r.Subjects[client]
+			subject, decision := &r.Subjects[client], decisions[client]
 			if subject.Cause == nil || !isContext(subject.Cause.File) {
 				continue
 			}
-			own := subject.Own
-			if subject.Obstacle == nil || own.Cause != nil && isContext(own.Cause.File) {
-				own = firstRefusal(report.Findings, i, client)
+			switch {
+			case decision.Cause == nil || !isContext(decision.Cause.File):
+			case client == diag.Envoy && r.Cluster != nil && v.sound[r.Cluster.Name]:
+				caused[decision.Rule] = true
+			default:
+				decision = firstRefusal(own, i, client)
 			}
-			r.Verdicts[client], subject.Cause = own.Verdict, own.Cause
+			r.Verdicts[client], subject.Cause = decision.Verdict, decision.Cause
 			if subject.Kind == coverage.Bootstrap {
 				subject.Kind = coverage.Assignment
 			}
 		}
 	}
+	report.Omitted = slices.DeleteFunc(report.Omitted, func(o validate.Omitted) bool { return isContext(o.File) })
+	report.Findings = slices.DeleteFunc(all, func(f diag.Finding) bool { return isContext(f.File) && !caused[f.Rule] })
 }
 
 // firstRefusal returns a client's decision on the resource with an index, given only some of its findings.

@@ -14,6 +14,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
 )
 
 // findingsIn validates a path, and lists the findings in one file.
@@ -39,7 +40,10 @@ func compareAlone(t *testing.T, dir string) (broken int) {
 	inv, whole, _ := openWith(t, Config{}).Examine(t.Context(), []string{dir})
 	for _, f := range inv.Files {
 		isPaired := slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.NamedBy != nil })
-		if !f.Referenced && len(f.Followed) == 0 && !isPaired || f.Pages != nil || isDump(f) {
+		isLinked := f.Referenced || len(f.Followed) > 0 || isPaired
+		_, isTemplate := placeholder.RenderedName(f.Name) // named, it also gets a notice
+		isSavedPage := f.Pages != nil || isDump(f) || slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.Shape.ListsHosts() })
+		if !isLinked || isTemplate || isSavedPage {
 			continue
 		}
 		want := listFindings(whole, f.Name)

@@ -66,10 +66,10 @@ func SameDirectory(a, b string) bool {
 	return locate(cwd, a).dir == locate(cwd, b).dir
 }
 
-// SameDeployment reports whether the names of two files put their resources in one deployment, as for cds.yaml and lds.yaml.
-func SameDeployment(a, b string) bool {
+// NameOf returns a text that is equal for files whose names put their resources in one deployment, such as cds.yaml and lds.yaml.
+func NameOf(file string) string {
 	cwd, _ := os.Getwd()
-	return locate(cwd, a).labelArea() == locate(cwd, b).labelArea()
+	return locate(cwd, file).labelArea().path
 }
 
 // labelWords removes the role words from a file's stem. Where the type has a fixed place, as in http-route.clusters.yaml and
