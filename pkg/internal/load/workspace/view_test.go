@@ -40,7 +40,8 @@ func compareAlone(t *testing.T, dir string) (broken int) {
 	inv, whole, _ := openWith(t, Config{}).Examine(t.Context(), []string{dir})
 	for _, f := range inv.Files {
 		isPaired := slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.NamedBy != nil })
-		isLinked := f.Referenced || len(f.Followed) > 0 || isPaired
+		isFollowed := slices.ContainsFunc(inv.Files, func(other *File) bool { return slices.Contains(other.Followed, f.Name) })
+		isLinked := isFollowed || len(f.Followed) > 0 || isPaired
 		_, isTemplate := placeholder.RenderedName(f.Name) // named, it also gets a notice
 		isSavedPage := f.Pages != nil || isDump(f) || slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.Shape.ListsHosts() })
 		if !isLinked || isTemplate || isSavedPage {
