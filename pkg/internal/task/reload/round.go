@@ -59,7 +59,7 @@ func newRound(s *Source) *round {
 func (r *round) addFiles(files []*workspace.File) {
 	for _, f := range files {
 		r.named[f.Name] = f.Named
-		r.broken[f.Name] = f.Err != nil || slices.ContainsFunc(f.Resources, func(res *eds.Resource) bool { return res.Unreadable })
+		r.broken[f.Name] = f.Err != nil || slices.ContainsFunc(f.Resources, func(res *eds.Resource) bool { return res.Unreadable || isNameless(res) })
 		for _, res := range f.Resources {
 			if res.Kind() == eds.KindCluster {
 				r.unpaired[res.Name] = append(r.unpaired[res.Name], res.Cluster)
@@ -153,6 +153,11 @@ func (r *round) take(loaded *eds.File) {
 			}
 			name = part.name
 			r.offers = append(r.offers, offer{name: name, file: file, label: part.label})
+		case isNameless(res) && !r.source.config.Force: // it may be any of those that the file held
+			r.holds, whole = true, false
+			r.keep(file, cmp.Or(r.source.refused(res), "an assignment has no cluster_name"))
+			label = cmp.Or(label, file)
+			continue
 		case res.Unreadable:
 			r.holds = true
 			r.refuse(name, file, r.source.refused(res))
@@ -161,7 +166,8 @@ func (r *round) take(loaded *eds.File) {
 			r.refuse(name, file, "it has a third-party type, which edsctl cannot encode")
 		default:
 			r.holds = true
-			if reason := r.source.refused(served(res, a.Assignment)); reason != "" && !r.source.config.Force {
+			reason := cmp.Or(r.source.refused(served(res, a.Assignment)), ignoredHosts(res))
+			if reason != "" && !r.source.config.Force {
 				r.refuse(name, file, reason)
 				break
 			}
@@ -182,6 +188,10 @@ func (r *round) take(loaded *eds.File) {
 			r.offers = append(r.offers, offer{name: name, file: file, label: label})
 		}
 	}
+}
+
+func isNameless(r *eds.Resource) bool {
+	return r.Kind() == eds.KindAssignment && r.Assignment.GetClusterName() == ""
 }
 
 // isBroken tells whether a text cannot be read because of what is in it, not because there is nothing.

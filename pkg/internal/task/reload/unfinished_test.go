@@ -152,6 +152,28 @@ func TestCopyOfAnUnusableFile(t *testing.T) {
 	}
 }
 
+func TestTyposRemoveNothing(t *testing.T) {
+	for _, typo := range [][2]string{
+		{"cluster_name", "clustername"}, {"cluster_name", "name"}, {"cluster_name: b\n", ""},
+		{"lb_endpoints", "lb_endpoint"}, {"lb_endpoints", "endpoints"}, {"\nendpoints", "\nendpionts"},
+	} {
+		t.Run(typo[1], func(t *testing.T) {
+			s := newTestSource(t)
+			s.change(t, "d/a.yaml=a@1 d/b.yaml=b@1")
+			if err := os.WriteFile("d/b.yaml", []byte(strings.Replace(fileOf("b@1"), typo[0], typo[1], 1)), 0o600); err != nil {
+				t.Fatal(err)
+			}
+			if state := s.change(t, ""); len(state.Kept) != 1 || !state.Kept[0].Serving || len(state.Held)+len(state.Updated) > 0 {
+				t.Errorf("while running: %+v", state)
+			}
+			s.Source = New(s.config)
+			if s.change(t, ""); s.serves != "a@1 ROUND_ROBIN" || !slices.Equal(s.gaps.Files, []string{"d/b.yaml"}) {
+				t.Errorf("after a restart: serves %q with gaps %+v", s.serves, s.gaps)
+			}
+		})
+	}
+}
+
 func TestGaps(t *testing.T) {
 	for content, want := range map[string]serve.Gaps{
 		"b@1": {},

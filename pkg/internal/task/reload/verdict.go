@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"slices"
+	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -68,6 +69,21 @@ func (s *Source) lacking(r *eds.Resource) lack {
 func (s *Source) refused(r *eds.Resource) string {
 	_, why := s.verdict(r)
 	return why
+}
+
+// ignoredHosts describes a misspelt or misplaced list of hosts, or returns "". Clients would accept the assignment without them.
+func ignoredHosts(r *eds.Resource) string {
+	for _, p := range r.Problems {
+		if p.Rule != "unknown-field" || len(p.Path) == 0 {
+			continue
+		}
+		names := []string{p.Path[len(p.Path)-1].Name, p.Replacement, p.Meant.Field}
+		isHostList := func(name string) bool { return strings.HasSuffix(strings.ToLower(name), "endpoints") }
+		if slices.ContainsFunc(names, isHostList) {
+			return fmt.Sprintf("clients would lose hosts: %s [%s]", p.Message, p.Rule)
+		}
+	}
+	return ""
 }
 
 // verdict is refused with the file that is to blame.
