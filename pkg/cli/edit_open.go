@@ -134,7 +134,14 @@ func (s *editScope) openOne(ctx context.Context, env *Env, in *input.File, linke
 	if s.isDirectory() { // its files are already paired by name
 		neighbours = s.ws.Referrers
 	}
-	ws, linkErr := s.ws.WithClustersFor(ctx, in.Name, slices.Concat(s.loaded, neighbours(ctx, in.Name)))
+	nearby := neighbours(ctx, in.Name)
+	ws, linkErr := s.ws.WithClustersFor(ctx, in.Name, slices.Concat(s.loaded, nearby))
+	if !s.isDirectory() { // one of them may have the cluster
+		others := slices.DeleteFunc(slices.Clone(nearby), func(f *workspace.File) bool { return f.Name == in.Name })
+		if err := (&editScope{loaded: others}).checkUnparsed(env, false); err != nil {
+			return nil, err
+		}
+	}
 	if !linked {
 		t, err := readEdited(ctx, env, s.ws, in, lock)
 		if err == nil && linkErr == nil && ws != s.ws {
