@@ -95,7 +95,7 @@ func liveFixes() []liveFix {
 		{
 			incident: incident{
 				name: "subset", hosts: good, cluster: subsets + "}\n",
-				route: "route: {cluster: web, metadata_match: {filter_metadata: {envoy.lb: {version: v1}}}}",
+				route: "route: {cluster: web, metadata_match: {filter_metadata: {envoy.lb: {version: v1}}}}, match: {prefix: /}",
 			},
 			advice: "set a fallback_policy", apply: settingCluster(subsets+", fallback_policy: ANY_ENDPOINT}\n", "H0"),
 		},
@@ -109,7 +109,7 @@ func liveFixes() []liveFix {
 		},
 		{
 			incident: incident{name: "HTTP version", hosts: good, cluster: http2},
-			advice:   "HTTP version|this protocol", apply: settingCluster("", "H0"),
+			advice:   "uses the HTTP version", apply: settingCluster("", "H0"),
 		},
 		{
 			incident: incident{name: "TLS", hosts: good, cluster: check + tls, await: "failed_active_hc"},
@@ -132,7 +132,7 @@ func liveFixes() []liveFix {
 		},
 		{
 			incident: incident{name: "only removed hosts work", hosts: good, cluster: check}, begin: toWrongPort, harmless: true,
-			advice: "^correct the addresses and ports", apply: func(r *rig, _ string) { r.assign("BACKEND") },
+			advice: "^correct the addresses and ports", apply: toHost,
 		},
 		{
 			incident: incident{name: "removed hosts are replaced", hosts: good, cluster: check}, harmless: true,

@@ -144,6 +144,10 @@ func (a *accounts) attribute(l *ledger, own counts, cutOff int64) (left int64) {
 		if r.hostStat == hostRefusals { // these count connections, some of which no request waited for
 			n = take(&unconnected, n)
 		}
+		// It counts connections too, and one with HTTP/2 carries many requests.
+		if opened := l.stats.of(http2Count); r == protocolViolated && opened > 0 && n >= several && 2*n > opened {
+			n = left
+		}
 		if r.status >= 500 {
 			n = take(&left, take(byStatus[r.status], n))
 		}

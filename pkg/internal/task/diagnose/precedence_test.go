@@ -31,6 +31,9 @@ func TestAMeasurementOutranksAPrediction(t *testing.T) {
 		allUnhealthy.lifetime("all have succeeded", noneHealthy.plus(works.times(50)), "possible panic web").withGaps("more requests"),
 		rig{}.observed("the time is up before a connection", counters{}, among(30, unsent),
 			"requests_fail host-failing web | 30 of 100 | 192.0.2.2:80 did not accept a connection | !make the host faster"),
+		rig{}.observed("requests share the connections that break", counters{},
+			ends(502, reached).times(60).plus(count("web: u_cx_http2_total=20 u_cx_protocol_error=20")),
+			"requests_fail host-failing web | 60 of 60 | violated the protocol"),
 		unused.observed("the failing route has no traffic", counters{}, good.times(50), "requests_fail no-hosts api").
 			withNotes("!none failed", "did not include any"),
 		draining.observed("failures come before advice", counters{}, among(50, retried), "warning host-errors web", "warning health-status other"),

@@ -16,13 +16,7 @@ var reasons = []*reason{
 		fix:   "check the address, that the network allows the connection, and that both sides expect TLS; or raise connect_timeout",
 		blame: hostCounts.unconnected, hostStat: hostRefusals,
 	},
-	connectFailed, timedOut, hostReset,
-	{
-		scope: ofCluster, stats: []string{"upstream_cx_protocol_error"}, flags: "UPE", status: 502, interrupts: true,
-		code: hostFailing, text: "the response of HOST violated the protocol",
-		fix:   "check that the cluster uses the HTTP version and TLS that the host expects, and that the host's headers are valid",
-		blame: hostCounts.errors, hostStat: hostErrorCount,
-	},
+	connectFailed, timedOut, hostReset, protocolViolated,
 	{
 		scope: ofCluster, stats: []string{overLimit}, status: 429,
 		code: rateLimited, text: "the rate limit service refused them", fix: fixRateLimit,

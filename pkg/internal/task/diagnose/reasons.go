@@ -96,6 +96,12 @@ var (
 			"and keeps idle connections longer than the cluster's idle_timeout",
 		blame: hostCounts.errors, hostStat: hostErrorCount,
 	}
+	protocolViolated = &reason{
+		scope: ofCluster, stats: []string{"upstream_cx_protocol_error"}, flags: "UPE", status: 502, interrupts: true,
+		code: hostFailing, text: "the response of HOST violated the protocol",
+		fix:   "check that the cluster uses the HTTP version and TLS that the host expects, and that the host's headers are valid",
+		blame: hostCounts.errors, hostStat: hostErrorCount,
+	}
 	droppedEarly = &reason{
 		flags: "DO UDO", explained: []Code{dropped},
 		code: dropped, text: "the proxy dropped them without trying a host, as drop_overloads does",
