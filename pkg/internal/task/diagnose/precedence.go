@@ -9,6 +9,19 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 )
 
+// joinFilePredictions makes the prediction from a file part of the same one from a proxy, so that the proxy's counters test both.
+func (d *diagnosis) joinFilePredictions(p *proxy) {
+	for _, c := range slices.Clone(d.Causes) {
+		if c.proxy != "" || c.Code != panicMode && c.Code != noUsableHost {
+			continue
+		}
+		if own := d.find(p.Name, c.kind, c.Subject, c.Code); own != nil {
+			own.absorb(&Cause{Effect: own.Effect, Evidence: c.Evidence})
+			d.remove(c)
+		}
+	}
+}
+
 // doubtPredictions returns the causes by which a share of a cluster's requests should fail, if its counters can test them. After
 // enough requests in a window, they are warnings until the counted failures raise them again.
 func (a *auditor) doubtPredictions(l *ledger) []*Cause {

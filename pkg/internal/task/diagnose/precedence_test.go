@@ -28,6 +28,8 @@ func TestAMeasurementOutranksAPrediction(t *testing.T) {
 			"requests_fail host-failing web | failed earlier, because the TLS handshake | is in panic | health_checks"),
 		allUnhealthy.observed("a few requests succeed", noneHealthy, works.times(5), "possible panic web | none of its 5 requests").withGaps("more requests"),
 		allUnhealthy.observed("enough succeed", noneHealthy, works.times(20), "warning panic web | none of its 20 requests | !healthy_panic_threshold"),
+		allUnhealthy.observed("a file predicts the same", noneHealthy, works.times(20), "warning panic web | envoy.yaml").
+			withFile("envoy.yaml", toWeb(clusterOf("web", host(1, unhealthy), host(2, unhealthy)))["envoy.yaml"]).withGaps("what the files define"),
 		allUnhealthy.lifetime("all have succeeded", noneHealthy.plus(works.times(50)), "possible panic web").withGaps("more requests"),
 		rig{}.observed("the time is up before a connection", counters{}, among(30, unsent),
 			"requests_fail host-failing web | 30 of 100 | 192.0.2.2:80 did not accept a connection | !make the host faster"),

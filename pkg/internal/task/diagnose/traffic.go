@@ -59,6 +59,7 @@ func (d *diagnosis) addTraffic() (err error) {
 			err = errors.Join(err, fmt.Errorf("%s: reading its counters: %w", p.Name, x.err))
 		}
 		d.addClusterStats(p)
+		d.joinFilePredictions(p)
 		now, before := accountsOf(p, p.period)
 		present := &auditor{diagnosis: d, accounts: now, assignments: assignments[p.Name]}
 		present.audit()
