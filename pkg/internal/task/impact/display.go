@@ -232,17 +232,14 @@ func (report *Report) RelevantNotes(v *Verdict, passes bool) diag.Notes {
 		refused = refused || r.Kind == reasonRejected
 	}
 	simulated := len(v.Reasons) == 0 || slices.ContainsFunc(report.Results, func(r *Result) bool { return len(r.Traffic) > 0 })
-	isAllUnread := report.comparedNothing() // then the names of the files explain the verdict
 	notes := slices.DeleteFunc(slices.Clone(report.Notes), func(n diag.Note) bool {
 		isFinding := n.At.IsKnown() && lint.Lookup(n.Code) != nil
-		if said[n.Text] || warned[n.Code] || n.Code == codeClientMessage || n.Code == codeUnread && !isAllUnread {
+		if said[n.Text] || warned[n.Code] || n.Code == codeClientMessage || n.Code == codeUnread {
 			return true
 		}
 		return isFinding && rejected[n.File] || !simulated && istio.IsAssumption(n)
 	})
-	if !isAllUnread {
-		notes = append(notes, unreadNotes(report.relatedUnread)...)
-	}
+	notes = append(notes, unreadNotes(report.relatedUnread)...)
 	if !passes || refused {
 		return notes
 	}
