@@ -70,17 +70,17 @@ func TestLargeSiteFitsAScreen(t *testing.T) {
 	t.Parallel()
 	small, large := writeLargeSites(t, 1), writeLargeSites(t, 10)
 	for _, tt := range []struct{ command, fault string }{
-		{"simulate rolled", "service-11: 100.00% of requests reach no endpoint"},
-		{"simulate rolled -o markdown", "service-11: 100.00% of requests reach no endpoint"},
-		{"simulate rolled --routes", "The worst is main > service-11 "},
-		{"simulate rolled --failures zone", "The worst is service-11:"},
+		{"simulate rolled", "service-11: 100% of requests find no endpoint"},
+		{"simulate rolled -o markdown", "service-11: 100% of requests find no endpoint"},
+		{"simulate rolled --routes", "main > service-11 "},
+		{"simulate rolled --failures zone", "service-11: "},
 		{"simulate weights", "TIMEOUT"},
 		{"simulate ring", "times the mean"},
 		{"validate ring", "2000 entries for 2000 endpoints"},
 		{"validate typo", `"wieght"`},
 		{"validate typo -o markdown", "1997 more errors of this kind in 160 files"},
-		{"diff mesh rolled", "The worst is service-11:"},
-		{"diff mesh rolled -o markdown", "The worst is service-11:"},
+		{"diff mesh rolled", "service-11: "},
+		{"diff mesh rolled -o markdown", "service-11: "},
 		{"diff service replaced", "499 more like this"},
 		{"diff --gate harm mesh rolled", "more requests of service-11 fail"},
 		{"diff --gate harm service replaced -o markdown", "500 hosts removed, 500 hosts added"},
@@ -119,9 +119,9 @@ func TestLargeSiteDetails(t *testing.T) {
 		check("validate typo"+flag, `has no field "health"`, 200)
 		check("diff service replaced"+flag, "[removed-host-kept]", 50)
 	}
-	check("simulate mesh --name service-3", "Envoy uses", 1)
-	check("simulate weights", "The shares show no lost requests.\n", 1)
-	check(`simulate mesh --assert name!="service-15"`, "The worst is service-15: assertion is false", 1)
+	check("simulate mesh --name service-3", ", Envoy, ", 1)
+	check("simulate weights", "largest share: ", 1)
+	check(`simulate mesh --assert name!="service-15"`, "assertion is false: name!=\"service-15\"; ", 1)
 	check("diff --gate harm mesh rolled", "in all: ", 1)
 	check("validate ring-100", "no problems found", 1)
 	check("why "+testsite.ClustersPage+" "+testsite.StatsPage, "requests fail:", 1)

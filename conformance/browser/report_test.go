@@ -314,7 +314,7 @@ func manyRoutes(n int) string {
 func testManyRoutes(t *testing.T, b browser) {
 	b.report("simulate", writeInput(t, manyRoutes(500)), "--routes")
 	b.screenshot("many-routes")
-	equal(t, "lead", b.texts(".lead p"), []string{"main > shop > routes[499]: 100.00% of requests reach no endpoint", "Results with problems: 1 of 500"})
+	equal(t, "lead", b.texts(".lead p"), []string{"main > shop > routes[499]: 100% of requests find no endpoint; 1 of 500 routes has problems"})
 	equal(t, "first row", b.texts(".overview tbody tr:first-child td"), []string{"main > shop > routes[499]", "prefix /last", "empty", "100.00% unavailable"})
 	equal(t, "sections", b.texts("h2"), []string{"main > shop > routes[499]", "499 routes to web"})
 	b.press(".overview input", "/r321/")
@@ -338,6 +338,6 @@ func testNames(t *testing.T, b browser) {
 	const name = `"></title><b>a&amp;b</b><script>console.log(1)</script>`
 	b.report("simulate", writeInput(t, assignment(name, 2, 1)), "--failures", "zone")
 	equal(t, "title", b.texts("h2"), []string{name})
-	equal(t, "locality", b.labelled()["/"+name+"-0"], 1.0/3)
+	equal(t, "locality", b.labelled()["zone="+name+"-0"], 1.0/3)
 	equal(t, "elements", evaluate[int](b, `document.querySelectorAll("b, script").length`), 1)
 }

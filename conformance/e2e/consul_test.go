@@ -56,7 +56,7 @@ func TestConsul(t *testing.T) {
 	edsctl(t, "fetch", "--bootstrap", bootstrap, "-o", "table").want(t, 0, "192.0.2.1:20000", "192.0.2.2:20000")
 	// Consul also serves the static cluster of the local application.
 	const shares = `share("address=192.0.2.1") == 0.75 || share("address=127.0.0.1") == 1.0`
-	edsctl(t, "simulate", "xds://", "--bootstrap", bootstrap, "--assert", shares).want(t, 0, "75.00%", "STATIC cluster local_app")
+	edsctl(t, "simulate", "xds://", "--bootstrap", bootstrap, "--assert", shares).want(t, 0, "75.00%", "local_app")
 	edsctl(t, "fetch", "--bootstrap", bootstrap, "--as", "consul", "--transport", "sotw", "--node-id", "nobody", "--timeout", "2s").
 		want(t, 4, `Consul has no proxy with the service id "nobody"`)
 

@@ -240,6 +240,7 @@ func (o *convertOptions) conversionError(err error) error {
 	var several *convert.SeveralError
 	var target *convert.TargetError
 	var none *convert.NoAssignmentError
+	var unreadable *convert.UnreadableError
 	toShape := "choose a shape with --to-shape; for example, list extracts the assignments"
 	switch {
 	case errors.As(err, &shape) && shape.Shape == "":
@@ -254,6 +255,8 @@ func (o *convertOptions) conversionError(err error) error {
 		return hint.With(fmt.Errorf("convert: %w", err), shapeHint)
 	case errors.As(err, &none):
 		return fmt.Errorf("convert: %w", err)
+	case errors.As(err, &unreadable):
+		return hint.With(err, "'edsctl validate' shows the details, and what its --fix can repair")
 	case errors.Is(err, convert.ErrVersions):
 		return usageError(hint.With(fmt.Errorf("convert: %w", err), "choose one with --to-api-version"))
 	}

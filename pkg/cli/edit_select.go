@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -160,8 +161,13 @@ func someNames(names []string) string {
 
 // noSuchName is the error of a --name that fits none of the names.
 func noSuchName(name string, names []string) error {
+	lacksText := func(candidate string) bool {
+		return !strings.Contains(strings.ToLower(candidate), strings.ToLower(name))
+	}
 	hints := didYouMean(name, names, "")
-	if hints == nil {
+	if containing := slices.DeleteFunc(slices.Clone(names), lacksText); len(containing) > 0 {
+		hints = []string{"names that contain it: " + someNames(containing)}
+	} else if hints == nil {
 		hints = []string{"available names: " + someNames(names)}
 	}
 	return hint.With(fmt.Errorf("--name: no assignment is called %q", name), hints...)

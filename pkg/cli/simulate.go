@@ -3,7 +3,6 @@ package cli
 import (
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 
@@ -13,7 +12,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
-	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/render"
 	"github.com/edsctl/edsctl/pkg/selector"
@@ -182,7 +180,6 @@ func runSimulate(cmd *cobra.Command, env *Env, o *simulateOptions, args []string
 	} else if err != nil {
 		return usageError(err)
 	}
-	o.gaps.addNotes(outcome.ObstacleNotes()...)
 	noteCheckedMode(cmd, outcome.Results)
 	violations, err := outcome.Violations(assertions)
 	if err != nil {
@@ -250,49 +247,6 @@ func (o *simulateOptions) runPlan(cmd *cobra.Command, env *Env, subjects []scena
 		fmt.Fprintf(env.Stderr, "note: simulating %.0f requests, which may take a long time; exact shares do not need --requests\n", total)
 	}
 	return plan.Run(cmd.Context(), subjects)
-}
-
-func (o *simulateOptions) write(cmd *cobra.Command, env *Env, outcome *scenario.Outcome, violations, warnings []scenario.Violation) error {
-	if o.sweep == "" {
-		o.gaps.dropRepeated(outcome.Results)
-		out := &render.Simulation{Results: outcome.Results, Before: outcome.Before, Notes: o.gaps.allNotes(adviceFor(cmd))}
-		for _, v := range violations {
-			out.Notes = append(out.Notes, "failed: "+v.String())
-		}
-		out = redact.HideConfidential(out, env.confidential)
-		for _, v := range warnings {
-			out.Notes = append(out.Notes, "warning: "+v.String())
-		}
-		write := func(w io.Writer, format string, options render.Options) error {
-			report := *out
-			if isForPrograms(format) { // people get one note, and programs read each verdict
-				report.Results = redact.HideConfidential(outcome.WithObstacles(out.Results), env.confidential)
-				report.Before = redact.HideConfidential(outcome.WithObstacles(out.Before), env.confidential)
-			} else {
-				results := redact.HideConfidential(outcome.WithViolations(violations), env.confidential)
-				report.Results = withCauses(env, results, options.Verbose)
-			}
-			if err := report.Write(w, format, options); err != nil {
-				return err
-			}
-			documented := &render.Simulation{Results: withCauses(env, outcome.Documented, options.Verbose)}
-			return writeDocumented(w, documented, format, options)
-		}
-		return writeTargets(cmd.Context(), env, o.outputs, write, renderOptions(cmd, env))
-	}
-	out := &render.Sweeps{Sweeps: outcome.Sweeps, Rejected: outcome.NotSwept, Notes: o.gaps.allNotes(adviceFor(cmd))}
-	write := func(w io.Writer, format string, options render.Options) error {
-		report := *out
-		if !isForPrograms(format) {
-			report.Rejected = withCauses(env, out.Rejected, options.Verbose)
-		}
-		return report.Write(w, format, options)
-	}
-	err := writeTargets(cmd.Context(), env, o.outputs, write, renderOptions(cmd, env))
-	if err == nil && o.plot != "" && len(out.Sweeps) > 0 {
-		err = writePlot(cmd.Context(), env, o.plot, out)
-	}
-	return err
 }
 
 // renderOptions returns the options for each target. Only a terminal gets colour and bars.

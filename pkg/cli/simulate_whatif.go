@@ -74,9 +74,11 @@ var whatIfFlags = []string{
 }
 
 // describeWhatIfs returns the what-ifs of a run as they would be typed.
-func describeWhatIfs(flags *pflag.FlagSet) []string {
+func describeWhatIfs(flags *pflag.FlagSet) []string { return describeFlags(flags, whatIfFlags) }
+
+func describeFlags(flags *pflag.FlagSet, names []string) []string {
 	var all []string
-	for _, name := range whatIfFlags {
+	for _, name := range names {
 		f := flags.Lookup(name)
 		list, isList := f.Value.(pflag.SliceValue)
 		switch value := f.Value.String(); {

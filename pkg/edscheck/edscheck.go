@@ -18,6 +18,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -131,7 +132,9 @@ func (o Options) simulate(r *eds.Resource, whatIf *simulate.Options) (*simulate.
 	if r.Kind() != eds.KindAssignment && !r.Unreadable && !simulate.WithoutEndpoints(r) {
 		return nil, fmt.Errorf("cluster %q has no assignment", r.Cluster.Message.GetName())
 	}
-	options := SimulationOptions(r, o.validation(), whatIf)
+	validator := obstacle.Validator{Options: o.validation(), Source: r.Source}
+	options := validator.SimulationOptions(whatIf)
+	options.Check, options.Judge = nil, validator.Whole
 	result, err := simulate.FromResource(r, o.Client, options)
 	if err != nil || result.Accepted() || options.Force {
 		return result, err

@@ -12,13 +12,6 @@ import (
 // busyTitle heads the column of the shares under load.
 const busyTitle = "under load"
 
-func (row *shareRow) underLoad(column int) float64 {
-	if row.busy == nil {
-		return row.shares[column]
-	}
-	return row.busy[column]
-}
-
 func (row *shiftRow) busyCell() gridCell {
 	if row.kind != hostShift {
 		return figureCell("")

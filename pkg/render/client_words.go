@@ -1,6 +1,8 @@
 package render
 
 import (
+	"fmt"
+
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 )
@@ -33,4 +35,34 @@ func verdictSpan(v diag.VerdictKind) span {
 		return span{text: "ignores", style: bold | red}
 	}
 	return span{text: "may or may not accept", style: bold | red}
+}
+
+// clientTitle returns the name of a client as it is written in a sentence.
+func clientTitle(client string) string {
+	switch client {
+	case diag.Envoy.String():
+		return "Envoy"
+	case diag.GRPC.String():
+		return "gRPC"
+	}
+	return client
+}
+
+// verdictSentence says what a client does with an object such as "this assignment".
+func verdictSentence(client, verdict, object, message string) string {
+	format := "%s accepts %s"
+	switch diag.VerdictKind(verdict) {
+	case diag.Accept:
+	case diag.Rejected:
+		format = "%s rejects %s"
+	case diag.Ignored:
+		format = "%s ignores %s"
+	case diag.NotApplicable:
+		format = "%s has no shares for %s"
+	case diag.Unknown:
+		format = "What %s does with %s is unknown"
+	default:
+		format = "%s crashes on %s"
+	}
+	return joinNonEmpty(": ", fmt.Sprintf(format, clientTitle(client), object), phrase.ClientMessage(message))
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
@@ -121,12 +120,6 @@ func fold[T any](items []T, note func(T) diag.Note) [][]T {
 		largestFirst := worstFirst(group, func(e *entry) float64 { return e.size })
 		return mapped(largestFirst, func(e *entry) T { return e.item })
 	})
-}
-
-// withoutNumbers is the key of texts that differ only in their figures and addresses.
-func withoutNumbers(text string) string {
-	hasDigit := func(word string) bool { return strings.ContainsAny(word, "0123456789") }
-	return strings.Join(slices.DeleteFunc(strings.Fields(text), hasDigit), " ")
 }
 
 // shownOf returns how many of n items are shown under a limit, if that is not 0. It never hides just one, since the line

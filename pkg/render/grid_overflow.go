@@ -49,6 +49,9 @@ func (t *textWriter) records(g grid) {
 func (t *textWriter) gridWithNamesAbove(g grid) {
 	const leastRoom = 20
 	widths := g.naturalWidths()
+	if t.Width > 0 && g.totalWidth(widths)-widths[0]+min(widths[0], leastRoom) > t.Width {
+		widths = g.widenedForHeader(g.cellWidths(), true)
+	}
 	room := t.tableWidth() - g.totalWidth(widths) + widths[0]
 	nameOf := func(row []gridCell) (name gridCell, above bool) {
 		name = row[0]

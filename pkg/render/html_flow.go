@@ -23,6 +23,7 @@ type flowNode struct {
 	name     string // identifies it among its siblings, in every version of the tree
 	state    string // such as "panic"; empty if it is the usual one
 	kind     string // in the plural, for the label of folded nodes; empty if the node is never folded
+	unnamed  bool   // it is what an assignment has by default, and is left out unless it has siblings of its kind
 	share    float64
 	before   *float64 // the share before a change, in a diff
 	tone     htmlreport.Tone
@@ -59,6 +60,7 @@ func (n *flowNode) priority(cluster string, priority uint32, panics bool, share 
 		n = n.send("clusters", cluster, share)
 	}
 	n = n.send("priorities", fmt.Sprintf("priority %d", priority), share)
+	n.unnamed = priority == 0
 	if panics {
 		n.state = "panic"
 		n.tone = htmlreport.Warning
@@ -67,10 +69,9 @@ func (n *flowNode) priority(cluster string, priority uint32, panics bool, share 
 }
 
 func (n *flowNode) locality(id simulate.LocalityID, share float64) *flowNode {
-	if id == (simulate.LocalityID{}) {
-		return n.send("localities", "no locality", share)
-	}
-	return n.send("localities", id.String(), share)
+	n = n.send("localities", localityLabel(id), share)
+	n.unnamed = id == simulate.LocalityID{}
+	return n
 }
 
 // unserved adds the requests that end at this node without reaching an endpoint.
@@ -94,10 +95,6 @@ func isDead(e *simulate.Endpoint) bool {
 func resultFlow(r *simulate.Result) *htmlreport.Node { return resultTree(r).diagram() }
 
 func resultTree(r *simulate.Result) *flowNode {
-	type level struct {
-		cluster  string
-		priority uint32
-	}
 	root := &flowNode{name: r.Name, share: 1}
 	dropped, unavailable, untraced := r.Dropped, r.Unavailable, r.Untraced
 	for _, c := range r.Clusters {
@@ -114,7 +111,7 @@ func resultTree(r *simulate.Result) *flowNode {
 	}
 	for i := range r.Endpoints {
 		e := &r.Endpoints[i]
-		locality := root.priority(e.Cluster, e.Priority, panics[level{e.Cluster, e.Priority}], e.Share).locality(e.Locality, e.Share)
+		locality := root.priority(e.Cluster, e.Priority, panics[levelOf(e)], e.Share).locality(e.Locality, e.Share)
 		if isDead(e) {
 			endpoint := locality.send("unhealthy endpoints", e.Address, e.Share)
 			endpoint.state = "unhealthy"
@@ -137,11 +134,26 @@ func sweepFlow(name string, p *simulate.SweepPoint) *htmlreport.Node {
 
 // diagram folds the tree and gives each of its main branches a colour.
 func (n *flowNode) diagram() *htmlreport.Node {
+	n.skipEmptyLevels()
 	root := n.fold(flowRows)
 	for i, child := range root.Children {
 		child.Tone = cmp.Or(child.Tone, htmlreport.Series(i))
 	}
 	return root
+}
+
+// skipEmptyLevels replaces each level that has one unnamed member with the level below.
+func (n *flowNode) skipEmptyLevels() {
+	for _, c := range n.children {
+		c.skipEmptyLevels()
+	}
+	branches, ends := partition(n.children, func(c *flowNode) bool { return c.kind != "" })
+	if len(branches) != 1 {
+		return
+	}
+	if only := branches[0]; only.unnamed && only.state == "" && len(only.children) > 0 {
+		n.children = append(only.children, ends...)
+	}
 }
 
 // fold converts a tree so that it has roughly the given number of leaves. It keeps the children with the largest

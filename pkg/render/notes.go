@@ -8,7 +8,6 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
-	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -88,31 +87,22 @@ func (r *repeatedNote) listed(showAll bool) diag.Note {
 	return n
 }
 
-func (s *Simulation) noted(o Options) []noted {
-	parts := make([]noted, len(s.Results))
-	for i, r := range s.Results {
-		parts[i] = noted{name: cmp.Or(r.Name, "(no name)"), place: where(r), file: r.File, notes: resultNotes(r)}
-	}
+func notedAnswers(answers []*answer, o Options) []noted {
+	parts := mapped(answers, func(a *answer) noted {
+		notes := mapped(a.notes, func(n diag.Note) partNote {
+			own := partNote{n, n.Subject, a.IsAboutCluster(n)}
+			own.Subject = ""
+			return own
+		})
+		return noted{name: a.name(), place: filePlace(a.Result), file: a.File, notes: notes}
+	})
 	if !o.Verbose {
 		omitExpectedSources(parts)
 	}
 	return parts
 }
 
-// withNotesOnce returns a copy of the simulation for people, and the notes that several results share.
-func (s *Simulation) withNotesOnce(o Options) (*Simulation, []string) {
-	own, shared := notesOnce(s.noted(o), o.ShowAll)
-	out := *s
-	out.Results = slices.Clone(s.Results)
-	for i, r := range s.Results {
-		out.Results[i] = new(*r)
-		out.Results[i].Notes = nil
-		out.Results[i].AddNotes(own[i]...)
-	}
-	return &out, shared.Format(nil)
-}
-
-// withNotesOnce is like that of a Simulation.
+// withNotesOnce returns a copy of the sweeps for people, and the notes that several share.
 func (s *Sweeps) withNotesOnce(o Options) (*Sweeps, []string) {
 	parts := make([]noted, len(s.Sweeps))
 	for i, sweep := range s.Sweeps {
@@ -159,18 +149,6 @@ func (d *Diff) withNotesOnce(showAll bool) *Diff {
 	}
 	out.AddInputNotes(shared...)
 	return &out
-}
-
-func resultNotes(r *simulate.Result) (notes []partNote) {
-	for _, n := range r.AdvisedNotes() {
-		if n.Code == scenario.ViolationNote { // they come last, and the command reports them itself
-			break
-		}
-		own := partNote{n, n.Subject, r.IsAboutCluster(n)}
-		own.Subject = ""
-		notes = append(notes, own)
-	}
-	return notes
 }
 
 func partNotes(notes diag.Notes) []partNote {

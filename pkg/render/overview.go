@@ -19,12 +19,17 @@ func isLarge(subjects, hosts int) bool {
 	return subjects > manyItems || subjects > 1 && hosts > largeInput
 }
 
-// isTooLong reports whether the details of some items exceed maxPageLines. It builds only as many as it takes to know.
+// isTooLong reports whether the details of some items exceed maxPageLines.
 func isTooLong[T any](items []T, details func(T) blocks) bool {
+	return exceeds(maxPageLines, items, details)
+}
+
+// exceeds reports whether the details of some items take more lines. It builds only as many as it takes to know.
+func exceeds[T any](lines int, items []T, details func(T) blocks) bool {
 	t := newTextWriter(io.Discard, Options{})
 	for _, item := range items {
 		t.write(details(item))
-		if t.height > maxPageLines {
+		if t.height > lines {
 			return true
 		}
 	}

@@ -27,6 +27,7 @@ type paragraph struct {
 	hang      int    // in text: how much further later lines are indented
 	wrap      wrapping
 	multiline bool   // in text: keep line breaks, as in another program's message
+	keepLast  bool   // in text: move the last span to the next line as a whole, if the others then fit
 	marker    string // in Markdown: what starts the line, such as "- "
 	problem   bool   // Markdown quotes it unless it has a marker, and HTML puts it first
 }
@@ -146,4 +147,22 @@ func (a affixes) around(text string) string {
 		return text
 	}
 	return a.before + text + a.after
+}
+
+func joinNonEmpty(separator string, parts ...string) string {
+	var kept []string
+	for _, part := range parts {
+		if part != "" {
+			kept = append(kept, part)
+		}
+	}
+	return strings.Join(kept, separator)
+}
+
+// labelled returns "label value", or nothing if the value is empty.
+func labelled(label, value string) string {
+	if value == "" {
+		return ""
+	}
+	return label + " " + value
 }

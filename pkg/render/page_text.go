@@ -91,7 +91,9 @@ func (t *textWriter) paragraph(p paragraph) {
 		escaped = escape.Text
 	}
 	t.scratch = t.scratch[:0]
+	lastStart := 0
 	for _, s := range p.text {
+		lastStart = len(t.scratch)
 		t.scratch = append(t.scratch, t.styled(s, escaped(s.text))...)
 	}
 	width := 0
@@ -101,7 +103,11 @@ func (t *textWriter) paragraph(p paragraph) {
 	case wrapAlways:
 		width = min(t.tableWidth(), pageWidth)
 	}
-	t.wrapped(printable(p.prefix), string(t.scratch), p.hang, width)
+	text := string(t.scratch)
+	if p.keepLast && textwrap.Width(text) > width && textwrap.Width(text[:lastStart]) <= width {
+		text = text[:lastStart] + "\n" + strings.Replace(text[lastStart:], "  ", "", 1)
+	}
+	t.wrapped(printable(p.prefix), text, p.hang, width)
 }
 
 // wrapped writes escaped text after a prefix, within a width unless that is 0.

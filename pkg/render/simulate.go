@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
+	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -16,6 +17,8 @@ type Simulation struct {
 	Before []*simulate.Result
 	// Notes name what is missing from Results, such as a cluster whose endpoints are not in the input.
 	Notes []string
+	// Context completes the formats for people. The edsctl command sets it; other programs leave it zero.
+	Context scenario.Context
 }
 
 type simulationFormat struct {

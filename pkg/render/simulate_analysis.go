@@ -11,52 +11,42 @@ import (
 // maxMatrixColumns is the number of zones that fit side by side. With more, the flows are listed instead.
 const maxMatrixColumns = 6
 
-// analysisBlocks returns the tables of --unreachable, --fleet and --failures. client follows their titles.
-func analysisBlocks(m medium, r *simulate.Result, client string) (page blocks) {
-	add := func(g grid) {
-		if len(g.rows) > 0 {
-			g.title += client
-			page.add(g)
-		}
+// fleetBlocks returns the table of the callers and, in a detailed report, that of the traffic between zones. client follows the titles.
+func fleetBlocks(m medium, f *simulate.Fleet, client string, o Options) (page blocks) {
+	if f == nil {
+		return nil
 	}
-	if m == inHTML { // the lead of the page is about them
-		add(failureGrid(r))
+	callers, flows := callerGrid(f), matrixGrid(f)
+	if m != inHTML && (len(zonesCalled(f)) > maxMatrixColumns || !flows.fits(pageWidth)) {
+		flows = zoneFlowGrid(f).ranking()
 	}
-	add(attemptGrid(r).ranking())
-	if f := r.Fleet; f != nil {
-		add(callerGrid(f))
-		if m == inHTML || len(destinations(f)) <= maxMatrixColumns && matrixGrid(f).fits(pageWidth) {
-			add(matrixGrid(f))
-		} else {
-			add(zoneFlowGrid(f).ranking())
-		}
+	callers.title += client
+	flows.title += client
+	if m == inHTML || o.showsEverything() {
+		return blocks{callers, flows}
 	}
-	if m != inHTML {
-		add(failureGrid(r).ranking())
-	}
-	return page
+	return blocks{callers}
 }
 
 func callerGrid(f *simulate.Fleet) grid {
-	g := grid{title: "Callers", header: []string{"locality", "sends", "cross-zone", "zone-aware"}}
-	ownFiles := slices.ContainsFunc(f.Callers, func(c simulate.Caller) bool { return c.File != f.Callers[0].File })
-	if ownFiles {
-		g.header = append(g.header, "input")
+	g := grid{title: "Callers"}
+	column := columnsOf(&g, f.Callers)
+	column("locality", func(c *simulate.Caller) gridCell { return textCell(localityLabel(c.Locality)) })
+	column("sends", func(c *simulate.Caller) gridCell { return shareCell(c.Share) })
+	column("cross-zone", func(c *simulate.Caller) gridCell { return shareCell(c.CrossZone) })
+	if slices.ContainsFunc(f.Callers, func(c simulate.Caller) bool { return c.ZoneAware.Mode != "off" }) {
+		column("zone-aware", func(c *simulate.Caller) gridCell { return textCell(zoneModeWords(c.ZoneAware.Mode)) })
 	}
-	for _, c := range f.Callers {
-		row := []gridCell{textCell(c.Locality.String()), shareCell(c.Share), shareCell(c.CrossZone), textCell(zoneModeWords(c.ZoneAware.Mode))}
-		if ownFiles {
-			row = append(row, textCell(c.File))
-		}
-		g.rows = append(g.rows, row)
+	if slices.ContainsFunc(f.Callers, func(c simulate.Caller) bool { return c.File != f.Callers[0].File }) {
+		column("input", func(c *simulate.Caller) gridCell { return textCell(c.File) })
 	}
 	return g
 }
 
-func destinations(f *simulate.Fleet) []string {
+func zonesCalled(f *simulate.Fleet) []string {
 	zones := make([]string, len(f.Matrix))
 	for i, flow := range f.Matrix {
-		zones[i] = flow.To.String()
+		zones[i] = localityLabel(flow.To)
 	}
 	slices.Sort(zones)
 	return slices.Compact(zones)
@@ -64,15 +54,15 @@ func destinations(f *simulate.Fleet) []string {
 
 func matrixGrid(f *simulate.Fleet) grid {
 	g := grid{title: "Traffic between zones", header: []string{"from"}}
-	zones := destinations(f)
+	zones := zonesCalled(f)
 	for _, zone := range zones {
 		g.header = append(g.header, "to "+zone)
 	}
 	for i, flow := range f.Matrix { // sorted by source
 		if i == 0 || flow.From != f.Matrix[i-1].From {
-			g.rows = append(g.rows, append([]gridCell{textCell(flow.From.String())}, slices.Repeat([]gridCell{shareCell(0)}, len(zones))...))
+			g.rows = append(g.rows, append([]gridCell{textCell(localityLabel(flow.From))}, slices.Repeat([]gridCell{shareCell(0)}, len(zones))...))
 		}
-		column, _ := slices.BinarySearch(zones, flow.To.String())
+		column, _ := slices.BinarySearch(zones, localityLabel(flow.To))
 		g.rows[len(g.rows)-1][1+column] = shareCell(flow.Share)
 	}
 	return g
@@ -81,7 +71,7 @@ func matrixGrid(f *simulate.Fleet) grid {
 func zoneFlowGrid(f *simulate.Fleet) grid {
 	g := grid{title: "Traffic between zones, largest first", header: []string{"from", "to", "share"}}
 	for _, flow := range slices.SortedStableFunc(slices.Values(f.Matrix), func(a, b simulate.ZoneFlow) int { return cmp.Compare(b.Share, a.Share) }) {
-		g.rows = append(g.rows, []gridCell{textCell(flow.From.String()), textCell(flow.To.String()), shareCell(flow.Share)})
+		g.rows = append(g.rows, []gridCell{textCell(localityLabel(flow.From)), textCell(localityLabel(flow.To)), shareCell(flow.Share)})
 	}
 	return g
 }

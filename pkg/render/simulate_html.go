@@ -8,7 +8,9 @@ import (
 	"strconv"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
+	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/render/internal/htmlreport"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -17,15 +19,16 @@ import (
 const maxPageRows, diagramRows = 15_000, 30
 
 func simulationHTML(w io.Writer, s *Simulation, o Options) error {
-	s, shared := s.withNotesOnce(o)
-	groups := groupResults(s)
+	answers := s.answers(o)
+	head := s.headline(answers)
+	own, shared := notesOnce(notedAnswers(answers, o), o.ShowAll)
+	for i, a := range answers {
+		a.notes = own[i]
+	}
+	groups := groupResults(answers)
 	page := htmlreport.Page{
 		Title: "Traffic simulation", Subtitle: escape.Count(len(s.Results), "result"), Version: o.Version, ShowAll: o.ShowAll,
-		Lead: simulationLead(s, groups, shared), Notes: slices.Clone(s.Notes),
-		Assumptions: shared,
-	}
-	if len(s.Results) > 0 {
-		page.Lead = underWhatIfs(page.Lead, s.Results[0].WhatIfs)
+		Lead: head.lead(), Notes: slices.Clone(s.Notes), Assumptions: shared.Format(nil),
 	}
 	many, rows, omitted := len(s.Results) > htmlreport.OpenSections, 0, 0
 	for i, g := range groups {
@@ -34,6 +37,9 @@ func simulationHTML(w io.Writer, s *Simulation, o Options) error {
 			continue
 		}
 		section := g.section()
+		if len(answers) == 1 { // it is the lead of the page
+			section.Lead = htmlreport.Lead{}
+		}
 		g.id = "section-" + strconv.Itoa(i)
 		section.ID, rows = g.id, rows+diagramRows*len(section.Frames)+len(section.Facts)/4
 		for _, t := range section.Tables {
@@ -51,29 +57,28 @@ func simulationHTML(w io.Writer, s *Simulation, o Options) error {
 	return page.Write(w)
 }
 
-// resultSection describes a result. before may be nil.
-func resultSection(r, before *simulate.Result) htmlreport.Section {
+// section describes an answer in HTML.
+func (a *answer) section() htmlreport.Section {
+	r, p := a.Result, a.problem()
 	s := htmlreport.Section{
-		Title: cmp.Or(r.Name, "(no name)"), Subtitle: joinNonEmpty(" · ", routeMatch(r), clientTitle(r.Client), r.Policy, where(r)),
-		Status: resultStatus(r),
+		Title: a.name(), Subtitle: joinNonEmpty(" · ", routeMatch(r), clientTitle(r.Client), r.Policy, filePlace(r)),
+		Status: htmlreport.Cell{Text: p.status, Alert: p.severity > 0}, Assumptions: a.notes.Format(nil),
 	}
-	if before != nil {
-		s.Frames = append(s.Frames, resultFrame("Before", before))
+	if a.notable || a.refusal != nil || len(a.reasons) > 0 {
+		s.Lead = groupHeadline([]*answer{a}, scenario.Condition{}, nil).lead()
 	}
-	s.Frames = append(s.Frames, resultFrame("After", r))
-	if summary := busyshare.Summary(r); summary != "" {
-		s.Assumptions = append(s.Assumptions, summary)
+	table := newShareTable([]*answer{a})
+	if table == nil {
+		return s
 	}
-	addToHTML(&s, summaryBlocks(r, before), analysisBlocks(inHTML, r, ""))
-	addToHTML(&s, endpointGrid(r, before), traceBlocks(inHTML, r, before, ""))
-	if r.LocalityWeighted != nil {
-		if before != nil {
-			before = cmp.Or(before.LocalityWeighted, before)
+	for i, c := range table {
+		if i != table.mainIndex() {
+			s.Frames = append(s.Frames, resultFrame(capitalized(c.title), c.result))
 		}
-		weighted := endpointGrid(r.LocalityWeighted, before)
-		weighted.title = localityWeightedTitle
-		addToHTML(&s, weighted)
 	}
+	s.Frames = append(s.Frames, resultFrame(capitalized(table.main().title), r)) // the last one is shown first
+	addToHTML(&s, a.factBlocks("", true), failureGrid(r), fleetBlocks(inHTML, r.Fleet, "", Options{}))
+	addToHTML(&s, table.endpointGrid(), traceBlocks(inHTML, r, a.before, ""))
 	return s
 }
 
@@ -89,7 +94,7 @@ func lossFigure(label string, share float64, detail string) htmlreport.Figure {
 }
 
 func resultFrame(label string, r *simulate.Result) htmlreport.Frame {
-	if !r.Accepted() && len(r.Endpoints) == 0 {
+	if !hasShares(r) {
 		return htmlreport.Frame{Label: label, Figures: []htmlreport.Figure{{Label: "No shares", Cell: resultStatus(r)}}}
 	}
 	f := htmlreport.Frame{Label: label, Flow: resultFlow(r), Figures: []htmlreport.Figure{
@@ -103,7 +108,7 @@ func resultFrame(label string, r *simulate.Result) htmlreport.Frame {
 	if r.Fleet != nil {
 		f.Figures = append(f.Figures, shareFigure("Cross-zone", r.Fleet.CrossZone, "over all callers"))
 		if h := r.Fleet.Hottest; h != nil {
-			f.Figures = append(f.Figures, shareFigure("Hottest host", h.Share, fmt.Sprintf("%s, %.2f× the mean", h.Address, h.RelativeToMean)))
+			f.Figures = append(f.Figures, shareFigure("Hottest host", h.Share, h.Address))
 		}
 	} else if len(r.Endpoints) > 0 {
 		if e := slices.MaxFunc(r.Endpoints, func(a, b simulate.Endpoint) int { return cmp.Compare(a.Share, b.Share) }); e.Share > 0 {
@@ -113,8 +118,10 @@ func resultFrame(label string, r *simulate.Result) htmlreport.Frame {
 	return f
 }
 
-func endpointGrid(r, before *simulate.Result) grid {
+// endpointGrid lists every endpoint of the main column, in a form that can be sorted.
+func (t shareTable) endpointGrid() grid {
 	type endpoint = *simulate.Endpoint
+	r := t.main().result
 	g := grid{title: "Endpoints"}
 	if r.Unit == simulate.UnitConnections {
 		g.title = connectionsTitle
@@ -124,21 +131,27 @@ func endpointGrid(r, before *simulate.Result) grid {
 	if len(r.Clusters) > 0 {
 		column("cluster", func(e endpoint) gridCell { return textCell(e.Cluster) })
 	}
-	column("priority", func(e endpoint) gridCell { return countCell(int(e.Priority)) })
-	column("locality", func(e endpoint) gridCell { return textCell(e.Locality.String()) })
+	if slices.ContainsFunc(r.Endpoints, func(e simulate.Endpoint) bool { return e.Priority > 0 }) {
+		column("priority", func(e endpoint) gridCell { return countCell(int(e.Priority)) })
+	}
+	if slices.ContainsFunc(r.Endpoints, func(e simulate.Endpoint) bool { return e.Locality != simulate.LocalityID{} }) {
+		column("locality", func(e endpoint) gridCell { return textCell(localityLabel(e.Locality)) })
+	}
 	column("health", func(e endpoint) gridCell { return textCell(e.Health).alertIf(isDead(e)) })
 	column("weight", func(e endpoint) gridCell { return numberCell(fmt.Sprint(e.Weight), float64(e.Weight)) })
-	share := func(e endpoint) gridCell { return shareCell(e.Share) }
-	if before != nil && len(before.Endpoints) > 0 {
-		was := sharesOf(before)
-		column("before", func(e endpoint) gridCell { return shareCell(was[keyOf(e)]) })
-		column("after", share)
-		column("change", func(e endpoint) gridCell { return changeCell(e.Share - was[keyOf(e)]) })
-	} else {
-		column("share", share)
+	for _, c := range t {
+		if hasShares(c.result) {
+			column(c.title, func(e endpoint) gridCell { return shareCell(c.shareOf(e)) })
+		}
+	}
+	if t.showsChange() {
+		column("change", func(e endpoint) gridCell { return changeCell(e.Share - t[0].shareOf(e)) })
 	}
 	if busyshare.Visible(r) {
 		column(busyTitle, func(e endpoint) gridCell { return shareCell(e.ShareUnderLoad()) })
+	}
+	if hasRetries(r) {
+		column(attemptsTitle, func(e endpoint) gridCell { return numberCell(phrase.PercentColumn(e.Attempts), e.Attempts) })
 	}
 	if r.RPS > 0 {
 		column(rateTitle(r), func(e endpoint) gridCell { return numberCell(rateRange(e.Share, e.ShareUnderLoad(), r.RPS), e.Rate) })
@@ -148,4 +161,18 @@ func endpointGrid(r, before *simulate.Result) grid {
 	}
 	column("why", func(e endpoint) gridCell { return textCell(e.Why) })
 	return g
+}
+
+// shareOf returns what an endpoint of any column gets in this one.
+func (c column) shareOf(e *simulate.Endpoint) float64 {
+	if own := c.endpoints[keyOf(e)]; own != nil {
+		return own.Share
+	}
+	return 0
+}
+
+// resultStatus names the most serious problem of a result, or its size if it has none.
+func resultStatus(r *simulate.Result) htmlreport.Cell {
+	p := newAnswer(r, nil, scenario.ResultContext{}, Options{}).problem()
+	return htmlreport.Cell{Text: p.status, Alert: p.severity > 0}
 }

@@ -13,33 +13,27 @@ import (
 
 // resultGroup is one section of a report: a result, or routes whose requests all go the same way.
 type resultGroup struct {
-	members []*simulate.Result
-	before  *simulate.Result // of the first member; may be nil
-	problem problem
+	members []*answer
 	id      string // of the section; empty if the page has no room for it
 }
 
 // groupResults returns the groups with the worst first. Routes are merged only if there are many.
-func groupResults(s *Simulation) []*resultGroup {
+func groupResults(answers []*answer) []*resultGroup {
 	var groups []*resultGroup
 	byKey := map[string]*resultGroup{}
-	for i, r := range s.Results {
-		g := &resultGroup{members: []*simulate.Result{r}}
-		if s.Before != nil {
-			g.before = s.Before[i]
-		}
-		if r.Route != nil && len(s.Results) > htmlreport.OpenSections {
-			key := trafficKey(r) + trafficKey(g.before)
-			if same := byKey[key]; same != nil && sameEndpoints(same.members[0], r) && sameEndpoints(same.before, g.before) {
-				same.members = append(same.members, r)
+	for _, a := range answers {
+		g := &resultGroup{members: []*answer{a}}
+		if a.Route != nil && len(answers) > htmlreport.OpenSections {
+			key := trafficKey(a.Result) + trafficKey(a.before) + a.problem().details
+			if same := byKey[key]; same != nil && sameEndpoints(same.members[0].Result, a.Result) && sameEndpoints(same.members[0].before, a.before) {
+				same.members = append(same.members, a)
 				continue
 			}
 			byKey[key] = g
 		}
-		g.problem = worstProblem(r)
 		groups = append(groups, g)
 	}
-	return worstFirst(groups, func(g *resultGroup) float64 { return g.problem.severity })
+	return worstFirst(groups, func(g *resultGroup) float64 { return g.members[0].problem().severity })
 }
 
 // withoutRoute returns a copy of a result without the parts that name its route.
@@ -101,32 +95,34 @@ func routeMatch(r *simulate.Result) string {
 }
 
 func (g *resultGroup) section() htmlreport.Section {
-	r := g.members[0]
+	merged := *g.members[0]
 	if len(g.members) == 1 {
-		return resultSection(r, g.before)
+		return merged.section()
 	}
-	name := fmt.Sprintf("%d routes to %s", len(g.members), cmp.Or(destination(r), "no cluster"))
-	merged := func(r *simulate.Result) *simulate.Result {
+	name := fmt.Sprintf("%d routes to %s", len(g.members), cmp.Or(destination(merged.Result), "no cluster"))
+	renamed := func(r *simulate.Result) *simulate.Result {
 		if r != nil {
 			r = withoutRoute(r)
 			r.Name = name
 		}
 		return r
 	}
-	return resultSection(merged(r), merged(g.before))
+	merged.Result, merged.before = renamed(merged.Result), renamed(merged.before)
+	return merged.section()
 }
 
 // overview has one row for each result, with a link to its section.
 func overview(groups []*resultGroup) *htmlreport.Table {
-	var rows []overviewRow
+	var rows []*answer
 	var links []string
 	for _, g := range groups {
-		for _, r := range g.members {
-			rows = append(rows, overviewRow{Result: r, problem: g.problem})
+		for _, a := range g.members {
+			rows = append(rows, a)
 			links = append(links, g.id)
 		}
 	}
-	g := overviewGrid(inHTML, rows)
+	g := overviewGrid(inHTML, rows, func(a *answer) string { return a.problem().status })
+	g.title = "Overview, worst first"
 	table := g.html()
 	for i, link := range links {
 		table.Rows[i][0].Link = link
@@ -135,12 +131,12 @@ func overview(groups []*resultGroup) *htmlreport.Table {
 }
 
 func healthyCell(r *simulate.Result) gridCell {
-	if !r.Accepted() && len(r.Endpoints) == 0 {
+	if !hasShares(r) {
 		return numberCell("-", 0)
 	}
 	healthy := 0
 	for i := range r.Endpoints {
-		if r.Endpoints[i].Class == simulate.ClassHealthy {
+		if isHealthy(&r.Endpoints[i]) {
 			healthy++
 		}
 	}

@@ -7,9 +7,32 @@ import (
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// idleReason says in a few words why an endpoint gets no requests.
-func idleReason(r *simulate.Result, e *simulate.Endpoint) string {
-	if e.IdleReason != "" {
+// hostReason says why a host gets no requests, or that its requests fail. It names the columns if they differ.
+func (t shareTable) hostReason(key endpointKey) string {
+	var reasons, named []string
+	for _, c := range t {
+		reason := ""
+		if e := c.endpoints[key]; e != nil {
+			reason = hostReason(c.result, e)
+		}
+		reasons = append(reasons, reason)
+		if reason != "" {
+			named = append(named, c.title+": "+reason)
+		}
+	}
+	if len(slices.Compact(reasons)) == 1 {
+		return reasons[0]
+	}
+	return strings.Join(named, ", ")
+}
+
+func hostReason(r *simulate.Result, e *simulate.Endpoint) string {
+	switch {
+	case e.Unreachable:
+		return "refuses connections"
+	case e.Share > 0, isDead(e): // the column of health says it
+		return ""
+	case e.IdleReason != "":
 		return e.IdleReason
 	}
 	sent, dropped := 1.0, r.Dropped
@@ -23,34 +46,4 @@ func idleReason(r *simulate.Result, e *simulate.Endpoint) string {
 		return "all are dropped"
 	}
 	return "never chosen"
-}
-
-// addIdleReasons gives the endpoints without requests their reason. It names the client if the columns differ.
-func addIdleReasons(rows []shareRow, columns []column) {
-	reasons := make([]map[endpointKey]string, len(columns))
-	for i, c := range columns {
-		reasons[i] = map[endpointKey]string{}
-		for j := range c.result.Endpoints {
-			if e := &c.result.Endpoints[j]; e.Share == 0 {
-				reasons[i][keyOf(e)] = idleReason(c.result, e)
-			}
-		}
-	}
-	for r := range rows {
-		if rows[r].endpoint == nil {
-			continue
-		}
-		var plain, named []string
-		for i, c := range columns {
-			reason := reasons[i][keyOf(rows[r].endpoint)]
-			plain = append(plain, reason)
-			if reason != "" {
-				named = append(named, c.title+": "+reason)
-			}
-		}
-		rows[r].reason = plain[0]
-		if len(slices.Compact(plain)) > 1 {
-			rows[r].reason = strings.Join(named, ", ")
-		}
-	}
 }

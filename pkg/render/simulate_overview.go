@@ -7,168 +7,160 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
-	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// overviewRow is a result in the overview of a simulation.
-type overviewRow struct {
-	*simulate.Result
-	before *simulate.Result // may be nil
-	problem
-}
-
-func (r overviewRow) hasProblem() bool { return r.severity > 0 }
-
-func (r overviewRow) isUntraced() bool { return r.Untraced > 0 || !r.Accepted() }
-
-// statusInText says more than the status in HTML, where a section has the details.
-func (r overviewRow) statusInText() string {
-	switch {
-	case r.hasProblem() && r.severity < drops: // one of --failures
-		return withoutRepeatedRegion(r.details)
-	case r.severity >= violates && r.severity < refused:
-		return withoutRepeatedRegion(r.details)
-	case r.hasProblem(), r.isUntraced(), len(r.Endpoints) == 0:
-		return r.status
-	case slices.ContainsFunc(r.Notes, func(note string) bool { return deniesFailover(r.Result, note) }):
-		return "loses requests until hosts are marked down"
-	case r.hotness() > 1:
-		return fmt.Sprintf("no lost requests, but one host gets %.0f times the mean", r.hotness())
-	case len(r.Failures) > 0:
-		return "no single failure loses requests"
-	}
-	return "no lost requests"
-}
-
-// hotness returns the largest share of a host as a multiple of the mean, or 1 if that is not remarkable.
-func (r overviewRow) hotness() float64 {
-	const remarkable = 3
-	if _, most, mean := spread(r.Result); most != nil && most.Share >= remarkable*mean {
-		return most.Share / mean
-	}
-	return 1
-}
-
-// withViolation raises the problem of a result that fails --assert, --capacity or --max-failed.
-func withViolation(p problem, r *simulate.Result) problem {
-	for i, n := range r.TypedNotes() {
-		if n.Code == scenario.ViolationNote && p.severity < refused {
-			return problem{violates + p.severity/refused, r.Notes[i], joinNonEmpty("; ", r.Notes[i], p.details)}
+// ranked puts the worst problems first, and then the results with few healthy hosts or a hot one.
+func ranked(answers []*answer) []*answer {
+	return worstFirst(answers, func(a *answer) float64 {
+		if a.hasProblem() && a.consequence.severity > 0 || len(a.Endpoints) == 0 {
+			return a.problem().severity - 1
 		}
-	}
-	return p
-}
-
-// rankedResults puts the worst problems first, and then the results with few healthy hosts or a hot one.
-func (s *Simulation) rankedResults() []overviewRow {
-	rows := make([]overviewRow, len(s.Results))
-	for i, r := range s.Results {
-		rows[i] = overviewRow{Result: r, problem: withViolation(worstProblem(r), r)}
-		if s.Before != nil {
-			rows[i].before = s.Before[i]
-		}
-	}
-	return worstFirst(rows, func(r overviewRow) float64 {
-		if r.hasProblem() || len(r.Endpoints) == 0 {
-			return r.severity - 1
-		}
-		return -*healthyCell(r.Result).value / r.hotness()
+		return max(a.problem().severity-1, 0) - *healthyCell(a.Result).value/hotness(a.Result)
 	})
 }
 
-// overviewGrid has one row for each result. Text and Markdown have no section for it, so their rows have more figures.
-func overviewGrid(m medium, rows []overviewRow) grid {
-	type row = overviewRow
-	g := grid{title: "Overview, worst first", overflow: wrapLastColumn}
-	column := columnsOf(&g, rows)
-	columnIfVaries := func(title string, always bool, text func(*row) string) {
-		if always || slices.ContainsFunc(rows, func(r row) bool { return text(&r) != text(&rows[0]) }) {
-			column(title, func(r *row) gridCell { return textCell(text(r)) })
+// status is what a row of the overview says in text and Markdown, where no section has the details. Among many rows, one
+// without anything notable only says so.
+func (a *answer) status(amongMany bool) string {
+	shares := a.consequence.details
+	isLoss := a.consequence.severity >= drops && a.consequence.severity < violates
+	switch times := hotness(a.Result); {
+	case isLoss && len(a.Failures) == 0 && amongMany:
+		shares = a.consequence.status
+	case a.notable || a.consequence.severity > 0 || !hasShares(a.Result):
+	case times > 1:
+		shares = fmt.Sprintf("no lost requests, but one host gets %.0f times the mean", times)
+	case amongMany:
+		shares = "no lost requests"
+	case len(a.Endpoints) == 1:
+		shares = "100% to " + a.Endpoints[0].Address
+	}
+	if a.refusal == nil {
+		return withoutRepeatedRegion(shares)
+	}
+	return joinNonEmpty("; ", a.refusal.status, affixes{before: a.refusal.premise + ", "}.around(shares))
+}
+
+// rowKind is equal for the rows of an overview of which one can stand for the others.
+type rowKind struct {
+	problem, loss          string
+	notable, hot, untraced bool
+}
+
+func (a *answer) kind() rowKind {
+	return rowKind{a.problem().kind(), worstProblem(a.Result).kind(), a.notable, hotness(a.Result) > 1, a.isUntraced()}
+}
+
+// standsOut reports whether the status of a row adds to a headline that finds no lost requests.
+func (a *answer) standsOut() bool {
+	return a.hasProblem() || a.notable || a.isUntraced() || hotness(a.Result) > 1
+}
+
+// overviewGrid has one row for each answer. Text and Markdown have no section for it, so their rows have more figures.
+func overviewGrid(m medium, rows []*answer, status func(*answer) string) grid {
+	g := grid{overflow: wrapLastColumn}
+	add := columnsOf(&g, rows)
+	column := func(title string, cell func(*answer) gridCell) {
+		add(title, func(a **answer) gridCell { return cell(*a) })
+	}
+	columnIfVaries := func(title string, always bool, text func(*answer) string) {
+		if always || len(groupBy(rows, text)) > 1 {
+			column(title, func(a *answer) gridCell { return textCell(text(a)) })
 		}
 	}
-	name := func(r *row) gridCell { return textCell(cmp.Or(r.Name, "(no name)")) }
-	if slices.ContainsFunc(rows, func(r row) bool { return r.Route != nil }) {
+	name := func(a *answer) gridCell { return textCell(a.name()) }
+	if slices.ContainsFunc(rows, func(a *answer) bool { return a.Route != nil }) {
 		column("route", name)
-		columnIfVaries("match", m == inHTML, func(r *row) string { return routeMatch(r.Result) })
-		column("destination", func(r *row) gridCell { return textCell(destination(r.Result)) })
+		columnIfVaries("match", m == inHTML, func(a *answer) string { return routeMatch(a.Result) })
+		column("destination", func(a *answer) gridCell { return textCell(destination(a.Result)) })
 	} else {
 		column("cluster", name)
-		columnIfVaries("policy", m == inHTML, func(r *row) string { return r.Policy })
-		column("healthy", func(r *row) gridCell { return healthyCell(r.Result) })
+		if m == inHTML || slices.ContainsFunc(rows, func(a *answer) bool { return len(a.Endpoints) > 1 }) {
+			columnIfVaries("policy", m == inHTML, func(a *answer) string { return a.Policy })
+		}
+		if slices.ContainsFunc(rows, func(a *answer) bool { return hasShares(a.Result) }) {
+			column("healthy", func(a *answer) gridCell { return healthyCell(a.Result) })
+		}
 	}
-	columnIfVaries("client", false, func(r *row) string { return clientTitle(r.Client) })
+	columnIfVaries("client", false, func(a *answer) string { return clientTitle(a.Client) })
 	if m != inHTML {
 		addRequestedFigures(column, rows)
 	}
-	column("status", func(r *row) gridCell { return textCell(r.status).alertIf(r.hasProblem()) })
+	if m == inHTML || len(rows) <= manyItems || slices.ContainsFunc(rows, (*answer).standsOut) {
+		column("status", func(a *answer) gridCell { return textCell(status(a)).alertIf(a.hasProblem()) })
+	} else {
+		g.overflow = namesAbove
+	}
 	return g
 }
 
 // addRequestedFigures adds a column for each of --compare, --fleet and --rps.
-func addRequestedFigures(column func(string, func(*overviewRow) gridCell), rows []overviewRow) {
+func addRequestedFigures(column func(string, func(*answer) gridCell), rows []*answer) {
 	if rows[0].before != nil {
-		column("moved", func(r *overviewRow) gridCell { return shareCell(diff.MovedTraffic(r.before, r.Result)) })
+		column("moved", func(a *answer) gridCell { return shareCell(diff.MovedTraffic(a.before, a.Result)) })
 	}
-	if slices.ContainsFunc(rows, func(r overviewRow) bool { return r.Fleet != nil }) {
-		column("cross-zone", func(r *overviewRow) gridCell { return shareCell(cmp.Or(r.Fleet, &simulate.Fleet{}).CrossZone) })
+	if slices.ContainsFunc(rows, func(a *answer) bool { return a.Fleet != nil }) {
+		column("cross-zone", func(a *answer) gridCell { return shareCell(cmp.Or(a.Fleet, &simulate.Fleet{}).CrossZone) })
 	}
-	if slices.ContainsFunc(rows, func(r overviewRow) bool { return r.RPS > 0 }) {
-		column("hottest host", func(r *overviewRow) gridCell {
+	if slices.ContainsFunc(rows, func(a *answer) bool { return a.RPS > 0 }) {
+		column("hottest host", func(a *answer) gridCell {
 			most := 0.0
-			for i := range r.Endpoints {
-				most = max(most, r.Endpoints[i].Share, r.Endpoints[i].ShareUnderLoad())
+			for i := range a.Endpoints {
+				most = max(most, a.Endpoints[i].Share, a.Endpoints[i].ShareUnderLoad())
 			}
-			return figureCell(perSecond(most*r.RPS) + "/s")
+			return figureCell(perSecond(most*a.RPS) + "/s")
 		})
 	}
 }
 
-// overviewBlocks replaces the details of many results.
-func (s *Simulation) overviewBlocks(m medium) (page blocks) {
-	rows := s.rankedResults()
-	if whatIfs := rows[0].WhatIfs; len(whatIfs) > 0 {
-		page.add(paragraph{text: painted(whatIfLine(whatIfs), yellow), wrap: wrapOnTerminal})
+// overviewBlocks gives some answers one row each, and lists their refusals. stated, which may be nil, is not repeated.
+func overviewBlocks(m medium, answers []*answer, stated *objection) (page blocks) {
+	if len(answers) == 0 {
+		return nil
 	}
-	refusals, _ := partition(rows, func(r overviewRow) bool { return r.severity == refused })
-	reasons := foldRemarks(mapped(refusals, func(r overviewRow) remark { return remark{diag.Note{Code: r.Verdict, Text: r.details}, r.Name} }))
+	rows := ranked(answers)
+	withoutShares, _ := partition(rows, func(a *answer) bool { return !hasShares(a.Result) })
 	limit := overviewRows
-	if len(refusals) > limit { // their rows say nothing but that
-		limit = fewItems
+	switch {
+	case len(withoutShares) > limit: // their rows say nothing but that
+		limit = min(limit, fewItems+len(rows)-len(withoutShares))
+	case len(rows) <= maxTreeRows:
+		limit = 0
 	}
-	shown, rest := shortlist(rows, limit, func(r overviewRow) string {
-		if r.hasProblem() {
-			return r.kind() + worstProblem(r.Result).kind()
+	shown, rest := shortlist(rows, limit, (*answer).kind)
+	table := overviewGrid(m, shown, func(a *answer) string {
+		isAmbiguous := slices.ContainsFunc(rows, func(other *answer) bool { return other.name() == a.name() && other.File != a.File })
+		if isAmbiguous {
+			return a.status(len(rows) > manyItems) + " (" + a.File + ")"
 		}
-		return withoutNumbers(r.statusInText())
+		return a.status(len(rows) > manyItems)
 	})
-	for i, r := range shown {
-		shown[i].status = r.statusInText()
-		if slices.ContainsFunc(rows, func(other overviewRow) bool { return other.Name == r.Name && other.File != r.File }) {
-			shown[i].status += " (" + r.File + ")"
+	if len(rows) > manyItems || !isSmall(rows) {
+		noun, flag := unitOfAnswers(answers)
+		troubled, _ := partition(rest, (*answer).hasProblem)
+		table.footer = overviewFooter(len(rest), len(troubled), noun, flag)
+	}
+	page.add(gap{}, table, gap{})
+	var refusals []remark
+	for _, a := range rows {
+		if f := a.refusal; f != nil && !f.is(stated) {
+			refusals = append(refusals, remark{diag.Note{Code: cmp.Or(f.cause, &diag.Finding{Rule: a.Verdict}).Rule, Text: f.String()}, a.name()})
 		}
 	}
-	table := overviewGrid(m, shown)
-	unit, flag := s.unit()
-	troubled, _ := partition(rest, overviewRow.hasProblem)
-	table.footer = overviewFooter(len(rest), len(troubled), unit, flag)
-	page.add(table, gap{})
-	if len(reasons) == 1 { // the verdict has it
-		return page
-	}
-	for _, text := range reasons {
-		page.add(paragraph{text: painted(text, red), hang: 2, wrap: wrapOnTerminal, problem: true})
+	for _, text := range foldRemarks(refusals) {
+		page.add(paragraph{text: plain(text), hang: 2, wrap: wrapOnTerminal, problem: true})
 	}
 	return page
 }
 
-// unit returns the noun for a result, and the flag that selects one.
-func (s *Simulation) unit() (noun, flag string) {
+// unitOfAnswers returns the noun for a result, and the flag that selects one.
+func unitOfAnswers(answers []*answer) (noun, flag string) {
 	noun, flag = "cluster", "--name NAME"
-	if s.Results[0].Route != nil {
+	if answers[0].Route != nil {
 		noun, flag = "route", "--route HOST/PATH"
 	}
-	if slices.ContainsFunc(s.Results, func(r *simulate.Result) bool { return r.Client != s.Results[0].Client }) {
+	if slices.ContainsFunc(answers, func(a *answer) bool { return a.Client != answers[0].Client }) {
 		noun = "result"
 	}
 	return noun, flag

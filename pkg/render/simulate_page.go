@@ -6,10 +6,8 @@ import (
 	"io"
 	"slices"
 	"strconv"
-	"strings"
 
-	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -26,133 +24,131 @@ func simulationMarkdown(w io.Writer, s *Simulation, o Options) error {
 	return err
 }
 
-// page describes each assignment in turn, or gives an overview of many. HTML has a section for each result instead; see
-// resultSection.
+// page begins with the headline. Several subjects follow in turn, or with one row each if they are small or many. HTML has a
+// section for each result instead.
 func (s *Simulation) page(m medium, o Options) (body, end blocks) {
-	described, shared := s.withNotesOnce(o)
-	groups := described.columnGroups()
-	shown, hidden := foldNotApplicable(groups)
-	details := func(columns []column) blocks { return groupBlocks(m, columns, s.Before != nil, o.showsEverything()) }
-	if !o.showsEverything() && s.allowsOverview() && isTooLong(shown, details) {
-		end = closingNotes(m, foldRemarks(remarksOf(s.noted(o))), s.Notes)
-		if m == inMarkdown {
-			return append(blocks{s.verdict()}, s.overviewBlocks(m)...), end
+	answers := s.answers(o)
+	head := s.headline(answers)
+	groups := sideBySide(answers)
+	body = head.blocks()
+	own, shared := notesOnce(notedAnswers(answers, o), o.ShowAll)
+	texts := append(slices.Concat(own...), shared...).Format(nil)
+	section := func(group []*answer) blocks {
+		return append(groupHeadline(group, scenario.Condition{}, head.refusal).blocks(), groupBlocks(m, group, o)...)
+	}
+	switch {
+	case len(groups) == 1:
+		body.add(groupBlocks(m, groups[0], o)...)
+	case o.showsEverything():
+		texts = shared.Format(nil)
+		for _, group := range groups {
+			notes := slices.Concat(own[:len(group)]...).Format(nil)
+			own = own[len(group):]
+			body.add(append(section(group), closingNotes(inText, notes, nil))...)
 		}
-		return s.overviewBlocks(m), append(end, gap{}, s.verdict())
-	}
-	if m != inText || o.showsEverything() {
-		shown, hidden = groups, 0
-	}
-	for _, columns := range shown {
-		body.add(details(columns)...)
-	}
-	if hidden > 0 {
-		text := escape.Count(hidden, "more cluster") + " without an assignment to simulate; use --show-all to list"
-		body.add(gap{}, paragraph{text: painted(text, dim)})
-	}
-	return body, append(closingNotes(m, shared, s.Notes), closing(s.verdict))
-}
-
-// allowsOverview reports whether the input is large, and the user has not asked for something that only details show.
-func (s *Simulation) allowsOverview() bool {
-	hosts := 0
-	for _, r := range s.Results {
-		if len(r.Steps)+len(r.Keys) > 0 || r.Sample != nil {
-			return false
+	default:
+		texts = foldRemarks(remarksOf(notedAnswers(answers, o)))
+		brief, detailed := partition(groups, isSmall)
+		if allowsOverview(answers) && exceeds(screenLines-2*len(brief), detailed, section) {
+			brief, detailed = groups, nil
 		}
-		hosts += len(r.Endpoints)
+		for _, group := range detailed {
+			body.add(section(group)...)
+		}
+		body.add(overviewBlocks(m, slices.Concat(brief...), head.refusal)...)
 	}
-	return isLarge(len(groupBy(s.Results, func(r *simulate.Result) string { return r.Name })), hosts)
+	return body, append(closingNotes(m, texts, s.Notes), closing(head.paragraph))
 }
 
-// closingNotes has the notes that several results share, and those about the run. Beside text, the command prints the
-// latter to standard error.
-func closingNotes(m medium, shared, run []string) blocks {
-	if m != inText {
-		shared = slices.Concat(shared, run)
-	}
-	page := blocks{gap{}}
-	for _, text := range shared {
-		page.add(notes{texts: []string{text}, wrap: wrapAlways, marker: quoteMarker})
-	}
-	return page
-}
-
-// foldNotApplicable keeps only the first few clusters that have nothing to simulate. A mesh has hundreds of type ORIGINAL_DST.
-func foldNotApplicable(groups [][]column) (shown [][]column, hidden int) {
-	const maxShown = 3
-	seen := 0
-	for _, columns := range groups {
-		if !slices.ContainsFunc(columns, func(c column) bool { return c.result.Verdict != string(diag.NotApplicable) || c.result.Route != nil }) {
-			seen++
-			if seen > maxShown {
+// sideBySide puts together the clients of one assignment, unless comparisons, rates or samples take their room.
+func sideBySide(answers []*answer) (groups [][]*answer) {
+	for _, a := range answers {
+		if last := len(groups) - 1; last >= 0 && len(groups[last]) == 1 && a.before == nil && onlyShares(a.Result) {
+			first := groups[last][0]
+			isSameSubject := first.Name == a.Name && first.File == a.File && first.Line == a.Line
+			if isSameSubject && first.Client != a.Client {
+				groups[last] = append(groups[last], a)
 				continue
 			}
 		}
-		shown = append(shown, columns)
+		groups = append(groups, []*answer{a})
 	}
-	return shown, len(groups) - len(shown)
+	return groups
 }
 
-const localityWeightedTitle = "If the cluster is locality-weighted"
+// asksForDetails reports whether a result has something that only its own section shows.
+func asksForDetails(a *answer) bool { return len(a.Steps)+len(a.Keys) > 0 || a.Sample != nil }
 
-// groupBlocks describes results that are shown side by side: what holds for each, their shares, and then the analyses.
-func groupBlocks(m medium, columns []column, compared, showAll bool) blocks {
-	described := columns
-	var before *simulate.Result
-	if compared {
-		before = columns[0].result
-		described = columns[1:]
+// isSmall reports whether a row of the overview can say all there is to say about a subject.
+func isSmall(group []*answer) bool {
+	return !slices.ContainsFunc(group, func(a *answer) bool {
+		return len(a.Endpoints) > 1 || len(a.Clusters) > 1 || hasShares(a.Result) && len(a.Drops)+len(a.reasons) > 0 || asksForDetails(a)
+	})
+}
+
+// allowsOverview reports whether the input is large, and the user has not asked for details.
+func allowsOverview(answers []*answer) bool {
+	hosts := 0
+	for _, a := range answers {
+		hosts += len(a.Endpoints)
 	}
-	page := blocks{resultHeading(columns[0].result)}
-	for _, c := range described {
-		page.add(summaryBlocks(c.result, before))
+	subjects := len(groupBy(answers, (*answer).name))
+	return isLarge(subjects, hosts) && !slices.ContainsFunc(answers, asksForDetails)
+}
+
+// closingNotes has the notes of the results, and those about the run. Beside text, the command prints the latter to
+// standard error.
+func closingNotes(m medium, texts, run []string) blocks {
+	if m != inText {
+		texts = slices.Concat(texts, run)
 	}
-	page.add(shareBlocks(columns, compared, showAll))
-	for _, c := range described {
-		client := ""
-		if len(described) > 1 {
-			client = " (" + clientTitle(c.result.Client) + ")"
-		}
-		page.add(analysisBlocks(m, c.result, client), traceBlocks(m, c.result, before, client))
-	}
-	if weighted := localityWeightedColumns(columns); weighted != nil {
-		page.add(gap{}, line("", "%s:", localityWeightedTitle), shareBlocks(weighted, compared, showAll))
+	page := blocks{gap{}}
+	for _, text := range texts {
+		page.add(notes{texts: []string{text}, wrap: wrapOnTerminal, marker: quoteMarker})
 	}
 	return page
 }
 
-func resultHeading(r *simulate.Result) heading {
-	return heading{title: cmp.Or(r.Name, "(no name)"), place: where(r)}
+// groupBlocks has what follows the headline of one subject. The ranking of failures takes the place of the shares.
+func groupBlocks(m medium, group []*answer, o Options) (page blocks) {
+	first := group[0]
+	onlyRanking := len(first.Failures) > 0 && first.before == nil && !asksForDetails(first) && !o.showsEverything()
+	client := func(a *answer, form affixes) string {
+		if len(group) == 1 {
+			return ""
+		}
+		return form.around(clientTitle(a.Client))
+	}
+	for _, a := range group {
+		if ranking := failureGrid(a.Result).ranking(); len(ranking.rows) > 0 {
+			ranking.title += client(a, affixes{" (", ")"})
+			if onlyRanking && len(group) == 1 {
+				ranking.title = ""
+			}
+			page.add(gap{}, ranking)
+		}
+	}
+	if !onlyRanking {
+		page.add(newShareTable(group).blocks(o.showsEverything()))
+		for _, a := range group {
+			page.add(fleetBlocks(m, a.Fleet, client(a, affixes{" (", ")"}), o))
+		}
+	}
+	page.add(gap{})
+	for _, a := range group {
+		page.add(a.factBlocks(client(a, affixes{after: ": "}), o.Verbose || len(a.Steps) > 0))
+	}
+	for _, a := range group {
+		page.add(traceBlocks(m, a.Result, a.before, client(a, affixes{" (", ")"})))
+	}
+	return page
 }
 
-func where(r *simulate.Result) string {
-	place := r.File
+func filePlace(r *simulate.Result) string {
 	if r.Line > 0 {
-		place = fmt.Sprintf("%s:%d", r.File, r.Line)
+		return fmt.Sprintf("%s:%d", r.File, r.Line)
 	}
-	if r.Cluster != nil {
-		place += fmt.Sprintf(" (%s cluster %s)", r.Cluster.Type, r.Cluster.Name)
-	}
-	return place
-}
-
-// summaryBlocks describes a result as a whole. before may be nil.
-func summaryBlocks(r, before *simulate.Result) blocks {
-	first := paragraph{marker: "- ", text: spans{{text: strings.TrimSpace(headline(r)), markup: asStrong}}}
-	if !r.Accepted() {
-		first.text[0].style = red
-		first.multiline = true
-		first.wrap = wrapAlways
-		first.hang = 2
-		first.problem = true
-	}
-	page := blocks{first}
-	for _, f := range factsOf(r, before) {
-		page.add(paragraph{prefix: "  ", marker: "  - ", text: painted(f.text, f.color), hang: 2, wrap: wrapAlways})
-	}
-	remarks := slices.DeleteFunc(slices.Clone(r.Notes), func(note string) bool { return deniesFailover(r, note) })
-	return append(page, notes{texts: remarks, indent: "  ", marker: "  - note: ", wrap: wrapAlways})
+	return r.File
 }
 
 // traceBlocks shows where the hash keys go, and the computation. client follows their titles.

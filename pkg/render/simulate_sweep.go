@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
+	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -122,23 +123,56 @@ func shadedRanges(s *simulate.Sweep) [][2]float64 {
 // page describes each sweep in turn, with a chart in characters.
 func (s *Sweeps) page(m medium, o Options) (page blocks) {
 	s, shared := s.withNotesOnce(o)
+	rejected := s.rejected(o)
+	head := s.headline(rejected)
+	page = head.blocks()
 	for _, sweep := range s.Sweeps {
 		selected := escape.Count(sweep.Selected, "endpoint")
 		detail := fmt.Sprintf("%s, failing %s (%s)", sweep.Client, sweep.Selector, selected)
 		page.add(heading{title: sweep.Name, detail: detail}, gap{}, textChart(sweep, o.Color), gap{})
 		page.add(sweepBlocks(sweep, ""))
 	}
-	for _, r := range s.Rejected {
-		page.add(resultHeading(r), summaryBlocks(r, nil))
+	if len(s.Sweeps) > 0 || len(rejected) > 1 {
+		page.add(overviewBlocks(m, rejected, head.refusal))
 	}
+	shared = append(shared, foldRemarks(remarksOf(notedAnswers(rejected, o)))...)
 	return append(page, closingNotes(m, shared, s.Notes))
+}
+
+func (s *Sweeps) rejected(o Options) []*answer { return (&Simulation{Results: s.Rejected}).answers(o) }
+
+// headline names a rejected assignment, or else the sweep that panics or loses requests with the fewest failures.
+func (s *Sweeps) headline(rejected []*answer) (h headline) {
+	if len(rejected) > 0 {
+		if worst := ranked(rejected)[0]; worst.hasProblem() || len(s.Sweeps) == 0 {
+			return groupHeadline([]*answer{worst}, scenario.Condition{}, nil)
+		}
+	}
+	if len(s.Sweeps) == 0 {
+		return headline{text: "Nothing was simulated"}
+	}
+	condition := labelled("with", strings.Join(s.Sweeps[0].WhatIfs, " "))
+	names := slices.Compact(mapped(s.Sweeps, func(sweep *simulate.Sweep) string { return sweep.Name }))
+	h.text = phrase.List(names, phrase.Few) + ": " + joinNonEmpty(", ", condition, "no step causes panic mode or leaves requests without an endpoint")
+	var first *simulate.SweepPoint
+	for _, sweep := range s.Sweeps {
+		at := slices.IndexFunc(sweep.Points, func(p simulate.SweepPoint) bool { return len(p.Panic) > 0 || p.Unavailable > 0 })
+		if at < 0 || first != nil && first.Percent <= sweep.Points[at].Percent {
+			continue
+		}
+		first = &sweep.Points[at]
+		effect := "panic mode ignores health"
+		if first.Unavailable > 0 {
+			effect = phrase.Percent(first.Unavailable) + " of requests find no endpoint"
+		}
+		failed := fmt.Sprintf("once %d of %s fail", first.Failed, escape.Count(sweep.Selected, "selected endpoint"))
+		h = headline{text: sweep.Name + ": " + joinNonEmpty(", ", condition, failed, effect), alert: true}
+	}
+	return h
 }
 
 // sweepBlocks says where panic mode applies, and lists the points under a title, which may be empty.
 func sweepBlocks(s *simulate.Sweep, title string) (page blocks) {
-	if len(s.WhatIfs) > 0 {
-		page.add(paragraph{text: painted(whatIfLine(s.WhatIfs), yellow), wrap: wrapAlways}, gap{})
-	}
 	for _, r := range panicRanges(s) {
 		failed := phrase.Percent(r[0] / 100)
 		if r[1] > r[0] {

@@ -3,7 +3,6 @@ package render
 import (
 	"fmt"
 	"io"
-	"slices"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
@@ -26,37 +25,12 @@ func (s *Sweeps) html(w io.Writer, o Options) error {
 	for _, sweep := range s.Sweeps {
 		page.Sections = append(page.Sections, sweepSection(sweep, max(maxFrames/len(s.Sweeps), minFrames)))
 	}
-	for _, r := range s.Rejected {
-		page.Sections = append(page.Sections, resultSection(r, nil))
+	rejected := s.rejected(o)
+	for _, a := range rejected {
+		page.Sections = append(page.Sections, a.section())
 	}
-	page.Lead = sweepLead(s)
-	if len(s.Sweeps) > 0 {
-		page.Lead = underWhatIfs(page.Lead, s.Sweeps[0].WhatIfs)
-	}
+	page.Lead = s.headline(rejected).lead()
 	return page.Write(w)
-}
-
-// sweepLead names a rejected assignment, or else the sweep that panics or loses requests with the fewest failures.
-func sweepLead(s *Sweeps) (lead htmlreport.Lead) {
-	for _, r := range s.Rejected {
-		if p := worstProblem(r); p.severity > 0 {
-			return htmlreport.Lead{Text: r.Name + ": " + p.details, Alert: true}
-		}
-	}
-	var first *simulate.SweepPoint
-	for _, sweep := range s.Sweeps {
-		at := slices.IndexFunc(sweep.Points, func(p simulate.SweepPoint) bool { return len(p.Panic) > 0 || p.Unavailable > 0 })
-		if at < 0 || first != nil && first.Percent <= sweep.Points[at].Percent {
-			continue
-		}
-		first = &sweep.Points[at]
-		effect := "panic mode ignores health"
-		if first.Unavailable > 0 {
-			effect = phrase.PercentColumn(first.Unavailable) + " of requests reach no endpoint"
-		}
-		lead = htmlreport.Lead{Text: fmt.Sprintf("%s: with %d of %s failed, %s", sweep.Name, first.Failed, escape.Count(sweep.Selected, "selected endpoint"), effect), Alert: true}
-	}
-	return lead
 }
 
 func sweepSection(s *simulate.Sweep, frames int) htmlreport.Section {

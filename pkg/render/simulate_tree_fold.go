@@ -1,172 +1,115 @@
 package render
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
-
-	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
-	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// maxTreeRows is the size beyond which a tree of shares gives ranges in place of exact figures.
-const maxTreeRows = 60
+// The rows of a table with exact figures. A large service gets fewer, because its localities matter more than its hosts.
+const (
+	maxTreeRows      = 30
+	maxLargeTreeRows = 16
+)
 
-// foldedTree is tree with one row for the equal hosts of a locality, unless showAll is set. If too many rows remain, it
-// merges the hosts that are in the same state, and then localities; remarks say so.
-func foldedTree(columns []column, compared, showAll bool) (rows []shareRow, remarks []string) {
-	const leastEqual = 3 // naming the second of two hosts costs only a line
-	all := tree(columns, compared)
-	if compared {
-		columns = columns[1:]
-	}
-	addIdleReasons(all, columns)
+// foldedRows flattens the tree, with one row for the equal hosts of a locality. If too many rows remain, it summarizes the
+// hosts of each locality.
+func (t shareTable) foldedRows(showAll bool) (rows []shareRow, summarized bool) {
+	tree := t.tree()
 	if showAll {
-		return all, nil
+		return flatten(tree, 0), false
 	}
-	rows = mergeHosts(all, leastEqual, (*shareRow).figures)
-	if len(rows) <= maxTreeRows {
-		return rows, nil
+	hosts := len(t.main().result.Endpoints)
+	limit := maxTreeRows
+	if hosts > largeInput {
+		limit = maxLargeTreeRows
 	}
-	rows = mergeHosts(all, 2, (*shareRow).state)
-	if len(rows) > maxTreeRows {
-		rows = mergeLocalities(rows)
+	rows = flatten(mergeEqualRows(tree), 0)
+	if len(rows) <= limit || hosts <= manyItems {
+		return rows, false
 	}
-	for _, c := range columns {
-		if text := extremes(c.result); text != "" && len(columns) > 1 {
-			remarks = append(remarks, c.title+": "+text)
-		} else if text != "" {
-			remarks = append(remarks, text)
+	if own, others := partition(tree, shareRow.isHost); len(own) > 0 {
+		tree = append(others, levelRow("all hosts", own))
+	}
+	tree = summarize(tree)
+	if rows = flatten(tree, 0); len(rows) > maxTreeRows {
+		rows = flatten(mergeLocalities(tree), 0)
+	}
+	return rows, true
+}
+
+func (row shareRow) isHost() bool { return row.endpoint != nil }
+
+func flatten(tree []shareRow, depth int) (rows []shareRow) {
+	for _, row := range tree {
+		row.depth = depth
+		rows = append(rows, row)
+		rows = append(rows, flatten(row.children, depth+1)...)
+	}
+	return rows
+}
+
+// mergeEqualRows gives one row to the hosts of a level that have the same figures.
+func mergeEqualRows(tree []shareRow) (merged []shareRow) {
+	const leastEqual = 3 // naming the second of two hosts costs only a line
+	keys := mapped(tree, func(row shareRow) string {
+		if !row.isHost() || row.endpoint.Sampled != nil {
+			return ""
 		}
+		return fmt.Sprintln(row.health, row.reason, row.weight, row.figures)
+	})
+	counts, isShown := map[string]int{}, map[string]bool{}
+	for _, key := range keys {
+		counts[key]++
 	}
-	return rows, append(remarks, "--show-all lists every host")
-}
-
-// state keeps the hosts that get requests apart from those that get none.
-func (row *shareRow) state() string {
-	return fmt.Sprintln(row.health, row.reason, mapped(row.shares, func(share float64) bool { return share > 0 }))
-}
-
-func (row *shareRow) figures() string {
-	if row.endpoint.Sampled != nil {
-		return row.name
-	}
-	return fmt.Sprintln(row.health, row.reason, row.weight, row.shares, row.busy)
-}
-
-// mergeHosts gives one row to the hosts of a locality that have the same key, if there are at least a number of them.
-func mergeHosts(rows []shareRow, least int, key func(*shareRow) string) (merged []shareRow) {
-	for _, run := range splitBefore(rows, func(row *shareRow) bool { return row.endpoint == nil }) {
-		parent, hosts := run[0], run[1:]
-		peers := make(map[*simulate.Endpoint][]shareRow, len(hosts))
-		for _, group := range groupBy(hosts, func(row shareRow) string { return key(&row) }) {
-			for _, row := range group {
-				peers[row.endpoint] = group
-			}
-		}
-		merged = append(merged, parent)
-		for _, row := range hosts {
-			switch group := peers[row.endpoint]; {
-			case len(group) < least:
-				merged = append(merged, row)
-			case group[0].endpoint == row.endpoint:
-				row.name = equalHostsName(row.name, len(group)-1)
-				row.members = group
-				merged = append(merged, row)
-			}
+	for i, row := range tree {
+		switch key := keys[i]; {
+		case key == "" || counts[key] < leastEqual:
+			row.children = mergeEqualRows(row.children)
+			merged = append(merged, row)
+		case !isShown[key]:
+			isShown[key] = true
+			row.name = equalHostsName(row.name, counts[key]-1)
+			merged = append(merged, row)
 		}
 	}
 	return merged
 }
 
-// mergeLocalities keeps the largest localities of each priority, and one for each combination of the states of hosts.
-func mergeLocalities(rows []shareRow) (merged []shareRow) {
-	isLocality := func(row *shareRow) bool { return row.endpoint == nil && row.busy != nil }
-	states := func(locality []shareRow) string {
-		each := mapped(locality[1:], func(host shareRow) string { return host.state() })
-		slices.Sort(each)
-		return fmt.Sprint(each)
-	}
-	for _, run := range splitBefore(rows, func(row *shareRow) bool { return row.busy == nil }) {
-		localities := worstFirst(splitBefore(run[1:], isLocality), func(l []shareRow) float32 { return float32(slices.Max(l[0].shares)) })
-		shown, rest := shortlist(localities, manyItems, states)
-		merged = append(merged, run[0])
-		merged = append(merged, slices.Concat(shown...)...)
-		if len(rest) == 0 {
-			continue
+// summarize replaces the rows of hosts with their number in the rows above.
+func summarize(tree []shareRow) []shareRow {
+	return mapped(tree, func(row shareRow) shareRow {
+		all, _ := partition(flatten(row.children, 0), shareRow.isHost)
+		healthy, _ := partition(all, func(host shareRow) bool { return isHealthy(host.endpoint) })
+		if len(all) > 0 {
+			row.health, row.reason = fmt.Sprintf("%d of %d", len(healthy), len(all)), ""
 		}
-		sum := shareRow{depth: run[0].depth + 1, name: fmt.Sprintf("... and %d more, together", len(rest))}
-		sum.shares = make([]float64, len(run[0].shares))
-		sum.busy = make([]float64, len(run[0].shares))
-		for _, locality := range rest {
-			for i := range sum.shares {
-				sum.shares[i] += locality[0].shares[i]
-				sum.busy[i] += locality[0].busy[i]
-			}
-		}
-		merged = append(merged, sum)
-	}
-	return merged
+		row.hosts, row.children = partition(row.children, shareRow.isHost)
+		row.children = summarize(row.children)
+		return row
+	})
 }
 
-// splitBefore cuts the rows before each one that starts a part of the tree.
-func splitBefore(rows []shareRow, starts func(*shareRow) bool) (runs [][]shareRow) {
-	start := 0
-	for i := 1; i <= len(rows); i++ {
-		if i == len(rows) || starts(&rows[i]) {
-			runs = append(runs, rows[start:i])
-			start = i
-		}
+// mergeLocalities keeps the largest summarized rows of each level, and one in each state of health.
+func mergeLocalities(tree []shareRow) []shareRow {
+	isLocality := func(row shareRow) bool { return len(row.hosts) > 0 && len(row.children) == 0 }
+	localities, others := partition(tree, isLocality)
+	if len(localities) <= manyItems {
+		return mapped(tree, func(row shareRow) shareRow {
+			row.children = mergeLocalities(row.children)
+			return row
+		})
 	}
-	return runs
-}
-
-// rangeCell shows a figure of a row, or its range if the hosts of the row differ.
-func (row *shareRow) rangeCell(figure func(*shareRow) float64, format func(float64) string) gridCell {
-	least, most := row.bounds(figure)
-	if format(least) == format(most) {
-		return figureCell(format(least))
+	largest := func(row shareRow) float32 {
+		return float32(slices.Max(mapped(row.figures, func(f figures) float64 { return f.share })))
 	}
-	return figureCell(format(least) + " to " + format(most))
-}
-
-func (row *shareRow) bounds(figure func(*shareRow) float64) (least, most float64) {
-	least = figure(row)
-	most = least
-	for i := range row.members {
-		least = min(least, figure(&row.members[i]))
-		most = max(most, figure(&row.members[i]))
+	shown, rest := shortlist(worstFirst(localities, largest), manyItems, func(row shareRow) [2]bool {
+		healthy, _ := partition(row.hosts, func(host shareRow) bool { return isHealthy(host.endpoint) })
+		return [2]bool{len(healthy) == 0, len(healthy) == len(row.hosts)}
+	})
+	if len(rest) > 0 {
+		sum := levelRow(fmt.Sprintf("... and %d more, together", len(rest)), rest)
+		sum.children = nil
+		shown = append(shown, sum)
 	}
-	return least, most
-}
-
-// spread returns the hosts with the smallest and the largest share, and the mean, among those that get requests. The hosts are
-// nil if none does.
-func spread(r *simulate.Result) (least, most *simulate.Endpoint, mean float64) {
-	var sum, count float64
-	for i := range r.Endpoints {
-		e := &r.Endpoints[i]
-		if e.Share == 0 {
-			continue
-		}
-		sum += e.Share
-		count++
-		if most = cmp.Or(most, e); e.Share > most.Share {
-			most = e
-		}
-		if least = cmp.Or(least, e); e.Share < least.Share {
-			least = e
-		}
-	}
-	return least, most, sum / max(count, 1)
-}
-
-// extremes describes the spread. It is empty if the shares are equal.
-func extremes(r *simulate.Result) string {
-	least, most, mean := spread(r)
-	if most == nil || most.Share-least.Share < roundingError {
-		return ""
-	}
-	return fmt.Sprintf("largest share: %s, %s (%.1f times the mean); smallest: %s, %s",
-		most.Address, phrase.PercentColumn(most.Share), most.Share/mean, least.Address, phrase.PercentColumn(least.Share))
+	return append(mergeLocalities(others), shown...)
 }

@@ -3,21 +3,49 @@ package render
 import (
 	"slices"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// unserved holds the shares of the requests that reach no endpoint, in the order of unservedNames.
-type unserved [4]float64
+// dropRows has a row for each drop category of a cluster. The name is empty for the drops outside any of a result's clusters.
+func (t shareTable) dropRows(cluster string) (rows []shareRow) {
+	type category struct {
+		name       string
+		occurrence int
+	}
+	at := map[category]int{}
+	for i, c := range t {
+		occurrences := map[string]int{}
+		own, _ := partition(c.result.Drops, func(d simulate.Drop) bool { return d.Cluster == cluster && hasShares(c.result) })
+		for position, d := range own {
+			key := category{d.Category, occurrences[d.Category]}
+			occurrences[d.Category]++
+			if _, hasRow := at[key]; !hasRow {
+				at[key] = len(rows)
+				rows = append(rows, shareRow{figures: make([]figures, len(t))})
+			}
+			row := &rows[at[key]]
+			row.figures[i] = figures{share: d.Share, busy: d.Share}
+			row.name = "dropped: " + joinNonEmpty(", ", d.Category, phrase.ExactPercent(d.Configured))
+			if position > 0 {
+				row.name += " of the rest"
+			}
+		}
+	}
+	return rows
+}
 
-var unservedNames = [len(unserved{})]string{"dropped", "unavailable", "answered by the proxy", "not traced"}
+// unserved holds the shares of the other requests that reach no endpoint, in the order of unservedNames.
+type unserved [3]float64
+
+var unservedNames = [len(unserved{})]string{"unavailable", "answered by the proxy", "not traced"}
 
 // unservedOutside returns what a result loses outside its clusters, which have rows of their own.
 func unservedOutside(r *simulate.Result) unserved {
-	shares := unserved{r.Dropped, r.Unavailable, r.LocalReply, r.Untraced}
+	shares := unserved{r.Unavailable, r.LocalReply, r.Untraced}
 	for _, c := range r.Clusters {
-		for i, share := range unservedIn(r, c.Name) {
-			shares[i] -= share
-		}
+		shares[0] -= c.Unavailable
+		shares[2] -= c.Untraced
 	}
 	return shares
 }
@@ -27,22 +55,21 @@ func unservedIn(r *simulate.Result, cluster string) unserved {
 	if at < 0 {
 		return unserved{}
 	}
-	c := &r.Clusters[at]
-	return unserved{c.Dropped, c.Unavailable, 0, c.Untraced}
+	return unserved{r.Clusters[at].Unavailable, 0, r.Clusters[at].Untraced}
 }
 
 // unservedRows returns a row for each kind of loss that any column has, so that the rows of one depth add up.
-func unservedRows(columns []column, of func(*simulate.Result) unserved) []shareRow {
-	const roundingError = 1e-12
-	var rows []shareRow
+func (t shareTable) unservedRows(of func(*simulate.Result) unserved) (rows []shareRow) {
 	for kind, name := range unservedNames {
-		row := shareRow{name: name, shares: make([]float64, len(columns)), unserved: true}
-		for i, c := range columns {
-			if share := of(c.result)[kind]; share > roundingError && c.hasShares() {
-				row.shares[i] = share
+		row := shareRow{name: name, figures: make([]figures, len(t))}
+		occurs := false
+		for i, c := range t {
+			if share := of(c.result)[kind]; share > roundingError && hasShares(c.result) {
+				row.figures[i] = figures{share: share, busy: share}
+				occurs = true
 			}
 		}
-		if slices.Max(row.shares) > 0 {
+		if occurs {
 			rows = append(rows, row)
 		}
 	}

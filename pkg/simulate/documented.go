@@ -1,12 +1,17 @@
 package simulate
 
 import (
+	"slices"
 	"strings"
 
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 )
 
 // documentedFactor is what the API's documentation makes of policy.disable_overprovisioning: "the overprovisioning factor
@@ -14,21 +19,27 @@ import (
 const documentedFactor = 100
 
 // applyDocumented adapts the resource and the options to Options.AsDocumented, and returns notes on where the API's
-// documentation and the client disagree.
+// documentation and the client disagree. A note about an error has the id of its rule as its code.
 func applyDocumented(r *eds.Resource, client diag.Client, o *Options) (_ *eds.Resource, _ *Options, notes diag.Notes) {
-	note := func(code, text string) { notes.Add(diag.Note{Code: code, Text: text}) }
 	decoded := r.WithPlainPercentages()
+	inlined := envoyapi.InlineNamedEndpoints(decoded.Assignment)
 	if !o.AsDocumented {
+		suggest := func(code, text string) { notes.Add(diag.Note{Code: code, Text: text, Needs: diag.NeedsDocumented}) }
 		if decoded != r {
-			notes.Add(diag.Note{Code: "plain-percentage", Needs: diag.NeedsDocumented, Text: "drop_percentage must be a FractionalPercent, and 'edsctl validate --fix' rewrites plain numbers"})
+			suggest("value-type", "drop_percentage must be a FractionalPercent, and 'edsctl validate --fix' rewrites plain numbers")
 		}
-		if client == diag.Envoy && !o.Force && len(r.Assignment.GetPolicy().GetDropOverloads()) > 1 {
-			notes.Add(diag.Note{Code: "drop-categories", Needs: diag.NeedsDocumented, Text: "Envoy supports one drop category, and gRPC applies all of them"})
+		if o.offersDocumented() && inlined != decoded.Assignment {
+			suggest("endpoint-name-not-implemented", "no client looks up an endpoint_name in named_endpoints")
 		}
 		return r, o, notes
 	}
+	note := func(code, text string) { notes.Add(diag.Note{Code: code, Text: text}) }
 	if decoded != r {
-		note("as-documented", "drop_percentage is read as a plain percentage, as in the API's example; no client accepts that")
+		note("value-type", "drop_percentage is read as a plain percentage, as in the API's example; no client accepts that")
+	}
+	if inlined != decoded.Assignment {
+		decoded = withAssignment(decoded, inlined)
+		note("endpoint-name-not-implemented", "each endpoint_name is looked up in named_endpoints, as documented; no client does that")
 	}
 	if client != diag.Envoy {
 		return decoded, o, notes
@@ -41,6 +52,91 @@ func applyDocumented(r *eds.Resource, client diag.Client, o *Options) (_ *eds.Re
 		note("as-documented", "a locality is picked by weight first, as documented; Envoy does that only in a locality-weighted cluster")
 	}
 	return decoded, o, notes
+}
+
+// offersDocumented reports whether notes should suggest AsDocumented. Other commands report those errors as findings.
+func (o *Options) offersDocumented() bool {
+	return o.Advice[diag.NeedsDocumented] != "" && !o.AsDocumented && !o.Force
+}
+
+// withAssignment returns a copy of a resource with another assignment. An original in an older API stays.
+func withAssignment(r *eds.Resource, cla *endpointv3.ClusterLoadAssignment) *eds.Resource {
+	out := *r
+	out.Assignment = cla
+	if r.Original == proto.Message(r.Assignment) {
+		out.Original = cla
+	}
+	return &out
+}
+
+// judged is the resource that the verdict is about. With AsDocumented it is in v3 and has one drop category at most, because
+// those limits of the client are what the option looks past.
+func (s *run) judged() *eds.Resource {
+	if !s.o.AsDocumented {
+		return s.resource
+	}
+	r := withoutOldAPI(s.resource)
+	if !s.exceedsDropLimit() {
+		return r
+	}
+	limited := editable(r.Assignment)
+	limited.Policy.DropOverloads = limited.Policy.DropOverloads[:1]
+	return withAssignment(r, limited)
+}
+
+func (s *run) exceedsDropLimit() bool {
+	return s.client == diag.Envoy && len(s.assignment().GetPolicy().GetDropOverloads()) > 1
+}
+
+// noteLimits names the limits of the client that depend on the what-ifs or the verdict.
+func (s *run) noteLimits() {
+	if s.o.offersDocumented() && !s.result.Accepted() && withoutOldAPI(s.resource) != s.resource {
+		s.result.ask(diag.NeedsDocumented, "old-api", "no client supports the types and fields of the APIs v2 and v3alpha")
+	}
+	const code = "drop-overloads-multiple"
+	switch {
+	case !s.exceedsDropLimit():
+	case s.o.AsDocumented:
+		s.result.note(code, "Envoy rejects more than one drop category; simulated as the API documents it, with each category applied to the requests that remain")
+	case !s.o.Force:
+		s.result.ask(diag.NeedsDocumented, code, "Envoy supports one drop category, and gRPC applies all of them")
+	}
+}
+
+// withoutOldAPI returns a resource as if its own type and that of its response were in v3, or r itself if they are.
+func withoutOldAPI(r *eds.Resource) *eds.Resource {
+	out, changed := *r, false
+	without := func(problems []diag.Problem) []diag.Problem {
+		if !slices.ContainsFunc(problems, isOldAPI) {
+			return problems
+		}
+		changed = true
+		return slices.DeleteFunc(slices.Clone(problems), isOldAPI)
+	}
+	out.Problems = without(r.Problems)
+	out.Around = without(r.Around)
+	if r.Cluster != nil {
+		out.Cluster = new(*r.Cluster)
+		out.Cluster.Problems = without(r.Cluster.Problems)
+		out.Cluster.Unreadable = r.Cluster.Unreadable && decode.HasFatal(out.Cluster.Problems)
+	}
+	if r.Response != nil {
+		if version, isAssignment := eds.VersionOfURL(r.Response.TypeURL); isAssignment && version != eds.V3 {
+			out.Response = new(*r.Response)
+			out.Response.TypeURL = eds.AssignmentURL(eds.V3)
+			changed = true
+		}
+	}
+	if !changed {
+		return r
+	}
+	out.Unreadable = decode.HasFatal(out.Problems) || decode.HasFatal(out.Around) || out.Cluster != nil && out.Cluster.Unreadable
+	return &out
+}
+
+func isOldAPI(p diag.Problem) bool {
+	isOwnType := p.RemovedAPI && len(p.Path) == 0
+	return p.Rule == "v2-type" && len(p.Path) == 0 || isOwnType || p.Rule == "disable-overprovisioning-removed"
 }
 
 // disablesOverprovisioning tells whether the flag is set: in a message of v2 or v3alpha, which have the field, or in the

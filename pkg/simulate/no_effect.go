@@ -8,13 +8,13 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/model/custombuild"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/lb/envoy"
 )
 
 // noteIneffective lists the settings that look as if they shaped the result, but have no effect on it.
-func (s *run) noteIneffective() {
+func (s *run) noteIneffective(loaded *eds.Resource) {
 	r := s.result
 	if len(r.Endpoints) == 0 {
 		return
@@ -23,12 +23,8 @@ func (s *run) noteIneffective() {
 	if s.client == diag.GRPC {
 		config = eds.GRPCPolicy(cmp.Or(s.arrival.aggregate, s.cluster()))
 	}
-	if reason := s.whyLocalityWeightsIgnored(&config); reason != "" {
-		r.note("weights-ignored", "the locality weights have no effect, because %s", reason)
-	}
-	if s.ignoresEndpointWeights(&config) {
-		r.note("weights-ignored", "the endpoint weights have no effect, because %s ignores them", s.pickerName(&config))
-	}
+	s.noteIgnoredWeights()
+	s.noteOverprovisioning(loaded)
 	if s.lacksHashPolicy() {
 		const text = "no route to this cluster has a hash_policy, so each request gets a random hash and no key is tied to an endpoint"
 		r.note("hash-ineffective", "%s", cmp.Or(s.arrival.HashNote, text))
@@ -65,59 +61,40 @@ func (s *run) pickerName(config *eds.PolicyConfig) string {
 	return "the policy " + config.Picker().Name
 }
 
-// whyLocalityWeightsIgnored returns "" if the weights count, are equal, or have a note of their own.
-func (s *run) whyLocalityWeightsIgnored(config *eds.PolicyConfig) string {
-	weights := priorityWeights{}
-	differ := false
-	located := false
-	for _, g := range s.assignment().GetEndpoints() {
-		if len(g.GetLbEndpoints()) > 0 {
-			differ = weights.differs(g.GetPriority(), g.GetLoadBalancingWeight().GetValue()) || differ
-			located = located || g.GetLocality() != nil
+// noteIgnoredWeights repeats the findings about weights, unless the options override the settings behind them.
+func (s *run) noteIgnoredWeights() {
+	add := func(reason coverage.Reason) {
+		if reason.Rule != "" {
+			s.result.AddNotes(diag.Notef("weights-ignored", "%s ["+reason.Rule+"]", reason.Message))
 		}
 	}
-	subset := config.Find("subset")
-	switch {
-	case !differ || s.result.Cluster == nil:
-	case s.client == diag.GRPC:
-		if !config.Has("wrr_locality", "ring_hash", "pick_first") {
-			return s.pickerName(config) + " ignores them outside wrr_locality"
-		}
-	case s.o.LocalityWeighted != nil || s.o.SetsLocalityWeights():
-	case s.resource.Source != eds.FromBootstrap && (custombuild.Build{}).FromIstiod(s.cluster()): // it always sends weights
-	case !config.LocalityWeights():
-		return "the cluster has no locality_weighted_lb_config"
-	case !located:
-		return "the entries of endpoints have no locality"
-	case subset != nil && !subset.Subset.LocalityWeightAware:
-		return "the subsets are not locality_weight_aware"
+	hasCluster := s.result.Cluster != nil // Options.Policy makes one up
+	isOverridden := s.client == diag.Envoy && (s.o.LocalityWeighted != nil || s.o.SetsLocalityWeights())
+	followsFromMode := s.ignoredWeights.Localities.Rule == "locality-weight-ignored"
+	if HasLocalityWeights(s.assignment()) && (!followsFromMode || hasCluster && !isOverridden) {
+		add(s.ignoredWeights.Localities)
 	}
-	return ""
+	config := eds.EnvoyPolicy(s.cluster(), s.version())
+	mayBeWeighted := *cmp.Or(s.o.LocalityWeighted, new(!hasCluster || config.LocalityWeights()))
+	if HasLocalityWeights(s.assignment()) && mayBeWeighted {
+		add(s.ignoredWeights.Merged)
+	}
+	add(s.ignoredWeights.Endpoints)
 }
 
-func (s *run) ignoresEndpointWeights(config *eds.PolicyConfig) bool {
-	ignores := config.Has("random", "client_side_weighted_round_robin")
-	if s.client == diag.GRPC {
-		ignores = !config.Has("ring_hash", "pick_first")
+// noteOverprovisioning names disable_overprovisioning if following it would change a share. loaded is the resource without
+// the what-ifs.
+func (s *run) noteOverprovisioning(loaded *eds.Resource) {
+	if s.client != diag.Envoy || s.o.AsDocumented || s.o.OverprovisioningFactor != nil || !disablesOverprovisioning(loaded) {
+		return
 	}
-	weights := priorityWeights{}
-	for _, g := range s.assignment().GetEndpoints() {
-		for _, e := range g.GetLbEndpoints() {
-			if ignores && weights.differs(g.GetPriority(), max(e.GetLoadBalancingWeight().GetValue(), 1)) {
-				return true
-			}
-		}
+	o := *s.o
+	o.OverprovisioningFactor = new(uint32(documentedFactor))
+	o.AssumeAccepted, o.Requests, o.tables = true, 0, nil
+	documented, err := (&run{o: &o, client: s.client, arrival: s.arrival}).simulate(loaded)
+	if err == nil && !documented.SameShares(s.result) {
+		s.result.note("overprovisioning-kept", "Envoy ignores disable_overprovisioning, which would change these shares; set overprovisioning_factor: 100 instead")
 	}
-	return false
-}
-
-// priorityWeights holds the last weight that was seen in each priority.
-type priorityWeights map[uint32]uint32
-
-func (w priorityWeights) differs(priority, weight uint32) bool {
-	last, seen := w[priority]
-	w[priority] = weight
-	return seen && last != weight
 }
 
 // lacksHashPolicy reports whether the policy picks by a hash that no route supplies.

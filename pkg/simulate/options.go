@@ -26,7 +26,7 @@ type Options struct {
 	EnvoyVersion int // minor version: 40 is 1.40; 0 is the newest
 	// Policy replaces the cluster's load balancing policy: one of Policies.
 	Policy string
-	// AsDocumented follows the API's documentation where the client does not.
+	// AsDocumented follows the API's documentation where the client does not, and accepts the types of v2 and v3alpha.
 	AsDocumented bool
 	// Force computes the shares of an assignment that the client rejects, as if it did not.
 	Force bool

@@ -7,6 +7,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/engine/retry"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/lb/envoy"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
@@ -35,6 +36,7 @@ func (s *run) simulate(r *eds.Resource) (*Result, error) {
 	s.result.noteForm(r, client)
 	s.whatIfNotes()
 	s.result.AddNotes(documentedNotes...)
+	s.noteLimits()
 	if s.result.Accepted() || o.Force {
 		s.noteInput(r)
 	} else if r.Cluster != nil {
@@ -53,7 +55,7 @@ func (s *run) simulate(r *eds.Resource) (*Result, error) {
 			return nil, err
 		}
 	}
-	s.noteIneffective()
+	s.noteIneffective(r)
 	s.applyRequestHash()
 	s.addOutcome()
 	s.noteOpenConnections()
@@ -76,6 +78,8 @@ type run struct {
 	failed      []selector.Ref // by what-ifs
 	kind        clusterKind
 	result      *Result
+
+	ignoredWeights coverage.IgnoredWeights // as validation found them
 
 	// Envoy's state, for the outcome.
 	model        *envoy.Model

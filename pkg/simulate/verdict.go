@@ -2,7 +2,6 @@ package simulate
 
 import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
-	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -29,6 +28,7 @@ func (s *run) judge() {
 	}
 	if d, judged := s.o.decide(s.judged, s.client); judged {
 		s.result.SetVerdict(d)
+		s.ignoredWeights = d.IgnoredWeights
 	} else {
 		s.checkConstraints()
 	}
@@ -69,26 +69,6 @@ func (s *run) checkConstraints() {
 			return
 		}
 	}
-}
-
-// judged is the resource that the verdict is about. With AsDocumented it has one drop category at most: the API allows
-// several, Envoy's limit is what the option looks past.
-func (s *run) judged() *eds.Resource {
-	drops := s.assignment().GetPolicy().GetDropOverloads()
-	if !s.o.AsDocumented || s.client != diag.Envoy || len(drops) < 2 {
-		return s.resource
-	}
-	out := *s.resource
-	out.Assignment = &endpointv3.ClusterLoadAssignment{
-		ClusterName: s.assignment().ClusterName, Endpoints: s.assignment().Endpoints, NamedEndpoints: s.assignment().NamedEndpoints,
-		Policy: proto.CloneOf(s.assignment().Policy),
-	}
-	out.Assignment.Policy.DropOverloads = drops[:1]
-	if s.resource.Original == proto.Message(s.resource.Assignment) {
-		out.Original = out.Assignment
-	}
-	s.result.note("as-documented", "Envoy rejects more than one drop category; simulated as the API documents it, with each category applied to the requests that remain")
-	return &out
 }
 
 // composedDrops are the effective rates of the drop categories as the API documents them: 60 % then 50 % of what is

@@ -63,6 +63,7 @@ func judgeReading(r *eds.Resource, o Options, emit func(found)) Resource {
 	var rules ruler
 	var decisive decisiveProblems
 	var scoped scopedProblems
+	var ignored ignoredWeights
 	produce(c, newProxyBuild(c, generated(c), o), func(p produced) {
 		problem, ok := rules.apply(p)
 		if !ok {
@@ -70,11 +71,15 @@ func judgeReading(r *eds.Resource, o Options, emit func(found)) Resource {
 		}
 		decisive.consider(c, &problem)
 		scoped.consider(c, &problem)
+		ignored.consider(&problem)
 		if f, ok := finding(&problem, o, grpcApplies, finder); ok {
 			emit(f)
 		}
 	})
 	subjects := decisive.subjects(r)
+	for client := range subjects {
+		subjects[client].IgnoredWeights = ignored[client]
+	}
 	scoped.describe(&subjects[diag.Envoy], c, finder)
 	out := Resource{
 		File: r.File, Start: r.Start(), Name: r.Name, Absent: r.Kind() != eds.KindAssignment, APIVersion: r.APIVersion, Source: c.Source, Cluster: describe(c.Cluster),

@@ -1,6 +1,10 @@
 package envoy
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+)
 
 // explainLocalities shows locality weights and zone-aware routing where they decide something.
 func (b *balancer) explainLocalities(s *steps) {
@@ -122,15 +126,16 @@ func (b *balancer) explainList(s *steps, name string, l list, c cell) {
 		s.add("policy", "%s: no endpoints for the load of %d%%", name, c.hi-c.lo)
 		return
 	}
+	endpoints := escape.Count(len(l), "endpoint")
 	switch b.m.in.Policy.EndpointPolicy() {
 	case Random:
 		if b.m.in.Policy.Name == LoadAwareLocality {
-			s.add("policy", "%s: %d endpoints", name, len(l))
+			s.add("policy", "%s: %s", name, endpoints)
 			return
 		}
-		s.add("policy", "%s: %d endpoints, for r mod 100 from %d to %d", name, len(l), c.lo, c.hi-1)
+		s.add("policy", "%s: %s, for r mod 100 from %d to %d", name, endpoints, c.lo, c.hi-1)
 	case ClientSideWeighted:
-		s.add("policy", "%s: %d endpoints", name, len(l))
+		s.add("policy", "%s: %s", name, endpoints)
 	default:
 		sum := 0.0
 		for _, h := range l {
@@ -140,7 +145,7 @@ func (b *balancer) explainList(s *steps, name string, l list, c cell) {
 		if b.m.in.Policy.Name == LoadAwareLocality {
 			load = "" // the locality has a part of it
 		}
-		s.add("policy", "%s: %d endpoints, sum of weights %s%s", name, len(l), number(sum), load)
+		s.add("policy", "%s: %s, sum of weights %s%s", name, endpoints, number(sum), load)
 	}
 }
 
@@ -159,7 +164,7 @@ func (b *balancer) explainTables(s *steps) {
 			entries = t.ring.Len()
 			least, most = t.ring.Range()
 		}
-		s.add("hash", "priority %d: %s of %d entries, %d to %d for each of %d endpoints", i, kind, entries, least, most, len(t.hosts))
+		s.add("hash", "priority %d: %s of %d entries, %d to %d for each of %s", i, kind, entries, least, most, escape.Count(len(t.hosts), "endpoint"))
 		for _, tie := range t.ties() {
 			s.add("hash", "priority %d: %s and %d more share a hash key; which of them receives the requests cannot be predicted", i,
 				b.m.hosts[tie[0]].Address, len(tie)-1)

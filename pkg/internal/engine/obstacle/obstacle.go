@@ -41,7 +41,7 @@ func (v Validator) Whole(r *eds.Resource) coverage.Decisions { return Verdicts(n
 // Verdicts returns the verdicts on a validated resource, with their findings.
 func Verdicts(r *validate.Resource) (decisions coverage.Decisions) {
 	for client, verdict := range r.Verdicts {
-		decisions[client] = coverage.Decision{Verdict: verdict, Cause: r.Subjects[client].Cause}
+		decisions[client] = coverage.Decision{Verdict: verdict, Cause: r.Subjects[client].Cause, IgnoredWeights: r.Subjects[client].IgnoredWeights}
 	}
 	return decisions
 }
@@ -51,6 +51,7 @@ func OwnVerdicts(r *validate.Resource) coverage.Decisions {
 	decisions := Verdicts(r)
 	if subject := r.Subjects[diag.Envoy]; subject.Obstacle != nil {
 		decisions[diag.Envoy] = subject.Own
+		decisions[diag.Envoy].IgnoredWeights = subject.IgnoredWeights
 	}
 	return decisions
 }
@@ -79,13 +80,27 @@ func (v Validator) judge(r *eds.Resource) validate.Resource {
 
 // Note describes an error that a result does not take into account.
 func Note(f *diag.Finding) diag.Note {
-	effect := "Envoy ignores part of this file"
-	if f.Clients[diag.Envoy].Effect >= diag.Reject {
-		effect = "Envoy rejects this configuration"
-	} else if f.Clients[diag.GRPC].Effect >= diag.Reject {
-		effect = "gRPC rejects this configuration"
+	n := diag.Notef(f.Rule, Effect(f)+": %s; %s", f.Message, Advice(f))
+	n.File, n.At = f.File, f.Span.Start
+	return n
+}
+
+// IsRejection reports whether a note comes from Note, for an error that Envoy rejects.
+func IsRejection(n diag.Note) bool {
+	return n.Kind() == diag.Notef(n.Code, envoyRejects+": %s; %s", "", "").Kind()
+}
+
+const envoyRejects = "Envoy rejects this configuration"
+
+// Effect says what an obstacle does.
+func Effect(f *diag.Finding) string {
+	switch {
+	case f.Clients[diag.Envoy].Effect >= diag.Reject:
+		return envoyRejects
+	case f.Clients[diag.GRPC].Effect >= diag.Reject:
+		return "gRPC rejects this configuration"
 	}
-	return diag.Note{Code: f.Rule, File: f.File, At: f.Span.Start, Text: fmt.Sprintf("%s: %s; %s", effect, f.Message, Advice(f))}
+	return "Envoy ignores part of this file"
 }
 
 // Advice says what to do about an obstacle.
@@ -100,11 +115,18 @@ func Describe(r *simulate.Result) string {
 	if f == nil {
 		return phrase.LastClause(r.Message)
 	}
-	place := f.File + ":" + f.Span.Start.String()
-	if !f.Span.IsKnown() {
-		place = strings.TrimSpace(f.Resource + " " + f.Path.String())
+	return strings.TrimSuffix(fmt.Sprintf("%s (%s); %s", f.Message, Place(f), f.Hint), "; ")
+}
+
+// Place returns the position of a finding, or its path if the input has no lines. It is empty for nil.
+func Place(f *diag.Finding) string {
+	switch {
+	case f == nil:
+		return ""
+	case f.Span.IsKnown():
+		return f.File + ":" + f.Span.Start.String()
 	}
-	return strings.TrimSuffix(fmt.Sprintf("%s (%s); %s", f.Message, cmp.Or(place, f.File), f.Hint), "; ")
+	return cmp.Or(strings.TrimSpace(f.Resource+" "+f.Path.String()), f.File)
 }
 
 // SameError reports whether two causes have the same rule and path, apart from the positions in lists. A nil cause, as of an

@@ -75,21 +75,30 @@ type Subject struct {
 	Obstacle *diag.Finding
 	Own      Decision
 	// BreaksFile is set for a cluster whose text keeps Envoy from parsing its CDS file.
-	BreaksFile bool
+	BreaksFile     bool
+	IgnoredWeights IgnoredWeights
 }
 
 // Decision is a verdict with the finding that decided it, if there is one.
 type Decision struct {
 	diag.Verdict
-	Cause *diag.Finding
+	Cause          *diag.Finding
+	IgnoredWeights IgnoredWeights
 }
+
+// IgnoredWeights says which weights a client does not use as they are written, whatever the levels of the rules. Merged is
+// about entries that have the same locality.
+type IgnoredWeights struct{ Localities, Endpoints, Merged Reason }
+
+// Reason is a finding in short. It is zero if there is none.
+type Reason struct{ Rule, Message string }
 
 // Decisions has one decision for each client.
 type Decisions = [len(diag.Clients)]Decision
 
 // Rejection returns the decision of a client that rejects a configuration for a finding.
 func Rejection(f *diag.Finding, client diag.Client) Decision {
-	return Decision{diag.Verdict{Kind: diag.Rejected, Rule: f.Rule, Message: cmp.Or(f.Clients[client].Message, f.Message)}, f}
+	return Decision{Verdict: diag.Verdict{Kind: diag.Rejected, Rule: f.Rule, Message: cmp.Or(f.Clients[client].Message, f.Message)}, Cause: f}
 }
 
 // OfResource returns the subject of a verdict on a resource. byCluster says that a problem of its cluster decided.

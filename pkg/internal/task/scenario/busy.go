@@ -63,7 +63,7 @@ func (p *Plan) underLoad(ctx context.Context, s Subject) (*simulate.Result, erro
 	s.Options.Cache = nil // its results share their endpoints
 	s.Options.Outcome = s.Options.Outcome || p.MaxFailed != nil
 	plan := &Plan{Failures: p.Failures, Capacity: p.Capacity}
-	var out Outcome
+	out := Outcome{contexts: make([]ResultContext, 1)}
 	analyses, err := plan.simulateAll(ctx, []Subject{s}, &out)
 	if err != nil {
 		return nil, err

@@ -7,7 +7,6 @@ import (
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
-	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -19,6 +18,7 @@ type Violation struct {
 	Result  *simulate.Result
 	Message string
 	Details []string
+	Brief   string // what the first line of a report adds to the figures; may be empty
 }
 
 // String names the result and the violation, without the details.
@@ -26,30 +26,11 @@ func (v Violation) String() string {
 	return fmt.Sprintf("%s (%s): %s", v.Result.Name, v.Result.Client, v.Message)
 }
 
-// ViolationNote is the code of the notes that WithViolations adds.
-const ViolationNote = "violation"
-
-// WithViolations returns the results with a note for each of their violations, by which a report can rank them.
-func (o *Outcome) WithViolations(violations []Violation) []*simulate.Result {
-	notes := map[*simulate.Result][]diag.Note{}
-	for _, v := range violations {
-		notes[v.Result] = append(notes[v.Result], diag.Note{Code: ViolationNote, Text: v.Message})
-	}
-	results := slices.Clone(o.Results)
-	for i, r := range results {
-		if len(notes[r]) > 0 {
-			results[i] = new(*r)
-			results[i].AddNotes(notes[r]...)
-		}
-	}
-	return results
-}
-
 // Violations checks every result that has shares against the assertions and the limits of the plan.
 func (o *Outcome) Violations(assertions []*assertion.Assertion) ([]Violation, error) {
 	scope := o.scope(assertions)
 	var out []Violation
-	for _, r := range o.Results {
+	for i, r := range o.Results {
 		if !hasShares(r) {
 			continue
 		}
@@ -59,8 +40,9 @@ func (o *Outcome) Violations(assertions []*assertion.Assertion) ([]Violation, er
 		}
 		out = append(out, violations...)
 		out = append(out, overloadViolations(r)...)
-		if details := excessFailures(r, o.unreported[r], o.plan.MaxFailed); len(details) > 0 {
-			out = append(out, Violation{r, fmt.Sprintf("more than %s of requests fail", phrase.ExactPercent(*o.plan.MaxFailed)), details})
+		if details := excessFailures(r, o.contexts[i].FailUndetected, o.plan.MaxFailed); len(details) > 0 {
+			message := fmt.Sprintf("more than %s of requests fail", phrase.ExactPercent(*o.plan.MaxFailed))
+			out = append(out, Violation{r, message, details, "--max-failed is exceeded"})
 		}
 	}
 	return out, nil
@@ -81,7 +63,8 @@ func falseAssertions(scope *assertion.Scope, assertions []*assertion.Assertion, 
 	}
 	for _, outcome := range outcomes {
 		if !outcome.Holds {
-			out = append(out, Violation{r, "assertion is false: " + outcome.Assertion.String(), outcome.Values})
+			message := "assertion is false: " + outcome.Assertion.String()
+			out = append(out, Violation{r, message, outcome.Values, message})
 		}
 	}
 	return out, nil
@@ -92,7 +75,7 @@ func overloadViolations(r *simulate.Result) []Violation {
 	if len(details) == 0 {
 		return nil
 	}
-	return []Violation{{r, fmt.Sprintf("a host exceeds the capacity of %g requests/s", r.Capacity.RPS), details}}
+	return []Violation{{r, fmt.Sprintf("a host exceeds the capacity of %g requests/s", r.Capacity.RPS), details, ""}}
 }
 
 // overloads describes the first few situations in which a host is above its capacity.
@@ -120,7 +103,7 @@ func worstCase(f simulate.Failure) float64 { return max(f.FailReported, f.FailUn
 func failUnreported(s *Subject, r *simulate.Result) (float64, error) {
 	options := sharesOnly(s.Options)
 	options.Changes = slices.DeleteFunc(slices.Clone(options.Changes), func(c simulate.Change) bool { return c.Kind == simulate.Fail })
-	if len(options.Changes) == len(s.Options.Changes) || r.Outcome == nil {
+	if len(options.Changes) == len(s.Options.Changes) {
 		return 0, nil
 	}
 	down := map[host]bool{}
@@ -134,9 +117,6 @@ func failUnreported(s *Subject, r *simulate.Result) (float64, error) {
 	unreported, err := s.Simulate(options)
 	if err != nil || unreported.Outcome == nil {
 		return 0, err
-	}
-	if unreported.Outcome.Failed > r.Outcome.Failed+tolerance {
-		r.AddNotes(diag.Note{Code: "max-failed", Text: fmt.Sprintf("if the failure is not reported, %s of requests fail", phrase.Percent(unreported.Outcome.Failed))})
 	}
 	return unreported.Outcome.Failed, nil
 }

@@ -11,9 +11,9 @@ import (
 
 // ObstacleNotes names each error that the results set aside.
 func (o *Outcome) ObstacleNotes() (notes diag.Notes) {
-	for _, f := range o.obstacles {
-		if f != nil {
-			notes.Add(obstacle.Note(f))
+	for _, c := range o.contexts {
+		if c.Obstacle != nil {
+			notes.Add(obstacle.Note(c.Obstacle))
 		}
 	}
 	return notes
@@ -23,7 +23,7 @@ func (o *Outcome) ObstacleNotes() (notes diag.Notes) {
 func (o *Outcome) WithObstacles(results []*simulate.Result) []*simulate.Result {
 	results = slices.Clone(results)
 	for i, r := range results {
-		if f := o.obstacles[i]; f != nil {
+		if f := o.contexts[i].Obstacle; f != nil {
 			results[i] = new(*r)
 			results[i].SetVerdict(coverage.Rejection(f, diag.Envoy))
 		}

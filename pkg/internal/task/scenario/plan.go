@@ -7,7 +7,8 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -33,21 +34,29 @@ type Outcome struct {
 	Sweeps  []*simulate.Sweep  // with Plan.Sweep, one per subject that has selected endpoints
 	// NotSwept are the results that have no sweep because they have no shares.
 	NotSwept []*simulate.Result
-	// Documented has what the API documents for each result that is rejected for its drops: shares, or the next error.
-	Documented []*simulate.Result
 
 	plan      *Plan
-	obstacles []*diag.Finding // for each result; nil where nothing was set aside
-	// unreported has the share of requests that fail if the client is not told of the Fail changes.
-	unreported map[*simulate.Result]float64
-	sweepMiss  error // why the sweep selected nothing in the first subject where it did not
+	contexts  []ResultContext // for each result
+	sweepMiss error           // why the sweep selected nothing in the first subject where it did not
 }
 
 // Run simulates the subjects. A selector may match nothing in some of them, but it is an error if it matches nothing
 // in all of them.
 func (p *Plan) Run(ctx context.Context, subjects []Subject) (*Outcome, error) {
-	out := &Outcome{Results: []*simulate.Result{}, plan: p, unreported: map[*simulate.Result]float64{}}
-	out.obstacles = make([]*diag.Finding, len(subjects))
+	out, err := p.run(ctx, subjects)
+	if err != nil || p.Sweep != nil {
+		return out, err
+	}
+	for i, r := range out.Results {
+		if Rejected(r) {
+			out.contexts[i].Substitute = p.substitute(ctx, subjects[i], r)
+		}
+	}
+	return out, ctx.Err()
+}
+
+func (p *Plan) run(ctx context.Context, subjects []Subject) (*Outcome, error) {
+	out := &Outcome{Results: []*simulate.Result{}, plan: p, contexts: make([]ResultContext, len(subjects))}
 	analyses, err := p.simulateAll(ctx, subjects, out)
 	if err != nil {
 		return nil, err
@@ -109,8 +118,9 @@ func (p *Plan) simulateAll(ctx context.Context, subjects []Subject, out *Outcome
 		progress(1)
 		result := out.Results[i]
 		result.WhatIfs = p.WhatIfs
-		if s.Obstacle != nil && s.Client == diag.Envoy && result.Accepted() {
-			out.obstacles[i] = s.Obstacle
+		out.contexts[i].InBootstrap = s.Resource != nil && s.Resource.Source == eds.FromBootstrap
+		if s.Client == diag.Envoy && result.Accepted() {
+			out.contexts[i].Obstacle = s.Obstacle
 		}
 		if result.Route != nil {
 			routes, rows = routes+1, rows+len(result.Endpoints)
@@ -155,20 +165,12 @@ func (p *Plan) simulate(s *Subject, out *Outcome, progress func(float64)) error 
 		}
 		out.Before = append(out.Before, before)
 	}
-	documented := sharesOnly(s.Options)
-	documented.AsDocumented = true
 	s.Options = ValidateOnce(s.Options)
 	result, err := s.simulateModes(s.Options)
 	if err != nil {
 		return err
 	}
 	out.Results = append(out.Results, result)
-	if Rejected(result) && slices.ContainsFunc(result.TypedNotes(), func(n diag.Note) bool { return n.Needs == diag.NeedsDocumented }) {
-		if r, err := s.Simulate(documented); err == nil && !obstacle.SameError(r.Cause, result.Cause) {
-			r.WhatIfs = p.WhatIfs
-			out.Documented = append(out.Documented, r)
-		}
-	}
 	if !hasShares(result) {
 		return nil
 	}
@@ -185,8 +187,13 @@ func (p *Plan) simulate(s *Subject, out *Outcome, progress func(float64)) error 
 	if p.MaxFailed != nil && result.Untraced > 0 {
 		result.AddNotes(diag.Note{Code: "max-failed", Text: "--max-failed does not count the requests that are not traced to an endpoint"})
 	}
-	if p.MaxFailed != nil {
-		out.unreported[result], err = failUnreported(s, result)
+	if p.MaxFailed == nil && !slices.ContainsFunc(result.TypedNotes(), DeniesFailover) {
+		return nil
+	}
+	failed, err := failUnreported(s, result)
+	out.contexts[len(out.Results)-1].FailUndetected = failed
+	if p.MaxFailed != nil && result.Outcome != nil && failed > result.Outcome.Failed+tolerance {
+		result.AddNotes(diag.Notef("max-failed", "if the failure is not reported, %s of requests fail", phrase.Percent(failed)))
 	}
 	return err
 }

@@ -29,8 +29,8 @@ type Page struct {
 
 // Lead is the most important fact of a page. It may be empty.
 type Lead struct {
-	WhatIf       string // the question that Text answers
 	Text, Detail string
+	Place        string // follows Text
 	Alert        bool
 }
 
@@ -39,6 +39,7 @@ type Section struct {
 	ID              string // for Cell.Link
 	Title, Subtitle string
 	Status          Cell // visible while the section is collapsed
+	Lead            Lead
 	Problems        []string
 	// Frames are alternative states, of which one is visible at a time. With a Chart the reader chooses with a slider,
 	// starting at the first frame; otherwise with buttons, starting at the last.

@@ -1,0 +1,200 @@
+package render
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
+	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
+	"github.com/edsctl/edsctl/pkg/render/internal/htmlreport"
+)
+
+// headline is the first line of a report or of one of its parts, and the sentences that explain it.
+type headline struct {
+	text, place string
+	reasons     []string
+	alert       bool
+	refusal     *objection // the one that text states, or nil
+}
+
+func (h headline) paragraph() paragraph {
+	first := strong(h.text)
+	if h.alert {
+		first.style |= red
+	}
+	return paragraph{text: spans{first, placeSpan(h.place)}, hang: 2, wrap: wrapOnTerminal, keepLast: true}
+}
+
+func (h headline) blocks() blocks {
+	page := blocks{gap{}, h.paragraph()}
+	for _, reason := range h.reasons {
+		page.add(paragraph{text: plain(reason), hang: 2, wrap: wrapOnTerminal, multiline: true})
+	}
+	return page
+}
+
+func (h headline) lead() htmlreport.Lead {
+	return htmlreport.Lead{Text: h.text, Place: h.place, Detail: oneLine(strings.Join(h.reasons, " ")), Alert: h.alert}
+}
+
+// headline returns the first line of text, Markdown and HTML.
+func (s *Simulation) headline(answers []*answer) headline {
+	if len(answers) == 0 {
+		return headline{text: "Nothing was simulated"}
+	}
+	condition, spelledOut := s.condition()
+	var h headline
+	if groups := sideBySide(answers); len(groups) == 1 {
+		h = groupHeadline(groups[0], condition, nil)
+	} else {
+		h = summaryHeadline(answers, condition)
+	}
+	if spelledOut != "" {
+		h.reasons = slices.Insert(h.reasons, 0, spelledOut)
+	}
+	if at := s.Context.RejectedAt; at != "" && h.refusal == nil {
+		h.text += "; however, Envoy rejects the configuration at " + at
+		h.alert = true
+	}
+	if n := s.Context.Unread; n > 0 {
+		h.text += "; " + escape.Count(n, "input") + " could not be read"
+		h.alert = true
+	}
+	return h
+}
+
+// condition returns the what-ifs as the start of a sentence, so that nobody takes their result for the present state. If they
+// would push the answer off the line, they get a line of their own.
+func (s *Simulation) condition() (c scenario.Condition, spelledOut string) {
+	const longest = 50
+	flags := strings.Join(s.Results[0].WhatIfs, " ")
+	c = *cmp.Or(s.Context.Condition, &scenario.Condition{Settings: labelled("with", flags)})
+	if len(c.Settings)+len(c.Failure) > longest {
+		return scenario.Condition{Settings: "with the what-ifs"}, whatIfLine(s.Results[0].WhatIfs)
+	}
+	return c, ""
+}
+
+// groupHeadline describes one subject, for one client or several. It does not repeat a refusal that was already stated, which
+// may be nil.
+func groupHeadline(group []*answer, condition scenario.Condition, stated *objection) headline {
+	group = worstFirst(group, func(a *answer) float64 { return a.problem().severity })
+	h := headline{alert: group[0].hasProblem(), place: groupPlace(group)}
+	accepted, refused := partition(group, func(a *answer) bool { return a.refusal == nil })
+	var clauses []string
+	for _, a := range refused {
+		if a.refusal.is(stated) {
+			clauses = append(clauses, a.status(false))
+			continue
+		}
+		if h.refusal == nil {
+			h.refusal = a.refusal
+			h.place = cmp.Or(obstacle.Place(a.refusal.cause), h.place)
+		}
+		clauses = append(clauses, oneLine(a.refusal.details))
+		h.reasons = append(h.reasons, a.refusal.reasons...)
+		if a.consequence.details != "" {
+			h.reasons = append(h.reasons, sentence(capitalized(joinNonEmpty(", ", a.refusal.premise, condition.Failure, a.consequence.details))))
+		}
+	}
+	if len(accepted) > 0 {
+		clauses = append(clauses, joinNonEmpty(", ", condition.Failure, describeClients(accepted, len(refused) > 0)))
+	}
+	h.text = group[0].name() + ": " + joinNonEmpty(", ", condition.Settings, strings.Join(clauses, "; "))
+	for _, a := range group {
+		h.reasons = append(h.reasons, a.reasons...)
+	}
+	h.reasons = slices.Compact(h.reasons)
+	return h
+}
+
+// describeClients names each client with its consequence, unless all agree and no other client is mentioned.
+func describeClients(group []*answer, othersRefuse bool) string {
+	alike := groupBy(group, func(a *answer) string { return a.consequence.details })
+	if len(alike) == 1 && !othersRefuse {
+		return group[0].consequence.details
+	}
+	return strings.Join(mapped(group, func(a *answer) string { return "in " + clientTitle(a.Client) + ", " + a.consequence.details }), "; ")
+}
+
+// groupPlace names the file, the clients and their policies.
+func groupPlace(group []*answer) string {
+	clients := mapped(group, func(a *answer) string { return clientTitle(a.Client) })
+	policies := slices.Compact(mapped(group, func(a *answer) string { return a.Policy }))
+	return joinNonEmpty(", ", filePlace(group[0].Result), joinWithAnd(clients), joinNonEmpty(" and ", policies...))
+}
+
+// summaryHeadline begins with the worst subject, and counts those that have problems.
+func summaryHeadline(answers []*answer, condition scenario.Condition) headline {
+	noun, _ := unitOfAnswers(answers)
+	all := escape.Count(len(answers), noun)
+	troubled, fine := partition(ranked(answers), (*answer).hasProblem)
+	if len(troubled) == 0 {
+		return headline{text: all + ": " + joinNonEmpty(", ", condition.Settings, condition.Failure, describeUntroubled(fine))}
+	}
+	worst := troubled[0]
+	h := headline{alert: true, refusal: worst.refusal}
+	if f := worst.refusal; f != nil {
+		h.place, h.reasons = obstacle.Place(f.cause), f.reasons
+		condition.Failure = "" // it is not the reason
+		hasOtherFate := func(a *answer) bool { return !f.is(a.refusal) }
+		if len(troubled) > 1 && !slices.ContainsFunc(troubled, hasOtherFate) { // it is the fault of none of them
+			h.text = fmt.Sprintf("%d of %s: %s", len(troubled), all, joinNonEmpty(", ", condition.Settings, oneLine(f.details)))
+			return h
+		}
+	}
+	verb := "have"
+	if len(troubled) == 1 {
+		verb = "has"
+	}
+	text := joinNonEmpty(", ", condition.Settings, condition.Failure, oneLine(worst.problem().details))
+	h.text = fmt.Sprintf("%s: %s; %d of %s %s problems", worst.name(), text, len(troubled), all, verb)
+	return h
+}
+
+// describeUntroubled describes results that lose no requests. It claims nothing for those that could not be followed.
+func describeUntroubled(answers []*answer) string {
+	unknown, traced := partition(answers, (*answer).isUntraced)
+	text := "no requests are dropped or go to failed hosts"
+	switch {
+	case len(traced) == 0:
+		text = "whether requests are lost is not known"
+	case len(unknown) > 0:
+		text += fmt.Sprintf(" in %d of them", len(traced))
+	}
+	if i := slices.IndexFunc(traced, func(a *answer) bool { return a.notable && len(a.Endpoints) > 0 }); i >= 0 {
+		text += "; in " + traced[i].name() + ", " + traced[i].consequence.details
+	}
+	if len(unknown) > 0 {
+		text += "; not traced to an endpoint: " + phrase.List(mapped(unknown, (*answer).name), phrase.Few)
+	}
+	return text
+}
+
+func (a *answer) isUntraced() bool { return a.Untraced > 0 || !hasShares(a.Result) }
+
+// sentence ends a text with a full stop, unless it is empty or ends with a client's message that has its own punctuation.
+func sentence(text string) string {
+	if text == "" || strings.HasSuffix(text, ".") || strings.HasSuffix(text, "?") {
+		return text
+	}
+	return text + "."
+}
+
+// capitalized starts a text with a capital, unless its first word is the name of a field.
+func capitalized(text string) string {
+	word, _, _ := strings.Cut(text, " ")
+	first, size := utf8.DecodeRuneInString(text)
+	if text == "" || strings.ContainsAny(word, "_.") {
+		return text
+	}
+	return string(unicode.ToUpper(first)) + text[size:]
+}
+
+func whatIfLine(whatIfs []string) string { return "what if: " + strings.Join(whatIfs, " ") }

@@ -1,0 +1,136 @@
+package render
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
+	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// objection says why a client does not use a configuration, or why it cannot be simulated.
+type objection struct {
+	problem
+	client  string
+	cause   *diag.Finding // may be nil
+	premise string        // under which the shares hold, if there are any
+	reasons []string
+	notes   diag.Notes
+}
+
+// refusalOf returns nil if the client accepts the configuration of a result.
+func refusalOf(r *simulate.Result, context scenario.ResultContext, o Options) *objection {
+	switch {
+	case r.Verdict == string(diag.NotApplicable):
+		return &objection{problem: problem{status: "not simulated", details: verdictSentence(r.Client, r.Verdict, "this configuration", r.Message)}}
+	case !r.Accepted():
+		return rejection(r, context, o)
+	case context.Obstacle != nil:
+		cause := context.Obstacle
+		f := &objection{client: r.Client, cause: cause, premise: "without that error", notes: hintNotes(cause)}
+		f.problem = problem{refused, "rejected", obstacle.Effect(cause) + ": " + cause.Message}
+		return f
+	}
+	return nil
+}
+
+func rejection(r *simulate.Result, context scenario.ResultContext, o Options) *objection {
+	object := "this assignment"
+	if r.Route != nil || len(r.Clusters) > 0 || context.InBootstrap {
+		object = "this configuration"
+	}
+	f := &objection{client: r.Client, cause: r.Cause, premise: "if " + clientTitle(r.Client) + " accepted it", notes: hintNotes(r.Cause)}
+	f.problem = problem{refused, refusalStatus(r.Verdict), verdictSentence(r.Client, r.Verdict, object, causeText(r))}
+	if o.Verbose && r.Message != causeText(r) {
+		f.reasons = append(f.reasons, clientTitle(r.Client)+" reports: "+r.Message)
+	}
+	way := ""
+	switch substitute := context.Substitute; {
+	case substitute == nil:
+		way = wayToShares(r, "--force")
+	case !hasShares(substitute.Result):
+		next := joinNonEmpty(" ", causeText(substitute.Result), affixes{"(", ")"}.around(obstacle.Place(substitute.Result.Cause)))
+		f.reasons = append(f.reasons, sentence("There is another error: "+next))
+		way = wayToShares(substitute.Result, "--as-documented --force")
+	case substitute.AsDocumented:
+		f.premise = "as the API documents it"
+	default:
+		f.premise = "with a name"
+	}
+	if text := joinNonEmpty("; ", afterRejection(r, context), way); text != "" {
+		f.notes.Add(diag.Note{Code: "after-rejection", Text: text})
+	}
+	return f
+}
+
+// hintNotes returns the hint of a finding, which may be nil, with its place.
+func hintNotes(f *diag.Finding) diag.Notes {
+	if f == nil || f.Hint == "" {
+		return nil
+	}
+	return diag.Notes{{Code: f.Rule, File: f.File, At: f.Span.Start, Text: f.Hint}}
+}
+
+// causeText is the message of the finding behind a verdict, or else the end of the client's message.
+func causeText(r *simulate.Result) string {
+	if r.Cause == nil {
+		return phrase.LastClause(r.Message)
+	}
+	return r.Cause.Message
+}
+
+func afterRejection(r *simulate.Result, context scenario.ResultContext) string {
+	client := clientTitle(r.Client)
+	switch {
+	case r.Verdict != string(diag.Rejected):
+		return ""
+	case r.Client == diag.GRPC.String():
+		client += " client"
+	case context.InBootstrap:
+		return "Envoy does not start with this bootstrap"
+	}
+	kept := "endpoints"
+	if r.Route != nil {
+		kept = "configuration"
+	}
+	return "a running " + client + " keeps its last " + kept + ", and a new one has none"
+}
+
+// wayToShares names the flags that give shares to a result that has none.
+func wayToShares(r *simulate.Result, flags string) string {
+	switch {
+	case hasShares(r), r.Verdict == string(diag.Unknown):
+		return ""
+	case slices.ContainsFunc(r.TypedNotes(), func(n diag.Note) bool { return n.Code == "undecoded" }):
+		return "even --force needs values that can be decoded"
+	}
+	return flags + " shows the shares"
+}
+
+// covers reports whether a note of the result says the same as the refusal.
+func (f *objection) covers(n diag.Note) bool {
+	rule := cmp.Or(f.cause, &diag.Finding{}).Rule
+	switch n.Code {
+	case "old-api", "api-upgraded":
+		return f.cause != nil && (f.cause.RemovedAPI || rule == "response-type-not-subscribed")
+	case "undecoded":
+		return rule == "value-type" || rule == "yaml-scalar-type"
+	}
+	return rule != "" && n.Code == rule
+}
+
+// is reports whether another refusal, which may be nil, has the same cause.
+func (f *objection) is(other *objection) bool {
+	if other == nil || f.cause == nil || other.cause == nil {
+		return false
+	}
+	return obstacle.SameError(f.cause, other.cause) && f.cause.File == other.cause.File && f.cause.Span == other.cause.Span && f.client == other.client
+}
+
+// String returns the refusal with its place.
+func (f *objection) String() string {
+	return oneLine(f.details) + affixes{" (", ")"}.around(obstacle.Place(f.cause))
+}
