@@ -256,7 +256,7 @@ func (o *convertOptions) conversionError(err error) error {
 	case errors.As(err, &none):
 		return fmt.Errorf("convert: %w", err)
 	case errors.As(err, &unreadable):
-		return hint.With(err, "'edsctl validate' shows the details, and what its --fix can repair")
+		return hint.With(err, "run 'edsctl validate' for details; 'edsctl validate --fix' repairs some values")
 	case errors.Is(err, convert.ErrVersions):
 		return usageError(hint.With(fmt.Errorf("convert: %w", err), "choose one with --to-api-version"))
 	}
