@@ -203,7 +203,7 @@ func TestLoadAwareWords(t *testing.T) {
 			"locality: priority 0, /b: 1 eligible endpoints, share 0.333333333 of the load of 100%",
 			"policy: round_robin: each candidate gets its weight / the sum of weights",
 			"policy: priority 0, /a: 2 endpoints, sum of weights 2",
-			"policy: priority 0, /b: 1 endpoints, sum of weights 1",
+			"policy: priority 0, /b: 1 endpoint, sum of weights 1",
 		}},
 		{"load_aware_locality > random", "load_aware_locality > random", []string{
 			"policy: random: every candidate is equally likely; weights are ignored",
