@@ -21,6 +21,7 @@ const (
 	maxPages          = 24
 	maxGuideWords     = 12500 // the README and docs/guide
 	maxReferenceWords = 19000 // docs/reference and docs/development
+	maxChangelogWords = 2000
 )
 
 func read(t *testing.T, name string) string {
@@ -92,6 +93,13 @@ func TestSize(t *testing.T) {
 	t.Logf("%d pages, %d words in the guides, %d in the reference", pages, guideWords, referenceWords)
 	if pages > maxPages || guideWords > maxGuideWords || referenceWords > maxReferenceWords {
 		t.Errorf("the limits are %d pages, %d words in the guides and %d in the reference", maxPages, maxGuideWords, maxReferenceWords)
+	}
+}
+
+// TestChangelogSize keeps the changelog to what an upgrade needs.
+func TestChangelogSize(t *testing.T) {
+	if words := len(strings.Fields(read(t, "CHANGELOG.md"))); words > maxChangelogWords {
+		t.Errorf("the changelog has %d words, and the limit is %d", words, maxChangelogWords)
 	}
 }
 
