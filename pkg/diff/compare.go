@@ -98,7 +98,7 @@ func (c *comparison) localities(before, after *endpointv3.ClusterLoadAssignment)
 		if o, n := jsonText(was[p].last.GetLedsClusterLocalityConfig()), jsonText(now[p].last.GetLedsClusterLocalityConfig()); o != n {
 			report(Locality, "leds_cluster_locality_config", o, n)
 		}
-		if !eds.SameMetadata(was[p].last.GetMetadata(), now[p].last.GetMetadata()) {
+		if !sameMetadata(was[p].last.GetMetadata(), now[p].last.GetMetadata()) {
 			report(Locality, "metadata", "", "")
 		}
 		if o, n := was[p].last.GetProximity().GetValue(), now[p].last.GetProximity().GetValue(); o != n {

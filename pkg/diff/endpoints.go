@@ -12,7 +12,6 @@ import (
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
-	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -147,7 +146,7 @@ func (c *comparison) endpoint(was, now *located) {
 	if o, n := was.GetHealthStatus(), now.GetHealthStatus(); o != n && !(c.dumped && c.shown(o) == c.shown(n)) {
 		report(Health, "", o.String(), n.String())
 	}
-	if !eds.SameMetadata(was.GetMetadata(), now.GetMetadata()) && !(c.dumped && proto.Size(was.GetMetadata()) == 0 && proto.Size(now.GetMetadata()) == 0) {
+	if !sameMetadata(was.GetMetadata(), now.GetMetadata()) && !(c.dumped && proto.Size(was.GetMetadata()) == 0 && proto.Size(now.GetMetadata()) == 0) {
 		report(Metadata, "", metadataText(was.GetMetadata()), metadataText(now.GetMetadata()))
 	}
 	if o, n := c.hostname(was), c.hostname(now); o != n {

@@ -3,10 +3,12 @@ package diff
 import (
 	"fmt"
 
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 )
 
 // structure returns the part of what an input shows that does not concern health. Policy implies placement, so the results are ordered.
@@ -25,6 +27,18 @@ func notCompared(p Pair) string {
 		return "not compared, because Envoy does not report them: locality metadata, proximity, health check addresses, endpoint_stale_after and weighted_priority_health"
 	}
 	return ""
+}
+
+// sameMetadata compares the metadata of endpoints or localities. If one side is a saved copy without its credentials, it
+// compares the rest.
+func sameMetadata(was, now *corev3.Metadata) bool {
+	if eds.SameMetadata(was, now) {
+		return true
+	}
+	redacted := func(m *corev3.Metadata) *corev3.Metadata {
+		return redact.Message(&endpointv3.LbEndpoint{Metadata: m}).GetMetadata()
+	}
+	return redact.Applied(was) != redact.Applied(now) && eds.SameMetadata(redacted(was), redacted(now))
 }
 
 // fillUnknowns takes what one side cannot tell from the other side, so that it neither counts as a change nor moves traffic.

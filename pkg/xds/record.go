@@ -158,7 +158,10 @@ func (r *Recorder) Record(ev *Event) error {
 		m = ev.Request
 	}
 	_, isAboutAssignments := eds.VersionOfURL(ev.TypeURL)
-	if m != nil && (ev.Message == nil || !isAboutAssignments) { // assignments are large, and are recorded as received
+	switch {
+	case ev.Message != nil && isAboutAssignments: // a replay needs their names, versions and nonces as received
+		m = redact.Message(m)
+	case m != nil:
 		m = redact.Exchanged(m)
 	}
 	switch m.(type) {

@@ -113,7 +113,7 @@ func (d *dump) add(r *eds.Resource, version string) {
 	}
 	// Envoy never sets client_status here. It tells the reader that DRAINING has not become UNHEALTHY.
 	d.endpoints.DynamicEndpointConfigs = append(d.endpoints.DynamicEndpointConfigs, &adminv3.EndpointsConfigDump_DynamicEndpointConfig{
-		VersionInfo: version, EndpointConfig: d.pack(assignment), ClientStatus: adminv3.ClientResourceStatus_ACKED,
+		VersionInfo: version, EndpointConfig: d.pack(redact.Message(assignment)), ClientStatus: adminv3.ClientResourceStatus_ACKED,
 	})
 }
 
@@ -128,7 +128,7 @@ func (d *dump) addCluster(c *clusterv3.Cluster, inline *endpointv3.ClusterLoadAs
 		entry.Cluster = d.packRedacted(c)
 	} else {
 		reduced := reduce(c)
-		reduced.LoadAssignment = inline
+		reduced.LoadAssignment = redact.Message(inline)
 		entry.Cluster = d.pack(reduced)
 	}
 	d.clusters.DynamicActiveClusters = append(d.clusters.DynamicActiveClusters, entry)

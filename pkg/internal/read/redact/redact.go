@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/known/anypb"
+	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
@@ -23,8 +24,9 @@ const Placeholder = "[redacted]"
 // maxDepth bounds the recursion: protobuf's own limit starts again inside every Any.
 const maxDepth = 200
 
-// Message returns a copy of m without header values, without credentials in node metadata or the path of a health check, and
-// without the fields that Envoy's API marks as sensitive, such as private keys. It looks inside every Any of a known type.
+// Message returns a copy of m without header values, without credentials in the metadata of nodes and endpoints or the path of
+// a health check, and without the fields that Envoy's API marks as sensitive, such as private keys. It looks inside every Any
+// of a known type.
 func Message[M proto.Message](m M) M {
 	m = proto.CloneOf(m)
 	new(walker).walk(m.ProtoReflect(), public, 0)
@@ -72,6 +74,7 @@ type secrecy uint8
 
 const (
 	public    secrecy = iota
+	labels            // that which Text would hide; most keys of endpoint metadata are ordinary labels
 	untyped           // that whose key or form suggests a credential
 	sensitive         // all
 )
@@ -127,10 +130,7 @@ func (w *walker) walk(m protoreflect.Message, level secrecy, depth int) (changed
 			}
 		case fd.IsMap():
 			for key, entry := range v.Map().Range {
-				level := level
-				if level == untyped && (IsSecretHeader(key.String()) || holdsSecrets(fold(key.String()))) {
-					level = sensitive
-				}
+				level := secrecyOfEntry(level, fd, key.String(), entry)
 				if scope != nil {
 					w.scope = new(scope.Entry(fd, v.Map(), key.String()))
 				}
@@ -146,7 +146,7 @@ func (w *walker) walk(m protoreflect.Message, level secrecy, depth int) (changed
 
 // redacted returns what takes the place of a text. If the walker only collects secrets, that is the text itself.
 func (w *walker) redacted(fd protoreflect.FieldDescriptor, text string, level secrecy) string {
-	secret := level == sensitive || level == untyped && hasForm(text)
+	secret := level == sensitive || level != public && hasForm(text)
 	switch {
 	case w.scope != nil && fd.Parent().Name() == "Payload" && isHex(text): // the health check must stay valid
 		return hex.EncodeToString([]byte(Placeholder))
@@ -218,8 +218,37 @@ func (w *walker) secrecyOf(m protoreflect.Message, fd protoreflect.FieldDescript
 		return sensitive
 	case fd.Parent().Name() == "Node" && fd.Name() == "metadata":
 		return untyped
+	case fd.Name() == "metadata" && (fd.Parent().Name() == "LbEndpoint" || fd.Parent().Name() == "LocalityLbEndpoints"):
+		return labels
 	}
 	return public
+}
+
+// secrecyOfEntry returns the secrecy of one entry of a map whose field has the given level.
+func secrecyOfEntry(level secrecy, fd protoreflect.FieldDescriptor, key string, entry protoreflect.Value) secrecy {
+	switch {
+	case level == public, level == sensitive:
+		return level
+	case fd.Parent().Name() == "Metadata" && level == labels:
+		if key == "envoy.lb" || key == "envoy.transport_socket_match" { // they select hosts, hash keys and sockets
+			return public
+		}
+		return level
+	case holdsSecrets(fold(key)), level == untyped && IsSecretHeader(key):
+		return sensitive
+	case isString(entry) && (isSecret(fold(key)) || isSecretHeaderKey(key, false, true)):
+		return sensitive
+	}
+	return level
+}
+
+func isString(entry protoreflect.Value) bool {
+	m, isMessage := entry.Interface().(protoreflect.Message)
+	if !isMessage {
+		return true
+	}
+	value, _ := m.Interface().(*structpb.Value)
+	return value.GetStringValue() != ""
 }
 
 // IsSensitive reports whether a field may hold a secret, whatever the rest of its message says.

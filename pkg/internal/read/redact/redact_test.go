@@ -2,11 +2,13 @@ package redact
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/encoding/protojson"
@@ -45,6 +47,31 @@ func TestMessageNodeMetadata(t *testing.T) {
 	}
 	if diff := cmp.Diff(want, Message(got), protocmp.Transform()); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
+func TestMessageEndpointMetadata(t *testing.T) {
+	tests := []struct{ name, metadata string }{
+		{"token", `"filter_metadata": {"shop": {"api_token": "CANARY", "tier": "gold"}}`},
+		{"nested password", `"filter_metadata": {"shop": {"db": [{"password": "CANARY", "user": "ann"}]}}`},
+		{"header", `"filter_metadata": {"shop": {"x-internal-auth": "CANARY"}}`},
+		{"form of the value", `"filter_metadata": {"shop": {"header": "Bearer CANARY1"}}`},
+		{"typed", `"typed_filter_metadata": {"shop": {"@type": "type.googleapis.com/google.protobuf.Struct", "value": {"api_key": "CANARY"}}}`},
+		{"ordinary labels", `"filter_metadata": {"shop.token": {"shard_key": "a", "bypass": "no", "session": "sticky"}}`},
+		{"load balancing", `"filter_metadata": {"envoy.lb": {"hash_key": "a", "token": "b"}, "envoy.transport_socket_match": {"secret": "c"}}`},
+	}
+	for _, tt := range tests {
+		text := fmt.Sprintf(`{"endpoints": [{"metadata": {%[1]s}, "lb_endpoints": [{"metadata": {%[1]s}}]}]}`, tt.metadata)
+		hidden := strings.NewReplacer("Bearer CANARY1", Placeholder, "CANARY", Placeholder).Replace(text)
+		in, want := &endpointv3.ClusterLoadAssignment{}, &endpointv3.ClusterLoadAssignment{}
+		if err := errors.Join(protojson.Unmarshal([]byte(text), in), protojson.Unmarshal([]byte(hidden), want)); err != nil {
+			t.Fatal(err)
+		}
+		for _, got := range []proto.Message{Message(in), Dump(in)} {
+			if diff := cmp.Diff(want, got, protocmp.Transform()); diff != "" {
+				t.Errorf("%s (-want +got):\n%s", tt.name, diff)
+			}
+		}
 	}
 }
 
