@@ -41,7 +41,7 @@ func ParseTable(data []byte) (*Table, error) {
 	if err := list.FillPort(""); err != nil {
 		return nil, err
 	}
-	table := &Table{Notes: list.Notes}
+	table := &Table{Notes: list.Notes.Format(nil)}
 	if list.HasServices {
 		table.Notes = append(table.Notes, "ignored the service or cluster column")
 	}

@@ -42,7 +42,7 @@ func (o *createOptions) gatherList(cmd *cobra.Command, env *Env, c *author.Creat
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
-	for _, note := range list.Notes {
+	for _, note := range list.Notes.Format(nil) {
 		printLine(env.Stderr, "note: %s: %s", name, note)
 	}
 	if err := list.FillPort(""); err != nil {

@@ -14,7 +14,7 @@ type header struct {
 	separator rune
 	cells     []string // as written
 	columns   []string // their standard names; empty for a column that is ignored
-	notes     []string
+	notes     diag.Notes
 }
 
 // Columns lists the standard column names of a table.
@@ -71,7 +71,7 @@ func findHeader(text string) (*header, error) {
 		if firstHost == 0 && hasIPCell(line) {
 			firstHost = h.line
 		}
-		h.notes = append(h.notes, fmt.Sprintf("ignored line %d, which is above the header", h.line))
+		h.notes = append(h.notes, diag.Notef("ignored-line", "ignored line %d, which is above the header", h.line))
 	}
 	return nil, nil
 }
@@ -144,7 +144,7 @@ func (h *header) checkColumns() error {
 				return fmt.Errorf("line %d: column %w", h.line, err)
 			}
 			if lb := "metadata.envoy.lb."; strings.HasPrefix(strings.ToLower(column), lb) && !strings.HasPrefix(column, lb) {
-				h.notes = append(h.notes, fmt.Sprintf("column %q: metadata names are case-sensitive, and Envoy reads only envoy.lb", cell))
+				h.notes = append(h.notes, diag.Notef("column-case", "column %q: metadata names are case-sensitive, and Envoy reads only envoy.lb", cell))
 			}
 			continue
 		}

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/read/plaintext"
 )
@@ -19,7 +20,7 @@ const MarkNamespace = "edsctl"
 // List is a parsed list of hosts.
 type List struct {
 	Hosts     []*Host
-	Notes     []string // about rows and columns that were ignored
+	Notes     diag.Notes // about rows and columns that were ignored
 	HasHeader bool
 	// HasServices is set for a table with a service or cluster column; see Select.
 	HasServices bool

@@ -104,8 +104,8 @@ func TestColumnFoundByValuesIsNamed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(list.Notes) != 1 || !strings.Contains(list.Notes[0], `column "agent" is read as the state`) {
-		t.Errorf("got the notes %q", list.Notes)
+	if len(list.Notes) != 1 || !strings.Contains(list.Notes[0].Text, `column "agent" is read as the state`) {
+		t.Errorf("got the notes %q", list.Notes.Format(nil))
 	}
 }
 

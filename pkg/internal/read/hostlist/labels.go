@@ -2,10 +2,11 @@ package hostlist
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/pkg/diag"
 )
 
 // WithLabel returns the list with a column that is named like an envoy.lb key read as that label. Such a name may mean
@@ -18,9 +19,9 @@ func (l *List) WithLabel(key string, agrees func(h *Host, cell string) bool) (*L
 	}
 	name := l.header.cells[column]
 	out := *l
-	out.Notes = slices.DeleteFunc(slices.Clone(l.Notes), func(note string) bool { return note == ignoredColumn(name) })
+	out.Notes = slices.DeleteFunc(slices.Clone(l.Notes), func(note diag.Note) bool { return note == ignoredColumn(name) })
 	if !slices.ContainsFunc(l.Hosts, func(h *Host) bool { return h.row.cell(column) != "" && agrees(h, h.row.cell(column)) }) {
-		out.Notes = append(out.Notes, fmt.Sprintf("column %q is ignored as a label, because it agrees with no host that stays; "+
+		out.Notes = append(out.Notes, diag.Notef("ignored-label", "column %q is ignored as a label, because it agrees with no host that stays; "+
 			"if it is one, name it %s", name, label))
 		return &out, nil
 	}

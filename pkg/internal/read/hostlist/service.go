@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 )
@@ -22,12 +23,12 @@ func (l *List) Select(service string, names ...string) (*List, error) {
 	if len(byCluster) > 0 { // otherwise the column may name something else, such as a Kubernetes cluster
 		out.Hosts = byCluster
 	} else if slices.ContainsFunc(l.Hosts, func(h *Host) bool { return h.cluster != "" }) {
-		out.Notes = append(slices.Clip(out.Notes), fmt.Sprintf("ignored the cluster column, in which no row has %q", names[0]))
+		out.Notes = append(slices.Clip(out.Notes), diag.Notef("other-services", "ignored the cluster column, in which no row has %q", names[0]))
 	}
 	if byService := hostsNamed(out.Hosts, names, func(h *Host) string { return h.service }); len(byService) > 0 {
 		others := slices.DeleteFunc(out.services(), func(name string) bool { return isOneOf(name, names) })
 		if len(others) > 0 {
-			out.Notes = append(slices.Clip(out.Notes), "ignored the rows of other services: "+listServices(others))
+			out.Notes = append(slices.Clip(out.Notes), diag.Notef("other-services", "ignored the rows of other services: %s", listServices(others)))
 		}
 		out.Hosts = byService
 		return &out, nil
@@ -43,7 +44,7 @@ func (l *List) Select(service string, names ...string) (*List, error) {
 	}
 	if other := cmp.Or(services...); other != "" && len(byCluster) == 0 {
 		out.OtherService = other
-		out.Notes = append(slices.Clip(out.Notes), fmt.Sprintf("using every row for %q, although their service is %q", names[0], other))
+		out.Notes = append(slices.Clip(out.Notes), diag.Notef("other-services", "using every row for %q, although their service is %q", names[0], other))
 	}
 	return &out, nil
 }

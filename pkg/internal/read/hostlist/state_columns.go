@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 )
@@ -99,7 +100,7 @@ func (h *header) clearUnknownStates(rows []row) {
 		}
 		if len(hosts) > 0 {
 			const text = "the state of %s is unknown in column %q, which does not take a host out of service; write \"down\" to do that"
-			h.notes = append(h.notes, fmt.Sprintf(text, phrase.List(hosts, phrase.Few), h.cells[i]))
+			h.notes = append(h.notes, diag.Notef("unknown-state", text, phrase.List(hosts, phrase.Few), h.cells[i]))
 		}
 	}
 }
@@ -122,7 +123,7 @@ func (h *header) resolveUnknown(rows []row) error {
 		if h.columns[i] == "" && holdsStates(name, h.valuesOf(rows, i)) {
 			h.columns[i] = "health"
 			if !isNamedLikeState(name) {
-				h.notes = append(h.notes, fmt.Sprintf("column %q is read as the state of each host, because of its values", name))
+				h.notes = append(h.notes, diag.Notef("state-column", "column %q is read as the state of each host, because of its values", name))
 			}
 		}
 	}
@@ -144,7 +145,9 @@ func (h *header) resolveUnknown(rows []row) error {
 	return nil
 }
 
-func ignoredColumn(name string) string { return fmt.Sprintf("ignored unknown column %q", name) }
+func ignoredColumn(name string) diag.Note {
+	return diag.Notef("ignored-column", "ignored unknown column %q", name)
+}
 
 // worstState returns the highest rank among the states of a row, or -1.
 func (h *header) worstState(r row) int {

@@ -94,7 +94,7 @@ func TestUnknownState(t *testing.T) {
 			t.Errorf("beside %s: undrains the host = %t", other, undrains)
 		}
 		if noted := strings.Contains(fmt.Sprint(list.Notes), "10.0.0.2 is unknown"); noted == isEnvoys {
-			t.Errorf("beside %s: got the notes %q", other, list.Notes)
+			t.Errorf("beside %s: got the notes %q", other, list.Notes.Format(nil))
 		}
 	}
 }

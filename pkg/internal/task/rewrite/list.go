@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/edsctl/edsctl/pkg/author"
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 )
@@ -30,7 +31,10 @@ func readSliceList(name string, data []byte, options author.SliceOptions) (*host
 	if err != nil {
 		return nil, err
 	}
-	list := &hostlist.List{Notes: found.Notes}
+	list := &hostlist.List{}
+	for _, text := range found.Notes {
+		list.Notes = append(list.Notes, diag.Note{Code: "slices", Text: text})
+	}
 	for _, spec := range found.Endpoints {
 		host := &hostlist.Host{Endpoint: spec.Endpoint, Place: hostlist.Place(spec.Place)}
 		host.SetHealth(spec.Endpoint.GetHealthStatus())

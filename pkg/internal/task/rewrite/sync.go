@@ -136,7 +136,7 @@ func (s *Sync) match(cla *endpointv3.ClusterLoadAssignment, users []*workspace.A
 		return nil, &ListError{s.ListName, err}
 	}
 	for _, note := range list.Notes {
-		s.remark(Remark{Note: diag.Note{File: s.ListName, Text: note}})
+		s.remark(Remark{Note: note.About(s.ListName)})
 	}
 	p, err := newSyncPlan(cla, list.Hosts)
 	if err != nil {
