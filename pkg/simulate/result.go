@@ -219,6 +219,8 @@ type Endpoint struct {
 	Why string `json:"why"`
 	// IdleReason is Why in a few words, if the load balancer has a reason to pass over the endpoint.
 	IdleReason string `json:"-"`
+	// SlowStart is the factor by which slow start multiplies the weight. It is 0 unless the endpoint is warming up.
+	SlowStart float64 `json:"-"`
 
 	// Group and Index are the endpoint's place: endpoints[Group].lb_endpoints[Index].
 	Group int `json:"-"`

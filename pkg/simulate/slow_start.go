@@ -78,6 +78,7 @@ func (s *run) explainAges(in *envoy.Input) {
 			continue
 		}
 		if factor := in.Policy.SlowStart.Factor(*age); factor < 1 {
+			e.SlowStart = factor
 			e.Why += fmt.Sprintf("; slow start multiplies its weight by %.3g", factor)
 		}
 	}

@@ -116,10 +116,9 @@ func priorityFaults(r *simulate.Result) []fault {
 type endpointClass struct {
 	level
 	locality             simulate.LocalityID
-	health, why          string // why covers slow start
-	labels               string
+	health, labels       string
 	weight               uint32
-	share                float64
+	share, slowStart     float64
 	unreachable, checked bool
 }
 
@@ -128,8 +127,7 @@ func classOf(r *simulate.Result, e *simulate.Endpoint) endpointClass {
 	_, definition := r.Definition(e)
 	check := definition.GetEndpoint().GetHealthCheckConfig()
 	class := endpointClass{
-		why:   strings.Replace(e.Why, "locality "+e.Locality.String(), "locality", 1),
-		level: level{e.Cluster, e.Priority}, health: e.Class, weight: e.Weight, share: e.Share,
+		level: level{e.Cluster, e.Priority}, health: e.Class, weight: e.Weight, share: e.Share, slowStart: e.SlowStart,
 		unreachable: e.Unreachable, checked: !check.GetDisableActiveHealthCheck() && check.GetAddress() == nil,
 	}
 	if labels := definition.GetMetadata().GetFilterMetadata()["envoy.lb"]; labels != nil && (r.Subset != nil || len(r.Clusters) > 0) {
