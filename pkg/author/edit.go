@@ -43,14 +43,11 @@ type Outcome struct {
 // AddNotes appends to Messages.
 func (o *Outcome) AddNotes(notes ...diag.Note) {
 	if len(o.notes) != len(o.Messages) { // only then, because an edit of many hosts adds a note for each
-		o.notes = o.TypedNotes()
+		o.notes = o.notes.Behind(o.Messages)
 	}
 	o.notes = append(o.notes, notes...)
 	o.Messages = append(o.Messages, diag.Notes(notes).Format(nil)...)
 }
-
-// TypedNotes returns the note behind each entry of Messages.
-func (o *Outcome) TypedNotes() diag.Notes { return o.notes.Behind(o.Messages) }
 
 // Edited is the result of an edit.
 type Edited struct {
@@ -179,7 +176,7 @@ func (e *Edited) note(name string, o *Outcome) {
 	}
 	c := &e.Changes[e.noted[name]]
 	c.Messages = append(c.Messages, o.Messages...)
-	c.notes = append(c.notes, o.TypedNotes()...)
+	c.notes = append(c.notes, o.notes.Behind(o.Messages)...)
 }
 
 // pending collects the patches of one pass, in terms of the outermost file.

@@ -7,21 +7,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 )
 
-// effectWords say what a client does with the subject of a finding.
-var effectWords = [...]string{
-	diag.Warn:    "logs a warning",
-	diag.Rewrite: "accepts this, but does not use it as written",
-	diag.Ignore:  "ignores this",
-	diag.Drop:    "does not reject this, but endpoints go unused or requests fail",
-	diag.Reject:  "rejects this",
-	diag.Crash:   "crashes",
-}
-
-// outcomeWords says what a client does with the subject of a finding, and all that it logs.
-func outcomeWords(o diag.Outcome) string {
-	return joinNonEmpty(": ", effectWords[o.Effect], phrase.ClientMessage(o.Message))
-}
-
 // verdictSpan is the verb between a client and a resource.
 func verdictSpan(v diag.VerdictKind) span {
 	switch v {

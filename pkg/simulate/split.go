@@ -303,7 +303,7 @@ func (c *composite) reject(u *upstream, d coverage.Decision) {
 	if c.result.Route != nil || u.name != c.result.Name {
 		d.Message = "cluster " + u.name + ": " + d.Message
 	}
-	c.result.SetVerdict(d)
+	c.result.setVerdict(d)
 }
 
 func (c *composite) withoutShares() *Result {

@@ -27,7 +27,7 @@ func (s *run) judge() {
 		return
 	}
 	if d, judged := s.o.decide(s.judged, s.client); judged {
-		s.result.SetVerdict(d)
+		s.result.setVerdict(d)
 		s.ignoredWeights = d.IgnoredWeights
 	} else {
 		s.checkConstraints()
@@ -49,8 +49,7 @@ func (o *Options) decide(resource func() *eds.Resource, client diag.Client) (d c
 	return d, true
 }
 
-// SetVerdict replaces the verdict, its message and its cause. It is for the edsctl command.
-func (r *Result) SetVerdict(d coverage.Decision) {
+func (r *Result) setVerdict(d coverage.Decision) {
 	r.Verdict, r.Message, r.Cause = string(d.Kind), d.Message, d.Cause
 }
 

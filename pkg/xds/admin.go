@@ -15,5 +15,6 @@ type AdminAssignment = applied.AdminAssignment
 // ReadAdmin asks a running Envoy for what it has applied. With names, only the assignments of that name (the cluster's
 // service_name or name) are returned.
 func ReadAdmin(ctx context.Context, d Dial, names []string) (*Admin, error) {
-	return applied.Read(d.Target, func(page string) ([]byte, error) { return GetAdmin(ctx, d, page) }, names)
+	admin, _, err := applied.Read(d.Target, func(page string) ([]byte, error) { return GetAdmin(ctx, d, page) }, names)
+	return admin, err
 }

@@ -49,7 +49,7 @@ func TestMergeAdmin(t *testing.T) {
 	t.Parallel()
 	const dir = "../../testdata/vectors/envoy-xds/admin/"
 	dump, clusters := readFile(t, dir+"config_dump_include_eds.json"), readFile(t, dir+"clusters.json")
-	got, err := applied.Read("envoy", adminPages(dump, clusters), []string{"svc-full", "eds_ring", "hc1"})
+	got, _, err := applied.Read("envoy", adminPages(dump, clusters), []string{"svc-full", "eds_ring", "hc1"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -85,7 +85,7 @@ func TestMergeAdminHostState(t *testing.T) {
 		hosts = append(hosts, `{`+address+`, "health_status": {"eds_health_status": `+health+`}}`)
 	}
 	dump := `{"configs": [{"dynamic_endpoint_configs": [{"endpoint_config": {"cluster_name": "a", "endpoints": [{"lb_endpoints": [` + strings.Join(endpoints, ",") + `]}]}}]}]}`
-	got, err := applied.Read("envoy", adminPages([]byte(dump), []byte(`{"cluster_statuses": [{"name": "a", "host_statuses": [`+strings.Join(hosts, ",")+`]}]}`)), nil)
+	got, _, err := applied.Read("envoy", adminPages([]byte(dump), []byte(`{"cluster_statuses": [{"name": "a", "host_statuses": [`+strings.Join(hosts, ",")+`]}]}`)), nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -42,13 +42,7 @@ func (a *AdminAssignment) IsEDS() bool {
 }
 
 // Read requests the pages of the Envoy at target. With names, it returns only the assignments or clusters that have them.
-func Read(target string, get func(page string) ([]byte, error), names []string) (*Admin, error) {
-	admin, _, err := ReadPages(target, get, names)
-	return admin, err
-}
-
-// ReadPages is Read for a caller that also inspects the pages.
-func ReadPages(target string, get func(page string) ([]byte, error), names []string) (*Admin, *admindump.Pages, error) {
+func Read(target string, get func(page string) ([]byte, error), names []string) (*Admin, *admindump.Pages, error) {
 	var getErr error
 	replies := map[string][]byte{}
 	pages, err := admindump.Read(func(page string) ([]byte, error) {

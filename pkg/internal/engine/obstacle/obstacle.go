@@ -108,6 +108,11 @@ func Advice(f *diag.Finding) string {
 	return cmp.Or(f.Hint, "run 'edsctl validate' for details")
 }
 
+// SetVerdict replaces the verdict of a result, with its message and its cause.
+func SetVerdict(r *simulate.Result, d coverage.Decision) {
+	r.Verdict, r.Message, r.Cause = string(d.Kind), d.Message, d.Cause
+}
+
 // Describe says why a client does not accept the configuration of a result: with the message, place and hint of the finding,
 // or else with the end of the client's message.
 func Describe(r *simulate.Result) string {

@@ -10,9 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/edscheck"
 	"github.com/edsctl/edsctl/pkg/simulate"
-	"github.com/edsctl/edsctl/pkg/validate"
 )
 
 // impact is the share of a cluster's traffic that a difference moves, and what that number assumes.
@@ -97,8 +95,7 @@ func (s *snapshot) predict(c *cluster) (*simulate.Result, error) {
 	if local := s.clusters[s.localCluster]; local != nil {
 		r.Dumped.Assignments = map[string]*eds.Resource{local.name: local.resource()}
 	}
-	options := edscheck.SimulationOptions(r, validate.Options{EnvoyVersion: s.envoyVersion()}, nil)
-	options.AssumeAccepted = true // the proxy is already running the cluster
+	options := &simulate.Options{EnvoyVersion: s.envoyVersion(), AssumeAccepted: true} // the proxy is already running the cluster
 	result, err := simulate.FromResource(r, s.client, options)
 	if err == nil && !result.Accepted() {
 		err = errors.New(result.Message)

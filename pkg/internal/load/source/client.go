@@ -78,7 +78,7 @@ func (c *Client) read(ctx context.Context, needsState bool) (*Snapshot, error) {
 
 // readAdmin reads the config dump and the hosts of an Envoy.
 func (c *Client) readAdmin(ctx context.Context, onlyClusters bool) (*applied.Admin, *admindump.Pages, error) {
-	admin, pages, err := applied.ReadPages(c.Dial.Target, c.startReading(ctx, onlyClusters), c.Names)
+	admin, pages, err := applied.Read(c.Dial.Target, c.startReading(ctx, onlyClusters), c.Names)
 	if err != nil {
 		return nil, nil, err
 	}

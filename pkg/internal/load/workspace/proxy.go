@@ -106,7 +106,7 @@ func (p *Proxy) simulate(flow *route.Flow, client diag.Client, o *simulate.Optio
 	}
 	result, err := simulate.FromSplit(split, client, o)
 	if err == nil && rejection != nil {
-		result.SetVerdict(*rejection)
+		obstacle.SetVerdict(result, *rejection)
 	}
 	return result, err
 }

@@ -47,7 +47,7 @@ func (c *chainComparison) simulateFlows(was, now *route.Flow, client diag.Client
 	}
 	if f := current.routing.Obstacle(); c.isNewObstacle(old.routing.Obstacle(), f) {
 		after = &simulate.Result{Name: after.Name, Unavailable: 1}
-		after.SetVerdict(coverage.Rejection(f, client))
+		obstacle.SetVerdict(after, coverage.Rejection(f, client))
 	}
 	return before, after, nil
 }

@@ -6,7 +6,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/edscheck"
 	"github.com/edsctl/edsctl/pkg/lint"
 	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -123,8 +122,8 @@ func (c clusterIndex) Assignment(name string) *eds.Resource { return c[name] }
 func (c clusterIndex) Complete() bool { return true }
 
 func (c *Checker) simulate(r *eds.Resource) *version {
-	options := edscheck.SimulationOptions(r, c.Options, &simulate.Options{Force: true})
-	options.AssumeAccepted = true // the checker already has the verdict
+	// The checker already has the verdict.
+	options := &simulate.Options{EnvoyVersion: c.Options.EnvoyVersion, Getenv: c.Options.Getenv, Force: true, AssumeAccepted: true}
 	v := &version{resource: r}
 	if r.Dumped != nil && r.IsAggregate() {
 		options.Clusters = clusterIndex(r.Dumped.Assignments)

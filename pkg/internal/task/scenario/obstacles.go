@@ -25,7 +25,7 @@ func (o *Outcome) WithObstacles(results []*simulate.Result) []*simulate.Result {
 	for i, r := range results {
 		if f := o.contexts[i].Obstacle; f != nil {
 			results[i] = new(*r)
-			results[i].SetVerdict(coverage.Rejection(f, diag.Envoy))
+			obstacle.SetVerdict(results[i], coverage.Rejection(f, diag.Envoy))
 		}
 	}
 	return results
