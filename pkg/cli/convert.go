@@ -142,6 +142,13 @@ func runConvert(cmd *cobra.Command, env *Env, o *convertOptions, args []string) 
 		return hint.With(usagef("convert: refusing to overwrite the input file %s, because data would be lost", o.file), "write to another file")
 	}
 	warnOfRejections(env, c, out)
+	loader, err := o.findReferrer(cmd.Context(), out.Data)
+	if err != nil {
+		return err
+	}
+	if loader != nil && loader.isMisshapen {
+		loader.warnOfShape(env, o.file)
+	}
 	return o.write(cmd.Context(), env, c.Format, out.Data)
 }
 

@@ -39,8 +39,12 @@ func assignmentChecks(c *Context, report func(diag.Problem)) {
 		if !slices.ContainsFunc(a.GetEndpoints(), dependsOnOverprovisioning) {
 			envoy.Effect = new(diag.None)
 		}
+		hint := ""
+		if isRatio := f.GetValue() < 10; isRatio {
+			hint = fmt.Sprintf("write %d: the factor is a whole percentage", 100*f.GetValue())
+		}
 		report(diag.Problem{
-			Rule: "overprovisioning-below-100", Path: root.Field("policy.overprovisioning_factor"), Envoy: envoy,
+			Rule: "overprovisioning-below-100", Path: root.Field("policy.overprovisioning_factor"), Envoy: envoy, Hint: hint,
 			Message: fmt.Sprintf("with an overprovisioning_factor of %d a fully healthy priority counts as %d%% available, and any lower priority gets the rest", f.GetValue(), f.GetValue()),
 		})
 	}

@@ -23,7 +23,9 @@ func (w *Workspace) confine(from, name string, data []byte) error {
 }
 
 func (w *Workspace) isInside(from, name string) bool {
-	if name == input.Stdin || w.config.Documents[name] != nil {
+	stdin, isRenamed := w.config.Input.Tree.(stdinTree)
+	isStdin := name == input.Stdin || isRenamed && AbsPath(name) == stdin.path
+	if isStdin || w.config.Documents[name] != nil {
 		return true
 	}
 	path, err := w.config.Input.Tree.RealPath(w.scope.Abs(name))

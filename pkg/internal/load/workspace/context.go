@@ -19,6 +19,10 @@ func ContextNote(file string) string {
 	return "the cluster is taken from " + file + ", which uses this assignment"
 }
 
+func brokenContextNote(file string) string {
+	return "the cluster in " + file + " is not used for verdicts or shares, because it has errors; validate that file to see them"
+}
+
 // addContext links the inputs that lack a bootstrap to their neighbours. Each gets a view for validation, and its assignments get
 // their clusters.
 func (w *Workspace) addContext(ctx context.Context, files []*File) {
@@ -78,18 +82,20 @@ func (w *Workspace) lackingContext(files []*File) []*File {
 			return r.Embedded || r.Shape == eds.ShapeBootstrap || r.Cluster == nil && asked[r.Name]
 		})
 		// A comparison takes only clusters from its context, and only ShareContext keeps those out of its result.
-		isEDSFile := !slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.Shape != eds.ShapeResponse })
+		isEDSFile := !slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.Shape != eds.ShapeResponse && !lacksCluster(r) })
 		return !isOnDisk || !isForEnvoy || !f.isWrittenConfig() || isComplete || w.config.Compared && (!isEDSFile || len(f.Configs) > 0)
 	})
 }
 
 // neighboursOf returns the neighbours of some of the inputs. Only a file that the user named gets partners, because those of a
-// directory are among the inputs.
+// directory are among the inputs. A comparison gets none: without a cluster it assumes the worse case, which a matching name
+// alone must not relax.
 func (w *Workspace) neighboursOf(ctx context.Context, subjects, inputs []*File) []*File {
 	seen := map[string]bool{}
+	absPath := absPaths()
 	hasBootstrap := false
 	for _, f := range inputs {
-		seen[AbsPath(f.Name)] = true
+		seen[absPath(f.Name)] = true
 		hasBootstrap = hasBootstrap || len(f.Bootstraps()) > 0
 	}
 	var names []string
@@ -124,7 +130,11 @@ func (w *Workspace) neighboursOf(ctx context.Context, subjects, inputs []*File) 
 func (f *File) takeClusters(v *view, onlyOne bool) (notes []string) {
 	found, usable := clusterOwners{}, clusterOwners{}
 	for _, r := range v.Used() {
-		if r.Cluster != nil && r.Cluster.FromFlag && !r.Cluster.Unreadable {
+		switch {
+		case r.Cluster == nil || !r.Cluster.FromFlag:
+		case r.Cluster.Unreadable:
+			notes = append(notes, brokenContextNote(r.Cluster.File))
+		default:
 			found.add(cmp.Or(r.NamedBy, r))
 		}
 	}
@@ -136,7 +146,7 @@ func (f *File) takeClusters(v *view, onlyOne bool) (notes []string) {
 			rejects := func(client diag.Client) bool { return verdicts[client].Kind == diag.Rejected }
 			switch {
 			case rejects(diag.Envoy) || slices.ContainsFunc(options.Clients, rejects):
-				notes = append(notes, "the cluster in "+owner.Cluster.File+" is not used for verdicts or shares, because it has errors; validate that file to see them")
+				notes = append(notes, brokenContextNote(owner.Cluster.File))
 			case onlyOne && len(usable[name]) > 0: // a second copy would look like an assignment that the other side lacks
 			default:
 				usable.add(owner)

@@ -17,11 +17,16 @@ type Misshapen map[string]diag.Problem
 
 var shapeRules = []string{"file-eds-wrong-shape", "file-eds-pb-garbage", "yaml-document"}
 
+// IsMisshapen reports whether a resource stands for a referenced file that holds no response.
+func IsMisshapen(r *eds.Resource) bool {
+	return r.Followed && r.Absent && len(r.Problems) > 0 && slices.Contains(shapeRules, r.Problems[0].Rule)
+}
+
 // misshapenIn returns the misshapen files among those that some files reference.
 func misshapenIn(files []*File) Misshapen {
 	found := Misshapen{}
 	add := func(r *eds.Resource) {
-		if r.Followed && r.Absent && len(r.Problems) > 0 && slices.Contains(shapeRules, r.Problems[0].Rule) {
+		if IsMisshapen(r) {
 			found[AbsPath(r.File)] = r.Problems[0]
 		}
 	}
@@ -37,6 +42,11 @@ func misshapenIn(files []*File) Misshapen {
 		}
 	}
 	return found
+}
+
+func (m Misshapen) has(name string) bool {
+	_, isMisshapen := m[AbsPath(name)]
+	return isMisshapen
 }
 
 // mark gives the resources of a file its problem, unless the file has since become a response.

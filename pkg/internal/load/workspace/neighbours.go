@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
 )
@@ -31,8 +32,9 @@ func (w *Workspace) Neighbours(ctx context.Context, name string) []*File {
 		own = w.Parse(name, data, true)
 		s.focus.addSubject(own)
 	})
+	mentions := mentionsAny(name)
 	s.isPartner = func(text eds.FollowedFile) bool {
-		if !hasEDSClusters(text) || mentionsFile(text.Source, name) {
+		if !hasEDSClusters(text) || mentions(text.Source) {
 			return false
 		}
 		parse()
@@ -60,7 +62,8 @@ func (w *Workspace) Referrers(ctx context.Context, name string) []*File {
 type search struct {
 	*Workspace
 	names []string
-	// isPartner reports whether a text belongs with one of the files although it may not reference it. It may be nil.
+	// isPartner reports whether a text belongs with one of the files although it may not reference it. It may be nil, and
+	// must be safe for concurrent use.
 	isPartner func(eds.FollowedFile) bool
 }
 
@@ -70,44 +73,47 @@ func (w *Workspace) newSearch(names ...string) *search {
 	return s
 }
 
-// run returns the neighbours, which are not linked yet. It skips the absolute paths in seen, and adds to them.
+// run returns the neighbours, which are not linked yet. It skips the absolute paths in seen.
 func (s *search) run(ctx context.Context, seen map[string]bool) []*File {
+	globs := []string{"*.{yaml,yml,json,pb,pb_text,textproto,conf}"}
+	if !s.config.Compared {
+		globs = append(globs, placeholder.SourceGlobs()...)
+	}
 	var paths []string
-	for _, dir := range s.directories(seen) {
+	for _, dir := range s.directories() {
+		absolute := AbsPath(dir)
 		entries, _ := s.config.Input.Tree.ReadDir(dir)
 		for _, entry := range entries {
-			p := path.Join(dir, entry.Name())
-			isExcluded := s.config.Input.Exclude != nil && s.config.Input.Exclude(p)
-			if input.Match([]string{"[^.]*.{yaml,yml,json,pb,pb_text,textproto,conf}"}, p) && !seen[AbsPath(p)] && !s.Uses(p) && !isExcluded {
-				paths = append(paths, p)
+			name := entry.Name()
+			if !seen[filepath.Join(absolute, name)] && name[0] != '.' && input.Match(globs, name) {
+				paths = append(paths, path.Join(dir, name))
 			}
 		}
 	}
-	return s.parseRoots(s.related(ctx, paths))
+	return s.parseRoots(s.related(s.candidates(ctx, paths)))
 }
 
 // directories returns the directory of each file and the one above. Names such as xds/ and endpoints/ only sort the files of
-// one deployment, so it goes on above these, and for partners also into them.
-func (s *search) directories(seen map[string]bool) (dirs []string) {
-	add := func(dir string) (isNew bool) {
-		isNew = !seen[AbsPath(dir)]
-		if isNew {
-			seen[AbsPath(dir)] = true
+// one deployment, so it goes on above these, and into them.
+func (s *search) directories() (dirs []string) {
+	added := map[string]bool{}
+	add := func(dir string) {
+		if absolute := AbsPath(dir); !added[absolute] {
+			added[absolute] = true
 			dirs = append(dirs, dir)
 		}
-		return isNew
 	}
-	isRole := func(dir string) bool { return deployment.IsRoleDirectory(filepath.Base(AbsPath(dir))) }
+	visited := map[string]bool{}
 	for _, name := range s.names {
 		dir := path.Dir(name)
-		isNew := add(dir)
-		add(path.Join(dir, ".."))
-		for isRole(dir) {
-			dir = path.Join(dir, "..")
-			add(dir)
-		}
-		if !isNew || s.isPartner == nil {
+		if visited[dir] {
 			continue
+		}
+		visited[dir] = true
+		add(dir)
+		add(path.Join(dir, ".."))
+		for _, dir = range roleParents(dir) {
+			add(dir)
 		}
 		entries, _ := s.config.Input.Tree.ReadDir(dir)
 		for _, entry := range entries {
@@ -125,30 +131,55 @@ type neighbour struct {
 	isPartner bool
 }
 
-// related reads the paths, and returns the partners and the texts that mention one of the files, then those that mention
-// these, and so on.
-func (s *search) related(ctx context.Context, paths []string) (texts []neighbour) {
-	isFirstRound := true
-	for mentioned := s.names; len(mentioned) > 0 && ctx.Err() == nil; isFirstRound = false {
-		var found []string
-		paths = slices.DeleteFunc(paths, func(p string) bool {
-			data, err := readRegular(s.config.Input.Tree, p, min(s.config.Input.MaxBytes, maxNeighbourBytes))
-			if s.focus.classify(p, data); err != nil || s.focus.edsFiles[p] {
-				return true
-			}
-			text := neighbour{FollowedFile: eds.FollowedFile{Name: p, Source: data}}
-			text.isPartner = isFirstRound && s.isPartner != nil && s.isPartner(text.FollowedFile)
-			if !text.isPartner && !mayReference(p, data) {
-				return true
-			}
-			if !text.isPartner && !slices.ContainsFunc(mentioned, func(name string) bool { return mentionsFile(data, name) }) {
-				return false
-			}
-			texts = append(texts, text)
-			found = append(found, p)
+// candidates reads the paths, and returns the partners and the texts that may reference a file. There can be thousands of
+// paths, so the cheapest tests come first.
+func (s *search) candidates(ctx context.Context, paths []string) []neighbour {
+	texts := make([]neighbour, len(paths))
+	isEDSFile := make([]bool, len(paths))
+	parallel.For(len(paths), 0, func(i int) {
+		if ctx.Err() != nil {
+			return
+		}
+		data, err := readRegular(s.config.Input.Tree, paths[i], min(s.config.Input.MaxBytes, maxNeighbourBytes))
+		isEDSFile[i] = holdsOnlyAssignments(data)
+		if err != nil || isEDSFile[i] {
+			return
+		}
+		text := eds.FollowedFile{Name: paths[i], Source: data}
+		isPartner := s.isPartner != nil && s.isPartner(text)
+		if isPartner || mayReference(text.Name, data) {
+			texts[i] = neighbour{text, isPartner}
+		}
+	})
+	for i, p := range paths {
+		s.focus.edsFiles[p] = isEDSFile[i]
+	}
+	return slices.DeleteFunc(texts, func(text neighbour) bool { return text.Name == "" || s.isLeftOut(text.Name) })
+}
+
+// isLeftOut reports whether a file would not be read with its directory.
+func (s *search) isLeftOut(name string) bool {
+	if output, isTemplate := placeholder.RenderedName(name); isTemplate {
+		if _, err := s.config.Input.Tree.Stat(output); err == nil {
 			return true
+		}
+	}
+	return s.Uses(name) || s.config.Input.Exclude != nil && s.config.Input.Exclude(name)
+}
+
+// related returns the partners and the texts that mention one of the files, then those that mention these, and so on.
+func (s *search) related(candidates []neighbour) (texts []neighbour) {
+	for names := s.names; len(names) > 0 && len(candidates) > 0; {
+		mentions := mentionsAny(names...)
+		names = nil
+		candidates = slices.DeleteFunc(candidates, func(text neighbour) bool {
+			isRelated := text.isPartner || mentions(text.Source)
+			if isRelated {
+				texts = append(texts, text)
+				names = append(names, text.Name)
+			}
+			return isRelated
 		})
-		mentioned = found
 	}
 	return texts
 }
@@ -162,6 +193,9 @@ func (s *search) parseRoots(texts []neighbour) (files []*File) {
 			continue
 		}
 		f := s.parseNeighbour(text.Name, text.Source)
+		if f.Unevaluated() && len(f.Followed) == 0 {
+			s.followTemplate(f)
+		}
 		isPartner := text.isPartner && f.isWrittenConfig()
 		if !isPartner && len(f.Followed) == 0 || s.confine(text.Name, text.Name, text.Source) != nil {
 			continue
@@ -176,6 +210,20 @@ func (s *search) parseRoots(texts []neighbour) (files []*File) {
 	return slices.DeleteFunc(files, func(f *File) bool { return referenced[f] != nil })
 }
 
+// followTemplate gives an unfilled template its content with sample values if it loads one of the files in the wrong shape.
+// That holds for any values, whereas its clusters could mislead.
+func (s *search) followTemplate(f *File) {
+	if !f.template.hasOnlyValues(f) {
+		return
+	}
+	filled := placeholder.Replace(f.Data, placeholder.Samples(f.template.marks))
+	sampled := s.parseRendered(f.Name, filled.Text, false, f.template)
+	misshapen := misshapenIn([]*File{sampled})
+	if slices.ContainsFunc(s.names, misshapen.has) {
+		f.File = sampled.File
+	}
+}
+
 // isWrittenConfig reports whether a file has configuration for a proxy, as opposed to a template or what a proxy has reported.
 func (f *File) isWrittenConfig() bool {
 	listsHosts := slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.Shape.ListsHosts() })
@@ -187,10 +235,19 @@ func mayReference(name string, data []byte) bool {
 	return bytes.Contains(data, []byte("path")) || path.Ext(name) == ".pb"
 }
 
-// mentionsFile reports whether a text has the name of a file, or for a template that of its output.
-func mentionsFile(text []byte, name string) bool {
-	rendered, _ := placeholder.RenderedName(filepath.Base(name))
-	return bytes.Contains(text, []byte(rendered)) || bytes.Contains(text, []byte(filepath.Base(name)))
+// mentionsAny returns a test for whether a text has the name of one of some files, or for a template that of its output.
+func mentionsAny(names ...string) func(text []byte) bool {
+	var words [][]byte
+	for _, name := range names {
+		base := filepath.Base(name)
+		words = append(words, []byte(base))
+		if output, isTemplate := placeholder.RenderedName(base); isTemplate {
+			words = append(words, []byte(output))
+		}
+	}
+	return func(text []byte) bool {
+		return slices.ContainsFunc(words, func(word []byte) bool { return bytes.Contains(text, word) })
+	}
 }
 
 func hasEDSClusters(text eds.FollowedFile) bool {

@@ -16,7 +16,7 @@ func (w *Workspace) WithClustersFor(_ context.Context, name string, others []*Fi
 	}
 	clusters := clustersByFile(others)[AbsPath(name)]
 	misshapen := misshapenIn(others)
-	if _, isMisshapen := misshapen[AbsPath(name)]; len(clusters) == 0 && !isMisshapen {
+	if len(clusters) == 0 && !misshapen.has(name) {
 		return w, nil
 	}
 	with := w.derive()

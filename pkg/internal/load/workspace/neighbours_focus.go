@@ -22,11 +22,13 @@ type focus struct {
 	clusters map[string]bool   // the names of the clusters and assignments whose files are needed
 	edsFiles map[string]bool   // the paths that are known to hold only assignments
 	spelling map[string]string // the names under which the user knows files, by absolute path
+	absPath  func(string) string
 }
 
 // newFocus returns a focus that omits all EDS files but the named ones.
 func newFocus(names []string) *focus {
 	f := &focus{needed: map[string]bool{}, clusters: map[string]bool{}, edsFiles: map[string]bool{}, spelling: map[string]string{}}
+	f.absPath = absPaths()
 	f.addFiles(names)
 	return f
 }
@@ -34,7 +36,7 @@ func newFocus(names []string) *focus {
 func (f *focus) addFiles(names []string) {
 	for _, name := range names {
 		f.needed[filepath.Base(name)] = true
-		f.spelling[AbsPath(name)] = name
+		f.spelling[f.absPath(name)] = name
 	}
 }
 
@@ -75,7 +77,7 @@ func (f *focus) spell(name string) string {
 	if f == nil || !f.needed[path.Base(name)] {
 		return name
 	}
-	return cmp.Or(f.spelling[AbsPath(name)], name)
+	return cmp.Or(f.spelling[f.absPath(name)], name)
 }
 
 // omits reports whether a path is known to be an EDS file that is not needed.
@@ -85,10 +87,14 @@ func (f *focus) omits(name string) bool {
 
 // classify records whether a file that was read holds only assignments.
 func (f *focus) classify(name string, data []byte) {
-	has := func(text string) bool { return bytes.Contains(data, []byte(text)) }
-	if f != nil && has(".ClusterLoadAssignment") && !has("eds_config") && !has("edsConfig") {
+	if f != nil && holdsOnlyAssignments(data) {
 		f.edsFiles[name] = true
 	}
+}
+
+func holdsOnlyAssignments(data []byte) bool {
+	has := func(text string) bool { return bytes.Contains(data, []byte(text)) }
+	return has(".ClusterLoadAssignment") && !has("eds_config") && !has("edsConfig")
 }
 
 // addInfluential adds the files of the clusters whose hosts affect the shares of others: the local cluster and the members

@@ -4,13 +4,16 @@ import (
 	"context"
 	"errors"
 	"io/fs"
+	"iter"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 )
 
 // PathMapping says that the files that Envoy sees under From are found under To.
@@ -20,7 +23,7 @@ type PathMapping struct{ From, To string }
 func (w *Workspace) ReadReferenced(from, name string) (string, []byte, error) {
 	name, candidates := w.placesOf(from, name)
 	missing := fs.ErrNotExist
-	for _, candidate := range candidates {
+	for candidate := range candidates {
 		if w.focus.omits(candidate) {
 			return candidate, nil, errOtherAssignment
 		}
@@ -40,11 +43,51 @@ func (w *Workspace) ReadReferenced(from, name string) (string, []byte, error) {
 }
 
 // placesOf returns a referenced path after Config.PathMap, and the places at which to look for it.
-func (w *Workspace) placesOf(from, name string) (string, []string) {
+func (w *Workspace) placesOf(from, name string) (string, iter.Seq[string]) {
 	if mapped, ok := w.mapPath(name); ok {
-		return mapped, []string{mapped}
+		return mapped, slices.Values([]string{mapped})
 	}
-	return name, withinRoot(w.config.Root, from, name, candidatePaths(from, name))
+	candidates := candidatePaths(from, name)
+	if w.config.Root != "" {
+		return name, slices.Values(withinRoot(w.config.Root, from, name, candidates))
+	}
+	return name, func(yield func(string) bool) {
+		for _, candidate := range candidates {
+			if !yield(candidate) {
+				return
+			}
+		}
+		slices.Values(aboveRoleDirectories(from, name))(yield) // only now, because it takes system calls
+	}
+}
+
+// aboveRoleDirectories lists the suffixes of a path above a folder such as bootstrap/ that holds the referencing file.
+func aboveRoleDirectories(from, name string) (paths []string) {
+	clean := path.Clean(filepath.ToSlash(name))
+	if from == input.Stdin || rendering.IsName(from) || strings.HasPrefix(clean, "../") {
+		return nil
+	}
+	for _, dir := range roleParents(path.Dir(from)) {
+		paths = append(paths, suffixesIn(dir, clean)...)
+	}
+	return paths
+}
+
+// roleParents returns the directories above one, nearest first, for as long as the one below only sorts a deployment's files.
+func roleParents(dir string) (parents []string) {
+	for absolute := AbsPath(dir); deployment.IsRoleDirectory(filepath.Base(absolute)); absolute = filepath.Dir(absolute) {
+		dir = path.Join(dir, "..")
+		parents = append(parents, dir)
+	}
+	return parents
+}
+
+// suffixesIn joins a directory with each suffix of a clean path, longest first.
+func suffixesIn(dir, name string) (paths []string) {
+	for suffix, more := strings.TrimPrefix(name, "/"), true; more; _, suffix, more = strings.Cut(suffix, "/") {
+		paths = append(paths, path.Join(dir, suffix))
+	}
+	return paths
 }
 
 func (w *Workspace) mapPath(name string) (string, bool) {
@@ -68,9 +111,7 @@ func candidatePaths(from, name string) []string {
 	if strings.HasPrefix(clean, "../") { // explicitly somewhere else, so a file of the same name nearby is not it
 		return []string{path.Join(path.Dir(from), clean), clean}
 	}
-	for suffix, more := strings.TrimPrefix(clean, "/"), true; more; _, suffix, more = strings.Cut(suffix, "/") {
-		paths = append(paths, path.Join(path.Dir(from), suffix))
-	}
+	paths = append(paths, suffixesIn(path.Dir(from), clean)...)
 	for _, dir := range []string{"config", "configs", "conf", "xds"} { // commonly mounted under another name
 		paths = append(paths, path.Join(path.Dir(from), dir, path.Base(clean)))
 	}
@@ -83,16 +124,7 @@ func candidatePaths(from, name string) []string {
 // withinRoot puts the candidates inside a directory first, and adds the path's suffixes in each directory from that of the
 // referencing file up to it.
 func withinRoot(root, from, name string, candidates []string) []string {
-	if root == "" {
-		return candidates
-	}
-	cwd := AbsPath(".") // once, because it takes system calls
-	abs := func(name string) string {
-		if filepath.IsLocal(name) {
-			return filepath.Join(cwd, name)
-		}
-		return AbsPath(name)
-	}
+	abs := absPaths()
 	root = abs(root)
 	inside := func(name string) bool {
 		rel, err := filepath.Rel(root, abs(name))
@@ -120,6 +152,17 @@ func AbsPath(name string) string {
 		return abs
 	}
 	return name
+}
+
+// absPaths returns AbsPath for many names. It asks for the current directory only once, because that takes system calls.
+func absPaths() func(name string) string {
+	cwd := AbsPath(".")
+	return func(name string) string {
+		if filepath.IsLocal(name) {
+			return filepath.Join(cwd, name)
+		}
+		return AbsPath(name)
+	}
 }
 
 func (w *Workspace) readRegular(name string) ([]byte, error) {

@@ -14,7 +14,7 @@ import (
 // /etc/envoy/lds.yaml. The name is empty if there is none.
 func (w *Workspace) findTemplate(from, missing string) (name string, text []byte) {
 	_, candidates := w.placesOf(from, missing)
-	for _, candidate := range candidates {
+	for candidate := range candidates {
 		templates := w.templatesIn(path.Dir(candidate))[path.Base(candidate)]
 		if len(templates) == 0 {
 			continue
