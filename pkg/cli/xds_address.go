@@ -9,6 +9,9 @@ import (
 	"strings"
 	"time"
 
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	"google.golang.org/protobuf/proto"
+
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
@@ -91,7 +94,7 @@ func (f *xdsFlags) fallBackToPlaintext(ctx context.Context, say *remarks, o *xds
 		obstacle = obeysFlags
 	case !source.IsLocal(d.Target):
 		obstacle = staysLocal
-	case hasCredentials(d) || slices.ContainsFunc(f.nodeMetadata, func(field nodeField) bool { return redact.IsSecretHeader(field.key) }):
+	case hasCredentials(d) || hasSecretMetadata(o.Node):
 		obstacle = keepsCredentials
 	}
 	var found source.Found
@@ -125,6 +128,10 @@ func (f *xdsFlags) hasTLSFlags() bool {
 
 func hasCredentials(d xds.Dial) bool { return len(d.Headers) > 0 || d.TokenFile != "" }
 
+func hasSecretMetadata(node *corev3.Node) bool {
+	return node != nil && !proto.Equal(redact.Message(node), node)
+}
+
 // The reasons for not falling back to plaintext.
 const (
 	obeysFlags       = "a flag or the bootstrap asks for TLS"
@@ -155,9 +162,10 @@ func (f *xdsFlags) foundNote(o xds.Options, names []string, transport xds.Transp
 	if o.Dial.Plaintext {
 		words = append(words, "--plaintext")
 	}
-	if transport != "" {
-		words = append(words, "--transport", string(transport))
+	if transport == "" { // nothing has shown yet that it speaks xDS
+		return "found a server without TLS; this is the same as " + shellWords(words)
 	}
+	words = append(words, "--transport", string(transport))
 	return "found a control plane; this is the same as " + shellWords(words)
 }
 

@@ -2,7 +2,9 @@ package cli
 
 import (
 	"context"
+	"fmt"
 
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/internal/load/drift"
@@ -37,5 +39,12 @@ func (f *xdsFlags) controlPlane(ctx context.Context, env *Env, label string, ref
 	if options.Transport == xds.SotW && !flags.flags.Changed("transport") {
 		options.Transport = "" // that of each proxy
 	}
-	return &drift.ControlPlane{Options: options, Preset: f.as, AllowLockout: allowLockout, Overrides: flags.overrides()}, nil
+	cp := &drift.ControlPlane{Options: options, Preset: f.as, AllowLockout: allowLockout, Overrides: flags.overrides()}
+	cp.CheckNode = func(node *corev3.Node) error {
+		if flags.hasFallenBack && hasSecretMetadata(node) {
+			return fmt.Errorf("%s does not speak TLS, and the proxy's node metadata has a credential; to send it anyway, add --plaintext", options.Dial.Target)
+		}
+		return nil
+	}
+	return cp, nil
 }

@@ -35,6 +35,8 @@ type ControlPlane struct {
 	// KeepServed sets Proxy.Served, which takes much memory for a large fleet.
 	KeepServed bool
 	OnSilence  func(text string) // see source.Server
+	// CheckNode, if set, can refuse a node before it is sent.
+	CheckNode func(*corev3.Node) error
 
 	targets   memo[digest, *target]
 	clusters  memo[digest, *servedCluster]
@@ -52,6 +54,11 @@ func (cp *ControlPlane) expect(ctx context.Context, s *snapshot) error {
 	o := cp.optionsFor(s)
 	if source.IsKuma("", o.Node) && !cp.AllowLockout {
 		return ErrLockout
+	}
+	if cp.CheckNode != nil {
+		if err := cp.CheckNode(o.Node); err != nil {
+			return err
+		}
 	}
 	s.offer.isServer = true
 	s.isDelta = o.Transport == xds.Delta
