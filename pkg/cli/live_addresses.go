@@ -15,6 +15,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
@@ -26,7 +27,7 @@ func (o *sourceOptions) readBareAddresses(cmd *cobra.Command, env *Env, bare []*
 		if len(group) > 0 && len(known) > 0 {
 			assignments := o.readableAssignments(cmd, env, known)
 			for _, s := range group {
-				if err := endpointAsSource(cmd, s.Arg, assignments); err != nil {
+				if err := endpointAsSource(cmd, s, assignments); err != nil {
 					s.Err = err
 				}
 			}
@@ -77,7 +78,8 @@ func assignmentsIn(ctx context.Context, config workspace.Config, names []string)
 }
 
 // endpointAsSource returns a usage error if the address is that of an endpoint.
-func endpointAsSource(cmd *cobra.Command, arg string, assignments []workspace.Assignment) error {
+func endpointAsSource(cmd *cobra.Command, s *source.Source, assignments []workspace.Assignment) error {
+	arg := s.Arg
 	address := strings.TrimPrefix(arg, "unix:")
 	endpoint, err := selector.Parse("address=" + address)
 	if err != nil {
@@ -85,18 +87,34 @@ func endpointAsSource(cmd *cobra.Command, arg string, assignments []workspace.As
 	}
 	for i := range assignments {
 		a := &assignments[i]
-		if _, err := endpoint.Select(a.Assignment); err == nil && !isOwnAdmin(a, address) {
-			hints := source.SchemeHints(arg)
-			if cmd.Flags().Lookup("endpoint") != nil {
-				hints = []string{
-					"to ask about the endpoint, use --endpoint " + shellQuoted(address),
-					"if it is the admin interface of an Envoy, write " + shellQuoted(string(source.Admin)+arg),
-				}
-			}
-			return usageError(hint.With(fmt.Errorf("%s is an endpoint of %q, so it was not contacted", arg, a.Name), hints...))
+		if _, err := endpoint.Select(a.Assignment); err != nil || isOwnAdmin(a, address) {
+			continue
 		}
+		hints := source.SchemeHints(arg)
+		switch isServer := isOwnControlPlane(a); {
+		case isServer && s.Kind == source.Unidentified:
+			continue
+		case isServer:
+			hints = []string{"it is the proxy's control plane: write " + shellQuoted(string(source.XDS)+arg)}
+		case cmd.Flags().Lookup("endpoint") != nil:
+			hints = []string{
+				"to ask about the endpoint, use --endpoint " + shellQuoted(address),
+				"if it is the admin interface of an Envoy, write " + shellQuoted(string(source.Admin)+arg),
+			}
+		}
+		return usageError(hint.With(fmt.Errorf("%s is an endpoint of %q, so it was not contacted", arg, a.Name), hints...))
 	}
 	return nil
+}
+
+// isOwnControlPlane reports whether an assignment is that of the cluster through which its proxy reaches the control plane.
+func isOwnControlPlane(a *workspace.Assignment) bool {
+	b := a.Surroundings()
+	if b == nil || a.Cluster == nil {
+		return false
+	}
+	server := subscription.FromBootstrap(b.Message, b.Message.GetStaticResources().GetClusters()).MainServer()
+	return subscription.ServerName(server) == a.Cluster.Message.GetName()
 }
 
 // isOwnAdmin reports whether the address has the admin port or socket of the assignment's proxy. Many bootstraps have a

@@ -2,6 +2,7 @@ package xds
 
 import (
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 
@@ -304,6 +305,10 @@ func ExplainClose(err *StreamError, o Options) (cause string, hints []string) {
 		return "the server refuses keepalive pings at this interval", []string{"raise the interval in the bootstrap or --keepalive, or lower the server's keepalive enforcement (MinTime)"}
 	case err.Code == codes.Unimplemented:
 		return "the server does not have this service", otherService(err.Method, o)
+	case err.HTTP == http.StatusNotFound && strings.HasSuffix(err.Method, "discovery:clusters"):
+		return "", []string{nameAssignments}
+	case err.HTTP == http.StatusUnauthorized:
+		return "", []string{"give credentials with --bearer-token-file or -H 'name: value'"}
 	case err.Code == codes.Unauthenticated:
 		return "the server requires credentials", []string{"give them with --bearer-token-file, -H 'name: value', or --cert and --key"}
 	case err.Code == codes.PermissionDenied:
@@ -317,15 +322,22 @@ func ExplainClose(err *StreamError, o Options) (cause string, hints []string) {
 		return "the server does not implement state of the world", []string{"use --transport delta"}
 	case err.Code == codes.OK:
 		return "the server closed the stream before everything was answered", nil
+	case o.Node.GetId() != "" && (has("'"+o.Node.GetId()+"'") || has(`"`+o.Node.GetId()+`"`)):
+		return "", []string{"the server may not know this node; pass the proxy's --bootstrap FILE, or its --node-id"}
 	}
 	return "", nil
 }
 
+const nameAssignments = "if it serves only EDS, name the assignments: HOST:PORT/NAME"
+
 // otherService proposes what a server that lacks a service may have instead.
 func otherService(method string, o Options) []string {
 	var out []string
+	if o.Transport == Delta {
+		out = append(out, "try --transport sotw")
+	}
 	if strings.HasSuffix(method, "Clusters") {
-		out = append(out, "if it serves only EDS, name the assignments: xds://HOST:PORT/NAME")
+		out = append(out, nameAssignments)
 	}
 	if o.Service != ServiceAuto {
 		other := ServiceADS

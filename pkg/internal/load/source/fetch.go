@@ -52,6 +52,9 @@ type Fetched struct {
 	// NotTargets explains the names that were tried as gRPC targets in vain, and then requested as assignments.
 	NotTargets []served.Missing
 
+	// serviceNames has the assignment of each EDS cluster whose name the user has given in its place.
+	serviceNames map[string]string
+
 	isNamed        bool // the user chose the assignments
 	lacksListeners bool // the client waits for them, and the time ran out
 	endedEarly     bool // the server evidently lacks the names that were still awaited
@@ -60,8 +63,14 @@ type Fetched struct {
 func newFetched() Fetched {
 	return Fetched{
 		Snapshot: &Snapshot{Unread: map[served.Type]string{}}, Tracker: xds.NewTracker(nil), Versions: map[served.Type]string{},
-		Refusals: map[served.Type]*xds.StreamError{}, Absent: map[string]served.Missing{},
+		Refusals: map[served.Type]*xds.StreamError{}, Absent: map[string]served.Missing{}, serviceNames: map[string]string{},
 	}
+}
+
+// HasNoListeners reports whether the server has answered the request for all listeners with none.
+func (f *Fetched) HasNoListeners() bool {
+	_, isAnswered := f.Versions[served.Listeners]
+	return isAnswered && f.Served != nil && len(f.Served.Listeners) == 0
 }
 
 // LikelyCause explains a silence. For a name that may be a gRPC target, the server's list of listeners says most.
@@ -280,6 +289,11 @@ func (f *fetch) clustersAndAssignments(ctx context.Context) error {
 	if withoutClusters != nil {
 		f.server.dropClusters(*withoutClusters)
 		f.Unread[served.Clusters] = whyNot
+		if f.server.IsFirstAttempt {
+			f.mu.Lock()
+			f.latency = 0 // it was the wait for clusters, which must not be repeated for listeners
+			f.mu.Unlock()
+		}
 		if isOwed {
 			f.set.Missing = append(f.set.Missing, served.Missing{Type: served.Clusters, Silent: true})
 		}

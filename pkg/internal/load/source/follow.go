@@ -121,7 +121,7 @@ func (c *clusterSearch) handle(ev *xds.Event, heard func()) error {
 	case ev.Kind == xds.Received && ev.IsCDS():
 		c.hasClusters = true
 		heard()
-		if c.attempt != nil {
+		if c.attempt != nil && !c.server.IsFirstAttempt {
 			_ = c.onEvent(c.attempt) // a failure to write recurs with the next event
 		}
 	}

@@ -126,7 +126,8 @@ func askOverTLS(ctx context.Context, d xds.Dial) (isAdmin bool, _ handshakeResul
 	var result atomic.Int32
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
 		TLSHandshakeStart: func() {
-			if result.CompareAndSwap(int32(neverBegun), int32(unanswered)) {
+			isFirst := result.CompareAndSwap(int32(neverBegun), int32(unanswered))
+			if isFirst && !HasTLSSettings(d) { // with them, there is nothing else to try
 				time.AfterFunc(wait, func() {
 					if handshakeResult(result.Load()) == unanswered {
 						cancel()

@@ -184,6 +184,7 @@ func (f *fetch) explainAssignments(ctx context.Context) {
 		m := served.Missing{Type: served.Assignments, Name: name, Others: NearestFirst(name, others), Silent: true}
 		if f.isNamed {
 			m.Others = f.similarNames(name, others)
+			f.serviceNames[name] = f.serviceName(name)
 		}
 		isUnused := f.isNamed && f.clusters.answered && !slices.Contains(used, name)
 		switch a, asked := t.Answer(name), r.of(name); {

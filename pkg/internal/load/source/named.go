@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -15,7 +16,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
-// listPatience is how long seekNames waits for the list of assignments, which many servers never send.
+// listPatience is how long seekNames waits for the list of assignments if it has the clusters. Many servers never send it.
 const listPatience = 400 * time.Millisecond
 
 // errOnlyInlineLeft ends a request whose remaining names belong to clusters without EDS.
@@ -58,6 +59,9 @@ func (f *fetch) seekNames(ctx context.Context, stop context.CancelCauseFunc, lis
 			stop(errOnlyInlineLeft)
 		}
 		return
+	}
+	if len(used)+len(inline) == 0 {
+		limit = nil // only the list can tell what the server has
 	}
 	var assignments []string
 	select {
@@ -127,9 +131,12 @@ func clusterNames(clusters []served.Resource) (used, inline []string) {
 
 // similarNames puts the most likely of the others first. If name is that of a cluster, that is its service_name.
 func (f *fetch) similarNames(name string, others []string) []string {
-	cluster, _ := served.Pick(served.Clusters, f.knownClusters(), []string{name})
-	if service, _ := clusterNames(cluster); len(service) > 0 && slices.Contains(others, service[0]) {
-		name = service[0]
-	}
-	return NearestFirst(name, others)
+	return NearestFirst(cmp.Or(f.serviceName(name), name), others)
+}
+
+// serviceName returns the assignment that a cluster asks for, or "".
+func (f *fetch) serviceName(cluster string) string {
+	found, _ := served.Pick(served.Clusters, f.knownClusters(), []string{cluster})
+	used, _ := clusterNames(found)
+	return cmp.Or(used...)
 }

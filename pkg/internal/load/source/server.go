@@ -32,7 +32,8 @@ type Server struct {
 	FindsTransport bool
 	// OnFound, if set, is called once, with the transport that the server speaks, or with "" if it has refused all.
 	OnFound func(xds.Transport)
-	// IsFirstAttempt is set if the user has given only an address. A server that lists assignments then has less time for clusters.
+	// IsFirstAttempt is set if the user has given only an address. A server that lists assignments then has less time for clusters,
+	// and no note tells which services were tried.
 	IsFirstAttempt bool
 
 	// The remaining fields apply to Fetch only.
@@ -103,7 +104,7 @@ func (s *Server) Skipped(f *Fetched, withClusters bool) diag.Notes {
 		}
 		add("no-clusters", "%s", text)
 	}
-	if _, answered := f.Versions[served.Listeners]; answered && s.Client == diag.Envoy && len(f.Served.Listeners) == 0 {
+	if s.Client == diag.Envoy && f.HasNoListeners() {
 		add("no-listeners", "the server has no listeners for this node")
 	}
 	isShown := map[string]bool{}
@@ -135,6 +136,9 @@ func (s *Server) Skipped(f *Fetched, withClusters bool) diag.Notes {
 
 // insteadOf names what the server has in place of a missing assignment, after a semicolon. It returns "" if that is unknown.
 func (f *Fetched) insteadOf(name string) string {
+	if service := f.serviceNames[name]; service != "" && service != name {
+		return fmt.Sprintf("; the cluster of that name has the service_name %q", service)
+	}
 	if others := f.Absent[name].Others; len(others) > 0 {
 		return "; it has " + phrase.QuotedList(others, phrase.Few)
 	}
@@ -178,7 +182,12 @@ func (s *Server) Outcome(what string, f *Fetched, timeout time.Duration, err err
 		missing = phrase.QuotedList(names, phrase.Many)
 	}
 	if f.endedEarly {
-		return nil, Unanswered("%s: the server has no assignment named %s for the node %q%s", what, missing, s.Node.GetId(), f.insteadOf(silences[0].Name))
+		name := silences[0].Name
+		err := Unanswered("%s: the server has no assignment named %s for the node %q%s", what, missing, s.Node.GetId(), f.insteadOf(name))
+		if !s.IsGRPCNode && hostPortOrSocket.MatchString(name) {
+			err = hint.With(err, "if it is the target of a gRPC client, add --as grpc")
+		}
+		return nil, err
 	}
 	if isStream := s.Transport == xds.SotW || s.Transport == xds.Delta; isStream && !s.hasAnswered.Load() && t.Ignored == 0 && t.LastClose == nil {
 		return silences, hint.With(Unanswered("%s: %s (no answer for %s within %s)", what, s.silentNode(), missing, timeout), nodeHint)

@@ -38,7 +38,7 @@ func (s *Server) withTransport(onEvent handler, attempt func(handler) error) err
 			continue
 		}
 		if _, isRefused := errors.AsType[*xds.StreamError](err); !t.isFound {
-			t.announce(!isRefused && !t.afterClose)
+			t.announce(s.hasAnswered.Load() || !isRefused && !t.afterClose)
 		}
 		return err
 	}
@@ -105,7 +105,9 @@ func (t *transportSearch) handle(ev *xds.Event) error {
 	switch {
 	case t.isFound:
 	case ev.Kind == xds.Note && followsClose && t.server.FindsTransport:
-		t.held = ev
+		if !t.server.IsFirstAttempt {
+			t.held = ev
+		}
 		return nil
 	case ev.Kind == xds.Received:
 		t.announce(true)
