@@ -89,6 +89,7 @@ func (r *diffRun) loadSide(ctx context.Context, s diffSide, unsampled ...string)
 	}
 	if in := r.liveInputs[s.name]; in != nil {
 		side.Live = in.Ref
+		side.HasNoListeners = in.fetched != nil && !in.grpc && in.fetched.HasNoListeners()
 	}
 	side.Inventory, err = side.Workspace.Inventory(ctx, s.paths)
 	if err != nil && (r.reviews() || r.scope == scopeAll && !slices.ContainsFunc(side.Files, func(f *workspace.File) bool { return !f.Unevaluated() })) {

@@ -26,6 +26,8 @@ type Side struct {
 	// Whole is set for a directory or a revision. If both sides are whole, what one lacks was added or removed. Otherwise
 	// the input may just not include it.
 	Whole bool
+	// HasNoListeners is set for a control plane that has answered the request for listeners with none.
+	HasNoListeners bool
 
 	outside []string // the clusters that a translation lacks, but that may exist
 }

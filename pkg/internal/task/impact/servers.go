@@ -23,6 +23,9 @@ func (s Side) isFullDump() bool {
 	return len(s.Files) == 1 && slices.ContainsFunc(s.Files[0].Configs, func(c *eds.Config) bool { return source.IsInFullDump(c.Entry) })
 }
 
+// isServerOrCopy reports whether the listeners of a side come from a control plane. Those of files may reach Envoy another way.
+func (s Side) isServerOrCopy() bool { return s.Live.Scheme == source.XDS || s.isFullDump() }
+
 // isSameKind tells socket listeners, API listeners and route configurations apart.
 func (l *listener) isSameKind(other *listener) bool {
 	return (l.message == nil) == (other.message == nil) && (l.message.GetApiListener() == nil) == (other.message.GetApiListener() == nil)
@@ -47,9 +50,9 @@ func (c *comparison) comparedListeners(p proxyPair) (before, after []*listener, 
 	if !c.hasServedSide() {
 		return was, now, nil
 	}
-	keep := func(own, others []*listener) (kept []*listener) {
+	keep := func(own, others []*listener, areAllAbsent bool) (kept []*listener) {
 		for _, l := range own {
-			if l.isComparableWith(others) {
+			if l.isComparableWith(others) || areAllAbsent && l.message != nil && !l.isStatic() {
 				kept = append(kept, l)
 			} else if !c.AssignmentsOnly {
 				skipped = append(skipped, l.name)
@@ -57,7 +60,8 @@ func (c *comparison) comparedListeners(p proxyPair) (before, after []*listener, 
 		}
 		return kept
 	}
-	before, after = keep(was, now), keep(now, was)
+	before = keep(was, now, c.now.HasNoListeners && c.was.isServerOrCopy())
+	after = keep(now, was, c.was.HasNoListeners && c.now.isServerOrCopy())
 	return before, after, skipped
 }
 
