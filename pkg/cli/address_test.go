@@ -11,6 +11,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -29,20 +30,40 @@ func hostsIn(text string) []string {
 	return slices.Compact(slices.Sorted(slices.Values(regexp.MustCompile(`192\.0\.2\.\d+`).FindAllString(text, -1))))
 }
 
-// runWithin runs a command until it ends within the limit. It has several tries, because the machine may be busy.
-func runWithin(t *testing.T, limit time.Duration, args ...string) (stdout, stderr string, code int) {
-	t.Helper()
-	for range 10 {
-		start := time.Now()
-		stdout, stderr, code = runMain(t, args...)
-		if time.Since(start) <= limit {
-			return stdout, stderr, code
-		}
-	}
-	t.Errorf("%q never ended within %s", args, limit)
-	return stdout, stderr, code
+// awaitedOutput calls onMatch once the text that it has received matches a pattern.
+type awaitedOutput struct {
+	mu      sync.Mutex
+	text    strings.Builder
+	pattern *regexp.Regexp
+	onMatch func()
 }
 
+func (o *awaitedOutput) Write(p []byte) (int, error) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.text.Write(p)
+	if o.pattern.MatchString(o.text.String()) {
+		o.onMatch()
+	}
+	return len(p), nil
+}
+
+// expectEventually runs a command until its output matches, and then interrupts it.
+func expectEventually(t *testing.T, pattern string, args ...string) {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	out := &awaitedOutput{pattern: regexp.MustCompile("(?s)" + pattern), onMatch: cancel}
+	Main(ctx, Env{
+		Stdin: strings.NewReader(""), Stdout: out, Stderr: out, Getenv: func(string) string { return "" },
+		UserConfigDir: func() (string, error) { return "", errors.New("none") },
+	}, args)
+	if !out.pattern.MatchString(out.text.String()) {
+		t.Errorf("%q: want %q in:\n%s", args, pattern, out.text.String())
+	}
+}
+
+// The waits of a first attempt are tested with a fake clock in package source.
 func TestBareAddress(t *testing.T) {
 	t.Parallel()
 	// Each command shows the host: watch and validate do so because it is there twice.
@@ -69,9 +90,9 @@ func TestBareAddress(t *testing.T) {
 		for _, command := range []string{"fetch -o table", "watch -o json --max-updates=1", "validate", "simulate"} {
 			t.Run(name+"/"+command, func(t *testing.T) {
 				t.Parallel()
-				words := strings.Fields(command + " " + tt.flag)
+				words := strings.Fields(command + " --timeout=50s " + tt.flag)
 				same := fmt.Sprintf(tt.same, tt.address)
-				stdout, stderr, code := runWithin(t, 3*time.Second, append(words, tt.address)...)
+				stdout, stderr, code := runMain(t, append(words, tt.address)...)
 				if strings.Count(stderr, "note: found ") != 1 || !strings.Contains(stderr, "this is the same as "+same+"\n") {
 					t.Errorf("want one note with %q:\n%s", same, stderr)
 				}
@@ -119,7 +140,27 @@ func TestCredentialsAreNeverSentInPlaintextUnasked(t *testing.T) {
 			t.Errorf("%s: the token was not sent with --plaintext", name)
 		}
 	}
-	expectRun(t, exitFailure, "--plaintext", "fetch", base.atAddress(t, ordinaryADS), "--node-metadata=api_token=s3cret")
+}
+
+func TestSecretNodeMetadataIsNotSentInPlaintextUnasked(t *testing.T) {
+	t.Parallel()
+	seen := &traffic{}
+	address := shopResources(socketListener).atAddress(t, ordinaryADS, seen.ofStreams())
+	const node = `"node": {"id": "edsctl", "cluster": "shop", "metadata": {"api_token": "s3cret"}}`
+	bootstrap := saveIn(t, t.TempDir(), "envoy.json", `{`+node+`, "static_resources": {}}`)
+	for _, flag := range []string{"--node-metadata=api_token=s3cret", `--node-metadata=mesh={"api_token": "s3cret"}`, "--bootstrap=" + bootstrap} {
+		expectRun(t, exitFailure, "does not speak TLS.*--plaintext", "fetch", address, flag)
+	}
+	dump := saveIn(t, t.TempDir(), "dump.json", `{"configs": [
+		{"@type": "type.googleapis.com/envoy.admin.v3.BootstrapConfigDump", "bootstrap": {`+node+`}},
+		{"@type": "type.googleapis.com/envoy.admin.v3.ClustersConfigDump", "dynamic_active_clusters": [{"cluster": {
+			"@type": "type.googleapis.com/envoy.config.cluster.v3.Cluster", "name": "web", "type": "EDS", "eds_cluster_config": {"eds_config": {"ads": {}}}}}]},
+		{"@type": "type.googleapis.com/envoy.admin.v3.EndpointsConfigDump", "dynamic_endpoint_configs": [{"endpoint_config": {
+			"@type": "type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment", "cluster_name": "web"}}]}]}`)
+	expectRun(t, exitFailure, "has a credential.*--plaintext", "status", dump, "--against", "xds://"+address)
+	if seen.count("") > 0 {
+		t.Errorf("the server received %q", seen.lines)
+	}
 }
 
 func TestNoPlaintextToAnotherMachine(t *testing.T) {
@@ -163,7 +204,7 @@ func TestWhatCountsAsAnAddress(t *testing.T) {
 		}
 	}
 	expectRun(t, exitFailure, "speaks HTTP/1, not gRPC", "fetch", serveHandler(t, http.NotFound), "--transport=sotw")
-	expectRun(t, exitFailure, "/v3/discovery:clusters: HTTP status 404", "fetch", serveHandler(t, http.NotFound))
+	expectRun(t, exitFailure, "^note: found a server without TLS.*/v3/discovery:clusters: HTTP status 404.*HOST:PORT/NAME", "fetch", serveHandler(t, http.NotFound))
 	expectRun(t, exitFailure, "not a control plane hint: write admin://", "fetch", "xds://"+serveHandler(t, shopResources(socketListener).asAdmin(t)))
 	for _, other := range []string{"web.invalid:18000", "unix:" + filepath.Join(t.TempDir(), "xds.sock")} {
 		expectRun(t, exitFailure, "no such file or directory.*write xds://", "validate", other)
@@ -172,6 +213,62 @@ func TestWhatCountsAsAnAddress(t *testing.T) {
 	host, port, _ := net.SplitHostPort(address)
 	file := resourceSet(strings.NewReplacer("192.0.2.1", host, "8080", port).Replace(edsCluster("web", "192.0.2.1"))).asFiles(t)
 	expectRun(t, exitUsage, "is an endpoint of .web., so it was not contacted", "simulate", file, address)
+}
+
+func TestControlPlaneOfTheOtherInputIsContacted(t *testing.T) {
+	t.Parallel()
+	address := shopResources(socketListener).atAddress(t, ordinaryADS)
+	bootstrap := strings.TrimPrefix(bootstrapFor(t, address, ""), "--bootstrap=")
+	expectRun(t, 0, "found a control plane", "validate", bootstrap, address)
+	expectRun(t, exitUsage, "the proxy's control plane: write xds://", "why", bootstrap, address)
+}
+
+func TestOneNoteSaysWhatWasFound(t *testing.T) {
+	t.Parallel()
+	base := shopResources(socketListener)
+	inline := resourceSet(inlineCluster("web", "STATIC", "192.0.2.7"))
+	for arg, transport := range map[string]string{
+		base.atAddress(t, ordinaryADS, new(traffic).ofStreams("EndpointDiscovery")) + "/web": "sotw",
+		base.atAddress(t, streamPerType):                   "sotw",
+		serveHandler(t, inline.overREST(t, true)) + "/web": "rest",
+	} {
+		_, stderr, code := runMain(t, "fetch", arg, patientWait)
+		if code != 0 || strings.Count(stderr, "note: ") != 1 || !strings.Contains(stderr, "--transport "+transport) {
+			t.Errorf("exit code %d, want 0 and one note with the transport %s:\n%s", code, transport, stderr)
+		}
+	}
+}
+
+func TestRefusalsHaveHints(t *testing.T) {
+	t.Parallel()
+	sotwOnly := shopResources(socketListener).atAddress(t, ordinaryADS, new(traffic).ofStreams("/Delta"))
+	expectRun(t, exitFailure, "hint: try --transport sotw", "fetch", sotwOnly, "--transport=delta")
+	locked := serveHandler(t, func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusUnauthorized) })
+	expectRun(t, exitFailure, "401.*hint: .*--bearer-token-file", "fetch", locked)
+	raising, stop := serveStream(t, func(grpc.ServerStream) error { return status.Error(codes.Unknown, "KeyError: 'edsctl'") })
+	defer stop()
+	expectRun(t, exitFailure, "KeyError.*hint: .*--node-id", "fetch", raising)
+}
+
+func TestGateFailsIfAServerLosesAllListeners(t *testing.T) {
+	t.Parallel()
+	base := shopResources(socketListener)
+	before := serveHandler(t, base.overREST(t, true))
+	answer := base.overREST(t, true)
+	after := serveHandler(t, func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/v3/discovery:listeners" {
+			_, _ = io.WriteString(w, `{"version_info": "2", "resources": []}`) // the client reports a short reply
+			return
+		}
+		answer(w, r)
+	})
+	saved := saveIn(t, t.TempDir(), "saved.yaml", expectRun(t, 0, "", "fetch", before, "--with-listeners", patientWait))
+	for _, old := range []string{before, saved} {
+		expectRun(t, 1, "FAIL.*listener .* is removed", "diff", old, after, "--gate=harm", patientWait)
+	}
+	expectRun(t, 0, "PASS", "diff", after, after, "--gate=harm", patientWait)
+	withoutLDS := serveHandler(t, base.without("lds", "rds").overREST(t, true))
+	expectRun(t, 0, "not compared", "diff", saved, withoutLDS, "--gate=harm", patientWait)
 }
 
 func TestFirstAnswerIsUsed(t *testing.T) {
@@ -246,14 +343,17 @@ func TestUnknownName(t *testing.T) {
 	base := shopResources(socketListener)
 	for _, kind := range []serverKind{ordinaryADS, cacheInADSMode, onlyEDS} {
 		address := base.atAddress(t, kind)
-		stdout, stderr, code := runWithin(t, 3*time.Second, "fetch", address+"/wbe", "-o", "table")
+		stdout, stderr, code := runMain(t, "fetch", address+"/wbe", "-o", "table")
 		if code != exitUnanswered || stdout != "" || !strings.Contains(stderr, `no assignment named "wbe" for the node "edsctl"; it has "web"`) {
 			t.Errorf("exit code %d:\n%s%s", code, stdout, stderr)
 		}
 	}
 	address := base.atAddress(t, ordinaryADS)
-	expectRun(t, exitUnanswered, `but has "web"; waiting for it.*try: edsctl fetch 127.*within 6s`, "fetch", address+"/wbe", "--timeout=6s")
-	expectRun(t, 0, `warning: the server sends no assignment named "wbe" to this node, but has "web"`, "watch", address+"/wbe", "--for=5s")
+	expectEventually(t, `but has "web"; waiting for it`, "fetch", address+"/wbe", "--timeout=50s")
+	expectEventually(t, `warning: the server sends no assignment named "wbe" to this node, but has "web"`, "watch", address+"/wbe", patientWait)
+	expectRun(t, exitUnanswered, "add --as grpc", "fetch", address+"/shop:50051")
+	renamed := resourceSet(edsCluster("web", "192.0.2.1")).with("cds name: web", "cds name: shop").with("eds_cluster_config: {", "eds_cluster_config: {service_name: web, ")
+	expectRun(t, exitUnanswered, `the cluster of that name has the service_name "web"`, "fetch", renamed.atAddress(t, ordinaryADS)+"/shop", patientWait)
 	expectRun(t, exitUnanswered, `it has "web"`, "fetch", address+"/wbe", "--transport=delta", patientWait)
 	expectRun(t, exitFailure, `discovery:endpoints: HTTP status 404.*it has "web"`, "fetch", serveHandler(t, base.overREST(t, true))+"/wbe", patientWait)
 }
@@ -264,8 +364,9 @@ func TestSilenceNamesTheNodeFirst(t *testing.T) {
 	const silent = `accepted the stream, but sent nothing for the node "other"`
 	address := base.atAddress(t, ordinaryADS)
 	for _, arg := range []string{address, address + "/web"} {
-		expectRun(t, exitUnanswered, `note: no answer yet; likely cause: the server has nothing for node id "other".*`+silent, "fetch", arg, "--node-id=other", "--timeout=4s")
+		expectEventually(t, `note: no answer yet; likely cause: the server has nothing for node id "other"`, "fetch", arg, "--node-id=other", "--timeout=50s")
 	}
+	expectRun(t, exitUnanswered, "try: edsctl fetch 127.*"+silent, "fetch", address+"/web", "--node-id=other", "--plaintext", "--timeout=10s")
 	expectRun(t, exitFailure, silent+".*--node-id", "fetch", base.atAddress(t, onlyEDS), "--node-id=other")
 }
 
@@ -311,13 +412,14 @@ func TestWatchSaysThatItHasReconnected(t *testing.T) {
 		return errors.New("the client has left")
 	})
 	defer stop()
-	expectRun(t, 0, "disconnected: .*restarting.* connected: ", "watch", address, "--for=6s")
+	expectEventually(t, "disconnected: .*restarting.* connected: ", "watch", address)
 }
 
 func TestSavedClustersEqualTheirServer(t *testing.T) {
 	t.Parallel()
 	ownStreams := shopResources(socketListener).without("lds", "rds").with(edsOverADS, edsFrom("xds")+", connect_timeout: 2s")
-	for _, resources := range []resourceSet{ownStreams, resourceSet(inlineCluster("db", "STATIC", "192.0.2.7") + ", connect_timeout: 2s")} {
+	inline := inlineCluster("db", "STATIC", "192.0.2.7") + ", connect_timeout: 2s"
+	for _, resources := range []resourceSet{ownStreams, resourceSet(inline), ownStreams.plus(inline)} {
 		server := resources.asServer(t, streamPerType)
 		bootstrap := editBootstrap(t, bootstrapFor(t, server, ""), "{ads: {}}, lds_config: {ads: {}}, ads_config: {", "{api_config_source: {", "xds}}]}", "xds}}]}}")
 		saved := saveIn(t, t.TempDir(), "saved.yaml", expectRun(t, 0, "", "fetch", bootstrap, "--with-clusters"))
