@@ -81,7 +81,7 @@ exceeds --capacity, or more requests fail than --max-failed allows.`,
   edsctl simulate --failures zone --rps 9000 --capacity 800 envoy.yaml
   edsctl simulate --metadata-match version=v2 --hash-key user-7 envoy.yaml
   edsctl simulate --route example.com/api --request-header x-user=7 envoy.yaml
-  edsctl simulate admin://127.0.0.1:9901/backend
+  edsctl simulate 127.0.0.1:9901/backend
   edsctl simulate --client all --name backend envoy.yaml
   edsctl simulate --sweep zone=a -o html=report.html envoy.yaml
   edsctl simulate --fleet --failures zone envoy.yaml
