@@ -367,7 +367,7 @@ func TestLikelyGuesses(t *testing.T) {
 		"diff --ignore x":              "'--accept'",
 		"convert --to json":            "'--to-format' or '--to-shape'",
 		"serve --port 18000":           "'--listen HOST:PORT'",
-		"fetch --port 18000":           "'xds://HOST:PORT'",
+		"fetch --port 18000":           "'HOST:PORT'",
 		"simulate --down zone=a":       "'--fail SELECTOR'",
 		"simulate --unreachabel all":   "'--unreachable'",
 		"simulate --overprovision 100": "'--overprovisioning-factor'",
