@@ -12,6 +12,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	bootstrapv3 "github.com/envoyproxy/go-control-plane/envoy/config/bootstrap/v3"
+	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
+	"google.golang.org/protobuf/encoding/protojson"
+	"google.golang.org/protobuf/encoding/prototext"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
 // repository has the text of each file by its name.
@@ -103,8 +111,29 @@ func imperfections() []siteEdit {
 // storage says under which names, and in which wrapper, a repository keeps a site.
 type storage struct{ bootstrap, endpoints string }
 
-func (how storage) save(r repository, dir string, s drawnSite) {
-	text := strings.ReplaceAll(s.bootstrap, "endpoints.json", how.endpoints)
+// encode converts JSON to the format that a name calls for. Protobuf cannot hold an unknown field or a value of the wrong type.
+func encode(name, text string, m proto.Message) (string, error) {
+	marshal := proto.Marshal
+	switch filepath.Ext(name) {
+	case ".pb":
+	case ".pb_text", ".textproto":
+		marshal = prototext.MarshalOptions{Multiline: true, Resolver: envoyapi.Types}.Marshal
+	default:
+		return text, nil
+	}
+	if err := (protojson.UnmarshalOptions{Resolver: envoyapi.Types}).Unmarshal([]byte(text), m); err != nil {
+		return "", err
+	}
+	data, err := marshal(m)
+	return string(data), err
+}
+
+// save adds a site to a repository, unless the storage cannot hold it.
+func (how storage) save(r repository, dir string, s drawnSite) error {
+	text, err := encode(how.bootstrap, strings.ReplaceAll(s.bootstrap, "endpoints.json", how.endpoints), &bootstrapv3.Bootstrap{})
+	if err != nil {
+		return err
+	}
 	switch how.bootstrap {
 	case "config-map.yaml":
 		text = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: envoy}\ndata:\n  envoy.yaml: |\n    " + strings.ReplaceAll(text, "\n", "\n    ")
@@ -115,15 +144,26 @@ func (how storage) save(r repository, dir string, s drawnSite) {
 	}
 	r[dir+"/"+how.bootstrap] = text
 	if s.endpoints != "" {
-		r[dir+"/"+how.endpoints] = s.endpoints
+		r[dir+"/"+how.endpoints], err = encode(how.endpoints, s.endpoints, &discoveryv3.DiscoveryResponse{})
 	}
+	return err
 }
 
-func drawStorage(rng *rand.Rand) storage {
-	return storage{
-		drawOne(rng, "envoy.yaml", "envoy.yml", "envoy.json", "envoy.conf", "envoy.yaml.tmpl", "envoy.json.j2", "envoy.template.yaml",
-			"config-map.yaml", "secret.yaml", "start.sh"),
-		drawOne(rng, "eds.yaml", "eds.yml", "eds.json", "eds.jsonl", "eds.conf"),
+var (
+	bootstrapNames = []string{
+		"envoy.yaml", "envoy.yml", "envoy.json", "envoy.conf", "envoy.pb", "envoy.pb_text", "envoy.textproto",
+		"envoy.yaml.tmpl", "envoy.json.j2", "envoy.template.yaml", "config-map.yaml", "secret.yaml", "start.sh",
+	}
+	endpointsNames = []string{"eds.yaml", "eds.yml", "eds.json", "eds.jsonl", "eds.conf", "eds.pb", "eds.pb_text", "eds.textproto"}
+)
+
+// drawStorage draws one that can hold each version of a site.
+func drawStorage(rng *rand.Rand, versions ...drawnSite) storage {
+	for {
+		how := storage{drawOne(rng, bootstrapNames...), drawOne(rng, endpointsNames...)}
+		if !slices.ContainsFunc(versions, func(s drawnSite) bool { return how.save(repository{}, "", s) != nil }) {
+			return how
+		}
 	}
 }
 
@@ -176,14 +216,23 @@ func gateVerdict(t *testing.T, before, after repository, withGit bool) string {
 func TestGateAccountsForEveryChange(t *testing.T) {
 	_, noGit := exec.LookPath("git")
 	sound := drawnSite{siteBootstrap, siteEndpoints}
+	save := func(how storage, r repository, dir string, s drawnSite) {
+		if err := how.save(r, dir, s); err != nil {
+			t.Fatal(err)
+		}
+	}
+	drawn := map[string]bool{}
 	for seed := range uint64(120) {
 		rng := rand.New(rand.NewPCG(seed, 0))
-		harm, flaws, how := drawOne(rng, harmfulEdits()...), drawImperfections(rng), drawStorage(rng)
+		harm, flaws := drawOne(rng, harmfulEdits()...), drawImperfections(rng)
+		was, now := sound.with(flaws...), sound.with(harm).with(flaws...)
+		how := drawStorage(rng, was, now)
+		drawn[how.bootstrap], drawn[how.endpoints] = true, true
 		newDir := drawOne(rng, "prod", "prod", "sites/production")
 		withGit := noGit == nil && rng.IntN(4) == 0
 		before, after := repository{}, repository{}
-		how.save(before, "prod", sound.with(flaws...))
-		how.save(after, newDir, sound.with(harm).with(flaws...))
+		save(how, before, "prod", was)
+		save(how, after, newDir, now)
 		description := fmt.Sprintf("seed %d: %s in %v, now in %s, with %q, git %v", seed, harm.name, how, newDir, flaws, withGit)
 
 		alone := gateVerdict(t, before, after, withGit)
@@ -193,12 +242,18 @@ func TestGateAccountsForEveryChange(t *testing.T) {
 		}
 		others := repository{}
 		for _, dir := range []string{"dev", "prod-eu", "sites/test"}[:1+rng.IntN(3)] {
-			drawStorage(rng).save(others, dir, sound.with(drawImperfections(rng)...))
+			site := sound.with(drawImperfections(rng)...)
+			save(drawStorage(rng, site), others, dir, site)
 		}
 		maps.Copy(before, others)
 		maps.Copy(after, others)
 		if got := gateVerdict(t, before, after, withGit); got != alone {
 			t.Errorf("%s: %s, but %s beside %v", description, alone, got, slices.Sorted(maps.Keys(others)))
+		}
+	}
+	for _, name := range slices.Concat(bootstrapNames, endpointsNames) {
+		if !drawn[name] {
+			t.Errorf("no seed changes a site with %s", name)
 		}
 	}
 }
