@@ -6,6 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
 )
 
 // SkippedProgram is the SkipReason of a script or similar file that defines no Envoy configuration.
@@ -21,7 +22,7 @@ func isGenerator(name string) bool { return input.Match(generatorGlobs(), name) 
 // definesEnvoyKey matches a key that starts a line or a mapping and has a block for its value. A script that only queries a
 // config dump has the same words in other places.
 var definesEnvoyKey = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`(?m)(^[ \t-]*|['"{][ \t]*)\\?"?((static|dynamic)_resources|load_assignment|lb_endpoints|filter_chains|virtual_hosts)\\?"?(:| +=)[ \t]*([\[{]|\r?$|\\n)`)
+	return regexp.MustCompile(`(?m)(^[ \t-]*|['"{][ \t]*)\\?"?((static|dynamic)_resources|load_assignment|lb_endpoints|filter_chains|virtual_hosts)\\?"?((:| +=)[ \t]*([\[{]|\r?$|\\n)| +\{)`)
 })
 
 // DefinesEnvoy reports whether a text in any language has a block of Envoy's configuration.
@@ -32,6 +33,7 @@ func (w *Workspace) parseGenerator(name string, data []byte) *File {
 	f := &File{File: &eds.File{Name: name}, Data: data, Profile: w.config.ProfileFor(name), original: data}
 	if DefinesEnvoy(data) {
 		f.template = &template{isSource: true, isGenerator: true, unevaluated: true}
+		f.template.variables = w.unsetVariables(placeholder.FindInTemplate(data))
 	} else {
 		f.Skipped, f.SkipReason = true, SkippedProgram
 	}

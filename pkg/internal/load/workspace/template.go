@@ -25,6 +25,7 @@ type template struct {
 	isGenerator bool // a program that writes the configuration; see generatorGlobs
 	unevaluated bool
 	marks       []placeholder.Mark // those that remain in File.Data
+	variables   []string           // see File.Variables
 	chart       string             // the directory of its Helm chart
 	rendered    string             // the name of its output, if that differs
 	hasOutput   bool               // that file is among the inputs, and is read instead
@@ -36,13 +37,8 @@ type template struct {
 // missing or have placeholders for values.
 func (f *File) Unevaluated() bool { return f.template != nil && f.template.unevaluated }
 
-// Variables returns the names in the placeholders of a template that were not filled in.
-func (f *File) Variables() (names []string) {
-	for _, m := range cmp.Or(f.template, &template{}).marks {
-		names = append(names, m.Name)
-	}
-	return names
-}
+// Variables returns the names that a template may read and that were given no value, even if they have a default.
+func (f *File) Variables() []string { return cmp.Or(f.template, &template{}).variables }
 
 var (
 	envoyKey = sync.OnceValue(func() *regexp.Regexp {
@@ -81,7 +77,7 @@ func (w *Workspace) parseText(name string, text []byte, named bool) *File {
 	if len(marks) == 0 || notice == nil && !MentionsEnvoy(text) {
 		return f
 	}
-	t := &template{unevaluated: true, marks: marks, chart: w.chartOf(name)}
+	t := &template{unevaluated: true, marks: marks, variables: w.unsetVariables(marks), chart: w.chartOf(name)}
 	hasBraces := slices.ContainsFunc(marks, func(m placeholder.Mark) bool { return strings.HasPrefix(m.Text, "{") })
 	switch {
 	case notice == nil, // too little of it parses to be sure that it is Envoy's, so it must not fail a run
@@ -100,6 +96,7 @@ func (w *Workspace) parseSource(name string, text []byte, named bool, t *templat
 	filled := w.substitute(name, text, true)
 	f := w.parseRendered(name, filled.Text, named, t)
 	t.isSource, t.marks, t.chart = true, placeholder.FindInTemplate(filled.Text), w.chartOf(name)
+	t.variables = w.unsetVariables(placeholder.FindInTemplate(text))
 	isEmpty := len(f.Resources)+len(f.Configs) == 0
 	if t.rendered == "" && templateProblem(f.File) == nil && !isEmpty {
 		t.marks = nil // the rest are outside the Envoy configuration

@@ -129,6 +129,18 @@ func (w *Workspace) checkRest(f *File, names []string) (*eds.File, validate.Repo
 	return sampled.File, report
 }
 
+// NewSyntaxError returns the syntax error that a template has whatever its values are, unless its old version, a file of another
+// workspace, has one too or needs a renderer. Both are Unevaluated.
+func (w *Workspace) NewSyntaxError(f *File, before *Workspace, old *File) (finding diag.Finding, found bool) {
+	sampled, report := w.checkRest(f, nil)
+	i := slices.IndexFunc(report.Findings, func(f diag.Finding) bool { return f.Rule == "syntax" })
+	if i < 0 || !unparsed(sampled) {
+		return finding, false
+	}
+	sampled, _ = before.checkRest(old, nil)
+	return report.Findings[i], sampled != nil && !unparsed(sampled)
+}
+
 // dropSampleEffects removes the findings and verdicts that other values could change, and puts the placeholders back in names.
 func dropSampleEffects(report *validate.Report, file string, filled *placeholder.Filled, samples []placeholder.Replacement) {
 	var pairs []string

@@ -44,6 +44,19 @@ func (w *Workspace) substitute(name string, text []byte, isSource bool) *placeho
 	return filled
 }
 
+// unsetVariables returns the variables of some marks that Config.Variables lacks.
+func (w *Workspace) unsetVariables(marks []placeholder.Mark) (names []string) {
+	for _, m := range marks {
+		for _, name := range m.Variables() {
+			if _, isSet := w.config.Variables[name]; !isSet {
+				names = append(names, name)
+			}
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
 // varFlags returns a --var for each variable of some marks.
 func varFlags(marks []placeholder.Mark) string {
 	var flags []string

@@ -4,6 +4,7 @@ package placeholder
 
 import (
 	"bytes"
+	"cmp"
 	"regexp"
 	"strings"
 	"sync"
@@ -40,6 +41,25 @@ func (m Mark) IsAddress() bool { return m.Key == "address" }
 // IsImport reports whether the mark is a load statement of ytt, which adds nothing to the output.
 func (m Mark) IsImport() bool { return strings.HasPrefix(m.Text, "#@ load(") }
 
+// Variables returns the names that a mark may read from an environment or a file of variables. It leaves out Helm's values, and
+// the plain words after a dot or a pipe, which are fields and filters.
+func (m Mark) Variables() (names []string) {
+	if strings.Contains(m.Text, ".Values") {
+		return nil
+	}
+	for _, word := range identifier().FindAllStringSubmatch(cmp.Or(m.Name, m.Text), -1) {
+		if word[1] == "" || !IsPlainWord(word[2]) {
+			names = append(names, word[2])
+		}
+	}
+	return names
+}
+
+// IsPlainWord reports whether a name is one such as "port", which many files use for something else than a variable.
+func IsPlainWord(name string) bool {
+	return !strings.Contains(name, "_") && name != strings.ToUpper(name)
+}
+
 type syntax struct {
 	engine  string
 	pattern *regexp.Regexp // its first group is the expression
@@ -69,6 +89,7 @@ var (
 	unfinished = compile(`^(\{\{-|\{\{ |\{%|\{#|<%)`)
 	control    = compile(`^([#/^>!]|\$\w+ *:?=|(if|else|elif|end\w*|range|for|with|define|block|set)\b)|\b(n?indent|toYaml|to_(nice_)?yaml|yamlencode)\b`)
 	variable   = compile(`^(?:data\.values\.|\.)?([A-Za-z_][\w.]*)$`)
+	identifier = compile(`([.|] *)?\b([A-Za-z_]\w*)`)
 	expansion  = compile(`^(\w+)(:?[-=?])(.*)$`)
 	keyBefore  = compile(`(["']?)([\w@.-]+)["']?(?::[ \t]+|["']:)([^,{]*)$`)
 	keyAfter   = compile(`^[\w.-]*["']?:(\s|$)`)

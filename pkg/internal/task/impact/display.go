@@ -78,7 +78,7 @@ func (r *Result) displayed(reason Reason, i int) Reason {
 	d.wholeEdit = d.Text != "" && r.addsOrRemoves
 	d.Text = strings.ReplaceAll(d.Template, theSubject, d.About)
 	switch reason.Kind {
-	case reasonUnrendered, reasonUnparsed, reasonBaseUnrendered, reasonUncompared:
+	case reasonUnrendered, reasonUnparsed, reasonBaseUnrendered, reasonUncompared, templateFile:
 		d.Unjudged = true
 	case reasonKept:
 		d.Advice = "mark it DRAINING in this change and remove it in the next, or set ignore_health_on_host_removal"

@@ -51,7 +51,7 @@ func (c *comparison) compareFiles() error {
 		return err
 	}
 	others = c.reviewValues(others)
-	c.accountForUnread(c.unreadFiles(others, changed, compared))
+	c.accountForUnread(c.reviewVariables(c.unreadFiles(others, changed)), compared)
 	c.countFiles(changed, compared)
 	if err := c.compareMounts(); err != nil {
 		return err
@@ -61,6 +61,7 @@ func (c *comparison) compareFiles() error {
 		if p.New != nil && (isConfiguration(p.New) || isEditedTemplate(p)) {
 			c.checkNewVersion(p)
 		}
+		c.checkTemplateSyntax(p)
 		c.reviewUnparsed(p)
 	}
 	c.reviewWarnings(c.files.roots)

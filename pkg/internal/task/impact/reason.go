@@ -32,7 +32,8 @@ const (
 	reasonPort = "port_value"
 	// FAIL: more requests meet a circuit breaker of 0. Advisory REVIEW if the input shows no requests to the cluster.
 	reasonBreaker = "circuit-breaker-zero"
-	// REVIEW: a template that needs a renderer changed, or a change touches or depends on a placeholder.
+	// REVIEW: a template that needs a renderer changed, or a change touches or depends on a placeholder. Advisory
+	// REVIEW if another file changes one of its variables.
 	templateFile = "template"
 	// REVIEW: an Istio, Gateway API or Ingress object, a Service or a workload changed, and no translation shows the effect.
 	meshFile = "mesh-object"

@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
 )
 
@@ -35,14 +36,17 @@ type slot struct {
 	reach reach
 }
 
+func (s slot) isWeight() bool { return strings.HasSuffix(strings.ToLower(s.Key), "weight") }
+
 // reach says which computed effects a value has a part in.
 type reach int
 
 const (
-	reachesNothing  reach = iota // such as an address, a timeout or a header
-	reachesElement               // it divides the requests of its route or cluster
-	reachesSiblings              // it decides which requests its element takes from the others in the list
-	reachesClusters              // it is the name of a cluster, which may be any
+	reachesNothing   reach = iota // such as an address, a timeout or a header
+	reachesElement                // it divides the requests of its route or cluster
+	reachesSiblings               // it decides which requests its element takes from the others in the list
+	reachesClusters               // it is the name of a cluster, which may be any
+	reachesListeners              // it is the port of a listener, which no other may have
 	reachesAll
 )
 
@@ -109,6 +113,8 @@ func (t *template) visit(n document.Node, sampled *workspace.Sampled, around slo
 			inner, field := around, strings.ToLower(strings.ReplaceAll(name.Text(), "_", ""))
 			switch {
 			case inner.reach != reachesNothing:
+			case field == "address" && isListener(n):
+				inner.reach = reachesListeners
 			case key == "node" && field == "locality":
 				inner.reach = reachesAll
 			case key != "node": // its cluster and metadata are only labels
@@ -117,6 +123,12 @@ func (t *template) visit(n document.Node, sampled *workspace.Sampled, around slo
 			t.visit(name.Next(), sampled, inner, field)
 		}
 	}
+}
+
+func isListener(n document.Node) bool {
+	return slices.ContainsFunc([]string{"filter_chains", "default_filter_chain", "listener_filters"}, func(key string) bool {
+		return envoyjson.Child(n, key).IsValid()
+	})
 }
 
 func hasLine(s diag.Span, line int) bool {
@@ -135,13 +147,13 @@ func (t *template) elementAt(line int) (element, bool) {
 }
 
 // dependencies returns the placeholders whose samples a result rests on.
-func (t *template) dependencies(r *Result) (texts []string) {
+func (t *template) dependencies(r *Result) (slots []slot) {
 	for _, s := range t.slots {
 		if slices.ContainsFunc(r.Changes, func(c diff.Change) bool { return t.dependsOn(r, &c, s) }) {
-			texts = append(texts, s.Text)
+			slots = append(slots, s)
 		}
 	}
-	return texts
+	return slots
 }
 
 func (t *template) dependsOn(r *Result, c *diff.Change, s slot) bool {
@@ -151,9 +163,9 @@ func (t *template) dependsOn(r *Result, c *diff.Change, s slot) bool {
 	switch {
 	case c.Kind == kindFile:
 		return false
-	case s.reach == reachesClusters && s.Key != "weight" && removesCluster && !t.isOld:
+	case s.reach == reachesClusters && !s.isWeight() && removesCluster && !t.isOld:
 		return true
-	case c.File == t.name && s.IsDistinct() && replacesSample(c, s.Value):
+	case c.File == t.name && s.IsDistinct() && replacesSample(r, c, s.Value):
 		return true
 	case !isHere || c.Effect != diff.Computed || c.Kind == kindListenerRemoved && s.reach != reachesSiblings:
 		return false
@@ -162,6 +174,8 @@ func (t *template) dependsOn(r *Result, c *diff.Change, s slot) bool {
 	switch s.reach {
 	case reachesElement, reachesClusters:
 		return in == s.in
+	case reachesListeners:
+		return c.Kind == kindListenerAdded && c.Field == "" && !s.IsAddress()
 	case reachesSiblings:
 		onlyDestination := c.Kind == diff.Route && r.settings[c.Field].Splits()
 		return in.list == s.in.list && !onlyDestination
@@ -170,9 +184,11 @@ func (t *template) dependsOn(r *Result, c *diff.Change, s slot) bool {
 }
 
 // replacesSample reports whether a change puts a value in the place of a sample, or the reverse.
-func replacesSample(c *diff.Change, sample string) bool {
+// A host that is only removed is gone whatever its address was.
+func replacesSample(r *Result, c *diff.Change, sample string) bool {
 	if c.Kind == diff.Added || c.Kind == diff.Removed {
-		return strings.Contains(c.Address, sample)
+		addsHost := slices.ContainsFunc(r.Changes, func(other diff.Change) bool { return other.Kind == diff.Added })
+		return addsHost && strings.Contains(c.Address, sample)
 	}
 	return c.Old != "" && c.New != "" && strings.Contains(c.Old, sample) != strings.Contains(c.New, sample)
 }

@@ -6,8 +6,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
@@ -99,12 +101,17 @@ func (c *comparison) reviewPlaceholders() {
 
 func (c *comparison) reviewTemplate(was, now *template) {
 	involved := touchedPlaceholders(was, now)
+	listsChanges := true
 	for _, r := range c.report.Results {
-		texts := slices.Concat(was.dependencies(r), now.dependencies(r))
-		if len(texts) > 0 {
-			r.doubt = cmp.Or(r.doubt, "this is harmless with the real value of "+texts[0])
+		slots := slices.Concat(was.dependencies(r), now.dependencies(r))
+		for _, s := range slots {
+			r.doubt = cmp.Or(r.doubt, "this is harmless with the real value of "+s.Text)
+			involved = append(involved, s.Text)
 		}
-		involved = append(involved, texts...)
+		if slices.ContainsFunc(slots, slot.isWeight) && r.onlyMovesTraffic() {
+			r.dropShares()
+			listsChanges = false
+		}
 	}
 	if len(involved) == 0 {
 		return
@@ -120,9 +127,36 @@ func (c *comparison) reviewTemplate(was, now *template) {
 		change.Text = "removed, with the placeholders " + placeholders
 	case !bytes.Equal(was.source, now.source):
 		change.Line = firstDifferentLine(was.source, now.source)
-		change.Summary = summarizeFile(change.Text, was.source, now.source, true)
+		change.Summary = summarizeFile(change.Text, was.source, now.source, listsChanges)
 	}
 	c.add(newResult(change.File, was.name, now.name, change))
+}
+
+// onlyMovesTraffic reports whether each client accepts the new version, and no more requests fail.
+func (r *Result) onlyMovesTraffic() bool {
+	return !slices.ContainsFunc(r.Traffic, func(t diff.Traffic) bool {
+		return !accepted(&t) || hostload.CompareFailures(t.Before, t.After).Rise()
+	})
+}
+
+// dropShares removes the figures that were computed from a sample weight, which a reviewer would take for real ones.
+func (r *Result) dropShares() {
+	r.Traffic, r.settled, r.busyLoad = []diff.Traffic{}, nil, nil
+	r.reasons = slices.DeleteFunc(r.reasons, func(reason Reason) bool { return reason.Kind == reasonLoad })
+	r.Changes = slices.DeleteFunc(r.Changes, func(c diff.Change) bool { return c.Kind == diff.Route && r.settings[c.Field].Splits() })
+}
+
+// checkTemplateSyntax fails the gate for a template that parsed with samples, and no longer does.
+func (c *comparison) checkTemplateSyntax(p filePair) {
+	isText := p.Old != nil && p.New != nil && p.Old.Unevaluated() && p.New.Unevaluated()
+	if !isText || sameText(p.Old, p.New) || !slices.Contains(c.clients(), diag.Envoy) {
+		return
+	}
+	if f, found := c.now.Workspace.NewSyntaxError(p.New, c.was.Workspace, p.Old); found {
+		r := newResult(p.New.Name, "", p.New.Name)
+		c.addRejection(r, p, diag.Envoy, &withoutSecrets(p.New, []diag.Finding{f})[0], Fail)
+		c.add(r)
+	}
 }
 
 // touchedPlaceholders returns the placeholders that were added, removed or reordered, or whose variables the file itself

@@ -58,6 +58,8 @@ static_resources:
 func TestTemplateIsComparedUnlessAPlaceholderMatters(t *testing.T) {
 	t.Parallel()
 	const host = "        - endpoint: {address: {socket_address: {address: 192.0.2.2, port_value: 80}}}\n"
+	const namedHost = `        - endpoint: {address: {socket_address: {address: "${WEB_HOST}", port_value: 80}}}` + "\n"
+	const listener = "  - {name: back, address: {socket_address: {address: 0.0.0.0, port_value: 8080}}, filter_chains: [{filters: []}]}\n"
 	for _, tt := range []struct {
 		name, old, new string
 		want           Level
@@ -74,6 +76,8 @@ func TestTemplateIsComparedUnlessAPlaceholderMatters(t *testing.T) {
 		{"weight beside a weight", "weight: 90", "weight: 9000000", Review, "${CANARY}"},
 		{"host beside a weight", "192.0.2.12, port_value: 80}}}", "192.0.2.12, port_value: 80}}}\n          load_balancing_weight: 2", Review, "${WEIGHT}"},
 		{"match beside a prefix", "prefix: /old", "prefix: /older", Review, "${PREFIX}"},
+		{"listener beside a port", "  clusters:\n  - name: web\n", listener + "  clusters:\n  - name: web\n", Review, "${PORT}"},
+		{"all hosts removed", namedHost + host, "", Fail, "${WEB_HOST}"},
 		{"domain beside a domain", "[docs.example]", "[docs.example, shop.example]", Review, "${DOMAIN}"},
 	} {
 		before := files{"envoy.yaml.tmpl": shopTemplate}
@@ -82,5 +86,38 @@ func TestTemplateIsComparedUnlessAPlaceholderMatters(t *testing.T) {
 		if v.Level != tt.want || (i >= 0) != (tt.placeholder != "") || i >= 0 && !strings.Contains(v.Reasons[i].Change.Text, tt.placeholder) {
 			t.Errorf("%s: got %s, want %s for %q: %+v", tt.name, v.Level, tt.want, tt.placeholder, v.Reasons)
 		}
+	}
+}
+
+func TestSampleWeightGivesNoShares(t *testing.T) {
+	t.Parallel()
+	before := files{"envoy.yaml.tmpl": shopTemplate}
+	checkVerdicts(t, []verdictCase{
+		{"route", before, before.edited("weight: 90", "weight: 0"), "review! template"},
+		{"host", before, before.edited("192.0.2.12, port_value: 80}}}", "192.0.2.12, port_value: 80}}}\n          load_balancing_weight: 2"), "review! template"},
+	})
+}
+
+func TestChangedVariableOfATemplateNeedsReview(t *testing.T) {
+	t.Parallel()
+	const jinja = "static_resources:\n  clusters:\n  {% for name in backends %}\n  - {name: {{ name }}, connect_timeout: {{ pay_timeout | default(1) }}s}\n  {% endfor %}\n"
+	const withDefault = "static_resources: {clusters: [{name: web, connect_timeout: '${TIMEOUT:-1}s'}]}\n"
+	const review = "review template"
+	for _, tt := range []struct{ name, template, file, text, want string }{
+		{"env file", shopTemplate, ".env", "WEB_HOST=old\n", review},
+		{"another variable", shopTemplate, ".env", "WEB_HOST=web\nDB_WEB_HOST=old\n", "pass"},
+		{"comment", shopTemplate, ".env", "WEB_HOST=web\n# WEB_HOST=old\n", "pass"},
+		{"variable with a default", withDefault, ".env", "TIMEOUT=old\n", review},
+		{"Compose", shopTemplate, "compose.yaml", "services:\n  envoy:\n    environment:\n    - WEB_HOST=old\n", review},
+		{"the next item", shopTemplate, "compose.yaml", "services:\n  envoy:\n    environment:\n    - WEB_HOST=web\n    - LOG=old\n", "pass"},
+		{"example", shopTemplate, "compose.example.yaml", "WEB_HOST: old\n", "pass"},
+		{"Pod", shopTemplate, "pod.yaml", "apiVersion: v1\nkind: Pod\nmetadata: {name: envoy}\nspec:\n  containers:\n  - name: envoy\n    env:\n    - name: PORT\n      value: old\n", review},
+		{"Ansible value", jinja, "defaults/main.yml", "pay_timeout: old\n", review},
+		{"Ansible list", jinja, "defaults/main.yml", "backends:\n- web\n- old\n", review},
+		{"plain word inside another file", jinja, "ci.yml", "jobs:\n  test:\n    name: old\n", "pass"},
+	} {
+		before := files{"envoy.yaml.tmpl": tt.template, tt.file: tt.text}
+		after := files{"envoy.yaml.tmpl": tt.template, tt.file: strings.Replace(tt.text, "old", "new", 1)}
+		checkVerdict(t, tt.name, compareFiles(t, before, after), tt.want)
 	}
 }

@@ -3,6 +3,7 @@ package impact
 import (
 	"bytes"
 	"context"
+	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -32,7 +33,7 @@ type unreadFile struct {
 }
 
 // unreadFiles returns those that could be configuration. With a checkout, others are the changed files that nothing has read.
-func (c *comparison) unreadFiles(others []string, changed []filePair, compared map[string]bool) (files []unreadFile) {
+func (c *comparison) unreadFiles(others []string, changed []filePair) (files []unreadFile) {
 	read := func(s *side, name string) []byte {
 		data, _ := s.Tree.ReadFile(context.Background(), name, input.DefaultMaxBytes) // it may exist on one side only
 		return data
@@ -54,9 +55,16 @@ func (c *comparison) unreadFiles(others []string, changed []filePair, compared m
 			files = append(files, unreadFile{p.New.Name, read(c.was, p.Old.Name), read(c.now, p.New.Name)})
 		}
 	}
-	files = slices.DeleteFunc(files, func(f unreadFile) bool {
-		return compared[workspace.AbsPath(f.name)] || neverConfiguration.MatchString(filepath.Base(f.name))
-	})
+	for _, p := range c.files.roots { // the search of a directory skips hidden files
+		if c.Checkout != nil || !c.whole() || p.Old == nil || p.New == nil || len(p.New.Variables()) == 0 {
+			continue
+		}
+		oldName, name := path.Join(path.Dir(p.Old.Name), ".env"), path.Join(path.Dir(p.New.Name), ".env")
+		if !slices.ContainsFunc(files, func(f unreadFile) bool { return f.name == name }) {
+			files = append(files, unreadFile{name, read(c.was, oldName), read(c.now, name)})
+		}
+	}
+	files = slices.DeleteFunc(files, func(f unreadFile) bool { return neverConfiguration.MatchString(filepath.Base(f.name)) })
 	for i, f := range files {
 		if c.Checkout != nil {
 			files[i].before, files[i].after = read(c.was, f.name), read(c.now, f.name)
@@ -67,9 +75,12 @@ func (c *comparison) unreadFiles(others []string, changed []filePair, compared m
 
 // accountForUnread asks for a review of the files that have Envoy configuration in a form that edsctl does not read. A note
 // counts the others, and the short report names only those whose change bears on Envoy.
-func (c *comparison) accountForUnread(files []unreadFile) {
+func (c *comparison) accountForUnread(files []unreadFile, compared map[string]bool) {
 	var names, related []string
 	for _, f := range files {
+		if compared[workspace.AbsPath(f.name)] {
+			continue
+		}
 		if c.holdsConfiguration(f) {
 			at := diff.Change{File: f.name, Line: firstDifferentLine(f.before, f.after), InOld: f.after == nil}
 			c.reviewUncompared(f.name, at, "the Envoy configuration in it")
@@ -103,8 +114,7 @@ func (c *comparison) holdsConfiguration(f unreadFile) bool {
 // startsEnvoy matches a line that chooses Envoy's image or its arguments.
 var startsEnvoy = regexp.MustCompile(`envoyproxy/|\benvoy(:v?\d|["', ]+--?\w)|--(config-(path|yaml)|service-(cluster|node|zone))\b`)
 
-// bearsOnEnvoy reports whether the configuration names a file, or its changed lines start Envoy, name one of its files or set
-// a variable of a template.
+// bearsOnEnvoy reports whether the configuration names a file, or its changed lines start Envoy or name one of its files.
 func (c *comparison) bearsOnEnvoy(f unreadFile) bool {
 	lines := changedLines(f.before, f.after)
 	mentions := func(text []byte, word string) bool { return word != "" && bytes.Contains(text, []byte(word)) }
@@ -112,8 +122,7 @@ func (c *comparison) bearsOnEnvoy(f unreadFile) bool {
 		if !isConfiguration(config) && !config.Unevaluated() {
 			return false
 		}
-		return mentions(config.Data, filepath.Base(f.name)) || mentions(lines, filepath.Base(config.Name)) ||
-			slices.ContainsFunc(config.Variables(), func(name string) bool { return mentions(lines, name) })
+		return mentions(config.Data, filepath.Base(f.name)) || mentions(lines, filepath.Base(config.Name))
 	})
 }
 
