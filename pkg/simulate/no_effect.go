@@ -23,7 +23,11 @@ func (s *run) noteIneffective(loaded *eds.Resource) {
 	if s.client == diag.GRPC {
 		config = eds.GRPCPolicy(cmp.Or(s.arrival.aggregate, s.cluster()))
 	}
-	s.noteIgnoredWeights()
+	if s.o.Check == nil && s.o.Judge != nil || s.o.AssumeAccepted {
+		s.noteIgnoredWeights()
+	} else {
+		s.probeWeights()
+	}
 	s.noteOverprovisioning(loaded)
 	if s.lacksHashPolicy() {
 		const text = "no route to this cluster has a hash_policy, so each request gets a random hash and no key is tied to an endpoint"
@@ -90,11 +94,16 @@ func (s *run) noteOverprovisioning(loaded *eds.Resource) {
 	}
 	o := *s.o
 	o.OverprovisioningFactor = new(uint32(documentedFactor))
-	o.AssumeAccepted, o.Requests, o.tables = true, 0, nil
-	documented, err := (&run{o: &o, client: s.client, arrival: s.arrival}).simulate(loaded)
+	documented, err := s.rerun(loaded, o)
 	if err == nil && !documented.SameShares(s.result) {
 		s.result.note("overprovisioning-kept", "Envoy ignores disable_overprovisioning, which would change these shares; set overprovisioning_factor: 100 instead")
 	}
+}
+
+// rerun simulates a variant of the input for its shares alone.
+func (s *run) rerun(r *eds.Resource, o Options) (*Result, error) {
+	o.AssumeAccepted, o.Requests, o.tables = true, 0, nil
+	return (&run{o: &o, client: s.client, arrival: s.arrival}).simulate(r)
 }
 
 // lacksHashPolicy reports whether the policy picks by a hash that no route supplies.
