@@ -22,6 +22,8 @@ type Note struct {
 	Size float64
 	// Source is the file from which the result took settings, if the note is there to name it.
 	Source string
+	// Rule is the rule whose finding says the same, if there is one. A report that has the finding omits the note.
+	Rule string
 
 	format string // of Text; tells apart the statements that share a code
 }

@@ -19,7 +19,8 @@ type answer struct {
 	*simulate.Result
 	before  *simulate.Result // may be nil
 	alias   string           // the name of the cluster, if several use assignments of one name
-	refusal *objection       // nil if the client accepts the configuration
+	context scenario.ResultContext
+	refusal *objection // nil if the client accepts the configuration
 	// consequence describes the shares, and is empty without them. It is notable unless it only says where the requests go.
 	consequence problem
 	notable     bool
@@ -47,12 +48,15 @@ func (s *Simulation) answers(o Options) []*answer {
 }
 
 func newAnswer(r, before *simulate.Result, context scenario.ResultContext, o Options) *answer {
-	a := &answer{Result: r, before: before, refusal: refusalOf(r, context, o)}
+	a := &answer{Result: r, before: before, context: context, refusal: refusalOf(r, context, o)}
 	if substitute := context.Substitute; substitute != nil && hasShares(substitute.Result) {
 		a.Result, a.before = substitute.Result, substitute.Before
 	}
+	if a.mayNeedNoHosts() {
+		a.Result, a.before = asUntraced(a.Result), asUntraced(a.before)
+	}
 	if hasShares(a.Result) {
-		a.describe(context)
+		a.describe()
 	}
 	typed := a.TypedNotes()
 	for i, n := range a.AdvisedNotes() {
@@ -64,6 +68,19 @@ func newAnswer(r, before *simulate.Result, context scenario.ResultContext, o Opt
 		a.notes = append(a.notes, a.refusal.notes...)
 	}
 	return a
+}
+
+// mayNeedNoHosts reports whether the input does not show what becomes of the requests to a cluster without hosts.
+func (a *answer) mayNeedNoHosts() bool { return a.context.MayNeedNoHosts && a.refusal == nil }
+
+// asUntraced returns a copy of a result, which may be nil, that does not claim to lose the requests without an endpoint.
+func asUntraced(r *simulate.Result) *simulate.Result {
+	if r == nil {
+		return nil
+	}
+	out := *r
+	out.Untraced, out.Unavailable, out.Outcome = r.Unavailable, 0, nil
+	return &out
 }
 
 func hasShares(r *simulate.Result) bool { return r.Accepted() || len(r.Endpoints)+len(r.Clusters) > 0 }
@@ -90,12 +107,13 @@ var caveats = map[string]problem{
 	"static-cluster-wins":      {0, "ignored by Envoy", "Envoy ignores this cluster; if it did not,"},
 	"leds":                     {0, "endpoints are missing", "the input lacks the endpoints from LEDS; without them,"},
 	"locality-weights-unknown": {0, "locality weights are missing", "the input lacks the locality weights; without them,"},
+	"fails-none":               {0, "no host fails", "the percentage rounds to no host; without that failure,"},
 	"dns-order":                {0, "not predictable", "the shares depend on the order of DNS responses; in one order,"},
 }
 
 // deniesFailover reports whether a note says that the client would not notice the failure of a what-if.
 func (a *answer) deniesFailover(n diag.Note) bool {
-	return scenario.DeniesFailover(n) && len(a.Failures) == 0
+	return a.context.DeniesFailover(n) && len(a.Failures) == 0
 }
 
 // statesElsewhere reports whether the headline or its reasons already say what a note says.
@@ -110,10 +128,15 @@ func (a *answer) statesElsewhere(n diag.Note) bool {
 	return hasShares(a.Result) && (isCaveat || a.deniesFailover(n))
 }
 
+const unlessHostless = "unless the type is ORIGINAL_DST or aggregate"
+
 // describe sets the consequence and its reasons.
-func (a *answer) describe(context scenario.ResultContext) {
+func (a *answer) describe() {
 	r := a.Result
 	a.consequence = worstFailure(r).and(a.present())
+	if a.mayNeedNoHosts() {
+		a.consequence = problem{status: "no hosts listed", details: "no hosts are listed, so requests fail " + unlessHostless}
+	}
 	a.notable = a.consequence.details != ""
 	if !a.notable {
 		a.consequence.details = destinations(r)
@@ -122,8 +145,8 @@ func (a *answer) describe(context scenario.ResultContext) {
 	if reason := lossReason(r); reason != "" {
 		a.reasons = append(a.reasons, reason)
 	}
-	a.addCaveats(context)
-	for _, violation := range context.Violations {
+	a.addCaveats()
+	for _, violation := range a.context.Violations {
 		a.consequence = a.consequence.and(problem{violates + a.consequence.severity/refused, cmp.Or(violation, a.consequence.status), violation})
 	}
 	if summary := busyshare.Summary(r); summary != "" {
@@ -166,7 +189,11 @@ func (a *answer) comparedWithBefore(details string) string {
 	if moved == "" && a.LocalityWeighted != nil {
 		return labelled("as before,", details)
 	}
-	return joinNonEmpty("; ", cmp.Or(moved, "no "+unitOf(a.Result)+" move"), labelled("as before,", details))
+	moved = cmp.Or(moved, "no "+unitOf(a.Result)+" move")
+	if a.before.LocalityWeighted != nil && a.LocalityWeighted == nil { // otherwise localityMode says so
+		moved += ", unless the cluster is locality-weighted"
+	}
+	return joinNonEmpty("; ", moved, labelled("as before,", details))
 }
 
 // localityMode says that the missing cluster decides the split, and names a loss that only locality weights cause.
@@ -179,12 +206,12 @@ func (a *answer) localityMode() problem {
 	return p
 }
 
-func (a *answer) addCaveats(context scenario.ResultContext) {
+func (a *answer) addCaveats() {
 	isAdded := map[string]bool{} // by code, because each cluster of a route may have the note
 	for i, n := range a.TypedNotes() {
 		caveat, isCaveat := caveats[n.Code]
 		if a.deniesFailover(n) {
-			caveat, isCaveat = a.undetected(context.FailUndetected), true
+			caveat, isCaveat = a.undetected(a.context.FailUndetected), true
 			n.Code = "undetected"
 		}
 		if !isCaveat {

@@ -144,6 +144,15 @@ func untraced(r *simulate.Result) portion {
 	return portion{r.Untraced, "cannot be traced to an endpoint"}
 }
 
+// localReplies names the action of the route, if that is what answers.
+func localReplies(r *simulate.Result) portion {
+	p := portion{r.LocalReply, "are answered by the proxy"}
+	if r.Route != nil && len(r.Route.Matches) == 1 && len(r.Clusters) == 0 {
+		p.verb += " (" + r.Route.Matches[0].Action + ")"
+	}
+	return p
+}
+
 // detourPortions returns the requests that are not lost, but do not reach a healthy host of the first priority either. They
 // may overlap.
 func detourPortions(r *simulate.Result) []portion {
@@ -151,7 +160,7 @@ func detourPortions(r *simulate.Result) []portion {
 		share := shareOf(r, func(e *simulate.Endpoint) bool { return e.Health == health && !isDead(e) })
 		return portion{share, "go to " + strings.ToLower(health) + " hosts"}
 	}
-	portions := []portion{untraced(r), {r.LocalReply, "are answered by the proxy"}, toHosts("DRAINING"), toHosts("DEGRADED")}
+	portions := []portion{untraced(r), localReplies(r), toHosts("DRAINING"), toHosts("DEGRADED")}
 	if r.Panic { // priorities then mean nothing
 		return portions
 	}
@@ -234,16 +243,16 @@ func worstFailure(r *simulate.Result) (p problem) {
 	case first.Hottest == nil:
 		effect = "no request reaches an endpoint"
 	default:
-		effect = describePortions(r, []portion{{first.Hottest.Share, "go to " + first.Hottest.Address}})
+		effect = fmt.Sprintf("the hottest survivor, %s, gets %s of %s", first.Hottest.Address, phrase.Percent(first.Hottest.Share), unitOf(r))
 	}
 	p.details = fmt.Sprintf("if %s fails (the worst case), %s", first.Name, effect)
 	if i := slices.IndexFunc(r.Failures, func(f simulate.Failure) bool { return f.Overloaded > 0 }); i >= 0 {
 		details := fmt.Sprintf("losing %s overloads %s", r.Failures[i].Name, escape.Count(r.Failures[i].Overloaded, "host"))
 		p = p.and(problem{mayOverload, "one failure can overload a host", details})
 	}
-	unreported := slices.MaxFunc(r.Failures, func(a, b simulate.Failure) int { return cmp.Compare(a.FailUnreported, b.FailUnreported) }).FailUnreported
-	if unreported > lost+r.Dropped+roundingError {
-		details := "up to " + phrase.Percent(unreported) + " fail until failed hosts are marked down"
+	costliest := slices.MaxFunc(r.Failures, func(a, b simulate.Failure) int { return cmp.Compare(a.FailUnreported, b.FailUnreported) })
+	if unreported := costliest.FailUnreported; unreported > lost+r.Dropped+roundingError {
+		details := fmt.Sprintf("losing %s fails %s until it is marked down", costliest.Name, phrase.Percent(unreported))
 		p = p.and(problem{mayFailUnreported + unreported, "a failure can lose requests until hosts are marked down", details})
 	}
 	return p
@@ -259,7 +268,9 @@ func lossReason(r *simulate.Result) string {
 	}
 	p := &r.Priorities[i]
 	where := labelled(" in cluster", p.Cluster)
-	if slices.ContainsFunc(r.Priorities, func(other simulate.Priority) bool { return other.Priority != p.Priority }) {
+	others := ""
+	if slices.ContainsFunc(r.Priorities, func(other simulate.Priority) bool { return other.Cluster == p.Cluster && other.Priority != p.Priority }) {
+		others = " and the other priorities cannot make up for it"
 		where = fmt.Sprintf(" of priority %d%s", p.Priority, where)
 	}
 	usable, state := p.Healthy+p.Degraded, "healthy"
@@ -274,7 +285,7 @@ func lossReason(r *simulate.Result) string {
 		health = fmt.Sprintf("Only 1 of %d hosts%s is %s", p.Hosts, where, state)
 	}
 	if p.Share == 0 {
-		return health + ", so Envoy panics and fails the requests."
+		return health + others + ", so Envoy panics and fails the requests."
 	}
-	return health + ", so Envoy panics and ignores health."
+	return health + others + ", so Envoy panics and ignores health."
 }

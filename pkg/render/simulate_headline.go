@@ -59,7 +59,8 @@ func (s *Simulation) headline(answers []*answer) headline {
 		h.reasons = slices.Insert(h.reasons, 0, spelledOut)
 	}
 	if at := s.Context.RejectedAt; at != "" && h.refusal == nil {
-		h.text += "; however, Envoy rejects the configuration at " + at
+		h.reasons = slices.Insert(h.reasons, 0, sentence("Without that error, for "+h.text))
+		h.text, h.place = "Envoy rejects the configuration at "+at, ""
 		h.alert = true
 	}
 	if n := s.Context.Unread; n > 0 {
@@ -170,6 +171,10 @@ func describeUntroubled(answers []*answer) string {
 	}
 	if i := slices.IndexFunc(traced, func(a *answer) bool { return a.notable && len(a.Endpoints) > 0 }); i >= 0 {
 		text += "; in " + traced[i].name() + ", " + traced[i].consequence.details
+	}
+	hostless, unknown := partition(unknown, (*answer).mayNeedNoHosts)
+	if len(hostless) > 0 {
+		text += "; no hosts are listed for " + phrase.List(mapped(hostless, (*answer).name), phrase.Few) + ", where requests fail " + unlessHostless
 	}
 	if len(unknown) > 0 {
 		text += "; not traced to an endpoint: " + phrase.List(mapped(unknown, (*answer).name), phrase.Few)

@@ -13,6 +13,9 @@ import (
 // ranked puts the worst problems first, and then the results with few healthy hosts or a hot one.
 func ranked(answers []*answer) []*answer {
 	return worstFirst(answers, func(a *answer) float64 {
+		if a.mayNeedNoHosts() && !a.hasProblem() {
+			return 0
+		}
 		if a.hasProblem() && a.consequence.severity > 0 || len(a.Endpoints) == 0 {
 			return a.problem().severity - 1
 		}
@@ -26,7 +29,7 @@ func (a *answer) status(amongMany bool) string {
 	shares := a.consequence.details
 	isLoss := a.consequence.severity >= drops && a.consequence.severity < violates
 	switch times := hotness(a.Result); {
-	case isLoss && len(a.Failures) == 0 && amongMany:
+	case (isLoss && len(a.Failures) == 0 || a.mayNeedNoHosts()) && amongMany:
 		shares = a.consequence.status
 	case a.notable || a.consequence.severity > 0 || !hasShares(a.Result):
 	case times > 1:

@@ -44,6 +44,11 @@ func rejection(r *simulate.Result, context scenario.ResultContext, o Options) *o
 	}
 	f := &objection{client: r.Client, cause: r.Cause, premise: "if " + clientTitle(r.Client) + " accepted it", notes: hintNotes(r.Cause)}
 	f.problem = problem{refused, refusalStatus(r.Verdict), verdictSentence(r.Client, r.Verdict, object, causeText(r))}
+	grpcDiffers := ""
+	if r.Cause != nil && r.Cause.Rule == "drop-overloads-multiple" { // its hint recommends the shares that follow
+		f.details = verdictSentence(r.Client, r.Verdict, object, "") + ", because it supports only one drop category"
+		f.notes, grpcDiffers = nil, "gRPC supports several categories"
+	}
 	if o.Verbose && r.Message != causeText(r) {
 		f.reasons = append(f.reasons, clientTitle(r.Client)+" reports: "+r.Message)
 	}
@@ -60,7 +65,7 @@ func rejection(r *simulate.Result, context scenario.ResultContext, o Options) *o
 	default:
 		f.premise = "with a name"
 	}
-	if text := joinNonEmpty("; ", afterRejection(r, context), way); text != "" {
+	if text := joinNonEmpty("; ", afterRejection(r, context), grpcDiffers, way); text != "" {
 		f.notes.Add(diag.Note{Code: "after-rejection", Text: text})
 	}
 	return f
@@ -119,7 +124,7 @@ func (f *objection) covers(n diag.Note) bool {
 	case "undecoded":
 		return rule == "value-type" || rule == "yaml-scalar-type"
 	}
-	return rule != "" && n.Code == rule
+	return rule != "" && (n.Rule == rule || n.Code == rule)
 }
 
 // is reports whether another refusal, which may be nil, has the same cause.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
@@ -85,8 +86,11 @@ func selectable(r *eds.Resource) *endpointv3.ClusterLoadAssignment {
 	return selector.InCluster(r.Assignment, cmp.Or(clusterOf(r).GetName(), r.Name))
 }
 
-// shortfall returns a note if the change asks for more endpoints than it selects.
+// shortfall returns a note if the change asks for more endpoints than it selects, or for a percentage that rounds to none.
 func (c Change) shortfall(selected int) diag.Notes {
+	if c.Kind == Fail && c.Percent != nil && *c.Percent > 0 && c.amount(selected) == 0 {
+		return diag.Notes{diag.Notef("fails-none", "%g%% of the %s that %q selects rounds to 0", *c.Percent, escape.Count(selected, "endpoint"), c.Selector)}
+	}
 	if c.Kind != Fail || c.Count == nil || *c.Count <= selected {
 		return nil
 	}

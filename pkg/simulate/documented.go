@@ -19,21 +19,23 @@ import (
 const documentedFactor = 100
 
 // applyDocumented adapts the resource and the options to Options.AsDocumented, and returns notes on where the API's
-// documentation and the client disagree. A note about an error has the id of its rule as its code.
+// documentation and the client disagree.
 func applyDocumented(r *eds.Resource, client diag.Client, o *Options) (_ *eds.Resource, _ *Options, notes diag.Notes) {
 	decoded := r.WithPlainPercentages()
 	inlined := envoyapi.InlineNamedEndpoints(decoded.Assignment)
 	if !o.AsDocumented {
-		suggest := func(code, text string) { notes.Add(diag.Note{Code: code, Text: text, Needs: diag.NeedsDocumented}) }
+		suggest := func(code, rule, text string) {
+			notes.Add(diag.Note{Code: code, Rule: rule, Text: text, Needs: diag.NeedsDocumented})
+		}
 		if decoded != r {
-			suggest("value-type", "drop_percentage must be a FractionalPercent, and 'edsctl validate --fix' rewrites plain numbers")
+			suggest("plain-percentage", "value-type", "drop_percentage must be a FractionalPercent, and 'edsctl validate --fix' rewrites plain numbers")
 		}
 		if o.offersDocumented() && inlined != decoded.Assignment {
-			suggest("endpoint-name-not-implemented", "no client looks up an endpoint_name in named_endpoints")
+			suggest("named-endpoints", "endpoint-name-not-implemented", "no client looks up an endpoint_name in named_endpoints")
 		}
 		return r, o, notes
 	}
-	note := func(code, text string) { notes.Add(diag.Note{Code: code, Text: text}) }
+	note := func(rule, text string) { notes.Add(diag.Note{Code: "as-documented", Rule: rule, Text: text}) }
 	if decoded != r {
 		note("value-type", "drop_percentage is read as a plain percentage, as in the API's example; no client accepts that")
 	}
@@ -45,11 +47,11 @@ func applyDocumented(r *eds.Resource, client diag.Client, o *Options) (_ *eds.Re
 		return decoded, o, notes
 	}
 	if o.OverprovisioningFactor == nil && disablesOverprovisioning(r) {
-		note("as-documented", "disable_overprovisioning is followed as documented: overprovisioning factor 100; Envoy never implemented it")
+		note("", "disable_overprovisioning is followed as documented: overprovisioning factor 100; Envoy never implemented it")
 	}
 	if o.LocalityWeighted == nil && (HasLocalityWeights(r.Assignment) || o.SetsLocalityWeights()) {
 		o = o.WithLocalityWeights()
-		note("as-documented", "a locality is picked by weight first, as documented; Envoy does that only in a locality-weighted cluster")
+		note("", "a locality is picked by weight first, as documented; Envoy does that only in a locality-weighted cluster")
 	}
 	return decoded, o, notes
 }
@@ -93,13 +95,15 @@ func (s *run) noteLimits() {
 	if s.o.offersDocumented() && !s.result.Accepted() && withoutOldAPI(s.resource) != s.resource {
 		s.result.ask(diag.NeedsDocumented, "old-api", "no client supports the types and fields of the APIs v2 and v3alpha")
 	}
-	const code = "drop-overloads-multiple"
+	const rule = "drop-overloads-multiple"
 	switch {
 	case !s.exceedsDropLimit():
 	case s.o.AsDocumented:
-		s.result.note(code, "Envoy rejects more than one drop category; simulated as the API documents it, with each category applied to the requests that remain")
+		const text = "Envoy rejects more than one drop category; simulated as the API documents it, with each category applied to the requests that remain"
+		s.result.AddNotes(diag.Note{Code: "as-documented", Rule: rule, Text: text})
 	case !s.o.Force:
-		s.result.ask(diag.NeedsDocumented, code, "Envoy supports one drop category, and gRPC applies all of them")
+		const text = "Envoy supports one drop category, and gRPC applies all of them"
+		s.result.AddNotes(diag.Note{Code: "drop-categories", Rule: rule, Text: text, Needs: diag.NeedsDocumented})
 	}
 }
 

@@ -62,9 +62,9 @@ func (s *run) noteUndetectedFailure(runtime map[string]*structpb.Value) {
 	case unchecked == 0:
 	case s.arrival.aggregate != nil && failover.Unmonitored(c): // the aggregate cluster has its own note
 	case c.GetOutlierDetection() == nil:
-		r.note("failure-undetected", "%s%s", s.whyUnmonitored(), outcome)
+		r.note("unmonitored", "%s%s", s.whyUnmonitored(), outcome)
 	case !ejects:
-		r.note("failure-undetected", "%s%s", neverEjects, outcome)
+		r.note("unmonitored", "%s%s", neverEjects, outcome)
 	case unchecked > limit.Limit:
 		r.note("ejection-limit", "%s%s", limit, outcome)
 	}

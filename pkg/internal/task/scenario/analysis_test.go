@@ -116,7 +116,7 @@ func TestFailuresAreRanked(t *testing.T) {
 		"zone r/b[]: 2 failed, 0 lost, 0 to dead, 0 untraced, 0 or 0.286 fail, 5 overloaded, 10.0.0.1:80 0.2 120 1",
 		"zone r/a[]: 1 failed, 0 lost, 0 to dead, 0 untraced, 0 or 0.143 fail, 0 overloaded, 10.0.0.2:80 0.167 100 1")
 	expectLines(t, describeViolations(t, out), "web (envoy): a host exceeds the capacity of 100 requests/s", "if zone r/b fails, 10.0.0.1:80 receives 120 requests/s")
-	expectLines(t, noteCodes(out.Results[0]), "failure-undetected", "outcome", "failures", "capacity")
+	expectLines(t, noteCodes(out.Results[0]), "unmonitored", "outcome", "failures", "capacity")
 	if want := []float64{33, 67, 100}; !slices.Equal(progress, want) {
 		t.Errorf("got progress %v, want %v", progress, want)
 	}

@@ -1,7 +1,10 @@
 package scenario
 
 import (
+	"slices"
+
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -23,8 +26,11 @@ type Condition struct {
 // ResultContext belongs to one result.
 type ResultContext struct {
 	InBootstrap bool
-	Obstacle    *diag.Finding // see Subject.Obstacle
-	Substitute  *Substitute   // may be nil
+	FailsHosts  bool // a what-if does
+	// MayNeedNoHosts is set if a proxy reports no hosts for a cluster of unknown type. Some types serve requests without any.
+	MayNeedNoHosts bool
+	Obstacle       *diag.Finding // see Subject.Obstacle
+	Substitute     *Substitute   // may be nil
 	// FailUndetected is the share of requests that fail until the client learns of a what-if's failure. It is computed only
 	// for Plan.MaxFailed, or if a note DeniesFailover.
 	FailUndetected float64
@@ -54,6 +60,16 @@ func (o *Outcome) Contexts(violations []Violation) []ResultContext {
 }
 
 // DeniesFailover reports whether a note says that the client would not notice the failure of a what-if.
-func DeniesFailover(n diag.Note) bool {
-	return n.Code == "failure-undetected" || n.Code == "ejection-limit"
+func (c ResultContext) DeniesFailover(n diag.Note) bool {
+	return c.FailsHosts && (n.Code == "unmonitored" || n.Code == "ejection-limit")
+}
+
+// contextOf returns what is known about a subject before it is simulated.
+func contextOf(s *Subject) (c ResultContext) {
+	c.FailsHosts = slices.ContainsFunc(s.Options.Changes, func(change simulate.Change) bool { return change.Kind == simulate.Fail })
+	if r := s.Resource; r != nil {
+		c.InBootstrap = r.Source == eds.FromBootstrap
+		c.MayNeedNoHosts = r.Cluster == nil && r.Reported() && len(r.Assignment.GetEndpoints()) == 0 && len(r.ProxyState()) == 0
+	}
+	return c
 }

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -106,6 +105,7 @@ func (p *Plan) simulateAll(ctx context.Context, subjects []Subject, out *Outcome
 	routes, rows, cost := 0, 0, 0.0
 	for i, s := range subjects {
 		s = s.prepared(ctx)
+		out.contexts[i] = contextOf(&s)
 		run, progress := p.simulate, p.progressOf(i, len(subjects))
 		if p.Sweep != nil {
 			run = p.sweep
@@ -118,7 +118,6 @@ func (p *Plan) simulateAll(ctx context.Context, subjects []Subject, out *Outcome
 		progress(1)
 		result := out.Results[i]
 		result.WhatIfs = p.WhatIfs
-		out.contexts[i].InBootstrap = s.Resource != nil && s.Resource.Source == eds.FromBootstrap
 		if s.Client == diag.Envoy && result.Accepted() {
 			out.contexts[i].Obstacle = s.Obstacle
 		}
@@ -187,11 +186,12 @@ func (p *Plan) simulate(s *Subject, out *Outcome, progress func(float64)) error 
 	if p.MaxFailed != nil && result.Untraced > 0 {
 		result.AddNotes(diag.Note{Code: "max-failed", Text: "--max-failed does not count the requests that are not traced to an endpoint"})
 	}
-	if p.MaxFailed == nil && !slices.ContainsFunc(result.TypedNotes(), DeniesFailover) {
+	resultContext := &out.contexts[len(out.Results)-1]
+	if p.MaxFailed == nil && !slices.ContainsFunc(result.TypedNotes(), resultContext.DeniesFailover) {
 		return nil
 	}
 	failed, err := failUnreported(s, result)
-	out.contexts[len(out.Results)-1].FailUndetected = failed
+	resultContext.FailUndetected = failed
 	if p.MaxFailed != nil && result.Outcome != nil && failed > result.Outcome.Failed+tolerance {
 		result.AddNotes(diag.Notef("max-failed", "if the failure is not reported, %s of requests fail", phrase.Percent(failed)))
 	}

@@ -94,7 +94,7 @@ func TestFailureAnalysisStatesItsAssumption(t *testing.T) {
 		has := func(code string) bool {
 			return slices.ContainsFunc(notes, func(n diag.Note) bool { return n.Code == code })
 		}
-		if has("failures") != want || has("failure-undetected") {
+		if has("failures") != want || has("unmonitored") {
 			t.Errorf("with endpoints = %t: got the notes %v", want, notes)
 		}
 	}
