@@ -41,7 +41,7 @@ const (
 	// Unreachable: there is no reply, or it is truncated, larger than `--max-msg-size` or not from Envoy.
 	CodeUnreachable Code = "unreachable"
 	// Disconnected: `connected_state` is 0, or the server's cluster has no active request, for ADS or any stream of its
-	// own. With REST, polls fail, none has lately succeeded, connections are refused and none is open.
+	// own. With REST, no poll has lately succeeded, and connections are refused or polls get errors.
 	CodeDisconnected Code = "disconnected"
 	// Disconnected: the request to the server is only pending, although `connected_state` is 1.
 	CodeConnectionPending Code = "connection_pending"

@@ -140,25 +140,38 @@ func (in *inspection) polling(of Subject, to *server, scope Scope) {
 		stats := in.ClusterStats(name)
 		return stats[open].IsZero() && stats[refused].Count() > 0
 	}
+	first := to.clusters[0]
+	in.Polled[first] = append(in.Polled[first], of)
+	age, isDated := in.sinceLastUpdate(scope)
 	switch {
-	case scope[updateFailure].IsZero(), in.hasPolledWithin(to.polls.Period(), scope):
+	case scope[updateFailure].IsZero(), isDated && age <= to.polls.Period():
 	case !slices.ContainsFunc(to.clusters, func(name string) bool { return !down(name) }):
-		in.Add(Disconnected, of, slices.Concat(statEvidence(scope, updateFailure), statEvidence(in.ClusterStats(to.clusters[0]), open, refused))...)
+		in.Add(Disconnected, of, slices.Concat(statEvidence(scope, updateFailure), statEvidence(in.ClusterStats(first), open, refused))...)
+	case isDated && in.pollsSucceedOrFail(scope, first):
+		in.Add(Disconnected, of, statEvidence(scope, updateFailure, updateSuccess, updateTime)...)
 	default:
 		in.skip(CheckConnection)
 	}
 }
 
-// hasPolledWithin reports whether the last successful poll is recent, by the proxy's own clock. Its uptime lags by up to one flush
-// of the statistics, so a fresh outage shows that much later.
-func (in *inspection) hasPolledWithin(period time.Duration, scope Scope) bool {
+// pollsSucceedOrFail reports whether every poll that brought no update has failed, apart from one that may be under way. That is
+// not so if the server answers 304, or holds a poll until it has a change.
+func (in *inspection) pollsSucceedOrFail(scope Scope, server string) bool {
+	ended := scope[updateSuccess].Count() + scope[updateFailure].Count()
+	attempts := scope[updateAttempt].Count()
+	return attempts > 0 && attempts <= ended+1 && in.ClusterStats(server)[requestTimeouts].IsZero()
+}
+
+// sinceLastUpdate returns the age of the last successful poll, by the proxy's own clock. Its uptime lags by up to one flush of the
+// statistics, so a fresh outage shows that much later. After a hot restart, the uptime includes that of earlier processes.
+func (in *inspection) sinceLastUpdate(scope Scope) (age time.Duration, isKnown bool) {
 	started, err := time.Parse(time.RFC3339, in.dump.Started)
-	running := in.stats.Of(GlobalScope)[uptime]
-	if err != nil || running.Name == "" || scope[updateTime].Count() == 0 {
-		return false
+	global := in.stats.Of(GlobalScope)
+	if err != nil || global[uptime].Name == "" || global[restartEpoch].Count() > 0 || scope[updateTime].Count() == 0 {
+		return 0, false
 	}
-	now := started.Add(time.Duration(running.Count()) * time.Second)
-	return now.Sub(time.UnixMilli(int64(scope[updateTime].Count()))) <= period
+	now := started.Add(time.Duration(global[uptime].Count()) * time.Second)
+	return now.Sub(time.UnixMilli(int64(scope[updateTime].Count()))), true
 }
 
 func hostEvidence(cluster string, host *adminv3.HostStatus, key, value string) Evidence {

@@ -139,6 +139,8 @@ func TestRESTPolling(t *testing.T) {
 	one := polling(`"xds"`)
 	timed := strings.Replace(one, `"bootstrap":`, `"last_updated": "1970-01-01T00:00:00Z", "bootstrap":`, 1)
 	const polled = "cluster_manager.cds.update_time: 59500"
+	const noTimeouts = "cluster.xds.upstream_rq_timeout: 0"
+	answered := lines(failed, polled, "cluster_manager.cds.update_success: 2", "cluster.xds.upstream_cx_active: 1", "server.uptime: 70")
 	testStates(t, connectionCheck, []stateCase{
 		{
 			name: "between polls", dump: one,
@@ -158,6 +160,21 @@ func TestRESTPolling(t *testing.T) {
 				Disconnected, allCDS,
 				"cluster_manager.cds.update_failure=3, cluster.xds.upstream_cx_active=0, cluster.xds.upstream_cx_connect_fail=2",
 			}},
+		},
+		{
+			name: "server answers with errors", dump: timed, stats: lines(answered, "cluster_manager.cds.update_attempt: 6", noTimeouts),
+			facts: []shownFact{{
+				Disconnected, allCDS,
+				"cluster_manager.cds.update_failure=3, cluster_manager.cds.update_success=2, cluster_manager.cds.update_time=59500",
+			}},
+		},
+		{
+			name: "server answers 304 since", dump: timed, unchecked: connectionCheck,
+			stats: lines(answered, "cluster_manager.cds.update_attempt: 9", noTimeouts),
+		},
+		{
+			name: "server holds polls", dump: timed, unchecked: connectionCheck,
+			stats: lines(answered, "cluster_manager.cds.update_attempt: 6", "cluster.xds.upstream_rq_timeout: 3"),
 		},
 		{
 			name: "server accepts connections again", dump: one, unchecked: connectionCheck,

@@ -156,6 +156,8 @@ type State struct {
 	// RouteVersions has the last accepted version of each route configuration that comes from a server.
 	RouteVersions map[string]string
 	RouteFiles    map[string]string // by route configuration, the file that it comes from
+	// Polled has the REST subscriptions, by the cluster of their server.
+	Polled map[string][]Subject
 
 	knowsRouteUse bool
 	routesInUse   map[string]bool // by the active listeners

@@ -30,7 +30,7 @@ func Inspect(p *Pages) *State {
 	in := &inspection{
 		State: &State{
 			stats: ParseStats(p.Stats, membershipTotal), statNames: map[string]string{}, RouteVersions: map[string]string{},
-			RouteFiles: map[string]string{}, servers: map[string]bool{},
+			RouteFiles: map[string]string{}, Polled: map[string][]Subject{}, servers: map[string]bool{},
 		},
 		dump: cmp.Or(p.Dump, &Dump{}), hosts: map[string]*adminv3.ClusterStatus{}, clusters: map[string]*cluster{},
 		serverOf: map[Subject]*server{}, narrowed: p.Narrowed,

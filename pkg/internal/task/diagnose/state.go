@@ -84,6 +84,7 @@ func (d *diagnosis) readProxies() (err error) {
 			}
 		}
 		err = errors.Join(err, d.addComparisons(p))
+		d.addFailingPolls(p)
 		d.addResendLoop(p)
 		d.examineCountedClusters(p)
 		d.completeState(p)

@@ -3,8 +3,10 @@ package diagnose
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/load/drift"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
@@ -78,6 +80,35 @@ func (p *proxy) describeDisconnection(c *Cause, f *admindump.Fact) {
 		c.Message = "the proxy has no stream to its control plane for " + nameClusters(p.shared.disconnected) + ", so they get no updates"
 	}
 	c.explain(p.explanationOf(f))
+}
+
+// addFailingPolls adds the REST servers that failed every poll of the window. One reading shows that only some seconds later.
+// Timeouts do not count, because a server may hold a poll until it has a change.
+func (d *diagnosis) addFailingPolls(p *proxy) {
+	if p.period.kind != window {
+		return
+	}
+	for _, server := range slices.Sorted(maps.Keys(p.Polled)) {
+		stats := p.clusterCounts(server)
+		failed := stats.of(serverErrors)
+		isReported := func(of admindump.Subject) bool { return p.disconnection(of) != nil }
+		if failed == 0 || failed < stats.of(completed) || stats.of(timedOut.stats...) > 0 || every(p.Polled[server], isReported) {
+			continue
+		}
+		var subjects []string
+		for _, of := range p.Polled[server] {
+			subjects = append(subjects, of.String())
+		}
+		slices.Sort(subjects)
+		d.add(Cause{
+			Code: disconnected, Effect: NotApplied, stage: atConnection, proxy: p.Name,
+			Message: fmt.Sprintf("the proxy gets no updates of %s, because %d of %s of its control plane failed %s",
+				phrase.List(subjects, phrase.Few), failed, escape.Count(int(failed), "poll"), p.period),
+			Evidence: []Evidence{{File: p.fileOf("/stats"), Name: stats[0].to[serverErrors].Name, Value: p.period.rise(failed)}},
+			Fix:      fmt.Sprintf("check that the control plane is running and that cluster %q leads to it, and read its log", server),
+		})
+		p.Unchecked = slices.DeleteFunc(slices.Clone(p.Unchecked), func(c admindump.Check) bool { return c == admindump.CheckConnection })
+	}
 }
 
 // addResendLoop adds the assignments that arrive far more often than a server would push them, and change nothing.

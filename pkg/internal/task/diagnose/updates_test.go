@@ -113,3 +113,18 @@ func TestUnwatchedType(t *testing.T) {
 		{name: "now and then", files: log(30, 60)},
 	})
 }
+
+func TestPollsInAWindow(t *testing.T) {
+	polling := rig{clusters: []string{
+		"{name: web, type: EDS, eds_cluster_config: {eds_config: " + restSource("xds") + "}}", clusterOf("xds", host(9)),
+	}}
+	const poll = "cluster.xds: u_rq_total=1 u_rq_completed=1 u_cx_http1_total=1;"
+	succeeds := count(poll + "web: update_attempt=1 update_success=1 update_failure=0 update_rejected=0")
+	fails := count(poll + "cluster.xds: u_rq_5xx=1 u_rq_503=1; web: update_attempt=1 update_failure=1")
+	traffic := good.times(50)
+	runScenarios(t, []scenario{
+		polling.observed("all fail", succeeds.times(9), traffic.plus(fails.times(2)),
+			`not_applied disconnected | no updates of cluster "web" | 2 of 2 polls | cluster "xds"`),
+		polling.observed("all succeed", succeeds, traffic.plus(succeeds.times(2))),
+	})
+}
