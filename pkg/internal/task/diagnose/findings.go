@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -179,10 +180,19 @@ func (d *diagnosis) addFindings() {
 			}
 		}
 		if c.kind == admindump.OfCluster {
-			c.Message = fmt.Sprintf("for %q, %s", f.Resource, c.Message)
+			c.Message = withName(f.Resource, c.Message)
 		}
 		d.add(c)
 	}
+}
+
+// withName makes a message name its cluster once.
+func withName(cluster, message string) string {
+	name := strconv.Quote(cluster)
+	if strings.Contains(message, name) {
+		return message
+	}
+	return "for " + name + ", " + message
 }
 
 // fixFor returns the advice for a finding, with what else the configuration needs for that to work.

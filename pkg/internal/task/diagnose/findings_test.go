@@ -95,7 +95,7 @@ func TestAdviceForWeights(t *testing.T) {
 		{name: "not weighted", files: toWeb(split("", a, b)), causes: []string{"warning locality-weight-ignored web | !" + zones + " | " + weighted}},
 		{
 			name: "zone-aware", files: toWeb(split("common_lb_config: {zone_aware_lb_config: {}}", a, b)),
-			causes: []string{"warning locality-weight-ignored web | replace common_lb_config.zone_aware_lb_config", "warning zone-aware-inactive web"},
+			causes: []string{"warning locality-weight-ignored web | replace common_lb_config.zone_aware_lb_config", `warning zone-aware-inactive web | cluster "web" | !for "web"`},
 		},
 		{
 			name: "weights of endpoints", causes: []string{"warning endpoint-weight-ignored web | ROUND_ROBIN"},
