@@ -45,8 +45,8 @@ files. Proxies are compared with each other unless --against names a control
 plane, files with assignments, or EndpointSlices (k8s://NAMESPACE or files). A control plane is asked as
 each proxy's own node, and the TLS and header flags then apply only to it.
 
-Exits 0 if all proxies are in sync, 1 if not, 3 if one cannot be read or
-compared, and 4 if one timed out.`,
+Exits 0 if all proxies are in sync or have no peer to compare with, 1 if not,
+3 if one cannot be read or its comparison fails, and 4 if one timed out.`,
 		Example: `  edsctl status 10.0.0.1:9901 10.0.0.2:9901 10.0.0.3:9901
   edsctl status 127.0.0.1:9901 --against xds://127.0.0.1:18000
   edsctl status 'k8s://shop?selector=app=web' --against k8s://shop

@@ -48,3 +48,13 @@ func TestClustersInFiles(t *testing.T) {
 		})
 	}
 }
+
+func TestStaticClusterThatTheBootstrapLacks(t *testing.T) {
+	t.Parallel()
+	const kept = `{"cluster": {"name": "kept", "type": "STATIC"}}, `
+	const file = `{node: {id: a}, static_resources: {clusters: [{name: kept, type: STATIC}]}}`
+	pages := healthyPages.edit(`"static_clusters": [`, `"static_clusters": [`+kept, "web::added", "kept::added_via_api::false\nweb::added")
+	if got, want := summarize(compareWithShared(t, pages, file).Proxies[0]), "stale differs:xds-grpc"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

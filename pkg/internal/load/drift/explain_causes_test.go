@@ -22,6 +22,14 @@ func TestWhyAnUpdateWasMissed(t *testing.T) {
 		s.warming["db"] = &clusterConfig{}
 		s.found.add(CodeWarming, clusterNamed("db"))
 	}
+	asksForAbsent := func(s *snapshot) {
+		s.clusters["gone"] = &cluster{clusterConfig: clusterConfig{name: "gone", service: "gone", kind: kindEDS}}
+		s.offer.absent[clusterNamed("gone")] = &delivery.Explanation{Code: delivery.CodeNotServed}
+	}
+	overDelta := func(s *snapshot) {
+		asksForAbsent(s)
+		s.isDelta = true
+	}
 	for _, tt := range []struct {
 		name         string
 		prepare      func(*snapshot)
@@ -32,6 +40,8 @@ func TestWhyAnUpdateWasMissed(t *testing.T) {
 		{"the next poll gets the new version", polls, clusterNamed("web"), "1", "2", delivery.CodeNotPolled},
 		{"or may, if the versions are unknown", polls, clusterNamed("web"), "", "", delivery.CodeNotPolled},
 		{"no poll gets a reused version", polls, clusterNamed("web"), "1", "1", delivery.CodeVersionReused},
+		{"a missing name holds up the response", asksForAbsent, clusterNamed("web"), "1", "2", delivery.CodeWithheld},
+		{"but not over delta", overDelta, clusterNamed("web"), "1", "2", delivery.CodeNoPush},
 		{"warming pauses CDS", warms, allCDS, "1", "2", delivery.CodeNotListening},
 		{"but not EDS", warms, clusterNamed("web"), "1", "2", delivery.CodeNoPush},
 	} {

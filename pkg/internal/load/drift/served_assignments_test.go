@@ -3,6 +3,7 @@ package drift
 import (
 	"context"
 	"fmt"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -23,9 +24,13 @@ func TestSilenceDoesNotConfirmAnEmptyCluster(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, o := askInVain(t)
 		withoutCDS := healthyPages.edit(`"cds_config": {"ads": {}},`, "")
-		err := (&ControlPlane{Options: o}).expect(ctx, withoutCDS.snapshot(t))
+		s := withoutCDS.snapshot(t)
+		err := (&ControlPlane{Options: o}).expect(ctx, s)
 		if want := "the control plane sent no assignment for web"; fmt.Sprint(err) != want {
 			t.Errorf("got %v, want %q", err, want)
+		}
+		if got := s.verdict(nil, true).Unanswered; !slices.Equal(got, []string{"web"}) {
+			t.Errorf("got %q as the clusters that were not compared, want web", got)
 		}
 	})
 }

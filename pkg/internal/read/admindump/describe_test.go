@@ -116,6 +116,16 @@ func TestMessagesFromDump(t *testing.T) {
 	}
 }
 
+func TestNoPreviousVersionServesWhileStarting(t *testing.T) {
+	t.Parallel()
+	clusters := dumpSection("Clusters", list("dynamic_active_clusters", staticWeb), list("dynamic_warming_clusters", staticWeb))
+	state := savedPages{dump: dumpOf(bootstrap(), clusters), stats: "listener_manager.workers_started: 0"}.inspect(t)
+	const want = `the proxy is still warming a version of cluster "web", which is not in use yet`
+	if got := state.Find(webCluster, WarmingUpdate); got == nil || got.Message != want {
+		t.Errorf("got %+v, want %q", got, want)
+	}
+}
+
 func TestWhatAWarmingClusterAwaits(t *testing.T) {
 	t.Parallel()
 	const extension = `"cluster_type": {"typed_config": {"@type": "type.googleapis.com/envoy.extensions.clusters.`

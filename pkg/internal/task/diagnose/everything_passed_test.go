@@ -1,6 +1,7 @@
 package diagnose_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/edsctl/edsctl/pkg/internal/task/diagnose"
@@ -18,6 +19,13 @@ metadata: {name: web-1, namespace: shop, labels: {kubernetes.io/service-name: we
 	}
 	invalid := "resources: " + list(withType("config.cluster.v3.Cluster", clusterOf("web", host(1, "load_balancing_weight: 0"))))
 	zones := cluster("web", "", zone("a", "load_balancing_weight: 90", hosts(host(1))), zone("b", "load_balancing_weight: 10", hosts(host(2))))
+	const zoned = `{"@type": "type.googleapis.com/envoy.admin.v3.EndpointsConfigDump", "dynamic_endpoint_configs": [{"endpoint_config": {
+		"@type": "type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment", "cluster_name": "web", "endpoints": [
+		{"locality": {"zone": "a"}, "load_balancing_weight": 90, "lb_endpoints": [{"endpoint": {"address": {"socket_address": {"address": "192.0.2.1", "port_value": 80}}}}]},
+		{"locality": {"zone": "b"}, "load_balancing_weight": 10, "lb_endpoints": [{"endpoint": {"address": {"socket_address": {"address": "192.0.2.2", "port_value": 80}}}}]}]}}]}`
+	sentWeights := rig{clusters: []string{edsCluster("web")}}.lifetime("weights from a control plane", good.plus(count("web: update_success=1 update_rejected=0")))
+	sentWeights.files["config_dump.json"] = strings.Replace(sentWeights.files["config_dump.json"], `{"configs":[`, `{"configs":[`+zoned+",", 1)
+	delete(sentWeights.files, "clusters.txt")
 	ownBootstrap := rig{}.lifetime("a proxy and its bootstrap", good).withFile("envoy.yaml", toWeb(clusterOf("web", host(1), host(2)))["envoy.yaml"])
 	ownBootstrap.checked = diagnose.Checked{Proxies: 1, Routes: 1, Clusters: 1, Hosts: 2}
 	runScenarios(t, []scenario{
@@ -29,6 +37,7 @@ metadata: {name: web-1, namespace: shop, labels: {kubernetes.io/service-name: we
 			name: "a rejected CDS file and an empty /clusters", files: withoutClusters,
 			causes: []string{"not_applied rejected CDS | load_balancing_weight | !pass the proxy's log"},
 		}.withFile("cds.yaml", invalid),
+		sentWeights.withGaps("ADMIN/clusters").withNotes("[locality-weight-ignored]; ask why with --name web"),
 		ownBootstrap.withGaps("what the files define"),
 		rig{}.observed("a loop of updates", counters{}, good.times(50).plus(count("web: update_no_rebuild=1400")),
 			"warning resend-loop | 700 updates a second"),

@@ -46,7 +46,8 @@ func topic(code diagnose.Code) string {
 func survives(c *diagnose.Cause, in *diagnose.Report) bool {
 	return slices.ContainsFunc(in.Causes, func(other *diagnose.Cause) bool {
 		explains := topic(other.Code) == "health" && other.Measured != nil && c.Measured != nil
-		return other.Subject == c.Subject && (topic(other.Code) == topic(c.Code) || explains)
+		isContext := topic(c.Code) == "health" && slices.Contains(other.Because, "panic")
+		return other.Subject == c.Subject && (topic(other.Code) == topic(c.Code) || explains || isContext)
 	})
 }
 
