@@ -211,7 +211,7 @@ func (w *walk) explainPanic(p *part, toUnhealthy float64) {
 	c := p.cause(panicMode, p.failureOf(toUnhealthy), atCluster,
 		fmt.Sprintf("cluster %q has too few healthy hosts and is in panic, so %s of its requests go to unhealthy ones", p.Name, share),
 		"restore the hosts", p.priorityEvidence()...)
-	c.relief = p.panicRelief()
+	c.relief = w.panicRelief(p)
 	c.Fix += c.relief
 	switch {
 	case !p.assumesPanicThreshold():
@@ -226,9 +226,10 @@ func (w *walk) explainPanic(p *part, toUnhealthy float64) {
 	w.add(w.withHealth(p, c))
 }
 
-// panicRelief returns the advice to turn off panic, as the end of a fix. Without a healthy host, that would fail every request.
-func (p *part) panicRelief() string {
-	if !slices.ContainsFunc(p.hosts, func(h host) bool { return h.isUsable() && h.Share > 0 }) {
+// panicRelief returns the advice to turn off panic, as the end of a fix. It helps only if there are healthy hosts that work.
+func (w *walk) panicRelief(p *part) string {
+	_, healthyHostsFail := w.proxies[p.proxy].attemptsAfterFix(p.Name, func(h hostCounts) bool { return h.inService })
+	if healthyHostsFail || !slices.ContainsFunc(p.hosts, func(h host) bool { return h.isUsable() && h.Share > 0 }) {
 		return ""
 	}
 	return "; if the healthy hosts can take all the load, lower common_lb_config.healthy_panic_threshold"

@@ -11,6 +11,30 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/model/failover"
 )
 
+const (
+	checksUneject = "each health check that passes ends an ejection"
+	fixUneject    = "set successful_active_health_check_uneject_host: false"
+)
+
+// explainShortEjections reports whether a number of failing hosts are ejected again and again because they pass their health
+// checks, and adds that to a cause. A reading may find such a host in or out of service.
+func (q *inquiry) explainShortEjections(c *Cause, failing int) bool {
+	ejections := q.stats.now(ejectionsEnforced)
+	isRepeated := q.stats.of(ejectionsEnforced) > 0 && ejections > int64(failing)
+	if !isRepeated || !checksEndEjections(q.settings()) {
+		return false
+	}
+	wouldPanic := 2*failing > countHosts(q.assignment.Assignment)
+	if wouldPanic || q.stats.of(ejectionsRefused) > 0 {
+		return false
+	}
+	c.Message += "; ejections do not last, because " + checksUneject + "; the cluster has had " + escape.Count(int(ejections), "ejection")
+	c.Fix += "; to keep failing hosts out of service, " + fixUneject
+	c.toEject = fixUneject
+	c.Evidence = append(c.Evidence, q.evidence(ejectionsEnforced)...)
+	return true
+}
+
 // explainNoEjection adds to a cause why outlier detection leaves a number of failing hosts in service, and how to change that.
 func (q *inquiry) explainNoEjection(c *Cause, failing int) {
 	because, steps := q.countedObstacle()
@@ -93,8 +117,7 @@ func (q *inquiry) configuredObstacle(failing int) (because string, steps []strin
 	ejections := q.stats.now(ejectionsEnforced)
 	wasEjected := ejections > int64(q.ejected())
 	if checksEndEjections(cluster) && (len(obstacles) > 0 || wasEjected) {
-		add("each health check that passes ends an ejection; the cluster has had "+escape.Count(int(ejections), "ejection"),
-			"set successful_active_health_check_uneject_host: false")
+		add(checksUneject+"; the cluster has had "+escape.Count(int(ejections), "ejection"), fixUneject)
 	}
 	switch {
 	case len(obstacles) > 0:

@@ -35,6 +35,12 @@ func (d *diagnosis) explainNoFailover() {
 			if c.proxy != proxy || r == nil || explained[key] {
 				continue
 			}
+			if standby := standbyMember(p, r, c); standby != "" {
+				explained[key] = true
+				c.Message += fmt.Sprintf("; the aggregate cluster does not fail over to cluster %q while Envoy counts the failing hosts as healthy", standby)
+				c.Fix += "; for failover, " + markUnhealthy
+				continue
+			}
 			text := standbyWithin(r, c)
 			if i := slices.IndexFunc(siblings[c.Subject], works); i >= 0 && c.isOfWholeCluster() {
 				text = siblings[c.Subject][i].String()
@@ -42,10 +48,25 @@ func (d *diagnosis) explainNoFailover() {
 			if text != "" {
 				explained[key] = true
 				c.Message += "; " + text
-				c.Fix += "; for failover, use priorities or an aggregate cluster"
+				c.Fix += c.failoverAdvice()
 			}
 		}
 	}
+}
+
+const markUnhealthy = "make health_checks or outlier_detection mark the failing hosts unhealthy"
+
+// failoverAdvice returns the end of a fix. Failover goes by health alone, so a first priority whose failing hosts count as healthy
+// would get every request.
+func (c *Cause) failoverAdvice() string {
+	if c.blamesHealthyHosts() {
+		return "; for failover, first " + markUnhealthy + ", and only then use priorities or an aggregate cluster"
+	}
+	return "; for failover, use priorities or an aggregate cluster"
+}
+
+func (c *Cause) blamesHealthyHosts() bool {
+	return c.Code == hostFailing && !slices.Contains(c.Because, panicMode)
 }
 
 // isOfWholeCluster reports whether a cause fails most requests to its cluster because of its hosts.
@@ -64,9 +85,9 @@ type sibling struct {
 
 func (s sibling) String() string {
 	if s.laterRoute {
-		return fmt.Sprintf("requests do not fail over to the later route to cluster %q, which has healthy hosts, because the first match wins", s.cluster)
+		return fmt.Sprintf("requests do not fail over to the later route to cluster %q, because the first match wins", s.cluster)
 	}
-	return fmt.Sprintf("weighted_clusters ignores health, so requests do not fail over to cluster %q, which has healthy hosts", s.cluster)
+	return fmt.Sprintf("weighted_clusters ignores health, so requests do not fail over to cluster %q", s.cluster)
 }
 
 // siblingsIn returns the siblings of each cluster.
@@ -120,6 +141,24 @@ func candidatesOf(r *eds.Resource, blamed []string) (hosts []candidate) {
 		}
 	}
 	return hosts
+}
+
+// standbyMember returns the member of an aggregate cluster that would take over if the failing hosts were unhealthy, or "".
+func standbyMember(p *workspace.Proxy, r *eds.Resource, c *Cause) string {
+	if !r.IsAggregate() || !c.blamesHealthyHosts() || !c.isOfWholeCluster() {
+		return ""
+	}
+	followsFailing := false
+	for _, member := range eds.AggregateMembers(r.Cluster.Message) {
+		hosts := candidatesOf(p.Assignment(member), c.blamed)
+		switch {
+		case slices.ContainsFunc(hosts, func(h candidate) bool { return h.isBlamed }):
+			followsFailing = true
+		case followsFailing && slices.ContainsFunc(hosts, candidate.isAlive):
+			return member
+		}
+	}
+	return ""
 }
 
 // standbyWithin says that a subset or a weight keeps requests from a host of the same cluster that works, or returns "".

@@ -38,7 +38,8 @@ func (p *part) endpoint(h host) *endpointv3.Endpoint {
 
 func (p *part) checkedPort(h host) string {
 	e := p.endpoint(h)
-	own := e.GetAddress().GetSocketAddress().GetPortValue()
+	portOf := func(h host) uint32 { return p.endpoint(h).GetAddress().GetSocketAddress().GetPortValue() }
+	own := portOf(h)
 	other := e.GetHealthCheckConfig().GetAddress().GetSocketAddress()
 	port := cmp.Or(e.GetHealthCheckConfig().GetPortValue(), other.GetPortValue(), own)
 	switch {
@@ -46,7 +47,7 @@ func (p *part) checkedPort(h host) string {
 		return fmt.Sprintf("port %d of %s", port, other.GetAddress())
 	case port != own:
 		return fmt.Sprintf("port %d, not the one that serves requests", port)
-	case own != p.endpoint(p.hosts[0]).GetAddress().GetSocketAddress().GetPortValue(), own == 0:
+	case own != portOf(p.hosts[0]), own != portOf(p.hosts[len(p.hosts)-1]), own == 0:
 		return "the port that serves requests" // so that hosts with different ports share an explanation
 	}
 	return fmt.Sprintf("port %d", port)

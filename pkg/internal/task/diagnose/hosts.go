@@ -211,8 +211,12 @@ func (w *walk) explainHealth(p *part, named bool) {
 		spilled += priority.Share
 	}
 	if spilled > 0 && len(groups) > 0 {
+		fix := "restore the hosts"
+		if p.priorities[first].Healthy > 0 {
+			fix += ", or raise policy.overprovisioning_factor if the healthy ones can take more"
+		}
 		w.add(p.cause(spillover, Warning, atShare,
 			fmt.Sprintf("%s of the requests to cluster %q go to lower priorities, because priority %d has too few healthy hosts", phrase.Percent(spilled/p.Share), p.Name, p.priorities[first].Priority),
-			"restore the hosts, or raise policy.overprovisioning_factor if the healthy ones can take more", p.priorityEvidence()...))
+			fix, p.priorityEvidence()...))
 	}
 }

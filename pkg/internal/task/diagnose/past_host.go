@@ -162,6 +162,10 @@ func (a *auditor) lookPastHosts(c *Cause, l *ledger, r *reason, blamed []hostCou
 	q := &inquiry{diagnosis: a.diagnosis, rule: a.rule, reason: r, uneven: a.kind == lifetime, assignment: a.assignments[cluster]}
 	q.stats = a.proxy.clusterCounts(cluster)
 	q.evidence = func(stats ...string) []Evidence { return a.totals(q.stats, stats...) }
+	failsCheck := a.to.statuses[[2]string{cluster, blamed[0].address}].GetHealthStatus().GetFailedActiveHealthCheck()
+	if !failsCheck && q.explainShortEjections(c, len(blamed)) {
+		return
+	}
 	gateway := l.stats.of(statusCounters[502], statusCounters[503], statusCounters[504])
 	q.failure = failureOf(r, 2*gateway > l.stats.of(serverErrors))
 	isBlamed := map[string]bool{}
@@ -175,4 +179,34 @@ func (a *auditor) lookPastHosts(c *Cause, l *ledger, r *reason, blamed []hostCou
 		}
 	}
 	q.complete(c)
+}
+
+// attemptsAfterFix returns the attempts on the hosts of a cluster to which a fix would move all its requests, and whether they fail at
+// least as often as those on its other hosts. Such a fix would add failures. The proxy may be nil.
+func (p *proxy) attemptsAfterFix(cluster string, keeps func(hostCounts) bool) (kept sample, isHarmful bool) {
+	if p == nil {
+		return sample{}, false
+	}
+	hosts := p.period.hostsOf(cluster)
+	if !slices.ContainsFunc(hosts, func(h hostCounts) bool { return keeps(h) && h.attempts(nil).total > 0 }) {
+		for i, h := range hosts {
+			hosts[i] = h.sinceStart()
+		}
+	}
+	succeeds := func(h hostCounts) bool { return h.of(hostSuccesses) > 0 }
+	countsResponses := slices.ContainsFunc(hosts, succeeds) // a TCP proxy does not
+	var others sample
+	for _, h := range hosts {
+		s := h.attempts(nil)
+		if countsResponses && !succeeds(h) {
+			s = h.attempts(clientGaveUp)
+		}
+		if keeps(h) {
+			kept = kept.plus(s)
+		} else {
+			others = others.plus(s)
+		}
+	}
+	othersFailMore := float64(others.failed)*float64(kept.total) > float64(kept.failed)*float64(others.total)
+	return kept, evidenceRule{}.convinces(kept) && !othersFailMore
 }

@@ -2,9 +2,11 @@ package diagnose
 
 import (
 	"fmt"
+	"slices"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/read/hoststatus"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -38,6 +40,8 @@ func (w *walk) addRemovedHosts(p *part) {
 	g := removed[0]
 	c := p.cause(pendingRemoval, NotApplied, atHost, g.subject(p.Name, "was", "were")+" removed by the control plane", "", g.evidence...)
 	const stays = "a host stays in use while it passes health checks"
+	isListed := func(h hostCounts) bool { return h.inService && !slices.Contains(g.addresses, h.address) }
+	tried, newHostsFail := w.proxies[p.proxy].attemptsAfterFix(p.Name, isListed)
 	switch wouldPanic := 2*usable < listed; {
 	case listed == 0:
 		c.Message = "the new assignment has no endpoints; " + c.Message + ", and requests succeed only because " + stays
@@ -46,9 +50,16 @@ func (w *walk) addRemovedHosts(p *part) {
 		c.Message = fmt.Sprintf("the new assignment is unusable, since %d of its %d hosts are healthy; %s, but %s", usable, listed, c.Message, stays)
 		c = w.withHealth(p, c)
 		c.Fix = "correct the addresses and ports in the assignment, or repair its hosts" + keep
+	case newHostsFail:
+		c.Message = fmt.Sprintf("the hosts of the new assignment pass their health checks, but failed %d of %s; %s, but %s",
+			tried.failed, escape.Count(int(tried.total), "request"), c.Message, stays)
+		c.Fix = "repair the new hosts, or correct their addresses and ports in the assignment" + keep
 	default:
 		c.Message += ", but " + stays
 		c.Fix = "set ignore_health_on_host_removal in the cluster"
+		if tried.total == 0 {
+			c.Fix += ", after checking that the new hosts can serve requests"
+		}
 	}
 	w.add(c)
 }

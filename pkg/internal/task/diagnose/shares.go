@@ -121,7 +121,7 @@ func (w *walk) explainShare(p *part, h host, weighted bool) (explanation, func()
 		if p.assumesPanicThreshold() {
 			because += ", if the cluster has the default panic threshold"
 		}
-		return explanation{panicMode, because, "restore the hosts" + p.panicRelief()}, p.priorityEvidence
+		return explanation{panicMode, because, "restore the hosts" + w.panicRelief(p)}, p.priorityEvidence
 	case h.Priority == 0 && (zones.Mode == "direct" || zones.Mode == "residual"):
 		return explanation{zoneAware, "zone-aware routing prefers the proxy's own zone", "change common_lb_config.zone_aware_lb_config; a routing_enabled of 0 turns it off"},
 			at(h.groupPath().Field("locality"), "zone-aware routing", zones.Reason)
