@@ -210,7 +210,7 @@ func TestUnusableListenersOfGRPC(t *testing.T) {
 	base := shopResources(apiListener)
 	expectRun(t, 1, "gRPC rejects", "simulate", base.with(routerFilter, "").asFiles(t), "--client=grpc", "--route=shop/")
 	withholds := base.plus("lds name: cart, "+apiListener).asServer(t, cacheInADSMode)
-	expectRun(t, 0, "unavailable:? 100", "simulate", withholds, "--client=grpc", "--route=shop/", "--plaintext", patientWait)
+	expectRun(t, 0, "100% of requests find no endpoint", "simulate", withholds, "--client=grpc", "--route=shop/", "--plaintext", patientWait)
 	expectRun(t, 1, "api_listener.*withholds", "fetch", withholds, "--client=grpc", "--with-listeners", "--plaintext", patientWait)
 	expectRun(t, 1, "has no api_listener", "validate", shopResources(socketListener).asClient(t), "--plaintext")
 	expectRun(t, 1, `: 1 error\.`, "validate", base.with("[shop]", "[cart]").without("cds", "eds").asClient(t), "--plaintext")

@@ -55,7 +55,7 @@ func TestServerIsAskedAsTheBootstrapSays(t *testing.T) {
 		"static, second server":  {base.with("cluster: web", "cluster: db"), ordinaryADS, "  - {name: db, " + edsFrom("local") + "}", "why", 0, "did not ask"},
 		"similar name":           {misspelt.with("[shop]", "[shop, shop]"), ordinaryADS, "", "validate", 4, `route-invalid.*but has "webs"|but has "webs".*route-invalid`},
 		"withheld":               {misspelt, cacheInADSMode, "", "fetch", 4, `"next".*withholds all assignments`},
-		"requests fail":          {misspelt, ordinaryADS, "", "simulate --route=shop/", 4, "unavailable:? 100"},
+		"requests fail":          {misspelt, ordinaryADS, "", "simulate --route=shop/", 4, "100% of requests find no endpoint"},
 		"other shares stay":      {base.plus("cds name: db, " + edsOverADS), ordinaryADS, "", "simulate --route=shop/", 4, `192.0.2.1:8080 UNKNOWN 1 50`},
 		"no listeners":           {base.without("lds"), ordinaryADS, "", "validate", 4, "subscribes to listeners.*not checked: listeners"},
 		"shadowed":               {base, ordinaryADS, staticWeb, "validate", 0, "cluster-shadowed"},
