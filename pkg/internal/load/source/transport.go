@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/http"
 	"slices"
+	"strings"
 
 	"google.golang.org/grpc/codes"
 
@@ -24,6 +25,7 @@ type transportSearch struct {
 	spare      int        // how many more failures of state of the world are left to Reconnect
 	wasCut     bool       // handle has ended an attempt that would have reconnected
 	afterClose bool       // the last event was the end of a stream
+	lacksEDS   bool       // EDS was refused, and the note that ADS is tried has yet to come
 	held       *xds.Event // the note that another service is tried, which matters only if the transport stays
 }
 
@@ -77,6 +79,7 @@ func (t *transportSearch) use(transport xds.Transport) {
 	// Neither a gRPC client nor a poll has a stream for each subscription.
 	s.Proxy.Subscriptions.OneStream = t.oneStream || s.Client == diag.GRPC || transport == xds.REST || transport == xds.Unary
 	t.wasCut = false
+	t.lacksEDS = false
 	t.held = nil
 }
 
@@ -102,7 +105,13 @@ func saysMore(later, first *xds.StreamError) bool {
 func (t *transportSearch) handle(ev *xds.Event) error {
 	followsClose := t.afterClose
 	t.afterClose = ev.Kind == xds.Closed
+	if t.isRefusalOfEDS(ev) {
+		t.lacksEDS = true
+	}
 	switch {
+	case ev.Kind == xds.Note && t.lacksEDS && t.server.IsFirstAttempt: // the clusters may have arrived first, on their own stream
+		t.lacksEDS = false
+		return nil
 	case t.isFound:
 	case ev.Kind == xds.Note && followsClose && t.server.FindsTransport:
 		if !t.server.IsFirstAttempt {
@@ -118,6 +127,14 @@ func (t *transportSearch) handle(ev *xds.Event) error {
 		return t.handleClose(ev)
 	}
 	return t.onEvent(ev)
+}
+
+// isRefusalOfEDS reports whether an event ends a request for named assignments that is then repeated over ADS.
+func (t *transportSearch) isRefusalOfEDS(ev *xds.Event) bool {
+	failed, ok := errors.AsType[*xds.StreamError](ev.Err)
+	isUnimplemented := ok && ev.Kind == xds.Closed && failed.Code == codes.Unimplemented
+	choosesService := t.server.Service == xds.ServiceAuto && len(t.server.Names) > 0
+	return isUnimplemented && choosesService && strings.HasSuffix(ev.Method, "Endpoints")
 }
 
 // handleClose hides the failures that only rule out a transport, and keeps them from being retried.
