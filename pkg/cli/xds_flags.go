@@ -80,7 +80,7 @@ func (f *xdsFlags) bind(cmd *cobra.Command) {
 		presets = append(presets, p.Name)
 	}
 	enumVar(cmd, &f.as, "as", "", presets, "preset for a kind of client or control plane")
-	enumVar(cmd, &f.transport, "transport", string(xds.SotW), texts(xds.Transports), "xDS protocol variant; if it is not given, sotw, delta and rest are tried")
+	enumVar(cmd, &f.transport, "transport", string(xds.SotW), texts(xds.Transports), "xDS protocol variant, found by trying if not given")
 	fs.Lookup("transport").Value = guessingEnum{fs.Lookup("transport").Value, transportGuesses}
 	enumVar(cmd, &f.service, "service", string(xds.ServiceAuto), texts(xds.Services), "discovery service; auto tries the other if one is unimplemented")
 	enumVar(cmd, &f.transportVersion, "transport-version", string(xds.V3), texts(xds.TransportVersions), "API version of services and requests")
