@@ -198,7 +198,7 @@ func TestNotes(t *testing.T) {
 		anyHost(`{match: {prefix: /}, route: {cluster: a, request_mirror_policies: [{cluster: shadow}]}}`): "mirrored to shadow",
 	} {
 		if notes := follow(t, diag.Envoy, manager, "h/").TypedNotes; !strings.Contains(fmt.Sprint(notes), want) {
-			t.Errorf("%s: no note contains %q: %q", manager, want, notes)
+			t.Errorf("%s: no note contains %q: %v", manager, want, notes)
 		}
 	}
 }
