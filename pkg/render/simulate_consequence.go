@@ -252,7 +252,10 @@ func worstFailure(r *simulate.Result) (p problem) {
 	}
 	costliest := slices.MaxFunc(r.Failures, func(a, b simulate.Failure) int { return cmp.Compare(a.FailUnreported, b.FailUnreported) })
 	if unreported := costliest.FailUnreported; unreported > lost+r.Dropped+roundingError {
-		details := fmt.Sprintf("losing %s fails %s until it is marked down", costliest.Name, phrase.Percent(unreported))
+		details := phrase.Percent(unreported) + " fail until it is marked down"
+		if costliest.Name != first.Name {
+			details = fmt.Sprintf("if %s fails, %s", costliest.Name, details)
+		}
 		p = p.and(problem{mayFailUnreported + unreported, "a failure can lose requests until hosts are marked down", details})
 	}
 	return p
