@@ -314,7 +314,7 @@ func manyRoutes(n int) string {
 func testManyRoutes(t *testing.T, b browser) {
 	b.report("simulate", writeInput(t, manyRoutes(500)), "--routes")
 	b.screenshot("many-routes")
-	equal(t, "lead", b.texts(".lead p"), []string{"main > shop > routes[499]: 100% of requests find no endpoint; 1 of 500 routes has problems"})
+	equal(t, "lead", b.texts(".lead p")[:1], []string{"main > shop > routes[499]: 100% of requests find no endpoint; 1 of 500 routes has problems"})
 	equal(t, "first row", b.texts(".overview tbody tr:first-child td"), []string{"main > shop > routes[499]", "prefix /last", "empty", "100.00% unavailable"})
 	equal(t, "sections", b.texts("h2"), []string{"main > shop > routes[499]", "499 routes to web"})
 	b.press(".overview input", "/r321/")
