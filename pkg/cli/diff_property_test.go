@@ -214,6 +214,9 @@ func gateVerdict(t *testing.T, before, after repository, withGit bool) string {
 // TestGateAccountsForEveryChange draws a harmful change and a repository around it. It is not parallel, because --base uses the
 // working directory.
 func TestGateAccountsForEveryChange(t *testing.T) {
+	if testing.Short() {
+		t.Skip("needs all of its seeds, which take minutes under the race detector")
+	}
 	_, noGit := exec.LookPath("git")
 	sound := drawnSite{siteBootstrap, siteEndpoints}
 	save := func(how storage, r repository, dir string, s drawnSite) {

@@ -99,6 +99,9 @@ func claims(r *simulate.Result) map[string]float64 {
 }
 
 func TestFirstLineAgreesWithJSON(t *testing.T) {
+	if testing.Short() {
+		t.Skip("needs all of its seeds, which take minutes under the race detector")
+	}
 	t.Parallel()
 	seen := map[string]bool{}
 	for seed := range uint64(150) {
