@@ -156,6 +156,7 @@ func table(t *testing.T, out string) []string {
 }
 
 var allEndpoints = []string{
+	"outbound|443||api.example 0 - api.example:443 UNKNOWN 1 1", // inside its STRICT_DNS cluster
 	shop + " 0 eu/a 10.0.0.1:80 UNKNOWN 3 3",
 	shop + " 0 eu/b 10.0.0.2:80 UNKNOWN 1 1",
 	reviews + " 0 - 10.1.0.1:9080 HEALTHY 1 2",
@@ -177,7 +178,6 @@ func TestFetchAll(t *testing.T) {
 				`cluster "BlackHoleCluster" does not use EDS: its type is STATIC, so its endpoints are inline`,
 				`cluster "InboundPassthroughCluster" does not use EDS: its type is ORIGINAL_DST, which has no endpoints`,
 				`cluster "PassthroughCluster" does not use EDS: its type is ORIGINAL_DST, which has no endpoints`,
-				`cluster "outbound|443||api.example" does not use EDS: its type is STRICT_DNS, so its endpoints are inline`,
 			},
 		},
 		{"sidecar, delta", []string{"--as", "istio-sidecar", "--transport", "delta"}, allEndpoints, nil},
