@@ -11,14 +11,29 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/grpcenv"
 )
 
 // place of an endpoint in an assignment.
 type place struct{ group, index int32 }
 
-func (p place) String() string {
-	return fmt.Sprintf("endpoints[%d].lb_endpoints[%d]", p.group, p.index)
+func (p place) String() string { return p.path().String() }
+
+func (p place) path() diag.Path {
+	return diag.Path{{Name: "endpoints"}, {Index: int(p.group)}, {Name: "lb_endpoints"}, {Index: int(p.index)}}
+}
+
+// describe names the place of an earlier endpoint by its line, or by its path if the line would not identify it.
+func (w *walk) describe(earlier place) string {
+	if w.finder == nil {
+		w.finder = eds.NewFinder(w.c.Resource)
+	}
+	line := w.finder.Span(earlier.path().Field("endpoint.address")).Start.Line
+	if line == w.finder.Span(w.at("endpoint.address")).Start.Line || w.c.Resource.Reported() {
+		return "at " + earlier.String()
+	}
+	return fmt.Sprintf("on line %d", line)
 }
 
 // textAddress is an address as grpc-go compares it: host and port as text.
@@ -190,11 +205,11 @@ func (w *walk) duplicate(path diag.Path, a address, first place, envoy bool, tex
 	} else {
 		p.Envoy.Effect = &none
 	}
-	p.Message = fmt.Sprintf("address %q already appears at %s", name, first)
+	p.Message = fmt.Sprintf("address %q already appears %s", name, w.describe(first))
 	switch {
 	case envoy && a.kind == internalAddress && w.eds:
 		p.Rule = "duplicate-internal-endpoint"
-		p.Message = fmt.Sprintf("internal address %q already appears at %s: give each endpoint its own endpoint_id", name, first)
+		p.Message = fmt.Sprintf("internal address %q already appears %s: give each endpoint its own endpoint_id", name, w.describe(first))
 	case envoy && w.static:
 		p.Rule = "duplicate-endpoint-static"
 		p.Message += ": in a STATIC cluster it counts twice"

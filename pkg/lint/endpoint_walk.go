@@ -35,6 +35,7 @@ type walk struct {
 	sums     weightSums
 	traffic  traffic
 	once     map[string]bool // advice that is given once for an assignment
+	finder   *eds.Finder     // nil until a message needs a line
 }
 
 // endpointChecks walks over the endpoints as Envoy does when it builds hosts: in document order, first the addresses,
