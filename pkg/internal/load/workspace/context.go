@@ -30,10 +30,16 @@ func (w *Workspace) addContext(ctx context.Context, files []*File) {
 	if len(subjects) == 0 {
 		return
 	}
-	neighbours := w.neighboursOf(ctx, subjects, files)
-	if len(neighbours) == 0 {
-		return
+	neighbours, isIncomplete := w.neighboursOf(ctx, subjects, files)
+	if len(neighbours) > 0 {
+		w.linkToNeighbours(subjects, files, neighbours)
 	}
+	if isIncomplete {
+		noteIncompleteSearch(subjects)
+	}
+}
+
+func (w *Workspace) linkToNeighbours(subjects, files, neighbours []*File) {
 	views := linkViews(subjects, neighbours)
 	hasRoutes := slices.ContainsFunc(files, func(f *File) bool { return len(f.Configs) > 0 })
 	var noted diag.Notes
@@ -90,7 +96,7 @@ func (w *Workspace) lackingContext(files []*File) []*File {
 // neighboursOf returns the neighbours of some of the inputs. Only a file that the user named gets partners, because those of a
 // directory are among the inputs. A comparison gets none: without a cluster it assumes the worse case, which a matching name
 // alone must not relax.
-func (w *Workspace) neighboursOf(ctx context.Context, subjects, inputs []*File) []*File {
+func (w *Workspace) neighboursOf(ctx context.Context, subjects, inputs []*File) (neighbours []*File, isIncomplete bool) {
 	seen := map[string]bool{}
 	absPath := absPaths()
 	hasBootstrap := false
@@ -122,7 +128,8 @@ func (w *Workspace) neighboursOf(ctx context.Context, subjects, inputs []*File) 
 			return isBeside || hasEDSClusters(text) && slices.ContainsFunc(assignments, asks)
 		}
 	}
-	return s.run(ctx, seen)
+	neighbours = s.run(ctx, seen)
+	return neighbours, s.isIncomplete
 }
 
 // takeClusters gives the assignments of a file the clusters that they have in its view, and returns notes that say so. It leaves

@@ -3,6 +3,7 @@ package workspace
 import (
 	"bytes"
 	"context"
+	"io/fs"
 	"path"
 	"path/filepath"
 	"slices"
@@ -65,6 +66,8 @@ type search struct {
 	// isPartner reports whether a text belongs with one of the files although it may not reference it. It may be nil, and
 	// must be safe for concurrent use.
 	isPartner func(eds.FollowedFile) bool
+	// isIncomplete is set if the working directory was too large to search.
+	isIncomplete bool
 }
 
 func (w *Workspace) newSearch(names ...string) *search {
@@ -73,24 +76,33 @@ func (w *Workspace) newSearch(names ...string) *search {
 	return s
 }
 
-// run returns the neighbours, which are not linked yet. It skips the absolute paths in seen.
+// run returns the neighbours, which are not linked yet. It skips the absolute paths in seen, and adds those that it reads.
 func (s *search) run(ctx context.Context, seen map[string]bool) []*File {
+	var paths []string
+	for _, dir := range s.directories() {
+		entries, _ := s.config.Input.Tree.ReadDir(dir)
+		paths = append(paths, s.unseenFiles(dir, entries, seen)...)
+	}
+	files := s.parseRoots(s.related(s.candidates(ctx, paths)))
+	return s.addDistantReferrers(ctx, files, seen)
+}
+
+// unseenFiles returns the paths of a directory's entries that may be configuration and are not in seen, and adds them to it.
+func (s *search) unseenFiles(dir string, entries []fs.DirEntry, seen map[string]bool) (paths []string) {
 	globs := []string{"*.{yaml,yml,json,pb,pb_text,textproto,conf}"}
 	if !s.config.Compared {
 		globs = append(globs, placeholder.SourceGlobs()...)
 	}
-	var paths []string
-	for _, dir := range s.directories() {
-		absolute := AbsPath(dir)
-		entries, _ := s.config.Input.Tree.ReadDir(dir)
-		for _, entry := range entries {
-			name := entry.Name()
-			if !seen[filepath.Join(absolute, name)] && name[0] != '.' && input.Match(globs, name) {
-				paths = append(paths, path.Join(dir, name))
-			}
+	absoluteDir := AbsPath(dir)
+	for _, entry := range entries {
+		name := entry.Name()
+		absolute := filepath.Join(absoluteDir, name)
+		if !seen[absolute] && name[0] != '.' && input.Match(globs, name) {
+			seen[absolute] = true
+			paths = append(paths, path.Join(dir, name))
 		}
 	}
-	return s.parseRoots(s.related(s.candidates(ctx, paths)))
+	return paths
 }
 
 // directories returns the directory of each file and the one above. Names such as xds/ and endpoints/ only sort the files of
@@ -164,7 +176,11 @@ func (s *search) isLeftOut(name string) bool {
 			return true
 		}
 	}
-	return s.Uses(name) || s.config.Input.Exclude != nil && s.config.Input.Exclude(name)
+	return s.Uses(name) || s.isExcluded(name)
+}
+
+func (s *search) isExcluded(name string) bool {
+	return s.config.Input.Exclude != nil && s.config.Input.Exclude(name)
 }
 
 // related returns the partners and the texts that mention one of the files, then those that mention these, and so on.
@@ -206,6 +222,10 @@ func (s *search) parseRoots(texts []neighbour) (files []*File) {
 		}
 	}
 	slices.Reverse(files)
+	return withoutReferenced(files)
+}
+
+func withoutReferenced(files []*File) []*File {
 	referenced := referencedFiles(files)
 	return slices.DeleteFunc(files, func(f *File) bool { return referenced[f] != nil })
 }

@@ -27,6 +27,8 @@ type Scope struct {
 	cwd   string
 	named map[string]bool   // the directories of the arguments, absolute
 	git   map[string]string // results of gitRoot
+
+	includesCwd bool
 }
 
 // Add records files, directories and globs that the user named.
@@ -41,10 +43,18 @@ func (s *Scope) Add(args ...string) {
 			s.named[s.abs(base)] = true
 		case info.IsDir():
 			s.named[s.abs(arg)] = true
+			s.includesCwd = s.includesCwd || Contains(RealPath(s.abs(arg)), s.cwd)
 		default:
 			s.named[filepath.Dir(s.abs(arg))] = true
 		}
 	}
+}
+
+// IncludesWorkingDirectory reports whether the user named the working directory, or one above it.
+func (s *Scope) IncludesWorkingDirectory() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.includesCwd
 }
 
 func (s *Scope) prepare() {
