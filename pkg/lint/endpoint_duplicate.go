@@ -26,11 +26,14 @@ func (p place) path() diag.Path {
 
 // describe names the place of an earlier endpoint by its line, or by its path if the line would not identify it.
 func (w *walk) describe(earlier place) string {
+	if w.c.Resource.File == "" || w.c.Resource.Reported() {
+		return "at " + earlier.String()
+	}
 	if w.finder == nil {
 		w.finder = eds.NewFinder(w.c.Resource)
 	}
 	line := w.finder.Span(earlier.path().Field("endpoint.address")).Start.Line
-	if line == w.finder.Span(w.at("endpoint.address")).Start.Line || w.c.Resource.Reported() {
+	if line == w.finder.Span(w.at("endpoint.address")).Start.Line {
 		return "at " + earlier.String()
 	}
 	return fmt.Sprintf("on line %d", line)

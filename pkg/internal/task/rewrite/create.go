@@ -31,7 +31,11 @@ func ReviewNew(item convert.Item, t convert.Target, options validate.Options) ([
 	if err != nil {
 		return nil, err
 	}
-	report := validate.Run(eds.NewLoader(loading).Load("new.yaml", text, true).Resources, options)
+	resources := eds.NewLoader(loading).Load("new.yaml", text, true).Resources
+	for _, r := range resources {
+		r.File = "" // so that no message names a line of this text, which the user does not see
+	}
+	report := validate.Run(resources, options)
 	return slices.DeleteFunc(report.Findings, func(f diag.Finding) bool { return f.Severity == diag.Info }), nil
 }
 
