@@ -31,7 +31,7 @@ func EffectInWords(r *lint.Rule, client diag.Client) string {
 type condition struct{ format, word string }
 
 func conditionOf(qualifier string) condition {
-	const ofBootstrap = "over %s for a cluster of the bootstrap"
+	const ofBootstrap = "in a bootstrap cluster's %s"
 	switch qualifier {
 	case "bootstrap":
 		return condition{"%s", "in a bootstrap"}
@@ -44,11 +44,11 @@ func conditionOf(qualifier string) condition {
 	case "sotw", "delta":
 		return condition{"on a %s stream", strings.Replace(qualifier, "sotw", "SotW", 1)}
 	case "sotw@bootstrap":
-		return condition{ofBootstrap, "SotW"}
+		return condition{ofBootstrap, "SotW update"}
 	case "delta@bootstrap":
-		return condition{ofBootstrap, "delta"}
+		return condition{ofBootstrap, "delta update"}
 	case "pb@bootstrap":
-		return condition{ofBootstrap, "a .pb file"}
+		return condition{ofBootstrap, ".pb file"}
 	case lint.TypeEDS, lint.TypeOriginalDst:
 		return condition{"in an %s cluster", strings.ToUpper(qualifier)}
 	case lint.TypeAggregate:
