@@ -54,8 +54,9 @@ sub_zone, locality, priority, locality_weight and metadata.NAMESPACE.KEY.
 The columns of a CSV file are address, port and the same keys. Plain lines of IP
 or IP:PORT need no header.
 
-Without --to-shape, a file that a bootstrap nearby loads gets the shape that
-Envoy needs, and any other file that -o replaces keeps its shape.
+Without --to-shape, a file gets the shape that Envoy needs if a bootstrap beside
+it or in the same repository loads it. Any other file that -o replaces keeps
+its shape.
 
 If the result has errors, nothing is written and the exit code is 1.`,
 		Example: `  edsctl create backend --endpoint 10.0.0.1:80,weight=2,zone=a

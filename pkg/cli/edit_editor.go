@@ -29,7 +29,7 @@ func runEditor(ctx context.Context, env *Env, o *editOptions, scope *editScope) 
 	if scope.isDirectory() {
 		return usagef("%s: a directory cannot be opened in an editor; give a file or a verb", scope.path)
 	}
-	t, err := scope.openOne(ctx, env, scope.inputs[0], false, false)
+	t, err := scope.openOne(ctx, env, scope.inputs[0], scope.neighboursOf(ctx, scope.inputs), false, false)
 	if err != nil {
 		return err
 	}

@@ -107,6 +107,7 @@ func (o *editOptions) open(ctx context.Context, env *Env, s *editScope, chosen [
 		}
 		return nil, hint.With(usagef("%s: the edit applies to %s; %s", s.path, escape.Count(len(chosen), "file"), advice), "files: "+someNames(names))
 	}
+	nearby := s.neighboursOf(ctx, chosen)
 	var files editedFiles
 	var opened []os.FileInfo
 	for _, in := range chosen {
@@ -116,7 +117,7 @@ func (o *editOptions) open(ctx context.Context, env *Env, s *editScope, chosen [
 			}
 			opened = append(opened, info)
 		}
-		t, err := s.openOne(ctx, env, in, linked, !o.dryRun)
+		t, err := s.openOne(ctx, env, in, nearby, linked, !o.dryRun)
 		if err != nil {
 			files.unlock()
 			return nil, err
@@ -126,18 +127,24 @@ func (o *editOptions) open(ctx context.Context, env *Env, s *editScope, chosen [
 	return files, nil
 }
 
-func (s *editScope) openOne(ctx context.Context, env *Env, in *input.File, linked, lock bool) (*editedFile, error) {
+func (s *editScope) neighboursOf(ctx context.Context, chosen []*input.File) workspace.Neighbourhood {
+	if !s.isDirectory() {
+		return s.ws.Neighbours(ctx, s.inputs[0].Name)
+	}
+	names := make([]string, len(chosen))
+	for i, in := range chosen {
+		names[i] = in.Name
+	}
+	return s.ws.Referrers(ctx, names...) // the files of a directory are already paired by name
+}
+
+func (s *editScope) openOne(ctx context.Context, env *Env, in *input.File, nearby workspace.Neighbourhood, linked, lock bool) (*editedFile, error) {
 	if _, err := s.ws.Destination(in); err != nil { // before any other file is written
 		return nil, fmt.Errorf("%s: %w", in.Name, err)
 	}
-	neighbours := s.ws.Neighbours
-	if s.isDirectory() { // its files are already paired by name
-		neighbours = s.ws.Referrers
-	}
-	nearby := neighbours(ctx, in.Name)
-	ws, linkErr := s.ws.WithClustersFor(ctx, in.Name, slices.Concat(s.loaded, nearby))
+	ws, linkErr := s.ws.WithClustersFor(ctx, in.Name, slices.Concat(s.loaded, nearby.Files))
 	if !s.isDirectory() { // one of them may have the cluster
-		others := slices.DeleteFunc(slices.Clone(nearby), func(f *workspace.File) bool { return f.Name == in.Name })
+		others := slices.DeleteFunc(slices.Clone(nearby.Files), func(f *workspace.File) bool { return f.Name == in.Name })
 		if err := (&editScope{loaded: others}).checkUnparsed(env, false); err != nil {
 			return nil, err
 		}
@@ -155,7 +162,7 @@ func (s *editScope) openOne(ctx context.Context, env *Env, in *input.File, linke
 	t, err := readEdited(ctx, env, ws, in, lock)
 	if err == nil {
 		t.HasNeighbours = ws != s.ws
-		t.contextNotes = s.contextNotes(t)
+		t.contextNotes = append(s.contextNotes(t), nearby.LimitNotes(in.Name, t.Resources)...)
 	}
 	return t, err
 }

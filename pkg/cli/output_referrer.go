@@ -22,7 +22,7 @@ type referrer struct {
 }
 
 // findReferrer returns a file nearby that would load the output file if that had some content, or nil.
-func (o *outputFile) findReferrer(ctx context.Context, content []byte) (*referrer, error) {
+func (o *outputFile) findReferrer(ctx context.Context, env *Env, content []byte) (*referrer, error) {
 	if o.file == "" || o.file == "-" {
 		return nil, nil
 	}
@@ -31,7 +31,8 @@ func (o *outputFile) findReferrer(ctx context.Context, content []byte) (*referre
 	if err != nil {
 		return nil, err
 	}
-	for _, f := range ws.Referrers(ctx, o.file) {
+	nearby := ws.Referrers(ctx, o.file)
+	for _, f := range nearby.Files {
 		for _, r := range f.Resources {
 			if !r.Followed || workspace.AbsPath(r.File) != workspace.AbsPath(o.file) {
 				continue
@@ -46,6 +47,9 @@ func (o *outputFile) findReferrer(ctx context.Context, content []byte) (*referre
 			return found, nil
 		}
 	}
+	if nearby.IsIncomplete {
+		printLine(env.Stderr, "note: there are too many files to search for a bootstrap that loads %s; Envoy needs --to-shape response for an EDS file", o.file)
+	}
 	return nil, nil
 }
 
@@ -57,7 +61,7 @@ func (r *referrer) warnOfShape(env *Env, output string) {
 // warns if Envoy could not use the assignment with a name.
 func (o *createOptions) fitReferrer(cmd *cobra.Command, env *Env, name string) error {
 	// The file may not exist yet. A bare assignment also reveals a referrer that is a template.
-	r, err := o.findReferrer(cmd.Context(), []byte(`{"cluster_name": "any"}`))
+	r, err := o.findReferrer(cmd.Context(), env, []byte(`{"cluster_name": "any"}`))
 	if r == nil {
 		return err
 	}

@@ -30,12 +30,15 @@ func (w *Workspace) addContext(ctx context.Context, files []*File) {
 	if len(subjects) == 0 {
 		return
 	}
-	neighbours, isIncomplete := w.neighboursOf(ctx, subjects, files)
-	if len(neighbours) > 0 {
-		w.linkToNeighbours(subjects, files, neighbours)
+	neighbours := w.neighboursOf(ctx, subjects, files)
+	if len(neighbours.Files) > 0 {
+		w.linkToNeighbours(subjects, files, neighbours.Files)
 	}
-	if isIncomplete {
-		noteIncompleteSearch(subjects)
+	for _, f := range subjects {
+		if notes := neighbours.LimitNotes(f.Name, f.Resources); len(notes) > 0 && f.view == nil {
+			f.notes = append(f.notes, notes...)
+			return // one note is enough
+		}
 	}
 }
 
@@ -96,7 +99,7 @@ func (w *Workspace) lackingContext(files []*File) []*File {
 // neighboursOf returns the neighbours of some of the inputs. Only a file that the user named gets partners, because those of a
 // directory are among the inputs. A comparison gets none: without a cluster it assumes the worse case, which a matching name
 // alone must not relax.
-func (w *Workspace) neighboursOf(ctx context.Context, subjects, inputs []*File) (neighbours []*File, isIncomplete bool) {
+func (w *Workspace) neighboursOf(ctx context.Context, subjects, inputs []*File) Neighbourhood {
 	seen := map[string]bool{}
 	absPath := absPaths()
 	hasBootstrap := false
@@ -118,6 +121,8 @@ func (w *Workspace) neighboursOf(ctx context.Context, subjects, inputs []*File) 
 		}
 	}
 	s := w.newSearch(names...)
+	// A comparison of directories is about those directories alone.
+	s.staysNear = w.config.Root != "" || w.config.Compared && !slices.ContainsFunc(subjects, func(f *File) bool { return f.Named })
 	for _, f := range subjects {
 		s.focus.addSubject(f)
 	}
@@ -128,8 +133,8 @@ func (w *Workspace) neighboursOf(ctx context.Context, subjects, inputs []*File) 
 			return isBeside || hasEDSClusters(text) && slices.ContainsFunc(assignments, asks)
 		}
 	}
-	neighbours = s.run(ctx, seen)
-	return neighbours, s.isIncomplete
+	files := s.run(ctx, seen)
+	return Neighbourhood{Files: files, IsIncomplete: s.isIncomplete}
 }
 
 // takeClusters gives the assignments of a file the clusters that they have in its view, and returns notes that say so. It leaves

@@ -19,12 +19,18 @@ import (
 // maxNeighbourBytes keeps the search from reading dumps and other large files that happen to lie nearby.
 const maxNeighbourBytes = 8 << 20
 
+// Neighbourhood is the result of a search for the files that use some others.
+type Neighbourhood struct {
+	Files        []*File
+	IsIncomplete bool // the project was too large to search
+}
+
 // Neighbours loads the files that a file would be linked to if its directory were read: the CDS file that references an EDS
 // file or asks for its assignment by name, and the bootstrap of that. The file itself is among them if it is paired by name.
 // Unreadable files are left out, and so are the assignments that do not affect those of the file.
-func (w *Workspace) Neighbours(ctx context.Context, name string) []*File {
+func (w *Workspace) Neighbours(ctx context.Context, name string) Neighbourhood {
 	if name == input.Stdin || w.config.ClusterFile != "" {
-		return nil
+		return Neighbourhood{}
 	}
 	s := w.newSearch(name)
 	var own *File
@@ -46,17 +52,22 @@ func (w *Workspace) Neighbours(ctx context.Context, name string) []*File {
 		files = append(files, own)
 	}
 	Link(files)
-	return files
+	return Neighbourhood{Files: files, IsIncomplete: s.isIncomplete}
 }
 
-// Referrers is Neighbours without the clusters that only ask by name.
-func (w *Workspace) Referrers(ctx context.Context, name string) []*File {
+// Referrers is Neighbours for several files, without the clusters that only ask by name.
+func (w *Workspace) Referrers(ctx context.Context, names ...string) Neighbourhood {
 	if w.config.ClusterFile != "" {
-		return nil
+		return Neighbourhood{}
 	}
-	files := w.newSearch(name).run(ctx, map[string]bool{AbsPath(name): true})
+	seen := map[string]bool{}
+	for _, name := range names {
+		seen[AbsPath(name)] = true
+	}
+	s := w.newSearch(names...)
+	files := s.run(ctx, seen)
 	Link(files)
-	return files
+	return Neighbourhood{Files: files, IsIncomplete: s.isIncomplete}
 }
 
 // search finds the neighbours of some files. Its workspace follows only the EDS files that matter to them.
@@ -66,7 +77,9 @@ type search struct {
 	// isPartner reports whether a text belongs with one of the files although it may not reference it. It may be nil, and
 	// must be safe for concurrent use.
 	isPartner func(eds.FollowedFile) bool
-	// isIncomplete is set if the working directory was too large to search.
+	// staysNear is set if only the neighbouring directories are searched.
+	staysNear bool
+	// isIncomplete is set if the project was too large to search.
 	isIncomplete bool
 }
 
@@ -89,15 +102,15 @@ func (s *search) run(ctx context.Context, seen map[string]bool) []*File {
 
 // unseenFiles returns the paths of a directory's entries that may be configuration and are not in seen, and adds them to it.
 func (s *search) unseenFiles(dir string, entries []fs.DirEntry, seen map[string]bool) (paths []string) {
-	globs := []string{"*.{yaml,yml,json,pb,pb_text,textproto,conf}"}
-	if !s.config.Compared {
-		globs = append(globs, placeholder.SourceGlobs()...)
-	}
+	extensions := []string{".yaml", ".yml", ".json", ".pb", ".pb_text", ".textproto", ".conf"}
 	absoluteDir := AbsPath(dir)
 	for _, entry := range entries {
 		name := entry.Name()
-		absolute := filepath.Join(absoluteDir, name)
-		if !seen[absolute] && name[0] != '.' && input.Match(globs, name) {
+		mayBeConfig := slices.Contains(extensions, path.Ext(name)) || !s.config.Compared && placeholder.MatchesSourceGlobs(name)
+		if !mayBeConfig || name[0] == '.' {
+			continue
+		}
+		if absolute := filepath.Join(absoluteDir, name); !seen[absolute] {
 			seen[absolute] = true
 			paths = append(paths, path.Join(dir, name))
 		}

@@ -3,6 +3,7 @@ package workspace
 import (
 	"context"
 	"path"
+	"regexp"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -16,45 +17,53 @@ const (
 	maxDistantFiles   = 2000  // that are read
 )
 
-// addDistantReferrers adds the files below the working directory that reference a file which no neighbour references. A path
-// may be relative to the working directory, so the bootstrap can be anywhere in it.
+// likelyReferrer matches the paths that are read first if there are too many.
+var likelyReferrer = regexp.MustCompile(`[Ee]nvoy|[Bb]ootstrap|cds|proxy`)
+
+// addDistantReferrers adds the files of the project that reference a file which no neighbour references. A path may be relative
+// to the top of the project, so the bootstrap can be anywhere in it.
 func (s *search) addDistantReferrers(ctx context.Context, neighbours []*File, seen map[string]bool) []*File {
-	if s.config.Root != "" || s.scope.IncludesWorkingDirectory() {
+	if s.staysNear || s.scope.IncludesProject() {
 		return neighbours
 	}
-	cwd := AbsPath(".")
+	project := s.scope.Project()
+	top := s.scope.Abs(project)
 	wanted := map[string]bool{}
 	for _, name := range s.names {
-		if absolute := s.focus.absPath(name); checkout.Contains(cwd, absolute) {
+		if absolute := s.scope.Abs(name); checkout.Contains(top, absolute) {
 			wanted[absolute] = true
 		}
 	}
 	for _, f := range neighbours {
 		for _, name := range f.Followed {
-			delete(wanted, s.focus.absPath(name))
+			delete(wanted, s.scope.Abs(name))
 		}
 	}
 	if len(wanted) == 0 {
 		return neighbours
 	}
-	files := s.parseRoots(s.related(s.candidates(ctx, s.distantPaths(seen))))
+	s.isDistant = true
+	files := s.parseRoots(s.related(s.candidates(ctx, s.distantPaths(project, seen))))
 	files = slices.DeleteFunc(files, func(f *File) bool {
-		return !slices.ContainsFunc(f.Followed, func(name string) bool { return wanted[s.focus.absPath(name)] })
+		return !slices.ContainsFunc(f.Followed, func(name string) bool { return wanted[s.scope.Abs(name)] })
 	})
 	return withoutReferenced(append(files, neighbours...))
 }
 
-// distantPaths lists the unseen files below the working directory, those nearest to it first.
-func (s *search) distantPaths(seen map[string]bool) (paths []string) {
-	listed := 0
-	for queue := []string{"."}; len(queue) > 0; queue = queue[1:] {
-		if listed > maxDistantEntries || len(paths) > maxDistantFiles {
-			s.isIncomplete = true
-			break
-		}
+// distantPaths lists the unseen files below a directory, within the limits.
+func (s *search) distantPaths(top string, seen map[string]bool) []string {
+	var likely, others []string
+	queue := []string{top}
+	for listed := 0; len(queue) > 0 && listed < maxDistantEntries; queue = queue[1:] {
 		entries, _ := s.config.Input.Tree.ReadDir(queue[0])
 		listed += len(entries)
-		paths = append(paths, s.unseenFiles(queue[0], entries, seen)...)
+		for _, name := range s.unseenFiles(queue[0], entries, seen) {
+			if likelyReferrer.MatchString(name) {
+				likely = append(likely, name)
+			} else {
+				others = append(others, name)
+			}
+		}
 		for _, entry := range entries {
 			if !entry.IsDir() || entry.Name()[0] == '.' {
 				continue
@@ -64,22 +73,17 @@ func (s *search) distantPaths(seen map[string]bool) (paths []string) {
 			}
 		}
 	}
-	if len(paths) > maxDistantFiles {
-		s.isIncomplete = true
-		return paths[:maxDistantFiles]
-	}
-	return paths
+	paths := slices.Concat(likely, others)
+	s.isIncomplete = len(queue) > 0 || len(paths) > maxDistantFiles
+	return paths[:min(len(paths), maxDistantFiles)]
 }
 
-// noteIncompleteSearch says that a bootstrap may have been missed, at the first file that Envoy could not load through one.
-func noteIncompleteSearch(files []*File) {
-	isAtRisk := func(r *eds.Resource) bool { return lacksCluster(r) && r.Shape != eds.ShapeResponse }
-	for _, f := range files {
-		if f.view == nil && slices.ContainsFunc(f.Resources, isAtRisk) {
-			text := "not checked: whether a bootstrap loads " + f.Name + " by path, which needs a DiscoveryResponse; " +
-				"the current directory is too large to search, so name the bootstrap if there is one"
-			f.notes = append(f.notes, diag.Note{Code: "search-incomplete", File: f.Name, Text: text})
-			return
-		}
+// LimitNotes says if the search may have missed the cluster of one of a file's assignments.
+func (n Neighbourhood) LimitNotes(name string, resources []*eds.Resource) diag.Notes {
+	if !n.IsIncomplete || !slices.ContainsFunc(resources, lacksCluster) {
+		return nil
 	}
+	const text = "not checked: whether a bootstrap loads this file, because there are too many files to search; " +
+		"if one does, validate that instead"
+	return diag.Notes{{Code: "search-incomplete", File: name, Text: text}}
 }

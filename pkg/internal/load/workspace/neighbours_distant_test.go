@@ -10,11 +10,13 @@ import (
 
 func TestIncompleteSearchIsReported(t *testing.T) {
 	files := []string{"hosts/bare.yaml", "{" + chainHosts + "}", "hosts/response.yaml", response("{" + chainEDS + "}")}
+	files = append(files, "hosts/loaded.yaml", files[3], "site/a/b/envoy.yaml", "node: {id: a, cluster: b}\nstatic_resources: {clusters: [{name: web, type: EDS,\n"+
+		"  eds_cluster_config: {eds_config: {path_config_source: {path: hosts/loaded.yaml}}}}]}")
 	for i := range maxDistantFiles + 1 {
 		files = append(files, fmt.Sprintf("data/more/%d.json", i), "{}")
 	}
 	t.Chdir(writeTree(t, files...))
-	for path, want := range map[string]bool{"hosts/bare.yaml": true, "hosts/response.yaml": false, ".": false} {
+	for path, want := range map[string]bool{"hosts/bare.yaml": true, "hosts/response.yaml": true, "hosts/loaded.yaml": false, ".": false} {
 		inv, _, err := openWith(t, Config{}).Examine(t.Context(), []string{path})
 		if err != nil {
 			t.Fatal(err)
@@ -23,5 +25,11 @@ func TestIncompleteSearchIsReported(t *testing.T) {
 		if got != want {
 			t.Errorf("%s: got the notes %v, want one on the search: %t", path, inv.Notes, want)
 		}
+	}
+
+	ws := openWith(t, Config{})
+	bare := ws.Parse(files[0], []byte(files[1]), true)
+	if notes := ws.Neighbours(t.Context(), bare.Name).LimitNotes(bare.Name, bare.Resources); len(notes) != 1 {
+		t.Errorf("got the notes %v for an edit, want one on the search", notes)
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
+	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
 )
 
 // PathMapping says that the files that Envoy sees under From are found under To.
@@ -48,6 +49,10 @@ func (w *Workspace) placesOf(from, name string) (string, iter.Seq[string]) {
 		return mapped, slices.Values([]string{mapped})
 	}
 	candidates := candidatePaths(from, name)
+	if w.isDistant && !path.IsAbs(name) && !checkout.Contains(w.scope.Abs("."), w.scope.Abs(from)) {
+		// Where edsctl runs says nothing about a bootstrap in another part of the project.
+		candidates = slices.DeleteFunc(candidates, func(candidate string) bool { return candidate == path.Clean(name) })
+	}
 	if w.config.Root != "" {
 		return name, slices.Values(withinRoot(w.config.Root, from, name, candidates))
 	}
@@ -57,8 +62,18 @@ func (w *Workspace) placesOf(from, name string) (string, iter.Seq[string]) {
 				return
 			}
 		}
-		slices.Values(aboveRoleDirectories(from, name))(yield) // only now, because it takes system calls
+		others := slices.Concat(aboveRoleDirectories(from, name), w.inProject(from, name)) // only now, because they take system calls
+		slices.Values(others)(yield)
 	}
+}
+
+// inProject returns the place of a relative path at the top of the project, so that a subdirectory gives the same result as the top.
+func (w *Workspace) inProject(from, name string) []string {
+	project := w.scope.Project()
+	if project == "." || !filepath.IsLocal(name) || !checkout.Contains(w.scope.Abs(project), w.scope.Abs(from)) {
+		return nil
+	}
+	return []string{path.Join(project, name)}
 }
 
 // aboveRoleDirectories lists the suffixes of a path above a folder such as bootstrap/ that holds the referencing file.

@@ -60,7 +60,7 @@ func TestNeighboursSupplyTheCluster(t *testing.T) {
 	t.Parallel()
 	dir := writeTree(t, append(fileBased(), "xds/unrelated.yaml", proxyWith("name: a", "192.0.2.1", "80"), "xds/notes.yaml", "see: web.yaml")...)
 	name, ws := dir+"/xds/web.yaml", openWith(t, Config{})
-	neighbours := ws.Neighbours(t.Context(), name)
+	neighbours := ws.Neighbours(t.Context(), name).Files
 	var names []string
 	for _, f := range neighbours {
 		names = append(names, strings.TrimPrefix(f.Name, dir))
@@ -101,7 +101,7 @@ func TestNeighboursSupplyTheBootstrap(t *testing.T) {
 	t.Parallel()
 	dir := writeTree(t, append(fileBased()[:2], "xds/cds.yaml", response("{"+clusterType+", name: web, load_assignment: {cluster_name: web}}"))...)
 	name, ws := dir+"/xds/cds.yaml", openWith(t, Config{})
-	with, err := ws.WithClustersFor(t.Context(), name, ws.Neighbours(t.Context(), name))
+	with, err := ws.WithClustersFor(t.Context(), name, ws.Neighbours(t.Context(), name).Files)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -83,6 +83,7 @@ type Workspace struct {
 	standIns      *sync.Map // a note for each template that was read for a missing file, by name
 	sampled       *sync.Map // a *Sampled for each template that has samples, by name
 	isSampling    bool      // the workspace only finds the samples of a referenced file
+	isDistant     bool      // the workspace reads files that a search found anywhere in the project
 
 	mu        sync.Mutex
 	loaders   map[loaderKey]*eds.Loader      // reused because a loader caches the schema

@@ -28,7 +28,7 @@ type Scope struct {
 	named map[string]bool   // the directories of the arguments, absolute
 	git   map[string]string // results of gitRoot
 
-	includesCwd bool
+	includesProject bool
 }
 
 // Add records files, directories and globs that the user named.
@@ -43,18 +43,32 @@ func (s *Scope) Add(args ...string) {
 			s.named[s.abs(base)] = true
 		case info.IsDir():
 			s.named[s.abs(arg)] = true
-			s.includesCwd = s.includesCwd || Contains(RealPath(s.abs(arg)), s.cwd)
+			s.includesProject = s.includesProject || Contains(RealPath(s.abs(arg)), s.project())
 		default:
 			s.named[filepath.Dir(s.abs(arg))] = true
 		}
 	}
 }
 
-// IncludesWorkingDirectory reports whether the user named the working directory, or one above it.
-func (s *Scope) IncludesWorkingDirectory() bool {
+// Project returns the relative path, with slashes, of the git work tree around the working directory. Without one it is ".".
+func (s *Scope) Project() string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.includesCwd
+	s.prepare()
+	rel, err := filepath.Rel(s.cwd, s.project())
+	if err != nil {
+		return "."
+	}
+	return filepath.ToSlash(rel)
+}
+
+func (s *Scope) project() string { return cmp.Or(s.gitRoot(s.cwd), s.cwd) }
+
+// IncludesProject reports whether the user named the directory of Project, or one above it.
+func (s *Scope) IncludesProject() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.includesProject
 }
 
 func (s *Scope) prepare() {

@@ -3,6 +3,7 @@ package placeholder
 import (
 	"bytes"
 	"path"
+	"slices"
 	"strings"
 )
 
@@ -12,7 +13,17 @@ const suffixes = "tpl,tmpl,template,j2,jinja,jinja2,mustache,hbs,erb,gotmpl,ctmp
 // SourceGlobs match the names of templates that do not end in the extension of their format.
 func SourceGlobs() []string { return []string{"*.{" + suffixes + "}", "*.{yaml,yml,json}.in"} }
 
+// MatchesSourceGlobs reports whether a base name matches one of SourceGlobs, and is much faster than the globs.
+func MatchesSourceGlobs(name string) bool {
+	if output, found := strings.CutSuffix(name, ".in"); found {
+		return slices.Contains([]string{".yaml", ".yml", ".json"}, path.Ext(output))
+	}
+	extension, found := strings.CutPrefix(path.Ext(name), ".")
+	return found && slices.Contains(suffixList, extension)
+}
+
 var (
+	suffixList   = strings.Split(suffixes, ",")
 	suffixLast   = compile(`(?i)^(.+)\.(?:` + strings.ReplaceAll(suffixes, ",", "|") + `)$|^(.+\.(?:ya?ml|json))\.in$`)
 	suffixInside = compile(`(?i)^(.+)[._-](?:` + strings.ReplaceAll(suffixes, ",", "|") + `)(\.\w+)$`)
 	keyLine      = compile(`^\s*(?:- )?["']?([\w./-]+)["']?: *(.?)`)
