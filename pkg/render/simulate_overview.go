@@ -117,8 +117,8 @@ func addRequestedFigures(column func(string, func(*answer) gridCell), rows []*an
 	}
 }
 
-// overviewBlocks gives some answers one row each, and lists their refusals. stated, which may be nil, is not repeated.
-func overviewBlocks(m medium, answers []*answer, stated *objection) (page blocks) {
+// overviewBlocks gives some of all answers one row each, and lists their refusals. stated, which may be nil, is not repeated.
+func overviewBlocks(m medium, answers, all []*answer, stated *objection) (page blocks) {
 	if len(answers) == 0 {
 		return nil
 	}
@@ -133,7 +133,7 @@ func overviewBlocks(m medium, answers []*answer, stated *objection) (page blocks
 	}
 	shown, rest := shortlist(rows, limit, (*answer).kind)
 	table := overviewGrid(m, shown, func(a *answer) string {
-		isAmbiguous := slices.ContainsFunc(rows, func(other *answer) bool { return other.name() == a.name() && other.File != a.File })
+		isAmbiguous := slices.ContainsFunc(all, func(other *answer) bool { return other.name() == a.name() && other.File != a.File })
 		if isAmbiguous {
 			return a.status(len(rows) > manyItems) + " (" + a.File + ")"
 		}

@@ -55,7 +55,7 @@ func (s *Simulation) page(m medium, o Options) (body, end blocks) {
 		for _, group := range detailed {
 			body.add(section(group)...)
 		}
-		body.add(overviewBlocks(m, slices.Concat(brief...), head.refusal)...)
+		body.add(overviewBlocks(m, slices.Concat(brief...), answers, head.refusal)...)
 	}
 	return body, append(closingNotes(m, texts, s.Notes), closing(head.paragraph))
 }

@@ -133,7 +133,7 @@ func (s *Sweeps) page(m medium, o Options) (page blocks) {
 		page.add(sweepBlocks(sweep, ""))
 	}
 	if len(s.Sweeps) > 0 || len(rejected) > 1 {
-		page.add(overviewBlocks(m, rejected, head.refusal))
+		page.add(overviewBlocks(m, rejected, rejected, head.refusal))
 	}
 	shared = append(shared, foldRemarks(remarksOf(notedAnswers(rejected, o)))...)
 	return append(page, closingNotes(m, shared, s.Notes))
