@@ -41,9 +41,16 @@ func (r *reader) documents(docs []*document.Document, broken bool) (first Shape)
 		}
 		before := len(r.file.Resources)
 		outer := r.around
-		if i == 0 {
+		isIgnored := i > 0 && first.readByEnvoy() && !r.streamed && doc.Format == document.YAML
+		switch {
+		case i == 0:
 			r.document(doc, own)
-		} else if r.document(doc, r.shapeOf(doc)); first.readByEnvoy() && !r.streamed && doc.Format == document.YAML {
+		case isIgnored && r.opts.Shape == ShapeBootstrap && r.rootShape(doc.Root) == noShape:
+			// The option describes the file. Other text after it is not a second bootstrap.
+		default:
+			r.document(doc, r.shapeOf(doc))
+		}
+		if isIgnored {
 			r.laterDocument(doc, before)
 		}
 		r.around = outer
