@@ -16,6 +16,8 @@ ENVOY_VERSION ?= $(shell cat conformance/release/envoy.txt)
 RACE ?= ./pkg/cli ./pkg/diff ./pkg/document ./pkg/edscheck ./pkg/input ./pkg/validate ./pkg/xds/... \
 	$(addprefix ./pkg/internal/,base/atomicfile base/parallel read/decode read/gittree read/hoststatus load/kube load/rendering) \
 	$(addprefix ./pkg/internal/,load/source load/workspace task/diagnose load/drift task/impact task/monitor task/reload task/scenario)
+# These tests repeat one question over a large corpus. make test runs them, and under the race detector they would take minutes.
+RACE_SKIP ?= ^Test(Vectors|FalseAlarmsAndMisses|ValidateReportsCertainFailures|EveryChangedFieldIsReported|NamedFileHasTheFindingsOfItsDirectory|EditWarnsWhenTheGateObjects|(Sync|Replace)PassesTheGate|EditAndDiffPrintTheSameShares|PositionsOnLongLine)$$
 # The packages whose tests must kill 85% of the mutants.
 MUTATE ?= pkg/diff pkg/lb/grpc \
 	$(addprefix pkg/internal/,task/diagnose load/drift task/fleet task/impact load/istio read/admindump read/redact engine/route task/scenario load/workspace) \
@@ -56,7 +58,7 @@ check: lint
 	$(GO) -C tools test -vet=off ./readback
 	$(GO) -C tools run ./readback ..
 	$(GO) -C tools run ./typecheck .. windows/amd64 darwin/arm64
-	CGO_ENABLED=1 $(GO) test -race -gcflags=all=-dwarf=false -vet=off -short -shuffle=on -timeout 25m $(RACE)
+	CGO_ENABLED=1 $(GO) test -race -gcflags=all=-dwarf=false -vet=off -short -shuffle=on -timeout 25m -skip '$(RACE_SKIP)' $(RACE)
 
 # All standard linters apply to the code written since the first release, and staticcheck to everything.
 lint:
