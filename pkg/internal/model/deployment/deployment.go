@@ -13,6 +13,7 @@ type Deployment struct {
 	clusters  map[string]*eds.Resource
 	listeners []eds.Listener
 	routes    []eds.RouteConfig
+	retired   []eds.RouteConfig
 	dumped    bool
 	// cdsResponses counts the state-of-the-world CDS responses that were saved from a management server.
 	cdsResponses int
@@ -60,6 +61,9 @@ func (d *Deployment) Listeners() []eds.Listener { return d.listeners }
 
 // RouteConfigs returns the RDS resources, including those that no listener names.
 func (d *Deployment) RouteConfigs() []eds.RouteConfig { return d.routes }
+
+// RetiredRouteConfigs returns the RDS resources that a proxy keeps only while a removed listener or filter chain drains.
+func (d *Deployment) RetiredRouteConfigs() []eds.RouteConfig { return d.retired }
 
 // RouteConfig returns the named RDS resource, or nil if it is unknown or ambiguous.
 func (d *Deployment) RouteConfig(name string) *eds.RouteConfig {

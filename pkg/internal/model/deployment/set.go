@@ -133,10 +133,11 @@ func (s *Set) addFile(f *eds.File) {
 	}
 	state := f.State()
 	for _, rc := range f.RouteConfigs() {
+		d := s.deployment(rc.Bootstrap, rc.File)
 		if state.IsRetired(rc.Message.GetName()) {
+			d.retired = append(d.retired, rc)
 			continue
 		}
-		d := s.deployment(rc.Bootstrap, rc.File)
 		d.routes = append(d.routes, rc)
 		if rc.Bootstrap == nil {
 			s.routes.add(rc.Message.GetName(), s.locate(rc.File), &rc)

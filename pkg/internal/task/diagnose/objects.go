@@ -101,7 +101,7 @@ func (in *ingress) listenerOwner(request *route.Request) (controlplane.Object, b
 	if request == nil {
 		return controlplane.Object{}, false
 	}
-	for _, config := range in.deployment.RouteConfigs() {
+	for _, config := range slices.Concat(in.deployment.RouteConfigs(), in.deployment.RetiredRouteConfigs()) {
 		host := route.HostFor(config.Message, request.Host)
 		if owner, ok := in.ListenerOwner(host); ok && slices.Contains(host.GetDomains(), request.Host) {
 			return owner, true
