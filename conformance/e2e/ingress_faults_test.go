@@ -22,7 +22,7 @@ var routeFaults = []struct {
 }{
 	{
 		ingressSite{name: "unready", rules: toService("unready")},
-		ingressOutcome{"503", "Service shop/unready", "app=unready"}, ingressOutcome{"503", "HTTPRoute shop/unready", "Name: +unready"},
+		ingressOutcome{"503", "Service shop/unready", "app=unready"}, ingressOutcome{"503", "HTTPRoute shop/unready", "unready-. +0/1"},
 	},
 	{
 		ingressSite{name: "no-pods", rules: toService("empty")},
