@@ -74,6 +74,8 @@ type File struct {
 	Resources []*Resource
 	// Configs are the bootstraps, listeners and route configurations, also of a file that is Skipped.
 	Configs []*Config
+	// RetiredRoutes are left out of Configs, because the running proxy keeps them only while a removed listener drains.
+	RetiredRoutes []RouteConfig
 	// Docs are the documents of a text file, for source lines, comments and edits.
 	Docs []*document.Document
 	// Embedded are the documents that stand as text in those of Docs.

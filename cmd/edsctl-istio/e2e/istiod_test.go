@@ -140,17 +140,19 @@ const (
 	reviews = "outbound|9080||reviews.default.svc.cluster.local"
 )
 
-// table is what fetch -o table prints, without the versions: name, priority, locality, address, health, weight, locality weight.
+// table is what fetch -o table prints, without the versions: name, priority, locality, address, health, weight and any locality weight.
 func table(t *testing.T, out string) []string {
 	t.Helper()
 	var rows []string
 	lines := strings.Split(strings.TrimSpace(out), "\n")
+	header := strings.Fields(lines[0])
+	kept := len(header) - slices.Index(header, "PRIORITY")
 	for _, line := range lines[1:] {
 		cells := strings.Fields(line)
-		if len(cells) < 7 {
+		if len(cells) <= kept {
 			t.Fatalf("row %q", line)
 		}
-		rows = append(rows, strings.Join(append(cells[:1], cells[len(cells)-6:]...), " "))
+		rows = append(rows, strings.Join(append(cells[:1], cells[len(cells)-kept:]...), " "))
 	}
 	return rows
 }
@@ -190,8 +192,9 @@ func TestFetchAll(t *testing.T) {
 			[]string{`cluster "BlackHoleCluster" does not use EDS: its type is STATIC, so its endpoints are inline`},
 		},
 		{
-			"waypoint", []string{"--as", "istio-waypoint"}, nil,
-			[]string{`cluster "main_internal" does not use EDS: its type is STATIC, so its endpoints are inline`},
+			"waypoint", []string{"--as", "istio-waypoint"},
+			[]string{"encap 0 - envoy://connect_originate/ UNKNOWN -", "main_internal 0 - envoy://main_internal/ UNKNOWN -"},
+			[]string{`cluster "connect_originate" does not use EDS: its type is ORIGINAL_DST, which has no endpoints`},
 		},
 		{"gRPC", []string{"--as", "istio-grpc"}, nil, []string{"istiod serves gRPC clients by name only, so give names"}},
 	}

@@ -322,6 +322,8 @@ func (s *Snapshot) File(name string) *eds.File {
 			}
 		}
 		f.Configs = withoutRetiredRoutes(s.Dump)
+		state := s.Dump.State()
+		f.RetiredRoutes = slices.DeleteFunc(s.Dump.RouteConfigs(), func(rc eds.RouteConfig) bool { return !state.IsRetired(rc.Message.GetName()) })
 		return f
 	}
 	for _, held := range s.Assignments {

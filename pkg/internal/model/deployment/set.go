@@ -131,6 +131,10 @@ func (s *Set) addFile(f *eds.File) {
 		d := s.deployment(l.Bootstrap, l.File)
 		d.listeners = append(d.listeners, l)
 	}
+	for _, rc := range f.RetiredRoutes {
+		d := s.deployment(rc.Bootstrap, rc.File)
+		d.retired = append(d.retired, rc)
+	}
 	state := f.State()
 	for _, rc := range f.RouteConfigs() {
 		d := s.deployment(rc.Bootstrap, rc.File)
