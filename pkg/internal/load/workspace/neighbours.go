@@ -2,6 +2,7 @@ package workspace
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"io/fs"
 	"path"
@@ -269,17 +270,38 @@ func mayReference(name string, data []byte) bool {
 }
 
 // mentionsAny returns a test for whether a text has the name of one of some files, or for a template that of its output.
+// There can be thousands of names, so it searches for their extensions and looks up what precedes each.
 func mentionsAny(names ...string) func(text []byte) bool {
-	var words [][]byte
+	words := map[string]bool{}
+	lengths := map[string][]int{} // of the words with each ending
+	add := func(word string) {
+		ending := cmp.Or(path.Ext(word), word)
+		words[word] = true
+		if !slices.Contains(lengths[ending], len(word)) {
+			lengths[ending] = append(lengths[ending], len(word))
+		}
+	}
 	for _, name := range names {
 		base := filepath.Base(name)
-		words = append(words, []byte(base))
-		if output, isTemplate := placeholder.RenderedName(base); isTemplate {
-			words = append(words, []byte(output))
+		add(base)
+		if output, isTemplate := placeholder.RenderedName(base); isTemplate && output != "" {
+			add(output)
 		}
 	}
 	return func(text []byte) bool {
-		return slices.ContainsFunc(words, func(word []byte) bool { return bytes.Contains(text, word) })
+		for ending, sizes := range lengths {
+			for end := 0; ; {
+				i := bytes.Index(text[end:], []byte(ending))
+				if i < 0 {
+					break
+				}
+				end += i + len(ending)
+				if slices.ContainsFunc(sizes, func(n int) bool { return n <= end && words[string(text[end-n:end])] }) {
+					return true
+				}
+			}
+		}
+		return false
 	}
 }
 
