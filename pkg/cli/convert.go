@@ -142,7 +142,7 @@ func runConvert(cmd *cobra.Command, env *Env, o *convertOptions, args []string) 
 		return hint.With(usagef("convert: refusing to overwrite the input file %s, because data would be lost", o.file), "write to another file")
 	}
 	warnOfRejections(env, c, out)
-	loader, err := o.findReferrer(cmd.Context(), env, out.Data)
+	loader, err := o.findReferrer(cmd.Context(), env, o.pathMap, out.Data)
 	if err != nil {
 		return err
 	}

@@ -162,7 +162,7 @@ func (s *editScope) openOne(ctx context.Context, env *Env, in *input.File, nearb
 	t, err := readEdited(ctx, env, ws, in, lock)
 	if err == nil {
 		t.HasNeighbours = ws != s.ws
-		t.contextNotes = append(s.contextNotes(t), nearby.LimitNotes(in.Name, t.Resources)...)
+		t.contextNotes = append(s.contextNotes(t), nearby.LimitNotes(in.Name)...)
 	}
 	return t, err
 }

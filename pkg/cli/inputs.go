@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"errors"
 	"path"
 	"strconv"
@@ -41,7 +42,21 @@ func (o *inputOptions) bindReading(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	o.maxBytes = input.DefaultMaxBytes
 	flags.Var((*byteLimit)(&o.maxBytes), "max-bytes", "maximum size of a file, in bytes")
-	listVar(flags, &o.pathMap, "path-map", "FROM=TO", "where to find the files that a bootstrap references (repeatable)", parsePathMapping)
+	o.bindPathMap(cmd)
+}
+
+func (o *inputOptions) bindPathMap(cmd *cobra.Command) {
+	listVar(cmd.Flags(), &o.pathMap, "path-map", "FROM=TO", "where to find the files that a bootstrap references (repeatable)", parsePathMapping)
+}
+
+// configuredPathMap returns the path-map of the environment or the configuration files, for a command without that flag.
+func configuredPathMap(ctx context.Context, env *Env) ([]workspace.PathMapping, error) {
+	var o inputOptions
+	holder := &cobra.Command{}
+	holder.SetContext(ctx)
+	o.bindPathMap(holder)
+	err := fillFlags(holder, env)
+	return o.pathMap, err
 }
 
 func parseGlob(s string) (string, error) {

@@ -22,12 +22,12 @@ type referrer struct {
 }
 
 // findReferrer returns a file nearby that would load the output file if that had some content, or nil.
-func (o *outputFile) findReferrer(ctx context.Context, env *Env, content []byte) (*referrer, error) {
+func (o *outputFile) findReferrer(ctx context.Context, env *Env, pathMap []workspace.PathMapping, content []byte) (*referrer, error) {
 	if o.file == "" || o.file == "-" {
 		return nil, nil
 	}
 	tree := workspace.StdinAs(input.Disk(bytes.NewReader(content)), o.file)
-	ws, err := workspace.Open(ctx, workspace.Config{Input: input.Options{Tree: tree}})
+	ws, err := workspace.Open(ctx, workspace.Config{Input: input.Options{Tree: tree}, PathMap: pathMap})
 	if err != nil {
 		return nil, err
 	}
@@ -47,8 +47,8 @@ func (o *outputFile) findReferrer(ctx context.Context, env *Env, content []byte)
 			return found, nil
 		}
 	}
-	if nearby.IsIncomplete {
-		printLine(env.Stderr, "note: there are too many files to search for a bootstrap that loads %s; Envoy needs --to-shape response for an EDS file", o.file)
+	for _, note := range nearby.LimitNotes(o.file) {
+		printLine(env.Stderr, "note: %s", note.Text)
 	}
 	return nil, nil
 }
@@ -60,8 +60,12 @@ func (r *referrer) warnOfShape(env *Env, output string) {
 // fitReferrer makes the shape in which Envoy loads the output file the default of --to-shape, if a file nearby references it. It
 // warns if Envoy could not use the assignment with a name.
 func (o *createOptions) fitReferrer(cmd *cobra.Command, env *Env, name string) error {
+	pathMap, err := configuredPathMap(cmd.Context(), env)
+	if err != nil {
+		return err
+	}
 	// The file may not exist yet. A bare assignment also reveals a referrer that is a template.
-	r, err := o.findReferrer(cmd.Context(), env, []byte(`{"cluster_name": "any"}`))
+	r, err := o.findReferrer(cmd.Context(), env, pathMap, []byte(`{"cluster_name": "any"}`))
 	if r == nil {
 		return err
 	}

@@ -34,12 +34,11 @@ func (w *Workspace) addContext(ctx context.Context, files []*File) {
 	if len(neighbours.Files) > 0 {
 		w.linkToNeighbours(subjects, files, neighbours.Files)
 	}
-	for _, f := range subjects {
-		if notes := neighbours.LimitNotes(f.Name, f.Resources); len(notes) > 0 && f.view == nil {
-			f.notes = append(f.notes, notes...)
-			return // one note is enough
-		}
+	names := make([]string, len(subjects))
+	for i, f := range subjects {
+		names[i] = f.Name
 	}
+	subjects[0].notes = append(subjects[0].notes, neighbours.LimitNotes(names...)...)
 }
 
 func (w *Workspace) linkToNeighbours(subjects, files, neighbours []*File) {
@@ -133,8 +132,7 @@ func (w *Workspace) neighboursOf(ctx context.Context, subjects, inputs []*File) 
 			return isBeside || hasEDSClusters(text) && slices.ContainsFunc(assignments, asks)
 		}
 	}
-	files := s.run(ctx, seen)
-	return Neighbourhood{Files: files, IsIncomplete: s.isIncomplete}
+	return s.run(ctx, seen)
 }
 
 // takeClusters gives the assignments of a file the clusters that they have in its view, and returns notes that say so. It leaves

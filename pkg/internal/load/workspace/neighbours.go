@@ -48,12 +48,12 @@ func (w *Workspace) Neighbours(ctx context.Context, name string) Neighbourhood {
 		parse()
 		return asksByName(text, own)
 	}
-	files := s.run(ctx, map[string]bool{AbsPath(name): true})
-	if own != nil && len(files) > 0 && len(own.Bootstraps()) == 0 {
-		files = append(files, own)
+	found := s.run(ctx, map[string]bool{AbsPath(name): true})
+	if own != nil && len(found.Files) > 0 && len(own.Bootstraps()) == 0 {
+		found.Files = append(found.Files, own)
 	}
-	Link(files)
-	return Neighbourhood{Files: files, IsIncomplete: s.isIncomplete}
+	Link(found.Files)
+	return found
 }
 
 // Referrers is Neighbours for several files, without the clusters that only ask by name.
@@ -65,10 +65,9 @@ func (w *Workspace) Referrers(ctx context.Context, names ...string) Neighbourhoo
 	for _, name := range names {
 		seen[AbsPath(name)] = true
 	}
-	s := w.newSearch(names...)
-	files := s.run(ctx, seen)
-	Link(files)
-	return Neighbourhood{Files: files, IsIncomplete: s.isIncomplete}
+	found := w.newSearch(names...).run(ctx, seen)
+	Link(found.Files)
+	return found
 }
 
 // search finds the neighbours of some files. Its workspace follows only the EDS files that matter to them.
@@ -80,31 +79,63 @@ type search struct {
 	isPartner func(eds.FollowedFile) bool
 	// staysNear is set if only the neighbouring directories are searched.
 	staysNear bool
-	// isIncomplete is set if the project was too large to search.
-	isIncomplete bool
+	// links are the symbolic links in the directories that were listed.
+	links []string
+	// listings has the entries of those directories, by absolute path.
+	listings map[string][]fs.DirEntry
 }
 
 func (w *Workspace) newSearch(names ...string) *search {
-	s := &search{Workspace: w.derive(), names: names}
-	s.focus = newFocus(names)
+	s := &search{Workspace: w.derive(), names: names, listings: map[string][]fs.DirEntry{}}
+	s.focus = newFocus(w.config.Input.Tree, names)
 	return s
 }
 
 // run returns the neighbours, which are not linked yet. It skips the absolute paths in seen, and adds those that it reads.
-func (s *search) run(ctx context.Context, seen map[string]bool) []*File {
-	var paths []string
+func (s *search) run(ctx context.Context, seen map[string]bool) Neighbourhood {
+	var near []string
 	for _, dir := range s.directories() {
-		entries, _ := s.config.Input.Tree.ReadDir(dir)
-		paths = append(paths, s.unseenFiles(dir, entries, seen)...)
+		near = append(near, s.unseenFiles(dir, s.list(dir), seen)...)
 	}
-	files := s.parseRoots(s.related(s.candidates(ctx, paths)))
-	return s.addDistantReferrers(ctx, files, seen)
+	distant, isIncomplete := s.distantPaths(seen)
+	s.addLinkedNames()
+	files := s.parseRoots(s.related(s.names, s.candidates(ctx, near)))
+	return Neighbourhood{Files: s.addDistantReferrers(ctx, files, distant), IsIncomplete: isIncomplete}
+}
+
+// list returns the entries of a directory, or none if it cannot be read.
+func (s *search) list(dir string) []fs.DirEntry {
+	absolute := s.focus.absPath(dir)
+	entries, isListed := s.listings[absolute]
+	if isListed {
+		return entries
+	}
+	entries, _ = s.config.Input.Tree.ReadDir(dir)
+	s.listings[absolute] = entries
+	for _, entry := range entries {
+		if entry.Type()&fs.ModeSymlink != 0 {
+			s.links = append(s.links, path.Join(dir, entry.Name()))
+		}
+	}
+	return entries
+}
+
+// addLinkedNames adds the other names that symbolic links give to the files, because a bootstrap may use any of them.
+func (s *search) addLinkedNames() {
+	for _, link := range s.links {
+		target, err := s.config.Input.Tree.RealPath(link)
+		if err == nil && s.focus.nameOfReal(target) != "" {
+			s.names = append(slices.Clip(s.names), link, target)
+			s.focus.needed[path.Base(link)] = true
+			s.focus.needed[filepath.Base(target)] = true
+		}
+	}
 }
 
 // unseenFiles returns the paths of a directory's entries that may be configuration and are not in seen, and adds them to it.
 func (s *search) unseenFiles(dir string, entries []fs.DirEntry, seen map[string]bool) (paths []string) {
 	extensions := []string{".yaml", ".yml", ".json", ".pb", ".pb_text", ".textproto", ".conf"}
-	absoluteDir := AbsPath(dir)
+	absoluteDir := s.focus.absPath(dir)
 	for _, entry := range entries {
 		name := entry.Name()
 		mayBeConfig := slices.Contains(extensions, path.Ext(name)) || !s.config.Compared && placeholder.MatchesSourceGlobs(name)
@@ -141,8 +172,7 @@ func (s *search) directories() (dirs []string) {
 		for _, dir = range roleParents(dir) {
 			add(dir)
 		}
-		entries, _ := s.config.Input.Tree.ReadDir(dir)
-		for _, entry := range entries {
+		for _, entry := range s.list(dir) {
 			if entry.IsDir() && deployment.IsRoleDirectory(entry.Name()) {
 				add(path.Join(dir, entry.Name()))
 			}
@@ -190,20 +220,21 @@ func (s *search) isLeftOut(name string) bool {
 			return true
 		}
 	}
-	return s.Uses(name) || s.isExcluded(name)
+	return s.Uses(name) || s.isExcluded(name) || s.focus.spell(name) != name // the last is a link to an input
 }
 
 func (s *search) isExcluded(name string) bool {
 	return s.config.Input.Exclude != nil && s.config.Input.Exclude(name)
 }
 
-// related returns the partners and the texts that mention one of the files, then those that mention these, and so on.
-func (s *search) related(candidates []neighbour) (texts []neighbour) {
-	for names := s.names; len(names) > 0 && len(candidates) > 0; {
+// related returns the partners and the texts that mention one of some files, then those that mention these, and so on.
+func (s *search) related(names []string, candidates []neighbour) (texts []neighbour) {
+	for len(names) > 0 && len(candidates) > 0 {
 		mentions := mentionsAny(names...)
+		meansOthers := s.meansOthersThan(names, mentions)
 		names = nil
 		candidates = slices.DeleteFunc(candidates, func(text neighbour) bool {
-			isRelated := text.isPartner || mentions(text.Source)
+			isRelated := text.isPartner || mentions(text.Source) && !meansOthers(text.FollowedFile)
 			if isRelated {
 				texts = append(texts, text)
 				names = append(names, text.Name)

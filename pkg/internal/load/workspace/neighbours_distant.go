@@ -1,13 +1,15 @@
 package workspace
 
 import (
+	"bytes"
 	"context"
 	"path"
-	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
 )
 
@@ -17,49 +19,28 @@ const (
 	maxDistantFiles   = 2000  // that are read
 )
 
-// likelyReferrer matches the paths that are read first if there are too many.
-var likelyReferrer = regexp.MustCompile(`[Ee]nvoy|[Bb]ootstrap|cds|proxy`)
-
-// addDistantReferrers adds the files of the project that reference a file which no neighbour references. A path may be relative
-// to the top of the project, so the bootstrap can be anywhere in it.
-func (s *search) addDistantReferrers(ctx context.Context, neighbours []*File, seen map[string]bool) []*File {
-	if s.staysNear || s.scope.IncludesProject() {
-		return neighbours
-	}
-	project := s.scope.Project()
-	top := s.scope.Abs(project)
-	wanted := map[string]bool{}
-	for _, name := range s.names {
-		if absolute := s.scope.Abs(name); checkout.Contains(top, absolute) {
-			wanted[absolute] = true
-		}
-	}
-	for _, f := range neighbours {
-		for _, name := range f.Followed {
-			delete(wanted, s.scope.Abs(name))
-		}
-	}
-	if len(wanted) == 0 {
-		return neighbours
-	}
-	s.isDistant = true
-	files := s.parseRoots(s.related(s.candidates(ctx, s.distantPaths(project, seen))))
-	files = slices.DeleteFunc(files, func(f *File) bool {
-		return !slices.ContainsFunc(f.Followed, func(name string) bool { return wanted[s.scope.Abs(name)] })
-	})
-	return withoutReferenced(append(files, neighbours...))
+// isLikelyReferrer selects the paths that are read first if there are too many.
+func isLikelyReferrer(name string) bool {
+	name = strings.ToLower(name)
+	return slices.ContainsFunc([]string{"envoy", "bootstrap", "cds", "proxy"}, func(word string) bool { return strings.Contains(name, word) })
 }
 
-// distantPaths lists the unseen files below a directory, within the limits.
-func (s *search) distantPaths(top string, seen map[string]bool) []string {
-	var likely, others []string
-	queue := []string{top}
+// distantPaths lists the unseen files of the project, within the limits. A path may be relative to the top of the project, so
+// a bootstrap that loads one of its files can be anywhere in it.
+func (s *search) distantPaths(seen map[string]bool) (paths []string, isIncomplete bool) {
+	project := s.scope.Project()
+	isInProject := func(name string) bool { return checkout.Contains(s.scope.Abs(project), s.scope.Abs(name)) }
+	if s.staysNear || s.scope.IncludesProject() || !slices.ContainsFunc(s.names, isInProject) {
+		return nil, false
+	}
+	var others []string
+	queue := []string{project}
 	for listed := 0; len(queue) > 0 && listed < maxDistantEntries; queue = queue[1:] {
-		entries, _ := s.config.Input.Tree.ReadDir(queue[0])
+		entries := s.list(queue[0])
 		listed += len(entries)
 		for _, name := range s.unseenFiles(queue[0], entries, seen) {
-			if likelyReferrer.MatchString(name) {
-				likely = append(likely, name)
+			if isLikelyReferrer(name) {
+				paths = append(paths, name)
 			} else {
 				others = append(others, name)
 			}
@@ -73,17 +54,75 @@ func (s *search) distantPaths(top string, seen map[string]bool) []string {
 			}
 		}
 	}
-	paths := slices.Concat(likely, others)
-	s.isIncomplete = len(queue) > 0 || len(paths) > maxDistantFiles
-	return paths[:min(len(paths), maxDistantFiles)]
+	paths = append(paths, others...)
+	return paths[:min(len(paths), maxDistantFiles)], len(queue) > 0 || len(paths) > maxDistantFiles
 }
 
-// LimitNotes says if the search may have missed the cluster of one of a file's assignments.
-func (n Neighbourhood) LimitNotes(name string, resources []*eds.Resource) diag.Notes {
-	if !n.IsIncomplete || !slices.ContainsFunc(resources, lacksCluster) {
+// addDistantReferrers adds the files among some paths that lead to a file of the search, also through one of its neighbours.
+func (s *search) addDistantReferrers(ctx context.Context, neighbours []*File, paths []string) []*File {
+	if len(paths) == 0 {
+		return neighbours
+	}
+	wanted := map[string]bool{}
+	for _, name := range s.names {
+		wanted[s.scope.Abs(name)] = true
+	}
+	leadsThere := func(f *File) bool {
+		return slices.ContainsFunc(f.Followed, func(name string) bool { return wanted[s.scope.Abs(name)] })
+	}
+	names := slices.Clone(s.names)
+	for _, f := range neighbours {
+		if !leadsThere(f) {
+			continue
+		}
+		names = append(names, f.Followed...)
+		if len(f.Bootstraps()) == 0 {
+			names = append(names, f.Name)
+		}
+	}
+	s.isDistant = true
+	s.isPartner = nil // a name alone pairs only with a neighbour
+	files := s.parseRoots(s.related(names, s.candidates(ctx, paths)))
+	files = slices.DeleteFunc(files, func(f *File) bool { return !leadsThere(f) })
+	return withoutReferenced(slices.Concat(neighbours, files))
+}
+
+// meansOthersThan returns a test for whether each mention in a distant text is the path of another file than the named ones.
+// That saves parsing every deployment of a repository in which each has an eds.yaml.
+func (s *search) meansOthersThan(names []string, mentions func([]byte) bool) func(eds.FollowedFile) bool {
+	isSplit := func(name string) bool { return strings.ContainsFunc(path.Base(name), isSeparator) }
+	if !s.isDistant || slices.ContainsFunc(names, isSplit) {
+		return func(eds.FollowedFile) bool { return false }
+	}
+	named := map[string]bool{}
+	for _, name := range names {
+		named[s.scope.Abs(name)] = true
+	}
+	isOther := func(from, word string) bool {
+		_, places := s.placesOf(from, word)
+		for place := range places {
+			if _, err := s.config.Input.Tree.Stat(place); err == nil {
+				return !named[s.scope.Abs(s.focus.spell(place))]
+			}
+		}
+		return false
+	}
+	return func(text eds.FollowedFile) bool {
+		for word := range bytes.FieldsFuncSeq(text.Source, isSeparator) {
+			if mentions(word) && !isOther(text.Name, string(word)) {
+				return false
+			}
+		}
+		return true
+	}
+}
+
+// LimitNotes says if the search may have missed a bootstrap that loads some files.
+func (n Neighbourhood) LimitNotes(names ...string) diag.Notes {
+	if !n.IsIncomplete {
 		return nil
 	}
-	const text = "not checked: whether a bootstrap loads this file, because there are too many files to search; " +
-		"if one does, validate that instead"
-	return diag.Notes{{Code: "search-incomplete", File: name, Text: text}}
+	text := "not checked: whether a bootstrap in another directory loads " + phrase.List(names, phrase.Few) +
+		", because there are too many files to search; if one does, validate it"
+	return diag.Notes{{Code: "search-incomplete", Text: text}}
 }

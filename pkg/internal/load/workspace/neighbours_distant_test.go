@@ -16,7 +16,7 @@ func TestIncompleteSearchIsReported(t *testing.T) {
 		files = append(files, fmt.Sprintf("data/more/%d.json", i), "{}")
 	}
 	t.Chdir(writeTree(t, files...))
-	for path, want := range map[string]bool{"hosts/bare.yaml": true, "hosts/response.yaml": true, "hosts/loaded.yaml": false, ".": false} {
+	for path, want := range map[string]bool{"hosts/bare.yaml": true, "hosts/response.yaml": true, "hosts/loaded.yaml": true, ".": false} {
 		inv, _, err := openWith(t, Config{}).Examine(t.Context(), []string{path})
 		if err != nil {
 			t.Fatal(err)
@@ -28,8 +28,7 @@ func TestIncompleteSearchIsReported(t *testing.T) {
 	}
 
 	ws := openWith(t, Config{})
-	bare := ws.Parse(files[0], []byte(files[1]), true)
-	if notes := ws.Neighbours(t.Context(), bare.Name).LimitNotes(bare.Name, bare.Resources); len(notes) != 1 {
+	if notes := ws.Neighbours(t.Context(), files[0]).LimitNotes(files[0]); len(notes) != 1 {
 		t.Errorf("got the notes %v for an edit, want one on the search", notes)
 	}
 }

@@ -4,12 +4,14 @@ import (
 	"bytes"
 	"cmp"
 	"errors"
+	"maps"
 	"path"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 )
 
@@ -22,13 +24,16 @@ type focus struct {
 	clusters map[string]bool   // the names of the clusters and assignments whose files are needed
 	edsFiles map[string]bool   // the paths that are known to hold only assignments
 	spelling map[string]string // the names under which the user knows files, by absolute path
+	byTarget map[string]string // the same by real path; nil until it is needed
 	absPath  func(string) string
+	tree     input.Tree
 }
 
 // newFocus returns a focus that omits all EDS files but the named ones.
-func newFocus(names []string) *focus {
+func newFocus(tree input.Tree, names []string) *focus {
 	f := &focus{needed: map[string]bool{}, clusters: map[string]bool{}, edsFiles: map[string]bool{}, spelling: map[string]string{}}
 	f.absPath = absPaths()
+	f.tree = tree
 	f.addFiles(names)
 	return f
 }
@@ -38,6 +43,7 @@ func (f *focus) addFiles(names []string) {
 		f.needed[filepath.Base(name)] = true
 		f.spelling[f.absPath(name)] = name
 	}
+	f.byTarget = nil
 }
 
 // addSubject adds the EDS files that can affect the findings in a file: those of its clusters, and of the clusters that its routes
@@ -77,7 +83,26 @@ func (f *focus) spell(name string) string {
 	if f == nil || !f.needed[path.Base(name)] {
 		return name
 	}
-	return cmp.Or(f.spelling[f.absPath(name)], name)
+	if known := f.spelling[f.absPath(name)]; known != "" {
+		return known
+	}
+	if target, err := f.tree.RealPath(name); err == nil {
+		return cmp.Or(f.nameOfReal(target), name)
+	}
+	return name
+}
+
+// nameOfReal returns the user's name for the file with a real path, or "".
+func (f *focus) nameOfReal(target string) string {
+	if f.byTarget == nil {
+		f.byTarget = map[string]string{}
+		for _, name := range slices.Sorted(maps.Values(f.spelling)) {
+			if resolved, err := f.tree.RealPath(name); err == nil {
+				f.byTarget[resolved] = name
+			}
+		}
+	}
+	return f.byTarget[target]
 }
 
 // omits reports whether a path is known to be an EDS file that is not needed.

@@ -28,6 +28,7 @@ func (w *Workspace) ReadReferenced(from, name string) (string, []byte, error) {
 		if w.focus.omits(candidate) {
 			return candidate, nil, errOtherAssignment
 		}
+		candidate = w.focus.spell(candidate)
 		data, err := w.readRegular(candidate)
 		w.focus.classify(candidate, data)
 		switch {
@@ -37,7 +38,7 @@ func (w *Workspace) ReadReferenced(from, name string) (string, []byte, error) {
 		case err == nil && w.confine(from, candidate, data) != nil:
 			missing = errOutside
 		default:
-			return w.focus.spell(candidate), data, err
+			return candidate, data, err
 		}
 	}
 	return name, nil, missing
