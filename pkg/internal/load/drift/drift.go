@@ -53,9 +53,13 @@ func Run(ctx context.Context, sources []Source, o Options) (*Report, error) {
 		bySource[i] = o.compare(ctx, firstReadingOf(sources[i]), d)
 	})
 	parallel.For(len(sources), o.Concurrency, func(i int) {
-		if _, isLive := sources[i].(Live); isLive && o.Reference != nil && o.Settle > 0 {
+		if _, isLive := sources[i].(Live); !isLive || o.Settle == 0 {
+			return
+		}
+		if o.Reference != nil {
 			bySource[i] = o.settle(ctx, sources[i], bySource[i], d)
 		}
+		o.awaitPolls(ctx, sources[i], bySource[i][0], d)
 	})
 	snapshots := slices.Concat(bySource...)
 	if o.Reference == nil {

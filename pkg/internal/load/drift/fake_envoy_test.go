@@ -23,6 +23,7 @@ type fakeEnvoy struct {
 	group     string // node.cluster
 	metadata  string // a key in the node's metadata
 	bootstrap string // further fields, each followed by a comma
+	dynamic   string // likewise of dynamic_resources
 	settings  string // likewise of each cluster
 	sections  string // further parts of the config dump, each after a comma
 	started   string
@@ -97,9 +98,9 @@ func (f fakeEnvoy) pages(id string) map[string]string {
 	return map[string]string{
 		"/config_dump": fmt.Sprintf(`{"configs": [{"@type": "type.googleapis.com/envoy.admin.v3.BootstrapConfigDump", "last_updated": %q, "bootstrap": {%s
 			"node": {"id": %q, "cluster": %q, "locality": {"zone": "a"}, "metadata": {%q: "CANARY"}},
-			"dynamic_resources": {"cds_config": {"ads": {}}, "ads_config": {"api_type": "DELTA_GRPC"}}}},
+			"dynamic_resources": {%s "cds_config": {"ads": {}}, "ads_config": {"api_type": "DELTA_GRPC"}}}},
 			{"version_info": "1", "static_clusters": [%s], "dynamic_active_clusters": [%s]}, {"dynamic_endpoint_configs": [%s]}%s]}`,
-			f.started, f.bootstrap, id, f.group, f.metadata, static, strings.Join(clusters, ","), strings.Join(assignments, ","), f.sections),
+			f.started, f.bootstrap, id, f.group, f.metadata, f.dynamic, static, strings.Join(clusters, ","), strings.Join(assignments, ","), f.sections),
 		"/clusters":    `{"cluster_statuses": [` + strings.Join(statuses, ",") + `]}`,
 		"/stats":       stats + f.stats,
 		"/server_info": "{}",

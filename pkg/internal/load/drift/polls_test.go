@@ -2,6 +2,7 @@ package drift
 
 import (
 	"context"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -46,6 +47,39 @@ func TestProxyThatPolls(t *testing.T) {
 			got, text := explanations(run(t, []Source{startEnvoy(t, "a", tt.readings...)}, o))
 			if got != tt.want || !strings.Contains(text, tt.text) {
 				t.Errorf("got %q with %q, want %q with %q", got, text, tt.want, tt.text)
+			}
+		})
+	}
+}
+
+// The uptime stays the same, as it does between two flushes of the statistics.
+func TestPollsThatHaveJustBegunToFail(t *testing.T) {
+	t.Parallel()
+	after := func(failures, lastSuccess, timeouts int) fakeEnvoy {
+		f := web(hosts(1)...).withStats(fmt.Sprintf("server.uptime: 60\nlistener_manager.lds.update_success: 1\n"+
+			"listener_manager.lds.update_failure: %d\nlistener_manager.lds.update_time: %d\ncluster.xds.upstream_rq_timeout: %d\n",
+			failures, lastSuccess, timeouts))
+		f.started = "1970-01-01T00:00:00Z"
+		f.dynamic = `"lds_config": {"api_config_source": {"api_type": "REST", "cluster_names": ["xds"], "refresh_delay": "1s"}},`
+		return f
+	}
+	for _, tt := range []struct {
+		name     string
+		readings []fakeEnvoy
+		state    State
+		code     Code
+	}{
+		{"none has failed", []fakeEnvoy{after(0, 61000, 0)}, InSync, CodeNotCompared},
+		{"the next one fails", []fakeEnvoy{after(1, 61000, 0), after(2, 61000, 0)}, Disconnected, CodeDisconnected},
+		{"the next one succeeds", []fakeEnvoy{after(1, 61000, 0), after(2, 62000, 0)}, InSync, CodeNotCompared},
+		{"the server holds it", []fakeEnvoy{after(1, 61000, 1), after(2, 61000, 2)}, InSync, CodePollsFailed},
+		{"there is no next one", []fakeEnvoy{after(1, 61000, 0)}, InSync, CodePollsFailed},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			t.Parallel()
+			p := run(t, []Source{startEnvoy(t, "a", tt.readings...)}, Options{Settle: time.Millisecond}).Proxies[0]
+			if p.State != tt.state || p.Reasons[0].Code != tt.code {
+				t.Errorf("got %s (%s), want %s because of %s", p.State, p.Reason, tt.state, tt.code)
 			}
 		})
 	}

@@ -87,6 +87,9 @@ const (
 	CodeRejectedEarlier Code = "rejected_earlier"
 	// Any state: the control plane keeps closing the connection, probably because of the proxy's keepalive pings.
 	CodeStreamsReset Code = "streams_reset"
+	// Any state: some REST polls have failed, and the last one may be among them. The pages were saved, or no poll ended
+	// while the proxy was read.
+	CodePollsFailed Code = "polls_failed"
 	// In sync: there was no reference, and no other proxy with the same EDS clusters.
 	CodeNotCompared Code = "not_compared"
 )
@@ -120,6 +123,7 @@ var meanings = []meaning{
 	{CodeHostsEjected, "", "has ejected hosts in %s"},
 	{CodeRejectedEarlier, "", "rejected an update of %s, probably an earlier one; --against the control plane checks that"},
 	{CodeStreamsReset, "", "keeps losing its connection"},
+	{CodePollsFailed, "", "some polls for %s have failed; not checked: whether the last one did"},
 	{CodeNotCompared, "", "compared with nothing"},
 }
 

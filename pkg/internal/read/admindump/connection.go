@@ -144,7 +144,11 @@ func (in *inspection) polling(of Subject, to *server, scope Scope) {
 	in.Polled[first] = append(in.Polled[first], of)
 	age, isDated := in.sinceLastUpdate(scope)
 	switch {
-	case scope[updateFailure].IsZero(), isDated && age <= to.polls.Period():
+	case scope[updateFailure].IsZero():
+	case isDated && age <= to.polls.Period():
+		if scope[updateFailure].Count() > 0 {
+			in.Add(PollsFailed, of, slices.Concat(statEvidence(scope, updateFailure, updateTime), statEvidence(in.ClusterStats(first), requestTimeouts))...)
+		}
 	case !slices.ContainsFunc(to.clusters, func(name string) bool { return !down(name) }):
 		in.Add(Disconnected, of, slices.Concat(statEvidence(scope, updateFailure), statEvidence(in.ClusterStats(first), open, refused))...)
 	case isDated && in.pollsSucceedOrFail(scope, first):

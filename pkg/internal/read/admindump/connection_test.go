@@ -153,7 +153,10 @@ func TestRESTPolling(t *testing.T) {
 				"cluster_manager.cds.update_failure=3, cluster.xds.upstream_cx_active=0, cluster.xds.upstream_cx_connect_fail=2",
 			}},
 		},
-		{name: "the last poll has just succeeded", dump: timed, stats: lines(failed, closed, refused, polled, "server.uptime: 60")},
+		{
+			name: "a poll has just succeeded", dump: timed, stats: lines(failed, closed, refused, polled, "server.uptime: 60"),
+			facts: []shownFact{{PollsFailed, allCDS, "cluster_manager.cds.update_failure=3, cluster_manager.cds.update_time=59500"}},
+		},
 		{
 			name: "the last success is old", dump: timed, stats: lines(failed, closed, refused, polled, "server.uptime: 70"),
 			facts: []shownFact{{

@@ -100,6 +100,7 @@ const (
 	RejectedEarlier // counted, but the dump would record it if it still applied
 	StreamsReset    // the server keeps closing the connection
 	NoListeners     // LDS has left the proxy without any
+	PollsFailed     // some REST polls, and the pages do not show whether the last one did
 )
 
 // Names are what the commands call a fact. All of them are released.
@@ -131,6 +132,7 @@ var names = map[Code]Names{
 	HostsEjected:         {"", "hosts_ejected", ""},
 	RejectedEarlier:      {RejectionsCounted, "rejected_earlier", ""},
 	NoListeners:          {"", "no_listeners", "no-listener"},
+	PollsFailed:          {"", "polls_failed", ""},
 	StreamsReset:         {"", "streams_reset", "streams-reset"},
 }
 

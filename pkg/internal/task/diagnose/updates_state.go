@@ -85,11 +85,12 @@ func (p *proxy) describeDisconnection(c *Cause, f *admindump.Fact) {
 // addFailingPolls adds the REST servers that failed every poll of the window. One reading shows that only some seconds later.
 // Timeouts do not count, because a server may hold a poll until it has a change.
 func (d *diagnosis) addFailingPolls(p *proxy) {
-	if p.period.kind != window {
-		return
-	}
 	for _, server := range slices.Sorted(maps.Keys(p.Polled)) {
 		stats := p.clusterCounts(server)
+		if p.period.kind != window || stats.of(completed) == 0 {
+			d.addPollGap(p, server)
+			continue
+		}
 		failed := stats.of(serverErrors)
 		isReported := func(of admindump.Subject) bool { return p.disconnection(of) != nil }
 		if failed == 0 || failed < stats.of(completed) || stats.of(timedOut.stats...) > 0 || every(p.Polled[server], isReported) {
@@ -108,6 +109,18 @@ func (d *diagnosis) addFailingPolls(p *proxy) {
 			Fix:      fmt.Sprintf("check that the control plane is running and that cluster %q leads to it, and read its log", server),
 		})
 		p.Unchecked = slices.DeleteFunc(slices.Clone(p.Unchecked), func(c admindump.Check) bool { return c == admindump.CheckConnection })
+	}
+}
+
+// addPollGap says if the last poll of a server may have failed.
+func (d *diagnosis) addPollGap(p *proxy, server string) {
+	isUndecided := func(of admindump.Subject) bool {
+		f := p.Find(of, admindump.PollsFailed)
+		hasSucceeded := f != nil && p.verdict != nil && p.reasonFor(f) == nil && p.verdict[reasonKey{drift.CodeDisconnected, of}] == nil
+		return f != nil && !hasSucceeded
+	}
+	if slices.ContainsFunc(p.Polled[server], isUndecided) {
+		d.gap(fmt.Sprintf("whether the last poll of the control plane in cluster %q failed, as some have", server), saveLog)
 	}
 }
 
