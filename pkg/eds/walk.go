@@ -45,8 +45,8 @@ func (r *reader) documents(docs []*document.Document, broken bool) (first Shape)
 		switch {
 		case i == 0:
 			r.document(doc, own)
-		case isIgnored && r.opts.Shape == ShapeBootstrap && r.rootShape(doc.Root) == noShape:
-			// The option describes the file. Other text after it is not a second bootstrap.
+		case isIgnored && r.opts.Shape != "" && r.rootShape(doc.Root) == noShape:
+			// The option describes the file. Other text after it does not have that shape too.
 		default:
 			r.document(doc, r.shapeOf(doc))
 		}
