@@ -7,9 +7,15 @@ import (
 	"time"
 )
 
+// maxWatchedDelay is the longest refresh_delay at which a short wait is likely to see a poll.
+const maxWatchedDelay = 5 * time.Second
+
 // awaitPolls reads a proxy with failed REST polls again, to learn whether they still fail. One reading shows a new outage only after
 // the next flush of the statistics. A subscription is disconnected if its polls fail for o.Settle and none succeeds.
 func (o *Options) awaitPolls(ctx context.Context, source Source, s *snapshot, d *decoder) {
+	if polls := s.link.Polls; polls != nil && polls.Delay > maxWatchedDelay {
+		return
+	}
 	undecided := func() []reasonKey {
 		return slices.DeleteFunc(slices.Collect(maps.Keys(s.found)), func(key reasonKey) bool {
 			return key.code != CodePollsFailed || !s.concerns(key)

@@ -97,7 +97,7 @@ func (c clusterOwners) add(r *eds.Resource) {
 // attachClusters gives each resource the cluster from Config.ClusterFile that asks for it. An assignment that several of them
 // ask for is repeated for each.
 func (w *Workspace) attachClusters(resources []*eds.Resource, p Profile) []*eds.Resource {
-	attached := w.clusters.attachTo(resources, p)
+	attached := w.clusters.attachTo(resources, p, w.config.ClusterFile == "")
 	for _, r := range attached {
 		if w.config.ClusterFile == "" && w.clusters[r.Name] != nil { // from WithClustersFor, so as if the files were read together
 			r.Source = deployment.SourceOf(r)
@@ -106,12 +106,17 @@ func (w *Workspace) attachClusters(resources []*eds.Resource, p Profile) []*eds.
 	return attached
 }
 
-func (c clusterOwners) attachTo(resources []*eds.Resource, p Profile) []*eds.Resource {
+// attachTo pairs resources and clusters by name. If all the clusters are known to use the file, each gets its only assignment,
+// so that one which asks for another name is reported.
+func (c clusterOwners) attachTo(resources []*eds.Resource, p Profile, allUseFile bool) []*eds.Resource {
 	out := make([]*eds.Resource, 0, len(resources))
 	fallback := c.fallbackClusters(resources)
 	for _, r := range resources {
 		owners := c[cmp.Or(r.NamedBy, r).Name]
-		if len(owners) == 0 && r.Cluster == nil {
+		switch {
+		case allUseFile && len(resources) == 1 && lacksCluster(r):
+			owners = slices.Concat(owners, c.askingForOtherThan(r.Name))
+		case len(owners) == 0 && r.Cluster == nil:
 			owners = fallback
 		}
 		if len(owners) == 0 {
@@ -125,6 +130,15 @@ func (c clusterOwners) attachTo(resources []*eds.Resource, p Profile) []*eds.Res
 		}
 	}
 	return out
+}
+
+func (c clusterOwners) askingForOtherThan(name string) (owners []*eds.Resource) {
+	for _, other := range slices.Sorted(maps.Keys(c)) {
+		if other != name {
+			owners = append(owners, c[other]...)
+		}
+	}
+	return owners
 }
 
 // fallbackClusters returns the clusters for a file's assignments that none asks for. If all clusters ask for one name, they

@@ -169,7 +169,7 @@ func (f *File) takeClusters(v *view, onlyOne bool) (notes []string) {
 		}
 	}
 	f.hasContext = len(usable) > 0
-	f.Resources = usable.attachTo(f.Resources, f.Profile)
+	f.Resources = usable.attachTo(f.Resources, f.Profile, !onlyOne)
 	for _, r := range f.Resources {
 		r.Source = deployment.SourceOf(r)
 	}

@@ -79,6 +79,8 @@ type search struct {
 	isPartner func(eds.FollowedFile) bool
 	// staysNear is set if only the neighbouring directories are searched.
 	staysNear bool
+	// isLoadedNearby is set once a neighbour is known to load one of the files.
+	isLoadedNearby bool
 	// links are the symbolic links in the directories that were listed.
 	links []string
 	// listings has the entries of those directories, by absolute path.
@@ -123,8 +125,7 @@ func (s *search) list(dir string) []fs.DirEntry {
 // addLinkedNames adds the other names that symbolic links give to the files, because a bootstrap may use any of them.
 func (s *search) addLinkedNames() {
 	for _, link := range s.links {
-		target, err := s.config.Input.Tree.RealPath(link)
-		if err == nil && s.focus.nameOfReal(target) != "" {
+		if known, target := s.focus.resolve(link); known != "" {
 			s.names = append(slices.Clip(s.names), link, target)
 			s.focus.needed[path.Base(link)] = true
 			s.focus.needed[filepath.Base(target)] = true

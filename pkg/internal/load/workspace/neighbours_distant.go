@@ -75,6 +75,7 @@ func (s *search) addDistantReferrers(ctx context.Context, neighbours []*File, pa
 		if !leadsThere(f) {
 			continue
 		}
+		s.isLoadedNearby = true
 		names = append(names, f.Followed...)
 		if len(f.Bootstraps()) == 0 {
 			names = append(names, f.Name)
@@ -101,8 +102,9 @@ func (s *search) meansOthersThan(names []string, mentions func([]byte) bool) fun
 	isOther := func(from, word string) bool {
 		_, places := s.placesOf(from, word)
 		for place := range places {
-			if _, err := s.config.Input.Tree.Stat(place); err == nil {
-				return !named[s.scope.Abs(s.focus.spell(place))]
+			spelled := s.focus.spell(place)
+			if _, err := s.config.Input.Tree.Stat(spelled); err == nil {
+				return !named[s.scope.Abs(spelled)] || s.isLoadedNearby && isMissingSibling(from, word, place)
 			}
 		}
 		return false
@@ -117,12 +119,18 @@ func (s *search) meansOthersThan(names []string, mentions func([]byte) bool) fun
 	}
 }
 
+// isMissingSibling reports whether a path such as ./eds.yaml was found only at the top of the project. A file there that has its
+// own bootstrap is probably not meant.
+func isMissingSibling(from, name, place string) bool {
+	return path.Clean(name) == path.Base(name) && place != path.Join(path.Dir(from), name)
+}
+
 // LimitNotes says if the search may have missed a bootstrap that loads some files.
 func (n Neighbourhood) LimitNotes(names ...string) diag.Notes {
 	if !n.IsIncomplete {
 		return nil
 	}
 	text := "not checked: whether a bootstrap in another directory loads " + phrase.List(names, phrase.Few) +
-		", because there are too many files to search; if one does, validate it"
+		", because there are too many files to search; if one does, validate that bootstrap"
 	return diag.Notes{{Code: "search-incomplete", Text: text}}
 }

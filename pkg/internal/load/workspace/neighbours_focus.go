@@ -86,10 +86,32 @@ func (f *focus) spell(name string) string {
 	if known := f.spelling[f.absPath(name)]; known != "" {
 		return known
 	}
-	if target, err := f.tree.RealPath(name); err == nil {
-		return cmp.Or(f.nameOfReal(target), name)
+	known, _ := f.resolve(name)
+	return cmp.Or(known, name)
+}
+
+// resolve returns the user's name for a file if there is one, and its real path.
+func (f *focus) resolve(name string) (known, target string) {
+	target, err := f.tree.RealPath(name)
+	if err != nil {
+		return "", ""
 	}
-	return name
+	known = f.nameOfReal(target)
+	if known == "" || f.areDifferentLinks(known, name, target) {
+		return "", target
+	}
+	return known, target
+}
+
+// areDifferentLinks reports whether two names are separate links to a target. Each then belongs to its own deployment.
+func (f *focus) areDifferentLinks(a, b, target string) bool {
+	entry := func(name string) string {
+		dir, _ := f.tree.RealPath(filepath.Dir(name))
+		return filepath.Join(dir, filepath.Base(name))
+	}
+	first := entry(a)
+	second := entry(b)
+	return first != second && first != target && second != target
 }
 
 // nameOfReal returns the user's name for the file with a real path, or "".

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
 )
 
 // StdinAs returns a tree in which the file with a name, which need not exist, has the content of standard input. That
@@ -34,7 +35,11 @@ func (t stdinTree) ReadFile(ctx context.Context, name string, maxBytes int64) ([
 
 func (t stdinTree) RealPath(name string) (string, error) {
 	if AbsPath(name) != t.path {
-		return t.Tree.RealPath(name)
+		target, err := t.Tree.RealPath(name)
+		if err != nil && checkout.RealPath(AbsPath(name)) == checkout.RealPath(t.path) { // a link to it, which is not on disk yet
+			return t.RealPath(t.path)
+		}
+		return target, err
 	}
 	// A link under this name is not followed, since the text does not come from its target.
 	rest := filepath.Base(t.path)

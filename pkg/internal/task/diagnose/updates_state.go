@@ -88,7 +88,7 @@ func (d *diagnosis) addFailingPolls(p *proxy) {
 	for _, server := range slices.Sorted(maps.Keys(p.Polled)) {
 		stats := p.clusterCounts(server)
 		if p.period.kind != window || stats.of(completed) == 0 {
-			d.addPollGap(p, server)
+			d.addUnseenPolls(p, server)
 			continue
 		}
 		failed := stats.of(serverErrors)
@@ -106,22 +106,33 @@ func (d *diagnosis) addFailingPolls(p *proxy) {
 			Message: fmt.Sprintf("the proxy gets no updates of %s, because %d of %s of its control plane failed %s",
 				phrase.List(subjects, phrase.Few), failed, escape.Count(int(failed), "poll"), p.period),
 			Evidence: []Evidence{{File: p.fileOf("/stats"), Name: stats[0].to[serverErrors].Name, Value: p.period.rise(failed)}},
-			Fix:      fmt.Sprintf("check that the control plane is running and that cluster %q leads to it, and read its log", server),
+			Fix:      fixPolls(server),
 		})
 		p.Unchecked = slices.DeleteFunc(slices.Clone(p.Unchecked), func(c admindump.Check) bool { return c == admindump.CheckConnection })
 	}
 }
 
-// addPollGap says if the last poll of a server may have failed.
-func (d *diagnosis) addPollGap(p *proxy, server string) {
-	isUndecided := func(of admindump.Subject) bool {
+// addUnseenPolls is for a server whose polls the window does not show. A comparison may have seen one.
+func (d *diagnosis) addUnseenPolls(p *proxy, server string) {
+	for _, of := range p.Polled[server] {
 		f := p.Find(of, admindump.PollsFailed)
-		hasSucceeded := f != nil && p.verdict != nil && p.reasonFor(f) == nil && p.verdict[reasonKey{drift.CodeDisconnected, of}] == nil
-		return f != nil && !hasSucceeded
+		outage := p.verdict[reasonKey{drift.CodeDisconnected, of}]
+		switch {
+		case f == nil:
+		case outage != nil:
+			d.add(Cause{
+				Code: disconnected, Effect: NotApplied, Subject: of.Name, kind: of.Kind, stage: atConnection, proxy: p.Name,
+				Message:  fmt.Sprintf("the proxy gets no updates of %s, because its polls of the control plane fail", of),
+				Evidence: p.evidenceOf(outage.Evidence), Fix: fixPolls(server),
+			})
+		case p.verdict == nil || p.reasonFor(f) != nil:
+			d.gap(fmt.Sprintf("whether the last poll of the control plane in cluster %q failed, as some have", server), saveLog)
+		}
 	}
-	if slices.ContainsFunc(p.Polled[server], isUndecided) {
-		d.gap(fmt.Sprintf("whether the last poll of the control plane in cluster %q failed, as some have", server), saveLog)
-	}
+}
+
+func fixPolls(server string) string {
+	return fmt.Sprintf("check that the control plane is running and that cluster %q leads to it, and read its log", server)
 }
 
 // addResendLoop adds the assignments that arrive far more often than a server would push them, and change nothing.

@@ -127,4 +127,10 @@ func TestPollsInAWindow(t *testing.T) {
 			`not_applied disconnected | no updates of cluster "web" | 2 of 2 polls | cluster "xds"`),
 		polling.observed("all succeed", succeeds, traffic.plus(succeeds.times(2))),
 	})
+
+	polling.complete = true
+	clock := count("web: update_time=59500; server: uptime=60; control_plane: connected_state=1")
+	saved := polling.lifetime("saved soon after a success", traffic.plus(succeeds.times(99), fails, clock))
+	dump := strings.Replace(saved.files["config_dump.json"], `"bootstrap":`, `"last_updated":"1970-01-01T00:00:00Z","bootstrap":`, 1)
+	runScenarios(t, []scenario{saved.withFile("config_dump.json", dump).withGaps("whether the last poll")})
 }
