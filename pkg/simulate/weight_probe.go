@@ -1,6 +1,7 @@
 package simulate
 
 import (
+	"math"
 	"slices"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
@@ -25,7 +26,7 @@ func (s *run) probeWeights() {
 		_, definition := s.result.Definition(e)
 		return max(definition.GetLoadBalancingWeight().GetValue(), 1)
 	}
-	if s.differInPriority(endpointWeight) && s.keepsShares(equalizeEndpoints) {
+	if s.differInPriority(endpointWeight) && !s.sharesFollow(endpointWeight) && s.keepsShares(equalizeEndpoints) {
 		s.result.note("weights-ignored", "the endpoint weights have no effect on these shares")
 	}
 }
@@ -42,6 +43,26 @@ func (s *run) differInPriority(weightOf func(*Endpoint) uint32) bool {
 			return true
 		}
 		weights[e.Priority] = weightOf(e)
+	}
+	return false
+}
+
+// sharesFollow reports whether two adjacent endpoints of a locality have shares in the ratio of their different weights. That
+// shows an effect without a second simulation.
+func (s *run) sharesFollow(weightOf func(*Endpoint) uint32) bool {
+	const tolerance = 1e-9
+	for i := 1; i < len(s.result.Endpoints); i++ {
+		a := &s.result.Endpoints[i-1]
+		b := &s.result.Endpoints[i]
+		if a.Share == 0 || b.Share == 0 || weightOf(a) == weightOf(b) {
+			continue
+		}
+		groupOfA, _ := s.result.Definition(a)
+		groupOfB, _ := s.result.Definition(b)
+		ratio := a.Share / b.Share * float64(weightOf(b)) / float64(weightOf(a))
+		if groupOfA == groupOfB && math.Abs(ratio-1) < tolerance {
+			return true
+		}
 	}
 	return false
 }
