@@ -87,13 +87,13 @@ func (p *proxy) describeDisconnection(c *Cause, f *admindump.Fact) {
 func (d *diagnosis) addFailingPolls(p *proxy) {
 	for _, server := range slices.Sorted(maps.Keys(p.Polled)) {
 		stats := p.clusterCounts(server)
-		if p.period.kind != window || stats.of(completed) == 0 {
+		if p.period.kind != window || stats.of(completed) == 0 || stats.of(timedOut.stats...) > 0 {
 			d.addUnseenPolls(p, server)
 			continue
 		}
 		failed := stats.of(serverErrors)
 		isReported := func(of admindump.Subject) bool { return p.disconnection(of) != nil }
-		if failed == 0 || failed < stats.of(completed) || stats.of(timedOut.stats...) > 0 || every(p.Polled[server], isReported) {
+		if failed == 0 || failed < stats.of(completed) || every(p.Polled[server], isReported) {
 			continue
 		}
 		var subjects []string
@@ -112,7 +112,7 @@ func (d *diagnosis) addFailingPolls(p *proxy) {
 	}
 }
 
-// addUnseenPolls is for a server whose polls the window does not show. A comparison may have seen one.
+// addUnseenPolls is for a server whose polls the window does not show, or that timed out. A comparison may have seen one.
 func (d *diagnosis) addUnseenPolls(p *proxy, server string) {
 	for _, of := range p.Polled[server] {
 		f := p.Find(of, admindump.PollsFailed)

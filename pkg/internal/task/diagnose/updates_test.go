@@ -133,4 +133,8 @@ func TestPollsInAWindow(t *testing.T) {
 	saved := polling.lifetime("saved soon after a success", traffic.plus(succeeds.times(99), fails, clock))
 	dump := strings.Replace(saved.files["config_dump.json"], `"bootstrap":`, `"last_updated":"1970-01-01T00:00:00Z","bootstrap":`, 1)
 	runScenarios(t, []scenario{saved.withFile("config_dump.json", dump).withGaps("whether the last poll")})
+
+	timesOut := count(poll + "cluster.xds: u_rq_5xx=1 u_rq_504=1 u_rq_timeout=1; web: update_attempt=1 update_failure=1")
+	held := polling.observed("polls time out", succeeds.times(99).plus(clock), traffic.plus(timesOut))
+	runScenarios(t, []scenario{held.withFile("config_dump.json", dump).withGaps("whether the last poll")})
 }
