@@ -8,6 +8,7 @@ import (
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
@@ -249,15 +250,15 @@ func anyUnreadable(f *eds.File) bool {
 	return false
 }
 
-// shallow copies a message; what it holds is shared, its lists are not.
-func shallow[M proto.Message](m M) M {
+// shallow copies a message; what it holds is shared, its lists are not. It omits the named fields.
+func shallow[M proto.Message](m M, omitted ...protoreflect.Name) M {
 	from := m.ProtoReflect()
 	to := from.New()
 	fds := from.Descriptor().Fields()
 	for i := range fds.Len() {
 		fd := fds.Get(i)
 		switch {
-		case !from.Has(fd):
+		case !from.Has(fd) || slices.Contains(omitted, fd.Name()):
 		case fd.IsList():
 			list := to.Mutable(fd).List()
 			for k := range from.Get(fd).List().Len() {

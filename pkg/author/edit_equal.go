@@ -44,9 +44,7 @@ func sameGroup(a, b *endpointv3.LocalityLbEndpoints) bool {
 			return false
 		}
 	}
-	x, y := shallow(a), shallow(b)
-	x.LbEndpoints, y.LbEndpoints = nil, nil
-	return proto.Equal(x, y)
+	return proto.Equal(shallow(a, "lb_endpoints"), shallow(b, "lb_endpoints"))
 }
 
 func sameEndpoint(a, b *endpointv3.LbEndpoint) bool {

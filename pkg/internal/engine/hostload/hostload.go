@@ -32,51 +32,41 @@ type Load struct {
 // Exceeds reports whether the factor is above a limit. Exactly the limit is allowed.
 func (l Load) Exceeds(limit float64) bool { return l.Factor > limit }
 
-// Highest returns the load with the highest factor. ok is false if there are no factors; see Factors.
-func Highest(before, after *simulate.Result) (highest Load, ok bool) {
-	loads := Factors(before, after)
-	for _, l := range loads {
-		if l.Factor > highest.Factor {
-			highest = l
-		}
-	}
-	return highest, len(loads) > 0
-}
-
-// Factors returns the load of each host that serves requests afterwards, in document order. There are none if either
+// Highest returns the first load with the highest factor among the hosts that serve requests afterwards. ok is false if either
 // version serves nothing, or sends requests to a DNS name, which stands for an unknown number of hosts.
-func Factors(before, after *simulate.Result) []Load {
-	was, now := servingHosts(before), servingHosts(after)
+func Highest(before, after *simulate.Result) (highest Load, ok bool) {
+	was, positions := servingHosts(before)
+	now, _ := servingHosts(after)
 	if len(was) == 0 || len(now) == 0 {
-		return nil
+		return Load{}, false
 	}
-	former := make(map[string]float64, len(was))
 	sums := map[locality]float64{}
 	counts := map[locality]int{}
 	for _, h := range was {
-		former[h.address] = h.share
 		sums[h.locality] += h.share
 		counts[h.locality]++
 	}
-	portsOnMachine := make(map[string]int, len(now))
+	machine := ""
 	for _, h := range now {
-		portsOnMachine[h.machine]++
-	}
-	loads := make([]Load, len(now))
-	for i, h := range now {
 		average := 1 / float64(len(was))
 		if n := counts[h.locality]; n > 0 {
 			average = sums[h.locality] / float64(n)
 		}
-		l := Load{Address: h.address, Before: former[h.address], After: h.share, name: h.address}
+		l := Load{Address: h.address, After: h.share, name: h.address}
+		if i, served := positions[h.address]; served {
+			l.Before = was[i].share
+		}
 		l.Usual = max(l.Before, average)
 		l.Factor = math.Round(l.After/l.Usual*1e4) / 1e4 // a Maglev table cannot divide its slots exactly
-		if portsOnMachine[h.machine] == 1 {
-			l.name = h.machine
+		if l.Factor > highest.Factor {
+			highest = l
+			machine = h.machine
 		}
-		loads[i] = l
 	}
-	return loads
+	if !slices.ContainsFunc(now, func(h host) bool { return h.machine == machine && h.address != highest.Address }) {
+		highest.name = machine
+	}
+	return highest, true
 }
 
 // locality includes the priority, because a standby that takes a trickle says nothing about the hosts that it backs up.
@@ -92,8 +82,8 @@ type host struct {
 }
 
 // servingHosts returns the hosts that get requests, with shares that add up to 1, or nil if any of them is a DNS name.
-func servingHosts(r *simulate.Result) (hosts []host) {
-	positions := make(map[string]int, len(r.Endpoints))
+func servingHosts(r *simulate.Result) (hosts []host, positions map[string]int) {
+	positions = make(map[string]int, len(r.Endpoints))
 	hosts = make([]host, 0, len(r.Endpoints))
 	total := 0.0
 	for i := range r.Endpoints {
@@ -103,19 +93,21 @@ func servingHosts(r *simulate.Result) (hosts []host) {
 		}
 		machine, isDNSName := machineOf(e.Address)
 		if isDNSName {
-			return nil
+			return nil, nil
 		}
-		if _, seen := positions[e.Address]; !seen { // a STATIC cluster keeps copies of an address
-			positions[e.Address] = len(hosts)
+		position, seen := positions[e.Address]
+		if !seen { // a STATIC cluster keeps copies of an address
+			position = len(hosts)
+			positions[e.Address] = position
 			hosts = append(hosts, host{address: e.Address, machine: machine, locality: locality{e.Priority, e.Locality}})
 		}
-		hosts[positions[e.Address]].share += e.Share
+		hosts[position].share += e.Share
 		total += e.Share
 	}
 	for i := range hosts {
 		hosts[i].share /= total
 	}
-	return hosts
+	return hosts, positions
 }
 
 // UsesDNSNames reports whether any request goes to a DNS name, so that there are no load factors.

@@ -7,6 +7,7 @@ import (
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -62,8 +63,11 @@ func (r *rehearsal) run() (all []concern) {
 	for _, v := range r.views {
 		version := *v.user.Resource
 		version.Assignment = next
+		var update *hostload.Update
+		wait := parallel.Go(func() { update = hostload.NewUpdate(v.user.Resource, &version, v.options.EnvoyVersion) })
 		after := r.simulate(v.viewpoint, next)
-		found, err := v.concerns(hostload.NewUpdate(v.user.Resource, &version, v.options.EnvoyVersion), after, r.limit)
+		wait()
+		found, err := v.concerns(update, after, r.limit)
 		r.err = cmp.Or(r.err, err)
 		all = append(all, found...)
 		if v.diverts(after) {
