@@ -190,7 +190,7 @@ func runValidate(ctx context.Context, env *Env, ws *workspace.Workspace, o *vali
 	result := &render.Validation{
 		Report: checked.Report, Files: checked.Files, Read: checked.Read, Skipped: len(checked.Skipped),
 		Clients: o.clients(), Line: checked.Lines.Line, RepositoryPath: env.scope.Relative, Coverage: checked.Coverage(),
-		AssumedDirectory: env.assumedDirectory && len(o.commands) == 0,
+		AssumedDirectory: env.assumedDirectory && len(o.commands) == 0, HasBareFile: checked.HasBareFile,
 	}
 	result.Coverage.Unchecked = append(o.unreadTypes(), result.Coverage.Unchecked...)
 	result.Coverage.UncheckedGRPC = append(o.unreadTypes(), result.Coverage.UncheckedGRPC...)

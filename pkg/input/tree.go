@@ -35,11 +35,15 @@ func (*disk) Stat(name string) (fs.FileInfo, error)      { return os.Stat(name) 
 func (*disk) ReadDir(name string) ([]fs.DirEntry, error) { return os.ReadDir(name) }
 
 func (*disk) RealPath(name string) (string, error) {
-	abs, err := filepath.Abs(name)
+	if filepath.IsAbs(name) {
+		return filepath.EvalSymlinks(filepath.Clean(name))
+	}
+	cwd, err := os.Getwd()
 	if err != nil {
 		return "", err
 	}
-	return filepath.EvalSymlinks(abs)
+	// Not filepath.Join: in a directory that was entered through a link, ".." is the parent of the link's target.
+	return filepath.EvalSymlinks(cwd + string(filepath.Separator) + filepath.Clean(name))
 }
 
 func (d *disk) ReadFile(ctx context.Context, name string, maxBytes int64) ([]byte, error) {

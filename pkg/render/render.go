@@ -30,6 +30,8 @@ type Validation struct {
 	Coverage coverage.Summary
 	// AssumedDirectory is set if the current directory was checked because no input was given.
 	AssumedDirectory bool
+	// HasBareFile is set if a file has a bare assignment, and a bootstrap that was not found may load it.
+	HasBareFile bool
 }
 
 func (v *Validation) repositoryPath(file string) string { return inRepository(v.RepositoryPath, file) }

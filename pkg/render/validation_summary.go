@@ -2,6 +2,7 @@ package render
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -17,6 +18,10 @@ func (v *Validation) summary(omitted omissions) spans {
 	text := plain(v.checked() + ": " + v.found(counts) + ".")
 	for _, client := range v.Clients {
 		text = append(text, v.tally(client, counts[diag.Error] > 0)...)
+	}
+	passesForEnvoy := counts[diag.Error] == 0 && slices.Contains(v.Clients, diag.Envoy) && v.countVerdicts(diag.Envoy, diag.Accept) > 0
+	if v.HasBareFile && passesForEnvoy {
+		text = append(text, span{text: " Bare assignments load only from a control plane."})
 	}
 	if n := v.countFixable(); n > 0 {
 		text = append(text, span{text: " --fix can repair " + escape.Count(n, "finding") + "."})

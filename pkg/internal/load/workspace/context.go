@@ -19,8 +19,17 @@ func ContextNote(file string) string {
 	return "the cluster is taken from " + file + ", which uses this assignment"
 }
 
-func brokenContextNote(file string) string {
-	return "the cluster in " + file + " is not used for verdicts or shares, because it has errors; validate that file to see them"
+// contextCode is the code of the notes on the files that an input is read with.
+const contextCode = "cluster-context"
+
+func brokenContextNote(file string) diag.Note {
+	return diag.Notef(contextCode, "the cluster in %s is not used for verdicts or shares, because it has errors; validate that file to see them", file)
+}
+
+func unusedContextNote(owner *eds.Resource) diag.Note {
+	return diag.Notef("cluster-not-compared",
+		"not checked: the effect on cluster %q in %s, which also loads this file; compare the directories to include it",
+		owner.Cluster.Message.GetName(), owner.Cluster.File)
 }
 
 // addContext links the inputs that lack a bootstrap to their neighbours. Each gets a view for validation, and its assignments get
@@ -34,9 +43,14 @@ func (w *Workspace) addContext(ctx context.Context, files []*File) {
 	if len(neighbours.Files) > 0 {
 		w.linkToNeighbours(subjects, files, neighbours.Files)
 	}
+	outsideGit := map[string]bool{}
+	for _, name := range neighbours.outsideGit {
+		outsideGit[name] = true
+	}
 	names := make([]string, len(subjects))
 	for i, f := range subjects {
 		names[i] = f.Name
+		f.mayBeMisshapen = outsideGit[f.Name] && slices.ContainsFunc(f.Resources, isBare)
 	}
 	subjects[0].notes = append(subjects[0].notes, neighbours.LimitNotes(names...)...)
 }
@@ -53,10 +67,10 @@ func (w *Workspace) linkToNeighbours(subjects, files, neighbours []*File) {
 		}
 		notes := f.takeClusters(v, w.config.Compared)
 		if len(notes) == 0 {
-			notes = []string{"the file is read together with " + sources[0]}
+			notes = diag.Notes{{Code: contextCode, Text: "the file is read together with " + sources[0]}}
 		}
-		for _, text := range notes {
-			if note := (diag.Note{Code: "cluster-context", Text: text}); !slices.Contains(noted, note) {
+		for _, note := range notes {
+			if !slices.Contains(noted, note) {
 				noted = append(noted, note)
 				note.File = f.Name
 				f.notes = append(f.notes, note)
@@ -121,7 +135,7 @@ func (w *Workspace) neighboursOf(ctx context.Context, subjects, inputs []*File) 
 	}
 	s := w.newSearch(names...)
 	// A comparison of directories is about those directories alone.
-	s.staysNear = w.config.Root != "" || w.config.Compared && !slices.ContainsFunc(subjects, func(f *File) bool { return f.Named })
+	s.staysNear = w.config.Compared && !slices.ContainsFunc(subjects, func(f *File) bool { return f.Named })
 	for _, f := range subjects {
 		s.focus.addSubject(f)
 	}
@@ -137,7 +151,7 @@ func (w *Workspace) neighboursOf(ctx context.Context, subjects, inputs []*File) 
 
 // takeClusters gives the assignments of a file the clusters that they have in its view, and returns notes that say so. It leaves
 // out the clusters that a client rejects, because their errors would be taken for the assignment's.
-func (f *File) takeClusters(v *view, onlyOne bool) (notes []string) {
+func (f *File) takeClusters(v *view, onlyOne bool) (notes diag.Notes) {
 	found, usable := clusterOwners{}, clusterOwners{}
 	for _, r := range v.Used() {
 		switch {
@@ -157,13 +171,14 @@ func (f *File) takeClusters(v *view, onlyOne bool) (notes []string) {
 			switch {
 			case rejects(diag.Envoy) || slices.ContainsFunc(options.Clients, rejects):
 				notes = append(notes, brokenContextNote(owner.Cluster.File))
-			case onlyOne && len(usable[name]) > 0: // a second copy would look like an assignment that the other side lacks
+			case onlyOne && f.prefersAnother(name, usable, found): // a second copy would look like an assignment that the other side lacks
+				notes = append(notes, unusedContextNote(owner))
 			default:
 				usable.add(owner)
 				v.sound[owner.Cluster.Message.GetName()] = true
-				notes = append(notes, ContextNote(owner.Cluster.File))
+				notes = append(notes, diag.Note{Code: contextCode, Text: ContextNote(owner.Cluster.File)})
 				if cause := judged.Subjects[diag.Envoy].Obstacle; cause != nil {
-					notes = append(notes, obstacle.Note(cause).Format(nil))
+					notes = append(notes, diag.Note{Code: contextCode, Text: obstacle.Note(cause).Format(nil)})
 				}
 			}
 		}
@@ -174,6 +189,13 @@ func (f *File) takeClusters(v *view, onlyOne bool) (notes []string) {
 		r.Source = deployment.SourceOf(r)
 	}
 	return notes
+}
+
+// prefersAnother reports whether a comparison leaves out a cluster that asks for a name: one that asks for the same name was
+// taken already, or the file lacks the name and several are asked for.
+func (f *File) prefersAnother(name string, taken, found clusterOwners) bool {
+	hasName := slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.Name == name })
+	return len(taken[name]) > 0 || !hasName && len(found) > 1
 }
 
 // takeBootstrap gives the clusters of a file the node and runtime that they have in its view. Like those of a dump, these affect

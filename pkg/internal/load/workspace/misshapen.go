@@ -22,6 +22,9 @@ func IsMisshapen(r *eds.Resource) bool {
 	return r.Followed && r.Absent && len(r.Problems) > 0 && slices.Contains(shapeRules, r.Problems[0].Rule)
 }
 
+// isBare reports whether a resource is an assignment that no known cluster uses, and that Envoy could not load from its file.
+func isBare(r *eds.Resource) bool { return lacksCluster(r) && r.Shape != eds.ShapeResponse }
+
 // misshapenIn returns the misshapen files among those that some files reference.
 func misshapenIn(files []*File) Misshapen {
 	found := Misshapen{}

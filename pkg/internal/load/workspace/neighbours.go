@@ -24,6 +24,8 @@ const maxNeighbourBytes = 8 << 20
 type Neighbourhood struct {
 	Files        []*File
 	IsIncomplete bool // the project was too large to search
+	// outsideGit has the files that are not in the current git work tree, so that nothing says where their project ends.
+	outsideGit []string
 }
 
 // Neighbours loads the files that a file would be linked to if its directory were read: the CDS file that references an EDS
@@ -79,8 +81,6 @@ type search struct {
 	isPartner func(eds.FollowedFile) bool
 	// staysNear is set if only the neighbouring directories are searched.
 	staysNear bool
-	// isLoadedNearby is set once a neighbour is known to load one of the files.
-	isLoadedNearby bool
 	// links are the symbolic links in the directories that were listed.
 	links []string
 	// listings has the entries of those directories, by absolute path.
@@ -100,9 +100,11 @@ func (s *search) run(ctx context.Context, seen map[string]bool) Neighbourhood {
 		near = append(near, s.unseenFiles(dir, s.list(dir), seen)...)
 	}
 	distant, isIncomplete := s.distantPaths(seen)
+	outsideGit := s.namesOutsideGit()
+	distant = append(distant, s.pathsAbove(outsideGit, seen)...)
 	s.addLinkedNames()
 	files := s.parseRoots(s.related(s.names, s.candidates(ctx, near)))
-	return Neighbourhood{Files: s.addDistantReferrers(ctx, files, distant), IsIncomplete: isIncomplete}
+	return Neighbourhood{Files: s.addDistantReferrers(ctx, files, distant), IsIncomplete: isIncomplete, outsideGit: outsideGit}
 }
 
 // list returns the entries of a directory, or none if it cannot be read.

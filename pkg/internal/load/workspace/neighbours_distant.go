@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -25,16 +26,43 @@ func isLikelyReferrer(name string) bool {
 	return slices.ContainsFunc([]string{"envoy", "bootstrap", "cds", "proxy"}, func(word string) bool { return strings.Contains(name, word) })
 }
 
+// goesFar reports whether the search goes beyond the neighbours. It need not if the whole project is among the inputs.
+func (s *search) goesFar() bool { return !s.staysNear && !s.scope.IncludesProject() }
+
+func (s *search) isInProject(name string) bool {
+	return checkout.Contains(s.scope.Abs(s.scope.Project()), s.scope.Abs(name))
+}
+
+func (s *search) namesOutsideGit() []string {
+	if !s.goesFar() {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(s.names), func(name string) bool { return s.isInProject(name) && s.scope.InRepository(name) })
+}
+
+// pathsAbove lists the unseen files in the directories above some files. A path is looked up below its bootstrap, so those are
+// the likeliest places for one.
+func (s *search) pathsAbove(names []string, seen map[string]bool) (paths []string) {
+	visited := map[string]bool{}
+	for _, name := range names {
+		dir := path.Dir(name)
+		for absolute := s.scope.Abs(dir); !visited[absolute]; absolute = filepath.Dir(absolute) { // the root is its own parent
+			visited[absolute] = true
+			paths = append(paths, s.unseenFiles(dir, s.list(dir), seen)...)
+			dir = path.Join(dir, "..")
+		}
+	}
+	return paths
+}
+
 // distantPaths lists the unseen files of the project, within the limits. A path may be relative to the top of the project, so
 // a bootstrap that loads one of its files can be anywhere in it.
 func (s *search) distantPaths(seen map[string]bool) (paths []string, isIncomplete bool) {
-	project := s.scope.Project()
-	isInProject := func(name string) bool { return checkout.Contains(s.scope.Abs(project), s.scope.Abs(name)) }
-	if s.staysNear || s.scope.IncludesProject() || !slices.ContainsFunc(s.names, isInProject) {
+	if !s.goesFar() || !slices.ContainsFunc(s.names, s.isInProject) {
 		return nil, false
 	}
 	var others []string
-	queue := []string{project}
+	queue := []string{s.scope.Project()}
 	for listed := 0; len(queue) > 0 && listed < maxDistantEntries; queue = queue[1:] {
 		entries := s.list(queue[0])
 		listed += len(entries)
@@ -75,7 +103,6 @@ func (s *search) addDistantReferrers(ctx context.Context, neighbours []*File, pa
 		if !leadsThere(f) {
 			continue
 		}
-		s.isLoadedNearby = true
 		names = append(names, f.Followed...)
 		if len(f.Bootstraps()) == 0 {
 			names = append(names, f.Name)
@@ -104,7 +131,7 @@ func (s *search) meansOthersThan(names []string, mentions func([]byte) bool) fun
 		for place := range places {
 			spelled := s.focus.spell(place)
 			if _, err := s.config.Input.Tree.Stat(spelled); err == nil {
-				return !named[s.scope.Abs(spelled)] || s.isLoadedNearby && isMissingSibling(from, word, place)
+				return !named[s.scope.Abs(spelled)]
 			}
 		}
 		return false
@@ -117,12 +144,6 @@ func (s *search) meansOthersThan(names []string, mentions func([]byte) bool) fun
 		}
 		return true
 	}
-}
-
-// isMissingSibling reports whether a path such as ./eds.yaml was found only at the top of the project. A file there that has its
-// own bootstrap is probably not meant.
-func isMissingSibling(from, name, place string) bool {
-	return path.Clean(name) == path.Base(name) && place != path.Join(path.Dir(from), name)
 }
 
 // LimitNotes says if the search may have missed a bootstrap that loads some files.

@@ -36,7 +36,7 @@ func (t stdinTree) ReadFile(ctx context.Context, name string, maxBytes int64) ([
 func (t stdinTree) RealPath(name string) (string, error) {
 	if AbsPath(name) != t.path {
 		target, err := t.Tree.RealPath(name)
-		if err != nil && checkout.RealPath(AbsPath(name)) == checkout.RealPath(t.path) { // a link to it, which is not on disk yet
+		if err != nil && checkout.RealPath(new(checkout.Scope).Abs(name)) == checkout.RealPath(t.path) { // a link to it, which is not on disk yet
 			return t.RealPath(t.path)
 		}
 		return target, err

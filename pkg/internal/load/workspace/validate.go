@@ -27,6 +27,8 @@ type Validation struct {
 	Mesh    Mesh
 	// Misshapen are the inputs whose findings a fix can only see with Workspace.WithMisshapen.
 	Misshapen Misshapen
+	// HasBareFile is set if the verdicts hold only as long as no bootstrap loads one of the inputs, which could not be ruled out.
+	HasBareFile bool
 
 	renderings rendering.Outputs
 	inputs     []coverage.Input
@@ -183,6 +185,7 @@ func (w *Workspace) merge(files []*File, reports []validate.Report) *Validation 
 			out.Files++
 		}
 		out.Notes = append(out.Notes, slices.Concat(file.notes, file.standIns)...)
+		out.HasBareFile = out.HasBareFile || file.mayBeMisshapen
 		content, _ := file.checked()
 		if !file.Referenced {
 			checked = append(checked, content)
