@@ -19,6 +19,8 @@ type comparison struct {
 	// dumped: one side is what a running Envoy shows, who writes defaults down and leaves some fields out; coarse: its DRAINING
 	// endpoints are UNHEALTHY.
 	dumped, coarse bool
+	// redacted has metadata without secrets by its JSON, because thousands of endpoints can have the same.
+	redacted map[string]string
 }
 
 func (c *comparison) add(change Change) { c.changes = append(c.changes, change) }

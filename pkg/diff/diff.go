@@ -126,7 +126,7 @@ func Compare(p Pair) *Result {
 	case p.New == nil:
 		out.Changes = append(out.Changes, Change{Kind: AssignmentRemoved, Old: p.Old.Name})
 	default:
-		c := &comparison{}
+		c := &comparison{redacted: map[string]string{}}
 		c.compare(fillUnknowns(p))
 		if text := notCompared(p); text != "" {
 			out.AddNotes(diag.Note{Code: "fields-not-shown", Text: text})

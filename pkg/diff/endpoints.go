@@ -147,7 +147,7 @@ func (c *comparison) endpoint(was, now *located) {
 		report(Health, "", o.String(), n.String())
 	}
 	if !sameMetadata(was.GetMetadata(), now.GetMetadata()) && !(c.dumped && proto.Size(was.GetMetadata()) == 0 && proto.Size(now.GetMetadata()) == 0) {
-		report(Metadata, "", metadataText(was.GetMetadata()), metadataText(now.GetMetadata()))
+		report(Metadata, "", c.metadataText(was.GetMetadata()), c.metadataText(now.GetMetadata()))
 	}
 	if o, n := c.hostname(was), c.hostname(now); o != n {
 		report(Hostname, "", o, n)
@@ -239,12 +239,15 @@ func protocol(e *endpointv3.LbEndpoint) string {
 	return ""
 }
 
-func metadataText(m *corev3.Metadata) string {
+func (c *comparison) metadataText(m *corev3.Metadata) string {
 	if m == nil {
 		return ""
 	}
 	text := jsonText(m)
-	return redact.InText([]byte(text)).Hide(text)
+	if _, isKnown := c.redacted[text]; !isKnown {
+		c.redacted[text] = redact.InText([]byte(text)).Hide(text)
+	}
+	return c.redacted[text]
 }
 
 // jsonText is a message on one line; compact, since protojson's spaces vary from build to build.
