@@ -22,7 +22,8 @@ type Assignment struct {
 	Validation validate.Options
 	Deployment *deployment.Deployment // nil if the assignment has no cluster
 
-	hasContext bool // see File
+	hasContext    bool            // see File
+	otherClusters []*eds.Resource // see File
 }
 
 // SimulationOptions completes base, which may be nil, for this assignment. It returns nil for a nil assignment. The

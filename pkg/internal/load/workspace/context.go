@@ -26,12 +26,6 @@ func brokenContextNote(file string) diag.Note {
 	return diag.Notef(contextCode, "the cluster in %s is not used for verdicts or shares, because it has errors; validate that file to see them", file)
 }
 
-func unusedContextNote(owner *eds.Resource) diag.Note {
-	return diag.Notef("cluster-not-compared",
-		"not checked: the effect on cluster %q in %s, which also loads this file; compare the directories to include it",
-		owner.Cluster.Message.GetName(), owner.Cluster.File)
-}
-
 // addContext links the inputs that lack a bootstrap to their neighbours. Each gets a view for validation, and its assignments get
 // their clusters.
 func (w *Workspace) addContext(ctx context.Context, files []*File) {
@@ -134,8 +128,6 @@ func (w *Workspace) neighboursOf(ctx context.Context, subjects, inputs []*File) 
 		}
 	}
 	s := w.newSearch(names...)
-	// A comparison of directories is about those directories alone.
-	s.staysNear = w.config.Compared && !slices.ContainsFunc(subjects, func(f *File) bool { return f.Named })
 	for _, f := range subjects {
 		s.focus.addSubject(f)
 	}
@@ -172,7 +164,8 @@ func (f *File) takeClusters(v *view, onlyOne bool) (notes diag.Notes) {
 			case rejects(diag.Envoy) || slices.ContainsFunc(options.Clients, rejects):
 				notes = append(notes, brokenContextNote(owner.Cluster.File))
 			case onlyOne && f.prefersAnother(name, usable, found): // a second copy would look like an assignment that the other side lacks
-				notes = append(notes, unusedContextNote(owner))
+				f.otherClusters = append(f.otherClusters, owner)
+				notes = append(notes, diag.Note{Code: contextCode, Text: ContextNote(owner.Cluster.File)})
 			default:
 				usable.add(owner)
 				v.sound[owner.Cluster.Message.GetName()] = true
@@ -191,11 +184,13 @@ func (f *File) takeClusters(v *view, onlyOne bool) (notes diag.Notes) {
 	return notes
 }
 
-// prefersAnother reports whether a comparison leaves out a cluster that asks for a name: one that asks for the same name was
-// taken already, or the file lacks the name and several are asked for.
+// prefersAnother reports whether a cluster that asks for a name is left to OtherUses. One cluster is taken for each name in the
+// file, or else the first, which then rejects the file.
 func (f *File) prefersAnother(name string, taken, found clusterOwners) bool {
-	hasName := slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.Name == name })
-	return len(taken[name]) > 0 || !hasName && len(found) > 1
+	if slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.Name == name }) {
+		return len(taken[name]) > 0
+	}
+	return len(taken) > 0 || slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return found[r.Name] != nil })
 }
 
 // takeBootstrap gives the clusters of a file the node and runtime that they have in its view. Like those of a dump, these affect
@@ -219,6 +214,32 @@ func (f *File) dropContextFindings(report *validate.Report) {
 		own[name] = true
 	}
 	f.view.dropFindingsIn(report, func(file string) bool { return !own[file] })
+}
+
+// otherClustersOf returns the clusters that load the file of an assignment for its sake, besides its own.
+func (f *File) otherClustersOf(r *eds.Resource) []*eds.Resource {
+	return slices.DeleteFunc(slices.Clone(f.otherClusters), func(owner *eds.Resource) bool { return owner.Name != r.Name && len(f.Resources) > 1 })
+}
+
+// OtherUses returns copies of two versions of an assignment for each further cluster that loads its file. Those of the newer
+// version count, unless it has no cluster.
+func OtherUses(was, now *Assignment, p Profile) (uses [][2]*Assignment) {
+	if was == nil || now == nil {
+		return nil
+	}
+	owners := now.otherClusters
+	if now.Cluster == nil {
+		owners = was.otherClusters
+	}
+	for _, owner := range owners {
+		use := [2]*Assignment{new(*was), new(*now)}
+		for _, a := range use {
+			a.Resource = new(*a.Resource)
+			AttachCluster(a.Resource, owner, p)
+		}
+		uses = append(uses, use)
+	}
+	return uses
 }
 
 // ShareContext gives two versions of an assignment the same cluster if the user did not name the file of one, so that

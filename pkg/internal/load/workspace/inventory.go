@@ -99,6 +99,7 @@ func (inv *Inventory) add(f *File) error {
 			}
 			inv.Assignments = append(inv.Assignments, Assignment{
 				Resource: r, Validation: f.Profile.Validation, Deployment: f.Deployments.Of(r), hasContext: f.hasContext,
+				otherClusters: f.otherClustersOf(r),
 			})
 		case r.Unreadable, r.Cluster == nil && f.Named && len(f.Resources) == 1 && len(f.Configs) == 0:
 			errs = append(errs, AbsentError(r))

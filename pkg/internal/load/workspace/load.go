@@ -46,6 +46,8 @@ type File struct {
 	view *view
 	// hasContext is set if its clusters come from files that are not among the inputs.
 	hasContext bool
+	// otherClusters are those that load the file but are not attached, because a comparison pairs each assignment once.
+	otherClusters []*eds.Resource
 	// mayBeMisshapen is set if it has a bare assignment, and a bootstrap beyond the reach of the search could load it.
 	mayBeMisshapen bool
 	// unparsed is set if the file was not parsed on its own. After Load, it has the content that its referrer found in it.

@@ -79,8 +79,6 @@ type search struct {
 	// isPartner reports whether a text belongs with one of the files although it may not reference it. It may be nil, and
 	// must be safe for concurrent use.
 	isPartner func(eds.FollowedFile) bool
-	// staysNear is set if only the neighbouring directories are searched.
-	staysNear bool
 	// links are the symbolic links in the directories that were listed.
 	links []string
 	// listings has the entries of those directories, by absolute path.
@@ -99,9 +97,8 @@ func (s *search) run(ctx context.Context, seen map[string]bool) Neighbourhood {
 	for _, dir := range s.directories() {
 		near = append(near, s.unseenFiles(dir, s.list(dir), seen)...)
 	}
-	distant, isIncomplete := s.distantPaths(seen)
 	outsideGit := s.namesOutsideGit()
-	distant = append(distant, s.pathsAbove(outsideGit, seen)...)
+	distant, isIncomplete := s.distantPaths(outsideGit, seen)
 	s.addLinkedNames()
 	files := s.parseRoots(s.related(s.names, s.candidates(ctx, near)))
 	return Neighbourhood{Files: s.addDistantReferrers(ctx, files, distant), IsIncomplete: isIncomplete, outsideGit: outsideGit}
@@ -137,11 +134,10 @@ func (s *search) addLinkedNames() {
 
 // unseenFiles returns the paths of a directory's entries that may be configuration and are not in seen, and adds them to it.
 func (s *search) unseenFiles(dir string, entries []fs.DirEntry, seen map[string]bool) (paths []string) {
-	extensions := []string{".yaml", ".yml", ".json", ".pb", ".pb_text", ".textproto", ".conf"}
 	absoluteDir := s.focus.absPath(dir)
 	for _, entry := range entries {
 		name := entry.Name()
-		mayBeConfig := slices.Contains(extensions, path.Ext(name)) || !s.config.Compared && placeholder.MatchesSourceGlobs(name)
+		mayBeConfig := hasConfigExtension(name) || !s.config.Compared && placeholder.MatchesSourceGlobs(name)
 		if !mayBeConfig || name[0] == '.' {
 			continue
 		}
@@ -151,6 +147,10 @@ func (s *search) unseenFiles(dir string, entries []fs.DirEntry, seen map[string]
 		}
 	}
 	return paths
+}
+
+func hasConfigExtension(name string) bool {
+	return slices.Contains([]string{".yaml", ".yml", ".json", ".pb", ".pb_text", ".textproto", ".conf"}, path.Ext(name))
 }
 
 // directories returns the directory of each file and the one above. Names such as xds/ and endpoints/ only sort the files of

@@ -26,53 +26,32 @@ func isLikelyReferrer(name string) bool {
 	return slices.ContainsFunc([]string{"envoy", "bootstrap", "cds", "proxy"}, func(word string) bool { return strings.Contains(name, word) })
 }
 
-// goesFar reports whether the search goes beyond the neighbours. It need not if the whole project is among the inputs.
-func (s *search) goesFar() bool { return !s.staysNear && !s.scope.IncludesProject() }
-
-func (s *search) isInProject(name string) bool {
-	return checkout.Contains(s.scope.Abs(s.scope.Project()), s.scope.Abs(name))
-}
-
-func (s *search) namesOutsideGit() []string {
-	if !s.goesFar() {
-		return nil
-	}
-	return slices.DeleteFunc(slices.Clone(s.names), func(name string) bool { return s.isInProject(name) && s.scope.InRepository(name) })
-}
-
-// pathsAbove lists the unseen files in the directories above some files. A path is looked up below its bootstrap, so those are
-// the likeliest places for one.
-func (s *search) pathsAbove(names []string, seen map[string]bool) (paths []string) {
-	visited := map[string]bool{}
-	for _, name := range names {
-		dir := path.Dir(name)
-		for absolute := s.scope.Abs(dir); !visited[absolute]; absolute = filepath.Dir(absolute) { // the root is its own parent
-			visited[absolute] = true
-			paths = append(paths, s.unseenFiles(dir, s.list(dir), seen)...)
-			dir = path.Join(dir, "..")
+// distantPaths lists the unseen files beyond the neighbours, within the limits.
+func (s *search) distantPaths(outsideGit []string, seen map[string]bool) (paths []string, isIncomplete bool) {
+	inProject, isIncomplete := s.projectPaths(seen)
+	var others []string
+	for _, name := range slices.Concat(inProject, s.pathsAbove(outsideGit, seen)) {
+		if isLikelyReferrer(name) {
+			paths = append(paths, name)
+		} else {
+			others = append(others, name)
 		}
 	}
-	return paths
+	paths = append(paths, others...)
+	return paths[:min(len(paths), maxDistantFiles)], isIncomplete || len(paths) > maxDistantFiles
 }
 
-// distantPaths lists the unseen files of the project, within the limits. A path may be relative to the top of the project, so
-// a bootstrap that loads one of its files can be anywhere in it.
-func (s *search) distantPaths(seen map[string]bool) (paths []string, isIncomplete bool) {
-	if !s.goesFar() || !slices.ContainsFunc(s.names, s.isInProject) {
+// projectPaths lists the unseen files of the project. A path may be relative to the top of the project, so a bootstrap that loads
+// one of its files can be anywhere in it.
+func (s *search) projectPaths(seen map[string]bool) (paths []string, isIncomplete bool) {
+	if s.scope.IncludesProject() || !slices.ContainsFunc(s.names, s.inProjectTest()) {
 		return nil, false
 	}
-	var others []string
 	queue := []string{s.scope.Project()}
 	for listed := 0; len(queue) > 0 && listed < maxDistantEntries; queue = queue[1:] {
 		entries := s.list(queue[0])
 		listed += len(entries)
-		for _, name := range s.unseenFiles(queue[0], entries, seen) {
-			if isLikelyReferrer(name) {
-				paths = append(paths, name)
-			} else {
-				others = append(others, name)
-			}
-		}
+		paths = append(paths, s.unseenFiles(queue[0], entries, seen)...)
 		for _, entry := range entries {
 			if !entry.IsDir() || entry.Name()[0] == '.' {
 				continue
@@ -82,8 +61,36 @@ func (s *search) distantPaths(seen map[string]bool) (paths []string, isIncomplet
 			}
 		}
 	}
-	paths = append(paths, others...)
-	return paths[:min(len(paths), maxDistantFiles)], len(queue) > 0 || len(paths) > maxDistantFiles
+	return paths, len(queue) > 0
+}
+
+// inProjectTest returns a test for whether a file belongs to the project.
+func (s *search) inProjectTest() func(name string) bool {
+	project := s.scope.Abs(s.scope.Project())
+	return func(name string) bool { return checkout.Contains(project, s.scope.Abs(name)) }
+}
+
+func (s *search) namesOutsideGit() []string {
+	isInProject := s.inProjectTest()
+	return slices.DeleteFunc(slices.Clone(s.names), func(name string) bool { return isInProject(name) && s.scope.InRepository(name) })
+}
+
+// pathsAbove lists the unseen files in the directories above some files, up to the top of any work tree that they are in. A path is
+// looked up below its bootstrap, so those are the likeliest places for one.
+func (s *search) pathsAbove(names []string, seen map[string]bool) (paths []string) {
+	visited := map[string]bool{}
+	for _, name := range names {
+		dir := path.Dir(name)
+		for absolute := s.scope.Abs(dir); !visited[absolute]; absolute = filepath.Dir(absolute) { // the root is its own parent
+			visited[absolute] = true
+			paths = append(paths, s.unseenFiles(dir, s.list(dir), seen)...)
+			if s.scope.InRepository(name) && !s.scope.InRepository(absolute) {
+				break
+			}
+			dir = path.Join(dir, "..")
+		}
+	}
+	return paths
 }
 
 // addDistantReferrers adds the files among some paths that lead to a file of the search, also through one of its neighbours.

@@ -49,15 +49,19 @@ func (w *Workspace) placesOf(from, name string) (string, iter.Seq[string]) {
 	if mapped, ok := w.mapPath(name); ok {
 		return mapped, slices.Values([]string{mapped})
 	}
+	return name, w.withoutClaimed(from, name, w.guessPlaces(from, name))
+}
+
+func (w *Workspace) guessPlaces(from, name string) iter.Seq[string] {
 	candidates := candidatePaths(from, name)
 	if w.isDistant && !path.IsAbs(name) && !checkout.Contains(w.scope.Abs("."), w.scope.Abs(from)) {
 		// Where edsctl runs says nothing about a bootstrap in another part of the project.
 		candidates = slices.DeleteFunc(candidates, func(candidate string) bool { return candidate == path.Clean(name) })
 	}
-	if w.config.Root != "" {
-		return name, slices.Values(withinRoot(w.config.Root, from, name, candidates))
+	if w.config.Root != "" && !w.isDistant {
+		return slices.Values(withinRoot(w.config.Root, from, name, candidates))
 	}
-	return name, func(yield func(string) bool) {
+	return func(yield func(string) bool) {
 		for _, candidate := range candidates {
 			if !yield(candidate) {
 				return

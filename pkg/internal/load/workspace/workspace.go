@@ -89,6 +89,7 @@ type Workspace struct {
 	loaders   map[loaderKey]*eds.Loader      // reused because a loader caches the schema
 	commands  map[string][]command           // by directory
 	templates map[string]map[string][]string // see templatesIn
+	claims    map[string]map[string]bool     // see claimsIn
 }
 
 type loaderKey struct {
@@ -129,6 +130,7 @@ func newWorkspace(c Config) *Workspace {
 	return &Workspace{
 		config: c, scope: &checkout.Scope{}, substitutions: &sync.Map{}, sampled: &sync.Map{}, standIns: &sync.Map{},
 		loaders: map[loaderKey]*eds.Loader{}, commands: map[string][]command{}, templates: map[string]map[string][]string{},
+		claims: map[string]map[string]bool{},
 	}
 }
 

@@ -41,6 +41,7 @@ func (c *comparison) compareAssignments() error {
 		pairs = append(pairs, diff.Pair(p))
 	}
 	pairs = slices.DeleteFunc(c.joinRenamed(pairs), c.isHiddenByTemplate)
+	pairs = append(pairs, c.otherUses(pairs, known)...)
 	rests := make([]func() []protodiff.Difference, len(pairs))
 	for i, pair := range pairs {
 		rests[i] = c.remainingDifferences(pair)
@@ -66,6 +67,18 @@ func (c *comparison) compareAssignments() error {
 		c.now.markChanged(known[pair.New])
 	}
 	return nil
+}
+
+// otherUses returns a pair for each further cluster that loads the file of a pair, and adds their assignments to known.
+func (c *comparison) otherUses(pairs []diff.Pair, known map[*eds.Resource]*workspace.Assignment) (others []diff.Pair) {
+	for _, pair := range pairs {
+		for _, use := range workspace.OtherUses(known[pair.Old], known[pair.New], c.Profile) {
+			known[use[0].Resource] = use[0]
+			known[use[1].Resource] = use[1]
+			others = append(others, diff.Pair{Old: use[0].Resource, New: use[1].Resource})
+		}
+	}
+	return others
 }
 
 // assignmentKey is the key of diff.Match, with a path that includes the ConfigMap.
