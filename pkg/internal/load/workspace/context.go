@@ -221,6 +221,23 @@ func (f *File) otherClustersOf(r *eds.Resource) []*eds.Resource {
 	return slices.DeleteFunc(slices.Clone(f.otherClusters), func(owner *eds.Resource) bool { return owner.Name != r.Name && len(f.Resources) > 1 })
 }
 
+// withOtherUses returns the content of a file, followed by a copy of each assignment for each of its other clusters.
+func (f *File) withOtherUses() *eds.File {
+	if len(f.otherClusters) == 0 {
+		return f.File
+	}
+	content := *f.File
+	content.Resources = slices.Clip(f.Resources)
+	for _, r := range f.Resources {
+		for _, owner := range f.otherClustersOf(r) {
+			use := new(*r)
+			AttachCluster(use, owner, f.Profile)
+			content.Resources = append(content.Resources, use)
+		}
+	}
+	return &content
+}
+
 // OtherUses returns copies of two versions of an assignment for each further cluster that loads its file. Those of the newer
 // version count, unless it has no cluster.
 func OtherUses(was, now *Assignment, p Profile) (uses [][2]*Assignment) {

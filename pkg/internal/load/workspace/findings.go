@@ -19,7 +19,7 @@ func (f *File) Report() validate.Report {
 func (f *File) validate() validate.Report {
 	options := f.Profile.Validation
 	options.RuleLevels, options.MaxFindings, options.Deployments = nil, 0, f.Deployments
-	report := validate.RunFile(f.File, options)
+	report := validate.RunFile(f.withOtherUses(), options)
 	f.dropContextFindings(&report)
 	return report
 }

@@ -62,7 +62,11 @@ func (w *Workspace) guessPlaces(from, name string) iter.Seq[string] {
 		return slices.Values(withinRoot(w.config.Root, from, name, candidates))
 	}
 	return func(yield func(string) bool) {
-		for _, candidate := range candidates {
+		first := min(1, len(candidates))
+		if first > 0 && !yield(candidates[0]) {
+			return
+		}
+		for _, candidate := range slices.Concat(w.inEnclosing(from, name), candidates[first:]) {
 			if !yield(candidate) {
 				return
 			}
@@ -70,6 +74,23 @@ func (w *Workspace) guessPlaces(from, name string) iter.Seq[string] {
 		others := slices.Concat(aboveRoleDirectories(from, name), w.inProject(from, name)) // only now, because they take system calls
 		slices.Values(others)(yield)
 	}
+}
+
+// inEnclosing returns the places of a path such as data/eds.yaml in the directories between the referencing file and the top of the
+// project, nearest first. That keeps a second checkout or a subproject to its own files.
+func (w *Workspace) inEnclosing(from, name string) (paths []string) {
+	if !filepath.IsLocal(name) || path.Clean(name) == path.Base(name) || from == input.Stdin || rendering.IsName(from) {
+		return nil
+	}
+	project := w.scope.Abs(w.scope.Project())
+	isEnclosed := func(dir string) bool {
+		isInRoot := w.config.Root != "" && checkout.Contains(w.scope.Abs(w.config.Root), dir)
+		return dir != project && dir != filepath.Dir(dir) && (isInRoot || checkout.Contains(project, dir))
+	}
+	for dir := path.Join(path.Dir(from), ".."); isEnclosed(w.scope.Abs(dir)); dir = path.Join(dir, "..") {
+		paths = append(paths, path.Join(dir, name))
+	}
+	return paths
 }
 
 // inProject returns the place of a relative path at the top of the project, so that a subdirectory gives the same result as the top.
