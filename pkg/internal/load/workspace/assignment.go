@@ -53,6 +53,14 @@ func (a *Assignment) Obstacle() *diag.Finding {
 	return a.Validator().Find(a.Resource)
 }
 
+// ContextFile returns the file that has the assignment's cluster if it is not among the inputs, or "".
+func (a *Assignment) ContextFile() string {
+	if !a.hasContext || a.Cluster == nil {
+		return ""
+	}
+	return a.Cluster.File
+}
+
 // HasName reports whether the assignment or its cluster has the given name.
 func (a *Assignment) HasName(name string) bool {
 	if a.Name == name {

@@ -140,11 +140,15 @@ func (c *comparison) joinRenamed(pairs []diff.Pair) []diff.Pair {
 // cluster is given that of the other.
 func (c *comparison) compareAssignment(pair diff.Pair, rest []protodiff.Difference, was, now *workspace.Assignment) (*Result, error) {
 	c.markSeen(pair)
+	loader := c.abandonedLoader(was, now)
 	source.AlignClusters(pair.Old, pair.New)
 	workspace.ShareContext(was, now, c.Profile)
 	lendCluster(pair, c.Profile)
 	u := &update{Pair: pair, views: viewsOf(pair), was: was, now: now, before: c.Simulation(was), after: c.Simulation(now)}
 	r, err := c.listChanges(u, rest)
+	if loader != "" {
+		r.reviewAbandoned(loader, pair)
+	}
 	mayAffectRequests := slices.ContainsFunc(r.Changes, func(ch diff.Change) bool { return ch.Effect != diff.NoEffect })
 	switch {
 	case err != nil:
