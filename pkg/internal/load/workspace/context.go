@@ -19,11 +19,8 @@ func ContextNote(file string) string {
 	return "the cluster is taken from " + file + ", which uses this assignment"
 }
 
-// contextCode is the code of the notes on the files that an input is read with.
-const contextCode = "cluster-context"
-
-func brokenContextNote(file string) diag.Note {
-	return diag.Notef(contextCode, "the cluster in %s is not used for verdicts or shares, because it has errors; validate that file to see them", file)
+func brokenContextNote(file string) string {
+	return "the cluster in " + file + " is not used for verdicts or shares, because it has errors; validate that file to see them"
 }
 
 // addContext links the inputs that lack a bootstrap to their neighbours. Each gets a view for validation, and its assignments get
@@ -61,10 +58,10 @@ func (w *Workspace) linkToNeighbours(subjects, files, neighbours []*File) {
 		}
 		notes := f.takeClusters(v, w.config.Compared)
 		if len(notes) == 0 {
-			notes = diag.Notes{{Code: contextCode, Text: "the file is read together with " + sources[0]}}
+			notes = []string{"the file is read together with " + sources[0]}
 		}
-		for _, note := range notes {
-			if !slices.Contains(noted, note) {
+		for _, text := range notes {
+			if note := (diag.Note{Code: "cluster-context", Text: text}); !slices.Contains(noted, note) {
 				noted = append(noted, note)
 				note.File = f.Name
 				f.notes = append(f.notes, note)
@@ -143,7 +140,7 @@ func (w *Workspace) neighboursOf(ctx context.Context, subjects, inputs []*File) 
 
 // takeClusters gives the assignments of a file the clusters that they have in its view, and returns notes that say so. It leaves
 // out the clusters that a client rejects, because their errors would be taken for the assignment's.
-func (f *File) takeClusters(v *view, onlyOne bool) (notes diag.Notes) {
+func (f *File) takeClusters(v *view, onlyOne bool) (notes []string) {
 	found, usable := clusterOwners{}, clusterOwners{}
 	for _, r := range v.Used() {
 		switch {
@@ -165,13 +162,13 @@ func (f *File) takeClusters(v *view, onlyOne bool) (notes diag.Notes) {
 				notes = append(notes, brokenContextNote(owner.Cluster.File))
 			case onlyOne && f.prefersAnother(name, usable, found): // a second copy would look like an assignment that the other side lacks
 				f.otherClusters = append(f.otherClusters, owner)
-				notes = append(notes, diag.Note{Code: contextCode, Text: ContextNote(owner.Cluster.File)})
+				notes = append(notes, ContextNote(owner.Cluster.File))
 			default:
 				usable.add(owner)
 				v.sound[owner.Cluster.Message.GetName()] = true
-				notes = append(notes, diag.Note{Code: contextCode, Text: ContextNote(owner.Cluster.File)})
+				notes = append(notes, ContextNote(owner.Cluster.File))
 				if cause := judged.Subjects[diag.Envoy].Obstacle; cause != nil {
-					notes = append(notes, diag.Note{Code: contextCode, Text: obstacle.Note(cause).Format(nil)})
+					notes = append(notes, obstacle.Note(cause).Format(nil))
 				}
 			}
 		}
@@ -182,15 +179,6 @@ func (f *File) takeClusters(v *view, onlyOne bool) (notes diag.Notes) {
 		r.Source = deployment.SourceOf(r)
 	}
 	return notes
-}
-
-// prefersAnother reports whether a cluster that asks for a name is left to OtherUses. One cluster is taken for each name in the
-// file, or else the first, which then rejects the file.
-func (f *File) prefersAnother(name string, taken, found clusterOwners) bool {
-	if slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.Name == name }) {
-		return len(taken[name]) > 0
-	}
-	return len(taken) > 0 || slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return found[r.Name] != nil })
 }
 
 // takeBootstrap gives the clusters of a file the node and runtime that they have in its view. Like those of a dump, these affect
@@ -214,49 +202,6 @@ func (f *File) dropContextFindings(report *validate.Report) {
 		own[name] = true
 	}
 	f.view.dropFindingsIn(report, func(file string) bool { return !own[file] })
-}
-
-// otherClustersOf returns the clusters that load the file of an assignment for its sake, besides its own.
-func (f *File) otherClustersOf(r *eds.Resource) []*eds.Resource {
-	return slices.DeleteFunc(slices.Clone(f.otherClusters), func(owner *eds.Resource) bool { return owner.Name != r.Name && len(f.Resources) > 1 })
-}
-
-// withOtherUses returns the content of a file, followed by a copy of each assignment for each of its other clusters.
-func (f *File) withOtherUses() *eds.File {
-	if len(f.otherClusters) == 0 {
-		return f.File
-	}
-	content := *f.File
-	content.Resources = slices.Clip(f.Resources)
-	for _, r := range f.Resources {
-		for _, owner := range f.otherClustersOf(r) {
-			use := new(*r)
-			AttachCluster(use, owner, f.Profile)
-			content.Resources = append(content.Resources, use)
-		}
-	}
-	return &content
-}
-
-// OtherUses returns copies of two versions of an assignment for each further cluster that loads its file. Those of the newer
-// version count, unless it has no cluster.
-func OtherUses(was, now *Assignment, p Profile) (uses [][2]*Assignment) {
-	if was == nil || now == nil {
-		return nil
-	}
-	owners := now.otherClusters
-	if now.Cluster == nil {
-		owners = was.otherClusters
-	}
-	for _, owner := range owners {
-		use := [2]*Assignment{new(*was), new(*now)}
-		for _, a := range use {
-			a.Resource = new(*a.Resource)
-			AttachCluster(a.Resource, owner, p)
-		}
-		uses = append(uses, use)
-	}
-	return uses
 }
 
 // ShareContext gives two versions of an assignment the same cluster if the user did not name the file of one, so that

@@ -38,8 +38,11 @@ func (w *Workspace) isClaimed(place, from string) bool {
 	if path.Dir(place) == ownDir || checkout.Contains(w.scope.Abs(ownDir), w.scope.Abs(place)) {
 		return false
 	}
+	if _, err := w.config.Input.Tree.Stat(place); err != nil || !w.claimsIn(path.Dir(place))[path.Base(place)] {
+		return false
+	}
 	data, err := w.readRegular(place)
-	if err != nil || !holdsOnlyAssignments(data) || !w.claimsIn(path.Dir(place))[path.Base(place)] {
+	if err != nil || !holdsOnlyAssignments(data) {
 		return false
 	}
 	referrer, err := w.readRegular(from)
