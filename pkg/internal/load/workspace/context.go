@@ -34,14 +34,10 @@ func (w *Workspace) addContext(ctx context.Context, files []*File) {
 	if len(neighbours.Files) > 0 {
 		w.linkToNeighbours(subjects, files, neighbours.Files)
 	}
-	outsideGit := map[string]bool{}
-	for _, name := range neighbours.outsideGit {
-		outsideGit[name] = true
-	}
 	names := make([]string, len(subjects))
 	for i, f := range subjects {
 		names[i] = f.Name
-		f.mayBeMisshapen = outsideGit[f.Name] && slices.ContainsFunc(f.Resources, isBare)
+		f.mayBeMisshapen = slices.ContainsFunc(f.Resources, isBare)
 	}
 	subjects[0].notes = append(subjects[0].notes, neighbours.LimitNotes(names...)...)
 }

@@ -40,7 +40,7 @@ type File struct {
 	report   func() validate.Report // see Report
 	template *template              // nil for most files
 	notes    diag.Notes             // about text that was ignored
-	// standIns name the templates that were read for missing files.
+	// standIns name the referenced files that may not be the expected ones, such as templates that were read for missing files.
 	standIns diag.Notes
 	// view is set if files that are not among the inputs say how Envoy uses this one.
 	view *view
@@ -87,7 +87,7 @@ func (w *Workspace) load(name string, data []byte, named bool, profile Profile) 
 	w.applyNodeOptions(f.File, data)
 	f.Resources = w.attachClusters(f.Resources, f.Profile)
 	w.misshapen.mark(f.File)
-	f.standIns = w.standInNotes(f.Followed)
+	f.standIns = append(w.standInNotes(f.Followed), w.bypassedFileNotes(name, f.Followed)...)
 	return f
 }
 

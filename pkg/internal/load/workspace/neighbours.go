@@ -24,8 +24,6 @@ const maxNeighbourBytes = 8 << 20
 type Neighbourhood struct {
 	Files        []*File
 	IsIncomplete bool // the project was too large to search
-	// outsideGit has the files that are not in the current git work tree, so that nothing says where their project ends.
-	outsideGit []string
 }
 
 // Neighbours loads the files that a file would be linked to if its directory were read: the CDS file that references an EDS
@@ -97,11 +95,10 @@ func (s *search) run(ctx context.Context, seen map[string]bool) Neighbourhood {
 	for _, dir := range s.directories() {
 		near = append(near, s.unseenFiles(dir, s.list(dir), seen)...)
 	}
-	outsideGit := s.namesOutsideGit()
-	distant, isIncomplete := s.distantPaths(outsideGit, seen)
+	distant, isIncomplete := s.distantPaths(seen)
 	s.addLinkedNames()
 	files := s.parseRoots(s.related(s.names, s.candidates(ctx, near)))
-	return Neighbourhood{Files: s.addDistantReferrers(ctx, files, distant), IsIncomplete: isIncomplete, outsideGit: outsideGit}
+	return Neighbourhood{Files: s.addDistantReferrers(ctx, files, distant), IsIncomplete: isIncomplete}
 }
 
 // list returns the entries of a directory, or none if it cannot be read.

@@ -27,10 +27,10 @@ func isLikelyReferrer(name string) bool {
 }
 
 // distantPaths lists the unseen files beyond the neighbours, within the limits.
-func (s *search) distantPaths(outsideGit []string, seen map[string]bool) (paths []string, isIncomplete bool) {
+func (s *search) distantPaths(seen map[string]bool) (paths []string, isIncomplete bool) {
 	inProject, isIncomplete := s.projectPaths(seen)
 	var others []string
-	for _, name := range slices.Concat(inProject, s.pathsAbove(outsideGit, seen)) {
+	for _, name := range slices.Concat(inProject, s.pathsAbove(s.namesOutsideGit(), seen)) {
 		if isLikelyReferrer(name) {
 			paths = append(paths, name)
 		} else {
