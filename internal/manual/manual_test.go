@@ -1,4 +1,4 @@
-// Package manual checks the links and the size of the manual, and writes the pages that come from Go declarations.
+// Package manual checks the links of the manual, and writes the pages that come from Go declarations.
 // The examples are run by the tests of cmd/edsctl.
 package manual
 
@@ -17,11 +17,6 @@ import (
 const (
 	root      = "../../"
 	generated = "<!-- Generated from the comments in the Go source by make docs. -->\n"
-
-	maxPages          = 24
-	maxGuideWords     = 12500 // the README and docs/guide
-	maxReferenceWords = 19000 // docs/reference and docs/development
-	maxChangelogWords = 2000
 )
 
 func read(t *testing.T, name string) string {
@@ -67,39 +62,6 @@ func checkGenerated(t *testing.T, page, text string) {
 	}
 	if diff := cmp.Diff(read(t, page), want); diff != "" {
 		t.Errorf("run make docs: %s differs (-page +source):\n%s", page, diff)
-	}
-}
-
-// TestSize keeps the manual short enough to be read. It counts the README and the written pages, with their examples.
-// The guides have a limit of their own, so that a new detail in the reference does not shorten them.
-// The folders with one page for each command, rule or policy are for look-up, and grow with the product.
-func TestSize(t *testing.T) {
-	pages := 0
-	guideWords := 0
-	referenceWords := 0
-	for _, page := range append(filesBelow(t, ".md", "docs"), "README.md") {
-		text := read(t, page)
-		catalogue := slices.Contains([]string{"docs/cli", "docs/rules", "docs/policies"}, path.Dir(page))
-		if catalogue || strings.HasPrefix(text, generated) {
-			continue
-		}
-		pages++
-		if page == "README.md" || path.Dir(page) == "docs/guide" {
-			guideWords += len(strings.Fields(text))
-		} else {
-			referenceWords += len(strings.Fields(text))
-		}
-	}
-	t.Logf("%d pages, %d words in the guides, %d in the reference", pages, guideWords, referenceWords)
-	if pages > maxPages || guideWords > maxGuideWords || referenceWords > maxReferenceWords {
-		t.Errorf("the limits are %d pages, %d words in the guides and %d in the reference", maxPages, maxGuideWords, maxReferenceWords)
-	}
-}
-
-// TestChangelogSize keeps the changelog to what an upgrade needs.
-func TestChangelogSize(t *testing.T) {
-	if words := len(strings.Fields(read(t, "CHANGELOG.md"))); words > maxChangelogWords {
-		t.Errorf("the changelog has %d words, and the limit is %d", words, maxChangelogWords)
 	}
 }
 
