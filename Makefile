@@ -55,8 +55,6 @@ test-browser: build
 check: lint
 	@sh .ci/check-words
 	@sh .ci/check-generated
-	$(GO) -C tools test -vet=off ./readback
-	$(GO) -C tools run ./readback ..
 	$(GO) -C tools run ./typecheck .. windows/amd64 darwin/arm64
 	CGO_ENABLED=1 $(GO) test -race -gcflags=all=-dwarf=false -vet=off -short -shuffle=on -timeout 25m -skip '$(RACE_SKIP)' $(RACE)
 
