@@ -1,6 +1,9 @@
-// Package author creates, edits, fixes and formats assignments.
+// Package author creates, edits, fixes and formats the files that hold assignments. A program that only needs to validate or
+// simulate an assignment should use [github.com/edsctl/edsctl/pkg/edscheck].
 //
-// An edit is a list of patches on the bytes of a file at the places that its tree knows, so that comments, order, quotes
-// and line ends outside the edit stay as they are. The result is read again and must hold exactly the messages that the
-// edit is to give; otherwise there is an error and nothing is written.
+// Start with [Create] for a new assignment, or with [Edit], which applies a [Verb] such as [Add] or [Drain] to the text of a
+// file. [Fix] applies the safe fixes for a file's problems.
+//
+// An edit patches the bytes of a file, so comments, order, quotes and line endings outside the edit stay as they are. The
+// result is read again, and the edit fails unless it holds exactly the intended messages.
 package author

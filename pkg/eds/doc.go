@@ -1,4 +1,9 @@
-// Package eds finds the assignments in a document or a response, of any shape and API version, each with the cluster
-// and the bootstrap around it, decodes them as Envoy reads JSON, YAML and binary protobuf, and upgrades them to v3.
-// It reports every problem of the text with its place and judges nothing.
+// Package eds finds the endpoint assignments in a file or an xDS response, each with the cluster and the bootstrap around it.
+// It decodes JSON, YAML and protobuf as Envoy does, and upgrades older versions of the API to v3. It records each problem of
+// the text with its place, but leaves the verdict to package validate.
+//
+// To validate or simulate messages that a program already has, use [github.com/edsctl/edsctl/pkg/edscheck] instead.
+//
+// To read a file, create a loader with [NewLoader] and call [Loader.Load]. The [File] that it returns has a [Resource] for each
+// assignment, which the other packages take as their input. [FromProto] makes a Resource from messages.
 package eds

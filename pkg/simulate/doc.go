@@ -1,5 +1,10 @@
-// Package simulate computes what traffic an assignment gets: from a resource and options to the expected share of each
-// endpoint, locality and priority, the dropped and the unavailable fraction, each with its reason, for Envoy and for
-// gRPC. The algorithms are those of packages lb/envoy and lb/grpc; this package turns protos into their inputs and their
-// results into one shape, and asks what-if.
+// Package simulate computes the share of requests that Envoy or gRPC sends to each endpoint, locality and priority of an
+// assignment, and the shares that are dropped or find no host. The algorithms are in the packages lb/envoy and lb/grpc.
+//
+// Most programs should call Simulate in [github.com/edsctl/edsctl/pkg/edscheck], which also validates the
+// assignment, and use this package only for its [Result] and for the what-ifs in [Options].
+//
+// For a resource that package eds has loaded, start with [FromResource]. [FromSplit] simulates the clusters behind a route,
+// and [RunSweep] fails more and more endpoints. Give them the options from edscheck.SimulationOptions; otherwise they check
+// only the API's constraints.
 package simulate

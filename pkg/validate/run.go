@@ -1,5 +1,11 @@
-// Package validate is the pipeline of `edsctl validate`: what the decoder found, the constraints and the checks become
-// findings, and those the verdict of each client by its own order of stages.
+// Package validate finds the mistakes in a configuration, and says whether Envoy and gRPC accept it. It turns the decoder's
+// problems, the API's constraints and the checks of package lint into findings. A client's verdict is the first error in that
+// client's own order of checks.
+//
+// To validate messages that a program already has, use [github.com/edsctl/edsctl/pkg/edscheck].
+//
+// For input that package eds has loaded, start with [RunFile], which checks a whole file, or with [Run], which checks only
+// assignments and their clusters. [Update] says which parts of a new version a running Envoy does not apply.
 package validate
 
 import (

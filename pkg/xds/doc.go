@@ -1,8 +1,14 @@
-// Package xds fetches endpoint assignments from live control planes as Envoy and gRPC do: state of the world and delta
-// streams, unary calls and REST polls, on the endpoint discovery service or on the aggregated one, in every version of
-// the API. It also reads them back out of a running Envoy (admin) or gRPC client (CSDS), and keeps recordings.
+// Package xds fetches endpoint assignments from a control plane as Envoy and gRPC do. It supports state-of-the-world and delta
+// streams, unary calls and REST polls, on the endpoint discovery service or the aggregated one, in every version of the API.
+// It also reads assignments from a running Envoy or gRPC client, and keeps recordings.
 //
-// The protocol itself is in pure state machines (session.go, sotw.go, delta.go): messages and the clock go in, requests
-// come out. The files around them only move bytes. Watch is the one entry: it reports everything that happens as an
-// Event, and what the callback returns for a response becomes the NACK's error_detail.
+// A control plane that wants to check what it is about to send needs no connection, and should use
+// [github.com/edsctl/edsctl/pkg/edscheck].
+//
+// Start with [Fetch], which waits until each name has been answered once, or with [Watch], which follows the updates. Both
+// pass everything that happens to a callback as an [Event]. An error that the callback returns for a response can become the
+// NACK's error_detail. [ReadAdmin] asks a running Envoy what it has applied.
+//
+// The protocol is implemented by state machines without I/O (session.go, sotw.go and delta.go), which take messages and the
+// time, and return requests.
 package xds
