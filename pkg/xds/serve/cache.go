@@ -202,7 +202,7 @@ func (s *store) wanted(st *stream, url string, w *watch) []string {
 }
 
 func (s *store) respondSotW(st *stream, url string, w *watch) bool {
-	if s.withholds(st, url, w) {
+	if s.withholdIfHarmful(st, url, w) {
 		return false
 	}
 	if url == clusterURL {

@@ -43,8 +43,9 @@ func markStandIns(types map[string]*resources, gaps Gaps) {
 	}
 }
 
-// withholds reports whether a state-of-the-world request must wait until the gaps are closed.
-func (s *store) withholds(st *stream, url string, w *watch) bool {
+// withholdIfHarmful makes a state-of-the-world request wait until the gaps are closed, if a response would take something
+// from the client that cannot be restored. It reports whether the request waits, and queues the event that says so.
+func (s *store) withholdIfHarmful(st *stream, url string, w *watch) bool {
 	version := w.sotw.GetVersionInfo()
 	if st.restored != nil && url == clusterURL || !s.wouldTakeAway(st, url, version, w.sotw.GetResourceNames()) {
 		return false
