@@ -23,10 +23,10 @@ func (s *run) noteIneffective(loaded *eds.Resource) {
 	if s.client == diag.GRPC {
 		config = eds.GRPCPolicy(cmp.Or(s.arrival.aggregate, s.cluster()))
 	}
-	if s.o.Check == nil && s.o.Judge != nil || s.o.AssumeAccepted {
-		s.noteIgnoredWeights()
-	} else {
+	if s.o.probesWeights() {
 		s.probeWeights()
+	} else {
+		s.noteIgnoredWeights()
 	}
 	s.noteOverprovisioning(loaded)
 	if s.lacksHashPolicy() {

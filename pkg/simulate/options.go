@@ -17,10 +17,12 @@ import (
 // under the newest Envoy, and checks only the API's constraints.
 type Options struct {
 	// Check judges a resource for both clients, indexed by diag.Client; if nil, only the API's constraints are checked.
+	// It is for other programs, which get one from edscheck.SimulationOptions.
 	Check func(*eds.Resource) [len(diag.Clients)]diag.Verdict
-	// Judge takes the place of a nil Check, and also supplies Result.Cause. The edsctl command sets it; other programs leave it nil.
+	// Judge takes the place of a nil Check, and also supplies Result.Cause. edsctl's own simulations get their verdicts
+	// from it; other programs leave it nil.
 	Judge func(*eds.Resource) coverage.Decisions
-	// AssumeAccepted skips these checks, for a caller that has the verdict already.
+	// AssumeAccepted skips both, for a caller that has the verdict already.
 	AssumeAccepted bool
 
 	EnvoyVersion int // minor version: 40 is 1.40; 0 is the newest

@@ -34,7 +34,8 @@ func (s *run) judge() {
 	}
 }
 
-// decide returns a client's verdict on a resource, or false if the options cannot judge it.
+// decide returns a client's verdict on a resource, or false if the options cannot judge it. All verdicts of a simulation
+// come from here.
 func (o *Options) decide(resource func() *eds.Resource, client diag.Client) (d coverage.Decision, judged bool) {
 	switch {
 	case o.AssumeAccepted:
@@ -49,6 +50,15 @@ func (o *Options) decide(resource func() *eds.Resource, client diag.Client) (d c
 	return d, true
 }
 
+// validates reports whether the options have a function that judges resources.
+func (o *Options) validates() bool { return o.Check != nil || o.Judge != nil }
+
+// probesWeights reports whether a simulation must find out for itself which weights a client ignores. Judge supplies them with
+// its verdict, and a caller that skips the checks has them already.
+func (o *Options) probesWeights() bool {
+	return !o.AssumeAccepted && (o.Check != nil || o.Judge == nil)
+}
+
 func (r *Result) setVerdict(d coverage.Decision) {
 	r.Verdict, r.Message, r.Cause = string(d.Kind), d.Message, d.Cause
 }
@@ -57,7 +67,7 @@ func (r *Result) decision() coverage.Decision {
 	return coverage.Decision{Verdict: diag.Verdict{Kind: diag.VerdictKind(r.Verdict), Message: r.Message}, Cause: r.Cause}
 }
 
-// checkConstraints is the fallback without Options.Check: Envoy rejects endpoints that violate the API's constraints.
+// checkConstraints is the fallback for options that cannot judge: Envoy rejects endpoints that violate the API's constraints.
 func (s *run) checkConstraints() {
 	if s.client != diag.Envoy {
 		return
