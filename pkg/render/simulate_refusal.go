@@ -132,7 +132,7 @@ func (f *objection) is(other *objection) bool {
 	if other == nil || f.cause == nil || other.cause == nil {
 		return false
 	}
-	return obstacle.SameError(f.cause, other.cause) && f.cause.File == other.cause.File && f.cause.Span == other.cause.Span && f.client == other.client
+	return obstacle.SameRuleAndField(f.cause, other.cause) && f.cause.File == other.cause.File && f.cause.Span == other.cause.Span && f.client == other.client
 }
 
 // String returns the refusal with its place.

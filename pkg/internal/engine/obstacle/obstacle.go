@@ -82,21 +82,25 @@ func (v Validator) judge(r *eds.Resource) validate.Resource {
 func Note(f *diag.Finding) diag.Note {
 	n := diag.Notef(f.Rule, Effect(f)+": %s; %s", f.Message, Advice(f))
 	n.File, n.At = f.File, f.Span.Start
+	if envoyRejects(f) {
+		n.Needs = needsCorrection
+	}
 	return n
 }
 
-// IsRejection reports whether a note comes from Note, for an error that Envoy rejects.
-func IsRejection(n diag.Note) bool {
-	return n.Kind() == diag.Notef(n.Code, envoyRejects+": %s; %s", "", "").Kind()
-}
+// needsCorrection is the input that resolves a note about a rejection.
+const needsCorrection diag.Input = "a configuration that Envoy accepts"
 
-const envoyRejects = "Envoy rejects this configuration"
+// IsRejection reports whether a note comes from Note, for an error that Envoy rejects.
+func IsRejection(n diag.Note) bool { return n.Needs == needsCorrection }
+
+func envoyRejects(f *diag.Finding) bool { return f.Clients[diag.Envoy].Effect >= diag.Reject }
 
 // Effect says what an obstacle does.
 func Effect(f *diag.Finding) string {
 	switch {
-	case f.Clients[diag.Envoy].Effect >= diag.Reject:
-		return envoyRejects
+	case envoyRejects(f):
+		return "Envoy rejects this configuration"
 	case f.Clients[diag.GRPC].Effect >= diag.Reject:
 		return "gRPC rejects this configuration"
 	}
@@ -134,9 +138,9 @@ func Place(f *diag.Finding) string {
 	return cmp.Or(strings.TrimSpace(f.Resource+" "+f.Path.String()), f.File)
 }
 
-// SameError reports whether two causes have the same rule and path, apart from the positions in lists. A nil cause, as of an
-// error that only the simulation finds, equals only another one.
-func SameError(a, b *diag.Finding) bool {
+// SameRuleAndField reports whether two causes have the same rule and path, apart from the positions in lists. A nil cause, as of
+// an error that only the simulation finds, equals only another one. Package baseline compares the errors of two versions.
+func SameRuleAndField(a, b *diag.Finding) bool {
 	if a == nil || b == nil {
 		return a == b
 	}

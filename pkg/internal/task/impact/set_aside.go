@@ -45,7 +45,7 @@ func (c *comparison) isNewObstacle(was, now *diag.Finding) bool {
 	case now == nil || !slices.Contains(c.clients(), diag.Envoy):
 	case was == nil:
 		return true
-	case obstacle.SameError(was, now): // addRejections takes it back if it is about another value
+	case obstacle.SameRuleAndField(was, now): // addRejections takes it back if it is about another value
 		c.setAside(diag.Envoy, now)
 	default: // addRejections finds out whether it is new
 		c.report.Notes.Add(obstacle.Note(now))
@@ -56,7 +56,7 @@ func (c *comparison) isNewObstacle(was, now *diag.Finding) bool {
 // reviewSharedError reports whether a client rejects both versions of an assignment for the same reason, which needs review.
 func (r *Result) reviewSharedError() bool {
 	isShared := func(t diff.Traffic) bool {
-		return t.NewVerdict == string(diag.Rejected) && t.OldVerdict == t.NewVerdict && obstacle.SameError(t.OldCause, t.NewCause)
+		return t.NewVerdict == string(diag.Rejected) && t.OldVerdict == t.NewVerdict && obstacle.SameRuleAndField(t.OldCause, t.NewCause)
 	}
 	i := slices.IndexFunc(r.Traffic, isShared)
 	if i < 0 || slices.ContainsFunc(r.Traffic, func(t diff.Traffic) bool { return !accepted(&t) && !isShared(t) }) {

@@ -72,7 +72,7 @@ func (c *chainComparison) hasNewClusterError(flow *route.Flow, client diag.Clien
 	old, current := c.proxies.Old, c.proxies.New
 	return flow != nil && slices.ContainsFunc(flow.Split(client, current.runtime, current.options).Targets, func(t simulate.Target) bool {
 		f := current.clusterError(t.Cluster, client)
-		hadIt := func(name string) bool { return obstacle.SameError(old.clusterError(name, client), f) }
+		hadIt := func(name string) bool { return obstacle.SameRuleAndField(old.clusterError(name, client), f) }
 		return f != nil && !hadIt(t.Cluster) && !slices.ContainsFunc(old.clusters, func(r *eds.Resource) bool { return hadIt(clusterOf(r).GetName()) })
 	})
 }

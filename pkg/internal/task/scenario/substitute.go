@@ -34,7 +34,7 @@ func (p *Plan) substitute(ctx context.Context, s Subject, rejected *simulate.Res
 	if needsDocumented && (found == nil || !hasShares(found.Result)) {
 		found = p.runWithNames(ctx, s, true)
 	}
-	if found == nil || !hasShares(found.Result) && obstacle.SameError(found.Result.Cause, rejected.Cause) {
+	if found == nil || !hasShares(found.Result) && obstacle.SameRuleAndField(found.Result.Cause, rejected.Cause) {
 		return nil
 	}
 	return found
