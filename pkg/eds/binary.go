@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds/policy"
+	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 )
 
@@ -49,7 +50,7 @@ func (r *reader) readBinary() {
 // binarySyntax reports bytes that are no message of the shape that was asked for.
 func (r *reader) binarySyntax(err error) {
 	p := diag.Problem{Rule: "syntax", Message: "invalid binary protobuf: " + decode.ErrorText(err)}
-	p.Envoy = diag.Override{Stage: "00b-syntax"}
+	p.Envoy = stage.Syntax.Says("")
 	r.broken(p)
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 )
 
@@ -110,7 +111,7 @@ func (r *reader) foreign(a *anypb.Any, shape Shape, resp *Response) {
 		return
 	}
 	p := diag.Problem{Rule: "any-type-mismatch", Message: fmt.Sprintf("type %q is not a %s", a.GetTypeUrl(), r.kind.resourceType())}
-	p.Envoy = diag.Override{Stage: "04-unpack", Message: decode.UnpackErrorText}
+	p.Envoy = stage.Unpack.Says(decode.UnpackErrorText)
 	if source := r.source(shape); source == FromSotW || source == FromDelta {
 		ps := mismatchProblem(p, a.GetTypeUrl(), resp, source)
 		if len(ps) == 0 { // the whole response is of that type: nobody asked for it
@@ -133,7 +134,7 @@ func (r *reader) binaryURLProblems(url string, shape Shape, resp *Response) []di
 	if v, _ := VersionOfURL(url); v != V3 {
 		p.Rule, p.Hint = "v2-type", fmt.Sprintf("write %q", AssignmentURL(V3))
 		p.Message = fmt.Sprintf("type %q belongs to an API that was removed in Envoy 1.18", url)
-		p.Envoy = diag.Override{Stage: "02-any", Message: decode.UnpackErrorText}
+		p.Envoy = stage.Any.Says(decode.UnpackErrorText)
 		if n := r.resourceText(shape, resp); n != nil && len(n.Fields) > 0 { // no type of this name is found
 			text := r.textProblem(p.Rule, p.Message, n.Fields[0].NameSpan(), r.textRoot(shape))
 			p.Span, p.Envoy = text.Span, text.Envoy
@@ -203,7 +204,7 @@ func (r *reader) addBytes(b []byte, p placement) *Resource {
 		res.Problems = append(res.Problems, diag.Problem{
 			Rule: "disable-overprovisioning-removed", Path: path,
 			Message: "\"disable_overprovisioning\" does not exist in v3 and never had an effect in Envoy",
-			Envoy:   diag.Override{Stage: "05-unknown", Message: unknownNumberText("envoy.config.endpoint.v3.ClusterLoadAssignment.Policy", []string{envoyapi.AssignmentMessage}, []string{"5"})},
+			Envoy:   stage.UnknownField.Says(unknownNumberText("envoy.config.endpoint.v3.ClusterLoadAssignment.Policy", []string{envoyapi.AssignmentMessage}, []string{"5"})),
 		})
 	}
 	return res

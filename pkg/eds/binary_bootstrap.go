@@ -7,6 +7,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 )
 
 // binaryBootstrap reads a bootstrap in binary. Envoy goes on with what it has got by then when the bytes are damaged
@@ -22,11 +23,10 @@ func (r *reader) binaryBootstrap() {
 
 // damagedBootstrap reports that what follows the resources of a bootstrap, those from before on, was not read.
 func (r *reader) damagedBootstrap(before int) {
-	warn := diag.Warn
 	p := diag.Problem{
 		Rule:    "file-eds-pb-garbage",
 		Message: "the bootstrap is damaged: Envoy silently uses the part before the damage",
-		Envoy:   diag.Override{Effect: &warn, Stage: "-"},
+		Envoy:   stage.Never.With(diag.Warn),
 	}
 	if len(r.file.Resources) == before {
 		res := r.newResource(ShapeBootstrap)

@@ -10,6 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds/policy"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 )
 
@@ -53,7 +54,7 @@ func staged(problems []diag.Problem, p placement) []diag.Problem {
 func unknownFirst(problems []diag.Problem) []diag.Problem {
 	for i := range problems {
 		if decode.RefusesBootstrap(problems[i]) {
-			problems[i].Envoy.Stage = "00d-unknown"
+			problems[i].Envoy.Stage = string(stage.UnknownName)
 		}
 	}
 	return problems

@@ -16,6 +16,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 )
@@ -192,6 +193,6 @@ func wrongResourceType(url string, at diag.Span, want proto.Message) diag.Proble
 	name := proto.MessageName(want)
 	return diag.Problem{
 		Rule: "config-file-invalid", Span: at, Message: fmt.Sprintf("the resource of type %q is not a valid %s", url, name.Name()),
-		Envoy: diag.Override{Stage: "04-unpack", Message: fmt.Sprintf("Unable to unpack as %s: <dump>", name)},
+		Envoy: stage.Unpack.Says(fmt.Sprintf("Unable to unpack as %s: <dump>", name)),
 	}
 }

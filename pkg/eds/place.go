@@ -6,6 +6,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 	"github.com/edsctl/edsctl/pkg/internal/read/textpb"
@@ -130,7 +131,7 @@ func (r *reader) decodeAssignment(n document.Node, p placement, firstWins bool) 
 		res.Problems = append(res.Problems, diag.Problem{
 			Rule: "disable-overprovisioning-removed", Path: path, Span: res.Span(path),
 			Message: "\"disable_overprovisioning\" does not exist in v3 and never had an effect in Envoy",
-			Envoy:   diag.Override{Stage: "05-unknown", Message: "type envoy.config.endpoint.v3.ClusterLoadAssignment.Policy(envoy.config.endpoint.v3.ClusterLoadAssignment) with unknown field set {5}"},
+			Envoy:   stage.UnknownField.Says("type envoy.config.endpoint.v3.ClusterLoadAssignment.Policy(envoy.config.endpoint.v3.ClusterLoadAssignment) with unknown field set {5}"),
 		})
 	}
 	if p.shape == ShapeConfigDump {

@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 )
@@ -107,7 +108,7 @@ func (r *reader) mixedTypes(nodes []document.Node, shape Shape, found []*Resourc
 			continue
 		}
 		p := diag.Problem{Rule: "any-type-mismatch", Span: at.Span(), Message: fmt.Sprintf("%q is not a %s", url, r.kind.resourceType())}
-		p.Envoy = diag.Override{Stage: "04-unpack", Message: decode.UnpackErrorText}
+		p.Envoy = stage.Unpack.Says(decode.UnpackErrorText)
 		for _, res := range found {
 			if res.Shape == shape && !hasRule(res.Problems, p.Rule) {
 				res.Around = append(res.Around[:len(res.Around):len(res.Around)], p)
@@ -124,7 +125,7 @@ func (r *reader) wrongRoot(n document.Node, w decode.Location) {
 		return // reported already as no mapping at all
 	}
 	p := diag.Problem{Rule: "yaml-document", Span: n.Span(), Message: r.kind.noun() + ` must be a mapping with "resources", not a list`}
-	p.Envoy = diag.Override{Stage: "00b-syntax", Message: w.ParseErrorText(fmt.Sprintf("invalid JSON in %s, near <pos>: unexpected character: '['; expected '{'", w.Root))}
+	p.Envoy = stage.Syntax.Says(w.ParseErrorText(fmt.Sprintf("invalid JSON in %s, near <pos>: unexpected character: '['; expected '{'", w.Root)))
 	r.broken(p)
 }
 
@@ -282,7 +283,7 @@ func mismatchProblem(p diag.Problem, url string, resp *Response, source Source) 
 		p.Rule = "v2-type"
 		p.Hint = fmt.Sprintf("write %q", AssignmentURL(V3))
 	}
-	p.Envoy = diag.Override{Stage: "02-any", Message: fmt.Sprintf("%s does not match the message-wide type URL %s in DiscoveryResponse <dump>", url, want)}
+	p.Envoy = stage.Any.Says(fmt.Sprintf("%s does not match the message-wide type URL %s in DiscoveryResponse <dump>", url, want))
 	if source == FromDelta {
 		p.Envoy.Message = fmt.Sprintf("type URL %s embedded in an individual Any does not match the message-wide type URL %s in DeltaDiscoveryResponse <dump>", url, want)
 	}
@@ -400,7 +401,7 @@ func negativeTTL(m *discoveryv3.Resource, n document.Node) []diag.Problem {
 		return nil
 	}
 	p := diag.Problem{Rule: "duration-invalid", Span: n.Span(), Message: "a resource's ttl must not be negative"}
-	p.Envoy = diag.Override{Stage: "02-any", Message: "Invalid duration: Expected positive duration: <dump>"}
+	p.Envoy = stage.Any.Says("Invalid duration: Expected positive duration: <dump>")
 	return []diag.Problem{p}
 }
 
@@ -459,7 +460,7 @@ func (r *reader) otherType(n document.Node, shape Shape, resp *Response, i int) 
 		}
 		p = ps[0]
 	default:
-		p.Envoy = diag.Override{Stage: "04-unpack", Message: decode.UnpackErrorText}
+		p.Envoy = stage.Unpack.Says(decode.UnpackErrorText)
 		if envoyjson.Has(n, "cluster_name") {
 			p.Hint = fmt.Sprintf("write %q", AssignmentURL(V3))
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 )
@@ -49,7 +50,7 @@ func (r *reader) syntax(err error, format Format) {
 	}
 	if marks := r.placeholders(); len(marks) > 0 && r.brokenByTemplate(se.Span.Start.Line) {
 		t := templateProblem(marks[0])
-		t.Envoy = diag.Override{Stage: "00b-syntax", Message: r.syntaxText(se, format)}
+		t.Envoy = stage.Syntax.Says(r.syntaxText(se, format))
 		r.broken(t)
 		return
 	}
@@ -58,18 +59,21 @@ func (r *reader) syntax(err error, format Format) {
 		rule = "syntax"
 	}
 	p := diag.Problem{Rule: rule, Span: se.Span, Message: se.Message, Hint: r.syntaxHint(se, format)}
-	p.Envoy = diag.Override{Stage: "00b-syntax", Message: r.syntaxText(se, format)}
-	switch rule {
-	case "json-bom":
-		p.Envoy.Stage = ""
-	case "limit-exceeded":
-		p.Envoy = diag.Override{}
-	case "nesting-too-deep":
-		if format == JSON {
-			p.Envoy.Stage = "00c-json"
-		}
+	if rule != "limit-exceeded" { // the limits are edsctl's own
+		p.Envoy = syntaxStage(rule, format).Says(r.syntaxText(se, format))
 	}
 	r.broken(p)
+}
+
+// syntaxStage returns the stage in which Envoy finds a syntax error of a rule.
+func syntaxStage(rule string, format Format) stage.Stage {
+	switch {
+	case rule == "json-bom":
+		return stage.OfRule
+	case rule == "nesting-too-deep" && format == JSON:
+		return stage.JSON
+	}
+	return stage.Syntax
 }
 
 // syntaxText is what Envoy says of the error. An EDS or CDS file is named in it, a bootstrap is not.

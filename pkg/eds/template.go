@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
 )
@@ -106,7 +107,7 @@ func (r *reader) blameTemplate(res *Resource, counts func(placeholder.Mark) bool
 	for _, m := range marks {
 		// The marks of ytt are comments, which belong to no node.
 		if m.Engine == placeholder.YTT && !m.IsImport() || overlap(m.Span, own) && counts(m) && inOneValue(r.file.Docs, m.Start, m.End) {
-			report(m, diag.Override{Effect: new(diag.Warn), Stage: "-"})
+			report(m, stage.Never.With(diag.Warn))
 			return
 		}
 	}

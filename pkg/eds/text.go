@@ -14,6 +14,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 	"github.com/edsctl/edsctl/pkg/internal/read/textpb"
 )
@@ -168,7 +169,6 @@ func (r *reader) removedInText() {
 	if r.opts.APIVersion != V3 || len(r.file.Resources) == 0 {
 		return
 	}
-	none := diag.None
 	for _, m := range removedName.FindAllSubmatchIndex(r.src, -1) {
 		res := r.file.Resources[0]
 		for _, other := range r.file.Resources {
@@ -179,7 +179,7 @@ func (r *reader) removedInText() {
 		res.Problems = append(res.Problems, diag.Problem{
 			Rule: "disable-overprovisioning-removed", Span: r.text.Source.Span(m[2], m[3]), Path: envoyapi.DisableOverprovisioningPath,
 			Message: "\"disable_overprovisioning\" was removed in v3 and never had an effect in Envoy", Hint: "delete it",
-			Envoy: diag.Override{Effect: &none, Stage: "-"},
+			Envoy: stage.Never.With(diag.None),
 		})
 	}
 }
@@ -208,7 +208,7 @@ func (r *reader) resourceText(shape Shape, resp *Response) *textpb.Node {
 // textProblem is what Envoy says of a text that it cannot read; root is the message it is read as.
 func (r *reader) textProblem(rule, message string, span diag.Span, root string) diag.Problem {
 	p := diag.Problem{Rule: rule, Message: message, Span: span}
-	p.Envoy = diag.Override{Stage: "00b-syntax", Message: fmt.Sprintf("Unable to parse file %q as a text protobuf (type %s)", r.name, root)}
+	p.Envoy = stage.Syntax.Says(fmt.Sprintf("Unable to parse file %q as a text protobuf (type %s)", r.name, root))
 	if root != envoyapi.BootstrapMessage {
 		p.Envoy.Message = "in " + r.name + ", " + p.Envoy.Message
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 )
@@ -124,7 +125,7 @@ func unseen(at diag.Span) diag.Problem {
 		Rule: "multi-document", Span: at,
 		Message: "Envoy reads only the first document of a YAML file and ignores the rest",
 	}
-	p.Envoy = diag.Override{Stage: "00b-syntax"}
+	p.Envoy = stage.Syntax.Says("")
 	return p
 }
 
@@ -134,7 +135,7 @@ func (r *reader) tail(p diag.Problem) {
 		r.broken(p)
 		return
 	}
-	p.Envoy.Stage = "-" // it does not touch those that were read
+	p.Envoy.Stage = string(stage.Never) // it does not touch those that were read
 	for _, res := range r.file.Resources {
 		res.Around = append(res.Around[:len(res.Around):len(res.Around)], p)
 	}
@@ -165,7 +166,7 @@ func (r *reader) noMapping(docs []*document.Document) {
 	} else if len(docs) > 0 && envoyjson.IsSequence(docs[0].Root) {
 		text = w.ParseErrorText(jsonErrorText(w.Root, "", listForObject))
 	}
-	p.Envoy = diag.Override{Stage: "00b-syntax", Message: text}
+	p.Envoy = stage.Syntax.Says(text)
 	r.broken(p)
 }
 
@@ -212,7 +213,7 @@ func (r *reader) listedBootstrap(list document.Node) {
 		}
 		p := diag.Problem{Rule: "yaml-document", Span: list.Span(), Message: "a bootstrap must be a mapping, not a list"}
 		w := decode.Location{Root: envoyapi.BootstrapMessage}
-		p.Envoy = diag.Override{Stage: "00b-syntax", Message: w.ParseErrorText(jsonErrorText(w.Root, "", listForObject))}
+		p.Envoy = stage.Syntax.Says(w.ParseErrorText(jsonErrorText(w.Root, "", listForObject)))
 		r.around = append(r.around[:len(r.around):len(r.around)], p)
 		return
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 )
 
@@ -36,13 +37,13 @@ func (r *reader) wireProblems(m protoreflect.Message, path diag.Path, parents []
 			p.Rule = "disable-overprovisioning-removed"
 			p.Message = "field 5 of the policy is v2's \"disable_overprovisioning\", which was removed in v3 and never had an effect in Envoy"
 		}
-		p.Envoy = diag.Override{Stage: "05-unknown", Message: unknownNumberText(name, parents, numbers)}
+		p.Envoy = stage.UnknownField.Says(unknownNumberText(name, parents, numbers))
 		out = append(out, p)
 	}
 	for _, f := range r.schema.Lookup(m.Descriptor()).Recent {
 		if r.opts.EnvoyVersion < f.Since && m.Has(f.Descriptor) {
 			p := diag.Problem{Rule: "unknown-field", Path: path.Field(string(f.Descriptor.Name())), Message: fmt.Sprintf("%q is unknown to Envoy before 1.%d", f.Descriptor.Name(), f.Since)}
-			p.Envoy = diag.Override{Stage: "05-unknown", Message: unknownNumberText(name, parents, []string{fmt.Sprint(f.Descriptor.Number())})}
+			p.Envoy = stage.UnknownField.Says(unknownNumberText(name, parents, []string{fmt.Sprint(f.Descriptor.Number())}))
 			if r.text != nil { // whose reader knows no name that the message does not have
 				p.Envoy = r.unreadText(append(slices.Clip(parents), name))
 			}

@@ -6,6 +6,7 @@ import (
 	"google.golang.org/protobuf/types/known/durationpb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 )
 
 const durationWords = "a duration must be between 0s and 9223372035s"
@@ -38,7 +39,7 @@ func durationStage(c *Context, at diag.Path) string {
 	if fields.ByTextName(at[1].Name).Index() < fields.ByName("load_assignment").Index() {
 		return "06-a-cluster"
 	}
-	return "06-duration"
+	return string(stage.Duration)
 }
 
 // durations calls f for every duration in m, in the order of the fields.

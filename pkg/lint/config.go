@@ -19,6 +19,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 )
 
@@ -31,6 +32,8 @@ var configRules = []string{
 
 // stageListeners is where Envoy creates listeners and extensions, after all static clusters.
 const stageListeners = "15-config"
+
+const stageNever = string(stage.Never)
 
 // Config checks a bootstrap, listener or route configuration; c.Resource is the entry of its eds.Config. clusters has
 // the names of all static and dynamic clusters of the proxy, or is nil if they are not all known.
@@ -109,13 +112,13 @@ func (k configCheck) reject(p diag.Problem, says string) {
 
 // warn reports a mistake that does not change Envoy's verdict.
 func (k configCheck) warn(p diag.Problem) {
-	p.Envoy = diag.Override{Effect: new(diag.Ignore), Stage: "-"}
+	p.Envoy = stage.Never.With(diag.Ignore)
 	k.report(p)
 }
 
 // warnOfFailures reports a mistake that Envoy accepts, but that makes requests or calls fail.
 func (k configCheck) warnOfFailures(p diag.Problem) {
-	p.Envoy = diag.Override{Effect: new(diag.Drop), Stage: "-"}
+	p.Envoy = stage.Never.With(diag.Drop)
 	k.report(p)
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 )
 
 // constraintRules maps a field (or a required oneof) of a message to the rule about its constraint. The message's name
@@ -74,7 +75,7 @@ func Constraints(c *Context, report func(diag.Problem)) {
 
 // constraintSays is Envoy's text about a violation, a chain of messages; the runner frames it.
 func constraintSays(chain string) diag.Override {
-	return diag.Override{Message: chain, Stage: "07-pgv"}
+	return stage.Constraints.Says(chain)
 }
 
 // constraintHints say what to write for the constraints that people break on purpose.
@@ -171,7 +172,7 @@ func staleAfter(c *Context, report func(diag.Problem)) {
 		return
 	}
 	says := EnvoySays(reason)
-	says.Stage = "06-duration"
+	says.Stage = string(stage.Duration)
 	report(diag.Problem{
 		Rule: "stale-after-not-positive", Path: diag.Path{}.Field("policy.endpoint_stale_after"),
 		Message: "endpoint_stale_after must be more than 0s and at most 9223372035s, got " + durationText(c.Resource.Assignment), Envoy: says,

@@ -155,9 +155,9 @@ func (b *build) grpcRefusal(r *eds.Refusal, h *eds.HashConfig) {
 	stage, effect, words := grpcStagePolicy, diag.Reject, refusalWords(r, h)
 	switch {
 	case r.Crash: // after the ACK, which is the recorded verdict
-		stage, effect, words = "-", diag.Crash, "gRPC accepts this incomplete policy, but crashes when it uses it"
+		stage, effect, words = stageNever, diag.Crash, "gRPC accepts this incomplete policy, but crashes when it uses it"
 	case r.Late:
-		stage, effect = "-", diag.Drop
+		stage, effect = stageNever, diag.Drop
 	case strings.HasPrefix(at.String(), "cluster.load_balancing_policy"):
 		stage = grpcStageExtension
 	}

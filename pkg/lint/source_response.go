@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 )
 
@@ -100,17 +101,17 @@ func (d *delivery) duplicate() {
 	p := diag.Problem{Rule: "resource-duplicate-name", Path: root(), Message: fmt.Sprintf("the name %q occurs %d times in the response", name, copies)}
 	switch {
 	case d.c.Source == eds.FromDelta && copies > 1:
-		p.Envoy = diag.Override{Stage: "03-delta", Message: fmt.Sprintf("duplicate name %s found among added/updated resources", name)}
+		p.Envoy = stage.Delta.Says(fmt.Sprintf("duplicate name %s found among added/updated resources", name))
 	case removed:
-		p.Envoy = diag.Override{Stage: "03-delta", Message: fmt.Sprintf("duplicate name %s found in the union of added+removed resources", name)}
+		p.Envoy = stage.Delta.Says(fmt.Sprintf("duplicate name %s found in the union of added+removed resources", name))
 		p.Message = fmt.Sprintf("the name %q is both added and removed", name)
 	case d.c.Source == eds.FromSotW:
 		if d.r.Index == first {
 			return // that one is used
 		}
-		p.Envoy.Stage = "08-watch"
+		p.Envoy.Stage = string(stage.Watch)
 	default:
-		p.Envoy = diag.Override{Stage: "09-eds", Message: d.wrongCount()}
+		p.Envoy = stage.EDS.Says(d.wrongCount())
 	}
 	d.report(p)
 }
@@ -126,13 +127,13 @@ func (d *delivery) body() {
 	p := diag.Problem{Rule: "resource-without-body", Path: root(), Message: "a resource without a body: only a heartbeat for the current version may omit it",
 		GRPC: GRPCSays(`unexpected resource type: "" `)}
 	if d.c.Source == eds.FromDelta {
-		p.Envoy = diag.Override{Stage: "02-any", Message: "type URL embedded in an individual Any does not match the message-wide type URL " + assignmentType + " in DeltaDiscoveryResponse <dump>"}
+		p.Envoy = stage.Any.Says("type URL embedded in an individual Any does not match the message-wide type URL " + assignmentType + " in DeltaDiscoveryResponse <dump>")
 	} else {
 		want := d.want
 		if want == "" && d.stream {
 			want = d.r.WrapName // it reaches the watch of that name
 		}
-		p.Envoy = diag.Override{Stage: "09-eds", Message: fmt.Sprintf("Unexpected EDS cluster (expecting %s): ", want)}
+		p.Envoy = stage.EDS.Says(fmt.Sprintf("Unexpected EDS cluster (expecting %s): ", want))
 	}
 	if !d.stream && d.r.Count != 1 {
 		d.count()
@@ -182,7 +183,7 @@ func (d *delivery) names() {
 			p.GRPC.Effect = new(diag.None) // gRPC takes the name from the resource
 		}
 		if d.c.Source == eds.FromDelta {
-			p.Envoy.Stage = "03-delta" // what nobody asked for is not looked into
+			p.Envoy.Stage = string(stage.Delta) // what nobody asked for is not looked into
 		}
 		d.report(p)
 		return
@@ -201,7 +202,7 @@ func (d *delivery) mismatch(got string) {
 		Message: fmt.Sprintf("cluster_name is %q, but the EDS cluster asks for %q", got, d.want),
 		Envoy:   EnvoySays(fmt.Sprintf("Unexpected EDS cluster (expecting %s): %s", d.want, got)),
 		// gRPC goes by the name in the resource, whatever the wrapper or the response calls it, and sees no other.
-		GRPC: diag.Override{Effect: new(diag.Drop), Stage: "08-watch", Message: fmt.Sprintf("assignment %q was not requested", got)},
+		GRPC: diag.Override{Effect: new(diag.Drop), Stage: string(stage.Watch), Message: fmt.Sprintf("assignment %q was not requested", got)},
 	}
 	d.report(p)
 }

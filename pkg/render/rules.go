@@ -5,6 +5,7 @@ import (
 	"io"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 	"github.com/edsctl/edsctl/pkg/lint"
 )
 
@@ -54,9 +55,9 @@ func ruleEffect(r *lint.Rule, client diag.Client) jsonRuleEffect {
 	for _, c := range r.Effects[client] {
 		out.Effects = append(out.Effects, jsonClause{c.Effect.String(), c.Qualifiers})
 	}
-	for _, stage := range r.Stages[client] {
-		if stage != "-" {
-			out.Stages = append(out.Stages, stage)
+	for _, name := range r.Stages[client] {
+		if stage.Stage(name) != stage.Never {
+			out.Stages = append(out.Stages, name)
 		}
 	}
 	return out

@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/lint"
 )
@@ -52,7 +53,7 @@ func (u *ruler) apply(p produced) (ruled, bool) {
 	}
 	aboutListener := u.config != nil && r.outcomes[diag.GRPC].Effect != diag.None
 	if !c.GRPCReads() && !aboutSurroundings(p.Path) && !aboutListener {
-		r.outcomes[diag.GRPC] = diag.Outcome{Stage: "-"}
+		r.outcomes[diag.GRPC] = diag.Outcome{Stage: string(stage.Never)}
 	}
 	return r, r.rule.Departs || r.outcomes[diag.Envoy].Effect != diag.None || r.outcomes[diag.GRPC].Effect != diag.None
 }
@@ -75,8 +76,8 @@ func outcome(c *lint.Context, client diag.Client, r *ruled, facts *lint.Facts) d
 		effect = *o.Effect
 	}
 	out := diag.Outcome{Effect: effect, Stage: o.Stage}
-	if out.Stage == "" {
-		out.Stage = stage(c, r.rule.Stages[client], effect)
+	if stage.Of(out) == stage.OfRule {
+		out.Stage = chooseStage(c, r.rule.Stages[client], effect)
 	}
 	if effect == diag.None || o.Message == "" {
 		return out
@@ -88,13 +89,13 @@ func outcome(c *lint.Context, client diag.Client, r *ruled, facts *lint.Facts) d
 	return out
 }
 
-// stage chooses among the alternatives of a rule's stage.
-func stage(c *lint.Context, alternatives []string, effect diag.Effect) string {
+// chooseStage chooses among the alternatives of a rule's stage.
+func chooseStage(c *lint.Context, alternatives []string, effect diag.Effect) string {
 	if len(alternatives) == 1 {
 		return alternatives[0]
 	}
 	last := alternatives[len(alternatives)-1]
-	if last == "-" { // decides only where it rejects
+	if stage.Stage(last) == stage.Never { // decides only where it rejects
 		if effect >= diag.Reject {
 			return alternatives[0]
 		}
@@ -131,7 +132,7 @@ func frame(c *lint.Context, r *ruled, o *diag.Outcome) string {
 	case o.Effect < diag.Reject:
 	case strings.HasPrefix(o.Message, deprecated):
 		return strings.TrimPrefix(o.Message, deprecated)
-	case o.Stage == "07-pgv":
+	case stage.Of(*o) == stage.Constraints:
 		return "Proto constraint validation failed (" + o.Message + ")"
 	case r.Rule == "eds-ads-not-configured": // thrown while the response is read, so that it is not about one cluster
 	case o.Effect == diag.Reject && o.Stage >= "10-" && o.Stage < "14-" && refusesCDS(c, r, o.Stage):
@@ -141,14 +142,14 @@ func frame(c *lint.Context, r *ruled, o *diag.Outcome) string {
 }
 
 // refusesCDS tells whether a refusal in a stage refuses a cluster that came by CDS.
-func refusesCDS(c *lint.Context, r *ruled, stage string) bool {
+func refusesCDS(c *lint.Context, r *ruled, at string) bool {
 	if c.InLoadAssignment() {
 		return c.Source == eds.FromCDS
 	}
-	return c.Origin == eds.OriginCDS && aboutCluster(r, stage)
+	return c.Origin == eds.OriginCDS && aboutCluster(r, at)
 }
 
 // aboutCluster tells whether a problem of an assignment that comes by EDS is one of the cluster that asks for it.
-func aboutCluster(r *ruled, stage string) bool {
-	return aboutSurroundings(r.Path) || stage == "10-cluster"
+func aboutCluster(r *ruled, at string) bool {
+	return aboutSurroundings(r.Path) || at == "10-cluster"
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/lint"
 )
@@ -22,7 +23,7 @@ type decisiveProblems struct {
 func (d *decisiveProblems) consider(c *lint.Context, r *ruled) {
 	d.overLimit = d.overLimit || r.Rule == "limit-exceeded"
 	for _, client := range diag.Clients {
-		if out := &r.outcomes[client]; out.Stage == "-" || out.Stage == "" || out.Effect < diag.Drop {
+		if out := r.outcomes[client]; !stage.Of(out).Decides() || out.Effect < diag.Drop {
 			continue
 		}
 		if o := orderOf(c, client, r); d.first[client] == nil || o.compare(d.order[client]) < 0 {

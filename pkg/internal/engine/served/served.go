@@ -16,6 +16,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
 )
 
@@ -119,7 +120,7 @@ func (s *Set) File(loader *eds.Loader, name string, bootstrap *eds.Bootstrap, as
 	for _, cluster := range s.Unrequested {
 		report(Clusters, cluster, diag.Problem{
 			Rule: "route-cluster-unknown", Message: fmt.Sprintf("the bootstrap's routes lead to cluster %q, which it does not define", cluster),
-			Hint: subscription.AddCDS, MissingCluster: cluster, Envoy: diag.Override{Effect: new(diag.Drop), Stage: "-"},
+			Hint: subscription.AddCDS, MissingCluster: cluster, Envoy: stage.Never.With(diag.Drop),
 		})
 	}
 	return f

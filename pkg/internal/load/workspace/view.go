@@ -6,6 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
@@ -174,7 +175,7 @@ func firstRefusal(findings []diag.Finding, index int, client diag.Client) covera
 	var first *diag.Finding
 	for _, f := range findings {
 		outcome := f.Clients[client]
-		decides := f.ResourceIndex == index && outcome.Effect >= diag.Drop && outcome.Stage != "-" && outcome.Stage != ""
+		decides := f.ResourceIndex == index && outcome.Effect >= diag.Drop && stage.Of(outcome).Decides()
 		if decides && (first == nil || outcome.Stage < first.Clients[client].Stage) {
 			first = &f
 		}

@@ -7,6 +7,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 )
 
 // CustomType is the rule of a type that only a custom build of Envoy can have. It is not in the registry: validation either
@@ -27,7 +28,7 @@ func (d *Decoder) checkCustomType(url string, at document.Node) bool {
 	if d.IsCustomType == nil || strings.LastIndexByte(url, '/') <= 0 || envoyapi.UnknownTypeReason(name, d.EnvoyVersion) == "" || !d.IsCustomType(name) {
 		return false
 	}
-	p := diag.Problem{Path: d.path(), Span: at.Span(), Envoy: diag.Override{Stage: "00c-json", Message: d.missingTypeText(url)}}
+	p := diag.Problem{Path: d.path(), Span: at.Span(), Envoy: stage.JSON.Says(d.missingTypeText(url))}
 	d.add(CustomTypeProblem(p, name))
 	return true
 }

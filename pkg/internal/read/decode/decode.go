@@ -12,6 +12,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 )
 
@@ -166,7 +167,7 @@ func (d *Decoder) enter(v envoyjson.Value) bool {
 		d.tooDeep = true
 		d.Unreadable = true
 		p := d.problem(v.Node, "nesting-too-deep", "the document is nested more than %d levels deep", jsonDepthLimit)
-		p.Envoy = diag.Override{Stage: "00c-json", Message: d.jsonText("JSON content was too deeply nested")}
+		p.Envoy = stage.JSON.Says(d.jsonText("JSON content was too deeply nested"))
 		if d.Location.InAny { // the object of an Any is skipped over once before it is read
 			at := strings.TrimSuffix(d.Location.Path, ".<any>")
 			p.Envoy.Message = d.parseText(fmt.Sprintf("invalid JSON in %s @ %s: message google.protobuf.Any, near <pos>: JSON content was too deeply nested", d.Location.Root, at))
@@ -184,7 +185,7 @@ func (d *Decoder) enterMessage(v envoyjson.Value) {
 	if d.wireDepth > WireDepthLimit+1 && d.Location.InAny && !d.tooNested {
 		d.tooNested = true
 		p := d.problem(v.Node, "nesting-too-deep", "messages are nested more than %d levels deep", WireDepthLimit)
-		p.Envoy = diag.Override{Stage: "04-unpack", Message: UnpackErrorText}
+		p.Envoy = stage.Unpack.Says(UnpackErrorText)
 		d.add(p)
 	}
 }

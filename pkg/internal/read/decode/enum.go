@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 )
 
@@ -71,7 +72,7 @@ func (d *Decoder) unknownEnum(v envoyjson.Value, ed protoreflect.EnumDescriptor)
 	if near := nearest(v.Text, names); near != "" {
 		p.Hint = fmt.Sprintf("did you mean `%s`?", near)
 	}
-	p.Envoy = diag.Override{Stage: "00d-unknown", Message: d.Location.UnknownFieldText(fmt.Sprintf("unknown enum value: '%s'", v.Text))}
+	p.Envoy = stage.UnknownName.Says(d.Location.UnknownFieldText(fmt.Sprintf("unknown enum value: '%s'", v.Text)))
 	d.add(p)
 }
 

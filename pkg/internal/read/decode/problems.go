@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 )
 
@@ -143,7 +144,7 @@ func (d *Decoder) unknownField(e entry, md protoreflect.MessageDescriptor) {
 	p.Replacement = guess.rename
 	p.Meant = guess.meant
 	p.RemovedAPI = replaced != "" || wasRemoved(md, e.text())
-	p.Envoy = diag.Override{Stage: "00d-unknown", Message: d.Location.UnknownFieldText(d.invalidIn(md, fmt.Sprintf("no such field: '%s'", name)))}
+	p.Envoy = stage.UnknownName.Says(d.Location.UnknownFieldText(d.invalidIn(md, fmt.Sprintf("no such field: '%s'", name))))
 	d.add(p)
 	d.unknownUTF8(e.key, e.text())
 	d.skipValue(e.value)

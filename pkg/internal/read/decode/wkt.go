@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 )
 
@@ -286,7 +287,7 @@ func (d *Decoder) CheckTypeURL(url string, at document.Node) bool {
 	name := url[slash+1:]
 	if reason := envoyapi.UnknownTypeReason(name, d.EnvoyVersion); reason != "" {
 		p := d.problem(at, "any-type-unknown", "%s: Envoy cannot load the file", reason)
-		p.Envoy = diag.Override{Stage: "00c-json", Message: d.missingTypeText(url)}
+		p.Envoy = stage.JSON.Says(d.missingTypeText(url))
 		p.RemovedAPI = envoyapi.IsRemovedType(name)
 		switch {
 		case strings.HasPrefix(name, envoyapi.PolicyPackage): // gRPC may have it
