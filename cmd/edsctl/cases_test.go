@@ -40,17 +40,18 @@ type validated struct {
 // TestCases checks the verdicts and rules of the cases from public bug reports.
 func TestCases(t *testing.T) {
 	t.Parallel()
+	testdata := filepath.Dir(copyOutsideRepository(t, "../../testdata/cases")) + "/"
 	for _, c := range readCases(t) {
 		t.Run(c.file, func(t *testing.T) {
 			t.Parallel()
-			out := validate(t, append(c.flags, "../../testdata/"+c.file)...)
+			out := validate(t, append(c.flags, testdata+c.file)...)
 			checkRules(t, c, out)
 			if got := worst(out, "grpc"); got != c.grpc {
 				t.Errorf("gRPC: %s, want %s", got, c.grpc)
 			}
 			for source, want := range c.envoy {
 				for _, args := range argsFor(t, c, source) {
-					got := worst(validate(t, append(args, "../../testdata/"+c.file)...), "envoy")
+					got := worst(validate(t, append(args, testdata+c.file)...), "envoy")
 					if got != want {
 						t.Errorf("Envoy with %v: %s, want %s", args, got, want)
 					}

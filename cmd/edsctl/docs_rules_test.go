@@ -3,7 +3,6 @@ package main
 import (
 	"bytes"
 	"fmt"
-	"math"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -21,26 +20,24 @@ import (
 
 const rulePages = "../../docs/rules"
 
-// TestDocsRules: the pages of the rules are made of the registry, the explanations, the inputs in testdata/lint and what
-// validate says about them; the first input of each kind is also what `edsctl rules ID` shows. UPDATE=1 writes them.
+// checkRulePage compares the page of a rule with its source: the registry, the explanation, the inputs and what validate says about
+// them. The first input of each kind is also what `edsctl rules ID` shows.
+func checkRulePage(t *testing.T, rule *lint.Rule, bad, good []lintInput) {
+	t.Helper()
+	golden(t, rulePages+"/"+rule.ID+".md", rulePage(t, rule)+examples(t, rule.ID, bad, good))
+	if os.Getenv("UPDATE") != "" {
+		return // the embedded page is still the old one
+	}
+	first := examples(t, rule.ID, bad[:min(1, len(bad))], good[:min(1, len(good))])
+	if diff := cmp.Diff(first, lint.Examples(rule.ID)); diff != "" {
+		t.Errorf("lint.Examples (-want +got):\n%s", diff)
+	}
+}
+
+// TestDocsRules checks the index of the rules. TestRuleInputs checks their pages.
 func TestDocsRules(t *testing.T) {
 	t.Parallel()
 	golden(t, rulePages+"/README.md", ruleIndex())
-	for _, rule := range lint.Rules() {
-		t.Run(rule.ID, func(t *testing.T) {
-			t.Parallel()
-			if rule.Needs == "istio" {
-				needCompanion(t)
-			}
-			golden(t, rulePages+"/"+rule.ID+".md", rulePage(t, &rule))
-			if os.Getenv("UPDATE") != "" {
-				return // the embedded page is still the old one
-			}
-			if diff := cmp.Diff(examples(t, rule.ID, 1), lint.Examples(rule.ID)); diff != "" {
-				t.Errorf("lint.Examples (-want +got):\n%s", diff)
-			}
-		})
-	}
 	pages, err := filepath.Glob(rulePages + "/*.md")
 	if err != nil {
 		t.Fatal(err)
@@ -98,19 +95,18 @@ func rulePage(t *testing.T, r *lint.Rule) string {
 		fmt.Fprintf(&b, "| since | Envoy %s |\n", r.Since)
 	}
 	b.WriteString("\n" + strings.TrimSpace(lint.Explanation(r.ID)) + "\n")
-	return b.String() + examples(t, r.ID, math.MaxInt)
+	return b.String()
 }
 
-// examples are the inputs of a rule, at most so many that fire it and that do not.
-func examples(t *testing.T, id string, most int) string {
+// examples shows inputs that fire a rule and inputs that do not.
+func examples(t *testing.T, id string, bad, good []lintInput) string {
 	t.Helper()
 	var b strings.Builder
-	bad, good := inputsOf(t, id)
-	for _, in := range bad[:min(most, len(bad))] {
+	for _, in := range bad {
 		writeInput(t, &b, "Fires", in)
 		b.WriteString("\nreports\n\n" + fenced("text", reported(t, in, id)))
 	}
-	for _, in := range good[:min(most, len(good))] {
+	for _, in := range good {
 		writeInput(t, &b, "Silent", in)
 	}
 	return b.String()
@@ -180,7 +176,7 @@ func fenced(language, text string) string {
 func reported(t *testing.T, in lintInput, id string) string {
 	t.Helper()
 	var b strings.Builder
-	for _, f := range in.findings(t) {
+	for _, f := range in.findings {
 		b.WriteString(f.line(in.folder) + "\n")
 		if f.Rule != id {
 			continue

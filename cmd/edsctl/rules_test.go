@@ -26,13 +26,13 @@ type finding struct {
 	Clients                             map[string]struct{ Effect, Message string }
 }
 
-// line is a finding as the .out files have it, with the file named from the folder of the rule.
+// line is a finding as the .out files have it, with files named from the folder of the rule.
 func (f finding) line(folder string) string {
-	place := strings.TrimPrefix(filepath.ToSlash(f.File), folder+"/")
+	place := filepath.ToSlash(f.File)
 	if f.Line > 0 {
 		place += fmt.Sprintf(":%d:%d", f.Line, f.Column)
 	}
-	return fmt.Sprintf("%s: %s: %s [%s]", place, f.Severity, f.Message, f.Rule)
+	return strings.ReplaceAll(fmt.Sprintf("%s: %s: %s [%s]", place, f.Severity, f.Message, f.Rule), folder+"/", "")
 }
 
 // lintInput is one file of testdata/lint: bad ones fire their rule, good ones do not.
@@ -40,16 +40,17 @@ type lintInput struct {
 	folder, name string
 	flags, env   []string // from NAME.flags: command-line flags and NAME=value words
 	pages        []string // the dump or statistics beside a NAME-clusters.txt
+	findings     []finding
 }
 
 func (in lintInput) path() string { return in.folder + "/" + in.name }
 
-// inputsOf a rule, in order of name.
+// inputsOf returns the validated inputs of a rule, in order of name.
 func inputsOf(t *testing.T, id string) (bad, good []lintInput) {
 	t.Helper()
-	folder := lintInputs + "/" + id
+	folder := copyOutsideRepository(t, lintInputs+"/"+id)
 	entries, err := os.ReadDir(folder)
-	if err != nil && !errors.Is(err, os.ErrNotExist) {
+	if err != nil {
 		t.Fatal(err)
 	}
 	for _, e := range entries {
@@ -75,6 +76,7 @@ func inputsOf(t *testing.T, id string) (bad, good []lintInput) {
 				in.env = append(in.env, word)
 			}
 		}
+		in.findings = in.validate(t)
 		if kind == "bad" {
 			bad = append(bad, in)
 		} else {
@@ -84,8 +86,17 @@ func inputsOf(t *testing.T, id string) (bad, good []lintInput) {
 	return bad, good
 }
 
-// findings of validate on an input.
-func (in lintInput) findings(t *testing.T) []finding {
+// copyOutsideRepository returns a copy of a directory. In place, each run would also search the rest of the repository for bootstraps.
+func copyOutsideRepository(t *testing.T, dir string) string {
+	t.Helper()
+	copied := filepath.Join(t.TempDir(), filepath.Base(dir))
+	if err := os.CopyFS(copied, os.DirFS(dir)); err != nil {
+		t.Fatal(err)
+	}
+	return copied
+}
+
+func (in lintInput) validate(t *testing.T) []finding {
 	t.Helper()
 	var stdout, stderr bytes.Buffer
 	env := cli.Env{
@@ -107,23 +118,23 @@ func (in lintInput) findings(t *testing.T) []finding {
 	return out.Findings
 }
 
-func (in lintInput) fires(t *testing.T, id string) bool {
-	t.Helper()
-	return slices.ContainsFunc(in.findings(t), func(f finding) bool { return f.Rule == id })
+func (in lintInput) fires(id string) bool {
+	return slices.ContainsFunc(in.findings, func(f finding) bool { return f.Rule == id })
 }
 
 // TestRuleInputs: each rule has bad inputs that give what their .out files say, the rule among it, and a good input on
-// which it is silent. UPDATE=1 rewrites the .out files.
+// which it is silent. Its page in the manual shows them. UPDATE=1 rewrites the .out files and the pages.
 func TestRuleInputs(t *testing.T) {
 	t.Parallel()
 	for _, rule := range lint.Rules() {
-		if rule.Needs == "update" {
-			continue // two versions: tested with what compares them
-		}
 		t.Run(rule.ID, func(t *testing.T) {
 			t.Parallel()
 			if rule.Needs == "istio" {
 				needCompanion(t)
+			}
+			if rule.Needs == "update" { // two versions: tested with what compares them
+				checkRulePage(t, &rule, nil, nil)
+				return
 			}
 			bad, good := inputsOf(t, rule.ID)
 			if len(bad) == 0 || len(good) == 0 {
@@ -133,10 +144,11 @@ func TestRuleInputs(t *testing.T) {
 				checkBad(t, in, rule.ID)
 			}
 			for _, in := range good {
-				if in.fires(t, rule.ID) {
-					t.Errorf("%s fires %s", in.path(), rule.ID)
+				if in.fires(rule.ID) {
+					t.Errorf("%s fires %s", in.name, rule.ID)
 				}
 			}
+			checkRulePage(t, &rule, bad, good)
 		})
 	}
 }
@@ -144,15 +156,13 @@ func TestRuleInputs(t *testing.T) {
 func checkBad(t *testing.T, in lintInput, id string) {
 	t.Helper()
 	var got strings.Builder
-	fires := false
-	for _, f := range in.findings(t) {
-		fires = fires || f.Rule == id
+	for _, f := range in.findings {
 		got.WriteString(f.line(in.folder) + "\n")
 	}
-	if !fires {
-		t.Errorf("%s does not fire %s", in.path(), id)
+	if !in.fires(id) {
+		t.Errorf("%s does not fire %s", in.name, id)
 	}
-	golden(t, in.path()+".out", got.String())
+	golden(t, filepath.Join(lintInputs, id, in.name+".out"), got.String())
 }
 
 // golden compares text with a file. UPDATE=1 rewrites the file.

@@ -2,6 +2,7 @@ package diagnose_test
 
 import (
 	"maps"
+	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -73,7 +74,9 @@ func TestEndpointsFromLEDS(t *testing.T) {
 
 // The scenarios of the other tests are compared in the same way.
 func TestValidateReportsCertainFailures(t *testing.T) {
-	t.Chdir("../../../../testdata/lint")
+	dir := t.TempDir() // in place, each run would also search the repository for bootstraps
+	must(t, os.CopyFS(dir, os.DirFS("../../../../testdata/lint")))
+	t.Chdir(dir)
 	paths, err := filepath.Glob("*/*.yaml")
 	must(t, err)
 	config := new(scenario).config()
