@@ -15,6 +15,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"google.golang.org/grpc"
+
+	"github.com/edsctl/edsctl/internal/testsample"
 )
 
 // canaryRuns are the arguments with which each command is run, in each of its formats, on each file of testdata/canary.
@@ -75,8 +77,8 @@ func TestCanaries(t *testing.T) {
 			t.Run(cmd.Name()+" "+line, func(t *testing.T) {
 				t.Parallel()
 				ran := false
-				for _, file := range files {
-					for _, format := range formats {
+				for seed, file := range files {
+					for _, format := range testsample.Of(formats, 2, uint64(seed)) {
 						output, code := runOnCanary(t, file, strings.ReplaceAll(cmd.Name()+" "+line+" "+format, "SERVER", server))
 						ran = ran || code != exitUsage
 						if i := strings.Index(output, "CANARY"); i >= 0 {

@@ -19,6 +19,8 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/types/known/anypb"
 	"sigs.k8s.io/yaml"
+
+	"github.com/edsctl/edsctl/internal/testsample"
 )
 
 // plantedSecret is an old and a new value, and a pattern for any part of either.
@@ -207,7 +209,7 @@ func TestSecretPlaces(t *testing.T) {
 		t.Fatalf("the gate's JSON is not among %q", formats["diff"])
 	}
 	withoutSecret := secretPlace{listener: listenerWith("", "", "")}.write(t, "")
-	for _, p := range secretPlaces() {
+	for i, p := range secretPlaces() {
 		t.Run(p.name, func(t *testing.T) {
 			t.Parallel()
 			before := p.write(t, p.secret.before)
@@ -243,8 +245,8 @@ func TestSecretPlaces(t *testing.T) {
 					}
 				}
 			}
-			for _, args := range runs {
-				for _, format := range formats[args[0]] {
+			for j, args := range runs {
+				for _, format := range testsample.Of(formats[args[0]], 1, uint64(i*len(runs)+j)) {
 					stdout, stderr, _ := runMain(t, append(args, strings.Fields(format)...)...)
 					output := stdout + stderr
 					if at := leak.FindStringIndex(output); at != nil {

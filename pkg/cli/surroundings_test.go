@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/edsctl/edsctl/internal/testsample"
 )
 
 // surrounding is something that both versions of a configuration have, and that has no part in the change.
@@ -143,10 +145,7 @@ func TestSurroundingsChangeNoAnswer(t *testing.T) {
 			shuffled := surroundings()
 			rand.New(rand.NewPCG(1, uint64(i))).Shuffle(len(shuffled), func(a, b int) { shuffled[a], shuffled[b] = shuffled[b], shuffled[a] })
 			sets := slices.AppendSeq(slices.Collect(slices.Chunk(shuffled, 1)), slices.Chunk(shuffled[:6], 2))
-			if testing.Short() {
-				sets = sets[len(sets)-1:]
-			}
-			for _, around := range sets {
+			for _, around := range testsample.Of(sets, 1, uint64(i)) {
 				name := around[0].name
 				if len(around) > 1 {
 					name = fmt.Sprint(name, " + ", around[1].name)

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/edsctl/edsctl/internal/testsample"
 	"github.com/edsctl/edsctl/pkg/internal/task/diagnose"
 )
 
@@ -90,7 +91,9 @@ func accessLogOf(requests []drawnRequest) files {
 }
 
 func TestFalseAlarmsAndMisses(t *testing.T) {
-	const proxies, mostAlarms, leastFound = 200, 4, 196
+	const mostAlarms, mostMisses = 4, 4
+	proxies := testsample.Count(40, 200)
+	leastFound := proxies - mostMisses
 	sources := map[string]func(*testing.T, []drawnRequest) scenario{
 		"log": func(_ *testing.T, requests []drawnRequest) scenario { return scenario{files: accessLogOf(requests)} },
 		"pages": func(_ *testing.T, requests []drawnRequest) scenario {
