@@ -14,6 +14,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/edsctl/edsctl/internal/testcache"
 )
 
 const module = "github.com/edsctl/edsctl/"
@@ -54,6 +56,7 @@ func matchesAny(patterns []string, path string) bool {
 
 func TestImports(t *testing.T) {
 	t.Parallel()
+	testcache.DependOn(t, ".", "../cmd")
 	cmd := exec.CommandContext(t.Context(), "go", "list", "-json=ImportPath,Imports", "./...")
 	cmd.Dir = ".."
 	out, err := cmd.Output()

@@ -11,6 +11,8 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+
+	"github.com/edsctl/edsctl/internal/testcache"
 )
 
 const pkgPrefix = "github.com/edsctl/edsctl/pkg/"
@@ -42,6 +44,7 @@ func TestReleasedAPI(t *testing.T) {
 // publicPackages reads the compiler's export data, which building this test has already put in the build cache.
 func publicPackages(t *testing.T) map[string]*types.Package {
 	t.Helper()
+	testcache.DependOn(t, "../../pkg") // the linker drops an unused name, so its removal need not change the test binary
 	cmd := exec.CommandContext(t.Context(), "go", "list", "-export", "-f", "{{.ImportPath}} {{.Export}}", "../../pkg/...")
 	cmd.Stderr = t.Output()
 	out, err := cmd.Output()

@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/edsctl/edsctl/internal/testcache"
 	"github.com/edsctl/edsctl/pkg/cli"
 )
 
@@ -52,6 +53,7 @@ func checkPinned(t *testing.T, name string, current []string) {
 // runInReleasedProject runs edsctl in the project that was written for the release.
 func runInReleasedProject(t *testing.T, args ...string) (stdout []byte, exitCode int) {
 	t.Helper()
+	testcache.DependOn(t, releasedDir)
 	cmd := exec.CommandContext(t.Context(), "edsctl", args...)
 	cmd.Dir = filepath.Join(releasedDir, "project")
 	cmd.Env = append(cmd.Environ(), "XDG_CONFIG_HOME="+t.TempDir())

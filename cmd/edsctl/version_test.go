@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/edsctl/edsctl/internal/testcache"
 )
 
 func TestVersionMatchesChangelog(t *testing.T) {
@@ -28,6 +30,7 @@ func TestReleaseNotes(t *testing.T) {
 		t.Skip("make is not installed")
 	}
 	t.Parallel()
+	testcache.DependOn(t, "../../Makefile", "../../CHANGELOG.md")
 	releaseNotes := func(tag string) (string, error) {
 		cmd := exec.CommandContext(t.Context(), "make", "--silent", "--no-print-directory", "-C", "../..", "release-notes", "TAG="+tag)
 		cmd.Env = append(cmd.Environ(), "MAKEFLAGS=")
