@@ -13,12 +13,19 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 )
 
+// workerName is the name under which the test binary serves the runs of pathWithWorkers.
+const workerName = "edsctl-worker"
+
 func TestMain(m *testing.M) {
-	testscript.Main(m, map[string]func(){"edsctl": mainWithFlagCheck})
+	if os.Args[0] == workerName {
+		workerMain()
+	}
+	testscript.Main(m, map[string]func(){"edsctl": func() { os.Exit(runWithFlagCheck()) }})
 }
 
 // TestScripts runs testdata/script/<command>_<behaviour>.txtar. UPDATE=1 rewrites what they compare with.
 func TestScripts(t *testing.T) {
+	path := pathWithWorkers(t)
 	testscript.Run(t, testscript.Params{
 		Dir:                 "../../testdata/script",
 		UpdateScripts:       os.Getenv("UPDATE") != "",
@@ -26,6 +33,7 @@ func TestScripts(t *testing.T) {
 		RequireUniqueNames:  true,
 		Cmds:                map[string]func(*testscript.TestScript, bool, []string){"status": status, "admin": admin, "loadenv": loadenv, "round": round, "webproxy": webproxy},
 		Setup: func(env *testscript.Env) error {
+			env.Setenv("PATH", path)
 			env.Setenv("XDG_CONFIG_HOME", env.WorkDir+"/.config")
 			env.Setenv("NO_COLOR", "")
 			failOnForeignFlags(env, t.TempDir())

@@ -34,8 +34,8 @@ func failOnForeignFlags(env *testscript.Env, dir string) {
 	})
 }
 
-// mainWithFlagCheck is main, followed by a check of what it printed.
-func mainWithFlagCheck() {
+// runWithFlagCheck is run, followed by a check of what it printed.
+func runWithFlagCheck() int {
 	stdout := &copyingWriter{file: os.Stdout}
 	stderr := &copyingWriter{file: os.Stderr}
 	code := run(stdout, stderr)
@@ -46,7 +46,7 @@ func mainWithFlagCheck() {
 			panic(err)
 		}
 	}
-	os.Exit(code)
+	return code
 }
 
 func appendToFile(name, text string) error {
@@ -99,6 +99,9 @@ var (
 // foreignFlags returns the flags that the output of a run names and that do not exist. A flag belongs to the command line
 // that it is quoted in, or else to the command that ran.
 func foreignFlags(args []string, output string) []string {
+	if !strings.Contains(output, "--") {
+		return nil
+	}
 	root := cli.NewRoot(&cli.Env{Getenv: func(string) string { return "" }})
 	var found []string
 	check := func(cmd *cobra.Command, text string) {

@@ -38,10 +38,11 @@ func TestReleasedAccept(t *testing.T) {
 	if err := decoder.Decode(&changes); err != nil {
 		t.Fatal(err)
 	}
+	path := pathWithWorkers(t)
 	for _, change := range changes {
 		t.Run(change.Name, func(t *testing.T) {
 			t.Parallel()
-			repo := changedRepo(t, change)
+			repo := changedRepo(t, change, path)
 			repo.checkGate(1)
 			repo.checkGate(0, change.Accept...)
 			repo.checkGate(1, withOtherSubjects(change.Accept)...)
@@ -67,11 +68,11 @@ type gateRepo struct {
 }
 
 // changedRepo commits the released configuration and then makes the change in the checkout.
-func changedRepo(t *testing.T, change approvedChange) gateRepo {
+func changedRepo(t *testing.T, change approvedChange, path string) gateRepo {
 	r := gateRepo{t: t, dir: t.TempDir()}
 	home := t.TempDir()
 	// A git hook that runs the tests sets variables such as GIT_DIR, so the environment is not inherited.
-	r.env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + home, "XDG_CONFIG_HOME=" + home, "GIT_CONFIG_NOSYSTEM=1"}
+	r.env = []string{"PATH=" + path, "HOME=" + home, "XDG_CONFIG_HOME=" + home, "GIT_CONFIG_NOSYSTEM=1"}
 	for _, name := range []string{"GOCOVERDIR", "SYSTEMROOT", "TMPDIR", "TMP"} {
 		r.env = append(r.env, name+"="+os.Getenv(name))
 	}
@@ -122,7 +123,7 @@ func (r gateRepo) git(args ...string) {
 
 func (r gateRepo) run(program string, args ...string) (output []byte, exitCode int) {
 	r.t.Helper()
-	cmd := exec.CommandContext(r.t.Context(), program, args...)
+	cmd := exec.CommandContext(r.t.Context(), "env", append([]string{program}, args...)...) // env searches the PATH of r.env
 	cmd.Dir = r.dir
 	cmd.Env = r.env
 	output, err := cmd.CombinedOutput()
