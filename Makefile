@@ -16,14 +16,19 @@ ENVOY_VERSION ?= $(shell cat conformance/release/envoy.txt)
 RACE ?= ./pkg/cli ./pkg/diff ./pkg/document ./pkg/edscheck ./pkg/input ./pkg/validate ./pkg/xds/... \
 	$(addprefix ./pkg/internal/,base/atomicfile base/parallel read/decode read/gittree read/hoststatus load/kube load/rendering) \
 	$(addprefix ./pkg/internal/,load/source load/workspace task/diagnose load/drift task/impact task/monitor task/reload task/scenario)
-# These tests repeat one question over a large corpus. make test runs them, and under the race detector they would take minutes.
-RACE_SKIP ?= ^Test(Vectors|FalseAlarmsAndMisses|ValidateReportsCertainFailures|EveryChangedFieldIsReported|NamedFileHasTheFindingsOfItsDirectory|EditWarnsWhenTheGateObjects|(Sync|Replace)PassesTheGate|EditAndDiffPrintTheSameShares|PositionsOnLongLine)$$
+# These tests repeat one question over a large corpus. make test runs them; make test-short and the race detector do not.
+CORPUS_TESTS = ^Test(Vectors|FalseAlarmsAndMisses|ValidateReportsCertainFailures|EveryChangedFieldIsReported|NamedFileHasTheFindingsOfItsDirectory|EditWarnsWhenTheGateObjects|(Sync|Replace)PassesTheGate|EditAndDiffPrintTheSameShares|PositionsOnLongLine|ReleasedAccept|LargeSite.*)$$
+# The packages with uncommitted changes.
+CHANGED = $(sort $(dir $(addprefix ./,$(wildcard $(shell git status --porcelain --no-renames -uall -- 'pkg/*.go' ':!*/testdata/*' 2>/dev/null | cut -c4-)))))
+# The command after -exec is part of the key of a cached result, which makes every test depend on the inputs outside the module.
+# GOGC saves much of the time of the compiler, the linker and the tests.
+CACHED_TEST = GOGC=$${GOGC:-400} $(GO) test -vet=off -timeout 25m -exec "env TEST_INPUTS=$$(sh .ci/test-inputs)" $(TESTFLAGS)
 # The packages whose tests must kill 85% of the mutants.
 MUTATE ?= pkg/diff pkg/lb/grpc \
 	$(addprefix pkg/internal/,task/diagnose load/drift task/fleet task/impact load/istio read/admindump read/redact engine/route task/scenario load/workspace) \
 	$(addprefix pkg/internal/,task/rewrite engine/hostload)
 
-.PHONY: build build-istio test test-istio test-browser check lint lint-scripts man dist-files dist test-dist docs generate fuzz mutate bench conformance conformance-yaml e2e e2e-istio
+.PHONY: build build-istio test test-short test-istio test-browser check lint lint-scripts man dist-files dist test-dist docs generate fuzz mutate bench conformance conformance-yaml e2e e2e-istio
 .PHONY: e2e-ingress lint-workflows check-tidy check-vulns release-notes
 
 # Envoy's API takes minutes to compile, and any other compiler flag or CGO_ENABLED would compile it again. So these targets keep
@@ -38,14 +43,18 @@ build-istio:
 # The tests compare their counts with these files. Those on third-party files may be skipped, so theirs are not printed.
 # make lint runs go vet, which first analyses all of Envoy's API.
 test:
-	$(GO) test -vet=off -shuffle=on -timeout 25m ./...
+	$(CACHED_TEST) ./...
 	@cat $(filter-out %realworld.golden,$(wildcard testdata/vectors/*.golden))
+
+# The changed packages, and the three that test what users see. Linking the tests of all packages would take minutes.
+test-short:
+	$(CACHED_TEST) -short -skip '$(CORPUS_TESTS)' $(CHANGED) ./pkg/render ./cmd/edsctl ./pkg/cli
 
 # The companion's own tests, and those of edsctl that are skipped without it. go vet and staticcheck would first analyse all of Istio.
 test-istio: build-istio
 	$(GO) -C cmd/edsctl-istio test -vet=off ./...
 	cd cmd/edsctl-istio && $(GOLANGCI_LINT) run --enable-only errcheck,ineffassign,unused
-	PATH='$(CURDIR)/bin':"$$PATH" $(GO) test -count=1 -run '^Test(Scripts|RuleInputs|DocsRules)$$/^istio|^TestDocsExamples$$/docs/guide/istio' ./cmd/edsctl
+	PATH='$(CURDIR)/bin':"$$PATH" $(GO) test -vet=off -count=1 -run '^Test(Scripts|RuleInputs)$$/^istio|^TestDocsExamples$$/docs/guide/istio' ./cmd/edsctl
 
 # The HTML reports in headless Chromium. Needs chromium and chromedriver.
 test-browser: build
@@ -56,7 +65,7 @@ check: lint
 	@sh .ci/check-words
 	@sh .ci/check-generated
 	$(GO) -C tools run ./typecheck .. windows/amd64 darwin/arm64
-	CGO_ENABLED=1 $(GO) test -race -gcflags=all=-dwarf=false -vet=off -short -shuffle=on -timeout 25m -skip '$(RACE_SKIP)' $(RACE)
+	CGO_ENABLED=1 $(GO) test -race -gcflags=all=-dwarf=false -vet=off -short -shuffle=on -timeout 25m -skip '$(CORPUS_TESTS)' $(RACE)
 
 # All standard linters apply to the code written since the first release, and staticcheck to everything.
 lint:
@@ -107,7 +116,7 @@ release-notes:
 
 # The pages about Istio are rewritten only after make build-istio.
 docs:
-	PATH='$(CURDIR)/bin':"$$PATH" UPDATE=1 $(GO) test -vet=off -count=1 -run '^TestDocs' ./pkg/... ./cmd/... ./internal/manual
+	PATH='$(CURDIR)/bin':"$$PATH" UPDATE=1 $(GO) test -vet=off -count=1 -run '^TestDocs|^TestRuleInputs$$' ./pkg/cli ./cmd/edsctl ./internal/manual
 
 generate:
 	$(GO) -C tools run ./protogen ../pkg/api/proto ..
@@ -117,7 +126,7 @@ fuzz:
 	@GO='$(GO)' sh .ci/fuzz $(FUZZTIME)
 
 mutate: build-istio
-	PATH='$(CURDIR)/bin':"$$PATH" $(GO) -C tools run ./mutate -gremlins '$(GREMLINS)' .. $(MUTATE)
+	PATH='$(CURDIR)/bin':"$$PATH" FULL=1 $(GO) -C tools run ./mutate -gremlins '$(GREMLINS)' .. $(MUTATE)
 
 bench:
 	$(GO) run ./bench $(BENCHFLAGS)
