@@ -11,8 +11,12 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 jobs:
   test:
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [workflows, test, check, istio, browser] # not unprivileged, because the runner is not root
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v6
         with:
@@ -21,7 +25,9 @@ jobs:
       - name: Make room for Go's build cache
         run: sudo rm -rf "$ANDROID_HOME"
       - uses: ./.github/actions/setup-go
-      - run: .ci/run
+        with:
+          stage: ${{ matrix.stage }}
+      - run: .ci/run ${{ matrix.stage }}
         env:
           CHROMIUM: google-chrome # the browser that matches the runner's chromedriver
 

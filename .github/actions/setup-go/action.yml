@@ -1,5 +1,9 @@
 name: Set up Go
 description: Install Go, and restore the job's modules and compiled dependencies
+inputs:
+  stage:
+    description: Tells apart the caches of a job that runs in a matrix
+    default: all
 runs:
   using: composite
   steps:
@@ -22,4 +26,4 @@ runs:
         path: |
           ${{ steps.paths.outputs.build }}
           ${{ steps.paths.outputs.modules }}
-        key: go-${{ github.job }}-${{ runner.os }}-${{ runner.arch }}-${{ steps.go.outputs.go-version }}-${{ hashFiles('**/go.sum', 'Makefile') }}
+        key: go-${{ github.job }}-${{ inputs.stage }}-${{ runner.os }}-${{ runner.arch }}-${{ steps.go.outputs.go-version }}-${{ hashFiles('**/go.sum', 'Makefile') }}
