@@ -55,13 +55,18 @@ func New(name string, findings []diag.Finding, source Source) *Baseline {
 	return b
 }
 
-// Introduced returns the findings in the new version of an input that a baseline of the old version would not cover. The
+// Covered reports, for each finding in the new version of an input, whether a baseline of the old version would cover it. The
 // files of the two versions may have different names.
-func Introduced(before, after []diag.Finding, oldSource, newSource Source) []diag.Finding {
+func Covered(before, after []diag.Finding, oldSource, newSource Source) []bool {
 	b := &Baseline{anyFile: true}
 	b.Findings = b.entries(before, oldSource)
-	fresh, _ := b.Filter(after, newSource, nil)
-	return fresh
+	covered, _ := b.match(after, newSource)
+	return covered
+}
+
+// Introduced returns the findings in the new version of an input that are not Covered.
+func Introduced(before, after []diag.Finding, oldSource, newSource Source) []diag.Finding {
+	return uncovered(after, Covered(before, after, oldSource, newSource))
 }
 
 // IsBaseline reports whether data was written as a baseline, even if it has since been damaged by a merge conflict.
@@ -108,35 +113,49 @@ func (e Entry) withoutIndexes() Entry {
 }
 
 // Filter returns the findings that the baseline does not cover, and the number of unused entries about the checked files.
-// Each entry covers one finding: at the same path if there is one, otherwise at another position of the same lists.
 func (b *Baseline) Filter(findings []diag.Finding, source Source, checked []string) (fresh []diag.Finding, unused int) {
-	exact := map[Entry]int{}
-	for _, e := range b.Findings {
-		exact[e]++
-	}
-	entries, covered := b.entries(findings, source), make([]bool, len(findings))
-	for i, e := range entries {
-		covered[i] = take(exact, e)
-	}
-	moved := map[Entry]int{}
-	for e, n := range exact {
-		moved[e.withoutIndexes()] += n
-	}
-	for i, e := range entries {
-		if !covered[i] && !take(moved, e.withoutIndexes()) {
-			fresh = append(fresh, findings[i])
-		}
-	}
+	covered, remaining := b.match(findings, source)
 	wasChecked := map[string]bool{}
 	for _, name := range checked {
 		wasChecked[b.relative(name)] = true
 	}
-	for e, n := range moved {
+	for e, n := range remaining {
 		if wasChecked[e.File] {
 			unused += n
 		}
 	}
-	return fresh, unused
+	return uncovered(findings, covered), unused
+}
+
+// match reports which findings the baseline covers, and counts the entries that remain. Each entry covers one finding: at
+// the same path if there is one, otherwise at another position of the same lists.
+func (b *Baseline) match(findings []diag.Finding, source Source) (covered []bool, remaining map[Entry]int) {
+	exact := map[Entry]int{}
+	for _, e := range b.Findings {
+		exact[e]++
+	}
+	entries := b.entries(findings, source)
+	covered = make([]bool, len(findings))
+	for i, e := range entries {
+		covered[i] = take(exact, e)
+	}
+	remaining = map[Entry]int{}
+	for e, n := range exact {
+		remaining[e.withoutIndexes()] += n
+	}
+	for i, e := range entries {
+		covered[i] = covered[i] || take(remaining, e.withoutIndexes())
+	}
+	return covered, remaining
+}
+
+func uncovered(findings []diag.Finding, covered []bool) (fresh []diag.Finding) {
+	for i, f := range findings {
+		if !covered[i] {
+			fresh = append(fresh, f)
+		}
+	}
+	return fresh
 }
 
 func take(counts map[Entry]int, e Entry) bool {
