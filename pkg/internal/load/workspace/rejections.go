@@ -71,6 +71,12 @@ func (f *File) indexOf(entry *eds.Resource) int {
 	})
 }
 
+// Rejects reports whether a client refuses the listener or the route configuration of a flow.
+func (p *Proxy) Rejects(flow *route.Flow, client diag.Client) bool {
+	rejection, _ := p.rejection(flow, client)
+	return rejection != nil
+}
+
 // rejection returns a client's verdict if it does not accept the listener or route configuration of a flow. undecoded is set if
 // the message lacks some of its text, so that no shares can be computed from it.
 func (p *Proxy) rejection(flow *route.Flow, client diag.Client) (verdict *coverage.Decision, undecoded bool) {

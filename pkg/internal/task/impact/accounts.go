@@ -2,7 +2,6 @@ package impact
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	bootstrapv3 "github.com/envoyproxy/go-control-plane/envoy/config/bootstrap/v3"
@@ -96,7 +95,7 @@ func (c *comparison) reviewUnaccounted(p filePair) {
 	before, after := c.was.entries[p.Old], c.now.entries[p.New]
 	unaccounted := func(own, others []entry) []entry {
 		return slices.DeleteFunc(slices.Clone(own), func(e entry) bool {
-			return c.compared[e.message] || c.hasFileReason(e.at.file) || c.hasFileReason(c.files.newNames[e.at.file]) ||
+			return c.compared[e.message] || isUncompared(c.report.Results, e.at.file) || isUncompared(c.report.Results, c.files.newNames[e.at.file]) ||
 				slices.ContainsFunc(others, func(other entry) bool { return proto.Equal(e.message, other.message) })
 		})
 	}
@@ -111,26 +110,5 @@ func (c *comparison) reviewUnaccounted(p filePair) {
 		}
 	}
 	first := func(entries []entry) place { return append(entries, entry{})[0].at }
-	c.reviewUncompared(cmp.Or(p.New, p.Old).Name, c.located(diff.Change{}, first(was), first(now)), phrase.List(names, phrase.Few))
-}
-
-// reviewUncompared reports a change in a file that was not compared. what names the part that differs.
-func (c *comparison) reviewUncompared(name string, at diff.Change, what string) {
-	at.Kind, at.Field, at.Effect = kindFile, reasonUncompared, diff.NotComputed
-	at.Text = fmt.Sprintf("changed, but edsctl cannot compare %s", what)
-	r := newResult(name, "", name, at)
-	r.explained = true
-	r.advise(reasonUncompared, at, name+" "+at.Text, checkUncompared)
-	c.add(r)
-}
-
-const checkUncompared = "the change is harmless, because it was not compared"
-
-// hasFileReason reports whether the gate already names a whole file as one that it cannot judge.
-func (c *comparison) hasFileReason(name string) bool {
-	return name != "" && slices.ContainsFunc(c.report.Results, func(r *Result) bool {
-		return slices.ContainsFunc(r.Changes, func(change diff.Change) bool {
-			return change.Kind == kindFile && change.Effect == diff.NotComputed && (change.File == name || r.OldFile == name)
-		})
-	})
+	c.add(cannotCompare(cmp.Or(p.New, p.Old).Name, c.located(diff.Change{}, first(was), first(now)), phrase.List(names, phrase.Few)))
 }

@@ -55,15 +55,10 @@ func (c *comparison) remainingDifferences(p diff.Pair) func() []protodiff.Differ
 	if c.AssignmentsOnly || p.Old == nil || p.New == nil || p.Old.Reported() || p.New.Reported() {
 		return func() []protodiff.Difference { return nil }
 	}
-	was, now := withPolicy(p.Old.Assignment), withPolicy(p.New.Assignment)
+	was, now := withContainers(p.Old.Assignment, "policy"), withContainers(p.New.Assignment, "policy")
 	return sync.OnceValue(func() []protodiff.Difference {
 		return protodiff.Options{Skip: comparedByDiff(), OnlyKept: "LocalityLbEndpoints.lb_endpoints"}.Compare(was, now)
 	})
-}
-
-// withPolicy returns a shallow copy in which a missing policy equals an empty one.
-func withPolicy(cla *endpointv3.ClusterLoadAssignment) proto.Message {
-	return withContainers(cla, "policy")
 }
 
 // withUndecoded keeps the mark that diff.Compare puts in the place of a value that could not be decoded.

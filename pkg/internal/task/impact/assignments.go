@@ -23,8 +23,9 @@ import (
 	"github.com/edsctl/edsctl/pkg/validate"
 )
 
-// compareAssignments matches the assignments of the sides and compares each pair.
-func (c *comparison) compareAssignments() error {
+// pairAssignments matches the assignments of the sides. A version without a cluster or a bootstrap is given that of the other,
+// which decides what errors it has.
+func (c *comparison) pairAssignments() (updates []*update) {
 	before, after, notes := comparedAssignments(c.was.Side, c.now.Side, c.Name)
 	c.report.Notes = append(c.report.Notes, notes...)
 	before, after = c.withoutUnreached(before, c.was, c.now), c.withoutUnreached(after, c.now, c.was)
@@ -41,20 +42,37 @@ func (c *comparison) compareAssignments() error {
 		pairs = append(pairs, diff.Pair(p))
 	}
 	pairs = slices.DeleteFunc(c.joinRenamed(pairs), c.isHiddenByTemplate)
-	pairs = append(pairs, c.otherUses(pairs, known)...)
-	rests := make([]func() []protodiff.Difference, len(pairs))
-	for i, pair := range pairs {
-		rests[i] = c.remainingDifferences(pair)
+	for _, pair := range pairs {
+		updates = append(updates, &update{Pair: pair, was: known[pair.Old], now: known[pair.New]})
 	}
+	for _, u := range updates { // the range does not grow with the list
+		for _, use := range workspace.OtherUses(u.was, u.now, c.Profile) { // further clusters that load the same file
+			updates = append(updates, &update{Pair: diff.Pair{Old: use[0].Resource, New: use[1].Resource}, was: use[0], now: use[1]})
+		}
+	}
+	for _, u := range updates {
+		c.markSeen(u.Pair)
+		u.rest = c.remainingDifferences(u.Pair)
+		u.abandonedBy = abandonedLoader(u.was, u.now, c.whole())
+		source.AlignClusters(u.Old, u.New)
+		workspace.ShareContext(u.was, u.now, c.Profile)
+		lendCluster(u.Pair, c.Profile)
+		u.views = viewsOf(u.Pair)
+	}
+	return updates
+}
+
+// compareAssignments compares each pair of assignments.
+func (c *comparison) compareAssignments() error {
 	wait := parallel.Go(func() { // ahead of the loop below, which changes the comparison and so takes one pair at a time
-		for _, rest := range rests {
-			rest()
+		for _, u := range c.updates {
+			u.rest()
 		}
 	})
 	defer wait()
-	for i, pair := range pairs {
-		c.Progress(float64(i) / float64(len(pairs)))
-		r, err := c.compareAssignment(pair, rests[i](), known[pair.Old], known[pair.New])
+	for i, u := range c.updates {
+		c.Progress(float64(i) / float64(len(c.updates)))
+		r, err := c.compareAssignment(u)
 		if err != nil {
 			return fmt.Errorf("%s: %w", r.Name, err)
 		}
@@ -63,22 +81,10 @@ func (c *comparison) compareAssignments() error {
 			continue
 		}
 		c.clustersChanged = true
-		c.was.markChanged(known[pair.Old])
-		c.now.markChanged(known[pair.New])
+		c.was.markChanged(u.was)
+		c.now.markChanged(u.now)
 	}
 	return nil
-}
-
-// otherUses returns a pair for each further cluster that loads the file of a pair, and adds their assignments to known.
-func (c *comparison) otherUses(pairs []diff.Pair, known map[*eds.Resource]*workspace.Assignment) (others []diff.Pair) {
-	for _, pair := range pairs {
-		for _, use := range workspace.OtherUses(known[pair.Old], known[pair.New], c.Profile) {
-			known[use[0].Resource] = use[0]
-			known[use[1].Resource] = use[1]
-			others = append(others, diff.Pair{Old: use[0].Resource, New: use[1].Resource})
-		}
-	}
-	return others
 }
 
 // assignmentKey is the key of diff.Match, with a path that includes the ConfigMap.
@@ -136,27 +142,21 @@ func (c *comparison) joinRenamed(pairs []diff.Pair) []diff.Pair {
 	})
 }
 
-// compareAssignment compares two versions of one assignment and simulates both for each client. A version without a
-// cluster is given that of the other.
-func (c *comparison) compareAssignment(pair diff.Pair, rest []protodiff.Difference, was, now *workspace.Assignment) (*Result, error) {
-	c.markSeen(pair)
-	loader := c.abandonedLoader(was, now)
-	source.AlignClusters(pair.Old, pair.New)
-	workspace.ShareContext(was, now, c.Profile)
-	lendCluster(pair, c.Profile)
-	u := &update{Pair: pair, views: viewsOf(pair), was: was, now: now, before: c.Simulation(was), after: c.Simulation(now)}
-	r, err := c.listChanges(u, rest)
-	if loader != "" {
-		r.reviewAbandoned(loader, pair)
+// compareAssignment compares two versions of one assignment and simulates both for each client.
+func (c *comparison) compareAssignment(u *update) (*Result, error) {
+	u.before, u.after = c.Simulation(u.was), c.Simulation(u.now)
+	r, err := c.listChanges(u)
+	if u.abandonedBy != "" {
+		r.reviewAbandoned(u.abandonedBy, u.Pair)
 	}
 	mayAffectRequests := slices.ContainsFunc(r.Changes, func(ch diff.Change) bool { return ch.Effect != diff.NoEffect })
 	switch {
 	case err != nil:
 		return r, err
-	case pair.New == nil:
-		c.checkUnused(r, pair.Old)
-	case pair.Old != nil && mayAffectRequests:
-		u.proxies = proxyPair{Old: c.was.proxyOf[was.Deployment], New: c.now.proxyOf[now.Deployment]}
+	case u.New == nil:
+		c.checkUnused(r, u.Old)
+	case u.Old != nil && mayAffectRequests:
+		u.proxies = proxyPair{Old: c.was.proxyOf[u.was.Deployment], New: c.now.proxyOf[u.now.Deployment]}
 		c.checkChanges(r, u)
 		err = c.simulateUpdate(r, u)
 	}
@@ -167,7 +167,11 @@ func (c *comparison) compareAssignment(pair diff.Pair, rest []protodiff.Differen
 type update struct {
 	diff.Pair
 	views
-	was, now      *workspace.Assignment
+	was, now    *workspace.Assignment
+	rest        func() []protodiff.Difference // see remainingDifferences
+	abandonedBy string                        // see abandonedLoader
+
+	// The comparison of the pair sets the rest.
 	proxies       proxyPair // either may be nil
 	before, after *simulate.Options
 	subsets       subsetUse
@@ -175,7 +179,7 @@ type update struct {
 }
 
 // listChanges returns a result with the changes of an assignment, its cluster and what surrounds them.
-func (c *comparison) listChanges(u *update, rest []protodiff.Difference) (*Result, error) {
+func (c *comparison) listChanges(u *update) (*Result, error) {
 	r := &Result{Result: diff.Compare(u.sent)}
 	r.AddNotes(slices.Concat(u.notes, unclearHealth(u.Pair, r.Result))...)
 	if slices.Contains(c.clients(), diag.Envoy) {
@@ -184,7 +188,7 @@ func (c *comparison) listChanges(u *update, rest []protodiff.Difference) (*Resul
 		}
 	}
 	shifted, err := aggregateChanges(u.Pair, c.clients(), u.before, u.after)
-	r.Changes = c.completeChanges(r.Changes, rest, u.sent)
+	r.Changes = c.completeChanges(r.Changes, u.rest(), u.sent)
 	for _, change := range shifted {
 		r.Changes = append(r.Changes, c.located(change, place{}, clusterPlace(u.New)))
 	}
@@ -201,29 +205,6 @@ func (c *comparison) checkChanges(r *Result, u *update) {
 	r.reviewStandby(u.sent)
 	r.reviewUnmarked(u.sent)
 	r.checkAffinity(u.Pair, u.was.Deployment, u.now.Deployment)
-}
-
-// simulateUpdate adds the traffic and what follows from it. If both versions have the same error, it is judged as if neither
-// had, and the report keeps the real verdicts.
-func (c *comparison) simulateUpdate(r *Result, u *update) error {
-	if f := u.now.Obstacle(); f != nil && c.isNewObstacle(u.was.Obstacle(), f) {
-		u.after.Judge = u.now.Validator().Whole
-	}
-	if err := c.addTraffic(r, u); err != nil {
-		return err
-	}
-	rejected := r.Traffic
-	if !r.reviewSharedError() {
-		return c.judgeUpdate(r, u)
-	}
-	r.Traffic = nil
-	u.before.AssumeAccepted, u.after.AssumeAccepted = true, true
-	if err := c.addTraffic(r, u); err != nil {
-		return err
-	}
-	err := c.judgeUpdate(r, u)
-	r.asAccepted, r.Traffic = r.settledTraffic(), rejected
-	return err
 }
 
 // judgeUpdate adds the reasons and findings that follow from the traffic.
@@ -283,10 +264,11 @@ func (c *comparison) judgeHosts(r *Result, u *update) error {
 	return err
 }
 
-// addTraffic simulates an update for each client.
-func (c *comparison) addTraffic(r *Result, u *update) error {
+// setTraffic simulates an update for each client.
+func setTraffic(r *Result, u *update, clients []diag.Client) error {
 	pair, before, after := u.routed, u.before, u.after
-	for _, client := range c.clients() {
+	r.Traffic = []diff.Traffic{}
+	for _, client := range clients {
 		if err := r.Impact(pair, client, before, after); err != nil {
 			return err
 		}

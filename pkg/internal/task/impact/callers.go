@@ -64,8 +64,7 @@ func Compare(before, after Side, o Options) (*Report, error) {
 		}
 		merged.nameCallers(mesh, e.Name)
 		for _, changed := range mesh.UnreflectedChanges() {
-			change := diff.Change{Kind: kindFile, Field: meshFile, Effect: diff.NotComputed, Text: changed.Text}
-			r := newResult(changed.File, "", changed.File, change)
+			r := uncompared{kind: meshFile, text: changed.Text}.review(changed.File, "", changed.File)
 			r.moveTo(changed.Place)
 			merged.addOnce(r)
 		}

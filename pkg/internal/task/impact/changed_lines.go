@@ -49,7 +49,7 @@ func (c *comparison) hideSecretSummaries() {
 	inSecret := func(change *diff.Change) bool {
 		return slices.ContainsFunc(secrets[change.File], func(key mount) bool { return change.Line == 0 || key.covers(change.Line) })
 	}
-	for _, r := range slices.Concat(c.report.Results, c.report.Other) {
+	for _, r := range c.report.all() {
 		for i := range r.Changes {
 			if inSecret(&r.Changes[i]) {
 				r.Changes[i].Summary = ""

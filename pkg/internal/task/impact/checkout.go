@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 )
 
 // Checkout is what git knows about a change. Its names are relative to the working directory.
@@ -40,7 +41,7 @@ func configuresProxy(text []byte) bool {
 // unrendered is a chart, kustomization or file of values, with those of its files that changed.
 type unrendered struct {
 	rendering.Need
-	first diff.Change // the place of the first
+	first uncompared // the place of the first
 	files []string
 	key   string // set for values without a command: the changed key that needs the rendering
 }
@@ -55,7 +56,7 @@ func (c *comparison) reviewCheckout(reported map[string]bool) (others []string) 
 	after := rendering.NewAdvisor(c.Checkout.Catalogs[1], configuresProxy)
 	c.needsRendering = map[string]bool{}
 	c.advisors = [2]*rendering.Advisor{before, after}
-	evaluated := c.evaluatedFiles()
+	evaluated := evaluatedFiles(slices.Concat(c.was.Files, c.now.Files))
 	var found []*unrendered
 	byPath := map[string]*unrendered{}
 	for _, name := range c.Checkout.Changed {
@@ -76,7 +77,7 @@ func (c *comparison) reviewCheckout(reported map[string]bool) (others []string) 
 		if len(needs) == 0 && (understood || !inScope) {
 			continue
 		}
-		at, differs := c.changeIn(name)
+		at, differs := changeIn(c.was, c.now, name)
 		switch {
 		case !differs:
 			c.report.readFiles++
@@ -110,35 +111,32 @@ func (c *comparison) noteUnusedTemplate(name string) {
 		return
 	}
 	text, _ := c.now.Tree.ReadFile(context.Background(), name, input.DefaultMaxBytes) // it may have been removed
-	if _, differs := c.changeIn(name); differs && configuresProxy(text) {
+	if _, differs := changeIn(c.was, c.now, name); differs && configuresProxy(text) {
 		c.note(codeNotCompared, "%s changed, but renders nothing with the given values", name)
 	}
 }
 
-// evaluatedFiles returns the absolute paths of the files that either side read as configuration.
-func (c *comparison) evaluatedFiles() map[string]bool {
+// evaluatedFiles returns the absolute paths of those files that were read as configuration.
+func evaluatedFiles(files []*workspace.File) map[string]bool {
 	paths := map[string]bool{}
-	for _, f := range slices.Concat(c.was.Files, c.now.Files) {
-		if !isConfiguration(f) {
-			continue
-		}
-		for _, name := range append([]string{f.Name}, f.Followed...) {
-			paths[workspace.AbsPath(name)] = true
+	for _, f := range files {
+		for _, name := range namesOf(f) {
+			paths[workspace.AbsPath(name)] = paths[workspace.AbsPath(name)] || isConfiguration(f)
 		}
 	}
 	return paths
 }
 
 // changeIn returns the place at which a file first differs, and whether the difference can matter.
-func (c *comparison) changeIn(name string) (at diff.Change, differs bool) {
-	before, oldErr := c.was.Tree.ReadFile(context.Background(), name, input.DefaultMaxBytes)
-	after, err := c.now.Tree.ReadFile(context.Background(), name, input.DefaultMaxBytes)
-	at = diff.Change{Kind: kindFile, Field: reasonUnrendered, Effect: diff.NotComputed, File: name, Line: 1, InOld: err != nil}
+func changeIn(was, now *side, name string) (at uncompared, differs bool) {
+	before, oldErr := was.Tree.ReadFile(context.Background(), name, input.DefaultMaxBytes)
+	after, err := now.Tree.ReadFile(context.Background(), name, input.DefaultMaxBytes)
+	at = uncompared{kind: reasonUnrendered, file: name, line: 1, inOld: err != nil}
 	if oldErr != nil || err != nil { // added, removed, or a link to a directory
 		return at, true
 	}
-	at.Line = firstDifferentLine(before, after)
-	return at, textDigest(name, before) != textDigest(name, after) && !rendering.ChangesOnlyImages(name, before, after)
+	at.line = firstDifferentLine(before, after)
+	return at, changedFile{name, before, after}.differs() && !rendering.ChangesOnlyImages(name, before, after)
 }
 
 func (c *comparison) reportUnrendered(u *unrendered) {
@@ -159,11 +157,40 @@ func (c *comparison) reportUnrendered(u *unrendered) {
 		c.note(codeNotCompared, "%s; add %s", strings.ReplaceAll(message, theSubject, u.Path), how)
 		return
 	}
-	change := u.first
-	change.Text = "not rendered: " + phrase.List(u.files, phrase.Few)
-	r := newResult(u.Path, "", change.File, change)
-	r.explained = true
-	r.advise(reasonUnrendered, change, message, "it renders what you intend, or compare that with "+how)
-	r.reasons[0].Display.Advice = "to compare it, add " + how
+	u.first.text = "not rendered: " + phrase.List(u.files, phrase.Few)
+	u.first.advice = "to compare it, add " + how
+	r := u.first.advisory(u.Path, message, "it renders what you intend, or compare that with "+how)
+	r.NewFile = u.first.file
 	c.add(r)
+}
+
+// reviewValues reports the changed values that reach a chart through a HelmRelease, an Application or a directory named
+// values. It returns the other changed files without those.
+func (c *comparison) reviewValues(others []string) []string {
+	if c.Checkout == nil {
+		return others
+	}
+	hasReason := map[string]bool{}
+	for _, r := range c.report.Results {
+		for _, change := range r.Changes {
+			hasReason[change.File] = hasReason[change.File] || change.Kind == kindFile && change.Effect == diff.NotComputed
+		}
+	}
+	outputs := slices.Concat(c.was.Workspace.Renderings(), c.now.Workspace.Renderings())
+	for _, name := range c.Checkout.Changed {
+		used := c.now.Workspace.Uses(name)
+		if hasReason[name] || c.needsRendering[name] {
+			continue
+		}
+		// Kustomize prints a HelmRelease as it is, which shows nothing of its chart.
+		shown := func(id k8s.ID) bool { return used && (id.Kind == "" || !outputs.Contain(id)) }
+		need, key := rendering.ValuesNeed(c.advisors[0], c.advisors[1], name, shown)
+		if key == "" || !c.Checkout.InScope(name) && !slices.ContainsFunc(need.Dirs, c.Checkout.InScope) {
+			continue
+		}
+		at, _ := changeIn(c.was, c.now, name)
+		c.reportUnrendered(&unrendered{Need: need, first: at, files: []string{name}, key: key})
+		others = slices.DeleteFunc(others, func(other string) bool { return other == name })
+	}
+	return others
 }

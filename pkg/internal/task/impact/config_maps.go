@@ -5,7 +5,6 @@ import (
 	"path"
 	"slices"
 
-	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/pairing"
@@ -77,7 +76,7 @@ func (c *comparison) compareMounts() error {
 		return err
 	}
 	report := func(subject, file string, line int, text string) {
-		c.add(newResult(subject, file, file, diff.Change{Kind: kindFile, Field: kindMount, Effect: diff.NotComputed, File: file, Line: line, Text: text}))
+		c.add(uncompared{kind: kindMount, text: text, file: file, line: line}.review(subject, file, file))
 	}
 	uses := func(id k8s.ID) bool {
 		return slices.ContainsFunc(pods, func(w *workload) bool { return slices.Contains(w.sources, id) })

@@ -125,16 +125,13 @@ func (report *Report) subjects(v *Verdict) []Subject {
 	}
 	changed := map[string]bool{}
 	for _, p := range report.changed {
-		if p.New != nil {
-			changed[p.New.Name] = true
-			for _, name := range p.New.Followed {
-				changed[name] = true
-			}
+		for _, name := range namesOf(p.New) {
+			changed[name] = true
 		}
 	}
 	var subjects []Subject
 	edits := map[edit]int{}
-	for i, r := range slices.Concat(report.Results, report.Other) {
+	for i, r := range report.all() {
 		key := cmp.Or(r.edit, edit{name: r.Name + " " + r.NewFile})
 		if _, seen := edits[key]; !seen || i >= len(report.Results) {
 			edits[key] = i

@@ -93,14 +93,12 @@ func inIrrelevantFilter(elements []proto.Message) bool {
 	return irrelevant
 }
 
-func effectOfClass(class fieldclass.Class) diff.Effect {
-	if class == fieldclass.Irrelevant {
+func runtimeEffect(key string) diff.Effect {
+	if fieldclass.RuntimeKey(key) == fieldclass.Irrelevant {
 		return diff.NoEffect
 	}
 	return diff.NotComputed
 }
-
-func runtimeEffect(key string) diff.Effect { return effectOfClass(fieldclass.RuntimeKey(key)) }
 
 // balances reports whether the shares of a cluster show the effect of a difference in it.
 func balances(d *protodiff.Difference) bool {

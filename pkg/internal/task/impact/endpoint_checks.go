@@ -23,11 +23,9 @@ func (r *Result) checkPorts(p diff.Pair) {
 
 func socketsOf(r *eds.Resource) (hosts map[string]bool, ports map[uint32]bool) {
 	hosts, ports = map[string]bool{}, map[uint32]bool{}
-	for _, group := range r.Assignment.GetEndpoints() {
-		for _, e := range group.GetLbEndpoints() {
-			if socket := e.GetEndpoint().GetAddress().GetSocketAddress(); socket.GetPortValue() != 0 {
-				hosts[socket.GetAddress()], ports[socket.GetPortValue()] = true, true
-			}
+	for _, h := range hostsOf(r) {
+		if socket := h.socket(); socket.GetPortValue() != 0 {
+			hosts[socket.GetAddress()], ports[socket.GetPortValue()] = true, true
 		}
 	}
 	return hosts, ports
@@ -63,14 +61,12 @@ func (r *Result) checkLabels(p diff.Pair) {
 // labelsOf returns the values of each key that can select a subset.
 func labelsOf(r *eds.Resource) map[string]map[string]bool {
 	labels := map[string]map[string]bool{}
-	for _, group := range r.Assignment.GetEndpoints() {
-		for _, e := range group.GetLbEndpoints() {
-			for key, value := range e.GetMetadata().GetFilterMetadata()["envoy.lb"].GetFields() {
-				if labels[key] == nil {
-					labels[key] = map[string]bool{}
-				}
-				labels[key][value.String()] = true
+	for _, h := range hostsOf(r) {
+		for key, value := range h.GetMetadata().GetFilterMetadata()["envoy.lb"].GetFields() {
+			if labels[key] == nil {
+				labels[key] = map[string]bool{}
 			}
+			labels[key][value.String()] = true
 		}
 	}
 	delete(labels, "hash_key")

@@ -14,7 +14,8 @@ type filePair = pairing.Pair[workspace.File]
 // fileTable says which file of the old side became which of the new side. Proxies, clusters and assignments of the same name
 // are paired by it too.
 type fileTable struct {
-	roots []filePair // the files that no other file references
+	roots   []filePair // the files that no other file references
+	changed []filePair // the roots, except for configuration that has kept its text
 	// newNames and oldNames also have the referenced files.
 	newNames, oldNames map[string]string
 }
@@ -39,6 +40,9 @@ func pairFiles(before, after Side, origins map[string]string) fileTable {
 	for _, p := range t.roots {
 		if p.Old != nil && p.New != nil {
 			t.add(p.Old.Name, p.New.Name)
+		}
+		if p.Old == nil || p.New == nil || !isConfiguration(p.New) || !sameText(p.Old, p.New) {
+			t.changed = append(t.changed, p)
 		}
 	}
 	for _, p := range t.roots {

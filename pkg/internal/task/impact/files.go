@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -18,26 +17,21 @@ const codeRenamed = "bootstrap-renamed"
 
 // compareFiles finds what the decoded messages do not show: errors, text that was not evaluated, and referenced files.
 func (c *comparison) compareFiles() error {
-	var changed []filePair
 	var shared, renamed []string
 	reported := map[string]bool{}
 	for _, p := range c.files.roots {
 		if p.Old == nil || p.New == nil {
-			changed = append(changed, p)
 			continue
 		}
-		shared = append(shared, c.sharedFiles(p)...)
+		shared = append(shared, sharedFiles(p, c.Shared)...)
 		c.compareReferences(p, reported)
 		c.compareLocations(p)
 		if c.whole() && path.Base(p.Old.Name) != path.Base(p.New.Name) && len(p.New.Embedded) == 0 && len(p.Old.Bootstraps()) > 0 && len(p.New.Bootstraps()) > 0 {
 			renamed = append(renamed, p.New.Name+" for "+path.Base(p.Old.Name))
 		}
-		if !isConfiguration(p.New) || !sameText(p.Old, p.New) {
-			changed = append(changed, p)
-		}
 	}
 	if c.OnlyRelatedNotes {
-		c.dropUnrelatedNotes(changed)
+		c.dropUnrelatedNotes()
 	}
 	if slices.Sort(shared); len(shared) > 0 {
 		c.note(codeNotCompared, "both sides refer to the same files, so no change in them can be shown: %s", phrase.List(slices.Compact(shared), phrase.Many))
@@ -46,27 +40,29 @@ func (c *comparison) compareFiles() error {
 		c.note(codeRenamed, "whatever starts Envoy must use the new name of its bootstrap: %s", phrase.List(renamed, phrase.Many))
 	}
 	others := c.reviewCheckout(reported)
-	compared, err := c.compareUnevaluated(changed, reported)
+	compared, err := c.compareUnevaluated(reported)
 	if err != nil {
 		return err
 	}
 	others = c.reviewValues(others)
-	c.accountForUnread(c.reviewVariables(c.unreadFiles(others, changed)), compared)
-	c.countFiles(changed, compared)
+	c.accountForUnread(c.reviewVariables(c.unreadFiles(others)), compared)
+	c.countFiles(compared)
 	if err := c.compareMounts(); err != nil {
 		return err
 	}
-	c.report.changed = changed
-	for _, p := range changed {
-		if p.New != nil && (isConfiguration(p.New) || isEditedTemplate(p)) {
+	c.report.changed = c.files.changed
+	for _, p := range c.files.changed {
+		if canValidate(p) {
 			c.checkNewVersion(p)
 		}
-		c.checkTemplateSyntax(p)
-		c.reviewUnparsed(p)
+		if p.Old != nil && p.New != nil {
+			c.checkTemplateSyntax(p)
+			c.reviewUnparsed(p)
+		}
 	}
-	c.reviewWarnings(c.files.roots)
+	c.reviewWarnings()
 	c.reviewPlaceholders()
-	for _, p := range changed {
+	for _, p := range c.files.changed {
 		if c.whole() && !c.generated {
 			c.reviewUnaccounted(p)
 		}
@@ -102,18 +98,18 @@ func (c *comparison) compareLocations(p filePair) {
 		i, moved := gone[path.Base(now)]
 		if name := p.New.Followed[j]; moved && !slices.Contains(before, now) && workspace.AbsPath(name) != workspace.AbsPath(p.Old.Followed[i]) {
 			text := fmt.Sprintf("moved from %s, relative to %s; the proxy may not find it", before[i], p.New.Name)
-			c.add(newResult(name, p.Old.Followed[i], name, diff.Change{Kind: kindFile, Field: kindMount, Text: text, Effect: diff.NotComputed, File: name}))
+			c.add(uncompared{kind: kindMount, text: text, file: name}.review(name, p.Old.Followed[i], name))
 		}
 	}
 }
 
 // dropUnrelatedNotes removes the notes that both sides have, unless they are about a file that changed. A repository can have
 // hundreds that say nothing about the change. For the same reason, only changed files get workspace.ConfigNotes.
-func (c *comparison) dropUnrelatedNotes(changed []filePair) {
+func (c *comparison) dropUnrelatedNotes() {
 	var names []string
-	for _, p := range changed {
+	for _, p := range c.files.changed {
 		if p.New != nil && (!p.New.Skipped || len(p.New.Configs) > 0) && (p.Old == nil || !sameText(p.Old, p.New)) {
-			names = append(append(names, p.New.Name), p.New.Followed...)
+			names = append(names, namesOf(p.New)...)
 			c.report.Notes = append(c.report.Notes, workspace.ConfigNotes(p.New)...)
 		}
 	}
@@ -133,9 +129,13 @@ func isConfiguration(f *workspace.File) bool {
 	return (!f.Skipped || len(f.Configs) > 0) && !f.Unevaluated()
 }
 
-// isEditedTemplate reports whether a file with placeholders has changed, and both versions were read apart from those.
-func isEditedTemplate(p filePair) bool {
-	return p.Old != nil && p.New.Unevaluated() && len(p.Old.Configs) > 0 && len(p.New.Configs) > 0 && !sameText(p.Old, p.New)
+// canValidate reports whether the new file of a pair is configuration, or a changed template of which both versions were
+// read apart from their placeholders.
+func canValidate(p filePair) bool {
+	if p.New == nil || !p.New.Unevaluated() {
+		return p.New != nil && isConfiguration(p.New)
+	}
+	return p.Old != nil && len(p.Old.Configs) > 0 && len(p.New.Configs) > 0 && !sameText(p.Old, p.New)
 }
 
 func sameText(a, b *workspace.File) bool {
@@ -144,15 +144,25 @@ func sameText(a, b *workspace.File) bool {
 }
 
 // sharedFiles returns the xDS files that both versions of a file lead to.
-func (c *comparison) sharedFiles(p filePair) (names []string) {
+func sharedFiles(p filePair, isShared func(name string) bool) (names []string) {
 	before := map[string]bool{}
 	for _, name := range p.Old.Followed {
 		before[workspace.AbsPath(name)] = true
 	}
 	for _, name := range p.New.Followed {
-		if before[workspace.AbsPath(name)] && c.Shared(name) {
+		if before[workspace.AbsPath(name)] && isShared(name) {
 			names = append(names, name)
 		}
 	}
 	return names
+}
+
+// sameFile reports whether both sides have a file with the same text.
+func sameFile(was, now *side, p filePair) bool {
+	if p.Old == nil || p.New == nil {
+		return false
+	}
+	before, oldErr := was.text(p.Old)
+	after, err := now.text(p.New)
+	return oldErr == nil && err == nil && bytes.Equal(before, after)
 }

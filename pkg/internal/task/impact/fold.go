@@ -78,8 +78,13 @@ func appendFolded(list, group []Reason) []Reason {
 
 // Uses reports whether an acceptance approves any reason of the verdict.
 func (v *Verdict) Uses(a Acceptance) bool {
-	return slices.ContainsFunc(v.Accepted, func(r Reason) bool {
-		return a.Approves(r) || slices.ContainsFunc(r.Related, a.Approves)
+	return slices.ContainsFunc(withRelated(v.Accepted), a.Approves)
+}
+
+// LimitsShiftOf reports whether the traffic of a result moves more, or loads a host more, than the gate allows.
+func (v *Verdict) LimitsShiftOf(name string) bool {
+	return slices.ContainsFunc(withRelated(v.Reasons), func(r Reason) bool {
+		return (r.Kind == reasonShift || r.Kind == reasonLoad) && r.Level == Fail && r.Subject == word(name)
 	})
 }
 

@@ -1,5 +1,17 @@
 // Package impact works out what replacing one version of a configuration with another does: what changes, where the traffic
 // moves, and whether the change is safe to merge.
+//
+// Start with compareSides, which [CompareAll] calls for each part of the input. It works in this order:
+//
+//  1. It pairs the files, proxies and assignments of the two sides.
+//  2. It labels each error in a changed file as old, doubtful or new (error_labels.go). Later steps only read the labels.
+//  3. It compares and simulates assignments, clusters, listeners and routes (error_traffic.go). What a client accepted and
+//     now refuses fails, unless mayLoad excuses it. Other errors that are not new are left out of the simulation, so that the
+//     rest of the change is judged as usual. A change to a rejected cluster, or new requests to one, also need review.
+//  4. It reports the errors (error_reasons.go): an old one is set aside, a doubtful one needs review, and a new one fails.
+//  5. It asks for a review of each change that it could not compare (uncompared.go).
+//
+// [Report.Gate] then applies a team's limits and approvals to the results, and gives the verdict.
 package impact
 
 import (
@@ -81,6 +93,9 @@ type Report struct {
 	readFiles, unreadFiles int
 }
 
+// all returns the results with and without an effect.
+func (report *Report) all() []*Result { return slices.Concat(report.Results, report.Other) }
+
 // Result is the comparison of one assignment, cluster, listener, route, bootstrap or file.
 type Result struct {
 	*diff.Result
@@ -113,11 +128,13 @@ type comparison struct {
 	translated bool // a side comes from Istio objects
 
 	files           fileTable
-	compared        ledger
 	proxies         []proxyPair
+	updates         []*update
+	errors          errorTable
+	compared        ledger
 	clustersChanged bool
-	clustersSeen    map[clusterID]bool   // compared or reported with an assignment
-	rejections      map[clientError]bool // see addRejection
+	clustersSeen    map[clusterID]bool     // compared or reported with an assignment
+	rejections      map[reportedError]bool // see addRejection
 	finders         map[*eds.Resource]*eds.Finder
 	owners          map[string][]string // the old assignments of each address; see otherOwner
 
@@ -130,7 +147,7 @@ type comparison struct {
 func compareSides(before, after Side, o Options) (*Report, error) {
 	c := &comparison{
 		Options: o, was: newSide(before, o.Routing), now: newSide(after, o.Routing),
-		clustersSeen: map[clusterID]bool{}, finders: map[*eds.Resource]*eds.Finder{}, rejections: map[clientError]bool{}, compared: ledger{},
+		clustersSeen: map[clusterID]bool{}, finders: map[*eds.Resource]*eds.Finder{}, rejections: map[reportedError]bool{}, compared: ledger{},
 	}
 	c.translated = o.meshes.Translated()
 	c.report.Notes = mergeNotes(before.Notes, after.Notes)
@@ -140,6 +157,8 @@ func compareSides(before, after Side, o Options) (*Report, error) {
 	c.was.newNames = c.files.newNames
 	c.pairProxies()
 	c.lendStaticClusters()
+	c.updates = c.pairAssignments()
+	c.errors = newErrorTable(c.was, c.now, c.files.changed, c.clients())
 	steps := []func() error{c.compareAssignments, c.compareClusters, c.compareProxies, c.checkNotServed, c.compareFiles}
 	switch {
 	case o.Name != "":

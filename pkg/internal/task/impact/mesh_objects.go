@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/internal/base/pairing"
 	"github.com/edsctl/edsctl/pkg/internal/engine/protodiff"
@@ -145,10 +144,8 @@ func (m meshChange) result() *Result {
 	}
 	r := newResult(name, cmp.Or(m.Old, &meshObject{}).file, cmp.Or(m.New, &meshObject{}).file)
 	add := func(o *meshObject, at document.Node, text string) {
-		r.Changes = append(r.Changes, diff.Change{
-			Kind: kindFile, Field: meshFile, Effect: diff.NotComputed, Text: either.String() + text,
-			File: o.file, Line: at.Span().Start.Line, InOld: o == m.Old,
-		})
+		u := uncompared{kind: meshFile, text: either.String() + text, file: o.file, line: at.Span().Start.Line, inOld: o == m.Old}
+		r.Changes = append(r.Changes, u.change())
 	}
 	switch {
 	case m.Old == nil:

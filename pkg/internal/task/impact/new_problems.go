@@ -2,129 +2,88 @@ package impact
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
-	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/engine/baseline"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
-// problemsOf returns the problems that the loader found in a file, which may be nil, and in those that it references.
-func (s *side) problemsOf(f *workspace.File) (problems []fileProblem) {
-	if f == nil {
-		return nil
+// checkNewVersion reports what is newly wrong with a file: a client rejects it, a file that it needs is missing, it has an
+// expression that may be too large, or it has a field that Envoy ignores.
+func (c *comparison) checkNewVersion(p filePair) {
+	r := newResult(p.New.Name, "", p.New.Name)
+	if isRejected := c.reportErrors(r, p); !isRejected {
+		for _, f := range newFindingsOf(reasonRegex, c.was, c.now, p, (*side).findingsOf) {
+			r.Changes = append(r.Changes, uncompared{kind: f.Rule, text: f.Message, file: f.File, line: f.Span.Start.Line}.change())
+		}
+		for _, f := range newFindingsOf(ruleUnknownField, c.was, c.now, p, (*side).problemsOf) {
+			c.note(f.Rule, "%s:%d: Envoy ignores this field: %s", f.File, f.Span.Start.Line, f.Message)
+		}
 	}
+	if p.Old != nil {
+		failMissingFiles(r, c.was.missingFiles(p.Old), c.now.missingFiles(p.New))
+	}
+	c.add(r)
+}
+
+const ruleUnknownField = "unknown-field"
+
+// newFindingsOf returns the findings of one rule in the new file of a pair that a baseline of the old file would not cover.
+func newFindingsOf(rule string, was, now *side, p filePair, find func(*side, *workspace.File) []diag.Finding) []diag.Finding {
+	isOther := func(f diag.Finding) bool { return f.Rule != rule }
+	found := slices.DeleteFunc(find(now, p.New), isOther)
+	if len(found) == 0 || p.Old == nil {
+		return found
+	}
+	oldText, text := textsOf(was, now)
+	return baseline.Introduced(slices.DeleteFunc(find(was, p.Old), isOther), found, oldText, text)
+}
+
+func (s *side) findingsOf(f *workspace.File) []diag.Finding { return s.Workspace.Findings(f) }
+
+// problemsOf returns what the loader found in a file and in those that it references, without validating them.
+func (s *side) problemsOf(f *workspace.File) (findings []diag.Finding) {
 	resources := slices.Clone(f.Resources)
-	for _, name := range append([]string{f.Name}, f.Followed...) {
+	for _, name := range namesOf(f) {
 		resources = append(resources, s.pairedByName[name]...)
 	}
 	for _, config := range f.Configs {
 		resources = append(resources, config.Entry)
 	}
+	add := func(file string, problems []diag.Problem) {
+		for _, p := range problems {
+			findings = append(findings, diag.Finding{Rule: p.Rule, File: file, Span: p.Span, Path: p.Path, Message: p.Message})
+		}
+	}
 	for _, r := range resources {
-		for _, p := range slices.Concat(r.Problems, r.Around) {
-			problems = append(problems, fileProblem{p, r.File})
-		}
+		add(r.File, slices.Concat(r.Problems, r.Around))
 		if r.Cluster != nil {
-			for _, p := range r.Cluster.Problems {
-				problems = append(problems, fileProblem{p, r.Cluster.File})
-			}
+			add(r.Cluster.File, r.Cluster.Problems)
 		}
 	}
-	return problems
+	return findings
 }
 
-type fileProblem struct {
-	diag.Problem
-	file string
+// missingFiles returns the references of a file that lead nowhere, with their paths.
+func (s *side) missingFiles(f *workspace.File) []baseline.Quote {
+	isOther := func(f diag.Finding) bool { return f.Rule != "eds-path-not-found" && f.Rule != "config-path-not-found" }
+	return baseline.Quotes(slices.DeleteFunc(s.problemsOf(f), isOther), s.Text)
 }
 
-// mistake identifies a problem by its rule and by the user's text that it is about, wherever that stands.
-type mistake struct{ rule, text string }
-
-// mistakeAt returns the identity of a problem. Without a position, the last field of its path stands for the text.
-func (s *side) mistakeAt(rule, file string, span diag.Span, path diag.Path) mistake {
-	if s.lines[file] == nil {
-		s.lines[file] = strings.Split(string(document.ToUTF8(s.Text(file))), "\n")
+// failMissingFiles fails the gate for each further reference to a missing path. The files that the old version lacked too are
+// probably supplied at run time.
+func failMissingFiles(r *Result, before, after []baseline.Quote) {
+	known := map[string]int{}
+	for _, reference := range before {
+		known[reference.Text]++
 	}
-	if !span.IsKnown() || span.Start.Line > len(s.lines[file]) {
-		return mistake{rule, path[max(len(path)-1, 0):].String()}
-	}
-	line := []rune(s.lines[file][span.Start.Line-1])
-	if span.End.Line == span.Start.Line {
-		line = line[:min(len(line), max(span.End.Column-1, 0))]
-	}
-	return mistake{rule, strings.Trim(string(line[min(len(line), max(span.Start.Column-1, 0)):]), `"' `)}
-}
-
-// toleratedProblems returns the unknown fields and missing files of a file, which may be nil.
-func (s *side) toleratedProblems(f *workspace.File) (problems []fileProblem, mistakes []mistake) {
-	for _, p := range s.problemsOf(f) {
-		if p.Rule == ruleUnknownField || p.Rule == "eds-path-not-found" || p.Rule == "config-path-not-found" {
-			problems = append(problems, p)
-			mistakes = append(mistakes, s.mistakeAt(p.Rule, p.file, p.Span, p.Path))
-		}
-	}
-	return problems, mistakes
-}
-
-// checkNewVersion reports what is newly wrong with a file: a client rejects it, a file that it needs is missing, or it has
-// a field that Envoy ignores.
-func (c *comparison) checkNewVersion(p filePair) {
-	r := newResult(p.New.Name, "", p.New.Name)
-	rejected := c.addRejections(r, p)
-	if !rejected {
-		r.Changes = c.largeExpressions(p)
-	}
-	known := map[mistake]int{}
-	_, old := c.was.toleratedProblems(p.Old)
-	for _, m := range old {
-		known[m]++
-	}
-	problems, mistakes := c.now.toleratedProblems(p.New)
-	for i, problem := range problems {
-		known[mistakes[i]]--
-		change := diff.Change{Kind: kindFile, Field: reasonMissing, Text: problem.Message, Effect: diff.Computed, File: problem.file, Line: problem.Span.Start.Line}
-		switch isMissingFile := problem.Rule != ruleUnknownField; {
-		case known[mistakes[i]] >= 0:
-		case isMissingFile && p.Old != nil:
+	for _, reference := range after {
+		known[reference.Text]--
+		if known[reference.Text] < 0 {
+			change := diff.Change{Kind: kindFile, Field: reasonMissing, Text: reference.Message, Effect: diff.Computed, File: reference.File, Line: reference.Span.Start.Line}
 			r.Changes = append(r.Changes, change)
-			r.fail(reasonMissing, change, "%s", problem.Message)
-		case !isMissingFile && !rejected:
-			c.note(problem.Rule, "%s:%d: Envoy ignores this field: %s", change.File, change.Line, problem.Message)
+			r.fail(reasonMissing, change, "%s", change.Text)
 		}
 	}
-	c.add(r)
-}
-
-// oldVersions returns the files that had the resources of a pair's new file. A server has those of many files in one.
-func (c *comparison) oldVersions(p filePair) []*workspace.File {
-	switch {
-	case c.hasServedSide():
-		return c.was.roots()
-	case p.Old == nil:
-		return nil
-	}
-	return []*workspace.File{p.Old}
-}
-
-const ruleUnknownField = "unknown-field"
-
-// largeExpressions returns a change for each new regular expression that may exceed Envoy's limit.
-func (c *comparison) largeExpressions(p filePair) (changes []diff.Change) {
-	large := func(s *side, f *workspace.File) []diag.Finding {
-		if f == nil {
-			return nil
-		}
-		return slices.DeleteFunc(s.Workspace.Findings(f), func(f diag.Finding) bool { return f.Rule != reasonRegex })
-	}
-	now := large(c.now, p.New)
-	if len(now) == 0 {
-		return nil
-	}
-	for _, f := range c.newFindings(large(c.was, p.Old), now) {
-		changes = append(changes, diff.Change{Kind: kindFile, Field: f.Rule, Text: f.Message, Effect: diff.NotComputed, File: f.File, Line: f.Span.Start.Line})
-	}
-	return changes
 }

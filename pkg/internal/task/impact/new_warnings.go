@@ -40,7 +40,7 @@ func introduced(before, after Side, was, now []diag.Finding) []diag.Finding {
 
 // reviewWarnings adds a reason for each warning that the change introduces. That can be in a file that did not change, such
 // as an assignment whose cluster becomes locality-weighted.
-func (c *comparison) reviewWarnings(pairs []filePair) {
+func (c *comparison) reviewWarnings() {
 	if c.was.Live.Scheme != c.now.Live.Scheme {
 		return
 	}
@@ -50,20 +50,17 @@ func (c *comparison) reviewWarnings(pairs []filePair) {
 			untouched[p.New.File] = true
 		}
 	}
-	for _, p := range pairs {
-		if p.New == nil || !isConfiguration(p.New) && !isEditedTemplate(p) || untouched[p.New.Name] {
-			continue
-		}
-		if c.hasBaseline(p) {
+	for _, p := range c.files.roots {
+		if canValidate(p) && !untouched[p.New.Name] && hasBaseline(p, c.whole()) {
 			c.report.addWarnings(c.now.Side, c.newWarnings(p))
 		}
 	}
 }
 
 // hasBaseline reports whether the old side shows which warnings a file had. A proxy's own report says nothing about a file.
-func (c *comparison) hasBaseline(p filePair) bool {
+func hasBaseline(p filePair, isWhole bool) bool {
 	if p.Old == nil {
-		return c.whole()
+		return isWhole
 	}
 	isFromProxy := func(f *workspace.File) bool {
 		return hasDump(f) || slices.ContainsFunc(f.Resources, (*eds.Resource).Reported)

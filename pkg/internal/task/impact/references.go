@@ -13,6 +13,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/load/undecoded"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 )
@@ -34,7 +35,7 @@ func (c *comparison) compareReferences(p filePair, reported map[string]bool) {
 			continue
 		}
 		newName, after, err := c.now.readReferenced(p.New, name)
-		if err == nil && textDigest(oldName, before) == textDigest(newName, after) {
+		if err == nil && undecoded.TextDigest(oldName, before) == undecoded.TextDigest(newName, after) {
 			continue
 		}
 		if err == nil && oldName != p.Old.Name && c.was.hasRead(oldName) && c.now.hasRead(newName) {

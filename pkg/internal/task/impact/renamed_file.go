@@ -10,8 +10,8 @@ import (
 
 // abandonedLoader returns the file outside the inputs that loaded an assignment, if the assignment's file was renamed and nothing
 // loads it now. A named file can be a copy under any name, so only whole sides count.
-func (c *comparison) abandonedLoader(was, now *workspace.Assignment) string {
-	if was == nil || now == nil || now.Cluster != nil || !c.was.Whole || !c.now.Whole || path.Base(was.File) == path.Base(now.File) {
+func abandonedLoader(was, now *workspace.Assignment, isWhole bool) string {
+	if was == nil || now == nil || now.Cluster != nil || !isWhole || path.Base(was.File) == path.Base(now.File) {
 		return ""
 	}
 	return was.ContextFile()

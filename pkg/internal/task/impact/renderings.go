@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
+	"github.com/edsctl/edsctl/pkg/internal/load/undecoded"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
@@ -24,7 +25,7 @@ func CompareAll(before, after Side, o Options) (*Report, error) {
 	}
 	report.addWarnings(after, report.withoutShownErrors(warnings))
 	was, now := before.Workspace.Renderings(), after.Workspace.Renderings()
-	for _, r := range slices.Concat(report.Results, report.Other) {
+	for _, r := range report.all() {
 		r.namePlaces(was, now)
 	}
 	return report, nil
@@ -72,13 +73,8 @@ func (s Side) narrowed(part *workspace.Inventory) Side {
 // baseFailure returns the results for a rendering whose old side is not known. Of the comparison with nothing, only the
 // rejections are true.
 func baseFailure(name string, failure *rendering.Error, results []*Result) []*Result {
-	change := diff.Change{
-		Kind: kindFile, Field: reasonBaseUnrendered, Effect: diff.NotComputed, File: name,
-		Text: "the old version cannot be rendered: " + failure.Err.Error(),
-	}
-	r := newResult(name, "", name, change)
-	r.explained = true
-	r.advise(reasonBaseUnrendered, change, theSubject+" was not compared, because "+change.Text, "its new output is what you intend")
+	u := uncompared{kind: reasonBaseUnrendered, text: "the old version cannot be rendered: " + failure.Err.Error(), file: name}
+	r := u.advisory(name, theSubject+" was not compared, because "+u.text, "its new output is what you intend")
 	return append(slices.DeleteFunc(results, func(r *Result) bool {
 		rejected := slices.ContainsFunc(r.reasons, func(reason Reason) bool { return reason.Kind == reasonRejected })
 		return !rejected && !slices.ContainsFunc(r.Traffic, func(t diff.Traffic) bool { return !accepted(&t) })
@@ -103,13 +99,13 @@ func (r *Result) namePlaces(was, now rendering.Outputs) {
 
 // renderedTemplate handles an output that still has placeholders, which a container fills in when it starts. Only the objects
 // with Envoy's configuration and the variables that they name are compared, so that a new image does not count.
-func renderedTemplate(t *text) ([]*text, []*meshObject, error) {
-	t.kind = templateFile
-	content, ok := readMesh(t.file, t.data)
+func renderedTemplate(t *undecoded.Part) ([]*undecoded.Part, []*meshObject, error) {
+	t.Kind = templateFile
+	content, ok := readMesh(t.File, t.Data)
 	if !ok {
-		return []*text{t}, nil, nil
+		return []*undecoded.Part{t}, nil, nil
 	}
-	docs, _ := k8s.Parse(t.data, document.Limits{}) // readMesh has parsed it
+	docs, _ := k8s.Parse(t.Data, document.Limits{}) // readMesh has parsed it
 	var d envoyjson.Digester
 	var digests []string
 	variables := map[string]bool{}
@@ -119,7 +115,7 @@ func renderedTemplate(t *text) ([]*text, []*meshObject, error) {
 			for _, key := range []string{"data", "stringData", "spec"} {
 				digests = append(digests, d.Digest(k8s.Child(o.Node, key)))
 			}
-			t.line = cmp.Or(t.line, o.Span().Start.Line)
+			t.Line = cmp.Or(t.Line, o.Span().Start.Line)
 			for _, mark := range placeholder.FindInTemplate(source) {
 				variables[mark.Name] = true
 			}
@@ -132,9 +128,9 @@ func renderedTemplate(t *text) ([]*text, []*meshObject, error) {
 		}
 	}
 	if len(digests) > 0 {
-		t.digest = strings.Join(digests, "") + content.quoted
+		t.Digest = strings.Join(digests, "") + content.quoted
 	}
-	return []*text{t}, content.objects, nil
+	return []*undecoded.Part{t}, content.objects, nil
 }
 
 // definitions returns the environment variables and the keys of ConfigMaps and Secrets that have one of some names.

@@ -35,7 +35,6 @@ type side struct {
 	// file of the cluster. They are no longer among the resources of that file.
 	pairedByName map[string][]*eds.Resource
 	entries      map[*workspace.File][]entry // of the roots, before the comparison lends clusters or replaces messages
-	lines        map[string][]string         // by file; see mistakeAt
 }
 
 // proxy is a deployment with a bootstrap, listeners or routes.
@@ -55,7 +54,7 @@ type proxy struct {
 
 func newSide(in Side, routing *simulate.Options) *side {
 	s := &side{Side: in, files: map[string]*workspace.File{}, mounts: map[string][]mount{}, places: map[proto.Message]place{}, proxyOf: map[*deployment.Deployment]*proxy{}}
-	s.lines, s.entries = map[string][]string{}, map[*workspace.File][]entry{}
+	s.entries = map[*workspace.File][]entry{}
 	for _, f := range s.roots() {
 		s.files[f.Name], s.mounts[f.Name] = f, mountsOf(f)
 		s.entries[f] = entriesOf(f)

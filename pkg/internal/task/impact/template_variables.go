@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
 )
@@ -19,7 +18,7 @@ var setsNoVariables = regexp.MustCompile(`(?i)(^|[._-])(example|sample)s?($|[._-
 
 // reviewVariables asks for a review of the files that give a variable of a template another value, and returns the others. The
 // values may be secret, so only their names are shown.
-func (c *comparison) reviewVariables(files []unreadFile) (others []unreadFile) {
+func (c *comparison) reviewVariables(files []changedFile) (others []changedFile) {
 	users := map[string][]string{}
 	for _, f := range c.now.Files {
 		for _, name := range f.Variables() {
@@ -29,7 +28,7 @@ func (c *comparison) reviewVariables(files []unreadFile) (others []unreadFile) {
 	for _, f := range files {
 		var names []string
 		line := 0
-		if len(users) > 0 && !setsNoVariables.MatchString(path.Base(f.name)) && !c.hasFileReason(f.name) && !f.isMovedAmong(files) {
+		if len(users) > 0 && !setsNoVariables.MatchString(path.Base(f.name)) && !isUncompared(c.report.Results, f.name) && !f.isMovedAmong(files) {
 			names, line = f.changedVariables(users)
 		}
 		if len(names) == 0 {
@@ -37,27 +36,24 @@ func (c *comparison) reviewVariables(files []unreadFile) (others []unreadFile) {
 			continue
 		}
 		text := fmt.Sprintf("changes %s, which the template %s uses", phrase.List(names, phrase.Few), users[names[0]][0])
-		change := diff.Change{Kind: kindFile, Field: templateFile, Effect: diff.NotComputed, Text: text, File: f.name, Line: line, InOld: f.after == nil}
-		r := newResult(f.name, "", f.name, change)
-		r.explained = true
-		r.advise(templateFile, change, f.name+" "+text, "the template is correct with the new value")
+		u := uncompared{kind: templateFile, text: text, file: f.name, line: line, inOld: f.after == nil}
 		if c.Checkout != nil && strings.Contains(path.Base(f.name), ".env") {
-			r.reasons[0].Display.Advice = "to compare it, add --env-file " + f.name
+			u.advice = "to compare it, add --env-file " + f.name
 		}
-		c.add(r)
+		c.add(u.advisory(f.name, f.name+" "+text, "the template is correct with the new value"))
 	}
 	return others
 }
 
 // isMovedAmong reports whether a file was added or removed, and another one with its text was removed or added.
-func (f unreadFile) isMovedAmong(files []unreadFile) bool {
-	return (f.before == nil || f.after == nil) && slices.ContainsFunc(files, func(other unreadFile) bool {
+func (f changedFile) isMovedAmong(files []changedFile) bool {
+	return (f.before == nil || f.after == nil) && slices.ContainsFunc(files, func(other changedFile) bool {
 		return path.Base(other.name) == path.Base(f.name) && bytes.Equal(other.before, f.after) && bytes.Equal(other.after, f.before)
 	})
 }
 
 // changedVariables returns the variables that the two versions set differently, and the line that sets the first.
-func (f unreadFile) changedVariables(users map[string][]string) (names []string, line int) {
+func (f changedFile) changedVariables(users map[string][]string) (names []string, line int) {
 	lines := map[string]int{}
 	for name := range users {
 		before, oldLine := linesSetting(f.before, name)

@@ -117,19 +117,19 @@ func (c *comparison) reviewTemplate(was, now *template) {
 		return
 	}
 	slices.Sort(involved)
-	change := diff.Change{Kind: kindFile, Field: templateFile, Effect: diff.NotComputed, File: cmp.Or(now.name, was.name), InOld: now.name == ""}
+	u := uncompared{kind: templateFile, file: cmp.Or(now.name, was.name), line: 1, inOld: now.name == ""}
 	placeholders := phrase.List(slices.Compact(involved), phrase.Few)
-	change.Text, change.Line = "the effect depends on the value of "+placeholders, 1
+	u.text = "the effect depends on the value of " + placeholders
 	switch {
 	case was.name == "":
-		change.Text = "added, with the placeholders " + placeholders
+		u.text = "added, with the placeholders " + placeholders
 	case now.name == "":
-		change.Text = "removed, with the placeholders " + placeholders
+		u.text = "removed, with the placeholders " + placeholders
 	case !bytes.Equal(was.source, now.source):
-		change.Line = firstDifferentLine(was.source, now.source)
-		change.Summary = summarizeFile(change.Text, was.source, now.source, listsChanges)
+		u.line = firstDifferentLine(was.source, now.source)
+		u.summary = summarizeFile(u.text, was.source, now.source, listsChanges)
 	}
-	c.add(newResult(change.File, was.name, now.name, change))
+	c.add(u.review(u.file, was.name, now.name))
 }
 
 // onlyMovesTraffic reports whether each client accepts the new version, and no more requests fail.
@@ -148,13 +148,13 @@ func (r *Result) dropShares() {
 
 // checkTemplateSyntax fails the gate for a template that parsed with samples, and no longer does.
 func (c *comparison) checkTemplateSyntax(p filePair) {
-	isText := p.Old != nil && p.New != nil && p.Old.Unevaluated() && p.New.Unevaluated()
+	isText := p.Old.Unevaluated() && p.New.Unevaluated()
 	if !isText || sameText(p.Old, p.New) || !slices.Contains(c.clients(), diag.Envoy) {
 		return
 	}
 	if f, found := c.now.Workspace.NewSyntaxError(p.New, c.was.Workspace, p.Old); found {
 		r := newResult(p.New.Name, "", p.New.Name)
-		c.addRejection(r, p, diag.Envoy, &withoutSecrets(p.New, []diag.Finding{f})[0], Fail)
+		c.addRejection(r, p, diag.Envoy, &p.New.WithoutSecrets([]diag.Finding{f})[0], Fail)
 		c.add(r)
 	}
 }

@@ -1,0 +1,142 @@
+package impact
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/read/decode"
+	"github.com/edsctl/edsctl/pkg/validate"
+)
+
+// reportErrors gives each error of a changed file what its label calls for, and reports whether the file has any.
+func (c *comparison) reportErrors(r *Result, p filePair) (isRejected bool) {
+	var worst [len(diag.Clients)]label
+	for _, e := range c.errors {
+		if e.root != p.New {
+			continue
+		}
+		isRejected = true
+		worst[e.client] = max(worst[e.client], e.label)
+		switch {
+		case e.label == newError:
+			c.addRejection(r, p, e.client, &e.Finding, Fail)
+		case decode.IsFatal(e.Rule) && !hasChangesIn(&c.report, e.File): // reviewUnparsed reports a change to such a file
+		case e.label == doubtfulError, e.hidesChange:
+			c.addRejection(r, p, e.client, &e.Finding, Review)
+		}
+		if e.label == oldError {
+			setAside(&c.report, e.client, &e.Finding)
+		}
+	}
+	if slices.ContainsFunc(c.clients(), func(client diag.Client) bool { return mayLoad(c.now.Workspace, p, worst[client]) }) {
+		doubtRefusals(c.report.Results, p.New)
+	}
+	return isRejected
+}
+
+// mayLoad reports whether a real proxy may load a file that a simulation newly refuses. The file must have no new error. It is
+// then either a template, whose placeholders are filled in, or has a doubtful error beside an obstacle that the proxy gets past.
+func mayLoad(ws *workspace.Workspace, p filePair, worst label) bool {
+	if p.New.Unevaluated() && p.Old.Unevaluated() {
+		return worst != newError
+	}
+	hasObstacle := func(r validate.Resource) bool { return r.Subjects[diag.Envoy].Obstacle != nil }
+	return worst == doubtfulError && slices.ContainsFunc(ws.Check(p.New).Resources, hasObstacle)
+}
+
+// doubtRefusals keeps the traffic of a file from failing the gate because a client refuses it.
+func doubtRefusals(results []*Result, f *workspace.File) {
+	for _, r := range results {
+		if slices.Contains(namesOf(f), r.NewFile) && slices.ContainsFunc(r.Traffic, func(t diff.Traffic) bool { return newlyRefused(&t) }) {
+			r.doubt = checkLoads
+		}
+	}
+}
+
+// reportedError identifies an error of the new side that has a reason.
+type reportedError struct {
+	client diag.Client
+	file   string
+	at     diag.Position
+}
+
+// codeClientMessage is the code of the notes that quote a client's own words for a rejection.
+const codeClientMessage = "client-message"
+
+// addRejection gives an error one reason for each client, unless the traffic gives it already.
+func (c *comparison) addRejection(r *Result, p filePair, client diag.Client, f *diag.Finding, level Level) {
+	key := reportedError{client, f.File, f.Span.Start}
+	if c.rejections[key] {
+		return
+	}
+	c.rejections[key] = true
+	showsIt := func(t diff.Traffic) bool {
+		isCause := t.NewCause == nil || t.NewCause.File == f.File && t.NewCause.Span.Start == f.Span.Start
+		return t.Client == client.String() && isCause && (newlyRefused(&t) || level == Review && !accepted(&t))
+	}
+	if slices.ContainsFunc(c.report.Results, func(other *Result) bool {
+		return other.NewFile == f.File && slices.ContainsFunc(other.Traffic, showsIt)
+	}) {
+		return
+	}
+	version := newVersion
+	if level == Review {
+		version = bothVersions
+	}
+	text := rejection(client.String(), string(diag.Rejected), version, f.Message)
+	change := diff.Change{Kind: kindFile, Field: reasonRejected, Text: text, Effect: diff.Computed, File: f.File, Line: f.Span.Start.Line}
+	reason := newReason(reasonRejected, f.File, change, text)
+	reason.Display.Advice = f.Hint
+	if logged := f.Clients[client].Message; logged != "" && r.Same() {
+		c.note(codeClientMessage, "%s reports: %s", client, phrase.ClientMessage(logged))
+	}
+	if level == Review {
+		reason = reason.forReview(checkLoads)
+	}
+	if level == Review && f.Rule == ruleUnknownField {
+		reason.Display.Advice = "what lies below that field is not compared"
+	}
+	if f.Rule == ruleSyntax && p.Old != nil && f.File == p.New.Name {
+		reason.Display.Unparsed = p.Old.Name
+	}
+	r.Changes = append(r.Changes, change)
+	r.addReason(reason)
+}
+
+// SharedError is an error that both versions have. The change is judged as if neither had it.
+type SharedError struct {
+	Rule    string `json:"rule"`
+	Message string `json:"message"`
+	File    string `json:"file"`
+	Line    int    `json:"line,omitempty"`
+	Advice  string `json:"-"`
+}
+
+// setAside lists an old error in the report. The first of each file also gets a note.
+func setAside(report *Report, client diag.Client, f *diag.Finding) {
+	shared := SharedError{f.Rule, rejection(client.String(), string(diag.Rejected), bothVersions, f.Message), f.File, f.Span.Start.Line, obstacle.Advice(f)}
+	if !slices.ContainsFunc(report.setAside, func(other SharedError) bool { return other.File == f.File }) {
+		report.Notes.Add(obstacle.Note(f))
+	}
+	if !slices.Contains(report.setAside, shared) {
+		report.setAside = append(report.setAside, shared)
+	}
+}
+
+// SetAsideSummary names the first of the errors that both versions have, and counts the rest. It is empty if there are none.
+func (v *Verdict) SetAsideSummary() string {
+	if len(v.SetAside) == 0 {
+		return ""
+	}
+	first := v.SetAside[0]
+	place := fmt.Sprintf("%s:%d", first.File, max(first.Line, 1))
+	if n := len(v.SetAside) - 1; n > 0 {
+		place += fmt.Sprintf(", and %d more", n)
+	}
+	return fmt.Sprintf("set aside: %s (%s); %s", first.Message, place, first.Advice)
+}
