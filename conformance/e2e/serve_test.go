@@ -51,6 +51,9 @@ type servedEnvoy struct {
 	traffic *steadyTraffic
 }
 
+// keepsLastHosts is in the server's log if a cluster is served without its assignment.
+const keepsLastHosts = "keep their last hosts"
+
 func TestServeTakesNothingAway(t *testing.T) {
 	for _, api := range []string{"GRPC", "DELTA_GRPC"} {
 		t.Run(api, func(t *testing.T) {
@@ -60,8 +63,8 @@ func TestServeTakesNothingAway(t *testing.T) {
 				name string
 				run  func()
 			}{
-				{"restart with a broken assignment", func() { e.restartWithBroken("web.yaml", 2) }},
-				{"restart with a broken cluster", func() { e.restartWithBroken("cds.yaml", 3) }},
+				{"restart with a broken assignment", func() { e.restartWithBroken("web.yaml", 2, keepsLastHosts) }},
+				{"restart with a broken cluster", func() { e.restartWithBroken("cds.yaml", 3, "warning: served keeps") }},
 				{"restart during a write", e.restartDuringWrite},
 				{"slow write", e.writeSlowly},
 				{"backup copy", e.copyFile},
@@ -126,13 +129,14 @@ func (e *servedEnvoy) awaitWeight(cluster string, weight int) {
 	e.await("/clusters", fmt.Sprintf("%s::%s::weight::%d\n", cluster, e.web[0], weight))
 }
 
-// restartWithBroken checks that another assignment is still updated while the file is broken, and then repairs it.
-func (e *servedEnvoy) restartWithBroken(name string, weight int) {
+// restartWithBroken checks that another assignment is still updated while the file is broken, and then repairs it. logged is
+// what the server says about the proxy meanwhile.
+func (e *servedEnvoy) restartWithBroken(name string, weight int, logged string) {
 	good := e.read(name)
 	e.server.stop()
 	e.write(name, good+"  - [\n")
 	e.startServer()
-	e.server.waitFor(e.t, "warning: served keeps")
+	e.server.waitFor(e.t, logged)
 	e.write("api.yaml", assignmentText("api", weight, e.web[0]))
 	e.awaitWeight("api", weight)
 	if name != "cds.yaml" { // the clusters are known, so a new one arrives too

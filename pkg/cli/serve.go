@@ -42,9 +42,10 @@ API versions v3, v3alpha and v2. In v3, each assignment also gets a cluster,
 and a listener and route for gRPC clients (xds:///NAME).
 
 The files are watched, and valid changes are pushed. An invalid change is only
-reported, and clients keep the last good version. Connections, ACKs and NACKs
-are logged to standard output, as are changes that a connected Envoy will not
-apply. Ctrl-C exits with code 0.`,
+reported, and clients keep the last good version. A deleted file takes effect
+after five seconds, and a cluster stays for as long as a file declares it.
+Connections, ACKs and NACKs are logged to standard output, as are changes that
+a connected Envoy will not apply. Ctrl-C exits with code 0.`,
 		Example: `  edsctl serve eds.yaml
   edsctl serve --cert server.pem --key server.key --client-ca ca.pem clusters/
   edsctl serve --client grpc -o ndjson eds.yaml`,

@@ -33,7 +33,7 @@ type ServeState struct {
 	// WeightsIgnored names the assignments whose default cluster makes Envoy ignore their locality weights.
 	WeightsIgnored []string
 	Emptied        []string // the updated assignments that have lost all their hosts
-	Held           []string // what is not pushed yet, because its file may be unfinished
+	Held           []string // what is not pushed yet, because its file is missing or may be unfinished
 }
 
 // ServeFinding is a part of an update that a connected Envoy does not apply.
@@ -74,7 +74,7 @@ type serveStateJSON struct {
 	Findings       []ServeFinding `json:"findings,omitempty"`                 // changes that Envoy does not apply
 	WeightsIgnored []string       `json:"locality_weights_ignored,omitempty"` // by their default cluster
 	Emptied        []string       `json:"emptied,omitempty"`                  // updated, and now without hosts
-	Held           []string       `json:"held,omitempty"`                     // not pushed yet, because the file may be unfinished
+	Held           []string       `json:"held,omitempty"`                     // not pushed yet, because the file is missing or may be unfinished
 }
 
 // ServeChange writes a change of what is served.
@@ -107,7 +107,7 @@ func ServeChange(w io.Writer, format string, s *ServeState, o Options) error {
 		fmt.Fprintf(&b, "%s %s has no hosts now\n", p.paint("warning:", bold|yellow), printable(name))
 	}
 	if len(s.Held) > 0 {
-		fmt.Fprintf(&b, "%s %s for up to 5s: a file was written in place, and may be unfinished\n",
+		fmt.Fprintf(&b, "%s %s for up to 5s: a file is missing or may be unfinished\n",
 			p.paint("holding back", bold|yellow), printable(strings.Join(s.Held, ", ")))
 	}
 	for _, f := range s.Findings {

@@ -86,7 +86,7 @@ type watch struct {
 }
 
 func newStore() *store {
-	empty, _ := build(nil)
+	empty, _ := build(nil, nil)
 	return &store{types: empty, streams: map[streamKey]*stream{}, owners: map[any]streamKey{}}
 }
 
@@ -177,7 +177,7 @@ func (s *store) lookup(st *stream, url, name string) *entry {
 	if e := s.resourcesOf(st, url).entries[name]; e != nil || url != assignmentURL || st.assignments == nil {
 		return e
 	}
-	if _, ok := st.clusters[name]; !ok {
+	if _, ok := st.clusters[name]; !ok || s.gaps.Readable[name] != nil { // a cluster that stays must not get older hosts
 		return nil
 	}
 	return st.assignments.entries[name]
@@ -275,11 +275,17 @@ func (s *store) respondDelta(st *stream, url string, w *watch) bool {
 		}
 	}
 	for name := range w.sub.SubscribedResources() {
-		if _, isKept := kept[name]; !isKept && s.lookup(st, url, name) == nil {
-			now[name] = absent
-			if had[name] != absent || w.forced[name] {
-				gone[name] = true
-			}
+		if _, isKept := kept[name]; isKept || s.lookup(st, url, name) != nil {
+			continue
+		}
+		if hasIt := had[name] != "" && had[name] != absent; hasIt && url == assignmentURL && s.gaps.Readable[name] != nil {
+			now[name] = had[name] // its cluster stays, so its last hosts do too
+			delete(gone, name)
+			continue
+		}
+		now[name] = absent
+		if had[name] != absent || w.forced[name] {
+			gone[name] = true
 		}
 	}
 	resp.RemovedResources = slices.Sorted(maps.Keys(gone))

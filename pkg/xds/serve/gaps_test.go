@@ -4,7 +4,6 @@ import (
 	"slices"
 	"testing"
 
-	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
@@ -103,11 +102,10 @@ func TestGapsOverDelta(t *testing.T) {
 func TestRestoredClusters(t *testing.T) {
 	t.Parallel()
 	lost := assignment("lost", "127.0.0.3")
-	lost.Cluster = &clusterv3.Cluster{Name: "other", LbPolicy: clusterv3.Cluster_MAGLEV}
-	gaps := Gaps{Files: []string{"lost.yaml"}, Readable: map[string]*clusterv3.Cluster{"lost": lost.Cluster}}
+	gaps := Gaps{Files: []string{"lost.yaml"}}
 	s, list, client := startWithGaps(t, gaps)
 	stream := must(client.StreamAggregatedResources(t.Context()))
-	version := func(list ...Assignment) string { return must(build(list))[clusterURL].version }
+	version := func(list ...Assignment) string { return must(build(list, nil))[clusterURL].version }
 	send := func(request *discoveryv3.DiscoveryRequest) {
 		t.Helper()
 		if err := stream.Send(request); err != nil {

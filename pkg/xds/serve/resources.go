@@ -56,33 +56,24 @@ type resources struct {
 // fetchTimeout is the clusters' initial_fetch_timeout: a client that misses an assignment goes on after it.
 const fetchTimeout = 2 * time.Second
 
-// build makes the resources of all types.
-func build(list []Assignment) (map[string]*resources, error) {
+// build makes the resources of all types. declared is Gaps.Readable.
+func build(list []Assignment, declared map[string]*clusterv3.Cluster) (map[string]*resources, error) {
 	out := map[string]*resources{}
 	for _, url := range pushOrder {
 		out[url] = &resources{entries: map[string]*entry{}}
 	}
 	for _, a := range list {
-		name := a.Message.GetClusterName()
-		cluster := a.ServedCluster()
-		listener, err := listenerOf(name)
-		if err != nil {
-			return nil, fmt.Errorf("encode the listener of %q: %w", name, err)
+		if err := addResources(out, a, pushOrder[:]...); err != nil {
+			return nil, err
 		}
-		messages := [len(pushOrder)]proto.Message{cluster, a.Message, listener, routeOf(name, cluster.GetName())}
-		for i, url := range pushOrder {
-			e, err := newEntry(url, messages[i])
-			if err != nil {
-				return nil, fmt.Errorf("encode %q: %w", name, err)
-			}
-			key := name
-			if url == clusterURL {
-				key, e.service = cluster.GetName(), name
-			}
-			if out[url].entries[key] != nil {
-				return nil, fmt.Errorf("duplicate name %q", key)
-			}
-			out[url].entries[key] = e
+	}
+	for _, name := range slices.Sorted(maps.Keys(declared)) {
+		a := Assignment{Message: &endpointv3.ClusterLoadAssignment{ClusterName: name}, Cluster: declared[name]}
+		if out[assignmentURL].entries[name] != nil || out[clusterURL].entries[a.ClusterName()] != nil {
+			continue
+		}
+		if err := addResources(out, a, clusterURL, listenerURL, routeURL); err != nil {
+			return nil, err
 		}
 	}
 	for _, r := range out {
@@ -93,6 +84,32 @@ func build(list []Assignment) (map[string]*resources, error) {
 	_, _ = h.WriteString(out[clusterURL].version + out[assignmentURL].version)
 	out[assignmentURL].version = hex.EncodeToString(h.Sum(nil))
 	return out, nil
+}
+
+// addResources adds the resources of the given types that are served for an assignment.
+func addResources(types map[string]*resources, a Assignment, urls ...string) error {
+	name := a.Message.GetClusterName()
+	cluster := a.ServedCluster()
+	listener, err := listenerOf(name)
+	if err != nil {
+		return fmt.Errorf("encode the listener of %q: %w", name, err)
+	}
+	messages := map[string]proto.Message{clusterURL: cluster, assignmentURL: a.Message, listenerURL: listener, routeURL: routeOf(name, cluster.GetName())}
+	for _, url := range urls {
+		e, err := newEntry(url, messages[url])
+		if err != nil {
+			return fmt.Errorf("encode %q: %w", name, err)
+		}
+		key := name
+		if url == clusterURL {
+			key, e.service = cluster.GetName(), name
+		}
+		if types[url].entries[key] != nil {
+			return fmt.Errorf("duplicate name %q", key)
+		}
+		types[url].entries[key] = e
+	}
+	return nil
 }
 
 func newEntry(url string, m proto.Message) (*entry, error) {

@@ -8,7 +8,8 @@ import (
 )
 
 // restoreClusters rebuilds the clusters that a reconnecting client must have had for the assignments that it asks for, and
-// reports whether it is right. The client's version proves that, because it is a hash of its clusters.
+// reports whether it is right. One that is not served is taken to have had the default settings. The client's version proves
+// that, because it is a hash of its clusters.
 func (s *store) restoreClusters(st *stream, version string) bool {
 	asked := st.asking[assignmentURL]
 	if asked == nil {
@@ -25,7 +26,7 @@ func (s *store) restoreClusters(st *stream, version string) bool {
 			theirs.entries[name] = served.entries[name]
 			continue
 		}
-		missing := Assignment{Message: &endpointv3.ClusterLoadAssignment{ClusterName: service}, Cluster: s.gaps.Readable[service]}
+		missing := Assignment{Message: &endpointv3.ClusterLoadAssignment{ClusterName: service}}
 		e, err := newEntry(clusterURL, missing.ServedCluster())
 		if err != nil {
 			return false

@@ -76,7 +76,7 @@ func (s *Server) Set(list []Assignment) error { return s.SetPartial(list, Gaps{}
 
 // SetPartial is Set for a list that may be incomplete. A client that reconnects keeps what the list may lack.
 func (s *Server) SetPartial(list []Assignment, gaps Gaps) error {
-	next, err := build(list)
+	next, err := build(list, gaps.Readable)
 	if err != nil {
 		return err
 	}

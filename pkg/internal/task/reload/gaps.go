@@ -20,10 +20,10 @@ import (
 var clusterSyntax = regexp.MustCompile(`(?i)(eds_?cluster|cds)_?config|\.Cluster\b`)
 
 // findGaps lists the files that have been unusable since they were first seen, so that no last good version stands in for
-// them. It also returns the other files. It must run before settle, which keeps back readable assignments too.
+// them. It also returns the other files. While the server starts, the paths as a whole count as a gap, because any file may
+// be missing or unfinished. It must run before settle, which keeps back readable assignments too.
 func (r *round) findGaps(files []*workspace.File) (gaps serve.Gaps, known map[string]bool) {
-	r.findUnfinished(files)
-	unusable := maps.Clone(r.unfinished)
+	unusable := map[string]bool{}
 	for _, k := range r.kept {
 		isBroken, isInput := r.broken[k.what.file]
 		isRefused := k.what.name != ""
@@ -32,7 +32,7 @@ func (r *round) findGaps(files []*workspace.File) (gaps serve.Gaps, known map[st
 		}
 	}
 	known = map[string]bool{}
-	lacksClusters := len(r.unfinished) > 0
+	lacksClusters := r.isStarting
 	for _, f := range files {
 		data, isUnparsed := f.Data, false
 		if f.Skipped && !r.source.known[f.Name] && isYAMLOrJSON(f.Name) {
@@ -63,25 +63,13 @@ func (r *round) findGaps(files []*workspace.File) (gaps serve.Gaps, known map[st
 			gaps.Clusters = append(gaps.Clusters, o.name)
 		}
 	}
-	if len(gaps.Files) > 0 {
-		gaps.Readable = readableClusters(files)
+	if r.isStarting && len(gaps.Files) == 0 {
+		gaps.Files = r.source.config.Paths
 	}
 	return gaps, known
 }
 
-func readableClusters(files []*workspace.File) map[string]*clusterv3.Cluster {
-	clusters := map[string]*clusterv3.Cluster{}
-	for _, f := range files {
-		for _, res := range f.Resources {
-			if res.Cluster != nil {
-				clusters[res.Name] = res.Cluster.Message
-			}
-		}
-	}
-	return clusters
-}
-
-// standIns names the assignments that only new clients get: the empty ones in unfinished files, and those from a copy of
+// standIns names the assignments that only new clients get: the empty ones while the server starts, and those from a copy of
 // an unusable file. It must run after findOwners.
 func (r *round) standIns(unusable []string) (names []string) {
 	for _, o := range r.offers {
@@ -91,7 +79,7 @@ func (r *round) standIns(unusable []string) (names []string) {
 		owner := r.owners[o.name]
 		isOwners := func(other offer) bool { return other.good && other.name == o.name && other.file == owner }
 		isCopy := owner != o.file && slices.Contains(unusable, owner) && declares(r.texts[owner], o.name) && !slices.ContainsFunc(r.offers, isOwners)
-		isUnfinished := owner == o.file && r.unfinished[o.from] && !hasHosts(o.assignment.Message)
+		isUnfinished := r.isStarting && owner == o.file && !hasHosts(o.assignment.Message)
 		if isCopy || isUnfinished {
 			names = append(names, o.name)
 		}

@@ -29,13 +29,16 @@ type round struct {
 	texts    map[string][]byte
 	clusters map[string]string         // what is served with a cluster, and from where, by its name
 	unpaired map[string][]*eds.Cluster // clusters without an assignment, by the name that they ask for
+	declared map[string][]*eds.Cluster // all EDS clusters, by the name of their assignment
 	next     map[string]servedAssignment
 	fed      map[string]bool     // files of which something new is served
 	kept     map[string]keptBack // by assignment or file
 	broken   map[string]bool     // files that cannot be read or parsed
 	holds    bool                // a file holds an assignment, or what may be one and cannot be read
 
-	unfinished map[string]bool // see findUnfinished
+	// isStarting is set during the first holdTime of a server that watches its files. A writer may have been at work when it
+	// started, and there is no last good version to hold.
+	isStarting bool
 }
 
 // offer is what a file has for a name. Where that is not good, the last good version stands in for it.
@@ -52,7 +55,8 @@ func newRound(s *Source) *round {
 		source: s, clusters: map[string]string{}, next: map[string]servedAssignment{}, fed: map[string]bool{},
 		kept: map[string]keptBack{}, broken: map[string]bool{},
 		owners: map[string]string{}, named: map[string]bool{}, infos: map[string]fs.FileInfo{}, unpaired: map[string][]*eds.Cluster{},
-		texts: map[string][]byte{}, unfinished: map[string]bool{},
+		declared: map[string][]*eds.Cluster{}, texts: map[string][]byte{},
+		isStarting: s.config.Written != nil && s.config.Now().Sub(s.startedAt) < holdTime,
 	}
 }
 
@@ -61,10 +65,14 @@ func (r *round) addFiles(files []*workspace.File) {
 		r.named[f.Name] = f.Named
 		r.broken[f.Name] = f.Err != nil || slices.ContainsFunc(f.Resources, func(res *eds.Resource) bool { return res.Unreadable || isNameless(res) })
 		for _, res := range f.Resources {
+			r.declare(res)
 			if res.Kind() == eds.KindCluster {
 				r.unpaired[res.Name] = append(r.unpaired[res.Name], res.Cluster)
 			}
 		}
+	}
+	for _, res := range r.source.ws.GivenClusters() {
+		r.declare(res)
 	}
 	for _, f := range files {
 		switch {
@@ -113,7 +121,9 @@ func (r *round) unread(file, why string) {
 func (r *round) hidden(found []*input.File, why error) {
 	held := map[string]bool{}
 	for _, a := range r.source.good {
-		held[a.file] = true
+		if a.Message != nil {
+			held[a.file] = true
+		}
 	}
 	for _, f := range found {
 		delete(held, f.Name)
@@ -230,8 +240,8 @@ func (r *round) settle() map[string]servedAssignment {
 
 // old places the last good version of what a file has now in a bad one, if there is one that can be served.
 func (r *round) old(name, file string) bool {
-	old, ok := r.source.good[name]
-	return ok && r.place(name, file, old) == ""
+	old := r.source.good[name]
+	return old.Message != nil && r.place(name, file, old) == ""
 }
 
 // place serves an assignment, unless it says why it cannot be served beside the others.

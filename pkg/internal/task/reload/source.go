@@ -35,7 +35,7 @@ type State struct {
 	Served, Added, Updated, Removed []string
 
 	Emptied []string // the updated assignments that have lost all their hosts
-	Held    []string // newly held back, because their file may be unfinished
+	Held    []string // newly held back, because their file is missing or may be unfinished
 
 	Unapplied []Unapplied // of the updated assignments
 	// WeightsIgnored are the added and updated assignments whose locality weights Envoy ignores for lack of a cluster.
@@ -89,11 +89,16 @@ func (p pathProblem) String() string {
 	return p.cause
 }
 
+// servedAssignment is what is served under one name. For a cluster that lacks its assignment, Message, resource and file are unset.
 type servedAssignment struct {
 	serve.Assignment
 	resource          *eds.Resource
 	file, clusterFile string
 	stamps            map[string]stamp // of its files
+}
+
+func (a servedAssignment) equals(other servedAssignment) bool {
+	return proto.Equal(a.Message, other.Message) && proto.Equal(a.Cluster, other.Cluster)
 }
 
 // New returns a source that has not loaded anything yet.
@@ -157,12 +162,14 @@ func (s *Source) Load(ctx context.Context) (State, error) {
 	round.findOwners(gaps.Files)
 	gaps.Assignments = round.standIns(gaps.Files)
 	next := round.settle()
-	holds := round.holdUnfinished()
+	clusters := round.clustersWithoutAssignment()
+	holds := round.holdUnfinished(clusters)
+	round.placeClusters(clusters)
 	var problem pathProblem
 	if missing != nil {
 		problem.cause = oneLine(missing)
 	}
-	if len(round.offers) == 0 && len(s.good) > 0 {
+	if len(round.offers) == 0 && len(assignmentNames(s.good)) > 0 {
 		// Removing every file is more likely an accident than a request to serve nothing.
 		if problem.cause == "" {
 			problem.cause = fmt.Sprintf("no assignment found in %q", strings.Join(s.config.Paths, " "))
@@ -171,6 +178,7 @@ func (s *Source) Load(ctx context.Context) (State, error) {
 		problem.stillServing = true
 		round.keepOn()
 	}
+	gaps.Readable = round.reportClusters(next)
 	state := s.compare(next, round)
 	for _, name := range slices.Sorted(maps.Keys(holds)) {
 		if _, ok := s.holds[name]; !ok {
@@ -192,7 +200,7 @@ func (s *Source) Load(ctx context.Context) (State, error) {
 	s.gaps, s.known, s.holds = gaps, known, holds
 	s.recheck = round.nextRecheck(holds)
 	s.owners = map[string]string{}
-	for name := range next {
+	for _, name := range state.Served {
 		s.owners[name] = round.owners[name]
 	}
 	return state, nil
@@ -206,8 +214,9 @@ func (s *Source) Reload(ctx context.Context) State {
 	}
 	if err != nil {
 		s.holds, s.recheck = nil, time.Time{} // or a hold that has ended would be rechecked without pause
-		problem := pathProblem{cause: oneLine(err), stillServing: len(s.good) > 0}
-		state = State{Served: slices.Sorted(maps.Keys(s.good)), Problem: problem.String(), problem: problem}
+		names := assignmentNames(s.good)
+		problem := pathProblem{cause: oneLine(err), stillServing: len(names) > 0}
+		state = State{Served: names, Problem: problem.String(), problem: problem}
 	}
 	switch {
 	case state.problem == s.problem:
@@ -235,13 +244,13 @@ func (s *Source) heldBy(file string) []string {
 
 // compare tells what changed against what was served before.
 func (s *Source) compare(next map[string]servedAssignment, r *round) State {
-	state := State{Served: slices.Sorted(maps.Keys(next))}
+	state := State{Served: assignmentNames(next)}
 	for _, name := range state.Served {
-		old, ok := s.good[name]
+		old := s.good[name]
 		switch {
-		case !ok:
+		case old.Message == nil:
 			state.Added = append(state.Added, name)
-		case !proto.Equal(old.Message, next[name].Message) || !proto.Equal(old.Cluster, next[name].Cluster):
+		case !old.equals(next[name]):
 			state.Updated = append(state.Updated, name)
 			state.Unapplied = append(state.Unapplied, s.unapplied(old, next[name])...)
 			if hasHosts(old.Message) && !hasHosts(next[name].Message) {
@@ -254,8 +263,8 @@ func (s *Source) compare(next map[string]servedAssignment, r *round) State {
 			state.WeightsIgnored = append(state.WeightsIgnored, name)
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(s.good)) {
-		if _, ok := next[name]; !ok {
+	for _, name := range assignmentNames(s.good) {
+		if next[name].Message == nil {
 			state.Removed = append(state.Removed, name)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -25,6 +26,7 @@ func TestSource(t *testing.T) {
 	type step struct {
 		files  string   // NAME=CONTENT, -NAME to remove, or OLD>NEW to rename; contents are those of fileOf
 		set    error    // of the server
+		isHeld bool     // the step ends after the hold
 		serves string   // name@last number of the address
 		log    []string // lines
 	}
@@ -53,7 +55,7 @@ func TestSource(t *testing.T) {
 			{files: "h/b.yaml=b@3", serves: "b@3", log: []string{"updated b"}},
 			{files: "h/b.yaml=bad-b", serves: "b@3", log: []string{"skipped b (serving the last good version): Envoy would reject it: [endpoint-not-ip]"}},
 			{files: "h/b.yaml=b@4", serves: "b@4", log: []string{"updated b", "no longer skipped: b"}},
-			{files: "-h/b.yaml", serves: "b@2", log: []string{"updated b", "no longer skipped: b in h/c.yaml"}},
+			{files: "-h/b.yaml", isHeld: true, serves: "b@2", log: []string{"no longer skipped: b in h/c.yaml", "updated b"}},
 			{files: "h/b.yaml=b@5", serves: "b@5", log: []string{"updated b", already}},
 		}},
 		{name: "a copy that sorts first", args: []string{"h"}, steps: []step{
@@ -84,7 +86,7 @@ func TestSource(t *testing.T) {
 			{files: "q/a.yaml={", serves: "a@1 b@1"},
 			{files: "q/a.yaml=a@2", serves: "a@2 b@1", log: []string{"updated a", "no longer skipped: q/a.yaml"}},
 			{files: "q/a.yaml={", serves: "a@2 b@1", log: []string{"skipped q/a.yaml (serving the last good version): Envoy would reject it: [syntax]"}},
-			{files: "-q/a.yaml", serves: "b@1", log: []string{"removed a", "no longer skipped: q/a.yaml"}},
+			{files: "-q/a.yaml", isHeld: true, serves: "b@1", log: []string{"no longer skipped: q/a.yaml", "removed a"}},
 		}},
 		{name: "moved out of a file", args: []string{"q"}, steps: []step{
 			{files: "q/a.yaml=a@1 q/b.yaml=b@1", serves: "a@1 b@1"},
@@ -112,7 +114,7 @@ func TestSource(t *testing.T) {
 		{name: "the last file of a directory goes", args: []string{"d"}, steps: []step{
 			{files: "d/a.yaml=a@1 d/b.yaml=b@1 d/x.yaml=foo:1", serves: "a@1 b@1"},
 			{files: "d/b.yaml=bad-b", serves: "a@1 b@1", log: []string{"skipped b (serving the last good version): Envoy would reject it: [endpoint-not-ip]"}},
-			{files: "-d/a.yaml", serves: "b@1", log: []string{"removed a"}},
+			{files: "-d/a.yaml", isHeld: true, serves: "b@1", log: []string{"removed a"}},
 			{files: "-d/b.yaml", serves: "b@1", log: []string{`problem: no assignment found in "d"; still serving the previous assignments`}},
 			{serves: "b@1"},
 			{files: "d/y.yaml=cluster_name:[", serves: "b@1", log: []string{"skipped d/y.yaml (not served): Envoy would reject it: [syntax]"}},
@@ -120,7 +122,7 @@ func TestSource(t *testing.T) {
 			{files: "d/b.yaml=b@1", serves: "b@1", log: []string{"no longer skipped: b, d/y.yaml", `resolved: no assignment found in "d"`}},
 			{files: "d>dd", serves: "b@1", log: []string{"problem: d: no such file or directory; still serving the previous assignments"}},
 			{files: "dd>d", serves: "b@1", log: []string{"resolved: d: no such file or directory"}},
-			{files: "-d/b.yaml d/c.yaml=c@1", serves: "c@1", log: []string{"added c", "removed b"}},
+			{files: "-d/b.yaml d/c.yaml=c@1", isHeld: true, serves: "c@1", log: []string{"added c", "removed b"}},
 		}},
 		{name: "the last file of all below a directory goes", args: []string{"d/**"}, steps: []step{
 			{files: "d/e/a.yaml=a@1", serves: "a@1"},
@@ -145,18 +147,21 @@ func TestSource(t *testing.T) {
 			{files: "boot.yaml=boot-b", serves: "b@2", log: []string{"removed a", "no longer skipped: boot.yaml"}},
 		}},
 		{name: "an EDS file that is not there at the start", args: []string{"boot.yaml", "c.yaml"}, steps: []step{
-			{files: "boot.yaml=boot-a c.yaml=c@1", serves: "c@1", log: []string{`skipped eds/a.yaml (not served): the EDS file of cluster "a" in boot.yaml was not found`}},
-			{files: "eds/a.yaml=eds-a@1", serves: "a@1 c@1", log: []string{"added a", "no longer skipped: eds/a.yaml"}},
+			{files: "boot.yaml=boot-a c.yaml=c@1", serves: "c@1", log: []string{
+				`skipped a in boot.yaml (not served): no assignment was found for cluster "a"; the cluster stays, and proxies keep their last hosts`,
+				`skipped eds/a.yaml (not served): the EDS file of cluster "a" in boot.yaml was not found`,
+			}},
+			{files: "eds/a.yaml=eds-a@1", serves: "a@1 c@1", log: []string{"added a", "no longer skipped: a in boot.yaml, eds/a.yaml"}},
 		}},
 		{name: "named files", args: []string{"a.yaml", "b.yaml"}, steps: []step{
 			{files: "a.yaml=a@1 b.yaml=b@1", serves: "a@1 b@1"},
 			{files: "a.yaml=", serves: "a@1 b@1", log: []string{"skipped a.yaml (serving the last good version): Envoy would reject it: [yaml-document]"}},
-			{files: "-a.yaml", serves: "b@1", log: []string{"removed a", "no longer skipped: a.yaml", "problem: a.yaml: no such file or directory"}},
+			{files: "-a.yaml", isHeld: true, serves: "b@1", log: []string{"no longer skipped: a.yaml", "problem: a.yaml: no such file or directory", "removed a"}},
 			{files: "b.yaml=b@2", serves: "b@2", log: []string{"updated b"}},
 			{files: "-b.yaml", serves: "b@2", log: []string{"problem: a.yaml: no such file or directory; b.yaml: no such file or directory; still serving the previous assignments"}},
 			{serves: "b@2"},
 			{files: "a.yaml=a@1 b.yaml=b@2", serves: "a@1 b@2", log: []string{"added a", "resolved: a.yaml: no such file or directory; b.yaml: no such file or directory"}},
-			{files: "-a.yaml", serves: "b@2", log: []string{"removed a", "problem: a.yaml: no such file or directory"}},
+			{files: "-a.yaml", isHeld: true, serves: "b@2", log: []string{"problem: a.yaml: no such file or directory", "removed a"}},
 		}},
 		{name: "standard input is read once", args: []string{"-", "b.yaml"}, stdin: "a@1", steps: []step{
 			{files: "b.yaml=b@1", serves: "a@1 b@1"},
@@ -176,7 +181,8 @@ func TestSource(t *testing.T) {
 			files.Profile.Validation.Clients = []diag.Client{diag.Envoy}
 			serves := ""
 			var fail error
-			s := New(Config{Workspace: files, Paths: tt.args, Force: tt.force, Publish: func(list []serve.Assignment, _ serve.Gaps) error {
+			now := time.Unix(1000, 0)
+			s := New(Config{Workspace: files, Paths: tt.args, Force: tt.force, Now: func() time.Time { return now }, Publish: func(list []serve.Assignment, _ serve.Gaps) error {
 				if fail == nil {
 					serves = shown(list)
 				}
@@ -195,13 +201,22 @@ func TestSource(t *testing.T) {
 				} else {
 					state = s.Reload(t.Context())
 				}
+				if isHeld := len(state.Held) > 0; isHeld != st.isHeld {
+					t.Errorf("step %d: holds %q", i, state.Held)
+				}
+				log := told(t, &state)
+				if st.isHeld {
+					now = now.Add(holdTime)
+					state = s.Reload(t.Context())
+					log = append(log, told(t, &state)...)
+				}
 				if err != nil {
 					t.Fatal(err)
 				}
 				if serves != st.serves || len(state.Served) != len(strings.Fields(serves)) {
 					t.Errorf("step %d: serves %q (and tells %d), want %q", i, serves, len(state.Served), st.serves)
 				}
-				if diff := cmp.Diff(st.log, told(t, &state)); diff != "" {
+				if diff := cmp.Diff(st.log, log); diff != "" {
 					t.Errorf("step %d: log (-want +got):\n%s", i, diff)
 				}
 			}
@@ -224,7 +239,7 @@ func TestBrokenClusterFileKeepsPolicy(t *testing.T) {
 		{"d/c.yaml={name:a,type:EDS,lb_policy:RANDOM,eds_cluster_config:{eds_config:{ads:{}}}} " +
 			"d/b.yaml={name:a,type:EDS,lb_policy:MAGLEV,eds_cluster_config:{eds_config:{ads:{}}}}", "a@2 RANDOM"},
 		{"d/c.yaml={name:a,type:EDS,connect_timeout:[1],eds_cluster_config:{eds_config:{ads:{}}}} -d/b.yaml", "a@2 RANDOM"},
-		{"-d/c.yaml", "a@2 ROUND_ROBIN"},
+		{"d/c.yaml=foo:1", "a@2 ROUND_ROBIN"},
 	} {
 		for change := range strings.FieldsSeq(step.files) {
 			apply(t, change)

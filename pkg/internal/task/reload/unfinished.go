@@ -8,26 +8,26 @@ import (
 	"time"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
-
-	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
-// holdTime is how long a file that is written in place has to bring back what it has lost so far.
+// holdTime is how long a file that is missing or written in place has to bring back what it has lost so far.
 const holdTime = 5 * time.Second
 
-// holdUnfinished keeps the last good version of each assignment from which a write in place takes all hosts, its cluster or
-// itself, because the writer may not have finished. It returns when each hold ends.
-func (r *round) holdUnfinished() map[string]time.Time {
+// holdUnfinished keeps the last good version of what a writer may not have finished: of everything that came from a file that
+// is missing now, and of each assignment from which a write in place takes all hosts, its cluster or itself. clusters are
+// those that would be served without an assignment. It returns when each hold ends.
+func (r *round) holdUnfinished(clusters map[string]servedAssignment) map[string]time.Time {
 	s := r.source
 	now := s.config.Now()
 	holds := map[string]time.Time{}
 	for name, old := range s.good {
 		next, isServed := r.next[name]
-		losesHosts := hasHosts(old.Message) && !hasHosts(next.Message)
-		losesCluster := old.Cluster != nil && next.Cluster == nil
-		losesSomething := !isServed || losesHosts || losesCluster
-		if !r.restamp(old.stamps) || !losesSomething {
+		if !isServed {
+			next = clusters[name]
+		}
+		isWritten, isMissing := r.restamp(old.stamps)
+		isUnfinished := isWritten && losesSomething(old, next) || isMissing && !old.equals(next)
+		if !isUnfinished {
 			continue
 		}
 		end, ok := s.holds[name]
@@ -39,51 +39,23 @@ func (r *round) holdUnfinished() map[string]time.Time {
 		if now.Before(end) && !isClusterTaken {
 			holds[name] = end
 			r.next[name] = old
+			r.clusters[old.ClusterName()] = inFile(name, old.file)
 		}
 	}
 	return holds
 }
 
-// findUnfinished finds the files whose writer may have been at work when the server started, so that there is no last good
-// version to hold: recent ones that have an assignment without hosts, or nothing yet.
-func (r *round) findUnfinished(files []*workspace.File) {
-	s := r.source
-	isWatched := s.config.Written != nil
-	if !isWatched || s.config.Now().Sub(s.startedAt) >= holdTime {
-		return
-	}
-	var candidates []string
-	for _, o := range r.offers {
-		if o.good && !hasHosts(o.assignment.Message) {
-			candidates = append(candidates, o.from)
-		}
-	}
-	hasResources := map[string]bool{}
-	for _, f := range files {
-		for _, res := range f.Resources {
-			hasResources[f.Name] = hasResources[f.Name] || res.Kind() != eds.KindEmpty
-			if res.Cluster != nil {
-				hasResources[res.Cluster.File] = true
-			}
-		}
-	}
-	for _, f := range files {
-		if isYAMLOrJSON(f.Name) && !f.Referenced && len(f.Configs) == 0 && !hasResources[f.Name] {
-			candidates = append(candidates, f.Name)
-		}
-	}
-	for _, file := range candidates {
-		info := r.stat(file)
-		if info != nil && !s.known[file] && s.startedAt.Sub(info.ModTime()) < holdTime {
-			r.unfinished[file] = true
-		}
-	}
+func losesSomething(old, next servedAssignment) bool {
+	losesAssignment := old.Message != nil && next.Message == nil
+	losesHosts := hasHosts(old.Message) && !hasHosts(next.Message)
+	losesCluster := old.Cluster != nil && next.Cluster == nil
+	return losesAssignment || losesHosts || losesCluster
 }
 
-// nextRecheck returns when the first hold or the wait for unfinished files ends, or zero.
+// nextRecheck returns when the first hold or the start ends, or zero.
 func (r *round) nextRecheck(holds map[string]time.Time) time.Time {
 	ends := slices.Collect(maps.Values(holds))
-	if len(r.unfinished) > 0 {
+	if r.isStarting {
 		ends = append(ends, r.source.startedAt.Add(holdTime))
 	}
 	if len(ends) == 0 {
@@ -115,13 +87,14 @@ func (r *round) stampsOf(files ...string) map[string]stamp {
 	return stamps
 }
 
-// restamp updates the stamps of an assignment, and reports whether one of its files was written in place since it was read.
-// It runs in every round, because a file system may reuse an inode after two renames.
-func (r *round) restamp(stamps map[string]stamp) (isWritten bool) {
+// restamp updates the stamps of an assignment. It reports whether one of its files was written in place since it was read,
+// and whether one is missing. It runs in every round, because a file system may reuse an inode after two renames.
+func (r *round) restamp(stamps map[string]stamp) (isWritten, isMissing bool) {
 	sawWrite := r.source.config.Written
 	for file, was := range stamps {
 		now := r.stat(file)
 		if now == nil {
+			isMissing = true
 			continue
 		}
 		isSame := os.SameFile(was.FileInfo, now)
@@ -130,7 +103,7 @@ func (r *round) restamp(stamps map[string]stamp) (isWritten bool) {
 		}
 		isWritten = isWritten || stamps[file].isWritten
 	}
-	return isWritten
+	return isWritten, isMissing
 }
 
 // stat returns nil for a missing file and for standard input.

@@ -101,37 +101,53 @@ func TestFinishedWriteEndsTheHold(t *testing.T) {
 	}
 }
 
-func TestStartDuringAWrite(t *testing.T) {
-	for _, tt := range []struct {
-		name, content string
-		age           time.Duration
-		standIns      []string
-		isUnfinished  bool
-	}{
-		{"no hosts", "cluster_name:b", time.Second, []string{"b"}, true},
-		{"no resources", "resources:[]", time.Second, nil, true},
-		{"emptied long ago", "cluster_name:b", time.Minute, nil, false},
-		{"hosts", "b@1", time.Second, nil, false},
-		{"a cluster", maglevCluster, time.Second, nil, false},
+func TestMissingFileIsHeld(t *testing.T) {
+	const before = "a@1 b@1 MAGLEV"
+	for _, tt := range []struct{ name, more, file, content, after string }{
+		{"an assignment", "", "d/b.yaml", "b@1", "a@1 MAGLEV"},
+		{"an assignment with a copy", "d/b-old.yaml=b@2", "d/b.yaml", "b@1", "a@1 b@2 MAGLEV"},
+		{"an assignment whose cluster is declared", "", "d/a.yaml", "a@1", "b@1 ROUND_ROBIN"},
+		{"a cluster", "", "d/c.yaml", maglevCluster, "a@1 b@1 ROUND_ROBIN"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			s := newTestSource(t)
-			s.config.Written = func(string) bool { return false }
-			apply(t, "d/b.yaml="+tt.content)
-			if err := os.Chtimes("d/b.yaml", s.now, s.now.Add(-tt.age)); err != nil {
-				t.Fatal(err)
+			s.change(t, "d/a.yaml=a@1 d/b.yaml=b@1 d/c.yaml="+maglevCluster+" "+tt.more)
+			for _, change := range []string{"-" + tt.file, tt.file + "=" + tt.content, "-" + tt.file, ""} {
+				s.change(t, change)
+				if s.serves != before {
+					t.Fatalf("after %q, serves %q", change, s.serves)
+				}
+				s.now = s.now.Add(holdTime - time.Millisecond)
 			}
-			s.change(t, "d/a.yaml=a@1")
-			end := s.now.Add(holdTime)
-			isWaiting := slices.Equal(s.gaps.Files, []string{"d/b.yaml"}) && s.Watched().Recheck.Equal(end)
-			if isWaiting != tt.isUnfinished || !slices.Equal(s.gaps.Assignments, tt.standIns) {
-				t.Errorf("gaps %+v, recheck at %s", s.gaps, s.Watched().Recheck)
-			}
-			s.now = end
-			if s.change(t, ""); !sameGaps(s.gaps, serve.Gaps{}) || !s.Watched().Recheck.IsZero() {
-				t.Errorf("later: gaps %+v, recheck at %s", s.gaps, s.Watched().Recheck)
+			s.change(t, "")
+			if s.serves != tt.after || !s.Watched().Recheck.IsZero() {
+				t.Errorf("serves %q, want %q; recheck at %s", s.serves, tt.after, s.Watched().Recheck)
 			}
 		})
+	}
+}
+
+func TestRenamedFileIsNotHeld(t *testing.T) {
+	s := newTestSource(t)
+	s.change(t, "d/a.yaml=a@1")
+	s.change(t, "d/a.yaml>d/z.yaml")
+	if s.change(t, "d/z.yaml=a@2"); s.serves != "a@2 ROUND_ROBIN" {
+		t.Errorf("serves %q", s.serves)
+	}
+}
+
+func TestAnyFileMayBeUnfinishedAtTheStart(t *testing.T) {
+	s := newTestSource(t)
+	s.config.Written = func(string) bool { return false }
+	s.change(t, "d/a.yaml=a@1 d/b.yaml=cluster_name:b d/c.yaml="+maglevCluster)
+	want := serve.Gaps{Files: []string{"d"}, Clusters: []string{"b"}, Assignments: []string{"b"}}
+	end := s.now.Add(holdTime)
+	if !sameGaps(s.gaps, want) || !s.Watched().Recheck.Equal(end) {
+		t.Errorf("gaps %+v, recheck at %s", s.gaps, s.Watched().Recheck)
+	}
+	s.now = end
+	if s.change(t, ""); !sameGaps(s.gaps, serve.Gaps{}) || !s.Watched().Recheck.IsZero() {
+		t.Errorf("later: gaps %+v, recheck at %s", s.gaps, s.Watched().Recheck)
 	}
 }
 
@@ -176,9 +192,8 @@ func TestTyposRemoveNothing(t *testing.T) {
 
 func TestGaps(t *testing.T) {
 	for content, want := range map[string]serve.Gaps{
-		"b@1": {},
-		"a@2": {},
-		strings.Replace(maglevCluster, "name:a", "name:x", 1): {},
+		"b@1":             {},
+		"a@2":             {},
 		"foo:1":           {},
 		maglevCluster:     {},
 		"cluster_name:[":  {Files: []string{"d/b.yaml"}},

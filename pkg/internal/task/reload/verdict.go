@@ -43,8 +43,12 @@ func (s *Source) lacking(r *eds.Resource) lack {
 		return lack{file, why, name}
 	}
 	if !slices.ContainsFunc(r.Problems, func(p diag.Problem) bool { return p.Rule == "eds-path-not-found" }) {
+		isClusterAlone := r.Kind() == eds.KindCluster && r.Bootstrap == nil
+		if isClusterAlone && declaresCluster(r) { // see reportClusters
+			return lack{}
+		}
 		file, why := s.verdict(r)
-		if why != "" && r.Kind() == eds.KindCluster && r.Bootstrap == nil { // the verdict is about a bootstrap that serve does not need
+		if why != "" && isClusterAlone { // the verdict is about a bootstrap that serve does not need
 			why = fmt.Sprintf("no assignment was found for cluster %q", r.Cluster.Message.GetName())
 		}
 		return lack{label: file, why: why}
