@@ -62,7 +62,7 @@ func root() diag.Path { return diag.Path{} }
 
 func (d *delivery) typeURL() {
 	url := d.r.TypeURL
-	if url == "" || url == assignmentType {
+	if url == "" || url == assignmentType || d.c.Source == eds.FromREST { // Envoy never reads that of a REST response
 		return
 	}
 	says := fmt.Sprintf("Ignoring the message for type URL %s as it has no current subscribers.", url)

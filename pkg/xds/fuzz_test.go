@@ -112,7 +112,7 @@ func FuzzREST(f *testing.F) {
 	f.Fuzz(func(_ *testing.T, data []byte) {
 		for _, typeURL := range []string{AssignmentURL(V3), ClusterURL(V3), listenerURL, routesURL} {
 			if reply, err := parseREST("", data, newRESTReader(o, typeURL, false)); err == nil {
-				reply.response().decode(assignments)
+				reply.response(AssignmentURL(V3)).decode(assignments)
 			}
 		}
 	})

@@ -249,7 +249,7 @@ func (p *poller) fail(ctx context.Context, path string, err error) error {
 // receive judges an answer as Envoy does: everything in it goes to the subscriber, asked for or not.
 func (p *poller) receive(r *response, state *pollState, names []string, report func(*Event) error) error {
 	if r.typeURL == "" {
-		r.typeURL = state.typeURL // Envoy reads the answer as what it asked for
+		r.typeURL = state.typeURL // a unary call is about one type, so its response need not say which
 	}
 	isCDS := state == &p.cds
 	if !isCDS {

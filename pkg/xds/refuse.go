@@ -32,7 +32,7 @@ func refuseSotW(r *response) error {
 			continue
 		}
 		isOther := item.Any.GetTypeUrl() != r.typeURL
-		if isOther && !item.Wrapped {
+		if isOther && !item.Wrapped && !r.isREST {
 			text := fmt.Sprintf("%s does not match the message-wide type URL %s in DiscoveryResponse %s", item.Any.GetTypeUrl(), r.typeURL, debugText(redact.Message(r.message)))
 			return &DecodeError{i, text}
 		}

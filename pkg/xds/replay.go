@@ -15,6 +15,7 @@ import (
 // requests go nowhere.
 type replayed struct {
 	session *session
+	isREST  bool
 }
 
 func newReplayed(h RecordHeader) *replayed {
@@ -26,7 +27,7 @@ func newReplayed(h RecordHeader) *replayed {
 	if s.follow {
 		s.warm.begun = true // names are taken as they were recorded, also when their clusters are not in the file
 	}
-	return &replayed{session: s}
+	return &replayed{session: s, isREST: h.Transport == REST}
 }
 
 func (r *replayed) event(line []byte) (*Event, error) {
@@ -81,7 +82,11 @@ func (r *replayed) received(ev *Event, data []byte, delta bool) error {
 		if err := proto.Unmarshal(data, m); err != nil {
 			return err
 		}
-		resp = fromSotW(m)
+		if r.isREST {
+			resp = fromREST(m, ev.TypeURL)
+		} else {
+			resp = fromSotW(m)
+		}
 	}
 	if resp.typeURL == "" {
 		resp.typeURL = ev.TypeURL

@@ -21,6 +21,7 @@ import (
 type response struct {
 	message      proto.Message
 	delta        bool
+	isREST       bool
 	typeURL      string
 	version      string
 	nonce        string
@@ -40,6 +41,14 @@ func fromSotW(m *discoveryv3.DiscoveryResponse) *response {
 	for i, any := range m.GetResources() {
 		r.items[i] = fromAny(any, m.GetVersionInfo())
 	}
+	return r
+}
+
+// fromREST reads a response as the type that was requested, because Envoy never looks at the type_url of a REST response.
+func fromREST(m *discoveryv3.DiscoveryResponse, requested string) *response {
+	r := fromSotW(m)
+	r.isREST = true
+	r.typeURL = requested
 	return r
 }
 

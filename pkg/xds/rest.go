@@ -12,12 +12,14 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+	"time"
 
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/protobuf/encoding/protojson"
 
 	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
+	subs "github.com/edsctl/edsctl/pkg/internal/model/subscription"
 )
 
 // watchREST polls over HTTP as Envoy's HttpSubscriptionImpl does: the request as JSON with the names of the proto
@@ -36,7 +38,7 @@ func watchREST(ctx context.Context, o Options, names []string, fn func(*Event) e
 		if answer == nil {
 			return nil, err
 		}
-		return answer.response(), nil
+		return answer.response(req.GetTypeUrl()), nil
 	}
 	return p.run(ctx)
 }
@@ -123,6 +125,7 @@ func (d *Dial) post(ctx context.Context, client *http.Client, url string, req *d
 	if d.Authority != "" {
 		hr.Host = d.Authority
 	}
+	start := time.Now()
 	resp, err := client.Do(hr)
 	if err != nil {
 		if failed := at.unready(url); failed != nil && errors.Is(err, context.DeadlineExceeded) {
@@ -143,6 +146,7 @@ func (d *Dial) post(ctx context.Context, client *http.Client, url string, req *d
 	case resp.StatusCode != http.StatusOK:
 		return nil, &StreamError{Method: url, Code: codes.Unknown, HTTP: resp.StatusCode, Text: d.statusText(resp, data)}
 	}
+	subs.TracePoll(ctx, subs.Poll{TypeURL: req.GetTypeUrl(), Names: req.GetResourceNames(), Took: time.Since(start)})
 	return d.secrets.parseBody(url, data, reader)
 }
 

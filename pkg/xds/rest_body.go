@@ -21,8 +21,9 @@ type body struct {
 	others map[string]*eds.Resource // resources of other types, by name
 }
 
-func (b *body) response() *response {
-	r := fromSotW(b.DiscoveryResponse)
+// response returns the answer to a request for a type.
+func (b *body) response(typeURL string) *response {
+	r := fromREST(b.DiscoveryResponse, typeURL)
 	r.loaded = b.loaded
 	for i, res := range b.loaded {
 		if item := &r.items[i]; item.Name == "" && res.Kind() == eds.KindAssignment {
@@ -39,19 +40,21 @@ func (b *body) response() *response {
 type restReader struct {
 	loader                  *eds.Loader
 	isAssignment, isCluster bool
+	typeURL                 string
+	source                  eds.Source // by whose rules assignments are judged
 }
 
 func newRESTReader(o Options, typeURL string, followsClusters bool) restReader {
 	_, isAssignment := eds.VersionOfURL(typeURL)
 	_, isCluster := eds.ClusterVersionOfURL(typeURL)
-	reader := restReader{isAssignment: isAssignment, isCluster: isCluster}
+	reader := restReader{isAssignment: isAssignment, isCluster: isCluster, typeURL: typeURL, source: o.pollSource()}
 	options := eds.Options{Format: eds.JSON, EnvoyVersion: o.EnvoyVersion}
 	if isCluster {
 		options.Shape = eds.ShapeCDS
 	}
 	reader.loader = eds.NewLoader(options)
 	if isAssignment {
-		reader.loader = newLoader(o, o.pollSource(), followsClusters, eds.JSON, eds.ShapeResponse)
+		reader.loader = newLoader(o, eds.FromREST, followsClusters, eds.JSON, eds.ShapeResponse)
 	}
 	return reader
 }
@@ -105,6 +108,10 @@ func (b *body) add(f *eds.File, reader restReader) (hasFindings bool, err error)
 		var m proto.Message
 		if reader.isAssignment {
 			b.loaded[r.Response.Index] = r
+			for reading := r; reading != nil; reading = reading.Alternative {
+				reading.Source = reader.source
+				reading.Response.TypeURL = reader.typeURL
+			}
 		}
 		switch {
 		case reader.isAssignment && r.Kind() == eds.KindAssignment:

@@ -70,7 +70,7 @@ func TestRESTTranscripts(t *testing.T) {
 					if state.typeURL == ClusterURL(V3) {
 						state = &p.cds
 					}
-					_ = p.receive(resp.response(), state, []string{"a"}, func(ev *Event) error {
+					_ = p.receive(resp.response(state.typeURL), state, []string{"a"}, func(ev *Event) error {
 						if strings.Contains(string(body), `"load_balancing_weight":0`) {
 							return errors.New("the validator's part")
 						}
@@ -116,8 +116,7 @@ func TestParseRESTAsEnvoy(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := resp.response()
-	r.typeURL = AssignmentURL(V3)
+	r := resp.response(AssignmentURL(V3))
 	r.decode(newLoader(Options{}, eds.FromREST, false, "", ""))
 	if got := r.items[0].Assignment.Assignment.GetEndpoints()[0].GetLbEndpoints()[0].GetHealthStatus(); got != corev3.HealthStatus_DRAINING || resp.GetVersionInfo() != "5" {
 		t.Errorf("read health %v and version %q", got, resp.GetVersionInfo())
@@ -136,7 +135,7 @@ func TestParseRESTClusters(t *testing.T) {
 			if err != nil {
 				t.Fatalf("%s: %v", text, err)
 			}
-			if c := readCluster(reply.response().items[0]); c.Service != "a" {
+			if c := readCluster(reply.response(ClusterURL(version)).items[0]); c.Service != "a" {
 				t.Errorf("%s: read as %+v", text, c)
 			}
 		}

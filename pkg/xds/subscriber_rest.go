@@ -58,9 +58,7 @@ func (p *polls) poll(ctx context.Context, typeURL string, names []string) (*resp
 	if answer == nil { // not modified, although the request has no version
 		answer = &body{DiscoveryResponse: &discoveryv3.DiscoveryResponse{}}
 	}
-	r := answer.response()
-	r.typeURL = typeURL // Envoy reads the answer as what it asked for
-	return r, nil
+	return answer.response(typeURL), nil
 }
 
 // pollEach makes a request for each name, as Envoy does, and joins the responses.
