@@ -8,6 +8,8 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
+	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
+	"github.com/edsctl/edsctl/pkg/xds"
 )
 
 const sourceHelp = `A SOURCE is HOST:PORT, and may end in /NAME. edsctl finds out whether it is a
@@ -47,8 +49,8 @@ func (c *clientFlags) takeSource(ctx context.Context, env *Env, f *xdsFlags, arg
 	return distinctNames(names)
 }
 
-// takeBareAddress removes HOST:PORT from the names if nothing else names a source. If several look like one, a local address
-// is the likeliest.
+// takeBareAddress removes HOST:PORT from the names if nothing else names a source, or if it is the bootstrap's server. If several
+// look like an address, a local one is the likeliest.
 func (c *clientFlags) takeBareAddress(ctx context.Context, env *Env, f *xdsFlags, args []string) (names []string) {
 	isAddress := func(arg string) bool {
 		_, ok := source.ParseBare(arg)
@@ -58,8 +60,12 @@ func (c *clientFlags) takeBareAddress(ctx context.Context, env *Env, f *xdsFlags
 	if i < 0 || f.server != "" || c.admin.value != "" || c.csds.value != "" {
 		return args
 	}
-	if b, err := f.readBootstrap(ctx, env); err != nil || b.Target != "" { // the error is reported later
+	b, err := f.readBootstrap(ctx, env)
+	if err != nil { // it is reported later
 		return args
+	}
+	if b.Target != "" {
+		return f.takeBootstrapServer(b, args)
 	}
 	isLocal := func(arg string) bool {
 		ref, ok := source.ParseBare(arg)
@@ -69,6 +75,23 @@ func (c *clientFlags) takeBareAddress(ctx context.Context, env *Env, f *xdsFlags
 	ref, _ := source.ParseBare(args[i])
 	c.url = &ref
 	return slices.Concat(args[:i], ref.Names, args[i+1:])
+}
+
+// takeBootstrapServer removes the address of the bootstrap's own server from the names. Any other HOST:PORT stays, because
+// that is also the form of a gRPC target.
+func (f *xdsFlags) takeBootstrapServer(b *xds.Bootstrap, args []string) (names []string) {
+	list := source.NewProxy(b.Node, f.envoyBootstrap).Subscriptions
+	for i, arg := range args {
+		switch ref, isAddress := source.ParseBare(arg); {
+		case !isAddress:
+		case subscription.Address(ref.Address) == subscription.Address(b.Target):
+			return slices.Concat(args[:i], ref.Names, args[i+1:])
+		case f.bootstrap != "" && list.IsHostOfMainServer(ref.Address): // a replica other than the first
+			f.server = ref.Address
+			return slices.Concat(args[:i], ref.Names, args[i+1:])
+		}
+	}
+	return args
 }
 
 // useURL overrides what variables and configuration files say about the source.

@@ -110,7 +110,8 @@ func TestBootstrapAllowsPlaintextOnlyToItsOwnServer(t *testing.T) {
 	bootstrap := "--bootstrap=" + saveIn(t, t.TempDir(), "grpc.json", text)
 	expectRun(t, 0, "75", "simulate", "xds:///shop", "--route=shop/", bootstrap, patientWait)
 	expectRun(t, 0, "1 assignment", "validate", own, bootstrap)
-	expectRun(t, exitFailure, "TLS", "validate", other, bootstrap)
+	expectRun(t, 0, "1 assignment", "validate", own, bootstrap, "--header=x-api-key:s3cret")
+	expectRun(t, exitFailure, "TLS", "validate", other, bootstrap, "--header=x-api-key:s3cret") // a header rules out the fallback
 }
 
 func TestDiffOfServers(t *testing.T) {

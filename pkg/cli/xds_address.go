@@ -119,7 +119,7 @@ func (f *xdsFlags) fallBackToPlaintext(ctx context.Context, say *remarks, o *xds
 
 // asksForTLS reports whether anything but the default would be the reason for a connection to use TLS.
 func (f *xdsFlags) asksForTLS() bool {
-	return f.hasTLSFlags() || f.flags.Changed("plaintext") || f.hasBootstrapServer || strings.Contains(f.server, "://")
+	return f.hasTLSFlags() || f.flags.Changed("plaintext") || f.bootstrapHasTLS || strings.Contains(f.server, "://")
 }
 
 func (f *xdsFlags) hasTLSFlags() bool {

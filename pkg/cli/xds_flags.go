@@ -55,9 +55,9 @@ type xdsFlags struct {
 
 	// The remaining fields are set by options.
 
-	findsTransport     bool // no flag, preset or bootstrap has chosen one
-	hasFallenBack      bool // to plaintext
-	hasBootstrapServer bool
+	findsTransport  bool // no flag, preset or bootstrap has chosen one
+	hasFallenBack   bool // to plaintext
+	bootstrapHasTLS bool // for its server
 	// bootstrapText is kept because --bootstrap may be a pipe.
 	bootstrapText []byte
 	// envoyBootstrap is the text of --bootstrap, unless that is a gRPC bootstrap.
@@ -134,6 +134,7 @@ func (f *xdsFlags) subscription(ctx context.Context, env *Env, say *remarks, nam
 	s.IsFirstAttempt = f.found != nil
 	s.GivesUpOnNames = f.found != nil && !f.waitsForServer && !f.flags.Changed("timeout")
 	s.SkipClusters = f.clusterWait == 0
+	s.OnSlowPoll = say.warn
 	s.OnFound = func(transport xds.Transport) {
 		if text := f.foundNote(options, names, transport); text != "" {
 			say.note(text)
@@ -231,7 +232,7 @@ func (f *xdsFlags) options(ctx context.Context, env *Env, say *remarks) (o xds.O
 	if err != nil {
 		return o, nil, err
 	}
-	f.hasBootstrapServer = b.Target != ""
+	f.bootstrapHasTLS = b.Target != "" && !b.Plaintext
 	b = f.withoutForeignSettings(b)
 	o = xds.Options{
 		Transport: xds.Transport(f.transport), Service: xds.Service(f.service), Ack: xds.AckMode(f.ack), RefreshDelay: f.refresh,

@@ -33,11 +33,16 @@ func newRemarks(env *Env, cmd *cobra.Command, verbose int) *remarks {
 }
 
 // note says something that the user should know, in one line.
-func (r *remarks) note(text string) {
+func (r *remarks) note(text string) { r.line("note", text) }
+
+// warn reports a problem that is not a finding, in one line.
+func (r *remarks) warn(text string) { r.line("warning", text) }
+
+func (r *remarks) line(label, text string) {
 	if r.progress != nil {
 		r.progress.finish()
 	}
-	fmt.Fprintf(r.w, "note: %s\n", render.OneLine(text))
+	fmt.Fprintf(r.w, "%s: %s\n", label, render.OneLine(text))
 }
 
 func (r *remarks) notes(texts []string) {

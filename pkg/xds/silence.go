@@ -11,6 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
+	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 )
 
 // Silence says of one name, or of the whole fetch when Name is empty, what was asked, what came and what is the likely
@@ -323,7 +324,7 @@ func ExplainClose(err *StreamError, o Options) (cause string, hints []string) {
 	case err.Code == codes.OK:
 		return "the server closed the stream before everything was answered", nil
 	case o.Node.GetId() != "" && (has("'"+o.Node.GetId()+"'") || has(`"`+o.Node.GetId()+`"`)):
-		return "", []string{"the server may not know this node; pass the proxy's --bootstrap FILE, or its --node-id"}
+		return "", []string{"the server may not know this node; " + delivery.AskAsProxy(o.Dial.Target, o.Dial.Plaintext)}
 	}
 	return "", nil
 }

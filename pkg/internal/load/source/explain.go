@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/engine/connfail"
+	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -82,7 +83,9 @@ func (s *Server) Explain(failed *xds.StreamError) error {
 	return ConnectionError(s.Options, failed)
 }
 
-const nodeHint = "most servers answer only nodes that they know; pass the proxy's --bootstrap FILE, or its --node-id"
+func (s *Server) nodeHint() string {
+	return "most servers answer only nodes that they know; " + delivery.AskAsProxy(s.Dial.Target, s.Dial.Plaintext)
+}
 
 func (s *Server) silentNode() string {
 	return fmt.Sprintf("%s accepted the stream, but sent nothing for the node %q", s.Dial.Target, s.Node.GetId())
@@ -90,7 +93,7 @@ func (s *Server) silentNode() string {
 
 // silentEDSError is for a server that refuses CDS, and does not answer a request for all assignments.
 func (s *Server) silentEDSError() error {
-	return hint.With(errors.New(s.silentNode()), nodeHint, "it has no CDS, so it may need the names of the assignments: HOST:PORT/NAME")
+	return hint.With(errors.New(s.silentNode()), s.nodeHint(), "it has no CDS, so it may need the names of the assignments: HOST:PORT/NAME")
 }
 
 // explained puts what a server says and what it means into one line.

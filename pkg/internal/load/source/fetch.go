@@ -20,6 +20,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/served"
 	"github.com/edsctl/edsctl/pkg/internal/model/subscription"
+	"github.com/edsctl/edsctl/pkg/internal/read/delivery"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
 
@@ -127,6 +128,7 @@ type fetch struct {
 	onWait   func(text string) // see Server.OnWait
 	set      *served.Set
 	requests *requests
+	polls    *slowPolls
 	awaited  atomic.Value // names the type that was requested last, apart from assignments
 	onStall  func()       // if set, it is called when assignments are slow
 
@@ -142,9 +144,15 @@ type fetch struct {
 // is one of xds.Fetch. onEvent sees the events of xds.Fetch.
 func (s *Server) Fetch(ctx context.Context, onEvent handler) (fetched *Fetched, err error) {
 	var output sync.Mutex // timers write notes too
+	ctx, polls := s.checkPolls(ctx, func(text string) {
+		output.Lock()
+		defer output.Unlock()
+		s.OnSlowPoll(text)
+	})
 	err = s.withTransport(onEvent, func(onEvent handler) error {
-		f := &fetch{server: s, list: s.Proxy.Subscriptions, set: &served.Set{}, requests: newRequests()}
+		f := &fetch{server: s, list: s.Proxy.Subscriptions, set: &served.Set{}, requests: newRequests(), polls: polls}
 		f.onEvent = func(ev *xds.Event) error {
+			polls.expectAssignments(ev)
 			output.Lock()
 			defer output.Unlock()
 			return onEvent(ev)
@@ -226,7 +234,7 @@ func (f *fetch) reportSilence() (cancel func()) {
 		names, _ := f.requests.pending()
 		switch what, isAwaited := f.awaited.Load().(string); {
 		case !s.hasAnswered.Load() && !isAwaited:
-			f.onWait("no answer yet; likely cause: " + cause + "; --node-id or --bootstrap sets the node")
+			f.onWait("no answer yet; likely cause: " + cause + "; " + delivery.AskAsProxy(s.Dial.Target, s.Dial.Plaintext))
 		case s.OnSilence == nil:
 		case len(names) > 0:
 			s.OnSilence(fmt.Sprintf("still waiting for %s: %s", escape.Count(len(names), "assignment"), phrase.QuotedList(names, phrase.Few)))
@@ -248,7 +256,7 @@ func (f *fetch) everything(ctx context.Context) error {
 	hasStarted := false
 	start := sync.OnceFunc(func() {
 		hasStarted = true
-		reader := routingReader{list: f.list.Clone(), shared: f.newRequester(), awaited: &f.awaited}
+		reader := routingReader{list: f.list.Clone(), shared: f.newRequester(), awaited: &f.awaited, polls: f.polls}
 		go func() { result <- reader.read(ctx) }()
 	})
 	if !IsKuma(f.server.Preset, f.server.Node) {

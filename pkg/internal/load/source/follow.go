@@ -22,8 +22,12 @@ type asker func(context.Context, xds.Options, handler) (*xds.Tracker, error)
 
 // Watch is xds.Watch for the client's subscriptions.
 func (s *Server) Watch(ctx context.Context, onEvent handler) error {
+	ctx, polls := s.checkPolls(ctx, s.OnSlowPoll)
 	watch := func(ctx context.Context, o xds.Options, onEvent handler) (*xds.Tracker, error) {
-		return nil, xds.Watch(ctx, o, s.Names, onEvent)
+		return nil, xds.Watch(ctx, o, s.Names, func(ev *xds.Event) error {
+			polls.expectAssignments(ev)
+			return onEvent(ev)
+		})
 	}
 	return s.withTransport(onEvent, func(onEvent handler) error {
 		search := &clusterSearch{server: s, ask: watch, onEvent: onEvent}

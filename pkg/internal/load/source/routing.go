@@ -36,6 +36,7 @@ type routingReader struct {
 	list    *subscription.List
 	shared  *requester
 	awaited *atomic.Value // see fetch
+	polls   *slowPolls
 }
 
 // read asks as Envoy does.
@@ -57,6 +58,7 @@ func (rr routingReader) read(ctx context.Context) (out routing) {
 	if l.LacksListeners && l.MainServer() != nil {
 		out.unwanted = shared.request(ctx, served.Listeners, nil, shared.patience).resources
 	}
+	rr.polls.expect(served.Routes, l.Routes...)
 	if entries := l.On(subscription.Shared, l.Routes); len(entries) > 0 {
 		out.routes = append(out.routes, routeRequest{entries: entries})
 	}

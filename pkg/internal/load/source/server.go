@@ -35,6 +35,8 @@ type Server struct {
 	// IsFirstAttempt is set if the user has given only an address. A server that lists assignments then has less time for clusters,
 	// and no note tells which services were tried.
 	IsFirstAttempt bool
+	// OnSlowPoll, if set, is told if the server answers over REST later than the proxy's bootstrap allows.
+	OnSlowPoll func(text string)
 
 	// The remaining fields apply to Fetch only.
 
@@ -61,6 +63,9 @@ type Server struct {
 func (s *Server) Prepare() (notes []string) {
 	l := s.Proxy.Subscriptions
 	s.IsGRPCNode = s.Client == diag.GRPC
+	if timeout := longestPollTimeout(l); timeout > 0 {
+		s.RequestTimeout = timeout + pollMargin
+	}
 	hasRouting := !s.SkipRouting && (l.Asks(l.Listeners) || len(l.Names(l.Routes)) > 0)
 	switch {
 	case l.Asks(l.Clusters):
@@ -190,7 +195,7 @@ func (s *Server) Outcome(what string, f *Fetched, timeout time.Duration, err err
 		return nil, err
 	}
 	if isStream := s.Transport == xds.SotW || s.Transport == xds.Delta; isStream && !s.hasAnswered.Load() && t.Ignored == 0 && t.LastClose == nil {
-		return silences, hint.With(Unanswered("%s: %s (no answer for %s within %s)", what, s.silentNode(), missing, timeout), nodeHint)
+		return silences, hint.With(Unanswered("%s: %s (no answer for %s within %s)", what, s.silentNode(), missing, timeout), s.nodeHint())
 	}
 	if t.OnlyIgnored() {
 		instead = fmt.Sprintf(": received type %q instead", strings.TrimPrefix(t.IgnoredType, "type.googleapis.com/"))

@@ -30,7 +30,7 @@ func (l *List) MainServer() *corev3.ApiConfigSource {
 func (l *List) SelectServer(target string) (isMain bool) {
 	target = Address(target)
 	main := l.address(l.MainServer())
-	if main == "" || slices.Contains(hostsOf(l.static[ServerName(l.MainServer())]), target) {
+	if main == "" || l.IsHostOfMainServer(target) {
 		return true
 	}
 	for _, e := range l.entries() {
@@ -44,6 +44,11 @@ func (l *List) SelectServer(target string) (isMain bool) {
 		}
 	}
 	return l.asked == main
+}
+
+// IsHostOfMainServer reports whether a gRPC target is one of the hosts in the main server's cluster.
+func (l *List) IsHostOfMainServer(target string) bool {
+	return slices.Contains(hostsOf(l.static[ServerName(l.MainServer())]), Address(target))
 }
 
 // OtherServer returns the address of a subscription's server if that is known not to be the one that edsctl asks, or else "".
