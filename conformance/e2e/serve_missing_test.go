@@ -19,24 +19,13 @@ func TestServeWithMissingFiles(t *testing.T) {
 			t.Parallel()
 			e := startServedEnvoy(t, api)
 			e.write("spare.yaml", assignmentText("spare", 1, e.web[0])) // the last assignment would never be removed
-			for _, event := range []struct {
-				name string
-				run  func()
-			}{
+			e.runWithoutFailures([]serveEvent{
 				{"slow checkout", e.checkOutSlowly},
 				{"restart while an assignment is missing", e.restartWithoutFile},
 				{"deleted assignment of a declared cluster", e.deleteDeclared},
 				{"restart beside a generator's error", e.restartBesideError},
 				{"deleted assignment", e.deleteUndeclared},
-			} {
-				event.run()
-				e.traffic.await(t)
-				if failed := e.traffic.failed.Load(); failed > 0 {
-					t.Fatalf("%s: %d of %d requests failed", event.name, failed, e.traffic.sent.Load())
-				}
-			}
-			e.traffic.stop()
-			t.Logf("%d requests, none failed", e.traffic.sent.Load())
+			})
 			e.await("/stats", "cluster_manager.cluster_modified: 0\n")
 
 			e.must(os.Remove(e.path("cds.yaml")))

@@ -59,25 +59,14 @@ func TestServeTakesNothingAway(t *testing.T) {
 		t.Run(api, func(t *testing.T) {
 			t.Parallel()
 			e := startServedEnvoy(t, api)
-			for _, event := range []struct {
-				name string
-				run  func()
-			}{
+			e.runWithoutFailures([]serveEvent{
 				{"restart with a broken assignment", func() { e.restartWithBroken("web.yaml", 2, keepsLastHosts) }},
 				{"restart with a broken cluster", func() { e.restartWithBroken("cds.yaml", 3, "warning: served keeps") }},
 				{"restart during a write", e.restartDuringWrite},
 				{"slow write", e.writeSlowly},
 				{"backup copy", e.copyFile},
 				{"replace", e.replaceHost},
-			} {
-				event.run()
-				e.traffic.await(t)
-				if failed := e.traffic.failed.Load(); failed > 0 {
-					t.Fatalf("%s: %d of %d requests failed", event.name, failed, e.traffic.sent.Load())
-				}
-			}
-			e.traffic.stop()
-			t.Logf("%d requests, none failed", e.traffic.sent.Load())
+			})
 			e.await("/stats", "cluster_manager.cluster_modified: 0\n").await("/stats", "cluster_manager.cluster_removed: 0\n")
 
 			e.must(os.WriteFile(e.path("api.yaml"), []byte("cluster_name: api\n"), 0o600))
@@ -100,6 +89,26 @@ func startServedEnvoy(t *testing.T, api string) *servedEnvoy {
 	e.await("/ready", "LIVE").await("/stats", "cluster.web.membership_healthy: 2\n")
 	e.traffic = startTraffic(t, e.expand("http://127.0.0.1:$LISTENER/"))
 	return e
+}
+
+// serveEvent is something that happens to the server or its files.
+type serveEvent struct {
+	name string
+	run  func()
+}
+
+// runWithoutFailures checks after each event that no request has failed, and then stops the traffic.
+func (e *servedEnvoy) runWithoutFailures(events []serveEvent) {
+	e.t.Helper()
+	for _, event := range events {
+		event.run()
+		e.traffic.await(e.t)
+		if failed := e.traffic.failed.Load(); failed > 0 {
+			e.t.Fatalf("%s: %d of %d requests failed", event.name, failed, e.traffic.sent.Load())
+		}
+	}
+	e.traffic.stop()
+	e.t.Logf("%d requests, none failed", e.traffic.sent.Load())
 }
 
 func assignmentText(name string, weight int, addresses ...string) string {
