@@ -119,4 +119,5 @@ func (r *reader) wireClusterResources(c *Cluster, assignment []byte, p placement
 	if res.Name == "" {
 		res.Name = c.Message.GetName()
 	}
+	r.setAsideForEDS(res, p)
 }

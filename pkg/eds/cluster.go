@@ -51,12 +51,22 @@ func (r *reader) clusterResources(c *Cluster, inner []document.Node, p placement
 		res.Unreadable = res.Unreadable || c.Unreadable
 		c.Message.LoadAssignment = res.Assignment
 		r.add(res)
+		r.setAsideForEDS(res, p)
 		return
 	}
 	r.clusterAlone(c, p)
 }
 
-// clusterAlone adds the entry of a cluster without a load_assignment.
+// setAsideForEDS gives an EDS cluster an entry of its own, because Envoy takes no hosts from its load_assignment. That stays a
+// resource, since its constraints and drops can get the cluster rejected. The user may have said that it comes by EDS after all.
+func (r *reader) setAsideForEDS(inline *Resource, p placement) {
+	if ClusterType(p.cluster.Message) == TypeEDS && (!inline.SourceGiven || inline.Source.InLoadAssignment()) {
+		inline.Superseded = true
+		r.clusterAlone(p.cluster, p)
+	}
+}
+
+// clusterAlone adds the entry of a cluster that does not list its own hosts.
 func (r *reader) clusterAlone(c *Cluster, p placement) {
 	res := r.newResource(p.shape)
 	res.Absent = true
@@ -128,7 +138,7 @@ func (r *reader) noCluster(b *Bootstrap, lost bool) {
 func (b *Bootstrap) index(resources []*Resource) {
 	b.Assignments = map[string]*Resource{}
 	for _, res := range resources {
-		if res.Bootstrap == b && res.Cluster != nil && !res.Absent {
+		if res.Bootstrap == b && res.Cluster != nil && !res.Absent && !res.Superseded {
 			b.Assignments[res.Cluster.Message.GetName()] = res
 		}
 	}

@@ -58,7 +58,7 @@ func dumpEntries(elements []document.Node, key string, lists []string) []documen
 // dumpedCluster is a cluster of a config dump.
 type dumpedCluster struct {
 	placement
-	loadAssignment document.Node // invalid if it has none
+	loadAssignment document.Node // invalid if it has none, or uses EDS
 	warming        bool          // this version is not in use yet
 	hasEndpoints   bool          // the dump has an endpoint_config for it
 }
@@ -70,8 +70,14 @@ func (r *reader) configDump(root document.Node) {
 		elements = []document.Node{root}
 	}
 	r.running = true
-	boot, before := r.dumpedBootstrap(elements), len(r.file.Resources)
+	boot := r.dumpedBootstrap(elements)
 	clusters := r.dumpedClusters(elements, boot)
+	for _, c := range clusters {
+		if c.loadAssignment.IsValid() && ClusterType(c.cluster.Message) == TypeEDS {
+			r.addSuperseded(c, boot)
+		}
+	}
+	before := len(r.file.Resources)
 	r.dumpedEndpoints(elements, clusters)
 	for _, c := range clusters {
 		switch m := c.cluster.Message; {
@@ -102,6 +108,17 @@ func (r *reader) configDump(root document.Node) {
 		markWithoutEndpoints(r.file.Resources[before:])
 	}
 	boot.surround(r.file.Resources[before:])
+}
+
+// addSuperseded adds the load_assignment of an EDS cluster to be checked, and takes it from the cluster, which has no hosts from it.
+func (r *reader) addSuperseded(c *dumpedCluster, boot *Bootstrap) {
+	res := r.assignment(c.loadAssignment, c.placement)
+	res.Superseded = true
+	res.Source = FromCDS
+	res.Dumped = boot
+	c.cluster.Message.LoadAssignment = res.Assignment
+	c.loadAssignment = document.Node{}
+	r.add(res)
 }
 
 // isAsServed reports whether an entry of a dump holds a resource as a server sent it. Envoy never sets client_status.

@@ -128,7 +128,7 @@ func (r *Resource) reportNotCluster() {
 // followEDS adds an entry, or the resources of its cluster's EDS file.
 func (f *follower) followEDS(entry *Resource) {
 	name, at := entry.edsPath()
-	if name == "" {
+	if name == "" || entry.Superseded {
 		f.add(entry)
 		return
 	}
@@ -146,7 +146,7 @@ func (f *follower) followEDS(entry *Resource) {
 
 // addAssignmentsOf adds what an EDS cluster receives, in place of the cluster's entry.
 func (r *reader) addAssignmentsOf(entry *Resource, assignments []*Resource) {
-	if !entry.Absent { // Envoy checks a load_assignment that it does not use, so that stays with its own problems
+	if !entry.Absent { // its load_assignment was said to come by EDS, and stays with its own problems
 		entry.Superseded = true
 		r.add(entry)
 		entry = new(*entry)

@@ -20,7 +20,7 @@ func (f *File) AddPages(hosts *File, stats []byte) {
 		f.proxies = []*runningProxy{{}}
 	}
 	if len(f.proxies) == 1 {
-		f.proxies[0].resources = slices.Clone(f.Resources)
+		f.proxies[0].resources = f.Used()
 	}
 	for _, p := range f.proxies {
 		if stats != nil {
@@ -36,7 +36,7 @@ func (f *File) AddPages(hosts *File, stats []byte) {
 func (f *File) addHosts(listed []*Resource) {
 	f.Resources = slices.DeleteFunc(f.Resources, func(r *Resource) bool { return hasRule(r.Problems, "no-assignment") })
 	byCluster, withoutCluster := map[string]*Resource{}, map[string][]*Resource{}
-	for _, r := range f.Resources {
+	for _, r := range f.Used() {
 		if r.Cluster != nil {
 			byCluster[r.clusterName()] = r
 		} else if r.Kind() == KindAssignment {

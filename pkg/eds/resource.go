@@ -104,7 +104,8 @@ type Resource struct {
 	Followed bool
 	// NamedBy is the entry of the cluster whose EDS file it stands in, with the problems of that cluster's own file; else nil.
 	NamedBy *Resource
-	// Superseded: it is the load_assignment of an EDS cluster whose EDS file is at hand, and gets no traffic.
+	// Superseded is set for the load_assignment of an EDS cluster, which is checked but gets no traffic. Another resource
+	// stands for the cluster.
 	Superseded bool
 	// Embedded: it stands as text inside another document, such as a ConfigMap.
 	Embedded bool

@@ -76,7 +76,7 @@ func (r *reader) pairServed(assignments []*Resource) {
 	r.file.Resources = nil
 	for _, entry := range entries {
 		name := edsName(entry.Cluster.Message)
-		if ClusterType(entry.Cluster.Message) != TypeEDS || byName[name] == nil {
+		if ClusterType(entry.Cluster.Message) != TypeEDS || entry.Superseded || byName[name] == nil {
 			r.add(entry)
 			continue
 		}

@@ -68,7 +68,26 @@ func (v Validator) Find(r *eds.Resource) *diag.Finding {
 	return v.judge(&bare).Subjects[diag.Envoy].Obstacle
 }
 
+// judge validates a resource. Envoy also rejects an EDS cluster for the load_assignment that it does not use, which is a resource of its own.
 func (v Validator) judge(r *eds.Resource) validate.Resource {
+	own := v.validate(r)
+	if r.Cluster == nil || r.Superseded || r.Cluster.Message.GetLoadAssignment() == nil || eds.ClusterType(r.Cluster.Message) != eds.TypeEDS {
+		return own
+	}
+	inline := eds.FromProto(nil, r.Cluster.Message)
+	inline.File = r.Cluster.File
+	unused := v.validate(inline)
+	cause := unused.Subjects[diag.Envoy].Cause
+	isInAssignment := cause != nil && len(cause.Path) > 0 && cause.Path[0].Name != "cluster"
+	if isInAssignment && unused.Verdicts[diag.Envoy].Kind == diag.Rejected && own.Verdicts[diag.Envoy].Kind == diag.Accept {
+		cause.Path = diag.Path{}.Field("cluster.load_assignment").Join(cause.Path)
+		own.Verdicts[diag.Envoy] = unused.Verdicts[diag.Envoy]
+		own.Subjects[diag.Envoy] = unused.Subjects[diag.Envoy]
+	}
+	return own
+}
+
+func (v Validator) validate(r *eds.Resource) validate.Resource {
 	options := v.Options
 	options.CustomTypes = []string{"*"} // a third-party type does not stop a simulation
 	options.MaxFindings = 1             // only the verdicts are used

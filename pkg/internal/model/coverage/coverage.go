@@ -209,7 +209,7 @@ func (s *summarizer) addResource(r *eds.Resource, in Input) {
 		s.count(Assignment, r, 1)
 	}
 	s.gaps.addMissingFiles(cmp.Or(r.NamedBy, r))
-	if !hasOwnCluster(r) || s.clusters[r.Cluster] {
+	if !hasOwnCluster(r) || r.Superseded || s.clusters[r.Cluster] {
 		return
 	}
 	s.clusters[r.Cluster] = true

@@ -100,6 +100,8 @@ func (d *diagnosis) effectOf(f *diag.Finding) Effect {
 		return Failing
 	case plays(f.Rule, losesUpdate):
 		return NotApplied
+	case plays(f.Rule, looksLikeHosts) && f.Severity == diag.Warning:
+		return Warning
 	case plays(f.Rule, idlesHosts):
 		if running && (!d.selected || f.ResourceIndex < 0 || d.findings.Resources[f.ResourceIndex].Cluster == nil) {
 			return ""

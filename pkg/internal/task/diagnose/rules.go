@@ -26,6 +26,7 @@ const (
 	clusterConstraint                  // it may be about the name, which an excerpt lacks
 	gatewayCondition                   // a controller would report it in the status of a Gateway API object
 	invalidObject                      // Kubernetes or istiod does not take the object
+	looksLikeHosts                     // the user may take a setting for the hosts, so it is a warning for a running proxy too
 	lacksNode                          // the command line of Envoy may supply it
 )
 
@@ -67,6 +68,8 @@ var ruleRoles = map[string]role{
 	"sotw-wrapper-empty-name":   losesUpdate,
 	"leds-list-collection":      losesUpdate,
 	"leds-over-sotw-ads":        losesUpdate,
+
+	"load-assignment-in-eds-cluster": looksLikeHosts,
 
 	"priority-without-health-source":   idlesHosts,
 	"zone-aware-inactive":              idlesHosts,

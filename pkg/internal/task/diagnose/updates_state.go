@@ -148,7 +148,7 @@ func (d *diagnosis) addResendLoop(p *proxy) {
 	}
 	var clusters []string
 	var fastest float64
-	for _, r := range p.Resources {
+	for _, r := range p.Used() {
 		name := clusterName(r)
 		stats := p.clusterCounts(name)
 		n := stats.of(unchangedUpdates)
