@@ -173,6 +173,9 @@ func (w *walk) duplicates(main address) bool {
 	at := place{int32(w.group), int32(w.index)}
 	e := w.end.GetEndpoint()
 	envoy, grpc := w.seen.primary(main, e.GetAddress(), at)
+	if shape := w.c.Resource.Shape; w.eds && (shape == eds.ShapeConfigDump || shape.ListsHosts()) {
+		envoy = sighting{} // a running Envoy uses every host that it lists
+	}
 	if envoy.found || grpc.found {
 		first := envoy.first
 		if !envoy.found {

@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
+	"github.com/edsctl/edsctl/pkg/internal/read/hoststatus"
 )
 
 // assignmentColumn is a column of the table of endpoints.
@@ -36,7 +37,7 @@ func assignmentColumns(rows []assignmentRow) []assignmentColumn {
 	}
 	if len(rows) > 0 && rows[0].of.Hosts != nil {
 		columns[1] = assignmentColumn{"CLUSTER", "cluster", func(r *assignmentRow) string { return r.of.Cluster }}
-		columns = append(columns, assignmentColumn{stateTitle, "", func(r *assignmentRow) string { return r.of.Hosts[r.address] }})
+		columns = append(columns, assignmentColumn{stateTitle, "", func(r *assignmentRow) string { return r.state }})
 	}
 	return columns
 }
@@ -124,19 +125,26 @@ func groupedAssignments(rows []assignmentRow, columns []assignmentColumn, moved 
 type assignmentRow struct {
 	of                                 *Assignment
 	priority, locality, localityWeight string
-	address, health, weight            string
+	address, health, weight, state     string
 }
 
 func (a *Assignment) rows() []assignmentRow {
 	var rows []assignmentRow
+	copies := hoststatus.CopiesOf(a.Resource.Hosts)
 	for _, group := range a.Resource.Assignment.GetEndpoints() {
 		for _, ep := range group.GetLbEndpoints() {
+			address := canonical.Address(ep.GetEndpoint().GetAddress())
+			state := a.Hosts[address]
+			if host := copies.Take(address); host != nil {
+				state = hoststatus.LocalFlags(host)
+			}
 			rows = append(rows, assignmentRow{
 				of:             a,
 				priority:       strconv.Itoa(int(group.GetPriority())),
 				locality:       canonical.Locality(group.GetLocality()),
 				localityWeight: optionalWeight(group.GetLoadBalancingWeight()),
-				address:        canonical.Address(ep.GetEndpoint().GetAddress()),
+				address:        address,
+				state:          state,
 				health:         ep.GetHealthStatus().String(),
 				weight:         optionalWeight(ep.GetLoadBalancingWeight()),
 			})

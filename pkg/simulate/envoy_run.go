@@ -159,7 +159,8 @@ const maxTieNotes = 8
 func (s *run) envoyContext() (envoyContext, error) {
 	c := envoyContext{
 		version: s.version(), asDocumented: s.o.AsDocumented || s.o.Force, cluster: s.cluster(),
-		static: s.kind == kindStatic, logicalDNS: s.kind == kindLogicalDNS, strictDNS: s.kind == kindStrictDNS, keepCopies: s.kind != kindEDS,
+		static: s.kind == kindStatic, logicalDNS: s.kind == kindLogicalDNS, strictDNS: s.kind == kindStrictDNS,
+		keepCopies:   s.kind != kindEDS || s.resource.Reported(),
 		runtime:      s.runtime(),
 		nodeLocality: s.o.NodeLocality, local: s.o.LocalCluster, match: s.o.MetadataMatch,
 		panicThreshold: s.o.PanicThreshold, localityWeighted: s.o.LocalityWeighted,
@@ -204,7 +205,7 @@ func (s *run) localCluster() (cla *endpointv3.ClusterLoadAssignment, copies bool
 			s.result.ask(diag.NeedsAddresses, "unresolved", "each host name in the local cluster is counted as one endpoint, but Envoy counts every address it resolves to")
 		}
 	}
-	return names.cla, kind != kindEDS, nil
+	return names.cla, kind != kindEDS || local.Reported(), nil
 }
 
 // sampleEnvoy makes seeded requests with Envoy's pick algorithms.

@@ -6,9 +6,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
-	"strings"
-
-	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
@@ -30,8 +27,10 @@ type Admin struct {
 type AdminAssignment struct {
 	// Resource has the health that Envoy routes by, including the results of health checks and outlier detection.
 	Resource *eds.Resource
-	Cluster  string            // name of the cluster
-	Hosts    map[string]string // comma-separated health flags, such as "failed_active_hc", by address as /clusters prints it
+	Cluster  string // name of the cluster
+	// Hosts has the comma-separated health flags, such as "failed_active_hc", by address as /clusters prints it. Only
+	// Resource.Hosts tells apart the hosts that share an address.
+	Hosts map[string]string
 	// WithEDSHealth is Resource with the health that the control plane sent.
 	WithEDSHealth *eds.Resource
 }
@@ -83,7 +82,7 @@ func mergeAdmin(pages *admindump.Pages, replies map[string][]byte, names []strin
 	}
 	out.Dump = load(admindump.DumpPage, eds.ShapeConfigDump)
 	out.Dump.AddPages(load(admindump.ClustersPage, eds.ShapeHostStatus), nil)
-	for _, r := range out.Dump.Resources {
+	for _, r := range out.Dump.Used() {
 		if r.Kind() != eds.KindAssignment {
 			continue
 		}
@@ -104,7 +103,7 @@ func newAdminAssignment(r *eds.Resource) AdminAssignment {
 		a.Cluster = r.Cluster.Message.GetName()
 	}
 	for _, host := range r.Hosts {
-		if flags := healthFlags(host.GetHealthStatus()); flags != "" {
+		if flags := hoststatus.LocalFlags(host); flags != "" {
 			a.Hosts[canonical.Address(host.GetAddress())] = flags
 		}
 	}
@@ -114,27 +113,4 @@ func newAdminAssignment(r *eds.Resource) AdminAssignment {
 		a.WithEDSHealth.Assignment, a.WithEDSHealth.Original = sent, sent
 	}
 	return a
-}
-
-// healthFlags lists the flags that the proxy set on a host itself.
-func healthFlags(h *adminv3.HostHealthStatus) string {
-	var out []string
-	for _, flag := range []struct {
-		set  bool
-		name string
-	}{
-		{h.GetFailedActiveHealthCheck(), "failed_active_hc"},
-		{h.GetFailedOutlierCheck(), "failed_outlier_check"},
-		{h.GetFailedActiveDegradedCheck(), "degraded_active_hc"},
-		{h.GetPendingDynamicRemoval(), "pending_dynamic_removal"},
-		{h.GetPendingActiveHc(), "pending_active_hc"},
-		{h.GetExcludedViaImmediateHcFail(), "excluded_via_immediate_hc_fail"},
-		{h.GetActiveHcTimeout(), "active_hc_timeout"},
-		{h.GetFailedDegradedOutlierDetection(), "degraded_outlier_detection"},
-	} {
-		if flag.set {
-			out = append(out, flag.name)
-		}
-	}
-	return strings.Join(out, ",")
 }

@@ -54,7 +54,8 @@ func (h hostHistory) add(s, later *snapshot) {
 // hostList lists the hosts that the last assignment had.
 func (s *endpointSet) hostList() string {
 	listed := s.byAddress()
-	maps.DeleteFunc(listed, func(_ string, e endpoint) bool { return e.pendingRemoval })
+	isListed := func(e endpoint) bool { return !e.pendingRemoval }
+	maps.DeleteFunc(listed, func(_ string, copies []endpoint) bool { return !slices.ContainsFunc(copies, isListed) })
 	return strings.Join(slices.Sorted(maps.Keys(listed)), " ")
 }
 

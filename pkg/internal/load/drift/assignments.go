@@ -27,6 +27,9 @@ type clientVersion struct {
 }
 
 func newTarget(r *eds.Resource) *target {
+	if r.Reported() {
+		return &target{resource: r, endpoints: reportedSet(r.Assignment, r.Shows())}
+	}
 	return &target{resource: r, endpoints: newEndpointSet(r.Assignment, r.Shows())}
 }
 

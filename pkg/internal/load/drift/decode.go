@@ -215,11 +215,11 @@ func (d *decoder) fromHosts(config clusterConfig, dumped *endpointv3.ClusterLoad
 		maphash.WriteComparable(&hash, endpoints[i])
 	}
 	return d.clusters.get(clusterKey{config, dumped, shown, hash.Sum64()}, func() *cluster {
-		set := newEndpointSet(dumped, shown)
+		set := reportedSet(dumped, shown)
 		inDump := set.byAddress()
 		for i, host := range status.GetHostStatuses() {
 			e := &endpoints[i]
-			if known, ok := inDump[e.address]; ok {
+			if known, ok := takeFirst(inDump, e.address); ok {
 				e.host, e.place, e.weight, e.metadata = known.host, known.place, known.weight, known.metadata
 			} else {
 				e.host = &endpointv3.Endpoint{Address: host.GetAddress(), Hostname: host.GetHostname()}
@@ -237,6 +237,6 @@ func (d *decoder) fromDump(config clusterConfig, dumped *endpointv3.ClusterLoadA
 		shown &^= eds.ShowsHealth
 	}
 	return d.clusters.get(clusterKey{config: config, dumped: dumped, detail: shown}, func() *cluster {
-		return &cluster{config, newEndpointSet(dumped, shown)}
+		return &cluster{config, reportedSet(dumped, shown)}
 	})
 }

@@ -54,10 +54,21 @@ func reportedHealth(h corev3.HealthStatus) corev3.HealthStatus {
 	return cmp.Or(h, corev3.HealthStatus_HEALTHY)
 }
 
-// newEndpointSet keeps the first endpoint with each address, as Envoy does.
+// newEndpointSet is for an assignment that is sent to a proxy. It keeps the first endpoint with each address, as Envoy does.
 func newEndpointSet(cla *endpointv3.ClusterLoadAssignment, d eds.Detail) *endpointSet {
-	set := &endpointSet{detail: d, localityWeights: map[place]uint32{}, policy: cla.GetPolicy()}
+	set := reportedSet(cla, d)
 	seen := map[string]bool{}
+	set.endpoints = slices.DeleteFunc(set.endpoints, func(e endpoint) bool {
+		isCopy := seen[e.address]
+		seen[e.address] = true
+		return isCopy
+	})
+	return set
+}
+
+// reportedSet is for the hosts that a proxy reports, which may share an address.
+func reportedSet(cla *endpointv3.ClusterLoadAssignment, d eds.Detail) *endpointSet {
+	set := &endpointSet{detail: d, localityWeights: map[place]uint32{}, policy: cla.GetPolicy()}
 	for _, group := range cla.GetEndpoints() {
 		at := placeOf(group.GetPriority(), group.GetLocality())
 		if weight := group.GetLoadBalancingWeight(); weight != nil && group.GetLocality() != nil {
@@ -65,10 +76,6 @@ func newEndpointSet(cla *endpointv3.ClusterLoadAssignment, d eds.Detail) *endpoi
 		}
 		for _, e := range group.GetLbEndpoints() {
 			address, health := simulate.EnvoyAddress(e.GetEndpoint().GetAddress()), reportedHealth(e.GetHealthStatus())
-			if seen[address] {
-				continue
-			}
-			seen[address] = true
 			set.endpoints = append(set.endpoints, endpoint{
 				address: address, host: e.GetEndpoint(), place: at, weight: max(1, e.GetLoadBalancingWeight().GetValue()),
 				metadata: e.GetMetadata(), health: health, effective: health,
@@ -78,12 +85,23 @@ func newEndpointSet(cla *endpointv3.ClusterLoadAssignment, d eds.Detail) *endpoi
 	return set
 }
 
-func (s *endpointSet) byAddress() map[string]endpoint {
-	out := make(map[string]endpoint, len(s.endpoints))
+// byAddress returns the endpoints with each address, in their order.
+func (s *endpointSet) byAddress() map[string][]endpoint {
+	out := make(map[string][]endpoint, len(s.endpoints))
 	for _, e := range s.endpoints {
-		out[e.address] = e
+		out[e.address] = append(out[e.address], e)
 	}
 	return out
+}
+
+// takeFirst removes and returns the first of the endpoints with an address.
+func takeFirst(byAddress map[string][]endpoint, address string) (_ endpoint, found bool) {
+	copies := byAddress[address]
+	if len(copies) == 0 {
+		return endpoint{}, false
+	}
+	byAddress[address] = copies[1:]
+	return copies[0], true
 }
 
 // assignment returns the endpoints with their effective health.
@@ -132,7 +150,7 @@ func (s *endpointSet) canonical(d eds.Detail) *endpointv3.ClusterLoadAssignment 
 		}
 		out.endpoints = append(out.endpoints, reduced)
 	}
-	slices.SortFunc(out.endpoints, func(a, b endpoint) int { return cmp.Compare(a.address, b.address) })
+	slices.SortStableFunc(out.endpoints, func(a, b endpoint) int { return cmp.Compare(a.address, b.address) })
 	if d.Has(eds.ShowsPolicy) && len(out.endpoints) > 0 {
 		out.localityWeights, out.policy = s.localityWeights, canonicalPolicy(s.policy)
 	}

@@ -61,7 +61,7 @@ func (c comparison) updated() *endpointSet {
 		if e.pendingRemoval {
 			continue
 		}
-		old, isHeld := held[e.address]
+		old, isHeld := takeFirst(held, e.address)
 		e.effective = e.health
 		if isHeld && (!d.Has(eds.ShowsHealth) || old.health == e.health || old.effective == corev3.HealthStatus_UNHEALTHY && old.health != old.effective) {
 			e.effective = old.effective
@@ -120,5 +120,6 @@ func (c *cluster) resource() *eds.Resource {
 	cla.ClusterName = c.service
 	r := asUpdate(cla)
 	r.Cluster = c.definition
+	r.Shape = eds.ShapeConfigDump // so that hosts with one address all count
 	return r
 }

@@ -28,6 +28,30 @@ func EffectiveHealth(host *adminv3.HostStatus) corev3.HealthStatus {
 	}
 }
 
+// LocalFlags lists the flags that the proxy set on a host itself, separated by commas.
+func LocalFlags(host *adminv3.HostStatus) string {
+	h := host.GetHealthStatus()
+	var out []string
+	for _, flag := range []struct {
+		set  bool
+		name string
+	}{
+		{h.GetFailedActiveHealthCheck(), "failed_active_hc"},
+		{h.GetFailedOutlierCheck(), "failed_outlier_check"},
+		{h.GetFailedActiveDegradedCheck(), "degraded_active_hc"},
+		{h.GetPendingDynamicRemoval(), "pending_dynamic_removal"},
+		{h.GetPendingActiveHc(), "pending_active_hc"},
+		{h.GetExcludedViaImmediateHcFail(), "excluded_via_immediate_hc_fail"},
+		{h.GetActiveHcTimeout(), "active_hc_timeout"},
+		{h.GetFailedDegradedOutlierDetection(), "degraded_outlier_detection"},
+	} {
+		if flag.set {
+			out = append(out, flag.name)
+		}
+	}
+	return strings.Join(out, ",")
+}
+
 // parseFlags reads a health_flags value: "healthy", or flags that each start with a slash. An unknown flag is an error,
 // because it may decide whether the host takes traffic.
 func parseFlags(text string) (*adminv3.HostHealthStatus, error) {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"net"
 	"net/netip"
-	"slices"
 	"strconv"
 
 	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
@@ -24,10 +23,11 @@ func withPort(host string, a *corev3.Address) string {
 // and metadata of the endpoint with its address, or with the name that it was resolved from. same reports whether every host
 // had such an endpoint, and every endpoint with an IP address a host.
 func Merge(cla *endpointv3.ClusterLoadAssignment, hosts []*adminv3.HostStatus, health func(*adminv3.HostStatus) corev3.HealthStatus) (merged *endpointv3.ClusterLoadAssignment, same bool) {
-	byAddress, byName := map[string][]*adminv3.HostStatus{}, map[string][]*adminv3.HostStatus{}
+	copies := CopiesOf(hosts)
+	byName := map[string][]*adminv3.HostStatus{}
 	for _, host := range hosts {
-		address, name := canonical.Address(host.GetAddress()), withPort(host.GetHostname(), host.GetAddress())
-		byAddress[address], byName[name] = append(byAddress[address], host), append(byName[name], host)
+		name := withPort(host.GetHostname(), host.GetAddress())
+		byName[name] = append(byName[name], host)
 	}
 	merged, same = proto.CloneOf(cla), true
 	placed := map[*adminv3.HostStatus]bool{}
@@ -36,9 +36,7 @@ func Merge(cla *endpointv3.ClusterLoadAssignment, hosts []*adminv3.HostStatus, h
 		group.LbEndpoints = nil
 		for _, e := range endpoints {
 			address := e.GetEndpoint().GetAddress()
-			if copies := byAddress[canonical.Address(address)]; len(copies) > 0 {
-				// A static cluster can list an address several times, and each copy has its own health.
-				host := copies[max(0, slices.IndexFunc(copies, func(h *adminv3.HostStatus) bool { return !placed[h] }))]
+			if host := copies.Take(canonical.Address(address)); host != nil {
 				e.HealthStatus, placed[host] = cmp.Or(health(host), corev3.HealthStatus_HEALTHY), true
 				group.LbEndpoints = append(group.LbEndpoints, e)
 				continue

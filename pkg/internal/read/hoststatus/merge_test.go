@@ -28,6 +28,7 @@ web::[2001:db8::1]:80::health_flags::healthy
 		"2001:DB8:0::1 192.0.2.1":         "a [2001:db8::1]:80 HEALTHY, a 192.0.2.1:80 UNHEALTHY, same true",
 		"db.test gone.test":               "a 192.0.2.1:80 UNHEALTHY, a [2001:db8::1]:80 HEALTHY, same true",
 		"192.0.2.1":                       "a 192.0.2.1:80 UNHEALTHY,  [2001:db8::1]:80 HEALTHY, same false",
+		"192.0.2.1 192.0.2.1 2001:db8::1": "a 192.0.2.1:80 UNHEALTHY, a [2001:db8::1]:80 HEALTHY, same false",
 		"192.0.2.1 192.0.2.2 2001:db8::1": "a 192.0.2.1:80 UNHEALTHY, a [2001:db8::1]:80 HEALTHY, same false",
 	} {
 		group := &endpointv3.LocalityLbEndpoints{Locality: &corev3.Locality{Zone: "a"}}

@@ -1,6 +1,7 @@
 package diagnose
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -12,44 +13,49 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 	"github.com/edsctl/edsctl/pkg/internal/read/hoststatus"
-	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // reading is the counters of a proxy at one time. The zero value is a proxy that has just started.
 type reading struct {
 	stats admindump.Stats
-	hosts map[string]map[string]admindump.Scope // by cluster and address
-	// sidelined has the hosts that are not healthy, by cluster and address.
-	sidelined map[[2]string]bool
-	statuses  map[[2]string]*adminv3.HostStatus // likewise, of all hosts
-	taken     time.Time
+	hosts map[string]map[hostID]hostReading // by cluster
+	taken time.Time
+}
+
+// hostID identifies a host of a cluster across readings.
+type hostID struct {
+	address string
+	older   int // the number of hosts with the same address that were added before it
+}
+
+func (id hostID) compare(other hostID) int {
+	return cmp.Or(cmp.Compare(id.address, other.address), other.older-id.older)
+}
+
+// hostReading is one host in /clusters.
+type hostReading struct {
+	counters admindump.Scope
+	status   *adminv3.HostStatus
 }
 
 func newReading(stats []byte) reading {
-	return reading{
-		stats: admindump.ParseTraffic(stats, trafficStats()),
-		hosts: map[string]map[string]admindump.Scope{}, sidelined: map[[2]string]bool{},
-		statuses: map[[2]string]*adminv3.HostStatus{},
-	}
+	return reading{stats: admindump.ParseTraffic(stats, trafficStats()), hosts: map[string]map[hostID]hostReading{}}
 }
 
 func (r *reading) addHosts(cluster string, statuses []*adminv3.HostStatus) {
 	if len(statuses) == 0 {
 		return
 	}
-	r.hosts[cluster] = map[string]admindump.Scope{}
-	for _, status := range statuses {
-		scope := admindump.Scope{}
-		for _, stat := range status.GetStats() {
-			scope[stat.GetName()] = admindump.Stat{Name: stat.GetName(), Value: strconv.FormatUint(stat.GetValue(), 10)}
-		}
-		address := simulate.EnvoyAddress(status.GetAddress())
-		r.statuses[[2]string{cluster, address}] = status
-		if len(scope) > 0 {
-			r.hosts[cluster][address] = scope
-		}
-		if health := hoststatus.EffectiveHealth(status); health > corev3.HealthStatus_HEALTHY && health != corev3.HealthStatus_DEGRADED {
-			r.sidelined[[2]string{cluster, address}] = true
+	r.hosts[cluster] = map[hostID]hostReading{}
+	for address, copies := range hoststatus.CopiesOf(statuses) {
+		for i, status := range copies {
+			scope := admindump.Scope{}
+			for _, stat := range status.GetStats() {
+				scope[stat.GetName()] = admindump.Stat{Name: stat.GetName(), Value: strconv.FormatUint(stat.GetValue(), 10)}
+			}
+			if len(scope) > 0 {
+				r.hosts[cluster][hostID{address, len(copies) - 1 - i}] = hostReading{scope, status}
+			}
 		}
 	}
 }
@@ -102,16 +108,22 @@ func (p *period) scope(kind admindump.ScopeKind, name string) counts {
 // hostCounts are the counters of one host.
 type hostCounts struct {
 	counts
-	cluster, address string
-	inService        bool // at the end of the period
+	hostID
+	cluster   string
+	status    *adminv3.HostStatus // at the end of the period
+	inService bool                // likewise
 }
 
 func (p *period) hostsOf(clusters ...string) []hostCounts {
 	var hosts []hostCounts
 	for _, cluster := range clusters {
-		for _, address := range slices.Sorted(maps.Keys(p.to.hosts[cluster])) {
-			own := counts{{p.from.hosts[cluster][address], p.to.hosts[cluster][address]}}
-			hosts = append(hosts, hostCounts{own, cluster, address, !p.to.sidelined[[2]string{cluster, address}]})
+		for _, id := range slices.SortedFunc(maps.Keys(p.to.hosts[cluster]), hostID.compare) {
+			from, to := p.from.hosts[cluster][id], p.to.hosts[cluster][id]
+			health := hoststatus.EffectiveHealth(to.status)
+			hosts = append(hosts, hostCounts{
+				counts: counts{{from.counters, to.counters}}, hostID: id, cluster: cluster, status: to.status,
+				inService: health <= corev3.HealthStatus_HEALTHY || health == corev3.HealthStatus_DEGRADED,
+			})
 		}
 	}
 	return hosts

@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/read/hoststatus"
 	"github.com/edsctl/edsctl/pkg/selector"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -24,10 +25,7 @@ type host struct {
 }
 
 func hostsOf(result *simulate.Result, cluster string, r *eds.Resource) []host {
-	statuses := map[string]*adminv3.HostStatus{}
-	for _, status := range r.Hosts {
-		statuses[simulate.EnvoyAddress(status.GetAddress())] = status
-	}
+	copies := hoststatus.CopiesOf(r.Hosts)
 	var hosts []host
 	offset := 0 // the result numbers the groups of all its clusters consecutively
 	for i := range result.Endpoints {
@@ -38,7 +36,7 @@ func hostsOf(result *simulate.Result, cluster string, r *eds.Resource) []host {
 		if len(hosts) == 0 {
 			offset = e.Group - slices.IndexFunc(r.Assignment.GetEndpoints(), func(g *endpointv3.LocalityLbEndpoints) bool { return len(g.GetLbEndpoints()) > 0 })
 		}
-		hosts = append(hosts, host{e, selector.Ref{Group: e.Group - offset, Index: e.Index}, statuses[e.Address]})
+		hosts = append(hosts, host{e, selector.Ref{Group: e.Group - offset, Index: e.Index}, copies.Take(e.Address)})
 	}
 	return hosts
 }

@@ -81,11 +81,10 @@ func (p *proxy) outageOf(cluster, address string) *localityOutage {
 
 func (p *period) locatedHosts() (hosts []locatedHost) {
 	for _, h := range p.hostsOf(slices.Sorted(maps.Keys(p.to.hosts))...) {
-		status := p.to.statuses[[2]string{h.cluster, h.address}]
-		l := status.GetLocality()
+		l := h.status.GetLocality()
 		located := locatedHost{hostCounts: h, locality: [...]string{l.GetRegion(), l.GetZone(), l.GetSubZone()}}
 		switch attempts := h.attempts(nil); {
-		case hoststatus.EffectiveHealth(status) == corev3.HealthStatus_UNHEALTHY:
+		case hoststatus.EffectiveHealth(h.status) == corev3.HealthStatus_UNHEALTHY:
 			located.state = isUnhealthy
 		case !h.inService:
 			continue

@@ -162,20 +162,20 @@ func (a *auditor) lookPastHosts(c *Cause, l *ledger, r *reason, blamed []hostCou
 	q := &inquiry{diagnosis: a.diagnosis, rule: a.rule, reason: r, uneven: a.kind == lifetime, assignment: a.assignments[cluster]}
 	q.stats = a.proxy.clusterCounts(cluster)
 	q.evidence = func(stats ...string) []Evidence { return a.totals(q.stats, stats...) }
-	failsCheck := a.to.statuses[[2]string{cluster, blamed[0].address}].GetHealthStatus().GetFailedActiveHealthCheck()
+	failsCheck := blamed[0].status.GetHealthStatus().GetFailedActiveHealthCheck()
 	if !failsCheck && q.explainShortEjections(c, len(blamed)) {
 		return
 	}
 	gateway := l.stats.of(statusCounters[502], statusCounters[503], statusCounters[504])
 	q.failure = failureOf(r, 2*gateway > l.stats.of(serverErrors))
-	isBlamed := map[string]bool{}
+	isBlamed := map[hostID]bool{}
 	for _, h := range blamed {
-		isBlamed[h.address] = true
+		isBlamed[h.hostID] = true
 	}
 	for _, h := range l.hosts {
 		if h.cluster == cluster && h.inService {
 			dead := a.rule.isDead(h.attempts(r), h.sinceStart().attempts(r))
-			q.hosts = append(q.hosts, hostLoad{h.attempts(r), h.address, isBlamed[h.address], dead})
+			q.hosts = append(q.hosts, hostLoad{h.attempts(r), h.address, isBlamed[h.hostID], dead})
 		}
 	}
 	q.complete(c)

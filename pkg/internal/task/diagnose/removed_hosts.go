@@ -38,9 +38,9 @@ func (w *walk) addRemovedHosts(p *part) {
 	}
 	const keep = "; keep the removed hosts running until then"
 	g := removed[0]
-	c := p.cause(pendingRemoval, NotApplied, atHost, g.subject(p.Name, "was", "were")+" removed by the control plane", "", g.evidence...)
+	c := p.cause(pendingRemoval, NotApplied, atHost, describeRemoval(p, g), "", g.evidence...)
 	const stays = "a host stays in use while it passes health checks"
-	isListed := func(h hostCounts) bool { return h.inService && !slices.Contains(g.addresses, h.address) }
+	isListed := func(h hostCounts) bool { return h.inService && !h.status.GetHealthStatus().GetPendingDynamicRemoval() }
 	tried, newHostsFail := w.proxies[p.proxy].attemptsAfterFix(p.Name, isListed)
 	switch wouldPanic := 2*usable < listed; {
 	case listed == 0:
@@ -62,4 +62,18 @@ func (w *walk) addRemovedHosts(p *part) {
 		}
 	}
 	w.add(c)
+}
+
+// describeRemoval says what the control plane did to some hosts. The user may still find their addresses in the assignment.
+func describeRemoval(p *part, removed *hostGroup) string {
+	copies := hoststatus.CopiesOf(p.resource.Hosts)
+	isHeldTwice := func(address string) bool { return len(copies[address]) > 1 }
+	subject := removed.subject(p.Name, "was", "were")
+	switch {
+	case every(removed.addresses, isHeldTwice):
+		return subject + " replaced by a second host with the same address and another health_check_config"
+	case slices.ContainsFunc(removed.addresses, isHeldTwice):
+		return subject + " removed by the control plane, or replaced by a second host with another health_check_config"
+	}
+	return subject + " removed by the control plane"
 }

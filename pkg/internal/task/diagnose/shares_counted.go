@@ -37,7 +37,7 @@ func (p *part) countSharesIn(span *period) *countedShares {
 	c := &countedShares{part: p, period: span, counts: span.hostsOf(p.Name), rows: map[string]observation.Endpoint{}}
 	requests := map[string]uint64{}
 	for _, h := range c.counts {
-		requests[h.address] = uint64(h.of(hostRequests))
+		requests[h.address] += uint64(h.of(hostRequests))
 		c.total += h.of(hostRequests)
 	}
 	if c.total == 0 {

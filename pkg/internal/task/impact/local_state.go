@@ -45,12 +45,11 @@ func viewsOf(p diff.Pair) views {
 		v.routed = v.sent
 		return v
 	}
-	hosts, failing := map[string]*adminv3.HostStatus{}, map[string]bool{}
-	for _, host := range (*proxy).Hosts {
-		address := simulate.EnvoyAddress(host.GetAddress())
-		hosts[address] = host
+	hosts := (*proxy).Hosts
+	failing := map[string]bool{}
+	for _, host := range hosts {
 		if healthWith(host, corev3.HealthStatus_HEALTHY) != corev3.HealthStatus_HEALTHY {
-			failing[address] = true
+			failing[simulate.EnvoyAddress(host.GetAddress())] = true
 		}
 	}
 	if len(failing) == 0 {
@@ -105,12 +104,13 @@ func healthWith(host *adminv3.HostStatus, sent corev3.HealthStatus) corev3.Healt
 	return hoststatus.EffectiveHealth(&adminv3.HostStatus{HealthStatus: flags})
 }
 
-func withHealth(r *eds.Resource, hosts map[string]*adminv3.HostStatus, health func(*adminv3.HostStatus, corev3.HealthStatus) corev3.HealthStatus) *eds.Resource {
+func withHealth(r *eds.Resource, hosts []*adminv3.HostStatus, health func(*adminv3.HostStatus, corev3.HealthStatus) corev3.HealthStatus) *eds.Resource {
 	out := *r
 	out.Assignment = proto.CloneOf(r.Assignment)
+	copies := hoststatus.CopiesOf(hosts)
 	for _, group := range out.Assignment.GetEndpoints() {
 		for _, e := range group.GetLbEndpoints() {
-			if host := hosts[addressOf(e)]; host != nil {
+			if host := copies.Take(addressOf(e)); host != nil {
 				e.HealthStatus = health(host, e.GetHealthStatus())
 			}
 		}
