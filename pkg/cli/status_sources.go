@@ -66,7 +66,9 @@ func (o *statusOptions) resolveProxies(ctx context.Context, env *Env, args []str
 	resolver.BareAddresses = true
 	var paths []string
 	hasEnvoy := false
-	for _, s := range resolver.Resolve(ctx, args...) {
+	sources := resolver.Resolve(ctx, args...)
+	o.warnOfPlaintext(env.Stderr, sources)
+	for _, s := range sources {
 		switch {
 		case s.Kind == source.Path:
 			paths = append(paths, s.Name)

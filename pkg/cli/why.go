@@ -120,13 +120,15 @@ func (o *whyOptions) complete(cmd *cobra.Command, env *Env, args []string) error
 		return err
 	}
 	q.Live = map[string]*source.Client{}
+	var read []*source.Source
 	for name, in := range o.liveInputs {
 		if in.Bare && exitCodeOf(in.Err) == exitUsage {
 			return in.Err
 		}
 		q.Live[name] = in.Client
+		read = append(read, in.Source)
 	}
-	q.Observed = o.observe(cmd, env)
+	o.live.warnOfPlaintext(env.Stderr, read)
 	q.Container = o.firstContainer(q.Live)
 	for _, arg := range o.live.kube.kubectlArgs() {
 		q.KubectlFlags += " " + arg
@@ -138,7 +140,11 @@ func (o *whyOptions) complete(cmd *cobra.Command, env *Env, args []string) error
 		return err
 	}
 	o.config, err = o.workspaceConfig(cmd, env)
-	return err
+	if err != nil {
+		return err
+	}
+	o.question.Observed = o.observe(cmd, env)
+	return nil
 }
 
 func runWhy(ctx context.Context, env *Env, o *whyOptions) error {

@@ -26,6 +26,10 @@ func (o *whyOptions) observe(cmd *cobra.Command, env *Env) map[string]*diagnose.
 		}
 	}
 	observer := diagnose.Observer{Window: o.window, Extend: !cmd.Flags().Changed("observe"), Timeout: o.live.timeout}
+	if q := &o.question; observer.Extend && len(envoys) > 0 && (q.Request != nil || q.Endpoints != nil) {
+		observer.Narrowed = true
+		observer.Routed = diagnose.RoutedClusters(cmd.Context(), o.config, o.names, q)
+	}
 	if progress := newProgress(env, "counting requests"); progress.terminal {
 		defer progress.showElapsed()()
 		observer.Progress = progress.set

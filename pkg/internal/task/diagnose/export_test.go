@@ -40,10 +40,16 @@ func ObservationOf(before, after map[string]string) (*Observation, error) {
 
 // Replay observes a proxy without waiting. pagesAt returns its pages after some windows of two seconds.
 func Replay(pagesAt func(windows int) map[string]string, asked ...string) (*Observation, error) {
-	o := Observer{Window: 2 * time.Second, Extend: true}
+	return Observer{}.Replay(pagesAt, asked...)
+}
+
+// Replay is like the function of that name, for the question of an observer.
+func (o Observer) Replay(pagesAt func(windows int) map[string]string, asked ...string) (*Observation, error) {
+	o.Window = 2 * time.Second
+	o.Extend = true
 	x := &Observation{}
 	x.first, x.err = readingOf(pagesAt(0), 0)
-	for round := 0; o.continues(x, &admindump.State{}, asked, round); round++ {
+	for round := 0; o.judge(x, &admindump.State{}, asked, round) == needsMore; round++ {
 		x.last, x.err = readingOf(pagesAt(round+1), time.Duration(round+1)*o.Window)
 	}
 	return x, x.err

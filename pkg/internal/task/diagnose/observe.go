@@ -20,6 +20,9 @@ type Observer struct {
 	// Extend lets the window grow to several times its length while its requests settle nothing.
 	Extend  bool
 	Timeout time.Duration // of one reading
+	// Narrowed is set if the question is about a request or some hosts, so that only an outage of the Routed clusters answers it.
+	Narrowed bool
+	Routed   []string
 	// Progress, unless it is nil, is told which part of the longest window has passed whenever the window is extended.
 	Progress func(done float64)
 }
@@ -50,9 +53,17 @@ func (o Observer) Observe(ctx context.Context, clients map[string]*source.Client
 	pending := slices.Sorted(maps.Keys(clients))
 	for round := 0; len(pending) > 0; round++ {
 		parallel.For(len(pending), source.MaxConnections, func(i int) { o.advance(ctx, clients[pending[i]], all[pending[i]], round) })
-		pending = slices.DeleteFunc(pending, func(name string) bool {
-			return !o.continues(all[name], clients[name].State(), clients[name].Subjects(), round)
-		})
+		var undecided []string
+		for _, name := range pending {
+			switch o.judge(all[name], clients[name].State(), clients[name].Subjects(), round) {
+			case outageMeasured:
+				return all
+			case needsMore:
+				undecided = append(undecided, name)
+			case hasEnough:
+			}
+		}
+		pending = undecided
 		if len(pending) > 0 && round > 0 && o.Progress != nil {
 			o.Progress(float64(round) / maxWindows)
 		}
@@ -91,30 +102,52 @@ func (o Observer) advance(ctx context.Context, c *source.Client, x *Observation,
 	}
 }
 
-// continues reports whether a proxy should be read again. asked has the clusters that the question is about, or none for all.
-func (o Observer) continues(x *Observation, state *admindump.State, asked []string, round int) bool {
+// standing says whether a proxy should be read again.
+type standing int
+
+const (
+	needsMore standing = iota
+	hasEnough
+	outageMeasured // the user needs that answer now, so no proxy is read again
+)
+
+// judge returns the standing of an observation. asked has the clusters that were named, or none for all.
+func (o Observer) judge(x *Observation, state *admindump.State, asked []string, round int) standing {
 	switch {
 	case x.err != nil || x.restarted || o.Window == 0:
-		return false
+		return hasEnough
 	case round == 0:
-		return true
+		return needsMore
 	case !o.Extend:
-		return false
+		return hasEnough
 	}
 	passed := max(round, int(x.last.taken.Sub(x.first.taken)/o.Window)) // reading a large proxy may take longer than a window
 	unconfigured := &proxy{File: &workspace.File{File: &eds.File{}}, State: *state, wiring: newWiring()}
 	soFar := &period{kind: window, from: x.first, to: x.last}
 	unconfigured.dropMonitoring(soFar)
 	present, _ := accountsOf(unconfigured, soFar)
-	return passed < present.windowsNeeded(asked)
+	isAnswer := func(l *ledger) bool { return l.weight == outage && (!o.Narrowed || present.isAbout(l, o.Routed)) }
+	switch {
+	case slices.ContainsFunc(present.serving(asked), isAnswer):
+		return outageMeasured
+	case passed < present.windowsNeeded(asked):
+		return needsMore
+	}
+	return hasEnough
+}
+
+// serving returns the ledgers whose failures reach clients. If some clusters were named, it returns only theirs.
+func (a *accounts) serving(asked []string) []*ledger {
+	return slices.DeleteFunc(slices.Concat(a.clusters, a.listeners), func(l *ledger) bool {
+		return l.limit == Warning || len(asked) > 0 && !a.isAbout(l, asked)
+	})
 }
 
 // windowsNeeded returns for how many windows in all a proxy should be observed, given what the present one shows.
 func (a *accounts) windowsNeeded(asked []string) int {
-	serving := slices.DeleteFunc(slices.Concat(a.clusters, a.listeners), func(l *ledger) bool { return l.limit == Warning })
+	serving := a.serving(asked)
 	finished := a.front().of(answered)
 	if len(asked) > 0 {
-		serving = slices.DeleteFunc(serving, func(l *ledger) bool { return !a.isAbout(l, asked) })
 		finished = sumOf(serving, func(l *ledger) int64 { return l.total })
 	}
 	finished = max(finished, sumOf(serving, func(l *ledger) int64 { return sumOf(l.hosts, hostCounts.ended) }))

@@ -1,6 +1,7 @@
 package diagnose
 
 import (
+	"context"
 	"fmt"
 	"slices"
 
@@ -40,6 +41,33 @@ type Question struct {
 }
 
 func (q *Question) narrowed() bool { return q.Request != nil || q.Name != "" || q.Endpoints != nil }
+
+// RoutedClusters returns the clusters to which the question's request leads. It returns none for a question about hosts, and
+// ignores errors, which Run reports.
+func RoutedClusters(ctx context.Context, config workspace.Config, args []string, q *Question) (clusters []string) {
+	if q.Request == nil || q.Endpoints != nil {
+		return nil
+	}
+	ws, err := workspace.Open(ctx, config)
+	if err != nil {
+		return nil
+	}
+	inv, _ := ws.Inventory(ctx, args)
+	if inv == nil {
+		return nil
+	}
+	for _, p := range inv.Proxies() {
+		flow, err := p.Find(*q.Request, q.Listener)
+		if err != nil || flow == nil || q.Live[p.File] == nil {
+			continue
+		}
+		o := p.SimulationOptions(nil)
+		for _, t := range flow.Split(diag.Envoy, route.Runtime(p.Bootstrap, o), o).Targets {
+			clusters = append(clusters, t.Cluster)
+		}
+	}
+	return clusters
+}
 
 // QuestionError reports a question that does not fit the input.
 type QuestionError struct{ error }

@@ -1,0 +1,28 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/load/source"
+	"github.com/edsctl/edsctl/pkg/render"
+)
+
+// warnOfPlaintext warns if headers or a token go without TLS to addresses that have no scheme, unless the user has asked for that.
+// Scripts rely on their being sent.
+func (f *xdsFlags) warnOfPlaintext(w io.Writer, sources []*source.Source) {
+	var addresses []string
+	for _, s := range sources {
+		if s.Bare && s.Err == nil && s.Client != nil && s.Client.Dial.Plaintext && hasCredentials(s.Client.Dial) {
+			addresses = append(addresses, source.RedactURL(s.Arg))
+		}
+	}
+	if f.plaintext || len(addresses) == 0 {
+		return
+	}
+	slices.Sort(addresses)
+	fmt.Fprintf(w, "warning: the headers or token go to %s in plaintext; write https://HOST:PORT to use TLS, or add --plaintext if that is intended\n",
+		render.OneLine(phrase.List(addresses, phrase.Few)))
+}
