@@ -27,6 +27,7 @@ const (
 	NoVirtualHost // for the target of a gRPC client
 	NoAPIListener // the listener of a gRPC client's target is of another kind
 	ResolverError // any other error of a gRPC client's xDS resolver
+	PollFailed    // a REST request to the control plane
 
 	// These end events of the kinds above.
 	accepted
@@ -75,7 +76,7 @@ type subject struct {
 
 func (e *Event) subject() subject {
 	switch e.Kind {
-	case Rejected, TimedOut:
+	case Rejected, TimedOut, PollFailed:
 		// In Envoy, each assignment, route configuration and secret has a subscription of its own, which the log does not name.
 		if !e.GRPC && (e.Type != "CDS" && e.Type != "LDS" || e.delta) {
 			return subject{}

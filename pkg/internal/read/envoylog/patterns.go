@@ -38,6 +38,7 @@ var patterns = sync.OnceValue(func() []pattern {
 		envoy(TimedOut, "initial fetch", `initial fetch time(?:d )?out for (?P<type>\S+)`),
 		envoy(Closed, "config stream", `gRPC config stream (?:to \S+ )?closed(?: since \S+ ago)?: (?P<status>\d+),? ?(?P<detail>)`),
 		envoy(Closed, "establish new", `(?P<detail>)Unable to establish new (?:grpc config )?stream`),
+		envoy(PollFailed, "REST update", `REST update for (?P<type>\S+) failed`),
 		envoy(Unwatched, "unwatched type", `Ignoring unwatched type URL (?P<type>\S+)`),
 		envoy(StartFailed, "initializing config", `error initializing config(?:uration)? (?:'[^']*':|-) ?(?P<detail>)`),
 		envoy(StartFailed, "error `", "(?:^|\\] )error `(?P<detail>)"),
@@ -121,25 +122,28 @@ var texts = sync.OnceValue(func() textPatterns {
 	}
 })
 
-// typeOf returns the discovery service for a type URL, or for the name that a client gives to the type.
+// typeOf returns the discovery service for a type URL, for the path of a REST request, or for the name that a client gives to the type.
 func typeOf(name string) string {
 	name, _, _ = strings.Cut(name[strings.LastIndex(name, ".")+1:], "@")
+	if _, resources, isPath := strings.Cut(name, "/discovery:"); isPath {
+		name = resources
+	}
 	switch strings.TrimSuffix(strings.TrimPrefix(name, "Xds"), "Resource") {
-	case "Cluster":
+	case "Cluster", "clusters":
 		return "CDS"
-	case "ClusterLoadAssignment", "Endpoint", "Endpoints":
+	case "ClusterLoadAssignment", "Endpoint", "Endpoints", "endpoints":
 		return "EDS"
-	case "Listener":
+	case "Listener", "listeners":
 		return "LDS"
-	case "RouteConfiguration", "RouteConfig", "RouteConfigure":
+	case "RouteConfiguration", "RouteConfig", "RouteConfigure", "routes":
 		return "RDS"
-	case "Secret":
+	case "Secret", "secrets":
 		return "SDS"
-	case "ScopedRouteConfiguration":
+	case "ScopedRouteConfiguration", "scoped-routes":
 		return "SRDS"
-	case "TypedExtensionConfig":
+	case "TypedExtensionConfig", "extension_configs":
 		return "ECDS"
-	case "Runtime":
+	case "Runtime", "runtime":
 		return "RTDS"
 	case "VirtualHost":
 		return "VHDS"

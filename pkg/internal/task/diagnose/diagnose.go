@@ -204,6 +204,7 @@ func (d *diagnosis) completeTexts() {
 	d.explainNoFailover()
 	d.leadWithMeasurements()
 	d.noteSuccesses()
+	d.notePastEvents()
 	d.pointToObjects()
 }
 

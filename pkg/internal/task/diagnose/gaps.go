@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 )
@@ -87,11 +89,34 @@ func (d *diagnosis) addGeneralGaps() {
 	case len(d.proxies) == 0:
 		d.gap("what a running proxy holds, and the health of its hosts", askProxy)
 	}
+	for _, name := range slices.Sorted(maps.Keys(d.proxies)) {
+		d.gapForSources(d.proxies[name])
+	}
 	for _, g := range d.idle {
 		d.gap(g.What, g.Command)
 	}
 	if len(d.Traffic) == 0 && len(d.idle) == 0 && !d.sawResponses && d.Client == diag.Envoy {
 		d.gap("the responses to real requests, which an access log shows", saveAccessLog)
+	}
+}
+
+// gapForSources names the EDS clusters of an Envoy that was compared with nothing. A comparison states its own limits.
+func (d *diagnosis) gapForSources(p *proxy) {
+	if p.client != diag.Envoy || len(d.comparisons[p.Name]) > 0 {
+		return
+	}
+	var clusters []string
+	for _, r := range p.Used() {
+		usesEDS := r.Cluster != nil && eds.ClusterType(r.Cluster.Message) == eds.TypeEDS
+		if usesEDS && r.Kind() == eds.KindAssignment && d.examined[clusterName(r)] {
+			clusters = append(clusters, clusterName(r))
+		}
+	}
+	for _, same := range grouping.By(clusters, p.compareCommand) {
+		command := p.compareCommand(same[0])
+		if !slices.ContainsFunc(d.Unchecked, func(g Gap) bool { return g.Command == command }) {
+			d.gap("whether the endpoints of "+nameClusters(same)+" are up to date, because they were not compared with their source", command)
+		}
 	}
 }
 

@@ -22,14 +22,23 @@ func (p *part) describeCheck(h host) string {
 	switch http, grpc := check.GetHttpHealthCheck(), check.GetGrpcHealthCheck(); {
 	case http != nil:
 		path, _, _ := strings.Cut(http.GetPath(), "?") // a query can hold a token
-		what = fmt.Sprintf("path %s, Host %s,", path, cmp.Or(override.GetHostname(), http.GetHost(), p.Name))
+		what = fmt.Sprintf("path %s, Host %s,", path, checkedName(override.GetHostname(), http.GetHost(), p.Name))
 	case grpc != nil:
-		authority := cmp.Or(override.GetHostname(), grpc.GetAuthority(), p.Name)
+		authority := checkedName(override.GetHostname(), grpc.GetAuthority(), p.Name)
 		what = fmt.Sprintf("gRPC service %q, authority %s,", grpc.GetServiceName(), authority)
 	case check.GetTcpHealthCheck() == nil:
 		what = check.GetCustomHealthCheck().GetName()
 	}
 	return fmt.Sprintf("the active health check (%s on %s)", what, p.checkedPort(h))
+}
+
+// checkedName returns the host name that a check sends, and says if it is the endpoint's own.
+func checkedName(ofEndpoint, ofCheck, cluster string) string {
+	usual := cmp.Or(ofCheck, cluster)
+	if ofEndpoint == "" || ofEndpoint == usual {
+		return usual
+	}
+	return fmt.Sprintf("%s from the endpoint's health_check_config instead of the cluster's %s", ofEndpoint, usual)
 }
 
 func (p *part) endpoint(h host) *endpointv3.Endpoint {

@@ -146,6 +146,10 @@ func describeEvent(e *envoylog.Event) (c Cause, ok bool) {
 		if e.Detail != "" {
 			c.Message += ": " + e.Detail
 		}
+	case envoylog.PollFailed: // Envoy logs no poll that succeeds, and a server may hold one until it times out
+		c.Code, c.stage, c.Effect = disconnected, atConnection, Possible
+		c.Message = "the proxy failed to poll its control plane over REST for " + subject
+		c.Fix = "check that the control plane is running, and that it answers with status 200 within the request_timeout of the api_config_source"
 	case envoylog.Unwatched:
 		c.Code, c.stage, c.Effect = resendLoop, atDelivery, Warning
 		c.Message = fmt.Sprintf("the control plane keeps sending %s in a loop, although the proxy asks for none (Ignoring unwatched type URL)", subject)
@@ -192,12 +196,14 @@ func (d *diagnosis) addEvent(c Cause, e *envoylog.Event, state []*Cause) {
 	case e.Source == "" && d.contradicted(&c, state): // the pages may be those of another pod
 		c.Effect = Warning
 		c.Message += "; its admin pages no longer show that"
-	case e.Old && (e.Kind == envoylog.Closed || e.Kind == envoylog.Crashed): // a client logs each failed attempt to connect
+	case e.Old && (c.Code == disconnected || c.Code == crashed): // a client logs each failed attempt to connect
 		c.Effect = Warning
 		c.Message += "; the log goes on for more than " + recentMinutes() + " without that"
 	case e.Old && c.Effect == Failing && e.GRPC:
 		c.Effect = Possible
 		c.gap = Gap{"whether the gRPC client has received the resource since, which it logs only at verbose levels", askGRPCClient}
+	case e.Kind == envoylog.PollFailed:
+		c.gap = Gap{"whether a later poll has succeeded, which the log does not show", askProxy}
 	case e.Kind == envoylog.Closed:
 		c.Message += "; the log shows no update after that"
 	}
@@ -253,7 +259,7 @@ func (d *diagnosis) contradicted(event *Cause, state []*Cause) bool {
 		}
 	}
 	related := func(c *Cause) bool { return c.Code == event.Code || event.Code == notReceived && c.Code == noHosts }
-	return len(d.proxies) > 0 && event.Effect == NotApplied && !slices.ContainsFunc(state, related)
+	return len(d.proxies) > 0 && (event.Effect == NotApplied || event.Effect == Possible) && !slices.ContainsFunc(state, related)
 }
 
 // isRoutine reports whether a stream ended as it does when a server limits the age of its connections.

@@ -155,3 +155,14 @@ var reasons = []*reason{
 		code: accessDenied, text: deniedByRBAC, fix: fixRBAC,
 	},
 }
+
+// pastEvents are the counters of a cluster that show trouble without a failed request, the most serious first. Each text
+// follows the name of the cluster.
+var pastEvents = []struct{ stat, text string }{
+	{chosenInPanic, "was in panic"},
+	{expiredAssignments, "lost its hosts after endpoint_stale_after"},
+	{cachedAssignments, "got no assignment after an update and used its cached one"},
+	{fetchTimeouts, "waited in vain for an assignment"},
+	{ejectionsEnforced, "ejected a host"},
+	{checksFailed, "had a failed health check"},
+}

@@ -160,6 +160,10 @@ var (
 		code: hostFailing, text: "the response of HOST began, but did not end within the timeout",
 		fix: "raise the route's timeout, which covers the whole response; a stream needs timeout: 0s",
 	}
+	pollTimedOut = &reason{
+		code: hostFailing, text: "the control plane at HOST did not answer the poll within request_timeout",
+		fix: "raise request_timeout in the api_config_source, which is 1s by default, or make the control plane answer sooner",
+	}
 	retriesExhausted = &reason{
 		flags: "URX", code: hostFailing, text: "every retry failed too, the last on HOST", fix: fixByHostLog,
 		blame: hostCounts.errors, hostStat: hostErrorCount,

@@ -66,6 +66,9 @@ const (
 	handshakes           = "ssl.handshake"
 	unchangedUpdates     = "update_no_rebuild"
 	uptime               = "server.uptime"
+	cachedAssignments    = "assignment_use_cached"
+	expiredAssignments   = "assignment_stale"
+	fetchTimeouts        = "init_fetch_timeout"
 	daysUntilExpiry      = "server.days_until_first_cert_expiring"
 )
 

@@ -39,8 +39,8 @@ func (c *Cause) blame(r *reason, hosts []hostCounts) {
 
 func nameHosts(hosts []hostCounts) string {
 	var addresses []string
-	for _, h := range hosts {
-		addresses = append(addresses, h.address)
+	for _, copies := range grouping.By(hosts, func(h hostCounts) string { return h.address }) {
+		addresses = append(addresses, copies[0].address)
 	}
 	return cmp.Or(phrase.List(addresses, phrase.Few), "a host")
 }
@@ -169,6 +169,9 @@ func (a *auditor) newCause(l *ledger, e *entry, effect Effect, hosts string) *Ca
 		c.Fix = "redirect the connections to a listener with the original_dst listener filter, or set use_http_header in the cluster"
 	case e.reason == breakerOpen:
 		c.Fix = fixForBreaker(l)
+	case e.reason == timedOut && a.proxy.IsControlPlane(l.subject) && !a.proxy.uses[l.subject].known: // only a poll has a timeout
+		c.Message = pollTimedOut.about(hosts)
+		c.Fix = pollTimedOut.fix
 	case e.reason == timedOut && 2*l.stats.of(tryTimeouts) > l.stats.of(timedOut.stats...):
 		c.Fix = "raise per_try_timeout in the route's retry_policy, or make the host faster"
 	case e.reason == timedOut && l.stats.shows(completed) && l.stats.of(serverErrors) == 0:

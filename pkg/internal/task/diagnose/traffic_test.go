@@ -260,7 +260,7 @@ func TestPredictionsMeetTraffic(t *testing.T) {
 				"warning health-check-failed web | Host shop, on port 8998, not the one | did not answer"),
 		oneDown("grpc_health_check: {service_name: cart}", "health_check_config: {hostname: own}, ").
 			lifetime("gRPC check", count("web: health_check.failure=4 health_check.network_failure=0"),
-				`warning health-check-failed web | service "cart", authority own, on port 80) | answered, but`),
+				`warning health-check-failed web | service "cart", authority own | health_check_config | on port 80) | answered, but`),
 		rig{clusters: []string{dropping("0", host(1), host(2))}}.lifetime("a drop of 0%", none),
 		rig{clusters: append(drops.clusters, clusterOf("a", host(9))), routes: []string{splitTo("web", 0)}}.
 			lifetime("drops of a cluster that gets no requests", none).about("shop/", ""),

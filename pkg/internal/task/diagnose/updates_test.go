@@ -125,16 +125,16 @@ func TestPollsInAWindow(t *testing.T) {
 	runScenarios(t, []scenario{
 		polling.observed("all fail", succeeds.times(9), traffic.plus(fails.times(2)),
 			`not_applied disconnected | no updates of cluster "web" | 2 of 2 polls | cluster "xds"`),
-		polling.observed("all succeed", succeeds, traffic.plus(succeeds.times(2))),
+		polling.observed("all succeed", succeeds, traffic.plus(succeeds.times(2))).withGaps("xds://SERVER"),
 	})
 
 	polling.complete = true
 	clock := count("web: update_time=59500; server: uptime=60; control_plane: connected_state=1")
 	saved := polling.lifetime("saved soon after a success", traffic.plus(succeeds.times(99), fails, clock))
 	dump := strings.Replace(saved.files["config_dump.json"], `"bootstrap":`, `"last_updated":"1970-01-01T00:00:00Z","bootstrap":`, 1)
-	runScenarios(t, []scenario{saved.withFile("config_dump.json", dump).withGaps("whether the last poll")})
+	runScenarios(t, []scenario{saved.withFile("config_dump.json", dump).withGaps("whether the last poll", "xds://SERVER")})
 
 	timesOut := count(poll + "cluster.xds: u_rq_5xx=1 u_rq_504=1 u_rq_timeout=1; web: update_attempt=1 update_failure=1")
 	held := polling.observed("polls time out", succeeds.times(99).plus(clock), traffic.plus(timesOut))
-	runScenarios(t, []scenario{held.withFile("config_dump.json", dump).withGaps("whether the last poll")})
+	runScenarios(t, []scenario{held.withFile("config_dump.json", dump).withGaps("whether the last poll", "xds://SERVER")})
 }
