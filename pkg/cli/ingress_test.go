@@ -98,7 +98,7 @@ func TestIngressCauses(t *testing.T) {
 		code   int
 		want   string
 	}{
-		"healthy":              {nil, 0, "no cause found in 1 route"},
+		"healthy":              {nil, 0, "no cause found after checking 1 route"},
 		"routes in use":        {[]string{"route_config_name: main", "route_config_name: retired"}, 1, `cluster "gone"`},
 		"scoped routes":        {[]string{"rds: {route_config_name: main, config_source: {ads: {}}}", "scoped_routes: {name: s}"}, 1, `cluster "gone"`},
 		"maintenance page":     {[]string{"status: 500", "status: 503"}, 0, "responds with 503"},

@@ -177,5 +177,9 @@ func (p *whyPage) summary(r *diagnose.Report, causes int) {
 	if causes == 0 {
 		found = "no cause"
 	}
-	p.prose("", plain(found+" found in "+cmp.Or(strings.Join(checked, ", "), "the input")))
+	list := "the input"
+	if last := len(checked) - 1; last >= 0 {
+		list = joinNonEmpty(" and ", strings.Join(checked[:last], ", "), checked[last])
+	}
+	p.prose("", plain(found+" found after checking "+list))
 }
