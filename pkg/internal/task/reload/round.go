@@ -141,7 +141,7 @@ func (r *round) take(loaded *eds.File) {
 	held := r.source.heldBy(file)
 	offered := map[string]bool{}
 	label, whole := "", true // label: where the first part without a name is told; whole: there was nothing that could not be read
-	for _, res := range loaded.Used() {
+	for _, res := range servable(loaded) {
 		name := res.Assignment.GetClusterName()
 		a := r.withCluster(res, file)
 		switch {
