@@ -12,7 +12,11 @@ const selectorsHelp = `A selector picks endpoints of an assignment:
   hostname=h                     by the endpoint's hostname
   health=DEGRADED                by health_status, in any case
   metadata.envoy.lb.version=v1   by metadata: namespace, key, value
+  version=v1                     by an envoy.lb label, for any key that is not close to one of those above
+  'zone!=a'                      the other endpoints, also those without the label
 
+So that a typing error cannot select everything, KEY!=VALUE matches nothing in an assignment where KEY=VALUE matches
+nothing, unless the key is health.
 Several joined with "," must all hold: "zone=a,health=HEALTHY". Double quotes keep a comma: 'hostname="a,b"'.
 A selector that matches nothing is an error that names near values.`
 

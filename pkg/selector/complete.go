@@ -33,7 +33,7 @@ func Complete(prefix string, assignments ...*endpointv3.ClusterLoadAssignment) [
 func candidates(cla *endpointv3.ClusterLoadAssignment, typed string) []string {
 	var terms []string
 	if key, _, ok := strings.Cut(typed, "="); ok {
-		for _, value := range present(cla, key) {
+		for _, value := range present(cla, fullKey(strings.TrimSuffix(key, "!"))) {
 			terms = append(terms, key+"="+value)
 		}
 		return terms
@@ -51,6 +51,11 @@ func candidates(cla *endpointv3.ClusterLoadAssignment, typed string) []string {
 	}
 	if typed == "" {
 		return terms // thousands of addresses would bury the keys
+	}
+	for _, term := range terms {
+		if key, ok := strings.CutPrefix(term, labelPrefix); ok && fullKey(strings.TrimSuffix(key, "="))+"=" == term {
+			terms = append(terms, key)
+		}
 	}
 	return slices.Concat(terms, present(cla, "address"), present(cla, "locality"))
 }

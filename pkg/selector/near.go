@@ -27,8 +27,12 @@ func (s Selector) noMatch(cla *endpointv3.ClusterLoadAssignment) error {
 		return &NoMatchError{fmt.Sprintf("selector %q matches nothing: the assignment has no endpoints", s.text)}
 	}
 	for _, t := range s.terms {
-		if t.matchesAny(cla) {
+		switch {
+		case t.needsExcluded() && !t.excluded.matchesAny(cla): // the message names the value that is missing
+		case t.matchesAny(cla):
 			continue
+		case t.excluded != nil:
+			return &NoMatchError{fmt.Sprintf("selector %q matches nothing: every endpoint has %s %q", s.text, t.key, t.value)}
 		}
 		if key := t.intendedKey(cla); key != "" {
 			return &NoMatchError{fmt.Sprintf("selector %q matches nothing: %q is not an address or a locality (did you mean %s=%[2]s?)", s.text, t.value, key)}

@@ -1,10 +1,12 @@
 // Package selector picks endpoints of an assignment by a short expression: all, cluster=c, priority=0, region=r, zone=z,
 // sub_zone=s, locality=r/z, address=10.0.0.0/24, hostname=h, health=DEGRADED, metadata.envoy.lb.version=v1, combined with
-// "," (and). An address or a locality needs no key.
+// "," (and). An address or a locality needs no key, any other key is an envoy.lb label, and KEY!=VALUE picks the other
+// endpoints.
 package selector
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
@@ -29,6 +31,8 @@ type term struct {
 	address addressTest
 	// locality is set for a term without a key, which holds for an address or for a locality.
 	locality matcher
+	// excluded is the KEY=VALUE of a term KEY!=VALUE.
+	excluded *term
 }
 
 // keys are the keys that a term can have, in the order of messages.
@@ -78,7 +82,8 @@ func split(text string) ([]string, error) {
 	return append(parts, strings.TrimSpace(b.String())), nil
 }
 
-// Match tells whether all terms hold for an endpoint and its group.
+// Match tells whether all terms hold for an endpoint and its group. Unlike Select, it cannot see whether the value of a
+// KEY!=VALUE occurs in the assignment.
 func (s Selector) Match(group *endpointv3.LocalityLbEndpoints, endpoint *endpointv3.LbEndpoint) bool {
 	for i := range s.terms {
 		if !s.terms[i].match(group, endpoint) {
@@ -107,10 +112,17 @@ func (t *term) matchAddress(group *endpointv3.LocalityLbEndpoints, endpoint *end
 
 // Select lists the endpoints of an assignment that match, in document order. None is an error that says which term
 // excludes everything and names near values.
+//
+// So that a typing error cannot select everything, KEY!=VALUE matches nothing in an assignment in which KEY=VALUE matches
+// nothing, unless the key is health.
 func (s Selector) Select(cla *endpointv3.ClusterLoadAssignment) ([]Ref, error) {
 	cla = s.withClusterNames(cla)
 	var refs []Ref
+	lacksExcluded := s.lacksExcluded(cla)
 	for i, group := range cla.GetEndpoints() {
+		if lacksExcluded[clusterOf(group)] {
+			continue
+		}
 		for j, endpoint := range group.GetLbEndpoints() {
 			if s.Match(group, endpoint) {
 				refs = append(refs, Ref{i, j})
@@ -122,3 +134,25 @@ func (s Selector) Select(cla *endpointv3.ClusterLoadAssignment) ([]Ref, error) {
 	}
 	return refs, nil
 }
+
+// lacksExcluded returns the clusters of a view in which a term has no endpoint to exclude.
+func (s Selector) lacksExcluded(cla *endpointv3.ClusterLoadAssignment) map[string]bool {
+	lacks := map[string]bool{}
+	for _, t := range s.terms {
+		if !t.needsExcluded() {
+			continue
+		}
+		has := map[string]bool{}
+		for _, group := range cla.GetEndpoints() {
+			isExcluded := func(e *endpointv3.LbEndpoint) bool { return t.excluded.match(group, e) }
+			has[clusterOf(group)] = has[clusterOf(group)] || slices.ContainsFunc(group.GetLbEndpoints(), isExcluded)
+		}
+		for cluster, found := range has {
+			lacks[cluster] = lacks[cluster] || !found
+		}
+	}
+	return lacks
+}
+
+// needsExcluded exempts health, because Parse has checked its value.
+func (t term) needsExcluded() bool { return t.excluded != nil && t.key != "health" }

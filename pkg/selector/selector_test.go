@@ -2,6 +2,7 @@ package selector
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -52,6 +53,11 @@ func TestSelect(t *testing.T) {
 		{"metadata.envoy.lb.version=2", "0.1"},
 		{"metadata.envoy.lb.canary=true", "0.0"},
 		{"metadata.envoy.lb.stage.name=x", "0.0"},
+		{"version=v1", "0.0"},
+		{"version!=v1", "0.1 1.0 1.1 1.2"},
+		{"zone != b,version!=2", "0.0"},
+		{"address!=10.9.9.9", "0.0 1.0 1.1 1.2"},
+		{"health!=TIMEOUT", "0.0 0.1 1.0 1.1 1.2"},
 		{" zone = b , priority=1 ", "1.0 1.1 1.2"},
 	}
 	cla := assignment(t)
@@ -79,6 +85,8 @@ func TestSelectNothing(t *testing.T) {
 	cla := assignment(t)
 	for text, want := range map[string]string{
 		"zone=c":                         `no endpoint has zone "c"; available zones: "a", "b"`,
+		"zone!=c":                        `no endpoint has zone "c"`,
+		"flavour!=mint":                  "metadata.envoy.lb.flavour",
 		"priority=7":                     `no endpoint has priority "7"; available priorities: "0", "1"`,
 		"address=10.0.0.3":               `no endpoint has address "10.0.0.3"; available addresses: "10.0.0.1:80", "10.0.0.2:81"`,
 		"hostname=two":                   `no endpoint has hostname "two"; available hostnames: "one,1"`,
@@ -103,11 +111,28 @@ func TestSelectNothing(t *testing.T) {
 	}
 }
 
+func TestExclusionAppliesToEachClusterOfAView(t *testing.T) {
+	with := assignment(t)
+	without := &endpointv3.ClusterLoadAssignment{Endpoints: with.GetEndpoints()[1:]}
+	view := InCluster(with, "with")
+	view.Endpoints = append(view.Endpoints, InCluster(without, "without").GetEndpoints()...)
+	s, err := Parse("zone!=a")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if refs, err := s.Select(view); err != nil || !slices.Equal(refs, []Ref{{1, 0}, {1, 1}, {1, 2}}) {
+		t.Errorf("got %v, %v; want only the second group", refs, err)
+	}
+}
+
 func TestParseErrors(t *testing.T) {
 	for text, want := range map[string]string{
 		"":                   `"" is not KEY=VALUE or "all"`,
 		"zone":               `"zone" is not KEY=VALUE`,
 		"zonne=a":            `unknown key "zonne"`,
+		"zonne!=a":           `unknown key "zonne"`,
+		"version!":           `is not KEY=VALUE`,
+		"cluster!=a":         `!=`,
 		"priority=high":      `priority "high" is not a number`,
 		"health=FINE":        `unknown health status "FINE"`,
 		"address=":           "the address is empty",

@@ -1,6 +1,7 @@
 package selector
 
 import (
+	"errors"
 	"fmt"
 	"net/netip"
 	"strconv"
@@ -18,7 +19,7 @@ type (
 	addressTest = func(*corev3.Address) bool
 )
 
-// parseTerm reads KEY=VALUE, "all", an address or a locality.
+// parseTerm reads KEY=VALUE, KEY!=VALUE, "all", an address or a locality.
 func parseTerm(text string) (term, error) {
 	if text == "all" {
 		return term{key: "all", match: func(*endpointv3.LocalityLbEndpoints, *endpointv3.LbEndpoint) bool { return true }}, nil
@@ -27,7 +28,32 @@ func parseTerm(text string) (term, error) {
 	if !ok {
 		return parseBare(text)
 	}
-	t := term{key: strings.TrimSpace(key), value: strings.TrimSpace(value)}
+	key, isNegated := strings.CutSuffix(key, "!")
+	t, err := parsePair(fullKey(strings.TrimSpace(key)), strings.TrimSpace(value))
+	switch {
+	case err != nil || !isNegated:
+		return t, err
+	case t.key == "cluster":
+		return term{}, errors.New("cluster cannot be used with !=, which compares the endpoints of one assignment")
+	}
+	others := func(g *endpointv3.LocalityLbEndpoints, e *endpointv3.LbEndpoint) bool { return !t.match(g, e) }
+	return term{key: t.key, value: t.value, match: others, excluded: &t}, nil
+}
+
+// labelPrefix can be left out of a key.
+const labelPrefix = "metadata.envoy.lb."
+
+// fullKey takes a key for a label, unless it is a built-in key or close to one.
+func fullKey(key string) string {
+	_, isBuiltIn := diag.Nearest(key, keys[:])
+	if isBuiltIn || key == "" || key == "metadata" || strings.HasPrefix(key, "metadata.") {
+		return key
+	}
+	return labelPrefix + key
+}
+
+func parsePair(key, value string) (term, error) {
+	t := term{key: key, value: value}
 	var err error
 	if t.key == "address" {
 		if t.address, err = newAddressTest(t.value); err == nil {
@@ -44,7 +70,7 @@ func parseTerm(text string) (term, error) {
 func parseBare(text string) (term, error) {
 	key, isKey := diag.Nearest(text, keys[:])
 	switch {
-	case text == "" || text == key || strings.HasPrefix(text, "metadata."):
+	case text == "" || text == key || strings.HasPrefix(text, "metadata.") || strings.HasSuffix(text, "!"):
 		return term{}, fmt.Errorf("%q is not KEY=VALUE or %q; keys are %s", text, "all", strings.Join(keys[1:], ", "))
 	case isKey && !strings.Contains(text, "/"):
 		return term{}, fmt.Errorf("unknown key %q (did you mean %q?); for a locality of this name, write locality=%s", text, key, text)

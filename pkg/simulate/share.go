@@ -8,13 +8,18 @@ import (
 
 // Share is the share of the endpoints that a selector picks, at most 1. Errors: it picks none.
 func (r *Result) Share(s selector.Selector) (float64, error) {
-	if _, err := s.Select(r.cla); err != nil {
+	refs, err := s.Select(r.cla)
+	if err != nil {
 		return 0, err
+	}
+	selected := make(map[selector.Ref]bool, len(refs))
+	for _, ref := range refs {
+		selected[ref] = true
 	}
 	sum := 0.0
 	for i := range r.Endpoints {
 		e := &r.Endpoints[i]
-		if s.Match(r.Definition(e)) {
+		if selected[selector.Ref{Group: e.Group, Index: e.Index}] {
 			sum += e.Share
 		}
 	}
