@@ -167,9 +167,9 @@ func valueLiteral(v *structpb.Value) *Value {
 	case *structpb.Value_StringValue:
 		return String(k.StringValue)
 	case *structpb.Value_BoolValue:
-		return Bare(strconv.FormatBool(k.BoolValue))
+		return &Value{Text: strconv.FormatBool(k.BoolValue), Verbatim: true}
 	case *structpb.Value_NumberValue:
-		return Bare(NumberText(k.NumberValue))
+		return &Value{Text: NumberText(k.NumberValue), Verbatim: true}
 	case *structpb.Value_StructValue:
 		return structLiteral(k.StructValue)
 	case *structpb.Value_ListValue:
@@ -179,7 +179,7 @@ func valueLiteral(v *structpb.Value) *Value {
 		}
 		return out
 	}
-	return Bare("null")
+	return &Value{Text: "null", Verbatim: true}
 }
 
 // anyLiteral writes an Any whose type is known.

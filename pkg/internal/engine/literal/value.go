@@ -13,7 +13,8 @@ type Value struct {
 	Text  string   // of a scalar
 	Keys  []string // of a mapping; field names are in snake_case
 	Items []*Value // the values of a mapping, or the items of a list
-	// Verbatim marks a mapping whose keys are user data and must not be respelled.
+	// Verbatim marks a mapping whose keys are user data and must not be respelled, or a bare scalar of such data,
+	// which quotes would turn into a string.
 	Verbatim bool
 }
 
@@ -82,12 +83,18 @@ func (l *Value) Merge(o *Value) {
 	}
 }
 
+// Get returns the value of a key in a mapping, or nil.
+func (l *Value) Get(key string) *Value {
+	if i := slices.Index(l.Keys, key); i >= 0 {
+		return l.Items[i]
+	}
+	return nil
+}
+
 // TextOf is the text of a scalar in a mapping, empty when there is none.
 func (l *Value) TextOf(key string) string {
-	for i, k := range l.Keys {
-		if k == key && l.Items[i].IsScalar() {
-			return l.Items[i].Text
-		}
+	if v := l.Get(key); v != nil {
+		return v.Text
 	}
 	return ""
 }

@@ -198,7 +198,7 @@ func (c *changer) set(s fieldSet) error {
 		if n.Kind() != document.Mapping {
 			return layoutError(n, "expected a mapping")
 		}
-		pr, ok := FindEntry(n, step.Name, literal.CamelCase(step.Name))
+		pr, ok := findField(n, step.Name, step.IsKey)
 		last := i == len(path)-1
 		switch {
 		case !ok && value == nil, ok && value == nil && isNull(pr.Value) && !last:

@@ -10,7 +10,8 @@ import (
 
 // scalar writes a scalar as a node of the same meaning is written: in its quotes, or without.
 func (s *style) scalar(l *literal.Value, like document.Node) string {
-	if l.Kind == literal.KindBare && !(like.Kind() == document.Scalar && like.Style() != document.Plain && !isBlockScalar(like)) {
+	isQuoted := like.Kind() == document.Scalar && like.Style() != document.Plain && !isBlockScalar(like)
+	if l.Kind == literal.KindBare && (l.Verbatim || !isQuoted) {
 		return l.Text
 	}
 	quotes := like.Style()
@@ -42,7 +43,7 @@ func isBlockScalar(n document.Node) bool {
 
 // key writes the key of a mapping: as its counterpart in like, else in the spelling and the quotes of the text around.
 func (s *style) key(name string, data bool, like document.Node) string {
-	if p, ok := FindEntry(like, name, literal.CamelCase(name)); ok && p.Key.Kind() == document.Scalar {
+	if p, ok := findField(like, name, data); ok && p.Key.Kind() == document.Scalar {
 		start, end := p.Key.Offsets()
 		return string(s.src[start:end])
 	}
@@ -55,13 +56,26 @@ func (s *style) key(name string, data bool, like document.Node) string {
 	return inQuotes(name, s.beside(like).quotes, isPlain(name))
 }
 
+// findField finds a field in either spelling, but a key of the user's data only as it is.
+func findField(n document.Node, name string, isData bool) (Entry, bool) {
+	if isData {
+		return FindEntry(n, name)
+	}
+	return FindEntry(n, name, literal.CamelCase(name))
+}
+
 // beside is the style of what stands beside the entries of a mapping: where its keys are in quotes, strings and the keys
-// of new mappings are too.
+// of new mappings are too. A key such as "@type", which needs its quotes, says nothing about that.
 func (s *style) beside(like document.Node) *style {
 	if like.Target().Kind() != document.Mapping {
 		return s
 	}
-	return s.quotedLike(like.Target().First())
+	for key := like.Target().First(); key.IsValid(); key = key.Next().Next() {
+		if isPlain(key.Text()) {
+			return s.quotedLike(key)
+		}
+	}
+	return s
 }
 
 // quotedLike is the style with the quotes of a key.
