@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io"
 
+	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 )
 
@@ -59,6 +60,8 @@ func ParseTable(data []byte) (*Table, error) {
 	return table, nil
 }
 
+// specOfHost completes a host of which no cluster or neighbour is known.
 func specOfHost(h *hostlist.Host) *EndpointSpec {
+	h.Write(h.Endpoint, hostfield.Surroundings{})
 	return &EndpointSpec{Endpoint: h.Endpoint, Place: Place(h.Place), LocalityWeight: h.LocalityWeight}
 }

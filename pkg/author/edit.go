@@ -30,11 +30,12 @@ type Verb struct {
 type Step func(cla *endpointv3.ClusterLoadAssignment) (*Outcome, error)
 
 // Outcome is what a step does to an assignment. In a step of another package, Want may add, remove and move endpoints and
-// localities, or else change their weight, health, hostname and filter_metadata.
+// localities, or else change their fields, except for typed_filter_metadata.
 type Outcome struct {
 	Want     *endpointv3.ClusterLoadAssignment
 	Messages []string
 	// Predecessors maps endpoints that Want adds to the old ones whose settings they copy. They get their comments too.
+	// One that stands in the place of its predecessor keeps all the text that they have in common.
 	Predecessors map[*endpointv3.LbEndpoint]selector.Ref
 
 	changes textedit.Changes

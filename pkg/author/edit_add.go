@@ -11,7 +11,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/engine/textedit"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
-	"github.com/edsctl/edsctl/pkg/selector"
 )
 
 // EndpointSpec is an endpoint as a command line says it, with the place where it belongs.
@@ -28,32 +27,13 @@ func EndpointKeys() []string { return hostlist.Keys() }
 // ParseEndpoint reads "10.0.0.1:80,weight=2,zone=a,priority=1,health=DRAINING,hostname=h,metadata.envoy.lb.version=v1".
 // The address is HOST:PORT, [IPv6]:PORT or unix:PATH.
 func ParseEndpoint(spec string) (*EndpointSpec, error) {
-	if err := CheckText(spec); err != nil {
-		return nil, err
-	}
-	terms := strings.Split(spec, ",")
-	host, err := hostlist.NewHost(terms[0])
+	host, err := hostlist.ParseSpec(spec)
 	if err != nil {
 		return nil, err
 	}
-	seen := map[string]bool{}
-	for _, term := range terms[1:] {
-		key, value, ok := strings.Cut(term, "=")
-		if !ok {
-			return nil, fmt.Errorf("%q must have the form KEY=VALUE, with the keys %s", term, strings.Join(EndpointKeys(), ", "))
-		}
-		if seen[key] {
-			return nil, twiceError(key)
-		}
-		seen[key] = true
-		if key == "health" { // only Envoy's own names, as in a selector
-			host.Endpoint.HealthStatus, err = selector.ParseHealth(value)
-		} else {
-			err = host.Set(key, value)
-		}
-		if err != nil {
-			return nil, err
-		}
+	if host.NeedsPort {
+		address, _, _ := strings.Cut(spec, ",")
+		return nil, fmt.Errorf("address %q must have the form HOST:PORT, [IPv6]:PORT or unix:PATH", address)
 	}
 	return specOfHost(host), nil
 }

@@ -1,8 +1,7 @@
 package author
 
 import (
-	"maps"
-	"slices"
+	"reflect"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
@@ -17,8 +16,9 @@ import (
 // derivation finds the changes to the text that turn the endpoints of one assignment into those of another.
 type derivation struct {
 	*draft
-	removed  map[string]selector.Ref // by address
-	appended []appendedEndpoint
+	predecessors map[*endpointv3.LbEndpoint]selector.Ref
+	removed      map[string]selector.Ref // by address
+	appended     []appendedEndpoint
 }
 
 type appendedEndpoint struct {
@@ -29,7 +29,7 @@ type appendedEndpoint struct {
 // deriveChanges returns the changes for a step that has set only Want. Groups are matched in order by their place, and
 // endpoints by their address. An endpoint that reappears unchanged in another group takes its comments along.
 func deriveChanges(old *endpointv3.ClusterLoadAssignment, o *Outcome) (textedit.Changes, error) {
-	d := &derivation{draft: newDraft(old), removed: map[string]selector.Ref{}}
+	d := &derivation{draft: newDraft(old), predecessors: o.Predecessors, removed: map[string]selector.Ref{}}
 	list := diag.Path{{Name: "endpoints"}}
 	groups := o.Want.GetEndpoints()
 	for g, group := range old.GetEndpoints() {
@@ -70,17 +70,19 @@ func (d *derivation) compareGroup(g int, want *endpointv3.LocalityLbEndpoints) e
 	if old == want {
 		return nil
 	}
-	d.weight(groupPath(g), "", old.GetLoadBalancingWeight(), want.GetLoadBalancingWeight())
+	if err := d.compareFields(groupPath(g), groupFields(old), groupFields(want)); err != nil {
+		return err
+	}
 	endpoints := want.GetLbEndpoints()
 	for i, e := range old.GetLbEndpoints() {
 		ref := selector.Ref{Group: g, Index: i}
-		if len(endpoints) == 0 || endpoints[0] != e && addressOf(endpoints[0]) != addressOf(e) {
+		if len(endpoints) == 0 || !d.continues(endpoints[0], e, ref) {
 			d.changes.Remove(listPath(g), i)
 			d.removed[addressOf(e)] = ref
 			continue
 		}
 		if !sameEndpoint(e, endpoints[0]) {
-			if err := d.compareEndpoint(ref, e, endpoints[0]); err != nil {
+			if err := d.compareFields(endpointPath(ref), endpointFields(e), endpointFields(endpoints[0])); err != nil {
 				return err
 			}
 		}
@@ -92,53 +94,63 @@ func (d *derivation) compareGroup(g int, want *endpointv3.LocalityLbEndpoints) e
 	return nil
 }
 
-func (d *derivation) compareEndpoint(ref selector.Ref, old, want *endpointv3.LbEndpoint) error {
-	path := endpointPath(ref)
-	if name := want.GetEndpoint().GetHostname(); name != old.GetEndpoint().GetHostname() {
-		d.changes.Set(path.Field("endpoint").Field("hostname"), literal.String(name))
-	}
-	switch status := want.GetHealthStatus(); status {
-	case old.GetHealthStatus():
-	case corev3.HealthStatus_UNKNOWN:
-		d.health(ref, nil)
-	default:
-		d.health(ref, &status)
-	}
-	d.weight(path, "", old.GetLoadBalancingWeight(), want.GetLoadBalancingWeight())
-	return d.compareMetadata(path.Field("metadata"), old.GetMetadata(), want.GetMetadata())
+// continues reports whether a wanted endpoint is the old one at ref, or takes its place.
+func (d *derivation) continues(want, old *endpointv3.LbEndpoint, ref selector.Ref) bool {
+	predecessor, isSuccessor := d.predecessors[want]
+	return want == old || isSuccessor && predecessor == ref || addressOf(want) == addressOf(old)
 }
 
-// compareMetadata changes single values of filter_metadata, so that the others keep their text.
-func (d *derivation) compareMetadata(path diag.Path, old, want *corev3.Metadata) error {
-	if want == nil && old != nil {
-		d.changes.Set(path, nil)
+// groupFields and endpointFields return what a step can change. Typed metadata may have a type that cannot be written.
+func groupFields(g *endpointv3.LocalityLbEndpoints) proto.Message {
+	return &endpointv3.LocalityLbEndpoints{
+		Metadata: untyped(g.GetMetadata()), LoadBalancingWeight: g.GetLoadBalancingWeight(), Proximity: g.GetProximity(),
+	}
+}
+
+func endpointFields(e *endpointv3.LbEndpoint) proto.Message {
+	e = shallow(e)
+	e.Metadata = untyped(e.GetMetadata())
+	return e
+}
+
+func untyped(m *corev3.Metadata) *corev3.Metadata {
+	if m == nil {
 		return nil
 	}
-	was, now := old.GetFilterMetadata(), want.GetFilterMetadata()
-	for _, namespace := range keysOfBoth(was, now) {
-		at := path.Field("filter_metadata").Key(namespace)
-		if now[namespace] == nil {
-			d.changes.Set(at, nil)
-			continue
-		}
-		for _, key := range keysOfBoth(was[namespace].GetFields(), now[namespace].GetFields()) {
-			switch value := now[namespace].GetFields()[key]; {
-			case value == nil:
-				d.changes.Set(at.Key(key), nil)
-			case !proto.Equal(value, was[namespace].GetFields()[key]):
-				text, err := literal.FromMessage(value)
-				if err != nil {
-					return err
-				}
-				d.changes.Set(at.Key(key), text)
-			}
-		}
+	return &corev3.Metadata{FilterMetadata: m.GetFilterMetadata()}
+}
+
+// compareFields changes only the values that differ, so that the others keep their text.
+func (d *derivation) compareFields(path diag.Path, old, want proto.Message) error {
+	was, err := literal.FromMessage(old)
+	if err != nil {
+		return err
 	}
+	now, err := literal.FromMessage(want)
+	if err != nil {
+		return err
+	}
+	d.compareValues(path, was, now)
 	return nil
 }
 
-func keysOfBoth[V any](a, b map[string]V) []string {
-	keys := slices.AppendSeq(slices.Collect(maps.Keys(a)), maps.Keys(b))
-	slices.Sort(keys)
-	return slices.Compact(keys)
+func (d *derivation) compareValues(path diag.Path, old, want *literal.Value) {
+	if old == nil || want == nil || old.Kind != literal.KindMap || want.Kind != literal.KindMap {
+		if !reflect.DeepEqual(old, want) {
+			d.changes.Set(path, want)
+		}
+		return
+	}
+	below := path.Field
+	if want.Verbatim {
+		below = path.Key
+	}
+	for i, key := range old.Keys {
+		d.compareValues(below(key), old.Items[i], want.Get(key))
+	}
+	for i, key := range want.Keys {
+		if old.Get(key) == nil {
+			d.changes.Set(below(key), want.Items[i])
+		}
+	}
 }

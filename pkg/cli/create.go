@@ -18,6 +18,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
+	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 )
 
@@ -25,7 +26,7 @@ type createOptions struct {
 	writeOptions
 	profile
 	listOptions
-	endpoints       []*author.EndpointSpec
+	endpoints       []*hostlist.Host
 	tables, slices  []string
 	hosts, services []string
 	maxBytes        int64
@@ -38,17 +39,19 @@ type createOptions struct {
 	allowInvalid    bool
 
 	origins map[*endpointv3.LbEndpoint]string // FILE:LINE of the endpoints that come from tables
+	// described are the hosts of the command line and of tables, whose settings wait until their surroundings are known.
+	described []*hostlist.Host
 }
 
 func newCreateCmd(env *Env) *cobra.Command {
 	var o createOptions
 	cmd := &cobra.Command{
-		Use:   "create [NAME]",
+		Use:   "create [NAME [HOST...]]",
 		Short: "Create an assignment from flags, CSV, Kubernetes or DNS",
 		Long: `Create an assignment from flags, CSV files, Kubernetes EndpointSlices or DNS.
 Sources can be combined. With --endpoint-slice, NAME defaults to the service.
 
-An endpoint is HOST:PORT, [IPv6]:PORT or unix:PATH, optionally followed by
+A HOST or --endpoint is HOST[:PORT], [IPv6]:PORT or unix:PATH, optionally with
 ",KEY=VALUE" pairs. The keys are weight, health, hostname, region, zone,
 sub_zone, locality, priority, locality_weight and metadata.NAMESPACE.KEY.
 The columns of a CSV file are address, port and the same keys. Plain lines of IP
@@ -59,7 +62,7 @@ it or in the same repository loads it. Any other file that -o replaces keeps
 its shape.
 
 If the result has errors, nothing is written and the exit code is 1.`,
-		Example: `  edsctl create backend --endpoint 10.0.0.1:80,weight=2,zone=a
+		Example: `  edsctl create backend 10.0.0.1:80 10.0.0.2:80,weight=2
   edsctl create web --csv ips.txt --port 80 --to-shape response -o eds.yaml
   edsctl create backend --endpoint 10.0.0.1:80,zone=a,locality_weight=80 \
     --endpoint 10.0.1.1:80,zone=b,locality_weight=20
@@ -70,14 +73,14 @@ If the result has errors, nothing is written and the exit code is 1.`,
   edsctl create backend --dns backend.example.com:80
   edsctl create ldap --srv _ldap._tcp.example.com --to-format json`,
 		GroupID: groupAuthor,
-		Args:    atMostOne("name"),
+		Args:    cobra.ArbitraryArgs,
 		RunE:    func(cmd *cobra.Command, args []string) error { return runCreate(cmd, env, &o, args) },
 	}
 	o.writeOptions.bind(cmd, string(eds.ShapeAssignment), string(eds.V3))
 	o.profile.bind(cmd, "client", "envoy-version")
 	fs := cmd.Flags()
 	asIs := func(s string) (string, error) { return s, nil }
-	listVar(fs, &o.endpoints, "endpoint", "ADDRESS[,KEY=VALUE]...", "add an endpoint (repeatable)", author.ParseEndpoint)
+	listVar(fs, &o.endpoints, "endpoint", "ADDRESS[,KEY=VALUE]...", "add an endpoint (repeatable)", hostlist.ParseSpec)
 	listVar(fs, &o.tables, "csv", "FILE", "CSV file or lines of IP[:PORT], - for standard input (repeatable)", asIs)
 	listVar(fs, &o.slices, "endpoint-slice", "FILE", "EndpointSlices or Endpoints: a file, - for standard input, or k8s://NAMESPACE/service/NAME (repeatable)", asIs)
 	o.listOptions.bind(cmd, "", "slices and DNS")
@@ -103,7 +106,10 @@ func (o *createOptions) checkSources(flags *pflag.FlagSet) error {
 	dns := len(o.hosts)+len(o.services) > 0
 	var errs []error
 	if len(o.slices)+len(o.tables) == 0 {
-		errs = append(errs, refuseFlags(flags, "requires --csv or --endpoint-slice", "port", "service"))
+		errs = append(errs, refuseFlags(flags, "requires --csv or --endpoint-slice", "service"))
+		if !slices.ContainsFunc(o.endpoints, func(h *hostlist.Host) bool { return h.NeedsPort }) {
+			errs = append(errs, refuseFlags(flags, "requires --csv or --endpoint-slice, or a host without a port", "port"))
+		}
 	}
 	if len(o.slices) == 0 && !dns {
 		errs = append(errs, refuseFlags(flags, "requires --endpoint-slice, --dns or --srv", "address-type"))
@@ -121,12 +127,15 @@ func (o *createOptions) checkSources(flags *pflag.FlagSet) error {
 		return err
 	}
 	if len(o.endpoints)+len(o.tables)+len(o.slices)+len(o.drops) == 0 && !dns && !flags.Changed("overprovisioning-factor") {
-		return hint.With(usagef("create: no endpoints given"), "use --endpoint, --csv, --endpoint-slice, --dns or --srv")
+		return hint.With(usagef("create: no endpoints given"), "use --endpoint, --csv, --endpoint-slice, --dns or --srv, or give hosts after the name")
 	}
 	return nil
 }
 
 func runCreate(cmd *cobra.Command, env *Env, o *createOptions, args []string) error {
+	if err := o.readHosts(args); err != nil {
+		return usageError(fmt.Errorf("create: %w", err))
+	}
 	if err := o.checkSources(cmd.Flags()); err != nil {
 		return err
 	}
@@ -162,9 +171,11 @@ func runCreate(cmd *cobra.Command, env *Env, o *createOptions, args []string) er
 	if err != nil {
 		return err
 	}
-	if err := o.fitReferrer(cmd, env, c.Name); err != nil {
+	clusters, err := o.fitReferrer(cmd, env, c.Name)
+	if err != nil {
 		return err
 	}
+	rewrite.WriteHosts(o.described, replaced, clusters)
 	if len(c.Endpoints) == 0 && len(o.tables)+len(o.slices) > 0 && hasHosts(replaced) {
 		empty := fmt.Errorf("create: %s was not replaced, because it has hosts and the list has none", o.file)
 		return &codeError{exitFindings, hint.With(empty, emptyListHint)}

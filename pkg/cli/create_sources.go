@@ -4,17 +4,57 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
+	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 )
+
+// readHosts adds the arguments after the name to the endpoints.
+func (o *createOptions) readHosts(args []string) error {
+	if len(args) < 2 {
+		return nil
+	}
+	if address, _, _ := strings.Cut(args[0], ","); hostlist.IsIP(address) {
+		return fmt.Errorf("the first argument is the assignment's name, but %q is an address", args[0])
+	}
+	hosts, err := parseHosts(args[1:])
+	o.endpoints = append(hosts, o.endpoints...)
+	return err
+}
+
+// gatherHosts adds the hosts of the command line. One without a port gets that of --port, or else that of the others.
+func (o *createOptions) gatherHosts(c *author.Creation) error {
+	if o.slice.Port != "" {
+		if err := (&hostlist.List{Hosts: o.endpoints}).FillPort(o.slice.Port); err != nil {
+			return err
+		}
+	}
+	hosts, err := rewrite.WithSharedPort(o.endpoints)
+	if err != nil {
+		return hint.With(err, "write it as HOST:PORT, or give --port")
+	}
+	for _, h := range hosts {
+		o.addHost(c, h)
+	}
+	return nil
+}
+
+func (o *createOptions) addHost(c *author.Creation, h *hostlist.Host) {
+	o.described = append(o.described, h)
+	c.Endpoints = append(c.Endpoints, rewrite.SpecOf(h, h.Endpoint))
+}
 
 // gather collects the endpoints of all sources, in the order of the flags' kinds.
 func (o *createOptions) gather(cmd *cobra.Command, env *Env, c *author.Creation) error {
-	c.Endpoints = o.endpoints
+	if err := o.gatherHosts(c); err != nil {
+		return usageError(fmt.Errorf("create: %w", err))
+	}
 	o.origins = map[*endpointv3.LbEndpoint]string{}
 	for _, name := range o.tables {
 		if err := o.gatherList(cmd, env, c, name); err != nil {
@@ -59,7 +99,7 @@ func (o *createOptions) gatherList(cmd *cobra.Command, env *Env, c *author.Creat
 		if h.Line > 0 {
 			o.origins[h.Endpoint] = fmt.Sprintf("%s:%d", name, h.Line)
 		}
-		c.Endpoints = append(c.Endpoints, &author.EndpointSpec{Endpoint: h.Endpoint, Place: author.Place(h.Place), LocalityWeight: h.LocalityWeight})
+		o.addHost(c, h)
 	}
 	return nil
 }

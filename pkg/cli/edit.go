@@ -48,8 +48,15 @@ or from the neighbouring files that reference the file.
 ` + editVerbsHelp() + `
 
 See 'edsctl help selectors' for SELECTOR. PLACE is a comma-separated list of
-priority=N, region=R, zone=Z, sub_zone=S or locality=R/Z/S. FIELD is
-overprovisioning_factor, endpoint_stale_after or weighted_priority_health.
+priority=N, region=R, zone=Z, sub_zone=S or locality=R/Z/S.
+
+The FIELD of set is weight, health, hostname, metadata.NAMESPACE.KEY, or a path
+in the API such as health_check_config.port_value or proximity. A label takes
+the type that the cluster or the other hosts give it; FIELD:=JSON gives an exact
+value. The FIELD of set-policy is overprovisioning_factor, endpoint_stale_after
+or weighted_priority_health.
+
+With --var or --env-file, a template is edited and keeps its placeholders.
 
 LIST is a file or "-" with lines of IP or IP:PORT, CSV as for 'edsctl create', or
 EndpointSlices; or k8s://NAMESPACE/service/NAME. Hosts that stay keep whatever the
@@ -68,15 +75,22 @@ errors, the editor reopens and shows them.`,
   edsctl edit eds.yaml replace 192.0.2.7 192.0.2.9
   jq -r '.[]' ips.json | edsctl edit eds.yaml sync - --cluster envoy.yaml
   edsctl edit envoy.yaml --name backend set-weight zone=a 3
+  edsctl edit eds.yaml set version=v1 metadata.envoy.lb.stage=old
+  edsctl edit eds.yaml set all health_check_config.port_value=9000
   edsctl edit deploy/ shift zone=b 10%
   edsctl edit eds.yaml move zone=b priority=1 --dry-run
   edsctl edit eds.yaml sync hosts.csv
   edsctl edit eds.yaml set-drop throttle=10%
   edsctl edit envoy.yaml shift cluster=canary 5%
   edsctl edit envoy.yaml`,
-		GroupID:           groupAuthor,
-		Args:              usage(checkEditArgs),
-		ValidArgsFunction: completeEdit,
+		GroupID: groupAuthor,
+		Args:    usage(checkEditArgs),
+		ValidArgsFunction: func(cmd *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
+			if len(args) > 2 && args[1] == "set" {
+				return completeSetting(cmd, env, args[0], prefix)
+			}
+			return completeEdit(args, prefix)
+		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return runEdit(cmd, env, &o, args)
 		},
@@ -87,14 +101,14 @@ errors, the editor reopens and shows them.`,
 	bindNodeFlags(flags)
 	flags.StringVar(&o.name, "name", "", "edit the assignment, cluster or route with this name")
 	flags.BoolVar(&o.all, "all", false, "edit every assignment or route that the selector matches")
-	flags.BoolVar(&o.locality, "locality", false, "set-weight, scale-weights: change locality weights")
+	flags.BoolVar(&o.locality, "locality", false, "set, set-weight, scale-weights: change localities instead of endpoints")
 	flags.BoolVar(&o.prune, "prune", false, "remove, move, sync: delete localities that become empty")
 	flags.BoolVar(&o.dryRun, "dry-run", false, "show a diff instead of writing the file")
 	flags.BoolVar(&o.allowInvalid, "allow-invalid", false, "tolerate errors that the file already has")
 	flags.StringVar(&o.clusterFile, "cluster", "", "file with the cluster that uses the assignment")
 	o.bindClient(cmd)
 	o.sync.bind(cmd)
-	flags.CountVarP(&o.verbose, "verbose", "v", "list every change and host, and the files that were used")
+	flags.CountVarP(&o.verbose, "verbose", "v", "list every change, host and table, and the files that were used")
 	noEnv(flags, "allow-invalid", "dry-run")
 	completeFlag(cmd, "name", completeNames(env))
 	return cmd
@@ -147,7 +161,7 @@ func checkEditFlags(flags *pflag.FlagSet, verb []string) error {
 		return hint.With(usagef("--port: has no effect on add"), suggestAny("", []string{"add HOST:PORT"})...)
 	}
 	var unused []string
-	for flag, verbs := range map[string][]string{"locality": {"set-weight", "scale-weights"}, "prune": {"remove", "move", "sync"}} {
+	for flag, verbs := range map[string][]string{"locality": {"set", "set-weight", "scale-weights"}, "prune": {"remove", "move", "sync"}} {
 		if !slices.Contains(verbs, verb[0]) {
 			unused = append(unused, flag)
 		}
@@ -162,7 +176,7 @@ func checkEditFlags(flags *pflag.FlagSet, verb []string) error {
 	return refuseFlags(flags, "has no effect on "+verb[0], unused...)
 }
 
-func completeEdit(_ *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
+func completeEdit(args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
 	switch {
 	case len(args) == 0, len(args) == 2 && args[1] == "sync":
 		return nil, cobra.ShellCompDirectiveDefault
@@ -225,7 +239,7 @@ func runEdit(cmd *cobra.Command, env *Env, o *editOptions, args []string) error 
 
 // runVerb applies a verb to the assignments that the flags and its selectors choose.
 func (o *editOptions) runVerb(cmd *cobra.Command, env *Env, scope *editScope, verb string, args []string) error {
-	plan, err := o.planner(cmd, env, verb, args)
+	plan, err := o.planner(cmd, env, scope.path, verb, args)
 	if err != nil {
 		return err
 	}
@@ -261,10 +275,16 @@ func (o *editOptions) applyTo(ctx context.Context, env *Env, scope *editScope, s
 // planner applies a verb to the assignments of a file.
 type planner func(*editedFile) (*plannedEdit, error)
 
-func (o *editOptions) planner(cmd *cobra.Command, env *Env, name string, args []string) (planner, error) {
+func (o *editOptions) planner(cmd *cobra.Command, env *Env, path, name string, args []string) (planner, error) {
 	switch name {
 	case "shift":
-		return o.shiftPlanner(args)
+		return o.shiftPlanner(path, args)
+	case "add":
+		return o.addPlanner(args)
+	case "set":
+		return o.setPlanner(name, args[0], args[1:])
+	case "set-weight", "set-health":
+		return o.setPlanner(name, args[0], []string{strings.TrimPrefix(name, "set-") + "=" + args[1]})
 	case "sync":
 		return o.syncPlanner(cmd, env, args[0])
 	}
@@ -274,12 +294,12 @@ func (o *editOptions) planner(cmd *cobra.Command, env *Env, name string, args []
 	return func(t *editedFile) (*plannedEdit, error) {
 		verb, _ := parseVerb(o, name, args) // for each file, because a verb keeps state between its steps
 		e, err := o.plan(t, verb)
-		if err == nil && name == "add" {
-			e.remarks = addRemarks(t, e.Edited)
+		if err != nil || name != "scale-weights" {
+			return e, err
 		}
-		if err == nil && (name == "set-weight" || name == "scale-weights") && !o.locality {
+		if !o.locality {
 			e.remarks = localityRemarks(e.Edited, args[0])
 		}
-		return e, err
+		return e, t.CheckComputedWeights(e.Data)
 	}, nil
 }

@@ -57,20 +57,6 @@ func unapplied(f *rewrite.File, after *eds.File, drainsFirst bool) (findings []d
 	return findings
 }
 
-// addRemarks warns about the endpoints that add made unlike their neighbours.
-func addRemarks(t *editedFile, edited *author.Edited) (remarks []rewrite.Remark) {
-	for _, odd := range t.Oddities(edited) {
-		n := diag.Notef("missing-label", "new hosts lack %s, which all their neighbours have; add them as HOST,%[1]s=VALUE", odd.MissingLabel)
-		if odd.MissingLabel == "" {
-			n = diag.Notef("odd-weight", "%s has weight %d, but its neighbours have %s; for an equal load, give it weight=%d (set-weight %s %[4]d)",
-				odd.Address, odd.Weight, odd.Neighbours, odd.Usual, shellQuoted(odd.Address))
-			n.Size = max(float64(odd.Weight)/float64(odd.Usual), float64(odd.Usual)/float64(odd.Weight))
-		}
-		remarks = append(remarks, rewrite.Warning(n.About(odd.Assignment)))
-	}
-	return slices.Compact(remarks)
-}
-
 // localityRemarks points to --locality if the selector of a change to hosts' weights is a locality with a weight.
 func localityRemarks(edited *author.Edited, text string) (remarks []rewrite.Remark) {
 	s, _ := selector.Parse(text) // the verb has parsed it already

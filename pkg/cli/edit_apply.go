@@ -2,12 +2,14 @@ package cli
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/author"
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
@@ -17,9 +19,10 @@ import (
 // plannedEdit is the new version of a file, before it is written.
 type plannedEdit struct {
 	*author.Edited
-	file    *editedFile
-	shares  []rewrite.Traffic // that a shift has reached
-	remarks []rewrite.Remark  // printed after the effect
+	file     *editedFile
+	shares   []rewrite.Traffic // that a shift has reached
+	remarks  []rewrite.Remark  // printed after the effect
+	warnings []diag.Finding    // that the file did not have before
 	// drainsFirst is set if the edit removes only hosts that Envoy no longer uses, so that it is harmless if Envoy keeps them.
 	drainsFirst bool
 	// quietIfEmpty is set for an edit that runs unattended, where any output becomes a mail.
@@ -84,28 +87,42 @@ func (o *editOptions) writeEdits(ctx context.Context, edits []*plannedEdit) erro
 		}
 		return err
 	}
+	if changed := slices.DeleteFunc(slices.Clone(edits), (*plannedEdit).isEmpty); len(changed) > 1 && o.verbose == 0 {
+		return o.summarize(ctx, edits, descriptions)
+	}
 	for i, e := range edits {
-		if err := e.report(ctx, descriptions[i], o.dryRun, o.verbose > 0); err != nil {
+		e.report(descriptions[i], o.dryRun, o.verbose > 0)
+		if err := cmp.Or(e.finish(ctx, o.dryRun), e.refusal); err != nil {
 			return err
-		}
-		if e.refusal != nil {
-			return e.refusal
 		}
 	}
 	return nil
 }
 
-// review prints the new findings, and fails if they prevent the edit.
+// summarize prints one report for several files. It comes after their diffs, so that its warnings stay on the screen.
+func (o *editOptions) summarize(ctx context.Context, edits []*plannedEdit, descriptions []*rewrite.Report) error {
+	for i, e := range edits {
+		descriptions[i].Unapplied = append(descriptions[i].Unapplied, e.warnings...)
+		if err := e.finish(ctx, o.dryRun); err != nil {
+			return err
+		}
+	}
+	edits[0].file.printReport(&rewrite.Report{Files: descriptions}, false)
+	return nil
+}
+
+// review records the new warnings, or prints the findings that prevent the edit and fails.
 func (e *plannedEdit) review(ctx context.Context, allowInvalid bool) error {
 	if ctx.Err() != nil || e.isEmpty() {
 		return ctx.Err()
 	}
 	t := e.file
 	findings, ok := t.Review(e.File, allowInvalid)
-	t.printFindings(t.env.Stderr, findings, e.Data)
 	if ok {
+		e.warnings = findings
 		return nil
 	}
+	t.printFindings(t.env.Stderr, findings, e.Data)
 	if _, tolerable := t.Review(e.File, true); !tolerable {
 		return &codeError{exitFindings, fmt.Errorf("%s: nothing was written because the edit adds errors", t.Name)}
 	}
@@ -113,9 +130,10 @@ func (e *plannedEdit) review(ctx context.Context, allowInvalid bool) error {
 		"the file already had these errors; to edit it anyway, use --allow-invalid")}
 }
 
-// report says what changed, and prints the result or its diff if it is not saved in a file.
-func (e *plannedEdit) report(ctx context.Context, description *rewrite.Report, dryRun, verbose bool) error {
+// report says what changed.
+func (e *plannedEdit) report(description *rewrite.Report, dryRun, verbose bool) {
 	t := e.file
+	t.printFindings(t.env.Stderr, e.warnings, e.Data)
 	switch {
 	case !e.isEmpty():
 		t.printReport(description, verbose)
@@ -123,6 +141,11 @@ func (e *plannedEdit) report(ctx context.Context, description *rewrite.Report, d
 		printLine(t.env.Stderr, "%s: nothing to change", t.Name)
 		t.printReport(description, verbose)
 	}
+}
+
+// finish prints the result or its diff if it is not saved in a file.
+func (e *plannedEdit) finish(ctx context.Context, dryRun bool) error {
+	t := e.file
 	if dryRun || t.isStdin() {
 		return t.write(ctx, e.Data, dryRun)
 	}

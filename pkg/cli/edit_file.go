@@ -113,7 +113,7 @@ func (t *editedFile) printReport(r *rewrite.Report, verbose bool) {
 func (t *editedFile) printFindings(w io.Writer, findings []diag.Finding, data []byte) {
 	var lines workspace.Lines
 	lines.Add(t.Name, data)
-	_ = render.Findings(w, findings, lines.Line, render.Options{Width: t.env.width(w)}) // as for any other message
+	_ = render.Findings(w, t.InSource(findings, data), lines.Line, render.Options{Width: t.env.width(w)}) // as for any other message
 }
 
 // printLine prints exactly one line, even if the arguments contain line breaks.

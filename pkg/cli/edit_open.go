@@ -75,7 +75,7 @@ func (s *editScope) withAssignment(name string) ([]*input.File, error) {
 			}
 		}
 	}
-	chosen := s.where(func(f *workspace.File) bool { return holds[workspace.AbsPath(f.Name)] && !s.ws.Verbatim(f).Skipped })
+	chosen := s.where(func(f *workspace.File) bool { return holds[workspace.AbsPath(f.Name)] && !s.ws.Editable(f).Skipped })
 	switch {
 	case len(chosen) > 0:
 		return chosen, nil
@@ -149,22 +149,27 @@ func (s *editScope) openOne(ctx context.Context, env *Env, in *input.File, nearb
 			return nil, err
 		}
 	}
-	if !linked {
-		t, err := readEdited(ctx, env, s.ws, in, lock)
-		if err == nil && linkErr == nil && ws != s.ws {
-			t.linked, _ = rewrite.Read(ctx, ws, in) // it has just been read
+	validating := s.ws
+	if linked {
+		if linkErr != nil {
+			return nil, linkErr
 		}
-		return t, err
+		validating = ws
 	}
-	if linkErr != nil {
-		return nil, linkErr
+	t, err := readEdited(ctx, env, validating, in, lock)
+	if err != nil {
+		return nil, err
 	}
-	t, err := readEdited(ctx, env, ws, in, lock)
-	if err == nil {
+	t.FillPlaceholders()
+	if linked {
 		t.HasNeighbours = ws != s.ws
 		t.contextNotes = append(s.contextNotes(t), nearby.LimitNotes(in.Name)...)
+	} else if linkErr == nil && ws != s.ws {
+		if t.linked, _ = rewrite.Read(ctx, ws, in); t.linked != nil { // it has just been read
+			t.linked.FillPlaceholders()
+		}
 	}
-	return t, err
+	return t, nil
 }
 
 // contextNotes name the files that supply clusters although the path does not include them.

@@ -240,7 +240,7 @@ func TestEditAndDiffPrintTheSameShares(t *testing.T) {
 		"add": "192.0.2.99,zone=a", "remove": "192.0.2.3", "set-weight": "192.0.2.1 7", "scale-weights": "192.0.2.2 3",
 		"shift": "192.0.2.1 30%", "set-health": "192.0.2.1 DEGRADED", "drain": "192.0.2.2", "undrain": "192.0.2.2",
 		"move": "192.0.2.2 priority=1", "set-drop": "throttle=10%", "set-policy": "overprovisioning_factor=50", "rename": "web",
-		"replace": "192.0.2.99 192.0.2.98",
+		"replace": "192.0.2.99 192.0.2.98", "set": "192.0.2.1 weight=5 hostname=h",
 	}
 	compared := map[string]int{}
 	for seed := range 10 {

@@ -60,7 +60,7 @@ func (o *editOptions) narrowFiles(s *editScope, chosen []*input.File, selectors 
 	for i, f := range s.loaded {
 		if isChosen[s.inputs[i]] {
 			if f.Referenced { // it may have been parsed only as a part of the file that references it
-				f = s.ws.Verbatim(f)
+				f = s.ws.Editable(f)
 			}
 			assignments = append(assignments, o.candidates(f)...)
 		}

@@ -33,11 +33,12 @@ func (o *editOptions) bindClient(cmd *cobra.Command) {
 }
 
 // shiftPlanner returns the function that shifts traffic between the endpoints of a file.
-func (o *editOptions) shiftPlanner(args []string) (planner, error) {
+func (o *editOptions) shiftPlanner(path string, args []string) (planner, error) {
 	selection, selectorErr := selector.Parse(args[0])
 	share, err := rewrite.ParseShare(args[1])
 	if err == nil && (share == 0 || share == 1) {
 		err = fmt.Errorf("a share of %s needs a weight of 0, which is not valid; use drain or remove", args[1])
+		err = hint.With(err, o.drainHints(path, args[0], share)...)
 	}
 	if err := cmp.Or(selectorErr, err); err != nil {
 		return nil, usageError(fmt.Errorf("shift: %w", err))
@@ -49,8 +50,47 @@ func (o *editOptions) shiftPlanner(args []string) (planner, error) {
 			return nil, o.shiftError(err, args[0], args[1])
 		}
 		e.shares = request.Outcomes
-		return e, nil
+		if request.Drained {
+			n := diag.Notef("still-drained", "the hosts stay drained; to send them this share, run: %s", o.commandLine(path, "undrain", args[0]))
+			e.remarks = []rewrite.Remark{{Note: n}}
+		}
+		return e, t.CheckComputedWeights(e.Data)
 	}, nil
+}
+
+// commandLine returns another edit of the same assignments.
+func (o *editOptions) commandLine(path, verb string, args ...string) string {
+	words := slices.Concat([]string{"edsctl", "edit", path, verb}, args)
+	if o.name != "" {
+		words = append(words, "--name", o.name)
+	}
+	for i, word := range words {
+		words[i] = shellQuoted(word)
+	}
+	return strings.Join(words, " ")
+}
+
+// drainHints returns the command that gives a selection none or all of the traffic, if there is one.
+func (o *editOptions) drainHints(path, selection string, share float64) []string {
+	if share == 0 {
+		return []string{"to send them no traffic, run: " + o.commandLine(path, "drain", selection)}
+	}
+	var others []string // drain takes the endpoints that any of its selectors matches
+	for term := range strings.SplitSeq(selection, ",") {
+		switch key, value, hasKey := strings.Cut(term, "="); {
+		case term == "all" || key == "cluster" || strings.Contains(term, `"`):
+			return nil
+		case strings.HasSuffix(key, "!"):
+			others = append(others, strings.TrimSuffix(key, "!")+"="+value)
+		case hasKey:
+			others = append(others, key+"!="+value)
+		case strings.ContainsAny(term, ".:@"):
+			others = append(others, "address!="+term)
+		default:
+			others = append(others, "locality!="+term)
+		}
+	}
+	return []string{"to send them all traffic, drain the others: " + o.commandLine(path, "drain", others...)}
 }
 
 const localityModeHint = "say whether the cluster uses locality weights with --locality-weighted or --locality-weighted=false, or give it with --cluster FILE"
@@ -88,7 +128,7 @@ func (o *editOptions) runRouteShift(cmd *cobra.Command, env *Env, scope *editSco
 		return o.name == "" || slices.Contains(s.Names, o.name) || o.name == ":"+strconv.Itoa(s.Line)
 	}
 	chosen := scope.where(func(f *workspace.File) bool {
-		return slices.ContainsFunc(rewrite.RouteSplits(scope.ws.Verbatim(f).File, cluster), named)
+		return slices.ContainsFunc(rewrite.RouteSplits(scope.ws.Editable(f).File, cluster), named)
 	})
 	if len(chosen) == 0 {
 		return o.noRouteError(scope.path, cluster)

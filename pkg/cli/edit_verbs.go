@@ -4,11 +4,9 @@ import (
 	"errors"
 	"fmt"
 	"math/big"
-	"strconv"
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/author"
-	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
@@ -16,12 +14,13 @@ import (
 // editVerb is one verb of edit.
 type editVerb struct {
 	name, args, help string
-	n                int // of arguments; -1: one or more
-	parse            func(o *editOptions, args []string) (author.Verb, error)
+	n                int // of arguments; -n: n or more
+	// parse is nil for a verb that needs more than the assignment; see editOptions.planner.
+	parse func(o *editOptions, args []string) (author.Verb, error)
 }
 
 func (v editVerb) check(args []string) error {
-	if len(args) == v.n || v.n < 0 && len(args) > 0 {
+	if len(args) == v.n || v.n < 0 && len(args) >= -v.n {
 		return nil
 	}
 	return fmt.Errorf("wrong number of arguments; expected %s %s", v.name, v.args)
@@ -30,14 +29,15 @@ func (v editVerb) check(args []string) error {
 // editVerbs are the verbs in the order of the help.
 func editVerbs() []editVerb {
 	return []editVerb{
-		{"add", "HOST[:PORT][,weight=W,zone=Z,priority=P,...]...", "add endpoints", -1, parseAdd},
+		{"add", "HOST[:PORT][,weight=W,zone=Z,priority=P,...]...", "add endpoints, with the settings that their neighbours share", -1, nil},
 		{"remove", "SELECTOR...", "remove endpoints", -1, withSelectors(func(o *editOptions, s selector.Selector) author.Verb { return author.Remove(s, o.prune) })},
-		{"replace", "OLD NEW", "give a new address the port, locality, weight and labels of an old one", 2, nil}, // see edit_replace.go
-		{"sync", "LIST", "add and remove endpoints to match a list of hosts", 1, nil},                            // see edit_sync.go
-		{"set-weight", "SELECTOR WEIGHT|none", "set endpoint weights, or locality weights with --locality", 2, parseSetWeight},
+		{"replace", "OLD NEW", "give a new address the port, locality, weight and labels of an old one", 2, nil},
+		{"sync", "LIST", "add and remove endpoints to match a list of hosts", 1, nil},
+		{"set", "SELECTOR FIELD=VALUE|none...", "set any field of endpoints, or of their localities with --locality", -2, nil},
+		{"set-weight", "SELECTOR WEIGHT|none", "set endpoint weights, or locality weights with --locality", 2, nil},
 		{"scale-weights", "SELECTOR FACTOR", "multiply weights by a factor such as 2, 0.5, 150% or 2/3", 2, parseScaleWeights},
-		{"shift", "SELECTOR PERCENT", "find weights that give endpoints, or cluster=NAME of a route, this share", 2, nil}, // see edit_shift.go
-		{"set-health", "SELECTOR STATUS|none", "set health_status", 2, parseSetHealth},
+		{"shift", "SELECTOR PERCENT", "find weights that give endpoints, or cluster=NAME of a route, this share", 2, nil},
+		{"set-health", "SELECTOR STATUS|none", "set health_status", 2, nil},
 		{"drain", "SELECTOR...", "set health_status to DRAINING", -1, withSelectors(func(_ *editOptions, s selector.Selector) author.Verb { return rewrite.Drain(s) })},
 		{"undrain", "SELECTOR...", "remove health_status where it is DRAINING", -1, withSelectors(func(_ *editOptions, s selector.Selector) author.Verb { return author.Undrain(s) })},
 		{"move", "SELECTOR PLACE", "move endpoints to another priority or locality", 2, parseMove},
@@ -90,27 +90,6 @@ func withSelectors(verb func(*editOptions, selector.Selector) author.Verb) func(
 	}
 }
 
-func parseAdd(_ *editOptions, args []string) (author.Verb, error) {
-	return rewrite.Add(args)
-}
-
-func parseSetWeight(o *editOptions, args []string) (author.Verb, error) {
-	s, err := selector.Parse(args[0])
-	if err != nil || args[1] == author.None {
-		return author.SetWeight(s, nil, o.locality), err
-	}
-	n, err := strconv.ParseUint(args[1], 10, 32)
-	if err != nil || n == 0 {
-		invalid := fmt.Errorf("weight %q must be a whole number from 1 to 4294967295, or none", args[1])
-		if err == nil {
-			invalid = hint.With(invalid, "to send endpoints no traffic, use drain or remove")
-		}
-		return author.Verb{}, invalid
-	}
-	w := uint32(n)
-	return author.SetWeight(s, &w, o.locality), nil
-}
-
 func parseScaleWeights(o *editOptions, args []string) (author.Verb, error) {
 	s, err := selector.Parse(args[0])
 	if err != nil {
@@ -127,18 +106,6 @@ func parseScaleWeights(o *editOptions, args []string) (author.Verb, error) {
 	return author.ScaleWeights(s, factor, o.locality), nil
 }
 
-func parseSetHealth(_ *editOptions, args []string) (author.Verb, error) {
-	s, err := selector.Parse(args[0])
-	if err != nil || args[1] == author.None {
-		return author.SetHealth(s, nil), err
-	}
-	status, err := selector.ParseHealth(args[1])
-	if err != nil {
-		return author.Verb{}, err
-	}
-	return author.SetHealth(s, &status), nil
-}
-
 func parseMove(o *editOptions, args []string) (author.Verb, error) {
 	s, err := selector.Parse(args[0])
 	if err != nil {
@@ -153,7 +120,12 @@ func parseMove(o *editOptions, args []string) (author.Verb, error) {
 
 func parseSetDrop(_ *editOptions, args []string) (author.Verb, error) {
 	var settings []author.DropSetting
-	for _, arg := range args {
+	for i := 0; i < len(args); i++ {
+		arg := args[i]
+		if i+1 < len(args) && !strings.Contains(arg+args[i+1], "=") { // CATEGORY PERCENT
+			i++
+			arg += "=" + args[i]
+		}
 		s, err := author.ParseDrop(arg)
 		if err != nil {
 			return author.Verb{}, err

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -19,6 +20,7 @@ type referrer struct {
 	asksFor string
 	// isMisshapen is set if Envoy cannot load the output, because of its shape.
 	isMisshapen bool
+	clusters    []*clusterv3.Cluster // that would use the assignment
 }
 
 // findReferrer returns a file nearby that would load the output file if that had some content, or nil.
@@ -44,6 +46,9 @@ func (o *outputFile) findReferrer(ctx context.Context, env *Env, pathMap []works
 			if r.NamedBy != nil && !f.Unevaluated() {
 				found.asksFor = r.NamedBy.Name
 			}
+			if r.Cluster != nil {
+				found.clusters = append(found.clusters, r.Cluster.Message)
+			}
 			return found, nil
 		}
 	}
@@ -58,16 +63,16 @@ func (r *referrer) warnOfShape(env *Env, output string) {
 }
 
 // fitReferrer makes the shape in which Envoy loads the output file the default of --to-shape, if a file nearby references it. It
-// warns if Envoy could not use the assignment with a name.
-func (o *createOptions) fitReferrer(cmd *cobra.Command, env *Env, name string) error {
+// warns if Envoy could not use the assignment with a name, and returns the clusters that would use it.
+func (o *createOptions) fitReferrer(cmd *cobra.Command, env *Env, name string) ([]*clusterv3.Cluster, error) {
 	pathMap, err := configuredPathMap(cmd.Context(), env)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	// The file may not exist yet. A bare assignment also reveals a referrer that is a template.
 	r, err := o.findReferrer(cmd.Context(), env, pathMap, []byte(`{"cluster_name": "any"}`))
 	if r == nil {
-		return err
+		return nil, err
 	}
 	switch {
 	case o.shape == string(r.shape):
@@ -80,5 +85,5 @@ func (o *createOptions) fitReferrer(cmd *cobra.Command, env *Env, name string) e
 	if r.asksFor != "" && r.asksFor != name {
 		printLine(env.Stderr, "warning: the cluster in %s asks for %q, so Envoy rejects an assignment named %q", r.file, r.asksFor, name)
 	}
-	return nil
+	return r.clusters, nil
 }

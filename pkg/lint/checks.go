@@ -1,8 +1,6 @@
 package lint
 
-import (
-	"slices"
-)
+import "slices"
 
 // Entry is one check function with the ids of all rules that it produces.
 type Entry struct {
@@ -27,6 +25,7 @@ var checks = []Entry{
 	{Rules: localityRules, Check: localityChecks},
 	{Rules: assignmentRules, Check: assignmentChecks},
 	{Rules: clusterUsageRules, Check: clusterUsageChecks},
+	{Rules: []string{transportMatchRule}, Check: transportMatchTypes},
 	{Rules: []string{"cluster-shadowed"}, Check: shadowedCluster},
 	{Rules: failoverRules, Check: failoverChecks},
 	{Rules: hashRules, Check: hashChecks},

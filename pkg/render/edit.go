@@ -20,27 +20,15 @@ const maxEditItems = 20
 func Edit(w io.Writer, r *rewrite.Report, o Options) error {
 	r = redact.Report(r)
 	var page blocks
-	for _, c := range r.Changes {
-		page.add(editChanges(c, o.Verbose))
-	}
-	parts := diffParts{medium: inText, verbose: o.Verbose}
-	allNotes := []noted{{file: r.File, notes: partNotes(r.Notes)}}
-	several := slices.ContainsFunc(r.Changes, func(c rewrite.Changes) bool { return c.Name != r.Changes[0].Name })
-	for i := range r.Effects {
-		e := &r.Effects[i]
-		if e.NewVerdict != string(diag.Accept) {
-			unknown := diag.Notef("effect-unknown", "the effect on traffic is unknown: %s does not accept %s", e.Client, e.Assignment)
-			allNotes = append(allNotes, noted{notes: []partNote{{Note: unknown}}})
-			continue
+	var allNotes []noted
+	if len(r.Files) == 0 {
+		page, allNotes = editDetails(r, o.Verbose), editNotes(r)
+	} else {
+		for _, file := range r.Files {
+			page.add(editSummary(file))
+			allNotes = append(allNotes, editNotes(file)...)
 		}
-		if !slices.ContainsFunc(e.Modes(), func(t *diff.Traffic) bool { return showsEffect(*t) }) {
-			continue
-		}
-		if several {
-			page.add(heading{title: e.Assignment})
-		}
-		page.add(parts.shareTables(&e.Traffic, joinNonEmpty(", ", labelled("cluster", e.Cluster), labelled("subset", e.Subset))))
-		allNotes = append(allNotes, noted{name: e.Assignment, file: r.File, notes: partNotes(e.TypedNotes())})
+		r = joinWarnings(r.Files)
 	}
 	page.add(unappliedBlocks(r.Unapplied, o.Verbose))
 	remarks := slices.Collect(slices.Chunk(r.Remarks, 1))
@@ -68,6 +56,43 @@ func Edit(w io.Writer, r *rewrite.Report, o Options) error {
 	return writeText(w, o, page, notes{texts: distinct, wrap: wrapOnTerminal})
 }
 
+// editDetails lists the changes of one file, with a table for each effect.
+func editDetails(r *rewrite.Report, verbose bool) (page blocks) {
+	for _, c := range r.Changes {
+		page.add(editChanges(c, verbose))
+	}
+	parts := diffParts{medium: inText, verbose: verbose}
+	several := slices.ContainsFunc(r.Changes, func(c rewrite.Changes) bool { return c.Name != r.Changes[0].Name })
+	for _, e := range pointersTo(r.Effects) {
+		if !movesTraffic(e) {
+			continue
+		}
+		if several {
+			page.add(heading{title: e.Assignment})
+		}
+		page.add(parts.shareTables(&e.Traffic, joinNonEmpty(", ", labelled("cluster", e.Cluster), labelled("subset", e.Subset))))
+	}
+	return page
+}
+
+func movesTraffic(e *rewrite.Effect) bool {
+	return e.NewVerdict == string(diag.Accept) && slices.ContainsFunc(e.Modes(), func(t *diff.Traffic) bool { return showsEffect(*t) })
+}
+
+// editNotes returns the notes of one file and of its effects.
+func editNotes(r *rewrite.Report) []noted {
+	all := []noted{{file: r.File, notes: partNotes(r.Notes)}}
+	for _, e := range pointersTo(r.Effects) {
+		if e.NewVerdict != string(diag.Accept) {
+			unknown := diag.Notef("effect-unknown", "the effect on traffic is unknown: %s does not accept %s", e.Client, e.Assignment)
+			all = append(all, noted{notes: []partNote{{Note: unknown}}})
+		} else if movesTraffic(e) {
+			all = append(all, noted{name: e.Assignment, file: r.File, notes: partNotes(e.TypedNotes())})
+		}
+	}
+	return all
+}
+
 func editChanges(c rewrite.Changes, verbose bool) (page blocks) {
 	add := func(message string) {
 		page.add(paragraph{text: spans{strong(c.Name), {text: ": " + message}}, hang: 2, wrap: wrapOnTerminal})
@@ -84,24 +109,32 @@ func editChanges(c rewrite.Changes, verbose bool) (page blocks) {
 
 // countedChanges counts the changes that do the same to different hosts, which are their subjects.
 func countedChanges(changes diag.Notes) (counted []string) {
-	withoutDetails := func(n diag.Note) diag.Note {
-		if slices.Contains([]string{"added", "removed", "moved"}, n.Code) {
-			n.Text = n.Code
-		}
-		return n
-	}
-	action := func(n diag.Note) string { return withoutDetails(n).Text }
 	for _, same := range fold(changes, withoutDetails) {
-		switch {
-		case len(same) <= fewItems:
+		if len(same) <= fewItems {
 			counted = append(counted, diag.Notes(same).Format(nil)...)
-		case same[0].Subject != "" && len(groupBy(same, action)) == 1:
-			counted = append(counted, fmt.Sprintf("%d hosts: %s", len(same), action(same[0])))
-		default:
-			counted = append(counted, fmt.Sprintf("%d changes such as %s", len(same), same[0].Format(nil)))
+		} else {
+			counted = append(counted, countChangesOfKind(same))
 		}
 	}
 	return append(counted, "-v lists each one")
+}
+
+func withoutDetails(change diag.Note) diag.Note {
+	if slices.Contains([]string{"added", "removed", "moved"}, change.Code) {
+		change.Text = change.Code
+	}
+	return change
+}
+
+func countChangesOfKind(same []diag.Note) string {
+	action := func(n diag.Note) string { return withoutDetails(n).Text }
+	switch {
+	case len(same) == 1:
+		return same[0].Format(nil)
+	case same[0].Subject != "" && len(groupBy(same, action)) == 1:
+		return fmt.Sprintf("%d hosts: %s", len(same), action(same[0]))
+	}
+	return fmt.Sprintf("%d changes such as %s", len(same), same[0].Format(nil))
 }
 
 // unappliedBlocks puts each hint after the last finding that it is for. It is not wrapped, so that a command in it can be copied.

@@ -79,7 +79,7 @@ func findHeader(text string) (*header, error) {
 func hasIPCell(line string) bool {
 	cells := strings.FieldsFunc(line, func(r rune) bool { return strings.ContainsRune(",;|\t\"", r) })
 	trimCells(cells)
-	return slices.ContainsFunc(cells, isIP)
+	return slices.ContainsFunc(cells, IsIP)
 }
 
 // split reports whether line is a header, and if so fills in its cells and columns.

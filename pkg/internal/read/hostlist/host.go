@@ -9,13 +9,15 @@ import (
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
-	"google.golang.org/protobuf/types/known/structpb"
-	"google.golang.org/protobuf/types/known/wrapperspb"
+
+	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 )
 
-// Host is one entry of a list. Its endpoint has only the fields that the entry gives.
+// Host is one entry of a list.
 type Host struct {
+	// Endpoint has the address and the health. Write adds the Settings, once the host's surroundings are known.
 	Endpoint       *endpointv3.LbEndpoint
+	Settings       []hostfield.Setting
 	Place          Place
 	LocalityWeight *uint32
 	HasHealth      bool // tells a health of UNKNOWN from none
@@ -96,53 +98,38 @@ func CheckText(text string) error {
 	return nil
 }
 
-// Set gives the host one of the properties in Keys.
+// Set gives the host one of the properties in Keys, or a field by its path. A key that ends in a colon takes JSON.
 func (h *Host) Set(key, value string) error {
-	if path, ok := strings.CutPrefix(key, "metadata."); ok {
-		return h.setMetadata(path, value)
-	}
-	switch key {
-	case "weight", "locality_weight":
-		n, err := strconv.ParseUint(value, 10, 32)
-		if err != nil || n == 0 {
-			return fmt.Errorf("%s %q must be a whole number from 1 to 4294967295", key, value)
-		}
-		if key == "weight" {
-			h.Endpoint.LoadBalancingWeight = wrapperspb.UInt32(uint32(n))
-		} else {
-			h.LocalityWeight = new(uint32(n))
-		}
-	case "health":
-		return h.addHealth(value)
-	case "hostname":
-		h.Endpoint.GetEndpoint().Hostname = value
-	default:
-		known, err := h.Place.Set(key, value)
-		if !known {
-			return fmt.Errorf("unknown key %q: must be one of %s", key, strings.Join(Keys(), ", "))
-		}
+	if key == "locality_weight" {
+		weight, err := hostfield.ParseNumber(key, value)
+		h.LocalityWeight = &weight
 		return err
 	}
+	if known, err := h.Place.Set(key, value); known {
+		return err
+	}
+	name, isJSON := strings.CutSuffix(key, ":")
+	field, err := hostfield.Parse(name, hostfield.Host)
+	if err != nil && !strings.Contains(name, ".") {
+		return fmt.Errorf("unknown key %q: must be one of %s", key, strings.Join(Keys(), ", "))
+	} else if err != nil {
+		return err
+	}
+	parse := field.WithText
+	if isJSON {
+		parse = field.WithJSON
+	}
+	setting, err := parse(value)
+	if err != nil {
+		return err
+	}
+	h.Settings = append(h.Settings, setting)
 	return nil
 }
 
-// setMetadata splits the path at its last dot: "envoy.lb.version" is the key "version" of the namespace "envoy.lb".
-func (h *Host) setMetadata(path, value string) error {
-	dot := strings.LastIndexByte(path, '.')
-	if dot <= 0 || dot == len(path)-1 {
-		return fmt.Errorf("metadata %q must have the form NAMESPACE.KEY, such as envoy.lb.version", path)
+// Write gives an endpoint the host's settings.
+func (h *Host) Write(e *endpointv3.LbEndpoint, around hostfield.Surroundings) {
+	for _, s := range h.Settings {
+		s.Write(e, around)
 	}
-	h.setLabel(path[:dot], path[dot+1:], value)
-	return nil
-}
-
-func (h *Host) setLabel(namespace, key, value string) {
-	if h.Endpoint.Metadata == nil {
-		h.Endpoint.Metadata = &corev3.Metadata{FilterMetadata: map[string]*structpb.Struct{}}
-	}
-	namespaces := h.Endpoint.Metadata.FilterMetadata
-	if namespaces[namespace] == nil {
-		namespaces[namespace] = &structpb.Struct{Fields: map[string]*structpb.Value{}}
-	}
-	namespaces[namespace].Fields[key] = structpb.NewStringValue(value)
 }

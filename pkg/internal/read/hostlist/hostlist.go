@@ -113,7 +113,7 @@ func notAnAddress(word string, line int, text string) error {
 
 // sameKind reports whether both hosts are IP addresses or neither is. A mixed line is a row of a table, as in /etc/hosts.
 func sameKind(a, b *Host) bool {
-	return isIP(a.Socket().GetAddress()) == isIP(b.Socket().GetAddress())
+	return IsIP(a.Socket().GetAddress()) == IsIP(b.Socket().GetAddress())
 }
 
 // plainWords splits a line, without its comment and quotes.
@@ -130,8 +130,8 @@ func isBlank(r rune) bool { return unicode.IsSpace(r) || unicode.Is(unicode.Cf, 
 // hostName requires a domain, so that "null" and "None" are not taken for hosts.
 var hostName = regexp.MustCompile(`^([\w-]+\.)+[A-Za-z][\w-]*\.?(:\d+)?$`)
 
-// isIP reports whether a word is an IP address, with or without a port.
-func isIP(word string) bool {
+// IsIP reports whether a word is an IP address, with or without a port.
+func IsIP(word string) bool {
 	if host, _, err := net.SplitHostPort(word); err == nil {
 		word = host
 	}
@@ -139,13 +139,7 @@ func isIP(word string) bool {
 	return err == nil
 }
 
-// LacksPort reports whether a word is an IP address or a host name without a port.
-func LacksPort(word string) bool {
-	_, _, err := net.SplitHostPort(word)
-	return err != nil && isHost(word)
-}
-
-func isHost(word string) bool { return isIP(word) || hostName.MatchString(word) }
+func isHost(word string) bool { return IsIP(word) || hostName.MatchString(word) }
 
 func withoutBrackets(address string) string {
 	if strings.HasPrefix(address, "[") && strings.HasSuffix(address, "]") {

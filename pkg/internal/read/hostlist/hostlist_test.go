@@ -173,3 +173,15 @@ func FuzzParse(f *testing.F) {
 		}
 	})
 }
+
+func FuzzParseSpec(f *testing.F) {
+	for _, spec := range []string{"web2", "10.0.0.1:80,weight=2,zone=a", "::1,metadata.a.b:=1", "unix:/a,health=draining", "zone=a", "8080"} {
+		f.Add(spec)
+	}
+	f.Fuzz(func(t *testing.T, spec string) {
+		h, err := ParseSpec(spec)
+		if err == nil && h.NeedsPort && strings.Contains(h.Socket().GetAddress(), "=") && !strings.Contains(spec, "%") {
+			t.Errorf("%q: a key was taken for a host name", spec)
+		}
+	})
+}

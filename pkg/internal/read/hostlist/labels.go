@@ -4,15 +4,15 @@ import (
 	"cmp"
 	"slices"
 
-	"google.golang.org/protobuf/proto"
-
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 )
 
 // WithLabel returns the list with a column that is named like an envoy.lb key read as that label. Such a name may mean
 // something else, so at least one cell must agree with the label that its host already has.
 func (l *List) WithLabel(key string, agrees func(h *Host, cell string) bool) (*List, error) {
-	label := "metadata.envoy.lb." + key
+	field := hostfield.Label{Namespace: hostfield.SubsetNamespace, Key: key}.Field()
+	label := field.Name
 	column := slices.IndexFunc(l.header.cells, func(name string) bool { return fold(name) == fold(key) })
 	if column < 0 || slices.Contains(l.header.columns, label) {
 		return l, nil
@@ -36,8 +36,7 @@ func (l *List) WithLabel(key string, agrees func(h *Host, cell string) bool) (*L
 		}
 		if !slices.Contains(placeholders, cell) {
 			out.Hosts[i] = new(*h)
-			out.Hosts[i].Endpoint = proto.CloneOf(h.Endpoint)
-			out.Hosts[i].setLabel("envoy.lb", key, cell)
+			out.Hosts[i].Settings = append(slices.Clip(h.Settings), hostfield.Setting{Field: field, Text: cell})
 		}
 	}
 	return &out, nil

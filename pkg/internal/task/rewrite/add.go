@@ -1,37 +1,56 @@
 package rewrite
 
 import (
-	"net"
-	"strings"
+	"slices"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 )
 
-// Add is author.Add for endpoints as the user writes them. An address without a port gets the one that the assignment uses.
-func Add(specs []string) (verb author.Verb, err error) {
-	for _, spec := range specs {
-		address, _, _ := strings.Cut(spec, ",")
-		needsPort := hostlist.LacksPort(address)
-		if needsPort {
-			spec = net.JoinHostPort(strings.Trim(address, "[]"), "0") + spec[len(address):]
-		}
-		parsed, err := author.ParseEndpoint(spec)
-		if err != nil {
-			return verb, err
-		}
-		verb.Steps = append(verb.Steps, func(cla *endpointv3.ClusterLoadAssignment) (*author.Outcome, error) {
-			hosts, err := withPorts([]*hostlist.Host{{Endpoint: parsed.Endpoint, NeedsPort: needsPort}}, cla)
-			if err != nil {
-				return nil, hint.With(err, "write it as HOST:PORT")
-			}
-			complete := *parsed
-			complete.Endpoint = hosts[0].Endpoint
-			return author.Add([]*author.EndpointSpec{&complete}).Steps[0](cla)
-		})
+// Add is a request to add hosts. They take from their neighbours what new hosts of a sync take.
+type Add struct {
+	Hosts []*hostlist.Host
+	// Remarks is filled in as the verb runs.
+	Remarks []Remark
+}
+
+// AddVerb returns the edit for a.
+func (f *File) AddVerb(a *Add) author.Verb {
+	return stepsOf(f, len(a.Hosts), a.plan, func(add *author.Verb, step int, cla *endpointv3.ClusterLoadAssignment) (*author.Outcome, error) {
+		return add.Steps[step](cla)
+	})
+}
+
+func (a *Add) plan(cla *endpointv3.ClusterLoadAssignment, users []*workspace.Assignment) (*author.Verb, error) {
+	p := planOf(cla, users)
+	p.isAdd = true
+	for _, h := range p.hosts {
+		h.listed = &hostlist.Host{} // it stays, and adds no label to those by which peers are chosen
 	}
-	return verb, nil
+	hosts, err := withPorts(mapped(a.Hosts, p.written), cla)
+	if err != nil {
+		return nil, hint.With(err, "write it as HOST:PORT")
+	}
+	added := mapped(hosts, func(h *hostlist.Host) *syncedHost { return &syncedHost{listed: h} })
+	peers := newPeerIndex(p, added)
+	var specs []*author.EndpointSpec
+	for _, h := range added {
+		h.to = slices.IndexFunc(p.groups, h.listed.Place.Matches) // author.Add refuses a place that several groups match
+		if h.to < 0 {
+			h.to = len(p.groups)
+			p.groups = append(p.groups, completed(h.listed.Place, nil))
+		}
+		specs = append(specs, SpecOf(h.listed, p.complete(h, peers.modelFor(h))))
+	}
+	a.Remarks = p.appendAdvice(a.Remarks)
+	return new(author.Add(specs)), nil
+}
+
+// SpecOf returns an endpoint with the place that a host's description gives it.
+func SpecOf(h *hostlist.Host, e *endpointv3.LbEndpoint) *author.EndpointSpec {
+	return &author.EndpointSpec{Endpoint: e, Place: author.Place(h.Place), LocalityWeight: h.LocalityWeight}
 }

@@ -3,12 +3,15 @@ package rewrite
 import (
 	"slices"
 
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/author/convert"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
+	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -17,6 +20,30 @@ import (
 // uses them. written is the assignment in the API version of the target.
 func NewItem(assignment *endpointv3.ClusterLoadAssignment, written proto.Message) convert.Item {
 	return convert.Item{Assignment: written, LocalityWeighted: simulate.HasLocalityWeights(assignment)}
+}
+
+// WriteHosts completes the endpoints of a new assignment. Their labels take the types that the clusters and the file which is
+// replaced have; that may be nil.
+func WriteHosts(hosts []*hostlist.Host, replaced *eds.File, clusters []*clusterv3.Cluster) {
+	former := &endpointv3.ClusterLoadAssignment{}
+	if replaced != nil {
+		for _, r := range replaced.Resources {
+			former.Endpoints = append(former.Endpoints, r.Assignment.GetEndpoints()...)
+		}
+	}
+	around := surroundingsOf(former, hostfield.Host, clusters)
+	for _, h := range hosts {
+		h.Write(h.Endpoint, around)
+	}
+}
+
+// WithSharedPort gives the hosts without a port the one that the others have.
+func WithSharedPort(hosts []*hostlist.Host) ([]*hostlist.Host, error) {
+	others := &endpointv3.LocalityLbEndpoints{}
+	for _, h := range where(hosts, func(h *hostlist.Host) bool { return !h.NeedsPort }) {
+		others.LbEndpoints = append(others.LbEndpoints, h.Endpoint)
+	}
+	return withPorts(hosts, &endpointv3.ClusterLoadAssignment{Endpoints: []*endpointv3.LocalityLbEndpoints{others}})
 }
 
 // ReviewNew returns the errors and warnings of an assignment that is about to be written to a target. A v3 assignment is

@@ -26,6 +26,7 @@ type File struct {
 	ws         *workspace.Workspace
 	in         *input.File
 	report     *validate.Report // computed on first use
+	isFilled   bool             // see FillPlaceholders
 	withRoutes bool             // the edit changes routes
 	accepted   *eds.File        // a version that Review found every client to accept
 }
@@ -40,7 +41,12 @@ func Read(ctx context.Context, ws *workspace.Workspace, in *input.File) (*File, 
 }
 
 // Parse loads new contents of the file in the same way as the original.
-func (f *File) Parse(data []byte) *eds.File { return f.ws.ParseVerbatim(f.Name, data, f.Named).File }
+func (f *File) Parse(data []byte) *eds.File {
+	if f.isFilled {
+		return f.ws.ParseFilled(f.Name, data, f.Named).File
+	}
+	return f.ws.ParseVerbatim(f.Name, data, f.Named).File
+}
 
 // Edit applies a verb to the assignments with the given names.
 func (f *File) Edit(names []string, verb author.Verb) (*author.Edited, error) {
@@ -53,6 +59,9 @@ func (f *File) Edit(names []string, verb author.Verb) (*author.Edited, error) {
 		delete(others, name)
 	}
 	pick := func(r *eds.Resource) bool { return r.Kind() == eds.KindAssignment && !r.Followed && !others[r.Name] }
+	if values := f.values(f.Data); len(values) > 0 {
+		return f.editTemplate(newMask(f.Data, values), pick, verb)
+	}
 	edited, err := author.Edit(f.Data, f.File.File, f.Parse, pick, verb)
 	if err == nil {
 		f.keepFormatted(edited)

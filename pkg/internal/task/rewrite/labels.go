@@ -4,33 +4,36 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"reflect"
 	"slices"
 
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/types/known/structpb"
 
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 )
 
-// The namespaces of an endpoint's metadata that Envoy acts on.
 const (
-	subsetNamespace    = "envoy.lb"
-	transportNamespace = "envoy.transport_socket_match"
+	subsetNamespace    = hostfield.SubsetNamespace
+	transportNamespace = hostfield.TransportNamespace
 )
 
 // label is a key of an endpoint's metadata.
-type label struct{ namespace, key string }
+type label hostfield.Label
 
-func (l label) column() string { return "metadata." + l.namespace + "." + l.key }
+func (l label) column() string { return hostfield.Label(l).Field().Name }
 
 func (l label) affectsRequests() bool {
-	return l.namespace == subsetNamespace || l.namespace == transportNamespace
+	return l.Namespace == subsetNamespace || l.Namespace == transportNamespace
 }
 
-func (l label) valueIn(e *endpointv3.LbEndpoint) *structpb.Value {
-	return e.GetMetadata().GetFilterMetadata()[l.namespace].GetFields()[l.key]
-}
+func (l label) valueIn(e *endpointv3.LbEndpoint) *structpb.Value { return hostfield.Label(l).In(e) }
+
+func (l label) set(e *endpointv3.LbEndpoint, value *structpb.Value) { hostfield.Label(l).Set(e, value) }
 
 // textIn returns the value as a list would give it, which is "" if the endpoint has none.
 func (l label) textIn(e *endpointv3.LbEndpoint) string {
@@ -56,13 +59,41 @@ func subsetLabels(e *endpointv3.LbEndpoint) string {
 	return fmt.Sprint(e.GetMetadata().GetFilterMetadata()[subsetNamespace].AsMap())
 }
 
-// typedLike reads the text of a list as a boolean or number if the model is one, because subsets match on the type too.
-func typedLike(model *structpb.Value, text string) *structpb.Value {
-	value := &structpb.Value{}
-	if value.UnmarshalJSON([]byte(text)) == nil && reflect.TypeOf(value.GetKind()) == reflect.TypeOf(model.GetKind()) {
-		return value
+// surroundingsOf returns what decides the types of labels for the hosts, or the groups, of an assignment.
+func surroundingsOf(cla *endpointv3.ClusterLoadAssignment, owner hostfield.Owner, clusters []*clusterv3.Cluster) hostfield.Surroundings {
+	var matched, present []*corev3.Metadata
+	matchesOn := func(namespace string, values *structpb.Struct) {
+		matched = append(matched, &corev3.Metadata{FilterMetadata: map[string]*structpb.Struct{namespace: values}})
 	}
-	return structpb.NewStringValue(text)
+	for _, c := range clusters {
+		for _, match := range c.GetTransportSocketMatches() {
+			matchesOn(transportNamespace, match.GetMatch())
+		}
+		for p := new(eds.EnvoyPolicy(c, eds.NewestEnvoy)); p != nil; p = p.Child {
+			if p.Subset != nil {
+				values, _ := structpb.NewStruct(p.Subset.DefaultSubset) // the map was made from a Struct
+				matchesOn(subsetNamespace, values)
+			}
+		}
+	}
+	for _, g := range cla.GetEndpoints() {
+		if owner == hostfield.Group {
+			present = append(present, g.GetMetadata())
+		} else {
+			present = append(present, mapped(g.GetLbEndpoints(), (*endpointv3.LbEndpoint).GetMetadata)...)
+		}
+	}
+	return hostfield.NewSurroundings(matched, present)
+}
+
+// clustersOf returns the known clusters that use an assignment.
+func clustersOf(users []*workspace.Assignment) (clusters []*clusterv3.Cluster) {
+	for _, a := range users {
+		if a.Cluster != nil {
+			clusters = append(clusters, a.Cluster.Message)
+		}
+	}
+	return clusters
 }
 
 // withLabelColumns reads the columns that are named like the hosts' envoy.lb keys as those labels.

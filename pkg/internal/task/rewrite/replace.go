@@ -32,7 +32,7 @@ func (f *File) ReplaceVerb(r *Replace) author.Verb {
 		if _, err := r.Old.Select(cla); err != nil {
 			return nil, err
 		}
-		p, err := r.plan(cla)
+		p, err := r.plan(cla, users)
 		if err != nil {
 			return nil, err
 		}
@@ -41,10 +41,26 @@ func (f *File) ReplaceVerb(r *Replace) author.Verb {
 		if err := p.schedule(views, hostload.DefaultLimit); err != nil {
 			return nil, err
 		}
+		if err := p.placeSuccessors(); err != nil {
+			return nil, err
+		}
 		p.reviewReplacement()
 		r.Remarks = p.appendAdvice(r.Remarks)
 		return p, nil
 	})
+}
+
+// placeSuccessors puts each new host in the place of the old one, unless that has to stay for now.
+func (p *syncPlan) placeSuccessors() error {
+	for _, h := range where(p.hosts, func(h *syncedHost) bool { return h.predecessor != nil }) {
+		if h.predecessor.next == nil {
+			p.hosts = where(p.hosts, func(other *syncedHost) bool { return other != h })
+			p.hosts = slices.Insert(p.hosts, slices.Index(p.hosts, h.predecessor), h)
+		} else if socket := socketOf(h.next); socket != nil && socket.GetPortValue() == 0 {
+			return errors.New("the new address needs a port, because that of the old one is not a number")
+		}
+	}
+	return nil
 }
 
 // reviewReplacement says how a replacement continues. The schedule takes every host of the file for healthy, which is
@@ -70,8 +86,8 @@ func (p *syncPlan) reviewReplacement() {
 	}
 }
 
-func (r *Replace) plan(cla *endpointv3.ClusterLoadAssignment) (*syncPlan, error) {
-	p, err := newSyncPlan(cla, nil)
+func (r *Replace) plan(cla *endpointv3.ClusterLoadAssignment, users []*workspace.Assignment) (*syncPlan, error) {
+	p, err := newSyncPlan(cla, users, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -147,6 +163,8 @@ func (r *Replace) successor(old *endpointv3.LbEndpoint) *endpointv3.LbEndpoint {
 	e.GetEndpoint().HealthCheckConfig = check
 	if socket := socketOf(e); socket != nil {
 		socket.Protocol = socketOf(old).GetProtocol()
+		socket.ResolverName = socketOf(old).GetResolverName()
+		socket.NetworkNamespaceFilepath = socketOf(old).GetNetworkNamespaceFilepath()
 		if r.New.NeedsPort {
 			socket.PortSpecifier = socketOf(old).GetPortSpecifier()
 		}

@@ -14,9 +14,11 @@ type Report struct {
 	Changes []Changes
 	Effects []Effect
 	Notes   diag.Notes // besides those of the effects
-	// Unapplied are the parts of the edit that a running Envoy does not apply.
+	// Unapplied are the parts of the edit that a running Envoy does not apply. In a summary, they include the new warnings.
 	Unapplied []diag.Finding
 	Remarks   []Remark
+	// Files is set instead of the other fields for an edit of several files that is to be summarized.
+	Files []*Report
 }
 
 // Remark is something that the report of an edit says after the changes.

@@ -109,8 +109,10 @@ func (f *File) ShiftRoutes(cluster string, share float64, pick func(RouteSplit) 
 		edited.Changes = append(edited.Changes, author.Change{Name: fmt.Sprintf("%s:%d", f.Name, s.Line), Messages: s.describe(weights)})
 		splits[i].weights = weights
 	}
-	var err error
-	edited.Data, err = textedit.Apply(f.Data, patches)
+	err := moveToSource(patches, f.values(f.Data))
+	if err == nil {
+		edited.Data, err = textedit.Apply(f.Data, patches)
+	}
 	if err != nil {
 		return nil, err
 	}

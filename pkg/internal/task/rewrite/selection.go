@@ -25,27 +25,44 @@ func (all Selectors) Verb(newVerb func(selector.Selector) author.Verb) author.Ve
 	for _, s := range all {
 		texts = append(texts, s.String())
 	}
-	type member struct {
-		group    *endpointv3.LocalityLbEndpoints
-		endpoint *endpointv3.LbEndpoint
-	}
-	selected := map[member]bool{}
-	verb := newVerb(selector.Func(strings.Join(texts, " "), func(g *endpointv3.LocalityLbEndpoints, e *endpointv3.LbEndpoint) bool {
-		return selected[member{g, e}]
-	}))
+	selected := members{}
+	verb := newVerb(selector.Func(strings.Join(texts, " "), selected.has))
 	for i, step := range verb.Steps {
 		verb.Steps[i] = func(cla *endpointv3.ClusterLoadAssignment) (*author.Outcome, error) {
 			for _, s := range all {
 				refs, _ := s.Select(cla) // Locate has reported a selector that matches nowhere
-				for _, r := range refs {
-					group := cla.GetEndpoints()[r.Group]
-					selected[member{group, group.GetLbEndpoints()[r.Index]}] = true
-				}
+				selected.add(cla, refs)
 			}
 			return step(cla)
 		}
 	}
 	return verb
+}
+
+// members is a set of endpoints, each in its group.
+type members map[member]bool
+
+type member struct {
+	group    *endpointv3.LocalityLbEndpoints
+	endpoint *endpointv3.LbEndpoint
+}
+
+func (m members) add(cla *endpointv3.ClusterLoadAssignment, refs []selector.Ref) {
+	for _, r := range refs {
+		group := cla.GetEndpoints()[r.Group]
+		m[member{group, group.GetLbEndpoints()[r.Index]}] = true
+	}
+}
+
+func (m members) has(g *endpointv3.LocalityLbEndpoints, e *endpointv3.LbEndpoint) bool {
+	return m[member{g, e}]
+}
+
+// selectorOf returns a selector for some endpoints of this very copy of an assignment.
+func selectorOf(name string, cla *endpointv3.ClusterLoadAssignment, refs []selector.Ref) selector.Selector {
+	selected := members{}
+	selected.add(cla, refs)
+	return selector.Func(name, selected.has)
 }
 
 // Locate returns the assignments in which a selector matches, and whether each selector matches in only one of them.

@@ -5,7 +5,9 @@ import (
 	"math"
 	"slices"
 
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -20,8 +22,9 @@ type Shift struct {
 	Selector selector.Selector
 	Share    float64
 	Settings Settings
-	// Outcomes is filled in as the verb runs.
+	// Outcomes and Drained are filled in as the verb runs.
 	Outcomes []Traffic
+	Drained  bool // the selected endpoints get the share only once they are undrained
 }
 
 // Traffic is the share that a shift gives its endpoints, for one client and cluster.
@@ -77,7 +80,7 @@ func (f *File) ShiftVerb(s *Shift) author.Verb {
 		if len(simulators) == 0 {
 			return nil, &UnreachableError{Reason: "the cluster takes its endpoints from EDS and does not use this assignment"}
 		}
-		shifted, outcomes, err := solveShift(cla, s.Selector, s.Share, simulators...)
+		shifted, outcomes, err := s.solve(cla, simulators)
 		if unreachable, ok := errors.AsType[*UnreachableError](err); ok && unreachable.Rejected != nil {
 			unreachable.Reason += ": " + obstacle.Describe(unreachable.Rejected)
 			return nil, err
@@ -97,6 +100,36 @@ func (f *File) ShiftVerb(s *Shift) author.Verb {
 	})
 }
 
+// solve is solveShift, except that a selection which is drained gets the weights for the time after undrain. Otherwise the
+// weights would have to be set while it is back in service, with whatever share it had before.
+func (s *Shift) solve(cla *endpointv3.ClusterLoadAssignment, simulators []simulator) (*endpointv3.ClusterLoadAssignment, []Traffic, error) {
+	refs, err := s.Selector.Select(cla)
+	if err != nil {
+		return nil, nil, err
+	}
+	at := func(in *endpointv3.ClusterLoadAssignment, r selector.Ref) *endpointv3.LbEndpoint {
+		return in.Endpoints[r.Group].LbEndpoints[r.Index]
+	}
+	draining := where(refs, func(r selector.Ref) bool { return at(cla, r).GetHealthStatus() == corev3.HealthStatus_DRAINING })
+	if len(draining) == 0 || !every(refs, func(r selector.Ref) bool { return isDown(at(cla, r)) }) {
+		return solveShift(cla, s.Selector, s.Share, simulators...)
+	}
+	s.Drained = true
+	undrained := proto.CloneOf(cla)
+	for _, r := range draining {
+		at(undrained, r).HealthStatus = corev3.HealthStatus_UNKNOWN
+	}
+	shifted, outcomes, err := solveShift(undrained, selectorOf(s.Selector.String()+" after undrain", undrained, refs), s.Share, simulators...)
+	if err != nil {
+		return nil, nil, err
+	}
+	shifted = proto.CloneOf(shifted) // the outcomes refer to it
+	for _, r := range draining {
+		at(shifted, r).HealthStatus = corev3.HealthStatus_DRAINING
+	}
+	return shifted, outcomes, nil
+}
+
 // explainModes returns a better error if the share could be met were the locality mode known.
 func (s *Shift) explainModes(err error, cla *endpointv3.ClusterLoadAssignment, simulators []simulator, modes []Mode) error {
 	if _, ok := errors.AsType[*UnreachableError](err); !ok || !slices.Contains(modes, WeightedMode) {
@@ -109,7 +142,7 @@ func (s *Shift) explainModes(err error, cla *endpointv3.ClusterLoadAssignment, s
 				rest = append(rest, run)
 			}
 		}
-		_, _, err := solveShift(cla, s.Selector, s.Share, rest...)
+		_, _, err := s.solve(cla, rest)
 		return err
 	}
 	reason := "no weights give this share both with and without locality weighting, unless they change the proportions among the other endpoints"

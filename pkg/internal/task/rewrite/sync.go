@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
-	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -48,36 +47,12 @@ func (f *File) SyncVerb(s *Sync) author.Verb {
 
 // plannedVerb returns the edit that carries out a plan for each assignment.
 func (f *File) plannedVerb(plan func(*endpointv3.ClusterLoadAssignment, []*workspace.Assignment) (*syncPlan, error)) author.Verb {
-	linked := f.assignments(f.File.File)
-	var plans []*syncPlan // in the order in which each step visits the assignments; nil where a selector matches nothing
-	var verb author.Verb
-	for step := range syncSteps {
-		visited := 0
-		verb.Steps = append(verb.Steps, func(cla *endpointv3.ClusterLoadAssignment) (*author.Outcome, error) {
-			outcome := &author.Outcome{}
-			visited++
-			if step == stepUpdate {
-				p, err := plan(cla, usersOf(cla, linked))
-				plans = append(plans, p)
-				if err != nil {
-					return nil, err
-				}
-				outcome.AddNotes(p.describe()...)
-			}
-			if p := plans[visited-1]; p != nil {
-				outcome.Want = p.after(step)
-				outcome.Predecessors = p.predecessors()
-			}
-			return outcome, nil
-		})
-	}
-	return verb
-}
-
-// usersOf returns an assignment once for each cluster that uses it.
-func usersOf(cla *endpointv3.ClusterLoadAssignment, linked []*workspace.Assignment) []*workspace.Assignment {
-	return slices.DeleteFunc(slices.Clone(linked), func(a *workspace.Assignment) bool {
-		return a.Assignment != cla && !proto.Equal(a.Assignment, cla)
+	return stepsOf(f, syncSteps, plan, func(p *syncPlan, step int, _ *endpointv3.ClusterLoadAssignment) (*author.Outcome, error) {
+		outcome := &author.Outcome{Want: p.after(step), Predecessors: p.predecessors()}
+		if step == stepUpdate {
+			outcome.AddNotes(p.describe()...)
+		}
+		return outcome, nil
 	})
 }
 
@@ -138,7 +113,7 @@ func (s *Sync) match(cla *endpointv3.ClusterLoadAssignment, users []*workspace.A
 	for _, note := range list.Notes {
 		s.remark(Remark{Note: note.About(s.ListName)})
 	}
-	p, err := newSyncPlan(cla, list.Hosts)
+	p, err := newSyncPlan(cla, users, list.Hosts)
 	if err != nil {
 		return nil, &ListError{s.ListName, err}
 	}

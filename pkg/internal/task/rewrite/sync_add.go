@@ -2,7 +2,6 @@ package rewrite
 
 import (
 	"cmp"
-	"fmt"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
+	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 )
 
 // add places the new hosts, and completes them from their peers.
@@ -55,13 +55,7 @@ func newHostModel(peers []*syncedHost, isMachine bool) *hostModel {
 	}
 	others := mapped(preferring(peers, (*syncedHost).isListed), endpointOf)
 	first := others[0].GetEndpoint()
-	config := first.GetHealthCheckConfig()
-	fitsHost := isMachine || config.GetAddress() == nil
-	if fitsHost && every(others, func(e *endpointv3.LbEndpoint) bool {
-		return proto.Equal(e.GetEndpoint().GetHealthCheckConfig(), config)
-	}) {
-		m.healthCheck = config
-	}
+	m.healthCheck = sharedHealthCheck(others, isMachine)
 	if isMachine && every(others, func(e *endpointv3.LbEndpoint) bool { return e.GetEndpoint().GetHostname() == first.GetHostname() }) {
 		m.hostname = first.GetHostname()
 	}
@@ -74,10 +68,31 @@ func newHostModel(peers []*syncedHost, isMachine bool) *hostModel {
 	return m
 }
 
-// complete gives a new endpoint the settings of its peers, where the list has none.
+// sharedHealthCheck returns the health check settings that all peers have, or nil. Those that come with an address belong to
+// one machine.
+func sharedHealthCheck(peers []*endpointv3.LbEndpoint, isMachine bool) *endpointv3.Endpoint_HealthCheckConfig {
+	shared := proto.CloneOf(peers[0].GetEndpoint().GetHealthCheckConfig())
+	for _, e := range peers {
+		config := e.GetEndpoint().GetHealthCheckConfig()
+		if config.GetAddress() != nil && !isMachine {
+			return nil
+		}
+		for field, value := range shared.ProtoReflect().Range {
+			if !value.Equal(config.ProtoReflect().Get(field)) {
+				shared.ProtoReflect().Clear(field)
+			}
+		}
+	}
+	if proto.Size(shared) == 0 {
+		return nil
+	}
+	return shared
+}
+
+// complete gives a new endpoint the settings of its peers, where its own description has none.
 func (p *syncPlan) complete(h *syncedHost, m *hostModel) *endpointv3.LbEndpoint {
 	e := proto.CloneOf(h.listed.Endpoint)
-	e.GetEndpoint().HealthCheckConfig = m.healthCheck
+	e.GetEndpoint().HealthCheckConfig = proto.CloneOf(m.healthCheck)
 	e.GetEndpoint().Hostname = cmp.Or(e.GetEndpoint().GetHostname(), m.hostname)
 	if m.isDrained && !h.listed.Overrides(corev3.HealthStatus_DRAINING) {
 		e.HealthStatus = corev3.HealthStatus_DRAINING
@@ -88,25 +103,30 @@ func (p *syncPlan) complete(h *syncedHost, m *hostModel) *endpointv3.LbEndpoint 
 		}
 		if m.weights.lowest != m.weights.highest {
 			mayBeCanary := float64(m.weights.usual) > float64(m.weights.lowest)*hostload.DefaultLimit
-			p.advise(mayBeCanary, "uneven-weights", "the weights in (%s) range from %s, so new hosts get the most common, %d; to choose, give the list a weight column",
-				describeGroup(p.groups[h.to]), m.weights, m.weights.usual)
+			p.advise(mayBeCanary, "uneven-weights", "the weights in (%s) range from %s, so new hosts get the most common, %d; to choose, %s",
+				describeGroup(p.groups[h.to]), m.weights, m.weights.usual, p.howToGive(hostfield.Weight))
 		}
 	}
 	for _, l := range m.labels {
-		value, listed := m.values[l], l.textIn(e)
-		isInherited := m.isMachine || l.namespace == transportNamespace
-		switch {
-		case value != nil && listed == fmt.Sprint(value.AsInterface()): // a list has only text, and a subset may match on a boolean
-			setMetadata(e, l.namespace, l.key, value)
-		case listed != "":
-			setMetadata(e, l.namespace, l.key, typedLike(value, listed))
+		isInherited := m.isMachine || l.Namespace == transportNamespace
+		switch value := m.values[l]; {
+		case l.valueIn(e) != nil:
 		case value != nil && isInherited:
-			setMetadata(e, l.namespace, l.key, value)
+			l.set(e, value)
 		case l.affectsRequests():
-			p.advise(true, "missing-label", "new hosts lack %s, which all their neighbours have; give the list a column with exactly that name", l.column())
+			p.advise(true, "missing-label", "new hosts lack %s, which all their neighbours have; %s", l.column(), p.howToGive(l.column()))
 		}
 	}
+	h.listed.Write(e, p.around) // its own settings win over those of its peers
 	return e
+}
+
+// howToGive says how the user gives new hosts a value for a key.
+func (p *syncPlan) howToGive(key string) string {
+	if p.isAdd {
+		return "add them as HOST," + key + "=VALUE"
+	}
+	return "give the list a " + key + " column"
 }
 
 func (p *syncPlan) advise(isWarning bool, code, format string, args ...any) {

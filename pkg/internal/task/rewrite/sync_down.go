@@ -144,7 +144,7 @@ func (p *syncPlan) reduceToRepairs(withNew bool) {
 func (p *syncPlan) keep(copies []*syncedHost, listed *hostlist.Host) (err error) {
 	for _, h := range copies {
 		h.listed = listed
-		h.next = updated(restored(h.old), listed)
+		h.next = updated(restored(h.old), listed, p.around)
 	}
 	inPlace := slices.IndexFunc(copies, func(h *syncedHost) bool { return listed.Place.Matches(p.groups[h.from]) })
 	h := copies[max(0, inPlace)]

@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
@@ -37,13 +38,13 @@ func markedAsLeaving(e *endpointv3.LbEndpoint) *endpointv3.LbEndpoint {
 		return e
 	}
 	e = proto.CloneOf(e)
-	setMetadata(e, markNamespace, leavingKey, structpb.NewBoolValue(true))
+	label{markNamespace, leavingKey}.set(e, structpb.NewBoolValue(true))
 	return e
 }
 
 func drained(e *endpointv3.LbEndpoint) *endpointv3.LbEndpoint {
 	e = proto.CloneOf(markedAsLeaving(e))
-	setMetadata(e, markNamespace, drainedKey, structpb.NewStringValue(e.GetHealthStatus().String()))
+	label{markNamespace, drainedKey}.set(e, structpb.NewStringValue(e.GetHealthStatus().String()))
 	e.HealthStatus = corev3.HealthStatus_DRAINING
 	return e
 }
@@ -61,7 +62,7 @@ func isDrainedByUser(e *endpointv3.LbEndpoint) bool {
 // halved returns a leaving host with half its weight, which at most doubles the load of the others.
 func halved(e *endpointv3.LbEndpoint) *endpointv3.LbEndpoint {
 	e = proto.CloneOf(markedAsLeaving(e))
-	setMetadata(e, markNamespace, weightKey, structpb.NewStringValue(fmt.Sprint(weightOf(restored(e)))))
+	label{markNamespace, weightKey}.set(e, structpb.NewStringValue(fmt.Sprint(weightOf(restored(e)))))
 	e.LoadBalancingWeight = wrapperspb.UInt32(weightOf(e) - weightOf(e)/2)
 	return e
 }
@@ -80,14 +81,8 @@ func restored(e *endpointv3.LbEndpoint) *endpointv3.LbEndpoint {
 	if weight, err := strconv.ParseUint(mark[weightKey].GetStringValue(), 10, 32); err == nil {
 		e.LoadBalancingWeight = wrapperspb.UInt32(uint32(weight))
 	}
-	delete(mark, weightKey)
-	delete(mark, leavingKey)
-	delete(mark, drainedKey)
-	if len(mark) == 0 {
-		delete(e.Metadata.FilterMetadata, markNamespace)
-	}
-	if proto.Size(e.Metadata) == 0 {
-		e.Metadata = nil
+	for _, key := range []string{weightKey, leavingKey, drainedKey} {
+		hostfield.Label{Namespace: markNamespace, Key: key}.Remove(e)
 	}
 	return e
 }
@@ -114,41 +109,27 @@ func Drain(s selector.Selector) author.Verb {
 	return verb
 }
 
-func setMetadata(e *endpointv3.LbEndpoint, namespace, key string, value *structpb.Value) {
-	fields := &structpb.Struct{Fields: map[string]*structpb.Value{key: value}}
-	if e.Metadata == nil {
-		e.Metadata = &corev3.Metadata{}
-	}
-	if existing := e.Metadata.GetFilterMetadata()[namespace]; existing != nil {
-		delete(existing.Fields, key)
-		proto.Merge(existing, fields)
-		return
-	}
-	proto.Merge(e.Metadata, &corev3.Metadata{FilterMetadata: map[string]*structpb.Struct{namespace: fields}})
-}
-
 // updated returns an endpoint with the values that the list gives it, or e itself if it has them already.
-func updated(e *endpointv3.LbEndpoint, listed *hostlist.Host) *endpointv3.LbEndpoint {
-	out, want := e, listed.Endpoint
-	editable := func() *endpointv3.LbEndpoint {
-		if out == e {
-			out = proto.CloneOf(e)
+func updated(e *endpointv3.LbEndpoint, listed *hostlist.Host, around hostfield.Surroundings) *endpointv3.LbEndpoint {
+	differs := func(s hostfield.Setting) bool {
+		if s.IsLabel() { // a list has only text, so it says nothing against the type that the host has
+			return label(s.Label).textIn(e) != s.Text
 		}
-		return out
+		return s.Name == hostfield.Weight && weightOf(listed.Endpoint) != weightOf(e)
 	}
-	if want.GetLoadBalancingWeight() != nil && weightOf(want) != weightOf(e) {
-		editable().LoadBalancingWeight = want.GetLoadBalancingWeight()
-	}
+	out := e
 	if listed.Overrides(e.GetHealthStatus()) {
-		editable().HealthStatus = want.GetHealthStatus()
+		out = withHealth(e, listed.Endpoint.GetHealthStatus())
 	}
-	if name := want.GetEndpoint().GetHostname(); name != "" && name != e.GetEndpoint().GetHostname() {
-		editable().GetEndpoint().Hostname = name
+	if name := listed.Endpoint.GetEndpoint().GetHostname(); name != "" && name != e.GetEndpoint().GetHostname() {
+		out = proto.CloneOf(out)
+		out.GetEndpoint().Hostname = name // which EndpointSlices give without a setting
 	}
-	for _, l := range labelsOf(want) {
-		// A list has only text, so "true" must not replace the boolean that a subset matches on.
-		if l.textIn(e) != l.textIn(want) {
-			setMetadata(editable(), l.namespace, l.key, typedLike(l.valueIn(e), l.textIn(want)))
+	for _, s := range where(listed.Settings, differs) {
+		changed := proto.CloneOf(out)
+		s.Write(changed, around.Changing(e.GetMetadata()))
+		if !proto.Equal(changed, out) {
+			out = changed
 		}
 	}
 	return out

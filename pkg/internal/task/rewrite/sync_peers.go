@@ -46,7 +46,7 @@ func newPeerIndex(p *syncPlan, added []*syncedHost) *peerIndex {
 		}
 	}
 	for key := range x.labelled {
-		if key.namespace == subsetNamespace && key.text != "" && !listed[key] {
+		if key.Namespace == subsetNamespace && key.text != "" && !listed[key] {
 			x.retired[key.label] = append(x.retired[key.label], key.text)
 		}
 	}

@@ -26,6 +26,9 @@ func withPorts(list []*hostlist.Host, cla *endpointv3.ClusterLoadAssignment) ([]
 		return list, nil
 	}
 	ports := portsOf(cla)
+	if slices.Contains(ports, 0) {
+		return nil, list[first].Errorf("address %q has no port, and that of another host is not a number", list[first].Socket().GetAddress())
+	}
 	if len(ports) != 1 {
 		uses := "none"
 		if len(ports) > 1 {
@@ -43,7 +46,7 @@ func withPorts(list []*hostlist.Host, cla *endpointv3.ClusterLoadAssignment) ([]
 	}), nil
 }
 
-// portsOf returns the ports of the endpoints that are not leaving.
+// portsOf returns the ports of the endpoints that are not leaving. A placeholder without a value gives 0.
 func portsOf(cla *endpointv3.ClusterLoadAssignment) []uint32 {
 	ports := map[uint32]bool{}
 	for _, g := range cla.GetEndpoints() {

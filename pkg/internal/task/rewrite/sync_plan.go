@@ -7,10 +7,13 @@ import (
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 )
 
@@ -21,7 +24,9 @@ type syncPlan struct {
 	// still those of old.
 	groups []*endpointv3.LocalityLbEndpoints
 	hosts  []*syncedHost // those of old in their order, then the new ones
+	around hostfield.Surroundings
 	prune  bool
+	isAdd  bool // the new hosts come from the command line instead of a list
 	// warming are the assignment's clusters in which Envoy holds back new hosts.
 	warming        []*clusterv3.Cluster
 	clusterUnknown bool
@@ -68,20 +73,39 @@ func (h *syncedHost) goesDown() bool { return h.old != nil && !isDown(h.old) && 
 
 func isDown(e *endpointv3.LbEndpoint) bool { return hostload.IsDown(e.GetHealthStatus().String()) }
 
-// newSyncPlan matches a list with an assignment. It plans to remove the unlisted hosts at once; see schedule.
-func newSyncPlan(cla *endpointv3.ClusterLoadAssignment, list []*hostlist.Host) (*syncPlan, error) {
+// planOf returns a plan in which no host is listed yet.
+func planOf(cla *endpointv3.ClusterLoadAssignment, users []*workspace.Assignment) *syncPlan {
 	p := &syncPlan{old: cla, groups: slices.Clone(cla.GetEndpoints()), listedWeights: map[int]uint32{}}
-	copies := map[string][]*syncedHost{}
+	p.around = surroundingsOf(cla, hostfield.Host, clustersOf(users))
 	for g, group := range cla.GetEndpoints() {
-		if group.GetLbConfig() != nil {
-			return nil, errors.New("cannot be compared with an assignment that has leds_cluster_locality_config or load_balancer_endpoints")
-		}
 		for _, e := range group.GetLbEndpoints() {
-			h := &syncedHost{address: addressOf(e), old: e, from: g, hostState: hostState{to: g}}
-			p.hosts = append(p.hosts, h)
-			copies[h.address] = append(copies[h.address], h)
+			p.hosts = append(p.hosts, &syncedHost{address: addressOf(e), old: e, from: g, hostState: hostState{to: g}})
 		}
 	}
+	return p
+}
+
+// written returns a listed host with its settings in its endpoint. The list itself may serve other assignments.
+func (p *syncPlan) written(h *hostlist.Host) *hostlist.Host {
+	if len(h.Settings) > 0 {
+		h = new(*h)
+		h.Endpoint = proto.CloneOf(h.Endpoint)
+		h.Write(h.Endpoint, p.around)
+	}
+	return h
+}
+
+// newSyncPlan matches a list with an assignment. It plans to remove the unlisted hosts at once; see schedule.
+func newSyncPlan(cla *endpointv3.ClusterLoadAssignment, users []*workspace.Assignment, list []*hostlist.Host) (*syncPlan, error) {
+	if slices.ContainsFunc(cla.GetEndpoints(), func(g *endpointv3.LocalityLbEndpoints) bool { return g.GetLbConfig() != nil }) {
+		return nil, errors.New("cannot be compared with an assignment that has leds_cluster_locality_config or load_balancer_endpoints")
+	}
+	p := planOf(cla, users)
+	copies := map[string][]*syncedHost{}
+	for _, h := range p.hosts {
+		copies[h.address] = append(copies[h.address], h)
+	}
+	list = mapped(list, p.written)
 	running, err := withPorts(where(list, func(h *hostlist.Host) bool { return !h.IsStopped() }), cla)
 	if err != nil {
 		return nil, hint.With(err, "give one with --port, or in the list")

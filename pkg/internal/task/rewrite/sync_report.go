@@ -6,10 +6,11 @@ import (
 	"strconv"
 
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
-	"github.com/edsctl/edsctl/pkg/internal/read/redact"
+	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 )
 
 // describe lists the changes of this run. Removals come first, because a long list is cut off.
@@ -84,12 +85,8 @@ func (p *syncPlan) describeUpdate(h *syncedHost) (changes diag.Notes) {
 		changes = append(changes, diag.Notef("hostname", "hostname %q -> %q", was, now))
 	}
 	for _, l := range labelsOf(h.next) { // a list can only set labels
-		switch was, now := l.textIn(h.old), l.textIn(h.next); {
-		case was == now:
-		case redact.IsSecretHeader(l.key):
-			changes = append(changes, diag.Notef("label", "%s changed", l.column()))
-		default:
-			changes = append(changes, diag.Notef("label", "%s %q -> %q", l.column(), was, now))
+		if !proto.Equal(l.valueIn(h.old), l.valueIn(h.next)) {
+			changes = append(changes, describeField(hostfield.Label(l).Field(), h.old, h.next))
 		}
 	}
 	if h.from != h.to {

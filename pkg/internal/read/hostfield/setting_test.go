@@ -1,0 +1,57 @@
+package hostfield
+
+import (
+	"testing"
+
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+	"google.golang.org/protobuf/proto"
+)
+
+func TestSpellings(t *testing.T) {
+	t.Parallel()
+	for spelling, want := range map[string]string{
+		"load_balancing_weight":                     Weight,
+		"healthStatus":                              Health,
+		"endpoint.hostname":                         "hostname",
+		"endpoint.healthCheckConfig.portValue":      "health_check_config.port_value",
+		"metadata.filter_metadata.envoy.lb.myLabel": "metadata.envoy.lb.myLabel",
+		"metadata.filterMetadata.acme.rack":         "metadata.acme.rack",
+	} {
+		if field, err := Parse(spelling, Host); err != nil || field.Name != want {
+			t.Errorf("%s: got %q, %v; want %q", spelling, field.Name, err, want)
+		}
+	}
+}
+
+func TestRefusedSettings(t *testing.T) {
+	t.Parallel()
+	for _, text := range []string{
+		"weight", "weight=0", "weight:=1.5", "health=FINE", "hostname:=8", "hostname:=a", "hostname.x=a", "health_check_config=1",
+		"health_check_config.disable_active_health_check=1", "metadata.envoy.lb=none", "metadata.x=1", "endpoint=none", "proximity=1",
+		"load_balancing_weight.value=1",
+	} {
+		if _, err := ParseSetting(text, Host); err == nil {
+			t.Errorf("%s was accepted", text)
+		}
+	}
+}
+
+// FuzzParseSetting checks that a removal undoes whatever a setting writes.
+func FuzzParseSetting(f *testing.F) {
+	for _, text := range []string{"weight=2", "health:=\"draining\"", "metadata.a.b:=[1]", "health_check_config.address.pipe.path=/a", "proximity=0", "metadata=none"} {
+		f.Add(text)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		for owner, m := range map[Owner]Message{Host: &endpointv3.LbEndpoint{}, Group: &endpointv3.LocalityLbEndpoints{}} {
+			s, err := ParseSetting(text, owner)
+			if err != nil {
+				continue
+			}
+			s.Write(m, Surroundings{})
+			Setting{Field: s.Field, Removes: true}.Write(m, Surroundings{})
+			if proto.Size(m) > 0 || s.Describe(m) != "none" {
+				t.Errorf("%q leaves %v", text, m)
+			}
+		}
+	})
+}

@@ -1,0 +1,41 @@
+package hostlist
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+)
+
+// shortName matches a host name without a domain. A list cannot have one, because any word would pass for it.
+var shortName = regexp.MustCompile(`^\d*[A-Za-z][\w-]*$`)
+
+// ParseSpec reads a host from a command line: an address, whose port is optional, followed by ",KEY=VALUE" pairs.
+func ParseSpec(spec string) (*Host, error) {
+	if err := CheckText(spec); err != nil {
+		return nil, err
+	}
+	terms := strings.Split(spec, ",")
+	parse := NewHost
+	if isHost(terms[0]) || shortName.MatchString(terms[0]) {
+		parse = ParseHost
+	}
+	h, err := parse(terms[0])
+	if err != nil {
+		return nil, err
+	}
+	seen := map[string]bool{}
+	for _, term := range terms[1:] {
+		key, value, ok := strings.Cut(term, "=")
+		if !ok {
+			return nil, fmt.Errorf("%q must have the form KEY=VALUE, with the keys %s", term, strings.Join(Keys(), ", "))
+		}
+		if seen[key] {
+			return nil, fmt.Errorf("the key %q is given twice", key)
+		}
+		seen[key] = true
+		if err := h.Set(key, value); err != nil {
+			return nil, err
+		}
+	}
+	return h, nil
+}

@@ -1,0 +1,66 @@
+package render
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
+	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
+)
+
+// editSummary gives each assignment that changes in a file one line.
+func editSummary(r *rewrite.Report) (page blocks) {
+	for _, same := range groupBy(r.Changes, func(c rewrite.Changes) string { return c.Name }) {
+		name := same[0].Name
+		changes := slices.Concat(mapped(same, func(c rewrite.Changes) diag.Notes { return c.Notes })...)
+		parts := append(mapped(groupBy(changes, diag.Note.Kind), countChangesOfKind), effectInBrief(name, r.Effects)...)
+		text := spans{{text: r.File + ": "}, strong(name), {text: ": " + strings.Join(parts, "; ")}}
+		page.add(paragraph{text: text, hang: 2, wrap: wrapOnTerminal})
+	}
+	return page
+}
+
+// effectInBrief says how much of an assignment's traffic moves and fails, for the client and subset that are affected most.
+func effectInBrief(name string, effects []rewrite.Effect) (parts []string) {
+	var moved, failing float64
+	for _, e := range pointersTo(effects) {
+		if e.Assignment != name || e.NewVerdict != string(diag.Accept) {
+			continue
+		}
+		for _, t := range e.Modes() {
+			moved = max(moved, movedTraffic(t))
+			if t.Before != nil && t.After != nil && hostload.CompareFailures(t.Before, t.After).Rise() {
+				failing = max(failing, hostload.FailingShare(t.After))
+			}
+		}
+	}
+	if moved > 0 {
+		parts = append(parts, phrase.Percent(moved)+" of requests move")
+	}
+	if failing > 0 {
+		parts = append(parts, phrase.Percent(failing)+" of requests fail or go to hosts that are down")
+	}
+	return parts
+}
+
+// joinWarnings returns the warnings and remarks of several files, each once. Those about an assignment name its file.
+func joinWarnings(files []*rewrite.Report) *rewrite.Report {
+	joined := &rewrite.Report{}
+	for _, r := range files {
+		for _, f := range r.Unapplied {
+			f.Resource = joinNonEmpty(": ", r.File, f.Resource)
+			joined.Unapplied = append(joined.Unapplied, f)
+		}
+		for _, remark := range r.Remarks {
+			if remark.Subject != "" {
+				remark.File = r.File
+			}
+			if !slices.Contains(joined.Remarks, remark) {
+				joined.Remarks = append(joined.Remarks, remark)
+			}
+		}
+	}
+	return joined
+}
