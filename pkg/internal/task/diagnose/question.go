@@ -93,12 +93,9 @@ func (w *walk) asksAboutRoute(split *simulate.Split) bool {
 // matching returns the places of the hosts that the question's selector matches.
 func (d *diagnosis) matching(cluster string, r *eds.Resource) map[selector.Ref]bool {
 	refs := map[selector.Ref]bool{}
-	for g, group := range selector.InCluster(r.Assignment, cluster).GetEndpoints() {
-		for i, e := range group.GetLbEndpoints() {
-			if d.Endpoints.Match(group, e) {
-				refs[selector.Ref{Group: g, Index: i}] = true
-			}
-		}
+	selected, _ := d.Endpoints.Select(selector.InCluster(r.Assignment, cluster)) // checkQuestion reports a selector that matches nothing
+	for _, ref := range selected {
+		refs[ref] = true
 	}
 	return refs
 }
