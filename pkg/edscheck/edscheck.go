@@ -19,6 +19,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/simulate"
 	"github.com/edsctl/edsctl/pkg/validate"
@@ -77,13 +78,26 @@ func (r *Report) Err() error {
 	return errors.Join(errs...)
 }
 
+// Count returns the number of findings with a severity. Invalid arguments count as an error, so that a test which counts errors
+// does not pass when nothing was validated.
+func (r *Report) Count(severity diag.Severity) int {
+	if r.err != nil && severity == diag.Error {
+		return 1
+	}
+	return r.Report.Count(severity)
+}
+
 // String lists the findings, each with its severity, resource, field and rule, so that a test can pass a report to t.Error.
+// It leaves out the infos about the other client, which Findings has.
 func (r *Report) String() string {
 	if r.err != nil {
 		return r.err.Error()
 	}
 	lines := []string{fmt.Sprintf("%s and %s for %s", escape.Count(r.Count(diag.Error), "error"), escape.Count(r.Count(diag.Warning), "warning"), r.client)}
 	for _, f := range r.Findings {
+		if coverage.ConcernsOtherClient(&f, []diag.Client{r.client}) {
+			continue
+		}
 		place := strconv.Quote(f.Resource)
 		if len(f.Path) > 0 {
 			place += " at " + f.Path.String()

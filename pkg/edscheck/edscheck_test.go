@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -95,6 +96,30 @@ func TestInvalidArguments(t *testing.T) {
 	for _, snapshot := range []edscheck.Snapshot{nil, (*cache.Snapshot)(nil)} {
 		_, err := edscheck.SimulateSnapshot(snapshot, edscheck.Options{})
 		check("the snapshot is nil", err, edscheck.ValidateSnapshot(snapshot, edscheck.Options{}).Err())
+	}
+}
+
+func TestInvalidArgumentsCountAsAnError(t *testing.T) {
+	t.Parallel()
+	report := edscheck.ValidateSnapshot(&cache.Snapshot{}, edscheck.Options{EnvoyVersion: 3})
+	if errs, warnings := report.Count(diag.Error), report.Count(diag.Warning); errs != 1 || warnings != 0 {
+		t.Errorf("got %d errors and %d warnings, want 1 and 0", errs, warnings)
+	}
+}
+
+func TestPrintedReportOmitsTheOtherClient(t *testing.T) {
+	t.Parallel()
+	const rule = "locality-missing"
+	cla := orders(zone("a", 1, "192.0.2.1", 80))
+	cla.Endpoints[0].Locality = nil
+	for _, client := range diag.Clients {
+		report := edscheck.Validate(cla, edscheck.Options{Client: client})
+		if !slices.ContainsFunc(report.Findings, func(f diag.Finding) bool { return f.Rule == rule }) {
+			t.Errorf("%s: the findings lack %s", client, rule)
+		}
+		if got := strings.Contains(report.String(), rule); got != (client == diag.GRPC) {
+			t.Errorf("%s: got\n%s", client, report)
+		}
 	}
 }
 

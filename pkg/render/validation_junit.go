@@ -60,8 +60,8 @@ func validationJUnit(w io.Writer, v *Validation, o Options) error {
 	byResource := make([][]*diag.Finding, len(v.Resources))
 	var files []string // with findings about no resource
 	ofFile := map[string][]*diag.Finding{}
-	for i := range v.Findings {
-		f := &v.Findings[i]
+	findings, _ := v.forClients(o)
+	for _, f := range findings {
 		if f.ResourceIndex >= 0 {
 			byResource[f.ResourceIndex] = append(byResource[f.ResourceIndex], f)
 			continue

@@ -11,12 +11,46 @@ import (
 func repeated(n int) *Validation {
 	v := &Validation{Files: 1, Clients: []diag.Client{diag.Envoy}}
 	for i := range n {
-		v.Findings = append(v.Findings, diag.Finding{Rule: "port-zero", Severity: diag.Warning, File: "a", Span: spanAt(i+1, 1, i+1, 2), Message: "AGAIN", Fingerprint: "f"})
+		v.Findings = append(v.Findings, diag.Finding{Rule: "port-zero", Severity: diag.Warning, File: "a", Span: spanAt(i+1, 1, i+1, 2), ResourceIndex: -1, Message: "AGAIN", Fingerprint: "f"})
 	}
 	v.Findings = append(v.Findings,
-		diag.Finding{Rule: "locality-missing", Severity: diag.Info, File: "a", Message: "OTHER", Clients: [2]diag.Outcome{diag.GRPC: {Effect: diag.Reject}}},
-		diag.Finding{Rule: "syntax", Severity: diag.Error, File: "z", Message: "LAST"})
+		diag.Finding{Rule: "locality-missing", Severity: diag.Info, File: "a", ResourceIndex: -1, Message: "OTHER", Clients: [2]diag.Outcome{diag.GRPC: {Effect: diag.Reject}}},
+		diag.Finding{Rule: "syntax", Severity: diag.Error, File: "z", ResourceIndex: -1, Message: "LAST"})
 	return v
+}
+
+func TestFormatsAgreeAboutOtherClients(t *testing.T) {
+	t.Parallel()
+	envoy, grpc := []diag.Client{diag.Envoy}, []diag.Client{diag.GRPC}
+	for _, tt := range []struct {
+		name     string
+		about    diag.Client
+		selected []diag.Client
+		options  Options
+		want     bool
+	}{
+		{"gRPC was not selected", diag.GRPC, envoy, Options{}, false},
+		{"Envoy was not selected", diag.Envoy, grpc, Options{}, false},
+		{"verbose", diag.GRPC, envoy, Options{Verbose: true}, false},
+		{"selected", diag.GRPC, grpc, Options{}, true},
+		{"both selected", diag.GRPC, diag.Clients[:], Options{}, true},
+		{"show all", diag.GRPC, envoy, Options{ShowAll: true}, true},
+		{"fails the run", diag.GRPC, envoy, Options{FailOn: "info"}, true},
+	} {
+		info := diag.Finding{Rule: "locality-missing", Severity: diag.Info, File: "a", ResourceIndex: -1, Message: "OTHER"}
+		info.Clients[tt.about].Effect = diag.Reject
+		v := &Validation{Files: 1, Clients: tt.selected}
+		v.Findings = []diag.Finding{info}
+		for _, format := range ValidationFormats() {
+			var b strings.Builder
+			if err := v.Write(&b, format, tt.options); err != nil {
+				t.Fatal(err)
+			}
+			if got, want := strings.Contains(b.String(), "OTHER"), tt.want || format == "json"; got != want {
+				t.Errorf("%s: %s shows the info: %t, want %t", tt.name, format, got, want)
+			}
+		}
+	}
 }
 
 func TestFindingsShown(t *testing.T) {
@@ -37,7 +71,9 @@ func TestFindingsShown(t *testing.T) {
 		{"fingerprints", "gitlab", Options{}, 2, map[string]int{`"f"`: 1, `"f-2"`: 1}},
 		{"folded comment", "markdown", Options{}, 2000, map[string]int{"LAST": 1, "AGAIN": 3, "1997 more warnings": 1}},
 		{"comment size", "markdown", Options{Verbose: true}, 2000, map[string]int{"LAST": 1, "more findings not shown": 1}},
-		{"results", "sarif", Options{}, maxSARIFResults, map[string]int{`"ruleId"`: maxSARIFResults, "LAST": 1, "2 findings omitted": 1}},
+		{"quiet results", "sarif", Options{Quiet: true}, 2, map[string]int{"AGAIN": 2, "omitted": 0}},
+		{"quiet test cases", "junit", Options{Quiet: true}, 2, map[string]int{"AGAIN": 2}},
+		{"results", "sarif", Options{}, maxSARIFResults, map[string]int{`"ruleId"`: maxSARIFResults, "LAST": 1, "1 finding omitted": 1}},
 	} {
 		var b strings.Builder
 		if err := repeated(tt.warnings).Write(&b, tt.format, tt.options); err != nil {

@@ -131,10 +131,7 @@ type sarifLogical struct {
 // validationSARIF writes a SARIF 2.1.0 log with one run. The rules of the findings are described in it; what each
 // client does is in the result's properties.
 func validationSARIF(w io.Writer, v *Validation, o Options) error {
-	findings := make([]*diag.Finding, len(v.Findings))
-	for i := range v.Findings {
-		findings[i] = &v.Findings[i]
-	}
+	findings, otherClients := v.forClients(o)
 	if len(findings) > maxSARIFResults && !o.ShowAll {
 		sortBySeverity(findings)
 		findings = findings[:maxSARIFResults]
@@ -147,7 +144,7 @@ func validationSARIF(w io.Writer, v *Validation, o Options) error {
 		Results:    make([]sarifResult, len(findings)),
 	}
 	counts := v.count()
-	if omitted := counts[diag.Error] + counts[diag.Warning] + counts[diag.Info] - len(findings); omitted > 0 {
+	if omitted := counts[diag.Error] + counts[diag.Warning] + counts[diag.Info] - otherClients - len(findings); omitted > 0 {
 		message := sarifText{escape.Count(omitted, "finding") + " omitted to limit the size of this report"}
 		run.Invocations = []sarifInvocation{{true, []sarifNotification{{"warning", message}}}}
 	}

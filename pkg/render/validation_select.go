@@ -3,9 +3,9 @@ package render
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 )
 
 // failing returns the lowest severity that counts as a failure.
@@ -16,20 +16,25 @@ func (o Options) failing() diag.Severity {
 	return diag.Error
 }
 
-// forReview returns the findings that formats meant for people show, and how many were omitted because they concern only
+// forClients returns the findings that every format but JSON chooses from, and how many were omitted because they concern only
 // a client that was not selected. A finding that fails the run is always shown.
-func (v *Validation) forReview(o Options) (shown []*diag.Finding, otherClients int) {
+func (v *Validation) forClients(o Options) (shown []*diag.Finding, otherClients int) {
 	failing := o.failing()
 	for i := range v.Findings {
-		switch f := &v.Findings[i]; {
-		case f.Severity >= failing:
-			shown = append(shown, f)
-		case o.Quiet:
-		case !o.ShowAll && v.concernsOtherClient(f):
-			otherClients++
-		default:
+		if f := &v.Findings[i]; o.ShowAll || f.Severity >= failing || !coverage.ConcernsOtherClient(f, v.Clients) {
 			shown = append(shown, f)
 		}
+	}
+	return shown, len(v.Findings) - len(shown)
+}
+
+// forReview is forClients for the formats that people read as a list: it applies Options.Quiet, and puts causes first.
+func (v *Validation) forReview(o Options) (shown []*diag.Finding, otherClients int) {
+	shown, otherClients = v.forClients(o)
+	if o.Quiet {
+		failing := o.failing()
+		shown = slices.DeleteFunc(shown, func(f *diag.Finding) bool { return f.Severity < failing })
+		otherClients = 0
 	}
 	return causesFirst(shown), otherClients
 }
@@ -85,14 +90,6 @@ var conditionalRules = map[string]diag.Severity{"priority-without-health-source"
 func (v *Validation) dependsOnCluster(f *diag.Finding) bool {
 	usual, ok := conditionalRules[f.Rule]
 	return ok && f.Severity <= usual && f.ResourceIndex >= 0 && f.ResourceIndex < len(v.Resources) && v.Resources[f.ResourceIndex].Cluster == nil
-}
-
-// concernsOtherClient considers only infos: a higher severity means that a rule level or a per-path client asked for the finding.
-func (v *Validation) concernsOtherClient(f *diag.Finding) bool {
-	concerns := func(c diag.Client) bool {
-		return f.Clients[c].Effect != diag.None || c == diag.GRPC && strings.HasPrefix(f.Rule, "grpc-")
-	}
-	return f.Severity == diag.Info && len(v.Clients) > 0 && !slices.ContainsFunc(v.Clients, concerns) && slices.ContainsFunc(diag.Clients[:], concerns)
 }
 
 // sortBySeverity puts errors first, for formats that may have to cut the list.
