@@ -69,8 +69,11 @@ var changeArrow = regexp.MustCompile(`^(\\*"|\(unset[^()]*\))? -> `)
 // findFields returns the values of the secret fields in a text.
 func findFields(text string) (found []span) {
 	for _, f := range quotedFields(text) {
-		secret := f.isSecret()
-		if rest := text[f.value:]; strings.HasPrefix(rest, "{") || strings.HasPrefix(rest, "[") || !secret {
+		if !f.isSecret() || strings.HasPrefix(text[f.value:], "{") {
+			continue
+		}
+		if strings.HasPrefix(text[f.value:], "[") {
+			found = append(found, listedStrings(text, f.value)...)
 			continue
 		}
 		value, isQuoted := quotedString(text, f.value)
@@ -88,6 +91,25 @@ func findFields(text string) (found []span) {
 		}
 	}
 	return found
+}
+
+// beforeItem matches the start of a list, or what stands between the contents of one string and the next. That may be in the new
+// value of a change.
+var beforeItem = regexp.MustCompile(`^(\[|\\*["'](\s*,|\] -> \[))\s*`)
+
+// listedStrings returns the contents of the quoted strings in the list that starts at an offset.
+func listedStrings(text string, offset int) (found []span) {
+	for {
+		separator := beforeItem.FindString(text[offset:])
+		item, ok := quotedString(text, offset+len(separator))
+		if separator == "" || !ok {
+			return found
+		}
+		if !isStandIn(text[item.start:item.end]) {
+			found = append(found, item)
+		}
+		offset = item.end
+	}
 }
 
 // quotedFields returns the fields in a text, each with the block around it.

@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"encoding/hex"
 	"regexp"
+	"slices"
 
 	udpa "github.com/cncf/xds/go/udpa/annotations"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
@@ -236,19 +237,24 @@ func secrecyOfEntry(level secrecy, fd protoreflect.FieldDescriptor, key string, 
 		return level
 	case holdsSecrets(fold(key)), level == untyped && IsSecretHeader(key):
 		return sensitive
-	case isString(entry) && (isSecret(fold(key)) || isSecretHeaderKey(key, false, true)):
+	case isText(entry) && (isSecret(fold(key)) || isSecretHeaderKey(key, false, true)):
 		return sensitive
 	}
 	return level
 }
 
-func isString(entry protoreflect.Value) bool {
+// isText reports whether the entry of a map is a string, or a list with strings.
+func isText(entry protoreflect.Value) bool {
 	m, isMessage := entry.Interface().(protoreflect.Message)
 	if !isMessage {
 		return true
 	}
 	value, _ := m.Interface().(*structpb.Value)
-	return value.GetStringValue() != ""
+	return hasString(value)
+}
+
+func hasString(v *structpb.Value) bool {
+	return v.GetStringValue() != "" || slices.ContainsFunc(v.GetListValue().GetValues(), hasString)
 }
 
 // IsSensitive reports whether a field may hold a secret, whatever the rest of its message says.

@@ -201,10 +201,11 @@ func (s *scanner) mapping(n document.Node, at place) {
 	for key := n.First(); key.IsValid(); key = key.Next().Next() {
 		kind, value := s.kindOf(key), key.Next()
 		isScalar := value.Target().Kind() == document.Scalar
+		isText := isScalar || listsText(value)
 		inner := at
 		inner.headers = at.headers || kind.headers
 		inner.freeText = at.freeText || kind.freeText
-		hide := at.secret || kind.holds || kind.secret && isScalar
+		hide := at.secret || kind.holds || kind.secret && isText
 		switch {
 		case isKubernetesSecret && (kind.folded == "data" || kind.folded == "stringdata"):
 			inner = place{kubeSecret: true}
@@ -215,7 +216,7 @@ func (s *scanner) mapping(n document.Node, at place) {
 			hide = hide || len(findGenerated(value.Text())) > 0
 		case isScalar && bytes.HasPrefix(value.TextBytes(), []byte("/")) && !matchesPath(kind.folded) && len(findGenerated(value.Text())) > 0:
 			hide = true // whatever its key is called, this may be the path of a webhook
-		case kind.mayNameSecret && isSecretHeaderKey(key.Text(), at.headers, isScalar):
+		case kind.mayNameSecret && isSecretHeaderKey(key.Text(), at.headers, isText):
 			hide = true
 		case namedBy != "" && kind.folded != namedBy: // a header has no other string, so one under a misspelt key counts too
 			hide = hide || isHeaderValue(kind.folded) || namedBy == "key" && isScalar
@@ -226,6 +227,19 @@ func (s *scanner) mapping(n document.Node, at place) {
 		inner.secret = hide
 		s.node(value, inner)
 	}
+}
+
+// listsText reports whether a node is a list of values. A list of mappings has keys of its own, which say what is secret.
+func listsText(n document.Node) bool {
+	if n.Target().Kind() != document.Sequence {
+		return false
+	}
+	for item := n.Target().First(); item.IsValid(); item = item.Next() {
+		if item.Target().Kind() != document.Mapping {
+			return true
+		}
+	}
+	return false
 }
 
 // hideKey handles a key without a value, which is how "{inline_string:x}" and "{x}" are read.

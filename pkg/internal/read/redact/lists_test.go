@@ -1,0 +1,23 @@
+package redact
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+	"github.com/google/go-cmp/cmp"
+	"google.golang.org/protobuf/encoding/protojson"
+	"google.golang.org/protobuf/testing/protocmp"
+)
+
+func TestListInMetadata(t *testing.T) {
+	const text = `{"metadata": {"filter_metadata": {"acme": {"api_token": ["CANARY", ["CANARY"]], "cookie": [{"ttl": "5s"}], "zones": ["a"]}}}}`
+	host, want := &endpointv3.LbEndpoint{}, &endpointv3.LbEndpoint{}
+	if err := errors.Join(protojson.Unmarshal([]byte(text), host), protojson.Unmarshal([]byte(strings.ReplaceAll(text, "CANARY", Placeholder)), want)); err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(want, Message(host), protocmp.Transform()); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
