@@ -17,7 +17,7 @@ inputs:
     description: The highest factor by which the load of a host may rise. 2 is recommended.
     default: ""
   max-shift:
-    description: The largest share of a route's or cluster's traffic that may move. The default is 10% unless gate or max-load is set.
+    description: The largest share of a route's or cluster's traffic that may move. The default is 10% unless gate or max-load is set, or the .edsctl.yaml of the base sets one of the three.
     default: ""
   render:
     description: Commands whose output is checked and compared, one [NAME=]COMMAND per line
@@ -115,7 +115,13 @@ runs:
         IFS=$'\n' read -r -d '' -a commands <<< "$INPUT_RENDER" || true
         for command in "${commands[@]}"; do args+=(--render "$command"); done
         gate=(${INPUT_GATE:+--gate "$INPUT_GATE"} ${INPUT_MAX_LOAD:+--max-load "$INPUT_MAX_LOAD"} ${INPUT_MAX_SHIFT:+--max-shift "$INPUT_MAX_SHIFT"})
-        if [[ -z ${gate[*]:-} ]]; then gate=(--max-shift 10%); fi
+        # As in edsctl, the settings are those of the merge base, so that a pull request cannot choose its own gate.
+        settings=
+        if base=$(git merge-base "$INPUT_BASE" HEAD 2>/dev/null); then
+          settings=$(git show "$base:.edsctl.yaml" 2>/dev/null || git show "$base:.edsctl.yml" 2>/dev/null || true)
+        fi
+        setting='^([^#]*[[:space:]{,"'\''])?(gate|max-load|max-shift)["'\'' ]*:'
+        if [[ -z ${gate[*]:-} ]] && ! grep -qE "$setting" <<< "$settings"; then gate=(--max-shift 10%); fi
         summary="$RUNNER_TEMP/edsctl-diff.md"
         : > "$summary"
         status=0

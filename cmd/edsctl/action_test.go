@@ -84,17 +84,55 @@ func TestActionNeedsCompanion(t *testing.T) {
 	}
 }
 
-func TestActionPassesTheLimits(t *testing.T) {
+// runDiffStep returns the arguments with which the action would run edsctl in a directory.
+func runDiffStep(t *testing.T, dir string, inputs ...string) string {
+	t.Helper()
 	if runtime.GOOS == "windows" {
 		t.Skip("echo stands in for edsctl")
 	}
-	t.Parallel()
-	script := actionScript(t, "diff")
-	dir := t.TempDir()
-	program := filepath.Join(dir, "edsctl", "edsctl")
+	temp := t.TempDir()
+	program := filepath.Join(temp, "edsctl", "edsctl")
 	if err := errors.Join(os.Mkdir(filepath.Dir(program), 0o700), os.Symlink("/bin/echo", program)); err != nil {
 		t.Fatal(err)
 	}
+	cmd := exec.CommandContext(t.Context(), "bash", "-eo", "pipefail", "-c", actionScript(t, "diff"))
+	cmd.Dir = dir
+	cmd.Env = append(inputs, "PATH="+os.Getenv("PATH"), "RUNNER_TEMP="+temp, "INPUT_BASE=main", "GITHUB_STEP_SUMMARY="+filepath.Join(temp, "summary"))
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	return string(out)
+}
+
+func TestActionKeepsTheGateOfTheBase(t *testing.T) {
+	t.Parallel()
+	const commitBoth = `commit() { printf '%s\n' "$2" >"$1" && git add . && git -c user.name=a -c user.email=a@example.com commit -q --allow-empty -m a; }
+git init -q -b main && commit "$0" "$1" && git checkout -q -b change && commit "$0" "$2"`
+	for _, tt := range []struct {
+		file, base, change string
+		wantDefault        bool
+	}{
+		{".edsctl.yaml", "flags:\n  gate: harm", "", false},
+		{".edsctl.yml", "flags: {max-load: 2}", "", false},
+		{".edsctl.yaml", `{"flags":{"max-shift":"50%"}}`, "", false},
+		{".edsctl.yaml", "flags:\n  # gate: harm\n  fail-on: warning", "flags: {gate: harm}", true},
+		{".edsctl.yaml", "rules: {drop-overload-in-aggregate: 'off'}", "", true},
+	} {
+		cmd := exec.CommandContext(t.Context(), "bash", "-c", commitBoth, tt.file, tt.base, tt.change)
+		cmd.Dir = t.TempDir()
+		cmd.Env = []string{"PATH=" + os.Getenv("PATH")}
+		if out, err := cmd.CombinedOutput(); err != nil {
+			t.Fatalf("%v: %s", err, out)
+		}
+		if args := runDiffStep(t, cmd.Dir); strings.Contains(args, "--max-shift 10%") != tt.wantDefault {
+			t.Errorf("%q in the base and %q in the change: got %q", tt.base, tt.change, args)
+		}
+	}
+}
+
+func TestActionPassesTheLimits(t *testing.T) {
+	t.Parallel()
 	for inputs, want := range map[string]string{
 		"":                                    "--max-shift 10%",
 		"INPUT_GATE=strict":                   "--gate strict",
@@ -102,11 +140,8 @@ func TestActionPassesTheLimits(t *testing.T) {
 		"INPUT_GATE=harm INPUT_MAX_LOAD=1.5":  "--gate harm --max-load 1.5",
 		"INPUT_MAX_SHIFT=5% INPUT_MAX_LOAD=2": "--max-load 2 --max-shift 5%",
 	} {
-		cmd := exec.CommandContext(t.Context(), "bash", "-eo", "pipefail", "-c", script)
-		cmd.Env = append(strings.Fields(inputs), "PATH="+os.Getenv("PATH"), "RUNNER_TEMP="+dir, "INPUT_BASE=main",
-			"GITHUB_STEP_SUMMARY="+filepath.Join(dir, "summary"))
-		if out, err := cmd.CombinedOutput(); err != nil || !strings.HasPrefix(string(out), "diff --base main "+want+" --output") {
-			t.Errorf("%q: got %q, %v; want %q", inputs, out, err, want)
+		if args := runDiffStep(t, t.TempDir(), strings.Fields(inputs)...); !strings.HasPrefix(args, "diff --base main "+want+" --output") {
+			t.Errorf("%q: got %q, want %q", inputs, args, want)
 		}
 	}
 }
