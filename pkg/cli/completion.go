@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"fmt"
+	"io"
 	"maps"
 	"slices"
 	"strings"
@@ -46,14 +47,25 @@ func newCompletionCmd(env *Env) *cobra.Command {
 			case "bash":
 				return root.GenBashCompletionV2(env.Stdout, true)
 			case "fish":
-				return root.GenFishCompletion(env.Stdout, true)
+				return writeAnchored(env.Stdout, func(w io.Writer) error { return root.GenFishCompletion(w, true) })
 			case "powershell":
 				return root.GenPowerShellCompletionWithDesc(env.Stdout)
 			default:
-				return root.GenZshCompletion(env.Stdout)
+				return writeAnchored(env.Stdout, root.GenZshCompletion)
 			}
 		},
 	}
+}
+
+// writeAnchored writes a script of cobra's with a stricter pattern for "--flag=". The original also matches inside a value, such
+// as "duplicate-endpoint=of", and the shell then inserts that part a second time.
+func writeAnchored(w io.Writer, generate func(io.Writer) error) error {
+	var script strings.Builder
+	if err := generate(&script); err != nil {
+		return err
+	}
+	_, err := io.WriteString(w, strings.ReplaceAll(script.String(), `'-.*='`, `'^-[^=]*='`))
+	return err
 }
 
 // completeNames completes the names of the assignments in the files that are named so far. It works on what it can
