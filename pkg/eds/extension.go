@@ -56,6 +56,10 @@ func (r *reader) extension(content Format) {
 		Message: fmt.Sprintf("the content is %s, but Envoy reads a file with %s as %s", formatWords[content], extension, formatWords[parser]),
 		Hint:    "change the extension to " + formatSuffixes[content],
 	}
+	if encoding := wideEncoding(r.src); encoding != "" && parser == JSON { // only the reader of YAML could convert it
+		p.Message = fmt.Sprintf("the file is in %s, but Envoy reads a file with %s as JSON in UTF-8", encoding, extension)
+		p.Hint = "save the file as UTF-8 without a byte order mark"
+	}
 	if content == YAML || content == JSON {
 		p.Span = r.spanOf(0, min(1, len(r.src)))
 	}
@@ -69,6 +73,17 @@ func (r *reader) extension(content Format) {
 	for _, res := range r.file.Resources {
 		res.Around = append(res.Around[:len(res.Around):len(res.Around)], p)
 	}
+}
+
+// wideEncoding names the encoding of a text, or returns "" if it is UTF-8.
+func wideEncoding(src []byte) string {
+	switch {
+	case bytes.Equal(document.ToUTF8(src), src):
+		return ""
+	case bytes.Contains(src[:min(len(src), 4)], []byte{0, 0}):
+		return "UTF-32"
+	}
+	return "UTF-16"
 }
 
 // misread adds what Envoy says when it reads the text with the wrong parser; false when that reads it all the same.
