@@ -6,6 +6,8 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+
+	"github.com/rogpeppe/go-internal/robustio"
 )
 
 // Pending is a file that stands beside its place until it is complete and on disk.
@@ -30,7 +32,8 @@ func NewPendingIn(dir *os.Root, name string) (*Pending, error) {
 	return NewPending(filepath.Join(dir.Name(), name))
 }
 
-// CloseAtomicallyReplace puts the file into its place.
+// CloseAtomicallyReplace puts the file into its place. Windows refuses that while another program, such as Envoy or a virus
+// scanner, has either file open, so it tries for about two seconds.
 func (p *Pending) CloseAtomicallyReplace() error {
 	if err := p.Sync(); err != nil {
 		return err
@@ -38,7 +41,7 @@ func (p *Pending) CloseAtomicallyReplace() error {
 	if err := p.Close(); err != nil {
 		return err
 	}
-	err := os.Rename(p.Name(), p.path)
+	err := robustio.Rename(p.Name(), p.path)
 	p.moved = err == nil
 	return err
 }
