@@ -118,8 +118,11 @@ func TestFirstLineAgreesWithJSON(t *testing.T) {
 			seen["rejected"] = true
 			continue
 		}
-		if len(r.Failures) > 0 && !strings.HasPrefix(line, "web: if "+r.Failures[0].Name+" fails") {
+		if len(r.Failures) > 0 && !strings.Contains(line, " if "+r.Failures[0].Name+" fails") {
 			t.Errorf("seed %d: the ranking begins with %s, but the first line is %q", seed, r.Failures[0].Name, line)
+		}
+		if _, rest, _ := strings.Cut(line, "hottest survivor"); strings.Contains(rest, "marked down") {
+			t.Errorf("seed %d: the failing requests do not come first in %q", seed, line)
 		}
 		if depends := r.LocalityWeighted != nil; depends != strings.Contains(line, "uses locality weights") {
 			t.Errorf("seed %d: locality weights matter: %v, but the first line is %q", seed, depends, line)

@@ -77,9 +77,9 @@ func zoneFlowGrid(f *simulate.Fleet) grid {
 }
 
 func failureGrid(r *simulate.Result) grid {
-	g := grid{title: "Failures, worst first", header: []string{"failure", "lost", "to dead hosts", "hottest survivor", "share"}}
+	g := grid{title: "Failures, worst first", header: []string{"failure", "lost", "to dead hosts", "fail if not marked down", "hottest survivor", "share"}}
 	if r.RPS > 0 {
-		g.header[4] = rateTitle(r)
+		g.header[len(g.header)-1] = rateTitle(r)
 	}
 	if r.Capacity != nil {
 		g.header = append(g.header, "overloaded")
@@ -88,7 +88,6 @@ func failureGrid(r *simulate.Result) grid {
 	if untraced {
 		g.header = append(g.header, "untraced")
 	}
-	g.header = append(g.header, "fail if not marked down")
 	for _, f := range r.Failures {
 		name := f.Name
 		if len(f.Equivalent) > 0 {
@@ -101,7 +100,7 @@ func failureGrid(r *simulate.Result) grid {
 		}
 		row := []gridCell{
 			textCell(name), shareCell(f.Lost).alertIf(f.Lost > 0), shareCell(f.ToDead).alertIf(f.ToDead > 0),
-			textCell(hottest.Address), load.alertIf(f.Overloaded > 0),
+			shareCell(f.FailUnreported).alertIf(f.FailUnreported > 0), textCell(hottest.Address), load.alertIf(f.Overloaded > 0),
 		}
 		if r.Capacity != nil {
 			row = append(row, countCell(f.Overloaded).alertIf(f.Overloaded > 0))
@@ -109,7 +108,7 @@ func failureGrid(r *simulate.Result) grid {
 		if untraced {
 			row = append(row, shareCell(f.Untraced))
 		}
-		g.rows = append(g.rows, append(row, shareCell(f.FailUnreported).alertIf(f.FailUnreported > 0)))
+		g.rows = append(g.rows, row)
 	}
 	return g
 }

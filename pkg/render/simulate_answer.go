@@ -173,6 +173,12 @@ func (a *answer) present() problem {
 		crossing := describePortions(r, []portion{{r.Fleet.CrossZone, "cross zones"}})
 		p.details = joinNonEmpty("; ", p.details, cmp.Or(crossing, "no "+unitOf(r)+" cross zones"))
 	}
+	if local := keptInZone(r, a.context.NodeLocality); local != "" {
+		if p.details == "" && len(r.Clusters) > 1 {
+			p.details = destinations(r)
+		}
+		p.details = joinNonEmpty("; ", p.details, local)
+	}
 	if r.LocalityWeighted != nil {
 		p = p.and(a.localityMode())
 	}

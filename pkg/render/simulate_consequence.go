@@ -213,7 +213,7 @@ func destinations(r *simulate.Result) string {
 	if len(used) > 1 && len(used) <= phrase.Few {
 		return describePortions(r, mapped(used, func(c simulate.ClusterShare) portion { return portion{c.Share, "go to " + c.Name} }))
 	}
-	serving, _ := partition(pointersTo(r.Endpoints), func(e *simulate.Endpoint) bool { return e.Share > 0 })
+	serving := servingEndpoints(r)
 	where := ""
 	if len(used) == 1 {
 		where = " in cluster " + used[0].Name
@@ -229,36 +229,17 @@ func destinations(r *simulate.Result) string {
 	return fmt.Sprintf("%d endpoints%s share all %s", len(serving), where, unitOf(r))
 }
 
-// worstFailure names the first row of the ranking. The later rows add what the ranking does not sort by.
-func worstFailure(r *simulate.Result) (p problem) {
-	if len(r.Failures) == 0 {
-		return p
+// keptInZone says how many requests stay in the zone of a single proxy. It is empty without zone-aware routing.
+func keptInZone(r *simulate.Result, node simulate.LocalityID) string {
+	isZoneAware := slices.Contains([]string{"direct", "residual", "mixed"}, r.ZoneAware.Mode) && !r.Panic
+	zone := cmp.Or(node.Zone, node.Region)
+	if !isZoneAware || r.Fleet != nil || zone == "" {
+		return ""
 	}
-	first := r.Failures[0]
-	lost := first.Lost + first.ToDead
-	effect := describePortions(r, []portion{{first.Lost, "find no endpoint"}, {first.ToDead, "go to failed hosts"}})
-	switch {
-	case lost > 0:
-		p.severity, p.status = mayFail+lost, "one failure can lose requests"
-	case first.Hottest == nil:
-		effect = "no request reaches an endpoint"
-	default:
-		effect = fmt.Sprintf("the hottest survivor, %s, gets %s of %s", first.Hottest.Address, phrase.Percent(first.Hottest.Share), unitOf(r))
-	}
-	p.details = fmt.Sprintf("if %s fails (the worst case), %s", first.Name, effect)
-	if i := slices.IndexFunc(r.Failures, func(f simulate.Failure) bool { return f.Overloaded > 0 }); i >= 0 {
-		details := fmt.Sprintf("losing %s overloads %s", r.Failures[i].Name, escape.Count(r.Failures[i].Overloaded, "host"))
-		p = p.and(problem{mayOverload, "one failure can overload a host", details})
-	}
-	costliest := slices.MaxFunc(r.Failures, func(a, b simulate.Failure) int { return cmp.Compare(a.FailUnreported, b.FailUnreported) })
-	if unreported := costliest.FailUnreported; unreported > lost+r.Dropped+roundingError {
-		details := phrase.Percent(unreported) + " fail until it is marked down"
-		if costliest.Name != first.Name {
-			details = fmt.Sprintf("if %s fails, %s", costliest.Name, details)
-		}
-		p = p.and(problem{mayFailUnreported + unreported, "a failure can lose requests until hosts are marked down", details})
-	}
-	return p
+	share := shareOf(r, func(e *simulate.Endpoint) bool {
+		return e.Locality.Region == node.Region && e.Locality.Zone == node.Zone
+	})
+	return fmt.Sprintf("%s of %s stay in the proxy's zone, %s", phrase.Percent(share), unitOf(r), zone)
 }
 
 // lossReason explains why requests go to failed hosts or find none, if the health of a priority is the reason.
@@ -271,6 +252,9 @@ func lossReason(r *simulate.Result) string {
 	}
 	p := &r.Priorities[i]
 	where := labelled(" in cluster", p.Cluster)
+	if countsSubset(p) {
+		where = " in the subset" + labelled(" of cluster", p.Cluster)
+	}
 	others := ""
 	if slices.ContainsFunc(r.Priorities, func(other simulate.Priority) bool { return other.Cluster == p.Cluster && other.Priority != p.Priority }) {
 		others = " and the other priorities cannot make up for it"
@@ -291,4 +275,13 @@ func lossReason(r *simulate.Result) string {
 		return health + others + ", so Envoy panics and fails the requests."
 	}
 	return health + others + ", so Envoy panics and ignores health."
+}
+
+// countsSubset reports whether the counts of a priority leave out some hosts of its localities.
+func countsSubset(p *simulate.Priority) bool {
+	all := 0
+	for _, l := range p.Localities {
+		all += l.Hosts
+	}
+	return p.Hosts < all
 }

@@ -162,12 +162,26 @@ func summaryHeadline(answers []*answer, condition scenario.Condition) headline {
 // describeUntroubled describes results that lose no requests. It claims nothing for those that could not be followed.
 func describeUntroubled(answers []*answer) string {
 	unknown, traced := partition(answers, (*answer).isUntraced)
-	text := "no requests are dropped or go to failed hosts"
+	served, _ := partition(traced, func(a *answer) bool { return a.LocalReply == 0 })
+	scope := func(some []*answer) string {
+		if len(some) == len(answers) {
+			return " in each of them"
+		}
+		return fmt.Sprintf(" in %d of them", len(some))
+	}
+	var text string
 	switch {
 	case len(traced) == 0:
 		text = "whether requests are lost is not known"
-	case len(unknown) > 0:
-		text += fmt.Sprintf(" in %d of them", len(traced))
+	case len(served) == 0:
+		text = "the proxy answers requests itself" + scope(traced)
+	case slices.ContainsFunc(traced, (*answer).hasFailedHosts): // otherwise the claim would rest on no more than a default
+		text = "no requests are dropped or go to failed hosts"
+		if len(unknown) > 0 {
+			text += scope(traced)
+		}
+	default:
+		text = describeSpread(served) + scope(served)
 	}
 	if i := slices.IndexFunc(traced, func(a *answer) bool { return a.notable && len(a.Endpoints) > 0 }); i >= 0 {
 		text += "; in " + traced[i].name() + ", " + traced[i].consequence.details
@@ -181,6 +195,21 @@ func describeUntroubled(answers []*answer) string {
 	}
 	return text
 }
+
+// describeSpread says how many endpoints get the requests of each result.
+func describeSpread(answers []*answer) string {
+	counts := mapped(answers, func(a *answer) int { return len(servingEndpoints(a.Result)) })
+	switch least, most := slices.Min(counts), slices.Max(counts); {
+	case most == 1:
+		return "one endpoint gets 100% of requests"
+	case least == most:
+		return fmt.Sprintf("%d endpoints share all requests", most)
+	default:
+		return fmt.Sprintf("%d to %d endpoints share all requests", least, most)
+	}
+}
+
+func (a *answer) hasFailedHosts() bool { return slices.ContainsFunc(pointersTo(a.Endpoints), isDead) }
 
 func (a *answer) isUntraced() bool { return a.Untraced > 0 || !hasShares(a.Result) }
 

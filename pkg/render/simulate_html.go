@@ -73,13 +73,26 @@ func (a *answer) section() htmlreport.Section {
 	}
 	for i, c := range table {
 		if i != table.mainIndex() {
-			s.Frames = append(s.Frames, resultFrame(capitalized(c.title), c.result))
+			s.Frames = append(s.Frames, a.frame(c))
 		}
 	}
-	s.Frames = append(s.Frames, resultFrame(capitalized(table.main().title), r)) // the last one is shown first
+	s.Frames = append(s.Frames, a.frame(table.main())) // the last one is shown first
 	addToHTML(&s, a.factBlocks("", true), failureGrid(r), fleetBlocks(inHTML, r.Fleet, "", Options{}))
 	addToHTML(&s, table.endpointGrid(), traceBlocks(inHTML, r, a.before, ""))
 	return s
+}
+
+// frame shows one column of the shares. It names its state if the headline may give the figures of another one.
+func (a *answer) frame(c column) htmlreport.Frame {
+	f := resultFrame(capitalized(c.title), c.result)
+	switch {
+	case c.isBefore:
+	case len(a.Failures) > 0:
+		f.State = "Traffic before any of the failures that are ranked below"
+	case a.context.FailsHosts:
+		f.State = "Traffic once the failed hosts are marked down"
+	}
+	return f
 }
 
 func shareFigure(label string, share float64, detail string) htmlreport.Figure {

@@ -130,6 +130,13 @@ func overview(groups []*resultGroup) *htmlreport.Table {
 	return &table
 }
 
+func hostsCell(r *simulate.Result) gridCell {
+	if !hasShares(r) {
+		return numberCell("-", 0)
+	}
+	return countCell(len(r.Endpoints))
+}
+
 func healthyCell(r *simulate.Result) gridCell {
 	if !hasShares(r) {
 		return numberCell("-", 0)
@@ -140,5 +147,9 @@ func healthyCell(r *simulate.Result) gridCell {
 			healthy++
 		}
 	}
-	return numberCell(fmt.Sprintf("%d of %d", healthy, len(r.Endpoints)), float64(healthy)/float64(max(len(r.Endpoints), 1)))
+	text := fmt.Sprintf("%d of %d", healthy, len(r.Endpoints))
+	if lacksHealth(r) {
+		text = fmt.Sprintf("? of %d", len(r.Endpoints))
+	}
+	return numberCell(text, float64(healthy)/float64(max(len(r.Endpoints), 1)))
 }

@@ -3,6 +3,8 @@ package render
 import (
 	"cmp"
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -98,6 +100,31 @@ func extremes(r *simulate.Result) string {
 	}
 	largest := joinNonEmpty(", ", most.Address, phrase.PercentColumn(most.Share), meansOf(r).compared(most))
 	return fmt.Sprintf("largest share: %s; smallest: %s, %s", largest, least.Address, phrase.PercentColumn(least.Share))
+}
+
+// servingEndpoints returns the endpoints that get requests.
+func servingEndpoints(r *simulate.Result) []*simulate.Endpoint {
+	serving, _ := partition(pointersTo(r.Endpoints), func(e *simulate.Endpoint) bool { return e.Share > 0 })
+	return serving
+}
+
+// shareRange describes the shares of the endpoints that get requests in a few words.
+func shareRange(r *simulate.Result) string {
+	shares := mapped(servingEndpoints(r), func(e *simulate.Endpoint) float64 { return e.Share })
+	switch len(shares) {
+	case 0:
+		return "no host gets requests"
+	case 1:
+		return phrase.Percent(shares[0]) + " to one host"
+	}
+	bounds := slices.Compact([]string{phrase.Percent(slices.Min(shares)), phrase.Percent(slices.Max(shares))})
+	return strings.Join(bounds, " to ") + " per host"
+}
+
+// lacksHealth reports whether a result has hosts, and neither the input nor a what-if says how any of them is.
+func lacksHealth(r *simulate.Result) bool {
+	isStated := func(e simulate.Endpoint) bool { return e.Health != "UNKNOWN" || e.Unreachable }
+	return len(r.Endpoints) > 0 && !slices.ContainsFunc(r.Endpoints, isStated)
 }
 
 // unhealthyCounts counts the hosts that are not healthy by their status.

@@ -24,7 +24,7 @@ func ranked(answers []*answer) []*answer {
 }
 
 // status is what a row of the overview says in text and Markdown, where no section has the details. Among many rows, one
-// without anything notable only says so.
+// without anything notable only gives the range of its shares.
 func (a *answer) status(amongMany bool) string {
 	shares := a.consequence.details
 	isLoss := a.consequence.severity >= drops && a.consequence.severity < violates
@@ -33,9 +33,9 @@ func (a *answer) status(amongMany bool) string {
 		shares = a.consequence.status
 	case a.notable || a.consequence.severity > 0 || !hasShares(a.Result):
 	case times > 1:
-		shares = fmt.Sprintf("no lost requests, but one host gets %.0f times the mean", times)
+		shares = fmt.Sprintf("one host gets %.0f times the mean", times)
 	case amongMany:
-		shares = "no lost requests"
+		shares = shareRange(a.Result)
 	case len(a.Endpoints) == 1:
 		shares = "100% to " + a.Endpoints[0].Address
 	}
@@ -82,8 +82,11 @@ func overviewGrid(m medium, rows []*answer, status func(*answer) string) grid {
 		if m == inHTML || slices.ContainsFunc(rows, func(a *answer) bool { return len(a.Endpoints) > 1 }) {
 			columnIfVaries("policy", m == inHTML, func(a *answer) string { return a.Policy })
 		}
-		if slices.ContainsFunc(rows, func(a *answer) bool { return hasShares(a.Result) }) {
+		switch withShares, _ := partition(rows, func(a *answer) bool { return hasShares(a.Result) }); {
+		case slices.ContainsFunc(withShares, func(a *answer) bool { return len(a.Endpoints) > 0 && !lacksHealth(a.Result) }):
 			column("healthy", func(a *answer) gridCell { return healthyCell(a.Result) })
+		case len(withShares) > 0:
+			column("hosts", func(a *answer) gridCell { return hostsCell(a.Result) })
 		}
 	}
 	columnIfVaries("client", false, func(a *answer) string { return clientTitle(a.Client) })

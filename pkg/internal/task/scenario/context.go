@@ -27,6 +27,8 @@ type Condition struct {
 type ResultContext struct {
 	InBootstrap bool
 	FailsHosts  bool // a what-if does
+	// NodeLocality is where the proxy runs. It is zero if that is unknown.
+	NodeLocality simulate.LocalityID
 	// MayNeedNoHosts is set if a proxy reports no hosts for a cluster of unknown type. Some types serve requests without any.
 	MayNeedNoHosts bool
 	Obstacle       *diag.Finding // see Subject.Obstacle
@@ -67,6 +69,7 @@ func (c ResultContext) DeniesFailover(n diag.Note) bool {
 // contextOf returns what is known about a subject before it is simulated.
 func contextOf(s *Subject) (c ResultContext) {
 	c.FailsHosts = slices.ContainsFunc(s.Options.Changes, func(change simulate.Change) bool { return change.Kind == simulate.Fail })
+	c.NodeLocality = simulate.LocalityOf(s.NodeLocality())
 	if r := s.Resource; r != nil {
 		c.InBootstrap = r.Source == eds.FromBootstrap
 		c.MayNeedNoHosts = r.Cluster == nil && r.Reported() && len(r.Assignment.GetEndpoints()) == 0 && len(r.ProxyState()) == 0

@@ -5,6 +5,7 @@ package scenario
 import (
 	"sync"
 
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -53,6 +54,14 @@ func (s Subject) Bootstrap() *eds.Bootstrap {
 		return nil
 	}
 	return s.Resource.Surroundings()
+}
+
+// NodeLocality returns the locality of the subject's proxy, or nil if it is unknown.
+func (s Subject) NodeLocality() *corev3.Locality {
+	if b := s.Bootstrap(); s.Options.NodeLocality == nil && b != nil {
+		return b.NodeLocality
+	}
+	return s.Options.NodeLocality
 }
 
 // LocalCluster returns the assignment of the subject's local cluster, or nil if it is unknown.

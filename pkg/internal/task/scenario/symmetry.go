@@ -40,10 +40,7 @@ func (d Domain) placeShapes(s Subject, r *simulate.Result) map[simulate.Locality
 		describe(simulate.LocalityOf(group.GetLocality()), group.GetLoadBalancingWeight().GetValue(), e.Health, classOf(r, e))
 	}
 	// Zone-aware routing also sees the proxy and its peers.
-	node, local := s.Options.NodeLocality, s.LocalCluster()
-	if b := s.Bootstrap(); node == nil && b != nil {
-		node = b.NodeLocality
-	}
+	node, local := s.NodeLocality(), s.LocalCluster()
 	if node != nil {
 		describe(simulate.LocalityOf(node), "node")
 	}

@@ -59,6 +59,7 @@ type List struct {
 // Frame is one state of the traffic.
 type Frame struct {
 	Label   string
+	State   string  // a heading for the figures and the flow; may be empty
 	Percent float64 // position on the chart
 	Figures []Figure
 	Flow    *Node // may be nil

@@ -1,0 +1,62 @@
+package render
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/simulate"
+)
+
+// worstFailure sums up the ranking of failures: first the requests that fail, and then the load on the survivors.
+func worstFailure(r *simulate.Result) (p problem) {
+	if len(r.Failures) == 0 {
+		return p
+	}
+	first := r.Failures[0]
+	costliest := slices.MaxFunc(r.Failures, func(a, b simulate.Failure) int { return cmp.Compare(a.FailUnreported, b.FailUnreported) })
+	if costliest.FailUnreported < first.FailUnreported+roundingError {
+		costliest = first
+	}
+	lost, unreported := first.Lost+first.ToDead, costliest.FailUnreported
+	failsUntilMarked := unreported > lost+r.Dropped+roundingError
+	untilMarked := describePortions(r, []portion{{unreported, "fail until it is marked down"}})
+	worstCase := fmt.Sprintf("if %s fails (the worst case), ", first.Name)
+	otherCase := ""
+	if costliest.Name != first.Name {
+		otherCase = fmt.Sprintf("if %s fails, ", costliest.Name)
+	}
+	switch {
+	case lost > 0:
+		p.severity, p.status = mayFail+lost, "one failure can lose requests"
+		p.details = worstCase + describePortions(r, []portion{{first.Lost, "find no endpoint"}, {first.ToDead, "go to failed hosts"}})
+		if failsUntilMarked {
+			p.details += "; " + otherCase + untilMarked
+		}
+	case failsUntilMarked && otherCase == "":
+		p.details = worstCase + untilMarked + "; then " + survivorLoad(r, first)
+	case failsUntilMarked:
+		p.details = fmt.Sprintf("%s%s; if %s fails, %s", otherCase, untilMarked, first.Name, survivorLoad(r, first))
+	case first.Hottest != nil && first.Untraced == 0:
+		p.details = worstCase + "no " + unitOf(r) + " are lost once that is detected, and " + survivorLoad(r, first)
+	default:
+		p.details = worstCase + survivorLoad(r, first)
+	}
+	if i := slices.IndexFunc(r.Failures, func(f simulate.Failure) bool { return f.Overloaded > 0 }); i >= 0 {
+		details := fmt.Sprintf("losing %s overloads %s", r.Failures[i].Name, escape.Count(r.Failures[i].Overloaded, "host"))
+		p = p.and(problem{mayOverload, "one failure can overload a host", details})
+	}
+	if failsUntilMarked {
+		p = p.and(problem{severity: mayFailUnreported + unreported, status: "a failure can lose requests until hosts are marked down"})
+	}
+	return p
+}
+
+func survivorLoad(r *simulate.Result, f simulate.Failure) string {
+	if f.Hottest == nil {
+		return "no request reaches an endpoint"
+	}
+	return fmt.Sprintf("the hottest survivor, %s, gets %s of %s", f.Hottest.Address, phrase.Percent(f.Hottest.Share), unitOf(r))
+}
