@@ -181,6 +181,9 @@ func runDiff(ctx context.Context, env *Env, r *diffRun) error {
 	if err := r.checkName(all); err != nil {
 		return err
 	}
+	if err := resolveNodeLocality(r.shared, all); err != nil {
+		return err
+	}
 	if r.localityMode != nil && !slices.ContainsFunc(all, func(a workspace.Assignment) bool { return a.Cluster == nil }) {
 		_, _ = fmt.Fprintln(env.Stderr, "warning: --locality-weighted has no effect, because every assignment has its cluster")
 	}

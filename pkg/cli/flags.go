@@ -131,8 +131,10 @@ func completeFlag(cmd *cobra.Command, name string, complete cobra.CompletionFunc
 type list[T any] struct {
 	items *[]T
 	parse func(string) (T, error)
-	texts []string
-	kind  string
+	// expand spells out a short form, so that reports name an item in one way. It may be nil.
+	expand func(string) string
+	texts  []string
+	kind   string
 }
 
 func (l *list[T]) String() string     { return strings.Join(l.texts, ",") }
@@ -141,6 +143,9 @@ func (l *list[T]) GetSlice() []string { return l.texts }
 func (l *list[T]) Set(s string) error { return l.Append(s) }
 
 func (l *list[T]) Append(s string) error {
+	if l.expand != nil {
+		s = l.expand(s)
+	}
 	item, err := l.parse(s)
 	if err != nil {
 		return err

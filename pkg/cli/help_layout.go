@@ -76,7 +76,7 @@ var flagGroups = []struct{ title, flags string }{
 	{"Fleet flags", "fleet caller caller-file failures capacity max-failed rps"},
 	{"Gate flags", "base max-load max-shift accept"},
 	{"Output flags", "output output-file quiet verbose show-all max-findings explain plot record"},
-	{"Input flags", "include input-format input-shape api-version path-map var env-file max-bytes"},
+	{"Input flags", "include exclude input-format input-shape api-version path-map var env-file max-bytes"},
 	{"Proxy flags", "client envoy-version custom-type cluster cluster-origin source expect-name unknown-fields node-id node-cluster node-locality node-metadata local-cluster runtime resolve"},
 	{"Connection flags", "kubeconfig context bootstrap as transport transport-version resource-version service ack retry timeout connect-timeout cluster-wait keepalive refresh-delay max-msg-size authority header"},
 	{"Security flags", "plaintext insecure cacert cert key client-ca servername bearer-token-file"},

@@ -4,10 +4,13 @@ import (
 	"context"
 	"errors"
 	"path"
+	"path/filepath"
 	"strconv"
+	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/edsctl/edsctl/pkg/config"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
@@ -15,6 +18,7 @@ import (
 // inputOptions are the flags that say which files are read; a profile says how each is read.
 type inputOptions struct {
 	include   []string
+	exclude   []string
 	maxBytes  int64
 	pathMap   []workspace.PathMapping
 	variables variableOptions
@@ -42,7 +46,18 @@ func (o *inputOptions) bindReading(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	o.maxBytes = input.DefaultMaxBytes
 	flags.Var((*byteLimit)(&o.maxBytes), "max-bytes", "maximum size of a file, in bytes")
+	listVar(flags, &o.exclude, "exclude", "GLOB", "skip matching files and directories (repeatable)", parseGlob)
+	noProject(flags, "exclude") // that file has its own setting, which is relative to the file
 	o.bindPathMap(cmd)
+}
+
+// excluded returns the test for the globs of --exclude. They work as they would in a project file in the working directory.
+func (o *inputOptions) excluded() func(name string) bool {
+	settings := &config.File{Dir: filepath.ToSlash(workspace.AbsPath("."))}
+	for _, glob := range o.exclude {
+		settings.Exclude = append(settings.Exclude, strings.TrimPrefix(glob, "./"))
+	}
+	return settings.Excluded
 }
 
 func (o *inputOptions) bindPathMap(cmd *cobra.Command) {

@@ -30,6 +30,7 @@ type liveOptions struct {
 	wantsState      bool     // a client without assignments is no error if it says why
 	focus           string   // see source.Client
 	bareAddresses   bool     // see source.Resolver
+	onlyFiles       bool     // no source is live; set by readSources
 	// With holdsServers, control planes are not read, but collected in heldServers.
 	holdsServers bool
 	heldServers  []*source.Source
@@ -102,7 +103,8 @@ func (o *sourceOptions) readSources(cmd *cobra.Command, env *Env, args, singles 
 	resolver.Pods = source.FirstProxy
 	sources = append(sources, resolver.Resolve(ctx, singles...)...)
 
-	if !slices.ContainsFunc(sources, func(s *source.Source) bool { return s.Kind != source.Path || s.Err != nil }) {
+	o.live.onlyFiles = !slices.ContainsFunc(sources, func(s *source.Source) bool { return s.Kind != source.Path || s.Err != nil })
+	if o.live.onlyFiles {
 		const why = "has no effect without an xds://, admin://, csds:// or k8s:// source"
 		for _, err := range leaves(refuseFlags(flags, why, o.live.connectionFlags...)) {
 			fmt.Fprintf(env.Stderr, "note: %s\n", err)

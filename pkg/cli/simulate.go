@@ -99,7 +99,11 @@ exceeds --capacity, or more requests fail than --max-failed allows.`,
 			if !o.usesRoutes() {
 				o.live.focus = o.name
 			}
-			args, err := o.addRenderings(cmd.Context(), o.readSources(cmd, env, args, o.callerPaths()))
+			args = o.readSources(cmd, env, args, o.callerPaths())
+			if err := o.checkHeader(&o.live); err != nil {
+				return err
+			}
+			args, err := o.addRenderings(cmd.Context(), args)
 			if err != nil {
 				return err
 			}
@@ -214,6 +218,12 @@ func (o *simulateOptions) subjectsIn(cmd *cobra.Command, inv *workspace.Inventor
 		return o.routeSubjects(inv, shared)
 	}
 	in, err := named(cmd, inv.Assignments, o.name, paths)
+	if err != nil {
+		return nil, nil, err
+	}
+	if err := resolveNodeLocality(shared, in); err != nil {
+		return nil, nil, err
+	}
 	var subjects []scenario.Subject
 	for i := range in {
 		for _, client := range in[i].Validation.Clients {
@@ -222,7 +232,7 @@ func (o *simulateOptions) subjectsIn(cmd *cobra.Command, inv *workspace.Inventor
 			subjects = append(subjects, s)
 		}
 	}
-	return subjects, in, err
+	return subjects, in, nil
 }
 
 // manyRequests is a number of simulated requests that takes several seconds.

@@ -46,6 +46,14 @@ func (o *routeOptions) usesRoutes() bool {
 
 func (o *routeOptions) describesRequest() bool { return o.method != "GET" || len(o.requestHeaders) > 0 }
 
+// checkHeader refuses a --header that no server would get, because it was then meant for the request of --route.
+func (o *routeOptions) checkHeader(live *liveOptions) error {
+	if o.route == "" || !live.onlyFiles {
+		return nil
+	}
+	return refuseFlags(live.flags, "is sent only to servers; use --request-header for a header of the --route request", "header")
+}
+
 // request checks the flags and returns the request to follow, or nil for --routes.
 func (o *simulateOptions) request() (*route.Request, error) {
 	switch {
@@ -90,6 +98,9 @@ func (o *simulateOptions) routeSubjects(inv *workspace.Inventory, shared *simula
 	if o.allRoutes && o.rps > 0 {
 		const text = "each route is assumed to receive the whole --rps, and a host's load is not summed over routes"
 		o.gaps.addNotes(diag.Note{Code: "rps-per-route", Text: text})
+	}
+	if err := resolveNodeLocality(shared, inv.Assignments); err != nil {
+		return nil, nil, err
 	}
 	match := o.matchForAll(inv.Assignments)
 	var subjects []scenario.Subject

@@ -55,7 +55,8 @@ func (o *whatIfOptions) bind(cmd *cobra.Command) {
 		"set the load_balancing_weight of the endpoints' localities (repeatable)", simulate.ParseSetLocalityWeight)
 	listVar(flags, &o.setDrop, "set-drop", "CATEGORY=PERCENT|none",
 		"set or remove a category of drop_overloads (repeatable)", author.ParseDrop)
-	listVar(flags, &o.fail, "fail", "SELECTOR[=N|P%]", "mark endpoints, or N or P% of them, as unhealthy (repeatable)", simulate.ParseFail)
+	flags.Var(&list[simulate.Change]{items: &o.fail, parse: simulate.ParseFail, expand: expandFail, kind: "SELECTOR[=N|P%]"},
+		"fail", "mark endpoints, or N or P% of them, as unhealthy; P% alone means all=P% (repeatable)")
 	listVar(flags, &o.unreachable, "unreachable", "SELECTOR", "endpoints that refuse connections; shows detection and retries (repeatable)", simulate.ParseUnreachable)
 	listVar(flags, &o.age, "age", "SELECTOR=DURATION", "time since endpoints became healthy, for slow start (repeatable)", simulate.ParseAge)
 	flags.Float64Var(&o.panicThreshold, "panic-threshold", 50, "override healthy_panic_threshold (percent); 0 disables panic mode")
@@ -65,6 +66,14 @@ func (o *whatIfOptions) bind(cmd *cobra.Command) {
 	hasCommas(flags, "set-health", "set-weight", "set-locality-weight", "fail", "unreachable", "age")
 	flags.BoolVar(&o.asDocumented, "as-documented", false, "follow the API documentation where Envoy behaves differently")
 	flags.BoolVar(&o.force, "force", false, "compute shares even if the client rejects the assignment")
+}
+
+// expandFail applies a percentage without a selector to all endpoints.
+func expandFail(text string) string {
+	if strings.HasSuffix(text, "%") && !strings.Contains(text, "=") {
+		return "all=" + text
+	}
+	return text
 }
 
 // whatIfFlags make a result depart from the input. They are in the order in which they are applied.
@@ -100,7 +109,7 @@ func describeFlags(flags *pflag.FlagSet, names []string) []string {
 
 func (o *callerOptions) bind(cmd *cobra.Command) {
 	flags := cmd.Flags()
-	flags.StringVar(&o.nodeLocality, "node-locality", "", "locality of the proxy as REGION/ZONE/SUB_ZONE, for zone-aware routing")
+	flags.StringVar(&o.nodeLocality, "node-locality", "", "locality of the proxy as REGION/ZONE/SUB_ZONE or the name of a zone, for zone-aware routing")
 	flags.StringVar(&o.localCluster, "local-cluster", "", "file with the assignment of the proxy's own cluster, for zone-aware routing")
 	listVar(flags, &o.metadataMatch, "metadata-match", "KEY=VALUE", "the route's metadata_match under envoy.lb, for subsets (repeatable)", parseMatch)
 	listVar(flags, &o.runtime, "runtime", "KEY=VALUE", "set an Envoy runtime key (repeatable)", parseKeyValue)

@@ -79,6 +79,8 @@ var flagGuesses = map[string][]string{
 	"ignore": {"--rule ID=off", "--accept"},
 	"to":     {"--to-format", "--to-shape", "--to-api-version"},
 	"down":   {"--fail SELECTOR", "--unreachable SELECTOR"},
+	"zone":   {"--node-locality REGION/ZONE"},
+	"path":   {"--route HOST/PATH"},
 	"port": {
 		"serve --listen HOST:PORT", "--listener PORT",
 		"fetch HOST:PORT", "watch HOST:PORT",

@@ -18,6 +18,9 @@ func (o *whyOptions) readInputs(cmd *cobra.Command, env *Env, args []string) (di
 	sources := diagnose.Sources{Timeout: o.live.timeout, Settle: drift.DefaultSettle}
 	o.live.holdsServers = true
 	o.names = o.readSources(cmd, env, args, nil)
+	if err := o.checkHeader(&o.live); err != nil {
+		return sources, err
+	}
 	servers := o.live.heldServers
 	others := slices.DeleteFunc(slices.Clone(o.names), source.IsControlPlane)
 	if len(servers) == 0 || !o.hasProxy(cmd, env, others) {

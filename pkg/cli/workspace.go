@@ -55,7 +55,7 @@ func (o *sourceOptions) flagConfig(env *Env) workspace.Config {
 		o.disk = input.Disk(env.Stdin)
 	}
 	c := workspace.Config{
-		Input:        input.Options{Stdin: env.Stdin, Tree: o.disk, Include: o.include, MaxBytes: o.maxBytes},
+		Input:        input.Options{Stdin: env.Stdin, Tree: o.disk, Include: o.include, Exclude: o.excluded(), MaxBytes: o.maxBytes},
 		PathMap:      o.pathMap,
 		Variables:    o.variables.values(),
 		ClusterFile:  o.clusterFile,
@@ -94,7 +94,9 @@ func (o *sourceOptions) projectConfig(cmd *cobra.Command, env *Env) (workspace.C
 	if _, err := base.with(project.All(), flags, flagRules); err != nil {
 		return c, err
 	}
-	c.Input.Exclude, c.Profile = project.Excluded, base.resolve(getenv)
+	excludedByFlag := c.Input.Exclude
+	c.Input.Exclude = func(name string) bool { return excludedByFlag(name) || project.Excluded(name) }
+	c.Profile = base.resolve(getenv)
 	c.ProfileFor = func(name string) workspace.Profile {
 		p, _ := base.with(project.For(name), flags, flagRules) // checked above
 		return p.resolve(getenv)

@@ -63,9 +63,12 @@ func (known Localities) Add(r *eds.Resource) {
 	}
 }
 
+// AddLocalCluster adds the localities of a subject's local cluster.
+func (known Localities) AddLocalCluster(s scenario.Subject) { known.addAssignment(s.LocalCluster()) }
+
 // AddRelated adds the localities of a subject's local cluster and, for an aggregate cluster, those of its members.
 func (known Localities) AddRelated(s scenario.Subject) {
-	known.addAssignment(s.LocalCluster())
+	known.AddLocalCluster(s)
 	if s.Resource == nil || !simulate.WithoutEndpoints(s.Resource) {
 		return
 	}
@@ -82,6 +85,16 @@ func (known Localities) addAssignment(cla *endpointv3.ClusterLoadAssignment) {
 	for _, group := range cla.GetEndpoints() {
 		known[simulate.LocalityOf(group.GetLocality())] = true
 	}
+}
+
+// HasRegion reports whether any of the localities is in a region.
+func (known Localities) HasRegion(region string) bool {
+	for l := range known {
+		if l.Region == region {
+			return true
+		}
+	}
+	return false
 }
 
 // Resolve expands the bare name of a zone, which parses as a region, to the locality that has this zone.
