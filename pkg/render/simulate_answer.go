@@ -101,7 +101,9 @@ func (a *answer) problem() problem {
 
 func (a *answer) hasProblem() bool { return a.problem().severity > 0 }
 
-// caveats are the notes without which the shares would mislead, by code. The first line begins with their clause.
+const subsetPanic = "subset-panic"
+
+// caveats are the notes without which the shares would mislead, by code. The first line begins with their clause, if they have one.
 var caveats = map[string]problem{
 	"circuit-breaker":          {fails + 1, "a circuit breaker is 0", "a circuit breaker of 0 rejects traffic; without it,"},
 	"static-cluster-wins":      {0, "ignored by Envoy", "Envoy ignores this cluster; if it did not,"},
@@ -109,6 +111,7 @@ var caveats = map[string]problem{
 	"locality-weights-unknown": {0, "locality weights are missing", "the input lacks the locality weights; without them,"},
 	"fails-none":               {0, "no host fails", "the percentage rounds to no host; without that failure,"},
 	"dns-order":                {0, "not predictable", "the shares depend on the order of DNS responses; in one order,"},
+	subsetPanic:                {},
 }
 
 // deniesFailover reports whether a note says that the client would not notice the failure of a what-if.

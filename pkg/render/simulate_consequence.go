@@ -247,14 +247,11 @@ func lossReason(r *simulate.Result) string {
 	i := slices.IndexFunc(r.Priorities, func(p simulate.Priority) bool {
 		return p.Panic && p.Share+p.Unavailable > 0 && p.Healthy+p.Degraded < p.Hosts
 	})
-	if i < 0 {
+	if i < 0 || hasSubsetPanic(r) {
 		return ""
 	}
 	p := &r.Priorities[i]
 	where := labelled(" in cluster", p.Cluster)
-	if countsSubset(p) {
-		where = " in the subset" + labelled(" of cluster", p.Cluster)
-	}
 	others := ""
 	if slices.ContainsFunc(r.Priorities, func(other simulate.Priority) bool { return other.Cluster == p.Cluster && other.Priority != p.Priority }) {
 		others = " and the other priorities cannot make up for it"
@@ -277,11 +274,7 @@ func lossReason(r *simulate.Result) string {
 	return health + others + ", so Envoy panics and ignores health."
 }
 
-// countsSubset reports whether the counts of a priority leave out some hosts of its localities.
-func countsSubset(p *simulate.Priority) bool {
-	all := 0
-	for _, l := range p.Localities {
-		all += l.Hosts
-	}
-	return p.Hosts < all
+// hasSubsetPanic reports whether a note explains a panic by the hosts of a subset. The counts of the priorities would mislead then.
+func hasSubsetPanic(r *simulate.Result) bool {
+	return slices.ContainsFunc(r.TypedNotes(), func(n diag.Note) bool { return n.Code == subsetPanic })
 }

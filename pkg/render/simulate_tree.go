@@ -108,7 +108,7 @@ func (t shareTable) priorityRows(hosts []shareRow) (rows []shareRow) {
 		}
 		row := levelRow(priorityName(first.Priority), below)
 		if len(levels) > 0 {
-			row.reason = priorityReason(levels[0])
+			row.reason = priorityReason(levels[0], hasSubsetPanic(t.main().result))
 		}
 		rows = append(rows, row)
 	}
@@ -126,15 +126,18 @@ func (t shareTable) priorities(e *simulate.Endpoint) (found []*simulate.Priority
 }
 
 // priorityReason is empty if all the hosts of a priority are healthy.
-func priorityReason(p *simulate.Priority) string {
+func priorityReason(p *simulate.Priority, inSubset bool) string {
 	if p.Healthy == p.Hosts {
 		return ""
 	}
 	reason := fmt.Sprintf("%d of %d healthy", p.Healthy, p.Hosts)
-	if p.Panic && p.Share+p.Unavailable > 0 {
-		reason += ", panic"
+	switch {
+	case !p.Panic || p.Share+p.Unavailable == 0:
+		return reason
+	case inSubset:
+		return "panic"
 	}
-	return reason
+	return reason + ", panic"
 }
 
 // localityRows arranges the hosts of one priority.

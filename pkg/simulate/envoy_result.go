@@ -22,6 +22,7 @@ func (r *Result) fillEnvoy(cla *endpointv3.ClusterLoadAssignment, in *envoy.Inpu
 	if e.Subset.Used {
 		r.Subset = &Subset{Kind: e.Subset.Kind, Match: e.Subset.Match, Hosts: e.Subset.Hosts, Reason: e.Subset.Reason}
 	}
+	r.noteSubsetPanic(e)
 	r.Endpoints = make([]Endpoint, len(e.Endpoints))
 	for i := range e.Endpoints {
 		r.Endpoints[i] = envoyEndpoint(cla, &e.Endpoints[i])

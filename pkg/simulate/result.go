@@ -162,7 +162,7 @@ type Percents struct {
 	Degraded uint32 `json:"degraded"`
 }
 
-// Priority is one level. If a subset is in panic there, the numbers of hosts are the subset's, except in Localities.
+// Priority is one level.
 type Priority struct {
 	Cluster      string     `json:"cluster,omitempty"` // set if the result has Clusters
 	Priority     uint32     `json:"priority"`

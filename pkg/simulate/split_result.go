@@ -185,7 +185,6 @@ func (c *composite) addPriorities(u *upstream) {
 			sum.Unavailable += p.Unavailable
 			if p.Panic && p.Share > 0 && !sum.Panic {
 				sum.Panic, sum.Why = true, sum.Why+"; "+p.Why
-				sum.Hosts, sum.Healthy, sum.Degraded, sum.Excluded = p.Hosts, p.Healthy, p.Degraded, p.Excluded
 			}
 			for j := range p.Localities {
 				sum.Localities[j].Share += p.Localities[j].Share

@@ -187,13 +187,10 @@ func (m *Model) fill(r *Result, t *tally) {
 	}
 	r.Priorities = make([]Priority, len(m.full))
 	for i := range m.full {
-		lv, counted := &m.full[i], &m.full[i]
-		if b != nil && b.loads.Panic[i] && len(b.levels[i].hosts) > 0 {
-			counted = &b.levels[i] // the hosts of a subset cause its panic, whatever the health of the others
-		}
+		lv := &m.full[i]
 		p := &r.Priorities[i]
 		*p = Priority{
-			Priority: i, Hosts: len(counted.hosts), Healthy: len(counted.healthy), Degraded: len(counted.degraded), Excluded: counted.excluded,
+			Priority: i, Hosts: len(lv.hosts), Healthy: len(lv.healthy), Degraded: len(lv.degraded), Excluded: lv.excluded,
 			Share: t.levels[i], Unavailable: t.unavailable[i],
 		}
 		p.Unhealthy = p.Hosts - p.Healthy - p.Degraded

@@ -40,7 +40,7 @@ type DropShare struct {
 	Share    float64
 }
 
-// Priority is one level. If a subset is in panic there, the numbers of hosts are the subset's, except in Localities.
+// Priority is one level.
 type Priority struct {
 	Priority                                      int
 	Hosts, Healthy, Degraded, Unhealthy, Excluded int
