@@ -18,11 +18,12 @@ RACE ?= ./pkg/cli ./pkg/diff ./pkg/document ./pkg/edscheck ./pkg/input ./pkg/val
 	$(addprefix ./pkg/internal/,load/source load/workspace task/diagnose load/drift task/impact task/monitor task/reload task/scenario)
 # These tests repeat one question over a large corpus. make test runs them; make test-short and the race detector do not.
 CORPUS_TESTS = ^Test(Vectors|FalseAlarmsAndMisses|ValidateReportsCertainFailures|EveryChangedFieldIsReported|NamedFileHasTheFindingsOfItsDirectory|EditWarnsWhenTheGateObjects|(Sync|Replace)PassesTheGate|EditAndDiffPrintTheSameShares|PositionsOnLongLine|ReleasedAccept|LargeSite.*)$$
-# The packages with uncommitted changes.
-CHANGED = $(sort $(dir $(addprefix ./,$(wildcard $(shell git status --porcelain --no-renames -uall -- 'pkg/*.go' ':!*/testdata/*' 2>/dev/null | cut -c4-)))))
-# The command after -exec is part of the key of a cached result, which makes every test depend on the inputs outside the module.
+# The packages below pkg whose Go files have uncommitted changes.
+CHANGED = $(sort $(dir $(addprefix ./,$(wildcard $(shell git --no-optional-locks status --porcelain --no-renames -uall -- 'pkg/*.go' ':!*/testdata/*' 2>/dev/null | cut -c4-)))))
 # GOGC saves much of the time of the compiler, the linker and the tests.
-CACHED_TEST = GOGC=$${GOGC:-400} $(GO) test -vet=off -timeout 25m -exec "env TEST_INPUTS=$$(sh .ci/test-inputs)" $(TESTFLAGS)
+GO_TEST = GOGC=$${GOGC:-400} $(GO) test -vet=off -timeout 25m $(TESTFLAGS)
+# A pattern for -skip that matches no test. The flag is part of the key of a cached result, so the result depends on these inputs too.
+OUTSIDE_INPUTS = ^inputs-$(shell sh .ci/test-inputs)$$
 # The packages whose tests must kill 85% of the mutants.
 MUTATE ?= pkg/diff pkg/lb/grpc \
 	$(addprefix pkg/internal/,task/diagnose load/drift task/fleet task/impact load/istio read/admindump read/redact engine/route task/scenario load/workspace) \
@@ -43,12 +44,12 @@ build-istio:
 # The tests compare their counts with these files. Those on third-party files may be skipped, so theirs are not printed.
 # make lint runs go vet, which first analyses all of Envoy's API.
 test:
-	$(CACHED_TEST) ./...
+	$(GO_TEST) -skip '$(OUTSIDE_INPUTS)' ./...
 	@cat $(filter-out %realworld.golden,$(wildcard testdata/vectors/*.golden))
 
 # The changed packages, and the three that test what users see. Linking the tests of all packages would take minutes.
 test-short:
-	$(CACHED_TEST) -short -skip '$(CORPUS_TESTS)' $(CHANGED) ./pkg/render ./cmd/edsctl ./pkg/cli
+	$(GO_TEST) -short -skip '$(OUTSIDE_INPUTS)|$(CORPUS_TESTS)' $(CHANGED) ./pkg/render ./cmd/edsctl ./pkg/cli
 
 # The companion's own tests, and those of edsctl that are skipped without it. go vet and staticcheck would first analyse all of Istio.
 test-istio: build-istio

@@ -61,5 +61,5 @@ jobs:
       - name: Check that the version names the commit
         run: edsctl version | grep -F "commit ${GITHUB_SHA:0:8}"
       - run: .ci/smoke edsctl
-      - run: make test
+      - run: .ci/run test
         if: runner.os == 'macOS'

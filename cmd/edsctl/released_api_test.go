@@ -44,8 +44,8 @@ func TestReleasedAPI(t *testing.T) {
 // publicPackages reads the compiler's export data, which building this test has already put in the build cache.
 func publicPackages(t *testing.T) map[string]*types.Package {
 	t.Helper()
-	testcache.DependOn(t, "../../pkg") // the linker drops an unused name, so its removal need not change the test binary
-	cmd := exec.CommandContext(t.Context(), "go", "list", "-export", "-f", "{{.ImportPath}} {{.Export}}", "../../pkg/...")
+	const format = "{{.ImportPath}}\t{{.Export}}{{range .GoFiles}}\t{{$.Dir}}/{{.}}{{end}}"
+	cmd := exec.CommandContext(t.Context(), "go", "list", "-buildvcs=false", "-export", "-f", format, "../../pkg/...")
 	cmd.Stderr = t.Output()
 	out, err := cmd.Output()
 	if err != nil {
@@ -53,8 +53,9 @@ func publicPackages(t *testing.T) map[string]*types.Package {
 	}
 	files := map[string]string{}
 	for line := range strings.Lines(string(out)) {
-		if path, file, ok := strings.Cut(strings.TrimSpace(line), " "); ok {
-			files[path] = file
+		if fields := strings.Split(strings.TrimSpace(line), "\t"); len(fields) > 1 {
+			files[fields[0]] = fields[1]
+			testcache.DependOn(t, fields[2:]...) // the linker drops an unused name, so its removal need not change the test binary
 		}
 	}
 	imp := importer.ForCompiler(token.NewFileSet(), "gc", func(path string) (io.ReadCloser, error) { return os.Open(files[path]) })

@@ -22,7 +22,7 @@ const workerGC = "400"
 // pathWithWorkers returns a PATH whose edsctl reuses running processes. In a full run, each command gets a process of its own.
 func pathWithWorkers(t *testing.T) string {
 	t.Helper()
-	if testsample.Full() {
+	if _, err := exec.LookPath("go"); err != nil || testsample.Full() { // .ci/test-unprivileged may have no access to go
 		return os.Getenv("PATH")
 	}
 	dir, err := os.MkdirTemp("", "workers") // the path of t.TempDir can be too long for a socket

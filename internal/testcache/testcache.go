@@ -14,7 +14,7 @@ import (
 func DependOn(t testing.TB, paths ...string) {
 	t.Helper()
 	for _, path := range paths {
-		// Opening a directory records the size and time of each entry, so the walk is all that is needed.
+		// The walk examines the path and opens each directory, which records the size and time of every entry.
 		err := filepath.WalkDir(path, func(_ string, _ fs.DirEntry, err error) error { return err })
 		if err != nil {
 			t.Fatal(err)

@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"os/signal"
 	"strings"
 	"time"
 
@@ -62,6 +63,7 @@ func serveNext(listener *net.UnixListener, run func() int) (*net.UnixListener, e
 		return nil, err
 	}
 	code := run()
+	signal.Reset()
 	if err := releaseStreams(); err != nil {
 		return nil, err
 	}

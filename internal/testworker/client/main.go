@@ -43,10 +43,11 @@ func run() (int, error) {
 	return 0, syscall.Exec(filepath.Join(dir, "real", "edsctl"), os.Args, os.Environ())
 }
 
-// needsOwnProcess reports whether the run waits for a signal, has a web proxy, which Go reads once in a process, or asks for a process.
+// needsOwnProcess reports whether the run waits for a signal, asks for a process, or has a variable that Go reads only once.
 func needsOwnProcess() bool {
 	waits := slices.Contains(os.Args, "serve") || slices.Contains(os.Args, "watch")
-	return waits || os.Getenv("HTTP_PROXY") != "" || os.Getenv("OWN_PROCESS") != ""
+	variables := []string{"OWN_PROCESS", "GOMAXPROCS", "HTTP_PROXY", "HTTPS_PROXY", "http_proxy", "https_proxy"}
+	return waits || slices.ContainsFunc(variables, func(name string) bool { return os.Getenv(name) != "" })
 }
 
 // idleWorker returns a connection that a worker has accepted, or nil.
