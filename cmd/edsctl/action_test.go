@@ -11,6 +11,8 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 	"sigs.k8s.io/yaml"
+
+	"github.com/edsctl/edsctl/internal/testcache"
 )
 
 // actionScript returns the script of a step of the GitHub action.
@@ -39,6 +41,7 @@ func TestActionBuild(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("shell scripts stand in for curl and go")
 	}
+	testcache.DependOn(t, "../../.ci/action-build")
 	revisionStep := actionScript(t, "revision")
 	testscript.Run(t, testscript.Params{
 		Dir: "../../testdata/action",
