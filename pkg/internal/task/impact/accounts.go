@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	bootstrapv3 "github.com/envoyproxy/go-control-plane/envoy/config/bootstrap/v3"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/diff"
@@ -17,15 +16,15 @@ import (
 // whichever step left it out.
 type ledger map[proto.Message]bool
 
-func (l ledger) recordAssignment(r *eds.Resource) {
-	if r != nil {
-		l[r.Assignment] = true
+// recordAssignment records one version of an assignment, and its cluster unless only that version has one. Either may be nil.
+func (l ledger) recordAssignment(s *side, own, other *eds.Resource) {
+	if own == nil {
+		return
 	}
-}
-
-func (l ledger) recordCluster(r *eds.Resource) {
-	if r != nil && r.Cluster != nil {
-		l[r.Cluster.Message] = true
+	l[own.Assignment] = true
+	if own.Cluster != nil && (other == nil || other.Cluster != nil) {
+		l[own.Cluster.Message] = true
+		s.seenClusters[idOf(own)] = true
 	}
 }
 
@@ -73,17 +72,10 @@ func entriesOf(f *workspace.File) (entries []entry) {
 			entries = append(entries, entry{r.Cluster.Message, clusterPlace(r)})
 		}
 	}
+	isBootstrap := func(e entry) bool { return proto.MessageName(e.message).Name() == "Bootstrap" }
 	for _, config := range f.Configs {
-		if config.Message == nil || config.Inactive || config.Entry.Shape == eds.ShapeConfigDump {
-			continue
-		}
-		at := configPlace(config)
-		bootstrap, isBootstrap := config.Message.(*bootstrapv3.Bootstrap)
-		if !isBootstrap {
-			entries = append(entries, entry{config.Message, at})
-		}
-		for i, l := range bootstrap.GetStaticResources().GetListeners() {
-			entries = append(entries, entry{l, at.element("static_resources.listeners", i)})
+		if !config.Inactive && config.Entry.Shape != eds.ShapeConfigDump {
+			entries = append(entries, slices.DeleteFunc(configEntries(config), isBootstrap)...)
 		}
 	}
 	return entries
@@ -110,5 +102,6 @@ func (c *comparison) reviewUnaccounted(p filePair) {
 		}
 	}
 	first := func(entries []entry) place { return append(entries, entry{})[0].at }
-	c.add(cannotCompare(cmp.Or(p.New, p.Old).Name, c.located(diff.Change{}, first(was), first(now)), phrase.List(names, phrase.Few)))
+	u := uncompared(c.located(diff.Change{Field: reasonUncompared}, first(was), first(now)))
+	c.add(u.because(cmp.Or(p.New, p.Old).Name, "edsctl cannot compare "+phrase.List(names, phrase.Few)))
 }

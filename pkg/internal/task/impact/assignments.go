@@ -38,11 +38,10 @@ func (c *comparison) pairAssignments() (updates []*update) {
 		return out
 	}
 	var pairs []diff.Pair
-	for _, p := range matchSides(c, resources(before), resources(after), (*side).assignmentKey) {
+	for _, p := range matchSides(resources(before), resources(after), c.was.assignmentKey, c.now.assignmentKey) {
 		pairs = append(pairs, diff.Pair(p))
 	}
-	pairs = slices.DeleteFunc(c.joinRenamed(pairs), c.isHiddenByTemplate)
-	for _, pair := range pairs {
+	for _, pair := range slices.DeleteFunc(c.joinRenamed(pairs), c.isHiddenByTemplate) {
 		updates = append(updates, &update{Pair: pair, was: known[pair.Old], now: known[pair.New]})
 	}
 	for _, u := range updates { // the range does not grow with the list
@@ -51,7 +50,8 @@ func (c *comparison) pairAssignments() (updates []*update) {
 		}
 	}
 	for _, u := range updates {
-		c.markSeen(u.Pair)
+		c.compared.recordAssignment(c.was, u.Old, u.New)
+		c.compared.recordAssignment(c.now, u.New, u.Old)
 		u.rest = c.remainingDifferences(u.Pair)
 		u.abandonedBy = abandonedLoader(u.was, u.now, c.whole())
 		source.AlignClusters(u.Old, u.New)
@@ -89,11 +89,7 @@ func (c *comparison) compareAssignments() error {
 
 // assignmentKey is the key of diff.Match, with a path that includes the ConfigMap.
 func (s *side) assignmentKey(r *eds.Resource) pairing.Key {
-	key := pairing.Key{Name: r.Name, File: s.pathOf(r)}
-	if r.Cluster != nil {
-		key.Owner = r.Cluster.Message.GetName()
-	}
-	return key
+	return pairing.Key{Name: r.Name, Owner: clusterOf(r).GetName(), File: s.pathOf(r)}
 }
 
 // isHiddenByTemplate reports whether an assignment only seems to be added or removed, because the other version of its file is
@@ -218,7 +214,7 @@ func (c *comparison) judgeUpdate(r *Result, u *update) error {
 	if u.inPlace {
 		r.Findings = validate.Update(u.sent.Old, u.sent.New, u.was.Validation, u.now.Validation)
 	}
-	if c.Name == "" && !c.AssignmentsOnly && slices.Contains(c.clients(), diag.Envoy) {
+	if c.comparesAll() && slices.Contains(c.clients(), diag.Envoy) {
 		u.subsets = subsetUseOf(u.Old, u.proxies.Old, u.before)
 		r.applySubsets(u.subsets)
 		if u.New.HasSubsets() && u.proxies.New.filterMayChooseSubset(clusterOf(u.New).GetName()) {

@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
 	"github.com/edsctl/edsctl/pkg/internal/engine/protodiff"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
+	"github.com/edsctl/edsctl/pkg/internal/model/fieldclass"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -60,7 +61,7 @@ func (c *comparison) compareBootstraps(p proxyPair) {
 
 // bootstrapRemoved reports whether a whole proxy is gone, which is one reason for the gate and not one for each part.
 func (c *comparison) bootstrapRemoved(p proxyPair) bool {
-	return p.New == nil && c.was.bootstrapOf(p.Old) != nil && c.whole() && !c.AssignmentsOnly && c.Name == "" && slices.Contains(c.clients(), diag.Envoy)
+	return p.New == nil && c.was.bootstrapOf(p.Old) != nil && c.whole() && c.comparesAll() && slices.Contains(c.clients(), diag.Envoy)
 }
 
 // alignSecrets redacts both messages if only one is from a config dump, in which Envoy has hidden the secrets.
@@ -103,9 +104,11 @@ func (c *comparison) runtimeChanges(p proxyPair, at place) (changes []diff.Chang
 	was, now := p.Old.Bootstrap.Runtime(), p.New.Bootstrap.Runtime()
 	for _, d := range protodiff.Compare(&structpb.Struct{Fields: was}, &structpb.Struct{Fields: now}) {
 		key := d.NewPath[0].Name
-		change := diff.Change{Kind: diff.Bootstrap, Field: "runtime key " + key, Old: d.Old, New: d.New, Effect: runtimeEffect(key)}
+		change := diff.Change{Kind: diff.Bootstrap, Field: "runtime key " + key, Old: d.Old, New: d.New, Effect: diff.NotComputed}
 		if p.New.Complete() && slices.Contains(simulate.RuntimeKeys(), key) || p.New.routesRead(key) {
 			change.Effect = diff.Computed
+		} else if fieldclass.RuntimeKey(key) == fieldclass.Irrelevant {
+			change.Effect = diff.NoEffect
 		}
 		changes = append(changes, c.located(change, place{}, at.join(runtimePath(p.New, key))))
 	}

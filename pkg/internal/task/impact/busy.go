@@ -41,24 +41,6 @@ func (r *Result) withBusyShift(reasons []Reason, t *diff.Traffic, idle float64, 
 	return append(reasons, newReason(reasonShift, r.Name, r.firstComputedChange(), message).asAdvice(checkBusy).causedBy(r.edit))
 }
 
-// highestBusyLoad returns the highest load factor of the groups under load, or nil if the load makes no difference.
-func (c *comparison) highestBusyLoad(cluster string, groups []hostGroup) (highest *HostLoad) {
-	for _, g := range groups {
-		for _, t := range g.traffic.Modes() {
-			busy := underLoad(t)
-			if busy == nil {
-				continue
-			}
-			load, ok := c.highestLoad(busy.Before, busy.After)
-			isHigher := highest == nil || load.Factor > highest.Factor
-			if ok && isHigher {
-				highest = &HostLoad{cluster, g.subset, t.Client, t != g.traffic, load}
-			}
-		}
-	}
-	return highest
-}
-
 // withBusyLoad adds a reason if a host's load factor exceeds the limit under load.
 func (r *Result) withBusyLoad(reasons []Reason, limit *float64) []Reason {
 	if limit == nil || r.busyLoad == nil || !r.busyLoad.Exceeds(*limit) {

@@ -64,7 +64,7 @@ func Compare(before, after Side, o Options) (*Report, error) {
 		}
 		merged.nameCallers(mesh, e.Name)
 		for _, changed := range mesh.UnreflectedChanges() {
-			r := uncompared{kind: meshFile, text: changed.Text}.review(changed.File, "", changed.File)
+			r := uncompared{Field: meshFile, Text: changed.Text}.review(changed.File, "", changed.File)
 			r.moveTo(changed.Place)
 			merged.addOnce(r)
 		}
@@ -209,7 +209,7 @@ func (m *callerResults) add(p *istio.Pair, found *Report) {
 func (m *callerResults) distinct(p *istio.Pair, results []*Result) (fresh []*Result) {
 	for _, r := range results {
 		names := r.resourceNames()
-		if !r.Same() && !slices.ContainsFunc(r.Traffic, func(t diff.Traffic) bool { return !accepted(&t) }) {
+		if !r.Same() && !r.isRejected() {
 			r.doubt = cmp.Or(r.doubt, p.Check(names...))
 		}
 		if at, ok := p.Cause(names...); ok {

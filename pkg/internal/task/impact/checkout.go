@@ -131,11 +131,11 @@ func evaluatedFiles(files []*workspace.File) map[string]bool {
 func changeIn(was, now *side, name string) (at uncompared, differs bool) {
 	before, oldErr := was.Tree.ReadFile(context.Background(), name, input.DefaultMaxBytes)
 	after, err := now.Tree.ReadFile(context.Background(), name, input.DefaultMaxBytes)
-	at = uncompared{kind: reasonUnrendered, file: name, line: 1, inOld: err != nil}
+	at = uncompared{Field: reasonUnrendered, File: name, Line: 1, InOld: err != nil}
 	if oldErr != nil || err != nil { // added, removed, or a link to a directory
 		return at, true
 	}
-	at.line = firstDifferentLine(before, after)
+	at.Line = firstDifferentLine(before, after)
 	return at, changedFile{name, before, after}.differs() && !rendering.ChangesOnlyImages(name, before, after)
 }
 
@@ -157,10 +157,9 @@ func (c *comparison) reportUnrendered(u *unrendered) {
 		c.note(codeNotCompared, "%s; add %s", strings.ReplaceAll(message, theSubject, u.Path), how)
 		return
 	}
-	u.first.text = "not rendered: " + phrase.List(u.files, phrase.Few)
-	u.first.advice = "to compare it, add " + how
-	r := u.first.advisory(u.Path, message, "it renders what you intend, or compare that with "+how)
-	r.NewFile = u.first.file
+	u.first.Text = "not rendered: " + phrase.List(u.files, phrase.Few)
+	r := u.first.advisory(u.Path, message, "it renders what you intend, or compare that with "+how, "to compare it, add "+how)
+	r.NewFile = u.first.File
 	c.add(r)
 }
 
@@ -170,16 +169,13 @@ func (c *comparison) reviewValues(others []string) []string {
 	if c.Checkout == nil {
 		return others
 	}
-	hasReason := map[string]bool{}
-	for _, r := range c.report.Results {
-		for _, change := range r.Changes {
-			hasReason[change.File] = hasReason[change.File] || change.Kind == kindFile && change.Effect == diff.NotComputed
-		}
-	}
 	outputs := slices.Concat(c.was.Workspace.Renderings(), c.now.Workspace.Renderings())
 	for _, name := range c.Checkout.Changed {
 		used := c.now.Workspace.Uses(name)
-		if hasReason[name] || c.needsRendering[name] {
+		isReason := func(_ *Result, c *diff.Change) bool {
+			return c.File == name && c.Kind == kindFile && c.Effect == diff.NotComputed
+		}
+		if c.needsRendering[name] || hasChange(c.report.Results, isReason) {
 			continue
 		}
 		// Kustomize prints a HelmRelease as it is, which shows nothing of its chart.

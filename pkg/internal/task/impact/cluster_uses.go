@@ -37,8 +37,3 @@ func (p *proxy) settings() (messages []proto.Message) {
 	}
 	return messages
 }
-
-// lacks reports whether it is certain that a proxy, which may be nil, has no cluster of some name.
-func (p *proxy) lacks(cluster string) bool {
-	return p != nil && p.Lacks(cluster)
-}

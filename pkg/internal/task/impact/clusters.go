@@ -25,32 +25,10 @@ type clusterID struct {
 	bootstrap  *eds.Bootstrap
 	file, name string
 	line       int
-	old        bool
 }
 
 func idOf(r *eds.Resource) clusterID {
 	return clusterID{bootstrap: r.Bootstrap, file: r.Cluster.File, name: r.Cluster.Message.GetName(), line: r.Cluster.Node.Span().Start.Line}
-}
-
-func oldIDOf(r *eds.Resource) clusterID {
-	id := idOf(r)
-	id.old = true
-	return id
-}
-
-// markSeen records the clusters of a pair of assignments, unless only one of the two has a cluster.
-func (c *comparison) markSeen(p diff.Pair) {
-	had, has := p.Old != nil && p.Old.Cluster != nil, p.New != nil && p.New.Cluster != nil
-	c.compared.recordAssignment(p.Old)
-	c.compared.recordAssignment(p.New)
-	if had && (has || p.New == nil) {
-		c.compared.recordCluster(p.Old)
-		c.clustersSeen[oldIDOf(p.Old)] = true
-	}
-	if has && (had || p.Old == nil) {
-		c.compared.recordCluster(p.New)
-		c.clustersSeen[idOf(p.New)] = true
-	}
 }
 
 func (s *side) clusterKey(r *eds.Resource) pairing.Key {
@@ -67,15 +45,15 @@ func (c *comparison) compareClusters() error {
 	if c.was.Live.Scheme != "" || c.now.Live.Scheme != "" || !c.whole() && (len(c.was.clusters) == 0 || len(c.now.clusters) == 0) {
 		return nil
 	}
-	for _, p := range matchSides(c, c.was.clusters, c.now.clusters, (*side).clusterKey) {
+	for _, p := range matchSides(c.was.clusters, c.now.clusters, c.was.clusterKey, c.now.clusterKey) {
 		either := cmp.Or(p.New, p.Old)
-		if (p.Old == nil || c.clustersSeen[oldIDOf(p.Old)]) && (p.New == nil || c.clustersSeen[idOf(p.New)]) {
+		if (p.Old == nil || c.was.seenClusters[idOf(p.Old)]) && (p.New == nil || c.now.seenClusters[idOf(p.New)]) {
 			if p.Old == nil || p.New == nil || p.Old.Kind() == p.New.Kind() {
 				continue
 			}
 		}
-		c.compared.recordCluster(p.Old)
-		c.compared.recordCluster(p.New)
+		c.compared[clusterOf(p.Old)] = true
+		c.compared[clusterOf(p.New)] = true
 		was, now := clusterPlace(p.Old), clusterPlace(p.New)
 		r := newResult(either.Cluster.Message.GetName(), was.file, now.file)
 		switch {
@@ -208,7 +186,7 @@ func (r *Result) checkRename(p diff.Pair, successor *proxy) {
 	case i < 0:
 	case !successor.mayUse(name):
 		r.Changes[i].Effect = diff.Computed
-	case successor.lacks(name) && successor.uses(name):
+	case successor != nil && successor.Lacks(name) && successor.uses(name):
 		r.Changes[i].Effect = diff.Computed
 		message := fmt.Sprintf("%s is renamed to %s, but the old name is still in use", name, clusterOf(p.New).GetName())
 		r.addReason(newReason(reasonRemoved, r.Name, r.Changes[i], message).causedBy(successor.removalOf(name)))

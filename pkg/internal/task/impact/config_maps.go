@@ -76,7 +76,7 @@ func (c *comparison) compareMounts() error {
 		return err
 	}
 	report := func(subject, file string, line int, text string) {
-		c.add(uncompared{kind: kindMount, text: text, file: file, line: line}.review(subject, file, file))
+		c.add(uncompared{Field: kindMount, Text: text, File: file, Line: line}.review(subject, file, file))
 	}
 	uses := func(id k8s.ID) bool {
 		return slices.ContainsFunc(pods, func(w *workload) bool { return slices.Contains(w.sources, id) })

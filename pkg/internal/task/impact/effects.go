@@ -93,13 +93,6 @@ func inIrrelevantFilter(elements []proto.Message) bool {
 	return irrelevant
 }
 
-func runtimeEffect(key string) diff.Effect {
-	if fieldclass.RuntimeKey(key) == fieldclass.Irrelevant {
-		return diff.NoEffect
-	}
-	return diff.NotComputed
-}
-
 // balances reports whether the shares of a cluster show the effect of a difference in it.
 func balances(d *protodiff.Difference) bool {
 	return len(d.Fields) > 0 && balancingField(string(d.Fields[0].Name())) && classOf(d.Fields) == fieldclass.Modelled

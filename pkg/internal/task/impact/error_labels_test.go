@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
 )
 
 func TestLabels(t *testing.T) {
@@ -18,20 +19,19 @@ func TestLabels(t *testing.T) {
 		name          string
 		before, after findings
 		want          label // of the last error
-		stopsTraffic  bool
 	}{
-		{"unchanged", findings{regex}, findings{regex}, oldError, false},
-		{"another one is fixed", findings{typo, regex}, findings{regex}, oldError, false},
-		{"replaced under its rule", findings{typo}, findings{at(ruleUnknownField, "web", "mode")}, doubtfulError, false},
-		{"unknown name used again", findings{typo}, findings{typo, at(ruleUnknownField, "api", "vendor")}, doubtfulError, false},
-		{"repeated in its resource", findings{regex}, findings{regex, regex}, newError, false},
-		{"copied to another resource", findings{regex}, findings{regex, at("regex-invalid", "api", "regex")}, newError, true},
-		{"replaced under another rule", findings{typo}, findings{regex}, newError, true},
-		{"the first", nil, findings{regex}, newError, true},
+		{"unchanged", findings{regex}, findings{regex}, oldError},
+		{"another one is fixed", findings{typo, regex}, findings{regex}, oldError},
+		{"replaced under its rule", findings{typo}, findings{at(ruleUnknownField, "web", "mode")}, doubtfulError},
+		{"unknown name used again", findings{typo}, findings{typo, at(ruleUnknownField, "api", "vendor")}, doubtfulError},
+		{"repeated in its resource", findings{regex}, findings{regex, regex}, newError},
+		{"copied to another resource", findings{regex}, findings{regex, at("regex-invalid", "api", "regex")}, newError},
+		{"replaced under another rule", findings{typo}, findings{regex}, newError},
+		{"the first", nil, findings{regex}, newError},
 	} {
-		got := labelErrors(c.before, c.after, noText, noText)[len(c.after)-1]
-		if got.label != c.want || got.stopsTraffic() != c.stopsTraffic {
-			t.Errorf("%s: got label %d and %v, want %d and %v", c.name, got.label, got.stopsTraffic(), c.want, c.stopsTraffic)
+		got := labelErrors(diag.Envoy, c.before, c.after, noText, noText)[len(c.after)-1]
+		if got.label != c.want {
+			t.Errorf("%s: got label %d, want %d", c.name, got.label, c.want)
 		}
 	}
 }
@@ -52,5 +52,51 @@ func TestReplacedObstacleIsNotSetAside(t *testing.T) {
 				t.Errorf("%s, only assignments: %v: set aside: %v, want %v", interval, assignmentsOnly, got, want)
 			}
 		}
+	}
+}
+
+// withCDS moves the clusters of a proxy to a file of their own.
+func withCDS(routes string, clusters ...string) files {
+	f := proxyWith(routes)
+	f["e.yaml"] += "node: {id: a, cluster: a}\ndynamic_resources: {cds_config: {path_config_source: {path: ./cds.yaml}}}\n"
+	f["cds.yaml"] = response("cluster.v3.Cluster", clusters...)
+	return f
+}
+
+// The traffic stops at an error unless the old version had one of the same rule and field.
+func TestWhichErrorsStopTraffic(t *testing.T) {
+	t.Parallel()
+	toWeb, toNext := to("/", "cluster: web"), to("/", "cluster: next")
+	hosts := group("", "1", "2")
+	web, unused := cluster("web", "", hosts), cluster("unused", "connect_timeout: 0s", hosts)
+	otherField := cluster("next", "dns_refresh_rate: 0s", hosts)
+	named := cluster("unused", "", group("", "a.example"))
+	for layout, proxy := range map[string]func(string, ...string) files{"static": proxyWith, "CDS": withCDS} {
+		for _, c := range []struct {
+			name          string
+			before, after files
+			want          string
+		}{
+			{"an unused cluster with another field is removed", proxy(toWeb, web, unused), proxy(toNext, web, otherField), "X"},
+			{"it is repaired", proxy(toWeb, web, unused), proxy(toNext, web, cluster("unused", "", hosts), otherField), "X"},
+			{"the error is copied", proxy(toWeb, web, named), proxy(toNext, web, named, cluster("next", "", group("", "b.example"))), "X"},
+			{
+				"a rejected cluster gets another error",
+				proxy(toWeb, cluster("web", "connect_timeout: 0s", hosts)), proxy(toWeb, cluster("web", "dns_refresh_rate: 0s", group("", "1"))), "X",
+			},
+		} {
+			checkVerdict(t, layout+", "+c.name, compareFiles(t, c.before, c.after), c.want)
+		}
+	}
+}
+
+func TestFilesAreLabelledOnDemand(t *testing.T) {
+	t.Parallel()
+	table := errorTable{{File: &eds.File{Name: "other.yaml"}}: func() labelledFile {
+		t.Error("a file was labelled for an error in another one")
+		return labelledFile{}
+	}}
+	if got := table.labelOf(diag.Envoy, &diag.Finding{File: "e.yaml"}); got != noLabel {
+		t.Errorf("got label %d for an unchanged file", got)
 	}
 }

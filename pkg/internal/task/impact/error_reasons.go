@@ -8,20 +8,12 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
-	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
-	"github.com/edsctl/edsctl/pkg/validate"
 )
 
-// reportErrors gives each error of a changed file what its label calls for, and reports whether the file has any.
-func (c *comparison) reportErrors(r *Result, p filePair) (isRejected bool) {
-	var worst [len(diag.Clients)]label
-	for _, e := range c.errors {
-		if e.root != p.New {
-			continue
-		}
-		isRejected = true
-		worst[e.client] = max(worst[e.client], e.label)
+// reportErrors gives each error of a changed file what its label calls for.
+func (c *comparison) reportErrors(r *Result, p filePair, errors []labelledError) {
+	for _, e := range errors {
 		switch {
 		case e.label == newError:
 			c.addRejection(r, p, e.client, &e.Finding, Fail)
@@ -31,29 +23,6 @@ func (c *comparison) reportErrors(r *Result, p filePair) (isRejected bool) {
 		}
 		if e.label == oldError {
 			setAside(&c.report, e.client, &e.Finding)
-		}
-	}
-	if slices.ContainsFunc(c.clients(), func(client diag.Client) bool { return mayLoad(c.now.Workspace, p, worst[client]) }) {
-		doubtRefusals(c.report.Results, p.New)
-	}
-	return isRejected
-}
-
-// mayLoad reports whether a real proxy may load a file that a simulation newly refuses. The file must have no new error. It is
-// then either a template, whose placeholders are filled in, or has a doubtful error beside an obstacle that the proxy gets past.
-func mayLoad(ws *workspace.Workspace, p filePair, worst label) bool {
-	if p.New.Unevaluated() && p.Old.Unevaluated() {
-		return worst != newError
-	}
-	hasObstacle := func(r validate.Resource) bool { return r.Subjects[diag.Envoy].Obstacle != nil }
-	return worst == doubtfulError && slices.ContainsFunc(ws.Check(p.New).Resources, hasObstacle)
-}
-
-// doubtRefusals keeps the traffic of a file from failing the gate because a client refuses it.
-func doubtRefusals(results []*Result, f *workspace.File) {
-	for _, r := range results {
-		if slices.Contains(namesOf(f), r.NewFile) && slices.ContainsFunc(r.Traffic, func(t diff.Traffic) bool { return newlyRefused(&t) }) {
-			r.doubt = checkLoads
 		}
 	}
 }
@@ -77,7 +46,7 @@ func (c *comparison) addRejection(r *Result, p filePair, client diag.Client, f *
 	c.rejections[key] = true
 	showsIt := func(t diff.Traffic) bool {
 		isCause := t.NewCause == nil || t.NewCause.File == f.File && t.NewCause.Span.Start == f.Span.Start
-		return t.Client == client.String() && isCause && (newlyRefused(&t) || level == Review && !accepted(&t))
+		return t.Client == client.String() && isCause && (newlyRejected(t) || level == Review && !accepted(&t))
 	}
 	if slices.ContainsFunc(c.report.Results, func(other *Result) bool {
 		return other.NewFile == f.File && slices.ContainsFunc(other.Traffic, showsIt)

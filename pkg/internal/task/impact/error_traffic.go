@@ -5,22 +5,26 @@ import (
 	"fmt"
 	"slices"
 
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
+	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
+
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/model/coverage"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
-// isNewlyBlocked reports whether an obstacle keeps Envoy from loading the new version of a resource, and none stopped the old
+// isNewObstacle reports whether an obstacle keeps Envoy from loading the new version of a resource, and none stopped the old
 // version. If both have one, the resource is simulated without it, and the report names it.
-func (c *comparison) isNewlyBlocked(was, now *diag.Finding) bool {
+func (c *comparison) isNewObstacle(was, now *diag.Finding) bool {
 	switch {
 	case now == nil || !slices.Contains(c.clients(), diag.Envoy):
 	case was == nil:
 		return true
-	case c.errors.find(diag.Envoy, now, was).label == oldError:
+	case obstacle.SameRuleAndField(was, now) && c.errors.labelOf(diag.Envoy, now) <= oldError:
 		setAside(&c.report, diag.Envoy, now)
 	default:
 		c.report.Notes.Add(obstacle.Note(now))
@@ -31,7 +35,7 @@ func (c *comparison) isNewlyBlocked(was, now *diag.Finding) bool {
 // simulateUpdate adds the traffic of an assignment and what follows from it. If the assignment was rejected before and still
 // is, the change needs review. The report then shows the real verdicts, and the gate judges the traffic without the error.
 func (c *comparison) simulateUpdate(r *Result, u *update) error {
-	if f := u.now.Obstacle(); f != nil && c.isNewlyBlocked(u.was.Obstacle(), f) {
+	if f := u.now.Obstacle(); f != nil && c.isNewObstacle(u.was.Obstacle(), f) {
 		u.after.Judge = u.now.Validator().Whole
 	}
 	if err := setTraffic(r, u, c.clients()); err != nil {
@@ -53,14 +57,14 @@ func (c *comparison) simulateUpdate(r *Result, u *update) error {
 }
 
 // stillRejected returns the traffic of the first client that rejects both versions. It returns nil if there is none, or if any
-// client newly refuses the assignment.
+// client newly rejects the assignment or meets an error that stops its traffic.
 func stillRejected(traffic []diff.Traffic, table errorTable) (first *diff.Traffic) {
 	for i, t := range traffic {
 		if accepted(&t) {
 			continue
 		}
 		rejectsBoth := t.OldVerdict == string(diag.Rejected) && t.NewVerdict == t.OldVerdict
-		if !rejectsBoth || table.find(clientOf(&t), t.NewCause, t.OldCause).stopsTraffic() {
+		if !rejectsBoth || table.stopsTraffic(clientOf(&t), t.NewCause, t.OldCause) {
 			return nil
 		}
 		first = cmp.Or(first, &traffic[i])
@@ -75,52 +79,52 @@ func clientOf(t *diff.Traffic) diag.Client {
 	return diag.Envoy
 }
 
-// simulateFlows follows a flow of each side. If now is nil, the requests match no route. The clusters are taken to be sound
-// unless one has a new error, and so are the listener and its routes if both versions are refused.
+// simulateFlows follows a flow of each side. If now is nil, the requests match no route. The errors of the clusters are left
+// out unless one stops the traffic, and those of the listener and its routes if both versions are rejected.
 func (c *chainComparison) simulateFlows(was, now *route.Flow, client diag.Client) (before, after *simulate.Result, err error) {
 	old, current := c.proxies.Old, c.proxies.New
 	after = &simulate.Result{Name: was.Name, Verdict: string(diag.Accept), Unavailable: 1}
 	if now != nil {
-		hasNewError := func() bool { return reachesNewError(c.proxies, was, now, client, c.errors) }
-		if after, err = current.follow(now, client, old.routing.Rejects(was, client), hasNewError); err != nil {
+		stops := func() bool { return isStopped(c.proxies, now, client, c.errors) }
+		if after, err = current.follow(now, client, old.routing.Rejects(was, client), stops); err != nil {
 			return nil, nil, err
 		}
 	}
-	isRefused := now == nil || !after.Accepted() || current.routing.Rejects(now, client)
-	before, err = old.follow(was, client, isRefused, func() bool { return false })
+	bothRejected := now == nil || !after.Accepted() || current.routing.Rejects(now, client)
+	before, err = old.follow(was, client, bothRejected, func() bool { return false })
 	if err != nil || now == nil || client != diag.Envoy || !after.Accepted() {
 		return before, after, err
 	}
-	if f := current.routing.Obstacle(); c.isNewlyBlocked(old.routing.Obstacle(), f) {
+	if f := current.routing.Obstacle(); c.isNewObstacle(old.routing.Obstacle(), f) {
 		after = &simulate.Result{Name: after.Name, Unavailable: 1}
 		obstacle.SetVerdict(after, coverage.Rejection(f, client))
 	}
 	return before, after, nil
 }
 
-// follow simulates a flow. Only a flow that the client refuses is simulated again with sound clusters, because finding the
-// unsound ones in advance would take as long as the simulation.
-func (p *proxy) follow(flow *route.Flow, client diag.Client, acceptListener bool, hasNewError func() bool) (*simulate.Result, error) {
+// follow simulates a flow. Only a flow that the client rejects is simulated again without the errors of its clusters, because
+// finding those in advance would take as long as the simulation.
+func (p *proxy) follow(flow *route.Flow, client diag.Client, acceptListener bool, stops func() bool) (*simulate.Result, error) {
 	run := p.routing.Simulate
 	if acceptListener {
 		run = p.routing.SimulateAsAccepted
 	}
 	result, err := run(flow, client, p.options)
-	if err != nil || !obstacle.IsRefused(result) || hasNewError() {
+	if err != nil || !isRejected(result) || stops() {
 		return result, err
 	}
-	return run(flow, client, obstacle.AsIfSound(p.options, client))
+	return run(flow, client, withoutClusterErrors(*p.options, client))
 }
 
-// reachesNewError reports whether the new version of a flow leads to a cluster with an error that stops its traffic.
-func reachesNewError(p proxyPair, was, now *route.Flow, client diag.Client, table errorTable) bool {
-	targets := now.Split(client, p.New.runtime, p.New.options).Targets
-	var earlier []*diag.Finding
-	for _, t := range slices.Concat(targets, was.Split(client, p.Old.runtime, p.Old.options).Targets) {
-		earlier = append(earlier, p.Old.clusterError(t.Cluster, client))
-	}
-	return slices.ContainsFunc(targets, func(t simulate.Target) bool {
-		return table.find(client, p.New.clusterError(t.Cluster, client), earlier...).stopsTraffic()
+// isStopped reports whether the new version of a flow leads to a cluster with an error that stops its traffic.
+func isStopped(p proxyPair, flow *route.Flow, client diag.Client, table errorTable) bool {
+	return slices.ContainsFunc(flow.Split(client, p.New.runtime, p.New.options).Targets, func(t simulate.Target) bool {
+		f := p.New.clusterError(t.Cluster, client)
+		stopsDespite := func(oldCluster string) bool {
+			return table.stopsTraffic(client, f, p.Old.clusterError(oldCluster, client))
+		}
+		return f != nil && stopsDespite(t.Cluster) &&
+			!slices.ContainsFunc(p.Old.clusters, func(r *eds.Resource) bool { return !stopsDespite(clusterOf(r).GetName()) })
 	})
 }
 
@@ -130,15 +134,15 @@ func (p *proxy) clusterError(name string, client diag.Client) *diag.Finding {
 	if r == nil {
 		return nil
 	}
-	if result, err := simulate.FromResource(r, client, p.options); err == nil && obstacle.IsRefused(result) {
+	if result, err := simulate.FromResource(r, client, p.options); err == nil && isRejected(result) {
 		return result.Cause
 	}
 	return nil
 }
 
-// reviewUnsoundClusters asks for a review of requests that begin to reach a cluster with an old error. If the error is real,
-// they fail, but nothing shows that it is.
-func (c *chainComparison) reviewUnsoundClusters(r *Result) {
+// reviewRejectedClusters asks for a review of requests that begin to reach a cluster whose error was left out. If it is
+// real, they fail, but nothing shows that it is.
+func (c *chainComparison) reviewRejectedClusters(r *Result) {
 	for _, t := range r.Traffic {
 		for _, cluster := range t.After.Clusters {
 			wasReached := slices.ContainsFunc(t.Before.Clusters, func(old simulate.ClusterShare) bool { return old.Name == cluster.Name && old.Share > 0 })
@@ -152,4 +156,35 @@ func (c *chainComparison) reviewUnsoundClusters(r *Result) {
 			}
 		}
 	}
+}
+
+// isRejected reports whether a client has a use for the configuration of a result, but does not accept it.
+func isRejected(r *simulate.Result) bool {
+	return !r.Accepted() && r.Verdict != string(diag.NotApplicable)
+}
+
+// withoutClusterErrors returns options under which a client accepts every cluster.
+func withoutClusterErrors(o simulate.Options, client diag.Client) *simulate.Options {
+	o.AssumeAccepted = true
+	out := o
+	out.Clusters = replacedClusters{o.Clusters, func(name string) *eds.Resource { return standInFor(name, client, &o) }}
+	return &out
+}
+
+// standInFor replaces a cluster whose errors leave no shares to compute, such as a port that is not a number, and returns nil for
+// any other. Requests are then followed as far as the cluster, as for one whose endpoints come from a management server.
+func standInFor(name string, client diag.Client, o *simulate.Options) *eds.Resource {
+	r := o.Clusters.Assignment(name)
+	if r == nil || r.Cluster == nil {
+		return nil
+	}
+	if result, err := simulate.FromResource(r, client, o); err != nil || !isRejected(result) {
+		return nil
+	}
+	standIn := eds.AbsentResource(r.File)
+	standIn.Name, standIn.Assignment = name, &endpointv3.ClusterLoadAssignment{ClusterName: name}
+	standIn.Cluster = &eds.Cluster{File: r.Cluster.File, Message: &clusterv3.Cluster{
+		Name: name, ClusterDiscoveryType: &clusterv3.Cluster_Type{Type: clusterv3.Cluster_EDS},
+	}}
+	return standIn
 }

@@ -28,15 +28,10 @@ func pairFiles(before, after Side, origins map[string]string) fileTable {
 	for to, from := range origins {
 		moves[from] = to
 	}
-	keys := map[*workspace.File]pairing.Key{}
-	for _, f := range was {
-		keys[f] = fileKey(f, cmp.Or(moves[f.Name], f.Name))
-	}
-	for _, f := range now {
-		keys[f] = fileKey(f, f.Name)
-	}
+	oldKey := func(f *workspace.File) pairing.Key { return fileKey(f, cmp.Or(moves[f.Name], f.Name)) }
+	newKey := func(f *workspace.File) pairing.Key { return fileKey(f, f.Name) }
 	t := fileTable{newNames: map[string]string{}, oldNames: map[string]string{}}
-	t.roots = pairing.Match(was, now, func(f *workspace.File) pairing.Key { return keys[f] })
+	t.roots = matchSides(was, now, oldKey, newKey)
 	for _, p := range t.roots {
 		if p.Old != nil && p.New != nil {
 			t.add(p.Old.Name, p.New.Name)

@@ -98,7 +98,7 @@ func (c *comparison) compareLocations(p filePair) {
 		i, moved := gone[path.Base(now)]
 		if name := p.New.Followed[j]; moved && !slices.Contains(before, now) && workspace.AbsPath(name) != workspace.AbsPath(p.Old.Followed[i]) {
 			text := fmt.Sprintf("moved from %s, relative to %s; the proxy may not find it", before[i], p.New.Name)
-			c.add(uncompared{kind: kindMount, text: text, file: name}.review(name, p.Old.Followed[i], name))
+			c.add(uncompared{Field: kindMount, Text: text, File: name}.review(name, p.Old.Followed[i], name))
 		}
 	}
 }

@@ -27,21 +27,8 @@ func withoutRepeats(reasons []Reason) (kept []Reason) {
 	return kept
 }
 
+// group is equal for the reasons that one edit causes, and otherwise for those with one approval.
 func (r Reason) group() edit { return cmp.Or(r.edit, edit{name: r.Accept + " " + r.File}) }
-
-// byEdit groups the reasons that one edit causes, and otherwise those with one approval. It keeps their order.
-func byEdit(reasons []Reason) (groups [][]Reason) {
-	positions := map[edit]int{}
-	for _, r := range reasons {
-		key := r.group()
-		if _, seen := positions[key]; !seen {
-			positions[key] = len(groups)
-			groups = append(groups, nil)
-		}
-		groups[positions[key]] = append(groups[positions[key]], r)
-	}
-	return groups
-}
 
 // approve divides the reasons of one edit. The exact approval that is printed for a reason covers those after it. A pattern
 // does not, because whoever wrote it has not seen them.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diff"
-	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 )
 
@@ -35,8 +35,6 @@ type Policy struct {
 	MaxLoad  *float64
 	Accepted []Acceptance
 }
-
-func (p Policy) loadLimit() float64 { return *cmp.Or(p.MaxLoad, new(hostload.DefaultLimit)) }
 
 // Verdict says whether a change passes the gate.
 type Verdict struct {
@@ -73,7 +71,7 @@ type circumstances struct {
 	unhashed bool // no request has a hash key, whatever the load balancer
 	// hasFactors is set if load factors describe every move among the hosts of a cluster or subset.
 	hasFactors bool
-	busyLoad   *HostLoad      // see highestBusyLoad
+	busyLoad   *HostLoad      // the highest load factor under load, or nil if the load makes no difference
 	settled    []diff.Traffic // see settledTraffic
 	asAccepted []diff.Traffic // the same, without an error of the cluster that both versions have
 	// takenFrom names another route if the traffic is only those of its requests that this route takes.
@@ -106,15 +104,13 @@ func (report *Report) Gate(p Policy) *Verdict {
 			v.HighestLoad = load
 		}
 		for _, reason := range own {
+			reason.Blocking = p.Mode.stopsFor(reason)
 			reasons = append(reasons, r.displayed(reason, i))
 		}
 	}
-	for i, reason := range reasons {
-		reasons[i].Blocking = p.Mode.stopsFor(reason)
-	}
 	slices.SortStableFunc(reasons, bySeverity)
 	report.joinRejectedValues(reasons)
-	for _, group := range byEdit(withoutRepeats(reasons)) {
+	for _, group := range grouping.By(withoutRepeats(reasons), Reason.group) {
 		open, accepted := p.approve(group)
 		v.Reasons = appendFolded(v.Reasons, open)
 		v.Accepted = appendFolded(v.Accepted, accepted)
@@ -126,6 +122,7 @@ func (report *Report) Gate(p Policy) *Verdict {
 		v.Level = v.Reasons[0].Level
 	}
 	v.Passed = !slices.ContainsFunc(v.Reasons, isBlocking)
+	// The review of a rejected file says that its errors matter, so the same verdict does not list them as set aside.
 	v.SetAside = slices.DeleteFunc(slices.Clone(report.setAside), func(e SharedError) bool {
 		return slices.ContainsFunc(v.Reasons, func(r Reason) bool { return r.Kind == reasonRejected && r.Level == Review && r.File == e.File })
 	})

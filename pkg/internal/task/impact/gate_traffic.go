@@ -56,10 +56,9 @@ func (r *Result) trafficReasons(t *diff.Traffic, moved float64, maxShift *float6
 		return r.rejectionReasons(t, at)
 	}
 	client := r.whenSettled()
-	check := r.failureChecks[diag.Envoy]
+	check := r.failureChecks[clientOf(t)]
 	if t.Client != diag.Envoy.String() {
 		client = " with gRPC"
-		check = r.failureChecks[diag.GRPC]
 	}
 	failures := hostload.CompareFailures(t.Before, t.After)
 	if failures.Rise() {
@@ -83,8 +82,9 @@ func (r *Result) trafficReasons(t *diff.Traffic, moved float64, maxShift *float6
 	}
 	shift := newReason(reasonShift, r.Name, at, message).causedBy(r.edit)
 	tooLarge := maxShift != nil && moved > *maxShift+negligible
-	if moved > 1-negligible { // "100%" would read as all traffic, but means the requests that the route takes
-		shift.Display = r.takeoverDisplay(client)
+	if moved > 1-negligible && r.takeover.Text != "" { // "100%" would read as all traffic, but means the requests that the route takes
+		shift.Display = r.takeover
+		shift.Display.Text += client
 	}
 	switch {
 	case r.reviewedShift != nil:
@@ -126,7 +126,7 @@ func (r *Result) rejectionReasons(t *diff.Traffic, at diff.Change) []Reason {
 	}
 	rejected := newReason(reasonRejected, cmp.Or(r.NewFile, r.Name), place, rejection(t.Client, t.NewVerdict, version, cause.Message))
 	rejected.Display.Advice = cause.Hint
-	if newlyRefused(t) {
+	if newlyRejected(*t) {
 		return []Reason{rejected}
 	}
 	reasons := []Reason{rejected.forReview(checkLoads)}
@@ -138,9 +138,9 @@ func (r *Result) rejectionReasons(t *diff.Traffic, at diff.Change) []Reason {
 	return reasons
 }
 
-// newlyRefused reports whether it is certain that a client refuses the new version, in a way that it did not before.
-func newlyRefused(t *diff.Traffic) bool {
-	return !accepted(t) && t.NewVerdict != t.OldVerdict && t.NewVerdict != string(diag.Unknown)
+// newlyRejected reports whether it is certain that a client rejects the new version, in a way that it did not before.
+func newlyRejected(t diff.Traffic) bool {
+	return !accepted(&t) && t.NewVerdict != t.OldVerdict && t.NewVerdict != string(diag.Unknown)
 }
 
 // What a client rejects.

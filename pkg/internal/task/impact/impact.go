@@ -4,12 +4,16 @@
 // Start with compareSides, which [CompareAll] calls for each part of the input. It works in this order:
 //
 //  1. It pairs the files, proxies and assignments of the two sides.
-//  2. It labels each error in a changed file as old, doubtful or new (error_labels.go). Later steps only read the labels.
-//  3. It compares and simulates assignments, clusters, listeners and routes (error_traffic.go). What a client accepted and
-//     now refuses fails, unless mayLoad excuses it. Other errors that are not new are left out of the simulation, so that the
-//     rest of the change is judged as usual. A change to a rejected cluster, or new requests to one, also need review.
+//  2. It labels each error in a changed file as old, doubtful or new, once, when a step first needs it (error_labels.go).
+//  3. It compares and simulates assignments, clusters, listeners and routes (error_traffic.go). Traffic that a client newly
+//     rejects fails, unless labelledFile.mayLoad is set. An error that is old, or that has the rule and field of an old one, is
+//     left out of the simulation, so that the rest of the change is judged as usual. A change to a cluster with such an
+//     error, or new requests to one, also need review.
 //  4. It reports the errors (error_reasons.go): an old one is set aside, a doubtful one needs review, and a new one fails.
 //  5. It asks for a review of each change that it could not compare (uncompared.go).
+//
+// An error is a finding for which a client rejects something. An obstacle is an error outside the simulated resource that keeps
+// Envoy from loading it, such as a missing node.
 //
 // [Report.Gate] then applies a team's limits and approvals to the results, and gives the verdict.
 package impact
@@ -17,6 +21,7 @@ package impact
 import (
 	"cmp"
 	"slices"
+	"sync"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
@@ -133,7 +138,6 @@ type comparison struct {
 	errors          errorTable
 	compared        ledger
 	clustersChanged bool
-	clustersSeen    map[clusterID]bool     // compared or reported with an assignment
 	rejections      map[reportedError]bool // see addRejection
 	finders         map[*eds.Resource]*eds.Finder
 	owners          map[string][]string // the old assignments of each address; see otherOwner
@@ -147,7 +151,7 @@ type comparison struct {
 func compareSides(before, after Side, o Options) (*Report, error) {
 	c := &comparison{
 		Options: o, was: newSide(before, o.Routing), now: newSide(after, o.Routing),
-		clustersSeen: map[clusterID]bool{}, finders: map[*eds.Resource]*eds.Finder{}, rejections: map[reportedError]bool{}, compared: ledger{},
+		errors: errorTable{}, finders: map[*eds.Resource]*eds.Finder{}, rejections: map[reportedError]bool{}, compared: ledger{},
 	}
 	c.translated = o.meshes.Translated()
 	c.report.Notes = mergeNotes(before.Notes, after.Notes)
@@ -155,10 +159,14 @@ func compareSides(before, after Side, o Options) (*Report, error) {
 	c.report.lastLines = map[fileLine]int{}
 	c.files = pairFiles(before, after, cmp.Or(o.Checkout, &Checkout{}).Origins)
 	c.was.newNames = c.files.newNames
-	c.pairProxies()
+	c.proxies = matchSides(c.was.proxies, c.now.proxies, c.was.proxyKey, c.now.proxyKey)
 	c.lendStaticClusters()
 	c.updates = c.pairAssignments()
-	c.errors = newErrorTable(c.was, c.now, c.files.changed, c.clients())
+	for _, p := range c.files.changed {
+		if canValidate(p) {
+			c.errors[p.New] = sync.OnceValue(func() labelledFile { return c.labelFile(p) })
+		}
+	}
 	steps := []func() error{c.compareAssignments, c.compareClusters, c.compareProxies, c.checkNotServed, c.compareFiles}
 	switch {
 	case o.Name != "":
@@ -192,6 +200,9 @@ func mergeNotes(before, after diag.Notes) diag.Notes {
 
 func (c *comparison) clients() []diag.Client { return c.Profile.Validation.Clients }
 
+// comparesAll reports whether no option limits the comparison.
+func (o Options) comparesAll() bool { return o.Name == "" && !o.AssignmentsOnly }
+
 // whole reports whether anything that only one side has was added or removed.
 func (c *comparison) whole() bool { return c.was.Whole && c.now.Whole }
 
@@ -206,8 +217,13 @@ func newResult(name, oldFile, newFile string, changes ...diff.Change) *Result {
 	return &Result{Result: &diff.Result{Name: name, OldFile: oldFile, NewFile: newFile, Changes: changes, Traffic: []diff.Traffic{}}}
 }
 
-// add puts a result in the report if it has changes, and those of its changes that have no effect in Report.Other.
+// add puts a result in the report if it has changes, and those of its changes that have no effect in Report.Other. A
+// rejection in its traffic cannot fail the gate if a real proxy may load the file.
 func (c *comparison) add(r *Result) {
+	mayLoad := func(file labelledFile) bool { return file.mayLoad }
+	if c.comparesAll() && slices.ContainsFunc(r.Traffic, newlyRejected) && slices.ContainsFunc(c.errors.around(r.NewFile), mayLoad) {
+		r.doubt = checkLoads
+	}
 	var other []diff.Change
 	r.Changes = slices.DeleteFunc(r.Changes, func(ch diff.Change) bool {
 		if ch.Effect == diff.NoEffect {

@@ -203,8 +203,8 @@ func (c *comparison) removeListener(l *listener, isReason bool) {
 func (c *comparison) compareListeners(p proxyPair, was, now *listener) (skipped []string, err error) {
 	if was.message != nil {
 		r := newResult(now.name, was.at.file, now.at.file)
-		found := c.differences(p, was.message, now.message,
-			"Listener.filter_chains", "Listener.default_filter_chain", "HttpConnectionManager.route_config")
+		skip := []string{"Listener.filter_chains", "Listener.default_filter_chain", "HttpConnectionManager.route_config"}
+		found := c.differences(p, was.message, now.message, protodiff.Options{Skip: skip})
 		r.Changes = c.changesOf(kindListener, found, was.at, now.at)
 		if now.message.GetAddress() != nil { // other listeners are found by their names
 			r.ignoreName()
@@ -226,11 +226,7 @@ func (c *comparison) compareListeners(p proxyPair, was, now *listener) (skipped 
 }
 
 // differences compares two parts of a pair of proxies.
-func (c *comparison) differences(p proxyPair, was, now proto.Message, skip ...string) []protodiff.Difference {
-	return c.differencesWith(protodiff.Options{Skip: skip}, p, was, now)
-}
-
-func (c *comparison) differencesWith(o protodiff.Options, p proxyPair, was, now proto.Message) []protodiff.Difference {
+func (c *comparison) differences(p proxyPair, was, now proto.Message, o protodiff.Options) []protodiff.Difference {
 	if proto.Equal(was, now) {
 		return nil
 	}

@@ -1,6 +1,8 @@
 package impact
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"net/netip"
@@ -68,12 +70,9 @@ func hostGroups(r *Result, p diff.Pair, subsets map[string]map[string]any, befor
 		oldOptions, options := *before, *after
 		oldOptions.MetadataMatch = subsets[name]
 		options.MetadataMatch = subsets[name]
-		was, err := simulate.FromResource(p.Old, diag.Envoy, &oldOptions)
-		if err != nil {
-			return nil, err
-		}
+		was, oldErr := simulate.FromResource(p.Old, diag.Envoy, &oldOptions)
 		now, err := simulate.FromResource(p.New, diag.Envoy, &options)
-		if err != nil {
+		if err := errors.Join(oldErr, err); err != nil {
 			return nil, err
 		}
 		t := &diff.Traffic{Client: diag.Envoy.String(), NewVerdict: now.Verdict, Before: was, After: now}
@@ -99,6 +98,17 @@ func (c *comparison) addLoads(r *Result, groups []hostGroup) (complete bool) {
 	var highest *HostLoad
 	for _, g := range groups {
 		for _, t := range g.traffic.Modes() {
+			raise := func(highest *HostLoad, load hostload.Load) *HostLoad {
+				if highest != nil && load.Factor <= highest.Factor {
+					return highest
+				}
+				return &HostLoad{r.Name, g.subset, t.Client, t != g.traffic, load}
+			}
+			if busy := underLoad(t); busy != nil {
+				if load, ok := c.highestLoad(busy.Before, busy.After); ok {
+					r.busyLoad = raise(r.busyLoad, load)
+				}
+			}
 			load, ok := c.highestLoad(t.Before, t.After)
 			if !ok || len(t.After.Clusters) > 0 { // each member of an aggregate cluster has its own result
 				complete = false
@@ -107,15 +117,12 @@ func (c *comparison) addLoads(r *Result, groups []hostGroup) (complete bool) {
 			if was, now := t.Before.Subset, t.After.Subset; was != nil && now != nil && was.Kind != now.Kind {
 				complete = false // requests start or stop falling back to the hosts of other subsets
 			}
-			if highest == nil || load.Factor > highest.Factor {
-				highest = &HostLoad{r.Name, g.subset, t.Client, t != g.traffic, load}
-			}
+			highest = raise(highest, load)
 		}
 	}
 	if highest != nil {
 		reason := newReason(reasonLoad, r.Name, r.changeOfHost(highest.Address), "")
 		reason.Load = highest
-		r.busyLoad = c.highestBusyLoad(r.Name, groups)
 		r.addReason(reason) // the policy decides whether it stays one
 	}
 	return complete
@@ -152,7 +159,7 @@ func (r *Result) judgeLoad(reasons []Reason, p Policy) (highest *HostLoad, judge
 	}
 	load := reasons[i]
 	reasons = slices.Delete(reasons, i, i+1)
-	limit := p.loadLimit()
+	limit := *cmp.Or(p.MaxLoad, new(hostload.DefaultLimit))
 	if !load.Load.Exceeds(limit) {
 		return load.Load, r.withBusyLoad(reasons, p.MaxLoad)
 	}

@@ -7,7 +7,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
-	"github.com/edsctl/edsctl/pkg/internal/load/undecoded"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 )
@@ -66,7 +65,7 @@ func isMeshObject(o k8s.Object) bool {
 // search finds the objects inside a value. Those in strings count only if the value is deployed, which a workflow is not.
 func (content *meshContent) search(file string, n document.Node, deployed bool) {
 	if n.Kind() == document.Scalar && deployed && meshAPI.Match(n.TextBytes()) {
-		content.quoted += undecoded.TextDigest(".yaml", n.TextBytes())
+		content.quoted += textDigest(".yaml", n.TextBytes())
 	}
 	if n.Kind() == document.Alias {
 		return

@@ -144,7 +144,7 @@ func (m meshChange) result() *Result {
 	}
 	r := newResult(name, cmp.Or(m.Old, &meshObject{}).file, cmp.Or(m.New, &meshObject{}).file)
 	add := func(o *meshObject, at document.Node, text string) {
-		u := uncompared{kind: meshFile, text: either.String() + text, file: o.file, line: at.Span().Start.Line, inOld: o == m.Old}
+		u := uncompared{Field: meshFile, Text: either.String() + text, File: o.file, Line: at.Span().Start.Line, InOld: o == m.Old}
 		r.Changes = append(r.Changes, u.change())
 	}
 	switch {

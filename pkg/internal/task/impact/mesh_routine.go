@@ -29,7 +29,7 @@ func withoutRoutine(p *istio.Pair, results []*Result, outside []string) []*Resul
 		if r.Changes[0].Field == "clusters" && r.onlyBecomesTraced(outside) {
 			return true
 		}
-		if p.IsIdle(r.Name) && len(r.Traffic) > 0 && !slices.ContainsFunc(r.Traffic, func(t diff.Traffic) bool { return !accepted(&t) }) {
+		if p.IsIdle(r.Name) && len(r.Traffic) > 0 && !r.isRejected() {
 			r.Traffic = []diff.Traffic{}
 			r.reasons = nil
 		}

@@ -64,7 +64,7 @@ func dropStatic(side, other []workspace.Assignment, isServed, otherIsServed bool
 			static = append(static, a.Name)
 			continue
 		case !a.Reported() && !isServed:
-		case otherIsServed && a.Surroundings() != nil && !isInBootstrap(a), otherIsServed && isServed:
+		case otherIsServed && a.Surroundings() != nil && !isStaticIn(a.Surroundings(), a), otherIsServed && isServed:
 		case lacksEDS(a.Resource):
 			static = append(static, a.Name)
 			continue

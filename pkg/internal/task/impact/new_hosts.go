@@ -16,7 +16,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
-	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // host is an endpoint with its locality.
@@ -70,9 +69,6 @@ func (h host) transportLabel() string {
 	var labels []string
 	for _, metadata := range []*corev3.Metadata{h.GetMetadata(), h.group.GetMetadata()} {
 		fields := metadata.GetFilterMetadata()[namespace].GetFields()
-		if len(fields) == 0 {
-			continue
-		}
 		for _, key := range slices.Sorted(maps.Keys(fields)) {
 			labels = append(labels, fmt.Sprintf("%s=%v", key, fields[key].AsInterface()))
 		}
@@ -224,7 +220,7 @@ func (c *comparison) otherOwner(address string, p diff.Pair) string {
 		c.owners = map[string][]string{}
 		for _, a := range c.was.Assignments {
 			for _, h := range hostsOf(a.Resource) {
-				key := simulate.EnvoyAddress(h.GetEndpoint().GetAddress())
+				key := addressOf(h.LbEndpoint)
 				c.owners[key] = append(c.owners[key], a.Name)
 			}
 		}

@@ -13,34 +13,42 @@ import (
 // expression that may be too large, or it has a field that Envoy ignores.
 func (c *comparison) checkNewVersion(p filePair) {
 	r := newResult(p.New.Name, "", p.New.Name)
-	if isRejected := c.reportErrors(r, p); !isRejected {
-		for _, f := range newFindingsOf(reasonRegex, c.was, c.now, p, (*side).findingsOf) {
-			r.Changes = append(r.Changes, uncompared{kind: f.Rule, text: f.Message, file: f.File, line: f.Span.Start.Line}.change())
-		}
-		for _, f := range newFindingsOf(ruleUnknownField, c.was, c.now, p, (*side).problemsOf) {
+	errors := c.errors[p.New]().errors
+	c.reportErrors(r, p, errors)
+	if len(errors) == 0 {
+		r.Changes = c.largeExpressions(p)
+	}
+	for _, f := range newlyTolerated(c.was, c.now, p) {
+		switch isMissingFile := f.Rule != ruleUnknownField; {
+		case isMissingFile && p.Old != nil:
+			change := diff.Change{Kind: kindFile, Field: reasonMissing, Text: f.Message, Effect: diff.Computed, File: f.File, Line: f.Span.Start.Line}
+			r.Changes = append(r.Changes, change)
+			r.fail(reasonMissing, change, "%s", f.Message)
+		case !isMissingFile && len(errors) == 0:
 			c.note(f.Rule, "%s:%d: Envoy ignores this field: %s", f.File, f.Span.Start.Line, f.Message)
 		}
-	}
-	if p.Old != nil {
-		failMissingFiles(r, c.was.missingFiles(p.Old), c.now.missingFiles(p.New))
 	}
 	c.add(r)
 }
 
 const ruleUnknownField = "unknown-field"
 
-// newFindingsOf returns the findings of one rule in the new file of a pair that a baseline of the old file would not cover.
-func newFindingsOf(rule string, was, now *side, p filePair, find func(*side, *workspace.File) []diag.Finding) []diag.Finding {
-	isOther := func(f diag.Finding) bool { return f.Rule != rule }
-	found := slices.DeleteFunc(find(now, p.New), isOther)
-	if len(found) == 0 || p.Old == nil {
-		return found
+// largeExpressions returns a change for each new regular expression that may exceed Envoy's limit.
+func (c *comparison) largeExpressions(p filePair) (changes []diff.Change) {
+	found := withRules(c.now.Workspace.Findings(p.New), reasonRegex)
+	if len(found) > 0 && p.Old != nil {
+		oldText, text := c.texts()
+		found = baseline.Introduced(withRules(c.was.Workspace.Findings(p.Old), reasonRegex), found, oldText, text)
 	}
-	oldText, text := textsOf(was, now)
-	return baseline.Introduced(slices.DeleteFunc(find(was, p.Old), isOther), found, oldText, text)
+	for _, f := range found {
+		changes = append(changes, uncompared{Field: f.Rule, Text: f.Message, File: f.File, Line: f.Span.Start.Line}.change())
+	}
+	return changes
 }
 
-func (s *side) findingsOf(f *workspace.File) []diag.Finding { return s.Workspace.Findings(f) }
+func withRules(findings []diag.Finding, rules ...string) []diag.Finding {
+	return slices.DeleteFunc(findings, func(f diag.Finding) bool { return !slices.Contains(rules, f.Rule) })
+}
 
 // problemsOf returns what the loader found in a file and in those that it references, without validating them.
 func (s *side) problemsOf(f *workspace.File) (findings []diag.Finding) {
@@ -65,25 +73,22 @@ func (s *side) problemsOf(f *workspace.File) (findings []diag.Finding) {
 	return findings
 }
 
-// missingFiles returns the references of a file that lead nowhere, with their paths.
-func (s *side) missingFiles(f *workspace.File) []baseline.Quote {
-	isOther := func(f diag.Finding) bool { return f.Rule != "eds-path-not-found" && f.Rule != "config-path-not-found" }
-	return baseline.Quotes(slices.DeleteFunc(s.problemsOf(f), isOther), s.Text)
-}
-
-// failMissingFiles fails the gate for each further reference to a missing path. The files that the old version lacked too are
-// probably supplied at run time.
-func failMissingFiles(r *Result, before, after []baseline.Quote) {
-	known := map[string]int{}
-	for _, reference := range before {
-		known[reference.Text]++
-	}
-	for _, reference := range after {
-		known[reference.Text]--
-		if known[reference.Text] < 0 {
-			change := diff.Change{Kind: kindFile, Field: reasonMissing, Text: reference.Message, Effect: diff.Computed, File: reference.File, Line: reference.Span.Start.Line}
-			r.Changes = append(r.Changes, change)
-			r.fail(reasonMissing, change, "%s", change.Text)
+// newlyTolerated returns each further use of an unknown field or a missing path, wherever it stands. The files that the old
+// version lacked too are probably supplied at run time.
+func newlyTolerated(was, now *side, p filePair) (added []quote) {
+	rules := []string{ruleUnknownField, "eds-path-not-found", "config-path-not-found"}
+	known := map[[2]string]int{}
+	if p.Old != nil {
+		for _, q := range quotesOf(withRules(was.problemsOf(p.Old), rules...), was.Text) {
+			known[[2]string{q.Rule, q.text}]++
 		}
 	}
+	for _, q := range quotesOf(withRules(now.problemsOf(p.New), rules...), now.Text) {
+		key := [2]string{q.Rule, q.text}
+		known[key]--
+		if known[key] < 0 {
+			added = append(added, q)
+		}
+	}
+	return added
 }

@@ -136,7 +136,7 @@ func resourceOf(file *workspace.File, f *diag.Finding) *eds.Resource {
 
 // newMeshWarnings is newWarnings for Istio's objects. It must run before the comparison, which strips the translations.
 func newMeshWarnings(before, after Side, o Options) (warnings []warning) {
-	if o.Name != "" || o.AssignmentsOnly || len(before.Sidecars) == 0 {
+	if !o.comparesAll() || len(before.Sidecars) == 0 {
 		return nil
 	}
 	now := warningsIn(after.MeshFindings(), nil)

@@ -13,7 +13,6 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
-	"github.com/edsctl/edsctl/pkg/internal/load/undecoded"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 )
@@ -35,14 +34,14 @@ func (c *comparison) compareReferences(p filePair, reported map[string]bool) {
 			continue
 		}
 		newName, after, err := c.now.readReferenced(p.New, name)
-		if err == nil && undecoded.TextDigest(oldName, before) == undecoded.TextDigest(newName, after) {
+		if err == nil && textDigest(oldName, before) == textDigest(newName, after) {
 			continue
 		}
 		if err == nil && oldName != p.Old.Name && c.was.hasRead(oldName) && c.now.hasRead(newName) {
 			continue
 		}
 		reported[oldName+name], reported[oldName], reported[newName] = true, true, true
-		change := diff.Change{Kind: kindFile, Field: reasonReferenced, Text: "changed; " + p.New.Name + " refers to it", Effect: diff.NotComputed, File: newName}
+		change := uncompared{Field: reasonReferenced, Text: "changed; " + p.New.Name + " refers to it", File: newName}.change()
 		r := newResult(newName, oldName, newName)
 		if errors.Is(err, fs.ErrNotExist) {
 			change.Text, change.Effect, change.File, change.InOld = "removed, but "+p.New.Name+" refers to it", diff.Computed, oldName, true

@@ -5,10 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
-	"github.com/edsctl/edsctl/pkg/internal/load/undecoded"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
@@ -32,12 +30,9 @@ func CompareAll(before, after Side, o Options) (*Report, error) {
 }
 
 func compareParts(before, after Side, o Options) (*Report, error) {
-	if before.Parts == nil || after.Parts == nil { // a rendering may be compared with any other input
-		return Compare(before, after, o)
-	}
 	names := after.Workspace.Renderings().Names()
-	if !slices.Equal(before.Workspace.Renderings().Names(), names) {
-		return Compare(before, after, o)
+	if before.Parts == nil || after.Parts == nil || !slices.Equal(before.Workspace.Renderings().Names(), names) {
+		return Compare(before, after, o) // a rendering may be compared with any other input
 	}
 	o.meshes = compareMeshes(before, after)
 	all, err := Compare(before.narrowed(before.Parts[""]), after.narrowed(after.Parts[""]), o)
@@ -57,7 +52,6 @@ func compareParts(before, after Side, o Options) (*Report, error) {
 		all.Results = append(all.Results, report.Results...)
 		all.Other = append(all.Other, report.Other...)
 		all.Notes = append(all.Notes, report.Notes...)
-		all.clients = append(all.clients, report.clients...)
 		all.changed = append(all.changed, report.changed...)
 		all.setAside = append(all.setAside, report.setAside...)
 		all.readFiles += report.readFiles
@@ -73,11 +67,11 @@ func (s Side) narrowed(part *workspace.Inventory) Side {
 // baseFailure returns the results for a rendering whose old side is not known. Of the comparison with nothing, only the
 // rejections are true.
 func baseFailure(name string, failure *rendering.Error, results []*Result) []*Result {
-	u := uncompared{kind: reasonBaseUnrendered, text: "the old version cannot be rendered: " + failure.Err.Error(), file: name}
-	r := u.advisory(name, theSubject+" was not compared, because "+u.text, "its new output is what you intend")
+	u := uncompared{Field: reasonBaseUnrendered, Text: "the old version cannot be rendered: " + failure.Err.Error(), File: name}
+	r := u.advisory(name, theSubject+" was not compared, because "+u.Text, "its new output is what you intend", "")
 	return append(slices.DeleteFunc(results, func(r *Result) bool {
 		rejected := slices.ContainsFunc(r.reasons, func(reason Reason) bool { return reason.Kind == reasonRejected })
-		return !rejected && !slices.ContainsFunc(r.Traffic, func(t diff.Traffic) bool { return !accepted(&t) })
+		return !rejected && !r.isRejected()
 	}), r)
 }
 
@@ -99,11 +93,11 @@ func (r *Result) namePlaces(was, now rendering.Outputs) {
 
 // renderedTemplate handles an output that still has placeholders, which a container fills in when it starts. Only the objects
 // with Envoy's configuration and the variables that they name are compared, so that a new image does not count.
-func renderedTemplate(t *undecoded.Part) ([]*undecoded.Part, []*meshObject, error) {
+func renderedTemplate(t *textPart) ([]*textPart, []*meshObject, error) {
 	t.Kind = templateFile
 	content, ok := readMesh(t.File, t.Data)
 	if !ok {
-		return []*undecoded.Part{t}, nil, nil
+		return []*textPart{t}, nil, nil
 	}
 	docs, _ := k8s.Parse(t.Data, document.Limits{}) // readMesh has parsed it
 	var d envoyjson.Digester
@@ -130,7 +124,7 @@ func renderedTemplate(t *undecoded.Part) ([]*undecoded.Part, []*meshObject, erro
 	if len(digests) > 0 {
 		t.Digest = strings.Join(digests, "") + content.quoted
 	}
-	return []*undecoded.Part{t}, content.objects, nil
+	return []*textPart{t}, content.objects, nil
 }
 
 // definitions returns the environment variables and the keys of ConfigMaps and Secrets that have one of some names.

@@ -106,13 +106,6 @@ func (n node) newResult(oldFile, newFile string) *Result {
 	return r
 }
 
-func (n node) settings() route.Settings {
-	if n.Node == nil {
-		return nil
-	}
-	return n.Settings
-}
-
 // chainComparison collects the differences between two versions of a filter chain.
 type chainComparison struct {
 	*comparison
@@ -129,7 +122,7 @@ func (c *comparison) compareChains(p proxyPair, was, now *chain, selectedByName 
 	}
 	r := now.node().newResult(was.at.file, now.at.file)
 	if was.filters != nil && now.filters != nil {
-		found := c.differences(p, was.filters, now.filters, "HttpConnectionManager.route_config")
+		found := c.differences(p, was.filters, now.filters, protodiff.Options{Skip: []string{"HttpConnectionManager.route_config"}})
 		if was.tcp != nil && now.tcp != nil { // it is compared as a route
 			found = slices.DeleteFunc(found, func(d protodiff.Difference) bool {
 				return slices.ContainsFunc(d.Fields, func(f protoreflect.FieldDescriptor) bool { return f.Parent().Name() == "TcpProxy" })
@@ -171,24 +164,21 @@ func (c *chainComparison) compareVersions(r *Result, was, now node, order []diff
 	r.Changes = described
 	if now.Flow != nil {
 		if err := c.addTraffic(r, was, now); err != nil {
-			return fmt.Errorf("%s: %w", r.Name, err)
+			return err
 		}
 	}
 	r.Changes = append(r.Changes, settings...)
 	r.checkAnswer(was, now)
 	c.checkRouteAffinity(r, was, now)
-	if err := c.checkAborts(r, was, now); err != nil {
-		return fmt.Errorf("%s: %w", r.Name, err)
-	}
 	r.ignoreName() // RDS asks for a name, but the listener then changes too
-	return nil
+	return c.checkAborts(r, was, now)
 }
 
 // hiddenDestinationChanges finds the changes to a route's clusters that its shares do not show, such as their order.
 func (c *chainComparison) hiddenDestinationChanges(was, now node) (changes []diff.Change) {
 	before, _ := was.Message.(*routev3.Route)
 	after, _ := now.Message.(*routev3.Route)
-	for _, d := range c.differences(c.proxies, before.GetRoute(), after.GetRoute()) {
+	for _, d := range c.differences(c.proxies, before.GetRoute(), after.GetRoute(), protodiff.Options{}) {
 		if d.Through("weighted_clusters", "metadata_match") && effectOf(&d) != diff.NoEffect {
 			change := c.changeOf(diff.Route, &d, was.at.field("route"), now.at.field("route"))
 			change.Field = string(d.Fields[0].Name())
@@ -220,10 +210,10 @@ func (c *chainComparison) compare(was, now node) error {
 	switch {
 	case was.Node != nil && now.Node != nil:
 		if err := c.compareVersions(r, was, now, reordered(before, pairs)); err != nil {
-			return err
+			return fmt.Errorf("%s: %w", r.Name, err)
 		}
 	case either.Flow == nil:
-		for _, change := range changes(was.settings(), now.settings()) {
+		for _, change := range changes(cmp.Or(was.Node, &route.Node{}).Settings, cmp.Or(now.Node, &route.Node{}).Settings) {
 			change.Effect = rerouted
 			r.Changes = append(r.Changes, c.located(change, was.at, now.at))
 		}
@@ -281,7 +271,7 @@ func (c *chainComparison) settingDifferences(was, now node) []protodiff.Differen
 	if was.corsFilter == now.corsFilter {
 		o.CORSFilter = now.corsFilter
 	}
-	found := c.differencesWith(o, c.proxies, withoutDestination(was.Message), withoutDestination(now.Message))
+	found := c.differences(c.proxies, withoutDestination(was.Message), withoutDestination(now.Message), o)
 	// If only one version forwards requests, the action of the other is a difference, and one is enough.
 	return slices.DeleteFunc(found, func(d protodiff.Difference) bool {
 		return d.Name() == "route" && slices.ContainsFunc(found, func(other protodiff.Difference) bool { return other.Through("direct_response", "redirect") })
@@ -331,9 +321,7 @@ func settingKinds(was, now route.Settings) map[string]route.SettingKind {
 
 // changes lists the settings that differ.
 func changes(was, now route.Settings) (changes []diff.Change) {
-	fields := slices.AppendSeq(slices.Collect(maps.Keys(was)), maps.Keys(now))
-	slices.Sort(fields)
-	for _, field := range slices.Compact(fields) {
+	for _, field := range slices.Sorted(maps.Keys(settingKinds(was, now))) {
 		if was[field] == now[field] {
 			continue
 		}

@@ -78,14 +78,14 @@ func (r *Result) whenSettled() string {
 	return ""
 }
 
-// runningClusters is a set of clusters of which some still have their removed hosts.
-type runningClusters struct {
+// replacedClusters is a set of clusters in which some have another assignment.
+type replacedClusters struct {
 	simulate.ClusterSet
-	running map[string]*eds.Resource
+	replacement func(cluster string) *eds.Resource // nil for the others
 }
 
-func (s runningClusters) Assignment(cluster string) *eds.Resource {
-	return cmp.Or(s.running[cluster], s.ClusterSet.Assignment(cluster))
+func (s replacedClusters) Assignment(cluster string) *eds.Resource {
+	return cmp.Or(s.replacement(cluster), s.ClusterSet.Assignment(cluster))
 }
 
 // showKeptHosts does for the traffic of a route what hostload.Update.ShowKept does for that of an assignment.
@@ -98,7 +98,7 @@ func (c *chainComparison) showKeptHosts(r *Result, flow *route.Flow) error {
 	}
 	options := hostload.WithoutValidation(p.options)
 	options.Cache = nil
-	options.Clusters = runningClusters{p.Deployment, p.running}
+	options.Clusters = replacedClusters{p.Deployment, func(cluster string) *eds.Resource { return p.running[cluster] }}
 	after, err := simulate.FromSplit(flow.Split(diag.Envoy, p.runtime, options), diag.Envoy, options)
 	if err != nil {
 		return err

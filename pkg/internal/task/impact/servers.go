@@ -65,20 +65,16 @@ func (c *comparison) comparedListeners(p proxyPair) (before, after []*listener, 
 	return before, after, skipped
 }
 
-// isInBootstrap reports whether an assignment is that of a static cluster.
-func isInBootstrap(a workspace.Assignment) bool {
-	b := a.Surroundings()
+// isStaticIn reports whether a bootstrap, which may be nil, defines the cluster of an assignment.
+func isStaticIn(b *eds.Bootstrap, a workspace.Assignment) bool {
 	return b != nil && a.Cluster != nil && len(b.Named(a.Cluster.Message.GetName())) > 0
 }
 
 // isSavedStatic reports whether fetch saved a cluster from a bootstrap. Older releases did not record that, but the bootstrap
 // with which the server is asked now shows it.
 func isSavedStatic(a workspace.Assignment, served []workspace.Assignment) bool {
-	isStaticThere := func(other workspace.Assignment) bool {
-		b := other.Surroundings()
-		return b != nil && len(b.Named(a.Cluster.Message.GetName())) > 0
-	}
-	return a.Dumped != nil && (isInBootstrap(a) || source.IsInFullDump(a.Resource) && slices.ContainsFunc(served, isStaticThere))
+	isStaticThere := func(other workspace.Assignment) bool { return isStaticIn(other.Surroundings(), a) }
+	return a.Dumped != nil && (isStaticIn(a.Surroundings(), a) || source.IsInFullDump(a.Resource) && slices.ContainsFunc(served, isStaticThere))
 }
 
 // lendStaticClusters lets a server's routes reach the static clusters of the running proxy that it is compared with.

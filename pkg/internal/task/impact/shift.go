@@ -19,6 +19,11 @@ func accepted(t *diff.Traffic) bool {
 	return t.NewVerdict == string(diag.Accept) || t.NewVerdict == string(diag.NotApplicable)
 }
 
+// isRejected reports whether any client does not accept the new version.
+func (r *Result) isRejected() bool {
+	return slices.ContainsFunc(r.Traffic, func(t diff.Traffic) bool { return !accepted(&t) })
+}
+
 // differs reports whether any request has another outcome.
 func differs(t diff.Traffic) bool {
 	hostsDiffer := slices.ContainsFunc(t.Endpoints, func(e diff.EndpointShift) bool { return e.Delta != 0 })

@@ -24,13 +24,14 @@ import (
 // side is a Side with indexes.
 type side struct {
 	Side
-	places   map[proto.Message]place    // of the bootstraps, listeners and route configurations
-	files    map[string]*workspace.File // the roots, by name
-	mounts   map[string][]mount         // by file
-	newNames map[string]string          // of the files of the old side; nil for the new side
-	proxies  []*proxy
-	proxyOf  map[*deployment.Deployment]*proxy
-	clusters []*eds.Resource // one for each cluster in the files
+	places       map[proto.Message]place    // of the bootstraps, listeners and route configurations
+	files        map[string]*workspace.File // the roots, by name
+	mounts       map[string][]mount         // by file
+	newNames     map[string]string          // of the files of the old side; nil for the new side
+	proxies      []*proxy
+	proxyOf      map[*deployment.Deployment]*proxy
+	clusters     []*eds.Resource    // one for each cluster in the files
+	seenClusters map[clusterID]bool // those that are compared or reported with an assignment
 	// pairedByName has the clusters whose EDS file is missing and that were given an assignment from another file, by the
 	// file of the cluster. They are no longer among the resources of that file.
 	pairedByName map[string][]*eds.Resource
@@ -54,12 +55,15 @@ type proxy struct {
 
 func newSide(in Side, routing *simulate.Options) *side {
 	s := &side{Side: in, files: map[string]*workspace.File{}, mounts: map[string][]mount{}, places: map[proto.Message]place{}, proxyOf: map[*deployment.Deployment]*proxy{}}
+	s.seenClusters = map[clusterID]bool{}
 	s.entries = map[*workspace.File][]entry{}
 	for _, f := range s.roots() {
 		s.files[f.Name], s.mounts[f.Name] = f, mountsOf(f)
 		s.entries[f] = entriesOf(f)
 		for _, c := range f.Configs {
-			s.addConfig(c)
+			for _, e := range configEntries(c) {
+				s.places[e.message] = e.at
+			}
 		}
 	}
 	routed := map[*deployment.Deployment]*workspace.Proxy{}
@@ -103,24 +107,21 @@ func (s Side) roots() []*workspace.File {
 
 func isMissingEDSFile(p diag.Problem) bool { return p.Rule == "eds-path-not-found" }
 
-func configPlace(c *eds.Config) place {
+// configEntries returns the message of a Config, followed by its static listeners if it is a bootstrap.
+func configEntries(c *eds.Config) []entry {
+	if c.Message == nil {
+		return nil
+	}
 	at := place{file: c.Entry.File, resource: c.Entry}
-	if _, ok := c.Message.(*bootstrapv3.Bootstrap); ok {
-		return at.field("bootstrap")
+	b, isBootstrap := c.Message.(*bootstrapv3.Bootstrap)
+	if isBootstrap {
+		at = at.field("bootstrap")
 	}
-	return at
-}
-
-func (s *side) addConfig(c *eds.Config) {
-	at := configPlace(c)
-	if b, ok := c.Message.(*bootstrapv3.Bootstrap); ok {
-		for i, l := range b.GetStaticResources().GetListeners() {
-			s.places[l] = at.element("static_resources.listeners", i)
-		}
+	entries := []entry{{c.Message, at}}
+	for i, l := range b.GetStaticResources().GetListeners() {
+		entries = append(entries, entry{l, at.element("static_resources.listeners", i)})
 	}
-	if c.Message != nil {
-		s.places[c.Message] = at
-	}
+	return entries
 }
 
 // bootstrapOf returns the bootstrap of a proxy, which may be nil, if the input has all of it.
@@ -144,28 +145,26 @@ func (s *side) hasDump() bool {
 type proxyPair = pairing.Pair[proxy]
 
 // matchSides is pairing.Match for keys that depend on the side of an item.
-func matchSides[T any](c *comparison, before, after []*T, keyOf func(*side, *T) pairing.Key) []pairing.Pair[T] {
+func matchSides[T any](before, after []*T, oldKey, newKey func(*T) pairing.Key) []pairing.Pair[T] {
 	keys := map[*T]pairing.Key{}
 	for _, item := range before {
-		keys[item] = keyOf(c.was, item)
+		keys[item] = oldKey(item)
 	}
 	for _, item := range after {
-		keys[item] = keyOf(c.now, item)
+		keys[item] = newKey(item)
 	}
 	return pairing.Match(before, after, func(item *T) pairing.Key { return keys[item] })
 }
 
-func (c *comparison) pairProxies() {
-	c.proxies = matchSides(c, c.was.proxies, c.now.proxies, func(s *side, p *proxy) pairing.Key {
-		key := pairing.Key{File: s.pairedName(p.File)}
-		if b := p.Bootstrap; b != nil {
-			key.Owner = b.NodeCluster + "/" + b.NodeID
-		}
-		if b := s.bootstrapOf(p); b != nil {
-			key.File = s.pathOf(s.places[b].resource)
-		}
-		return key
-	})
+func (s *side) proxyKey(p *proxy) pairing.Key {
+	key := pairing.Key{File: s.pairedName(p.File)}
+	if b := p.Bootstrap; b != nil {
+		key.Owner = b.NodeCluster + "/" + b.NodeID
+	}
+	if b := s.bootstrapOf(p); b != nil {
+		key.File = s.pathOf(s.places[b].resource)
+	}
+	return key
 }
 
 // untouched reports whether a pair of proxies is certain to be the same, as most in a repository are. Each must be described
@@ -202,10 +201,7 @@ func (p *proxy) splitRoutes() (splits []*simulate.Split) {
 
 // mayUse reports whether anything in a proxy, which may be nil, can send requests to a cluster.
 func (p *proxy) mayUse(cluster string) bool {
-	if p == nil || len(p.splits()) == 0 || p.texts()[cluster] {
-		return true
-	}
-	if p.LacksListeners() {
+	if p == nil || len(p.splits()) == 0 || p.texts()[cluster] || p.LacksListeners() {
 		return true
 	}
 	return slices.ContainsFunc(p.splits(), func(s *simulate.Split) bool {

@@ -47,7 +47,7 @@ func (p *proxy) filterMayChooseSubset(cluster string) (found bool) {
 // qualifyTraffic adds what the input leaves open about the new destination of a flow, which is nil if there is no route.
 func (c *chainComparison) qualifyTraffic(r *Result, now *route.Flow) {
 	c.doubtMissingClusters(r)
-	c.reviewUnsoundClusters(r)
+	c.reviewRejectedClusters(r)
 	if now == nil || !now.FilterMayChooseSubset() {
 		return
 	}

@@ -36,11 +36,12 @@ func (c *comparison) reviewVariables(files []changedFile) (others []changedFile)
 			continue
 		}
 		text := fmt.Sprintf("changes %s, which the template %s uses", phrase.List(names, phrase.Few), users[names[0]][0])
-		u := uncompared{kind: templateFile, text: text, file: f.name, line: line, inOld: f.after == nil}
+		u := uncompared{Field: templateFile, Text: text, File: f.name, Line: line, InOld: f.after == nil}
+		advice := ""
 		if c.Checkout != nil && strings.Contains(path.Base(f.name), ".env") {
-			u.advice = "to compare it, add --env-file " + f.name
+			advice = "to compare it, add --env-file " + f.name
 		}
-		c.add(u.advisory(f.name, f.name+" "+text, "the template is correct with the new value"))
+		c.add(u.advisory(f.name, f.name+" "+text, "the template is correct with the new value", advice))
 	}
 	return others
 }

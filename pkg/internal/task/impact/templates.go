@@ -117,19 +117,19 @@ func (c *comparison) reviewTemplate(was, now *template) {
 		return
 	}
 	slices.Sort(involved)
-	u := uncompared{kind: templateFile, file: cmp.Or(now.name, was.name), line: 1, inOld: now.name == ""}
+	u := uncompared{Field: templateFile, File: cmp.Or(now.name, was.name), Line: 1, InOld: now.name == ""}
 	placeholders := phrase.List(slices.Compact(involved), phrase.Few)
-	u.text = "the effect depends on the value of " + placeholders
+	u.Text = "the effect depends on the value of " + placeholders
 	switch {
 	case was.name == "":
-		u.text = "added, with the placeholders " + placeholders
+		u.Text = "added, with the placeholders " + placeholders
 	case now.name == "":
-		u.text = "removed, with the placeholders " + placeholders
+		u.Text = "removed, with the placeholders " + placeholders
 	case !bytes.Equal(was.source, now.source):
-		u.line = firstDifferentLine(was.source, now.source)
-		u.summary = summarizeFile(u.text, was.source, now.source, listsChanges)
+		u.Line = firstDifferentLine(was.source, now.source)
+		u.Summary = summarizeFile(u.Text, was.source, now.source, listsChanges)
 	}
-	c.add(u.review(u.file, was.name, now.name))
+	c.add(u.review(u.File, was.name, now.name))
 }
 
 // onlyMovesTraffic reports whether each client accepts the new version, and no more requests fail.
@@ -154,7 +154,7 @@ func (c *comparison) checkTemplateSyntax(p filePair) {
 	}
 	if f, found := c.now.Workspace.NewSyntaxError(p.New, c.was.Workspace, p.Old); found {
 		r := newResult(p.New.Name, "", p.New.Name)
-		c.addRejection(r, p, diag.Envoy, &p.New.WithoutSecrets([]diag.Finding{f})[0], Fail)
+		c.addRejection(r, p, diag.Envoy, &withoutSecrets(p.New, []diag.Finding{f})[0], Fail)
 		c.add(r)
 	}
 }

@@ -16,18 +16,13 @@ import (
 //   - uncompared_files.go, in files that cannot be parsed, or that were not read as configuration at all;
 //   - checkout.go, in charts and kustomizations that no rendering uses;
 //   - accounts.go, in any decoded resource that the other steps left out.
-type uncompared struct {
-	kind    string // of the reason
-	text    string // says what changed, without the name of the file
-	summary string // the text with the changed lines, if they can be shown
-	file    string
-	line    int
-	inOld   bool
-	advice  string // for an advisory review, how to get the change compared
-}
+//
+// Its Field is the kind of the reason, and its Text says what changed, without the name of the file.
+type uncompared diff.Change
 
 func (u uncompared) change() diff.Change {
-	return diff.Change{Kind: kindFile, Field: u.kind, Effect: diff.NotComputed, Text: u.text, Summary: u.summary, File: u.file, Line: u.line, InOld: u.inOld}
+	u.Kind, u.Effect = kindFile, diff.NotComputed
+	return diff.Change(u)
 }
 
 // review returns a result that the gate treats like any other whose effect is not computed.
@@ -35,22 +30,21 @@ func (u uncompared) review(name, oldFile, newFile string) *Result {
 	return newResult(name, oldFile, newFile, u.change())
 }
 
-// advisory returns a result that only the strict gate stops for. check completes the words "check that".
-func (u uncompared) advisory(name, message, check string) *Result {
+// advisory returns a result that only the strict gate stops for. check completes the words "check that", and advice,
+// if any, says how to get the change compared.
+func (u uncompared) advisory(name, message, check, advice string) *Result {
 	r := u.review(name, "", name)
 	r.explained = true
-	r.advise(u.kind, u.change(), message, check)
-	r.reasons[0].Display.Advice = u.advice
+	r.advise(u.Field, u.change(), message, check)
+	r.reasons[0].Display.Advice = advice
 	return r
 }
 
-// cannotCompare returns the result for a file that no step can compare. what names the part that differs, and at its place.
-func cannotCompare(name string, at diff.Change, what string) *Result {
-	u := uncompared{kind: reasonUncompared, text: "changed, but edsctl cannot compare " + what, file: at.File, line: at.Line, inOld: at.InOld}
-	return u.advisory(name, name+" "+u.text, checkUncompared)
+// because returns the advisory result for a file whose change no step can compare.
+func (u uncompared) because(name, cause string) *Result {
+	u.Text = "changed, but " + cause
+	return u.advisory(name, name+" "+u.Text, "the change is harmless, because it was not compared", "")
 }
-
-const checkUncompared = "the change is harmless, because it was not compared"
 
 // isUncompared reports whether the results already name a whole file as one that the gate cannot judge.
 func isUncompared(results []*Result, name string) bool {

@@ -15,7 +15,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
-	"github.com/edsctl/edsctl/pkg/internal/load/undecoded"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
@@ -49,7 +48,7 @@ func readChanged(was, now *side, oldName, newName string) changedFile {
 
 // differs reports whether more than the formatting has changed.
 func (f changedFile) differs() bool {
-	return undecoded.TextDigest(f.name, f.before) != undecoded.TextDigest(f.name, f.after)
+	return textDigest(f.name, f.before) != textDigest(f.name, f.after)
 }
 
 // unreadFiles returns the changed files that had no part in the comparison, and could be configuration. A checkout supplies
@@ -102,8 +101,8 @@ func (c *comparison) accountForUnread(files []changedFile, compared map[string]b
 			continue
 		}
 		if holdsConfiguration(f, c.now.files[f.name]) {
-			at := diff.Change{File: f.name, Line: firstDifferentLine(f.before, f.after), InOld: f.after == nil}
-			c.add(cannotCompare(f.name, at, "the Envoy configuration in it"))
+			u := uncompared{Field: reasonUncompared, File: f.name, Line: firstDifferentLine(f.before, f.after), InOld: f.after == nil}
+			c.add(u.because(f.name, "edsctl cannot compare the Envoy configuration in it"))
 		} else if c.Checkout != nil {
 			names = append(names, f.name)
 			if bearsOnEnvoy(f, c.now.Files) {
@@ -175,9 +174,8 @@ func (c *comparison) reviewUnparsed(p filePair) {
 		if inOld {
 			cause = "its old version cannot be parsed"
 		}
-		text := "changed, but " + cause + ": " + redact.InText(f.before, f.after).Hide(problem.Message)
-		u := uncompared{kind: reasonUnparsed, text: text, file: problem.File, line: problem.Span.Start.Line, inOld: inOld}
-		c.add(u.advisory(f.name, f.name+" "+text, checkUncompared))
+		u := uncompared{Field: reasonUnparsed, File: problem.File, Line: problem.Span.Start.Line, InOld: inOld}
+		c.add(u.because(f.name, cause+": "+redact.InText(f.before, f.after).Hide(problem.Message)))
 		return
 	}
 }
@@ -212,10 +210,8 @@ func versionsOf(was, now *side, p filePair, name string) changedFile {
 // explains reports whether the results say enough about a file that breaks a rule: a client rejects it, it is compared as
 // text, or the problem leaves the rest readable and that has changes.
 func explains(results []*Result, file, rule string, inOld bool) bool {
-	isRefused := func(r *Result) bool {
-		return r.NewFile == file && slices.ContainsFunc(r.Traffic, func(t diff.Traffic) bool { return !accepted(&t) })
-	}
-	return !inOld && slices.ContainsFunc(results, isRefused) || hasChange(results, func(_ *Result, c *diff.Change) bool {
+	isRejected := func(r *Result) bool { return r.NewFile == file && r.isRejected() }
+	return !inOld && slices.ContainsFunc(results, isRejected) || hasChange(results, func(_ *Result, c *diff.Change) bool {
 		isReason := c.Kind == kindFile && (c.Field == reasonRejected || c.Effect == diff.NotComputed)
 		return c.File == file && (isReason || rule != ruleSyntax)
 	})

@@ -15,7 +15,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/pairing"
-	"github.com/edsctl/edsctl/pkg/internal/load/undecoded"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 )
@@ -26,7 +25,7 @@ var envoyType = regexp.MustCompile(`type\.googleapis\.com/envoy\.`)
 // returns the absolute paths of the files in which it found something to compare.
 func (c *comparison) compareUnevaluated(reported map[string]bool) (map[string]bool, error) {
 	compared := map[string]bool{}
-	var files, resources [2][]*undecoded.Part
+	var files, resources [2][]*textPart
 	var objects [2][]*meshObject
 	for _, p := range c.files.changed {
 		if nameOf(p.Old) == nameOf(p.New) && !isConfiguration(p.Old) && !isConfiguration(p.New) && sameFile(c.was, c.now, p) {
@@ -48,12 +47,12 @@ func (c *comparison) compareUnevaluated(reported map[string]bool) (map[string]bo
 			}
 			objects[i] = append(objects[i], mesh...)
 			if isConfiguration(f) {
-				resources[i] = append(resources[i], undecoded.Resources(f, xdsFile)...)
+				resources[i] = append(resources[i], unreadResources(f)...)
 			}
 		}
 	}
 	c.compareMeshObjects(objects[0], objects[1])
-	keyOf := func(t *undecoded.Part) pairing.Key { return pairing.Key{Name: t.Kind, Owner: t.Owner, File: t.File} }
+	keyOf := func(t *textPart) pairing.Key { return pairing.Key{Name: t.Kind, Owner: t.Owner, File: t.File} }
 	for _, p := range pairing.Match(files[0], files[1], keyOf) {
 		c.compareTexts(p.Old, p.New)
 	}
@@ -62,15 +61,15 @@ func (c *comparison) compareUnevaluated(reported map[string]bool) (map[string]bo
 		case was == nil || now == nil:
 			c.compareTexts(was, now)
 		case was.Digest != now.Digest:
-			u := uncompared{kind: now.Kind, file: now.File, line: now.Line}
+			u := uncompared{Field: now.Kind, File: now.File, Line: now.Line}
 			if now.Kind == xdsFile {
-				u.text = "changed, but edsctl does not read this list"
+				u.Text = "changed, but edsctl does not read this list"
 			}
 			c.add(u.review(cmp.Or(now.Owner, now.File), was.File, now.File))
 		}
 	}
 	for _, name := range c.Submodules {
-		u := uncompared{kind: reasonSubmodule, text: "the submodule changed, and its files are not compared", file: name}
+		u := uncompared{Field: reasonSubmodule, Text: "the submodule changed, and its files are not compared", File: name}
 		c.add(u.review(name, name, name))
 	}
 	return compared, nil
@@ -82,29 +81,29 @@ func (r *Result) ChangesMeshObjects() bool {
 }
 
 // compareTexts compares two versions of a file, either of which may be nil.
-func (c *comparison) compareTexts(was, now *undecoded.Part) {
+func (c *comparison) compareTexts(was, now *textPart) {
 	either := cmp.Or(now, was)
 	what := cmp.Or(map[string]string{templateFile: "a template", meshFile: "Kubernetes objects"}[either.Kind], "Envoy configuration")
 	detail := ", with " + what + " that edsctl did not evaluate"
-	u := uncompared{kind: either.Kind, file: either.File, line: max(either.Line, 1), inOld: now == nil}
+	u := uncompared{Field: either.Kind, File: either.File, Line: max(either.Line, 1), InOld: now == nil}
 	switch {
 	case was == nil:
-		u.text = "added" + detail
+		u.Text = "added" + detail
 		c.add(u.review(now.File, "", now.File))
 	case now == nil:
-		u.text = "removed" + detail
+		u.Text = "removed" + detail
 		c.add(u.review(was.File, was.File, ""))
-	case !bytes.Equal(was.Data, now.Data) && was.Content() != now.Content():
-		u.text = "changed" + detail
-		u.line = firstDifferentLine(was.Data, now.Data)
-		u.summary = summarizeFile(u.text, was.Data, now.Data, now.Kind == templateFile && hasChangesIn(&c.report, now.File))
+	case !bytes.Equal(was.Data, now.Data) && was.content() != now.content():
+		u.Text = "changed" + detail
+		u.Line = firstDifferentLine(was.Data, now.Data)
+		u.Summary = summarizeFile(u.Text, was.Data, now.Data, now.Kind == templateFile && hasChangesIn(&c.report, now.File))
 		c.add(u.review(now.File, was.File, now.File))
 	}
 }
 
 // unevaluated returns the parts of a file that can affect Envoy and are not Envoy's own configuration: those that are compared
 // as text, and the mesh objects.
-func (s Side) unevaluated(f *workspace.File) ([]*undecoded.Part, []*meshObject, error) {
+func (s Side) unevaluated(f *workspace.File) ([]*textPart, []*meshObject, error) {
 	if f.SkipReason == workspace.SkippedProgram {
 		return nil, nil, nil
 	}
@@ -112,7 +111,7 @@ func (s Side) unevaluated(f *workspace.File) ([]*undecoded.Part, []*meshObject, 
 	if err != nil {
 		return nil, nil, err
 	}
-	t := &undecoded.Part{File: f.Name, Data: data}
+	t := &textPart{File: f.Name, Data: data}
 	mayHaveResources := !isConfiguration(f) && f.SkipReason != eds.SkippedReport
 	switch {
 	case f.Unevaluated() && f.Rendering != nil:
@@ -127,12 +126,12 @@ func (s Side) unevaluated(f *workspace.File) ([]*undecoded.Part, []*meshObject, 
 			t.Kind = meshFile
 			break
 		}
-		var texts []*undecoded.Part
+		var texts []*textPart
 		if content.quoted != "" {
-			texts = append(texts, &undecoded.Part{Kind: meshFile, File: f.Name, Data: data, Digest: content.quoted})
+			texts = append(texts, &textPart{Kind: meshFile, File: f.Name, Data: data, Digest: content.quoted})
 		}
 		if content.envoy != "" && mayHaveResources {
-			texts = append(texts, &undecoded.Part{Kind: xdsFile, File: f.Name, Data: data, Digest: content.envoy})
+			texts = append(texts, &textPart{Kind: xdsFile, File: f.Name, Data: data, Digest: content.envoy})
 		}
 		return texts, content.objects, nil
 	case mayHaveResources && envoyType.Match(data):
@@ -140,7 +139,7 @@ func (s Side) unevaluated(f *workspace.File) ([]*undecoded.Part, []*meshObject, 
 	default:
 		return nil, nil, nil
 	}
-	return []*undecoded.Part{t}, nil, nil
+	return []*textPart{t}, nil, nil
 }
 
 // text returns the content of a file. The workspace does not keep that of skipped files.
@@ -158,7 +157,7 @@ var valuesReference = regexp.MustCompile(`\.Values((\.\w+)*)`)
 
 // feedsTemplate reports whether a file has values for a Helm chart with Envoy templates. It then sets the digest to that
 // of the values which those templates name, so that a new image tag is not taken for a change to Envoy.
-func (s Side) feedsTemplate(values *undecoded.Part) bool {
+func (s Side) feedsTemplate(values *textPart) bool {
 	if isValues, _ := path.Match("*values*.y*ml", path.Base(values.File)); !isValues { // the pattern is valid
 		return false
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/lint"
@@ -19,6 +20,7 @@ type warning struct {
 	about   *eds.Resource // its assignment or cluster, or nil
 	object  diag.Span     // of its Kubernetes object, if it has one
 	harmful bool
+	result  *Result // see resultFor
 }
 
 // fileLine is a line of the new side.
@@ -29,27 +31,17 @@ type fileLine struct {
 
 // addWarnings gives each result one reason for each rule that it newly breaks.
 func (report *Report) addWarnings(in Side, warnings []warning) {
-	type key struct {
-		result               *Result
-		rule, missingCluster string
+	for i := range warnings {
+		warnings[i].result = report.resultFor(&warnings[i])
 	}
-	var keys []key
-	groups := map[key][]warning{}
-	for _, w := range warnings {
-		k := key{report.resultFor(&w), w.Rule, w.MissingCluster}
-		if groups[k] == nil {
-			keys = append(keys, k)
-		}
-		groups[k] = append(groups[k], w)
-	}
-	for _, k := range keys {
-		w := groups[k][0]
+	for _, group := range grouping.By(warnings, func(w warning) [3]any { return [3]any{w.result, w.Rule, w.MissingCluster} }) {
+		w := group[0]
 		message, hint := in.wordsOf(&w)
-		if more := len(groups[k]) - 1; more > 0 {
+		if more := len(group) - 1; more > 0 {
 			message += fmt.Sprintf(" (and %d more)", more)
 		}
 		at := diff.Change{File: w.File, Line: w.Span.Start.Line}
-		kind, subject := w.Rule, k.result.Name
+		kind, subject := w.Rule, w.result.Name
 		if w.MissingCluster != "" { // --accept had this kind before the rule existed
 			kind, subject = reasonUnknown, w.MissingCluster
 		}
@@ -59,7 +51,7 @@ func (report *Report) addWarnings(in Side, warnings []warning) {
 		}
 		reason.Display.Advice = hint
 		reason.fromRule = true
-		k.result.addReason(reason)
+		w.result.addReason(reason)
 	}
 }
 

@@ -88,21 +88,7 @@ func (r *Result) describeHandover(was, now *node, pairs []nodePair) {
 }
 
 // routeName is the name of a route, or else what it matches.
-func routeName(n *node) string {
-	if n.Name != "" {
-		return n.Name
-	}
-	return n.requests()
-}
-
-// takeoverDisplay words a shift of all the requests that a route takes, or is empty. client is "" for Envoy.
-func (r *Result) takeoverDisplay(client string) Display {
-	d := r.takeover
-	if d.Text != "" {
-		d.Text += client
-	}
-	return d
-}
+func routeName(n *node) string { return cmp.Or(n.Name, n.requests()) }
 
 // extendSummary appends words to the first line of a summary, unless that is empty.
 func extendSummary(summary, words string) string {

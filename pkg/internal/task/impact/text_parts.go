@@ -1,6 +1,4 @@
-// Package undecoded describes the parts of an input that can reach Envoy, but that were not decoded. Nothing is known about
-// their effect, so two versions of such a part can only be found equal or different.
-package undecoded
+package impact
 
 import (
 	"bytes"
@@ -16,8 +14,9 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
 )
 
-// Part is a file, or a resource in one, that was not decoded.
-type Part struct {
+// textPart is a file, or a resource in one, that can reach Envoy but was not decoded. Two versions of it can only be found
+// equal or different.
+type textPart struct {
 	Kind   string // of the file, or the type of a resource
 	Owner  string // the name of a resource
 	File   string
@@ -26,16 +25,16 @@ type Part struct {
 	Digest string // of all that matters in the part; if it is empty, all of Data does
 }
 
-// Content is equal for two versions of a part that mean the same.
-func (p *Part) Content() string {
+// content is equal for two versions of a part that mean the same.
+func (p *textPart) content() string {
 	if p.Digest != "" {
 		return p.Digest
 	}
-	return TextDigest(p.File, p.Data)
+	return textDigest(p.File, p.Data)
 }
 
-// TextDigest is equal for two versions of a file that differ only in line endings or, for YAML and JSON, in formatting.
-func TextDigest(name string, data []byte) string {
+// textDigest is equal for two versions of a file that differ only in line endings or, for YAML and JSON, in formatting.
+func textDigest(name string, data []byte) string {
 	if slices.Contains([]string{".yaml", ".yml", ".json"}, path.Ext(name)) && !bytes.Contains(data, []byte("{{")) && !bytes.Contains(data, []byte("#@")) {
 		if docs, err := document.ParseYAML(data, document.Limits{}); err == nil {
 			var d envoyjson.Digester
@@ -49,12 +48,12 @@ func TextDigest(name string, data []byte) string {
 	return string(bytes.ReplaceAll(data, []byte("\r\n"), []byte("\n")))
 }
 
-// Resources returns the xDS resources in a file, and in those that it references, that the loader passes over. The
-// kind of each is its type. A list beside the clusters is one part, of the given kind.
-func Resources(f *workspace.File, listKind string) (parts []*Part) {
+// unreadResources returns the xDS resources in a file, and in those that it references, that the loader passes over. The
+// kind of each is its type. A list beside the clusters is one part.
+func unreadResources(f *workspace.File) (parts []*textPart) {
 	var d envoyjson.Digester
 	for _, list := range coverage.UnreadLists(f.File) {
-		t := &Part{Kind: listKind, Owner: list.Key, File: f.Name, Line: list.Items[0].Span().Start.Line}
+		t := &textPart{Kind: xdsFile, Owner: list.Key, File: f.Name, Line: list.Items[0].Span().Start.Line}
 		for _, n := range list.Items {
 			t.Digest += d.Digest(n)
 		}
@@ -66,8 +65,8 @@ func Resources(f *workspace.File, listKind string) (parts []*Part) {
 				if wrapped := envoyjson.Child(n, "resource"); wrapped.IsValid() {
 					n = wrapped
 				}
-				if url, _, ok := envoyjson.TypeURL(n); ok && isUnread(url) {
-					parts = append(parts, &Part{Kind: envoyapi.MessageName(url), Owner: envoyjson.TextOf(n, "name"), File: file.Name, Line: n.Span().Start.Line, Digest: d.Digest(n)})
+				if url, _, ok := envoyjson.TypeURL(n); ok && isUnreadType(url) {
+					parts = append(parts, &textPart{Kind: envoyapi.MessageName(url), Owner: envoyjson.TextOf(n, "name"), File: file.Name, Line: n.Span().Start.Line, Digest: d.Digest(n)})
 				}
 			}
 		}
@@ -75,7 +74,7 @@ func Resources(f *workspace.File, listKind string) (parts []*Part) {
 	return parts
 }
 
-func isUnread(typeURL string) bool {
+func isUnreadType(typeURL string) bool {
 	_, err := envoyapi.Types.FindMessageByURL(typeURL)
 	return err != nil && !strings.Contains(typeURL, "/envoy.api.v2.") ||
 		slices.Contains([]string{".Secret", ".Runtime", ".ScopedRouteConfiguration", ".TypedExtensionConfig", ".VirtualHost"}, path.Ext(typeURL))
