@@ -10,6 +10,8 @@ import (
 
 // SimulationOptions returns a copy of base, which may be nil, that makes a simulation of r agree with its validation under
 // v: both use the same Envoy version and environment, and a rejected assignment receives no traffic.
+//
+// The verdicts are in the result's Check, which a program may call, wrap or replace. edsctl's own simulations use Judge.
 func SimulationOptions(r *eds.Resource, v validate.Options, base *simulate.Options) *simulate.Options {
 	validator := obstacle.Validator{Options: v, Source: r.Source}
 	out := validator.SimulationOptions(base)

@@ -16,7 +16,7 @@ const durationWords = "a duration must be between 0s and 9223372035s"
 func clusterDurations(c *Context, report func(diag.Problem)) {
 	say := func(at diag.Path, d *durationpb.Duration) {
 		if reason := DurationError(d); reason != "" {
-			report(diag.Problem{Rule: "duration-invalid", Path: at, Envoy: diag.Override{Message: reason, Stage: durationStage(c, at)}, Message: durationWords})
+			report(diag.Problem{Rule: "duration-invalid", Path: at, Envoy: durationStage(c, at).Says(reason), Message: durationWords})
 		}
 	}
 	for i, group := range c.Resource.Assignment.GetEndpoints() {
@@ -31,7 +31,7 @@ func clusterDurations(c *Context, report func(diag.Problem)) {
 
 // durationStage places a duration beside endpoint_stale_after, whose stage is 06-duration: Envoy goes through the fields as
 // they are declared.
-func durationStage(c *Context, at diag.Path) string {
+func durationStage(c *Context, at diag.Path) stage.Stage {
 	if at[0].Name != "cluster" {
 		return "06-b-localities"
 	}
@@ -39,7 +39,7 @@ func durationStage(c *Context, at diag.Path) string {
 	if fields.ByTextName(at[1].Name).Index() < fields.ByName("load_assignment").Index() {
 		return "06-a-cluster"
 	}
-	return string(stage.Duration)
+	return stage.Duration
 }
 
 // durations calls f for every duration in m, in the order of the fields.

@@ -14,6 +14,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 )
 
 // refusal is something in the cluster that Envoy throws an exception about, in the words for users and in Envoy's.
@@ -30,9 +31,9 @@ func (r *refusal) below(at diag.Path) *refusal {
 }
 
 // refuse reports what Envoy refuses about the cluster in a place of its order, nothing for nil.
-func (b *build) refuse(stage string, r *refusal) {
+func (b *build) refuse(when stage.Stage, r *refusal) {
 	if r != nil {
-		b.envoy(stage, "cluster-constraint", r.at, r.message, r.says)
+		b.envoy(when, "cluster-constraint", r.at, r.message, r.says)
 	}
 }
 

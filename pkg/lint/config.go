@@ -31,9 +31,7 @@ var configRules = []string{
 }
 
 // stageListeners is where Envoy creates listeners and extensions, after all static clusters.
-const stageListeners = "15-config"
-
-const stageNever = string(stage.Never)
+const stageListeners stage.Stage = "15-config"
 
 // Config checks a bootstrap, listener or route configuration; c.Resource is the entry of its eds.Config. clusters has
 // the names of all static and dynamic clusters of the proxy, or is nil if they are not all known.
@@ -83,10 +81,10 @@ type configCheck struct {
 	c        *Context
 	report   func(diag.Problem)
 	clusters map[string]bool
-	static   bool   // the part is in the bootstrap
-	stage    string // of its problems
-	prefix   string // that Envoy puts before its errors
-	lenient  bool   // Envoy may never look at the part, so its mistakes are only warnings
+	static   bool        // the part is in the bootstrap
+	stage    stage.Stage // of its problems
+	prefix   string      // that Envoy puts before its errors
+	lenient  bool        // Envoy may never look at the part, so its mistakes are only warnings
 
 	enclosing proto.Message // the innermost extension around the part, or nil
 
@@ -106,7 +104,7 @@ func (k configCheck) reject(p diag.Problem, says string) {
 		k.warn(p)
 		return
 	}
-	p.Envoy = diag.Override{Effect: new(diag.Reject), Stage: k.stage, Message: k.prefix + says}
+	p.Envoy = diag.Override{Effect: new(diag.Reject), Stage: string(k.stage), Message: k.prefix + says}
 	k.report(p)
 }
 

@@ -8,13 +8,14 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/grpcenv"
+	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 )
 
 // grpcTransport reports what gRPC rejects about transport security: any transport_socket_matches, a transport_socket that
 // it cannot use, or a certificate provider that its bootstrap lacks.
 func (b *build) grpcTransport() {
-	refuse := func(stage string, at diag.Path, message, says string) {
-		b.grpc(diag.Reject, stage, "cluster-constraint", at, message, says)
+	refuse := func(when stage.Stage, at diag.Path, message, says string) {
+		b.grpc(diag.Reject, when, "cluster-constraint", at, message, says)
 	}
 	if len(b.m.GetTransportSocketMatches()) > 0 {
 		refuse(grpcStageMatches, inCluster("transport_socket_matches"), "gRPC does not support transport_socket_matches", "unsupported transport_socket_matches field is non-empty: <dump>")

@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -81,19 +82,19 @@ func (b *build) unknownEffect() diag.Effect {
 
 // byRefusal reports one refusal; first tells whether it is not behind one that ended the constructor with an error.
 func (b *build) byRefusal(r *eds.Refusal, first bool, h *eds.HashConfig) {
-	stage, effect := stageType, diag.Reject
+	when, effect := stageType, diag.Reject
 	switch {
 	case r.Thrown && first && b.takesNames():
-		stage = stageThrown
+		when = stageThrown
 	case r.Late && !b.balancerBuilt(r):
 		return
 	case r.Worker:
 		b.byWorker(r, refusalWords(r, h))
 		return
 	case r.Late && r.Crash:
-		stage = stageApply
+		when = stageApply
 	case r.Late:
-		stage = stageBalancer
+		when = stageBalancer
 	}
 	if r.Crash {
 		effect = diag.Crash
@@ -106,7 +107,7 @@ func (b *build) byRefusal(r *eds.Refusal, first bool, h *eds.HashConfig) {
 		v := violations(r.Constraints)[0]
 		r.Path, r.Message, words = r.Path.Join(v.path), "Proto constraint validation failed ("+v.chain+")", v.words()
 	}
-	b.envoyEffect(effect, stage, r.Rule, r.Path, words, r.Message)
+	b.envoyEffect(effect, when, r.Rule, r.Path, words, r.Message)
 }
 
 // byWorker reports what the workers find. That refuses a cluster that is ready at once, and the first update of EDS;
@@ -152,16 +153,16 @@ func (b *build) grpcRefusal(r *eds.Refusal, h *eds.HashConfig) {
 			rule = b.problems[i].Rule
 		}
 	}
-	stage, effect, words := grpcStagePolicy, diag.Reject, refusalWords(r, h)
+	when, effect, words := grpcStagePolicy, diag.Reject, refusalWords(r, h)
 	switch {
 	case r.Crash: // after the ACK, which is the recorded verdict
-		stage, effect, words = stageNever, diag.Crash, "gRPC accepts this incomplete policy, but crashes when it uses it"
+		when, effect, words = stage.Never, diag.Crash, "gRPC accepts this incomplete policy, but crashes when it uses it"
 	case r.Late:
-		stage, effect = stageNever, diag.Drop
+		when, effect = stage.Never, diag.Drop
 	case strings.HasPrefix(at.String(), "cluster.load_balancing_policy"):
-		stage = grpcStageExtension
+		when = grpcStageExtension
 	}
-	b.grpc(effect, stage, rule, at, words, r.Message)
+	b.grpc(effect, when, rule, at, words, r.Message)
 }
 
 func hashOf(p *eds.PolicyConfig) *eds.HashConfig {

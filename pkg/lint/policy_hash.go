@@ -91,7 +91,7 @@ func gapCrash(c *Context, report func(diag.Problem)) {
 	switch c.ClusterType() {
 	case TypeEDS:
 	case TypeStatic:
-		says.Stage = stageGap
+		says.Stage = string(stageGap)
 	default:
 		return
 	}

@@ -41,7 +41,7 @@ func (c *Cache) simulate(s *run, r *eds.Resource) (*Result, error) {
 	if c == nil || s.arrival.aggregate != nil || s.o.Requests > 0 {
 		return s.simulate(r)
 	}
-	in := runInput{*s.o, s.o.validates(), s.client, s.arrival.Target, s.rate}
+	in := runInput{*s.o, s.o.Check != nil || s.o.Judge != nil, s.client, s.arrival.Target, s.rate}
 	in.options.Check, in.options.Getenv, in.options.Progress, in.options.Clusters, in.options.Cache = nil, nil, nil, nil, nil
 	in.options.Judge, in.options.MayBeElsewhere = nil, nil
 	in.target.Share, in.target.Why = 0, ""

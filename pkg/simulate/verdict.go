@@ -50,9 +50,6 @@ func (o *Options) decide(resource func() *eds.Resource, client diag.Client) (d c
 	return d, true
 }
 
-// validates reports whether the options have a function that judges resources.
-func (o *Options) validates() bool { return o.Check != nil || o.Judge != nil }
-
 // probesWeights reports whether a simulation must find out for itself which weights a client ignores. Judge supplies them with
 // its verdict, and a caller that skips the checks has them already.
 func (o *Options) probesWeights() bool {

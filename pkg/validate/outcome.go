@@ -135,14 +135,14 @@ func frame(c *lint.Context, r *ruled, o *diag.Outcome) string {
 	case stage.Of(*o) == stage.Constraints:
 		return "Proto constraint validation failed (" + o.Message + ")"
 	case r.Rule == "eds-ads-not-configured": // thrown while the response is read, so that it is not about one cluster
-	case o.Effect == diag.Reject && o.Stage >= "10-" && o.Stage < "14-" && refusesCDS(c, r, o.Stage):
+	case o.Effect == diag.Reject && stage.Of(*o).BuildsCluster() && refusesCDS(c, r, stage.Of(*o)):
 		return "Error adding/updating cluster(s) " + c.ClusterName() + ": " + o.Message
 	}
 	return o.Message
 }
 
 // refusesCDS tells whether a refusal in a stage refuses a cluster that came by CDS.
-func refusesCDS(c *lint.Context, r *ruled, at string) bool {
+func refusesCDS(c *lint.Context, r *ruled, at stage.Stage) bool {
 	if c.InLoadAssignment() {
 		return c.Source == eds.FromCDS
 	}
@@ -150,6 +150,6 @@ func refusesCDS(c *lint.Context, r *ruled, at string) bool {
 }
 
 // aboutCluster tells whether a problem of an assignment that comes by EDS is one of the cluster that asks for it.
-func aboutCluster(r *ruled, at string) bool {
-	return aboutSurroundings(r.Path) || at == "10-cluster"
+func aboutCluster(r *ruled, at stage.Stage) bool {
+	return aboutSurroundings(r.Path) || at == stage.ClusterType
 }

@@ -127,7 +127,7 @@ func (a order) perLocality() bool {
 
 func orderOf(c *lint.Context, client diag.Client, r *ruled) order {
 	o := order{phase: 1, stage: r.outcomes[client].Stage}
-	if r.in != c || !c.InLoadAssignment() && aboutCluster(r, o.stage) {
+	if r.in != c || !c.InLoadAssignment() && aboutCluster(r, stage.Stage(o.stage)) {
 		o.phase = 0 // without its cluster nobody asks for the assignment
 	}
 	if n := r.in.Resource.Node; strings.HasPrefix(o.stage, "00") && n.IsValid() && n.Document().Format == document.JSON {

@@ -14,7 +14,7 @@ const (
 	Never  Stage = "-" // a problem does not affect the client's verdict
 )
 
-// The stages in which Envoy reads a resource. Package lint has those in which it builds a cluster.
+// The stages in which Envoy reads a resource. Package lint has most of those in which it builds a cluster.
 const (
 	Syntax       Stage = "00b-syntax"  // parses the text
 	JSON         Stage = "00c-json"    // converts the parsed values to a message
@@ -29,11 +29,21 @@ const (
 	EDS          Stage = "09-eds"      // hands an assignment to its cluster
 )
 
+// The stages in which Envoy builds a cluster that are of interest outside package lint.
+const (
+	ClusterType Stage = "10-cluster" // makes a cluster of the type, with its settings
+	Host        Stage = "12-host"    // makes each host
+	AllHosts    Stage = "13-cluster" // gives the hosts to the cluster
+)
+
 // Of returns the stage of an outcome.
 func Of(o diag.Outcome) Stage { return Stage(o.Stage) }
 
 // Decides reports whether a problem in this stage can decide a client's verdict.
 func (s Stage) Decides() bool { return s != Never && s != OfRule }
+
+// BuildsCluster reports whether Envoy is building a cluster in this stage.
+func (s Stage) BuildsCluster() bool { return s >= "10-" && s < "14-" }
 
 // Says returns the override for a problem that a client finds in this stage. The message is the client's own, and may be empty.
 func (s Stage) Says(message string) diag.Override {

@@ -7,7 +7,6 @@ import (
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 	"github.com/edsctl/edsctl/pkg/internal/read/envoyjson"
@@ -85,8 +84,8 @@ func (d *Decoder) deprecatedEnum(n document.Node, ed protoreflect.EnumDescriptor
 	fd := d.frames[len(d.frames)-1].info.Descriptor
 	p := d.problem(n, "deprecated-field", "the value %s of %s is deprecated", ev.Name(), d.fieldName())
 	file := ed.ParentFile().Path()
-	p.Envoy = diag.Override{Stage: "05-unknown", Message: fmt.Sprintf("Deprecated field: type %s Using deprecated value %s for enum '%s' from file %s. This enum value will be removed from Envoy soon.",
-		fd.ContainingMessage().FullName(), ev.Name(), fd.FullName(), file[strings.LastIndexByte(file, '/')+1:])}
+	p.Envoy = stage.UnknownField.Says(fmt.Sprintf("Deprecated field: type %s Using deprecated value %s for enum '%s' from file %s. This enum value will be removed from Envoy soon.",
+		fd.ContainingMessage().FullName(), ev.Name(), fd.FullName(), file[strings.LastIndexByte(file, '/')+1:]))
 	d.add(p)
 }
 

@@ -199,8 +199,8 @@ func DeprecatedProblem(fd protoreflect.FieldDescriptor, path diag.Path) diag.Pro
 		p.Rule, p.Message = "load-balancer-endpoints-ignored", fmt.Sprintf("%q is deprecated and ignored: its endpoints are lost", fd.Name())
 	}
 	file := fd.ParentFile().Path()
-	p.Envoy = diag.Override{Stage: "05-unknown", Message: fmt.Sprintf("Deprecated field: type %s Using deprecated option '%s' from file %s. This configuration will be removed from Envoy soon. Please see https://www.envoyproxy.io/docs/envoy/latest/version_history/version_history for details. If continued use of this field is absolutely necessary, see https://www.envoyproxy.io/docs/envoy/latest/configuration/operations/runtime#using-runtime-overrides-for-deprecated-features for how to apply a temporary and highly discouraged override.",
-		md.FullName(), fd.FullName(), file[strings.LastIndexByte(file, '/')+1:])}
+	p.Envoy = stage.UnknownField.Says(fmt.Sprintf("Deprecated field: type %s Using deprecated option '%s' from file %s. This configuration will be removed from Envoy soon. Please see https://www.envoyproxy.io/docs/envoy/latest/version_history/version_history for details. If continued use of this field is absolutely necessary, see https://www.envoyproxy.io/docs/envoy/latest/configuration/operations/runtime#using-runtime-overrides-for-deprecated-features for how to apply a temporary and highly discouraged override.",
+		md.FullName(), fd.FullName(), file[strings.LastIndexByte(file, '/')+1:]))
 	return p
 }
 

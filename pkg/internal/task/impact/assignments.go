@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/pairing"
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
+	"github.com/edsctl/edsctl/pkg/internal/base/stage"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/engine/protodiff"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
@@ -313,7 +314,8 @@ func storesDrops(pair diff.Pair, cause *diag.Finding) bool {
 		return false
 	}
 	rule := lint.Lookup(cause.Rule)
-	return rule != nil && (slices.Contains(rule.Stages[diag.Envoy], "12-host") || slices.Contains(rule.Stages[diag.Envoy], "13-cluster"))
+	isAfterDrops := func(at string) bool { return stage.Stage(at) == stage.Host || stage.Stage(at) == stage.AllHosts }
+	return rule != nil && slices.ContainsFunc(rule.Stages[diag.Envoy], isAfterDrops)
 }
 
 // lendCluster gives a side without a cluster that of the other side: a bootstrap compared with an EDS file, or a running
