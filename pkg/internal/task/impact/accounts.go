@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	bootstrapv3 "github.com/envoyproxy/go-control-plane/envoy/config/bootstrap/v3"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/diff"
@@ -72,7 +73,10 @@ func entriesOf(f *workspace.File) (entries []entry) {
 			entries = append(entries, entry{r.Cluster.Message, clusterPlace(r)})
 		}
 	}
-	isBootstrap := func(e entry) bool { return proto.MessageName(e.message).Name() == "Bootstrap" }
+	isBootstrap := func(e entry) bool {
+		_, ok := e.message.(*bootstrapv3.Bootstrap)
+		return ok
+	}
 	for _, config := range f.Configs {
 		if !config.Inactive && config.Entry.Shape != eds.ShapeConfigDump {
 			entries = append(entries, slices.DeleteFunc(configEntries(config), isBootstrap)...)
@@ -103,5 +107,5 @@ func (c *comparison) reviewUnaccounted(p filePair) {
 	}
 	first := func(entries []entry) place { return append(entries, entry{})[0].at }
 	u := uncompared(c.located(diff.Change{Field: reasonUncompared}, first(was), first(now)))
-	c.add(u.because(cmp.Or(p.New, p.Old).Name, "edsctl cannot compare "+phrase.List(names, phrase.Few)))
+	c.add(u.reviewBecause(cmp.Or(p.New, p.Old).Name, "edsctl cannot compare "+phrase.List(names, phrase.Few)))
 }

@@ -71,23 +71,46 @@ func TestWhichErrorsStopTraffic(t *testing.T) {
 	web, unused := cluster("web", "", hosts), cluster("unused", "connect_timeout: 0s", hosts)
 	otherField := cluster("next", "dns_refresh_rate: 0s", hosts)
 	named := cluster("unused", "", group("", "a.example"))
-	for layout, proxy := range map[string]func(string, ...string) files{"static": proxyWith, "CDS": withCDS} {
+	for i, proxy := range []func(string, ...string) files{proxyWith, withCDS} {
 		for _, c := range []struct {
 			name          string
 			before, after files
-			want          string
+			want          [2]string // with static clusters, and with CDS, where the route and the cluster are in two files
 		}{
-			{"an unused cluster with another field is removed", proxy(toWeb, web, unused), proxy(toNext, web, otherField), "X"},
-			{"it is repaired", proxy(toWeb, web, unused), proxy(toNext, web, cluster("unused", "", hosts), otherField), "X"},
-			{"the error is copied", proxy(toWeb, web, named), proxy(toNext, web, named, cluster("next", "", group("", "b.example"))), "X"},
+			{
+				"an unused cluster with an error in another field is removed",
+				proxy(toWeb, web, unused), proxy(toNext, web, otherField),
+				[2]string{"fail rejected 100%", "fail rejected rejected 100%"},
+			},
+			{
+				"that cluster is repaired",
+				proxy(toWeb, web, unused), proxy(toNext, web, cluster("unused", "", hosts), otherField),
+				[2]string{"fail rejected+connect_timeout 100%", "fail rejected rejected connect_timeout 100%"},
+			},
+			{
+				"a copied error fails once, and does not hide the shift",
+				proxy(toWeb, web, named), proxy(toNext, web, named, cluster("next", "", group("", "b.example"))),
+				[2]string{"fail rejected shift 100%", "fail rejected shift 100%"},
+			},
 			{
 				"a rejected cluster gets another error",
-				proxy(toWeb, cluster("web", "connect_timeout: 0s", hosts)), proxy(toWeb, cluster("web", "dns_refresh_rate: 0s", group("", "1"))), "X",
+				proxy(toWeb, cluster("web", "connect_timeout: 0s", hosts)), proxy(toWeb, cluster("web", "dns_refresh_rate: 0s", group("", "1"))),
+				[2]string{"review! rejected connect_timeout dns_refresh_rate", "review! rejected connect_timeout dns_refresh_rate"},
 			},
 		} {
-			checkVerdict(t, layout+", "+c.name, compareFiles(t, c.before, c.after), c.want)
+			checkVerdict(t, c.name, compareFiles(t, c.before, c.after), c.want[i])
 		}
 	}
+}
+
+func TestCopiedGRPCErrorFailsOnce(t *testing.T) {
+	t.Parallel()
+	hosts := group("locality: {zone: a}, load_balancing_weight: 1", "1")
+	web := cluster("web", "lb_policy: MAGLEV", hosts)
+	before := withCDS(to("/", "cluster: web"), web, cluster("next", "", hosts))
+	after := withCDS(to("/", "cluster: next"), web, cluster("next", "lb_policy: MAGLEV", hosts))
+	report := compareFiles(t, before, after, func(in *invocation) { in.Profile = profileFor(diag.GRPC) })
+	checkVerdict(t, "gRPC", report, "fail rejected shift shift 100%")
 }
 
 func TestFilesAreLabelledOnDemand(t *testing.T) {

@@ -33,7 +33,8 @@ func (c *comparison) isNewObstacle(was, now *diag.Finding) bool {
 }
 
 // simulateUpdate adds the traffic of an assignment and what follows from it. If the assignment was rejected before and still
-// is, the change needs review. The report then shows the real verdicts, and the gate judges the traffic without the error.
+// is, the change needs review. The report then shows the real verdicts, and the gate judges the traffic without the error,
+// which takes a second simulation.
 func (c *comparison) simulateUpdate(r *Result, u *update) error {
 	if f := u.now.Obstacle(); f != nil && c.isNewObstacle(u.was.Obstacle(), f) {
 		u.after.Judge = u.now.Validator().Whole
@@ -90,8 +91,8 @@ func (c *chainComparison) simulateFlows(was, now *route.Flow, client diag.Client
 			return nil, nil, err
 		}
 	}
-	bothRejected := now == nil || !after.Accepted() || current.routing.Rejects(now, client)
-	before, err = old.follow(was, client, bothRejected, func() bool { return false })
+	acceptListener := now == nil || !after.Accepted() || current.routing.Rejects(now, client)
+	before, err = old.follow(was, client, acceptListener, func() bool { return false })
 	if err != nil || now == nil || client != diag.Envoy || !after.Accepted() {
 		return before, after, err
 	}

@@ -40,8 +40,8 @@ func (u uncompared) advisory(name, message, check, advice string) *Result {
 	return r
 }
 
-// because returns the advisory result for a file whose change no step can compare.
-func (u uncompared) because(name, cause string) *Result {
+// reviewBecause returns the advisory result for a file whose change no step can compare.
+func (u uncompared) reviewBecause(name, cause string) *Result {
 	u.Text = "changed, but " + cause
 	return u.advisory(name, name+" "+u.Text, "the change is harmless, because it was not compared", "")
 }

@@ -102,7 +102,7 @@ func (c *comparison) accountForUnread(files []changedFile, compared map[string]b
 		}
 		if holdsConfiguration(f, c.now.files[f.name]) {
 			u := uncompared{Field: reasonUncompared, File: f.name, Line: firstDifferentLine(f.before, f.after), InOld: f.after == nil}
-			c.add(u.because(f.name, "edsctl cannot compare the Envoy configuration in it"))
+			c.add(u.reviewBecause(f.name, "edsctl cannot compare the Envoy configuration in it"))
 		} else if c.Checkout != nil {
 			names = append(names, f.name)
 			if bearsOnEnvoy(f, c.now.Files) {
@@ -175,7 +175,7 @@ func (c *comparison) reviewUnparsed(p filePair) {
 			cause = "its old version cannot be parsed"
 		}
 		u := uncompared{Field: reasonUnparsed, File: problem.File, Line: problem.Span.Start.Line, InOld: inOld}
-		c.add(u.because(f.name, cause+": "+redact.InText(f.before, f.after).Hide(problem.Message)))
+		c.add(u.reviewBecause(f.name, cause+": "+redact.InText(f.before, f.after).Hide(problem.Message)))
 		return
 	}
 }
