@@ -12,7 +12,7 @@ import (
 )
 
 func TestListInMetadata(t *testing.T) {
-	const text = `{"metadata": {"filter_metadata": {"acme": {"api_token": ["CANARY", ["CANARY"]], "cookie": [{"ttl": "5s"}], "zones": ["a"]}}}}`
+	const text = `{"metadata": {"filter_metadata": {"acme": {"api_token": ["CANARY", ["CANARY"]], "api_keys": ["CANARY"], "keys": ["a"], "cookie": [{"ttl": "5s"}], "zones": ["a"]}}}}`
 	host, want := &endpointv3.LbEndpoint{}, &endpointv3.LbEndpoint{}
 	if err := errors.Join(protojson.Unmarshal([]byte(text), host), protojson.Unmarshal([]byte(strings.ReplaceAll(text, "CANARY", Placeholder)), want)); err != nil {
 		t.Fatal(err)

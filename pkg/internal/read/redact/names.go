@@ -44,10 +44,15 @@ func holdsSecrets(key string) bool {
 	return strings.HasPrefix(key, "inline") || strings.HasSuffix(key, "password")
 }
 
-var secretSuffix = regexp.MustCompile(`(token|secret|passwd|pwd|passphrase|credential|authorization|cookie|signature|jwt|(api|access|secret|private|signing|encryption|auth|license|subscription)key)$`)
+var (
+	// secretSuffix has no plural for the words with which Envoy names plain settings, such as from_cookies and allow_credentials.
+	secretSuffix = regexp.MustCompile(`(passwd|pwd|passwords|credential|authorization|cookie|signature|(token|secret|passphrase|jwt|(api|access|secret|private|signing|encryption|auth|license|subscription)key)s?)$`)
+	// tokenCount matches the size of a token bucket, and the usage of a language model.
+	tokenCount = regexp.MustCompile(`(^max.*|^num.*|input|output|total|cached|creation|reasoning|tooluse)tokens$`)
+)
 
-// isSecret reports whether a string directly under a folded key is secret.
-func isSecret(key string) bool { return secretSuffix.MatchString(key) }
+// isSecret reports whether a string or a list of strings directly under a folded key is secret.
+func isSecret(key string) bool { return secretSuffix.MatchString(key) && !tokenCount.MatchString(key) }
 
 // isLabel reports whether a folded key only says where a secret is, or what kind it is.
 func isLabel(key string) bool {

@@ -21,6 +21,7 @@ func proseCases() []string {
 		"Bearer Bearer «abc123def»",
 		`bad {"api_token": ["«one»", "«two»"], "zones": ["a"]}`,
 		`{"message":"bad {\"api_token\":[\"«one»\",\"«two»\"],\"sni\":\"web\"}"}`,
+		`bad {"api_keys": ["«one»"], "keys": ["version"], "secrets": [{"name": "cert"}]}`,
 		`api_token: ['«one»'] -> ['«two»']`,
 		"Incorrect configuration: Basic «dXNlcjpwYXNz%zz». Couldn't",
 		"invalid URI 'https://user:«p@ss»@example.com:443/a' and redis://:«s3cret»@cache",

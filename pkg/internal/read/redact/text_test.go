@@ -37,6 +37,9 @@ func textCases() []string {
 		"metadata: {api_token: «s3cret», cookie: {ttl: 5s}}",
 		"metadata: {api_token: [«one», '«two»', [«three»]], x-auth-id: [«four»], zones: [a]}",
 		"client_secret:\n- «one»\n- «two»\nsds_secret:\n- {ttl: 5s}",
+		"metadata: {api_keys: [«one»], accessKeys: «two», tokens: [«three»], secrets: [«four»], db_passwords: [«five»]}",
+		"secrets: [{name: cert, tls_certificate: {certificate_chain: {filename: /a.pem}}}]",
+		"{from_cookies: [session], host_env_keys: [HOME], max_output_tokens: 4096, input_tokens: 12}",
 		"a: &list [«one»]\napi_token: *list",
 		`{"private_key":{"inline_string":"«s3\"cret»"},"sni":"web"}`,
 		"data:\n  envoy.yaml: |\n    sni: web\n    password: {inline_string: «s3cret»}\n",
@@ -60,6 +63,10 @@ func textCases() []string {
 		"a: |\n  b: |\n    c: |\n      token: «s3cret»\n      sni: web\n",
 
 		// These have no tree.
+		"a: [\nsecrets: «one»\napi_keys: «two»\nmax_tokens: 5",
+		"a: [\nsecrets:\n  - name: cert\n    password: «one»\nsni: web",
+		`{"secrets": [{"name": "cert"}] "sni": "web"}`,
+		"name: \"a\"\nsecrets { name: \"cert\" }",
 		"a: [\npassword: «open: sesame»\nsni: web",
 		"a: [\npassword: «{token: b»}, sni: web",
 		`a: ["{\"password\": \"«my token: b»\", \"sni\": \"web\"}"`,

@@ -3,6 +3,7 @@ package redact
 import (
 	"bytes"
 	"regexp"
+	"strings"
 )
 
 var (
@@ -18,6 +19,8 @@ var (
 	blockStart = regexp.MustCompile(`^(\r?\n|\{[^{%])`)
 	// nextField matches a line that begins a field or ends a collection.
 	nextField = regexp.MustCompile(`^[-\s{]*(["']?[\w@.-]+["']?[ \t]*(:(\s|["{\[]|$)|\{)|[}\]#])`)
+	// messageList matches the start of a list of mappings, or of a message in text protobuf, from the last byte before the value.
+	messageList = regexp.MustCompile(`^([{<]|.\s*([\[-]\s*\{|-\s+["']?[\w@]+["']?:\s))`)
 	// textProtoBlock matches a message field without a colon. YAML reads it as part of a string.
 	textProtoBlock = regexp.MustCompile(`(?m)^[ \t]*\w+[ \t]*[{<]`)
 )
@@ -73,7 +76,8 @@ func (s *scanner) findUnparsed(start, end int, inKubernetesSecret bool) {
 		isValue := isHeaderValue(e.key) || e.key == "exact" || e.key == "prefix"
 		ofSecretHeader := e.nearHeader && isValue
 		confidential := inKubernetesSecret && isFreeText(e.key)
-		secret := holdsSecrets(e.key) || isSecret(e.key) || e.isHeader || ofSecretHeader || confidential
+		listsResources := strings.HasSuffix(e.key, "secrets") && messageList.Match(s.src[e.value-1:end]) // their own keys say what is secret
+		secret := holdsSecrets(e.key) || isSecret(e.key) && !listsResources || e.isHeader || ofSecretHeader || confidential
 		if e.value >= covered && secret {
 			covered = s.hideValue(e.at, e.value, end)
 		}
