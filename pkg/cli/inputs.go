@@ -5,6 +5,7 @@ import (
 	"errors"
 	"path"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -51,13 +52,24 @@ func (o *inputOptions) bindReading(cmd *cobra.Command) {
 	o.bindPathMap(cmd)
 }
 
-// excluded returns the test for the globs of --exclude. They work as they would in a project file in the working directory.
+// excluded returns the test for the globs of --exclude. They work as they would in a project file in the working directory,
+// or in the root directory if they are absolute.
 func (o *inputOptions) excluded() func(name string) bool {
-	settings := &config.File{Dir: filepath.ToSlash(workspace.AbsPath("."))}
+	var settings []*config.File
 	for _, glob := range o.exclude {
-		settings.Exclude = append(settings.Exclude, strings.TrimPrefix(glob, "./"))
+		dir := workspace.AbsPath(".")
+		if filepath.IsAbs(glob) {
+			volume := filepath.VolumeName(glob)
+			dir = volume + "/"
+			glob = path.Clean(filepath.ToSlash(glob[len(volume):]))
+		} else if strings.HasPrefix(glob, "./") {
+			glob = glob[1:] // the slash keeps it from matching at any depth
+		}
+		settings = append(settings, &config.File{Dir: filepath.ToSlash(dir), Exclude: []string{glob}})
 	}
-	return settings.Excluded
+	return func(name string) bool {
+		return slices.ContainsFunc(settings, func(f *config.File) bool { return f.Excluded(name) })
+	}
 }
 
 func (o *inputOptions) bindPathMap(cmd *cobra.Command) {
