@@ -20,8 +20,7 @@ import (
 var clusterSyntax = regexp.MustCompile(`(?i)(eds_?cluster|cds)_?config|\.Cluster\b`)
 
 // findGaps lists the files that have been unusable since they were first seen, so that no last good version stands in for
-// them. It also returns the other files. While the server starts, the paths as a whole count as a gap, because any file may
-// be missing or unfinished. It must run before settle, which keeps back readable assignments too.
+// them. It also returns the other files. It must run before settle, which keeps back readable assignments too.
 func (r *round) findGaps(files []*workspace.File) (gaps serve.Gaps, known map[string]bool) {
 	unusable := map[string]bool{}
 	for _, k := range r.kept {
@@ -62,9 +61,6 @@ func (r *round) findGaps(files []*workspace.File) (gaps serve.Gaps, known map[st
 		if lacksClusters && o.good && o.assignment.Cluster == nil {
 			gaps.Clusters = append(gaps.Clusters, o.name)
 		}
-	}
-	if r.isStarting && len(gaps.Files) == 0 {
-		gaps.Files = r.source.config.Paths
 	}
 	return gaps, known
 }

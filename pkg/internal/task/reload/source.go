@@ -161,6 +161,9 @@ func (s *Source) Load(ctx context.Context) (State, error) {
 	gaps, known := round.findGaps(loaded)
 	round.findOwners(gaps.Files)
 	gaps.Assignments = round.standIns(gaps.Files)
+	if round.isStarting && len(gaps.Files) == 0 { // any file may be missing or unfinished
+		gaps.Files = s.config.Paths
+	}
 	next := round.settle()
 	clusters := round.clustersWithoutAssignment()
 	holds := round.holdUnfinished(clusters)

@@ -215,3 +215,12 @@ func TestGaps(t *testing.T) {
 		})
 	}
 }
+
+func TestCopyAtTheStartInTheWorkingDirectory(t *testing.T) {
+	s := newTestSource(t)
+	s.config.Paths = []string{"."}
+	s.config.Written = func(string) bool { return false }
+	if s.change(t, "a-old.yaml=a@1 a.yaml=a@2"); s.serves != "a@2 ROUND_ROBIN" {
+		t.Errorf("serves %q", s.serves)
+	}
+}
