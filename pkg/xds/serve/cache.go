@@ -63,7 +63,7 @@ type stream struct {
 	inherited map[string]map[string]string
 	withheld  map[string][]string // by type URL: what the latest Withheld event was about
 	restored  map[string]*entry   // see restoreClusters
-	merged    *resources          // the served and the restored clusters; nil if there are none of the latter
+	merged    *resources          // see chooseClusters; nil stands for the served clusters
 }
 
 // sentCluster is a cluster as it was sent on a stream. Every time it comes anew or changed it has another number: a cluster
@@ -206,7 +206,7 @@ func (s *store) respondSotW(st *stream, url string, w *watch) bool {
 		return false
 	}
 	if url == clusterURL {
-		s.mergeRestored(st, w)
+		s.chooseClusters(st, w)
 	}
 	names := s.wanted(st, url, w)
 	if url == assignmentURL {
@@ -248,6 +248,9 @@ func (s *store) response(st *stream, url string, names []string) *discoveryv3.Di
 const absent = "absent"
 
 func (s *store) respondDelta(st *stream, url string, w *watch) bool {
+	if url == clusterURL {
+		s.chooseClusters(st, w)
+	}
 	r := s.types[url]
 	had := w.sub.ReturnedResources()
 	resp := &discoveryv3.DeltaDiscoveryResponse{SystemVersionInfo: r.version, TypeUrl: url, ControlPlane: identity()}
@@ -348,11 +351,15 @@ func (s *store) create(req any, url string, w *watch) (func(), error) {
 func (s *store) Fetch(_ context.Context, req *cache.Request) (cache.Response, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	r := s.types[req.GetTypeUrl()]
+	st := &stream{}
+	if req.GetTypeUrl() == clusterURL && len(req.GetResourceNames()) == 0 {
+		st.merged = s.clustersFor(st, nil, req.GetVersionInfo())
+	}
+	r := s.resourcesOf(st, req.GetTypeUrl())
 	if r == nil {
 		return nil, errors.New("this type is not served")
 	}
-	if req.GetVersionInfo() == r.version || s.wouldTakeAway(&stream{}, req.GetTypeUrl(), req.GetVersionInfo(), req.GetResourceNames()) {
+	if req.GetVersionInfo() == r.version || s.wouldTakeAway(st, req.GetTypeUrl(), req.GetVersionInfo(), req.GetResourceNames()) {
 		return nil, &types.SkipFetchError{}
 	}
 	names := req.GetResourceNames()
@@ -364,5 +371,5 @@ func (s *store) Fetch(_ context.Context, req *cache.Request) (cache.Response, er
 	if hasStandIn && req.GetTypeUrl() == assignmentURL && req.GetVersionInfo() != "" {
 		return nil, &types.SkipFetchError{}
 	}
-	return &cache.PassthroughResponse{Request: req, DiscoveryResponse: s.response(&stream{}, req.GetTypeUrl(), names)}, nil
+	return &cache.PassthroughResponse{Request: req, DiscoveryResponse: s.response(st, req.GetTypeUrl(), names)}, nil
 }

@@ -56,3 +56,47 @@ func TestDeclaredClusterKeepsItsLastHosts(t *testing.T) {
 	set(Gaps{}, list[0], assignment("own", "127.0.0.4"))
 	exchange(ack, 1)
 }
+
+func TestDeclaredClusterGoesOnlyToClientsThatHaveIt(t *testing.T) {
+	t.Parallel()
+	declared := map[string]*clusterv3.Cluster{"lost": {Name: "lost"}, "unused": {Name: "unused"}}
+	s, list, client := startWithGaps(t, Gaps{Readable: declared})
+	withoutThem := must(build(list, nil))[clusterURL].version
+	for _, tt := range []struct {
+		name, version string
+		assignments   []string
+		want          int
+	}{
+		{name: "new client", want: 2},
+		{name: "had neither", version: withoutThem, want: 2},
+		{name: "had one", version: "old", assignments: []string{"a", "lost"}, want: 3},
+		{name: "may have both", version: "old", want: 4},
+	} {
+		stream := must(client.StreamAggregatedResources(t.Context()))
+		ask := func(request *discoveryv3.DiscoveryRequest) int {
+			if err := stream.Send(request); err != nil {
+				t.Fatal(err)
+			}
+			return len(must(stream.Recv()).GetResources())
+		}
+		if tt.assignments != nil {
+			ask(&discoveryv3.DiscoveryRequest{TypeUrl: assignmentURL, ResourceNames: tt.assignments})
+		}
+		if got := ask(&discoveryv3.DiscoveryRequest{TypeUrl: clusterURL, VersionInfo: tt.version}); got != tt.want {
+			t.Errorf("%s: got %d clusters, want %d", tt.name, got, tt.want)
+		}
+	}
+
+	delta := must(client.DeltaAggregatedResources(t.Context()))
+	if err := delta.Send(&discoveryv3.DeltaDiscoveryRequest{TypeUrl: clusterURL, InitialResourceVersions: map[string]string{"lost": "old"}}); err != nil {
+		t.Fatal(err)
+	}
+	if got := must(delta.Recv()); len(got.GetResources()) != 3 || len(got.GetRemovedResources()) > 0 {
+		t.Errorf("over delta, got %v", got)
+	}
+
+	polled := must(must(s.store.Fetch(t.Context(), &discoveryv3.DiscoveryRequest{TypeUrl: clusterURL})).GetDiscoveryResponse())
+	if len(polled.GetResources()) != 2 || polled.GetVersionInfo() != withoutThem {
+		t.Errorf("a first poll got %v", polled)
+	}
+}

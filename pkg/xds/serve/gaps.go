@@ -16,8 +16,8 @@ type Gaps struct {
 	Clusters []string
 	// Assignments names those whose real hosts may be in these files.
 	Assignments []string
-	// Readable has the clusters that could be read, by the name of their assignment. One whose assignment is missing is served
-	// without it, so that clients keep their last hosts.
+	// Readable has the clusters that could be read, by the name of their assignment. If that is missing, the clients
+	// that have the cluster keep it, and with it their last hosts.
 	Readable map[string]*clusterv3.Cluster
 }
 

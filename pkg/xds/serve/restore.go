@@ -41,20 +41,47 @@ func (s *store) restoreClusters(st *stream, version string) bool {
 	return true
 }
 
-// mergeRestored adds to a stream's clusters those restored ones that are still missing.
-func (s *store) mergeRestored(st *stream, w *watch) {
+// chooseClusters decides which clusters a stream gets: those of clustersFor, and the restored ones that are still missing.
+func (s *store) chooseClusters(st *stream, w *watch) {
 	served := s.types[clusterURL]
 	maps.DeleteFunc(st.restored, func(name string, e *entry) bool {
 		return len(s.gaps.Files) == 0 || served.entries[name] != nil || s.types[assignmentURL].entries[e.service] != nil
 	})
 	st.merged = nil
+	if w.sub.IsWildcard() {
+		st.merged = s.clustersFor(st, w.sub.ReturnedResources(), w.sotw.GetVersionInfo())
+	}
 	if len(st.restored) == 0 {
 		return
 	}
-	st.merged = &resources{entries: maps.Clone(served.entries)}
+	st.merged = &resources{entries: maps.Clone(s.resourcesOf(st, clusterURL).entries)}
 	maps.Copy(st.merged.entries, st.restored)
 	st.merged.version = st.merged.hash()
 	s.noteWithheld(st, clusterURL, w, slices.Sorted(maps.Keys(st.restored)))
+}
+
+// clustersFor returns the served clusters for a client that asks for all. One without an assignment goes only to a client
+// that may have it already, because any other would wait for its hosts in vain.
+func (s *store) clustersFor(st *stream, had map[string]string, version string) *resources {
+	served := s.types[clusterURL]
+	if len(s.gaps.Readable) == 0 {
+		return served
+	}
+	without := func(isNew func(name, service string) bool) *resources {
+		r := &resources{entries: maps.Clone(served.entries)}
+		maps.DeleteFunc(r.entries, func(name string, e *entry) bool {
+			return s.types[assignmentURL].entries[e.service] == nil && isNew(name, e.service)
+		})
+		r.version = r.hash()
+		return r
+	}
+	known := without(func(name, _ string) bool { return had[name] == "" })
+	if version == "" || version == known.version || st.sent[clusterURL] != "" {
+		return known
+	}
+	// Over state of the world, only its request for assignments tells which clusters a reconnecting client has.
+	asked := st.asking[assignmentURL]
+	return without(func(_, service string) bool { return asked != nil && !slices.Contains(asked.names, service) })
 }
 
 // resourcesOf returns the resources of a type as a stream is to see them.

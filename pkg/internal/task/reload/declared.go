@@ -29,8 +29,8 @@ func declaresCluster(res *eds.Resource) bool {
 	return c != nil && !c.Unreadable && c.Message.GetName() != "" && eds.ClusterType(c.Message) == eds.TypeEDS
 }
 
-// clustersWithoutAssignment returns the clusters that a file declares, but for which settle has found no assignment. They
-// are served all the same, because a proxy that loses a cluster loses its hosts too.
+// clustersWithoutAssignment returns the clusters that a file declares, but for which settle has found no assignment. Clients
+// that have one keep it, because a proxy that loses a cluster loses its hosts too.
 func (r *round) clustersWithoutAssignment() map[string]servedAssignment {
 	clusters := map[string]servedAssignment{}
 	for _, name := range slices.Concat(slices.Collect(maps.Keys(r.declared)), slices.Collect(maps.Keys(r.source.good))) {
@@ -94,7 +94,7 @@ func (r *round) reportClusters(next map[string]servedAssignment) map[string]*clu
 		}
 		clusters[name] = a.Cluster
 		label := inFile(name, a.clusterFile)
-		reason := fmt.Sprintf("no assignment was found for cluster %q; the cluster stays, and proxies keep their last hosts", a.ClusterName())
+		reason := fmt.Sprintf("no assignment was found for cluster %q; running proxies keep their last hosts", a.ClusterName())
 		r.kept[label] = cmp.Or(r.kept[label], keptBack{what: subject{name, a.clusterFile}, reason: reason})
 	}
 	return clusters

@@ -148,7 +148,7 @@ func TestSource(t *testing.T) {
 		}},
 		{name: "an EDS file that is not there at the start", args: []string{"boot.yaml", "c.yaml"}, steps: []step{
 			{files: "boot.yaml=boot-a c.yaml=c@1", serves: "c@1", log: []string{
-				`skipped a in boot.yaml (not served): no assignment was found for cluster "a"; the cluster stays, and proxies keep their last hosts`,
+				`skipped a in boot.yaml (not served): no assignment was found for cluster "a"; running proxies keep their last hosts`,
 				`skipped eds/a.yaml (not served): the EDS file of cluster "a" in boot.yaml was not found`,
 			}},
 			{files: "eds/a.yaml=eds-a@1", serves: "a@1 c@1", log: []string{"added a", "no longer skipped: a in boot.yaml, eds/a.yaml"}},
