@@ -17,7 +17,6 @@ import (
 const pollMargin = 5 * time.Second
 
 // slowPolls warns if the server answers a poll later than the proxy's request_timeout allows. It is safe for concurrent use.
-// A nil *slowPolls does nothing.
 type slowPolls struct {
 	list *subscription.List // of the bootstrap
 	warn func(text string)
@@ -33,13 +32,13 @@ type pollKey struct {
 	name string
 }
 
-// checkPolls returns a context under which polls are checked. The result is nil if no bootstrap says how long the proxy waits.
+// checkPolls returns a context under which polls are checked, if a bootstrap says how long the proxy waits.
 func (s *Server) checkPolls(ctx context.Context, warn func(text string)) (context.Context, *slowPolls) {
-	if s.Proxy.config == nil || s.OnSlowPoll == nil {
-		return ctx, nil
-	}
 	l := s.Proxy.Subscriptions.Clone()
 	p := &slowPolls{list: l, warn: warn, timeouts: map[pollKey]time.Duration{}, warned: map[served.Type]bool{}}
+	if s.Proxy.config == nil || s.OnSlowPoll == nil {
+		return ctx, p
+	}
 	p.expect(served.Clusters, l.Clusters)
 	p.expect(served.Assignments, l.Assignments...)
 	p.expect(served.Listeners, l.Listeners)
@@ -47,9 +46,6 @@ func (s *Server) checkPolls(ctx context.Context, warn func(text string)) (contex
 }
 
 func (p *slowPolls) expect(t served.Type, entries ...subscription.Entry) {
-	if p == nil {
-		return
-	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, e := range entries {
@@ -61,9 +57,6 @@ func (p *slowPolls) expect(t served.Type, entries ...subscription.Entry) {
 
 // expectAssignments takes the timeouts of the served clusters in an event, each of which has its own.
 func (p *slowPolls) expectAssignments(ev *xds.Event) {
-	if p == nil {
-		return
-	}
 	for _, c := range ev.Clusters {
 		if e, usesEDS := subscription.OfCluster(c.Message); usesEDS && !p.list.IsStatic(c.Name) {
 			p.expect(served.Assignments, e)
