@@ -85,11 +85,15 @@ func (r *round) placeClusters(clusters map[string]servedAssignment) {
 	}
 }
 
-// reportClusters adds the clusters that are served without an assignment to what is kept back, and returns them.
+// reportClusters adds the clusters that are served without an assignment to what is kept back, and returns them. It also
+// reports those that are declared, but not used.
 func (r *round) reportClusters(next map[string]servedAssignment) map[string]*clusterv3.Cluster {
 	clusters := map[string]*clusterv3.Cluster{}
 	for name, a := range next {
 		if a.Message != nil {
+			if unused := r.declared[name]; a.Cluster == nil && len(unused) > 0 {
+				r.keep(unused[0].File, fmt.Sprintf("cluster %q could not be paired with %s, so a default cluster is served", unused[0].Message.GetName(), a.file))
+			}
 			continue
 		}
 		clusters[name] = a.Cluster

@@ -53,7 +53,7 @@ func TestDeclaredClusterOutlivesItsAssignment(t *testing.T) {
 	random := strings.Replace(maglevCluster, "MAGLEV", "RANDOM", 1)
 	invalid := strings.Replace(maglevCluster, "type:EDS", "type:EDS,connect_timeout:0s", 1)
 	s.change(t, "d/c.yaml="+random)
-	for _, change := range []string{"d/c.yaml={", "d/c.yaml=" + invalid} {
+	for _, change := range []string{"d/c.yaml={", "d/c.yaml=Error:none", "d/c.yaml=" + invalid} {
 		s.change(t, change)
 		s.settle(t)
 		s.wantAlone(t, clusterv3.Cluster_RANDOM)
@@ -68,6 +68,14 @@ func TestDeclaredClusterOutlivesItsAssignment(t *testing.T) {
 	state = s.change(t, "d/a.yaml=a@2")
 	if s.serves != "a@2 b@1 MAGLEV" || len(s.gaps.Readable) > 0 || !slices.Equal(state.Added, []string{"a"}) || len(state.KeptOver) != 1 {
 		t.Errorf("serves %q and the clusters %v; state %+v", s.serves, s.gaps.Readable, state)
+	}
+}
+
+func TestUnpairedClusterIsReported(t *testing.T) {
+	s := newTestSource(t)
+	state := s.change(t, "d/a.yaml=a@1 d/x.yaml="+maglevCluster+" d/y.yaml="+strings.Replace(maglevCluster, "MAGLEV", "RANDOM", 1))
+	if s.serves != "a@1 ROUND_ROBIN" || len(state.Kept) != 1 || state.Kept[0].Name != "d/x.yaml" {
+		t.Errorf("serves %q; state %+v", s.serves, state)
 	}
 }
 

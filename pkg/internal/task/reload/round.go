@@ -61,10 +61,17 @@ func newRound(s *Source) *round {
 }
 
 func (r *round) addFiles(files []*workspace.File) {
+	hadCluster := map[string]bool{}
+	for _, a := range r.source.good {
+		hadCluster[a.clusterFile] = true
+	}
 	for _, f := range files {
 		r.named[f.Name] = f.Named
 		r.broken[f.Name] = f.Err != nil || slices.ContainsFunc(f.Resources, func(res *eds.Resource) bool { return res.Unreadable || isNameless(res) })
 		for _, res := range f.Resources {
+			if hadCluster[f.Name] && len(f.Resources) == 1 && isForeign(res) {
+				r.broken[f.Name] = true
+			}
 			r.declare(res)
 			if res.Kind() == eds.KindCluster {
 				r.unpaired[res.Name] = append(r.unpaired[res.Name], res.Cluster)
@@ -202,6 +209,11 @@ func (r *round) take(loaded *eds.File) {
 
 func isNameless(r *eds.Resource) bool {
 	return r.Kind() == eds.KindAssignment && r.Assignment.GetClusterName() == ""
+}
+
+// isForeign reports whether a text is something else than configuration, such as the error message of its generator.
+func isForeign(r *eds.Resource) bool {
+	return r.Kind() == eds.KindEmpty && r.Response == nil && r.Bootstrap == nil
 }
 
 // isBroken tells whether a text cannot be read because of what is in it, not because there is nothing.

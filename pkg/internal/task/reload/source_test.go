@@ -239,7 +239,8 @@ func TestBrokenClusterFileKeepsPolicy(t *testing.T) {
 		{"d/c.yaml={name:a,type:EDS,lb_policy:RANDOM,eds_cluster_config:{eds_config:{ads:{}}}} " +
 			"d/b.yaml={name:a,type:EDS,lb_policy:MAGLEV,eds_cluster_config:{eds_config:{ads:{}}}}", "a@2 RANDOM"},
 		{"d/c.yaml={name:a,type:EDS,connect_timeout:[1],eds_cluster_config:{eds_config:{ads:{}}}} -d/b.yaml", "a@2 RANDOM"},
-		{"d/c.yaml=foo:1", "a@2 ROUND_ROBIN"},
+		{"d/c.yaml=Error:none", "a@2 RANDOM"},
+		{"d/c.yaml=resources:[]", "a@2 ROUND_ROBIN"},
 	} {
 		for change := range strings.FieldsSeq(step.files) {
 			apply(t, change)
