@@ -104,6 +104,20 @@ func TestPollsSlowerThanRequestTimeout(t *testing.T) {
 	}
 }
 
+func TestPollWithoutResponseNamesRequestTimeout(t *testing.T) {
+	t.Parallel()
+	address := serveHandler(t, func(_ http.ResponseWriter, r *http.Request) {
+		if _, err := io.Copy(io.Discard, r.Body); err == nil { // only then does the server notice that the client has left
+			<-r.Context().Done()
+		}
+	})
+	flag, _ := restBootstrap(t, address, "0.000000001s")
+	_, stderr, code := runMain(t, "fetch", flag, "--timeout=1s")
+	if code == 0 || !strings.Contains(stderr, "request_timeout") {
+		t.Errorf("exit code %d:\n%s", code, stderr)
+	}
+}
+
 func TestTypeURLOfARESTResponseIsIgnored(t *testing.T) {
 	t.Parallel()
 	for _, typeURL := range []string{"type.googleapis.com/envoy.api.v2.ClusterLoadAssignment", "type.googleapis.com/envoy.config.cluster.v3.Cluster", "eds"} {

@@ -126,10 +126,16 @@ func (d *Dial) post(ctx context.Context, client *http.Client, url string, req *d
 		hr.Host = d.Authority
 	}
 	start := time.Now()
+	trace := func() {
+		subs.TracePoll(ctx, subs.Poll{TypeURL: req.GetTypeUrl(), Names: req.GetResourceNames(), Took: time.Since(start)})
+	}
 	resp, err := client.Do(hr)
 	if err != nil {
 		if failed := at.unready(url); failed != nil && errors.Is(err, context.DeadlineExceeded) {
 			return nil, failed
+		}
+		if errors.Is(err, context.DeadlineExceeded) {
+			trace()
 		}
 		return nil, httpError(url, err)
 	}
@@ -146,7 +152,7 @@ func (d *Dial) post(ctx context.Context, client *http.Client, url string, req *d
 	case resp.StatusCode != http.StatusOK:
 		return nil, &StreamError{Method: url, Code: codes.Unknown, HTTP: resp.StatusCode, Text: d.statusText(resp, data)}
 	}
-	subs.TracePoll(ctx, subs.Poll{TypeURL: req.GetTypeUrl(), Names: req.GetResourceNames(), Took: time.Since(start)})
+	trace()
 	return d.secrets.parseBody(url, data, reader)
 }
 

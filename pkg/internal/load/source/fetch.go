@@ -234,7 +234,10 @@ func (f *fetch) reportSilence() (cancel func()) {
 		names, _ := f.requests.pending()
 		switch what, isAwaited := f.awaited.Load().(string); {
 		case !s.hasAnswered.Load() && !isAwaited:
-			f.onWait("no answer yet; likely cause: " + cause + "; " + delivery.AskAsProxy(s.Dial.Target, s.Dial.Plaintext))
+			if s.Proxy.config == nil {
+				cause += "; " + delivery.AskAsProxy(s.Dial.Target, s.Dial.Plaintext)
+			}
+			f.onWait("no answer yet; likely cause: " + cause)
 		case s.OnSilence == nil:
 		case len(names) > 0:
 			s.OnSilence(fmt.Sprintf("still waiting for %s: %s", escape.Count(len(names), "assignment"), phrase.QuotedList(names, phrase.Few)))

@@ -27,7 +27,7 @@ func TestSilenceIsReportedAfterTwoSeconds(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		causes := make(chan string, 2)
-		s := &Server{Options: xds.Options{Node: &corev3.Node{Id: "edge"}}, OnSilence: func(cause string) { causes <- cause }}
+		s := &Server{Options: xds.Options{Node: &corev3.Node{Id: "edge"}}, Proxy: NewProxy(nil, nil), OnSilence: func(cause string) { causes <- cause }}
 		for _, silence := range []time.Duration{1900 * time.Millisecond, 2100 * time.Millisecond} {
 			heard := (&fetch{server: s, requests: newRequests(), onWait: s.OnSilence}).reportSilence()
 			time.Sleep(silence)

@@ -81,7 +81,7 @@ func (p *slowPolls) check(poll subscription.Poll) {
 	if key.name != "" {
 		what = fmt.Sprintf("%s %q", key.of.Noun(), key.name)
 	}
-	p.warn(fmt.Sprintf("the server took %s to send %s, but Envoy gives up after its request_timeout of %s; "+
+	p.warn(fmt.Sprintf("edsctl waited %s for %s, but Envoy gives up after its request_timeout of %s; "+
 		"raise that in the api_config_source, or make the server faster", poll.Took.Round(time.Millisecond), what, timeout))
 }
 
