@@ -126,8 +126,11 @@ func (e *plannedEdit) review(ctx context.Context, allowInvalid bool) error {
 	if _, tolerable := t.Review(e.File, true); !tolerable {
 		return &codeError{exitFindings, fmt.Errorf("%s: nothing was written because the edit adds errors", t.Name)}
 	}
-	return &codeError{exitFindings, hint.With(fmt.Errorf("%s: nothing was written because the result has errors", t.Name),
-		"the file already had these errors; to edit it anyway, use --allow-invalid")}
+	hints := []string{"the file already had these errors; to edit it anyway, use --allow-invalid"}
+	if slices.ContainsFunc(findings, func(f diag.Finding) bool { return f.Rule == "template-unrendered" }) {
+		hints = append(hints, "to edit a template and keep its placeholders, give their values with --var or --env-file")
+	}
+	return &codeError{exitFindings, hint.With(fmt.Errorf("%s: nothing was written because the result has errors", t.Name), hints...)}
 }
 
 // report says what changed.

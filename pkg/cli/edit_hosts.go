@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/author"
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
@@ -21,6 +22,9 @@ func (o *editOptions) addPlanner(args []string) (planner, error) {
 		return nil, usageError(fmt.Errorf("add: %w", err))
 	}
 	return func(t *editedFile) (*plannedEdit, error) {
+		if err := t.CheckArguments(args); err != nil {
+			return nil, usageError(fmt.Errorf("add: %w", err))
+		}
 		request := &rewrite.Add{Hosts: hosts}
 		e, err := o.plan(t, t.AddVerb(request))
 		if err == nil {
@@ -57,11 +61,21 @@ func (o *editOptions) setPlanner(verb, selection string, fields []string) (plann
 	}
 	setsWeight := slices.ContainsFunc(request.Settings, func(s hostfield.Setting) bool { return s.Name == hostfield.Weight })
 	return func(t *editedFile) (*plannedEdit, error) {
+		if err := t.CheckArguments(fields); err != nil {
+			return nil, usageError(fmt.Errorf("%s: %w", verb, err))
+		}
 		e, err := o.plan(t, t.SetVerb(request))
-		if err == nil && setsWeight && !o.locality {
+		if err != nil {
+			return nil, err
+		}
+		if setsWeight && !o.locality {
 			e.remarks = localityRemarks(e.Edited, selection)
 		}
-		return e, err
+		for _, text := range t.LostPlaceholders(e.Data) {
+			n := diag.Notef("placeholder-replaced", "the edit overwrites the placeholder %s, so that field no longer follows its variable", text)
+			e.remarks = append(e.remarks, rewrite.Remark{Note: n})
+		}
+		return e, nil
 	}, nil
 }
 

@@ -64,6 +64,9 @@ func (o *editOptions) commandLine(path, verb string, args ...string) string {
 	if o.name != "" {
 		words = append(words, "--name", o.name)
 	}
+	if o.all {
+		words = append(words, "--all")
+	}
 	for i, word := range words {
 		words[i] = shellQuoted(word)
 	}

@@ -108,7 +108,11 @@ func countTypes(all []*corev3.Metadata) typeCounts {
 
 // Surroundings are what decides the type of a label, which Envoy compares as well as the value. The zero value has no
 // cluster and no hosts.
-type Surroundings struct{ matched, hosts, changing typeCounts }
+type Surroundings struct {
+	InYAML bool // where text such as 1.5 cannot be a number
+
+	matched, hosts, changing typeCounts
+}
 
 // NewSurroundings takes the labels that clusters match on, and those of all hosts.
 func NewSurroundings(matched, hosts []*corev3.Metadata) Surroundings {
@@ -149,7 +153,7 @@ func (s Surroundings) typed(l Label, text string) *structpb.Value {
 	if b, ok := parseBool(text); ok {
 		text = fmt.Sprint(b)
 	}
-	if value.UnmarshalJSON([]byte(text)) != nil || typeOf(value) != wanted {
+	if value.UnmarshalJSON([]byte(text)) != nil || typeOf(value) != wanted || s.InYAML && needsJSON(value) {
 		return plain
 	}
 	return value

@@ -71,9 +71,12 @@ func (f Field) WithJSON(text string) (Setting, error) {
 	return f.WithText(text)
 }
 
-// NeedsJSON reports whether the value is a number that YAML cannot give Envoy, which reads only 32-bit integers as numbers.
-func (s Setting) NeedsJSON() bool {
-	number := s.exact.GetNumberValue()
+// NeedsJSON reports whether an exact value is a number that YAML cannot give Envoy.
+func (s Setting) NeedsJSON() bool { return needsJSON(s.exact) }
+
+// needsJSON reports whether a value is a number other than a 32-bit integer. In YAML, Envoy reads those as strings.
+func needsJSON(value *structpb.Value) bool {
+	number := value.GetNumberValue()
 	return number != math.Trunc(number) || number < math.MinInt32 || number > math.MaxInt32
 }
 

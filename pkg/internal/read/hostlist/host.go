@@ -10,6 +10,8 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 )
 
@@ -111,7 +113,7 @@ func (h *Host) Set(key, value string) error {
 	name, isJSON := strings.CutSuffix(key, ":")
 	field, err := hostfield.Parse(name, hostfield.Host)
 	if err != nil && !strings.Contains(name, ".") {
-		return fmt.Errorf("unknown key %q: must be one of %s", key, strings.Join(Keys(), ", "))
+		return unknownKey(name)
 	} else if err != nil {
 		return err
 	}
@@ -125,6 +127,14 @@ func (h *Host) Set(key, value string) error {
 	}
 	h.Settings = append(h.Settings, setting)
 	return nil
+}
+
+func unknownKey(key string) error {
+	err := fmt.Errorf("unknown key %q: must be one of %s", key, strings.Join(Keys(), ", "))
+	if nearest, ok := diag.Nearest(key, Keys()); ok {
+		return hint.With(err, fmt.Sprintf("did you mean %q?", nearest))
+	}
+	return hint.With(err, "for a label, write metadata.envoy.lb."+key)
 }
 
 // Write gives an endpoint the host's settings.

@@ -11,6 +11,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/types/known/structpb"
 
+	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
@@ -86,14 +87,19 @@ func surroundingsOf(cla *endpointv3.ClusterLoadAssignment, owner hostfield.Owner
 	return hostfield.NewSurroundings(matched, present)
 }
 
-// clustersOf returns the known clusters that use an assignment.
-func clustersOf(users []*workspace.Assignment) (clusters []*clusterv3.Cluster) {
+// surroundingsInFile is surroundingsOf for an assignment that is edited, with the known clusters that use it.
+func surroundingsInFile(cla *endpointv3.ClusterLoadAssignment, owner hostfield.Owner, users []*workspace.Assignment) hostfield.Surroundings {
+	var clusters []*clusterv3.Cluster
 	for _, a := range users {
 		if a.Cluster != nil {
 			clusters = append(clusters, a.Cluster.Message)
 		}
 	}
-	return clusters
+	around := surroundingsOf(cla, owner, clusters)
+	around.InYAML = slices.ContainsFunc(users, func(a *workspace.Assignment) bool {
+		return a.Node.IsValid() && a.Node.Document().Format == document.YAML
+	})
+	return around
 }
 
 // withLabelColumns reads the columns that are named like the hosts' envoy.lb keys as those labels.

@@ -10,7 +10,6 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/diag"
-	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
@@ -39,15 +38,15 @@ func (s *Set) plan(cla *endpointv3.ClusterLoadAssignment, users []*workspace.Ass
 	if err != nil {
 		return nil, err
 	}
-	isYAML := slices.ContainsFunc(users, func(a *workspace.Assignment) bool { return a.Node.Document().Format == document.YAML })
-	if i := slices.IndexFunc(s.Settings, hostfield.Setting.NeedsJSON); i >= 0 && isYAML {
+	around := surroundingsInFile(cla, s.Owner, users)
+	if i := slices.IndexFunc(s.Settings, hostfield.Setting.NeedsJSON); i >= 0 && around.InYAML {
 		return nil, fmt.Errorf("%s: Envoy reads %s in YAML as a string; for that number, use a JSON file", s.Settings[i].Name, s.Settings[i].Text)
 	}
 	if s.Owner == hostfield.Group {
 		refs = slices.CompactFunc(refs, func(a, b selector.Ref) bool { return a.Group == b.Group })
 	}
 	own := mapped(refs, func(r selector.Ref) *corev3.Metadata { return s.target(cla, r).GetMetadata() })
-	return &setPlan{refs, surroundingsOf(cla, s.Owner, clustersOf(users)).Changing(own...)}, nil
+	return &setPlan{refs, around.Changing(own...)}, nil
 }
 
 func (s *Set) target(cla *endpointv3.ClusterLoadAssignment, r selector.Ref) hostfield.Message {

@@ -76,7 +76,7 @@ func isDown(e *endpointv3.LbEndpoint) bool { return hostload.IsDown(e.GetHealthS
 // planOf returns a plan in which no host is listed yet.
 func planOf(cla *endpointv3.ClusterLoadAssignment, users []*workspace.Assignment) *syncPlan {
 	p := &syncPlan{old: cla, groups: slices.Clone(cla.GetEndpoints()), listedWeights: map[int]uint32{}}
-	p.around = surroundingsOf(cla, hostfield.Host, clustersOf(users))
+	p.around = surroundingsInFile(cla, hostfield.Host, users)
 	for g, group := range cla.GetEndpoints() {
 		for _, e := range group.GetLbEndpoints() {
 			p.hosts = append(p.hosts, &syncedHost{address: addressOf(e), old: e, from: g, hostState: hostState{to: g}})

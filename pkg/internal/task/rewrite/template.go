@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/engine/textedit"
 	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
 )
@@ -47,8 +48,32 @@ var errWeightPlaceholder = errors.New("a weight that would have to change is a p
 
 // CheckComputedWeights refuses a version in which a weight that was computed from a variable has replaced its placeholder.
 func (f *File) CheckComputedWeights(data []byte) error {
-	if len(f.values(data)) < len(f.values(f.Data)) {
+	if len(f.LostPlaceholders(data)) > 0 {
 		return fmt.Errorf("%s: %w", f.Name, errWeightPlaceholder)
+	}
+	return nil
+}
+
+// LostPlaceholders returns the placeholders that occur less often in a version than in the file.
+func (f *File) LostPlaceholders(data []byte) (lost []string) {
+	remaining := map[string]int{}
+	for _, v := range f.values(data) {
+		remaining[v.Text]++
+	}
+	for _, v := range f.values(f.Data) {
+		remaining[v.Text]--
+		if remaining[v.Text] == -1 {
+			lost = append(lost, v.Text)
+		}
+	}
+	return lost
+}
+
+// CheckArguments refuses a placeholder in the arguments of a verb, because an edit is decided and checked on values.
+func (f *File) CheckArguments(args []string) error {
+	if typed := f.values([]byte(strings.Join(args, "\n"))); len(typed) > 0 {
+		return hint.With(fmt.Errorf("cannot write the placeholder %s; give a value, or use an editor", typed[0].Text),
+			"a new host gets the placeholder of its neighbours if you give the value for which it stands")
 	}
 	return nil
 }
