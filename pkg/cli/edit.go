@@ -27,8 +27,9 @@ type editOptions struct {
 	allowInvalid bool
 	isSync       bool
 	sync         syncOptions
-	simulate     simulateOptions  // describes the client
-	settings     rewrite.Settings // derived from simulate
+	simulate     simulateOptions   // describes the client
+	settings     rewrite.Settings  // derived from simulate
+	shared       *simulate.Options // what settings start from
 }
 
 func newEditCmd(env *Env) *cobra.Command {
@@ -220,6 +221,7 @@ func runEdit(cmd *cobra.Command, env *Env, o *editOptions, args []string) error 
 	if err != nil {
 		return err
 	}
+	o.shared = shared
 	o.settings = func(a *workspace.Assignment) *simulate.Options { return o.simulate.optionsFor(a, shared) }
 	if len(args) == 1 {
 		return runEditor(ctx, env, o, scope)

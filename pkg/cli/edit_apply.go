@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/atomicfile"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
@@ -49,6 +50,15 @@ func (o *editOptions) plan(t *editedFile, verb author.Verb) (*plannedEdit, error
 
 // apply plans an edit of each file, and writes the files if all results are valid. A selector must match in one of them.
 func (o *editOptions) apply(ctx context.Context, files editedFiles, plan planner) error {
+	var assignments []workspace.Assignment
+	for _, t := range files {
+		for _, r := range cmp.Or(t.linked, t.File).Resources {
+			assignments = append(assignments, workspace.Assignment{Resource: r})
+		}
+	}
+	if err := resolveNodeLocality(o.shared, assignments); err != nil {
+		return err
+	}
 	var edits []*plannedEdit
 	var noMatch error
 	for _, t := range files {
