@@ -195,7 +195,7 @@ func (r *remarks) clientState(s *source.Snapshot) {
 	}
 	for _, held := range s.Assignments {
 		for _, address := range held.PendingRemoval() {
-			removed = append(removed, fmt.Sprintf("cluster %q: %s was removed by EDS, but takes traffic until it fails a health check (pending_dynamic_removal)", held.ClusterName(), address))
+			removed = append(removed, fmt.Sprintf("cluster %q: EDS has removed or replaced %s, but the old host takes traffic until it fails a health check (pending_dynamic_removal)", held.ClusterName(), address))
 		}
 	}
 	for _, similar := range [][]string{updating, warming, neverReceived, removed} {

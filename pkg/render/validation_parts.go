@@ -73,7 +73,7 @@ func (v *Validation) unaccepted(client diag.Client) (byVerdict map[diag.VerdictK
 		r := &v.Resources[i]
 		verdict, subject := r.Verdicts[client].Kind, r.Subjects[client]
 		neverLoaded := client == diag.Envoy && bootstraps[subject.Owner] != ""
-		if verdict == diag.Accept || subject.Kind == coverage.Bootstrap || neverLoaded {
+		if verdict == diag.Accept || subject.Kind == coverage.Bootstrap || neverLoaded || v.repeatsCluster(r, client) {
 			continue
 		}
 		add(verdict, subject.Kind)
@@ -83,6 +83,14 @@ func (v *Validation) unaccepted(client diag.Client) (byVerdict map[diag.VerdictK
 		rest = v.countVerdicts(client, diag.Accept)
 	}
 	return byVerdict, rest > 0
+}
+
+// repeatsCluster reports whether a resource is the unused load_assignment of a cluster that has the same verdict without it.
+func (v *Validation) repeatsCluster(r *validate.Resource, client diag.Client) bool {
+	return r.Subjects[client].Superseded && slices.ContainsFunc(v.Resources, func(other validate.Resource) bool {
+		isSameCluster := other.File == r.File && other.Cluster != nil && r.Cluster != nil && other.Cluster.Name == r.Cluster.Name
+		return isSameCluster && !other.Subjects[client].Superseded && other.Verdicts[client].Kind == r.Verdicts[client].Kind
+	})
 }
 
 // tallyParts is tally for input that hasParts.

@@ -242,9 +242,29 @@ func (c Conversion) collect(in []Input, whole bool) (*batch, error) {
 
 // selected returns the resources of a file that Name selects.
 func (c Conversion) selected(f Input) []*eds.Resource {
-	return slices.DeleteFunc(slices.Clone(f.File.Resources), func(r *eds.Resource) bool {
+	return slices.DeleteFunc(withoutRepeats(f.File.Resources), func(r *eds.Resource) bool {
 		return c.Name != "" && r.Name != c.Name && (r.Cluster == nil || r.Cluster.Message.GetName() != c.Name)
 	})
+}
+
+// withoutRepeats keeps one of the two resources of an EDS cluster that has a load_assignment: the assignment from EDS if
+// there is one, and otherwise the cluster as it is written.
+func withoutRepeats(all []*eds.Resource) []*eds.Resource {
+	out := slices.Clone(all)
+	for _, inline := range all {
+		if !inline.Superseded {
+			continue
+		}
+		i := slices.IndexFunc(out, func(r *eds.Resource) bool { return r.Cluster == inline.Cluster && !r.Superseded })
+		if i < 0 {
+			continue
+		}
+		if out[i].Kind() == eds.KindAssignment {
+			i = slices.Index(out, inline)
+		}
+		out = slices.Delete(out, i, i+1)
+	}
+	return out
 }
 
 // choose finds the shape and the version to write.

@@ -33,7 +33,7 @@ func (b *batch) omitAll(file, what string, names []string) {
 func (b *batch) noteSurroundings(f Input) {
 	name, selected := f.File.Name, b.c.selected(f)
 	b.omitted = append(b.omitted, omittedText(f)...)
-	if len(selected) < len(f.File.Resources) {
+	if len(selected) < len(withoutRepeats(f.File.Resources)) {
 		b.omit(name, "resources with other names")
 	}
 	var settings, clusters []string

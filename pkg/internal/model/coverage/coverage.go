@@ -67,6 +67,8 @@ type Subject struct {
 	Kind  Kind
 	Owner Owner
 	Parts int // how many of the checked parts share the verdict, unless Kind is Bootstrap
+	// Superseded is set for the load_assignment of an EDS cluster, which has another resource too.
+	Superseded bool
 
 	// Cause is the finding that decided the verdict, whatever the level of its rule. It is nil if none did.
 	Cause *diag.Finding
@@ -115,6 +117,7 @@ func OfResource(r *eds.Resource, byCluster bool) Subject {
 		s.Kind = Bootstrap
 	case r.Cluster != nil:
 		s.Kind = Cluster
+		s.Superseded = r.Superseded
 		entry := cmp.Or(r.NamedBy, r)
 		s.BreaksFile = entry.Shape == eds.ShapeCDS && (entry.Unreadable || r.Cluster.Unreadable) && r.Cluster.Node.IsValid()
 		s.Parts++

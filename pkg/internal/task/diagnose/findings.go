@@ -175,6 +175,9 @@ func (d *diagnosis) addFindings() {
 			case outcome.Effect >= diag.Reject && (inBootstrap || r.Source == eds.FromBootstrap) && d.Client == diag.Envoy:
 				c.Effect, c.stage = Failing, atStartUp // it stops the whole proxy, whatever the question is about
 			case outcome.Effect >= diag.Reject && r.Source == eds.FromCDS: // it may fail the whole update
+			case plays(f.Rule, looksLikeHosts) && r.Cluster != nil: // the unused assignment may have any name
+				c.kind = admindump.OfCluster
+				c.Subject = r.Cluster.Name
 			case r.Kind == "" && r.Name != "":
 				c.kind = admindump.OfCluster
 			case effect == Warning && d.narrowed() && (d.Request == nil || d.path.routed): // about listeners and routes that work
@@ -182,7 +185,7 @@ func (d *diagnosis) addFindings() {
 			}
 		}
 		if c.kind == admindump.OfCluster {
-			c.Message = withName(f.Resource, c.Message)
+			c.Message = withName(c.Subject, c.Message)
 		}
 		d.add(c)
 	}

@@ -245,7 +245,7 @@ const (
 	ejected Code = "ejected"
 	// The assignment's `health_status` keeps requests from hosts.
 	healthStatus Code = "health-status"
-	// Hosts were removed by EDS, but stay until they fail a health check.
+	// Hosts were removed or replaced by EDS, but stay until they fail a health check.
 	pendingRemoval Code = "pending-removal"
 	// Hosts refuse connections, time out, reset or answer with 5xx.
 	hostFailing Code = "host-failing"
