@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -28,7 +30,7 @@ func (o *whyOptions) observe(cmd *cobra.Command, env *Env) map[string]*diagnose.
 	observer := diagnose.Observer{Window: o.window, Extend: !cmd.Flags().Changed("observe"), Timeout: o.live.timeout}
 	if q := &o.question; observer.Extend && len(envoys) > 0 && (q.Request != nil || q.Endpoints != nil) {
 		observer.Narrowed = true
-		observer.Routed = diagnose.RoutedClusters(cmd.Context(), o.config, o.names, q)
+		observer.Routed = diagnose.RoutedClusters(cmd.Context(), o.config, slices.Sorted(maps.Keys(envoys)), q)
 	}
 	if progress := newProgress(env, "counting requests"); progress.terminal {
 		defer progress.showElapsed()()

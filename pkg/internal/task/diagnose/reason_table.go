@@ -163,6 +163,7 @@ var pastEvents = []struct{ stat, text string }{
 	{expiredAssignments, "lost its hosts after endpoint_stale_after"},
 	{cachedAssignments, "got no assignment after an update and used its cached one"},
 	{fetchTimeouts, "waited in vain for an assignment"},
+	{failedUpdates, "failed to get an update"},
 	{ejectionsEnforced, "ejected a host"},
 	{checksFailed, "had a failed health check"},
 }

@@ -68,6 +68,7 @@ const (
 	uptime               = "server.uptime"
 	cachedAssignments    = "assignment_use_cached"
 	expiredAssignments   = "assignment_stale"
+	failedUpdates        = "update_failure"
 	fetchTimeouts        = "init_fetch_timeout"
 	daysUntilExpiry      = "server.days_until_first_cert_expiring"
 )
