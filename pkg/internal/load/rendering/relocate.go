@@ -7,7 +7,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -17,22 +16,61 @@ import (
 // A command that runs in a copy must not find its way back to the checkout, or both sides of a comparison would render the
 // same files. Absolute paths reach it through its arguments, its environment, its script and links.
 
-// relocate makes the absolute paths in arguments lead into the copy.
+// delimiters end a path in an argument or a script, unless they are in the path of the checkout.
+const delimiters = "<=,\"' \t\r\n"
+
+// relocate makes the paths in arguments lead into the copy if they would lead to the checkout, however they are spelled.
 func (s Site) relocate(words []string) []string {
 	if s.Copy == "" {
 		return words
 	}
-	roots := make([]string, len(s.Roots))
-	for i, root := range s.Roots {
-		roots[i] = regexp.QuoteMeta(root)
-	}
-	const delimiters = `=,\s"'`
-	root := regexp.MustCompile(`(^|[<` + delimiters + `])(?:` + strings.Join(roots, "|") + `)($|[/\\` + delimiters + `])`)
 	moved := make([]string, len(words))
 	for i, word := range words {
-		moved[i] = root.ReplaceAllString(word, "${1}"+strings.ReplaceAll(s.Copy, "$", "$$")+"${2}")
+		var text strings.Builder
+		for word != "" {
+			head, rest := s.relocateStart(word)
+			tail, delimiter, next := cutAtDelimiter(rest)
+			text.WriteString(head + tail + delimiter)
+			word = next
+		}
+		moved[i] = text.String()
 	}
 	return moved
+}
+
+// relocateStart cuts a text after the shortest path that leads into the checkout for good, and returns the place of that path in the
+// copy. The rest stays as it is written, because it may have a shell's variables. Without such a path, the place is empty.
+func (s Site) relocateStart(text string) (place, rest string) {
+	origin := ""
+	if first, _, _ := cutAtDelimiter(text); !filepath.IsAbs(first) {
+		below, err := filepath.Rel(s.Copy, s.Dir)
+		if err != nil || !strings.Contains(first, "..") || filepath.IsLocal(filepath.Join(below, first)) {
+			return "", text
+		}
+		origin = filepath.Join(s.Roots[0], below) + string(filepath.Separator) // it leaves the checkout, and may come back
+	}
+	for end := 1; end <= len(text); end++ {
+		if end < len(text) && !strings.ContainsRune(delimiters+`/\`, rune(text[end])) {
+			continue
+		}
+		path := origin + text[:end]
+		tail, _, _ := cutAtDelimiter(text[end:])
+		if moved := s.relocatePath(path); moved != path && filepath.IsLocal("."+tail) {
+			return moved, text[end:]
+		}
+		isInRoot := func(root string) bool { return strings.HasPrefix(root, filepath.Clean(path)) }
+		if tail == "" && !slices.ContainsFunc(s.Roots, isInRoot) {
+			break
+		}
+	}
+	return "", text
+}
+
+func cutAtDelimiter(text string) (before, delimiter, after string) {
+	if i := strings.IndexAny(text, delimiters); i >= 0 {
+		return text[:i], text[i : i+1], text[i+1:]
+	}
+	return text, "", ""
 }
 
 // relocatePath returns the place of a path in the copy. It returns the path itself if that lies outside the checkout, or names
@@ -41,7 +79,11 @@ func (s Site) relocatePath(path string) string {
 	if !filepath.IsAbs(path) {
 		return path
 	}
-	for _, spelling := range []string{path, checkout.RealPath(path)} {
+	spellings := []string{path}
+	if !strings.HasPrefix(path, "/dev/") && !strings.HasPrefix(path, "/proc/") { // /dev/stdout is another file for each process
+		spellings = append(spellings, checkout.RealPath(path))
+	}
+	for _, spelling := range spellings {
 		for _, root := range s.Roots {
 			below, err := filepath.Rel(root, spelling)
 			if err != nil || !filepath.IsLocal(below) {
@@ -67,8 +109,7 @@ func (s Site) relocateList(value string, keepOriginals bool) string {
 	var paths []string
 	for _, path := range filepath.SplitList(value) {
 		moved := s.relocatePath(path)
-		// It may be several paths with spaces or commas between them. One with ".." may leave the checkout again.
-		if !exists(path) && !strings.Contains(path, "..") {
+		if !exists(path) { // it may be several paths with spaces or commas between them
 			moved = s.relocate([]string{path})[0]
 		}
 		paths = append(paths, moved)

@@ -80,10 +80,25 @@ func TestLimits(t *testing.T) {
 }
 
 func TestRelocate(t *testing.T) {
-	s := Site{Roots: []string{"/src"}, Copy: "/copy"}
-	got := s.relocate([]string{"/src", "--values=/src/a,/src/b", "/src2/a", "chart/src/a"})
-	if want := []string{"/copy", "--values=/copy/a,/copy/b", "/src2/a", "chart/src/a"}; !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
+	s := Site{Roots: []string{"/no/src", "/no/my src"}, Copy: "/copy", Dir: "/copy/sub"}
+	for word, want := range map[string]string{
+		"/no/src":                       "/copy",
+		"--values=/no/src/a,/no/src/b":  "--values=/copy/a,/copy/b",
+		"/no/src2/a":                    "/no/src2/a",
+		"chart/no/src/a":                "chart/no/src/a",
+		"//no//src/a":                   "/copy/a",
+		"/no/./other/../src/a":          "/copy/a",
+		"/no/src/../src/a":              "/copy/a",
+		"/no/src/../other":              "/no/src/../other",
+		"../../src/a":                   "/copy/a",
+		"../a":                          "../a",
+		"../../other":                   "../../other",
+		`cat "/no/my src/a" </no/src/b`: `cat "/copy/a" </copy/b`,
+		"cd /no/src/$CHART/..\n":        "cd /copy/$CHART/..\n",
+	} {
+		if got := s.relocate([]string{word})[0]; got != want {
+			t.Errorf("%q: got %q, want %q", word, got, want)
+		}
 	}
 }
 
