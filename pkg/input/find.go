@@ -6,6 +6,7 @@ import (
 	"io"
 	"io/fs"
 	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -149,7 +150,11 @@ func (f *finder) walk(ctx context.Context, root string) {
 	for len(queue) > 0 {
 		dir := queue[0]
 		queue = queue[1:]
-		queue = append(queue, f.walkReal(ctx, dir, seen, &names)...)
+		if realDir, err := f.Tree.RealPath(dir); err != nil {
+			f.fail(dir, err)
+		} else {
+			queue = append(queue, f.walkReal(ctx, dir, realDir, seen, &names)...)
+		}
 	}
 	slices.Sort(names)
 	for _, name := range names {
@@ -158,16 +163,8 @@ func (f *finder) walk(ctx context.Context, root string) {
 }
 
 // walkReal adds the files below dir to names, without following links to directories, which it returns.
-func (f *finder) walkReal(ctx context.Context, dir string, seen map[string]bool, names *[]string) (links []string) {
-	if ctx.Err() != nil {
-		return nil
-	}
-	realDir, err := f.Tree.RealPath(dir)
-	if err != nil {
-		f.fail(dir, err)
-		return nil
-	}
-	if seen[realDir] {
+func (f *finder) walkReal(ctx context.Context, dir, realDir string, seen map[string]bool, names *[]string) (links []string) {
+	if ctx.Err() != nil || seen[realDir] {
 		return nil
 	}
 	seen[realDir] = true
@@ -177,7 +174,7 @@ func (f *finder) walkReal(ctx context.Context, dir string, seen map[string]bool,
 	}
 	for _, entry := range entries {
 		name := path.Join(dir, entry.Name())
-		if strings.HasPrefix(entry.Name(), ".") || f.excluded(name) {
+		if strings.HasPrefix(entry.Name(), ".") {
 			continue
 		}
 		mode := entry.Type()
@@ -190,11 +187,12 @@ func (f *finder) walkReal(ctx context.Context, dir string, seen map[string]bool,
 			mode = info.Mode()
 		}
 		switch {
+		case !mode.IsDir() && (!mode.IsRegular() || !f.wanted(name)), f.excluded(name): // the last test can take system calls
 		case mode.IsDir() && isLink:
 			links = append(links, name)
 		case mode.IsDir():
-			links = append(links, f.walkReal(ctx, name, seen, names)...)
-		case mode.IsRegular() && f.wanted(name):
+			links = append(links, f.walkReal(ctx, name, filepath.Join(realDir, entry.Name()), seen, names)...)
+		default:
 			*names = append(*names, name)
 		}
 	}
@@ -215,6 +213,17 @@ func Match(globs []string, name string) bool {
 		if !strings.Contains(glob, "/") {
 			subject = path.Base(name)
 		}
-		return doublestar.MatchUnvalidated(glob, subject)
+		return mayMatch(glob, subject) && doublestar.MatchUnvalidated(glob, subject)
 	})
+}
+
+// mayMatch rules out most names for a glob such as *.{a,b} or *.txt, whose last part is plain text. Matching braces is slow.
+func mayMatch(glob, name string) bool {
+	dot := strings.LastIndexByte(glob, '.')
+	ending := strings.TrimSuffix(strings.TrimPrefix(glob[dot+1:], "{"), "}")
+	isInBraces := strings.Count(glob[:dot+1], "{") > strings.Count(glob[:dot+1], "}")
+	if dot < 0 || isInBraces || strings.ContainsAny(ending, `*?[]{}/\`) {
+		return true
+	}
+	return strings.Contains(ending, strings.TrimPrefix(path.Ext(name), "."))
 }

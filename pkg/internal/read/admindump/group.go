@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 )
 
 // Page is a kind of admin page.
@@ -44,6 +45,9 @@ type reading struct {
 
 func readings(path string) []reading {
 	dir, base := filepath.Split(path)
+	if !slices.ContainsFunc([]string{"dump", "clusters", "stats", "metrics"}, func(word string) bool { return strings.Contains(base, word) }) {
+		return nil // most files of a repository, which the regular expressions would slow down
+	}
 	base = base[:pageExtension.FindStringIndex(base)[0]]
 	var found []reading
 	for _, m := range pageWord.FindAllStringSubmatchIndex(base, -1) {

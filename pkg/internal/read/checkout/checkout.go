@@ -27,6 +27,7 @@ type Scope struct {
 	cwd   string
 	named map[string]bool   // the directories of the arguments, absolute
 	git   map[string]string // results of gitRoot
+	dirs  sync.Map          // results of RealPath for directories
 
 	includesProject bool
 }
@@ -36,6 +37,7 @@ func (s *Scope) Add(args ...string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.prepare()
+	s.dirs.Clear() // a server lists its files anew after a change
 	for _, arg := range args {
 		switch info, err := os.Stat(arg); {
 		case err != nil:
@@ -93,6 +95,25 @@ func (s *Scope) Abs(name string) string {
 	return s.abs(name)
 }
 
+// RealPath is the function of that name for any name. It remembers directories until the next Add, because a walk asks about each
+// of their files.
+func (s *Scope) RealPath(name string) string { return s.realPath(s.Abs(name)) }
+
+func (s *Scope) realPath(path string) string {
+	if known, isKnown := s.dirs.Load(path); isKnown {
+		return known.(string)
+	}
+	info, err := os.Lstat(path)
+	if err != nil || !info.IsDir() && !info.Mode().IsRegular() || path == filepath.Dir(path) {
+		return RealPath(path)
+	}
+	resolved := filepath.Join(s.realPath(filepath.Dir(path)), filepath.Base(path))
+	if info.IsDir() {
+		s.dirs.Store(path, resolved)
+	}
+	return resolved
+}
+
 // Of returns the real path of the checkout in which a file was found. If the file is a link, it may lead elsewhere.
 func (s *Scope) Of(name string) string {
 	dir := filepath.Dir(s.Abs(name))
@@ -107,7 +128,7 @@ func (s *Scope) Of(name string) string {
 			break
 		}
 	}
-	outer := RealPath(root)
+	outer := s.realPath(root)
 	if git := s.gitRoot(dir); git != "" && within(outer, git) { // not one to which a link leads
 		return git
 	}
@@ -115,11 +136,14 @@ func (s *Scope) Of(name string) string {
 }
 
 // InRepository reports whether a file was found in a git work tree.
-func (s *Scope) InRepository(name string) bool {
+func (s *Scope) InRepository(name string) bool { return s.WorkTree(name) != "" }
+
+// WorkTree returns the real path of the git work tree in which a file was found, or "".
+func (s *Scope) WorkTree(name string) string {
 	dir := filepath.Dir(s.Abs(name))
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.gitRoot(dir) != ""
+	return s.gitRoot(dir)
 }
 
 // gitRoot returns the real path of the innermost git work tree around a directory, or "". It ignores a work tree to which

@@ -1,8 +1,6 @@
 package envoyjson
 
 import (
-	"strings"
-
 	"github.com/edsctl/edsctl/pkg/document"
 )
 
@@ -54,29 +52,29 @@ func Has(n document.Node, keys ...string) bool {
 
 // SameField compares a key with a field name in snake_case, in either spelling.
 func SameField(text, snake string) bool {
-	return text == snake || len(text) < len(snake) && strings.Contains(snake, "_") && text == camel(snake)
+	return text == snake || len(text) < len(snake) && isCamelOf(text, snake)
 }
 
-// camel turns snake_case into the lowerCamelCase of proto JSON.
-func camel(snake string) string {
-	var b strings.Builder
+// isCamelOf reports whether a text is the lowerCamelCase of proto JSON for a name in snake_case.
+func isCamelOf(text, snake string) bool {
 	up := false
 	for _, c := range []byte(snake) {
-		switch {
-		case c == '_':
+		if c == '_' {
 			up = true
-		case up && c >= 'a' && c <= 'z':
-			b.WriteByte(c - 'a' + 'A')
-			up = false
-		default:
-			b.WriteByte(c)
-			up = false
+			continue
 		}
+		if up && c >= 'a' && c <= 'z' {
+			c -= 'a' - 'A'
+		}
+		if text == "" || text[0] != c {
+			return false
+		}
+		text, up = text[1:], false
 	}
-	return b.String()
+	return text == ""
 }
 
-// text of a scalar child; "" when absent or no scalar.
+// TextOf returns the text of a scalar child; "" when absent or no scalar.
 func TextOf(n document.Node, key string) string {
 	c := Child(n, key)
 	if !c.IsValid() {

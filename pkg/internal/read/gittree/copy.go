@@ -12,19 +12,35 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/edsctl/edsctl/pkg/input"
 )
 
 // Names returns the absolute paths of the revision's files and directories, sorted.
 func (t *Tree) Names() []string { return slices.Sorted(maps.Keys(t.entries)) }
 
-// Untracked returns the absolute paths of the files in the checkout that are neither in git's index nor ignored.
-func (t *Tree) Untracked(ctx context.Context) (paths []string, err error) {
-	listing, err := t.git(ctx, "ls-files", "-z", "--others", "--exclude-standard")
+// List returns the absolute paths of the files in the work tree at top that are tracked or not ignored. For the Tree of that
+// checkout, they are those of its revision.
+func List(ctx context.Context, tree input.Tree, top string) ([]string, error) {
+	if revision, isRevision := tree.(*Tree); isRevision && revision.root == top {
+		return revision.Names(), nil
+	}
+	return (&Tree{root: top}).listFiles(ctx, "--cached")
+}
+
+// listFiles returns the sorted absolute paths of the files that are neither in git's index nor ignored, and of those that the
+// options of ls-files add.
+func (t *Tree) listFiles(ctx context.Context, options ...string) (paths []string, err error) {
+	listing, err := t.git(ctx, append([]string{"ls-files", "-z", "--others", "--exclude-standard"}, options...)...)
 	for name := range strings.FieldsFuncSeq(listing, isNUL) {
 		paths = append(paths, t.inCheckout(name))
 	}
+	slices.Sort(paths)
 	return paths, err
 }
+
+// Untracked returns the absolute paths of the files in the checkout that are neither in git's index nor ignored.
+func (t *Tree) Untracked(ctx context.Context) ([]string, error) { return t.listFiles(ctx) }
 
 // CopyRevision writes the files of the revision to a new directory, and the submodules of the checkout. It returns the
 // absolute paths of the files that git could not write, as in a partial clone without a network.
@@ -33,7 +49,7 @@ func (t *Tree) CopyRevision(ctx context.Context, dir string) (missing []string, 
 		return nil, err
 	}
 	git := func(args ...string) error {
-		settings := []string{"-c", "core.splitIndex=false", "-c", "core.sparseCheckout=false", "-c", "core.fsmonitor=false"}
+		settings := []string{"-c", "core.splitIndex=false", "-c", "core.sparseCheckout=false"}
 		cmd := t.command(ctx, append(settings, args...)...)
 		// With an index of its own, git leaves the repository as it is.
 		cmd.Env = append(cmd.Env, "GIT_INDEX_FILE="+dir+".index", "GIT_LFS_SKIP_SMUDGE=1")

@@ -143,7 +143,8 @@ func (t *Tree) Changes(ctx context.Context, findRenames bool) (Changes, error) {
 func (t *Tree) inCheckout(name string) string { return filepath.Join(t.root, filepath.FromSlash(name)) }
 
 func (t *Tree) command(ctx context.Context, args ...string) *exec.Cmd {
-	cmd := exec.CommandContext(ctx, "git", args...)
+	// The settings that came with a stranger's checkout must not start a program.
+	cmd := exec.CommandContext(ctx, "git", append([]string{"-c", "core.fsmonitor=false"}, args...)...)
 	cmd.Dir, cmd.Env = t.root, append(os.Environ(), "GIT_OPTIONAL_LOCKS=0")
 	return cmd
 }

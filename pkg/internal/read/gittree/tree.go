@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
 )
 
 // The modes of git's tree entries, apart from those of regular files.
@@ -35,6 +36,7 @@ type Tree struct {
 	entries    map[string]*entry // by absolute path
 	untracked  map[string]bool   // ignored files and directories, and submodules, by absolute path
 	submodules []string          // as git names them
+	onDisk     checkout.Scope
 }
 
 // entry is a file, link or directory of the commit. It implements fs.FileInfo.
@@ -100,11 +102,26 @@ func (t *Tree) Root() string { return t.Rel(t.root) }
 
 // Tracks reports whether git can have a version of a name: it is in the checkout, and neither ignored nor in a submodule.
 func (t *Tree) Tracks(name string) bool {
-	path, err := t.disk.RealPath(name)
-	if err != nil {
+	path := t.onDisk.RealPath(t.Abs(name))
+	if t.entries[path] != nil {
+		return true
+	}
+	if _, err := os.Lstat(path); err != nil {
 		path, _ = t.resolve(name)
 	}
 	return t.tracks(path)
+}
+
+// Unchanged returns a test for whether a name is a regular file of the revision that some changes do not include.
+func (t *Tree) Unchanged(changes Changes) func(name string) bool {
+	changed := map[string]bool{}
+	for _, path := range changes.Files {
+		changed[path] = true
+	}
+	return func(name string) bool {
+		e := t.entries[t.Abs(name)]
+		return e != nil && e.mode.IsRegular() && !changed[t.Abs(name)]
+	}
 }
 
 func (t *Tree) tracks(path string) bool {

@@ -10,8 +10,8 @@ import (
 	"sync"
 )
 
-// secretKind matches the kind of a Kubernetes Secret, also in a template.
-var secretKind = regexp.MustCompile(`\bkind"?:\s*["']?Secret\b`)
+// secretKind matches the kind of a Kubernetes Secret, also in a template. It starts with a literal, which makes it fast.
+var secretKind = regexp.MustCompile(`kind"?:\s*["']?Secret\b`)
 
 // HasKubernetesSecret reports whether a file, which need not be well formed, defines a Secret with data.
 func HasKubernetesSecret(src []byte) bool {
