@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"path"
 	"path/filepath"
 	"slices"
@@ -48,6 +49,10 @@ func (r *diffRun) revisionSides(ctx context.Context, c workspace.Config, paths [
 	was.config.Variables, err = r.oldVariables(ctx, changes)
 	if err != nil {
 		return sides, nil, err
+	}
+	if maps.Equal(was.config.Variables, now.config.Variables) {
+		was.config.ParsedOnce = &workspace.ParsedOnce{IsUnchanged: r.revision.Unchanged(changes)}
+		now.config.ParsedOnce = was.config.ParsedOnce
 	}
 	origins := r.origins(ctx, c.Input.Tree, paths, changes)
 	r.checkout.Origins = origins

@@ -163,7 +163,7 @@ func (s *editScope) openOne(ctx context.Context, env *Env, in *input.File, nearb
 	t.FillPlaceholders()
 	if linked {
 		t.HasNeighbours = ws != s.ws
-		t.contextNotes = append(s.contextNotes(t), nearby.LimitNotes(in.Name)...)
+		t.contextNotes = append(s.contextNotes(t), nearby.Notes...)
 	} else if linkErr == nil && ws != s.ws {
 		if t.linked, _ = rewrite.Read(ctx, ws, in); t.linked != nil { // it has just been read
 			t.linked.FillPlaceholders()

@@ -52,7 +52,7 @@ func (o *outputFile) findReferrer(ctx context.Context, env *Env, pathMap []works
 			return found, nil
 		}
 	}
-	for _, note := range nearby.LimitNotes(o.file) {
+	for _, note := range nearby.Notes {
 		printLine(env.Stderr, "note: %s", note.Text)
 	}
 	return nil, nil

@@ -18,6 +18,9 @@ func (w *Workspace) Parse(name string, data []byte, named bool) *File {
 	if !named && isGenerator(name) {
 		return w.parseGenerator(name, data)
 	}
+	if !named && w.isUnrelated(name, data) {
+		return &File{File: &eds.File{Name: name, Skipped: true, SkipReason: "no Envoy configuration"}, Profile: w.config.ProfileFor(name)}
+	}
 	cleaned, err := capture.Clean(data, w.config.Input.MaxBytes)
 	var f *File
 	switch {

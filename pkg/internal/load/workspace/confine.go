@@ -4,10 +4,12 @@ import (
 	"context"
 	"errors"
 	"regexp"
+	"strings"
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
+	"github.com/edsctl/edsctl/pkg/internal/read/gittree"
 )
 
 // errOutside is the error for a file whose content must not be shown.
@@ -28,7 +30,12 @@ func (w *Workspace) isInside(from, name string) bool {
 	if isStdin || w.config.Documents[name] != nil {
 		return true
 	}
-	path, err := w.config.Input.Tree.RealPath(w.scope.Abs(name))
+	absolute := w.scope.Abs(name)
+	_, isRevision := w.config.Input.Tree.(*gittree.Tree)
+	if name == from && !isRevision && w.scope.RealPath(name) == absolute && !strings.Contains(strings.ToLower(absolute), ".git") {
+		return true // an input without links, as most are
+	}
+	path, err := w.config.Input.Tree.RealPath(absolute)
 	return err == nil && checkout.Contains(w.scope.Of(from), path)
 }
 

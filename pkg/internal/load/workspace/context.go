@@ -23,26 +23,29 @@ func brokenContextNote(file string) string {
 	return "the cluster in " + file + " is not used for verdicts or shares, because it has errors; validate that file to see them"
 }
 
-// addContext links the inputs that lack a bootstrap to their neighbours. Each gets a view for validation, and its assignments get
-// their clusters.
-func (w *Workspace) addContext(ctx context.Context, files []*File) {
-	subjects := w.lackingContext(files)
+// addContext links the inputs to the other files that use them. An input that lacks a bootstrap gets a view for validation, and its
+// assignments get their clusters. One that another input already uses is repeated for that purpose, and the result has the copies.
+func (w *Workspace) addContext(ctx context.Context, files []*File) (repeated []*File) {
+	subjects := slices.DeleteFunc(slices.Clone(files), func(f *File) bool { return !w.isLoadable(f) })
 	if len(subjects) == 0 {
-		return
+		return nil
 	}
-	neighbours := w.neighboursOf(ctx, subjects, files)
-	if len(neighbours.Files) > 0 {
-		w.linkToNeighbours(subjects, files, neighbours.Files)
-	}
-	names := make([]string, len(subjects))
-	for i, f := range subjects {
-		names[i] = f.Name
+	users := usersAmong(files)
+	lacking := slices.DeleteFunc(slices.Clone(subjects), func(f *File) bool { return users[f] != nil })
+	found := w.searchFor(subjects, users, files).run(ctx, namesOf(files)...)
+	w.linkToNeighbours(lacking, files, found.Files)
+	for _, f := range lacking {
 		f.mayBeMisshapen = slices.ContainsFunc(f.Resources, isBare)
 	}
-	subjects[0].notes = append(subjects[0].notes, neighbours.LimitNotes(names...)...)
+	noted := cmp.Or(users[subjects[0]], &reference{file: subjects[0]}).file
+	noted.notes = append(noted.notes, found.Notes...)
+	return w.repeat(subjects, users, withoutReferenced(found.Files, files))
 }
 
 func (w *Workspace) linkToNeighbours(subjects, files, neighbours []*File) {
+	if len(subjects) == 0 || len(neighbours) == 0 {
+		return
+	}
 	views := linkViews(subjects, neighbours)
 	hasRoutes := slices.ContainsFunc(files, func(f *File) bool { return len(f.Configs) > 0 })
 	var noted diag.Notes
@@ -71,48 +74,48 @@ func (w *Workspace) linkToNeighbours(subjects, files, neighbours []*File) {
 	}
 }
 
-// lackingContext returns the inputs that Envoy could get through a bootstrap which is not among them.
-func (w *Workspace) lackingContext(files []*File) []*File {
-	if w.config.ClusterFile != "" {
-		return nil
-	}
+// usersAmong returns the input that holds the resources of each input which another one references or asks for by name.
+func usersAmong(files []*File) map[*File]*reference {
 	asked := map[string]bool{}
 	for _, f := range files {
 		for _, r := range f.Resources {
 			asked[r.Name] = asked[r.Name] || r.Cluster != nil
 		}
 	}
-	referenced := referencedFiles(files)
-	return slices.DeleteFunc(slices.Clone(files), func(f *File) bool {
-		isOnDisk := f.Name != input.Stdin && w.config.External[f.Name] == nil && w.config.Documents[f.Name] == nil
-		clients := f.Profile.Validation.Clients
-		isForEnvoy := len(clients) == 0 || slices.Contains(clients, diag.Envoy)
-		isComplete := referenced[f] != nil || len(f.Bootstraps()) > 0 || slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool {
-			return r.Embedded || r.Shape == eds.ShapeBootstrap || r.Cluster == nil && asked[r.Name]
-		})
-		// A comparison takes only clusters from its context, and only ShareContext keeps those out of its result.
-		isEDSFile := !slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.Shape != eds.ShapeResponse && !lacksCluster(r) })
-		return !isOnDisk || !isForEnvoy || !f.isWrittenConfig() || isComplete || w.config.Compared && (!isEDSFile || len(f.Configs) > 0)
-	})
+	users := map[*File]*reference{}
+	for _, f := range files {
+		if slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.Cluster == nil && asked[r.Name] }) {
+			users[f] = &reference{f, f.Name}
+		}
+	}
+	maps.Copy(users, referencedFiles(files))
+	return users
 }
 
-// neighboursOf returns the neighbours of some of the inputs. Only a file that the user named gets partners, because those of a
+// isLoadable reports whether Envoy could get an input through a bootstrap that is not among them.
+func (w *Workspace) isLoadable(f *File) bool {
+	isOnDisk := f.Name != input.Stdin && w.config.External[f.Name] == nil && w.config.Documents[f.Name] == nil
+	clients := f.Profile.Validation.Clients
+	isForEnvoy := len(clients) == 0 || slices.Contains(clients, diag.Envoy)
+	isComplete := len(f.Bootstraps()) > 0 || slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.Embedded || r.Shape == eds.ShapeBootstrap })
+	// A comparison takes only clusters from its context, and only ShareContext keeps those out of its result.
+	isEDSFile := len(f.Configs) == 0 && !slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return r.Shape != eds.ShapeResponse && !lacksCluster(r) })
+	return w.config.ClusterFile == "" && isOnDisk && isForEnvoy && f.isWrittenConfig() && !isComplete && (isEDSFile || !w.config.Compared)
+}
+
+// searchFor returns the search for some inputs. Only a file that the user named and no input uses gets partners, because those of a
 // directory are among the inputs. A comparison gets none: without a cluster it assumes the worse case, which a matching name
 // alone must not relax.
-func (w *Workspace) neighboursOf(ctx context.Context, subjects, inputs []*File) Neighbourhood {
-	seen := map[string]bool{}
-	absPath := absPaths()
-	hasBootstrap := false
-	for _, f := range inputs {
-		seen[absPath(f.Name)] = true
-		hasBootstrap = hasBootstrap || len(f.Bootstraps()) > 0
-	}
-	var names []string
+func (w *Workspace) searchFor(subjects []*File, users map[*File]*reference, inputs []*File) *search {
+	s := w.newSearch(namesOf(subjects)...)
+	hasBootstrap := slices.ContainsFunc(inputs, func(f *File) bool { return len(f.Bootstraps()) > 0 })
 	var assignments []*File          // that a cluster may ask for by name
 	deployments := map[string]bool{} // of the other files
 	for _, f := range subjects {
-		names = append(names, f.Name)
+		s.focus.addSubject(f)
 		switch {
+		case users[f] != nil:
+			s.focus.addFiles(users[f].name) // so that a finding which both have is reported once
 		case !f.Named || w.config.Compared:
 		case slices.ContainsFunc(f.Resources, lacksCluster):
 			assignments = append(assignments, f)
@@ -120,18 +123,12 @@ func (w *Workspace) neighboursOf(ctx context.Context, subjects, inputs []*File) 
 			deployments[deployment.NameOf(f.Name)] = true
 		}
 	}
-	s := w.newSearch(names...)
-	for _, f := range subjects {
-		s.focus.addSubject(f)
+	s.isPartner = func(text eds.FollowedFile) bool {
+		asks := func(f *File) bool { return asksByName(text, f) }
+		isBeside := len(deployments) > 0 && deployments[deployment.NameOf(text.Name)] && MentionsEnvoy(text.Source)
+		return isBeside || hasEDSClusters(text.Source) && slices.ContainsFunc(assignments, asks)
 	}
-	if len(assignments)+len(deployments) > 0 {
-		s.isPartner = func(text eds.FollowedFile) bool {
-			asks := func(f *File) bool { return asksByName(text, f) }
-			isBeside := len(deployments) > 0 && deployments[deployment.NameOf(text.Name)] && MentionsEnvoy(text.Source)
-			return isBeside || hasEDSClusters(text) && slices.ContainsFunc(assignments, asks)
-		}
-	}
-	return s.run(ctx, seen)
+	return s
 }
 
 // takeClusters gives the assignments of a file the clusters that they have in its view, and returns notes that say so. It leaves
@@ -140,7 +137,7 @@ func (f *File) takeClusters(v *view, onlyOne bool) (notes []string) {
 	found, usable := clusterOwners{}, clusterOwners{}
 	for _, r := range v.Used() {
 		switch {
-		case r.Cluster == nil || !r.Cluster.FromFlag:
+		case r.Cluster == nil || !r.Cluster.FromFlag || r.Followed:
 		case r.Cluster.Unreadable:
 			notes = append(notes, brokenContextNote(r.Cluster.File))
 		default:
@@ -157,7 +154,7 @@ func (f *File) takeClusters(v *view, onlyOne bool) (notes []string) {
 			case rejects(diag.Envoy) || slices.ContainsFunc(options.Clients, rejects):
 				notes = append(notes, brokenContextNote(owner.Cluster.File))
 			case onlyOne && f.prefersAnother(name, usable, found): // a second copy would look like an assignment that the other side lacks
-				f.otherClusters = append(f.otherClusters, owner)
+				f.addOtherCluster(f.Name, owner)
 				notes = append(notes, ContextNote(owner.Cluster.File))
 			default:
 				usable.add(owner)

@@ -1,6 +1,7 @@
 package workspace
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -15,9 +16,49 @@ func (f *File) prefersAnother(name string, taken, found clusterOwners) bool {
 	return len(taken) > 0 || slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return found[r.Name] != nil })
 }
 
+// repeat returns a copy of each subject that has a user among the inputs and a loader outside them, as the loaders use it. A
+// comparison pairs each assignment once, so there the user gets their clusters instead.
+func (w *Workspace) repeat(subjects []*File, users map[*File]*reference, loaders []*File) (repeated []*File) {
+	loaded := map[string]bool{}
+	for _, f := range loaders {
+		maps.Copy(loaded, absSet(f.Followed))
+	}
+	subjects = slices.DeleteFunc(subjects, func(f *File) bool { // the view of a user includes the files that it references
+		return users[f] == nil || users[f].file.view != nil || !loaded[AbsPath(f.Name)]
+	})
+	for i, f := range subjects {
+		repeated = append(repeated, w.Parse(users[f].name, f.original, f.Named))
+		repeated[i].isRepeated = true
+	}
+	w.linkToNeighbours(repeated, repeated, loaders)
+	if !w.config.Compared {
+		return repeated
+	}
+	for i, f := range repeated {
+		user := users[subjects[i]].file
+		user.notes = append(user.notes, f.notes...)
+		for _, owner := range slices.Concat(f.Resources, f.otherClusters[f.Name]) {
+			if owner.Cluster != nil {
+				user.addOtherCluster(f.Name, owner)
+			}
+		}
+	}
+	return nil
+}
+
+func (f *File) addOtherCluster(loaded string, owner *eds.Resource) {
+	if f.otherClusters == nil {
+		f.otherClusters = map[string][]*eds.Resource{}
+	}
+	f.otherClusters[loaded] = append(f.otherClusters[loaded], owner)
+}
+
 // otherClustersOf returns the clusters that load the file of an assignment for its sake, besides its own.
 func (f *File) otherClustersOf(r *eds.Resource) []*eds.Resource {
-	return slices.DeleteFunc(slices.Clone(f.otherClusters), func(owner *eds.Resource) bool { return owner.Name != r.Name && len(f.Resources) > 1 })
+	isSibling := func(other *eds.Resource) bool { return other.File == r.File && other.Name != r.Name }
+	return slices.DeleteFunc(slices.Clone(f.otherClusters[r.File]), func(owner *eds.Resource) bool {
+		return owner.Name != r.Name && slices.ContainsFunc(f.Resources, isSibling)
+	})
 }
 
 // withOtherUses returns the content of a file, followed by a copy of each assignment for each of its other clusters.

@@ -31,7 +31,7 @@ func DefinesEnvoy(text []byte) bool { return definesEnvoyKey().Match(text) }
 // parseGenerator treats a program with Envoy configuration as a template that cannot be checked, so that runs name it.
 func (w *Workspace) parseGenerator(name string, data []byte) *File {
 	f := &File{File: &eds.File{Name: name}, Data: data, Profile: w.config.ProfileFor(name), original: data}
-	if DefinesEnvoy(data) {
+	if mayHoldEnvoy(name, data) && DefinesEnvoy(data) {
 		f.template = &template{isSource: true, isGenerator: true, unevaluated: true}
 		f.template.variables = w.unsetVariables(placeholder.FindInTemplate(data))
 	} else {

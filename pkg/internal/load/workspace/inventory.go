@@ -45,10 +45,10 @@ func (w *Workspace) Inventory(ctx context.Context, args []string) (*Inventory, e
 	return inv, errors.Join(err, readErr)
 }
 
-func (w *Workspace) newInventory(files []*File, mesh Mesh) (*Inventory, error) {
+func (w *Workspace) newInventory(p *part) (*Inventory, error) {
 	var errs []error
-	inv := &Inventory{Mesh: mesh, Notes: slices.Concat(mesh.Notes, emptyRenderings(files)), omitConfigNotes: w.config.OmitConfigNotes, subject: w.config.Subject}
-	for _, f := range files {
+	inv := &Inventory{Mesh: p.mesh, Notes: slices.Concat(p.mesh.Notes, emptyRenderings(p.files)), omitConfigNotes: w.config.OmitConfigNotes, subject: w.config.Subject}
+	for _, f := range p.files {
 		inv.Files, inv.Deployments = append(inv.Files, f), f.Deployments.Deployments
 		switch {
 		case f.Referenced:
@@ -58,6 +58,11 @@ func (w *Workspace) newInventory(files []*File, mesh Mesh) (*Inventory, error) {
 			inv.Skipped = append(inv.Skipped, f)
 		default:
 			errs = append(errs, f.Err, inv.add(f))
+		}
+	}
+	for _, f := range p.repeated {
+		if f.hasContext {
+			errs = append(errs, inv.add(f))
 		}
 	}
 	return inv, errors.Join(errs...)

@@ -14,10 +14,7 @@ import (
 
 // catalogOf returns the charts and kustomizations among some files.
 func (w *Workspace) catalogOf(files []*File) *rendering.Catalog {
-	names := make([]string, len(files))
-	for i, f := range files {
-		names[i] = f.Name
-	}
+	names := namesOf(files)
 	return rendering.NewCatalog(w.config.Input.Tree, "", func() []string { return names })
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"path/filepath"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -31,6 +32,8 @@ type File struct {
 	Deployments *deployment.Set
 	// Pages is set by Load for the file that stands for the saved admin pages of a proxy.
 	Pages *Pages
+	// Unchanged is set, on at least one side of a comparison, if git shows a skipped file to be the same on both.
+	Unchanged bool
 	// Log is set if the file is a log. Its resources are then those that the log prints.
 	Log *envoylog.Log
 	// Rendering is set if the file is the output of a command.
@@ -46,8 +49,11 @@ type File struct {
 	view *view
 	// hasContext is set if its clusters come from files that are not among the inputs.
 	hasContext bool
-	// otherClusters are those that load the file but are not attached, because a comparison pairs each assignment once.
-	otherClusters []*eds.Resource
+	// otherClusters are those that load this file or a referenced one, by its name. They are not attached, because a comparison
+	// pairs each assignment once.
+	otherClusters map[string][]*eds.Resource
+	// isRepeated is set for the copy of an input that stands for its use by a bootstrap outside the inputs.
+	isRepeated bool
 	// mayBeMisshapen is set if it has a bare assignment, and a bootstrap beyond the reach of the search could load it.
 	mayBeMisshapen bool
 	// unparsed is set if the file was not parsed on its own. After Load, it has the content that its referrer found in it.
@@ -56,6 +62,14 @@ type File struct {
 	manifest *istio.Manifest // nil unless the file has Kubernetes objects that matter
 	sidecar  *istio.Sidecar  // set if the file is what istiod generated for it
 	stats    []byte          // the text of a /stats page, until Link has given it to its proxy
+}
+
+func namesOf(files []*File) []string {
+	names := make([]string, len(files))
+	for i, f := range files {
+		names[i] = f.Name
+	}
+	return names
 }
 
 // ParseVerbatim loads the contents of one file exactly as they are.
@@ -181,16 +195,22 @@ type reference struct {
 // referencedFiles returns the first reference to each file. It starts from the bootstraps and ignores the references of
 // referenced files, so that a cycle cannot hide all its files.
 func referencedFiles(files []*File) map[*File]*reference {
-	if !slices.ContainsFunc(files, func(f *File) bool { return len(f.Followed) > 0 }) {
-		return nil
+	followed := map[string]bool{} // by base name, which spares most files of a repository the absolute path
+	for _, f := range files {
+		for _, name := range f.Followed {
+			followed[filepath.Base(name)] = true
+		}
 	}
 	var bootstraps, others []*File
 	byPath := map[string]*File{}
 	for _, f := range files {
 		if len(f.Bootstraps()) > 0 {
 			bootstraps = append(bootstraps, f)
-		} else {
-			others, byPath[AbsPath(f.Name)] = append(others, f), f
+			continue
+		}
+		others = append(others, f)
+		if followed[filepath.Base(f.Name)] {
+			byPath[AbsPath(f.Name)] = f
 		}
 	}
 	found := map[*File]*reference{}

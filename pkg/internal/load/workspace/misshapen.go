@@ -78,8 +78,7 @@ func (m Misshapen) mark(f *eds.File) {
 // FindMisshapen returns the misshapen files among some inputs.
 func (w *Workspace) FindMisshapen(ctx context.Context, inputs []*input.File) Misshapen {
 	files := w.readAll(ctx, inputs)
-	w.addContext(ctx, files)
-	return misshapenIn(files)
+	return misshapenIn(append(w.addContext(ctx, files), files...))
 }
 
 // WithMisshapen returns a workspace that reports the problems of misshapen files also when it reads them alone.

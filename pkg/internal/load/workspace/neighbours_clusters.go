@@ -11,49 +11,26 @@ import (
 // WithClustersFor returns a workspace that gives the assignments of a file the clusters and bootstraps that use them in
 // other files, as Config.ClusterFile would. It returns w if no other file uses it, or if a ClusterFile is set.
 func (w *Workspace) WithClustersFor(_ context.Context, name string, others []*File) (*Workspace, error) {
-	if w.config.ClusterFile != "" {
-		return w, nil
-	}
-	clusters := clustersByFile(others)[AbsPath(name)]
-	misshapen := misshapenIn(others)
-	if len(clusters) == 0 && !misshapen.has(name) {
-		return w, nil
-	}
 	with := w.derive()
-	with.clusters, with.misshapen = clusters, misshapen
-	with.clusterDeployments = func() (all []*deployment.Deployment) {
-		for _, f := range others {
-			for _, r := range f.Used() {
-				if d := f.Deployments.Of(r); AbsPath(r.File) == AbsPath(name) && !slices.Contains(all, d) {
-					all = append(all, d)
-				}
-			}
-		}
-		return all
-	}
-	return with, nil
-}
-
-// clustersByFile returns the clusters that linked files supply to other files, by the absolute path of those.
-func clustersByFile(files []*File) map[string]clusterOwners {
-	byFile := map[string]clusterOwners{}
-	for _, f := range files {
+	with.clusters, with.misshapen = clusterOwners{}, misshapenIn(others)
+	var deployments []*deployment.Deployment
+	target := AbsPath(name)
+	for _, f := range others {
 		for _, r := range f.Used() {
-			if f.Referenced || r.Cluster == nil || r.Cluster.Unreadable {
+			if f.Referenced || r.Cluster == nil || r.Cluster.Unreadable || AbsPath(r.File) != target {
 				continue
 			}
-			target, source := AbsPath(r.File), r.Cluster.File
-			if AbsPath(source) == target && r.Bootstrap != nil {
-				source = r.Bootstrap.File
+			if d := f.Deployments.Of(r); !slices.Contains(deployments, d) {
+				deployments = append(deployments, d)
 			}
-			if AbsPath(source) == target {
-				continue
+			if AbsPath(r.Cluster.File) != target || r.Bootstrap != nil && AbsPath(r.Bootstrap.File) != target {
+				with.clusters.add(cmp.Or(r.NamedBy, r))
 			}
-			if byFile[target] == nil {
-				byFile[target] = clusterOwners{}
-			}
-			byFile[target].add(cmp.Or(r.NamedBy, r))
 		}
 	}
-	return byFile
+	if w.config.ClusterFile != "" || len(with.clusters) == 0 && !with.misshapen.has(name) {
+		return w, nil
+	}
+	with.clusterDeployments = func() []*deployment.Deployment { return deployments }
+	return with, nil
 }

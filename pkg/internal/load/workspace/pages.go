@@ -63,10 +63,7 @@ func (f *File) page() admindump.Page {
 
 // combinePages merges the saved pages of each proxy into one of them, and marks the others as referenced.
 func combinePages(files []*File) {
-	names := make([]string, len(files))
-	for i, f := range files {
-		names[i] = f.Name
-	}
+	names := namesOf(files)
 	var groups [][]admindump.SavedPage
 	for _, group := range admindump.Group(names) {
 		var pages []admindump.SavedPage

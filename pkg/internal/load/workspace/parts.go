@@ -14,7 +14,8 @@ import (
 type part struct {
 	rendering string // the name of that input
 	files     []*File
-	mesh      Mesh // of all parts; only the first has it
+	repeated  []*File // see addContext
+	mesh      Mesh    // of all parts; only the first has it
 }
 
 // loadParts loads the inputs that the arguments name. The first part has those that are no renderings, even if there are none,
@@ -31,7 +32,8 @@ func (w *Workspace) loadParts(ctx context.Context, args []string) ([]*part, erro
 			direct.files = append(direct.files, f)
 		}
 	}
-	w.addContext(ctx, direct.files)
+	direct.repeated = w.addContext(ctx, direct.files)
+	Link(direct.repeated)
 	direct.files = append(direct.files, direct.mesh.generatedFiles()...)
 	for _, p := range parts {
 		Link(p.files)
@@ -45,12 +47,12 @@ func (w *Workspace) inventoryOf(parts []*part) (*Inventory, error) {
 		parts[0].mesh.markInvalid(p.files)
 	}
 	if len(parts) == 1 {
-		return w.newInventory(parts[0].files, parts[0].mesh)
+		return w.newInventory(parts[0])
 	}
 	all := &Inventory{Mesh: parts[0].mesh, Parts: map[string]*Inventory{}, configs: map[string]*File{}}
 	var errs []error
 	for _, p := range parts {
-		inv, err := w.newInventory(p.files, p.mesh)
+		inv, err := w.newInventory(p)
 		errs = append(errs, err)
 		all.Parts[p.rendering] = inv
 		all.Assignments = append(all.Assignments, inv.Assignments...)

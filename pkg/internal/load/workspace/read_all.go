@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"slices"
+	"sync/atomic"
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
@@ -17,25 +18,45 @@ func (w *Workspace) readAll(ctx context.Context, inputs []*input.File) []*File {
 	step, done := w.config.Progress(len(inputs))
 	defer done()
 	finish := func(f *File) {
+		w.parseOpened(ctx, f)
 		w.scanManifest(f)
 		if f.Skipped && len(f.Configs) == 0 { // most files of a repository: do not keep them in memory
 			f.Data, f.original, f.Docs, f.Embedded = nil, nil, nil, nil
 		}
 		step()
 	}
+	read := func(i int) (size int) {
+		files[i] = w.open(ctx, inputs[i])
+		size = len(files[i].original)
+		if !files[i].unparsed || !isSubscriptionFile(files[i].Data) {
+			finish(files[i])
+		}
+		return size
+	}
+	shared := make([]*atomic.Pointer[File], len(inputs))
 	parallel.For(len(inputs), 0, func(i int) {
-		f := w.open(ctx, inputs[i])
-		files[i] = f
-		if !f.unparsed || !isSubscriptionFile(f.Data) {
-			w.parseOpened(ctx, f)
-			finish(f)
+		result, isFirst := w.config.ParsedOnce.claim(inputs[i])
+		shared[i] = result
+		if !isFirst {
+			return
+		}
+		if size := read(i); result != nil && hasSizeOnDisk(inputs[i].Name, size) {
+			files[i].Unchanged = true
+			result.Store(files[i].sharedCopy())
+		}
+	})
+	parallel.For(len(inputs), 0, func(i int) { // the files that the other side has claimed, and by now has usually read
+		if files[i] != nil {
+			return
+		}
+		if files[i] = w.takeResult(shared[i]); files[i] == nil {
+			read(i)
+		} else {
+			step()
 		}
 	})
 	for next := nextToParse(files); len(next) > 0; next = nextToParse(files) {
-		parallel.For(len(next), 0, func(i int) {
-			w.parseOpened(ctx, next[i])
-			finish(next[i])
-		})
+		parallel.For(len(next), 0, func(i int) { finish(next[i]) })
 	}
 	shareReferenced(files)
 	return files

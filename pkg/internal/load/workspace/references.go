@@ -24,17 +24,16 @@ type PathMapping struct{ From, To string }
 func (w *Workspace) ReadReferenced(from, name string) (string, []byte, error) {
 	name, candidates := w.placesOf(from, name)
 	missing := fs.ErrNotExist
-	for candidate := range candidates {
-		if w.focus.omits(candidate) {
-			return candidate, nil, errOtherAssignment
+	for place := range candidates {
+		if w.focus.omits(place, nil) {
+			return place, nil, errOtherAssignment
 		}
-		candidate = w.focus.spell(candidate)
+		candidate := w.focus.spell(place)
 		data, err := w.readRegular(candidate)
-		w.focus.classify(candidate, data)
 		switch {
-		case w.focus.omits(candidate):
+		case w.focus.omits(candidate, data):
 			return candidate, nil, errOtherAssignment
-		case errors.Is(err, fs.ErrNotExist):
+		case errors.Is(err, fs.ErrNotExist), w.isClaimed(from, name, place, data):
 		case err == nil && w.confine(from, candidate, data) != nil:
 			missing = errOutside
 		default:
@@ -44,48 +43,50 @@ func (w *Workspace) ReadReferenced(from, name string) (string, []byte, error) {
 	return name, nil, missing
 }
 
-// placesOf returns a referenced path after Config.PathMap, and the places at which to look for it.
+// placesOf returns a referenced path after Config.PathMap, and the places at which to look for it. Where edsctl runs says nothing
+// about a bootstrap that a search has found, so its relative paths are not tried there, nor its bare file names at the top.
 func (w *Workspace) placesOf(from, name string) (string, iter.Seq[string]) {
 	if mapped, ok := w.mapPath(name); ok {
 		return mapped, slices.Values([]string{mapped})
 	}
-	return name, w.withoutClaimed(from, name, w.guessPlaces(from, name))
-}
-
-func (w *Workspace) guessPlaces(from, name string) iter.Seq[string] {
+	isSearch := w.focus != nil
 	candidates := candidatePaths(from, name)
-	if w.isDistant && !path.IsAbs(name) && !checkout.Contains(w.scope.Abs("."), w.scope.Abs(from)) {
-		// Where edsctl runs says nothing about a bootstrap in another part of the project.
-		candidates = slices.DeleteFunc(candidates, func(candidate string) bool { return candidate == path.Clean(name) })
+	switch {
+	case len(candidates) == 1:
+		return name, slices.Values(candidates)
+	case isSearch && !path.IsAbs(name):
+		candidates = slices.Delete(candidates, 1, 2)
+	case !isSearch && w.config.Root != "":
+		return name, slices.Values(w.withinRoot(from, name, candidates))
 	}
-	if w.config.Root != "" && !w.isDistant {
-		return slices.Values(withinRoot(w.config.Root, from, name, candidates))
-	}
-	return func(yield func(string) bool) {
-		first := min(1, len(candidates))
-		if first > 0 && !yield(candidates[0]) {
+	return name, func(yield func(string) bool) {
+		if !yield(candidates[0]) { // the others take system calls
 			return
 		}
-		for _, candidate := range slices.Concat(w.inEnclosing(from, name), candidates[first:]) {
-			if !yield(candidate) {
-				return
-			}
+		others := slices.Concat(w.inEnclosing(from, name), candidates[1:], aboveRoleDirectories(from, name))
+		if project := w.scope.Project(); !isSearch && filepath.IsLocal(name) && w.isBelow(project, from) {
+			others = append(others, path.Join(project, name)) // so that a subdirectory gives the same result as the top
 		}
-		others := slices.Concat(aboveRoleDirectories(from, name), w.inProject(from, name)) // only now, because they take system calls
 		slices.Values(others)(yield)
 	}
 }
 
-// inEnclosing returns the places of a path such as data/eds.yaml in the directories between the referencing file and the top of the
-// project, nearest first. That keeps a second checkout or a subproject to its own files.
+// isBelow reports whether a name is a directory or lies in it.
+func (w *Workspace) isBelow(dir, name string) bool {
+	return checkout.Contains(w.scope.Abs(dir), w.scope.Abs(name))
+}
+
+// inEnclosing returns the places of a path such as data/eds.yaml in the directories above the referencing file, nearest first, up
+// to the top of its work tree. That keeps a second checkout or a subproject to its own files.
 func (w *Workspace) inEnclosing(from, name string) (paths []string) {
-	if !filepath.IsLocal(name) || path.Clean(name) == path.Base(name) || from == input.Stdin || rendering.IsName(from) {
+	if !filepath.IsLocal(name) || path.Clean(name) == path.Base(name) {
 		return nil
 	}
 	project := w.scope.Abs(w.scope.Project())
 	isEnclosed := func(dir string) bool {
-		isInRoot := w.config.Root != "" && checkout.Contains(w.scope.Abs(w.config.Root), dir)
-		return dir != project && dir != filepath.Dir(dir) && (isInRoot || checkout.Contains(project, dir))
+		isInRoot := w.config.Root != "" && w.isBelow(w.config.Root, dir)
+		isInWorkTree := checkout.Contains(w.scope.WorkTree(from), w.scope.RealPath(dir))
+		return dir != filepath.Dir(dir) && (isInWorkTree || dir != project && (isInRoot || checkout.Contains(project, dir)))
 	}
 	for dir := path.Join(path.Dir(from), ".."); isEnclosed(w.scope.Abs(dir)); dir = path.Join(dir, "..") {
 		paths = append(paths, path.Join(dir, name))
@@ -93,23 +94,12 @@ func (w *Workspace) inEnclosing(from, name string) (paths []string) {
 	return paths
 }
 
-// inProject returns the place of a relative path at the top of the project, so that a subdirectory gives the same result as the top.
-func (w *Workspace) inProject(from, name string) []string {
-	project := w.scope.Project()
-	if project == "." || !filepath.IsLocal(name) || !checkout.Contains(w.scope.Abs(project), w.scope.Abs(from)) {
-		return nil
-	}
-	return []string{path.Join(project, name)}
-}
-
 // aboveRoleDirectories lists the suffixes of a path above a folder such as bootstrap/ that holds the referencing file.
 func aboveRoleDirectories(from, name string) (paths []string) {
-	clean := path.Clean(filepath.ToSlash(name))
-	if from == input.Stdin || rendering.IsName(from) || strings.HasPrefix(clean, "../") {
-		return nil
-	}
-	for _, dir := range roleParents(path.Dir(from)) {
-		paths = append(paths, suffixesIn(dir, clean)...)
+	if clean := path.Clean(filepath.ToSlash(name)); !strings.HasPrefix(clean, "../") {
+		for _, dir := range roleParents(path.Dir(from)) {
+			paths = append(paths, suffixesIn(dir, clean)...)
+		}
 	}
 	return paths
 }
@@ -142,7 +132,7 @@ func (w *Workspace) mapPath(name string) (string, bool) {
 }
 
 // candidatePaths lists the path as written and its suffixes beside the referencing file, longest first, so that
-// /etc/a/eds.yaml is a/eds.yaml rather than eds.yaml.
+// /etc/a/eds.yaml is a/eds.yaml rather than eds.yaml. A relative path as written comes second.
 func candidatePaths(from, name string) []string {
 	clean := path.Clean(filepath.ToSlash(name))
 	paths := []string{clean}
@@ -162,25 +152,19 @@ func candidatePaths(from, name string) []string {
 	return paths
 }
 
-// withinRoot puts the candidates inside a directory first, and adds the path's suffixes in each directory from that of the
+// withinRoot puts the candidates inside Config.Root first, and adds the path's suffixes in each directory from that of the
 // referencing file up to it.
-func withinRoot(root, from, name string, candidates []string) []string {
-	abs := absPaths()
-	root = abs(root)
-	inside := func(name string) bool {
-		rel, err := filepath.Rel(root, abs(name))
-		return err == nil && filepath.IsLocal(rel)
-	}
+func (w *Workspace) withinRoot(from, name string, candidates []string) []string {
 	var own, others []string
 	for _, candidate := range candidates {
-		if inside(candidate) && (path.IsAbs(name) || candidate != path.Clean(name)) {
+		if w.isBelow(w.config.Root, candidate) && (path.IsAbs(name) || candidate != path.Clean(name)) {
 			own = append(own, candidate)
 		} else {
 			others = append(others, candidate)
 		}
 	}
 	for suffix, more := strings.TrimPrefix(path.Clean(filepath.ToSlash(name)), "/"), !strings.HasPrefix(name, "../"); more; _, suffix, more = strings.Cut(suffix, "/") {
-		for dir := path.Dir(from); inside(dir) && abs(dir) != abs(path.Join(dir, "..")); dir = path.Join(dir, "..") {
+		for dir := path.Dir(from); w.isBelow(w.config.Root, dir) && !w.isBelow(dir, path.Join(dir, "..")); dir = path.Join(dir, "..") {
 			own = append(own, path.Join(dir, suffix))
 		}
 	}
@@ -195,15 +179,13 @@ func AbsPath(name string) string {
 	return name
 }
 
-// absPaths returns AbsPath for many names. It asks for the current directory only once, because that takes system calls.
-func absPaths() func(name string) string {
-	cwd := AbsPath(".")
-	return func(name string) string {
-		if filepath.IsLocal(name) {
-			return filepath.Join(cwd, name)
-		}
-		return AbsPath(name)
+// absSet returns the set of the absolute paths of some files.
+func absSet(names []string) map[string]bool {
+	set := map[string]bool{}
+	for _, name := range names {
+		set[AbsPath(name)] = true
 	}
+	return set
 }
 
 func (w *Workspace) readRegular(name string) ([]byte, error) {

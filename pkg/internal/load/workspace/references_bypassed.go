@@ -13,11 +13,8 @@ import (
 // name elsewhere. That happens in a release that is not live yet, and on a machine that has its own /etc/envoy.
 func (w *Workspace) bypassedFileNotes(from string, followed []string) (notes diag.Notes) {
 	for _, name := range followed {
-		if !path.IsAbs(name) || from == input.Stdin {
-			continue
-		}
 		beside := path.Join(path.Dir(from), path.Base(name))
-		if beside == name {
+		if !path.IsAbs(name) || from == input.Stdin || beside == name {
 			continue
 		}
 		own, err := w.config.Input.Tree.RealPath(beside)

@@ -11,7 +11,9 @@ import (
 	"sync"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
 )
 
@@ -48,6 +50,8 @@ var (
 	documentStart = sync.OnceValue(func() *regexp.Regexp {
 		return regexp.MustCompile(`^(\s|#.*\n|---|\{)*"?(node|admin|(static_|dynamic_)?resources|version_info|cluster_name|name|apiVersion)"?:`)
 	})
+	// manifestKey matches the start of a Kubernetes object, in a text that need not parse.
+	manifestKey = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`(?m)^[ {-]*"?apiVersion"?:`) })
 	// valuesFile matches the files whose strings Ansible or a Helm chart evaluates.
 	valuesFile = sync.OnceValue(func() *regexp.Regexp {
 		return regexp.MustCompile(`(^|/)((defaults|vars|tasks)/[^/]+|(group|host)_vars/.+|[^/]*values[^/]*\.ya?ml)$`)
@@ -84,6 +88,7 @@ func (w *Workspace) parseText(name string, text []byte, named bool) *File {
 		slices.ContainsFunc(marks, placeholder.Mark.IsImport),
 		t.chart != "" && (hasBraces || strings.HasPrefix(AbsPath(name), filepath.Join(AbsPath(t.chart), "templates")+string(filepath.Separator))),
 		hasBraces && valuesFile().MatchString(name),
+		slices.ContainsFunc(marks, f.isOwnStatement) && !rendering.IsName(name) && manifestKey().Match(text),
 		placeholder.UnderTemplateKey(f.Data, notice.Span.Start.Line):
 		return w.parseSource(name, text, named, t)
 	}
@@ -91,12 +96,31 @@ func (w *Workspace) parseText(name string, text []byte, named bool) *File {
 	return f
 }
 
+// isOwnStatement reports whether a mark is a control statement, and not in a string that holds another program's template.
+func (f *File) isOwnStatement(m placeholder.Mark) bool {
+	return m.IsControl() && !slices.ContainsFunc(f.Docs, func(doc *document.Document) bool {
+		if from, to := doc.Offsets(); m.Start < from || m.Start >= to {
+			return false
+		}
+		n := doc.NodeAt(m.Start)
+		return n.Kind() == document.Scalar && n.Style() != document.Plain && !MentionsEnvoy(n.TextBytes())
+	})
+}
+
 // parseSource loads the source of a template. One that is found in a directory yields resources only if it is filled in.
 func (w *Workspace) parseSource(name string, text []byte, named bool, t *template) *File {
 	filled := w.substitute(name, text, true)
-	f := w.parseRendered(name, filled.Text, named, t)
 	t.isSource, t.marks, t.chart = true, placeholder.FindInTemplate(filled.Text), w.chartOf(name)
-	t.variables = w.unsetVariables(placeholder.FindInTemplate(text))
+	written := t.marks
+	if filled.Changed() {
+		written = placeholder.FindInTemplate(text)
+	}
+	t.variables = w.unsetVariables(written)
+	if !named && t.rendered != "" && t.isStructural() { // parsing would change nothing
+		t.unevaluated = true
+		return &File{File: &eds.File{Name: name}, Data: filled.Text, Profile: w.config.ProfileFor(name), template: t}
+	}
+	f := w.parseRendered(name, filled.Text, named, t)
 	isEmpty := len(f.Resources)+len(f.Configs) == 0
 	if t.rendered == "" && templateProblem(f.File) == nil && !isEmpty {
 		t.marks = nil // the rest are outside the Envoy configuration
@@ -120,6 +144,11 @@ func (w *Workspace) parseRendered(name string, text []byte, named bool, t *templ
 	f := w.load(name, text, named, profile)
 	ignoreExtension(f.File)
 	return f
+}
+
+// isStructural reports whether a placeholder can stand for more than a scalar.
+func (t *template) isStructural() bool {
+	return slices.ContainsFunc(t.marks, func(m placeholder.Mark) bool { return m.Structural })
 }
 
 // isData reports whether the output is YAML or JSON, and not a script or a document that contains some.

@@ -105,11 +105,36 @@ func (w *Workspace) checkRest(f *File, names []string) (*eds.File, validate.Repo
 	if !t.hasOnlyValues(f) {
 		return nil, validate.Report{}
 	}
-	samples := placeholder.Samples(t.marks)
-	filled := placeholder.Replace(f.Data, samples)
-	sampled := w.parseRendered(f.Name, filled.Text, false, t)
-	if len(sampled.Resources)+len(sampled.Configs) == 0 {
+	run := w.checkSamples(f, placeholder.Samples(t.marks), names)
+	if run == nil {
 		return nil, validate.Report{}
+	}
+	blamesTemplate := func(finding diag.Finding) bool { return run.filled.ChangedLine(finding.Span.Start.Line) }
+	if unparsed(run.file) && (len(run.samples) == 0 || slices.ContainsFunc(run.report.Findings, blamesTemplate)) {
+		return nil, validate.Report{}
+	}
+	if len(run.samples) > 0 {
+		run = w.withScalars(f, run, names)
+		dropSampleEffects(&run.report, f.Name, run.filled, run.samples)
+		restorePositions(&run.report, f.Name, run.filled)
+	}
+	return run.file, run.report
+}
+
+// sampleRun is the validation of a template with some samples.
+type sampleRun struct {
+	samples []placeholder.Replacement
+	filled  *placeholder.Filled
+	file    *eds.File
+	report  validate.Report
+}
+
+// checkSamples returns nil if the template has no configuration with these samples.
+func (w *Workspace) checkSamples(f *File, samples []placeholder.Replacement, names []string) *sampleRun {
+	filled := placeholder.Replace(f.Data, samples)
+	sampled := w.parseRendered(f.Name, filled.Text, false, f.template)
+	if len(sampled.Resources)+len(sampled.Configs) == 0 {
+		return nil
 	}
 	sampled.narrow(names)
 	set := deployment.Link(sampled.File)
@@ -117,16 +142,7 @@ func (w *Workspace) checkRest(f *File, names []string) (*eds.File, validate.Repo
 	options := w.optionsFor(sampled.File, set)
 	options.MaxFindings = 0
 	options.CustomTypes = f.Profile.Validation.CustomTypes
-	report := validate.RunFile(sampled.File, options)
-	blamesTemplate := func(finding diag.Finding) bool { return filled.ChangedLine(finding.Span.Start.Line) }
-	if unparsed(sampled.File) && (len(samples) == 0 || slices.ContainsFunc(report.Findings, blamesTemplate)) {
-		return nil, validate.Report{}
-	}
-	if len(samples) > 0 {
-		dropSampleEffects(&report, f.Name, filled, samples)
-		restorePositions(&report, f.Name, filled)
-	}
-	return sampled.File, report
+	return &sampleRun{samples: samples, filled: filled, file: sampled.File, report: validate.RunFile(sampled.File, options)}
 }
 
 // NewSyntaxError returns the syntax error that a template has whatever its values are, unless its old version, a file of another
@@ -145,7 +161,9 @@ func (w *Workspace) NewSyntaxError(f *File, before *Workspace, old *File) (findi
 func dropSampleEffects(report *validate.Report, file string, filled *placeholder.Filled, samples []placeholder.Replacement) {
 	var pairs []string
 	for _, s := range samples {
-		pairs = append(pairs, s.Value, s.Text)
+		if s.IsDistinct() {
+			pairs = append(pairs, s.Value, s.Text)
+		}
 	}
 	restore := strings.NewReplacer(pairs...).Replace
 	atSample := func(f diag.Finding) bool {
@@ -155,7 +173,7 @@ func dropSampleEffects(report *validate.Report, file string, filled *placeholder
 	// A sample that does not decode leaves its field at the default, which misleads the checks of that resource.
 	incomplete := map[int]bool{}
 	for _, f := range report.Findings {
-		if atSample(f) && f.Severity == diag.Error && lint.Lookup(f.Rule).Producer == lint.ByDecoder {
+		if atSample(f) && isUndecoded(f) {
 			incomplete[f.ResourceIndex] = true
 		}
 	}

@@ -70,7 +70,7 @@ func (w *Workspace) referencedWithSamples(name string, text []byte) []byte {
 
 // hasOnlyValues reports whether a template is YAML or JSON in which no placeholder can stand for more than a scalar.
 func (t *template) hasOnlyValues(f *File) bool {
-	return !t.isGenerator && t.isData(f.Name, f.Data) && !slices.ContainsFunc(t.marks, func(m placeholder.Mark) bool { return m.Structural })
+	return !t.isGenerator && !t.isStructural() && t.isData(f.Name, f.Data)
 }
 
 // fitSamples loads a template with samples that Envoy accepts, trying another kind of value for each one that it rejects. It

@@ -63,6 +63,7 @@ func TestValidateTemplates(t *testing.T) {
 	const ip, loop = "192.0.2.1", "{{- range .Values.a }}\n"
 	plain, chart := proxyWith("name: a", ip, "80"), []string{"Chart.yaml", "name: a"}
 	local := "cluster_manager: {local_cluster_name: b}\n"
+	manifest := "apiVersion: v1\nkind: ConfigMap\ndata:\n  envoy.yaml: |\n    " + strings.ReplaceAll(strings.TrimSpace(plain), "\n", "\n    ") + "\n"
 	secret := func(kind, field, text string) string {
 		return "apiVersion: v1\nkind: " + kind + "\n" + field + ": {é: YQ==, envoy.yaml: " + base64.StdEncoding.EncodeToString([]byte(text)) + "}\n"
 	}
@@ -90,6 +91,12 @@ func TestValidateTemplates(t *testing.T) {
 		{name: "a.conf.j2", text: "listen {{ port }};"},
 		{name: "pod-template.yaml", text: plain, want: "accept"},
 		{name: "templates/a.yaml", text: loop + plain, want: "1:1 error template, reject"},
+		{name: "a.yaml", text: manifest + "{% if a %}\nimmutable: true\n{% endif %}\n", want: "10:1 info template"},
+		{name: "a.yaml", text: loop + manifest, want: "1:1 info template"},
+		{name: "a.yaml", text: loop + manifest, named: true, want: "1:1 error template, reject"},
+		{name: "a.yaml", text: strings.Replace(manifest, "    static", "    "+loop+"    static", 1), want: "5:5 info template"},
+		{name: "a.yaml", text: strings.Replace(manifest, ip, "$H", 1) + "  alerts: |\n    " + loop, want: "9:59 error template, reject"},
+		{name: "a.yaml", text: strings.Replace(manifest, ip, "$H", 1), want: "9:59 error template, reject"},
 		{name: "templates/a.yaml", text: loop + plain, beside: chart, want: "1:1 info template"},
 		{name: "templates/a.yaml", text: proxyWith("name: a", "$H", "80"), beside: chart, want: "5:55 info template, not_applicable"},
 		{name: "files/a.yaml", text: loop + plain, beside: chart, want: "1:1 info template"},

@@ -66,7 +66,7 @@ func (w *Workspace) validate(ctx context.Context, parts []*part, names []string)
 	var files []*File
 	problems := mesh.check()
 	for _, p := range parts {
-		files = append(files, p.files...)
+		files = slices.Concat(files, p.files, p.repeated)
 	}
 	for _, f := range files {
 		if tooLarge, ok := errors.AsType[*input.TooLargeError](f.Err); ok {
@@ -181,7 +181,7 @@ func (w *Workspace) merge(files []*File, reports []validate.Report) *Validation 
 			out.Skipped = append(out.Skipped, file)
 			continue
 		}
-		if file.sidecar == nil {
+		if file.sidecar == nil && !file.isRepeated {
 			out.Files++
 		}
 		out.Notes = append(out.Notes, slices.Concat(file.notes, file.standIns)...)

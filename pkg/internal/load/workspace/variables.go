@@ -29,7 +29,8 @@ func (w *Workspace) substitute(name string, text []byte, isSource bool) *placeho
 		text, replacements = k8s.DecodeData(text, func(content []byte) bool {
 			return MentionsEnvoy(content) || bytes.Contains(content, []byte("cluster_name"))
 		})
-		if isSource || w.config.Variables != nil {
+		// Without variables, only the defaults of a shell fill in anything.
+		if len(w.config.Variables) > 0 || (isSource || w.config.Variables != nil) && containsAny(text, "${") {
 			replacements = append(replacements, placeholder.Values(placeholder.FindInTemplate(text), w.config.Variables)...)
 			slices.SortFunc(replacements, func(a, b placeholder.Replacement) int { return cmp.Compare(a.Start, b.Start) })
 		}
@@ -71,7 +72,7 @@ func varFlags(marks []placeholder.Mark) string {
 }
 
 func isText(name string, data []byte) bool {
-	return !strings.EqualFold(path.Ext(name), ".pb") && !bytes.ContainsFunc(data[:min(len(data), 512)], func(c rune) bool {
+	return !strings.EqualFold(path.Ext(name), ".pb") && !slices.ContainsFunc(data[:min(len(data), 512)], func(c byte) bool {
 		return c < ' ' && c != '\t' && c != '\n' && c != '\r'
 	})
 }

@@ -4,6 +4,7 @@ package workspace
 
 import (
 	"context"
+	"path"
 	"slices"
 	"strings"
 	"sync"
@@ -54,6 +55,8 @@ type Config struct {
 	Renderings rendering.Outputs
 	// OtherRenderings are those of the other side of a comparison. Their files are left out too, so that both read the same.
 	OtherRenderings rendering.Outputs
+	// ParsedOnce may be set for both sides of a comparison, if they have the same Variables and profiles.
+	ParsedOnce *ParsedOnce
 	// Progress, if set, is called when work on a number of files begins. step must be safe for concurrent use.
 	Progress func(total int) (step, done func())
 	// LogProgress, if set, is called when the reading of a log begins. size is 0 if it is not known.
@@ -83,13 +86,11 @@ type Workspace struct {
 	standIns      *sync.Map // a note for each template that was read for a missing file, by name
 	sampled       *sync.Map // a *Sampled for each template that has samples, by name
 	isSampling    bool      // the workspace only finds the samples of a referenced file
-	isDistant     bool      // the workspace reads files that a search found anywhere in the project
 
 	mu        sync.Mutex
 	loaders   map[loaderKey]*eds.Loader      // reused because a loader caches the schema
 	commands  map[string][]command           // by directory
 	templates map[string]map[string][]string // see templatesIn
-	claims    map[string]map[string]bool     // see claimsIn
 }
 
 type loaderKey struct {
@@ -130,7 +131,6 @@ func newWorkspace(c Config) *Workspace {
 	return &Workspace{
 		config: c, scope: &checkout.Scope{}, substitutions: &sync.Map{}, sampled: &sync.Map{}, standIns: &sync.Map{},
 		loaders: map[loaderKey]*eds.Loader{}, commands: map[string][]command{}, templates: map[string]map[string][]string{},
-		claims: map[string]map[string]bool{},
 	}
 }
 
@@ -166,10 +166,29 @@ func (c *Config) Find(ctx context.Context, args []string) ([]*input.File, error)
 	return append(files, external...), err
 }
 
+// FindAmong returns those results of Find that have one of some names, without listing the other directories.
+func (w *Workspace) FindAmong(ctx context.Context, args, names []string) ([]*input.File, error) {
+	onTheWay := map[string]bool{}
+	for _, name := range names {
+		for ; !onTheWay[name]; name = path.Dir(name) {
+			onTheWay[name] = true
+		}
+	}
+	w.scope.Add(args...)
+	c := w.config
+	c.Input.Exclude = func(name string) bool { return !onTheWay[name] || w.isExcluded(name) }
+	files, err := c.Find(ctx, args)
+	return slices.DeleteFunc(files, func(f *input.File) bool { return !onTheWay[f.Name] }), err
+}
+
+func (w *Workspace) isExcluded(name string) bool {
+	return w.config.Input.Exclude != nil && w.config.Input.Exclude(name)
+}
+
 // FindAll is like Find for one path, but ignores the include and exclude patterns.
-func (w *Workspace) FindAll(ctx context.Context, path string) ([]*input.File, error) {
-	w.scope.Add(path)
-	return input.Find(ctx, []string{path}, input.Options{Tree: w.config.Input.Tree, MaxBytes: w.config.Input.MaxBytes})
+func (w *Workspace) FindAll(ctx context.Context, arg string) ([]*input.File, error) {
+	w.scope.Add(arg)
+	return input.Find(ctx, []string{arg}, input.Options{Tree: w.config.Input.Tree, MaxBytes: w.config.Input.MaxBytes})
 }
 
 func (w *Workspace) loader(p Profile) *eds.Loader {

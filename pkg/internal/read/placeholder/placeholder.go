@@ -41,6 +41,9 @@ func (m Mark) IsAddress() bool { return m.Key == "address" }
 // IsImport reports whether the mark is a load statement of ytt, which adds nothing to the output.
 func (m Mark) IsImport() bool { return strings.HasPrefix(m.Text, "#@ load(") }
 
+// IsControl reports whether the mark is a statement of Jinja or Go, such as a condition or a loop.
+func (m Mark) IsControl() bool { return controlStatement().MatchString(m.Text) }
+
 // Variables returns the names that a mark may read from an environment or a file of variables. It leaves out Helm's values, and
 // the plain words after a dot or a pipe, which are fields and filters.
 func (m Mark) Variables() (names []string) {
@@ -88,11 +91,13 @@ var (
 	// unfinished matches a directive that continues on the next line.
 	unfinished = compile(`^(\{\{-|\{\{ |\{%|\{#|<%)`)
 	control    = compile(`^([#/^>!]|\$\w+ *:?=|(if|else|elif|end\w*|range|for|with|define|block|set)\b)|\b(n?indent|toYaml|to_(nice_)?yaml|yamlencode)\b`)
-	variable   = compile(`^(?:data\.values\.|\.)?([A-Za-z_][\w.]*)$`)
-	identifier = compile(`([.|] *)?\b([A-Za-z_]\w*)`)
-	expansion  = compile(`^(\w+)(:?[-=?])(.*)$`)
-	keyBefore  = compile(`(["']?)([\w@.-]+)["']?(?::[ \t]+|["']:)([^,{]*)$`)
-	keyAfter   = compile(`^[\w.-]*["']?:(\s|$)`)
+	// controlStatement matches the whole text of a mark, unlike control, which matches its expression.
+	controlStatement = compile(`^(\{%|\{\{-?\s*(if|else|end|range|with|define|block)\b)`)
+	variable         = compile(`^(?:data\.values\.|\.)?([A-Za-z_][\w.]*)$`)
+	identifier       = compile(`([.|] *)?\b([A-Za-z_]\w*)`)
+	expansion        = compile(`^(\w+)(:?[-=?])(.*)$`)
+	keyBefore        = compile(`(["']?)([\w@.-]+)["']?(?::[ \t]+|["']:)([^,{]*)$`)
+	keyAfter         = compile(`^[\w.-]*["']?:(\s|$)`)
 	// bracedName matches Python's {name} and the #{NAME}# of release pipelines, which YAML reads as a mapping and a comment.
 	bracedName = compile(`^#?\{([A-Za-z_][\w.]*)\}#?`)
 	// bareWord matches a word in capitals where an address, port or file belongs, as replaced by sed.

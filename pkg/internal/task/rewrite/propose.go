@@ -3,6 +3,7 @@ package rewrite
 import (
 	"bytes"
 	"context"
+	"maps"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/author"
@@ -36,11 +37,8 @@ func AttachFixes(ctx context.Context, ws *workspace.Workspace, args []string, fi
 	if len(byFile) == 0 {
 		return
 	}
-	inputs, _ := ws.Find(ctx, args) // validation has reported the files that cannot be found or read
+	inputs, _ := ws.FindAmong(ctx, args, slices.Collect(maps.Keys(byFile))) // validation has reported the files that cannot be found or read
 	for _, in := range inputs {
-		if byFile[in.Name] == nil {
-			continue
-		}
 		if file, err := Read(ctx, ws, in); err == nil {
 			file.attachFixes(byFile[in.Name])
 		}

@@ -1,0 +1,123 @@
+package workspace
+
+import (
+	"context"
+	"io/fs"
+	"maps"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
+	"github.com/edsctl/edsctl/pkg/internal/read/gittree"
+	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
+)
+
+// maxNeighbourBytes keeps the search from reading dumps and other large files that happen to lie nearby.
+const maxNeighbourBytes = 8 << 20
+
+// candidateList collects the files that a search reads.
+type candidateList struct {
+	*search
+	paths    []string
+	links    []string // the symbolic links in the directories of those
+	notes    diag.Notes
+	seen     map[string]bool          // by focus.entry
+	listings map[string][]fs.DirEntry // by the name of the directory
+}
+
+// listCandidates lists the files near and above those of the search, and the files that git lists in their work trees.
+func (s *search) listCandidates(ctx context.Context, inputs []string) *candidateList {
+	l := &candidateList{search: s, seen: map[string]bool{}, listings: map[string][]fs.DirEntry{}}
+	for _, name := range slices.Concat(inputs, s.names) {
+		l.seen[s.focus.entry(name)] = true
+	}
+	visited, workTrees := map[string]bool{}, map[string]bool{}
+	for _, name := range s.names {
+		if dir := path.Dir(name); !visited[dir] {
+			visited[dir] = true
+			workTrees[s.scope.WorkTree(name)] = true
+			l.addAround(dir)
+		}
+	}
+	delete(workTrees, "")
+	for _, top := range slices.Sorted(maps.Keys(workTrees)) {
+		l.addWorkTree(ctx, top)
+	}
+	return l
+}
+
+// upwards returns a directory and those above it. It stops at the top of the work tree, and before a directory such as /tmp, in
+// which anybody can have put a file.
+func (s *search) upwards(dir string) []string {
+	absolute := s.scope.Abs(dir)
+	parent, err := os.Stat(filepath.Dir(absolute))
+	isShared := err != nil || parent.Mode()&fs.ModeSticky != 0 && parent.Mode()&0o002 != 0
+	if isShared || absolute == filepath.Dir(absolute) || s.scope.WorkTree(absolute) != s.scope.WorkTree(path.Join(dir, "file")) {
+		return []string{dir}
+	}
+	return append([]string{dir}, s.upwards(path.Join(dir, ".."))...)
+}
+
+// addAround adds the files of a directory and those above it. Names such as xds/ and endpoints/ only sort the files of one
+// deployment, so it also goes into these.
+func (l *candidateList) addAround(dir string) {
+	dirs := l.upwards(dir)
+	home := dirs[min(len(roleParents(dir)), len(dirs)-1)]
+	for _, entry := range l.list(home) {
+		if entry.IsDir() && deployment.IsRoleDirectory(entry.Name()) {
+			dirs = append(dirs, path.Join(home, entry.Name()))
+		}
+	}
+	for _, dir := range dirs {
+		for _, entry := range l.list(dir) {
+			if entry.Name()[0] != '.' {
+				l.add(path.Join(dir, entry.Name()))
+			}
+		}
+	}
+}
+
+func (l *candidateList) addWorkTree(ctx context.Context, top string) {
+	files, err := gittree.List(ctx, l.config.Input.Tree, top)
+	if err != nil && !l.scope.IncludesProject() {
+		l.notes.Add(diag.Notef("search-incomplete", "only nearby files were searched for a bootstrap, because git cannot list the work tree: %v", err))
+	}
+	cwd := l.scope.Abs(".")
+	for _, name := range files {
+		if relative, err := filepath.Rel(cwd, name); err == nil {
+			name = relative
+		}
+		l.add(filepath.ToSlash(name))
+	}
+}
+
+func (l *candidateList) add(name string) {
+	mayBeConfig := hasConfigExtension(name) || !l.config.Compared && placeholder.MatchesSourceGlobs(name)
+	if mayBeConfig && !l.seen[l.focus.entry(name)] {
+		l.seen[l.focus.entry(name)] = true
+		l.paths = append(l.paths, name)
+		l.list(path.Dir(name))
+	} else if path.Ext(name) == "" { // it may be a link such as "current"
+		l.list(path.Dir(name))
+	}
+}
+
+// list returns the entries of a directory, or none if it cannot be read, and records its links.
+func (l *candidateList) list(dir string) []fs.DirEntry {
+	if _, isListed := l.listings[dir]; !isListed {
+		l.listings[dir], _ = l.config.Input.Tree.ReadDir(dir)
+		for _, entry := range l.listings[dir] {
+			if entry.Type()&fs.ModeSymlink != 0 {
+				l.links = append(l.links, path.Join(dir, entry.Name()))
+			}
+		}
+	}
+	return l.listings[dir]
+}
+
+func hasConfigExtension(name string) bool {
+	return slices.Contains([]string{".yaml", ".yml", ".json", ".pb", ".pb_text", ".textproto", ".conf"}, path.Ext(name))
+}
