@@ -101,13 +101,17 @@ func run(ctx context.Context, o options) (missed int, err error) {
 	if err != nil {
 		return 0, err
 	}
+	repository, err := repositoryRows(ctx, o, programs)
+	if err != nil {
+		return 0, err
+	}
 	site, err := siteRows(o, programs)
 	if err != nil {
 		return 0, err
 	}
 	w := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "WHAT\tEDSCTL\tBASELINE\tRATIO\tBAR\t")
-	for _, r := range slices.Concat(rows(o, programs, in), trafficRows(o, programs), mesh, why, logs, sync, values, site) {
+	for _, r := range slices.Concat(rows(o, programs, in), trafficRows(o, programs), mesh, why, logs, sync, values, repository, site) {
 		if !o.wants(r.name) {
 			continue
 		}

@@ -55,15 +55,23 @@ spec:
 	if err := os.RemoveAll(dir); err != nil {
 		return err
 	}
-	if err := writeTree(dir, committed); err != nil {
+	if err := commitTree(ctx, dir, committed); err != nil {
 		return err
 	}
-	for _, args := range []string{"init -q", "add -A", "-c user.name=bench -c user.email=bench@example.com commit -qm charts"} {
+	return writeTree(dir, changed)
+}
+
+// commitTree adds files to a directory, and commits all of it to a new repository.
+func commitTree(ctx context.Context, dir string, files map[string]string) error {
+	if err := writeTree(dir, files); err != nil {
+		return err
+	}
+	for _, args := range []string{"init -q", "add -A", "-c user.name=bench -c user.email=bench@example.com commit -qm base"} {
 		if out, err := exec.CommandContext(ctx, "git", append([]string{"-C", dir}, strings.Fields(args)...)...).CombinedOutput(); err != nil {
 			return fmt.Errorf("git %s: %w\n%s", args, err, out)
 		}
 	}
-	return writeTree(dir, changed)
+	return nil
 }
 
 func writeTree(dir string, files map[string]string) error {
