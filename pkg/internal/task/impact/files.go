@@ -162,6 +162,9 @@ func sameFile(was, now *side, p filePair) bool {
 	if p.Old == nil || p.New == nil {
 		return false
 	}
+	if p.Old.Skipped && p.New.Skipped && p.Old.Name == p.New.Name && (p.Old.Unchanged || p.New.Unchanged) { // most files of a repository
+		return true
+	}
 	before, oldErr := was.text(p.Old)
 	after, err := now.text(p.New)
 	return oldErr == nil && err == nil && bytes.Equal(before, after)
