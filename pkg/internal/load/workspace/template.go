@@ -50,6 +50,8 @@ var (
 	documentStart = sync.OnceValue(func() *regexp.Regexp {
 		return regexp.MustCompile(`^(\s|#.*\n|---|\{)*"?(node|admin|(static_|dynamic_)?resources|version_info|cluster_name|name|apiVersion)"?:`)
 	})
+	// manifestKey matches the start of a Kubernetes object, in a text that need not parse.
+	manifestKey = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`(?m)^[ {-]*"?apiVersion"?:`) })
 	// valuesFile matches the files whose strings Ansible or a Helm chart evaluates.
 	valuesFile = sync.OnceValue(func() *regexp.Regexp {
 		return regexp.MustCompile(`(^|/)((defaults|vars|tasks)/[^/]+|(group|host)_vars/.+|[^/]*values[^/]*\.ya?ml)$`)
@@ -86,7 +88,7 @@ func (w *Workspace) parseText(name string, text []byte, named bool) *File {
 		slices.ContainsFunc(marks, placeholder.Mark.IsImport),
 		t.chart != "" && (hasBraces || strings.HasPrefix(AbsPath(name), filepath.Join(AbsPath(t.chart), "templates")+string(filepath.Separator))),
 		hasBraces && valuesFile().MatchString(name),
-		slices.ContainsFunc(marks, f.isOwnStatement) && !rendering.IsName(name),
+		slices.ContainsFunc(marks, f.isOwnStatement) && !rendering.IsName(name) && manifestKey().Match(text),
 		placeholder.UnderTemplateKey(f.Data, notice.Span.Start.Line):
 		return w.parseSource(name, text, named, t)
 	}
