@@ -100,8 +100,9 @@ func TestBareAddress(t *testing.T) {
 				if code != 0 || wantCode != 0 || strings.Contains(wantErr, "note: found ") {
 					t.Errorf("exit code %d, and %d with explicit flags:\n%s\n%s", code, wantCode, stderr, wantErr)
 				}
-				isPolledWatch := words[0] == "watch" && !strings.HasPrefix(same, "xds://") // it has no findings, only a count
-				if got, want := hostsIn(stdout), hostsIn(wantOut); !slices.Equal(got, want) || len(got) == 0 && !isPolledWatch {
+				// A polled watch has no findings, and a proxy that reports an address twice uses both hosts.
+				namesNoHost := (words[0] == "watch" || words[0] == "validate") && !strings.HasPrefix(same, "xds://")
+				if got, want := hostsIn(stdout), hostsIn(wantOut); !slices.Equal(got, want) || len(got) == 0 && !namesNoHost {
 					t.Errorf("hosts %q, and %q with explicit flags:\n%s", got, want, stdout)
 				}
 			})

@@ -202,9 +202,10 @@ type selectorUse struct {
 func selectorUses(t *testing.T, file string) []selectorUse {
 	values := map[string]string{
 		"STATUS": "DEGRADED", "WEIGHT": "7", "DURATION": "1s", "FACTOR": "3", "PERCENT": "20%", "PLACE": "priority=1",
+		"FIELD=VALUE": "weight=7",
 	}
 	value := func(form string) string {
-		word, _, _ := strings.Cut(form, "|")
+		word, _, _ := strings.Cut(strings.TrimSuffix(form, "..."), "|")
 		if values[word] == "" {
 			t.Errorf("no example of %s", word)
 		}
