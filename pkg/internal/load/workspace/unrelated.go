@@ -72,6 +72,7 @@ func (w *Workspace) isUnrelated(name string, text []byte) bool {
 	}
 	profile := w.config.ProfileFor(name)
 	isForced := profile.Shape != "" || profile.Format != eds.AutoFormat
-	mayHoldMesh := istio.MentionsMeshAPI(text) || w.config.Istio != nil && containsAny(text, "kind")
+	// A translation uses any Kubernetes object, and reports the manifests that it cannot read.
+	mayHoldMesh := w.config.Istio != nil || istio.MentionsMeshAPI(text)
 	return !isForced && !mayHoldMesh && !mayHoldEnvoy(name, text)
 }
