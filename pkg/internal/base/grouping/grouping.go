@@ -1,5 +1,7 @@
-// Package grouping groups the items of a list in a stable order.
+// Package grouping groups, converts and counts the items of lists.
 package grouping
+
+import "maps"
 
 // By collects the items that have the same key, in order of first appearance.
 func By[T any, K comparable](items []T, key func(T) K) (groups [][]T) {
@@ -15,4 +17,36 @@ func By[T any, K comparable](items []T, key func(T) K) (groups [][]T) {
 		groups[at] = append(groups[at], item)
 	}
 	return groups
+}
+
+// Map converts each item.
+func Map[T, U any](items []T, convert func(T) U) []U {
+	converted := make([]U, len(items))
+	for i, item := range items {
+		converted[i] = convert(item)
+	}
+	return converted
+}
+
+// Set returns the keys that the items have.
+func Set[T any, K comparable](items []T, key func(T) K) map[K]bool {
+	keys := map[K]bool{}
+	for _, item := range items {
+		keys[key(item)] = true
+	}
+	return keys
+}
+
+// Growth returns by how much the number of items with each key grows from one list to the other. It leaves out the keys whose
+// number stays the same.
+func Growth[T any, K comparable](before, after []T, key func(T) K) map[K]int {
+	growth := map[K]int{}
+	for _, item := range after {
+		growth[key(item)]++
+	}
+	for _, item := range before {
+		growth[key(item)]--
+	}
+	maps.DeleteFunc(growth, func(_ K, n int) bool { return n == 0 })
+	return growth
 }
