@@ -252,6 +252,9 @@ func (o *convertOptions) conversionError(err error) error {
 	switch {
 	case errors.As(err, &shape) && shape.Shape == "":
 		return usageError(hint.With(fmt.Errorf("convert: %w", err), toShape))
+	case errors.As(err, &shape) && o.name != "":
+		err = fmt.Errorf("convert: --name selects only a part of the %s, so the output needs another shape", shape.Shape)
+		return &codeError{exitFindings, hint.With(err, "add --to-shape cluster for the whole cluster, or --to-shape assignment for its endpoints")}
 	case errors.As(err, &shape):
 		return &codeError{exitFindings, hint.With(fmt.Errorf("convert: %w", err), toShape)}
 	case errors.As(err, &several):

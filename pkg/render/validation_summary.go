@@ -150,8 +150,10 @@ func (v *Validation) tally(client diag.Client, hasErrors bool) (text spans) {
 	switch n := v.countVerdicts(client, diag.NotApplicable); {
 	case n > 0 && n == total:
 		text = append(text, span{text: " There is no result for " + title + "."})
-	case n > 0:
-		text = append(text, span{text: fmt.Sprintf(" For %d, there is no result for %s.", n, title)})
+	case n == 1:
+		text = append(text, span{text: " The other one was not checked for " + title + "."})
+	case n > 1:
+		text = append(text, span{text: fmt.Sprintf(" The other %d were not checked for %s.", n, title)})
 	}
 	return text
 }
