@@ -9,6 +9,8 @@ import (
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/types/known/wrapperspb"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 )
 
 // Creation is what an assignment is made of.
@@ -89,7 +91,7 @@ func setLocalityWeight(group *endpointv3.LocalityLbEndpoints, spec *EndpointSpec
 		return nil
 	}
 	if old := group.GetLoadBalancingWeight(); old != nil && old.GetValue() != *spec.LocalityWeight {
-		return fmt.Errorf("endpoint %s gives its locality (%s) the weight %d, but an earlier endpoint gave it %d", addressOf(spec.Endpoint), localityText(group), *spec.LocalityWeight, old.GetValue())
+		return fmt.Errorf("endpoint %s gives its locality (%s) the weight %d, but an earlier endpoint gave it %d", addressOf(spec.Endpoint), canonical.Group(group), *spec.LocalityWeight, old.GetValue())
 	}
 	group.LoadBalancingWeight = wrapperspb.UInt32(*spec.LocalityWeight)
 	return nil
@@ -112,7 +114,7 @@ func weighLocalities(cla *endpointv3.ClusterLoadAssignment, weights []LocalityWe
 		if !found {
 			var have []string
 			for _, g := range cla.GetEndpoints() {
-				have = append(have, localityText(g))
+				have = append(have, canonical.Group(g))
 			}
 			return fmt.Errorf("locality weight %q: no endpoint has that locality; available: %s", w.text, strings.Join(have, "; "))
 		}

@@ -195,7 +195,7 @@ func TestLocalityWeights(t *testing.T) {
 		}
 	}
 	w, _ := ParseLocalityWeight("c=1")
-	if _, err := Create(&Creation{Name: "x", Endpoints: specs, LocalityWeights: []LocalityWeight{w}}); err == nil || !strings.Contains(err.Error(), "available: locality /a, priority 0; locality r/b/s") {
+	if _, err := Create(&Creation{Name: "x", Endpoints: specs, LocalityWeights: []LocalityWeight{w}}); err == nil || !strings.Contains(err.Error(), "available: locality zone=a, priority 0; locality r/b/s") {
 		t.Errorf("a weight for no locality: %v", err)
 	}
 }

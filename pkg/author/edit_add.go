@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/engine/textedit"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 )
@@ -63,7 +64,7 @@ func (d *draft) addEndpoint(spec *EndpointSpec) error {
 	for g, group := range d.old.GetEndpoints() {
 		for _, e := range group.GetLbEndpoints() {
 			if addressOf(e) == address {
-				return fmt.Errorf("endpoint %s already exists (%s)", address, localityText(group))
+				return fmt.Errorf("endpoint %s already exists (%s)", address, canonical.Group(group))
 			}
 		}
 		if !spec.Place.matches(group) {
@@ -71,7 +72,7 @@ func (d *draft) addEndpoint(spec *EndpointSpec) error {
 		}
 		if found >= 0 {
 			return fmt.Errorf("endpoint %s matches both (%s) and (%s); specify its region, zone, sub_zone or priority",
-				address, localityText(d.old.Endpoints[found]), localityText(group))
+				address, canonical.Group(d.old.Endpoints[found]), canonical.Group(group))
 		}
 		found = g
 	}
@@ -79,7 +80,7 @@ func (d *draft) addEndpoint(spec *EndpointSpec) error {
 		group := d.group(found)
 		group.LbEndpoints = append(group.LbEndpoints, spec.Endpoint)
 		d.changes.Append(listPath(found), textedit.Item{Message: spec.Endpoint})
-		d.say("added", address, "added (%s)", localityText(group))
+		d.say("added", address, "added (%s)", canonical.Group(group))
 		return nil
 	}
 	group := spec.Place.from(spot{}).group()
@@ -89,6 +90,6 @@ func (d *draft) addEndpoint(spec *EndpointSpec) error {
 	}
 	d.Want.Endpoints = append(d.Want.Endpoints, group)
 	d.changes.Append(diag.Path{{Name: "endpoints"}}, textedit.Item{Message: group})
-	d.say("added", address, "added (%s)", "new: "+localityText(group))
+	d.say("added", address, "added (%s)", "new: "+canonical.Group(group))
 	return nil
 }

@@ -2,7 +2,6 @@ package author
 
 import (
 	"cmp"
-	"fmt"
 	"iter"
 	"strconv"
 
@@ -11,7 +10,6 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
-	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
@@ -61,15 +59,6 @@ func addressOf(e *endpointv3.LbEndpoint) string {
 		return e.GetEndpointName()
 	}
 	return cmp.Or(canonical.Address(e.GetEndpoint().GetAddress()), "(no address)")
-}
-
-// localityText is how messages name a locality at a priority.
-func localityText(g *endpointv3.LocalityLbEndpoints) string {
-	name := canonical.Locality(g.GetLocality())
-	if name == phrase.NoLocality {
-		return fmt.Sprintf("no locality, priority %d", g.GetPriority())
-	}
-	return fmt.Sprintf("locality %s, priority %d", name, g.GetPriority())
 }
 
 func weightText(w *wrapperspb.UInt32Value) string {

@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/engine/literal"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
@@ -57,7 +58,7 @@ func Reweigh(plan func(*endpointv3.ClusterLoadAssignment) (*endpointv3.ClusterLo
 		}
 		for g, group := range d.old.GetEndpoints() {
 			want := d.Want.Endpoints[g]
-			d.weight(groupPath(g), localityText(group), group.GetLoadBalancingWeight(), want.GetLoadBalancingWeight())
+			d.weight(groupPath(g), canonical.Group(group), group.GetLoadBalancingWeight(), want.GetLoadBalancingWeight())
 			for i, e := range group.GetLbEndpoints() {
 				d.weight(listPath(g).Index(i), addressOf(e), e.GetLoadBalancingWeight(), want.LbEndpoints[i].GetLoadBalancingWeight())
 			}
@@ -93,7 +94,7 @@ func weightVerb(s selector.Selector, locality bool, next func(*wrapperspb.UInt32
 				if err != nil {
 					return err
 				}
-				if d.weight(groupPath(g), localityText(group), group.GetLoadBalancingWeight(), w) {
+				if d.weight(groupPath(g), canonical.Group(group), group.GetLoadBalancingWeight(), w) {
 					d.group(g).LoadBalancingWeight = w
 				}
 			}
@@ -218,7 +219,7 @@ func Remove(s selector.Selector, prune bool) Verb {
 		}
 		for _, r := range refs {
 			e := d.old.Endpoints[r.Group].LbEndpoints[r.Index]
-			d.say("removed", addressOf(e), "removed (%s)", localityText(d.old.Endpoints[r.Group]))
+			d.say("removed", addressOf(e), "removed (%s)", canonical.Group(d.old.Endpoints[r.Group]))
 		}
 		d.take(refs)
 		emptied.mark(d)
@@ -276,7 +277,7 @@ func pruneStep(emptied marks) Step {
 		for g, group := range d.old.Endpoints {
 			if gone[g] && len(group.GetLbEndpoints()) == 0 {
 				d.changes.Remove(diag.Path{{Name: "endpoints"}}, g)
-				d.say("locality-removed", "", "%s: removed because it is now empty", localityText(group))
+				d.say("locality-removed", "", "%s: removed because it is now empty", canonical.Group(group))
 				continue
 			}
 			d.Want.Endpoints = append(d.Want.Endpoints, group)

@@ -8,6 +8,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/engine/literal"
 	"github.com/edsctl/edsctl/pkg/internal/engine/textedit"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
@@ -139,7 +140,7 @@ func (d *draft) moveGroups(s selector.Selector, to Place) error {
 		}
 		v.Put("lb_endpoints", literal.List()) // the endpoints come in the next step
 		d.addGroup(made, v, groupPath(g))
-		d.say("locality-added", "", "new: %s", localityText(made))
+		d.say("locality-added", "", "new: %s", canonical.Group(made))
 	}
 	return nil
 }
@@ -178,7 +179,7 @@ func (d *draft) relocate(g int, to spot) {
 			d.changes.Set(path.Field("priority"), literal.Uint(to.priority))
 		}
 	}
-	d.say("locality-moved", "", "locality moved (%s -> %s)", localityText(old), localityText(group))
+	d.say("locality-moved", "", "locality moved (%s -> %s)", canonical.Group(old), canonical.Group(group))
 }
 
 // moveEndpoints moves endpoints into groups that are there.
@@ -200,7 +201,7 @@ func (d *draft) moveEndpoints(s selector.Selector, to Place, emptied marks) erro
 		group := d.group(g)
 		group.LbEndpoints = append(group.LbEndpoints, e)
 		d.changes.Append(listPath(g), textedit.Item{Message: e, From: endpointPath(r)})
-		d.say("moved", addressOf(e), "moved (%s -> %s)", localityText(from), localityText(group))
+		d.say("moved", addressOf(e), "moved (%s -> %s)", canonical.Group(from), canonical.Group(group))
 	}
 	d.take(moving)
 	emptied.mark(d)

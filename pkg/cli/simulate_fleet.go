@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
@@ -200,7 +201,7 @@ func (o *fleetOptions) resolvedCallers(known fleet.Localities) ([]fleet.Caller, 
 			return nil, usagef("--caller: %w", err)
 		}
 		if slices.ContainsFunc(callers, func(other fleet.Caller) bool { return other.Locality == c.Locality }) {
-			return nil, usagef("--caller: locality %s is given twice", c.Locality)
+			return nil, usagef("--caller: locality %s is given twice", phrase.Place(c.Locality))
 		}
 		callers = append(callers, c)
 	}

@@ -92,7 +92,7 @@ func duplicateLocality(g *endpointv3.LocalityLbEndpoints, i int, first, firstWei
 	}
 	p := diag.Problem{
 		Rule: "locality-duplicate", Path: groupPath(i).Field("locality"),
-		Message: fmt.Sprintf("locality %q already appears at endpoints[%d] in priority %d: Envoy merges them and uses the last weight", canonical.Locality(g.GetLocality()), before, key.priority),
+		Message: fmt.Sprintf("locality %q already appears at endpoints[%d] in priority %d: Envoy merges them and uses the last weight", canonical.Place(g.GetLocality()), before, key.priority),
 	}
 	if weighted {
 		p.GRPC = GRPCSays(fmt.Sprintf("duplicate locality %s with the same priority %d", localityText(g.GetLocality()), key.priority))

@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -56,7 +57,7 @@ func countedLine(same []*diff.Change) changeLine {
 		return l
 	}
 	l.subject = escape.Count(len(same), "host")
-	locality := func(c *diff.Change) string { return cmp.Or(c.Locality, &simulate.LocalityID{}).String() }
+	locality := func(c *diff.Change) string { return phrase.Place(*cmp.Or(c.Locality, &simulate.LocalityID{})).String() }
 	if name := locality(first); len(same) > 1 && name != phrase.NoLocality && len(groupBy(same, locality)) == 1 {
 		l.subject += " in " + withoutRepeatedRegion(name)
 	}
@@ -66,7 +67,7 @@ func countedLine(same []*diff.Change) changeLine {
 // countedWords describes all changes of a subject in one phrase, such as "52 hosts removed, 52 hosts added".
 func countedWords(changes []*diff.Change) string {
 	shown, rest := shortlist(groupChanges(changes), maxVariants, func(same []*diff.Change) string { return changeKind(same[0]) })
-	parts := mapped(shown, func(same []*diff.Change) string {
+	parts := grouping.Map(shown, func(same []*diff.Change) string {
 		l := countedLine(same)
 		if len(same) > 1 && !addsOrRemovesHost(same[0]) && same[0].Summary == "" {
 			l.words = "(" + l.words + ")"
@@ -89,7 +90,7 @@ func hostTotals(changes []*diff.Change) string {
 func withHostsCounted(list []*entry, limit int) []*entry {
 	ofHosts, counted := partition(list, func(e *entry) bool { return len(e.hosts) > 0 && len(e.reasons) == 0 })
 	changesOf := func(list []*entry) []*diff.Change {
-		return slices.Concat(mapped(list, func(e *entry) []*diff.Change { return e.changes })...)
+		return slices.Concat(grouping.Map(list, func(e *entry) []*diff.Change { return e.changes })...)
 	}
 	if len(changesOf(ofHosts)) <= limit {
 		return list
@@ -148,13 +149,13 @@ func (b brief) hostsLine() string {
 	if len(changed) <= 1 {
 		return advice
 	}
-	changes := mapped(changed, func(s impact.Subject) []*diff.Change { return pointersTo(s.Changes) })
+	changes := grouping.Map(changed, func(s impact.Subject) []*diff.Change { return pointersTo(s.Changes) })
 	return joinNonEmpty("; ", labelled("in all:", hostTotals(slices.Concat(changes...))), advice)
 }
 
 // changeKinds is equal for lists that have the same kinds of changes.
 func changeKinds(changes []*diff.Change) string {
-	kinds := mapped(changes, changeKind)
+	kinds := grouping.Map(changes, changeKind)
 	slices.Sort(kinds)
 	return strings.Join(slices.Compact(kinds), ",")
 }

@@ -9,6 +9,9 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
 )
@@ -114,12 +117,16 @@ func changePlace(c *diff.Change) string {
 	if c.Locality == nil || c.Priority == nil {
 		return ""
 	}
-	return fmt.Sprintf("priority %d, locality %s", *c.Priority, c.Locality)
+	return fmt.Sprintf("priority %d, locality %s", *c.Priority, phrase.Place(*c.Locality))
 }
 
 // changeWords says what a change does.
 func changeWords(c *diff.Change) string {
 	what := cmp.Or(c.Field, string(c.Kind))
+	was, now := c.Old, c.New
+	if c.Kind == diff.Moved || c.Field == "node.locality" {
+		was, now = canonical.ReadableLocality(was), canonical.ReadableLocality(now)
+	}
 	switch _, event, _ := strings.Cut(string(c.Kind), "_"); {
 	case c.Text != "":
 		return c.Text
@@ -134,14 +141,14 @@ func changeWords(c *diff.Change) string {
 	case event != "":
 		return event + ": " + c.Old + c.New
 	case c.Kind == diff.Moved:
-		return fmt.Sprintf("moved: %s -> %s", c.Old, c.New)
+		return fmt.Sprintf("moved: %s -> %s", was, now)
 	case c.Address == "" && c.Locality == nil && c.Kind != diff.Policy: // the path is more precise than the field
 		what = cmp.Or(strings.ReplaceAll(cmp.Or(c.NewPath, c.OldPath), ".typed_config.", "."), what)
 	}
 	if c.Old == "" && c.New == "" {
 		return what + " changed"
 	}
-	return fmt.Sprintf("%s: %s -> %s", what, orUnset(c.Old), orUnset(c.New))
+	return fmt.Sprintf("%s: %s -> %s", what, orUnset(was), orUnset(now))
 }
 
 func orUnset(s string) string {
@@ -183,11 +190,11 @@ func (p diffParts) changeLines(changes []diff.Change) (lines []changeLine) {
 	groups := groupChanges(all)
 	isLong := func(same []*diff.Change) bool { return len(same) > manyItems }
 	if p.showsEverything() || !slices.ContainsFunc(groups, isLong) {
-		return mapped(all, lineOf)
+		return grouping.Map(all, lineOf)
 	}
 	for _, same := range groups {
 		if len(same) <= fewItems {
-			lines = append(lines, mapped(same, lineOf)...)
+			lines = append(lines, grouping.Map(same, lineOf)...)
 			continue
 		}
 		l := countedLine(same)

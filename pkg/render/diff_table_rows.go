@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -36,7 +37,7 @@ type shiftRow struct {
 func priorityName(priority uint32) string { return fmt.Sprintf("priority %d", priority) }
 
 func localityName(priority uint32, id simulate.LocalityID) string {
-	return fmt.Sprintf("P%d %s", priority, id)
+	return fmt.Sprintf("P%d %s", priority, phrase.Place(id))
 }
 
 // shiftRows are the lines of the traffic table, the sums first.

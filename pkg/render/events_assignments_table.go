@@ -141,7 +141,7 @@ func (a *Assignment) rows() []assignmentRow {
 			rows = append(rows, assignmentRow{
 				of:             a,
 				priority:       strconv.Itoa(int(group.GetPriority())),
-				locality:       canonical.Locality(group.GetLocality()),
+				locality:       canonical.Place(group.GetLocality()).String(),
 				localityWeight: optionalWeight(group.GetLoadBalancingWeight()),
 				address:        address,
 				state:          state,

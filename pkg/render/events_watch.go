@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/base/textwrap"
@@ -64,13 +65,15 @@ func (c *Change) lines(p palette) (lines []string) {
 		if d.Address != "" {
 			what = d.Address + " " + what
 		} else if d.Locality != nil {
-			what = d.Locality.String() + " " + what
+			what = phrase.Place(*d.Locality).String() + " " + what
 		}
 		switch {
 		case d.Kind == diff.Added:
 			added = append(added, d.Address)
 		case d.Kind == diff.Removed:
 			removed = append(removed, d.Address)
+		case d.Kind == diff.Moved:
+			changed = append(changed, fmt.Sprintf("%s %s -> %s", what, canonical.ReadableLocality(d.Old), canonical.ReadableLocality(d.New)))
 		case d.Old == "" && d.New == "":
 			changed = append(changed, what)
 		default:

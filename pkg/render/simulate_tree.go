@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -163,11 +164,9 @@ func localityRows(hosts []shareRow, levels []*simulate.Priority) (rows []shareRo
 	return rows
 }
 
-// localityLabel returns a path such as "eu/a", or a selector if a part of the path would be empty.
 func localityLabel(id simulate.LocalityID) string {
-	if isPath := id.Region != "" && (id.Zone != "" || id.SubZone == ""); isPath {
-		return id.String()
+	if id == (simulate.LocalityID{}) {
+		return "no locality"
 	}
-	term := func(key, value string) string { return affixes{before: key + "="}.around(value) }
-	return cmp.Or(joinNonEmpty(",", term("region", id.Region), term("zone", id.Zone), term("sub_zone", id.SubZone)), "no locality")
+	return phrase.Place(id).String()
 }

@@ -114,7 +114,7 @@ func (p *statusPage) mergedProblems() []*drift.Problem {
 	}) {
 		first := *same[0]
 		if len(same) > 1 {
-			first.Cluster = "each of " + p.names(mapped(same, func(x *drift.Problem) string { return x.Cluster }))
+			first.Cluster = "each of " + p.names(grouping.Map(same, func(x *drift.Problem) string { return x.Cluster }))
 		}
 		merged = append(merged, &first)
 	}
@@ -209,6 +209,7 @@ func differenceWords(c drift.Change) (kind, detail string) {
 	case drift.PendingRemoval:
 		return "removed", c.Address + " is kept until it fails a health check (pending_dynamic_removal)"
 	case drift.Changed:
+		c = c.Readable()
 		values := "differs"
 		if c.Actual != c.Expected {
 			values = fmt.Sprintf("is %s; expected %s", cmp.Or(c.Actual, "unset"), cmp.Or(c.Expected, "unset"))

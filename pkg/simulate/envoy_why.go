@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/lb/envoy"
 )
 
@@ -203,7 +204,7 @@ func (x *envoyExplainer) served(s *envoy.EndpointShare, p *envoy.Priority, load 
 		text += " and is in panic"
 	}
 	if x.byName {
-		text += ", locality " + LocalityID(s.Locality).String()
+		text += ", locality " + phrase.Place(s.Locality).String()
 		if percent := x.e.ZoneAware.EnabledPercent; s.Priority == 0 && x.zoned && percent < 100 {
 			// Two lists at once: what the endpoint has of each would need both.
 			return text + fmt.Sprintf(" for the %d%% that are routed by zone, all localities for the rest", percent)

@@ -3,6 +3,7 @@ package simulate
 import (
 	"fmt"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/lb/envoy"
 )
 
@@ -87,7 +88,7 @@ func zoneMissing(in *envoy.Input, e *envoy.Result) string {
 		if in.NodeLocality == nil {
 			return ": the node's locality is not set"
 		}
-		return fmt.Sprintf(": the local cluster has no endpoint in %s", LocalityID(*in.NodeLocality))
+		return fmt.Sprintf(": the local cluster has no endpoint in %s", phrase.Place(*in.NodeLocality))
 	}
 	return ""
 }

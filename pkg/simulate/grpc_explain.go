@@ -85,7 +85,7 @@ func (x *grpcExplainer) policySteps(pass float64) []Step {
 	var steps []Step
 	for _, i := range x.g.Priorities[x.g.Active].Localities {
 		l := &x.a.Localities[i]
-		name := LocalityID{l.Region, l.Zone, l.SubZone}
+		name := phrase.Place{Region: l.Region, Zone: l.Zone, SubZone: l.SubZone}
 		if x.up[i] == 0 {
 			steps = append(steps, Step{"locality", fmt.Sprintf("locality %s: no endpoint is reachable, so its weight of %d is ignored", name, l.Weight)})
 			continue

@@ -199,19 +199,19 @@ func TestLoadAwareWords(t *testing.T) {
 	}{
 		{"load_aware_locality > round_robin", "load_aware_locality > round_robin", []string{
 			"locality: load_aware_locality: until load reports arrive, localities are weighted by their eligible endpoints; locality weights are ignored",
-			"locality: priority 0, /a: 2 eligible endpoints, share 0.666666667 of the load of 100%",
-			"locality: priority 0, /b: 1 eligible endpoints, share 0.333333333 of the load of 100%",
+			"locality: priority 0, zone=a: 2 eligible endpoints, share 0.666666667 of the load of 100%",
+			"locality: priority 0, zone=b: 1 eligible endpoints, share 0.333333333 of the load of 100%",
 			"policy: round_robin: each candidate gets its weight / the sum of weights",
-			"policy: priority 0, /a: 2 endpoints, sum of weights 2",
-			"policy: priority 0, /b: 1 endpoint, sum of weights 1",
+			"policy: priority 0, zone=a: 2 endpoints, sum of weights 2",
+			"policy: priority 0, zone=b: 1 endpoint, sum of weights 1",
 		}},
 		{"load_aware_locality > random", "load_aware_locality > random", []string{
 			"policy: random: every candidate is equally likely; weights are ignored",
-			"policy: priority 0, /a: 2 endpoints",
+			"policy: priority 0, zone=a: 2 endpoints",
 		}},
 		{"load_aware_locality > " + noneV + " > ring_hash", "load_aware_locality > ring_hash", []string{
 			"policy: ring_hash: each locality has its own ring or table",
-			"subset: priority 0, /b: no host: no match criteria, so the cluster falls back to NO_FALLBACK",
+			"subset: priority 0, zone=b: no host: no match criteria, so the cluster falls back to NO_FALLBACK",
 		}},
 		{anyV + " > load_aware_locality > ring_hash", "load_aware_locality > ring_hash", []string{
 			"policy: ring_hash under load_aware_locality finds no endpoint inside a subset: every request fails",

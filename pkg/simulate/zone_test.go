@@ -69,7 +69,7 @@ func TestZoneReasons(t *testing.T) {
 			reason: "not used: priority 0 is in panic"},
 		{about: "no locality", noLocality: true, mode: "none", first: 0.125, reason: "no local host in own locality: the node's locality is not set"},
 		{about: "no local host", local: zones("b: 192.0.9.1", "c: 192.0.9.2"), mode: "none", first: 0.125,
-			reason: "no local host in own locality: the local cluster has no endpoint in /a"},
+			reason: "no local host in own locality: the local cluster has no endpoint in zone=a"},
 		{about: "one local locality", local: zones("a: 192.0.9.1"), mode: "none", first: 0.125,
 			reason: "one local locality: the local cluster needs endpoints in at least 2 localities; found 1"},
 		{about: "none in priority 0", upstream: second, mode: "none", first: 0.5,

@@ -1,6 +1,10 @@
 package envoy
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+)
 
 // explainLoadAware shows how load_aware_locality chooses a locality.
 func (b *balancer) explainLoadAware(s *steps) {
@@ -16,7 +20,7 @@ func (b *balancer) explainLoadAware(s *steps) {
 		}
 		for i, w := range weights {
 			if n := len(eligible(&lv.localities[i])); n > 0 {
-				s.add("locality", "priority %d, %s: %d eligible endpoints, share %s of the load of %d%%", c.level, lv.localities[i].name, n, number(w/sum), c.hi-c.lo)
+				s.add("locality", "priority %d, %s: %d eligible endpoints, share %s of the load of %d%%", c.level, phrase.Place(lv.localities[i].name), n, number(w/sum), c.hi-c.lo)
 			}
 		}
 	}
@@ -26,7 +30,7 @@ func (b *balancer) explainLoadAware(s *steps) {
 func (b *balancer) explainInside(s *steps, c cell) {
 	lv, eligible := &b.levels[c.level], b.eligible(c)
 	for i := range lv.localities {
-		name := fmt.Sprintf("priority %d, %s", c.level, lv.localities[i].name)
+		name := fmt.Sprintf("priority %d, %s", c.level, phrase.Place(lv.localities[i].name))
 		hosts := eligible(&lv.localities[i])
 		switch local := b.inside[b.localKey(c, i)]; {
 		case len(hosts) == 0:

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 )
 
 // explainLocalities shows locality weights and zone-aware routing where they decide something.
@@ -36,7 +37,7 @@ func (b *balancer) explainLocalities(s *steps) {
 	}
 	lv := &b.levels[0]
 	for i := range lv.localities {
-		s.add("zone-aware", "%s has %d/10000 of the local cluster and %d/10000 of this cluster, and receives %s", lv.localities[i].name, z.LocalShare[i], z.Upstream[i],
+		s.add("zone-aware", "%s has %d/10000 of the local cluster and %d/10000 of this cluster, and receives %s", phrase.Place(lv.localities[i].name), z.LocalShare[i], z.Upstream[i],
 			number(b.zone.shares[i]))
 	}
 	switch {
@@ -69,7 +70,7 @@ func (b *balancer) explainWeights(s *steps, c cell) {
 	}
 	for i := range lv.localities {
 		loc := &lv.localities[i]
-		s.add("locality", "priority %d, %s: effective weight %d * min(1, %d/100 * %d %s / %d) = %s, share %s of the priority", c.level, loc.name, loc.weight,
+		s.add("locality", "priority %d, %s: effective weight %d * min(1, %d/100 * %d %s / %d) = %s, share %s of the priority", c.level, phrase.Place(loc.name), loc.weight,
 			factor, len(loc.class(c.class)), c.class, len(loc.hosts)-loc.excluded, number(w.weights[i]), number(w.weights[i]/w.sum))
 	}
 }
@@ -112,7 +113,7 @@ func (b *balancer) explainPolicy(s *steps) {
 		case b.wrr != nil && b.wrr[c.level][c.class].weights != nil || c.level == 0 && b.zone.shares != nil:
 			for i := range lv.localities {
 				if l := lv.localities[i].class(c.class); len(l) > 0 {
-					b.explainList(s, fmt.Sprintf("priority %d, %s, %s", c.level, lv.localities[i].name, c.class), l, c)
+					b.explainList(s, fmt.Sprintf("priority %d, %s, %s", c.level, phrase.Place(lv.localities[i].name), c.class), l, c)
 				}
 			}
 		default:

@@ -50,8 +50,26 @@ func TestLocality(t *testing.T) {
 	}
 }
 
+func TestPlace(t *testing.T) {
+	t.Parallel()
+	for path, text := range map[string]string{
+		"-": "-", "eu": "eu", "eu/a/r": "eu/a/r", "/a": "zone=a", "/a/r": "zone=a,sub_zone=r", "eu//r": "region=eu,sub_zone=r", "//r": "sub_zone=r",
+	} {
+		l := canonical.ParseLocality(path)
+		if got := canonical.Place(l).String(); got != text {
+			t.Errorf("Place(%v) = %q, want %q", l, got, text)
+		}
+		if got := canonical.ParseLocality(text); !proto.Equal(got, l) {
+			t.Errorf("ParseLocality(%q) = %v, want %v", text, got, l)
+		}
+		if got, want := canonical.ReadableLocality("priority 1, locality "+path), "priority 1, locality "+text; got != want {
+			t.Errorf("ReadableLocality = %q, want %q", got, want)
+		}
+	}
+}
+
 func FuzzParseLocality(f *testing.F) {
-	for _, seed := range []string{"", "-", "-/", "eu/a/", "//r//"} {
+	for _, seed := range []string{"", "-", "-/", "eu/a/", "//r//", "zone=a/", "region=zone=a"} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, text string) {

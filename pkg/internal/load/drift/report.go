@@ -3,6 +3,7 @@ package drift
 import (
 	"strings"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
 	"github.com/edsctl/edsctl/pkg/internal/model/observation"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
@@ -104,6 +105,16 @@ type Change struct {
 	Field    string     `json:"field,omitempty"` // cluster.NAME for a setting
 	Actual   string     `json:"actual,omitempty"`
 	Expected string     `json:"expected,omitempty"`
+}
+
+// Readable returns the change with its localities as they are written for people.
+func (c Change) Readable() Change {
+	c.Locality = canonical.ReadableLocality(c.Locality)
+	if c.Field == fieldPlacement {
+		c.Actual = canonical.ReadableLocality(c.Actual)
+		c.Expected = canonical.ReadableLocality(c.Expected)
+	}
+	return c
 }
 
 // settingPrefix begins the Field of a change of a cluster's own settings.

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -80,7 +81,7 @@ func (c *cluster) place(who *caller, o *Options, known []simulate.LocalityID, by
 		}
 	case o.Callers == FirstReplica && len(placed) > 1:
 		c.ask(diag.NeedsLocality, "the caller is the replica of %s in %s; other replicas may differ, and 'edsctl simulate --fleet' sums over all",
-			who.Workload, placed[0].Locality)
+			who.Workload, phrase.Place(placed[0].Locality))
 		placed = placed[:1]
 	}
 	for _, s := range placed {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -139,7 +140,7 @@ func (c *checker) checkDistribute(u upstream, owner *Object, distribute document
 		case !placed || populated[pattern]: // if no endpoint has a locality, a note says what the input lacks
 		case len(populated) == 0:
 			c.report(owner.problem(ruleDistributeTargetEmpty, diag.Error, target.Key,
-				"%s has no endpoint in %q or in any other target, so all requests from %s fail", u.destination, pattern, c.sidecar.Locality).
+				"%s has no endpoint in %q or in any other target, so all requests from %s fail", u.destination, pattern, phrase.Place(c.sidecar.Locality)).
 				about(u.destination).restingOn(c.cluster.doubtAboutEndpoints(u.host)))
 		default:
 			c.report(owner.problem(ruleDistributeTargetEmpty, diag.Warning, target.Key,

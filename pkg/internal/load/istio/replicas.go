@@ -238,7 +238,7 @@ func (c *cluster) localities() []simulate.LocalityID {
 func localityList(localities []simulate.LocalityID) string {
 	names := make([]string, len(localities))
 	for i, l := range localities {
-		names[i] = l.String()
+		names[i] = phrase.Place(l).String()
 	}
 	return phrase.List(names, phrase.Few)
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 )
@@ -107,8 +108,12 @@ func (o *localityOutage) String() string {
 	if o.hasOthers {
 		where = "outside the failing localities"
 	}
-	text := fmt.Sprintf("%d of %d hosts in %s %s %s, while %d of %d %s %s",
-		inside.failed, inside.total, o.level, o.name, fail, elsewhere.total-elsewhere.failed, elsewhere.total, where, work)
+	place := canonical.ReadableLocality(o.name)
+	if place == o.name { // a selector names its level
+		place = o.level + " " + place
+	}
+	text := fmt.Sprintf("%d of %d hosts in %s %s, while %d of %d %s %s",
+		inside.failed, inside.total, place, fail, elsewhere.total-elsewhere.failed, elsewhere.total, where, work)
 	if !byHealth && o.inside[isIdle]+o.elsewhere[isIdle] > 0 {
 		text += " (not counting hosts without requests)"
 	}

@@ -114,7 +114,7 @@ func (w *walk) explainShare(p *part, h host, weighted bool) (explanation, func()
 		return explanation{standbyPriority, fmt.Sprintf("priority %d is a standby, and the higher priorities are healthy enough to take all the load", h.Priority),
 				"give the localities the same priority to share the load; in Istio, localityLbSetting assigns the priorities"},
 			func() []Evidence {
-				return append([]Evidence{p.place(h.groupPath().Field("priority"), "priority of "+h.Locality.String(), fmt.Sprint(h.Priority))}, p.priorityEvidence()...)
+				return append([]Evidence{p.place(h.groupPath().Field("priority"), "priority of "+phrase.Place(h.Locality).String(), fmt.Sprint(h.Priority))}, p.priorityEvidence()...)
 			}
 	case priority.Panic && h.Share > 0:
 		because := fmt.Sprintf("priority %d is in panic and ignores health", h.Priority)
@@ -126,8 +126,8 @@ func (w *walk) explainShare(p *part, h host, weighted bool) (explanation, func()
 		return explanation{zoneAware, "zone-aware routing prefers the proxy's own zone", "change common_lb_config.zone_aware_lb_config; a routing_enabled of 0 turns it off"},
 			at(h.groupPath().Field("locality"), "zone-aware routing", zones.Reason)
 	case locality != nil && len(priority.Localities) > 1 && slices.ContainsFunc(priority.Localities, func(l simulate.Locality) bool { return l.EffectiveWeight > 0 }):
-		return explanation{localityWeight, fmt.Sprintf("locality %s has weight %d and %d of %d hosts healthy, and the locality is chosen before the host", h.Locality, locality.Weight, locality.Healthy, locality.Hosts),
-			"change the locality's load_balancing_weight"}, at(h.groupPath().Field("load_balancing_weight"), "weight of "+h.Locality.String(), locality.Weight)
+		return explanation{localityWeight, fmt.Sprintf("locality %s has weight %d and %d of %d hosts healthy, and the locality is chosen before the host", phrase.Place(h.Locality), locality.Weight, locality.Healthy, locality.Hosts),
+			"change the locality's load_balancing_weight"}, at(h.groupPath().Field("load_balancing_weight"), "weight of "+phrase.Place(h.Locality).String(), locality.Weight)
 	case h.Share == 0:
 	case priority.Share < p.Share-p.Dropped-p.Unavailable-1e-9:
 		return explanation{spillover, fmt.Sprintf("the load is divided between priorities by their health, and priority %d has %s", h.Priority, phrase.Percent(priority.Share/p.Share)),

@@ -102,6 +102,7 @@ func describeDifference(of admindump.Subject, changes []drift.Change, client, so
 }
 
 func describeChange(c drift.Change, source string) string {
+	c = c.Readable()
 	field := c.Field
 	if owner := c.Address + c.Locality; owner != "" {
 		field += " of " + owner

@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -106,7 +107,7 @@ func (known Localities) Resolve(l simulate.LocalityID) (simulate.LocalityID, err
 	var matches []string
 	for candidate := range known {
 		if candidate.Zone == l.Region {
-			resolved, matches = candidate, append(matches, candidate.String())
+			resolved, matches = candidate, append(matches, phrase.Place(candidate).String())
 		}
 	}
 	if len(matches) > 1 {

@@ -11,6 +11,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -110,7 +111,7 @@ func (f *fleet) simulate(o *simulate.Options) (*simulate.Result, error) {
 		sum.Add(r, fraction)
 		zones.add(m.Locality, r, fraction)
 		if o.Explain {
-			steps = append(steps, simulate.Step{Stage: "fleet", Text: fmt.Sprintf("callers in %s send %g / %g = %.4g of all requests", m.Locality, m.Weight, total, fraction)})
+			steps = append(steps, simulate.Step{Stage: "fleet", Text: fmt.Sprintf("callers in %s send %g / %g = %.4g of all requests", phrase.Place(m.Locality), m.Weight, total, fraction)})
 			steps = append(steps, r.Steps...)
 		}
 	}

@@ -127,7 +127,7 @@ func TestRequestsAreDividedAmongTheCallers(t *testing.T) {
 	if want := []string{"a 3 7", "b 4 8", "c 3 9"}; !slices.Equal(runs, want) {
 		t.Errorf("got the zones, requests and seeds %q, want %q", runs, want)
 	}
-	if r.Sample.Requests != 10 || r.Sample.Seed != 7 || r.Steps[0].Text != "callers in /a send 1 / 3 = 0.3333 of all requests" {
+	if r.Sample.Requests != 10 || r.Sample.Seed != 7 || r.Steps[0].Text != "callers in zone=a send 1 / 3 = 0.3333 of all requests" {
 		t.Errorf("got %+v and the first step %+v", r.Sample, r.Steps[0])
 	}
 }
@@ -164,9 +164,9 @@ func TestFromViews(t *testing.T) {
 		{"views of one zone share its weight", []View{a, a, b}, "/a=1 /b=1", "/a>/a=50 /b>/b=50 cross=0"},
 		{"a service of one zone", []View{view("/a", none), b}, "", "/b>/b=100 cross=0 equal-callers callers-differ"},
 		{"one name twice", []View{view("/a", none, "web", "web"), b}, "/a=1 /b=1", "/a>/a=50 /b>/b=50 cross=0 | /a>/a=100 cross=0 callers-differ"},
-		{"callers without a view", []View{a}, "/a=1 /b=1", "the callers in /b have no input"},
-		{"a view without callers", []View{a, b}, "/a=1", "the callers in /b have no weight"},
-		{"another local cluster", []View{view("/a", local, "web")}, "", "the inputs do not match the local cluster: the callers in /b have no input"},
+		{"callers without a view", []View{a}, "/a=1 /b=1", "the callers in zone=b have no input"},
+		{"a view without callers", []View{a, b}, "/a=1", "the callers in zone=b have no weight"},
+		{"another local cluster", []View{view("/a", local, "web")}, "", "the inputs do not match the local cluster: the callers in zone=b have no input"},
 	} {
 		fleets, err := FromViews(tt.views, callers(t, tt.callers))
 		var got []string

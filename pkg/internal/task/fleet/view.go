@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -79,14 +80,14 @@ func matchWeights(views []View, callers []Caller) ([]float64, error) {
 	}
 	for _, c := range callers {
 		if count[c.Locality] == 0 {
-			return nil, fmt.Errorf("the callers in %s have no input", c.Locality)
+			return nil, fmt.Errorf("the callers in %s have no input", phrase.Place(c.Locality))
 		}
 		byLocality[c.Locality] += c.Weight
 	}
 	weights := make([]float64, len(views))
 	for i, view := range views {
 		if byLocality[view.Locality] == 0 {
-			return nil, fmt.Errorf("the callers in %s have no weight", view.Locality)
+			return nil, fmt.Errorf("the callers in %s have no weight", phrase.Place(view.Locality))
 		}
 		weights[i] = byLocality[view.Locality] / float64(count[view.Locality])
 	}

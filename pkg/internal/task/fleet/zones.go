@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -46,7 +47,7 @@ func (z *zoneTraffic) add(locality simulate.LocalityID, r *simulate.Result, frac
 		}
 	}
 	if !hasOwnZone && caller.CrossZone > 0 {
-		z.remote = append(z.remote, locality.String())
+		z.remote = append(z.remote, phrase.Place(locality).String())
 	}
 	z.callers = append(z.callers, caller)
 }

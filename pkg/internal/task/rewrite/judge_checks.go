@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 )
@@ -21,14 +22,14 @@ func doubledHosts(v versions) diag.Notes {
 	type identity struct{ group, address string }
 	old := map[identity]*endpointv3.LbEndpoint{}
 	for _, g := range v.was.Assignment.GetEndpoints() {
-		group := describeGroup(g)
+		group := canonical.Group(g)
 		for _, e := range g.GetLbEndpoints() {
 			old[identity{group, addressOf(e)}] = e
 		}
 	}
 	var doubled []string
 	for _, g := range v.now.Assignment.GetEndpoints() {
-		group := describeGroup(g)
+		group := canonical.Group(g)
 		for _, now := range g.GetLbEndpoints() {
 			was := old[identity{group, addressOf(now)}]
 			isChecked := !now.GetEndpoint().GetHealthCheckConfig().GetDisableActiveHealthCheck()

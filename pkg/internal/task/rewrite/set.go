@@ -10,6 +10,8 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/author"
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
@@ -45,7 +47,7 @@ func (s *Set) plan(cla *endpointv3.ClusterLoadAssignment, users []*workspace.Ass
 	if s.Owner == hostfield.Group {
 		refs = slices.CompactFunc(refs, func(a, b selector.Ref) bool { return a.Group == b.Group })
 	}
-	own := mapped(refs, func(r selector.Ref) *corev3.Metadata { return s.target(cla, r).GetMetadata() })
+	own := grouping.Map(refs, func(r selector.Ref) *corev3.Metadata { return s.target(cla, r).GetMetadata() })
 	return &setPlan{refs, around.Changing(own...)}, nil
 }
 
@@ -75,7 +77,7 @@ func (s *Set) write(p *setPlan, step int, cla *endpointv3.ClusterLoadAssignment)
 		host, isHost := was.(*endpointv3.LbEndpoint)
 		switch {
 		case !isHost:
-			outcome.AddNotes(diag.Notef("locality-field", "%s: %s", describeGroup(cla.Endpoints[r.Group]), change.Text))
+			outcome.AddNotes(diag.Notef("locality-field", "%s: %s", canonical.Group(cla.Endpoints[r.Group]), change.Text))
 		case addressOf(host) != addressOf(outcome.Want.Endpoints[r.Group].LbEndpoints[r.Index]):
 			return nil, fmt.Errorf("cannot set %s, because %s has another kind of address; to change that, use replace", setting.Name, addressOf(host))
 		default:

@@ -10,6 +10,8 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 )
@@ -49,11 +51,11 @@ type hostModel struct {
 
 func newHostModel(peers []*syncedHost, isMachine bool) *hostModel {
 	endpointOf := func(h *syncedHost) *endpointv3.LbEndpoint { return restored(h.old) }
-	m := &hostModel{weights: neighbours(mapped(peers, endpointOf)).weights(), values: map[label]*structpb.Value{}, isMachine: isMachine}
+	m := &hostModel{weights: neighbours(grouping.Map(peers, endpointOf)).weights(), values: map[label]*structpb.Value{}, isMachine: isMachine}
 	if len(peers) == 0 {
 		return m
 	}
-	others := mapped(preferring(peers, (*syncedHost).isListed), endpointOf)
+	others := grouping.Map(preferring(peers, (*syncedHost).isListed), endpointOf)
 	first := others[0].GetEndpoint()
 	m.healthCheck = sharedHealthCheck(others, isMachine)
 	if isMachine && every(others, func(e *endpointv3.LbEndpoint) bool { return e.GetEndpoint().GetHostname() == first.GetHostname() }) {
@@ -104,7 +106,7 @@ func (p *syncPlan) complete(h *syncedHost, m *hostModel) *endpointv3.LbEndpoint 
 		if m.weights.lowest != m.weights.highest {
 			mayBeCanary := float64(m.weights.usual) > float64(m.weights.lowest)*hostload.DefaultLimit
 			p.advise(mayBeCanary, "uneven-weights", "the weights in (%s) range from %s, so new hosts get the most common, %d; to choose, %s",
-				describeGroup(p.groups[h.to]), m.weights, m.weights.usual, p.howToGive(hostfield.Weight))
+				canonical.Group(p.groups[h.to]), m.weights, m.weights.usual, p.howToGive(hostfield.Weight))
 		}
 	}
 	for _, l := range m.labels {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
@@ -32,11 +33,11 @@ func withPorts(list []*hostlist.Host, cla *endpointv3.ClusterLoadAssignment) ([]
 	if len(ports) != 1 {
 		uses := "none"
 		if len(ports) > 1 {
-			uses = "several: " + phrase.List(mapped(ports, func(p uint32) string { return strconv.Itoa(int(p)) }), phrase.Many)
+			uses = "several: " + phrase.List(grouping.Map(ports, func(p uint32) string { return strconv.Itoa(int(p)) }), phrase.Many)
 		}
 		return nil, list[first].Errorf("address %q has no port, and the assignment uses %s", list[first].Socket().GetAddress(), uses)
 	}
-	return mapped(list, func(h *hostlist.Host) *hostlist.Host {
+	return grouping.Map(list, func(h *hostlist.Host) *hostlist.Host {
 		if h.NeedsPort {
 			h = new(*h)
 			h.Endpoint = proto.CloneOf(h.Endpoint)
@@ -57,14 +58,6 @@ func portsOf(cla *endpointv3.ClusterLoadAssignment) []uint32 {
 		}
 	}
 	return slices.Sorted(maps.Keys(ports))
-}
-
-func describeGroup(g *endpointv3.LocalityLbEndpoints) string {
-	name := canonical.Locality(g.GetLocality())
-	if name != phrase.NoLocality {
-		return fmt.Sprintf("locality %s, priority %d", name, g.GetPriority())
-	}
-	return fmt.Sprintf("no locality, priority %d", g.GetPriority())
 }
 
 // groupFor returns the index of the group that a listed host belongs in, and creates the group if necessary. current is
@@ -92,7 +85,7 @@ func (p *syncPlan) groupFor(h *hostlist.Host, current *endpointv3.LocalityLbEndp
 	case 1:
 		return matches[0], nil
 	}
-	return 0, ambiguityError(h, mapped(matches, func(g int) *endpointv3.LocalityLbEndpoints { return p.groups[g] }))
+	return 0, ambiguityError(h, grouping.Map(matches, func(g int) *endpointv3.LocalityLbEndpoints { return p.groups[g] }))
 }
 
 // completed returns an empty group at a place, with the model's values for the fields that the place lacks. A model in
@@ -142,7 +135,7 @@ func (p *syncPlan) newGroup(h *hostlist.Host, models []*endpointv3.LocalityLbEnd
 		group.LoadBalancingWeight = wrapperspb.UInt32(weights[0])
 	default:
 		err := h.Errorf("%s needs a new locality (%s), whose weight is ambiguous because the others have different weights",
-			addressOf(h.Endpoint), describeGroup(group))
+			addressOf(h.Endpoint), canonical.Group(group))
 		return 0, hint.With(err, "give the list a locality_weight column")
 	}
 	p.groups = append(p.groups, group)
@@ -180,7 +173,7 @@ func ambiguityError(h *hostlist.Host, candidates []*endpointv3.LocalityLbEndpoin
 			column = "sub_zone"
 		}
 	}
-	places := mapped(candidates, func(g *endpointv3.LocalityLbEndpoints) string { return "(" + describeGroup(g) + ")" })
+	places := grouping.Map(candidates, func(g *endpointv3.LocalityLbEndpoints) string { return "(" + canonical.Group(g) + ")" })
 	err := h.Errorf("the locality of %s is ambiguous; it could be any of %s", addressOf(h.Endpoint), phrase.List(places, phrase.Many))
 	return hint.With(err, fmt.Sprintf("give the list a %s column", column))
 }

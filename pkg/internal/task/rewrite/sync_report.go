@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 )
@@ -20,7 +21,7 @@ func (p *syncPlan) describe() diag.Notes {
 		switch {
 		case h.next == h.old && h.to == h.from:
 		case h.next == nil:
-			removed = append(removed, diag.Notef("removed", "removed (%s)", describeGroup(p.groups[h.from])).About(h.address))
+			removed = append(removed, diag.Notef("removed", "removed (%s)", canonical.Group(p.groups[h.from])).About(h.address))
 		case h.old == nil:
 			added = append(added, p.describeAdded(h).About(h.address))
 		case h.isParked, h.listed == nil:
@@ -34,11 +35,11 @@ func (p *syncPlan) describe() diag.Notes {
 	for g, group := range p.old.GetEndpoints() {
 		if p.groups[g] != group {
 			was, now := group.GetLoadBalancingWeight().GetValue(), p.groups[g].GetLoadBalancingWeight().GetValue()
-			changed = append(changed, diag.Notef("locality-weight", "%s: %s", describeGroup(group), describeWeights(was, now)))
+			changed = append(changed, diag.Notef("locality-weight", "%s: %s", canonical.Group(group), describeWeights(was, now)))
 		}
 	}
 	for _, g := range p.pruned() {
-		changed = append(changed, diag.Notef("locality-removed", "%s: removed because it is now empty", describeGroup(p.groups[g])))
+		changed = append(changed, diag.Notef("locality-removed", "%s: removed because it is now empty", canonical.Group(p.groups[g])))
 	}
 	return slices.Concat(removed, leaving, added, changed)
 }
@@ -58,7 +59,7 @@ func describeLeaving(h *syncedHost) diag.Note {
 }
 
 func (p *syncPlan) describeAdded(h *syncedHost) diag.Note {
-	details := describeGroup(p.groups[h.to])
+	details := canonical.Group(p.groups[h.to])
 	if h.to >= len(p.old.GetEndpoints()) {
 		details = "new: " + details
 	}
@@ -90,7 +91,7 @@ func (p *syncPlan) describeUpdate(h *syncedHost) (changes diag.Notes) {
 		}
 	}
 	if h.from != h.to {
-		changes = append(changes, diag.Notef("moved", "moved (%s -> %s)", describeGroup(p.groups[h.from]), describeGroup(p.groups[h.to])))
+		changes = append(changes, diag.Notef("moved", "moved (%s -> %s)", canonical.Group(p.groups[h.from]), canonical.Group(p.groups[h.to])))
 	}
 	return changes
 }

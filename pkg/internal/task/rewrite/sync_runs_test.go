@@ -10,6 +10,8 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/wrapperspb"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 )
 
 const (
@@ -80,7 +82,7 @@ func TestSyncTakesSafeSteps(t *testing.T) {
 		{"no empty subset", "1,V=y 2,V=x 3,V=x", forgetful + noPanic + withSubsets, "ip,V @3,x @4,x @5,y", "1~ 3 4 5 | 3 4 5", ""},
 		{"a new label waits", "1,V=y 2,V=x", forgetful + withSubsets, "ip,V @1,x @2,x @3,y", "1 2 3 | 1 2 3",
 			`(?s)will add or change 10.0.0.1:80;.*1:80: metadata\.envoy\.lb\.\w+ ".*" -> ".+"`},
-		{"a new zone does not", "1,zone=a 2,zone=a", checkedCluster, "ip,zone @1,b @2,b", "1@b 2@b", `moved \(.*/b, priority 0\)$`},
+		{"a new zone does not", "1,zone=a 2,zone=a", checkedCluster, "ip,zone @1,b @2,b", "1@b 2@b", `moved \(.*zone=b, priority 0\)$`},
 		{"zones shrink evenly", "1,zone=a 2,zone=a 3,zone=b 4,zone=b", forgetful + noPanic, "ip,zone @5,a @6,b", "2@a~ 5@a 4@b~ 6@b | 5@a 6@b", ""},
 		{"adding causes panic", "1", forgetful, "@2 @3 @4", "1~ 2 3 4 | 2 3 4", "a: Envoy is in panic .* 75%"},
 		{"panic in a subset", "1,V=x", forgetful + withSubsets, "ip,V @1,x @2,x @3,x", "1 2 3", "in subset v=x, which may be in use, Envoy is in panic"},
@@ -179,7 +181,7 @@ endpoints:
 			t.Fatal(err)
 		}
 		e := cla.GetEndpoints()[0].GetLbEndpoints()[0]
-		values := mapped(labelsOf(e), func(l label) string { return fmt.Sprintf("%#v", l.valueIn(e).AsInterface()) })
+		values := grouping.Map(labelsOf(e), func(l label) string { return fmt.Sprintf("%#v", l.valueIn(e).AsInterface()) })
 		if got := fmt.Sprintf("%q %t %v", e.GetEndpoint().GetHostname(), e.GetEndpoint().GetHealthCheckConfig() != nil, values); got != want {
 			t.Errorf("%s: got %s, want %s", list, got, want)
 		}

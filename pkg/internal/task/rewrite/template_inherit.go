@@ -7,6 +7,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/engine/textedit"
 )
 
@@ -67,7 +68,7 @@ func valuesIn(r *eds.Resource) (values []writtenValue) {
 	}
 	editor := textedit.NewEditor(r.Node)
 	for g, group := range r.Assignment.GetEndpoints() {
-		name, path := describeGroup(group), diag.Path{}.Field("endpoints").Index(g)
+		name, path := canonical.Group(group), diag.Path{}.Field("endpoints").Index(g)
 		entry, _, _ := editor.Lookup(path) // a part that is not in the text has no values
 		collect(writtenValue{name, name, "group", entry.Value.Target()}, 0)
 		for i, e := range group.GetLbEndpoints() {
