@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
@@ -225,7 +226,7 @@ func (b brief) shortList(s section) (shown, hidden []*entry) {
 	if len(s.list) > manyItems || len(b.others.list) > maxNamedHosts {
 		named = 1
 	}
-	return mapped(shown, func(e *entry) *entry {
+	return grouping.Map(shown, func(e *entry) *entry {
 		e = new(*e)
 		e.under = withHostsCounted(e.under, named)
 		return e

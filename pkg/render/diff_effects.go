@@ -7,6 +7,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/task/impact"
 )
@@ -140,7 +141,7 @@ func verdictNotes(t *diff.Traffic) diag.Notes {
 // sharedNotes states each note once. It names the subjects of a note unless all have it.
 func sharedNotes(parts []noted, showAll bool) (notes diag.Notes) {
 	for _, equal := range groupBy(remarksOf(parts), remark.line) {
-		names := mapped(equal, func(r remark) string { return r.part })
+		names := grouping.Map(equal, func(r remark) string { return r.part })
 		slices.Sort(names)
 		n := equal[0].Note
 		n.Text += affixes{" (", ")"}.around(listOf(names, showAll))

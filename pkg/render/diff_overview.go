@@ -8,6 +8,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 )
 
@@ -40,7 +41,7 @@ type changedSubject struct {
 func (s changedSubject) hasProblem() bool { return s.severity > 0 }
 
 func rankedSubjects(group []DiffAssignment) []changedSubject {
-	rows := mapped(group, func(a DiffAssignment) changedSubject {
+	rows := grouping.Map(group, func(a DiffAssignment) changedSubject {
 		return changedSubject{a, changeProblem(a.Result), a.largestMove()}
 	})
 	return worstFirst(rows, func(s changedSubject) float32 { return float32(cmp.Or(s.severity, s.moved)) })
@@ -75,14 +76,14 @@ func diffOverview(group []DiffAssignment) blocks {
 			remarks = append(remarks, remark{diag.Note{Code: s.status, Text: s.details}, s.Name})
 		}
 		for _, t := range s.Traffic {
-			remarks = append(remarks, mapped(t.TypedNotes(), func(n diag.Note) remark { return remark{n, s.Name} })...)
+			remarks = append(remarks, grouping.Map(t.TypedNotes(), func(n diag.Note) remark { return remark{n, s.Name} })...)
 		}
 	}
 	return blocks{g, diffParts{}.findings(findings), gap{}, notes{texts: foldRemarks(remarks), wrap: wrapOnTerminal}}
 }
 
 func namedFindings(name string, findings []DiffFinding) []DiffFinding {
-	return mapped(findings, func(f DiffFinding) DiffFinding {
+	return grouping.Map(findings, func(f DiffFinding) DiffFinding {
 		f.Message = fmt.Sprintf("in %q, %s", name, f.Message)
 		return f
 	})
@@ -92,7 +93,7 @@ func namedFindings(name string, findings []DiffFinding) []DiffFinding {
 func (g diffGroups) verdict() paragraph {
 	text := plain(g.summary())
 	if isLarge(len(g.computed), countChanges(g.computed)) {
-		totals := hostTotals(slices.Concat(mapped(g.computed, func(a DiffAssignment) []*diff.Change { return pointersTo(a.Changes) })...))
+		totals := hostTotals(slices.Concat(grouping.Map(g.computed, func(a DiffAssignment) []*diff.Change { return pointersTo(a.Changes) })...))
 		summary := joinNonEmpty(": ", escape.Count(len(g.computed), "resource")+" changed", totals) + "."
 		if len(g.notComputed) > 0 {
 			summary += " The effect of " + escape.Count(countChanges(g.notComputed), "more change") + " is not computed."
@@ -109,12 +110,12 @@ func (g diffGroups) verdict() paragraph {
 // withEqualSubjectsMerged names the subjects that have the same changes together, and keeps some with each kind of change.
 func withEqualSubjectsMerged(group []DiffAssignment) (shown []DiffAssignment, hidden int) {
 	equal := groupBy(group, func(a DiffAssignment) string {
-		return fmt.Sprint(mapped(pointersTo(a.Changes), func(c *diff.Change) string { return changeSubject(c) + changeWords(c) }))
+		return fmt.Sprint(grouping.Map(pointersTo(a.Changes), func(c *diff.Change) string { return changeSubject(c) + changeWords(c) }))
 	})
 	equal, rest := shortlist(equal, manyItems, func(same []DiffAssignment) string { return changeKinds(pointersTo(same[0].Changes)) })
 	for _, same := range equal {
 		merged := *same[0].Result
-		merged.Name = phrase.List(mapped(same, func(a DiffAssignment) string { return a.Name }), phrase.Few)
+		merged.Name = phrase.List(grouping.Map(same, func(a DiffAssignment) string { return a.Name }), phrase.Few)
 		if len(same) > phrase.Few {
 			merged.Name += " (--show-all)"
 		}

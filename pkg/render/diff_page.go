@@ -6,6 +6,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 )
 
 // diffText writes the verdict of the gate, the changes and their effect for people. Without a gate it writes nothing if the
@@ -23,7 +24,7 @@ func diffText(w io.Writer, d *Diff, o Options) error {
 		page.add(diffOverview(groups.computed))
 		end = blocks{gap{}, groups.verdict()}
 	} else {
-		page = slices.Concat(mapped(groups.computed, parts.details)...)
+		page = slices.Concat(grouping.Map(groups.computed, parts.details)...)
 	}
 	if len(groups.notComputed) > 0 {
 		page.add(heading{title: notComputedHeading + ":"}, parts.group(groups.notComputed))
@@ -123,7 +124,7 @@ func (p diffParts) findings(findings []DiffFinding) (page blocks) {
 		similar := fold(findings, func(f DiffFinding) diag.Note {
 			return diag.Note{Code: f.Rule + " " + f.Severity.String(), Text: f.Message}
 		})
-		findings = mapped(similar, func(same []DiffFinding) DiffFinding {
+		findings = grouping.Map(similar, func(same []DiffFinding) DiffFinding {
 			f := same[0]
 			f.Message += andSimilar(len(same)-1, "--show-all")
 			return f

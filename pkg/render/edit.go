@@ -9,6 +9,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 )
@@ -142,7 +143,7 @@ func unappliedBlocks(all []diag.Finding, verbose bool) (page blocks) {
 	shown := all
 	if !verbose {
 		similar := fold(all, func(f diag.Finding) diag.Note { return diag.Note{Code: f.Rule, Subject: f.Resource, Text: f.Message} })
-		shown = mapped(similar, func(same []diag.Finding) diag.Finding {
+		shown = grouping.Map(similar, func(same []diag.Finding) diag.Finding {
 			f := same[0]
 			f.Message += andSimilar(len(same)-1, "-v")
 			return f

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
@@ -14,8 +15,8 @@ import (
 func editSummary(r *rewrite.Report) (page blocks) {
 	for _, same := range groupBy(r.Changes, func(c rewrite.Changes) string { return c.Name }) {
 		name := same[0].Name
-		changes := slices.Concat(mapped(same, func(c rewrite.Changes) diag.Notes { return c.Notes })...)
-		parts := append(mapped(groupBy(changes, diag.Note.Kind), countChangesOfKind), effectInBrief(name, r.Effects)...)
+		changes := slices.Concat(grouping.Map(same, func(c rewrite.Changes) diag.Notes { return c.Notes })...)
+		parts := append(grouping.Map(groupBy(changes, diag.Note.Kind), countChangesOfKind), effectInBrief(name, r.Effects)...)
 		text := spans{{text: r.File + ": "}, strong(name), {text: ": " + strings.Join(parts, "; ")}}
 		page.add(paragraph{text: text, hang: 2, wrap: wrapOnTerminal})
 	}

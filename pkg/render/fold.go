@@ -32,9 +32,9 @@ func worstFirst[T any, S cmp.Ordered](items []T, score func(T) S) []T {
 		item  T
 		score S
 	}
-	ranked := mapped(items, func(item T) scored { return scored{item, score(item)} })
+	ranked := grouping.Map(items, func(item T) scored { return scored{item, score(item)} })
 	slices.SortStableFunc(ranked, func(a, b scored) int { return cmp.Compare(b.score, a.score) })
-	return mapped(ranked, func(s scored) T { return s.item })
+	return grouping.Map(ranked, func(s scored) T { return s.item })
 }
 
 // shortlist keeps the first item of every kind, so that a common problem cannot hide a rare one, and then the earliest
@@ -71,14 +71,6 @@ func partition[T any](items []T, test func(T) bool) (passed, failed []T) {
 	return passed, failed
 }
 
-func mapped[T, U any](items []T, convert func(T) U) []U {
-	out := make([]U, len(items))
-	for i, item := range items {
-		out[i] = convert(item)
-	}
-	return out
-}
-
 func pointersTo[T any](items []T) []*T {
 	pointers := make([]*T, len(items))
 	for i := range items {
@@ -96,7 +88,7 @@ func fold[T any](items []T, note func(T) diag.Note) [][]T {
 		size float64
 		key
 	}
-	entries := pointersTo(mapped(items, func(item T) entry {
+	entries := pointersTo(grouping.Map(items, func(item T) entry {
 		n := note(item)
 		return entry{item, n.Size, key{n.Kind(), n.Text, n.Format(nil)}}
 	}))
@@ -116,9 +108,9 @@ func fold[T any](items []T, note func(T) diag.Note) [][]T {
 			}
 		}
 	}
-	return mapped(groupBy(entries, func(e *entry) key { return e.key }), func(group []*entry) []T {
+	return grouping.Map(groupBy(entries, func(e *entry) key { return e.key }), func(group []*entry) []T {
 		largestFirst := worstFirst(group, func(e *entry) float64 { return e.size })
-		return mapped(largestFirst, func(e *entry) T { return e.item })
+		return grouping.Map(largestFirst, func(e *entry) T { return e.item })
 	})
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
@@ -88,8 +89,8 @@ func (r *repeatedNote) listed(showAll bool) diag.Note {
 }
 
 func notedAnswers(answers []*answer, o Options) []noted {
-	parts := mapped(answers, func(a *answer) noted {
-		notes := mapped(a.notes, func(n diag.Note) partNote {
+	parts := grouping.Map(answers, func(a *answer) noted {
+		notes := grouping.Map(a.notes, func(n diag.Note) partNote {
 			own := partNote{n, n.Subject, a.IsAboutCluster(n)}
 			own.Subject = ""
 			return own
@@ -152,5 +153,5 @@ func (d *Diff) withNotesOnce(showAll bool) *Diff {
 }
 
 func partNotes(notes diag.Notes) []partNote {
-	return mapped(notes, func(n diag.Note) partNote { return partNote{Note: n} })
+	return grouping.Map(notes, func(n diag.Note) partNote { return partNote{Note: n} })
 }

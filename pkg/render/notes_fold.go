@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 )
 
@@ -20,7 +21,7 @@ func (r remark) line() string { return r.Format(nil) }
 // foldRemarks states once what more than a few remarks say with different names or figures.
 func foldRemarks(remarks []remark) (texts []string) {
 	for _, same := range fold(remarks, func(r remark) diag.Note { return r.Note }) {
-		parts := slices.Compact(mapped(same, func(r remark) string { return r.part }))
+		parts := slices.Compact(grouping.Map(same, func(r remark) string { return r.part }))
 		text := same[0].line() + affixes{" (", ")"}.around(phrase.List(parts, phrase.Few))
 		if len(groupBy(same, remark.line)) > 1 {
 			text = joinNonEmpty(": ", same[0].part, same[0].line()) + andSimilar(len(same)-1, "--show-all")
@@ -43,7 +44,7 @@ func foldNotes(notes diag.Notes, showAll bool) []string {
 	if showAll {
 		return notes.Format(nil)
 	}
-	return foldRemarks(mapped(notes, func(n diag.Note) remark { return remark{Note: n} }))
+	return foldRemarks(grouping.Map(notes, func(n diag.Note) remark { return remark{Note: n} }))
 }
 
 // remarksOf returns the notes of all parts. One that every part has needs no subject.
@@ -61,14 +62,14 @@ func remarksOf(parts []noted) (remarks []remark) {
 			distinct = append(distinct, remark{Note: equal[0].Note})
 			continue
 		}
-		distinct = append(distinct, mapped(bySubject, func(same []remark) remark { return same[0] })...)
+		distinct = append(distinct, grouping.Map(bySubject, func(same []remark) remark { return same[0] })...)
 	}
 	return distinct
 }
 
 // distinctNotes sorts notes by their lines, and leaves out repetitions.
 func distinctNotes(notes diag.Notes) diag.Notes {
-	notes = mapped(groupBy(notes, func(n diag.Note) string { return n.Format(nil) }), func(equal []diag.Note) diag.Note { return equal[0] })
+	notes = grouping.Map(groupBy(notes, func(n diag.Note) string { return n.Format(nil) }), func(equal []diag.Note) diag.Note { return equal[0] })
 	slices.SortFunc(notes, func(a, b diag.Note) int { return cmp.Compare(a.Format(nil), b.Format(nil)) })
 	return notes
 }

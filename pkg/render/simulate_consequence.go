@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -168,12 +169,12 @@ func detourPortions(r *simulate.Result) []portion {
 }
 
 func detours(r *simulate.Result) string {
-	return joinNonEmpty("; ", mapped(detourPortions(r), func(p portion) string { return describePortions(r, []portion{p}) })...)
+	return joinNonEmpty("; ", grouping.Map(detourPortions(r), func(p portion) string { return describePortions(r, []portion{p}) })...)
 }
 
 // notablePortions returns the losses and detours, rounded so that those of two results can be compared.
 func notablePortions(r *simulate.Result) []portion {
-	return mapped(slices.Concat(losses(r), detourPortions(r)), func(p portion) portion { return portion{float64(float32(p.share)), p.verb} })
+	return grouping.Map(slices.Concat(losses(r), detourPortions(r)), func(p portion) portion { return portion{float64(float32(p.share)), p.verb} })
 }
 
 // spillover returns the requests that pass over the first priority of their cluster, or the first member of an aggregate.
@@ -211,7 +212,7 @@ func spillover(r *simulate.Result) (spilled portion) {
 func destinations(r *simulate.Result) string {
 	used, _ := partition(r.Clusters, func(c simulate.ClusterShare) bool { return c.Share > 0 })
 	if len(used) > 1 && len(used) <= phrase.Few {
-		return describePortions(r, mapped(used, func(c simulate.ClusterShare) portion { return portion{c.Share, "go to " + c.Name} }))
+		return describePortions(r, grouping.Map(used, func(c simulate.ClusterShare) portion { return portion{c.Share, "go to " + c.Name} }))
 	}
 	serving := servingEndpoints(r)
 	where := ""

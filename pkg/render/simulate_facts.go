@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -162,7 +163,7 @@ func (f *facts) addLoad(r, before *simulate.Result) {
 
 // assumesEqualSpeed reports whether least_request has a choice between hosts, which their speed would then affect.
 func assumesEqualSpeed(r *simulate.Result) bool {
-	policies := append(mapped(r.Clusters, func(c simulate.ClusterShare) string { return c.Policy }), r.Policy)
+	policies := append(grouping.Map(r.Clusters, func(c simulate.ClusterShare) string { return c.Policy }), r.Policy)
 	isLeastRequest := func(policy string) bool { return strings.HasSuffix(policy, "least_request") }
 	return len(r.Endpoints) > 1 && slices.ContainsFunc(policies, isLeastRequest)
 }

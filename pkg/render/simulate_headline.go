@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
@@ -121,13 +122,13 @@ func describeClients(group []*answer, othersRefuse bool) string {
 	if len(alike) == 1 && !othersRefuse {
 		return group[0].consequence.details
 	}
-	return strings.Join(mapped(group, func(a *answer) string { return "in " + clientTitle(a.Client) + ", " + a.consequence.details }), "; ")
+	return strings.Join(grouping.Map(group, func(a *answer) string { return "in " + clientTitle(a.Client) + ", " + a.consequence.details }), "; ")
 }
 
 // groupPlace names the file, the clients and their policies.
 func groupPlace(group []*answer) string {
-	clients := mapped(group, func(a *answer) string { return clientTitle(a.Client) })
-	policies := slices.Compact(mapped(group, func(a *answer) string { return a.Policy }))
+	clients := grouping.Map(group, func(a *answer) string { return clientTitle(a.Client) })
+	policies := slices.Compact(grouping.Map(group, func(a *answer) string { return a.Policy }))
 	return joinNonEmpty(", ", filePlace(group[0].Result), joinWithAnd(clients), joinNonEmpty(" and ", policies...))
 }
 
@@ -188,17 +189,17 @@ func describeUntroubled(answers []*answer) string {
 	}
 	hostless, unknown := partition(unknown, (*answer).mayNeedNoHosts)
 	if len(hostless) > 0 {
-		text += "; no hosts are listed for " + phrase.List(mapped(hostless, (*answer).name), phrase.Few) + ", where requests fail " + unlessHostless
+		text += "; no hosts are listed for " + phrase.List(grouping.Map(hostless, (*answer).name), phrase.Few) + ", where requests fail " + unlessHostless
 	}
 	if len(unknown) > 0 {
-		text += "; not traced to an endpoint: " + phrase.List(mapped(unknown, (*answer).name), phrase.Few)
+		text += "; not traced to an endpoint: " + phrase.List(grouping.Map(unknown, (*answer).name), phrase.Few)
 	}
 	return text
 }
 
 // describeSpread says how many endpoints get the requests of each result.
 func describeSpread(answers []*answer) string {
-	counts := mapped(answers, func(a *answer) int { return len(servingEndpoints(a.Result)) })
+	counts := grouping.Map(answers, func(a *answer) int { return len(servingEndpoints(a.Result)) })
 	switch least, most := slices.Min(counts), slices.Max(counts); {
 	case most == 1:
 		return "one endpoint gets 100% of requests"

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -110,7 +111,7 @@ func servingEndpoints(r *simulate.Result) []*simulate.Endpoint {
 
 // shareRange describes the shares of the endpoints that get requests in a few words.
 func shareRange(r *simulate.Result) string {
-	shares := mapped(servingEndpoints(r), func(e *simulate.Endpoint) float64 { return e.Share })
+	shares := grouping.Map(servingEndpoints(r), func(e *simulate.Endpoint) float64 { return e.Share })
 	switch len(shares) {
 	case 0:
 		return "no host gets requests"
@@ -130,7 +131,7 @@ func lacksHealth(r *simulate.Result) bool {
 // unhealthyCounts counts the hosts that are not healthy by their status.
 func unhealthyCounts(r *simulate.Result) string {
 	others, _ := partition(pointersTo(r.Endpoints), func(e *simulate.Endpoint) bool { return e.Health != "HEALTHY" && e.Health != "UNKNOWN" })
-	counts := mapped(groupBy(others, func(e *simulate.Endpoint) string { return e.Health }), func(same []*simulate.Endpoint) string {
+	counts := grouping.Map(groupBy(others, func(e *simulate.Endpoint) string { return e.Health }), func(same []*simulate.Endpoint) string {
 		return fmt.Sprintf("%d %s", len(same), same[0].Health)
 	})
 	return labelled("not healthy:", joinNonEmpty(", ", counts...))

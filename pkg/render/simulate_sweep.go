@@ -11,6 +11,7 @@ import (
 	"github.com/guptarohit/asciigraph"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/scenario"
@@ -152,7 +153,7 @@ func (s *Sweeps) headline(rejected []*answer) (h headline) {
 		return headline{text: "Nothing was simulated"}
 	}
 	condition := labelled("with", strings.Join(s.Sweeps[0].WhatIfs, " "))
-	names := slices.Compact(mapped(s.Sweeps, func(sweep *simulate.Sweep) string { return sweep.Name }))
+	names := slices.Compact(grouping.Map(s.Sweeps, func(sweep *simulate.Sweep) string { return sweep.Name }))
 	h.text = phrase.List(names, phrase.Few) + ": " + joinNonEmpty(", ", condition, "no step causes panic mode or leaves requests without an endpoint")
 	var first *simulate.SweepPoint
 	for _, sweep := range s.Sweeps {

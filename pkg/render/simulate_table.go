@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/busyshare"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -182,10 +183,10 @@ func (c column) cell(share float64) gridCell {
 // get nothing, it says why.
 func (t shareTable) rangeCell(row *shareRow) gridCell {
 	i := t.mainIndex()
-	shares := mapped(row.hosts, func(host shareRow) float64 { return host.figures[i].share })
+	shares := grouping.Map(row.hosts, func(host shareRow) float64 { return host.figures[i].share })
 	shares = slices.DeleteFunc(shares, func(share float64) bool { return share == 0 })
 	if len(shares) == 0 {
-		reasons := mapped(row.hosts, func(host shareRow) string { return host.reason })
+		reasons := grouping.Map(row.hosts, func(host shareRow) string { return host.reason })
 		return figureCell(cmp.Or(reasons...))
 	}
 	format := phrase.PercentColumn

@@ -3,6 +3,8 @@ package render
 import (
 	"fmt"
 	"slices"
+
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 )
 
 // The rows of a table with exact figures. A large service gets fewer, because its localities matter more than its hosts.
@@ -51,7 +53,7 @@ func flatten(tree []shareRow, depth int) (rows []shareRow) {
 // mergeEqualRows gives one row to the hosts of a level that have the same figures.
 func mergeEqualRows(tree []shareRow) (merged []shareRow) {
 	const leastEqual = 3 // naming the second of two hosts costs only a line
-	keys := mapped(tree, func(row shareRow) string {
+	keys := grouping.Map(tree, func(row shareRow) string {
 		if !row.isHost() || row.endpoint.Sampled != nil {
 			return ""
 		}
@@ -77,7 +79,7 @@ func mergeEqualRows(tree []shareRow) (merged []shareRow) {
 
 // summarize replaces the rows of hosts with their number in the rows above.
 func summarize(tree []shareRow) []shareRow {
-	return mapped(tree, func(row shareRow) shareRow {
+	return grouping.Map(tree, func(row shareRow) shareRow {
 		all, _ := partition(flatten(row.children, 0), shareRow.isHost)
 		healthy, _ := partition(all, func(host shareRow) bool { return isHealthy(host.endpoint) })
 		if len(all) > 0 {
@@ -94,13 +96,13 @@ func mergeLocalities(tree []shareRow) []shareRow {
 	isLocality := func(row shareRow) bool { return len(row.hosts) > 0 && len(row.children) == 0 }
 	localities, others := partition(tree, isLocality)
 	if len(localities) <= manyItems {
-		return mapped(tree, func(row shareRow) shareRow {
+		return grouping.Map(tree, func(row shareRow) shareRow {
 			row.children = mergeLocalities(row.children)
 			return row
 		})
 	}
 	largest := func(row shareRow) float32 {
-		return float32(slices.Max(mapped(row.figures, func(f figures) float64 { return f.share })))
+		return float32(slices.Max(grouping.Map(row.figures, func(f figures) float64 { return f.share })))
 	}
 	shown, rest := shortlist(worstFirst(localities, largest), manyItems, func(row shareRow) [2]bool {
 		healthy, _ := partition(row.hosts, func(host shareRow) bool { return isHealthy(host.endpoint) })

@@ -14,6 +14,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/engine/protodiff"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -223,6 +224,5 @@ func viewNote(b *eds.Bootstrap, t *diff.Traffic, o *simulate.Options) diag.Notes
 	if l == nil {
 		return nil
 	}
-	locality := simulate.LocalityOf(l)
-	return diag.Notes{diag.Notef("one-zone", "routing is zone-aware, and these are the shares of a proxy in %s; use --node-locality for another one", locality)}
+	return diag.Notes{diag.Notef("one-zone", "routing is zone-aware, and these are the shares of a proxy in %s; use --node-locality for another one", canonical.Place(l))}
 }

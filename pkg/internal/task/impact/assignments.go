@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/pairing"
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
 	"github.com/edsctl/edsctl/pkg/internal/base/stage"
@@ -38,10 +39,8 @@ func (c *comparison) pairAssignments() (updates []*update) {
 		}
 		return out
 	}
-	var pairs []diff.Pair
-	for _, p := range matchSides(resources(before), resources(after), c.was.assignmentKey, c.now.assignmentKey) {
-		pairs = append(pairs, diff.Pair(p))
-	}
+	matched := matchSides(resources(before), resources(after), c.was.assignmentKey, c.now.assignmentKey)
+	pairs := grouping.Map(matched, func(p pairing.Pair[eds.Resource]) diff.Pair { return diff.Pair(p) })
 	for _, pair := range slices.DeleteFunc(c.joinRenamed(pairs), c.isHiddenByTemplate) {
 		updates = append(updates, &update{Pair: pair, was: known[pair.Old], now: known[pair.New]})
 	}

@@ -125,20 +125,15 @@ func (m *callerResults) addRefusals(mesh *istio.Comparison) error {
 		if p.Object == "" {
 			return istio.InvalidError([]istio.Problem{p})
 		}
-		change := refusal(p)
-		r := newResult(p.File, "", p.File, change)
-		r.fail(reasonRejected, change, "%s", p.Message)
-		m.addOnce(r)
+		m.addOnce(refusal(p, p.File, reasonRejected, p.Message))
 	}
 	for _, p := range mesh.RelevantConditions() {
 		if !mesh.Detaches(p) {
 			known = append(known, p)
 			continue
 		}
-		change := refusal(p)
-		r := newResult(p.Object, "", p.File, change)
-		r.fail(reasonFailures, change, "%s is no longer accepted, so its requests lose their route: %s", p.Object, p.Message)
-		m.addOnce(r)
+		message := p.Object + " is no longer accepted, so its requests lose their route: " + p.Message
+		m.addOnce(refusal(p, p.Object, reasonFailures, message))
 	}
 	for _, p := range known {
 		m.report.Notes.Add(diag.Note{Code: p.Rule, File: p.File, At: p.Span.Start, Text: p.Message})
@@ -146,8 +141,10 @@ func (m *callerResults) addRefusals(mesh *istio.Comparison) error {
 	return nil
 }
 
-func refusal(p istio.Problem) diff.Change {
-	return diff.Change{Kind: kindFile, Field: reasonRejected, Effect: diff.Computed, Text: p.Message, File: p.File, Line: p.Span.Start.Line}
+func refusal(p istio.Problem, name, kind, message string) *Result {
+	r := newResult(name, "", p.File, diff.Change{Kind: kindFile, Field: reasonRejected, Effect: diff.Computed, Text: p.Message, File: p.File, Line: p.Span.Start.Line})
+	r.fail(kind, r.Changes[0], "%s", message)
+	return r
 }
 
 // gatewayResults reports a gateway that only one side has. A sidecar that only one side has belongs to a new or removed workload.

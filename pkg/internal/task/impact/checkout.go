@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -140,10 +141,7 @@ func changeIn(was, now *side, name string) (at uncompared, differs bool) {
 }
 
 func (c *comparison) reportUnrendered(u *unrendered) {
-	arguments := make([]string, len(u.Commands))
-	for i, command := range u.Commands {
-		arguments[i] = "--render '" + command + "'"
-	}
+	arguments := grouping.Map(u.Commands, func(command string) string { return "--render '" + command + "'" })
 	how := phrase.List(arguments, phrase.Few)
 	if len(arguments) <= phrase.Few {
 		how = strings.Join(arguments, " ")

@@ -26,14 +26,11 @@ func (p *proxy) settings() (messages []proto.Message) {
 	if p.Bootstrap != nil && p.Bootstrap.Message != nil {
 		messages = append(messages, p.Bootstrap.Message)
 	}
-	seen := map[proto.Message]bool{}
-	for _, ch := range p.Chains() {
-		for _, part := range ch.Parts {
-			if !seen[part.Message] {
-				seen[part.Message] = true
-				messages = append(messages, part.Message)
-			}
-		}
+	for _, l := range p.Listeners() {
+		messages = append(messages, l.Message)
+	}
+	for _, rc := range p.RouteConfigs() {
+		messages = append(messages, rc.Message)
 	}
 	return messages
 }

@@ -79,7 +79,7 @@ func (c *comparison) compareClusters() error {
 // clusterChanges compares the clusters of a pair. The effect of load balancing settings is computed only with endpoints.
 func (c *comparison) clusterChanges(p diff.Pair, hasEndpoints bool) (changes []diff.Change) {
 	for _, d := range clusterDifferences(p.Old.Cluster.Message, p.New.Cluster.Message) {
-		if c.translated && isSideEffect(&d, p.Old.Cluster.Message, p.New.Cluster.Message) {
+		if c.meshes.Translated() && isSideEffect(&d, p.Old.Cluster.Message, p.New.Cluster.Message) {
 			continue
 		}
 		change := c.changeOf(diff.Cluster, &d, clusterPlace(p.Old), clusterPlace(p.New))

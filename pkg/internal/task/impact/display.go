@@ -240,8 +240,5 @@ func (report *Report) RelevantNotes(v *Verdict, passes bool) diag.Notes {
 	if !passes || refused {
 		return notes
 	}
-	if names := report.uncheckedNames(false); names != "" {
-		notes.Add(report.mayRejectNote(names))
-	}
-	return notes
+	return append(notes, report.mayRejectNotes(report.uncheckedNames(false), "")...)
 }

@@ -72,11 +72,11 @@ func servesRequests(host *node) bool {
 // refusesInstead reports whether a virtual host answers with errors what another one served. A catch-all host that forwards
 // nothing often has a page for health checks beside its error.
 func refusesInstead(from, to *node) bool {
-	routes := to.children()
 	if !servesRequests(to) {
 		return true
 	}
-	redirects := func(n *node) bool { return n.Message.(*routev3.Route).GetRedirect() != nil }
+	routes := to.children()
+	redirects := func(n *node) bool { return n.route().GetRedirect() != nil }
 	return slices.ContainsFunc(from.children(), forwards) && slices.ContainsFunc(routes, answersWithError) &&
 		!slices.ContainsFunc(routes, forwards) && !slices.ContainsFunc(routes, redirects)
 }

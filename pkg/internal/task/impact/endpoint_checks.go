@@ -2,7 +2,6 @@ package impact
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diff"
@@ -46,29 +45,26 @@ func (r *Result) checkLabels(p diff.Pair) {
 	if p.New.Cluster != nil {
 		return
 	}
-	was, now := labelsOf(p.Old), labelsOf(p.New)
-	for _, key := range slices.Sorted(maps.Keys(was)) {
-		for value := range was[key] {
-			if !now[key][value] {
-				message := fmt.Sprintf("a value of the label %s is gone from %s, and the input does not show whether a route selects it", key, theSubject)
-				r.addReason(newReason(reasonRemoved, r.Name, r.Changes[0], message).forReview("no route selects that subset"))
-				return
-			}
+	var keys []string
+	remains := labelsOf(p.New)
+	for label := range labelsOf(p.Old) {
+		if key := label[0]; !remains[label] && key != "hash_key" {
+			keys = append(keys, key)
 		}
+	}
+	if len(keys) > 0 {
+		message := fmt.Sprintf("a value of the label %s is gone from %s, and the input does not show whether a route selects it", slices.Min(keys), theSubject)
+		r.addReason(newReason(reasonRemoved, r.Name, r.Changes[0], message).forReview("no route selects that subset"))
 	}
 }
 
-// labelsOf returns the values of each key that can select a subset.
-func labelsOf(r *eds.Resource) map[string]map[string]bool {
-	labels := map[string]map[string]bool{}
+// labelsOf returns the keys and values that can select a subset.
+func labelsOf(r *eds.Resource) map[[2]string]bool {
+	labels := map[[2]string]bool{}
 	for _, h := range hostsOf(r) {
 		for key, value := range h.GetMetadata().GetFilterMetadata()["envoy.lb"].GetFields() {
-			if labels[key] == nil {
-				labels[key] = map[string]bool{}
-			}
-			labels[key][value.String()] = true
+			labels[[2]string{key, value.String()}] = true
 		}
 	}
-	delete(labels, "hash_key")
 	return labels
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/engine/baseline"
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -81,13 +82,7 @@ func (c *comparison) labelFile(p filePair) (file labelledFile) {
 // labelErrors is the only function that decides whether an error is new.
 func labelErrors(client diag.Client, before, after []diag.Finding, oldText, text baseline.Source) (labelled []labelledError) {
 	isOld := baseline.Covered(before, after, oldText, text)
-	growth := map[string]int{} // of the number of errors, by rule
-	for _, f := range after {
-		growth[f.Rule]++
-	}
-	for _, f := range before {
-		growth[f.Rule]--
-	}
+	growth := grouping.Growth(before, after, func(f diag.Finding) string { return f.Rule })
 	oldQuotes := quotesOf(before, oldText)
 	for i, q := range quotesOf(after, text) {
 		e := labelledError{Finding: after[i], client: client, label: newError}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"path"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/pairing"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
@@ -55,14 +56,9 @@ func (t *fileTable) add(oldName, newName string) {
 }
 
 func (t *fileTable) addReferenced(before, after []string) {
-	pointers := func(names []string) (out []*string) {
-		for i := range names {
-			out = append(out, &names[i])
-		}
-		return out
-	}
+	pointer := func(name string) *string { return &name }
 	keyOf := func(name *string) pairing.Key { return pairing.Key{Name: path.Base(*name), File: *name} }
-	for _, p := range pairing.Match(pointers(before), pointers(after), keyOf) {
+	for _, p := range pairing.Match(grouping.Map(before, pointer), grouping.Map(after, pointer), keyOf) {
 		if p.Old != nil && p.New != nil {
 			t.add(*p.Old, *p.New)
 		}
@@ -83,13 +79,9 @@ func fileKey(f *workspace.File, name string) pairing.Key {
 // findRenames returns the new names of the files that got another name and kept their text, so that several of them in one
 // directory are not paired by their order.
 func findRenames(was, now []*workspace.File) map[string]string {
-	oldNames, names := map[string]bool{}, map[string]bool{}
-	for _, f := range was {
-		oldNames[f.Name] = true
-	}
+	oldNames, names := grouping.Set(was, nameOf), grouping.Set(now, nameOf)
 	byText := map[string][]string{}
 	for _, f := range now {
-		names[f.Name] = true
 		if isConfiguration(f) && len(f.Data) > 0 && !oldNames[f.Name] {
 			byText[string(f.Data)] = append(byText[string(f.Data)], f.Name)
 		}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
@@ -145,10 +146,7 @@ func sameText(a, b *workspace.File) bool {
 
 // sharedFiles returns the xDS files that both versions of a file lead to.
 func sharedFiles(p filePair, isShared func(name string) bool) (names []string) {
-	before := map[string]bool{}
-	for _, name := range p.Old.Followed {
-		before[workspace.AbsPath(name)] = true
-	}
+	before := grouping.Set(p.Old.Followed, workspace.AbsPath)
 	for _, name := range p.New.Followed {
 		if before[workspace.AbsPath(name)] && isShared(name) {
 			names = append(names, name)

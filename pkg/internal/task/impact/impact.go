@@ -27,6 +27,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
 	"github.com/edsctl/edsctl/pkg/internal/load/rendering"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
@@ -128,9 +129,8 @@ const (
 // comparison collects the differences between two sides.
 type comparison struct {
 	Options
-	was, now   *side
-	report     Report
-	translated bool // a side comes from Istio objects
+	was, now *side
+	report   Report
 
 	files           fileTable
 	proxies         []proxyPair
@@ -153,7 +153,6 @@ func compareSides(before, after Side, o Options) (*Report, error) {
 		Options: o, was: newSide(before, o.Routing), now: newSide(after, o.Routing),
 		errors: errorTable{}, finders: map[*eds.Resource]*eds.Finder{}, rejections: map[reportedError]bool{}, compared: ledger{},
 	}
-	c.translated = o.meshes.Translated()
 	c.report.Notes = mergeNotes(before.Notes, after.Notes)
 	c.report.clients = c.clients()
 	c.report.lastLines = map[fileLine]int{}
@@ -190,10 +189,7 @@ func mergeNotes(before, after diag.Notes) diag.Notes {
 		note.At = diag.Position{}
 		return note
 	}
-	repeated := map[diag.Note]bool{}
-	for _, note := range after {
-		repeated[withoutPlace(note)] = true
-	}
+	repeated := grouping.Set(after, withoutPlace)
 	own := slices.DeleteFunc(slices.Clone(before), func(note diag.Note) bool { return repeated[withoutPlace(note)] })
 	return append(own, after...)
 }

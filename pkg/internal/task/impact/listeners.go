@@ -231,7 +231,7 @@ func (c *comparison) differences(p proxyPair, was, now proto.Message, o protodif
 		return nil
 	}
 	was, now = c.alignSecrets(p, was, now)
-	return slices.DeleteFunc(o.Compare(was, now), func(d protodiff.Difference) bool { return c.translated && isSideEffect(&d, was, now) })
+	return slices.DeleteFunc(o.Compare(was, now), func(d protodiff.Difference) bool { return c.meshes.Translated() && isSideEffect(&d, was, now) })
 }
 
 func pairChains(before, after []*chain) []pairing.Pair[chain] {

@@ -137,7 +137,7 @@ func (c *comparison) highestLoad(before, after *simulate.Result) (load hostload.
 }
 
 func (c *comparison) hasAssumedPods(r *simulate.Result) bool {
-	return c.translated && slices.ContainsFunc(r.Endpoints, func(e simulate.Endpoint) bool {
+	return c.meshes.Translated() && slices.ContainsFunc(r.Endpoints, func(e simulate.Endpoint) bool {
 		address, err := netip.ParseAddrPort(e.Address)
 		return err == nil && istio.IsAssumedAddress(address.Addr())
 	})

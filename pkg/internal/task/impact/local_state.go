@@ -6,7 +6,6 @@ import (
 
 	adminv3 "github.com/envoyproxy/go-control-plane/envoy/admin/v3"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
-	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/diag"
@@ -108,18 +107,12 @@ func withHealth(r *eds.Resource, hosts []*adminv3.HostStatus, health func(*admin
 	out := *r
 	out.Assignment = proto.CloneOf(r.Assignment)
 	copies := hoststatus.CopiesOf(hosts)
-	for _, group := range out.Assignment.GetEndpoints() {
-		for _, e := range group.GetLbEndpoints() {
-			if host := copies.Take(addressOf(e)); host != nil {
-				e.HealthStatus = health(host, e.GetHealthStatus())
-			}
+	for _, h := range hostsOf(&out) {
+		if status := copies.Take(h.address()); status != nil {
+			h.HealthStatus = health(status, h.GetHealthStatus())
 		}
 	}
 	return &out
-}
-
-func addressOf(e *endpointv3.LbEndpoint) string {
-	return simulate.EnvoyAddress(e.GetEndpoint().GetAddress())
 }
 
 // unclearHealth returns a note if a change of health may come from a proxy's own checks rather than from an update.

@@ -13,19 +13,18 @@ import (
 // UncheckedNotes names the new or changed extensions and unmodelled settings. Envoy can refuse them for reasons that validation
 // does not know, such as a log that cannot be opened, so a comparison that otherwise finds no harm must mention them.
 func (report *Report) UncheckedNotes() diag.Notes {
-	names := report.uncheckedNames(true)
+	return report.mayRejectNotes(report.uncheckedNames(true), ", because edsctl checks only part of them")
+}
+
+func (report *Report) mayRejectNotes(names, cause string) diag.Notes {
 	if names == "" {
 		return nil
 	}
-	return diag.Notes{report.mayRejectNote(names + ", because edsctl checks only part of them")}
-}
-
-func (report *Report) mayRejectNote(what string) diag.Note {
 	client, advice := "Envoy", "run 'envoy --mode validate'"
 	if slices.Contains(report.clients, diag.GRPC) && !slices.Contains(report.clients, diag.Envoy) {
 		client, advice = "gRPC", "try them on one client first"
 	}
-	return diag.Note{Code: codeUnchecked, Text: client + " may still reject the new settings of " + what + "; " + advice}
+	return diag.Notes{{Code: codeUnchecked, Text: client + " may still reject the new settings of " + names + cause + "; " + advice}}
 }
 
 const codeUnchecked = "settings-unchecked"

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/pairing"
 	"github.com/edsctl/edsctl/pkg/internal/engine/protodiff"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
@@ -206,19 +207,14 @@ func describeField(d k8s.Difference, secrets redact.Secrets) string {
 
 // flowText writes a value on one line, without its secrets and scripts.
 func flowText(n document.Node, secrets redact.Secrets) string {
-	var parts []string
 	switch {
 	case !n.IsValid():
 		return "(unset)"
 	case n.Kind() == document.Mapping:
-		for _, f := range k8s.Fields(n) {
-			parts = append(parts, f.Key.Text()+": "+flowText(f.Value, secrets))
-		}
+		parts := grouping.Map(k8s.Fields(n), func(f k8s.Field) string { return f.Key.Text() + ": " + flowText(f.Value, secrets) })
 		return "{" + strings.Join(parts, ", ") + "}"
 	case n.Kind() == document.Sequence:
-		for _, item := range k8s.Items(n) {
-			parts = append(parts, flowText(item, secrets))
-		}
+		parts := grouping.Map(k8s.Items(n), func(item document.Node) string { return flowText(item, secrets) })
 		return "[" + strings.Join(parts, ", ") + "]"
 	case strings.Contains(n.Text(), "\n"):
 		return "(text)"

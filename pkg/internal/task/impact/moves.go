@@ -86,10 +86,7 @@ func movedElsewhere(t *diff.Traffic) float64 {
 func (m *moves) joinSuccessors() { m.join(regionOf, (*hostMove).hasLeft) }
 
 func (h *hostMove) hasLeft() bool {
-	if h.now == nil {
-		return true
-	}
-	return hostload.IsDown(h.now.Health) && h.after == 0
+	return h.now == nil || hostload.IsDown(h.now.Health) && h.after == 0
 }
 
 // join gives each new host the past of one host that has left its pool, the busiest to the busiest.

@@ -14,8 +14,11 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
+	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
+	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // host is an endpoint with its locality.
@@ -43,6 +46,8 @@ func hostAt(r *eds.Resource, endpointPath string) host {
 	return host{group.GetLbEndpoints()[path[3].Index], group}
 }
 
+func (h host) address() string { return simulate.EnvoyAddress(h.GetEndpoint().GetAddress()) }
+
 func (h host) socket() *corev3.SocketAddress { return h.GetEndpoint().GetAddress().GetSocketAddress() }
 
 // port is empty for a host that is not reached through a port.
@@ -65,10 +70,9 @@ func (h host) healthCheckPort() string {
 
 // transportLabel is the metadata that selects a transport socket. Envoy tries that of the locality next.
 func (h host) transportLabel() string {
-	const namespace = "envoy.transport_socket_match"
 	var labels []string
 	for _, metadata := range []*corev3.Metadata{h.GetMetadata(), h.group.GetMetadata()} {
-		fields := metadata.GetFilterMetadata()[namespace].GetFields()
+		fields := metadata.GetFilterMetadata()[hostfield.TransportNamespace].GetFields()
 		for _, key := range slices.Sorted(maps.Keys(fields)) {
 			labels = append(labels, fmt.Sprintf("%s=%v", key, fields[key].AsInterface()))
 		}
@@ -147,11 +151,7 @@ func (c *comparison) reviewHosts(r *Result, p diff.Pair) {
 
 // haveOwnPorts reports whether hosts get their ports from a scheduler, so that a new one says nothing. Two could be chance.
 func haveOwnPorts(hosts []host) bool {
-	ports := map[string]bool{}
-	for _, h := range hosts {
-		ports[h.port()] = true
-	}
-	return len(hosts) >= 3 && len(ports) == len(hosts)
+	return len(hosts) >= 3 && len(grouping.Set(hosts, host.port)) == len(hosts)
 }
 
 func (r *Result) adviceOnHost(kind string, h *hostChange, message, check string) Reason {
@@ -161,17 +161,8 @@ func (r *Result) adviceOnHost(kind string, h *hostChange, message, check string)
 // firstOddHost returns a new host with a value of a trait that no old host had, or that takes the place of another value.
 // usual lists the values that it is compared with.
 func firstOddHost(old []host, added, removed []hostChange, trait func(host) string) (odd *hostChange, usual string) {
-	had := map[string]bool{}
-	for _, h := range old {
-		had[trait(h)] = true
-	}
-	balance := map[string]int{}
-	for _, h := range added {
-		balance[trait(h.host)]++
-	}
-	for _, h := range removed {
-		balance[trait(h.host)]--
-	}
+	had := grouping.Set(old, trait)
+	balance := grouping.Growth(removed, added, func(h hostChange) string { return trait(h.host) })
 	lost := maps.Clone(had)
 	maps.DeleteFunc(lost, func(value string, _ bool) bool { return balance[value] >= 0 })
 	i := slices.IndexFunc(added, func(h hostChange) bool {
@@ -184,10 +175,7 @@ func firstOddHost(old []host, added, removed []hostChange, trait func(host) stri
 	if len(lost) > 0 {
 		had = lost
 	}
-	var values []string
-	for _, value := range slices.Sorted(maps.Keys(had)) {
-		values = append(values, cmp.Or(value, "(unset)"))
-	}
+	values := grouping.Map(slices.Sorted(maps.Keys(had)), func(value string) string { return cmp.Or(value, "(unset)") })
 	return &added[i], phrase.List(values, phrase.Many)
 }
 
@@ -197,10 +185,7 @@ func (r *Result) reviewDNSNames(old []host, added, removed []hostChange) {
 	if len(removed) == 0 {
 		return
 	}
-	known := map[string]bool{}
-	for _, h := range old {
-		known[strings.ToLower(h.socket().GetAddress())] = true
-	}
+	known := grouping.Set(old, func(h host) string { return strings.ToLower(h.socket().GetAddress()) })
 	former := removed[max(0, slices.IndexFunc(removed, hostChange.hasDNSName))]
 	for _, h := range added {
 		if name := h.socket().GetAddress(); !known[strings.ToLower(name)] && (h.hasDNSName() || former.hasDNSName()) {
@@ -220,8 +205,7 @@ func (c *comparison) otherOwner(address string, p diff.Pair) string {
 		c.owners = map[string][]string{}
 		for _, a := range c.was.Assignments {
 			for _, h := range hostsOf(a.Resource) {
-				key := addressOf(h.LbEndpoint)
-				c.owners[key] = append(c.owners[key], a.Name)
+				c.owners[h.address()] = append(c.owners[h.address()], a.Name)
 			}
 		}
 	}
@@ -245,12 +229,9 @@ func (r *Result) reviewStandby(p diff.Pair) {
 }
 
 func usablePriorities(r *eds.Resource) (priorities []uint32) {
-	for _, group := range r.Assignment.GetEndpoints() {
-		usable := slices.ContainsFunc(group.GetLbEndpoints(), func(e *endpointv3.LbEndpoint) bool {
-			return !hostload.IsDown(e.GetHealthStatus().String())
-		})
-		if usable && !slices.Contains(priorities, group.GetPriority()) {
-			priorities = append(priorities, group.GetPriority())
+	for _, h := range hostsOf(r) {
+		if !hostload.IsDown(h.GetHealthStatus().String()) && !slices.Contains(priorities, h.group.GetPriority()) {
+			priorities = append(priorities, h.group.GetPriority())
 		}
 	}
 	return priorities

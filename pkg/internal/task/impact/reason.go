@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 )
 
 // The kinds of reasons. A change whose effect is not computed has its field as the kind, and a new warning its rule.
@@ -195,10 +196,7 @@ func ParseAcceptance(text string) (Acceptance, error) {
 		return Acceptance{}, fmt.Errorf("must have the form KIND or KIND:SUBJECT, where KIND is %s, %s, %s, %s, %s, %s or the name of a field",
 			reasonShift, reasonFailures, reasonRejected, reasonRemoved, reasonMissing, anyNotComputed)
 	}
-	parts := strings.Split(cmp.Or(subject, "*"), "*")
-	for i, part := range parts {
-		parts[i] = regexp.QuoteMeta(word(part))
-	}
+	parts := grouping.Map(strings.Split(cmp.Or(subject, "*"), "*"), func(part string) string { return regexp.QuoteMeta(word(part)) })
 	return Acceptance{text, kind, regexp.MustCompile("^" + strings.Join(parts, ".*") + "$")}, nil
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/protodiff"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
@@ -24,12 +25,9 @@ func (c *chainComparison) reroute(before, after []*node, pairs []nodePair) error
 			same[p.New] = p.Old
 		}
 	}
-	origins := make([]int, len(after))
-	for j, n := range after {
-		origins[j] = slices.Index(before, same[n])
-	}
+	origins := grouping.Map(after, func(n *node) int { return slices.Index(before, same[n]) })
 	reported := map[string]*Result{}
-	for _, h := range route.Handovers(routesOf(before), routesOf(after), origins) {
+	for _, h := range route.Handovers(grouping.Map(before, (*node).route), grouping.Map(after, (*node).route), origins) {
 		was, now := before[h.From], &node{}
 		if h.To >= 0 {
 			now = after[h.To]
@@ -73,14 +71,6 @@ func (c *chainComparison) reroute(before, after []*node, pairs []nodePair) error
 	return nil
 }
 
-func routesOf(nodes []*node) []*routev3.Route {
-	routes := make([]*routev3.Route, len(nodes))
-	for i, n := range nodes {
-		routes[i], _ = n.Message.(*routev3.Route)
-	}
-	return routes
-}
-
 // actionOf names the clusters of a route, or else what it does.
 func actionOf(n *node) string {
 	var names []string
@@ -101,15 +91,11 @@ func destinationChange(was, now *node) string {
 	return actionOf(was) + " -> " + actionOf(now)
 }
 
-func forwards(n *node) bool {
-	r, _ := n.Message.(*routev3.Route)
-	return r.GetRoute() != nil
-}
+func forwards(n *node) bool { return n.route().GetRoute() != nil }
 
 // isNotFoundPage reports whether a route only does what Envoy does for requests without a route.
 func isNotFoundPage(n *node) bool {
-	r, _ := n.Message.(*routev3.Route)
-	return r.GetDirectResponse().GetStatus() == http.StatusNotFound && n.CatchAll
+	return n.route().GetDirectResponse().GetStatus() == http.StatusNotFound && n.CatchAll
 }
 
 const checkUnblocked = "these requests are meant to reach the hosts"
@@ -125,10 +111,7 @@ func (c *chainComparison) unblock(was, now node) *Result {
 	return r
 }
 
-func answersWithError(n *node) bool {
-	r, _ := n.Message.(*routev3.Route)
-	return isErrorResponse(r)
-}
+func answersWithError(n *node) bool { return isErrorResponse(n.route()) }
 
 func isErrorResponse(r *routev3.Route) bool {
 	return r.GetDirectResponse().GetStatus() >= http.StatusBadRequest
@@ -170,7 +153,7 @@ func (c *chainComparison) handOver(was, now node) (*Result, error) {
 		r.takenFrom = labels(&was)
 		r.destinations = destinationChange(&was, &now)
 		after = withFraction(now)
-		if slices.ContainsFunc(routesOf([]*node{&was, &now}), func(r *routev3.Route) bool { return r.GetMatch().GetSafeRegex() != nil }) {
+		if was.route().GetMatch().GetSafeRegex() != nil || now.route().GetMatch().GetSafeRegex() != nil {
 			change.Text = "may take requests from route " + labels(&was) // not every expression can be compared
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/pairing"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
@@ -61,9 +62,6 @@ func reordered(before []*node, pairs []nodePair) []diff.Change {
 }
 
 func labels(routes ...*node) string {
-	names := make([]string, len(routes))
-	for i, n := range routes {
-		names[i] = cmp.Or(n.Name, "("+n.Selector+")")
-	}
+	names := grouping.Map(routes, func(n *node) string { return cmp.Or(n.Name, "("+n.Selector+")") })
 	return phrase.List(names, phrase.Many)
 }

@@ -123,13 +123,10 @@ func renameCluster(r *simulate.Result, from, to string) {
 // reviewRename turns a shift into a review if the only cluster of a route gets another name together with other changes,
 // and those would be no shift under the old name.
 func (c *chainComparison) reviewRename(r *Result) {
-	if len(r.Traffic) == 0 {
+	if len(r.Traffic) == 0 || len(r.Traffic[0].Before.Clusters) != 1 || len(r.Traffic[0].After.Clusters) != 1 {
 		return
 	}
 	t := r.Traffic[0]
-	if len(t.Before.Clusters) != 1 || len(t.After.Clusters) != 1 {
-		return
-	}
 	from, to := t.Before.Clusters[0].Name, t.After.Clusters[0].Name
 	was, now := c.renamed(from, to)
 	if was == nil {

@@ -44,6 +44,12 @@ func (ch *chain) node() node {
 	return node{Node: &ch.Node, Message: ch.config, at: ch.routes, alias: ch.alias, label: ch.alias, corsFilter: ch.corsFilter}
 }
 
+// route returns the message of a route, and nil for any other node.
+func (n node) route() *routev3.Route {
+	r, _ := n.Message.(*routev3.Route)
+	return r
+}
+
 // children returns the TCP proxy or the virtual hosts of a chain, or the routes of a virtual host.
 func (n node) children() (children []*node) {
 	switch m := n.Message.(type) {
@@ -79,11 +85,10 @@ func (n node) nameChildren(children []*node) {
 	for _, child := range children {
 		child.alias = n.alias + strings.TrimPrefix(child.Path, n.Path)
 		child.setLabel(n)
-		r, isRoute := child.Message.(*routev3.Route)
-		if !isRoute || child.Name != "" {
+		if child.route() == nil || child.Name != "" {
 			continue
 		}
-		if key := route.PathKey(r.GetMatch()); key != "" && len(key) <= maxLength {
+		if key := route.PathKey(child.route().GetMatch()); key != "" && len(key) <= maxLength {
 			byKey[word(key)] = append(byKey[word(key)], child)
 		}
 	}
@@ -176,9 +181,7 @@ func (c *chainComparison) compareVersions(r *Result, was, now node, order []diff
 
 // hiddenDestinationChanges finds the changes to a route's clusters that its shares do not show, such as their order.
 func (c *chainComparison) hiddenDestinationChanges(was, now node) (changes []diff.Change) {
-	before, _ := was.Message.(*routev3.Route)
-	after, _ := now.Message.(*routev3.Route)
-	for _, d := range c.differences(c.proxies, before.GetRoute(), after.GetRoute(), protodiff.Options{}) {
+	for _, d := range c.differences(c.proxies, was.route().GetRoute(), now.route().GetRoute(), protodiff.Options{}) {
 		if d.Through("weighted_clusters", "metadata_match") && effectOf(&d) != diff.NoEffect {
 			change := c.changeOf(diff.Route, &d, was.at.field("route"), now.at.field("route"))
 			change.Field = string(d.Fields[0].Name())

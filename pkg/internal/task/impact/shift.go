@@ -2,13 +2,13 @@ package impact
 
 import (
 	"fmt"
-	"maps"
 	"math"
 	"slices"
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -90,13 +90,6 @@ func onlyReplacesHosts(changes []diff.Change, t *diff.Traffic) bool {
 	if slices.ContainsFunc(changes, other) || !slices.ContainsFunc(changes, movesEndpoints) {
 		return false
 	}
-	balance := map[string]int{}
-	for sign, side := range map[int]*simulate.Result{-1: t.Before, 1: t.After} {
-		for i := range side.Endpoints {
-			e := &side.Endpoints[i]
-			balance[fmt.Sprint(e.Priority, e.Locality, e.Weight, e.Health)] += sign
-		}
-	}
-	maps.DeleteFunc(balance, func(_ string, n int) bool { return n == 0 })
-	return len(balance) == 0
+	placeOf := func(e simulate.Endpoint) string { return fmt.Sprint(e.Priority, e.Locality, e.Weight, e.Health) }
+	return len(grouping.Growth(t.Before.Endpoints, t.After.Endpoints, placeOf)) == 0
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -170,9 +171,7 @@ func touchedPlaceholders(was, now *template) (texts []string) {
 	for len(before) > 0 && len(after) > 0 && same(before[len(before)-1], after[len(after)-1]) {
 		before, after = before[:len(before)-1], after[:len(after)-1]
 	}
-	for _, s := range slices.Concat(before, after) {
-		texts = append(texts, s.Text)
-	}
+	texts = grouping.Map(slices.Concat(before, after), func(s slot) string { return s.Text })
 	for _, s := range now.slots {
 		if s.Name != "" && was.definition(s.Name) != now.definition(s.Name) {
 			texts = append(texts, s.Text)

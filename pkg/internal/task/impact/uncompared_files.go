@@ -4,16 +4,19 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"maps"
 	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/escape"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/decode"
@@ -143,19 +146,9 @@ func bearsOnEnvoy(f changedFile, loaded []*workspace.File) bool {
 }
 
 // changedLines returns the lines that only one of two texts has.
-func changedLines(before, after []byte) (lines []byte) {
-	balance := map[string]int{}
-	for sign, text := range map[int][]byte{-1: before, 1: after} {
-		for line := range bytes.Lines(text) {
-			balance[string(bytes.TrimSpace(line))] += sign
-		}
-	}
-	for line, n := range balance {
-		if n != 0 {
-			lines = append(append(lines, line...), '\n')
-		}
-	}
-	return lines
+func changedLines(before, after []byte) []byte {
+	changed := grouping.Growth(strings.Split(string(before), "\n"), strings.Split(string(after), "\n"), strings.TrimSpace)
+	return []byte(strings.Join(slices.Collect(maps.Keys(changed)), "\n"))
 }
 
 const ruleSyntax = "syntax"

@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/protodiff"
 )
@@ -36,13 +37,13 @@ func (n *node) setLabel(parent node) {
 	n.parent = parent.label
 	n.label = parent.label + strings.TrimPrefix(n.Path, parent.Path)
 	n.at.requests = n.requests()
-	if _, isRoute := n.Message.(*routev3.Route); isRoute && n.Name == "" {
+	if n.route() != nil && n.Name == "" {
 		n.label = parent.label + " > " + n.requests()
 	}
 }
 
 func (n node) asNewRoute() string {
-	if _, isRoute := n.Message.(*routev3.Route); !isRoute {
+	if n.route() == nil {
 		return "new TCP proxy to " + actionOf(&n)
 	}
 	if !forwards(&n) {
@@ -113,10 +114,7 @@ func (r *Result) describeExistence(p diff.Pair) {
 		r.Changes[0].Summary = kind + " removed"
 		return
 	}
-	var addresses []string
-	for _, h := range hostsOf(p.New) {
-		addresses = append(addresses, addressOf(h.LbEndpoint))
-	}
+	addresses := grouping.Map(hostsOf(p.New), host.address)
 	r.Changes[0].Summary = "new " + kind
 	if len(addresses) > 0 {
 		r.Changes[0].Summary += " with " + phrase.List(addresses, phrase.Many)

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/edsctl/edsctl/pkg/document"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/read/k8s"
 )
 
@@ -96,9 +97,6 @@ func aside(key string, object document.Node) string {
 
 // mountText lists the sources and paths of a workload.
 func (w *workload) mountText() string {
-	var parts []string
-	for _, source := range w.sources {
-		parts = append(parts, source.String())
-	}
+	parts := grouping.Map(w.sources, k8s.ID.String)
 	return cmp.Or(strings.Join(append(parts, w.paths...), ", "), "(none)")
 }

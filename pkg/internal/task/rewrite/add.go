@@ -6,6 +6,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/author"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
@@ -31,11 +32,11 @@ func (a *Add) plan(cla *endpointv3.ClusterLoadAssignment, users []*workspace.Ass
 	for _, h := range p.hosts {
 		h.listed = &hostlist.Host{} // it stays, and adds no label to those by which peers are chosen
 	}
-	hosts, err := withPorts(mapped(a.Hosts, p.written), cla)
+	hosts, err := withPorts(grouping.Map(a.Hosts, p.written), cla)
 	if err != nil {
 		return nil, hint.With(err, "write it as HOST:PORT")
 	}
-	added := mapped(hosts, func(h *hostlist.Host) *syncedHost { return &syncedHost{listed: h} })
+	added := grouping.Map(hosts, func(h *hostlist.Host) *syncedHost { return &syncedHost{listed: h} })
 	peers := newPeerIndex(p, added)
 	var specs []*author.EndpointSpec
 	for _, h := range added {

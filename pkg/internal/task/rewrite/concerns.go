@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
@@ -99,7 +100,7 @@ func summarize(all []concern) (warnings diag.Notes) {
 			text += "; add hosts only once they answer"
 		}
 		others := where(same, func(c concern) bool { return c.view.requests() != worst.view.requests() })
-		if names := mapped(others, func(c concern) string { return c.view.requests() }); len(names) > 0 {
+		if names := grouping.Map(others, func(c concern) string { return c.view.requests() }); len(names) > 0 {
 			text += "; this also affects " + phrase.List(slices.Compact(names), phrase.Few)
 		}
 		warnings = append(warnings, diag.Note{Code: concernCodes[kind], Text: text, Size: worst.size})

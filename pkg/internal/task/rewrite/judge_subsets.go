@@ -9,6 +9,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/diff"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 )
 
@@ -45,9 +46,9 @@ func (j *judgement) findUnselected(views []viewpoint) error {
 		})
 	}
 	if len(hosts) > 0 {
-		selected := mapped(views, func(v viewpoint) string { return cmp.Or(v.subset, "the default subset") })
+		selected := grouping.Map(views, func(v viewpoint) string { return cmp.Or(v.subset, "the default subset") })
 		text := fmt.Sprintf("no requests will reach %s, because the routes select only %s",
-			phrase.List(mapped(hosts, addressOf), phrase.Few), phrase.List(selected, phrase.Few))
+			phrase.List(grouping.Map(hosts, addressOf), phrase.Few), phrase.List(selected, phrase.Few))
 		j.concerns = append(j.concerns, concern{kind: unselectedHost, text: text})
 	}
 	return nil

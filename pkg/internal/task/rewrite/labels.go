@@ -13,6 +13,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
@@ -81,7 +82,7 @@ func surroundingsOf(cla *endpointv3.ClusterLoadAssignment, owner hostfield.Owner
 		if owner == hostfield.Group {
 			present = append(present, g.GetMetadata())
 		} else {
-			present = append(present, mapped(g.GetLbEndpoints(), (*endpointv3.LbEndpoint).GetMetadata)...)
+			present = append(present, grouping.Map(g.GetLbEndpoints(), (*endpointv3.LbEndpoint).GetMetadata)...)
 		}
 	}
 	return hostfield.NewSurroundings(matched, present)

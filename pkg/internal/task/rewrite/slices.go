@@ -17,11 +17,3 @@ func preferring[T any](all []T, test func(T) bool) []T {
 func every[T any](all []T, test func(T) bool) bool {
 	return !slices.ContainsFunc(all, func(v T) bool { return !test(v) })
 }
-
-func mapped[T, U any](in []T, convert func(T) U) []U {
-	out := make([]U, len(in))
-	for i, v := range in {
-		out[i] = convert(v)
-	}
-	return out
-}

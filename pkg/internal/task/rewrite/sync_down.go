@@ -6,6 +6,7 @@ import (
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -50,7 +51,7 @@ func (p *syncPlan) park(views []viewpoint) error {
 		return nil
 	}
 	without, with := p.final(), p.final()
-	weights := mapped(without.GetEndpoints(), func(g *endpointv3.LocalityLbEndpoints) weightRange { return neighbours(g.GetLbEndpoints()).weights() })
+	weights := grouping.Map(without.GetEndpoints(), func(g *endpointv3.LocalityLbEndpoints) weightRange { return neighbours(g.GetLbEndpoints()).weights() })
 	stopped = where(stopped, func(h *syncedHost) bool {
 		e, row := restored(h.old), h.stoppedRow
 		hasWeight := row.Endpoint.GetLoadBalancingWeight() != nil || weightOf(e) == weights[h.from].usual

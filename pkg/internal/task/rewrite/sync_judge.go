@@ -6,6 +6,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -67,7 +68,7 @@ func (p *syncPlan) judge(s *Sync, views []viewpoint) error {
 		return nil
 	}
 	worst.Unlisted, worst.Hosts = p.countUnlisted()
-	worst.Causes = mapped(where(p.advice, func(r Remark) bool { return r.IsWarning }), func(r Remark) string { return r.Text })
+	worst.Causes = grouping.Map(where(p.advice, func(r Remark) bool { return r.IsWarning }), func(r Remark) string { return r.Text })
 	worst.AssumesSubset = worstView.assumed
 	worst.DependsOnMode = refusedIn[DefaultMode] != refusedIn[WeightedMode]
 	worst.Reason = worstView.qualify(worst.Reason)

@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
@@ -105,7 +106,7 @@ func newSyncPlan(cla *endpointv3.ClusterLoadAssignment, users []*workspace.Assig
 	for _, h := range p.hosts {
 		copies[h.address] = append(copies[h.address], h)
 	}
-	list = mapped(list, p.written)
+	list = grouping.Map(list, p.written)
 	running, err := withPorts(where(list, func(h *hostlist.Host) bool { return !h.IsStopped() }), cla)
 	if err != nil {
 		return nil, hint.With(err, "give one with --port, or in the list")

@@ -12,6 +12,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/engine/textedit"
 	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
@@ -36,7 +37,7 @@ func (f *File) values(source []byte) []placeholder.Replacement {
 // InSource returns the findings of a version with their positions in its text, instead of those in the filled one.
 func (f *File) InSource(findings []diag.Finding, source []byte) []diag.Finding {
 	filled := placeholder.Replace(source, f.values(source))
-	return mapped(findings, func(finding diag.Finding) diag.Finding {
+	return grouping.Map(findings, func(finding diag.Finding) diag.Finding {
 		if finding.File == f.Name {
 			finding.Span = filled.SourceSpan(finding.Span)
 		}
@@ -172,7 +173,7 @@ func withNodesOf(masked, filled *eds.File) *eds.File {
 	}
 	out := *filled
 	out.Docs, out.Embedded = masked.Docs, masked.Embedded
-	out.Resources = mapped(filled.Resources, func(r *eds.Resource) *eds.Resource {
+	out.Resources = grouping.Map(filled.Resources, func(r *eds.Resource) *eds.Resource {
 		if isWrittenHere(r) {
 			r = new(*r)
 			r.Node = to[slices.Index(from, r.Node)]
