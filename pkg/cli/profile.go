@@ -6,6 +6,7 @@ import (
 	"maps"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -139,10 +140,8 @@ func (p *profile) clients() []diag.Client {
 
 // minorVersion is the minor version of Envoy.
 func (p *profile) minorVersion() int {
-	for i, v := range envoyVersions() {
-		if v == p.envoyVersion {
-			return validate.NewestEnvoy - i
-		}
+	if minor, err := strconv.Atoi(strings.TrimPrefix(p.envoyVersion, "1.")); err == nil {
+		return minor
 	}
 	return validate.NewestEnvoy
 }

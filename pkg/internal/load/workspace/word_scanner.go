@@ -9,6 +9,7 @@ import (
 const (
 	letterCount = 26 // their codes come first, from 1
 	codeBits    = 5
+	codeMask    = 1<<codeBits - 1
 	windowMask  = 1<<(3*codeBits) - 1
 )
 
@@ -72,11 +73,10 @@ func (s *wordScanner) match(text []byte) bool {
 	}
 	var window uint
 	for i, c := range text {
-		if s.codes[c] == 0 {
-			continue
-		}
-		window = (window<<codeBits | uint(s.codes[c])) & windowMask
-		if !s.isEnding[window] {
+		code := uint(s.codes[c])
+		shift := (code + codeMask) >> codeBits * codeBits // 0 if the character is ignored; a branch here would be mispredicted often
+		window = (window<<shift | code) & windowMask
+		if !s.isEnding[window] || code == 0 {
 			continue
 		}
 		for _, word := range s.byEnding[window] {

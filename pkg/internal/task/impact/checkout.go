@@ -3,6 +3,7 @@ package impact
 import (
 	"context"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -121,8 +122,8 @@ func (c *comparison) noteUnusedTemplate(name string) {
 func evaluatedFiles(files []*workspace.File) map[string]bool {
 	paths := map[string]bool{}
 	for _, f := range files {
-		for _, name := range namesOf(f) {
-			paths[workspace.AbsPath(name)] = paths[workspace.AbsPath(name)] || isConfiguration(f)
+		if isConfiguration(f) {
+			maps.Copy(paths, grouping.Set(namesOf(f), workspace.AbsPath))
 		}
 	}
 	return paths
