@@ -1,6 +1,7 @@
 package impact
 
 import (
+	"maps"
 	"slices"
 
 	"google.golang.org/protobuf/proto"
@@ -16,21 +17,21 @@ func (p *proxy) uses(cluster string) bool {
 	if !p.texts()[cluster] {
 		return false
 	}
-	return slices.ContainsFunc(p.settings(), func(m proto.Message) bool {
+	return slices.ContainsFunc(slices.Collect(maps.Keys(p.settings())), func(m proto.Message) bool {
 		return slices.ContainsFunc(clusterref.Within(m), func(ref clusterref.Reference) bool { return ref.Cluster == cluster })
 	})
 }
 
-// settings returns the bootstrap, listeners and route configurations of a proxy.
-func (p *proxy) settings() (messages []proto.Message) {
+// settings returns the bootstrap of a proxy, its listeners and the route configurations that it can use.
+func (p *proxy) settings() map[proto.Message]bool {
+	messages := map[proto.Message]bool{}
 	if p.Bootstrap != nil && p.Bootstrap.Message != nil {
-		messages = append(messages, p.Bootstrap.Message)
+		messages[p.Bootstrap.Message] = true
 	}
-	for _, l := range p.Listeners() {
-		messages = append(messages, l.Message)
-	}
-	for _, rc := range p.RouteConfigs() {
-		messages = append(messages, rc.Message)
+	for _, ch := range p.Chains() {
+		for _, part := range ch.Parts {
+			messages[part.Message] = true
+		}
 	}
 	return messages
 }

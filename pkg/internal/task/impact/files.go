@@ -85,10 +85,7 @@ func (c *comparison) compareLocations(p filePair) {
 		return names
 	}
 	before, after := relative(p.Old), relative(p.New)
-	remains := map[string]bool{}
-	for _, now := range after {
-		remains[now] = true
-	}
+	remains := grouping.Set(after, path.Clean)
 	gone := map[string]int{} // the first index in before, by base name
 	for i, was := range slices.Backward(before) {
 		if !remains[was] {

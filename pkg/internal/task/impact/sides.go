@@ -203,8 +203,11 @@ func (p *proxy) mayUse(cluster string) bool {
 // mentionedTexts returns the values in a proxy that can be names of clusters, including the quoted parts of scripts.
 func (p *proxy) mentionedTexts() map[string]bool {
 	messages := p.settings()
+	for _, rc := range p.RouteConfigs() { // also those that an inline one of the same name hides
+		messages[rc.Message] = true
+	}
 	for _, r := range p.clusters {
-		messages = append(messages, r.Cluster.Message)
+		messages[r.Cluster.Message] = true
 	}
 	texts := map[string]bool{}
 	add := func(v protoreflect.Value) {
@@ -212,7 +215,7 @@ func (p *proxy) mentionedTexts() map[string]bool {
 			texts[part] = true
 		}
 	}
-	for _, m := range messages {
+	for m := range messages {
 		walkSettings(m, func(inner proto.Message) {
 			for f, v := range inner.ProtoReflect().Range {
 				switch {
