@@ -10,6 +10,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 )
 
@@ -38,6 +39,9 @@ func (s Selector) noMatch(cla *endpointv3.ClusterLoadAssignment) error {
 			return &NoMatchError{fmt.Sprintf("selector %q matches nothing: %q is not an address or a locality (did you mean %s=%[2]s?)", s.text, t.value, key)}
 		}
 		values := present(cla, t.key)
+		if t.key == "locality" {
+			values = grouping.Map(values, canonical.ReadableLocality)
+		}
 		if len(values) == 0 {
 			return &NoMatchError{fmt.Sprintf("selector %q matches nothing: no endpoint has %s set", s.text, t.key)}
 		}
