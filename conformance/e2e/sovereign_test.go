@@ -41,7 +41,7 @@ func TestSovereign(t *testing.T) {
 
 	firstAttempt(t, loopback(port), "xds://%s --plaintext --transport rest", "192.0.2.1:80")
 	edsctl(t, "fetch", "--bootstrap", bootstrap, "-o", "table").want(t, 0, "192.0.2.1:80")
-	edsctl(t, "fetch", "--bootstrap", bootstrap, "-o", "table", "--as", "envoy").want(t, 0, "192.0.2.140:80", "/control-plane")
+	edsctl(t, "fetch", "--bootstrap", bootstrap, "-o", "table", "--as", "envoy").want(t, 0, "192.0.2.140:80", "zone=control-plane")
 	edsctl(t, "fetch", "unknown", "web", "--bootstrap", bootstrap, "-o", "table").want(t, 4, "192.0.2.1:80", `error for "unknown"`, "404")
 
 	startEnvoy(t, bootstrap)
