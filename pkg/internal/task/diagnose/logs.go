@@ -96,6 +96,11 @@ func joinRejections(events []*envoylog.Event) (repeated, unusable map[*envoylog.
 	unusable = map[*envoylog.Event]bool{}
 	latest := map[string]*envoylog.Event{} // by source and type
 	reported := map[string]bool{}          // by source and reason
+	for _, e := range slices.Backward(events) { // the client may log an error just before its first rejection
+		if e.Kind == envoylog.Rejected && e.GRPC {
+			latest[e.Source+e.Type] = e
+		}
+	}
 	for _, e := range events {
 		if e.Kind == envoylog.Unusable {
 			reported[e.Source+e.Detail] = true

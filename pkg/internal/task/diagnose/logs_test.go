@@ -128,6 +128,10 @@ func TestLoggedEvents(t *testing.T) {
 			causes: []string{"requests_fail rejected LDS | bad; it has no earlier version"},
 		},
 		{
+			name: "gRPC says so before it rejects", files: logOf(grpcEntry(0, lacks+"bad"), grpcEntry(0, nack)),
+			causes: []string{"requests_fail rejected LDS | bad; it has no earlier version"},
+		},
+		{
 			name: "gRPC gets none", files: logOf(grpcEntry(0, lacks+"xds: it has been removed")),
 			causes: []string{`requests_fail not-received LDS | lacks "greeter" | has not sent it`},
 		},
