@@ -79,7 +79,7 @@ func (c *comparison) labelFile(p filePair) (file labelledFile) {
 	return file
 }
 
-// labelErrors is the only function that decides whether an error is new.
+// labelErrors decides which errors of a file are new.
 func labelErrors(client diag.Client, before, after []diag.Finding, oldText, text baseline.Source) (labelled []labelledError) {
 	isOld := baseline.Covered(before, after, oldText, text)
 	growth := grouping.Growth(before, after, func(f diag.Finding) string { return f.Rule })
