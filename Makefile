@@ -48,8 +48,9 @@ test:
 	@cat $(filter-out %realworld.golden,$(wildcard testdata/vectors/*.golden))
 
 # The changed packages, and the three that test what users see. Linking the tests of all packages would take minutes.
+# Many tests of pkg/cli wait for servers, so more of them run at once than there are cores.
 test-short:
-	$(GO_TEST) -short -skip '$(OUTSIDE_INPUTS)|$(CORPUS_TESTS)' $(CHANGED) ./pkg/render ./cmd/edsctl ./pkg/cli
+	$(GO_TEST) -short -parallel 8 -skip '$(OUTSIDE_INPUTS)|$(CORPUS_TESTS)' $(CHANGED) ./pkg/render ./cmd/edsctl ./pkg/cli
 
 # The companion's own tests, and those of edsctl that are skipped without it. go vet and staticcheck would first analyse all of Istio.
 test-istio: build-istio
