@@ -94,8 +94,8 @@ func (d *diagnosis) addEvents(f *workspace.File, state []*Cause) {
 func joinRejections(events []*envoylog.Event) (repeated, unusable map[*envoylog.Event]bool) {
 	repeated = map[*envoylog.Event]bool{}
 	unusable = map[*envoylog.Event]bool{}
-	latest := map[string]*envoylog.Event{} // by source and type
-	reported := map[string]bool{}          // by source and reason
+	latest := map[string]*envoylog.Event{}      // by source and type
+	reported := map[string]bool{}               // by source and reason
 	for _, e := range slices.Backward(events) { // the client may log an error just before its first rejection
 		if e.Kind == envoylog.Rejected && e.GRPC {
 			latest[e.Source+e.Type] = e
