@@ -43,7 +43,8 @@ func (r *diffRun) revisionSides(ctx context.Context, c workspace.Config, paths [
 		return sides, nil, err
 	}
 	excluded := c.Input.Exclude
-	c.Input.Exclude = func(name string) bool { return excluded(name) || !r.revision.Tracks(name) }
+	isUnchanged := r.revision.Unchanged(changes) // such a file is tracked, and this test needs no system call
+	c.Input.Exclude = func(name string) bool { return excluded(name) || !isUnchanged(name) && !r.revision.Tracks(name) }
 	was, now := diffSide{name: r.base, config: c, whole: true}, diffSide{name: "working tree", config: c, whole: true}
 	was.config.Input.Tree = r.revision
 	was.config.Variables, err = r.oldVariables(ctx, changes)
@@ -51,7 +52,7 @@ func (r *diffRun) revisionSides(ctx context.Context, c workspace.Config, paths [
 		return sides, nil, err
 	}
 	if maps.Equal(was.config.Variables, now.config.Variables) {
-		was.config.ParsedOnce = &workspace.ParsedOnce{IsUnchanged: r.revision.Unchanged(changes)}
+		was.config.ParsedOnce = &workspace.ParsedOnce{IsUnchanged: isUnchanged}
 		now.config.ParsedOnce = was.config.ParsedOnce
 	}
 	origins := r.origins(ctx, c.Input.Tree, paths, changes)

@@ -109,8 +109,8 @@ func (w *Workspace) isLoadable(f *File) bool {
 func (w *Workspace) searchFor(subjects []*File, users map[*File]*reference, inputs []*File) *search {
 	s := w.newSearch(namesOf(subjects)...)
 	hasBootstrap := slices.ContainsFunc(inputs, func(f *File) bool { return len(f.Bootstraps()) > 0 })
-	var assignments []*File          // that a cluster may ask for by name
-	deployments := map[string]bool{} // of the other files
+	assignments := map[string][]*File{} // that a cluster may ask for by name, by directory
+	deployments := map[string]bool{}    // of the other files
 	for _, f := range subjects {
 		s.focus.addSubject(f)
 		switch {
@@ -118,15 +118,17 @@ func (w *Workspace) searchFor(subjects []*File, users map[*File]*reference, inpu
 			s.focus.addFiles(users[f].name) // so that a finding which both have is reported once
 		case !f.Named || w.config.Compared:
 		case slices.ContainsFunc(f.Resources, lacksCluster):
-			assignments = append(assignments, f)
+			dir := deployment.DirectoryOf(f.Name)
+			assignments[dir] = append(assignments[dir], f)
 		case !hasBootstrap:
 			deployments[deployment.NameOf(f.Name)] = true
 		}
 	}
 	s.isPartner = func(text eds.FollowedFile) bool {
-		asks := func(f *File) bool { return asksByName(text, f) }
+		nearby := assignments[deployment.DirectoryOf(text.Name)]
+		asks := func(f *File) bool { return asksByName(text.Source, f) }
 		isBeside := len(deployments) > 0 && deployments[deployment.NameOf(text.Name)] && MentionsEnvoy(text.Source)
-		return isBeside || hasEDSClusters(text.Source) && slices.ContainsFunc(assignments, asks)
+		return isBeside || len(nearby) > 0 && hasEDSClusters(text.Source) && slices.ContainsFunc(nearby, asks)
 	}
 	return s
 }

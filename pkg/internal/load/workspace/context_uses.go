@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 )
 
 // prefersAnother reports whether a cluster that asks for a name is left to OtherUses. One cluster is taken for each name in the
@@ -21,7 +22,7 @@ func (f *File) prefersAnother(name string, taken, found clusterOwners) bool {
 func (w *Workspace) repeat(subjects []*File, users map[*File]*reference, loaders []*File) (repeated []*File) {
 	loaded := map[string]bool{}
 	for _, f := range loaders {
-		maps.Copy(loaded, absSet(f.Followed))
+		maps.Copy(loaded, grouping.Set(f.Followed, AbsPath))
 	}
 	subjects = slices.DeleteFunc(subjects, func(f *File) bool { // the view of a user includes the files that it references
 		return users[f] == nil || users[f].file.view != nil || !loaded[AbsPath(f.Name)]

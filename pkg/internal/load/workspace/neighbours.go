@@ -13,6 +13,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/parallel"
 	"github.com/edsctl/edsctl/pkg/internal/model/deployment"
 	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
@@ -34,12 +35,13 @@ func (w *Workspace) Neighbours(ctx context.Context, name string) Neighbourhood {
 		own = w.Parse(name, data, true)
 		s.focus.addSubject(own)
 	})
+	dir := deployment.DirectoryOf(name)
 	s.isPartner = func(text eds.FollowedFile) bool {
-		if !hasEDSClusters(text.Source) || mentionsAny(text.Source, fileWords(name)) || !deployment.SameDirectory(text.Name, name) {
+		if deployment.DirectoryOf(text.Name) != dir || !hasEDSClusters(text.Source) || mentionsAny(text.Source, fileWords(name)) {
 			return false
 		}
 		parse()
-		return asksByName(text, own)
+		return asksByName(text.Source, own)
 	}
 	found := s.run(ctx)
 	if own != nil && len(found.Files) > 0 && len(own.Bootstraps()) == 0 {
@@ -137,7 +139,7 @@ func (s *search) isLeftOut(name string) bool {
 // parseRelated returns the partners and the files that load a wanted one, unless they are loaded themselves. It starts with the
 // last, so that a CDS file is usually parsed only through its bootstrap.
 func (s *search) parseRelated(related []candidate) (files []*File) {
-	wanted, followed := absSet(s.names), map[string]bool{}
+	wanted, followed := grouping.Set(s.names, AbsPath), map[string]bool{}
 	for _, c := range related {
 		wanted[AbsPath(c.Name)] = c.isPartner
 	}
@@ -152,7 +154,7 @@ func (s *search) parseRelated(related []candidate) (files []*File) {
 		isLoader := slices.ContainsFunc(f.Followed, func(name string) bool { return wanted[AbsPath(name)] })
 		if (isLoader || c.isPartner && f.isWrittenConfig()) && s.confine(c.Name, c.Name, c.Source) == nil {
 			files = append(files, f)
-			maps.Copy(followed, absSet(f.Followed))
+			maps.Copy(followed, grouping.Set(f.Followed, AbsPath))
 		}
 	}
 	slices.Reverse(files)
@@ -216,9 +218,8 @@ func mentionsAny(text []byte, words []string) bool {
 }
 
 // asksByName reports whether a text with EDS clusters may have that of one of a file's assignments.
-func asksByName(text eds.FollowedFile, f *File) bool {
-	isMentioned := func(r *eds.Resource) bool { return lacksCluster(r) && containsWord(text.Source, r.Name) }
-	return slices.ContainsFunc(f.Resources, isMentioned) && deployment.SameDirectory(text.Name, f.Name)
+func asksByName(text []byte, f *File) bool {
+	return slices.ContainsFunc(f.Resources, func(r *eds.Resource) bool { return lacksCluster(r) && containsWord(text, r.Name) })
 }
 
 func lacksCluster(r *eds.Resource) bool { return r.Cluster == nil && r.Kind() == eds.KindAssignment }

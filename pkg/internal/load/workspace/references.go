@@ -179,15 +179,6 @@ func AbsPath(name string) string {
 	return name
 }
 
-// absSet returns the set of the absolute paths of some files.
-func absSet(names []string) map[string]bool {
-	set := map[string]bool{}
-	for _, name := range names {
-		set[AbsPath(name)] = true
-	}
-	return set
-}
-
 func (w *Workspace) readRegular(name string) ([]byte, error) {
 	return readRegular(w.config.Input.Tree, name, w.config.Input.MaxBytes)
 }

@@ -10,7 +10,7 @@ const (
 	letterCount = 26 // their codes come first, from 1
 	codeBits    = 5
 	codeMask    = 1<<codeBits - 1
-	windowMask  = 1<<(3*codeBits) - 1
+	windowMask  = 1<<(4*codeBits) - 1
 )
 
 // wordScanner finds any of many keys in a YAML or JSON text in one pass, without parsing it. It is safe for concurrent use.
@@ -21,14 +21,14 @@ const (
 // with a final ":" must not follow a letter, and any other word may be part of a longer one.
 type wordScanner struct {
 	codes [256]uint8 // 0 for a character that is ignored
-	// isEnding and byEnding know the words by the codes of their last three characters.
+	// isEnding and byEnding know the words by the codes of their last four characters.
 	isEnding [windowMask + 1]bool
 	byEnding map[uint][]string
 	sets     [][]string
 }
 
-// newWordScanner returns a scanner for some sets, in each of which the words are separated by spaces. A word needs at least three characters
-// that count.
+// newWordScanner returns a scanner for some sets, in each of which the words are separated by spaces. A word needs at least four
+// characters that count.
 func newWordScanner(sets ...string) *wordScanner {
 	s := &wordScanner{byEnding: map[uint][]string{}}
 	for i := range uint8(letterCount) {

@@ -60,10 +60,10 @@ func IsRoleDirectory(name string) bool {
 	return isRoleWord(name) || slices.Contains(commonDirectories, name)
 }
 
-// SameDirectory reports whether two files are in one directory, apart from role directories.
-func SameDirectory(a, b string) bool {
+// DirectoryOf returns a text that is equal for the files of one directory, apart from role directories.
+func DirectoryOf(file string) string {
 	cwd, _ := os.Getwd() // without it, relative names are still related to each other
-	return locate(cwd, a).dir == locate(cwd, b).dir
+	return locate(cwd, file).dir
 }
 
 // NameOf returns a text that is equal for files whose names put their resources in one deployment, such as cds.yaml and lds.yaml.

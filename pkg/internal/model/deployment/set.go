@@ -50,7 +50,10 @@ func Link(files ...*eds.File) *Set {
 	var resources []*eds.Resource
 	for _, f := range files {
 		resources = append(resources, f.Used()...)
-		s.locations[f.Name], s.docs[f.Name] = locate(s.cwd, f.Name), f.Docs
+		s.docs[f.Name] = f.Docs
+		if !f.Skipped { // most files of a repository are skipped, and nothing asks for their location
+			s.locations[f.Name] = locate(s.cwd, f.Name)
+		}
 		for _, b := range f.Bootstraps() {
 			if a := s.locate(b.File).labelArea(); b.HasCDS && b.CDSFile == "" {
 				s.managed[a] = append(s.managed[a], b)
