@@ -105,7 +105,7 @@ func run(ctx context.Context, o options) (missed int, err error) {
 	if err != nil {
 		return 0, err
 	}
-	site, err := siteRows(o, programs)
+	site, err := siteRows(ctx, o, programs)
 	if err != nil {
 		return 0, err
 	}

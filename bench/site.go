@@ -21,14 +21,14 @@ const (
 )
 
 // siteRows writes a large site and one a tenth of its size, each before and after a rolling deploy.
-func siteRows(o options, p programs) ([]row, error) {
+func siteRows(ctx context.Context, o options, p programs) ([]row, error) {
 	large := filepath.Join(o.dir, "site")
 	small := filepath.Join(o.dir, "site-tenth")
 	for dir, divisor := range map[string]int{large: 1, small: 10} {
 		site := testsite.Site{Clusters: siteClusters / divisor, Hosts: siteHosts / divisor}
 		rolled := site
 		rolled.Rolled = true
-		if err := errors.Join(site.Write(dir), rolled.Write(dir+"-rolled")); err != nil {
+		if err := errors.Join(commitSite(ctx, dir, site), commitSite(ctx, dir+"-rolled", rolled)); err != nil {
 			return nil, err
 		}
 	}
@@ -46,6 +46,12 @@ func siteRows(o options, p programs) ([]row, error) {
 		rows = append(rows, row{name: name, edsctl: command{p.edsctl, verb, large}, baseline: command{p.edsctl, verb, small}, bar: 12})
 	}
 	return rows, nil
+}
+
+// commitSite writes a site as a work tree of its own. Otherwise the search for a file's bootstrap would also read the inputs of
+// other rows and the files of this repository, and the result would change with them.
+func commitSite(ctx context.Context, dir string, site testsite.Site) error {
+	return errors.Join(os.RemoveAll(dir), site.Write(dir), commitTree(ctx, dir, nil))
 }
 
 // oneClusterAgainstAll runs Envoy on the site that siteRows wrote. It has no health checks, so Envoy contacts no host.
