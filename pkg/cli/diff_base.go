@@ -38,10 +38,7 @@ func (r *diffRun) revisionSides(ctx context.Context, c workspace.Config, paths [
 	if err != nil {
 		return sides, nil, err
 	}
-	r.checkout, err = r.describeCheckout(ctx, c, paths, changes)
-	if err != nil {
-		return sides, nil, err
-	}
+	r.checkout = r.describeCheckout(c, paths, changes)
 	excluded := c.Input.Exclude
 	isUnchanged := r.revision.Unchanged(changes) // such a file is tracked, and this test needs no system call
 	c.Input.Exclude = func(name string) bool { return excluded(name) || !isUnchanged(name) && !r.revision.Tracks(name) }

@@ -18,11 +18,7 @@ import (
 )
 
 // describeCheckout returns what the comparison needs to know about the changed files.
-func (r *diffRun) describeCheckout(ctx context.Context, c workspace.Config, paths []string, changes gittree.Changes) (*impact.Checkout, error) {
-	untracked, err := r.revision.Untracked(ctx)
-	if err != nil {
-		return nil, err
-	}
+func (r *diffRun) describeCheckout(c workspace.Config, paths []string, changes gittree.Changes) *impact.Checkout {
 	excluded := func(path string) bool {
 		for root := r.revision.Abs(r.revision.Root()); contains(root, path) && path != root; path = filepath.Dir(path) {
 			if c.Input.Exclude(r.revision.Rel(path)) {
@@ -37,7 +33,7 @@ func (r *diffRun) describeCheckout(ctx context.Context, c workspace.Config, path
 		return !excluded(path) && slices.ContainsFunc(paths, func(arg string) bool { return r.overlaps(arg, path) })
 	}
 	settings := slices.Concat(r.variables.fileNames(), changes.Submodules, []string{r.clusterFile})
-	changed := slices.Compact(slices.Sorted(slices.Values(slices.Concat(changes.Files, untracked))))
+	changed := slices.Compact(slices.Sorted(slices.Values(slices.Concat(changes.Files, changes.Untracked))))
 	for _, path := range changed {
 		if !excluded(path) && !slices.ContainsFunc(settings, func(name string) bool { return r.revision.Abs(name) == path }) {
 			checkout.Changed = append(checkout.Changed, r.revision.Rel(path))
@@ -46,7 +42,7 @@ func (r *diffRun) describeCheckout(ctx context.Context, c workspace.Config, path
 	names := func() []string { return append(r.revision.Names(), changed...) }
 	checkout.Catalogs[0] = rendering.NewCatalog(r.revision, "", names)
 	checkout.Catalogs[1] = rendering.NewCatalog(c.Input.Tree, "", names)
-	return checkout, nil
+	return checkout
 }
 
 // overlaps reports whether an argument, which may be a glob, names a path, something inside it or a directory around it.

@@ -65,7 +65,7 @@ func (w *Workspace) readAll(ctx context.Context, inputs []*input.File) []*File {
 // isSubscriptionFile reports whether a text looks like a list of xDS resources. It only decides the order of parsing.
 func isSubscriptionFile(data []byte) bool {
 	has := func(text string) bool { return bytes.Contains(data, []byte(text)) }
-	return has("type.googleapis.com/envoy.") && !has("_resources") && !has("Resources") && !has("apiVersion")
+	return has("googleapis.com/envoy.") && !has("_resources") && !has("Resources") && !has("apiVersion")
 }
 
 // nextToParse returns the unparsed files that nothing references so far. Those that may reference others go first.

@@ -39,9 +39,6 @@ func (t *Tree) listFiles(ctx context.Context, options ...string) (paths []string
 	return paths, err
 }
 
-// Untracked returns the absolute paths of the files in the checkout that are neither in git's index nor ignored.
-func (t *Tree) Untracked(ctx context.Context) ([]string, error) { return t.listFiles(ctx) }
-
 // CopyRevision writes the files of the revision to a new directory, and the submodules of the checkout. It returns the
 // absolute paths of the files that git could not write, as in a partial clone without a network.
 func (t *Tree) CopyRevision(ctx context.Context, dir string) (missing []string, err error) {

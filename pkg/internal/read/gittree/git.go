@@ -3,6 +3,7 @@ package gittree
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +13,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
@@ -107,9 +110,10 @@ func (t *Tree) fetchArguments(ctx context.Context, revision string) string {
 // safeDirectory matches the command that git suggests for a checkout of another user.
 var safeDirectory = regexp.MustCompile(`git config .*safe\.directory .*`)
 
-// Changes is what differs between the revision and the tracked files of the checkout. All names are absolute.
+// Changes is what differs between the revision and the checkout. All names are absolute.
 type Changes struct {
-	Files       []string          // may include files that were only touched
+	Files       []string          // the tracked ones; may include files that were only touched
+	Untracked   []string          // the files that are neither in git's index nor ignored
 	RenamedFrom map[string]string // the old name of each renamed file, by its new name
 	Submodules  []string          // those that now point to another commit
 }
@@ -120,11 +124,16 @@ func (t *Tree) Changes(ctx context.Context, findRenames bool) (Changes, error) {
 	if findRenames {
 		renames = "--find-renames"
 	}
+	c := Changes{RenamedFrom: map[string]string{}}
+	var listing errgroup.Group // both commands visit the whole checkout
+	listing.Go(func() (err error) {
+		c.Untracked, err = t.listFiles(ctx)
+		return err
+	})
 	out, err := t.git(ctx, "diff-index", "-z", renames, "--ignore-submodules=dirty", t.Commit, "--")
-	if err != nil {
+	if err := cmp.Or(err, listing.Wait()); err != nil {
 		return Changes{}, err
 	}
-	c := Changes{RenamedFrom: map[string]string{}}
 	// A record is ":OLDMODE NEWMODE OLDID NEWID STATUS" and a name, or two names for a rename.
 	for fields := strings.Split(out, "\x00"); len(fields) > 2; fields = fields[2:] {
 		c.Files = append(c.Files, t.inCheckout(fields[1]))

@@ -12,6 +12,8 @@ import (
 	"strings"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
 )
@@ -62,7 +64,24 @@ func (e *entry) Size() int64 {
 	return int64(len(data))
 }
 
+// list fills the entries and the untracked paths.
 func (t *Tree) list(ctx context.Context) error {
+	var ignored string
+	var listing errgroup.Group
+	listing.Go(func() (err error) {
+		ignored, err = t.git(ctx, "ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory")
+		return err
+	})
+	if err := cmp.Or(t.listCommit(ctx), listing.Wait()); err != nil {
+		return err
+	}
+	for name := range strings.FieldsFuncSeq(ignored, isNUL) {
+		t.untracked[t.inCheckout(name)] = true
+	}
+	return nil
+}
+
+func (t *Tree) listCommit(ctx context.Context) error {
 	listing, err := t.git(ctx, "ls-tree", "-r", "-t", "-z", t.Commit)
 	if err != nil {
 		return err
@@ -88,11 +107,7 @@ func (t *Tree) list(ctx context.Context) error {
 		}
 		t.entries[path], parent.children = e, append(parent.children, fs.FileInfoToDirEntry(e))
 	}
-	ignored, err := t.git(ctx, "ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory")
-	for name := range strings.FieldsFuncSeq(ignored, isNUL) {
-		t.untracked[t.inCheckout(name)] = true
-	}
-	return err
+	return nil
 }
 
 func isNUL(r rune) bool { return r == 0 }
@@ -119,8 +134,9 @@ func (t *Tree) Unchanged(changes Changes) func(name string) bool {
 		changed[path] = true
 	}
 	return func(name string) bool {
-		e := t.entries[t.Abs(name)]
-		return e != nil && e.mode.IsRegular() && !changed[t.Abs(name)]
+		path := t.Abs(name)
+		e := t.entries[path]
+		return e != nil && e.mode.IsRegular() && !changed[path]
 	}
 }
 

@@ -231,11 +231,12 @@ func TestChanges(t *testing.T) {
 	git(t, "mv", "before", "after")
 	must(t, os.Remove("deleted"))
 	write(t, "edited", "changed")
+	write(t, "added", "untracked")
 
 	tree := open(t, "HEAD")
 	checkContent(t, tree, map[string]string{"module/file": "in the submodule"})
 	for _, findRenames := range []bool{false, true} {
-		want := gittree.Changes{RenamedFrom: map[string]string{}, Submodules: []string{tree.Abs("module")}}
+		want := gittree.Changes{RenamedFrom: map[string]string{}, Submodules: []string{tree.Abs("module")}, Untracked: []string{tree.Abs("added")}}
 		for _, name := range []string{"after", "before", "deleted", "edited", "module"} {
 			want.Files = append(want.Files, tree.Abs(name))
 		}
