@@ -53,11 +53,8 @@ func withRules(findings []diag.Finding, rules ...string) []diag.Finding {
 // problemsOf returns what the loader found in a file and in those that it references, without validating them.
 func (s *side) problemsOf(f *workspace.File) (findings []diag.Finding) {
 	resources := slices.Clone(f.Resources)
-	isMissingFile := func(p diag.Problem) bool { return p.Rule == "eds-path-not-found" }
-	for _, r := range s.clusters { // a cluster that got its assignment from another file has left the resources of its own
-		if entry := r.NamedBy; entry != nil && slices.ContainsFunc(entry.Problems, isMissingFile) && slices.Contains(namesOf(f), entry.File) {
-			resources = append(resources, entry)
-		}
+	for _, name := range namesOf(f) {
+		resources = append(resources, s.pairedByName[name]...)
 	}
 	for _, config := range f.Configs {
 		resources = append(resources, config.Entry)

@@ -30,8 +30,11 @@ type side struct {
 	newNames     map[string]string          // of the files of the old side; nil for the new side
 	proxies      []*proxy
 	proxyOf      map[*deployment.Deployment]*proxy
-	clusters     []*eds.Resource             // one for each cluster in the files
-	seenClusters map[clusterID]bool          // those that are compared or reported with an assignment
+	clusters     []*eds.Resource    // one for each cluster in the files
+	seenClusters map[clusterID]bool // those that are compared or reported with an assignment
+	// pairedByName has the clusters whose EDS file is missing and that were given an assignment from another file, by the
+	// file of the cluster. They are no longer among the resources of that file.
+	pairedByName map[string][]*eds.Resource
 	entries      map[*workspace.File][]entry // of the roots, before the comparison lends clusters or replaces messages
 }
 
@@ -80,9 +83,13 @@ func newSide(in Side, routing *simulate.Options) *side {
 		s.proxies, s.proxyOf[d] = append(s.proxies, p), p
 	}
 	seen := map[clusterID]bool{}
+	s.pairedByName = map[string][]*eds.Resource{}
 	for _, f := range s.roots() {
 		for _, r := range f.Used() {
 			if r.Cluster != nil && !r.Cluster.FromFlag && !seen[idOf(r)] {
+				if entry := r.NamedBy; entry != nil && slices.ContainsFunc(entry.Problems, isMissingEDSFile) {
+					s.pairedByName[entry.File] = append(s.pairedByName[entry.File], entry)
+				}
 				seen[idOf(r)], s.clusters = true, append(s.clusters, r)
 				if p := s.proxyOf[f.Deployments.Of(r)]; p != nil {
 					p.clusters = append(p.clusters, r)
@@ -97,6 +104,8 @@ func newSide(in Side, routing *simulate.Options) *side {
 func (s Side) roots() []*workspace.File {
 	return slices.DeleteFunc(slices.Clone(s.Files), func(f *workspace.File) bool { return f.Referenced })
 }
+
+func isMissingEDSFile(p diag.Problem) bool { return p.Rule == "eds-path-not-found" }
 
 // configEntries returns the message of a Config, followed by its static listeners if it is a bootstrap.
 func configEntries(c *eds.Config) []entry {
