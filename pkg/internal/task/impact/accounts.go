@@ -59,10 +59,10 @@ func (e entry) String() string {
 	return kind
 }
 
-// entriesOf lists what was decoded from a file, which may be nil, and from those that it references. What a running proxy
-// reports is left out, because it has much that no file does.
+// entriesOf lists what was decoded from a file and from those that it references. What a running proxy reports is left out,
+// because it has much that no file does.
 func entriesOf(f *workspace.File) (entries []entry) {
-	if f == nil || !isConfiguration(f) || hasDump(f) || f.Data == nil {
+	if !isConfiguration(f) || hasDump(f) || f.Data == nil {
 		return nil
 	}
 	for _, r := range f.Used() {

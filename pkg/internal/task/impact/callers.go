@@ -104,7 +104,6 @@ func compareCaller(p *istio.Pair, was, now Side, o Options) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	found.Notes = slices.DeleteFunc(found.Notes, func(n diag.Note) bool { return n.Code == codeRenamed }) // callers are not files
 	found.Results = withoutRoutine(p, found.Results, was.outside)
 	found.reviewMovedListeners(p)
 	found.foldRemovals(p)

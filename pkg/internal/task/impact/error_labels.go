@@ -139,9 +139,8 @@ func (t errorTable) labelOf(client diag.Client, f *diag.Finding) (worst label) {
 }
 
 // stopsTraffic reports whether the traffic shows an error as a rejection. It does unless the error is old, or has the rule and
-// the field of one that the old side's simulation met. The traffic is simulated without those, so that a team which approves
+// the field of the one that the old side's simulation met. The traffic is simulated without those, so that a team which approves
 // the error still learns what else its change does. A finding is nil if no rule explains the rejection.
-func (t errorTable) stopsTraffic(client diag.Client, f *diag.Finding, earlier ...*diag.Finding) bool {
-	isAlike := func(old *diag.Finding) bool { return obstacle.SameRuleAndField(old, f) }
-	return !slices.ContainsFunc(earlier, isAlike) && (f == nil || t.labelOf(client, f) != oldError)
+func (t errorTable) stopsTraffic(client diag.Client, f, old *diag.Finding) bool {
+	return !obstacle.SameRuleAndField(old, f) && (f == nil || t.labelOf(client, f) != oldError)
 }

@@ -37,7 +37,7 @@ func (c *comparison) compareFiles() error {
 	if slices.Sort(shared); len(shared) > 0 {
 		c.note(codeNotCompared, "both sides refer to the same files, so no change in them can be shown: %s", phrase.List(slices.Compact(shared), phrase.Many))
 	}
-	if len(renamed) > 0 {
+	if len(renamed) > 0 && !c.generated { // callers are not files
 		c.note(codeRenamed, "whatever starts Envoy must use the new name of its bootstrap: %s", phrase.List(renamed, phrase.Many))
 	}
 	others := c.reviewCheckout(reported)
@@ -111,14 +111,11 @@ func (c *comparison) dropUnrelatedNotes() {
 			c.report.Notes = append(c.report.Notes, workspace.ConfigNotes(p.New)...)
 		}
 	}
-	sides := map[diag.Note]int{}
-	for bit, notes := range []diag.Notes{c.was.Notes, c.now.Notes} {
-		for _, note := range notes {
-			sides[note] |= 1 << bit
-		}
-	}
+	itself := func(note diag.Note) diag.Note { return note }
+	before := grouping.Set(c.was.Notes, itself)
+	after := grouping.Set(c.now.Notes, itself)
 	c.report.Notes = slices.DeleteFunc(c.report.Notes, func(note diag.Note) bool {
-		return sides[note] == 0b11 && !slices.Contains(names, note.File) && note.Code != workspace.CodeEmptyRendering
+		return before[note] && after[note] && !slices.Contains(names, note.File) && note.Code != workspace.CodeEmptyRendering
 	})
 }
 

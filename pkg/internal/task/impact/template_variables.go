@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
+	"maps"
 	"path"
 	"regexp"
 	"slices"
@@ -25,11 +26,12 @@ func (c *comparison) reviewVariables(files []changedFile) (others []changedFile)
 			users[name] = append(users[name], f.Name)
 		}
 	}
+	variables := slices.Sorted(maps.Keys(users))
 	for _, f := range files {
 		var names []string
 		line := 0
 		if len(users) > 0 && !setsNoVariables.MatchString(path.Base(f.name)) && !isUncompared(c.report.Results, f.name) && !f.isMovedAmong(files) {
-			names, line = f.changedVariables(users)
+			names, line = f.changedVariables(variables)
 		}
 		if len(names) == 0 {
 			others = append(others, f)
@@ -54,21 +56,16 @@ func (f changedFile) isMovedAmong(files []changedFile) bool {
 }
 
 // changedVariables returns the variables that the two versions set differently, and the line that sets the first.
-func (f changedFile) changedVariables(users map[string][]string) (names []string, line int) {
-	lines := map[string]int{}
-	for name := range users {
+func (f changedFile) changedVariables(variables []string) (names []string, line int) {
+	for _, name := range variables {
 		before, oldLine := linesSetting(f.before, name)
 		after, newLine := linesSetting(f.after, name)
 		if !slices.Equal(before, after) {
 			names = append(names, name)
-			lines[name] = cmp.Or(newLine, oldLine)
+			line = cmp.Or(line, newLine, oldLine)
 		}
 	}
-	if len(names) == 0 {
-		return nil, 0
-	}
-	slices.Sort(names)
-	return names, lines[names[0]]
+	return names, line
 }
 
 // linesSetting returns the lines that set a variable, with those indented below them, and the number of the first. It goes by
