@@ -98,7 +98,7 @@ func (v *Validation) tallyParts(client diag.Client, hasErrors bool) (text spans)
 	title := clientTitle(client.String())
 	byVerdict, acceptsRest := v.unaccepted(client)
 	if counts, found := byVerdict[diag.NotApplicable]; found {
-		text = plain(" For " + joinParts(countParts(counts, v.Coverage.Checked)) + ", there is no result for " + title + ".")
+		text = plain(" There is no " + title + " result for " + joinParts(countParts(counts, v.Coverage.Checked)) + ".")
 	}
 	lead, end := " "+title+" ", ""
 	if hasErrors && len(byVerdict) == 0 {
