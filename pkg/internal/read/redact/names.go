@@ -33,12 +33,15 @@ func containsAny(s string, words ...string) bool {
 }
 
 // holdsSecrets reports whether all text below a folded key is secret. These are the fields that Envoy marks as sensitive,
-// the payloads of health checks, and inline data, whose purpose is unknown once the field around it is misspelt.
+// the payloads of health checks, inline data, whose purpose is unknown once the field around it is misspelt, and users' tables of
+// credentials.
 func holdsSecrets(key string) bool {
 	switch key {
 	case "authusername", "callcredentials", "contextextensions", "credentials", "credentialsdatasource", "downstreamauthpasswords",
 		"downstreamauthusername", "genericsecret", "pkcs12", "privatekey", "privatekeyprovider", "secretdata", "sessionticketkeys",
 		"receive", "send", "users", "webidentitytokendatasource":
+		return true
+	case "apikeys", "apitokens", "passwords", "tokens":
 		return true
 	}
 	return strings.HasPrefix(key, "inline") || strings.HasSuffix(key, "password")

@@ -38,6 +38,7 @@ func textCases() []string {
 		"metadata: {api_token: [«one», '«two»', [«three»]], x-auth-id: [«four»], zones: [a]}",
 		"client_secret:\n- «one»\n- «two»\nsds_secret:\n- {ttl: 5s}",
 		"metadata: {api_keys: [«one»], accessKeys: «two», tokens: [«three»], secrets: [«four»], db_passwords: [«five»]}",
+		"metadata: {api_keys: {shop: «one»}, passwords: {a: {b: «two»}}, keys: {shop: a}}",
 		"secrets: [{name: cert, tls_certificate: {certificate_chain: {filename: /a.pem}}}]",
 		"{from_cookies: [session], host_env_keys: [HOME], max_output_tokens: 4096, input_tokens: 12}",
 		"a: &list [«one»]\napi_token: *list",
