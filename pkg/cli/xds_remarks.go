@@ -8,11 +8,9 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/load/source"
-	"github.com/edsctl/edsctl/pkg/internal/read/redact"
 	"github.com/edsctl/edsctl/pkg/internal/task/monitor"
 	"github.com/edsctl/edsctl/pkg/render"
 	"github.com/edsctl/edsctl/pkg/xds"
@@ -94,58 +92,22 @@ func isCurrent(cmd *cobra.Command, a xds.Attempt) bool {
 	return f.Value.String() == a.Value
 }
 
-// commandWith is the command line as it was given, with another value of a flag, or without names. Values of headers are
-// left out.
+// commandWith is the command line as it was given, with another value of a flag, or without names.
 func commandWith(cmd *cobra.Command, address string, names []string, a xds.Attempt) string {
-	words := []string{cmd.CommandPath()}
+	var args []string
 	if address != "" {
-		words = append(words, address)
+		args = append(args, address)
 	}
 	for _, arg := range cmd.Flags().Args() {
 		if ref, ok := source.Parse(arg); ok && ref.Scheme == source.XDS {
-			words = append(words, ref.WithoutNames())
+			args = append(args, ref.WithoutNames())
 		}
 	}
-	if a.Flag != "" {
-		words = append(words, names...)
+
+	if a.Flag == "" {
+		return rerun(cmd, args...).without("name").String()
 	}
-	add := func(flag, value string, boolean bool) {
-		words = append(words, "--"+flag)
-		if !boolean {
-			words = append(words, value)
-		} else if value != "true" {
-			words[len(words)-1] += "=" + value
-		}
-	}
-	done := a.Flag == ""
-	cmd.Flags().Visit(func(f *pflag.Flag) {
-		switch list, isList := f.Value.(pflag.SliceValue); {
-		case f.Name == a.Flag:
-			add(a.Flag, a.Value, false)
-			done = true
-		case f.Name == "header":
-			for _, h := range list.GetSlice() {
-				name, _, _ := strings.Cut(h, ":")
-				add("header", name+": ...", false)
-			}
-		case isList:
-			for _, v := range list.GetSlice() {
-				if key, _, _ := strings.Cut(v, "="); f.Name == "node-metadata" && redact.IsSecretHeader(key) {
-					v = key + "=..."
-				}
-				add(f.Name, v, false)
-			}
-		default:
-			add(f.Name, f.Value.String(), f.Value.Type() == "bool" || f.Value.Type() == "count")
-		}
-	})
-	if !done {
-		add(a.Flag, a.Value, false)
-	}
-	for i, w := range words[1:] {
-		words[i+1] = shellQuoted(w)
-	}
-	return strings.Join(words, " ")
+	return rerun(cmd, append(args, names...)...).without("name").with(a.Flag, a.Value).String()
 }
 
 // shellQuoted quotes a word for a shell when it needs that.
