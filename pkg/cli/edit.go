@@ -11,6 +11,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/edsctl/edsctl/pkg/author"
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
@@ -40,7 +42,8 @@ func newEditCmd(env *Env) *cobra.Command {
 		Long: `Edit an assignment in a YAML or JSON file, including one inside a response,
 cluster, bootstrap or ConfigMap. Comments and layout are preserved. The file is
 replaced atomically, and only if the result is valid. PATH is a file, a
-directory that contains it, or "-" for standard input and output.
+directory that contains it, or "-" for standard input and output. A bootstrap
+also stands for the EDS files that it loads.
 
 An edit that moves traffic prints the shares before and after, and warns of
 failing requests, overload and panic. Its clusters are taken from the directory,
@@ -255,14 +258,11 @@ func (o *editOptions) runVerb(cmd *cobra.Command, env *Env, scope *editScope, ve
 
 // applyTo opens the files in which the selectors match, and edits them. linked is as for open.
 func (o *editOptions) applyTo(ctx context.Context, env *Env, scope *editScope, selectors rewrite.Selectors, linked bool, plan planner) error {
-	chosen, err := scope.withAssignment(o.name)
+	chosen, warnings, err := o.chooseFiles(ctx, scope, selectors)
 	if err != nil {
 		return err
 	}
-	chosen, err = o.narrowFiles(scope, chosen, selectors)
-	if err != nil {
-		return err
-	}
+
 	files, err := o.open(ctx, env, scope, chosen, linked)
 	if err != nil {
 		return err
@@ -271,11 +271,25 @@ func (o *editOptions) applyTo(ctx context.Context, env *Env, scope *editScope, s
 	if err := o.locateIn(files, selectors); err != nil {
 		return err
 	}
-	return o.apply(ctx, files, plan)
+	return o.apply(ctx, files, plan.withWarnings(warnings))
 }
 
 // planner applies a verb to the assignments of a file.
 type planner func(*editedFile) (*plannedEdit, error)
+
+// withWarnings adds warnings to the report of the first file.
+func (plan planner) withWarnings(warnings diag.Notes) planner {
+	return func(t *editedFile) (*plannedEdit, error) {
+		e, err := plan(t)
+		if err != nil {
+			return nil, err
+		}
+
+		e.remarks = append(grouping.Map(warnings, rewrite.Warning), e.remarks...)
+		warnings = nil
+		return e, nil
+	}
+}
 
 func (o *editOptions) planner(cmd *cobra.Command, env *Env, path, name string, args []string) (planner, error) {
 	switch name {

@@ -101,6 +101,9 @@ func (o *editOptions) writeEdits(ctx context.Context, edits []*plannedEdit) erro
 		return o.summarize(ctx, edits, descriptions)
 	}
 	for i, e := range edits {
+		if e.file.isImplied && !e.isEmpty() && !o.dryRun {
+			descriptions[i].Notes.Add(diag.Notef("file-written", "wrote %s", e.file.Name))
+		}
 		e.report(descriptions[i], o.dryRun, o.verbose > 0)
 		if err := cmp.Or(e.finish(ctx, o.dryRun), e.refusal); err != nil {
 			return err

@@ -24,6 +24,7 @@ type editedFile struct {
 	env          *Env
 	unlock       func()
 	contextNotes diag.Notes
+	isImplied    bool // the command line does not show that the edit goes to this file
 	// linked is the file with the clusters of its neighbours, if it has some but is validated without them.
 	linked *rewrite.File
 }

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -29,11 +30,44 @@ func parseSelectors(args []string) (rewrite.Selectors, error) {
 	return all, nil
 }
 
-// candidates returns the assignments of a file that --name allows.
-func (o *editOptions) candidates(f *workspace.File) []*eds.Resource {
-	return slices.DeleteFunc(slices.Clone(f.Resources), func(r *eds.Resource) bool {
-		return r.Absent || r.Followed || o.name != "" && !(&workspace.Assignment{Resource: r}).HasName(o.name)
-	})
+// allowsName reports whether the value of --name, which may be empty, allows an assignment.
+func allowsName(name string, r *eds.Resource) bool {
+	return name == "" || (&workspace.Assignment{Resource: r}).HasName(name)
+}
+
+// candidates returns the assignments in a file's own text that --name allows.
+func (o *editOptions) candidates(f *workspace.File) (own []*eds.Resource) {
+	isShared := map[string]bool{} // with a further cluster that has the name, and whose copy counts as followed
+	for _, r := range f.Resources {
+		if r.Followed && r.File == f.Name && allowsName(o.name, r) {
+			isShared[r.Name] = true
+		}
+	}
+
+	for _, r := range f.Resources {
+		if r.Absent || r.Followed {
+			continue
+		}
+		if isShared[r.Name] || allowsName(o.name, r) {
+			own = append(own, r)
+		}
+	}
+	return own
+}
+
+// candidatesIn returns the candidates in some of the loaded files.
+func (o *editOptions) candidatesIn(s *editScope, chosen []*input.File) (all []*eds.Resource) {
+	isChosen := pathSet(chosen)
+	for _, f := range s.loaded {
+		if !isChosen[workspace.AbsPath(f.Name)] {
+			continue
+		}
+		if f.Referenced { // it may have been parsed only as a part of the file that references it
+			f = s.ws.Editable(f)
+		}
+		all = append(all, o.candidates(f)...)
+	}
+	return all
 }
 
 // locate fails if a selector matches nothing. If each matches in only one assignment, the edit needs no --name, because
@@ -52,28 +86,17 @@ func (o *editOptions) narrowFiles(s *editScope, chosen []*input.File, selectors 
 	if len(chosen) < 2 || len(selectors) == 0 || o.all {
 		return chosen, nil
 	}
-	isChosen := map[*input.File]bool{}
-	for _, in := range chosen {
-		isChosen[in] = true
+	matched, err := o.locate(selectors, o.candidatesIn(s, chosen))
+	return filesHolding(chosen, matched), err
+}
+
+// filesHolding returns those of the files that hold one of the assignments.
+func filesHolding(files []*input.File, assignments []*eds.Resource) []*input.File {
+	holds := map[string]bool{}
+	for _, r := range assignments {
+		holds[r.File] = true
 	}
-	var assignments []*eds.Resource
-	for i, f := range s.loaded {
-		if isChosen[s.inputs[i]] {
-			if f.Referenced { // it may have been parsed only as a part of the file that references it
-				f = s.ws.Editable(f)
-			}
-			assignments = append(assignments, o.candidates(f)...)
-		}
-	}
-	matched, err := o.locate(selectors, assignments)
-	if err != nil {
-		return nil, err
-	}
-	hasMatch := map[string]bool{}
-	for _, r := range matched {
-		hasMatch[r.File] = true
-	}
-	return slices.DeleteFunc(chosen, func(in *input.File) bool { return !hasMatch[in.Name] }), nil
+	return slices.DeleteFunc(slices.Clone(files), func(in *input.File) bool { return !holds[in.Name] })
 }
 
 // locateIn is locate for the files that are being edited.
@@ -111,29 +134,25 @@ func (s *editScope) checkUnparsed(env *Env, all bool) error {
 
 // pick chooses the assignments that are edited: the one with the name, all, or the only one.
 func (o *editOptions) pick(t *editedFile) ([]string, error) {
-	var names, chosen []string
+	var names []string
 	var first error
-	var elsewhere string
-	distinct := map[document.Node]bool{} // several clusters can share an assignment
 	for _, r := range t.Resources {
 		switch {
-		case r.Absent:
-			if first == nil {
-				first = workspace.AbsentError(r)
-			}
-			continue
-		case r.Followed:
-			elsewhere = r.File
-			continue
-		}
-		names = append(names, r.Name)
-		if o.name == "" || (&workspace.Assignment{Resource: r}).HasName(o.name) {
-			chosen, distinct[r.Node] = append(chosen, r.Name), true
+		case r.Absent && first == nil:
+			first = workspace.AbsentError(r)
+		case !r.Absent && !r.Followed:
+			names = append(names, r.Name)
 		}
 	}
+
+	var chosen []string
+	distinct := map[document.Node]bool{} // several clusters can share an assignment
+	for _, r := range o.candidates(cmp.Or(t.linked, t.File).File) {
+		chosen = append(chosen, r.Name)
+		distinct[r.Node] = true
+	}
+
 	switch {
-	case len(names) == 0 && elsewhere != "":
-		return nil, hint.With(fmt.Errorf("%s: the file itself contains no assignment", t.Name), fmt.Sprintf("edit %s with --cluster %s", elsewhere, t.Name))
 	case len(names) == 0 && first != nil:
 		return nil, first
 	case len(names) == 0:
@@ -141,7 +160,13 @@ func (o *editOptions) pick(t *editedFile) ([]string, error) {
 	case len(chosen) == 0:
 		return nil, noSuchName(o.name, names)
 	case len(distinct) > 1 && o.name == "" && !o.all:
-		return nil, hint.With(usagef("%s contains %s; choose one with --name%s", t.Name, escape.Count(len(names), "assignment"), o.orAll(", or use --all")), "available names: "+someNames(names))
+		err := usagef("%s contains %s; choose one with --name%s", t.Name, escape.Count(len(names), "assignment"), o.orAll(", or use --all"))
+		for _, r := range t.Resources {
+			if r.Followed && !r.Absent {
+				names = append(names, r.Name)
+			}
+		}
+		return nil, hint.With(err, "available names: "+someNames(names))
 	}
 	return chosen, nil
 }

@@ -85,6 +85,18 @@ func (all Selectors) Locate(assignments []*eds.Resource) (matched []*eds.Resourc
 	return matched, isUnique, nil
 }
 
+// AllMatchIn reports whether there are assignments, and each selector matches in one of them.
+func (all Selectors) AllMatchIn(assignments []*eds.Resource) bool {
+	_, _, err := all.Locate(assignments)
+	return len(assignments) > 0 && err == nil
+}
+
+// AnyMatches reports whether a selector matches in an assignment. An edit without selectors applies to any assignment.
+func (all Selectors) AnyMatches(r *eds.Resource) bool {
+	matches := func(s selector.Selector) bool { return Selectors{s}.AllMatchIn([]*eds.Resource{r}) }
+	return len(all) == 0 || slices.ContainsFunc(all, matches)
+}
+
 // PicksWeightedLocality reports whether a selector picks endpoints by a locality that has a weight of its own.
 func PicksWeightedLocality(s selector.Selector, cla *endpointv3.ClusterLoadAssignment) bool {
 	matchesWhole := func(g *endpointv3.LocalityLbEndpoints) bool {

@@ -1,0 +1,135 @@
+package workspace
+
+import (
+	"context"
+	"errors"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/input"
+	"github.com/edsctl/edsctl/pkg/internal/read/checkout"
+)
+
+// Loaded is an assignment that an input loads from another file. It is absent if that file is missing or cannot be parsed.
+type Loaded struct {
+	*eds.Resource
+	By *File
+}
+
+// LoadIfReferrer is Load for one input. It returns nil, without the cost of parsing, if the input cannot reference other files.
+func (w *Workspace) LoadIfReferrer(ctx context.Context, in *input.File) []*File {
+	var data []byte
+	var err error
+	if in.Name == input.Stdin {
+		data, err = in.Read(ctx)
+	} else {
+		data, err = w.readRegular(in.Name) // a pipe can be read only once
+	}
+
+	if err != nil || !mayReference(in.Name, data) {
+		return nil
+	}
+	return w.Load(ctx, []*input.File{in})
+}
+
+// LoadedBy returns the assignments that some files load, once for each cluster. A file that was found in a directory does not
+// lead to excluded or missing files.
+func (w *Workspace) LoadedBy(files []*File) (all []Loaded) {
+	for _, f := range files {
+		if f.Referenced {
+			continue
+		}
+
+		isFollowed := map[string]bool{}
+		for _, name := range f.Followed {
+			isFollowed[name] = f.Named || !w.isExcluded(name)
+		}
+
+		for _, r := range f.Used() {
+			hasContent := r.Kind() == eds.KindAssignment || r.Kind() == eds.KindUnreadable
+			switch i := slices.IndexFunc(r.Problems, isMissingAssignmentFile); {
+			case i >= 0 && f.Named:
+				missing := &eds.Resource{File: r.File, Name: r.Name, Cluster: r.Cluster, Absent: true, Problems: r.Problems[i : i+1]}
+				all = append(all, Loaded{missing, f})
+			case hasContent && isFollowed[r.File]:
+				all = append(all, Loaded{r, f})
+			}
+		}
+	}
+	return all
+}
+
+func isMissingAssignmentFile(p diag.Problem) bool {
+	if p.Rule == "config-path-not-found" {
+		return strings.Contains(p.Path.String(), "cds_config")
+	}
+	return p.Rule == "eds-path-not-found"
+}
+
+// Writable returns the file of a loaded assignment, or the reason why it may be written only if the user names it.
+func (w *Workspace) Writable(ctx context.Context, l Loaded) (*input.File, error) {
+	from := l.By.Name
+	_, isStandIn := w.standIns.Load(l.File)
+	switch {
+	case from == input.Stdin:
+		return nil, errors.New("an edit of standard input writes no files")
+	case isStandIn:
+		return nil, errors.New("it is a template that stands in for the missing file " + l.reference())
+	case !w.isCertain(from, l.reference(), l.File):
+		return nil, errors.New("it is only a guess for the path " + l.reference() + " in " + from)
+	case !w.isInTreeOf(from, l.File):
+		return nil, errors.New("it is outside the directory and the git work tree of " + from)
+	}
+
+	found, err := input.Find(ctx, []string{l.File}, input.Options{Tree: w.config.Input.Tree, MaxBytes: w.config.Input.MaxBytes})
+	if err != nil {
+		return nil, err
+	}
+	if len(found) != 1 {
+		return nil, errors.New("it is not a regular file")
+	}
+	found[0].Named = false // so that Destination confines it
+	return found[0], nil
+}
+
+// reference returns the path under which Envoy loads the assignment's file, which is an EDS or a CDS file.
+func (l Loaded) reference() string {
+	var source *corev3.ConfigSource
+	switch {
+	case l.NamedBy != nil && l.NamedBy.Cluster != nil:
+		source = l.NamedBy.Cluster.Message.GetEdsClusterConfig().GetEdsConfig()
+	case l.Bootstrap != nil:
+		source = l.Bootstrap.Message.GetDynamicResources().GetCdsConfig()
+	}
+
+	if file := source.GetPathConfigSource(); file != nil {
+		return file.GetPath()
+	}
+	return source.GetPath() //nolint:staticcheck // deprecated, and in use
+}
+
+// isCertain reports whether a file was found by Config.PathMap or by the referenced path itself, and not by a convention.
+func (w *Workspace) isCertain(from, reference, found string) bool {
+	if _, isMapped := w.mapPath(reference); isMapped {
+		return true
+	}
+
+	clean, dir := path.Clean(filepath.ToSlash(reference)), path.Dir(from)
+	places := append(w.inEnclosing(from, reference), clean, path.Join(dir, clean))
+	if !strings.HasPrefix(clean, "../") {
+		places = append(places, suffixesIn(dir, clean)...)
+	}
+	return slices.ContainsFunc(places, func(place string) bool { return w.scope.Abs(place) == w.scope.Abs(found) })
+}
+
+// isInTreeOf reports whether a file, after its links are resolved, is below the directory of another or in its git work tree.
+func (w *Workspace) isInTreeOf(from, name string) bool {
+	resolved := w.scope.RealPath(name)
+	return checkout.Contains(w.scope.RealPath(path.Dir(from)), resolved) || checkout.Contains(w.scope.WorkTree(from), resolved)
+}
