@@ -44,11 +44,8 @@ func neutralFactor(cla *endpointv3.ClusterLoadAssignment) string {
 }
 
 // unapplied returns the parts of an edit that a running Envoy does not apply, with their remedies as hints.
-func unapplied(f *rewrite.File, after *eds.File, drainsFirst bool) (findings []diag.Finding) {
+func unapplied(f *rewrite.File, after *eds.File) (findings []diag.Finding) {
 	for _, u := range f.Unapplied(after) {
-		if drainsFirst && u.Rule == "removed-host-kept" {
-			continue
-		}
 		if u.Hint != "" {
 			u.Hint = remedy(&u.Finding, u.Assignment.Assignment)
 		}

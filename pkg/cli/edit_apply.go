@@ -24,8 +24,6 @@ type plannedEdit struct {
 	shares   []rewrite.Traffic // that a shift has reached
 	remarks  []rewrite.Remark  // printed after the effect
 	warnings []diag.Finding    // that the file did not have before
-	// drainsFirst is set if the edit removes only hosts that Envoy no longer uses, so that it is harmless if Envoy keeps them.
-	drainsFirst bool
 	// quietIfEmpty is set for an edit that runs unattended, where any output becomes a mail.
 	quietIfEmpty bool
 	// refusal is returned after the write, if the edit does only a part of what was asked.
@@ -188,7 +186,7 @@ func (o *editOptions) describe(e *plannedEdit) *rewrite.Report {
 		judged = t.linked
 		after = judged.Parse(e.Data)
 	}
-	r.Unapplied = unapplied(judged, after, e.drainsFirst)
+	r.Unapplied = unapplied(judged, after)
 	judged.Judge(r, after, o.settings, o.sync.limit())
 	r.Remarks = append(r.Remarks, e.remarks...)
 	return r

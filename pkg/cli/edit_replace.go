@@ -33,7 +33,6 @@ func (o *editOptions) runReplace(ctx context.Context, env *Env, scope *editScope
 		e, err := o.plan(t, t.ReplaceVerb(request))
 		if err == nil {
 			e.remarks = request.Remarks
-			e.drainsFirst = true
 		}
 		return e, err
 	})

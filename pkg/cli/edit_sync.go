@@ -73,7 +73,6 @@ func (o *editOptions) syncPlanner(cmd *cobra.Command, env *Env, name string) (pl
 		}
 		e.quietIfEmpty = !isTerminal(env.Stderr)
 		e.remarks = request.Remarks
-		e.drainsFirst = true
 		return e, nil
 	}, nil
 }

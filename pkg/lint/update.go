@@ -22,7 +22,7 @@ func UpdateChecks() []UpdateEntry {
 	return []UpdateEntry{
 		{Rules: []string{DropAloneRule}, Check: dropAlone},
 		{Rules: []string{"in-place-update-blind-spots"}, Check: blindSpots},
-		{Rules: []string{"removed-host-kept"}, Check: removedHostKept},
+		{Rules: []string{keptHostRule}, Check: removedHostKept},
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 )
 
 const blindSpotHint = "Envoy applies it when it restarts or the cluster itself changes"
@@ -51,7 +52,7 @@ func (u *Update) blindFields(was, now *updateHost, fromProxy bool, report func(d
 	if a, b := was.GetEndpoint().GetObservabilityName(), now.GetEndpoint().GetObservabilityName(); a != b && !fromProxy {
 		say("endpoint.observability_name", "the change of observability_name from %q to %q is not applied to an existing endpoint", a, b)
 	}
-	if a, b := was.GetEndpoint().GetHostname(), now.GetEndpoint().GetHostname(); a != b && u.Now.EnvoyVersion < hostnameVersion {
+	if a, b := was.GetEndpoint().GetHostname(), now.GetEndpoint().GetHostname(); a != b && u.Now.EnvoyVersion < hostload.HostnameVersion {
 		say("endpoint.hostname", "the change of hostname from %q to %q is not applied before Envoy 1.39", a, b)
 	}
 	if a, b := was.GetEndpoint().GetHealthCheckConfig(), now.GetEndpoint().GetHealthCheckConfig(); !proto.Equal(a, b) && (isSet(a) || isSet(b)) && !u.checksHealth() {

@@ -5,6 +5,7 @@ import (
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/engine/hostload"
 	"github.com/edsctl/edsctl/pkg/lb/envoy"
 )
 
@@ -57,11 +58,8 @@ func (u *Update) sees(was, now *updateHost) bool {
 		max(1, was.GetLoadBalancingWeight().GetValue()) != max(1, now.GetLoadBalancingWeight().GetValue()) ||
 		healthClass(was.GetHealthStatus()) != healthClass(now.GetHealthStatus()) ||
 		!eds.SameMetadata(was.GetMetadata(), now.GetMetadata()) ||
-		u.Now.EnvoyVersion >= hostnameVersion && was.GetEndpoint().GetHostname() != now.GetEndpoint().GetHostname()
+		u.Now.EnvoyVersion >= hostload.HostnameVersion && was.GetEndpoint().GetHostname() != now.GetEndpoint().GetHostname()
 }
-
-// hostnameVersion is the first minor version that applies a change of hostname to a host that stays.
-const hostnameVersion = 39
 
 func sameLocality(a, b *corev3.Locality) bool {
 	return a.GetRegion() == b.GetRegion() && a.GetZone() == b.GetZone() && a.GetSubZone() == b.GetSubZone()

@@ -37,8 +37,7 @@ func (b brief) hasTable(s *impact.Subject, t *diff.Traffic) bool {
 // effects returns the tables of the largest moves with the warnings that no reason states, and the notes of the whole report.
 func (b brief) effects(d *Diff) (page blocks, lines []string) {
 	remarks := d.inputNotes.Behind(d.InputNotes)
-	// A removed host that still serves has a reason. The others were drained first, as they should be.
-	kinds := map[string]bool{"removed-host-kept": !b.showsEverything()}
+	kinds := map[string]bool{}
 	for _, r := range slices.Concat(b.Reasons, b.Accepted) {
 		for _, each := range slices.Concat(r.Related, []impact.Reason{r}) {
 			kinds[each.Kind] = true

@@ -142,7 +142,9 @@ func countChangesOfKind(same []diag.Note) string {
 func unappliedBlocks(all []diag.Finding, verbose bool) (page blocks) {
 	shown := all
 	if !verbose {
-		similar := fold(all, func(f diag.Finding) diag.Note { return diag.Note{Code: f.Rule, Subject: f.Resource, Text: f.Message} })
+		similar := fold(all, func(f diag.Finding) diag.Note {
+			return diag.Note{Code: f.Rule + " " + f.Severity.String(), Subject: f.Resource, Text: f.Message}
+		})
 		shown = grouping.Map(similar, func(same []diag.Finding) diag.Finding {
 			f := same[0]
 			f.Message += andSimilar(len(same)-1, "-v")

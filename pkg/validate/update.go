@@ -18,7 +18,7 @@ func Update(was, now *eds.Resource, before, after Options) []diag.Finding {
 	for _, p := range lint.UpdateProblems(Context(was, before), Context(now, after)) {
 		severity, set := after.level(now.File, p.Rule)
 		if !set {
-			severity = lint.Lookup(p.Rule).Severity
+			severity = updateSeverity(p)
 		}
 		if severity == diag.Off {
 			continue
@@ -28,4 +28,12 @@ func Update(was, now *eds.Resource, before, after Options) []diag.Finding {
 		})
 	}
 	return findings
+}
+
+// updateSeverity is the rule's severity, or a warning if the check found that Envoy ignores a part of the assignment.
+func updateSeverity(p diag.Problem) diag.Severity {
+	if effect := p.Envoy.Effect; effect != nil && *effect == diag.Ignore {
+		return diag.Warning
+	}
+	return lint.Lookup(p.Rule).Severity
 }

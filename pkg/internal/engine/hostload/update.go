@@ -16,6 +16,8 @@ import (
 type Update struct {
 	// Kept has the addresses of the removed hosts that get requests for as long as they pass their health checks.
 	Kept []string
+	// Doubled has the addresses of the listed hosts of which Envoy keeps a copy. Running does not include the copies.
+	Doubled []string
 	// Unchecked has the addresses of the new hosts that await their first health check. A host that only moves to another
 	// locality keeps the result of its checks.
 	Unchecked map[string]bool
@@ -33,11 +35,9 @@ func NewUpdate(before, after *eds.Resource, envoyVersion int) *Update {
 	}
 	startsSlowly := hasSlowStart(after.Cluster.Message, envoyVersion)
 	existed := addressesIn(before)
-	listed := make(map[string]bool, len(existed))
 	for _, group := range after.Assignment.GetEndpoints() {
 		for _, e := range group.GetLbEndpoints() {
 			address := addressOf(e)
-			listed[address] = true
 			if existed[address] || IsDown(e.GetHealthStatus().String()) {
 				continue
 			}
@@ -49,25 +49,27 @@ func NewUpdate(before, after *eds.Resource, envoyVersion int) *Update {
 			}
 		}
 	}
-	u.keepRemoved(before, listed)
+
+	u.keep(Leftovers(after.Cluster.Message, before, after, envoyVersion))
 	return u
 }
 
-// keepRemoved adds the hosts that Envoy keeps in service, in their former localities. seen has the addresses of the new version.
-func (u *Update) keepRemoved(before *eds.Resource, seen map[string]bool) {
+// keep records the hosts that Envoy keeps in service, and adds the removed ones in their former localities.
+func (u *Update) keep(leftovers []Leftover) {
 	var groups []*endpointv3.LocalityLbEndpoints
-	for _, group := range before.Assignment.GetEndpoints() {
-		for _, e := range group.GetLbEndpoints() {
-			address := addressOf(e)
-			if !seen[address] && KeepsRemoved(u.Running.Cluster.Message, e) && e.GetHealthStatus() != corev3.HealthStatus_DRAINING {
-				u.Kept = append(u.Kept, address)
-				groups = append(groups, &endpointv3.LocalityLbEndpoints{
-					Priority: group.GetPriority(), Locality: group.GetLocality(), LbEndpoints: []*endpointv3.LbEndpoint{e},
-				})
-			}
-			seen[address] = true // Envoy uses the first copy of an address
+	for _, host := range leftovers {
+		if host.Cause != Removed {
+			u.Doubled = append(u.Doubled, host.Address)
+			continue
 		}
+
+		u.Kept = append(u.Kept, host.Address)
+		group := host.was.group
+		groups = append(groups, &endpointv3.LocalityLbEndpoints{
+			Priority: group.GetPriority(), Locality: group.GetLocality(), LbEndpoints: []*endpointv3.LbEndpoint{host.was.LbEndpoint},
+		})
 	}
+
 	if len(groups) > 0 {
 		u.Running = new(*u.Running)
 		u.Running.Assignment = proto.CloneOf(u.Running.Assignment)

@@ -252,7 +252,7 @@ func (c *comparison) judgeHosts(r *Result, u *update) error {
 	if p != nil && len(model.Kept) > 0 {
 		p.running[name] = model.Running
 	}
-	r.reviewUpdate(model.Kept)
+	r.reviewUpdate(model)
 	if err := c.reviewWarmUp(r, model, groups); err != nil {
 		return err
 	}

@@ -62,7 +62,8 @@ const (
 	reasonEndpoint = "new-host"
 	// Advisory REVIEW: a healthy new host gets less than a tenth of the share of a host that leaves.
 	reasonReplacement = "replacement"
-	// Advisory REVIEW: Envoy keeps sending requests to a removed host that passes its health checks.
+	// Advisory REVIEW: Envoy keeps sending requests to a removed host that passes its health checks, or to the old copy of a
+	// changed one.
 	reasonKept = "removed-host-kept"
 	// Advisory REVIEW: only `drop_overloads` changes, which a running Envoy does not apply.
 	reasonDropAlone = "drop-overload-alone-not-propagated"

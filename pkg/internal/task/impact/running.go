@@ -23,15 +23,9 @@ func (r *Result) updatedInPlace(p diff.Pair) bool {
 }
 
 // reviewUpdate asks for one review for each way in which a running Envoy does not do what the new version says.
-func (r *Result) reviewUpdate(kept []string) {
-	isRuleOn := slices.ContainsFunc(r.Findings, func(f diag.Finding) bool { return f.Rule == reasonKept })
-	if len(kept) > 0 && isRuleOn {
-		message := fmt.Sprintf("%s no longer lists %s, but Envoy sends requests to a removed host until it fails its health checks",
-			theSubject, phrase.List(kept, phrase.Few))
-		check := "no removed host is stopped while it serves: mark it DRAINING in this change and remove it in the next, " +
-			"or set ignore_health_on_host_removal"
-		r.advise(reasonKept, r.changeOfHost(kept[0]), message, check)
-	}
+func (r *Result) reviewUpdate(u *hostload.Update) {
+	r.reviewLeftovers(u)
+
 	for _, review := range []struct{ rule, kind, check string }{
 		{lint.DropAloneRule, reasonDropAlone, "an endpoint changes in the same update; 'edsctl edit FILE scale-weights all 2' does that without moving traffic"},
 		{reasonBlindSpot, reasonBlindSpot, "it can wait until Envoy restarts; to apply it now, change the cluster too"},
@@ -45,6 +39,28 @@ func (r *Result) reviewUpdate(kept []string) {
 			message += fmt.Sprintf(" (and %d more)", len(findings)-1)
 		}
 		r.advise(review.kind, r.changeAt(findings[0].Path), message, review.check)
+	}
+}
+
+// reviewLeftovers asks for a review of the hosts that a running Envoy keeps in service.
+func (r *Result) reviewLeftovers(u *hostload.Update) {
+	isRuleOn := slices.ContainsFunc(r.Findings, func(f diag.Finding) bool { return f.Rule == reasonKept })
+	if !isRuleOn {
+		return
+	}
+
+	if len(u.Kept) > 0 {
+		message := fmt.Sprintf("%s no longer lists %s, but Envoy sends requests to a removed host until it fails its health checks",
+			theSubject, phrase.List(u.Kept, phrase.Few))
+		check := "no removed host is stopped while it serves: mark it DRAINING in this change and remove it in the next, " +
+			"or set ignore_health_on_host_removal"
+		r.advise(reasonKept, r.changeOfHost(u.Kept[0]), message, check)
+	}
+
+	if len(u.Doubled) > 0 {
+		message := fmt.Sprintf("a running Envoy keeps a second copy of %s in %s, which ignores a drain while it passes its health checks",
+			phrase.List(u.Doubled, phrase.Few), theSubject)
+		r.advise(reasonKept, r.changeOfHost(u.Doubled[0]), message, "Envoy restarts after this change, or set ignore_health_on_host_removal")
 	}
 }
 

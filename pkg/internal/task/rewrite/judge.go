@@ -33,7 +33,7 @@ func (f *File) Judge(r *Report, after *eds.File, settings Settings, maxLoad floa
 				r.Notes.Add(diag.Notef("effect-unknown", "the effect on traffic is unknown: %s: %v", p.was.Name, err))
 			}
 			r.Effects = append(r.Effects, j.effects...)
-			warnings = append(summarize(j.concerns), doubledHosts(p)...)
+			warnings = summarize(j.concerns)
 		} else if c := p.was.Cluster; c != nil && c.File != f.Name && p.was.HasName(c.Message.GetName()) {
 			warnings = diag.Notes{diag.Notef("name-in-use", "cluster %q in %s still asks for this name, and will get no endpoints", c.Message.GetName(), c.File)}
 		}
