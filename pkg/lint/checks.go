@@ -26,6 +26,7 @@ var checks = []Entry{
 	{Rules: assignmentRules, Check: assignmentChecks},
 	{Rules: clusterUsageRules, Check: clusterUsageChecks},
 	{Rules: []string{transportMatchRule}, Check: transportMatchTypes},
+	{Rules: []string{transportNamespaceRule}, Check: transportMatchNamespaces},
 	{Rules: []string{"cluster-shadowed"}, Check: shadowedCluster},
 	{Rules: failoverRules, Check: failoverChecks},
 	{Rules: hashRules, Check: hashChecks},

@@ -19,10 +19,7 @@ const transportMatchRule = "transport-match-type"
 
 // transportMatchTypes reports the labels that miss an entry of transport_socket_matches only because of their type.
 func transportMatchTypes(c *Context, report func(diag.Problem)) {
-	if c.Cluster == nil || !c.EndpointsUsed() || c.Cluster.Message.GetTransportSocketMatcher() != nil { // a matcher ignores the labels of entries
-		return
-	}
-	entries := c.Cluster.Message.GetTransportSocketMatches()
+	entries := socketMatchesOf(c)
 	if len(entries) == 0 {
 		return
 	}
@@ -53,6 +50,14 @@ func transportMatchTypes(c *Context, report func(diag.Problem)) {
 }
 
 type socketMatch = clusterv3.Cluster_TransportSocketMatch
+
+// socketMatchesOf returns the entries among which the labels of the hosts choose.
+func socketMatchesOf(c *Context) []*socketMatch {
+	if c.Cluster == nil || !c.EndpointsUsed() || c.Cluster.Message.GetTransportSocketMatcher() != nil { // a matcher ignores the labels of entries
+		return nil
+	}
+	return c.Cluster.Message.GetTransportSocketMatches()
+}
 
 func socketLabels(m *corev3.Metadata) map[string]*structpb.Value {
 	return m.GetFilterMetadata()[hostfield.TransportNamespace].GetFields()
