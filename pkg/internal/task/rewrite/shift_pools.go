@@ -21,6 +21,7 @@ type sides [2]float64
 type poolID struct {
 	priority uint32
 	degraded bool
+	locality simulate.LocalityID // set only if the localities keep their shares
 }
 
 // pools holds the shares in each pool that gets traffic.
@@ -28,9 +29,13 @@ type pools map[poolID]sides
 
 func refOf(e simulate.Endpoint) selector.Ref { return selector.Ref{Group: e.Group, Index: e.Index} }
 
-func poolOf(r *simulate.Result, e simulate.Endpoint) poolID {
-	inPanic := slices.ContainsFunc(r.Priorities, func(p simulate.Priority) bool { return p.Priority == e.Priority && p.Panic })
-	return poolID{e.Priority, e.Class == simulate.ClassDegraded && !inPanic}
+func (p *shiftProblem) poolOf(r *simulate.Result, e simulate.Endpoint) poolID {
+	inPanic := slices.ContainsFunc(r.Priorities, func(level simulate.Priority) bool { return level.Priority == e.Priority && level.Panic })
+	id := poolID{priority: e.Priority, degraded: e.Class == simulate.ClassDegraded && !inPanic}
+	if p.keepsSplit {
+		id.locality = e.Locality
+	}
+	return id
 }
 
 func (p *shiftProblem) side(r selector.Ref) int {
@@ -54,7 +59,7 @@ func (p *shiftProblem) pools(r *simulate.Result) pools {
 	all := pools{}
 	for _, e := range r.Endpoints {
 		if e.Share > 0 {
-			id := poolOf(r, e)
+			id := p.poolOf(r, e)
 			shares := all[id]
 			shares[p.side(refOf(e))] += e.Share
 			all[id] = shares

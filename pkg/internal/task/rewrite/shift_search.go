@@ -15,11 +15,13 @@ import (
 
 // shiftProblem is a request for a share under one simulator.
 type shiftProblem struct {
-	original *endpointv3.ClusterLoadAssignment
-	selected map[selector.Ref]bool
-	target   float64
-	simulate simulator
-	before   *simulate.Result
+	original   *endpointv3.ClusterLoadAssignment
+	selected   map[selector.Ref]bool
+	target     float64
+	simulate   simulator
+	before     *simulate.Result
+	byLocality bool // the simulator uses locality weights
+	keepsSplit bool // traffic may move only within each locality
 	// endpointWeights, if set, is the original with the endpoint weights to use. Only locality weights are then chosen.
 	endpointWeights *endpointv3.ClusterLoadAssignment
 }
@@ -70,11 +72,7 @@ func (p *shiftProblem) solve() (*trial, error) {
 	if err := p.checkRange(pools); err != nil {
 		return nil, err
 	}
-	byLocality, err := p.usesLocalityWeights()
-	if err != nil {
-		return nil, err
-	}
-	closest, err := p.search(pools.factorFor(p.target), byLocality)
+	closest, err := p.search(pools.factorFor(p.target))
 	if err != nil {
 		return nil, err
 	}
@@ -112,11 +110,11 @@ func (p *shiftProblem) usesLocalityWeights() (bool, error) {
 
 // search bisects on the factor, starting from an estimate that is exact for most policies. It returns the closest
 // trial, or nil if the weights would overflow.
-func (p *shiftProblem) search(estimate float64, byLocality bool) (closest *trial, err error) {
+func (p *shiftProblem) search(estimate float64) (closest *trial, err error) {
 	low, high := estimate/100, estimate*100
 	for range searchSteps {
 		factor := math.Sqrt(low * high)
-		cla, ok := p.reweigh(factor, byLocality)
+		cla, ok := p.reweigh(factor)
 		if !ok {
 			break
 		}
@@ -151,7 +149,7 @@ func (p *shiftProblem) evaluate(cla *endpointv3.ClusterLoadAssignment) (*trial, 
 	before, after := p.pools(p.before), p.pools(result)
 	for i, e := range p.before.Endpoints {
 		if e.Share > 0 {
-			id, side := poolOf(p.before, e), p.side(refOf(e))
+			id, side := p.poolOf(p.before, e), p.side(refOf(e))
 			proportional := e.Share * after[id][side] / before[id][side]
 			t.distortion += math.Abs(result.Endpoints[i].Share-proportional) / 2
 		}

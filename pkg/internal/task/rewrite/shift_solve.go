@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
@@ -43,7 +44,7 @@ func ParseShare(text string) (float64, error) {
 //
 // Multiplying the weights of the selection by one factor keeps the proportions inside and outside it. The solver
 // estimates that factor, rounds the weights to small integers and checks them by simulation, so it needs no knowledge of
-// individual policies.
+// individual policies. Locality weights change only if endpoint weights cannot give the share.
 func solveShift(cla *endpointv3.ClusterLoadAssignment, s selector.Selector, target float64, simulators ...simulator) (*endpointv3.ClusterLoadAssignment, []Traffic, error) {
 	problems := make([]*shiftProblem, len(simulators))
 	for i, run := range simulators {
@@ -54,10 +55,49 @@ func solveShift(cla *endpointv3.ClusterLoadAssignment, s selector.Selector, targ
 		p.target = target
 		problems[i] = p
 	}
+
+	for _, stricter := range keepingSplit(problems) {
+		shifted, outcomes, err := solveAndCheck(stricter, s)
+		if _, isUnreachable := errors.AsType[*UnreachableError](err); !isUnreachable {
+			return shifted, outcomes, err
+		}
+	}
+	return solveAndCheck(problems, s)
+}
+
+// keepingSplit returns the versions of the problems in which weighted localities keep their shares, in order of preference.
+// Under a simulator that ignores locality weights, the share comes first from all other hosts, and then from the same locality.
+func keepingSplit(problems []*shiftProblem) [][]*shiftProblem {
+	isWeighted := func(p *shiftProblem) bool { return p.byLocality }
+	if !slices.ContainsFunc(problems, isWeighted) {
+		return nil
+	}
+
+	var whereWeighted, everywhere []*shiftProblem
+	for _, p := range problems {
+		stricter := new(*p)
+		stricter.keepsSplit = true
+		everywhere = append(everywhere, stricter)
+		if p.byLocality {
+			whereWeighted = append(whereWeighted, stricter)
+		} else {
+			whereWeighted = append(whereWeighted, p)
+		}
+	}
+
+	if every(problems, isWeighted) {
+		return [][]*shiftProblem{everywhere}
+	}
+	return [][]*shiftProblem{whereWeighted, everywhere}
+}
+
+// solveAndCheck returns weights that every problem accepts, with the outcome for each.
+func solveAndCheck(problems []*shiftProblem, s selector.Selector) (*endpointv3.ClusterLoadAssignment, []Traffic, error) {
 	found, err := solveAll(problems)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	var outcomes []Traffic
 	for _, p := range problems {
 		t, err := p.evaluate(found.assignment)
@@ -79,24 +119,25 @@ func solveShift(cla *endpointv3.ClusterLoadAssignment, s selector.Selector, targ
 func solveAll(problems []*shiftProblem) (*trial, error) {
 	var flat, weighted *shiftProblem
 	for _, p := range problems {
-		byLocality, err := p.usesLocalityWeights()
-		if err != nil {
-			return nil, err
-		}
-		if byLocality {
+		if p.byLocality {
 			weighted = cmp.Or(weighted, p)
 		} else {
 			flat = cmp.Or(flat, p)
 		}
 	}
+
 	found, err := cmp.Or(flat, weighted).solve()
 	if err != nil || flat == nil || weighted == nil {
 		return found, err
 	}
+	if weighted.keepsSplit {
+		return found, nil
+	}
+
 	weighted.endpointWeights = found.assignment
 	both, err := weighted.solve()
 	if _, ok := errors.AsType[*UnreachableError](err); ok {
-		return found, nil // solveShift says what these weights do under the other simulator
+		return found, nil // solveAndCheck says what these weights do under the other simulator
 	}
 	return both, err
 }
@@ -110,7 +151,12 @@ func newShiftProblem(cla *endpointv3.ClusterLoadAssignment, s selector.Selector,
 	for _, r := range refs {
 		p.selected[r] = true
 	}
+
 	p.before, err = run(cla)
+	if err != nil {
+		return nil, err
+	}
+	p.byLocality, err = p.usesLocalityWeights()
 	return p, err
 }
 

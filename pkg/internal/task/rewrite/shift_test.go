@@ -80,7 +80,10 @@ func TestSolve(t *testing.T) {
 		{"endpoint weights", twoZones, "zone=b", 0.1, flat, "1[6 3] 1[0]"},
 		{"locality weights", twoZones, "zone=b", 0.1, weighted, "9[20 10] 1[0]"},
 		{"gRPC", twoZones, "zone=b", 0.25, grpc, "3[20 10] 1[0]"},
-		{"part of a locality", "zone=a zone=a zone=b", "address=10.0.0.1", 0.1, weighted, "2[0 3] 3[0]"},
+		{"part of a locality", "zone=a zone=a zone=b", "address=10.0.0.1", 0.1, weighted, "1[0 4] 1[0]"},
+		{"parts of two localities", "zone=a,hostname=new zone=a zone=b,hostname=new zone=b zone=c", "hostname=new", 0.1, weighted, "1[3 17] 1[3 17] 1[0]"},
+		{"more than its locality has", "zone=a zone=a zone=b", "address=10.0.0.1", 0.7, weighted, "4[7 0] 1[0]"},
+		{"all that its locality has", "zone=a zone=a zone=b", "address=10.0.0.1", 0.5, weighted, "2[3 0] 1[0]"},
 		{"standby priority", "zone=a zone=b zone=a,priority=1 zone=b,priority=1", "zone=b", 0.2, flat, "1[4] 1[0] 1[0] 1[0]"},
 		{"unhealthy endpoint", "zone=a zone=a zone=a,health=unhealthy zone=b", "zone=b", 0.2, flat, "1[2 2 2] 1[0]"},
 		{"already there", "zone=a,weight=90 zone=b,weight=10", "zone=b", 0.1, flat, "1[90] 1[10]"},
@@ -105,7 +108,7 @@ func TestSolveInBothLocalityModes(t *testing.T) {
 		{"whole locality", twoZones, "zone=b", []simulator{flat, weighted}, "9[6 3] 1[0]"},
 		{"gRPC first", twoZones, "zone=b", []simulator{grpc, flat}, "9[6 3] 1[0]"},
 		{"only locality weights are off", "zone=a,weight=9 zone=b", "zone=b", []simulator{flat, weighted}, "9[9] 1[0]"},
-		{"part of a locality", "zone=a zone=a zone=b zone=b", "address=10.0.0.1", []simulator{flat, weighted}, "2[0 3] 3[3 3]"},
+		{"part of a locality", "zone=a zone=a zone=b zone=b", "address=10.0.0.1", []simulator{flat, weighted}, "1[2 8] 1[5 5]"},
 	} {
 		got, outcomes, err := solve(t, build(t, tt.endpoints), tt.selection, 0.1, tt.simulators...)
 		if err != nil {

@@ -13,49 +13,68 @@ import (
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
-// reweigh returns a copy of the assignment in which the selection weighs factor times as much. With byLocality, an
-// endpoint competes only within its locality, so the locality's weight must grow with the weights in it. Priorities in
-// which the selection gets no traffic are left alone. ok is false if the weights do not fit in 32 bits.
-func (p *shiftProblem) reweigh(factor float64, byLocality bool) (cla *endpointv3.ClusterLoadAssignment, ok bool) {
+// reweigh returns a copy of the assignment in which the selection weighs factor times as much. Priorities in which the
+// selection gets no traffic are left alone. ok is false if the weights do not fit in 32 bits.
+func (p *shiftProblem) reweigh(factor float64) (cla *endpointv3.ClusterLoadAssignment, ok bool) {
 	cla = proto.CloneOf(cmp.Or(p.endpointWeights, p.original))
 	shares, affected := make([]sides, len(cla.GetEndpoints())), map[uint32]bool{}
 	for _, e := range p.before.Endpoints {
 		shares[e.Group][p.side(refOf(e))] += e.Share
-		affected[e.Priority] = affected[e.Priority] || e.Share > 0 && p.selected[refOf(e)]
+		if e.Share > 0 && p.selected[refOf(e)] {
+			affected[e.Priority] = true
+		}
 	}
-	factors := sides{rest: 1, selection: factor}
+
 	byPriority := map[uint32][]weight{}
 	for g, group := range cla.GetEndpoints() {
 		priority := group.GetPriority()
 		if !affected[priority] {
 			continue
 		}
-		var endpoints []weight
-		var totals sides
-		for i, e := range group.GetLbEndpoints() {
-			side := p.side(selector.Ref{Group: g, Index: i})
-			endpoints = append(endpoints, weight{&e.LoadBalancingWeight, factors[side]})
-			totals[side] += float64(endpoints[i].value())
-		}
-		if !byLocality {
+
+		endpoints, growth := p.weightsIn(cla, g, shares[g], factor)
+		if !p.byLocality {
 			byPriority[priority] = append(byPriority[priority], endpoints...)
 			continue
 		}
+
 		if p.endpointWeights == nil && !scale(endpoints) {
 			return nil, false
 		}
-		if group.GetLoadBalancingWeight().GetValue() > 0 { // a locality without a weight gets no traffic, and must not start to
-			s := cmp.Or(shares[g], totals, sides{rest: 1})
-			selectedPart := s[selection] / (s[rest] + s[selection])
-			byPriority[priority] = append(byPriority[priority], weight{&group.LoadBalancingWeight, 1 + selectedPart*(factor-1)})
+		// A locality without a weight gets no traffic, and must not start to.
+		if !p.keepsSplit && group.GetLoadBalancingWeight().GetValue() > 0 {
+			byPriority[priority] = append(byPriority[priority], weight{&group.LoadBalancingWeight, growth})
 		}
 	}
+
 	for _, weights := range byPriority {
 		if !scale(weights) {
 			return nil, false
 		}
 	}
 	return cla, true
+}
+
+// weightsIn returns the weights of a group's endpoints with their factors, and the factor by which the group as a whole
+// grows unless it keeps its share.
+func (p *shiftProblem) weightsIn(cla *endpointv3.ClusterLoadAssignment, g int, shares sides, factor float64) (endpoints []weight, growth float64) {
+	factors := sides{rest: 1, selection: factor}
+	var totals sides
+	for i, e := range cla.Endpoints[g].GetLbEndpoints() {
+		side := p.side(selector.Ref{Group: g, Index: i})
+		endpoints = append(endpoints, weight{&e.LoadBalancingWeight, factors[side]})
+		totals[side] += float64(endpoints[i].value())
+	}
+
+	parts := cmp.Or(shares, totals, sides{rest: 1})
+	selectedPart := parts[selection] / (parts[rest] + parts[selection])
+	growth = 1 + selectedPart*(factor-1)
+	if p.keepsSplit {
+		for i := range endpoints {
+			endpoints[i].factor /= growth
+		}
+	}
+	return endpoints, growth
 }
 
 // weight is a load_balancing_weight field and the factor to multiply it by.
