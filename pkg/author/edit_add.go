@@ -49,7 +49,8 @@ func parseUint32(s string) (uint32, error) {
 	return uint32(n), err
 }
 
-// Add puts endpoints into the locality that each names, which is made when there is none.
+// Add puts endpoints into the locality that each names, which is made when there is none. A new locality gets the
+// envoy.transport_socket_match labels that the others share.
 func Add(specs []*EndpointSpec) Verb {
 	var verb Verb
 	for _, spec := range specs {
@@ -83,7 +84,7 @@ func (d *draft) addEndpoint(spec *EndpointSpec) error {
 		d.say("added", address, "added (%s)", canonical.Group(group))
 		return nil
 	}
-	group := spec.Place.from(spot{}).group()
+	group := spec.Place.from(spot{}).group(d.old.GetEndpoints()...)
 	group.LbEndpoints = []*endpointv3.LbEndpoint{spec.Endpoint}
 	if spec.LocalityWeight != nil {
 		group.LoadBalancingWeight = wrapperspb.UInt32(*spec.LocalityWeight)

@@ -11,6 +11,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/canonical"
 	"github.com/edsctl/edsctl/pkg/internal/engine/literal"
 	"github.com/edsctl/edsctl/pkg/internal/engine/textedit"
+	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 	"github.com/edsctl/edsctl/pkg/selector"
 )
@@ -80,17 +81,14 @@ func (p Place) from(s spot) spot {
 	return s
 }
 
-// group makes an empty group at the spot.
-func (s spot) group() *endpointv3.LocalityLbEndpoints {
-	g := &endpointv3.LocalityLbEndpoints{Priority: s.priority}
-	if s.region != "" || s.zone != "" || s.subZone != "" {
-		g.Locality = &corev3.Locality{Region: s.region, Zone: s.zone, SubZone: s.subZone}
-	}
-	return g
+// group makes an empty group at the spot, with the socket labels that the models share.
+func (s spot) group(models ...*endpointv3.LocalityLbEndpoints) *endpointv3.LocalityLbEndpoints {
+	return hostfield.NewGroup(&corev3.Locality{Region: s.region, Zone: s.zone, SubZone: s.subZone}, s.priority, models...)
 }
 
 // Move puts the selected endpoints into another locality or priority: into the group that is there, else a new one with
-// the weight of theirs. A group that moves as a whole to a place where none is changes its locality and priority.
+// the weight and socket labels of theirs. A group that moves as a whole to a place where none is changes its
+// locality and priority.
 func Move(s selector.Selector, to Place, prune bool) Verb {
 	emptied := newMarks()
 	verb := Verb{Steps: []Step{
@@ -132,7 +130,7 @@ func (d *draft) moveGroups(s selector.Selector, to Place) error {
 			d.relocate(g, dest)
 			continue
 		}
-		made := dest.group()
+		made := dest.group(group)
 		made.LoadBalancingWeight = group.GetLoadBalancingWeight()
 		v, err := literal.FromMessage(made)
 		if err != nil {

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 
-	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -20,7 +19,7 @@ type referrer struct {
 	asksFor string
 	// isMisshapen is set if Envoy cannot load the output, because of its shape.
 	isMisshapen bool
-	clusters    []*clusterv3.Cluster // that would use the assignment
+	clusters    []*workspace.Assignment // that would use the assignment, with their proxies
 }
 
 // findReferrer returns a file nearby that would load the output file if that had some content, or nil.
@@ -47,7 +46,7 @@ func (o *outputFile) findReferrer(ctx context.Context, env *Env, pathMap []works
 				found.asksFor = r.NamedBy.Name
 			}
 			if r.Cluster != nil {
-				found.clusters = append(found.clusters, r.Cluster.Message)
+				found.clusters = append(found.clusters, &workspace.Assignment{Resource: r, Deployment: f.Deployments.Of(r)})
 			}
 			return found, nil
 		}
@@ -64,7 +63,7 @@ func (r *referrer) warnOfShape(env *Env, output string) {
 
 // fitReferrer makes the shape in which Envoy loads the output file the default of --to-shape, if a file nearby references it. It
 // warns if Envoy could not use the assignment with a name, and returns the clusters that would use it.
-func (o *createOptions) fitReferrer(cmd *cobra.Command, env *Env, name string) ([]*clusterv3.Cluster, error) {
+func (o *createOptions) fitReferrer(cmd *cobra.Command, env *Env, name string) ([]*workspace.Assignment, error) {
 	pathMap, err := configuredPathMap(cmd.Context(), env)
 	if err != nil {
 		return nil, err

@@ -112,11 +112,12 @@ type Surroundings struct {
 	InYAML bool // where text such as 1.5 cannot be a number
 
 	matched, hosts, changing typeCounts
+	criteria                 []*corev3.Metadata // that matched counts
 }
 
-// NewSurroundings takes the labels that clusters match on, and those of all hosts.
+// NewSurroundings takes the labels that clusters and routes match on, and those of all hosts.
 func NewSurroundings(matched, hosts []*corev3.Metadata) Surroundings {
-	return Surroundings{matched: countTypes(matched), hosts: countTypes(hosts)}
+	return Surroundings{matched: countTypes(matched), hosts: countTypes(hosts), criteria: matched}
 }
 
 // Changing returns the surroundings of some of the hosts. Their own types count only if no other host has the label.
@@ -126,10 +127,10 @@ func (s Surroundings) Changing(hosts ...*corev3.Metadata) Surroundings {
 }
 
 // typeOf returns the one type that the surroundings give a label, or nil.
-func (s Surroundings) typeOf(l Label) reflect.Type {
+func (s Surroundings) typeOf(l Label, text string) reflect.Type {
 	others := maps.Clone(s.hosts[l])
 	maps.DeleteFunc(others, func(t reflect.Type, n int) bool { return n <= s.changing[l][t] })
-	for _, types := range []map[reflect.Type]int{s.matched[l], others, s.changing[l]} {
+	for _, types := range []map[reflect.Type]int{s.matchedTypes(l, text), others, s.changing[l]} {
 		if len(types) > 1 {
 			return nil
 		}
@@ -140,9 +141,29 @@ func (s Surroundings) typeOf(l Label) reflect.Type {
 	return nil
 }
 
+// matchedTypes returns the types with which clusters and routes match a label. If they differ, as for the versions 2 and
+// "beta", the values that read like the text decide.
+func (s Surroundings) matchedTypes(l Label, text string) map[reflect.Type]int {
+	if len(s.matched[l]) <= 1 {
+		return s.matched[l]
+	}
+
+	types := map[reflect.Type]int{}
+	for _, metadata := range s.criteria {
+		value := metadata.GetFilterMetadata()[l.Namespace].GetFields()[l.Key]
+		if value != nil && fmt.Sprint(value.AsInterface()) == text {
+			types[typeOf(value)]++
+		}
+	}
+	if len(types) == 0 {
+		return s.matched[l]
+	}
+	return types
+}
+
 // typed reads the text as the label's type, or as a string if it has none or the text is not of that type.
 func (s Surroundings) typed(l Label, text string) *structpb.Value {
-	wanted := s.typeOf(l)
+	wanted := s.typeOf(l, text)
 	if wanted == nil && l == (Label{SubsetNamespace, "canary"}) { // which Envoy itself reads
 		wanted = typeOf(structpb.NewBoolValue(true))
 	}

@@ -3,13 +3,13 @@ package rewrite
 import (
 	"slices"
 
-	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/author/convert"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
+	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 	"github.com/edsctl/edsctl/pkg/simulate"
@@ -22,16 +22,16 @@ func NewItem(assignment *endpointv3.ClusterLoadAssignment, written proto.Message
 	return convert.Item{Assignment: written, LocalityWeighted: simulate.HasLocalityWeights(assignment)}
 }
 
-// WriteHosts completes the endpoints of a new assignment. Their labels take the types that the clusters and the file which is
-// replaced have; that may be nil.
-func WriteHosts(hosts []*hostlist.Host, replaced *eds.File, clusters []*clusterv3.Cluster) {
+// WriteHosts completes the endpoints of a new assignment. Their labels take the types that its clusters, their routes and
+// the replaced file have. That file may be nil.
+func WriteHosts(hosts []*hostlist.Host, replaced *eds.File, users []*workspace.Assignment) {
 	former := &endpointv3.ClusterLoadAssignment{}
 	if replaced != nil {
 		for _, r := range replaced.Resources {
 			former.Endpoints = append(former.Endpoints, r.Assignment.GetEndpoints()...)
 		}
 	}
-	around := surroundingsOf(former, hostfield.Host, clusters)
+	around := surroundingsOf(former, hostfield.Host, users)
 	for _, h := range hosts {
 		h.Write(h.Endpoint, around)
 	}

@@ -18,7 +18,7 @@ type Settings func(*workspace.Assignment) *simulate.Options
 type Effect struct {
 	Assignment string
 	Cluster    string // empty if it is unknown or has the assignment's name
-	Subset     string // set if all routes select subsets
+	Subset     string // set for the requests of routes that select one
 	diff.Traffic
 }
 
@@ -33,7 +33,7 @@ func (f *File) Judge(r *Report, after *eds.File, settings Settings, maxLoad floa
 				r.Notes.Add(diag.Notef("effect-unknown", "the effect on traffic is unknown: %s: %v", p.was.Name, err))
 			}
 			r.Effects = append(r.Effects, j.effects...)
-			warnings = summarize(j.concerns)
+			warnings = append(summarize(j.concerns), socketWarnings(p)...)
 		} else if c := p.was.Cluster; c != nil && c.File != f.Name && p.was.HasName(c.Message.GetName()) {
 			warnings = diag.Notes{diag.Notef("name-in-use", "cluster %q in %s still asks for this name, and will get no endpoints", c.Message.GetName(), c.File)}
 		}
@@ -70,7 +70,6 @@ func (j *judgement) run(f *File) error {
 	setAside := j.now.Obstacle()
 	j.update = hostload.NewUpdate(j.was.Resource, j.now.Resource, f.Profile.Validation.EnvoyVersion)
 	views := f.viewpoints(j.settings, []*workspace.Assignment{j.was})
-	onlySubsets := every(views, func(v viewpoint) bool { return v.subset != "" || v.client != diag.Envoy })
 	for _, v := range j.affected(views) {
 		if v.mode == WeightedMode { // one comparison covers both modes
 			continue
@@ -85,7 +84,7 @@ func (j *judgement) run(f *File) error {
 		if setAside != nil {
 			effect.AddNotes(obstacle.Note(setAside))
 		}
-		if v.subset == "" || onlySubsets {
+		if !v.assumed {
 			j.effects = append(j.effects, effect)
 		}
 	}

@@ -6,17 +6,19 @@ import (
 	"maps"
 	"slices"
 
-	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	"google.golang.org/protobuf/types/known/structpb"
 
+	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/document"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
+	"github.com/edsctl/edsctl/pkg/internal/engine/route"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
+	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 const (
@@ -61,23 +63,54 @@ func subsetLabels(e *endpointv3.LbEndpoint) string {
 	return fmt.Sprint(e.GetMetadata().GetFilterMetadata()[subsetNamespace].AsMap())
 }
 
-// surroundingsOf returns what decides the types of labels for the hosts, or the groups, of an assignment.
-func surroundingsOf(cla *endpointv3.ClusterLoadAssignment, owner hostfield.Owner, clusters []*clusterv3.Cluster) hostfield.Surroundings {
-	var matched, present []*corev3.Metadata
-	matchesOn := func(namespace string, values *structpb.Struct) {
+// matchedLabels returns the labels with which an assignment's cluster, and the routes to it, compare those of the hosts.
+func matchedLabels(a *workspace.Assignment) (matched []*corev3.Metadata) {
+	if a.Cluster == nil {
+		return nil
+	}
+
+	add := func(namespace string, values *structpb.Struct) {
 		matched = append(matched, &corev3.Metadata{FilterMetadata: map[string]*structpb.Struct{namespace: values}})
 	}
-	for _, c := range clusters {
-		for _, match := range c.GetTransportSocketMatches() {
-			matchesOn(transportNamespace, match.GetMatch())
+	for _, match := range a.Cluster.Message.GetTransportSocketMatches() {
+		add(transportNamespace, match.GetMatch())
+	}
+
+	subsets := routedSubsets(a)
+	for p := new(eds.EnvoyPolicy(a.Cluster.Message, eds.NewestEnvoy)); p != nil; p = p.Child {
+		if p.Subset != nil {
+			subsets = append(subsets, p.Subset.DefaultSubset)
 		}
-		for p := new(eds.EnvoyPolicy(c, eds.NewestEnvoy)); p != nil; p = p.Child {
-			if p.Subset != nil {
-				values, _ := structpb.NewStruct(p.Subset.DefaultSubset) // the map was made from a Struct
-				matchesOn(subsetNamespace, values)
+	}
+	for _, subset := range subsets {
+		values, _ := structpb.NewStruct(subset) // the map was made from a Struct
+		add(subsetNamespace, values)
+	}
+	return matched
+}
+
+// routedSubsets returns the metadata_match of each route to an assignment's cluster. A weight of 0 counts too, because a
+// canary gets its hosts before its traffic.
+func routedSubsets(a *workspace.Assignment) (subsets []map[string]any) {
+	if a.Deployment == nil || !a.HasSubsets() {
+		return nil
+	}
+
+	for _, flow := range route.NewTable(a.Deployment.Chains()).Flows("") {
+		for _, target := range flow.Split(diag.Envoy, nil, &simulate.Options{}).Targets {
+			if target.Cluster == a.Cluster.Message.GetName() {
+				subsets = append(subsets, target.MetadataMatch)
 			}
 		}
 	}
+	return subsets
+}
+
+// surroundingsOf returns what decides the types of labels for the hosts, or the groups, of an assignment.
+func surroundingsOf(cla *endpointv3.ClusterLoadAssignment, owner hostfield.Owner, users []*workspace.Assignment) hostfield.Surroundings {
+	matched := slices.Concat(grouping.Map(users, matchedLabels)...)
+
+	var present []*corev3.Metadata
 	for _, g := range cla.GetEndpoints() {
 		if owner == hostfield.Group {
 			present = append(present, g.GetMetadata())
@@ -90,13 +123,7 @@ func surroundingsOf(cla *endpointv3.ClusterLoadAssignment, owner hostfield.Owner
 
 // surroundingsInFile is surroundingsOf for an assignment that is edited, with the known clusters that use it.
 func surroundingsInFile(cla *endpointv3.ClusterLoadAssignment, owner hostfield.Owner, users []*workspace.Assignment) hostfield.Surroundings {
-	var clusters []*clusterv3.Cluster
-	for _, a := range users {
-		if a.Cluster != nil {
-			clusters = append(clusters, a.Cluster.Message)
-		}
-	}
-	around := surroundingsOf(cla, owner, clusters)
+	around := surroundingsOf(cla, owner, users)
 	around.InYAML = slices.ContainsFunc(users, func(a *workspace.Assignment) bool {
 		return a.Node.IsValid() && a.Node.Document().Format == document.YAML
 	})

@@ -72,11 +72,24 @@ func (x *peerIndex) modelFor(added *syncedHost) *hostModel {
 	key := fmt.Sprintf("%d %q %q", added.to, machine, labels)
 	if x.models[key] == nil {
 		ports := x.machines[machine]
-		m := newHostModel(x.peersOf(added.to, ports, labels))
+		m := x.modelOfPeers(added.to, ports, labels)
 		m.isDrained = len(ports) > 0 && every(ports, func(h *syncedHost) bool { return isDrainedByUser(h.old) })
 		x.models[key] = m
 	}
 	return x.models[key]
+}
+
+// modelOfPeers falls back to all hosts for the first host of a priority. Their weights do not count, because they do not
+// compete with it.
+func (x *peerIndex) modelOfPeers(group int, ports []*syncedHost, labels []labelText) *hostModel {
+	peers, isMachine := x.peersOf(group, ports, labels)
+	if len(peers) > 0 {
+		return newHostModel(peers, isMachine)
+	}
+
+	m := newHostModel(x.hosts, isMachine)
+	m.weights = neighbours(nil).weights()
+	return m
 }
 
 // labelsFor returns the labels of a new endpoint that hosts in the file have too. A new value stands for the only one that

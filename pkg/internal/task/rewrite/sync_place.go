@@ -17,6 +17,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
+	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 )
 
@@ -101,11 +102,9 @@ func completed(place hostlist.Place, model *endpointv3.LocalityLbEndpoints) *end
 			parts[i] = *given
 		}
 	}
-	group := &endpointv3.LocalityLbEndpoints{Priority: *cmp.Or(place.Priority, new(model.GetPriority()))}
-	if cmp.Or(parts...) != "" {
-		group.Locality = &corev3.Locality{Region: parts[0], Zone: parts[1], SubZone: parts[2]}
-	}
-	return group
+
+	locality := &corev3.Locality{Region: parts[0], Zone: parts[1], SubZone: parts[2]}
+	return hostfield.NewGroup(locality, *cmp.Or(place.Priority, new(model.GetPriority())))
 }
 
 func samePlace(a, b *endpointv3.LocalityLbEndpoints) bool {
@@ -124,10 +123,13 @@ func (p *syncPlan) newGroup(h *hostlist.Host, models []*endpointv3.LocalityLbEnd
 	if len(candidates) > 1 {
 		return 0, ambiguityError(h, candidates)
 	}
-	group := completed(h.Place, nil)
+
+	place := completed(h.Place, nil)
 	if len(candidates) == 1 {
-		group = candidates[0]
+		place = candidates[0]
 	}
+	group := hostfield.NewGroup(place.GetLocality(), place.GetPriority(), models...)
+
 	weights := p.localityWeights(group.GetPriority())
 	switch {
 	case h.LocalityWeight != nil || len(weights) == 0:
