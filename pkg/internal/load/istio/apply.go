@@ -27,6 +27,7 @@ func apply(manifests []*Manifest, namespace string) *cluster {
 		namespace: namespace, byKey: map[objectKey]typed{}, rules: ruleIndex{}, audiences: map[*Object]audience{},
 		configMaps: map[objectKey]bool{}, routesTo: map[string][]*Object{}, matches: map[*Object][]*writtenMatch{}, podless: map[string]bool{},
 	}
+
 	var order []objectKey
 	var applied []*Object
 	versions := map[objectKey][]*Object{}
@@ -39,6 +40,7 @@ func apply(manifests []*Manifest, namespace string) *cluster {
 		if t == nil {
 			continue
 		}
+
 		key := o.key()
 		if old := c.byKey[key]; old == nil {
 			order = append(order, key)
@@ -52,6 +54,7 @@ func apply(manifests []*Manifest, namespace string) *cluster {
 			c.rules[key] = o
 		}
 	}
+
 	var replaced []string
 	for _, key := range order {
 		c.objects = append(c.objects, c.byKey[key])
@@ -62,6 +65,7 @@ func apply(manifests []*Manifest, namespace string) *cluster {
 			replaced = append(replaced, used.withPlace())
 		}
 	}
+
 	c.chooseMeshSettings(applied)
 	c.keepIstioRules()
 	c.indexRoutes(applied)
@@ -77,8 +81,8 @@ func (c *cluster) admit(o *Object) bool {
 		o.Namespace = ""
 		o.guessed = false
 	}
-	matters := newTyped(o) != nil || o.isPolicy() || o.isGenerator() || o.Kind == "IstioOperator" || IsMeshConfigMap(o.Object)
-	if matters {
+
+	if o.canAffectTraffic() {
 		c.definitions = append(c.definitions, o)
 	}
 	if o.manifest.Unused {
@@ -88,6 +92,7 @@ func (c *cluster) admit(o *Object) bool {
 		o.leaveOut(o.kustomizeDoubt(specFields))
 		return false
 	}
+
 	switch {
 	case o.Is(groupCore, "ConfigMap"):
 		c.configMaps[o.key()] = true
@@ -98,6 +103,13 @@ func (c *cluster) admit(o *Object) bool {
 		o.leaveOut(o.generatorDoubt())
 	}
 	return true
+}
+
+func (o *Object) canAffectTraffic() bool {
+	if newTyped(o) != nil || o.isPolicy() || o.isGenerator() {
+		return true
+	}
+	return o.Kind == "IstioOperator" || IsMeshConfigMap(o.Object)
 }
 
 func (o *Object) leaveOut(why *doubt) {

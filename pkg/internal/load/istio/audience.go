@@ -75,18 +75,7 @@ func (x ruleIndex) audienceOf(o *Object) audience {
 	case o.Is(groupIstio, "Gateway"), o.Is(groupGatewayAPI, "Gateway"):
 		x.addGateway(&a, o)
 	case o.Is(groupIstio, "VirtualService"):
-		names := k8s.Items(k8s.Child(o.spec(), "gateways"))
-		a.sidecars = len(names) == 0
-		for _, match := range o.matches() {
-			names = append(names, k8s.Items(k8s.Child(match, "gateways"))...)
-		}
-		for _, name := range names {
-			if name.Text() == "mesh" {
-				a.sidecars = true
-			} else {
-				x.addReference(&a, o.gatewayKey(name.Text()))
-			}
-		}
+		x.addNamedGateways(&a, o)
 	case o.Is(groupGatewayAPI, "ListenerSet"):
 		x.addParent(&a, o, k8s.Child(o.spec(), "parentRef"))
 	case o.isRoute():
@@ -99,6 +88,23 @@ func (x ruleIndex) audienceOf(o *Object) audience {
 		a.sidecars = true
 	}
 	return a
+}
+
+// addNamedGateways adds the gateways that a VirtualService or its matches name. The name "mesh" stands for the sidecars.
+func (x ruleIndex) addNamedGateways(a *audience, vs *Object) {
+	names := k8s.Items(k8s.Child(vs.spec(), "gateways"))
+	a.sidecars = len(names) == 0
+	for _, match := range vs.matches() {
+		names = append(names, k8s.Items(k8s.Child(match, "gateways"))...)
+	}
+
+	for _, name := range names {
+		if name.Text() == "mesh" {
+			a.sidecars = true
+		} else {
+			x.addReference(a, vs.gatewayKey(name.Text()))
+		}
+	}
 }
 
 func (x ruleIndex) addParent(a *audience, o *Object, parent document.Node) {

@@ -66,13 +66,17 @@ func (c *cluster) place(who *caller, o *Options, known []simulate.LocalityID, by
 			placed = append(placed, s)
 		}
 	}
-	nowhere := len(placed) == 0 || len(placed) == 1 && placed[0].Locality == simulate.LocalityID{}
+
+	unzoned := len(placed) == 1 && placed[0].Locality == simulate.LocalityID{}
+	nowhere := len(placed) == 0 || unzoned
+	replicasAnywhere := nowhere && o.Callers == AllReplicas
+	inEveryZone := o.Callers == AllZones || replicasAnywhere
 	switch {
 	case len(o.Localities) > 0:
 		placed = moveTo(resolveZones(o.Localities, known), placed)
 	case len(known) > 0 && nowhere && o.Callers == PossibleReplicas:
 		placed = moveTo(c.withDistributeSources(known), placed)
-	case len(known) > 0 && (o.Callers == AllZones || nowhere && o.Callers == AllReplicas):
+	case len(known) > 0 && inEveryZone:
 		placed = moveTo(known, placed)
 	case nowhere:
 		placed = moveTo([]simulate.LocalityID{{}}, placed)
@@ -84,6 +88,7 @@ func (c *cluster) place(who *caller, o *Options, known []simulate.LocalityID, by
 			who.Workload, phrase.Place(placed[0].Locality))
 		placed = placed[:1]
 	}
+
 	for _, s := range placed {
 		s.caller = who
 		s.Callers = append([]Workload{who.Workload}, who.alike...)
@@ -135,11 +140,18 @@ func (c *cluster) withDistributeSources(zones []simulate.LocalityID) []simulate.
 
 // nodeMatters reports whether two callers in one zone can be sent different endpoints.
 func (c *cluster) nodeMatters() bool {
-	return c.rulesMention("kubernetes.io/hostname") || slices.ContainsFunc(c.objects, func(o typed) bool {
-		s, isService := o.(*service)
-		return o.head().Metadata.Annotations["networking.istio.io/traffic-distribution"] == "PreferSameNode" ||
-			isService && (s.Spec.TrafficDistribution == "PreferSameNode" || s.Spec.InternalTrafficPolicy == "Local")
-	})
+	return c.rulesMention("kubernetes.io/hostname") || slices.ContainsFunc(c.objects, prefersSameNode)
+}
+
+func prefersSameNode(o typed) bool {
+	if o.head().Metadata.Annotations["networking.istio.io/traffic-distribution"] == "PreferSameNode" {
+		return true
+	}
+	s, ok := o.(*service)
+	if !ok {
+		return false
+	}
+	return s.Spec.TrafficDistribution == "PreferSameNode" || s.Spec.InternalTrafficPolicy == "Local"
 }
 
 // rulesMention reports whether a word occurs in a DestinationRule or in the mesh settings.
@@ -151,23 +163,37 @@ func (c *cluster) rulesMention(word string) bool {
 
 // noteUncovered names what the translation does not cover about a caller.
 func (c *cluster) noteUncovered(w *caller) {
-	own := w.labels
-	pods := w.pods
 	var namespace labels
 	if ns := c.byKey[objectKey{"Namespace", "", w.Namespace}]; ns != nil {
 		namespace = ns.head().Metadata.Labels
 	}
+
 	switch {
 	case w.gateway && len(w.gateways) == 0:
 		c.note("%s is a gateway, but no Gateway of Istio in the input selects it, so it has no listener; waypoints are not covered", w)
 	case w.gateway:
-	case cmp.Or(own[labelDataplane], namespace[labelDataplane]) == "ambient":
+	case cmp.Or(w.labels[labelDataplane], namespace[labelDataplane]) == "ambient":
 		c.note("%s is in ambient mode, which is not covered; the result is that of a sidecar", w)
-	case own[labelInject] == "false", len(pods) > 0 && pods[0].Metadata.Annotations[labelInject] == "false",
-		c.refusesSidecars(w.Namespace),
-		len(pods) > 0 && pods[0].source != nil && pods[0].source.manifest.Live && proxyImage(pods[0]) == "":
+	case c.lacksSidecar(w):
 		c.note("%s has no sidecar, so Istio's rules do not apply to its requests; the result assumes that it has one", w)
 	}
+}
+
+// lacksSidecar reports whether a caller opts out of injection, or is seen to run without a proxy.
+func (c *cluster) lacksSidecar(w *caller) bool {
+	if w.labels[labelInject] == "false" || c.refusesSidecars(w.Namespace) {
+		return true
+	}
+	if len(w.pods) == 0 {
+		return false
+	}
+
+	p := w.pods[0]
+	if p.Metadata.Annotations[labelInject] == "false" {
+		return true
+	}
+	isLive := p.source != nil && p.source.manifest.Live
+	return isLive && proxyImage(p) == ""
 }
 
 // noteUnplaced names what is unknown about zones.
@@ -175,10 +201,12 @@ func (c *cluster) noteUnplaced() {
 	if c.rulesMention("zoneAwareLbSetting") {
 		c.ask(diag.NeedsLocalCluster, "zoneAwareLbSetting needs the sidecar's own endpoints, which are not derived from the objects")
 	}
+
 	var nodes []string
 	for _, p := range all[*pod](c) {
 		name := p.Spec.NodeName
-		if name != "" && c.byKey[objectKey{"Node", "", name}] == nil && c.localityOf(p) == (simulate.LocalityID{}) && !slices.Contains(nodes, name) {
+		nodeIsMissing := name != "" && c.byKey[objectKey{"Node", "", name}] == nil
+		if nodeIsMissing && c.localityOf(p) == (simulate.LocalityID{}) && !slices.Contains(nodes, name) {
 			nodes = append(nodes, name)
 		}
 	}

@@ -166,14 +166,27 @@ func (p *Pair) hasBoth() bool { return p.Old != nil && p.New != nil }
 
 // blame records that a part which comes from a changed object differs.
 func (p *Pair) blame(place string, ch *change) {
-	// Everything differs in a proxy that only one side has, which proves nothing about an edited object that others use too.
-	if p.hasBoth() || ch.old == nil || ch.new == nil || cmp.Or(p.New, p.Old).IsGateway() && ch.new.hasRoutes() {
+	if p.shows(ch) {
 		ch.shown = true
 	}
-	if first := p.causes[place]; first == nil || ch.either().isRule() && !first.either().isRule() {
+
+	first := p.causes[place]
+	outranksFirst := first != nil && ch.either().isRule() && !first.either().isRule()
+	if first == nil || outranksFirst {
 		p.causes[place] = ch
 	}
 }
+
+// shows reports whether a difference between the proxies is evidence of what a change does.
+func (p *Pair) shows(ch *change) bool {
+	if p.hasBoth() || ch.addsOrRemoves() {
+		return true
+	}
+	// Everything differs in a proxy that only one side has, which proves nothing about an edited object that others use too.
+	return cmp.Or(p.New, p.Old).IsGateway() && ch.new.hasRoutes()
+}
+
+func (ch *change) addsOrRemoves() bool { return ch.old == nil || ch.new == nil }
 
 // blameRest chooses the cause of the differences that no object has claimed. If there are any, and only one changed object
 // leaves no trace, they come from that.
@@ -184,10 +197,12 @@ func (c *Comparison) blameRest(p *Pair, unclaimed bool) {
 		if ch.either().leavesNoTrace() {
 			suspects = append(suspects, ch)
 		}
-		if len(c.changes) == 1 || !p.hasBoth() && ch.either().Kind == "Gateway" && cmp.Or(p.New, p.Old).serves(key) {
+		addsOrRemovesProxy := !p.hasBoth() && ch.either().Kind == "Gateway" && cmp.Or(p.New, p.Old).serves(key)
+		if len(c.changes) == 1 || addsOrRemovesProxy {
 			p.fallback = ch
 		}
 	}
+
 	p.fallback = cmp.Or(p.fallback, cmp.Or(suspects...))
 	if p.hasBoth() && unclaimed && len(suspects) == 1 {
 		suspects[0].shown = true

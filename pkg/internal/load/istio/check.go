@@ -67,6 +67,7 @@ func (t *Translation) Check(files []*eds.File) []Problem {
 	for _, p := range slices.Concat(t.Invalid, t.conditions, t.cluster.unmatched, t.unexposedPorts()) {
 		found.add(p, nil)
 	}
+
 	used := map[*Object]bool{}
 	var checkers []*checker
 	for i, s := range t.Sidecars {
@@ -86,15 +87,8 @@ func (t *Translation) Check(files []*eds.File) []Problem {
 		}
 		checkers = append(checkers, c)
 	}
-	// Rules are often meant for only some callers. One that none uses is explained for one caller, if possible in its namespace.
-	explainer := map[*Object]*checker{}
-	for _, c := range checkers {
-		for _, p := range c.unused {
-			if first := explainer[p.source]; first == nil || !first.sidecar.isIn(p.source.Namespace) && c.sidecar.isIn(p.source.Namespace) {
-				explainer[p.source] = c
-			}
-		}
-	}
+
+	explainer := chooseExplainers(checkers)
 	for _, c := range checkers {
 		for _, p := range c.unused {
 			if !used[p.source] && explainer[p.source] == c {
@@ -103,6 +97,22 @@ func (t *Translation) Check(files []*eds.File) []Problem {
 		}
 	}
 	return found.list(t.several)
+}
+
+// chooseExplainers returns the caller for which each unused rule is explained, if possible one in its namespace. Rules are often
+// meant for only some callers, so one explanation is enough.
+func chooseExplainers(checkers []*checker) map[*Object]*checker {
+	explainer := map[*Object]*checker{}
+	for _, c := range checkers {
+		for _, p := range c.unused {
+			first, namespace := explainer[p.source], p.source.Namespace
+			isNearer := first != nil && !first.sidecar.isIn(namespace) && c.sidecar.isIn(namespace)
+			if first == nil || isNearer {
+				explainer[p.source] = c
+			}
+		}
+	}
+	return explainer
 }
 
 // ClustersOf returns the clusters whose requests a finding of Check affects, or nil if it is not about clusters.
@@ -196,14 +206,19 @@ func (c *checker) routed() []upstream {
 	for _, u := range c.uses {
 		servesHTTP[u.host] = servesHTTP[u.host] || u.virtualService != ""
 	}
+
 	var out []upstream
 	for _, u := range c.uses {
+		isDefaultTCP := u.host == "" && u.virtualService == "" && !c.sidecar.IsGateway()
 		for _, name := range u.clusters {
-			if target, ok := c.clusters[name]; ok && (u.host != "" || u.virtualService != "" || c.sidecar.IsGateway() || !servesHTTP[target.host]) {
+			target, exists := c.clusters[name]
+			bypassed := isDefaultTCP && servesHTTP[target.host]
+			if exists && !bypassed {
 				out = append(out, target)
 			}
 		}
 	}
+
 	slices.SortFunc(out, func(a, b upstream) int { return cmp.Compare(a.cluster.GetName(), b.cluster.GetName()) })
 	return slices.Compact(out)
 }
@@ -218,8 +233,10 @@ func (o *Object) qualify(host string) string {
 
 // covers reports whether a host name, which may start with a wildcard, includes another.
 func covers(pattern, name string) bool {
-	suffix, wildcard := strings.CutPrefix(pattern, "*")
-	return pattern == name || wildcard && strings.HasSuffix(name, suffix)
+	if suffix, wildcard := strings.CutPrefix(pattern, "*"); wildcard {
+		return strings.HasSuffix(name, suffix)
+	}
+	return pattern == name
 }
 
 // servicesFor returns the services that a host name, which may start with a wildcard, refers to.

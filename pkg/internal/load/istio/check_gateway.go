@@ -15,7 +15,22 @@ import (
 
 // explain returns a condition that istiod sets on an object as a problem at the field that causes it.
 func (c *cluster) explain(o *Object, k statusCondition) Problem {
-	at := k8s.LookUp(o.Node, "spec").Key
+	parts := strings.Split(oneLine(k.Message), "; ")
+	if k.Parent != "" && k.Type == "Accepted" { // there is a part for each listener, in random order
+		slices.Sort(parts)
+	}
+	message := strings.Join(slices.Compact(parts), "; ")
+
+	at, target := o.locateCondition(k)
+	p := o.problem(ruleGatewayCondition, diag.Error, at, "istiod reports %s: %s", k.Reason, message)
+	p = c.qualifyCondition(p, k, target)
+	p.detaches = k.Type == "Accepted" && o.isRoute()
+	return p
+}
+
+// locateCondition returns the field that causes a condition, and the reference that the condition is about, if any.
+func (o *Object) locateCondition(k statusCondition) (at, target document.Node) {
+	at = k8s.LookUp(o.Node, "spec").Key
 	for _, listener := range k8s.Items(k8s.Child(o.spec(), "listeners")) {
 		if k8s.Text(listener, "name") == k.Listener {
 			at = k8s.Child(listener, "name")
@@ -24,13 +39,14 @@ func (c *cluster) explain(o *Object, k statusCondition) Problem {
 	if k.Reason == "InvalidParameters" {
 		at = cmp.Or(k8s.Child(o.spec(), "infrastructure", "parametersRef", "name"), at)
 	}
-	var target document.Node // the reference that the condition is about
+
 	for _, parent := range k8s.Items(k8s.Child(o.spec(), "parentRefs")) {
 		if k8s.Text(parent, "name") == k.Parent && k.Type == "Accepted" {
 			at = k8s.Child(parent, "name")
 			target = parent
 		}
 	}
+
 	for _, ref := range slices.Backward(o.backends()) {
 		name := k8s.Child(ref, "name")
 		namespace := cmp.Or(k8s.Text(ref, "namespace"), o.Namespace)
@@ -41,21 +57,17 @@ func (c *cluster) explain(o *Object, k statusCondition) Problem {
 			}
 		}
 	}
-	parts := strings.Split(oneLine(k.Message), "; ")
-	if k.Parent != "" && k.Type == "Accepted" { // there is a part for each listener, in random order
-		slices.Sort(parts)
-	}
-	p := o.problem(ruleGatewayCondition, diag.Error, at, "istiod reports %s: %s", k.Reason, strings.Join(slices.Compact(parts), "; "))
-	p = c.qualifyCondition(p, k, target)
-	p.detaches = k.Type == "Accepted" && o.isRoute()
-	return p
+	return at, target
 }
 
 // qualifyCondition lowers a condition that objects outside the translation could resolve. target is the reference that it is about.
 func (c *cluster) qualifyCondition(p Problem, k statusCondition, target document.Node) Problem {
 	o := p.source
 	gateways := c.audiences[o].gateways
-	switch namespace := c.byKey[objectKey{"Namespace", "", o.Namespace}]; {
+	namespace := c.byKey[objectKey{"Namespace", "", o.Namespace}]
+	namespaceIsAssumed := namespace != nil && namespace.head().source == nil
+
+	switch {
 	case k.Reason == "BackendNotFound" || strings.HasPrefix(k.Message, "parent service"):
 		p.Severity = diag.Warning
 		p.Hint = "correct the name, or add the Service to the input if it is defined elsewhere"
@@ -67,11 +79,11 @@ func (c *cluster) qualifyCondition(p Problem, k statusCondition, target document
 	case k.Reason == "InvalidParameters" && strings.HasSuffix(k.Message, "does not exist"):
 		p.Severity = diag.Warning
 		p.Hint = "correct the name, or add the ConfigMap to the input if it is defined elsewhere"
-	case k.Reason == "NotAllowedByListeners" && namespace != nil && namespace.head().source == nil &&
-		slices.ContainsFunc(gateways, selectsNamespaces):
+	case k.Reason == "NotAllowedByListeners" && namespaceIsAssumed && slices.ContainsFunc(gateways, selectsNamespaces):
 		p.Severity = diag.Warning
 		p.Hint = fmt.Sprintf("the listener selects namespaces by their labels; add Namespace %s to the input", o.Namespace)
 	}
+
 	if k.Reason == "NotAllowedByListeners" || k.Reason == "RefNotPermitted" {
 		p = p.restingOn(doubtOfNamespaces(o, o))
 		p = p.restingOn(c.unreadDoubt("", "ReferenceGrant")).restingOn(doubtOf(c.rulesOfKind("ReferenceGrant")...))
@@ -161,10 +173,15 @@ func (t *Translation) exposure(gateway *Object) (services []*Object, ports map[s
 			continue
 		}
 		for _, s := range all[*service](t.cluster) {
-			selectsProxy := s.Metadata.Namespace == proxy.namespace && proxy.labels.Has(s.Spec.Selector)
-			if s.source == nil || len(s.Spec.Selector) == 0 || !selectsProxy && (len(selector) == 0 || !s.Spec.Selector.Has(selector)) {
+			if s.source == nil || len(s.Spec.Selector) == 0 {
 				continue
 			}
+			selectsProxy := s.Metadata.Namespace == proxy.namespace && proxy.labels.Has(s.Spec.Selector)
+			sharesSelector := len(selector) > 0 && s.Spec.Selector.Has(selector)
+			if !selectsProxy && !sharesSelector {
+				continue
+			}
+
 			if s.Spec.Selector.Has(selector) || !proxy.assumed { // the other labels of an assumed proxy are a guess
 				services = append(services, s.source)
 			}

@@ -56,6 +56,7 @@ func (c *checker) checkVirtualHost(uses []use) {
 			sources[i] = ruleNamed(u.sources, routes[i].GetName())
 			continue
 		}
+
 		matches := c.cluster.writtenMatches(root)[next[root]:]
 		m := routes[i].GetMatch()
 		path := cmp.Or(m.GetPrefix(), m.GetPath(), m.GetSafeRegex().GetRegex(), "/")
@@ -65,6 +66,7 @@ func (c *checker) checkVirtualHost(uses []use) {
 		}
 		sources[i] = matches[at]
 		next[root] += at + 1
+
 		// istiod generates nothing after a route that takes every request.
 		if len(route.Shadowed([]*routev3.Route{routes[i], everything})) > 0 {
 			for _, later := range matches[at+1:] {
@@ -73,6 +75,7 @@ func (c *checker) checkVirtualHost(uses []use) {
 			next[root] += len(matches[at+1:])
 		}
 	}
+
 	for _, s := range route.Shadowed(routes) {
 		c.reportShadowed(sources[s.Index], sources[s.By], uses[s.By])
 	}
@@ -81,10 +84,16 @@ func (c *checker) checkVirtualHost(uses []use) {
 // reportShadowed reports a match, unless the same route takes its requests or other callers still reach it. taken is the
 // route that istiod generates for by.
 func (c *checker) reportShadowed(hidden, by *writtenMatch, taken use) {
-	if hidden == nil || by == nil || hidden.route == by.route || hidden.root == by.root && hidden.index < by.index ||
-		by.callers != "" && by.callers != hidden.callers {
+	if hidden == nil || by == nil || hidden.route == by.route {
 		return
 	}
+
+	comesFirst := hidden.root == by.root && hidden.index < by.index
+	hasOtherCallers := by.callers != "" && by.callers != hidden.callers
+	if comesFirst || hasOtherCallers {
+		return
+	}
+
 	earlier := k8s.PathTo(by.owner.Node, by.route).String()
 	if by.owner != hidden.owner {
 		earlier += " of " + by.owner.seenFrom(hidden.owner)
@@ -96,6 +105,7 @@ func (c *checker) reportShadowed(hidden, by *writtenMatch, taken use) {
 		c.report(p.withHint("put the more specific route first"))
 		return
 	}
+
 	if !k8s.Child(by.root.Node, "metadata", "creationTimestamp").IsValid() {
 		p = p.restingOn(&doubt{"the older object comes first, and their ages are unknown", "put the routes into one object, or remove one"})
 	}

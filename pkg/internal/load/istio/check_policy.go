@@ -52,33 +52,49 @@ func (c *checker) checkPolicies() {
 			rules[s.Host] = c.rulesOf(s)
 		}
 	}
+
 	routed := c.routed()
 	for _, u := range routed {
-		levels := policyLevels(rules[u.host], u.destination)
-		dropped := c.checkPortLevel(u, levels)
-		owner, setting := c.cluster.mesh.lookUp("localityLbSetting")
-		if i := decidingLevel(levels, "loadBalancer"); i >= 0 && k8s.Child(levels[i].node, "loadBalancer", "localityLbSetting").IsValid() {
-			owner, setting = levels[i].rule, k8s.LookUp(k8s.Child(levels[i].node, "loadBalancer"), "localityLbSetting")
-		}
-		switch {
-		case !setting.Key.IsValid() || k8s.Value(k8s.Child(setting.Value, "enabled")) == false:
-		case len(k8s.Items(k8s.Child(setting.Value, "distribute"))) > 0:
-			c.checkDistribute(u, owner, k8s.Child(setting.Value, "distribute"))
-		case !dropped:
-			c.checkFailover(u, owner, setting)
-		}
+		c.checkTrafficPolicy(u, policyLevels(rules[u.host], u.destination))
 	}
+
 	for _, name := range slices.Sorted(maps.Keys(c.clusters)) {
 		u := c.clusters[name]
-		// The translation has no assignment for an EDS cluster whose emptiness is only a guess.
-		mayBeEmpty := u.cluster.GetEdsClusterConfig() != nil && !c.cluster.podless[u.host]
-		if len(u.assignment.GetEndpoints()) > 0 || u.assignment == nil && !mayBeEmpty {
+		if !c.isEmpty(u) {
 			continue
 		}
 		if rule, subset := firstSubset(rules[u.host], u.subset); rule != nil {
 			c.reportEmptySubset(rule, subset, u.destination, slices.Contains(routed, u))
 		}
 	}
+}
+
+// checkTrafficPolicy checks the port-level and locality settings of a cluster that gets requests.
+func (c *checker) checkTrafficPolicy(u upstream, levels []policyLevel) {
+	dropped := c.checkPortLevel(u, levels)
+
+	owner, setting := c.cluster.mesh.lookUp("localityLbSetting")
+	if i := decidingLevel(levels, "loadBalancer"); i >= 0 && k8s.Child(levels[i].node, "loadBalancer", "localityLbSetting").IsValid() {
+		owner, setting = levels[i].rule, k8s.LookUp(k8s.Child(levels[i].node, "loadBalancer"), "localityLbSetting")
+	}
+	if !setting.Key.IsValid() || k8s.Value(k8s.Child(setting.Value, "enabled")) == false {
+		return
+	}
+
+	if distribute := k8s.Child(setting.Value, "distribute"); len(k8s.Items(distribute)) > 0 {
+		c.checkDistribute(u, owner, distribute)
+	} else if !dropped {
+		c.checkFailover(u, owner, setting)
+	}
+}
+
+// isEmpty reports whether a cluster has no endpoints, as far as the input shows.
+func (c *checker) isEmpty(u upstream) bool {
+	if u.assignment != nil {
+		return len(u.assignment.GetEndpoints()) == 0
+	}
+	// The translation has no assignment for an EDS cluster whose emptiness is only a guess.
+	return u.cluster.GetEdsClusterConfig() != nil && !c.cluster.podless[u.host]
 }
 
 // checkPortLevel reports port-level settings that leave a cluster without the outlier detection of the policy around them.
@@ -120,6 +136,7 @@ func (c *checker) checkDistribute(u upstream, owner *Object, distribute document
 	if i < 0 {
 		return
 	}
+
 	targets := k8s.Fields(k8s.Child(entries[i], "to"))
 	populated, placed := map[string]bool{}, false
 	for _, g := range u.assignment.GetEndpoints() {
@@ -135,9 +152,14 @@ func (c *checker) checkDistribute(u upstream, owner *Object, distribute document
 			return
 		}
 	}
+	if !placed { // a note says what the input lacks
+		return
+	}
+
 	for _, target := range targets {
 		switch pattern := target.Key.Text(); {
-		case !placed || populated[pattern]: // if no endpoint has a locality, a note says what the input lacks
+		case populated[pattern]:
+			continue
 		case len(populated) == 0:
 			c.report(owner.problem(ruleDistributeTargetEmpty, diag.Error, target.Key,
 				"%s has no endpoint in %q or in any other target, so all requests from %s fail", u.destination, pattern, phrase.Place(c.sidecar.Locality)).
@@ -153,7 +175,8 @@ func (c *checker) checkDistribute(u upstream, owner *Object, distribute document
 func matchesLocality(pattern string, l simulate.LocalityID) bool {
 	p := splitLocality(pattern)
 	matches := func(want, got string) bool { return want == "" || want == "*" || want == got }
-	return (p.Region == "*" || p.Region == l.Region) && matches(p.Zone, l.Zone) && matches(p.SubZone, l.SubZone)
+	inRegion := p.Region == "*" || p.Region == l.Region
+	return inRegion && matches(p.Zone, l.Zone) && matches(p.SubZone, l.SubZone)
 }
 
 func (c *checker) reportEmptySubset(rule *Object, subset document.Node, d destination, routed bool) {

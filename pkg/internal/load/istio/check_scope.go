@@ -121,9 +121,14 @@ func (c *checker) reportUnusedRule(rule *Object, host document.Node, s meshServi
 func (c *checker) reportNotExported(o *Object) bool {
 	caller, exportTo := c.sidecar.caller.namespace, k8s.LookUp(o.spec(), "exportTo")
 	targets := k8s.Texts(exportTo.Value)
-	if len(targets) == 0 || slices.ContainsFunc(targets, func(to string) bool { return to == "*" || to == caller || to == "." && o.Namespace == caller }) {
+	includesCaller := func(to string) bool {
+		isOwnNamespace := to == "." && o.Namespace == caller
+		return to == "*" || to == caller || isOwnNamespace
+	}
+	if len(targets) == 0 || slices.ContainsFunc(targets, includesCaller) {
 		return false
 	}
+
 	c.report(o.problem(ruleNotVisible, diag.Warning, exportTo.Key, "the caller does not see this rule, because exportTo leaves out its namespace %s", caller))
 	return true
 }
@@ -201,6 +206,7 @@ func (c *checker) reportUnusedService(vs *Object, hosts []document.Node) {
 	if c.reportNotExported(vs) || c.reportShadowedHosts(vs, hosts) {
 		return
 	}
+
 	isRefused := func(gateway *Object) bool {
 		return c.sidecar.serves(gateway.key()) && c.cluster.byKey[gateway.key()] == nil
 	}
@@ -213,6 +219,7 @@ func (c *checker) reportUnusedService(vs *Object, hosts []document.Node) {
 			restingOn(doubtOf(append(slices.Clone(c.sidecar.caller.gateways), vs)...)))
 		return
 	}
+
 	var hidden []meshService
 	for _, host := range hosts {
 		visible, others := c.sidecar.servicesFor(strings.TrimSuffix(vs.qualify(host.Text()), "."))
@@ -220,6 +227,7 @@ func (c *checker) reportUnusedService(vs *Object, hosts []document.Node) {
 		if len(visible) == 0 {
 			continue
 		}
+
 		if slices.Contains(c.sidecar.VirtualServices, vs.Ref()) {
 			c.report(vs.problem(ruleNotVisible, diag.Warning, host, "istiod generates none of these routes for the caller").
 				withHint("check that the ports of %s have the routes' protocol, and that their match conditions allow this caller", visible[0].Host))
@@ -229,6 +237,7 @@ func (c *checker) reportUnusedService(vs *Object, hosts []document.Node) {
 		}
 		return
 	}
+
 	c.report(c.noService(vs, hosts[0], hidden, "the routes have no effect"))
 }
 
@@ -266,9 +275,14 @@ func (o *Object) destinations(d destination) []document.Node {
 		}
 		nodes = append(nodes, k8s.Child(route, "mirror"))
 	}
+
 	return slices.DeleteFunc(nodes, func(n document.Node) bool {
-		return !n.IsValid() || o.qualify(k8s.Text(n, "host")) != d.host || k8s.Text(n, "subset") != d.subset ||
-			cmp.Or(k8s.Text(n, "port", "number"), d.port) != d.port
+		if !n.IsValid() {
+			return true
+		}
+		host := o.qualify(k8s.Text(n, "host"))
+		port := cmp.Or(k8s.Text(n, "port", "number"), d.port)
+		return host != d.host || port != d.port || k8s.Text(n, "subset") != d.subset
 	})
 }
 

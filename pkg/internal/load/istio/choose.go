@@ -94,6 +94,7 @@ func (c *cluster) findCaller(w Workload, workloads []*caller) (*caller, error) {
 		}
 		return &caller{Workload: w, namespace: w.Namespace}, nil
 	}
+
 	if p, ok := c.byKey[objectKey{"Pod", w.Namespace, w.Name}].(*pod); ok && p.source != nil {
 		workloads = []*caller{c.newCaller(p.source, p.Metadata.Labels, []*pod{p})}
 	}
@@ -108,6 +109,7 @@ func (c *cluster) findCaller(w Workload, workloads []*caller) (*caller, error) {
 		}
 		return p, nil
 	}
+
 	for _, gateway := range c.gateways() {
 		names = append(names, Workload{gateway.Namespace, gateway.Name, true}.String())
 	}
@@ -158,12 +160,19 @@ func (c *cluster) allGateways(workloads []*caller) []*caller {
 func (c *cluster) allSidecars(workloads []*caller) []*caller {
 	namespaces := c.namespaces(func(o typed) bool {
 		source := o.head().source
-		return source != nil && (!source.isRule() || c.audiences[source].sidecars && source.Kind != "ReferenceGrant")
+		if source == nil {
+			return false
+		}
+		if !source.isRule() {
+			return true
+		}
+		return c.audiences[source].sidecars && source.Kind != "ReferenceGrant"
 	})
 	namespaces = slices.DeleteFunc(namespaces, c.refusesSidecars)
 	if len(namespaces) == 0 && len(c.gateways()) == 0 {
 		namespaces = []string{c.namespace}
 	}
+
 	var callers []*caller
 	traits := c.traits()
 	byTraits := map[string]*caller{}
@@ -172,9 +181,12 @@ func (c *cluster) allSidecars(workloads []*caller) []*caller {
 		byTraits[traits(p)] = p
 		callers = append(callers, p)
 	}
+
 	for _, w := range workloads {
+		if w.gateway || c.refusesSidecars(w.namespace) {
+			continue
+		}
 		switch first := byTraits[traits(w)]; {
-		case w.gateway || c.refusesSidecars(w.namespace):
 		case first == nil:
 			byTraits[traits(w)] = w
 			callers = append(callers, w)
@@ -205,6 +217,7 @@ func (c *cluster) traits() func(*caller) string {
 			keys = append(keys, k8s.Texts(f.Value)...)
 		}
 	}
+
 	c.mesh.walk(addKeys)
 	for _, rule := range all[*opaque](c) {
 		o := rule.source
@@ -226,6 +239,7 @@ func (c *cluster) traits() func(*caller) string {
 	}
 	selectors = slices.DeleteFunc(selectors, func(s selector) bool { return len(s.labels) == 0 })
 	keys = slices.DeleteFunc(keys, func(key string) bool { return strings.HasPrefix(key, "topology.") })
+
 	return func(p *caller) string {
 		traits := []any{p.namespace}
 		for i, s := range selectors {

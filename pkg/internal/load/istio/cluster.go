@@ -116,17 +116,16 @@ func (c *cluster) remove(t typed) {
 // decode returns an object with the defaults that the API server fills in. It returns nil for one that is left out.
 func (c *cluster) decode(o *Object) typed {
 	t := newTyped(o)
-	switch {
-	case t != nil:
-	case o.APIVersion == "" || o.Kind == "":
-		c.refuse(o, "it needs an apiVersion and a kind")
-		return nil
-	case o.Group == groupIstio && !o.Is(groupIstio, "WorkloadGroup", "ProxyConfig"):
-		c.refuse(o, fmt.Sprintf("%s has no kind %q", groupIstio, o.Kind))
-		return nil
-	default:
+	if t == nil {
+		switch {
+		case o.APIVersion == "" || o.Kind == "":
+			c.refuse(o, "it needs an apiVersion and a kind")
+		case o.Group == groupIstio && !o.Is(groupIstio, "WorkloadGroup", "ProxyConfig"):
+			c.refuse(o, fmt.Sprintf("%s has no kind %q", groupIstio, o.Kind))
+		}
 		return nil
 	}
+
 	if err := k8s.Decode(o.Node, t); err != nil || o.Name == "" {
 		c.refuse(o, cmp.Or(err, errors.New("metadata.name is missing")).Error())
 		return nil
@@ -134,6 +133,7 @@ func (c *cluster) decode(o *Object) typed {
 	h := t.head()
 	h.APIVersion, h.Kind, h.Metadata.Namespace, h.source = o.APIVersion, o.Kind, o.Namespace, o
 	delete(h.Metadata.Annotations, "kubectl.kubernetes.io/last-applied-configuration")
+
 	switch t := t.(type) {
 	case *workload:
 		if len(t.Spec.Template.Metadata.Labels) == 0 && t.Spec.WorkloadRef.Name == "" { // a patch

@@ -19,18 +19,8 @@ func (c *cluster) translateSafely(ctx context.Context, req *request, o *Options)
 		if !errors.Is(err, errCrash) || crashes == maxCrashes {
 			return rep, err
 		}
-		var others, rules, routes []requestObject
-		for _, object := range req.Objects {
-			switch source := object.Body.head().source; {
-			case source == nil || !source.isRule():
-				others = append(others, object)
-			case source.hasRoutes(): // they come last, because istiod converts them only for their Gateways
-				routes = append(routes, object)
-			default:
-				rules = append(rules, object)
-			}
-		}
-		rules = append(rules, routes...)
+
+		rules, others := separateRules(req.Objects)
 		count := sort.Search(len(rules), func(n int) bool {
 			trial := *req
 			trial.Objects = slices.Concat(others, rules[:n])
@@ -40,9 +30,26 @@ func (c *cluster) translateSafely(ctx context.Context, req *request, o *Options)
 		if count == 0 || ctx.Err() != nil {
 			return nil, err
 		}
+
 		culprit := rules[count-1].Body
 		c.refuse(culprit.head().source, "istiod cannot translate it; a required field may be missing")
 		c.remove(culprit)
 		req.Objects = slices.DeleteFunc(req.Objects, func(object requestObject) bool { return object.Body == culprit })
 	}
+}
+
+// separateRules returns the rules and the other objects. Routes come last, because istiod converts them only for their Gateways.
+func separateRules(objects []requestObject) (rules, others []requestObject) {
+	var routes []requestObject
+	for _, object := range objects {
+		switch source := object.Body.head().source; {
+		case source == nil || !source.isRule():
+			others = append(others, object)
+		case source.hasRoutes():
+			routes = append(routes, object)
+		default:
+			rules = append(rules, object)
+		}
+	}
+	return append(rules, routes...), others
 }

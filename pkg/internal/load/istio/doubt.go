@@ -56,7 +56,10 @@ func (o *Object) needsVariables(reason string) bool {
 	found := k8s.HasVariable(reason) || k8s.HasVariable(o.Ref())
 	k8s.Walk(o.spec(), func(f k8s.Field) { // the error for a number or an enum does not always quote the value
 		text := f.Value.Text()
-		found = found || strings.HasPrefix(text, "{{") || strings.HasPrefix(text, "${") && strings.HasSuffix(text, "}")
+		isShellVariable := strings.HasPrefix(text, "${") && strings.HasSuffix(text, "}")
+		if isShellVariable || strings.HasPrefix(text, "{{") {
+			found = true
+		}
 	})
 	return found && !o.manifest.Live
 }
@@ -173,13 +176,18 @@ func (m *Manifest) renderAdvice() string {
 // unreadDoubt returns the doubt about the first template or invalid file that has one of some kinds and mentions a word.
 func (c *cluster) unreadDoubt(word string, kinds ...string) *doubt {
 	for _, m := range c.unread {
-		switch {
-		case !m.MayHide(kinds...) || !strings.Contains(m.File, word) && !bytes.Contains(m.unread, []byte(word)):
-		case m.Template:
-			return &doubt{"the template " + m.File + " is not rendered", m.renderAdvice()}
-		default:
-			return &doubt{m.File + " cannot be read", "correct its syntax"}
+		if !m.MayHide(kinds...) {
+			continue
 		}
+		mentionsWord := strings.Contains(m.File, word) || bytes.Contains(m.unread, []byte(word))
+		if !mentionsWord {
+			continue
+		}
+
+		if m.Template {
+			return &doubt{"the template " + m.File + " is not rendered", m.renderAdvice()}
+		}
+		return &doubt{m.File + " cannot be read", "correct its syntax"}
 	}
 	return nil
 }

@@ -16,6 +16,7 @@ func (c *cluster) publishEndpoints() {
 		key := objectKey{"Service", slice.Metadata.Namespace, slice.Metadata.Labels[k8s.ServiceLabel]}
 		slicesOf[key] = append(slicesOf[key], slice)
 	}
+
 	var unknown, unmatched, partlyKnown []string
 	for _, s := range all[*service](c) {
 		namespace := s.Metadata.Namespace
@@ -29,9 +30,13 @@ func (c *cluster) publishEndpoints() {
 			}
 			given = nil
 		}
-		// Given slices already list the Pods that are not assumed.
-		selected := slices.DeleteFunc(index.find(namespace, s.Spec.Selector), func(p *pod) bool { return !p.running() || len(given) > 0 && p.source != nil })
+
+		selected := slices.DeleteFunc(index.find(namespace, s.Spec.Selector), func(p *pod) bool {
+			alreadyListed := len(given) > 0 && p.source != nil // given slices lack only the assumed Pods
+			return alreadyListed || !p.running()
+		})
 		c.addSlices(s, selected)
+
 		switch usable, missing := c.countEndpoints(given); {
 		case len(selected) > 0 || s.Spec.Type == "ExternalName" || c.selectsOthers(s):
 		case missing > 0 && usable > 0:
@@ -50,6 +55,7 @@ func (c *cluster) publishEndpoints() {
 			c.unknownEndpoints = append(c.unknownEndpoints, s.host())
 		}
 	}
+
 	c.unknownEndpoints = append(c.unknownEndpoints, unknown...)
 	c.noteList(unknown, "the endpoints of %s are unknown; add the Pods or their Deployments")
 	c.noteList(unmatched, "nothing in the input matches the selector of %s")
@@ -61,10 +67,13 @@ func (c *cluster) publishEndpoints() {
 func (c *cluster) showsPodsOf(s *service) bool {
 	return len(s.Spec.Selector) > 0 && slices.ContainsFunc(c.objects, func(t typed) bool {
 		o := t.head().source
-		if p, ok := t.(*pod); o == nil || ok && p.isHook() {
+		if o == nil || o.Namespace != s.Metadata.Namespace || !o.HasPods() {
 			return false
 		}
-		return o.Namespace == s.Metadata.Namespace && o.HasPods() && (o.manifest.Live || s.isNamedAfter(o))
+		if p, ok := t.(*pod); ok && p.isHook() {
+			return false
+		}
+		return o.manifest.Live || s.isNamedAfter(o)
 	})
 }
 
@@ -96,8 +105,13 @@ func (x podIndex) find(namespace string, selector labels) []*pod {
 func (c *cluster) selectsOthers(s *service) bool {
 	return len(s.Spec.Selector) > 0 && slices.ContainsFunc(c.objects, func(t typed) bool {
 		o := t.head().source
-		return o != nil && o.Namespace == s.Metadata.Namespace && (o.IsStopped() && s.selects(o) ||
-			o.Kind == "WorkloadEntry" && k8s.LabelsAt(o.spec(), "labels").With(t.head().Metadata.Labels).Has(s.Spec.Selector))
+		if o == nil || o.Namespace != s.Metadata.Namespace {
+			return false
+		}
+		if o.IsStopped() && s.selects(o) {
+			return true
+		}
+		return o.Kind == "WorkloadEntry" && k8s.LabelsAt(o.spec(), "labels").With(t.head().Metadata.Labels).Has(s.Spec.Selector)
 	})
 }
 
@@ -134,6 +148,7 @@ func (c *cluster) addSlices(s *service, pods []*pod) {
 				ports = append(ports, sp.EndpointPort)
 			}
 		}
+
 		family := k8s.AddressType(p.Status.PodIP)
 		i := slices.IndexFunc(made, func(slice *endpointSlice) bool {
 			return slice.AddressType == family && slices.Equal(slice.Ports, ports)
@@ -142,10 +157,12 @@ func (c *cluster) addSlices(s *service, pods []*pod) {
 			i = len(made)
 			made = append(made, c.addSlice(s, k8s.SliceBody{AddressType: family, Ports: ports}))
 		}
+
 		terminating := !p.Metadata.DeletionTimestamp.IsZero()
+		takesRequests := p.ready() && !terminating
 		e := k8s.Endpoint{Addresses: []string{p.Status.PodIP}, NodeName: p.Spec.NodeName}
 		e.TargetRef = &k8s.Reference{Kind: "Pod", Name: p.Metadata.Name, Namespace: p.Metadata.Namespace}
-		e.Conditions.Ready = new(s.Spec.PublishNotReadyAddresses || p.ready() && !terminating)
+		e.Conditions.Ready = new(takesRequests || s.Spec.PublishNotReadyAddresses)
 		e.Conditions.Serving = new(p.ready())
 		e.Conditions.Terminating = &terminating
 		made[i].Endpoints = append(made[i].Endpoints, e)

@@ -58,11 +58,19 @@ func (c *Comparison) unseen(was, now Definition, harmless bool) string {
 		objects[i] = o
 		hidden[i] = side.t.hiddenParts(o)
 	}
+
 	if hidden[0] != hidden[1] {
 		return "it changes what inbound requests or other callers get"
 	}
+	if harmless {
+		return ""
+	}
+
 	for _, o := range objects {
-		if o != nil && !harmless && c.changes[o.key()] != nil && !c.changes[o.key()].shown { // without a change, it has only moved
+		if o == nil {
+			continue
+		}
+		if ch := c.changes[o.key()]; ch != nil && !ch.shown { // without a change, it has only moved
 			return "the change shows in no translation"
 		}
 	}
@@ -74,6 +82,7 @@ func (t *Translation) find(d Definition) (*Object, string) {
 	if t == nil {
 		return nil, untranslated
 	}
+
 	c := t.cluster
 	i := slices.IndexFunc(c.definitions, func(o *Object) bool {
 		return o.Name == d.Name && o.manifest.File == d.File && o.Span().Start == d.Span().Start
@@ -88,9 +97,12 @@ func (t *Translation) find(d Definition) (*Object, string) {
 	if used == nil { // mesh settings
 		return c.definitions[i], ""
 	}
+
 	a := c.audiences[used]
 	isDelegate := used.Kind == "VirtualService" && !k8s.Child(used.spec(), "hosts").IsValid()
 	hasSidecar := slices.ContainsFunc(t.Sidecars, func(s *Sidecar) bool { return !s.IsGateway() })
+	needsSidecar := a.sidecars && used.hasRoutes() && !isDelegate
+	isUnserved := func(gateway *Object) bool { return !t.serves(gateway) }
 	switch {
 	case len(a.foreign) > 0:
 		return nil, "it is for " + a.foreign[0].String()
@@ -98,8 +110,7 @@ func (t *Translation) find(d Definition) (*Object, string) {
 		return nil, fmt.Sprintf("its Gateway %s/%s is not in the input", a.missing[0].namespace, a.missing[0].name)
 	case c.byKey[used.key()] == nil:
 		return nil, "it is not valid"
-	case slices.ContainsFunc(a.gateways, func(gateway *Object) bool { return !t.serves(gateway) }),
-		a.sidecars && !hasSidecar && used.hasRoutes() && !isDelegate:
+	case slices.ContainsFunc(a.gateways, isUnserved), needsSidecar && !hasSidecar:
 		return nil, "it is for other callers, which --all-workloads compares"
 	}
 	return used, ""
@@ -117,7 +128,8 @@ func (t *Translation) hiddenParts(o *Object) string {
 			context := k8s.Text(patch, "match", "context")
 			return slices.ContainsFunc(t.Sidecars, func(s *Sidecar) bool {
 				if s.IsGateway() {
-					return context == "GATEWAY" || len(selector) > 0 && s.labels.Has(selector)
+					isSelected := len(selector) > 0 && s.labels.Has(selector)
+					return context == "GATEWAY" || isSelected
 				}
 				return context == "SIDECAR_OUTBOUND"
 			})
@@ -127,6 +139,7 @@ func (t *Translation) hiddenParts(o *Object) string {
 			return !slices.ContainsFunc(k8s.Items(k8s.Child(route, "match")), func(match document.Node) bool { return !t.hasSource(match) })
 		})
 	}
+
 	text := ""
 	for _, part := range parts {
 		if part.IsValid() {
@@ -149,16 +162,23 @@ func (c *Comparison) Refusals() (fresh, known []Problem) {
 		return nil, nil
 	}
 	for _, p := range c.after.Invalid {
-		isSame := func(old Problem) bool {
-			return old.source != nil && len(k8s.Compare(old.source.Node, p.source.Node)) == 0
-		}
-		if p.source == nil && c.wasUnread(p.manifest) || p.source != nil && c.before != nil && slices.ContainsFunc(c.before.Invalid, isSame) {
+		if c.wasRefused(p) {
 			known = append(known, p)
 		} else {
 			fresh = append(fresh, p)
 		}
 	}
 	return fresh, known
+}
+
+// wasRefused reports whether the old side could not apply the same file or object either.
+func (c *Comparison) wasRefused(p Problem) bool {
+	if p.source == nil {
+		return c.wasUnread(p.manifest)
+	}
+	return c.before != nil && slices.ContainsFunc(c.before.Invalid, func(old Problem) bool {
+		return old.source != nil && len(k8s.Compare(old.source.Node, p.source.Node)) == 0
+	})
 }
 
 // RelevantConditions returns istiod's complaints about the new side that are new or concern a changed object. They say why a

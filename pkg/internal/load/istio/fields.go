@@ -113,16 +113,24 @@ func abandonsPort(c *Comparison, was, now *Object) bool {
 	if len(now.ContainerPorts()) == 0 || now.IsStopped() {
 		return false
 	}
+
+	isNew := !was.Node.IsValid()
 	for _, s := range all[*service](c.after.cluster) {
 		if s.source == nil || s.Metadata.Namespace != now.Namespace || !s.selects(now) {
 			continue
 		}
 		for _, number := range s.source.TargetPorts() {
+			if declares(now, number) {
+				continue
+			}
+			if declares(was, number) {
+				return true
+			}
+
 			declared := func(old *Object) bool {
 				return old.Namespace == now.Namespace && s.selects(old) && declares(old, number)
 			}
-			isNew := !was.Node.IsValid()
-			if !declares(now, number) && (declares(was, number) || isNew && slices.ContainsFunc(c.before.cluster.definitions, declared)) {
+			if isNew && slices.ContainsFunc(c.before.cluster.definitions, declared) {
 				return true
 			}
 		}
@@ -160,6 +168,6 @@ func changesPolicySelection(c *Comparison, was, now *Object) bool {
 
 func changesIdentity(c *Comparison, was, now *Object) bool {
 	isAuthorization := func(policy *Object) bool { return policy.Kind == "AuthorizationPolicy" }
-	return was.HasPods() && now.HasPods() && was.ServiceAccount() != now.ServiceAccount() &&
-		slices.ContainsFunc(c.after.cluster.policies, isAuthorization)
+	changesAccount := was.HasPods() && now.HasPods() && was.ServiceAccount() != now.ServiceAccount()
+	return changesAccount && slices.ContainsFunc(c.after.cluster.policies, isAuthorization)
 }

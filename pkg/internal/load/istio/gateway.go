@@ -66,8 +66,8 @@ func (c *cluster) addCertificates(o *Object, n document.Node) {
 		}
 		for _, ref := range k8s.Items(f.Value) {
 			key := objectKey{cmp.Or(k8s.Text(ref, "kind"), "Secret"), cmp.Or(k8s.Text(ref, "namespace"), o.Namespace), k8s.Text(ref, "name")}
-			if c.byKey[key] == nil && key.name != "" && (key.kind == "Secret" || key.kind == "ConfigMap") {
-				c.add(&header{APIVersion: "v1", Kind: key.kind, Metadata: k8s.Metadata{Name: key.name, Namespace: key.namespace}})
+			if key.kind == "Secret" || key.kind == "ConfigMap" {
+				c.addStandIn(key)
 			}
 		}
 	})
@@ -78,9 +78,17 @@ func (c *cluster) addCertificates(o *Object, n document.Node) {
 func (c *cluster) addParameters(gateway *Object) {
 	name := k8s.Text(gateway.spec(), "infrastructure", "parametersRef", "name")
 	key := objectKey{"ConfigMap", gateway.Namespace, name}
-	if name != "" && c.byKey[key] == nil && (c.configMaps[key] || gateway.manifest.Live) {
-		c.add(&header{APIVersion: "v1", Kind: key.kind, Metadata: k8s.Metadata{Name: key.name, Namespace: key.namespace}})
+	if c.configMaps[key] || gateway.manifest.Live {
+		c.addStandIn(key)
 	}
+}
+
+// addStandIn adds an empty object of the core API, unless the key has no name or the cluster already has the object.
+func (c *cluster) addStandIn(key objectKey) {
+	if key.name == "" || c.byKey[key] != nil {
+		return
+	}
+	c.add(&header{APIVersion: "v1", Kind: key.kind, Metadata: k8s.Metadata{Name: key.name, Namespace: key.namespace}})
 }
 
 // deployGateway gives a Gateway's Service the ports of its listeners, as istiod does. It leaves a Service alone that users manage.
@@ -98,9 +106,12 @@ func (c *cluster) deployGateway(gateway *Object, pool *addressPool) (err error) 
 		c.add(s)
 		c.unknownEndpoints = append(c.unknownEndpoints, s.host())
 	}
-	if s.source != nil && s.Spec.Selector[labelGatewayName] != gateway.Name {
+
+	managedByUsers := s.source != nil && s.Spec.Selector[labelGatewayName] != gateway.Name
+	if managedByUsers {
 		return err
 	}
+
 	for _, owner := range append(c.rulesOfKind("ListenerSet"), gateway) {
 		if !slices.Contains(c.audiences[owner].gateways, gateway) {
 			continue
@@ -135,7 +146,11 @@ func (c *cluster) selectorOf(gateway *Object) (selector labels, namespace string
 func (c *cluster) gatewaysOf(p *caller) []*Object {
 	return slices.DeleteFunc(c.gateways(), func(gateway *Object) bool {
 		selector, namespace := c.selectorOf(gateway)
-		return len(selector) == 0 && !p.gateway || !p.labels.Has(selector) || cmp.Or(namespace, p.namespace) != p.namespace
+		if len(selector) == 0 && !p.gateway {
+			return true
+		}
+		inOtherNamespace := namespace != "" && namespace != p.namespace
+		return inOtherNamespace || !p.labels.Has(selector)
 	})
 }
 

@@ -64,7 +64,9 @@ func (c *cluster) userOf(d destination) *Object {
 	for _, o := range c.routesTo[d.host] {
 		found := len(o.backendsFor(d)) > 0
 		k8s.Walk(o.spec(), func(f k8s.Field) {
-			found = found || o.qualify(k8s.Text(f.Value, "host")) == d.host && k8s.Text(f.Value, "port", "number") == d.port
+			if o.qualify(k8s.Text(f.Value, "host")) == d.host && k8s.Text(f.Value, "port", "number") == d.port {
+				found = true
+			}
 		})
 		if found {
 			return o
@@ -117,7 +119,11 @@ func (p *Pair) Unserved() []Loss {
 	before, after := p.Untraced()
 	var losses []Loss
 	for _, name := range p.now.targets() {
-		if d, ok := parseDestination(name); ok && !p.now.has(name) && slices.Contains(before, name) && !slices.Contains(after, name) {
+		d, ok := parseDestination(name)
+		if !ok || p.now.has(name) {
+			continue
+		}
+		if slices.Contains(before, name) && !slices.Contains(after, name) {
 			losses = append(losses, Loss{Cluster: name, Message: fmt.Sprintf("routes lead to %s, which the new objects do not define", d)})
 		}
 	}
@@ -181,14 +187,24 @@ func (s servicePortName) owns(name string, inSidecar bool) bool {
 	if d, ok := parseDestination(name); ok {
 		return d.host == s.Host && d.port == s.port
 	}
-	return inSidecar && (s.hasListener(name) || name == s.Host+":"+s.port || s.whole && s.hasDomain(name))
+	if !inSidecar {
+		return false
+	}
+
+	isVirtualHost := name == s.Host+":"+s.port
+	isDomain := s.whole && s.hasDomain(name)
+	return s.hasListener(name) || isVirtualHost || isDomain
 }
 
 // hasListener takes a name of the form ADDRESS_PORT.
 func (s servicePortName) hasListener(name string) bool {
 	address, port, _ := strings.Cut(name, "_")
+	if port != s.port {
+		return false
+	}
+
 	isHeadless := len(s.Addresses) == 0 || slices.Contains(s.Addresses, "0.0.0.0")
-	return port == s.port && (isHeadless || slices.Contains(wildcardAddresses, address) || slices.Contains(s.Addresses, address))
+	return isHeadless || slices.Contains(wildcardAddresses, address) || slices.Contains(s.Addresses, address)
 }
 
 func (s servicePortName) hasDomain(domain string) bool {

@@ -24,7 +24,8 @@ const sharedPrefix = "istio-shared-configmap"
 
 // IsMeshConfigMap reports whether an object is a ConfigMap of istiod, which is named istio or istio-REVISION.
 func IsMeshConfigMap(o k8s.Object) bool {
-	return o.Is(groupCore, "ConfigMap") && k8s.Child(o.Node, "data", "mesh").IsValid() && (o.Name == "istio" || strings.HasPrefix(o.Name, "istio-"))
+	hasIstioName := o.Name == "istio" || strings.HasPrefix(o.Name, "istio-")
+	return o.Is(groupCore, "ConfigMap") && hasIstioName && k8s.Child(o.Node, "data", "mesh").IsValid()
 }
 
 // meshLayers returns the settings in an IstioOperator or a ConfigMap of istiod.
@@ -88,23 +89,29 @@ func (c *cluster) lastOf(candidates []meshSettings, revision string) meshSetting
 	if len(candidates) == 0 {
 		return nil
 	}
+
 	chosen := candidates[len(candidates)-1]
 	for _, m := range candidates {
 		if m.source().revision() == revision {
 			chosen = m
 		}
 	}
+
 	o := chosen.source()
 	var replaced []string
 	for _, m := range candidates {
-		if other := m.source(); other != o && (other.Kind != o.Kind || other.Name != o.Name || !other.manifest.Live) {
+		other := m.source()
+		isLiveVersion := other.manifest.Live && other.Kind == o.Kind && other.Name == o.Name
+		if other != o && !isLiveVersion {
 			replaced = append(replaced, other.withPlace())
 		}
 	}
-	if len(replaced) > 0 {
-		c.note("the mesh settings of %s replace those of %s", o.withPlace(), phrase.List(replaced, phrase.Few))
+	if len(replaced) == 0 {
+		return chosen
 	}
-	if len(replaced) > 0 && !o.manifest.Chosen {
+
+	c.note("the mesh settings of %s replace those of %s", o.withPlace(), phrase.List(replaced, phrase.Few))
+	if !o.manifest.Chosen {
 		o.doubt = &doubt{"the mesh settings are defined more than once", nameFileLast}
 	}
 	return chosen

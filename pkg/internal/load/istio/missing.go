@@ -61,9 +61,11 @@ func (c *cluster) doubtAboutHost(host string) *doubt {
 	if d := cmp.Or(c.doubtAboutService(host), doubtOf(c.mesh.source())); d != nil { // discoverySelectors can hide it
 		return d
 	}
+
 	_, namespace, isLocal := splitServiceHost(host)
 	isBackend := slices.ContainsFunc(c.routesTo[host], (*Object).isRoute)
-	if isLocal && c.hasAllServices(namespace, isBackend) || c.abbreviated(host) != nil {
+	wouldBeInInput := isLocal && c.hasAllServices(namespace, isBackend)
+	if wouldBeInInput || c.abbreviated(host) != nil {
 		return nil
 	}
 	return &doubt{notInInput, "add the files or the --render command that define it"}
@@ -74,7 +76,13 @@ func (c *cluster) doubtAboutHost(host string) *doubt {
 func (c *cluster) hasAllServices(namespace string, forCondition bool) bool {
 	isComplete := forCondition && c.selfContained && namespace != c.rootNamespace() // add-ons share Istio's namespace
 	return slices.ContainsFunc(all[*service](c), func(s *service) bool {
-		return s.source != nil && s.Metadata.Namespace == namespace && (s.source.manifest.Live || isComplete && !c.podless[s.host()])
+		if s.source == nil || s.Metadata.Namespace != namespace {
+			return false
+		}
+		if s.source.manifest.Live {
+			return true
+		}
+		return isComplete && !c.podless[s.host()]
 	})
 }
 
@@ -134,12 +142,16 @@ func (c *cluster) doubtAboutService(host string) *doubt {
 	defines := func(o *Object, nearby bool) bool {
 		switch o.Kind {
 		case "Service":
-			return nearby && o.Name == name && (o.Namespace == namespace || c.serviceFor(host) == nil)
+			if !nearby || o.Name != name {
+				return false
+			}
+			return o.Namespace == namespace || c.serviceFor(host) == nil
 		case "ServiceEntry":
 			return o.doubt != nil && o.mayServe(host)
 		}
 		return o.Kind == "Canary" && nearby && strings.HasPrefix(name, k8s.Text(o.spec(), "targetRef", "name"))
 	}
+
 	routes := c.routesTo[host]
 	if len(routes) > 0 && !slices.ContainsFunc(routes, func(o *Object) bool { return o.doubt == nil || o.Kind == "Ingress" }) {
 		return routes[0].doubt
@@ -158,12 +170,18 @@ func (c *cluster) doubtAboutRules(host, subset string) *doubt {
 		if o.Kind != "DestinationRule" {
 			return false
 		}
-		if definer, _ := firstSubset([]*Object{o}, subset); subset != "" && definer == nil && o.unrenderedDoubt() == nil && !o.leftOut {
+
+		definer, _ := firstSubset([]*Object{o}, subset)
+		lacksSubset := subset != "" && definer == nil
+		if lacksSubset && o.unrenderedDoubt() == nil && !o.leftOut {
 			return false
 		}
+
 		written := k8s.Text(o.spec(), "host")
 		label, _, _ := strings.Cut(written, ".")
-		return label == name || covers(written, host) || k8s.HasVariable(label) || written == "" && c.rules[o.key()] == nil
+		namesHost := label == name || covers(written, host)
+		hostIsUnknown := written == "" && c.rules[o.key()] == nil
+		return namesHost || hostIsUnknown || k8s.HasVariable(label)
 	}
 	return cmp.Or(c.doubtAmong(host, applies), c.unreadDoubt(name, "DestinationRule"), c.doubtAboutService(host))
 }
@@ -174,8 +192,12 @@ func (c *cluster) doubtAboutEndpoints(host string) *doubt {
 	if s == nil {
 		return c.doubtAboutRules(host, "")
 	}
+
 	mayHavePods := func(o *Object, nearby bool) bool {
-		return nearby && o.HasPods() && (s.selects(o) || s.isNamedAfter(o) || k8s.HasVariable(o.selections()))
+		if !nearby || !o.HasPods() {
+			return false
+		}
+		return s.selects(o) || s.isNamedAfter(o) || k8s.HasVariable(o.selections())
 	}
 	return cmp.Or(c.doubtAboutRules(host, ""), c.doubtAmong(host, mayHavePods), c.unreadDoubt(s.Metadata.Name, k8s.PodKinds()...))
 }
@@ -190,11 +212,17 @@ func (c *cluster) doubtAmong(host string, matters func(o *Object, nearby bool) b
 	} else if routes := c.routesTo[host]; len(routes) > 0 && routes[0].Namespace == namespace {
 		anchor = routes[0] // a short host is relative to its namespace
 	}
+
 	for _, o := range c.definitions {
-		displaced := isLocal && o.Namespace != namespace && (o.guessed || anchor.guessed)
-		switch {
-		case o.doubt == nil && !displaced, o.manifest.Unused, !matters(o, displaced || o.Namespace == namespace):
-		default:
+		guessed := o.guessed || anchor.guessed
+		displaced := isLocal && o.Namespace != namespace && guessed
+		doubtful := o.doubt != nil || displaced
+		if !doubtful || o.manifest.Unused {
+			continue
+		}
+
+		nearby := displaced || o.Namespace == namespace
+		if matters(o, nearby) {
 			return cmp.Or(o.doubt, doubtOfNamespaces(o, anchor))
 		}
 	}
@@ -225,8 +253,10 @@ func (s *Sidecar) doubtAboutRoutes(host string, c *cluster) *doubt {
 	if !s.IsGateway() {
 		return nil
 	}
+
 	for _, o := range c.definitions {
-		if o.manifest.Unused || !o.hasRoutes() && !o.isGenerator() || !o.mayServe(host) {
+		yieldsRoutes := o.hasRoutes() || o.isGenerator()
+		if o.manifest.Unused || !yieldsRoutes || !o.mayServe(host) {
 			continue
 		}
 		if o.doubt != nil {

@@ -27,10 +27,12 @@ func guessNamespaces(objects []*Object) (rest string, guessed []string) {
 	directories := map[objectKey][]string{}
 	for _, o := range objects {
 		o.guessed = o.Namespace == ""
-		if o.isService() || o.isRule() && o.Kind == "Gateway" {
+		isGateway := o.isRule() && o.Kind == "Gateway"
+		if o.isService() || isGateway {
 			directories[o.key()] = append(directories[o.key()], o.directory())
 		}
 	}
+
 	sought := map[string]map[string][]string{"Service": {}, "Gateway": {}, kindAPIGateway: {}} // the namespaces, by kind and directory
 	for _, o := range objects {
 		for _, ref := range o.references() {
@@ -41,6 +43,7 @@ func guessNamespaces(objects []*Object) (rest string, guessed []string) {
 			}
 		}
 	}
+
 	rest = cmp.Or(agreed(slices.Concat(slices.Collect(maps.Values(sought["Service"]))...)), defaultNamespace)
 	placed := map[string]bool{}
 	for _, o := range objects {

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/edsctl/edsctl/pkg/eds"
@@ -63,6 +64,7 @@ func (c *cluster) originsOf(s *Sidecar, f *eds.File) *origins {
 		}
 		o.leadsTo[u.place] = append(o.leadsTo[u.place], u.clusters...)
 	}
+
 	gateways := slices.Concat(s.caller.gateways, slices.DeleteFunc(c.rulesOfKind("ListenerSet"), func(set *Object) bool { return !c.isFor(set, s) }))
 	for _, l := range f.Listeners() {
 		o.add(l.Message.GetName(), l.Message, gateways...)
@@ -73,21 +75,33 @@ func (c *cluster) originsOf(s *Sidecar, f *eds.File) *origins {
 	}
 	if s.IsGateway() {
 		for _, config := range f.RouteConfigs() {
-			for _, host := range config.Message.GetVirtualHosts() {
-				shell := proto.CloneOf(host)
-				shell.Name = ""
-				shell.Domains = nil
-				content := config.Message.GetName() + digestOf(shell)
-				for _, domain := range host.GetDomains() {
-					o.served[domain] += content
-				}
-				shell.Domains = host.GetDomains()
-				shell.Routes = nil
-				o.add(host.GetName(), shell, gateways...)
-			}
+			o.addVirtualHosts(config.Message, gateways)
 		}
 	}
-	byHost, byAddress := c.ownersOfHosts(s), c.ownersOfAddresses()
+
+	o.addClusters(f, c.ownersOfHosts(s), c.ownersOfAddresses())
+	return o
+}
+
+// addVirtualHosts records what a gateway serves for each domain. Apart from its routes, a virtual host comes from the Gateways.
+func (o *origins) addVirtualHosts(config *routev3.RouteConfiguration, gateways []*Object) {
+	for _, host := range config.GetVirtualHosts() {
+		shell := proto.CloneOf(host)
+		shell.Name = ""
+		shell.Domains = nil
+		content := config.GetName() + digestOf(shell)
+		for _, domain := range host.GetDomains() {
+			o.served[domain] += content
+		}
+
+		shell.Domains = host.GetDomains()
+		shell.Routes = nil
+		o.add(host.GetName(), shell, gateways...)
+	}
+}
+
+// addClusters attributes each cluster to the owners of its host, and each endpoint to the owner of its address.
+func (o *origins) addClusters(f *eds.File, byHost map[string][]*Object, byAddress map[string]*Object) {
 	for _, r := range f.Resources {
 		if r.Cluster == nil {
 			continue
@@ -105,7 +119,6 @@ func (c *cluster) originsOf(s *Sidecar, f *eds.File) *origins {
 			}
 		}
 	}
-	return o
 }
 
 // ownersOfHosts returns the objects that define each service of a proxy, and the DestinationRules that apply to it.

@@ -19,6 +19,7 @@ func pairSidecars(before, after []*Sidecar) []*Pair {
 		}
 		pairs[i].Callers = append(pairs[i].Callers, callers...)
 	}
+
 	for _, now := range after {
 		for _, w := range slices.Concat(now.Callers, now.covered) {
 			switch was := now.counterpart(w, after, before); {
@@ -33,6 +34,7 @@ func pairSidecars(before, after []*Sidecar) []*Pair {
 			add(nil, now, now.Callers...)
 		}
 	}
+
 	for _, was := range before {
 		if !slices.ContainsFunc(pairs, func(p *Pair) bool { return p.Old == was }) {
 			add(was, was.counterpart(was.Callers[0], before, after), was.Callers...)
@@ -76,8 +78,8 @@ func hasBothKinds(proxies []*Sidecar, w Workload) bool {
 // mayShareNamespace reports whether two gateways are in one namespace, or that of both is only a guess.
 func (p *caller) mayShareNamespace(other *caller) bool {
 	isGuessed := func(gateway *Object) bool { return gateway.guessed && gateway.Group == groupGatewayAPI }
-	return p.namespace == other.namespace ||
-		slices.ContainsFunc(p.gateways, isGuessed) && slices.ContainsFunc(other.gateways, isGuessed)
+	bothGuessed := slices.ContainsFunc(p.gateways, isGuessed) && slices.ContainsFunc(other.gateways, isGuessed)
+	return p.namespace == other.namespace || bothGuessed
 }
 
 // CallersOf returns the sorted names of the callers of some pairs. A name includes the zone if the caller has other pairs too.

@@ -18,6 +18,19 @@ func (s *Sidecar) Policies(isUsed func(cluster string) bool) []string {
 	if len(c.policies) == 0 {
 		return nil
 	}
+
+	receivers := s.receivers(isUsed)
+	var names []string
+	for _, policy := range c.policies {
+		if slices.ContainsFunc(receivers, func(r receiver) bool { return r.isSubjectTo(policy, s.translation.rootNamespace) }) {
+			names = append(names, policy.withPlace())
+		}
+	}
+	return names
+}
+
+// receivers returns the proxy itself if it is a gateway, and the Services and Pods behind the clusters that are used.
+func (s *Sidecar) receivers(isUsed func(cluster string) bool) []receiver {
 	var receivers []receiver
 	if s.IsGateway() {
 		r := receiver{namespace: s.caller.namespace, labels: s.labels, isGateway: true}
@@ -26,6 +39,8 @@ func (s *Sidecar) Policies(isUsed func(cluster string) bool) []string {
 		}
 		receivers = append(receivers, r)
 	}
+
+	c := s.translation.cluster
 	pods := newPodIndex(all[*pod](c))
 	for _, svc := range all[*service](c) {
 		if !slices.ContainsFunc(s.translation.hostClusters[svc.host()], isUsed) {
@@ -37,13 +52,7 @@ func (s *Sidecar) Policies(isUsed func(cluster string) bool) []string {
 			receivers = append(receivers, receiver{namespace: namespace, labels: p.Metadata.Labels})
 		}
 	}
-	var names []string
-	for _, policy := range c.policies {
-		if slices.ContainsFunc(receivers, func(r receiver) bool { return r.isSubjectTo(policy, s.translation.rootNamespace) }) {
-			names = append(names, policy.withPlace())
-		}
-	}
-	return names
+	return receivers
 }
 
 // receiver is a Pod that a request reaches.

@@ -69,7 +69,18 @@ func (c *cluster) schedule(zones []simulate.LocalityID) error {
 		c.assumedNode(zone) // callers can be in a zone that gets no replica
 	}
 	c.resolveWorkloadRefs()
-	var assumed []string
+
+	if err := c.startPods(zones, pool); err != nil {
+		return err
+	}
+	if err := c.createReplicas(pods, zones, pool); err != nil {
+		return err
+	}
+	return c.assignClusterIPs(pool)
+}
+
+// startPods places and starts the Pods of the input that have no status.
+func (c *cluster) startPods(zones []simulate.LocalityID, pool *addressPool) error {
 	for _, p := range all[*pod](c) {
 		if p.Status.Phase != "" || p.Status.PodIP != "" {
 			continue
@@ -84,6 +95,12 @@ func (c *cluster) schedule(zones []simulate.LocalityID) error {
 			return err
 		}
 	}
+	return nil
+}
+
+// createReplicas links each workload to its Pods, which are given by namespace, and assumes replicas for one that has none.
+func (c *cluster) createReplicas(pods map[string][]*pod, zones []simulate.LocalityID, pool *addressPool) error {
+	var assumed []string
 	for _, w := range all[*workload](c) {
 		hasPods := false
 		for _, p := range pods[w.Metadata.Namespace] {
@@ -94,6 +111,7 @@ func (c *cluster) schedule(zones []simulate.LocalityID) error {
 		if hasPods || w.source.manifest.Live {
 			continue
 		}
+
 		allowed := allowedZones(k8s.Child(c.templateOwner(w).source.spec(), "template", "spec"), zones)
 		count := c.replicas(w, len(allowed))
 		for i := range count {
@@ -109,14 +127,25 @@ func (c *cluster) schedule(zones []simulate.LocalityID) error {
 			assumed = append(assumed, fmt.Sprintf("%d of %s", count, w.source.Ref()))
 		}
 	}
+
+	c.noteReplicas(assumed, zones)
+	return nil
+}
+
+func (c *cluster) noteReplicas(assumed []string, zones []simulate.LocalityID) {
+	if len(assumed) == 0 {
+		return
+	}
+
 	placement := "choose their zones with --zones REGION/ZONE,..."
 	if len(zones) > 0 {
 		placement = "each workload's replicas take these zones in turn: " + localityList(zones)
 	}
-	if len(assumed) > 0 {
-		text := fmt.Sprintf("ready replicas with made-up addresses are assumed (%s); %s", phrase.List(assumed, phrase.Few), placement)
-		c.notes = append(c.notes, diag.Note{Code: ReplicasNote, Text: text})
-	}
+	text := fmt.Sprintf("ready replicas with made-up addresses are assumed (%s); %s", phrase.List(assumed, phrase.Few), placement)
+	c.notes = append(c.notes, diag.Note{Code: ReplicasNote, Text: text})
+}
+
+func (c *cluster) assignClusterIPs(pool *addressPool) error {
 	for _, s := range all[*service](c) {
 		if s.Spec.ClusterIP == "" && s.Spec.Type != "ExternalName" {
 			var err error
@@ -161,9 +190,12 @@ func (c *cluster) replicas(w *workload, zones int) int {
 	if w.Kind == "DaemonSet" {
 		return zones
 	}
+
 	count := *cmp.Or(w.Spec.Replicas, new(1))
 	for _, a := range all[*autoscaler](c) {
-		if target := a.Spec.ScaleTargetRef; count > 0 && a.Metadata.Namespace == w.Metadata.Namespace && target.Kind == w.Kind && target.Name == w.Metadata.Name {
+		target := a.Spec.ScaleTargetRef
+		scalesWorkload := a.Metadata.Namespace == w.Metadata.Namespace && target.Kind == w.Kind && target.Name == w.Metadata.Name
+		if scalesWorkload && count > 0 {
 			count = max(count, a.Spec.MinReplicas)
 		}
 	}
@@ -175,11 +207,14 @@ func (c *cluster) replicas(w *workload, zones int) int {
 func allowedZones(spec document.Node, zones []simulate.LocalityID) []simulate.LocalityID {
 	regions, names := k8s.RequiredNodeValues(spec, labelRegion), k8s.RequiredNodeValues(spec, labelZone)
 	allowed := slices.DeleteFunc(slices.Clone(zones), func(z simulate.LocalityID) bool {
-		return len(regions) > 0 && !slices.Contains(regions, z.Region) || len(names) > 0 && !slices.Contains(names, z.Zone)
+		wrongRegion := len(regions) > 0 && !slices.Contains(regions, z.Region)
+		wrongZone := len(names) > 0 && !slices.Contains(names, z.Zone)
+		return wrongRegion || wrongZone
 	})
 	if len(allowed) > 0 {
 		return allowed
 	}
+
 	if len(names) == 0 {
 		names = []string{""}
 	}

@@ -44,10 +44,15 @@ func (p *Pair) IsReplicaListener(name string) bool {
 	address, _, _ := strings.Cut(name, "_")
 	before, after := p.Old.translation.cluster.ownersOfAddresses(), p.New.translation.cluster.ownersOfAddresses()
 	owner := cmp.Or(before[address], after[address])
+	onBothSides := before[address] != nil && after[address] != nil
+	if owner == nil || onBothSides {
+		return false
+	}
+
 	hasPods := func(owners map[string]*Object) bool {
 		return slices.ContainsFunc(slices.Collect(maps.Values(owners)), func(o *Object) bool { return o.key() == owner.key() })
 	}
-	return owner != nil && (before[address] == nil || after[address] == nil) && hasPods(before) && hasPods(after)
+	return hasPods(before) && hasPods(after)
 }
 
 // IsIdle reports whether a cluster gets no requests after the change: no route or filter of the proxy names it, and neither may
@@ -62,9 +67,11 @@ func (p *Pair) IsIdle(cluster string) bool {
 	if !t.all && !bytes.Contains(p.now.routing, []byte("|"+d.host)) {
 		return false
 	}
+
 	return !slices.ContainsFunc(t.cluster.definitions, func(o *Object) bool {
 		a, isApplied := t.cluster.audiences[o]
-		isCompared := isApplied && !o.leftOut && t.all && len(a.missing)+len(a.foreign) == 0
+		allCallersAsked := t.all && len(a.missing) == 0 && len(a.foreign) == 0
+		isCompared := isApplied && !o.leftOut && allCallersAsked
 		return !isCompared && !o.manifest.Unused && o.leadsTo(d)
 	})
 }

@@ -38,6 +38,13 @@ func RunningSidecar(d *deployment.Deployment) *Running {
 	if !r.intercepts && r.domain == "" {
 		return nil
 	}
+
+	r.findServices(d)
+	return r
+}
+
+// findServices derives the hosts, ports and addresses of the services from the sidecar's listeners and virtual hosts.
+func (r *Running) findServices(d *deployment.Deployment) {
 	byHost := map[string]*meshService{}
 	add := func(authority string, addresses ...string) {
 		host, port, err := net.SplitHostPort(authority)
@@ -50,6 +57,7 @@ func RunningSidecar(d *deployment.Deployment) *Running {
 		byHost[host].Ports = append(byHost[host].Ports, port)
 		byHost[host].Addresses = append(byHost[host].Addresses, addresses...)
 	}
+
 	for _, c := range d.Chains() {
 		for _, host := range c.Config.GetVirtualHosts() {
 			add(host.GetName(), slices.DeleteFunc(slices.Clone(host.GetDomains()), isName)...)
@@ -66,10 +74,10 @@ func RunningSidecar(d *deployment.Deployment) *Running {
 			r.anonymous[port] = append(r.anonymous[port], c.ListenerName())
 		}
 	}
+
 	for _, svc := range byHost {
 		r.services = append(r.services, *svc)
 	}
-	return r
 }
 
 func isName(domain string) bool {

@@ -142,6 +142,7 @@ func Translate(ctx context.Context, manifests []*Manifest, o *Options) (*Transla
 			return nil, OptionError{hint.With(fmt.Errorf("--zones: the region of zone %q is unknown", zones[i].Region), "write each zone as REGION/ZONE")}
 		}
 	}
+
 	if err := c.schedule(zones); err != nil {
 		return nil, err
 	}
@@ -150,6 +151,7 @@ func Translate(ctx context.Context, manifests []*Manifest, o *Options) (*Transla
 		return nil, err
 	}
 	c.stampNewObjects()
+
 	callers, err := c.chooseCallers(o)
 	if err != nil {
 		return nil, errors.Join(err, InvalidError(c.invalid)) // the workload may be among them
@@ -161,12 +163,14 @@ func Translate(ctx context.Context, manifests []*Manifest, o *Options) (*Transla
 	for _, who := range callers {
 		sidecars = append(sidecars, c.place(who, o, known, byNode)...)
 	}
+
 	req := c.request(sidecars)
 	req.Merge = o.Merge
 	rep, err := c.translateSafely(ctx, req, o)
 	if err != nil {
 		return nil, err
 	}
+
 	t := &Translation{cluster: c, rootNamespace: rep.RootNamespace, all: o.All, several: o.Several(), callers: callers}
 	t.alternatives = o.Alternatives
 	if err := t.readComplaints(req, rep); err != nil {
@@ -211,7 +215,10 @@ func (t *Translation) readComplaints(req *request, rep *reply) error {
 // isForOtherGateways reports whether a rule reaches none of the callers that were named. A note lists such rules as not checked.
 func (t *Translation) isForOtherGateways(o *Object) bool {
 	a, isRule := t.cluster.audiences[o]
-	return isRule && !t.all && !a.sidecars && !slices.ContainsFunc(t.callers, func(p *caller) bool {
+	if !isRule || t.all || a.sidecars {
+		return false
+	}
+	return !slices.ContainsFunc(t.callers, func(p *caller) bool {
 		return slices.ContainsFunc(p.gateways, func(gateway *Object) bool { return slices.Contains(a.gateways, gateway) })
 	})
 }
@@ -228,16 +235,8 @@ func (t *Translation) readSidecars(sidecars []*Sidecar, rep *reply, environment 
 			first.covered = slices.Concat(first.covered, s.covered)
 			continue
 		}
-		s.Name = fmt.Sprintf("Istio %s sidecar of %s", rep.Istio, s.caller.Workload)
-		if s.caller.gateway {
-			s.Name = fmt.Sprintf("Istio %s gateway %s/%s", rep.Istio, s.caller.Namespace, s.caller.Name)
-		}
-		if s.Locality != (simulate.LocalityID{}) {
-			s.Name += " in " + s.Locality.String()
-		}
-		if environment != "" {
-			s.Name += " (" + environment + ")"
-		}
+
+		s.Name = s.displayName(rep.Istio, environment)
 		if slices.ContainsFunc(t.Sidecars, func(other *Sidecar) bool { return other.Name == s.Name }) {
 			s.Name += fmt.Sprintf(" (%d)", i+1)
 		}
@@ -247,6 +246,20 @@ func (t *Translation) readSidecars(sidecars []*Sidecar, rep *reply, environment 
 		t.Sidecars = append(t.Sidecars, s)
 	}
 	return nil
+}
+
+func (s *Sidecar) displayName(istioVersion, environment string) string {
+	name := fmt.Sprintf("Istio %s sidecar of %s", istioVersion, s.caller.Workload)
+	if s.caller.gateway {
+		name = fmt.Sprintf("Istio %s gateway %s/%s", istioVersion, s.caller.Namespace, s.caller.Name)
+	}
+	if s.Locality != (simulate.LocalityID{}) {
+		name += " in " + s.Locality.String()
+	}
+	if environment != "" {
+		name += " (" + environment + ")"
+	}
+	return name
 }
 
 // namedPorts returns the container ports that a gateway's Service can refer to by name.

@@ -23,6 +23,7 @@ func (u *Unevaluated) Add(manifests []*Manifest, t *Translation) {
 	if u.foreign == nil {
 		u.foreign = map[controller][]*Object{}
 	}
+
 	manifests = slices.DeleteFunc(slices.Clone(manifests), func(m *Manifest) bool { return m.Unused || m.Treatment.Patch })
 	rules := indexRules(manifests)
 	for _, m := range manifests {
@@ -37,13 +38,16 @@ func (u *Unevaluated) Add(manifests []*Manifest, t *Translation) {
 			if !o.isRule() || o.Kind == "ReferenceGrant" || o.Kind == "GatewayClass" {
 				continue
 			}
+
 			a := rules.audienceOf(o)
 			for _, controller := range slices.Compact(a.foreign) {
 				u.foreign[controller] = append(u.foreign[controller], o)
 			}
+
+			isForIstio := a.hasIstio() || o.Group == groupIstio
 			unserved := func(gateway *Object) bool { return !t.serves(gateway) }
 			switch {
-			case t == nil && (a.hasIstio() || o.Group == groupIstio), !o.leftOut && slices.ContainsFunc(a.gateways, unserved):
+			case t == nil && isForIstio, !o.leftOut && slices.ContainsFunc(a.gateways, unserved):
 				u.istio = append(u.istio, o)
 			case len(a.missing) > 0:
 				u.orphans = append(u.orphans, o)

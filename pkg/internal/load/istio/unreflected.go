@@ -22,6 +22,7 @@ func (c *Comparison) UnreflectedChanges() []Unreflected {
 	for _, key := range slices.SortedFunc(maps.Keys(c.changes), objectKey.compare) {
 		edits = append(edits, c.changes[key])
 	}
+
 	var out []Unreflected
 	keyOf := func(o *Object) pairing.Key {
 		return pairing.Key{Name: o.Group + o.Kind + "/" + o.Name, Owner: o.statedNamespace(), File: o.manifest.File}
@@ -31,10 +32,14 @@ func (c *Comparison) UnreflectedChanges() []Unreflected {
 		if text := ch.describeMove(); text != "" {
 			out = append(out, Unreflected{p.New.place(p.New.Node, false), text})
 		}
-		if c.whyLeftOut(ch) != "" && (p.Old == nil || p.New == nil || len(differences(p.Old, p.New)) > 0) {
+		if c.whyLeftOut(ch) == "" {
+			continue
+		}
+		if ch.addsOrRemoves() || len(differences(p.Old, p.New)) > 0 {
 			edits = append(edits, ch)
 		}
 	}
+
 	for _, ch := range edits {
 		if text, path := c.describeUnreflected(ch); text != "" {
 			out = append(out, Unreflected{ch.place(path), text})
@@ -48,15 +53,22 @@ func (o *Object) statedNamespace() string { return k8s.Text(o.Node, "metadata", 
 // describeMove reports an object that names no namespace, and has either lost it or is put into another one. Its text does not
 // show that, and a guess that follows the rules would hide that they now look in the wrong place.
 func (ch *change) describeMove() string {
-	was, now := ch.old, ch.new
-	switch {
-	case was == nil || now == nil || was.Name != now.Name || was.manifest.Live || now.statedNamespace() != "":
+	if ch.addsOrRemoves() {
 		return ""
-	case was.Namespace != now.Namespace && now.guessed:
+	}
+	was, now := ch.old, ch.new
+	if was.Name != now.Name || was.manifest.Live || now.statedNamespace() != "" {
+		return ""
+	}
+
+	moved := was.Namespace != now.Namespace
+	newlyGuessed := now.guessed && !was.guessed
+	switch {
+	case moved && now.guessed:
 		return fmt.Sprintf("%s names no namespace, and is now assumed to be in %s", was, now.Namespace)
-	case was.Namespace != now.Namespace && was.statedNamespace() == "":
+	case moved && was.statedNamespace() == "":
 		return fmt.Sprintf("%s moves to namespace %s", was, now.Namespace)
-	case now.guessed && !was.guessed && now.Namespace != "" && now.Namespace != defaultNamespace:
+	case newlyGuessed && now.Namespace != "" && now.Namespace != defaultNamespace:
 		return fmt.Sprintf("%s no longer names its namespace, and is only assumed to stay in it", now)
 	}
 	return ""
@@ -65,13 +77,18 @@ func (ch *change) describeMove() string {
 // describeUnreflected names the first changed field that affects traffic in a way that the translations do not show.
 func (c *Comparison) describeUnreflected(ch *change) (text, path string) {
 	o := ch.either()
-	if o.manifest.Live || !o.isService() && !o.HasPods() && !o.Is(groupCore, "Namespace") {
+	hasTrafficFields := o.isService() || o.HasPods() || o.Is(groupCore, "Namespace")
+	if o.manifest.Live || !hasTrafficFields {
 		return "", ""
 	}
+
 	for _, field := range trafficFields() {
 		why := c.lacks(field.needs, ch)
+		if why == "" || !field.changed(c, cmp.Or(ch.old, &Object{}), cmp.Or(ch.new, &Object{})) {
+			continue
+		}
+
 		switch {
-		case why == "" || !field.changed(c, cmp.Or(ch.old, &Object{}), cmp.Or(ch.new, &Object{})):
 		case ch.old == nil && field.needs != nothing:
 			return fmt.Sprintf("%s was added, but %s", o, why), field.path
 		case ch.new == nil:
@@ -93,15 +110,21 @@ func (c *Comparison) lacks(needed evidence, ch *change) string {
 	if why := c.whyLeftOut(ch); why != "" || ch.old == nil {
 		return why
 	}
+
 	for _, s := range all[*service](c.before.cluster) {
 		isOwn := s.source == ch.old
-		if !isOwn && (s.source == nil || !ch.old.HasPods() || !s.selects(ch.old)) {
+		selectsPods := s.source != nil && ch.old.HasPods() && s.selects(ch.old)
+		if !isOwn && !selectsPods {
 			continue
 		}
-		switch d := doubtOfNamespaces(s.source, ch.old); {
-		case s.Metadata.Namespace != ch.old.Namespace && d != nil:
-			return d.cause
-		case s.Metadata.Namespace != ch.old.Namespace:
+		if s.Metadata.Namespace != ch.old.Namespace {
+			if d := doubtOfNamespaces(s.source, ch.old); d != nil {
+				return d.cause
+			}
+			continue
+		}
+
+		switch {
 		case len(c.Pairs) > 0 && !slices.ContainsFunc(c.Pairs, (*Pair).hasBoth):
 			return "no caller is on both sides"
 		case !c.before.isVisible(s.host()):

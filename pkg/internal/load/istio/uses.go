@@ -45,13 +45,14 @@ func (c *cluster) usesIn(s *Sidecar, f *eds.File) []use {
 	var rules []*Object
 	byRouteName := map[string][]*Object{}
 	for _, rule := range all[*opaque](c) {
-		if o := rule.source; (o.isRoute() || o.Kind == "VirtualService") && c.isFor(o, s) {
+		if o := rule.source; o.hasRoutes() && c.isFor(o, s) {
 			rules = append(rules, o)
 			for _, name := range o.routeNames() {
 				byRouteName[name] = append(byRouteName[name], o)
 			}
 		}
 	}
+
 	var uses []use
 	for _, config := range f.RouteConfigs() {
 		for _, host := range config.Message.GetVirtualHosts() {
@@ -68,6 +69,7 @@ func (c *cluster) usesIn(s *Sidecar, f *eds.File) []use {
 			}
 		}
 	}
+
 	for _, l := range f.Listeners() {
 		for _, u := range tcpUses(l.Message) {
 			if vs := c.object("VirtualService", u.virtualService); vs != nil {
