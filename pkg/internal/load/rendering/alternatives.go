@@ -9,12 +9,14 @@ import (
 // reports whether one of them lies beside a kustomization that does not list it.
 func (c *Catalog) Alternatives(a, b string) bool {
 	first, second := c.buildsWith(a), c.buildsWith(b)
-	if len(first) == 0 && c.isBesideKustomization(a) || len(second) == 0 && c.isBesideKustomization(b) {
+	isUnlisted := func(name string, builds []*bundle) bool { return len(builds) == 0 && c.isBesideKustomization(name) }
+	if isUnlisted(a, first) || isUnlisted(b, second) {
 		return true
 	}
 	if slices.ContainsFunc(first, func(build *bundle) bool { return slices.Contains(second, build) }) {
 		return false
 	}
+
 	used := withIncluded(second...)
 	return slices.ContainsFunc(withIncluded(first...), func(base *bundle) bool {
 		return !base.isComponent && slices.Contains(used, base)
@@ -23,7 +25,10 @@ func (c *Catalog) Alternatives(a, b string) bool {
 
 func (c *Catalog) isBesideKustomization(name string) bool {
 	b := c.load(filepath.Dir(resolve(c.cwd, name)))
-	return !IsName(name) && b != nil && slices.Contains(c.all(), b) && !b.isChart()
+	if b == nil || IsName(name) {
+		return false
+	}
+	return slices.Contains(c.all(), b) && !b.isChart()
 }
 
 // buildsWith returns the kustomizations that use a file, directly or through others.

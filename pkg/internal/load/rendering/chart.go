@@ -53,15 +53,23 @@ func (c *Catalog) includeNamedFiles(b *bundle) {
 	for path := range b.files {
 		text = append(text, c.read(path)...)
 	}
-	if !bytes.Contains(text, []byte(".Files")) {
+	mentions := func(s string) bool { return bytes.Contains(text, []byte(s)) }
+	if !mentions(".Files") {
 		return
 	}
+
 	entries, _ := c.tree.ReadDir(b.dir) // Chart.yaml was found in it
 	for _, entry := range entries {
 		name := entry.Name()
-		named := bytes.Contains(text, []byte(name+"/")) ||
-			!entry.IsDir() && (bytes.Contains(text, []byte(name)) || bytes.Contains(text, []byte(`Glob "*`)))
-		if named && !strings.HasPrefix(name, ".") && !isValuesFile(name) {
+		if strings.HasPrefix(name, ".") || isValuesFile(name) {
+			continue
+		}
+
+		named := mentions(name + "/")
+		if !entry.IsDir() {
+			named = mentions(name) || mentions(`Glob "*`)
+		}
+		if named {
 			c.includeAll(b, resolve(b.dir, name), 0)
 		}
 	}

@@ -32,6 +32,7 @@ func (c *Catalog) readKustomization(b *bundle) bool {
 	if i < 0 {
 		return false
 	}
+
 	b.kustomization = resolve(b.dir, names[i])
 	data := c.read(b.kustomization)
 	if _, err := k8s.Parse(data, document.Limits{}); errors.As(err, &b.syntaxErr) {
@@ -39,16 +40,25 @@ func (c *Catalog) readKustomization(b *bundle) bool {
 		c.include(b, names[i], roleInstruction)
 		return true
 	}
+
 	k := root(data)
 	b.isComponent = k8s.Text(k, "kind") == "Component"
 	b.namespace = k8s.Text(k, "namespace")
 	b.sources = c.replacementSources(b.dir, k)
 	b.edits = c.edits(b.dir, k)
+	c.includeListed(b, k)
+	c.include(b, names[i], roleInstruction)
+	return true
+}
+
+// includeListed adds the files, directories and charts that the kustomization k lists, each in its role.
+func (c *Catalog) includeListed(b *bundle, k document.Node) {
 	add := func(r role, nodes ...document.Node) {
 		for _, n := range nodes {
 			c.include(b, cmp.Or(n.Text(), k8s.Text(n, "path")), r)
 		}
 	}
+
 	add(roleResource, items(k, resourceKeys()...)...)
 	for _, generator := range items(k, "configMapGenerator", "secretGenerator") {
 		for _, file := range items(generator, "files") {
@@ -57,6 +67,7 @@ func (c *Catalog) readKustomization(b *bundle) bool {
 		}
 		add(roleInstruction, append(items(generator, "envs"), k8s.Child(generator, "env"))...)
 	}
+
 	add(rolePatch, items(k, "patches", "patchesStrategicMerge")...)
 	add(roleInstruction, items(k, "patchesJson6902", "replacements", "configurations", "crds")...)
 	add(roleInstruction, k8s.Child(k, "openapi"))
@@ -64,6 +75,7 @@ func (c *Catalog) readKustomization(b *bundle) bool {
 		settings := root(c.read(resolve(b.dir, plugin.Text())))
 		add(roleInstruction, append(items(settings, "paths", "files", "envs"), plugin, k8s.Child(settings, "path"))...)
 	}
+
 	for _, chart := range items(k, "helmCharts") {
 		b.flag = "--enable-helm"
 		b.remoteProxy = b.remoteProxy || proxyChart.MatchString(k8s.Text(chart, "name")+k8s.Text(chart, "repo"))
@@ -71,8 +83,6 @@ func (c *Catalog) readKustomization(b *bundle) bool {
 		c.include(b, filepath.Join(home, k8s.Text(chart, "name")), roleInstruction)
 		add(roleInstruction, append(items(chart, "additionalValuesFiles"), k8s.Child(chart, "valuesFile"))...)
 	}
-	c.include(b, names[i], roleInstruction)
-	return true
 }
 
 // replacements returns those of a kustomization, and those in the files that it names.
@@ -111,6 +121,7 @@ func (c *Catalog) edits(dir string, k document.Node) (edits []Edit) {
 			edits = append(edits, Edit{Text: fmt.Sprint(k8s.Value(o.Node)), target: k8s.ID{Kind: o.Kind, Name: o.Name}})
 		}
 	}
+
 	for _, replacement := range c.replacements(dir, k) {
 		for _, target := range items(replacement, "targets") {
 			paths := k8s.Texts(k8s.Child(target, "fieldPaths"))
@@ -120,10 +131,11 @@ func (c *Catalog) edits(dir string, k document.Node) (edits []Edit) {
 	for _, entry := range items(k, "replicas") {
 		edits = append(edits, Edit{Text: "replicas", target: selectedBy(entry)})
 	}
+
+	fields := map[string]string{
+		"namePrefix": "name", "nameSuffix": "name", "commonLabels": "labels", "labels": "labels", "transformers": "spec labels",
+	}
 	for _, f := range k8s.Fields(k) {
-		fields := map[string]string{
-			"namePrefix": "name", "nameSuffix": "name", "commonLabels": "labels", "labels": "labels", "transformers": "spec labels",
-		}
 		if text := fields[f.Key.Text()]; text != "" {
 			edits = append(edits, Edit{Text: text})
 		}

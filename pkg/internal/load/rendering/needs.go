@@ -111,9 +111,15 @@ func (a *Advisor) findTops(b *bundle) []*bundle {
 	if !b.isChart() && !b.isComponent && !a.matters(b) { // unlike helpers, patches reach only what the kustomization includes
 		return nil
 	}
+
 	around := slices.DeleteFunc(slices.Clone(a.catalog.all()), func(outer *bundle) bool {
-		return !slices.Contains(withIncluded(outer), b) || !a.matters(outer) || b.isChart() && !outer.isChart() && !a.matters(b)
+		if !slices.Contains(withIncluded(outer), b) || !a.matters(outer) {
+			return true
+		}
+		inflatesChart := b.isChart() && !outer.isChart()
+		return inflatesChart && !a.matters(b)
 	})
+
 	tops := slices.DeleteFunc(slices.Clone(around), func(inner *bundle) bool {
 		return slices.ContainsFunc(around, func(outer *bundle) bool { return slices.Contains(outer.includes, inner) })
 	})
@@ -143,18 +149,15 @@ func (a *Advisor) chartForValues(path string) *bundle {
 	if !a.catalog.isFile(path) { // the side that has it decides
 		return nil
 	}
-	var home *bundle
-	for _, b := range charts {
-		if isWithin(b.dir, path) && (home == nil || isWithin(home.dir, b.dir)) {
-			home = b
-		}
-	}
+
+	home := innermost(charts, path)
 	if home != nil {
 		if dir := filepath.Dir(path); dir == resolve(home.dir, "ci") || dir == resolve(home.dir, "tests") {
 			return nil // for the chart's own tests
 		}
 		charts = []*bundle{home}
 	}
+
 	keys := k8s.Fields(root(a.catalog.read(path)))
 	name := a.relative(path)
 	namedAsValues := isValuesFile(name)
@@ -165,9 +168,11 @@ func (a *Advisor) chartForValues(path string) *bundle {
 			continue
 		}
 		known := a.knownKeys(b, keys)
-		if !namedAsValues && (known == 0 || known < len(keys)) {
+		knowsAll := known > 0 && known >= len(keys)
+		if !namedAsValues && !knowsAll {
 			continue
 		}
+
 		score := known
 		if strings.Contains(name, b.name) {
 			score += len(keys)
@@ -177,12 +182,30 @@ func (a *Advisor) chartForValues(path string) *bundle {
 			bestScore = score
 		}
 	}
+	if best == nil {
+		return nil
+	}
+
 	for _, other := range charts {
-		if best != nil && a.knownKeys(other, keys) > a.knownKeys(best, keys) && a.isNamedAfter(path, other, best) {
+		if a.knownKeys(other, keys) > a.knownKeys(best, keys) && a.isNamedAfter(path, other, best) {
 			best = other // which may have nothing to do with proxies
 		}
 	}
 	return best
+}
+
+// innermost returns the bundle with the deepest directory that contains a path, or nil.
+func innermost(bundles []*bundle, path string) *bundle {
+	var home *bundle
+	for _, b := range bundles {
+		if !isWithin(b.dir, path) {
+			continue
+		}
+		if home == nil || isWithin(home.dir, b.dir) {
+			home = b
+		}
+	}
+	return home
 }
 
 // isNamedAfter reports whether the name of a file or its directory has a word that only one of two charts has in its name,

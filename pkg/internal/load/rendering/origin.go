@@ -13,11 +13,13 @@ import (
 func (outputs Outputs) Origin(place string, line int) (file string, at int, ok bool) {
 	i := slices.IndexFunc(outputs, func(o *Output) bool {
 		rest, found := strings.CutPrefix(place, o.Name)
-		return found && (rest == "" || rest[0] == '/' || rest[0] == ' ')
+		isWholeName := rest == "" || rest[0] == '/' || rest[0] == ' '
+		return found && isWholeName
 	})
 	if i < 0 {
 		return "", 0, false
 	}
+
 	o := outputs[i]
 	template, _, _ := strings.Cut(strings.TrimPrefix(place, o.Name), " (")
 	best := -1

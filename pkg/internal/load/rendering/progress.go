@@ -21,8 +21,10 @@ func withoutProgress(program string, output []byte) []byte {
 		start = at[0]
 	}
 	progress, manifests := output[:start], output[start:]
-	fromHelm := bytes.HasPrefix(manifests, []byte("---")) || bytes.HasPrefix(manifests, []byte("apiVersion:")) ||
-		bytes.HasPrefix(manifests, []byte("# Source: ")) || strings.TrimSuffix(filepath.Base(program), ".exe") == "helm"
+
+	startsWith := func(prefix string) bool { return bytes.HasPrefix(manifests, []byte(prefix)) }
+	looksLikeHelm := startsWith("---") || startsWith("apiVersion:") || startsWith("# Source: ")
+	fromHelm := looksLikeHelm || strings.TrimSuffix(filepath.Base(program), ".exe") == "helm"
 	if !fromHelm || !startsWithLetter.Match(progress) { // a byte order mark or a directive belongs to the document
 		return output
 	}

@@ -175,6 +175,28 @@ func (s Site) RelocateFiles(commands []Command) error {
 		return err
 	}
 	defer func() { _ = root.Close() }() // each file is closed when it is written
+
+	for _, name := range s.namesInCopy(commands) {
+		text, err := root.ReadFile(name)
+		if err != nil {
+			continue
+		}
+		isScript := bytes.HasPrefix(text, []byte("#!")) || filepath.Ext(name) == ".sh"
+		if !isScript {
+			continue
+		}
+
+		if moved := s.relocate([]string{string(text)})[0]; moved != string(text) {
+			if err := errors.Join(root.Remove(name), root.WriteFile(name, []byte(moved), 0o700)); err != nil {
+				return err
+			}
+		}
+	}
+	return s.relocateLinks()
+}
+
+// namesInCopy returns the distinct paths that the commands name, relative to the copy.
+func (s Site) namesInCopy(commands []Command) []string {
 	var names []string
 	for _, c := range commands {
 		for _, path := range s.relocate(c.paths()) {
@@ -186,19 +208,7 @@ func (s Site) RelocateFiles(commands []Command) error {
 			}
 		}
 	}
-	for _, name := range names {
-		text, err := root.ReadFile(name)
-		isScript := err == nil && (bytes.HasPrefix(text, []byte("#!")) || filepath.Ext(name) == ".sh")
-		if !isScript {
-			continue
-		}
-		if moved := s.relocate([]string{string(text)})[0]; moved != string(text) {
-			if err := errors.Join(root.Remove(name), root.WriteFile(name, []byte(moved), 0o700)); err != nil {
-				return err
-			}
-		}
-	}
-	return s.relocateLinks()
+	return names
 }
 
 // withOriginalPaths names the checkout in place of the copy, whose path differs on each side and in each run.

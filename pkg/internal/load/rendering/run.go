@@ -94,9 +94,8 @@ func (e *Error) Unwrap() error { return e.Err }
 func (s Site) run(parent context.Context, c Command, timeout time.Duration) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(parent, timeout)
 	defer cancel()
+
 	words := s.relocate(c.Words)
-	stdout := &limitedBuffer{limit: s.MaxBytes, onFull: cancel}
-	stderr := &limitedBuffer{limit: maxMessageBytes, onFull: func() {}}
 	cmd := exec.CommandContext(ctx, words[0], words[1:]...)
 	cmd.Dir = s.Dir
 	if s.Copy != "" {
@@ -105,9 +104,13 @@ func (s Site) run(parent context.Context, c Command, timeout time.Duration) ([]b
 			cmd.Path = program
 		}
 	}
+
+	stdout := &limitedBuffer{limit: s.MaxBytes, onFull: cancel}
+	stderr := &limitedBuffer{limit: maxMessageBytes, onFull: func() {}}
 	cmd.Stdout, cmd.Stderr = stdout, stderr
 	cmd.WaitDelay = time.Second // a child of the program may keep the pipes open
 	endWithChildren(cmd)
+
 	err := cmd.Run()
 	switch {
 	case parent.Err() != nil:

@@ -45,30 +45,8 @@ type build map[string]Treatment
 // Treatments returns the treatment of each of some files. Flux's Kustomizations among the objects of the input
 // can give a directory its namespace.
 func (c *Catalog) Treatments(files []string, objects []k8s.Object) map[string]Treatment {
-	builds := c.builds(objects)
-	namespaces := map[string][]string{}
-	for _, b := range builds {
-		for path, t := range b {
-			namespaces[path] = append(namespaces[path], t.Namespace)
-		}
-	}
-	byPath := build{}
-	for _, b := range builds {
-		agreed := true
-		for path, t := range b {
-			agreed = agreed && !slices.ContainsFunc(namespaces[path], func(other string) bool { return other != t.Namespace })
-		}
-		for path, t := range b {
-			earlier, seen := byPath[path]
-			if !agreed { // the overlays are alternatives, so the namespace of none of them counts
-				t.Namespace = earlier.Namespace
-			}
-			t.Patch = t.Patch && (earlier.Patch || !seen)
-			t.Command = cmp.Or(earlier.Command, t.Command)
-			t.Edits = slices.Concat(earlier.Edits, t.Edits)
-			byPath[path] = t
-		}
-	}
+	byPath := mergeBuilds(c.builds(objects))
+
 	treatments := map[string]Treatment{}
 	for _, name := range files {
 		if paths := c.spellings(name); len(byPath) > 0 {
@@ -76,6 +54,38 @@ func (c *Catalog) Treatments(files []string, objects []k8s.Object) map[string]Tr
 		}
 	}
 	return treatments
+}
+
+// mergeBuilds combines the treatments that several overlays give to each file.
+func mergeBuilds(builds []build) build {
+	namespaces := map[string][]string{}
+	for _, b := range builds {
+		for path, t := range b {
+			namespaces[path] = append(namespaces[path], t.Namespace)
+		}
+	}
+
+	byPath := build{}
+	for _, b := range builds {
+		agreed := true
+		for path, t := range b {
+			agreed = agreed && !slices.ContainsFunc(namespaces[path], func(other string) bool { return other != t.Namespace })
+		}
+
+		for path, t := range b {
+			earlier, seen := byPath[path]
+			if !agreed { // the overlays are alternatives, so the namespace of none of them counts
+				t.Namespace = earlier.Namespace
+			}
+			if seen && !earlier.Patch {
+				t.Patch = false
+			}
+			t.Command = cmp.Or(earlier.Command, t.Command)
+			t.Edits = slices.Concat(earlier.Edits, t.Edits)
+			byPath[path] = t
+		}
+	}
+	return byPath
 }
 
 // builds returns a build for each kustomization that no other includes, and for each that Flux applies.
@@ -113,17 +123,23 @@ func (b build) add(k *bundle, outer Treatment, parents []*bundle) {
 	if k.isChart() || slices.Contains(parents, k) {
 		return
 	}
+
 	own := Treatment{Namespace: cmp.Or(outer.Namespace, k.namespace), Command: outer.Command, Edits: slices.Clone(outer.Edits)}
 	for _, edit := range k.editsWithComponents() {
 		edit.Command = own.Command
 		own.Edits = append(own.Edits, edit)
 	}
+
 	for path, r := range k.files {
-		if earlier, seen := b[path]; (r == roleResource || r == rolePatch) && (!seen || earlier.Patch) {
+		if r != roleResource && r != rolePatch {
+			continue
+		}
+		if earlier, seen := b[path]; !seen || earlier.Patch {
 			own.Patch = r == rolePatch
 			b[path] = own
 		}
 	}
+
 	for _, inner := range k.includes {
 		b.add(inner, own, append(slices.Clip(parents), k))
 	}

@@ -24,12 +24,17 @@ func (c *Catalog) Unparsable(files []string) (all []Unparsable) {
 		if b.syntaxErr == nil || c.isInChart(b.kustomization) {
 			continue
 		}
+
 		used := withIncluded(b)
 		affected := slices.DeleteFunc(slices.Clone(files), func(name string) bool {
 			paths := c.spellings(name)
 			path := paths[len(paths)-1]
+			if isKustomization(path) {
+				return true
+			}
 			isListed := slices.ContainsFunc(used, func(inner *bundle) bool { return inner.has(path) })
-			return isKustomization(path) || !isListed && filepath.Dir(path) != b.dir
+			isBeside := filepath.Dir(path) == b.dir
+			return !isListed && !isBeside
 		})
 		if len(affected) > 0 {
 			all = append(all, Unparsable{File: c.relative(b.kustomization), Err: b.syntaxErr, Affected: affected})

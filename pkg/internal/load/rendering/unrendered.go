@@ -34,20 +34,18 @@ func (outputs Outputs) Unlisted(files []string) []string {
 	if len(outputs) == 0 || len(files) == 0 {
 		return nil
 	}
+
 	catalog := outputs[0].uses.catalog
 	bundles := withIncluded(catalog.all()...)
 	return slices.DeleteFunc(slices.Clone(files), func(name string) bool {
 		paths := catalog.spellings(name)
 		path := paths[len(paths)-1]
-		var home *bundle
-		for _, b := range bundles {
-			if b.has(path) {
-				return true
-			}
-			if isWithin(b.dir, path) && (home == nil || isWithin(home.dir, b.dir)) {
-				home = b
-			}
+		if slices.ContainsFunc(bundles, func(b *bundle) bool { return b.has(path) }) {
+			return true
 		}
-		return home == nil || home.isChart() || !outputs.Use(home.kustomization) || !catalog.isFile(path)
+
+		home := innermost(bundles, path)
+		inRenderedKustomization := home != nil && !home.isChart() && outputs.Use(home.kustomization)
+		return !inRenderedKustomization || !catalog.isFile(path)
 	})
 }

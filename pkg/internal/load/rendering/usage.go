@@ -36,6 +36,7 @@ func (c *Catalog) usedBy(command Command, charts []string) *usage {
 			u.dirs = append(u.dirs, c.spellings(path)...)
 		}
 	}
+
 	runsKustomize := slices.ContainsFunc(command.Words, func(word string) bool { return filepath.Base(word) == "kustomize" })
 	if here := c.at("."); len(used) == 0 && here != nil && runsKustomize {
 		used = append(used, here)
@@ -45,6 +46,7 @@ func (c *Catalog) usedBy(command Command, charts []string) *usage {
 			used = append(used, c.onlyChartNamed(name)...)
 		}
 	}
+
 	if len(used)+len(charts) > 0 {
 		u.dirs = nil // a release, a namespace or a subcommand may have the name of a directory
 	}

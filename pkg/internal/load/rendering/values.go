@@ -54,9 +54,16 @@ func ValuesMiss(before, after *Advisor, name string, dirs []string) bool {
 	if was.parts == nil || now.parts == nil {
 		return false
 	}
+
 	return !slices.ContainsFunc(k8s.Compare(was.parts[""], now.parts[""]), func(d k8s.Difference) bool {
-		mentions := func(dir string) bool { return after.mentions(dir, d.Path[0].Name) }
-		return !isImage("", d) && (len(d.Path) == 0 || d.Path[0].Name == "global" || slices.ContainsFunc(dirs, mentions))
+		if isImage("", d) {
+			return false
+		}
+		if len(d.Path) == 0 {
+			return true
+		}
+		key := d.Path[0].Name
+		return key == "global" || slices.ContainsFunc(dirs, func(dir string) bool { return after.mentions(dir, key) })
 	})
 }
 
@@ -92,6 +99,7 @@ func (a *Advisor) valuesIn(name string) (all []values) {
 	if !input.Match([]string{"*.{yaml,yml,json}"}, name) {
 		return nil
 	}
+
 	docs, _ := k8s.Parse(a.catalog.read(resolve(a.catalog.cwd, name)), document.Limits{}) // nothing deploys an invalid file
 	objects := k8s.Objects(docs...)
 	for _, o := range objects {
@@ -104,8 +112,10 @@ func (a *Advisor) valuesIn(name string) (all []values) {
 			all = append(all, applicationValues(o.ID, k8s.Child(spec, "template", "spec")))
 		}
 	}
+
 	dirs := strings.Split(filepath.ToSlash(filepath.Dir(name)), "/")
-	if len(objects) == 0 && len(docs) > 0 && (slices.Contains(dirs, "values") || filepath.Base(a.catalog.cwd) == "values") {
+	inValuesDir := slices.Contains(dirs, "values") || filepath.Base(a.catalog.cwd) == "values"
+	if inValuesDir && len(objects) == 0 && len(docs) > 0 {
 		all = append(all, values{parts: map[string]document.Node{"": docs[0].Root}})
 	}
 	return all
@@ -177,8 +187,10 @@ func (a *Advisor) namesRouting(part string, d k8s.Difference) bool {
 func (a *Advisor) chartOf(v values, d k8s.Difference) *bundle {
 	for _, b := range a.catalog.all() {
 		pointedTo := v.chart != "" && strings.HasSuffix(b.dir, filepath.Join(string(filepath.Separator), v.chart))
-		named := len(d.Path) > 0 && d.Path[0].Name == b.name || k8s.Child(v.parts[""], b.name).IsValid()
-		if b.isChart() && (pointedTo || named) && a.matters(b) {
+		changesItsSection := len(d.Path) > 0 && d.Path[0].Name == b.name
+		hasItsSection := k8s.Child(v.parts[""], b.name).IsValid()
+		reached := pointedTo || changesItsSection || hasItsSection
+		if b.isChart() && reached && a.matters(b) {
 			return b
 		}
 	}
