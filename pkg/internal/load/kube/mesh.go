@@ -84,6 +84,7 @@ func (all *collection) addMeshSettings(ctx context.Context) ([]string, error) {
 	var namespaces []string
 	for _, plane := range controlPlanes(all.objects) {
 		namespaces = append(namespaces, plane.namespace)
+
 		own := "istio"
 		if plane.revision != defaultRevision {
 			own += "-" + plane.revision
@@ -92,6 +93,7 @@ func (all *collection) addMeshSettings(ctx context.Context) ([]string, error) {
 		if plane.namespace == aksNamespace {
 			names = append(names, "istio-shared-configmap-"+plane.revision)
 		}
+
 		for _, name := range names {
 			found, err := all.cluster.query(ctx, query{"ConfigMap", "configmaps", core, plane.namespace, name})
 			switch status := statusOf(err); {
@@ -109,6 +111,7 @@ func (all *collection) addMeshSettings(ctx context.Context) ([]string, error) {
 			}
 		}
 	}
+
 	slices.Sort(namespaces)
 	return slices.Compact(namespaces), nil
 }

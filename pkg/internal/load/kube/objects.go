@@ -109,6 +109,7 @@ func (c *Cluster) Objects(ctx context.Context, namespace string) (data []byte, n
 	if err := all.add(ctx, workloadQueries(namespace)...); err != nil {
 		return nil, nil, err
 	}
+
 	meshNamespaces, err := all.addMeshSettings(ctx)
 	if err != nil {
 		return nil, nil, err
@@ -120,6 +121,7 @@ func (c *Cluster) Objects(ctx context.Context, namespace string) (data []byte, n
 	if err := all.add(ctx, ruleQueries(namespaces)...); err != nil {
 		return nil, nil, err
 	}
+
 	if len(all.forbidden) > 0 {
 		slices.Sort(all.forbidden)
 		text := "these kinds may not be listed, so results lack them: " + strings.Join(slices.Compact(all.forbidden), ", ")
@@ -129,6 +131,7 @@ func (c *Cluster) Objects(ctx context.Context, namespace string) (data []byte, n
 		const text = "services and rules of other namespaces may also apply to a caller; k8s://?objects reads all"
 		all.notes.Add(diag.Note{Code: "one-namespace", Text: text})
 	}
+
 	data, err = json.MarshalIndent(object{"apiVersion": "v1", "kind": "List", "items": all.objects}, "", " ")
 	return data, all.notes, err
 }

@@ -122,8 +122,9 @@ func (p *pod) whyClosed(port int) string {
 // envoy-ratelimit, which are other programs.
 func isEnvoy(name string) bool {
 	before, after, found := strings.Cut(name, "envoy")
-	return found && (before == "" || strings.HasSuffix(before, "-")) &&
-		slices.Contains([]string{"", "proxy", "-proxy", "-sidecar", "-contrib", "-distroless", "-alpine", "-dev", "-debug"}, after)
+	startsWord := before == "" || strings.HasSuffix(before, "-")
+	variants := []string{"", "proxy", "-proxy", "-sidecar", "-contrib", "-distroless", "-alpine", "-dev", "-debug"}
+	return found && startsWord && slices.Contains(variants, after)
 }
 
 // portAfter returns the port that follows key in a text with flags, JSON or YAML, or 0.

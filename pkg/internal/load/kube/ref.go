@@ -96,11 +96,12 @@ func (r *Ref) parseQuery(query string) error {
 			*field = value
 		}
 	}
+
 	if _, err := labels.Parse(r.Selector); err != nil {
 		return fmt.Errorf("selector: %w", err)
 	}
 	switch {
-	case r.Port != "" && portNumber(r.Port) == 0 && (validation.IsDNS1123Label(r.Port) != nil || strings.Trim(r.Port, "0123456789") == ""):
+	case r.Port != "" && portNumber(r.Port) == 0 && !isPortName(r.Port):
 		return fmt.Errorf("port %q must be a number from 1 to 65535 or the name of a port", r.Port)
 	case r.Name != "" && r.Selector != "":
 		return errors.New("a name cannot be combined with a selector")
@@ -108,6 +109,11 @@ func (r *Ref) parseQuery(query string) error {
 		return errors.New("objects cannot be combined with a name, a selector or a port")
 	}
 	return nil
+}
+
+func isPortName(s string) bool {
+	onlyDigits := strings.Trim(s, "0123456789") == ""
+	return !onlyDigits && validation.IsDNS1123Label(s) == nil
 }
 
 // portNumber returns 0 if s is not a port number.

@@ -27,6 +27,7 @@ func (c *Cluster) Proxies(ctx context.Context, ref Ref, template source.Client) 
 	if err != nil {
 		return nil, nil, err
 	}
+
 	port, lack := (*pod).adminPort, "a proxy"
 	if ref.Port != "" {
 		port, lack = func(p *pod) int { return p.port(ref.Port) }, fmt.Sprintf("a port named %q", ref.Port)
@@ -34,6 +35,7 @@ func (c *Cluster) Proxies(ctx context.Context, ref Ref, template source.Client) 
 		// Many programs have a port of this name, so it counts only where no Envoy was recognized.
 		port = func(p *pod) int { return p.port("admin") }
 	}
+
 	var stopped, lacking []string
 	var unreachable []*pod
 	for _, p := range pods {
@@ -54,6 +56,7 @@ func (c *Cluster) Proxies(ctx context.Context, ref Ref, template source.Client) 
 			clients = append(clients, &client)
 		}
 	}
+
 	if len(lacking) > 0 {
 		text := fmt.Sprintf("skipped pods without %s: %s", lack, phrase.QuotedList(lacking, phrase.Many))
 		notes.Add(diag.Note{Code: "pods-without-proxy", Text: text})
@@ -63,17 +66,18 @@ func (c *Cluster) Proxies(ctx context.Context, ref Ref, template source.Client) 
 		notes.Add(diag.Note{Code: "pods-not-running", Text: text})
 	}
 	notes = append(notes, c.explainSockets(unreachable)...)
-	if len(clients) == 0 {
-		reasons := notes.Format(nil)
-		if len(unreachable) > 0 {
-			return nil, nil, errors.New("no proxy can be reached; " + strings.Join(reasons, "; "))
-		}
-		if len(lacking) > 0 && ref.Port == "" {
-			reasons = append(reasons, "name the admin port with ?port=PORT")
-		}
-		return nil, nil, errors.New("no running proxy found; " + strings.Join(reasons, "; "))
+	if len(clients) > 0 {
+		return clients, notes, nil
 	}
-	return clients, notes, nil
+
+	reasons := notes.Format(nil)
+	if len(unreachable) > 0 {
+		return nil, nil, errors.New("no proxy can be reached; " + strings.Join(reasons, "; "))
+	}
+	if len(lacking) > 0 && ref.Port == "" {
+		reasons = append(reasons, "name the admin port with ?port=PORT")
+	}
+	return nil, nil, errors.New("no running proxy found; " + strings.Join(reasons, "; "))
 }
 
 // podAddress returns the argument that names one pod.
@@ -137,9 +141,14 @@ type servicePort struct {
 
 // targetPort returns the pods' port for a port of a Service. want may be empty if there is only one.
 func targetPort(ports []servicePort, want string) (string, error) {
+	if want == "" && len(ports) == 1 {
+		return ports[0].TargetPort.String(), nil
+	}
+
 	var available []string
 	for _, p := range ports {
-		if want == "" && len(ports) == 1 || want != "" && want == p.Name || want == strconv.Itoa(p.Port) {
+		hasName := want != "" && want == p.Name
+		if hasName || want == strconv.Itoa(p.Port) {
 			return p.TargetPort.String(), nil
 		}
 		available = append(available, strings.TrimSuffix(fmt.Sprintf("%d (%s)", p.Port, p.Name), " ()"))
@@ -173,13 +182,22 @@ func (c *Cluster) pods(ctx context.Context, ref Ref) (pods []*pod, ports []servi
 	if ref.Name != "" && selector == "" {
 		return nil, nil, fmt.Errorf("%q has no selector, so it has no pods", ref.Name)
 	}
+
 	values, err := list[pod](ctx, c, resource{"v1", "pods"}, ref.Namespace, selector)
 	if err != nil {
 		return nil, nil, err
 	}
+	if len(values) == 0 {
+		return nil, nil, errors.New("no pods found " + c.where(ref.Namespace))
+	}
+	return byReadiness(values), ports, nil
+}
+
+// byReadiness returns the ready pods, then the other running ones, and then the rest.
+func byReadiness(pods []pod) []*pod {
 	var ready, running, others []*pod
-	for i := range values {
-		switch p := &values[i]; {
+	for i := range pods {
+		switch p := &pods[i]; {
 		case !p.isRunning():
 			others = append(others, p)
 		case p.isReady():
@@ -188,10 +206,7 @@ func (c *Cluster) pods(ctx context.Context, ref Ref) (pods []*pod, ports []servi
 			running = append(running, p)
 		}
 	}
-	if len(values) == 0 {
-		return nil, nil, errors.New("no pods found " + c.where(ref.Namespace))
-	}
-	return slices.Concat(ready, running, others), ports, nil
+	return slices.Concat(ready, running, others)
 }
 
 func (c *Cluster) workloadSelector(ctx context.Context, ref Ref) (string, error) {

@@ -9,7 +9,9 @@ import (
 
 // SelectsSlices reports whether r has a meaning for EndpointSlices. There, a name without a kind is that of a Service.
 func (r Ref) SelectsSlices() bool {
-	return (r.Resource == "" || r.Resource == "services") && r.Port == "" && len(r.Names) == 0 && !r.Objects
+	namesService := r.Resource == "" || r.Resource == "services"
+	asksProxy := r.Port != "" || len(r.Names) > 0
+	return namesService && !asksProxy && !r.Objects
 }
 
 // EndpointSlices returns the EndpointSlices of ref as a JSON List. It adds their Services if it may read them, because the
