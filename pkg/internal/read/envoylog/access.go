@@ -166,9 +166,11 @@ func parseTextRequest(line string) (o Outcome, milliseconds int64, ok bool) {
 	}
 	request, rest, _ := strings.Cut(rest, `" `)
 	protocol := request[strings.LastIndexByte(request, ' ')+1:]
-	if !ok || request != "- - -" && !strings.HasPrefix(protocol, "HTTP/") {
+	isRequestLine := request == "- - -" || strings.HasPrefix(protocol, "HTTP/")
+	if !ok || !isRequestLine {
 		return o, 0, false
 	}
+
 	status, rest, _ := strings.Cut(rest, " ")
 	o.Flags, rest, _ = strings.Cut(rest, " ")
 	code, err := strconv.ParseUint(status, 10, 10)
@@ -177,6 +179,7 @@ func parseTextRequest(line string) (o Outcome, milliseconds int64, ok bool) {
 	}
 	o.Status = int(code)
 	o.TCP = protocol == "-"
+
 	istio, numbers, rest := cutNumbers(rest)
 	milliseconds, _ = strconv.ParseInt(numbers.duration, 10, 64) // 0 if the line was cut
 	o.Silent = o.TCP && numbers.silent()
@@ -184,6 +187,7 @@ func parseTextRequest(line string) (o Outcome, milliseconds int64, ok bool) {
 		o.Details, _, _ = strings.Cut(details, " ")
 		o.Failure, _, _ = strings.Cut(failure, `"`)
 	}
+
 	var next string
 	o.Authority, o.Host, next = findHost(rest)
 	if istio != "" || strings.Contains(next, "bound|") {
@@ -195,8 +199,14 @@ func parseTextRequest(line string) (o Outcome, milliseconds int64, ok bool) {
 }
 
 func areFlags(s string) bool {
-	return s == "-" || s != "" && s[0] >= 'A' && s[0] <= 'Z' && !strings.ContainsFunc(s, func(c rune) bool {
-		return c != ',' && (c > 'z' || !isLetter(byte(c)))
+	if s == "-" {
+		return true
+	}
+
+	startsWithCapital := s != "" && s[0] >= 'A' && s[0] <= 'Z'
+	return startsWithCapital && !strings.ContainsFunc(s, func(c rune) bool {
+		isASCIILetter := c <= 'z' && isLetter(byte(c))
+		return !isASCIILetter && c != ','
 	})
 }
 

@@ -78,7 +78,9 @@ func (e *Event) subject() subject {
 	switch e.Kind {
 	case Rejected, TimedOut, PollFailed:
 		// In Envoy, each assignment, route configuration and secret has a subscription of its own, which the log does not name.
-		if !e.GRPC && (e.Type != "CDS" && e.Type != "LDS" || e.delta) {
+		isWildcard := e.Type == "CDS" || e.Type == "LDS"
+		updatesWholeType := isWildcard && !e.delta
+		if !e.GRPC && !updatesWholeType {
 			return subject{}
 		}
 		return subject{kind: Rejected, of: e.Type}
@@ -121,6 +123,7 @@ func (r *reader) addEntry(e *entry) {
 		}
 		return
 	}
+
 	event := e.event()
 	switch event.Kind {
 	case accepted:
@@ -190,6 +193,7 @@ func (r *reader) addEvent(at Place, event Event) {
 	for _, text := range []*string{&event.Type, &event.Name, &event.Cluster, &event.Detail} {
 		*text = strings.Clone(*text) // to free the entry
 	}
+
 	key := eventKey{event.Kind, event.Type, event.Name, event.Cluster, event.Detail, event.Status}
 	if event.Kind == Unresolved || event.Kind == Unusable { // two entries report each, and only one has the reason
 		key.detail = ""
@@ -205,11 +209,13 @@ func (r *reader) addEvent(at Place, event Event) {
 		r.Events = append(r.Events, known)
 		r.ownEvents = append(r.ownEvents, known)
 	}
+
 	if event.Detail != "" {
 		known.Detail = event.Detail
 	}
 	known.Count++
 	known.Extend(at)
+
 	known.nextRequest = time.Time{}
 	if s := known.subject(); r.failures[s].before(at) {
 		r.failures[s] = at
@@ -226,7 +232,10 @@ func (r *reader) addRecovery(at Place, s subject) {
 	if failure, failed := r.failures[s]; failed && known && failure.before(last) {
 		return
 	}
-	if known && last.before(at) || !known && len(r.recoveries) < maxDistinct {
+
+	isLater := known && last.before(at)
+	fitsAsNew := !known && len(r.recoveries) < maxDistinct
+	if isLater || fitsAsNew {
 		r.recoveries[subject{s.kind, strings.Clone(s.of), strings.Clone(s.name)}] = at
 	}
 }
@@ -252,7 +261,10 @@ func (r *reader) concludeEvents() {
 		if ok && later {
 			e.Recovered = recovery
 		}
-		e.Old = isOld(e.Last.Time, r.entries.Last.Time) || !newestFirst && isOld(e.nextRequest, r.end)
+
+		oldAmongEntries := isOld(e.Last.Time, r.entries.Last.Time)
+		oldAmongRequests := !newestFirst && isOld(e.nextRequest, r.end)
+		e.Old = oldAmongEntries || oldAmongRequests
 	}
 	r.concludeHealthChecks()
 }

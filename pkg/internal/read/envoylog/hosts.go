@@ -14,19 +14,30 @@ func (r *reader) addHostEvent(at Place, record gjson.Result) bool {
 	if event.Cluster == "" {
 		return false
 	}
+
 	r.closeEntry()
 	r.entries.Extend(at)
 	if event.Name != "" {
-		event.Kind = Ejected
-		event.Name = strings.TrimPrefix(event.Name, "tcp://")
-		event.Detail = strings.ToLower(record.Get("type").Str)
-		if record.Get("action").Str == "UNEJECT" {
-			r.addRecovery(at, event.subject())
-		} else if record.Get("enforced").Bool() {
-			r.addEvent(at, event)
-		}
-		return true
+		r.addOutlierEvent(at, event, record)
+	} else {
+		r.addHealthCheckEvent(at, event, record)
 	}
+	return true
+}
+
+func (r *reader) addOutlierEvent(at Place, event Event, record gjson.Result) {
+	event.Kind = Ejected
+	event.Name = strings.TrimPrefix(event.Name, "tcp://")
+	event.Detail = strings.ToLower(record.Get("type").Str)
+
+	if record.Get("action").Str == "UNEJECT" {
+		r.addRecovery(at, event.subject())
+	} else if record.Get("enforced").Bool() {
+		r.addEvent(at, event)
+	}
+}
+
+func (r *reader) addHealthCheckEvent(at Place, event Event, record gjson.Result) {
 	event.Kind = CheckFailed
 	event.Name = record.Get("host.pipe.path").Str
 	if socket := record.Get("host.socket_address"); socket.Exists() {
@@ -35,6 +46,7 @@ func (r *reader) addHostEvent(at Place, record gjson.Result) bool {
 	if record.Get("add_healthy_event.first_check").Bool() || record.Get("health_check_failure_event.first_check").Bool() {
 		r.healthChecked[strings.Clone(event.Cluster)] = false
 	}
+
 	failure := record.Get("eject_unhealthy_event")
 	if !failure.Exists() {
 		failure = record.Get("health_check_failure_event")
@@ -47,7 +59,6 @@ func (r *reader) addHostEvent(at Place, record gjson.Result) bool {
 	case record.Get("add_healthy_event").Exists(), record.Get("successful_health_check_event").Exists():
 		r.addRecovery(at, event.subject())
 	}
-	return true
 }
 
 // concludeHealthChecks finds the clusters that have a host whose last logged check passed.

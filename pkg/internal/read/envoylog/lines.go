@@ -130,9 +130,13 @@ func (r *reader) readOther(at Place, line string) {
 // continueEvent adds a line to the open entry, and reports whether that is an event whose reason can have several lines.
 func (r *reader) continueEvent(line string) bool {
 	e := r.open
-	if e == nil || e.escaped || e.pattern == nil || e.pattern.kind != Rejected && e.pattern.kind != StartFailed {
+	if e == nil || e.escaped || e.pattern == nil {
 		return false
 	}
+	if e.pattern.kind != Rejected && e.pattern.kind != StartFailed {
+		return false
+	}
+
 	if e.more.Len() < maxLine {
 		e.more.WriteString("\n" + line)
 	}

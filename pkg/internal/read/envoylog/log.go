@@ -65,8 +65,11 @@ func newReader() *reader {
 func Detect(head []byte) bool {
 	r := newReader()
 	_ = r.readAll(bytes.NewReader(head), HeadSize) // the head may end anywhere
+
 	const many = 10
-	return r.known > 0 && 2*r.known >= r.lines || r.known >= many && len(head) >= HeadSize
+	mostlyKnown := r.known > 0 && 2*r.known >= r.lines
+	manyInLongFile := r.known >= many && len(head) >= HeadSize
+	return mostlyKnown || manyInLongFile
 }
 
 // Read reads a log of any size, which may be compressed with gzip. It returns nil if no line is from a log.

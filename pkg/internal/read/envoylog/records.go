@@ -85,14 +85,27 @@ func parseRecord(object gjson.Result) (r record) {
 // grpcCode returns the gRPC status of a request. Older versions of Envoy derive one from the status of any response, and
 // log Unknown for a plain 200.
 func (r *record) grpcCode() code.Code {
-	if r.Status != 200 || r.grpcStatus == "" || r.grpcStatus == "-" || r.grpcStatus == "OK" {
+	isAbsent := r.grpcStatus == "" || r.grpcStatus == "-"
+	if r.Status != 200 || isAbsent || r.grpcStatus == "OK" {
 		return code.Code_OK
 	}
+
 	status := statusOf(r.grpcStatus)
-	if status < 0 || status > int(code.Code_UNAUTHENTICATED) || status == int(code.Code_UNKNOWN) && r.isPlainHTTP {
+	isValid := status >= 0 && status <= int(code.Code_UNAUTHENTICATED)
+	isDerived := status == int(code.Code_UNKNOWN) && r.isPlainHTTP
+	if !isValid || isDerived {
 		return code.Code_OK
 	}
 	return code.Code(status)
+}
+
+// isRequest reports whether the record comes from an access log.
+func (r *record) isRequest() bool {
+	if r.hasFlags {
+		return true
+	}
+	hasUpstream := r.Cluster != "" || r.Host != ""
+	return r.hasStatus && hasUpstream
 }
 
 // appendKey keeps only the letters of a key, in lower case, so that all its spellings are equal.
@@ -108,16 +121,14 @@ func appendKey(out []byte, key string) []byte {
 // readRecord reads a line that ends with a JSON value.
 func (r *reader) readRecord(at Place, line string, depth int) (isRecord, understood bool) {
 	const maxDepth = 4
-	start := 0
-	if last := line[len(line)-1]; last != '}' && last != ']' || depth > maxDepth {
+	if depth > maxDepth {
 		return false, false
 	}
-	if line[0] != '{' && line[0] != '[' || !gjson.Valid(line) {
-		start = strings.Index(line, `{"`)
-		if start <= 0 || !gjson.Valid(line[start:]) {
-			return false, false
-		}
+	start, ok := trailingJSON(line)
+	if !ok {
+		return false, false
 	}
+
 	value := gjson.Parse(line[start:])
 	if value.IsArray() { // Loki's pair of a time and a line
 		text := value.Get("1")
@@ -127,6 +138,7 @@ func (r *reader) readRecord(at Place, line string, depth int) (isRecord, underst
 		r.readWrapped(at.orTime(recordTime(value.Get("0").Str)), text.Str, depth)
 		return true, true
 	}
+
 	fields := parseRecord(value)
 	if depth == 0 && start == 0 { // the outermost label counts
 		r.switchTo(fields.origin.String(), at.Line)
@@ -135,9 +147,10 @@ func (r *reader) readRecord(at Place, line string, depth int) (isRecord, underst
 		r.unlabelled = r.source
 		return true, true
 	}
+
 	at = at.orTime(findTime(line[:start])).orTime(recordTime(fields.time))
 	switch {
-	case fields.hasFlags || fields.hasStatus && fields.Cluster+fields.Host != "":
+	case fields.isRequest():
 		fields.TCP = fields.Status == 0 && fields.protocol == "" && fields.Authority == ""
 		fields.Silent = fields.TCP && fields.bytes.silent()
 		fields.GRPC = fields.grpcCode()
@@ -157,6 +170,20 @@ func (r *reader) readRecord(at Place, line string, depth int) (isRecord, underst
 	return true, true
 }
 
+// trailingJSON returns the offset of the JSON value with which a line ends. The line must not be empty.
+func trailingJSON(line string) (start int, ok bool) {
+	if last := line[len(line)-1]; last != '}' && last != ']' {
+		return 0, false
+	}
+
+	opensValue := line[0] == '{' || line[0] == '['
+	if opensValue && gjson.Valid(line) {
+		return 0, true
+	}
+	start = strings.Index(line, `{"`)
+	return start, start > 0 && gjson.Valid(line[start:])
+}
+
 // readMessage reads the text of a record. With a level, it is an entry unless it is a whole line of a log.
 func (r *reader) readMessage(at Place, fields *record, depth int) bool {
 	text := fields.message.String()
@@ -167,17 +194,21 @@ func (r *reader) readMessage(at Place, fields *record, depth int) bool {
 		}
 		text = string(line)
 	}
+
 	const dockerLimit = 16 << 10
-	if fields.isFromDocker && len(text) == dockerLimit && !strings.HasSuffix(text, "\n") && len(r.partial) < maxLine {
+	splitByDocker := fields.isFromDocker && len(text) == dockerLimit && !strings.HasSuffix(text, "\n")
+	if splitByDocker && len(r.partial) < maxLine {
 		r.partial += text
 		return true
 	}
 	text = r.partial + text
 	r.partial = ""
+
 	if fields.level == "" || isWholeLine(text) {
 		r.readWrapped(at, text, depth)
 		return true
 	}
+
 	e := &entry{Place: at, serious: isSerious(fields.level), text: text, escaped: true}
 	e.findEvent()
 	r.openEntry(e)

@@ -121,15 +121,18 @@ func (o *origin) read(key []byte, value gjson.Result) {
 	case "container", "containername", "systemdunit":
 		o.container = cmp.Or(o.container, value.Str)
 	case "kubernetes", "resource", "labels", "stream", "fields":
-		if value.IsObject() {
-			var buffer [40]byte
-			value.ForEach(func(key, value gjson.Result) bool {
-				if !value.IsObject() || key.Str == "labels" && o.pod == "" { // the labels of a pod are not those of the record
-					o.read(appendKey(buffer[:0], key.Str), value)
-				}
-				return true
-			})
+		if !value.IsObject() {
+			return
 		}
+
+		var buffer [40]byte
+		value.ForEach(func(key, value gjson.Result) bool {
+			labelsOfRecord := key.Str == "labels" && o.pod == "" // as opposed to those of a pod
+			if !value.IsObject() || labelsOfRecord {
+				o.read(appendKey(buffer[:0], key.Str), value)
+			}
+			return true
+		})
 	}
 }
 

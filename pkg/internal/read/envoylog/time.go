@@ -39,7 +39,14 @@ const dateLength = len(time.DateTime)
 func findTime(text string) time.Time {
 	const maxOffset = 100
 	for i := 0; i < maxOffset && i+dateLength <= len(text); i++ {
-		if s := text[i:]; s[0] == '2' && s[13] == ':' && s[16] == ':' && s[4] == s[7] && (s[4] == '-' || s[4] == '/') {
+		s := text[i:] // such as "2006-01-02 15:04:05"
+		if s[0] != '2' {
+			continue
+		}
+
+		hasClock := s[13] == ':' && s[16] == ':'
+		hasDateSeparator := s[4] == '-' || s[4] == '/'
+		if hasClock && hasDateSeparator && s[7] == s[4] {
 			return parseTime(s)
 		}
 	}
