@@ -114,14 +114,18 @@ func (s sections) split() *Dump {
 }
 
 func (d *Dump) addSection(c section) {
+	hasClusters := len(c.Static)+len(c.Active)+len(c.Warming) > 0
+	untypedListeners := c.Type == "" && len(c.Listeners) > 0
+	untypedRoutes := c.Type == "" && len(c.Routes) > 0
+
 	switch present := (Section{true, c.Version}); {
-	case strings.HasSuffix(c.Type, ".ClustersConfigDump") || len(c.Static)+len(c.Active)+len(c.Warming) > 0:
+	case strings.HasSuffix(c.Type, ".ClustersConfigDump") || hasClusters:
 		d.CDS = present
-	case strings.HasSuffix(c.Type, ".ListenersConfigDump") || c.Type == "" && len(c.Listeners) > 0:
+	case strings.HasSuffix(c.Type, ".ListenersConfigDump") || untypedListeners:
 		d.LDS = present
 		d.StaticListeners = append(d.StaticListeners, c.StaticListeners...)
 		d.Listeners = append(d.Listeners, c.Listeners...)
-	case strings.HasSuffix(c.Type, ".RoutesConfigDump") || c.Type == "" && len(c.Routes) > 0:
+	case strings.HasSuffix(c.Type, ".RoutesConfigDump") || untypedRoutes:
 		d.RDS = present
 		d.Routes = append(d.Routes, c.Routes...)
 	case strings.HasSuffix(c.Type, ".EcdsConfigDump"):
@@ -130,6 +134,7 @@ func (d *Dump) addSection(c section) {
 			d.Filters = append(d.Filters, f.Filter.Name)
 		}
 	}
+
 	d.WarmingSecrets = append(d.WarmingSecrets, c.WarmingSecrets...)
 	d.Static = append(d.Static, c.Static...)
 	d.Active = append(d.Active, c.Active...)
@@ -187,17 +192,25 @@ func Clusters(data []byte) (*hoststatus.Report, error) {
 	if !isJSON && !hoststatus.IsText(data) {
 		return nil, ErrNotClusters
 	}
+
 	report, err := hoststatus.Parse(data)
-	if !isJSON || err == nil && len(report.GetClusterStatuses()) > 0 {
+	hasClusters := err == nil && len(report.GetClusterStatuses()) > 0
+	if hasClusters || !isJSON {
 		return report, err
 	}
+
 	var value any
 	if err := json.Unmarshal(data, &value); err != nil {
 		return nil, JSONError(err)
 	}
-	// An Envoy without clusters prints {}.
-	if fields, ok := value.(map[string]any); err == nil && (!ok || len(fields) > 0 && fields["cluster_statuses"] == nil) {
+	if err != nil {
+		return report, err
+	}
+
+	fields, isObject := value.(map[string]any)
+	onlyOtherFields := len(fields) > 0 && fields["cluster_statuses"] == nil // an Envoy without clusters prints {}
+	if !isObject || onlyOtherFields {
 		return nil, ErrNotClusters
 	}
-	return report, err
+	return report, nil
 }

@@ -77,7 +77,10 @@ func (c *cluster) service() string { return cmp.Or(c.EDS.Service, c.Name) }
 
 // hasFixedHosts reports whether no update can remove a host of the cluster.
 func (c *cluster) hasFixedHosts() bool {
-	return c.defined && c.static && c.Custom == nil && cmp.Or(c.Type, "STATIC") == "STATIC"
+	if !c.defined || !c.static {
+		return false
+	}
+	return c.Custom == nil && cmp.Or(c.Type, "STATIC") == "STATIC"
 }
 
 // candidates returns the clusters of which one must exist for requests to this one to be served.

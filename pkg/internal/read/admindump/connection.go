@@ -74,6 +74,7 @@ func (in *inspection) connection(of Subject, to *server, scope Scope) {
 	if to != nil {
 		in.serverOf[of] = to
 	}
+
 	gauge := statEvidence(scope, connectedState)
 	if scope[connectedState].IsZero() {
 		in.Add(Disconnected, of, gauge...)
@@ -86,6 +87,7 @@ func (in *inspection) connection(of Subject, to *server, scope Scope) {
 		in.polling(of, to, scope)
 		return
 	}
+
 	// The gauge is 1 as soon as Envoy asks for a stream, so the streams of the server's cluster are the better evidence.
 	code, evidence, idle := Disconnected, gauge, 0
 	for _, name := range to.clusters {
@@ -101,11 +103,13 @@ func (in *inspection) connection(of Subject, to *server, scope Scope) {
 			code = ConnectionPending
 		}
 	}
+
+	hostListMayShowIt := len(in.hosts) == 0 && len(to.clusters) > 0 // /clusters was not saved
 	switch {
 	case idle > 0 && idle == len(to.clusters):
 		in.Add(code, of, evidence...)
 	case len(gauge) > 0:
-	case in.hidden && (len(in.hosts) > 0 || len(to.clusters) == 0): // otherwise /clusters, which was not saved, may show it
+	case in.hidden && !hostListMayShowIt:
 		in.Add(ConnectionUnknown, wholeProxy, Evidence{pageDump, "bootstrap.stats_config.stats_matcher", ""})
 	default:
 		in.skip(CheckConnection)
@@ -170,10 +174,16 @@ func (in *inspection) pollsSucceedOrFail(scope Scope, server string) bool {
 // statistics, so a fresh outage shows that much later. After a hot restart, the uptime includes that of earlier processes.
 func (in *inspection) sinceLastUpdate(scope Scope) (age time.Duration, isKnown bool) {
 	started, err := time.Parse(time.RFC3339, in.dump.Started)
-	global := in.stats.Of(GlobalScope)
-	if err != nil || global[uptime].Name == "" || global[restartEpoch].Count() > 0 || scope[updateTime].Count() == 0 {
+	if err != nil || scope[updateTime].Count() == 0 {
 		return 0, false
 	}
+
+	global := in.stats.Of(GlobalScope)
+	wasHotRestarted := global[restartEpoch].Count() > 0
+	if global[uptime].Name == "" || wasHotRestarted {
+		return 0, false
+	}
+
 	now := started.Add(time.Duration(global[uptime].Count()) * time.Second)
 	return now.Sub(time.UnixMilli(int64(scope[updateTime].Count()))), true
 }

@@ -48,11 +48,13 @@ func readings(path string) []reading {
 	if !slices.ContainsFunc([]string{"dump", "clusters", "stats", "metrics"}, func(word string) bool { return strings.Contains(base, word) }) {
 		return nil // most files of a repository, which the regular expressions would slow down
 	}
+
 	base = base[:pageExtension.FindStringIndex(base)[0]]
 	var found []reading
 	for _, m := range pageWord.FindAllStringSubmatchIndex(base, -1) {
 		after := base[m[1]:]
-		if after != "" && after[0] != '.' && after[0] != '_' && after[0] != '-' {
+		endsWord := after == "" || strings.ContainsAny(after[:1], "._-")
+		if !endsWord {
 			continue
 		}
 		for i, page := range []Page{ConfigDump, HostList, Statistics} {
@@ -81,8 +83,13 @@ func NamedApart(a, b string) bool {
 	if len(x) == 0 || len(y) == 0 {
 		return false
 	}
+
 	first, second := x[len(x)-1].key, y[len(y)-1].key
-	return first.dir != second.dir || first != second && first.before+first.after != "" && second.before+second.after != ""
+	if first.dir != second.dir {
+		return true
+	}
+	bothNamed := first.before+first.after != "" && second.before+second.after != ""
+	return bothNamed && first != second
 }
 
 // Group divides files among proxies, in the order of their first files. Files belong together if their paths differ only in

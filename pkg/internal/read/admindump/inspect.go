@@ -43,10 +43,12 @@ func Inspect(p *Pages) *State {
 			in.hosts[status.GetName()] = status
 		}
 	}
+
 	in.Limit = in.limit(p)
 	in.Overrides = in.stats.Of(GlobalScope)[AdminOverrides]
 	in.ShowsListeners = in.dump.LDS.Present
 	in.CDSVersion = cmp.Or(in.stats.Of(CDSScope)["version_text"].Value, in.dump.CDS.Version)
+
 	in.collectClusters()
 	in.connections()
 	in.readLink()
@@ -62,6 +64,7 @@ func Inspect(p *Pages) *State {
 		in.assignmentUpdates(c)
 		in.ejections(c.Name)
 	}
+
 	for _, f := range in.Facts {
 		f.Message = cmp.Or(f.Message, in.describe(f))
 	}
@@ -91,15 +94,18 @@ func (in *inspection) startUp() {
 	const state, started, preInitializing = "server.state", "listener_manager.workers_started", 2
 	global := in.stats.Of(GlobalScope)
 	// server.state is 0 until the first flush of the statistics, and lags behind by up to one flush.
-	if global[started].IsZero() || global[started].Name == "" && global[state].Count() >= preInitializing {
+	stateSaysStarting := global[started].Name == "" && global[state].Count() >= preInitializing
+	if global[started].IsZero() || stateSaysStarting {
 		in.Add(Initializing, wholeProxy, statEvidence(global, started, state)...)
 	}
+
 	switch some, all := in.stats.Drained(); {
 	case all:
 		in.Add(AllListenersStopped, wholeProxy, statEvidence(global, ListenersStopped, ListenersActive)...)
 	case some:
 		in.Add(SomeListenersStopped, wholeProxy, statEvidence(global, ListenersStopped, ListenersActive)...)
 	}
+
 	if !in.dump.LDS.Present {
 		in.warmingCount(allLDS, "listener_manager.total_listeners_warming")
 	}
@@ -122,6 +128,7 @@ func (in *inspection) warmingClusters() (found bool) {
 			}
 		}
 	}
+
 	for name, c := range in.clusters {
 		scope := in.ClusterStats(name)
 		dumped := Evidence{pageDump, entry("dynamic_warming_clusters", name), ""}

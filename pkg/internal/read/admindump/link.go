@@ -177,11 +177,13 @@ func (in *inspection) isOutOfStreams(scope Scope) bool {
 // three pings that are less than five minutes apart. Connections that last much longer end for other reasons, such as restarts.
 func (in *inspection) refusesPings(scope Scope, interval time.Duration) bool {
 	const allowed, strikes, slack = 5 * time.Minute, 3, 30
+	pingsTooOften := interval > 0 && interval < allowed
 	resets := scope[goAways].Count() // a server that crashes sends none
 	wasDown := scope[connectionsOpen].Count() == 0 && scope[connectionsFailed].Count() >= resets
-	if interval <= 0 || interval >= allowed || resets < strikes || wasDown {
+	if !pingsTooOften || resets < strikes || wasDown {
 		return false
 	}
+
 	running := in.stats.Of(GlobalScope)[uptime]
 	if running.Name == "" {
 		return true

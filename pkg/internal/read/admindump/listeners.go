@@ -78,6 +78,8 @@ func (c ConfigSource) IsRemote() bool { return c.ADS != nil || c.API != nil }
 // IsFile reports whether the resources come from a file.
 func (c ConfigSource) IsFile() bool { return c.File != nil || c.Path != "" }
 
+func (c ConfigSource) isSet() bool { return c.IsRemote() || c.IsFile() }
+
 // FilePath returns the file that the resources come from, or "".
 func (c ConfigSource) FilePath() string {
 	if c.File != nil {

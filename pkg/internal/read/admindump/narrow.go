@@ -63,6 +63,7 @@ func (n *Narrow) dump() ([]byte, error) {
 			return data, nil
 		}
 	}
+
 	settings, err := n.Request(settingsPage)
 	if err != nil {
 		return nil, err
@@ -71,6 +72,7 @@ func (n *Narrow) dump() ([]byte, error) {
 	if err != nil || len(d.Endpoints) > 0 { // not Envoy's own interface; the caller reports a damaged page
 		return settings, nil
 	}
+
 	n.needed = n.neededIn(d)
 	pattern := anyOf(n.needed)
 	if pattern == "" {
@@ -80,6 +82,7 @@ func (n *Narrow) dump() ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	data := withEndpoints(settings, endpoints)
 	if data != nil {
 		n.pattern = pattern
@@ -100,6 +103,7 @@ func (n *Narrow) neededIn(d *Dump) []string {
 	if slices.ContainsFunc(n.Names, func(name string) bool { return related[name] == nil }) {
 		return nil
 	}
+
 	var boot struct {
 		Manager struct {
 			Local string `json:"local_cluster_name"`
@@ -110,6 +114,7 @@ func (n *Narrow) neededIn(d *Dump) []string {
 	if !n.OnlyClusters { // their hosts show whether the proxy is connected
 		queue = slices.AppendSeq(queue, maps.Keys(Inspect(&Pages{Dump: d}).servers))
 	}
+
 	needed := map[string]bool{}
 	for ; len(queue) > 0; queue = queue[1:] {
 		if name := queue[0]; name != "" && !needed[name] {

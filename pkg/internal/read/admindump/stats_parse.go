@@ -101,10 +101,12 @@ func (s Stats) add(kind ScopeKind, scope, stat, name, value string) {
 	if s[kind][scope] == nil {
 		s[kind][strings.Clone(scope)] = Scope{}
 	}
+
 	next := Stat{strings.Clone(name), strings.Clone(strings.Trim(value, `"`))}
 	old, known := s[kind][scope][stat]
+	isRepeated := old.Name == name && kind != RouteScope
 	switch {
-	case !known || old.Name == name && kind != RouteScope:
+	case !known || isRepeated: // it is stored as it is
 	case kind == RouteScope && next.Count() <= old.Count(): // several listeners can subscribe to one route configuration
 		return
 	case kind == ManagerScope, kind == ListenerScope, kind == MeshScope: // of several filters, filter chains or callers

@@ -49,14 +49,16 @@ func neverUpdated(scope Scope) bool {
 // subscription checks the statistics of one subscription, and reports whether they show if anything arrived.
 func (in *inspection) subscription(of Subject, scope Scope, fromFile bool) (shown bool) {
 	in.failedUpdates(of, scope, fromFile)
-	if neverUpdated(scope) {
-		fact := in.Add(NotReceived, of, statEvidence(scope, updateSuccess, fetchTimeout)...)
-		if (of == allLDS || of.Kind == OfRoutes) && scope[updateAttempt].IsZero() && in.Find(wholeProxy, Initializing) != nil {
-			fact.Why = delivery.NotRequested(in.warmingNames())
-		}
-		return true
+	if !neverUpdated(scope) {
+		return scope[updateSuccess].Name != ""
 	}
-	return scope[updateSuccess].Name != ""
+
+	fact := in.Add(NotReceived, of, statEvidence(scope, updateSuccess, fetchTimeout)...)
+	waitsForClusters := of == allLDS || of.Kind == OfRoutes
+	if waitsForClusters && scope[updateAttempt].IsZero() && in.Find(wholeProxy, Initializing) != nil {
+		fact.Why = delivery.NotRequested(in.warmingNames())
+	}
+	return true
 }
 
 // warmingNames returns the clusters that have not started yet, sorted.
@@ -67,13 +69,19 @@ func (in *inspection) warmingNames() []string {
 // wildcard checks CDS or LDS. held says whether the proxy has any resource from it.
 func (in *inspection) wildcard(of Subject, source ConfigSource, scope Scope, section Section, held bool, list string) {
 	shown := in.subscription(of, scope, source.IsFile())
-	switch {
-	case held && scope[updateRejected].Count()+scope[fetchTimeout].Count() == 0: // the counters may have been reset
-		in.remove(NotReceived, of)
-	case shown || held || section.Version != "" || !source.IsRemote():
-	case section.Present:
+	if held {
+		if scope[updateRejected].Count()+scope[fetchTimeout].Count() == 0 { // the counters may have been reset
+			in.remove(NotReceived, of)
+		}
+		return
+	}
+	if shown || section.Version != "" || !source.IsRemote() {
+		return
+	}
+
+	if section.Present {
 		in.Add(NotReceived, of, Evidence{pageDump, list, "no entries and no version_info"})
-	default:
+	} else {
 		in.skip(CheckDelivery)
 	}
 }
@@ -81,7 +89,10 @@ func (in *inspection) wildcard(of Subject, source ConfigSource, scope Scope, sec
 func (in *inspection) clusterUpdates() {
 	scope := in.stats.Of(CDSScope)
 	in.wildcard(allCDS, in.boot.Dynamic.CDS, scope, in.dump.CDS, len(in.dump.Active)+len(in.dump.Warming) > 0, "dynamic_active_clusters")
-	if scope[updateRejected].Name == "" && (in.boot.Dynamic.CDS.IsRemote() || in.boot.Dynamic.CDS.IsFile() || len(in.stats) == 0 && in.dump.Bootstrap == nil) {
+
+	sourceIsUnknown := len(in.stats) == 0 && in.dump.Bootstrap == nil
+	mayUseCDS := in.boot.Dynamic.CDS.isSet() || sourceIsUnknown
+	if mayUseCDS && scope[updateRejected].Name == "" {
 		in.skip(CheckRejections)
 	}
 }
@@ -89,6 +100,7 @@ func (in *inspection) clusterUpdates() {
 func (in *inspection) listenerUpdates() {
 	scope := in.stats.Of(LDSScope)
 	in.wildcard(allLDS, in.boot.Dynamic.LDS, scope, in.dump.LDS, len(in.dump.Listeners) > 0, "dynamic_listeners")
+
 	recorded := false
 	for _, l := range in.dump.Listeners {
 		if l.ErrorState != nil { // Envoy repeats the error in an entry without a name
@@ -107,6 +119,7 @@ func (in *inspection) listenerUpdates() {
 	for _, other := range in.dump.OtherRejected {
 		in.recordedRejection(other.subject(), "configs", other.ErrorState, false)
 	}
+
 	// Envoy clears error_state at the next update. It never sets it for a listener that violates a constraint of the API.
 	switch counted := in.Find(allLDS, RejectionCounted); {
 	case recorded:
@@ -115,11 +128,13 @@ func (in *inspection) listenerUpdates() {
 	case counted != nil && in.dump.LDS.Present && scope[updateSuccess].Count() > 0:
 		in.remove(RejectionCounted, allLDS)
 		in.Add(RejectedEarlier, allLDS, counted.Evidence...)
-	case scope[updateRejected].Name == "" && !in.dump.LDS.Present && (in.boot.Dynamic.LDS.IsRemote() || in.boot.Dynamic.LDS.IsFile()):
+	case scope[updateRejected].Name == "" && !in.dump.LDS.Present && in.boot.Dynamic.LDS.isSet():
 		in.skip(CheckRejections)
 	}
+
 	in.LDSVersion = cmp.Or(scope["version_text"].Value, in.dump.LDS.Version)
-	if isAnswered := scope[updateSuccess].Count() > 0 || in.LDSVersion != ""; isAnswered && !recorded {
+	isAnswered := scope[updateSuccess].Count() > 0 || in.LDSVersion != ""
+	if isAnswered && !recorded {
 		in.noListeners()
 	}
 }
@@ -179,13 +194,17 @@ func (in *inspection) routeUpdates() {
 			}
 		}
 	}
+
 	shown := false
 	for name, scope := range in.stats[RouteScope] {
-		shown = in.subscription(Subject{OfRoutes, name}, scope, sources[name].IsFile()) || shown
+		if in.subscription(Subject{OfRoutes, name}, scope, sources[name].IsFile()) {
+			shown = true
+		}
 		if _, used := sources[name]; used && scope[updateRejected].Name == "" {
 			in.skip(CheckRejections)
 		}
 	}
+
 	for _, route := range in.dump.Routes {
 		name := route.Config.Name
 		if route.ErrorState != nil {
@@ -196,6 +215,8 @@ func (in *inspection) routeUpdates() {
 	if shown || len(sources) == 0 {
 		return
 	}
+
+	// Without statistics, only the dump can show which route configurations have arrived.
 	in.skip(CheckRejections)
 	if !in.dump.RDS.Present {
 		in.skip(CheckDelivery)
@@ -227,19 +248,24 @@ func (in *inspection) assignmentUpdates(c *cluster) {
 	of := clusterNamed(c.Name)
 	scope := in.ClusterStats(c.Name)
 	// Every cluster has update_success, but only a subscription has these.
-	if subscribed := scope[updateRejected].Name != "" || scope[fetchTimeout].Name != ""; !c.isEDS() && !subscribed {
+	subscribed := scope[updateRejected].Name != "" || scope[fetchTimeout].Name != ""
+	if !c.isEDS() && !subscribed {
 		return
 	}
+
 	in.failedUpdates(of, scope, c.EDS.Source.IsFile())
 	if !c.active {
 		return
 	}
+
 	leds := in.stats.Cluster(in.StatName(c.Name) + ".leds")
 	in.failedUpdates(of, leds, false)
 	if neverUpdated(leds) {
 		in.Add(NoLEDSEndpoints, of, statEvidence(leds, updateSuccess, fetchTimeout)...)
 	}
-	if scope[updateRejected].Name == "" || !c.defined && scope[updateFailure].Count() > 0 { // it may come from a file
+
+	mayHaveBrokenFile := !c.defined && scope[updateFailure].Count() > 0
+	if scope[updateRejected].Name == "" || mayHaveBrokenFile {
 		in.skip(CheckRejections)
 	}
 	if !c.warming && c.hosts != someHosts { // both versions of a cluster share the statistics
@@ -254,7 +280,9 @@ func (in *inspection) explainEmpty(c *cluster, scope Scope) {
 	timeout, err := time.ParseDuration(c.EDS.Source.Timeout)
 	timesOut := err != nil || timeout > 0 // otherwise it would still be warming
 	successes := scope[updateSuccess].Count()
-	nothingArrived := neverUpdated(scope) || successes > 0 && successes == scope[updateEmpty].Count()
+	onlyEmptyUpdates := successes > 0 && successes == scope[updateEmpty].Count()
+	nothingArrived := neverUpdated(scope) || onlyEmptyUpdates
+
 	switch {
 	case nothingArrived && scope[cachedAssignment].Count() == 0:
 		in.Add(NoAssignment, of, statEvidence(scope, updateSuccess, updateEmpty, fetchTimeout)...)
