@@ -24,10 +24,15 @@ func CustomTypeProblem(p diag.Problem, name string) diag.Problem {
 
 // checkCustomType adds a problem for a third-party type, and reports whether url names one.
 func (d *Decoder) checkCustomType(url string, at document.Node) bool {
-	name := envoyapi.MessageName(url)
-	if d.IsCustomType == nil || strings.LastIndexByte(url, '/') <= 0 || envoyapi.UnknownTypeReason(name, d.EnvoyVersion) == "" || !d.IsCustomType(name) {
+	if d.IsCustomType == nil || strings.LastIndexByte(url, '/') <= 0 {
 		return false
 	}
+	name := envoyapi.MessageName(url)
+	envoyLacksIt := envoyapi.UnknownTypeReason(name, d.EnvoyVersion) != ""
+	if !envoyLacksIt || !d.IsCustomType(name) {
+		return false
+	}
+
 	p := diag.Problem{Path: d.path(), Span: at.Span(), Envoy: stage.JSON.Says(d.missingTypeText(url))}
 	d.add(CustomTypeProblem(p, name))
 	return true

@@ -33,7 +33,12 @@ func (n number) bits() uint64 {
 // interval is the whole numbers from -below to above.
 type interval struct{ below, above uint64 }
 
-func (r interval) has(n number) bool { return n.neg && n.abs <= r.below || !n.neg && n.abs <= r.above }
+func (r interval) has(n number) bool {
+	if n.neg {
+		return n.abs <= r.below
+	}
+	return n.abs <= r.above
+}
 
 // spelling is how a number is written.
 type spelling uint8
@@ -108,6 +113,7 @@ func (d *Decoder) numberValue(v envoyjson.Value, kind *numberKind) (l literal, o
 		}
 		return literal{}, false
 	}
+
 	quoted, integer := v.Kind == envoyjson.String, kind.wire == protowire.VarintType
 	switch {
 	case v.Broken && d.brokenNumber(v):
@@ -141,7 +147,8 @@ func (d *Decoder) numberValue(v envoyjson.Value, kind *numberKind) (l literal, o
 		return refuse("expected integer, but JSON number had fractional part", "must be a whole number, not %s", v.Text)
 	}
 
-	if l.spelling == decimal || quoted && !v.Plain {
+	writtenInQuotes := quoted && !v.Plain
+	if l.spelling == decimal || writtenInQuotes {
 		d.unusualNumber(v, l.whole)
 	}
 	switch {
@@ -159,21 +166,28 @@ func (d *Decoder) unusualNumber(v envoyjson.Value, n number) {
 	if v.Plain {
 		text = v.Raw
 	}
+
 	digits := strings.TrimLeft(text, "+-")
-	odd := len(digits) > 1 && digits[0] == '0' && digits[1] != '.' && digits[1] != 'e' && digits[1] != 'E'
-	if v.Plain && (strings.HasPrefix(digits, "0x") || strings.HasPrefix(digits, "0X")) {
-		odd = false // every YAML reader takes it so
+	if len(digits) < 2 || digits[0] != '0' {
+		return
 	}
-	if odd {
-		sign := ""
-		if n.neg {
-			sign = "-"
+	switch digits[1] {
+	case '.', 'e', 'E':
+		return
+	case 'x', 'X':
+		if v.Plain { // every YAML reader takes it as hexadecimal
+			return
 		}
-		p := d.problem(v.Node, "json-lenient", "Envoy reads %s as %s%d; other readers may not", text, sign, n.abs)
-		suggest(&p, fmt.Sprintf("%s%d", sign, n.abs))
-		p.Misread = true
-		d.add(p)
 	}
+
+	sign := ""
+	if n.neg {
+		sign = "-"
+	}
+	p := d.problem(v.Node, "json-lenient", "Envoy reads %s as %s%d; other readers may not", text, sign, n.abs)
+	suggest(&p, fmt.Sprintf("%s%d", sign, n.abs))
+	p.Misread = true
+	d.add(p)
 }
 
 var errNoNumber = errors.New("not a number")
@@ -229,12 +243,12 @@ func isNaN(s string) bool {
 	if len(s) < 3 || !strings.EqualFold(s[:3], "nan") {
 		return false
 	}
+
 	payload, hasPayload := strings.CutPrefix(s[3:], "(")
 	if !hasPayload {
 		return len(s) == 3
 	}
 	payload, closed := strings.CutSuffix(payload, ")")
-	return closed && !strings.ContainsFunc(payload, func(c rune) bool {
-		return c != '_' && (c < '0' || c > '9') && (c < 'a' || c > 'z') && (c < 'A' || c > 'Z')
-	})
+	const wordCharacters = "_0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
+	return closed && strings.Trim(payload, wordCharacters) == ""
 }

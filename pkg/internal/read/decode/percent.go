@@ -30,11 +30,15 @@ func percentHint(text string) string {
 	if p == nil {
 		return ""
 	}
+
 	hint := fmt.Sprintf("write {numerator: %d, denominator: %s}", p.GetNumerator(), p.GetDenominator())
 	if p.GetDenominator() == typev3.FractionalPercent_HUNDRED {
 		hint = fmt.Sprintf("write {numerator: %d}", p.GetNumerator())
 	}
-	if ratio, err := strconv.ParseFloat(text, 64); err == nil && ratio > 0 && ratio <= 1 && strings.Contains(text, ".") {
+
+	ratio, err := strconv.ParseFloat(text, 64)
+	mayBeRatio := err == nil && ratio > 0 && ratio <= 1
+	if mayBeRatio && strings.Contains(text, ".") {
 		return fmt.Sprintf("for %s%%, %s", text, hint)
 	}
 	return hint

@@ -29,10 +29,17 @@ func IsPlain(m protoreflect.Message) bool {
 }
 
 func isPlainGroup(g *endpointv3.LocalityLbEndpoints) bool {
-	if hasUnknown(g) || g.GetMetadata() != nil || g.GetLbConfig() != nil || g.GetProximity() != nil ||
-		g.GetLocality() != nil && hasUnknown(g.GetLocality()) || g.GetLoadBalancingWeight() != nil && hasUnknown(g.GetLoadBalancingWeight()) {
+	hasRareFields := g.GetMetadata() != nil || g.GetLbConfig() != nil || g.GetProximity() != nil
+	if hasRareFields || hasUnknown(g) {
 		return false
 	}
+	if locality := g.GetLocality(); locality != nil && hasUnknown(locality) {
+		return false
+	}
+	if weight := g.GetLoadBalancingWeight(); weight != nil && hasUnknown(weight) {
+		return false
+	}
+
 	for _, ep := range g.GetLbEndpoints() {
 		if !isPlainEndpoint(ep) {
 			return false
@@ -42,15 +49,30 @@ func isPlainGroup(g *endpointv3.LocalityLbEndpoints) bool {
 }
 
 func isPlainEndpoint(ep *endpointv3.LbEndpoint) bool {
-	if hasUnknown(ep) || ep.GetMetadata() != nil || ep.GetLoadBalancingWeight() != nil && hasUnknown(ep.GetLoadBalancingWeight()) {
+	if hasUnknown(ep) || ep.GetMetadata() != nil {
 		return false
 	}
+	if weight := ep.GetLoadBalancingWeight(); weight != nil && hasUnknown(weight) {
+		return false
+	}
+
 	e := ep.GetEndpoint()
-	if e == nil || hasUnknown(e) || e.GetObservabilityName() != "" || e.GetHealthCheckConfig() != nil || len(e.GetAdditionalAddresses()) > 0 || e.GetAddress() == nil || hasUnknown(e.GetAddress()) {
+	if e == nil || hasUnknown(e) {
 		return false
 	}
-	socket, ok := e.GetAddress().GetAddress().(*corev3.Address_SocketAddress)
-	return ok && !hasUnknown(socket.SocketAddress) && socket.SocketAddress.GetNetworkNamespaceFilepath() == "" && socket.SocketAddress.GetResolverName() == ""
+	hasRareFields := e.GetObservabilityName() != "" || e.GetHealthCheckConfig() != nil || len(e.GetAdditionalAddresses()) > 0
+	return !hasRareFields && isPlainAddress(e.GetAddress())
+}
+
+func isPlainAddress(address *corev3.Address) bool {
+	if address == nil || hasUnknown(address) {
+		return false
+	}
+	socket, ok := address.GetAddress().(*corev3.Address_SocketAddress)
+	if !ok || hasUnknown(socket.SocketAddress) {
+		return false
+	}
+	return socket.SocketAddress.GetNetworkNamespaceFilepath() == "" && socket.SocketAddress.GetResolverName() == ""
 }
 
 func hasUnknown(m proto.Message) bool { return len(m.ProtoReflect().GetUnknown()) > 0 }

@@ -122,9 +122,10 @@ func (d *Decoder) unknownField(e entry, md protoreflect.MessageDescriptor) {
 	case e.text() == "<<" && e.key.Document().Format == document.YAML:
 		rule, message = "merge-key", mergeKeyText
 	case e.text() == "disable_overprovisioning" || e.text() == "disableOverprovisioning":
-		rule, message, hint = "disable-overprovisioning-removed", fmt.Sprintf("%q was removed in v3 and never had an effect in Envoy", e.text()), disableOverprovisioningHint
-		if md.Name() != "Policy" {
-			rule = "unknown-field"
+		message = fmt.Sprintf("%q was removed in v3 and never had an effect in Envoy", e.text())
+		hint = disableOverprovisioningHint
+		if md.Name() == "Policy" {
+			rule = "disable-overprovisioning-removed"
 		}
 	case e.text() == "value" && d.AllowTypeKey && len(d.frames) == 0:
 		hint = "the fields of the message belong next to \"@type\""
@@ -137,6 +138,7 @@ func (d *Decoder) unknownField(e entry, md protoreflect.MessageDescriptor) {
 		guess = guessField(d.frames, md, e.text())
 		hint = cmp.Or(guess.hint, flatKeyHint(md, e.text()))
 	}
+
 	name, _ := rewritten(e.text())
 	p := d.problem(e.key, rule, "%s", message)
 	p.Path = append(p.Path, diag.Step{Name: e.text()})
@@ -146,6 +148,7 @@ func (d *Decoder) unknownField(e entry, md protoreflect.MessageDescriptor) {
 	p.RemovedAPI = replaced != "" || wasRemoved(md, e.text())
 	p.Envoy = stage.UnknownName.Says(d.Location.UnknownFieldText(d.invalidIn(md, fmt.Sprintf("no such field: '%s'", name))))
 	d.add(p)
+
 	d.unknownUTF8(e.key, e.text())
 	d.skipValue(e.value)
 }
@@ -211,7 +214,11 @@ func ErrorText(err error) string {
 
 // RefusesBootstrap tells of a problem in the text of a bootstrap that Envoy does not start with.
 func RefusesBootstrap(p diag.Problem) bool {
-	return IsFatal(p.Rule) || p.Rule == "unknown-field" || p.Rule == "merge-key" || p.Rule == "enum-name-unknown"
+	switch p.Rule {
+	case "unknown-field", "merge-key", "enum-name-unknown":
+		return true
+	}
+	return IsFatal(p.Rule)
 }
 
 // HasFatal tells whether one of the problems makes the text unreadable.

@@ -99,10 +99,12 @@ func (d *Decoder) bytesValue(v envoyjson.Value) ([]byte, bool) {
 }
 
 func (d *Decoder) boolValue(v envoyjson.Value) (val, ok bool) {
-	if v.Broken && (v.Kind == envoyjson.Bool || v.Kind == envoyjson.String || v.Kind == envoyjson.Invalid) {
+	mayBeBool := v.Kind == envoyjson.Bool || v.Kind == envoyjson.String || v.Kind == envoyjson.Invalid
+	if v.Broken && mayBeBool {
 		d.broke(v.Node)
 		return false, false
 	}
+
 	switch v.Kind {
 	case envoyjson.Bool:
 		if v.Plain && !strings.EqualFold(v.Raw, v.Text) {
@@ -116,29 +118,39 @@ func (d *Decoder) boolValue(v envoyjson.Value) (val, ok bool) {
 		if !ok {
 			return false, false
 		}
-		ok = false
-		switch strings.ToLower(v.Text) {
-		case "true", "t", "yes", "y", "1":
-			val, ok = true, true
-		case "false", "f", "no", "n", "0":
-			ok = true
-		}
-		if ok {
+		if val, ok = quotedBool(v.Text); ok {
 			p := d.problem(v.Node, "json-lenient", "%s must be a boolean: Envoy reads the string %q as %t", d.fieldName(), v.Text, val)
 			suggest(&p, fmt.Sprint(val))
 			d.add(p)
 			return val, true
 		}
 	}
+
 	d.typeError(v.Node, fmt.Sprintf("%s must be true or false", d.fieldName()), "expected 'true' or 'false'")
+	return false, false
+}
+
+// quotedBool reads a string that Envoy accepts in place of a boolean.
+func quotedBool(text string) (val, ok bool) {
+	switch strings.ToLower(text) {
+	case "true", "t", "yes", "y", "1":
+		return true, true
+	case "false", "f", "no", "n", "0":
+		return false, true
+	}
 	return false, false
 }
 
 // plainNumber is the text in JSON of a plain YAML scalar that is a number, of those that Envoy takes for a string.
 func plainNumber(v envoyjson.Value) (text string, ok bool) {
-	if v.Kind != envoyjson.String || !v.Plain || v.Raw == "" || strings.Trim(v.Raw, "+-.0123456789eExXabcdfABCDF") != "" || v.Node.ResolvedTag() != "?" {
+	if v.Kind != envoyjson.String || !v.Plain {
 		return "", false
 	}
+	looksNumeric := v.Raw != "" && strings.Trim(v.Raw, "+-.0123456789eExXabcdfABCDF") == ""
+	if !looksNumeric || v.Node.ResolvedTag() != "?" {
+		return "", false
+	}
+
 	if i, ok := envoyjson.ParseYAMLInt(v.Raw); ok {
 		return strconv.FormatInt(i, 10), true
 	}

@@ -87,6 +87,7 @@ func guessOuterField(frames []frame, key string) fieldGuess {
 		if levels > 1 && outer.FullName().Parent() != localityEndpoints.Parent() {
 			continue
 		}
+
 		field := ""
 		what := "`" + key + "`"
 		if fd := fieldNamed(outer, key); fd != nil {
@@ -95,6 +96,7 @@ func guessOuterField(frames []frame, key string) fieldGuess {
 			field = name
 			what = "it is called `" + name + "` and"
 		}
+
 		where := "one level up"
 		if levels > 1 {
 			where = fmt.Sprintf("%d levels up", levels)
@@ -106,6 +108,7 @@ func guessOuterField(frames []frame, key string) fieldGuess {
 				where = "in `locality`"
 			}
 		}
+
 		if field != "" {
 			return fieldGuess{
 				hint:  fmt.Sprintf("%s belongs %s, next to `%s`", what, where, frames[at].written()),
@@ -154,7 +157,8 @@ func holder(md protoreflect.MessageDescriptor, key string) (string, bool) {
 	fds := md.Fields()
 	for i := range fds.Len() {
 		fd := fds.Get(i)
-		if fd.Message() == nil || fd.IsMap() || fd.Name() == "health_check_config" || classify(fd.Message().FullName()) != notWellKnown {
+		isOrdinaryMessage := fd.Message() != nil && !fd.IsMap() && classify(fd.Message().FullName()) == notWellKnown
+		if !isOrdinaryMessage || fd.Name() == "health_check_config" {
 			continue
 		}
 		if fieldNamed(fd.Message(), key) == nil {

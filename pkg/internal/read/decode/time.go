@@ -65,11 +65,14 @@ func parseTimestamp(s string) (secs int64, nanos int32, cause string) {
 	if len(s) < len("2020-01-02T03:04:05Z") {
 		return 0, 0, "timestamp string too short"
 	}
+
 	parts := timestampParts.FindStringSubmatch(s)[1:]
 	seconds, fraction, zone := parts[5], parts[6], parts[7]
 	n := func(i int) int { return leadingInt(parts[i]) }
 	nanos, nanosOK := nanoseconds(fraction)
 	offset := zoneOffset.FindStringSubmatch(zone)
+	hasExtraDigit := len(seconds) == 3 && fraction+zone != ""
+
 	for _, defect := range []struct {
 		present bool
 		cause   string
@@ -79,7 +82,7 @@ func parseTimestamp(s string) (secs int64, nanos int32, cause string) {
 		{n(2) == 0, "bad day in timestamp"},
 		{parts[3] == "", "bad hours in timestamp"},
 		{parts[4] == "", "bad minutes in timestamp"},
-		{len(seconds) > 3 || len(seconds) == 3 && fraction+zone != "", "bad seconds in timestamp"},
+		{len(seconds) > 3 || hasExtraDigit, "bad seconds in timestamp"},
 		{!nanosOK, "timestamp had bad nanoseconds"},
 		{zone == "", "timestamp missing timezone offset"},
 		{zone != "Z" && strings.IndexAny(zone, "+-") != 0, "bad timezone offset"},
@@ -90,6 +93,7 @@ func parseTimestamp(s string) (secs int64, nanos int32, cause string) {
 			return 0, 0, defect.cause
 		}
 	}
+
 	east := 0
 	if offset != nil {
 		east = leadingInt(offset[1])*3600 + leadingInt(offset[2])*60

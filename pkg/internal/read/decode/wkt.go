@@ -148,6 +148,7 @@ func (d *Decoder) valueMessage(v envoyjson.Value, md protoreflect.MessageDescrip
 			v.Kind, v.Text = envoyjson.Number, text
 		}
 	}
+
 	switch v.Kind {
 	case envoyjson.Invalid:
 		d.broke(v.Node)
@@ -189,40 +190,24 @@ func (d *Decoder) anyMessage(v envoyjson.Value, _ protoreflect.MessageDescriptor
 		d.broke(v.Node) // it is passed over before it is read
 		return
 	}
+
 	url, at, ok := envoyjson.TypeURL(v.Node)
 	if !ok {
-		if at.IsValid() {
-			bad := envoyjson.ValueOf(at)
-			bad.Node = at
-			d.unexpected(bad, `"`)
-			return
-		}
-		if v.Node.Target().First().IsValid() {
-			p := d.problem(v.Node, "any-type-missing", "%s needs an \"@type\"", d.fieldName())
-			p.Envoy.Message = d.jsonText("in legacy mode, missing @type in Any is only allowed for an empty object")
-			d.hardProblem(p)
-		}
+		d.untypedAny(v, at)
 		return
 	}
 	if !d.checkCustomType(url, at) && !d.CheckTypeURL(url, at) {
 		return
 	}
+
 	d.out = protowire.AppendTag(d.out, 1, protowire.BytesType)
 	d.out = protowire.AppendString(d.out, url)
 	mt, err := envoyapi.Types.FindMessageByURL(url)
 	if err != nil || strings.HasPrefix(string(mt.Descriptor().FullName()), "envoy.api.v2.") {
-		if name := envoyapi.MessageName(url); !d.AssignmentsOnly && envoyapi.IsContrib(name, d.EnvoyVersion) {
-			d.add(d.problem(at, "contrib-type", "type %q needs the contrib build of Envoy; its fields are not checked", name))
-		}
-		if d.Digester != nil {
-			d.nested(2, func() {
-				d.out = protowire.AppendString(protowire.AppendTag(d.out, protowire.MaxValidNumber, protowire.BytesType), d.Digester.Digest(v.Node))
-			})
-		}
-		d.skipValue(v.Node) // a contrib type, or an unknown one that is already reported
-		d.step("<any>", "", func() { d.typesTwice(v.Node) })
+		d.unlinkedAny(v, url, at)
 		return
 	}
+
 	md := mt.Descriptor()
 	before, wasHard := len(d.Problems), d.Unreadable
 	d.nested(2, func() { d.step("<any>", string(md.FullName()), func() { d.anyValue(v, md) }) })
@@ -232,11 +217,43 @@ func (d *Decoder) anyMessage(v envoyjson.Value, _ protoreflect.MessageDescriptor
 	}
 }
 
+// untypedAny reports an Any without a usable @type, unless it is empty. at is the value of that key, if there is one.
+func (d *Decoder) untypedAny(v envoyjson.Value, at document.Node) {
+	if at.IsValid() {
+		bad := envoyjson.ValueOf(at)
+		bad.Node = at
+		d.unexpected(bad, `"`)
+		return
+	}
+	if v.Node.Target().First().IsValid() {
+		p := d.problem(v.Node, "any-type-missing", "%s needs an \"@type\"", d.fieldName())
+		p.Envoy.Message = d.jsonText("in legacy mode, missing @type in Any is only allowed for an empty object")
+		d.hardProblem(p)
+	}
+}
+
+// unlinkedAny skips the fields of a contrib type, or of an unknown one that is already reported.
+func (d *Decoder) unlinkedAny(v envoyjson.Value, url string, at document.Node) {
+	if name := envoyapi.MessageName(url); !d.AssignmentsOnly && envoyapi.IsContrib(name, d.EnvoyVersion) {
+		d.add(d.problem(at, "contrib-type", "type %q needs the contrib build of Envoy; its fields are not checked", name))
+	}
+	if d.Digester != nil {
+		d.nested(2, func() {
+			d.out = protowire.AppendTag(d.out, protowire.MaxValidNumber, protowire.BytesType)
+			d.out = protowire.AppendString(d.out, d.Digester.Digest(v.Node))
+		})
+	}
+
+	d.skipValue(v.Node)
+	d.step("<any>", "", func() { d.typesTwice(v.Node) })
+}
+
 // isUnrelatedExtension reports whether a message configures an extension that the checks of assignments do not read.
 func isUnrelatedExtension(name string) bool {
 	extension, ok := strings.CutPrefix(name, "envoy.extensions.")
 	category, _, _ := strings.Cut(extension, ".")
-	return ok && category != "clusters" && category != "load_balancing_policies" && name != envoyapi.HTTPOptionsName
+	isRead := category == "clusters" || category == "load_balancing_policies" || name == envoyapi.HTTPOptionsName
+	return ok && !isRead
 }
 
 func IsUnknownType(p diag.Problem) bool { return p.Rule == "any-type-unknown" || p.Rule == "v2-type" }
@@ -248,14 +265,17 @@ func (d *Decoder) anyValue(v envoyjson.Value, md protoreflect.MessageDescriptor)
 		return
 	}
 	defer d.leave()
+
 	outer := d.wireDepth
 	d.wireDepth = 0 // its bytes are not read with the message around it
 	defer func() { d.wireDepth = outer }()
+
 	wkt := classify(md.FullName())
 	if wkt == notWellKnown {
 		d.fields(v, d.Schema.Lookup(md), anyFields)
 		return
 	}
+
 	base := len(d.entries)
 	d.readEntries(v.Node.Target(), nil)
 	end := len(d.entries)
