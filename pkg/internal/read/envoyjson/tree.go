@@ -52,7 +52,10 @@ func Has(n document.Node, keys ...string) bool {
 
 // SameField compares a key with a field name in snake_case, in either spelling.
 func SameField(text, snake string) bool {
-	return text == snake || len(text) < len(snake) && isCamelOf(text, snake)
+	if len(text) < len(snake) {
+		return isCamelOf(text, snake)
+	}
+	return text == snake
 }
 
 // isCamelOf reports whether a text is the lowerCamelCase of proto JSON for a name in snake_case.

@@ -38,7 +38,9 @@ func (v Value) FirstChar() string {
 	case Null:
 		return "n"
 	case String:
-		if v.Node.Target().Style() == document.SingleQuoted && v.Node.Document().Format == document.JSON || v.Text == "'" && v.Broken {
+		singleQuotedJSON := v.Node.Target().Style() == document.SingleQuoted && v.Node.Document().Format == document.JSON
+		strayQuote := v.Broken && v.Text == "'"
+		if singleQuotedJSON || strayQuote {
 			return "'"
 		}
 		return `"`
@@ -134,9 +136,12 @@ func yamlBool(s string) (val, ok bool) {
 	default:
 		return false, false
 	}
-	rest := s[1:]
-	ok = s == lower || s == strings.ToUpper(s) || (s[:1] == strings.ToUpper(s[:1]) && rest == lower[1:])
-	return val, ok
+
+	if s == lower || s == strings.ToUpper(s) {
+		return val, true
+	}
+	isCapitalised := s[:1] == strings.ToUpper(s[:1]) && s[1:] == lower[1:]
+	return val, isCapitalised
 }
 
 // ParseYAMLInt is yaml-cpp's conversion to int64: a C++ stream with the base taken from the prefix, which must be used up.
@@ -145,9 +150,10 @@ func ParseYAMLInt(s string) (int64, bool) {
 	if digits[0] == '+' || digits[0] == '-' {
 		neg, digits = digits[0] == '-', digits[1:]
 	}
+
 	base := 10
 	switch {
-	case len(digits) > 1 && digits[0] == '0' && (digits[1] == 'x' || digits[1] == 'X'):
+	case strings.HasPrefix(digits, "0x"), strings.HasPrefix(digits, "0X"):
 		base, digits = 16, digits[2:]
 	case len(digits) > 1 && digits[0] == '0':
 		base, digits = 8, digits[1:]
@@ -158,8 +164,13 @@ func ParseYAMLInt(s string) (int64, bool) {
 	if strings.Contains(digits, ".") { // an IP address, for which ParseUint would allocate an error
 		return 0, false
 	}
+
+	limit := uint64(1<<63 - 1)
+	if neg {
+		limit = 1 << 63
+	}
 	u, err := strconv.ParseUint(digits, base, 64)
-	if err != nil || !neg && u > 1<<63-1 || neg && u > 1<<63 {
+	if err != nil || u > limit {
 		return 0, false
 	}
 	if neg {
@@ -180,11 +191,16 @@ func KeyBytes(k document.Node) (text []byte, ok bool) {
 	if k.Kind() != document.Scalar {
 		return nil, k.Kind() == document.Invalid
 	}
+
 	text = k.TextBytes()
-	if len(text) <= 1 || len(text) == 4 {
-		if k.Document().Format == document.YAML && k.Style() == document.Plain && isYAMLNull(string(text)) && k.ResolvedTag() == "?" {
-			return nullKey, true
-		}
+	mayBeNull := len(text) <= 1 || len(text) == len("null")
+	if !mayBeNull {
+		return text, true
+	}
+
+	isPlainYAML := k.Document().Format == document.YAML && k.Style() == document.Plain
+	if isPlainYAML && isYAMLNull(string(text)) && k.ResolvedTag() == "?" {
+		return nullKey, true
 	}
 	return text, true
 }
