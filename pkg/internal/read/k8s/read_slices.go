@@ -39,6 +39,7 @@ func ReadSlices(data []byte) ([]Slice, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	docs, err := Parse([]byte(text), document.Limits{MaxBytes: max(len(text), document.DefaultMaxBytes)})
 	if syntax, ok := errors.AsType[*document.SyntaxError](err); ok {
 		lastLine := strings.Count(strings.TrimSuffix(text, "\n"), "\n") + 1 // the end of the file is on the line after it
@@ -47,6 +48,7 @@ func ReadSlices(data []byte) ([]Slice, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	for _, doc := range docs {
 		if doc.Format != document.YAML {
 			continue
@@ -56,6 +58,7 @@ func ReadSlices(data []byte) ([]Slice, error) {
 			return nil, fmt.Errorf("line %d: key %q already set in map", key.Span().Start.Line, key.Text())
 		}
 	}
+
 	var all []Slice
 	specs := map[[2]string]ServiceSpec{}
 	for _, o := range Objects(docs...) {

@@ -36,6 +36,7 @@ func Scan(data []byte, limits document.Limits) *Contents {
 	if !bytes.Contains(data, []byte("apiVersion")) {
 		return nil
 	}
+
 	docs, err := Parse(data, limits)
 	c := &Contents{Docs: docs}
 	placeholders := bytes.Contains(data, []byte("{{"))
@@ -45,17 +46,21 @@ func Scan(data []byte, limits document.Limits) *Contents {
 			continue
 		}
 		for _, o := range Objects(doc) {
-			if o.APIVersion != "" && o.Kind != "" || o.Name != "" && Child(o.Node, "spec").IsValid() {
+			hasType := o.APIVersion != "" && o.Kind != ""
+			hasNameAndSpec := o.Name != "" && Child(o.Node, "spec").IsValid()
+			if hasType || hasNameAndSpec {
 				c.Objects = append(c.Objects, o)
 			}
 		}
 	}
+
 	if syntax, ok := errors.AsType[*document.SyntaxError](err); ok && apiVersionKey.Match(data) {
 		c.Template = placeholders || variable.Match(lineAt(data, syntax.Span.Start.Line))
 		if !c.Template {
 			c.Invalid = syntax
 		}
 	}
+
 	if !c.Complete() {
 		for _, match := range kindKey.FindAllSubmatch(data, -1) {
 			c.kinds = append(c.kinds, string(match[1]))
@@ -92,15 +97,21 @@ func lineAt(data []byte, number int) []byte {
 // hasPlaceholder finds the {{ }} of a template that happens to be valid YAML: either as a mapping that is used as a key, or in a
 // name. Other strings, such as alert texts and annotations, may contain braces for other programs.
 func hasPlaceholder(n document.Node) bool {
-	if n.Kind() == document.Mapping && strings.Contains(Text(n, "name")+Text(n, "namespace")+Text(n, "host"), "{{") {
+	if n.Kind() == document.Alias {
+		return false
+	}
+	isMapping := n.Kind() == document.Mapping
+	if isMapping && strings.Contains(Text(n, "name")+Text(n, "namespace")+Text(n, "host"), "{{") {
 		return true
 	}
-	isKey := n.Kind() == document.Mapping
-	for c := n.First(); n.Kind() != document.Alias && c.IsValid(); c = c.Next() {
-		if isKey && c.Kind() == document.Mapping || hasPlaceholder(c) {
+
+	isKey := isMapping
+	for c := n.First(); c.IsValid(); c = c.Next() {
+		mappingAsKey := isKey && c.Kind() == document.Mapping
+		if mappingAsKey || hasPlaceholder(c) {
 			return true
 		}
-		isKey = n.Kind() == document.Mapping && !isKey
+		isKey = isMapping && !isKey
 	}
 	return false
 }

@@ -20,13 +20,19 @@ const HiddenData = `"[base64 data]"`
 // DecodeData finds the base64 values of Secrets and ConfigMaps whose content is wanted. If there are any, it returns the text
 // with all base64 values hidden, and the replacements that put the wanted ones there as plain strings. Lines keep their numbers.
 func DecodeData(text []byte, wanted func(content []byte) bool) (hidden []byte, decoded []placeholder.Replacement) {
-	if !bytes.Contains(text, []byte("kind")) || !bytes.Contains(text, []byte("Secret")) && !bytes.Contains(text, []byte("binaryData")) {
+	mentions := func(word string) bool { return bytes.Contains(text, []byte(word)) }
+	if !mentions("kind") {
 		return text, nil
 	}
+	if !mentions("Secret") && !mentions("binaryData") {
+		return text, nil
+	}
+
 	docs, _ := Parse(text, document.Limits{})                 // the loader reports syntax errors
 	if len(docs) == 0 || len(docs[0].Source()) != len(text) { // or it was converted from UTF-16
 		return text, nil
 	}
+
 	at := diag.Position{Line: 1, Column: 1}
 	var copied, counted int
 	for _, n := range encodedValues(docs) {
@@ -45,6 +51,7 @@ func DecodeData(text []byte, wanted func(content []byte) bool) (hidden []byte, d
 		hidden = append(hidden, HiddenData+strings.Repeat("\n", bytes.Count(text[start:end], []byte("\n")))...)
 		copied = end
 	}
+
 	if len(decoded) == 0 {
 		return text, nil
 	}
