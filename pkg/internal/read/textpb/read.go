@@ -93,12 +93,17 @@ func (t *Reader) rewrite(n, left *Node) (*rewrittenText, error) {
 	out := &rewrittenText{}
 	var err error
 	n.Walk(func(f *Node) bool {
-		if err != nil || f != left && !f.isUnlinked() {
+		if err != nil {
 			return true
 		}
+		if f != left && !f.isUnlinked() {
+			return true
+		}
+
 		out.copy(n.Source.text, from, f.NameOffset)
 		out.parts = append(out.parts, textPart{len(out.out), f.NameOffset})
-		if from = f.End; f != left {
+		from = f.End
+		if f != left {
 			var value []byte
 			value, err = t.anyValue(f)
 			out.out = append(append(out.out, `type_url:`...), quoteText(f.Name)...)
@@ -121,7 +126,8 @@ func (n *Node) Walk(f func(*Node) bool) {
 
 // isUnlinked tells whether a field is the content of an Any of a type that is not linked.
 func (n *Node) isUnlinked() bool {
-	if !n.Bracketed || !n.isMessage || n.inList || !strings.Contains(n.Name, "/") {
+	hasTypeURL := n.Bracketed && strings.Contains(n.Name, "/")
+	if !hasTypeURL || !n.isMessage || n.inList {
 		return false
 	}
 	_, err := envoyapi.Types.FindMessageByURL(n.Name)
@@ -138,11 +144,13 @@ func (t *Reader) anyValue(n *Node) ([]byte, error) {
 
 // MarshalCluster are the bytes of a Cluster. Its assignment is of an API version.
 func (t *Reader) MarshalCluster(n *Node, version envoyapi.APIVersion) ([]byte, error) {
-	c := &clusterv3.Cluster{}
 	inner := n.Field("load_assignment")
-	if version == envoyapi.V3 || inner != nil && inner.inList {
+	writtenAsList := inner != nil && inner.inList
+	if version == envoyapi.V3 || writtenAsList {
 		inner = nil
 	}
+
+	c := &clusterv3.Cluster{}
 	if err := t.without(n, c, inner); err != nil {
 		return nil, err
 	}
@@ -150,6 +158,7 @@ func (t *Reader) MarshalCluster(n *Node, version envoyapi.APIVersion) ([]byte, e
 	if err != nil || inner == nil {
 		return out, err
 	}
+
 	assignment, err := t.bytes(inner, envoyapi.NewAssignment(version))
 	return append(protowire.AppendTag(out, envoyapi.LoadAssignmentNumber, protowire.BytesType), assignment...), err
 }
@@ -183,7 +192,9 @@ func quoteText(s string) string {
 	var b strings.Builder
 	b.WriteByte('"')
 	for i := range len(s) {
-		if c := s[i]; c >= ' ' && c < 0x7f && c != '"' && c != '\\' {
+		c := s[i]
+		isPrintable := c >= ' ' && c < 0x7f
+		if isPrintable && c != '"' && c != '\\' {
 			b.WriteByte(c)
 		} else {
 			fmt.Fprintf(&b, `\%03o`, c)
@@ -197,8 +208,13 @@ func quoteText(s string) string {
 func MissingTypes(root *Node, version int) (found []*Node) {
 	seen := map[string]bool{}
 	root.Walk(func(f *Node) bool {
-		if f.Bracketed && strings.LastIndexByte(f.Name, '/') > 0 && !seen[f.Name] && envoyapi.UnknownTypeReason(envoyapi.MessageName(f.Name), version) != "" {
-			seen[f.Name], found = true, append(found, f)
+		hasTypeURL := f.Bracketed && strings.LastIndexByte(f.Name, '/') > 0
+		if !hasTypeURL || seen[f.Name] {
+			return true
+		}
+		if envoyapi.UnknownTypeReason(envoyapi.MessageName(f.Name), version) != "" {
+			seen[f.Name] = true
+			found = append(found, f)
 		}
 		return true
 	})
