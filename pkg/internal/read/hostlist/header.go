@@ -90,9 +90,13 @@ func (h *header) split(line string) bool {
 			r.Comment = 0
 		}
 		cells, err := r.Read()
-		if err != nil || len(cells) == 1 && separator != ',' {
+		if err != nil {
 			continue
 		}
+		if len(cells) == 1 && separator != ',' { // a single column counts as CSV, which is tried last
+			continue
+		}
+
 		trimCells(cells)
 		if columns := columnNames(cells); slices.Contains(columns, "address") {
 			h.separator, h.cells, h.columns = separator, cells, columns

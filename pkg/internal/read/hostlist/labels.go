@@ -17,14 +17,17 @@ func (l *List) WithLabel(key string, agrees func(h *Host, cell string) bool) (*L
 	if column < 0 || slices.Contains(l.header.columns, label) {
 		return l, nil
 	}
+
 	name := l.header.cells[column]
 	out := *l
 	out.Notes = slices.DeleteFunc(slices.Clone(l.Notes), func(note diag.Note) bool { return note == ignoredColumn(name) })
-	if !slices.ContainsFunc(l.Hosts, func(h *Host) bool { return h.row.cell(column) != "" && agrees(h, h.row.cell(column)) }) {
+	confirms := func(h *Host) bool { return h.row.cell(column) != "" && agrees(h, h.row.cell(column)) }
+	if !slices.ContainsFunc(l.Hosts, confirms) {
 		out.Notes = append(out.Notes, diag.Notef("ignored-label", "column %q is ignored as a label, because it agrees with no host that stays; "+
 			"if it is one, name it %s", name, label))
 		return &out, nil
 	}
+
 	if column == len(l.header.cells)-1 {
 		out.OpenEnd.Column = cmp.Or(out.OpenEnd.Column, label)
 	}

@@ -47,6 +47,7 @@ func (p *Place) Set(key, value string) (known bool, err error) {
 func (p *Place) Matches(g *endpointv3.LocalityLbEndpoints) bool {
 	l := g.GetLocality()
 	same := func(want *string, got string) bool { return want == nil || *want == got }
-	return same(p.Region, l.GetRegion()) && same(p.Zone, l.GetZone()) && same(p.SubZone, l.GetSubZone()) &&
-		(p.Priority == nil || *p.Priority == g.GetPriority())
+	sameLocality := same(p.Region, l.GetRegion()) && same(p.Zone, l.GetZone()) && same(p.SubZone, l.GetSubZone())
+	samePriority := p.Priority == nil || *p.Priority == g.GetPriority()
+	return sameLocality && samePriority
 }

@@ -18,6 +18,7 @@ func (l *List) Select(service string, names ...string) (*List, error) {
 	if service != "" {
 		names = []string{service}
 	}
+
 	out := *l
 	byCluster := hostsNamed(l.Hosts, names, func(h *Host) string { return h.cluster })
 	if len(byCluster) > 0 { // otherwise the column may name something else, such as a Kubernetes cluster
@@ -25,6 +26,7 @@ func (l *List) Select(service string, names ...string) (*List, error) {
 	} else if slices.ContainsFunc(l.Hosts, func(h *Host) bool { return h.cluster != "" }) {
 		out.Notes = append(slices.Clip(out.Notes), diag.Notef("other-services", "ignored the cluster column, in which no row has %q", names[0]))
 	}
+
 	if byService := hostsNamed(out.Hosts, names, func(h *Host) string { return h.service }); len(byService) > 0 {
 		others := slices.DeleteFunc(out.services(), func(name string) bool { return isOneOf(name, names) })
 		if len(others) > 0 {
@@ -33,6 +35,7 @@ func (l *List) Select(service string, names ...string) (*List, error) {
 		out.Hosts = byService
 		return &out, nil
 	}
+
 	services := out.services()
 	isMissing := service != "" && len(byCluster) == 0 && len(l.Hosts) > 0
 	if isMissing || len(services) > 1 {
@@ -42,6 +45,7 @@ func (l *List) Select(service string, names ...string) (*List, error) {
 		}
 		return nil, hint.With(err, "the service column has "+listServices(services)+"; choose one with --service")
 	}
+
 	if other := cmp.Or(services...); other != "" && len(byCluster) == 0 {
 		out.OtherService = other
 		out.Notes = append(slices.Clip(out.Notes), diag.Notef("other-services", "using every row for %q, although their service is %q", names[0], other))

@@ -57,7 +57,10 @@ func (h *header) valuesOf(rows []row, column int) (v columnValues) {
 			v.others++
 		}
 	}
-	if slices.Contains(stateColumns, fold(h.cells[column])) || v.hasClearState && v.others == 0 {
+
+	namedAsState := slices.Contains(stateColumns, fold(h.cells[column]))
+	holdsOnlyStates := v.hasClearState && v.others == 0
+	if namedAsState || holdsOnlyStates {
 		v.states += ordinary
 	} else {
 		v.others += ordinary

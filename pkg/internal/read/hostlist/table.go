@@ -140,10 +140,12 @@ func (h *header) host(r row) (*Host, error) {
 			return nil, err
 		}
 	}
+
 	host, err := ParseHost(h.addressIn(r))
 	if err != nil {
 		return nil, err
 	}
+
 	for i, column := range h.columns[:shared] {
 		value := cells[i]
 		if slices.Contains([]string{"port", "weight", "priority", "locality_weight"}, column) {
@@ -170,6 +172,7 @@ func (h *header) host(r row) (*Host, error) {
 			return nil, err
 		}
 	}
+
 	// Auto Scaling calls a machine "Healthy" that passes EC2's status checks.
 	isAutoScaling := slices.ContainsFunc(h.cells, func(name string) bool { return fold(name) == "lifecyclestate" || fold(name) == "lifecycle" })
 	host.changesDrains = host.changesDrains && !isAutoScaling
