@@ -20,7 +20,10 @@ func lines(src []byte) iter.Seq2[int, string] {
 		for line := range strings.Lines(strings.ReplaceAll(strings.ReplaceAll(string(src), "\r\n", "\n"), "\r", "\n")) {
 			number++
 			line = strings.TrimSpace(line)
-			if line != "" && !strings.HasPrefix(line, "#") && !strings.HasPrefix(line, "$ ") && !yield(number, line) {
+			if line == "" || strings.HasPrefix(line, "#") || strings.HasPrefix(line, "$ ") {
+				continue
+			}
+			if !yield(number, line) {
 				return
 			}
 		}

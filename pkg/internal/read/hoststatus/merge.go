@@ -29,6 +29,7 @@ func Merge(cla *endpointv3.ClusterLoadAssignment, hosts []*adminv3.HostStatus, h
 		name := withPort(host.GetHostname(), host.GetAddress())
 		byName[name] = append(byName[name], host)
 	}
+
 	merged, same = proto.CloneOf(cla), true
 	placed := map[*adminv3.HostStatus]bool{}
 	for _, group := range merged.GetEndpoints() {
@@ -37,27 +38,35 @@ func Merge(cla *endpointv3.ClusterLoadAssignment, hosts []*adminv3.HostStatus, h
 		for _, e := range endpoints {
 			address := e.GetEndpoint().GetAddress()
 			if host := copies.Take(canonical.Address(address)); host != nil {
-				e.HealthStatus, placed[host] = cmp.Or(health(host), corev3.HealthStatus_HEALTHY), true
+				e.HealthStatus = cmp.Or(health(host), corev3.HealthStatus_HEALTHY)
+				placed[host] = true
 				group.LbEndpoints = append(group.LbEndpoints, e)
 				continue
 			}
-			if _, err := netip.ParseAddr(address.GetSocketAddress().GetAddress()); err == nil || address.GetSocketAddress() == nil {
+
+			socket := address.GetSocketAddress()
+			if _, err := netip.ParseAddr(socket.GetAddress()); err == nil || socket == nil {
 				same = false
 				continue
 			}
-			for _, host := range byName[withPort(cmp.Or(e.GetEndpoint().GetHostname(), address.GetSocketAddress().GetAddress()), address)] {
+
+			name := cmp.Or(e.GetEndpoint().GetHostname(), socket.GetAddress())
+			for _, host := range byName[withPort(name, address)] {
 				if !placed[host] {
 					resolved := lbEndpoint(host, health)
-					resolved.Metadata, placed[host] = e.GetMetadata(), true
+					resolved.Metadata = e.GetMetadata()
+					placed[host] = true
 					group.LbEndpoints = append(group.LbEndpoints, resolved)
 				}
 			}
 		}
 	}
+
 	for _, host := range hosts {
 		if !placed[host] {
 			group := groupOf(merged, host)
-			group.LbEndpoints, same = append(group.LbEndpoints, lbEndpoint(host, health)), false
+			group.LbEndpoints = append(group.LbEndpoints, lbEndpoint(host, health))
+			same = false
 		}
 	}
 	return merged, same

@@ -122,9 +122,13 @@ func repeated(what string) error {
 func (p *textParser) checkHost(i int) error {
 	h := p.hosts[i]
 	// Without the cluster's own lines, only an identical neighbour passes for an address that is listed twice.
-	if h.twin != nil && !p.described[h.cluster] && (h.twin != p.hosts[i-1] || !proto.Equal(h.twin.HealthStatus, h.HealthStatus)) {
-		return repeated(strings.TrimSuffix(h.prefix, "::"))
+	if h.twin != nil && !p.described[h.cluster] {
+		isListedTwice := h.twin == p.hosts[i-1] && proto.Equal(h.twin.HealthStatus, h.HealthStatus)
+		if !isListedTwice {
+			return repeated(strings.TrimSuffix(h.prefix, "::"))
+		}
 	}
+
 	for _, key := range []string{"health_flags", "weight", "region", "zone", "sub_zone", "priority"} {
 		switch bit := p.keyBits[key]; {
 		case h.keys&bit != 0:
