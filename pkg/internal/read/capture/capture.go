@@ -108,6 +108,7 @@ func insideFences(text []byte) []byte {
 	if !isFence(text) && !hasFence("```") && !hasFence("~~~") {
 		return text
 	}
+
 	var out []byte
 	inside, blocks, lastKey := false, 0, false
 	for line := range bytes.Lines(text) {
@@ -120,13 +121,16 @@ func insideFences(text []byte) []byte {
 			if inside && lastKey {
 				out = append(out, "---"...) // two blocks of YAML are two documents
 			}
-			out, lastKey = append(out, '\n'), lastKey && !inside
+			out = append(out, '\n')
+			lastKey = lastKey && !inside
 		case inside:
-			out, lastKey = append(out, line...), lastKey || yamlKey().Match(line)
+			out = append(out, line...)
+			lastKey = lastKey || yamlKey().Match(line)
 		default:
 			out = append(out, '\n')
 		}
 	}
+
 	if blocks == 1 && inside && len(bytes.TrimSpace(out)) == 0 { // only the closing fence was copied
 		return bytes.TrimRight(text, "`~ \t\r\n")
 	}

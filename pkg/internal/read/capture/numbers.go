@@ -21,18 +21,24 @@ func withoutLineNumbers(text []byte) []byte {
 			out = append(out, '\n')
 			continue
 		}
+
 		m := numberedLine().FindSubmatch(line[:min(len(line), 256)])
 		if m == nil {
 			return text
 		}
 		rest := line[len(m[0]):]
 		number, err := strconv.Atoi(string(m[2]))
-		// In "db:5432::", the number is a part of a cluster's name.
-		if err != nil || number <= last && bytes.Equal(m[1], file) || bytes.HasPrefix(rest, []byte(":")) {
+		outOfOrder := number <= last && bytes.Equal(m[1], file)
+		inClusterName := bytes.HasPrefix(rest, []byte(":")) // as in "db:5432::"
+		if err != nil || outOfOrder || inClusterName {
 			return text
 		}
-		out, file, last, matched = append(out, rest...), m[1], number, matched || m[3][0] != '-'
+
+		out = append(out, rest...)
+		file, last = m[1], number
+		matched = matched || m[3][0] != '-'
 	}
+
 	if !matched {
 		return text
 	}

@@ -19,11 +19,16 @@ func withoutProgress(text []byte) []byte {
 	if !bytes.Contains(head, []byte("% Total")) && !bytes.Contains(head, []byte("--:--:--")) {
 		return text
 	}
+
 	var out []byte
 	rows, from := progressRow().FindAllIndex(text, -1), 0
 	for i, row := range rows {
-		out, from = append(out, text[from:row[0]]...), row[1]
-		if i == len(rows)-1 && len(out) > 0 && out[len(out)-1] != '\n' && bytes.HasPrefix(text[from:], []byte("\n")) {
+		out = append(out, text[from:row[0]]...)
+		from = row[1]
+
+		isLast := i == len(rows)-1
+		midLine := len(out) > 0 && out[len(out)-1] != '\n'
+		if isLast && midLine && bytes.HasPrefix(text[from:], []byte("\n")) {
 			from++ // the meter's own line break, in the middle of a line of the response
 		}
 	}
