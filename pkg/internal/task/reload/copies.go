@@ -79,13 +79,21 @@ func (r *round) sortOffers() {
 func (r *round) replacements() map[string]bool {
 	names := map[string]bool{}
 	for _, o := range r.offers {
-		old := r.source.good[o.name]
-		isElsewhere := o.file != old.file && o.file != r.owners[o.name]
-		wasDuplicate := r.source.kept[inFile(o.name, o.file)].duplicate
-		isCopy := isElsewhere && old.Message != nil && (wasDuplicate || proto.Equal(o.assignment.Message, old.Message))
-		if o.good && !isCopy {
+		if o.good && !r.isCopy(o) {
 			names[o.name] = true
 		}
 	}
 	return names
+}
+
+// isCopy reports whether an offer comes from another file than the last good version, and repeats it or was a duplicate before.
+func (r *round) isCopy(o offer) bool {
+	old := r.source.good[o.name]
+	isElsewhere := o.file != old.file && o.file != r.owners[o.name]
+	if !isElsewhere || old.Message == nil {
+		return false
+	}
+
+	wasDuplicate := r.source.kept[inFile(o.name, o.file)].duplicate
+	return wasDuplicate || proto.Equal(o.assignment.Message, old.Message)
 }

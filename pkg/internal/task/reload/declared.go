@@ -26,7 +26,10 @@ func (r *round) declare(res *eds.Resource) {
 
 func declaresCluster(res *eds.Resource) bool {
 	c := res.Cluster
-	return c != nil && !c.Unreadable && c.Message.GetName() != "" && eds.ClusterType(c.Message) == eds.TypeEDS
+	if c == nil || c.Unreadable {
+		return false
+	}
+	return c.Message.GetName() != "" && eds.ClusterType(c.Message) == eds.TypeEDS
 }
 
 // clustersWithoutAssignment returns the clusters that a file declares, but for which settle has found no assignment. Clients

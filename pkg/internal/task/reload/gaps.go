@@ -30,6 +30,7 @@ func (r *round) findGaps(files []*workspace.File) (gaps serve.Gaps, known map[st
 			unusable[k.what.file] = true
 		}
 	}
+
 	known = map[string]bool{}
 	lacksClusters := r.isStarting
 	for _, f := range files {
@@ -43,13 +44,16 @@ func (r *round) findGaps(files []*workspace.File) (gaps serve.Gaps, known map[st
 		if isUnparsed {
 			unusable[f.Name] = true
 		}
+
 		for _, name := range append([]string{f.Name}, f.Followed...) {
 			known[name] = !unusable[name] || r.source.known[name]
 		}
-		if !known[f.Name] && (isUnparsed || r.broken[f.Name]) {
+		isBroken := isUnparsed || r.broken[f.Name]
+		if isBroken && !known[f.Name] {
 			lacksClusters = lacksClusters || len(bytes.TrimSpace(data)) == 0 || clusterSyntax.Match(data)
 		}
 	}
+
 	for _, file := range slices.Sorted(maps.Keys(unusable)) {
 		if r.source.known[file] {
 			known[file] = true
@@ -72,9 +76,11 @@ func (r *round) standIns(unusable []string) (names []string) {
 		if !o.good {
 			continue
 		}
+
 		owner := r.owners[o.name]
 		isOwners := func(other offer) bool { return other.good && other.name == o.name && other.file == owner }
-		isCopy := owner != o.file && slices.Contains(unusable, owner) && declares(r.texts[owner], o.name) && !slices.ContainsFunc(r.offers, isOwners)
+		ownerIsUnusable := owner != o.file && slices.Contains(unusable, owner)
+		isCopy := ownerIsUnusable && declares(r.texts[owner], o.name) && !slices.ContainsFunc(r.offers, isOwners)
 		isUnfinished := r.isStarting && owner == o.file && !hasHosts(o.assignment.Message)
 		if isCopy || isUnfinished {
 			names = append(names, o.name)

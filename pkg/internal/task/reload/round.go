@@ -65,6 +65,7 @@ func (r *round) addFiles(files []*workspace.File) {
 	for _, a := range r.source.good {
 		hadCluster[a.clusterFile] = true
 	}
+
 	for _, f := range files {
 		r.named[f.Name] = f.Named
 		r.broken[f.Name] = f.Err != nil || slices.ContainsFunc(f.Resources, func(res *eds.Resource) bool { return res.Unreadable || isNameless(res) })
@@ -81,21 +82,31 @@ func (r *round) addFiles(files []*workspace.File) {
 	for _, res := range r.source.ws.GivenClusters() {
 		r.declare(res)
 	}
+
 	for _, f := range files {
 		switch {
 		case f.Err != nil:
-			info, err := r.source.tried.Tree.Stat(f.Name)
-			isStream := f.Name == input.Stdin || err == nil && !info.Mode().IsRegular()
-			r.holds = r.holds || !isStream
-			cause := f.Err
-			if failed, ok := errors.AsType[*workspace.ReadError](cause); ok {
-				cause = failed.Err
-			}
-			r.unread(f.Name, cause.Error())
+			r.addUnreadable(f)
 		case !f.Referenced:
 			r.take(f.File)
 		}
 	}
+}
+
+// addUnreadable records why a file cannot be read. Unless it is a stream, it may hold an assignment.
+func (r *round) addUnreadable(f *workspace.File) {
+	info, err := r.source.tried.Tree.Stat(f.Name)
+	isSpecialFile := err == nil && !info.Mode().IsRegular()
+	isStream := f.Name == input.Stdin || isSpecialFile
+	if !isStream {
+		r.holds = true
+	}
+
+	cause := f.Err
+	if failed, ok := errors.AsType[*workspace.ReadError](cause); ok {
+		cause = failed.Err
+	}
+	r.unread(f.Name, cause.Error())
 }
 
 // withCluster pairs an assignment with its cluster. While the cluster's own file is broken the last good cluster stays,
@@ -147,15 +158,19 @@ func (r *round) take(loaded *eds.File) {
 	file := loaded.Name
 	held := r.source.heldBy(file)
 	offered := map[string]bool{}
-	label, whole := "", true // label: where the first part without a name is told; whole: there was nothing that could not be read
+	label := ""   // under which the first part without a name is reported
+	whole := true // everything could be read
+
 	for _, res := range servable(loaded) {
 		name := res.Assignment.GetClusterName()
 		a := r.withCluster(res, file)
+		nameIsUnreadable := res.Unreadable && name == ""
 		switch {
-		case res.Kind() != eds.KindAssignment || res.Unreadable && name == "":
+		case res.Kind() != eds.KindAssignment || nameIsUnreadable:
 			part := r.source.lacking(res)
 			r.holds = r.holds || part.name != "" || isBroken(res)
 			whole = whole && !res.Unreadable && part.name == ""
+
 			isHeld := slices.Contains(held, part.name)
 			if part.why == "" && isHeld {
 				part.why = noAssignment
@@ -163,6 +178,7 @@ func (r *round) take(loaded *eds.File) {
 			if part.why == "" {
 				continue
 			}
+
 			r.keep(part.label, part.why)
 			label = cmp.Or(label, part.label)
 			if !isHeld {
@@ -195,15 +211,17 @@ func (r *round) take(loaded *eds.File) {
 	if whole && len(offered) > 0 {
 		return
 	}
+
 	// What was in the part that cannot be read is not known, and a file that holds nothing any more is seldom meant.
 	for _, name := range held {
-		if !offered[name] {
-			if label == "" {
-				label = file
-				r.keep(label, noAssignment)
-			}
-			r.offers = append(r.offers, offer{name: name, file: file, label: label})
+		if offered[name] {
+			continue
 		}
+		if label == "" {
+			label = file
+			r.keep(label, noAssignment)
+		}
+		r.offers = append(r.offers, offer{name: name, file: file, label: label})
 	}
 }
 

@@ -135,6 +135,7 @@ func (s *Source) Load(ctx context.Context) (State, error) {
 	if missing != nil && (!s.started || len(files) == 0) {
 		return State{}, missing
 	}
+
 	clear(s.tried.names)
 	config := s.config.Workspace
 	config.Input.Tree = s.tried
@@ -142,6 +143,7 @@ func (s *Source) Load(ctx context.Context) (State, error) {
 	if s.ws, err = workspace.Open(ctx, config); err != nil {
 		return State{}, err
 	}
+
 	inUse := map[string]bool{}
 	for _, a := range s.good {
 		inUse[a.file], inUse[a.clusterFile] = true, true
@@ -153,6 +155,7 @@ func (s *Source) Load(ctx context.Context) (State, error) {
 	if ctx.Err() != nil {
 		return State{}, ctx.Err()
 	}
+
 	round := newRound(s)
 	round.addFiles(loaded)
 	if missing != nil {
@@ -164,10 +167,12 @@ func (s *Source) Load(ctx context.Context) (State, error) {
 	if round.isStarting && len(gaps.Files) == 0 { // any file may be missing or unfinished
 		gaps.Files = s.config.Paths
 	}
+
 	next := round.settle()
 	clusters := round.clustersWithoutAssignment()
 	holds := round.holdUnfinished(clusters)
 	round.placeClusters(clusters)
+
 	var problem pathProblem
 	if missing != nil {
 		problem.cause = oneLine(missing)
@@ -181,6 +186,7 @@ func (s *Source) Load(ctx context.Context) (State, error) {
 		problem.stillServing = true
 		round.keepOn()
 	}
+
 	gaps.Readable = round.reportClusters(next)
 	state := s.compare(next, round)
 	for _, name := range slices.Sorted(maps.Keys(holds)) {
@@ -190,7 +196,9 @@ func (s *Source) Load(ctx context.Context) (State, error) {
 	}
 	state.problem = problem
 	state.Problem = problem.String()
-	if !s.started || !sameGaps(gaps, s.gaps) || len(state.Added)+len(state.Updated)+len(state.Removed) > 0 {
+
+	hasChanges := len(state.Added)+len(state.Updated)+len(state.Removed) > 0
+	if !s.started || hasChanges || !sameGaps(gaps, s.gaps) {
 		list := make([]serve.Assignment, 0, len(next))
 		for _, name := range state.Served {
 			list = append(list, next[name].Assignment)
@@ -199,6 +207,7 @@ func (s *Source) Load(ctx context.Context) (State, error) {
 			return State{}, err
 		}
 	}
+
 	s.started, s.good, s.kept, s.empty = true, next, round.kept, !round.holds
 	s.gaps, s.known, s.holds = gaps, known, holds
 	s.recheck = round.nextRecheck(holds)

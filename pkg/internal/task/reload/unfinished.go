@@ -26,16 +26,19 @@ func (r *round) holdUnfinished(clusters map[string]servedAssignment) map[string]
 			next = clusters[name]
 		}
 		isWritten, isMissing := r.restamp(old.stamps)
-		isUnfinished := isWritten && losesSomething(old, next) || isMissing && !old.equals(next)
-		if !isUnfinished {
+		shrunkByWrite := isWritten && losesSomething(old, next)
+		changedByRemoval := isMissing && !old.equals(next)
+		if !shrunkByWrite && !changedByRemoval {
 			continue
 		}
+
 		end, ok := s.holds[name]
 		if !ok {
 			end = now.Add(holdTime)
 		}
 		_, isClusterServed := r.clusters[old.ClusterName()]
-		isClusterTaken := isClusterServed && (!isServed || next.ClusterName() != old.ClusterName())
+		keepsCluster := isServed && next.ClusterName() == old.ClusterName()
+		isClusterTaken := isClusterServed && !keepsCluster
 		if now.Before(end) && !isClusterTaken {
 			holds[name] = end
 			r.next[name] = old
@@ -90,16 +93,19 @@ func (r *round) stampsOf(files ...string) map[string]stamp {
 // restamp updates the stamps of an assignment. It reports whether one of its files was written in place since it was read,
 // and whether one is missing. It runs in every round, because a file system may reuse an inode after two renames.
 func (r *round) restamp(stamps map[string]stamp) (isWritten, isMissing bool) {
-	sawWrite := r.source.config.Written
+	written := r.source.config.Written
+	sawWrite := func(file string) bool { return written != nil && written(file) }
+
 	for file, was := range stamps {
 		now := r.stat(file)
 		if now == nil {
 			isMissing = true
 			continue
 		}
+
 		isSame := os.SameFile(was.FileInfo, now)
 		if !isSame || now.Size() != was.Size() || !now.ModTime().Equal(was.ModTime()) {
-			stamps[file] = stamp{now, isSame || sawWrite != nil && sawWrite(file)}
+			stamps[file] = stamp{FileInfo: now, isWritten: isSame || sawWrite(file)}
 		}
 		isWritten = isWritten || stamps[file].isWritten
 	}

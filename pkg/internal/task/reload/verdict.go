@@ -35,6 +35,7 @@ func (s *Source) lacking(r *eds.Resource) lack {
 	if r.Cluster != nil {
 		name = cmp.Or(r.Cluster.Message.GetEdsClusterConfig().GetServiceName(), r.Cluster.Message.GetName())
 	}
+
 	if r.Followed {
 		// The bootstrap around it has a verdict of its own, which says nothing of the file.
 		alone := *r
@@ -42,21 +43,29 @@ func (s *Source) lacking(r *eds.Resource) lack {
 		file, why := s.verdict(&alone)
 		return lack{file, why, name}
 	}
-	if !slices.ContainsFunc(r.Problems, func(p diag.Problem) bool { return p.Rule == "eds-path-not-found" }) {
-		isClusterAlone := r.Kind() == eds.KindCluster && r.Bootstrap == nil
-		if isClusterAlone && declaresCluster(r) { // see reportClusters
-			return lack{}
-		}
-		file, why := s.verdict(r)
-		if why != "" && isClusterAlone { // the verdict is about a bootstrap that serve does not need
-			why = fmt.Sprintf("no assignment was found for cluster %q", r.Cluster.Message.GetName())
-		}
-		return lack{label: file, why: why}
+	if slices.ContainsFunc(r.Problems, func(p diag.Problem) bool { return p.Rule == "eds-path-not-found" }) {
+		file, why := s.explainEDSFile(r)
+		return lack{file, why, name}
 	}
+
+	isClusterAlone := r.Kind() == eds.KindCluster && r.Bootstrap == nil
+	if isClusterAlone && declaresCluster(r) { // see reportClusters
+		return lack{}
+	}
+	file, why := s.verdict(r)
+	if why != "" && isClusterAlone { // the verdict is about a bootstrap that serve does not need
+		why = fmt.Sprintf("no assignment was found for cluster %q", r.Cluster.Message.GetName())
+	}
+	return lack{label: file, why: why}
+}
+
+// explainEDSFile returns the file that a cluster names, and why it yields no assignment.
+func (s *Source) explainEDSFile(r *eds.Resource) (file, why string) {
 	source := r.Cluster.Message.GetEdsClusterConfig().GetEdsConfig()
 	path := envoyapi.SourceFile(source)
 	file, _, err := s.ws.ReadReferenced(r.File, path)
-	why := "contains no ClusterLoadAssignment"
+
+	why = "contains no ClusterLoadAssignment"
 	var at *fs.PathError
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -66,7 +75,7 @@ func (s *Source) lacking(r *eds.Resource) lack {
 	case err != nil:
 		why = "cannot be read: " + err.Error()
 	}
-	return lack{file, fmt.Sprintf("the EDS file of cluster %q in %s %s", r.Cluster.Message.GetName(), r.File, why), name}
+	return file, fmt.Sprintf("the EDS file of cluster %q in %s %s", r.Cluster.Message.GetName(), r.File, why)
 }
 
 // refused says why one of the chosen clients would not take a resource; empty: all would.
@@ -95,17 +104,23 @@ func (s *Source) verdict(r *eds.Resource) (file, why string) {
 	options := s.config.Workspace.Profile.Validation
 	options.Source, options.Origin = r.Source, r.Origin
 	report := validate.Run([]*eds.Resource{r}, options)
+
 	for _, c := range options.Clients {
 		v := report.Resources[0].Verdicts[c]
-		if v.Kind == diag.Accept || v.Kind == diag.NotApplicable && !r.Unreadable && r.Kind() == eds.KindAssignment {
+		if v.Kind == diag.Accept {
 			continue
 		}
+		doesNotApply := v.Kind == diag.NotApplicable && !r.Unreadable
+		if doesNotApply && r.Kind() == eds.KindAssignment {
+			continue
+		}
+
 		for _, f := range report.Findings {
 			if f.Rule == v.Rule {
 				return cmp.Or(f.File, r.File), fmt.Sprintf("%s: %s [%s]", describeVerdict(c, v), f.Message, f.Rule)
 			}
 		}
-		if v.Kind == diag.NotApplicable && !r.Unreadable {
+		if doesNotApply {
 			return r.File, noAssignment
 		}
 		return r.File, describeVerdict(c, v) + ": " + v.Message
