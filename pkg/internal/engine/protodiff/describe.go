@@ -96,7 +96,7 @@ func (w *describer) value(f protoreflect.FieldDescriptor, v protoreflect.Value) 
 	if w.scope == nil && w.Len() > 4*maxWidth { // the rest is cut off anyway
 		return
 	}
-	if w.scope == nil && redact.IsSensitive(f) || w.scope != nil && w.scope.IsSecret() {
+	if w.hides(f) {
 		w.WriteString(redact.Placeholder)
 		return
 	}
@@ -104,6 +104,7 @@ func (w *describer) value(f protoreflect.FieldDescriptor, v protoreflect.Value) 
 		w.holder = f
 		defer func() { w.holder = nil }()
 	}
+
 	switch value := v.Interface().(type) {
 	case protoreflect.List:
 		w.WriteByte('[')
@@ -138,6 +139,14 @@ func (w *describer) value(f protoreflect.FieldDescriptor, v protoreflect.Value) 
 	}
 }
 
+// hides reports whether the whole value of a field is secret.
+func (w *describer) hides(f protoreflect.FieldDescriptor) bool {
+	if w.scope != nil {
+		return w.scope.IsSecret()
+	}
+	return redact.IsSensitive(f)
+}
+
 func (w *describer) separate(index int) {
 	if index > 0 {
 		w.WriteString(", ")
@@ -164,7 +173,6 @@ func (w *describer) entries(f protoreflect.FieldDescriptor, m protoreflect.Map) 
 }
 
 func (w *describer) message(m protoreflect.Message) {
-	fields := m.Descriptor().Fields()
 	switch known := m.Interface().(type) {
 	case *durationpb.Duration:
 		w.WriteString(known.AsDuration().String())
@@ -178,23 +186,28 @@ func (w *describer) message(m protoreflect.Message) {
 		}
 		return
 	}
+
+	fields := m.Descriptor().Fields()
 	if m.Descriptor().ParentFile().Package() == "google.protobuf" && fields.Len() == 1 { // a wrapper, a Struct or a list
 		w.value(fields.Get(0), m.Get(fields.Get(0)))
 		return
 	}
+
 	w.WriteByte('{')
 	written := 0
 	for i := range fields.Len() {
-		if f := fields.Get(i); m.Has(f) {
-			w.separate(written)
-			w.WriteString(string(f.Name()) + ": ")
-			if w.scope != nil {
-				w.within(w.scope.Field(m, f), f, m.Get(f))
-			} else {
-				w.value(f, m.Get(f))
-			}
-			written++
+		f := fields.Get(i)
+		if !m.Has(f) {
+			continue
 		}
+		w.separate(written)
+		w.WriteString(string(f.Name()) + ": ")
+		if w.scope != nil {
+			w.within(w.scope.Field(m, f), f, m.Get(f))
+		} else {
+			w.value(f, m.Get(f))
+		}
+		written++
 	}
 	w.WriteByte('}')
 }

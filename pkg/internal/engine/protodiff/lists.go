@@ -42,6 +42,7 @@ func (c *comparison) lists(was, now protoreflect.List, at Difference) {
 		}
 		return
 	}
+
 	same := equality{was, now, map[[2]int]bool{}}
 	partners, removed := pairElements(same)
 	onlyKept := shortName(f) == c.OnlyKept
@@ -54,6 +55,7 @@ func (c *comparison) lists(was, now protoreflect.List, at Difference) {
 		element.Elements = append(slices.Clip(at.Elements), was.Get(i).Message().Interface())
 		c.report(was.Get(i), protoreflect.Value{}, element)
 	}
+
 	var kept []int
 	for j, i := range partners {
 		if i >= 0 {
@@ -64,17 +66,22 @@ func (c *comparison) lists(was, now protoreflect.List, at Difference) {
 		} else if onlyKept {
 			continue
 		}
+
 		element := at
-		element.NewPath, element.Elements = at.NewPath.Index(j), append(slices.Clip(at.Elements), now.Get(j).Message().Interface())
+		element.NewPath = at.NewPath.Index(j)
+		element.Elements = append(slices.Clip(at.Elements), now.Get(j).Message().Interface())
 		element.Added = i < 0
 		if element.Added {
 			c.report(protoreflect.Value{}, now.Get(j), element)
 			continue
 		}
-		element.OldPath, element.Elements = at.OldPath.Index(i), append(element.Elements, was.Get(i).Message().Interface())
+		element.OldPath = at.OldPath.Index(i)
+		element.Elements = append(element.Elements, was.Get(i).Message().Interface())
 		c.unequalValues(was.Get(i), now.Get(j), element)
 	}
-	if !slices.IsSorted(kept) && !unordered(f) && !keyed(f, now) {
+
+	reordered := !slices.IsSorted(kept)
+	if reordered && !unordered(f) && !keyed(f, now) {
 		at.Old, at.New = order(was, slices.Sorted(slices.Values(kept))), order(was, kept)
 		c.found = append(c.found, at)
 	}

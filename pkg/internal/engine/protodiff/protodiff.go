@@ -99,20 +99,24 @@ func (d Difference) enter(f protoreflect.FieldDescriptor) Difference {
 func (c *comparison) messages(was, now protoreflect.Message, at Difference) {
 	was, now = c.respelt(was.Interface(), now.Interface()).ProtoReflect(), c.respelt(now.Interface(), was.Interface()).ProtoReflect()
 	at.holders = append(slices.Clip(at.holders), [2]protoreflect.Message{was, now})
+
 	fields := was.Descriptor().Fields()
 	for i := range fields.Len() {
 		f := fields.Get(i)
 		had, has := was.Has(f), now.Has(f)
-		if !had && !has || slices.Contains(c.Skip, shortName(f)) {
+		isSet := had || has
+		if !isSet || slices.Contains(c.Skip, shortName(f)) {
 			continue
 		}
+
 		old, current := was.Get(f), now.Get(f)
 		switch {
 		case f.IsList() && !redact.IsSensitive(f): // it compares the elements itself
 			c.lists(old.List(), current.List(), at.enter(f))
 		case had && has && old.Equal(current):
 		case redact.IsSensitive(f):
-			if had != has || f.IsList() || f.IsMap() || !bytes.Equal(fingerprint(old), fingerprint(current)) {
+			isCollection := f.IsList() || f.IsMap()
+			if had != has || isCollection || !bytes.Equal(fingerprint(old), fingerprint(current)) {
 				c.found = append(c.found, at.enter(f)) // even the keys of a map below it are secret
 			}
 		case f.IsMap():
@@ -125,6 +129,7 @@ func (c *comparison) messages(was, now protoreflect.Message, at Difference) {
 			c.values(old, current, at.enter(f))
 		}
 	}
+
 	if !bytes.Equal(was.GetUnknown(), now.GetUnknown()) { // binary input for a newer API
 		at.Old, at.New = "", ""
 		c.found = append(c.found, at)

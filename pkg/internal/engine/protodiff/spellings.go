@@ -109,8 +109,12 @@ const httpOptionsKey = "envoy.extensions.upstreams.http.v3.HttpProtocolOptions"
 
 //nolint:staticcheck // as above
 func usesOnlyHTTP2(m *clusterv3.Cluster) bool {
-	return m.GetHttp2ProtocolOptions() != nil && m.GetHttpProtocolOptions() == nil &&
-		m.GetProtocolSelection() == clusterv3.Cluster_USE_CONFIGURED_PROTOCOL && m.GetTypedExtensionProtocolOptions()[httpOptionsKey] == nil
+	if m.GetHttp2ProtocolOptions() == nil {
+		return false
+	}
+
+	hasOtherOptions := m.GetHttpProtocolOptions() != nil || m.GetTypedExtensionProtocolOptions()[httpOptionsKey] != nil
+	return !hasOtherOptions && m.GetProtocolSelection() == clusterv3.Cluster_USE_CONFIGURED_PROTOCOL
 }
 
 // withHTTPOptions also moves the cluster's other HTTP options, which Envoy ignores beside the typed ones.

@@ -83,13 +83,15 @@ func (d *Difference) DisabledFilter() string {
 	if len(d.Fields) == 0 || d.Fields[0].Name() != "typed_per_filter_config" || !d.NewValue.IsValid() {
 		return ""
 	}
+
 	disabled := false
 	switch v := d.NewValue.Interface().(type) {
 	case bool:
 		disabled = v && len(d.Fields) == 2 && d.Fields[1].Name() == "disabled"
 	case protoreflect.Message:
 		config, ok := unpack(v).Interface().(interface{ GetDisabled() bool })
-		disabled = ok && d.Added && len(d.Fields) == 1 && config.GetDisabled()
+		isNewEntry := d.Added && len(d.Fields) == 1
+		disabled = ok && isNewEntry && config.GetDisabled()
 	}
 	if !disabled {
 		return ""
@@ -128,23 +130,32 @@ func (d *Difference) namedPath() (text string, scope redact.Scope) {
 	if d.Removed {
 		steps, side = d.OldPath, 0
 	}
+
 	var path diag.Path
 	for i, f := range d.Fields {
+		isLast := i == len(d.Fields)-1
 		scope = scope.Field(d.holders[i][0], f).Field(d.holders[i][1], f)
 		if f.Parent().Name() == "HttpConnectionManager" && i == 2 && d.Fields[0].Name() == "filters" {
 			path = nil // nearly every listener has this one filter
 		}
 		if f.ParentFile().Package() != "google.protobuf" {
 			steps = steps[1:]
-			if f.Name() != "typed_config" || i == len(d.Fields)-1 {
+			if f.Name() != "typed_config" || isLast {
 				path = path.Field(string(f.Name()))
 			}
 		}
-		if len(steps) == 0 || !f.IsList() && !f.IsMap() || steps[0].Name != "" && !steps[0].IsKey {
+
+		isCollection := f.IsList() || f.IsMap()
+		if !isCollection || len(steps) == 0 {
 			continue
 		}
 		step := steps[0]
+		if isField := step.Name != "" && !step.IsKey; isField {
+			continue
+		}
 		steps = steps[1:]
+
+		onBothSides := !d.Added && !d.Removed
 		switch name := d.elementName(i, side); {
 		case scope.IsSecret():
 		case f.IsMap():
@@ -152,7 +163,7 @@ func (d *Difference) namedPath() (text string, scope redact.Scope) {
 			path = path.Key(withoutCategory(step.Name))
 		case name != "":
 			path = path.Key(name)
-		case i < len(d.Fields)-1 || !d.Added && !d.Removed:
+		case !isLast || onBothSides:
 			path = path.Index(step.Index)
 		}
 	}
