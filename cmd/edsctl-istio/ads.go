@@ -196,6 +196,7 @@ func (s *subscriber) listeners() (dump *adminv3.ListenersConfigDump, routes []st
 		if l.GetTrafficDirection() == corev3.TrafficDirection_INBOUND {
 			continue
 		}
+
 		for _, chain := range append(l.GetFilterChains(), l.GetDefaultFilterChain()) {
 			for _, filter := range chain.GetFilters() {
 				var manager hcmv3.HttpConnectionManager
@@ -209,6 +210,7 @@ func (s *subscriber) listeners() (dump *adminv3.ListenersConfigDump, routes []st
 				}
 			}
 		}
+
 		if err := anypb.MarshalFrom(resource, &l, stable()); err != nil {
 			return nil, nil, err
 		}
@@ -216,6 +218,7 @@ func (s *subscriber) listeners() (dump *adminv3.ListenersConfigDump, routes []st
 			Name: l.GetName(), ActiveState: &adminv3.ListenersConfigDump_DynamicListenerState{VersionInfo: resourceVersion, Listener: resource},
 		})
 	}
+
 	slices.SortFunc(dump.DynamicListeners, func(a, b *adminv3.ListenersConfigDump_DynamicListener) int {
 		return strings.Compare(a.GetName(), b.GetName())
 	})

@@ -137,21 +137,25 @@ func complaints(index int, written any) ([]condition, error) {
 	if err := json.Unmarshal(data, &parsed); err != nil {
 		return nil, err
 	}
+
 	var found []condition
 	for _, p := range slices.Concat([]part{{Conditions: parsed.Conditions}}, parsed.Listeners, parsed.Parents) {
 		for _, c := range p.Conditions {
-			bad := metav1.ConditionFalse
-			switch c.Type {
-			case "Accepted", "ResolvedRefs":
-			case "Conflicted":
-				bad = metav1.ConditionTrue
-			default: // Programmed, for example, waits for an address
-				continue
-			}
-			if c.Status == bad {
+			if isComplaint(c) {
 				found = append(found, condition{index, p.ParentRef.Name, p.Name, c.Type, c.Reason, c.Message})
 			}
 		}
 	}
 	return found, nil
+}
+
+func isComplaint(c metav1.Condition) bool {
+	switch c.Type {
+	case "Accepted", "ResolvedRefs":
+		return c.Status == metav1.ConditionFalse
+	case "Conflicted":
+		return c.Status == metav1.ConditionTrue
+	default: // Programmed, for example, waits for an address
+		return false
+	}
 }

@@ -122,33 +122,45 @@ func (st *stores) add(o object) (err error) {
 			err = errors.New("istiod cannot validate it; a list may have an empty item")
 		}
 	}()
+
 	kind := schema.FromAPIVersionAndKind(o.APIVersion, o.Kind)
-	if !strings.HasSuffix(kind.Group, "istio.io") {
-		decoded, err := kube.IstioScheme.New(kind)
-		if err != nil {
-			return fmt.Errorf("unknown apiVersion %q", o.APIVersion)
-		}
-		decoder := json.NewDecoder(bytes.NewReader(o.Body))
-		if kind.Group == gatewayAPIGroup && !o.Admitted {
-			decoder.DisallowUnknownFields()
-		}
-		if err := decoder.Decode(decoded); err != nil {
-			return errors.New(strings.TrimPrefix(err.Error(), "json: "))
-		}
-		if err := addCertificate(decoded); err != nil {
-			return err
-		}
-		if meta, ok := decoded.(metav1.Object); ok && kind.Group == gatewayAPIGroup {
-			claim(meta)
-		}
-		st.kubernetes = append(st.kubernetes, decoded)
-		return nil
+	if strings.HasSuffix(kind.Group, "istio.io") {
+		return st.addIstioConfig(o, kind)
 	}
+	return st.addKubernetesObject(o, kind)
+}
+
+func (st *stores) addKubernetesObject(o object, kind schema.GroupVersionKind) error {
+	decoded, err := kube.IstioScheme.New(kind)
+	if err != nil {
+		return fmt.Errorf("unknown apiVersion %q", o.APIVersion)
+	}
+
+	decoder := json.NewDecoder(bytes.NewReader(o.Body))
+	if kind.Group == gatewayAPIGroup && !o.Admitted {
+		decoder.DisallowUnknownFields()
+	}
+	if err := decoder.Decode(decoded); err != nil {
+		return errors.New(strings.TrimPrefix(err.Error(), "json: "))
+	}
+
+	if err := addCertificate(decoded); err != nil {
+		return err
+	}
+	if meta, ok := decoded.(metav1.Object); ok && kind.Group == gatewayAPIGroup {
+		claim(meta)
+	}
+	st.kubernetes = append(st.kubernetes, decoded)
+	return nil
+}
+
+func (st *stores) addIstioConfig(o object, kind schema.GroupVersionKind) error {
 	// Other kinds are left out on purpose: for a RequestAuthentication, istiod would download keys.
 	s, ok := collections.Pilot.FindByGroupVersionAliasesKind(resource.FromKubernetesGVK(&kind))
 	if !ok || kind.Group != "networking.istio.io" {
 		return fmt.Errorf("unknown apiVersion %q", o.APIVersion)
 	}
+
 	var generic crd.IstioKind
 	if err := json.Unmarshal(o.Body, &generic); err != nil {
 		return err
@@ -161,6 +173,7 @@ func (st *stores) add(o object) (err error) {
 	if err != nil {
 		return err
 	}
+
 	if !o.Admitted {
 		if _, err := s.ValidateConfig(*c); err != nil {
 			return err

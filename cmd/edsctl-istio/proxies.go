@@ -47,6 +47,7 @@ func translateSidecars(server *istiod.Server, req *request) ([]translation, erro
 		return cmp.Or(cmp.Compare(a.Hostname, b.Hostname), cmp.Compare(a.Attributes.Namespace, b.Attributes.Namespace),
 			a.CreationTime.Compare(b.CreationTime))
 	})
+
 	var firsts, others []int
 	alike := map[int]int{}
 	byInputs := map[string]int{}
@@ -67,13 +68,16 @@ func translateSidecars(server *istiod.Server, req *request) ([]translation, erro
 		}
 		firsts = append(firsts, i)
 	}
+
 	if err := t.ask(firsts); err != nil {
 		return nil, err
 	}
 	for i, same := range alike {
 		t.out[i].SameAs = cmp.Or(t.out[same].SameAs, &same)
 	}
-	if err := t.ask(slices.DeleteFunc(slices.Clone(others), func(i int) bool { return t.twinOf(i) >= 0 })); err != nil {
+
+	withoutTwin := slices.DeleteFunc(slices.Clone(others), func(i int) bool { return t.twinOf(i) >= 0 })
+	if err := t.ask(withoutTwin); err != nil {
 		return nil, err
 	}
 	for _, i := range others {
@@ -86,7 +90,10 @@ func translateSidecars(server *istiod.Server, req *request) ([]translation, erro
 
 // sameCaller reports whether two proxies differ at most in where they run.
 func (s sidecar) sameCaller(other sidecar) bool {
-	return !s.Gateway && !other.Gateway && s.Namespace == other.Namespace && maps.Equal(s.Labels, other.Labels)
+	if s.Gateway || other.Gateway {
+		return false
+	}
+	return s.Namespace == other.Namespace && maps.Equal(s.Labels, other.Labels)
 }
 
 // twinOf returns an earlier proxy in the same place whose caller is known to be treated alike, or -1.
@@ -124,10 +131,12 @@ func (t *translator) ask(indexes []int) error {
 }
 
 func (t *translator) record(i int, a answer) (err error) {
-	if same, ok := t.byDigest[a.digest]; ok && same < i && t.req.Merge && !t.req.Sidecars[i].Gateway {
+	mayMerge := t.req.Merge && !t.req.Sidecars[i].Gateway
+	if same, ok := t.byDigest[a.digest]; ok && same < i && mayMerge {
 		t.out[i].SameAs = &same
 		return nil
 	}
+
 	t.byDigest[a.digest] = i
 	t.out[i] = a.scope
 	t.out[i].Config, err = a.resources.dump()
@@ -193,6 +202,7 @@ func newNode(name string, s sidecar) *corev3.Node {
 func describeScope(services []*model.Service, proxy *model.Proxy) translation {
 	proxy.RLock()
 	defer proxy.RUnlock()
+
 	var out translation
 	scope := proxy.SidecarScope
 	for _, svc := range services {
@@ -210,12 +220,14 @@ func describeScope(services []*model.Service, proxy *model.Proxy) translation {
 		}
 		out.Services = append(out.Services, s)
 	}
+
 	if proxy.Type == model.Router {
 		out.TargetPorts = map[int]uint32{}
 		for _, target := range slices.Backward(proxy.ServiceTargets) { // istiod uses the first
 			out.TargetPorts[target.Port.Port] = target.Port.TargetPort
 		}
 	}
+
 	for _, listener := range scope.EgressListeners {
 		for _, vs := range listener.VirtualServices() {
 			out.VirtualServices = append(out.VirtualServices, vs.NamespacedName().String())

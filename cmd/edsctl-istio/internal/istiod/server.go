@@ -172,6 +172,7 @@ func (s *Server) startAmbientIndex(opts Options) {
 		},
 	})
 	s.Env.AmbientIndexes = index
+
 	if err := clusters.Run(s.stop); err != nil {
 		s.t.Fatal(err)
 	}
