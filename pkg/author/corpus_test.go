@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edsctl/edsctl/internal/testshared"
 	"github.com/edsctl/edsctl/pkg/eds"
 )
 
@@ -16,16 +17,16 @@ type text struct{ name, data string }
 // corpus reads the public cases, the assignments of the rules and, where they are at hand, the files of real projects.
 func corpus(t *testing.T) []text {
 	t.Helper()
-	shared := os.Getenv("EDSCTL_SHARED")
-	if shared == "" {
-		shared = "../../../shared"
+	dirs := []string{"../../testdata/cases", "../../testdata/lint", "../../testdata/example"}
+	if dir, ok := testshared.RealWorld(t); ok {
+		dirs = append(dirs, dir)
 	}
 	var out []text
 	seen := map[string]bool{}
-	for _, dir := range []string{"../../testdata/cases", "../../testdata/lint", "../../testdata/example", filepath.Join(shared, "realworld")} {
+	for _, dir := range dirs {
 		err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
 			if err != nil || d.IsDir() || strings.HasSuffix(path, ".out") || strings.HasSuffix(path, ".md") || strings.HasSuffix(path, ".tsv") {
-				return nil //nolint:nilerr // a folder that is not there
+				return err
 			}
 			data, err := os.ReadFile(path)
 			if err != nil {

@@ -191,7 +191,8 @@ func blankAbove(n document.Node) bool {
 func TestEditProperties(t *testing.T) {
 	t.Parallel()
 	made, refused, back := 0, map[string]int{}, 0
-	for i, original := range append(testsample.Of(corpus(t), 100, 1), testsample.Of(generated(), 20, 1)...) {
+	name := func(f text) string { return f.name }
+	for i, original := range append(testsample.Of(corpus(t), 100, 1, name), testsample.Of(generated(), 20, 1, name)...) {
 		all := variants(original)
 		for k, f := range all {
 			if k > 0 && k != 1+i%2 { // one of the variants of each file
@@ -235,6 +236,9 @@ func TestEditProperties(t *testing.T) {
 		}
 	}
 	t.Logf("%d edits, %d taken back, refused: %v", made, back, refused)
+	if made < 1000 || back < 500 {
+		t.Errorf("only %d edits were made, and %d taken back", made, back)
+	}
 	inexact := 0
 	for _, n := range refused {
 		inexact += n

@@ -130,7 +130,7 @@ func TestFormatCorpus(t *testing.T) {
 		}
 	}
 	t.Logf("%d texts formatted, %d refused", formatted, refused)
-	if refused*10 > formatted {
+	if formatted < 1000 || refused*10 > formatted {
 		t.Errorf("%d texts are refused, %d formatted", refused, formatted)
 	}
 }

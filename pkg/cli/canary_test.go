@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 	"google.golang.org/grpc"
 
+	"github.com/edsctl/edsctl/internal/testcache"
 	"github.com/edsctl/edsctl/internal/testsample"
 )
 
@@ -59,7 +60,7 @@ func formatFlags(cmd *cobra.Command) []string {
 // TestCanaries fails if any command shows a secret of its input in any format.
 func TestCanaries(t *testing.T) {
 	t.Parallel()
-	files, err := filepath.Glob("testdata/canary/*")
+	files, err := filepath.Glob(testcache.Path(t, "testdata/canary/*"))
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no input files: %v", err)
 	}
@@ -78,7 +79,7 @@ func TestCanaries(t *testing.T) {
 				t.Parallel()
 				ran := false
 				for seed, file := range files {
-					for _, format := range testsample.Of(formats, 2, uint64(seed)) {
+					for _, format := range testsample.OfNames(formats, 2, uint64(seed)) {
 						output, code := runOnCanary(t, file, strings.ReplaceAll(cmd.Name()+" "+line+" "+format, "SERVER", server))
 						ran = ran || code != exitUsage
 						if i := strings.Index(output, "CANARY"); i >= 0 {

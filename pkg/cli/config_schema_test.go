@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 	"sigs.k8s.io/yaml"
 
+	"github.com/edsctl/edsctl/internal/testcache"
 	"github.com/edsctl/edsctl/pkg/config"
 	"github.com/edsctl/edsctl/pkg/lint"
 )
@@ -77,11 +78,11 @@ func TestDocsConfigSchema(t *testing.T) {
 		t.Fatal(err)
 	}
 	if os.Getenv("UPDATE") != "" {
-		if err := os.WriteFile(configSchemaFile, want.Bytes(), 0o644); err != nil {
+		if err := os.WriteFile(testcache.Path(t, configSchemaFile), want.Bytes(), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
-	got, err := os.ReadFile(configSchemaFile)
+	got, err := os.ReadFile(testcache.Path(t, configSchemaFile))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -93,13 +94,13 @@ func TestDocsConfigSchema(t *testing.T) {
 // TestConfigSchemaAgreesWithReader puts each file of testdata/config to the published schema and to the reader: ok-*.yaml
 // pass both, bad-*.yaml neither.
 func TestConfigSchemaAgreesWithReader(t *testing.T) {
-	schema, err := jsonschema.NewCompiler().Compile(configSchemaFile)
+	schema, err := jsonschema.NewCompiler().Compile(testcache.Path(t, configSchemaFile))
 	if err != nil {
 		t.Fatal(err)
 	}
 	root := docsRoot()
 	known := config.Known{Rules: ruleIDs(), Flags: projectFlags(root), PathFlags: pathFlags()}
-	files, err := filepath.Glob("testdata/config/*.yaml")
+	files, err := filepath.Glob(testcache.Path(t, "testdata/config/*.yaml"))
 	if err != nil || len(files) < 10 {
 		t.Fatalf("%d files, %v", len(files), err)
 	}

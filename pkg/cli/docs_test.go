@@ -12,6 +12,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/spf13/cobra"
 	"github.com/spf13/cobra/doc"
+
+	"github.com/edsctl/edsctl/internal/testcache"
 )
 
 // docsRoot is the command tree as the documentation shows it, the same on every machine.
@@ -52,7 +54,7 @@ func TestDocsCommands(t *testing.T) {
 
 // TestDocsExitCodes compares the table of docs/reference/settings.md with the one table of the code.
 func TestDocsExitCodes(t *testing.T) {
-	page, err := os.ReadFile("../../docs/reference/settings.md")
+	page, err := os.ReadFile(testcache.Path(t, "../../docs/reference/settings.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -64,7 +66,7 @@ func TestDocsExitCodes(t *testing.T) {
 // compareDocs compares the files of folders below docs with what they should be.
 func compareDocs(t *testing.T, want map[string]string, folders ...string) {
 	t.Helper()
-	const docs = "../../docs"
+	docs := testcache.Path(t, "../../docs")
 	update := os.Getenv("UPDATE") != ""
 	for _, folder := range folders {
 		entries, err := os.ReadDir(filepath.Join(docs, folder))

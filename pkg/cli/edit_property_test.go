@@ -267,6 +267,9 @@ func TestEditAndDiffPrintTheSameShares(t *testing.T) {
 			}
 		})
 	}
+	if len(compared) != len(editVerbs()) {
+		t.Errorf("only %d verbs were compared", len(compared))
+	}
 	for verb, rows := range compared {
 		if rows == 0 && verb != "rename" {
 			t.Errorf("%s never moved any traffic", verb)

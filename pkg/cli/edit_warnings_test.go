@@ -39,6 +39,7 @@ func TestEditWarnsWhenTheGateObjects(t *testing.T) {
 		"warm-up":  regexp.MustCompile(`(?m)^warning: web: .*(its new hosts|before the new ones are checked)`),
 	}
 	objected := map[string]int{}
+	edits := 0
 	for seed := range *syncCases {
 		t.Run(strconv.Itoa(seed), func(t *testing.T) {
 			p := drawProxy(t, seed)
@@ -47,6 +48,7 @@ func TestEditWarnsWhenTheGateObjects(t *testing.T) {
 				if code != 0 {
 					continue
 				}
+				edits++
 				reasons := p.objections("2", "failures", "warm-up")
 				for kind, warning := range warnings {
 					objects := slices.ContainsFunc(reasons, func(r gateReason) bool { return r.Kind == kind })
@@ -59,6 +61,9 @@ func TestEditWarnsWhenTheGateObjects(t *testing.T) {
 				}
 			}
 		})
+	}
+	if edits < 3**syncCases {
+		t.Errorf("only %d of %d edits succeeded", edits, 5**syncCases)
 	}
 	t.Logf("objections: %v", objected)
 	if len(objected) < len(warnings) {

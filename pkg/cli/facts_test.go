@@ -9,11 +9,13 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/rogpeppe/go-internal/txtar"
 	"google.golang.org/protobuf/encoding/protojson"
 
+	"github.com/edsctl/edsctl/internal/testcache"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
 )
 
@@ -41,6 +43,12 @@ func TestCommandsAgreeOnFacts(t *testing.T) {
 			t.Errorf("the proxy %s was not found", name)
 		}
 	}
+	var refused atomic.Int64
+	t.Cleanup(func() {
+		if n := int(refused.Load()); n > len(proxies)/4 {
+			t.Errorf("only %d of %d proxies were checked", len(proxies)-n, len(proxies))
+		}
+	})
 	for name, pages := range proxies {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -49,6 +57,7 @@ func TestCommandsAgreeOnFacts(t *testing.T) {
 				checkPlanted(t, reasons, plantedFacts[strings.TrimSuffix(base, ".clusters.txt")])
 			}
 			if slices.ContainsFunc(reasons, func(r reported) bool { return r.code == "unreachable" }) {
+				refused.Add(1)
 				t.Skip("status refuses pages that show no endpoints")
 			}
 			checkAgreement(t, reasons, "validate", validateRules(t, pages), func(n admindump.Names) string { return n.Rule })
@@ -62,7 +71,7 @@ func TestLiveAndSavedPagesShowTheSameFacts(t *testing.T) {
 	for name := range plantedFacts {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			base := "../../testdata/proxies/" + name
+			base := filepath.Join(testcache.Copy(t, "../../testdata/proxies"), name)
 			saved := []string{base + ".dump.json", base + ".clusters.txt", base + ".stats.txt"}
 			live := []string{"admin://" + servePages(t, saved[0], saved[1], saved[2])}
 			for command, run := range map[string]func(*testing.T, []string) []reported{
@@ -211,7 +220,7 @@ func isPage(path string, data []byte) bool {
 // savedProxies returns the pages of each proxy in testdata and in its scripts, by the name of the first.
 func savedProxies(t *testing.T) map[string][]string {
 	t.Helper()
-	const root = "../../testdata/"
+	root := testcache.Copy(t, "../../testdata") + "/"
 	var names, paths []string
 	add := func(name, path string, data []byte) {
 		if isPage(path, data) {

@@ -3,6 +3,8 @@ package cli
 import (
 	"runtime"
 	"testing"
+
+	"github.com/edsctl/edsctl/internal/testcache"
 )
 
 // It is not parallel, because it measures the heap of the process.
@@ -10,7 +12,7 @@ func TestMainReleasesItsCommands(t *testing.T) {
 	const runs, maxBytesPerRun = 50, 200_000
 	heapAfter := func(n int) int64 {
 		for range n {
-			expectRun(t, 0, "checkout", "simulate", "../../testdata/example/shop")
+			expectRun(t, 0, "checkout", "simulate", testcache.Copy(t, "../../testdata/example/shop"))
 		}
 		runtime.GC()
 		var stats runtime.MemStats

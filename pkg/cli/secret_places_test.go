@@ -208,6 +208,7 @@ func TestSecretPlaces(t *testing.T) {
 	if !slices.Contains(formats["diff"], "--output=json") {
 		t.Fatalf("the gate's JSON is not among %q", formats["diff"])
 	}
+	formats["fetch"] = []string{"", "--output=yaml", "--output=json"} // the others cannot hold listeners
 	withoutSecret := secretPlace{listener: listenerWith("", "", "")}.write(t, "")
 	for i, p := range secretPlaces() {
 		t.Run(p.name, func(t *testing.T) {
@@ -246,8 +247,11 @@ func TestSecretPlaces(t *testing.T) {
 				}
 			}
 			for j, args := range runs {
-				for _, format := range testsample.Of(formats[args[0]], 1, uint64(i*len(runs)+j)) {
-					stdout, stderr, _ := runMain(t, append(args, strings.Fields(format)...)...)
+				for _, format := range testsample.OfNames(formats[args[0]], 1, uint64(i*len(runs)+j)) {
+					stdout, stderr, code := runMain(t, append(args, strings.Fields(format)...)...)
+					if code == exitUsage {
+						t.Errorf("%s %s is a usage error, so nothing was checked: %s", args, format, stderr)
+					}
 					output := stdout + stderr
 					if at := leak.FindStringIndex(output); at != nil {
 						t.Errorf("%s %s shows a secret: %q", args, format, output[max(0, at[0]-150):at[1]])

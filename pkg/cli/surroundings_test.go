@@ -133,6 +133,13 @@ func judgedChanges() (all []judgedChange) {
 	return all
 }
 
+func joinSurroundings(around []surrounding) string {
+	if len(around) == 1 {
+		return around[0].name
+	}
+	return fmt.Sprint(around[0].name, " + ", around[1].name)
+}
+
 func TestSurroundingsChangeNoAnswer(t *testing.T) {
 	t.Parallel()
 	for i, c := range judgedChanges() {
@@ -145,11 +152,8 @@ func TestSurroundingsChangeNoAnswer(t *testing.T) {
 			shuffled := surroundings()
 			rand.New(rand.NewPCG(1, uint64(i))).Shuffle(len(shuffled), func(a, b int) { shuffled[a], shuffled[b] = shuffled[b], shuffled[a] })
 			sets := slices.AppendSeq(slices.Collect(slices.Chunk(shuffled, 1)), slices.Chunk(shuffled[:6], 2))
-			for _, around := range testsample.Of(sets, 1, uint64(i)) {
-				name := around[0].name
-				if len(around) > 1 {
-					name = fmt.Sprint(name, " + ", around[1].name)
-				}
+			for _, around := range testsample.Of(sets, 1, uint64(i), joinSurroundings) {
+				name := joinSurroundings(around)
 				got, found := judgeChange(t, c.before, c.after, around...)
 				editsTemplate := strings.Contains(name, "placeholder") && want == "pass" && got == "review"
 				if got != want && !editsTemplate {

@@ -26,6 +26,7 @@ import (
 	"google.golang.org/protobuf/types/known/anypb"
 	"sigs.k8s.io/yaml"
 
+	"github.com/edsctl/edsctl/internal/testcache"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/xds"
 )
@@ -57,7 +58,7 @@ type recordedServer struct {
 // what the validator predicts of Envoy.
 func TestTranscriptsOnTheWire(t *testing.T) {
 	t.Parallel()
-	files, err := filepath.Glob("../../testdata/vectors/envoy-xds/transcripts/*.yaml")
+	files, err := filepath.Glob(testcache.Path(t, "../../testdata/vectors/envoy-xds/transcripts/*.yaml"))
 	if err != nil || len(files) == 0 {
 		t.Fatal("no transcripts", err)
 	}
@@ -142,7 +143,7 @@ func replayOnTheWire(t *testing.T, name, file string) {
 // TestRefusalsOfGRPC compares the texts with which grpc-go refused responses with those predicted for a NACK.
 func TestRefusalsOfGRPC(t *testing.T) {
 	t.Parallel()
-	data, err := os.ReadFile("../../testdata/vectors/envoy-xds/grpc/nack-texts.yaml")
+	data, err := os.ReadFile(testcache.Path(t, "../../testdata/vectors/envoy-xds/grpc/nack-texts.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -78,7 +78,7 @@ func compareV4(t testing.TB, src []byte) (compared bool) {
 
 // TestCompareFiles compares the reading of files with that of go.yaml.in/yaml.
 func TestCompareFiles(t *testing.T) {
-	for _, folder := range corpusDirs() {
+	for _, folder := range corpusDirs(t) {
 		compared := 0
 		eachFile(t, folder, func(path string, src []byte) {
 			var node yamlv4.Node

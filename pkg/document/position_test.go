@@ -162,5 +162,7 @@ func TestCommentsOfRandomTexts(t *testing.T) {
 			t.Fatalf("%q: %d comments, but %q has %d", src, len(patches), without, n)
 		}
 	}
-	t.Logf("%d texts with comments", found)
+	if found < 1000 {
+		t.Errorf("only %d texts with comments were checked", found)
+	}
 }

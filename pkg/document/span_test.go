@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/edsctl/edsctl/internal/testshared"
 )
 
 // checkDocument checks what must hold for every document: ranges lie in the file and in each other, in order, and the
@@ -119,14 +121,9 @@ func checkJSONScalar(t testing.TB, n Node, text []byte) {
 }
 
 // corpusDirs returns the repository's cases and, if they are available, the files of other projects.
-func corpusDirs() []string {
-	root := os.Getenv("EDSCTL_SHARED")
-	if root == "" {
-		root = "../../../shared"
-	}
+func corpusDirs(t *testing.T) []string {
 	dirs := []string{"../../testdata/cases"}
-	realworld := filepath.Join(root, "realworld")
-	if _, err := os.Stat(realworld); err == nil {
+	if realworld, ok := testshared.RealWorld(t); ok {
 		dirs = append(dirs, realworld)
 	}
 	return dirs
@@ -155,13 +152,13 @@ func eachFile(t testing.TB, dir string, f func(path string, src []byte)) {
 }
 
 func TestSpansOfFiles(t *testing.T) {
-	for _, folder := range corpusDirs() {
-		n := 0
+	for _, folder := range corpusDirs(t) {
+		asYAML, asJSON := 0, 0
 		eachFile(t, folder, func(path string, src []byte) {
 			docs, err := ParseYAML(src, Limits{})
 			for _, d := range docs {
 				checkDocument(t, d)
-				n++
+				asYAML++
 			}
 			if err != nil {
 				t.Logf("%s: %v", filepath.Base(path), err)
@@ -171,27 +168,35 @@ func TestSpansOfFiles(t *testing.T) {
 					t.Logf("%s as JSON: %v", filepath.Base(path), err)
 				} else {
 					checkDocument(t, d)
-					n++
+					asJSON++
 				}
 			}
 		})
-		t.Logf("%s: %d documents", folder, n)
+		if asYAML < 40 || asJSON == 0 {
+			t.Errorf("%s: only %d YAML and %d JSON documents were checked", folder, asYAML, asJSON)
+		}
 	}
 }
 
 func TestSpansOfRandomTexts(t *testing.T) {
 	rnd := rand.New(rand.NewPCG(7, 7))
+	asYAML, asJSON := 0, 0
 	for range 20_000 {
 		src := randomText(rnd)
 		docs, _ := ParseYAML(src, Limits{})
 		for _, d := range docs {
 			checkDocument(t, d)
+			asYAML++
 		}
 		if d, err := ParseJSON(randomJSON(rnd), Limits{}); err == nil {
 			checkDocument(t, d)
+			asJSON++
 		}
 		if t.Failed() {
 			t.Fatalf("%q", src)
 		}
+	}
+	if asYAML < 9000 || asJSON < 700 {
+		t.Errorf("only %d YAML and %d JSON documents were checked", asYAML, asJSON)
 	}
 }

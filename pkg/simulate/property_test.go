@@ -190,6 +190,7 @@ func byAddress(r *Result) map[string]float64 {
 
 // TestWhatIfLeavesTheResource: a what-if works on a copy.
 func TestWhatIfLeavesTheResource(t *testing.T) {
+	changed := 0
 	rapid.Check(t, func(t *rapid.T) {
 		cla := drawCLA(t)
 		before := proto.CloneOf(cla)
@@ -200,6 +201,7 @@ func TestWhatIfLeavesTheResource(t *testing.T) {
 		factor := uint32(100)
 		o := &Options{OverprovisioningFactor: &factor, Policy: "ring_hash"}
 		if _, err := all.Select(cla); err == nil {
+			changed++
 			o.Changes = []Change{{Kind: SetWeight, Selector: all, Weight: 7}, {Kind: Fail, Selector: all}, {Kind: Unreachable, Selector: all}}
 		}
 		for _, client := range diag.Clients {
@@ -209,4 +211,7 @@ func TestWhatIfLeavesTheResource(t *testing.T) {
 			t.Fatal("the assignment was changed")
 		}
 	})
+	if changed < 5 {
+		t.Errorf("only %d assignments had hosts to change", changed)
+	}
 }

@@ -87,7 +87,7 @@ func readYAML(t *testing.T, name string, v any) {
 }
 
 func compareGRPC(t *testing.T, o *grpcObserved, e *vectorEntry, sum *tally) {
-	in := grpcInput(o, e)
+	in := grpcInput(t, o, e)
 	if in == nil || len(o.Steps) > 0 || grpcExceptions[o.ID] != "" {
 		sum.notRun++
 		return
@@ -121,7 +121,7 @@ func grpcProblem(got diag.Verdict, want diag.VerdictKind, message string) string
 }
 
 // grpcInput is the input as a control plane sent it; nil for what is not one assignment or one cluster.
-func grpcInput(o *grpcObserved, e *vectorEntry) *vectorCase {
+func grpcInput(t *testing.T, o *grpcObserved, e *vectorEntry) *vectorCase {
 	text := o.Input
 	in := &vectorCase{name: "FILE.yaml", item: -1}
 	in.loader.Source, in.loader.Shape = eds.FromSotW, eds.ShapeAssignment
@@ -130,7 +130,7 @@ func grpcInput(o *grpcObserved, e *vectorEntry) *vectorCase {
 		switch {
 		case e.Response != nil:
 			return grpcResponse(in, o, e)
-		case e.File != "" && in.readFile(e.File) == "":
+		case e.File != "" && in.readFile(t, e.File) == "":
 			text = new(string(in.data))
 		default:
 			text = e.Input

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"testing"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
@@ -18,6 +19,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 	"sigs.k8s.io/yaml"
 
+	"github.com/edsctl/edsctl/internal/testshared"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -48,7 +50,7 @@ func (in *vectorCase) load() []*eds.Resource {
 }
 
 // vectorInput builds the case of an entry for one source; reason says why it is not run.
-func vectorInput(e *vectorEntry, o *vectorObservation, source string) (in *vectorCase, reason string) {
+func vectorInput(t *testing.T, e *vectorEntry, o *vectorObservation, source string) (in *vectorCase, reason string) {
 	if len(e.Then) > 0 {
 		return nil, "several updates"
 	}
@@ -72,7 +74,7 @@ func vectorInput(e *vectorEntry, o *vectorObservation, source string) (in *vecto
 		}
 		in.data = data
 	case e.File != "":
-		if reason := in.readFile(e.File); reason != "" {
+		if reason := in.readFile(t, e.File); reason != "" {
 			return nil, reason
 		}
 	case e.Response != nil:
@@ -124,14 +126,18 @@ func expectName(e *vectorEntry, o *vectorObservation) string {
 }
 
 // readFile reads a file of the cases or the real files; "#n" is the n-th item of its list.
-func (in *vectorCase) readFile(name string) string {
+func (in *vectorCase) readFile(t *testing.T, name string) string {
 	name, item, isItem := strings.Cut(name, "#")
 	if isItem {
 		in.item, _ = strconv.Atoi(item)
 	}
 	path := filepath.Join("..", "..", "testdata", "cases", filepath.Base(name))
 	if strings.Contains(name, "realworld") {
-		path = filepath.Join(sharedDir(), "realworld", filepath.Base(name))
+		dir, ok := testshared.RealWorld(t)
+		if !ok {
+			return "EDSCTL_SHARED is not set"
+		}
+		path = filepath.Join(dir, filepath.Base(name))
 	}
 	data, err := os.ReadFile(path)
 	if err != nil {
@@ -139,14 +145,6 @@ func (in *vectorCase) readFile(name string) string {
 	}
 	in.data, in.name = data, "FILE"+filepath.Ext(name)
 	return ""
-}
-
-// sharedDir is the folder of what is not copied into the project.
-func sharedDir() string {
-	if dir := os.Getenv("EDSCTL_SHARED"); dir != "" {
-		return dir
-	}
-	return filepath.Join("..", "..", "..", "shared")
 }
 
 // shape puts what the source adds around the input; a reason says why it cannot.

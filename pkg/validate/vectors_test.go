@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"sigs.k8s.io/yaml"
 
+	"github.com/edsctl/edsctl/internal/testshared"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/validate"
 )
@@ -112,8 +113,8 @@ func TestVectors(t *testing.T) {
 
 // TestRealWorldVectors compares the verdicts about other people's files, which are not part of the project.
 func TestRealWorldVectors(t *testing.T) {
-	if _, err := os.Stat(filepath.Join(sharedDir(), "realworld")); err != nil {
-		t.Skip("the files are not at hand")
+	if _, ok := testshared.RealWorld(t); !ok {
+		t.Skip("EDSCTL_SHARED is not set")
 	}
 	sum := compareFile(t, filepath.Join(vectors, "realworld.yaml"))
 	compareGolden(t, filepath.Join(vectors, "..", "checked-realworld.golden"), sum.line("realworld.yaml"))
@@ -176,7 +177,7 @@ func compareEntry(t *testing.T, e *vectorEntry, sum *tally) {
 }
 
 func compareSource(t *testing.T, e *vectorEntry, o *vectorObservation, source string, version int, sum *tally) {
-	in, reason := vectorInput(e, o, source)
+	in, reason := vectorInput(t, e, o, source)
 	if reason != "" {
 		sum.notRun++
 		return

@@ -18,6 +18,7 @@ import (
 	"google.golang.org/protobuf/types/known/anypb"
 	"google.golang.org/protobuf/types/known/structpb"
 
+	"github.com/edsctl/edsctl/internal/testshared"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/engine/textedit"
@@ -36,12 +37,12 @@ func assignmentsOf(f *eds.File) []*eds.Resource {
 // realFiles are the project's cases, and other people's files where they are at hand.
 func realFiles(t *testing.T) []string {
 	t.Helper()
-	shared := os.Getenv("EDSCTL_SHARED")
-	if shared == "" {
-		shared = "../../../../shared"
+	patterns := []string{"../../../testdata/cases/*.*"}
+	if dir, ok := testshared.RealWorld(t); ok {
+		patterns = append(patterns, filepath.Join(dir, "*.*"))
 	}
 	var files []string
-	for _, pattern := range []string{"../../../testdata/cases/*.*", filepath.Join(shared, "realworld", "*.*")} {
+	for _, pattern := range patterns {
 		found, err := filepath.Glob(pattern)
 		if err != nil {
 			t.Fatal(err)
@@ -55,7 +56,7 @@ func realFiles(t *testing.T) []string {
 // in the file's own.
 func TestConvertThereAndBack(t *testing.T) {
 	t.Parallel()
-	done := 0
+	done, returned := 0, 0
 	for _, name := range realFiles(t) {
 		data, err := os.ReadFile(name)
 		if err != nil {
@@ -96,6 +97,9 @@ func TestConvertThereAndBack(t *testing.T) {
 				if err != nil {
 					continue
 				}
+				if len(back.Losses) == 0 {
+					returned++
+				}
 				again := load(eds.Options{Format: in.File.Format}, "x", back.Data)
 				if problem := sameAssignments(want, assignmentsOf(again.File)); len(back.Losses) == 0 && problem != "" {
 					t.Errorf("%s: %+v and back: %s", name, c, problem)
@@ -104,8 +108,8 @@ func TestConvertThereAndBack(t *testing.T) {
 		}
 	}
 	t.Logf("%d conversions", done)
-	if done < 1000 {
-		t.Errorf("only %d conversions", done)
+	if done < 1000 || returned < 900 {
+		t.Errorf("only %d conversions, and %d back", done, returned)
 	}
 }
 

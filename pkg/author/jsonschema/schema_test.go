@@ -48,6 +48,7 @@ func compile(t *testing.T, o Options) *jsonschema.Schema {
 }
 
 func TestSchemasAreSchemas(t *testing.T) {
+	compiled := 0
 	for _, shape := range Shapes() {
 		for _, version := range eds.APIVersions {
 			o := Options{Shape: shape, Version: version}
@@ -58,7 +59,11 @@ func TestSchemasAreSchemas(t *testing.T) {
 				continue
 			}
 			compile(t, o)
+			compiled++
 		}
+	}
+	if compiled < 22 {
+		t.Errorf("only %d schemas were compiled", compiled)
 	}
 }
 
@@ -208,6 +213,9 @@ func TestSchemaOfVectors(t *testing.T) {
 	t.Logf("accepted %d; rejected %d, of which the schema refuses %d; %d beyond a schema", accepted, rejected, refused, beyond)
 	for rule, ids := range missed {
 		t.Logf("%s: %d\n  %s", rule, len(ids), strings.Join(ids[:min(len(ids), 4)], "\n  "))
+	}
+	if accepted < 900 || rejected < 900 {
+		t.Errorf("only %d accepted and %d rejected inputs were checked", accepted, rejected)
 	}
 	if refused*100 < rejected*90 {
 		t.Errorf("the schema refuses %d of %d", refused, rejected)

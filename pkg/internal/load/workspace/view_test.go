@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/rogpeppe/go-internal/txtar"
 
+	"github.com/edsctl/edsctl/internal/testcache"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/read/placeholder"
@@ -79,7 +80,7 @@ func configurationsIn(t *testing.T, root string) (dirs []string) {
 
 func TestNamedFileHasTheFindingsOfItsDirectory(t *testing.T) {
 	t.Parallel()
-	const testdata = "../../../../testdata/"
+	testdata := testcache.Copy(t, "../../../../testdata") + "/"
 	dirs := slices.Concat(configurationsIn(t, testdata+"lint"), configurationsIn(t, testdata+"example"), []string{testdata + "cases"})
 	scripts, err := filepath.Glob(testdata + "script/*.txtar")
 	if err != nil {

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edsctl/edsctl/internal/testcache"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/task/diagnose"
@@ -75,7 +76,7 @@ func TestEndpointsFromLEDS(t *testing.T) {
 // The scenarios of the other tests are compared in the same way.
 func TestValidateReportsCertainFailures(t *testing.T) {
 	dir := t.TempDir() // in place, each run would also search the repository for bootstraps
-	must(t, os.CopyFS(dir, os.DirFS("../../../../testdata/lint")))
+	must(t, os.CopyFS(dir, os.DirFS(testcache.Path(t, "../../../../testdata/lint"))))
 	t.Chdir(dir)
 	paths, err := filepath.Glob("*/*.yaml")
 	must(t, err)

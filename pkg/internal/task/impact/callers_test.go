@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edsctl/edsctl/internal/testcache"
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/load/istio"
@@ -21,8 +22,8 @@ import (
 )
 
 // recorded returns a companion that replays what edsctl-istio once answered. With UPDATE=1 it asks the program and records the answer.
-func recorded(name string) istio.Companion {
-	file := filepath.Join("testdata", "mesh", name+".json.gz")
+func recorded(t *testing.T, name string) istio.Companion {
+	file := testcache.Path(t, filepath.Join("testdata", "mesh", name+".json.gz"))
 	return func(ctx context.Context, command string, env []string, stdin []byte) ([]byte, error) {
 		if companion, err := istio.FindCompanion(); err == nil && os.Getenv("UPDATE") != "" {
 			reply, err := companion(ctx, command, env, stdin)
@@ -53,7 +54,7 @@ func meshSide(t *testing.T, recording string, options istio.Options, content fil
 	for name, text := range content {
 		must(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600))
 	}
-	options.Companion = recorded(recording)
+	options.Companion = recorded(t, recording)
 	ws, err := workspace.Open(t.Context(), workspace.Config{Profile: envoyProfile(), Root: dir, Compared: true, Istio: &options})
 	must(t, err)
 	inv, err := ws.Inventory(t.Context(), []string{dir})
@@ -66,7 +67,7 @@ func envoyProfile() workspace.Profile {
 }
 
 func TestCallers(t *testing.T) {
-	data, err := os.ReadFile("testdata/mesh/objects.yaml")
+	data, err := os.ReadFile(testcache.Path(t, "testdata/mesh/objects.yaml"))
 	must(t, err)
 	base := string(data)
 	edit := func(pairs ...string) string { return strings.NewReplacer(pairs...).Replace(base) }

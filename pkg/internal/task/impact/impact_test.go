@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edsctl/edsctl/internal/testcache"
 	"github.com/edsctl/edsctl/pkg/diff"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 )
@@ -23,7 +24,7 @@ func must(t *testing.T, err error) {
 }
 
 func bootstrapText(t *testing.T) string {
-	data, err := os.ReadFile("testdata/envoy.yaml")
+	data, err := os.ReadFile(testcache.Path(t, "testdata/envoy.yaml"))
 	must(t, err)
 	return string(data)
 }

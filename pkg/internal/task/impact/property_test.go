@@ -33,6 +33,7 @@ func TestEveryChangedFieldIsReported(t *testing.T) {
 	if testing.Short() { // the race detector makes each comparison about ten times slower
 		seeds = 25
 	}
+	var compared uint64
 	for seed := range seeds {
 		changed, path := fieldchange.Changer{
 			Rand:  rand.New(rand.NewPCG(seed, 0)),
@@ -43,6 +44,7 @@ func TestEveryChangedFieldIsReported(t *testing.T) {
 		if err != nil || meaningless.MatchString(path) { // an empty Value has no JSON form
 			continue
 		}
+		compared++
 		report := compareFiles(t, before, files{"envoy.json": string(data)})
 		changes := changesOf(slices.Concat(report.Results, report.Other))
 		if len(changes) == 0 {
@@ -53,6 +55,9 @@ func TestEveryChangedFieldIsReported(t *testing.T) {
 				t.Errorf("seed %d: a change of %s has no file or no effect: %+v", seed, path, c)
 			}
 		}
+	}
+	if compared < seeds*4/5 {
+		t.Errorf("only %d of %d changes were compared", compared, seeds)
 	}
 }
 
