@@ -20,6 +20,9 @@ type form struct {
 // tokenChar is a character of a credential in running text. It excludes whatever may close a string or a list around it.
 const tokenChar = "[^\\x00-\\x20\"'`\\\\,;<>(){}\\[\\]]"
 
+// passwordSetting introduces the password in a connection string of ADO.NET, ODBC or JDBC.
+const passwordSetting = `(?i:password|pwd) *= *`
+
 var forms = []form{
 	{
 		marks:   []string{"private key"},
@@ -33,6 +36,26 @@ var forms = []form{
 	{
 		marks:   []string{"://"},
 		pattern: regexp.MustCompile(`(://[^\s/:@"]*:)([^\s/"]+)@`),
+	},
+	{ // the connection string of Go's MySQL driver
+		marks:   []string{"@tcp", "@unix"},
+		pattern: regexp.MustCompile(`((?:://[\w.-]*)?:)([^\s"]+)@(?:tcp[46]?|unix)\(`),
+	},
+	{ // a password with spaces in a connection string, whose semicolon is not that of a sentence
+		marks:   []string{"password", "pwd"},
+		pattern: regexp.MustCompile(`(` + passwordSetting + `)([^\s;"'\\{=][^;"\n]*);(?:\S|\r?\n|$| [\w ]+=)`),
+	},
+	{ // one without spaces
+		marks:   []string{"password", "pwd"},
+		pattern: regexp.MustCompile(`(` + passwordSetting + `)([^\s;"'\\{=][^\s;"]*);`),
+	},
+	{ // one in quotes or braces, which may contain semicolons
+		marks:   []string{"password", "pwd"},
+		pattern: regexp.MustCompile(`(` + passwordSetting + `(?:\\*"|'+|\{))([^\s,{}"'\\][^\n}"']*?)(?:\\*"|'+|\})(?:[;"'\\\r\n]|$)`),
+	},
+	{ // one that is the last setting
+		marks:   []string{"password", "pwd"},
+		pattern: regexp.MustCompile(`(; *` + passwordSetting + `)([^\s;"'\\{=][^\s;"'\\]*)`),
 	},
 	{ // a token in place of the user
 		marks:   []string{"://"},

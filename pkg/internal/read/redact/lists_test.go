@@ -16,6 +16,11 @@ func TestTableInMetadata(t *testing.T) {
 	checkRedactedHost(t, text)
 }
 
+func TestPluralsAndPasswordsInMetadata(t *testing.T) {
+	checkRedactedHost(t, `{"metadata": {"filter_metadata": {"acme.secrets": {"a": "CANARY"}, "acme": {"secrets": {"a": "CANARY"},
+		"auth_tokens": {"a": "CANARY"}, "max_tokens": {"a": "4096"}, "DB_PASS": "CANARY", "bypass": "a"}}}}`)
+}
+
 func TestListInMetadata(t *testing.T) {
 	const text = `{"metadata": {"filter_metadata": {"acme": {"api_token": ["CANARY", ["CANARY"]], "api_keys": ["CANARY"], "keys": ["a"], "cookie": [{"ttl": "5s"}], "zones": ["a"]}}}}`
 	checkRedactedHost(t, text)

@@ -12,8 +12,19 @@ import (
 
 var separators = strings.NewReplacer("_", "", "-", "", " ", "")
 
-// fold makes the spellings of a name equal.
-func fold(name string) string { return strings.ToLower(separators.Replace(name)) }
+var (
+	endsInPass   = regexp.MustCompile(`(^|[^A-Za-z])(?i:pass)$|Pass$|[a-z]PASS$`)
+	endsInBypass = regexp.MustCompile(`((^|[^A-Za-z])(?i:by)|By)[_ -]?(?i:pass)$`)
+)
+
+// fold makes the spellings of a name equal. It spells out a last word "pass", which cannot be told from the end of "compass" later.
+func fold(name string) string {
+	folded := strings.ToLower(separators.Replace(name))
+	if strings.HasSuffix(folded, "pass") && endsInPass.MatchString(name) && !endsInBypass.MatchString(name) {
+		return folded + "word"
+	}
+	return folded
+}
 
 // IsSecretHeader reports whether a header, query parameter or metadata key is likely to carry a credential.
 func IsSecretHeader(name string) bool {
@@ -41,17 +52,31 @@ func holdsSecrets(key string) bool {
 		"downstreamauthusername", "genericsecret", "pkcs12", "privatekey", "privatekeyprovider", "secretdata", "sessionticketkeys",
 		"receive", "send", "users", "webidentitytokendatasource":
 		return true
-	case "apikeys", "apitokens", "passwords", "tokens":
-		return true
+	case "cookies", "fromcookies", "secrets", "staticsecrets", "dynamicactivesecrets", "dynamicwarmingsecrets":
+		return false // Envoy has lists with these names, so only a mapping is a table
 	}
-	return strings.HasPrefix(key, "inline") || strings.HasSuffix(key, "password")
+	return strings.HasPrefix(key, "inline") || strings.HasSuffix(key, "password") || namesTable(key)
+}
+
+// namesTable reports whether a mapping under a folded key is a table of credentials: the key ends in the plural of a secret word,
+// and is neither one of Envoy's settings nor a count.
+func namesTable(key string) bool {
+	singular, isPlural := strings.CutSuffix(key, "s")
+	if !isPlural || !containsAny(singular, credentialWords()...) { // much faster than the patterns
+		return false
+	}
+
+	isSecretWord := secretSuffix.MatchString(singular) || strings.HasSuffix(singular, "password")
+	return isSecretWord && !credentialSettings.MatchString(key) && !tokenCount.MatchString(key)
 }
 
 var (
 	// secretSuffix has no plural for the words with which Envoy names plain settings, such as from_cookies and allow_credentials.
 	secretSuffix = regexp.MustCompile(`(passwd|pwd|passwords|credential|authorization|cookie|signature|(token|secret|passphrase|jwt|(api|access|secret|private|signing|encryption|auth|license|subscription)key)s?)$`)
+	// credentialSettings matches Envoy's switches, and its messages whose own fields say what is secret.
+	credentialSettings = regexp.MustCompile(`(allow|^(hide|channel|client|fallback|local|ssl))credentials$`)
 	// tokenCount matches the size of a token bucket, and the usage of a language model.
-	tokenCount = regexp.MustCompile(`(^max.*|^num.*|input|output|total|cached|creation|reasoning|tooluse)tokens$`)
+	tokenCount = regexp.MustCompile(`(^max.*|^num.*|input|output|prompt|completion|total|cached|creation|reasoning|tooluse)tokens$`)
 )
 
 // isSecret reports whether a string or a list of strings directly under a folded key is secret.
@@ -111,6 +136,10 @@ func matchesPath(key string) bool {
 
 // respelt returns the folded name of the secret field of which a key is probably a misspelling, or else the key.
 func respelt(key string) string {
+	if namesTable(key) { // a plural is no typo
+		return key
+	}
+
 	for _, name := range []string{
 		"password", "privatekey", "passphrase", "credentials", "apitoken", "accesstoken", "authtoken", "clientsecret", "authorization",
 		"authpassword", "inlinestring", "inlinebytes", "secretaccesskey", "prefixrewrite", "substitution",
@@ -129,7 +158,7 @@ func respelt(key string) string {
 
 // isSecretParameter reports whether the folded name of a query parameter suggests a credential.
 func isSecretParameter(name string) bool {
-	return isSecret(name) || strings.HasSuffix(name, "password") || slices.Contains([]string{"auth", "key", "pass", "sig"}, name)
+	return isSecret(name) || strings.HasSuffix(name, "password") || slices.Contains([]string{"auth", "key", "sig"}, name)
 }
 
 // variable matches a value that is filled in later, by a template or by Envoy. An action with a string may hold a default.

@@ -48,9 +48,10 @@ func (w Writer) Write(p []byte) (int, error) {
 
 // quotedField is a field of a message that is quoted in prose.
 type quotedField struct {
-	key    string // folded
-	value  int    // the offset of the value
-	parent *quotedBlock
+	key     string // folded
+	value   int    // the offset of the value
+	parent  *quotedBlock
+	isTable bool // the value is a table of credentials
 }
 
 // quotedBlock is the text between a pair of braces, or the whole text.
@@ -123,6 +124,10 @@ func quotedFields(text string) (fields []*quotedField) {
 			if last == '{' {
 				f.value--
 			}
+			if block.owner == nil && isVerbPass(text, start) {
+				continue
+			}
+			f.isTable = namesTable(f.key) && opensMapping(text, f.value)
 			if isHeaderName(f.key) {
 				name := word.FindStringSubmatch(text[f.value:])
 				block.namesSecret = block.namesSecret || name != nil && IsSecretHeader(name[1])
@@ -147,9 +152,26 @@ func quotedFields(text string) (fields []*quotedField) {
 	return fields
 }
 
+var verbPass = regexp.MustCompile(`^(PASS: |[Pp]ass: \w)`)
+
+// isVerbPass reports whether the key at an offset is only a verdict or a word of a sentence, as in "these checks pass: web-01".
+func isVerbPass(text string, offset int) bool {
+	endsPath := strings.HasSuffix(text[:offset], ".")
+	return !endsPath && verbPass.MatchString(text[offset:])
+}
+
+// opensMapping reports whether the value at an offset is a mapping in JSON or YAML. In text protobuf, a brace may open an item of a list.
+func opensMapping(text string, offset int) bool {
+	isJSONOrYAML := strings.HasSuffix(text[:offset], `":`) || strings.HasSuffix(text[:offset], ": ")
+	return isJSONOrYAML && strings.HasPrefix(text[offset:], "{")
+}
+
 // holdsSecrets reports whether all text in the value of a field is secret.
 func (f *quotedField) holdsSecrets() bool {
-	return f.parent.secret || holdsSecrets(f.key) || f.parent.namesSecret && isHeaderValue(f.key)
+	if f.parent.namesSecret && isHeaderValue(f.key) {
+		return true
+	}
+	return f.parent.secret || f.isTable || holdsSecrets(f.key)
 }
 
 // isSecret reports whether a string in the field is secret.

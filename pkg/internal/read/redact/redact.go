@@ -234,13 +234,28 @@ func secrecyOfEntry(level secrecy, fd protoreflect.FieldDescriptor, key string, 
 		if key == "envoy.lb" || key == "envoy.transport_socket_match" { // they select hosts, hash keys and sockets
 			return public
 		}
+		if namesTable(fold(key)) {
+			return sensitive
+		}
 		return level
+	case isMapping(entry) && namesTable(fold(key)):
+		return sensitive
 	case holdsSecrets(fold(key)), level == untyped && IsSecretHeader(key):
 		return sensitive
 	case isText(entry) && (isSecret(fold(key)) || isSecretHeaderKey(key, false, true)):
 		return sensitive
 	}
 	return level
+}
+
+// isMapping reports whether the entry of a map is a Struct.
+func isMapping(entry protoreflect.Value) bool {
+	m, isMessage := entry.Interface().(protoreflect.Message)
+	if !isMessage {
+		return false
+	}
+	value, _ := m.Interface().(*structpb.Value)
+	return value.GetStructValue() != nil
 }
 
 // isText reports whether the entry of a map is a string, or a list with strings.

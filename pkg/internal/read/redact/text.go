@@ -48,6 +48,7 @@ type keyKind struct {
 	holds, secret     bool
 	headers, freeText bool
 	mayNameSecret     bool
+	table             bool
 }
 
 func newScanner(src []byte, part span) *scanner {
@@ -178,7 +179,7 @@ func (s *scanner) kindOf(key document.Node) keyKind {
 		folded := respelt(fold(key.Text()))
 		kind = keyKind{
 			folded: folded, holds: holdsSecrets(folded), secret: isSecret(folded), mayNameSecret: IsSecretHeader(key.Text()),
-			headers: listsHeaders(folded), freeText: isFreeText(folded),
+			headers: listsHeaders(folded), freeText: isFreeText(folded), table: namesTable(folded),
 		}
 		s.keys[key.Text()] = kind
 	}
@@ -205,7 +206,7 @@ func (s *scanner) mapping(n document.Node, at place) {
 		inner := at
 		inner.headers = at.headers || kind.headers
 		inner.freeText = at.freeText || kind.freeText
-		hide := at.secret || kind.holds || kind.secret && isText
+		hide := at.secret || kind.hides(value)
 		switch {
 		case isKubernetesSecret && (kind.folded == "data" || kind.folded == "stringdata"):
 			inner = place{kubeSecret: true}
@@ -227,6 +228,19 @@ func (s *scanner) mapping(n document.Node, at place) {
 		inner.secret = hide
 		s.node(value, inner)
 	}
+}
+
+// hides reports whether a key of this kind makes all text in its value secret.
+func (k keyKind) hides(value document.Node) bool {
+	switch {
+	case k.holds:
+		return true
+	case value.Target().Kind() == document.Mapping:
+		return k.table
+	case value.Target().Kind() == document.Scalar:
+		return k.secret
+	}
+	return k.secret && listsText(value)
 }
 
 // listsText reports whether a node is a list of values. A list of mappings has keys of its own, which say what is secret.

@@ -2,6 +2,7 @@ package redact
 
 import (
 	"bytes"
+	"maps"
 	"regexp"
 	"strings"
 	"testing"
@@ -41,6 +42,13 @@ func textCases() []string {
 		"metadata: {api_keys: {shop: «one»}, passwords: {a: {b: «two»}}, keys: {shop: a}}",
 		"secrets: [{name: cert, tls_certificate: {certificate_chain: {filename: /a.pem}}}]",
 		"{from_cookies: [session], host_env_keys: [HOME], max_output_tokens: 4096, input_tokens: 12}",
+		"{db_passwords: {a: «one»}, auth_tokens: {a: «two»}, clientSecrets: {a: «three»}, signing-keys: {a: «four», name: a}}",
+		"{secrets: {a: «one»}, cookies: {a: «two»}, db_credentials: {a: «three»}, max_tokens: {small: 4096}}",
+		"{cookies: [{name: zone, string_match: {exact: a}}], channel_credentials: {ssl_credentials: {root_certs: {filenam: a}}}}",
+		"{DB_PASS: «one», smtpPass: «two», pass: «3», standby-pass: «four», bypass: a, cache_by_pass: b, ByPass: c, compass: d}",
+		"{a: 'app:«p@s:s»@tcp(db:3306)/shop', b: 'app@tcp(db:3306)/shop', c: 'app:${PW}@tcp(db)/shop'}",
+		"a: Server=db;Password=«open sesame»;Database=shop\nb: Server=db;PWD=«one»\nc: Server=db;Password=${PW};",
+		"a: [\ncookies:\n  a: «one»\ndb_pass: «two»\nbypass: a",
 		"a: &list [«one»]\napi_token: *list",
 		`{"private_key":{"inline_string":"«s3\"cret»"},"sni":"web"}`,
 		"data:\n  envoy.yaml: |\n    sni: web\n    password: {inline_string: «s3cret»}\n",
@@ -153,4 +161,25 @@ func FuzzText(f *testing.F) {
 			t.Errorf("%q became %q", want, got)
 		}
 	})
+}
+
+// TestPluralsOfEnvoy fails when Envoy adds a setting whose name would be taken for a table of credentials.
+func TestPluralsOfEnvoy(t *testing.T) {
+	hidden := map[string]bool{}
+	for message := range protoregistry.GlobalTypes.RangeMessages {
+		if !strings.HasPrefix(string(message.Descriptor().FullName()), "envoy.") {
+			continue
+		}
+		fields := message.Descriptor().Fields()
+		for i := range fields.Len() {
+			if name := fold(string(fields.Get(i).Name())); namesTable(name) && holdsSecrets(name) {
+				hidden[name] = true
+			}
+		}
+	}
+
+	want := map[string]bool{"callcredentials": true, "credentials": true, "downstreamauthpasswords": true}
+	if !maps.Equal(hidden, want) {
+		t.Errorf("got %v, want %v", hidden, want)
+	}
 }

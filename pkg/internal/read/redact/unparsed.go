@@ -17,6 +17,8 @@ var (
 	word = regexp.MustCompile(`^\\*["']?(?:request\.headers\[)?([\w:-]+)`)
 	// blockStart matches the start of a value that is a mapping, and not the action of a template.
 	blockStart = regexp.MustCompile(`^(\r?\n|\{[^{%])`)
+	// mappingStart is blockStart without lists.
+	mappingStart = regexp.MustCompile(`^(\r?\n\s*["']?\w|\{[^{%])`)
 	// nextField matches a line that begins a field or ends a collection.
 	nextField = regexp.MustCompile(`^[-\s{]*(["']?[\w@.-]+["']?[ \t]*(:(\s|["{\[]|$)|\{)|[}\]#])`)
 	// messageList matches the start of a list of mappings, or of a message in text protobuf, from the last byte before the value.
@@ -78,6 +80,9 @@ func (s *scanner) findUnparsed(start, end int, inKubernetesSecret bool) {
 		confidential := inKubernetesSecret && isFreeText(e.key)
 		listsResources := strings.HasSuffix(e.key, "secrets") && messageList.Match(s.src[e.value-1:end]) // their own keys say what is secret
 		secret := holdsSecrets(e.key) || isSecret(e.key) && !listsResources || e.isHeader || ofSecretHeader || confidential
+		if namesTable(e.key) && s.src[e.value-1] != '{' && mappingStart.Match(s.src[e.value:end]) {
+			secret = true
+		}
 		if e.value >= covered && secret {
 			covered = s.hideValue(e.at, e.value, end)
 		}
