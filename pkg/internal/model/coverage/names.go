@@ -83,6 +83,7 @@ var ordinarySettings = []string{
 	"http_protocol_options", "metadata", "per_host_thresholds", "preconnect_policy", "request_mirror_policies", "retry_budget", "rtds_layer",
 	"set_current_client_cert_details", "slow_start_config", "transport_socket_matches", "upstream_connection_options",
 	"upstream_http_protocol_options", "use_downstream_protocol_config",
+	"grpc_health_check", "http_health_check", "tcp_health_check",
 }
 
 // addPart names a part as its author would.

@@ -4,12 +4,14 @@ import (
 	"strings"
 	"testing"
 
+	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	filev3 "github.com/envoyproxy/go-control-plane/envoy/extensions/access_loggers/file/v3"
 	authzv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/http/ext_authz/v3"
 	luav3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/http/lua/v3"
 	routerv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/http/router/v3"
 	tlsv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/transport_sockets/tls/v3"
+	"google.golang.org/protobuf/encoding/prototext"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
 )
@@ -35,6 +37,27 @@ func TestNamesOfUncheckedParts(t *testing.T) {
 		all.addParts(settings)
 		if got := strings.Join(all.names(), ", "); got != want {
 			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestOnlyCustomHealthChecksAreUnchecked(t *testing.T) {
+	t.Parallel()
+	for check, want := range map[string]string{
+		`http_health_check {path: "/" host: "web" expected_statuses {start: 200 end: 300}}`: "",
+		`tcp_health_check {send {text: "00"}}`:                                              "",
+		`grpc_health_check {service_name: "web"}`:                                           "",
+		`custom_health_check {typed_config {type_url: "a/example.Check"}}`:                  "the unknown extension",
+	} {
+		cluster := &clusterv3.Cluster{}
+		if err := prototext.Unmarshal([]byte("health_checks {"+check+"}"), cluster); err != nil {
+			t.Fatal(err)
+		}
+
+		all := gaps{}
+		all.addParts([]proto.Message{cluster})
+		if got := strings.Join(all.names(), ", "); got != want {
+			t.Errorf("%s: got %q, want %q", check, got, want)
 		}
 	}
 }
