@@ -60,7 +60,7 @@ func (d *definitions) addCluster(r *eds.Resource) {
 	served := newServedCluster(c.Message)
 	served.isReduced = source.IsReduced(r)
 	if eds.ClusterType(c.Message) == eds.TypeEDS {
-		define(d.clusters, c.Message.GetName(), served, func(s *servedCluster) proto.Message { return s.message })
+		define(d.clusters, c.Message.GetName(), served.relayed(), func(s *servedCluster) proto.Message { return s.message })
 		d.files[clusterNamed(c.Message.GetName())] = c.File
 	}
 	if r.Origin == eds.OriginCDS && isInResponse(c) {
@@ -130,10 +130,20 @@ func (d *definitions) expectListeners(s *snapshot) {
 	}
 }
 
+// mayComeFrom reports whether a cluster in a file can be the definition of one that a proxy holds.
+func (c *clusterConfig) mayComeFrom(written *servedCluster) bool {
+	switch {
+	case c.definition == nil:
+		return false
+	case c.viaCDS && usesADS(c.definition.Message): // a server that reads the file replaces its source of endpoints
+		return true
+	}
+	return newConfig(&eds.Cluster{Message: written.message}).kind == c.kind
+}
+
 func (d *definitions) expect(ctx context.Context, s *snapshot) error {
 	for _, c := range s.candidates() {
-		// A server that reads the same files may give the cluster another source of endpoints.
-		if served := d.clusters[c.name]; served != nil && c.definition != nil && newConfig(&eds.Cluster{Message: served.message}).kind == c.kind {
+		if served := d.clusters[c.name]; served != nil && c.mayComeFrom(served) {
 			s.served[c.name] = served
 			s.offer.files[clusterNamed(c.name)] = d.files[clusterNamed(c.name)]
 		}

@@ -26,11 +26,17 @@ type servedCluster struct {
 	original   *eds.Cluster       // set if it is what a proxy holds
 	sent       *clusterv3.Cluster // with its secrets
 	isReduced  bool               // it has only the settings that fetch --with-clusters saves
+	isRelayed  bool               // it is in a file, which a server may send with another eds_config
 	rejections memo[clientVersion, Rejection]
 }
 
 func newServedCluster(m *clusterv3.Cluster) *servedCluster {
 	return &servedCluster{message: redact.Message(m), sent: m, inline: newEndpointSet(m.GetLoadAssignment(), eds.ShowsAll)}
+}
+
+// relayed returns the cluster of a file for a proxy that does not read that file itself.
+func (c *servedCluster) relayed() *servedCluster {
+	return &servedCluster{message: c.message, inline: c.inline, sent: c.sent, isReduced: c.isReduced, isRelayed: true}
 }
 
 // isStatic reports whether a cluster is in the bootstrap, where CDS cannot replace it.
@@ -49,7 +55,7 @@ func (s *snapshot) expectClusters(clusters []*servedCluster) {
 			continue
 		}
 		s.checkCluster(served)
-		if !s.selects(name, cmp.Or(served.message.GetEdsClusterConfig().GetServiceName(), name)) {
+		if !s.selects(name, serviceName(served.message)) {
 			continue
 		}
 		own := s.config(name)
@@ -102,6 +108,9 @@ func (c settingsComparison) compare() settingsResult {
 	if c.served.isReduced {
 		held = source.AsInConfigDump(held)
 	}
+	if c.served.isRelayed && usesADS(held) {
+		adoptSource(held, c.served.message)
+	}
 	for _, change := range diff.Compare(diff.Pair{Old: alone(c.served.message), New: alone(held)}).Changes {
 		if opaque == nil {
 			opaque = opaqueFields(c.served.message)
@@ -113,6 +122,23 @@ func (c settingsComparison) compare() settingsResult {
 		}
 	}
 	return out
+}
+
+// adoptSource leaves the effective service name as the only difference in the eds_cluster_config of two clusters.
+func adoptSource(held, written *clusterv3.Cluster) {
+	if serviceName(held) == serviceName(written) {
+		held.EdsClusterConfig = written.GetEdsClusterConfig()
+		return
+	}
+	held.EdsClusterConfig.EdsConfig = written.GetEdsClusterConfig().GetEdsConfig()
+}
+
+func serviceName(m *clusterv3.Cluster) string {
+	return cmp.Or(m.GetEdsClusterConfig().GetServiceName(), m.GetName())
+}
+
+func usesADS(m *clusterv3.Cluster) bool {
+	return m.GetEdsClusterConfig().GetEdsConfig().GetAds() != nil
 }
 
 // opaqueFields returns the fields that hold a type that edsctl cannot decode, or a TypedStruct, which Envoy rewrites when it
