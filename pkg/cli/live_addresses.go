@@ -91,7 +91,7 @@ func endpointAsSource(cmd *cobra.Command, s *source.Source, assignments []worksp
 			continue
 		}
 		hints := source.SchemeHints(arg)
-		switch isServer := isOwnControlPlane(a); {
+		switch isServer := isOwnControlPlane(a, assignments); {
 		case isServer && s.Kind == source.Unidentified:
 			continue
 		case isServer:
@@ -107,14 +107,23 @@ func endpointAsSource(cmd *cobra.Command, s *source.Source, assignments []worksp
 	return nil
 }
 
-// isOwnControlPlane reports whether an assignment is that of the cluster through which its proxy reaches the control plane.
-func isOwnControlPlane(a *workspace.Assignment) bool {
+// isOwnControlPlane reports whether an assignment is that of a cluster through which its proxy reaches a control plane.
+func isOwnControlPlane(a *workspace.Assignment, all []workspace.Assignment) bool {
 	b := a.Surroundings()
 	if b == nil || a.Cluster == nil {
 		return false
 	}
-	server := subscription.FromBootstrap(b.Message, b.Message.GetStaticResources().GetClusters()).MainServer()
-	return subscription.ServerName(server) == a.Cluster.Message.GetName()
+
+	list := subscription.FromBootstrap(b.Message, nil)
+	for _, c := range slices.Concat(b.Clusters, b.CDSClusters) {
+		list.AddClusters(c.Message)
+	}
+	for i := range all {
+		if other := &all[i]; other.Cluster != nil && other.Surroundings() == b {
+			list.AddClusters(other.Cluster.Message)
+		}
+	}
+	return list.HasServer(a.Cluster.Message.GetName())
 }
 
 // isOwnAdmin reports whether the address has the admin port or socket of the assignment's proxy. Many bootstraps have a

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 
 	"github.com/spf13/cobra"
 
@@ -15,14 +16,13 @@ import (
 func (o *statusOptions) reference(cmd *cobra.Command, env *Env) (drift.Reference, error) {
 	resolver := o.resolver(env)
 	resolver.Pods = source.EndpointSlices
-	resolver.BareAddresses = true // to refuse them, instead of looking for such a file
 	sources := resolver.Resolve(cmd.Context(), o.against...)
 	for _, s := range sources {
+		mayBeServer := s.Kind == source.ControlPlane || s.Kind == source.Unidentified
 		switch {
-		case s.Kind == source.ControlPlane && len(sources) == 1:
-			o.run.Names = append(o.run.Names, s.Names...)
-			return o.controlPlane(cmd.Context(), env, "--against", s.Ref, o.allowLockout)
-		case s.Kind == source.ControlPlane, s.Kind == source.Running:
+		case mayBeServer && len(sources) == 1:
+			return o.serverReference(cmd, env, s)
+		case mayBeServer, s.Kind == source.Running, s.Err != nil:
 			return nil, usagef("--against %s: expected either one xds://HOST:PORT or files", source.RedactURL(s.Arg))
 		}
 	}
@@ -57,6 +57,24 @@ func (o *statusOptions) reference(cmd *cobra.Command, env *Env) (drift.Reference
 		return nil, err
 	}
 	return drift.Files(cmd.Context(), ws, o.against, routes...)
+}
+
+// serverReference returns the control plane that --against names, with or without a scheme.
+func (o *statusOptions) serverReference(cmd *cobra.Command, env *Env, s *source.Source) (_ drift.Reference, err error) {
+	flags, ref := o.xdsFlags, s.Ref
+	if s.Kind == source.Unidentified {
+		ctx, cancel := context.WithTimeout(cmd.Context(), o.run.Timeout)
+		defer cancel()
+		if ref, err = flags.identify(ctx, env, &remarks{cmd: cmd, w: io.Discard}, ref); err != nil {
+			return nil, err
+		}
+	}
+	if ref.Scheme == source.Admin {
+		return nil, usagef("--against %s: this is an Envoy, not a control plane; to compare proxies, pass them all as arguments", s.Arg)
+	}
+
+	o.run.Names = append(o.run.Names, ref.Names...)
+	return flags.controlPlane(cmd.Context(), env, "--against", ref, o.allowLockout)
 }
 
 // resolveProxies sets proxies to the live ones in the order of the arguments, followed by the saved ones.

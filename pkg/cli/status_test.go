@@ -29,3 +29,18 @@ func TestStatusRequest(t *testing.T) {
 		}
 	}
 }
+
+func TestStatusAgainstABareAddress(t *testing.T) {
+	t.Parallel()
+	address := shopResources(socketListener).atAddress(t, ordinaryADS)
+	proxy := saveIn(t, t.TempDir(), "config_dump.json", dumpOfNewEnvoy)
+
+	want, _, _ := runMain(t, "status", proxy, "--against", "xds://"+address)
+	if got, stderr, code := runMain(t, "status", proxy, "--against", address); got != want || code != 1 {
+		t.Errorf("exit code %d, got\n%s%s\nwant\n%s", code, got, stderr, want)
+	}
+
+	envoy := serveHandler(t, func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, dumpOfNewEnvoy) })
+	expectRun(t, exitUsage, "not a control plane", "status", proxy, "--against", envoy)
+	expectRun(t, exitUsage, "expected either", "status", proxy, "--against", address, "--against", proxy)
+}

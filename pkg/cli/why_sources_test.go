@@ -118,3 +118,15 @@ func TestGRPCClientNeedsOnlyTheAssignmentsThatItReaches(t *testing.T) {
 		t.Errorf("exit code %d: %s%s", code, stdout, stderr)
 	}
 }
+
+func TestServerOfAStaticEDSClusterIsRecognized(t *testing.T) {
+	t.Parallel()
+	address := shopResources(socketListener).atAddress(t, ordinaryADS)
+	host, port, _ := strings.Cut(address, ":")
+	bootstrap := saveIn(t, t.TempDir(), "envoy.yaml", `{node: {id: a, cluster: a}, static_resources: {clusters: [
+  {name: cart, type: EDS, eds_cluster_config: {eds_config: {api_config_source: {api_type: REST, cluster_names: [other]}}}},
+  {name: web, type: EDS, eds_cluster_config: {eds_config: {api_config_source: {api_type: REST, cluster_names: [plane]}}}},
+  {name: plane, load_assignment: {cluster_name: plane, endpoints: [{lb_endpoints: [
+    {endpoint: {address: {socket_address: {address: `+host+`, port_value: `+port+`}}}}]}]}}]}}`)
+	expectRun(t, exitUsage, "write xds://"+address, "why", bootstrap, address)
+}

@@ -25,6 +25,11 @@ func (l *List) MainServer() *corev3.ApiConfigSource {
 	return server
 }
 
+// HasServer reports whether ADS or any subscription names a cluster as its server.
+func (l *List) HasServer(cluster string) bool {
+	return ServerName(l.ads) == cluster || slices.ContainsFunc(l.entries(), func(e Entry) bool { return ServerName(e.API()) == cluster })
+}
+
 // SelectServer records the gRPC target that edsctl asks, and reports whether that is the main server. An address that the
 // bootstrap does not have is taken for another way to the main server, such as a forwarded port.
 func (l *List) SelectServer(target string) (isMain bool) {
