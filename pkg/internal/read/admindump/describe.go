@@ -29,8 +29,8 @@ func (in *inspection) describe(f *Fact) string {
 		return fmt.Sprintf("the proxy has rejected updates of %s and may hold an older version (%s is %s); its log has the reason",
 			in.subscribed(f.Subject), updateRejected, f.Evidence[0].Value)
 	case FileUnparsable:
-		return fmt.Sprintf("the proxy could not parse the file with %s and may hold an older version (%s is %s); its log has the reason",
-			in.subscribed(f.Subject), updateFailure, f.Evidence[0].Value)
+		return fmt.Sprintf("the proxy could not parse the file %q with %s and may hold an older version (%s is %s); its log has the reason",
+			f.File, in.subscribed(f.Subject), updateFailure, f.Evidence[0].Value)
 	case Initializing:
 		return "the proxy is still initializing, so none of its listeners serves requests"
 	case AllListenersStopped:

@@ -67,6 +67,7 @@ type Fact struct {
 	Subject
 	Message  string // the fact as a sentence
 	Detail   string // the proxy's own text of an error
+	File     string // that the proxy could not parse, by its path on the proxy's host
 	Evidence []Evidence
 	Why      *delivery.Explanation // if the pages show it
 	Unusable bool                  // a gRPC client has no valid version of the subject

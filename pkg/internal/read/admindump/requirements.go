@@ -86,7 +86,7 @@ func (in *inspection) filterUpdates() {
 		}
 	}
 	for name, scope := range in.stats[FilterScope] {
-		in.failedUpdates(Subject{OfFilter, name}, scope, false)
+		in.failedUpdates(Subject{OfFilter, name}, scope, "")
 		if _, listed := required[name]; !listed && neverUpdated(scope) { // a cluster or a warming listener may ask for it
 			required[name] = true
 		}
@@ -96,7 +96,7 @@ func (in *inspection) filterUpdates() {
 		case !needed || slices.Contains(in.dump.Filters, name):
 		case in.dump.ECDS.Present:
 			in.Add(NotReceived, of, Evidence{pageDump, entry("ecds_filters", name), "absent"})
-		case !in.subscription(of, in.stats[FilterScope][name], false):
+		case !in.subscription(of, in.stats[FilterScope][name], ""):
 			in.skip(CheckDelivery)
 		}
 	}

@@ -23,14 +23,14 @@ const (
 	cachedAssignment = "assignment_use_cached"
 )
 
-// failedUpdates reads the counters of updates that the proxy did not apply.
-func (in *inspection) failedUpdates(of Subject, scope Scope, fromFile bool) {
+// failedUpdates reads the counters of updates that the proxy did not apply. file is empty unless they come from one.
+func (in *inspection) failedUpdates(of Subject, scope Scope, file string) {
 	if scope[updateRejected].Count() > 0 {
 		in.Add(RejectionCounted, of, statEvidence(scope, updateRejected)...)
 	}
 	// For a stream, update_failure counts lost connections instead.
-	if fromFile && scope[updateFailure].Count() > 0 {
-		in.Add(FileUnparsable, of, statEvidence(scope, updateFailure)...)
+	if file != "" && scope[updateFailure].Count() > 0 {
+		in.Add(FileUnparsable, of, statEvidence(scope, updateFailure)...).File = file
 	}
 }
 
@@ -47,8 +47,8 @@ func neverUpdated(scope Scope) bool {
 }
 
 // subscription checks the statistics of one subscription, and reports whether they show if anything arrived.
-func (in *inspection) subscription(of Subject, scope Scope, fromFile bool) (shown bool) {
-	in.failedUpdates(of, scope, fromFile)
+func (in *inspection) subscription(of Subject, scope Scope, file string) (shown bool) {
+	in.failedUpdates(of, scope, file)
 	if !neverUpdated(scope) {
 		return scope[updateSuccess].Name != ""
 	}
@@ -68,7 +68,7 @@ func (in *inspection) warmingNames() []string {
 
 // wildcard checks CDS or LDS. held says whether the proxy has any resource from it.
 func (in *inspection) wildcard(of Subject, source ConfigSource, scope Scope, section Section, held bool, list string) {
-	shown := in.subscription(of, scope, source.IsFile())
+	shown := in.subscription(of, scope, source.FilePath())
 	if held {
 		if scope[updateRejected].Count()+scope[fetchTimeout].Count() == 0 { // the counters may have been reset
 			in.remove(NotReceived, of)
@@ -197,7 +197,7 @@ func (in *inspection) routeUpdates() {
 
 	shown := false
 	for name, scope := range in.stats[RouteScope] {
-		if in.subscription(Subject{OfRoutes, name}, scope, sources[name].IsFile()) {
+		if in.subscription(Subject{OfRoutes, name}, scope, sources[name].FilePath()) {
 			shown = true
 		}
 		if _, used := sources[name]; used && scope[updateRejected].Name == "" {
@@ -233,9 +233,9 @@ func (in *inspection) routeUpdates() {
 func (in *inspection) secretUpdates() {
 	for name, scope := range in.stats[SecretScope] {
 		if of := (Subject{OfSecret, name}); len(in.dump.WarmingSecrets) == 0 {
-			in.subscription(of, scope, false)
+			in.subscription(of, scope, "")
 		} else { // the dump has the exact names
-			in.failedUpdates(of, scope, false)
+			in.failedUpdates(of, scope, "")
 		}
 	}
 	for _, secret := range in.dump.WarmingSecrets {
@@ -253,13 +253,13 @@ func (in *inspection) assignmentUpdates(c *cluster) {
 		return
 	}
 
-	in.failedUpdates(of, scope, c.EDS.Source.IsFile())
+	in.failedUpdates(of, scope, c.EDS.Source.FilePath())
 	if !c.active {
 		return
 	}
 
 	leds := in.stats.Cluster(in.StatName(c.Name) + ".leds")
-	in.failedUpdates(of, leds, false)
+	in.failedUpdates(of, leds, "")
 	if neverUpdated(leds) {
 		in.Add(NoLEDSEndpoints, of, statEvidence(leds, updateSuccess, fetchTimeout)...)
 	}

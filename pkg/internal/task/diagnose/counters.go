@@ -170,6 +170,15 @@ func (c counts) change(names ...string) int64 {
 	return n
 }
 
+// totals returns the same scopes for the time since their counters began.
+func (c counts) totals() counts {
+	all := make(counts, len(c))
+	for i, scope := range c {
+		all[i].to = scope.to
+	}
+	return all
+}
+
 // shows reports whether the page has any of the statistics.
 func (c counts) shows(names ...string) bool {
 	for _, scope := range c {
@@ -244,7 +253,7 @@ func (h hostCounts) ignored() int64 {
 
 // sinceStart returns the counters of the host since it was added.
 func (h hostCounts) sinceStart() hostCounts {
-	h.counts = counts{{to: h.counts[0].to}}
+	h.counts = h.totals()
 	return h
 }
 

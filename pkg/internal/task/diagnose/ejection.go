@@ -16,9 +16,21 @@ const (
 	fixUneject    = "set successful_active_health_check_uneject_host: false"
 )
 
-// explainShortEjections reports whether a number of failing hosts are ejected again and again because they pass their health
+// explainShortEjections reports whether some failing hosts are ejected again and again because they pass their health
 // checks, and adds that to a cause. A reading may find such a host in or out of service.
-func (q *inquiry) explainShortEjections(c *Cause, failing int) bool {
+func (a *auditor) explainShortEjections(c *Cause, r *reason, blamed []hostCounts) bool {
+	if len(blamed) == 0 || blamed[0].status.GetHealthStatus().GetFailedActiveHealthCheck() {
+		return false
+	}
+
+	worst, failing := blamed[0], len(blamed)
+	q := &inquiry{assignment: a.assignments[worst.cluster], stats: a.proxy.clusterCounts(worst.cluster)}
+	// A window is often shorter than the time between two ejections.
+	failedMostlyEarlier := !a.rule.convinces(worst.attempts(r)) && a.rule.convinces(worst.sinceStart().attempts(r))
+	if a.kind == history || failedMostlyEarlier {
+		q.stats = q.stats.totals()
+	}
+
 	ejections := q.stats.now(ejectionsEnforced)
 	isRepeated := q.stats.of(ejectionsEnforced) > 0 && ejections > int64(failing)
 	if !isRepeated || !checksEndEjections(q.settings()) {
@@ -28,10 +40,11 @@ func (q *inquiry) explainShortEjections(c *Cause, failing int) bool {
 	if wouldPanic || q.stats.of(ejectionsRefused) > 0 {
 		return false
 	}
+
 	c.Message += "; ejections do not last, because " + checksUneject + "; the cluster has had " + escape.Count(int(ejections), "ejection")
 	c.Fix += "; to keep failing hosts out of service, " + fixUneject
 	c.toEject = fixUneject
-	c.Evidence = append(c.Evidence, q.evidence(ejectionsEnforced)...)
+	c.Evidence = append(c.Evidence, a.totals(q.stats, ejectionsEnforced)...)
 	return true
 }
 

@@ -14,7 +14,6 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/engine/obstacle"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 	"github.com/edsctl/edsctl/pkg/internal/read/admindump"
-	"github.com/edsctl/edsctl/pkg/lint"
 )
 
 // findingIndex holds the findings of validate, and what they mean for simulations.
@@ -198,26 +197,4 @@ func withName(cluster, message string) string {
 		return message
 	}
 	return "for " + name + ", " + message
-}
-
-// fixFor returns the advice for a finding, with what else the configuration needs for that to work.
-func (d *diagnosis) fixFor(f *diag.Finding) string {
-	if plays(f.Rule, ofUnknownType) && f.RemovedAPI {
-		return "use the v3 type of the extension"
-	}
-	if plays(f.Rule, ofEndpointWeights) && d.Client == diag.Envoy {
-		return "use the policy ROUND_ROBIN or LEAST_REQUEST, which follow the weights, or remove them"
-	}
-	whole := ""
-	if r := d.findings.assignments[resourceKey{f.File, f.Resource}]; r != nil && plays(f.Rule, ofLocalityWeights) && d.Client == diag.Envoy {
-		whole = fixLocalityWeights(r)
-	}
-	return cmp.Or(whole, f.Hint, fixOf(f.Rule))
-}
-
-// fixOf returns the advice from the explanation of a rule.
-func fixOf(rule string) string {
-	_, fix, _ := strings.Cut(lint.Explanation(rule), "**Fix:**")
-	fix, _, _ = strings.Cut(fix, "\n\n")
-	return cmp.Or(strings.TrimSuffix(strings.Join(strings.Fields(fix), " "), "."), "see 'edsctl rules "+rule+"'")
 }

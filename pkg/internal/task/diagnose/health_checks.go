@@ -41,6 +41,26 @@ func checkedName(ofEndpoint, ofCheck, cluster string) string {
 	return fmt.Sprintf("%s from the endpoint's health_check_config instead of the cluster's %s", ofEndpoint, usual)
 }
 
+// defaultHostRemark says that a check sends the cluster's name, which a server with virtual hosts refuses. It is empty if the
+// check has a name of its own, or did not get as far as sending it.
+func (p *part) defaultHostRemark(h host) string {
+	if p.resource.Cluster == nil || len(p.resource.Cluster.Message.GetHealthChecks()) == 0 {
+		return ""
+	}
+	if p.endpoint(h).GetHealthCheckConfig().GetHostname() != "" || p.checkOutcome() == checkUnanswered {
+		return ""
+	}
+
+	check := p.resource.Cluster.Message.GetHealthChecks()[0]
+	switch http, grpc := check.GetHttpHealthCheck(), check.GetGrpcHealthCheck(); {
+	case http != nil && http.GetHost() == "":
+		return "; without http_health_check.host, the Host is the cluster's name"
+	case grpc != nil && grpc.GetAuthority() == "":
+		return "; without grpc_health_check.authority, the authority is the cluster's name"
+	}
+	return ""
+}
+
 func (p *part) endpoint(h host) *endpointv3.Endpoint {
 	return p.resource.Assignment.GetEndpoints()[h.ref.Group].GetLbEndpoints()[h.ref.Index].GetEndpoint()
 }
@@ -100,6 +120,8 @@ func (p *part) neverConnected() bool {
 	return p.stats.now(attempts, unconnectable) == 0 && every(p.hosts, func(h host) bool { return slices.ContainsFunc(h.status.GetStats(), isUnused) })
 }
 
+const checkUnanswered = ": the host did not answer"
+
 // checkOutcome says whether the hosts answer the checks that fail. The cluster counts those of all its hosts together.
 func (p *part) checkOutcome() string {
 	failed, unheard := p.stats.of(checksFailed), p.stats.of(checksUnheard)
@@ -113,7 +135,7 @@ func (p *part) checkOutcome() string {
 	case unheard == 0:
 		return ": the host answered, but not as expected"
 	case unheard >= failed:
-		return ": the host did not answer"
+		return checkUnanswered
 	}
 	return fmt.Sprintf(": %d of the cluster's %d failed checks got no answer", unheard, failed)
 }

@@ -126,7 +126,7 @@ func describeCheck(host string, e *envoylog.Event) (message, fix string) {
 	default:
 		message += "it gave an unexpected answer"
 	}
-	return message, "check the path, Host and expected_statuses of the check, and read the host's own log"
+	return message, "check the path, Host (by default the cluster's name) and expected_statuses of the check, and read the host's own log"
 }
 
 func describeLookup(c *Cause, e *envoylog.Event) {

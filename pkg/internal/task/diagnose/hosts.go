@@ -68,9 +68,9 @@ func (p *part) health(h host) (x explanation, flag string) {
 	case s.GetExcludedViaImmediateHcFail():
 		return explanation{healthCheckFailed, "a response asked to fail the health check at once", fixCheck}, "excluded_via_immediate_hc_fail"
 	case s.GetFailedActiveHealthCheck() && p.mayAwaitFirstCheck(h):
-		return explanation{healthCheckFailed, p.describeCheck(h) + " has failed, or the first has not finished yet", fixCheck}, "failed_active_hc"
+		return explanation{healthCheckFailed, p.describeCheck(h) + " has failed, or the first has not finished yet" + p.defaultHostRemark(h), fixCheck}, "failed_active_hc"
 	case s.GetFailedActiveHealthCheck():
-		return p.withIdleInterval(explanation{healthCheckFailed, p.describeCheck(h) + " failed" + p.checkOutcome(), fixCheck}), "failed_active_hc"
+		return p.withIdleInterval(explanation{healthCheckFailed, p.describeCheck(h) + " failed" + p.checkOutcome() + p.defaultHostRemark(h), fixCheck}), "failed_active_hc"
 	case s.GetFailedOutlierCheck():
 		return explanation{ejected, "outlier detection has ejected the host after errors", "stop the host's errors, which its own log shows; an ejection ends by itself"}, "failed_outlier_check"
 	case s.GetFailedActiveDegradedCheck():

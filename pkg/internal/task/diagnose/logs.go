@@ -281,7 +281,11 @@ func fixForStream(e *envoylog.Event) string {
 	has := func(words ...string) bool {
 		return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(e.Detail, word) })
 	}
+	// These texts are from the gRPC libraries of servers. In a gRPC client's log, they may be about its own limit.
+	serverRefusedSize := !e.GRPC && has("grpc: received message", "SERVER: Received message larger", "gRPC message exceeds maximum size")
 	switch {
+	case serverRefusedSize:
+		return "raise the control plane's limit on received messages (MaxRecvMsgSize in grpc-go), because the server refused the proxy's request as too large"
 	case e.Status == unimplemented:
 		return "make the control plane serve the discovery service and API version that the bootstrap asks for"
 	case e.Status == denied || e.Status == unauthenticated:

@@ -150,9 +150,13 @@ func failureOf(r *reason, gateway bool) failover.Failure {
 
 // lookPastHosts completes a cause that blames some hosts, which are sorted with the worst first.
 func (a *auditor) lookPastHosts(c *Cause, l *ledger, r *reason, blamed []hostCounts) {
-	if a.kind == history || r.blame == nil || l.limit == Warning {
+	if r.blame == nil || l.limit == Warning {
 		return
 	}
+	if a.explainShortEjections(c, r, blamed) || a.kind == history {
+		return
+	}
+
 	if len(blamed) == 0 { // without /clusters, only the counters of outlier detection say more
 		q := &inquiry{stats: l.stats, evidence: func(stats ...string) []Evidence { return a.totals(l.stats, stats...) }}
 		q.explainNoEjection(c, 1)
@@ -162,10 +166,6 @@ func (a *auditor) lookPastHosts(c *Cause, l *ledger, r *reason, blamed []hostCou
 	q := &inquiry{diagnosis: a.diagnosis, rule: a.rule, reason: r, uneven: a.kind == lifetime, assignment: a.assignments[cluster]}
 	q.stats = a.proxy.clusterCounts(cluster)
 	q.evidence = func(stats ...string) []Evidence { return a.totals(q.stats, stats...) }
-	failsCheck := blamed[0].status.GetHealthStatus().GetFailedActiveHealthCheck()
-	if !failsCheck && q.explainShortEjections(c, len(blamed)) {
-		return
-	}
 	gateway := l.stats.of(statusCounters[502], statusCounters[503], statusCounters[504])
 	q.failure = failureOf(r, 2*gateway > l.stats.of(serverErrors))
 	isBlamed := map[hostID]bool{}

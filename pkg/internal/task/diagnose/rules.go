@@ -28,6 +28,8 @@ const (
 	invalidObject                      // Kubernetes or istiod does not take the object
 	looksLikeHosts                     // the user may take a setting for the hosts, so it is a warning for a running proxy too
 	lacksNode                          // the command line of Envoy may supply it
+	coversSeveral                      // it reports unrelated mistakes, and the fix in its explanation suits only some
+	ofConfigSource                     // it is about the way to a control plane
 )
 
 const ruleRouterMissing = "router-missing"
@@ -59,7 +61,7 @@ var ruleRoles = map[string]role{
 	"resource-not-received": notServed,
 	"circuit-breaker-zero":  stopsRequests,
 	"grpc-listener-filters": stopsGRPCCalls,
-	"grpc-routing-invalid":  stopsGRPCCalls,
+	"grpc-routing-invalid":  stopsGRPCCalls | coversSeveral,
 
 	"eds-empty-update":          losesUpdate,
 	"file-eds-pb-garbage":       losesUpdate,
@@ -87,7 +89,16 @@ var ruleRoles = map[string]role{
 	"unknown-field":                    ofNewAPI | losesField,
 	"any-type-unknown":                 ofNewAPI | ofUnknownType,
 	"cla-cluster-name-empty":           unnamedAssignment,
-	"cluster-constraint":               clusterConstraint,
+	"cluster-constraint":               clusterConstraint | coversSeveral,
+
+	"any-type-mismatch":          coversSeveral,
+	"any-type-missing":           coversSeveral,
+	"config-file-invalid":        coversSeveral,
+	"config-source-invalid":      coversSeveral | ofConfigSource,
+	"deprecated-field":           coversSeveral,
+	"eds-source-cluster-unknown": coversSeveral | ofConfigSource,
+	"listener-invalid":           coversSeveral,
+	"route-invalid":              coversSeveral,
 
 	"istio-gateway-condition": gatewayCondition,
 	"istio-object-invalid":    invalidObject,

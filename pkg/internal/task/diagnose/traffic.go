@@ -65,7 +65,7 @@ func (d *diagnosis) addTraffic() (err error) {
 		present.audit()
 		present.summarize()
 		if before != nil {
-			past := &auditor{diagnosis: d, accounts: before, present: now}
+			past := &auditor{diagnosis: d, accounts: before, present: now, assignments: assignments[p.Name]}
 			past.audit()
 		}
 	}

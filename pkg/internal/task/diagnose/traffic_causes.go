@@ -63,9 +63,14 @@ func (a *accounts) hostEvidence(hosts []hostCounts, stats ...string) []Evidence 
 
 // addEntry adds the failures of one reason to the cause that explains them, or as a cause of their own.
 func (a *auditor) addEntry(l *ledger, e *entry, effect Effect) {
+	if a.mayBeOfRemovedHosts(l, e) {
+		a.addFailuresOfRemovedHosts(l, e, effect)
+		return
+	}
+
 	blamed := l.blamed(e.blame)
-	// A response that is cut off counts as the host's success. A refusal that no host has counted was that of a removed one.
-	if len(blamed) == 0 && len(l.hosts) == 1 && e.blame != nil && e.hostStat != hostRefusals {
+	mayCountAsSuccess := e.blame != nil && e.hostStat != hostRefusals // as a response that is cut off does
+	if len(blamed) == 0 && len(l.hosts) == 1 && mayCountAsSuccess {
 		blamed = l.hosts
 	}
 	parts := grouping.By(blamed, a.outageOf)
@@ -102,6 +107,7 @@ func (a *auditor) addFailures(l *ledger, e *entry, effect Effect, blamed []hostC
 		c.Message += "; clients do not notice, as with a mirror or a filter that fails open"
 	case e.waitsForResponse() && a.queuesRequests(l):
 		a.mentionQueue(c, l)
+	case len(blamed) == 0 && a.mayBeOfRemovedHosts(l, e): // there is no host to eject
 	case c.outage != nil: // ejection must make room for the failing hosts of other localities too
 		a.lookPastHosts(c, l, e.reason, l.blamed(e.blame))
 	case e.weight == outage || e == l.largest():
@@ -196,7 +202,7 @@ func (a *auditor) newCause(l *ledger, e *entry, effect Effect, hosts string) *Ca
 
 // addHidden warns of the failed attempts that retries have made up for.
 func (a *auditor) addHidden(l *ledger) {
-	if l.hidden <= 0 || a.kind == history {
+	if l.hidden <= 0 {
 		return
 	}
 	reported := slices.DeleteFunc(slices.Clone(l.entries), func(e *entry) bool { return e.code != hostFailing || e.cause == nil })
@@ -224,7 +230,15 @@ func (a *auditor) addHidden(l *ledger) {
 	}
 	c.blame(r, blamed)
 	a.lookPastHosts(&c, l, r, blamed)
-	a.add(c)
+	if a.kind != history || a.isOnlySignOfShortEjections(l, &c) {
+		a.add(c)
+	}
+}
+
+// isOnlySignOfShortEjections reports whether earlier retries are worth a cause, because they will recur when an ejection ends.
+func (a *auditor) isOnlySignOfShortEjections(l *ledger, retried *Cause) bool {
+	now := cmp.Or(a.present.ledgerLike(l), &ledger{})
+	return retried.toEject != "" && now.hidden <= 0
 }
 
 // addCancelled warns if clients give up many requests although the hosts respond.

@@ -211,10 +211,10 @@ func (p *proxy) describeCountedRejection(c *Cause, f *admindump.Fact) {
 			others = slices.DeleteFunc(slices.Clone(others), func(name string) bool { return name == f.Name })
 			c.Message += "; the response was also for " + nameClusters(others)
 		}
-	case r.Explanation != nil:
+	case r.Explanation != nil && f.Code != admindump.FileUnparsable:
 		c.Message = "the proxy rejected an update of " + subject
 	case f.Code == admindump.FileUnparsable:
-		c.Message = "the proxy could not parse the file with " + subject + " at least once since it started"
+		c.Message = fmt.Sprintf("the proxy could not parse the file %q with %s at least once since it started", f.File, subject)
 		c.Fix = "run 'edsctl validate' on the file, and replace it by renaming a complete one"
 	default:
 		if len(others) > 1 {

@@ -1,0 +1,56 @@
+package diagnose
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/edsctl/edsctl/pkg/diag"
+	"github.com/edsctl/edsctl/pkg/lint"
+)
+
+// fixFor returns the advice for a finding, with what else the configuration needs for that to work.
+func (d *diagnosis) fixFor(f *diag.Finding) string {
+	if plays(f.Rule, ofUnknownType) && f.RemovedAPI {
+		return "use the v3 type of the extension"
+	}
+	if plays(f.Rule, ofEndpointWeights) && d.Client == diag.Envoy {
+		return "use the policy ROUND_ROBIN or LEAST_REQUEST, which follow the weights, or remove them"
+	}
+	whole := ""
+	if r := d.findings.assignments[resourceKey{f.File, f.Resource}]; r != nil && plays(f.Rule, ofLocalityWeights) && d.Client == diag.Envoy {
+		whole = fixLocalityWeights(r)
+	}
+	return cmp.Or(whole, f.Hint, fittingFix(f))
+}
+
+// fittingFix returns the advice of a finding's rule, unless that may be for another of the rule's mistakes.
+func fittingFix(f *diag.Finding) string {
+	if !plays(f.Rule, coversSeveral) {
+		return fixOf(f.Rule)
+	}
+
+	switch field := lastField(f.Path); {
+	case plays(f.Rule, ofConfigSource) && field == "cluster_name":
+		return "define the control plane as a static cluster of the bootstrap, or correct the name"
+	case field == "domains":
+		return "list the domain once, or merge the virtual hosts that share it"
+	}
+	return "correct the setting that the message describes; see 'edsctl rules " + f.Rule + "'"
+}
+
+func lastField(path diag.Path) string {
+	for _, step := range slices.Backward(path) {
+		if step.Name != "" {
+			return step.Name
+		}
+	}
+	return ""
+}
+
+// fixOf returns the advice from the explanation of a rule.
+func fixOf(rule string) string {
+	_, fix, _ := strings.Cut(lint.Explanation(rule), "**Fix:**")
+	fix, _, _ = strings.Cut(fix, "\n\n")
+	return cmp.Or(strings.TrimSuffix(strings.Join(strings.Fields(fix), " "), "."), "see 'edsctl rules "+rule+"'")
+}
