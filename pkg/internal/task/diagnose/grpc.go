@@ -75,6 +75,7 @@ func (w *walk) examineTargets(p *workspace.Proxy) {
 }
 
 // holdsUnreachedCluster reports whether a gRPC client has asked for a cluster of a chain's routes that no target leads to.
+// Such a client probably sets another authority, so its unmatched target is only a warning.
 func (w *walk) holdsUnreachedCluster(p *workspace.Proxy, chain *deployment.Chain) bool {
 	e := entrance{clusters: map[string]bool{}}
 	e.add(chain)

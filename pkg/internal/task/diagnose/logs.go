@@ -185,7 +185,9 @@ func describeUnusable(c *Cause, e *envoylog.Event, subject string) {
 	c.Message += ": " + e.Detail
 }
 
-// addEvent adds the cause for an event, as a warning if that is over.
+// addEvent adds the cause for an event, as a warning if that is over: a later line shows an accepted update of its type, or it
+// fails no requests and the proxy's pages no longer show it. A closed stream, a failed poll and a crash are also over if the log
+// goes on without them.
 func (d *diagnosis) addEvent(c Cause, e *envoylog.Event, state []*Cause) {
 	switch {
 	case e.Recovered.Line > 0:

@@ -103,6 +103,7 @@ func (c *Cause) addFinding(server string, finding *Cause) {
 
 // effectOf returns what a cause that only the server shows means for the proxy. The proxy's own state decides whether requests
 // fail, and it has accepted what it agrees with. That proves nothing for the settings of a listener, which are not compared.
+// An invalid resource is therefore not applied if it is a listener, or if the proxy is out of sync in any way.
 func (s servedTo) effectOf(c *Cause) Effect {
 	isOfListener := c.kind != admindump.OfCluster && slices.Contains(served.Names(s.proxy.Served.Served.Listeners), c.Subject)
 	switch {
