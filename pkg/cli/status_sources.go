@@ -26,6 +26,7 @@ func (o *statusOptions) reference(cmd *cobra.Command, env *Env) (drift.Reference
 			return nil, usagef("--against %s: expected either one xds://HOST:PORT or files", source.RedactURL(s.Arg))
 		}
 	}
+
 	for _, name := range []string{
 		"server", "bootstrap", "as", "transport", "service", "transport-version", "resource-version",
 		"node-id", "node-cluster", "node-locality", "node-metadata", "ack", "refresh-delay", "allow-lockout",
@@ -37,6 +38,7 @@ func (o *statusOptions) reference(cmd *cobra.Command, env *Env) (drift.Reference
 	if len(o.against) == 0 {
 		return nil, nil
 	}
+
 	var routes []drift.RouteLister
 	o.liveInputs = map[string]*liveInput{}
 	for _, s := range sources {

@@ -127,6 +127,7 @@ func quotedFields(text string) (fields []*quotedField) {
 			if block.owner == nil && isVerbPass(text, start) {
 				continue
 			}
+
 			f.isTable = namesTable(f.key) && opensMapping(text, f.value)
 			if isHeaderName(f.key) {
 				name := word.FindStringSubmatch(text[f.value:])
@@ -134,6 +135,7 @@ func quotedFields(text string) (fields []*quotedField) {
 			}
 			fields = append(fields, f)
 		}
+
 		switch {
 		case last == '{':
 			owner := &quotedField{parent: block}

@@ -63,6 +63,7 @@ func (s *scanner) findUnparsed(start, end int, inKubernetesSecret bool) {
 		}
 		entries = append(entries, e)
 	}
+
 	for i, e := range entries {
 		if !isHeaderName(e.key) {
 			continue
@@ -73,6 +74,7 @@ func (s *scanner) findUnparsed(start, end int, inKubernetesSecret bool) {
 			}
 		}
 	}
+
 	covered := start
 	for _, e := range entries {
 		isValue := isHeaderValue(e.key) || e.key == "exact" || e.key == "prefix"
