@@ -71,6 +71,7 @@ func (o *editOptions) apply(ctx context.Context, files editedFiles, plan planner
 		if err != nil {
 			return err
 		}
+		e.remarks = append(e.remarks, t.TemplateRemarks(e.Data)...)
 		edits = append(edits, e)
 	}
 	if len(edits) == 0 {

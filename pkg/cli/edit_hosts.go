@@ -8,7 +8,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/author"
-	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
@@ -70,10 +69,6 @@ func (o *editOptions) setPlanner(verb, selection string, fields []string) (plann
 		}
 		if setsWeight && !o.locality {
 			e.remarks = localityRemarks(e.Edited, selection)
-		}
-		for _, text := range t.LostPlaceholders(e.Data) {
-			n := diag.Notef("placeholder-replaced", "the edit overwrites the placeholder %s, so that field no longer follows its variable", text)
-			e.remarks = append(e.remarks, rewrite.Remark{Note: n})
 		}
 		return e, nil
 	}, nil

@@ -49,25 +49,10 @@ var errWeightPlaceholder = errors.New("a weight that would have to change is a p
 
 // CheckComputedWeights refuses a version in which a weight that was computed from a variable has replaced its placeholder.
 func (f *File) CheckComputedWeights(data []byte) error {
-	if len(f.LostPlaceholders(data)) > 0 {
+	if len(f.values(data)) < len(f.values(f.Data)) {
 		return fmt.Errorf("%s: %w", f.Name, errWeightPlaceholder)
 	}
 	return nil
-}
-
-// LostPlaceholders returns the placeholders that occur less often in a version than in the file.
-func (f *File) LostPlaceholders(data []byte) (lost []string) {
-	remaining := map[string]int{}
-	for _, v := range f.values(data) {
-		remaining[v.Text]++
-	}
-	for _, v := range f.values(f.Data) {
-		remaining[v.Text]--
-		if remaining[v.Text] == -1 {
-			lost = append(lost, v.Text)
-		}
-	}
-	return lost
 }
 
 // CheckArguments refuses a placeholder in the arguments of a verb, because an edit is decided and checked on values.
