@@ -38,8 +38,9 @@ type Outcome struct {
 	// One that stands in the place of its predecessor keeps all the text that they have in common.
 	Predecessors map[*endpointv3.LbEndpoint]selector.Ref
 
-	changes textedit.Changes
-	notes   diag.Notes // behind Messages
+	changes     textedit.Changes
+	needsOldAPI bool       // the changes write a field that v3 does not have
+	notes       diag.Notes // behind Messages
 }
 
 // AddNotes appends to Messages.
@@ -117,6 +118,9 @@ func (e *Edited) step(load Load, pick func(*eds.Resource) bool, step Step) (matc
 		match.some = true
 		if o == nil {
 			continue
+		}
+		if o.needsOldAPI && r.APIVersion == eds.V3 {
+			return match, fmt.Errorf("%s: %w", r.Name, errNeedsOldAPI)
 		}
 		if o.changes.IsEmpty() && o.Want != nil {
 			if o.changes, err = deriveChanges(r.Assignment, o); err != nil {

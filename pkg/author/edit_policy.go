@@ -1,12 +1,14 @@
 package author
 
 import (
+	"errors"
 	"fmt"
 	"math/big"
 	"strings"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	typev3 "github.com/envoyproxy/go-control-plane/envoy/type/v3"
+	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/types/known/durationpb"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
@@ -38,7 +40,7 @@ type PolicySetting struct {
 
 // PolicyFields are the fields that SetPolicy takes.
 func PolicyFields() []string {
-	return []string{"overprovisioning_factor", "endpoint_stale_after", "weighted_priority_health"}
+	return []string{"overprovisioning_factor", "endpoint_stale_after", "weighted_priority_health", disableOverprovisioning}
 }
 
 // None as a value takes a field out.
@@ -59,6 +61,8 @@ func ParsePolicySetting(text string) (PolicySetting, error) {
 		return s, s.staleAfter(value)
 	case "weighted_priority_health":
 		return s, s.weighted(value)
+	case disableOverprovisioning:
+		return s.withOverprovisioningDisabled(value)
 	}
 	return s, fmt.Errorf("unknown field %q: must be one of %s", field, strings.Join(PolicyFields(), ", "))
 }
@@ -101,12 +105,38 @@ func (s *PolicySetting) weighted(value string) error {
 	return nil
 }
 
+// The name and the number of the field that only the policies of v2 and v3alpha have.
+const (
+	disableOverprovisioning       = "disable_overprovisioning"
+	disableOverprovisioningNumber = 5
+)
+
+var errNeedsOldAPI = errors.New("disable_overprovisioning exists only in v2 and v3alpha; in v3, set overprovisioning_factor=100")
+
+func (s PolicySetting) withOverprovisioningDisabled(value string) (PolicySetting, error) {
+	switch value {
+	case "true", "false":
+		s.value = literal.Bare(value)
+	case None:
+	default:
+		return s, fmt.Errorf("%s %q must be true, false or none", s.field, value)
+	}
+
+	var unknown []byte // an upgraded policy keeps it as its only unknown field
+	if value == "true" {
+		unknown = protowire.AppendVarint(protowire.AppendTag(nil, disableOverprovisioningNumber, protowire.VarintType), 1)
+	}
+	s.apply = func(p *endpointv3.ClusterLoadAssignment_Policy) { p.ProtoReflect().SetUnknown(unknown) }
+	return s, nil
+}
+
 // SetPolicy changes fields of the policy.
 func SetPolicy(settings []PolicySetting) Verb {
 	var verb Verb
 	for _, s := range settings { // one a step: taking out and putting in may meet in one place
 		verb.Steps = append(verb.Steps, stepOf(func(d *draft) error {
 			s.apply(d.policy())
+			d.needsOldAPI = s.field == disableOverprovisioning && s.value != nil
 			if s.value == nil {
 				d.changes.Prune(policyPath(s.field))
 			} else {

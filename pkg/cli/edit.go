@@ -57,8 +57,8 @@ priority=N, region=R, zone=Z, sub_zone=S or locality=R/Z/S.
 The FIELD of set is weight, health, hostname, metadata.NAMESPACE.KEY, or a path
 in the API such as health_check_config.port_value or proximity. A label takes
 the type that the cluster or the other hosts give it; FIELD:=JSON gives an exact
-value. The FIELD of set-policy is overprovisioning_factor, endpoint_stale_after
-or weighted_priority_health.
+value. The FIELD of set-policy is overprovisioning_factor, endpoint_stale_after,
+weighted_priority_health or, in v2 and v3alpha, disable_overprovisioning.
 
 With --var or --env-file, a template is edited and keeps its placeholders.
 

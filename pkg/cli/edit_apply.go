@@ -39,11 +39,26 @@ func (o *editOptions) plan(t *editedFile, verb author.Verb) (*plannedEdit, error
 	if err != nil {
 		return nil, err
 	}
+
 	edited, err := t.Edit(names, verb)
+	if errors.Is(err, rewrite.ErrNamedEndpoint) {
+		err = hint.With(err, "to put named endpoints in place, run: "+o.fixCommand(t))
+	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", t.Name, err)
 	}
 	return &plannedEdit{Edited: edited, file: t}, nil
+}
+
+func (o *editOptions) fixCommand(t *editedFile) string {
+	words := []string{"edsctl", "validate", "--fix", t.Name}
+	if t.isStdin() {
+		words[len(words)-1] = "-"
+	}
+	if o.dryRun {
+		words = append(words, "--dry-run")
+	}
+	return shellWords(words)
 }
 
 // apply plans an edit of each file, and writes the files if all results are valid. A selector must match in one of them.
@@ -182,6 +197,7 @@ func (o *editOptions) describe(e *plannedEdit) *rewrite.Report {
 		r.Remarks = e.remarks
 		return r
 	}
+	r.Remarks = t.OldAPIWarning(e.File)
 	judged, after := t.File, e.File
 	if t.linked != nil {
 		judged = t.linked

@@ -36,6 +36,8 @@ func runEditor(ctx context.Context, env *Env, o *editOptions, scope *editScope) 
 	if t.isStdin() {
 		return usagef("edit: standard input cannot be opened in an editor")
 	}
+	o.tolerateOldAPI(t)
+
 	dir, err := os.MkdirTemp("", "edsctl-edit-")
 	if err != nil {
 		return fmt.Errorf("edit: %w", err)

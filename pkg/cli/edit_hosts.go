@@ -25,12 +25,23 @@ func (o *editOptions) addPlanner(args []string) (planner, error) {
 			return nil, usageError(fmt.Errorf("add: %w", err))
 		}
 		request := &rewrite.Add{Hosts: hosts}
-		e, err := o.plan(t, t.AddVerb(request))
+		e, err := o.plan(t, addressSelectors(args).RefuseNamed(t.AddVerb(request)))
 		if err == nil {
 			e.remarks = request.Remarks
 		}
 		return e, err
 	}, nil
+}
+
+// addressSelectors returns the selectors for the addresses in the arguments of add.
+func addressSelectors(args []string) (all rewrite.Selectors) {
+	for _, arg := range args {
+		address, _, _ := strings.Cut(strings.TrimPrefix(arg, "unix:"), ",")
+		if s, err := selector.Parse("address=" + address); err == nil {
+			all = append(all, s)
+		}
+	}
+	return all
 }
 
 // parseHosts reads the arguments of add and create.

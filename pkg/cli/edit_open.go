@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -51,9 +52,17 @@ func (o *editOptions) open(ctx context.Context, env *Env, s *editScope, chosen [
 			files.unlock()
 			return nil, err
 		}
+		o.tolerateOldAPI(t)
 		files = append(files, t)
 	}
 	return files, nil
+}
+
+// tolerateOldAPI takes --allow-invalid if a bootstrap uses the file, because the edit would then never reach that Envoy.
+func (o *editOptions) tolerateOldAPI(t *editedFile) {
+	if o.allowInvalid || !cmp.Or(t.linked, t.File).HasBootstrap() {
+		t.TolerateOldAPI()
+	}
 }
 
 func (s *editScope) neighboursOf(ctx context.Context, chosen []*input.File) workspace.Neighbourhood {

@@ -30,7 +30,7 @@ func (o *editOptions) runReplace(ctx context.Context, env *Env, scope *editScope
 	}
 	err = o.applyTo(ctx, env, scope, selectors[:1], true, func(t *editedFile) (*plannedEdit, error) {
 		request := &rewrite.Replace{Old: selectors[0], New: host, Settings: o.settings}
-		e, err := o.plan(t, t.ReplaceVerb(request))
+		e, err := o.plan(t, selectors.RefuseNamed(t.ReplaceVerb(request)))
 		if err == nil {
 			e.remarks = request.Remarks
 		}

@@ -16,8 +16,10 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/base/phrase"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/selector"
+	"github.com/edsctl/edsctl/pkg/simulate"
 )
 
 // editClientFlags are the flags of simulate that describe the client, and so apply to the shares of an edit.
@@ -45,6 +47,9 @@ func (o *editOptions) shiftPlanner(path string, args []string) (planner, error) 
 	}
 	return func(t *editedFile) (*plannedEdit, error) {
 		request := &rewrite.Shift{Selector: selection, Share: share, Settings: o.settings}
+		if t.ToleratesOldAPI() {
+			request.Settings = o.documentedSettings
+		}
 		e, err := o.plan(t, t.ShiftVerb(request))
 		if err != nil {
 			return nil, o.shiftError(err, args[0], args[1])
@@ -56,6 +61,13 @@ func (o *editOptions) shiftPlanner(path string, args []string) (planner, error) 
 		}
 		return e, t.CheckComputedWeights(e.Data)
 	}, nil
+}
+
+// documentedSettings give shares to an assignment that is rejected for using the original API.
+func (o *editOptions) documentedSettings(a *workspace.Assignment) *simulate.Options {
+	options := *o.settings(a)
+	options.AsDocumented = oldapi.IsUsedBy(a.Resource)
+	return &options
 }
 
 // commandLine returns another edit of the same assignments.

@@ -64,7 +64,8 @@ func (o *editOptions) syncPlanner(cmd *cobra.Command, env *Env, name string) (pl
 	}
 	return func(t *editedFile) (*plannedEdit, error) {
 		request := &rewrite.Sync{List: list, ListName: name, Service: o.sync.tableService(list), MaxLoad: o.sync.limit(), Prune: o.prune, Settings: o.settings}
-		e, err := o.plan(t, t.SyncVerb(request))
+		allHosts := rewrite.Selectors{{}}
+		e, err := o.plan(t, allHosts.RefuseNamed(t.SyncVerb(request)))
 		if err != nil {
 			return nil, syncError(err, "nothing was written")
 		}

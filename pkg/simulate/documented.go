@@ -1,7 +1,6 @@
 package simulate
 
 import (
-	"slices"
 	"strings"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
@@ -11,7 +10,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/diag"
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/base/envoyapi"
-	"github.com/edsctl/edsctl/pkg/internal/read/decode"
+	"github.com/edsctl/edsctl/pkg/internal/model/oldapi"
 )
 
 // documentedFactor is what the API's documentation makes of policy.disable_overprovisioning: "the overprovisioning factor
@@ -77,7 +76,7 @@ func (s *run) judged() *eds.Resource {
 	if !s.o.AsDocumented {
 		return s.resource
 	}
-	r := withoutOldAPI(s.resource)
+	r := oldapi.AsV3(s.resource)
 	if !s.exceedsDropLimit() {
 		return r
 	}
@@ -92,10 +91,10 @@ func (s *run) exceedsDropLimit() bool {
 
 // noteLimits names the limits of the client that depend on the what-ifs or the verdict.
 func (s *run) noteLimits() {
-	if s.o.offersDocumented() && !s.result.Accepted() && withoutOldAPI(s.resource) != s.resource {
+	if s.o.offersDocumented() && !s.result.Accepted() && oldapi.AsV3(s.resource) != s.resource {
 		s.result.ask(diag.NeedsDocumented, "old-api", "no client supports the types and fields of the APIs v2 and v3alpha")
 	}
-	const rule = "drop-overloads-multiple"
+	const rule = oldapi.DropsRule
 	switch {
 	case !s.exceedsDropLimit():
 	case s.o.AsDocumented:
@@ -105,42 +104,6 @@ func (s *run) noteLimits() {
 		const text = "Envoy supports one drop category, and gRPC applies all of them"
 		s.result.AddNotes(diag.Note{Code: "drop-categories", Rule: rule, Text: text, Needs: diag.NeedsDocumented})
 	}
-}
-
-// withoutOldAPI returns a resource as if its own type and that of its response were in v3, or r itself if they are.
-func withoutOldAPI(r *eds.Resource) *eds.Resource {
-	out, changed := *r, false
-	without := func(problems []diag.Problem) []diag.Problem {
-		if !slices.ContainsFunc(problems, isOldAPI) {
-			return problems
-		}
-		changed = true
-		return slices.DeleteFunc(slices.Clone(problems), isOldAPI)
-	}
-	out.Problems = without(r.Problems)
-	out.Around = without(r.Around)
-	if r.Cluster != nil {
-		out.Cluster = new(*r.Cluster)
-		out.Cluster.Problems = without(r.Cluster.Problems)
-		out.Cluster.Unreadable = r.Cluster.Unreadable && decode.HasFatal(out.Cluster.Problems)
-	}
-	if r.Response != nil {
-		if version, isAssignment := eds.VersionOfURL(r.Response.TypeURL); isAssignment && version != eds.V3 {
-			out.Response = new(*r.Response)
-			out.Response.TypeURL = eds.AssignmentURL(eds.V3)
-			changed = true
-		}
-	}
-	if !changed {
-		return r
-	}
-	out.Unreadable = decode.HasFatal(out.Problems) || decode.HasFatal(out.Around) || out.Cluster != nil && out.Cluster.Unreadable
-	return &out
-}
-
-func isOldAPI(p diag.Problem) bool {
-	isOwnType := p.RemovedAPI && len(p.Path) == 0
-	return p.Rule == "v2-type" && len(p.Path) == 0 || isOwnType || p.Rule == "disable-overprovisioning-removed"
 }
 
 // disablesOverprovisioning tells whether the flag is set: in a message of v2 or v3alpha, which have the field, or in the

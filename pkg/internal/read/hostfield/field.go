@@ -57,6 +57,9 @@ type Field struct {
 // IsLabel reports whether the field is a key of filter_metadata.
 func (f Field) IsLabel() bool { return f.path == nil }
 
+// IsInEndpoint reports whether the field is a part of the message Endpoint, which an endpoint_name stands for.
+func (f Field) IsInEndpoint() bool { return !f.IsLabel() && f.path[0].Name() == "endpoint" }
+
 var (
 	capital     = regexp.MustCompile(`([a-z\d])([A-Z])`)
 	labelPrefix = regexp.MustCompile(`^metadata\.(filter(_m|M)etadata(\.|$))?`)

@@ -29,6 +29,8 @@ type File struct {
 	isFilled   bool             // see FillPlaceholders
 	withRoutes bool             // the edit changes routes
 	accepted   *eds.File        // a version that Review found every client to accept
+
+	toleratesOldAPI bool
 }
 
 // Read loads a file. A caller that will save it should hold its atomicfile lock.

@@ -15,11 +15,11 @@ import (
 // returns the new warnings. With allowInvalid, errors that the file already had are tolerated. Those
 // in its neighbours, or elsewhere in its bootstrap, always are.
 func (f *File) Review(after *eds.File, allowInvalid bool) (findings []diag.Finding, ok bool) {
-	report := f.ws.Report(after, f.withRoutes)
+	report := f.validate(after)
 	isAccepted := func(r validate.Resource) bool {
 		return every(f.Profile.Validation.Clients, func(c diag.Client) bool { return r.Verdicts[c].Kind == diag.Accept })
 	}
-	if every(report.Resources, isAccepted) {
+	if !f.toleratesOldAPI && every(report.Resources, isAccepted) {
 		f.accepted = after
 	}
 	errs := f.countErrors(&report)
@@ -67,7 +67,7 @@ func inBootstrap(x *diag.Finding) bool { return len(x.Path) > 0 && x.Path[0].Nam
 
 func (f *File) originalReport() *validate.Report {
 	if f.report == nil {
-		f.report = new(f.ws.Report(f.Parse(f.Data), f.withRoutes))
+		f.report = new(f.validate(f.Parse(f.Data)))
 	}
 	return f.report
 }

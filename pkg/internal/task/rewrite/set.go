@@ -33,7 +33,13 @@ type setPlan struct {
 }
 
 // SetVerb returns the edit for s. Each setting is a step, because a removal and an addition may meet in one place of the text.
-func (f *File) SetVerb(s *Set) author.Verb { return stepsOf(f, len(s.Settings), s.plan, s.write) }
+func (f *File) SetVerb(s *Set) author.Verb {
+	verb := stepsOf(f, len(s.Settings), s.plan, s.write)
+	if slices.ContainsFunc(s.Settings, hostfield.Setting.IsInEndpoint) {
+		return Selectors{s.Selector}.RefuseNamed(verb)
+	}
+	return verb
+}
 
 func (s *Set) plan(cla *endpointv3.ClusterLoadAssignment, users []*workspace.Assignment) (*setPlan, error) {
 	refs, err := s.Selector.Select(cla)
