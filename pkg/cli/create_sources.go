@@ -23,7 +23,7 @@ func (o *createOptions) readHosts(args []string) error {
 	if address, _, _ := strings.Cut(args[0], ","); hostlist.IsIP(address) {
 		return fmt.Errorf("the first argument is the assignment's name, but %q is an address", args[0])
 	}
-	hosts, err := parseHosts(args[1:])
+	hosts, err := parseHosts(args[1:], nil)
 	o.endpoints = append(hosts, o.endpoints...)
 	return err
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -15,6 +16,7 @@ import (
 	"github.com/edsctl/edsctl/pkg/internal/base/grouping"
 	"github.com/edsctl/edsctl/pkg/internal/base/hint"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
+	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
 	"github.com/edsctl/edsctl/pkg/simulate"
 )
@@ -57,7 +59,8 @@ priority=N, region=R, zone=Z, sub_zone=S or locality=R/Z/S.
 The FIELD of set is weight, health, hostname, metadata.NAMESPACE.KEY, or a path
 in the API such as health_check_config.port_value or proximity. A label takes
 the type that the cluster or the other hosts give it; FIELD:=JSON gives an exact
-value. The FIELD of set-policy is overprovisioning_factor, endpoint_stale_after,
+value. In set and add, an envoy.lb key that is already in use needs no prefix.
+The FIELD of set-policy is overprovisioning_factor, endpoint_stale_after,
 weighted_priority_health or, in v2 and v3alpha, disable_overprovisioning.
 
 With --var or --env-file, a template is edited and keeps its placeholders.
@@ -79,7 +82,7 @@ errors, the editor reopens and shows them.`,
   edsctl edit eds.yaml replace 192.0.2.7 192.0.2.9
   jq -r '.[]' ips.json | edsctl edit eds.yaml sync - --cluster envoy.yaml
   edsctl edit envoy.yaml --name backend set-weight zone=a 3
-  edsctl edit eds.yaml set version=v1 metadata.envoy.lb.stage=old
+  edsctl edit eds.yaml set version=v1 metadata.envoy.lb.stage=old,weight=2
   edsctl edit eds.yaml set all health_check_config.port_value=9000
   edsctl edit deploy/ shift zone=b 10%
   edsctl edit eds.yaml move zone=b priority=1 --dry-run
@@ -271,6 +274,11 @@ func (o *editOptions) applyTo(ctx context.Context, env *Env, scope *editScope, s
 	if err := o.locateIn(files, selectors); err != nil {
 		return err
 	}
+
+	shortLabels := sync.OnceValue(func() hostfield.ShortLabels { return o.shortLabels(files, selectors) })
+	for _, t := range files {
+		t.shortLabels = shortLabels
+	}
 	return o.apply(ctx, files, plan.withWarnings(warnings))
 }
 
@@ -296,11 +304,11 @@ func (o *editOptions) planner(cmd *cobra.Command, env *Env, path, name string, a
 	case "shift":
 		return o.shiftPlanner(path, args)
 	case "add":
-		return o.addPlanner(args)
+		return o.addPlanner(args), nil
 	case "set":
-		return o.setPlanner(name, args[0], args[1:])
+		return o.setPlanner(name, args[0], args[1:]), nil
 	case "set-weight", "set-health":
-		return o.setPlanner(name, args[0], []string{strings.TrimPrefix(name, "set-") + "=" + args[1]})
+		return o.setPlanner(name, args[0], []string{strings.TrimPrefix(name, "set-") + "=" + args[1]}), nil
 	case "sync":
 		return o.syncPlanner(cmd, env, args[0])
 	}

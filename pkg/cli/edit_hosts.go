@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -8,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/edsctl/edsctl/pkg/author"
+	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 	"github.com/edsctl/edsctl/pkg/internal/read/hostlist"
 	"github.com/edsctl/edsctl/pkg/internal/task/rewrite"
@@ -15,22 +17,20 @@ import (
 )
 
 // addPlanner returns the function that adds hosts to a file.
-func (o *editOptions) addPlanner(args []string) (planner, error) {
-	hosts, err := parseHosts(args)
-	if err != nil {
-		return nil, usageError(fmt.Errorf("add: %w", err))
-	}
+func (o *editOptions) addPlanner(args []string) planner {
 	return func(t *editedFile) (*plannedEdit, error) {
-		if err := t.CheckArguments(args); err != nil {
+		hosts, err := parseHosts(args, t.shortLabels())
+		if err := cmp.Or(err, t.CheckArguments(args)); err != nil {
 			return nil, usageError(fmt.Errorf("add: %w", err))
 		}
+
 		request := &rewrite.Add{Hosts: hosts}
 		e, err := o.plan(t, addressSelectors(args).RefuseNamed(t.AddVerb(request)))
 		if err == nil {
 			e.remarks = request.Remarks
 		}
 		return e, err
-	}, nil
+	}
 }
 
 // addressSelectors returns the selectors for the addresses in the arguments of add.
@@ -45,15 +45,33 @@ func addressSelectors(args []string) (all rewrite.Selectors) {
 }
 
 // parseHosts reads the arguments of add and create.
-func parseHosts(args []string) (hosts []*hostlist.Host, err error) {
+func parseHosts(args []string, labels hostfield.ShortLabels) (hosts []*hostlist.Host, err error) {
 	for _, arg := range args {
-		h, err := hostlist.ParseSpec(arg)
+		spec, err := labels.ExpandHost(arg)
+		if err != nil {
+			return nil, err
+		}
+		h, err := hostlist.ParseSpec(spec)
 		if err != nil {
 			return nil, err
 		}
 		hosts = append(hosts, h)
 	}
 	return hosts, nil
+}
+
+// shortLabels returns the label keys of the assignments in which the selectors match. If they match in none, it returns those of
+// all, so that the selector is blamed and not the label.
+func (o *editOptions) shortLabels(files editedFiles, selectors rewrite.Selectors) (labels hostfield.ShortLabels) {
+	for _, t := range files {
+		matched := slices.DeleteFunc(o.candidates(t.File.File), func(r *eds.Resource) bool { return !selectors.AnyMatches(r) })
+		labels = append(labels, t.ShortLabels(matched)...)
+	}
+
+	if len(labels) == 0 && len(selectors) > 0 {
+		return o.shortLabels(files, nil)
+	}
+	return labels
 }
 
 func fieldOwner(isLocality bool) hostfield.Owner {
@@ -64,42 +82,53 @@ func fieldOwner(isLocality bool) hostfield.Owner {
 }
 
 // setPlanner returns the function that writes fields in a file, for set and the verbs that stand for one of its fields.
-func (o *editOptions) setPlanner(verb, selection string, fields []string) (planner, error) {
-	request, err := parseSet(selection, fields, fieldOwner(o.locality && verb != "set-health"))
-	if err != nil {
-		return nil, usageError(fmt.Errorf("%s: %w", verb, err))
-	}
-	setsWeight := slices.ContainsFunc(request.Settings, func(s hostfield.Setting) bool { return s.Name == hostfield.Weight })
+func (o *editOptions) setPlanner(verb, selection string, fields []string) planner {
 	return func(t *editedFile) (*plannedEdit, error) {
-		if err := t.CheckArguments(fields); err != nil {
+		request, err := parseSet(selection, fields, fieldOwner(o.locality && verb != "set-health"), t.shortLabels())
+		if err := cmp.Or(err, t.CheckArguments(fields)); err != nil {
 			return nil, usageError(fmt.Errorf("%s: %w", verb, err))
 		}
+		if verb != "set" && len(request.Settings) > 1 {
+			return nil, usagef("%s: expected one value; to change several fields, use set", verb)
+		}
+
 		e, err := o.plan(t, t.SetVerb(request))
 		if err != nil {
 			return nil, err
 		}
+
+		setsWeight := slices.ContainsFunc(request.Settings, func(s hostfield.Setting) bool { return s.Name == hostfield.Weight })
 		if setsWeight && !o.locality {
 			e.remarks = localityRemarks(e.Edited, selection)
 		}
 		return e, nil
-	}, nil
+	}
 }
 
-func parseSet(selection string, fields []string, owner hostfield.Owner) (*rewrite.Set, error) {
+func parseSet(selection string, fields []string, owner hostfield.Owner, labels hostfield.ShortLabels) (*rewrite.Set, error) {
 	s, err := selector.Parse(selection)
 	if err != nil {
 		return nil, err
 	}
+	if owner == hostfield.Group { // subsets look only at the labels of hosts
+		labels = nil
+	}
+
 	request := &rewrite.Set{Selector: s, Owner: owner}
 	for _, text := range fields {
-		setting, err := hostfield.ParseSetting(text, owner)
+		settings, err := labels.ParseSettings(text, owner)
 		if err != nil {
 			return nil, err
 		}
-		if slices.ContainsFunc(request.Settings, func(other hostfield.Setting) bool { return other.Name == setting.Name }) {
+		request.Settings = append(request.Settings, settings...)
+	}
+
+	isGiven := map[string]bool{}
+	for _, setting := range request.Settings {
+		if isGiven[setting.Name] {
 			return nil, fmt.Errorf("the field %q is given twice", setting.Name)
 		}
-		request.Settings = append(request.Settings, setting)
+		isGiven[setting.Name] = true
 	}
 	return request, nil
 }

@@ -75,7 +75,7 @@ func Parse(name string, owner Owner) (Field, error) {
 		label, err := parseLabel(name[len(prefix):])
 		return label.Field(), err
 	}
-	short := shortName(strings.ToLower(capital.ReplaceAllString(name, "${1}_$2")), owner)
+	short := canonicalName(name, owner)
 	if err := checkOtherVerbs(short); err != nil {
 		return Field{}, err
 	}
@@ -88,6 +88,11 @@ func Parse(name string, owner Owner) (Field, error) {
 		return Field{}, unknownField(name, short, owner)
 	}
 	return Field{Name: short, path: path}, nil
+}
+
+// canonicalName is shortName for a name in any letter case.
+func canonicalName(name string, owner Owner) string {
+	return shortName(strings.ToLower(capital.ReplaceAllString(name, "${1}_$2")), owner)
 }
 
 func shortName(name string, owner Owner) string {

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+
+	"github.com/edsctl/edsctl/pkg/internal/read/hostfield"
 )
 
 // shortName matches a host name without a domain. A list cannot have one, because any word would pass for it.
@@ -14,7 +16,7 @@ func ParseSpec(spec string) (*Host, error) {
 	if err := CheckText(spec); err != nil {
 		return nil, err
 	}
-	terms := strings.Split(spec, ",")
+	terms := hostfield.SplitAll(spec)
 	parse := NewHost
 	if isHost(terms[0]) || shortName.MatchString(terms[0]) {
 		parse = ParseHost

@@ -1,0 +1,42 @@
+package hostfield
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestParseSettings(t *testing.T) {
+	labels := ShortLabels{{"stage": true, "weight": true, "zone": true}}
+	for text, want := range map[string][]string{
+		"metadata.a.b=next,weight=2":               {"metadata.a.b next", "weight 2"},
+		"weight=2,stage=a,b":                       {"weight 2", "metadata.envoy.lb.stage a,b"},
+		"metadata.a.b=CN=x,OU=y,zone=z":            {"metadata.a.b CN=x,OU=y,zone=z"},
+		`stage:="x,weight=2"`:                      {`metadata.envoy.lb.stage "x,weight=2"`},
+		"metadata.a.b:=[1,2],weight:=2,hostname=h": {"metadata.a.b [1,2]", "weight 2", "hostname h"},
+		"stag=a":             nil,
+		"zone=a":             nil,
+		`stage:="x,weight=2`: nil,
+	} {
+		settings, err := labels.ParseSettings(text, Host)
+		var got []string
+		for _, s := range settings {
+			got = append(got, s.Name+" "+s.Text)
+		}
+		if !slices.Equal(got, want) || (err != nil) != (want == nil) {
+			t.Errorf("%s: got %q, %v; want %q", text, got, err, want)
+		}
+	}
+}
+
+// FuzzSplit checks that no text is lost.
+func FuzzSplit(f *testing.F) {
+	for _, text := range []string{"a=1,b=2", `a:={"b":",c="},d:=1,`, ":=,"} {
+		f.Add(text)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		if parts := SplitAll(text); strings.Join(parts, ",") != text {
+			t.Errorf("%q becomes %q", text, parts)
+		}
+	})
+}
