@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -39,11 +40,11 @@ type editOptions struct {
 func newEditCmd(env *Env) *cobra.Command {
 	var o editOptions
 	cmd := &cobra.Command{
-		Use:   "edit PATH [VERB ARG...]",
+		Use:   "edit PATH... [VERB ARG...]",
 		Short: "Edit an assignment in place, keeping comments and layout",
 		Long: `Edit an assignment in a YAML or JSON file, including one inside a response,
 cluster, bootstrap or ConfigMap. Comments and layout are preserved. The file is
-replaced atomically, and only if the result is valid. PATH is a file, a
+replaced atomically, and only if the result is valid. A PATH is a file, a
 directory that contains it, or "-" for standard input and output. A bootstrap
 also stands for the EDS files that it loads.
 
@@ -84,6 +85,7 @@ errors, the editor reopens and shows them.`,
   edsctl edit envoy.yaml --name backend set-weight zone=a 3
   edsctl edit eds.yaml set version=v1 metadata.envoy.lb.stage=old,weight=2
   edsctl edit eds.yaml set all health_check_config.port_value=9000
+  edsctl edit web.yaml api.yaml --all drain zone=a
   edsctl edit deploy/ shift zone=b 10%
   edsctl edit eds.yaml move zone=b priority=1 --dry-run
   edsctl edit eds.yaml sync hosts.csv
@@ -93,7 +95,7 @@ errors, the editor reopens and shows them.`,
 		GroupID: groupAuthor,
 		Args:    usage(checkEditArgs),
 		ValidArgsFunction: func(cmd *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
-			if len(args) > 2 && args[1] == "set" {
+			if _, verb := splitEditArgs(args); len(verb) > 1 && verb[0] == "set" {
 				return completeSetting(cmd, env, args[0], prefix)
 			}
 			return completeEdit(args, prefix)
@@ -121,39 +123,68 @@ errors, the editor reopens and shows them.`,
 	return cmd
 }
 
-func checkEditArgs(_ *cobra.Command, args []string) error {
+// splitEditArgs separates the paths from the verb with its arguments. Without a known verb, the first word that names no file is
+// taken for a misspelt one.
+func splitEditArgs(args []string) (paths, verb []string) {
 	if len(args) == 0 {
+		return nil, nil
+	}
+
+	at := slices.IndexFunc(args[1:], func(word string) bool {
+		return slices.ContainsFunc(editVerbs(), func(v editVerb) bool { return v.name == word })
+	})
+	if at < 0 {
+		at = slices.IndexFunc(args[1:], func(word string) bool {
+			_, err := os.Stat(word)
+			return err != nil
+		})
+	}
+	if at < 0 {
+		return args, nil
+	}
+	return args[:at+1], args[at+1:]
+}
+
+func checkEditArgs(_ *cobra.Command, args []string) error {
+	var names []string
+	for _, v := range editVerbs() {
+		names = append(names, v.name)
+	}
+
+	paths, verb := splitEditArgs(args)
+	switch {
+	case len(paths) == 0:
 		return errors.New("no file given")
-	}
-	if len(args) == 1 {
+	case len(args) == 1:
 		return nil
+	case len(paths) > 1 && slices.Contains(names, args[0]): // the verb came first
+		verb = args[1:]
+	case len(verb) == 0:
+		return errors.New("several files need a verb, because the editor opens only one")
 	}
-	for _, arg := range args[1:] {
+
+	for _, arg := range verb {
 		if err := author.CheckText(arg); err != nil {
 			return err
 		}
 	}
-	var names []string
-	for _, v := range editVerbs() {
-		if v.name == args[1] {
-			return v.check(args[2:])
-		}
-		names = append(names, v.name)
+	if i := slices.Index(names, verb[0]); i >= 0 {
+		return editVerbs()[i].check(verb[1:])
 	}
-	return hint.With(fmt.Errorf("unknown verb %q: must be one of %s", args[1], strings.Join(names, ", ")), suggestVerb(args, names)...)
+	return hint.With(fmt.Errorf("unknown verb %q: must be one of %s", verb[0], strings.Join(names, ", ")), suggestVerb(args[0], verb[0], names)...)
 }
 
-// suggestVerb returns the hint for a command line of edit whose second argument is not one of the verbs.
-func suggestVerb(args, verbs []string) []string {
-	switch word := args[1]; {
-	case slices.Contains(verbs, args[0]):
-		return suggestAny("edsctl edit ", []string{shellQuoted(word) + " " + args[0] + " ..."})
+// suggestVerb returns the hint for a word that is not one of the verbs. first is the first argument of edit.
+func suggestVerb(first, word string, verbs []string) []string {
+	switch {
+	case slices.Contains(verbs, first):
+		return suggestAny("edsctl edit ", []string{shellQuoted(word) + " " + first + " ..."})
 	case slices.Contains(verbs, "set-"+word):
 		return suggestAny("", []string{"set-" + word})
 	case word == "delete" || word == "rm":
 		return suggestAny("", []string{"remove"})
 	}
-	return didYouMean(args[1], verbs, "")
+	return didYouMean(word, verbs, "")
 }
 
 // checkEditFlags refuses flags that a verb, or an edit without one, does not look at.
@@ -184,10 +215,10 @@ func checkEditFlags(flags *pflag.FlagSet, verb []string) error {
 }
 
 func completeEdit(args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
-	switch {
-	case len(args) == 0, len(args) == 2 && args[1] == "sync":
+	switch _, verb := splitEditArgs(args); {
+	case len(args) == 0, len(verb) == 1 && verb[0] == "sync":
 		return nil, cobra.ShellCompDirectiveDefault
-	case len(args) > 1:
+	case len(verb) > 0:
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
 	var out []cobra.Completion
@@ -196,29 +227,34 @@ func completeEdit(args []string, prefix string) ([]cobra.Completion, cobra.Shell
 			out = append(out, cobra.CompletionWithDesc(v.name, v.help))
 		}
 	}
+	if len(out) == 0 { // a further path
+		return nil, cobra.ShellCompDirectiveDefault
+	}
 	return out, cobra.ShellCompDirectiveNoFileComp
 }
 
 func runEdit(cmd *cobra.Command, env *Env, o *editOptions, args []string) error {
+	paths, verb := splitEditArgs(args)
 	if o.all && o.name != "" {
 		return usagef("--all: cannot be combined with --name")
 	}
-	if err := checkEditFlags(cmd.Flags(), args[1:]); err != nil {
+	if err := checkEditFlags(cmd.Flags(), verb); err != nil {
 		return err
 	}
-	o.isSync = len(args) > 1 && args[1] == "sync"
+	o.isSync = len(verb) > 0 && verb[0] == "sync"
 	if o.isSync {
-		if err := checkSyncArgs(cmd.Flags(), args[0], args[2]); err != nil {
+		if err := checkSyncArgs(cmd.Flags(), paths[0], verb[1]); err != nil {
 			return err
 		}
 		o.all = false // a default from the environment or a configuration file
 	}
+
 	ctx := cmd.Context()
 	ws, err := o.openWorkspace(cmd, env)
 	if err != nil {
 		return err
 	}
-	scope, err := findEditScope(ctx, ws, args[0])
+	scope, err := findEditScope(ctx, ws, paths)
 	if err != nil {
 		return err
 	}
@@ -229,25 +265,26 @@ func runEdit(cmd *cobra.Command, env *Env, o *editOptions, args []string) error 
 	}
 	o.shared = shared
 	o.settings = func(a *workspace.Assignment) *simulate.Options { return o.simulate.optionsFor(a, shared) }
-	if len(args) == 1 {
+
+	if len(verb) == 0 {
 		return runEditor(ctx, env, o, scope)
 	}
 	defer exitSoon(ctx, env)() // there is no editor to wait for
 	if err := scope.checkUnparsed(env, o.all); err != nil {
 		return err
 	}
-	if cluster, ok := weightedCluster(args[1:]); ok {
-		return o.runRouteShift(cmd, env, scope, cluster, args[3])
+	if cluster, ok := weightedCluster(verb); ok {
+		return o.runRouteShift(cmd, env, scope, cluster, verb[2])
 	}
-	if args[1] == "replace" {
-		return o.runReplace(ctx, env, scope, args[2], args[3])
+	if verb[0] == "replace" {
+		return o.runReplace(ctx, env, scope, verb[1], verb[2])
 	}
-	return o.runVerb(cmd, env, scope, args[1], args[2:])
+	return o.runVerb(cmd, env, scope, verb[0], verb[1:])
 }
 
 // runVerb applies a verb to the assignments that the flags and its selectors choose.
 func (o *editOptions) runVerb(cmd *cobra.Command, env *Env, scope *editScope, verb string, args []string) error {
-	plan, err := o.planner(cmd, env, scope.path, verb, args)
+	plan, err := o.planner(cmd, env, scope.paths, verb, args)
 	if err != nil {
 		return err
 	}
@@ -299,10 +336,10 @@ func (plan planner) withWarnings(warnings diag.Notes) planner {
 	}
 }
 
-func (o *editOptions) planner(cmd *cobra.Command, env *Env, path, name string, args []string) (planner, error) {
+func (o *editOptions) planner(cmd *cobra.Command, env *Env, paths []string, name string, args []string) (planner, error) {
 	switch name {
 	case "shift":
-		return o.shiftPlanner(path, args)
+		return o.shiftPlanner(paths, args)
 	case "add":
 		return o.addPlanner(args), nil
 	case "set":

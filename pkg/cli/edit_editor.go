@@ -27,7 +27,7 @@ const remark = "#~ "
 // runEditor opens a copy of the file in the user's editor until what is saved validates, or is given up.
 func runEditor(ctx context.Context, env *Env, o *editOptions, scope *editScope) error {
 	if !scope.isSingle {
-		return usagef("%s: a directory cannot be opened in an editor; give a file or a verb", scope.path)
+		return usagef("%s: a directory cannot be opened in an editor; give a file or a verb", scope.name())
 	}
 	t, err := scope.openOne(ctx, env, scope.inputs[0], scope.neighboursOf(ctx, scope.inputs), false, false)
 	if err != nil {

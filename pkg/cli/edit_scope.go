@@ -4,36 +4,43 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"slices"
 
 	"github.com/edsctl/edsctl/pkg/eds"
 	"github.com/edsctl/edsctl/pkg/input"
 	"github.com/edsctl/edsctl/pkg/internal/load/workspace"
 )
 
-// editScope is what the path of an edit names.
+// editScope is what the paths of an edit name.
 type editScope struct {
 	ws       *workspace.Workspace
-	path     string
-	isSingle bool // the path is one file
+	paths    []string
+	isSingle bool // there is one path, which is a file
 	inputs   []*input.File
 	loaded   []*workspace.File // in the order of inputs; for a single file, see loadReferences
 }
 
-func findEditScope(ctx context.Context, ws *workspace.Workspace, path string) (s *editScope, err error) {
-	s = &editScope{ws: ws, path: path}
-	if info, statErr := os.Stat(path); statErr != nil || !info.IsDir() {
+func findEditScope(ctx context.Context, ws *workspace.Workspace, paths []string) (s *editScope, err error) {
+	s = &editScope{ws: ws, paths: paths}
+	if len(paths) > 1 && slices.Contains(paths, "-") {
+		return nil, usagef("standard input cannot be edited together with other files")
+	}
+
+	info, statErr := os.Stat(paths[0])
+	isDirectory := statErr == nil && info.IsDir()
+	if len(paths) == 1 && !isDirectory {
 		s.isSingle = true
-		s.inputs, err = ws.FindAll(ctx, path)
+		s.inputs, err = ws.FindAll(ctx, paths[0])
 		if err != nil {
 			return nil, err
 		}
 		if len(s.inputs) != 1 || !s.inputs[0].Named {
-			return nil, usagef("%s: expected a single file or a directory", path)
+			return nil, usagef("%s: expected a single file or a directory", s.name())
 		}
 		return s, nil
 	}
 
-	if s.inputs, err = ws.Find(ctx, []string{path}); err != nil {
+	if s.inputs, err = ws.Find(ctx, paths); err != nil {
 		return nil, err
 	}
 	s.loaded = ws.Load(ctx, s.inputs)
@@ -46,7 +53,7 @@ func findEditScope(ctx context.Context, ws *workspace.Workspace, path string) (s
 }
 
 // name is how messages refer to the scope.
-func (s *editScope) name() string { return s.path }
+func (s *editScope) name() string { return someNames(s.paths) }
 
 // loadReferences loads a single file if it may reference others. Any other is parsed only when it is locked, since it can be large.
 func (s *editScope) loadReferences(ctx context.Context) error {

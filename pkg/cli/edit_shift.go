@@ -35,12 +35,12 @@ func (o *editOptions) bindClient(cmd *cobra.Command) {
 }
 
 // shiftPlanner returns the function that shifts traffic between the endpoints of a file.
-func (o *editOptions) shiftPlanner(path string, args []string) (planner, error) {
+func (o *editOptions) shiftPlanner(paths []string, args []string) (planner, error) {
 	selection, selectorErr := selector.Parse(args[0])
 	share, err := rewrite.ParseShare(args[1])
 	if err == nil && (share == 0 || share == 1) {
 		err = fmt.Errorf("a share of %s needs a weight of 0, which is not valid; use drain or remove", args[1])
-		err = hint.With(err, o.drainHints(path, args[0], share)...)
+		err = hint.With(err, o.drainHints(paths, args[0], share)...)
 	}
 	if err := cmp.Or(selectorErr, err); err != nil {
 		return nil, usageError(fmt.Errorf("shift: %w", err))
@@ -56,7 +56,7 @@ func (o *editOptions) shiftPlanner(path string, args []string) (planner, error) 
 		}
 		e.shares = request.Outcomes
 		if request.Drained {
-			n := diag.Notef("still-drained", "the hosts stay drained; to send them this share, run: %s", o.commandLine(path, "undrain", args[0]))
+			n := diag.Notef("still-drained", "the hosts stay drained; to send them this share, run: %s", o.commandLine(paths, "undrain", args[0]))
 			e.remarks = []rewrite.Remark{{Note: n}}
 		}
 		return e, t.CheckComputedWeights(e.Data)
@@ -71,8 +71,8 @@ func (o *editOptions) documentedSettings(a *workspace.Assignment) *simulate.Opti
 }
 
 // commandLine returns another edit of the same assignments.
-func (o *editOptions) commandLine(path, verb string, args ...string) string {
-	words := slices.Concat([]string{"edsctl", "edit", path, verb}, args)
+func (o *editOptions) commandLine(paths []string, verb string, args ...string) string {
+	words := slices.Concat([]string{"edsctl", "edit"}, paths, []string{verb}, args)
 	if o.name != "" {
 		words = append(words, "--name", o.name)
 	}
@@ -86,9 +86,9 @@ func (o *editOptions) commandLine(path, verb string, args ...string) string {
 }
 
 // drainHints returns the command that gives a selection none or all of the traffic, if there is one.
-func (o *editOptions) drainHints(path, selection string, share float64) []string {
+func (o *editOptions) drainHints(paths []string, selection string, share float64) []string {
 	if share == 0 {
-		return []string{"to send them no traffic, run: " + o.commandLine(path, "drain", selection)}
+		return []string{"to send them no traffic, run: " + o.commandLine(paths, "drain", selection)}
 	}
 	var others []string // drain takes the endpoints that any of its selectors matches
 	for term := range strings.SplitSeq(selection, ",") {
@@ -105,7 +105,7 @@ func (o *editOptions) drainHints(path, selection string, share float64) []string
 			others = append(others, "locality!="+term)
 		}
 	}
-	return []string{"to send them all traffic, drain the others: " + o.commandLine(path, "drain", others...)}
+	return []string{"to send them all traffic, drain the others: " + o.commandLine(paths, "drain", others...)}
 }
 
 const localityModeHint = "say whether the cluster uses locality weights with --locality-weighted or --locality-weighted=false, or give it with --cluster FILE"
@@ -146,7 +146,7 @@ func (o *editOptions) runRouteShift(cmd *cobra.Command, env *Env, scope *editSco
 		return slices.ContainsFunc(rewrite.RouteSplits(scope.ws.Editable(f).File, cluster), named)
 	})
 	if len(chosen) == 0 {
-		return o.noRouteError(scope.path, cluster)
+		return o.noRouteError(scope.name(), cluster)
 	}
 	files, err := o.open(cmd.Context(), env, scope, chosen, false)
 	if err != nil {
