@@ -178,7 +178,7 @@ func runCreate(cmd *cobra.Command, env *Env, o *createOptions, args []string) er
 	rewrite.WriteHosts(o.described, replaced, clusters)
 	if len(c.Endpoints) == 0 && len(o.tables)+len(o.slices) > 0 && hasHosts(replaced) {
 		empty := fmt.Errorf("create: %s was not replaced, because it has hosts and the list has none", o.file)
-		return &codeError{exitFindings, hint.With(empty, emptyListHint)}
+		return &codeError{exitFindings, hint.With(empty, emptyListHint+plainEdit(o.file, "remove", "all").String())}
 	}
 	t := convert.Target{Format: o.formatOf(eds.YAML), Shape: eds.Shape(o.shape), Version: eds.APIVersion(o.version)}
 	made, losses, err := convert.InVersion(assignment, t.Version)

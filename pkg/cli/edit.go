@@ -24,6 +24,7 @@ import (
 
 type editOptions struct {
 	sourceOptions
+	cmd          *cobra.Command // whose flags the hints repeat
 	name         string
 	all          bool
 	locality     bool
@@ -104,6 +105,8 @@ errors, the editor reopens and shows them.`,
 			return runEdit(cmd, env, &o, args)
 		},
 	}
+
+	o.cmd = cmd
 	flags := cmd.Flags()
 	o.inputOptions.bindFile(cmd)
 	o.profile.bind(cmd)
@@ -347,7 +350,7 @@ func (o *editOptions) planner(cmd *cobra.Command, env *Env, paths []string, name
 	case "set-weight", "set-health":
 		return o.setPlanner(name, args[0], []string{strings.TrimPrefix(name, "set-") + "=" + args[1]}), nil
 	case "sync":
-		return o.syncPlanner(cmd, env, args[0])
+		return o.syncPlanner(cmd, env, paths, args[0])
 	}
 	if _, err := parseVerb(o, name, args); err != nil {
 		return nil, usageError(fmt.Errorf("%s: %w", name, err))

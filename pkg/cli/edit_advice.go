@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"fmt"
 	"slices"
 
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
@@ -15,8 +14,9 @@ import (
 	"github.com/edsctl/edsctl/pkg/selector"
 )
 
-// remedy says what makes a running Envoy apply an update, with a command if there is one. cla is the new assignment.
-func remedy(f *diag.Finding, cla *endpointv3.ClusterLoadAssignment) string {
+// remedy says what makes a running Envoy apply an update, with a command if there is one. cla is the new assignment, and edit
+// proposes that command with some arguments.
+func remedy(f *diag.Finding, cla *endpointv3.ClusterLoadAssignment, edit func(args ...string) hintCommand) string {
 	if f.Rule != lint.DropAloneRule || f.File == input.Stdin {
 		return f.Hint
 	}
@@ -24,8 +24,23 @@ func remedy(f *diag.Finding, cla *endpointv3.ClusterLoadAssignment) string {
 	if factor == "" {
 		return f.Hint
 	}
-	return fmt.Sprintf("to apply it without moving traffic, run: edsctl edit %s --name %s scale-weights all %s",
-		shellQuoted(f.File), shellQuoted(f.Resource), factor)
+	command := edit(f.File, "--name", f.Resource, "scale-weights", "all", factor).without("name", "all")
+	return "to apply it without moving traffic, run: " + command.String()
+}
+
+// plainEdit proposes an edit without flags.
+func plainEdit(args ...string) hintCommand {
+	return hintCommand{words: append([]string{"edit"}, args...)}
+}
+
+// nextEdit proposes an edit with the flags of this one, except those that belong to its verb.
+func (o *editOptions) nextEdit(args ...string) hintCommand {
+	return rerun(o.cmd, args...).without("locality", "prune").without(syncFlags...)
+}
+
+// commandLine returns another edit of the same assignments.
+func (o *editOptions) commandLine(paths []string, verb string, args ...string) string {
+	return o.nextEdit(slices.Concat(paths, []string{verb}, args)...).String()
 }
 
 // neutralFactor returns a factor that changes every weight and no share, or "" if there are no endpoints. It halves the
@@ -44,10 +59,10 @@ func neutralFactor(cla *endpointv3.ClusterLoadAssignment) string {
 }
 
 // unapplied returns the parts of an edit that a running Envoy does not apply, with their remedies as hints.
-func unapplied(f *rewrite.File, after *eds.File) (findings []diag.Finding) {
+func (o *editOptions) unapplied(f *rewrite.File, after *eds.File) (findings []diag.Finding) {
 	for _, u := range f.Unapplied(after) {
 		if u.Hint != "" {
-			u.Hint = remedy(&u.Finding, u.Assignment.Assignment)
+			u.Hint = remedy(&u.Finding, u.Assignment.Assignment, o.nextEdit)
 		}
 		findings = append(findings, u.Finding)
 	}

@@ -203,7 +203,7 @@ func (o *editOptions) describe(e *plannedEdit) *rewrite.Report {
 		judged = t.linked
 		after = judged.Parse(e.Data)
 	}
-	r.Unapplied = unapplied(judged, after)
+	r.Unapplied = o.unapplied(judged, after)
 	judged.Judge(r, after, o.settings, o.sync.limit())
 	r.Remarks = append(r.Remarks, e.remarks...)
 	return r

@@ -70,21 +70,6 @@ func (o *editOptions) documentedSettings(a *workspace.Assignment) *simulate.Opti
 	return &options
 }
 
-// commandLine returns another edit of the same assignments.
-func (o *editOptions) commandLine(paths []string, verb string, args ...string) string {
-	words := slices.Concat([]string{"edsctl", "edit"}, paths, []string{verb}, args)
-	if o.name != "" {
-		words = append(words, "--name", o.name)
-	}
-	if o.all {
-		words = append(words, "--all")
-	}
-	for i, word := range words {
-		words[i] = shellQuoted(word)
-	}
-	return strings.Join(words, " ")
-}
-
 // drainHints returns the command that gives a selection none or all of the traffic, if there is one.
 func (o *editOptions) drainHints(paths []string, selection string, share float64) []string {
 	if share == 0 {

@@ -17,7 +17,7 @@ import (
 // syncFlags are the flags of edit that only sync uses.
 var syncFlags = []string{"max-load", "port", "service", "address-type", "kubeconfig", "context"}
 
-const emptyListHint = "check the command that produces the list; to remove every host, use 'edsctl edit FILE remove all'"
+const emptyListHint = "check the command that produces the list; to remove every host, run: "
 
 type syncOptions struct {
 	listOptions
@@ -37,7 +37,7 @@ func (o *syncOptions) limit() float64 {
 }
 
 // syncPlanner reads the list, before any file is locked, and returns the function that applies it to a file.
-func (o *editOptions) syncPlanner(cmd *cobra.Command, env *Env, name string) (planner, error) {
+func (o *editOptions) syncPlanner(cmd *cobra.Command, env *Env, paths []string, name string) (planner, error) {
 	if !source.IsKubernetes(name) {
 		if err := refuseFlags(cmd.Flags(), "requires a k8s:// source", "kubeconfig", "context"); err != nil {
 			return nil, err
@@ -60,7 +60,7 @@ func (o *editOptions) syncPlanner(cmd *cobra.Command, env *Env, name string) (pl
 	name = listName(name)
 	if len(list.Hosts) == 0 {
 		empty := fmt.Errorf("%s: nothing was written because the list has no hosts", name)
-		return nil, &codeError{exitFindings, hint.With(empty, emptyListHint)}
+		return nil, &codeError{exitFindings, hint.With(empty, emptyListHint+o.commandLine(paths, "remove", "all"))}
 	}
 	return func(t *editedFile) (*plannedEdit, error) {
 		request := &rewrite.Sync{List: list, ListName: name, Service: o.sync.tableService(list), MaxLoad: o.sync.limit(), Prune: o.prune, Settings: o.settings}

@@ -139,7 +139,7 @@ func serveState(s reload.State) render.ServeState {
 	}
 	for _, u := range s.Unapplied {
 		out.Findings = append(out.Findings, render.ServeFinding{
-			Name: u.Resource, Rule: u.Rule, Severity: u.Severity.String(), Message: u.Message, Hint: remedy(&u.Finding, u.Assignment),
+			Name: u.Resource, Rule: u.Rule, Severity: u.Severity.String(), Message: u.Message, Hint: remedy(&u.Finding, u.Assignment, plainEdit),
 		})
 	}
 	for _, k := range s.Kept {
