@@ -72,7 +72,7 @@ func (p *shiftProblem) solve() (*trial, error) {
 	if err := p.checkRange(pools); err != nil {
 		return nil, err
 	}
-	closest, err := p.search(pools.factorFor(p.target))
+	closest, err := p.search(pools.factorFor(p.aim(pools)))
 	if err != nil {
 		return nil, err
 	}
@@ -83,6 +83,16 @@ func (p *shiftProblem) solve() (*trial, error) {
 		return nil, p.explain(closest)
 	}
 	return closest, nil
+}
+
+// aim returns the share for which the weights are estimated. Endpoint weights can give a selection nearly all that its
+// localities get, which is close enough to keep the split.
+func (p *shiftProblem) aim(all pools) float64 {
+	margin := p.tolerance() / 10
+	if most := all.shareWith(maxFactor); p.keepsSplit && math.Abs(p.target-most) < margin {
+		return p.target - margin
+	}
+	return p.target
 }
 
 // usesLocalityWeights changes the weight of one locality in each priority and reports whether any traffic moves.
@@ -173,7 +183,7 @@ func (p *shiftProblem) checkRange(all pools) error {
 	switch low, high := all.shareWith(1/maxFactor), all.shareWith(maxFactor); {
 	case high-low < 1e-9:
 		return p.unreachable("the share stays at %s, because no other endpoint of the same priority and health gets traffic", phrase.Percent(high))
-	case p.target <= low || p.target >= high:
+	case p.target <= low || p.aim(all) >= high:
 		round := func(bound float64) float64 { return math.Round(bound*1e4) / 1e4 } // the bounds are only approached
 		return p.unreachable("priorities, health and drops keep the share between %s and %s, whatever the weights",
 			phrase.Percent(round(low)), phrase.Percent(round(high)))

@@ -83,7 +83,7 @@ func TestSolve(t *testing.T) {
 		{"part of a locality", "zone=a zone=a zone=b", "address=10.0.0.1", 0.1, weighted, "1[0 4] 1[0]"},
 		{"parts of two localities", "zone=a,hostname=new zone=a zone=b,hostname=new zone=b zone=c", "hostname=new", 0.1, weighted, "1[3 17] 1[3 17] 1[0]"},
 		{"more than its locality has", "zone=a zone=a zone=b", "address=10.0.0.1", 0.7, weighted, "4[7 0] 1[0]"},
-		{"all that its locality has", "zone=a zone=a zone=b", "address=10.0.0.1", 0.5, weighted, "2[3 0] 1[0]"},
+		{"all that its locality has", "zone=a zone=a zone=b", "address=10.0.0.1", 0.5, weighted, "1[4999 0] 1[0]"},
 		{"standby priority", "zone=a zone=b zone=a,priority=1 zone=b,priority=1", "zone=b", 0.2, flat, "1[4] 1[0] 1[0] 1[0]"},
 		{"unhealthy endpoint", "zone=a zone=a zone=a,health=unhealthy zone=b", "zone=b", 0.2, flat, "1[2 2 2] 1[0]"},
 		{"already there", "zone=a,weight=90 zone=b,weight=10", "zone=b", 0.1, flat, "1[90] 1[10]"},
