@@ -64,7 +64,7 @@ func misplacedLabel(entries []*socketMatch, metadata *corev3.Metadata) (hostfiel
 func misplacedLabelProblem(owner diag.Path, label hostfield.Label, meant *socketMatch) diag.Problem {
 	return diag.Problem{
 		Rule: transportNamespaceRule, Path: owner.Field("metadata.filter_metadata").Key(label.Namespace).Key(label.Key),
-		Message: fmt.Sprintf("%s is under %q, but must be under %q to match the entry %q of transport_socket_matches, so Envoy uses the default socket",
+		Message: fmt.Sprintf("%s is under %q, but must be under %q to match the entry %q of transport_socket_matches",
 			label.Key, label.Namespace, hostfield.TransportNamespace, meant.GetName()),
 	}
 }

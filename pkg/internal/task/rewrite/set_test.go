@@ -167,6 +167,7 @@ func TestLabelTypes(t *testing.T) {
 func TestDoubledHosts(t *testing.T) {
 	t.Parallel()
 	const check = "health_check_config."
+	isKept := func(u Unapplied) bool { return u.Rule == "removed-host-kept" }
 	for _, tt := range []struct {
 		hosts, cluster, setting string
 		isDoubled               bool
@@ -186,7 +187,7 @@ func TestDoubledHosts(t *testing.T) {
 			t.Fatal(err)
 		}
 		f := open(t, text, validate.Options{})
-		if warnings := doubledHosts(f.pairs(f.Parse(edited.Data))[0]); len(warnings) > 0 != tt.isDoubled {
+		if warnings := where(f.Unapplied(f.Parse(edited.Data)), isKept); len(warnings) > 0 != tt.isDoubled {
 			t.Errorf("%s, %s: got %v", tt.hosts, tt.setting, warnings)
 		}
 	}
